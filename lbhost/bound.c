@@ -35,9 +35,29 @@ static uint64_t read_netns_cookie(void)
 	return value;
 }
 
+/* Asks the verifier, since distributions may add the restriction to kernels of any version. */
+static bool tc_keeps_sockets(void)
+{
+	libbpf_print_fn_t print = libbpf_set_print(NULL);
+	struct host_bpf *trial = host_bpf__open();
+	struct bpf_program *program;
+	bool loads = false;
+
+	if (trial) {
+		trial->rodata->services_are_bound = trial->rodata->tc_keeps_sockets = true;
+		bpf_object__for_each_program (program, trial->obj)
+			bpf_program__set_autoload(program, program == trial->progs.holdfast_ports);
+		loads = host_bpf__load(trial) == 0;
+	}
+	host_bpf__destroy(trial);
+	libbpf_set_print(print);
+	return loads;
+}
+
 void hf_bound_prepare(struct host_bpf *bpf, bool are_there)
 {
 	bpf->rodata->services_are_bound = are_there;
+	bpf->rodata->tc_keeps_sockets = are_there && tc_keeps_sockets();
 	bpf->rodata->own_netns = read_netns_cookie();
 	bpf_program__set_autoload(bpf->progs.holdfast_socket, are_there);
 	bpf_program__set_autoload(bpf->progs.holdfast_answer4, are_there);

@@ -4,21 +4,27 @@
  * address. Clients are meant to reach them only by that port of the VIP, so lbhost never looks for
  * such services on its own.
  *
+ * 1. holdfast_ports finds the service's socket, and keeps it in a map.
  * 2. When the kernel looks for a listening socket, it runs holdfast_socket first, which selects
  *    that socket.
  * 3. A UDP service answers from the address that it listens on. The client has not sent anything
  *    there, and packets from 127.0.0.1 can't even leave the host. So holdfast_answer4 and
  *    holdfast_answer6 replace this address with the VIP.
+ *
+ * Later kernels than Linux 6.18 don't let tc programs write such a map. There, holdfast_ports
+ * assigns the socket to each packet instead, which Linux 6.1 refuses for sockets with SO_REUSEPORT.
  */
 #ifndef HF_LBHOST_BPF_BOUND_H
 #define HF_LBHOST_BPF_BOUND_H
 
 #include "lbhost/bpf/maps.h"
 #include "lbhost/bpf/segment.h"
+#include "lbhost/bpf/socket.h"
 
 #define HF_AF_INET 2
 
 const volatile bool services_are_bound;
+const volatile bool tc_keeps_sockets;
 const volatile __u64 own_netns; /* the cookie of lbhost's network namespace */
 
 /* Where the service listens. */
@@ -78,6 +84,43 @@ HF_INLINE void hf_keep_socket(struct __sk_buff *skb, const struct hf_host_bound 
 	bpf_sk_release(sk);
 }
 
+HF_INLINE bool hf_has_connection(struct __sk_buff *skb, const struct hf_packet *p)
+{
+	struct bpf_sock *sk = hf_find_socket(skb, p, BPF_F_CURRENT_NETNS);
+	bool has;
+
+	if (!sk)
+		return false;
+	has = sk->state != BPF_TCP_LISTEN;
+	bpf_sk_release(sk);
+	return has;
+}
+
+HF_INLINE void hf_assign_socket(struct __sk_buff *skb, const struct hf_host_bound *key,
+				const struct hf_host_address *at)
+{
+	struct bpf_sock *sk = hf_find_listener(skb, key, at);
+
+	if (!sk)
+		return;
+	bpf_sk_assign(skb, sk, 0);
+	bpf_sk_release(sk);
+}
+
+/* Replaces the VIP in `p` with the address that its TCP service listens on, if the listening socket
+ * can't be found otherwise. Returns whether it did. */
+HF_INLINE bool hf_enter_bound_address(struct hf_packet *p)
+{
+	const struct hf_host_bound key = { hf_host_address(p->destination, p->family),
+					   p->destination_port, IPPROTO_TCP };
+	const struct hf_host_address *at;
+
+	if (!services_are_bound || tc_keeps_sockets || !(at = bpf_map_lookup_elem(&bound, &key)))
+		return false;
+	__builtin_memcpy(p->destination, at->word, sizeof(p->destination));
+	return true;
+}
+
 /* Finds the socket for a packet that has the service's port already. Not static, so that the
  * verifier checks it separately. */
 __attribute__((noinline)) int hf_prepare_socket(struct __sk_buff *skb)
@@ -95,11 +138,13 @@ __attribute__((noinline)) int hf_prepare_socket(struct __sk_buff *skb)
 	key.port = ports[1];
 	key.protocol = p.protocol;
 	asker.client = hf_host_address(p.source, p.family);
-	asker.port = ports[0];
-	asker.service = ports[1];
+	asker.port = p.source_port = ports[0];
+	asker.service = p.destination_port = ports[1];
 	at = bpf_map_lookup_elem(&bound, &key);
-	if (at)
+	if (at && tc_keeps_sockets)
 		hf_keep_socket(skb, &key, at);
+	else if (at && (p.protocol != IPPROTO_TCP || !hf_has_connection(skb, &p)))
+		hf_assign_socket(skb, &key, at);
 	if (at && p.protocol == IPPROTO_UDP)
 		bpf_map_update_elem(&askers, &asker, &key.vip, BPF_ANY);
 	else if (p.protocol == IPPROTO_UDP) /* perhaps to the service's own address */

@@ -13,6 +13,7 @@
 #ifndef HF_LBHOST_BPF_LAST_CHANCE_H
 #define HF_LBHOST_BPF_LAST_CHANCE_H
 
+#include "lbhost/bpf/bound.h"
 #include "lbhost/bpf/claim.h"
 #include "lbhost/bpf/ports.h"
 #include "lbhost/bpf/socket.h"
@@ -138,6 +139,8 @@ __attribute__((noinline)) int hf_look(struct xdp_md *ctx, const struct hf_tunnel
 	hf_note_flow(claim, &inner);
 	hf_enter_port(&inner);
 	seen = hf_see_anywhere(ctx, &inner);
+	if (seen == HF_SEEN_NOTHING && hf_enter_bound_address(&inner))
+		seen = hf_see(ctx, &inner, BPF_F_CURRENT_NETNS);
 	/* A reset ends the connection. */
 	return seen == HF_SEEN_CONNECTION && inner.tcp_flags & HF_TCP_RST ? HF_SEEN_BEGINNING
 									  : seen;

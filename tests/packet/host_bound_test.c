@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Services that listen on the loopback address alone answer for the VIP: port 8080 is theirs. The
- * sockets are real, and so is all that the kernel does. Only tc is not there: the program that it
- * runs gets the client's packets from this test, too. */
+ * sockets are real, and so is all that the kernel does. */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <netinet/in.h>
@@ -43,6 +42,15 @@ static void bind_service(const struct family *f, uint16_t protocol)
 			 0);
 }
 
+static int attach_filter(void)
+{
+	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = 1, .attach_point = BPF_TC_INGRESS);
+	LIBBPF_OPTS(bpf_tc_opts, filter,
+		    .prog_fd = bpf_program__fd(host_programs->progs.holdfast_ports));
+
+	return bpf_tc_hook_create(&hook) || bpf_tc_attach(&hook, &filter);
+}
+
 static int begin(void **state)
 {
 	host_maps_ports = true;
@@ -55,7 +63,8 @@ static int begin(void **state)
 		bind_service(&families[i], IPPROTO_TCP);
 		bind_service(&families[i], IPPROTO_UDP);
 	}
-	if (hf_bpffs_prepare(INSTANCE) || hf_bound_attach(INSTANCE, host_programs))
+	if (attach_filter() || hf_bpffs_prepare(INSTANCE) ||
+	    hf_bound_attach(INSTANCE, host_programs))
 		return -1;
 	return hf_bound_attach(INSTANCE, host_programs); /* as the next lbhost does */
 }
@@ -79,32 +88,9 @@ static int open_socket(const struct family *f, int type, const char *text, uint1
 
 	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &most, sizeof(most));
 	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one));
+	setsockopt(fd, SOL_SOCKET, SO_REUSEPORT, &one, sizeof(one));
 	assert_int_equal(bind(fd, (const struct sockaddr *)&at, sizeof(at)), 0);
 	return fd;
-}
-
-static uint16_t port_of(int fd)
-{
-	struct sockaddr_in6 at;
-	socklen_t length = sizeof(at);
-
-	assert_int_equal(getsockname(fd, (struct sockaddr *)&at, &length), 0);
-	return ntohs(at.sin6_port);
-}
-
-/* The packet of that client comes by. */
-static void pass_packet(const struct family *f, uint8_t protocol, uint16_t port, const char *to,
-			uint16_t to_port)
-{
-	struct frame frame;
-
-	frame_flow(&frame, protocol, f->vip, port, to, to_port, HF_TCP_SYN, 33);
-	host_run(bpf_program__fd(host_programs->progs.holdfast_ports), &frame);
-}
-
-static void client_sends(const struct family *f, uint8_t protocol, uint16_t port)
-{
-	pass_packet(f, protocol, port, f->vip, 80);
 }
 
 /* Returns 0 or the errno. */
@@ -130,8 +116,6 @@ static void connections_reach_it(void **state)
 		int fd;
 
 		assert_int_equal(listen(server, 8), 0);
-		assert_int_equal(try_connect(f, f->vip, 8080), ECONNREFUSED);
-		client_sends(f, IPPROTO_TCP, 1234);
 		assert_int_equal(try_connect(f, f->vip, 8080), 0);
 		fd = accept(server, NULL, NULL);
 		assert_true(fd >= 0);
@@ -151,7 +135,6 @@ static void other_ports_do_not(void **state)
 
 	(void)state;
 	assert_int_equal(listen(server, 8), 0);
-	client_sends(f, IPPROTO_TCP, 1234);
 	assert_int_equal(try_connect(f, f->vip, 8081), ECONNREFUSED);
 	assert_int_equal(try_connect(f, f->only, 8081), 0);
 	close(server);
@@ -182,9 +165,7 @@ static void datagrams_are_answered_from_where_they_went(void **state)
 		int server = open_socket(f, SOCK_DGRAM, f->only, 8080);
 		int client = open_socket(f, SOCK_DGRAM, f->vip, 0);
 
-		client_sends(f, IPPROTO_UDP, port_of(client));
 		is_answered_from(f, server, client, f->vip);
-		pass_packet(f, IPPROTO_UDP, port_of(client), f->only, 8080);
 		is_answered_from(f, server, client, f->only);
 		close(client);
 		close(server);
