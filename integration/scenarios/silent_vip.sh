@@ -40,7 +40,8 @@ visit &
 at_exit "kill $!"
 # Not that it was so before this load.
 is_busy() {
-    has lb1 services "any(.nodes[].services[] | select(.address == \"$vip\"); .busy_ms >= 20000 and .quiet_ms < 6000)"
+    has lb1 services "[.nodes[].services[] | select(.address == \"$vip\")] |
+        any(.busy_ms >= 20000 and .quiet_ms < 6000) and (map(3 * .begun_before - 2 * .ended_before) | add > 0)"
 }
 wait_for 60 "the VIP to be busy for a while" is_busy
 at_exit 'in_ns edge ip route del blackhole "$vip/32" metric 1 2>/dev/null'
