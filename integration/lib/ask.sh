@@ -17,8 +17,9 @@ ask() { # HOST VIEW [OPTION...]
 }
 # Where the answer has what VIEW is about.
 declare -A PART=([syncd]='.nodes[0].syncd // empty |' [lbbgp]='.nodes[0].lbbgp // empty |')
+# gojq starts in 2 ms, Debian 12's jq in 25, and tests that wait call it thousands of times.
 select_json() { # FILTER [JQ-OPTION...]: of standard input
-    jq -L "$TOP/integration/lib" "${@:2}" "include \"holdfast\"; $1"
+    gojq -L "$TOP/integration/lib" "${@:2}" "include \"holdfast\"; $1"
 }
 ask_for() { ask "$1" "$2" | select_json "${PART[$2]:-} $3" -r; } # HOST VIEW FILTER
 has() { # HOST VIEW FILTER
