@@ -20,6 +20,8 @@
 #include "lib/time.h"
 #include "tests/frame.h"
 
+#define COUNTED_BACKENDS 1024
+
 #define MUST(condition, ...)                                                         \
 	do {                                                                         \
 		if (!(condition)) {                                                  \
@@ -238,6 +240,16 @@ static void zero_array(const struct bpf_map *map)
 	free(zeros);
 }
 
+static void zero_mapped(const struct bpf_map *map)
+{
+	size_t size = (size_t)bpf_map__max_entries(map) * bpf_map__value_size(map);
+	void *all = mmap(NULL, size, PROT_WRITE, MAP_SHARED, bpf_map__fd(map), 0);
+
+	MUST(all != MAP_FAILED, "map %s", bpf_map__name(map));
+	memset(all, 0, size);
+	munmap(all, size);
+}
+
 static void empty_hash(const struct bpf_map *map)
 {
 	uint64_t key[4];
@@ -280,7 +292,7 @@ static void empty_maps(struct lb_bpf *bpf)
 		switch (bpf_map__type(map)) {
 		case BPF_MAP_TYPE_ARRAY:
 			if (!bpf_map__is_internal(map))
-				zero_array(map);
+				zero_mapped(map);
 			break;
 		case BPF_MAP_TYPE_PERCPU_ARRAY:
 			zero_array(map);
@@ -299,6 +311,18 @@ static void empty_maps(struct lb_bpf *bpf)
 			break;
 		}
 	}
+}
+
+/* Most of a test's time would go into making and emptying maps, one entry after the other. */
+static void make_maps_handy(struct lb_bpf *bpf)
+{
+	struct bpf_map *map;
+
+	bpf_object__for_each_map (map, bpf->obj)
+		if (bpf_map__type(map) == BPF_MAP_TYPE_ARRAY)
+			bpf_map__set_map_flags(map, bpf_map__map_flags(map) | BPF_F_MMAPABLE);
+	bpf_map__set_max_entries(bpf->maps.backend_traffic, COUNTED_BACKENDS);
+	bpf_map__set_max_entries(bpf->maps.connections, COUNTED_BACKENDS);
 }
 
 /* The verifier takes seconds: what it has passed is kept for the process's next harness. */
@@ -328,6 +352,7 @@ static struct lb_bpf *load(uint32_t buckets)
 	hf_aes_fill(&bpf->rodata->aes_encrypt, &bpf->rodata->aes_decrypt);
 	bpf_map__set_max_entries(bpf->maps.flows, buckets);
 	bpf_map__set_max_entries(bpf->maps.marks, buckets);
+	make_maps_handy(bpf);
 	MUST(lb_bpf__load(bpf) == 0, "load the BPF object (as root?)");
 	bpf->bss->time_of_day = hf_time_of_day();
 	return bpf;
@@ -395,7 +420,7 @@ void harness_set_mtu(struct harness *h, uint16_t mtu)
 
 void harness_forgive(struct harness *h)
 {
-	zero_array(h->bpf->maps.limits);
+	zero_mapped(h->bpf->maps.limits);
 	zero_array(h->bpf->maps.second_chances);
 	empty_ring(h->bpf->maps.questions);
 }
@@ -430,13 +455,18 @@ void harness_set_cluster(struct harness *h, struct hf_cluster *cluster)
 void harness_set_slots(struct harness *h, uint16_t choice, uint16_t previous)
 {
 	const struct hf_slot slot = { .backend = choice, .previous = previous };
+	const uint32_t size = h->config->pools[0].table_size;
+	struct hf_slot *slots;
 	__u32 zero = 0, table;
 	int fd;
 
 	MUST(bpf_map_lookup_elem(bpf_map__fd(h->bpf->maps.pools), &zero, &table) == 0, "pool");
 	fd = bpf_map_get_fd_by_id(table);
-	for (__u32 i = 0; i < h->config->pools[0].table_size; i++)
-		MUST(bpf_map_update_elem(fd, &i, &slot, 0) == 0, "fill the slots");
+	slots = mmap(NULL, size * sizeof(slot), PROT_WRITE, MAP_SHARED, fd, 0);
+	MUST(slots != MAP_FAILED, "map the slots");
+	for (uint32_t i = 0; i < size; i++)
+		slots[i] = slot;
+	munmap(slots, size * sizeof(slot));
 	close(fd);
 	harness_end_turn(h);
 }
