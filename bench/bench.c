@@ -20,40 +20,87 @@
 #include "floor.skel.h"
 #include "lbnode/plan/tables.h"
 
+#define TOO_NOISY "; the machine was too noisy"
+
 static const char *doubt(const struct spread *s)
 {
-	return is_vague(s) ? "; the machine was too noisy" : "";
+	return is_vague(s) ? TOO_NOISY : "";
+}
+
+/* The same work beside each case, which shows how fast the machine is at that time. */
+static struct bench gauge;
+static double best_of_gauge;
+
+/* How many times as much the kernel's tables cost above the floor, for as many TCP flows over IPv4.
+ * They get rounds of their own, since they push the program's tables out of the caches. 0: they
+ * have no such case. */
+static double compare_with_lru(struct bench *b, const struct floor_bpf *floor)
+{
+	static struct contender turns[3];
+	struct bench_case like = *gauge.of;
+	struct bench lru;
+
+	like.kind = b->of->kind == NEW ? LRU_NEW : LRU_HIT;
+	like.flows = b->of->flows;
+	if ((b->of->kind != HIT && b->of->kind != NEW) || b->of->quic_id ||
+	    !bench_open(&lru, &like, floor))
+		return 0;
+	turns[0] = (struct contender){ .run = run_wrapped, .context = &b->baseline };
+	turns[1] = (struct contender){ .run = bench_run, .context = b };
+	turns[2] = (struct contender){ .run = bench_run, .context = &lru };
+	take_turns(turns, 3, 0, 1);
+	bench_close(&lru);
+	return ratio_above(&turns[2], &turns[1], &turns[0]).middle;
+}
+
+struct result {
+	double base, ns, lru_ratio;
+	struct spread above;
+	bool is_noisy;
+};
+
+static void print_case(const struct bench_case *c, const struct result *r, bool json,
+		       const char *comma)
+{
+	if (json) {
+		printf("%s\n    {\"name\": \"%s\", \"ns\": %.1f, \"ns_above\": %.1f, "
+		       "\"ns_above_low\": %.1f, \"lru_ratio\": %.2f, \"noisy\": %s}",
+		       comma, c->name, r->ns, r->above.middle, r->above.low, r->lru_ratio,
+		       r->is_noisy ? "true" : "false");
+		return;
+	}
+	printf("%-29s %6.0f ns  %+6.1f (%+.1f) above the %s's %.0f", c->name, r->ns,
+	       r->above.middle, r->above.low, c->kind == PASSED ? "empty program" : "floor",
+	       r->base);
+	if (r->lru_ratio)
+		printf("; lru %.1f times that", r->lru_ratio);
+	puts(r->is_noisy ? TOO_NOISY : "");
+	fflush(stdout);
 }
 
 static void run_case(const struct bench_case *c, const struct floor_bpf *floor, bool json,
 		     const char *comma)
 {
-	static struct contender contenders[2];
-	struct spread above;
+	static struct contender turns[3];
+	struct result r;
 	struct bench b;
-	double base, ns;
 
-	if (!bench_open(&b, c, floor)) {
+	if (!bench_open(&b, c, floor) ||
+	    (!gauge.lru && !bench_open(&gauge, bench_find("lru_tcp4_hit_1"), floor))) {
 		fprintf(stderr, "bench: %s: no memory for the kernel's table\n", c->name);
 		return;
 	}
-	contenders[0] = (struct contender){ .run = run_wrapped, .context = &b.baseline };
-	contenders[1] = (struct contender){ .run = bench_run, .context = &b };
-	take_turns(contenders, 2, 0, 1);
+	turns[0] = (struct contender){ .run = run_wrapped, .context = &b.baseline };
+	turns[1] = (struct contender){ .run = bench_run, .context = &b };
+	turns[2] = (struct contender){ .run = bench_run, .context = &gauge };
+	take_turns(turns, 3, 0, 1);
+	r.base = cost_of(&turns[0]).middle;
+	r.ns = cost_of(&turns[1]).middle;
+	r.above = cost_above(&turns[1], &turns[0]);
+	r.is_noisy = was_slowed(&turns[2], &best_of_gauge) || is_vague(&r.above);
+	r.lru_ratio = compare_with_lru(&b, floor);
 	bench_close(&b);
-	base = cost_of(&contenders[0]).middle;
-	ns = cost_of(&contenders[1]).middle;
-	above = cost_above(&contenders[1], &contenders[0]);
-	if (json)
-		printf("%s\n    {\"name\": \"%s\", \"ns\": %.1f, \"ns_above\": %.1f, "
-		       "\"ns_above_low\": %.1f, \"noisy\": %s}",
-		       comma, c->name, ns, above.middle, above.low,
-		       is_vague(&above) ? "true" : "false");
-	else
-		printf("%-29s %6.0f ns  %+6.1f (%+.1f) above the %s's %.0f%s\n", c->name, ns,
-		       above.middle, above.low, c->kind == PASSED ? "empty program" : "floor", base,
-		       doubt(&above));
-	fflush(stdout);
+	print_case(c, &r, json, comma);
 }
 
 static void run_steps(const struct floor_bpf *floor, bool json)

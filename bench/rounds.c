@@ -92,6 +92,14 @@ struct spread ratio_above(const struct contender *a, const struct contender *b,
 	return spread_of(ratio, GROUPS);
 }
 
+bool was_slowed(const struct contender *gauge, double *best)
+{
+	for (size_t i = 0; i < ROUNDS; i++)
+		if (!*best || gauge->ns[i] < *best)
+			*best = gauge->ns[i];
+	return cost_of(gauge).middle > 1.25 * *best;
+}
+
 bool is_vague(const struct spread *s)
 {
 	return s->high - s->low > s->middle / 4;

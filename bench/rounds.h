@@ -38,6 +38,11 @@ struct spread ratio_of(const struct contender *a, const struct contender *b);
 struct spread ratio_above(const struct contender *a, const struct contender *b,
 			  const struct contender *base);
 
+/* Whether the machine was slower in most rounds than it can be. Then all differences are too large,
+ * however close together they are. `gauge` must be the same work in all calls; *best is the least
+ * that it has cost, at first 0. */
+bool was_slowed(const struct contender *gauge, double *best);
+
 /* Too wide to tell one build from another: the machine was too noisy. */
 bool is_vague(const struct spread *s);
 

@@ -50,6 +50,8 @@ target_sources(host_doctor_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/filters.c
 hf_test(unit options_file holdfast)
 target_sources(options_file_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/options_file.c)
 hf_test(unit preflight holdfast_bpf)
+hf_test(unit rounds)
+target_sources(rounds_test PRIVATE ${PROJECT_SOURCE_DIR}/bench/rounds.c)
 hf_test(unit repairs holdfast)
 hf_test(unit quic_lb holdfast)
 hf_test(unit mptcp holdfast)
