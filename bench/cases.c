@@ -237,6 +237,7 @@ static int open_holdfast(struct bench *b)
 	harness_open(&b->harness,
 		     strcmp(c->destination, IN_PREFIX4) ? bench_configuration : with_prefix,
 		     hf_flow_buckets(c->flows));
+	b->harness.bpf->bss->macs[0] = hf_mac(b->frame.bytes); /* as on a real node */
 	if (c->kind == STRANGE)
 		join_cluster(&b->harness);
 	if (c->kind == QUOTED)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only
 /*
- * The hot path of lbnode/bpf/lb.bpf.c as far as `steps` says, and then the floor's work. With no
+ * The hot path of lbnode/bpf/hot.h as far as `steps` says, and then the floor's work. With no
  * step it is the floor, and what comes behind the last one is left to the whole program.
  */
 #include "bench/bpf/push.h"
@@ -11,20 +11,21 @@ const volatile __u32 steps; /* a constant to the verifier, which takes the rest 
 HF_INLINE bool take_steps(const struct hf_packet *p)
 {
 	const struct hf_flow f = { .packet = p };
-	const struct hf_recent_flow *r = hf_recent_place(p);
+	struct hf_recent_flows *all = hf_recent_flows();
+	const struct hf_recent_flow *r = all ? hf_recent_place(all, p) : NULL;
 
 	if (!r || !hf_is_recent(r, p))
 		return false;
 	sink = r->digest;
 	if (steps == 1)
 		return true;
-	if (!hf_recent_holds(r, p))
+	if (!hf_recent_holds(r))
 		return false;
 	sink = r->pin;
 	if (steps == 2)
 		return true;
 	hf_account_to(&service_traffic, r->service, &f);
-	hf_account_to(&backend_traffic, hf_pin_backend(r->pin), &f);
+	hf_account_to(&backend_traffic, r->backend, &f);
 	return true;
 }
 

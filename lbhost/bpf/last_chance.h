@@ -276,7 +276,6 @@ HF_INLINE bool hf_write_headers(void *start, void *end, const struct hf_tunnel_a
 	const __u32 words = o->asks ? HF_ASKING_WORDS : 0, length = at->end - at->inner;
 	const __u32 payload = HF_GUE_BYTES + words * 4 + length;
 	struct hf_outer outer = {
-		.sum = hf_tunnel_sum(o->to.address[0]),
 		.flow_label = bpf_ntohs(o->source_port),
 		.protocol = IPPROTO_UDP,
 		.tos = at->tos,

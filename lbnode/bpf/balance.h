@@ -32,15 +32,18 @@ HF_INLINE struct hf_outcome hf_refuse(const struct hf_service_table *table,
 	return hf_is_vip(table, p->destination, p->family) ? hf_drop(why) : hf_pass();
 }
 
-HF_INLINE void hf_account_to(void *map, __u32 id, const struct hf_flow *f)
+HF_INLINE void hf_account(struct hf_traffic *t, __u16 length, bool is_new)
 {
-	struct hf_traffic *t = bpf_map_lookup_elem(map, &id);
-
 	if (!t)
 		return;
 	t->packets++;
-	t->bytes += f->packet->length;
-	t->flows += f->is_new;
+	t->bytes += length;
+	t->flows += is_new;
+}
+
+HF_INLINE void hf_account_to(void *map, __u32 id, const struct hf_flow *f)
+{
+	hf_account(bpf_map_lookup_elem(map, &id), f->packet->length, f->is_new);
 }
 
 /* Finds the flow's backend, once its service and digest are known, and counts the packet. Returns

@@ -20,7 +20,6 @@ struct hf_flow {
 	const struct hf_service_table *table;
 	const struct hf_service *service;
 	__u64 digest;
-	__u64 kept; /* the flow's pin if the packet left it unchanged, else 0 */
 	__u16 backend_id;
 	bool is_new;
 	struct hf_outcome instead; /* what happens to the packet if it does not go to a backend */
@@ -319,6 +318,18 @@ HF_INLINE bool hf_may_join(const struct hf_flow *f)
 	return hf_starts_flow(f->packet) && f->service->has_names;
 }
 
+/* A new flow needs its slot and both of its buckets. This fetches them at the same time. */
+HF_INLINE void hf_prepare_new_flow(const struct hf_flow *f)
+{
+	const struct hf_slot *slot = hf_find_slot(f->service, hf_chooser(f->digest));
+	__u32 home = hf_home_bucket(f->digest, bucket_count);
+
+	if (slot)
+		*(const volatile __u16 *)&slot->backend;
+	hf_bucket_touch(hf_flows(), home);
+	hf_bucket_touch(hf_flows(), hf_away_bucket(home, f->digest >> 8));
+}
+
 /* Returns the packet's backend, and stores its id in f->backend_id. NULL: there is none, and
  * f->instead may say what happens to the packet. A flow whose pin is a guess counts as unknown. */
 HF_INLINE struct hf_backend *hf_flow_backend(struct hf_flow *f)
@@ -328,9 +339,10 @@ HF_INLINE struct hf_backend *hf_flow_backend(struct hf_flow *f)
 	__u64 pin = 0, next, *cell = NULL;
 
 	f->is_new = false;
-	f->kept = 0;
 	f->backend_id = HF_NO_BACKEND;
 	f->instead = hf_go_on();
+	if (hf_starts_flow(p))
+		hf_prepare_new_flow(f);
 	if (HF_LIKELY(!f->service->is_stateless))
 		cell = hf_flow_find(hf_flows(), f->digest, &pin);
 	if (HF_LIKELY(cell)) {
@@ -344,10 +356,8 @@ HF_INLINE struct hf_backend *hf_flow_backend(struct hf_flow *f)
 		    !hf_may_begin_again(p, pin,
 					hf_find_standing(f->service, backend, f->backend_id))) {
 			next = hf_pin_after(pin, p->tcp_flags);
-			if (HF_LIKELY(next == pin)) {
-				f->kept = pin;
+			if (HF_LIKELY(next == pin))
 				return backend;
-			}
 			/* An MPTCP connection's first packets have its keys. For QUIC, the
 			 * connection ID is compared with the pin now and then. */
 			if (f->service->has_names) {

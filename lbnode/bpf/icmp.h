@@ -63,10 +63,8 @@ HF_INLINE struct hf_outcome hf_answer_echo(struct xdp_md *ctx, const struct hf_p
 
 HF_INLINE bool hf_is_about_its_receiver(const struct hf_packet *p, const struct hf_packet *flow)
 {
-	for (int i = 0; i < 4; i++)
-		if (p->destination[i] != flow->destination[i])
-			return false;
-	return true;
+	return hf_pair(p->destination) == hf_pair(flow->destination) &&
+	       hf_pair(p->destination + 2) == hf_pair(flow->destination + 2);
 }
 
 /* Sends an error about the flow `f` to its backend. `flow`: a packet of that flow from the
@@ -77,8 +75,7 @@ HF_INLINE struct hf_outcome hf_forward_error(struct xdp_md *ctx, struct hf_seen 
 	const struct hf_packet *p = f->packet;
 	const struct hf_backend *backend = hf_flow_backend_of_others(f, flow);
 
-	if (hf_limit(p->source, p->family, HF_LIMITED_ERRORS) ||
-	    hf_limit_errors_about(backend ? f->digest : 0))
+	if (hf_limit_errors_about(backend ? f->digest : 0))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
 	if (hf_fate(f->instead) == HF_IS_UNKNOWN) {
 		hf_note_flow(s, f, flow, HF_MET_ICMP);
@@ -92,15 +89,17 @@ HF_INLINE struct hf_outcome hf_forward_error(struct xdp_md *ctx, struct hf_seen 
 	return hf_tell_nobody(hf_forward(ctx, p, backend, f->digest));
 }
 
+/* `family`: the packet's, as a constant, so that IPv4 addresses take one register. */
 HF_INLINE struct hf_outcome hf_take_error(struct xdp_md *ctx, struct hf_seen *s,
-					  const struct hf_service_table *table)
+					  const struct hf_service_table *table, __u8 family)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_flow f = { .packet = &s->packet, .table = table };
 	struct hf_packet flow = { .family = 0 };
-	enum hf_parsed parsed = hf_parse_quoted(f.packet, data, end, &flow);
+	struct hf_packet error = s->packet;
 
-	if (!hf_has_flow(parsed))
+	error.family = family;
+	if (!hf_has_flow(hf_parse_quoted(&error, data, end, &flow)))
 		return hf_refuse(table, f.packet, HF_COUNT_DROP_ICMP);
 	hf_turn_round(&flow);
 	f.service = hf_service_find(table, &flow);
@@ -108,9 +107,13 @@ HF_INLINE struct hf_outcome hf_take_error(struct xdp_md *ctx, struct hf_seen *s,
 		return hf_pass();
 	if (!hf_is_about_its_receiver(f.packet, &flow))
 		return hf_refuse(table, f.packet, HF_COUNT_DROP_ICMP);
-	if (!hf_source_is_sound(table, f.packet->source, f.packet->family))
+	if (!hf_source_is_sound(table, f.packet->source, family))
 		return hf_drop(HF_COUNT_DROP_SOURCE);
-	f.digest = hf_flow_digest(&flow);
+	f.digest = hf_recent_digest(&flow); /* each packet of a window causes an error */
+	/* The pin is fetched while the source's rate is checked. */
+	hf_bucket_touch(hf_flows(), hf_home_bucket(f.digest, bucket_count));
+	if (hf_limit(f.packet->source, family, HF_LIMITED_ERRORS))
+		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
 	return hf_forward_error(ctx, s, &f, &flow);
 }
 
@@ -128,7 +131,8 @@ HF_INLINE struct hf_outcome hf_take_icmp(struct xdp_md *ctx, struct hf_seen *s,
 	case HF_ICMP_IS_ECHO:
 		return hf_answer_echo(ctx, p, table, icmp);
 	case HF_ICMP_IS_ERROR:
-		return hf_take_error(ctx, s, table);
+		return p->family == 4 ? hf_take_error(ctx, s, table, 4)
+				      : hf_take_error(ctx, s, table, 6);
 	default:
 		return hf_pass();
 	}

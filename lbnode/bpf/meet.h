@@ -43,6 +43,32 @@ HF_INLINE void hf_note_flow(struct hf_seen *s, const struct hf_flow *f,
 	s->has_waited = false;
 }
 
+/* Which program takes over a packet of an unknown flow: one that reads the name of its backend, if
+ * its service has such names, or else the one that asks other nodes. */
+HF_INLINE enum hf_fate hf_choose_reader(const struct hf_flow *f)
+{
+	bool has_pin = f->backend_id != HF_NO_BACKEND;
+	const struct hf_cookie_format *format;
+	__u32 pool = f->service->pool;
+
+	if (f->service->has_names && f->packet->protocol == IPPROTO_UDP)
+		return HF_IS_NAMED;
+	if (f->service->has_names && (has_pin || hf_starts_flow(f->packet)))
+		return HF_IS_SUBFLOW;
+	if (has_pin || f->packet->protocol != IPPROTO_TCP)
+		return HF_IS_UNKNOWN;
+	format = bpf_map_lookup_elem(&cookie_formats, &pool);
+	return format && format->bits ? HF_HAS_COOKIE : HF_IS_UNKNOWN;
+}
+
+/* Hands over the packet in `s`, whose flow `f` is unknown. */
+HF_INLINE struct hf_outcome hf_leave_unknown(struct hf_seen *s, const struct hf_flow *f)
+{
+	hf_note_flow(s, f, &s->packet, HF_MET_FLOW);
+	s->may_have_pin = f->backend_id != HF_NO_BACKEND;
+	return hf_hand_over(hf_choose_reader(f));
+}
+
 /* Finds the flow that the packet belongs to, by its addresses, protocol and ports, if it has any.
  * False: it is for no service. */
 HF_INLINE bool hf_find_flow(struct hf_seen *s, const struct hf_service_table *table,

@@ -16,8 +16,7 @@ enum hf_fate {
 	HF_ENDS,    /* forwarded, answered, passed to the kernel or dropped */
 
 	/* Another program takes it over: they are tail-called by these numbers. */
-	HF_IS_UNCOMMON, /* not a whole TCP or UDP packet */
-	HF_IS_READ,	/* part of a flow, but in several buffers, or of a protocol without ports */
+	HF_IS_NOT_HOT, /* the hot path has left it to the general one */
 	HF_IS_FRAGMENT,
 	HF_IS_TUNNEL, /* UDP to the tunnels' port */
 	HF_IS_CLAIM,  /* from a backend */
@@ -51,12 +50,6 @@ _Static_assert(HF_COUNTER_END <= 1 << 8 && HF_FATES <= 1 << 4, "they fit their b
 HF_INLINE enum hf_fate hf_fate(struct hf_outcome o)
 {
 	return o.word >> 12 & 15;
-}
-
-/* Whether a program for packets of unknown flows takes it over. */
-HF_INLINE bool hf_is_unknown_flow(struct hf_outcome o)
-{
-	return hf_fate(o) >= HF_IS_UNKNOWN && hf_fate(o) <= HF_HAS_COOKIE;
 }
 
 HF_INLINE struct hf_outcome hf_go_on(void)

@@ -53,12 +53,11 @@ HF_INLINE __u32 hf_outer_length(__u8 encapsulation)
 
 /* The flow's entropy fills the free bits of the source address. */
 HF_INLINE void hf_write_ipv4_to(struct iphdr *ip, const struct hf_backend *backend,
-				const struct hf_inner *in, __u8 protocol, __u16 length)
+				const struct hf_inner *in, __u8 protocol, __u32 length)
 {
 	const struct hf_outer o = {
 		.source = { backend->source[0] | (in->entropy & backend->entropy) },
 		.destination = { backend->address[0] },
-		.sum = backend->checksum,
 		.protocol = protocol,
 		.tos = in->tos,
 	};

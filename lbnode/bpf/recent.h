@@ -1,21 +1,24 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * A cache of the flows that this CPU has just seen. Packets of a flow arrive in trains, and what
- * takes longest to find out is the same for all of them: the digest, which depends only on the flow
- * and the flow key, and then the service and the backend. The cache is per CPU, so nobody can read
- * a half-written entry.
+ * takes longest to find out is the same for all of them: the digest, the service and the backend.
+ * The cache is per CPU, so nobody can read a half-written entry.
  *
- * A decision is valid for the next packet if that is not a SYN, FIN or RST, and
+ * This is all that a decision depends on, and how a change is noticed:
  *
- *  - the flow's pin is still the same word: it holds the backend, the flow's state, and whether the
- *    agent waits for a packet to renew it;
- *  - the agent has changed nothing since then. Only the agent writes services, backends and their
- *    states, and it raises `epoch` at the end of each turn of its loop, whatever it has done.
+ *	addresses, ports, protocol	compared
+ *	SYN, FIN, RST			such packets are always decided again
+ *	the flow's pin			compared, since other CPUs change pins as well
+ *	services, slots, and the	only the agent writes them, and it raises `epoch` at the
+ *	states and next hops of		end of each turn of its loop, whatever it has done
+ *	backends
+ *
+ * Addresses, VLAN tags and the MTU are not remembered, but read for each packet.
  */
 #ifndef HF_LBNODE_BPF_RECENT_H
 #define HF_LBNODE_BPF_RECENT_H
 
-#include "lbnode/bpf/flow.h"
+#include "lbnode/bpf/maps.h"
 #include "lib/packet/digest.h"
 
 HF_INLINE __u64 hf_flow_digest(const struct hf_packet *p)
@@ -23,48 +26,72 @@ HF_INLINE __u64 hf_flow_digest(const struct hf_packet *p)
 	return hf_digest(p, (struct hf_key){ flow_key.k0, flow_key.k1 });
 }
 
-HF_INLINE __u64 hf_recent_rest(const struct hf_packet *p)
+/* This CPU's cache. It is never NULL, but the verifier requires the check. */
+HF_INLINE struct hf_recent_flows *hf_recent_flows(void)
 {
-	return (__u64)p->family << 40 | (__u64)p->protocol << 32 |
-	       (__u64)p->destination_port << 16 | p->source_port;
-}
-
-/* The cache entry for the packet's flow. It is never NULL, but the verifier requires the check. */
-HF_INLINE struct hf_recent_flow *hf_recent_place(const struct hf_packet *p)
-{
-	__u64 mix = hf_pair(p->source) ^ hf_pair(p->source + 2) ^ hf_recent_rest(p);
 	__u32 zero = 0;
-	struct hf_recent_flows *all = bpf_map_lookup_elem(&recent, &zero);
 
-	return all ? &all->flow[mix & (HF_RECENT_FLOWS - 1)] : NULL;
+	return bpf_map_lookup_elem(&recent, &zero);
 }
 
-/* Whether the entry belongs to the packet's flow. Without branches, since the verifier would follow
- * each of them. */
+/* The entry for the packet's flow. The factor spreads consecutive ports and addresses evenly,
+ * although they are in network order. */
+HF_INLINE struct hf_recent_flow *hf_recent_place(struct hf_recent_flows *all,
+						 const struct hf_packet *p)
+{
+	__u32 mix = (p->family == 4 ? p->source[0] : hf_pair(p->source + 2) >> 32) + p->ports;
+
+	return &all->flow[(mix * 0x75485479U >> 16) * HF_RECENT_FLOWS >> 16];
+}
+
+/* Whether the entry belongs to the packet's flow. */
 HF_INLINE bool hf_is_recent(const struct hf_recent_flow *r, const struct hf_packet *p)
 {
-	__u64 differs = r->source ^ hf_pair(p->source);
-
-	differs |= r->source_high ^ hf_pair(p->source + 2);
-	differs |= r->destination ^ hf_pair(p->destination);
-	differs |= r->destination_high ^ hf_pair(p->destination + 2);
-	differs |= r->rest ^ hf_recent_rest(p);
-	return !differs;
+	return r->ports == p->ports && r->source[0] == hf_pair(p->source) &&
+	       r->destination[0] == hf_pair(p->destination) && r->protocol == p->protocol &&
+	       r->family == p->family &&
+	       (p->family == 4 || (r->source[1] == hf_pair(p->source + 2) &&
+				   r->destination[1] == hf_pair(p->destination + 2)));
 }
 
-/* The digest of the packet's flow. If the entry belonged to another flow, this one takes it
- * over. */
-HF_INLINE __u64 hf_recent_digest(struct hf_recent_flow *r, const struct hf_packet *p)
+/* Gives the entry to the packet's flow. Its digest and decision are left to the caller. */
+HF_INLINE void hf_recent_take(struct hf_recent_flow *r, const struct hf_packet *p)
 {
-	if (hf_is_recent(r, p))
-		return r->digest;
-	r->source = hf_pair(p->source);
-	r->source_high = hf_pair(p->source + 2);
-	r->destination = hf_pair(p->destination);
-	r->destination_high = hf_pair(p->destination + 2);
-	r->rest = hf_recent_rest(p);
-	r->digest = hf_flow_digest(p);
-	r->pin = 0;
+	r->source[0] = hf_pair(p->source);
+	r->source[1] = hf_pair(p->source + 2);
+	r->destination[0] = hf_pair(p->destination);
+	r->destination[1] = hf_pair(p->destination + 2);
+	r->ports = p->ports;
+	r->protocol = p->protocol;
+	r->family = p->family;
+}
+
+/* The entry's flow. `family` is the entry's, as a constant. */
+HF_INLINE struct hf_packet hf_recent_packet(const struct hf_recent_flow *r, __u8 family)
+{
+	struct hf_packet p = { .ports = r->ports, .protocol = r->protocol, .family = family };
+
+	hf_set_pair(p.source, r->source[0]);
+	hf_set_pair(p.source + 2, family == 4 ? 0 : r->source[1]);
+	hf_set_pair(p.destination, r->destination[0]);
+	hf_set_pair(p.destination + 2, family == 4 ? 0 : r->destination[1]);
+	return p;
+}
+
+/* The digest of the packet's flow, which is remembered for its next packet. */
+HF_INLINE __u64 hf_recent_digest(const struct hf_packet *p)
+{
+	struct hf_recent_flows *all = hf_recent_flows();
+	struct hf_recent_flow *r;
+
+	if (!all)
+		return 0;
+	r = hf_recent_place(all, p);
+	if (!hf_is_recent(r, p)) {
+		hf_recent_take(r, p);
+		r->epoch = 0;
+		r->digest = hf_flow_digest(p);
+	}
 	return r->digest;
 }
 
@@ -74,26 +101,15 @@ HF_INLINE __u32 hf_epoch(void)
 	return *(volatile __u32 *)&epoch;
 }
 
-/* Whether the packet goes where the flow's last one went. */
-HF_INLINE bool hf_recent_holds(const struct hf_recent_flow *r, const struct hf_packet *p)
+/* Whether the entry's decision is still valid. */
+HF_INLINE bool hf_recent_holds(const struct hf_recent_flow *r)
 {
 	struct hf_bucket *bucket;
 
-	if (r->epoch != hf_epoch() || p->tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST))
+	if (r->epoch != hf_epoch())
 		return false;
-	bucket = hf_flow_bucket(hf_flows(), hf_home_bucket(r->digest, bucket_count));
-	return bucket && hf_pin_read(hf_preferred_cell(bucket, hf_pin_tag(r->pin))) == r->pin;
-}
-
-/* Remembers where a packet went, if it left the flow's pin unchanged. `goes_on` is kept in memory,
- * so that the verifier does not follow both of its values. */
-HF_INLINE void hf_recent_went(struct hf_recent_flow *r, const struct hf_flow *f, __u32 epoch)
-{
-	r->goes_on = f->kept && f->kept == r->pin;
-	r->pin = f->kept;
-	r->epoch = f->kept ? epoch : 0;
-	r->service = f->service->id;
-	r->encapsulation = HF_ENCAP_NONE;
+	bucket = bpf_map_lookup_elem(&flows, &r->bucket);
+	return !bucket || hf_pin_read(hf_cell_at(bucket, r->place)) == r->pin;
 }
 
 #endif

@@ -61,10 +61,11 @@ HF_INLINE const struct hf_service *hf_service_on_port(const struct hf_service_ta
 	for (int i = 0; i < HF_SERVICE_PROBES; i++) {
 		const struct hf_service *s = &table->cell[(at + i) & (HF_SERVICE_CELLS - 1)];
 
-		if (!s->look)
-			return NULL;
+		HF_OPAQUE(s); /* or the compiler computes it again for each field */
 		if (HF_LIKELY(s->ports == ports && hf_service_is(s, w)))
 			return s;
+		if (!s->look)
+			return NULL;
 	}
 	return NULL;
 }
@@ -216,7 +217,8 @@ HF_INLINE bool hf_may_be_vip(const struct hf_service_table *table, const struct 
 
 HF_INLINE bool hf_is_vip(const struct hf_service_table *table, const __u32 address[4], __u8 family)
 {
-	const struct hf_wanted w = { hf_pair(address), hf_pair(address + 2), 0, 0, family };
+	const struct hf_wanted w = { hf_pair(address), family == 4 ? 0 : hf_pair(address + 2), 0, 0,
+				     family };
 
 	return (hf_may_be_vip(table, &w) && hf_service_on_port(table, &w)) ||
 	       (table->look[0].family && hf_service_anyhow(table, address, family, 0, 0));

@@ -19,7 +19,7 @@ HF_INLINE bool hf_is_for_this_node(const struct xdp_md *ctx)
 		hf_bytes_at((void *)(long)ctx->data, ETH_ALEN, (void *)(long)ctx->data_end);
 	__u64 mac = frame ? hf_mac(frame) : 1;
 
-	if (mac == macs[0])
+	if (HF_LIKELY(mac == macs[0]))
 		return true;
 	if (mac & 1) /* the group bit of the first byte: multicast or broadcast */
 		return false;

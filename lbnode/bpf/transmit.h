@@ -56,6 +56,33 @@ HF_INLINE __u32 hf_l2_length_to(const struct hf_nexthop *nexthop)
 	return length + nexthop->vlan_tags * sizeof(struct hf_vlan_header);
 }
 
+/* Makes room for `outer` bytes and the next hop's Ethernet header, in place of the `l2_length`
+ * bytes in front of the packet. False: the kernel has no room, and the frame is unchanged. */
+HF_INLINE bool hf_make_room(struct xdp_md *ctx, __u32 l2_length, const struct hf_nexthop *nexthop,
+			    __u32 outer)
+{
+	return HF_LIKELY(!bpf_xdp_adjust_head(ctx, l2_length - hf_l2_length_to(nexthop) - outer));
+}
+
+/* Fills that room. It never fails, but the verifier requires the checks. */
+HF_INLINE bool hf_write_tunnel(struct xdp_md *ctx, const struct hf_inner *in,
+			       const struct hf_backend *backend, const struct hf_nexthop *nexthop,
+			       __u8 encapsulation, const struct hf_option *option)
+{
+	__u32 header = hf_outer_length(encapsulation), outer = header + in->option_words * 4;
+	void *data, *end, *out;
+
+	end = (void *)(long)ctx->data_end;
+	data = hf_bytes_at((void *)(long)ctx->data, HF_L2_LENGTH_MAX, end);
+	if (!data)
+		return false;
+	out = hf_write_ethernet(data, nexthop,
+				hf_is_over_ipv4(encapsulation) ? bpf_htons(ETH_P_IP)
+							       : bpf_htons(ETH_P_IPV6));
+	return hf_write_outer(out, end, backend, encapsulation, in, outer) &&
+	       hf_write_option(out + header, end, option, in->option_words);
+}
+
 /* Sends the packet through the tunnel to a backend or node. If this returns HF_IS_TOO_BIG, the
  * packet is unchanged. `encapsulation`: the backend's, or GUE over the same family. `option` is
  * read only if in->option_words is not 0. */
@@ -63,27 +90,15 @@ HF_INLINE struct hf_outcome hf_transmit(struct xdp_md *ctx, const struct hf_inne
 					const struct hf_backend *backend, __u8 encapsulation,
 					const struct hf_option *option)
 {
-	__u32 key = backend->nexthop, header = hf_outer_length(encapsulation);
-	__u32 outer = header + in->option_words * 4;
+	__u32 key = backend->nexthop, outer = hf_outer_length(encapsulation) + in->option_words * 4;
 	const struct hf_nexthop *nexthop = bpf_map_lookup_elem(&nexthops, &key);
-	void *data, *end, *out;
-	bool over_ipv4 = hf_is_over_ipv4(encapsulation);
 
 	if (!nexthop || !nexthop->ifindex)
 		return hf_drop(HF_COUNT_DROP_NO_NEXTHOP);
 	if (in->length + outer > nexthop->mtu)
 		return hf_tell_too_big(nexthop->mtu > outer ? nexthop->mtu - outer : 1);
-	if (bpf_xdp_adjust_head(ctx,
-				(int)in->l2_length - (int)hf_l2_length_to(nexthop) - (int)outer))
-		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	end = (void *)(long)ctx->data_end;
-	data = hf_bytes_at((void *)(long)ctx->data, HF_L2_LENGTH_MAX, end);
-	if (!data)
-		return hf_drop(HF_COUNT_DROP_INTERNAL);
-	out = hf_write_ethernet(data, nexthop,
-				over_ipv4 ? bpf_htons(ETH_P_IP) : bpf_htons(ETH_P_IPV6));
-	if (!hf_write_outer(out, end, backend, encapsulation, in, outer) ||
-	    !hf_write_option(out + header, end, option, in->option_words))
+	if (!hf_make_room(ctx, in->l2_length, nexthop, outer) ||
+	    !hf_write_tunnel(ctx, in, backend, nexthop, encapsulation, option))
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	return hf_leave_by(ctx, nexthop->ifindex, nexthop->is_bond);
 }

@@ -54,7 +54,7 @@ struct hf_backend {
 	__u32 address[4]; /* network order, an IPv4 address in word 0 */
 	__u32 source[4];  /* the fixed bits of the outer source address */
 	__u32 entropy;	  /* mask, network order: bits of its last word that come from the digest */
-	__u32 checksum;	  /* IPv4: hf_tunnel_sum() of the address */
+	__u32 checksum;	  /* only read by an older lbnode that takes over (plan/tables.c) */
 	__u32 nexthop;	  /* index into `nexthops` */
 	__be16 gue_port;
 	__u8 encapsulation; /* enum hf_encapsulation */
@@ -96,27 +96,20 @@ struct hf_nexthop {
 	};
 };
 
-/* A flow that this CPU has just seen: its addresses, ports, protocol and digest. Then where its
- * last packet went, and the outer headers that it got, for the next packet to reuse (recent.h,
- * again.h). */
-#define HF_RECENT_FLOWS 64
-#define HF_RECENT_WORDS 9 /* Ethernet, IPv6, UDP and GUE */
+/* A flow that this CPU has just seen, and where its last packet went (recent.h). */
+#define HF_RECENT_FLOWS 384 /* a value of a per-CPU map may have 32 KB */
+#define HF_NO_BUCKET	0xffffffff
 struct hf_recent_flow {
-	__u64 source, source_high, destination, destination_high, rest;
+	__u64 source[2], destination[2];
+	__u32 ports;
+	__u8 protocol, family;
+	__u16 reserved;
 	__u64 digest;
 	__u64 pin;
-	__u32 epoch; /* 0: the next packet can't reuse the decision */
-	__u16 service;
-	__u8 encapsulation; /* HF_ENCAP_NONE: no headers are kept */
-	__u8 tos;
-	__u32 ifindex;
-	__u16 length, most; /* of the client's packet: the last one's, and the maximum that fits */
-	__u64 headers[HF_RECENT_WORDS];
-	__u8 goes_on; /* two packets in a row have left the pin unchanged */
-	bool is_bond; /* the device of `ifindex` */
-	__u8 reserved[46];
+	__u32 bucket, place;		 /* of the pin; HF_NO_BUCKET: the flow needs none */
+	__u32 epoch;			 /* of the decision; 0: there is none */
+	__u32 service, backend, nexthop; /* keys of maps, which are looked up side by side */
 };
-_Static_assert(sizeof(struct hf_recent_flow) == 192, "three cache lines");
 struct hf_recent_flows {
 	struct hf_recent_flow flow[HF_RECENT_FLOWS];
 };

@@ -11,8 +11,7 @@
 #include "lbnode/bpf/maps.h"
 
 int holdfast(struct xdp_md *ctx);
-int holdfast_other(struct xdp_md *ctx);
-int holdfast_read(struct xdp_md *ctx);
+int holdfast_general(struct xdp_md *ctx);
 int holdfast_fragment(struct xdp_md *ctx);
 int holdfast_tunnel(struct xdp_md *ctx);
 int holdfast_claim(struct xdp_md *ctx);
@@ -30,8 +29,7 @@ struct {
 	__array(values, int(void *));
 } uncommon SEC(".maps") = {
 	.values = {
-		[HF_IS_UNCOMMON] = (void *)&holdfast_other,
-		[HF_IS_READ] = (void *)&holdfast_read,
+		[HF_IS_NOT_HOT] = (void *)&holdfast_general,
 		[HF_IS_FRAGMENT] = (void *)&holdfast_fragment,
 		[HF_IS_TUNNEL] = (void *)&holdfast_tunnel,
 		[HF_IS_CLAIM] = (void *)&holdfast_claim,
@@ -74,8 +72,7 @@ HF_INLINE int hf_end(struct xdp_md *ctx, struct hf_outcome o)
 	if (hf_fate(o) == HF_IS_TOO_BIG && (s = hf_recall()))
 		s->fits = o.word >> 16;
 	switch (hf_fate(o)) {
-		HF_TAKE_OVER(ctx, HF_IS_UNCOMMON);
-		HF_TAKE_OVER(ctx, HF_IS_READ);
+		HF_TAKE_OVER(ctx, HF_IS_NOT_HOT);
 		HF_TAKE_OVER(ctx, HF_IS_FRAGMENT);
 		HF_TAKE_OVER(ctx, HF_IS_TUNNEL);
 		HF_TAKE_OVER(ctx, HF_IS_CLAIM);

@@ -341,7 +341,7 @@ uint32_t hf_dataplane_recent(const struct hf_dataplane *dp, struct hf_recent_flo
 	for (int i = 0; i < cpus * HF_RECENT_FLOWS && count < max; i++) {
 		const struct hf_recent_flow *f = &all[i % cpus].flow[i / cpus];
 
-		if (f->rest)
+		if (f->family)
 			flows[count++] = *f;
 	}
 	free(all);

@@ -36,8 +36,8 @@ struct share {
 static struct hf_prefix network_of(const struct hf_recent_flow *f)
 {
 	const struct hf_address source = {
-		.word = { f->source, f->source >> 32, f->source_high, f->source_high >> 32 },
-		.family = f->rest >> 40, /* bpf/recent.h */
+		.word = { f->source[0], f->source[0] >> 32, f->source[1], f->source[1] >> 32 },
+		.family = f->family,
 	};
 
 	return hf_prefix_of(&source, source.family == 4 ? PREFIX4 : PREFIX6);

@@ -251,6 +251,14 @@ static uint32_t entropy_of(const struct hf_prefix *source)
 	return htonl((1U << free_bits) - 1);
 }
 
+/* The sum of the words that all outer IPv4 headers to the address have in common. After a
+ * downgrade, lbnode needs it for the nodes in the cluster's table. */
+static uint32_t sum_tunnel(uint32_t address)
+{
+	return htons(HF_TUNNEL_VERSION << 8) + htons(HF_IPV4_DF) + htons(HF_TUNNEL_TTL << 8) +
+	       (address & 0xffff) + (address >> 16);
+}
+
 struct hf_backend hf_backend_entry(const struct hf_backend_record *record,
 				   const struct hf_prefix *source, uint32_t nexthop)
 {
@@ -268,7 +276,7 @@ struct hf_backend hf_backend_entry(const struct hf_backend_record *record,
 	memcpy(entry.address, record->address.word, sizeof(entry.address));
 	memcpy(entry.source, source->address.word, sizeof(entry.source));
 	if (record->address.family == 4)
-		entry.checksum = hf_tunnel_sum(entry.address[0]);
+		entry.checksum = sum_tunnel(entry.address[0]);
 	return entry;
 }
 

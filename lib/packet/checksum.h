@@ -5,13 +5,11 @@
 
 #include "lib/packet/base.h"
 
-/* Folds a sum of words into what a header's checksum field holds. */
+/* Folds a sum of words, which must be below 2^48, into what a header's checksum field holds. The
+ * multiplication adds up its 16-bit parts, with their carries, in the top 16 bits. */
 HF_INLINE __u16 hf_checksum_fold(__u64 sum)
 {
-	sum = (sum & 0xffffffff) + (sum >> 32);
-	sum = (sum & 0xffff) + (sum >> 16);
-	sum = (sum & 0xffff) + (sum >> 16);
-	return ~((sum & 0xffff) + (sum >> 16));
+	return ~(sum * 0x0001000100010001ULL) >> 48;
 }
 
 /* Returns the checksum after a 16-bit word of the data has changed (RFC 1624, equation 3). The data

@@ -20,7 +20,12 @@ HF_INLINE void *hf_bytes_at(const void *at, __u64 size, const void *end)
 	const void *behind = at + size;
 
 	HF_OPAQUE(behind);
-	return HF_LIKELY(behind <= end) ? (void *)(behind - size) : NULL;
+	if (!HF_LIKELY(behind <= end))
+		return NULL;
+	/* Tells the compiler that the caller's check for NULL is the same comparison. */
+	if (!(behind - size))
+		__builtin_unreachable();
+	return (void *)(behind - size);
 }
 
 #endif

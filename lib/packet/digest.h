@@ -23,12 +23,12 @@
 
 HF_INLINE __u64 hf_digest(const struct hf_packet *p, struct hf_key key)
 {
-	__u64 tail = (__u64)p->protocol << 32 | (__u64)p->destination_port << 16 | p->source_port;
+	__u64 tail = (__u64)p->protocol << 32 | p->ports;
 	struct hf_sip s;
 
 	hf_sip_start(&s, key);
 	if (p->family == 4) {
-		hf_sip_word(&s, (__u64)p->destination[0] << 32 | p->source[0]);
+		hf_sip_word(&s, hf_pair(p->destination) << 32 | p->source[0]);
 		hf_sip_word(&s, HF_DIGEST_LENGTH_IPV4 << 56 | tail);
 	} else {
 		hf_sip_word(&s, hf_pair(p->source));

@@ -118,24 +118,20 @@ HF_INLINE enum hf_parsed hf_parse_quoted(const struct hf_packet *p, void *data, 
 	ports = hf_bytes_at(hf_behind(l3, quoted->l4_offset), HF_ICMP_QUOTED_L4, end);
 	if (!ports || at + quoted->l4_offset + HF_ICMP_QUOTED_L4 > p->length)
 		return HF_PARSED_MALFORMED;
-	quoted->source_port = ports[0];
-	quoted->destination_port = ports[1];
+	quoted->ports = (__u32)ports[1] << 16 | ports[0];
 	return HF_PARSED_FLOW;
 }
 
 /* Swaps source and destination, to get the flow that a packet in the other direction belongs to. */
 HF_INLINE void hf_turn_round(struct hf_packet *p)
 {
-	__be16 port = p->source_port;
+	for (int i = 0; i < 4; i += 2) {
+		__u64 pair = hf_pair(p->source + i);
 
-	for (int i = 0; i < 4; i++) {
-		__u32 word = p->source[i];
-
-		p->source[i] = p->destination[i];
-		p->destination[i] = word;
+		hf_set_pair(p->source + i, hf_pair(p->destination + i));
+		hf_set_pair(p->destination + i, pair);
 	}
-	p->source_port = p->destination_port;
-	p->destination_port = port;
+	p->ports = p->ports << 16 | p->ports >> 16;
 }
 
 #endif

@@ -68,8 +68,13 @@ HF_INLINE bool hf_has_flow(enum hf_parsed parsed)
 struct hf_packet {
 	__u32 source[4];
 	__u32 destination[4];
-	__be16 source_port;
-	__be16 destination_port;
+	union {
+		struct {
+			__be16 source_port;
+			__be16 destination_port;
+		};
+		__u32 ports; /* both, in one register */
+	};
 	__u16 length; /* of the IP packet, its header included; a frame may be padded beyond it */
 	__u16 l2_length; /* of what stands before the IP header: Ethernet header and VLAN tags */
 	__u16 l4_offset; /* from the IP header's start */
@@ -170,7 +175,7 @@ HF_INLINE void hf_set_pair(__u32 *words, __u64 value)
 HF_INLINE void hf_clear(struct hf_packet *p)
 {
 	p->l4_offset = 0;
-	p->source_port = p->destination_port = 0;
+	p->ports = 0;
 	p->tcp_flags = 0;
 	p->fragment_offset = 0;
 	p->fragment_id = 0;
@@ -200,8 +205,7 @@ HF_INLINE enum hf_parsed hf_parse_tcp(struct hf_packet *p, void *l4, void *end)
 		return HF_PARSED_MALFORMED;
 	if (p->l4_offset + tcp->doff * 4U > p->length)
 		return HF_PARSED_MALFORMED;
-	p->source_port = tcp->source;
-	p->destination_port = tcp->dest;
+	p->ports = *(const __u32 *)tcp;
 	p->tcp_flags = ((__u8 *)tcp)[13];
 	return HF_LIKELY(hf_tcp_flags_are_sound(p->tcp_flags)) ? HF_PARSED_FLOW
 							       : HF_PARSED_MALFORMED;
@@ -230,8 +234,7 @@ HF_INLINE enum hf_parsed hf_parse_udp(struct hf_packet *p, void *l4, void *end, 
 	length = hf_ntohs(udp->len);
 	if (length < sizeof(*udp) || (is_whole && p->l4_offset + length > p->length))
 		return HF_PARSED_MALFORMED;
-	p->source_port = udp->source;
-	p->destination_port = udp->dest;
+	p->ports = *(const __u32 *)udp;
 	p->tcp_flags = 0;
 	return HF_PARSED_FLOW;
 }
@@ -262,12 +265,19 @@ static __attribute__((noinline)) __u64 hf_sum_ipv4_options(const struct iphdr *i
 	return sum;
 }
 
+/* The sum of the header's words, without its options. */
+HF_INLINE __u64 hf_sum_ipv4(const struct iphdr *ip)
+{
+	const __u32 *word = (const __u32 *)ip;
+
+	return (__u64)word[0] + word[1] + word[2] + word[3] + word[4];
+}
+
 /* RFC 1071: the words of a valid header, with its checksum, add up to 0xffff. The header, which is
  * at least 20 bytes, lies within the frame. */
 HF_INLINE bool hf_ipv4_checksum_is_good(const struct iphdr *ip, void *end)
 {
-	const __u32 *word = (const __u32 *)ip;
-	__u64 sum = (__u64)word[0] + word[1] + word[2] + word[3] + word[4];
+	__u64 sum = hf_sum_ipv4(ip);
 
 	if (!HF_LIKELY(ip->ihl <= 5))
 		sum += hf_sum_ipv4_options(ip, end);
@@ -287,7 +297,7 @@ HF_INLINE void hf_take_ipv4_addresses(struct hf_packet *p, const struct iphdr *i
  * start to the frame's end. */
 HF_INLINE bool hf_is_whole(const struct hf_packet *p, __u32 room)
 {
-	return p->length <= room && room - p->length <= HF_PADDING_MAX;
+	return (__u64)room - p->length <= HF_PADDING_MAX;
 }
 
 /* `room`: the bytes from l3 to the end of the whole frame, in whichever buffer that is. */

@@ -23,35 +23,23 @@
 struct hf_outer {
 	__u32 source[4]; /* network order; IPv4: in word 0 */
 	__u32 destination[4];
-	__u32 sum;	  /* IPv4: hf_tunnel_sum() of the destination */
 	__u32 flow_label; /* IPv6 */
 	__u8 protocol;
 	__u8 tos; /* DSCP and ECN: the inner packet's (RFC 6040 section 4.1, normal mode) */
 };
 
-/* The part of an outer IPv4 header's checksum that is the same for all packets to a destination:
- * the sum of its words, not folded. */
-HF_INLINE __u32 hf_tunnel_sum(__u32 destination)
+/* `length`: of the outer packet, in bytes, this header included. Its id is 0, since a datagram that
+ * can't be fragmented needs none (RFC 6864 section 4.1). */
+HF_INLINE void hf_write_ipv4(struct iphdr *ip, const struct hf_outer *o, __u32 length)
 {
-	return bpf_htons(HF_TUNNEL_VERSION << 8) + bpf_htons(HF_IPV4_DF) +
-	       bpf_htons(HF_TUNNEL_TTL << 8) + (destination & 0xffff) + (destination >> 16);
-}
+	__u32 *word = (__u32 *)ip;
 
-/* `length`: of the outer packet, in bytes, this header included. */
-HF_INLINE void hf_write_ipv4(struct iphdr *ip, const struct hf_outer *o, __u16 length)
-{
-	__u32 sum = o->sum + bpf_htons(length) + ((__u32)o->tos << 8);
-
-	sum += (o->source[0] & 0xffff) + (o->source[0] >> 16) + ((__u32)o->protocol << 8);
-	*(__be16 *)ip = bpf_htons(HF_TUNNEL_VERSION << 8 | o->tos);
-	ip->tot_len = bpf_htons(length);
-	ip->id = 0; /* RFC 6864 section 4.1: an unfragmentable datagram needs none */
-	ip->frag_off = bpf_htons(HF_IPV4_DF);
-	ip->ttl = HF_TUNNEL_TTL;
-	ip->protocol = o->protocol;
-	ip->check = hf_checksum_fold(sum);
-	ip->saddr = o->source[0];
-	ip->daddr = o->destination[0];
+	word[4] = o->destination[0];
+	word[3] = o->source[0];
+	word[0] = bpf_htonl((HF_TUNNEL_VERSION << 24 | o->tos << 16) + length);
+	word[1] = bpf_htonl(HF_IPV4_DF);
+	word[2] = o->protocol << 8 | HF_TUNNEL_TTL; /* little-endian */
+	word[2] |= (__u32)hf_checksum_fold(hf_sum_ipv4(ip)) << 16;
 }
 
 /* `payload`: the bytes after this header. */

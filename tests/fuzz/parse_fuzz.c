@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "lib/packet/digest.h"
-#include "lib/packet/parse.h"
+#include "lib/packet/plain.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 
@@ -33,6 +33,15 @@ static void check_flow(const struct hf_packet *p, void *frame, void *end)
 		must(!p->source[1] && !p->source[2] && !p->source[3] && !p->destination[1]);
 }
 
+static void check_short_cut(void *frame, void *end)
+{
+	struct hf_packet plain = { .family = 0 }, full = { .family = 0 };
+	enum hf_parsed parsed = hf_parse_plain(frame, end, &plain);
+
+	must(parsed == HF_PARSED_MALFORMED ||
+	     (parsed == hf_parse(frame, end, &full) && memcmp(&plain, &full, sizeof(full)) == 0));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
 	const struct hf_key key = { 1, 2 };
@@ -48,6 +57,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 		check_flow(&p, frame, frame + length);
 		must(hf_slot(hf_chooser(hf_digest(&p, key)), 65537) < 65537);
 	}
+	check_short_cut(frame, frame + length);
 	free(room);
 	return 0;
 }

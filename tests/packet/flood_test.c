@@ -184,10 +184,10 @@ static void sources_are_found(void **state)
 	CPU_ZERO(&first);
 	CPU_SET(0, &first);
 	assert_int_equal(sched_setaffinity(0, sizeof(first), &first), 0);
-	for (uint16_t port = 0; port < HF_RECENT_FLOWS; port++) {
+	for (uint16_t port = 0; port < 8 * HF_RECENT_FLOWS; port++) {
 		size_t length = sizeof(out);
 
-		frame_flow(&f, IPPROTO_TCP, "198.51.100.7", 1024 + (port << 8), "203.0.113.1", 80,
+		frame_flow(&f, IPPROTO_TCP, "198.51.100.7", 1024 + port, "203.0.113.1", 80,
 			   HF_TCP_SYN, 0);
 		assert_int_equal(harness_run(&h, f.bytes, f.length, out, &length), XDP_TX);
 	}

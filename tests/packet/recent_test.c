@@ -2,6 +2,7 @@
 /* A packet may go the way of its flow's last one (lbnode/bpf/recent.h): only while nothing has
  * changed that the way depends on. Each of those things changes here between two packets. */
 #include <arpa/inet.h>
+#include <bpf/bpf.h>
 #include <sched.h>
 #include <string.h>
 
@@ -30,9 +31,19 @@
 
 static struct harness h;
 
+static bool run_on(int cpu)
+{
+	cpu_set_t set;
+
+	CPU_ZERO(&set);
+	CPU_SET(cpu, &set);
+	return sched_setaffinity(0, sizeof(set), &set) == 0;
+}
+
 static int begin(void **state)
 {
 	(void)state;
+	run_on(sched_getcpu());
 	harness_open(&h, SERVICES MORE POOLS, HF_BUCKETS_MIN);
 	return 0;
 }
@@ -93,43 +104,54 @@ static __u64 *pin_of(uint16_t port, uint16_t source)
 	return cell;
 }
 
-static void set_mac(uint8_t last)
-{
-	uint32_t key = HARNESS_NEXTHOP_BACK;
-	struct hf_nexthop n;
-
-	assert_int_equal(bpf_map__lookup_elem(h.bpf->maps.nexthops, &key, 4, &n, sizeof(n), 0), 0);
-	n.macs[5] = last;
-	assert_int_equal(bpf_map__update_elem(h.bpf->maps.nexthops, &key, 4, &n, sizeof(n), 0), 0);
-}
-
-/* What makes all the other tests here worth something: the way is remembered. */
+/* What makes all the other tests here worth something: the decision is remembered. */
 static void the_way_is_remembered_until_the_agents_turn_ends(void **state)
 {
+	const char *name = begin_train(80, 1000) == 1 ? "a" : "b";
+	const uint32_t epoch = h.bpf->data->epoch;
+	const size_t untagged = verdict_length;
+
 	(void)state;
-	begin_train(80, 1000);
-	set_mac(0x11);
+	harness_set_nexthop(&h, "p0", name, HARNESS_NEXTHOP_VLAN);
+	h.bpf->data->epoch = epoch;
 	send_one(80, 1000, HF_TCP_ACK);
-	assert_int_equal(verdict_out[5], 0xbe);
+	assert_int_equal(verdict_length, untagged);
 	harness_end_turn(&h);
 	send_one(80, 1000, HF_TCP_ACK);
-	assert_int_equal(verdict_out[5], 0x11);
-	set_mac(0xbe);
-	harness_end_turn(&h);
+	assert_int_equal(verdict_length, untagged + 4);
+	harness_set_nexthop(&h, "p0", name, HARNESS_NEXTHOP_BACK);
 }
 
+/* The hot path and the general one make the same frame. */
 static void expect_same_headers(const struct frame *f)
 {
-	static uint8_t again[sizeof(verdict_out)];
-	size_t length;
+	static uint8_t general[sizeof(verdict_out)];
+	LIBBPF_OPTS(bpf_test_run_opts, run, .data_in = f->bytes, .data_size_in = f->length,
+		    .data_out = general, .data_size_out = sizeof(general));
 
 	assert_int_equal(verdict_run(&h, f), XDP_TX);
-	length = verdict_length;
-	memcpy(again, verdict_out, length);
-	harness_end_turn(&h);
-	assert_int_equal(verdict_run(&h, f), XDP_TX);
-	assert_int_equal(length, verdict_length);
-	assert_memory_equal(again, verdict_out, length);
+	assert_int_equal(
+		bpf_prog_test_run_opts(bpf_program__fd(h.bpf->progs.holdfast_general), &run), 0);
+	assert_int_equal(run.data_size_out, verdict_length);
+	assert_memory_equal(general, verdict_out, verdict_length);
+}
+
+static void vlan_tags_are_written(void **state)
+{
+	static const uint32_t hops[] = { HARNESS_NEXTHOP_VLAN, HARNESS_NEXTHOP_VLAN_TWICE,
+					 HARNESS_NEXTHOP_BACK };
+	struct frame f;
+
+	(void)state;
+	for (int i = 0; i < 3; i++)
+		for (uint16_t port = 81; port < 84; port++) {
+			const char pool[] = { 'p', (char)('0' + port - 80), '\0' };
+
+			harness_set_nexthop(&h, pool, port == 81 ? "a" : "c", hops[i]);
+			begin_train(port, 1500);
+			make_frame(&f, port, 1500, HF_TCP_ACK, 100);
+			expect_same_headers(&f);
+		}
 }
 
 /* For all tunnels, both families in them, and packets of all lengths. */
@@ -233,15 +255,6 @@ static void ends_and_beginnings_are_seen(void **state)
 	assert_int_equal(hf_pin_state(*pin_of(80, 7001)), HF_PIN_EMBRYONIC);
 }
 
-static bool run_on(int cpu)
-{
-	cpu_set_t set;
-
-	CPU_ZERO(&set);
-	CPU_SET(cpu, &set);
-	return sched_setaffinity(0, sizeof(set), &set) == 0;
-}
-
 /* A connection ends, and its port is used again, where another CPU sees it. */
 static void what_another_cpu_saw_counts(void **state)
 {
@@ -252,11 +265,11 @@ static void what_another_cpu_saw_counts(void **state)
 		skip();
 	assert_true(run_on(0));
 	to = begin_train(80, 8000);
+	harness_set_slots(&h, harness_backend_id(&h, "p0", to == 1 ? "b" : "a"), HF_NO_BACKEND);
+	assert_int_equal(goes_to(80, 8000, HF_TCP_ACK), to);
 	assert_true(run_on(1));
 	send_one(80, 8000, HF_TCP_RST);
-	harness_set_down(&h, to - 1, true);
 	assert_int_equal(goes_to(80, 8000, HF_TCP_SYN), 3 - to);
-	harness_set_down(&h, to - 1, false);
 	assert_int_equal(goes_to(80, 8000, HF_TCP_ACK), 3 - to);
 	assert_true(run_on(0));
 	assert_int_equal(goes_to(80, 8000, HF_TCP_ACK), 3 - to);
@@ -267,6 +280,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_way_is_remembered_until_the_agents_turn_ends),
 		cmocka_unit_test(headers_are_as_they_would_be_written_anew),
+		cmocka_unit_test(vlan_tags_are_written),
 		cmocka_unit_test(another_tos_is_copied),
 		cmocka_unit_test(too_big_packets_are_told),
 		cmocka_unit_test(next_hops_services_and_backends_count),

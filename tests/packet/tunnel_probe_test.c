@@ -62,10 +62,6 @@ static void set_way(uint8_t encapsulation, int vip_family)
 
 	inet_pton(over_ipv4 ? AF_INET : AF_INET6, over_ipv4 ? BACKEND4 : BACKEND6, backend.address);
 	inet_pton(over_ipv4 ? AF_INET : AF_INET6, over_ipv4 ? NODE4 : NODE6, backend.source);
-	/* What lbnode/plan/tables.c makes of the constant words. */
-	if (over_ipv4)
-		backend.checksum = htons(0x4500) + htons(0x4000) + htons(64 << 8) +
-				   (backend.address[0] & 0xffff) + (backend.address[0] >> 16);
 	inet_pton(vip_family == 4 ? AF_INET : AF_INET6, vip_family == 4 ? VIP4 : VIP6, way.vip);
 	put(programs->maps.backends, 7, &backend, sizeof(backend));
 	put(programs->maps.nexthops, 3, &nexthop, sizeof(nexthop));

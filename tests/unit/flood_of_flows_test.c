@@ -68,9 +68,9 @@ static void sample(const char *const *networks, uint32_t network_count, uint32_t
 		if (i < of_clients)
 			source = (struct hf_address){ { htonl(0x0a000000 + (i << 8)) }, 4 };
 		flows[i] = (struct hf_recent_flow){
-			.source = (uint64_t)source.word[1] << 32 | source.word[0],
-			.source_high = (uint64_t)source.word[3] << 32 | source.word[2],
-			.rest = (uint64_t)source.family << 40,
+			.source = { (uint64_t)source.word[1] << 32 | source.word[0],
+				    (uint64_t)source.word[3] << 32 | source.word[2] },
+			.family = source.family,
 		};
 	}
 	hf_flood_sample(&flood, flows, HF_FLOOD_SAMPLE);
