@@ -39,6 +39,7 @@ add_library(holdfast STATIC
     quic_lb.c
     record.c
     repairs.c
+    sockaddr.c
     speakers.c
     stamp.c
     subnet.c

@@ -145,24 +145,6 @@ void hf_probe_answer(struct hf_probe *probe, bool good, const char *cause)
 	end_probe(probe);
 }
 
-socklen_t hf_probe_address(const struct hf_probe_target *t, struct sockaddr_storage *out)
-{
-	struct sockaddr_in *ipv4 = (struct sockaddr_in *)out;
-	struct sockaddr_in6 *ipv6 = (struct sockaddr_in6 *)out;
-
-	memset(out, 0, sizeof(*out));
-	if (t->address.family == 4) {
-		ipv4->sin_family = AF_INET;
-		ipv4->sin_port = htons(t->port);
-		memcpy(&ipv4->sin_addr, t->address.word, 4);
-		return sizeof(*ipv4);
-	}
-	ipv6->sin6_family = AF_INET6;
-	ipv6->sin6_port = htons(t->port);
-	memcpy(&ipv6->sin6_addr, t->address.word, 16);
-	return sizeof(*ipv6);
-}
-
 bool hf_probe_is_own_fault(int err)
 {
 	return err == EADDRNOTAVAIL || err == EAGAIN || err == ENOBUFS || err == ENOMEM ||

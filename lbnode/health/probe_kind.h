@@ -54,8 +54,6 @@ bool hf_probe_http_prepare(struct hf_prober *prober);
 /* Calls the probe's done() with the result, and ends the probe. */
 void hf_probe_answer(struct hf_probe *probe, bool good, const char *cause);
 
-/* Fills `out` with the target's address and port. Returns its length. */
-socklen_t hf_probe_address(const struct hf_probe_target *target, struct sockaddr_storage *out);
 /* Whether an errno means that this node lacks something, and not that the backend refused. */
 bool hf_probe_is_own_fault(int err);
 

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "lbnode/health/probe_kind.h"
+#include "lib/sockaddr.h"
 
 struct tcp {
 	struct hf_probe probe;
@@ -60,7 +61,7 @@ static struct hf_probe *start_tcp(struct hf_prober *prober, const struct hf_prob
 	tcp->socket.data = tcp->request.data = tcp->refusal.data = tcp;
 	uv_tcp_init(prober->loop, &tcp->socket);
 	uv_tcp_open(&tcp->socket, socket);
-	hf_probe_address(target, &address);
+	hf_sockaddr_set(&address, &target->address, target->port);
 	err = uv_tcp_connect(&tcp->request, &tcp->socket, (struct sockaddr *)&address,
 			     on_tcp_connected);
 	if (!err)

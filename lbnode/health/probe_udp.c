@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "lbnode/health/probe_kind.h"
+#include "lib/sockaddr.h"
 
 #define DATAGRAM 4096
 
@@ -91,7 +92,7 @@ static int ask_dns(struct udp *udp, const char *name)
 static int connect_to(int fd, const struct hf_probe_target *target)
 {
 	struct sockaddr_storage address;
-	socklen_t length = hf_probe_address(target, &address);
+	socklen_t length = hf_sockaddr_set(&address, &target->address, target->port);
 
 	return connect(fd, (struct sockaddr *)&address, length) < 0 ? -errno : 0;
 }
