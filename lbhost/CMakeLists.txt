@@ -15,6 +15,7 @@ add_executable(lbhost
     enable.c
     filters.c
     host_metrics.c
+    list_server.c
     listeners.c
     local_route.c
     main.c
@@ -22,5 +23,6 @@ add_executable(lbhost
     options_file.c
     published.c
     setup.c
+    sockets.c
     vips.c)
 target_link_libraries(lbhost PRIVATE holdfast_bpf holdfast_next_hop host_bpf PkgConfig::MNL PkgConfig::UV)

@@ -16,6 +16,7 @@
 #include "lbhost/bpf/types.h"
 #include "lbhost/claim_sender.h"
 #include "lbhost/host_metrics.h"
+#include "lbhost/list_server.h"
 #include "lbhost/local_route.h"
 #include "lbhost/setup.h"
 #include "lib/bpf/bpf_log.h"
@@ -39,6 +40,7 @@ struct agent {
 	struct hf_claim_sender sender;
 	uv_timer_t second, settings_timer;
 	struct hf_metrics_server metrics;
+	struct hf_list_server lists;
 };
 
 #define SECOND_MS 1000 /* how often to check what the kernel does not report */
@@ -119,6 +121,8 @@ static void on_second(uv_timer_t *handle)
 	const bool has_changed = a->has_changed;
 
 	a->has_changed = false;
+	hf_host_offer_lists(a->host, a->lists.port);
+	hf_list_server_expire(&a->lists);
 	hf_host_refresh_namespaces(a->host); /* a container may have a new one */
 	hf_host_restore(a->host, has_changed);
 	if (has_changed)
@@ -175,6 +179,8 @@ static int run_loop(struct agent *a, const struct hf_host_settings *settings)
 	uv_timer_start(&a->settings_timer, on_settings, 0, SYSCTL_MS);
 	hf_metrics_start(&a->metrics, &a->loop, &settings->metrics, HF_METRICS_LBHOST,
 			 hf_host_metrics, a->host);
+	hf_list_server_start(&a->lists, &a->loop, settings);
+	hf_host_offer_lists(a->host, a->lists.port);
 
 	hf_preflight_release_signals();
 	hf_notify_ready();
@@ -182,6 +188,8 @@ static int run_loop(struct agent *a, const struct hf_host_settings *settings)
 
 	hf_signals_end(&a->signals);
 	hf_metrics_stop(&a->metrics);
+	hf_host_offer_lists(a->host, 0);
+	hf_list_server_stop(&a->lists);
 	uv_close((uv_handle_t *)&a->news, NULL);
 	uv_close((uv_handle_t *)&a->claims, NULL);
 	uv_close((uv_handle_t *)&a->second, NULL);

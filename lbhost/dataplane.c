@@ -24,6 +24,7 @@
 #include "host.skel.h"
 
 #define AGAIN_MS 60000 /* until the next attempt after a failure, which is logged each time */
+#define RUNS_MS	 3000  /* how long the agent counts as running after it has said so */
 
 struct hf_host {
 	const struct hf_host_settings *settings;
@@ -144,6 +145,8 @@ static int load_host(struct hf_host *host)
 	host->bpf->rodata->vips_are_named = host->settings->allowed_count[HF_HOST_VIP];
 	host->bpf->rodata->backends_are_named = host->settings->allowed_count[HF_HOST_BACKEND];
 	host->bpf->rodata->ports_are_mapped = host->settings->mapping_count;
+	/* Listing those of other namespaces would take CAP_SYS_ADMIN. */
+	host->bpf->bss->has_hidden_sockets = host->settings->namespace_count;
 	hf_bound_prepare(host->bpf, has_bound_services(host->settings));
 	err = host_bpf__load(host->bpf);
 	if (err)
@@ -181,6 +184,12 @@ uint64_t hf_host_count(const struct hf_host *host, enum hf_host_counter counter)
 
 	hf_percpu_read(bpf_map__fd(host->bpf->maps.counters), counter, &sum, 1);
 	return sum;
+}
+
+void hf_host_offer_lists(struct hf_host *host, uint16_t port)
+{
+	host->bpf->bss->list_port = htons(port);
+	host->bpf->bss->agent_runs_until = (hf_now().ms + RUNS_MS) * 1000000;
 }
 
 int hf_host_claims_fd(struct hf_host *host)

@@ -42,6 +42,16 @@ struct hf_host_settings {
 	struct hf_config_metrics metrics; /* where metrics are served */
 };
 
+/* Whether the options name the address in this role. */
+static inline bool hf_host_allows(const struct hf_host_settings *s, enum hf_host_role role,
+				  const struct hf_address *address)
+{
+	for (uint32_t i = 0; i < s->allowed_count[role]; i++)
+		if (hf_prefix_contains(&s->allowed[role][i], address))
+			return true;
+	return false;
+}
+
 struct hf_host;
 
 /* Loads the programs and fills their maps. Attaches nothing yet. */
@@ -59,6 +69,10 @@ int hf_host_attach(struct hf_host *host);
  * Call it about once a second. `filters_changed`: tc's filters may have changed, which the kernel
  * reports. */
 void hf_host_restore(struct hf_host *host, bool filters_changed);
+
+/* Tells the nodes' probes that this agent runs, and lists connections on `port`; 0: it does not.
+ * Call it about once a second. */
+void hf_host_offer_lists(struct hf_host *host, uint16_t port);
 
 /* Whether the interface has lbhost's tc filters, including the one for --port if `has_ports`. */
 bool hf_host_has_filters(const char *interface, bool has_ports);

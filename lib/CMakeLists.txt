@@ -25,6 +25,7 @@ add_library(holdfast STATIC
     config/spelling.c
     config/unseen.c
     config/values.c
+    connection_list.c
     ethtool.c
     identity.c
     instance.c

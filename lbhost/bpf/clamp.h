@@ -8,7 +8,7 @@
 #define HF_LBHOST_BPF_CLAMP_H
 
 #include <linux/pkt_cls.h>
-#include "lbhost/bpf/maps.h"
+#include "lbhost/bpf/send_back.h"
 #include "lib/packet/tcp_options.h"
 
 #define HF_MSS_BYTES 4	 /* the option */
@@ -78,8 +78,10 @@ HF_INLINE void hf_clamp(struct __sk_buff *skb)
 	vip = hf_host_address(p.source, p.family);
 	overhead = bpf_map_lookup_elem(&vips, &vip);
 	tcp = hf_bytes_at(hf_l4(&p, data), sizeof(*tcp), end);
-	if (overhead && tcp)
-		hf_clamp_options(skb, &p, p.l2_length + p.l4_offset, tcp->doff * 4, *overhead);
+	if (!overhead || !tcp)
+		return;
+	hf_note_socket(skb, &p);
+	hf_clamp_options(skb, &p, p.l2_length + p.l4_offset, tcp->doff * 4, *overhead);
 }
 
 #endif

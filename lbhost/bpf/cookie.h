@@ -57,16 +57,15 @@ HF_INLINE struct hf_tcp_options *hf_clear_options(void)
  * verifier checks it separately. */
 __attribute__((noinline)) int hf_take_cookie(struct xdp_md *ctx, const struct hf_tunnel_at *at)
 {
-	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_packet inner = { .l4_offset = 0 };
 	struct hf_tcp_options *options = hf_clear_options();
 	__u32 echo = 0, plain, place;
 	struct tcphdr *tcp;
 
 	if (!at || !options || at->inner > HF_INNER_OFFSET_MAX ||
-	    hf_parse_inner(at, &inner, data, end) != HF_PARSED_FLOW ||
-	    inner.protocol != IPPROTO_TCP || !(inner.tcp_flags & HF_TCP_ACK) ||
-	    !hf_is_for_a_vip(&inner, true) || !hf_load_options(ctx, &inner, options))
+	    hf_parse_inner(ctx, at, &inner) != HF_PARSED_FLOW || inner.protocol != IPPROTO_TCP ||
+	    !(inner.tcp_flags & HF_TCP_ACK) || !hf_is_for_a_vip(&inner, true) ||
+	    !hf_load_options(ctx, &inner, options))
 		return 0;
 	place = hf_read_timestamp(options, HF_TSECR_AT, &echo);
 	plain = echo - hf_cookie_of(&inner);

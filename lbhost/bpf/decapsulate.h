@@ -190,14 +190,18 @@ HF_INLINE bool hf_is_for_a_vip(const struct hf_packet *inner, bool certain)
 	return device && (!certain || *device == HF_HOST_ON_LOOPBACK);
 }
 
-/* Parses the inner packet, which must be complete and lie within the outer one. */
-HF_INLINE enum hf_parsed hf_parse_inner(const struct hf_tunnel_at *at, struct hf_packet *inner,
-					void *data, void *end)
+/* Parses the inner packet, which must be complete and lie within the outer one. Returns an enum
+ * hf_parsed. Not static, so that the verifier checks it once. */
+__attribute__((noinline)) int hf_parse_inner(struct xdp_md *ctx, const struct hf_tunnel_at *at,
+					     struct hf_packet *inner)
 {
-	__u32 room = at->end - at->inner;
+	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end, *l3;
 	enum hf_parsed parsed;
-	void *l3;
+	__u32 room;
 
+	if (!at || !inner)
+		return HF_PARSED_MALFORMED;
+	room = at->end - at->inner;
 	hf_clear(inner);
 	inner->l2_length = at->inner;
 	l3 = hf_l3(inner, data);
@@ -219,12 +223,12 @@ __attribute__((noinline)) int hf_check_inner(struct xdp_md *ctx, const struct hf
 					     const struct hf_packet *outer)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
-	struct hf_packet inner;
+	struct hf_packet inner = { .l4_offset = 0 };
 	enum hf_parsed parsed;
 
 	if (!at || !outer || at->inner > HF_INNER_OFFSET_MAX)
 		return HF_HOST_DROP_MALFORMED;
-	parsed = hf_parse_inner(at, &inner, data, end);
+	parsed = hf_parse_inner(ctx, at, &inner);
 	if (parsed == HF_PARSED_MALFORMED)
 		return HF_HOST_DROP_MALFORMED;
 	if (hf_is_nested(&inner, parsed))

@@ -104,7 +104,7 @@ __attribute__((noinline)) int hf_look_for_quoted(struct xdp_md *ctx, const struc
 
 	/* Two more walks of extension headers follow, and offsets must stay within 64 KB. */
 	if (!at || at->inner > HF_INNER_OFFSET_MAX / 16 ||
-	    hf_parse_inner(at, &inner, data, end) != HF_PARSED_OTHER || !hf_is_icmp(&inner))
+	    hf_parse_inner(ctx, at, &inner) != HF_PARSED_OTHER || !hf_is_icmp(&inner))
 		return HF_SEEN_BEGINNING;
 	icmp = hf_bytes_at(hf_l4(&inner, data), sizeof(*icmp), end);
 	if (!icmp || hf_icmp_kind(inner.family, icmp) != HF_ICMP_IS_ERROR ||
@@ -122,7 +122,6 @@ __attribute__((noinline)) int hf_look_for_quoted(struct xdp_md *ctx, const struc
  * enum hf_seen. Not static, so that the verifier checks it separately. */
 __attribute__((noinline)) int hf_look(struct xdp_md *ctx, const struct hf_tunnel_at *at)
 {
-	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_host_claim *claim = hf_claim_in_hand();
 	struct hf_packet inner = { .l4_offset = 0 };
 	enum hf_parsed parsed;
@@ -130,7 +129,7 @@ __attribute__((noinline)) int hf_look(struct xdp_md *ctx, const struct hf_tunnel
 
 	if (!at || !claim || at->inner > HF_INNER_OFFSET_MAX)
 		return HF_SEEN_BEGINNING;
-	parsed = hf_parse_inner(at, &inner, data, end);
+	parsed = hf_parse_inner(ctx, at, &inner);
 	if (parsed == HF_PARSED_OTHER)
 		return HF_SEEN_OTHER;
 	if (parsed != HF_PARSED_FLOW || inner.protocol != IPPROTO_TCP ||

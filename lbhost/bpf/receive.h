@@ -5,6 +5,7 @@
 
 #include "lbhost/bpf/cookie.h"
 #include "lbhost/bpf/last_chance.h"
+#include "lbhost/bpf/send_back.h"
 
 /* Does what the envelope's option asks for. Returns the packet's enum hf_seen, or HF_SEEN_BEGINNING
  * if there is no option. */
@@ -52,11 +53,18 @@ HF_INLINE int hf_take_inner(struct xdp_md *ctx, const struct hf_tunnel *t)
 		.tos = t->outer.tos,
 	};
 	struct hf_onward *onward = NULL;
-	int found = hf_check_inner(ctx, &at, &t->outer), seen;
 	enum hf_option_says says = HF_OPTION_NOTHING;
+	int when = hf_read_ttl(ctx, &at, t->outer.family), found, seen;
 
+	if (when == HF_RETURN_PROBE)
+		return hf_send_back(ctx, &t->outer);
+	found = hf_check_inner(ctx, &at, &t->outer);
 	if (found != HF_HOST_GOOD)
 		return hf_drop(found);
+	if (when == HF_RETURN_IF_UNKNOWN && hf_look(ctx, &at) == HF_SEEN_NOTHING) {
+		hf_count(HF_HOST_RETURNED);
+		return hf_send_back(ctx, &t->outer);
+	}
 	if (t->option_words && (onward = hf_clear_onward()))
 		says = hf_read_option(ctx, t, onward);
 	seen = hf_heed_option(ctx, t, &at, says, onward);

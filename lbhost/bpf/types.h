@@ -5,14 +5,13 @@
 
 #include <linux/types.h>
 
-/* X(NAME, "explanation"). Every tunnel packet to this host raises exactly one of DECAPSULATED_*,
- * LAST_CHANCES, RETURNED and DROP_*. */
+/* X(NAME, "explanation"). Every tunnel packet to this host, except probes, raises exactly one of
+ * DECAPSULATED_*, LAST_CHANCES, RETURNED and DROP_*. */
 #define HF_HOST_COUNTERS(X)                                                                       \
 	X(DECAPSULATED_IPIP, "IPIP packets decapsulated and passed to the host")                  \
 	X(DECAPSULATED_GUE, "GUE packets decapsulated and passed to the host")                    \
 	X(LAST_CHANCES, "packets of unknown connections forwarded to the backend that they name") \
-	X(RETURNED,                                                                               \
-	  "packets sent back to nodes: a cookie names this host, which has no such flow")         \
+	X(RETURNED, "packets sent back to nodes, because this host has no such connection")       \
 	X(CLAIMS, "answers to nodes: the connection is here, or they may ask for connections")    \
 	X(DROP_SOURCE, "tunnel packets to this host from a source that --allow does not name")    \
 	X(DROP_MALFORMED, "tunnel packets whose headers contradict each other or the frame")      \

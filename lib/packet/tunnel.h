@@ -25,6 +25,7 @@ struct hf_outer {
 	__u32 destination[4];
 	__u32 flow_label; /* IPv6 */
 	__u8 protocol;
+	__u8 ttl; /* HF_RETURN_TTL, or 0 for the usual one */
 	__u8 tos; /* DSCP and ECN: the inner packet's (RFC 6040 section 4.1, normal mode) */
 };
 
@@ -38,7 +39,7 @@ HF_INLINE void hf_write_ipv4(struct iphdr *ip, const struct hf_outer *o, __u32 l
 	word[3] = o->source[0];
 	word[0] = bpf_htonl((HF_TUNNEL_VERSION << 24 | o->tos << 16) + length);
 	word[1] = bpf_htonl(HF_IPV4_DF);
-	word[2] = o->protocol << 8 | HF_TUNNEL_TTL; /* little-endian */
+	word[2] = o->protocol << 8 | o->ttl | HF_TUNNEL_TTL; /* little-endian */
 	word[2] |= (__u32)hf_checksum_fold(hf_sum_ipv4(ip)) << 16;
 }
 
@@ -48,7 +49,7 @@ HF_INLINE void hf_write_ipv6(struct ipv6hdr *ip, const struct hf_outer *o, __u16
 	*(__be32 *)ip = bpf_htonl(6U << 28 | (__u32)o->tos << 20 | o->flow_label);
 	ip->payload_len = bpf_htons(payload);
 	ip->nexthdr = o->protocol;
-	ip->hop_limit = HF_TUNNEL_TTL;
+	ip->hop_limit = o->ttl | HF_TUNNEL_TTL;
 	for (int i = 0; i < 4; i++) {
 		ip->saddr.s6_addr32[i] = o->source[i];
 		ip->daddr.s6_addr32[i] = o->destination[i];

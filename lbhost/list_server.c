@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbhost/list_server.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lbhost/sockets.h"
+#include "lib/connection_list.h"
+#include "lib/log.h"
+#include "lib/sockaddr.h"
+
+#define REQUESTS_MOST 256 /* 64 nodes, each by two kinds of tunnel over two families */
+#define REQUEST_MS    30000
+
+struct shared_list {
+	char *bytes;
+	size_t length;
+	struct hf_ms began;
+	uint32_t users;
+	int err;
+};
+
+struct list_request {
+	uv_tcp_t tcp; /* first, since callbacks get it */
+	uv_write_t write;
+	struct hf_list_server *server;
+	uint8_t bytes[HF_LIST_REQUEST_SIZE];
+	size_t used;
+	struct hf_ms came, oldest; /* its list must have been begun after `oldest` */
+	struct shared_list *list;  /* that is being sent */
+	LIST_ENTRY(list_request) link;
+};
+
+static void release_list(struct shared_list *list)
+{
+	if (!list || --list->users)
+		return;
+	free(list->bytes);
+	free(list);
+}
+
+static void free_request(uv_handle_t *handle)
+{
+	struct list_request *r = (struct list_request *)handle;
+
+	LIST_REMOVE(r, link);
+	r->server->request_count--;
+	release_list(r->list);
+	free(r);
+}
+
+static void close_request(struct list_request *r)
+{
+	if (!uv_is_closing((uv_handle_t *)r))
+		uv_close((uv_handle_t *)r, free_request);
+}
+
+static void on_list_sent(uv_write_t *write, int status)
+{
+	(void)status;
+	close_request((struct list_request *)write->handle);
+}
+
+static void send_list(struct list_request *r, struct shared_list *list)
+{
+	const uv_buf_t all = { .base = list->bytes, .len = list->length };
+
+	r->list = list;
+	list->users++;
+	if (list->err || uv_write(&r->write, (uv_stream_t *)r, &all, 1, on_list_sent))
+		close_request(r);
+}
+
+static void serve_requests(struct hf_list_server *s);
+
+static void on_pause_over(uv_timer_t *timer)
+{
+	serve_requests(timer->data);
+}
+
+static void make_list(uv_work_t *work)
+{
+	struct hf_list_server *s = work->data;
+
+	s->next->err = hf_sockets_list(s->settings, &s->next->bytes, &s->next->length);
+}
+
+static void on_list_made(uv_work_t *work, int status)
+{
+	struct hf_list_server *s = work->data;
+	struct shared_list *list = s->next;
+
+	(void)status;
+	s->next = NULL;
+	if (!s->port) {
+		release_list(list);
+		return;
+	}
+	if (list->err && list->err != s->last_error)
+		hf_warning(
+			"can't list connections, so nodes keep a pin for each: %s; try `modprobe "
+			"tcp_diag`",
+			strerror(-list->err));
+	s->last_error = list->err;
+	release_list(s->latest);
+	s->latest = list;
+	uv_timer_start(&s->pause, on_pause_over, hf_now().ms - list->began.ms + 1, 0);
+	serve_requests(s);
+}
+
+static void begin_list(struct hf_list_server *s)
+{
+	if (s->next || uv_is_active((uv_handle_t *)&s->pause))
+		return;
+	s->next = malloc(sizeof(*s->next));
+	if (!s->next)
+		return;
+	*s->next = (struct shared_list){ .began = hf_now(), .users = 1 };
+	uv_queue_work(s->listener.loop, &s->work, make_list, on_list_made);
+}
+
+static void serve_requests(struct hf_list_server *s)
+{
+	for (struct list_request *r = LIST_FIRST(&s->requests); r; r = LIST_NEXT(r, link)) {
+		if (r->used < sizeof(r->bytes) || r->list || uv_is_closing((uv_handle_t *)r))
+			continue;
+		if (s->latest && s->latest->began.ms >= r->oldest.ms)
+			send_list(r, s->latest);
+		else
+			begin_list(s);
+	}
+}
+
+static void give_request_room(uv_handle_t *handle, size_t suggested, uv_buf_t *room)
+{
+	struct list_request *r = (struct list_request *)handle;
+
+	(void)suggested;
+	*room = uv_buf_init((char *)r->bytes + r->used, sizeof(r->bytes) - r->used);
+}
+
+static void on_request_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *room)
+{
+	struct list_request *r = (struct list_request *)stream;
+	struct hf_ms age;
+
+	(void)room;
+	if (got >= 0 && (r->used += got) < sizeof(r->bytes))
+		return;
+	if (got < 0 || !hf_list_read_request(r->bytes, &age)) {
+		close_request(r);
+		return;
+	}
+	uv_read_stop(stream);
+	r->oldest = HF_MS(hf_now().ms - age.ms);
+	serve_requests(r->server);
+}
+
+static bool is_from_node(const struct list_request *r)
+{
+	struct sockaddr_storage from;
+	int length = sizeof(from);
+	struct hf_address address;
+	uint16_t port;
+
+	if (uv_tcp_getpeername(&r->tcp, (struct sockaddr *)&from, &length) ||
+	    !hf_sockaddr_get((struct sockaddr *)&from, &address, &port))
+		return false;
+	hf_address_unmap(&address);
+	return hf_host_allows(r->server->settings, HF_HOST_NODE, &address);
+}
+
+static void on_node_came(uv_stream_t *listener, int status)
+{
+	struct hf_list_server *s = listener->data;
+	struct list_request *r = status ? NULL : calloc(1, sizeof(*r));
+
+	if (!r)
+		return;
+	r->server = s;
+	r->came = hf_now();
+	LIST_INSERT_HEAD(&s->requests, r, link);
+	s->request_count++;
+	uv_tcp_init(listener->loop, &r->tcp);
+	if (uv_accept(listener, (uv_stream_t *)r) || s->request_count > REQUESTS_MOST ||
+	    !is_from_node(r) || uv_read_start((uv_stream_t *)r, give_request_room, on_request_read))
+		close_request(r);
+}
+
+/* Returns a socket for both families, or for IPv4 on a host without IPv6; or a negative errno. */
+static int bind_listener(uint16_t *port)
+{
+	int fd = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0), yes = 1, no = 0, err;
+	struct hf_address any = { .family = fd < 0 ? 4 : 6 };
+	struct sockaddr_storage at;
+	socklen_t length = hf_sockaddr_set(&at, &any, *port);
+
+	if (fd < 0 && (fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) < 0)
+		return -errno;
+	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes));
+	setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &no, sizeof(no));
+	if (bind(fd, (struct sockaddr *)&at, length) == 0 &&
+	    getsockname(fd, (struct sockaddr *)&at, &length) == 0 &&
+	    hf_sockaddr_get((struct sockaddr *)&at, &any, port))
+		return fd;
+	err = -errno;
+	close(fd);
+	return err;
+}
+
+void hf_list_server_start(struct hf_list_server *s, uv_loop_t *loop,
+			  const struct hf_host_settings *settings)
+{
+	uint16_t port = HF_LIST_PORT;
+	int fd = bind_listener(&port), err;
+
+	s->settings = settings;
+	uv_tcp_init(loop, &s->listener);
+	uv_timer_init(loop, &s->pause);
+	s->listener.data = s->pause.data = s->work.data = s;
+	if (fd == -EADDRINUSE) {
+		port = 0;
+		fd = bind_listener(&port);
+	}
+	err = fd < 0 ? fd : uv_tcp_open(&s->listener, fd);
+	if (!err)
+		err = uv_listen((uv_stream_t *)&s->listener, REQUESTS_MOST, on_node_came);
+	if (err)
+		hf_warning("can't listen for nodes, so they keep a pin for each connection: %s",
+			   uv_strerror(err));
+	else if (port != HF_LIST_PORT)
+		hf_notice("TCP port %d is in use: nodes get the list of connections from port %u",
+			  HF_LIST_PORT, port);
+	s->port = err ? 0 : port;
+}
+
+void hf_list_server_expire(struct hf_list_server *s)
+{
+	for (struct list_request *r = LIST_FIRST(&s->requests); r; r = LIST_NEXT(r, link))
+		if (hf_now().ms - r->came.ms > REQUEST_MS)
+			close_request(r);
+}
+
+void hf_list_server_stop(struct hf_list_server *s)
+{
+	s->port = 0;
+	for (struct list_request *r = LIST_FIRST(&s->requests); r; r = LIST_NEXT(r, link))
+		close_request(r);
+	uv_close((uv_handle_t *)&s->listener, NULL);
+	uv_close((uv_handle_t *)&s->pause, NULL);
+	release_list(s->latest);
+}

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Gives nodes the list of this host's connections (lib/connection_list.h). Nodes that ask at about
+ * the same time share one list. However often they ask, listing takes at most half of a processor.
+ */
+#ifndef HF_LBHOST_LIST_SERVER_H
+#define HF_LBHOST_LIST_SERVER_H
+
+#include <sys/queue.h>
+#include <uv.h>
+
+#include "lbhost/dataplane.h"
+#include "lib/time.h"
+
+struct hf_list_server {
+	uint16_t port; /* 0: it does not listen */
+
+	/* The rest is list_server.c's own. */
+	const struct hf_host_settings *settings;
+	uv_tcp_t listener;
+	uv_timer_t pause;
+	uv_work_t work;
+	struct shared_list *latest, *next; /* `next` is being made */
+	LIST_HEAD(, list_request) requests;
+	uint32_t request_count;
+	int last_error;
+};
+
+/* `server` must be all zero. Listens on HF_LIST_PORT or, if that is taken, on any port. Failures
+ * are logged. */
+void hf_list_server_start(struct hf_list_server *server, uv_loop_t *loop,
+			  const struct hf_host_settings *settings);
+/* The loop must run once more after this. */
+void hf_list_server_stop(struct hf_list_server *server);
+
+/* Closes connections that take too long. Call it about once a second. */
+void hf_list_server_expire(struct hf_list_server *server);
+
+#endif

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbhost/sockets.h"
+
+#include <errno.h>
+#include <libmnl/libmnl.h>
+#include <linux/inet_diag.h>
+#include <linux/sock_diag.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "lib/connection_list.h"
+#include "lib/sockaddr.h"
+
+/* Those in which the host waits for packets from a client. */
+#define STATES                                                                                \
+	(1 << TCP_SYN_RECV | 1 << TCP_ESTABLISHED | 1 << TCP_FIN_WAIT1 | 1 << TCP_FIN_WAIT2 | \
+	 1 << TCP_CLOSE_WAIT | 1 << TCP_LAST_ACK | 1 << TCP_CLOSING)
+
+struct socket_dump {
+	const struct hf_host_settings *settings;
+	FILE *out;
+};
+
+static struct hf_address read_socket_address(uint8_t family, const uint32_t words[4])
+{
+	struct hf_address address = { .family = family == AF_INET ? 4 : 6 };
+
+	memcpy(address.word, words, hf_address_length(address.family));
+	hf_address_unmap(&address);
+	return address;
+}
+
+static uint16_t find_vip_port(const struct hf_host_settings *s, const struct hf_address *vip,
+			      uint16_t port)
+{
+	for (uint32_t i = 0; i < s->mapping_count; i++)
+		if (s->mapping[i].service == port && hf_address_equal(&s->mapping[i].vip, vip))
+			return s->mapping[i].port;
+	return port;
+}
+
+static int write_socket(const struct nlmsghdr *message, void *context)
+{
+	const struct socket_dump *dump = context;
+	const struct hf_host_settings *s = dump->settings;
+	const struct inet_diag_msg *m = mnl_nlmsg_get_payload(message);
+	const struct hf_address vip = read_socket_address(m->idiag_family, m->id.idiag_src);
+	const struct hf_address client = read_socket_address(m->idiag_family, m->id.idiag_dst);
+	struct hf_packet flow = { .family = vip.family, .source_port = m->id.idiag_dport };
+	uint8_t entry[HF_LIST_ENTRY_MAX];
+
+	if (s->allowed_count[HF_HOST_VIP] ? !hf_host_allows(s, HF_HOST_VIP, &vip)
+					  : !hf_address_is_routable(&vip))
+		return MNL_CB_OK;
+	flow.destination_port = htons(find_vip_port(s, &vip, ntohs(m->id.idiag_sport)));
+	memcpy(flow.source, client.word, sizeof(flow.source));
+	memcpy(flow.destination, vip.word, sizeof(flow.destination));
+	return fwrite(entry, hf_list_write_entry(entry, &flow), 1, dump->out) ? MNL_CB_OK
+									      : MNL_CB_ERROR;
+}
+
+/* A kernel without tcp_diag says so only in the last message, which libmnl takes for success. */
+static int end_dump(const struct nlmsghdr *message, void *context)
+{
+	(void)context;
+	errno = -*(const int *)mnl_nlmsg_get_payload(message);
+	return errno ? MNL_CB_ERROR : MNL_CB_STOP;
+}
+
+static int dump_family(struct mnl_socket *socket, uint8_t family, struct socket_dump *dump)
+{
+	static mnl_cb_t ends[] = { [NLMSG_ERROR] = end_dump, [NLMSG_DONE] = end_dump };
+	char room[32768] __attribute__((aligned(8)));
+	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
+	struct inet_diag_req_v2 *wanted = mnl_nlmsg_put_extra_header(request, sizeof(*wanted));
+	ssize_t got;
+
+	request->nlmsg_type = SOCK_DIAG_BY_FAMILY;
+	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
+	wanted->sdiag_family = family;
+	wanted->sdiag_protocol = IPPROTO_TCP;
+	wanted->idiag_states = STATES;
+	got = mnl_socket_sendto(socket, request, request->nlmsg_len);
+	while (got > 0 && (got = mnl_socket_recvfrom(socket, room, sizeof(room))) > 0)
+		got = mnl_cb_run2(room, got, 0, 0, write_socket, dump, ends, MNL_ARRAY_SIZE(ends));
+	return got < 0 ? -errno : 0;
+}
+
+static int dump_sockets(struct socket_dump *dump)
+{
+	struct mnl_socket *socket = mnl_socket_open2(NETLINK_SOCK_DIAG, SOCK_CLOEXEC);
+	int err;
+
+	if (!socket)
+		return -errno;
+	err = dump_family(socket, AF_INET, dump);
+	if (!err)
+		err = dump_family(socket, AF_INET6, dump);
+	mnl_socket_close(socket);
+	return err;
+}
+
+int hf_sockets_list(const struct hf_host_settings *settings, char **list, size_t *length)
+{
+	struct socket_dump dump = { settings, open_memstream(list, length) };
+	int err;
+
+	if (!dump.out)
+		return -ENOMEM;
+	err = dump_sockets(&dump);
+	if (!err)
+		fputc(HF_LIST_END, dump.out);
+	return fclose(dump.out) ? -ENOMEM : err;
+}

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Lists this host's TCP connections to its VIPs, as the kernel has them (sock_diag(7)). */
+#ifndef HF_LBHOST_SOCKETS_H
+#define HF_LBHOST_SOCKETS_H
+
+#include <stddef.h>
+
+#include "lbhost/dataplane.h"
+
+/* Makes the list (lib/connection_list.h), which the caller frees. Takes about a second for a
+ * million connections, and may run in any thread. Returns 0 or a negative errno. */
+int hf_sockets_list(const struct hf_host_settings *settings, char **list, size_t *length);
+
+#endif
