@@ -167,6 +167,7 @@ size_t hf_node_pack_owners(const struct hf_sync *sync, struct hf_us now, uint8_t
 {
 	const struct hf_owners *owners = hf_sync_owners(sync);
 	const struct hf_owners *previous = hf_sync_previous_owners(sync);
+	const struct hf_common common = hf_members_common(hf_sync_members(sync));
 	Holdfast__FromSync message = HOLDFAST__FROM_SYNC__INIT;
 	Holdfast__Owners body = HOLDFAST__OWNERS__INIT;
 	struct page *page = calloc(1, sizeof(*page));
@@ -187,6 +188,9 @@ size_t hf_node_pack_owners(const struct hf_sync *sync, struct hf_us now, uint8_t
 	body.gave_up = hf_sync_gave_up(sync);
 	body.clock = hf_sync_clock(sync, now).tenths;
 	body.ready = is_ready(sync);
+	body.tables = common.tables;
+	body.homes = common.homes;
+	body.settles = common.settles;
 	if (previous) {
 		body.previous.data = tables + TABLE_BYTES;
 		body.previous.len = fill_table(page, sync, previous, tables + TABLE_BYTES);

@@ -136,6 +136,7 @@ static bool greet_lbnode(struct hf_node_socket *n, struct hf_node_client *c,
 		  hello.serving ? "" : ", and does not serve yet");
 	n->lbnode = c;
 	hf_node_client_greeted(c);
+	hf_sync_set_homes(n->host->sync, message->homes, hf_precise_now());
 	set_serving(n, &hello, hello.serving);
 	hf_sync_set_can_announce(n->host->sync, hello.can_announce, hello.lacks, hf_precise_now());
 	return true;
@@ -146,6 +147,7 @@ static void take_state(struct hf_node_socket *n, const Holdfast__NodeHello *mess
 	struct hf_node_hello hello;
 
 	hf_node_read_hello(message, &hello);
+	hf_sync_set_homes(n->host->sync, message->homes, hf_precise_now());
 	set_serving(n, &hello, hello.serving);
 	hf_sync_set_can_announce(n->host->sync, hello.can_announce, hello.lacks, hf_precise_now());
 }

@@ -43,6 +43,7 @@ static bool read_facts(const Holdfast__Member *m, struct hf_member_facts *facts)
 	facts->ready = m->ready;
 	facts->config = m->config;
 	facts->tables = m->tables;
+	facts->homes = m->homes;
 	facts->can_announce = m->can_announce;
 	facts->lacks = m->lacks;
 	return true;
@@ -89,6 +90,7 @@ void hf_claim_write(const struct hf_member *member, Holdfast__Member *m, bool fa
 	m->weight = f->weight;
 	m->config = f->config;
 	m->tables = f->tables;
+	m->homes = f->homes;
 	m->can_announce = f->can_announce;
 	m->lacks = f->lacks;
 }

@@ -39,6 +39,9 @@
 #define HF_MEMBER_NAME_MAX 63
 #define HF_MEMBER_ACCUSERS 3
 
+/* The same gossip as in version 1, of a node whose lbnode knows settled slots. */
+#define HF_PROTOCOL_SETTLES 2
+
 struct hf_endpoint {
 	struct hf_address address;
 	uint16_t port;
@@ -51,10 +54,10 @@ struct hf_member_facts {
 	struct hf_endpoint endpoint;
 	uint32_t protocol_least, protocol_most;
 	uint32_t weight;
-	bool ready;	   /* to own records */
-	bool can_announce; /* it can announce VIPs to a router */
-	uint64_t lacks;	   /* but not these VIPs (lib/speakers.h) */
-	uint64_t config, tables;
+	bool ready;			/* to own records */
+	bool can_announce;		/* it can announce VIPs to a router */
+	uint64_t lacks;			/* but not these VIPs (lib/speakers.h) */
+	uint64_t config, tables, homes; /* digests */
 };
 
 /* A claim about a member. */
@@ -197,5 +200,13 @@ static inline uint32_t hf_member_group(const struct hf_member *member)
 uint64_t hf_member_id(const char *name);
 
 bool hf_endpoint_equal(const struct hf_endpoint *a, const struct hf_endpoint *b);
+
+/* What all living members have in common. */
+struct hf_common {
+	uint64_t tables, homes; /* 0: they differ */
+	bool settles;
+};
+
+struct hf_common hf_members_common(const struct hf_members *members);
 
 #endif

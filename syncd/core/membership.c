@@ -167,6 +167,14 @@ static bool announce_alike(const struct hf_member_facts *a, const struct hf_memb
 	       a->weight == b->weight && a->config == b->config;
 }
 
+static bool has_in_common(const struct hf_sync *s, struct hf_common before)
+{
+	const struct hf_common now = hf_members_common(&s->members);
+
+	return now.tables == before.tables && now.homes == before.homes &&
+	       now.settles == before.settles;
+}
+
 /* Applies a claim that counts. A member that was just added has no boot id yet. */
 static void take_claim(struct hf_sync *s, struct hf_member *m, const struct hf_member_claim *claim,
 		       const char *why)
@@ -176,6 +184,7 @@ static void take_claim(struct hf_sync *s, struct hf_member *m, const struct hf_m
 	bool returned = !hf_member_lives(m) && claim->state == HF_MEMBER_ALIVE;
 	bool owned = !is_new && is_owner(m), changes_view;
 	bool announces_alike = !claim->has_facts || announce_alike(&m->facts, &claim->facts);
+	const struct hf_common common = hf_members_common(&s->members);
 
 	if (!is_new)
 		count_out(s, m);
@@ -195,7 +204,7 @@ static void take_claim(struct hf_sync *s, struct hf_member *m, const struct hf_m
 	hf_rumour_start(s, m, !hf_member_lives(m) || returned || changes_view);
 	if (changes_view)
 		hf_view_changes(s);
-	else if (!announces_alike)
+	if ((!changes_view && !announces_alike) || !has_in_common(s, common))
 		s->output.owners(s->output.node);
 	report_claim(s, m, before, is_new, restarted, why);
 }

@@ -189,6 +189,17 @@ void hf_sync_set_can_announce(struct hf_sync *s, bool can_announce, uint64_t lac
 	s->output.owners(s->output.node);
 }
 
+void hf_sync_set_homes(struct hf_sync *s, uint64_t homes, struct hf_us now)
+{
+	s->now = now;
+	if (s->self->facts.homes == homes)
+		return;
+	s->self->facts.homes = homes;
+	s->self->facts.protocol_most = homes ? HF_PROTOCOL_SETTLES : HF_SYNC_PROTOCOL;
+	hf_self_changed(s);
+	s->output.owners(s->output.node);
+}
+
 void hf_sync_set_seeds(struct hf_sync *s, const struct hf_endpoint *seeds, uint32_t count)
 {
 	s->joiner.seed_count = 0;

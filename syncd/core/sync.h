@@ -104,6 +104,10 @@ const struct hf_board *hf_sync_board(const struct hf_sync *sync);
  * False: the core needs no more of it; close it. */
 bool hf_sync_fetched(struct hf_sync *sync, const uint8_t *bytes, size_t length, struct hf_us now);
 
+/* Sets the digest of this node's homes; 0: its lbnode is too old to have any. Other nodes learn
+ * that from the highest protocol that it names, since older versions pass on no unknown fields. */
+void hf_sync_set_homes(struct hf_sync *sync, uint64_t homes, struct hf_us now);
+
 /* For displays, the data plane's tables and tests. What pointers point to belongs to the core. */
 const struct hf_member *hf_sync_self(const struct hf_sync *sync);
 const struct hf_members *hf_sync_members(const struct hf_sync *sync);
