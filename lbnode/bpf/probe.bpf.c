@@ -67,11 +67,13 @@ static __always_inline bool find_ports(void *data, void *end, struct packet_plac
 
 static __always_inline bool find_place(struct __sk_buff *skb, struct packet_place *p)
 {
+	/* Read once: clang 19 would keep the field's address, which the verifier refuses. */
+	const __be16 protocol = skb->protocol;
 	void *data = (void *)(long)skb->data, *end = (void *)(long)skb->data_end;
 	const struct iphdr *ip = hf_bytes_at(data + L2, sizeof(*ip), end);
 	const struct ipv6hdr *ip6;
 
-	if (skb->protocol == bpf_htons(ETH_P_IP)) {
+	if (protocol == bpf_htons(ETH_P_IP)) {
 		if (!ip || ip->ihl != 5 || ip->frag_off & bpf_htons(0x3fff))
 			return false;
 		p->family = 4;
@@ -83,7 +85,7 @@ static __always_inline bool find_place(struct __sk_buff *skb, struct packet_plac
 		return find_ports(data, end, p);
 	}
 	ip6 = hf_bytes_at(data + L2, sizeof(*ip6), end);
-	if (skb->protocol != bpf_htons(ETH_P_IPV6) || !ip6)
+	if (protocol != bpf_htons(ETH_P_IPV6) || !ip6)
 		return false;
 	p->family = 6;
 	p->protocol = ip6->nexthdr;
