@@ -16,6 +16,7 @@ if(HF_VERSION STREQUAL 0.1.0 AND described STREQUAL "What the programs call thei
 endif()
 set(HF_VERSION "" CACHE STRING "What the programs call their version; empty: as scripts/version says")
 option(HF_WERROR "Have warnings end the build: for those who change the code, not for who builds it elsewhere" OFF)
+option(BUILD_TESTING "Build the tests, the lab and the benchmarks" ON)
 option(HF_SANITIZE "Build with AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
 
 add_compile_definitions(_GNU_SOURCE HF_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
@@ -28,7 +29,7 @@ endif()
 if(HF_SANITIZE)
     # -O1 finds as much as -O0, in half the time; but what it warns of there is not so.
     add_compile_options(-fsanitize=address,undefined -fno-sanitize-recover=all
-                        -fno-omit-frame-pointer -O1 -Wno-format-truncation
+                        -fno-omit-frame-pointer -O1 -g1 -Wno-format-truncation
                         -Wno-maybe-uninitialized)
     add_link_options(-fsanitize=address,undefined)
     if(CMAKE_C_COMPILER_ID STREQUAL GNU)
@@ -71,7 +72,9 @@ add_subdirectory(syncd)
 add_subdirectory(bgp)
 add_subdirectory(lbctl)
 add_subdirectory(feed)
-add_subdirectory(integration)
-add_subdirectory(tests)
-add_subdirectory(bench)
+if(BUILD_TESTING)
+    add_subdirectory(integration)
+    add_subdirectory(tests)
+    add_subdirectory(bench)
+endif()
 add_subdirectory(packaging)

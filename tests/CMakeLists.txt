@@ -1,3 +1,6 @@
+# Enough for backtraces, and faster to compile.
+add_compile_options($<$<CONFIG:RelWithDebInfo>:-g1>)
+
 add_library(frame STATIC frame.c)
 
 add_library(xdp_harness STATIC xdp_harness.c)
@@ -246,13 +249,28 @@ target_link_libraries(host_fuzz PRIVATE host PkgConfig::CMOCKA)
 add_test(NAME packet.host_fuzz COMMAND nice $<TARGET_FILE:host_fuzz> 1 300000)
 set_tests_properties(packet.fuzz packet.host_fuzz PROPERTIES LABELS packet TIMEOUT 1200 RESOURCE_LOCK programs)
 
+# Sets `object` to a library of the one SOURCE, which is compiled once for all fuzzers.
+function(fuzzed_object source)
+    string(REPLACE ${PROJECT_SOURCE_DIR}/ "" object fuzzed_${source})
+    string(MAKE_C_IDENTIFIER ${object} object)
+    if(NOT TARGET ${object})
+        add_library(${object} OBJECT ${source})
+        target_include_directories(${object} SYSTEM PRIVATE ${PROJECT_BINARY_DIR})
+        target_compile_options(${object} PRIVATE -O1 -g1 -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all)
+        target_link_libraries(${object} PRIVATE messages)
+        add_dependencies(${object} version)
+    endif()
+    return(PROPAGATE object)
+endfunction()
+
 # Fuzzers, which need clang: hf_fuzz(NAME SEED-FILE SOURCE...). Here each runs a bounded and repeatable
 # course; run one by hand with another -seed for as long as you like.
 function(hf_fuzz name seed)
-    add_executable(${name}_fuzz fuzz/${name}_fuzz.c ${ARGN})
-    target_include_directories(${name}_fuzz SYSTEM PRIVATE ${PROJECT_BINARY_DIR})
-    target_compile_options(${name}_fuzz PRIVATE -fsanitize=fuzzer,address,undefined
-                           -fno-sanitize-recover=all)
+    add_executable(${name}_fuzz)
+    foreach(source fuzz/${name}_fuzz.c ${ARGN})
+        fuzzed_object(${source})
+        target_link_libraries(${name}_fuzz PRIVATE ${object})
+    endforeach()
     target_link_options(${name}_fuzz PRIVATE -fsanitize=fuzzer,address,undefined)
     target_link_libraries(${name}_fuzz PRIVATE PkgConfig::YAML PkgConfig::SODIUM
                           PkgConfig::BPF PkgConfig::PROTOBUF_C messages m)
@@ -291,7 +309,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${PROJECT_SOURCE_DIR}/lbnode/keep/notices_file.c ${PROJECT_SOURCE_DIR}/lbnode/keep/state_file.c
             ${PROJECT_SOURCE_DIR}/bgp/files.c ${PROJECT_SOURCE_DIR}/bgp/core/announce.c
             ${lib}/socket/last_words.c ${lib}/socket/program.c
-            ${lib}/address.c ${lib}/board.c ${lib}/lateness.c ${lib}/log.c ${lib}/mix.h ${lib}/record.c ${lib}/stamp.c ${lib}/text.c
+            ${lib}/address.c ${lib}/board.c ${lib}/lateness.c ${lib}/log.c ${lib}/record.c ${lib}/stamp.c ${lib}/text.c
             ${lib}/time.c)
     target_link_options(kept_fuzz PRIVATE -Wl,--wrap=open,--wrap=fopen)
     hf_fuzz(neighbour ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/arp.frame
