@@ -57,6 +57,14 @@ add_library(lbnode_flows STATIC
     flows/sweeper.c)
 target_link_libraries(lbnode_flows PUBLIC holdfast)
 
+# Which slots need no pins, and the backends' lists of connections. Only list_client.c does I/O.
+add_library(lbnode_settle STATIC
+    settle/homes.c
+    settle/hosts.c
+    settle/list_client.c
+    settle/probe_frame.c)
+target_link_libraries(lbnode_settle PUBLIC lbnode_flows PkgConfig::UV)
+
 # What the kernel knows of the network.
 add_library(lbnode_routes STATIC
     routes/listener.c
@@ -119,8 +127,9 @@ add_library(lbnode_forwarding STATIC
     forwarding/nexthops.c
     forwarding/peers.c
     forwarding/pools.c
-    forwarding/pools_apply.c)
-target_link_libraries(lbnode_forwarding PUBLIC lbnode_routes lbnode_plan lbnode_dataplane holdfast_next_hop)
+    forwarding/pools_apply.c
+    forwarding/pools_homes.c)
+target_link_libraries(lbnode_forwarding PUBLIC lbnode_routes lbnode_plan lbnode_settle lbnode_dataplane holdfast_next_hop)
 
 # The connection to syncd.
 add_library(lbnode_sync STATIC
@@ -145,6 +154,7 @@ add_library(lbnode_agent STATIC
     agent/readiness.c
     agent/reload.c
     agent/rollout.c
+    agent/settling.c
     agent/steadying.c
     agent/syncd_news.c
     agent/upkeep.c)

@@ -27,6 +27,7 @@
 #include "lbnode/agent/readiness.h"
 #include "lbnode/agent/reload.h"
 #include "lbnode/agent/rollout.h"
+#include "lbnode/agent/settling.h"
 #include "lbnode/agent/steadying.h"
 #include "lbnode/agent/syncd_news.h"
 #include "lbnode/agent/upkeep.h"
@@ -237,6 +238,7 @@ static void on_turn(uv_timer_t *timer)
 	struct hf_parts *p = timer->data;
 
 	hf_forwarding_refresh(p->forwarding);
+	hf_settling_turn(p->settling);
 	if (hf_readiness_is_draining(p->readiness))
 		hf_readiness_quiet(p->readiness);
 	hf_past_rates_turn(p->past, p->dataplane, p->backends, hf_forwarding_pools(p->forwarding));
@@ -306,6 +308,7 @@ static const struct step {
 	{ "planner", hf_planner_open, hf_planner_close },
 	{ "reloads", hf_reload_open, hf_reload_close },
 	{ "first plan", hf_filling_plan, NULL },
+	{ "settled slots", hf_settling_open, hf_settling_close },
 	/* Everything is filled, so packets may arrive. */
 	{ "attachment", hf_interfaces_attach, NULL },
 	{ "fewer rights", drop_rights, NULL },
@@ -316,6 +319,7 @@ static const struct step {
 	{ "upkeep", hf_upkeep_start, NULL },
 	{ "turns", start_turns, stop_turns },
 	{ "ends of turns", start_sleeps, stop_sleeps },
+	{ "probes and lists", hf_settling_start, hf_settling_stop },
 	{ "questions and fragments", hf_flows_start, hf_flows_stop },
 	{ "plans", hf_planner_start, hf_planner_stop },
 	{ "rollouts", hf_rollout_start, hf_rollout_stop },

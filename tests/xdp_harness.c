@@ -338,6 +338,8 @@ static struct lb_bpf *load(uint32_t buckets)
 	kept.bpf = NULL;
 	if (bpf && kept.buckets == buckets) {
 		empty_maps(bpf);
+		memset(bpf->bss->pool_modes, 0, sizeof(bpf->bss->pool_modes));
+		memset(bpf->bss->may_have_pin, 0, sizeof(bpf->bss->may_have_pin));
 		return bpf;
 	}
 	lb_bpf__destroy(bpf);
@@ -452,23 +454,57 @@ void harness_set_cluster(struct harness *h, struct hf_cluster *cluster)
 	harness_put_cluster(h, cluster);
 }
 
-void harness_set_slots(struct harness *h, uint16_t choice, uint16_t previous)
+/* The caller unmaps them. */
+static struct hf_slot *map_slots(struct harness *h, uint32_t pool)
 {
-	const struct hf_slot slot = { .backend = choice, .previous = previous };
-	const uint32_t size = h->config->pools[0].table_size;
 	struct hf_slot *slots;
-	__u32 zero = 0, table;
+	__u32 table;
 	int fd;
 
-	MUST(bpf_map_lookup_elem(bpf_map__fd(h->bpf->maps.pools), &zero, &table) == 0, "pool");
+	MUST(bpf_map_lookup_elem(bpf_map__fd(h->bpf->maps.pools), &pool, &table) == 0, "pool");
 	fd = bpf_map_get_fd_by_id(table);
-	slots = mmap(NULL, size * sizeof(slot), PROT_WRITE, MAP_SHARED, fd, 0);
+	slots = mmap(NULL, h->config->pools[pool].table_size * sizeof(*slots),
+		     PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
 	MUST(slots != MAP_FAILED, "map the slots");
+	close(fd);
+	return slots;
+}
+
+void harness_fill_slots(struct harness *h, struct hf_slot slot)
+{
+	const uint32_t size = h->config->pools[0].table_size;
+	struct hf_slot *slots = map_slots(h, 0);
+
 	for (uint32_t i = 0; i < size; i++)
 		slots[i] = slot;
 	munmap(slots, size * sizeof(slot));
-	close(fd);
 	harness_end_turn(h);
+}
+
+void harness_set_slots(struct harness *h, uint16_t choice, uint16_t previous)
+{
+	harness_fill_slots(h, (struct hf_slot){ .backend = choice, .previous = previous });
+}
+
+void harness_set_host(struct harness *h, uint16_t id, bool returns, bool lists)
+{
+	hf_backends_set_host(h->backends, id, returns, lists);
+	set_backend(h, id, HARNESS_NEXTHOP_BACK);
+}
+
+void harness_settle(struct harness *h)
+{
+	for (uint32_t pool = 0; pool < h->config->pool_count; pool++) {
+		const uint32_t size = h->config->pools[pool].table_size;
+		struct hf_slot *slots = map_slots(h, pool);
+
+		for (uint32_t i = 0; i < size; i++)
+			slots[i].home = slots[i].backend;
+		munmap(slots, size * sizeof(*slots));
+		h->bpf->bss->pool_modes[pool] = HF_POOL_SETTLES;
+	}
+	for (uint32_t id = 1; id < hf_backends_end(h->backends); id++)
+		harness_set_host(h, id, true, true);
 }
 
 uint16_t harness_backend_id(const struct harness *h, const char *pool, const char *backend)

@@ -79,6 +79,11 @@ void harness_set_cluster(struct harness *h, struct hf_cluster *cluster);
 
 /* Gives all slots of the first pool this choice and this previous backend, by their ids. */
 void harness_set_slots(struct harness *h, uint16_t choice, uint16_t previous);
+void harness_fill_slots(struct harness *h, struct hf_slot slot);
+
+/* Settles all slots, as if all backends had listed their connections. */
+void harness_settle(struct harness *h);
+void harness_set_host(struct harness *h, uint16_t id, bool returns, bool lists);
 /* With the next hops that the caller gave them. */
 void harness_put_cluster(struct harness *h, const struct hf_cluster *cluster);
 

@@ -97,6 +97,10 @@ static void add_backend(struct hf_backend_sum *sum, const struct hf_node *n,
 	sum->begun += b->begun;
 	sum->answered += b->answered;
 	sum->failed_checks += b->failed_checks;
+	if (b->lists && !sum->listed)
+		sum->listed = b;
+	if (b->why_pins[0] && !sum->why_pins)
+		sum->why_pins = b->why_pins;
 	if (b->unanswered) {
 		sum->unanswered_nodes++;
 		sum->unanswered_at = n;

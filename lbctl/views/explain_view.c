@@ -120,13 +120,16 @@ static void show_service(const Holdfast__Explanation *e, bool has_id)
 		printf("; before that %s%s", e->former_choice,
 		       e->fresh ? ", until a moment ago" : "");
 	printf("\n");
+	if (e->slot_state[0])
+		printf("  the slot's state: %s; connections without a pin are at %s\n",
+		       e->slot_state, e->home);
 	if (e->stateless)
 		printf("  the service is stateless: its packets go by the choice, and are not "
 		       "pinned\n");
 	else if (e->pin[0])
 		printf("  the flow is pinned here, to %s (%s)\n", e->pin, e->pin_state);
 	else
-		printf("  the flow is not known here\n");
+		printf("  the flow %s here\n", e->slot_state[0] ? "has no pin" : "is not known");
 	if (e->named[0])
 		printf("  its connection ID names %s%s\n", e->named,
 		       e->pin[0] && strcmp(e->pin, e->named) != 0 ? ", but the pin counts" : "");

@@ -39,6 +39,17 @@ static struct hf_cell get_flow_sum(const struct hf_row *r)
 			    r->whole ? "" : ">=", (unsigned long)r->backend->pins);
 }
 
+static struct hf_cell get_flow_listed(const struct hf_row *r)
+{
+	return r->backend->listed ? hf_cell_text(HF_PLAIN, "%u", r->backend->listed->connections)
+				  : hf_cell_text(HF_PLAIN, "-");
+}
+
+static struct hf_cell get_flow_why(const struct hf_row *r)
+{
+	return hf_cell_text(HF_PLAIN, "%s", r->backend->why_pins ? r->backend->why_pins : "-");
+}
+
 static void show_states(const struct hf_context *context, const struct hf_cluster *c)
 {
 	struct hf_table *t = HF_TABLE(state_columns);
@@ -72,6 +83,8 @@ static void show_backend_flows(const struct hf_context *context, const struct hf
 		{ "pool", 0, get_flow_pool },
 		{ "backend", 0, get_flow_backend },
 		{ context->node ? "flows" : "flows on all nodes", HF_RIGHT, get_flow_sum },
+		{ "listed", HF_RIGHT, get_flow_listed },
+		{ "pinned because", 0, get_flow_why },
 	};
 	struct hf_table *t = HF_TABLE(columns);
 	uint32_t count;

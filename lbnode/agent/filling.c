@@ -73,15 +73,29 @@ static void adopt_pool(void *context, const struct hf_config_pool *pool, uint16_
 {
 	const struct hf_parts *p = context;
 
-	hf_forwarding_adopt_pool(p->forwarding, pool, former, slots);
+	hf_pools_adopt(hf_forwarding_pools(p->forwarding), pool, former, slots);
 }
 
-static void adopt_service(void *context, const struct hf_service *service, int table,
-			  struct hf_slot *slots, uint32_t size)
+static void adopt_other_pool(void *context, uint16_t former, int table, struct hf_slot *slots,
+			     uint32_t size)
 {
 	const struct hf_parts *p = context;
 
-	hf_forwarding_adopt_service(p->forwarding, service, table, slots, size, end_of_drain(p));
+	hf_pools_adopt_other(hf_forwarding_pools(p->forwarding), former, table, slots, size);
+}
+
+static void adopt_service(void *context, const struct hf_service *service)
+{
+	const struct hf_parts *p = context;
+
+	hf_pools_adopt_service(hf_forwarding_pools(p->forwarding), service, end_of_drain(p));
+}
+
+static void adopt_services(void *context, struct hf_service_table *table)
+{
+	const struct hf_parts *p = context;
+
+	hf_pools_adopt_table(hf_forwarding_pools(p->forwarding), table);
 }
 
 static void adopt_standing(void *context, const struct hf_config_pool *pool, uint16_t backend,
@@ -89,12 +103,14 @@ static void adopt_standing(void *context, const struct hf_config_pool *pool, uin
 {
 	const struct hf_parts *p = context;
 
-	hf_forwarding_adopt_standing(p->forwarding, pool, backend, standing, end_of_drain(p));
+	hf_pools_adopt_membership(hf_forwarding_pools(p->forwarding), pool, backend, standing,
+				  end_of_drain(p));
 }
 
 int hf_filling_learn(struct hf_parts *p)
 {
-	const struct hf_pool_takers takers = { adopt_pool, adopt_service, adopt_standing };
+	const struct hf_pool_takers takers = { adopt_pool, adopt_other_pool, adopt_service,
+					       adopt_services, adopt_standing };
 
 	p->forwarding = hf_forwarding_new(p->dataplane, p->netlink, p->backends);
 	if (!p->forwarding) {

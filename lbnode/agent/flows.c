@@ -7,6 +7,7 @@
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/flows/connections.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/forwarding/pools_homes.h"
 #include "lbnode/health/cause.h"
 #include "lbnode/health/health.h"
 #include "lbnode/plan/backends.h"
@@ -74,8 +75,8 @@ static void ask_owners_again(struct hf_flows *f)
 		hf_sync_client_ask(f->sync, &question);
 }
 
-/* A flow waits until all owners have answered and its pool has settled, unless it is UDP. Meanwhile
- * the data plane keeps asking. */
+/* A flow waits until all owners have answered and its slot has not just changed, unless it is UDP.
+ * Meanwhile the data plane keeps asking. */
 void hf_flows_unanswered(struct hf_flows *f, const struct hf_question *q, bool all)
 {
 	const struct hf_pools *pools = hf_forwarding_pools(f->forwarding);
@@ -85,7 +86,7 @@ void hf_flows_unanswered(struct hf_flows *f, const struct hf_question *q, bool a
 	if (q->is_join)
 		return;
 	if (all && !q->is_fragment && !q->times)
-		choice = hf_pools_settled_choice(pools, q->pool, q->chooser, now);
+		choice = hf_pools_guess(pools, q, now);
 	if (choice == HF_NO_BACKEND && q->state == HF_PIN_UDP_NEW &&
 	    hf_guesses_unknown(&f->guesses, q, now) == HF_GUESS_CHOICE)
 		choice = hf_pools_choice(pools, q->pool, q->chooser);
@@ -304,8 +305,12 @@ static bool is_gone(void *context, uint16_t id)
 static bool is_slot_doubtful(void *context, uint64_t digest, uint16_t backend)
 {
 	const struct hf_flows *f = context;
+	const struct hf_pools *pools = hf_forwarding_pools(f->forwarding);
 
-	return hf_pools_is_doubtful(hf_forwarding_pools(f->forwarding), digest, backend);
+	if (hf_backends_record(f->backends, backend)->returns &&
+	    hf_pools_rely_on_lists(pools, backend))
+		return false;
+	return hf_pools_is_doubtful(pools, digest, backend);
 }
 
 static bool is_pin_kept(void *context, uint32_t bucket, uint32_t place, uint64_t pin)
@@ -318,8 +323,28 @@ static bool is_pin_kept(void *context, uint32_t bucket, uint32_t place, uint64_t
 static void visit_pin(void *context, uint32_t bucket, uint32_t place)
 {
 	struct hf_flows *f = context;
+	const struct hf_pools *pools = hf_forwarding_pools(f->forwarding);
+	const uint64_t pin = hf_pin_read(&f->sweeper.buckets[bucket].pin[place]);
 
-	hf_sharing_visit(&f->sharing, bucket, place, hf_now());
+	if (hf_pools_have_homes(pools) && pin && hf_pin_state(pin) != HF_PIN_UDP &&
+	    hf_pin_state(pin) != HF_PIN_UDP_NEW) {
+		const uint64_t digest = hf_pin_digest(pin, bucket, f->sweeper.count);
+		const enum hf_pin_use use = hf_pools_use_of_pin(pools, digest, hf_pin_backend(pin));
+
+		if (use == HF_PIN_IS_SPARE &&
+		    hf_backends_record(f->backends, hf_pin_backend(pin))->lists)
+			return;
+		if (use != HF_PIN_IS_USUAL)
+			hf_expect_pin(hf_dataplane_may_have_pin(f->dataplane), digest);
+	}
+	hf_sharing_visit(&f->sharing, bucket, place, f->turn_began);
+}
+
+static void count_down_ranges(uint8_t may_have_pin[HF_PIN_RANGES])
+{
+	for (uint32_t i = 0; i < HF_PIN_RANGES; i++)
+		if (may_have_pin[i])
+			may_have_pin[i]--;
 }
 
 void hf_flows_share(struct hf_flows *f)
@@ -404,10 +429,14 @@ bool hf_flows_turn(struct hf_flows *f, const struct hf_plan *plan)
 	ask_owners_again(f);
 	note_some(f, plan);
 	hf_flows_share(f);
-	hf_backends_set_shared(f->backends, hf_sync_client_status(f->sync)->connected);
-	is_over = hf_sweeper_turn(&f->sweeper, hf_now(), &view);
+	hf_backends_set_shared(f->backends,
+			       hf_sync_client_status(f->sync)->connected ||
+				       hf_pools_have_homes(hf_forwarding_pools(f->forwarding)));
+	f->turn_began = hf_now();
+	is_over = hf_sweeper_turn(&f->sweeper, f->turn_began, &view);
 	hf_dataplane_tell_time(f->dataplane);
 	if (is_over) {
+		count_down_ranges(hf_dataplane_may_have_pin(f->dataplane));
 		hf_sharing_set_crowded(&f->sharing, hf_sweeper_is_crowded(&f->sweeper));
 		look_for_flood(f);
 		hf_forwarding_swept(f->forwarding, counts->backend, counts->began, hf_now());

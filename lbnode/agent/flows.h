@@ -47,6 +47,7 @@ struct hf_flows {
 	struct hf_held_queue held;
 	uv_poll_t questions, fragments;
 	uv_timer_t held_turn;
+	struct hf_ms turn_began;
 };
 
 /* Needs the data plane and forwarding. Nothing has to be closed. */

@@ -7,6 +7,7 @@
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/interfaces.h"
 #include "lbnode/agent/parts.h"
+#include "lbnode/agent/settling.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/readiness.h"
 #include "lbnode/agent/reload.h"
@@ -131,8 +132,16 @@ static bool get_dissent(const struct subject *s, uint64_t *value)
 
 static bool get_flows(const struct subject *s, uint64_t *value)
 {
-	*value = hf_sweeper_counts(&s->parts->flows->sweeper)->backend[s->id];
+	*value = hf_settling_flows_of(s->parts->settling, s->id);
 	return true;
+}
+
+static bool get_listed(const struct subject *s, uint64_t *value)
+{
+	const struct hf_backend_host *host = hf_settling_host(s->parts->settling, s->id);
+
+	*value = host->connections;
+	return host->lists;
 }
 
 static bool get_unanswered(const struct subject *s, uint64_t *value)
@@ -143,13 +152,15 @@ static bool get_unanswered(const struct subject *s, uint64_t *value)
 
 static bool get_begun(const struct subject *s, uint64_t *value)
 {
-	*value = hf_dataplane_connections(s->parts->dataplane, s->id).begun;
+	*value = hf_dataplane_connections(s->parts->dataplane, s->id).begun +
+		 hf_answers_of(&s->parts->flows->answers, s->id)->unwatched;
 	return true;
 }
 
 static bool get_answered(const struct subject *s, uint64_t *value)
 {
-	*value = hf_dataplane_connections(s->parts->dataplane, s->id).answered;
+	*value = hf_dataplane_connections(s->parts->dataplane, s->id).answered +
+		 hf_answers_of(&s->parts->flows->answers, s->id)->unwatched_answered;
 	return true;
 }
 
@@ -180,7 +191,11 @@ static const struct backend_metric {
 	{ "holdfast_backend_dissent", HF_METRIC_GAUGE,
 	  "1: this node's own checks contradict the verdict", get_dissent },
 	{ "holdfast_backend_flows", HF_METRIC_GAUGE,
-	  "pins of the backend; one in several pools has them in each", get_flows },
+	  "pins of the backend, and this node's share of its connections without one; a backend in "
+	  "several pools has them in each",
+	  get_flows },
+	{ "holdfast_backend_listed_connections", HF_METRIC_GAUGE,
+	  "open TCP connections through all nodes, by the backend's own list", get_listed },
 	{ "holdfast_backend_unanswered", HF_METRIC_GAUGE,
 	  "connections of the last minute whose client got no answer from the backend",
 	  get_unanswered },

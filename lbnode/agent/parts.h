@@ -46,6 +46,7 @@ struct hf_parts {
 	struct hf_rollout *rollout;
 	struct hf_steadying *steadying;
 	struct hf_flows *flows;
+	struct hf_settling *settling;
 	struct hf_past_rates *past;
 	struct hf_path_probes *path_probes;
 	struct hf_probe_tunnel *tunnel; /* NULL: no check goes through one */

@@ -59,9 +59,18 @@ const char *hf_readiness_why_not(struct hf_readiness *r)
 	if (trouble)
 		return trouble;
 	r->synced |= hf_dataplane_took_over(r->dataplane) ||
-		     hf_sync_client_status(r->sync)->ready ||
 		     hf_readiness_up(r).ms >= (*r->config)->bgp.sync_timeout_ms;
-	return r->synced ? NULL : "syncd has not fetched the other nodes' records yet";
+	if (r->synced)
+		return NULL;
+	return hf_sync_client_status(r->sync)->ready
+		       ? "backends have not listed their connections yet"
+		       : "syncd has not fetched the other nodes' records yet";
+}
+
+void hf_readiness_set_informed(struct hf_readiness *r)
+{
+	r->synced = true;
+	hf_lease_client_changed(r->lease);
 }
 
 static void keep_drain(struct hf_node_drain *drain, const char *author, const char *reason)

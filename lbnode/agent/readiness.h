@@ -39,4 +39,7 @@ struct hf_ms hf_readiness_quiet(struct hf_readiness *readiness);
 /* How long this agent has been running. */
 struct hf_ms hf_readiness_up(const struct hf_readiness *readiness);
 
+/* To be called once syncd has the other nodes' records, and this node the backends' lists. */
+void hf_readiness_set_informed(struct hf_readiness *readiness);
+
 #endif

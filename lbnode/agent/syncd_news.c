@@ -3,6 +3,7 @@
 
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/parts.h"
+#include "lbnode/agent/settling.h"
 #include "lbnode/agent/steadying.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/checking.h"
@@ -29,6 +30,7 @@ static void on_nodes(void *context, struct hf_stamp clock, uint64_t self, const 
 
 	hf_health_set_clock(p->health, clock, hf_now());
 	hf_health_set_nodes(p->health, self, nodes, count, hf_now());
+	hf_settling_set_nodes(p->settling, self, nodes, count);
 	hf_checking_settle(p->checking);
 }
 

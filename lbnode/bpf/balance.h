@@ -7,13 +7,18 @@
 #include "lbnode/bpf/recent.h"
 #include "lbnode/bpf/transmit.h"
 
+HF_INLINE const struct hf_service_table *hf_service_table_at(__u32 key)
+{
+	void *table = bpf_map_lookup_elem(&services, &key);
+
+	key = 0;
+	return table ? bpf_map_lookup_elem(table, &key) : NULL;
+}
+
 /* The service table in force; NULL: the agent has not written one yet. */
 HF_INLINE const struct hf_service_table *hf_services(void)
 {
-	__u32 zero = 0;
-	void *table = bpf_map_lookup_elem(&services, &zero);
-
-	return table ? bpf_map_lookup_elem(table, &zero) : NULL;
+	return hf_service_table_at(HF_SERVICES_NOW);
 }
 
 /* The cluster's table in force; NULL: this node does not know its cluster yet. */

@@ -66,7 +66,9 @@
 	  "packets without a route or neighbour for the backend: see `ip route get`")              \
 	X(DROP_REDIRECT, "packets that the next hop's device refused: see `lbctl events`")         \
 	X(DROP_TOO_BIG, "packets too big for the tunnel, beyond the rate limit of answers")        \
-	X(DROP_INTERNAL, "internal error: no headroom for a header, or a failed map look-up")
+	X(DROP_INTERNAL, "internal error: no headroom for a header, or a failed map look-up")      \
+	X(TRIES, "packets without a reliable pin, sent to a backend that may have their flow")     \
+	X(RETURNS, "packets that a backend sent back, because it has no such connection")
 
 #define HF_COUNTER_ENUM(name, text) HF_COUNT_##name,
 
@@ -85,7 +87,8 @@ enum hf_counter { HF_COUNTERS(HF_COUNTER_ENUM) HF_COUNTER_END };
 	X(FLOWS_GUESSED, "of those, flows that nobody knew, pinned to their slot's choice")       \
 	X(FLOWS_CLAIMED, "flows pinned to the backend that claimed their connection")             \
 	X(CLAIMS_REFUSED,                                                                         \
-	  "claims refused: the backend is unknown, or a reliable pin names another one")
+	  "claims refused: the backend is unknown, or a reliable pin names another one")          \
+	X(FLOWS_LISTED, "connections that got a pin because their backend listed them")
 
 #define HF_SHARING_COUNTER_ENUM(name, text) HF_SHARING_##name,
 

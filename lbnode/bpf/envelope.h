@@ -11,6 +11,7 @@
 #include "lbnode/bpf/cookie.h"
 #include "lbnode/bpf/errand.h"
 #include "lbnode/bpf/fragment.h"
+#include "lbnode/bpf/returned.h"
 
 /* The EtherType of the packet in the envelope; 0: it is not an envelope that this node
  * understands. */
@@ -159,6 +160,8 @@ HF_INLINE struct hf_outcome hf_take_tunnel(struct xdp_md *ctx)
 	if (!table || !s)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	p = &s->packet;
+	if (hf_is_sent_back(ctx, table, p))
+		return hf_hand_over(HF_IS_SENT_BACK);
 	if (hf_is_own(p->family == 4 ? &table->own4 : &table->own6, p) && hf_is_claim(ctx, p))
 		return hf_hand_over(HF_IS_CLAIM);
 	if (hf_is_own(p->family == 4 ? &table->own4 : &table->own6, p) && hf_is_returned(ctx, p))

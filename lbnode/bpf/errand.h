@@ -16,6 +16,7 @@ struct hf_errand {
 	__u16 peer;    /* the node's index in the cluster's table; 0: to a backend */
 	__u16 backend; /* its id */
 	bool is_guess; /* nobody knows whether the flow is that backend's */
+	__u8 ttl;      /* as in struct hf_outer */
 };
 
 HF_INLINE const struct hf_service *hf_service_of(const struct hf_seen *s)
@@ -161,7 +162,8 @@ HF_INLINE void hf_account_unknown(const struct hf_seen *s, const struct hf_servi
 {
 	const struct hf_flow f = { .packet = &s->packet };
 
-	hf_account_to(&service_traffic, service->id, &f);
+	if (!s->returned)
+		hf_account_to(&service_traffic, service->id, &f);
 	hf_account_to(&backend_traffic, backend, &f);
 	if (s->met == HF_MET_FIRST_FRAGMENT)
 		hf_note_datagram(s->datagram, backend, 0);
@@ -184,6 +186,7 @@ HF_INLINE struct hf_outcome hf_send_to_backend(struct xdp_md *ctx, const struct 
 	if (service)
 		hf_account_unknown(s, service, to->backend);
 	encapsulation = backend->encapsulation;
+	inner.ttl = to->ttl;
 	if (to->is_guess) {
 		/* IPIP has no room for an option, but lbhost understands GUE, too. */
 		gue = hf_is_over_ipv4(encapsulation) ? HF_ENCAP_GUE_OVER_IPV4

@@ -13,6 +13,7 @@
 #include "lib/packet/digest.h"
 #include "lbnode/bpf/maps.h"
 #include "lbnode/bpf/source.h"
+#include "lib/packet/returns.h"
 
 /* What is known of a packet while its backend is looked for. */
 struct hf_flow {
@@ -28,6 +29,20 @@ struct hf_flow {
 HF_INLINE bool hf_starts_flow(const struct hf_packet *p)
 {
 	return (p->tcp_flags & (HF_TCP_SYN | HF_TCP_ACK | HF_TCP_RST | HF_TCP_FIN)) == HF_TCP_SYN;
+}
+
+HF_INLINE enum hf_pool_mode hf_mode_of(const struct hf_service *service)
+{
+	return service->protocol == IPPROTO_TCP && !service->is_stateless
+		       ? pool_modes[service->pool & (HF_MAX_POOLS - 1)]
+		       : HF_POOL_PINS;
+}
+
+/* The outer TTL for a packet that follows a pin. Where flows can end and begin without a trace, the
+ * pin may be that of an earlier connection, so the backend is asked to send the packet back. */
+HF_INLINE __u8 hf_ttl_for(const struct hf_service *service, const struct hf_backend *backend)
+{
+	return backend->returns && hf_mode_of(service) != HF_POOL_PINS ? HF_RETURN_TTL : 0;
 }
 
 /* The backend's entry; NULL: there is no such backend. */
@@ -243,6 +258,8 @@ HF_INLINE void hf_pin_begun(struct hf_flow *f, __u64 *cell, __u64 old)
 {
 	__u64 pin;
 
+	if (f->service && hf_mode_of(f->service) != HF_POOL_PINS)
+		hf_expect_pin(may_have_pin, f->digest);
 	if (!cell) {
 		hf_pin_flow(f);
 		return;
@@ -380,6 +397,7 @@ HF_INLINE struct hf_backend *hf_flow_backend(struct hf_flow *f)
 HF_INLINE struct hf_backend *hf_flow_backend_of_others(struct hf_flow *f,
 						       const struct hf_packet *flow)
 {
+	const struct hf_slot *slot;
 	struct hf_backend *backend;
 	__u64 pin = 0;
 
@@ -388,12 +406,18 @@ HF_INLINE struct hf_backend *hf_flow_backend_of_others(struct hf_flow *f,
 		f->backend_id = hf_choice(f->service, hf_chooser_of(f->service, flow, f->digest));
 		return hf_find_backend(f->backend_id);
 	}
-	if (hf_flow_find(hf_flows(), f->digest, &pin) && hf_pin_state(pin) != HF_PIN_ADOPTED) {
-		f->backend_id = hf_pin_backend(pin);
-		backend = hf_find_backend_for(f->service, f->backend_id);
-		if (backend)
-			return backend;
+	f->backend_id = HF_NO_BACKEND;
+	if (hf_flow_find(hf_flows(), f->digest, &pin)) {
+		if (hf_pin_state(pin) != HF_PIN_ADOPTED)
+			f->backend_id = hf_pin_backend(pin);
+	} else if (hf_mode_of(f->service) == HF_POOL_SETTLES) {
+		slot = hf_find_slot(f->service, hf_chooser_of(f->service, flow, f->digest));
+		if (slot && slot->home == slot->backend)
+			f->backend_id = slot->home;
 	}
+	backend = hf_find_backend_for(f->service, f->backend_id);
+	if (backend)
+		return backend;
 	f->instead = hf_hand_over(HF_IS_UNKNOWN);
 	return NULL;
 }

@@ -10,6 +10,7 @@
 #ifndef HF_LBNODE_BPF_HOT_H
 #define HF_LBNODE_BPF_HOT_H
 
+#include "lbnode/bpf/limit.h"
 #include "lbnode/bpf/meet.h"
 #include "lbnode/bpf/uncommon.h"
 #include "lib/packet/plain.h"
@@ -72,44 +73,127 @@ HF_INLINE struct hf_outcome hf_leave_unpinned(const struct hf_recent_flow *r, st
 	return hf_leave_unknown(s, f);
 }
 
-/* Notes the backend in `r`, unless its state is a reason to look closer. */
-HF_INLINE struct hf_outcome hf_decide_for(struct hf_recent_flow *r,
-					  const struct hf_service *service, __u16 id)
+/* Notes the backend in `r`, and returns it. NULL: its state is worse than `worst`. */
+HF_INLINE const struct hf_backend *hf_decide_for(struct hf_recent_flow *r,
+						 const struct hf_service *service, __u16 id,
+						 enum hf_standing worst)
 {
 	const struct hf_backend *backend = hf_find_backend(id);
 
 	if (!HF_LIKELY(backend))
-		return hf_leave_hot_path();
+		return NULL;
 	r->backend = id;
 	r->nexthop = backend->nexthop;
-	return HF_LIKELY(hf_find_standing(service, backend, id) < HF_IS_DOWN) ? hf_go_on()
-									      : hf_leave_hot_path();
+	return HF_LIKELY(hf_find_standing(service, backend, id) <= worst) ? backend : NULL;
 }
 
-HF_INLINE struct hf_outcome hf_decide_by_pin(struct hf_recent_flow *r, struct hf_hot h,
-					     struct hf_flow *f, __u8 family)
+/* False: the packet does more than to follow the pin in `r`. */
+HF_INLINE bool hf_decide_by_pin(struct hf_recent_flow *r, struct hf_hot h,
+				const struct hf_service *service)
 {
-	if (hf_begins_or_ends(h))
-		return hf_leave_hot_path();
-	if (!HF_LIKELY(hf_flow_locate(hf_flows(), r->digest, &r->pin, &r->bucket, &r->place)))
-		return r->protocol == IPPROTO_TCP ? hf_leave_unpinned(r, h, f, family)
-						  : hf_leave_hot_path();
-	if ((r->pin & HF_PIN_IDLE_MASK) > HF_PIN_IDLE_NEW ||
+	const struct hf_backend *backend;
+
+	if (hf_begins_or_ends(h) || (r->pin & HF_PIN_IDLE_MASK) > HF_PIN_IDLE_NEW ||
 	    !(HF_STEADY_STATES >> hf_pin_state(r->pin) & 1))
-		return hf_leave_hot_path();
-	return hf_decide_for(r, f->service, hf_pin_backend(r->pin));
+		return false;
+	backend = hf_decide_for(r, service, hf_pin_backend(r->pin), HF_LEAVES);
+	if (!backend)
+		return false;
+	r->ttl = hf_ttl_for(service, backend);
+	r->slot = HF_SLOT_HAS_NO_HOME;
+	return true;
 }
 
-HF_INLINE struct hf_outcome hf_decide_by_slot(struct hf_recent_flow *r, const struct hf_flow *f,
-					      __u8 family)
+/* Counts a connection that begins without a pin. */
+HF_INLINE void hf_count_unwatched(const struct hf_recent_flow *r)
+{
+	struct hf_connections *c;
+	struct hf_traffic *t;
+
+	hf_count(HF_COUNT_FLOWS_NEW);
+	if ((c = bpf_map_lookup_elem(&connections, &r->backend)))
+		c->unwatched++;
+	if ((c = bpf_map_lookup_elem(&service_answers, &r->service)))
+		c->begun++;
+	if ((t = bpf_map_lookup_elem(&backend_traffic, &r->backend)))
+		t->flows++;
+	if ((t = bpf_map_lookup_elem(&service_traffic, &r->service)))
+		t->flows++;
+}
+
+/* Takes a SYN, FIN or RST of a flow without a pin. False: the flow gets one. */
+HF_INLINE bool hf_stays_unpinned(const struct hf_recent_flow *r, struct hf_hot h,
+				 const struct hf_backend *backend)
+{
+	if (!hf_hot_has(h, HF_TCP_SYN)) {
+		/* A client that closes or aborts its connection has had an answer. */
+		if (hf_hot_has(h, HF_TCP_ACK))
+			hf_count_in(bpf_map_lookup_elem(&service_answers, &r->service),
+				    HF_CONTINUES | HF_CLOSES);
+		return true;
+	}
+	if (hf_hot_has(h, HF_TCP_ACK))
+		return true;
+	if (r->slot == HF_SLOT_CHANGING || !backend->lists || !backend->nexthop ||
+	    hf_is_watched(r->backend, r->service))
+		return false;
+	hf_count_unwatched(r);
+	return true;
+}
+
+/* False: the packet can't just go to `choice`. */
+HF_INLINE bool hf_decide_by_slot(struct hf_recent_flow *r, struct hf_hot h, const struct hf_flow *f,
+				 __u16 choice, __u8 family)
 {
 	const struct hf_packet p = hf_reread(r, family);
+	const struct hf_backend *backend;
 
 	if (f->service->is_leaving || !hf_goes_on(hf_check_flow(f->table, &p)))
-		return hf_leave_hot_path();
+		return false;
 	r->bucket = HF_NO_BUCKET;
-	return hf_decide_for(r, f->service,
-			     hf_choice(f->service, hf_chooser_of(f->service, &p, r->digest)));
+	r->ttl = r->slot ? HF_RETURN_TTL : 0;
+	backend = hf_decide_for(r, f->service, choice, HF_SERVES);
+	if (!backend || !r->slot)
+		return backend;
+	return backend->returns && (!hf_begins_or_ends(h) || hf_stays_unpinned(r, h, backend));
+}
+
+/* The slot's choice if flows without a pin go there, or else HF_NO_BACKEND. Notes the slot's state
+ * in `r`. */
+HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *r, const struct hf_service *service,
+				      __u8 family)
+{
+	const enum hf_pool_mode mode = hf_mode_of(service);
+	const struct hf_packet p = hf_reread(r, family);
+	const struct hf_slot *slot;
+
+	r->slot = HF_SLOT_HAS_NO_HOME;
+	if (mode == HF_POOL_PINS && !service->is_stateless)
+		return HF_NO_BACKEND;
+	slot = hf_find_slot(service, hf_chooser_of(service, &p, r->digest));
+	if (!slot)
+		return HF_NO_BACKEND;
+	if (mode == HF_POOL_PINS)
+		return slot->backend;
+	r->slot = hf_state_of_slot(slot, mode, may_have_pin[hf_pin_range(r->digest)]);
+	return slot->home == slot->backend && r->slot ? slot->home : HF_NO_BACKEND;
+}
+
+HF_INLINE struct hf_outcome hf_decide_backend(struct hf_recent_flow *r, struct hf_hot h,
+					      struct hf_flow *f, __u8 family)
+{
+	const __u16 choice = hf_choice_without_pin(r, f->service, family);
+
+	if (!choice && (hf_begins_or_ends(h) || f->service->is_stateless))
+		return hf_leave_hot_path();
+	if ((!choice || r->slot >= HF_SLOT_WITH_EXCEPTIONS) &&
+	    hf_flow_locate(hf_flows(), r->digest, &r->pin, &r->bucket, &r->place))
+		return hf_decide_by_pin(r, h, f->service) ? hf_go_on() : hf_leave_hot_path();
+	if (choice)
+		return hf_decide_by_slot(r, h, f, choice, family) ? hf_go_on()
+								  : hf_leave_hot_path();
+	return r->protocol == IPPROTO_TCP ? hf_leave_unpinned(r, h, f, family)
+					  : hf_leave_hot_path();
 }
 
 /* Decides where a packet of the flow in `r` goes, and notes that there. Returns HF_GOES_ON if it
@@ -130,8 +214,7 @@ HF_INLINE struct hf_outcome hf_decide(struct hf_recent_flow *r, struct hf_hot h,
 	}
 	r->service = f.service->id;
 	r->digest = hf_flow_digest(&p);
-	o = f.service->is_stateless ? hf_decide_by_slot(r, &f, family)
-				    : hf_decide_by_pin(r, h, &f, family);
+	o = hf_decide_backend(r, h, &f, family);
 	r->epoch = hf_goes_on(o) ? epoch : 0;
 	return o;
 }
@@ -166,7 +249,8 @@ HF_INLINE bool hf_encapsulate_hot(struct xdp_md *ctx, const struct hf_recent_flo
 	in = (struct hf_inner){ .entropy = r->digest >> 8,
 				.length = h.word,
 				.tos = h.word >> 16,
-				.family = r->family };
+				.family = r->family,
+				.ttl = r->ttl };
 	return hf_write_tunnel(ctx, &in, backend, nexthop, encapsulation, NULL);
 }
 
@@ -222,7 +306,9 @@ HF_INLINE int hf_take_hot(struct xdp_md *ctx)
 		return hf_end(ctx, hf_leave_hot_path());
 	hf_account(bpf_map_lookup_elem(&service_traffic, &r->service), h.word, false);
 	hf_account(bpf_map_lookup_elem(&backend_traffic, &r->backend), h.word, false);
-	return hf_finish(ctx, hf_leave_by(ctx, nexthop->ifindex, nexthop->is_bond));
+	result = hf_leave_by(ctx, nexthop->ifindex, nexthop->is_bond);
+	result.word |= r->slot << 16;
+	return hf_finish(ctx, result);
 }
 
 #endif

@@ -34,6 +34,9 @@
 #define HF_LIMIT_NODE_US    4
 #define HF_LIMIT_NODE_BURST 65536
 
+#define HF_WATCHED_US	 100000
+#define HF_WATCHED_BURST 20
+
 enum hf_limited {
 	HF_LIMITED_ERRORS,
 	HF_LIMITED_ANSWERS,
@@ -116,6 +119,17 @@ HF_INLINE bool hf_limit_unknown(const __u32 *source, __u8 family)
 	return hf_limit_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_UNKNOWN_US,
 			     HF_LIMIT_UNKNOWN_BURST) &&
 	       hf_limit(source, family, HF_LIMITED_UNKNOWN);
+}
+
+/* Whether a new connection that needs no pin gets one all the same. Pins show whether clients get
+ * an answer, so each backend and each service has a sample of ten per second. */
+HF_INLINE bool hf_is_watched(__u32 backend, __u32 service)
+{
+	service += HF_MAX_BACKENDS;
+	return !(hf_limit_rate(bpf_map_lookup_elem(&watched, &backend), HF_WATCHED_US,
+			       HF_WATCHED_BURST) &&
+		 hf_limit_rate(bpf_map_lookup_elem(&watched, &service), HF_WATCHED_US,
+			       HF_WATCHED_BURST));
 }
 
 #endif

@@ -38,6 +38,10 @@ __u32 time_of_day;
 /* The agent raises it after each change that it makes (recent.h). Never 0. */
 __u32 epoch = 1;
 
+/* By pool id: an enum hf_pool_mode, written by the agent. */
+__u8 pool_modes[HF_MAX_POOLS];
+__u8 may_have_pin[HF_PIN_RANGES];
+
 /* Packets are being traced. trace.bpf.c shares this variable, which has a map of its own. */
 __u32 is_tracing SEC(".data.trace");
 
@@ -83,10 +87,10 @@ struct service_table {
 	__uint(value_size, sizeof(struct hf_service_table));
 };
 
-/* One element: the service table in force. */
+/* The service table in force, and sometimes the former one. */
 struct {
 	__uint(type, BPF_MAP_TYPE_ARRAY_OF_MAPS);
-	__uint(max_entries, 1);
+	__uint(max_entries, HF_SERVICE_TABLES);
 	__type(key, __u32);
 	__array(values, struct service_table);
 } services SEC(".maps");
@@ -210,8 +214,8 @@ struct {
 	__uint(max_entries, 1 << 18);
 } questions SEC(".maps");
 
-/* To the agent: struct hf_claimed. This ring is separate so that backends that send too many claims
- * leave room for questions. */
+/* To the agent: struct hf_claimed, and probes. This ring is separate so that backends that send too
+ * many claims leave room for questions. */
 struct {
 	__uint(type, BPF_MAP_TYPE_RINGBUF);
 	__uint(max_entries, 1 << 16);
@@ -267,6 +271,15 @@ struct {
 	__type(key, __u32);
 	__type(value, __u64);
 } second_chances SEC(".maps");
+
+/* The same for new connections that get a pin only to be watched: by backend, and then by
+ * service. */
+struct {
+	__uint(type, BPF_MAP_TYPE_ARRAY);
+	__uint(max_entries, HF_MAX_BACKENDS + HF_MAX_SERVICES);
+	__type(key, __u32);
+	__type(value, __u64);
+} watched SEC(".maps");
 
 /* By datagram: where its fragments go. When the map is full, the kernel evicts the least recently
  * used entry. */

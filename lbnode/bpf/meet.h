@@ -41,6 +41,7 @@ HF_INLINE void hf_note_flow(struct hf_seen *s, const struct hf_flow *f,
 	s->service = f->service - f->table->cell;
 	s->hops = 0;
 	s->has_waited = false;
+	s->returned = 0;
 }
 
 /* Which program takes over a packet of an unknown flow: one that reads the name of its backend, if

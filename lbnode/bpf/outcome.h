@@ -18,8 +18,9 @@ enum hf_fate {
 	/* Another program takes it over: they are tail-called by these numbers. */
 	HF_IS_NOT_HOT, /* the hot path has left it to the general one */
 	HF_IS_FRAGMENT,
-	HF_IS_TUNNEL, /* UDP to the tunnels' port */
-	HF_IS_CLAIM,  /* from a backend */
+	HF_IS_TUNNEL,	 /* UDP to the tunnels' port */
+	HF_IS_CLAIM,	 /* from a backend */
+	HF_IS_SENT_BACK, /* by a backend */
 	/* It belongs to a flow without a pin: */
 	HF_IS_UNKNOWN,
 	HF_IS_NAMED,	/* and its connection ID may name the backend */
@@ -39,7 +40,8 @@ enum hf_fate {
  *	| size that fits | fate  | action | counter |
  *
  * If no other program takes over, the program returns the action, an enum xdp_action, and raises
- * the counter, an enum hf_counter. The size belongs to HF_IS_TOO_BIG.
+ * the counter, an enum hf_counter. The size belongs to HF_IS_TOO_BIG. A packet that the hot
+ * path sends to its slot's home has an enum hf_slot_state there, for tracing.
  */
 struct hf_outcome {
 	__u32 word;

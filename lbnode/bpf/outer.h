@@ -23,6 +23,7 @@ struct hf_inner {
 	__u8 tos;
 	__u8 family;
 	__u8 l2_length;
+	__u8 ttl;	   /* as in struct hf_outer */
 	__u8 option_words; /* of private data behind the GUE header */
 };
 
@@ -60,6 +61,7 @@ HF_INLINE void hf_write_ipv4_to(struct iphdr *ip, const struct hf_backend *backe
 		.destination = { backend->address[0] },
 		.protocol = protocol,
 		.tos = in->tos,
+		.ttl = in->ttl,
 	};
 
 	hf_write_ipv4(ip, &o, length);
@@ -76,6 +78,7 @@ HF_INLINE void hf_write_ipv6_to(struct ipv6hdr *ip, const struct hf_backend *bac
 		.flow_label = in->entropy & HF_IPV6_FLOW,
 		.protocol = protocol,
 		.tos = in->tos,
+		.ttl = in->ttl,
 	};
 
 	hf_write_ipv6(ip, &o, payload);

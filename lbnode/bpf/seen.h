@@ -33,7 +33,7 @@ struct hf_seen {
 	bool has_waited;   /* the agent has held it until the owners answered */
 	__u32 outcome;	   /* struct hf_outcome: what happened to it, for tracing */
 	__u32 chooser;	   /* selects its flow's slot */
-	__u32 reserved;
+	__u32 returned;	   /* hf_host_print() of the backend that has sent it back; 0: none has */
 };
 
 #define HF_NO_SERVICE 0xffffffff

@@ -62,7 +62,9 @@ struct hf_backend {
 	__u64 identity;	    /* names this backend to the next agent (lbnode/plan/backends.h) */
 	__u8 is_divided;    /* its state differs between pools: see the map `standings` */
 	__u8 answers; /* its lbhost understands questions about a flow's connection (claim.h) */
-	__u8 reserved1[6];
+	__u8 returns; /* it sends back packets that it has no socket for (lib/packet/returns.h) */
+	__u8 lists;   /* and its lbhost lists its connections */
+	__u8 reserved1[4];
 };
 
 /* A flag in a next hop's ifindex: XDP can't redirect to the device, so the kernel sends the frames
@@ -103,7 +105,8 @@ struct hf_recent_flow {
 	__u64 source[2], destination[2];
 	__u32 ports;
 	__u8 protocol, family;
-	__u16 reserved;
+	__u8 ttl;  /* as in struct hf_outer */
+	__u8 slot; /* enum hf_slot_state, if the flow has no pin */
 	__u64 digest;
 	__u64 pin;
 	__u32 bucket, place;		 /* of the pin; HF_NO_BUCKET: the flow needs none */
@@ -133,8 +136,51 @@ struct hf_slot {
 	__u16 backend;
 	__u16 previous; /* the choice before this one; HF_NO_BACKEND: it has not changed */
 	__u16 doubt;	/* enum hf_doubt */
-	__u16 reserved;
+	__u16 home;	/* has its TCP connections that have no pin; HF_NO_BACKEND: all have one */
 };
+
+/* How a pool's TCP flows are kept (docs/settled.md). */
+enum hf_pool_mode {
+	HF_POOL_PINS,
+	HF_POOL_HAS_HOMES, /* some flows have no pin, but new ones get one */
+	HF_POOL_SETTLES,   /* new ones get none if their slot's home is its choice */
+};
+
+enum hf_slot_state {
+	HF_SLOT_HAS_NO_HOME,
+	HF_SLOT_SETTLED,
+	HF_SLOT_WITH_EXCEPTIONS,
+	HF_SLOT_CHANGING,
+};
+
+/* Where settled slots have exceptions: a byte for each range of digests, which says for how many
+ * more sweeps the flow table is read. The sweeper renews it while a pin there is needed. */
+#define HF_PIN_RANGES	65536
+#define HF_RANGE_SWEEPS 5
+
+HF_INLINE __u32 hf_pin_range(__u64 digest)
+{
+	return digest >> 48;
+}
+
+HF_INLINE void hf_expect_pin(__u8 may_have_pin[HF_PIN_RANGES], __u64 digest)
+{
+	if (may_have_pin[hf_pin_range(digest)] != HF_RANGE_SWEEPS)
+		may_have_pin[hf_pin_range(digest)] = HF_RANGE_SWEEPS;
+}
+
+HF_INLINE enum hf_slot_state hf_state_of_slot(const struct hf_slot *slot, enum hf_pool_mode mode,
+					      bool may_have_pin)
+{
+	if (!slot->home)
+		return HF_SLOT_HAS_NO_HOME;
+	if (slot->home != slot->backend || mode != HF_POOL_SETTLES)
+		return HF_SLOT_CHANGING;
+	return may_have_pin ? HF_SLOT_WITH_EXCEPTIONS : HF_SLOT_SETTLED;
+}
+
+/* The keys of the map `services` (forwarding/pools_homes.h). */
+enum { HF_SERVICES_NOW, HF_SERVICES_FORMER, HF_SERVICE_TABLES };
 
 /* How to read the connection IDs of a pool, by rotation. The last entry stays empty: IDs of that
  * rotation name no server. */
@@ -318,12 +364,14 @@ struct hf_traffic {
 
 /* TCP connections, per CPU, and per backend or service. `answered`: the client has sent a packet
  * after its SYN, so it must have got an answer. `ended`: the client has closed or reset the
- * connection. `brief`: of those, connections that took less than about a second. */
+ * connection. `brief`: of those, connections that took less than about a second. `unwatched`:
+ * further ones that began without a pin, so that nothing else is known of them. */
 struct hf_connections {
 	__u64 begun;
 	__u64 answered;
 	__u64 ended;
 	__u64 brief;
+	__u64 unwatched;
 };
 
 /* What the pinned flow table means. A new agent uses the table only if it would write the same

@@ -17,7 +17,7 @@
 #ifndef HF_LBNODE_BPF_UNKNOWN_H
 #define HF_LBNODE_BPF_UNKNOWN_H
 
-#include "lbnode/bpf/errand.h"
+#include "lbnode/bpf/home.h"
 #include "lbnode/bpf/limit.h"
 
 /* Other nodes are asked about a flow at most once every 2^17 us, 131 ms. */
@@ -98,7 +98,11 @@ HF_INLINE struct hf_outcome hf_take_choice(const struct hf_seen *s,
 	f.instead = hf_check_unknown(s);
 	if (!hf_goes_on(f.instead))
 		return f.instead;
-	f.backend_id = hf_choice(service, s->chooser);
+	f.backend_id = hf_may_have_home(s, service) ? hf_last_resort() : HF_NO_BACKEND;
+	if (f.backend_id)
+		pinned = false;
+	else
+		f.backend_id = hf_choice(service, s->chooser);
 	if (pinned && f.backend_id != HF_NO_BACKEND && !service->is_stateless &&
 	    !(s->packet.tcp_flags & HF_TCP_RST))
 		hf_pin_flow(&f);
@@ -132,7 +136,7 @@ HF_INLINE void hf_follow_pin(const struct hf_seen *s, __u64 *cell, __u64 pin, st
 	if (s->hops)
 		hf_count(HF_COUNT_ENVELOPES_KNOWN);
 	to->backend = hf_pin_backend(pin);
-	to->is_guess = hf_pin_state(pin) == HF_PIN_ADOPTED;
+	to->is_guess = hf_pin_state(pin) == HF_PIN_ADOPTED && !s->returned;
 }
 
 /*
@@ -219,6 +223,28 @@ HF_INLINE bool hf_begins_flow(struct xdp_md *ctx, const struct hf_seen *s,
 	return !slot || (!(slot->doubt & HF_DOUBT_FRESH) && slot->previous == HF_NO_BACKEND);
 }
 
+/* Fills *to with the next backend to try (home.h), if one is left. Returns HF_GOES_ON or a drop. */
+HF_INLINE struct hf_outcome hf_try_backend(const struct hf_seen *s,
+					   const struct hf_service *service, __u64 *cell, __u64 pin,
+					   struct hf_errand *to)
+{
+	const int next = hf_next_try(cell ? pin : 0);
+
+	if (next == HF_NEVER_TRIED)
+		return hf_drop(HF_COUNT_DROP_TUNNEL);
+	if (s->returned)
+		hf_count(HF_COUNT_RETURNS);
+	if (s->returned && cell)
+		hf_note_returned(s, service, cell, pin);
+	if (next == HF_NO_BACKEND)
+		return hf_go_on();
+	if (cell && next == hf_pin_backend(pin))
+		hf_follow_pin(s, cell, pin, to);
+	*to = (struct hf_errand){ .backend = next, .ttl = HF_RETURN_TTL };
+	hf_count(HF_COUNT_TRIES);
+	return hf_check_unknown(s);
+}
+
 /* Decides where the packet goes. Returns HF_GOES_ON and fills *to, or returns what happens to the
  * packet instead. */
 HF_INLINE struct hf_outcome hf_place(struct xdp_md *ctx, const struct hf_cluster *c,
@@ -233,6 +259,12 @@ HF_INLINE struct hf_outcome hf_place(struct xdp_md *ctx, const struct hf_cluster
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	if (s->may_have_pin && !service->is_stateless)
 		cell = hf_flow_find(hf_flows(), s->digest, &pin);
+	if (!s->hops && s->met == HF_MET_FLOW && hf_may_have_home(s, service)) {
+		const struct hf_outcome o = hf_try_backend(s, service, cell, pin, to);
+
+		if (!hf_goes_on(o) || to->backend)
+			return o;
+	}
 	if (cell && hf_find_backend_for(service, hf_pin_backend(pin))) {
 		hf_follow_pin(s, cell, pin, to);
 		return hf_go_on();

@@ -5,6 +5,7 @@
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/path_probes.h"
 #include "lbnode/agent/planner.h"
+#include "lbnode/agent/settling.h"
 #include "lbnode/agent/readiness.h"
 #include "lbnode/control/overrides.h"
 #include "lbnode/dataplane/dataplane.h"
@@ -82,17 +83,19 @@ static void fill_answers(const struct hf_flows *f, const struct hf_heard_of *poo
 	const struct hf_heard_of *heard = hf_answers_of(&f->answers, id);
 
 	to->mute = hf_answers_judge(heard, pool) == HF_HEARD_NOTHING;
-	to->begun = heard->lately.begun;
-	to->answered = heard->lately.answered;
+	to->begun = heard->lately.begun + heard->lately.unwatched;
+	to->answered = heard->lately.answered + hf_answers_estimate(&heard->lately);
 	to->unanswered = hf_sweeper_counts(&f->sweeper)->unanswered[id];
 }
 
 static void fill_traffic(const struct hf_parts *p, uint16_t id, Holdfast__BackendState *to)
 {
 	const struct hf_traffic sum = hf_dataplane_backend_traffic(p->dataplane, id);
-	const struct hf_sweep_counts *counts = hf_sweeper_counts(&p->flows->sweeper);
+	const struct hf_backend_host *host = hf_settling_host(p->settling, id);
 
-	to->pins = counts->backend[id];
+	to->pins = hf_settling_flows_of(p->settling, id);
+	to->lists = host->lists;
+	to->connections = host->connections;
 	to->packets = sum.packets;
 	to->bytes = sum.bytes;
 	to->flows = sum.flows;
@@ -119,6 +122,8 @@ static void fill_backend(const struct hf_parts *p, const struct hf_plan_pool *po
 	to->pool_state = (char *)hf_pool_state_name(pool->state);
 	to->encapsulation = (char *)hf_config_encapsulation_name(pool->config->encapsulation);
 	fill_traffic(p, id, to);
+	if (id != HF_NO_BACKEND)
+		to->why_pins = (char *)hf_settling_why_pins(p->settling, pool->config, id);
 	if (pool->config->passive != HF_CONFIG_PASSIVE_OFF)
 		fill_answers(p->flows, all, id, to);
 	fill_check(p->health, pool->config, u, at);

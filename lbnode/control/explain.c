@@ -27,19 +27,35 @@ struct explaining {
 	const struct hf_planner *planner;
 	const struct hf_backends *backends;
 	const struct hf_forwarding *forwarding;
+	struct hf_dataplane *dataplane;
 	struct hf_later answer;
 	Holdfast__Explanation to;
 	struct hf_test_run run;
 	char pool[HF_CONFIG_NAME_MAX + 1];
 	char error[256], service[HF_ADDRESS_TEXT + 24], choice[HF_BACKEND_NAME],
 		former[HF_BACKEND_NAME], pin[HF_BACKEND_NAME], backend[HF_BACKEND_NAME],
-		named[HF_BACKEND_NAME], device[IF_NAMESIZE], next_hop[18];
+		named[HF_BACKEND_NAME], home[HF_BACKEND_NAME], device[IF_NAMESIZE], next_hop[18];
 	uint8_t destination[16];
 	uint8_t may_know[HF_CANDIDATES_MAX][16];
 	ProtobufCBinaryData may_know_list[HF_CANDIDATES_MAX];
 	Holdfast__Counter counters[HF_COUNTER_END], *counter_list[HF_COUNTER_END];
 	char names[HF_COUNTER_END][HF_COUNTER_NAME];
 };
+
+static void explain_home(struct explaining *e, const struct hf_service *s,
+			 const struct hf_slot *slot)
+{
+	static char *const states[] = { [HF_SLOT_HAS_NO_HOME] = "",
+					[HF_SLOT_SETTLED] = "settled",
+					[HF_SLOT_WITH_EXCEPTIONS] = "with exceptions",
+					[HF_SLOT_CHANGING] = "changing" };
+
+	e->run.mode = hf_dataplane_modes(e->dataplane)[s->pool];
+	e->run.may_have_pin = hf_dataplane_may_have_pin(e->dataplane)[hf_pin_range(e->run.digest)];
+	e->to.slot_state = states[hf_state_of_slot(slot, e->run.mode, e->run.may_have_pin)];
+	e->to.home = (char *)hf_name_backend(hf_planner_plan(e->planner), e->backends, slot->home,
+					     e->home);
+}
 
 static void explain_slot(struct explaining *e, const struct hf_service *s, uint32_t chooser)
 {
@@ -54,6 +70,8 @@ static void explain_slot(struct explaining *e, const struct hf_service *s, uint3
 	e->to.former_choice = (char *)hf_name_backend(hf_planner_plan(e->planner), e->backends,
 						      slot->previous, e->former);
 	e->to.fresh = slot->doubt & HF_DOUBT_FRESH;
+	if (s->protocol == IPPROTO_TCP && !s->is_stateless)
+		explain_home(e, s, slot);
 }
 
 static void explain_pin(struct explaining *e, const struct hf_sharing *sharing, uint64_t digest)
@@ -237,6 +255,7 @@ bool hf_explain(struct hf_parts *p, struct hf_explainer *explainer, const Holdfa
 	e->planner = p->planner;
 	e->backends = p->backends;
 	e->forwarding = p->forwarding;
+	e->dataplane = p->dataplane;
 	e->run.ifindex = hf_interfaces_any(p->interfaces);
 	e->answer = hf_connection_later(to);
 	holdfast__explanation__init(&e->to);

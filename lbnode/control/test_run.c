@@ -94,6 +94,9 @@ static void run_once(struct lb_bpf *bpf, struct hf_test_run *run)
 		    .ctx_size_in = sizeof(context), .repeat = 1);
 
 	memcpy(in, run->frame, run->length);
+	memset(bpf->bss->pool_modes, run->mode, sizeof(bpf->bss->pool_modes));
+	bpf->bss->may_have_pin[hf_pin_range(run->digest)] = run->may_have_pin;
+	bpf->data->epoch++;
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
 		hf_percpu_read(counters, i, &before[i], 1);
 	run->err = bpf_prog_test_run_opts(bpf_program__fd(bpf->progs.holdfast), &options);

@@ -85,6 +85,9 @@ static const struct {
 	const char *text;
 } reasons[] = {
 	{ HF_COUNT_SECOND_CHANCES, "second chance: this node does not know its flow" },
+	{ HF_COUNT_RETURNS, "a backend has sent it back" },
+	{ HF_COUNT_TRIES,
+	  "its slot is changing, or its pin is a guess: the backend may send it back" },
 	{ HF_COUNT_ENVELOPES_SENT_ON, "this node does not know its flow, either" },
 	{ HF_COUNT_ENVELOPES_UNKNOWN, "nobody knows its flow, so by its slot's choice" },
 	{ HF_COUNT_ENVELOPES_KNOWN, "another node asked, and its flow is pinned here" },
@@ -97,12 +100,20 @@ static const struct {
 	{ HF_COUNT_FLOWS_NEW, "a new flow" },
 };
 
+static const char *const slot_reasons[] = {
+	[HF_SLOT_SETTLED] = "its slot is settled",
+	[HF_SLOT_WITH_EXCEPTIONS] = "its slot has exceptions, but its flow is not one of them",
+	[HF_SLOT_CHANGING] = "its slot is changing, and this is its home",
+};
+
 static const char *find_reason(const struct hf_traced *t, const struct hf_service *service)
 {
 	enum hf_counter counted = hf_counted_as((struct hf_outcome){ t->outcome });
 
 	if (counted != HF_COUNT_FORWARDED)
 		return hf_counter_info[counted < HF_COUNTER_END ? counted : 0].text;
+	if (t->outcome >> 16 & 3)
+		return slot_reasons[t->outcome >> 16 & 3];
 	for (size_t i = 0; i < sizeof(reasons) / sizeof(reasons[0]); i++)
 		if (t->counters >> reasons[i].counter & 1)
 			return reasons[i].text;

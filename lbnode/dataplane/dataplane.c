@@ -183,6 +183,7 @@ static int load(struct hf_dataplane *dp, const struct hf_dataplane_settings *set
 		return err;
 	take_old_table(dp, former, settings->buckets);
 	watch_lost(dp);
+	memset(dp->bpf->bss->may_have_pin, HF_RANGE_SWEEPS, HF_PIN_RANGES);
 	return set_map(dp->bpf->maps.layout, 0, layout, sizeof(*layout));
 }
 
@@ -283,6 +284,21 @@ struct hf_bucket *hf_dataplane_flows(struct hf_dataplane *dp)
 struct hf_marks *hf_dataplane_marks(struct hf_dataplane *dp)
 {
 	return dp->marks;
+}
+
+uint8_t *hf_dataplane_modes(struct hf_dataplane *dp)
+{
+	return dp->bpf->bss->pool_modes;
+}
+
+uint8_t *hf_dataplane_may_have_pin(struct hf_dataplane *dp)
+{
+	return dp->bpf->bss->may_have_pin;
+}
+
+const struct hf_resender *hf_dataplane_resender(const struct hf_dataplane *dp)
+{
+	return &dp->resender;
 }
 
 uint64_t hf_dataplane_count(const struct hf_dataplane *dp, uint32_t counter)
@@ -528,7 +544,15 @@ int hf_dataplane_set_pools(struct hf_dataplane *dp, const uint32_t *ids, const i
 
 int hf_dataplane_set_services(struct hf_dataplane *dp, int table)
 {
-	return set_map(dp->bpf->maps.services, 0, &table, sizeof(table));
+	return set_map(dp->bpf->maps.services, HF_SERVICES_NOW, &table, sizeof(table));
+}
+
+int hf_dataplane_set_former_services(struct hf_dataplane *dp, int table)
+{
+	__u32 key = HF_SERVICES_FORMER;
+
+	return table < 0 ? bpf_map__delete_elem(dp->bpf->maps.services, &key, sizeof(key), 0)
+			 : set_map(dp->bpf->maps.services, key, &table, sizeof(table));
 }
 
 int hf_dataplane_remove_pool(struct hf_dataplane *dp, uint16_t id)

@@ -19,6 +19,7 @@
 #include "lbnode/bpf/pin.h"
 #include "lbnode/bpf/types.h"
 #include "lbnode/dataplane/attachment.h"
+#include "lbnode/dataplane/resend.h"
 #include "lbnode/dataplane/rings.h"
 #include "lib/config/config.h"
 
@@ -59,6 +60,12 @@ struct hf_bucket *hf_dataplane_flows(struct hf_dataplane *dataplane);
  * and belong to the data plane. */
 struct hf_marks *hf_dataplane_marks(struct hf_dataplane *dataplane);
 uint64_t *hf_dataplane_sharing_counters(struct hf_dataplane *dataplane);
+
+/* The program's own arrays `pool_modes` and `may_have_pin` (bpf/maps.h). */
+uint8_t *hf_dataplane_modes(struct hf_dataplane *dataplane);
+uint8_t *hf_dataplane_may_have_pin(struct hf_dataplane *dataplane);
+
+const struct hf_resender *hf_dataplane_resender(const struct hf_dataplane *dataplane);
 
 /* Sums over all CPUs since this agent started: of a counter (bpf/counters.h), and what was sent to
  * a backend, or for a service, by their ids. */
@@ -131,6 +138,8 @@ int hf_dataplane_lend(struct hf_dataplane *dataplane, struct bpf_map *backends,
 int hf_dataplane_set_pools(struct hf_dataplane *dataplane, const uint32_t *ids, const int *tables,
 			   uint32_t count);
 int hf_dataplane_set_services(struct hf_dataplane *dataplane, int table);
+/* -1: there is none any more. */
+int hf_dataplane_set_former_services(struct hf_dataplane *dataplane, int table);
 /* Sets a service's traffic to 0, before another one gets its id. */
 int hf_dataplane_clear_service(struct hf_dataplane *dataplane, uint16_t id);
 int hf_dataplane_remove_pool(struct hf_dataplane *dataplane, uint16_t id);

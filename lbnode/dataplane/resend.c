@@ -46,20 +46,14 @@ void hf_resender_set_nexthop(struct hf_resender *r, uint32_t id, const struct hf
 		r->nexthop_count = id + 1;
 }
 
-/* Returns the interface of the next hop whose MAC addresses the frame has; 0: that next hop is
- * gone. If the kernel would have to send the frame, it gets its real addresses here. */
-static uint32_t find_interface(const struct hf_resender *r, uint8_t *frame)
+/* The next hop whose MAC addresses the frame has; NULL: it is gone. */
+static const struct hf_nexthop *find_hop_of(const struct hf_resender *r, const uint8_t *frame)
 {
-	for (uint32_t i = 0; i < r->nexthop_count; i++) {
-		const struct hf_nexthop *hop = &r->nexthops[i];
-
-		if (!hop->ifindex || memcmp(hop->macs, frame, sizeof(hop->macs)) != 0)
-			continue;
-		if (hop->ifindex & HF_BY_KERNEL)
-			memcpy(frame, hop->real_macs, sizeof(hop->real_macs));
-		return hop->ifindex & ~HF_BY_KERNEL;
-	}
-	return 0;
+	for (const struct hf_nexthop *hop = r->nexthops; hop < r->nexthops + r->nexthop_count;
+	     hop++)
+		if (hop->ifindex && memcmp(hop->macs, frame, sizeof(hop->macs)) == 0)
+			return hop;
+	return NULL;
 }
 
 static void send_frame(const struct hf_resender *r, uint32_t ifindex, const uint8_t *frame,
@@ -68,7 +62,15 @@ static void send_frame(const struct hf_resender *r, uint32_t ifindex, const uint
 	struct sockaddr_ll to = { .sll_family = AF_PACKET, .sll_ifindex = (int)ifindex };
 
 	if (!ifindex || sendto(r->fd, frame, length, 0, (struct sockaddr *)&to, sizeof(to)) < 0)
-		hf_debug("a held fragment is lost: %s", ifindex ? strerror(errno) : "no next hop");
+		hf_debug("can't send a frame: %s", ifindex ? strerror(errno) : "no next hop");
+}
+
+void hf_resender_send(const struct hf_resender *r, const struct hf_nexthop *hop, uint8_t *frame,
+		      size_t length)
+{
+	if (hop && hop->ifindex & HF_BY_KERNEL)
+		memcpy(frame, hop->real_macs, sizeof(hop->real_macs));
+	send_frame(r, hop ? hop->ifindex & ~HF_BY_KERNEL : 0, frame, length);
 }
 
 void hf_resend(const struct hf_resender *r, int program, const struct hf_held *fragment)
@@ -87,5 +89,5 @@ void hf_resend(const struct hf_resender *r, int program, const struct hf_held *f
 	else if (run.retval == XDP_TX)
 		send_frame(r, fragment->ifindex, frame, run.data_size_out);
 	else if (run.retval == XDP_REDIRECT || run.retval == XDP_PASS)
-		send_frame(r, find_interface(r, frame), frame, run.data_size_out);
+		hf_resender_send(r, find_hop_of(r, frame), frame, run.data_size_out);
 }

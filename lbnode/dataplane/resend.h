@@ -28,4 +28,8 @@ void hf_resender_set_nexthop(struct hf_resender *resender, uint32_t id,
 /* `program`: the descriptor of the one that decides about held fragments, and counts them. */
 void hf_resend(const struct hf_resender *resender, int program, const struct hf_held *fragment);
 
+/* Sends a frame that was made for the next hop. It may be changed. */
+void hf_resender_send(const struct hf_resender *resender, const struct hf_nexthop *hop,
+		      uint8_t *frame, size_t length);
+
 #endif

@@ -10,6 +10,8 @@
 
 struct hf_rings {
 	struct ring_buffer *held, *questions; /* claims are read with `questions` */
+	void (*probe)(void *context, const struct hf_return_probe *probe);
+	void *probe_context;
 	/* During a call that takes from them: */
 	void (*take)(void *context, const struct hf_held *fragment);
 	void (*ask)(void *context, const struct hf_question *question);
@@ -45,6 +47,8 @@ static int on_claim(void *context, void *data, size_t size)
 
 	if (size == sizeof(struct hf_claimed))
 		r->claim(r->context, data);
+	else if (size == sizeof(struct hf_return_probe))
+		r->probe(r->probe_context, data);
 	return 0;
 }
 
@@ -87,6 +91,14 @@ void hf_rings_take_questions(struct hf_rings *r,
 	r->publish = publish;
 	r->context = context;
 	ring_buffer__consume(r->questions);
+}
+
+void hf_rings_give_probes_to(struct hf_rings *r,
+			     void (*take)(void *context, const struct hf_return_probe *probe),
+			     void *context)
+{
+	r->probe = take;
+	r->probe_context = context;
 }
 
 int hf_rings_held_fd(const struct hf_rings *r)

@@ -9,6 +9,7 @@
 #include <stdint.h>
 
 #include "lbnode/bpf/types.h"
+#include "lib/packet/returns.h"
 
 struct hf_rings;
 
@@ -26,6 +27,11 @@ void hf_rings_take_questions(struct hf_rings *rings,
 			     void (*ask)(void *context, const struct hf_question *question),
 			     void (*claim)(void *context, const struct hf_claimed *claim),
 			     void (*publish)(void *context, uint64_t digest), void *context);
+
+/* Probes that have come back are taken with them. This must be called first. */
+void hf_rings_give_probes_to(struct hf_rings *rings,
+			     void (*take)(void *context, const struct hf_return_probe *probe),
+			     void *context);
 
 /* The same for held fragments. */
 int hf_rings_held_fd(const struct hf_rings *rings);

@@ -127,10 +127,11 @@ static int open_inner(const char *instance, const char *outer_name, __u32 key, u
 	return inner;
 }
 
-static int read_inner(const char *instance, const char *outer_name, void *value, uint32_t size)
+static int read_inner(const char *instance, const char *outer_name, __u32 key, void *value,
+		      uint32_t size)
 {
 	uint32_t count = 0;
-	int inner = open_inner(instance, outer_name, 0, size, &count), err;
+	int inner = open_inner(instance, outer_name, key, size, &count), err;
 	__u32 zero = 0;
 
 	if (inner < 0)
@@ -142,7 +143,7 @@ static int read_inner(const char *instance, const char *outer_name, void *value,
 
 int hf_takeover_cluster(const char *instance, struct hf_cluster *cluster)
 {
-	return read_inner(instance, "cluster", cluster, sizeof(*cluster));
+	return read_inner(instance, "cluster", 0, cluster, sizeof(*cluster));
 }
 
 /* Returns the descriptor of the pool's table, or -1. Maps its slots, and stores their number in
@@ -215,26 +216,41 @@ static bool has_service(const struct hf_config *config, const struct hf_service 
 	return false;
 }
 
-/* Takes services that were removed before the restart and still drain, or that the restart removes.
- */
-static void take_other_services(const char *instance, const struct hf_config *config,
-				const struct hf_service_table *table,
-				const struct hf_pool_takers *takers, void *context)
+static void take_pools_of(const char *instance, const struct hf_service_table *table,
+			  const struct hf_pool_takers *takers, void *context)
 {
+	bool done[HF_MAX_POOLS] = { false };
+
 	for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++) {
 		const struct hf_service *s = &table->cell[i];
 		struct hf_slot *slots;
 		uint32_t size;
 		int pool;
 
-		if (!s->protocol || has_service(config, s))
+		if (!s->protocol || s->pool >= HF_MAX_POOLS || done[s->pool])
 			continue;
+		done[s->pool] = true;
 		pool = open_slots(instance, s->pool, &slots, &size);
 		if (pool < 0)
 			continue;
-		takers->service(context, s, pool, slots, size);
+		takers->pool(context, s->pool, pool, slots, size);
 		close(pool);
 	}
+}
+
+/* Takes services that were removed before the restart and still drain, or that the restart removes.
+ * Then it gives `table` away. */
+static void take_other_services(const char *instance, const struct hf_config *config,
+				struct hf_service_table *table, const struct hf_pool_takers *takers,
+				void *context)
+{
+	take_pools_of(instance, table, takers, context);
+	for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++)
+		if (table->cell[i].protocol && !has_service(config, &table->cell[i]))
+			takers->service(context, &table->cell[i]);
+	if (read_inner(instance, "services", HF_SERVICES_FORMER, table, sizeof(*table)) == 0)
+		take_pools_of(instance, table, takers, context);
+	takers->services(context, table);
 }
 
 /* A pool is recognised by the services that use it. */
@@ -243,7 +259,8 @@ void hf_takeover_pools(const char *instance, const struct hf_config *config,
 {
 	struct hf_service_table *table = malloc(sizeof(*table));
 	bool *done = calloc(config->pool_count, sizeof(*done));
-	bool good = table && done && read_inner(instance, "services", table, sizeof(*table)) == 0;
+	bool good = table && done &&
+		    read_inner(instance, "services", HF_SERVICES_NOW, table, sizeof(*table)) == 0;
 
 	for (uint32_t i = 0; good && i < config->service_count; i++) {
 		const struct hf_config_service *s = &config->services[i];
@@ -256,8 +273,9 @@ void hf_takeover_pools(const char *instance, const struct hf_config *config,
 	}
 	if (good)
 		take_other_services(instance, config, table, takers, context);
+	else
+		free(table);
 	free(done);
-	free(table);
 }
 
 static uint32_t program_id(int fd)

@@ -40,9 +40,13 @@ struct hf_pool_takers {
 	 * number `former`. */
 	void (*slots)(void *context, const struct hf_config_pool *pool, uint16_t former,
 		      struct hf_slot *slots);
-	/* A service that the configuration does not have, and the table of its pool. */
-	void (*service)(void *context, const struct hf_service *service, int table,
-			struct hf_slot *slots, uint32_t size);
+	/* The pool of any service, which may be one of these. */
+	void (*pool)(void *context, uint16_t former, int table, struct hf_slot *slots,
+		     uint32_t size);
+	/* A service that the configuration does not have. */
+	void (*service)(void *context, const struct hf_service *service);
+	/* The service table by which flows without a pin have begun. The callee frees it. */
+	void (*services)(void *context, struct hf_service_table *table);
 	/* A backend's state in a pool, if it was not the same in all of its pools. */
 	void (*standing)(void *context, const struct hf_config_pool *pool, uint16_t backend,
 			 enum hf_standing standing);

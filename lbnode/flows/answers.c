@@ -6,6 +6,11 @@
 #define LEAST 10 /* missing answers: so many are not missing by chance */
 #define FEW   5	 /* the same, if no answer came at all, and others get nearly all of theirs */
 
+uint64_t hf_answers_estimate(const struct hf_connections *c)
+{
+	return c->answered < c->begun ? c->unwatched * c->answered / c->begun : c->unwatched;
+}
+
 void hf_answers_note(struct hf_answers *a, uint16_t backend, const struct hf_connections *count)
 {
 	struct hf_heard_of *heard = &a->heard[backend];
@@ -13,6 +18,8 @@ void hf_answers_note(struct hf_answers *a, uint16_t backend, const struct hf_con
 
 	heard->lately = hf_connections_add(&heard->last, &last);
 	heard->last = last;
+	heard->unwatched += last.unwatched;
+	heard->unwatched_answered += hf_answers_estimate(&last);
 	a->then[backend] = *count;
 }
 

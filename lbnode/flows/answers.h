@@ -14,6 +14,9 @@
  * fewer clients needs two intervals. */
 struct hf_heard_of {
 	struct hf_connections last, lately; /* since the last note, and since the one before */
+	/* Connections without a pin until the last note, and how many of them got an answer, if
+	 * they fared like those with one. */
+	uint64_t unwatched, unwatched_answered;
 };
 
 struct hf_answers {
@@ -28,6 +31,9 @@ struct hf_answers {
 void hf_answers_note(struct hf_answers *answers, uint16_t backend,
 		     const struct hf_connections *count);
 const struct hf_heard_of *hf_answers_of(const struct hf_answers *answers, uint16_t backend);
+
+/* How many of the unwatched connections got an answer, if they fared like the others. */
+uint64_t hf_answers_estimate(const struct hf_connections *count);
 
 enum hf_heard {
 	HF_HEARD_LITTLE,  /* too few connections to tell */

@@ -13,6 +13,7 @@ static inline struct hf_connections hf_connections_add(const struct hf_connectio
 		.answered = a->answered + b->answered,
 		.ended = a->ended + b->ended,
 		.brief = a->brief + b->brief,
+		.unwatched = a->unwatched + b->unwatched,
 	};
 }
 
@@ -24,6 +25,7 @@ static inline struct hf_connections hf_connections_subtract(const struct hf_conn
 		.answered = a->answered - b->answered,
 		.ended = a->ended - b->ended,
 		.brief = a->brief - b->brief,
+		.unwatched = a->unwatched - b->unwatched,
 	};
 }
 

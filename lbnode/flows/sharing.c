@@ -9,6 +9,7 @@
 #define WHEN_RANGE	60000
 #define WHEN_KEPT	0xffff /* kept for others */
 #define WHEN_KEPT_AGAIN 0xfffe /* kept for others, and to be exported once */
+#define WHEN_LISTED	0xfffd /* by its backend; exported when a packet of its flow comes */
 
 /* Pins that are kept for others take at most this many of the 16 cells in a flow's two buckets. The
  * other cells are for flows whose packets arrive here. Otherwise, a flood on other nodes would fill
@@ -160,7 +161,7 @@ void hf_sharing_visit(struct hf_sharing *s, uint32_t bucket, uint32_t place, str
 	is_known = mark->print == print_of(pin);
 	if (!is_known)
 		*mark = (struct hf_mark){ print_of(pin), WHEN_SEEN };
-	if (mark->when >= WHEN_KEPT_AGAIN)
+	if (mark->when >= WHEN_LISTED)
 		visit_kept(s, mark, digest, pin);
 	else if (is_known || s->output->is_exception(s->context, digest, hf_pin_backend(pin)))
 		visit_own(s, mark, digest, cell, pin);
@@ -226,7 +227,9 @@ void hf_sharing_again(struct hf_sharing *s, const struct hf_shard_set *shards)
 		for (uint32_t i = 0; i < HF_BUCKET_PINS; i++) {
 			struct hf_mark *mark = mark_of(s, bucket, i);
 
-			mark->when = mark->when >= WHEN_KEPT_AGAIN ? WHEN_KEPT_AGAIN : WHEN_SEEN;
+			if (mark->when != WHEN_LISTED)
+				mark->when =
+					mark->when >= WHEN_KEPT_AGAIN ? WHEN_KEPT_AGAIN : WHEN_SEEN;
 		}
 	}
 }
@@ -462,4 +465,71 @@ void hf_sharing_guess(struct hf_sharing *s, uint64_t digest, uint16_t backend,
 		return;
 	s->counters[HF_SHARING_FLOWS_GUESSED]++;
 	hf_flow_put(table_of(s), digest, hf_pin(digest, backend, state));
+}
+
+/* Undoes the ageing of a pin. It stays weak or firm. */
+static void renew_listed(__u64 *cell, uint64_t pin)
+{
+	const uint64_t idle = pin & HF_PIN_IDLE_MASK;
+	const uint64_t least = idle > HF_PIN_IDLE_WEAK ? HF_PIN_IDLE_WEAK + 1 : HF_PIN_IDLE_SILENT;
+
+	if (idle > least && idle != HF_PIN_IDLE_WEAK && hf_pin_state(pin) != HF_PIN_EMBRYONIC)
+		hf_pin_swap(cell, pin, with_idle(pin, least));
+}
+
+/* Whether a pin of a connection that is at home can go. The newest ones are being watched. */
+static bool is_spare(const struct hf_sharing *s, const __u64 *cell, uint64_t pin, uint16_t home)
+{
+	if (hf_pin_backend(pin) != home)
+		return hf_pin_is_over(pin) || !is_ours(s, cell, pin);
+	return hf_pin_state(pin) != HF_PIN_EMBRYONIC && (pin & HF_PIN_IDLE_MASK) != HF_PIN_IDLE_NEW;
+}
+
+static uint16_t when_of(const struct hf_sharing *s, const __u64 *cell)
+{
+	uint64_t at = cell - &s->buckets[0].pin[0];
+
+	return mark_of(s, at / HF_BUCKET_PINS, at % HF_BUCKET_PINS)->when;
+}
+
+/* Whether a connection that needs a pin gets a new one in place of `pin`. */
+static bool yields_to_list(const struct hf_sharing *s, const __u64 *cell, uint64_t pin,
+			   uint16_t backend)
+{
+	if (hf_pin_backend(pin) != backend)
+		return hf_pin_is_over(pin) || is_silent(pin) || !is_ours(s, cell, pin);
+	return !hf_pin_is_firm(pin) || hf_pin_is_over(pin) || when_of(s, cell) >= WHEN_LISTED;
+}
+
+uint16_t hf_sharing_listed(struct hf_sharing *s, uint64_t digest, uint16_t backend,
+			   enum hf_listed listed)
+{
+	const uint16_t when = listed == HF_LISTED_NEEDS_PIN ? WHEN_LISTED : WHEN_SEEN;
+	const enum hf_pin_state state =
+		listed == HF_LISTED_ELSEWHERE ? HF_PIN_ADOPTED : HF_PIN_ESTABLISHED;
+	uint64_t pin = 0, next = with_idle(hf_pin(digest, backend, state), HF_PIN_IDLE_SILENT);
+	__u64 *cell = hf_flow_find(table_of(s), digest, (__u64 *)&pin);
+
+	if (!cell) {
+		if (listed < HF_LISTED_ELSEWHERE || s->is_crowded ||
+		    !insert_pin(s, digest, next, when))
+			return HF_NO_BACKEND;
+		s->counters[HF_SHARING_FLOWS_LISTED]++;
+		return backend;
+	}
+	if (listed == HF_LISTED_AT_HOME && is_spare(s, cell, pin, backend)) {
+		hf_pin_swap(cell, pin, 0);
+	} else if (listed >= HF_LISTED_NEEDS_PIN && yields_to_list(s, cell, pin, backend)) {
+		if (!hf_pin_swap(cell, pin, next | (pin & HF_PIN_AWAY)))
+			return HF_NO_BACKEND;
+		mark_pin(s, cell, next, when);
+	} else if (hf_pin_backend(pin) == backend) {
+		renew_listed(cell, pin);
+	} else if (listed >= HF_LISTED_NEEDS_PIN) {
+		/* The port was used again. Packets will show whether this pin is current. */
+		hf_pin_swap(cell, pin,
+			    with_idle(pin, hf_pin_is_firm(pin) ? HF_PIN_IDLE_SILENT
+							       : HF_PIN_IDLE_WEAK + 1));
+	}
+	return hf_pin_backend(hf_pin_read(cell));
 }

@@ -124,4 +124,18 @@ void hf_sharing_guess(struct hf_sharing *sharing, uint64_t digest, uint16_t back
 void hf_sharing_claimed(struct hf_sharing *sharing, uint64_t digest, uint16_t backend,
 			struct hf_ms now);
 
+/* What it means that a backend lists a connection (settle/homes.h). */
+enum hf_listed {
+	HF_LISTED_LIVES,	/* its pin stays, if it has one */
+	HF_LISTED_AT_HOME,	/* it needs none */
+	HF_LISTED_ELSEWHERE,	/* it gets a guess, which is tried after the slot's home */
+	HF_LISTED_NEEDS_PIN,	/* its home will move; all nodes make the pin themselves */
+	HF_LISTED_NEEDS_RECORD, /* its slot will have no home */
+};
+
+/* Takes a connection of the backend's list. This never moves a flow whose packets arrive here, and
+ * makes no pin in a crowded table. Returns the backend that the flow is pinned to now, if any. */
+uint16_t hf_sharing_listed(struct hf_sharing *sharing, uint64_t digest, uint16_t backend,
+			   enum hf_listed listed);
+
 #endif

@@ -9,6 +9,9 @@
 #define STEPS_IN_TIMEOUT    12
 #define STEPS_WHERE_DIVIDED 5
 
+/* A list renews a pin, and then two passes may age it: that of the list before, and its own. */
+#define STEPS_A_LIST 2
+
 /* The most slices in one turn. In the largest table they take 70 ms, after which the agent does its
  * other work. An agent that runs every 250 ms still keeps up. */
 #define SLICES_A_TURN 5
@@ -25,6 +28,12 @@ void hf_sweeper_init(struct hf_sweeper *s, struct hf_bucket *buckets, uint32_t c
 void hf_sweeper_set_timeouts(struct hf_sweeper *s, const struct hf_ms timeouts[HF_SWEEP_AGES])
 {
 	memcpy(s->timeout, timeouts, sizeof(s->timeout));
+}
+
+void hf_sweeper_listed(struct hf_sweeper *s, uint16_t backend)
+{
+	if (!s->listed[backend])
+		s->listed[backend] = 2;
 }
 
 const struct hf_sweep_counts *hf_sweeper_counts(const struct hf_sweeper *s)
@@ -68,6 +77,8 @@ static void begin_pass(struct hf_sweeper *s, struct hf_ms now)
 			timeout ? s->clock.ms * steps / timeout - before * steps / timeout : 0;
 	}
 	s->is_crowded = hf_sweeper_is_crowded(s);
+	for (uint32_t id = 0; id < HF_MAX_BACKENDS; id++)
+		s->listed[id] >>= 1;
 	memset(&s->running, 0, sizeof(s->running));
 	s->running.began = now;
 }
@@ -108,12 +119,16 @@ static int age_of(const struct hf_sweeper *s, const struct hf_sweep_view *view, 
 static uint64_t raise_idle(const struct hf_sweeper *s, uint64_t pin, int age)
 {
 	uint64_t idle = pin & HF_PIN_IDLE_MASK, end = HF_PIN_IDLE_GONE;
+	uint32_t steps = s->steps[age];
 
-	if (!s->steps[age])
+	if (s->listed[hf_pin_backend(pin)] & 1 &&
+	    (hf_pin_state(pin) == HF_PIN_ESTABLISHED || hf_pin_state(pin) == HF_PIN_ADOPTED))
+		steps = STEPS_A_LIST;
+	if (!steps)
 		return pin;
 	if (hf_pin_is_firm(pin) && age != HF_SWEEP_KEPT)
 		end = HF_PIN_IDLE_WEAK;
-	idle += s->steps[age] + (idle == 0);
+	idle += steps + (idle == 0);
 	return idle >= end ? 0 : (pin & ~HF_PIN_IDLE_MASK) | idle;
 }
 
@@ -176,9 +191,9 @@ static void sweep_bucket(struct hf_sweeper *s, uint32_t bucket, const struct hf_
 /* Most buckets are empty, in most tables. */
 static bool is_empty(const struct hf_bucket *bucket)
 {
-	static const struct hf_bucket empty;
+	const __u64 *pin = bucket->pin;
 
-	return memcmp(bucket, &empty, sizeof(empty)) == 0;
+	return !(pin[0] | pin[1] | pin[2] | pin[3] | pin[4] | pin[5] | pin[6] | pin[7]);
 }
 
 static uint32_t slice_size(const struct hf_sweeper *s)

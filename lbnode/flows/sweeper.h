@@ -67,9 +67,10 @@ struct hf_sweeper {
 	uint32_t count;
 	uint32_t next; /* where the next slice starts */
 	struct hf_ms timeout[HF_SWEEP_AGES];
-	uint32_t steps[HF_SWEEP_AGES]; /* what this pass adds to each state's idle counts */
-	bool is_crowded;	       /* in this pass */
-	struct hf_ms clock;	       /* moves only in passes */
+	uint32_t steps[HF_SWEEP_AGES];	 /* what this pass adds to each state's idle counts */
+	bool is_crowded;		 /* in this pass */
+	uint8_t listed[HF_MAX_BACKENDS]; /* 2: before the next pass; 1: before this one */
+	struct hf_ms clock;		 /* moves only in passes */
 	struct hf_ms pass_began;
 	struct hf_sweep_counts running; /* of the present pass */
 	struct hf_sweep_counts last;	/* of the last complete pass */
@@ -84,6 +85,10 @@ void hf_sweeper_init(struct hf_sweeper *sweeper, struct hf_bucket *buckets, uint
  * next pass on. */
 void hf_sweeper_set_timeouts(struct hf_sweeper *sweeper,
 			     const struct hf_ms timeouts[HF_SWEEP_AGES]);
+
+/* Call it when a complete list of the backend's connections has renewed their pins. The next pass
+ * ages its TCP pins, so that those which several lists in a row lack are removed. */
+void hf_sweeper_listed(struct hf_sweeper *sweeper, uint16_t backend);
 
 /* Sweeps the slices that are due. True: a pass has ended, and hf_sweeper_counts() returns its
  * counts. */

@@ -140,6 +140,8 @@ int hf_forwarding_update(struct hf_forwarding *f, uint16_t id)
 	if (entry.encapsulation == HF_ENCAP_NONE)
 		return 0;
 	entry.answers = record->answers;
+	entry.returns = record->returns;
+	entry.lists = record->lists;
 	entry.is_divided = record->is_divided;
 	err = hf_dataplane_set_backend(f->dataplane, id, &entry);
 	if (!err)
@@ -492,31 +494,17 @@ void hf_forwarding_set_pool_keys(struct hf_forwarding *f, const struct hf_config
 	hf_pools_set_keys(f->pools, config, keys);
 }
 
-void hf_forwarding_adopt_standing(struct hf_forwarding *f, const struct hf_config_pool *pool,
-				  uint16_t backend, enum hf_standing standing, struct hf_ms until)
-{
-	hf_pools_adopt_membership(f->pools, pool, backend, standing, until);
-}
-
-void hf_forwarding_adopt_pool(struct hf_forwarding *f, const struct hf_config_pool *pool,
-			      uint16_t former, struct hf_slot *slots)
-{
-	hf_pools_adopt(f->pools, pool, former, slots);
-}
-
-void hf_forwarding_adopt_service(struct hf_forwarding *f, const struct hf_service *service,
-				 int table, struct hf_slot *slots, uint32_t size,
-				 struct hf_ms until)
-{
-	hf_pools_adopt_service(f->pools, service, table, slots, size, until);
-}
-
 const struct hf_cluster *hf_forwarding_cluster(const struct hf_forwarding *f)
 {
 	return hf_peers_cluster(f->peers);
 }
 
-const struct hf_pools *hf_forwarding_pools(const struct hf_forwarding *f)
+const struct hf_backend *hf_forwarding_entry(const struct hf_forwarding *f, uint16_t id)
+{
+	return &f->written[id];
+}
+
+struct hf_pools *hf_forwarding_pools(const struct hf_forwarding *f)
 {
 	return f->pools;
 }

@@ -88,25 +88,14 @@ const struct hf_nexthop *hf_forwarding_next_hop(const struct hf_forwarding *forw
 void hf_forwarding_swept(struct hf_forwarding *forwarding, const uint32_t *pins, struct hf_ms began,
 			 struct hf_ms now);
 
-const struct hf_pools *hf_forwarding_pools(const struct hf_forwarding *forwarding);
+/* The backend's entry, as the data plane has it. */
+const struct hf_backend *hf_forwarding_entry(const struct hf_forwarding *forwarding, uint16_t id);
+
+struct hf_pools *hf_forwarding_pools(const struct hf_forwarding *forwarding);
 
 /* See hf_pools_expect(). */
 void hf_forwarding_expect(struct hf_forwarding *forwarding, const struct hf_choices *choices);
 const struct hf_cluster *hf_forwarding_cluster(const struct hf_forwarding *forwarding);
-
-/* Takes a former agent's table of a pool; see hf_pools_adopt(). */
-void hf_forwarding_adopt_pool(struct hf_forwarding *forwarding, const struct hf_config_pool *pool,
-			      uint16_t former, struct hf_slot *slots);
-
-/* Takes a service that drains; see hf_pools_adopt_service(). */
-void hf_forwarding_adopt_service(struct hf_forwarding *forwarding, const struct hf_service *service,
-				 int table, struct hf_slot *slots, uint32_t size,
-				 struct hf_ms until);
-
-/* Takes a backend's state in the pool; see hf_pools_adopt_membership(). */
-void hf_forwarding_adopt_standing(struct hf_forwarding *forwarding,
-				  const struct hf_config_pool *pool, uint16_t backend,
-				  enum hf_standing standing, struct hf_ms until);
 
 /* Takes what a former agent knew of the other nodes. It holds until syncd reports. */
 void hf_forwarding_adopt_cluster(struct hf_forwarding *forwarding, const struct hf_cluster *former);

@@ -14,7 +14,7 @@
 #define FRESH_MS 30000
 /* How long after a slot's change no flow is taken to belong to the new choice, since a record of it
  * may still arrive. */
-#define UNSETTLED_MS 3000
+#define UNSURE_MS 3000
 /* How long after its start a node leaves guesses to the others, which have seen changes of slots
  * that it has not. */
 #define HISTORY_MS 300000
@@ -45,6 +45,8 @@ void hf_pools_delete(struct hf_pools *p)
 		hf_kernel_table_unmap(p->pool[i].slots, p->pool[i].size);
 	hf_memberships_delete(p->memberships);
 	free(p->services);
+	free(p->former);
+	free(p->adopted);
 	hf_leaving_clear(&p->leaving);
 	hf_naming_clear(&p->naming);
 	free(p);
@@ -59,9 +61,9 @@ void hf_pools_set_keys(struct hf_pools *p, const struct hf_config *config,
 
 uint16_t hf_pools_find(const struct hf_pools *p, const struct hf_config_pool *pool)
 {
-	uint16_t vacant = 0;
+	uint16_t vacant = p->end;
 
-	for (uint16_t i = HF_MAX_POOLS; i-- > 0;) {
+	for (uint16_t i = p->end; i-- > 0;) {
 		if (strcmp(p->pool[i].name, pool->name) == 0 && p->pool[i].size == pool->table_size)
 			return i;
 		if (!p->pool[i].name[0])
@@ -70,8 +72,11 @@ uint16_t hf_pools_find(const struct hf_pools *p, const struct hf_config_pool *po
 	return vacant;
 }
 
-void hf_pools_name(struct pool_slot *slot, const struct hf_config_pool *pool)
+void hf_pools_name(struct hf_pools *p, uint16_t id, const struct hf_config_pool *pool)
 {
+	struct pool_slot *slot = &p->pool[id];
+
+	p->end += id == p->end && id < HF_MAX_POOLS - 1;
 	snprintf(slot->name, sizeof(slot->name), "%s", pool->name);
 	slot->size = pool->table_size;
 }
@@ -102,38 +107,58 @@ void hf_pools_adopt(struct hf_pools *p, const struct hf_config_pool *pool, uint1
 	struct pool_slot *slot = &p->pool[id];
 
 	p->heirs[former] = id + 1;
-	hf_pools_name(slot, pool);
+	hf_pools_name(p, id, pool);
 	p->has_history = true;
 	slot->slots = slots;
 	slot->is_ours = false;
+	for (uint32_t i = 0; i < slot->size && !slot->homes.exist; i++)
+		slot->homes.exist = slots[i].home != HF_NO_BACKEND;
+	p->have_homes |= slot->homes.exist;
 	adopt_members(p, id);
 }
 
 /* The name is one that no pool of a configuration can have. */
-static void adopt_nameless(struct hf_pools *p, uint16_t former, int table, struct hf_slot *slots,
-			   uint32_t size)
+void hf_pools_adopt_other(struct hf_pools *p, uint16_t former, int table, struct hf_slot *slots,
+			  uint32_t size)
 {
 	char name[16];
 	const struct hf_config_pool pool = { .name = name, .table_size = size };
 	uint32_t id;
 
+	if (p->heirs[former]) {
+		hf_kernel_table_unmap(slots, size);
+		return;
+	}
 	snprintf(name, sizeof(name), "?%u", former);
 	hf_pools_adopt(p, &pool, former, slots);
 	id = p->heirs[former] - 1;
 	hf_dataplane_set_pools(p->dataplane, &id, &table, 1);
 }
 
-void hf_pools_adopt_service(struct hf_pools *p, const struct hf_service *service, int table,
-			    struct hf_slot *slots, uint32_t size, struct hf_ms until)
+/* Gives a former agent's service its pool's number here. False: there is no such pool. */
+static bool renumber_pool(const struct hf_pools *p, struct hf_service *service)
+{
+	if (service->pool >= HF_MAX_POOLS || !p->heirs[service->pool])
+		return false;
+	service->pool = p->heirs[service->pool] - 1;
+	return true;
+}
+
+void hf_pools_adopt_service(struct hf_pools *p, const struct hf_service *service,
+			    struct hf_ms until)
 {
 	struct hf_service left = *service;
 
-	if (!p->heirs[left.pool])
-		adopt_nameless(p, left.pool, table, slots, size);
-	else
-		hf_kernel_table_unmap(slots, size);
-	left.pool = p->heirs[left.pool] - 1;
-	hf_leaving_add(&p->leaving, &left, until);
+	if (renumber_pool(p, &left))
+		hf_leaving_add(&p->leaving, &left, until);
+}
+
+void hf_pools_adopt_table(struct hf_pools *p, struct hf_service_table *table)
+{
+	for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++)
+		if (table->cell[i].protocol && !renumber_pool(p, &table->cell[i]))
+			table->cell[i].protocol = table->cell[i].pool = 0;
+	p->adopted = table;
 }
 
 void hf_pools_adopt_membership(struct hf_pools *p, const struct hf_config_pool *pool,
@@ -193,9 +218,14 @@ void hf_pools_forget_backend(struct hf_pools *p, uint16_t id)
 
 static void forget_in(struct hf_pools *p, struct pool_slot *pool)
 {
-	for (uint32_t i = 0; i < pool->size; i++)
+	for (uint32_t i = 0; i < pool->size; i++) {
 		if (p->forgotten[pool->slots[i].previous])
 			pool->slots[i].previous = HF_NO_BACKEND;
+		if (p->forgotten[pool->slots[i].home]) {
+			pool->slots[i].home = HF_NO_BACKEND;
+			hf_homes_changed(&pool->homes, pool->homes.are_wanted);
+		}
+	}
 }
 
 bool hf_pools_forget_some(struct hf_pools *p)
@@ -260,15 +290,21 @@ uint16_t hf_pools_choice(const struct hf_pools *p, uint16_t pool, uint32_t choos
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
-uint16_t hf_pools_settled_choice(const struct hf_pools *p, uint16_t pool, uint32_t chooser,
-				 struct hf_ms now)
+uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_question *q, struct hf_ms now)
 {
-	const struct hf_slot *slot = pool < HF_MAX_POOLS ? slot_of(&p->pool[pool], chooser) : NULL;
+	const uint16_t pool = q->pool;
+	const struct hf_slot *slot =
+		pool < HF_MAX_POOLS ? slot_of(&p->pool[pool], q->chooser) : NULL;
 
+	if (slot && q->state == HF_PIN_ADOPTED && (slot->home || p->former)) {
+		const struct hf_backend_record *home = hf_backends_record(p->backends, slot->home);
+
+		return home->returns || home->idle || p->former ? HF_NO_BACKEND : slot->home;
+	}
 	if (!p->has_history && now.ms - p->began.ms < HISTORY_MS)
 		return HF_NO_BACKEND;
 	if (!slot ||
-	    ((slot->doubt & HF_DOUBT_FRESH) && now.ms - p->pool[pool].changed.ms < UNSETTLED_MS))
+	    ((slot->doubt & HF_DOUBT_FRESH) && now.ms - p->pool[pool].changed.ms < UNSURE_MS))
 		return HF_NO_BACKEND;
 	return slot->backend;
 }

@@ -46,9 +46,16 @@ int hf_pools_apply(struct hf_pools *pools, const struct hf_plan *plan, struct hf
 void hf_pools_adopt(struct hf_pools *pools, const struct hf_config_pool *pool, uint16_t former,
 		    struct hf_slot *slots);
 
-/* Takes a service of a former agent that drains until `until`, with its pool's table and slots. */
-void hf_pools_adopt_service(struct hf_pools *pools, const struct hf_service *service, int table,
-			    struct hf_slot *slots, uint32_t size, struct hf_ms until);
+/* The same for a pool that the configuration may not have. `table`: the descriptor of its slots. */
+void hf_pools_adopt_other(struct hf_pools *pools, uint16_t former, int table, struct hf_slot *slots,
+			  uint32_t size);
+
+/* Takes a service of a former agent that drains until `until`, after its pool. */
+void hf_pools_adopt_service(struct hf_pools *pools, const struct hf_service *service,
+			    struct hf_ms until);
+
+/* Takes a former agent's service table, after its pools, and frees it. */
+void hf_pools_adopt_table(struct hf_pools *pools, struct hf_service_table *table);
 
 /* Takes a backend's state in a pool of a former agent. If the backend leaves the pool (HF_LEAVES),
  * it does so until `until`. */
@@ -88,10 +95,10 @@ bool hf_pools_is_doubtful(const struct hf_pools *pools, uint64_t digest, uint16_
 /* The choice of the chooser's slot; HF_NO_BACKEND: there is no such pool any more. */
 uint16_t hf_pools_choice(const struct hf_pools *pools, uint16_t pool, uint32_t chooser);
 
-/* The same, but HF_NO_BACKEND also if the slot has changed just now, or if this node has not run
- * for long enough to know. */
-uint16_t hf_pools_settled_choice(const struct hf_pools *pools, uint16_t pool, uint32_t chooser,
-				 struct hf_ms now);
+/* Where to pin a flow that no node knows. HF_NO_BACKEND: nowhere, because the slot has changed just
+ * now, or this node has not run for long enough to know, or the backends have denied having it. */
+uint16_t hf_pools_guess(const struct hf_pools *pools, const struct hf_question *question,
+			struct hf_ms now);
 
 /* The backend that a QUIC connection ID names in a pool; HF_NO_BACKEND: none. */
 uint16_t hf_pools_named(const struct hf_pools *pools, uint16_t pool, const uint8_t *id,

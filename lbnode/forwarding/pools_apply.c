@@ -119,7 +119,7 @@ static int make_pool(struct hf_pools *p, const struct hf_plan_pool *pool, struct
 	if (err)
 		return err;
 	if (!slot->name[0])
-		hf_pools_name(slot, pool->config);
+		hf_pools_name(p, id, pool->config);
 	made->pool_ids[made->pools++] = id;
 	return 0;
 }
@@ -215,6 +215,7 @@ static void pool_is_in_force(struct hf_pools *p, struct made *made, uint32_t i, 
 	hf_kernel_table_unmap(slot->slots, slot->size);
 	slot->slots = pool->slots;
 	slot->is_ours = true;
+	hf_homes_changed(&slot->homes, slot->homes.are_wanted);
 	pool->slots = NULL;
 }
 
@@ -252,14 +253,18 @@ static int put_in_force(struct hf_pools *p, struct made *made, struct hf_ms now)
 	int err = put_pools_in_force(p, made, now);
 
 	if (!err)
+		err = hf_pools_keep_former(p, made->service_table);
+	if (!err)
 		err = hf_dataplane_set_services(p->dataplane, made->services);
 	if (!err) {
 		free(p->services);
+		free(p->adopted);
+		p->adopted = NULL;
 		p->services = made->service_table;
 		made->service_table = NULL;
 	}
 	for (uint16_t id = 0; id < HF_MAX_POOLS && !err; id++)
-		if (p->pool[id].name[0] && !made_has(made, id) &&
+		if (p->pool[id].name[0] && !made_has(made, id) && !p->pool[id].is_in_former &&
 		    !hf_leaving_has_pool(&p->leaving, id))
 			forget_pool(p, id);
 	return err;
@@ -311,6 +316,8 @@ int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms 
 		heirs = find_heirs(p, &made, &count);
 		err = heirs ? put_in_force(p, &made, now) : -ENOMEM;
 	}
+	if (!err)
+		hf_pools_configure_homes(p, plan->config, made.pool_ids);
 	if (!err)
 		err = hf_naming_apply(&p->naming, plan, made.pool_ids, p->backends);
 	if (!err)

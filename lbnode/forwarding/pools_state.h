@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The state of the pools, private to pools.c and pools_apply.c. */
+/* The state of the pools, private to pools*.c. */
 #ifndef HF_LBNODE_POOLS_STATE_H
 #define HF_LBNODE_POOLS_STATE_H
 
 #include "lbnode/forwarding/naming.h"
 #include "lbnode/forwarding/pools.h"
 #include "lbnode/plan/tables.h"
+#include "lbnode/settle/homes.h"
 #include "lib/time.h"
 
 struct pool_slot {
@@ -17,6 +18,10 @@ struct pool_slot {
 	bool is_by_client;     /* clients' addresses select its slots, not flows */
 	struct hf_slot *slots; /* mapped; NULL: none is in force yet */
 	struct hf_ms changed;  /* 0: not, or long ago */
+	struct hf_homes homes;
+	struct hf_address vip; /* of one of its TCP services; family 0: it has none */
+	bool is_in_former;     /* the former service table uses it */
+	bool has_moved;	       /* flows of it have other slots now than by `former` */
 };
 
 struct hf_pools {
@@ -26,6 +31,7 @@ struct hf_pools {
 	const struct hf_backends *backends;
 	const struct hf_choices *ahead; /* made in advance for the next configuration; NULL: none */
 	struct pool_slot pool[HF_MAX_POOLS];
+	uint32_t end; /* all pools from here on are free */
 	struct hf_memberships *memberships;
 	bool forgotten[HF_MAX_BACKENDS]; /* to be removed from the slots */
 	uint32_t to_forget;		 /* of how many pools they still must be removed */
@@ -35,10 +41,20 @@ struct hf_pools {
 	struct hf_service_table *services; /* in force */
 	struct hf_leaving leaving;	   /* these are in `services`, too */
 	struct hf_naming naming;
+	struct hf_service_table *adopted; /* a former agent's, until the first plan */
+	struct hf_service_table *former;  /* pools_homes.h; usually NULL */
+	uint32_t former_news, next_to_move;
+	bool have_homes;
 };
 
 /* Returns the pool's place, or a free one: there are twice as many places as pools. */
 uint16_t hf_pools_find(const struct hf_pools *pools, const struct hf_config_pool *pool);
-void hf_pools_name(struct pool_slot *slot, const struct hf_config_pool *pool);
+void hf_pools_name(struct hf_pools *pools, uint16_t id, const struct hf_config_pool *pool);
+
+/* Before `next` is put in force: keeps the service table until now, if flows need it. */
+int hf_pools_keep_former(struct hf_pools *pools, const struct hf_service_table *next);
+/* After that: notes which pools want homes. ids[i] is that of the configuration's i-th pool. */
+void hf_pools_configure_homes(struct hf_pools *pools, const struct hf_config *config,
+			      const uint16_t *ids);
 
 #endif

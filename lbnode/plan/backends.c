@@ -93,6 +93,7 @@ void hf_backends_adopt(struct hf_backends *b, uint16_t id, const struct hf_backe
 		.drain_until = HF_MS(now.ms + drain.ms),
 		.encapsulation = gue ? HF_CONFIG_GUE : HF_CONFIG_IPIP,
 		.gue_port = __builtin_bswap16(entry->gue_port),
+		.returns = entry->returns,
 	};
 	memcpy(record->address.word, entry->address, sizeof(record->address.word));
 	record->address.family = ipv4 ? 4 : 6;
@@ -245,6 +246,15 @@ bool hf_backends_set_answers(struct hf_backends *b, uint16_t id)
 	bool is_new = has_meaning(&b->record[id]) && !b->record[id].answers;
 
 	b->record[id].answers |= is_new;
+	return is_new;
+}
+
+bool hf_backends_set_host(struct hf_backends *b, uint16_t id, bool returns, bool lists)
+{
+	bool is_new = b->record[id].returns != returns || b->record[id].lists != lists;
+
+	b->record[id].returns = returns;
+	b->record[id].lists = lists;
 	return is_new;
 }
 

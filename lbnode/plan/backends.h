@@ -45,8 +45,9 @@ struct hf_backend_record {
 	struct hf_address address;
 	enum hf_config_encapsulation encapsulation;
 	uint16_t gue_port;
-	bool answers;	 /* its lbhost has said that it understands questions */
-	bool is_divided; /* its standing differs between its pools */
+	bool answers;	     /* its lbhost has said that it understands questions */
+	bool is_divided;     /* its standing differs between its pools */
+	bool returns, lists; /* as in struct hf_backend */
 };
 
 struct hf_backends;
@@ -81,6 +82,9 @@ uint16_t hf_backends_named(const struct hf_backends *backends, uint32_t name);
 /* Notes that the backend's lbhost understands questions. Returns false if that was known. */
 bool hf_backends_set_answers(struct hf_backends *backends, uint16_t id);
 
+/* Sets what the backend's lbhost does. Returns false if that was known. */
+bool hf_backends_set_host(struct hf_backends *backends, uint16_t id, bool returns, bool lists);
+
 /* Sets whether the backend's standing differs between its pools. Returns false if that was known.
  */
 bool hf_backends_set_divided(struct hf_backends *backends, uint16_t id, bool is_divided);
@@ -88,7 +92,7 @@ bool hf_backends_set_divided(struct hf_backends *backends, uint16_t id, bool is_
 /* Returns the backend's standing in the pool where it is best (memberships.h). */
 enum hf_standing hf_backend_standing(const struct hf_backend_record *record);
 
-/* Sets whether flows may come from other nodes. If so, or if their cookies name backends, a drain
+/* Sets whether flows may have no pin here. If so, or if their cookies name backends, a drain
  * lasts its whole time, even if this node has no pins of the backend. */
 void hf_backends_set_shared(struct hf_backends *backends, bool shared);
 

@@ -227,6 +227,7 @@ void hf_slots_remember(struct hf_slot *slots, const uint16_t *choices, const str
 			continue;
 		slots[i].previous = before[i].previous;
 		slots[i].doubt = before[i].doubt;
+		slots[i].home = before[i].home;
 		if (before[i].backend == choices[i])
 			continue;
 		slots[i].previous = before[i].backend;
@@ -270,6 +271,8 @@ struct hf_backend hf_backend_entry(const struct hf_backend_record *record,
 		.standing = hf_backend_standing(record),
 		.is_divided = record->is_divided,
 		.answers = record->answers,
+		.returns = record->returns,
+		.lists = record->lists,
 		.identity = record->identity,
 	};
 

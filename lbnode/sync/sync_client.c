@@ -31,6 +31,7 @@ static bool send_hello(struct hf_sync_client *c, bool first)
 	hello.serving = !c->draining;
 	hello.can_announce = c->can_announce;
 	hello.lacks = c->lacks;
+	hello.homes = c->homes ? c->homes : 1;
 	message.body_case = first ? HOLDFAST__TO_SYNC__BODY_HELLO : HOLDFAST__TO_SYNC__BODY_STATE;
 	if (first)
 		message.hello = &hello;
@@ -165,6 +166,13 @@ void hf_sync_client_set_digests(struct hf_sync_client *c, uint64_t config, uint6
 	hf_sync_client_flush(c);
 }
 
+void hf_sync_client_set_homes(struct hf_sync_client *c, uint64_t homes)
+{
+	c->homes = homes;
+	c->state_due = true;
+	hf_sync_client_flush(c);
+}
+
 void hf_sync_client_set_draining(struct hf_sync_client *c, bool draining)
 {
 	if (c->draining == draining)
@@ -268,6 +276,9 @@ static void take_owners(struct hf_sync_client *c, const Holdfast__Owners *owners
 	c->status.others = hf_cluster_has_others(news);
 	c->status.gave_up = owners->gave_up;
 	c->status.ready = owners->ready;
+	c->status.common_tables = owners->ready ? owners->tables : 0;
+	c->status.common_homes = owners->homes;
+	c->status.all_settle = owners->settles;
 	free(news);
 	c->calls.nodes(c->calls.context, HF_STAMP(owners->clock), owners->self, nodes,
 		       hf_owners_checking(owners, nodes));
@@ -283,6 +294,7 @@ static void on_syncd_gone(void *context, int err)
 		   "it is back",
 		   hf_seqpacket_why(err));
 	c->status.connected = false;
+	c->status.common_tables = 0;
 	hf_sharing_set_open(c->sharing, false);
 	hf_asking_clear(&c->asking);
 	c->credit = c->batch_count = 0;

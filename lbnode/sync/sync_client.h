@@ -40,6 +40,9 @@ struct hf_sync_status {
 	bool others;  /* other nodes own records */
 	bool ready;   /* syncd has once fetched what other nodes know */
 	bool gave_up; /* the last hand-over took too long, and was given up */
+	uint64_t common_tables,
+		common_homes; /* the digest that all nodes have; 0: they differ, or may */
+	bool all_settle;      /* they all know settled slots */
 };
 
 /* All zero at first: then all calls are allowed, and nothing is sent. Its fields are
@@ -51,7 +54,7 @@ struct hf_sync_client {
 	struct hf_sync_status status;
 	uint64_t config, tables; /* digests */
 	bool draining, can_announce;
-	uint64_t lacks;
+	uint64_t lacks, homes;
 	bool complained; /* it has logged that syncd uses another protocol */
 	bool state_due;	 /* must be sent again, since the socket was full */
 	bool board_due;	 /* the same */
@@ -76,6 +79,9 @@ void hf_sync_client_set_digests(struct hf_sync_client *client, uint64_t config, 
 void hf_sync_client_set_draining(struct hf_sync_client *client, bool draining);
 void hf_sync_client_set_can_announce(struct hf_sync_client *client, bool can_announce,
 				     uint64_t lacks);
+
+/* Tells the other nodes the digest of this one's homes (settle/homes.h). */
+void hf_sync_client_set_homes(struct hf_sync_client *client, uint64_t homes);
 
 /* Posts a notice for all nodes. While syncd is away it is dropped, and comes with all others later.
  */

@@ -104,6 +104,7 @@ static int check_tunnels(struct hf_config_checker *c, uint32_t i)
 	pool->last_chance = written->last_chance == WRITTEN_DEFAULT
 				    ? pool->encapsulation == HF_CONFIG_GUE || written->cookie
 				    : written->last_chance == WRITTEN_TRUE;
+	pool->settles = written->settle != WRITTEN_FALSE;
 	if (hf_config_number(c, written->gue_port, HF_GUE_PORT, 1, 65535,
 			     hf_config_path("pools[%u].gue_port", i), &port) < 0)
 		return -EINVAL;

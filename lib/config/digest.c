@@ -78,6 +78,8 @@ void hf_config_hash_pool(struct hf_config_hash *hash, const struct hf_config_poo
 		hash_bytes(hash, &pool->cookie_bits, sizeof(pool->cookie_bits));
 	for (uint32_t i = 0; i < pool->quic_count; i++)
 		hash_quic(hash, &pool->quic[i]);
+	if (!pool->settles)
+		hash_text(hash, "settle");
 }
 
 void hf_config_hash_backend(struct hf_config_hash *hash, const char *name,

@@ -140,6 +140,7 @@ static const struct hf_config_key pool_keys[] = {
 	KEY(TEXT, pool, affinity_ipv6),
 	KEY(TEXT, pool, min_backends),
 	KEY(WORD, pool, last_chance, .words = choices),
+	KEY(WORD, pool, settle, .words = choices),
 	KEY(WORD, pool, no_backend, .words = refusals),
 	KEY(TEXT, pool, slow_start),
 	KEY(TEXT, pool, panic_threshold),

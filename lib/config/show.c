@@ -71,6 +71,8 @@ static void show_pool(FILE *out, const struct hf_config_pool *pool)
 	fprintf(out, ", %s last chance", pool->last_chance ? "with" : "without");
 	fprintf(out, ", %u backends, %u slots%s\n", pool->backend_count, pool->table_size,
 		pool->no_backend == HF_CONFIG_DROP ? ", drops packets when none is usable" : "");
+	if (!pool->settles)
+		fprintf(out, "  does not settle: each flow gets a pin\n");
 	if (pool->client_ipv4_bits)
 		fprintf(out,
 			"  a client's connections go to one backend, by %u bits of IPv4 addresses, "

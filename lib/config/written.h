@@ -57,6 +57,7 @@ struct written_pool {
 	char *affinity_ipv4, *affinity_ipv6;
 	char *min_backends;
 	enum written_choice last_chance;
+	enum written_choice settle;
 	enum hf_config_no_backend no_backend;
 	char *slow_start;
 	char *panic_threshold;

@@ -460,9 +460,9 @@ static void a_cause_says_where_to_look(void **state)
 }
 
 /* Connections that began, were answered, ended, and were brief. */
-#define OF(begun, answered, ended, brief)     \
-	{                                     \
-		begun, answered, ended, brief \
+#define OF(begun, answered, ended, brief)        \
+	{                                        \
+		begun, answered, ended, brief, 0 \
 	}
 static bool can_not_probe(void *context, uint32_t target)
 {
@@ -672,9 +672,10 @@ static void answers_are_compared_with_others(void **state)
 /* It fell silent in the middle of the round before the last one. */
 static void one_silent_round_of_a_busy_backend_is_enough(void **state)
 {
-	const struct hf_heard_of backend = { OF(50, 0, 0, 0), OF(100, 25, 0, 0) };
-	const struct hf_heard_of pool = { OF(200, 150, 0, 0), OF(400, 325, 0, 0) };
-	const struct hf_heard_of quiet = { OF(5, 0, 0, 0), OF(10, 2, 0, 0) };
+	const struct hf_heard_of backend = { .last = OF(50, 0, 0, 0), .lately = OF(100, 25, 0, 0) };
+	const struct hf_heard_of pool = { .last = OF(200, 150, 0, 0),
+					  .lately = OF(400, 325, 0, 0) };
+	const struct hf_heard_of quiet = { .last = OF(5, 0, 0, 0), .lately = OF(10, 2, 0, 0) };
 
 	(void)state;
 	assert_int_equal(hf_answers_judge(&backend, &pool), HF_HEARD_NOTHING);

@@ -87,6 +87,22 @@ static void idle_pins_live_as_long_as_their_timeout(void **state)
 	assert_int_equal(*established, 0);
 }
 
+/* After a list has renewed a pin, the passes of that list and of the one before may both follow. */
+static void a_pin_outlives_two_lists_but_not_three(void **state)
+{
+	__u64 *pin = put_firm(1, HF_PIN_ESTABLISHED), *other = put(2, HF_PIN_ESTABLISHED, 2);
+
+	(void)state;
+	sweeper.timeout[HF_PIN_ESTABLISHED] = HF_MS(7200000);
+	*pin |= HF_PIN_IDLE_SILENT;
+	for (int i = 0; i < 6; i++) {
+		assert_int_equal(*pin != 0, i < 3);
+		hf_sweeper_listed(&sweeper, 1);
+		sweep_for(2 * HF_SWEEP_PASS_MS);
+	}
+	assert_int_not_equal(*other, 0);
+}
+
 static void long_and_short_timeouts(void **state)
 {
 	__u64 *established = put_firm(1, HF_PIN_ESTABLISHED), *closing = put(2, HF_PIN_CLOSING, 1);
@@ -244,6 +260,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		T(idle_pins_live_as_long_as_their_timeout),
 		T(long_and_short_timeouts),
+		T(a_pin_outlives_two_lists_but_not_three),
 		T(packets_keep_a_pin),
 		T(only_what_lives_is_confirmed),
 		T(a_handshake_makes_no_firm_pin),

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Any bytes as a list of connections, in pieces of any size: each entry is what the bytes say. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/connection_list.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
+
+static void compare(void *context, const struct hf_packet *flow)
+{
+	const uint8_t **next = context;
+	uint8_t entry[HF_LIST_ENTRY_MAX];
+	size_t length = hf_list_write_entry(entry, flow);
+
+	if (memcmp(entry, *next, length) != 0)
+		abort();
+	*next += length;
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
+{
+	const size_t piece = length ? bytes[length - 1] + 1 : 1;
+	enum hf_list_state state = HF_LIST_GOES_ON;
+	struct hf_list_reader reader = { .count = 0 };
+	const uint8_t *next = bytes;
+
+	for (size_t at = 0; at < length && state == HF_LIST_GOES_ON; at += piece)
+		state = hf_list_read(&reader, bytes + at, piece < length - at ? piece : length - at,
+				     compare, &next);
+	if ((state == HF_LIST_COMPLETE) != (next < bytes + length && *next == HF_LIST_END))
+		abort();
+	return 0;
+}

@@ -1,0 +1,280 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Settled slots (docs/settled.md): packets between the real programs of a node and a backend. The
+ * backend has the addresses of all of them, and no connection unless a test makes one. */
+#include <bpf/bpf.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lbnode/bpf/flow_table.h"
+#include "lbnode/settle/probe_frame.h"
+#include "lib/packet/returns.h"
+#include "tests/packet/host.h"
+#include "tests/packet/verdict.h"
+#include "tests/unit/unit.h"
+
+#define CONFIG(encapsulation)                                                             \
+	"cluster: {insecure: true}\n"                                                     \
+	"node: {name: n, addresses: [198.51.100.16/28, '2001:db8:1b:1::/64']}\n"          \
+	"services:\n"                                                                     \
+	"  - {address: " VIP4 ", port: 80, protocol: tcp, pool: p}\n"                     \
+	"  - {address: " VIP4 ", port: 80, protocol: udp, pool: p}\n"                     \
+	"  - {address: '" VIP6 "', port: 80, protocol: tcp, pool: p}\n"                   \
+	"pools:\n"                                                                        \
+	"  - {name: p, last_chance: false, encapsulation: " encapsulation ", backends: [" \
+	"{name: a, address: 192.0.2.1}, {name: b, address: '2001:db8::2'}, "              \
+	"{name: c, address: 192.0.2.3}, {name: d, address: '2001:db8::4'}]}\n"
+
+enum { A = 1, B, C, D }; /* their ids, and the last bytes of their addresses */
+
+static struct harness h;
+static struct frame ack;
+
+static int begin(void **state)
+{
+	harness_open(&h, *state, HF_BUCKETS_MIN);
+	harness_settle(&h);
+	host_add_local("192.0.2.1", HF_HOST_ON_OTHER);
+	host_add_local("2001:db8::2", HF_HOST_ON_OTHER);
+	host_add_local("192.0.2.3", HF_HOST_ON_OTHER);
+	host_add_local("2001:db8::4", HF_HOST_ON_OTHER);
+	host_client_packet(&ack, 4, HF_TCP_ACK);
+	return 0;
+}
+
+static int end(void **state)
+{
+	(void)state;
+	harness_close(&h);
+	return 0;
+}
+
+static void set_slots(uint16_t choice, uint16_t previous, uint16_t home)
+{
+	harness_fill_slots(
+		&h, (struct hf_slot){ .backend = choice, .previous = previous, .home = home });
+}
+
+static struct frame frame_of(const uint8_t *bytes, size_t length)
+{
+	struct frame f = { .length = length };
+
+	memcpy(f.bytes, bytes, length);
+	return f;
+}
+
+/* The backends that the packet visits: capitals may send it back, a small letter may not. */
+static const char *path_of(const struct frame *packet)
+{
+	static char path[16];
+	struct frame f = *packet;
+	struct outer o;
+
+	memset(path, 0, sizeof(path));
+	for (int i = 0; i < 15 && verdict_run(&h, &f) == XDP_TX; i++) {
+		assert_null(outer_decode(verdict_out, verdict_length, &o));
+		assert_memory_equal(o.inner, packet->bytes + packet->l3, o.inner_length);
+		path[i] = (o.ttl == 255 ? 'A' : 'a') - A + o.destination[o.family == 4 ? 3 : 15];
+		f = frame_of(verdict_out, verdict_length);
+		if (host_inward(&f) != XDP_TX)
+			break;
+		assert_int_equal(host_out_length, f.length);
+		f = frame_of(host_out, host_out_length);
+	}
+	return path;
+}
+
+static uint32_t count_pins(void)
+{
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < h.buckets * HF_BUCKET_PINS; i++)
+		count += h.flows[i / HF_BUCKET_PINS].pin[i % HF_BUCKET_PINS] != 0;
+	return count;
+}
+
+static void pin_to(uint16_t backend)
+{
+	const uint64_t digest = harness_digest(&ack);
+
+	hf_flow_put((struct hf_flow_table){ h.flows, h.buckets }, digest,
+		    hf_pin(digest, backend, HF_PIN_ESTABLISHED));
+}
+
+static void send_syns(uint16_t first, uint16_t count)
+{
+	struct frame f;
+
+	for (uint16_t port = first; port < first + count; port++)
+		for (int i = 0; i < 2; i++) {
+			frame_flow(&f, IPPROTO_TCP, CLIENT4, port, VIP4, 80,
+				   i ? HF_TCP_ACK : HF_TCP_SYN, 0);
+			assert_int_equal(verdict_run(&h, &f), XDP_TX);
+		}
+}
+
+static void only_a_sample_of_new_connections_gets_pins(void **state)
+{
+	const uint64_t began = verdict_us();
+	uint32_t sample;
+
+	(void)state;
+	set_slots(A, 0, A);
+	send_syns(2000, 2000);
+	sample = count_pins();
+	expect_limited(sample / 2, 20, 100000, began); /* of the backend, and of the service */
+	assert_int_equal(harness_backend_traffic(&h, A).flows, 2000);
+	h.bpf->bss->pool_modes[0] = HF_POOL_HAS_HOMES;
+	send_syns(5000, 100);
+	h.bpf->bss->pool_modes[0] = HF_POOL_SETTLES;
+	set_slots(B, A, A);
+	send_syns(6000, 100);
+	set_slots(A, 0, A);
+	harness_set_host(&h, A, true, false);
+	send_syns(7000, 100);
+	assert_int_equal(count_pins(), sample + 300);
+}
+
+static void backends_are_tried_in_turn(void **state)
+{
+	(void)state;
+	for (int family = 4; family <= 6; family += 2) {
+		int connection = host_connect(family);
+
+		host_client_packet(&ack, family, HF_TCP_ACK);
+		set_slots(B, C, A);
+		assert_string_equal(path_of(&ack), "A");
+		close(connection);
+		assert_string_equal(path_of(&ack), "ABCa");
+		set_slots(B, A, B);
+		assert_string_equal(path_of(&ack), "BAb");
+	}
+	assert_int_equal(count_pins(), 0);
+}
+
+static void a_silent_home_comes_last(void **state)
+{
+	(void)state;
+	set_slots(B, A, A);
+	harness_set_host(&h, A, false, false);
+	assert_string_equal(path_of(&ack), "Ba");
+	harness_set_host(&h, A, true, true);
+	harness_set_host(&h, B, false, false);
+	assert_string_equal(path_of(&ack), "Ab");
+}
+
+static void wrong_and_overlooked_pins_cost_a_detour(void **state)
+{
+	int connection;
+
+	(void)state;
+	set_slots(A, 0, A);
+	pin_to(D);
+	assert_string_equal(path_of(&ack), "Ad");
+	harness_end_turn(&h);
+	connection = host_connect(4);
+	assert_string_equal(path_of(&ack), "D");
+	close(connection);
+	assert_string_equal(path_of(&ack), "DADd");
+	connection = host_connect(4);
+	assert_string_equal(path_of(&ack), "A");
+	close(connection);
+}
+
+static void other_packets_are_handled_as_always(void **state)
+{
+	struct frame f, quoted;
+
+	(void)state;
+	set_slots(A, 0, A);
+	frame_flow(&f, IPPROTO_TCP, VIP4, 1, VIP4, 80, HF_TCP_ACK, 0);
+	expect_dropped(&h, &f, HF_COUNT_DROP_SOURCE);
+	frame_flow(&quoted, IPPROTO_TCP, VIP4, 80, CLIENT4, 1234, HF_TCP_ACK, 0);
+	frame_ethernet(&f);
+	frame_ipv4(&f, "192.0.2.200", VIP4);
+	frame_icmp(&f, 3, 4, 1400);
+	frame_append(&f, quoted.bytes + quoted.l3, quoted.length - quoted.l3);
+	frame_finish(&f);
+	assert_string_equal(path_of(&f), "a");
+	set_slots(B, A, A);
+	assert_string_equal(path_of(&f), "a");
+	frame_flow(&f, IPPROTO_UDP, CLIENT4, 1, VIP4, 80, 0, 20);
+	assert_string_equal(path_of(&f), "b");
+	assert_int_equal(count_pins(), 1);
+}
+
+static void only_a_backend_that_was_tried_can_return_a_packet(void **state)
+{
+	struct frame f, syn;
+
+	(void)state;
+	set_slots(A, 0, A);
+	host_ipip(&f, &ack, "192.0.2.1", NODE4);
+	assert_int_equal(verdict_run(&h, &f), XDP_TX);
+	host_ipip(&f, &ack, "192.0.2.3", NODE4);
+	expect_dropped(&h, &f, HF_COUNT_DROP_TUNNEL);
+	host_client_packet(&syn, 4, HF_TCP_SYN);
+	host_ipip(&f, &syn, "192.0.2.1", NODE4);
+	expect_dropped(&h, &f, HF_COUNT_DROP_TUNNEL);
+}
+
+static int take_probe(void *context, void *data, size_t size)
+{
+	assert_int_equal(size, sizeof(struct hf_return_probe));
+	memcpy(context, data, size);
+	return 0;
+}
+
+static struct hf_return_probe probe(uint32_t id, const char *vip)
+{
+	const struct hf_nexthop hop = { .macs = { 2, [6] = 2 } };
+	struct hf_backend entry;
+	struct hf_probe_of_returns p = { &entry, &hop, .id = id, .secret = 4711 };
+	struct hf_return_probe answer;
+	struct ring_buffer *ring =
+		ring_buffer__new(bpf_map__fd(h.bpf->maps.claims), take_probe, &answer, NULL);
+	struct frame f;
+
+	hf_address_parse(vip, &p.vip);
+	assert_int_equal(bpf_map_lookup_elem(bpf_map__fd(h.bpf->maps.backends), &id, &entry), 0);
+	f.length = hf_probe_frame(f.bytes, &p);
+	assert_int_equal(host_inward(&f), XDP_TX);
+	f = frame_of(host_out, host_out_length);
+	assert_int_equal(verdict_run(&h, &f), XDP_DROP);
+	assert_int_equal(ring_buffer__consume(ring), 1);
+	ring_buffer__free(ring);
+	assert_true(answer.backend == id && answer.secret == p.secret);
+	return answer;
+}
+
+static void probes_tell_whether_lbhost_runs(void **state)
+{
+	(void)state;
+	host_programs->bss->list_port = 77;
+	for (int i = 0; i < 8; i++) {
+		host_programs->bss->agent_runs_until = i & 4 ? UINT64_MAX : 1;
+		assert_int_equal(probe(i & 1 ? A : B, i & 2 ? VIP4 : VIP6).list_port,
+				 i & 4 ? 77 : 0);
+	}
+	for (int counter = 0; counter < HF_COUNTER_END; counter++)
+		assert_int_equal(harness_counter(&h, counter), 0);
+}
+
+#define BY(test, encapsulation) \
+	cmocka_unit_test_prestate_setup_teardown(test, begin, end, CONFIG(encapsulation))
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		BY(only_a_sample_of_new_connections_gets_pins, "ipip"),
+		BY(backends_are_tried_in_turn, "ipip"),
+		BY(backends_are_tried_in_turn, "gue"),
+		BY(a_silent_home_comes_last, "ipip"),
+		BY(wrong_and_overlooked_pins_cost_a_detour, "gue"),
+		BY(other_packets_are_handled_as_always, "ipip"),
+		BY(only_a_backend_that_was_tried_can_return_a_packet, "ipip"),
+		BY(probes_tell_whether_lbhost_runs, "ipip"),
+		BY(probes_tell_whether_lbhost_runs, "gue"),
+	};
+
+	return cmocka_run_group_tests(tests, host_begin, host_end);
+}
