@@ -48,7 +48,7 @@ set(scenarios
     jumbo devices silent_backend silent_vip fragments backend_agent enabled_backend bound_services containers agent kernel_state resources
     restarts all_start_anew moved_vips vip_nodes gossip rehash node_death drain announcements enough_backends draining weights steady metrics
     lbctl_shows lbctl_explains lbctl_traces lbctl_reports lbctl_changes lbctl_rolls_out health
-    overrides discovery memory silent_path recorder many_reloads many_connections upgrade)
+    overrides discovery memory silent_path recorder many_reloads many_connections settled upgrade)
 foreach(scenario ${scenarios})
     add_test(NAME lab.${scenario} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/in-lab
              ${CMAKE_CURRENT_SOURCE_DIR}/scenarios/${scenario}.sh)
@@ -62,11 +62,12 @@ set_tests_properties(lab.upgrade PROPERTIES LABELS "lab;long" SKIP_RETURN_CODE 7
 string(CONCAT events
     "programs_killed node_dies backend_killed gossip_cut syncd_killed rolling_restart "
     "resilient_group syn_flood ack_flood all_at_once young_flows")
-set(chaos ${CMAKE_CURRENT_SOURCE_DIR}/in-lab ${CMAKE_CURRENT_SOURCE_DIR}/chaos
-    --seed 7 --connections 2000 --once --events "${events}")
-add_test(NAME lab.chaos COMMAND ${chaos})
+set(chaos ${CMAKE_CURRENT_SOURCE_DIR}/in-lab ${CMAKE_CURRENT_SOURCE_DIR}/chaos --seed 7 --connections 2000 --once)
+add_test(NAME lab.chaos COMMAND ${chaos} --events "${events}")
 # All processors are busy meanwhile: for the tests beside it, too.
-add_test(NAME lab.chaos_starved COMMAND ${chaos} --starve)
-set_tests_properties(lab.chaos lab.chaos_starved
+add_test(NAME lab.chaos_starved COMMAND ${chaos} --events "${events}" --starve)
+add_test(NAME lab.chaos_of_homes COMMAND ${chaos} --events
+         "changed_twice lbhost_killed down_but_alive all_restarted lists_delayed slots_renumbered")
+set_tests_properties(lab.chaos lab.chaos_of_homes lab.chaos_starved
                      PROPERTIES LABELS lab TIMEOUT 1200 RESOURCE_GROUPS labs:1)
 start_longest_first()

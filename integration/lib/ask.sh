@@ -60,6 +60,10 @@ has_risen() { # HOST COUNTER [BY]
 }
 is_unchanged() { ! has_risen "$@"; } # HOST COUNTER
 
+# In all pools that may settle.
+is_settled() {
+    has lb1 backends 'each_backend(.weight > 0 and (.why_pins | contains("settle: false") | not); .lists and .why_pins == "")'
+}
 # In all pools, on all nodes.
 backend_is() { has lb1 backends "each_backend(.name == \"$1\"; .state == \"$2\")"; } # BACKEND STATE
 new_flows_of() { # BACKEND: that all nodes have sent there

@@ -50,6 +50,12 @@ remove_added() { # VIPS
 }
 has_no_way() { [ -z "$(next_hops "$1" "$2")" ]; } # ROUTER VIP
 
+# Gives each flow a pin and a record from now on, as where backends have no lbhost.
+use_pins() {
+    edit_configs '/settle:/d; s|^      encapsulation:.*|&\n      settle: false|'
+    wait_for 20 "slots to lose their homes" has lb1 backends 'each_backend(true; .lists | not)'
+}
+
 # Has all pools' backends checked.
 check_pools() { # CHECK, as it stands in the configuration
     edit_configs "s|^      last_chance:.*|&\\n      check: {$1}|"

@@ -21,6 +21,13 @@ EVENTS=(
     "ack_flood            the same of ACKs, which belong to no flow"
     "all_at_once          within 100 ms a backend is removed, a node dies, and a rehash"
     "young_flows          the same, to connections that began within the second before"
+    "changed_twice        two backends leave the pools within a second, with young flows, and a rehash"
+    "lbhost_killed        a backend leaves while its lbhost is killed, then another one, and a rehash"
+    "down_but_alive       a backend fails its checks, but serves its clients, and a rehash"
+    "all_restarted        the pool changes, and every lbnode and syncd is killed and started at once"
+    "lists_delayed        the pool changes twice while backends' lists are held up, and a rehash"
+    "slots_renumbered     the pools get another table size, then affinity, and a rehash"
+    "settled_in_between   two backends leave and return, each after all slots have settled"
 )
 event_names() { local e; for e in "${EVENTS[@]}"; do echo "${e%% *}"; done; }
 
@@ -140,6 +147,82 @@ event_young_flows() {
     a_round
     return_node "$1"
     restore_pools
+    end_young_load
+}
+
+# Removes a backend, and a moment later the next one.
+remove_two() { # [COMMAND...]: in between
+    remove_backend "$PICKED"
+    "$@"
+    remove_backend "be$((${PICKED#be} % BACKENDS + 1))"
+}
+rehash_and_restore() { rehash; a_round; restore_pools; }
+settle() { [[ ! $MODE =~ ^(holdfast|mixed)$ ]] || wait_for 30 "all slots to settle" is_settled; }
+reload_and_settle() { reload_all lbnode; settle; }
+
+event_changed_twice() {
+    settle
+    pick_backend
+    remove_two start_young_load 300
+    rehash_and_restore
+    end_young_load
+}
+event_lbhost_killed() {
+    settle
+    pick_backend
+    kill_program "$PICKED" lbhost
+    remove_two a_round
+    rehash
+    a_round
+    return_lbhost "$PICKED"
+    restore_pools
+}
+event_down_but_alive() {
+    pick_backend
+    hinder "$PICKED" "tcp dport 7 reject with tcp reset"
+    check_pools "type: tcp, port: 7, through: address, interval: 0.2, timeout: 0.2"
+    wait_for 30 "$PICKED to be down" backend_is "$PICKED" down
+    rehash
+    a_round
+    mend "$PICKED"
+    restore_pools
+}
+event_all_restarted() {
+    local x
+    settle
+    pick_backend
+    remove_backend "$PICKED"
+    on_all_nodes kill_programs
+    on_all_nodes start_programs
+    for x in $NODE_NAMES; do wait_for 30 "lbnode on $x" says "$x" lbnode forwarding; done
+    rehash_and_restore
+}
+event_lists_delayed() {
+    local x
+    settle
+    for x in $BACKEND_NAMES; do hinder "$x" "tcp sport 6091 tcp flags & psh != 0 drop" output; done
+    pick_backend
+    remove_two a_round
+    for x in $BACKEND_NAMES; do mend "$x"; done
+    rehash_and_restore
+}
+event_slots_renumbered() {
+    settle
+    edit_configs 's|^      encapsulation:.*|&\n      table_size: 4099|'
+    rehash
+    a_round
+    edit_configs 's|^      encapsulation:.*|&\n      affinity: client|'
+    rehash_and_restore
+}
+event_settled_in_between() {
+    pick_backend
+    remove_two reload_and_settle
+    start_young_load 300
+    reload_and_settle
+    restore_pools
+    reload_and_settle
+    rehash
+    a_round
     end_young_load
 }
 

@@ -78,11 +78,10 @@ kill_node() { # NODE
     "$BIN/lbnode/lbnode" -i "$PREFIX$1" --detach 2>/dev/null
 }
 
+power_on() { node_links "$1" up; start_bird "$1"; start_node "$1"; } # NODE
 # Up again, and announced when it knows what it must.
 return_node() { # NODE
-    node_links "$1" up
-    start_bird "$1"
-    start_node "$1"
+    power_on "$1"
     wait_for 60 "$1 to be in the cluster again" is_in_cluster "$1"
     wait_for 30 "$1's VIPs to be announced" is_announced "$1"
 }

@@ -3,7 +3,7 @@
 BIN=$TOP/${HF_BUILD:-build}
 
 # In the lab's other modes (`lab --help`) nodes don't talk to each other.
-has_syncd() { [ "$MODE" = holdfast ] || [ "$MODE" = no-last-chance ] || [ "$MODE" = cookies ]; }
+has_syncd() { [[ $MODE =~ ^(holdfast|mixed|pins|no-last-chance|cookies)$ ]]; }
 has_cookies() { [ "$MODE" = cookies ] || [ "$MODE" = cookies-alone ] || [ -n "${COOKIES:-}" ]; }
 
 # Its holdfast.yaml is for scenarios to edit; lab.yaml stays as it was made.
@@ -53,13 +53,14 @@ write_services() { # POOL VIP...
 }
 write_pool() { # NAME, which is its encapsulation
     local x last_chance=false id=''
-    [ "$MODE" != holdfast ] || last_chance=true
+    case $MODE in holdfast | mixed | pins) last_chance=true ;; esac
     printf '    - name: %s\n      encapsulation: %s\n' "$1" "$1"
     if has_cookies; then
         printf '      cookie: timestamps\n      cookie_key_file: %s\n' "$RUN/cookie.key"
     else
         echo "      last_chance: $last_chance"
     fi
+    case $MODE/$1 in mixed/gue | pins/* | no-last-chance/*) echo "      settle: false" ;; esac
     echo "      backends:"
     for x in $BACKEND_NAMES; do
         ! has_cookies || id=", cookie_id: ${x#be}"

@@ -66,11 +66,14 @@ load_is_open() { # LOG CONNECTIONS
     [ "$(awk '/^flowload: .* are open$/ { n += $(NF - 2) } END { print n + 0 }' "$1")" = "$2" ]
 }
 
-# Each flow of the load has a record; ports that are used again had theirs before, so not quite all.
+# Each flow of the load has a record, if it needs one; ports that are used again had theirs before, so not quite all.
 wait_for_records() { wait_for 20 "records of $LOAD_CONNECTIONS flows" records_are_out; }
 records_are_out() {
     local exported; exported=$(($(count nodes records_exported) - EXPORTED_BEFORE))
-    ! has_syncd || [ $((exported * 100)) -ge $((LOAD_CONNECTIONS * 98)) ]
+    local percent=98
+    has_syncd || return 0
+    if is_settled >/dev/null; then percent=$((49 * $(grep -c 'settle: false' "$RUN/lb1/holdfast.yaml"))); fi
+    [ $((exported * 100)) -ge $((LOAD_CONNECTIONS * percent)) ]
 }
 
 # Until each connection of the load has had an answer to something that it asks from now on.

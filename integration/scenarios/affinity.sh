@@ -9,7 +9,7 @@ sources=(203.0.113.{128..143})
 add_service() { # NODE
     edit_config "$1" "/^services:/a\\    - {address: ${WIDE_VIPS[0]}, protocol: all, pool: together}"
     {
-        printf '    - name: together\n      encapsulation: gue\n      affinity: client\n      backends:\n'
+        printf '    - name: together\n      encapsulation: gue\n      affinity: client\n      settle: false\n      backends:\n'
         sed -n '/- name: gue/,$p' "$RUN/$1/lab.yaml" | grep ' - {name: be'
     } >>"$RUN/$1/holdfast.yaml"
 }

@@ -25,6 +25,7 @@ sed 's/^tables:.*/tables: {flows: 64000000}/' "$config" >"$SCRATCH/big.yaml"
         in_ns lb1 timeout 60 prlimit --as=800000000 "$lbnode" -c "$SCRATCH/big.yaml" "${other[@]}"
 expect "nothing of the refused agents stays" [ ! -e "/sys/fs/bpf/holdfast/${PREFIX}other" ]
 
+use_pins
 # With an empty table: flows of earlier scenarios would end meanwhile, and be missed.
 kill_node lb1
 return_node lb1

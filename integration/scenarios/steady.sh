@@ -3,7 +3,7 @@
 # flow moves between nodes that stay, by 10,000 flows that each spine's kernel is asked about, and no
 # connection breaks.
 #
-# lab up --frr --segment
+# lab up --frr --segment --mode mixed
 source "$(dirname "$0")/../lib/scenario.sh"
 source integration/lib/flows.sh
 

@@ -1,6 +1,7 @@
 #!/bin/bash
 # 2,000 connections survive an upgrade from the last release, one node after the other, and a return to it, while pools
 # change and nodes of either version die. Once a node has settled, neither version's `lbctl status` reports a problem.
+# lab up --frr
 RELEASE=$("$(dirname "$0")/../../scripts/build-release" d90eb36) || exit # 77: there is no history to build it from
 source "$(dirname "$0")/../lib/scenario.sh"
 source integration/lib/events.sh

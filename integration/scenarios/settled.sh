@@ -1,0 +1,77 @@
+#!/bin/bash
+# Connections in settled slots have no pins and no records. They survive without a packet while their slots change several
+# times and all nodes lose their memory. Where a backend's list can't be had or trusted, they get pins again.
+source "$(dirname "$0")/../lib/scenario.sh"
+source integration/lib/events.sh
+
+vip=${VIPS_IPIP[0]}
+expect_reason() { # CLAIM BACKEND TEXT
+    expect_json "$1" lb1 backends "each_backend(.name == \"$2\" and .pool == \"ipip\"; .why_pins | contains(\"$3\"))"
+}
+explains() { lbctl lb1 explain 192.0.2.7:4242 "$vip:80" | grep "$1"; } # PATTERN
+gets_list() { # HOST SOURCE
+    [ "$(printf '\1\0\0\0\0\0\0\0' | in_ns "$1" ncat -w 5 -s "$2" "${ADDRESS4[be1]}" 6091 | wc -c)" -gt 0 ]
+}
+is_refused_list() { ! gets_list "$@"; }
+has_no_pins() { has "$1" lbnode '.flows.established == 0'; } # NODE
+has_exceptions() { has "$1" lbnode ".flows.established >= 900"; } # NODE
+start_afresh() { on_all_nodes kill_node; on_all_nodes power_on; wait_for 90 "the lab" lab_is_whole; }
+
+edit_configs '/settle: false/d'
+start_afresh
+expect_within 20 "all slots settle" is_settled
+expect "lbctl explain says so" explains "state: \(settled\|with exceptions\)"
+expect "a node gets a backend's list" gets_list lb1 "${SOURCE4[lb1]%/*}"
+expect "another host does not" is_refused_list be2 "${ADDRESS4[be2]}"
+start_load 2000
+expect_json "each connection is counted" lb1 backends \
+    '([backends.pins] | add) >= 2000 and all(.nodes[]; [.backends[].connections] | add >= 2000)'
+expect_within 20 "none keeps a pin" on_all_nodes has_no_pins
+expect "none has a record" has lb1 sync 'all(.nodes[].syncd; .records == 0)'
+
+pkill -STOP -P "$LOAD"
+at_exit 'pkill -CONT -x flowload'
+for x in be2 be3; do
+    override lb1 "+/$x=drain" >/dev/null
+    wait_for 10 "$x to drain" backend_is $x drained
+    settle
+done
+expect "exceptions are pinned on all nodes" on_all_nodes has_exceptions
+start_afresh
+pkill -CONT -P "$LOAD"
+a_round
+take_back_words
+
+stop_program be1 lbhost KILL
+expect_reason "nodes notice that lbhost is gone" be1 "does not run"
+hinder be1 "tcp dport 6091 reject with tcp reset"
+return_lbhost be1
+expect_reason "and that a firewall stops its lists" be1 "does not arrive"
+mend be1
+settle
+
+# Services change their pool while no lbnode runs.
+for x in $NODE_NAMES; do
+    stop_program "$x" lbnode
+    edit_config "$x" 's/pool: gue/pool: ipip/; s|^      encapsulation:.*|&\n      table_size: 4099|'
+done
+on_all_nodes return_lbnode
+rehash
+a_round
+
+note_counters nodes records_exported
+use_pins
+expect_within 10 "with settle: false, open connections get records" has_risen nodes records_exported 400
+remove_backend be1
+rehash
+stop_load
+
+restore_config
+start_load 200
+settle
+stop_load
+at_exit 'in_ns be1 nft delete table ip hiding; stop_program be1 lbhost; return_lbhost be1'
+in_ns be1 nft "table ip hiding { chain in { type nat hook prerouting priority 0; tcp dport 80 dnat to ${ADDRESS4[be1]}; }; }"
+start_load 200
+expect_reason "sockets behind NAT are noticed" be1 "behind NAT"
+stop_load
