@@ -40,10 +40,10 @@ static double compare_with_lru(struct bench *b, const struct floor_bpf *floor)
 	struct bench_case like = *gauge.of;
 	struct bench lru;
 
-	like.kind = b->of->kind == NEW ? LRU_NEW : LRU_HIT;
+	like.kind = b->of->kind == NEW || b->of->kind == SETTLED_NEW ? LRU_NEW : LRU_HIT;
 	like.flows = b->of->flows;
-	if ((b->of->kind != HIT && b->of->kind != NEW) || b->of->quic_id ||
-	    !bench_open(&lru, &like, floor))
+	if ((b->of->kind != HIT && b->of->kind != SETTLED && like.kind != LRU_NEW) ||
+	    b->of->quic_id || !bench_open(&lru, &like, floor))
 		return 0;
 	turns[0] = (struct contender){ .run = run_wrapped, .context = &b->baseline };
 	turns[1] = (struct contender){ .run = bench_run, .context = b };
@@ -166,26 +166,25 @@ static void run_live(const struct floor_bpf *floor, bool json)
 		const char *name;
 		uint32_t flows;
 		unsigned int cpus;
-	} lives[] = { { "tcp4_hit_1", 1, 1 },
-		      { "tcp4_hit_1", 1, 2 },
-		      { "tcp4_hit_64k", 1 << 16, 1 },
-		      { "tcp4_hit_64k", 1 << 16, 2 } };
+	} lives[] = { { "tcp4_hit_1", 1, 1 },	      { "tcp4_hit_1", 1, 2 },
+		      { "tcp4_hit_64k", 1 << 16, 1 }, { "tcp4_hit_64k", 1 << 16, 2 },
+		      { "settled_64k", 1 << 16, 1 },  { "settled_64k", 1 << 16, 2 } };
 
 	for (size_t i = 0; i < sizeof(lives) / sizeof(lives[0]); i++) {
 		struct live_figure f = live_time(lives[i].name, floor, lives[i].cpus);
 
 		if (json)
-			printf("%s\n    {\"flows\": %u, \"cpus\": %u, \"holdfast_mpps\": %.2f, "
+			printf("%s\n    {\"name\": \"%s\", \"flows\": %u, \"cpus\": %u, "
+			       "\"holdfast_mpps\": %.2f, "
 			       "\"floor_mpps\": %.2f, \"ratio\": %.3f, \"noisy\": %s}",
-			       i ? "," : "", lives[i].flows, lives[i].cpus, f.mpps, f.floor_mpps,
-			       f.ratio.middle, is_vague(&f.ratio) ? "true" : "false");
+			       i ? "," : "", lives[i].name, lives[i].flows, lives[i].cpus, f.mpps,
+			       f.floor_mpps, f.ratio.middle, is_vague(&f.ratio) ? "true" : "false");
 		else
-			printf("live, %5u flow%s, %u CPU%s  %5.2f Mpps  of the floor's %.2f: "
+			printf("live, %-12s %u CPU%s  %5.2f Mpps  of the floor's %.2f: "
 			       "%.0f %% (%.0f to %.0f)%s\n",
-			       lives[i].flows, lives[i].flows > 1 ? "s" : " ", lives[i].cpus,
-			       lives[i].cpus > 1 ? "s" : " ", f.mpps, f.floor_mpps,
-			       100 * f.ratio.middle, 100 * f.ratio.low, 100 * f.ratio.high,
-			       doubt(&f.ratio));
+			       lives[i].name, lives[i].cpus, lives[i].cpus > 1 ? "s" : " ", f.mpps,
+			       f.floor_mpps, 100 * f.ratio.middle, 100 * f.ratio.low,
+			       100 * f.ratio.high, doubt(&f.ratio));
 		fflush(stdout);
 	}
 }

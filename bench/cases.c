@@ -75,6 +75,11 @@ const struct bench_case bench_cases[] = {
 	{ "tcp4_hit_512k_after_syn_flood", HIT, V4, VIP4, TCP, 80, 1 << 19, 10000000, NULL },
 	{ "tcp4_hit_4m", HIT, V4, VIP4, TCP, 80, 1 << 22, 0, NULL },
 	{ "syn_insert_8m", NEW, V4, VIP4, TCP, 80, 1 << 23, 0, NULL },
+	{ "settled_1", SETTLED, V4, VIP4, TCP, 80, 1, 0, NULL },
+	{ "settled_64k", SETTLED, V4, VIP4, TCP, 80, 1 << 16, 0, NULL },
+	{ "settled_512k", SETTLED, V4, VIP4, TCP, 80, 1 << 19, 0, NULL },
+	{ "settled_4m", SETTLED, V4, VIP4, TCP, 80, 1 << 22, 0, NULL },
+	{ "settled_syn_8m", SETTLED_NEW, V4, VIP4, TCP, 80, 1 << 23, 0, NULL },
 	/* QUIC clients that have moved: their IDs, by the draft's vectors, name the backend. */
 	{ "udp_insert_8m", NEW, V4, VIP4, UDP, 53, 1 << 23, 0, NULL },
 	{ "quic_clear_8m", NEW, V4, VIP4, UDP, 443, 1 << 23, 0,
@@ -145,7 +150,7 @@ static void make_quic(const struct bench_case *c, struct frame *f)
 
 static void make_frame(const struct bench_case *c, struct frame *f)
 {
-	bool begins = c->kind == NEW || c->kind == LRU_NEW;
+	bool begins = c->kind == NEW || c->kind == LRU_NEW || c->kind == SETTLED_NEW;
 
 	if (c->kind == QUOTED)
 		make_error(c, f);
@@ -238,6 +243,8 @@ static int open_holdfast(struct bench *b)
 		     strcmp(c->destination, IN_PREFIX4) ? bench_configuration : with_prefix,
 		     hf_flow_buckets(c->flows));
 	b->harness.bpf->bss->macs[0] = hf_mac(b->frame.bytes); /* as on a real node */
+	if (c->kind == SETTLED || c->kind == SETTLED_NEW)
+		harness_settle(&b->harness);
 	if (c->kind == STRANGE)
 		join_cluster(&b->harness);
 	if (c->kind == QUOTED)

@@ -14,6 +14,8 @@ struct bench_case {
 		HIT,	 /* of flows that this node knows */
 		TRACED,	 /* the same, and somebody watches other flows (lbctl trace) */
 		NEW,	 /* each packet begins a flow */
+		SETTLED, /* of flows in settled slots, which have no pin */
+		SETTLED_NEW,
 		STRANGE, /* the flow is not known here: in an envelope to another node */
 		QUOTED,	 /* an ICMP error about a known flow */
 		PASSED,	 /* it is for no service */
