@@ -149,6 +149,9 @@ pools:
       # Whether packets of flows that no node knows may name a second backend for the first one to
       # try, by GUE. All backends must run lbhost. Default: true for gue, false for ipip.
       last_chance: true
+      # Whether TCP connections go without pins while all backends run an lbhost that lists them
+      # (docs/settled.md). Default: true.
+      settle: true
       # Health check (docs/health.md). Without it, backends count as up.
       check:
           # tcp, http, https, udp, dns or command.
