@@ -2,10 +2,13 @@
 #include "bench/cases.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <netinet/in.h>
+#include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "bench/lru.h"
 #include "floor.skel.h"
@@ -13,6 +16,8 @@
 #include "lbnode/plan/cluster.h"
 #include "lbnode/plan/tables.h"
 #include "lib/packet/parse.h"
+
+#define OWN_NAMESPACE "/proc/thread-self/ns/net"
 
 #define QUOTED_FLOWS 4096 /* as tests/bpf/scatter.h counts ports */
 /* A round: a millisecond or two. Fewer where sources have a rate: as many as it and the ring of
@@ -175,11 +180,36 @@ static uint32_t outer_length(const struct bench_case *c)
 	}
 }
 
-static struct wrapped wrap(const struct bench *b, int program, uint32_t outer, uint32_t verdict)
+/* Unless a program is attached to a device, the kernel waits for RCU before and after each round.
+ * The processor would idle for most of the time, and begin each round with cold caches. Returns the
+ * namespace of the device. */
+static int attach_somewhere(struct wrap_bpf *wrap)
+{
+	const int loopback = 1;
+	int home = open(OWN_NAMESPACE, O_RDONLY | O_CLOEXEC), other;
+
+	if (home < 0 || unshare(CLONE_NEWNET))
+		die("make a network namespace");
+	other = open(OWN_NAMESPACE, O_RDONLY | O_CLOEXEC);
+	wrap->links.wrap = bpf_program__attach_xdp(wrap->progs.wrap, loopback);
+	if (other < 0 || !wrap->links.wrap || setns(home, CLONE_NEWNET))
+		die("attach the wrapper");
+	close(home);
+	return other;
+}
+
+struct wrapped bench_wrap(const struct bench *b, int program, uint32_t outer, uint32_t verdict)
 {
 	const struct wrapper_settings settings = { program, b->of->flows, outer };
+	struct wrap_bpf *wrap = wrapper_open(&b->frame, &settings);
 
-	return (struct wrapped){ wrapper_open(&b->frame, &settings), &b->frame, verdict };
+	return (struct wrapped){ wrap, &b->frame, verdict, attach_somewhere(wrap) };
+}
+
+void bench_unwrap(struct wrapped *w)
+{
+	wrap_bpf__destroy(w->wrap);
+	close(w->namespace);
 }
 
 /* Of unknown flows, to another port than the case's. */
@@ -269,9 +299,9 @@ bool bench_open(struct bench *b, const struct bench_case *c, const struct floor_
 	} else {
 		program = open_holdfast(b);
 	}
-	b->program = wrap(b, program, outer_length(c), verdict);
-	b->baseline = c->kind == PASSED ? wrap(b, bpf_program__fd(floor->progs.empty), 0, verdict)
-					: wrap(b, bpf_program__fd(floor->progs.push), 20, verdict);
+	b->program = bench_wrap(b, program, outer_length(c), verdict);
+	b->baseline = c->kind == PASSED ? bench_wrap(b, bpf_program__fd(floor->progs.empty), 0, verdict)
+					: bench_wrap(b, bpf_program__fd(floor->progs.push), 20, verdict);
 	if (c->kind == HIT || c->kind == TRACED || c->kind == LRU_HIT)
 		wrapper_run(b->program.wrap, &b->frame, c->flows, verdict);
 	if (!b->lru)
@@ -283,8 +313,8 @@ bool bench_open(struct bench *b, const struct bench_case *c, const struct floor_
 
 void bench_close(struct bench *b)
 {
-	wrap_bpf__destroy(b->program.wrap);
-	wrap_bpf__destroy(b->baseline.wrap);
+	bench_unwrap(&b->program);
+	bench_unwrap(&b->baseline);
 	hf_tracer_close(b->tracer);
 	if (b->lru)
 		lru_stop(b->lru);

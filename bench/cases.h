@@ -47,6 +47,7 @@ struct wrapped {
 	struct wrap_bpf *wrap;
 	const struct frame *frame;
 	uint32_t verdict;
+	int namespace; /* in which it is attached */
 };
 
 /* Takes a struct wrapped: nanoseconds a packet, the wrapper's own cost included. */
@@ -65,6 +66,10 @@ struct bench {
 /* False: there is no memory for the kernel's tables. Ends the process if anything else fails. */
 bool bench_open(struct bench *b, const struct bench_case *c, const struct floor_bpf *floor);
 void bench_close(struct bench *b);
+
+/* Wraps a program that gets the case's packets, and puts `outer` bytes in front of them. */
+struct wrapped bench_wrap(const struct bench *b, int program, uint32_t outer, uint32_t verdict);
+void bench_unwrap(struct wrapped *w);
 
 /* Takes a struct bench: as run_wrapped() of its program, with all sources' rates in front of it. */
 double bench_run(void *bench);

@@ -75,12 +75,8 @@ void steps_time(double ns[STEPS], const struct floor_bpf *floor)
 	sched_setaffinity(0, sizeof(one), &one);
 	bench_open(&b, &bench_cases[0], floor);
 	for (uint32_t i = 0; i < STEPS; i++) {
-		struct wrapper_settings settings = { .flows = 1, .outer_length = 20 };
-
 		walk[i] = open_walk(&b.harness, i);
-		settings.program = bpf_program__fd(walk[i]->progs.walk);
-		wrapped[i] =
-			(struct wrapped){ wrapper_open(&b.frame, &settings), &b.frame, XDP_TX };
+		wrapped[i] = bench_wrap(&b, bpf_program__fd(walk[i]->progs.walk), 20, XDP_TX);
 		contenders[i] = (struct contender){ .run = run_wrapped, .context = &wrapped[i] };
 	}
 	contenders[STEPS] = (struct contender){ .run = bench_run, .context = &b };
@@ -88,7 +84,7 @@ void steps_time(double ns[STEPS], const struct floor_bpf *floor)
 	take_turns(contenders, STEPS + 1, 0, 1);
 	divide(ns, contenders);
 	for (uint32_t i = 0; i < STEPS; i++) {
-		wrap_bpf__destroy(wrapped[i].wrap);
+		bench_unwrap(&wrapped[i]);
 		steps_bpf__destroy(walk[i]);
 	}
 	bench_close(&b);
