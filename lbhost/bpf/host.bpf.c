@@ -21,7 +21,8 @@ int holdfast_ports(struct __sk_buff *skb)
 	/* Some drivers leave headers outside the skb's linear part. */
 	if (!hf_bytes_at((void *)(long)skb->data, HF_QUOTING_MAX, (void *)(long)skb->data_end))
 		bpf_skb_pull_data(skb, skb->len < HF_QUOTING_MAX ? skb->len : HF_QUOTING_MAX);
-	hf_map_port(skb, false);
+	if (ports_are_mapped)
+		hf_map_port(skb, false);
 	if (services_are_bound)
 		hf_prepare_socket(skb);
 	return TC_ACT_UNSPEC;

@@ -97,11 +97,18 @@ HF_INLINE int hf_take_plain(struct xdp_md *ctx, const struct hf_packet *p)
 	return XDP_PASS;
 }
 
+/* Returns an enum hf_parsed. Not static, so that the verifier checks what follows once, and not for
+ * each form that the headers can have. */
+__attribute__((noinline)) int hf_parse_outer(struct xdp_md *ctx, struct hf_packet *outer)
+{
+	return outer ? hf_parse_frame(ctx, outer) : HF_PARSED_NOT_IP;
+}
+
 HF_INLINE int hf_decapsulate(struct xdp_md *ctx)
 {
-	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_tunnel t = { .is_gue = false };
-	enum hf_parsed parsed = hf_parse_frame(ctx, &t.outer);
+	enum hf_parsed parsed = hf_parse_outer(ctx, &t.outer);
+	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	enum hf_found found = hf_find_inner(&t, parsed, data, end);
 
 	if (found == HF_FOUND_NONE && parsed == HF_PARSED_FLOW)

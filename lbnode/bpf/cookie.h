@@ -119,7 +119,7 @@ HF_INLINE struct hf_outcome hf_guess_by_cookie(struct hf_seen *s, __u16 id)
 {
 	__u64 pin = hf_pin(s->digest, id, HF_PIN_ADOPTED);
 
-	if (hf_flow_insert(hf_flows(), s->digest, pin) == HF_INSERTED_NOT)
+	if (hf_insert_pin(s->digest, pin) == HF_INSERTED_NOT)
 		hf_squeeze_in(s->digest, pin);
 	s->may_have_pin = true;
 	return hf_hand_over(HF_IS_UNKNOWN);
@@ -181,8 +181,7 @@ HF_INLINE struct hf_outcome hf_unwrap_returned(struct xdp_md *ctx, const struct 
 /* Handles a packet that a backend has sent back because it does not know the flow. The token proves
  * that this node sent the packet to a backend. */
 HF_INLINE struct hf_outcome hf_take_returned(struct xdp_md *ctx, struct hf_seen *s,
-					     const struct hf_cluster *c,
-					     const struct hf_service_table *table)
+					     const struct hf_cluster *c)
 {
 	struct hf_token token = {};
 	struct hf_outcome o;
@@ -192,8 +191,7 @@ HF_INLINE struct hf_outcome hf_take_returned(struct xdp_md *ctx, struct hf_seen 
 	o = hf_unwrap_returned(ctx, &s->packet, &token);
 	if (!hf_goes_on(o))
 		return o;
-	if (hf_read_frame(ctx) != HF_PARSED_FLOW ||
-	    !hf_find_flow(s, table, &s->packet, HF_MET_FLOW))
+	if (hf_read_frame(ctx) != HF_PARSED_FLOW || !hf_find_flow(&s->packet, HF_MET_FLOW))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
 	if (!hf_token_is_good(c, &token, s->digest))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE_TAG);

@@ -50,46 +50,46 @@ HF_INLINE struct hf_outcome hf_open_envelope(struct xdp_md *ctx, const struct hf
 	return hf_go_on();
 }
 
+/* Not static: the verifier looks at it once, and not for each key. */
+__attribute__((noinline)) int hf_is_tag_by(const struct hf_envelope *e, __u64 digest, __u64 k0,
+					   __u64 k1)
+{
+	return e && hf_envelope_tag(e, digest, (struct hf_key){ k0, k1 }) ==
+			    ((__u64)e->tag[1] << 32 | e->tag[0]);
+}
+
 HF_INLINE bool hf_tag_is_good(const struct hf_cluster *c, const struct hf_envelope *e, __u64 digest)
 {
-	__u64 tag = (__u64)e->tag[1] << 32 | e->tag[0];
-
-	for (__u32 i = 0; i < HF_HOP_KEYS_MAX && i < c->hop_key_count; i++) {
-		struct hf_key key = { c->hop_key[i].k0, c->hop_key[i].k1 };
-
-		if (hf_envelope_tag(e, digest, key) == tag)
+	for (__u32 i = 0; i < HF_HOP_KEYS_MAX && i < c->hop_key_count; i++)
+		if (hf_is_tag_by(e, digest, c->hop_key[i].k0, c->hop_key[i].k1))
 			return true;
-	}
 	return false;
 }
 
 /* Finds the flow that an ICMP error is about. False: it quotes none. */
-HF_INLINE bool hf_find_quoted_flow(struct xdp_md *ctx, struct hf_seen *s,
-				   const struct hf_service_table *table)
+HF_INLINE bool hf_find_quoted_flow(struct xdp_md *ctx)
 {
-	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_packet flow = { .family = 0 };
-	enum hf_parsed parsed = hf_parse_quoted(&s->packet, data, end, &flow);
 
-	if (!hf_has_flow(parsed))
+	if (!hf_has_flow(hf_read_quoted(ctx, &flow)))
 		return false;
 	hf_turn_round(&flow);
-	hf_find_flow(s, table, &flow, HF_MET_ICMP);
+	hf_find_flow(&flow, HF_MET_ICMP);
 	return true;
 }
 
 /* Finds the flow of the current packet, whatever kind of packet it is. False: envelopes never hold
  * such packets. A packet for no service gets the digest 0, for which nodes make no tags. */
-HF_INLINE bool hf_meet(struct xdp_md *ctx, struct hf_seen *s, const struct hf_service_table *table)
+HF_INLINE bool hf_meet(struct xdp_md *ctx, struct hf_seen *s)
 {
 	switch (hf_read_frame(ctx)) {
 	case HF_PARSED_FLOW:
-		hf_find_flow(s, table, &s->packet, HF_MET_FLOW);
+		hf_find_flow(&s->packet, HF_MET_FLOW);
 		return true;
 	case HF_PARSED_OTHER:
 		if (hf_is_icmp(&s->packet))
-			return hf_find_quoted_flow(ctx, s, table);
-		hf_find_flow(s, table, &s->packet, HF_MET_FLOW);
+			return hf_find_quoted_flow(ctx);
+		hf_find_flow(&s->packet, HF_MET_FLOW);
 		return true;
 	case HF_PARSED_FRAGMENT:
 		s->datagram = hf_datagram(&s->packet);
@@ -97,9 +97,9 @@ HF_INLINE bool hf_meet(struct xdp_md *ctx, struct hf_seen *s, const struct hf_se
 			hf_note_other_fragment(s);
 			return true;
 		}
-		if (!hf_has_flow(hf_read_first_fragment(ctx, s)))
+		if (!hf_has_flow(hf_read_first_fragment(ctx)))
 			return false;
-		hf_find_flow(s, table, &s->packet, HF_MET_FIRST_FRAGMENT);
+		hf_find_flow(&s->packet, HF_MET_FIRST_FRAGMENT);
 		return true;
 	default:
 		return false;
@@ -107,15 +107,14 @@ HF_INLINE bool hf_meet(struct xdp_md *ctx, struct hf_seen *s, const struct hf_se
 }
 
 HF_INLINE struct hf_outcome hf_take_envelope(struct xdp_md *ctx, struct hf_seen *s,
-					     const struct hf_cluster *c,
-					     const struct hf_service_table *table)
+					     const struct hf_cluster *c)
 {
 	struct hf_envelope e;
 	struct hf_outcome opened = hf_open_envelope(ctx, &s->packet, &e);
 
 	if (!hf_goes_on(opened))
 		return opened;
-	if (!hf_meet(ctx, s, table) || hf_envelope_flags(s) != e.flags)
+	if (!hf_meet(ctx, s) || hf_envelope_flags(s) != e.flags)
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
 	if (!hf_tag_is_good(c, &e, s->digest))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE_TAG);
@@ -165,13 +164,13 @@ HF_INLINE struct hf_outcome hf_take_tunnel(struct xdp_md *ctx)
 	if (hf_is_own(p->family == 4 ? &table->own4 : &table->own6, p) && hf_is_claim(ctx, p))
 		return hf_hand_over(HF_IS_CLAIM);
 	if (hf_is_own(p->family == 4 ? &table->own4 : &table->own6, p) && hf_is_returned(ctx, p))
-		return hf_take_returned(ctx, s, c, table);
+		return hf_take_returned(ctx, s, c);
 	if (!c || c->own_family != p->family || !hf_is_address(c->own_address, p->destination))
 		return hf_is_tunnel_to_us(table, p, HF_PARSED_FLOW) ? hf_drop(HF_COUNT_DROP_TUNNEL)
 								    : hf_pass();
 	if (!hf_is_peer(c, p->source))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	return hf_take_envelope(ctx, s, c, table);
+	return hf_take_envelope(ctx, s, c);
 }
 
 #endif

@@ -204,6 +204,12 @@ __attribute__((noinline)) int hf_squeeze_in(__u64 digest, __u64 pin)
 	return 0;
 }
 
+/* The same. Returns an enum hf_inserted. */
+__attribute__((noinline)) int hf_insert_pin(__u64 digest, __u64 pin)
+{
+	return hf_flow_insert(hf_flows(), digest, pin);
+}
+
 HF_INLINE void hf_pin_flow(struct hf_flow *f)
 {
 	enum hf_inserted inserted;
@@ -214,7 +220,7 @@ HF_INLINE void hf_pin_flow(struct hf_flow *f)
 	hf_count(f->is_new ? HF_COUNT_FLOWS_NEW : HF_COUNT_FLOWS_ADOPTED);
 	if (state == HF_PIN_EMBRYONIC)
 		hf_count_connection(f, f->backend_id, HF_BEGINS);
-	inserted = hf_flow_insert(hf_flows(), f->digest, pin);
+	inserted = hf_insert_pin(f->digest, pin);
 	if (inserted == HF_INSERTED_NOT)
 		hf_squeeze_in(f->digest, pin);
 	else

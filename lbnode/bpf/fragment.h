@@ -20,12 +20,16 @@
 #define HF_DATAGRAM_US	15000000
 #define HF_DATAGRAM_MAX 65535
 
-/* A hash of the fields that identify a datagram: RFC 791 section 3.2, RFC 8200 section 4.5. */
-HF_INLINE __u64 hf_datagram(const struct hf_packet *p)
+/* A hash of the fields that identify a datagram: RFC 791 section 3.2, RFC 8200 section 4.5. Not
+ * static: the verifier looks at it once. */
+__attribute__((noinline)) __u64 hf_datagram(const struct hf_packet *p)
 {
-	__u8 protocol = p->family == 4 ? p->protocol : 0;
 	struct hf_sip s;
+	__u8 protocol;
 
+	if (!p)
+		return 0;
+	protocol = p->family == 4 ? p->protocol : 0;
 	hf_sip_start(&s, (struct hf_key){ flow_key.k0, flow_key.k1 });
 	for (int i = 0; i < (p->family == 4 ? 1 : 4); i++)
 		hf_sip_word(&s, (__u64)p->source[i] << 32 | p->destination[i]);
@@ -76,17 +80,16 @@ HF_INLINE void hf_note_datagram(__u64 datagram, __u16 backend, __u16 peer)
 	bpf_map_update_elem(&fragments, &datagram, &note, BPF_ANY);
 }
 
-HF_INLINE struct hf_outcome hf_take_first_fragment(struct xdp_md *ctx, struct hf_seen *s,
-						   const struct hf_service_table *table)
+HF_INLINE struct hf_outcome hf_take_first_fragment(struct xdp_md *ctx, struct hf_seen *s)
 {
-	enum hf_parsed parsed = hf_read_first_fragment(ctx, s);
+	enum hf_parsed parsed = hf_read_first_fragment(ctx);
 
 	if (!hf_has_flow(parsed))
 		return hf_drop(parsed == HF_PARSED_EXTENSIONS ? HF_COUNT_DROP_EXTENSIONS
 							      : HF_COUNT_DROP_MALFORMED);
 	if (hf_is_tunnel(&s->packet, parsed))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	if (hf_find_flow(s, table, &s->packet, HF_MET_FIRST_FRAGMENT))
+	if (hf_find_flow(&s->packet, HF_MET_FIRST_FRAGMENT))
 		return hf_hand_over(HF_IS_UNKNOWN);
 	hf_note_datagram(s->datagram, HF_NO_BACKEND, 0); /* the kernel gets the rest, too */
 	return hf_pass();
@@ -141,7 +144,7 @@ HF_INLINE struct hf_outcome hf_take_fragment(struct xdp_md *ctx, bool is_held)
 	s->datagram = hf_datagram(p);
 	if (p->fragment_offset)
 		return hf_take_other_fragment(ctx, s, is_held);
-	return is_held ? hf_drop(HF_COUNT_DROP_INTERNAL) : hf_take_first_fragment(ctx, s, table);
+	return is_held ? hf_drop(HF_COUNT_DROP_INTERNAL) : hf_take_first_fragment(ctx, s);
 }
 
 #endif

@@ -99,7 +99,9 @@ HF_INLINE struct hf_outcome hf_take_error(struct xdp_md *ctx, struct hf_seen *s,
 	struct hf_packet error = s->packet;
 
 	error.family = family;
-	if (!hf_has_flow(hf_parse_quoted(&error, data, end, &flow)))
+	/* IPv6's extension headers would be too much for the verifier here. */
+	if (!hf_has_flow(family == 4 ? (int)hf_parse_quoted(&error, data, end, &flow)
+				     : hf_read_quoted(ctx, &flow)))
 		return hf_refuse(table, f.packet, HF_COUNT_DROP_ICMP);
 	hf_turn_round(&flow);
 	f.service = hf_service_find(table, &flow);

@@ -4,6 +4,7 @@
 #define HF_LBNODE_BPF_MEET_H
 
 #include "lbnode/bpf/balance.h"
+#include "lib/packet/icmp.h"
 #include "lib/packet/l2.h"
 
 /* Parses the whole frame, even if it is in several buffers. Returns an enum hf_parsed. Not static,
@@ -18,15 +19,23 @@ __attribute__((noinline)) int hf_read_frame(struct xdp_md *ctx)
 	return s->parsed;
 }
 
-/* Reads the ports of a datagram's first fragment as well. */
-HF_INLINE enum hf_parsed hf_read_first_fragment(struct xdp_md *ctx, struct hf_seen *s)
+/* Reads the ports of a datagram's first fragment as well, in the same way. */
+__attribute__((noinline)) int hf_read_first_fragment(struct xdp_md *ctx)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
-	struct hf_packet p = s->packet;
-	enum hf_parsed parsed = hf_parse_first_fragment(&p, hf_l3(&p, data), end);
+	struct hf_seen *s = hf_recall();
 
-	s->packet = p;
-	return parsed;
+	return s ? hf_parse_first_fragment(&s->packet, hf_l3(&s->packet, data), end)
+		 : HF_PARSED_MALFORMED;
+}
+
+/* Reads the packet that an ICMP error quotes, in the same way. */
+__attribute__((noinline)) int hf_read_quoted(struct xdp_md *ctx, struct hf_packet *quoted)
+{
+	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
+	const struct hf_seen *s = hf_recall();
+
+	return s && quoted ? hf_parse_quoted(&s->packet, data, end, quoted) : HF_PARSED_MALFORMED;
 }
 
 /* Records that the packet belongs to the flow `f`. `flow`: a packet of that flow. */
@@ -70,13 +79,16 @@ HF_INLINE struct hf_outcome hf_leave_unknown(struct hf_seen *s, const struct hf_
 	return hf_hand_over(hf_choose_reader(f));
 }
 
-/* Finds the flow that the packet belongs to, by its addresses, protocol and ports, if it has any.
- * False: it is for no service. */
-HF_INLINE bool hf_find_flow(struct hf_seen *s, const struct hf_service_table *table,
-			    const struct hf_packet *flow, enum hf_met met)
+/* Finds the flow that the current packet belongs to, by the addresses, protocol and ports of
+ * `flow`. `met`: an enum hf_met. Returns 0 if it is for no service. Not static, as above. */
+__attribute__((noinline)) int hf_find_flow(const struct hf_packet *flow, __u32 met)
 {
-	struct hf_flow f = { .table = table, .service = hf_service_find(table, flow) };
+	struct hf_flow f = { .table = hf_services() };
+	struct hf_seen *s = hf_recall();
 
+	if (!s || !f.table || !flow)
+		return false;
+	f.service = hf_service_find(f.table, flow);
 	s->met = met;
 	s->digest = 0;
 	if (!f.service)

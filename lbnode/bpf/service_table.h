@@ -177,13 +177,13 @@ HF_INLINE const struct hf_service *hf_service_find(const struct hf_service_table
 {
 	const struct hf_wanted w = { hf_pair(p->destination), hf_pair(p->destination + 2),
 				     p->destination_port, p->protocol, p->family };
-	const struct hf_service *s;
+	const struct hf_service *s = &table->cell[hf_service_hash(table->seed, &w, w.port)];
 
 	if (!p->protocol)
 		return NULL;
 	/* This finds most services, without calling a BPF function. */
-	s = hf_service_on_port(table, &w);
-	if (s)
+	HF_OPAQUE(s);
+	if (HF_LIKELY(s->ports == w.port * 0x10001U && hf_service_is(s, &w)))
 		return s;
 	return hf_service_anyhow(table, p->destination, p->family, p->destination_port,
 				 p->protocol);
@@ -220,8 +220,8 @@ HF_INLINE bool hf_is_vip(const struct hf_service_table *table, const __u32 addre
 	const struct hf_wanted w = { hf_pair(address), family == 4 ? 0 : hf_pair(address + 2), 0, 0,
 				     family };
 
-	return (hf_may_be_vip(table, &w) && hf_service_on_port(table, &w)) ||
-	       (table->look[0].family && hf_service_anyhow(table, address, family, 0, 0));
+	return (hf_may_be_vip(table, &w) || table->look[0].family) &&
+	       hf_service_anyhow(table, address, family, 0, 0);
 }
 
 _Static_assert(HF_SERVICE_CELLS == 1 << 15, "hf_service_hash() gives 15 bits");

@@ -109,7 +109,7 @@ __attribute__((noinline)) int hf_pin_connection(__u64 connection, __u32 backend)
 
 	if (hf_flow_find(hf_flows(), connection, &found))
 		return 0;
-	if (hf_flow_insert(hf_flows(), connection, pin) == HF_INSERTED_NOT)
+	if (hf_insert_pin(connection, pin) == HF_INSERTED_NOT)
 		hf_squeeze_in(connection, pin);
 	urgent = bpf_ringbuf_reserve(&questions, sizeof(*urgent), 0);
 	if (!urgent)
@@ -228,9 +228,7 @@ HF_INLINE struct hf_outcome hf_take_subflow(struct xdp_md *ctx)
 /* Handles a SYN that the agent has held. It is now either forwarded or dropped. */
 HF_INLINE struct hf_outcome hf_take_held_subflow(struct hf_seen *s)
 {
-	const struct hf_service_table *table = hf_services();
-
-	if (!s || !table || !hf_find_flow(s, table, &s->packet, HF_MET_FLOW))
+	if (!s || !hf_find_flow(&s->packet, HF_MET_FLOW))
 		return hf_drop(HF_COUNT_DROP_JOIN);
 	s->has_waited = true;
 	return hf_hand_over(HF_IS_SUBFLOW);
