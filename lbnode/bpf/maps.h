@@ -113,6 +113,7 @@ struct {
 
 struct {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
+	__uint(map_flags, BPF_F_MMAPABLE);
 	__uint(max_entries, HF_MAX_BACKENDS);
 	__type(key, __u32);
 	__type(value, struct hf_backend);

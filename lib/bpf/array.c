@@ -4,8 +4,24 @@
 #include <bpf/bpf.h>
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
 
-void *hf_array_read(int map, uint32_t count, uint32_t value_size)
+/* Faster than a batch, but maps of older releases can't be mapped. */
+static void *copy_mapped(int map, size_t bytes)
+{
+	void *mapped = mmap(NULL, bytes, PROT_READ, MAP_SHARED, map, 0), *values;
+
+	if (mapped == MAP_FAILED)
+		return NULL;
+	values = malloc(bytes);
+	if (values)
+		memcpy(values, mapped, bytes);
+	munmap(mapped, bytes);
+	return values;
+}
+
+static void *read_batch(int map, uint32_t count, uint32_t value_size)
 {
 	uint32_t *keys = malloc(count * sizeof(*keys)), next, read = count;
 	void *values = malloc((size_t)count * value_size);
@@ -18,4 +34,9 @@ void *hf_array_read(int map, uint32_t count, uint32_t value_size)
 		return values;
 	free(values);
 	return NULL;
+}
+
+void *hf_array_read(int map, uint32_t count, uint32_t value_size)
+{
+	return copy_mapped(map, (size_t)count * value_size) ?: read_batch(map, count, value_size);
 }
