@@ -198,9 +198,10 @@ int hf_connection_send(struct hf_connection *to, const ProtobufCMessage *message
 
 void hf_connection_watch(struct hf_connection *c, bool is_waiting)
 {
-	if (!c->is_over)
-		uv_poll_start(&c->poll, UV_READABLE | (is_waiting ? UV_WRITABLE : 0),
-			      on_server_message);
+	if (c->is_over || c->is_waiting == is_waiting)
+		return;
+	c->is_waiting = is_waiting;
+	uv_poll_start(&c->poll, UV_READABLE | (is_waiting ? UV_WRITABLE : 0), on_server_message);
 }
 
 struct hf_later hf_connection_later(const struct hf_connection *to)

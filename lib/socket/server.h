@@ -23,7 +23,7 @@ struct hf_connection {
 	uint64_t number; /* counts all connections of the server, from 1 on */
 	enum hf_caller caller;
 	int fd;
-	bool is_over;
+	bool is_over, is_waiting;
 	uv_poll_t poll;
 };
 
