@@ -3,10 +3,11 @@
 # are usual.
 source "$(dirname "$0")/../lib/scenario.sh"
 
+# Nodes first: they would take a spine with a smaller MTU for a fault of the path.
 set_mtu() { # BYTES: of all links
     local x device
-    for x in edge client1 $SPINE_NAMES $NODE_NAMES $BACKEND_NAMES; do
-        for device in $(in_ns "$x" ip -j link show | jq -r '.[].ifname | select(. != "lo")'); do
+    for x in $NODE_NAMES $SPINE_NAMES $BACKEND_NAMES edge client1; do
+        for device in $(in_ns "$x" ip -j link show | gojq -r '.[].ifname | select(. != "lo")'); do
             in_ns "$x" ip link set dev "$device" mtu "$1" 2>/dev/null || true # not all can
         done
     done

@@ -38,8 +38,9 @@ uint16_t hf_path_search_turn(struct hf_path_search *s, uint16_t mtu, struct hf_m
 {
 	if (now.ms < s->next.ms || !mtu)
 		return 0;
-	if (!s->size) {
-		s->full = mtu;
+	/* Pings that were lost while the MTU changed say nothing about the path. */
+	if (!s->size || s->mtu != mtu) {
+		s->mtu = s->full = mtu;
 		try_size(s, HF_PATH_FULL, mtu);
 	} else if (s->tries == TRIES && (s->phase == HF_PATH_FULL || s->phase == HF_PATH_TOLD)) {
 		try_size(s, HF_PATH_SMALL, SMALL);

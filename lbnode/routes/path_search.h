@@ -26,6 +26,7 @@
 struct hf_path_search {
 	enum { HF_PATH_FULL, HF_PATH_SMALL, HF_PATH_SMALLER, HF_PATH_TOLD } phase;
 	uint16_t size;	   /* of the pings that are being sent; 0: none are */
+	uint16_t mtu;	   /* the route's, when the search began */
 	uint16_t full;	   /* the largest size that may get through, or that is needed */
 	uint8_t tries;	   /* how many were sent of that size */
 	struct hf_ms next; /* when something is due; 0: at once */

@@ -84,6 +84,16 @@ static void only_answers_to_what_was_sent_count(void **state)
 	assert_false(hf_path_search_answered(&s, 1500, HF_MS(1401), &limit));
 }
 
+static void a_search_begins_again_with_another_mtu(void **state)
+{
+	struct hf_path_search s = { 0 };
+	int64_t now = 2000;
+
+	(void)state;
+	assert_int_equal(hf_path_search_turn(&s, 9000, HF_MS(1000)), 9000);
+	assert_int_equal(search(&s, &now, 1500, 1500, 10), 0);
+}
+
 /* Two routers, the second narrower than the first; and then a backend that answers no pings. */
 static void what_routers_say_of_pings_counts(void **state)
 {
@@ -160,6 +170,7 @@ int main(void)
 		cmocka_unit_test(clients_need_not_wait_until_the_search_is_over),
 		cmocka_unit_test(who_answers_nothing_has_no_limit),
 		cmocka_unit_test(only_answers_to_what_was_sent_count),
+		cmocka_unit_test(a_search_begins_again_with_another_mtu),
 		cmocka_unit_test(what_routers_say_of_pings_counts),
 		cmocka_unit_test(a_report_has_the_path_measured_at_once),
 		cmocka_unit_test(only_the_ping_itself_is_an_answer),
