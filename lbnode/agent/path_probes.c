@@ -14,6 +14,7 @@
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/forwarding/pools_homes.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/routes/listener.h"
 #include "lbnode/routes/path_echo.h"
@@ -228,14 +229,15 @@ static uint16_t find_backend_of(const struct hf_path_probes *all, const struct h
 		.source_port = flow->source_port,
 		.destination_port = flow->destination_port,
 	};
-	uint64_t key[2], pin;
+	struct hf_key key;
+	uint64_t pin;
 
 	memcpy(packet.source, flow->source, sizeof(packet.source));
 	memcpy(packet.destination, flow->destination, sizeof(packet.destination));
-	hf_key_derive(&all->keys->flow, HF_KEY_FLOW, key, sizeof(key));
-	pin = hf_sharing_pin_of(all->sharing,
-				hf_digest(&packet, (struct hf_key){ key[0], key[1] }));
-	return pin ? hf_pin_backend(pin) : HF_NO_BACKEND;
+	hf_key_derive(&all->keys->flow, HF_KEY_FLOW, &key, sizeof(key));
+	pin = hf_sharing_pin_of(all->sharing, hf_digest(&packet, key));
+	return pin ? hf_pin_backend(pin)
+		   : hf_pools_home_of(hf_forwarding_pools(all->forwarding), &packet, key);
 }
 
 static void doubt_path(void *context, const struct hf_path_news *news)

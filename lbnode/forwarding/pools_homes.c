@@ -239,6 +239,14 @@ static const struct hf_slot *slot_of_flow(const struct hf_pools *p, const struct
 	return hf_pools_slot(p, s, hf_chooser(digest));
 }
 
+uint16_t hf_pools_home_of(const struct hf_pools *p, const struct hf_packet *flow, struct hf_key key)
+{
+	const struct hf_slot *slot = slot_of_flow(p, hf_service_find(p->services, flow), flow,
+						  hf_digest(flow, key), key);
+
+	return slot ? slot->home : HF_NO_BACKEND;
+}
+
 bool hf_pools_judge_listed(const struct hf_pools *p, const struct hf_hosts *hosts, uint16_t backend,
 			   const struct hf_packet *flow, struct hf_key key,
 			   struct hf_listed_flow *to)

@@ -23,6 +23,10 @@ bool hf_pools_have_homes(const struct hf_pools *pools);
 /* A VIP of a pool that wants the backend's lists, or has homes; NULL: there is none. */
 const struct hf_address *hf_pools_vip_to_probe(const struct hf_pools *pools, uint16_t backend);
 
+/* The home of the flow's slot; HF_NO_BACKEND: it has none. */
+uint16_t hf_pools_home_of(const struct hf_pools *pools, const struct hf_packet *flow,
+			  struct hf_key key);
+
 struct hf_listed_flow {
 	uint64_t digest;
 	enum hf_listed means;
