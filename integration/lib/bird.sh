@@ -1,7 +1,7 @@
-# Routing: every spine, node and backend and the edge run BIRD, eBGP on every link, BFD, ECMP.
+# Routing: every spine, node and backend and the edge run BIRD, eBGP on every link, ECMP, and BFD with nodes.
 # The timers are those that recover fast; BIRD's own defaults take up to a minute.
 
-# BFD sends a tenth as often as in a datacentre. A lab has 32 sessions of it, which would take more
+# BFD sends a tenth as often as in a datacentre. A lab has 12 sessions of it, which would take more
 # of a test machine than all of Holdfast. Links that go down are noticed without it.
 BFD_MS=${HF_BFD_MS:-1000}
 
@@ -31,7 +31,6 @@ protocol kernel {
 }
 template bgp fabric {
     local as ${AS[${1%%[0-9]*}]};
-    bfd on;
     hold time 9; keepalive time 3;
     error wait time 1,1; error forget time 10; connect delay time 1; connect retry time 1;
     graceful restart off; long lived graceful restart off;
@@ -51,14 +50,14 @@ bird_static() { # NAME
 }
 
 bird_session() { # OTHER OTHER-ADDRESS4 OTHER-ADDRESS6
-    local in=all out="export where source ~ [RTS_STATIC, RTS_BGP];"
+    local in=all bfd=off out="export where source ~ [RTS_STATIC, RTS_BGP];"
     if role_is "$1" lb; then
-        in="filter from_node"
+        in="filter from_node" bfd=on
         [ -z "$SEGMENT" ] || out+=" add paths rx;"
     fi
     local as=${AS[${1%%[0-9]*}]}
-    echo "protocol bgp $1_v4 from fabric { neighbor $2 as $as; ipv4 { import $in; $out }; }"
-    echo "protocol bgp $1_v6 from fabric { neighbor $3 as $as; ipv6 { import $in; $out }; }"
+    echo "protocol bgp $1_v4 from fabric { neighbor $2 as $as; bfd $bfd; ipv4 { import $in; $out }; }"
+    echo "protocol bgp $1_v6 from fabric { neighbor $3 as $as; bfd $bfd; ipv6 { import $in; $out }; }"
 }
 
 # What a spine by BIRD needs for a node's weight, and for its drains (RFC 8326). Weights end at 256

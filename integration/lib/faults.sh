@@ -86,7 +86,7 @@ return_node() { # NODE
     wait_for 30 "$1's VIPs to be announced" is_announced "$1"
 }
 
-# All links of a node; and of a spine, whose neighbours notice by BFD.
+# All links of a node; and of a spine.
 node_links() { set_links "$1" "$2" $NODE_SIDES; } # NODE up|down
 spine_links() { set_links "$1" "$2" edge $SPINE_SIDES $BACKEND_NAMES; }
 set_links() { # HOST up|down OTHER...

@@ -9,7 +9,7 @@ runs_frr() { [ -n "$FRR" ] && [ "$1" = "spine$SPINES" ]; }
 
 frr_neighbor() { # HOST ADDRESS
     echo " neighbor $2 remote-as ${AS[${1%%[0-9]*}]}"
-    echo " neighbor $2 bfd 3 $BFD_MS $BFD_MS"
+    ! role_is "$1" lb || echo " neighbor $2 bfd 3 $BFD_MS $BFD_MS"
     echo " neighbor $2 timers 3 9"
     echo " neighbor $2 timers connect 1"
     echo " neighbor $2 advertisement-interval 0"
@@ -86,6 +86,6 @@ frr_show() { vtysh --vty_socket "$(frr_path "$1")" -c "$2"; } # SPINE COMMAND
 
 frr_is_settled() { # SPINE
     local peers
-    peers=$(frr_show "$1" 'show bgp summary json' | jq -r '.[].peers?[]?.state')
+    peers=$(frr_show "$1" 'show bgp summary json' | gojq -r '.[].peers?[]?.state')
     [ -n "$peers" ] && ! grep -qv Established <<<"$peers"
 }
