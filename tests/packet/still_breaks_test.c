@@ -193,11 +193,12 @@ static bool is_gone(void *context, uint16_t backend)
 	return false;
 }
 
+/* With the fewest sweeps that keep the sweeper's clock right. */
 static void seconds_pass(int seconds)
 {
 	const struct hf_sweep_view view = { is_gone, NULL, is_kept, NULL, NULL };
 
-	for (int64_t until = now + seconds * 1000LL; now < until; now += 1000)
+	for (int64_t until = now + seconds * 1000LL; now < until; now += 2 * HF_SWEEP_PASS_MS)
 		for (int i = 0; i < HF_SWEEP_SLICES; i++)
 			hf_sweeper_slice(&sweeper, HF_MS(now), &view);
 }
@@ -304,7 +305,7 @@ static void silent_clients_in_a_crowded_table(void **state)
 	set_slots(BE3, BE2);
 	expect(&f, BE1, NOBODY);
 	crowd_table();
-	seconds_pass(2);
+	seconds_pass(4);
 	/* It has minutes, whatever the pool does. */
 	set_slots(BE1, NOBODY);
 	connect_client(&f, 1001);

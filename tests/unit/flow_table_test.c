@@ -119,15 +119,35 @@ static void set_idle(uint64_t digest, enum hf_pin_state state, uint64_t idle)
 		*cell = (hf_pin_with_state(pin, state) & ~HF_PIN_IDLE_MASK) | idle;
 }
 
+/* Fetches the buckets of the digest that follows `ahead`. Large tables take longest in waiting for
+ * memory. */
+static void fetch_next(uint64_t *ahead)
+{
+	const uint64_t digest = next_random(ahead);
+	const uint32_t home = hf_home_bucket(digest, table.count);
+
+	__builtin_prefetch(hf_flow_bucket(table, home));
+	__builtin_prefetch(hf_flow_bucket(table, hf_away_bucket(home, digest >> 8)));
+}
+
+static uint64_t look_ahead(uint64_t seed)
+{
+	for (int i = 0; i < 8; i++)
+		next_random(&seed);
+	return seed;
+}
+
 /* Fills two thirds of the table with flows that are established. Returns how many they are. */
 static uint64_t fill_table(uint32_t buckets, uint64_t seed)
 {
 	const uint64_t flows = (uint64_t)buckets * HF_BUCKET_PINS * 2 / 3;
+	uint64_t ahead = look_ahead(seed);
 
 	make_table(buckets);
 	for (uint64_t i = 0; i < flows; i++) {
 		uint64_t digest = next_random(&seed);
 
+		fetch_next(&ahead);
 		hf_flow_put(table, digest, hf_pin(digest, 1, HF_PIN_EMBRYONIC));
 		set_idle(digest, HF_PIN_ESTABLISHED, 0);
 	}
@@ -136,10 +156,10 @@ static uint64_t fill_table(uint32_t buckets, uint64_t seed)
 
 static uint64_t count_known(uint64_t flows, uint64_t seed)
 {
-	uint64_t known = 0;
+	uint64_t known = 0, ahead = look_ahead(seed);
 	__u64 pin;
 
-	for (uint64_t i = 0; i < flows; i++)
+	for (uint64_t i = 0; i < flows; i++, fetch_next(&ahead))
 		known += hf_flow_find(table, next_random(&seed), &pin) != NULL &&
 			 hf_pin_backend(pin) == 1;
 	return known;
