@@ -74,5 +74,5 @@ expect_not_gone() { # SECONDS CLAIM VIP NODE COMMAND...
 }
 never_goes() {
     FIB_PATIENCE=$1 save_times gone "${@:2}"
-    jq -e 'length > 0 and all(.[]; . == null)' "$SCRATCH/times"
+    gojq -e 'length > 0 and all(.[]; . == null)' "$SCRATCH/times"
 }

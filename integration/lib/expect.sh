@@ -62,7 +62,7 @@ expect_json() { # CLAIM HOST VIEW FILTER
 # `lbctl status` reports a problem that the pattern finds, and what to do about it. NODE "": of any.
 expect_problem() { # NODE PATTERN
     expect_json "a problem is reported${1:+ of $1}: $2" lb1 status \
-        "has_problem(\"$1\"; $(jq -n --arg text "$2" '$text'))"
+        "has_problem(\"$1\"; $(gojq -n --arg text "$2" '$text'))"
 }
 expect_fine() { expect_within 90 "${1:-the cluster is fine again}" lbctl lb1 status; } # [CLAIM]
 

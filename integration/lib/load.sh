@@ -19,7 +19,7 @@ echoes() { # VIP BYTES
 forget_mtus_of() { # HOST
     local device mtu
     in_ns "$1" ip route flush cache
-    in_ns "$1" ip -j link show | jq -r '.[] | select(.ifname | test("^(edge|spine)")) | "\(.ifname) \(.mtu)"' |
+    in_ns "$1" ip -j link show | gojq -r '.[] | select(.ifname | test("^(edge|spine)")) | "\(.ifname) \(.mtu)"' |
         while read -r device mtu; do
             in_ns "$1" ip link set dev "$device" mtu 1280
             in_ns "$1" ip link set dev "$device" mtu "$mtu"
@@ -35,7 +35,7 @@ forget_all_mtus() {
 
 # Backends that answer new connections, by name, in so many tries.
 who_answers() { # VIP TRIES
-    flowload --json -c "$2" -s 1 -r 2 "$(target_of "$1" 80)" | jq -r '.backends | keys[]' | sort -V
+    flowload --json -c "$2" -s 1 -r 2 "$(target_of "$1" 80)" | gojq -r '.backends | keys[]' | sort -V
 }
 
 is_answered_by() { # VIP BACKEND...: by these, and by no others
@@ -45,16 +45,19 @@ is_answered_by() { # VIP BACKEND...: by these, and by no others
 }
 
 # Long-lived connections in the background, until stop_load; the report goes to $SCRATCH/load.json. Each asks for something
-# every two seconds: they are thousands, so that one of them meets whatever lasts for some milliseconds.
+# every two seconds, but all together no more than $MOST_REQUESTS times a second: so one of them meets whatever lasts for some
+# milliseconds. Whoever looks for shorter gaps raises that.
+MOST_REQUESTS=1000
 LOAD=
 # Those to the backends that the regular expression LOST finds will break, which needs no
 # explanation.
 start_load() { # CONNECTIONS [LOST]
     local lost=${DOOMED:+"closed .* of $DOOMED\$"}
+    local rate=$(($1 > 2 * MOST_REQUESTS ? 1000 * MOST_REQUESTS / $1 : 500))e-3
     [ -z "${2:-}" ] || lost=" of $2\$"
     LOAD_CONNECTIONS=$1
     EXPORTED_BEFORE=$(count nodes records_exported)
-    start_in client1 "$BIN/integration/flowload" --json -c "$1" -r 0.5 -s 36000 $(all_targets) \
+    start_in client1 "$BIN/integration/flowload" --json -c "$1" -r $rate -s 36000 $(all_targets) \
         >"$SCRATCH/load.json" 2>"$SCRATCH/load.log"
     LOAD=$!
     watch_load "$SCRATCH/load.log" ${lost:+"$lost"}
@@ -102,8 +105,8 @@ end_load() {
     LOAD=
     end_watch
 }
-load_report() { jq -c "$1" "$SCRATCH/load.json"; } # FILTER
-load_report_is() { jq -e "$1" "$SCRATCH/load.json" || { load_report .; return 1; }; }
+load_report() { gojq -c "$1" "$SCRATCH/load.json"; } # FILTER
+load_report_is() { gojq -e "$1" "$SCRATCH/load.json" || { load_report .; return 1; }; }
 
 # Ends the load; fails if a connection broke or stalled.
 stop_load() {

@@ -35,13 +35,13 @@ measured() { # COUNTER packets|bytes: since measure_begin
     local s
     for s in $SPINE_NAMES; do
         in_ns "$s" nft -j list counters table inet measure
-    done | jq -s --arg c "$1" --arg what "$2" \
+    done | gojq -s --arg c "$1" --arg what "$2" \
         '[.[].nftables[].counter | select(. and .name == $c) | .[$what]] | add // 0'
 }
 
 # Envelopes for each packet of the clients': the hops that it would not have taken.
 extra_hops() {
-    jq -n "$(measured envelopes packets) / ([$(measured to_vips packets), 1] | max) |
+    gojq -n "$(measured envelopes packets) / ([$(measured to_vips packets), 1] | max) |
         . * 10000 | round / 10000"
 }
 

@@ -143,4 +143,4 @@ make_network() {
     record_links
 }
 
-mac_of() { in_ns "$1" ip -j link show "$2" | jq -r '.[0].address'; } # NAME DEVICE
+mac_of() { in_ns "$1" ip -j link show "$2" | gojq -r '.[0].address'; } # NAME DEVICE

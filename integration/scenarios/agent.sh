@@ -81,7 +81,7 @@ expect_json "the flow table was taken over" lb1 lbnode '.flows.established > 300
 stop_load
 
 # Meanwhile the kernel resets what comes, so no load can be there.
-link=$(bpftool -j link show pinned "$pins/link-spine1" | jq '[.] | flatten | .[0].id')
+link=$(bpftool -j link show pinned "$pins/link-spine1" | gojq '[.] | flatten | .[0].id')
 bpftool link detach id "$link"
 expect_within 5 "a program that was taken off comes back" has_program
 expect_log "the log says so" lb1 lbnode "interface spine1 had lost its XDP program"

@@ -40,7 +40,7 @@ unbridge_ports() {
 # Each by a flow of its own, whichever node it comes to.
 all_answer() {
     flowload --json -c 80 -s 1 -r 4 $(all_targets) |
-        jq -e '.broken + .stalled == 0 and .answers >= 80'
+        gojq -e '.broken + .stalled == 0 and .answers >= 80'
 }
 sends_by_kernel() {
     note_counters lb1 by_kernel

@@ -31,7 +31,7 @@ knows_all() { # NODE OTHER: the node finds all records that the other exported
     "$recordload" --instance "$PREFIX$1" --ask $RECORDS --ask-seed "${2#lb}" \
         --seconds 120 >"$SCRATCH/found.json"
     cat "$SCRATCH/found.json"
-    jq -e ".found == $RECORDS and .wrong == 0" "$SCRATCH/found.json" >/dev/null
+    gojq -e ".found == $RECORDS and .wrong == 0" "$SCRATCH/found.json" >/dev/null
 }
 
 expect_within 10 "all nodes see all others alive" all_alive
@@ -46,7 +46,7 @@ for x in $NODE_NAMES; do wait_for 10 "$x to be ready" is_ready "$x"; done
 wait_for 15 "hand-over" has lb1 syncd .settled
 expect_within 10 "lb1 holds records of others, too" has lb1 syncd ".records > $RECORDS"
 expect "lb3 finds all that lb1 exported" knows_all lb3 lb1
-printf '   %s look-ups took %s s\n' $RECORDS "$(jq .ask_seconds "$SCRATCH/found.json")"
+printf '   %s look-ups took %s s\n' $RECORDS "$(gojq .ask_seconds "$SCRATCH/found.json")"
 
 kill_program lb2 syncd
 began=${EPOCHREALTIME/./}

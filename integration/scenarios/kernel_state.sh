@@ -14,7 +14,7 @@ has_filters() { # HOST PROGRAM...
 detach_program() { # HOST
     local link
     link=$(bpftool -j link show pinned "/sys/fs/bpf/holdfast/$PREFIX$1/link-spine1" |
-        jq '[.] | flatten | .[0].id')
+        gojq '[.] | flatten | .[0].id')
     bpftool link detach id "$link"
 }
 has_program() { in_ns "$1" ip link show spine1 | grep prog/xdp; } # HOST
@@ -36,7 +36,7 @@ expect_problem lb1 "keeps removing or changing the device holdfast0"
 lacks() { # PATTERN REMEDY: it is reported, and goes with what lbctl proposes
     expect_problem lb1 "$1"
     in_ns lb1 $2
-    expect_json "that helps: $2" lb1 status "has_problem(\"lb1\"; $(jq -n --arg text "$1" '$text')) | not"
+    expect_json "that helps: $2" lb1 status "has_problem(\"lb1\"; $(gojq -n --arg text "$1" '$text')) | not"
 }
 in_ns lb1 ip route del local "${SOURCE4[lb1]}" dev lo
 lacks "${SOURCE4[lb1]} is in node.addresses" "ip route add local ${SOURCE4[lb1]} dev lo"

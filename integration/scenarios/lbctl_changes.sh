@@ -25,7 +25,7 @@ expect_json "all nodes give it that weight in all pools" lb1 backends \
     "[backend(\"be2\").weight] | all(. == 10) and length == $((NODES * 2))"
 changes weight be2 default --json
 expect "what was changed is said as JSON, too" \
-    jq -e '.done and .about == "+/be2"' "$SCRATCH/text"
+    gojq -e '.done and .about == "+/be2"' "$SCRATCH/text"
 expect_refusal "a weight of 0 is refused, with what to do instead" \
     2 'lbctl drain backend' lbctl lb1 weight be2 0
 

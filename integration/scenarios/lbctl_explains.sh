@@ -6,7 +6,7 @@ vip=${VIPS[0]}
 
 explain() { lbctl lb1 explain --json "$@" >"$SCRATCH/explained"; }
 explains() { # FILTER
-    select_json "$1" -e <"$SCRATCH/explained" || { jq -c . "$SCRATCH/explained"; return 1; }
+    select_json "$1" -e <"$SCRATCH/explained" || { gojq -c . "$SCRATCH/explained"; return 1; }
 }
 # Of a connection that does not exist, the choice.
 explains_choice() {

@@ -74,5 +74,5 @@ status=0
 lbctl lb1 status --json >"$SCRATCH/status" || status=$?
 wake lb1 syncd
 expect "the exit status says that a node whose syncd hangs can't tell of others" [ $status = 3 ]
-expect "such a node tells of itself alone" jq -e \
+expect "such a node tells of itself alone" gojq -e \
     '.state == "unknown" and (.nodes | length == 1) and .nodes[0].ready' "$SCRATCH/status"

@@ -17,8 +17,8 @@ end_trace() { # [SIGNAL]
     wait "$TRACE" 2>/dev/null || true
 }
 tells() { grep -- "$1" "$SCRATCH/trace" || { tail "$SCRATCH/trace"; return 1; }; } # PATTERN
-traced() { jq -s -c "[.[] | $1]" "$SCRATCH/trace"; }                               # FILTER
-traced_is() { jq -s -e "$1" "$SCRATCH/trace" || { tail -n 5 "$SCRATCH/trace"; return 1; }; }
+traced() { gojq -s -c "[.[] | $1]" "$SCRATCH/trace"; }                               # FILTER
+traced_is() { gojq -s -e "$1" "$SCRATCH/trace" || { tail -n 5 "$SCRATCH/trace"; return 1; }; }
 at_exit 'kill -9 "$TRACE" 2>/dev/null'
 
 start_trace --json "$client" "$vip:80"

@@ -25,7 +25,7 @@ has_former_name() { # NAME FORMER-NAME
     local now; now=$(count lb1 "$1")
     [ "$now" -gt 0 ] && [ "$(count lb1 "$2")" = "$now" ] && has_value $lbnode "holdfast_$2_total" "$now" &&
         lbctl lb1 counters --here --json |
-        jq -e --arg name "$2" --argjson now "$now" '.nodes[0].lbnode.counters | any(.name == $name and .count == $now)'
+        gojq -e --arg name "$2" --argjson now "$now" '.nodes[0].lbnode.counters | any(.name == $name and .count == $now)'
 }
 same_as_stats() { has_value $lbnode holdfast_flows_new_total "$(count lb1 flows_new)"; }
 

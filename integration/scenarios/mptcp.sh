@@ -26,7 +26,7 @@ begin_connections() { # CONNECTIONS
 other4=100.64.$((RANDOM % 256)).$((1 + RANDOM % 254))
 other6=${CLIENT6[client1]}
 other6=${other6%/64}$(openssl rand -hex 2)
-link=$(in_ns edge ip -json route get "${ADDRESS4[client1]}" | jq -r '.[0].gateway')
+link=$(in_ns edge ip -json route get "${ADDRESS4[client1]}" | gojq -r '.[0].gateway')
 in_ns edge ip route add "$other4" via "$link"
 at_exit 'client ip mptcp endpoint flush; client nft delete table inet cut 2>/dev/null
     client ip addr del "$other6/128" dev lo; client ip addr del "$other4/32" dev lo

@@ -9,7 +9,7 @@ all_have() { # BACKEND STATE WEIGHT
 }
 share_of() { # BACKEND: of new connections to all VIPs, in percent
     flowload --json -c 2000 -s 1 -r 2 $(all_targets) |
-        jq ".backends[\"$1\"] // 0 | . * 100 / 2000 | round"
+        gojq ".backends[\"$1\"] // 0 | . * 100 / 2000 | round"
 }
 say_on() { override "$@" >/dev/null; } # NODE TARGET=WORD OPTION...
 

@@ -65,7 +65,7 @@ done
 # get the port that another one had a moment ago, and with it that one's pin.
 chmod 711 "$SCRATCH"
 prefix=${CLIENT6[client1]}
-gateway=$(client ip -6 -json route show default | jq -r '.[0].gateway')
+gateway=$(client ip -6 -json route show default | gojq -r '.[0].gateway')
 address_of_user() { echo "${prefix%/64}$(printf %x "$1")"; }
 at_exit 'while client ip -6 rule del priority 100 2>/dev/null; do :; done'
 give_addresses() { # USER COUNT

@@ -12,7 +12,7 @@ pins() { "$BIN/integration/pintool" -i "$PREFIX$1" -k "$RUN/cluster.key" "${@:2}
 # The backend of the flow by the node's "pin" or "choice", which is as ipip/192.0.2.101; none if
 # empty.
 backend_by() { # NODE pin|choice
-    local x at; at=$(pins "$1" show "$CLIENT" "$VIP" | jq -r ".$2")
+    local x at; at=$(pins "$1" show "$CLIENT" "$VIP" | gojq -r ".$2")
     for x in $BACKEND_NAMES; do
         case ${at#*/} in "${ADDRESS4[$x]}" | "${ADDRESS6[$x]}") echo "$x" ;; esac
     done
@@ -82,7 +82,7 @@ finish
 expect "nothing is written where nothing breaks" [ -z "$(reports)" ]
 "$BIN/integration/recorder" --pin "$RINGS" links >"$SCRATCH/links"
 rings=$(printf '%s\n' "${LINKS[@]}" | awk '{ n += $2 ~ /^be/ ? 2 : 1 } END { print n }')
-expect "every link is recorded, a backend's at both ends" jq -es \
+expect "every link is recorded, a backend's at both ends" gojq -es \
     "length == $rings and any(.[]; .link == \"edge-client1\" and .written > 1000)" "$SCRATCH/links"
 
 begin 100

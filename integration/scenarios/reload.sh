@@ -11,7 +11,7 @@ be1_is_avoided() {
 }
 be2_gets_few() {
     [ "$(flowload --json -c 600 -s 1 "$(target_of "${VIPS[0]}" 80)" |
-        jq '.backends.be2 // 0')" -lt 60 ]
+        gojq '.backends.be2 // 0')" -lt 60 ]
 }
 
 start_load 2000

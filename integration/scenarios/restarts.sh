@@ -5,7 +5,7 @@ source "$(dirname "$0")/../lib/scenario.sh"
 
 program_of() { # NODE: its id
     in_ns "$1" ip -j link show spine1 |
-        jq '.[0].xdp | .attached[0].prog.id // .prog.id'
+        gojq '.[0].xdp | .attached[0].prog.id // .prog.id'
 }
 get_new_programs() { # SIGNAL
     local x before

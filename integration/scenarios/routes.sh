@@ -37,16 +37,16 @@ END
 
 entry() { # MAP KEY
     bpftool map lookup pinned "/sys/fs/bpf/holdfast/$PREFIX$here/$1" key "$2" 0 0 0 -j |
-        jq -c .formatted.value
+        gojq -c .formatted.value
 }
 # The next hop of the one backend, id 1: "SOURCE MTU MAC", or "none".
 next_hop() {
     local backend hop
     backend=$(entry backends 1)
-    hop=$(entry nexthops "$(jq .nexthop <<<"$backend")")
-    [ "$(jq .ifindex <<<"$hop")" != 0 ] || { echo none; return; }
+    hop=$(entry nexthops "$(gojq .nexthop <<<"$backend")")
+    [ "$(gojq .ifindex <<<"$hop")" != 0 ] || { echo none; return; }
     echo "$(select_json 'dotted(.source[0])' -r <<<"$backend")" \
-        "$(jq -r '"\(.mtu) \(.macs[5])"' <<<"$hop")"
+        "$(gojq -r '"\(.mtu) \(.macs[5])"' <<<"$hop")"
 }
 next_hop_is() { local hop; hop=$(next_hop); echo "$hop"; [ "$hop" = "$1" ]; }
 expect_next_hop() { # WHAT-HAPPENED NEXT-HOP

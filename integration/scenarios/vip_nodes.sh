@@ -66,13 +66,13 @@ shared_with() { comm -12 <(nodes_of lb1 "$1") <(nodes_of lb1 "$vip") | wc -l; } 
 list_others() { local x; for x in "${VIPS[@]:1}"; do echo "$(shared_with "$x") $x"; done | sort -n; }
 load_beside_flood() { # VIP
     start_flood 60
-    flowload --json -c 40 -r 5 -s 10 "$(target_of "$1" 80)" >"$SCRATCH/other.json" 2>/dev/null || true
+    flowload --json -c 40 -r 5 -s 4 "$(target_of "$1" 80)" >"$SCRATCH/other.json" 2>/dev/null || true
     end_flood
-    printf '   %s beside a flood on %s, %s: %s\n' "$1" "$vip" "$2" "$(jq -c \
+    printf '   %s beside a flood on %s, %s: %s\n' "$1" "$vip" "$2" "$(gojq -c \
         '{requests, answers, retransmits, longest_gap_ms}' "$SCRATCH/other.json")"
 }
 new_flows_at() { # NODE: of the VIP
-    ask "$1" services | jq "[.nodes[] | select(.name == \"$1\").services[] |
+    ask "$1" services | gojq "[.nodes[] | select(.name == \"$1\").services[] |
         select(.address == \"$vip\").new_flows] | add"
 }
 

@@ -22,7 +22,7 @@ got_their_parts() { # PART...: of 6, in the order of the nodes
     total=$(rise_of nodes flows_new)
     for x in $NODE_NAMES; do
         printf '%s: %d of %d flows\n' "$x" "$(rise_of "$x" flows_new)" "$total"
-        jq -ne "$(rise_of "$x" flows_new) / ($total * $1 / 6) | . > 0.95 and . < 1.05" || return 1
+        gojq -ne "$(rise_of "$x" flows_new) / ($total * $1 / 6) | . > 0.95 and . < 1.05" || return 1
         shift
     done
 }
