@@ -300,8 +300,9 @@ bool bench_open(struct bench *b, const struct bench_case *c, const struct floor_
 		program = open_holdfast(b);
 	}
 	b->program = bench_wrap(b, program, outer_length(c), verdict);
-	b->baseline = c->kind == PASSED ? bench_wrap(b, bpf_program__fd(floor->progs.empty), 0, verdict)
-					: bench_wrap(b, bpf_program__fd(floor->progs.push), 20, verdict);
+	b->baseline = c->kind == PASSED
+			      ? bench_wrap(b, bpf_program__fd(floor->progs.empty), 0, verdict)
+			      : bench_wrap(b, bpf_program__fd(floor->progs.push), 20, verdict);
 	if (c->kind == HIT || c->kind == TRACED || c->kind == LRU_HIT)
 		wrapper_run(b->program.wrap, &b->frame, c->flows, verdict);
 	if (!b->lru)
