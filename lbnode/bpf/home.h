@@ -91,6 +91,13 @@ __attribute__((noinline)) __u32 hf_last_resort(void)
 										: home;
 }
 
+HF_INLINE bool hf_is_settled(const struct hf_seen *s, const struct hf_service *service)
+{
+	const struct hf_slot *slot = hf_find_slot(service, s->chooser);
+
+	return slot && hf_state_of_slot(slot, hf_mode_of(service), false) == HF_SLOT_SETTLED;
+}
+
 /* Whether the current packet's flow may have a home. */
 HF_INLINE bool hf_may_have_home(const struct hf_seen *s, const struct hf_service *service)
 {

@@ -34,6 +34,9 @@
 #define HF_LIMIT_NODE_US    4
 #define HF_LIMIT_NODE_BURST 65536
 
+#define HF_LIMIT_STRAYS_US    1000
+#define HF_LIMIT_STRAYS_BURST 4096
+
 #define HF_WATCHED_US	 100000
 #define HF_WATCHED_BURST 20
 
@@ -119,6 +122,15 @@ HF_INLINE bool hf_limit_unknown(const __u32 *source, __u8 family)
 	return hf_limit_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_UNKNOWN_US,
 			     HF_LIMIT_UNKNOWN_BURST) &&
 	       hf_limit(source, family, HF_LIMITED_UNKNOWN);
+}
+
+/* True: this CPU has had too many packets that all backends have returned. */
+HF_INLINE bool hf_limit_strays(void)
+{
+	__u32 key = HF_CPU_STRAYS;
+
+	return hf_limit_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_STRAYS_US,
+			     HF_LIMIT_STRAYS_BURST);
 }
 
 /* Whether a new connection that needs no pin gets one all the same. Pins show whether clients get

@@ -22,8 +22,9 @@
 #define HF_LIMIT_CELLS	  65536
 #define HF_TRIED_CELLS	  16384
 
-/* Rate limits of a CPU for all sources together: second chances, and the flows that take them. */
-enum hf_cpu_limit { HF_CPU_PACKETS, HF_CPU_FLOWS, HF_CPU_LIMITS };
+/* Rate limits of a CPU for all sources together: second chances, the flows that take them, and
+ * packets that all backends have returned. */
+enum hf_cpu_limit { HF_CPU_PACKETS, HF_CPU_FLOWS, HF_CPU_STRAYS, HF_CPU_LIMITS };
 
 /* Which outer header a backend's packets get. */
 enum hf_encapsulation {

@@ -223,6 +223,19 @@ HF_INLINE bool hf_begins_flow(struct xdp_md *ctx, const struct hf_seen *s,
 	return !slot || (!(slot->doubt & HF_DOUBT_FRESH) && slot->previous == HF_NO_BACKEND);
 }
 
+/* Limits packets without a pin that even their last resort has returned. Nearly all are part of a
+ * flood, or belong to a dead connection. Any other flow gets a pin for its retransmission: from its
+ * record or, in a settled slot, from its backend's list. Returns HF_GOES_ON or a drop. */
+HF_INLINE struct hf_outcome hf_check_stray(const struct hf_seen *s,
+					   const struct hf_service *service)
+{
+	if (!hf_returning_host(service->pool, hf_last_resort()) || !hf_limit_strays())
+		return hf_go_on();
+	if (!hf_is_settled(s, service))
+		hf_may_ask(s, service);
+	return hf_drop(HF_COUNT_DROP_STRAY);
+}
+
 /* Fills *to with the next backend to try (home.h), if one is left. Returns HF_GOES_ON or a drop. */
 HF_INLINE struct hf_outcome hf_try_backend(const struct hf_seen *s,
 					   const struct hf_service *service, __u64 *cell, __u64 pin,
@@ -237,7 +250,7 @@ HF_INLINE struct hf_outcome hf_try_backend(const struct hf_seen *s,
 	if (s->returned && cell)
 		hf_note_returned(s, service, cell, pin);
 	if (next == HF_NO_BACKEND)
-		return hf_go_on();
+		return s->returned && !cell ? hf_check_stray(s, service) : hf_go_on();
 	if (cell && next == hf_pin_backend(pin))
 		hf_follow_pin(s, cell, pin, to);
 	*to = (struct hf_errand){ .backend = next, .ttl = HF_RETURN_TTL };

@@ -180,6 +180,45 @@ static void wrong_and_overlooked_pins_cost_a_detour(void **state)
 	close(connection);
 }
 
+/* Sends the packet until its path is this one. Returns how often it had another. */
+static uint32_t flood_until(const char *path)
+{
+	uint32_t sent = 0;
+
+	while (strcmp(path_of(&ack), path) != 0)
+		assert_true(++sent < 20000);
+	return sent;
+}
+
+static int count_question(void *context, void *data, size_t size)
+{
+	(void)context;
+	(void)data;
+	return size == sizeof(struct hf_question) ? 0 : -1;
+}
+
+static void floods_of_strays_end_at_the_node(void **state)
+{
+	struct ring_buffer *questions =
+		ring_buffer__new(bpf_map__fd(h.bpf->maps.questions), count_question, NULL, NULL);
+	const uint64_t began = verdict_us();
+
+	(void)state;
+	set_slots(A, 0, A);
+	expect_limited(flood_until("A"), 4096, 1000, began);
+	assert_int_equal(ring_buffer__consume(questions), 0);
+	/* While a slot changes, other nodes may have a record. */
+	set_slots(B, A, A);
+	flood_until("AB");
+	assert_int_equal(ring_buffer__consume(questions), 1);
+	assert_int_equal(harness_counter(&h, HF_COUNT_DROP_STRAY), 2);
+	/* A backend that could not be tried still gets the packet. */
+	harness_set_host(&h, A, false, false);
+	for (int i = 0; i < 1000; i++)
+		assert_string_equal(path_of(&ack), "Ba");
+	ring_buffer__free(questions);
+}
+
 static void other_packets_are_handled_as_always(void **state)
 {
 	struct frame f, quoted;
@@ -270,6 +309,7 @@ int main(void)
 		BY(backends_are_tried_in_turn, "gue"),
 		BY(a_silent_home_comes_last, "ipip"),
 		BY(wrong_and_overlooked_pins_cost_a_detour, "gue"),
+		BY(floods_of_strays_end_at_the_node, "ipip"),
 		BY(other_packets_are_handled_as_always, "ipip"),
 		BY(only_a_backend_that_was_tried_can_return_a_packet, "ipip"),
 		BY(probes_tell_whether_lbhost_runs, "ipip"),
