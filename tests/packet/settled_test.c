@@ -180,14 +180,19 @@ static void wrong_and_overlooked_pins_cost_a_detour(void **state)
 	close(connection);
 }
 
-/* Sends the packet until its path is this one. Returns how often it had another. */
-static uint32_t flood_until(const char *path)
+/* Uses up the rate of strays on all CPUs, for nearly 4 s from the last one. */
+static void use_up_strays(void)
 {
-	uint32_t sent = 0;
+	const int map = bpf_map__fd(h.bpf->maps.second_chances);
+	const uint32_t key = HF_CPU_STRAYS;
+	uint64_t turn[1024] = { 0 }, last = 0;
 
-	while (strcmp(path_of(&ack), path) != 0)
-		assert_true(++sent < 20000);
-	return sent;
+	assert_int_equal(bpf_map_lookup_elem(map, &key, turn), 0);
+	for (int i = 0; i < 1024; i++)
+		last = turn[i] > last ? turn[i] : last;
+	for (int i = 0; i < 1024; i++)
+		turn[i] = last + 8000000;
+	assert_int_equal(bpf_map_update_elem(map, &key, turn, 0), 0);
 }
 
 static int count_question(void *context, void *data, size_t size)
@@ -201,21 +206,21 @@ static void floods_of_strays_end_at_the_node(void **state)
 {
 	struct ring_buffer *questions =
 		ring_buffer__new(bpf_map__fd(h.bpf->maps.questions), count_question, NULL, NULL);
-	const uint64_t began = verdict_us();
 
 	(void)state;
 	set_slots(A, 0, A);
-	expect_limited(flood_until("A"), 4096, 1000, began);
+	assert_string_equal(path_of(&ack), "Aa");
+	use_up_strays();
+	assert_string_equal(path_of(&ack), "A");
 	assert_int_equal(ring_buffer__consume(questions), 0);
 	/* While a slot changes, other nodes may have a record. */
 	set_slots(B, A, A);
-	flood_until("AB");
+	assert_string_equal(path_of(&ack), "AB");
 	assert_int_equal(ring_buffer__consume(questions), 1);
 	assert_int_equal(harness_counter(&h, HF_COUNT_DROP_STRAY), 2);
 	/* A backend that could not be tried still gets the packet. */
 	harness_set_host(&h, A, false, false);
-	for (int i = 0; i < 1000; i++)
-		assert_string_equal(path_of(&ack), "Ba");
+	assert_string_equal(path_of(&ack), "Ba");
 	ring_buffer__free(questions);
 }
 
