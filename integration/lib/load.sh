@@ -45,19 +45,16 @@ is_answered_by() { # VIP BACKEND...: by these, and by no others
 }
 
 # Long-lived connections in the background, until stop_load; the report goes to $SCRATCH/load.json. Each asks for something
-# every two seconds, but all together no more than $MOST_REQUESTS times a second: so one of them meets whatever lasts for some
-# milliseconds. Whoever looks for shorter gaps raises that.
-MOST_REQUESTS=1000
+# every two seconds: they are thousands, so that one of them meets whatever lasts for some milliseconds.
 LOAD=
 # Those to the backends that the regular expression LOST finds will break, which needs no
 # explanation.
 start_load() { # CONNECTIONS [LOST]
     local lost=${DOOMED:+"closed .* of $DOOMED\$"}
-    local rate=$(($1 > 2 * MOST_REQUESTS ? 1000 * MOST_REQUESTS / $1 : 500))e-3
     [ -z "${2:-}" ] || lost=" of $2\$"
     LOAD_CONNECTIONS=$1
     EXPORTED_BEFORE=$(count nodes records_exported)
-    start_in client1 "$BIN/integration/flowload" --json -c "$1" -r $rate -s 36000 $(all_targets) \
+    start_in client1 "$BIN/integration/flowload" --json -c "$1" -r 0.5 -s 36000 $(all_targets) \
         >"$SCRATCH/load.json" 2>"$SCRATCH/load.log"
     LOAD=$!
     watch_load "$SCRATCH/load.log" ${lost:+"$lost"}
