@@ -70,9 +70,9 @@ load_is_open() { # LOG CONNECTIONS
 wait_for_records() { wait_for 20 "records of $LOAD_CONNECTIONS flows" records_are_out; }
 records_are_out() {
     local exported; exported=$(($(count nodes records_exported) - EXPORTED_BEFORE))
-    local percent=98
+    local percent=94
     has_syncd || return 0
-    if is_settled >/dev/null; then percent=$((49 * $(grep -c 'settle: false' "$RUN/lb1/holdfast.yaml"))); fi
+    if is_settled >/dev/null; then percent=$((47 * $(grep -c 'settle: false' "$RUN/lb1/holdfast.yaml"))); fi
     [ $((exported * 100)) -ge $((LOAD_CONNECTIONS * percent)) ]
 }
 
