@@ -25,4 +25,5 @@ expect "lb1 still forwards" has_risen lb1 flows_new
 in_ns lb1 ip link set spine1 up
 wait_for 60 "routes over both links again" routing_is_settled
 expect "all backends are reached after the link has come back" reaches_all
+a_round # while the MAC address was wrong, TCP has backed off
 stop_load

@@ -91,4 +91,5 @@ rename other0 spine2
 expect_log "it is taken back" lb1 lbnode 'interface spine2 is back, and forwards'
 wait_for 30 "routes over both links again" routing_is_settled
 expect "a renamed interface takes no flow" has_flows
+a_round # while the MAC address was wrong, TCP has backed off
 stop_load
