@@ -24,10 +24,10 @@ static void leap_clock(struct hf_sync *s, int64_t by)
 		s->members.live[i]->clock_ahead -= by;
 	hf_store_shift(s->store, by);
 	s->expired = hf_stamp_now(s).tenths / HF_STAMPS_SECOND;
-	s->output.export_again(s->output.node, &hf_all_shards);
+	hf_self_begins_new_life(s);
 	/* No clock runs this slow: the machine must have been stopped in the meantime. */
 	if (by > 0)
-		hf_self_begins_new_life(s);
+		hf_report(s, &(struct hf_event){ .kind = HF_EVENT_NEW_LIFE });
 	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_CLOCK_SET,
 					 .why = by > 0 ? "forward" : "back" });
 }

@@ -11,8 +11,9 @@
  *   then right, whether it is ahead or behind. If the sides are equal, the one that is ahead is
  *   right.
  *
- * When a node's clock jumps, its records keep their ages, and its data plane exports all flows
- * again.
+ * When a node's clock jumps, its records keep their ages, and it begins a new life. So it exports
+ * all flows again, and so do the others for its shards: it may have refused their records as too
+ * old or too young.
  */
 #ifndef HF_SYNC_CLUSTER_CLOCK_H
 #define HF_SYNC_CLUSTER_CLOCK_H

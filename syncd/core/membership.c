@@ -60,7 +60,6 @@ void hf_self_begins_new_life(struct hf_sync *s)
 	count_in(s, s->self);
 	hf_self_changed(s);
 	s->output.export_again(s->output.node, &hf_all_shards);
-	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_NEW_LIFE });
 }
 
 void hf_self_leaves(struct hf_sync *s)

@@ -23,7 +23,7 @@ void hf_accuse(struct hf_sync *s, struct hf_member *member, enum hf_member_state
 void hf_self_changed(struct hf_sync *s);
 
 /* Gives this node a new boot id, so that others treat it as restarted. This is for a machine that
- * was stopped for a while, or started from a snapshot. */
+ * was stopped for a while or started from a snapshot, and for a clock that jumps. */
 void hf_self_begins_new_life(struct hf_sync *s);
 
 /* Marks this node as having left. The caller then sends a farewell to HF_FAREWELLS members. */

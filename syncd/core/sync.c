@@ -326,6 +326,7 @@ void hf_sync_begin_new_life(struct hf_sync *s, struct hf_us now)
 {
 	s->now = now;
 	hf_self_begins_new_life(s);
+	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_NEW_LIFE });
 }
 
 void hf_sync_leave(struct hf_sync *s, struct hf_us now)

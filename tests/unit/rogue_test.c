@@ -86,7 +86,8 @@ static void a_newcomer_does_not_set_the_clock(void **state)
 	assert_int_equal(hf_sync_counts(core(1))->records_expired, 0);
 }
 
-/* Nor does a member whose clock leaps: it comes back to the others', with its records. */
+/* Nor does a member whose clock leaps: it comes back to the others', with its records, and in a
+ * new life, so that they send again what it may have refused. */
 static void who_leaps_comes_back(void **state)
 {
 	const int64_t by[] = { HOURS_3, -HOURS_3, 1000000000 };
@@ -96,10 +97,13 @@ static void who_leaps_comes_back(void **state)
 	sim_add_flows(sim, 0, 3000, HF_SECONDS(300));
 	seconds(5);
 	for (int i = 0; i < 3; i++) {
+		const uint64_t exported = hf_sync_counts(core(0))->records_exported;
+
 		before = clock_of(0);
 		core(ROGUE)->clock.base.tenths += by[i];
 		seconds(10);
 		all_agree_with(before + 100);
+		assert_true(hf_sync_counts(core(0))->records_exported > exported + 100);
 	}
 	for (uint32_t i = 0; i < 3; i++)
 		assert_int_equal(hf_sync_counts(core(i))->records_expired, 0);
