@@ -70,8 +70,13 @@ restore_config
 start_load 200
 settle
 stop_load
-at_exit 'in_ns be1 nft delete table ip hiding; stop_program be1 lbhost; return_lbhost be1'
+end_nat() { in_ns be1 nft delete table ip hiding && stop_program be1 lbhost && return_lbhost be1; }
+at_exit 'end_nat 2>/dev/null'
 in_ns be1 nft "table ip hiding { chain in { type nat hook prerouting priority 0; tcp dport 80 dnat to ${ADDRESS4[be1]}; }; }"
 start_load 200
 expect_reason "sockets behind NAT are noticed" be1 "behind NAT"
+stop_load
+end_nat
+start_load 200
+expect_within 30 "slots settle again once the backend lists its connections" is_settled
 stop_load
