@@ -3,8 +3,6 @@
 #
 # A lab has a name, or none: HF_LAB. Its state and logs have the same path inside and outside, $RUN:
 #
-#   $RUN/own/run      the lab's /run: sockets, names of network namespaces
-#   $RUN/own/lib      the lab's /var/lib
 #   $RUN/own/init     the first process: its number outside, and its process namespace
 #   $RUN.lock         held by what brings the lab up or takes it down
 
@@ -57,13 +55,13 @@ lock_lab() {
 # What it starts must not hold the lock, nor a pipe of the caller's.
 make_lab() {
     local holder pid
-    mkdir -p "$RUN/own/run" "$RUN/own/lib/holdfast" "$RUN/log"
+    mkdir -p "$RUN/own" "$RUN/log"
     setsid unshare --mount --net --pid --fork --propagation private --kill-child \
         "$TOP/integration/lib/first_process" "$RUN" \
         >"$RUN/log/first_process.log" 2>&1 </dev/null 3>&- 9>&- &
     holder=$!
     disown
-    wait_for 10 "the lab's namespaces; see $RUN/log/first_process.log" test -e "$RUN/own/run/ready"
+    wait_for 10 "the lab's namespaces; see $RUN/log/first_process.log" test -e "$RUN/own/ready"
     pid=$(pgrep -P $holder)
     echo "$pid $(readlink "/proc/$pid/ns/pid")" >"$RUN/own/init"
 }
