@@ -182,12 +182,13 @@ string(TIMESTAMP fresh "%s" UTC)
 math(EXPR last "${fresh} + 3")
 sim_test(fresh_seeds $<TARGET_FILE:sim_soak> --nodes 6 --seeds ${fresh}-${last} --minutes 4)
 sim_test(homes $<TARGET_FILE:sim_homes> --nodes 4 --seeds 1-5 --minutes 10)
-sim_test(vips $<TARGET_FILE:sim_vips> --nodes 8 --seeds 1-4 --minutes 10)
+sim_test(vips $<TARGET_FILE:sim_vips> --nodes 8 --seeds 1-1 --minutes 10)
+sim_test(more_vips $<TARGET_FILE:sim_vips> --nodes 8 --seeds 2-4 --minutes 10)
 sim_test(schedule $<TARGET_FILE:sim_soak> --nodes 6 --seeds 1-2 --minutes 2
          --schedule ${CMAKE_CURRENT_SOURCE_DIR}/sim/example.schedule)
 sim_test(figures $<TARGET_FILE:sim_figures> --hours 5 --records 200000)
-set_tests_properties(sim.5_nodes sim.9_nodes sim.40_nodes sim.300_nodes sim.health_5 sim.health_16 sim.figures
-                     PROPERTIES LABELS "sim;long")
+set_tests_properties(sim.5_nodes sim.9_nodes sim.40_nodes sim.300_nodes sim.health_3 sim.health_5 sim.health_16
+                     sim.fresh_seeds sim.more_vips sim.figures PROPERTIES LABELS "sim;long")
 
 # Packets through the real programs by BPF_PROG_TEST_RUN: these need root.
 add_library(verdict STATIC packet/beside.c packet/outer.c packet/verdict.c)
