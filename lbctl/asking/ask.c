@@ -19,7 +19,6 @@ struct hf_question_round {
 	struct hf_question_to *questions;
 	uint32_t count, open;
 	uint32_t open_before; /* `open` at the last run of the timer */
-	bool is_time_up;
 	struct hf_client *syncd; /* forwards questions to other nodes */
 	const char *instance;
 	bool is_syncd_there;
@@ -53,8 +52,6 @@ void hf_ask_lbbgp(struct hf_question_to *q, const Holdfast__ToBgp *message)
 	pack_question(q, &message->base);
 }
 
-/* Stops the loop after the last question. If a timer has ended that one, the loop would otherwise
- * wait for input. */
 static void end_question(struct hf_question_to *q)
 {
 	q->over = true;
@@ -220,7 +217,7 @@ static void on_time_up(uv_timer_t *timer)
 	struct hf_question_round *a = timer->data;
 
 	if (a->open == a->open_before) {
-		a->is_time_up = true;
+		uv_stop(&a->loop);
 		return;
 	}
 	a->open_before = a->open;
@@ -266,8 +263,7 @@ static void ask_some(const char *instance, struct hf_question_to *questions, uin
 	uv_timer_start(&a.timer, on_time_up, patience_ms, 0);
 	for (uint32_t i = 0; i < count; i++)
 		begin_question(&a, instance, &questions[i]);
-	while (a.open && !a.is_time_up)
-		uv_run(&a.loop, UV_RUN_ONCE);
+	uv_run(&a.loop, UV_RUN_DEFAULT);
 	snprintf(why, sizeof(why), "it has not answered within %.3g s", patience_ms / 1000.0);
 	for (uint32_t i = 0; i < count; i++) {
 		if (!questions[i].over)

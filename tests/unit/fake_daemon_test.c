@@ -8,10 +8,12 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/un.h>
 #include <time.h>
 #include <unistd.h>
 
+#include "lbctl/asking/ask.h"
 #include "lib/socket/program.h"
 #include "proto/control.pb-c.h"
 #include "tests/unit/unit.h"
@@ -177,11 +179,51 @@ static void answers_that_are_none(void **state)
 	}
 }
 
+static ssize_t never(const Holdfast__ToNode *question, uint8_t *out)
+{
+	(void)question;
+	(void)out;
+	return pause();
+}
+
+/* In place of the C library's. A process that is late finds that time has passed at each look. */
+static bool is_late;
+int clock_gettime(clockid_t clock, struct timespec *now)
+{
+	static time_t lost;
+	int result = syscall(SYS_clock_gettime, clock, now);
+
+	now->tv_sec += lost += is_late;
+	return result;
+}
+
+static void a_daemon_hangs_and_lbctl_is_late(void **state)
+{
+	Holdfast__ToNode message = HOLDFAST__TO_NODE__INIT;
+	Holdfast__StateAsk body = HOLDFAST__STATE_ASK__INIT;
+	struct hf_question_to question = { .local = true };
+
+	(void)state;
+	answer = never;
+	message.body_case = HOLDFAST__TO_NODE__BODY_STATE;
+	message.state = &body;
+	hf_ask_lbnode(&question, &message);
+	is_late = true;
+	alarm(60);
+	/* So that the time is up at each point of the loop once. */
+	for (uint32_t seconds = 0; seconds < 4; seconds++) {
+		hf_ask(instance, &question, 1, seconds * 1000 + 10);
+		assert_non_null(strstr(question.why, "has not answered"));
+	}
+	alarm(0);
+	is_late = false;
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(pages_that_never_end),
-		cmocka_unit_test(answers_that_are_none),
+		cmocka_unit_test(pages_that_never_end), cmocka_unit_test(answers_that_are_none),
+		cmocka_unit_test(a_daemon_hangs_and_lbctl_is_late), /* the last: it stays so */
 	};
 
 	return cmocka_run_group_tests(tests, begin, end);
