@@ -6,6 +6,10 @@ url_of() { case $1 in *:*) echo "http://[$1]/" ;; *) echo "http://$1/" ;; esac; 
 target_of() { case $1 in *:*) echo "[$1]:$2" ;; *) echo "$1:$2" ;; esac; }        # ADDRESS PORT
 all_targets() { local vip; for vip in "${VIPS[@]}"; do target_of "$vip" 80; done; }
 gets_page() { client curl -sgf -m 10 "$(url_of "$1")"; } # ADDRESS
+# So many new connections at once, which wait for two seconds at most, whatever becomes of them.
+knock() { # IPV4-VIP COUNT
+    client curl -s -m 2 --parallel --parallel-immediate --parallel-max "$2" -o /dev/null "$(url_of "$1")[1-$2]" 2>/dev/null || true
+}
 
 # Random bytes come back whole from a VIP's echo service.
 echoes() { # VIP BYTES

@@ -4,17 +4,12 @@
 source "$(dirname "$0")/../lib/scenario.sh"
 vip=${VIPS_IPIP[0]}
 
-# New connections, which wait for two seconds at most: a quarter of them go to each backend.
-connect() { # HOW-MANY
-    client bash -c 'for ((i = 0; i < $2; i++)); do curl -s -m 2 -o /dev/null "$1" & done; wait' \
-        - "$(url_of "$vip")" "$1" || true
-}
 names_silent() { # NODE PATTERN: after a few more connections
-    connect 40
+    knock "$vip" 40
     has lb1 status "has_problem(\"$1\"; \"$2\")"
 }
 names_none() {
-    connect 40
+    knock "$vip" 40
     has lb1 status 'all(.problems[].code; test("NOT_ANSWER") | not)'
 }
 restart_lbhosts() { # NODES, which are allowed
@@ -50,14 +45,13 @@ be2_is() { # JQ-CONDITION: on all nodes
     has lb1 backends "[backend(\"be2\") | select(.pool == \"ipip\") | $1] | all"
 }
 is_spared() {
-    connect 100
+    knock "$vip" 100
     be2_is '.state == "down" and (.cause | startswith("clients get no answer"))'
 }
 hinder be2 "ip saddr $vip ip daddr ${CLIENT4[client1]} drop" output
 expect_within 15 "a backend whose answers get lost gets no new clients" is_spared
 all_are_answered() {
-    client bash -c 'for _ in {1..50}; do curl -sf -m 2 -o /dev/null "$1" || exit 1; done' \
-        - "$(url_of "$vip")"
+    client curl -sf --fail-early -m 2 -H 'Connection: close' -o /dev/null "$(url_of "$vip")[1-50]"
 }
 expect "and all new clients are answered" all_are_answered
 mend be2

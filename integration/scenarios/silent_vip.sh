@@ -9,20 +9,16 @@ on_backends() {
     local be
     for be in $BACKEND_NAMES; do in_ns "$be" ip address "$1" "$vip/32" dev lo; done
 }
-connect() { # HOW-MANY
-    client bash -c 'for ((i = 0; i < $2; i++)); do curl -s -m 2 -o /dev/null "$1" & done; wait' \
-        - "$(url_of "$vip")" "$1" || true
-}
 names_silent_service() {
     client curl -sf -m 2 -o /dev/null "$(url_of "${VIPS_IPIP[1]}")" # the pool itself answers
-    connect 15
+    knock "$vip" 15
     has lb1 status "has_problem(\"\"; \"$vip tcp port 80: no client gets an answer\")"
 }
 at_exit 'on_backends add 2>/dev/null'
 on_backends del
 expect_within 40 "a VIP that no backend has is named" names_silent_service
 on_backends add
-is_answered() { connect 15; lbctl lb1 status; }
+is_answered() { knock "$vip" 15; lbctl lb1 status; }
 expect_within 60 "and no more when it is answered" is_answered
 
 at_exit 'restore_config; restart_lbnode lb2'
