@@ -21,13 +21,18 @@ debian_mirror() {
 }
 
 exec {NOTHING}<> <(:) # a pipe to which nobody writes
+rest_for() { # MILLISECONDS: `sleep` would be one process more
+    local seconds
+    printf -v seconds '%d.%03d' $(($1 / 1000)) $(($1 % 1000))
+    read -rt "$seconds" -u "$NOTHING" || true
+}
 
 # Tries until the command succeeds. A machine with nothing else to do needs less than SECONDS. One that
 # is busy, or a sanitized build, has five times as long, and where each try takes long, two a second.
 # Each pause is longer than the last, up to half a second, since who waits takes time from those who are
 # waited for. It is at least three times as long as the try before it, but for a second at most.
 comes_true() { # SECONDS COMMAND...
-    local deadline=$((${EPOCHREALTIME%.*} + 5 * $1)) tries=$((2 * $1)) began took rest pause=50000
+    local deadline=$((${EPOCHREALTIME%.*} + 5 * $1)) tries=$((2 * $1)) began took pause=50000
     shift
     until began=${EPOCHREALTIME/./}; "$@" >/dev/null 2>&1; do
         tries=$((tries - 1))
@@ -36,8 +41,7 @@ comes_true() { # SECONDS COMMAND...
         pause=$((pause * 4 / 3))
         [ $pause -le 500000 ] || pause=500000
         [ $pause -ge $((3 * took)) ] || pause=$((took < 333333 ? 3 * took : 1000000))
-        printf -v rest '%d.%06d' $((pause / 1000000)) $((pause % 1000000))
-        read -rt "$rest" -u "$NOTHING" || true # `sleep` would be one process more
+        rest_for $((pause / 1000))
     done
 }
 wait_for() { comes_true "$1" "${@:3}" || die "waited in vain for $2"; } # SECONDS WHAT COMMAND...

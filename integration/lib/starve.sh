@@ -1,6 +1,6 @@
 # A machine that has too much to do; the seed decides when. Two busy loops for each processor run at
-# normal priority, half of the time: what runs beside needs processors, too. Daemons of nodes are
-# stopped for a moment, or get only the time that is left.
+# normal priority, half of the time; they rest while as many other tasks want to run, as beside other
+# tests. Daemons of nodes are stopped for a moment, or get only the time that is left.
 # BIRD is left alone: a router has a processor for it.
 
 STARVING=()
@@ -9,12 +9,7 @@ STARVED_DAEMONS=(lbnode syncd lbbgp)
 starve() { # SEED
     local i
     for ((i = 0; i < 2 * $(nproc); i++)); do
-        bash -c 'RANDOM=$1
-            while :; do
-                for_us=$((RANDOM % 900000 + 100000)) until=$((${EPOCHREALTIME/./} + for_us))
-                while [ "${EPOCHREALTIME/./}" -lt $until ]; do :; done
-                sleep "${for_us}e-6"
-            done' bash $(($1 + i)) &
+        keep_busy $(($1 + i)) $((2 * $(nproc))) &
         STARVING+=($!)
     done
     (
@@ -26,6 +21,20 @@ starve() { # SEED
     at_exit end_starving
 }
 
+keep_busy() { # SEED TASKS: so many others that can run are enough
+    local ms until tasks
+    trap - EXIT INT TERM
+    RANDOM=$1
+    while :; do
+        ms=$((RANDOM % 900 + 100)) until=$((${EPOCHREALTIME/./} + 1000 * ms))
+        while [ "${EPOCHREALTIME/./}" -lt $until ]; do
+            read -r _ _ _ tasks _ </proc/loadavg
+            [ "${tasks%/*}" -le "$2" ] || rest_for 20
+        done
+        rest_for $ms
+    done
+}
+
 # Lets every daemon go on in the end, also one that was restarted meanwhile.
 hold_back_one() {
     local pid how=$((RANDOM % 2)) for_ms=$((RANDOM % 451 + 50)) pause_ms=$((RANDOM % 400))
@@ -33,9 +42,9 @@ hold_back_one() {
     # One that a scenario has stopped stays stopped.
     [[ "$(ps -o state= -p "$pid")" == [SRD] ]] || return 0
     if [ $how = 0 ]; then kill -STOP "$pid"; else chrt --all-tasks --idle -p 0 "$pid"; fi
-    sleep "$(printf '0.%03d' $for_ms)"
+    rest_for $for_ms
     if [ $how = 0 ]; then kill -CONT "$pid"; else chrt --all-tasks --other -p 0 "$pid"; fi
-    sleep "$(printf '0.%03d' $pause_ms)"
+    rest_for $pause_ms
 }
 
 end_starving() {
