@@ -12,7 +12,8 @@ ask() { # HOST VIEW [OPTION...]
     lbhost) "$BIN/lbhost/lbhost" --instance "$PREFIX$1" --stats --json ;;
     syncd) here "$1" sync --json ;;
     lbbgp) here "$1" bgp --json ;;
-    *) lbctl "$@" --json ;;
+    doctor) lbctl "$@" --json ;; # the only one that looks at its host's network
+    *) "$BIN/lbctl/lbctl" --instance "$PREFIX$1" "${@:2}" --json ;;
     esac 2>/dev/null || true
 }
 # Where the answer has what VIEW is about.

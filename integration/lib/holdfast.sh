@@ -156,8 +156,11 @@ log_of() { tail -c "+$(($(<"$RUN/$1/$2.from") + 1))" "$RUN/log/$1-$2.log"; } # N
 
 # The daemon has said so; where it is dead, it is no use to wait.
 says() { # NAME PROGRAM TEXT
+    local LC_ALL=C from log
     is_alive "$1" "$2" || { log_of "$1" "$2" >&3; die "$2 on $1 did not start"; }
-    grep -q -- "$3" <(log_of "$1" "$2")
+    read -r from <"$RUN/$1/$2.from"
+    IFS= read -rd '' log <"$RUN/log/$1-$2.log" || true
+    [[ ${log:from} = *"$3"* ]]
 }
 
 wait_for_daemons() {

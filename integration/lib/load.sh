@@ -82,13 +82,12 @@ records_are_out() {
 
 # Until each connection of the load has had an answer to something that it asks from now on.
 a_round() {
-    local over; over=$(rounds_over)
+    # One more line from each of its processes.
+    local lines; lines=$(grep -c -e ' is over$' -e ' are open$' "$SCRATCH/load.log")
     kill -USR1 "$LOAD"
-    wait_for 30 "each connection to be answered" \
-        round_is_over $((over + $(pgrep -cP "$LOAD")))
+    wait_for 30 "each connection to be answered" rounds_are_over "$lines"
 }
-rounds_over() { grep -c 'flowload: round' "$SCRATCH/load.log" || true; }
-round_is_over() { [ "$(rounds_over)" -ge "$1" ]; }
+rounds_are_over() { [ "$(grep -c ' is over$' "$SCRATCH/load.log")" -ge "$1" ]; } # LINES
 
 # What befell connections of the loads: breaks first, then the longest gaps.
 show_faults() {

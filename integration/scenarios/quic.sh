@@ -80,7 +80,6 @@ give_addresses() { # USER COUNT
 # The client moves three seconds after the handshake, and sends its request two seconds later.
 moving=(--change-local-addr=3s --delay-stream=5s)
 download() { # NAME PORT OPTION...
-    install -d -m 777 "$SCRATCH/got/$1"
     client timeout 20 setpriv --reuid="$((user + $1))" --clear-groups gtlsclient --quiet \
         --no-quic-dump --no-http-dump --exit-on-all-streams-close --timeout=10s \
         --download="$SCRATCH/got/$1" "${@:3}" "$vip" "$2" "https://[$vip]:$2/page" \
@@ -93,6 +92,7 @@ begin_downloads() { # COUNT PORT OPTION...
     user=$((user + 1000))
     give_addresses $user "$1"
     rm -rf "$SCRATCH/got"
+    seq -f "$SCRATCH/got/%g" 0 $(($1 - 1)) | xargs install -d -m 777
     for ((i = 0; i < $1; i++)); do
         if ((i % 2)); then move=(--nat-rebinding); else move=(); fi
         download "$i" "${@:2}" "${move[@]}" &
@@ -101,12 +101,10 @@ begin_downloads() { # COUNT PORT OPTION...
 }
 # Sets `whole` to how many pages came whole.
 end_downloads() {
-    local page
-    whole=0
+    local sum
+    read -r sum _ < <(sha1sum "$SCRATCH/www/page")
     wait "${clients[@]}"
-    for page in "$SCRATCH"/got/*/page; do
-        ! cmp -s "$page" "$SCRATCH/www/page" || whole=$((whole + 1))
-    done
+    whole=$(find "$SCRATCH/got" -name page -exec sha1sum {} + | grep -c "^$sum ") || true
 }
 
 write_config without
