@@ -52,8 +52,10 @@ has_no_way() { [ -z "$(next_hops "$1" "$2")" ]; } # ROUTER VIP
 
 # Gives each flow a pin and a record from now on, as where backends have no lbhost.
 use_pins() {
+    start_young_load 100 # nodes believe a backend whose sockets were hidden only when it lists a connection
     edit_configs '/settle:/d; s|^      encapsulation:.*|&\n      settle: false|'
     wait_for 20 "slots to lose their homes" has lb1 backends 'each_backend(true; .lists | not)'
+    end_young_load
 }
 
 # Has all pools' backends checked.
