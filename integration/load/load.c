@@ -17,6 +17,8 @@
 #include "integration/load/answer.h"
 
 #define TICK_MS		10
+#define LONGEST_TICK_MS 40
+#define REQUESTS_A_TICK 10    /* to wake up costs as much as they do */
 #define OPENING_AT_ONCE 256   /* fits any listener's backlog */
 #define OPEN_WAIT_MS	15000 /* a connection that takes longer is not opened */
 #define SOURCES_MAX	1024
@@ -66,8 +68,9 @@ struct load {
 	uint32_t source4_count, source6_count;
 	uint32_t started, opening, told;
 	uint64_t began, opened_at, progress_at;
-	uint64_t ticked_at, late; /* ms: this load's own, at this tick; answers may lie unread */
-	uint64_t round_at;	  /* ms: when the round began that goes on; 0: none does */
+	uint64_t tick_at;  /* ms: when the next one is due */
+	uint64_t late;	   /* ms: this load's own, at this tick; answers may lie unread */
+	uint64_t round_at; /* ms: when the round began that goes on; 0: none does */
 	uint32_t rounds;
 	bool is_last; /* and then the load ends */
 	uv_loop_t loop;
@@ -418,6 +421,15 @@ static void end_round(struct load *l)
 		uv_stop(&l->loop);
 }
 
+static uint64_t next_tick_ms(const struct load *l)
+{
+	double ms = REQUESTS_A_TICK * 1000.0 / (l->settings->rate * l->settings->connections);
+
+	if (!l->opened_at || l->round_at || ms < TICK_MS)
+		return TICK_MS;
+	return ms < LONGEST_TICK_MS ? ms : LONGEST_TICK_MS;
+}
+
 /* When its time is up the load asks no more, but waits for what it has asked: what has not come
  * after LOAD_STALL_MS is stalled. */
 static void on_tick(uv_timer_t *timer)
@@ -427,13 +439,14 @@ static void on_tick(uv_timer_t *timer)
 	bool is_over = l->opened_at && now - l->opened_at >= length;
 	uint32_t waiting;
 
-	l->late = now > l->ticked_at + TICK_MS ? now - l->ticked_at - TICK_MS : 0;
-	l->ticked_at = now;
+	l->late = now > l->tick_at ? now - l->tick_at : 0;
 	start_more(l);
 	waiting = ask_where_due(l, l->opened_at && !is_over);
 	note_opened(l);
 	show_progress(l);
 	end_round(l);
+	l->tick_at = now + next_tick_ms(l);
+	uv_timer_start(timer, on_tick, l->tick_at - now, 0);
 	if (is_over && (!waiting || now - l->opened_at >= length + LOAD_STALL_MS))
 		uv_stop(&l->loop);
 }
@@ -553,10 +566,10 @@ int load_run(const struct load_settings *settings, struct load_report *report)
 		return -ENOMEM;
 	}
 	find_sources(&l);
-	l.began = l.progress_at = l.ticked_at = now_ms(&l);
+	l.began = l.progress_at = l.tick_at = now_ms(&l);
 	uv_timer_init(&l.loop, &l.tick);
 	l.tick.data = &l;
-	uv_timer_start(&l.tick, on_tick, 0, TICK_MS);
+	uv_timer_start(&l.tick, on_tick, 0, 0);
 	watch_signal(&l, &l.interrupt, on_interrupt, SIGINT);
 	watch_signal(&l, &l.terminate, on_round, SIGTERM);
 	watch_signal(&l, &l.round, on_round, SIGUSR1);
