@@ -48,17 +48,30 @@ is_answered_by() { # VIP BACKEND...: by these, and by no others
     [ "$backends" = "${*:2}" ]
 }
 
+# The first of a load's source ports. They lie below those that the kernel chooses, and follow those of the lab's last load:
+# nodes still have pins of that one, and whether a claim holds must not depend on the scenario before it.
+take_ports() { # CONNECTIONS
+    local port=4000 count=$(($1 / (SOURCES_PER_CLIENT * ${#VIPS[@]}) + 1))
+    [ ! -e "$RUN/next_port" ] || port=$(<"$RUN/next_port")
+    [ $((port + count)) -le "$FIRST_EPHEMERAL_PORT" ] || port=4000
+    echo $((port + count)) >"$RUN/next_port"
+    echo "$port"
+}
+
 # Long-lived connections in the background, until stop_load; the report goes to $SCRATCH/load.json. Each asks for something
-# every two seconds: they are thousands, so that one of them meets whatever lasts for some milliseconds.
+# in each round, and otherwise every two seconds, but all together no more than $MOST_REQUESTS times a second. Claims about
+# what lasts only a few milliseconds raise that.
+MOST_REQUESTS=250
 LOAD=
 # Those to the backends that the regular expression LOST finds will break, which needs no
 # explanation.
 start_load() { # CONNECTIONS [LOST]
     local lost=${DOOMED:+"closed .* of $DOOMED\$"}
+    local rate=$(($1 > 2 * MOST_REQUESTS ? 1000 * MOST_REQUESTS / $1 : 500))e-3
     [ -z "${2:-}" ] || lost=" of $2\$"
     LOAD_CONNECTIONS=$1
     EXPORTED_BEFORE=$(count nodes records_exported)
-    start_in client1 "$BIN/integration/flowload" --json -c "$1" -r 0.5 -s 36000 $(all_targets) \
+    start_in client1 "$BIN/integration/flowload" --json -c "$1" -r $rate -p "$(take_ports "$1")" -s 36000 $(all_targets) \
         >"$SCRATCH/load.json" 2>"$SCRATCH/load.log"
     LOAD=$!
     watch_load "$SCRATCH/load.log" ${lost:+"$lost"}
@@ -70,13 +83,13 @@ load_is_open() { # LOG CONNECTIONS
     [ "$(awk '/^flowload: .* are open$/ { n += $(NF - 2) } END { print n + 0 }' "$1")" = "$2" ]
 }
 
-# Each flow of the load has a record, if it needs one; ports that are used again had theirs before, so not quite all.
+# Nearly each flow of the load has a record, if it needs one.
 wait_for_records() { wait_for 20 "records of $LOAD_CONNECTIONS flows" records_are_out; }
 records_are_out() {
     local exported; exported=$(($(count nodes records_exported) - EXPORTED_BEFORE))
-    local percent=94
+    local percent=98
     has_syncd || return 0
-    if is_settled >/dev/null; then percent=$((47 * $(grep -c 'settle: false' "$RUN/lb1/holdfast.yaml"))); fi
+    if is_settled >/dev/null; then percent=$((49 * $(grep -c 'settle: false' "$RUN/lb1/holdfast.yaml"))); fi
     [ $((exported * 100)) -ge $((LOAD_CONNECTIONS * percent)) ]
 }
 

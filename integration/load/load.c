@@ -268,21 +268,26 @@ static void on_connected(uv_connect_t *connect, int status)
 	uv_read_start((uv_stream_t *)&c->tcp, give_room, on_read);
 }
 
-/* The next of our addresses of that family, in turn; NULL: leave it to the kernel. */
-static const struct sockaddr *choose_source(const struct load *l, uint32_t i, int family)
+/* Of a target's connection i: our addresses in turn, and after each turn the next port. */
+static void bind_source(const struct load *l, uv_tcp_t *tcp, uint32_t i, int family)
 {
-	if (family == AF_INET && l->source4_count)
-		return (const struct sockaddr *)&l->source4[i % l->source4_count];
-	if (family == AF_INET6 && l->source6_count)
-		return (const struct sockaddr *)&l->source6[i % l->source6_count];
-	return NULL;
+	uint32_t count = family == AF_INET ? l->source4_count : l->source6_count;
+	uint16_t port = l->settings->port;
+	struct sockaddr_in6 v6 = { .sin6_family = AF_INET6 };
+	struct sockaddr_in v4 = { .sin_family = AF_INET };
+
+	if (count && family == AF_INET)
+		v4 = l->source4[i % count];
+	else if (count)
+		v6 = l->source6[i % count];
+	v4.sin_port = v6.sin6_port = htons(port ? port + i / (count ? count : 1) : 0);
+	uv_tcp_bind(tcp, family == AF_INET ? (struct sockaddr *)&v4 : (struct sockaddr *)&v6, 0);
 }
 
 static int connect_one(struct load *l, uint32_t i)
 {
 	const uint32_t number = l->settings->first + i, targets = l->settings->target_count;
 	const struct sockaddr_storage *target = &l->settings->target[number % targets];
-	const struct sockaddr *source = choose_source(l, number / targets, target->ss_family);
 	struct connection *c = &l->connection[i];
 	const int yes = 1;
 	uv_os_fd_t fd;
@@ -297,8 +302,7 @@ static int connect_one(struct load *l, uint32_t i)
 	/* A port is then chosen for the whole 5-tuple, not for the source address alone. */
 	if (uv_fileno((uv_handle_t *)&c->tcp, &fd) == 0)
 		setsockopt(fd, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &yes, sizeof(yes));
-	if (source)
-		uv_tcp_bind(&c->tcp, source, 0);
+	bind_source(l, &c->tcp, number / targets, target->ss_family);
 	c->state = OPENING;
 	c->began = now_ms(l);
 	l->opening++;

@@ -15,6 +15,7 @@ struct load_settings {
 	uint32_t first;	  /* the number of the first one, where several processes share the work */
 	double rate;	  /* requests a second on each connection */
 	uint32_t seconds; /* from when all connections are open */
+	uint16_t port;	  /* the first source port; 0: the kernel chooses them */
 	struct sockaddr_storage target[LOAD_TARGETS_MAX];
 	uint32_t target_count;
 	bool progress; /* a line a second on standard error */

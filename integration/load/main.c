@@ -21,6 +21,8 @@ static const struct argp_option option_table[] = {
 	  0 },
 	{ "rate", 'r', "R", 0, "Requests a second on each connection (default: 1)", 0 },
 	{ "seconds", 's', "S", 0, "How long, once all connections are open (default: 10)", 0 },
+	{ "port", 'p', "P", 0, "Count source ports up from P (default: the kernel chooses them)",
+	  0 },
 	{ 0 },
 };
 
@@ -78,6 +80,9 @@ static error_t take_option(int key, char *argument, struct argp_state *state)
 		return 0;
 	case 's':
 		o->load.seconds = take_number(state, "number of seconds", argument, 1, 864000);
+		return 0;
+	case 'p':
+		o->load.port = take_number(state, "port", argument, 1, UINT16_MAX);
 		return 0;
 	case ARGP_KEY_ARG:
 		take_target(state, &o->load, argument);

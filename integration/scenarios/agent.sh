@@ -38,7 +38,7 @@ expect_refusal "--check explains what is wrong with a bad file" \
     2 'weight.yaml:[0-9]*: pools\[0\].backends\[0\].weight' "$lbnode" --check "$SCRATCH/weight.yaml"
 expect_refusal "unknown options are refused" 2 "Try .lbnode --help" "$lbnode" --nonsense
 
-start_load 2000
+MOST_REQUESTS=1000 start_load 2000
 for signal in KILL TERM KILL; do
     stop_program lb1 lbnode $signal
     expect "lb1 forwards without its agent, which SIG$signal ended" has_program

@@ -10,7 +10,7 @@ rehash_for() { # SECONDS
     while [ "${EPOCHREALTIME/./}" -lt "$until" ]; do rehash; sleep 0.1; done
 }
 
-start_load 5000
+MOST_REQUESTS=1000 start_load 5000
 wait_for_records
 for x in be2 be3; do
     override lb1 +/$x=drain >/dev/null

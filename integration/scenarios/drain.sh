@@ -6,7 +6,7 @@ source "$(dirname "$0")/../lib/scenario.sh"
 drain_says() { grep -- "$1" "$SCRATCH/said"; }
 owns_nothing() { has lb2 syncd ".settled and (member(\"$1\").ready | not)"; }
 
-start_load 5000
+MOST_REQUESTS=1000 start_load 5000
 # Its VIPs stay announced while lbbgp hangs, so packets keep coming.
 hang lb1 lbbgp
 expect_refusal "a drain is not done while packets come, and says why" \

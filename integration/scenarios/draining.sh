@@ -17,7 +17,7 @@ at_spine1() { # NODE PATTERN: what spine1 has of the VIP's route by the node
 
 # Drains last until all of it has been seen, on a busy machine, too.
 set_drain_time 600
-start_load 5000
+MOST_REQUESTS=1000 start_load 5000
 
 # One VIP.
 expect_gone "spines move to other paths for a drained VIP" "$vip" lb1 withdraw lb1 "$vip"

@@ -32,7 +32,7 @@ has_reloaded_again() { # NODE
     while read -r -t 100 -u "${news[$1]}" line; do [[ $line != *": reloaded"* ]] || return 0; done
     return 1
 }
-start_load 5000
+MOST_REQUESTS=1000 start_load 5000
 for ((round = 1; round * NODES < RELOADS + NODES; round++)); do
     for x in $nodes; do
         shuffle "$x"

@@ -12,7 +12,7 @@ has_left_slots() { # NODE BACKEND
     done | grep -F "\"former_choice\": \"ipip/${ADDRESS4[$2]}\""
 }
 
-start_load 5000
+MOST_REQUESTS=1000 start_load 5000
 wait_for_records
 remove_backend be1 &
 removing=$!

@@ -55,7 +55,7 @@ finish() {
     end_watch 3>>"$SCRATCH/announced"
 }
 reports() { ls "$POSTMORTEMS"/postmortem-*.txt 2>/dev/null; }
-is_reported() { [ -n "$(reports)" ] || grep -q " from $CLIENT to " "$SCRATCH/load.log"; }
+is_reported() { [ -n "$(reports)" ] || grep -q " from $CLIENT to $VIP " "$SCRATCH/load.log"; }
 is_explained() { grep -q "^$CLIENT to $VIP" $(reports) /dev/null; }
 # The connection alone is reported, with this kind of cause, and in these words.
 expect_guess() { # CLAIM KIND TEXT...
@@ -87,7 +87,7 @@ expect "every link is recorded, a backend's at both ends" gojq -es \
 
 begin 100
 pick_connection 1
-hinder "$HOME_BACKEND" "ip saddr ${CLIENT%:*} tcp sport ${CLIENT##*:} drop"
+hinder "$HOME_BACKEND" "ip saddr ${CLIENT%:*} ip daddr ${VIP%:*} tcp sport ${CLIENT##*:} drop"
 expect_guess "a rule of nftables at a backend that drops one flow is found" \
     backend_drops_flow "$HOME_BACKEND got" "nftables"
 mend "$HOME_BACKEND"

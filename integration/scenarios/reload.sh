@@ -14,7 +14,7 @@ be2_gets_few() {
         gojq '.backends.be2 // 0')" -lt 60 ]
 }
 
-start_load 2000
+MOST_REQUESTS=1000 start_load 2000
 edit '/name: be1,/d'
 reload_all lbnode
 expect "new connections avoid a backend that has left" be1_is_avoided

@@ -16,7 +16,7 @@ get_new_programs() { # SIGNAL
     done
 }
 
-start_load 2000
+MOST_REQUESTS=1000 start_load 2000
 for round in {1..10}; do
     signal=$([ $((round % 2)) = 0 ] && echo KILL || echo TERM)
     expect "all nodes run new programs after SIG$signal, in round $round" get_new_programs $signal
