@@ -18,7 +18,7 @@ struct hf_question_round {
 	uv_timer_t timer;
 	struct hf_question_to *questions;
 	uint32_t count, open;
-	uint32_t open_before; /* `open` at the last run of the timer */
+	uint32_t open_before;	 /* `open` at the last run of the timer */
 	struct hf_client *syncd; /* forwards questions to other nodes */
 	const char *instance;
 	bool is_syncd_there;
