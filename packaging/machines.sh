@@ -28,6 +28,7 @@ make_image() {
         apt-get purge -y holdfast holdfast-host holdfast-feed
         systemctl disable systemd-networkd systemd-networkd-wait-online
         apt-get clean
+        rm -r /var/lib/apt/lists/*
         rm /usr/sbin/policy-rc.d'
     umount $root/tmp $root/proc $root
     touch "$image.done"
