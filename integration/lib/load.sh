@@ -69,8 +69,6 @@ start_load() { # CONNECTIONS [LOST]
     local lost=${DOOMED:+"closed .* of $DOOMED\$"}
     local rate=$(($1 > 2 * MOST_REQUESTS ? 1000 * MOST_REQUESTS / $1 : 500))e-3
     [ -z "${2:-}" ] || lost=" of $2\$"
-    LOAD_CONNECTIONS=$1
-    EXPORTED_BEFORE=$(count nodes records_exported)
     start_in client1 "$BIN/integration/flowload" --json -c "$1" -r $rate -p "$(take_ports "$1")" -s 36000 $(all_targets) \
         >"$SCRATCH/load.json" 2>"$SCRATCH/load.log"
     LOAD=$!
@@ -83,14 +81,18 @@ load_is_open() { # LOG CONNECTIONS
     [ "$(awk '/^flowload: .* are open$/ { n += $(NF - 2) } END { print n + 0 }' "$1")" = "$2" ]
 }
 
-# Nearly each flow of the load has a record, if it needs one.
-wait_for_records() { wait_for 20 "records of $LOAD_CONNECTIONS flows" records_are_out; }
-records_are_out() {
-    local exported; exported=$(($(count nodes records_exported) - EXPORTED_BEFORE))
+# The same, until nearly each flow has a record, if it needs one.
+start_load_with_records() { # CONNECTIONS
+    local before; before=$(count nodes records_exported)
+    start_load "$1"
+    wait_for 20 "records of $1 flows" records_are_out "$1" "$before"
+}
+records_are_out() { # CONNECTIONS EXPORTED-BEFORE
+    local exported; exported=$(($(count nodes records_exported) - $2))
     local percent=98
     has_syncd || return 0
     if is_settled >/dev/null; then percent=$((49 * $(grep -c 'settle: false' "$RUN/lb1/holdfast.yaml"))); fi
-    [ $((exported * 100)) -ge $((LOAD_CONNECTIONS * percent)) ]
+    [ $((exported * 100)) -ge $(($1 * percent)) ]
 }
 
 # Until each connection of the load has had an answer to something that it asks from now on.

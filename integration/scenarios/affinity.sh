@@ -52,8 +52,7 @@ expect "a client's packets of all kinds go to one backend" stay_together
 expect "clients are spread over backends" are_spread
 
 all_targets() { for v in "${vips[@]}"; do target_of "$v" 80; done; }
-start_load 1000
-wait_for_records
+start_load_with_records 1000
 remove_backend be1 &
 removing=$!
 kill_node lb1

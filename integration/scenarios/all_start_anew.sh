@@ -10,8 +10,7 @@ rehash_for() { # SECONDS
     while [ "${EPOCHREALTIME/./}" -lt "$until" ]; do rehash; sleep 0.1; done
 }
 
-MOST_REQUESTS=1000 start_load 5000
-wait_for_records
+MOST_REQUESTS=1000 start_load_with_records 5000
 for x in be2 be3; do
     override lb1 +/$x=drain >/dev/null
     wait_for 5 "all nodes to drain $x" backend_is $x drained

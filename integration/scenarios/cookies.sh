@@ -36,8 +36,7 @@ clock_flow_answers() { echo >&"${CLOCK[1]}" && read -r -t 10 -u "${CLOCK[0]}"; }
 
 before=$(all_refused)
 expect "a connection has timestamps that look like those with cookies" clock_flow_answers
-start_load 1000
-wait_for_records
+start_load_with_records 1000
 at_exit forget_cookies
 COOKIES=yes
 restart_lbhosts true

@@ -64,8 +64,7 @@ put_hosts "${hosts[@]}"
 start_dns 5353
 withdrawals() { cat "$RUN"/log/lb[13]-lbbgp.log | grep -c withdrawing || true; }
 before=$(withdrawals)
-start_load 5000
-wait_for_records
+start_load_with_records 5000
 discover '{dns: all.lab.test, server: "127.0.0.1:5353"}'
 expect_within 10 "a pool's members come from a file" members_are ipip $by_file be4
 expect_within 10 "a pool's members come from DNS" members_are gue $by_dns 2001-db8-be-4--1

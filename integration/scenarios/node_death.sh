@@ -12,8 +12,7 @@ has_left_slots() { # NODE BACKEND
     done | grep -F "\"former_choice\": \"ipip/${ADDRESS4[$2]}\""
 }
 
-MOST_REQUESTS=1000 start_load 5000
-wait_for_records
+MOST_REQUESTS=1000 start_load_with_records 5000
 remove_backend be1 &
 removing=$!
 kill_node lb1 &

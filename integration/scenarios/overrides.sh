@@ -13,8 +13,7 @@ share_of() { # BACKEND: of new connections to all VIPs, in percent
 }
 say_on() { override "$@" >/dev/null; } # NODE TARGET=WORD OPTION...
 
-start_load 5000
-wait_for_records
+start_load_with_records 5000
 
 say_on lb1 +/be2=drain --by ann --reason "new disk"
 expect_within 2 "a backend is drained on one node, and so on all" all_have be2 drained 0

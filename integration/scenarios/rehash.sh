@@ -3,8 +3,7 @@
 # choice is another backend now, send it to the right one all the same.
 source "$(dirname "$0")/../lib/scenario.sh"
 
-start_load 20000
-wait_for_records
+start_load_with_records 20000
 remove_backend be1
 note_counters nodes second_chances flows_told
 rehash

@@ -18,8 +18,7 @@ is_fine_while() { # COMMAND...: whenever somebody looks
 }
 keeps_weight() { has "$1" backends 'each_backend(.pool == "gue" and .name == "be2"; .weight == 50)'; } # NODE
 
-start_load 2000
-wait_for_records
+start_load_with_records 2000
 expect "\`lbctl status\` says that all is well while nodes return to the last release" \
     is_fine_while by_release event_rolling_restart
 expect "and while they are upgraded again" is_fine_while event_rolling_restart
