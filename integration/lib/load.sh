@@ -69,8 +69,9 @@ start_load() { # CONNECTIONS [LOST]
     local lost=${DOOMED:+"closed .* of $DOOMED\$"}
     local rate=$(($1 > 2 * MOST_REQUESTS ? 1000 * MOST_REQUESTS / $1 : 500))e-3
     [ -z "${2:-}" ] || lost=" of $2\$"
+    : >"$SCRATCH/load.log"
     start_in client1 "$BIN/integration/flowload" --json -c "$1" -r $rate -p "$(take_ports "$1")" -s 36000 $(all_targets) \
-        >"$SCRATCH/load.json" 2>"$SCRATCH/load.log"
+        >"$SCRATCH/load.json" 2>>"$SCRATCH/load.log"
     LOAD=$!
     watch_load "$SCRATCH/load.log" ${lost:+"$lost"}
     # 20,000 take 10 s on an idle machine, and took 110 beside two virtual ones.
@@ -105,9 +106,9 @@ a_round() {
 rounds_are_over() { [ "$(grep -c ' is over$' "$SCRATCH/load.log")" -ge "$1" ]; } # LINES
 
 # What befell connections of the loads: breaks first, then the longest gaps.
-show_faults() {
-    cat "$SCRATCH/load.log" $(ls "$SCRATCH"/young-*.log 2>/dev/null) |
-        { grep -v -e ' is over$' -e ' are open$' || true; } >"$SCRATCH/faults"
+only_faults() { grep --line-buffered -v -e ' is over$' -e ' are open$' "$@" || true; } # [-e LEFT-OUT]
+show_faults() { # [LEFT-OUT]: a regular expression
+    only_faults ${1:+-e "$1"} <"$SCRATCH/load.log" >"$SCRATCH/faults"
     # Either may be missing.
     { grep -v ' gap of ' "$SCRATCH/faults"; grep ' gap of ' "$SCRATCH/faults" | sort -k5,5nr; } |
         sed -n 1,20p || true
@@ -133,14 +134,15 @@ stop_load() {
     pass "no connection broke or stalled: $(load_report '{connections, longest_gap_ms}')"
 }
 
-# Connections that have just begun, beside the load: $SCRATCH/young-*.json.
+# Connections that have just begun, beside the load: $SCRATCH/young-*.json. Their faults go into the load's log, where the
+# flight recorder looks.
 YOUNG=
 start_young_load() { # CONNECTIONS
     local at
     YOUNG_COUNT=$((${YOUNG_COUNT:-0} + 1))
     at=$SCRATCH/young-$YOUNG_COUNT
     start_in client1 "$BIN/integration/flowload" --json -c "$1" -s 36000 -r 5 $(all_targets) \
-        >"$at.json" 2>"$at.log"
+        >"$at.json" 2> >(tee "$at.log" | only_faults >>"$SCRATCH/load.log" 3>&-)
     YOUNG=$!
     wait_for 10 "$1 more connections" load_is_open "$at.log" "$1"
 }

@@ -69,7 +69,7 @@ wait_for 5 "be2's death to be known" all_say be2 false
 expect "the others get all new flows" gets_no_new_flows be4
 end_load
 # be1 is the one that nothing happened to, but that one node could not reach it.
-show_faults | grep -v -e ' of be[234]$' >&2 || true
+show_faults ' of be[234]$' >&2
 expect "no connection to a living backend broke" load_report_is \
     '.broken + .stalled == ([.lost.be2, .lost.be3, .lost.be4] | map(. // 0) | add)'
 
