@@ -39,7 +39,7 @@ expect_for() { # SECONDS CLAIM COMMAND...
     CLAIM=$2
     while [ "${EPOCHREALTIME%.*}" -lt "$until" ]; do
         capture "${@:3}" || refute "${@:3}"
-        rest_for 100
+        rest_for 50
     done
     pass "$CLAIM"
 }
