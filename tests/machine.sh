@@ -61,5 +61,5 @@ fetch_kernel() { # VERSION FOLDER [PACKAGE]
 boot() { # KERNEL-FOLDER INITRD QEMU-OPTION...
     timeout 900 qemu-system-x86_64 -accel tcg,thread=single -cpu qemu64 -m 2048 -nographic \
         -no-reboot "${@:3}" -kernel "$1"/boot/vmlinuz-* -initrd "$2" \
-        -append "console=ttyS0 quiet panic=-1 mitigations=off init_on_alloc=0"
+        -append "console=ttyS0 quiet panic=-1"
 }
