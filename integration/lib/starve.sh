@@ -1,6 +1,6 @@
 # A machine that has too much to do; the seed decides when. Two busy loops for each processor run at
-# normal priority, half of the time; they rest while as many other tasks want to run, as beside other
-# tests. Daemons of nodes are stopped for a moment, or get only the time that is left.
+# normal priority, half of the time, unless other tasks already keep the processors that busy.
+# Daemons of nodes are stopped for a moment, or get only the time that is left.
 # BIRD is left alone: a router has a processor for it.
 
 STARVING=()
