@@ -38,6 +38,11 @@ if(HF_SANITIZE)
     endif()
 endif()
 include_directories(${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
+# The compiler's own archiver is five times as fast as plain ar, which loads every installed plugin.
+if(CMAKE_C_COMPILER_AR AND CMAKE_C_COMPILER_RANLIB)
+    set(CMAKE_AR ${CMAKE_C_COMPILER_AR})
+    set(CMAKE_RANLIB ${CMAKE_C_COMPILER_RANLIB})
+endif()
 
 # At each build, since each commit is another version: only what includes lib/version.h is compiled again.
 add_custom_target(version

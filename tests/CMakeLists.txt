@@ -11,14 +11,13 @@ target_link_libraries(xdp_harness PUBLIC lbnode_plan lbnode_flows holdfast_bpf l
 function(hf_test folder name)
     add_executable(${name}_test ${folder}/${name}_test.c)
     target_link_libraries(${name}_test PRIVATE ${ARGN} PkgConfig::CMOCKA)
-    if(folder STREQUAL packet)
+    # The test's own code runs once: optimizing it takes longer than it saves.
+    set_source_files_properties(${folder}/${name}_test.c PROPERTIES COMPILE_OPTIONS $<$<CONFIG:RelWithDebInfo>:-Og>)
+    if(folder STREQUAL packet AND NOT name STREQUAL flood) # the longest, which would end last
         set(after_others nice)
     endif()
     add_test(NAME ${folder}.${name} COMMAND ${after_others} $<TARGET_FILE:${name}_test>)
     set_tests_properties(${folder}.${name} PROPERTIES LABELS ${folder} TIMEOUT 1200)
-    if(folder STREQUAL packet) # one after the other: each loads seven large programs
-        set_tests_properties(${folder}.${name} PROPERTIES RESOURCE_LOCK programs)
-    endif()
 endfunction()
 
 add_library(bird_talk STATIC unit/bird_talk.c)
@@ -252,7 +251,7 @@ add_test(NAME packet.fuzz COMMAND nice $<TARGET_FILE:xdp_fuzz> 1 500000)
 add_executable(host_fuzz fuzz/host_fuzz.c packet/outer.c)
 target_link_libraries(host_fuzz PRIVATE host PkgConfig::CMOCKA)
 add_test(NAME packet.host_fuzz COMMAND nice $<TARGET_FILE:host_fuzz> 1 300000)
-set_tests_properties(packet.fuzz packet.host_fuzz PROPERTIES LABELS packet TIMEOUT 1200 RESOURCE_LOCK programs)
+set_tests_properties(packet.fuzz packet.host_fuzz PROPERTIES LABELS packet TIMEOUT 1200)
 
 # Sets `object` to a library of the one SOURCE, which is compiled once for all fuzzers.
 function(fuzzed_object source)
