@@ -137,11 +137,11 @@ stop_load() {
 # Connections that have just begun, beside the load: $SCRATCH/young-*.json. Their faults go into the load's log, where the
 # flight recorder looks.
 YOUNG=
-start_young_load() { # CONNECTIONS
+start_young_load() { # CONNECTIONS [FIRST-PORT]
     local at
     YOUNG_COUNT=$((${YOUNG_COUNT:-0} + 1))
     at=$SCRATCH/young-$YOUNG_COUNT
-    start_in client1 "$BIN/integration/flowload" --json -c "$1" -s 36000 -r 5 $(all_targets) \
+    start_in client1 "$BIN/integration/flowload" --json -c "$1" -p "${2:-$(take_ports "$1")}" -s 36000 -r 5 $(all_targets) \
         >"$at.json" 2> >(tee "$at.log" | only_faults >>"$SCRATCH/load.log" 3>&-)
     YOUNG=$!
     wait_for 10 "$1 more connections" load_is_open "$at.log" "$1"

@@ -14,7 +14,7 @@ for x in $BACKEND_NAMES; do
     wait_for 30 "responder on $x" says "$x" responder answers
 done
 begin_connections() { # CONNECTIONS
-    start_in client1 mptcpize run "$BIN/integration/flowload" --json -c "$1" -s 36000 \
+    start_in client1 mptcpize run "$BIN/integration/flowload" --json -c "$1" -p "$(take_ports "$1")" -s 36000 \
         $(all_targets) >"$SCRATCH/load.json" 2>"$SCRATCH/load.log"
     LOAD=$!
     watch_load "$SCRATCH/load.log"
