@@ -15,6 +15,12 @@ gets_list() { # HOST SOURCE
 is_refused_list() { ! gets_list "$@"; }
 has_no_pins() { has "$1" lbnode '.flows.established == 0'; } # NODE
 has_exceptions() { has "$1" lbnode ".flows.established >= 900"; } # NODE
+has_closed() { ! client ss -Htn exclude time-wait "sport >= :$1 and sport < :$FIRST_EPHEMERAL_PORT" | grep .; } # FIRST-PORT
+drain_and_settle() { # BACKEND
+    override lb1 "+/$1=drain" >/dev/null
+    wait_for 10 "$1 to drain" backend_is "$1" drained
+    settle
+}
 start_afresh() { on_all_nodes kill_node; on_all_nodes power_on; wait_for 90 "the lab" lab_is_whole; }
 
 edit_configs '/settle: false/d'
@@ -31,15 +37,26 @@ expect "none has a record" has lb1 sync 'all(.nodes[].syncd; .records == 0)'
 
 pkill -STOP -P "$LOAD"
 at_exit 'pkill -CONT -x flowload'
-for x in be2 be3; do
-    override lb1 "+/$x=drain" >/dev/null
-    wait_for 10 "$x to drain" backend_is $x drained
-    settle
-done
+drain_and_settle be2
+drain_and_settle be3
 expect "exceptions are pinned on all nodes" on_all_nodes has_exceptions
 start_afresh
 pkill -CONT -P "$LOAD"
 a_round
+take_back_words
+
+# New connections take the ports of exceptions that have just ended. Nodes that saw no FIN still have their pins.
+settle
+port=$(take_ports 400)
+start_young_load 400 "$port"
+drain_and_settle be3
+end_young_load
+wait_for 10 "the connections to close" has_closed "$port"
+client ss -Ktn state time-wait >/dev/null
+start_young_load 400 "$port"
+rehash
+end_young_load
+expect "connections with reused ports survive a rehash" gojq -e '.broken + .stalled == 0' "$SCRATCH/young-$YOUNG_COUNT.json"
 take_back_words
 
 stop_program be1 lbhost KILL
