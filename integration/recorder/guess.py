@@ -180,7 +180,7 @@ def pin_changed(case, attempt, node, backend, home, good):
     if pin == backend:
         return "pin_rewritten", words + (
             " Its pin says %s now (%s): the pin was changed by hand, or by a wrong or forged "
-                                         "record.") % (pin, slot_words(case, node))
+            "record.") % (pin, slot_words(case, node))
     return "pin_rewritten", words + " Its pin says %s by now; %s." % (
         pin or "nothing", slot_words(case, node))
 
@@ -211,14 +211,15 @@ def other_node(case, attempt, node, backend, home, good):
             asked, counters_words(case, who, *ASKING), others)
     if chances:
         return "wrong_record", words + (
-            " %s; its pin says %s by now: what it was told is wrong, by a wrong or forged "
-            "record%s%s.") % (
+            " %s; its pin says %s by now: what it was told is wrong. It was the record of an "
+            "earlier connection with the same ports, or a forged record%s%s.") % (
             asked, case.pin(node) or "nothing",
             counters_words(case, who, "flows_asked", "flows_told"), others)
     if case.pin(node) == backend and backend != case.choice(node):
         return "wrong_record", words + (
             " Its pin says %s, which is not the slot's choice (%s), and it had not asked for the "
-            "flow: it had a wrong or forged record%s.") % (
+            "flow: the pin comes from an earlier connection with the same ports, or from a forged "
+            "record%s.") % (
             backend, case.choice(node) or "?", others)
     if backend == case.choice(node):
         return "unknown_flow", words + (
