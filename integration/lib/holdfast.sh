@@ -76,7 +76,7 @@ put_back_config() { # NODE
 # SIGHUP would end a program that has not come to its first line yet.
 start_daemon() { # NAMESPACE PROGRAM COMMAND...
     : >>"$RUN/log/$1-$2.log" # it may be read before the job below has run
-    if [ -s "$RUN/log/$1-$2.log" ]; then wc -c <"$RUN/log/$1-$2.log"; else echo 0; fi >"$RUN/$1/$2.from"
+    wc -c <"$RUN/log/$1-$2.log" >"$RUN/$1/$2.from"
     (
         trap '' HUP
         exec setsid nsenter --net="/run/netns/$PREFIX$1" "${@:3}"
