@@ -56,18 +56,22 @@ enum hf_seen {
 	(1U << BPF_TCP_ESTABLISHED | 1U << BPF_TCP_FIN_WAIT1 | 1U << BPF_TCP_FIN_WAIT2 | \
 	 1U << BPF_TCP_CLOSE_WAIT | 1U << BPF_TCP_LAST_ACK | 1U << BPF_TCP_CLOSING)
 
+/* `p` has no l4_offset if only its ports are known. */
 HF_INLINE enum hf_seen hf_see(struct xdp_md *ctx, const struct hf_packet *p, __u64 netns)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
+	const struct tcphdr *tcp = hf_bytes_at(hf_l4(p, data), sizeof(*tcp), end);
+	const __u32 sequence = tcp ? bpf_ntohl(tcp->seq) : 0;
 	struct bpf_sock *sk = hf_find_socket(ctx, p, netns);
 	enum hf_seen seen = HF_SEEN_NOTHING;
 
 	if (!sk)
 		return seen;
-	if (HF_LIVING_STATES >> (sk->state & 31) & 1)
-		seen = HF_SEEN_CONNECTION;
-	else if (sk->state != BPF_TCP_LISTEN || hf_takes_cookie(sk, p, data, end))
-		seen = HF_SEEN_BEGINNING;
+	if (sk->state == BPF_TCP_LISTEN)
+		seen = hf_takes_cookie(sk, p, data, end) ? HF_SEEN_BEGINNING : HF_SEEN_NOTHING;
+	else if (!p->l4_offset || hf_fits_socket(sk, sequence))
+		seen = HF_LIVING_STATES >> (sk->state & 31) & 1 ? HF_SEEN_CONNECTION
+								: HF_SEEN_BEGINNING;
 	bpf_sk_release(sk);
 	return seen;
 }

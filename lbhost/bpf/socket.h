@@ -7,13 +7,16 @@
 
 /* The kernel's own structs, reduced to the fields that are needed here (CO-RE). */
 struct tcp_sock {
-	__u32 tsoffset;
+	__u32 tsoffset, rcv_nxt, rcv_wnd, window_clamp;
 } __attribute__((preserve_access_index));
 struct tcp_request_sock {
-	__u32 ts_off;
+	__u32 ts_off, rcv_nxt;
 } __attribute__((preserve_access_index));
 struct tcp_timewait_sock {
 	__u32 tw_ts_offset;
+} __attribute__((preserve_access_index));
+struct sock_common {
+	__u32 skc_tw_rcv_nxt;
 } __attribute__((preserve_access_index));
 
 /* Gives the namespaces in which connections are looked for, by number: 0 is the host's own,
@@ -51,6 +54,34 @@ HF_INLINE struct bpf_sock *hf_find_socket(void *ctx, const struct hf_packet *p, 
 		return bpf_skc_lookup_tcp(ctx, (struct bpf_sock_tuple *)&ipv4, sizeof(ipv4), netns,
 					  0);
 	return bpf_skc_lookup_tcp(ctx, ipv6, sizeof(ipv6->ipv6), netns, 0);
+}
+
+#define HF_WINDOW_UNSCALED 65535
+
+/*
+ * Whether a segment with this sequence number belongs to the socket's connection. The client may
+ * have given that one up, and opened another one from the same port.
+ *
+ * Retransmissions lie up to a window behind the next byte. A socket in TIME_WAIT only waits for the
+ * client's FIN, or for its retransmission.
+ */
+HF_INLINE bool hf_fits_socket(struct bpf_sock *sk, __u32 sequence)
+{
+	__u32 next, span = HF_WINDOW_UNSCALED;
+	struct tcp_request_sock *beginning;
+	struct sock_common *ending;
+	struct tcp_sock *tcp;
+
+	if ((tcp = bpf_skc_to_tcp_sock(sk))) {
+		next = tcp->rcv_nxt;
+		span += tcp->rcv_wnd > tcp->window_clamp ? tcp->rcv_wnd : tcp->window_clamp;
+	} else if ((beginning = bpf_skc_to_tcp_request_sock(sk))) {
+		next = beginning->rcv_nxt;
+	} else {
+		ending = (struct sock_common *)bpf_skc_to_tcp_timewait_sock(sk);
+		return ending && ending->skc_tw_rcv_nxt - sequence <= 1;
+	}
+	return sequence - next <= span || next - sequence <= span;
 }
 
 #define HF_OFFSET_UNKNOWN (-1)

@@ -202,6 +202,86 @@ static void known_connections_stay(void **state)
 	close(fd);
 }
 
+static void set_sequence(struct frame *f, uint32_t sequence)
+{
+	sequence = htonl(sequence);
+	memcpy(f->bytes + f->l4 + 4, &sequence, sizeof(sequence));
+	frame_finish(f);
+}
+
+/* Its client has given it up, and has connected to another backend from the same port. */
+static void a_socket_keeps_only_what_fits_its_window(void **state)
+{
+	static const int32_t fitting[] = { 0, 60000, -1, -60000 };
+	static const int32_t others[] = { 100000000, -100000000, INT32_MIN };
+	const int fd = connected_socket();
+	struct frame inner, f;
+
+	(void)state;
+	host_client_packet(&inner, 4, HF_TCP_ACK);
+	for (size_t i = 0; i < sizeof(fitting) / sizeof(fitting[0]); i++) {
+		set_sequence(&inner, fitting[i]);
+		named(&f, &inner, 4, 4);
+		host_unwraps(&f, &inner, HF_HOST_DECAPSULATED_GUE);
+	}
+	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
+		set_sequence(&inner, others[i]);
+		named(&f, &inner, 4, 4);
+		sent_on(&f, &inner, 4);
+	}
+	close(fd);
+}
+
+/* Leaves a socket in TIME_WAIT on the VIP's port 80, for the client's port 1234. Returns the
+ * sequence number of the client's FIN. */
+static uint32_t close_at_server(void)
+{
+	struct sockaddr_in vip = { .sin_family = AF_INET, .sin_port = htons(80) };
+	struct sockaddr_in from = { .sin_family = AF_INET, .sin_port = htons(1234) };
+	const int listener = socket(AF_INET, SOCK_STREAM, 0);
+	const int client = socket(AF_INET, SOCK_STREAM, 0);
+	const int on = 1, off = 0, queue = TCP_SEND_QUEUE;
+	uint32_t fin;
+	socklen_t length = sizeof(fin);
+
+	assert_int_equal(system("ip addr add " CLIENT4 "/32 dev lo"), 0);
+	inet_pton(AF_INET, VIP4, &vip.sin_addr);
+	inet_pton(AF_INET, CLIENT4, &from.sin_addr);
+	assert_int_equal(bind(listener, (struct sockaddr *)&vip, sizeof(vip)), 0);
+	assert_int_equal(listen(listener, 1), 0);
+	assert_int_equal(bind(client, (struct sockaddr *)&from, sizeof(from)), 0);
+	assert_int_equal(connect(client, (struct sockaddr *)&vip, sizeof(vip)), 0);
+	setsockopt(client, IPPROTO_TCP, TCP_REPAIR, &on, sizeof(on));
+	setsockopt(client, IPPROTO_TCP, TCP_REPAIR_QUEUE, &queue, sizeof(queue));
+	assert_int_equal(getsockopt(client, IPPROTO_TCP, TCP_QUEUE_SEQ, &fin, &length), 0);
+	setsockopt(client, IPPROTO_TCP, TCP_REPAIR, &off, sizeof(off));
+	close(accept(listener, NULL, NULL));
+	assert_int_equal(read(client, &length, 1), 0);
+	close(client);
+	close(listener);
+	return fin;
+}
+
+static void time_wait_keeps_only_its_own_fin(void **state)
+{
+	const int here = open("/proc/self/ns/net", O_RDONLY);
+	struct frame inner, f;
+	uint32_t fin;
+
+	(void)state;
+	host_make_namespace();
+	fin = close_at_server();
+	host_client_packet(&inner, 4, HF_TCP_ACK | HF_TCP_FIN);
+	set_sequence(&inner, fin);
+	named(&f, &inner, 4, 4);
+	host_unwraps(&f, &inner, HF_HOST_DECAPSULATED_GUE);
+	set_sequence(&inner, fin + 100);
+	named(&f, &inner, 4, 4);
+	sent_on(&f, &inner, 4);
+	assert_int_equal(setns(here, CLONE_NEWNET), 0);
+	close(here);
+}
+
 /* "Too big", say, about a packet of the connection's, from a router on its way to the client. */
 static void errors_go_where_their_connection_is(void **state)
 {
@@ -283,6 +363,8 @@ int main(void)
 		cmocka_unit_test(other_options_are_ignored),
 		cmocka_unit_test(sources_that_are_not_allowed),
 		cmocka_unit_test(known_connections_stay),
+		cmocka_unit_test(a_socket_keeps_only_what_fits_its_window),
+		cmocka_unit_test(time_wait_keeps_only_its_own_fin),
 		cmocka_unit_test(connections_elsewhere_stay),
 	};
 
