@@ -3,8 +3,7 @@
 #ifndef HF_LBNODE_BPF_BALANCE_H
 #define HF_LBNODE_BPF_BALANCE_H
 
-#include "lbnode/bpf/flow.h"
-#include "lbnode/bpf/recent.h"
+#include "lbnode/bpf/decide.h"
 #include "lbnode/bpf/transmit.h"
 
 HF_INLINE const struct hf_service_table *hf_service_table_at(__u32 key)
@@ -51,17 +50,31 @@ HF_INLINE void hf_account_to(void *map, __u32 id, const struct hf_flow *f)
 	hf_account(bpf_map_lookup_elem(map, &id), f->packet->length, f->is_new);
 }
 
-/* Finds the flow's backend, once its service and digest are known, and counts the packet. Returns
- * NULL in the same cases as hf_flow_backend(). */
-HF_INLINE const struct hf_backend *hf_balance(struct hf_flow *f)
+/* Decides for a whole packet of the flow in `r`, and changes its pin. Stores the backend in
+ * f->backend_id, and what else happens to the packet in f->instead. */
+HF_INLINE void hf_balance(struct hf_flow *f, struct hf_recent_flow *r)
 {
-	const struct hf_backend *backend = hf_flow_backend(f);
+	const __u8 tcp_flags = f->packet->tcp_flags;
+	enum hf_decision decision;
+	__u64 *cell;
 
-	if (hf_fate(f->instead) != HF_IS_UNKNOWN)
-		hf_account_to(&service_traffic, f->service->id, f);
-	if (backend)
-		hf_account_to(&backend_traffic, f->backend_id, f);
-	return backend;
+	if (hf_is_syn(tcp_flags))
+		hf_prepare_new_flow(f);
+	decision = hf_decide(r, f, tcp_flags, f->packet->family);
+	cell = hf_recent_cell(r);
+	f->backend_id = cell || decision == HF_FOLLOW_SLOT ? r->backend : HF_NO_BACKEND;
+	f->is_at_home = decision == HF_FOLLOW_SLOT && r->slot;
+	if (decision == HF_ASK) {
+		f->instead = hf_hand_over(HF_IS_UNKNOWN);
+	} else if (decision == HF_CHOOSE) {
+		hf_choose(f, cell, r->pin);
+		if (r->slot && f->is_new)
+			hf_count_sample(f->backend_id, r->service);
+	} else if (cell) {
+		hf_renew_pin(f, cell, r->pin);
+	} else if (r->slot && tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST)) {
+		hf_count_unpinned(r, tcp_flags);
+	}
 }
 
 /* Counts the packet and sends it to f->backend_id. If there is no such backend, returns what
@@ -69,12 +82,14 @@ HF_INLINE const struct hf_backend *hf_balance(struct hf_flow *f)
 HF_INLINE struct hf_outcome hf_forward_known(struct xdp_md *ctx, const struct hf_flow *f)
 {
 	const struct hf_backend *backend = hf_find_backend(f->backend_id);
+	struct hf_inner in = hf_inner_of(f->packet, f->digest);
 
 	hf_account_to(&service_traffic, f->service->id, f);
 	if (!backend)
 		return hf_goes_on(f->instead) ? hf_refuse_flow(f->service) : f->instead;
 	hf_account_to(&backend_traffic, f->backend_id, f);
-	return hf_forward(ctx, f->packet, backend, f->digest);
+	in.ttl = f->is_at_home ? HF_RETURN_TTL : hf_ttl_for(f->service, backend);
+	return hf_transmit(ctx, &in, backend, backend->encapsulation, NULL);
 }
 
 #endif

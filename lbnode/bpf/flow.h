@@ -1,11 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Which backend a packet goes to: its flow's pin, or its slot's choice, which is then pinned.
- *
- * A SYN never moves a flow that has a live pin, since anyone can forge one; the backend answers it
- * with a challenge ACK (RFC 5961 section 4). A SYN gets a new backend only if the flow has ended,
- * if its backend is gone or down, or if only SYNs were seen of the flow and its backend gets no new
- * flows. A UDP flow leaves a backend that is down, since nothing would tell its client.
+ * Look-ups of backends and slots, and what a packet does to its flow's pin. decide.h says which of
+ * these apply to a packet.
  */
 #ifndef HF_LBNODE_BPF_FLOW_H
 #define HF_LBNODE_BPF_FLOW_H
@@ -23,12 +19,18 @@ struct hf_flow {
 	__u64 digest;
 	__u16 backend_id;
 	bool is_new;
+	bool is_at_home;	   /* it goes to its slot's home, without a pin */
 	struct hf_outcome instead; /* what happens to the packet if it does not go to a backend */
 };
 
+HF_INLINE bool hf_is_syn(__u8 tcp_flags)
+{
+	return (tcp_flags & (HF_TCP_SYN | HF_TCP_ACK | HF_TCP_RST | HF_TCP_FIN)) == HF_TCP_SYN;
+}
+
 HF_INLINE bool hf_starts_flow(const struct hf_packet *p)
 {
-	return (p->tcp_flags & (HF_TCP_SYN | HF_TCP_ACK | HF_TCP_RST | HF_TCP_FIN)) == HF_TCP_SYN;
+	return hf_is_syn(p->tcp_flags);
 }
 
 HF_INLINE enum hf_pool_mode hf_mode_of(const struct hf_service *service)
@@ -245,19 +247,6 @@ HF_INLINE struct hf_outcome hf_refuse_flow(const struct hf_service *service)
 	return service->rejects ? hf_hand_over(HF_IS_REJECTED) : hf_drop(HF_COUNT_DROP_NO_BACKEND);
 }
 
-/* Whether a packet without a pin may belong to a flow that began earlier. For TCP, the flags tell.
- * For other protocols it is possible if there is a reason to doubt the slot's choice (enum
- * hf_doubt). */
-HF_INLINE bool hf_is_unknown(const struct hf_flow *f)
-{
-	const struct hf_slot *slot;
-
-	if (f->packet->protocol == IPPROTO_TCP)
-		return !hf_starts_flow(f->packet);
-	slot = hf_find_slot(f->service, hf_chooser_of(f->service, f->packet, f->digest));
-	return slot && slot->doubt;
-}
-
 /* Pins a new flow to f->backend_id. If `cell` is not NULL, it holds the flow's former pin `old`,
  * which is replaced. */
 HF_INLINE void hf_pin_begun(struct hf_flow *f, __u64 *cell, __u64 old)
@@ -299,31 +288,14 @@ HF_INLINE void hf_choose(struct hf_flow *f, __u64 *cell, __u64 old)
 		hf_pin_begun(f, cell, old);
 }
 
-HF_INLINE bool hf_may_begin_again(const struct hf_packet *p, __u64 pin, enum hf_standing standing)
-{
-	if (standing == HF_HAS_LEFT)
-		return true;
-	if (p->protocol != IPPROTO_TCP)
-		return standing == HF_IS_DOWN;
-	return hf_starts_flow(p) &&
-	       (hf_pin_is_over(pin) || standing == HF_IS_DOWN ||
-		(hf_pin_state(pin) == HF_PIN_EMBRYONIC && standing != HF_SERVES));
-}
-
-/* Whether the packet begins a connection, which a leaving service refuses. `pin` then belongs to an
- * earlier connection from the same port, whose end was not seen here. It stays, since anyone can
- * forge a SYN. */
-HF_INLINE bool hf_comes_too_late(const struct hf_flow *f, __u64 pin)
-{
-	return hf_starts_flow(f->packet) && f->service->is_leaving &&
-	       hf_pin_state(pin) != HF_PIN_EMBRYONIC;
-}
-
 /* If another CPU changes the pin first, that has refreshed it as well. */
-HF_INLINE void hf_renew_pin(const struct hf_flow *f, __u64 *cell, __u64 pin, __u64 next)
+HF_INLINE void hf_renew_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
 {
+	const __u64 next = hf_pin_after(pin, f->packet->tcp_flags);
 	__u32 steps = 0;
 
+	if (HF_LIKELY(next == pin))
+		return;
 	/* A reset counts, too: a client sends one only in reply to a packet. */
 	if (hf_pin_state(pin) == HF_PIN_EMBRYONIC && hf_pin_state(next) != HF_PIN_EMBRYONIC)
 		steps |= HF_CONTINUES;
@@ -333,12 +305,6 @@ HF_INLINE void hf_renew_pin(const struct hf_flow *f, __u64 *cell, __u64 pin, __u
 								     : HF_CLOSES;
 	if (hf_pin_swap(cell, pin, next) && steps)
 		hf_count_connection(f, hf_pin_backend(pin), steps);
-}
-
-/* Whether the packet may begin a subflow of an MPTCP connection. subflow.h reads its options. */
-HF_INLINE bool hf_may_join(const struct hf_flow *f)
-{
-	return hf_starts_flow(f->packet) && f->service->has_names;
 }
 
 /* A new flow needs its slot and both of its buckets. This fetches them at the same time. */
@@ -351,81 +317,6 @@ HF_INLINE void hf_prepare_new_flow(const struct hf_flow *f)
 		*(const volatile __u16 *)&slot->backend;
 	hf_bucket_touch(hf_flows(), home);
 	hf_bucket_touch(hf_flows(), hf_away_bucket(home, f->digest >> 8));
-}
-
-/* Returns the packet's backend, and stores its id in f->backend_id. NULL: there is none, and
- * f->instead may say what happens to the packet. A flow whose pin is a guess counts as unknown. */
-HF_INLINE struct hf_backend *hf_flow_backend(struct hf_flow *f)
-{
-	const struct hf_packet *p = f->packet;
-	struct hf_backend *backend;
-	__u64 pin = 0, next, *cell = NULL;
-
-	f->is_new = false;
-	f->backend_id = HF_NO_BACKEND;
-	f->instead = hf_go_on();
-	if (hf_starts_flow(p))
-		hf_prepare_new_flow(f);
-	if (HF_LIKELY(!f->service->is_stateless))
-		cell = hf_flow_find(hf_flows(), f->digest, &pin);
-	if (HF_LIKELY(cell)) {
-		f->backend_id = hf_pin_backend(pin);
-		backend = hf_find_backend(f->backend_id);
-		if (backend && hf_pin_state(pin) == HF_PIN_ADOPTED && !hf_starts_flow(p)) {
-			f->instead = hf_hand_over(HF_IS_UNKNOWN);
-			return NULL;
-		}
-		if (backend && !hf_may_join(f) && !hf_comes_too_late(f, pin) &&
-		    !hf_may_begin_again(p, pin,
-					hf_find_standing(f->service, backend, f->backend_id))) {
-			next = hf_pin_after(pin, p->tcp_flags);
-			if (HF_LIKELY(next == pin))
-				return backend;
-			/* An MPTCP connection's first packets have its keys. For QUIC, the
-			 * connection ID is compared with the pin now and then. */
-			if (f->service->has_names) {
-				f->instead = hf_hand_over(HF_IS_UNKNOWN);
-				return NULL;
-			}
-			hf_renew_pin(f, cell, pin, next);
-			return backend;
-		}
-	}
-	if (hf_may_join(f) || (!cell && !f->service->is_stateless && hf_is_unknown(f))) {
-		f->instead = hf_hand_over(HF_IS_UNKNOWN);
-		return NULL;
-	}
-	hf_choose(f, cell, pin);
-	return hf_find_backend(f->backend_id);
-}
-
-/* The backend for an ICMP error about a flow. `flow`: a packet of that flow. Changes no pin. */
-HF_INLINE struct hf_backend *hf_flow_backend_of_others(struct hf_flow *f,
-						       const struct hf_packet *flow)
-{
-	const struct hf_slot *slot;
-	struct hf_backend *backend;
-	__u64 pin = 0;
-
-	f->instead = hf_go_on();
-	if (f->service->is_stateless) {
-		f->backend_id = hf_choice(f->service, hf_chooser_of(f->service, flow, f->digest));
-		return hf_find_backend(f->backend_id);
-	}
-	f->backend_id = HF_NO_BACKEND;
-	if (hf_flow_find(hf_flows(), f->digest, &pin)) {
-		if (hf_pin_state(pin) != HF_PIN_ADOPTED)
-			f->backend_id = hf_pin_backend(pin);
-	} else if (hf_mode_of(f->service) == HF_POOL_SETTLES) {
-		slot = hf_find_slot(f->service, hf_chooser_of(f->service, flow, f->digest));
-		if (slot && slot->home == slot->backend)
-			f->backend_id = slot->home;
-	}
-	backend = hf_find_backend_for(f->service, f->backend_id);
-	if (backend)
-		return backend;
-	f->instead = hf_hand_over(HF_IS_UNKNOWN);
-	return NULL;
 }
 
 #endif

@@ -1,24 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * The hot path forwards plain TCP and UDP packets (lib/packet/plain.h) that change no pin. It
- * leaves all other packets, unchanged and not counted, to the general path (balance.h), which would
- * treat these in the same way.
- *
- * Only four of BPF's registers survive a map look-up. So the flow is kept in its cache entry
- * (recent.h) and read from there when it is needed, and the rest of the packet is one word.
+ * leaves all other packets, unchanged and not counted, to the general path (balance.h). Both take
+ * the same decision (decide.h), which this one remembers for the flow's next packets (recent.h).
  */
 #ifndef HF_LBNODE_BPF_HOT_H
 #define HF_LBNODE_BPF_HOT_H
 
-#include "lbnode/bpf/limit.h"
 #include "lbnode/bpf/meet.h"
 #include "lbnode/bpf/uncommon.h"
 #include "lib/packet/plain.h"
 
-/* States in which a packet without SYN, FIN or RST just follows its pin. */
-#define HF_STEADY_STATES (HF_FIRM_STATES | 1U << HF_PIN_UDP_NEW)
-
-/* What differs between the packets of a flow. */
+/* What differs between the packets of a flow, in one register. */
 struct hf_hot {
 	__u64 word;
 };
@@ -32,14 +25,9 @@ HF_INLINE struct hf_hot hf_hot_of(const struct hf_packet *p)
 	return (struct hf_hot){ word };
 }
 
-HF_INLINE bool hf_hot_has(struct hf_hot h, __u8 tcp_flags)
-{
-	return h.word & (__u32)tcp_flags << 24;
-}
-
 HF_INLINE bool hf_begins_or_ends(struct hf_hot h)
 {
-	return hf_hot_has(h, HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST);
+	return h.word & (__u32)(HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST) << 24;
 }
 
 HF_INLINE struct hf_outcome hf_leave_hot_path(void)
@@ -47,14 +35,7 @@ HF_INLINE struct hf_outcome hf_leave_hot_path(void)
 	return hf_look_closer(HF_IS_NOT_HOT);
 }
 
-/* The entry's flow, read again, so that the compiler does not keep it on the stack. */
-HF_INLINE struct hf_packet hf_reread(const struct hf_recent_flow *r, __u8 family)
-{
-	HF_OPAQUE(r);
-	return hf_recent_packet(r, family);
-}
-
-/* Hands over a packet from the middle of a TCP flow that has no pin. */
+/* Hands over a packet of a flow that has no pin. */
 HF_INLINE struct hf_outcome hf_leave_unpinned(const struct hf_recent_flow *r, struct hf_hot h,
 					      struct hf_flow *f, __u8 family)
 {
@@ -73,132 +54,33 @@ HF_INLINE struct hf_outcome hf_leave_unpinned(const struct hf_recent_flow *r, st
 	return hf_leave_unknown(s, f);
 }
 
-/* Notes the backend in `r`, and returns it. NULL: its state is worse than `worst`. */
-HF_INLINE const struct hf_backend *hf_decide_for(struct hf_recent_flow *r,
-						 const struct hf_service *service, __u16 id,
-						 enum hf_standing worst)
+/* Returns HF_GOES_ON if the packet goes to r->backend, and changes no pin. */
+HF_INLINE struct hf_outcome hf_follow_hot(struct hf_recent_flow *r, struct hf_hot h,
+					  struct hf_flow *f, __u8 family)
 {
-	const struct hf_backend *backend = hf_find_backend(id);
-
-	if (!HF_LIKELY(backend))
-		return NULL;
-	r->backend = id;
-	r->nexthop = backend->nexthop;
-	return HF_LIKELY(hf_find_standing(service, backend, id) <= worst) ? backend : NULL;
-}
-
-/* False: the packet does more than to follow the pin in `r`. */
-HF_INLINE bool hf_decide_by_pin(struct hf_recent_flow *r, struct hf_hot h,
-				const struct hf_service *service)
-{
-	const struct hf_backend *backend;
-
-	if (hf_begins_or_ends(h) || (r->pin & HF_PIN_IDLE_MASK) > HF_PIN_IDLE_NEW ||
-	    !(HF_STEADY_STATES >> hf_pin_state(r->pin) & 1))
-		return false;
-	backend = hf_decide_for(r, service, hf_pin_backend(r->pin), HF_LEAVES);
-	if (!backend)
-		return false;
-	r->ttl = hf_ttl_for(service, backend);
-	r->slot = HF_SLOT_HAS_NO_HOME;
-	return true;
-}
-
-/* Counts a connection that begins without a pin. */
-HF_INLINE void hf_count_unwatched(const struct hf_recent_flow *r)
-{
-	struct hf_connections *c;
-	struct hf_traffic *t;
-
-	hf_count(HF_COUNT_FLOWS_NEW);
-	if ((c = bpf_map_lookup_elem(&connections, &r->backend)))
-		c->unwatched++;
-	if ((c = bpf_map_lookup_elem(&service_answers, &r->service)))
-		c->begun++;
-	if ((t = bpf_map_lookup_elem(&backend_traffic, &r->backend)))
-		t->flows++;
-	if ((t = bpf_map_lookup_elem(&service_traffic, &r->service)))
-		t->flows++;
-}
-
-/* Takes a SYN, FIN or RST of a flow without a pin. False: the flow gets one. */
-HF_INLINE bool hf_stays_unpinned(const struct hf_recent_flow *r, struct hf_hot h,
-				 const struct hf_backend *backend)
-{
-	if (!hf_hot_has(h, HF_TCP_SYN)) {
-		/* A client that closes or aborts its connection has had an answer. */
-		if (hf_hot_has(h, HF_TCP_ACK))
-			hf_count_in(bpf_map_lookup_elem(&service_answers, &r->service),
-				    HF_CONTINUES | HF_CLOSES);
-		return true;
-	}
-	if (hf_hot_has(h, HF_TCP_ACK))
-		return true;
-	if (r->slot == HF_SLOT_CHANGING || !backend->lists || !backend->nexthop ||
-	    hf_is_watched(r->backend, r->service))
-		return false;
-	hf_count_unwatched(r);
-	return true;
-}
-
-/* False: the packet can't just go to `choice`. */
-HF_INLINE bool hf_decide_by_slot(struct hf_recent_flow *r, struct hf_hot h, const struct hf_flow *f,
-				 __u16 choice, __u8 family)
-{
-	const struct hf_packet p = hf_reread(r, family);
-	const struct hf_backend *backend;
-
-	if (f->service->is_leaving || !hf_goes_on(hf_check_flow(f->table, &p)))
-		return false;
-	r->bucket = HF_NO_BUCKET;
-	r->ttl = r->slot ? HF_RETURN_TTL : 0;
-	backend = hf_decide_for(r, f->service, choice, HF_SERVES);
-	if (!backend || !r->slot)
-		return backend;
-	return backend->returns && (!hf_begins_or_ends(h) || hf_stays_unpinned(r, h, backend));
-}
-
-/* The slot's choice if flows without a pin go there, or else HF_NO_BACKEND. Notes the slot's state
- * in `r`. */
-HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *r, const struct hf_service *service,
-				      __u8 family)
-{
-	const enum hf_pool_mode mode = hf_mode_of(service);
-	const struct hf_packet p = hf_reread(r, family);
-	const struct hf_slot *slot;
-
-	r->slot = HF_SLOT_HAS_NO_HOME;
-	if (mode == HF_POOL_PINS && !service->is_stateless)
-		return HF_NO_BACKEND;
-	slot = hf_find_slot(service, hf_chooser_of(service, &p, r->digest));
-	if (!slot)
-		return HF_NO_BACKEND;
-	if (mode == HF_POOL_PINS)
-		return slot->backend;
-	r->slot = hf_state_of_slot(slot, mode, may_have_pin[hf_pin_range(r->digest)]);
-	return slot->home == slot->backend && r->slot ? slot->home : HF_NO_BACKEND;
-}
-
-HF_INLINE struct hf_outcome hf_decide_backend(struct hf_recent_flow *r, struct hf_hot h,
-					      struct hf_flow *f, __u8 family)
-{
-	const __u16 choice = hf_choice_without_pin(r, f->service, family);
-
-	if (!choice && (hf_begins_or_ends(h) || f->service->is_stateless))
+	if (hf_begins_or_ends(h) && hf_mode_of(f->service) == HF_POOL_PINS &&
+	    !f->service->is_stateless)
+		return hf_leave_hot_path(); /* it will change a pin */
+	switch (hf_decide(r, f, h.word >> 24, family)) {
+	case HF_FOLLOW_PIN:
+		return hf_begins_or_ends(h) || hf_pin_after(r->pin, 0) != r->pin
+			       ? hf_leave_hot_path()
+			       : hf_go_on();
+	case HF_FOLLOW_SLOT:
+		if (hf_begins_or_ends(h) && r->slot)
+			hf_count_unpinned(r, h.word >> 24);
+		return hf_go_on();
+	case HF_ASK:
+		return r->bucket == HF_NO_BUCKET ? hf_leave_unpinned(r, h, f, family)
+						 : hf_leave_hot_path();
+	default:
 		return hf_leave_hot_path();
-	if ((!choice || r->slot >= HF_SLOT_WITH_EXCEPTIONS) &&
-	    hf_flow_locate(hf_flows(), r->digest, &r->pin, &r->bucket, &r->place))
-		return hf_decide_by_pin(r, h, f->service) ? hf_go_on() : hf_leave_hot_path();
-	if (choice)
-		return hf_decide_by_slot(r, h, f, choice, family) ? hf_go_on()
-								  : hf_leave_hot_path();
-	return r->protocol == IPPROTO_TCP ? hf_leave_unpinned(r, h, f, family)
-					  : hf_leave_hot_path();
+	}
 }
 
 /* Decides where a packet of the flow in `r` goes, and notes that there. Returns HF_GOES_ON if it
  * did. */
-HF_INLINE struct hf_outcome hf_decide(struct hf_recent_flow *r, struct hf_hot h, __u8 family)
+HF_INLINE struct hf_outcome hf_decide_hot(struct hf_recent_flow *r, struct hf_hot h, __u8 family)
 {
 	const __u32 epoch = hf_epoch();
 	struct hf_flow f = { .table = hf_services() };
@@ -212,9 +94,8 @@ HF_INLINE struct hf_outcome hf_decide(struct hf_recent_flow *r, struct hf_hot h,
 		return f.table && !hf_is_tunnel(&p, HF_PARSED_FLOW) ? hf_pass()
 								    : hf_leave_hot_path();
 	}
-	r->service = f.service->id;
 	r->digest = hf_flow_digest(&p);
-	o = hf_decide_backend(r, h, &f, family);
+	o = hf_follow_hot(r, h, &f, family);
 	r->epoch = hf_goes_on(o) ? epoch : 0;
 	return o;
 }
@@ -231,7 +112,7 @@ HF_INLINE struct hf_outcome hf_read_hot(struct hf_recent_flows *all, const struc
 		hf_recent_take(*r, p);
 	else if (HF_LIKELY(!hf_begins_or_ends(*h) && hf_recent_holds(*r)))
 		return hf_go_on();
-	return hf_decide(*r, *h, p->family);
+	return hf_decide_hot(*r, *h, p->family);
 }
 
 /* `encapsulation` must be a constant, so that all lengths are constants. */

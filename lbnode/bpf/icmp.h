@@ -67,26 +67,26 @@ HF_INLINE bool hf_is_about_its_receiver(const struct hf_packet *p, const struct 
 	       hf_pair(p->destination + 2) == hf_pair(flow->destination + 2);
 }
 
-/* Sends an error about the flow `f` to its backend. `flow`: a packet of that flow from the
- * client. */
+/* Sends an error about the flow in `r` where the flow's next packet would go. `flow`: a packet of
+ * that flow from the client. */
 HF_INLINE struct hf_outcome hf_forward_error(struct xdp_md *ctx, struct hf_seen *s,
-					     struct hf_flow *f, const struct hf_packet *flow)
+					     struct hf_flow *f, struct hf_recent_flow *r,
+					     const struct hf_packet *flow)
 {
-	const struct hf_packet *p = f->packet;
-	const struct hf_backend *backend = hf_flow_backend_of_others(f, flow);
+	const enum hf_decision decision = hf_decide(r, f, 0, flow->family);
+	const bool is_known = decision == HF_FOLLOW_PIN || decision == HF_FOLLOW_SLOT;
 
-	if (hf_limit_errors_about(backend ? f->digest : 0))
+	if (hf_limit_errors_about(is_known ? f->digest : 0))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
-	if (hf_fate(f->instead) == HF_IS_UNKNOWN) {
+	if (!is_known) {
 		hf_note_flow(s, f, flow, HF_MET_ICMP);
-		return f->instead;
+		return hf_hand_over(HF_IS_UNKNOWN);
 	}
-	if (!backend)
-		return hf_drop(HF_COUNT_DROP_NO_BACKEND);
-	hf_account_to(&service_traffic, f->service->id, f);
-	hf_account_to(&backend_traffic, f->backend_id, f);
+	f->backend_id = r->backend;
+	f->is_at_home = r->slot;
+	f->instead = hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	hf_count(HF_COUNT_ICMP_ERRORS);
-	return hf_tell_nobody(hf_forward(ctx, p, backend, f->digest));
+	return hf_tell_nobody(hf_forward_known(ctx, f));
 }
 
 /* `family`: the packet's, as a constant, so that IPv4 addresses take one register. */
@@ -97,6 +97,7 @@ HF_INLINE struct hf_outcome hf_take_error(struct xdp_md *ctx, struct hf_seen *s,
 	struct hf_flow f = { .packet = &s->packet, .table = table };
 	struct hf_packet flow = { .family = 0 };
 	struct hf_packet error = s->packet;
+	struct hf_recent_flow *r;
 
 	error.family = family;
 	/* IPv6's extension headers would be too much for the verifier here. */
@@ -111,12 +112,15 @@ HF_INLINE struct hf_outcome hf_take_error(struct xdp_md *ctx, struct hf_seen *s,
 		return hf_refuse(table, f.packet, HF_COUNT_DROP_ICMP);
 	if (!hf_source_is_sound(table, f.packet->source, family))
 		return hf_drop(HF_COUNT_DROP_SOURCE);
-	f.digest = hf_recent_digest(&flow); /* each packet of a window causes an error */
+	r = hf_recent_of(&flow); /* each packet of a window causes an error */
+	if (!r)
+		return hf_drop(HF_COUNT_DROP_INTERNAL);
+	f.digest = r->digest;
 	/* The pin is fetched while the source's rate is checked. */
 	hf_bucket_touch(hf_flows(), hf_home_bucket(f.digest, bucket_count));
 	if (hf_limit(f.packet->source, family, HF_LIMITED_ERRORS))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
-	return hf_forward_error(ctx, s, &f, &flow);
+	return hf_forward_error(ctx, s, &f, r, &flow);
 }
 
 /* Handles ICMP to any address. The kernel gets what is not for a VIP. */

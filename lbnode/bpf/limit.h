@@ -58,24 +58,31 @@ HF_INLINE __u64 *hf_limit_cell(const __u32 *source, __u8 family, enum hf_limited
 	return bpf_map_lookup_elem(&limits, &key);
 }
 
-/* True: the rate is exceeded. It is one per `interval`, in microseconds, in bursts of up to
- * `burst`. */
-HF_INLINE bool hf_limit_rate(__u64 *cell, __u64 interval, __u64 burst)
+/* When the next event is due; 0: the rate is exceeded. It is one per `interval`, in microseconds,
+ * in bursts of up to `burst`. */
+HF_INLINE __u64 hf_limit_next(const __u64 *cell, __u64 interval, __u64 burst)
 {
 	__u64 now = hf_coarse_us(), turn;
 
 	if (!cell)
-		return true;
+		return 0;
 	burst *= interval;
-	turn = *(volatile __u64 *)cell;
+	turn = *(const volatile __u64 *)cell;
 	/* It can't be further ahead than a full burst, unless the clock has started again. */
 	if (turn < now || turn > now + 2 * burst)
 		turn = now;
-	if (turn + interval > now + burst)
-		return true;
-	/* Two CPUs may let one packet too many pass, which does no harm. */
-	*(volatile __u64 *)cell = turn + interval;
-	return false;
+	return turn + interval > now + burst ? 0 : turn + interval;
+}
+
+/* Counts an event. True: the rate is exceeded. Two CPUs may let one too many pass, which does no
+ * harm. */
+HF_INLINE bool hf_limit_rate(__u64 *cell, __u64 interval, __u64 burst)
+{
+	const __u64 next = hf_limit_next(cell, interval, burst);
+
+	if (cell && next)
+		*(volatile __u64 *)cell = next;
+	return !next;
 }
 
 /* True: the source has exceeded its rate of `what`. */
@@ -135,13 +142,21 @@ HF_INLINE bool hf_limit_strays(void)
 
 /* Whether a new connection that needs no pin gets one all the same. Pins show whether clients get
  * an answer, so each backend and each service has a sample of ten per second. */
-HF_INLINE bool hf_is_watched(__u32 backend, __u32 service)
+HF_INLINE bool hf_wants_sample(__u32 backend, __u32 service)
 {
 	service += HF_MAX_BACKENDS;
-	return !(hf_limit_rate(bpf_map_lookup_elem(&watched, &backend), HF_WATCHED_US,
-			       HF_WATCHED_BURST) &&
-		 hf_limit_rate(bpf_map_lookup_elem(&watched, &service), HF_WATCHED_US,
-			       HF_WATCHED_BURST));
+	return hf_limit_next(bpf_map_lookup_elem(&watched, &backend), HF_WATCHED_US,
+			     HF_WATCHED_BURST) ||
+	       hf_limit_next(bpf_map_lookup_elem(&watched, &service), HF_WATCHED_US,
+			     HF_WATCHED_BURST);
+}
+
+HF_INLINE void hf_count_sample(__u32 backend, __u32 service)
+{
+	service += HF_MAX_BACKENDS;
+	if (hf_limit_rate(bpf_map_lookup_elem(&watched, &backend), HF_WATCHED_US, HF_WATCHED_BURST))
+		hf_limit_rate(bpf_map_lookup_elem(&watched, &service), HF_WATCHED_US,
+			      HF_WATCHED_BURST);
 }
 
 #endif

@@ -84,7 +84,7 @@ HF_INLINE struct hf_outcome hf_follow_named(struct xdp_md *ctx, struct hf_flow *
 	f->backend_id = hf_pin_backend(pin);
 	if (named != HF_NO_BACKEND && named != f->backend_id)
 		hf_count(HF_COUNT_QUIC_CONTRADICTED);
-	hf_renew_pin(f, cell, pin, hf_pin_after(pin, 0));
+	hf_renew_pin(f, cell, pin);
 	return hf_forward_known(ctx, f);
 }
 

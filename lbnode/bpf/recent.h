@@ -67,11 +67,14 @@ HF_INLINE void hf_recent_take(struct hf_recent_flow *r, const struct hf_packet *
 	r->family = p->family;
 }
 
-/* The entry's flow. `family` is the entry's, as a constant. */
-HF_INLINE struct hf_packet hf_recent_packet(const struct hf_recent_flow *r, __u8 family)
+/* The entry's flow, read again, so that the compiler does not keep it on the stack. */
+HF_INLINE struct hf_packet hf_reread(const struct hf_recent_flow *r, __u8 family)
 {
-	struct hf_packet p = { .ports = r->ports, .protocol = r->protocol, .family = family };
+	struct hf_packet p = { .family = family };
 
+	HF_OPAQUE(r);
+	p.ports = r->ports;
+	p.protocol = r->protocol;
 	hf_set_pair(p.source, r->source[0]);
 	hf_set_pair(p.source + 2, family == 4 ? 0 : r->source[1]);
 	hf_set_pair(p.destination, r->destination[0]);
@@ -79,21 +82,30 @@ HF_INLINE struct hf_packet hf_recent_packet(const struct hf_recent_flow *r, __u8
 	return p;
 }
 
-/* The digest of the packet's flow, which is remembered for its next packet. */
-HF_INLINE __u64 hf_recent_digest(const struct hf_packet *p)
+/* The entry of the packet's flow, with its digest and without a decision. It is never NULL, but the
+ * verifier requires the check. */
+HF_INLINE struct hf_recent_flow *hf_recent_of(const struct hf_packet *p)
 {
 	struct hf_recent_flows *all = hf_recent_flows();
 	struct hf_recent_flow *r;
 
 	if (!all)
-		return 0;
+		return NULL;
 	r = hf_recent_place(all, p);
+	r->epoch = 0;
 	if (!hf_is_recent(r, p)) {
 		hf_recent_take(r, p);
-		r->epoch = 0;
 		r->digest = hf_flow_digest(p);
 	}
-	return r->digest;
+	return r;
+}
+
+/* The cell of the entry's pin; NULL: it has none. */
+HF_INLINE __u64 *hf_recent_cell(const struct hf_recent_flow *r)
+{
+	struct hf_bucket *bucket = bpf_map_lookup_elem(&flows, &r->bucket);
+
+	return bucket ? hf_cell_at(bucket, r->place) : NULL;
 }
 
 /* The current epoch. It must be read before any table. */

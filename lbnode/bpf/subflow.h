@@ -139,14 +139,14 @@ HF_INLINE struct hf_outcome hf_wait_for_owners(struct xdp_md *ctx, struct hf_see
 	return hf_hold(ctx, s, HF_COUNT_JOINS_HELD, HF_COUNT_DROP_JOIN);
 }
 
-/* Whether the flow's pin, in `cell`, stays valid when a SYN arrives (flow.h). */
+/* Whether the flow's pin, in `cell`, stays valid when a SYN arrives (decide.h). */
 HF_INLINE bool hf_pin_holds(const struct hf_flow *f, const __u64 *cell, __u64 pin)
 {
 	__u16 id = hf_pin_backend(pin);
 	const struct hf_backend *backend = cell ? hf_find_backend(id) : NULL;
 
-	return backend &&
-	       !hf_may_begin_again(f->packet, pin, hf_find_standing(f->service, backend, id));
+	return backend && !hf_may_begin_again(true, HF_TCP_SYN, pin,
+					      hf_find_standing(f->service, backend, id));
 }
 
 /* Begins a subflow of a known connection, whose backend is f->backend_id. */
@@ -178,7 +178,7 @@ HF_INLINE struct hf_outcome hf_begin_subflow(struct xdp_md *ctx, struct hf_seen 
 		    !(holds && f->backend_id == hf_pin_backend(old)))
 			return hf_join(f, cell, old);
 	}
-	if (holds && !hf_comes_too_late(f, old)) {
+	if (holds && !hf_comes_too_late(f->service, HF_TCP_SYN, old)) {
 		f->backend_id = hf_pin_backend(old);
 		/* The flow's next packet must come here as well, since it may have the keys. */
 		hf_pin_swap(cell, old, hf_pin_watched(old));
@@ -201,7 +201,7 @@ HF_INLINE struct hf_outcome hf_continue_subflow(struct xdp_md *ctx, struct hf_se
 	read = hf_read_options(ctx);
 	if ((__u32)read == HF_MPTCP_HAS_KEYS && hf_ends_handshake(f->digest, pin))
 		hf_begin_connection(s, hf_connection_digest(read >> 32), f->backend_id);
-	hf_renew_pin(f, cell, pin, hf_pin_after(pin, s->packet.tcp_flags));
+	hf_renew_pin(f, cell, pin);
 	return hf_go_on();
 }
 

@@ -238,7 +238,7 @@ static void other_packets_are_handled_as_always(void **state)
 	frame_icmp(&f, 3, 4, 1400);
 	frame_append(&f, quoted.bytes + quoted.l3, quoted.length - quoted.l3);
 	frame_finish(&f);
-	assert_string_equal(path_of(&f), "a");
+	assert_string_equal(path_of(&f), "A");
 	set_slots(B, A, A);
 	assert_string_equal(path_of(&f), "a");
 	frame_flow(&f, IPPROTO_UDP, CLIENT4, 1, VIP4, 80, 0, 20);

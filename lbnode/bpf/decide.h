@@ -1,0 +1,184 @@
+/* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
+/*
+ * Which backend a packet goes to. The hot path, the general path and ICMP errors all call
+ * hf_decide(), which changes no pin and no counter.
+ *
+ * A SYN never moves a flow that has a live pin, since anyone can forge one; the backend answers it
+ * with a challenge ACK (RFC 5961 section 4). A SYN gets a new backend only if the flow has ended,
+ * if its backend is gone or down, or if only SYNs were seen of the flow and its backend gets no new
+ * flows. A UDP flow leaves a backend that is down, since nothing would tell its client.
+ *
+ * Only four of BPF's registers survive a map look-up. So the flow and the result are kept in its
+ * cache entry `r` (recent.h). `family` is the flow's; as a constant, it makes the code faster.
+ */
+#ifndef HF_LBNODE_BPF_DECIDE_H
+#define HF_LBNODE_BPF_DECIDE_H
+
+#include "lbnode/bpf/flow.h"
+#include "lbnode/bpf/limit.h"
+#include "lbnode/bpf/recent.h"
+
+enum hf_decision {
+	HF_FOLLOW_PIN,	/* to r->backend */
+	HF_FOLLOW_SLOT, /* the same, without a pin */
+	HF_CHOOSE,	/* a backend, as for a new flow, in place of r->pin if there is one */
+	HF_ASK,		/* the packet's options, backends or other nodes */
+};
+
+HF_INLINE bool hf_may_begin_again(bool is_tcp, __u8 tcp_flags, __u64 pin, enum hf_standing standing)
+{
+	if (standing == HF_HAS_LEFT)
+		return true;
+	if (!is_tcp)
+		return standing == HF_IS_DOWN;
+	return hf_is_syn(tcp_flags) &&
+	       (hf_pin_is_over(pin) || standing == HF_IS_DOWN ||
+		(hf_pin_state(pin) == HF_PIN_EMBRYONIC && standing != HF_SERVES));
+}
+
+/* Whether the packet begins a connection, which a leaving service refuses. `pin` then belongs to an
+ * earlier connection from the same port, whose end was not seen here. It stays, since anyone can
+ * forge a SYN. */
+HF_INLINE bool hf_comes_too_late(const struct hf_service *service, __u8 tcp_flags, __u64 pin)
+{
+	return hf_is_syn(tcp_flags) && service->is_leaving && hf_pin_state(pin) != HF_PIN_EMBRYONIC;
+}
+
+/* Notes the backend in `r`, and returns it. NULL: there is no such backend. */
+HF_INLINE const struct hf_backend *hf_note_backend(struct hf_recent_flow *r, __u16 id)
+{
+	const struct hf_backend *backend = hf_find_backend(id);
+
+	r->backend = id;
+	if (HF_LIKELY(backend))
+		r->nexthop = backend->nexthop;
+	return backend;
+}
+
+HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_recent_flow *r,
+					    const struct hf_service *service, __u8 tcp_flags)
+{
+	const struct hf_backend *backend = hf_note_backend(r, hf_pin_backend(r->pin));
+	const enum hf_standing standing =
+		backend ? hf_find_standing(service, backend, r->backend) : HF_HAS_LEFT;
+
+	if (hf_is_syn(tcp_flags) ? service->has_names
+				 : backend && hf_pin_state(r->pin) == HF_PIN_ADOPTED)
+		return HF_ASK;
+	/* Where connections begin without a pin, this one may be left from an earlier one. */
+	if (!backend || hf_may_begin_again(r->protocol == IPPROTO_TCP, tcp_flags, r->pin, standing))
+		return r->slot && !hf_is_syn(tcp_flags) ? HF_ASK : HF_CHOOSE;
+	if (hf_comes_too_late(service, tcp_flags, r->pin))
+		return HF_CHOOSE;
+	/* An MPTCP connection's first packets have its keys. For QUIC, the connection ID is
+	 * compared with the pin now and then. */
+	if (service->has_names && hf_pin_after(r->pin, tcp_flags) != r->pin)
+		return HF_ASK;
+	r->ttl = hf_ttl_for(service, backend);
+	r->slot = HF_SLOT_HAS_NO_HOME;
+	return HF_FOLLOW_PIN;
+}
+
+/* Whether the packet goes to the slot's choice `id`, and leaves no pin, if its flow has none. */
+HF_INLINE bool hf_needs_no_pin(struct hf_recent_flow *r, const struct hf_flow *f, __u16 id,
+			       __u8 tcp_flags, __u8 family)
+{
+	const struct hf_packet p = hf_reread(r, family);
+	const struct hf_service *service = f->service;
+	const struct hf_backend *choice;
+
+	if (!hf_goes_on(hf_check_flow(f->table, &p)) || !(choice = hf_note_backend(r, id)))
+		return false;
+	r->ttl = r->slot ? HF_RETURN_TTL : 0;
+	if (service->is_stateless)
+		return !service->is_leaving;
+	if (!choice->returns || !choice->nexthop)
+		return false;
+	if (!hf_is_syn(tcp_flags))
+		return hf_find_standing(service, choice, id) != HF_HAS_LEFT;
+	return r->slot != HF_SLOT_CHANGING && choice->lists && !service->is_leaving &&
+	       hf_find_standing(service, choice, id) == HF_SERVES &&
+	       !hf_wants_sample(id, service->id);
+}
+
+HF_INLINE const struct hf_slot *hf_slot_of_recent(const struct hf_recent_flow *r,
+						  const struct hf_service *service, __u8 family)
+{
+	const struct hf_packet p = hf_reread(r, family);
+
+	return hf_find_slot(service, hf_chooser_of(service, &p, r->digest));
+}
+
+/* The slot's choice if flows without a pin are there, or else HF_NO_BACKEND. Notes the slot's state
+ * in `r`. */
+HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *r, const struct hf_service *service,
+				      __u8 family)
+{
+	const enum hf_pool_mode mode = hf_mode_of(service);
+	const struct hf_slot *slot;
+
+	r->slot = HF_SLOT_HAS_NO_HOME;
+	if (mode == HF_POOL_PINS && !service->is_stateless)
+		return HF_NO_BACKEND;
+	slot = hf_slot_of_recent(r, service, family);
+	if (!slot)
+		return HF_NO_BACKEND;
+	if (mode == HF_POOL_PINS)
+		return slot->backend;
+	r->slot = hf_state_of_slot(slot, mode, may_have_pin[hf_pin_range(r->digest)]);
+	return slot->home == slot->backend ? slot->home : HF_NO_BACKEND;
+}
+
+/* A packet without a pin may belong to a flow that began earlier. For TCP, the flags tell. For
+ * other protocols it is possible if there is a reason to doubt the slot's choice. */
+HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_recent_flow *r,
+					      const struct hf_service *service, __u8 tcp_flags,
+					      __u8 family)
+{
+	const struct hf_slot *slot;
+
+	if (service->is_stateless)
+		return HF_CHOOSE;
+	if (r->protocol == IPPROTO_TCP)
+		return hf_is_syn(tcp_flags) && !service->has_names ? HF_CHOOSE : HF_ASK;
+	slot = hf_slot_of_recent(r, service, family);
+	return slot && slot->doubt ? HF_ASK : HF_CHOOSE;
+}
+
+/* `r` has the flow and its digest. Afterwards r->bucket says whether it has a pin. */
+HF_INLINE enum hf_decision hf_decide(struct hf_recent_flow *r, const struct hf_flow *f,
+				     __u8 tcp_flags, __u8 family)
+{
+	const __u16 choice = hf_choice_without_pin(r, f->service, family);
+	const bool needs_no_pin = choice && hf_needs_no_pin(r, f, choice, tcp_flags, family);
+
+	r->service = f->service->id;
+	if ((needs_no_pin ? r->slot >= HF_SLOT_WITH_EXCEPTIONS : !f->service->is_stateless) &&
+	    hf_flow_locate(hf_flows(), r->digest, &r->pin, &r->bucket, &r->place))
+		return hf_decide_by_pin(r, f->service, tcp_flags);
+	r->bucket = HF_NO_BUCKET;
+	return needs_no_pin ? HF_FOLLOW_SLOT : hf_decide_unpinned(r, f->service, tcp_flags, family);
+}
+
+/* Counts a SYN, FIN or RST that follows its slot's home. */
+HF_INLINE void hf_count_unpinned(const struct hf_recent_flow *r, __u8 tcp_flags)
+{
+	struct hf_connections *c = bpf_map_lookup_elem(&service_answers, &r->service);
+	struct hf_traffic *t;
+
+	/* A client that closes or aborts its connection has had an answer. */
+	if ((tcp_flags & (HF_TCP_SYN | HF_TCP_ACK)) == HF_TCP_ACK)
+		hf_count_in(c, HF_CONTINUES | HF_CLOSES);
+	if (!hf_is_syn(tcp_flags))
+		return;
+	hf_count_in(c, HF_BEGINS);
+	hf_count(HF_COUNT_FLOWS_NEW);
+	if ((c = bpf_map_lookup_elem(&connections, &r->backend)))
+		c->unwatched++;
+	if ((t = bpf_map_lookup_elem(&backend_traffic, &r->backend)))
+		t->flows++;
+	if ((t = bpf_map_lookup_elem(&service_traffic, &r->service)))
+		t->flows++;
+}
+
+#endif
