@@ -25,6 +25,7 @@ add_library(lbctl_problems STATIC
     problems/bgp.c
     problems/find.c
     problems/hearing.c
+    problems/lists.c
     problems/next_hops.c
     problems/node.c
     problems/paths.c

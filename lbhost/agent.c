@@ -179,7 +179,7 @@ static int run_loop(struct agent *a, const struct hf_host_settings *settings)
 	uv_timer_start(&a->settings_timer, on_settings, 0, SYSCTL_MS);
 	hf_metrics_start(&a->metrics, &a->loop, &settings->metrics, HF_METRICS_LBHOST,
 			 hf_host_metrics, a->host);
-	hf_list_server_start(&a->lists, &a->loop, settings);
+	hf_list_server_start(&a->lists, &a->loop, a->host, settings);
 	hf_host_offer_lists(a->host, a->lists.port);
 
 	hf_preflight_release_signals();

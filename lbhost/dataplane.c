@@ -7,6 +7,7 @@
 #include <ifaddrs.h>
 #include <net/if.h>
 #include <netinet/in.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,10 +22,12 @@
 #include "lib/repairs.h"
 #include "lib/bpf/tc_filter.h"
 #include "lib/bpf/xdp_link.h"
+#include "lib/packet/returns.h"
 #include "host.skel.h"
 
-#define AGAIN_MS 60000 /* until the next attempt after a failure, which is logged each time */
-#define RUNS_MS	 3000  /* how long the agent counts as running after it has said so */
+#define AGAIN_MS    60000  /* until the next attempt after a failure, which is logged each time */
+#define RUNS_MS	    3000   /* how long the agent counts as running after it has said so */
+#define OLD_NODE_MS 150000 /* the longest time between two probes of a node */
 
 struct hf_host {
 	const struct hf_host_settings *settings;
@@ -146,7 +149,8 @@ static int load_host(struct hf_host *host)
 	host->bpf->rodata->backends_are_named = host->settings->allowed_count[HF_HOST_BACKEND];
 	host->bpf->rodata->ports_are_mapped = host->settings->mapping_count;
 	/* Listing those of other namespaces would take CAP_SYS_ADMIN. */
-	host->bpf->bss->has_hidden_sockets = host->settings->namespace_count;
+	host->bpf->bss->all_are_hidden = host->settings->namespace_count;
+	host->bpf->bss->ticket = randombytes_random();
 	hf_bound_prepare(host->bpf, has_bound_services(host->settings));
 	err = host_bpf__load(host->bpf);
 	if (err)
@@ -190,6 +194,35 @@ void hf_host_offer_lists(struct hf_host *host, uint16_t port)
 {
 	host->bpf->bss->list_port = htons(port);
 	host->bpf->bss->agent_runs_until = (hf_now().ms + RUNS_MS) * 1000000;
+}
+
+bool hf_host_admits(const struct hf_host *host, const struct hf_list_request *request)
+{
+	const int64_t probed = (int64_t)(host->bpf->bss->old_node_probed_at / 1000000);
+
+	if (request->version == 1)
+		return probed && hf_now().ms - probed < OLD_NODE_MS;
+	return request->ticket == host->bpf->bss->ticket;
+}
+
+void hf_host_list_services(const struct hf_host *host, FILE *out)
+{
+	const int map = bpf_map__fd(host->bpf->maps.services);
+	struct hf_host_port key;
+
+	for (int err = bpf_map_get_next_key(map, NULL, &key), i = 0;
+	     !err && i < HF_HOST_SERVICES_MAX; err = bpf_map_get_next_key(map, &key, &key), i++) {
+		struct hf_list_entry entry = { .kind = HF_ENTRY_SERVICE };
+		uint8_t bytes[HF_LIST_ENTRY_MAX];
+
+		entry.flow.family = key.vip.family;
+		entry.flow.destination_port = key.port;
+		memcpy(entry.flow.destination, key.vip.word, sizeof(key.vip.word));
+		bpf_map_lookup_elem(map, &key, &entry.value);
+		if (host->bpf->bss->all_are_hidden)
+			entry.value = HF_SOCKETS_HIDDEN;
+		fwrite(bytes, hf_list_write_entry(bytes, &entry), 1, out);
+	}
 }
 
 int hf_host_claims_fd(struct hf_host *host)

@@ -9,10 +9,12 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <stdio.h>
 
 #include "lbhost/bpf/types.h"
 #include "lbhost/cookie.h"
 #include "lib/address.h"
+#include "lib/connection_list.h"
 #include "lib/config/config.h"
 
 #define HF_HOST_INTERFACES_MAX 16
@@ -73,6 +75,13 @@ void hf_host_restore(struct hf_host *host, bool filters_changed);
 /* Tells the nodes' probes that this agent runs, and lists connections on `port`; 0: it does not.
  * Call it about once a second. */
 void hf_host_offer_lists(struct hf_host *host, uint16_t port);
+
+/* Whether the request comes from an lbnode: it has the ticket, or an lbnode that knows no tickets
+ * has probed this host lately. */
+bool hf_host_admits(const struct hf_host *host, const struct hf_list_request *request);
+/* Writes a list's entries for the services that have opened connections since this agent started.
+ */
+void hf_host_list_services(const struct hf_host *host, FILE *out);
 
 /* Whether the interface has lbhost's tc filters, including the one for --port if `has_ports`. */
 bool hf_host_has_filters(const char *interface, bool has_ports);

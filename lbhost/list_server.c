@@ -14,8 +14,8 @@
 #define REQUEST_MS    30000
 
 struct shared_list {
-	char *bytes;
-	size_t length;
+	uv_buf_t connections;
+	uv_buf_t in_version_1; /* the same, once a node has asked for it */
 	struct hf_ms began;
 	uint32_t users;
 	int err;
@@ -27,8 +27,10 @@ struct list_request {
 	struct hf_list_server *server;
 	uint8_t bytes[HF_LIST_REQUEST_SIZE];
 	size_t used;
+	struct hf_list_request asks;
 	struct hf_ms came, oldest; /* its list must have been begun after `oldest` */
 	struct shared_list *list;  /* that is being sent */
+	uv_buf_t head;		   /* its age, and the services */
 	LIST_ENTRY(list_request) link;
 };
 
@@ -36,7 +38,8 @@ static void release_list(struct shared_list *list)
 {
 	if (!list || --list->users)
 		return;
-	free(list->bytes);
+	free(list->connections.base);
+	free(list->in_version_1.base);
 	free(list);
 }
 
@@ -47,6 +50,7 @@ static void free_request(uv_handle_t *handle)
 	LIST_REMOVE(r, link);
 	r->server->request_count--;
 	release_list(r->list);
+	free(r->head.base);
 	free(r);
 }
 
@@ -62,13 +66,67 @@ static void on_list_sent(uv_write_t *write, int status)
 	close_request((struct list_request *)write->handle);
 }
 
+static bool write_in_version_1(void *out, const struct hf_list_entry *entry)
+{
+	const struct hf_list_entry old = { .kind = HF_ENTRY_OF_VERSION_1, .flow = entry->flow };
+	uint8_t bytes[HF_LIST_ENTRY_MAX];
+
+	return fwrite(bytes, hf_list_write_entry(bytes, &old), 1, out);
+}
+
+/* False: there is no memory. */
+static bool convert_list(struct shared_list *list)
+{
+	struct hf_list_reader reader = { .count = 0 };
+	uv_buf_t made = { NULL, 0 };
+	FILE *out = open_memstream(&made.base, &made.len);
+	bool is_whole = out && hf_list_read(&reader, (uint8_t *)list->connections.base,
+					    list->connections.len, write_in_version_1,
+					    out) == HF_LIST_GOES_ON;
+
+	if (out && fclose(out) == 0 && is_whole)
+		list->in_version_1 = made;
+	else
+		free(made.base);
+	return list->in_version_1.base;
+}
+
+/* The same. */
+static bool write_head(struct list_request *r)
+{
+	const struct hf_list_entry age = { .kind = HF_ENTRY_AGE,
+					   .value = r->list ? hf_now().ms - r->list->began.ms : 0 };
+	FILE *out = open_memstream(&r->head.base, &r->head.len);
+	uint8_t bytes[HF_LIST_ENTRY_MAX];
+	bool has_failed;
+
+	if (!out)
+		return false;
+	fwrite(bytes, hf_list_write_entry(bytes, &age), 1, out);
+	hf_host_list_services(r->server->host, out);
+	has_failed = ferror(out);
+	return fclose(out) == 0 && !has_failed;
+}
+
+/* `list` is NULL if only services are asked for. */
 static void send_list(struct list_request *r, struct shared_list *list)
 {
-	const uv_buf_t all = { .base = list->bytes, .len = list->length };
+	static char end = HF_LIST_END;
+	uv_buf_t parts[] = { { NULL, 0 }, { NULL, 0 }, { &end, 1 } };
+	bool is_ready = !list || !list->err;
 
 	r->list = list;
-	list->users++;
-	if (list->err || uv_write(&r->write, (uv_stream_t *)r, &all, 1, on_list_sent))
+	if (list)
+		list->users++;
+	if (r->asks.version == 1 && list) {
+		is_ready = is_ready && (list->in_version_1.base || convert_list(list));
+		parts[1] = list->in_version_1;
+	} else {
+		is_ready = is_ready && write_head(r);
+		parts[0] = r->head;
+		parts[1] = list ? list->connections : parts[1];
+	}
+	if (!is_ready || uv_write(&r->write, (uv_stream_t *)r, parts, 3, on_list_sent))
 		close_request(r);
 }
 
@@ -83,7 +141,8 @@ static void make_list(uv_work_t *work)
 {
 	struct hf_list_server *s = work->data;
 
-	s->next->err = hf_sockets_list(s->settings, &s->next->bytes, &s->next->length);
+	s->next->err =
+		hf_sockets_list(s->settings, &s->next->connections.base, &s->next->connections.len);
 }
 
 static void on_list_made(uv_work_t *work, int status)
@@ -123,9 +182,12 @@ static void begin_list(struct hf_list_server *s)
 static void serve_requests(struct hf_list_server *s)
 {
 	for (struct list_request *r = LIST_FIRST(&s->requests); r; r = LIST_NEXT(r, link)) {
-		if (r->used < sizeof(r->bytes) || r->list || uv_is_closing((uv_handle_t *)r))
+		if (r->used < sizeof(r->bytes) || r->list || r->head.base ||
+		    uv_is_closing((uv_handle_t *)r))
 			continue;
-		if (s->latest && s->latest->began.ms >= r->oldest.ms)
+		if (r->asks.only_services)
+			send_list(r, NULL);
+		else if (s->latest && s->latest->began.ms >= r->oldest.ms)
 			send_list(r, s->latest);
 		else
 			begin_list(s);
@@ -143,17 +205,17 @@ static void give_request_room(uv_handle_t *handle, size_t suggested, uv_buf_t *r
 static void on_request_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *room)
 {
 	struct list_request *r = (struct list_request *)stream;
-	struct hf_ms age;
 
 	(void)room;
 	if (got >= 0 && (r->used += got) < sizeof(r->bytes))
 		return;
-	if (got < 0 || !hf_list_read_request(r->bytes, &age)) {
+	if (got < 0 || !hf_list_read_request(r->bytes, &r->asks) ||
+	    !hf_host_admits(r->server->host, &r->asks)) {
 		close_request(r);
 		return;
 	}
 	uv_read_stop(stream);
-	r->oldest = HF_MS(hf_now().ms - age.ms);
+	r->oldest = HF_MS(hf_now().ms - r->asks.age.ms);
 	serve_requests(r->server);
 }
 
@@ -209,12 +271,13 @@ static int bind_listener(uint16_t *port)
 	return err;
 }
 
-void hf_list_server_start(struct hf_list_server *s, uv_loop_t *loop,
+void hf_list_server_start(struct hf_list_server *s, uv_loop_t *loop, const struct hf_host *host,
 			  const struct hf_host_settings *settings)
 {
 	uint16_t port = HF_LIST_PORT;
 	int fd = bind_listener(&port), err;
 
+	s->host = host;
 	s->settings = settings;
 	uv_tcp_init(loop, &s->listener);
 	uv_timer_init(loop, &s->pause);

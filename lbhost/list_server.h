@@ -16,6 +16,7 @@ struct hf_list_server {
 	uint16_t port; /* 0: it does not listen */
 
 	/* The rest is list_server.c's own. */
+	const struct hf_host *host;
 	const struct hf_host_settings *settings;
 	uv_tcp_t listener;
 	uv_timer_t pause;
@@ -29,7 +30,7 @@ struct hf_list_server {
 /* `server` must be all zero. Listens on HF_LIST_PORT or, if that is taken, on any port. Failures
  * are logged. */
 void hf_list_server_start(struct hf_list_server *server, uv_loop_t *loop,
-			  const struct hf_host_settings *settings);
+			  const struct hf_host *host, const struct hf_host_settings *settings);
 /* The loop must run once more after this. */
 void hf_list_server_stop(struct hf_list_server *server);
 

@@ -7,6 +7,7 @@
 #include <linux/sock_diag.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/connection_list.h"
 #include "lib/sockaddr.h"
@@ -15,6 +16,8 @@
 #define STATES                                                                                \
 	(1 << TCP_SYN_RECV | 1 << TCP_ESTABLISHED | 1 << TCP_FIN_WAIT1 | 1 << TCP_FIN_WAIT2 | \
 	 1 << TCP_CLOSE_WAIT | 1 << TCP_LAST_ACK | 1 << TCP_CLOSING)
+
+#define CLOSED_IDLE_MS 60000 /* the longest that a closed socket waits for a FIN */
 
 struct socket_dump {
 	const struct hf_host_settings *settings;
@@ -39,6 +42,27 @@ static uint16_t find_vip_port(const struct hf_host_settings *s, const struct hf_
 	return port;
 }
 
+/* The time since the client's last packet, in ms. A connection that is being opened has none. */
+static uint32_t read_idle(const struct nlmsghdr *message)
+{
+	const void *end = mnl_nlmsg_get_payload_tail(message);
+	const struct nlattr *a =
+		mnl_nlmsg_get_payload_offset(message, sizeof(struct inet_diag_msg));
+
+	for (; mnl_attr_ok(a, (int)(end - (const void *)a)); a = mnl_attr_next(a)) {
+		const struct tcp_info *info = mnl_attr_get_payload(a);
+
+		if (mnl_attr_get_type(a) == INET_DIAG_INFO &&
+		    mnl_attr_get_payload_len(a) >= offsetof(struct tcp_info, tcpi_pmtu))
+			return MIN(info->tcpi_last_data_recv, info->tcpi_last_ack_recv);
+	}
+	/* The other sockets without these times are the remains of closed ones. */
+	return ((const struct inet_diag_msg *)mnl_nlmsg_get_payload(message))->idiag_state ==
+			       TCP_SYN_RECV
+		       ? 0
+		       : CLOSED_IDLE_MS;
+}
+
 static int write_socket(const struct nlmsghdr *message, void *context)
 {
 	const struct socket_dump *dump = context;
@@ -46,17 +70,19 @@ static int write_socket(const struct nlmsghdr *message, void *context)
 	const struct inet_diag_msg *m = mnl_nlmsg_get_payload(message);
 	const struct hf_address vip = read_socket_address(m->idiag_family, m->id.idiag_src);
 	const struct hf_address client = read_socket_address(m->idiag_family, m->id.idiag_dst);
-	struct hf_packet flow = { .family = vip.family, .source_port = m->id.idiag_dport };
-	uint8_t entry[HF_LIST_ENTRY_MAX];
+	struct hf_list_entry entry = { HF_ENTRY_CONNECTION,
+				       { .family = vip.family, .source_port = m->id.idiag_dport },
+				       read_idle(message) };
+	uint8_t bytes[HF_LIST_ENTRY_MAX];
 
 	if (s->allowed_count[HF_HOST_VIP] ? !hf_host_allows(s, HF_HOST_VIP, &vip)
 					  : !hf_address_is_routable(&vip))
 		return MNL_CB_OK;
-	flow.destination_port = htons(find_vip_port(s, &vip, ntohs(m->id.idiag_sport)));
-	memcpy(flow.source, client.word, sizeof(flow.source));
-	memcpy(flow.destination, vip.word, sizeof(flow.destination));
-	return fwrite(entry, hf_list_write_entry(entry, &flow), 1, dump->out) ? MNL_CB_OK
-									      : MNL_CB_ERROR;
+	entry.flow.destination_port = htons(find_vip_port(s, &vip, ntohs(m->id.idiag_sport)));
+	memcpy(entry.flow.source, client.word, sizeof(client.word));
+	memcpy(entry.flow.destination, vip.word, sizeof(vip.word));
+	return fwrite(bytes, hf_list_write_entry(bytes, &entry), 1, dump->out) ? MNL_CB_OK
+									       : MNL_CB_ERROR;
 }
 
 /* A kernel without tcp_diag says so only in the last message, which libmnl takes for success. */
@@ -80,6 +106,7 @@ static int dump_family(struct mnl_socket *socket, uint8_t family, struct socket_
 	wanted->sdiag_family = family;
 	wanted->sdiag_protocol = IPPROTO_TCP;
 	wanted->idiag_states = STATES;
+	wanted->idiag_ext = 1 << (INET_DIAG_INFO - 1);
 	got = mnl_socket_sendto(socket, request, request->nlmsg_len);
 	while (got > 0 && (got = mnl_socket_recvfrom(socket, room, sizeof(room))) > 0)
 		got = mnl_cb_run2(room, got, 0, 0, write_socket, dump, ends, MNL_ARRAY_SIZE(ends));
@@ -108,7 +135,5 @@ int hf_sockets_list(const struct hf_host_settings *settings, char **list, size_t
 	if (!dump.out)
 		return -ENOMEM;
 	err = dump_sockets(&dump);
-	if (!err)
-		fputc(HF_LIST_END, dump.out);
 	return fclose(dump.out) ? -ENOMEM : err;
 }

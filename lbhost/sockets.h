@@ -7,8 +7,8 @@
 
 #include "lbhost/dataplane.h"
 
-/* Makes the list (lib/connection_list.h), which the caller frees. Takes about a second for a
- * million connections, and may run in any thread. Returns 0 or a negative errno. */
+/* Makes a list's entries for connections (lib/connection_list.h), which the caller frees. Takes
+ * seconds for a million of them, and may run in any thread. Returns 0 or a negative errno. */
 int hf_sockets_list(const struct hf_host_settings *settings, char **list, size_t *length);
 
 #endif

@@ -48,6 +48,7 @@ target_link_libraries(lbnode_plan PUBLIC lbnode_health)
 # Pins as they age, and what is told of them. Without I/O.
 add_library(lbnode_flows STATIC
     flows/answers.c
+    flows/arbiter.c
     flows/arrivals.c
     flows/flood.c
     flows/guesses.c
@@ -57,13 +58,15 @@ add_library(lbnode_flows STATIC
     flows/sweeper.c)
 target_link_libraries(lbnode_flows PUBLIC holdfast)
 
-# Which slots need no pins, and the backends' lists of connections. Only list_client.c does I/O.
+# Which slots need no pins, and the backends' lists of connections. Without I/O.
 add_library(lbnode_settle STATIC
     settle/homes.c
     settle/hosts.c
-    settle/list_client.c
-    settle/probe_frame.c)
-target_link_libraries(lbnode_settle PUBLIC lbnode_flows PkgConfig::UV)
+    settle/list.c
+    settle/listing.c
+    settle/probe_frame.c
+    settle/settled.c)
+target_link_libraries(lbnode_settle PUBLIC lbnode_flows lbnode_plan)
 
 # What the kernel knows of the network.
 add_library(lbnode_routes STATIC
@@ -147,7 +150,9 @@ add_library(lbnode_agent STATIC
     agent/flows.c
     agent/interfaces.c
     agent/key_files.c
+    agent/list_client.c
     agent/node_metrics.c
+    agent/old_host.c
     agent/past_rates.c
     agent/path_probes.c
     agent/planner.c

@@ -5,61 +5,111 @@
 
 #include "lib/address.h"
 
-#define VERSION 1
-#define HEAD	5 /* family and ports */
+#define ONLY_SERVICES 1 /* a request's flag */
+#define HEAD	      5 /* an entry's first byte, and its ports */
+#define FAMILY	      0x0f
 
-void hf_list_write_request(uint8_t out[HF_LIST_REQUEST_SIZE], struct hf_ms age)
+static void put_number(uint8_t *out, uint32_t number)
 {
-	const uint32_t words[] = { htonl(VERSION << 24), htonl(age.ms) };
-
-	memcpy(out, words, sizeof(words));
+	number = htonl(number);
+	memcpy(out, &number, sizeof(number));
 }
 
-bool hf_list_read_request(const uint8_t in[HF_LIST_REQUEST_SIZE], struct hf_ms *age)
+static uint32_t get_number(const uint8_t *in)
 {
-	uint32_t ms;
+	uint32_t number;
 
-	memcpy(&ms, in + 4, sizeof(ms));
-	*age = HF_MS(ntohl(ms));
-	return in[0] == VERSION;
+	memcpy(&number, in, sizeof(number));
+	return ntohl(number);
 }
 
-size_t hf_list_write_entry(uint8_t out[HF_LIST_ENTRY_MAX], const struct hf_packet *flow)
+void hf_list_write_request(uint8_t out[HF_LIST_REQUEST_SIZE], const struct hf_list_request *r)
 {
-	const size_t length = hf_address_length(flow->family);
+	const uint32_t age = r->age.ms < UINT16_MAX ? r->age.ms : UINT16_MAX;
 
-	out[0] = flow->family;
-	memcpy(out + 1, &flow->ports, sizeof(flow->ports));
-	memcpy(out + HEAD, flow->source, length);
-	memcpy(out + HEAD + length, flow->destination, length);
-	return HEAD + 2 * length;
+	if (r->version == 1) {
+		put_number(out, 1 << 24);
+		put_number(out + 4, age);
+		return;
+	}
+	put_number(out, 2 << 24 | (r->only_services ? ONLY_SERVICES << 16 : 0) | age);
+	memcpy(out + 4, &r->ticket, sizeof(r->ticket));
 }
 
-static struct hf_packet read_list_entry(const uint8_t *in)
+bool hf_list_read_request(const uint8_t in[HF_LIST_REQUEST_SIZE], struct hf_list_request *r)
 {
-	struct hf_packet flow = { .family = in[0], .protocol = IPPROTO_TCP };
-	const size_t length = hf_address_length(flow.family);
+	*r = (struct hf_list_request){ .version = in[0], .age = HF_MS(get_number(in + 4)) };
+	if (r->version != 2)
+		return r->version == 1;
+	r->only_services = in[1] & ONLY_SERVICES;
+	r->age = HF_MS(get_number(in) & UINT16_MAX);
+	memcpy(&r->ticket, in + 4, sizeof(r->ticket));
+	return true;
+}
 
-	memcpy(&flow.ports, in + 1, sizeof(flow.ports));
-	memcpy(flow.source, in + HEAD, length);
-	memcpy(flow.destination, in + HEAD + length, length);
-	return flow;
+/* The length of the entry that begins with this byte; 0: none does. */
+static size_t entry_length(uint8_t first)
+{
+	const uint8_t family = first & FAMILY, kind = first & ~FAMILY;
+
+	if (first == HF_ENTRY_AGE)
+		return 1 + sizeof(uint32_t);
+	if ((family != 4 && family != 6) || kind > HF_ENTRY_SERVICE)
+		return 0;
+	return HEAD + 2 * hf_address_length(family) + (kind ? sizeof(uint32_t) : 0);
+}
+
+size_t hf_list_write_entry(uint8_t out[HF_LIST_ENTRY_MAX], const struct hf_list_entry *entry)
+{
+	const struct hf_packet *flow = &entry->flow;
+	size_t length = hf_address_length(flow->family);
+
+	out[0] = entry->kind;
+	if (entry->kind != HF_ENTRY_AGE) {
+		out[0] |= flow->family;
+		memcpy(out + 1, &flow->ports, sizeof(flow->ports));
+		memcpy(out + HEAD, flow->source, length);
+		memcpy(out + HEAD + length, flow->destination, length);
+	}
+	length = entry_length(out[0]);
+	if (entry->kind)
+		put_number(out + length - sizeof(uint32_t), entry->value);
+	return length;
+}
+
+static struct hf_list_entry read_list_entry(const uint8_t *in)
+{
+	struct hf_list_entry entry = { .kind = in[0] == HF_ENTRY_AGE ? in[0] : in[0] & ~FAMILY };
+	struct hf_packet *flow = &entry.flow;
+	size_t length;
+
+	if (entry.kind)
+		entry.value = get_number(in + entry_length(in[0]) - sizeof(uint32_t));
+	if (entry.kind == HF_ENTRY_AGE)
+		return entry;
+	flow->family = in[0] & FAMILY;
+	flow->protocol = IPPROTO_TCP;
+	length = hf_address_length(flow->family);
+	memcpy(&flow->ports, in + 1, sizeof(flow->ports));
+	memcpy(flow->source, in + HEAD, length);
+	memcpy(flow->destination, in + HEAD + length, length);
+	return entry;
 }
 
 enum hf_list_state hf_list_read(struct hf_list_reader *r, const uint8_t *bytes, size_t length,
-				void (*take)(void *context, const struct hf_packet *flow),
+				bool (*take)(void *context, const struct hf_list_entry *entry),
 				void *context)
 {
 	for (size_t at = 0; at < length;) {
-		const uint8_t family = r->used ? r->entry[0] : bytes[at];
+		const uint8_t first = r->used ? r->entry[0] : bytes[at];
+		struct hf_list_entry entry;
 		size_t missing, taken;
-		struct hf_packet flow;
 
-		if (family == HF_LIST_END)
+		if (first == HF_LIST_END)
 			return HF_LIST_COMPLETE;
-		if ((family != 4 && family != 6) || r->count == HF_LIST_MOST)
+		if (!entry_length(first))
 			return HF_LIST_INVALID;
-		missing = HEAD + 2 * hf_address_length(family) - r->used;
+		missing = entry_length(first) - r->used;
 		taken = missing < length - at ? missing : length - at;
 		memcpy(r->entry + r->used, bytes + at, taken);
 		r->used += taken;
@@ -67,9 +117,9 @@ enum hf_list_state hf_list_read(struct hf_list_reader *r, const uint8_t *bytes, 
 		if (taken < missing)
 			break;
 		r->used = 0;
-		r->count++;
-		flow = read_list_entry(r->entry);
-		take(context, &flow);
+		entry = read_list_entry(r->entry);
+		if (++r->count > HF_LIST_MOST || !take(context, &entry))
+			return HF_LIST_TOO_LONG;
 	}
 	return HF_LIST_GOES_ON;
 }

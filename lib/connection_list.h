@@ -1,13 +1,19 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The list of a backend's TCP connections, which a node fetches from lbhost over TCP. All numbers
- * are in network order. No I/O.
+ * are in network order, and times in milliseconds. No I/O.
  *
- *	request		| version: 1 | 0 (3 bytes) | the list's greatest age, in ms (4) |
- *	each entry	| family: 4 or 6 | client's port (2) | VIP's port (2) | client | VIP |
+ *	request		| 2 | flags | the list's greatest age (2) | ticket (4) |
+ *	first entry	| 2 | the list's age (4) |
+ *	a service	| 0x20 + family | 0 (2) | port (2) | zeros | VIP | enum hf_sockets (4) |
+ *	a connection	| 0x10 + family | client's port (2) | port (2) | client | VIP | idle (4) |
  *	end		| 0 |
  *
- * A list without its end is incomplete.
+ * The family is 4 or 6. A connection is idle since its client's last packet. A list without its end
+ * is incomplete. Version 1 has only connections and the end:
+ *
+ *	request		| 1 | 0 (3) | the list's greatest age (4) |
+ *	a connection	| family | client's port (2) | port (2) | client | VIP |
  */
 #ifndef HF_CONNECTION_LIST_H
 #define HF_CONNECTION_LIST_H
@@ -19,16 +25,36 @@
 
 #define HF_LIST_PORT	     6091
 #define HF_LIST_REQUEST_SIZE 8
-#define HF_LIST_ENTRY_MAX    37
+#define HF_LIST_ENTRY_MAX    41
 #define HF_LIST_END	     0
 #define HF_LIST_MOST	     (1 << 24) /* entries */
 
-void hf_list_write_request(uint8_t out[HF_LIST_REQUEST_SIZE], struct hf_ms age);
-/* False: it is of another version. */
-bool hf_list_read_request(const uint8_t in[HF_LIST_REQUEST_SIZE], struct hf_ms *age);
+struct hf_list_request {
+	uint8_t version;
+	bool only_services;
+	struct hf_ms age;
+	uint32_t ticket; /* as a probe has it (packet/returns.h) */
+};
 
-/* `flow`: a packet from the client. Returns the entry's length. */
-size_t hf_list_write_entry(uint8_t out[HF_LIST_ENTRY_MAX], const struct hf_packet *flow);
+void hf_list_write_request(uint8_t out[HF_LIST_REQUEST_SIZE], const struct hf_list_request *r);
+/* False: it is of an unknown version. */
+bool hf_list_read_request(const uint8_t in[HF_LIST_REQUEST_SIZE], struct hf_list_request *r);
+
+enum hf_entry_kind {
+	HF_ENTRY_OF_VERSION_1 = 0, /* a connection without a value */
+	HF_ENTRY_AGE = 2,
+	HF_ENTRY_CONNECTION = 0x10,
+	HF_ENTRY_SERVICE = 0x20,
+};
+
+struct hf_list_entry {
+	enum hf_entry_kind kind;
+	struct hf_packet flow; /* a packet from the client */
+	uint32_t value;
+};
+
+/* Returns the entry's length. */
+size_t hf_list_write_entry(uint8_t out[HF_LIST_ENTRY_MAX], const struct hf_list_entry *entry);
 
 /* All zero at first. */
 struct hf_list_reader {
@@ -37,11 +63,12 @@ struct hf_list_reader {
 	uint32_t count; /* of entries so far */
 };
 
-enum hf_list_state { HF_LIST_GOES_ON, HF_LIST_COMPLETE, HF_LIST_INVALID };
+enum hf_list_state { HF_LIST_GOES_ON, HF_LIST_COMPLETE, HF_LIST_INVALID, HF_LIST_TOO_LONG };
 
-/* Reads the next bytes of a list, and calls take() for each entry. */
+/* Reads the next bytes of a list, and calls take() for each entry, which returns false if it has no
+ * room for more. */
 enum hf_list_state hf_list_read(struct hf_list_reader *reader, const uint8_t *bytes, size_t length,
-				void (*take)(void *context, const struct hf_packet *flow),
+				bool (*take)(void *context, const struct hf_list_entry *entry),
 				void *context);
 
 #endif

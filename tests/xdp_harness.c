@@ -17,6 +17,7 @@
 #include "lib/bpf/percpu.h"
 #include "lib/bpf/tick.h"
 #include "lib/packet/digest.h"
+#include "lib/packet/returns.h"
 #include "lib/time.h"
 #include "tests/frame.h"
 
@@ -115,6 +116,7 @@ static void set_backend(struct harness *h, uint16_t id, uint32_t nexthop)
 		record, record->address.family == 4 ? &node->source_ipv4 : &node->source_ipv6,
 		nexthop);
 
+	h->bpf->bss->backends_return |= entry.returns;
 	set(h, h->bpf->maps.backends, id, &entry, sizeof(entry));
 }
 
@@ -340,6 +342,10 @@ static struct lb_bpf *load(uint32_t buckets)
 		empty_maps(bpf);
 		memset(bpf->bss->pool_modes, 0, sizeof(bpf->bss->pool_modes));
 		memset(bpf->bss->may_have_pin, 0, sizeof(bpf->bss->may_have_pin));
+		memset(bpf->bss->unlisted, 0, sizeof(bpf->bss->unlisted));
+		memset(bpf->bss->senders, 0, sizeof(bpf->bss->senders));
+		memset(bpf->bss->tunnel_sources, 0, sizeof(bpf->bss->tunnel_sources));
+		bpf->bss->backends_return = false;
 		return bpf;
 	}
 	lb_bpf__destroy(bpf);
@@ -488,7 +494,10 @@ void harness_set_slots(struct harness *h, uint16_t choice, uint16_t previous)
 
 void harness_set_host(struct harness *h, uint16_t id, bool returns, bool lists)
 {
-	hf_backends_set_host(h->backends, id, returns, lists);
+	hf_backends_set_host(h->backends, id,
+			     (struct hf_host_facts){ .visible = lists ? UINT32_MAX : 0,
+						     .returns = returns ? HF_RETURNS_ERRORS_TOO : 0,
+						     .lists = lists });
 	set_backend(h, id, HARNESS_NEXTHOP_BACK);
 }
 

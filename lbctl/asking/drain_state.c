@@ -40,6 +40,16 @@ const char *hf_drain_left(const Holdfast__NodeState *state)
 
 const char *hf_drain_risk(const Holdfast__NodeState *state)
 {
+	static char text[256];
+
+	if (state->at_risk[0]) {
+		snprintf(
+			text, sizeof(text),
+			"backend %.100s has connections that it can't list: if you stop this node, "
+			"they may break; `lbctl status` says what helps",
+			state->at_risk);
+		return text;
+	}
 	if (!state->sharing || (state->others && !state->gave_up))
 		return NULL;
 	return state->others ? "not all of its records were handed over in time: if you stop this "

@@ -107,6 +107,7 @@ void hf_problems_find(struct hf_problems *problems, const struct hf_cluster *c)
 	}
 	hf_problems_of_vips(problems, c);
 	hf_problems_of_pools(problems, c);
+	hf_problems_of_lists(problems, c);
 	hf_problems_of_services(problems, c);
 	hf_problems_of_arrivals(problems, c);
 	hf_problems_of_paths(problems, c);

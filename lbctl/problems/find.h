@@ -20,6 +20,8 @@ void hf_problems_of_bgp(struct hf_problems *problems, const struct hf_node *node
 void hf_problems_of_vips(struct hf_problems *problems, const struct hf_cluster *cluster);
 /* pools.c: pools and their backends. */
 void hf_problems_of_pools(struct hf_problems *problems, const struct hf_cluster *cluster);
+/* lists.c: backends whose lists of connections fail. */
+void hf_problems_of_lists(struct hf_problems *problems, const struct hf_cluster *cluster);
 /* hearing.c: members from which the node's syncd, which must have answered, gets no packets. */
 void hf_problems_of_hearing(struct hf_problems *problems, const struct hf_cluster *cluster,
 			    const struct hf_node *node);

@@ -42,6 +42,13 @@ HF_INLINE void hf_turn_tunnel(const struct hf_tunnel *t, struct hf_onward *onwar
 	__builtin_memcpy(onward->to.address, t->outer.source, sizeof(onward->to.address));
 }
 
+HF_INLINE bool hf_is_unknown_here(struct xdp_md *ctx, const struct hf_tunnel_at *at)
+{
+	const int seen = hf_look(ctx, at);
+
+	return (seen == HF_SEEN_OTHER ? hf_look_for_quoted(ctx, at) : seen) == HF_SEEN_NOTHING;
+}
+
 /* Handles the inner packet, once the outer headers are known to be good. */
 HF_INLINE int hf_take_inner(struct xdp_md *ctx, const struct hf_tunnel *t)
 {
@@ -61,7 +68,7 @@ HF_INLINE int hf_take_inner(struct xdp_md *ctx, const struct hf_tunnel *t)
 	found = hf_check_inner(ctx, &at, &t->outer);
 	if (found != HF_HOST_GOOD)
 		return hf_drop(found);
-	if (when == HF_RETURN_IF_UNKNOWN && hf_look(ctx, &at) == HF_SEEN_NOTHING) {
+	if (when == HF_RETURN_IF_UNKNOWN && hf_is_unknown_here(ctx, &at)) {
 		hf_count(HF_HOST_RETURNED);
 		return hf_send_back(ctx, &t->outer);
 	}

@@ -8,17 +8,30 @@
 #include "lib/packet/returns.h"
 #include "lib/packet/tunnel.h"
 
-/* Written by the agent: where it lists connections, and until when it counts as running, in ns of
- * CLOCK_MONOTONIC. */
+/* Written by the agent: where it lists connections, for which ticket, and until when it counts as
+ * running, in ns of CLOCK_MONOTONIC. */
 __u64 agent_runs_until;
+__u32 ticket;
 __be16 list_port;
 
-/* What the SYN-ACKs have shown. */
-bool has_visible_sockets, has_hidden_sockets;
+/* When the last probe of version 1 came. Its node will ask for a list without a ticket. */
+__u64 old_node_probed_at;
 
-/* Notes whether the connection that the SYN-ACK `p` opens can be found by its packets. It can't if
- * it is in another namespace, behind NAT, or bound to a device. A SYN cookie has no socket yet. */
-HF_INLINE void hf_note_socket(struct __sk_buff *skb, const struct hf_packet *p)
+/* By VIP and port: what the service's SYN-ACKs have shown, as bits of enum hf_sockets. */
+struct {
+	__uint(type, BPF_MAP_TYPE_HASH);
+	__uint(max_entries, HF_HOST_SERVICES_MAX);
+	__type(key, struct hf_host_port);
+	__type(value, __u32);
+} services SEC(".maps");
+
+__u32 sockets_of_any; /* the same bits for all services together */
+__u8 service_changes;
+bool all_are_hidden; /* with --netns, or if the map has no room for a hidden one */
+
+/* Whether the connection that the SYN-ACK `p` opens can be found by its packets. It can't if it is
+ * in another namespace, behind NAT, or bound to a device. A SYN cookie has no socket yet. */
+HF_INLINE enum hf_sockets hf_judge_socket(struct __sk_buff *skb, const struct hf_packet *p)
 {
 	const __be16 *mapped =
 		ports_are_mapped ? hf_find_port(p->source, p->family, p->source_port, false) : NULL;
@@ -27,32 +40,56 @@ HF_INLINE void hf_note_socket(struct __sk_buff *skb, const struct hf_packet *p)
 	__u32 differs;
 
 	if (skb->ingress_ifindex)
-		has_hidden_sockets = true;
+		return HF_SOCKETS_HIDDEN;
 	if (!sk || sk->state != BPF_TCP_NEW_SYN_RECV)
-		return;
+		return HF_SOCKETS_UNKNOWN;
 	differs = p->family == 4 ? sk->src_ip4 ^ p->source[0] : 0;
 	HF_OPAQUE(differs); /* the verifier needs each field to be read by itself */
 	differs |= p->family == 6 ? sk->src_ip6[3] ^ p->source[3] : 0;
-	if (differs || sk->bound_dev_if || sk->src_port != bpf_ntohs(port))
-		has_hidden_sockets = true;
-	else if (!has_visible_sockets)
-		has_visible_sockets = true;
+	return differs || sk->bound_dev_if || sk->src_port != bpf_ntohs(port) ? HF_SOCKETS_HIDDEN
+									      : HF_SOCKETS_VISIBLE;
+}
+
+HF_INLINE void hf_note_socket(struct __sk_buff *skb, const struct hf_packet *p)
+{
+	const struct hf_host_port key = { hf_host_address(p->source, p->family), p->source_port,
+					  0 };
+	const __u32 *known = bpf_map_lookup_elem(&services, &key);
+	const __u32 before = known ? *known : 0, sockets = before | hf_judge_socket(skb, p);
+
+	if (sockets == before)
+		return;
+	if (bpf_map_update_elem(&services, &key, &sockets, BPF_ANY)) {
+		if (all_are_hidden || !(sockets & HF_SOCKETS_HIDDEN))
+			return;
+		all_are_hidden = true;
+	}
+	sockets_of_any |= sockets;
+	service_changes++;
 }
 
 /* Fills in the answer if the inner packet is a probe, and returns whether it is. */
 HF_INLINE bool hf_answer_probe(struct xdp_md *ctx, const struct hf_tunnel_at *at)
 {
-	const __u32 l4 = at->inner + (at->protocol == IPPROTO_IPIP ? sizeof(struct iphdr)
-								   : sizeof(struct ipv6hdr));
-	struct hf_return_probe *probe = hf_bytes_at(hf_behind((void *)(long)ctx->data, l4),
-						    sizeof(*probe), (void *)(long)ctx->data_end);
+	struct hf_return_probe *probe = hf_probe_in(hf_behind((void *)(long)ctx->data, at->inner),
+						    at->protocol, (void *)(long)ctx->data_end);
+	const __u32 header =
+		at->protocol == IPPROTO_IPIP ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
+	__u64 now;
 
-	if (!probe || probe->zero || probe->flags != HF_TCP_RST || at->end != l4 + sizeof(*probe))
+	if (!probe || at->end != at->inner + header + sizeof(*probe))
 		return false;
-	probe->list_port = bpf_ktime_get_ns() < agent_runs_until ? list_port : 0;
-	probe->sockets = has_hidden_sockets    ? HF_SOCKETS_HIDDEN
-			 : has_visible_sockets ? HF_SOCKETS_VISIBLE
-					       : HF_SOCKETS_UNKNOWN;
+	now = bpf_ktime_get_ns();
+	probe->list_port = now < agent_runs_until ? list_port : 0;
+	probe->sockets = all_are_hidden || sockets_of_any & HF_SOCKETS_HIDDEN ? HF_SOCKETS_HIDDEN
+									      : sockets_of_any;
+	if (!probe->node_version) {
+		old_node_probed_at = now;
+		return true;
+	}
+	probe->changes = service_changes;
+	probe->host_version = HF_RETURNS_ERRORS_TOO;
+	probe->ticket = ticket;
 	return true;
 }
 
@@ -63,13 +100,8 @@ enum hf_return_when { HF_KEEP_IT, HF_RETURN_IF_UNKNOWN, HF_RETURN_PROBE };
 __attribute__((noinline)) int hf_read_ttl(struct xdp_md *ctx, const struct hf_tunnel_at *at,
 					  __u32 family)
 {
-	const __u8 *ip = at ? hf_bytes_at(hf_behind((void *)(long)ctx->data, at->outer),
-					  sizeof(struct iphdr), (void *)(long)ctx->data_end)
-			    : NULL;
-
-	if (!ip ||
-	    ip[family == 4 ? offsetof(struct iphdr, ttl) : offsetof(struct ipv6hdr, hop_limit)] <
-		    HF_RETURN_TTL_LEAST)
+	if (!at || !hf_has_return_ttl(hf_behind((void *)(long)ctx->data, at->outer), family,
+				      (void *)(long)ctx->data_end))
 		return HF_KEEP_IT;
 	return hf_answer_probe(ctx, at) ? HF_RETURN_PROBE : HF_RETURN_IF_UNKNOWN;
 }

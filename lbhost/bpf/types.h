@@ -118,6 +118,7 @@ _Static_assert(sizeof(struct hf_host_claim) == 92, "no padding");
 #define HF_HOST_VIPS_MAX       4096
 #define HF_HOST_NAMESPACES_MAX 8
 #define HF_HOST_PORTS_MAX      256
+#define HF_HOST_SERVICES_MAX   4096
 #define HF_HOST_ASKERS_MAX     65536
 #define HF_HOST_CLAIM_CELLS    4096
 

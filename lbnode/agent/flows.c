@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/agent/flows.h"
 
-#include <string.h>
-
+#include "lbnode/agent/old_host.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/flows/connections.h"
@@ -94,52 +93,6 @@ void hf_flows_unanswered(struct hf_flows *f, const struct hf_question *q, bool a
 		hf_sharing_guess(&f->sharing, q->digest, choice, q->state);
 }
 
-static struct hf_address address_of(const struct hf_claimed *claim)
-{
-	struct hf_address address = { .family = claim->family };
-
-	memcpy(address.word, claim->address, sizeof(address.word));
-	return address;
-}
-
-/* The backend that sent the claim. One address may be the endpoint of IPIP and of GUE tunnels. Then
- * the encapsulation is that of the slot's choice, since a pool has only one. */
-static uint16_t claiming_backend(const struct hf_backends *backends, const struct hf_claimed *claim)
-{
-	const struct hf_address address = address_of(claim);
-
-	return hf_backends_at(backends, &address,
-			      hf_backends_record(backends, claim->choice)->encapsulation,
-			      __builtin_bswap16(claim->port));
-}
-
-/* Takes a claim about no flow (bpf/claim.h). One lbhost sends it for all pools that its host is
- * in. */
-static void take_greeting(const struct hf_flows *f, const struct hf_claimed *claim)
-{
-	const enum hf_config_encapsulation kinds[] = { HF_CONFIG_IPIP, HF_CONFIG_GUE };
-	const struct hf_address address = address_of(claim);
-
-	for (int i = 0; i < 2; i++) {
-		uint16_t id = hf_backends_at(f->backends, &address, kinds[i],
-					     __builtin_bswap16(claim->port));
-
-		if (id != HF_NO_BACKEND && hf_backends_set_answers(f->backends, id))
-			hf_forwarding_update(f->forwarding, id);
-	}
-}
-
-static void take_claim(void *context, const struct hf_claimed *claim)
-{
-	struct hf_flows *f = context;
-
-	if (claim->digest)
-		hf_sharing_claimed(&f->sharing, claim->digest, claiming_backend(f->backends, claim),
-				   hf_now());
-	else
-		take_greeting(f, claim);
-}
-
 static void publish_pin(void *context, uint64_t digest)
 {
 	struct hf_flows *f = context;
@@ -153,7 +106,7 @@ static void on_questions(uv_poll_t *poll, int status, int events)
 
 	(void)status;
 	(void)events;
-	hf_rings_take_questions(hf_dataplane_rings(f->dataplane), ask_owners, take_claim,
+	hf_rings_take_questions(hf_dataplane_rings(f->dataplane), ask_owners, hf_take_claim_of_host,
 				publish_pin, f);
 	hf_sync_client_flush(f->sync);
 }
@@ -305,12 +258,10 @@ static bool is_gone(void *context, uint16_t id)
 static bool is_slot_doubtful(void *context, uint64_t digest, uint16_t backend)
 {
 	const struct hf_flows *f = context;
-	const struct hf_pools *pools = hf_forwarding_pools(f->forwarding);
 
-	if (hf_backends_record(f->backends, backend)->returns &&
-	    hf_pools_rely_on_lists(pools, backend))
-		return false;
-	return hf_pools_is_doubtful(pools, digest, backend);
+	/* A backend that returns packets silences a wrong guess. */
+	return !hf_backends_record(f->backends, backend)->host.returns &&
+	       hf_pools_is_doubtful(hf_forwarding_pools(f->forwarding), digest, backend);
 }
 
 static bool is_pin_kept(void *context, uint32_t bucket, uint32_t place, uint64_t pin)
@@ -323,21 +274,9 @@ static bool is_pin_kept(void *context, uint32_t bucket, uint32_t place, uint64_t
 static void visit_pin(void *context, uint32_t bucket, uint32_t place)
 {
 	struct hf_flows *f = context;
-	const struct hf_pools *pools = hf_forwarding_pools(f->forwarding);
-	const uint64_t pin = hf_pin_read(&f->sweeper.buckets[bucket].pin[place]);
 
-	if (hf_pools_have_homes(pools) && pin && hf_pin_state(pin) != HF_PIN_UDP &&
-	    hf_pin_state(pin) != HF_PIN_UDP_NEW) {
-		const uint64_t digest = hf_pin_digest(pin, bucket, f->sweeper.count);
-		const enum hf_pin_use use = hf_pools_use_of_pin(pools, digest, hf_pin_backend(pin));
-
-		if (use == HF_PIN_IS_SPARE &&
-		    hf_backends_record(f->backends, hf_pin_backend(pin))->lists)
-			return;
-		if (use != HF_PIN_IS_USUAL)
-			hf_expect_pin(hf_dataplane_may_have_pin(f->dataplane), digest);
-	}
-	hf_sharing_visit(&f->sharing, bucket, place, f->turn_began);
+	hf_settled_visit(hf_pools_settled(hf_forwarding_pools(f->forwarding)), &f->sharing, bucket,
+			 place, f->turn_began);
 }
 
 static void count_down_ranges(uint8_t may_have_pin[HF_PIN_RANGES])
@@ -429,9 +368,10 @@ bool hf_flows_turn(struct hf_flows *f, const struct hf_plan *plan)
 	ask_owners_again(f);
 	note_some(f, plan);
 	hf_flows_share(f);
-	hf_backends_set_shared(f->backends,
-			       hf_sync_client_status(f->sync)->connected ||
-				       hf_pools_have_homes(hf_forwarding_pools(f->forwarding)));
+	hf_backends_set_shared(
+		f->backends,
+		hf_sync_client_status(f->sync)->connected ||
+			hf_pools_settled(hf_forwarding_pools(f->forwarding))->have_homes);
 	f->turn_began = hf_now();
 	is_over = hf_sweeper_turn(&f->sweeper, f->turn_began, &view);
 	hf_dataplane_tell_time(f->dataplane);

@@ -6,12 +6,13 @@
 #include <string.h>
 
 #include "lbnode/agent/flows.h"
+#include "lbnode/agent/list_client.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/readiness.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pools_homes.h"
-#include "lbnode/settle/list_client.h"
+#include "lbnode/settle/listing.h"
 #include "lbnode/settle/probe_frame.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/log.h"
@@ -29,7 +30,7 @@ struct list_fetch {
 	struct hf_list_client client;
 	struct hf_settling *settling;
 	uint16_t backend; /* HF_NO_BACKEND: it is free */
-	struct hf_list_result result;
+	struct hf_listing listing;
 };
 
 struct hf_settling {
@@ -43,13 +44,10 @@ struct hf_settling {
 	struct hf_pools *pools;
 	struct hf_backends *backends;
 	struct hf_flows *flows;
-	struct hf_key flow_key;
+	struct hf_settled *settled;
+	struct hf_hosts *hosts;
 
-	struct hf_hosts hosts;
-	struct {
-		uint32_t secret; /* of its probes; 0: the id is not in use */
-		bool has_failed; /* its last list */
-	} backend[HF_MAX_BACKENDS];
+	uint32_t secret[HF_MAX_BACKENDS]; /* of a backend's probes; 0: the id is not in use */
 	struct list_fetch fetch[LISTS_AT_ONCE];
 	uint64_t plans; /* that were put in force, as far as `hosts` knows */
 	uint64_t told;	/* the digest of homes */
@@ -63,13 +61,16 @@ static const struct hf_config *config_of(const struct hf_settling *s)
 	return hf_planner_plan(s->planner)->config;
 }
 
-/* Where the backend's tunnels come from. Without node.addresses, nothing can come back. */
-static const struct hf_prefix *source_for(const struct hf_settling *s, uint16_t id)
+/* An address that the backend's tunnels come from. */
+static struct hf_address source_for(const struct hf_settling *s, uint16_t id)
 {
-	const struct hf_config_node *node = &config_of(s)->node;
+	const struct hf_backend *entry = hf_forwarding_entry(s->forwarding, id);
+	struct hf_address source = { .family =
+					     hf_backends_record(s->backends, id)->address.family };
 
-	return hf_backends_record(s->backends, id)->address.family == 4 ? &node->source_ipv4
-									: &node->source_ipv6;
+	memcpy(source.word, entry->source, sizeof(source.word));
+	source.word[source.family == 4 ? 0 : 3] |= entry->entropy & htonl(1);
+	return source;
 }
 
 static void follow_tables(struct hf_settling *s)
@@ -78,9 +79,10 @@ static void follow_tables(struct hf_settling *s)
 
 	if (s->sync->common_tables == hf_planner_plan(s->planner)->digest)
 		accord = s->sync->all_settle ? HF_TABLES_AGREE : HF_NODES_OUTDATED;
-	if (accord != s->hosts.accord || s->plans != hf_planner_count(s->planner))
-		hf_hosts_change(&s->hosts, accord, hf_now());
+	if (accord != s->hosts->accord || s->plans != hf_planner_count(s->planner))
+		hf_hosts_change(s->hosts, accord, hf_now());
 	s->plans = hf_planner_count(s->planner);
+	s->hosts->patience = HF_MS(config_of(s)->timeouts.tcp_established_ms);
 }
 
 /* The digest includes the tables', so that a late rumour can't pass for agreement. */
@@ -88,7 +90,7 @@ static void move_homes(struct hf_settling *s, struct hf_ms now)
 {
 	const uint64_t tables = hf_planner_plan(s->planner)->digest;
 	const uint64_t homes =
-		tables ^ hf_pools_move_homes(s->pools, &s->hosts, tables ^ s->sync->common_homes);
+		tables ^ hf_pools_move_homes(s->pools, tables ^ s->sync->common_homes);
 
 	if (homes == s->told || now.ms - s->told_at.ms < TELL_MS)
 		return;
@@ -99,9 +101,11 @@ static void move_homes(struct hf_settling *s, struct hf_ms now)
 
 static void write_host(struct hf_settling *s, uint16_t id)
 {
-	const struct hf_backend_host *h = &s->hosts.host[id];
+	const struct hf_backend_host *h = &s->hosts->host[id];
 
-	if (hf_backends_set_host(s->backends, id, h->returns, h->lists))
+	if (hf_backends_set_host(
+		    s->backends, id,
+		    (struct hf_host_facts){ h->visible, h->returns, h->lists, h->hides }))
 		hf_forwarding_update(s->forwarding, id);
 }
 
@@ -111,12 +115,9 @@ static void send_return_probe(struct hf_settling *s, uint16_t id, const struct h
 {
 	const struct hf_resender *sender = hf_dataplane_resender(s->dataplane);
 	const struct hf_backend *entry = hf_forwarding_entry(s->forwarding, id);
-	const struct hf_probe_of_returns probe = { entry,
-						   &sender->nexthops[entry->nexthop],
-						   *vip,
-						   id,
-						   s->backend[id].secret,
-						   randombytes_random() };
+	const struct hf_probe_of_returns probe = { entry,	  &sender->nexthops[entry->nexthop],
+						   *vip,	  id,
+						   s->secret[id], randombytes_random() };
 	uint8_t frame[HF_PROBE_FRAME_MAX];
 
 	if (probe.nexthop->ifindex)
@@ -126,15 +127,11 @@ static void send_return_probe(struct hf_settling *s, uint16_t id, const struct h
 static void take_return_probe(void *context, const struct hf_return_probe *probe)
 {
 	struct hf_settling *s = context;
-	const struct hf_sweep_counts *counts = hf_sweeper_counts(&s->flows->sweeper);
 	const uint16_t id = probe->backend;
 
-	if (!probe->secret || probe->secret != s->backend[id].secret)
+	if (!probe->secret || probe->secret != s->secret[id])
 		return;
-	hf_hosts_probed(&s->hosts, probe,
-			counts->began.ms ? counts->backend[id]
-					 : hf_dataplane_took_over(s->dataplane),
-			hf_now());
+	hf_hosts_probed(s->hosts, probe, hf_now());
 	write_host(s, id);
 }
 
@@ -145,60 +142,46 @@ static bool follow_id(struct hf_settling *s, uint16_t id, struct hf_ms now)
 	const bool exists =
 		record->state == HF_BACKEND_SERVING || record->state == HF_BACKEND_DRAINING;
 
-	if (exists != (s->backend[id].secret != 0)) {
-		s->backend[id].secret = exists ? randombytes_random() | 1 : 0;
-		hf_hosts_add(&s->hosts, id, exists && record->returns, now);
+	if (exists != (s->secret[id] != 0)) {
+		s->secret[id] = exists ? randombytes_random() | 1 : 0;
+		hf_hosts_reset(s->hosts, id, exists ? record->host.returns : HF_RETURNS_NOTHING,
+			       now);
+		s->hosts->host[id].hides = exists && record->host.hides;
 	}
 	return exists;
 }
 
 static void probe_if_due(struct hf_settling *s, uint16_t id, struct hf_ms now)
 {
-	const struct hf_backend_host *h = &s->hosts.host[id];
+	const struct hf_backend_host *h = &s->hosts->host[id];
 	const struct hf_backend_record *record = hf_backends_record(s->backends, id);
-	const struct hf_ms patience = HF_MS(config_of(s)->timeouts.tcp_established_ms);
 	const struct hf_address *vip = hf_pools_vip_to_probe(s->pools, id);
 
 	/* One that has left its pools may still have connections. lbhost takes any VIP. */
 	if (!vip && (h->is_awaited || (h->returns && record->state == HF_BACKEND_DRAINING)))
 		vip = &record->address;
 	if (!vip)
-		hf_hosts_add(&s->hosts, id, false, now);
-	else if (hf_hosts_take_probe(&s->hosts, id, patience, now) &&
-		 source_for(s, id)->address.family)
+		hf_hosts_reset(s->hosts, id, HF_RETURNS_NOTHING, now);
+	else if (hf_hosts_take_probe(s->hosts, id, now))
 		send_return_probe(s, id, vip);
+	hf_listing_fall_back(&s->fetch[0].listing, id, now);
 	write_host(s, id);
 }
 
 /* Lists. */
 
-static void take_listed(void *context, const struct hf_packet *flow)
+static bool take_entry(void *context, const struct hf_list_entry *entry)
 {
-	struct list_fetch *f = context;
-	struct hf_settling *s = f->settling;
-	struct hf_listed_flow listed;
-	uint16_t pinned;
-
-	if (!hf_pools_judge_listed(s->pools, &s->hosts, f->backend, flow, s->flow_key, &listed))
-		return;
-	f->result.connections += listed.is_own;
-	pinned = hf_sharing_listed(&s->flows->sharing, listed.digest, f->backend, listed.means);
-	f->result.unpinned += listed.is_own && !pinned;
-	if (listed.means < HF_LISTED_NEEDS_PIN)
-		return;
-	f->result.lacks_pin |= !pinned;
-	f->result.is_disputed |= pinned != f->backend;
-	hf_expect_pin(hf_dataplane_may_have_pin(s->dataplane), listed.digest);
+	return hf_listing_take(&((struct list_fetch *)context)->listing, entry);
 }
 
-static void log_failed_list(const struct hf_settling *s, uint16_t id, int err)
+static const char *explain_list_error(const struct hf_backend_host *h)
 {
-	char text[HF_ADDRESS_TEXT];
-
-	hf_notice("no list of connections from backend %s, so its flows get pins: %s",
-		  hf_endpoint_format(&hf_backends_record(s->backends, id)->address,
-				     s->hosts.host[id].port, text),
-		  strerror(-err));
+	if (h->error == -EDQUOT)
+		return "it exceeds the backend's quota in the flow table";
+	if (h->error == -EPROTO)
+		return "the answer is not a list";
+	return h->error == -ESTALE ? "its lbhost has just stopped" : strerror(-h->error);
 }
 
 static void on_list_ended(void *context, int err)
@@ -206,19 +189,20 @@ static void on_list_ended(void *context, int err)
 	struct list_fetch *f = context;
 	struct hf_settling *s = f->settling;
 	const uint16_t id = f->backend;
+	const struct hf_backend_host *h = &s->hosts->host[id];
+	const int before = h->error;
+	char text[HF_ADDRESS_TEXT];
 
 	f->backend = HF_NO_BACKEND;
+	hf_listing_end(&f->listing, err, hf_now());
 	if (err == -ECANCELED)
 		return;
-	if (err && !s->backend[id].has_failed && s->hosts.host[id].port)
-		log_failed_list(s, id, err);
-	s->backend[id].has_failed = err;
-	f->result.is_complete = !err;
-	f->result.entries = f->client.reader.count;
-	hf_hosts_listed(&s->hosts, id, &f->result, hf_now());
+	if (h->error && !before && h->port && !f->listing.request.only_services)
+		hf_notice("no list of connections from backend %s, so its flows get pins: %s",
+			  hf_endpoint_format(&hf_backends_record(s->backends, id)->address, h->port,
+					     text),
+			  explain_list_error(h));
 	write_host(s, id);
-	if (s->hosts.host[id].lists && hf_pools_rely_on_lists(s->pools, id))
-		hf_sweeper_listed(&s->flows->sweeper, id);
 }
 
 static struct list_fetch *find_free_fetch(struct hf_settling *s)
@@ -231,22 +215,15 @@ static struct list_fetch *find_free_fetch(struct hf_settling *s)
 
 static bool list_if_due(struct hf_settling *s, struct list_fetch *f, uint16_t id, struct hf_ms now)
 {
-	const struct hf_prefix *source;
 	struct hf_address from;
-	struct hf_ms age;
 
-	if (!hf_hosts_take_list(&s->hosts, id, &age, now))
+	if (!hf_listing_begin(&f->listing, id, now))
 		return false;
-	source = source_for(s, id);
-	from = hf_prefix_address(source, !hf_prefix_is_host(source));
-	*f = (struct list_fetch){
-		.client = { .take = take_listed, .ended = on_list_ended, .context = f },
-		.settling = s,
-		.backend = id,
-	};
+	from = source_for(s, id);
+	f->backend = id;
 	hf_list_client_start(&f->client, s->loop, &from,
-			     &hf_backends_record(s->backends, id)->address, s->hosts.host[id].port,
-			     age);
+			     &hf_backends_record(s->backends, id)->address, s->hosts->host[id].port,
+			     &f->listing.request);
 	return true;
 }
 
@@ -254,7 +231,7 @@ static bool list_if_due(struct hf_settling *s, struct list_fetch *f, uint16_t id
 
 static void probe_some(struct hf_settling *s, uint32_t end, struct hf_ms now)
 {
-	for (uint32_t i = 0; i < end && i < BACKENDS_A_TURN && hf_hosts_may_probe(&s->hosts, now);
+	for (uint32_t i = 0; i < end && i < BACKENDS_A_TURN && hf_hosts_may_probe(s->hosts, now);
 	     i++) {
 		s->next_probe = (s->next_probe + 1) % end;
 		if (follow_id(s, s->next_probe, now))
@@ -268,7 +245,7 @@ static void list_some(struct hf_settling *s, uint32_t end, struct hf_ms now)
 
 	for (uint32_t i = 0, id = s->next_list; f && i < end; i++) {
 		id = id + 1 < end ? id + 1 : 0;
-		if (!s->hosts.host[id].port || !list_if_due(s, f, id, now))
+		if (!s->hosts->host[id].port || !list_if_due(s, f, id, now))
 			continue;
 		s->next_list = id;
 		f = find_free_fetch(s);
@@ -280,7 +257,7 @@ static void look_whether_informed(struct hf_settling *s, uint32_t end)
 	bool waits = ++s->turns <= TURNS_FOR_PROBES;
 
 	for (uint32_t id = 1; id < end && !waits; id++)
-		waits = hf_hosts_is_hurried(&s->hosts, id);
+		waits = hf_hosts_is_hurried(s->hosts, id);
 	if (waits && s->turns < TURNS_FOR_LISTS)
 		return;
 	s->turns = TURNS_FOR_LISTS;
@@ -296,10 +273,8 @@ void hf_settling_turn(struct hf_settling *s)
 		if (s->fetch[i].backend)
 			hf_list_client_expire(&s->fetch[i].client);
 	move_homes(s, hf_now());
-	if (s->sync->connected || hf_pools_have_homes(s->pools)) {
-		probe_some(s, end, hf_now());
-		list_some(s, end, hf_now());
-	}
+	probe_some(s, end, hf_now());
+	list_some(s, end, hf_now());
 	if (s->sync->ready && s->turns < TURNS_FOR_LISTS)
 		look_whether_informed(s, end);
 }
@@ -320,18 +295,30 @@ void hf_settling_set_nodes(struct hf_settling *s, uint64_t self, const uint64_t 
 uint64_t hf_settling_flows_of(const struct hf_settling *s, uint16_t id)
 {
 	return hf_sweeper_counts(&s->flows->sweeper)->backend[id] +
-	       (s->rank < s->nodes ? (s->hosts.host[id].unpinned + s->rank) / s->nodes : 0);
+	       (s->rank < s->nodes ? (s->hosts->host[id].unpinned + s->rank) / s->nodes : 0);
 }
 
 const struct hf_backend_host *hf_settling_host(const struct hf_settling *s, uint16_t id)
 {
-	return &s->hosts.host[id];
+	return &s->hosts->host[id];
 }
 
 const char *hf_settling_why_pins(const struct hf_settling *s, const struct hf_config_pool *pool,
 				 uint16_t id)
 {
-	return hf_pools_why_pins(s->pools, &s->hosts, pool, id);
+	return hf_pools_why_pins(s->pools, pool, id);
+}
+
+const char *hf_settling_list_error(const struct hf_settling *s, uint16_t id)
+{
+	const struct hf_backend_host *h = &s->hosts->host[id];
+
+	return h->error && h->port && h->is_on_records ? explain_list_error(h) : "";
+}
+
+bool hf_settling_is_at_risk(const struct hf_settling *s, uint16_t id)
+{
+	return hf_settled_is_at_risk(s->settled, id);
 }
 
 int hf_settling_open(struct hf_parts *p)
@@ -351,7 +338,15 @@ int hf_settling_open(struct hf_parts *p)
 	s->backends = p->backends;
 	s->flows = p->flows;
 	s->nodes = 1;
-	hf_key_derive(&p->keys->flow, HF_KEY_FLOW, &s->flow_key, sizeof(s->flow_key));
+	s->settled = hf_pools_settled(s->pools);
+	s->hosts = &s->settled->hosts;
+	hf_key_derive(&p->keys->flow, HF_KEY_FLOW, &s->settled->key, sizeof(s->settled->key));
+	for (struct list_fetch *f = s->fetch; f < s->fetch + LISTS_AT_ONCE; f++)
+		*f = (struct list_fetch){
+			.client = { .take = take_entry, .ended = on_list_ended, .context = f },
+			.settling = s,
+			.listing = { s->settled, &s->flows->sharing, &s->flows->sweeper },
+		};
 	for (uint32_t id = 1; id < hf_backends_end(s->backends); id++)
 		follow_id(s, id, hf_now());
 	return 0;
@@ -373,7 +368,7 @@ void hf_settling_stop(struct hf_parts *p)
 void hf_settling_close(struct hf_parts *p)
 {
 	if (p->settling)
-		sodium_memzero(&p->settling->flow_key, sizeof(p->settling->flow_key));
+		sodium_memzero(&p->settling->settled->key, sizeof(struct hf_key));
 	free(p->settling);
 	p->settling = NULL;
 }

@@ -33,4 +33,10 @@ const struct hf_backend_host *hf_settling_host(const struct hf_settling *settlin
 const char *hf_settling_why_pins(const struct hf_settling *settling,
 				 const struct hf_config_pool *pool, uint16_t backend);
 
+/* Why the backend's lists keep failing; "": they don't. */
+const char *hf_settling_list_error(const struct hf_settling *settling, uint16_t backend);
+
+/* See hf_settled_is_at_risk(). */
+bool hf_settling_is_at_risk(const struct hf_settling *settling, uint16_t backend);
+
 #endif

@@ -65,12 +65,15 @@ HF_INLINE void hf_balance(struct hf_flow *f, struct hf_recent_flow *r)
 	f->backend_id = cell || decision == HF_FOLLOW_SLOT ? r->backend : HF_NO_BACKEND;
 	f->is_at_home = decision == HF_FOLLOW_SLOT && r->slot;
 	if (decision == HF_ASK) {
+		if (cell && !hf_find_backend_for(f->service, f->backend_id) &&
+		    hf_pin_swap(cell, r->pin, 0))
+			f->backend_id = HF_NO_BACKEND;
 		f->instead = hf_hand_over(HF_IS_UNKNOWN);
 	} else if (decision == HF_CHOOSE) {
 		hf_choose(f, cell, r->pin);
 		if (r->slot && f->is_new)
 			hf_count_sample(f->backend_id, r->service);
-	} else if (cell) {
+	} else if (decision == HF_FOLLOW_PIN && cell) {
 		hf_renew_pin(f, cell, r->pin);
 	} else if (r->slot && tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST)) {
 		hf_count_unpinned(r, tcp_flags);

@@ -55,8 +55,38 @@ HF_INLINE const struct hf_backend *hf_note_backend(struct hf_recent_flow *r, __u
 	return backend;
 }
 
+HF_INLINE const struct hf_slot *hf_slot_of_recent(const struct hf_recent_flow *r,
+						  const struct hf_service *service, __u8 family)
+{
+	const struct hf_packet p = hf_reread(r, family);
+
+	return hf_find_slot(service, hf_chooser_of(service, &p, r->digest));
+}
+
+/* Whether a new connection can go to the backend without a pin, since its list will name it. */
+HF_INLINE bool hf_takes_unpinned(const struct hf_service *service, const struct hf_backend *backend,
+				 __u16 id)
+{
+	return backend->lists && hf_sees_sockets(backend, service) && backend->nexthop &&
+	       !service->is_leaving && hf_find_standing(service, backend, id) == HF_SERVES;
+}
+
+/* Whether a SYN goes to its slot's choice although its flow has a pin. That stays, and its backend
+ * will return the new connection's packets. */
+HF_INLINE bool hf_passes_pin(struct hf_recent_flow *r, const struct hf_service *service,
+			     __u8 family)
+{
+	const struct hf_slot *slot = hf_slot_of_recent(r, service, family);
+	const __u16 id = slot ? slot->backend : HF_NO_BACKEND;
+	const struct hf_backend *choice = hf_find_backend(id);
+
+	return choice && id != r->backend && hf_takes_unpinned(service, choice, id) &&
+	       hf_note_backend(r, id);
+}
+
 HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_recent_flow *r,
-					    const struct hf_service *service, __u8 tcp_flags)
+					    const struct hf_service *service, __u8 tcp_flags,
+					    __u8 family)
 {
 	const struct hf_backend *backend = hf_note_backend(r, hf_pin_backend(r->pin));
 	const enum hf_standing standing =
@@ -65,9 +95,9 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_recent_flow *r,
 	if (hf_is_syn(tcp_flags) ? service->has_names
 				 : backend && hf_pin_state(r->pin) == HF_PIN_ADOPTED)
 		return HF_ASK;
-	/* Where connections begin without a pin, this one may be left from an earlier one. */
+	/* A pin whose backend is gone may be left from an earlier connection. */
 	if (!backend || hf_may_begin_again(r->protocol == IPPROTO_TCP, tcp_flags, r->pin, standing))
-		return r->slot && !hf_is_syn(tcp_flags) ? HF_ASK : HF_CHOOSE;
+		return r->protocol == IPPROTO_TCP && !hf_is_syn(tcp_flags) ? HF_ASK : HF_CHOOSE;
 	if (hf_comes_too_late(service, tcp_flags, r->pin))
 		return HF_CHOOSE;
 	/* An MPTCP connection's first packets have its keys. For QUIC, the connection ID is
@@ -75,6 +105,9 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_recent_flow *r,
 	if (service->has_names && hf_pin_after(r->pin, tcp_flags) != r->pin)
 		return HF_ASK;
 	r->ttl = hf_ttl_for(service, backend);
+	if (hf_is_syn(tcp_flags) && r->ttl && r->slot && hf_pin_state(r->pin) != HF_PIN_EMBRYONIC &&
+	    hf_passes_pin(r, service, family))
+		return HF_FOLLOW_SLOT;
 	r->slot = HF_SLOT_HAS_NO_HOME;
 	return HF_FOLLOW_PIN;
 }
@@ -96,17 +129,8 @@ HF_INLINE bool hf_needs_no_pin(struct hf_recent_flow *r, const struct hf_flow *f
 		return false;
 	if (!hf_is_syn(tcp_flags))
 		return hf_find_standing(service, choice, id) != HF_HAS_LEFT;
-	return r->slot != HF_SLOT_CHANGING && choice->lists && !service->is_leaving &&
-	       hf_find_standing(service, choice, id) == HF_SERVES &&
+	return r->slot != HF_SLOT_CHANGING && hf_takes_unpinned(service, choice, id) &&
 	       !hf_wants_sample(id, service->id);
-}
-
-HF_INLINE const struct hf_slot *hf_slot_of_recent(const struct hf_recent_flow *r,
-						  const struct hf_service *service, __u8 family)
-{
-	const struct hf_packet p = hf_reread(r, family);
-
-	return hf_find_slot(service, hf_chooser_of(service, &p, r->digest));
 }
 
 /* The slot's choice if flows without a pin are there, or else HF_NO_BACKEND. Notes the slot's state
@@ -155,7 +179,7 @@ HF_INLINE enum hf_decision hf_decide(struct hf_recent_flow *r, const struct hf_f
 	r->service = f->service->id;
 	if ((needs_no_pin ? r->slot >= HF_SLOT_WITH_EXCEPTIONS : !f->service->is_stateless) &&
 	    hf_flow_locate(hf_flows(), r->digest, &r->pin, &r->bucket, &r->place))
-		return hf_decide_by_pin(r, f->service, tcp_flags);
+		return hf_decide_by_pin(r, f->service, tcp_flags, family);
 	r->bucket = HF_NO_BUCKET;
 	return needs_no_pin ? HF_FOLLOW_SLOT : hf_decide_unpinned(r, f->service, tcp_flags, family);
 }
@@ -171,6 +195,7 @@ HF_INLINE void hf_count_unpinned(const struct hf_recent_flow *r, __u8 tcp_flags)
 		hf_count_in(c, HF_CONTINUES | HF_CLOSES);
 	if (!hf_is_syn(tcp_flags))
 		return;
+	hf_note_sender(r->digest); /* its ACK may be for a SYN proxy, which has no socket yet */
 	hf_count_in(c, HF_BEGINS);
 	hf_count(HF_COUNT_FLOWS_NEW);
 	if ((c = bpf_map_lookup_elem(&connections, &r->backend)))

@@ -9,7 +9,7 @@
 
 #include "lbnode/bpf/cluster.h"
 #include "lbnode/bpf/cookie.h"
-#include "lbnode/bpf/errand.h"
+#include "lbnode/bpf/target.h"
 #include "lbnode/bpf/fragment.h"
 #include "lbnode/bpf/returned.h"
 
@@ -66,18 +66,6 @@ HF_INLINE bool hf_tag_is_good(const struct hf_cluster *c, const struct hf_envelo
 	return false;
 }
 
-/* Finds the flow that an ICMP error is about. False: it quotes none. */
-HF_INLINE bool hf_find_quoted_flow(struct xdp_md *ctx)
-{
-	struct hf_packet flow = { .family = 0 };
-
-	if (!hf_has_flow(hf_read_quoted(ctx, &flow)))
-		return false;
-	hf_turn_round(&flow);
-	hf_find_flow(&flow, HF_MET_ICMP);
-	return true;
-}
-
 /* Finds the flow of the current packet, whatever kind of packet it is. False: envelopes never hold
  * such packets. A packet for no service gets the digest 0, for which nodes make no tags. */
 HF_INLINE bool hf_meet(struct xdp_md *ctx, struct hf_seen *s)
@@ -110,6 +98,8 @@ HF_INLINE struct hf_outcome hf_take_envelope(struct xdp_md *ctx, struct hf_seen 
 					     const struct hf_cluster *c)
 {
 	struct hf_envelope e;
+	const bool was_returned = hf_has_return_ttl(hf_l3(&s->packet, (void *)(long)ctx->data),
+						    s->packet.family, (void *)(long)ctx->data_end);
 	struct hf_outcome opened = hf_open_envelope(ctx, &s->packet, &e);
 
 	if (!hf_goes_on(opened))
@@ -119,34 +109,9 @@ HF_INLINE struct hf_outcome hf_take_envelope(struct xdp_md *ctx, struct hf_seen 
 	if (!hf_tag_is_good(c, &e, s->digest))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE_TAG);
 	s->hops = e.hops + 1;
+	s->returned = was_returned;
 	s->origin = bpf_ntohl(e.origin);
 	return hf_hand_over(HF_IS_UNKNOWN);
-}
-
-/* Whether the packet is a backend's claim, which claim.h handles. */
-HF_INLINE bool hf_is_claim(struct xdp_md *ctx, const struct hf_packet *p)
-{
-	const void *udp =
-		hf_bytes_at(hf_l4(p, (void *)(long)ctx->data),
-			    HF_GUE_BYTES + sizeof(struct hf_claim), (void *)(long)ctx->data_end);
-	const struct hf_gue_header *gue = udp + sizeof(struct udphdr);
-	const struct hf_claim *claim = udp + HF_GUE_BYTES;
-
-	return udp &&
-	       gue->version_length_protocol == bpf_htons(HF_CLAIM_WORDS << 8 | IPPROTO_NONE) &&
-	       claim->kind == HF_ENVELOPE_CLAIM;
-}
-
-/* Whether a backend has sent back a packet that is not for it. cookie.h handles these. */
-HF_INLINE bool hf_is_returned(struct xdp_md *ctx, const struct hf_packet *p)
-{
-	const void *udp = hf_bytes_at(hf_l4(p, (void *)(long)ctx->data),
-				      HF_GUE_BYTES + sizeof(struct hf_asking_option),
-				      (void *)(long)ctx->data_end);
-	const struct hf_asking_option *asking = udp + HF_GUE_BYTES;
-
-	return udp && asking->version == HF_ENVELOPE_VERSION &&
-	       asking->kind == HF_ENVELOPE_RETURNED;
 }
 
 HF_INLINE struct hf_outcome hf_take_tunnel(struct xdp_md *ctx)
@@ -159,12 +124,13 @@ HF_INLINE struct hf_outcome hf_take_tunnel(struct xdp_md *ctx)
 	if (!table || !s)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	p = &s->packet;
-	if (hf_is_sent_back(ctx, table, p))
-		return hf_hand_over(HF_IS_SENT_BACK);
+	if (hf_is_returned(ctx, table, p))
+		return hf_hand_over(HF_IS_RETURNED);
 	if (hf_is_own(p->family == 4 ? &table->own4 : &table->own6, p) && hf_is_claim(ctx, p))
 		return hf_hand_over(HF_IS_CLAIM);
-	if (hf_is_own(p->family == 4 ? &table->own4 : &table->own6, p) && hf_is_returned(ctx, p))
-		return hf_take_returned(ctx, s, c);
+	if (hf_is_own(p->family == 4 ? &table->own4 : &table->own6, p) &&
+	    hf_is_cookie_return(ctx, p))
+		return hf_take_cookie_return(ctx, s, c);
 	if (!c || c->own_family != p->family || !hf_is_address(c->own_address, p->destination))
 		return hf_is_tunnel_to_us(table, p, HF_PARSED_FLOW) ? hf_drop(HF_COUNT_DROP_TUNNEL)
 								    : hf_pass();

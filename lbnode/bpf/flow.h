@@ -40,11 +40,19 @@ HF_INLINE enum hf_pool_mode hf_mode_of(const struct hf_service *service)
 		       : HF_POOL_PINS;
 }
 
-/* The outer TTL for a packet that follows a pin. Where flows can end and begin without a trace, the
- * pin may be that of an earlier connection, so the backend is asked to send the packet back. */
+/* Whether the backend's lbhost can tell if it has a connection of the service. */
+HF_INLINE bool hf_sees_sockets(const struct hf_backend *backend, const struct hf_service *service)
+{
+	return backend->visible & hf_service_bit(service->id) && service->protocol == IPPROTO_TCP;
+}
+
+/* The outer TTL for a packet that follows a pin. That may be left from an earlier connection with
+ * the same ports, so the backend is asked to return the packet, unless it may return them all. */
 HF_INLINE __u8 hf_ttl_for(const struct hf_service *service, const struct hf_backend *backend)
 {
-	return backend->returns && hf_mode_of(service) != HF_POOL_PINS ? HF_RETURN_TTL : 0;
+	if (!backend->returns || service->protocol != IPPROTO_TCP || service->is_stateless)
+		return 0;
+	return !backend->hides || hf_sees_sockets(backend, service) ? HF_RETURN_TTL : 0;
 }
 
 /* The backend's entry; NULL: there is no such backend. */
@@ -192,41 +200,37 @@ HF_INLINE void hf_count_connection(const struct hf_flow *f, __u16 backend, __u32
 	hf_count_in(bpf_map_lookup_elem(&service_answers, &key), steps);
 }
 
-HF_INLINE void hf_count_inserted(enum hf_inserted inserted)
-{
-	if (inserted != HF_INSERTED)
-		hf_count(inserted == HF_INSERTED_NOT ? HF_COUNT_FLOWS_UNPINNED
-						     : HF_COUNT_PINS_DISPLACED);
-}
-
-/* Not static: the verifier looks at it once. */
+/* Not static: the verifier looks at each of these once. They return an enum hf_inserted. */
 __attribute__((noinline)) int hf_squeeze_in(__u64 digest, __u64 pin)
 {
-	hf_count_inserted(hf_flow_squeeze_in(hf_flows(), digest, pin, HF_PRICE_AWAKE));
-	return 0;
+	return hf_flow_squeeze_in(hf_flows(), digest, pin, HF_PRICE_AWAKE);
 }
 
-/* The same. Returns an enum hf_inserted. */
 __attribute__((noinline)) int hf_insert_pin(__u64 digest, __u64 pin)
 {
 	return hf_flow_insert(hf_flows(), digest, pin);
 }
 
+HF_INLINE void hf_put_pin(__u64 digest, __u64 pin)
+{
+	enum hf_inserted inserted = hf_insert_pin(digest, pin);
+
+	if (inserted == HF_INSERTED_NOT)
+		inserted = hf_squeeze_in(digest, pin);
+	if (inserted != HF_INSERTED)
+		hf_count(inserted == HF_INSERTED_NOT ? HF_COUNT_FLOWS_UNPINNED
+						     : HF_COUNT_PINS_DISPLACED);
+}
+
 HF_INLINE void hf_pin_flow(struct hf_flow *f)
 {
-	enum hf_inserted inserted;
 	enum hf_pin_state state = hf_first_state(f->packet);
-	__u64 pin = hf_pin(f->digest, f->backend_id, state);
 
 	f->is_new = state == HF_PIN_EMBRYONIC || state == HF_PIN_UDP_NEW;
 	hf_count(f->is_new ? HF_COUNT_FLOWS_NEW : HF_COUNT_FLOWS_ADOPTED);
 	if (state == HF_PIN_EMBRYONIC)
 		hf_count_connection(f, f->backend_id, HF_BEGINS);
-	inserted = hf_insert_pin(f->digest, pin);
-	if (inserted == HF_INSERTED_NOT)
-		hf_squeeze_in(f->digest, pin);
-	else
-		hf_count_inserted(inserted);
+	hf_put_pin(f->digest, hf_pin(f->digest, f->backend_id, state));
 }
 
 /* Checks a packet whose flow is about to be pinned. Returns HF_GOES_ON or a drop. No service uses

@@ -67,6 +67,9 @@ HF_INLINE struct hf_outcome hf_follow_hot(struct hf_recent_flow *r, struct hf_ho
 			       ? hf_leave_hot_path()
 			       : hf_go_on();
 	case HF_FOLLOW_SLOT:
+		if (r->bucket != HF_NO_BUCKET)
+			return hf_leave_hot_path(); /* the flow's next packet is decided otherwise
+						     */
 		if (hf_begins_or_ends(h) && r->slot)
 			hf_count_unpinned(r, h.word >> 24);
 		return hf_go_on();

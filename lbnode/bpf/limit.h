@@ -131,13 +131,24 @@ HF_INLINE bool hf_limit_unknown(const __u32 *source, __u8 family)
 	       hf_limit(source, family, HF_LIMITED_UNKNOWN);
 }
 
-/* True: this CPU has had too many packets that all backends have returned. */
-HF_INLINE bool hf_limit_strays(void)
+/* Notes that the flow has sent a packet, and returns whether it had before. */
+HF_INLINE bool hf_note_sender(__u64 digest)
 {
-	__u32 key = HF_CPU_STRAYS;
+	__u16 *cell = &senders[digest >> 8 & (HF_SENDER_CELLS - 1)];
+	const bool is_known = *cell == (__u16)(digest >> 32);
 
-	return hf_limit_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_STRAYS_US,
-			     HF_LIMIT_STRAYS_BURST);
+	*cell = digest >> 32;
+	return is_known;
+}
+
+/* True: this CPU has had too many strays of the service. A flood has a new flow in each packet. A
+ * real client sends again, so only a flow's first packet counts. */
+HF_INLINE bool hf_limit_strays(__u64 digest, __u16 service)
+{
+	__u32 key = HF_CPU_STRAYS + service;
+
+	return !hf_note_sender(digest) && hf_limit_rate(bpf_map_lookup_elem(&second_chances, &key),
+							HF_LIMIT_STRAYS_US, HF_LIMIT_STRAYS_BURST);
 }
 
 /* Whether a new connection that needs no pin gets one all the same. Pins show whether clients get

@@ -38,9 +38,20 @@ __u32 time_of_day;
 /* The agent raises it after each change that it makes (recent.h). Never 0. */
 __u32 epoch = 1;
 
-/* By pool id: an enum hf_pool_mode, written by the agent. */
-__u8 pool_modes[HF_MAX_POOLS];
+/* By pool id, written by the agent. */
+__u8 pool_modes[HF_MAX_POOLS]; /* enum hf_pool_mode */
+struct hf_unlisted unlisted[HF_MAX_POOLS];
+
 __u8 may_have_pin[HF_PIN_RANGES];
+
+/* From the entries in `backends`: whether any has ever returned packets; and hf_address_hash() of
+ * their tunnels' sources, each at its remainder. */
+bool backends_return;
+__u32 tunnel_sources[HF_SOURCE_CELLS];
+
+/* By a part of the digest: another part, of a flow that has sent a packet before (limit.h). */
+#define HF_SENDER_CELLS (1 << 18)
+__u16 senders[HF_SENDER_CELLS];
 
 /* Packets are being traced. trace.bpf.c shares this variable, which has a map of its own. */
 __u32 is_tracing SEC(".data.trace");
@@ -153,7 +164,7 @@ struct {
 	__type(value, struct hf_cookie_format);
 } cookie_formats SEC(".maps");
 
-/* By a part of the digest: the last flow that was sent by its cookie, and when (cookie.h). */
+/* By a part of the digest: the last flow that was sent by its cookie, and when (old_host/). */
 struct {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
 	__uint(max_entries, HF_TRIED_CELLS);
@@ -337,6 +348,11 @@ struct {
 HF_INLINE __u64 hf_coarse_us(void)
 {
 	return bpf_jiffies64() * tick_us;
+}
+
+HF_INLINE __u32 hf_clock_ms(void)
+{
+	return bpf_ktime_get_ns() / 1000000;
 }
 
 HF_INLINE __u32 hf_token_window(void)

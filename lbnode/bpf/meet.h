@@ -38,6 +38,17 @@ __attribute__((noinline)) int hf_read_quoted(struct xdp_md *ctx, struct hf_packe
 	return s && quoted ? hf_parse_quoted(&s->packet, data, end, quoted) : HF_PARSED_MALFORMED;
 }
 
+HF_INLINE const struct hf_service *hf_service_of(const struct hf_seen *s)
+{
+	const struct hf_service_table *table = hf_services();
+	__u32 cell = s->service;
+
+	if (!table || cell >= HF_SERVICE_CELLS)
+		return NULL;
+	HF_OPAQUE(cell); /* Linux 6.1's verifier forgets the comparison if the number is spilled */
+	return &table->cell[cell & (HF_SERVICE_CELLS - 1)];
+}
+
 /* Records that the packet belongs to the flow `f`. `flow`: a packet of that flow. */
 HF_INLINE void hf_note_flow(struct hf_seen *s, const struct hf_flow *f,
 			    const struct hf_packet *flow, enum hf_met met)
@@ -51,21 +62,22 @@ HF_INLINE void hf_note_flow(struct hf_seen *s, const struct hf_flow *f,
 	s->hops = 0;
 	s->has_waited = false;
 	s->returned = 0;
+	s->named = HF_NO_BACKEND;
 }
 
 /* Which program takes over a packet of an unknown flow: one that reads the name of its backend, if
  * its service has such names, or else the one that asks other nodes. */
-HF_INLINE enum hf_fate hf_choose_reader(const struct hf_flow *f)
+HF_INLINE enum hf_fate hf_choose_reader(const struct hf_service *service, const struct hf_packet *p,
+					bool has_pin)
 {
-	bool has_pin = f->backend_id != HF_NO_BACKEND;
 	const struct hf_cookie_format *format;
-	__u32 pool = f->service->pool;
+	__u32 pool = service->pool;
 
-	if (f->service->has_names && f->packet->protocol == IPPROTO_UDP)
+	if (service->has_names && p->protocol == IPPROTO_UDP)
 		return HF_IS_NAMED;
-	if (f->service->has_names && (has_pin || hf_starts_flow(f->packet)))
+	if (service->has_names && (has_pin || hf_starts_flow(p)))
 		return HF_IS_SUBFLOW;
-	if (has_pin || f->packet->protocol != IPPROTO_TCP)
+	if (p->protocol != IPPROTO_TCP)
 		return HF_IS_UNKNOWN;
 	format = bpf_map_lookup_elem(&cookie_formats, &pool);
 	return format && format->bits ? HF_HAS_COOKIE : HF_IS_UNKNOWN;
@@ -76,7 +88,7 @@ HF_INLINE struct hf_outcome hf_leave_unknown(struct hf_seen *s, const struct hf_
 {
 	hf_note_flow(s, f, &s->packet, HF_MET_FLOW);
 	s->may_have_pin = f->backend_id != HF_NO_BACKEND;
-	return hf_hand_over(hf_choose_reader(f));
+	return hf_hand_over(hf_choose_reader(f->service, &s->packet, s->may_have_pin));
 }
 
 /* Finds the flow that the current packet belongs to, by the addresses, protocol and ports of
@@ -98,6 +110,18 @@ __attribute__((noinline)) int hf_find_flow(const struct hf_packet *flow, __u32 m
 	return true;
 }
 
+/* Finds the flow that an ICMP error is about. False: it quotes none. */
+HF_INLINE bool hf_find_quoted_flow(struct xdp_md *ctx)
+{
+	struct hf_packet flow = { .family = 0 };
+
+	if (!hf_has_flow(hf_read_quoted(ctx, &flow)))
+		return false;
+	hf_turn_round(&flow);
+	hf_find_flow(&flow, HF_MET_ICMP);
+	return true;
+}
+
 /* Records a fragment without ports, which follows its datagram's first one. */
 HF_INLINE void hf_note_other_fragment(struct hf_seen *s)
 {
@@ -105,6 +129,7 @@ HF_INLINE void hf_note_other_fragment(struct hf_seen *s)
 	s->digest = s->datagram;
 	s->service = HF_NO_SERVICE;
 	s->hops = 0;
+	s->returned = 0;
 }
 
 #endif

@@ -18,9 +18,9 @@ enum hf_fate {
 	/* Another program takes it over: they are tail-called by these numbers. */
 	HF_IS_NOT_HOT, /* the hot path has left it to the general one */
 	HF_IS_FRAGMENT,
-	HF_IS_TUNNEL,	 /* UDP to the tunnels' port */
-	HF_IS_CLAIM,	 /* from a backend */
-	HF_IS_SENT_BACK, /* by a backend */
+	HF_IS_TUNNEL,	/* UDP to the tunnels' port */
+	HF_IS_CLAIM,	/* from a backend */
+	HF_IS_RETURNED, /* by a backend */
 	/* It belongs to a flow without a pin: */
 	HF_IS_UNKNOWN,
 	HF_IS_NAMED,	/* and its connection ID may name the backend */

@@ -38,6 +38,12 @@ HF_INLINE bool hf_is_over_ipv4(__u8 encapsulation)
 	return encapsulation == HF_ENCAP_IPIP_OVER_IPV4 || encapsulation == HF_ENCAP_GUE_OVER_IPV4;
 }
 
+/* IPIP has no room for an option, but lbhost understands GUE, too. */
+HF_INLINE __u8 hf_as_gue(__u8 encapsulation)
+{
+	return hf_is_over_ipv4(encapsulation) ? HF_ENCAP_GUE_OVER_IPV4 : HF_ENCAP_GUE_OVER_IPV6;
+}
+
 HF_INLINE __u32 hf_outer_length(__u8 encapsulation)
 {
 	switch (encapsulation) {

@@ -143,6 +143,19 @@ HF_INLINE __u64 hf_pin_watched(__u64 pin)
 			      : HF_PIN_IDLE_SILENT);
 }
 
+/* Whether no packet has arrived for a while. A weak pin gets HF_PIN_IDLE_WEAK in its first sweep,
+ * although its packets have just arrived. */
+HF_INLINE bool hf_pin_is_silent(__u64 pin)
+{
+	return (pin & HF_PIN_IDLE_MASK) >= HF_PIN_IDLE_SILENT &&
+	       (pin & HF_PIN_IDLE_MASK) != HF_PIN_IDLE_WEAK;
+}
+
+HF_INLINE __u64 hf_pin_silenced(__u64 pin)
+{
+	return hf_pin_watched(pin) + !hf_pin_is_silent(hf_pin_watched(pin));
+}
+
 /* The flow has probably ended, so a SYN begins another one. */
 HF_INLINE bool hf_pin_is_over(__u64 pin)
 {

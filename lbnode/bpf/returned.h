@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * Unwraps what backends send back (lib/packet/returns.h). Probes go to the agent, other packets to
- * the next backend to try (home.h). They are accepted only from a backend that is tried for their
+ * the next backend to try (search.h). They are accepted only from a backend that is tried for their
  * flow. Whoever forges its address gains nothing over forging the client's.
  */
 #ifndef HF_LBNODE_BPF_RETURNED_H
@@ -9,7 +9,6 @@
 
 #include "lbnode/bpf/limit.h"
 #include "lbnode/bpf/meet.h"
-#include "lbnode/bpf/tries.h"
 #include "lib/packet/returns.h"
 
 /* The protocol of the packet in a tunnel without private data; anything else if there is some. */
@@ -23,62 +22,91 @@ HF_INLINE __u16 hf_tunnel_holds(struct xdp_md *ctx, const struct hf_packet *p)
 						 : p->protocol;
 }
 
-HF_INLINE bool hf_is_sent_back(struct xdp_md *ctx, const struct hf_service_table *table,
-			       const struct hf_packet *p)
+HF_INLINE __u32 hf_tunnel_length(const struct hf_packet *p)
+{
+	return p->l4_offset + (p->protocol == IPPROTO_UDP ? HF_GUE_BYTES : 0);
+}
+
+/* Whether a tunnel holds a probe, or a packet to a VIP. Not static: the verifier looks at it
+ * once. */
+__attribute__((noinline)) int hf_holds_ours(struct xdp_md *ctx, __u32 holds)
+{
+	const struct hf_service_table *table = hf_services();
+	const struct hf_seen *s = hf_recall();
+	void *end = (void *)(long)ctx->data_end, *l3;
+	struct hf_packet inner = { .family = 0 };
+
+	if (!table || !s)
+		return false;
+	l3 = hf_bytes_at(
+		hf_behind(hf_l3(&s->packet, (void *)(long)ctx->data), hf_tunnel_length(&s->packet)),
+		sizeof(struct ipv6hdr), end);
+	if (!l3)
+		return false;
+	if (holds == IPPROTO_IPIP)
+		hf_take_ipv4_addresses(&inner, l3);
+	else
+		hf_take_ipv6_addresses(&inner, l3);
+	return hf_probe_in(l3, holds, end) || hf_is_vip(table, inner.destination, inner.family);
+}
+
+/* Without node.addresses, tunnels come from the node's own address, which may have others, too. */
+HF_INLINE bool hf_is_returned(struct xdp_md *ctx, const struct hf_service_table *table,
+			      const struct hf_packet *p)
 {
 	const __u16 holds = hf_tunnel_holds(ctx, p);
+	const __u32 to = hf_address_hash(p->destination);
+	__u32 cell = to % HF_SOURCE_CELLS;
 
-	return (holds == IPPROTO_IPIP || holds == IPPROTO_IPV6) &&
-	       hf_is_own(p->family == 4 ? &table->own4 : &table->own6, p);
+	if (holds != IPPROTO_IPIP && holds != IPPROTO_IPV6)
+		return false;
+	HF_OPAQUE(cell); /* the verifier knows no bounds of a remainder */
+	return hf_is_own(p->family == 4 ? &table->own4 : &table->own6, p) ||
+	       (cell < HF_SOURCE_CELLS && tunnel_sources[cell] == to && hf_holds_ours(ctx, holds));
 }
 
 /* Gives a probe to the agent, which checks its secret. */
-HF_INLINE bool hf_tell_probe(struct xdp_md *ctx, const struct hf_seen *s, __u32 host)
+HF_INLINE bool hf_report_probe(const struct hf_return_probe *at, __u32 host)
 {
-	const struct hf_return_probe *at = hf_bytes_at(hf_l4(&s->packet, (void *)(long)ctx->data),
-						       sizeof(*at), (void *)(long)ctx->data_end);
-	const struct hf_backend *backend;
-	struct hf_return_probe probe;
+	struct hf_return_probe probe = *at;
+	const struct hf_backend *backend = hf_find_backend(probe.backend);
 
-	if (!at)
-		return false;
-	probe = *at;
-	backend = hf_find_backend(probe.backend);
-	return backend && hf_host_print(backend->address) == host &&
+	return backend && hf_address_hash(backend->address) == host &&
 	       !hf_limit(backend->address, 0, HF_LIMITED_CLAIMS) &&
 	       bpf_ringbuf_output(&claims, &probe, sizeof(probe), 0) == 0;
 }
 
 /* Returns HF_GOES_ON for a probe: it is this node's own, so it is neither counted nor traced. */
-HF_INLINE struct hf_outcome hf_take_sent_back(struct xdp_md *ctx)
+HF_INLINE struct hf_outcome hf_take_returned(struct xdp_md *ctx)
 {
-	const struct hf_service_table *table = hf_services();
 	struct hf_seen *s = hf_recall();
+	const struct hf_return_probe *probe;
+	const struct hf_service *service;
 	const struct hf_packet *p;
-	struct hf_flow f = { .table = table };
-	__u32 host;
+	__u32 host, holds, parsed;
 
-	if (!table || !s)
+	if (!s)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	p = &s->packet;
-	host = hf_host_print(p->source);
-	if (!hf_move_l2(
-		    ctx, p->l2_length,
-		    p->l4_offset + (p->protocol == IPPROTO_UDP ? HF_GUE_BYTES : 0),
-		    bpf_htons(hf_tunnel_holds(ctx, p) == IPPROTO_IPIP ? ETH_P_IP : ETH_P_IPV6)) ||
-	    hf_read_frame(ctx) != HF_PARSED_FLOW || p->protocol != IPPROTO_TCP ||
-	    p->tcp_flags & HF_TCP_SYN)
+	host = hf_address_hash(p->source);
+	holds = hf_tunnel_holds(ctx, p);
+	if (!hf_move_l2(ctx, p->l2_length, hf_tunnel_length(p),
+			bpf_htons(holds == IPPROTO_IPIP ? ETH_P_IP : ETH_P_IPV6)))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	if (hf_is_return_probe(p))
-		return hf_tell_probe(ctx, s, host) ? hf_go_on() : hf_drop(HF_COUNT_DROP_TUNNEL);
-	f.service = hf_service_anyhow(table, p->destination, p->family, p->destination_port,
-				      IPPROTO_TCP);
-	if (!f.service || hf_mode_of(f.service) == HF_POOL_PINS)
+	parsed = hf_read_frame(ctx);
+	probe = hf_probe_in(hf_l3(p, (void *)(long)ctx->data), holds, (void *)(long)ctx->data_end);
+	if (probe && parsed == HF_PARSED_FLOW && !p->destination_port)
+		return hf_report_probe(probe, host) ? hf_go_on() : hf_drop(HF_COUNT_DROP_TUNNEL);
+	if (!(parsed == HF_PARSED_FLOW
+		      ? !(p->tcp_flags & HF_TCP_SYN) && hf_find_flow(p, HF_MET_FLOW)
+		      : parsed == HF_PARSED_OTHER && hf_is_icmp(p) && hf_find_quoted_flow(ctx) &&
+				s->digest))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	f.digest = hf_flow_digest(p);
-	hf_note_flow(s, &f, p, HF_MET_FLOW);
+	service = hf_service_of(s);
+	if (!service || s->flow_protocol != IPPROTO_TCP || service->is_stateless)
+		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	s->returned = host;
-	return hf_hand_over(HF_IS_UNKNOWN);
+	return hf_hand_over(hf_choose_reader(service, p, false));
 }
 
 #endif

@@ -33,11 +33,12 @@ struct hf_seen {
 	bool has_waited;   /* the agent has held it until the owners answered */
 	__u32 outcome;	   /* struct hf_outcome: what happened to it, for tracing */
 	__u32 chooser;	   /* selects its flow's slot */
-	__u32 returned;	   /* hf_host_print() of the backend that has sent it back; 0: none has */
+	__u32 returned;	   /* hf_address_hash() of the last backend that has returned it, or 0 */
+	__u64 named;	   /* the backend that its cookie names; HF_NO_BACKEND: none */
 };
 
 #define HF_NO_SERVICE 0xffffffff
 
-_Static_assert(sizeof(struct hf_seen) == 96, "no padding that the verifier could miss");
+_Static_assert(sizeof(struct hf_seen) == 104, "no padding that the verifier could miss");
 
 #endif

@@ -109,8 +109,7 @@ __attribute__((noinline)) int hf_pin_connection(__u64 connection, __u32 backend)
 
 	if (hf_flow_find(hf_flows(), connection, &found))
 		return 0;
-	if (hf_insert_pin(connection, pin) == HF_INSERTED_NOT)
-		hf_squeeze_in(connection, pin);
+	hf_put_pin(connection, pin);
 	urgent = bpf_ringbuf_reserve(&questions, sizeof(*urgent), 0);
 	if (!urgent)
 		return 0; /* they are told a second later */

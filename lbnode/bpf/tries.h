@@ -2,7 +2,8 @@
 /*
  * The order in which backends are tried for a TCP packet, each of which sends it back if it has no
  * socket for it (lib/packet/returns.h). The node remembers nothing in between: the sender of a
- * returned packet tells how far it has come. For BPF and C alike.
+ * returned packet tells how far it has come. So nothing that the data plane does to a pin may
+ * change the order. For BPF and C alike.
  */
 #ifndef HF_LBNODE_BPF_TRIES_H
 #define HF_LBNODE_BPF_TRIES_H
@@ -10,35 +11,44 @@
 #include "lbnode/bpf/pin.h"
 #include "lbnode/bpf/types.h"
 
-#define HF_TRIES 6
+#define HF_TRIES (7 + HF_UNLISTED_MAX)
 
 struct hf_tries {
-	__u32 host[HF_TRIES]; /* hf_host_print(); 0: no such backend, or it returns nothing */
+	__u32 host[HF_TRIES]; /* hf_address_hash(); 0: no such backend, or it returns nothing */
 	__u16 backend[HF_TRIES];
 };
 
-/* Tells hosts apart, of which each may be several backends. Never 0. */
-HF_INLINE __u32 hf_host_print(const __u32 address[4])
-{
-	__u32 print = address[0] + address[1] * 0x6a09e667U + address[2] * 0xbb67ae85U +
-		      address[3] * 0x3c6ef373U;
+/* Backends that may have a flow, besides those of its pin and slot; HF_NO_BACKEND: none. */
+struct hf_suspects {
+	__u16 named;  /* by its cookie */
+	__u16 former; /* its home in the former service table */
+	struct hf_unlisted unlisted;
+};
 
-	return print ? print : 1;
+/* Fills in the backends. `pin`: the flow's, or 0. A home that is down comes later, since it may be
+ * dead without this node knowing it yet. */
+HF_INLINE void hf_tries_order(struct hf_tries *t, __u64 pin, const struct hf_slot *slot,
+			      const struct hf_suspects *others, bool home_is_down)
+{
+	t->backend[0] = hf_pin_state(pin) == HF_PIN_ADOPTED ? HF_NO_BACKEND : hf_pin_backend(pin);
+	t->backend[1] = others->named;
+	t->backend[2] = home_is_down ? slot->backend : slot->home;
+	t->backend[3] = home_is_down ? slot->home : slot->backend;
+	t->backend[4] = others->former;
+	t->backend[5] = slot->previous;
+	for (int i = 0; i < HF_UNLISTED_MAX; i++)
+		t->backend[6 + i] = others->unlisted.backend[i];
+	t->backend[HF_TRIES - 1] = hf_pin_backend(pin);
 }
 
-/* Fills in the backends. `pin`: the flow's, or 0. `former`: its home in the former service table. A
- * home that is down comes later, since it may be dead without this node knowing it yet. */
-HF_INLINE void hf_tries_order(struct hf_tries *t, __u64 pin, const struct hf_slot *slot,
-			      __u16 former, bool home_is_down)
+/* Where the host first stands in the order; HF_TRIES: nowhere. */
+HF_INLINE __u32 hf_tries_find(const struct hf_tries *t, __u32 host)
 {
-	const bool is_guess = hf_pin_state(pin) == HF_PIN_ADOPTED;
+	__u32 i = 0;
 
-	t->backend[0] = is_guess ? HF_NO_BACKEND : hf_pin_backend(pin);
-	t->backend[1] = home_is_down ? slot->backend : slot->home;
-	t->backend[2] = home_is_down ? slot->home : slot->backend;
-	t->backend[3] = former;
-	t->backend[4] = hf_pin_backend(pin);
-	t->backend[5] = slot->previous;
+	while (i < HF_TRIES && t->host[i] != host)
+		i++;
+	return i;
 }
 
 #define HF_NEVER_TRIED (-1)
@@ -47,19 +57,23 @@ HF_INLINE void hf_tries_order(struct hf_tries *t, __u64 pin, const struct hf_slo
  * tried twice. HF_NO_BACKEND: none is left. HF_NEVER_TRIED: `returned` is not among them. */
 HF_INLINE int hf_tries_next(const struct hf_tries *t, __u32 returned)
 {
-	HF_UNROLL
-	for (int i = 0; i < HF_TRIES; i++) {
-		bool is_new = t->host[i];
-
-		HF_UNROLL
-		for (int j = 0; j < i; j++)
-			is_new &= t->host[j] != t->host[i];
-		if (is_new && !returned)
+	for (__u32 i = 0; i < HF_TRIES; i++) {
+		if (!returned && t->host[i] && hf_tries_find(t, t->host[i]) == i)
 			return t->backend[i];
 		if (t->host[i] == returned)
 			returned = 0;
 	}
 	return returned ? HF_NEVER_TRIED : HF_NO_BACKEND;
+}
+
+/* What a return does to the pin of the backend that has sent it. It proves nothing, since the
+ * socket may be hidden, or the packet forged. So only a guess that this try has made is removed.
+ * Any other pin becomes silent, and better evidence can replace it (flows/arbiter.h). */
+HF_INLINE __u64 hf_pin_after_return(__u64 pin)
+{
+	if (hf_pin_state(pin) == HF_PIN_ADOPTED && (pin & HF_PIN_IDLE_MASK) == HF_PIN_IDLE_NEW)
+		return 0;
+	return hf_pin_silenced(pin);
 }
 
 #endif

@@ -22,9 +22,10 @@
 #define HF_LIMIT_CELLS	  65536
 #define HF_TRIED_CELLS	  16384
 
-/* Rate limits of a CPU for all sources together: second chances, the flows that take them, and
- * packets that all backends have returned. */
-enum hf_cpu_limit { HF_CPU_PACKETS, HF_CPU_FLOWS, HF_CPU_STRAYS, HF_CPU_LIMITS };
+/* Rate limits of a CPU for all sources together: second chances, the flows that take them, and each
+ * service's strays (unknown.h). */
+enum hf_cpu_limit { HF_CPU_PACKETS, HF_CPU_FLOWS, HF_CPU_STRAYS };
+#define HF_CPU_LIMITS (HF_CPU_STRAYS + HF_MAX_SERVICES)
 
 /* Which outer header a backend's packets get. */
 enum hf_encapsulation {
@@ -50,6 +51,21 @@ HF_INLINE __u32 hf_standing_key(__u16 pool, __u16 backend)
 	return (__u32)pool << 16 | backend;
 }
 
+/* Services that share a bit are visible only if all of them are. */
+HF_INLINE __u32 hf_service_bit(__u16 id)
+{
+	return 1U << id % 32;
+}
+
+/* Tells hosts apart, of which each may be several backends. Never 0. */
+HF_INLINE __u32 hf_address_hash(const __u32 address[4])
+{
+	__u32 hash = address[0] + address[1] * 0x6a09e667U + address[2] * 0xbb67ae85U +
+		     address[3] * 0x3c6ef373U;
+
+	return hash ? hash : 1;
+}
+
 /* One cache line: all that is needed to write a backend's outer header. */
 struct hf_backend {
 	__u32 address[4]; /* network order, an IPv4 address in word 0 */
@@ -62,10 +78,11 @@ struct hf_backend {
 	__u8 standing;	    /* enum hf_standing: in the best of its pools */
 	__u64 identity;	    /* names this backend to the next agent (lbnode/plan/backends.h) */
 	__u8 is_divided;    /* its state differs between pools: see the map `standings` */
-	__u8 answers; /* its lbhost understands questions about a flow's connection (claim.h) */
-	__u8 returns; /* it sends back packets that it has no socket for (lib/packet/returns.h) */
-	__u8 lists;   /* and its lbhost lists its connections */
-	__u8 reserved1[4];
+	__u8 answers;	    /* its lbhost understands tokens (old_host/claim.h) */
+	__u8 returns;	    /* enum hf_returns (lib/packet/returns.h) */
+	__u8 lists : 1;	    /* its lbhost lists its connections */
+	__u8 hides : 1;	    /* it has had sockets that its lbhost can't see */
+	__u32 visible;	    /* hf_service_bit() of services whose sockets its lbhost can see */
 };
 
 /* A flag in a next hop's ifindex: XDP can't redirect to the device, so the kernel sends the frames
@@ -140,7 +157,7 @@ struct hf_slot {
 	__u16 home;	/* has its TCP connections that have no pin; HF_NO_BACKEND: all have one */
 };
 
-/* How a pool's TCP flows are kept (docs/settled.md). */
+/* How a pool's TCP flows are kept (docs/connections.md). */
 enum hf_pool_mode {
 	HF_POOL_PINS,
 	HF_POOL_HAS_HOMES, /* some flows have no pin, but new ones get one */
@@ -153,6 +170,14 @@ enum hf_slot_state {
 	HF_SLOT_WITH_EXCEPTIONS,
 	HF_SLOT_CHANGING,
 };
+
+/* Backends of a pool that may have connections which this node has not been told about. */
+#define HF_UNLISTED_MAX 8
+struct hf_unlisted {
+	__u16 backend[HF_UNLISTED_MAX];
+};
+
+#define HF_SOURCE_CELLS 61 /* see `tunnel_sources` */
 
 /* Where settled slots have exceptions: a byte for each range of digests, which says for how many
  * more sweeps the flow table is read. The sweeper renews it while a pin there is needed. */
@@ -180,7 +205,7 @@ HF_INLINE enum hf_slot_state hf_state_of_slot(const struct hf_slot *slot, enum h
 	return may_have_pin ? HF_SLOT_WITH_EXCEPTIONS : HF_SLOT_SETTLED;
 }
 
-/* The keys of the map `services` (forwarding/pools_homes.h). */
+/* The keys of the map `services` (settle/settled.h). */
 enum { HF_SERVICES_NOW, HF_SERVICES_FORMER, HF_SERVICE_TABLES };
 
 /* How to read the connection IDs of a pool, by rotation. The last entry stays empty: IDs of that
@@ -318,7 +343,8 @@ struct hf_question {
 	__u8 is_fragment; /* about a first fragment: another node may well have the flow */
 	__u8 times;	  /* set by the agent: how often it has asked before (guesses.h) */
 	__u8 is_join;	  /* about an MPTCP connection, whose backend can't be guessed */
-	__u8 reserved[6];
+	__u16 service;
+	__u8 reserved[4];
 };
 
 /* Also from the data plane to the agent: other nodes need the pin of this digest at once. */

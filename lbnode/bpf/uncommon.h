@@ -15,7 +15,7 @@ int holdfast_general(struct xdp_md *ctx);
 int holdfast_fragment(struct xdp_md *ctx);
 int holdfast_tunnel(struct xdp_md *ctx);
 int holdfast_claim(struct xdp_md *ctx);
-int holdfast_back(struct xdp_md *ctx);
+int holdfast_returned(struct xdp_md *ctx);
 int holdfast_unknown(struct xdp_md *ctx);
 int holdfast_named(struct xdp_md *ctx);
 int holdfast_subflow(struct xdp_md *ctx);
@@ -34,7 +34,7 @@ struct {
 		[HF_IS_FRAGMENT] = (void *)&holdfast_fragment,
 		[HF_IS_TUNNEL] = (void *)&holdfast_tunnel,
 		[HF_IS_CLAIM] = (void *)&holdfast_claim,
-		[HF_IS_SENT_BACK] = (void *)&holdfast_back,
+		[HF_IS_RETURNED] = (void *)&holdfast_returned,
 		[HF_IS_UNKNOWN] = (void *)&holdfast_unknown,
 		[HF_IS_NAMED] = (void *)&holdfast_named,
 		[HF_IS_SUBFLOW] = (void *)&holdfast_subflow,
@@ -78,7 +78,7 @@ HF_INLINE int hf_end(struct xdp_md *ctx, struct hf_outcome o)
 		HF_TAKE_OVER(ctx, HF_IS_FRAGMENT);
 		HF_TAKE_OVER(ctx, HF_IS_TUNNEL);
 		HF_TAKE_OVER(ctx, HF_IS_CLAIM);
-		HF_TAKE_OVER(ctx, HF_IS_SENT_BACK);
+		HF_TAKE_OVER(ctx, HF_IS_RETURNED);
 		HF_TAKE_OVER(ctx, HF_IS_UNKNOWN);
 		HF_TAKE_OVER(ctx, HF_IS_NAMED);
 		HF_TAKE_OVER(ctx, HF_IS_SUBFLOW);

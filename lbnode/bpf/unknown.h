@@ -3,12 +3,11 @@
  * The second chance: packets from the middle of flows that this node does not know. First fragments
  * are handled here as well, since they can't be told from such packets.
  *
- * The node that the spine chose sends such a packet in an envelope to a node that may know its
- * flow: an owner of its shard. If that node knows the flow, it sends the packet to the flow's
- * backend. If not, it sends the packet to one more node, but only once. If nobody knows the flow,
- * or there is nobody to ask, the packet goes to its slot's choice, and names the slot's previous
- * backend as the last chance. It is never dropped for being unknown. docs/second-chance.md draws
- * each case.
+ * The node that the spine chose first tries the backends that may have a TCP flow (search.h). Then
+ * it sends the packet in an envelope to a node that may know its flow: an owner of its shard. If
+ * that node knows the flow, it sends the packet to the flow's backend. If not, it sends the packet
+ * to one more node, but only once. If nobody knows the flow, or there is nobody to ask, the packet
+ * goes to its slot's choice for good. docs/connections.md draws each case.
  *
  * An envelope leaves no pin on the nodes that it passes. The node that the spine chose asks for the
  * flow's record (hf_ask) and pins the flow to the backend in the answer, so that later packets go
@@ -17,8 +16,8 @@
 #ifndef HF_LBNODE_BPF_UNKNOWN_H
 #define HF_LBNODE_BPF_UNKNOWN_H
 
-#include "lbnode/bpf/home.h"
-#include "lbnode/bpf/limit.h"
+#include "lbnode/bpf/search.h"
+#include "lbnode/bpf/target.h"
 
 /* Other nodes are asked about a flow at most once every 2^17 us, 131 ms. */
 #define HF_ASKED_SHIFT 17
@@ -69,6 +68,7 @@ HF_INLINE void hf_ask(const struct hf_seen *s, const struct hf_service *service)
 	q->digest = s->digest;
 	q->chooser = s->chooser;
 	q->pool = service->pool;
+	q->service = service->id;
 	q->state = s->flow_protocol != IPPROTO_TCP ? HF_PIN_UDP_NEW : HF_PIN_ADOPTED;
 	q->is_fragment = s->met == HF_MET_FIRST_FRAGMENT;
 	q->is_join = hf_starts_flow(&s->packet); /* other SYNs are never asked about */
@@ -91,20 +91,21 @@ HF_INLINE struct hf_outcome hf_check_unknown(const struct hf_seen *s)
  * `pinned`: the flow is pinned there, since nobody will be asked later either. */
 HF_INLINE struct hf_outcome hf_take_choice(const struct hf_seen *s,
 					   const struct hf_service *service, bool pinned,
-					   struct hf_errand *to)
+					   struct hf_target *to)
 {
 	struct hf_flow f = { .packet = &s->packet, .digest = s->digest };
 
 	f.instead = hf_check_unknown(s);
 	if (!hf_goes_on(f.instead))
 		return f.instead;
-	f.backend_id = hf_may_have_home(s, service) ? hf_last_resort() : HF_NO_BACKEND;
+	if (hf_mode_of(service) != HF_POOL_PINS && hf_continues_tcp(s, service))
+		f.backend_id = hf_last_resort();
 	if (f.backend_id)
 		pinned = false;
 	else
 		f.backend_id = hf_choice(service, s->chooser);
 	if (pinned && f.backend_id != HF_NO_BACKEND && !service->is_stateless &&
-	    !(s->packet.tcp_flags & HF_TCP_RST))
+	    !hf_has_denied(s, service, f.backend_id) && !(s->packet.tcp_flags & HF_TCP_RST))
 		hf_pin_flow(&f);
 	to->backend = f.backend_id;
 	to->is_guess = true;
@@ -112,7 +113,7 @@ HF_INLINE struct hf_outcome hf_take_choice(const struct hf_seen *s,
 }
 
 /* The packet goes where its datagram's first fragment went. */
-HF_INLINE struct hf_outcome hf_follow_first(const struct hf_seen *s, struct hf_errand *to)
+HF_INLINE struct hf_outcome hf_follow_first(const struct hf_seen *s, struct hf_target *to)
 {
 	struct hf_fragment *note = bpf_map_lookup_elem(&fragments, &s->datagram);
 
@@ -127,7 +128,7 @@ HF_INLINE struct hf_outcome hf_follow_first(const struct hf_seen *s, struct hf_e
 }
 
 /* The packet goes to the backend of its flow's pin, which may be a guess. */
-HF_INLINE void hf_follow_pin(const struct hf_seen *s, __u64 *cell, __u64 pin, struct hf_errand *to)
+HF_INLINE void hf_follow_pin(const struct hf_seen *s, __u64 *cell, __u64 pin, struct hf_target *to)
 {
 	__u64 next = hf_pin_after(pin, s->packet.tcp_flags);
 
@@ -136,7 +137,7 @@ HF_INLINE void hf_follow_pin(const struct hf_seen *s, __u64 *cell, __u64 pin, st
 	if (s->hops)
 		hf_count(HF_COUNT_ENVELOPES_KNOWN);
 	to->backend = hf_pin_backend(pin);
-	to->is_guess = hf_pin_state(pin) == HF_PIN_ADOPTED && !s->returned;
+	to->is_guess = hf_pin_state(pin) == HF_PIN_ADOPTED;
 }
 
 /*
@@ -165,7 +166,7 @@ HF_INLINE bool hf_may_ask(const struct hf_seen *s, const struct hf_service *serv
 /* The packet goes to a node that may know the flow, or else to its slot's choice. Other nodes are
  * asked even if the slot has not changed for hours: the flow may be older than its last change. */
 HF_INLINE struct hf_outcome hf_ask_around(const struct hf_cluster *c, const struct hf_seen *s,
-					  const struct hf_service *service, struct hf_errand *to)
+					  const struct hf_service *service, struct hf_target *to)
 {
 	bool hidden = false;
 	__u16 peer = 0;
@@ -223,45 +224,93 @@ HF_INLINE bool hf_begins_flow(struct xdp_md *ctx, const struct hf_seen *s,
 	return !slot || (!(slot->doubt & HF_DOUBT_FRESH) && slot->previous == HF_NO_BACKEND);
 }
 
-/* Limits packets without a pin that even their last resort has returned. Nearly all are part of a
- * flood, or belong to a dead connection. Any other flow gets a pin for its retransmission: from its
- * record or, in a settled slot, from its backend's list. Returns HF_GOES_ON or a drop. */
-HF_INLINE struct hf_outcome hf_check_stray(const struct hf_seen *s,
-					   const struct hf_service *service)
+/* Learns from a returned packet whose flow has the pin *pin, which is set to what is left of it. */
+HF_INLINE void hf_note_return(const struct hf_seen *s, const struct hf_service *service,
+			      __u64 *cell, __u64 *pin)
 {
-	if (!hf_returning_host(service->pool, hf_last_resort()) || !hf_limit_strays())
-		return hf_go_on();
-	if (!hf_is_settled(s, service))
+	const __u64 next = hf_pin_after_return(*pin);
+
+	if (hf_returning_host(service->pool, hf_pin_backend(*pin)) != s->returned) {
+		hf_expect_pin(may_have_pin, s->digest); /* the hot path has passed over it */
+		return;
+	}
+	if (s->met != HF_MET_FLOW || !hf_pin_swap(cell, *pin, next))
+		return;
+	*pin = next;
+	if (next && hf_mode_of(service) == HF_POOL_PINS)
 		hf_may_ask(s, service);
-	return hf_drop(HF_COUNT_DROP_STRAY);
 }
 
-/* Fills *to with the next backend to try (home.h), if one is left. Returns HF_GOES_ON or a drop. */
-HF_INLINE struct hf_outcome hf_try_backend(const struct hf_seen *s,
-					   const struct hf_service *service, __u64 *cell, __u64 pin,
-					   struct hf_errand *to)
+/* Pins the flow to the backend that is tried, as a guess, unless a list will name it. A return
+ * removes the guess again. Owners are asked all the same, since the backend may be dead. */
+HF_INLINE void hf_note_try(const struct hf_seen *s, const struct hf_service *service, __u16 id)
 {
-	const int next = hf_next_try(cell ? pin : 0);
+	const struct hf_backend *backend = hf_find_backend(id);
+
+	if (!backend || (backend->lists && hf_mode_of(service) != HF_POOL_PINS) ||
+	    s->met != HF_MET_FLOW || s->packet.tcp_flags & HF_TCP_RST ||
+	    (id != s->named && !hf_may_ask(s, service)))
+		return;
+	hf_expect_pin(may_have_pin, s->digest);
+	hf_put_pin(s->digest, hf_pin(s->digest, id, HF_PIN_ADOPTED));
+}
+
+/* Whether a packet that all backends have returned is dropped. It is a stray if those of its slot
+ * could tell, and then nearly always part of a flood or of a dead connection. */
+HF_INLINE bool hf_is_stray_over_limit(const struct hf_seen *s, const struct hf_service *service)
+{
+	const struct hf_slot *slot = hf_find_slot(service, s->chooser);
+
+	return slot && hf_has_denied(s, service, slot->backend) &&
+	       (!slot->home || hf_has_denied(s, service, slot->home)) &&
+	       hf_limit_strays(s->digest, service->id);
+}
+
+/* Whether other nodes are asked although the flow has a pin, since its backend has denied it. */
+HF_INLINE bool hf_doubts_pin(const struct hf_cluster *c, const struct hf_seen *s,
+			     const struct hf_service *service, __u64 pin)
+{
+	bool hidden = false;
+
+	return c && !s->hops && hf_has_denied(s, service, hf_pin_backend(pin)) &&
+	       hf_candidate(c, s, &hidden);
+}
+
+/* Fills *to with the next backend to try, if one is left. *pin is the flow's, in `cell`, or 0.
+ * Returns HF_GOES_ON or a drop. */
+HF_INLINE struct hf_outcome hf_try_backend(const struct hf_seen *s,
+					   const struct hf_service *service, __u64 *cell,
+					   __u64 *pin, struct hf_target *to)
+{
+	const struct hf_outcome checked = hf_check_unknown(s);
+	const int next = hf_next_try(*pin, hf_former_home());
 
 	if (next == HF_NEVER_TRIED)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
+	if (!hf_goes_on(checked))
+		return checked;
 	if (s->returned)
 		hf_count(HF_COUNT_RETURNS);
-	if (s->returned && cell)
-		hf_note_returned(s, service, cell, pin);
+	if (s->returned && s->returned == hf_returning_host(service->pool, s->named))
+		hf_count(HF_COUNT_COOKIES_RETURNED);
+	if (s->returned && cell && *pin)
+		hf_note_return(s, service, cell, pin);
 	if (next == HF_NO_BACKEND)
-		return s->returned && !cell ? hf_check_stray(s, service) : hf_go_on();
-	if (cell && next == hf_pin_backend(pin))
-		hf_follow_pin(s, cell, pin, to);
-	*to = (struct hf_errand){ .backend = next, .ttl = HF_RETURN_TTL };
-	hf_count(HF_COUNT_TRIES);
-	return hf_check_unknown(s);
+		return !*pin && hf_is_stray_over_limit(s, service) ? hf_drop(HF_COUNT_DROP_STRAY)
+								   : hf_go_on();
+	if (!*pin)
+		hf_note_try(s, service, next);
+	else if (cell && next == hf_pin_backend(*pin))
+		hf_follow_pin(s, cell, *pin, to);
+	*to = (struct hf_target){ .backend = next, .ttl = HF_RETURN_TTL };
+	hf_count(next == (int)s->named ? HF_COUNT_COOKIES : HF_COUNT_TRIES);
+	return hf_go_on();
 }
 
 /* Decides where the packet goes. Returns HF_GOES_ON and fills *to, or returns what happens to the
  * packet instead. */
 HF_INLINE struct hf_outcome hf_place(struct xdp_md *ctx, const struct hf_cluster *c,
-				     const struct hf_seen *s, struct hf_errand *to)
+				     const struct hf_seen *s, struct hf_target *to)
 {
 	const struct hf_service *service = hf_service_of(s);
 	__u64 pin = 0, *cell = NULL;
@@ -272,13 +321,18 @@ HF_INLINE struct hf_outcome hf_place(struct xdp_md *ctx, const struct hf_cluster
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	if (s->may_have_pin && !service->is_stateless)
 		cell = hf_flow_find(hf_flows(), s->digest, &pin);
-	if (!s->hops && s->met == HF_MET_FLOW && hf_may_have_home(s, service)) {
-		const struct hf_outcome o = hf_try_backend(s, service, cell, pin, to);
+	pin = cell && hf_find_backend_for(service, hf_pin_backend(pin)) ? pin : 0;
+	if (backends_return && !s->hops && s->met != HF_MET_FIRST_FRAGMENT &&
+	    hf_continues_tcp(s, service) &&
+	    (s->returned || !pin || hf_pin_state(pin) == HF_PIN_ADOPTED)) {
+		const struct hf_outcome o = hf_try_backend(s, service, cell, &pin, to);
 
 		if (!hf_goes_on(o) || to->backend)
 			return o;
+	} else if (s->returned && !s->hops) {
+		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	}
-	if (cell && hf_find_backend_for(service, hf_pin_backend(pin))) {
+	if (cell && pin && !hf_doubts_pin(c, s, service, pin)) {
 		hf_follow_pin(s, cell, pin, to);
 		return hf_go_on();
 	}
@@ -294,7 +348,7 @@ HF_INLINE struct hf_outcome hf_take_unknown(struct xdp_md *ctx)
 {
 	const struct hf_cluster *c = hf_members();
 	struct hf_seen *s = hf_recall();
-	struct hf_errand to = {};
+	struct hf_target to = {};
 	struct hf_outcome o;
 
 	if (!s)
@@ -303,7 +357,7 @@ HF_INLINE struct hf_outcome hf_take_unknown(struct xdp_md *ctx)
 		s->origin = c ? c->self : 0;
 	o = hf_place(ctx, c, s, &to);
 	if (hf_goes_on(o))
-		o = hf_run_errand(ctx, c, s, &to);
+		o = hf_send_to_target(ctx, c, s, &to);
 	return s->met == HF_MET_FLOW || s->met == HF_MET_FIRST_FRAGMENT ? o : hf_tell_nobody(o);
 }
 

@@ -7,6 +7,7 @@
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/settling.h"
 #include "lbnode/agent/readiness.h"
+#include "lbnode/control/naming.h"
 #include "lbnode/control/overrides.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/forwarding/forwarding.h"
@@ -19,11 +20,29 @@
 
 #define PAGE 100 /* entries: far less than a packet */
 
+/* A backend that answers nothing has no connections to lose. */
+static bool is_at_risk(const struct hf_parts *p, uint16_t id)
+{
+	return hf_settling_is_at_risk(p->settling, id) &&
+	       (hf_settling_host(p->settling, id)->returns ||
+		hf_path_probes_heard(p->path_probes, id));
+}
+
+/* "": there is none. */
+static const char *name_backend_at_risk(const struct hf_parts *p, char name[HF_BACKEND_NAME])
+{
+	for (uint32_t id = 1; id < hf_backends_end(p->backends); id++)
+		if (is_at_risk(p, id))
+			return hf_name_backend(hf_planner_plan(p->planner), p->backends, id, name);
+	return "";
+}
+
 bool hf_answer_state(struct hf_parts *p, struct hf_connection *to)
 {
 	const struct hf_sync_status *sync = hf_sync_client_status(p->sync);
 	Holdfast__FromNode message = HOLDFAST__FROM_NODE__INIT;
 	Holdfast__NodeState body = HOLDFAST__NODE_STATE__INIT;
+	char name[HF_BACKEND_NAME];
 
 	body.draining = hf_readiness_is_draining(p->readiness);
 	body.sharing = sync->connected;
@@ -31,6 +50,7 @@ bool hf_answer_state(struct hf_parts *p, struct hf_connection *to)
 	body.others = sync->others;
 	body.gave_up = sync->gave_up;
 	body.announced = !hf_lease_client_is_withdrawn(p->lease);
+	body.at_risk = (char *)name_backend_at_risk(p, name);
 	body.quiet_ms = hf_readiness_quiet(p->readiness).ms;
 	message.body_case = HOLDFAST__FROM_NODE__BODY_STATE;
 	message.state = &body;
@@ -96,6 +116,7 @@ static void fill_traffic(const struct hf_parts *p, uint16_t id, Holdfast__Backen
 	to->pins = hf_settling_flows_of(p->settling, id);
 	to->lists = host->lists;
 	to->connections = host->connections;
+	to->at_risk = is_at_risk(p, id);
 	to->packets = sum.packets;
 	to->bytes = sum.bytes;
 	to->flows = sum.flows;
@@ -124,6 +145,8 @@ static void fill_backend(const struct hf_parts *p, const struct hf_plan_pool *po
 	fill_traffic(p, id, to);
 	if (id != HF_NO_BACKEND)
 		to->why_pins = (char *)hf_settling_why_pins(p->settling, pool->config, id);
+	if (id != HF_NO_BACKEND && pool->config->settles)
+		to->list_error = (char *)hf_settling_list_error(p->settling, id);
 	if (pool->config->passive != HF_CONFIG_PASSIVE_OFF)
 		fill_answers(p->flows, all, id, to);
 	fill_check(p->health, pool->config, u, at);

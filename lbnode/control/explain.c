@@ -51,6 +51,7 @@ static void explain_home(struct explaining *e, const struct hf_service *s,
 					[HF_SLOT_CHANGING] = "changing" };
 
 	e->run.mode = hf_dataplane_modes(e->dataplane)[s->pool];
+	e->run.unlisted = hf_dataplane_unlisted(e->dataplane)[s->pool];
 	e->run.may_have_pin = hf_dataplane_may_have_pin(e->dataplane)[hf_pin_range(e->run.digest)];
 	e->to.slot_state = states[hf_state_of_slot(slot, e->run.mode, e->run.may_have_pin)];
 	e->to.home = (char *)hf_name_backend(hf_planner_plan(e->planner), e->backends, slot->home,

@@ -96,6 +96,9 @@ static void run_once(struct lb_bpf *bpf, struct hf_test_run *run)
 	memcpy(in, run->frame, run->length);
 	memset(bpf->bss->pool_modes, run->mode, sizeof(bpf->bss->pool_modes));
 	bpf->bss->may_have_pin[hf_pin_range(run->digest)] = run->may_have_pin;
+	for (uint32_t i = 0; i < HF_MAX_POOLS; i++)
+		bpf->bss->unlisted[i] = run->unlisted;
+	bpf->bss->backends_return = true;
 	bpf->data->epoch++;
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
 		hf_percpu_read(counters, i, &before[i], 1);

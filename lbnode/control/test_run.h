@@ -12,6 +12,7 @@
 #include <stdint.h>
 
 #include "lbnode/bpf/counters.h"
+#include "lbnode/bpf/types.h"
 
 #define HF_TEST_FRAME 2048 /* bytes */
 
@@ -20,10 +21,11 @@ struct hf_test_run {
 	uint8_t frame[HF_TEST_FRAME];
 	size_t length;
 	/* In: */
-	uint32_t ifindex;	    /* of the interface on which it arrives */
-	uint64_t digest;	    /* of its flow */
-	uint64_t pin;		    /* the flow's, as the data plane has it; 0: none */
-	uint8_t mode, may_have_pin; /* the same for its pool, and its range of digests */
+	uint32_t ifindex;	     /* of the interface on which it arrives */
+	uint64_t digest;	     /* of its flow */
+	struct hf_unlisted unlisted; /* of its pool */
+	uint64_t pin;		     /* the flow's, as the data plane has it; 0: none */
+	uint8_t mode, may_have_pin;  /* the same for its pool, and its range of digests */
 	/* Out: */
 	int err; /* 0, or a negative errno: it could not be run, and the rest means nothing */
 	uint32_t verdict; /* XDP_PASS and so on */

@@ -291,6 +291,11 @@ uint8_t *hf_dataplane_modes(struct hf_dataplane *dp)
 	return dp->bpf->bss->pool_modes;
 }
 
+struct hf_unlisted *hf_dataplane_unlisted(struct hf_dataplane *dp)
+{
+	return dp->bpf->bss->unlisted;
+}
+
 uint8_t *hf_dataplane_may_have_pin(struct hf_dataplane *dp)
 {
 	return dp->bpf->bss->may_have_pin;
@@ -407,6 +412,11 @@ int hf_dataplane_lend(struct hf_dataplane *dp, struct bpf_map *backends, struct 
 
 int hf_dataplane_set_backend(struct hf_dataplane *dp, uint16_t id, const struct hf_backend *backend)
 {
+	const uint32_t source = hf_address_hash(backend->source);
+
+	dp->bpf->bss->backends_return |= backend->returns;
+	if (backend->nexthop)
+		dp->bpf->bss->tunnel_sources[source % HF_SOURCE_CELLS] = source;
 	return set_map(dp->bpf->maps.backends, id, backend, sizeof(*backend));
 }
 

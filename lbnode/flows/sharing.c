@@ -10,6 +10,9 @@
 #define WHEN_KEPT	0xffff /* kept for others */
 #define WHEN_KEPT_AGAIN 0xfffe /* kept for others, and to be exported once */
 #define WHEN_LISTED	0xfffd /* by its backend; exported when a packet of its flow comes */
+#define WHEN_POSTPONED	0xff00 /* plus the passes that its first export still waits for */
+
+#define POSTPONED_PASSES 12 /* two lists */
 
 /* Pins that are kept for others take at most this many of the 16 cells in a flow's two buckets. The
  * other cells are for flows whose packets arrive here. Otherwise, a flood on other nodes would fill
@@ -85,25 +88,18 @@ bool hf_sharing_keeps(const struct hf_sharing *s, uint32_t bucket, uint32_t plac
 	return mark->print == print_of(pin) && mark->when >= WHEN_KEPT_AGAIN;
 }
 
-/* Whether no packet has arrived since the pin was exported or, if it was not, for a step of its
- * timeout. A weak pin gets HF_PIN_IDLE_WEAK in its first sweep, although its packets have just
- * arrived. */
-static bool is_silent(uint64_t pin)
+static bool is_unexported(const struct hf_mark *mark)
 {
-	uint64_t idle = pin & HF_PIN_IDLE_MASK;
-
-	return idle >= HF_PIN_IDLE_SILENT && idle != HF_PIN_IDLE_WEAK;
+	return mark->when == WHEN_SEEN ||
+	       (mark->when >= WHEN_POSTPONED && mark->when < WHEN_LISTED);
 }
 
 /* Makes the pin silent, so that the next packet changes it. If a packet changes the pin at this
  * moment, there is nothing more to do. */
 static void watch_pin(__u64 *cell, uint64_t pin)
 {
-	uint64_t watched = hf_pin_watched(pin);
-
-	watched += !is_silent(watched);
-	if (watched != pin)
-		hf_pin_swap(cell, pin, watched);
+	if (!hf_pin_is_silent(pin))
+		hf_pin_swap(cell, pin, hf_pin_silenced(pin));
 }
 
 static bool export_pin(struct hf_sharing *s, uint64_t digest, uint64_t pin, bool is_exception,
@@ -129,13 +125,14 @@ static void visit_kept(struct hf_sharing *s, struct hf_mark *mark, uint64_t dige
 static void visit_own(struct hf_sharing *s, struct hf_mark *mark, uint64_t digest, __u64 *cell,
 		      uint64_t pin)
 {
-	bool is_first = mark->when == WHEN_SEEN;
+	bool is_first = is_unexported(mark);
 	bool is_exception;
 
 	if (!is_first && seconds_since(s, mark->when) < HF_REFRESH_MS / 1000)
 		return;
 	is_exception = s->output->is_exception(s->context, digest, hf_pin_backend(pin));
-	if (!export_pin(s, digest, pin, is_exception, is_silent(pin) ? HF_SILENT_AGE : HF_AGE(0)))
+	if (!export_pin(s, digest, pin, is_exception,
+			hf_pin_is_silent(pin) ? HF_SILENT_AGE : HF_AGE(0)))
 		return;
 	mark->when = when_now(s);
 	watch_pin(cell, pin);
@@ -167,6 +164,25 @@ void hf_sharing_visit(struct hf_sharing *s, uint32_t bucket, uint32_t place, str
 		visit_own(s, mark, digest, cell, pin);
 }
 
+void hf_sharing_unlist(struct hf_sharing *s, uint32_t bucket, uint32_t place)
+{
+	if (mark_of(s, bucket, place)->when == WHEN_LISTED)
+		mark_of(s, bucket, place)->when = WHEN_SEEN;
+}
+
+bool hf_sharing_postpones(struct hf_sharing *s, uint32_t bucket, uint32_t place)
+{
+	const uint16_t print = print_of(hf_pin_read(&s->buckets[bucket].pin[place]));
+	struct hf_mark *mark = mark_of(s, bucket, place);
+
+	if (mark->print != print)
+		*mark = (struct hf_mark){ print, WHEN_POSTPONED + POSTPONED_PASSES };
+	if (mark->when <= WHEN_POSTPONED || mark->when >= WHEN_LISTED)
+		return false;
+	mark->when--;
+	return true;
+}
+
 void hf_sharing_tables_changed(struct hf_sharing *s)
 {
 	s->urgent = true;
@@ -181,7 +197,7 @@ static bool export_exception(struct hf_sharing *s, uint32_t bucket, uint32_t pla
 	struct hf_mark *mark = mark_of(s, bucket, place);
 	uint64_t digest;
 
-	if (!is_shared(s, pin) || (mark->print == print_of(pin) && mark->when != WHEN_SEEN))
+	if (!is_shared(s, pin) || (mark->print == print_of(pin) && !is_unexported(mark)))
 		return false;
 	digest = hf_pin_digest(pin, bucket, s->count);
 	if (!s->output->is_exception(s->context, digest, hf_pin_backend(pin)))
@@ -227,69 +243,55 @@ void hf_sharing_again(struct hf_sharing *s, const struct hf_shard_set *shards)
 		for (uint32_t i = 0; i < HF_BUCKET_PINS; i++) {
 			struct hf_mark *mark = mark_of(s, bucket, i);
 
-			if (mark->when != WHEN_LISTED)
+			if (mark->when != WHEN_LISTED && !is_unexported(mark))
 				mark->when =
 					mark->when >= WHEN_KEPT_AGAIN ? WHEN_KEPT_AGAIN : WHEN_SEEN;
 		}
 	}
 }
 
-static void mark_pin(struct hf_sharing *s, __u64 *cell, uint64_t pin, uint16_t when)
+static struct hf_mark *mark_at(const struct hf_sharing *s, const __u64 *cell)
 {
 	uint64_t at = cell - &s->buckets[0].pin[0];
 
-	*mark_of(s, at / HF_BUCKET_PINS, at % HF_BUCKET_PINS) =
-		(struct hf_mark){ print_of(pin), when };
+	return mark_of(s, at / HF_BUCKET_PINS, at % HF_BUCKET_PINS);
 }
+
+/* The one place that reads a pin's origin from its state, idle count and mark. */
+static enum hf_held_pin classify_pin(const struct hf_sharing *s, const __u64 *cell, uint64_t pin)
+{
+	const enum hf_pin_state state = hf_pin_state(pin);
+	const struct hf_mark *mark = mark_at(s, cell);
+
+	if (state == HF_PIN_ADOPTED || state == HF_PIN_UDP_NEW)
+		return HF_HELD_GUESS;
+	if (hf_pin_is_over(pin))
+		return HF_HELD_OVER;
+	if (state == HF_PIN_EMBRYONIC || (pin & HF_PIN_IDLE_MASK) == HF_PIN_IDLE_NEW)
+		return HF_HELD_NEW;
+	if (mark->print == print_of(pin) && mark->when >= WHEN_LISTED && pin & HF_PIN_IDLE_MASK)
+		return mark->when == WHEN_LISTED ? HF_HELD_LISTED : HF_HELD_RECORD;
+	return hf_pin_is_silent(pin) ? HF_HELD_SILENT : HF_HELD_ACTIVE;
+}
+
+/* How the pin of each offer begins, if it is taken. */
+static const struct {
+	uint8_t idle;
+	uint16_t when;
+} offered[HF_OFFER_KINDS] = {
+	[HF_OFFER_GUESS] = { HF_PIN_IDLE_SILENT, WHEN_SEEN },
+	[HF_OFFER_RECORD] = { HF_PIN_IDLE_SILENT, WHEN_KEPT },
+	[HF_OFFER_ANSWER] = { 0, WHEN_SEEN },
+	[HF_OFFER_CORRECTION] = { 0, WHEN_SEEN },
+	[HF_OFFER_CLAIM] = { 0, WHEN_SEEN },
+	[HF_OFFER_EXCEPTION] = { HF_PIN_IDLE_SILENT, WHEN_LISTED },
+	[HF_OFFER_FOR_RECORD] = { HF_PIN_IDLE_SILENT, WHEN_SEEN },
+	[HF_OFFER_AT_CHOICE] = { HF_PIN_IDLE_SILENT, WHEN_SEEN },
+};
 
 static uint64_t with_idle(uint64_t pin, uint64_t idle)
 {
 	return (pin & ~HF_PIN_IDLE_MASK) | idle;
-}
-
-/* Inserts and marks a pin. False: there is no room. */
-static bool insert_pin(struct hf_sharing *s, uint64_t digest, uint64_t pin, uint16_t when)
-{
-	uint64_t found = 0;
-	__u64 *cell;
-
-	if (hf_flow_put(table_of(s), digest, pin) == HF_INSERTED_NOT) {
-		s->counters[HF_SHARING_RECORDS_NO_ROOM]++;
-		return false;
-	}
-	cell = hf_flow_find(table_of(s), digest, (__u64 *)&found);
-	if (cell)
-		mark_pin(s, cell, found, when);
-	return true;
-}
-
-static bool is_marked_kept(const struct hf_sharing *s, const __u64 *cell, uint64_t pin)
-{
-	uint64_t at = cell - &s->buckets[0].pin[0];
-
-	return hf_sharing_keeps(s, at / HF_BUCKET_PINS, at % HF_BUCKET_PINS, pin);
-}
-
-/* Whether the flow's packets arrive at this node. Then a record adds nothing. */
-static bool is_ours(const struct hf_sharing *s, const __u64 *cell, uint64_t pin)
-{
-	enum hf_pin_state state = hf_pin_state(pin);
-
-	if (is_marked_kept(s, cell, pin))
-		return false;
-	return state != HF_PIN_ADOPTED && state != HF_PIN_UDP_NEW &&
-	       (state == HF_PIN_EMBRYONIC || !is_silent(pin));
-}
-
-/* Finds the record's backend. False: it is unknown here, or no pin can be made of the record. */
-static bool read_record(struct hf_sharing *s, const struct hf_record *record, uint16_t *backend,
-			enum hf_pin_state *state)
-{
-	*backend = s->output->backend(s->context, record->backend);
-	*state = record->key & HF_RECORD_STATE;
-	if (*backend == HF_NO_BACKEND)
-		s->counters[HF_SHARING_RECORDS_STRANGE]++;
-	return *backend && (*state == HF_PIN_ESTABLISHED || *state == HF_PIN_UDP);
 }
 
 static uint32_t count_kept(const struct hf_sharing *s, uint32_t bucket)
@@ -309,34 +311,63 @@ static bool has_room_for_others(const struct hf_sharing *s, uint64_t digest)
 	return count_kept(s, home) + count_kept(s, hf_away_bucket(home, tag)) < KEPT_MOST;
 }
 
+/* Writes the offer in place of `pin` or, if `cell` is NULL, inserts it. False: there is no room, or
+ * a packet has changed the pin at this moment. */
+static bool take_offer(struct hf_sharing *s, const struct hf_offer *o, __u64 *cell, __u64 pin)
+{
+	const uint64_t next =
+		with_idle(hf_pin(o->digest, o->backend, o->state), offered[o->kind].idle);
+
+	if (cell && !hf_pin_swap(cell, pin, next | (pin & HF_PIN_AWAY)))
+		return false;
+	if (!cell && (o->kind != HF_OFFER_RECORD || has_room_for_others(s, o->digest)) &&
+	    hf_flow_put(table_of(s), o->digest, next) != HF_INSERTED_NOT)
+		cell = hf_flow_find(table_of(s), o->digest, &pin);
+	if (cell)
+		*mark_at(s, cell) = (struct hf_mark){ print_of(next), offered[o->kind].when };
+	else
+		s->counters[HF_SHARING_RECORDS_NO_ROOM] += o->kind != HF_OFFER_GUESS;
+	return cell;
+}
+
+bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
+{
+	__u64 pin = 0, *cell = hf_flow_find(table_of(s), o->digest, &pin);
+	const enum hf_held_pin held = cell ? classify_pin(s, cell, pin) : HF_HELD_NONE;
+	const enum hf_ruling ruling =
+		hf_arbitrate(held, o->kind, hf_pin_backend(pin) == o->backend, o->rival);
+
+	if (ruling == HF_TAKE)
+		return take_offer(s, o, cell, pin);
+	if (!cell)
+		return false;
+	if (ruling == HF_REMOVE)
+		hf_pin_swap(cell, pin, 0);
+	/* The idle count of a half-open connection tells whether it gets an answer. */
+	else if (ruling == HF_RENEW && hf_pin_state(pin) != HF_PIN_EMBRYONIC)
+		hf_pin_swap(cell, pin, with_idle(pin, offered[o->kind].idle));
+	else if (ruling == HF_WATCH && hf_pin_state(pin) != HF_PIN_EMBRYONIC)
+		watch_pin(cell, pin);
+	return false;
+}
+
+static bool offer_record(struct hf_sharing *s, enum hf_offer_kind kind, const struct hf_record *r)
+{
+	const struct hf_offer o = { .kind = kind,
+				    .digest = hf_record_digest(r),
+				    .backend = s->output->backend(s->context, r->backend),
+				    .state = r->key & HF_RECORD_STATE };
+
+	s->counters[HF_SHARING_RECORDS_STRANGE] += o.backend == HF_NO_BACKEND;
+	return o.backend && (o.state == HF_PIN_ESTABLISHED || o.state == HF_PIN_UDP) &&
+	       hf_sharing_offer(s, &o);
+}
+
 void hf_sharing_keep(struct hf_sharing *s, const struct hf_record *record)
 {
-	uint64_t digest = hf_record_digest(record), pin = 0, next;
-	enum hf_pin_state state;
-	uint16_t backend;
-	__u64 *cell;
+	const bool is_new = !hf_sharing_pin_of(s, hf_record_digest(record));
 
-	if (!read_record(s, record, &backend, &state))
-		return;
-	next = with_idle(hf_pin(digest, backend, state), HF_PIN_IDLE_SILENT);
-	cell = hf_flow_find(table_of(s), digest, (__u64 *)&pin);
-	if (!cell && !has_room_for_others(s, digest)) {
-		s->counters[HF_SHARING_RECORDS_NO_ROOM]++;
-		return;
-	}
-	if (!cell) {
-		s->counters[HF_SHARING_RECORDS_KEPT] += insert_pin(s, digest, next, WHEN_KEPT);
-		return;
-	}
-	next |= pin & HF_PIN_AWAY;
-	if (is_ours(s, cell, pin) || hf_pin_is_over(pin))
-		return;
-	/* The pin is this node's own, if silent, and has the same backend: it stays. */
-	if (hf_pin_backend(pin) == backend && hf_pin_state(pin) == state &&
-	    !is_marked_kept(s, cell, pin))
-		return;
-	if (hf_pin_swap(cell, pin, next))
-		mark_pin(s, cell, next, WHEN_KEPT);
+	s->counters[HF_SHARING_RECORDS_KEPT] += offer_record(s, HF_OFFER_RECORD, record) && is_new;
 }
 
 bool hf_sharing_learn(struct hf_sharing *s, uint64_t digest, uint16_t backend,
@@ -360,7 +391,7 @@ void hf_sharing_publish(struct hf_sharing *s, uint64_t digest, struct hf_ms now)
 	s->now = now;
 	if (!s->open || !cell || !export_pin(s, digest & HF_DIGEST_MASK, pin, true, HF_AGE(0)))
 		return;
-	mark_pin(s, cell, pin, when_now(s));
+	*mark_at(s, cell) = (struct hf_mark){ print_of(pin), when_now(s) };
 	watch_pin(cell, pin);
 	s->counters[HF_SHARING_RECORDS_EXPORTED]++;
 }
@@ -379,157 +410,40 @@ void hf_sharing_asked(struct hf_sharing *s, uint32_t count)
 
 void hf_sharing_told(struct hf_sharing *s, const struct hf_record *record, bool guessed)
 {
-	uint64_t digest = hf_record_digest(record), pin = 0, next;
-	enum hf_pin_state state;
-	uint16_t backend;
-	__u64 *cell;
-
 	s->counters[HF_SHARING_FLOWS_TOLD]++;
-	if (!read_record(s, record, &backend, &state))
-		return;
-	next = with_idle(hf_pin(digest, backend, state), 0);
-	cell = hf_flow_find(table_of(s), digest, (__u64 *)&pin);
-	if (!cell) {
-		insert_pin(s, digest, next, WHEN_SEEN);
-		return;
-	}
-	next |= pin & HF_PIN_AWAY;
-	if (guessed && hf_pin_backend(pin) == backend)
-		return;
-	if ((guessed || !is_ours(s, cell, pin)) && hf_pin_swap(cell, pin, next))
-		mark_pin(s, cell, next, WHEN_SEEN);
-}
-
-/* Takes a claim about a flow whose packets arrive at another node, which has asked the backend. The
- * pin is kept like a record, and exported once. It becomes this node's own when packets of the flow
- * arrive here. */
-static void keep_claimed(struct hf_sharing *s, uint64_t digest, uint64_t pin)
-{
-	bool exception = s->output->is_exception(s->context, digest, hf_pin_backend(pin));
-	bool told = s->open && export_pin(s, digest, pin, exception, HF_AGE(0));
-
-	insert_pin(s, digest, with_idle(pin, HF_PIN_IDLE_SILENT),
-		   told ? WHEN_KEPT : WHEN_KEPT_AGAIN);
-}
-
-/* Takes a claim about a flow that has a pin. False: the pin is known to be right, or the connection
- * is over. */
-static bool check_claim(struct hf_sharing *s, uint64_t digest, uint16_t backend, __u64 *cell,
-			uint64_t pin)
-{
-	uint64_t next = with_idle(hf_pin(digest, backend, HF_PIN_ESTABLISHED), 0);
-	uint64_t at = cell - &s->buckets[0].pin[0];
-	bool is_guess = hf_pin_state(pin) == HF_PIN_ADOPTED;
-
-	if (!is_guess && (hf_pin_state(pin) != HF_PIN_ESTABLISHED || !is_marked_kept(s, cell, pin)))
-		return false;
-	next |= pin & HF_PIN_AWAY;
-	/* A packet has changed the pin at this moment: the node asks again. */
-	if (!hf_pin_swap(cell, pin, next))
-		return true;
-	mark_pin(s, cell, next, WHEN_SEEN);
-	s->counters[HF_SHARING_FLOWS_CLAIMED]++;
-	hf_sharing_visit(s, at / HF_BUCKET_PINS, at % HF_BUCKET_PINS, s->now);
-	return true;
-}
-
-void hf_sharing_claimed(struct hf_sharing *s, uint64_t digest, uint16_t backend, struct hf_ms now)
-{
-	uint64_t pin = 0;
-	__u64 *cell;
-
-	s->now = now;
-	digest &= HF_DIGEST_MASK;
-	cell = hf_flow_find(table_of(s), digest, (__u64 *)&pin);
-	if (cell && hf_pin_state(pin) == HF_PIN_ESTABLISHED && hf_pin_backend(pin) == backend) {
-		if (!hf_pin_is_firm(pin))
-			hf_pin_swap(cell, pin, with_idle(pin, 0));
-		return;
-	}
-	if (backend == HF_NO_BACKEND || (cell && !check_claim(s, digest, backend, cell, pin))) {
-		s->counters[HF_SHARING_CLAIMS_REFUSED]++;
-		return;
-	}
-	if (cell)
-		return;
-	s->counters[HF_SHARING_FLOWS_CLAIMED]++;
-	keep_claimed(s, digest, hf_pin(digest, backend, HF_PIN_ESTABLISHED));
+	offer_record(s, guessed ? HF_OFFER_CORRECTION : HF_OFFER_ANSWER, record);
 }
 
 void hf_sharing_guess(struct hf_sharing *s, uint64_t digest, uint16_t backend,
 		      enum hf_pin_state state)
 {
-	uint64_t pin = 0;
+	const struct hf_offer o = { HF_OFFER_GUESS, digest, backend, state, HF_RIVAL_UNKNOWN };
 
-	if (hf_flow_find(table_of(s), digest, (__u64 *)&pin))
+	s->counters[HF_SHARING_FLOWS_GUESSED] += hf_sharing_offer(s, &o);
+}
+
+/* A flow without a pin is another node's, for which this one has asked the backend. Its pin is kept
+ * like a record, and exported once. */
+void hf_sharing_claimed(struct hf_sharing *s, uint64_t digest, uint16_t backend, struct hf_ms now)
+{
+	const bool is_here = hf_sharing_pin_of(s, digest);
+	const struct hf_offer o = { is_here ? HF_OFFER_CLAIM : HF_OFFER_RECORD, digest, backend,
+				    HF_PIN_ESTABLISHED, HF_RIVAL_UNKNOWN };
+	const bool is_taken = backend && hf_sharing_offer(s, &o);
+	__u64 pin = 0, *cell = hf_flow_find(table_of(s), digest, &pin);
+
+	s->now = now;
+	digest &= HF_DIGEST_MASK;
+	s->counters[HF_SHARING_FLOWS_CLAIMED] += is_taken;
+	s->counters[HF_SHARING_CLAIMS_REFUSED] +=
+		!cell || hf_pin_backend(pin) != backend || hf_pin_state(pin) != o.state;
+	if (!is_taken || !cell)
 		return;
-	s->counters[HF_SHARING_FLOWS_GUESSED]++;
-	hf_flow_put(table_of(s), digest, hf_pin(digest, backend, state));
-}
-
-/* Undoes the ageing of a pin. It stays weak or firm. */
-static void renew_listed(__u64 *cell, uint64_t pin)
-{
-	const uint64_t idle = pin & HF_PIN_IDLE_MASK;
-	const uint64_t least = idle > HF_PIN_IDLE_WEAK ? HF_PIN_IDLE_WEAK + 1 : HF_PIN_IDLE_SILENT;
-
-	if (idle > least && idle != HF_PIN_IDLE_WEAK && hf_pin_state(pin) != HF_PIN_EMBRYONIC)
-		hf_pin_swap(cell, pin, with_idle(pin, least));
-}
-
-/* Whether a pin of a connection that is at home can go. The newest ones are being watched. */
-static bool is_spare(const struct hf_sharing *s, const __u64 *cell, uint64_t pin, uint16_t home)
-{
-	if (hf_pin_backend(pin) != home)
-		return hf_pin_is_over(pin) || !is_ours(s, cell, pin);
-	return hf_pin_state(pin) != HF_PIN_EMBRYONIC && (pin & HF_PIN_IDLE_MASK) != HF_PIN_IDLE_NEW;
-}
-
-static uint16_t when_of(const struct hf_sharing *s, const __u64 *cell)
-{
-	uint64_t at = cell - &s->buckets[0].pin[0];
-
-	return mark_of(s, at / HF_BUCKET_PINS, at % HF_BUCKET_PINS)->when;
-}
-
-/* Whether a connection that needs a pin gets a new one in place of `pin`. */
-static bool yields_to_list(const struct hf_sharing *s, const __u64 *cell, uint64_t pin,
-			   uint16_t backend)
-{
-	if (hf_pin_backend(pin) != backend)
-		return hf_pin_is_over(pin) || is_silent(pin) || !is_ours(s, cell, pin);
-	return !hf_pin_is_firm(pin) || hf_pin_is_over(pin) || when_of(s, cell) >= WHEN_LISTED;
-}
-
-uint16_t hf_sharing_listed(struct hf_sharing *s, uint64_t digest, uint16_t backend,
-			   enum hf_listed listed)
-{
-	const uint16_t when = listed == HF_LISTED_NEEDS_PIN ? WHEN_LISTED : WHEN_SEEN;
-	const enum hf_pin_state state =
-		listed == HF_LISTED_ELSEWHERE ? HF_PIN_ADOPTED : HF_PIN_ESTABLISHED;
-	uint64_t pin = 0, next = with_idle(hf_pin(digest, backend, state), HF_PIN_IDLE_SILENT);
-	__u64 *cell = hf_flow_find(table_of(s), digest, (__u64 *)&pin);
-
-	if (!cell) {
-		if (listed < HF_LISTED_ELSEWHERE || s->is_crowded ||
-		    !insert_pin(s, digest, next, when))
-			return HF_NO_BACKEND;
-		s->counters[HF_SHARING_FLOWS_LISTED]++;
-		return backend;
-	}
-	if (listed == HF_LISTED_AT_HOME && is_spare(s, cell, pin, backend)) {
-		hf_pin_swap(cell, pin, 0);
-	} else if (listed >= HF_LISTED_NEEDS_PIN && yields_to_list(s, cell, pin, backend)) {
-		if (!hf_pin_swap(cell, pin, next | (pin & HF_PIN_AWAY)))
-			return HF_NO_BACKEND;
-		mark_pin(s, cell, next, when);
-	} else if (hf_pin_backend(pin) == backend) {
-		renew_listed(cell, pin);
-	} else if (listed >= HF_LISTED_NEEDS_PIN) {
-		/* The port was used again. Packets will show whether this pin is current. */
-		hf_pin_swap(cell, pin,
-			    with_idle(pin, hf_pin_is_firm(pin) ? HF_PIN_IDLE_SILENT
-							       : HF_PIN_IDLE_WEAK + 1));
-	}
-	return hf_pin_backend(hf_pin_read(cell));
+	if (is_here && s->open)
+		visit_own(s, mark_at(s, cell), digest, cell, pin);
+	else if (!is_here &&
+		 !(s->open &&
+		   export_pin(s, digest, pin, s->output->is_exception(s->context, digest, backend),
+			      HF_AGE(0))))
+		mark_at(s, cell)->when = WHEN_KEPT_AGAIN;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Decides which pins are exported to syncd as records, and when, and turns records into pins. No
- * I/O.
+ * Decides which pins are exported to syncd as records, and when, and writes the pins that others
+ * offer, as the arbiter rules (arbiter.h). No I/O.
  *
  *   a pin is older than a pass of the sweeper -----------------> exported
  *   its backend is not its slot's choice (an exception) -------> exported at once
@@ -15,10 +15,6 @@
  * for ever. It is removed HF_KEPT_MS after the last record. When a packet of its flow comes it
  * becomes this node's own.
  *
- * A backend that has a flow's connection may claim it (bpf/claim.h). Its claim is more reliable
- * than guesses and records: a pin that came from one of those gets the claim's backend, and is
- * exported as new.
- *
  * The pin of a flow that is silent, or has moved to another node, is refreshed with the age
  * HF_SILENT_AGE. This keeps a silent flow's record alive. But it is always older than the record of
  * a node at which the flow's packets now arrive.
@@ -31,6 +27,7 @@
 
 #include "lbnode/bpf/counters.h"
 #include "lbnode/bpf/pin.h"
+#include "lbnode/flows/arbiter.h"
 #include "lib/record.h"
 #include "lib/time.h"
 
@@ -80,6 +77,14 @@ void hf_sharing_set_crowded(struct hf_sharing *sharing, bool is_crowded);
 void hf_sharing_visit(struct hf_sharing *sharing, uint32_t bucket, uint32_t place,
 		      struct hf_ms now);
 
+/* Call it before that for a pin that its backend's next list should remove. True: it need not be
+ * exported yet. */
+bool hf_sharing_postpones(struct hf_sharing *sharing, uint32_t bucket, uint32_t place);
+
+/* Call it before that if the pin's backend has stopped listing. A pin from its list is then
+ * exported. */
+void hf_sharing_unlist(struct hf_sharing *sharing, uint32_t bucket, uint32_t place);
+
 /* Whether the cell's pin is kept for others. */
 bool hf_sharing_keeps(const struct hf_sharing *sharing, uint32_t bucket, uint32_t place,
 		      uint64_t pin);
@@ -124,18 +129,15 @@ void hf_sharing_guess(struct hf_sharing *sharing, uint64_t digest, uint16_t back
 void hf_sharing_claimed(struct hf_sharing *sharing, uint64_t digest, uint16_t backend,
 			struct hf_ms now);
 
-/* What it means that a backend lists a connection (settle/homes.h). */
-enum hf_listed {
-	HF_LISTED_LIVES,	/* its pin stays, if it has one */
-	HF_LISTED_AT_HOME,	/* it needs none */
-	HF_LISTED_ELSEWHERE,	/* it gets a guess, which is tried after the slot's home */
-	HF_LISTED_NEEDS_PIN,	/* its home will move; all nodes make the pin themselves */
-	HF_LISTED_NEEDS_RECORD, /* its slot will have no home */
+struct hf_offer {
+	enum hf_offer_kind kind;
+	uint64_t digest;
+	uint16_t backend;
+	enum hf_pin_state state;
+	enum hf_rival rival;
 };
 
-/* Takes a connection of the backend's list. This never moves a flow whose packets arrive here, and
- * makes no pin in a crowded table. Returns the backend that the flow is pinned to now, if any. */
-uint16_t hf_sharing_listed(struct hf_sharing *sharing, uint64_t digest, uint16_t backend,
-			   enum hf_listed listed);
+/* Carries out the arbiter's ruling. Returns whether the offer has become the flow's pin. */
+bool hf_sharing_offer(struct hf_sharing *sharing, const struct hf_offer *offer);
 
 #endif

@@ -9,8 +9,7 @@
 #define STEPS_IN_TIMEOUT    12
 #define STEPS_WHERE_DIVIDED 5
 
-/* A list renews a pin, and then two passes may age it: that of the list before, and its own. */
-#define STEPS_A_LIST 2
+#define QUOTAS_AT_LEAST 256 /* even a full table has room for such a part */
 
 /* The most slices in one turn. In the largest table they take 70 ms, after which the agent does its
  * other work. An agent that runs every 250 ms still keeps up. */
@@ -30,12 +29,6 @@ void hf_sweeper_set_timeouts(struct hf_sweeper *s, const struct hf_ms timeouts[H
 	memcpy(s->timeout, timeouts, sizeof(s->timeout));
 }
 
-void hf_sweeper_listed(struct hf_sweeper *s, uint16_t backend)
-{
-	if (!s->listed[backend])
-		s->listed[backend] = 2;
-}
-
 const struct hf_sweep_counts *hf_sweeper_counts(const struct hf_sweeper *s)
 {
 	return &s->last;
@@ -53,6 +46,25 @@ bool hf_sweeper_is_crowded(const struct hf_sweeper *s)
 	for (int state = HF_PIN_NONE + 1; state < HF_PIN_STATES; state++)
 		pins += s->last.state[state];
 	return pins > hf_sweeper_room(s) * 2 / 3;
+}
+
+void hf_sweeper_add(struct hf_sweeper *s, uint32_t pins)
+{
+	s->running.added += pins;
+	s->last.added += pins;
+}
+
+/* A flood does not count, since its pins give way. */
+uint32_t hf_sweeper_quota(const struct hf_sweeper *s, uint16_t backend)
+{
+	const struct hf_sweep_counts *c = &s->last;
+	const int64_t planned = (int64_t)hf_sweeper_room(s) * 2 / 3;
+	const int64_t others = (int64_t)(c->state[HF_PIN_ESTABLISHED] + c->state[HF_PIN_UDP] +
+					 c->state[HF_PIN_EMBRYONIC] - c->unproven + c->added) -
+			       c->backend[backend];
+	const int64_t half = (planned - (others > 0 ? others : 0)) / 2;
+
+	return half > planned / QUOTAS_AT_LEAST ? half : planned / QUOTAS_AT_LEAST;
 }
 
 /* Whether pins that age in this way divide their idle counts between firm and weak ones. */
@@ -77,8 +89,6 @@ static void begin_pass(struct hf_sweeper *s, struct hf_ms now)
 			timeout ? s->clock.ms * steps / timeout - before * steps / timeout : 0;
 	}
 	s->is_crowded = hf_sweeper_is_crowded(s);
-	for (uint32_t id = 0; id < HF_MAX_BACKENDS; id++)
-		s->listed[id] >>= 1;
 	memset(&s->running, 0, sizeof(s->running));
 	s->running.began = now;
 }
@@ -121,9 +131,6 @@ static uint64_t raise_idle(const struct hf_sweeper *s, uint64_t pin, int age)
 	uint64_t idle = pin & HF_PIN_IDLE_MASK, end = HF_PIN_IDLE_GONE;
 	uint32_t steps = s->steps[age];
 
-	if (s->listed[hf_pin_backend(pin)] & 1 &&
-	    (hf_pin_state(pin) == HF_PIN_ESTABLISHED || hf_pin_state(pin) == HF_PIN_ADOPTED))
-		steps = STEPS_A_LIST;
 	if (!steps)
 		return pin;
 	if (hf_pin_is_firm(pin) && age != HF_SWEEP_KEPT)

@@ -55,6 +55,7 @@ struct hf_sweep_counts {
 	uint64_t state[HF_PIN_STATES];
 	uint64_t unproven; /* of these: half-open, or established and weak */
 	uint64_t expired;
+	uint64_t added; /* by lists, which the pass may have missed */
 	uint32_t backend[HF_MAX_BACKENDS];
 	/* Connections among these whose client has sent its SYN again, or nothing more for 5 s. If
 	 * the backend had answered the client, the client would have gone on, and its packets come
@@ -67,10 +68,9 @@ struct hf_sweeper {
 	uint32_t count;
 	uint32_t next; /* where the next slice starts */
 	struct hf_ms timeout[HF_SWEEP_AGES];
-	uint32_t steps[HF_SWEEP_AGES];	 /* what this pass adds to each state's idle counts */
-	bool is_crowded;		 /* in this pass */
-	uint8_t listed[HF_MAX_BACKENDS]; /* 2: before the next pass; 1: before this one */
-	struct hf_ms clock;		 /* moves only in passes */
+	uint32_t steps[HF_SWEEP_AGES]; /* what this pass adds to each state's idle counts */
+	bool is_crowded;	       /* in this pass */
+	struct hf_ms clock;	       /* moves only in passes */
 	struct hf_ms pass_began;
 	struct hf_sweep_counts running; /* of the present pass */
 	struct hf_sweep_counts last;	/* of the last complete pass */
@@ -85,10 +85,6 @@ void hf_sweeper_init(struct hf_sweeper *sweeper, struct hf_bucket *buckets, uint
  * next pass on. */
 void hf_sweeper_set_timeouts(struct hf_sweeper *sweeper,
 			     const struct hf_ms timeouts[HF_SWEEP_AGES]);
-
-/* Call it when a complete list of the backend's connections has renewed their pins. The next pass
- * ages its TCP pins, so that those which several lists in a row lack are removed. */
-void hf_sweeper_listed(struct hf_sweeper *sweeper, uint16_t backend);
 
 /* Sweeps the slices that are due. True: a pass has ended, and hf_sweeper_counts() returns its
  * counts. */
@@ -108,5 +104,9 @@ const struct hf_sweep_counts *hf_sweeper_counts(const struct hf_sweeper *sweeper
 uint64_t hf_sweeper_room(const struct hf_sweeper *sweeper);
 /* Whether it has more pins than it was made for, which is two thirds of its room. */
 bool hf_sweeper_is_crowded(const struct hf_sweeper *sweeper);
+/* How many pins a backend's list may have: half of what the other backends leave of those two
+ * thirds. hf_sweeper_add() counts the pins that a list has just added. */
+uint32_t hf_sweeper_quota(const struct hf_sweeper *sweeper, uint16_t backend);
+void hf_sweeper_add(struct hf_sweeper *sweeper, uint32_t pins);
 
 #endif

@@ -140,8 +140,10 @@ int hf_forwarding_update(struct hf_forwarding *f, uint16_t id)
 	if (entry.encapsulation == HF_ENCAP_NONE)
 		return 0;
 	entry.answers = record->answers;
-	entry.returns = record->returns;
-	entry.lists = record->lists;
+	entry.returns = record->host.returns;
+	entry.lists = record->host.lists;
+	entry.hides = record->host.hides;
+	entry.visible = record->host.visible;
 	entry.is_divided = record->is_divided;
 	err = hf_dataplane_set_backend(f->dataplane, id, &entry);
 	if (!err)

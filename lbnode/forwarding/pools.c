@@ -30,7 +30,10 @@ struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_ba
 		return NULL;
 	p->dataplane = p->naming.dataplane = dataplane;
 	p->backends = backends;
-	p->memberships = hf_memberships_new();
+	p->settled.memberships = p->memberships = hf_memberships_new();
+	p->settled.modes = hf_dataplane_modes(dataplane);
+	p->settled.unlisted = hf_dataplane_unlisted(dataplane);
+	p->settled.may_have_pin = hf_dataplane_may_have_pin(dataplane);
 	if (p->memberships)
 		return p;
 	free(p);
@@ -45,7 +48,9 @@ void hf_pools_delete(struct hf_pools *p)
 		hf_kernel_table_unmap(p->pool[i].slots, p->pool[i].size);
 	hf_memberships_delete(p->memberships);
 	free(p->services);
-	free(p->former);
+	for (uint32_t id = 1; id < p->settled.backend_end; id++)
+		hf_list_clear(&p->settled.hosts.host[id].list);
+	free(p->settled.former);
 	free(p->adopted);
 	hf_leaving_clear(&p->leaving);
 	hf_naming_clear(&p->naming);
@@ -77,6 +82,7 @@ void hf_pools_name(struct hf_pools *p, uint16_t id, const struct hf_config_pool 
 	struct pool_slot *slot = &p->pool[id];
 
 	p->end += id == p->end && id < HF_MAX_POOLS - 1;
+	p->settled.pool_end = p->end;
 	snprintf(slot->name, sizeof(slot->name), "%s", pool->name);
 	slot->size = pool->table_size;
 }
@@ -105,15 +111,17 @@ void hf_pools_adopt(struct hf_pools *p, const struct hf_config_pool *pool, uint1
 {
 	uint16_t id = hf_pools_find(p, pool);
 	struct pool_slot *slot = &p->pool[id];
+	struct hf_homes *homes = &p->settled.pool[id];
 
 	p->heirs[former] = id + 1;
 	hf_pools_name(p, id, pool);
 	p->has_history = true;
 	slot->slots = slots;
 	slot->is_ours = false;
-	for (uint32_t i = 0; i < slot->size && !slot->homes.exist; i++)
-		slot->homes.exist = slots[i].home != HF_NO_BACKEND;
-	p->have_homes |= slot->homes.exist;
+	*homes = (struct hf_homes){ .slots = slots, .size = slot->size };
+	for (uint32_t i = 0; i < slot->size && !homes->exist; i++)
+		homes->exist = slots[i].home != HF_NO_BACKEND;
+	p->settled.have_homes |= homes->exist;
 	adopt_members(p, id);
 }
 
@@ -223,7 +231,8 @@ static void forget_in(struct hf_pools *p, struct pool_slot *pool)
 			pool->slots[i].previous = HF_NO_BACKEND;
 		if (p->forgotten[pool->slots[i].home]) {
 			pool->slots[i].home = HF_NO_BACKEND;
-			hf_homes_changed(&pool->homes, pool->homes.are_wanted);
+			hf_homes_changed(&p->settled.pool[pool - p->pool]);
+			p->settled.hosts.progress++;
 		}
 	}
 }
@@ -252,9 +261,10 @@ static const struct hf_slot *slot_of(const struct pool_slot *pool, uint32_t choo
 
 /* The slot of a pin's flow. NULL: there is none, or the client's address selects it, which a pin
  * does not have. */
-static const struct hf_slot *slot_of_pin(const struct pool_slot *pool, uint64_t digest)
+static const struct hf_slot *slot_of_pin(const struct hf_pools *p, uint16_t pool, uint64_t digest)
 {
-	return pool->is_by_client ? NULL : slot_of(pool, hf_chooser(digest));
+	return p->settled.pool[pool].is_by_client ? NULL
+						  : slot_of(&p->pool[pool], hf_chooser(digest));
 }
 
 bool hf_pools_is_exception(const struct hf_pools *p, uint64_t digest, uint16_t backend)
@@ -262,7 +272,7 @@ bool hf_pools_is_exception(const struct hf_pools *p, uint64_t digest, uint16_t b
 	const struct hf_membership *of = hf_memberships_first(p->memberships, backend);
 
 	for (; of; of = hf_memberships_next(p->memberships, of)) {
-		const struct hf_slot *slot = slot_of_pin(&p->pool[of->pool], digest);
+		const struct hf_slot *slot = slot_of_pin(p, of->pool, digest);
 
 		if (slot && slot->backend == backend)
 			return false;
@@ -275,7 +285,7 @@ bool hf_pools_is_doubtful(const struct hf_pools *p, uint64_t digest, uint16_t ba
 	const struct hf_membership *of = hf_memberships_first(p->memberships, backend);
 
 	for (; of; of = hf_memberships_next(p->memberships, of)) {
-		const struct hf_slot *slot = slot_of_pin(&p->pool[of->pool], digest);
+		const struct hf_slot *slot = slot_of_pin(p, of->pool, digest);
 
 		if (slot && slot->backend == backend)
 			return slot->previous != HF_NO_BACKEND;
@@ -296,10 +306,18 @@ uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_question *q, s
 	const struct hf_slot *slot =
 		pool < HF_MAX_POOLS ? slot_of(&p->pool[pool], q->chooser) : NULL;
 
-	if (slot && q->state == HF_PIN_ADOPTED && (slot->home || p->former)) {
-		const struct hf_backend_record *home = hf_backends_record(p->backends, slot->home);
+	if (slot && q->state == HF_PIN_ADOPTED) {
+		const struct hf_backend_host *h =
+			&p->settled.hosts.host[slot->home ? slot->home : slot->backend];
+		/* A backend that can tell has returned the packet, or has got a guess by now. */
+		const bool can_tell = h->returns && !(h->hidden & hf_service_bit(q->service));
 
-		return home->returns || home->idle || p->former ? HF_NO_BACKEND : slot->home;
+		if (p->settled.former ||
+		    (slot->home ? can_tell : h->visible & hf_service_bit(q->service)))
+			return HF_NO_BACKEND;
+		if (slot->home)
+			return hf_backends_record(p->backends, slot->home)->idle ? HF_NO_BACKEND
+										 : slot->home;
 	}
 	if (!p->has_history && now.ms - p->began.ms < HISTORY_MS)
 		return HF_NO_BACKEND;

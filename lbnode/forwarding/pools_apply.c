@@ -165,13 +165,18 @@ static int make_services(struct hf_pools *p, const struct hf_config *config, str
 {
 	uint16_t ids[HF_MAX_SERVICES];
 	bool is_new[HF_MAX_SERVICES];
+	uint32_t new_bits = 0;
 	int err;
 
 	hf_service_ids_assign(&p->service_ids, config, ids, is_new);
 	err = make_service_table(p, config, ids, made, now);
 	for (uint32_t i = 0; i < config->service_count && !err; i++)
-		if (is_new[i])
+		if (is_new[i]) {
 			err = hf_dataplane_clear_service(p->dataplane, ids[i]);
+			new_bits |= hf_service_bit(ids[i]);
+		}
+	if (new_bits)
+		hf_hosts_forget_services(&p->settled.hosts, new_bits);
 	return err;
 }
 
@@ -202,20 +207,23 @@ static bool made_has(const struct made *made, uint16_t id)
 static void pool_is_in_force(struct hf_pools *p, struct made *made, uint32_t i, struct hf_ms now)
 {
 	struct pool_slot *slot = &p->pool[made->pool_ids[i]];
+	struct hf_homes *homes = &p->settled.pool[made->pool_ids[i]];
 	struct made_pool *pool = &made->pool[i];
 
 	slot->key = pool->key;
 	if (pool->table < 0 && slot->is_named != pool->is_named)
 		mark_named(slot->slots, slot->size, pool->is_named);
 	slot->is_named = pool->is_named;
-	slot->is_by_client = pool->is_by_client;
+	homes->is_by_client = pool->is_by_client;
 	if (pool->table < 0)
 		return;
 	slot->changed = slot->slots ? now : HF_MS(0);
 	hf_kernel_table_unmap(slot->slots, slot->size);
 	slot->slots = pool->slots;
 	slot->is_ours = true;
-	hf_homes_changed(&slot->homes, slot->homes.are_wanted);
+	homes->slots = slot->slots;
+	homes->size = slot->size;
+	hf_homes_changed(homes);
 	pool->slots = NULL;
 }
 
@@ -244,6 +252,7 @@ static void forget_pool(struct hf_pools *p, uint16_t id)
 	hf_dataplane_remove_pool(p->dataplane, id);
 	hf_kernel_table_unmap(p->pool[id].slots, p->pool[id].size);
 	p->pool[id] = (struct pool_slot){ .slots = NULL };
+	p->settled.pool[id] = (struct hf_homes){ .slots = NULL };
 }
 
 /* Pools come first, then the services that use them. Finally, pools that no service uses are
@@ -264,8 +273,8 @@ static int put_in_force(struct hf_pools *p, struct made *made, struct hf_ms now)
 		made->service_table = NULL;
 	}
 	for (uint16_t id = 0; id < HF_MAX_POOLS && !err; id++)
-		if (p->pool[id].name[0] && !made_has(made, id) && !p->pool[id].is_in_former &&
-		    !hf_leaving_has_pool(&p->leaving, id))
+		if (p->pool[id].name[0] && !made_has(made, id) &&
+		    !p->settled.pool[id].is_in_former && !hf_leaving_has_pool(&p->leaving, id))
 			forget_pool(p, id);
 	return err;
 }

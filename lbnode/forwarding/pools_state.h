@@ -6,7 +6,7 @@
 #include "lbnode/forwarding/naming.h"
 #include "lbnode/forwarding/pools.h"
 #include "lbnode/plan/tables.h"
-#include "lbnode/settle/homes.h"
+#include "lbnode/settle/settled.h"
 #include "lib/time.h"
 
 struct pool_slot {
@@ -15,13 +15,9 @@ struct pool_slot {
 	uint64_t key;	       /* hash of what the choices in force depend on (choices.h) */
 	bool is_ours;	       /* the slots are in this agent's data plane, not a former one's */
 	bool is_named;	       /* connection IDs may name its backends */
-	bool is_by_client;     /* clients' addresses select its slots, not flows */
 	struct hf_slot *slots; /* mapped; NULL: none is in force yet */
 	struct hf_ms changed;  /* 0: not, or long ago */
-	struct hf_homes homes;
-	struct hf_address vip; /* of one of its TCP services; family 0: it has none */
-	bool is_in_former;     /* the former service table uses it */
-	bool has_moved;	       /* flows of it have other slots now than by `former` */
+	struct hf_address vip; /* of one of its TCP services, if it has any */
 };
 
 struct hf_pools {
@@ -42,9 +38,7 @@ struct hf_pools {
 	struct hf_leaving leaving;	   /* these are in `services`, too */
 	struct hf_naming naming;
 	struct hf_service_table *adopted; /* a former agent's, until the first plan */
-	struct hf_service_table *former;  /* pools_homes.h; usually NULL */
-	uint32_t former_news, next_to_move;
-	bool have_homes;
+	struct hf_settled settled;
 };
 
 /* Returns the pool's place, or a free one: there are twice as many places as pools. */

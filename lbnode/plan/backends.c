@@ -93,7 +93,7 @@ void hf_backends_adopt(struct hf_backends *b, uint16_t id, const struct hf_backe
 		.drain_until = HF_MS(now.ms + drain.ms),
 		.encapsulation = gue ? HF_CONFIG_GUE : HF_CONFIG_IPIP,
 		.gue_port = __builtin_bswap16(entry->gue_port),
-		.returns = entry->returns,
+		.host = { .returns = entry->returns, .hides = entry->hides },
 	};
 	memcpy(record->address.word, entry->address, sizeof(record->address.word));
 	record->address.family = ipv4 ? 4 : 6;
@@ -249,13 +249,13 @@ bool hf_backends_set_answers(struct hf_backends *b, uint16_t id)
 	return is_new;
 }
 
-bool hf_backends_set_host(struct hf_backends *b, uint16_t id, bool returns, bool lists)
+bool hf_backends_set_host(struct hf_backends *b, uint16_t id, struct hf_host_facts host)
 {
-	bool is_new = b->record[id].returns != returns || b->record[id].lists != lists;
+	const struct hf_host_facts before = b->record[id].host;
 
-	b->record[id].returns = returns;
-	b->record[id].lists = lists;
-	return is_new;
+	b->record[id].host = host;
+	return before.returns != host.returns || before.lists != host.lists ||
+	       before.hides != host.hides || before.visible != host.visible;
 }
 
 bool hf_backends_set_divided(struct hf_backends *b, uint16_t id, bool is_divided)

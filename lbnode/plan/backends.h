@@ -37,6 +37,13 @@ enum hf_backend_state {
 	HF_BACKEND_GONE,
 };
 
+/* What a backend's lbhost does, as in struct hf_backend. */
+struct hf_host_facts {
+	uint32_t visible;
+	uint8_t returns;
+	bool lists, hides;
+};
+
 struct hf_backend_record {
 	enum hf_backend_state state;
 	uint64_t identity;
@@ -45,9 +52,9 @@ struct hf_backend_record {
 	struct hf_address address;
 	enum hf_config_encapsulation encapsulation;
 	uint16_t gue_port;
-	bool answers;	     /* its lbhost has said that it understands questions */
-	bool is_divided;     /* its standing differs between its pools */
-	bool returns, lists; /* as in struct hf_backend */
+	bool answers;	 /* its lbhost has said that it understands questions */
+	bool is_divided; /* its standing differs between its pools */
+	struct hf_host_facts host;
 };
 
 struct hf_backends;
@@ -83,7 +90,7 @@ uint16_t hf_backends_named(const struct hf_backends *backends, uint32_t name);
 bool hf_backends_set_answers(struct hf_backends *backends, uint16_t id);
 
 /* Sets what the backend's lbhost does. Returns false if that was known. */
-bool hf_backends_set_host(struct hf_backends *backends, uint16_t id, bool returns, bool lists);
+bool hf_backends_set_host(struct hf_backends *backends, uint16_t id, struct hf_host_facts host);
 
 /* Sets whether the backend's standing differs between its pools. Returns false if that was known.
  */

@@ -271,8 +271,10 @@ struct hf_backend hf_backend_entry(const struct hf_backend_record *record,
 		.standing = hf_backend_standing(record),
 		.is_divided = record->is_divided,
 		.answers = record->answers,
-		.returns = record->returns,
-		.lists = record->lists,
+		.returns = record->host.returns,
+		.lists = record->host.lists,
+		.hides = record->host.hides,
+		.visible = record->host.visible,
 		.identity = record->identity,
 	};
 

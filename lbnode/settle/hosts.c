@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/settle/hosts.h"
 
+#include <errno.h>
+
 #define PROBE_MS      1000
 #define PROBES_MISSED 4
 #define LIST_MS	      5000
 #define SELDOM_MS     10000 /* for backends that have never listed anything */
+#define RETRY_MS_MOST 30000 /* after a list that has failed late */
+#define RESTART_MS    2000  /* without lists, after which records take their place */
 
 /* A node spends the same on any number of backends and connections: a second has room for 500
  * probes, and for 200 lists or 50,000 entries. Lists that slots wait for don't count. */
@@ -30,25 +34,46 @@ static void spend(struct hf_ms *free_at, int64_t ms, struct hf_ms now)
 
 void hf_hosts_change(struct hf_hosts *hosts, enum hf_accord accord, struct hf_ms now)
 {
-	hosts->upsets += accord == HF_NODES_OUTDATED;
+	hosts->losses += accord == HF_NODES_OUTDATED;
 	hosts->accord = accord;
 	hosts->period++;
-	hosts->news++;
+	hosts->progress++;
 	hosts->calm_at = HF_MS(now.ms + HF_CALM_MS);
 }
 
-void hf_hosts_add(struct hf_hosts *hosts, uint16_t id, bool returns, struct hf_ms now)
+void hf_hosts_reset(struct hf_hosts *hosts, uint16_t id, enum hf_returns returns, struct hf_ms now)
 {
+	hosts->progress += hosts->host[id].returns || returns;
+	hf_list_clear(&hosts->host[id].list);
 	hosts->host[id] =
-		(struct hf_backend_host){ .returns = returns, .is_known = returns, .heard = now };
+		(struct hf_backend_host){ .returns = returns, .heard = now, .listing_at = now };
+}
+
+void hf_hosts_forget_services(struct hf_hosts *hosts, uint32_t bits)
+{
+	for (uint32_t id = 1; id < HF_MAX_BACKENDS; id++) {
+		struct hf_backend_host *h = &hosts->host[id];
+
+		if (h->was_visible & bits) {
+			h->visible &= ~bits;
+			h->was_visible &= ~bits;
+		}
+	}
+}
+
+static void set_lists(struct hf_hosts *hosts, struct hf_backend_host *h, bool lists)
+{
+	hosts->progress += h->lists != lists;
+	h->lists = lists;
 }
 
 static void distrust(struct hf_hosts *hosts, struct hf_backend_host *h)
 {
-	hosts->news += h->returns;
-	h->returns = h->lists = false;
+	hosts->progress += h->returns;
+	set_lists(hosts, h, false);
+	h->returns = HF_RETURNS_NOTHING;
 	h->port = 0;
-	h->connections = h->unpinned = 0;
+	h->visible = h->connections = 0;
 }
 
 bool hf_hosts_may_probe(const struct hf_hosts *hosts, struct hf_ms now)
@@ -56,63 +81,67 @@ bool hf_hosts_may_probe(const struct hf_hosts *hosts, struct hf_ms now)
 	return now.ms >= hosts->probes_free_at.ms;
 }
 
-bool hf_hosts_take_probe(struct hf_hosts *hosts, uint16_t id, struct hf_ms patience,
-			 struct hf_ms now)
+/* Connections without a pin are given up after the time for which a pin would have kept them. */
+static void end_patience(struct hf_hosts *hosts, struct hf_backend_host *h, struct hf_ms now)
+{
+	if (h->returns) {
+		h->heard = now;
+	} else if (!h->is_lost && now.ms - h->heard.ms > hosts->patience.ms) {
+		h->is_lost = true;
+		h->has_listed = false;
+		hf_list_clear(&h->list);
+		hosts->losses++;
+	}
+	if (h->has_hidden_at_home && now.ms - h->hidden_at.ms > hosts->patience.ms) {
+		h->has_hidden_at_home = false;
+		hosts->progress++;
+	}
+}
+
+bool hf_hosts_take_probe(struct hf_hosts *hosts, uint16_t id, struct hf_ms now)
 {
 	struct hf_backend_host *h = &hosts->host[id];
 
 	if (now.ms < h->probe_at.ms)
 		return false;
 	spend(&hosts->probes_free_at, MS_A_PROBE, now);
-	if (h->missed < PROBES_MISSED)
+	/* A list tells sooner whether lbhost is gone. One that returns nothing would keep what is
+	 * tried there. */
+	if (h->missed == 1 && h->lists)
+		h->list_at.ms = 0;
+	if (h->missed < (h->error == -ECONNREFUSED && h->port ? 1 : PROBES_MISSED))
 		h->missed++;
 	else
 		distrust(hosts, h);
-	if (h->returns) {
-		h->heard = now;
-	} else if (!h->is_lost && now.ms - h->heard.ms > patience.ms) {
-		h->is_lost = true;
-		h->is_known = false;
-		hosts->upsets++;
-	}
-	h->probe_at.ms = now.ms + (h->missed < PROBES_MISSED || h->is_known ? PROBE_MS : SELDOM_MS);
+	end_patience(hosts, h, now);
+	h->probe_at.ms =
+		now.ms +
+		(h->missed < PROBES_MISSED || h->returns || h->has_listed ? PROBE_MS : SELDOM_MS);
 	return true;
 }
 
-static void trust(struct hf_hosts *hosts, struct hf_backend_host *h)
-{
-	hosts->news += !h->returns;
-	h->returns = true;
-	h->is_lost = false;
-}
-
-void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe, bool has_pins,
-		     struct hf_ms now)
+void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe, struct hf_ms now)
 {
 	struct hf_backend_host *h = &hosts->host[probe->backend];
+	const uint32_t ticket = probe->host_version ? probe->ticket : 0;
+	const uint8_t changes = probe->host_version ? probe->changes : probe->sockets;
+	const bool has_started = ticket != h->ticket || (probe->list_port && !h->port);
 
 	h->missed = 0;
 	if (h->probe_at.ms > now.ms + PROBE_MS)
 		h->probe_at.ms = now.ms + PROBE_MS;
-	h->hides = probe->sockets >= HF_SOCKETS_HIDDEN;
-	if (h->hides) {
-		hosts->upsets += h->is_known;
-		h->is_known = false;
-		distrust(hosts, h);
-		return;
-	}
-	if (!h->port)
-		hf_hosts_hurry(hosts, probe->backend);
+	if (has_started)
+		h->visible = 0;
+	if (has_started || changes != h->changes)
+		h->list_at.ms = 0;
+	hosts->progress += !h->returns;
+	h->returns = probe->host_version ? HF_RETURNS_ERRORS_TOO : HF_RETURNS_TCP;
+	h->hides |= probe->sockets == HF_SOCKETS_HIDDEN;
+	h->is_lost = false;
+	h->ticket = ticket;
+	h->changes = changes;
 	h->port = ntohs(probe->list_port);
-	h->lists &= h->port != 0;
-	/* Otherwise it may have hidden connections from before its lbhost started. */
-	if (probe->sockets == HF_SOCKETS_VISIBLE || h->is_known || !has_pins)
-		trust(hosts, h);
-}
-
-void hf_hosts_hurry(struct hf_hosts *hosts, uint16_t id)
-{
-	hosts->host[id].list_at.ms = 0;
+	set_lists(hosts, h, h->lists && h->port);
 }
 
 bool hf_hosts_is_hurried(const struct hf_hosts *hosts, uint16_t id)
@@ -122,7 +151,8 @@ bool hf_hosts_is_hurried(const struct hf_hosts *hosts, uint16_t id)
 	return h->port && (!h->list_at.ms || h->is_listing);
 }
 
-bool hf_hosts_take_list(struct hf_hosts *hosts, uint16_t id, struct hf_ms *age, struct hf_ms now)
+bool hf_hosts_take_list(struct hf_hosts *hosts, uint16_t id, struct hf_list_request *r,
+			struct hf_ms now)
 {
 	struct hf_backend_host *h = &hosts->host[id];
 	const bool is_calm = hosts->accord != HF_TABLES_DIFFER && now.ms >= hosts->calm_at.ms;
@@ -132,10 +162,13 @@ bool hf_hosts_take_list(struct hf_hosts *hosts, uint16_t id, struct hf_ms *age, 
 	if (!h->port || h->is_listing || now.ms < h->rested_at.ms ||
 	    (!is_urgent && now.ms < later_of(h->list_at.ms, hosts->lists_free_at.ms)))
 		return false;
+	*r = (struct hf_list_request){ .version = h->returns, .ticket = h->ticket };
 	/* Old enough to be shared with other nodes, but not the same as last time. */
-	age->ms = h->list_at.ms ? (now.ms - h->rested_at.ms) / 2 : HF_CALM_MS;
-	if (is_calm && age->ms > now.ms - hosts->calm_at.ms)
-		age->ms = now.ms - hosts->calm_at.ms;
+	r->age.ms = (now.ms - h->rested_at.ms) / 2;
+	if (!h->list_at.ms && r->age.ms > HF_CALM_MS)
+		r->age.ms = HF_CALM_MS;
+	if (is_calm && r->age.ms > now.ms - hosts->calm_at.ms)
+		r->age.ms = now.ms - hosts->calm_at.ms;
 	h->asked = is_calm ? hosts->period : 0;
 	h->is_listing = true;
 	h->list_at = now;
@@ -144,37 +177,78 @@ bool hf_hosts_take_list(struct hf_hosts *hosts, uint16_t id, struct hf_ms *age, 
 	return true;
 }
 
-void hf_hosts_listed(struct hf_hosts *hosts, uint16_t id, const struct hf_list_result *r,
-		     struct hf_ms now)
+bool hf_hosts_take_last_list(struct hf_hosts *hosts, uint16_t id, struct hf_ms now)
 {
 	struct hf_backend_host *h = &hosts->host[id];
-	const int64_t pause = r->is_complete ? LIST_MS : h->is_known ? PROBE_MS : SELDOM_MS;
-	const bool listed = h->lists;
+
+	if (h->lists) {
+		h->listing_at = now;
+		h->is_on_records = false;
+	}
+	if (h->is_on_records || now.ms - h->listing_at.ms < RESTART_MS)
+		return false;
+	h->is_on_records = true;
+	return true;
+}
+
+bool hf_hosts_is_current(const struct hf_hosts *hosts, uint16_t id, const struct hf_list_request *r)
+{
+	return hosts->host[id].port && hosts->host[id].ticket == r->ticket;
+}
+
+/* Version 1 names no services. Those of its connections are visible, unless its probes say that
+ * anything is hidden. */
+static void note_services(struct hf_hosts *hosts, struct hf_backend_host *h,
+			  const struct hf_list_result *r, struct hf_ms now)
+{
+	const bool is_old = h->returns == HF_RETURNS_TCP;
+	const uint32_t hidden = is_old && h->changes == HF_SOCKETS_HIDDEN ? UINT32_MAX : r->hidden;
+
+	if (hidden & ~h->hidden & (h->was_visible | r->mixed)) {
+		h->has_hidden_at_home = true;
+		h->hidden_at = now;
+		hosts->progress++;
+	}
+	h->hidden = hidden;
+	h->visible = (r->visible | (is_old ? h->visible : 0)) & ~hidden;
+	h->was_visible = (h->was_visible | h->visible) & ~hidden;
+}
+
+void hf_hosts_listed(struct hf_hosts *hosts, uint16_t id, const struct hf_list_request *request,
+		     const struct hf_list_result *r, struct hf_ms now)
+{
+	struct hf_backend_host *h = &hosts->host[id];
+	const int64_t rest = r->entries / URGENT_ENTRIES_A_MS;
 
 	h->is_listing = false;
-	h->rested_at.ms = now.ms + r->entries / URGENT_ENTRIES_A_MS;
-	if (h->list_at.ms)
-		h->list_at.ms = now.ms + later_of(pause, r->entries / USUAL_ENTRIES_A_MS);
-	if (r->is_complete && r->connections && h->port)
-		trust(hosts, h);
-	h->lists = r->is_complete && h->returns && h->port;
+	h->error = r->error;
+	h->rested_at.ms = now.ms + (rest < RETRY_MS_MOST ? rest : RETRY_MS_MOST);
+	if (h->list_at.ms && r->error)
+		h->list_at.ms = h->rested_at.ms + (h->has_listed ? PROBE_MS : SELDOM_MS);
+	else if (h->list_at.ms)
+		h->list_at.ms = now.ms + later_of(LIST_MS, r->entries / USUAL_ENTRIES_A_MS);
+	set_lists(hosts, h, !r->error && !request->only_services);
+	if (!r->error)
+		note_services(hosts, h, r, now);
 	if (!h->lists)
 		return;
-	h->is_known = true;
+	h->has_listed = true;
 	h->connections = r->connections;
 	h->unpinned = r->unpinned;
 	h->cleared = r->lacks_pin || (r->is_disputed && h->listed != h->asked) ? 0 : h->asked;
+	hosts->progress += h->is_awaited || h->listed != h->asked;
 	h->listed = h->asked;
-	hosts->news += !listed || h->is_awaited;
-	h->is_awaited &= !hf_hosts_is_cleared(hosts, id);
-}
-
-bool hf_hosts_is_final(const struct hf_hosts *hosts, uint16_t id)
-{
-	return hosts->host[id].asked == hosts->period;
+	h->is_awaited &= h->cleared != hosts->period;
 }
 
 bool hf_hosts_is_cleared(const struct hf_hosts *hosts, uint16_t id)
 {
-	return hosts->period && hosts->host[id].cleared == hosts->period;
+	const struct hf_backend_host *h = &hosts->host[id];
+
+	return hosts->period && h->cleared == hosts->period && !h->has_hidden_at_home;
+}
+
+bool hf_hosts_is_stuck(const struct hf_hosts *hosts, uint16_t id)
+{
+	return !hosts->host[id].lists || hosts->host[id].has_hidden_at_home;
 }

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * What this node knows of each backend's lbhost, and when it probes it or fetches its list of
- * connections (docs/settled.md). No I/O.
+ * connections (docs/connections.md). No I/O.
  *
- *	          a probe returns,               its list is complete
- *	          sockets are visible
- *	(nothing) ------------------> RETURNS -------------------------> RETURNS and LISTS
- *	    ^                          |   ^                               |
- *	    '---- 4 probes are lost, --'   '---- lbhost does not run, -----'
- *	          or sockets are hidden          or a list fails
+ *	          a probe returns          its list is complete
+ *	(nothing) ---------------> RETURNS --------------------> RETURNS and LISTS
+ *	    ^                       |   ^                          |
+ *	    '-- 4 probes are lost --'   '-- lbhost does not run, --'
+ *	                                    or a list fails
  *
  * A backend is *cleared* while every connection that it has in other backends' slots is pinned
  * here. That takes a list from a time when no node sent it new ones any more: HF_CALM_MS after all
@@ -18,8 +17,9 @@
 #define HF_LBNODE_SETTLE_HOSTS_H
 
 #include "lbnode/bpf/types.h"
+#include "lbnode/settle/list.h"
+#include "lib/connection_list.h"
 #include "lib/packet/returns.h"
-#include "lib/time.h"
 
 /* For SYNs that are on their way, and for handshakes by SYN cookies, which have no socket yet. */
 #define HF_CALM_MS 1000
@@ -31,29 +31,38 @@ enum hf_accord {
 };
 
 struct hf_backend_host {
-	bool returns, lists;
-	bool is_known; /* it has listed connections before, and hides none */
-	bool hides;    /* its lbhost can't see some of its sockets */
-	bool is_lost;  /* it has not returned anything for longer than a silent flow's pin lives */
-	bool is_awaited;		/* set by the caller: slots wait until it is cleared */
+	enum hf_returns returns;
+	bool lists;
+	bool is_on_records; /* it has not listed for a while */
+	bool has_listed;    /* at any time, so it can be a home */
+	bool is_lost; /* it has not returned anything for longer than a silent flow's pin lives */
+	bool is_awaited;	  /* set by the caller: slots wait until it is cleared */
+	bool hides;		  /* a probe has said at any time that sockets are hidden */
+	uint32_t visible, hidden; /* hf_service_bit() of services, by their sockets */
+	/* A service has become hidden, and had connections without a pin before nodes knew. */
+	bool has_hidden_at_home;
 	uint16_t port;			/* of its lists; 0: there are none to be had */
+	int error;			/* why its last list failed, a negative errno; or 0 */
 	uint32_t connections, unpinned; /* in its last list */
+	struct hf_list list;		/* its last complete one */
 
 	/* The rest is hosts.c's own. */
-	uint8_t missed;
+	uint8_t missed, changes;
 	bool is_listing;
+	uint32_t ticket, was_visible;
 	uint32_t asked, cleared; /* in which period its last list was asked for, and cleared it */
 	uint32_t listed;	 /* the same for its last complete one */
-	struct hf_ms heard, probe_at, list_at, rested_at;
+	struct hf_ms heard, probe_at, list_at, rested_at, listing_at, hidden_at;
 };
 
 /* All zero at first. */
 struct hf_hosts {
 	struct hf_backend_host host[HF_MAX_BACKENDS];
 	enum hf_accord accord;
-	bool homes_agree; /* set by the caller: the same slots wait on all nodes */
-	uint32_t news;	  /* rises when slots that wait may go on */
-	uint32_t upsets;  /* rises when even settled pools must be looked at */
+	bool homes_agree;      /* set by the caller: the same slots wait on all nodes */
+	struct hf_ms patience; /* set by the caller: how long a silent flow's pin lives */
+	uint32_t progress;     /* rises when slots that have not settled must be looked at */
+	uint32_t losses;       /* rises when all slots must */
 
 	uint32_t period; /* rises with each change */
 	struct hf_ms calm_at, lists_free_at, probes_free_at;
@@ -62,38 +71,43 @@ struct hf_hosts {
 /* Call it when this node's tables have changed, or the accord. */
 void hf_hosts_change(struct hf_hosts *hosts, enum hf_accord accord, struct hf_ms now);
 
-/* Begins with a backend that has just got its id. `returns`: as a former agent has found. */
-void hf_hosts_add(struct hf_hosts *hosts, uint16_t id, bool returns, struct hf_ms now);
+/* Forgets all about an id. `returns`: as a former agent has found. */
+void hf_hosts_reset(struct hf_hosts *hosts, uint16_t id, enum hf_returns returns, struct hf_ms now);
+/* Forgets what is known of services with these bits, since their ids have new meanings. */
+void hf_hosts_forget_services(struct hf_hosts *hosts, uint32_t bits);
 
 /* Whether this node may send any probe now. */
 bool hf_hosts_may_probe(const struct hf_hosts *hosts, struct hf_ms now);
-/* Whether a probe is due, which the caller then sends. `patience`: until a silent one is lost. */
-bool hf_hosts_take_probe(struct hf_hosts *hosts, uint16_t id, struct hf_ms patience,
-			 struct hf_ms now);
-/* Takes a probe that has come back. `has_pins`: this node knows of flows to the backend. */
-void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe, bool has_pins,
-		     struct hf_ms now);
+/* Whether a probe is due, which the caller then sends. */
+bool hf_hosts_take_probe(struct hf_hosts *hosts, uint16_t id, struct hf_ms now);
+/* Takes a probe that has come back. */
+void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe, struct hf_ms now);
 
-/* Whether a list is due, which the caller then fetches. It may be as old as *age. */
-bool hf_hosts_take_list(struct hf_hosts *hosts, uint16_t id, struct hf_ms *age, struct hf_ms now);
-/* Makes the backend's next list due at once. */
-void hf_hosts_hurry(struct hf_hosts *hosts, uint16_t id);
-/* Whether such a list, or its first one, is still to come. */
+/* Whether a list is due, which the caller then fetches by *request. */
+bool hf_hosts_take_list(struct hf_hosts *hosts, uint16_t id, struct hf_list_request *request,
+			struct hf_ms now);
+/* Whether the backend's first list, or one after a change of its lbhost, is still to come. */
 bool hf_hosts_is_hurried(const struct hf_hosts *hosts, uint16_t id);
+/* True once when the backend has stopped listing: its last list is then to become records. */
+bool hf_hosts_take_last_list(struct hf_hosts *hosts, uint16_t id, struct hf_ms now);
 
 struct hf_list_result {
-	bool is_complete;
+	int error;
 	bool lacks_pin;	  /* a connection needs one, but could not get it */
 	bool is_disputed; /* or its pin names another backend; the next list decides */
 	uint32_t entries;
-	uint32_t connections, unpinned; /* of this node's services */
+	uint32_t connections, unpinned;	 /* of this node's services */
+	uint32_t visible, hidden, mixed; /* bits of services; mixed ones are hidden, too */
 };
 
-void hf_hosts_listed(struct hf_hosts *hosts, uint16_t id, const struct hf_list_result *result,
-		     struct hf_ms now);
+/* Whether the lbhost that got this request still runs. */
+bool hf_hosts_is_current(const struct hf_hosts *hosts, uint16_t id,
+			 const struct hf_list_request *request);
+void hf_hosts_listed(struct hf_hosts *hosts, uint16_t id, const struct hf_list_request *request,
+		     const struct hf_list_result *result, struct hf_ms now);
 
-/* Whether the list that is being fetched is recent enough to clear the backend. */
-bool hf_hosts_is_final(const struct hf_hosts *hosts, uint16_t id);
 bool hf_hosts_is_cleared(const struct hf_hosts *hosts, uint16_t id);
+/* Whether no list can clear the backend at present. */
+bool hf_hosts_is_stuck(const struct hf_hosts *hosts, uint16_t id);
 
 #endif

@@ -18,11 +18,14 @@ static uint16_t write_reset(uint32_t *out, const struct hf_probe_of_returns *p)
 	const size_t header = is_ipv4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
 	struct hf_outer ip = { .source = { htonl(is_ipv4 ? SOURCE4 : SOURCE6) },
 			       .protocol = IPPROTO_TCP };
-	struct hf_return_probe tcp = {
-		.backend = p->id, .secret = p->secret, .offset = 5 << 4, .flags = HF_TCP_RST
-	};
+	struct hf_return_probe tcp = { .backend = p->id,
+				       .secret = p->secret,
+				       .offset = 5 << 4,
+				       .flags = HF_TCP_RST,
+				       .node_version = HF_RETURNS_ERRORS_TOO };
 	uint64_t sum = (uint64_t)ip.source[0] + htons(IPPROTO_TCP + sizeof(tcp)) + tcp.backend +
-		       tcp.secret + htons(tcp.offset << 8 | tcp.flags);
+		       tcp.secret + htons(tcp.offset << 8 | tcp.flags) +
+		       htons(tcp.node_version << 8);
 
 	for (int i = 0; i < 4; i++)
 		sum += ip.destination[i] = p->vip.word[i];

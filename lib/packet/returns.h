@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Returns: a backend that has no socket for a TCP packet sends it back to the node, which tries
- * another backend (docs/settled.md). For BPF and C alike.
+ * Returns: a backend that has no socket for a TCP packet, or for the one that an ICMP error quotes,
+ * sends it back to the node, which tries another backend (docs/connections.md). For BPF and C
+ * alike.
  *
  * The node asks for this by the outer TTL or hop limit. That costs no byte, works with all tunnels,
  * and means nothing to other decapsulators. The packet comes back in the same tunnel, with the
@@ -18,26 +19,52 @@
 #define HF_RETURN_TTL	    255
 #define HF_RETURN_TTL_LEAST 224 /* when it arrives */
 
-/* Whether lbhost can see the sockets of the VIPs' connections. It can't behind NAT. */
+/* What a backend sends back. The numbers are also the versions of probes. */
+enum hf_returns { HF_RETURNS_NOTHING, HF_RETURNS_TCP, HF_RETURNS_ERRORS_TOO };
+
+/* Whether lbhost can see the sockets of a service's connections. It can't behind NAT. These are
+ * bits: it may have seen both kinds. */
 enum hf_sockets { HF_SOCKETS_UNKNOWN, HF_SOCKETS_VISIBLE, HF_SOCKETS_HIDDEN };
 
-/* A probe's TCP header. */
+/* A probe's TCP header. lbhost fills in `list_port`, `sockets` and, from version 2 on, `changes`,
+ * `host_version` and `ticket`. A version of 0 stands for 1. */
 struct hf_return_probe {
 	__u16 backend; /* the source port: the node's id for the backend */
 	__u16 zero;
 	__u32 secret;	  /* the sequence number */
-	__be16 list_port; /* from lbhost: where it lists connections; 0: it does not run */
-	__u8 sockets;	  /* from lbhost: enum hf_sockets */
-	__u8 reserved;
+	__be16 list_port; /* where lbhost lists connections; 0: it does not run */
+	__u8 sockets;	  /* of all services: enum hf_sockets, and HIDDEN if there are both kinds */
+	__u8 changes;	  /* rises when that of a single service changes */
 	__u8 offset, flags;
-	__u16 window, checksum, urgent;
+	__u8 node_version, host_version;
+	union {
+		__u16 checksum;
+		/* Random, and new whenever lbhost starts. It opens the list, and only lbnode sees
+		 * it, since XDP takes the probe. */
+		__u32 ticket;
+	};
 };
 
 _Static_assert(sizeof(struct hf_return_probe) == sizeof(struct tcphdr), "it is one");
 
-HF_INLINE bool hf_is_return_probe(const struct hf_packet *p)
+/* The probe in the IP packet at `l3`, which a tunnel says is of `protocol`; NULL: it is none. */
+HF_INLINE struct hf_return_probe *hf_probe_in(void *l3, __u8 protocol, void *end)
 {
-	return p->protocol == IPPROTO_TCP && p->tcp_flags == HF_TCP_RST && !p->destination_port;
+	struct hf_return_probe *probe = hf_bytes_at(
+		l3 + (protocol == IPPROTO_IPIP ? sizeof(struct iphdr) : sizeof(struct ipv6hdr)),
+		sizeof(*probe), end);
+
+	return probe && !probe->zero && probe->flags == HF_TCP_RST ? probe : NULL;
+}
+
+/* Whether the tunnel whose outer header is at `ip` has the TTL that asks for a return. */
+HF_INLINE bool hf_has_return_ttl(const void *ip, __u8 family, void *end)
+{
+	const __u8 *bytes = hf_bytes_at(ip, sizeof(struct iphdr), end);
+
+	return bytes &&
+	       bytes[family == 4 ? offsetof(struct iphdr, ttl)
+				 : offsetof(struct ipv6hdr, hop_limit)] >= HF_RETURN_TTL_LEAST;
 }
 
 #endif

@@ -7,15 +7,16 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 
-static void compare(void *context, const struct hf_packet *flow)
+static bool compare(void *context, const struct hf_list_entry *read)
 {
 	const uint8_t **next = context;
 	uint8_t entry[HF_LIST_ENTRY_MAX];
-	size_t length = hf_list_write_entry(entry, flow);
+	size_t length = hf_list_write_entry(entry, read);
 
 	if (memcmp(entry, *next, length) != 0)
 		abort();
 	*next += length;
+	return true;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Settled slots (docs/settled.md): packets between the real programs of a node and a backend. The
- * backend has the addresses of all of them, and no connection unless a test makes one. */
+/* Settled slots (docs/connections.md): packets between the real programs of a node and a backend.
+ * The backend has the addresses of all of them, and no connection unless a test makes one. */
+#include <arpa/inet.h>
 #include <bpf/bpf.h>
 #include <string.h>
 #include <unistd.h>
@@ -144,7 +145,7 @@ static void backends_are_tried_in_turn(void **state)
 		set_slots(B, C, A);
 		assert_string_equal(path_of(&ack), "A");
 		close(connection);
-		assert_string_equal(path_of(&ack), "ABCa");
+		assert_string_equal(path_of(&ack), "ABCb");
 		set_slots(B, A, B);
 		assert_string_equal(path_of(&ack), "BAb");
 	}
@@ -174,17 +175,18 @@ static void wrong_and_overlooked_pins_cost_a_detour(void **state)
 	connection = host_connect(4);
 	assert_string_equal(path_of(&ack), "D");
 	close(connection);
-	assert_string_equal(path_of(&ack), "DADd");
+	assert_string_equal(path_of(&ack), "DAd");
+	/* A return proves nothing, so the pin stays. */
 	connection = host_connect(4);
-	assert_string_equal(path_of(&ack), "A");
+	assert_string_equal(path_of(&ack), "D");
 	close(connection);
 }
 
-/* Uses up the rate of strays on all CPUs, for nearly 4 s from the last one. */
-static void use_up_strays(void)
+/* Uses up a service's rate of strays on all CPUs, for nearly 4 s from the last one. */
+static void use_up_strays(uint16_t service)
 {
 	const int map = bpf_map__fd(h.bpf->maps.second_chances);
-	const uint32_t key = HF_CPU_STRAYS;
+	const uint32_t key = HF_CPU_STRAYS + service;
 	uint64_t turn[1024] = { 0 }, last = 0;
 
 	assert_int_equal(bpf_map_lookup_elem(map, &key, turn), 0);
@@ -195,33 +197,101 @@ static void use_up_strays(void)
 	assert_int_equal(bpf_map_update_elem(map, &key, turn, 0), 0);
 }
 
-static int count_question(void *context, void *data, size_t size)
+static const char *path_from(uint16_t port, uint8_t tcp_flags)
 {
-	(void)context;
-	(void)data;
-	return size == sizeof(struct hf_question) ? 0 : -1;
+	struct frame f;
+
+	frame_flow(&f, IPPROTO_TCP, CLIENT4, port, VIP4, 80, tcp_flags, 0);
+	return path_of(&f);
 }
 
 static void floods_of_strays_end_at_the_node(void **state)
 {
-	struct ring_buffer *questions =
-		ring_buffer__new(bpf_map__fd(h.bpf->maps.questions), count_question, NULL, NULL);
+	struct frame other;
 
 	(void)state;
 	set_slots(A, 0, A);
-	assert_string_equal(path_of(&ack), "Aa");
-	use_up_strays();
-	assert_string_equal(path_of(&ack), "A");
-	assert_int_equal(ring_buffer__consume(questions), 0);
-	/* While a slot changes, other nodes may have a record. */
+	send_syns(2000, 50); /* the samples */
+	assert_string_equal(path_from(1, HF_TCP_ACK), "Aa");
+	use_up_strays(0);
+	assert_string_equal(path_from(2, HF_TCP_ACK), "A");
 	set_slots(B, A, A);
-	assert_string_equal(path_of(&ack), "AB");
-	assert_int_equal(ring_buffer__consume(questions), 1);
+	assert_string_equal(path_from(3, HF_TCP_ACK), "AB");
 	assert_int_equal(harness_counter(&h, HF_COUNT_DROP_STRAY), 2);
+	/* Not a flow that sends again, has just begun, or belongs to another service. */
+	assert_string_equal(path_from(3, HF_TCP_ACK), "ABb");
+	set_slots(A, 0, A);
+	assert_string_equal(path_from(4, HF_TCP_SYN), "A");
+	assert_string_equal(path_from(4, HF_TCP_ACK), "Aa");
+	host_client_packet(&other, 6, HF_TCP_ACK);
+	assert_string_equal(path_of(&other), "Aa");
 	/* A backend that could not be tried still gets the packet. */
+	set_slots(B, A, A);
 	harness_set_host(&h, A, false, false);
-	assert_string_equal(path_of(&ack), "Ba");
-	ring_buffer__free(questions);
+	assert_string_equal(path_from(5, HF_TCP_ACK), "Ba");
+}
+
+static void backends_without_a_list_are_tried_too(void **state)
+{
+	(void)state;
+	set_slots(A, 0, A);
+	harness_set_host(&h, D, true, false);
+	h.bpf->bss->unlisted[0].backend[0] = D;
+	assert_string_equal(path_of(&ack), "ADa");
+	assert_int_equal(count_pins(), 0);
+}
+
+/* No list will name the flow, so the backend that keeps its packet gets a pin. */
+static void a_pool_without_homes_learns_from_returns(void **state)
+{
+	const int connection = host_connect(4);
+
+	(void)state;
+	h.bpf->bss->pool_modes[0] = HF_POOL_PINS;
+	set_slots(B, A, 0);
+	assert_string_equal(path_from(1, HF_TCP_ACK), "BAb");
+	assert_int_equal(count_pins(), 0);
+	assert_string_equal(path_of(&ack), "B");
+	assert_int_equal(count_pins(), 1);
+	close(connection);
+}
+
+static void a_new_connection_does_not_follow_an_old_pin(void **state)
+{
+	struct frame syn;
+
+	(void)state;
+	set_slots(A, 0, A);
+	pin_to(D);
+	hf_expect_pin(h.bpf->bss->may_have_pin, harness_digest(&ack));
+	host_client_packet(&syn, 4, HF_TCP_SYN);
+	assert_string_equal(path_of(&syn), "A");
+	/* It may be forged, so the pin stays. */
+	assert_string_equal(path_of(&ack), "DAd");
+	harness_set_host(&h, D, false, false);
+	assert_string_equal(path_of(&syn), "d");
+}
+
+static void syns_with_options_get_no_more_pins(void **state)
+{
+	const uint64_t began = verdict_us();
+	struct frame f;
+
+	(void)state;
+	set_slots(A, 0, A);
+	for (uint16_t port = 1; port <= 2000; port++) {
+		frame_ethernet(&f);
+		(port % 2 ? frame_ipv4 : frame_ipv6)(&f, port % 2 ? CLIENT4 : CLIENT6,
+						     port % 2 ? VIP4 : VIP6);
+		if (port % 2)
+			frame_ipv4_options(&f, 4);
+		else
+			frame_ipv6_extension(&f, IPPROTO_DSTOPTS, 0);
+		frame_tcp(&f, port, 80, HF_TCP_SYN);
+		frame_finish(&f);
+		assert_int_equal(verdict_run(&h, &f), XDP_TX);
+	}
+	expect_limited(count_pins() / 3, 20, 100000, began); /* one backend, two services */
 }
 
 static void other_packets_are_handled_as_always(void **state)
@@ -238,9 +308,9 @@ static void other_packets_are_handled_as_always(void **state)
 	frame_icmp(&f, 3, 4, 1400);
 	frame_append(&f, quoted.bytes + quoted.l3, quoted.length - quoted.l3);
 	frame_finish(&f);
-	assert_string_equal(path_of(&f), "A");
+	assert_string_equal(path_of(&f), "Aa");
 	set_slots(B, A, A);
-	assert_string_equal(path_of(&f), "a");
+	assert_string_equal(path_of(&f), "ABb");
 	frame_flow(&f, IPPROTO_UDP, CLIENT4, 1, VIP4, 80, 0, 20);
 	assert_string_equal(path_of(&f), "b");
 	assert_int_equal(count_pins(), 1);
@@ -259,6 +329,30 @@ static void only_a_backend_that_was_tried_can_return_a_packet(void **state)
 	host_client_packet(&syn, 4, HF_TCP_SYN);
 	host_ipip(&f, &syn, "192.0.2.1", NODE4);
 	expect_dropped(&h, &f, HF_COUNT_DROP_TUNNEL);
+}
+
+#define WITHOUT_ADDRESSES                                                     \
+	"cluster: {insecure: true}\nnode: {name: n}\n"                        \
+	"services: [{address: " VIP4 ", port: 80, protocol: tcp, pool: p}]\n" \
+	"pools: [{name: p, backends: [{name: a, address: 192.0.2.1}]}]\n"
+
+/* Tunnels then come from the node's own address, to which others may go as well. */
+static void returns_work_without_node_addresses(void **state)
+{
+	const struct hf_address own = { .word = { inet_addr(NODE4) } };
+	struct frame f, other;
+
+	(void)state;
+	set_slots(A, 0, A);
+	h.bpf->bss->tunnel_sources[hf_address_hash(own.word) % HF_SOURCE_CELLS] =
+		hf_address_hash(own.word);
+	host_ipip(&f, &ack, "192.0.2.1", NODE4);
+	assert_int_equal(verdict_run(&h, &f), XDP_TX);
+	host_ipip(&f, &ack, "192.0.2.1", "198.51.100.99");
+	expect_passed(&h, &f);
+	frame_flow(&other, IPPROTO_TCP, CLIENT4, 1, "10.1.2.3", 80, HF_TCP_ACK, 0);
+	host_ipip(&f, &other, "192.0.2.1", NODE4);
+	expect_passed(&h, &f);
 }
 
 static int take_probe(void *context, void *data, size_t size)
@@ -315,6 +409,12 @@ int main(void)
 		BY(a_silent_home_comes_last, "ipip"),
 		BY(wrong_and_overlooked_pins_cost_a_detour, "gue"),
 		BY(floods_of_strays_end_at_the_node, "ipip"),
+		BY(backends_without_a_list_are_tried_too, "ipip"),
+		BY(a_pool_without_homes_learns_from_returns, "gue"),
+		BY(a_new_connection_does_not_follow_an_old_pin, "ipip"),
+		BY(syns_with_options_get_no_more_pins, "ipip"),
+		cmocka_unit_test_prestate_setup_teardown(returns_work_without_node_addresses, begin,
+							 end, WITHOUT_ADDRESSES),
 		BY(other_packets_are_handled_as_always, "ipip"),
 		BY(only_a_backend_that_was_tried_can_return_a_packet, "ipip"),
 		BY(probes_tell_whether_lbhost_runs, "ipip"),

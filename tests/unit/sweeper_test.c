@@ -87,20 +87,22 @@ static void idle_pins_live_as_long_as_their_timeout(void **state)
 	assert_int_equal(*established, 0);
 }
 
-/* After a list has renewed a pin, the passes of that list and of the one before may both follow. */
-static void a_pin_outlives_two_lists_but_not_three(void **state)
+static void a_list_may_take_half_of_what_the_others_leave(void **state)
 {
-	__u64 *pin = put_firm(1, HF_PIN_ESTABLISHED), *other = put(2, HF_PIN_ESTABLISHED, 2);
+	const uint32_t planned = hf_sweeper_room(&sweeper) * 2 / 3;
 
 	(void)state;
-	sweeper.timeout[HF_PIN_ESTABLISHED] = HF_MS(7200000);
-	*pin |= HF_PIN_IDLE_SILENT;
-	for (int i = 0; i < 6; i++) {
-		assert_int_equal(*pin != 0, i < 3);
-		hf_sweeper_listed(&sweeper, 1);
-		sweep_for(2 * HF_SWEEP_PASS_MS);
-	}
-	assert_int_not_equal(*other, 0);
+	for (uint32_t i = 1; i <= 100; i++)
+		put_firm(i, HF_PIN_ESTABLISHED);
+	for (uint32_t i = 101; i <= 200; i++)
+		put(i, HF_PIN_EMBRYONIC, 3); /* a flood's */
+	sweep_for(HF_SWEEP_PASS_MS);
+	assert_int_equal(hf_sweeper_quota(&sweeper, 1), planned / 2);
+	assert_int_equal(hf_sweeper_quota(&sweeper, 2), (planned - 100) / 2);
+	hf_sweeper_add(&sweeper, 1000);
+	assert_int_equal(hf_sweeper_quota(&sweeper, 2), (planned - 1100) / 2);
+	hf_sweeper_add(&sweeper, planned);
+	assert_int_equal(hf_sweeper_quota(&sweeper, 2), planned / 256);
 }
 
 static void long_and_short_timeouts(void **state)
@@ -260,7 +262,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		T(idle_pins_live_as_long_as_their_timeout),
 		T(long_and_short_timeouts),
-		T(a_pin_outlives_two_lists_but_not_three),
+		T(a_list_may_take_half_of_what_the_others_leave),
 		T(packets_keep_a_pin),
 		T(only_what_lives_is_confirmed),
 		T(a_handshake_makes_no_firm_pin),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/settle/list_client.h"
+#include "lbnode/agent/list_client.h"
 
 #include <unistd.h>
 
@@ -47,7 +47,9 @@ static void on_list_readable(uv_poll_t *poll, int status, int events)
 	}
 	state = hf_list_read(&c->reader, piece, got, c->take, c->context);
 	if (state != HF_LIST_GOES_ON)
-		hf_list_client_end(c, state == HF_LIST_COMPLETE ? 0 : -EPROTO);
+		hf_list_client_end(c, state == HF_LIST_COMPLETE	 ? 0
+				      : state == HF_LIST_INVALID ? -EPROTO
+								 : -EDQUOT);
 }
 
 /* If the connection has failed, send() tells why. */
@@ -58,7 +60,7 @@ static void on_list_connected(uv_poll_t *poll, int status, int events)
 
 	(void)status;
 	(void)events;
-	hf_list_write_request(request, c->age);
+	hf_list_write_request(request, &c->request);
 	if (send(c->fd, request, sizeof(request), MSG_NOSIGNAL) < 0)
 		hf_list_client_end(c, -errno);
 	else
@@ -94,10 +96,11 @@ static int connect_from(const struct hf_address *from, const struct hf_address *
 }
 
 void hf_list_client_start(struct hf_list_client *c, uv_loop_t *loop, const struct hf_address *from,
-			  const struct hf_address *to, uint16_t port, struct hf_ms age)
+			  const struct hf_address *to, uint16_t port,
+			  const struct hf_list_request *request)
 {
 	c->reader = (struct hf_list_reader){ .count = 0 };
-	c->age = age;
+	c->request = *request;
 	c->began = hf_now();
 	c->fd = connect_from(from, to, port);
 	if (c->fd < 0) {

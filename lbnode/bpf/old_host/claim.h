@@ -94,7 +94,20 @@ HF_INLINE struct hf_outcome hf_check_claim(const struct hf_service_table *table,
 	return hf_go_on();
 }
 
-/* Handles a packet that envelope.h has recognised as a claim to this node. */
+HF_INLINE bool hf_is_claim(struct xdp_md *ctx, const struct hf_packet *p)
+{
+	const void *udp =
+		hf_bytes_at(hf_l4(p, (void *)(long)ctx->data),
+			    HF_GUE_BYTES + sizeof(struct hf_claim), (void *)(long)ctx->data_end);
+	const struct hf_gue_header *gue = udp + sizeof(struct udphdr);
+	const struct hf_claim *claim = udp + HF_GUE_BYTES;
+
+	return udp &&
+	       gue->version_length_protocol == bpf_htons(HF_CLAIM_WORDS << 8 | IPPROTO_NONE) &&
+	       claim->kind == HF_ENVELOPE_CLAIM;
+}
+
+/* Handles such a packet to this node. */
 HF_INLINE struct hf_outcome hf_take_claim(struct xdp_md *ctx)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Backends whose connections nodes can't learn from their lists. Neither problem is a fault yet. */
+#include <stdio.h>
+
+#include "lbctl/problems/find.h"
+
+static void find_in_backend(struct hf_problems *problems, const struct hf_node *node,
+			    const Holdfast__BackendState *b)
+{
+	char remedy[160];
+
+	snprintf(remedy, sizeof(remedy), "on %.100s: lbhost --doctor", b->name);
+	if (b->list_error[0])
+		hf_problem_about_backend(
+			hf_problem_add(
+				problems, HOLDFAST__PROBLEM__BACKEND_LIST_FAILS, HF_DOUBT, node,
+				"lbctl flows",
+				"no list of connections comes from backend %s (TCP port 6091), "
+				"so they get pins: %s",
+				b->name, b->list_error),
+			b);
+	if (b->at_risk)
+		hf_problem_about_backend(
+			hf_problem_add(
+				problems, HOLDFAST__PROBLEM__CONNECTIONS_AT_RISK, HF_DOUBT, node,
+				remedy,
+				"backend %s has lost slots, and can't list its connections: "
+				"those that began without a pin may break when nodes reboot or "
+				"join",
+				b->name),
+			b);
+}
+
+void hf_problems_of_lists(struct hf_problems *problems, const struct hf_cluster *c)
+{
+	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++)
+		for (size_t i = 0; n->backends && i < n->backends->n_backends; i++)
+			find_in_backend(problems, n, n->backends->backends[i]);
+}

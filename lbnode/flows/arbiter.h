@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Decides what becomes of a flow's pin when the agent hears where the flow is. Whatever the agent
+ * writes into the flow table passes here, except for ageing (sweeper.h). No I/O.
+ */
+#ifndef HF_LBNODE_ARBITER_H
+#define HF_LBNODE_ARBITER_H
+
+#include <stdbool.h>
+
+/* What is there. */
+enum hf_held_pin {
+	HF_HELD_NONE,
+	HF_HELD_GUESS,
+	HF_HELD_OVER,	/* the client has closed or reset its connection */
+	HF_HELD_NEW,	/* from a SYN that has just come here */
+	HF_HELD_ACTIVE, /* packets come here */
+	HF_HELD_SILENT, /* they did */
+	HF_HELD_RECORD, /* from another node's record; no packet has come since */
+	HF_HELD_LISTED, /* the same from a backend's list */
+	HF_HELD_KINDS,
+};
+
+/* What is offered, and by whom. */
+enum hf_offer_kind {
+	HF_OFFER_GUESS,	     /* by this node, since nobody knows the flow */
+	HF_OFFER_RECORD,     /* by another node, to the flow's owners */
+	HF_OFFER_ANSWER,     /* by an owner that was asked */
+	HF_OFFER_CORRECTION, /* the same, after this node has guessed a UDP flow's backend */
+	HF_OFFER_CLAIM,	     /* by a backend that was sent a packet (agent/old_host.h) */
+	/* By a backend's list, which names the connection: */
+	HF_OFFER_EXCEPTION,  /* in another backend's slot; all nodes make the pin themselves */
+	HF_OFFER_FOR_RECORD, /* and nodes can't rely on the backend's lists from now on */
+	HF_OFFER_AT_HOME,    /* in a settled slot */
+	HF_OFFER_AT_CHOICE,  /* in a slot that has not settled */
+	/* By the lists of an lbhost that has named the connection, and now lacks it: */
+	HF_OFFER_MISSING, /* once, which can happen to a live one */
+	HF_OFFER_ENDED,	  /* twice */
+	HF_OFFER_KINDS,
+};
+
+/* If the pin names another backend than a list does: what that backend's own list says. */
+enum hf_rival {
+	HF_RIVAL_UNKNOWN, /* nothing: there is none, or it can't see the service's sockets */
+	HF_RIVAL_LACKS,
+	HF_RIVAL_OLDER, /* it has the flow, too, whose client was active there earlier */
+	HF_RIVAL_NEWER,
+};
+
+enum hf_ruling {
+	HF_KEEP = '.',
+	HF_TAKE = 'T',	/* the offer becomes the pin */
+	HF_RENEW = 'r', /* the pin's time-out begins again */
+	HF_WATCH = 'w', /* it is made silent: packets will show whether it is in use */
+	HF_REMOVE = 'X',
+};
+
+enum hf_ruling hf_arbitrate(enum hf_held_pin held, enum hf_offer_kind offer, bool is_same_backend,
+			    enum hf_rival rival);
+
+#endif

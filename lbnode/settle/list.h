@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* A backend's list of connections, as a set of digests. No I/O. */
+#ifndef HF_LBNODE_SETTLE_LIST_H
+#define HF_LBNODE_SETTLE_LIST_H
+
+#include <stdint.h>
+
+#include "lbnode/flows/arbiter.h"
+#include "lib/time.h"
+
+#define HF_IDLE_UNKNOWN UINT32_MAX
+
+struct hf_listed {
+	uint64_t digest : 56; /* without its lowest byte; 0: the cell is empty */
+	uint64_t service : 5; /* the number of its hf_service_bit() */
+	uint64_t offer : 3;   /* enum hf_offer_kind, from HF_OFFER_EXCEPTION on */
+	uint32_t idle;	      /* in ms, when the list was taken */
+} __attribute__((packed));
+
+/* All zero if it is empty. The cells are in the order of the flow table. */
+struct hf_list {
+	struct hf_listed *cell;
+	uint32_t size, count;
+	struct hf_ms taken;
+	uint32_t ticket; /* tells the backend's lbhosts apart */
+};
+
+void hf_list_clear(struct hf_list *list);
+
+/* Returns NULL if the list lacks the connection. `digest` is as in struct hf_listed. */
+const struct hf_listed *hf_list_find(const struct hf_list *list, uint64_t digest);
+
+/* Replaces an entry with the same digest. False: there is no memory. */
+bool hf_list_add(struct hf_list *list, struct hf_listed entry);
+
+/* What `other` says about a connection of `list`: never HF_RIVAL_UNKNOWN. A known time beats an
+ * unknown one, and `other` wins a tie. */
+enum hf_rival hf_list_compare(const struct hf_list *list, const struct hf_listed *entry,
+			      const struct hf_list *other);
+
+#endif

@@ -1,0 +1,243 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/settle/listing.h"
+
+#include <errno.h>
+
+#include "lbnode/bpf/service_table.h"
+#include "lib/packet/digest.h"
+
+static bool needs_lists(const struct hf_settled *p, uint16_t pool)
+{
+	return p->former || p->pool[pool].exist || hf_homes_are_kept(&p->pool[pool], &p->hosts);
+}
+
+bool hf_listing_begin(struct hf_listing *l, uint16_t backend, struct hf_ms now)
+{
+	struct hf_settled *p = l->settled;
+	const struct hf_membership *of = hf_memberships_first(p->memberships, backend);
+	struct hf_list_request request;
+
+	if (!hf_hosts_take_list(&p->hosts, backend, &request, now))
+		return false;
+	request.only_services = of;
+	for (; of; of = hf_memberships_next(p->memberships, of))
+		request.only_services &= !needs_lists(p, of->pool);
+	*l = (struct hf_listing){ p,
+				  l->sharing,
+				  l->sweeper,
+				  backend,
+				  request,
+				  .list = { .taken = now, .ticket = request.ticket },
+				  .period = p->hosts.period,
+				  .quota = hf_sweeper_quota(l->sweeper, backend) };
+	return true;
+}
+
+static void take_service(struct hf_listing *l, const struct hf_service *s, uint32_t sockets)
+{
+	if (sockets & HF_SOCKETS_VISIBLE)
+		l->visible[s->id / 64] |= 1ULL << s->id % 64;
+	if (sockets & HF_SOCKETS_HIDDEN)
+		l->result.hidden |= hf_service_bit(s->id);
+	if (sockets == (HF_SOCKETS_VISIBLE | HF_SOCKETS_HIDDEN))
+		l->result.mixed |= hf_service_bit(s->id);
+}
+
+/* `former`: the connection's home in the former service table. */
+static enum hf_offer_kind judge_connection(const struct hf_listing *l, uint16_t pool,
+					   const struct hf_slot *slot, uint16_t former)
+{
+	const struct hf_settled *p = l->settled;
+
+	if (!hf_homes_are_kept(&p->pool[pool], &p->hosts) || (l->backend == former && !slot->home))
+		return HF_OFFER_FOR_RECORD;
+	if (l->backend != slot->backend)
+		return HF_OFFER_EXCEPTION;
+	return l->backend == slot->home && p->modes[pool] == HF_POOL_SETTLES ? HF_OFFER_AT_HOME
+									     : HF_OFFER_AT_CHOICE;
+}
+
+/* Connections that need no pin are remembered only as far as they could get one. */
+static bool remember_connection(struct hf_listing *l, struct hf_listed entry, uint16_t home)
+{
+	const enum hf_offer_kind kind = HF_OFFER_EXCEPTION + entry.offer;
+	const bool needs_pin = kind == HF_OFFER_EXCEPTION || kind == HF_OFFER_FOR_RECORD;
+	const uint32_t before = l->list.count;
+
+	/* Its client has moved on to a connection at the slot's home. */
+	if (home != l->backend && l->settled->hosts.host[home].returns == HF_RETURNS_ERRORS_TOO &&
+	    hf_list_compare(&l->list, &entry, &l->settled->hosts.host[home].list) == HF_RIVAL_NEWER)
+		return ++l->needed <= l->quota;
+	if (!needs_pin && l->list.count >= l->quota + l->needed) {
+		l->result.unpinned++;
+		return true;
+	}
+	if (!hf_list_add(&l->list, entry))
+		return false;
+	l->needed += needs_pin || l->list.count == before;
+	return l->needed <= l->quota;
+}
+
+static bool take_connection(struct hf_listing *l, const struct hf_service *s,
+			    const struct hf_list_entry *e)
+{
+	const struct hf_settled *p = l->settled;
+	const uint64_t digest = hf_digest(&e->flow, p->key);
+	const struct hf_slot *slot = hf_settled_slot(p, s, &e->flow, digest), *before = NULL;
+	struct hf_listed entry = { digest >> 8, s->id % 32,
+				   .idle = e->kind ? e->value : HF_IDLE_UNKNOWN };
+	uint16_t former;
+
+	if (p->former)
+		before = hf_settled_slot(p, hf_service_find(p->former, &e->flow), &e->flow, digest);
+	former = before ? before->home : HF_NO_BACKEND;
+	if (!slot || (l->backend != slot->home && l->backend != former &&
+		      !hf_settled_is_member(p, s->pool, l->backend)))
+		return true;
+	l->result.connections++;
+	if (e->kind == HF_ENTRY_OF_VERSION_1)
+		take_service(l, s, HF_SOCKETS_VISIBLE);
+	if (l->backend != former && !p->pool[s->pool].exist &&
+	    !hf_homes_are_kept(&p->pool[s->pool], &p->hosts))
+		return true;
+	entry.offer = judge_connection(l, s->pool, slot, former) - HF_OFFER_EXCEPTION;
+	return remember_connection(l, entry, slot->home);
+}
+
+bool hf_listing_take(struct hf_listing *l, const struct hf_list_entry *e)
+{
+	const struct hf_service *s;
+
+	if (l->result.entries++ == 0 && e->kind == HF_ENTRY_AGE)
+		l->list.taken.ms -= e->value < l->request.age.ms ? e->value : l->request.age.ms;
+	s = e->kind == HF_ENTRY_AGE ? NULL : hf_service_find(l->settled->services, &e->flow);
+	if (!hf_keeps_tcp(s))
+		return true;
+	if (e->kind != HF_ENTRY_SERVICE)
+		return take_connection(l, s, e);
+	if (hf_settled_is_member(l->settled, s->pool, l->backend))
+		take_service(l, s, e->value);
+	return true;
+}
+
+/* Offers an entry of `list`, the backend's. Returns the backend that the flow is pinned to then. */
+static uint16_t offer_listed(const struct hf_listing *l, uint16_t backend,
+			     const struct hf_list *list, const struct hf_listed *entry,
+			     enum hf_offer_kind kind)
+{
+	struct hf_offer o = { kind, (uint64_t)entry->digest << 8, backend, HF_PIN_ESTABLISHED,
+			      HF_RIVAL_UNKNOWN };
+	const uint16_t held = hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest));
+	const struct hf_backend_host *rival = &l->settled->hosts.host[held];
+
+	if (held && held != backend)
+		o.rival = hf_list_compare(list, entry, &rival->list);
+	if (o.rival == HF_RIVAL_LACKS && !(rival->lists && rival->visible >> entry->service & 1))
+		o.rival = HF_RIVAL_UNKNOWN;
+	if (!hf_sharing_offer(l->sharing, &o))
+		return held ? hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest)) : held;
+	hf_expect_pin(l->settled->may_have_pin, o.digest);
+	l->sharing->counters[HF_SHARING_FLOWS_LISTED] += !held;
+	hf_sweeper_add(l->sweeper, !held);
+	return backend;
+}
+
+static void offer_named(struct hf_listing *l)
+{
+	for (const struct hf_listed *e = l->list.cell; e < l->list.cell + l->list.size; e++) {
+		enum hf_offer_kind kind = HF_OFFER_EXCEPTION + e->offer;
+		uint16_t pinned;
+
+		if (!e->digest)
+			continue;
+		if (kind == HF_OFFER_AT_HOME && l->period != l->settled->hosts.period)
+			kind = HF_OFFER_AT_CHOICE;
+		pinned = offer_listed(l, l->backend, &l->list, e, kind);
+		l->result.unpinned += !pinned;
+		if (kind == HF_OFFER_EXCEPTION || kind == HF_OFFER_FOR_RECORD) {
+			l->result.lacks_pin |= !pinned;
+			l->result.is_disputed |= pinned != l->backend;
+		}
+	}
+}
+
+/* Takes the pins of connections that the list `before` has named, and this one lacks. Another
+ * lbhost may just not see them. */
+static void offer_lacking(struct hf_listing *l, const struct hf_list *before)
+{
+	for (const struct hf_listed *e = before->cell; e < before->cell + before->size; e++) {
+		struct hf_listed missing = *e;
+
+		if (!e->digest || hf_list_find(&l->list, e->digest) ||
+		    hf_pin_backend(hf_sharing_pin_of(l->sharing, (uint64_t)e->digest << 8)) !=
+			    l->backend)
+			continue;
+		missing.offer = HF_OFFER_MISSING - HF_OFFER_EXCEPTION;
+		if (before->ticket != l->list.ticket || l->request.only_services)
+			offer_listed(l, l->backend, before, e, HF_OFFER_FOR_RECORD);
+		else if (e->offer == missing.offer)
+			offer_listed(l, l->backend, before, e, HF_OFFER_ENDED);
+		else if (offer_listed(l, l->backend, before, e, HF_OFFER_MISSING))
+			hf_list_add(&l->list, missing);
+	}
+}
+
+/* The bits all of whose services at this backend are visible. */
+static uint32_t find_visible(const struct hf_listing *l)
+{
+	uint32_t some = 0, not_all = 0;
+
+	for (uint32_t id = 0; id < HF_MAX_SERVICES; id++) {
+		const uint16_t pool = l->settled->pool_of[id];
+
+		if (l->visible[id / 64] >> id % 64 & 1)
+			some |= hf_service_bit(id);
+		else if (pool && hf_settled_is_member(l->settled, pool - 1, l->backend))
+			not_all |= hf_service_bit(id);
+	}
+	return some & ~not_all;
+}
+
+void hf_listing_end(struct hf_listing *l, int error, struct hf_ms now)
+{
+	struct hf_hosts *hosts = &l->settled->hosts;
+	struct hf_list *last = &hosts->host[l->backend].list;
+
+	if (!error && !hf_hosts_is_current(hosts, l->backend, &l->request))
+		error = -ESTALE;
+	if (!error && l->needed > hf_sweeper_quota(l->sweeper, l->backend))
+		error = -EDQUOT;
+	if (!error) {
+		offer_named(l);
+		offer_lacking(l, last);
+		l->result.visible = find_visible(l);
+		hf_list_clear(last);
+		*last = l->list;
+		l->list.cell = NULL;
+	}
+	hf_list_clear(&l->list);
+	l->result.error = error;
+	hf_hosts_listed(hosts, l->backend, &l->request, &l->result, now);
+}
+
+void hf_listing_fall_back(const struct hf_listing *l, uint16_t backend, struct hf_ms now)
+{
+	struct hf_backend_host *h = &l->settled->hosts.host[backend];
+	uint32_t quota;
+
+	if (!hf_hosts_take_last_list(&l->settled->hosts, backend, now))
+		return;
+	quota = hf_sweeper_quota(l->sweeper, backend);
+	for (const struct hf_listed *e = h->list.cell; e < h->list.cell + h->list.size; e++) {
+		const bool has_pin =
+			e->digest && hf_sharing_pin_of(l->sharing, (uint64_t)e->digest << 8);
+
+		if (!e->digest || e->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION ||
+		    (!has_pin && !quota))
+			continue;
+		if (offer_listed(l, backend, &h->list, e, HF_OFFER_FOR_RECORD) && !has_pin) {
+			quota--;
+			h->unpinned -= h->unpinned > 0;
+		}
+	}
+}

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Turns backends' lists into offers to the arbiter (flows/arbiter.h). A list is read whole before
+ * it changes any pin, and is kept until the next one. No I/O.
+ */
+#ifndef HF_LBNODE_SETTLE_LISTING_H
+#define HF_LBNODE_SETTLE_LISTING_H
+
+#include "lbnode/flows/sweeper.h"
+#include "lbnode/settle/settled.h"
+
+/* One list that is being read. The caller sets the first three fields. */
+struct hf_listing {
+	struct hf_settled *settled;
+	struct hf_sharing *sharing;
+	struct hf_sweeper *sweeper;
+
+	uint16_t backend;
+	struct hf_list_request request;
+	struct hf_list_result result;
+	struct hf_list list;
+	uint32_t period, quota;
+	uint32_t needed; /* entries that need a pin, or came before */
+	uint64_t visible[HF_MAX_SERVICES / 64];
+};
+
+/* Whether the backend's list is due. Then the caller fetches it by listing->request. */
+bool hf_listing_begin(struct hf_listing *listing, uint16_t backend, struct hf_ms now);
+/* Takes an entry. False: the list exceeds the backend's quota, or the memory. */
+bool hf_listing_take(struct hf_listing *listing, const struct hf_list_entry *entry);
+/* `error`: 0 if the list is complete, or a negative errno. */
+void hf_listing_end(struct hf_listing *listing, int error, struct hf_ms now);
+
+/* If the backend has stopped listing, pins its last list for records. Call it about once a second.
+ * It uses only what the caller sets in `listing`. */
+void hf_listing_fall_back(const struct hf_listing *listing, uint16_t backend, struct hf_ms now);
+
+#endif

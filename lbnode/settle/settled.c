@@ -1,0 +1,271 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/settle/settled.h"
+
+#include <string.h>
+
+#include "lbnode/bpf/service_key.h"
+#include "lib/packet/digest.h"
+
+#define SLOTS_A_TURN 1000000 /* some 3 ms */
+
+#define EACH_MEMBERSHIP(of, p, backend)                                                            \
+	for (const struct hf_membership *of = hf_memberships_first((p)->memberships, backend); of; \
+	     of = hf_memberships_next((p)->memberships, of))
+
+bool hf_keeps_tcp(const struct hf_service *s)
+{
+	return s && s->protocol == IPPROTO_TCP && !s->is_stateless;
+}
+
+static bool moves_flows(const struct hf_settled *p, const struct hf_service *before,
+			const struct hf_service *after)
+{
+	return hf_keeps_tcp(before) && hf_keeps_tcp(after) && p->pool[before->pool].exist &&
+	       (before->pool != after->pool || before->client_bits != after->client_bits);
+}
+
+static bool may_overlap(const struct hf_service *a, const struct hf_service *b)
+{
+	const struct hf_prefix x = hf_service_vips(a), y = hf_service_vips(b);
+
+	return (hf_service_has_port(a, b->port) || hf_service_has_port(b, a->port)) &&
+	       (hf_prefix_contains(&x, &y.address) || hf_prefix_contains(&y, &x.address));
+}
+
+/* The one service of the other table that matters for `s`. NULL: there is none, or `s` has several
+ * addresses or ports, which may belong to several services there. */
+static const struct hf_service *find_counterpart(const struct hf_service *s, bool is_single,
+						 const struct hf_service_table *other)
+{
+	return is_single ? hf_service_anyhow(other, s->address, s->family, s->port, s->protocol)
+			 : hf_service_same(other, s);
+}
+
+/* Marks the pools whose flows may get other slots because of the service `s`, which is in the new
+ * table if `is_new`, and else in the old one. Returns whether there are any. */
+static bool mark_moved(struct hf_settled *p, const struct hf_service *s, bool is_new,
+		       const struct hf_service_table *other)
+{
+	const struct hf_prefix vips = hf_service_vips(s);
+	const bool is_single = s->port == s->last_port && hf_prefix_is_host(&vips);
+	const struct hf_service *same = find_counterpart(s, is_single, other);
+	const struct hf_service *end = same ? same + 1 : other->cell + HF_SERVICE_CELLS;
+	bool any = false;
+
+	if (is_single && !same)
+		return false;
+	for (const struct hf_service *o = same ? same : other->cell; o < end; o++)
+		if (o->protocol && moves_flows(p, is_new ? o : s, is_new ? s : o) &&
+		    may_overlap(s, o))
+			any = p->pool[(is_new ? o : s)->pool].has_moved = true;
+	return any;
+}
+
+bool hf_settled_needs_former(struct hf_settled *p, const struct hf_service_table *before,
+			     const struct hf_service_table *next)
+{
+	bool any = false;
+
+	for (uint32_t i = 0; p->have_homes && i < HF_SERVICE_CELLS; i++) {
+		if (hf_keeps_tcp(&before->cell[i]))
+			any |= mark_moved(p, &before->cell[i], false, next);
+		if (hf_keeps_tcp(&next->cell[i]))
+			any |= mark_moved(p, &next->cell[i], true, before);
+	}
+	for (uint32_t i = 0; any && i < HF_SERVICE_CELLS; i++)
+		p->pool[before->cell[i].pool].is_in_former |= hf_keeps_tcp(&before->cell[i]);
+	if (any)
+		memset(p->modes, HF_POOL_HAS_HOMES, p->pool_end);
+	return any;
+}
+
+/* Pools that only the former table has used are removed with the next plan. */
+bool hf_settled_ends_former(struct hf_settled *p)
+{
+	bool awaits = !p->former || p->progress == p->hosts.progress;
+
+	if (awaits)
+		return false;
+	for (struct hf_homes *pool = p->pool; pool < p->pool + p->pool_end; pool++)
+		for (uint32_t i = 0; pool->has_moved && i < pool->size; i++) {
+			struct hf_backend_host *h = &p->hosts.host[pool->slots[i].home];
+
+			if (pool->slots[i].home &&
+			    !hf_hosts_is_cleared(&p->hosts, pool->slots[i].home))
+				awaits = h->is_awaited = true;
+		}
+	for (uint32_t id = 0; !awaits && id < p->pool_end; id++)
+		p->pool[id].has_moved = p->pool[id].is_in_former = false;
+	return !awaits;
+}
+
+static void write_mode(struct hf_settled *p, uint16_t id, enum hf_pool_mode mode)
+{
+	mode = p->former ? HF_POOL_HAS_HOMES : mode;
+	if (p->modes[id] != mode)
+		p->modes[id] = mode;
+}
+
+void hf_settled_configure(struct hf_settled *p, const struct hf_service_table *services,
+			  const bool *may_settle)
+{
+	bool has_tcp[HF_MAX_POOLS] = { false }, has_names[HF_MAX_POOLS] = { false };
+
+	p->services = services;
+	memset(p->pool_of, 0, sizeof(p->pool_of));
+	for (const struct hf_service *s = services->cell; s < services->cell + HF_SERVICE_CELLS;
+	     s++)
+		if (hf_keeps_tcp(s)) {
+			p->pool_of[s->id] = s->pool + 1;
+			has_tcp[s->pool] = true;
+			has_names[s->pool] |= s->has_names;
+		}
+	for (uint32_t id = 0; id < p->pool_end; id++) {
+		struct hf_homes *pool = &p->pool[id];
+		const bool are_wanted = may_settle[id] && has_tcp[id] && !has_names[id];
+
+		if (pool->are_wanted != are_wanted)
+			hf_homes_changed(pool);
+		pool->are_wanted = are_wanted;
+		pool->has_tcp = has_tcp[id];
+		write_mode(p, id, pool->exist ? HF_POOL_HAS_HOMES : HF_POOL_PINS);
+	}
+}
+
+bool hf_settled_is_member(const struct hf_settled *p, uint16_t pool, uint16_t backend)
+{
+	EACH_MEMBERSHIP(of, p, backend)
+	if (of->pool == pool)
+		return of->standing != HF_HAS_LEFT;
+	/* One without any pool was draining when this agent took over. */
+	return !hf_memberships_first(p->memberships, backend);
+}
+
+/* Adds the backend to those that are tried in its pools. `lists`: only where homes may lag. */
+static void add_unlisted(struct hf_settled *p, struct hf_unlisted *all, uint16_t id, bool lists)
+{
+	EACH_MEMBERSHIP(of, p, id)
+	{
+		struct hf_homes *pool = &p->pool[of->pool];
+
+		if (of->standing == HF_HAS_LEFT ||
+		    !(lists ? pool->may_lag : pool->are_wanted || pool->exist))
+			continue;
+		if (pool->unlisted < HF_UNLISTED_MAX)
+			all[of->pool].backend[pool->unlisted] = id;
+		pool->unlisted += !lists || pool->unlisted < HF_UNLISTED_MAX;
+	}
+}
+
+static void write_unlisted(struct hf_settled *p)
+{
+	struct hf_unlisted all[HF_MAX_POOLS];
+
+	memset(all, 0, p->pool_end * sizeof(*all));
+	for (uint32_t id = 0; id < p->pool_end; id++)
+		p->pool[id].unlisted = 0;
+	for (int lists = 0; lists <= 1; lists++)
+		for (uint32_t id = 1; id < p->backend_end; id++)
+			if (p->hosts.host[id].returns && p->hosts.host[id].lists == lists &&
+			    !(lists && hf_hosts_is_cleared(&p->hosts, id)))
+				add_unlisted(p, all, id, lists);
+	for (uint32_t id = 0; id < p->pool_end; id++)
+		p->pool[id].may_lag &= p->pool[id].has_stuck || p->pool[id].unlisted;
+	memcpy(p->unlisted, all, p->pool_end * sizeof(*all));
+}
+
+uint64_t hf_settled_move(struct hf_settled *p, uint64_t common)
+{
+	uint64_t waiting = p->former != NULL;
+	uint32_t slots = 0;
+
+	for (uint32_t i = 0; i < p->pool_end && slots < SLOTS_A_TURN; i++) {
+		struct hf_homes *pool = &p->pool[p->next_to_move++ % p->pool_end];
+
+		slots += hf_homes_move(pool, &p->hosts) ? pool->size : 0;
+	}
+	if (slots || p->progress != p->hosts.progress)
+		write_unlisted(p);
+	p->progress = p->hosts.progress;
+	/* A node that gets no list at all needs records of all flows. */
+	for (uint32_t id = 0; id < p->pool_end; id++)
+		if (p->pool[id].are_wanted)
+			waiting += p->pool[id].waiting + !p->pool[id].exist;
+	p->hosts.homes_agree = waiting == common;
+	p->have_homes = false;
+	for (uint32_t id = 0; id < p->pool_end; id++) {
+		write_mode(p, id, hf_homes_mode(&p->pool[id], &p->hosts));
+		p->have_homes |= p->pool[id].exist;
+	}
+	return waiting;
+}
+
+const struct hf_slot *hf_settled_slot(const struct hf_settled *p, const struct hf_service *s,
+				      const struct hf_packet *flow, uint64_t digest)
+{
+	const struct hf_homes *pool = hf_keeps_tcp(s) ? &p->pool[s->pool] : NULL;
+
+	if (!pool || !pool->slots)
+		return NULL;
+	if (s->client_bits)
+		digest = hf_client_digest(flow->source, s->client_bits, p->key);
+	return &pool->slots[hf_slot(hf_chooser(digest), pool->size)];
+}
+
+/* What a TCP pin is good for. A pin does not tell its pool, so all of the backend's count. */
+enum pin_use {
+	PIN_IS_USUAL,	  /* none has homes */
+	PIN_IS_EXCEPTION, /* or may be one */
+	PIN_IS_SPARE,	  /* its flow is at home, and the next list should say so */
+};
+
+static enum pin_use use_of_pin(const struct hf_settled *p, uint64_t digest, uint16_t backend)
+{
+	const struct hf_backend_host *h = &p->hosts.host[backend];
+	const bool is_in_pools = hf_memberships_first(p->memberships, backend);
+	bool has_homes = !is_in_pools, is_spare = is_in_pools && h->lists && !h->hidden;
+
+	EACH_MEMBERSHIP(of, p, backend)
+	{
+		const struct hf_homes *pool = &p->pool[of->pool];
+		const struct hf_slot *slot;
+
+		if (!pool->has_tcp)
+			continue;
+		slot = &pool->slots[hf_slot(hf_chooser(digest), pool->size)];
+		has_homes |= pool->exist;
+		is_spare &= p->modes[of->pool] == HF_POOL_SETTLES && !pool->is_by_client &&
+			    slot->backend == backend && slot->home == backend;
+	}
+	return !has_homes ? PIN_IS_USUAL : is_spare ? PIN_IS_SPARE : PIN_IS_EXCEPTION;
+}
+
+void hf_settled_visit(struct hf_settled *p, struct hf_sharing *sharing, uint32_t bucket,
+		      uint32_t place, struct hf_ms now)
+{
+	const uint64_t pin = hf_pin_read(&sharing->buckets[bucket].pin[place]);
+	const enum hf_pin_state state = hf_pin_state(pin);
+
+	if (p->have_homes && pin && state != HF_PIN_UDP && state != HF_PIN_UDP_NEW) {
+		const uint64_t digest = hf_pin_digest(pin, bucket, sharing->count);
+		const enum pin_use use = use_of_pin(p, digest, hf_pin_backend(pin));
+
+		if (use == PIN_IS_EXCEPTION || (use == PIN_IS_SPARE && !hf_pin_is_over(pin)))
+			hf_expect_pin(p->may_have_pin, digest);
+		if (use == PIN_IS_SPARE && hf_sharing_postpones(sharing, bucket, place))
+			return;
+	}
+	if (p->hosts.host[hf_pin_backend(pin)].is_on_records)
+		hf_sharing_unlist(sharing, bucket, place);
+	hf_sharing_visit(sharing, bucket, place, now);
+}
+
+bool hf_settled_is_at_risk(const struct hf_settled *p, uint16_t backend)
+{
+	const struct hf_backend_host *h = &p->hosts.host[backend];
+	bool is_tried = h->returns && !h->has_hidden_at_home;
+
+	EACH_MEMBERSHIP(of, p, backend)
+	is_tried &= p->pool[of->pool].unlisted <= HF_UNLISTED_MAX;
+	return h->is_awaited && !h->is_lost && hf_hosts_is_stuck(&p->hosts, backend) && !is_tried;
+}

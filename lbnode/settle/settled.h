@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The homes of all pools, with the services in force. No I/O.
+ *
+ * If a service gets another pool, table size or affinity, its flows get other slots, whose homes
+ * say nothing about them. Then the former service table and its pools stay in force beside the new
+ * one, until all their homes are cleared. Meanwhile all new flows get pins, so one former table is
+ * enough for any number of changes.
+ */
+#ifndef HF_LBNODE_SETTLE_SETTLED_H
+#define HF_LBNODE_SETTLE_SETTLED_H
+
+#include "lbnode/flows/sharing.h"
+#include "lbnode/plan/memberships.h"
+#include "lbnode/settle/homes.h"
+
+/* All zero at first, but for what the caller sets. */
+struct hf_settled {
+	const struct hf_memberships *memberships;
+	struct hf_key key; /* of flows */
+	uint8_t *modes;	   /* the data plane's, as in bpf/maps.h */
+	struct hf_unlisted *unlisted;
+	uint8_t *may_have_pin;
+	uint32_t pool_end, backend_end; /* all ids are lower */
+	struct hf_homes pool[HF_MAX_POOLS];
+	struct hf_service_table *former; /* usually NULL */
+
+	struct hf_hosts hosts;
+	const struct hf_service_table *services;
+	uint16_t pool_of[HF_MAX_SERVICES]; /* by id of a TCP service that keeps flows, plus 1 */
+	bool have_homes;
+	uint32_t progress, next_to_move;
+};
+
+bool hf_keeps_tcp(const struct hf_service *service);
+
+/* Whether flows without a pin get other slots by `next` than by `before`. Then the caller keeps
+ * `before` as `former`, unless there is one. */
+bool hf_settled_needs_former(struct hf_settled *settled, const struct hf_service_table *before,
+			     const struct hf_service_table *next);
+/* True: the caller can drop the former table, and must set `former` to NULL. */
+bool hf_settled_ends_former(struct hf_settled *settled);
+
+/* Takes the services in force, and by pool id whether its configuration allows homes. */
+void hf_settled_configure(struct hf_settled *settled, const struct hf_service_table *services,
+			  const bool *may_settle);
+
+/* Moves homes in some of the pools, and tells the data plane. Call it often. Returns a digest of
+ * the slots that wait. `common`: the one that all nodes report. */
+uint64_t hf_settled_move(struct hf_settled *settled, uint64_t common);
+
+/* Whether flows of the pool can be at the backend. */
+bool hf_settled_is_member(const struct hf_settled *settled, uint16_t pool, uint16_t backend);
+
+/* The flow's slot in the service's pool; NULL: it has none, or the service keeps no flows. */
+const struct hf_slot *hf_settled_slot(const struct hf_settled *settled, const struct hf_service *s,
+				      const struct hf_packet *flow, uint64_t digest);
+
+/* In place of hf_sharing_visit(): also tells the hot path to look for the pin, and lets the export
+ * of one that the next list should remove wait. */
+void hf_settled_visit(struct hf_settled *settled, struct hf_sharing *sharing, uint32_t bucket,
+		      uint32_t place, struct hf_ms now);
+
+/* Whether the backend may have connections that only this node's homes lead to. A node that starts
+ * without tables would not find them. */
+bool hf_settled_is_at_risk(const struct hf_settled *settled, uint16_t backend);
+
+#endif
