@@ -3,7 +3,7 @@ target_link_libraries(responder PRIVATE PkgConfig::UV)
 
 add_library(load_core STATIC load/answer.c)
 
-add_executable(flowload load/load.c load/main.c load/workers.c)
+add_executable(flowload load/load.c load/main.c load/sources.c load/workers.c)
 target_link_libraries(flowload PRIVATE load_core PkgConfig::UV)
 
 add_executable(recordload recordload.c)

@@ -3,8 +3,6 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <ifaddrs.h>
-#include <net/if.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <signal.h>
@@ -15,13 +13,13 @@
 #include <uv.h>
 
 #include "integration/load/answer.h"
+#include "integration/load/sources.h"
 
 #define TICK_MS		10
 #define LONGEST_TICK_MS 40
 #define REQUESTS_A_TICK 10    /* to wake up costs as much as they do */
 #define OPENING_AT_ONCE 256   /* fits any listener's backlog */
 #define OPEN_WAIT_MS	15000 /* a connection that takes longer is not opened */
-#define SOURCES_MAX	1024
 #define TELL_OF		10000 /* connections */
 #define ROUND_MS	400   /* over which a round's requests are spread */
 #define LONG_GAP_MS	1000  /* is told of at once, and once more when the answer has come */
@@ -63,9 +61,7 @@ struct load {
 	const struct load_settings *settings;
 	struct load_report *report;
 	struct connection *connection;
-	struct sockaddr_in source4[SOURCES_MAX];
-	struct sockaddr_in6 source6[SOURCES_MAX];
-	uint32_t source4_count, source6_count;
+	struct sources sources;
 	uint32_t started, opening, told;
 	uint64_t began, opened_at, progress_at;
 	uint64_t tick_at;  /* ms: when the next one is due */
@@ -268,26 +264,12 @@ static void on_connected(uv_connect_t *connect, int status)
 	uv_read_start((uv_stream_t *)&c->tcp, give_room, on_read);
 }
 
-/* Of a target's connection i: our addresses in turn, and after each turn the next port. */
-static void bind_source(const struct load *l, uv_tcp_t *tcp, uint32_t i, int family)
-{
-	uint32_t count = family == AF_INET ? l->source4_count : l->source6_count;
-	uint16_t port = l->settings->port;
-	struct sockaddr_in6 v6 = { .sin6_family = AF_INET6 };
-	struct sockaddr_in v4 = { .sin_family = AF_INET };
-
-	if (count && family == AF_INET)
-		v4 = l->source4[i % count];
-	else if (count)
-		v6 = l->source6[i % count];
-	v4.sin_port = v6.sin6_port = htons(port ? port + i / (count ? count : 1) : 0);
-	uv_tcp_bind(tcp, family == AF_INET ? (struct sockaddr *)&v4 : (struct sockaddr *)&v6, 0);
-}
-
 static int connect_one(struct load *l, uint32_t i)
 {
 	const uint32_t number = l->settings->first + i, targets = l->settings->target_count;
 	const struct sockaddr_storage *target = &l->settings->target[number % targets];
+	const struct sockaddr_storage source =
+		sources_pick(&l->sources, target->ss_family, l->settings->port, number / targets);
 	struct connection *c = &l->connection[i];
 	const int yes = 1;
 	uv_os_fd_t fd;
@@ -302,7 +284,7 @@ static int connect_one(struct load *l, uint32_t i)
 	/* A port is then chosen for the whole 5-tuple, not for the source address alone. */
 	if (uv_fileno((uv_handle_t *)&c->tcp, &fd) == 0)
 		setsockopt(fd, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &yes, sizeof(yes));
-	bind_source(l, &c->tcp, number / targets, target->ss_family);
+	uv_tcp_bind(&c->tcp, (const struct sockaddr *)&source, 0);
 	c->state = OPENING;
 	c->began = now_ms(l);
 	l->opening++;
@@ -469,30 +451,6 @@ static void on_round(uv_signal_t *handle, int signum)
 	l->is_last = l->is_last || signum == SIGTERM;
 }
 
-static void find_sources(struct load *l)
-{
-	struct ifaddrs *list, *a;
-
-	if (getifaddrs(&list) < 0)
-		return;
-	for (a = list; a; a = a->ifa_next) {
-		const struct sockaddr_in *v4 = (const struct sockaddr_in *)a->ifa_addr;
-		const struct sockaddr_in6 *v6 = (const struct sockaddr_in6 *)a->ifa_addr;
-
-		/* Addresses for services stand on the loopback device; those of the links are the
-		 * routers' business. */
-		if (!v4 || !(a->ifa_flags & IFF_LOOPBACK))
-			continue;
-		if (v4->sin_family == AF_INET && ntohl(v4->sin_addr.s_addr) >> 24 != 127 &&
-		    l->source4_count < SOURCES_MAX)
-			l->source4[l->source4_count++] = *v4;
-		else if (v6->sin6_family == AF_INET6 && !IN6_IS_ADDR_LOOPBACK(&v6->sin6_addr) &&
-			 l->source6_count < SOURCES_MAX)
-			l->source6[l->source6_count++] = *v6;
-	}
-	freeifaddrs(list);
-}
-
 void load_report_backend(struct load_report *r, const char *name, uint32_t connections,
 			 uint32_t lost)
 {
@@ -569,7 +527,7 @@ int load_run(const struct load_settings *settings, struct load_report *report)
 		free(l.connection);
 		return -ENOMEM;
 	}
-	find_sources(&l);
+	sources_find(&l.sources);
 	l.began = l.progress_at = l.tick_at = now_ms(&l);
 	uv_timer_init(&l.loop, &l.tick);
 	l.tick.data = &l;
