@@ -5,10 +5,24 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define REDIS_LINES 7 /* of one answer */
+
 size_t answer_request(uint64_t number, char *text, size_t room)
 {
 	return snprintf(text, room, "GET /%lu HTTP/1.1\r\nHost: flowload\r\n\r\n",
 			(unsigned long)number);
+}
+
+size_t answer_redis_request(uint64_t number, char *text, size_t room)
+{
+	return snprintf(text, room, "ECHO %lu\r\nCONFIG GET dbfilename\r\n", (unsigned long)number);
+}
+
+size_t answer_close_request(bool is_redis, char *text, size_t room)
+{
+	const char *http = "GET / HTTP/1.1\r\nHost: flowload\r\nConnection: close\r\n\r\n";
+
+	return snprintf(text, room, "%s", is_redis ? "QUIT\r\n" : http);
 }
 
 static enum answer_verdict same_backend(struct answer *a, const char *backend)
@@ -53,6 +67,25 @@ static enum answer_verdict judge_http(struct answer *a, uint64_t number)
 	return same_backend(a, backend);
 }
 
+/* A string with the number, then an array of the setting's name and its value. */
+static enum answer_verdict judge_redis(struct answer *a, uint64_t number)
+{
+	char echo[24], backend[BACKEND_NAME];
+	int lines = 0, used = 0;
+
+	for (size_t i = 0; i < a->length; i++)
+		lines += a->bytes[i] == '\n';
+	if (lines < REDIS_LINES)
+		return ANSWER_NOT_YET;
+	if (sscanf(a->bytes, "$%*u %23s *2 $10 dbfilename $%*u %63s %n", echo, backend, &used) !=
+		    2 ||
+	    (size_t)used != a->length)
+		return ANSWER_NONSENSE;
+	if (strtoull(echo, NULL, 10) != number)
+		return ANSWER_OUT_OF_ORDER;
+	return same_backend(a, backend);
+}
+
 enum answer_verdict answer_take(struct answer *a, uint64_t number, const char *bytes, size_t length)
 {
 	enum answer_verdict verdict;
@@ -66,6 +99,8 @@ enum answer_verdict answer_take(struct answer *a, uint64_t number, const char *b
 		return ANSWER_NOT_YET;
 	if (strncmp(a->bytes, "HTTP", 4) == 0)
 		verdict = judge_http(a, number);
+	else if (a->bytes[0] == '$')
+		verdict = judge_redis(a, number);
 	else
 		verdict =
 			strncmp(a->bytes, "GET ", 4) == 0 ? judge_echo(a, number) : ANSWER_NONSENSE;

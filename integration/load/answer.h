@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * What comes back on one connection, checked: each answer must be to the request that was sent, and
- * from the backend that answered first. Two kinds of server are understood: HTTP/1.1 with
+ * from the backend that answered first. Three kinds of server are understood: HTTP/1.1 with
  * Content-Length, whose body is the backend's name and whose X-Request header repeats the path;
- * and an echo server, which names no backend.
+ * Redis, whose dbfilename is the backend's name; and an echo server, which names no backend.
  *
  * Bytes in, verdicts out: no I/O.
  */
 #ifndef HF_LOAD_ANSWER_H
 #define HF_LOAD_ANSWER_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -32,6 +33,10 @@ struct answer {
 
 /* Writes request `number`; returns its length. */
 size_t answer_request(uint64_t number, char *text, size_t room);
+size_t answer_redis_request(uint64_t number, char *text, size_t room);
+
+/* Writes a request after which the server closes the connection; returns its length. */
+size_t answer_close_request(bool is_redis, char *text, size_t room);
 
 /* Takes in what came in answer to request `number`. */
 enum answer_verdict answer_take(struct answer *a, uint64_t number, const char *bytes,

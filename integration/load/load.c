@@ -34,7 +34,8 @@ const char *const load_fault_names[LOAD_FAULTS] = {
 	[LOAD_NONSENSE] = "nonsense",
 };
 
-enum state { WAITING, OPENING, OPEN, DEAD };
+/* A connection that reconnects goes from OPEN to CLOSING, and then to OPENING again. */
+enum state { WAITING, OPENING, OPEN, CLOSING, DEAD };
 
 struct load;
 
@@ -44,6 +45,11 @@ struct connection {
 	uv_write_t write;
 	struct load *load;
 	const struct sockaddr_storage *target;
+	struct sockaddr_storage source;
+	bool is_redis;
+	bool must_reconnect; /* in place of its next request */
+	bool has_quit;	     /* it has asked the server to close */
+	bool is_port_busy;   /* its former socket is still in LAST_ACK */
 	enum state state;
 	enum load_fault fault;
 	uint64_t began;	   /* ms: when it was to be opened */
@@ -71,7 +77,7 @@ struct load {
 	bool is_last; /* and then the load ends */
 	uv_loop_t loop;
 	uv_timer_t tick;
-	uv_signal_t interrupt, terminate, round;
+	uv_signal_t interrupt, terminate, round, reconnect;
 };
 
 static uint64_t now_ms(const struct load *l)
@@ -87,7 +93,7 @@ static void count_retransmits(struct connection *c)
 
 	if (uv_fileno((uv_handle_t *)&c->tcp, &fd) == 0 &&
 	    getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &length) == 0)
-		c->retransmits = info.tcpi_total_retrans;
+		c->retransmits += info.tcpi_total_retrans;
 }
 
 static const char *text_of(const struct sockaddr_storage *address, char text[64])
@@ -160,9 +166,19 @@ static void tell_of_silence(struct connection *c, uint64_t now)
 	c->told = true;
 }
 
+static void close_socket(struct connection *c, uv_close_cb closed)
+{
+	const struct linger at_once = { .l_onoff = 1 };
+	uv_os_fd_t fd;
+
+	if (c->load->settings->reset && uv_fileno((uv_handle_t *)&c->tcp, &fd) == 0)
+		setsockopt(fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof(at_once));
+	uv_close((uv_handle_t *)&c->tcp, closed);
+}
+
 static void end_connection(struct connection *c, enum load_fault fault)
 {
-	if (c->state == DEAD)
+	if (c->state == DEAD || c->state == CLOSING)
 		return;
 	if (fault != LOAD_FINE)
 		tell_of(c, load_fault_names[fault]);
@@ -172,7 +188,32 @@ static void end_connection(struct connection *c, enum load_fault fault)
 	count_retransmits(c);
 	c->state = DEAD;
 	c->fault = fault;
-	uv_close((uv_handle_t *)&c->tcp, NULL);
+	close_socket(c, NULL);
+}
+
+static void open_connection(struct connection *c);
+
+static void on_closed(uv_handle_t *handle)
+{
+	struct connection *c = handle->data;
+
+	if (c->state == CLOSING)
+		open_connection(c);
+}
+
+/* The new connection may get another backend. */
+static void reconnect(struct connection *c)
+{
+	int length = sizeof(c->source);
+
+	uv_tcp_getsockname(&c->tcp, (struct sockaddr *)&c->source, &length);
+	note_gap(c->load, c);
+	count_retransmits(c);
+	c->state = CLOSING;
+	c->must_reconnect = c->has_quit = c->told = false;
+	c->asked_at = c->heard_of = c->answer.length = c->answer.backend[0] = 0;
+	c->load->report->reconnects++;
+	close_socket(c, on_closed);
 }
 
 static enum load_fault fault_of(enum answer_verdict verdict)
@@ -203,8 +244,12 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 	struct connection *c = stream->data;
 	enum answer_verdict verdict;
 
-	if (got == 0)
+	if (got == 0 || (got > 0 && c->has_quit))
 		return;
+	if (got == UV_EOF && c->has_quit) {
+		reconnect(c);
+		return;
+	}
 	if (got < 0) {
 		end_connection(c, got == UV_EOF ? LOAD_CLOSED : LOAD_RESET);
 		return;
@@ -227,9 +272,18 @@ static void on_written(uv_write_t *write, int status)
 		end_connection(write->data, LOAD_RESET);
 }
 
+static size_t write_request(struct connection *c)
+{
+	if (c->has_quit)
+		return answer_close_request(c->is_redis, c->request, sizeof(c->request));
+	if (c->is_redis)
+		return answer_redis_request(++c->number, c->request, sizeof(c->request));
+	return answer_request(++c->number, c->request, sizeof(c->request));
+}
+
 static void ask(struct connection *c)
 {
-	size_t length = answer_request(++c->number, c->request, sizeof(c->request));
+	size_t length = write_request(c);
 	uv_buf_t buffer = uv_buf_init(c->request, length);
 	int sent;
 
@@ -258,54 +312,61 @@ static void on_connected(uv_connect_t *connect, int status)
 		return;
 	}
 	l->opening--;
-	l->report->opened++;
+	l->report->opened += !l->opened_at;
 	c->state = OPEN;
 	uv_tcp_nodelay(&c->tcp, 1);
 	uv_read_start((uv_stream_t *)&c->tcp, give_room, on_read);
 }
 
-static int connect_one(struct load *l, uint32_t i)
+static void try_connect(struct connection *c)
 {
-	const uint32_t number = l->settings->first + i, targets = l->settings->target_count;
-	const struct sockaddr_storage *target = &l->settings->target[number % targets];
-	const struct sockaddr_storage source =
-		sources_pick(&l->sources, target->ss_family, l->settings->port, number / targets);
-	struct connection *c = &l->connection[i];
+	int err = uv_tcp_connect(&c->connect, &c->tcp, (const struct sockaddr *)c->target,
+				 on_connected);
+
+	c->is_port_busy = err == UV_EADDRNOTAVAIL && c->load->opened_at;
+	if (err && !c->is_port_busy)
+		end_connection(c, LOAD_NOT_OPENED);
+}
+
+static void open_connection(struct connection *c)
+{
+	struct load *l = c->load;
+	int err = uv_tcp_init_ex(&l->loop, &c->tcp, c->target->ss_family);
 	const int yes = 1;
 	uv_os_fd_t fd;
-	int err;
 
-	err = uv_tcp_init_ex(&l->loop, &c->tcp, target->ss_family);
-	if (err)
-		return err;
-	c->load = l;
-	c->target = target;
+	if (err) {
+		fprintf(stderr, "flowload: no more sockets: %s; raise `ulimit -n`\n",
+			uv_strerror(err));
+		c->state = DEAD;
+		c->fault = LOAD_NOT_OPENED;
+		return;
+	}
 	c->tcp.data = c->connect.data = c->write.data = c;
 	/* A port is then chosen for the whole 5-tuple, not for the source address alone. */
 	if (uv_fileno((uv_handle_t *)&c->tcp, &fd) == 0)
 		setsockopt(fd, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &yes, sizeof(yes));
-	uv_tcp_bind(&c->tcp, (const struct sockaddr *)&source, 0);
+	uv_tcp_bind(&c->tcp, (const struct sockaddr *)&c->source, 0);
 	c->state = OPENING;
 	c->began = now_ms(l);
 	l->opening++;
-	err = uv_tcp_connect(&c->connect, &c->tcp, (const struct sockaddr *)target, on_connected);
-	if (err)
-		end_connection(c, LOAD_NOT_OPENED);
-	return 0;
+	try_connect(c);
 }
 
 static void start_more(struct load *l)
 {
-	while (l->started < l->settings->connections && l->opening < OPENING_AT_ONCE) {
-		int err = connect_one(l, l->started);
+	const struct load_settings *s = l->settings;
 
-		if (err) {
-			fprintf(stderr, "flowload: no more sockets: %s; raise `ulimit -n`\n",
-				uv_strerror(err));
-			l->connection[l->started].state = DEAD;
-			l->connection[l->started].fault = LOAD_NOT_OPENED;
-		}
-		l->started++;
+	while (l->started < s->connections && l->opening < OPENING_AT_ONCE) {
+		const uint32_t number = s->first + l->started;
+		struct connection *c = &l->connection[l->started++];
+
+		c->load = l;
+		c->target = &s->target[number % s->target_count];
+		c->is_redis = s->is_redis[number % s->target_count];
+		c->source = sources_pick(&l->sources, c->target->ss_family, s->port,
+					 number / s->target_count);
+		open_connection(c);
 	}
 }
 
@@ -325,22 +386,43 @@ static void show_progress(struct load *l)
 		(unsigned long)l->report->answers);
 }
 
+static bool has_finished_round(const struct load *l, const struct connection *c)
+{
+	return c->heard_of >= l->round_at && !c->must_reconnect;
+}
+
 /* In a round each connection is asked once more, without waiting for its turn, which stays as it
  * is: the requests between rounds come evenly. */
 static bool is_due(const struct load *l, uint32_t i, uint64_t now)
 {
 	const struct connection *c = &l->connection[i];
 
-	if (now >= c->next_at)
+	if (now >= c->next_at && !l->settings->idle)
 		return true;
-	return l->round_at && c->heard_of < l->round_at &&
+	return l->round_at && !has_finished_round(l, c) &&
 	       now >= l->round_at + (uint64_t)ROUND_MS * i / l->settings->connections;
+}
+
+static void take_turn(struct connection *c, uint64_t now)
+{
+	uint64_t interval = 1000.0 / c->load->settings->rate;
+
+	if (now >= c->next_at)
+		c->next_at += interval;
+	if (c->next_at < now) /* it waited for an answer longer than that */
+		c->next_at = now + interval;
+	if (c->must_reconnect && c->load->settings->reset) {
+		reconnect(c);
+		return;
+	}
+	c->has_quit = c->must_reconnect;
+	ask(c);
 }
 
 /* Asks on each connection whose time has come; returns how many wait for an answer. */
 static uint32_t ask_where_due(struct load *l, bool may_ask)
 {
-	uint64_t now = now_ms(l), interval = 1000.0 / l->settings->rate;
+	uint64_t now = now_ms(l);
 	uint32_t waiting = 0;
 
 	for (uint32_t i = 0; i < l->started; i++) {
@@ -348,15 +430,11 @@ static uint32_t ask_where_due(struct load *l, bool may_ask)
 
 		if (c->state == OPENING && now - c->began > OPEN_WAIT_MS)
 			end_connection(c, LOAD_NOT_OPENED);
-		if (c->state != OPEN)
-			continue;
-		if (may_ask && !c->asked_at && is_due(l, i, now)) {
-			if (now >= c->next_at)
-				c->next_at += interval;
-			if (c->next_at < now) /* it waited for an answer longer than that */
-				c->next_at = now + interval;
-			ask(c);
-		}
+		if (c->state == OPENING && c->is_port_busy)
+			try_connect(c);
+		if (c->state == OPEN && may_ask && !c->asked_at && is_due(l, i, now))
+			take_turn(c, now);
+		waiting += c->state == OPENING || c->state == CLOSING;
 		if (c->state != OPEN || !c->asked_at)
 			continue;
 		waiting++;
@@ -387,7 +465,7 @@ static bool round_is_over(const struct load *l)
 	for (uint32_t i = 0; i < l->started; i++) {
 		const struct connection *c = &l->connection[i];
 
-		if (c->state != DEAD && c->heard_of < l->round_at)
+		if (c->state != DEAD && !has_finished_round(l, c))
 			return false;
 	}
 	return true;
@@ -451,6 +529,18 @@ static void on_round(uv_signal_t *handle, int signum)
 	l->is_last = l->is_last || signum == SIGTERM;
 }
 
+static void on_reconnect(uv_signal_t *handle, int signum)
+{
+	struct load *l = handle->data;
+
+	(void)signum;
+	if (l->is_last || !l->opened_at)
+		return;
+	for (uint32_t i = 0; i < l->started; i++)
+		l->connection[i].must_reconnect = true;
+	l->round_at = now_ms(l);
+}
+
 void load_report_backend(struct load_report *r, const char *name, uint32_t connections,
 			 uint32_t lost)
 {
@@ -499,11 +589,12 @@ static void close_all(struct load *l)
 {
 	for (uint32_t i = 0; i < l->started; i++)
 		if (l->connection[i].state == OPEN || l->connection[i].state == OPENING)
-			uv_close((uv_handle_t *)&l->connection[i].tcp, NULL);
+			close_socket(&l->connection[i], NULL);
 	uv_close((uv_handle_t *)&l->tick, NULL);
 	uv_close((uv_handle_t *)&l->interrupt, NULL);
 	uv_close((uv_handle_t *)&l->terminate, NULL);
 	uv_close((uv_handle_t *)&l->round, NULL);
+	uv_close((uv_handle_t *)&l->reconnect, NULL);
 	for (uint32_t i = 0; i < l->started; i++)
 		l->connection[i].state = DEAD;
 	uv_run(&l->loop, UV_RUN_DEFAULT);
@@ -535,6 +626,7 @@ int load_run(const struct load_settings *settings, struct load_report *report)
 	watch_signal(&l, &l.interrupt, on_interrupt, SIGINT);
 	watch_signal(&l, &l.terminate, on_round, SIGTERM);
 	watch_signal(&l, &l.round, on_round, SIGUSR1);
+	watch_signal(&l, &l.reconnect, on_reconnect, SIGUSR2);
 	uv_run(&l.loop, UV_RUN_DEFAULT);
 	sum_up(&l);
 	close_all(&l);

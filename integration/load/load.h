@@ -17,7 +17,10 @@ struct load_settings {
 	uint32_t seconds; /* from when all connections are open */
 	uint16_t port;	  /* the first source port; 0: the kernel chooses them */
 	struct sockaddr_storage target[LOAD_TARGETS_MAX];
+	bool is_redis[LOAD_TARGETS_MAX];
 	uint32_t target_count;
+	bool idle;     /* requests are sent in rounds only */
+	bool reset;    /* connections are closed with a reset */
 	bool progress; /* a line a second on standard error */
 };
 
@@ -41,7 +44,7 @@ struct load_report {
 	uint32_t fault[LOAD_FAULTS];
 	uint32_t broken;  /* all faults */
 	uint32_t stalled; /* not broken, but a request has been open for LOAD_STALL_MS at the end */
-	uint64_t requests, answers;
+	uint64_t requests, answers, reconnects;
 	uint64_t longest_gap_ms; /* from a request to its answer, or to the end */
 	uint64_t longest_gap_at; /* ms since 1970: when that request was sent */
 	uint64_t retransmits;
@@ -59,6 +62,9 @@ struct load_report {
  * Runs the load. SIGUSR1 begins a round: it is over, and said to be on standard error, when each
  * connection that lives has had an answer to something that it asked since. SIGTERM ends the load
  * after one more round, SIGINT at once. 0 or a negative errno.
+ *
+ * SIGUSR2 begins a round in which each connection is first closed, and opened again from the same
+ * port. Unless `reset` is set the server is asked to close it, and so keeps it in TIME_WAIT.
  */
 int load_run(const struct load_settings *settings, struct load_report *report);
 

@@ -9,6 +9,7 @@
 #include "integration/load/workers.h"
 
 #define CONNECTIONS_MAX 1000000
+#define REDIS_PREFIX	"redis://"
 
 struct options {
 	struct load_settings load;
@@ -23,6 +24,8 @@ static const struct argp_option option_table[] = {
 	{ "seconds", 's', "S", 0, "How long, once all connections are open (default: 10)", 0 },
 	{ "port", 'p', "P", 0, "Count source ports up from P (default: the kernel chooses them)",
 	  0 },
+	{ "idle", 'i', NULL, 0, "Send requests only in rounds (SIGUSR1, SIGTERM)", 0 },
+	{ "reset", 'x', NULL, 0, "Close connections with a reset", 0 },
 	{ 0 },
 };
 
@@ -37,7 +40,7 @@ static double take_number(struct argp_state *state, const char *what, const char
 	return value;
 }
 
-/* ADDR:PORT, IPv6 addresses in brackets. */
+/* [redis://]ADDR:PORT, IPv6 addresses in brackets. */
 static void take_target(struct argp_state *state, struct load_settings *load, const char *text)
 {
 	struct sockaddr_storage *target = &load->target[load->target_count];
@@ -49,6 +52,10 @@ static void take_target(struct argp_state *state, struct load_settings *load, co
 
 	if (load->target_count == LOAD_TARGETS_MAX)
 		argp_error(state, "more than %d targets", LOAD_TARGETS_MAX);
+	if (strncmp(text, REDIS_PREFIX, strlen(REDIS_PREFIX)) == 0) {
+		load->is_redis[load->target_count] = true;
+		text += strlen(REDIS_PREFIX);
+	}
 	if (sscanf(text, "[%63[^]]]:%5u%n", host, &port, &used) == 2 && !text[used] && port &&
 	    port < 65536 && inet_pton(AF_INET6, host, &v6->sin6_addr) == 1) {
 		v6->sin6_family = AF_INET6;
@@ -84,6 +91,12 @@ static error_t take_option(int key, char *argument, struct argp_state *state)
 	case 'p':
 		o->load.port = take_number(state, "port", argument, 1, UINT16_MAX);
 		return 0;
+	case 'i':
+		o->load.idle = true;
+		return 0;
+	case 'x':
+		o->load.reset = true;
+		return 0;
 	case ARGP_KEY_ARG:
 		take_target(state, &o->load, argument);
 		return 0;
@@ -103,7 +116,7 @@ static void show_json(const struct load_report *r)
 	       r->connections, r->opened, r->broken, r->stalled, (unsigned long)r->longest_gap_ms,
 	       r->longest_gap_at / 1e3, (unsigned long)r->retransmits, (unsigned long)r->requests,
 	       (unsigned long)r->answers);
-	printf(", \"faults\": {");
+	printf(", \"reconnects\": %lu, \"faults\": {", (unsigned long)r->reconnects);
 	for (int i = LOAD_FINE + 1; i < LOAD_FAULTS; i++)
 		printf("%s\"%s\": %u", i > 1 ? ", " : "", load_fault_names[i], r->fault[i]);
 	printf("}, \"backends\": {");
@@ -139,14 +152,13 @@ int main(int argc, char **argv)
 	static const struct argp parser = {
 		option_table,
 		take_option,
-		"ADDR:PORT...",
+		"[redis://]ADDR:PORT...",
 		"Opens long-lived TCP connections from all addresses of the loopback device in "
 		"turn, "
 		"sends a numbered request on each now and then, and checks that every answer comes "
 		"in order and from the same backend.\v"
-		"The servers speak HTTP, or echo. Exit status: 0 all is well, 1 connections broke "
-		"or "
-		"stalled, 2 wrong options.",
+		"The servers speak HTTP, Redis or echo. Exit status: 0 all is well, 1 connections "
+		"broke or stalled, 2 wrong options.",
 		NULL,
 		NULL,
 		NULL,

@@ -89,6 +89,7 @@ void workers_add_report(struct load_report *sum, const struct load_report *part)
 	sum->stalled += part->stalled;
 	sum->requests += part->requests;
 	sum->answers += part->answers;
+	sum->reconnects += part->reconnects;
 	sum->retransmits += part->retransmits;
 	if (part->longest_gap_ms > sum->longest_gap_ms) {
 		sum->longest_gap_ms = part->longest_gap_ms;
@@ -141,6 +142,7 @@ int workers_run(const struct load_settings *settings, struct load_report *report
 	}
 	sigaction(SIGTERM, &forward, NULL);
 	sigaction(SIGUSR1, &forward, NULL);
+	sigaction(SIGUSR2, &forward, NULL);
 	signal(SIGINT, SIG_IGN); /* a terminal tells the workers itself */
 	if (err)
 		pass_on(SIGTERM);
