@@ -1,5 +1,5 @@
 # The report of a run of events, from those of its loads: the long-lived one first, then the young
-# ones. $happened: [{at, name}]; $doomed: the backend that an event may have killed.
+# ones and the groups of clients. $happened: [{at, name}]; $doomed: the backend that an event may have killed.
 def report($happened; $doomed):
     def sum(f): map(f) | add;
     max_by(.longest_gap_ms) as $worst |
@@ -10,6 +10,8 @@ def report($happened; $doomed):
         connections: sum(.connections),
         # Young connections count like the others; none of theirs is to the killed backend.
         broken: (sum(.broken + .stalled) - $dead),
+        broken_by_group: (map(select(.group and .broken + .stalled > 0)) | group_by(.group) |
+            map({(.[0].group): sum(.broken + .stalled)}) | add // {}),
         to_dead_backends: $dead,
         longest_gap_ms: $worst.longest_gap_ms,
         longest_gap_in:
@@ -21,6 +23,8 @@ def report($happened; $doomed):
 
 def in_words:
     "\(.events) events; of \(.connections) connections \(.broken) broke" +
+    (.broken_by_group | to_entries | map("\(.key): \(.value)") |
+        if length > 0 then " (\(join(", ")))" else "" end) +
     (if .to_dead_backends > 0
         then ", and \(.to_dead_backends) to the backend that was killed" else "" end) +
     "; longest gap \(.longest_gap_ms) ms (\(.longest_gap_in)); " +

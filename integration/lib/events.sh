@@ -157,7 +157,8 @@ remove_two() { # [COMMAND...]: in between
     remove_backend "be$((${PICKED#be} % BACKENDS + 1))"
 }
 rehash_and_restore() { rehash; a_round; restore_pools; }
-settle() { [[ ! $MODE =~ ^(holdfast|mixed)$ ]] || wait_for 30 "all slots to settle" is_settled; }
+may_settle() { [[ $MODE =~ ^(holdfast|mixed)$ ]]; }
+settle() { ! may_settle || wait_for 30 "all slots to settle" is_settled; }
 reload_and_settle() { reload_all lbnode; settle; }
 
 event_changed_twice() {

@@ -94,9 +94,9 @@ set_links() { # HOST up|down OTHER...
 }
 
 # Out of service as an operator does it: records handed on, no new packets, then the end.
-drain_node() { # NODE
+drain_node() { # NODE [SECONDS]
     local p
-    lbctl "$1" drain node "$1" --timeout 300 >>"$RUN/log/$1-drain.log" 2>&1 ||
+    lbctl "$1" drain node "$1" --timeout "${2:-300}" >>"$RUN/log/$1-drain.log" 2>&1 ||
         die "$1 was not drained, see $RUN/log/$1-drain.log"
     for p in $(programs | tr ' ' '\n' | tac); do stop_program "$1" "$p"; done
     "$BIN/lbnode/lbnode" -i "$PREFIX$1" --detach 2>/dev/null

@@ -50,11 +50,12 @@ is_answered_by() { # VIP BACKEND...: by these, and by no others
 
 # The first of a load's source ports. They lie below those that the kernel chooses, and follow those of the lab's last load:
 # nodes still have pins of that one, and whether a claim holds must not depend on the scenario before it.
-take_ports() { # CONNECTIONS
-    local port=4000 count=$(($1 / (SOURCES_PER_CLIENT * ${#VIPS[@]}) + 1))
-    [ ! -e "$RUN/next_port" ] || port=$(<"$RUN/next_port")
+# Loads that share no service with the others may have a RANGE of their own, which begins again by itself.
+take_ports() { # CONNECTIONS [RANGE]
+    local next=$RUN/next_port${2:+-$2} port=4000 count=$(($1 / (SOURCES_PER_CLIENT * ${#VIPS[@]}) + 1))
+    [ ! -e "$next" ] || port=$(<"$next")
     [ $((port + count)) -le "$FIRST_EPHEMERAL_PORT" ] || port=4000
-    echo $((port + count)) >"$RUN/next_port"
+    echo $((port + count)) >"$next"
     echo "$port"
 }
 
@@ -103,7 +104,7 @@ a_round() {
     kill -USR1 "$LOAD"
     wait_for 30 "each connection to be answered" rounds_are_over "$lines"
 }
-rounds_are_over() { [ "$(grep -c ' is over$' "$SCRATCH/load.log")" -ge "$1" ]; } # LINES
+rounds_are_over() { [ "$(grep -c ' is over$' "${2:-$SCRATCH/load.log}")" -ge "$1" ]; } # LINES [LOG]
 
 # What befell connections of the loads: breaks first, then the longest gaps.
 only_faults() { grep --line-buffered -v -e ' is over$' -e ' are open$' "$@" || true; } # [-e LEFT-OUT]
