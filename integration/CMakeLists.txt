@@ -62,12 +62,24 @@ set_tests_properties(lab.upgrade PROPERTIES LABELS "lab;long" SKIP_RETURN_CODE 7
 string(CONCAT events
     "programs_killed node_dies backend_killed gossip_cut syncd_killed rolling_restart "
     "resilient_group syn_flood ack_flood all_at_once young_flows")
-set(chaos ${CMAKE_CURRENT_SOURCE_DIR}/in-lab ${CMAKE_CURRENT_SOURCE_DIR}/chaos --seed 7 --connections 2000 --once)
+set(chaos ${CMAKE_CURRENT_SOURCE_DIR}/in-lab ${CMAKE_CURRENT_SOURCE_DIR}/chaos --seed 7 --connections 2000 --once --plain)
 add_test(NAME lab.chaos COMMAND ${chaos} --events "${events}")
 # All processors are busy meanwhile: for the tests beside it, too.
 add_test(NAME lab.chaos_starved COMMAND ${chaos} --events "${events}" --starve)
 add_test(NAME lab.chaos_of_homes COMMAND ${chaos} --events
          "changed_twice lbhost_killed down_but_alive all_restarted lists_delayed slots_renumbered")
-set_tests_properties(lab.chaos lab.chaos_of_homes lab.chaos_starved
+
+# Unfriendly backends, where both pools settle. Without FRR, since events send all flows through one node.
+set(chaos ${CMAKE_CURRENT_SOURCE_DIR}/in-lab --up "--mode holdfast" ${CMAKE_CURRENT_SOURCE_DIR}/chaos
+    --seed 7 --connections 1000 --once)
+add_test(NAME lab.chaos_of_sockets COMMAND ${chaos} --events
+         "dead_sockets time_wait syn_proxy unknown_backend sockets_lost")
+add_test(NAME lab.chaos_of_lists COMMAND ${chaos} --events "behind_nat without_list list_endless")
+add_test(NAME lab.chaos_of_releases COMMAND ${chaos} --former --events "former_lbhost hosts_downgraded")
+add_test(NAME lab.chaos_of_more_lists COMMAND ${chaos} --events "without_list_crash list_garbage list_lies")
+set_tests_properties(lab.chaos lab.chaos_of_homes lab.chaos_starved lab.chaos_of_sockets lab.chaos_of_lists
+                     lab.chaos_of_releases lab.chaos_of_more_lists
                      PROPERTIES LABELS lab TIMEOUT 1200 RESOURCE_GROUPS labs:1)
+set_tests_properties(lab.chaos_of_releases lab.chaos_of_more_lists PROPERTIES LABELS "lab;long")
+set_tests_properties(lab.chaos_of_releases PROPERTIES SKIP_RETURN_CODE 77)
 start_longest_first()
