@@ -7,8 +7,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "lbhost/setup.h"
+#include "lib/daemon/preflight.h"
 #include "lib/ipv4_setting.h"
 #include "lib/next_hop.h"
 #include "tests/unit/unit.h"
@@ -24,6 +26,7 @@ static struct hf_host_settings settings = {
 static int make_host(void **state)
 {
 	(void)state;
+	mkdir(HF_RUN_DIRECTORY, 0755); /* as lbhost does with its lock */
 	if (unshare(CLONE_NEWNET) < 0)
 		return -1;
 	return system("ip link set lo up && ip link add eth0 type veth peer name far && "
