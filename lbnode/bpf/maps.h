@@ -83,10 +83,10 @@ struct {
 	__type(value, __u64);
 } sharing SEC(".maps");
 
-/* One element, used only by the agent. It is pinned beside `flows` and says what they mean. */
+/* Used only by the agent. It is pinned beside `flows` and says what they mean. */
 struct {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, 1);
+	__uint(max_entries, 2);
 	__type(key, __u32);
 	__type(value, struct hf_layout);
 } layout SEC(".maps");

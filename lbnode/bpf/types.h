@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * The values of the maps, which the XDP program and its agent share. Fields have fixed widths and
- * explicit padding. Raise HF_LAYOUT after any change of them, or of a pin (pin.h).
+ * explicit padding.
  */
 #ifndef HF_LBNODE_BPF_TYPES_H
 #define HF_LBNODE_BPF_TYPES_H
@@ -10,7 +10,10 @@
 #include "lib/packet/shard.h"
 #include "lib/packet/siphash.h"
 
-#define HF_LAYOUT 2 /* version of what a new agent takes over from bpffs */
+/* The version of what a new agent takes over from bpffs, and the oldest one whose agents can use
+ * it. unit.layout fails if that changes without HF_LAYOUT. */
+#define HF_LAYOUT	 3
+#define HF_LAYOUT_OLDEST 2
 
 #define HF_MAX_SERVICES 4096
 #define HF_MAX_POOLS \
@@ -401,10 +404,10 @@ struct hf_connections {
 	__u64 unwatched;
 };
 
-/* What the pinned flow table means. A new agent uses the table only if it would write the same
- * here. */
+/* What the pinned flow table means. The map's first element has HF_LAYOUT_OLDEST, since agents of
+ * version 2 read no other, and its second one HF_LAYOUT. */
 struct hf_layout {
-	__u32 version; /* HF_LAYOUT */
+	__u32 version;
 	__u32 buckets;
 	__u64 key_fingerprint; /* SipHash of the empty message under the flow key */
 };

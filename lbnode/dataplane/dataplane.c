@@ -171,7 +171,7 @@ void hf_dataplane_end_takeover(struct hf_dataplane *dp)
 }
 
 static int load(struct hf_dataplane *dp, const struct hf_dataplane_settings *settings,
-		const struct hf_former *former, const struct hf_layout *layout)
+		const struct hf_former *former, struct hf_layout layout)
 {
 	int err = load_program(dp, settings, former);
 
@@ -182,9 +182,13 @@ static int load(struct hf_dataplane *dp, const struct hf_dataplane_settings *set
 	if (err)
 		return err;
 	take_old_table(dp, former, settings->buckets);
+	if (former->flows >= 0 && former->version == 2)
+		hf_old_table_renew((struct hf_flow_table){ dp->flows, settings->buckets });
 	watch_lost(dp);
 	memset(dp->bpf->bss->may_have_pin, HF_RANGE_SWEEPS, HF_PIN_RANGES);
-	return set_map(dp->bpf->maps.layout, 0, layout, sizeof(*layout));
+	err = set_map(dp->bpf->maps.layout, 0, &layout, sizeof(layout));
+	layout.version = HF_LAYOUT;
+	return err ? err : set_map(dp->bpf->maps.layout, 1, &layout, sizeof(layout));
 }
 
 static void close_former(struct hf_former *former)
@@ -259,7 +263,7 @@ int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane
 		err = hf_attachment_open(&dp->attachment, settings->instance);
 	if (!err) {
 		former = take_over(dp, settings->instance, &layout, adopt, context);
-		err = load(dp, settings, &former, &layout);
+		err = load(dp, settings, &former, layout);
 		close_former(&former);
 	}
 	if (err) {

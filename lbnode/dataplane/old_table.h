@@ -25,4 +25,8 @@ void hf_old_table_close(struct hf_old_table *old);
 void hf_old_table_copy(const struct hf_old_table *old, struct hf_flow_table to,
 		       struct hf_marks *marks);
 
+/* Starts the time-outs of a table of version 2 again. Its idle counts have one of two meanings, and
+ * nothing tells which. */
+void hf_old_table_renew(struct hf_flow_table table);
+
 #endif

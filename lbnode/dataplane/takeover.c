@@ -24,7 +24,7 @@ struct hf_layout hf_takeover_layout(const uint64_t flow_key[2], uint32_t buckets
 	hf_sip_start(&sip, key);
 	hf_sip_word(&sip, 0);
 	return (struct hf_layout){
-		.version = HF_LAYOUT,
+		.version = HF_LAYOUT_OLDEST,
 		.buckets = buckets,
 		.key_fingerprint = hf_sip_end(&sip),
 	};
@@ -32,7 +32,7 @@ struct hf_layout hf_takeover_layout(const uint64_t flow_key[2], uint32_t buckets
 
 static const char *difference(const struct hf_layout *found, const struct hf_layout *wanted)
 {
-	if (found->version != wanted->version)
+	if (found->version < HF_LAYOUT_OLDEST || found->version > HF_LAYOUT)
 		return "is of another layout version";
 	if (found->key_fingerprint != wanted->key_fingerprint)
 		return "was filled under another cluster key";
@@ -69,7 +69,9 @@ bool hf_takeover_open(const char *instance, const struct hf_layout *wanted,
 			   instance, reason);
 		goto none;
 	}
+	bpf_map_lookup_elem(layout, &(__u32){ 1 }, &found);
 	close(layout);
+	former->version = found.version;
 	former->buckets = found.buckets;
 	return true;
 none:

@@ -15,7 +15,7 @@ struct hf_layout hf_takeover_layout(const uint64_t flow_key[2], uint32_t buckets
 /* A former agent's flow table and its marks. */
 struct hf_former {
 	int flows, marks; /* descriptors; -1: there are none */
-	uint32_t buckets;
+	uint32_t buckets, version;
 };
 
 /* Opens the former flow table and its marks, if their pins mean the same, whatever the size. The
