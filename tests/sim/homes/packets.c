@@ -196,17 +196,26 @@ static bool is_tried_for(struct node *n, uint32_t flow, uint16_t b)
 	return b == slot->backend || b == slot->home || b == slot->previous;
 }
 
+static bool is_known_to_return(uint16_t b)
+{
+	for (uint32_t i = 0; i < w.node_count; i++)
+		if (!host_of(&w.nodes[i], b)->returns)
+			return false;
+	return w.backend[b].version;
+}
+
 /* The cases that docs/connections.md names, in which a packet goes `to` a wrong backend. */
 static bool may_break(uint32_t flow, uint16_t to)
 {
 	const struct client *c = &w.client[flow];
 	const struct backend *own = &w.backend[c->at], *other = &w.backend[to];
-	const bool is_unseen = own->socket[AGO(0)][flow].is_hidden || !own->version ||
-			       !host_of(owner_of(flow, 0), c->at)->returns;
+	const bool is_unseen = own->socket[AGO(0)][flow].is_hidden || !is_known_to_return(c->at);
 	const bool is_tried = is_tried_for(route_flow(flow), flow, c->at);
 
 	if (!other->version && w.turn - other->started < 5000 / TURN_MS)
 		return true; /* its lbhost has just been downgraded */
+	if (!own->version && !c->record.backend && c->began - own->started < 5000 / TURN_MS)
+		return true; /* the same, and it began before nodes knew */
 	if ((is_unseen || !is_tried) && w.turn - c->began < (is_unseen ? 3000 : 2000) / TURN_MS)
 		return true; /* it is younger than its record */
 	if (is_unseen && !c->record.backend &&
