@@ -9,10 +9,9 @@ expect_reason() { # CLAIM BACKEND TEXT
     expect_json "$1" lb1 backends "each_backend(.name == \"$2\" and .pool == \"ipip\"; .why_pins | contains(\"$3\"))"
 }
 explains() { lbctl lb1 explain 192.0.2.7:4242 "$vip:80" | grep "$1"; } # PATTERN
-gets_list() { # HOST SOURCE PORT
-    [ "$(printf '\1\0\0\0\0\0\0\0' | in_ns "$1" ncat -w 5 -s "$2" -p "$3" "${ADDRESS4[be1]}" 6091 | wc -c)" -gt 0 ]
+is_refused_list() { # HOST SOURCE VERSION
+    [ "$(printf "\\$3\\0\\0\\0\\0\\0\\0\\0" | in_ns "$1" ncat -w 5 -s "$2" "${ADDRESS4[be1]}" 6091 | wc -c)" = 0 ]
 }
-is_refused_list() { ! gets_list "$@"; }
 has_no_pins() { has "$1" lbnode '.flows.established == 0'; } # NODE
 has_exceptions() { has "$1" lbnode ".flows.established >= 900"; } # NODE
 has_closed() { ! client ss -Htn exclude time-wait "sport >= :$1 and sport < :$FIRST_EPHEMERAL_PORT" | grep .; } # FIRST-PORT
@@ -27,10 +26,10 @@ edit_configs '/settle: false/d'
 start_afresh
 expect_within 20 "all slots settle" is_settled
 expect "lbctl explain says so" explains "state: \(settled\|with exceptions\)"
-# lbnode may be using this port just now, and an earlier run may have left it in TIME_WAIT.
-expect_within 15 "root on a node gets a backend's list" gets_list lb1 "${SOURCE4[lb1]%/*}" 600
-expect "a user without a privileged port does not" is_refused_list lb1 "${SOURCE4[lb1]%/*}" 0
-expect "nor does root on another host" is_refused_list be2 "${ADDRESS4[be2]}" 600
+for version in 1 2; do
+    expect "a user of a node gets no list of version $version" is_refused_list lb1 "${SOURCE4[lb1]%/*}" $version
+    expect "nor does another host" is_refused_list be2 "${ADDRESS4[be2]}" $version
+done
 start_load 2000
 expect_json "each connection is counted" lb1 backends \
     '([backends.pins] | add) >= 2000 and all(.nodes[]; [.backends[].connections] | add >= 2000)'
