@@ -134,6 +134,7 @@ hf_test(unit server_ids lbnode_plan)
 hf_test(unit service_table lbnode_plan PkgConfig::BPF)
 hf_test(unit sweeper lbnode_flows)
 hf_test(unit sharing lbnode_flows)
+hf_test(unit listing lbnode_settle)
 hf_test(unit cluster lbnode_plan PkgConfig::BPF)
 
 # The simulator: syncd's core on many nodes in one thread, with faults.

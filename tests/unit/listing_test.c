@@ -1,0 +1,261 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* What backends' lists do to the pins of one node. All slots have the choice and the home HOME. */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbnode/plan/tables.h"
+#include "lbnode/settle/listing.h"
+#include "lib/packet/digest.h"
+#include "tests/unit/unit.h"
+
+#define VIP	0x0a7100cb
+#define BUCKETS 256
+#define SLOTS	7
+
+enum { HOME = 1, OTHER, THIRD, BACKEND_END };
+
+static struct node {
+	struct hf_bucket buckets[BUCKETS];
+	struct hf_marks marks[BUCKETS];
+	uint64_t counters[HF_SHARING_COUNTER_END];
+	uint8_t mode, may_have_pin[HF_PIN_RANGES];
+	struct hf_unlisted unlisted;
+	struct hf_slot slots[SLOTS];
+	struct hf_sharing sharing;
+	struct hf_sweeper sweeper;
+	struct hf_settled settled;
+	struct hf_service_table services;
+	struct hf_memberships *memberships;
+	struct hf_listing listing;
+	struct hf_ms now;
+} n;
+
+static struct hf_packet packet_of(uint32_t client)
+{
+	return (struct hf_packet){ .source = { client },
+				   .destination = { VIP },
+				   .destination_port = htons(80),
+				   .protocol = IPPROTO_TCP,
+				   .family = 4 };
+}
+
+static uint64_t digest_of(uint32_t client)
+{
+	const struct hf_packet p = packet_of(client);
+
+	return hf_digest(&p, n.settled.key);
+}
+
+static uint16_t pinned_to(uint32_t client)
+{
+	return hf_pin_backend(hf_sharing_pin_of(&n.sharing, digest_of(client)));
+}
+
+static void pin_silent_flow(uint32_t client, uint16_t backend)
+{
+	assert_true(hf_sharing_offer(&n.sharing,
+				     &(struct hf_offer){ HF_OFFER_FOR_RECORD, digest_of(client),
+							 backend, HF_PIN_ESTABLISHED, 0 }));
+}
+
+/* Port 0: the lbhost has stopped. */
+static void answer_probe(uint16_t backend, uint32_t ticket, uint16_t port)
+{
+	const struct hf_return_probe probe = { .backend = backend,
+					       .list_port = port,
+					       .host_version = HF_RETURNS_ERRORS_TOO,
+					       .ticket = ticket };
+
+	hf_hosts_probed(&n.settled.hosts, &probe, n.now);
+}
+
+static bool give_entry(enum hf_entry_kind kind, uint32_t client, uint32_t value)
+{
+	return hf_listing_take(&n.listing,
+			       &(struct hf_list_entry){ kind, packet_of(client), value });
+}
+
+static void begin_list(uint16_t backend)
+{
+	n.now.ms += 11000;
+	assert_true(hf_listing_begin(&n.listing, backend, n.now));
+	give_entry(HF_ENTRY_SERVICE, 0, HF_SOCKETS_VISIBLE);
+}
+
+/* A list with one connection; none if `client` is 0. */
+static void give_list(uint16_t backend, uint32_t client, uint32_t idle_ms)
+{
+	begin_list(backend);
+	if (client)
+		give_entry(HF_ENTRY_CONNECTION, client, idle_ms);
+	hf_listing_end(&n.listing, 0, n.now);
+}
+
+static void start_settled(void)
+{
+	struct hf_settled *s = &n.settled;
+
+	s->memberships = n.memberships;
+	s->modes = &n.mode;
+	s->unlisted = &n.unlisted;
+	s->may_have_pin = n.may_have_pin;
+	s->pool_end = 1;
+	s->backend_end = BACKEND_END;
+	s->pool[0] = (struct hf_homes){ n.slots, SLOTS, .exist = true };
+	s->hosts.patience = HF_MS(7200000);
+	hf_settled_configure(s, &n.services, (const bool[]){ true });
+	hf_hosts_change(&s->hosts, HF_TABLES_AGREE, n.now);
+	hf_settled_move(s, 0);
+}
+
+static int set_up(void **state)
+{
+	const struct hf_service service = {
+		{ VIP },     .port = htons(80),	  .last_port = htons(80), .protocol = IPPROTO_TCP,
+		.family = 4, .table_size = SLOTS, .vip_bits = 32
+	};
+
+	(void)state;
+	memset(&n, 0, sizeof(n));
+	n.now = HF_MS(100000);
+	n.memberships = hf_memberships_new();
+	n.listing = (struct hf_listing){ &n.settled, &n.sharing, .sweeper = &n.sweeper };
+	hf_service_table_add(&n.services, &service);
+	for (int i = 0; i < SLOTS; i++)
+		n.slots[i] = (struct hf_slot){ .backend = HOME, .home = HOME };
+	for (uint16_t b = HOME; b < BACKEND_END; b++) {
+		hf_memberships_adopt(n.memberships, &(struct hf_membership){ .backend = b });
+		answer_probe(b, 1, HF_LIST_PORT);
+	}
+	hf_sharing_init(&n.sharing, n.buckets, n.marks, BUCKETS, n.counters, NULL, NULL);
+	hf_sweeper_init(&n.sweeper, n.buckets, BUCKETS, n.now);
+	start_settled();
+	return n.mode != HF_POOL_SETTLES;
+}
+
+static int tear_down(void **state)
+{
+	(void)state;
+	for (uint16_t b = HOME; b < BACKEND_END; b++)
+		hf_list_clear(&n.settled.hosts.host[b].list);
+	hf_memberships_delete(n.memberships);
+	return 0;
+}
+
+static void a_pin_goes_only_when_its_connection_is_listed_at_home(void **state)
+{
+	(void)state;
+	pin_silent_flow(1, HOME);
+	for (int i = 0; i < 5; i++)
+		give_list(HOME, 0, 0);
+	assert_int_equal(pinned_to(1), HOME);
+	give_list(HOME, 1, 0);
+	assert_int_equal(pinned_to(1), HF_NO_BACKEND);
+}
+
+static void an_exception_ends_when_two_lists_lack_it(void **state)
+{
+	(void)state;
+	give_list(OTHER, 1, 0);
+	give_list(OTHER, 0, 0);
+	assert_int_equal(pinned_to(1), OTHER);
+	give_list(OTHER, 0, 0);
+	assert_int_equal(pinned_to(1), HF_NO_BACKEND);
+}
+
+static void the_lists_of_another_lbhost_end_nothing(void **state)
+{
+	(void)state;
+	give_list(OTHER, 1, 0);
+	answer_probe(OTHER, 2, HF_LIST_PORT);
+	assert_int_equal(n.settled.hosts.host[OTHER].visible, 0);
+	for (int i = 0; i < 5; i++)
+		give_list(OTHER, 0, 0);
+	assert_int_equal(pinned_to(1), OTHER);
+}
+
+static void the_connection_that_was_active_last_wins(void **state)
+{
+	(void)state;
+	give_list(OTHER, 1, 60000);
+	give_list(THIRD, 1, 20000);
+	assert_int_equal(pinned_to(1), THIRD);
+	give_list(OTHER, 1, 82000);
+	assert_int_equal(pinned_to(1), THIRD);
+	give_list(HOME, 1, 0);
+	give_list(THIRD, 1, 53000);
+	assert_int_equal(pinned_to(1), HF_NO_BACKEND);
+}
+
+static void a_list_that_fails_leaves_nothing(void **state)
+{
+	(void)state;
+	begin_list(OTHER);
+	give_entry(HF_ENTRY_CONNECTION, 1, 0);
+	hf_listing_end(&n.listing, -ETIMEDOUT, n.now);
+	assert_int_equal(pinned_to(1), HF_NO_BACKEND);
+	assert_false(n.settled.hosts.host[OTHER].lists);
+}
+
+static void a_list_is_refused_beyond_its_quota(void **state)
+{
+	uint32_t client = 1;
+
+	(void)state;
+	begin_list(OTHER);
+	while (give_entry(HF_ENTRY_CONNECTION, client, 0) && client < BUCKETS * HF_BUCKET_PINS)
+		client++;
+	assert_int_equal(client, BUCKETS * HF_BUCKET_PINS / 3 + 1);
+	hf_listing_end(&n.listing, 0, n.now);
+	assert_int_equal(n.settled.hosts.host[OTHER].error, -EDQUOT);
+	while (--client)
+		assert_int_equal(pinned_to(client), HF_NO_BACKEND);
+}
+
+static void the_last_list_of_a_stopped_lbhost_becomes_pins(void **state)
+{
+	(void)state;
+	give_list(HOME, 1, 0);
+	hf_listing_fall_back(&n.listing, HOME, n.now);
+	answer_probe(HOME, 1, 0);
+	hf_listing_fall_back(&n.listing, HOME, HF_MS(n.now.ms + 1000));
+	assert_int_equal(pinned_to(1), HF_NO_BACKEND);
+	hf_listing_fall_back(&n.listing, HOME, HF_MS(n.now.ms + 2000));
+	assert_int_equal(pinned_to(1), HOME);
+}
+
+static void a_silent_backend_keeps_its_homes_and_costs_the_others_nothing(void **state)
+{
+	(void)state;
+	for (uint16_t b = HOME; b < BACKEND_END; b++)
+		give_list(b, 0, 0);
+	for (int i = 0; i < 6; i++, n.now.ms += 1000)
+		hf_hosts_take_probe(&n.settled.hosts, HOME, n.now);
+	n.slots[0].backend = OTHER;
+	hf_homes_changed(&n.settled.pool[0]);
+	hf_hosts_change(&n.settled.hosts, HF_TABLES_AGREE, n.now);
+	hf_settled_move(&n.settled, 0);
+	assert_int_equal(n.slots[0].home, HOME);
+	assert_int_equal(n.mode, HF_POOL_SETTLES);
+	assert_true(hf_settled_is_at_risk(&n.settled, HOME));
+	assert_false(hf_settled_is_at_risk(&n.settled, OTHER));
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(a_pin_goes_only_when_its_connection_is_listed_at_home),
+		TEST(an_exception_ends_when_two_lists_lack_it),
+		TEST(the_lists_of_another_lbhost_end_nothing),
+		TEST(the_connection_that_was_active_last_wins),
+		TEST(a_list_that_fails_leaves_nothing),
+		TEST(a_list_is_refused_beyond_its_quota),
+		TEST(the_last_list_of_a_stopped_lbhost_becomes_pins),
+		TEST(a_silent_backend_keeps_its_homes_and_costs_the_others_nothing),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
