@@ -15,6 +15,9 @@
  * All other nodes learn A's boot id from rumours, without a handshake. An authentic datagram with
  * an unknown boot id has no effect, because it may be an old recording. It may also come from a
  * node that has just started, so it is answered by a hello with a token.
+ *
+ * A node that has missed the rumour of a member does not know its address, and ignores its pings.
+ * So a node says hello to a member that fails a ping and has never sent it a datagram.
  */
 #ifndef HF_SYNC_GREETING_H
 #define HF_SYNC_GREETING_H

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "syncd/core/greeting.h"
 #include "syncd/core/membership.h"
 #include "syncd/core/message.h"
 #include "syncd/core/state.h"
@@ -114,6 +115,9 @@ static void round_failed(struct hf_sync *s, struct hf_member *m)
 	}
 	if (m->probe.rounds == ROUNDS_SUSPECT && m->state == HF_MEMBER_ALIVE)
 		hf_accuse(s, m, HF_MEMBER_SUSPECT, "it answered neither pings nor relays");
+	/* It may be unable to accept this node's pings (greeting.h). */
+	if (m->heard.us == HF_NEVER)
+		hf_greeting_send(s, &m->facts.endpoint, NULL);
 	begin_round(s, m);
 	ask_relays(s, m);
 }

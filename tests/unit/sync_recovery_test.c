@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Recovery from faults that coincide, in small clusters of the simulator. */
+#include <sodium.h>
+
+#include "syncd/core/state.h"
+#include "tests/sim/sim.h"
+#include "tests/unit/unit.h"
+
+static struct sim *sim;
+
+/* Starts the first `up` nodes. */
+static void begin(uint32_t nodes, uint32_t up)
+{
+	sim = sim_new(11, nodes);
+	for (uint32_t i = 0; i < up; i++) {
+		sim->nodes[i].wall_error = 0;
+		sim_start(sim, i);
+	}
+	sim_run(sim, HF_SECONDS(10));
+	assert_true(sim_members_agree(sim, NULL));
+}
+
+static int end(void **state)
+{
+	(void)state;
+	assert_string_equal(sim->broken, "");
+	sim_delete(sim);
+	return 0;
+}
+
+static struct hf_sync *core(uint32_t node)
+{
+	return sim->nodes[node].sync;
+}
+
+static struct hf_us local(uint32_t node)
+{
+	return sim_local(&sim->nodes[node], sim->now);
+}
+
+static struct hf_member *member(uint32_t of, uint32_t node)
+{
+	return hf_members_find(&core(of)->members, sim->nodes[node].id);
+}
+
+/* Two new nodes miss the seeds' lists of members. They agree with each other, and news keep
+ * arriving, so neither asks again. */
+static void new_nodes_learn_of_members_that_ping_them(void **state)
+{
+	(void)state;
+	begin(6, 4);
+	sim->network.delay_least = sim->network.delay_most = HF_MILLISECONDS(5);
+	sim_start(sim, 4);
+	sim_start(sim, 5);
+	sim_run_for(sim, HF_MILLISECONDS(12));
+	for (uint32_t i = 0; i < 3; i++) {
+		sim_cut(sim, i, 4, true);
+		sim_cut(sim, i, 5, true);
+	}
+	sim_run_for(sim, HF_MILLISECONDS(10));
+	sim_heal(sim);
+	assert_null(member(4, 3));
+	assert_null(member(5, 3));
+	for (uint32_t config = 2; config < 20; config++) {
+		hf_sync_set_self(core(0), config, 1, 100, true, local(0));
+		sim_schedule(&sim->nodes[0]);
+		sim_run_for(sim, HF_MILLISECONDS(100));
+	}
+	assert_non_null(member(4, 3));
+	assert_non_null(member(5, 3));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_teardown(new_nodes_learn_of_members_that_ping_them, end),
+	};
+
+	if (sodium_init() < 0)
+		return 1;
+	return cmocka_run_group_tests_name("sync_recovery", tests, NULL, NULL);
+}
