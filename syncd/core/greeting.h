@@ -18,6 +18,9 @@
  *
  * A node that has missed the rumour of a member does not know its address, and ignores its pings.
  * So a node says hello to a member that fails a ping and has never sent it a datagram.
+ *
+ * If two nodes begin new lives at the same time, each seals for the other's former life, and
+ * neither can open what it receives. So a node also says hello to a suspect that fails a ping.
  */
 #ifndef HF_SYNC_GREETING_H
 #define HF_SYNC_GREETING_H

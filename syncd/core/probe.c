@@ -116,7 +116,7 @@ static void round_failed(struct hf_sync *s, struct hf_member *m)
 	if (m->probe.rounds == ROUNDS_SUSPECT && m->state == HF_MEMBER_ALIVE)
 		hf_accuse(s, m, HF_MEMBER_SUSPECT, "it answered neither pings nor relays");
 	/* It may be unable to accept this node's pings (greeting.h). */
-	if (m->heard.us == HF_NEVER)
+	if (m->heard.us == HF_NEVER || m->state == HF_MEMBER_SUSPECT)
 		hf_greeting_send(s, &m->facts.endpoint, NULL);
 	begin_round(s, m);
 	ask_relays(s, m);

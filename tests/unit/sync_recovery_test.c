@@ -70,10 +70,27 @@ static void new_nodes_learn_of_members_that_ping_them(void **state)
 	assert_non_null(member(5, 3));
 }
 
+static void nodes_that_begin_new_lives_together_find_each_other(void **state)
+{
+	(void)state;
+	begin(3, 3);
+	for (uint32_t i = 0; i < 3; i++) {
+		hf_sync_begin_new_life(core(i), local(i));
+		sim_schedule(&sim->nodes[i]);
+	}
+	sim_run_for(sim, HF_MILLISECONDS(500));
+	for (uint32_t i = 0; i < 3; i++) {
+		assert_int_equal(member(i, (i + 1) % 3)->party.boot,
+				 core((i + 1) % 3)->self->party.boot);
+		assert_int_equal(hf_sync_counts(core(i))->deaths, 0);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_teardown(new_nodes_learn_of_members_that_ping_them, end),
+		cmocka_unit_test_teardown(nodes_that_begin_new_lives_together_find_each_other, end),
 	};
 
 	if (sodium_init() < 0)
