@@ -10,6 +10,8 @@
 /* If the members are split evenly, a clock that is further ahead than this is not followed, because
  * it is more likely to be wrong. */
 #define LEAP_MOST (86400 * HF_STAMPS_SECOND)
+/* Time enough to read a full socket buffer. */
+#define BACKLOG_READ HF_SECONDS(1)
 
 static void set_clock(struct hf_sync *s, struct hf_stamp clock)
 {
@@ -86,6 +88,31 @@ static void warn_of_clock(struct hf_sync *s, struct hf_member *from)
 	from->warned = s->now;
 }
 
+void hf_clock_excuse(struct hf_sync *s, struct hf_us due)
+{
+	int64_t stalled = (s->now.us - due.us) / HF_STAMP_US;
+
+	if (stalled < HF_STAMPS_SECOND)
+		return;
+	if (s->now.us >= s->clock.backlog_until.us)
+		s->clock.backlog_from = hf_stamp_before(hf_stamp_at(s, due), HF_AGE(HF_CLOCK_LEAD));
+	s->clock.backlog_until = hf_after(s->now, BACKLOG_READ);
+}
+
+/* Whether a datagram with this time may have waited in the socket while this node was stalled. */
+static bool is_backlog(const struct hf_sync *s, struct hf_stamp clock)
+{
+	return s->now.us < s->clock.backlog_until.us &&
+	       clock.tenths >= s->clock.backlog_from.tenths &&
+	       clock.tenths < hf_stamp_now(s).tenths;
+}
+
+/* Whether a later datagram has arrived first. A member's clock never goes back within one life. */
+static bool is_overtaken(const struct hf_member *from, struct hf_stamp clock)
+{
+	return from->clock_known && clock.tenths < from->clock.tenths;
+}
+
 void hf_clock_follow(struct hf_sync *s, struct hf_member *from, struct hf_stamp clock)
 {
 	int64_t by;
@@ -97,6 +124,11 @@ void hf_clock_follow(struct hf_sync *s, struct hf_member *from, struct hf_stamp 
 		s->clock.known = true;
 		return;
 	}
+	/* After a stall, datagrams may be read before the late turn runs. */
+	hf_clock_excuse(s, s->deadline);
+	if (is_backlog(s, clock) || is_overtaken(from, clock))
+		return;
+	from->clock = clock;
 	from->clock_ahead = (int64_t)clock.tenths - hf_stamp_now(s).tenths;
 	from->clock_known = true;
 	if (from->clock_ahead <= 0 && from->clock_ahead >= -HF_CLOCK_LEAD)

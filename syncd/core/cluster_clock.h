@@ -10,6 +10,8 @@
  * - Clocks are further apart after a partition in which one side was restarted. The majority is
  *   then right, whether it is ahead or behind. If the sides are equal, the one that is ahead is
  *   right.
+ * - A datagram that was overtaken, or that waited while this node was stalled, reports an old time.
+ *   That time is ignored.
  *
  * When a node's clock jumps, its records keep their ages, and it begins a new life. So it exports
  * all flows again, and so do the others for its shards: it may have refused their records as too
@@ -19,6 +21,7 @@
 #define HF_SYNC_CLUSTER_CLOCK_H
 
 #include "lib/stamp.h"
+#include "syncd/core/clock.h"
 
 /* By how much members' clocks may differ, in tenths of a second. */
 #define HF_CLOCK_LEAD (5 * HF_STAMPS_SECOND)
@@ -28,5 +31,7 @@ struct hf_sync;
 
 /* Takes the time of the cluster's clock as the member reports it; 0: it does not know it yet. */
 void hf_clock_follow(struct hf_sync *s, struct hf_member *from, struct hf_stamp clock);
+/* See hf_prober_excuse(). */
+void hf_clock_excuse(struct hf_sync *s, struct hf_us due);
 
 #endif

@@ -30,6 +30,7 @@
 #include <stdint.h>
 
 #include "lib/address.h"
+#include "lib/stamp.h"
 #include "proto/state.h"
 #include "syncd/core/clock.h"
 #include "syncd/core/replay.h"
@@ -118,6 +119,7 @@ struct hf_member {
 	struct hf_us pulled_notices; /* the same for a NoticesPull */
 	struct hf_us compared;	     /* limits its comparisons (exchange.c) */
 	struct hf_us warned;	     /* when its clock was last found wrong; 0: never */
+	struct hf_stamp clock;	     /* the latest time that it has reported */
 	int64_t clock_ahead; /* how far it was ahead of this node's, in tenths of a second */
 	bool clock_known;
 

@@ -81,6 +81,9 @@ struct hf_cluster_clock {
 	bool known;	    /* it was set from another member's, or no other member was found */
 	int64_t led_tenths; /* how far it was moved forward since led_since */
 	struct hf_us led_since;
+	/* After a stall: until when datagrams may be old, and the earliest time in them. */
+	struct hf_us backlog_until;
+	struct hf_stamp backlog_from;
 };
 
 struct hf_noticeboard {

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "syncd/core/channel.h"
+#include "syncd/core/cluster_clock.h"
 #include "syncd/core/exchange.h"
 #include "syncd/core/fetch.h"
 #include "syncd/core/join.h"
@@ -117,6 +118,7 @@ void hf_sync_receive(struct hf_sync *s, const struct hf_endpoint *from, const ui
 /* Extends all deadlines when a turn runs late: answers may have arrived, but not been read yet. */
 static void excuse_turn(struct hf_sync *s, struct hf_us due)
 {
+	hf_clock_excuse(s, due);
 	hf_prober_excuse(s, due);
 	hf_join_excuse(s, due);
 	hf_lookups_excuse(s, due);

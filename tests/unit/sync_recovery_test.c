@@ -2,6 +2,7 @@
 /* Recovery from faults that coincide, in small clusters of the simulator. */
 #include <sodium.h>
 
+#include "syncd/core/cluster_clock.h"
 #include "syncd/core/state.h"
 #include "tests/sim/sim.h"
 #include "tests/unit/unit.h"
@@ -86,11 +87,37 @@ static void nodes_that_begin_new_lives_together_find_each_other(void **state)
 	}
 }
 
+static void datagrams_from_a_stall_do_not_set_the_clock(void **state)
+{
+	uint64_t boot;
+
+	(void)state;
+	begin(3, 3);
+	boot = core(2)->self->party.boot;
+	sim_pause(sim, 2);
+	sim_run_for(sim, HF_SECONDS(20));
+	sim_resume(sim, 2);
+	sim_run_for(sim, HF_SECONDS(2));
+	assert_int_equal(core(2)->self->party.boot, boot);
+	assert_true(sim_members_agree(sim, NULL));
+}
+
+static void a_delayed_datagram_does_not_make_a_clock_look_slow(void **state)
+{
+	(void)state;
+	begin(3, 3);
+	hf_clock_follow(core(0), member(0, 1),
+			hf_stamp_before(hf_stamp_now(core(0)), HF_AGE(8 * HF_STAMPS_SECOND)));
+	assert_false(member(0, 1)->clock_ahead < -HF_CLOCK_LEAD);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_teardown(new_nodes_learn_of_members_that_ping_them, end),
 		cmocka_unit_test_teardown(nodes_that_begin_new_lives_together_find_each_other, end),
+		cmocka_unit_test_teardown(datagrams_from_a_stall_do_not_set_the_clock, end),
+		cmocka_unit_test_teardown(a_delayed_datagram_does_not_make_a_clock_look_slow, end),
 	};
 
 	if (sodium_init() < 0)
