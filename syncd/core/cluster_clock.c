@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "syncd/core/cluster_clock.h"
 
+#include <stdlib.h>
+
 #include "syncd/core/membership.h"
 #include "syncd/core/state.h"
 #include "syncd/core/store.h"
@@ -22,8 +24,8 @@ static void set_clock(struct hf_sync *s, struct hf_stamp clock)
 static void leap_clock(struct hf_sync *s, int64_t by)
 {
 	set_clock(s, HF_STAMP(hf_stamp_now(s).tenths + by));
-	for (uint32_t i = 0; i < s->members.live_count; i++)
-		s->members.live[i]->clock_ahead -= by;
+	for (uint32_t i = 0; i < s->members.count; i++)
+		s->members.all[i]->clock_ahead -= by;
 	hf_store_shift(s->store, by);
 	s->expired = hf_stamp_now(s).tenths / HF_STAMPS_SECOND;
 	hf_self_begins_new_life(s);
@@ -111,6 +113,13 @@ static bool is_backlog(const struct hf_sync *s, struct hf_stamp clock)
 static bool is_overtaken(const struct hf_member *from, struct hf_stamp clock)
 {
 	return from->clock_known && clock.tenths < from->clock.tenths;
+}
+
+int64_t hf_clock_offset(const struct hf_member *member)
+{
+	if (!member->clock_known || llabs(member->clock_ahead) <= HF_CLOCK_LEAD)
+		return 0;
+	return member->clock_ahead;
 }
 
 void hf_clock_follow(struct hf_sync *s, struct hf_member *from, struct hf_stamp clock)

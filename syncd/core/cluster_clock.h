@@ -14,8 +14,10 @@
  *   That time is ignored.
  *
  * When a node's clock jumps, its records keep their ages, and it begins a new life. So it exports
- * all flows again, and so do the others for its shards: it may have refused their records as too
- * old or too young.
+ * all flows again, and so do the others for its shards.
+ *
+ * Records from a member with another clock keep their ages, too. They must not be refused as too
+ * old or too young, because the sender may drop its copies once they are acknowledged.
  */
 #ifndef HF_SYNC_CLUSTER_CLOCK_H
 #define HF_SYNC_CLUSTER_CLOCK_H
@@ -33,5 +35,9 @@ struct hf_sync;
 void hf_clock_follow(struct hf_sync *s, struct hf_member *from, struct hf_stamp clock);
 /* See hf_prober_excuse(). */
 void hf_clock_excuse(struct hf_sync *s, struct hf_us due);
+
+/* How far the member's clock is ahead of this node's, in tenths of a second; negative: behind. 0 if
+ * they are within HF_CLOCK_LEAD, or the member has not reported its time. */
+int64_t hf_clock_offset(const struct hf_member *member);
 
 #endif

@@ -119,6 +119,7 @@ void hf_records_take(struct hf_sync *s, struct hf_member *from, const Holdfast__
 		return;
 	}
 	s->counters.records_received += count;
+	hf_records_shift(records, count, -hf_clock_offset(from));
 	hf_records_apply(s, records, count);
 	for (int i = 0; i < count; i++)
 		correct_sender(s, from, &records[i]);

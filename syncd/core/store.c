@@ -215,20 +215,19 @@ void hf_store_drop(struct hf_store *store, uint32_t shard)
 	memset(s, 0, sizeof(*s));
 }
 
-void hf_store_shift(struct hf_store *store, int64_t tenths)
+void hf_records_shift(struct hf_record *records, uint32_t count, int64_t tenths)
 {
-	for (uint32_t i = 0; i < HF_SHARDS; i++) {
-		struct shard *s = &store->shards[i];
+	for (uint32_t i = 0; i < count; i++) {
+		int64_t shifted = records[i].stamp.tenths + tenths;
 
-		for (uint32_t j = 0; j < s->size; j++) {
-			struct hf_record *r = &s->slots[j];
-			int64_t shifted = r->stamp.tenths + tenths;
-
-			if (!r->backend)
-				continue;
-			r->stamp.tenths = shifted < 1		 ? 1
+		records[i].stamp.tenths = shifted < 1		 ? 1
 					  : shifted > UINT32_MAX ? UINT32_MAX
 								 : shifted;
-		}
 	}
+}
+
+void hf_store_shift(struct hf_store *store, int64_t tenths)
+{
+	for (uint32_t i = 0; i < HF_SHARDS; i++)
+		hf_records_shift(store->shards[i].slots, store->shards[i].size, tenths);
 }

@@ -60,5 +60,7 @@ void hf_store_drop(struct hf_store *store, uint32_t shard);
 
 /* Adds `tenths` of a second to all stamps, after the cluster's clock was set. */
 void hf_store_shift(struct hf_store *store, int64_t tenths);
+/* The same for records that are not in a store. */
+void hf_records_shift(struct hf_record *records, uint32_t count, int64_t tenths);
 
 #endif

@@ -7,6 +7,9 @@
 #include "tests/sim/sim.h"
 #include "tests/unit/unit.h"
 
+#define FLOWS 1000
+#define HOUR  (3600 * HF_STAMPS_SECOND)
+
 static struct sim *sim;
 
 /* Starts the first `up` nodes. */
@@ -87,6 +90,26 @@ static void nodes_that_begin_new_lives_together_find_each_other(void **state)
 	}
 }
 
+/* Neither of two nodes follows the other's clock if they are more than a day apart. */
+static void records_keep_their_ages_between_clocks_that_differ(void **state)
+{
+	(void)state;
+	begin(2, 2);
+	core(1)->clock.base.tenths += 48 * HOUR;
+	sim_add_flows(sim, 0, FLOWS, HF_SECONDS(300));
+	sim_add_flows(sim, 1, FLOWS, HF_SECONDS(300));
+	sim_run_for(sim, HF_SECONDS(10));
+	for (uint32_t i = 0; i < 2 * sim->flow_count; i++) {
+		const struct hf_record *held =
+			hf_sync_find(core(i % 2), hf_record_digest(&sim->flows[i / 2].record));
+
+		assert_non_null(held);
+		assert_in_range(hf_sync_stamp(core(i % 2), local(i % 2)).tenths -
+					held->stamp.tenths,
+				95, 105);
+	}
+}
+
 static void datagrams_from_a_stall_do_not_set_the_clock(void **state)
 {
 	uint64_t boot;
@@ -118,6 +141,7 @@ int main(void)
 		cmocka_unit_test_teardown(nodes_that_begin_new_lives_together_find_each_other, end),
 		cmocka_unit_test_teardown(datagrams_from_a_stall_do_not_set_the_clock, end),
 		cmocka_unit_test_teardown(a_delayed_datagram_does_not_make_a_clock_look_slow, end),
+		cmocka_unit_test_teardown(records_keep_their_ages_between_clocks_that_differ, end),
 	};
 
 	if (sodium_init() < 0)
