@@ -7,6 +7,7 @@
 #include "syncd/core/exchange.h"
 #include "syncd/core/message.h"
 #include "syncd/core/state.h"
+#include "syncd/core/store.h"
 
 #define QUEUE_FIRST  16 /* records; doubles up to HF_CHANNEL_QUEUE */
 #define QUEUE_KEPT   64 /* a larger one is freed when it is empty */
@@ -164,6 +165,26 @@ bool hf_channel_shards(const struct hf_channel *c, struct hf_shard_set *shards)
 			hf_shard_add(shards, hf_shard(batch->records[j].key));
 	}
 	return hf_shard_next(shards, 0) < HF_SHARDS;
+}
+
+static void shift_queue(struct hf_queue *q, int64_t tenths)
+{
+	for (uint64_t i = q->out; i < q->in; i++)
+		hf_records_shift(&q->records[i % q->size], 1, tenths);
+}
+
+void hf_channel_shift(struct hf_channel *c, int64_t tenths)
+{
+	if (!c)
+		return;
+	shift_queue(&c->exceptions, tenths);
+	shift_queue(&c->others, tenths);
+	for (uint32_t i = c->oldest; i != c->next; i++) {
+		struct hf_batch *batch = *batch_at(c, i);
+
+		if (batch)
+			hf_records_shift(batch->records, batch->count, tenths);
+	}
 }
 
 static uint32_t batch_size(const struct hf_sync *s)

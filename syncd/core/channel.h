@@ -97,6 +97,10 @@ bool hf_channel_is_past(const struct hf_channel *channel, struct hf_queue_mark *
  * empty. */
 bool hf_channel_shards(const struct hf_channel *channel, struct hf_shard_set *shards);
 
+/* hf_records_shift() for all records that are queued or not yet acknowledged. `channel` may be
+ * NULL. */
+void hf_channel_shift(struct hf_channel *channel, int64_t tenths);
+
 /* Sends everything that is queued, as far as the window allows. */
 void hf_channel_flush(struct hf_sync *s, struct hf_member *member);
 void hf_channel_turn(struct hf_sync *s, struct hf_member *member);

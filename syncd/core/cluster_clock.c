@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "syncd/core/channel.h"
 #include "syncd/core/membership.h"
 #include "syncd/core/state.h"
 #include "syncd/core/store.h"
@@ -24,8 +25,10 @@ static void set_clock(struct hf_sync *s, struct hf_stamp clock)
 static void leap_clock(struct hf_sync *s, int64_t by)
 {
 	set_clock(s, HF_STAMP(hf_stamp_now(s).tenths + by));
-	for (uint32_t i = 0; i < s->members.count; i++)
+	for (uint32_t i = 0; i < s->members.count; i++) {
 		s->members.all[i]->clock_ahead -= by;
+		hf_channel_shift(s->members.all[i]->channel, by);
+	}
 	hf_store_shift(s->store, by);
 	s->expired = hf_stamp_now(s).tenths / HF_STAMPS_SECOND;
 	hf_self_begins_new_life(s);

@@ -110,6 +110,29 @@ static void records_keep_their_ages_between_clocks_that_differ(void **state)
 	}
 }
 
+static void records_in_flight_follow_a_clock_that_jumps(void **state)
+{
+	uint64_t boot;
+
+	(void)state;
+	begin(3, 3);
+	boot = core(2)->self->party.boot;
+	sim_cut(sim, 2, 0, true);
+	sim_cut(sim, 2, 1, true);
+	core(2)->clock.base.tenths -= HOUR;
+	sim_add_flows(sim, 2, FLOWS, HF_SECONDS(300));
+	/* The flows are not exported again, like records that a node only hands over. */
+	for (uint32_t i = 0; i < FLOWS; i++)
+		sim->flows[i].holder = SIM_NODES_MAX;
+	sim_run_for(sim, HF_MILLISECONDS(200));
+	assert_int_not_equal(core(2)->self->party.boot, boot);
+	sim_heal(sim);
+	sim_run_for(sim, HF_SECONDS(15));
+	assert_int_equal(hf_sync_record_count(core(0)) + hf_sync_record_count(core(1)) +
+				 hf_sync_record_count(core(2)),
+			 2 * FLOWS);
+}
+
 static void datagrams_from_a_stall_do_not_set_the_clock(void **state)
 {
 	uint64_t boot;
@@ -142,6 +165,7 @@ int main(void)
 		cmocka_unit_test_teardown(datagrams_from_a_stall_do_not_set_the_clock, end),
 		cmocka_unit_test_teardown(a_delayed_datagram_does_not_make_a_clock_look_slow, end),
 		cmocka_unit_test_teardown(records_keep_their_ages_between_clocks_that_differ, end),
+		cmocka_unit_test_teardown(records_in_flight_follow_a_clock_that_jumps, end),
 	};
 
 	if (sodium_init() < 0)
