@@ -131,15 +131,43 @@ static void follow_members(struct hf_sync *s)
 	hf_owners_set(&s->view.now, ids, count);
 }
 
-/* Keeps the current table as `previous`, unless an older one is still needed. False: no memory. */
-static bool keep_former(struct hf_view *v)
+/* An interim owner got a shard during this hand-over, and loses it again before the end. It is in
+ * neither table then, so hf_view_loses() would miss the records that it takes with it if it dies.
+ * Their flows are exported again at once. `former` is the table before the last change. */
+static void lose_interim_owners(struct hf_view *v, const struct hf_owners *former)
 {
-	if (v->previous || !v->now.count)
+	for (uint32_t shard = 0; shard < HF_SHARDS; shard++) {
+		for (uint32_t rank = 0; rank < former->replicas; rank++) {
+			uint64_t id = former->owner[shard][rank];
+
+			if (id && !hf_owners_owns(&v->now, shard, id) &&
+			    !hf_owners_owns(v->previous, shard, id))
+				hf_shard_add(&v->lost, shard);
+		}
+	}
+}
+
+/* Computes the new table. The current one becomes `previous`, unless an older one is still needed.
+ * False: no memory, and nothing has changed. */
+static bool replace_table(struct hf_sync *s)
+{
+	struct hf_view *v = &s->view;
+	struct hf_owners *former = malloc(sizeof(*former));
+
+	if (!former)
+		return false;
+	*former = v->now;
+	follow_members(s);
+	if (former->count && !v->previous) {
+		v->previous = former;
 		return true;
-	v->previous = malloc(sizeof(*v->previous));
-	if (v->previous)
-		*v->previous = v->now;
-	return v->previous;
+	}
+	if (former->count)
+		lose_interim_owners(v, former);
+	else
+		v->lost = hf_all_shards;
+	free(former);
+	return true;
 }
 
 static void change_view(struct hf_sync *s)
@@ -152,13 +180,10 @@ static void change_view(struct hf_sync *s)
 		ask_for_lost(s);
 		return;
 	}
-	if (!keep_former(v)) {
+	if (!replace_table(s)) {
 		hf_view_changes(s); /* tries again, when there may be memory */
 		return;
 	}
-	if (!v->now.count)
-		v->lost = hf_all_shards;
-	follow_members(s);
 	ask_for_lost(s);
 	if (v->highest < v->epoch)
 		v->highest = v->epoch;

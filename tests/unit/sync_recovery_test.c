@@ -47,6 +47,15 @@ static struct hf_member *member(uint32_t of, uint32_t node)
 	return hf_members_find(&core(of)->members, sim->nodes[node].id);
 }
 
+/* Cuts or mends the paths from `node` to the nodes `first` to `last`, and back. */
+static void cut_paths(uint32_t node, uint32_t first, uint32_t last, bool cut)
+{
+	for (uint32_t i = first; i <= last; i++) {
+		sim_cut(sim, node, i, cut);
+		sim_cut(sim, i, node, cut);
+	}
+}
+
 /* Two new nodes miss the seeds' lists of members. They agree with each other, and news keep
  * arriving, so neither asks again. */
 static void new_nodes_learn_of_members_that_ping_them(void **state)
@@ -157,6 +166,29 @@ static void a_delayed_datagram_does_not_make_a_clock_look_slow(void **state)
 	assert_false(member(0, 1)->clock_ahead < -HF_CLOCK_LEAD);
 }
 
+/* Nodes 5 and 6 own more shards during a partition. They die after it, before they have handed
+ * these over. */
+static void records_of_interim_owners_are_exported_again(void **state)
+{
+	(void)state;
+	begin(8, 8);
+	for (uint32_t i = 1; i <= 4; i++)
+		sim->nodes[i].group = 1;
+	sim_run_for(sim, HF_MILLISECONDS(1500));
+	assert_int_equal(hf_sync_owners(core(0))->count, 4);
+	sim_add_flows(sim, 0, FLOWS, HF_SECONDS(300));
+	sim_run_for(sim, HF_MILLISECONDS(50));
+	sim_heal(sim);
+	cut_paths(5, 1, 4, true);
+	cut_paths(6, 1, 4, true);
+	sim_run_for(sim, HF_SECONDS(2));
+	assert_int_equal(hf_sync_owners(core(0))->count, 8);
+	sim_crash(sim, 5, true);
+	sim_crash(sim, 6, true);
+	sim_run_for(sim, HF_SECONDS(15));
+	assert_int_equal(sim_missing_records(sim, sim->now), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -166,6 +198,7 @@ int main(void)
 		cmocka_unit_test_teardown(a_delayed_datagram_does_not_make_a_clock_look_slow, end),
 		cmocka_unit_test_teardown(records_keep_their_ages_between_clocks_that_differ, end),
 		cmocka_unit_test_teardown(records_in_flight_follow_a_clock_that_jumps, end),
+		cmocka_unit_test_teardown(records_of_interim_owners_are_exported_again, end),
 	};
 
 	if (sodium_init() < 0)
