@@ -101,8 +101,9 @@ struct hf_member {
 	uint64_t accuser;
 	struct hf_member_facts facts;
 
-	struct hf_us since; /* when its current life began, or ended */
-	struct hf_us heard; /* when its last datagram arrived; HF_NEVER: never */
+	struct hf_us since;    /* when its current life began, or ended */
+	struct hf_us heard;    /* when its last datagram arrived; HF_NEVER: never */
+	struct hf_us answered; /* when it last answered a ping of this node; 0: never */
 	/* What it last reported. */
 	uint32_t epoch;
 	uint64_t view;

@@ -154,6 +154,7 @@ static void take_pong(struct hf_sync *s, struct hf_member *m, uint32_t sequence)
 
 	if (!p->active || sequence < p->first || sequence > p->last)
 		return;
+	m->answered = s->now;
 	if (sequence == p->last)
 		hf_health_round_trip(&s->health, hf_since(p->sent, s->now));
 	if (p->rounds == 0) {

@@ -6,6 +6,7 @@
 
 #include "syncd/core/channel.h"
 #include "syncd/core/exchange.h"
+#include "syncd/core/probe.h"
 #include "syncd/core/state.h"
 #include "syncd/core/store.h"
 
@@ -22,6 +23,8 @@
  * within two passes of their sweepers, which take longer on a busy machine. */
 #define SURE_AFTER    HF_SECONDS(5)
 #define PREVIOUS_KEPT HF_SECONDS(30)
+/* How long the answer to a ping shows that a member is alive, in addition to a round trip. */
+#define ANSWER_FRESH HF_MILLISECONDS(50)
 
 static struct hf_us coalesce(struct hf_sync *s)
 {
@@ -217,19 +220,33 @@ static bool all_are_settled(struct hf_sync *s)
 	return s->view.settled;
 }
 
-/* Whether all owners of the shard have what this node holds. */
+/* Whether the member has answered a ping just now. Pings it if its last answer is getting old. */
+static bool confirm_alive(struct hf_sync *s, struct hf_member *m)
+{
+	const int64_t most = ANSWER_FRESH.us + s->health.round_trip.us;
+	const int64_t age = s->now.us - m->answered.us;
+
+	if (age > most / 2)
+		hf_probe_start(s, m);
+	hf_wake(s, hf_after(s->now, HF_US(most / 2)));
+	return age <= most;
+}
+
+/* Whether all owners of the shard have what this node holds. They may have confirmed that seconds
+ * ago and died since, so each must also answer a ping. */
 static bool is_handed_on(struct hf_sync *s, uint32_t shard)
 {
 	const struct hf_owners *owners = &s->view.now;
+	bool all_live = true;
 
 	for (uint32_t rank = 0; rank < owners->replicas && owners->owner[shard][rank]; rank++) {
-		const struct hf_member *m =
-			hf_members_find(&s->members, owners->owner[shard][rank]);
+		struct hf_member *m = hf_members_find(&s->members, owners->owner[shard][rank]);
 
 		if (!m || !m->exchange || !m->exchange->confirmed)
 			return false;
+		all_live &= confirm_alive(s, m);
 	}
-	return owners->owner[shard][0];
+	return all_live && owners->owner[shard][0];
 }
 
 static void drop_foreign(struct hf_sync *s)

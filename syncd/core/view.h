@@ -5,7 +5,7 @@
  * When members come or go, the table of owners follows at once. The former one is kept, for
  * look-ups and second chances, until every live member reports that it has handed over what it held
  * (it is *settled* in this view), or 30 s have passed. Records of shards that this node does not
- * own are kept as long.
+ * own are kept as long, and then until their owners have answered a ping.
  */
 #ifndef HF_SYNC_VIEW_H
 #define HF_SYNC_VIEW_H

@@ -189,6 +189,32 @@ static void records_of_interim_owners_are_exported_again(void **state)
 	assert_int_equal(sim_missing_records(sim, sim->now), 0);
 }
 
+static bool is_declared_dead(struct sim *unused, void *m)
+{
+	(void)unused;
+	return ((const struct hf_member *)m)->state == HF_MEMBER_DEAD;
+}
+
+/* The hand-over lasts while node 2 is lost. The new owners die just before it ends. */
+static void records_are_kept_if_their_new_owners_are_silent(void **state)
+{
+	(void)state;
+	begin(5, 3);
+	sim_add_flows(sim, 2, FLOWS, HF_SECONDS(300));
+	sim_run_for(sim, HF_SECONDS(1));
+	sim_crash(sim, 2, true);
+	assert_true(sim_wait(sim, HF_SECONDS(1), is_declared_dead, member(0, 2)));
+	sim_run_for(sim, HF_MILLISECONDS(500));
+	sim_start(sim, 3);
+	sim_start(sim, 4);
+	sim_run_for(sim, HF_US(HF_MEMBER_LOST.us - HF_MILLISECONDS(600).us));
+	assert_int_equal(hf_sync_owners(core(0))->count, 4);
+	sim_crash(sim, 3, true);
+	sim_crash(sim, 4, true);
+	sim_run_for(sim, HF_SECONDS(5));
+	assert_int_equal(hf_sync_record_count(core(0)), FLOWS);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -199,6 +225,7 @@ int main(void)
 		cmocka_unit_test_teardown(records_keep_their_ages_between_clocks_that_differ, end),
 		cmocka_unit_test_teardown(records_in_flight_follow_a_clock_that_jumps, end),
 		cmocka_unit_test_teardown(records_of_interim_owners_are_exported_again, end),
+		cmocka_unit_test_teardown(records_are_kept_if_their_new_owners_are_silent, end),
 	};
 
 	if (sodium_init() < 0)
