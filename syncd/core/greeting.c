@@ -229,13 +229,16 @@ static void refuse_rival(struct hf_sync *s, const struct visit *v)
 						  .conflict = true });
 }
 
-/* Applies the sender's claim about this node, if the hello has one (worth_telling()). */
+/* Applies the sender's claim about this node, if the hello has one (worth_telling()). An open hello
+ * may be a recording from before this life, unless its claim is about this life. */
 static void hear_of_self(struct hf_sync *s, const struct visit *v)
 {
 	struct hf_member_claim claim;
 
-	if ((v->fresh || v->known) && v->hello->receiver &&
-	    hf_claim_read(v->hello->receiver, &claim) && claim.party.id == s->self->party.id)
+	if (!v->hello->receiver || !hf_claim_read(v->hello->receiver, &claim) ||
+	    claim.party.id != s->self->party.id)
+		return;
+	if (v->fresh || (v->known && (!v->sealed->open || claim.party.boot == s->self->party.boot)))
 		hf_claim_apply(s, &claim, v->sealed->sender.id);
 }
 

@@ -3,6 +3,7 @@
 #include <sodium.h>
 
 #include "syncd/core/cluster_clock.h"
+#include "syncd/core/greeting.h"
 #include "syncd/core/state.h"
 #include "tests/sim/sim.h"
 #include "tests/unit/unit.h"
@@ -97,6 +98,20 @@ static void nodes_that_begin_new_lives_together_find_each_other(void **state)
 				 core((i + 1) % 3)->self->party.boot);
 		assert_int_equal(hf_sync_counts(core(i))->deaths, 0);
 	}
+}
+
+static void an_open_hello_to_a_former_life_changes_nothing(void **state)
+{
+	struct hf_member former;
+
+	(void)state;
+	begin(3, 3);
+	former = *member(0, 2);
+	former.party.boot ^= 2;
+	former.state = HF_MEMBER_DEAD;
+	hf_greeting_send(core(0), &former.facts.endpoint, &former);
+	sim_run_for(sim, HF_SECONDS(1));
+	assert_int_equal(core(2)->self->incarnation, former.incarnation);
 }
 
 /* Neither of two nodes follows the other's clock if they are more than a day apart. */
@@ -220,6 +235,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_teardown(new_nodes_learn_of_members_that_ping_them, end),
 		cmocka_unit_test_teardown(nodes_that_begin_new_lives_together_find_each_other, end),
+		cmocka_unit_test_teardown(an_open_hello_to_a_former_life_changes_nothing, end),
 		cmocka_unit_test_teardown(datagrams_from_a_stall_do_not_set_the_clock, end),
 		cmocka_unit_test_teardown(a_delayed_datagram_does_not_make_a_clock_look_slow, end),
 		cmocka_unit_test_teardown(records_keep_their_ages_between_clocks_that_differ, end),
