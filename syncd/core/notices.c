@@ -12,6 +12,9 @@
 #define STEADY \
 	HF_MILLISECONDS(20) /* after a change: the notice may still be on its way to others */
 #define ANSWER_BYTES (96 * 1024)
+/* A board that changes for longer than this is repaired all the same. A missing notice may be the
+ * very reason why nodes keep posting. */
+#define UNSTEADY_MOST HF_MILLISECONDS(100)
 
 struct notice_page {
 	Holdfast__Notice notice[64];
@@ -56,6 +59,18 @@ static bool is_over(const struct hf_sync *s, const struct hf_notice *notice)
 	return notice->expires.tenths && notice->expires.tenths <= hf_stamp_now(s).tenths;
 }
 
+static bool is_board_steady(const struct hf_sync *s)
+{
+	return s->now.us - s->notices.changed_at.us >= STEADY.us;
+}
+
+static void note_board_change(struct hf_sync *s)
+{
+	if (is_board_steady(s))
+		s->notices.unsteady_since = s->now;
+	s->notices.changed_at = s->now;
+}
+
 /* Puts a notice on the board. True: it is new. */
 static bool merge_notice(struct hf_sync *s, const struct hf_notice *notice)
 {
@@ -67,7 +82,7 @@ static bool merge_notice(struct hf_sync *s, const struct hf_notice *notice)
 	if (posted == HF_POSTED_FULL)
 		s->counters.notices_refused++;
 	if (posted == HF_POSTED)
-		s->notices.changed_at = s->now;
+		note_board_change(s);
 	return posted == HF_POSTED;
 }
 
@@ -142,7 +157,9 @@ void hf_notices_follow(struct hf_sync *s, struct hf_member *from, uint64_t diges
 
 	/* 0: the member has no notices, or its version does not support them. */
 	if (!digest || digest == hf_board_digest(s->notices.board) ||
-	    s->now.us < s->notices.next_pull.us || s->now.us - s->notices.changed_at.us < STEADY.us)
+	    s->now.us < s->notices.next_pull.us)
+		return;
+	if (!is_board_steady(s) && s->now.us - s->notices.unsteady_since.us < UNSTEADY_MOST.us)
 		return;
 	s->notices.next_pull = hf_after(s->now, PULL_EVERY);
 	s->counters.notices_pulls++;

@@ -89,7 +89,8 @@ struct hf_cluster_clock {
 struct hf_noticeboard {
 	struct hf_board *board;
 	struct hf_us changed_at;
-	struct hf_us next_pull; /* at the earliest */
+	struct hf_us unsteady_since; /* the first of the last changes in quick succession */
+	struct hf_us next_pull;	     /* at the earliest */
 	struct hf_us next_expiry;
 };
 

@@ -114,6 +114,29 @@ static void an_open_hello_to_a_former_life_changes_nothing(void **state)
 	assert_int_equal(core(2)->self->incarnation, former.incarnation);
 }
 
+static void post(uint32_t node, uint8_t key, uint64_t version)
+{
+	const struct hf_notice notice = {
+		.key = &key, .key_length = 1, .body = &key, .version = version
+	};
+
+	hf_sync_post(core(node), &notice, 1, local(node));
+}
+
+static void a_board_that_keeps_changing_is_repaired(void **state)
+{
+	(void)state;
+	begin(3, 3);
+	sim_cut(sim, 0, 2, true);
+	post(0, 'a', 1);
+	sim_heal(sim);
+	for (uint64_t version = 1; version <= 50; version++) {
+		post(2, 'b', version);
+		sim_run_for(sim, HF_MILLISECONDS(5));
+	}
+	assert_non_null(hf_board_find(hf_sync_board(core(2)), (const uint8_t *)"a", 1));
+}
+
 /* Neither of two nodes follows the other's clock if they are more than a day apart. */
 static void records_keep_their_ages_between_clocks_that_differ(void **state)
 {
@@ -236,6 +259,7 @@ int main(void)
 		cmocka_unit_test_teardown(new_nodes_learn_of_members_that_ping_them, end),
 		cmocka_unit_test_teardown(nodes_that_begin_new_lives_together_find_each_other, end),
 		cmocka_unit_test_teardown(an_open_hello_to_a_former_life_changes_nothing, end),
+		cmocka_unit_test_teardown(a_board_that_keeps_changing_is_repaired, end),
 		cmocka_unit_test_teardown(datagrams_from_a_stall_do_not_set_the_clock, end),
 		cmocka_unit_test_teardown(a_delayed_datagram_does_not_make_a_clock_look_slow, end),
 		cmocka_unit_test_teardown(records_keep_their_ages_between_clocks_that_differ, end),
