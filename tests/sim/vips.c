@@ -49,6 +49,7 @@ static struct {
 	struct hf_us longest;		   /* that a VIP had too few announcers */
 	struct hf_us disturbed; /* when nodes were last at fault; HF_NEVER: they are in parts */
 	uint64_t deaths, begun;
+	uint64_t config;	  /* the latest */
 	bool is_mixed;		  /* nodes have different configurations; */
 	struct hf_us alike_since; /* else: for so long they have had the same */
 } world;
@@ -306,17 +307,16 @@ static void part(void)
 /* Each node in its turn gets a new configuration: one VIP comes, another one goes. */
 static void roll_out(void)
 {
-	static uint64_t config = 1;
 	struct sim *sim = world.sim;
 	struct hf_us pause = sim_between(sim, HF_MILLISECONDS(100), HF_SECONDS(10));
 
-	config++;
+	world.config++;
 	world.is_mixed = true;
 	for (uint32_t i = 0; i < sim->count; i++) {
-		world.speakers[i].config = config;
+		world.speakers[i].config = world.config;
 		if (sim->nodes[i].condition != SIM_UP)
 			continue;
-		hf_sync_set_self(sim->nodes[i].sync, config, 1, 100, true,
+		hf_sync_set_self(sim->nodes[i].sync, world.config, 1, 100, true,
 				 sim_local(&sim->nodes[i], sim->now));
 		sim_schedule(&sim->nodes[i]);
 		run(hf_after(sim->now, pause));
@@ -398,12 +398,13 @@ static void simulate(unsigned long seed, const struct options *o)
 	memset(&world, 0, sizeof(world));
 	world.sim = sim;
 	world.wanted = o->wanted;
+	world.config = 1;
 	make_vips();
 	for (uint32_t i = 0; i < VIPS * GROUPS; i++)
 		world.short_since[i / GROUPS][i % GROUPS].us = HF_NEVER;
 	for (uint32_t i = 0; i < nodes; i++) {
 		world.speakers[i].node = &sim->nodes[i];
-		world.speakers[i].config = 1;
+		world.speakers[i].config = world.config;
 		start(i);
 	}
 	while (sim->now.us < (int64_t)(o->seeds.minutes * 60e6) && !sim->broken[0]) {
