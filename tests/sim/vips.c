@@ -202,6 +202,21 @@ static uint32_t count_announcers(uint32_t vip)
 	return out;
 }
 
+/* Returns how many nodes may announce the VIP in calm. Nodes report drained VIPs by bits that
+ * several VIPs share. If fewer than K nodes certainly can announce it, all that can must do so. */
+static uint32_t most_announcers(uint32_t vip)
+{
+	const uint64_t bit = hf_vip_bit(hf_vip_key(&vips[vip].prefix));
+	uint32_t certain = 0;
+
+	for (uint32_t i = 0; i < world.sim->count; i++) {
+		const struct speaker *s = &world.speakers[i];
+
+		certain += is_ready(s) && !(hf_announcer_lacks(&s->announcer) & bit);
+	}
+	return certain < world.wanted ? world.sim->count : world.wanted;
+}
+
 /* Sets or ends the time since when something has been so. */
 static void note_since(struct hf_us *since, bool is_so)
 {
@@ -276,7 +291,7 @@ static void check(void)
 			check_vip(i, group);
 	}
 	for (uint32_t i = 0; calm && i < VIPS; i++)
-		if (count_announcers(i) > world.wanted)
+		if (count_announcers(i) > most_announcers(i))
 			sim_break(sim, "VIP %u is announced by %u nodes in calm", i,
 				  count_announcers(i));
 }
