@@ -309,6 +309,12 @@ static void cut_off_nodes(void)
 	world.spared = false;
 }
 
+/* Two nodes that disagree make a tie, and then even a wrong verdict stays. */
+static bool can_outvote_bad(void)
+{
+	return sim_count_up(world.sim) > 2;
+}
+
 static void one_fault(void)
 {
 	struct sim *sim = world.sim;
@@ -319,6 +325,8 @@ static void one_fault(void)
 	case 0:
 		if (sim_count_up(sim) > 1)
 			sim_crash(sim, node, true);
+		if (!can_outvote_bad())
+			world.bad_loss = 0;
 		world.disturbed = sim->now;
 		return;
 	case 1:
@@ -365,8 +373,7 @@ static void simulate(unsigned long seed, uint32_t nodes, double minutes)
 	/* One node can't decide alone among three; of two it makes a tie. */
 	world.bad = nodes > 2 ? hf_random_below(&sim->random, nodes) : nodes;
 	while (sim->now.us < (int64_t)(minutes * 60e6) && !sim->broken[0]) {
-		/* Nobody else is left who knows better. */
-		world.bad_loss = sim_count_up(sim) > 2 ? sim_chance(sim) : 0;
+		world.bad_loss = can_outvote_bad() ? sim_chance(sim) : 0;
 		one_fault();
 		run(hf_after(sim->now, sim_between(sim, HF_MILLISECONDS(100), HF_SECONDS(10))));
 	}
