@@ -29,7 +29,8 @@
 /* From a change of the truth until all must know, in calm; and while all may differ. */
 #define KNOWN_AFTER HF_MILLISECONDS(INTERVAL *FALL + 500)
 #define DIFFER_MOST HF_MILLISECONDS(500)
-/* After a partition, crash or join: members must agree first. */
+/* After a partition, crash or join: members must agree first. A node whose seeds are down waits
+ * longer than this for them (join_timeout), and its checks begin again when it has joined. */
 #define SETTLED_AFTER hf_after(HF_SECONDS(3), KNOWN_AFTER)
 
 struct pending {
@@ -56,6 +57,7 @@ static struct {
 	uint32_t bad;			/* whose probes get lost */
 	double bad_loss;
 	struct hf_us disturbed; /* when nodes were last at fault; HF_NEVER: they are in parts */
+	struct hf_us joining;	/* when a node last waited for its seeds */
 	bool spared; /* nodes are cut off, or were a moment ago: the others must not notice */
 	struct hf_us differ[BACKENDS]; /* since when nodes differ; HF_NEVER: they don't */
 	uint64_t flips;
@@ -199,6 +201,8 @@ static void tick(struct checker *c)
 		return;
 	if (!c->health || c->life != c->node->life)
 		begin(c);
+	if (hf_sync_readiness(c->node->sync) == HF_JOINING)
+		world.joining = world.sim->now;
 	follow_members(c);
 	follow_board(c);
 	for (uint32_t t = 0; t < BACKENDS; t++) {
@@ -238,7 +242,8 @@ static void check_backend(uint32_t b)
 {
 	struct sim *sim = world.sim;
 	bool calm = world.disturbed.us != HF_NEVER &&
-		    sim->now.us - world.disturbed.us > SETTLED_AFTER.us;
+		    sim->now.us - world.disturbed.us > SETTLED_AFTER.us &&
+		    sim->now.us - world.joining.us > KNOWN_AFTER.us;
 	uint32_t up = 0, down = 0;
 
 	for (uint32_t i = 0; i < sim->count; i++) {
