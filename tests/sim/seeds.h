@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What all simulations take that run one seed after the other: --seeds, --nodes and --minutes. */
+/* Options of all simulations that run one seed after the other: --seeds, --nodes, --minutes, and
+ * --draw, which chooses seeds and nodes at random. */
 #ifndef HF_TESTS_SEEDS_H
 #define HF_TESTS_SEEDS_H
 
