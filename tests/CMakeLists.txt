@@ -178,20 +178,22 @@ foreach(nodes 1 2 3 5 9)
 endforeach()
 sim_test(40_nodes $<TARGET_FILE:sim_soak> --nodes 40 --seeds 1-1 --minutes 1.5)
 sim_test(300_nodes $<TARGET_FILE:sim_soak> --nodes 300 --seeds 1-1 --minutes 0.3)
-foreach(nodes 1 2 3 5 16)
+foreach(nodes 1 2 3 5)
     sim_test(health_${nodes} $<TARGET_FILE:sim_health> --nodes ${nodes} --seeds 1-5 --minutes 10)
 endforeach()
-string(TIMESTAMP fresh "%s" UTC)
-math(EXPR last "${fresh} + 3")
-sim_test(fresh_seeds $<TARGET_FILE:sim_soak> --nodes 6 --seeds ${fresh}-${last} --minutes 4)
 sim_test(homes $<TARGET_FILE:sim_homes> --nodes 4 --seeds 1-5 --minutes 10)
 sim_test(vips $<TARGET_FILE:sim_vips> --nodes 8 --seeds 1-1 --minutes 10)
-sim_test(more_vips $<TARGET_FILE:sim_vips> --nodes 8 --seeds 2-4 --minutes 10)
+# Each run of these draws another size and other seeds, and first prints the command that repeats it.
+sim_test(drawn_soak $<TARGET_FILE:sim_soak> --draw 3-40 --minutes 8)
+sim_test(drawn_health $<TARGET_FILE:sim_health> --draw 3-40 --minutes 10)
+sim_test(drawn_vips $<TARGET_FILE:sim_vips> --draw 3-40 --minutes 6)
+sim_test(drawn_homes $<TARGET_FILE:sim_homes> --draw 3-40 --minutes 2)
 sim_test(schedule $<TARGET_FILE:sim_soak> --nodes 6 --seeds 1-2 --minutes 2
          --schedule ${CMAKE_CURRENT_SOURCE_DIR}/sim/example.schedule)
 sim_test(figures $<TARGET_FILE:sim_figures> --hours 5 --records 200000)
-set_tests_properties(sim.5_nodes sim.9_nodes sim.40_nodes sim.300_nodes sim.health_3 sim.health_5 sim.health_16
-                     sim.fresh_seeds sim.more_vips sim.figures PROPERTIES LABELS "sim;long")
+set_tests_properties(sim.5_nodes sim.9_nodes sim.40_nodes sim.300_nodes sim.health_3 sim.health_5
+                     sim.drawn_soak sim.drawn_health sim.drawn_vips sim.drawn_homes sim.figures
+                     PROPERTIES LABELS "sim;long")
 
 # Packets through the real programs by BPF_PROG_TEST_RUN: these need root.
 add_library(verdict STATIC packet/beside.c packet/outer.c packet/verdict.c)
