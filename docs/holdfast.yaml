@@ -39,7 +39,8 @@ node:
     # and the backends' receive queues can spread IPIP; GUE has its UDP source port for that.
     # Backends must accept these addresses (lbhost --nodes). They must be local on this node (`ip
     # route add local 198.51.100.16/28 dev lo`), because routers send ICMP errors to them, and
-    # backends claims (docs/second-chance.md). All other tunnels to them are dropped.
+    # lists of connections are fetched from them. Tunnels to them are dropped, except for those in
+    # which backends answer. Returns also work without this key (docs/connections.md).
     addresses: [198.51.100.16/28, "2001:db8:1b:1::/64"]
     # The address at which the other nodes' syncd reach this one. Default: the source address of the
     # route to the first seed.
@@ -146,11 +147,12 @@ pools:
       # Number of slots in the Maglev table, a prime. About a hundred for each backend spread the
       # flows evenly. Default: 65,537.
       table_size: 65537
-      # Whether packets of flows that no node knows may name a second backend for the first one to
-      # try, by GUE. All backends must run lbhost. Default: true for gue, false for ipip.
+      # Whether a packet that no node knows may name a second backend, by GUE, if that one's lbhost
+      # is too old to return packets. All backends must run lbhost, and have no sockets behind NAT.
+      # Default: true for gue, false for ipip.
       last_chance: true
-      # Whether TCP connections go without pins while all backends run an lbhost that lists them
-      # (docs/settled.md). Default: true.
+      # Whether TCP connections go without pins while their backend's lbhost lists them. Backends
+      # return packets either way (docs/connections.md). Default: true.
       settle: true
       # Health check (docs/health.md). Without it, backends count as up.
       check:
