@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* What settled slots cost a backend (docs/settled.md): for each packet, and for each list. As root;
- * a million connections take 4 GB. */
+/* What settled slots cost a backend (docs/connections.md): for each packet, and for each list. As
+ * root; a million connections take 4 GB. */
 #include <arpa/inet.h>
 #include <bpf/bpf.h>
 #include <err.h>

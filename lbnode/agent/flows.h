@@ -3,7 +3,7 @@
  * The node's flows: connects flows/, which makes the decisions, to the other parts.
  *
  * - The sweeper ages pins, and syncd gets those that other nodes must know.
- * - For flows that the data plane does not know (docs/second-chance.md), syncd asks their owners,
+ * - For flows that the data plane does not know (docs/connections.md), syncd asks their owners,
  *   and backends that have their connections claim them. If nobody knows a flow, its slot's choice
  *   is the guess.
  * - Fragments that came before their datagram's first one, and subflows whose connection is not

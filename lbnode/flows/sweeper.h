@@ -6,7 +6,7 @@
  *
  * Established pins that are still weak live as long as firm ones while the table has room: a client
  * may log in within a moment, and say nothing for an hour. In a crowded table they live for
- * minutes, since there a flood is more likely (docs/second-chance.md, "Floods").
+ * minutes, since there a flood is more likely (docs/connections.md, "Floods").
  *
  * A pass takes HF_SWEEP_PASS_MS even if the agent runs late, since records are exported by passes
  * (sharing.h). Slices that are overdue are done at once, within a limit.

@@ -118,7 +118,7 @@ struct hf_config_pool {
 	enum hf_config_encapsulation encapsulation;
 	uint16_t gue_port; /* host order */
 	bool last_chance;  /* its backends run lbhost, which understands last chances */
-	bool settles; /* its TCP flows need no pins where lbhost lists them (docs/settled.md) */
+	bool settles; /* its TCP flows need no pins if lbhost lists them (docs/connections.md) */
 	enum hf_config_no_backend no_backend;
 	uint32_t table_size; /* slots */
 	/* Affinity: how many bits of a client's address select its backend. Both 0: flows do. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * The last chance: packets of connections that this host does not have go to the backend that they
- * name, by a tunnel of that one's family, and in the node's name (docs/second-chance.md).
+ * name, by a tunnel of that one's family, and in the node's name (docs/connections.md).
  */
 #include <arpa/inet.h>
 #include <bpf/bpf.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * "What can still break, and why" (docs/second-chance.md), entry by entry: each test shows what
+ * "What can still break" (docs/connections.md), at backends without returns: each test shows what
  * breaks, and that its neighbours don't. claim_test.c has that of guesses.
  *
  * A connection breaks when its packet comes to a backend that does not have it, without the name of
