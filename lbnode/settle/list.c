@@ -68,5 +68,7 @@ enum hf_rival hf_list_compare(const struct hf_list *list, const struct hf_listed
 
 	if (!rival || rival->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION)
 		return HF_RIVAL_LACKS;
+	if (rival->idle == HF_IDLE_UNKNOWN && entry->idle == HF_IDLE_UNKNOWN)
+		return HF_RIVAL_UNKNOWN;
 	return active_at(other, rival) < active_at(list, entry) ? HF_RIVAL_OLDER : HF_RIVAL_NEWER;
 }

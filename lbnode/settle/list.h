@@ -33,8 +33,8 @@ const struct hf_listed *hf_list_find(const struct hf_list *list, uint64_t digest
 /* Replaces an entry with the same digest. False: there is no memory. */
 bool hf_list_add(struct hf_list *list, struct hf_listed entry);
 
-/* What `other` says about a connection of `list`: never HF_RIVAL_UNKNOWN. A known time beats an
- * unknown one, and `other` wins a tie. */
+/* What `other` says about a connection of `list`. A known time beats an unknown one, and `other`
+ * wins a tie. */
 enum hf_rival hf_list_compare(const struct hf_list *list, const struct hf_listed *entry,
 			      const struct hf_list *other);
 
