@@ -79,6 +79,17 @@ HF_INLINE bool hf_has_denied(const struct hf_seen *s, const struct hf_service *s
 	return s->returned && backend && backend->nexthop && hf_sees_sockets(backend, service);
 }
 
+/* Whether an envelope may say that backends have returned the packet. Its receiver takes that for a
+ * denial by the slot's home, which this node may not have asked. */
+__attribute__((noinline)) int hf_has_tried_home(void)
+{
+	const struct hf_seen *s = hf_recall();
+	const struct hf_service *service = s && s->returned ? hf_service_of(s) : NULL;
+	const struct hf_slot *slot = service ? hf_find_slot(service, s->chooser) : NULL;
+
+	return slot && (s->hops || !slot->home || hf_returning_host(service->pool, slot->home));
+}
+
 /* Where the packet goes for good if nobody knows its flow: to its slot's choice, unless its home
  * may still have it. HF_NO_BACKEND: it has no home. */
 __attribute__((noinline)) __u32 hf_last_resort(void)

@@ -9,6 +9,7 @@
 #include "lbnode/bpf/balance.h"
 #include "lbnode/bpf/fragment.h"
 #include "lbnode/bpf/old_host/last_chance.h"
+#include "lbnode/bpf/search.h"
 #include "lib/packet/envelope.h"
 
 /* Where a packet goes. */
@@ -53,7 +54,7 @@ HF_INLINE struct hf_outcome hf_send_to_peer(struct xdp_md *ctx, const struct hf_
 	envelope.tag[1] = tag >> 32;
 	__builtin_memcpy(&option, &envelope, sizeof(envelope));
 	inner.option_words = HF_ENVELOPE_WORDS;
-	inner.ttl = s->returned ? HF_RETURN_TTL : 0; /* backends have been tried */
+	inner.ttl = hf_has_tried_home() ? HF_RETURN_TTL : 0;
 	hf_count(s->hops ? HF_COUNT_ENVELOPES_SENT_ON : HF_COUNT_SECOND_CHANCES);
 	return hf_transmit(ctx, &inner, &c->peer[peer & (HF_MAX_PEERS - 1)],
 			   c->own_family == 4 ? HF_ENCAP_GUE_OVER_IPV4 : HF_ENCAP_GUE_OVER_IPV6,

@@ -16,7 +16,6 @@
 #ifndef HF_LBNODE_BPF_UNKNOWN_H
 #define HF_LBNODE_BPF_UNKNOWN_H
 
-#include "lbnode/bpf/search.h"
 #include "lbnode/bpf/target.h"
 
 /* Other nodes are asked about a flow at most once every 2^17 us, 131 ms. */
