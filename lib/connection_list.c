@@ -9,13 +9,13 @@
 #define HEAD	      5 /* an entry's first byte, and its ports */
 #define FAMILY	      0x0f
 
-static void put_number(uint8_t *out, uint32_t number)
+static void put_be32(uint8_t *out, uint32_t number)
 {
 	number = htonl(number);
 	memcpy(out, &number, sizeof(number));
 }
 
-static uint32_t get_number(const uint8_t *in)
+static uint32_t get_be32(const uint8_t *in)
 {
 	uint32_t number;
 
@@ -28,21 +28,21 @@ void hf_list_write_request(uint8_t out[HF_LIST_REQUEST_SIZE], const struct hf_li
 	const uint32_t age = r->age.ms < UINT16_MAX ? r->age.ms : UINT16_MAX;
 
 	if (r->version == 1) {
-		put_number(out, 1 << 24);
-		put_number(out + 4, age);
+		put_be32(out, 1 << 24);
+		put_be32(out + 4, age);
 		return;
 	}
-	put_number(out, 2 << 24 | (r->only_services ? ONLY_SERVICES << 16 : 0) | age);
+	put_be32(out, 2 << 24 | (r->only_services ? ONLY_SERVICES << 16 : 0) | age);
 	memcpy(out + 4, &r->ticket, sizeof(r->ticket));
 }
 
 bool hf_list_read_request(const uint8_t in[HF_LIST_REQUEST_SIZE], struct hf_list_request *r)
 {
-	*r = (struct hf_list_request){ .version = in[0], .age = HF_MS(get_number(in + 4)) };
+	*r = (struct hf_list_request){ .version = in[0], .age = HF_MS(get_be32(in + 4)) };
 	if (r->version != 2)
 		return r->version == 1;
 	r->only_services = in[1] & ONLY_SERVICES;
-	r->age = HF_MS(get_number(in) & UINT16_MAX);
+	r->age = HF_MS(get_be32(in) & UINT16_MAX);
 	memcpy(&r->ticket, in + 4, sizeof(r->ticket));
 	return true;
 }
@@ -73,7 +73,7 @@ size_t hf_list_write_entry(uint8_t out[HF_LIST_ENTRY_MAX], const struct hf_list_
 	}
 	length = entry_length(out[0]);
 	if (entry->kind)
-		put_number(out + length - sizeof(uint32_t), entry->value);
+		put_be32(out + length - sizeof(uint32_t), entry->value);
 	return length;
 }
 
@@ -84,7 +84,7 @@ static struct hf_list_entry read_list_entry(const uint8_t *in)
 	size_t length;
 
 	if (entry.kind)
-		entry.value = get_number(in + entry_length(in[0]) - sizeof(uint32_t));
+		entry.value = get_be32(in + entry_length(in[0]) - sizeof(uint32_t));
 	if (entry.kind == HF_ENTRY_AGE)
 		return entry;
 	flow->family = in[0] & FAMILY;

@@ -3,9 +3,8 @@
  * The node's flows: connects flows/, which makes the decisions, to the other parts.
  *
  * - The sweeper ages pins, and syncd gets those that other nodes must know.
- * - For flows that the data plane does not know (docs/connections.md), syncd asks their owners,
- *   and backends that have their connections claim them. If nobody knows a flow, its slot's choice
- *   is the guess.
+ * - For flows that the data plane does not know (docs/connections.md), syncd asks their owners.
+ *   If nobody knows a flow, its slot's choice is the guess.
  * - Fragments that came before their datagram's first one, and subflows whose connection is not
  *   known yet, wait here, since the data plane can't keep them.
  * - Counts of connections show which backends leave clients without an answer, and where a flood

@@ -8,7 +8,7 @@
  * - A flow that comes in fragments may be on another node, since ECMP sends its small datagrams on
  *   another path. That node exports it when it has been seen twice. Only then is it pinned here.
  *
- * TCP can wait instead: its backends claim their connections, and new ones begin with a SYN.
+ * TCP can wait instead: its backends return what is not theirs, and new ones begin with a SYN.
  */
 #ifndef HF_LBNODE_GUESSES_H
 #define HF_LBNODE_GUESSES_H
