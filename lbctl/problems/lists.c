@@ -7,23 +7,20 @@
 static void find_in_backend(struct hf_problems *problems, const struct hf_node *node,
 			    const Holdfast__BackendState *b)
 {
-	char remedy[160];
-
-	snprintf(remedy, sizeof(remedy), "on %.100s: lbhost --doctor", b->name);
 	if (b->list_error[0])
 		hf_problem_about_backend(
 			hf_problem_add(
 				problems, HOLDFAST__PROBLEM__BACKEND_LIST_FAILS, HF_DOUBT, node,
 				"lbctl flows",
-				"no list of connections comes from backend %s (TCP port 6091), "
-				"so they get pins: %s",
+				"no list of connections comes from backend %s (usually TCP port "
+				"6091), so they get pins: %s",
 				b->name, b->list_error),
 			b);
 	if (b->at_risk)
 		hf_problem_about_backend(
 			hf_problem_add(
 				problems, HOLDFAST__PROBLEM__CONNECTIONS_AT_RISK, HF_DOUBT, node,
-				remedy,
+				"lbctl flows",
 				"backend %s has lost slots, and can't list its connections: "
 				"those that began without a pin may break when nodes reboot or "
 				"join",
