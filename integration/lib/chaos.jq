@@ -36,12 +36,12 @@ def comparison:
     def row: "| " + join(" | ") + " |";
     def of($event; $mode): map(select(.event == $event and .mode == $mode)) | first;
     (["event", "connections", "hash only", "each node alone", "alone, with cookies",
-        "no last chance", "pins for all", "Holdfast", "longest gap, ms", "extra hops a packet", "records",
+        "pins for all", "Holdfast", "longest gap, ms", "extra hops a packet", "records",
         "gossip, KB", "records with pins for all", "their gossip, KB"] | row),
-    "|---|" + ("---:|" * 13),
+    "|---|" + ("---:|" * 12),
     (reduce .[] as $r ([]; if any(.[]; . == $r.event) then . else . + [$r.event] end))[] as $e |
     of($e; "holdfast") as $h |
     (["`\($e)`", $h.connections, of($e; "hash").broken, of($e; "alone").broken,
-        of($e; "cookies-alone").broken, of($e; "no-last-chance").broken, of($e; "pins").broken, "**\($h.broken)**",
+        of($e; "cookies-alone").broken, of($e; "pins").broken, "**\($h.broken)**",
         $h.longest_gap_ms, $h.extra_hops, $h.records,
         ($h.gossip_bytes / 1000 | round), (of($e; "pins") | .records, (.gossip_bytes / 1000 | round))] | map(tostring) | row);
