@@ -22,6 +22,7 @@
 #define MUTES_MOST 4
 
 #define LEFT_MOST 1024
+#define WITNESSES 16
 
 /* When a member left its pool. */
 struct left {
@@ -216,6 +217,13 @@ static void await_witness(struct hf_health *h, struct hf_ms failing, struct hf_m
 	wake(h, h->clearer);
 }
 
+/* If all backends that this node checks are dead, none of them can show that its network works
+ * (sight.h). So after it has lost other nodes it checks a few more, until one answers. */
+static bool is_witness(const struct hf_health *h, const struct hf_health_target *t)
+{
+	return h->sight.nodes_before && t - h->targets < WITNESSES;
+}
+
 /* Decides whether this node checks the target, and posts its opinion and the verdict if needed. */
 static void consider(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
@@ -223,10 +231,11 @@ static void consider(struct hf_health *h, struct hf_health_target *t, struct hf_
 	uint64_t checkers[HF_CHECKERS];
 	uint32_t count = hf_checkers(h->nodes, h->node_count, t->key, checkers);
 	struct hf_health_notice notice;
-	bool mine = false;
+	bool is_checker = false, mine;
 
 	for (uint32_t i = 0; i < count; i++)
-		mine |= checkers[i] == h->self;
+		is_checker |= checkers[i] == h->self;
+	mine = is_checker || is_witness(h, t);
 	if (mine && !t->mine) {
 		await_joined(h, t, stamp);
 		begin_check(h, t, now);
@@ -235,7 +244,7 @@ static void consider(struct hf_health *h, struct hf_health_target *t, struct hf_
 	if (!mine)
 		forget_target(h, t);
 	t->mine = mine;
-	if (!mine)
+	if (!is_checker)
 		return;
 	adopt_up(h, t, now);
 	t->mute = now.ms < t->mute_until.ms;
@@ -523,8 +532,10 @@ static void conclude(struct hf_health *h, struct hf_health_target *t, bool good,
 		consider(h, t, now);
 		h->output.changed(h->context);
 	}
-	if (good && hf_sight_answered(&h->sight, now))
+	if (good && hf_sight_answered(&h->sight, now)) {
 		begin_anew(h, answered, now);
+		consider_all(h, now);
+	}
 	wake(h, t->check.next);
 }
 

@@ -571,6 +571,42 @@ static void a_node_that_is_cut_off_keeps_its_findings(void **state)
 	hf_health_delete(h);
 }
 
+static bool count_probe(void *context, uint32_t target)
+{
+	(void)target;
+	return ++*(int *)context;
+}
+
+static void ignore_notice(void *context, const struct hf_notice *notice)
+{
+	(void)context;
+	(void)notice;
+}
+
+static void a_node_that_has_lost_others_looks_for_a_witness(void **state)
+{
+	static const struct hf_health_output calls = { count_probe, give_up, ignore_notice,
+						       changed };
+	uint64_t nodes[] = { 1, 2, 3, 4, 5 }, checkers[HF_CHECKERS], self = 1 + 2 + 3 + 4;
+	struct hf_ms now = HF_MS(0);
+	int probes = 0;
+	struct hf_health *h = hf_health_new(&calls, &probes, 1, HF_STAMP(100), now);
+
+	(void)state;
+	assert_int_equal(hf_checkers(nodes, 4, hf_health_key("web", 5), checkers), 3);
+	self -= checkers[0] + checkers[1] + checkers[2];
+	assert_int_equal(hf_health_configure(h, &all, now), 0);
+	hf_health_set_nodes(h, self, nodes, 5, now);
+	run_for(h, &now, 2000);
+	assert_int_equal(probes, 0);
+	hf_health_set_nodes(h, self, nodes, 4, now);
+	run_for(h, &now, 2000);
+	assert_int_equal(probes, 1);
+	assert_true(is_up_after(h, &now, 5));
+	assert_in_range(probes, 1, 2);
+	hf_health_delete(h);
+}
+
 static void post_health(const struct hf_health_notice *n)
 {
 	assert_int_equal(hf_board_post(board, &n->notice), HF_POSTED);
@@ -800,6 +836,7 @@ int main(void)
 		cmocka_unit_test(a_backend_that_joins_is_checked_first),
 		cmocka_unit_test(what_can_not_be_run_fails),
 		cmocka_unit_test(a_node_that_is_cut_off_keeps_its_findings),
+		cmocka_unit_test(a_node_that_has_lost_others_looks_for_a_witness),
 		cmocka_unit_test(opinions_from_before_a_return_do_not_count),
 		cmocka_unit_test(silent_backends_are_tried_together),
 		cmocka_unit_test(answers_are_compared_with_others),
