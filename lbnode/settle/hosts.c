@@ -130,7 +130,8 @@ void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe
 	h->missed = 0;
 	if (h->probe_at.ms > now.ms + PROBE_MS)
 		h->probe_at.ms = now.ms + PROBE_MS;
-	if (has_started)
+	/* Sockets may have become hidden, and no list comes that would tell. */
+	if (has_started || (changes != h->listed_changes && (h->error || !probe->list_port)))
 		h->visible = 0;
 	if (has_started || changes != h->changes)
 		h->list_at.ms = 0;
@@ -209,6 +210,7 @@ static void note_services(struct hf_hosts *hosts, struct hf_backend_host *h,
 		h->hidden_at = now;
 		hosts->progress++;
 	}
+	h->listed_changes = h->changes;
 	h->hidden = hidden;
 	h->visible = (r->visible | (is_old ? h->visible : 0)) & ~hidden;
 	h->was_visible = (h->was_visible | h->visible) & ~hidden;

@@ -47,7 +47,7 @@ struct hf_backend_host {
 	struct hf_list list;		/* its last complete one */
 
 	/* The rest is hosts.c's own. */
-	uint8_t missed, changes;
+	uint8_t missed, changes, listed_changes;
 	bool is_listing;
 	uint32_t ticket, was_visible;
 	uint32_t asked, cleared; /* in which period its last list was asked for, and cleared it */
