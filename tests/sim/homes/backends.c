@@ -57,6 +57,7 @@ void run_backend(uint16_t b)
 	if (h->lists ? !below(400) : happens(5000))
 		h->lists = h->lists ? LISTS_TRUE : 1 + below(LISTS_ENDLESS);
 	h->has_lied |= h->lists == LISTS_OTHERS_TOO;
+	w.last_lie = h->lists == LISTS_OTHERS_TOO ? w.turn : w.last_lie;
 	if (happens(h->hides[1] ? 3000 : 20000))
 		h->hides[1] = !h->hides[1];
 	if (h->version == HF_RETURNS_ERRORS_TOO && happens(4000))

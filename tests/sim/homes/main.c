@@ -198,6 +198,9 @@ static void reboot_node(struct node *n)
 		if (w.client[flow].at && pin_of(n, flow) &&
 		    n->settled->hosts.host[w.client[flow].at].visible != 3)
 			send_packet(route_flow(flow), flow, HF_TCP_ACK);
+	for (struct client *c = w.client; c < w.client + FLOWS; c++)
+		c->has_lost_pin |= w.turn - c->began < 2000 / TURN_MS && !c->record.backend &&
+				   pin_of(n, c - w.client);
 	stop_agent(n);
 	memset(n->buckets, 0, sizeof(n->buckets));
 	memset(n->marks, 0, sizeof(n->marks));

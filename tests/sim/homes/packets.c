@@ -93,6 +93,7 @@ void send_syn(struct node *n, uint32_t flow)
 	c->at = follows_pin ? hf_pin_backend(pin) : slot->backend;
 	c->connection++;
 	c->began = w.turn;
+	c->has_lost_pin = false;
 	w.begun++;
 	w.unpinned += needs_none && !follows_pin;
 	if (follows_pin)
@@ -217,14 +218,15 @@ static bool may_break(uint32_t flow, uint16_t to)
 		return true; /* its lbhost has just been downgraded */
 	if (!own->version && !c->record.backend && c->began - own->started < 5000 / TURN_MS)
 		return true; /* the same, and it began before nodes knew */
-	if ((is_unseen || !is_tried) && w.turn - c->began < (is_unseen ? 3000 : 2000) / TURN_MS)
-		return true; /* it is younger than its record */
+	if ((is_unseen || !is_tried) &&
+	    (c->has_lost_pin || w.turn - c->began < (is_unseen ? 3000 : 2000) / TURN_MS))
+		return true; /* it is younger than its record, or was when its node died */
 	if (is_unseen && !c->record.backend &&
 	    (w.last_reboot > c->began || own->started > c->began || own->has_lied))
 		return true; /* it is at risk: only homes lead to it, and a node has lost them */
 	/* A pin from a false list, or of the former connection with these ports, that no return
 	 * corrects. */
-	return (c->is_reused || (other->has_lied && pinned_at)) &&
+	return (c->is_reused || (w.last_lie >= c->began && (is_unseen || pinned_at))) &&
 	       (is_unseen || !is_tried || !pinned_at || !asks_pinned(pinned_at, to, flow));
 }
 

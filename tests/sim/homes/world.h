@@ -65,6 +65,7 @@ struct client {
 	uint16_t at;	/* its backend; 0: it is closed */
 	uint32_t tuple; /* its addresses and ports */
 	bool is_reused; /* the connection before had the same */
+	bool has_lost_pin; /* its node died before it had exported it */
 	struct {
 		uint16_t backend;
 		int64_t stamp; /* a turn */
@@ -74,7 +75,7 @@ struct client {
 extern struct world {
 	struct hf_random random;
 	unsigned long seed;
-	int64_t turn, last_reboot;
+	int64_t turn, last_reboot, last_lie;
 	bool is_calm;
 	uint32_t serving, node_count;
 	struct backend backend[BACKENDS];
