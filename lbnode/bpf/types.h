@@ -54,10 +54,10 @@ HF_INLINE __u32 hf_standing_key(__u16 pool, __u16 backend)
 	return (__u32)pool << 16 | backend;
 }
 
-/* Services that share a bit are visible only if all of them are. */
+/* Services that share a bit are visible only if all of them are. A leaving one has none. */
 HF_INLINE __u32 hf_service_bit(__u16 id)
 {
-	return 1U << id % 32;
+	return (__u32)(id < HF_MAX_SERVICES) << id % 32;
 }
 
 /* Tells hosts apart, of which each may be several backends. Never 0. */

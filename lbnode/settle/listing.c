@@ -35,7 +35,7 @@ bool hf_listing_begin(struct hf_listing *l, uint16_t backend, struct hf_ms now)
 
 static void take_service(struct hf_listing *l, const struct hf_service *s, uint32_t sockets)
 {
-	if (sockets & HF_SOCKETS_VISIBLE)
+	if (sockets & HF_SOCKETS_VISIBLE && !s->is_leaving)
 		l->visible[s->id / 64] |= 1ULL << s->id % 64;
 	if (sockets & HF_SOCKETS_HIDDEN)
 		l->result.hidden |= hf_service_bit(s->id);

@@ -116,7 +116,8 @@ void hf_settled_configure(struct hf_settled *p, const struct hf_service_table *s
 	for (const struct hf_service *s = services->cell; s < services->cell + HF_SERVICE_CELLS;
 	     s++)
 		if (hf_keeps_tcp(s)) {
-			p->pool_of[s->id] = s->pool + 1;
+			if (!s->is_leaving)
+				p->pool_of[s->id] = s->pool + 1;
 			has_tcp[s->pool] = true;
 			has_names[s->pool] |= s->has_names;
 		}

@@ -242,6 +242,21 @@ static void a_silent_backend_keeps_its_homes_and_costs_the_others_nothing(void *
 	assert_false(hf_settled_is_at_risk(&n.settled, OTHER));
 }
 
+static void a_leaving_service_is_never_visible_but_gets_its_pins(void **state)
+{
+	(void)state;
+	for (int i = 0; i < HF_SERVICE_CELLS; i++) {
+		n.services.cell[i].is_leaving = true;
+		n.services.cell[i].id = HF_MAX_SERVICES;
+	}
+	hf_settled_configure(&n.settled, &n.services, (const bool[]){ true });
+	give_list(OTHER, 1, 0);
+	assert_int_equal(n.now.ms, 111000); /* it comes right after the listing */
+	assert_int_equal(pinned_to(1), OTHER);
+	assert_int_equal(hf_service_bit(HF_MAX_SERVICES), 0);
+	assert_int_equal(n.settled.hosts.host[OTHER].visible, 0);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -255,6 +270,7 @@ int main(void)
 		TEST(a_list_is_refused_beyond_its_quota),
 		TEST(the_last_list_of_a_stopped_lbhost_becomes_pins),
 		TEST(a_silent_backend_keeps_its_homes_and_costs_the_others_nothing),
+		TEST(a_leaving_service_is_never_visible_but_gets_its_pins),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
