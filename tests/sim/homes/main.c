@@ -155,6 +155,7 @@ static void start_agent(struct node *n)
 	}
 	stop_agent(n);
 	n->settled = s;
+	n->agent_started = w.turn;
 	hf_settled_configure(s, &services, (const bool[]){ true });
 	hf_sharing_init(&n->sharing, n->buckets, n->marks, BUCKETS, n->counters, &output, n);
 	hf_sharing_set_open(&n->sharing, true);

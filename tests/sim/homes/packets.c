@@ -212,11 +212,15 @@ static bool may_break(uint32_t flow, uint16_t to)
 	const struct client *c = &w.client[flow];
 	const struct backend *own = &w.backend[c->at], *other = &w.backend[to];
 	const bool is_unseen = own->socket[AGO(0)][flow].is_hidden || !is_known_to_return(c->at);
-	const bool is_tried = is_tried_for(route_flow(flow), flow, c->at);
+	struct node *via = route_flow(flow);
+	const bool is_tried = is_tried_for(via, flow, c->at);
 
-	if (!other->version && w.turn - other->started < 5000 / TURN_MS)
-		return true; /* its lbhost has just been downgraded */
-	if (!own->version && !c->record.backend && c->began - own->started < 5000 / TURN_MS)
+	if (!other->version &&
+	    (w.turn - other->started < 5000 / TURN_MS ||
+	     (host_of(via, to)->returns && w.turn - via->agent_started < 5000 / TURN_MS)))
+		return true; /* its lbhost has just been downgraded; a new agent counts probes anew
+			      */
+	if (!own->version && !c->record.backend && c->began - own->started < 6000 / TURN_MS)
 		return true; /* the same, and it began before nodes knew */
 	if ((is_unseen || !is_tried) &&
 	    (c->has_lost_pin || w.turn - c->began < (is_unseen ? 3000 : 2000) / TURN_MS))

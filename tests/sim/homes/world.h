@@ -54,7 +54,7 @@ struct node {
 	struct hf_sweeper sweeper;
 	struct hf_settled *settled;
 	struct fetch fetch[BACKENDS];
-	int64_t started;
+	int64_t started, agent_started;
 	uint32_t serving[HISTORY]; /* by turn: a bit for each backend in its table */
 	uint64_t told[HISTORY];	   /* by turn: the digest of its homes */
 };
@@ -62,9 +62,9 @@ struct node {
 struct client {
 	uint32_t connection;
 	int64_t began;
-	uint16_t at;	/* its backend; 0: it is closed */
-	uint32_t tuple; /* its addresses and ports */
-	bool is_reused; /* the connection before had the same */
+	uint16_t at;	   /* its backend; 0: it is closed */
+	uint32_t tuple;	   /* its addresses and ports */
+	bool is_reused;	   /* the connection before had the same */
 	bool has_lost_pin; /* its node died before it had exported it */
 	struct {
 		uint16_t backend;
