@@ -147,6 +147,7 @@ static int load_host(struct hf_host *host)
 	host->bpf->rodata->tunnel_mtu = host->settings->mtu;
 	host->bpf->rodata->vips_are_named = host->settings->allowed_count[HF_HOST_VIP];
 	host->bpf->rodata->backends_are_named = host->settings->allowed_count[HF_HOST_BACKEND];
+	host->bpf->rodata->has_syn_cookies = !access("/proc/sys/net/ipv4/tcp_syncookies", F_OK);
 	host->bpf->rodata->ports_are_mapped = host->settings->mapping_count;
 	/* Listing those of other namespaces would take CAP_SYS_ADMIN. */
 	host->bpf->bss->all_are_hidden = host->settings->namespace_count;

@@ -20,27 +20,24 @@
 #include "lib/packet/icmp.h"
 #include "lib/packet/tunnel.h"
 
-/* Whether the packet is the ACK for a SYN cookie. It opens a connection, which has no socket of its
- * own yet. */
-HF_INLINE bool hf_takes_cookie(struct bpf_sock *listener, const struct hf_packet *p, void *data,
-			       void *end)
+/* Whether the packet is the ACK for a SYN cookie, of a listener or of a SYN proxy. It opens a
+ * connection, which has no socket of its own yet. */
+HF_INLINE bool hf_takes_cookie(const struct hf_packet *p, void *data, void *end)
 {
 	const struct tcphdr *at = hf_bytes_at(hf_l4(p, data), sizeof(*at), end);
 	struct tcphdr copy, *tcp = &copy;
 	void *ip;
 
-	if (!p->l4_offset || !at)
+	if (!has_syn_cookies || !p->l4_offset || !at)
 		return false;
 	copy = *at;
 	copy.dest = p->destination_port; /* the service's, which the cookie was made with */
 	if (p->family == 4) {
 		ip = hf_bytes_at(hf_l3(p, data), sizeof(struct iphdr), end);
-		return ip && bpf_tcp_check_syncookie(listener, ip, sizeof(struct iphdr), tcp,
-						     sizeof(*tcp)) == 0;
+		return ip && bpf_tcp_raw_check_syncookie_ipv4(ip, tcp) == 0;
 	}
 	ip = hf_bytes_at(hf_l3(p, data), sizeof(struct ipv6hdr), end);
-	return ip && bpf_tcp_check_syncookie(listener, ip, sizeof(struct ipv6hdr), tcp,
-					     sizeof(*tcp)) == 0;
+	return ip && bpf_tcp_raw_check_syncookie_ipv6(ip, tcp) == 0;
 }
 
 /* What this host knows of a packet's connection. */
@@ -68,7 +65,7 @@ HF_INLINE enum hf_seen hf_see(struct xdp_md *ctx, const struct hf_packet *p, __u
 	if (!sk)
 		return seen;
 	if (sk->state == BPF_TCP_LISTEN)
-		seen = hf_takes_cookie(sk, p, data, end) ? HF_SEEN_BEGINNING : HF_SEEN_NOTHING;
+		seen = hf_takes_cookie(p, data, end) ? HF_SEEN_BEGINNING : HF_SEEN_NOTHING;
 	else if (!p->l4_offset || hf_fits_socket(sk, sequence))
 		seen = HF_LIVING_STATES >> (sk->state & 31) & 1 ? HF_SEEN_CONNECTION
 								: HF_SEEN_BEGINNING;

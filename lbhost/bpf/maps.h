@@ -13,6 +13,7 @@ const volatile __u16 tunnel_mtu;	     /* 0: the interface's */
 
 const volatile bool vips_are_named;	/* else any address of this host may be one */
 const volatile bool backends_are_named; /* else last chances go to any host */
+const volatile bool has_syn_cookies;	/* else the kernel lacks the helpers that check them */
 
 const volatile struct hf_host_cookie cookie;
 
