@@ -117,6 +117,7 @@ static void fill_traffic(const struct hf_parts *p, uint16_t id, Holdfast__Backen
 	to->lists = host->lists;
 	to->connections = host->connections;
 	to->at_risk = is_at_risk(p, id);
+	to->returns = hf_settling_host(p->settling, id)->returns != HF_RETURNS_NOTHING;
 	to->packets = sum.packets;
 	to->bytes = sum.bytes;
 	to->flows = sum.flows;
