@@ -132,6 +132,18 @@ hinder() { # HOST RULE [HOOK...]
     } | in_ns "$1" nft -f -
 }
 mend() { in_ns "$1" nft delete table inet hinder 2>/dev/null || true; } # HOST
+# Nodes then find flows by second chances and last chances alone.
+block_returns() {
+    local x from='iifname "be*" oifname "lb*"'
+    for x in $SPINE_NAMES; do hinder "$x" "$from meta l4proto { 4, 41 } drop; $from udp dport 6080 drop" forward; done
+    at_exit unblock_returns
+    wait_for 20 "nodes to miss their probes" has lb1 backends 'each_backend(true; .returns | not)'
+}
+unblock_returns() {
+    local x
+    for x in $SPINE_NAMES; do mend "$x"; done
+    comes_true 15 has lb1 backends 'each_backend(true; .returns)' || true
+}
 cut_gossip() { # NODE OTHER
     hinder "$1" "ip saddr ${ADDRESS4[$2]} meta l4proto { tcp, udp } th dport 6090 drop"
 }

@@ -13,6 +13,7 @@ names_former_backends() {
     has_risen lb1 last_chances
 }
 
+block_returns
 remove_backend be1
 wait_for 10 "lb1 to reload" has_said lb1 lbnode '6 backends'
 expect "slots remember their former backends after a reload" names_former_backends

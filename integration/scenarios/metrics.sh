@@ -34,6 +34,7 @@ start_in lb1 "$BIN/feed/holdfast-feed" --instance web --user nobody --metrics 12
     --kubernetes http://127.0.0.1:9 --service web --file /tmp/nobody/web.members 2>>"$SCRATCH/feed.log"
 at_exit "kill $!"
 
+block_returns # for second chances
 start_load 1000
 expect_within 5 "a feed that learns no members says so" has_value $feed holdfast_feed_reports 0
 expect "metrics are well-formed, and have what alert rules and dashboard name" are_well_formed

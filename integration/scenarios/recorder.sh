@@ -7,6 +7,7 @@ source "$(dirname "$0")/../lib/scenario.sh"
 POSTMORTEMS=$SCRATCH/postmortems
 unset CI HF_POSTMORTEM_PRINT
 use_pins
+block_returns # they would correct a wrong pin
 
 pins() { "$BIN/integration/pintool" -i "$PREFIX$1" -k "$RUN/cluster.key" "${@:2}"; } # NODE VERB...
 # The backend of the flow by the node's "pin" or "choice", which is as ipip/192.0.2.101; none if

@@ -1,8 +1,19 @@
 #!/bin/bash
 # A pool changes, and then the routers rehash every flow. Nodes that never saw a flow, and whose
-# choice is another backend now, send it to the right one all the same.
+# choice is another backend now, send it to the right one all the same: by asking backends, and where
+# that does not work, by asking other nodes.
 source "$(dirname "$0")/../lib/scenario.sh"
 
+start_load_with_records 2000
+remove_backend be1
+note_counters nodes tries
+rehash
+a_round
+expect "backends are tried" has_risen nodes tries
+stop_load
+
+restore_config
+block_returns
 start_load_with_records 20000
 remove_backend be1
 note_counters nodes second_chances flows_told
