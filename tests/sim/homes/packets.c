@@ -218,7 +218,7 @@ static bool may_break(uint32_t flow, uint16_t to)
 	if (!other->version &&
 	    (w.turn - other->started < 5000 / TURN_MS ||
 	     (host_of(via, to)->returns && w.turn - via->agent_started < 5000 / TURN_MS)))
-		return true; /* its lbhost has just been downgraded; a new agent counts probes anew
+		return true; /* its lbhost has just been downgraded, and probes have not shown it
 			      */
 	if (!own->version && !c->record.backend && c->began - own->started < 6000 / TURN_MS)
 		return true; /* the same, and it began before nodes knew */
