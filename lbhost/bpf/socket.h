@@ -77,6 +77,8 @@ HF_INLINE bool hf_fits_socket(struct bpf_sock *sk, __u32 sequence)
 		span += tcp->rcv_wnd > tcp->window_clamp ? tcp->rcv_wnd : tcp->window_clamp;
 	} else if ((beginning = bpf_skc_to_tcp_request_sock(sk))) {
 		next = beginning->rcv_nxt;
+	} else if (sk->state != BPF_TCP_TIME_WAIT) {
+		return true; /* the handshake of an MPTCP subflow, which the kernel does not show */
 	} else {
 		ending = (struct sock_common *)bpf_skc_to_tcp_timewait_sock(sk);
 		return ending && ending->skc_tw_rcv_nxt - sequence <= 1;
