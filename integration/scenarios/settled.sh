@@ -93,6 +93,12 @@ at_exit 'end_nat 2>/dev/null'
 in_ns be1 nft "table ip hiding { chain in { type nat hook prerouting priority 0; tcp dport 80 dnat to ${ADDRESS4[be1]}; }; }"
 start_load 200
 expect_reason "sockets behind NAT are noticed" be1 "behind NAT"
+override lb1 +/be1=drain >/dev/null
+expect_within 10 "if that backend loses its slots, status says what is at risk" \
+    has lb1 status 'has_problem("lb1"; "be1 has lost slots")'
+expect_refusal "and no node's drain is done" 1 "be1 has connections that it can't list" lbctl lb1 drain node lb2
+lbctl lb1 undrain node lb2 >/dev/null
+take_back_words
 stop_load
 end_nat
 start_load 200

@@ -206,6 +206,12 @@ static bool is_known_to_return(uint16_t b)
 	return w.backend[b].version;
 }
 
+static bool owners_have_other_homes(uint32_t flow)
+{
+	return slot_of(owner_of(flow, 0), flow)->home != w.client[flow].at ||
+	       slot_of(owner_of(flow, 1), flow)->home != w.client[flow].at;
+}
+
 /* The cases that docs/connections.md names, in which a packet goes `to` a wrong backend. */
 static bool may_break(uint32_t flow, uint16_t to)
 {
@@ -226,8 +232,9 @@ static bool may_break(uint32_t flow, uint16_t to)
 	    (c->has_lost_pin || w.turn - c->began < (is_unseen ? 3000 : 2000) / TURN_MS))
 		return true; /* it is younger than its record, or was when its node died */
 	if (is_unseen && !c->record.backend &&
-	    (w.last_reboot > c->began || own->started > c->began || own->has_lied))
-		return true; /* it is at risk: only homes lead to it, and a node has lost them */
+	    (w.last_reboot > c->began || owners_have_other_homes(flow) || own->started > c->began ||
+	     own->has_lied))
+		return true; /* it is at risk: only homes lead to it, and a node lacks them */
 	/* A pin from a false list, or of the former connection with these ports, that no return
 	 * corrects. */
 	return (c->is_reused || (w.last_lie >= c->began && (is_unseen || pinned_at))) &&
