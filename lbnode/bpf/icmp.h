@@ -71,9 +71,9 @@ HF_INLINE bool hf_is_about_its_receiver(const struct hf_packet *p, const struct 
  * that flow from the client. */
 HF_INLINE struct hf_outcome hf_forward_error(struct xdp_md *ctx, struct hf_seen *s,
 					     struct hf_flow *f, struct hf_recent_flow *r,
-					     const struct hf_packet *flow)
+					     const struct hf_packet *flow, __u8 family)
 {
-	const enum hf_decision decision = hf_decide(r, f, 0, flow->family);
+	const enum hf_decision decision = hf_decide(r, f, 0, family);
 	const bool is_known = decision == HF_FOLLOW_PIN || decision == HF_FOLLOW_SLOT;
 
 	if (hf_limit_errors_about(is_known ? f->digest : 0))
@@ -120,7 +120,7 @@ HF_INLINE struct hf_outcome hf_take_error(struct xdp_md *ctx, struct hf_seen *s,
 	hf_bucket_touch(hf_flows(), hf_home_bucket(f.digest, bucket_count));
 	if (hf_limit(f.packet->source, family, HF_LIMITED_ERRORS))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
-	return hf_forward_error(ctx, s, &f, r, &flow);
+	return hf_forward_error(ctx, s, &f, r, &flow, family);
 }
 
 /* Handles ICMP to any address. The kernel gets what is not for a VIP. */
