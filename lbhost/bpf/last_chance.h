@@ -20,15 +20,16 @@
 #include "lib/packet/icmp.h"
 #include "lib/packet/tunnel.h"
 
-/* Whether the packet is the ACK for a SYN cookie, of a listener or of a SYN proxy. It opens a
+/* Whether the packet is the ACK for a SYN cookie, of a listener, TPROXY or SYN proxy. It opens a
  * connection, which has no socket of its own yet. */
-HF_INLINE bool hf_takes_cookie(const struct hf_packet *p, void *data, void *end)
+HF_INLINE bool hf_takes_cookie(struct xdp_md *ctx, const struct hf_packet *p)
 {
+	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	const struct tcphdr *at = hf_bytes_at(hf_l4(p, data), sizeof(*at), end);
 	struct tcphdr copy, *tcp = &copy;
 	void *ip;
 
-	if (!has_syn_cookies || !p->l4_offset || !at)
+	if (!has_syn_cookies || !at)
 		return false;
 	copy = *at;
 	copy.dest = p->destination_port; /* the service's, which the cookie was made with */
@@ -64,9 +65,7 @@ HF_INLINE enum hf_seen hf_see(struct xdp_md *ctx, const struct hf_packet *p, __u
 
 	if (!sk)
 		return seen;
-	if (sk->state == BPF_TCP_LISTEN)
-		seen = hf_takes_cookie(p, data, end) ? HF_SEEN_BEGINNING : HF_SEEN_NOTHING;
-	else if (!p->l4_offset || hf_fits_socket(sk, sequence))
+	if (sk->state != BPF_TCP_LISTEN && (!p->l4_offset || hf_fits_socket(sk, sequence)))
 		seen = HF_LIVING_STATES >> (sk->state & 31) & 1 ? HF_SEEN_CONNECTION
 								: HF_SEEN_BEGINNING;
 	bpf_sk_release(sk);
@@ -139,6 +138,8 @@ __attribute__((noinline)) int hf_look(struct xdp_md *ctx, const struct hf_tunnel
 	hf_note_flow(claim, &inner);
 	hf_enter_port(&inner);
 	seen = hf_see_anywhere(ctx, &inner);
+	if (seen == HF_SEEN_NOTHING && hf_takes_cookie(ctx, &inner))
+		return HF_SEEN_BEGINNING;
 	if (seen == HF_SEEN_NOTHING && hf_enter_bound_address(&inner))
 		seen = hf_see(ctx, &inner, BPF_F_CURRENT_NETNS);
 	/* A reset ends the connection. */
