@@ -131,17 +131,35 @@ HF_INLINE bool hf_limit_unknown(const __u32 *source, __u8 family)
 	       hf_limit(source, family, HF_LIMITED_UNKNOWN);
 }
 
+#define HF_STRAY_EPOCHS 4096 /* some minutes, or seconds if the agent is busy */
+
+/* Notes that the flow has sent a packet, and returns whether it had before. */
+HF_INLINE bool hf_note_sender(__u64 digest)
+{
+	__u16 *cell = &senders[digest >> 8 & (HF_SENDER_CELLS - 1)];
+	const bool is_known = *cell == (__u16)(digest >> 32);
+
+	*cell = digest >> 32;
+	return is_known;
+}
+
+HF_INLINE bool hf_drops_strays(void)
+{
+	return strays_until - epoch - 1 < HF_STRAY_EPOCHS;
+}
+
 /* True: this CPU has had too many strays of the service. A flood has a new flow in each packet. A
  * real client sends again, so only a flow's first packet counts. */
 HF_INLINE bool hf_limit_strays(__u64 digest, __u16 service)
 {
-	__u16 *sender = &senders[digest >> 8 & (HF_SENDER_CELLS - 1)];
-	const bool is_known = *sender == (__u16)(digest >> 32);
 	__u32 key = HF_CPU_STRAYS + service;
 
-	*sender = digest >> 32;
-	return !is_known && hf_limit_rate(bpf_map_lookup_elem(&second_chances, &key),
-					  HF_LIMIT_STRAYS_US, HF_LIMIT_STRAYS_BURST);
+	if (hf_note_sender(digest) || !hf_limit_rate(bpf_map_lookup_elem(&second_chances, &key),
+						     HF_LIMIT_STRAYS_US, HF_LIMIT_STRAYS_BURST))
+		return false;
+	if (strays_until != epoch + HF_STRAY_EPOCHS)
+		strays_until = epoch + HF_STRAY_EPOCHS;
+	return true;
 }
 
 /* Whether a new connection that needs no pin gets one all the same. Pins show whether clients get

@@ -52,6 +52,7 @@ __u32 tunnel_sources[HF_SOURCE_CELLS];
 /* By a part of the digest: another part, of a flow that has sent a packet before (limit.h). */
 #define HF_SENDER_CELLS (1 << 18)
 __u16 senders[HF_SENDER_CELLS];
+__u32 strays_until; /* an epoch: strays have been dropped shortly before it */
 
 /* Packets are being traced. trace.bpf.c shares this variable, which has a map of its own. */
 __u32 is_tracing SEC(".data.trace");
