@@ -345,7 +345,8 @@ int hf_settling_open(struct hf_parts *p)
 		*f = (struct list_fetch){
 			.client = { .take = take_entry, .ended = on_list_ended, .context = f },
 			.settling = s,
-			.listing = { s->settled, &s->flows->sharing, &s->flows->sweeper },
+			.listing = { s->settled, &s->flows->sharing,
+				     .sweeper = &s->flows->sweeper },
 		};
 	for (uint32_t id = 1; id < hf_backends_end(s->backends); id++)
 		follow_id(s, id, hf_now());

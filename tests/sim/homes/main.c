@@ -151,7 +151,8 @@ static void start_agent(struct node *n)
 	for (uint16_t b = 1; b < BACKENDS; b++) {
 		hf_hosts_reset(&s->hosts, b, n->settled ? n->settled->hosts.host[b].returns : 0,
 			       NOW);
-		n->fetch[b] = (struct fetch){ .listing = { s, &n->sharing, &n->sweeper } };
+		n->fetch[b] =
+			(struct fetch){ .listing = { s, &n->sharing, .sweeper = &n->sweeper } };
 	}
 	stop_agent(n);
 	n->settled = s;
