@@ -211,7 +211,8 @@ static void reconnect(struct connection *c)
 	count_retransmits(c);
 	c->state = CLOSING;
 	c->must_reconnect = c->has_quit = c->told = false;
-	c->asked_at = c->heard_of = c->answer.length = c->answer.backend[0] = 0;
+	c->asked_at = c->heard_of = c->answer.length = 0;
+	c->answer.backend[0] = '\0';
 	c->load->report->reconnects++;
 	close_socket(c, on_closed);
 }

@@ -85,7 +85,8 @@ struct hf_backend {
 	__u8 returns;	    /* enum hf_returns (lib/packet/returns.h) */
 	__u8 lists : 1;	    /* its lbhost lists its connections */
 	__u8 hides : 1;	    /* it has had sockets that its lbhost can't see */
-	__u32 visible;	    /* hf_service_bit() of services whose sockets its lbhost can see */
+	__u8 unused : 6;
+	__u32 visible; /* hf_service_bit() of services whose sockets its lbhost can see */
 };
 
 /* A flag in a next hop's ifindex: XDP can't redirect to the device, so the kernel sends the frames

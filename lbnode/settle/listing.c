@@ -111,7 +111,7 @@ bool hf_listing_take(struct hf_listing *l, const struct hf_list_entry *e)
 	if (l->result.entries++ == 0 && e->kind == HF_ENTRY_AGE)
 		l->list.taken.ms -= e->value < l->request.age.ms ? e->value : l->request.age.ms;
 	s = e->kind == HF_ENTRY_AGE ? NULL : hf_service_find(l->settled->services, &e->flow);
-	if (!hf_keeps_tcp(s))
+	if (!s || !hf_keeps_tcp(s))
 		return true;
 	if (e->kind != HF_ENTRY_SERVICE)
 		return take_connection(l, s, e);

@@ -8,10 +8,6 @@
 
 #define SLOTS_A_TURN 1000000 /* some 3 ms */
 
-#define EACH_MEMBERSHIP(of, p, backend)                                                            \
-	for (const struct hf_membership *of = hf_memberships_first((p)->memberships, backend); of; \
-	     of = hf_memberships_next((p)->memberships, of))
-
 bool hf_keeps_tcp(const struct hf_service *s)
 {
 	return s && s->protocol == IPPROTO_TCP && !s->is_stateless;
@@ -135,9 +131,10 @@ void hf_settled_configure(struct hf_settled *p, const struct hf_service_table *s
 
 bool hf_settled_is_member(const struct hf_settled *p, uint16_t pool, uint16_t backend)
 {
-	EACH_MEMBERSHIP(of, p, backend)
-	if (of->pool == pool)
-		return of->standing != HF_HAS_LEFT;
+	for (const struct hf_membership *of = hf_memberships_first(p->memberships, backend); of;
+	     of = hf_memberships_next(p->memberships, of))
+		if (of->pool == pool)
+			return of->standing != HF_HAS_LEFT;
 	/* One without any pool was draining when this agent took over. */
 	return !hf_memberships_first(p->memberships, backend);
 }
@@ -145,8 +142,8 @@ bool hf_settled_is_member(const struct hf_settled *p, uint16_t pool, uint16_t ba
 /* Adds the backend to those that are tried in its pools. `lists`: only where homes may lag. */
 static void add_unlisted(struct hf_settled *p, struct hf_unlisted *all, uint16_t id, bool lists)
 {
-	EACH_MEMBERSHIP(of, p, id)
-	{
+	for (const struct hf_membership *of = hf_memberships_first(p->memberships, id); of;
+	     of = hf_memberships_next(p->memberships, of)) {
 		struct hf_homes *pool = &p->pool[of->pool];
 
 		if (of->standing == HF_HAS_LEFT ||
@@ -226,8 +223,8 @@ static enum pin_use use_of_pin(const struct hf_settled *p, uint64_t digest, uint
 	const bool is_in_pools = hf_memberships_first(p->memberships, backend);
 	bool has_homes = !is_in_pools, is_spare = is_in_pools && h->lists && !h->hidden;
 
-	EACH_MEMBERSHIP(of, p, backend)
-	{
+	for (const struct hf_membership *of = hf_memberships_first(p->memberships, backend); of;
+	     of = hf_memberships_next(p->memberships, of)) {
 		const struct hf_homes *pool = &p->pool[of->pool];
 		const struct hf_slot *slot;
 
@@ -266,7 +263,8 @@ bool hf_settled_is_at_risk(const struct hf_settled *p, uint16_t backend)
 	const struct hf_backend_host *h = &p->hosts.host[backend];
 	bool is_tried = h->returns && !h->has_hidden_at_home;
 
-	EACH_MEMBERSHIP(of, p, backend)
-	is_tried &= p->pool[of->pool].unlisted <= HF_UNLISTED_MAX;
+	for (const struct hf_membership *of = hf_memberships_first(p->memberships, backend); of;
+	     of = hf_memberships_next(p->memberships, of))
+		is_tried &= p->pool[of->pool].unlisted <= HF_UNLISTED_MAX;
 	return h->is_awaited && !h->is_lost && hf_hosts_is_stuck(&p->hosts, backend) && !is_tried;
 }
