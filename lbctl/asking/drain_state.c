@@ -46,7 +46,7 @@ const char *hf_drain_risk(const Holdfast__NodeState *state)
 		snprintf(
 			text, sizeof(text),
 			"backend %.100s has connections that it can't list: if you stop this node, "
-			"they may break; `lbctl status` says what helps",
+			"they may break; `lbctl flows` says why",
 			state->at_risk);
 		return text;
 	}

@@ -23,7 +23,7 @@ static void find_in_backend(struct hf_problems *problems, const struct hf_node *
 				"lbctl flows",
 				"backend %s has lost slots, and can't list its connections: "
 				"those that began without a pin may break when nodes reboot or "
-				"join",
+				"join, until it lists them or has its slots again",
 				b->name),
 			b);
 }
