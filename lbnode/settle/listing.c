@@ -43,15 +43,16 @@ static void take_service(struct hf_listing *l, const struct hf_service *s, uint3
 		l->result.mixed |= hf_service_bit(s->id);
 }
 
-/* `former`: the connection's home in the former service table. */
+/* `has_moved`: the backend is the connection's home in the former service table, by another slot.
+ * That home goes with this list, and the present one would not outlast a further change. */
 static enum hf_offer_kind judge_connection(const struct hf_listing *l, uint16_t pool,
-					   const struct hf_slot *slot, uint16_t former)
+					   const struct hf_slot *slot, bool has_moved)
 {
 	const struct hf_settled *p = l->settled;
 
-	if (!hf_homes_are_kept(&p->pool[pool], &p->hosts) || (l->backend == former && !slot->home))
+	if (!hf_homes_are_kept(&p->pool[pool], &p->hosts) || (has_moved && !slot->home))
 		return HF_OFFER_FOR_RECORD;
-	if (l->backend != slot->backend)
+	if (l->backend != slot->backend || has_moved)
 		return HF_OFFER_EXCEPTION;
 	return l->backend == slot->home && p->modes[pool] == HF_POOL_SETTLES ? HF_OFFER_AT_HOME
 									     : HF_OFFER_AT_CHOICE;
@@ -100,7 +101,8 @@ static bool take_connection(struct hf_listing *l, const struct hf_service *s,
 	if (l->backend != former && !p->pool[s->pool].exist &&
 	    !hf_homes_are_kept(&p->pool[s->pool], &p->hosts))
 		return true;
-	entry.offer = judge_connection(l, s->pool, slot, former) - HF_OFFER_EXCEPTION;
+	entry.offer = judge_connection(l, s->pool, slot, l->backend == former && before != slot) -
+		      HF_OFFER_EXCEPTION;
 	return remember_connection(l, entry, slot->home);
 }
 

@@ -257,6 +257,24 @@ static void a_leaving_service_is_never_visible_but_gets_its_pins(void **state)
 	assert_int_equal(n.settled.hosts.host[OTHER].visible, 0);
 }
 
+/* Its former home is given up with this list, and its present one with the next change. */
+static void a_connection_whose_service_has_moved_gets_a_pin_even_at_home(void **state)
+{
+	static struct hf_service_table former;
+	struct hf_slot slots[SLOTS];
+
+	(void)state;
+	memcpy(slots, n.slots, sizeof(slots));
+	former = n.services;
+	for (int i = 0; i < HF_SERVICE_CELLS; i++)
+		former.cell[i].pool = 1;
+	n.settled.pool[1] = (struct hf_homes){ slots, SLOTS, .exist = true };
+	n.settled.former = &former;
+	hf_settled_configure(&n.settled, &n.services, (const bool[]){ true });
+	give_list(HOME, 1, 0);
+	assert_int_equal(pinned_to(1), HOME);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -271,6 +289,7 @@ int main(void)
 		TEST(the_last_list_of_a_stopped_lbhost_becomes_pins),
 		TEST(a_silent_backend_keeps_its_homes_and_costs_the_others_nothing),
 		TEST(a_leaving_service_is_never_visible_but_gets_its_pins),
+		TEST(a_connection_whose_service_has_moved_gets_a_pin_even_at_home),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
