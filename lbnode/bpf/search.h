@@ -68,6 +68,8 @@ __attribute__((noinline)) int hf_next_try(__u64 pin, __u16 former)
 	hf_tries_order(&t, pin, slot, &others, hf_standing_of(service, slot->home) == HF_IS_DOWN);
 	for (int i = 0; i < HF_TRIES; i++)
 		t.host[i] = hf_returning_host(service->pool, t.backend[i]);
+	if (!s->returned && hf_tries_are_risky(&t, pin, slot))
+		return HF_NO_BACKEND;
 	return hf_next_of(&t, s->returned);
 }
 

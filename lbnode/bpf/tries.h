@@ -41,6 +41,14 @@ HF_INLINE void hf_tries_order(struct hf_tries *t, __u64 pin, const struct hf_slo
 	t->backend[HF_TRIES - 1] = hf_pin_backend(pin);
 }
 
+/* Whether nobody is tried: the flow is most likely at a settled home that has stopped returning.
+ * Other backends may be about to stop, too, and would then reset the connection. */
+HF_INLINE bool hf_tries_are_risky(const struct hf_tries *t, __u64 pin, const struct hf_slot *slot)
+{
+	return !pin && slot->home && slot->home == slot->backend && !t->host[2] && !t->host[1] &&
+	       !t->host[4];
+}
+
 /* Where the host first stands in the order; HF_TRIES: nowhere. */
 HF_INLINE __u32 hf_tries_find(const struct hf_tries *t, __u32 host)
 {

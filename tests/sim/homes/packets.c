@@ -112,6 +112,8 @@ static int next_try(struct node *n, uint32_t flow, uint16_t returned)
 	hf_tries_order(&t, pin_of(n, flow), slot_of(n, flow), &others, false);
 	for (int i = 0; i < HF_TRIES; i++)
 		t.host[i] = host_of(n, t.backend[i])->returns ? t.backend[i] : 0;
+	if (!returned && hf_tries_are_risky(&t, pin_of(n, flow), slot_of(n, flow)))
+		return HF_NO_BACKEND;
 	return hf_tries_next(&t, returned);
 }
 
