@@ -205,6 +205,14 @@ static const char *path_from(uint16_t port, uint8_t tcp_flags)
 	return path_of(&f);
 }
 
+static void nobody_is_tried_before_a_settled_home_that_returns_nothing(void **state)
+{
+	(void)state;
+	set_slots(A, B, A);
+	harness_set_host(&h, A, false, false);
+	assert_string_equal(path_from(1, HF_TCP_ACK), "a");
+}
+
 static void floods_of_strays_end_at_the_node(void **state)
 {
 	struct frame other;
@@ -409,6 +417,7 @@ int main(void)
 		BY(a_silent_home_comes_last, "ipip"),
 		BY(wrong_and_overlooked_pins_cost_a_detour, "gue"),
 		BY(floods_of_strays_end_at_the_node, "ipip"),
+		BY(nobody_is_tried_before_a_settled_home_that_returns_nothing, "ipip"),
 		BY(backends_without_a_list_are_tried_too, "ipip"),
 		BY(a_pool_without_homes_learns_from_returns, "gue"),
 		BY(a_new_connection_does_not_follow_an_old_pin, "ipip"),
