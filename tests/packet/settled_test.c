@@ -93,12 +93,12 @@ static uint32_t count_pins(void)
 	return count;
 }
 
-static void pin_to(uint16_t backend)
+static void pin_as(uint16_t backend, enum hf_pin_state state)
 {
 	const uint64_t digest = harness_digest(&ack);
 
 	hf_flow_put((struct hf_flow_table){ h.flows, h.buckets }, digest,
-		    hf_pin(digest, backend, HF_PIN_ESTABLISHED));
+		    hf_pin(digest, backend, state));
 }
 
 static void send_syns(uint16_t first, uint16_t count)
@@ -169,7 +169,7 @@ static void wrong_and_overlooked_pins_cost_a_detour(void **state)
 
 	(void)state;
 	set_slots(A, 0, A);
-	pin_to(D);
+	pin_as(D, HF_PIN_ESTABLISHED);
 	assert_string_equal(path_of(&ack), "Ad");
 	harness_end_turn(&h);
 	connection = host_connect(4);
@@ -211,6 +211,8 @@ static void nobody_is_tried_before_a_settled_home_that_returns_nothing(void **st
 	set_slots(A, B, A);
 	harness_set_host(&h, A, false, false);
 	assert_string_equal(path_from(1, HF_TCP_ACK), "a");
+	pin_as(A, HF_PIN_ADOPTED);
+	assert_string_equal(path_of(&ack), "a");
 }
 
 static void floods_of_strays_end_at_the_node(void **state)
@@ -270,7 +272,7 @@ static void a_new_connection_does_not_follow_an_old_pin(void **state)
 
 	(void)state;
 	set_slots(A, 0, A);
-	pin_to(D);
+	pin_as(D, HF_PIN_ESTABLISHED);
 	hf_expect_pin(h.bpf->bss->may_have_pin, harness_digest(&ack));
 	host_client_packet(&syn, 4, HF_TCP_SYN);
 	assert_string_equal(path_of(&syn), "A");
