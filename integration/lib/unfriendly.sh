@@ -356,6 +356,7 @@ event_hosts_downgraded() {
     no_last_chance
     settle
     start_own_clients hosts_downgraded
+    wait_for_lists "$PICKED" 1 # this one may have been made before the last connections
     wait_for_new_connections "$PICKED"
     with_release $RELEASE_WITHOUT_LISTS on_all_backends restart_lbhost
     wait_for 20 "nodes to miss all lists" has lb1 backends 'each_backend(true; .lists | not)'
