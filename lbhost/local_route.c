@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "lib/ask_kernel.h"
 #include "lib/next_hop.h"
 
 static void describe_route(struct nlmsghdr *message, const struct hf_prefix *vips)
@@ -24,34 +25,16 @@ static void describe_route(struct nlmsghdr *message, const struct hf_prefix *vip
 	mnl_attr_put_u32(message, RTA_OIF, if_nametoindex("lo"));
 }
 
-/* Returns 0 or the kernel's answer, a negative errno. */
-static int tell_kernel(struct nlmsghdr *message, void *room, size_t size)
-{
-	struct mnl_socket *kernel = mnl_socket_open2(NETLINK_ROUTE, SOCK_CLOEXEC);
-	ssize_t length = -1;
-	int err = 0;
-
-	if (!kernel)
-		return -errno;
-	if (mnl_socket_bind(kernel, 0, MNL_SOCKET_AUTOPID) == 0 &&
-	    mnl_socket_sendto(kernel, message, message->nlmsg_len) >= 0)
-		length = mnl_socket_recvfrom(kernel, room, size);
-	if (length < 0 || mnl_cb_run(room, length, 0, 0, NULL, NULL) < 0)
-		err = -errno;
-	mnl_socket_close(kernel);
-	return err;
-}
-
 int hf_local_route_set(const struct hf_prefix *vips, bool wanted)
 {
-	char room[8192] __attribute__((aligned(8)));
+	char room[256] __attribute__((aligned(8)));
 	struct nlmsghdr *message = mnl_nlmsg_put_header(room);
 	int err;
 
 	message->nlmsg_type = wanted ? RTM_NEWROUTE : RTM_DELROUTE;
 	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK | (wanted ? NLM_F_CREATE | NLM_F_EXCL : 0);
 	describe_route(message, vips);
-	err = tell_kernel(message, room, sizeof(room));
+	err = hf_ask_kernel(NETLINK_ROUTE, message, NULL, NULL);
 	if (err == (wanted ? -EEXIST : -ESRCH))
 		return wanted;
 	return err ? err : !wanted;
@@ -101,23 +84,15 @@ static int take_route(const struct nlmsghdr *message, void *data)
 
 bool hf_local_route_is_hidden(const struct hf_prefix *vips, struct hf_prefix *route)
 {
-	struct mnl_socket *kernel = mnl_socket_open2(NETLINK_ROUTE, SOCK_CLOEXEC);
 	struct route_search search = { .vips = vips, .route = route };
-	char room[32768] __attribute__((aligned(8)));
+	char room[256] __attribute__((aligned(8)));
 	struct nlmsghdr *question = mnl_nlmsg_put_header(room);
 	struct rtmsg *rt = mnl_nlmsg_put_extra_header(question, sizeof(*rt));
-	ssize_t length = 0;
 
 	question->nlmsg_type = RTM_GETROUTE;
 	question->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
 	rt->rtm_family = AF_INET;
-	if (kernel && vips->address.family == 4 &&
-	    mnl_socket_bind(kernel, 0, MNL_SOCKET_AUTOPID) == 0 &&
-	    mnl_socket_sendto(kernel, question, question->nlmsg_len) >= 0)
-		while ((length = mnl_socket_recvfrom(kernel, room, sizeof(room))) > 0 &&
-		       mnl_cb_run(room, length, 0, 0, take_route, &search) > MNL_CB_STOP)
-			;
-	if (kernel)
-		mnl_socket_close(kernel);
+	if (vips->address.family == 4)
+		hf_ask_kernel(NETLINK_ROUTE, question, take_route, &search);
 	return search.is_found;
 }

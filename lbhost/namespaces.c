@@ -12,6 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/ask_kernel.h"
 #include "lib/log.h"
 
 static int open_namespace(const char *name)
@@ -37,48 +38,31 @@ static int take_reply(const struct nlmsghdr *reply, void *id)
 }
 
 /* Sends a request of this type for the namespace `fd`, and reads the id from the reply. */
-static int ask_namespace(struct mnl_socket *socket, uint16_t type, int fd, int32_t *id)
+static int ask_namespace(uint16_t type, int fd, int32_t *id)
 {
-	char room[8192] __attribute__((aligned(8)));
+	char room[256] __attribute__((aligned(8)));
 	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
 	struct rtgenmsg *header;
-	ssize_t got;
 
 	request->nlmsg_type = type;
 	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
-	request->nlmsg_seq = type;
 	header = mnl_nlmsg_put_extra_header(request, sizeof(*header));
 	header->rtgen_family = AF_UNSPEC;
 	mnl_attr_put_u32(request, NETNSA_FD, fd);
 	if (type == RTM_NEWNSID)
 		mnl_attr_put_u32(request, NETNSA_NSID, (uint32_t)-1); /* any */
-	if (mnl_socket_sendto(socket, request, request->nlmsg_len) < 0)
-		return -errno;
-	do {
-		got = mnl_socket_recvfrom(socket, room, sizeof(room));
-		if (got < 0)
-			return -errno;
-		got = mnl_cb_run(room, got, type, mnl_socket_get_portid(socket), take_reply, id);
-	} while (got > MNL_CB_STOP);
-	return got < 0 ? -errno : 0;
+	return hf_ask_kernel(NETLINK_ROUTE, request, take_reply, id);
 }
 
 /* Returns the id that the namespace has in ours, or a negative errno. Assigns one if it has
  * none. */
 static int id_of(int fd)
 {
-	struct mnl_socket *socket = mnl_socket_open(NETLINK_ROUTE);
 	int32_t id = -1;
-	int err = 0;
+	int err = ask_namespace(RTM_NEWNSID, fd, &id);
 
-	if (!socket || mnl_socket_bind(socket, 0, MNL_SOCKET_AUTOPID) < 0)
-		err = -errno;
-	if (!err)
-		err = ask_namespace(socket, RTM_NEWNSID, fd, &id);
 	if (!err || err == -EEXIST)
-		err = ask_namespace(socket, RTM_GETNSID, fd, &id);
-	if (socket)
-		mnl_socket_close(socket);
+		err = ask_namespace(RTM_GETNSID, fd, &id);
 	if (!err && id < 0)
 		err = -ENOENT;
 	return err ? err : id;

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lib/ask_kernel.h"
 #include "lib/connection_list.h"
 #include "lib/sockaddr.h"
 
@@ -85,21 +86,11 @@ static int write_socket(const struct nlmsghdr *message, void *context)
 									       : MNL_CB_ERROR;
 }
 
-/* A kernel without tcp_diag says so only in the last message, which libmnl takes for success. */
-static int end_dump(const struct nlmsghdr *message, void *context)
+static int dump_family(uint8_t family, struct socket_dump *dump)
 {
-	(void)context;
-	errno = -*(const int *)mnl_nlmsg_get_payload(message);
-	return errno ? MNL_CB_ERROR : MNL_CB_STOP;
-}
-
-static int dump_family(struct mnl_socket *socket, uint8_t family, struct socket_dump *dump)
-{
-	static mnl_cb_t ends[] = { [NLMSG_ERROR] = end_dump, [NLMSG_DONE] = end_dump };
-	char room[32768] __attribute__((aligned(8)));
+	char room[256] __attribute__((aligned(8)));
 	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
 	struct inet_diag_req_v2 *wanted = mnl_nlmsg_put_extra_header(request, sizeof(*wanted));
-	ssize_t got;
 
 	request->nlmsg_type = SOCK_DIAG_BY_FAMILY;
 	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
@@ -107,24 +98,7 @@ static int dump_family(struct mnl_socket *socket, uint8_t family, struct socket_
 	wanted->sdiag_protocol = IPPROTO_TCP;
 	wanted->idiag_states = STATES;
 	wanted->idiag_ext = 1 << (INET_DIAG_INFO - 1);
-	got = mnl_socket_sendto(socket, request, request->nlmsg_len);
-	while (got > 0 && (got = mnl_socket_recvfrom(socket, room, sizeof(room))) > 0)
-		got = mnl_cb_run2(room, got, 0, 0, write_socket, dump, ends, MNL_ARRAY_SIZE(ends));
-	return got < 0 ? -errno : 0;
-}
-
-static int dump_sockets(struct socket_dump *dump)
-{
-	struct mnl_socket *socket = mnl_socket_open2(NETLINK_SOCK_DIAG, SOCK_CLOEXEC);
-	int err;
-
-	if (!socket)
-		return -errno;
-	err = dump_family(socket, AF_INET, dump);
-	if (!err)
-		err = dump_family(socket, AF_INET6, dump);
-	mnl_socket_close(socket);
-	return err;
+	return hf_ask_kernel(NETLINK_SOCK_DIAG, request, write_socket, dump);
 }
 
 int hf_sockets_list(const struct hf_host_settings *settings, char **list, size_t *length)
@@ -134,6 +108,8 @@ int hf_sockets_list(const struct hf_host_settings *settings, char **list, size_t
 
 	if (!dump.out)
 		return -ENOMEM;
-	err = dump_sockets(&dump);
+	err = dump_family(AF_INET, &dump);
+	if (!err)
+		err = dump_family(AF_INET6, &dump);
 	return fclose(dump.out) ? -ENOMEM : err;
 }

@@ -50,8 +50,8 @@ target_link_libraries(holdfast PUBLIC PkgConfig::SODIUM PRIVATE PkgConfig::YAML)
 add_dependencies(holdfast version)
 
 # What programs ask the kernel now and then.
-add_library(holdfast_next_hop STATIC next_hop.c own_addresses.c)
-target_link_libraries(holdfast_next_hop PUBLIC holdfast PRIVATE PkgConfig::MNL)
+add_library(holdfast_next_hop STATIC ask_kernel.c next_hop.c own_addresses.c)
+target_link_libraries(holdfast_next_hop PUBLIC holdfast PkgConfig::MNL)
 
 # How programs of a node talk to each other: both ends.
 add_library(holdfast_socket STATIC
@@ -90,4 +90,4 @@ add_library(holdfast_bpf STATIC
     bpf/tick.c
     bpf/xdp_link.c
     bpf/xdp_reason.c)
-target_link_libraries(holdfast_bpf PUBLIC holdfast_daemon PkgConfig::BPF PRIVATE PkgConfig::MNL)
+target_link_libraries(holdfast_bpf PUBLIC holdfast_daemon holdfast_next_hop PkgConfig::BPF)

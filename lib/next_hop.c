@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "lib/ask_kernel.h"
 #include "lib/ethtool.h"
 
 static int take_route_metric(const struct nlattr *metric, void *data)
@@ -70,22 +71,11 @@ static void ask_for_route(struct nlmsghdr *question, const struct hf_address *to
 static int ask_for_next_hop(const struct hf_address *to, const struct hf_address *from,
 			    uint32_t flags, mnl_cb_t read, void *context)
 {
-	char room[8192] __attribute__((aligned(8)));
-	struct mnl_socket *kernel = mnl_socket_open2(NETLINK_ROUTE, SOCK_CLOEXEC);
+	char room[256] __attribute__((aligned(8)));
 	struct nlmsghdr *question = mnl_nlmsg_put_header(room);
-	ssize_t length = -1;
-	int err = 0;
 
-	if (!kernel)
-		return -errno;
 	ask_for_route(question, to, from, flags);
-	if (mnl_socket_bind(kernel, 0, MNL_SOCKET_AUTOPID) == 0 &&
-	    mnl_socket_sendto(kernel, question, question->nlmsg_len) >= 0)
-		length = mnl_socket_recvfrom(kernel, room, sizeof(room));
-	if (length < 0 || mnl_cb_run(room, length, 0, 0, read, context) < 0)
-		err = -errno;
-	mnl_socket_close(kernel);
-	return err;
+	return hf_ask_kernel(NETLINK_ROUTE, question, read, context);
 }
 
 int hf_next_hop_find(const struct hf_address *to, const struct hf_address *from,
