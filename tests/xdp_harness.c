@@ -492,13 +492,19 @@ void harness_set_slots(struct harness *h, uint16_t choice, uint16_t previous)
 	harness_fill_slots(h, (struct hf_slot){ .backend = choice, .previous = previous });
 }
 
+void harness_set_host_facts(struct harness *h, uint16_t id, struct hf_host_facts facts)
+{
+	hf_backends_set_host(h->backends, id, facts);
+	set_backend(h, id, HARNESS_NEXTHOP_BACK);
+}
+
 void harness_set_host(struct harness *h, uint16_t id, bool returns, bool lists)
 {
-	hf_backends_set_host(h->backends, id,
-			     (struct hf_host_facts){ .visible = lists ? UINT32_MAX : 0,
-						     .returns = returns ? HF_RETURNS_ERRORS_TOO : 0,
-						     .lists = lists });
-	set_backend(h, id, HARNESS_NEXTHOP_BACK);
+	harness_set_host_facts(
+		h, id,
+		(struct hf_host_facts){ .visible = lists ? UINT32_MAX : 0,
+					.returns = returns ? HF_RETURNS_ERRORS_TOO : 0,
+					.lists = lists });
 }
 
 void harness_settle(struct harness *h)

@@ -91,7 +91,7 @@ HF_INLINE struct hf_outcome hf_forward_known(struct xdp_md *ctx, const struct hf
 	if (!backend)
 		return hf_goes_on(f->instead) ? hf_refuse_flow(f->service) : f->instead;
 	hf_account_to(&backend_traffic, f->backend_id, f);
-	in.ttl = f->is_at_home ? HF_RETURN_TTL : hf_ttl_for(f->service, backend);
+	in.ttl = f->is_at_home ? HF_RETURN_TTL : hf_ttl_for(f->service, backend, f->backend_id);
 	return hf_transmit(ctx, &in, backend, backend->encapsulation, NULL);
 }
 

@@ -104,7 +104,7 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_recent_flow *r,
 	 * compared with the pin now and then. */
 	if (service->has_names && hf_pin_after(r->pin, tcp_flags) != r->pin)
 		return HF_ASK;
-	r->ttl = hf_ttl_for(service, backend);
+	r->ttl = hf_ttl_for(service, backend, r->backend);
 	if (hf_is_syn(tcp_flags) && r->ttl && r->slot && hf_pin_state(r->pin) != HF_PIN_EMBRYONIC &&
 	    hf_passes_pin(r, service, family))
 		return HF_FOLLOW_SLOT;

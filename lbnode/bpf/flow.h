@@ -48,11 +48,15 @@ HF_INLINE bool hf_sees_sockets(const struct hf_backend *backend, const struct hf
 
 /* The outer TTL for a packet that follows a pin. That may be left from an earlier connection with
  * the same ports, so the backend is asked to return the packet, unless it may return them all. */
-HF_INLINE __u8 hf_ttl_for(const struct hf_service *service, const struct hf_backend *backend)
+HF_INLINE __u8 hf_ttl_for(const struct hf_service *service, const struct hf_backend *backend,
+			  __u16 id)
 {
 	if (!backend->returns || service->protocol != IPPROTO_TCP || service->is_stateless)
 		return 0;
-	return !backend->hides || hf_sees_sockets(backend, service) ? HF_RETURN_TTL : 0;
+	return !backend->hides ||
+			       was_visible[id & (HF_MAX_BACKENDS - 1)] & hf_service_bit(service->id)
+		       ? HF_RETURN_TTL
+		       : 0;
 }
 
 /* The backend's entry; NULL: there is no such backend. */

@@ -42,6 +42,10 @@ __u32 epoch = 1;
 __u8 pool_modes[HF_MAX_POOLS]; /* enum hf_pool_mode */
 struct hf_unlisted unlisted[HF_MAX_POOLS];
 
+/* By backend id, written by the agent: as `visible` in struct hf_backend, but not reset when lbhost
+ * restarts. */
+__u32 was_visible[HF_MAX_BACKENDS];
+
 __u8 may_have_pin[HF_PIN_RANGES];
 
 /* From the entries in `backends`: whether any has ever returned packets; and hf_address_hash() of

@@ -300,6 +300,11 @@ struct hf_unlisted *hf_dataplane_unlisted(struct hf_dataplane *dp)
 	return dp->bpf->bss->unlisted;
 }
 
+uint32_t *hf_dataplane_was_visible(struct hf_dataplane *dp)
+{
+	return dp->bpf->bss->was_visible;
+}
+
 uint8_t *hf_dataplane_may_have_pin(struct hf_dataplane *dp)
 {
 	return dp->bpf->bss->may_have_pin;

@@ -64,6 +64,7 @@ uint64_t *hf_dataplane_sharing_counters(struct hf_dataplane *dataplane);
 /* The program's own arrays `pool_modes` and `may_have_pin` (bpf/maps.h). */
 uint8_t *hf_dataplane_modes(struct hf_dataplane *dataplane);
 struct hf_unlisted *hf_dataplane_unlisted(struct hf_dataplane *dataplane);
+uint32_t *hf_dataplane_was_visible(struct hf_dataplane *dataplane);
 uint8_t *hf_dataplane_may_have_pin(struct hf_dataplane *dataplane);
 
 const struct hf_resender *hf_dataplane_resender(const struct hf_dataplane *dataplane);

@@ -39,6 +39,7 @@ struct hf_backend_host {
 	bool is_awaited;	  /* set by the caller: slots wait until it is cleared */
 	bool hides;		  /* a probe has said at any time that sockets are hidden */
 	uint32_t visible, hidden; /* hf_service_bit() of services, by their sockets */
+	uint32_t was_visible;	  /* to this lbhost or a former one, and not hidden since */
 	/* A service has become hidden, and had connections without a pin before nodes knew. */
 	bool has_hidden_at_home;
 	uint16_t port;			/* of its lists; 0: there are none to be had */
@@ -49,7 +50,7 @@ struct hf_backend_host {
 	/* The rest is hosts.c's own. */
 	uint8_t missed, changes, listed_changes;
 	bool is_listing;
-	uint32_t ticket, was_visible;
+	uint32_t ticket;
 	uint32_t asked, cleared; /* in which period its last list was asked for, and cleared it */
 	uint32_t listed;	 /* the same for its last complete one */
 	struct hf_ms heard, probe_at, list_at, rested_at, listing_at, hidden_at;

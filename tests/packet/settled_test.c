@@ -182,6 +182,21 @@ static void wrong_and_overlooked_pins_cost_a_detour(void **state)
 	close(connection);
 }
 
+/* Its other services may be hidden, and its new lbhost has not seen a socket of this one yet. */
+static void a_restarted_lbhost_still_returns_what_a_wrong_pin_sends(void **state)
+{
+	(void)state;
+	set_slots(A, 0, A);
+	pin_as(D, HF_PIN_ESTABLISHED);
+	hf_expect_pin(h.bpf->bss->may_have_pin, harness_digest(&ack));
+	harness_set_host_facts(
+		&h, D, (struct hf_host_facts){ .returns = HF_RETURNS_ERRORS_TOO, .hides = true });
+	assert_string_equal(path_of(&ack), "d");
+	h.bpf->bss->was_visible[D] = UINT32_MAX;
+	harness_end_turn(&h);
+	assert_string_equal(path_of(&ack), "DAd");
+}
+
 /* Uses up a service's rate of strays on all CPUs, for nearly 4 s from the last one. */
 static void use_up_strays(uint16_t service)
 {
@@ -418,6 +433,7 @@ int main(void)
 		BY(backends_are_tried_in_turn, "gue"),
 		BY(a_silent_home_comes_last, "ipip"),
 		BY(wrong_and_overlooked_pins_cost_a_detour, "gue"),
+		BY(a_restarted_lbhost_still_returns_what_a_wrong_pin_sends, "ipip"),
 		BY(floods_of_strays_end_at_the_node, "ipip"),
 		BY(nobody_is_tried_before_a_settled_home_that_returns_nothing, "ipip"),
 		BY(backends_without_a_list_are_tried_too, "ipip"),

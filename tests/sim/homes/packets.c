@@ -32,7 +32,9 @@ static bool sees_sockets(const struct node *n, uint16_t b, uint32_t flow)
 
 static bool asks_pinned(const struct node *n, uint16_t b, uint32_t flow)
 {
-	return host_of(n, b)->returns && (!host_of(n, b)->hides || sees_sockets(n, b, flow));
+	return host_of(n, b)->returns &&
+	       (!host_of(n, b)->hides ||
+		host_of(n, b)->was_visible & hf_service_bit(flow % SERVICES));
 }
 
 static bool takes_unpinned(const struct node *n, uint16_t b, uint32_t flow)
