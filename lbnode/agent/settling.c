@@ -21,10 +21,9 @@
 #define BACKENDS_A_TURN 4096
 #define TELL_MS		500 /* the least time between two rumours about homes */
 
-/* A node that starts without tables announces VIPs when it has the backends' lists. It waits for
- * the first probes, and in all, for this many turns. */
-#define TURNS_FOR_PROBES 3
-#define TURNS_FOR_LISTS	 60
+/* A node that starts without tables announces VIPs when it has the backends' lists, but waits for
+ * no more than this many turns. */
+#define TURNS_FOR_LISTS 60
 
 struct list_fetch {
 	struct hf_list_client client;
@@ -53,6 +52,7 @@ struct hf_settling {
 	uint64_t told;	/* the digest of homes */
 	struct hf_ms told_at;
 	uint32_t next_probe, next_list, turns;
+	bool awaits_probe;    /* in this turn, a backend has not had the time to return its first */
 	uint32_t rank, nodes; /* this one among those that serve; of 0 if only others do */
 };
 
@@ -112,7 +112,8 @@ static void write_host(struct hf_settling *s, uint16_t id)
 
 /* Probes. */
 
-static void send_return_probe(struct hf_settling *s, uint16_t id, const struct hf_address *vip)
+/* False: there is no next hop for it. */
+static bool send_return_probe(struct hf_settling *s, uint16_t id, const struct hf_address *vip)
 {
 	const struct hf_resender *sender = hf_dataplane_resender(s->dataplane);
 	const struct hf_backend *entry = hf_forwarding_entry(s->forwarding, id);
@@ -123,6 +124,7 @@ static void send_return_probe(struct hf_settling *s, uint16_t id, const struct h
 
 	if (probe.nexthop->ifindex)
 		hf_resender_send(sender, probe.nexthop, frame, hf_probe_frame(frame, &probe));
+	return probe.nexthop->ifindex;
 }
 
 static void take_return_probe(void *context, const struct hf_return_probe *probe)
@@ -163,8 +165,9 @@ static void probe_if_due(struct hf_settling *s, uint16_t id, struct hf_ms now)
 		vip = &record->address;
 	if (!vip)
 		hf_hosts_reset(s->hosts, id, HF_RETURNS_NOTHING, now);
-	else if (hf_hosts_take_probe(s->hosts, id, now))
-		send_return_probe(s, id, vip);
+	else if (hf_hosts_take_probe(s->hosts, id, now) && !send_return_probe(s, id, vip))
+		hf_hosts_repeat_probe(s->hosts, id);
+	s->awaits_probe |= vip && hf_hosts_awaits_probe(s->hosts, id);
 	hf_listing_fall_back(&s->fetch[0].listing, id, now);
 	write_host(s, id);
 }
@@ -255,11 +258,11 @@ static void list_some(struct hf_settling *s, uint32_t end, struct hf_ms now)
 
 static void look_whether_informed(struct hf_settling *s, uint32_t end)
 {
-	bool waits = ++s->turns <= TURNS_FOR_PROBES;
+	bool waits = s->awaits_probe;
 
 	for (uint32_t id = 1; id < end && !waits; id++)
 		waits = hf_hosts_is_hurried(s->hosts, id);
-	if (waits && s->turns < TURNS_FOR_LISTS)
+	if (waits && ++s->turns < TURNS_FOR_LISTS)
 		return;
 	s->turns = TURNS_FOR_LISTS;
 	hf_readiness_set_informed(s->readiness);
@@ -274,6 +277,7 @@ void hf_settling_turn(struct hf_settling *s)
 		if (s->fetch[i].backend)
 			hf_list_client_expire(&s->fetch[i].client);
 	move_homes(s, hf_now());
+	s->awaits_probe = !hf_hosts_may_probe(s->hosts, hf_now());
 	probe_some(s, end, hf_now());
 	list_some(s, end, hf_now());
 	if (s->sync->ready && s->turns < TURNS_FOR_LISTS)

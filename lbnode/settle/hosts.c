@@ -120,6 +120,21 @@ bool hf_hosts_take_probe(struct hf_hosts *hosts, uint16_t id, struct hf_ms now)
 	return true;
 }
 
+void hf_hosts_repeat_probe(struct hf_hosts *hosts, uint16_t id)
+{
+	struct hf_backend_host *h = &hosts->host[id];
+
+	if (h->returns || h->has_listed)
+		return;
+	h->missed = 0;
+	h->probe_at.ms = 0;
+}
+
+bool hf_hosts_awaits_probe(const struct hf_hosts *hosts, uint16_t id)
+{
+	return !hosts->host[id].returns && hosts->host[id].missed < 2;
+}
+
 void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe, struct hf_ms now)
 {
 	struct hf_backend_host *h = &hosts->host[probe->backend];

@@ -81,6 +81,10 @@ void hf_hosts_forget_services(struct hf_hosts *hosts, uint32_t bits);
 bool hf_hosts_may_probe(const struct hf_hosts *hosts, struct hf_ms now);
 /* Whether a probe is due, which the caller then sends. */
 bool hf_hosts_take_probe(struct hf_hosts *hosts, uint16_t id, struct hf_ms now);
+/* The probe could not be sent. A backend that is not known yet gets the next one at once. */
+void hf_hosts_repeat_probe(struct hf_hosts *hosts, uint16_t id);
+/* Whether its first probe may still come back. */
+bool hf_hosts_awaits_probe(const struct hf_hosts *hosts, uint16_t id);
 /* Takes a probe that has come back. */
 void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe, struct hf_ms now);
 

@@ -242,6 +242,22 @@ static void a_silent_backend_keeps_its_homes_and_costs_the_others_nothing(void *
 	assert_false(hf_settled_is_at_risk(&n.settled, OTHER));
 }
 
+static void probes_that_were_not_sent_are_not_missed(void **state)
+{
+	struct hf_hosts *hosts = &n.settled.hosts;
+
+	(void)state;
+	hf_hosts_reset(hosts, HOME, HF_RETURNS_NOTHING, n.now);
+	for (int i = 0; i < 10; i++) {
+		assert_true(hf_hosts_take_probe(hosts, HOME, n.now));
+		hf_hosts_repeat_probe(hosts, HOME);
+	}
+	assert_true(hf_hosts_take_probe(hosts, HOME, n.now));
+	assert_true(hf_hosts_awaits_probe(hosts, HOME));
+	assert_true(hf_hosts_take_probe(hosts, HOME, HF_MS(n.now.ms + 1000)));
+	assert_false(hf_hosts_awaits_probe(hosts, HOME));
+}
+
 static void a_leaving_service_is_never_visible_but_gets_its_pins(void **state)
 {
 	(void)state;
@@ -288,6 +304,7 @@ int main(void)
 		TEST(a_list_is_refused_beyond_its_quota),
 		TEST(the_last_list_of_a_stopped_lbhost_becomes_pins),
 		TEST(a_silent_backend_keeps_its_homes_and_costs_the_others_nothing),
+		TEST(probes_that_were_not_sent_are_not_missed),
 		TEST(a_leaving_service_is_never_visible_but_gets_its_pins),
 		TEST(a_connection_whose_service_has_moved_gets_a_pin_even_at_home),
 	};
