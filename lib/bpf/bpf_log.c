@@ -3,6 +3,7 @@
 
 #include <bpf/libbpf.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "lib/log.h"
@@ -10,11 +11,15 @@
 __attribute__((format(printf, 2, 0))) static int take_message(enum libbpf_print_level level,
 							      const char *format, va_list arguments)
 {
-	char text[512];
+	char *text, *rest;
 
-	vsnprintf(text, sizeof(text), format, arguments);
-	text[strcspn(text, "\n")] = '\0';
-	hf_debug("libbpf: %s%s", level == LIBBPF_WARN ? "warning: " : "", text);
+	if (vasprintf(&text, format, arguments) < 0)
+		return 0;
+	/* The verifier's log is one message, and its last lines have the reason. */
+	for (char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
+		hf_debug("libbpf: %s%s", level == LIBBPF_WARN && line == text ? "warning: " : "",
+			 line);
+	free(text);
 	return 0;
 }
 
