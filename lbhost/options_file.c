@@ -51,38 +51,63 @@ const char *hf_options_instance(char options[HF_OPTIONS_SIZE])
 	return instance;
 }
 
-/* Returns how many other lines there are. */
-static int copy_other_lines(const char *path, FILE *to)
+/* Copies the next option, with its argument after a space, and returns what follows; NULL at the
+ * end. */
+static const char *take_option(const char *options, char option[HF_OPTIONS_SIZE])
+{
+	const char *end;
+	size_t name;
+
+	options += strspn(options, " ");
+	if (!*options)
+		return NULL;
+	end = strstr(options, " -");
+	end = end ? end : options + strlen(options);
+	snprintf(option, HF_OPTIONS_SIZE, "%.*s", (int)(end - options), options);
+	name = strcspn(option, " =");
+	if (option[name])
+		option[name] = ' ';
+	return end;
+}
+
+void hf_options_show_removed(FILE *out, const char *former, const char *options)
+{
+	char old[HF_OPTIONS_SIZE], new[HF_OPTIONS_SIZE];
+
+	while ((former = take_option(former, old))) {
+		const char *rest = options;
+
+		while ((rest = take_option(rest, new)) && strcmp(old, new) != 0)
+			;
+		if (!rest)
+			fprintf(out, "removed, since it was not given again: %s\n", old);
+	}
+}
+
+static void copy_other_lines(const char *path, FILE *to)
 {
 	char line[HF_OPTIONS_SIZE];
 	FILE *from = fopen(path, "re");
-	int count = 0;
 
-	while (from && fgets(line, sizeof(line), from)) {
-		if (is_options(line))
-			continue;
-		fputs(line, to);
-		count++;
-	}
+	while (from && fgets(line, sizeof(line), from))
+		if (!is_options(line))
+			fputs(line, to);
 	if (from)
 		fclose(from);
-	return count;
 }
 
 int hf_options_write(const char *path, const char *options)
 {
 	char new[256];
 	FILE *file;
-	int err = 0, others;
+	int err = 0;
 
 	snprintf(new, sizeof(new), "%s.new", path);
 	file = fopen(new, "we");
-	others = file ? copy_other_lines(path, file) : 0;
-	if (!file || fprintf(file, VARIABLE "\"%s\"\n", options) < 0 || fclose(file) != 0)
-		err = -errno;
-	else if (!options[0] && !others)
-		err = unlink(new) < 0 || (unlink(path) < 0 && errno != ENOENT) ? -errno : 0;
-	else if (rename(new, path) < 0)
+	if (file)
+		copy_other_lines(path, file);
+	if (!file || fprintf(file, VARIABLE "\"%s\"\n", options) < 0 || fclose(file) != 0 ||
+	    rename(new, path) < 0)
 		err = -errno;
 	if (err)
 		hf_error("can't write %s: %s", path, strerror(-err));

@@ -5,6 +5,7 @@
 #define HF_LBHOST_OPTIONS_FILE_H
 
 #include <stddef.h>
+#include <stdio.h>
 
 #define HF_OPTIONS_FILE "/etc/default/lbhost"
 #define HF_OPTIONS_SIZE 8192
@@ -16,8 +17,11 @@ void hf_options_read(const char *path, char options[HF_OPTIONS_SIZE]);
  * they name none. */
 const char *hf_options_instance(char options[HF_OPTIONS_SIZE]);
 
-/* Replaces the options, and nothing else in the file. Creates the file if there is none, and
- * deletes it if it would hold nothing but empty options. Returns 0 or a negative errno, logged. */
+/* Replaces the options, and nothing else in the file. Creates the file if there is none.
+ * Returns 0 or a negative errno, logged. */
 int hf_options_write(const char *path, const char *options);
+
+/* Writes a line for each of the former options that the new ones lack. */
+void hf_options_show_removed(FILE *out, const char *former, const char *options);
 
 #endif

@@ -57,7 +57,7 @@ static void only_the_options_change(void **state)
 	unlink(path);
 }
 
-static void a_file_of_its_own_goes_again(void **state)
+static void the_file_is_never_deleted(void **state)
 {
 	char options[HF_OPTIONS_SIZE];
 
@@ -67,8 +67,8 @@ static void a_file_of_its_own_goes_again(void **state)
 	assert_int_equal(hf_options_write(path, "--set-up"), 0);
 	expect_file("LBHOST_OPTIONS=\"--set-up\"\n");
 	assert_int_equal(hf_options_write(path, ""), 0);
-	assert_int_equal(access(path, F_OK), -1);
-	assert_int_equal(hf_options_write(path, ""), 0); /* there is nothing to do */
+	expect_file("LBHOST_OPTIONS=\"\"\n");
+	unlink(path);
 }
 
 static void options_may_have_any_quotes(void **state)
@@ -112,12 +112,28 @@ static void options_name_the_instance(void **state)
 	}
 }
 
+static void options_that_are_not_given_again_are_named(void **state)
+{
+	char text[200] = "";
+	FILE *out = fmemopen(text, sizeof(text), "w");
+
+	(void)state;
+	hf_options_show_removed(out,
+				"--vip=203.0.113.10 --port 203.0.113.10:80=8080 --generic --set-up",
+				"--port=203.0.113.10:80=8081 --vip 203.0.113.10 --set-up");
+	fclose(out);
+	assert_string_equal(text,
+			    "removed, since it was not given again: --port 203.0.113.10:80=8080\n"
+			    "removed, since it was not given again: --generic\n");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_the_options_change),
-		cmocka_unit_test(a_file_of_its_own_goes_again),
+		cmocka_unit_test(the_file_is_never_deleted),
 		cmocka_unit_test(options_may_have_any_quotes),
+		cmocka_unit_test(options_that_are_not_given_again_are_named),
 		cmocka_unit_test(options_name_the_instance),
 	};
 
