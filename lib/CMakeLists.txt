@@ -85,9 +85,12 @@ add_library(holdfast_bpf STATIC
     bpf/bpf_log.c
     bpf/bpffs.c
     bpf/array.c
+    bpf/module_btf.c
     bpf/percpu.c
     bpf/tc_filter.c
     bpf/tick.c
     bpf/xdp_link.c
     bpf/xdp_reason.c)
 target_link_libraries(holdfast_bpf PUBLIC holdfast_daemon holdfast_next_hop PkgConfig::BPF)
+# Only libbpf calls what module_btf.c defines.
+target_link_options(holdfast_bpf INTERFACE -Wl,--undefined=bpf_btf_get_next_id)
