@@ -125,10 +125,11 @@ static void fit_port(struct fit *fit, const struct hf_virtual_server *server,
 	}
 	real->has_own_port = true;
 	CHANGE(fit, real->place,
-	       "real port %u: on %s, `lbhost enable` needs --port %s=%u, and the same for other "
+	       "real port %u: on %s, `lbhost enable` needs --port %s=%u/%s, and the same for other "
 	       "VIPs",
 	       real->port, hf_address_format(&real->address, backend),
-	       hf_endpoint_format(&a->vips.address, a->port, vip), real->port);
+	       hf_endpoint_format(&a->vips.address, a->port, vip), real->port,
+	       server->protocol == HF_VIRTUAL_UDP ? "udp" : "tcp");
 }
 
 static int order_reals(const void *left, const void *right)
