@@ -104,7 +104,7 @@ int main(void)
 		for (; open < count; open += A_PROCESS)
 			start_holder(open);
 		began = hf_now();
-		if (hf_sockets_list(&settings, &list, &length))
+		if (hf_sockets_list(&settings, false, &list, &length))
 			errx(1, "can't list connections");
 		printf("a list of %7u connections: %4ld ms, %8zu bytes\n", count,
 		       (long)(hf_now().ms - began.ms), length);

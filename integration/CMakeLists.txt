@@ -45,7 +45,7 @@ add_custom_target(lab_programs ALL DEPENDS pass_bpf_skeleton wire_bpf_skeleton)
 # for (resource groups).
 set(scenarios
     services affinity shared_servers udp_flows quic mptcp cookies service_removed reload nexthops routes big_transfers mtus
-    jumbo devices silent_backend silent_vip fragments backend_agent enabled_backend bound_services containers agent kernel_state resources
+    jumbo devices silent_backend silent_vip fragments backend_agent enabled_backend bound_services containers guest agent kernel_state resources
     restarts all_start_anew moved_vips vip_nodes gossip rehash node_death drain announcements enough_backends draining weights steady metrics
     lbctl_shows lbctl_explains lbctl_traces lbctl_reports lbctl_changes lbctl_rolls_out health
     overrides discovery memory silent_path recorder many_reloads many_connections settled upgrade)
@@ -75,10 +75,11 @@ set(chaos ${CMAKE_CURRENT_SOURCE_DIR}/in-lab --up "--mode holdfast" ${CMAKE_CURR
 add_test(NAME lab.chaos_of_sockets COMMAND ${chaos} --events
          "dead_sockets time_wait syn_proxy unknown_backend sockets_lost")
 add_test(NAME lab.chaos_of_lists COMMAND ${chaos} --events "behind_nat without_list list_endless")
+add_test(NAME lab.chaos_behind_nat COMMAND ${chaos} --nat --events "young_flows changed_twice lbhost_killed dead_sockets")
 add_test(NAME lab.chaos_of_releases COMMAND ${chaos} --former --events "former_lbhost hosts_downgraded")
 add_test(NAME lab.chaos_of_more_lists COMMAND ${chaos} --events "without_list_crash list_garbage list_lies")
 set_tests_properties(lab.chaos lab.chaos_of_homes lab.chaos_starved lab.chaos_of_sockets lab.chaos_of_lists
-                     lab.chaos_of_releases lab.chaos_of_more_lists
+                     lab.chaos_behind_nat lab.chaos_of_releases lab.chaos_of_more_lists
                      PROPERTIES LABELS lab TIMEOUT 1200 RESOURCE_GROUPS labs:1)
 set_tests_properties(lab.chaos_of_releases lab.chaos_of_more_lists PROPERTIES LABELS "lab;long")
 set_tests_properties(lab.chaos_of_releases PROPERTIES SKIP_RETURN_CODE 77)

@@ -1,4 +1,5 @@
 bpf_object(host_bpf bpf/host.bpf.c)
+bpf_object(host_tc_bpf bpf/host_tc.bpf.c)
 
 add_executable(lbhost
     agent.c
@@ -9,11 +10,17 @@ add_executable(lbhost
     claim.c
     claim_sender.c
     clsact.c
+    conntrack.c
     cookie.c
     dataplane.c
-    doctor.c
+    doctor/examine.c
+    doctor/interfaces.c
+    doctor/ports.c
+    doctor/services.c
+    doctor/trial.c
     enable.c
     filters.c
+    hooks.c
     host_metrics.c
     list_server.c
     listeners.c
@@ -21,8 +28,10 @@ add_executable(lbhost
     main.c
     namespaces.c
     options_file.c
+    programs.c
     published.c
     setup.c
     sockets.c
+    uppers.c
     vips.c)
-target_link_libraries(lbhost PRIVATE holdfast_bpf holdfast_next_hop host_bpf PkgConfig::MNL PkgConfig::UV)
+target_link_libraries(lbhost PRIVATE holdfast_bpf holdfast_next_hop host_bpf host_tc_bpf PkgConfig::MNL PkgConfig::UV)

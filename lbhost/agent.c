@@ -15,6 +15,7 @@
 #include "lbhost/by_hand.h"
 #include "lbhost/bpf/types.h"
 #include "lbhost/claim_sender.h"
+#include "lbhost/hooks.h"
 #include "lbhost/host_metrics.h"
 #include "lbhost/list_server.h"
 #include "lbhost/local_route.h"
@@ -225,10 +226,11 @@ static int serve(struct agent *a, const struct hf_host_settings *settings)
 		err = hf_setup_keep(settings, true);
 	if (!err)
 		err = hf_host_attach(a->host);
-	/* With --netns the rights are kept: they are needed to open namespaces of other
+	/* With --netns the other rights are kept: they are needed to open namespaces of other
 	 * processes. */
-	if (!err && !settings->namespace_count)
-		err = hf_preflight_drop_rights(false);
+	if (!err)
+		err = settings->namespace_count ? hf_preflight_drop_admin()
+						: hf_preflight_drop_rights(false);
 	if (!err) {
 		hf_notice("decapsulating on %u interface%s, from %u allowed source%s",
 			  settings->interface_count, settings->interface_count == 1 ? "" : "s",
@@ -256,7 +258,7 @@ const char *hf_host_repairs_path(const char *instance)
  * decapsulated. */
 static int take_back_host(const char *instance)
 {
-	int err = hf_host_detach(instance), restored = hf_setup_undo(instance);
+	int err = hf_hooks_detach(instance), restored = hf_setup_undo(instance);
 
 	unlink(hf_host_repairs_path(instance));
 	return err ? err : restored;

@@ -39,7 +39,7 @@ static uint64_t read_netns_cookie(void)
 static bool tc_keeps_sockets(void)
 {
 	libbpf_print_fn_t print = libbpf_set_print(NULL);
-	struct host_bpf *trial = host_bpf__open();
+	struct host_bpf *trial = hf_programs_open(false);
 	struct bpf_program *program;
 	bool loads = false;
 
@@ -60,8 +60,6 @@ void hf_bound_prepare(struct host_bpf *bpf, bool are_there)
 	bpf->rodata->tc_keeps_sockets = are_there && tc_keeps_sockets();
 	bpf->rodata->own_netns = read_netns_cookie();
 	bpf_program__set_autoload(bpf->progs.holdfast_socket, are_there);
-	bpf_program__set_autoload(bpf->progs.holdfast_answer4, are_there);
-	bpf_program__set_autoload(bpf->progs.holdfast_answer6, are_there);
 }
 
 /* `target`: a network namespace or a cgroup. */
@@ -98,25 +96,66 @@ static int open_cgroup(void)
 	return -1;
 }
 
-int hf_bound_attach(const char *instance, const struct host_bpf *bpf)
+static int open_own_namespace(void)
 {
-	int netns = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC), cgroup = open_cgroup();
-	int err = netns < 0 || cgroup < 0 ? -errno : 0;
+	return open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
+}
 
-	if (!err)
-		err = attach_to(instance, SOCKET, bpf->progs.holdfast_socket, netns);
-	if (!err)
-		err = attach_to(instance, ANSWER4, bpf->progs.holdfast_answer4, cgroup);
-	if (!err)
-		err = attach_to(instance, ANSWER6, bpf->progs.holdfast_answer6, cgroup);
-	if (err)
-		hf_error("can't lead packets to services that listen on one address only: %s%s",
-			 strerror(-err),
-			 cgroup < 0 ? "; cgroup2 must be mounted at /sys/fs/cgroup" : "");
+int hf_bound_link_namespace(const struct bpf_program *program)
+{
+	const int netns = open_own_namespace();
+	const int link =
+		netns < 0 ? -errno
+			  : bpf_link_create(bpf_program__fd(program), netns, BPF_SK_LOOKUP, NULL);
+
 	if (netns >= 0)
 		close(netns);
+	return link;
+}
+
+static int attach_answers(const char *instance, const struct host_bpf *bpf)
+{
+	const int cgroup = open_cgroup();
+	int err = cgroup < 0 ? -errno
+			     : attach_to(instance, ANSWER4, bpf->progs.holdfast_answer4, cgroup);
+
+	if (!err)
+		err = attach_to(instance, ANSWER6, bpf->progs.holdfast_answer6, cgroup);
 	if (cgroup >= 0)
 		close(cgroup);
+	return err;
+}
+
+static int attach_socket_choice(const char *instance, const struct host_bpf *bpf)
+{
+	const int netns = open_own_namespace();
+	const int err =
+		netns < 0 ? -errno : attach_to(instance, SOCKET, bpf->progs.holdfast_socket, netns);
+
+	if (netns >= 0)
+		close(netns);
+	return err;
+}
+
+int hf_bound_attach(const char *instance, const struct host_bpf *bpf)
+{
+	char path[HF_BPFFS_PATH_SIZE];
+	int err = attach_answers(instance, bpf);
+	const char *remedy = err == -ENODEV ? "; cgroup2 must be mounted at /sys/fs/cgroup" : "";
+
+	if (!bpf->rodata->services_are_bound) {
+		unlink(hf_bpffs_path(instance, SOCKET, path));
+		if (err)
+			hf_warning("UDP services must bind the VIP, since the source of their "
+				   "answers can't be set: %s%s",
+				   strerror(-err), remedy);
+		return 0;
+	}
+	if (!err)
+		err = attach_socket_choice(instance, bpf);
+	if (err)
+		hf_error("can't lead packets to the services that --port names: %s%s",
+			 strerror(-err), remedy);
 	return err;
 }
 
@@ -134,13 +173,8 @@ static bool is_attached(const char *instance, const char *pin)
 							    : info.cgroup.cgroup_id != 0);
 }
 
-bool hf_bound_is_attached(const char *instance)
+bool hf_bound_is_attached(const char *instance, const struct host_bpf *bpf)
 {
-	return is_attached(instance, SOCKET) && is_attached(instance, ANSWER4) &&
-	       is_attached(instance, ANSWER6);
-}
-
-bool hf_bound_is_pin(const char *pin)
-{
-	return strcmp(pin, SOCKET) == 0 || strcmp(pin, ANSWER4) == 0 || strcmp(pin, ANSWER6) == 0;
+	return (!bpf->rodata->services_are_bound || is_attached(instance, SOCKET)) &&
+	       is_attached(instance, ANSWER4) && is_attached(instance, ANSWER6);
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "lbhost/arp.h"
+#include "lbhost/uppers.h"
 #include "lbhost/vips.h"
 #include "lib/ipv4_setting.h"
 #include "lib/log.h"
@@ -69,6 +70,11 @@ void hf_by_hand_look(const struct hf_host_settings *s)
 		return;
 	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP]; i++)
 		watch_vips(&s->allowed[HF_HOST_VIP][i], &was_here[i]);
-	for (uint32_t i = 0; i < s->interface_count; i++)
-		watch_interface(s->interface[i]);
+	for (uint32_t i = 0; i < s->interface_count; i++) {
+		struct hf_uppers uppers;
+
+		hf_uppers_find(&uppers, s->interface[i]);
+		for (uint32_t k = 0; k < uppers.count; k++)
+			watch_interface(uppers.name[k]);
+	}
 }

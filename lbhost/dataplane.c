@@ -14,16 +14,16 @@
 #include <unistd.h>
 
 #include "lbhost/bound.h"
+#include "lbhost/conntrack.h"
+#include "lbhost/hooks.h"
 #include "lbhost/namespaces.h"
 #include "lib/bpf/bpf_log.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/log.h"
 #include "lib/bpf/percpu.h"
 #include "lib/repairs.h"
-#include "lib/bpf/tc_filter.h"
 #include "lib/bpf/xdp_link.h"
 #include "lib/packet/returns.h"
-#include "host.skel.h"
 
 #define AGAIN_MS    60000  /* until the next attempt after a failure, which is logged each time */
 #define RUNS_MS	    3000   /* how long the agent counts as running after it has said so */
@@ -33,7 +33,9 @@ struct hf_host {
 	const struct hf_host_settings *settings;
 	struct host_bpf *bpf;
 	struct hf_namespace namespace[HF_HOST_NAMESPACES_MAX];
-	struct hf_ms again; /* nothing is attached again before this time */
+	struct hf_ms again;	  /* nothing is attached again before this time */
+	bool has_socket_programs; /* they could be attached */
+	int list_link;		  /* negative: none */
 	struct ring_buffer *claims;
 	void (*tell)(void *context, const struct hf_host_claim *claim);
 	void *tell_context;
@@ -76,33 +78,44 @@ static int allow_all(struct hf_host *host)
 	return err;
 }
 
-static int map_port(struct hf_host *host, const struct hf_host_mapping *m, bool outward)
+static int map_port(struct hf_host *host, const struct hf_host_mapping *m, uint8_t protocol,
+		    bool outward)
 {
-	const struct hf_host_port key = {
-		.vip = address_key(m->vip.word, m->vip.family),
-		.port = htons(outward ? m->service : m->port),
-		.outward = outward,
-	};
+	const struct hf_host_port key = { address_key(m->vip.word, m->vip.family),
+					  htons(outward ? m->service : m->port), outward,
+					  protocol };
 	const uint16_t other = htons(outward ? m->port : m->service);
 
 	return bpf_map__update_elem(host->bpf->maps.ports, &key, sizeof(key), &other, sizeof(other),
 				    BPF_ANY);
 }
 
-/* Notes the address that the service listens on, if it is only one. */
-static int bind_port(struct hf_host *host, const struct hf_host_mapping *m, uint16_t protocol)
+/* Notes where the service of packets for `port` listens. */
+static int place_service(struct hf_host *host, const struct hf_host_mapping *m, uint8_t protocol,
+			 uint16_t port)
 {
-	const struct hf_host_bound key = {
-		.vip = address_key(m->vip.word, m->vip.family),
-		.port = htons(m->service),
-		.protocol = protocol,
-	};
-	const struct hf_host_address only = address_key(m->only.word, m->only.family);
+	const struct hf_address *at = m->only.family ? &m->only : &m->vip;
+	const struct hf_host_bound key = { address_key(m->vip.word, m->vip.family), htons(port),
+					   protocol };
+	const struct hf_host_place place = { address_key(at->word, at->family), htons(m->service),
+					     m->only.family != 0 };
 
-	if (!m->only.family)
-		return 0;
-	return bpf_map__update_elem(host->bpf->maps.bound, &key, sizeof(key), &only, sizeof(only),
+	return bpf_map__update_elem(host->bpf->maps.bound, &key, sizeof(key), &place, sizeof(place),
 				    BPF_ANY);
+}
+
+static int note_mapping(struct hf_host *host, const struct hf_host_mapping *m, uint8_t protocol)
+{
+	int err;
+
+	if (!hf_mapping_has(m, protocol))
+		return 0;
+	if (hf_mapping_is_second(host->settings, m, protocol))
+		return place_service(host, m, protocol, m->port);
+	err = map_port(host, m, protocol, false);
+	if (!err)
+		err = map_port(host, m, protocol, true);
+	return err || !m->only.family ? err : place_service(host, m, protocol, m->service);
 }
 
 static int map_ports(struct hf_host *host)
@@ -111,13 +124,9 @@ static int map_ports(struct hf_host *host)
 	int err = 0;
 
 	for (uint32_t i = 0; i < s->mapping_count && !err; i++) {
-		err = map_port(host, &s->mapping[i], false);
+		err = note_mapping(host, &s->mapping[i], IPPROTO_TCP);
 		if (!err)
-			err = map_port(host, &s->mapping[i], true);
-		if (!err)
-			err = bind_port(host, &s->mapping[i], IPPROTO_TCP);
-		if (!err)
-			err = bind_port(host, &s->mapping[i], IPPROTO_UDP);
+			err = note_mapping(host, &s->mapping[i], IPPROTO_UDP);
 	}
 	if (err)
 		hf_error("can't note the ports of services: %s", strerror(-err));
@@ -126,39 +135,73 @@ static int map_ports(struct hf_host *host)
 
 static bool has_bound_services(const struct hf_host_settings *s)
 {
-	for (uint32_t i = 0; i < s->mapping_count; i++)
-		if (s->mapping[i].only.family)
+	for (const struct hf_host_mapping *m = s->mapping; m < s->mapping + s->mapping_count; m++)
+		if (m->only.family || hf_mapping_is_second(s, m, IPPROTO_TCP) ||
+		    hf_mapping_is_second(s, m, IPPROTO_UDP))
 			return true;
 	return false;
 }
 
+static int load_programs(struct hf_host *host, const struct hf_host_cookie *cookie, bool is_in_tc,
+			 bool has_conntrack)
+{
+	const struct hf_host_settings *s = host->settings;
+	struct host_bpf *bpf = hf_programs_open(is_in_tc);
+
+	if (!bpf)
+		return -errno;
+	host_bpf__destroy(host->bpf);
+	host->bpf = bpf;
+	memcpy((void *)&bpf->rodata->cookie, cookie, sizeof(*cookie));
+	bpf->rodata->gue_port = s->gue_port;
+	bpf->rodata->tunnel_mtu = s->mtu;
+	bpf->rodata->vips_are_named = s->allowed_count[HF_HOST_VIP];
+	bpf->rodata->backends_are_named = s->allowed_count[HF_HOST_BACKEND];
+	bpf->rodata->has_syn_cookies = !access("/proc/sys/net/ipv4/tcp_syncookies", F_OK);
+	bpf->rodata->has_conntrack = has_conntrack;
+	bpf->rodata->ports_are_mapped = s->mapping_count;
+	/* Listing those of other namespaces would take CAP_SYS_ADMIN. */
+	bpf->bss->all_are_hidden = s->namespace_count;
+	bpf->bss->ticket = randombytes_random();
+	hf_bound_prepare(bpf, has_bound_services(s));
+	return host_bpf__load(bpf);
+}
+
 static int load_host(struct hf_host *host)
 {
+	const bool is_in_tc = hf_hooks_need_tc(host->settings);
 	struct hf_host_cookie cookie;
 	int err = hf_cookie_open(host->settings->instance, &host->settings->cookie, &cookie);
 
 	if (err)
 		return err;
-	host->bpf = host_bpf__open();
-	if (!host->bpf)
-		return -errno;
-	memcpy((void *)&host->bpf->rodata->cookie, &cookie, sizeof(cookie));
-	host->bpf->rodata->gue_port = host->settings->gue_port;
-	host->bpf->rodata->tunnel_mtu = host->settings->mtu;
-	host->bpf->rodata->vips_are_named = host->settings->allowed_count[HF_HOST_VIP];
-	host->bpf->rodata->backends_are_named = host->settings->allowed_count[HF_HOST_BACKEND];
-	host->bpf->rodata->has_syn_cookies = !access("/proc/sys/net/ipv4/tcp_syncookies", F_OK);
-	host->bpf->rodata->ports_are_mapped = host->settings->mapping_count;
-	/* Listing those of other namespaces would take CAP_SYS_ADMIN. */
-	host->bpf->bss->all_are_hidden = host->settings->namespace_count;
-	host->bpf->bss->ticket = randombytes_random();
-	hf_bound_prepare(host->bpf, has_bound_services(host->settings));
-	err = host_bpf__load(host->bpf);
+	if (!hf_conntrack_is_there() || load_programs(host, &cookie, is_in_tc, true)) {
+		err = load_programs(host, &cookie, is_in_tc, false);
+		if (!err)
+			hf_notice("connections behind NAT get pins: lbhost needs the module "
+				  "nf_conntrack_netlink to see them, and CAP_SYS_ADMIN while it "
+				  "starts");
+	}
 	if (err)
-		hf_error("the kernel refuses the BPF programs: %s; run as root, with --debug for "
-			 "its reasons",
-			 strerror(-err));
+		hf_error("the kernel refuses the BPF programs: %s; %s", strerror(-err),
+			 access(HF_KERNEL_BTF, F_OK) ? "it must be built with CONFIG_DEBUG_INFO_BTF"
+						     : "run as root, with --debug for its reasons");
 	return err ? err : hf_cookie_keep(host->settings->instance, &cookie);
+}
+
+bool hf_host_sees_nat(const struct hf_host *host)
+{
+	return host->bpf->rodata->has_conntrack;
+}
+
+int hf_host_take_list_socket(struct hf_host *host, int socket)
+{
+	const uint64_t value = socket;
+	const int err = bpf_map_update_elem(bpf_map__fd(host->bpf->maps.list_socket),
+					    &(uint32_t){ 0 }, &value, BPF_ANY);
+
+	host->list_link = err ? err : hf_bound_link_namespace(host->bpf->progs.holdfast_list);
+	return host->list_link < 0 ? host->list_link : 0;
 }
 
 static int on_host_claim(void *context, void *data, size_t size)
@@ -249,6 +292,7 @@ int hf_host_open(struct hf_host **host, const struct hf_host_settings *settings)
 		return -ENOMEM;
 	hf_bpf_log_open();
 	h->settings = settings;
+	h->list_link = -1;
 	for (uint32_t i = 0; i < settings->namespace_count; i++)
 		h->namespace[i] = (struct hf_namespace){ .name = settings->namespace[i] };
 	err = hf_bpffs_prepare(settings->instance);
@@ -276,6 +320,8 @@ void hf_host_close(struct hf_host *host)
 {
 	if (!host)
 		return;
+	if (host->list_link >= 0)
+		close(host->list_link);
 	ring_buffer__free(host->claims);
 	host_bpf__destroy(host->bpf);
 	free(host);
@@ -349,157 +395,59 @@ void hf_host_refresh_namespaces(struct hf_host *host)
 		hf_namespace_refresh(&host->namespace[i], i, map);
 }
 
-static const struct hf_tc_filter clamp = { "holdfast_out", "the MSS clamp", 0x4846, true };
-static const struct hf_tc_filter entry = { "holdfast_ports", "the ports of services", 0x4846,
-					   false };
-
-static void detach_filters(const char *interface)
-{
-	hf_tc_filter_detach(&clamp, interface);
-	hf_tc_filter_detach(&entry, interface);
-}
-
-static bool is_stale_link(void *context, const char *pin)
-{
-	const struct hf_host_settings *s = context;
-	char interface[16];
-
-	if (hf_bound_is_pin(pin))
-		return !has_bound_services(s);
-	if (!hf_xdp_link_interface(pin, interface))
-		return false;
-	for (uint32_t i = 0; i < s->interface_count; i++)
-		if (strcmp(interface, s->interface[i]) == 0)
-			return false;
-	detach_filters(interface);
-	return true;
-}
-
-/* The filter for incoming packets is only needed for --port. */
-static int attach_filters(struct hf_host *host, const char *interface)
-{
-	int err = hf_tc_filter_attach(&clamp, interface,
-				      bpf_program__fd(host->bpf->progs.holdfast_out));
-
-	if (!err && host->settings->mapping_count)
-		return hf_tc_filter_attach(&entry, interface,
-					   bpf_program__fd(host->bpf->progs.holdfast_ports));
-	if (!err)
-		hf_tc_filter_detach(&entry, interface);
-	return err;
-}
-
-static int attach_programs(struct hf_host *host, const char *interface)
-{
-	int err = hf_xdp_attach(host->settings->instance, interface,
-				bpf_program__fd(host->bpf->progs.holdfast_in),
-				host->settings->generic);
-
-	return err ? err : attach_filters(host, interface);
-}
-
 /* Pins the maps that other lbhost processes read, and the program, by which they see that this
  * instance exists. */
 static int pin_all(const struct hf_host *host)
 {
+	const struct host_bpf *b = host->bpf;
+	const struct bpf_map *const maps[] = {
+		b->maps.counters, b->maps.allowed, b->maps.ports,
+		b->maps.bound,	  b->maps.trials,  b->maps.last_syns
+	};
 	const char *instance = host->settings->instance;
-	int err = hf_bpffs_pin(instance, "counters", bpf_map__fd(host->bpf->maps.counters));
+	int err = 0;
 
-	if (!err)
-		err = hf_bpffs_pin(instance, "allowed", bpf_map__fd(host->bpf->maps.allowed));
-	if (!err)
-		err = hf_bpffs_pin(instance, "ports", bpf_map__fd(host->bpf->maps.ports));
-	if (!err)
-		err = hf_bpffs_pin(instance, "bound", bpf_map__fd(host->bpf->maps.bound));
+	for (size_t i = 0; i < sizeof(maps) / sizeof(maps[0]) && !err; i++)
+		err = hf_bpffs_pin(instance, bpf_map__name(maps[i]), bpf_map__fd(maps[i]));
 	return err ? err
-		   : hf_bpffs_pin(instance, "program",
-				  bpf_program__fd(host->bpf->progs.holdfast_in));
+		   : hf_bpffs_pin(instance, HF_PROGRAM_PIN, bpf_program__fd(b->progs.holdfast_in));
 }
 
 int hf_host_attach(struct hf_host *host)
 {
-	const struct hf_host_settings *s = host->settings;
-	int err = hf_bpffs_unpin(s->instance, is_stale_link, (void *)s);
-
-	for (uint32_t i = 0; i < s->interface_count && !err; i++)
-		if (if_nametoindex(s->interface[i]))
-			err = attach_programs(host, s->interface[i]);
-		else
-			hf_warning(
-				"there is no interface %s; its tunnels are taken when it is back",
-				s->interface[i]);
-	if (!err && has_bound_services(s))
-		err = hf_bound_attach(s->instance, host->bpf);
-	return err ? err : pin_all(host);
-}
-
-/* Whether the interface has its XDP program. True, too, if there is no such interface now. The link
- * lives as long as its pin, so deleting the pin detaches the program. */
-static bool is_held(const struct hf_host *host, const char *interface)
-{
-	const uint32_t ifindex = if_nametoindex(interface);
-	char pin[HF_XDP_LINK_SIZE];
-	int link = hf_bpffs_open(host->settings->instance, hf_xdp_link_pin(interface, pin));
-	const bool holds = link >= 0 && hf_xdp_link_holds(link, ifindex);
-
-	if (link >= 0)
-		close(link);
-	return holds || !ifindex;
-}
-
-static int restore_program(struct hf_host *host, const char *interface)
-{
-	char what[HF_REPAIR_NAME];
-	int err = hf_bpffs_prepare(host->settings->instance);
+	const char *instance = host->settings->instance;
+	int err = hf_hooks_attach(host->settings, host->bpf);
 
 	if (!err)
-		err = attach_programs(host, interface);
-	snprintf(what, sizeof(what), "the XDP program of interface %s", interface);
-	if (!err && hf_repair_note(what, HF_PUT_BACK, hf_now()))
-		hf_warning("interface %s had lost its XDP program, and has it again: somebody has "
-			   "detached it, or deleted its pin under " HF_BPFFS_ROOT
-			   ", or made the interface again",
-			   interface);
-	return err;
+		err = hf_bound_attach(instance, host->bpf);
+	host->has_socket_programs = hf_bound_is_attached(instance, host->bpf);
+	return err ? err : pin_all(host);
 }
 
 static int restore_bound(struct hf_host *host)
 {
 	int err = hf_bound_attach(host->settings->instance, host->bpf);
 
-	if (!err && hf_repair_note("the programs for services that listen on one address only",
-				   HF_PUT_BACK, hf_now()))
-		hf_warning("the programs for services that listen on one address only were gone, "
-			   "and are back: somebody has detached them, or deleted their pins");
+	if (!err && !hf_bound_is_attached(host->settings->instance, host->bpf))
+		return -EIO;
+	if (!err && hf_repair_note("the programs at services' sockets", HF_PUT_BACK, hf_now()))
+		hf_warning(
+			"the programs at services' sockets were gone, and are back: somebody has "
+			"detached them, or deleted their pins");
 	return err;
-}
-
-static void restore_filters(struct hf_host *host)
-{
-	const struct hf_host_settings *s = host->settings;
-
-	for (uint32_t i = 0; i < s->interface_count; i++) {
-		hf_tc_filter_restore(&clamp, s->interface[i],
-				     bpf_program__fd(host->bpf->progs.holdfast_out));
-		if (s->mapping_count)
-			hf_tc_filter_restore(&entry, s->interface[i],
-					     bpf_program__fd(host->bpf->progs.holdfast_ports));
-	}
 }
 
 void hf_host_restore(struct hf_host *host, bool filters_changed)
 {
 	const struct hf_host_settings *s = host->settings;
-	int err = 0;
+	int err;
 
-	if (filters_changed)
-		restore_filters(host);
+	if (filters_changed || hf_tc_has_tcx())
+		hf_hooks_restore_filters(s, host->bpf);
 	if (hf_now().ms < host->again.ms)
 		return;
-	for (uint32_t i = 0; i < s->interface_count && !err; i++)
-		if (!is_held(host, s->interface[i]))
-			err = restore_program(host, s->interface[i]);
-	if (!err && has_bound_services(s) && !hf_bound_is_attached(s->instance))
+	err = hf_hooks_restore_links(s, host->bpf);
+	if (!err && host->has_socket_programs && !hf_bound_is_attached(s->instance, host->bpf))
 		err = restore_bound(host);
 	if (!err && !hf_host_is_pinned(s->instance))
 		err = pin_all(host);
@@ -507,34 +455,9 @@ void hf_host_restore(struct hf_host *host, bool filters_changed)
 		host->again.ms = hf_now().ms + AGAIN_MS;
 }
 
-bool hf_host_has_filters(const char *interface, bool has_ports)
-{
-	return hf_tc_filter_is_on(&clamp, interface) &&
-	       (!has_ports || hf_tc_filter_is_on(&entry, interface));
-}
-
-static bool is_ours(void *context, const char *pin)
-{
-	char interface[16];
-
-	(void)context;
-	if (hf_xdp_link_interface(pin, interface))
-		detach_filters(interface);
-	return true;
-}
-
-int hf_host_detach(const char *instance)
-{
-	int err = hf_bpffs_unpin(instance, is_ours, NULL);
-
-	if (!err)
-		hf_bpffs_remove(instance);
-	return err;
-}
-
 bool hf_host_is_pinned(const char *instance)
 {
-	int program = hf_bpffs_open(instance, "program");
+	int program = hf_bpffs_open(instance, HF_PROGRAM_PIN);
 
 	if (program >= 0)
 		close(program);

@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * The backend's BPF programs in the kernel. Pinned XDP links hold the one for incoming packets, so
- * that it outlives a crashed agent. A tc filter holds the one for outgoing packets; filters outlive
- * the agent anyway. Functions return 0 or a negative errno, logged with its remedy.
- */
+/* The backend's BPF programs in the kernel, and their maps. Functions return 0 or a negative errno,
+ * logged with its remedy. */
 #ifndef HF_LBHOST_DATAPLANE_H
 #define HF_LBHOST_DATAPLANE_H
 
@@ -18,12 +15,14 @@
 #include "lib/config/config.h"
 
 #define HF_HOST_INTERFACES_MAX 16
+#define HF_KERNEL_BTF	       "/sys/kernel/btf/vmlinux"
 
 /* Where the service of a VIP's port listens. Ports in host order. */
 struct hf_host_mapping {
 	struct hf_address vip;
 	uint16_t port, service;
 	struct hf_address only; /* the one address that it listens on; family 0: on the VIP */
+	uint8_t protocol;	/* 0: TCP and UDP */
 };
 
 struct hf_host_settings {
@@ -38,7 +37,7 @@ struct hf_host_settings {
 	uint32_t mapping_count;
 	uint16_t gue_port;
 	uint16_t mtu; /* of the path from the nodes; 0: the interface's */
-	bool generic;
+	bool generic, avoids_xdp;
 	bool sets_up; /* --set-up (lbhost/setup.h) */
 	struct hf_cookie_settings cookie;
 	struct hf_config_metrics metrics; /* where metrics are served */
@@ -50,6 +49,23 @@ static inline bool hf_host_allows(const struct hf_host_settings *s, enum hf_host
 {
 	for (uint32_t i = 0; i < s->allowed_count[role]; i++)
 		if (hf_prefix_contains(&s->allowed[role][i], address))
+			return true;
+	return false;
+}
+
+static inline bool hf_mapping_has(const struct hf_host_mapping *m, uint8_t protocol)
+{
+	return !m->protocol || m->protocol == protocol;
+}
+
+/* Whether an earlier --port leads to the same service. Then answers would not tell which port to
+ * restore, so packets keep theirs, and are led to the service's socket instead. */
+static inline bool hf_mapping_is_second(const struct hf_host_settings *s,
+					const struct hf_host_mapping *m, uint8_t protocol)
+{
+	for (const struct hf_host_mapping *other = s->mapping; other < m; other++)
+		if (other->service == m->service && hf_mapping_has(other, protocol) &&
+		    hf_address_equal(&other->vip, &m->vip))
 			return true;
 	return false;
 }
@@ -83,8 +99,12 @@ bool hf_host_admits(const struct hf_host *host, const struct hf_list_request *re
  */
 void hf_host_list_services(const struct hf_host *host, FILE *out);
 
-/* Whether the interface has lbhost's tc filters, including the one for --port if `has_ports`. */
-bool hf_host_has_filters(const char *interface, bool has_ports);
+/* Whether the programs find connections behind NAT, so that lists must have them. */
+bool hf_host_sees_nat(const struct hf_host *host);
+
+/* Leads nodes that connect to the port of hf_host_offer_lists() to this listening socket, as long
+ * as the agent runs. */
+int hf_host_take_list_socket(struct hf_host *host, int socket);
 
 /* Returns a counter's sum since the programs were loaded. */
 uint64_t hf_host_count(const struct hf_host *host, enum hf_host_counter counter);
@@ -98,8 +118,5 @@ void hf_host_take_claims(struct hf_host *host,
 
 /* True if programs of an earlier agent are still attached. */
 bool hf_host_is_pinned(const char *instance);
-
-/* Detaches an instance's programs, whoever attached them, and removes its pins. */
-int hf_host_detach(const char *instance);
 
 #endif

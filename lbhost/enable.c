@@ -184,6 +184,16 @@ static int start_service(const char *options, const char *former, const char *in
 	return err;
 }
 
+static void warn_of_prefixes(const struct hf_host_settings *s)
+{
+	char text[HF_ADDRESS_TEXT];
+
+	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP]; i++)
+		if (!hf_prefix_is_host(&s->allowed[HF_HOST_VIP][i]))
+			hf_warning("%s " HF_VIPS_ARE_LOCAL ". " HF_VIPS_REMEDY,
+				   hf_prefix_format(&s->allowed[HF_HOST_VIP][i], text));
+}
+
 int hf_host_enable(struct hf_host_settings *s, char *const *arguments)
 {
 	char options[HF_OPTIONS_SIZE] = "", former[HF_OPTIONS_SIZE];
@@ -203,7 +213,9 @@ int hf_host_enable(struct hf_host_settings *s, char *const *arguments)
 		err = start_service(options, former, s->instance);
 	if (err)
 		return err;
+	hf_options_show_removed(stdout, former, options);
 	hf_setup_show(stdout, s->instance);
+	warn_of_prefixes(s);
 	printf("This host is now a backend, also after a reboot. Options: " HF_OPTIONS_FILE
 	       "\nTo see what is missing: `lbhost --doctor`. To undo this: `lbhost disable`\n");
 	return 0;

@@ -141,8 +141,8 @@ static void make_list(uv_work_t *work)
 {
 	struct hf_list_server *s = work->data;
 
-	s->next->err =
-		hf_sockets_list(s->settings, &s->next->connections.base, &s->next->connections.len);
+	s->next->err = hf_sockets_list(s->settings, hf_host_sees_nat(s->host),
+				       &s->next->connections.base, &s->next->connections.len);
 }
 
 static void on_list_made(uv_work_t *work, int status)
@@ -250,51 +250,67 @@ static void on_node_came(uv_stream_t *listener, int status)
 		close_request(r);
 }
 
-/* Returns a socket for both families, or for IPv4 on a host without IPv6; or a negative errno. */
-static int bind_listener(uint16_t *port)
+/* Binds a socket that takes both families, or IPv4 on a host without IPv6, and sets *port. Returns
+ * it, or a negative errno. */
+static int bind_listener(bool is_loopback, uint16_t *port)
 {
 	int fd = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0), yes = 1, no = 0, err;
-	struct hf_address any = { .family = fd < 0 ? 4 : 6 };
+	struct hf_address address = { .family = fd < 0 ? 4 : 6 };
 	struct sockaddr_storage at;
-	socklen_t length = hf_sockaddr_set(&at, &any, *port);
+	socklen_t length;
 
+	if (is_loopback && fd >= 0)
+		address.word[2] = htonl(0xffff);
+	if (is_loopback)
+		address.word[fd < 0 ? 0 : 3] = htonl(INADDR_LOOPBACK);
+	length = hf_sockaddr_set(&at, &address, *port);
 	if (fd < 0 && (fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) < 0)
 		return -errno;
 	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes));
 	setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &no, sizeof(no));
 	if (bind(fd, (struct sockaddr *)&at, length) == 0 &&
 	    getsockname(fd, (struct sockaddr *)&at, &length) == 0 &&
-	    hf_sockaddr_get((struct sockaddr *)&at, &any, port))
+	    hf_sockaddr_get((struct sockaddr *)&at, &address, port))
 		return fd;
 	err = -errno;
 	close(fd);
 	return err;
 }
 
-void hf_list_server_start(struct hf_list_server *s, uv_loop_t *loop, const struct hf_host *host,
+static bool is_port_in_use(uint16_t port)
+{
+	const int fd = bind_listener(false, &port);
+
+	if (fd >= 0)
+		close(fd);
+	return fd == -EADDRINUSE;
+}
+
+void hf_list_server_start(struct hf_list_server *s, uv_loop_t *loop, struct hf_host *host,
 			  const struct hf_host_settings *settings)
 {
-	uint16_t port = HF_LIST_PORT;
-	int fd = bind_listener(&port), err;
+	uint16_t port = 0;
+	const int fd = bind_listener(true, &port);
+	int err;
 
 	s->host = host;
 	s->settings = settings;
 	uv_tcp_init(loop, &s->listener);
 	uv_timer_init(loop, &s->pause);
 	s->listener.data = s->pause.data = s->work.data = s;
-	if (fd == -EADDRINUSE) {
-		port = 0;
-		fd = bind_listener(&port);
-	}
 	err = fd < 0 ? fd : uv_tcp_open(&s->listener, fd);
 	if (!err)
 		err = uv_listen((uv_stream_t *)&s->listener, REQUESTS_MOST, on_node_came);
+	if (!err)
+		err = hf_host_take_list_socket(host, fd);
 	if (err)
 		hf_warning("can't listen for nodes, so they keep a pin for each connection: %s",
 			   uv_strerror(err));
-	else if (port != HF_LIST_PORT)
+	else if (is_port_in_use(HF_LIST_PORT))
 		hf_notice("TCP port %d is in use: nodes get the list of connections from port %u",
 			  HF_LIST_PORT, port);
+	else
+		port = HF_LIST_PORT;
 	s->port = err ? 0 : port;
 }
 

@@ -27,10 +27,10 @@ struct hf_list_server {
 	int last_error;
 };
 
-/* `server` must be all zero. Listens on HF_LIST_PORT or, if that is taken, on any port. Failures
- * are logged. */
-void hf_list_server_start(struct hf_list_server *server, uv_loop_t *loop,
-			  const struct hf_host *host, const struct hf_host_settings *settings);
+/* `server` must be all zero. Listens on the loopback address, to which nodes are led from
+ * HF_LIST_PORT or, if a service has that, from another port. Failures are logged. */
+void hf_list_server_start(struct hf_list_server *server, uv_loop_t *loop, struct hf_host *host,
+			  const struct hf_host_settings *settings);
 /* The loop must run once more after this. */
 void hf_list_server_stop(struct hf_list_server *server);
 

@@ -16,10 +16,13 @@
 static const struct protocol {
 	const char *name, *files[2];
 	unsigned int state;
-	uint16_t own[4]; /* ports of the host itself: SSH; DHCP's clients and NTP */
+	uint16_t own[8]; /* ports of the host itself: SSH, BGP; DHCP's clients, NTP, BFD, VXLAN */
 } protocols[] = {
-	{ "TCP", { "/proc/net/tcp", "/proc/net/tcp6" }, TCP_LISTENS, { 22 } },
-	{ "UDP", { "/proc/net/udp", "/proc/net/udp6" }, UDP_IS_OPEN, { 68, 123, 546 } },
+	{ "TCP", { "/proc/net/tcp", "/proc/net/tcp6" }, TCP_LISTENS, { 22, 179 } },
+	{ "UDP",
+	  { "/proc/net/udp", "/proc/net/udp6" },
+	  UDP_IS_OPEN,
+	  { 68, 123, 546, 3784, 4784, 4789, 8472 } },
 };
 
 struct ports {
@@ -27,11 +30,20 @@ struct ports {
 	uint32_t count;
 };
 
-static void add_port(struct ports *ports, const struct protocol *p, uint16_t port)
+static bool is_hosts_own(const struct protocol *p, uint16_t port)
 {
 	for (uint32_t i = 0; i < sizeof(p->own) / sizeof(p->own[0]); i++)
 		if (p->own[i] == port)
-			return;
+			return true;
+	return false;
+}
+
+static void add_port(void *context, const struct hf_address *address, uint16_t port, bool is_udp)
+{
+	struct ports *ports = context;
+
+	(void)address;
+	(void)is_udp;
 	for (uint32_t i = 0; i < ports->count; i++)
 		if (ports->port[i] == port)
 			return;
@@ -53,20 +65,30 @@ static bool read_listener(const char *line, const struct protocol *p, struct hf_
 	return true;
 }
 
-static void read_ports(struct ports *ports, const struct protocol *p, const char *path,
-		       const struct hf_prefix *vips)
+/* A socket on :: may take IPv4, but one on 0.0.0.0 takes no IPv6. */
+static void read_listeners(const struct protocol *p, const struct hf_prefix *vips,
+			   hf_listener_take take, void *context)
 {
 	struct hf_address address;
-	FILE *file = fopen(path, "re");
 	char line[256];
 	uint16_t port;
 
-	while (file && fgets(line, sizeof(line), file))
-		if (read_listener(line, p, &address, &port) &&
-		    (hf_vips_is_any(&address) || hf_prefix_contains(vips, &address)))
-			add_port(ports, p, port);
-	if (file)
-		fclose(file);
+	for (int i = vips->address.family == 6; i < 2; i++) {
+		FILE *file = fopen(p->files[i], "re");
+
+		while (file && fgets(line, sizeof(line), file))
+			if (read_listener(line, p, &address, &port) && !is_hosts_own(p, port) &&
+			    (hf_vips_is_any(&address) || hf_prefix_contains(vips, &address)))
+				take(context, &address, port, p->state == UDP_IS_OPEN);
+		if (file)
+			fclose(file);
+	}
+}
+
+void hf_listeners_each(const struct hf_prefix *vips, hf_listener_take take, void *context)
+{
+	for (uint32_t i = 0; i < sizeof(protocols) / sizeof(protocols[0]); i++)
+		read_listeners(&protocols[i], vips, take, context);
 }
 
 bool hf_listeners_list(const struct hf_prefix *vips, char *text, size_t size)
@@ -78,8 +100,7 @@ bool hf_listeners_list(const struct hf_prefix *vips, char *text, size_t size)
 	text[0] = '\0';
 	for (uint32_t i = 0; i < sizeof(protocols) / sizeof(protocols[0]); i++) {
 		ports.count = 0;
-		read_ports(&ports, &protocols[i], protocols[i].files[0], vips);
-		read_ports(&ports, &protocols[i], protocols[i].files[1], vips);
+		read_listeners(&protocols[i], vips, add_port, &ports);
 		for (uint32_t k = 0; k < ports.count && used + 16 < size; k++) {
 			has_quic |= protocols[i].state == UDP_IS_OPEN && ports.port[k] == QUIC;
 			used += snprintf(text + used, size - used, "%s%s%s%u",
@@ -92,17 +113,14 @@ bool hf_listeners_list(const struct hf_prefix *vips, char *text, size_t size)
 	return has_quic;
 }
 
-bool hf_listeners_have(const struct hf_prefix *vips, uint16_t port)
+bool hf_listeners_have(const struct hf_prefix *vips, uint16_t port, bool is_udp)
 {
-	for (uint32_t i = 0; i < sizeof(protocols) / sizeof(protocols[0]); i++) {
-		struct ports ports = { .count = 0 };
+	struct ports ports = { .count = 0 };
 
-		read_ports(&ports, &protocols[i], protocols[i].files[0], vips);
-		read_ports(&ports, &protocols[i], protocols[i].files[1], vips);
-		for (uint32_t k = 0; k < ports.count; k++)
-			if (ports.port[k] == port)
-				return true;
-	}
+	read_listeners(&protocols[is_udp], vips, add_port, &ports);
+	for (uint32_t k = 0; k < ports.count; k++)
+		if (ports.port[k] == port)
+			return true;
 	return false;
 }
 

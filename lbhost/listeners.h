@@ -15,8 +15,13 @@
  * QUIC's. */
 bool hf_listeners_list(const struct hf_prefix *vips, char *text, size_t size);
 
+/* Calls take() for each of these sockets. Its address may be the wildcard. */
+typedef void (*hf_listener_take)(void *context, const struct hf_address *address, uint16_t port,
+				 bool is_udp);
+void hf_listeners_each(const struct hf_prefix *vips, hf_listener_take take, void *context);
+
 /* Whether a service listens for the VIPs on this TCP or UDP port. */
-bool hf_listeners_have(const struct hf_prefix *vips, uint16_t port);
+bool hf_listeners_have(const struct hf_prefix *vips, uint16_t port, bool is_udp);
 
 /* Finds a service that listens on this port of one address only. */
 bool hf_listeners_find(uint32_t family, uint16_t port, struct hf_address *address);

@@ -82,9 +82,19 @@ static int take_route(const struct nlmsghdr *message, void *data)
 	return MNL_CB_OK;
 }
 
-bool hf_local_route_is_hidden(const struct hf_prefix *vips, struct hf_prefix *route)
+static int take_local_route(const struct nlmsghdr *message, void *data)
 {
-	struct route_search search = { .vips = vips, .route = route };
+	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
+	struct hf_prefix route = { { .family = 4 }, rt->rtm_dst_len };
+	struct route_search *s = data;
+
+	mnl_attr_parse(message, sizeof(*rt), take_destination, &route.address);
+	s->is_found |= rt->rtm_type == RTN_LOCAL && hf_prefix_equal(&route, s->vips);
+	return MNL_CB_OK;
+}
+
+static bool search_routes(struct route_search search, mnl_cb_t take)
+{
 	char room[256] __attribute__((aligned(8)));
 	struct nlmsghdr *question = mnl_nlmsg_put_header(room);
 	struct rtmsg *rt = mnl_nlmsg_put_extra_header(question, sizeof(*rt));
@@ -92,7 +102,17 @@ bool hf_local_route_is_hidden(const struct hf_prefix *vips, struct hf_prefix *ro
 	question->nlmsg_type = RTM_GETROUTE;
 	question->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
 	rt->rtm_family = AF_INET;
-	if (vips->address.family == 4)
-		hf_ask_kernel(NETLINK_ROUTE, question, take_route, &search);
+	if (search.vips->address.family == 4)
+		hf_ask_kernel(NETLINK_ROUTE, question, take, &search);
 	return search.is_found;
+}
+
+bool hf_local_route_is_hidden(const struct hf_prefix *vips, struct hf_prefix *route)
+{
+	return search_routes((struct route_search){ .vips = vips, .route = route }, take_route);
+}
+
+bool hf_local_route_exists(const struct hf_prefix *vips)
+{
+	return search_routes((struct route_search){ .vips = vips }, take_local_route);
 }

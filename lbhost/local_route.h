@@ -27,4 +27,7 @@ bool hf_local_route_is_rival(const struct hf_prefix *vips, const struct nlmsghdr
 /* Whether there is a route that does so, which goes to *route. */
 bool hf_local_route_is_hidden(const struct hf_prefix *vips, struct hf_prefix *route);
 
+/* Whether a prefix of IPv4 has a local route, hidden or not. */
+bool hf_local_route_exists(const struct hf_prefix *vips);
+
 #endif

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <net/if.h>
+#include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "lbhost/agent.h"
-#include "lbhost/doctor.h"
+#include "lbhost/doctor/examine.h"
 #include "lbhost/enable.h"
 #include "lib/address.h"
 #include "lib/daemon/command_line.h"
+#include "lib/log.h"
 #include "lib/packet/base.h"
 
 #define METRICS_PORT 9163 /* after those of a node's programs */
@@ -16,6 +18,8 @@
 struct settings {
 	struct hf_host_settings host;
 	bool json;
+	const char *with_host_bits; /* a --vip such as 203.0.113.10/24 */
+	struct hf_address client;   /* for the doctor; family 0: none */
 	enum { RUN, ENABLE, DISABLE } command;
 	char *const *arguments; /* as they were typed, without the program's name */
 };
@@ -52,7 +56,17 @@ static void take_node(void *context, const char *text, struct argp_state *state)
 
 static void take_vip(void *context, const char *text, struct argp_state *state)
 {
+	struct settings *s = context;
+	char first[HF_ADDRESS_TEXT];
+	struct hf_address address;
+
 	take_prefix(context, HF_HOST_VIP, text, state);
+	snprintf(first, sizeof(first), "%.*s", (int)strcspn(text, "/"), text);
+	if (hf_address_parse(first, &address) == 0 &&
+	    !hf_address_equal(
+		    &address,
+		    &s->host.allowed[HF_HOST_VIP][s->host.allowed_count[HF_HOST_VIP] - 1].address))
+		s->with_host_bits = text;
 }
 
 static void take_backend(void *context, const char *text, struct argp_state *state)
@@ -73,11 +87,22 @@ static uint16_t read_number(const char *what, const char *text, long least,
 
 static bool is_mapped_twice(const struct hf_host_settings *s, const struct hf_host_mapping *m)
 {
-	for (uint32_t i = 0; i < s->mapping_count; i++)
-		if (hf_address_equal(&s->mapping[i].vip, &m->vip) &&
-		    (s->mapping[i].port == m->port || s->mapping[i].service == m->service))
+	for (const struct hf_host_mapping *other = s->mapping; other < m; other++)
+		if (hf_address_equal(&other->vip, &m->vip) && other->port == m->port &&
+		    (!m->protocol || hf_mapping_has(other, m->protocol)))
 			return true;
 	return false;
+}
+
+/* Cuts "/tcp" or "/udp" off the text, and returns that protocol, or 0. */
+static uint8_t cut_protocol(char *text)
+{
+	char *slash = strrchr(text, '/');
+
+	if (!slash || (strcmp(slash, "/tcp") != 0 && strcmp(slash, "/udp") != 0))
+		return 0;
+	*slash = '\0';
+	return slash[1] == 't' ? IPPROTO_TCP : IPPROTO_UDP;
 }
 
 /* PORT, or ADDRESS:PORT of the VIP's family. */
@@ -95,23 +120,25 @@ static void take_mapping(void *context, const char *text, struct argp_state *sta
 {
 	struct hf_host_settings *s = &((struct settings *)context)->host;
 	struct hf_host_mapping *m = &s->mapping[s->mapping_count];
-	const char *service = strchr(text, '=');
-	char vip[HF_ADDRESS_TEXT];
+	char vip[2 * HF_ADDRESS_TEXT + 8], *service;
 
 	if (s->mapping_count == HF_HOST_PORTS_MAX)
 		argp_error(state, "more than %d --port", HF_HOST_PORTS_MAX);
-	snprintf(vip, sizeof(vip), "%.*s", service ? (int)(service - text) : 0, text);
+	snprintf(vip, sizeof(vip), "%s", text);
+	m->protocol = cut_protocol(vip);
+	service = strchr(vip, '=');
+	if (service)
+		*service++ = '\0';
 	if (!service || hf_endpoint_parse(vip, &m->vip, &m->port) < 0 || !m->port ||
-	    !read_service(service + 1, m, state)) {
+	    !read_service(service, m, state)) {
 		argp_error(state,
-			   "--port: \"%s\" is not VIP:PORT=PORT or VIP:PORT=ADDRESS:PORT, such as "
-			   "203.0.113.10:80=8080 or 203.0.113.10:80=127.0.0.1:8080",
+			   "--port: \"%s\" is not VIP:PORT=[ADDRESS:]PORT[/tcp|/udp], such as "
+			   "203.0.113.10:80=8080 or 203.0.113.10:80=127.0.0.1:8080/tcp",
 			   text);
 		return;
 	}
 	if (is_mapped_twice(s, m))
-		argp_error(state,
-			   "--port: \"%s\": the VIP already has another --port for one of them",
+		argp_error(state, "--port: \"%s\": that port of the VIP already has another --port",
 			   text);
 	s->mapping_count++;
 }
@@ -171,6 +198,19 @@ static void set_generic(void *context, const char *argument, struct argp_state *
 	((struct settings *)context)->host.generic = true;
 }
 
+static void avoid_xdp(void *context, const char *argument, struct argp_state *state)
+{
+	(void)argument;
+	(void)state;
+	((struct settings *)context)->host.avoids_xdp = true;
+}
+
+static void take_client(void *context, const char *text, struct argp_state *state)
+{
+	if (hf_address_parse(text, &((struct settings *)context)->client) < 0)
+		argp_error(state, "--from: \"%s\" is not an address", text);
+}
+
 static void set_up(void *context, const char *argument, struct argp_state *state)
 {
 	(void)argument;
@@ -223,7 +263,13 @@ static void check_settings(void *context, struct argp_state *state)
 	if (settings->command == RUN && (!s->interface_count || !s->allowed_count[HF_HOST_NODE]))
 		argp_error(state, "at least one --interface and one --allow are needed");
 	if ((settings->command == ENABLE || s->sets_up) && !s->allowed_count[HF_HOST_VIP])
-		argp_error(state, "--vip is needed to set up this host: the prefix of the VIPs");
+		argp_error(state, "--vip is needed to set up this host: each VIP that it serves");
+	if (settings->command == ENABLE && settings->with_host_bits)
+		argp_error(state,
+			   "--vip %s has host bits, and would make the whole prefix local; write "
+			   "`--vip %.*s`",
+			   settings->with_host_bits, (int)strcspn(settings->with_host_bits, "/"),
+			   settings->with_host_bits);
 	if (!s->cookie.bits != !s->cookie.key_file)
 		argp_error(state, "--cookie and --cookie-key go together");
 	check_mappings(s, state);
@@ -240,8 +286,8 @@ static int examine(void *context, const struct hf_daemon_options *options)
 {
 	bool is_named = strcmp(options->instance, HF_HOST_INSTANCE) != 0;
 
-	(void)context;
-	return hf_host_examine(stdout, is_named ? options->instance : hf_host_enabled_instance());
+	return hf_host_examine(stdout, is_named ? options->instance : hf_host_enabled_instance(),
+			       &((struct settings *)context)->client);
 }
 
 static int detach(void *context, const struct hf_daemon_options *options)
@@ -257,6 +303,9 @@ static int run_host(void *context, const struct hf_daemon_options *options)
 	s->host.instance = options->instance;
 	if (s->command == DISABLE)
 		return hf_host_disable();
+	if (s->with_host_bits)
+		hf_warning("--vip %s has host bits, and stands for the whole prefix",
+			   s->with_host_bits);
 	return s->command == ENABLE ? hf_host_enable(&s->host, s->arguments)
 				    : hf_host_run(&s->host);
 }
@@ -284,9 +333,10 @@ static const struct hf_own_option own_options[] = {
 		  "(default: any); may be repeated",
 	  .take = take_backend },
 	{ .name = "port",
-	  .argument = "VIP:PORT=[ADDRESS:]PORT",
+	  .argument = "VIP:PORT=[ADDRESS:]PORT[/PROTOCOL]",
 	  .help = "The service of this VIP and port listens on another port of this host, as in "
-		  "203.0.113.10:80=8080, by TCP or UDP. With an address, such as 127.0.0.1:8080, "
+		  "203.0.113.10:80=8080, by TCP and UDP unless /tcp or /udp follows. With an "
+		  "address, such as 127.0.0.1:8080, "
 		  "it may listen on that one only; may be repeated",
 	  .take = take_mapping },
 	{ .name = "gue-port",
@@ -321,13 +371,23 @@ static const struct hf_own_option own_options[] = {
 	{ .name = "generic",
 	  .help = "Use generic XDP, for drivers without native XDP",
 	  .take = set_generic },
+	{ .name = "tc",
+	  .help = "Leave the XDP hook to other programs, and work from tc alone (default: only if "
+		  "the hook is taken)",
+	  .take = avoid_xdp },
 	{ .name = "metrics",
 	  .argument = "ADDRESS:PORT",
 	  .help = "Serve metrics for Prometheus at this address, or none (default: 127.0.0.1:9163)",
 	  .take = take_metrics },
 	{ .name = "doctor",
-	  .help = "Check everything that this host needs to answer clients",
+	  .help = "Connect to each VIP and port through this host's own programs, and check "
+		  "everything else that it needs to answer clients",
 	  .act = examine },
+	{ .name = "from",
+	  .argument = "ADDRESS",
+	  .help = "With --doctor: connect as this client (default: one that is connected, or an "
+		  "address that only a default route leads to)",
+	  .take = take_client },
 	{ .name = "json", .help = "With --stats: print one JSON object", .take = set_json },
 	{ .name = "stats",
 	  .letter = 's',

@@ -10,7 +10,9 @@
 
 #include "lbhost/clsact.h"
 #include "lbhost/local_route.h"
+#include "lbhost/uppers.h"
 #include "lbhost/vips.h"
+#include "lib/bpf/tc_filter.h"
 #include "lib/daemon/preflight.h"
 #include "lib/ipv4_setting.h"
 #include "lib/log.h"
@@ -30,13 +32,16 @@ static const struct rule {
 	{ "rp_filter", 1 << 1, 2 },		/* loose, if it was strict */
 };
 
-#define RULES	    (sizeof(rules) / sizeof(rules[0]))
-#define NAME_SIZE   80
-#define RIVALS_MAX  256
-#define CHANGES_MAX (HF_HOST_INTERFACES_MAX * (RULES + 1) + HF_HOST_PREFIXES_MAX + RIVALS_MAX)
+#define RULES	   (sizeof(rules) / sizeof(rules[0]))
+#define NAME_SIZE  80
+#define RIVALS_MAX 256
+#define CHANGES_MAX \
+	((HF_HOST_INTERFACES_MAX + HF_UPPERS_MAX) * (RULES + 1) + HF_HOST_PREFIXES_MAX + RIVALS_MAX)
 
 #define SYSCTL "net/"
 #define CLSACT "clsact/"
+
+#define NONLOCAL_BIND SYSCTL "ipv6/ip_nonlocal_bind"
 
 /* A setting that was changed: a sysctl, named by its path below /proc/sys; or an interface's clsact
  * or the local route of VIPs, which is there (1) or not (0). */
@@ -205,7 +210,30 @@ static int add_clsact(struct record *r, const char *interface)
 
 	snprintf(name, sizeof(name), CLSACT "%s", interface);
 	want(r, name);
-	return find_change(r, name) ? 0 : put_in_force(r, name, true);
+	return hf_tc_has_tcx() || find_change(r, name) ? 0 : put_in_force(r, name, true);
+}
+
+/* Devices such as VLANs and bridges have settings of their own. */
+static int keep_settings_above(struct record *r, const char *interface)
+{
+	struct hf_uppers uppers;
+	int err = 0;
+
+	hf_uppers_find(&uppers, interface);
+	for (uint32_t i = 0; i < uppers.count; i++)
+		for (uint32_t k = 0; k < RULES && !err; k++)
+			err = keep_setting(r, uppers.name[i], &rules[k]);
+	return err;
+}
+
+/* For IPv6 a local route is not enough: without this, services can neither bind a VIP nor answer
+ * datagrams from it. */
+static int let_services_use(struct record *r, const struct hf_prefix *vips)
+{
+	if (vips->address.family != 6)
+		return 0;
+	want(r, NONLOCAL_BIND);
+	return put_in_force(r, NONLOCAL_BIND, 1);
 }
 
 static int keep_route(struct record *r, const struct hf_prefix *vips)
@@ -274,11 +302,13 @@ int hf_setup_keep(const struct hf_host_settings *s, bool has_rivals)
 	load_record(&r, s->instance);
 	for (uint32_t i = 0; i < s->interface_count && !err; i++) {
 		err = add_clsact(&r, s->interface[i]);
-		for (uint32_t k = 0; k < RULES && !err; k++)
-			err = keep_setting(&r, s->interface[i], &rules[k]);
+		if (!err)
+			err = keep_settings_above(&r, s->interface[i]);
 	}
 	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP] && !err; i++) {
-		err = keep_route(&r, &s->allowed[HF_HOST_VIP][i]);
+		err = let_services_use(&r, &s->allowed[HF_HOST_VIP][i]);
+		if (!err)
+			err = keep_route(&r, &s->allowed[HF_HOST_VIP][i]);
 		if (!err)
 			err = outdo_rivals(&r, &s->allowed[HF_HOST_VIP][i], has_rivals);
 	}

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lbhost/conntrack.h"
 #include "lib/ask_kernel.h"
 #include "lib/connection_list.h"
 #include "lib/sockaddr.h"
@@ -17,8 +18,6 @@
 #define STATES                                                                                \
 	(1 << TCP_SYN_RECV | 1 << TCP_ESTABLISHED | 1 << TCP_FIN_WAIT1 | 1 << TCP_FIN_WAIT2 | \
 	 1 << TCP_CLOSE_WAIT | 1 << TCP_LAST_ACK | 1 << TCP_CLOSING)
-
-#define CLOSED_IDLE_MS 60000 /* the longest that a closed socket waits for a FIN */
 
 struct socket_dump {
 	const struct hf_host_settings *settings;
@@ -38,7 +37,8 @@ static uint16_t find_vip_port(const struct hf_host_settings *s, const struct hf_
 			      uint16_t port)
 {
 	for (uint32_t i = 0; i < s->mapping_count; i++)
-		if (s->mapping[i].service == port && hf_address_equal(&s->mapping[i].vip, vip))
+		if (s->mapping[i].service == port && hf_mapping_has(&s->mapping[i], IPPROTO_TCP) &&
+		    hf_address_equal(&s->mapping[i].vip, vip))
 			return s->mapping[i].port;
 	return port;
 }
@@ -61,29 +61,38 @@ static uint32_t read_idle(const struct nlmsghdr *message)
 	return ((const struct inet_diag_msg *)mnl_nlmsg_get_payload(message))->idiag_state ==
 			       TCP_SYN_RECV
 		       ? 0
-		       : CLOSED_IDLE_MS;
+		       : HF_CLOSED_IDLE_MS;
 }
 
-static int write_socket(const struct nlmsghdr *message, void *context)
+static bool write_connection(void *context, const struct hf_served_connection *c)
 {
 	const struct socket_dump *dump = context;
 	const struct hf_host_settings *s = dump->settings;
-	const struct inet_diag_msg *m = mnl_nlmsg_get_payload(message);
-	const struct hf_address vip = read_socket_address(m->idiag_family, m->id.idiag_src);
-	const struct hf_address client = read_socket_address(m->idiag_family, m->id.idiag_dst);
 	struct hf_list_entry entry = { HF_ENTRY_CONNECTION,
-				       { .family = vip.family, .source_port = m->id.idiag_dport },
-				       read_idle(message) };
+				       { .family = c->vip.family,
+					 .source_port = htons(c->client_port) },
+				       c->idle_ms };
 	uint8_t bytes[HF_LIST_ENTRY_MAX];
 
-	if (s->allowed_count[HF_HOST_VIP] ? !hf_host_allows(s, HF_HOST_VIP, &vip)
-					  : !hf_address_is_routable(&vip))
-		return MNL_CB_OK;
-	entry.flow.destination_port = htons(find_vip_port(s, &vip, ntohs(m->id.idiag_sport)));
-	memcpy(entry.flow.source, client.word, sizeof(client.word));
-	memcpy(entry.flow.destination, vip.word, sizeof(vip.word));
-	return fwrite(bytes, hf_list_write_entry(bytes, &entry), 1, dump->out) ? MNL_CB_OK
-									       : MNL_CB_ERROR;
+	if (s->allowed_count[HF_HOST_VIP] ? !hf_host_allows(s, HF_HOST_VIP, &c->vip)
+					  : !hf_address_is_routable(&c->vip))
+		return true;
+	entry.flow.destination_port = htons(find_vip_port(s, &c->vip, c->port));
+	memcpy(entry.flow.source, c->client.word, sizeof(c->client.word));
+	memcpy(entry.flow.destination, c->vip.word, sizeof(c->vip.word));
+	return fwrite(bytes, hf_list_write_entry(bytes, &entry), 1, dump->out);
+}
+
+static int write_socket(const struct nlmsghdr *message, void *dump)
+{
+	const struct inet_diag_msg *m = mnl_nlmsg_get_payload(message);
+	const struct hf_served_connection c = {
+		read_socket_address(m->idiag_family, m->id.idiag_dst),
+		read_socket_address(m->idiag_family, m->id.idiag_src), ntohs(m->id.idiag_dport),
+		ntohs(m->id.idiag_sport), read_idle(message)
+	};
+
+	return write_connection(dump, &c) ? MNL_CB_OK : MNL_CB_ERROR;
 }
 
 static int dump_family(uint8_t family, struct socket_dump *dump)
@@ -101,7 +110,8 @@ static int dump_family(uint8_t family, struct socket_dump *dump)
 	return hf_ask_kernel(NETLINK_SOCK_DIAG, request, write_socket, dump);
 }
 
-int hf_sockets_list(const struct hf_host_settings *settings, char **list, size_t *length)
+int hf_sockets_list(const struct hf_host_settings *settings, bool has_nat, char **list,
+		    size_t *length)
 {
 	struct socket_dump dump = { settings, open_memstream(list, length) };
 	int err;
@@ -111,5 +121,7 @@ int hf_sockets_list(const struct hf_host_settings *settings, char **list, size_t
 	err = dump_family(AF_INET, &dump);
 	if (!err)
 		err = dump_family(AF_INET6, &dump);
+	if (!err && has_nat)
+		err = hf_conntrack_list(write_connection, &dump);
 	return fclose(dump.out) ? -ENOMEM : err;
 }

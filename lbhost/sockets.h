@@ -9,6 +9,7 @@
 
 /* Makes a list's entries for connections (lib/connection_list.h), which the caller frees. Takes
  * seconds for a million of them, and may run in any thread. Returns 0 or a negative errno. */
-int hf_sockets_list(const struct hf_host_settings *settings, char **list, size_t *length);
+int hf_sockets_list(const struct hf_host_settings *settings, bool has_nat, char **list,
+		    size_t *length);
 
 #endif

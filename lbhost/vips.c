@@ -22,7 +22,7 @@ const struct hf_address *hf_vips_client(uint32_t family)
 {
 	static struct hf_address address[2];
 
-	hf_address_parse(family == 4 ? "240.0.0.1" : "3fff:ffff::1", &address[family == 6]);
+	hf_address_parse(family == 4 ? "192.0.0.8" : "3fff:ffff::1", &address[family == 6]);
 	return &address[family == 6];
 }
 
@@ -59,9 +59,14 @@ bool hf_address_is_here(const struct hf_address *address)
 	return found;
 }
 
+struct hf_address hf_vips_sample(const struct hf_prefix *vips)
+{
+	return hf_prefix_address(vips, hf_prefix_is_host(vips) ? 0 : 1);
+}
+
 bool hf_vips_are_here(const struct hf_prefix *vips)
 {
-	const struct hf_address one = hf_prefix_address(vips, hf_prefix_is_host(vips) ? 0 : 1);
+	const struct hf_address one = hf_vips_sample(vips);
 	struct hf_next_hop hop;
 
 	return hf_next_hop_find(&one, NULL, &hop) == 0 && hop.is_local;
@@ -100,25 +105,44 @@ static bool read_connection(const char *line, struct hf_address *own, struct hf_
 	       hf_vips_read_hex(ends[1], peer);
 }
 
-bool hf_vips_have_connections(void)
+/* Finds a client of the VIPs, or of any VIP if that is NULL. `list` has the host's addresses. */
+static bool find_client_in(const struct ifaddrs *list, const struct hf_prefix *vips,
+			   struct hf_address *peer)
 {
 	static const char *const files[] = { "/proc/net/tcp", "/proc/net/tcp6" };
-	struct ifaddrs *list = NULL;
-	struct hf_address own, peer;
+	struct hf_address own;
 	char line[256];
 	bool found = false;
 
-	if (getifaddrs(&list) < 0)
-		return true;
 	for (int i = 0; i < 2; i++) {
 		FILE *file = fopen(files[i], "re");
 
 		while (file && !found && fgets(line, sizeof(line), file))
-			found = read_connection(line, &own, &peer) && is_vip_in(list, &own) &&
-				!is_own(list, &peer);
+			found = read_connection(line, &own, peer) && !is_own(list, peer) &&
+				(vips ? hf_prefix_contains(vips, &own) &&
+						 !hf_prefix_contains(vips, peer)
+				      : is_vip_in(list, &own));
 		if (file)
 			fclose(file);
 	}
+	return found;
+}
+
+bool hf_vips_find_client(const struct hf_prefix *vips, struct hf_address *client)
+{
+	struct ifaddrs *list = NULL;
+	bool found;
+
+	if (getifaddrs(&list) < 0)
+		return !vips;
+	found = find_client_in(list, vips, client);
 	freeifaddrs(list);
 	return found;
+}
+
+bool hf_vips_have_connections(void)
+{
+	struct hf_address client;
+
+	return hf_vips_find_client(NULL, &client);
 }

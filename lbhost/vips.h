@@ -8,6 +8,12 @@
 
 #include "lib/address.h"
 
+/* What to say of a prefix of VIPs that is local as a whole. */
+#define HF_VIPS_ARE_LOCAL                                                                       \
+	"is local as a whole: this host answers itself for all of these VIPs, and can't reach " \
+	"those of other pools"
+#define HF_VIPS_REMEDY "If it must, name only the VIPs that it serves, by a --vip each."
+
 /* Whether an entry of getifaddrs() is a VIP. Writes its address to *vip. */
 bool hf_vip_read(const struct ifaddrs *entry, struct hf_address *vip);
 
@@ -17,6 +23,9 @@ const struct hf_address *hf_vips_client(uint32_t family);
 
 /* Whether an interface of this host has the address. True if that can't be found out. */
 bool hf_address_is_here(const struct hf_address *address);
+
+/* The first usable address of a prefix. */
+struct hf_address hf_vips_sample(const struct hf_prefix *vips);
 
 /* Whether VIPs that --vip names are local, by an address or only by a route. Of a prefix, only the
  * first usable address is looked up. */
@@ -31,5 +40,8 @@ bool hf_vips_is_any(const struct hf_address *address);
 /* Whether this network namespace has an open TCP connection between a VIP and another host. True if
  * that can't be found out. */
 bool hf_vips_have_connections(void);
+
+/* Finds the client of one such connection to these VIPs. */
+bool hf_vips_find_client(const struct hf_prefix *vips, struct hf_address *client);
 
 #endif

@@ -85,9 +85,11 @@ add_library(holdfast_bpf STATIC
     bpf/bpf_log.c
     bpf/bpffs.c
     bpf/array.c
+    bpf/cls_bpf.c
     bpf/module_btf.c
     bpf/percpu.c
     bpf/tc_filter.c
+    bpf/tcx.c
     bpf/tick.c
     bpf/xdp_link.c
     bpf/xdp_reason.c)

@@ -118,6 +118,24 @@ restart_programs() { # NODE: as an upgrade does it
     wait_for 60 "$1 to be in the cluster again" is_in_cluster "$1"
 }
 
+# Holdfast's tc programs are tcx links since Linux 6.6, and filters before.
+has_tcx() { printf '6.6\n%s\n' "$(uname -r)" | sort -CV; }
+tcx_pins() { # HOST DEVICE
+    compgen -G "/sys/fs/bpf/holdfast/$PREFIX$1/link-+*-$(in_ns "$1" ip -o link show "$2" | cut -d: -f1)" || true
+}
+tc_programs() { # HOST DEVICE: lines with their names
+    local pin
+    in_ns "$1" tc filter show dev "$2" ingress
+    in_ns "$1" tc filter show dev "$2" egress
+    for pin in $(tcx_pins "$1" "$2"); do
+        bpftool prog show id "$(bpftool -j link show pinned "$pin" | gojq '[.] | flatten | .[0].prog_id')"
+    done
+}
+remove_tc_programs() { # HOST DEVICE
+    tcx_pins "$1" "$2" | xargs -r rm
+    in_ns "$1" tc qdisc del dev "$2" clsact 2>/dev/null || true
+}
+
 # What packets a host loses, by rules of nftables: at its input if no other hook is named.
 HINDERED=()
 hinder() { # HOST RULE [HOOK...]

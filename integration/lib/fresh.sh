@@ -50,10 +50,10 @@ make_be1_fresh() { # until the scenario's end
     local s
     at_exit return_be1
     stop_be1
-    for s in $SPINE_NAMES; do in_ns be1 tc qdisc del dev "$s" clsact; done
+    for s in $SPINE_NAMES; do remove_tc_programs be1 "$s"; done
     vips_of_be1 del
     arp_of_be1 0 0
-    in_ns be1 sysctl -qw net.ipv6.ip_nonlocal_bind=1 net.ipv4.conf.spine1.rp_filter=1
+    in_ns be1 sysctl -qw net.ipv4.conf.spine1.rp_filter=1
 }
 
 # Whether be1 answers new connections, or new flows of UDP. Those of a former scenario, or try, may be pinned to others.

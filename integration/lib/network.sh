@@ -30,8 +30,7 @@ SYSCTLS=(net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.default.rp_filter=0
     net.ipv6.conf.default.accept_dad=0
     net.ipv6.conf.all.keep_addr_on_down=1 net.ipv6.conf.default.keep_addr_on_down=1
     net.ipv4.fib_multipath_hash_policy=1 net.ipv6.fib_multipath_hash_policy=1
-    net.ipv4.ip_local_port_range="$FIRST_EPHEMERAL_PORT 65535" net.core.somaxconn=8192
-    net.ipv4.tcp_max_syn_backlog=8192
+    net.ipv4.ip_local_port_range="$FIRST_EPHEMERAL_PORT 65535"
     net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2)
 
 # Routers hash differently, or the spines would split what the edge has already split the same way

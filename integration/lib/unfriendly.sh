@@ -2,7 +2,7 @@
 # of its own, which are silent until the fault has had its effect.
 
 UNFRIENDLY_EVENTS=(
-    "behind_nat           a service is behind NAT beside plain ones, every lbhost restarts, and a drain"
+    "behind_nat           NAT hides a service beside plain ones, every lbhost restarts, and a drain"
     "without_list         a backend gives no list, two others lose weight, and nodes drain in turn"
     "without_list_crash   the same, but the nodes die in turn"
     "dead_sockets         a backend returns with dead sockets, whose ports clients use again"
@@ -51,6 +51,15 @@ remove_rules() { in_ns "$1" nft delete table inet "$2" 2>/dev/null || true; } # 
 redirect_port() { # BACKEND FROM TO
     add_rules "$1" redirected "chain in { type nat hook prerouting priority dstnat; tcp dport $2 redirect to $3; }"
 }
+# As to containers. The SYN proxy's port is left out, since it takes connections before NAT would.
+put_behind_nat() { # BACKEND
+    local rule="iifname != lo tcp dport { 7, 80, $NGINX, $REDIS, $SPARE_REDIS } dnat"
+    add_rules "$1" containers "chain in {
+        type nat hook prerouting priority dstnat + 1
+        ip daddr != ${ADDRESS4[$1]} $rule ip to ${ADDRESS4[$1]}
+        ip6 daddr != ${ADDRESS6[$1]} $rule ip6 to ${ADDRESS6[$1]}
+    }"
+}
 wait_for_packets() { # HOST HOOK MATCH COUNT WHAT
     add_rules "$1" counted "counter matched { }
         chain counting { type filter hook $2 priority raw; $3 counter name matched; }"
@@ -87,6 +96,8 @@ event_behind_nat() {
     no_last_chance
     settle
     on_all_backends redirect_port $NAT_PORT $SPARE_REDIS
+    # lbhost looks in the default zone only.
+    on_all_backends add_rules zoned "chain in { type filter hook prerouting priority raw; tcp dport $NAT_PORT ct original zone set 7; }"
     start_own_clients behind_nat $NAT_PORT
     on_all_backends restart_lbhost
     wait_for_lists "$PICKED" 2
@@ -96,6 +107,7 @@ event_behind_nat() {
     end_clients behind_nat
     undrain_backend "$PICKED"
     on_all_backends remove_rules redirected
+    on_all_backends remove_rules zoned
     on_all_backends restart_lbhost
     restore_pools
 }

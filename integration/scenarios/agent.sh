@@ -11,7 +11,7 @@ expect_other_refused() { # CLAIM STATUS PATTERN CONFIG [WRAPPER...]
 }
 has_program() { in_ns lb1 ip link show spine1 | grep prog/xdp; }
 has_no_program() { ! has_program; }
-has_no_filter() { ! in_ns lb1 tc filter show dev spine1 ingress | grep holdfast_send; }
+has_no_filter() { ! tc_programs lb1 spine1 | grep holdfast_send; }
 is_pinned() { [ -e "$pins/link-spine1" ] && [ -e "$pins/program" ] && [ -e "$pins/flows" ]; }
 has_no_staged_pins() { ! compgen -G "$pins/new-*"; }
 

@@ -4,7 +4,7 @@
 # behind when it is detached. Its doctor names what keeps clients from an answer.
 source "$(dirname "$0")/../lib/scenario.sh"
 
-filters() { in_ns be1 tc filter show dev "$1" egress; } # SPINE
+filters() { tc_programs be1 "$1"; } # SPINE
 has_filter() { filters "$1" | grep "$2"; }              # SPINE PATTERN
 clamps() {
     local s; for s in $SPINE_NAMES; do has_filter "$s" holdfast_out || return 1; done
@@ -61,6 +61,7 @@ at_exit 'in_ns be1 tc filter del dev spine1 egress prio 1 handle 1 bpf'
 at_exit 'in_ns be1 tc filter del dev spine2 egress prio 1 protocol ip u32'
 stop_program be1 lbhost TERM
 detach
+for s in spine1 spine2; do in_ns be1 tc qdisc replace dev $s clsact; done
 in_ns be1 tc filter add dev spine1 egress prio 1 handle 1 bpf bytecode '1,6 0 0 0,'
 in_ns be1 tc filter add dev spine2 egress prio 1 protocol ip \
     u32 match ip protocol 254 0xff flowid 1:1

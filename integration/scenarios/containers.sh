@@ -63,7 +63,8 @@ make_container
 enable_be1
 publish 80
 expect_within 20 "a published port answers for the VIP" answers
-expect "the doctor finds it" run_lbhost --doctor
+connects() { run_lbhost --doctor >"$SCRATCH/doctor" && grep "accepted on ports 80" "$SCRATCH/doctor"; }
+expect "the doctor connects to it" connects
 
 withdraw
 publish 8080

@@ -10,10 +10,7 @@ settings() {
     in_ns be1 ip route show table all
     in_ns be1 ip -6 route show table all
     in_ns be1 tc qdisc
-    for s in $SPINE_NAMES; do
-        in_ns be1 tc filter show dev "$s" ingress
-        in_ns be1 tc filter show dev "$s" egress
-    done
+    for s in $SPINE_NAMES; do tc_programs be1 "$s"; done
 }
 
 make_be1_fresh
@@ -40,7 +37,7 @@ a_round
 stop_load
 
 # An agent cleans up: filters, and what `enable` has set.
-for s in $SPINE_NAMES; do in_ns be1 tc qdisc del dev "$s" clsact; done
+for s in $SPINE_NAMES; do remove_tc_programs be1 "$s"; done
 expect_within 5 "it serves other ports again when its filters were removed" serves "${VIPS[0]}"
 in_ns be1 ip route del local "${VIPS[0]}" dev lo
 expect_within 5 "it has its VIP again when the route was removed" serves "${VIPS[0]}"

@@ -6,10 +6,7 @@ source "$(dirname "$0")/../lib/scenario.sh"
 examine() { in_ns be1 "$BIN/lbhost/lbhost" --instance "${PREFIX}be1" --doctor; }
 complains() { ! examine >"$SCRATCH/doctor" && grep "$1" "$SCRATCH/doctor"; } # PATTERN
 has_filters() { # HOST PROGRAM...
-    local x; for x in "${@:2}"; do
-        { in_ns "$1" tc filter show dev spine1 ingress
-          in_ns "$1" tc filter show dev spine1 egress; } | grep " $x" || return 1
-    done
+    local x; for x in "${@:2}"; do tc_programs "$1" spine1 | grep " $x" || return 1; done
 }
 detach_program() { # HOST
     local link
@@ -24,7 +21,7 @@ is_up() { in_ns lb1 ip link show holdfast0 | grep UP; }
 check_pools "type: tcp, through: tunnel, interval: 0.5"
 expect_within 10 "checks go through tunnels" has_filters lb1 holdfast_probe_ holdfast_send
 for round in 1 2; do
-    in_ns lb1 tc qdisc del dev spine1 clsact
+    remove_tc_programs lb1 spine1
     expect_within 5 "lb1's filters are back ($round)" has_filters lb1 holdfast_probe_ holdfast_send
     in_ns lb1 ip link set holdfast0 down
     expect_within 5 "the device of the VIPs' routes is up again ($round)" is_up
@@ -48,7 +45,7 @@ in_ns lb1 sysctl -qw net.ipv4.conf.spine1.rp_filter=0
 
 # On a backend.
 for round in 1 2; do
-    in_ns be1 tc qdisc del dev spine1 clsact
+    remove_tc_programs be1 spine1
     expect_within 5 "be1 clamps again ($round)" has_filters be1 holdfast_out
 done
 expect "its doctor names what recurs" complains "keeps removing or changing the MSS clamp"

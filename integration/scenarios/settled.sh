@@ -91,8 +91,14 @@ stop_load
 end_nat() { in_ns be1 nft delete table ip hiding && stop_program be1 lbhost && return_lbhost be1; }
 at_exit 'end_nat 2>/dev/null'
 in_ns be1 nft "table ip hiding { chain in { type nat hook prerouting priority 0; tcp dport 80 dnat to ${ADDRESS4[be1]}; }; }"
+stop_program be1 lbhost
+return_lbhost be1
 start_load 200
-expect_reason "sockets behind NAT are noticed" be1 "behind NAT"
+expect_within 30 "slots settle although a service is behind NAT" is_settled
+stop_load
+in_ns be1 nft "table ip hiding { chain zone { type filter hook prerouting priority raw; tcp dport 80 ct original zone set 7; }; }"
+start_load 200
+expect_reason "sockets that lbhost can't see are noticed" be1 "behind NAT"
 override lb1 +/be1=drain >/dev/null
 expect_within 10 "if that backend loses its slots, status says what is at risk" \
     has lb1 status 'has_problem("lb1"; "be1 has lost slots")'

@@ -58,6 +58,6 @@ mend be2
 expect_within 60 "it serves again when it answers" \
     be2_is '.state == "up" or .state == "starting"'
 restore_config
-has_no_probes() { ! in_ns lb1 tc filter show dev spine1 egress | grep holdfast_probe; }
+has_no_probes() { ! tc_programs lb1 spine1 | grep holdfast_probe; }
 expect_within 5 "the checks' programs have gone with them" has_no_probes
 expect_within 90 "nobody is named any longer when all is well again" names_none

@@ -64,24 +64,31 @@ HF_INLINE void hf_clamp_options(struct __sk_buff *skb, const struct hf_packet *p
 		hf_set_mss(skb, l4 + at, l4 + offsetof(struct tcphdr, check), mss, limit - taken);
 }
 
-HF_INLINE void hf_clamp(struct __sk_buff *skb)
+/* Handles the answers to SYNs. Returns tc's verdict. */
+HF_INLINE int hf_take_answer(struct __sk_buff *skb)
 {
 	void *data = (void *)(long)skb->data, *end = (void *)(long)skb->data_end;
 	struct hf_host_address vip;
 	const struct tcphdr *tcp;
-	struct hf_packet p;
-	__u32 *overhead;
+	struct hf_packet p = {};
+	__u32 *overhead, header;
 
 	if (hf_parse(data, end, &p) != HF_PARSED_FLOW || p.protocol != IPPROTO_TCP ||
-	    (p.tcp_flags & (HF_TCP_SYN | HF_TCP_ACK)) != (HF_TCP_SYN | HF_TCP_ACK))
-		return;
+	    !(p.tcp_flags & HF_TCP_ACK) || !(p.tcp_flags & (HF_TCP_SYN | HF_TCP_RST)))
+		return TC_ACT_UNSPEC;
 	vip = hf_host_address(p.source, p.family);
 	overhead = bpf_map_lookup_elem(&vips, &vip);
 	tcp = hf_bytes_at(hf_l4(&p, data), sizeof(*tcp), end);
 	if (!overhead || !tcp)
-		return;
+		return TC_ACT_UNSPEC;
+	if (hf_ends_trial(&p))
+		return TC_ACT_SHOT;
+	if (!(p.tcp_flags & HF_TCP_SYN))
+		return TC_ACT_UNSPEC;
+	header = tcp->doff * 4;
 	hf_note_socket(skb, &p);
-	hf_clamp_options(skb, &p, p.l2_length + p.l4_offset, tcp->doff * 4, *overhead);
+	hf_clamp_options(skb, &p, p.l2_length + p.l4_offset, header, *overhead);
+	return TC_ACT_UNSPEC;
 }
 
 #endif

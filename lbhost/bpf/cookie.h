@@ -55,7 +55,7 @@ HF_INLINE struct hf_tcp_options *hf_clear_options(void)
 
 /* Subtracts the cookie from the echoed timestamp of the packet at `at`. Not static, so that the
  * verifier checks it separately. */
-__attribute__((noinline)) int hf_take_cookie(struct xdp_md *ctx, const struct hf_tunnel_at *at)
+__attribute__((noinline)) int hf_take_cookie(hf_context *ctx, const struct hf_tunnel_at *at)
 {
 	struct hf_packet inner = { .l4_offset = 0 };
 	struct hf_tcp_options *options = hf_clear_options();
@@ -80,8 +80,8 @@ __attribute__((noinline)) int hf_take_cookie(struct xdp_md *ctx, const struct hf
 	echo = bpf_htonl(echo);
 	plain = bpf_htonl(plain);
 	tcp->check = hf_checksum_replace_word(tcp->check, echo, plain, place & 1);
-	bpf_xdp_store_bytes(ctx, inner.l2_length + inner.l4_offset + sizeof(*tcp) + place, &plain,
-			    sizeof(plain));
+	hf_store_bytes(ctx, inner.l2_length + inner.l4_offset + sizeof(*tcp) + place, &plain,
+		       sizeof(plain));
 	return 1;
 }
 

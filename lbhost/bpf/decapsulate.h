@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * Removes the outer header: IPIP (RFC 2003, RFC 2473, RFC 4213) or GUE (variant 0), IPv4 and IPv6
- * in each other. Tunnel packets to other hosts pass through. Those to this host are unwrapped only
- * if their source is allowed, because a host that may send tunnel packets can forge any client's
- * address.
+ * in each other. Only tunnels to this host that carry a packet for a VIP are touched. They are
+ * unwrapped only if their source is allowed, because a host that may send tunnel packets can forge
+ * any client's address.
  */
 #ifndef HF_LBHOST_BPF_DECAPSULATE_H
 #define HF_LBHOST_BPF_DECAPSULATE_H
 
-#include "lbhost/bpf/maps.h"
+#include "lbhost/bpf/trial.h"
 #include "lib/packet/l2.h"
 #include "lib/packet/source.h"
 
@@ -45,15 +45,15 @@ enum hf_found {
 	HF_FOUND_TUNNEL,
 	HF_FOUND_NONE,
 	HF_FOUND_MALFORMED,
-	HF_FOUND_FRAGMENT,
+	HF_FOUND_FRAGMENT, /* the first one */
 };
 
 HF_INLINE enum hf_found hf_find_in_ipip(struct hf_tunnel *t, enum hf_parsed parsed)
 {
-	if (parsed == HF_PARSED_FRAGMENT)
-		return HF_FOUND_FRAGMENT;
 	t->protocol = t->outer.protocol;
 	t->outer_length = t->outer.l4_offset;
+	if (parsed == HF_PARSED_FRAGMENT)
+		return t->outer.fragment_offset ? HF_FOUND_NONE : HF_FOUND_FRAGMENT;
 	return parsed == HF_PARSED_OTHER ? HF_FOUND_TUNNEL : HF_FOUND_MALFORMED;
 }
 
@@ -144,8 +144,7 @@ HF_INLINE void hf_note_vip(const struct hf_tunnel_at *at, const struct hf_packet
 	struct hf_host_address vip = hf_host_address(inner->destination, inner->family);
 	__u32 overhead = at->inner - at->outer;
 
-	if (inner->protocol == IPPROTO_TCP && (inner->tcp_flags & HF_TCP_SYN))
-		bpf_map_update_elem(&vips, &vip, &overhead, BPF_ANY);
+	bpf_map_update_elem(&vips, &vip, &overhead, BPF_ANY);
 }
 
 /* Whether there is a tunnel in the tunnel. Nodes don't forward such packets of clients, so it is
@@ -168,15 +167,9 @@ HF_INLINE bool hf_is_from_a_client(const struct hf_packet *inner)
 	       !bpf_map_lookup_elem(&local_addresses, &key);
 }
 
-HF_INLINE bool hf_is_same_address(const __u32 *a, const __u32 *b)
-{
-	return a[0] == b[0] && a[1] == b[1] && a[2] == b[2] && a[3] == b[3];
-}
-
 /* Whether the packet is for a VIP. Packets from a forged node's address must not reach what clients
  * can't reach: the loopback addresses, or hosts behind this one. Without --vip, any other address
- * of this host may be a VIP, on any device. `certain`, for cookies: only those on the loopback
- * device count. */
+ * of this host may be a VIP, on any device. `certain`: only those on the loopback device count. */
 HF_INLINE bool hf_is_for_a_vip(const struct hf_packet *inner, bool certain)
 {
 	struct hf_host_address key = hf_host_address(inner->destination, inner->family);
@@ -190,9 +183,39 @@ HF_INLINE bool hf_is_for_a_vip(const struct hf_packet *inner, bool certain)
 	return device && (!certain || *device == HF_HOST_ON_LOOPBACK);
 }
 
+enum hf_cargo { HF_CARGO_UNREADABLE, HF_CARGO_FOR_VIP, HF_CARGO_OTHER };
+
+/* Reads only the inner destination, since the packet may be none of lbhost's business. Returns an
+ * enum hf_cargo. Not static, so that the verifier checks it once. */
+__attribute__((noinline)) int hf_read_cargo(hf_context *ctx, const struct hf_tunnel *t,
+					    __u32 certain)
+{
+	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end, *l3;
+	struct hf_packet inner = { .family = 0 };
+	__u32 room;
+
+	if (!t)
+		return HF_CARGO_UNREADABLE;
+	room = t->outer.length > t->outer_length ? t->outer.length - t->outer_length : 0;
+	data = hf_behind(data, t->outer.l2_length + t->outer_length);
+	if (t->protocol == IPPROTO_IPIP && room >= sizeof(struct iphdr) &&
+	    (l3 = hf_bytes_at(data, sizeof(struct iphdr), end)))
+		hf_take_ipv4_addresses(&inner, l3);
+	else if (t->protocol == IPPROTO_IPV6 && room >= sizeof(struct ipv6hdr) &&
+		 (l3 = hf_bytes_at(data, sizeof(struct ipv6hdr), end)))
+		hf_take_ipv6_addresses(&inner, l3);
+	else
+		return HF_CARGO_UNREADABLE;
+	/* The address that tunnels go to is not a VIP either. */
+	return !hf_is_same_address(inner.destination, t->outer.destination) &&
+			       hf_is_for_a_vip(&inner, certain)
+		       ? HF_CARGO_FOR_VIP
+		       : HF_CARGO_OTHER;
+}
+
 /* Parses the inner packet, which must be complete and lie within the outer one. Returns an enum
  * hf_parsed. Not static, so that the verifier checks it once. */
-__attribute__((noinline)) int hf_parse_inner(struct xdp_md *ctx, const struct hf_tunnel_at *at,
+__attribute__((noinline)) int hf_parse_inner(hf_context *ctx, const struct hf_tunnel_at *at,
 					     struct hf_packet *inner)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end, *l3;
@@ -219,14 +242,13 @@ __attribute__((noinline)) int hf_parse_inner(struct xdp_md *ctx, const struct hf
  * the drop. Not static, so that the verifier checks it once, and not once for each form that the
  * outer headers can have.
  */
-__attribute__((noinline)) int hf_check_inner(struct xdp_md *ctx, const struct hf_tunnel_at *at,
-					     const struct hf_packet *outer)
+__attribute__((noinline)) int hf_check_inner(hf_context *ctx, const struct hf_tunnel_at *at)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_packet inner = { .l4_offset = 0 };
 	enum hf_parsed parsed;
 
-	if (!at || !outer || at->inner > HF_INNER_OFFSET_MAX)
+	if (!at || at->inner > HF_INNER_OFFSET_MAX)
 		return HF_HOST_DROP_MALFORMED;
 	parsed = hf_parse_inner(ctx, at, &inner);
 	if (parsed == HF_PARSED_MALFORMED)
@@ -235,20 +257,23 @@ __attribute__((noinline)) int hf_check_inner(struct xdp_md *ctx, const struct hf
 		return HF_HOST_DROP_NESTED;
 	if (!hf_is_from_a_client(&inner))
 		return HF_HOST_DROP_CLIENT;
-	/* The address that tunnels go to is not a VIP either. */
-	if (hf_is_same_address(inner.destination, outer->destination) ||
-	    !hf_is_for_a_vip(&inner, false))
-		return HF_HOST_DROP_VIP;
 	if (!hf_combine_ecn(at, &inner, data, end))
 		return HF_HOST_DROP_ECN;
-	hf_note_vip(at, &inner);
+	if (inner.protocol == IPPROTO_TCP && inner.tcp_flags & HF_TCP_SYN) {
+		hf_note_vip(at, &inner);
+		hf_note_syn(&inner);
+	}
 	return HF_HOST_GOOD;
 }
 
-HF_INLINE bool hf_unwrap(struct xdp_md *ctx, const struct hf_tunnel *t)
+bool has_had_gue;
+
+HF_INLINE bool hf_unwrap(hf_context *ctx, const struct hf_tunnel *t)
 {
 	__be16 protocol = t->protocol == IPPROTO_IPIP ? bpf_htons(ETH_P_IP) : bpf_htons(ETH_P_IPV6);
 
+	if (t->is_gue && !has_had_gue)
+		has_had_gue = true;
 	return hf_move_l2(ctx, t->outer.l2_length, t->outer_length, protocol);
 }
 

@@ -1,16 +1,40 @@
 // SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only
-/* The backend's programs. holdfast_in (XDP) handles incoming packets, holdfast_out (tc) outgoing
- * ones. holdfast_ports (tc) changes the ports of incoming packets if services listen on other ports
- * than the VIPs'. The last three are for services that listen on one address only (bound.h). */
+/* The backend's programs. holdfast_in (XDP) takes packets out of tunnels, holdfast_ports (tc) leads
+ * them to their services, and holdfast_out (tc) handles outgoing ones. The others run at sockets
+ * (bound.h, answers.h). */
 #include "lbhost/bpf/bound.h"
 #include "lbhost/bpf/clamp.h"
 #include "lbhost/bpf/receive.h"
 
+#ifndef HF_IN_TC
 SEC("xdp.frags")
 int holdfast_in(struct xdp_md *ctx)
 {
 	hf_pull_headers(ctx);
 	return hf_decapsulate(ctx);
+}
+#endif
+
+/* Not static, so that the verifier checks it separately. */
+__attribute__((noinline)) int hf_prepare_delivery(struct __sk_buff *skb)
+{
+	const struct hf_host_place *place;
+	struct hf_packet p = {};
+	bool is_for_vip;
+
+	if (!hf_read_segment(skb, &p) ||
+	    (p.protocol == IPPROTO_TCP && !has_had_gue && !services_are_bound))
+		return 0;
+	is_for_vip = hf_is_for_a_vip(&p, true);
+	/* If the card has found a checksum good, it may have been that of GUE's UDP header. */
+	if (has_had_gue && is_for_vip)
+		bpf_csum_level(skb, BPF_CSUM_LEVEL_RESET);
+	if (!hf_read_ports(skb, &p))
+		return 0;
+	place = hf_prepare_socket(skb, &p);
+	if (p.protocol == IPPROTO_UDP)
+		hf_note_asker(&p, is_for_vip || place, place);
+	return 0;
 }
 
 #define HF_QUOTING_MAX 256 /* bytes: enough for an ICMP error with the headers that it quotes */
@@ -19,38 +43,82 @@ SEC("tc")
 int holdfast_ports(struct __sk_buff *skb)
 {
 	/* Some drivers leave headers outside the skb's linear part. */
-	if (!hf_bytes_at((void *)(long)skb->data, HF_QUOTING_MAX, (void *)(long)skb->data_end))
+	if ((ports_are_mapped || HF_HOOK_IS_TC) &&
+	    !hf_bytes_at((void *)(long)skb->data, HF_QUOTING_MAX, (void *)(long)skb->data_end))
 		bpf_skb_pull_data(skb, skb->len < HF_QUOTING_MAX ? skb->len : HF_QUOTING_MAX);
+#ifdef HF_IN_TC
+	switch (hf_decapsulate(skb)) {
+	case XDP_TX:
+		return bpf_redirect(skb->ifindex, 0);
+	case XDP_DROP:
+		return TC_ACT_SHOT;
+	}
+#endif
 	if (ports_are_mapped)
 		hf_map_port(skb, false);
-	if (services_are_bound)
-		hf_prepare_socket(skb);
-	return TC_ACT_UNSPEC;
+	hf_prepare_delivery(skb);
+	return TC_ACT_UNSPEC; /* other programs run, too */
 }
 
 SEC("tc")
 int holdfast_out(struct __sk_buff *skb)
 {
+	if (skb->mark == HF_HOST_TRIAL_MARK) {
+		skb->mark = 0;
+		return bpf_redirect(skb->ifindex, BPF_F_INGRESS);
+	}
 	if (ports_are_mapped)
 		hf_map_port(skb, true);
-	hf_clamp(skb);
+	if (hf_take_answer(skb) == TC_ACT_SHOT)
+		return TC_ACT_SHOT;
 	if (cookie.bits)
 		hf_give_cookie(skb);
-	return TC_ACT_UNSPEC; /* other filters run, too */
+	return TC_ACT_UNSPEC;
 }
 
 SEC("sk_lookup")
 int holdfast_socket(struct bpf_sk_lookup *ctx)
 {
-	hf_choose_socket(ctx);
-	return SK_PASS;
+	const struct hf_host_bound key = { HF_LOOKUP_ADDRESS(ctx, local),
+					   bpf_htons(ctx->local_port), ctx->protocol };
+
+	return hf_select_socket(ctx, bpf_map_lookup_elem(&sockets, &key));
+}
+
+/* The agent's socket for lists. It listens elsewhere, and leaves the port to the host's services.
+ */
+struct {
+	__uint(type, BPF_MAP_TYPE_SOCKMAP);
+	__uint(max_entries, 1);
+	__type(key, __u32);
+	__type(value, __u64);
+} list_socket SEC(".maps");
+
+SEC("sk_lookup")
+int holdfast_list(struct bpf_sk_lookup *ctx)
+{
+	struct hf_host_address node, own;
+	struct hf_packet p = {};
+	__u32 zero = 0;
+
+	if (ctx->protocol != IPPROTO_TCP || bpf_htons(ctx->local_port) != list_port)
+		return SK_PASS;
+	node = HF_LOOKUP_ADDRESS(ctx, remote);
+	own = HF_LOOKUP_ADDRESS(ctx, local);
+	p.family = own.family;
+	__builtin_memcpy(p.destination, own.word, sizeof(own.word));
+	/* Tunnels may go to an address on the loopback device, so only --vip tells for certain. */
+	if (!hf_is_allowed(HF_HOST_NODE, node.word, node.family) ||
+	    (vips_are_named && hf_is_for_a_vip(&p, true)))
+		return SK_PASS;
+	return hf_select_socket(ctx, bpf_map_lookup_elem(&list_socket, &zero));
 }
 
 SEC("cgroup/sendmsg4")
 int holdfast_answer4(struct bpf_sock_addr *ctx)
 {
 	struct hf_host_asker asker = { .client = { 4, { ctx->user_ip4 } } };
-	const struct hf_host_address *vip = hf_find_asked(ctx, &asker);
+	const struct hf_host_address *vip = hf_find_asked(ctx, &asker, ctx->msg_src_ip4);
 
 	if (vip)
 		ctx->msg_src_ip4 = vip->word[0];
@@ -63,7 +131,8 @@ int holdfast_answer6(struct bpf_sock_addr *ctx)
 	struct hf_host_asker asker = { .client = { 6,
 						   { ctx->user_ip6[0], ctx->user_ip6[1],
 						     ctx->user_ip6[2], ctx->user_ip6[3] } } };
-	const struct hf_host_address *vip = hf_find_asked(ctx, &asker);
+	const struct hf_host_address *vip =
+		hf_find_asked(ctx, &asker, ctx->msg_src_ip6[0] || ctx->msg_src_ip6[3]);
 
 	if (!vip)
 		return 1;

@@ -13,8 +13,8 @@
 #ifndef HF_LBHOST_BPF_LAST_CHANCE_H
 #define HF_LBHOST_BPF_LAST_CHANCE_H
 
-#include "lbhost/bpf/bound.h"
 #include "lbhost/bpf/claim.h"
+#include "lbhost/bpf/conntrack.h"
 #include "lbhost/bpf/ports.h"
 #include "lbhost/bpf/socket.h"
 #include "lib/packet/icmp.h"
@@ -22,7 +22,7 @@
 
 /* Whether the packet is the ACK for a SYN cookie, of a listener, TPROXY or SYN proxy. It opens a
  * connection, which has no socket of its own yet. */
-HF_INLINE bool hf_takes_cookie(struct xdp_md *ctx, const struct hf_packet *p)
+HF_INLINE bool hf_takes_cookie(hf_context *ctx, const struct hf_packet *p)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	const struct tcphdr *at = hf_bytes_at(hf_l4(p, data), sizeof(*at), end);
@@ -54,12 +54,18 @@ enum hf_seen {
 	(1U << BPF_TCP_ESTABLISHED | 1U << BPF_TCP_FIN_WAIT1 | 1U << BPF_TCP_FIN_WAIT2 | \
 	 1U << BPF_TCP_CLOSE_WAIT | 1U << BPF_TCP_LAST_ACK | 1U << BPF_TCP_CLOSING)
 
-/* `p` has no l4_offset if only its ports are known. */
-HF_INLINE enum hf_seen hf_see(struct xdp_md *ctx, const struct hf_packet *p, __u64 netns)
+HF_INLINE __u32 hf_read_sequence(hf_context *ctx, const struct hf_packet *p)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	const struct tcphdr *tcp = hf_bytes_at(hf_l4(p, data), sizeof(*tcp), end);
-	const __u32 sequence = tcp ? bpf_ntohl(tcp->seq) : 0;
+
+	return tcp ? bpf_ntohl(tcp->seq) : 0;
+}
+
+/* `p` has no l4_offset if only its ports are known. */
+HF_INLINE enum hf_seen hf_see(hf_context *ctx, const struct hf_packet *p, __u64 netns)
+{
+	const __u32 sequence = hf_read_sequence(ctx, p);
 	struct bpf_sock *sk = hf_find_socket(ctx, p, netns);
 	enum hf_seen seen = HF_SEEN_NOTHING;
 
@@ -69,6 +75,25 @@ HF_INLINE enum hf_seen hf_see(struct xdp_md *ctx, const struct hf_packet *p, __u
 		seen = HF_LIVING_STATES >> (sk->state & 31) & 1 ? HF_SEEN_CONNECTION
 								: HF_SEEN_BEGINNING;
 	bpf_sk_release(sk);
+	return seen;
+}
+
+/* The same behind NAT. Not static, so that it has a stack frame of its own. */
+__attribute__((noinline)) int hf_see_translated(hf_context *ctx, const struct hf_packet *p)
+{
+	enum hf_seen seen = HF_SEEN_NOTHING;
+	struct nf_conn *ct;
+	__u32 sequence;
+
+	if (!p)
+		return seen;
+	sequence = hf_read_sequence(ctx, p);
+	ct = hf_find_translation(ctx, HF_HOOK_IS_TC, p);
+	if (!ct)
+		return seen;
+	if (!p->l4_offset || hf_fits_translation(ct, sequence))
+		seen = hf_is_tracked_as_open(ct) ? HF_SEEN_CONNECTION : HF_SEEN_BEGINNING;
+	bpf_ct_release(ct);
 	return seen;
 }
 
@@ -82,8 +107,8 @@ HF_INLINE void hf_note_flow(struct hf_host_claim *claim, const struct hf_packet 
 	__builtin_memcpy(claim->destination, inner->destination, sizeof(claim->destination));
 }
 
-/* Looks in all namespaces that services live in. */
-HF_INLINE enum hf_seen hf_see_anywhere(struct xdp_md *ctx, const struct hf_packet *p)
+/* Looks in all namespaces that services live in, and behind NAT. */
+HF_INLINE enum hf_seen hf_see_anywhere(hf_context *ctx, const struct hf_packet *p)
 {
 	enum hf_seen seen = HF_SEEN_NOTHING;
 	__u64 netns;
@@ -91,12 +116,12 @@ HF_INLINE enum hf_seen hf_see_anywhere(struct xdp_md *ctx, const struct hf_packe
 	for (__u32 i = 0; i <= HF_HOST_NAMESPACES_MAX && seen == HF_SEEN_NOTHING; i++)
 		if (hf_get_namespace(i, &netns))
 			seen = hf_see(ctx, p, netns);
-	return seen;
+	return seen == HF_SEEN_NOTHING ? hf_see_translated(ctx, p) : seen;
 }
 
 /* Looks for the connection that an ICMP error quotes, since only the host with that connection can
  * use the error. Returns an enum hf_seen. */
-__attribute__((noinline)) int hf_look_for_quoted(struct xdp_md *ctx, const struct hf_tunnel_at *at)
+__attribute__((noinline)) int hf_look_for_quoted(hf_context *ctx, const struct hf_tunnel_at *at)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_packet inner = { .l4_offset = 0 }, quoted = { .l4_offset = 0 };
@@ -120,7 +145,7 @@ __attribute__((noinline)) int hf_look_for_quoted(struct xdp_md *ctx, const struc
 
 /* Looks for the connection of the inner packet, and notes its flow in the current claim. Returns an
  * enum hf_seen. Not static, so that the verifier checks it separately. */
-__attribute__((noinline)) int hf_look(struct xdp_md *ctx, const struct hf_tunnel_at *at)
+__attribute__((noinline)) int hf_look(hf_context *ctx, const struct hf_tunnel_at *at)
 {
 	struct hf_host_claim *claim = hf_claim_in_hand();
 	struct hf_packet inner = { .l4_offset = 0 };
@@ -140,8 +165,6 @@ __attribute__((noinline)) int hf_look(struct xdp_md *ctx, const struct hf_tunnel
 	seen = hf_see_anywhere(ctx, &inner);
 	if (seen == HF_SEEN_NOTHING && hf_takes_cookie(ctx, &inner))
 		return HF_SEEN_BEGINNING;
-	if (seen == HF_SEEN_NOTHING && hf_enter_bound_address(&inner))
-		seen = hf_see(ctx, &inner, BPF_F_CURRENT_NETNS);
 	/* A reset ends the connection. */
 	return seen == HF_SEEN_CONNECTION && inner.tcp_flags & HF_TCP_RST ? HF_SEEN_BEGINNING
 									  : seen;
@@ -226,7 +249,7 @@ HF_INLINE enum hf_option_says hf_read_name(const struct hf_tunnel *t, void *opti
 	return good ? HF_OPTION_NAMES : HF_OPTION_NOTHING;
 }
 
-HF_INLINE enum hf_option_says hf_read_option(struct xdp_md *ctx, const struct hf_tunnel *t,
+HF_INLINE enum hf_option_says hf_read_option(hf_context *ctx, const struct hf_tunnel *t,
 					     struct hf_onward *onward)
 {
 	void *option = hf_l4(&t->outer, (void *)(long)ctx->data) + HF_GUE_BYTES;
@@ -307,7 +330,7 @@ HF_INLINE bool hf_write_headers(void *start, void *end, const struct hf_tunnel_a
 
 /* Replaces the tunnel's headers with those of a new one, which are never longer, and sends the
  * frame back the way it came. */
-HF_INLINE bool hf_send_to_other(struct xdp_md *ctx, const struct hf_tunnel_at *at,
+HF_INLINE bool hf_send_to_other(hf_context *ctx, const struct hf_tunnel_at *at,
 				const struct hf_onward *o)
 {
 	const __u32 outer = (o->is_ipv4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr)) +
@@ -323,7 +346,7 @@ HF_INLINE bool hf_send_to_other(struct xdp_md *ctx, const struct hf_tunnel_at *a
 
 /* Forwards a packet without a socket on this host to the backend that its envelope names. Not
  * static, so that the verifier checks it separately, and it has a stack frame of its own. */
-__attribute__((noinline)) int hf_try_other(struct xdp_md *ctx, const struct hf_tunnel_at *at,
+__attribute__((noinline)) int hf_try_other(hf_context *ctx, const struct hf_tunnel_at *at,
 					   const struct hf_onward *onward)
 {
 	__u8 family;
@@ -344,7 +367,7 @@ __attribute__((noinline)) int hf_try_other(struct xdp_md *ctx, const struct hf_t
 
 /* Sends a packet back to the node, because its cookie names this host, but there is no socket for
  * it. Not static, as above. */
-__attribute__((noinline)) int hf_return(struct xdp_md *ctx, const struct hf_tunnel_at *at,
+__attribute__((noinline)) int hf_return(hf_context *ctx, const struct hf_tunnel_at *at,
 					struct hf_onward *onward)
 {
 	if (!at || !onward)

@@ -2,8 +2,7 @@
 #ifndef HF_LBHOST_BPF_MAPS_H
 #define HF_LBHOST_BPF_MAPS_H
 
-#include <linux/bpf.h>
-#include <bpf/bpf_helpers.h>
+#include "lib/packet/hook.h"
 #include "lbhost/bpf/types.h"
 #include "lib/packet/parse.h"
 #include "lib/packet/tcp_options.h"
@@ -14,6 +13,7 @@ const volatile __u16 tunnel_mtu;	     /* 0: the interface's */
 const volatile bool vips_are_named;	/* else any address of this host may be one */
 const volatile bool backends_are_named; /* else last chances go to any host */
 const volatile bool has_syn_cookies;	/* else the kernel lacks the helpers that check them */
+const volatile bool has_conntrack;	/* the same for connection tracking */
 
 const volatile struct hf_host_cookie cookie;
 
@@ -100,6 +100,11 @@ HF_INLINE void hf_count(enum hf_host_counter counter)
 HF_INLINE struct hf_host_address hf_host_address(const __u32 word[4], __u8 family)
 {
 	return (struct hf_host_address){ family, { word[0], word[1], word[2], word[3] } };
+}
+
+HF_INLINE bool hf_is_same_address(const __u32 *a, const __u32 *b)
+{
+	return a[0] == b[0] && a[1] == b[1] && a[2] == b[2] && a[3] == b[3];
 }
 
 #endif

@@ -11,7 +11,7 @@
 #ifndef HF_LBHOST_BPF_PORTS_H
 #define HF_LBHOST_BPF_PORTS_H
 
-#include "lbhost/bpf/maps.h"
+#include "lbhost/bpf/answers.h"
 #include "lbhost/bpf/segment.h"
 #include "lib/packet/icmp.h"
 
@@ -19,18 +19,20 @@ const volatile bool ports_are_mapped;
 
 struct {
 	__uint(type, BPF_MAP_TYPE_HASH);
-	__uint(max_entries, 2 * HF_HOST_PORTS_MAX);
+	__uint(max_entries, 4 * HF_HOST_PORTS_MAX);
 	__type(key, struct hf_host_port);
 	__type(value, __be16);
 } ports SEC(".maps");
 
 /* Returns the port that replaces this one, or NULL if it stays. */
-HF_INLINE const __be16 *hf_find_port(const __u32 *vip, __u8 family, __be16 port, bool outward)
+HF_INLINE const __be16 *hf_find_port(const __u32 *vip, const struct hf_packet *p, __be16 port,
+				     bool outward)
 {
 	const struct hf_host_port key = {
-		.vip = hf_host_address(vip, family),
+		.vip = hf_host_address(vip, p->family),
 		.port = port,
 		.outward = outward,
+		.protocol = p->protocol,
 	};
 
 	return bpf_map_lookup_elem(&ports, &key);
@@ -44,7 +46,7 @@ HF_INLINE void hf_enter_port(struct hf_packet *p)
 
 	if (!ports_are_mapped)
 		return;
-	port = hf_find_port(p->destination, p->family, p->destination_port, false);
+	port = hf_find_port(p->destination, p, p->destination_port, false);
 	if (port)
 		p->destination_port = *port;
 }
@@ -56,15 +58,27 @@ struct hf_port_at {
 	__u64 flags;	      /* of bpf_l4_csum_replace() */
 };
 
-HF_INLINE void hf_replace_port(struct __sk_buff *skb, const struct hf_port_at *at, __u8 family,
-			       bool outward)
+/* The VIP's port that a datagram answers, if its service has several; else NULL. */
+HF_INLINE const __be16 *hf_find_asked_port(const struct hf_packet *p)
 {
-	const __be16 *other;
+	const struct hf_host_asker asker = { hf_host_address(p->destination, p->family),
+					     p->destination_port, p->source_port };
+	const struct hf_asked *asked = bpf_map_lookup_elem(&askers, &asker);
+
+	return asked && asked->port && hf_is_same_address(asked->vip.word, p->source) ? &asked->port
+										      : NULL;
+}
+
+/* `other`: the new port; NULL: that of the map. */
+HF_INLINE void hf_replace_port(struct __sk_buff *skb, const struct hf_port_at *at,
+			       const struct hf_packet *p, bool outward, const __be16 *other)
+{
 	__be16 old, new;
 
 	if (bpf_skb_load_bytes(skb, at->port, &old, sizeof(old)))
 		return;
-	other = hf_find_port(at->vip, family, old, outward);
+	if (!other)
+		other = hf_find_port(at->vip, p, old, outward);
 	if (!other)
 		return;
 	new = *other;
@@ -90,7 +104,7 @@ HF_INLINE void hf_replace_quoted_port(struct __sk_buff *skb, struct hf_packet *p
 	    hf_parse_quoted(p, data, end, &quoted) != HF_PARSED_FLOW)
 		return;
 	at.port = quoted.l2_length + quoted.l4_offset + (outward ? sizeof(__be16) : 0);
-	hf_replace_port(skb, &at, quoted.family, outward);
+	hf_replace_port(skb, &at, &quoted, outward, NULL);
 }
 
 /* `outward`: the packet leaves this host. Not static: the verifier looks at it by itself. */
@@ -115,7 +129,10 @@ __attribute__((noinline)) int hf_map_port(struct __sk_buff *skb, __u32 outward)
 						      : offsetof(struct udphdr, check));
 	/* A UDP packet without a checksum stays without one. */
 	at.flags = p.protocol == IPPROTO_UDP ? BPF_F_MARK_MANGLED_0 : 0;
-	hf_replace_port(skb, &at, p.family, outward);
+	hf_replace_port(skb, &at, &p, outward,
+			outward && p.protocol == IPPROTO_UDP && hf_read_ports(skb, &p)
+				? hf_find_asked_port(&p)
+				: NULL);
 	return 0;
 }
 

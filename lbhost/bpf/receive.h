@@ -9,7 +9,7 @@
 
 /* Does what the envelope's option asks for. Returns the packet's enum hf_seen, or HF_SEEN_BEGINNING
  * if there is no option. */
-HF_INLINE int hf_heed_option(struct xdp_md *ctx, const struct hf_tunnel *t,
+HF_INLINE int hf_heed_option(hf_context *ctx, const struct hf_tunnel *t,
 			     const struct hf_tunnel_at *at, enum hf_option_says says,
 			     const struct hf_onward *onward)
 {
@@ -42,15 +42,39 @@ HF_INLINE void hf_turn_tunnel(const struct hf_tunnel *t, struct hf_onward *onwar
 	__builtin_memcpy(onward->to.address, t->outer.source, sizeof(onward->to.address));
 }
 
-HF_INLINE bool hf_is_unknown_here(struct xdp_md *ctx, const struct hf_tunnel_at *at)
+HF_INLINE bool hf_is_unknown_here(hf_context *ctx, const struct hf_tunnel_at *at)
 {
 	const int seen = hf_look(ctx, at);
 
 	return (seen == HF_SEEN_OTHER ? hf_look_for_quoted(ctx, at) : seen) == HF_SEEN_NOTHING;
 }
 
+/* A node's IPIP may belong to an overlay network, but GUE on this port is Holdfast's. */
+HF_INLINE int hf_leave_other(const struct hf_tunnel *t, enum hf_cargo cargo)
+{
+	if (cargo == HF_CARGO_UNREADABLE)
+		return hf_drop(HF_HOST_DROP_MALFORMED);
+	if (t->is_gue)
+		return hf_drop(HF_HOST_DROP_VIP);
+	hf_count(HF_HOST_OTHER_TUNNELS);
+	return XDP_PASS;
+}
+
+/* Others' tunnels pass unless they are for a VIP. So that the kernel's own IPIP can't be used to
+ * reach one, that must be certain. */
+HF_INLINE int hf_take_from_stranger(hf_context *ctx, const struct hf_tunnel *t, enum hf_found found)
+{
+	const int cargo =
+		found == HF_FOUND_MALFORMED ? HF_CARGO_UNREADABLE : hf_read_cargo(ctx, t, true);
+
+	if (cargo == HF_CARGO_OTHER ||
+	    (cargo == HF_CARGO_UNREADABLE && t->outer.protocol == IPPROTO_UDP))
+		return XDP_PASS;
+	return hf_drop(HF_HOST_DROP_SOURCE);
+}
+
 /* Handles the inner packet, once the outer headers are known to be good. */
-HF_INLINE int hf_take_inner(struct xdp_md *ctx, const struct hf_tunnel *t)
+HF_INLINE int hf_take_inner(hf_context *ctx, const struct hf_tunnel *t)
 {
 	struct hf_tunnel_at at = {
 		.outer = t->outer.l2_length,
@@ -65,7 +89,10 @@ HF_INLINE int hf_take_inner(struct xdp_md *ctx, const struct hf_tunnel *t)
 
 	if (when == HF_RETURN_PROBE)
 		return hf_send_back(ctx, &t->outer);
-	found = hf_check_inner(ctx, &at, &t->outer);
+	found = hf_read_cargo(ctx, t, false);
+	if (found != HF_CARGO_FOR_VIP)
+		return hf_leave_other(t, found);
+	found = hf_check_inner(ctx, &at);
 	if (found != HF_HOST_GOOD)
 		return hf_drop(found);
 	if (when == HF_RETURN_IF_UNKNOWN && hf_is_unknown_here(ctx, &at)) {
@@ -91,7 +118,7 @@ HF_INLINE int hf_take_inner(struct xdp_md *ctx, const struct hf_tunnel *t)
 
 /* Handles a packet without a tunnel. If it is for a VIP, its connection has cookies all the
  * same. */
-HF_INLINE int hf_take_plain(struct xdp_md *ctx, const struct hf_packet *p)
+HF_INLINE int hf_take_plain(hf_context *ctx, const struct hf_packet *p)
 {
 	const struct hf_tunnel_at at = {
 		.inner = p->l2_length,
@@ -106,12 +133,13 @@ HF_INLINE int hf_take_plain(struct xdp_md *ctx, const struct hf_packet *p)
 
 /* Returns an enum hf_parsed. Not static, so that the verifier checks what follows once, and not for
  * each form that the headers can have. */
-__attribute__((noinline)) int hf_parse_outer(struct xdp_md *ctx, struct hf_packet *outer)
+__attribute__((noinline)) int hf_parse_outer(hf_context *ctx, struct hf_packet *outer)
 {
 	return outer ? hf_parse_frame(ctx, outer) : HF_PARSED_NOT_IP;
 }
 
-HF_INLINE int hf_decapsulate(struct xdp_md *ctx)
+/* Returns XDP's verdict, in tc too. */
+HF_INLINE int hf_decapsulate(hf_context *ctx)
 {
 	struct hf_tunnel t = { .is_gue = false };
 	enum hf_parsed parsed = hf_parse_outer(ctx, &t.outer);
@@ -123,9 +151,11 @@ HF_INLINE int hf_decapsulate(struct xdp_md *ctx)
 	if (found == HF_FOUND_NONE || !hf_is_local(&t.outer))
 		return XDP_PASS;
 	if (!hf_is_allowed(HF_HOST_NODE, t.outer.source, t.outer.family))
-		return hf_drop(HF_HOST_DROP_SOURCE);
+		return hf_take_from_stranger(ctx, &t, found);
 	if (found == HF_FOUND_FRAGMENT)
-		return hf_drop(HF_HOST_DROP_FRAGMENT);
+		return hf_read_cargo(ctx, &t, false) == HF_CARGO_OTHER
+			       ? hf_leave_other(&t, HF_CARGO_OTHER)
+			       : hf_drop(HF_HOST_DROP_FRAGMENT);
 	return found == HF_FOUND_TUNNEL ? hf_take_inner(ctx, &t) : hf_drop(HF_HOST_DROP_MALFORMED);
 }
 

@@ -3,7 +3,7 @@
 #ifndef HF_LBHOST_BPF_SEGMENT_H
 #define HF_LBHOST_BPF_SEGMENT_H
 
-#include <linux/bpf.h>
+#include "lib/packet/hook.h"
 #include "lib/packet/parse.h"
 
 /* Reads the addresses of a packet, and where its transport header is. Returns false if it has none,
@@ -39,6 +39,13 @@ HF_INLINE bool hf_read_segment(struct __sk_buff *skb, struct hf_packet *p)
 	if (parsed == HF_PARSED_FRAGMENT && !p->fragment_offset)
 		parsed = hf_skip_ipv6_extensions(p, l3, end);
 	return parsed == HF_PARSED_FLOW;
+}
+
+/* Reads the ports, too, if the packet is TCP or UDP. */
+HF_INLINE bool hf_read_ports(struct __sk_buff *skb, struct hf_packet *p)
+{
+	return (p->protocol == IPPROTO_TCP || p->protocol == IPPROTO_UDP) &&
+	       !bpf_skb_load_bytes(skb, p->l2_length + p->l4_offset, &p->ports, sizeof(p->ports));
 }
 
 #endif

@@ -3,6 +3,7 @@
 #ifndef HF_LBHOST_BPF_SEND_BACK_H
 #define HF_LBHOST_BPF_SEND_BACK_H
 
+#include "lbhost/bpf/conntrack.h"
 #include "lbhost/bpf/decapsulate.h"
 #include "lbhost/bpf/ports.h"
 #include "lib/packet/returns.h"
@@ -29,31 +30,41 @@ __u32 sockets_of_any; /* the same bits for all services together */
 __u8 service_changes;
 bool all_are_hidden; /* with --netns, or if the map has no room for a hidden one */
 
-/* Whether the connection that the SYN-ACK `p` opens can be found by its packets. It can't if it is
- * in another namespace, behind NAT, or bound to a device. A SYN cookie has no socket yet. */
-HF_INLINE enum hf_sockets hf_judge_socket(struct __sk_buff *skb, const struct hf_packet *p)
+/* Whether the connection that the SYN-ACK `p` opens can be found by its packets. It can't if its
+ * socket is bound to a device, or is elsewhere without the host's NAT leading there. A SYN cookie
+ * has no socket yet. Not static, so that it has a stack frame of its own. */
+__attribute__((noinline)) int hf_judge_socket(struct __sk_buff *skb, const struct hf_packet *answer)
 {
-	const __be16 *mapped =
-		ports_are_mapped ? hf_find_port(p->source, p->family, p->source_port, false) : NULL;
-	const __be16 port = mapped ? *mapped : p->source_port;
 	const struct bpf_sock *sk = skb->sk;
+	struct hf_packet p;
+	struct nf_conn *ct;
 	__u32 differs;
 
+	if (!answer)
+		return HF_SOCKETS_UNKNOWN;
+	p = *answer;
+	hf_turn_round(&p);
+	hf_enter_port(&p);
+	if ((ct = hf_find_translation(skb, true, &p))) {
+		bpf_ct_release(ct);
+		return HF_SOCKETS_VISIBLE;
+	}
 	if (skb->ingress_ifindex)
 		return HF_SOCKETS_HIDDEN;
 	if (!sk || sk->state != BPF_TCP_NEW_SYN_RECV)
 		return HF_SOCKETS_UNKNOWN;
-	differs = p->family == 4 ? sk->src_ip4 ^ p->source[0] : 0;
+	differs = p.family == 4 ? sk->src_ip4 ^ p.destination[0] : 0;
 	HF_OPAQUE(differs); /* the verifier needs each field to be read by itself */
-	differs |= p->family == 6 ? sk->src_ip6[3] ^ p->source[3] : 0;
-	return differs || sk->bound_dev_if || sk->src_port != bpf_ntohs(port) ? HF_SOCKETS_HIDDEN
-									      : HF_SOCKETS_VISIBLE;
+	differs |= p.family == 6 ? sk->src_ip6[3] ^ p.destination[3] : 0;
+	return differs || sk->bound_dev_if || sk->src_port != bpf_ntohs(p.destination_port)
+		       ? HF_SOCKETS_HIDDEN
+		       : HF_SOCKETS_VISIBLE;
 }
 
 HF_INLINE void hf_note_socket(struct __sk_buff *skb, const struct hf_packet *p)
 {
-	const struct hf_host_port key = { hf_host_address(p->source, p->family), p->source_port,
-					  0 };
+	const struct hf_host_port key = { .vip = hf_host_address(p->source, p->family),
+					  .port = p->source_port };
 	const __u32 *known = bpf_map_lookup_elem(&services, &key);
 	const __u32 before = known ? *known : 0, sockets = before | hf_judge_socket(skb, p);
 
@@ -69,7 +80,7 @@ HF_INLINE void hf_note_socket(struct __sk_buff *skb, const struct hf_packet *p)
 }
 
 /* Fills in the answer if the inner packet is a probe, and returns whether it is. */
-HF_INLINE bool hf_answer_probe(struct xdp_md *ctx, const struct hf_tunnel_at *at)
+HF_INLINE bool hf_answer_probe(hf_context *ctx, const struct hf_tunnel_at *at)
 {
 	struct hf_return_probe *probe = hf_probe_in(hf_behind((void *)(long)ctx->data, at->inner),
 						    at->protocol, (void *)(long)ctx->data_end);
@@ -97,7 +108,7 @@ enum hf_return_when { HF_KEEP_IT, HF_RETURN_IF_UNKNOWN, HF_RETURN_PROBE };
 
 /* Returns what the node wants, as an enum hf_return_when. Not static, so that the verifier checks
  * it separately. */
-__attribute__((noinline)) int hf_read_ttl(struct xdp_md *ctx, const struct hf_tunnel_at *at,
+__attribute__((noinline)) int hf_read_ttl(hf_context *ctx, const struct hf_tunnel_at *at,
 					  __u32 family)
 {
 	if (!at || !hf_has_return_ttl(hf_behind((void *)(long)ctx->data, at->outer), family,
@@ -126,7 +137,7 @@ HF_INLINE void hf_turn_ipv6(struct ipv6hdr *ip, const struct hf_packet *outer)
 }
 
 /* Not static, as above. */
-__attribute__((noinline)) int hf_send_back(struct xdp_md *ctx, const struct hf_packet *outer)
+__attribute__((noinline)) int hf_send_back(hf_context *ctx, const struct hf_packet *outer)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end, *ip;
 	struct udphdr *udp;

@@ -56,25 +56,38 @@ HF_INLINE struct bpf_sock *hf_find_socket(void *ctx, const struct hf_packet *p, 
 	return bpf_skc_lookup_tcp(ctx, ipv6, sizeof(ipv6->ipv6), netns, 0);
 }
 
+HF_INLINE __u32 hf_tuple_size(const struct hf_packet *p)
+{
+	const struct bpf_sock_tuple *tuple;
+
+	return p->family == 4 ? sizeof(tuple->ipv4) : sizeof(tuple->ipv6);
+}
+
 #define HF_WINDOW_UNSCALED 65535
+
+/* Retransmissions lie up to a window behind the next byte. */
+HF_INLINE bool hf_is_in_window(__u32 sequence, __u32 next, __u32 window)
+{
+	window += HF_WINDOW_UNSCALED;
+	return sequence - next <= window || next - sequence <= window;
+}
 
 /*
  * Whether a segment with this sequence number belongs to the socket's connection. The client may
  * have given that one up, and opened another one from the same port.
  *
- * Retransmissions lie up to a window behind the next byte. A socket in TIME_WAIT only waits for the
- * client's FIN, or for its retransmission.
+ * A socket in TIME_WAIT only waits for the client's FIN, or for its retransmission.
  */
 HF_INLINE bool hf_fits_socket(struct bpf_sock *sk, __u32 sequence)
 {
-	__u32 next, span = HF_WINDOW_UNSCALED;
+	__u32 next, window = 0;
 	struct tcp_request_sock *beginning;
 	struct sock_common *ending;
 	struct tcp_sock *tcp;
 
 	if ((tcp = bpf_skc_to_tcp_sock(sk))) {
 		next = tcp->rcv_nxt;
-		span += tcp->rcv_wnd > tcp->window_clamp ? tcp->rcv_wnd : tcp->window_clamp;
+		window = tcp->rcv_wnd > tcp->window_clamp ? tcp->rcv_wnd : tcp->window_clamp;
 	} else if ((beginning = bpf_skc_to_tcp_request_sock(sk))) {
 		next = beginning->rcv_nxt;
 	} else if (sk->state != BPF_TCP_TIME_WAIT) {
@@ -83,7 +96,7 @@ HF_INLINE bool hf_fits_socket(struct bpf_sock *sk, __u32 sequence)
 		ending = (struct sock_common *)bpf_skc_to_tcp_timewait_sock(sk);
 		return ending && ending->skc_tw_rcv_nxt - sequence <= 1;
 	}
-	return sequence - next <= span || next - sequence <= span;
+	return hf_is_in_window(sequence, next, window);
 }
 
 #define HF_OFFSET_UNKNOWN (-1)

@@ -5,25 +5,26 @@
 
 #include <linux/types.h>
 
-/* X(NAME, "explanation"). Every tunnel packet to this host, except probes, raises exactly one of
- * DECAPSULATED_*, LAST_CHANCES, RETURNED and DROP_*. */
+/* X(NAME, "explanation"). Every tunnel packet from a node, except probes, raises exactly one of
+ * DECAPSULATED_*, LAST_CHANCES, RETURNED, DROP_* and OTHER_TUNNELS. */
 #define HF_HOST_COUNTERS(X)                                                                       \
 	X(DECAPSULATED_IPIP, "IPIP packets decapsulated and passed to the host")                  \
 	X(DECAPSULATED_GUE, "GUE packets decapsulated and passed to the host")                    \
 	X(LAST_CHANCES, "packets of unknown connections forwarded to the backend that they name") \
 	X(RETURNED, "packets sent back to nodes, because this host has no such connection")       \
 	X(CLAIMS, "answers to nodes: the connection is here, or they may ask for connections")    \
-	X(DROP_SOURCE, "tunnel packets to this host from a source that --allow does not name")    \
+	X(DROP_SOURCE, "tunnel packets to a VIP from a source that --allow does not name")        \
 	X(DROP_MALFORMED, "tunnel packets whose headers contradict each other or the frame")      \
 	X(DROP_NESTED, "tunnel packets with another tunnel inside")                               \
 	X(DROP_CLIENT, "inner packets from a local address, or from one that no client can have") \
-	X(DROP_VIP, "inner packets to an address that is not a VIP here: see --vip")              \
+	X(DROP_VIP, "GUE packets for an address that is not a VIP here: see --vip")               \
 	X(DROP_BACKEND, "packets to be forwarded to a host that is not a backend: see --backend") \
 	X(DROP_FRAGMENT, "fragments of IPIP packets, which are not reassembled")                  \
 	X(DROP_ECN, "marked congested outside, not ECN-capable inside (RFC 6040)")                \
 	X(DROP_INTERNAL, "internal error: the kernel could not remove the packet's outer header") \
 	X(MSS_CLAMPED, "SYN-ACKs whose MSS was lowered to what the tunnel carries")               \
-	X(COOKIES, "TCP segments whose timestamp says which backend they come from")
+	X(COOKIES, "TCP segments whose timestamp says which backend they come from")              \
+	X(OTHER_TUNNELS, "IPIP packets from nodes that are not for a VIP, left to the kernel")
 
 #define HF_HOST_COUNTER_ENUM(name, text) HF_HOST_##name,
 
@@ -70,17 +71,25 @@ struct hf_host_namespace {
 struct hf_host_port {
 	struct hf_host_address vip;
 	__be16 port;
-	__u16 outward;
+	__u8 outward, protocol;
 };
 
-/* A service that listens on one address only: the VIP, the service's own port, and the protocol. */
+/* Packets that the kernel would find no socket for: their VIP, their port after it was replaced,
+ * and their protocol. */
 struct hf_host_bound {
 	struct hf_host_address vip;
 	__be16 port;
 	__u16 protocol;
 };
 
-/* A client that has sent a datagram to such a service. */
+/* Where their service listens. */
+struct hf_host_place {
+	struct hf_host_address address;
+	__be16 port;
+	__u16 is_bound; /* the address is not the VIP */
+};
+
+/* A client of a service. */
 struct hf_host_asker {
 	struct hf_host_address client;
 	__be16 port, service;
@@ -111,6 +120,9 @@ struct hf_host_claim {
 
 _Static_assert(sizeof(struct hf_host_claim) == 92, "no padding");
 
+/* Frames that the doctor sends with this mark enter the interface instead of leaving it. */
+#define HF_HOST_TRIAL_MARK 0x48465452
+
 #define HF_HOST_FAMILY_BITS 32
 
 #define HF_HOST_PREFIXES_MAX   256 /* of each role */
@@ -120,6 +132,7 @@ _Static_assert(sizeof(struct hf_host_claim) == 92, "no padding");
 #define HF_HOST_PORTS_MAX      256
 #define HF_HOST_SERVICES_MAX   4096
 #define HF_HOST_ASKERS_MAX     65536
+#define HF_HOST_TRIALS_MAX     1024
 #define HF_HOST_CLAIM_CELLS    4096
 
 #endif

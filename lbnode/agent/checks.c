@@ -70,7 +70,7 @@ void hf_checks_set_tunnel(struct hf_parts *p)
 		needed |= config->pools[i].check.type &&
 			  config->pools[i].check.through == HF_CONFIG_THROUGH_TUNNEL;
 	if (needed && !p->tunnel)
-		hf_probe_tunnel_open(&p->tunnel, p->dataplane);
+		hf_probe_tunnel_open(&p->tunnel, p->instance, p->dataplane);
 	if (needed)
 		return;
 	hf_probe_tunnel_close(p->tunnel);

@@ -6,6 +6,7 @@
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/steadying.h"
 #include "lbnode/dataplane/probe_tunnel.h"
+#include "lib/bpf/tc_filter.h"
 #include "lib/config/config.h"
 #include "lib/interface_up.h"
 #include "lib/ipv4_setting.h"
@@ -77,7 +78,7 @@ void hf_upkeep_turn(struct hf_parts *p)
 	const struct hf_netlink_news news = u->news;
 
 	u->news = (struct hf_netlink_news){ false };
-	if (news.filters) {
+	if (news.filters || hf_tc_has_tcx()) {
 		hf_interfaces_restore_filters(p->interfaces);
 		if (p->tunnel)
 			hf_probe_tunnel_restore(p->tunnel);

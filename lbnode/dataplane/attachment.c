@@ -57,7 +57,7 @@ int hf_attachment_attach(struct hf_attachment *a, const char *interface,
 	/* This comes first, since the XDP program relies on it. Without it the node still works,
 	 * unless a next hop needs it. */
 	if (if_nametoindex(interface))
-		hf_tc_filter_attach(&sender, interface,
+		hf_tc_filter_attach(&sender, a->instance, interface,
 				    bpf_program__fd(a->bpf->progs.holdfast_send));
 	return hf_xdp_attach(a->instance, interface, bpf_program__fd(a->bpf->progs.holdfast),
 			     mode == HF_CONFIG_XDP_GENERIC);
@@ -67,11 +67,12 @@ void hf_attachment_restore(struct hf_attachment *a, const char *interface,
 			   enum hf_config_xdp_mode mode)
 {
 	if (mode == HF_CONFIG_XDP_NATIVE)
-		hf_tc_filter_restore(&sender, interface,
+		hf_tc_filter_restore(&sender, a->instance, interface,
 				     bpf_program__fd(a->bpf->progs.holdfast_send));
 }
 
 struct wanted {
+	const char *instance;
 	char *const *interfaces;
 	uint32_t count;
 };
@@ -86,7 +87,7 @@ static bool is_stale_link(void *context, const char *pin)
 	for (uint32_t i = 0; i < wanted->count; i++)
 		if (strcmp(interface, wanted->interfaces[i]) == 0)
 			return false;
-	hf_tc_filter_detach(&sender, interface);
+	hf_tc_filter_detach(&sender, wanted->instance, interface);
 	return true;
 }
 
@@ -107,7 +108,7 @@ int hf_attachment_stage(struct hf_attachment *a)
 
 int hf_attachment_commit(struct hf_attachment *a, char *const *interfaces, uint32_t count)
 {
-	struct wanted wanted = { interfaces, count };
+	struct wanted wanted = { a->instance, interfaces, count };
 	int err = hf_bpffs_unpin(a->instance, is_stale_link, &wanted);
 
 	if (!err)
@@ -116,13 +117,12 @@ int hf_attachment_commit(struct hf_attachment *a, char *const *interfaces, uint3
 	return err;
 }
 
-static bool is_any(void *context, const char *pin)
+static bool is_any(void *instance, const char *pin)
 {
 	char interface[16];
 
-	(void)context;
 	if (hf_xdp_link_interface(pin, interface))
-		hf_tc_filter_detach(&sender, interface);
+		hf_tc_filter_detach(&sender, instance, interface);
 	return true;
 }
 
@@ -133,7 +133,7 @@ int hf_attachment_remove(const char *instance)
 
 	if (access(hf_bpffs_path(instance, NULL, path), F_OK) < 0)
 		return -errno;
-	err = hf_bpffs_unpin(instance, is_any, NULL);
+	err = hf_bpffs_unpin(instance, is_any, (void *)instance);
 	if (!err)
 		hf_bpffs_remove(instance);
 	return err;

@@ -15,6 +15,7 @@
 #define INTERFACES 256
 
 struct hf_probe_tunnel {
+	const char *instance;
 	struct probe_bpf *bpf;
 	uint32_t attached[INTERFACES]; /* ifindexes */
 	uint32_t count;
@@ -36,9 +37,9 @@ static bool is_attached(const struct hf_probe_tunnel *t, uint32_t interface)
 
 static void attach_both(struct hf_probe_tunnel *t, const char *interface)
 {
-	if (hf_tc_filter_attach(&out, interface,
+	if (hf_tc_filter_attach(&out, t->instance, interface,
 				bpf_program__fd(t->bpf->progs.holdfast_probe_out)) == 0)
-		hf_tc_filter_attach(&in, interface,
+		hf_tc_filter_attach(&in, t->instance, interface,
 				    bpf_program__fd(t->bpf->progs.holdfast_probe_in));
 }
 
@@ -63,8 +64,10 @@ void hf_probe_tunnel_restore(struct hf_probe_tunnel *t)
 	for (uint32_t i = 0; i < t->count; i++) {
 		if (!if_indextoname(t->attached[i], name))
 			continue;
-		hf_tc_filter_restore(&out, name, bpf_program__fd(t->bpf->progs.holdfast_probe_out));
-		hf_tc_filter_restore(&in, name, bpf_program__fd(t->bpf->progs.holdfast_probe_in));
+		hf_tc_filter_restore(&out, t->instance, name,
+				     bpf_program__fd(t->bpf->progs.holdfast_probe_out));
+		hf_tc_filter_restore(&in, t->instance, name,
+				     bpf_program__fd(t->bpf->progs.holdfast_probe_in));
 	}
 }
 
@@ -77,20 +80,22 @@ void hf_probe_tunnel_close(struct hf_probe_tunnel *t)
 	for (uint32_t i = 0; i < t->count; i++) {
 		if (!if_indextoname(t->attached[i], name))
 			continue;
-		hf_tc_filter_detach(&out, name);
-		hf_tc_filter_detach(&in, name);
+		hf_tc_filter_detach(&out, t->instance, name);
+		hf_tc_filter_detach(&in, t->instance, name);
 	}
 	probe_bpf__destroy(t->bpf);
 	free(t);
 }
 
-int hf_probe_tunnel_open(struct hf_probe_tunnel **tunnel, struct hf_dataplane *dataplane)
+int hf_probe_tunnel_open(struct hf_probe_tunnel **tunnel, const char *instance,
+			 struct hf_dataplane *dataplane)
 {
 	struct hf_probe_tunnel *t = calloc(1, sizeof(*t));
 	int err = -ENOMEM;
 
 	if (!t)
 		return err;
+	t->instance = instance;
 	t->bpf = probe_bpf__open();
 	if (t->bpf)
 		err = hf_dataplane_lend(dataplane, t->bpf->maps.backends, t->bpf->maps.nexthops);

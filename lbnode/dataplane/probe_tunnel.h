@@ -14,7 +14,8 @@ struct hf_probe_tunnel;
 
 /* Loads the programs, and attaches them, in place of a former agent's. 0 or a negative errno,
  * logged. */
-int hf_probe_tunnel_open(struct hf_probe_tunnel **tunnel, struct hf_dataplane *dataplane);
+int hf_probe_tunnel_open(struct hf_probe_tunnel **tunnel, const char *instance,
+			 struct hf_dataplane *dataplane);
 /* To be called when the network has changed: attaches them to new interfaces. */
 void hf_probe_tunnel_follow(struct hf_probe_tunnel *tunnel);
 /* Attaches them again where another program has removed them. To be called when tc's filters have

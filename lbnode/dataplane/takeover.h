@@ -7,8 +7,6 @@
 #include "lbnode/bpf/types.h"
 #include "lib/config/config.h"
 
-#define HF_PROGRAM_PIN "program"
-
 /* Describes what the pins of this agent's flow table mean. */
 struct hf_layout hf_takeover_layout(const uint64_t flow_key[2], uint32_t buckets);
 

@@ -1,158 +1,100 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lib/bpf/tc_filter.h"
 
-#include <bpf/bpf.h>
-#include <bpf/libbpf.h>
 #include <errno.h>
 #include <net/if.h>
+#include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
+#include "lib/bpf/cls_bpf.h"
+#include "lib/bpf/tcx.h"
 #include "lib/log.h"
 #include "lib/repairs.h"
 
-/* All filters of one priority are of the same kind. If that is not bpf, the next priority is
- * tried. */
-#define PRIORITIES 8
-
-/* The handle that most programs use, such as Cilium, and Holdfast 0.1.0 did. */
-#define COMMON_HANDLE 1
-
-/* A daemon that has dropped its rights can't look at programs, which needs CAP_SYS_ADMIN. Then it
- * goes by the handle, which nobody else uses. */
-static bool is_our_program(const struct hf_tc_filter *filter, uint32_t id, uint32_t handle)
+static void explain_failure(const struct hf_tc_filter *filter, const char *interface, int err)
 {
-	struct bpf_prog_info info = { 0 };
-	uint32_t length = sizeof(info);
-	int program = id ? bpf_prog_get_fd_by_id(id) : -ENOENT;
-	bool ours;
-
-	if (program < 0)
-		return program == -EPERM && handle == filter->handle;
-	ours = bpf_obj_get_info_by_fd(program, &info, &length) == 0 &&
-	       strcmp(info.name, filter->program) == 0;
-	close(program);
-	return ours;
-}
-
-enum place { VACANT, OURS, TAKEN };
-
-static enum place look_at_place(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
-				uint32_t handle, uint32_t priority)
-{
-	LIBBPF_OPTS(bpf_tc_opts, found, .handle = handle, .priority = priority);
-
-	if (bpf_tc_query(hook, &found) < 0)
-		return VACANT;
-	return is_our_program(filter, found.prog_id, handle) ? OURS : TAKEN;
-}
-
-/* Removes our filters, except the one with our handle at priority `kept`. */
-static void remove_ours(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
-			uint32_t kept)
-{
-	const uint32_t handles[] = { filter->handle, COMMON_HANDLE };
-
-	for (uint32_t priority = 1; priority <= PRIORITIES; priority++) {
-		for (int i = 0; i < 2; i++) {
-			LIBBPF_OPTS(bpf_tc_opts, options, .handle = handles[i],
-				    .priority = priority);
-
-			if ((i || priority != kept) &&
-			    look_at_place(filter, hook, handles[i], priority) == OURS)
-				bpf_tc_detach(hook, &options);
-		}
-	}
-}
-
-static enum bpf_tc_attach_point side(const struct hf_tc_filter *filter)
-{
-	return filter->outward ? BPF_TC_EGRESS : BPF_TC_INGRESS;
-}
-
-static int take_place(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
-		      int program)
-{
-	int err = -EEXIST;
-
-	for (uint32_t priority = 1; priority <= PRIORITIES; priority++) {
-		LIBBPF_OPTS(bpf_tc_opts, options, .handle = filter->handle, .priority = priority,
-			    .prog_fd = program, .flags = BPF_TC_F_REPLACE);
-
-		if (look_at_place(filter, hook, filter->handle, priority) == TAKEN)
-			continue;
-		err = bpf_tc_attach(hook, &options);
-		if (err)
-			continue;
-		remove_ours(filter, hook, priority);
-		return 0;
-	}
-	return err;
-}
-
-static int attach(const struct hf_tc_filter *filter, const char *interface, int program,
-		  bool is_logged)
-{
-	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = if_nametoindex(interface),
-		    .attach_point = side(filter));
-	int err = bpf_tc_hook_create(&hook);
-
-	if (err && err != -EEXIST) {
-		if (is_logged)
-			hf_error("can't attach %s to interface %s: %s%s", filter->purpose,
-				 interface, strerror(-err),
-				 err == -ENOENT ? "; the kernel lacks `clsact`: `modprobe "
-						  "sch_ingress cls_bpf`, and start again"
-						: "");
-		return err;
-	}
-	err = take_place(filter, &hook, program);
-	if (err && is_logged)
-		hf_error("can't attach %s to interface %s: %s; is there an `ingress` qdisc in "
-			 "place of `clsact`, or have other filters all of the priorities 1 to %d? "
-			 "See `tc qdisc show dev %s` and `tc filter show dev %s %s`",
+	if (hf_tc_has_tcx())
+		hf_error("can't attach %s to interface %s: %s", filter->purpose, interface,
+			 strerror(-err));
+	else if (err == -EXDEV)
+		hf_error("can't attach %s to interface %s: its qdisc `ingress` keeps out `clsact`; "
+			 "`tc qdisc del dev %s ingress`, and add its filters to `clsact` instead",
+			 filter->purpose, interface, interface);
+	else if (err == -ENOENT)
+		hf_error("can't attach %s to interface %s: the kernel lacks `clsact`; `modprobe "
+			 "sch_ingress cls_bpf`, and start again",
+			 filter->purpose, interface);
+	else
+		hf_error("can't attach %s to interface %s: %s; do other filters have all of the "
+			 "priorities 1 to %d? See `tc filter show dev %s %s`",
 			 filter->purpose, interface,
-			 err == -EEXIST ? "no place is free" : strerror(-err), PRIORITIES,
-			 interface, interface, filter->outward ? "egress" : "ingress");
+			 err == -EEXIST ? "no place is free" : strerror(-err),
+			 HF_CLS_BPF_PRIORITIES, interface, filter->outward ? "egress" : "ingress");
+}
+
+static int attach_first(const struct hf_tc_hook *hook, int program)
+{
+	int err;
+
+	if (!hf_tc_has_tcx())
+		return hf_cls_bpf_attach(hook, program);
+	err = hf_tcx_attach(hook, program);
+	if (!err)
+		hf_cls_bpf_detach(hook); /* that of a former release */
 	return err;
 }
 
-int hf_tc_filter_attach(const struct hf_tc_filter *filter, const char *interface, int program)
+int hf_tc_filter_attach(const struct hf_tc_filter *filter, const char *instance,
+			const char *interface, int program)
 {
-	return attach(filter, interface, program, true);
+	const struct hf_tc_hook hook = { filter, instance, if_nametoindex(interface) };
+	const int err = attach_first(&hook, program);
+
+	if (err)
+		explain_failure(filter, interface, err);
+	return err;
 }
 
-bool hf_tc_filter_is_on(const struct hf_tc_filter *filter, const char *interface)
+enum hf_tc_place hf_tc_filter_find(const struct hf_tc_filter *filter, const char *instance,
+				   const char *interface)
 {
-	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = if_nametoindex(interface),
-		    .attach_point = side(filter));
+	const struct hf_tc_hook hook = { filter, instance, if_nametoindex(interface) };
+	const enum hf_tc_place place = hf_tc_has_tcx() ? hf_tcx_find(&hook) : HF_TC_MISSING;
 
-	for (uint32_t priority = 1; priority <= PRIORITIES; priority++)
-		if (look_at_place(filter, &hook, filter->handle, priority) == OURS)
-			return true;
-	return false;
+	return place == HF_TC_MISSING ? hf_cls_bpf_find(&hook) : place;
 }
 
-void hf_tc_filter_restore(const struct hf_tc_filter *filter, const char *interface, int program)
+void hf_tc_filter_restore(const struct hf_tc_filter *filter, const char *instance,
+			  const char *interface, int program)
 {
+	const struct hf_tc_hook hook = { filter, instance, if_nametoindex(interface) };
+	const enum hf_tc_place place =
+		hook.ifindex ? hf_tc_filter_find(filter, instance, interface) : HF_TC_FIRST;
 	char name[HF_REPAIR_NAME];
+	bool is_news;
+	int err;
 
 	snprintf(name, sizeof(name), "%s on interface %s", filter->purpose, interface);
-	if (!if_nametoindex(interface) || hf_tc_filter_is_on(filter, interface))
-		hf_repair_note(name, HF_IN_PLACE, hf_now());
-	else if (attach(filter, interface, program, hf_repair_note(name, HF_MISSING, hf_now())) ==
-			 0 &&
-		 hf_repair_note(name, HF_PUT_BACK, hf_now()))
-		hf_warning("interface %s had lost %s, and has it again: another program removes "
-			   "tc filters, or the `clsact` qdisc",
-			   interface, filter->purpose);
+	is_news = hf_repair_note(name, place == HF_TC_FIRST ? HF_IN_PLACE : HF_MISSING, hf_now());
+	if (place == HF_TC_FIRST)
+		return;
+	err = attach_first(&hook, program);
+	if (err && is_news)
+		explain_failure(filter, interface, err);
+	if (!err && hf_repair_note(name, HF_PUT_BACK, hf_now()))
+		hf_warning("interface %s had lost %s, and has it again: %s", interface,
+			   filter->purpose,
+			   place == HF_TC_BEHIND ? "another tc program had got in front of it"
+						 : "another program has removed it");
 }
 
-void hf_tc_filter_detach(const struct hf_tc_filter *filter, const char *interface)
+void hf_tc_filter_detach(const struct hf_tc_filter *filter, const char *instance,
+			 const char *interface)
 {
-	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = if_nametoindex(interface),
-		    .attach_point = side(filter));
+	const struct hf_tc_hook hook = { filter, instance, if_nametoindex(interface) };
 
-	if (hook.ifindex)
-		remove_ours(filter, &hook, 0);
+	if (!hook.ifindex)
+		return;
+	hf_tcx_detach(&hook);
+	hf_cls_bpf_detach(&hook);
 }

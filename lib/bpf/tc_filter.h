@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Attaches BPF programs as tc filters. Filters of other programs are not touched: ours are
- * identified by their programs' names. Ours are the first ones if possible, because others may end
- * the chain, and ours do not.
+ * Attaches BPF programs to tc's hooks, where they outlive their agent. Programs of others are not
+ * touched. Ours run first, because others may end the chain, and ours do not.
  */
 #ifndef HF_TC_FILTER_H
 #define HF_TC_FILTER_H
@@ -10,25 +9,42 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define HF_TC_HANDLES 0x4840 /* and the next 15 */
+
 struct hf_tc_filter {
 	const char *program; /* its name, of 15 letters at most */
 	const char *purpose; /* for messages: "the MSS clamp" */
-	uint32_t handle;     /* unique among our filters on one side of an interface */
+	uint32_t handle;     /* unique among an instance's filters on one side of an interface */
 	bool outward;
 };
 
+/* One of them on an interface. */
+struct hf_tc_hook {
+	const struct hf_tc_filter *filter;
+	const char *instance;
+	uint32_t ifindex;
+};
+
+enum hf_tc_place { HF_TC_MISSING, HF_TC_BEHIND /* another's program */, HF_TC_FIRST };
+
+/* Whether the kernel has tcx. Then no qdisc is needed, and changes are not reported by netlink. */
+bool hf_tc_has_tcx(void);
+
 /* Attaches the program, and replaces a former one of ours. Returns 0 or a negative errno, logged
  * with its remedy. */
-int hf_tc_filter_attach(const struct hf_tc_filter *filter, const char *interface, int program);
+int hf_tc_filter_attach(const struct hf_tc_filter *filter, const char *instance,
+			const char *interface, int program);
 
-bool hf_tc_filter_is_on(const struct hf_tc_filter *filter, const char *interface);
+enum hf_tc_place hf_tc_filter_find(const struct hf_tc_filter *filter, const char *instance,
+				   const char *interface);
 
-/* Attaches the program again if another program has removed it, which is logged and noted
- * (lib/repairs.h). Call this when tc's filters or qdiscs have changed. */
-void hf_tc_filter_restore(const struct hf_tc_filter *filter, const char *interface, int program);
+/* Attaches the program again if another program has removed it or got in front of it, which is
+ * logged and noted (lib/repairs.h). Call this when tc's filters or qdiscs have changed, and with
+ * tcx once a second. */
+void hf_tc_filter_restore(const struct hf_tc_filter *filter, const char *instance,
+			  const char *interface, int program);
 
-/* Detaches our program. The clsact qdisc stays, because others may use it by now. It does nothing
- * by itself. */
-void hf_tc_filter_detach(const struct hf_tc_filter *filter, const char *interface);
+void hf_tc_filter_detach(const struct hf_tc_filter *filter, const char *instance,
+			 const char *interface);
 
 #endif

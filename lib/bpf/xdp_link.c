@@ -32,7 +32,8 @@ const char *hf_xdp_link_pin(const char *interface, char pin[HF_XDP_LINK_SIZE])
 
 bool hf_xdp_link_interface(const char *pin, char interface[16])
 {
-	if (strncmp(pin, HF_XDP_LINK, strlen(HF_XDP_LINK)) != 0)
+	if (strncmp(pin, HF_XDP_LINK, strlen(HF_XDP_LINK)) != 0 ||
+	    strncmp(pin, HF_TCX_LINK, strlen(HF_TCX_LINK)) == 0)
 		return false;
 	snprintf(interface, 16, "%.15s", pin + strlen(HF_XDP_LINK));
 	exchange(interface, ':', '.');
@@ -47,26 +48,16 @@ bool hf_xdp_link_holds(int link, uint32_t ifindex)
 	return bpf_obj_get_info_by_fd(link, &info, &length) == 0 && info.xdp.ifindex == ifindex;
 }
 
-static bool is_generic(uint32_t ifindex)
+bool hf_xdp_is_generic(uint32_t ifindex)
 {
 	LIBBPF_OPTS(bpf_xdp_query_opts, query);
 
 	return bpf_xdp_query(ifindex, 0, &query) == 0 && query.attach_mode == XDP_ATTACHED_SKB;
 }
 
-static int program_of(int link)
-{
-	struct bpf_link_info info = { 0 };
-	__u32 length = sizeof(info);
-
-	if (bpf_obj_get_info_by_fd(link, &info, &length))
-		return -1;
-	return bpf_prog_get_fd_by_id(info.prog_id);
-}
-
 /* Replaces the program of a former agent's link with ours. Returns 0; or -ENOENT if there is no
  * link that can run it. A link of the other mode is detached, and *former is then its program,
- * which the caller closes; else it is -1. */
+ * which the caller closes. It comes from its pin, since finding it by id takes CAP_SYS_ADMIN. */
 static int take_over_link(const char *instance, const char *pin, uint32_t ifindex, int program,
 			  bool generic, int *former)
 {
@@ -76,10 +67,11 @@ static int take_over_link(const char *instance, const char *pin, uint32_t ifinde
 		return -ENOENT;
 	/* A link outlives its interface, but is not attached to anything then. It can't change its
 	 * mode. */
-	if (hf_xdp_link_holds(link, ifindex) && is_generic(ifindex) == generic) {
+	if (hf_xdp_link_holds(link, ifindex) && hf_xdp_is_generic(ifindex) == generic) {
 		err = bpf_link_update(link, program, NULL);
 	} else {
-		*former = hf_xdp_link_holds(link, ifindex) ? program_of(link) : -1;
+		if (hf_xdp_link_holds(link, ifindex))
+			*former = hf_bpffs_open(instance, HF_PROGRAM_PIN);
 		bpf_link_detach(link);
 	}
 	close(link);
@@ -105,8 +97,9 @@ static void explain_occupied(const char *interface, uint32_t ifindex)
 			 interface, info.name, id, HF_BPFFS_ROOT);
 	else
 		hf_error("interface %s already has an XDP program, \"%s\" (id %u); stop what "
-			 "attached it, or `ip link set dev %s xdp off`",
-			 interface, info.name[0] ? info.name : "unknown", id, interface);
+			 "attached it, or `ip link set dev %s %s off`",
+			 interface, info.name[0] ? info.name : "unknown", id, interface,
+			 hf_xdp_is_generic(ifindex) ? "xdpgeneric" : "xdp");
 }
 
 struct refusal {

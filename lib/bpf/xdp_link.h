@@ -9,7 +9,11 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define HF_XDP_LINK	 "link-" /* followed by the interface's name: the pin of its link */
+#define HF_PROGRAM_PIN "program" /* the pin of the program that the links run */
+#define HF_XDP_LINK    "link-"	 /* followed by the interface's name: the pin of its link */
+/* The pins of tcx links begin alike. So a former release, which can't take them over, removes them
+ * as links of interfaces that it does not use. */
+#define HF_TCX_LINK	 HF_XDP_LINK "+"
 #define HF_XDP_LINK_SIZE (sizeof(HF_XDP_LINK) + 16)
 
 /* Convert an interface's name to that of its pin, and back. bpffs does not allow dots, nor
@@ -33,6 +37,8 @@ bool hf_xdp_link_holds(int link, uint32_t ifindex);
 
 /* Whether the interface has any XDP program. True if that can't be found out. */
 bool hf_xdp_is_on(uint32_t ifindex);
+
+bool hf_xdp_is_generic(uint32_t ifindex);
 
 /* Replaces the program of all links of the instance that are attached to an interface. Returns
  * false if that failed for one of them. */

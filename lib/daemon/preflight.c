@@ -76,6 +76,16 @@ int hf_preflight_drop_rights(bool changes_users)
 	return -EPERM;
 }
 
+int hf_preflight_drop_admin(void)
+{
+	capng_get_caps_process();
+	capng_update(CAPNG_DROP, CAPNG_EFFECTIVE | CAPNG_PERMITTED, CAP_SYS_ADMIN);
+	if (capng_apply(CAPNG_SELECT_CAPS) == 0)
+		return 0;
+	hf_error("can't drop CAP_SYS_ADMIN");
+	return -EPERM;
+}
+
 static void explain_locked(const char *program, const char *instance, const char *path, int fd)
 {
 	char pid[16] = "";

@@ -26,6 +26,8 @@ int hf_preflight_lock(const char *directory, const char *program, const char *in
 /* Drops all capabilities except CAP_BPF, CAP_NET_ADMIN and CAP_PERFMON and, for programs that start
  * processes as other users, CAP_SETUID and CAP_SETGID. Returns 0 or -EPERM. */
 int hf_preflight_drop_rights(bool changes_users);
+/* The same for CAP_SYS_ADMIN alone. */
+int hf_preflight_drop_admin(void);
 
 /* Between these two calls SIGHUP, SIGTERM and SIGINT are blocked: they don't interrupt the start,
  * and a request to reload is carried out after it. hf_daemon_main() makes the first call, the

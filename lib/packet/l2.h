@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Moving a frame's Ethernet header and VLAN tags, for XDP programs. */
+/* Moving a frame's Ethernet header and VLAN tags. */
 #ifndef HF_PACKET_L2_H
 #define HF_PACKET_L2_H
 
-#include <linux/bpf.h>
 #include <linux/version.h>
-#include <bpf/bpf_helpers.h>
+#include "lib/packet/hook.h"
 #include "lib/packet/parse.h"
 
 /* Ethernet, an envelope over IPv6, and in it IPv6 and TCP with all of their options. */
@@ -34,12 +33,32 @@ HF_INLINE bool hf_pull_headers(struct xdp_md *ctx)
 
 /* Parses a frame in any number of buffers. The hot path calls hf_parse(), which does not need to
  * ask for the length. */
-HF_INLINE enum hf_parsed hf_parse_frame(struct xdp_md *ctx, struct hf_packet *p)
+HF_INLINE enum hf_parsed hf_parse_frame(hf_context *ctx, struct hf_packet *p)
 {
 	return hf_parse_long((void *)(long)ctx->data, (void *)(long)ctx->data_end,
-			     bpf_xdp_get_buff_len(ctx), p);
+			     hf_frame_length(ctx), p);
 }
 
+#ifdef HF_IN_TC
+/* As below. The kernel has taken the frame's VLAN tag off already. A change of the protocol adds or
+ * removes 20 bytes behind the Ethernet header. */
+HF_INLINE bool hf_move_l2(struct __sk_buff *skb, __u32 length, int by, __be16 protocol)
+{
+	const int growth = sizeof(struct ipv6hdr) - sizeof(struct iphdr);
+
+	if (length != ETH_HLEN)
+		return false;
+	if (protocol != skb->protocol) {
+		if (bpf_skb_change_proto(skb, protocol, 0))
+			return false;
+		by += protocol == bpf_htons(ETH_P_IPV6) ? growth : -growth;
+	}
+	return (!by ||
+		!bpf_skb_adjust_room(skb, -by, BPF_ADJ_ROOM_MAC, BPF_F_ADJ_ROOM_FIXED_GSO)) &&
+	       !bpf_skb_store_bytes(skb, ETH_HLEN - sizeof(protocol), &protocol, sizeof(protocol),
+				    0);
+}
+#else
 struct hf_l2 {
 	__be16 word[HF_L2_LENGTH_MAX / 2];
 };
@@ -82,9 +101,10 @@ HF_INLINE bool hf_move_l2(struct xdp_md *ctx, __u32 length, int by, __be16 proto
 		return hf_move_l2_of(ctx, ETH_HLEN + 2 * tag, by, protocol);
 	}
 }
+#endif
 
 /* Swaps the MAC addresses, to send a frame back to where it came from. */
-HF_INLINE bool hf_swap_macs(struct xdp_md *ctx)
+HF_INLINE bool hf_swap_macs(hf_context *ctx)
 {
 	__u16 *mac = hf_bytes_at((void *)(long)ctx->data, 12, (void *)(long)ctx->data_end);
 

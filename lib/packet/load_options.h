@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Copies a packet's TCP options in an XDP program. */
+/* Copies a packet's TCP options. */
 #ifndef HF_PACKET_LOAD_OPTIONS_H
 #define HF_PACKET_LOAD_OPTIONS_H
 
-#include <linux/bpf.h>
-#include <bpf/bpf_helpers.h>
+#include "lib/packet/hook.h"
 #include "lib/packet/tcp_options.h"
 
 /* Returns false if the packet has no options. The verifier of Linux 6.1 needs the two comparisons
  * to be separate. */
-HF_INLINE bool hf_load_options(struct xdp_md *ctx, const struct hf_packet *p,
+HF_INLINE bool hf_load_options(hf_context *ctx, const struct hf_packet *p,
 			       struct hf_tcp_options *options)
 {
 	const struct tcphdr *tcp = hf_bytes_at(hf_l4(p, (void *)(long)ctx->data), sizeof(*tcp),
@@ -23,8 +22,8 @@ HF_INLINE bool hf_load_options(struct xdp_md *ctx, const struct hf_packet *p,
 	if (length > HF_TCP_OPTIONS_MAX)
 		return false;
 	HF_OPAQUE(length);
-	return length >= 4 && bpf_xdp_load_bytes(ctx, p->l2_length + p->l4_offset + sizeof(*tcp),
-						 options, length) == 0;
+	return length >= 4 &&
+	       hf_load_bytes(ctx, p->l2_length + p->l4_offset + sizeof(*tcp), options, length) == 0;
 }
 
 #endif

@@ -153,16 +153,38 @@ static void what_is_no_vip_is_not_reached(void **state)
 		frame_flow(&inner, IPPROTO_UDP, strchr(others[i], ':') ? CLIENT6 : CLIENT4, 5,
 			   others[i], 53, 0, 9);
 		host_ipip(&f, &inner, NODE4, BACKEND4);
-		host_refuses(&f, HF_HOST_DROP_VIP);
+		host_leaves_alone(&f);
 		host_gue(&f, &inner, NODE6, BACKEND6, 0);
 		host_refuses(&f, HF_HOST_DROP_VIP);
 	}
 	frame_flow(&inner, IPPROTO_TCP, CLIENT4, 5, BACKEND4, 22, HF_TCP_SYN, 0);
 	host_ipip(&f, &inner, NODE4, BACKEND4);
-	host_refuses(&f, HF_HOST_DROP_VIP);
+	host_leaves_alone(&f);
 	frame_flow(&inner, IPPROTO_TCP, CLIENT6, 5, BACKEND6, 22, HF_TCP_SYN, 0);
 	host_gue(&f, &inner, NODE6, BACKEND6, 0);
 	host_refuses(&f, HF_HOST_DROP_VIP);
+}
+
+/* Those of an overlay network, whether its peer is a node or not. */
+static void tunnels_of_others_are_left_alone(void **state)
+{
+	static const char *const peers[] = { CLIENT4, NODE4 };
+	struct frame inner, f;
+
+	(void)state;
+	for (int i = 0; i < 4; i++) {
+		frame_flow(&inner, IPPROTO_TCP, i & 2 ? "fd00::1" : "10.244.0.2", 5,
+			   i & 2 ? "fd00::2" : "10.244.1.5", 80, HF_TCP_SYN, 40);
+		host_ipip(&f, &inner, peers[i & 1], BACKEND4);
+		host_leaves_alone(&f);
+		frame_fragment4(&f, 1, 0, true);
+		host_leaves_alone(&f);
+		host_ipip(&f, &inner, peers[i & 1], BACKEND4);
+		frame_fragment4(&f, 1, 64, false);
+		host_leaves_alone(&f);
+	}
+	frame_flow(&f, IPPROTO_UDP, CLIENT4, 5, BACKEND4, 6080, 0, 40);
+	host_leaves_alone(&f);
 }
 
 /* A dummy device, say, or the one that tunnels come by. */
@@ -354,6 +376,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(what_is_no_vip_is_not_reached),
+		cmocka_unit_test(tunnels_of_others_are_left_alone),
 		cmocka_unit_test(a_vip_may_be_on_any_device),
 		cmocka_unit_test(all_combinations),
 		cmocka_unit_test(other_inner_packets),

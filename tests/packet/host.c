@@ -13,13 +13,14 @@
 #include <sys/socket.h>
 
 #include "lbhost/bound.h"
+#include "lbhost/conntrack.h"
 #include "lib/packet/base.h"
 #include "lib/bpf/percpu.h"
 #include "tests/unit/unit.h"
 
 struct host_bpf *host_programs;
 struct hf_host_cookie host_cookie;
-bool host_maps_ports;
+bool host_maps_ports, host_is_in_tc;
 uint8_t host_out[HOST_OUT_MAX];
 uint32_t host_out_length;
 
@@ -53,11 +54,15 @@ void host_add_local(const char *text, enum hf_host_device device)
 
 static void map_port(const char *vip, uint16_t from, uint16_t to, bool outward)
 {
-	const struct hf_host_port key = { address_of(vip), htons(from), outward };
+	const struct hf_host_port key = { address_of(vip), htons(from), outward, IPPROTO_TCP };
 	const uint16_t port = htons(to);
+	struct hf_host_port udp = key;
 
+	udp.protocol = IPPROTO_UDP;
 	assert_int_equal(
 		bpf_map__update_elem(host_programs->maps.ports, &key, sizeof(key), &port, 2, 0), 0);
+	assert_int_equal(
+		bpf_map__update_elem(host_programs->maps.ports, &udp, sizeof(udp), &port, 2, 0), 0);
 }
 
 static void map_ports(void)
@@ -86,12 +91,13 @@ int host_begin(void **state)
 {
 	(void)state;
 	host_make_namespace();
-	host_programs = host_bpf__open();
+	host_programs = hf_programs_open(host_is_in_tc);
 	if (!host_programs)
 		return -1;
 	host_programs->rodata->tunnel_mtu = 1500;
 	memcpy((void *)&host_programs->rodata->cookie, &host_cookie, sizeof(host_cookie));
 	host_programs->rodata->ports_are_mapped = host_maps_ports;
+	host_programs->rodata->has_conntrack = hf_conntrack_is_there();
 	hf_bound_prepare(host_programs, host_maps_ports);
 	if (host_bpf__load(host_programs))
 		return -1;

@@ -26,6 +26,7 @@
 extern struct host_bpf *host_programs;
 extern struct hf_host_cookie host_cookie; /* what host_begin() loads them with */
 extern bool host_maps_ports;		  /* whether they map port 80 of the VIPs, to 8080 */
+extern bool host_is_in_tc;		  /* whether they are those for tc alone */
 extern uint8_t host_out[HOST_OUT_MAX];	  /* what the program made of the frame */
 extern uint32_t host_out_length;
 

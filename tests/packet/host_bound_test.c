@@ -35,7 +35,7 @@ static struct hf_host_address address_of(const struct family *f, const char *tex
 static void bind_service(const struct family *f, uint16_t protocol)
 {
 	const struct hf_host_bound key = { address_of(f, f->vip), htons(8080), protocol };
-	const struct hf_host_address only = address_of(f, f->only);
+	const struct hf_host_place only = { address_of(f, f->only), htons(8080), true };
 
 	assert_int_equal(bpf_map__update_elem(host_programs->maps.bound, &key, sizeof(key), &only,
 					      sizeof(only), 0),
@@ -127,6 +127,21 @@ static void connections_reach_it(void **state)
 	}
 }
 
+/* As Go's servers listen. */
+static void connections_reach_an_mptcp_listener(void **state)
+{
+	const struct family *f = &families[0];
+	const struct sockaddr_in6 at = endpoint(f, f->only, 8080);
+	const int server = socket(AF_INET6, SOCK_STREAM, IPPROTO_MPTCP), one = 1;
+
+	(void)state;
+	setsockopt(server, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one));
+	assert_int_equal(bind(server, (const struct sockaddr *)&at, sizeof(at)), 0);
+	assert_int_equal(listen(server, 8), 0);
+	assert_int_equal(try_connect(f, f->vip, 8080), 0);
+	close(server);
+}
+
 /* Only the port that --port names leads to a service that nobody else should reach. */
 static void other_ports_do_not(void **state)
 {
@@ -176,6 +191,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(connections_reach_it),
+		cmocka_unit_test(connections_reach_an_mptcp_listener),
 		cmocka_unit_test(other_ports_do_not),
 		cmocka_unit_test(datagrams_are_answered_from_where_they_went),
 	};

@@ -89,6 +89,26 @@ static void a_host_is_set_up_and_put_back(void **state)
 	assert_int_not_equal(system("tc qdisc show dev eth0 | grep -q clsact"), 0);
 }
 
+/* A VLAN is found in the same way. */
+static void devices_on_top_keep_quiet_too(void **state)
+{
+	(void)state;
+	assert_int_equal(system("ip link add link eth0 name upper type macvlan && ip link add br0 "
+				"type bridge && "
+				"ip link set upper master br0"),
+			 0);
+	set_vips("203.0.113.10", "2001:db8:cafe::10");
+	assert_int_equal(hf_setup_keep(&settings, false), 0);
+	assert_int_equal(hf_ipv4_setting("upper", "arp_ignore"), 1);
+	assert_int_equal(hf_ipv4_setting("br0", "arp_announce"), 2);
+	assert_int_equal(hf_ipv4_setting("far", "arp_ignore"), 0);
+	assert_int_equal(system("grep -q 1 /proc/sys/net/ipv6/ip_nonlocal_bind"), 0);
+	assert_int_equal(hf_setup_undo(INSTANCE), 0);
+	assert_int_equal(hf_ipv4_setting("upper", "arp_ignore"), 0);
+	assert_int_equal(system("grep -q 0 /proc/sys/net/ipv6/ip_nonlocal_bind"), 0);
+	assert_int_equal(system("ip link del upper && ip link del br0"), 0);
+}
+
 /* As BGP would bring it, which counts more than the local route: its prefix is longer. */
 static void a_route_to_a_vip_hides_nothing(void **state)
 {
@@ -140,6 +160,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_host_is_set_up_and_put_back),
+		cmocka_unit_test(devices_on_top_keep_quiet_too),
 		cmocka_unit_test(a_route_to_a_vip_hides_nothing),
 		cmocka_unit_test(what_was_there_before_stays),
 		cmocka_unit_test(vips_that_cut_the_host_off_are_refused),

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbhost/doctor.h"
+#include "lbhost/doctor/examine.h"
 
 #include <bpf/bpf.h>
 #include <errno.h>
 #include <ifaddrs.h>
-#include <linux/ethtool.h>
-#include <net/if.h>
 #include <netinet/in.h>
 #include <sodium.h>
 #include <stdarg.h>
@@ -15,10 +13,10 @@
 #include <unistd.h>
 
 #include "lbhost/agent.h"
-#include "lbhost/arp.h"
 #include "lbhost/backlog.h"
 #include "lbhost/bpf/types.h"
 #include "lbhost/cookie.h"
+#include "lbhost/doctor/examination.h"
 #include "lbhost/filters.h"
 #include "lbhost/listeners.h"
 #include "lbhost/local_route.h"
@@ -27,37 +25,17 @@
 #include "lib/address.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/percpu.h"
-#include "lib/bpf/xdp_link.h"
 #include "lib/config/server_id.h"
-#include "lib/ethtool.h"
-#include "lib/ipv4_setting.h"
 #include "lib/next_hop.h"
 #include "lib/repairs.h"
 #include "lib/subnet.h"
 #include "lib/text.h"
 
-#define TUNNEL_MTU_LEAST (1280 + 40 + 12) /* IPv6's minimum MTU, plus IPv6, UDP and GUE */
-#define WAITING_LEAST	 3		  /* connections */
-#define COOKIE_LAG_MAX_S 5		  /* nodes understand more, if cookies have few bits */
+#define WAITING_LEAST	 3 /* connections */
+#define COOKIE_LAG_MAX_S 5 /* nodes understand more, if cookies have few bits */
 
-enum health { GOOD, DOUBTFUL, BAD };
-
-struct examination {
-	FILE *out;
-	const char *instance;
-	uint32_t interfaces, vips, filters;
-	struct hf_published published;
-	int allowed;	/* the data plane's map; negative: there is none */
-	bool has_named; /* VIPs, by --vip */
-	bool lacks_vip; /* one that --vip names */
-	bool has_quic;	/* at a VIP */
-	bool is_bad;
-};
-
-/* `remedy`: a command, or a sentence; "" if there is nothing to do. */
-__attribute__((format(printf, 5, 6))) static void say(struct examination *e, enum health health,
-						      const char *about, const char *remedy,
-						      const char *format, ...)
+void say(struct examination *e, enum health health, const char *about, const char *remedy,
+	 const char *format, ...)
 {
 	static const char *const names[] = { "good", "doubtful", "BAD" };
 	va_list arguments;
@@ -71,98 +49,6 @@ __attribute__((format(printf, 5, 6))) static void say(struct examination *e, enu
 		fprintf(e->out, "          %s%s\n",
 			hf_text_is_sentence(remedy) ? "" : "try: ", remedy);
 	e->is_bad |= health == BAD;
-}
-
-/* With a strict rp_filter the kernel drops packets whose answers would leave by another
- * interface. */
-static void look_at_filter(struct examination *e, const char *interface)
-{
-	char remedy[160];
-
-	if (hf_ipv4_setting(interface, "rp_filter") != 1)
-		return;
-	snprintf(remedy, sizeof(remedy),
-		 "sysctl -w net/ipv4/conf/all/rp_filter=0 net/ipv4/conf/%s/rp_filter=0", interface);
-	say(e, BAD, interface, remedy,
-	    "rp_filter is strict: clients whose answers leave by another interface get none");
-}
-
-static void look_at_receive_offload(struct examination *e, const char *interface)
-{
-	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };
-	char remedy[80];
-
-	if (!hf_ethtool(interface, &flags) || !(flags.data & ETH_FLAG_LRO))
-		return;
-	snprintf(remedy, sizeof(remedy), "ethtool -K %s lro off", interface);
-	say(e, BAD, interface, remedy,
-	    "large receive offload (LRO) joins packets before lbhost sees them");
-}
-
-/* Checks the interface's MTU only: nodes measure that of the path themselves. */
-static void look_at_mtu(struct examination *e, const char *interface)
-{
-	const uint32_t mtu = hf_interface_mtu(interface);
-	char remedy[80];
-
-	snprintf(remedy, sizeof(remedy), "ip link set %s mtu 1500", interface);
-	if (mtu && mtu < TUNNEL_MTU_LEAST)
-		say(e, BAD, interface, remedy,
-		    "MTU %u is less than %d: the smallest packets that clients may be asked for "
-		    "don't fit in a tunnel",
-		    mtu, TUNNEL_MTU_LEAST);
-	else if (mtu)
-		say(e, GOOD, interface, "", "TCP's segments fit its MTU of %u", mtu);
-}
-
-/* Whether there are --port options. */
-static bool maps_ports(const struct examination *e)
-{
-	int map = hf_bpffs_open_map(e->instance, "ports", sizeof(uint16_t));
-	struct hf_host_port first;
-	const bool has = map >= 0 && bpf_map_get_next_key(map, NULL, &first) == 0;
-
-	if (map >= 0)
-		close(map);
-	return has;
-}
-
-static void look_at_tc(struct examination *e, const char *interface)
-{
-	if (if_nametoindex(interface) && !hf_host_has_filters(interface, maps_ports(e)))
-		say(e, BAD, interface, "systemctl restart lbhost",
-		    "lbhost's tc filters are gone: clients' large packets don't fit in tunnels, "
-		    "and --port has no effect");
-}
-
-static void look_at_interface(void *context, const char *pin)
-{
-	struct examination *e = context;
-	char name[16];
-
-	if (!hf_xdp_link_interface(pin, name))
-		return;
-	e->interfaces++;
-	if (!if_nametoindex(name)) {
-		say(e, BAD, name,
-		    "Name another --interface in /etc/default/lbhost, and restart lbhost.",
-		    "there is no such interface any more");
-		return;
-	}
-	if (!hf_xdp_is_on(if_nametoindex(name)))
-		say(e, BAD, name, "systemctl restart lbhost",
-		    "the program is gone: packets in tunnels are lost");
-	else
-		say(e, GOOD, name, "", "packets in tunnels are taken out");
-	look_at_tc(e, name);
-	look_at_filter(e, name);
-	look_at_receive_offload(e, name);
-	if (!hf_arp_is_quiet(name))
-		say(e, BAD, name,
-		    "sysctl -w net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2",
-		    "it answers ARP requests for VIPs: neighbours send to this host, past the "
-		    "nodes");
-	look_at_mtu(e, name);
 }
 
 /* Whether --vip names the address. */
@@ -187,17 +73,6 @@ static bool is_vip(const struct examination *e, const struct ifaddrs *a, struct 
 	return e->has_named ? is_named(e, vip) : hf_vip_read(a, vip) || hf_subnet_is_none(a);
 }
 
-static void look_at_way_back(struct examination *e, const struct hf_address *vip, const char *text)
-{
-	struct hf_next_hop hop;
-
-	if (hf_next_hop_find(hf_vips_client(vip->family), vip, &hop) == 0)
-		say(e, GOOD, text, "", "its answers leave by %s", hop.interface);
-	else
-		say(e, DOUBTFUL, text, "Add a default route, or one to each network of clients.",
-		    "there is no default route for its answers: clients elsewhere get none");
-}
-
 /* A short backlog is normal, so it is only reported if it is still there after 200 ms. */
 static void look_at_backlog(struct examination *e, const struct hf_prefix *vips, const char *text)
 {
@@ -220,14 +95,10 @@ static void look_at_backlog(struct examination *e, const struct hf_prefix *vips,
 
 static void look_at_vip(struct examination *e, const struct hf_prefix *vips, const char *device)
 {
-	char text[HF_ADDRESS_TEXT], ports[200], published[200], remedy[HF_ADDRESS_TEXT + 80];
+	char text[HF_ADDRESS_TEXT], ports[200], published[200];
 
 	e->vips++;
 	hf_vips_format(vips, text);
-	snprintf(remedy, sizeof(remedy),
-		 "Have the service listen on %s, or on all addresses; `ss -ltn` shows where it "
-		 "does.",
-		 text);
 	e->has_quic |= hf_listeners_list(vips, ports, sizeof(ports));
 	hf_published_list(&e->published, published, sizeof(published));
 	if (ports[0])
@@ -235,9 +106,7 @@ static void look_at_vip(struct examination *e, const struct hf_prefix *vips, con
 	if (published[0])
 		say(e, GOOD, text, "", "is on %s; ports that lead to containers: %s", device,
 		    published);
-	if (!ports[0] && !published[0] && !maps_ports(e))
-		say(e, DOUBTFUL, text, remedy, "is on %s, but no service listens there", device);
-	look_at_way_back(e, &vips->address, text);
+	hf_examine_services(e, vips, text);
 	look_at_backlog(e, vips, text);
 }
 
@@ -287,7 +156,7 @@ static void look_at_routes(struct examination *e, const struct hf_prefix *vips)
 /* Checks a VIP that --vip names. It may be local by a route only, or missing. */
 static void look_at_named(struct examination *e, const struct hf_prefix *vip)
 {
-	const struct hf_address one = hf_prefix_address(vip, hf_prefix_is_host(vip) ? 0 : 1);
+	const struct hf_address one = hf_vips_sample(vip);
 	char text[HF_ADDRESS_TEXT], remedy[HF_ADDRESS_TEXT + 32];
 	struct hf_next_hop hop;
 
@@ -296,10 +165,17 @@ static void look_at_named(struct examination *e, const struct hf_prefix *vip)
 	if (hf_next_hop_find(&one, NULL, &hop) == 0 && hop.is_local) {
 		look_at_vip(e, vip, hop.interface);
 		look_at_routes(e, vip);
+		if (!hf_prefix_is_host(vip))
+			say(e, DOUBTFUL, hf_vips_format(vip, text), HF_VIPS_REMEDY,
+			    HF_VIPS_ARE_LOCAL);
 		return;
 	}
-	if (!hf_prefix_is_host(vip))
+	/* The host may have single addresses of a prefix, or a route may hide just the first. */
+	if (!hf_prefix_is_host(vip)) {
+		if (hf_local_route_exists(vip))
+			look_at_routes(e, vip);
 		return;
+	}
 	e->lacks_vip = true;
 	hf_address_format(&vip->address, text);
 	snprintf(remedy, sizeof(remedy), "ip address add %s/%u dev lo", text, vip->length);
@@ -326,11 +202,14 @@ static void list_allowed(struct examination *e, enum hf_host_role role, char *te
 		prefix.address.family = key.address.family & 255;
 		memcpy(prefix.address.word, key.address.word, sizeof(prefix.address.word));
 		hf_prefix_format(&prefix, written);
-		if (role == HF_HOST_VIP)
+		if (role == HF_HOST_NODE)
+			e->node[prefix.address.family == 6] = hf_vips_sample(&prefix);
+		if (role == HF_HOST_VIP) {
+			e->has_named = true;
 			look_at_named(e, &prefix);
-		if (used + strlen(written) + 6 > size)
-			return;
-		used += sprintf(text + used, "%s%s", used ? ", " : "", written);
+		}
+		if (used + strlen(written) + 6 <= size)
+			used += sprintf(text + used, "%s%s", used ? ", " : "", written);
 	}
 }
 
@@ -345,7 +224,6 @@ static void look_at_allowed(struct examination *e)
 	list_allowed(e, HF_HOST_NODE, text, sizeof(text));
 	say(e, GOOD, "--allow", "", "these nodes may send: %s", text);
 	list_allowed(e, HF_HOST_VIP, text, sizeof(text));
-	e->has_named = text[0];
 	say(e, GOOD, "--vip", "", "to %s",
 	    e->has_named ? text : "any address of this host but the one that tunnels go to");
 	list_allowed(e, HF_HOST_BACKEND, text, sizeof(text));
@@ -356,76 +234,6 @@ static void look_at_allowed(struct examination *e)
 		    "Name the other backends by --backend in /etc/default/lbhost, and restart "
 		    "lbhost.",
 		    "last chances go to whatever host a packet from a node names");
-}
-
-/* Where --port says that the service listens: on that one address, or on the VIP. */
-static struct hf_prefix find_place(int bound, const struct hf_host_port *from, uint16_t service)
-{
-	const struct hf_host_bound key = { from->vip, htons(service), IPPROTO_TCP };
-	struct hf_host_address place = from->vip;
-	struct hf_prefix prefix;
-
-	bpf_map_lookup_elem(bound, &key, &place);
-	prefix = (struct hf_prefix){ .address.family = place.family,
-				     .length = 8 * hf_address_length(place.family) };
-	memcpy(prefix.address.word, place.word, sizeof(prefix.address.word));
-	return prefix;
-}
-
-static void tell_nobody_listens(struct examination *e, const char *vip,
-				const struct hf_address *place, uint16_t service)
-{
-	char text[HF_ADDRESS_TEXT], other[HF_ADDRESS_TEXT], remedy[2 * HF_ADDRESS_TEXT + 80];
-	struct hf_address only;
-
-	hf_endpoint_format(place, service, text);
-	snprintf(remedy, sizeof(remedy),
-		 "Have the service listen on %s, or on all addresses; `ss -ltn` shows where it "
-		 "does.",
-		 text);
-	if (hf_listeners_find(place->family, service, &only))
-		snprintf(remedy, sizeof(remedy), "Give lbhost the option --port %s=%s instead.",
-			 vip, hf_endpoint_format(&only, service, other));
-	say(e, DOUBTFUL, vip, remedy, "no service listens on %s, to which --port leads", text);
-}
-
-static void look_at_port(struct examination *e, int bound, const struct hf_host_port *from,
-			 uint16_t service)
-{
-	const struct hf_prefix place = find_place(bound, from, service);
-	struct hf_address vip = { .family = from->vip.family };
-	char text[HF_ADDRESS_TEXT], at[HF_ADDRESS_TEXT];
-
-	memcpy(vip.word, from->vip.word, sizeof(vip.word));
-	hf_endpoint_format(&vip, ntohs(from->port), text);
-	hf_endpoint_format(&place.address, service, at);
-	if (hf_listeners_have(&place, service))
-		say(e, GOOD, text, "", "its service listens on %s", at);
-	else if (hf_published_has(&e->published, service))
-		say(e, GOOD, text, "", "port %u leads to a container", service);
-	else
-		tell_nobody_listens(e, text, &place.address, service);
-}
-
-/* Services on other ports than their VIP's. */
-static void look_at_ports(struct examination *e)
-{
-	int map = hf_bpffs_open_map(e->instance, "ports", sizeof(uint16_t));
-	int bound = hf_bpffs_open_map(e->instance, "bound", sizeof(struct hf_host_address));
-	struct hf_host_port key, next;
-	uint16_t service;
-
-	if (map < 0)
-		return;
-	for (int err = bpf_map_get_next_key(map, NULL, &next); !err;) {
-		key = next;
-		err = bpf_map_get_next_key(map, &key, &next);
-		if (!key.outward && bpf_map_lookup_elem(map, &key, &service) == 0)
-			look_at_port(e, bound, &key, ntohs(service));
-	}
-	close(map);
-	if (bound >= 0)
-		close(bound);
 }
 
 static const char *const counter_texts[] = {
@@ -528,15 +336,20 @@ static void look_at_drops(struct examination *e)
 {
 	int map = hf_bpffs_open_map(e->instance, "counters", sizeof(uint64_t));
 
-	for (uint32_t i = HF_HOST_DROP_SOURCE; map >= 0 && i <= HF_HOST_DROP_INTERNAL; i++) {
+	for (uint32_t i = HF_HOST_DROP_SOURCE; map >= 0 && i < HF_HOST_COUNTER_END; i++) {
 		uint64_t count = 0;
 
 		hf_percpu_read(map, i, &count, 1);
-		if (count)
+		if (count && i == HF_HOST_OTHER_TUNNELS)
+			say(e, DOUBTFUL, "tunnels",
+			    "If no overlay network explains them, a VIP is missing from --vip.",
+			    "%lu %s", (unsigned long)count, counter_texts[i]);
+		else if (count && i <= HF_HOST_DROP_INTERNAL)
 			say(e, DOUBTFUL, "drops",
 			    i == HF_HOST_DROP_SOURCE
 				    ? "Have --allow in /etc/default/lbhost name the "
-				      "node.addresses of all nodes, and restart "
+				      "node.addresses of all nodes, and any IPVS director, and "
+				      "restart "
 				      "lbhost."
 				    : "lbhost --stats",
 			    "%lu %s", (unsigned long)count, counter_texts[i]);
@@ -556,11 +369,14 @@ static void look_at_repairs(struct examination *e)
 			    repair->name, "lbhost");
 }
 
-int hf_host_examine(FILE *out, const char *instance)
+int hf_host_examine(FILE *out, const char *instance, const struct hf_address *client)
 {
-	struct examination e = { .out = out, .instance = instance };
+	struct examination e = { .out = out, .instance = instance, .client = *client };
 
-	hf_bpffs_each(instance, look_at_interface, &e);
+	if (access(HF_KERNEL_BTF, F_OK) < 0)
+		say(&e, BAD, "kernel", "Boot a kernel that is built with CONFIG_DEBUG_INFO_BTF.",
+		    "it has no BTF, without which lbhost's programs don't load");
+	hf_examine_interfaces(&e);
 	if (!e.interfaces)
 		say(&e, BAD, "lbhost",
 		    access("/etc/default/lbhost", F_OK) == 0
@@ -569,9 +385,12 @@ int hf_host_examine(FILE *out, const char *instance)
 			      "--now lbhost`.",
 		    "instance %s is not there: packets in tunnels are lost", instance);
 	hf_published_find(&e.published);
+	hf_examine_ports(&e);
 	look_at_allowed(&e);
 	look_at_vips(&e);
-	look_at_ports(&e);
+	if (e.has_idle_prefix && !e.has_service)
+		say(&e, BAD, "VIPs", "Start the service.",
+		    "none of them has a service: clients get no answer");
 	look_at_filters(&e);
 	look_at_mptcp(&e);
 	tell_server_id(&e);

@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
+/* Finds connections that the host's NAT leads elsewhere, as to a container. No socket here has
+ * their addresses, but connection tracking knows them. */
+#ifndef HF_LBHOST_BPF_CONNTRACK_H
+#define HF_LBHOST_BPF_CONNTRACK_H
+
+#include <linux/netfilter/nf_conntrack_common.h>
+#include <linux/netfilter/nf_conntrack_tcp.h>
+#include "lbhost/bpf/socket.h"
+
+/* The kernel's own types, reduced to the fields that are needed here (CO-RE). */
+struct ip_ct_tcp_state {
+	__u32 td_end, td_maxwin;
+} __attribute__((preserve_access_index));
+struct ip_ct_tcp {
+	struct ip_ct_tcp_state seen[2]; /* of the client, and of the server */
+	__u8 state;
+} __attribute__((preserve_access_index));
+union nf_conntrack_proto {
+	struct ip_ct_tcp tcp;
+} __attribute__((preserve_access_index));
+struct nf_conn {
+	unsigned long status;
+	union nf_conntrack_proto proto;
+} __attribute__((preserve_access_index));
+
+struct bpf_ct_opts {
+	__s32 netns_id, error;
+	__u8 l4proto, dir, reserved[2];
+};
+
+extern struct nf_conn *bpf_xdp_ct_lookup(struct xdp_md *ctx, struct bpf_sock_tuple *tuple,
+					 __u32 size, struct bpf_ct_opts *options,
+					 __u32 options_size) __ksym __weak;
+extern struct nf_conn *bpf_skb_ct_lookup(struct __sk_buff *ctx, struct bpf_sock_tuple *tuple,
+					 __u32 size, struct bpf_ct_opts *options,
+					 __u32 options_size) __ksym __weak;
+extern void bpf_ct_release(struct nf_conn *ct) __ksym __weak;
+
+/* Returns the entry for a client's packet, which the caller releases. `is_tc` is constant. */
+HF_INLINE struct nf_conn *hf_find_translation(void *ctx, bool is_tc, const struct hf_packet *p)
+{
+	struct bpf_ct_opts options = { .netns_id = BPF_F_CURRENT_NETNS, .l4proto = IPPROTO_TCP };
+	struct bpf_sock_tuple tuple = {};
+	struct nf_conn *ct;
+
+	if (!has_conntrack)
+		return NULL;
+	if (p->family == 4) {
+		tuple.ipv4.saddr = p->source[0];
+		tuple.ipv4.daddr = p->destination[0];
+		tuple.ipv4.sport = p->source_port;
+		tuple.ipv4.dport = p->destination_port;
+	} else {
+		__builtin_memcpy(&tuple, p, sizeof(tuple)); /* which begins like one */
+	}
+	ct = is_tc ? bpf_skb_ct_lookup(ctx, &tuple, hf_tuple_size(p), &options, sizeof(options))
+		   : bpf_xdp_ct_lookup(ctx, &tuple, hf_tuple_size(p), &options, sizeof(options));
+	if (!ct || (ct->status & IPS_DST_NAT && !options.dir))
+		return ct;
+	bpf_ct_release(ct);
+	return NULL;
+}
+
+/* After the handshake, and before TIME_WAIT. */
+HF_INLINE bool hf_is_tracked_as_open(const struct nf_conn *ct)
+{
+	return ct->proto.tcp.state >= TCP_CONNTRACK_ESTABLISHED &&
+	       ct->proto.tcp.state <= TCP_CONNTRACK_LAST_ACK;
+}
+
+/* As hf_fits_socket(). Windows are not followed while a flow table forwards the connection. */
+HF_INLINE bool hf_fits_translation(const struct nf_conn *ct, __u32 sequence)
+{
+	const __u32 next = ct->proto.tcp.seen[0].td_end, window = ct->proto.tcp.seen[1].td_maxwin;
+
+	if (!hf_is_tracked_as_open(ct) && ct->proto.tcp.state != TCP_CONNTRACK_SYN_RECV)
+		return next - sequence <= 1;
+	return ct->status & IPS_OFFLOAD || !window || !ct->proto.tcp.seen[0].td_maxwin ||
+	       hf_is_in_window(sequence, next, window);
+}
+
+#endif

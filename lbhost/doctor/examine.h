@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Checks everything that a backend needs to answer clients. */
+#ifndef HF_LBHOST_DOCTOR_EXAMINE_H
+#define HF_LBHOST_DOCTOR_EXAMINE_H
+
+#include <stdio.h>
+
+#include "lib/address.h"
+
+/* Prints the result of each check, with a remedy for each fault. What to check follows from what
+ * the instance has attached. `client`: as which it connects; with family 0 it chooses one. Returns
+ * 0 if nothing is bad, else -EIO. */
+int hf_host_examine(FILE *out, const char *instance, const struct hf_address *client);
+
+#endif

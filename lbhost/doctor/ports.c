@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* The doctor's checks of what --port names, as the data plane's maps have it. */
+#include <bpf/bpf.h>
+#include <netinet/in.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lbhost/doctor/examination.h"
+#include "lbhost/listeners.h"
+#include "lib/bpf/bpffs.h"
+
+struct port_maps {
+	int ports, bound;
+};
+
+static struct hf_prefix prefix_of_key(const struct hf_host_address *key)
+{
+	struct hf_prefix prefix = { { .family = key->family }, 8 * hf_address_length(key->family) };
+
+	memcpy(prefix.address.word, key->word, sizeof(prefix.address.word));
+	return prefix;
+}
+
+/* Finds where the service of the VIP's port listens. False: no --port names it. */
+static bool find_place(const struct port_maps *maps, struct hf_host_bound key,
+		       struct hf_host_place *place)
+{
+	const struct hf_host_port from = { key.vip, key.port, false, key.protocol };
+	const bool is_replaced = bpf_map_lookup_elem(maps->ports, &from, &key.port) == 0;
+
+	*place = (struct hf_host_place){ .address = key.vip, .port = key.port };
+	return bpf_map_lookup_elem(maps->bound, &key, place) == 0 || is_replaced;
+}
+
+static void tell_nobody_listens(struct examination *e, const char *vip,
+				const struct hf_address *place, uint16_t service)
+{
+	char text[HF_ADDRESS_TEXT], other[HF_ADDRESS_TEXT], remedy[2 * HF_ADDRESS_TEXT + 80];
+	struct hf_address only;
+
+	hf_endpoint_format(place, service, text);
+	snprintf(remedy, sizeof(remedy),
+		 "Have the service listen on %s, or on all addresses; `ss -ltn` shows where it "
+		 "does.",
+		 text);
+	if (hf_listeners_find(place->family, service, &only))
+		snprintf(remedy, sizeof(remedy), "Give lbhost the option --port %s=%s instead.",
+			 vip, hf_endpoint_format(&only, service, other));
+	say(e, DOUBTFUL, vip, remedy, "no service listens on %s, to which --port leads", text);
+}
+
+static bool has_listener(const struct port_maps *maps, struct hf_host_bound key, uint8_t protocol)
+{
+	struct hf_host_place place;
+	struct hf_prefix at;
+
+	key.protocol = protocol;
+	if (!find_place(maps, key, &place))
+		return false;
+	at = prefix_of_key(&place.address);
+	return hf_listeners_have(&at, ntohs(place.port), protocol == IPPROTO_UDP);
+}
+
+static void look_at_port(struct examination *e, const struct port_maps *maps,
+			 struct hf_host_bound key)
+{
+	const bool has_tcp = has_listener(maps, key, IPPROTO_TCP),
+		   has_udp = has_listener(maps, key, IPPROTO_UDP);
+	const struct hf_address vip = prefix_of_key(&key.vip).address;
+	char text[HF_ADDRESS_TEXT], at[HF_ADDRESS_TEXT];
+	struct hf_host_place place, other;
+	struct hf_address address;
+	bool is_published;
+
+	if (!find_place(maps, key, &place) || e->port_count == 2 * HF_HOST_PORTS_MAX)
+		return;
+	is_published = hf_published_has(&e->published, ntohs(place.port));
+	e->port[e->port_count++] =
+		(struct hf_examined_port){ vip, ntohs(key.port), key.protocol, has_udp,
+					   has_tcp || !(has_udp || is_published) };
+	if (key.protocol == IPPROTO_UDP &&
+	    find_place(maps, (struct hf_host_bound){ key.vip, key.port, IPPROTO_TCP }, &other))
+		return; /* one line is enough for both */
+	address = prefix_of_key(&place.address).address;
+	hf_endpoint_format(&vip, ntohs(key.port), text);
+	if (has_tcp || has_udp)
+		say(e, GOOD, text, "", "its service listens on %s",
+		    hf_endpoint_format(&address, ntohs(place.port), at));
+	else if (is_published)
+		say(e, GOOD, text, "", "port %u leads to a container", ntohs(place.port));
+	else
+		tell_nobody_listens(e, text, &address, ntohs(place.port));
+}
+
+void hf_examine_ports(struct examination *e)
+{
+	const struct port_maps maps = { hf_bpffs_open_map(e->instance, "ports", sizeof(uint16_t)),
+					hf_bpffs_open_map(e->instance, "bound",
+							  sizeof(struct hf_host_place)) };
+	struct hf_host_place place;
+	struct hf_host_bound kept;
+	struct hf_host_port key;
+
+	for (int err = bpf_map_get_next_key(maps.ports, NULL, &key); !err;
+	     err = bpf_map_get_next_key(maps.ports, &key, &key))
+		if (!key.outward)
+			look_at_port(e, &maps,
+				     (struct hf_host_bound){ key.vip, key.port, key.protocol });
+	/* Further ports of one service are not replaced. */
+	for (int err = bpf_map_get_next_key(maps.bound, NULL, &kept); !err;
+	     err = bpf_map_get_next_key(maps.bound, &kept, &kept))
+		if (bpf_map_lookup_elem(maps.bound, &kept, &place) == 0 && place.port != kept.port)
+			look_at_port(e, &maps, kept);
+	if (maps.ports >= 0)
+		close(maps.ports);
+	if (maps.bound >= 0)
+		close(maps.bound);
+}

@@ -1,0 +1,258 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Chooses the ports that the doctor connects to, and says where each connection has ended. */
+#include <bpf/bpf.h>
+#include <errno.h>
+#include <netinet/in.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lbhost/doctor/examination.h"
+#include "lbhost/doctor/trial.h"
+#include "lbhost/listeners.h"
+#include "lbhost/uppers.h"
+#include "lbhost/vips.h"
+#include "lib/bpf/bpffs.h"
+#include "lib/next_hop.h"
+#include "lib/subnet.h"
+
+#define TRIALS_MAX 128
+#define LATELY_MS  60000
+
+struct candidates {
+	const struct hf_prefix *vips;
+	struct hf_trial trial[TRIALS_MAX];
+	bool is_needed[TRIALS_MAX]; /* clients ask for it, or --port names it */
+	uint32_t count;
+	bool has_udp;
+};
+
+static void add_candidate(struct candidates *c, const struct hf_address *vip, uint16_t port,
+			  bool is_needed)
+{
+	uint32_t i = 0;
+
+	while (i < c->count &&
+	       (c->trial[i].port != port || !hf_address_equal(&c->trial[i].vip, vip)))
+		i++;
+	if (i == TRIALS_MAX || !hf_prefix_contains(c->vips, vip))
+		return;
+	c->count += i == c->count;
+	c->trial[i] = (struct hf_trial){ .vip = *vip, .port = port };
+	c->is_needed[i] |= is_needed;
+}
+
+static struct hf_address address_of_key(const struct hf_host_address *key)
+{
+	struct hf_address address = { .family = key->family };
+
+	memcpy(address.word, key->word, sizeof(address.word));
+	return address;
+}
+
+/* Adds the ports that clients have asked for: lately, or else earlier. */
+static void add_asked_ports(const struct examination *e, struct candidates *c, bool lately)
+{
+	const int map = hf_bpffs_open_map(e->instance, "last_syns", sizeof(uint64_t));
+	struct hf_host_port key;
+	uint64_t ns;
+
+	if (map < 0)
+		return;
+	for (int err = bpf_map_get_next_key(map, NULL, &key), i = 0;
+	     !err && i < HF_HOST_SERVICES_MAX; err = bpf_map_get_next_key(map, &key, &key), i++) {
+		const struct hf_address vip = address_of_key(&key.vip);
+
+		if (bpf_map_lookup_elem(map, &key, &ns) == 0 &&
+		    (hf_now().ms - (int64_t)(ns / 1000000) < LATELY_MS) == lately)
+			add_candidate(c, &vip, ntohs(key.port), lately);
+	}
+	close(map);
+}
+
+static void add_listener(void *context, const struct hf_address *address, uint16_t port,
+			 bool is_udp)
+{
+	struct candidates *c = context;
+	const struct hf_address one = hf_vips_sample(c->vips);
+
+	c->has_udp |= is_udp;
+	if (!is_udp)
+		add_candidate(c, hf_vips_is_any(address) ? &one : address, port, false);
+}
+
+static void find_candidates(const struct examination *e, struct candidates *c)
+{
+	const struct hf_address one = hf_vips_sample(c->vips);
+
+	add_asked_ports(e, c, true);
+	for (const struct hf_examined_port *p = e->port; p < e->port + e->port_count; p++) {
+		if (p->protocol == IPPROTO_TCP)
+			add_candidate(c, &p->vip, p->port, p->is_needed);
+		else
+			c->has_udp |= p->has_listener && hf_prefix_contains(c->vips, &p->vip);
+	}
+	hf_listeners_each(c->vips, add_listener, c);
+	for (uint32_t i = 0; i < e->published.count; i++)
+		add_candidate(c, &one, e->published.port[i], false);
+	add_asked_ports(e, c, false);
+}
+
+/* The interface of lbhost's that the device gets its packets from; NULL: none. */
+static const char *find_interface_below(const struct examination *e, const char *device)
+{
+	struct hf_uppers uppers;
+
+	for (uint32_t i = 0; i < e->interfaces; i++) {
+		hf_uppers_find(&uppers, e->interface[i]);
+		for (uint32_t k = 0; k < uppers.count; k++)
+			if (strcmp(uppers.name[k], device) == 0)
+				return e->interface[i];
+	}
+	return NULL;
+}
+
+/* Finds an address of this host that a node's tunnel can go to, if possible on the device. */
+static void find_own_address(const struct examination *e, const struct hf_prefix *vips,
+			     struct hf_trial_path *path)
+{
+	struct hf_address address;
+	struct ifaddrs *list;
+
+	if (getifaddrs(&list) < 0)
+		return;
+	for (const struct ifaddrs *a = list; a; a = a->ifa_next)
+		if (hf_subnet_address(a->ifa_addr, &address) && hf_address_is_routable(&address) &&
+		    e->node[address.family == 6].family && !hf_prefix_contains(vips, &address) &&
+		    (!path->own.family || strcmp(a->ifa_name, path->device) == 0))
+			path->own = address;
+	freeifaddrs(list);
+	path->node = e->node[path->own.family == 6];
+}
+
+/* Tunnels arrive where the route to the nodes leads. `hop` gets that route. */
+static int find_path(const struct examination *e, const struct hf_prefix *vips,
+		     struct hf_next_hop *hop, struct hf_trial_path *path)
+{
+	*path = (struct hf_trial_path){ e->instance, .client = e->client, .is_in_tc = e->is_in_tc };
+	for (int i = 0; i < 2 && !path->interface; i++)
+		if (e->node[i].family && hf_next_hop_find(&e->node[i], NULL, hop) == 0)
+			path->interface = find_interface_below(e, hop->interface);
+	path->device = path->interface ? hop->interface : e->interface[0];
+	path->interface = path->interface ? path->interface : e->interface[0];
+	if (path->client.family != vips->address.family &&
+	    !hf_vips_find_client(vips, &path->client))
+		path->client = *hf_vips_client(vips->address.family);
+	find_own_address(e, vips, path);
+	return path->own.family ? 0 : -EADDRNOTAVAIL;
+}
+
+/* Returns false if answers can't be seen, so that trials would say nothing. */
+static bool look_at_way_back(struct examination *e, const struct hf_prefix *vips, const char *name,
+			     const struct hf_address *client)
+{
+	const struct hf_address vip = hf_vips_sample(vips);
+	char text[HF_ADDRESS_TEXT], remedy[IF_NAMESIZE + 80];
+	struct hf_next_hop hop;
+
+	if (hf_next_hop_find(client, &vip, &hop) != 0) {
+		say(e, BAD, name,
+		    "Add a default route; or, if all clients are elsewhere, name one of them by "
+		    "--from.",
+		    "there is no route for its answers to a client such as %s",
+		    hf_address_format(client, text));
+		return false;
+	}
+	if (find_interface_below(e, hop.interface)) {
+		say(e, GOOD, name, "", "its answers leave by %s", hop.interface);
+		return true;
+	}
+	snprintf(remedy, sizeof(remedy), "Give lbhost the option --interface %s, too.",
+		 hop.interface);
+	say(e, e->port_count ? BAD : DOUBTFUL, name, remedy,
+	    "its answers leave by %s, where lbhost can neither lower their MSS nor restore their "
+	    "ports",
+	    hop.interface);
+	return false;
+}
+
+static void tell_failure(struct examination *e, enum health health, const struct hf_trial *t,
+			 const struct hf_address *client)
+{
+	char about[HF_ADDRESS_TEXT], text[HF_ADDRESS_TEXT];
+
+	hf_endpoint_format(&t->vip, t->port, about);
+	hf_address_format(client, text);
+	if (t->answer == HF_REFUSED)
+		say(e, health, about,
+		    "Start the service on this VIP or on all addresses; `ss -ltnp` shows what "
+		    "listens.",
+		    "this host refuses connections: no service listens, or its firewall rejects "
+		    "them");
+	else
+		say(e, health, about,
+		    "Look at `nft list ruleset`; if only some clients may connect, name one by "
+		    "--from.",
+		    "a connection from %s gets no answer: a firewall or another program drops it, "
+		    "or the "
+		    "service's queue is full, or the gateway does not answer",
+		    text);
+}
+
+static void tell_answers(struct examination *e, const struct candidates *c, const char *name,
+			 const struct hf_address *client)
+{
+	char ports[200] = "";
+	bool is_told = false;
+	size_t used = 0;
+
+	for (const struct hf_trial *t = c->trial; t < c->trial + c->count; t++)
+		if (t->answer == HF_ACCEPTED && used + 8 < sizeof(ports))
+			used += snprintf(ports + used, sizeof(ports) - used, "%s%u",
+					 used ? ", " : "", t->port);
+	if (used)
+		say(e, GOOD, name, "", "connections through a tunnel are accepted on ports %s",
+		    ports);
+	/* Not every port that is open is meant for clients, but one of them must be. */
+	for (uint32_t i = 0; i < c->count; i++) {
+		const bool is_bad = c->is_needed[i] || (!used && !c->has_udp);
+
+		if (c->trial[i].answer == HF_ACCEPTED ||
+		    (c->trial[i].answer == HF_REFUSED && !c->is_needed[i]))
+			continue;
+		tell_failure(e, is_bad ? BAD : DOUBTFUL, &c->trial[i], client);
+		is_told |= is_bad;
+	}
+	/* A prefix may be named for later, and NAT may serve another of its addresses. */
+	e->has_service |= used || c->has_udp || e->published.count;
+	e->has_idle_prefix |= !used && !c->has_udp && !is_told && !hf_prefix_is_host(c->vips);
+	if (!used && !c->has_udp && !is_told)
+		say(e, e->has_named && hf_prefix_is_host(c->vips) ? BAD : DOUBTFUL, name,
+		    "Start the service on this VIP or on all addresses; `ss -ltunp` shows what "
+		    "listens.",
+		    "no service listens there");
+}
+
+void hf_examine_services(struct examination *e, const struct hf_prefix *vips, const char *name)
+{
+	struct candidates c = { .vips = vips };
+	struct hf_trial_path path;
+	struct hf_next_hop hop;
+	int err;
+
+	if (!e->interfaces || e->lacks_program)
+		return;
+	err = find_path(e, vips, &hop, &path);
+	if (!look_at_way_back(e, vips, name, &path.client))
+		return;
+	find_candidates(e, &c);
+	if (!err && c.count)
+		err = hf_trials_run(&path, c.trial, c.count);
+	if (err == -EADDRNOTAVAIL)
+		say(e, BAD, name, "Check --nodes in /etc/default/lbhost, and `ip address`.",
+		    "this host has no address that the nodes' tunnels could go to");
+	else if (err)
+		say(e, DOUBTFUL, name, "systemctl restart lbhost",
+		    "no connection could be tried: %s", strerror(-err));
+	else
+		tell_answers(e, &c, name, &path.client);
+}

@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbhost/doctor/trial.h"
+
+#include <bpf/bpf.h>
+#include <errno.h>
+#include <linux/if_packet.h>
+#include <linux/if_vlan.h>
+#include <linux/sockios.h>
+#include <net/if.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include "lbhost/bpf/types.h"
+#include "lib/bpf/bpffs.h"
+#include "lib/bpf/xdp_link.h"
+#include "lib/packet/tunnel.h"
+#include "lib/time.h"
+
+#define ANSWER_MS 1500 /* the gateway's address may have to be resolved, at the second attempt */
+#define POLL_US	  10000
+
+/* Clients don't use ports this low, so none of a real one's connections is taken for a trial. */
+#define PORT_FIRST 2
+#define PORTS	   250
+
+#define FRAME_WORDS 40
+
+struct sender {
+	const struct hf_trial_path *path;
+	int program, trials, socket;
+	uint8_t ethernet[HF_L2_LENGTH_MAX];
+	uint32_t l2_length, sequence;
+	uint16_t port; /* the client's */
+};
+
+/* Writes the Ethernet header for the device, with its tag if it is a VLAN. */
+static int address_device(struct sender *s)
+{
+	struct vlan_ioctl_args vlan = { .cmd = GET_VLAN_VID_CMD };
+	uint16_t words[3], *word = words;
+	struct ifreq request = { 0 };
+
+	snprintf(request.ifr_name, sizeof(request.ifr_name), "%s", s->path->device);
+	snprintf(vlan.device1, sizeof(vlan.device1), "%s", s->path->device);
+	if (ioctl(s->socket, SIOCGIFHWADDR, &request) < 0)
+		return -errno;
+	if (strcmp(s->path->device, s->path->interface) != 0 &&
+	    ioctl(s->socket, SIOCGIFVLAN, &vlan) == 0) {
+		*word++ = htons(ETH_P_8021Q);
+		*word++ = htons(vlan.u.VID);
+	}
+	*word++ = htons(s->path->node.family == 4 ? ETH_P_IP : ETH_P_IPV6);
+	memcpy(s->ethernet, request.ifr_hwaddr.sa_data, ETH_ALEN);
+	s->ethernet[ETH_ALEN] = 2; /* from 02:00:00:00:00:00, which is nobody's */
+	s->l2_length = 2 * ETH_ALEN + (word - words) * sizeof(*word);
+	memcpy(s->ethernet + 2 * ETH_ALEN, words, s->l2_length - 2 * ETH_ALEN);
+	return 0;
+}
+
+/* Writes an IP header in front of `payload`, which ends at `end`, and returns it. */
+static void *prepend_ip(void *payload, const void *end, const struct hf_address *from,
+			const struct hf_address *to, uint8_t protocol)
+{
+	void *ip = payload - (to->family == 4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr));
+	struct hf_outer header = { .protocol = protocol };
+
+	memcpy(header.source, from->word, sizeof(header.source));
+	memcpy(header.destination, to->word, sizeof(header.destination));
+	if (to->family == 4)
+		hf_write_ipv4(ip, &header, end - ip);
+	else
+		hf_write_ipv6(ip, &header, end - payload);
+	return ip;
+}
+
+static void write_segment(const struct sender *s, const struct hf_trial *t, uint8_t flags,
+			  uint32_t tcp[5])
+{
+	uint64_t sum = htons(IPPROTO_TCP + sizeof(struct tcphdr));
+
+	tcp[0] = htonl((uint32_t)s->port << 16 | t->port);
+	tcp[1] = htonl(s->sequence + (flags != HF_TCP_SYN));
+	tcp[2] = 0;
+	tcp[3] = htonl(5U << 28 | (uint32_t)flags << 16 | UINT16_MAX);
+	for (int i = 0; i < 4; i++)
+		sum += (uint64_t)tcp[i] + s->path->client.word[i] + t->vip.word[i];
+	tcp[4] = 0;
+	memcpy(&tcp[4], &(uint16_t){ hf_checksum_fold(sum) }, sizeof(uint16_t));
+}
+
+/* Runs lbhost's XDP program on the frame, and sends what comes out. holdfast_out turns it round. */
+static int enter_interface(const struct sender *s, const void *frame, uint32_t length)
+{
+	const struct sockaddr_ll to = { .sll_family = AF_PACKET,
+					.sll_ifindex = (int)if_nametoindex(s->path->interface) };
+	uint8_t unwrapped[FRAME_WORDS * 4];
+	LIBBPF_OPTS(bpf_test_run_opts, run, .data_in = frame, .data_size_in = length,
+		    .data_out = unwrapped, .data_size_out = sizeof(unwrapped));
+
+	if (!s->path->is_in_tc) {
+		const int err = bpf_prog_test_run_opts(s->program, &run);
+
+		if (err || run.retval != XDP_PASS)
+			return err; /* there will be no answer */
+		frame = unwrapped;
+		length = run.data_size_out;
+	}
+	return sendto(s->socket, frame, length, 0, (const struct sockaddr *)&to, sizeof(to)) < 0
+		       ? -errno
+		       : 0;
+}
+
+static int send_segment(const struct sender *s, const struct hf_trial *t, uint8_t flags)
+{
+	uint32_t room[FRAME_WORDS], *end = room + FRAME_WORDS;
+	void *start = end - 5;
+
+	write_segment(s, t, flags, start);
+	start = prepend_ip(start, end, &s->path->client, &t->vip, IPPROTO_TCP);
+	start = prepend_ip(start, end, &s->path->node, &s->path->own,
+			   t->vip.family == 4 ? IPPROTO_IPIP : IPPROTO_IPV6);
+	start = memcpy(start - s->l2_length, s->ethernet, s->l2_length);
+	return enter_interface(s, start, (void *)end - start);
+}
+
+static int open_sender(struct sender *s)
+{
+	s->program = hf_bpffs_open(s->path->instance, HF_PROGRAM_PIN);
+	s->trials = hf_bpffs_open_map(s->path->instance, "trials", sizeof(uint32_t));
+	s->socket = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
+	if (s->socket < 0 || setsockopt(s->socket, SOL_SOCKET, SO_MARK,
+					&(uint32_t){ HF_HOST_TRIAL_MARK }, sizeof(uint32_t)) < 0)
+		return -errno;
+	return s->program < 0 ? s->program : s->trials < 0 ? s->trials : address_device(s);
+}
+
+static void close_sender(const struct sender *s)
+{
+	const int fds[] = { s->program, s->trials, s->socket };
+
+	for (size_t i = 0; i < sizeof(fds) / sizeof(fds[0]); i++)
+		if (fds[i] >= 0)
+			close(fds[i]);
+}
+
+static struct hf_host_asker key_of_trial(const struct sender *s, const struct hf_trial *t,
+					 uint32_t number)
+{
+	struct hf_host_asker key = { { .family = s->path->client.family },
+				     htons(PORT_FIRST + (s->sequence + number) % PORTS),
+				     htons(t->port) };
+
+	memcpy(key.client.word, s->path->client.word, sizeof(key.client.word));
+	return key;
+}
+
+static int begin_trial(struct sender *s, const struct hf_trial *t, uint32_t number)
+{
+	const struct hf_host_asker key = key_of_trial(s, t, number);
+	const int err = bpf_map_update_elem(s->trials, &key, &(uint32_t){ 0 }, BPF_ANY);
+
+	s->port = ntohs(key.port);
+	return err ? err : send_segment(s, t, HF_TCP_SYN);
+}
+
+static void end_trial(struct sender *s, const struct hf_trial *t, uint32_t number)
+{
+	const struct hf_host_asker key = key_of_trial(s, t, number);
+
+	s->port = ntohs(key.port);
+	if (t->answer != HF_REFUSED)
+		send_segment(s, t, HF_TCP_RST);
+	bpf_map_delete_elem(s->trials, &key);
+}
+
+/* Returns whether all have one. */
+static bool read_answers(const struct sender *s, struct hf_trial *trials, uint32_t count)
+{
+	bool has_all = true;
+
+	for (uint32_t i = 0; i < count; i++) {
+		const struct hf_host_asker key = key_of_trial(s, &trials[i], i);
+		uint32_t flags = 0;
+
+		bpf_map_lookup_elem(s->trials, &key, &flags);
+		trials[i].answer = flags & HF_TCP_SYN ? HF_ACCEPTED
+				   : flags	      ? HF_REFUSED
+						      : HF_NO_ANSWER;
+		has_all &= flags != 0;
+	}
+	return has_all;
+}
+
+int hf_trials_run(const struct hf_trial_path *path, struct hf_trial *trials, uint32_t count)
+{
+	struct sender s = { .path = path, .sequence = randombytes_random() };
+	int err = open_sender(&s);
+	uint32_t begun = 0;
+	struct hf_ms until;
+
+	for (; begun < count && !err; begun++)
+		err = begin_trial(&s, &trials[begun], begun);
+	until = HF_MS(hf_now().ms + ANSWER_MS);
+	while (!err && !read_answers(&s, trials, count) && hf_now().ms < until.ms)
+		usleep(POLL_US);
+	for (uint32_t i = 0; i < begun; i++)
+		end_trial(&s, &trials[i], i);
+	close_sender(&s);
+	return err;
+}

@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Attaches the backend's programs to its interfaces, where they outlive the agent. If another
+ * program has the XDP hook of one of them, tc takes the tunnels on all. Functions return 0 or a
+ * negative errno, logged with its remedy.
+ */
+#ifndef HF_LBHOST_HOOKS_H
+#define HF_LBHOST_HOOKS_H
+
+#include <net/if.h>
+
+#include "lbhost/dataplane.h"
+#include "lib/bpf/tc_filter.h"
+
+struct host_bpf;
+
+/* Whether the programs must be those for tc alone. The reason is logged. */
+bool hf_hooks_need_tc(const struct hf_host_settings *settings);
+
+/* Replaces the programs of a former agent, and detaches them from other interfaces. */
+int hf_hooks_attach(const struct hf_host_settings *settings, const struct host_bpf *bpf);
+
+/* Attaches programs again whose links are gone, or whose interface is a new one. */
+int hf_hooks_restore_links(const struct hf_host_settings *settings, const struct host_bpf *bpf);
+/* The same for tc's programs, which others may also have got in front of. */
+void hf_hooks_restore_filters(const struct hf_host_settings *settings, const struct host_bpf *bpf);
+
+/* Detaches an instance's programs, whoever attached them, and removes its pins. */
+int hf_hooks_detach(const char *instance);
+
+/* Each interface has one pin. Returns false for other pins. */
+bool hf_hooks_read_pin(const char *pin, char interface[IF_NAMESIZE], bool *is_in_tc);
+
+/* The worse place of the interface's two tc programs. */
+enum hf_tc_place hf_hooks_find_filters(const char *instance, const char *interface);
+
+#endif

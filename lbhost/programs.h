@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Opens the backend's BPF programs, as they are built for XDP or for tc alone. */
+#ifndef HF_LBHOST_PROGRAMS_H
+#define HF_LBHOST_PROGRAMS_H
+
+#include <stdbool.h>
+
+#include "lbhost/bpf/types.h"
+#include "host.skel.h"
+
+/* Either way progs.holdfast_in is the one that takes tunnels. Returns NULL and sets errno if it
+ * fails. */
+struct host_bpf *hf_programs_open(bool is_in_tc);
+
+#endif

@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lib/bpf/cls_bpf.h"
+
+#include <bpf/bpf.h>
+#include <bpf/libbpf.h>
+#include <errno.h>
+#include <linux/if_ether.h>
+#include <linux/pkt_sched.h>
+#include <linux/rtnetlink.h>
+#include <netinet/in.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lib/ask_kernel.h"
+
+/* The handle that most programs use, such as Cilium, and Holdfast 0.1.0 did. */
+#define COMMON_HANDLE 1
+
+/* A daemon that has dropped its rights can't look at programs, which needs CAP_SYS_ADMIN. Then it
+ * goes by the handle, which nobody else uses. */
+static bool is_our_program(const struct hf_tc_filter *filter, uint32_t id, uint32_t handle)
+{
+	struct bpf_prog_info info = { 0 };
+	uint32_t length = sizeof(info);
+	int program = id ? bpf_prog_get_fd_by_id(id) : -ENOENT;
+	bool ours;
+
+	if (program < 0)
+		return program == -EPERM && handle == filter->handle;
+	ours = bpf_obj_get_info_by_fd(program, &info, &length) == 0 &&
+	       strcmp(info.name, filter->program) == 0;
+	close(program);
+	return ours;
+}
+
+enum place { VACANT, OURS, TAKEN };
+
+static enum place look_at_place(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
+				uint32_t handle, uint32_t priority)
+{
+	LIBBPF_OPTS(bpf_tc_opts, found, .handle = handle, .priority = priority);
+
+	if (bpf_tc_query(hook, &found) < 0)
+		return VACANT;
+	return is_our_program(filter, found.prog_id, handle) ? OURS : TAKEN;
+}
+
+/* Removes our filters, except the one with our handle at priority `kept`. */
+static void remove_ours(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
+			uint32_t kept)
+{
+	const uint32_t handles[] = { filter->handle, COMMON_HANDLE };
+
+	for (uint32_t priority = 1; priority <= HF_CLS_BPF_PRIORITIES; priority++) {
+		for (int i = 0; i < 2; i++) {
+			LIBBPF_OPTS(bpf_tc_opts, options, .handle = handles[i],
+				    .priority = priority);
+
+			if ((i || priority != kept) &&
+			    look_at_place(filter, hook, handles[i], priority) == OURS)
+				bpf_tc_detach(hook, &options);
+		}
+	}
+}
+
+static enum bpf_tc_attach_point side(const struct hf_tc_filter *filter)
+{
+	return filter->outward ? BPF_TC_EGRESS : BPF_TC_INGRESS;
+}
+
+/* All filters of one priority are of the same kind. If that is not bpf, the next priority is
+ * tried. */
+static int take_place(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
+		      int program)
+{
+	int err = -EEXIST;
+
+	for (uint32_t priority = 1; priority <= HF_CLS_BPF_PRIORITIES; priority++) {
+		LIBBPF_OPTS(bpf_tc_opts, options, .handle = filter->handle, .priority = priority,
+			    .prog_fd = program, .flags = BPF_TC_F_REPLACE);
+
+		if (look_at_place(filter, hook, filter->handle, priority) == TAKEN)
+			continue;
+		err = bpf_tc_attach(hook, &options);
+		if (err)
+			continue;
+		remove_ours(filter, hook, priority);
+		return 0;
+	}
+	return err;
+}
+
+/* What a dump of an interface's filters or qdiscs shows. */
+struct tc_dump {
+	uint32_t ifindex;
+	bool has_any, has_ingress;
+	bool has_ours, has_other_first;
+};
+
+static int dump_tc(uint16_t type, uint32_t parent, mnl_cb_t take, struct tc_dump *dump)
+{
+	char room[256] __attribute__((aligned(8)));
+	struct nlmsghdr *question = mnl_nlmsg_put_header(room);
+	struct tcmsg *tc = mnl_nlmsg_put_extra_header(question, sizeof(*tc));
+
+	question->nlmsg_type = type;
+	question->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
+	tc->tcm_ifindex = (int)dump->ifindex;
+	tc->tcm_parent = parent;
+	return hf_ask_kernel(NETLINK_ROUTE, question, take, dump);
+}
+
+/* The kind is the first attribute. */
+static bool is_of_kind(const struct nlmsghdr *message, const char *kind)
+{
+	const struct nlattr *first = mnl_nlmsg_get_payload_offset(message, sizeof(struct tcmsg));
+
+	return mnl_attr_get_type(first) == TCA_KIND && strcmp(mnl_attr_get_str(first), kind) == 0;
+}
+
+static int take_qdisc(const struct nlmsghdr *message, void *context)
+{
+	const struct tcmsg *tc = mnl_nlmsg_get_payload(message);
+	struct tc_dump *dump = context;
+
+	dump->has_ingress |=
+		tc->tcm_ifindex == (int)dump->ifindex && is_of_kind(message, "ingress");
+	return MNL_CB_OK;
+}
+
+/* Filters come in the order in which they run. Holdfast's handles differ in their last bits. */
+static int take_filter(const struct nlmsghdr *message, void *context)
+{
+	const struct tcmsg *tc = mnl_nlmsg_get_payload(message);
+	struct tc_dump *dump = context;
+
+	dump->has_any = true;
+	if (!tc->tcm_handle || !is_of_kind(message, "bpf") ||
+	    TC_H_MIN(tc->tcm_info) != htons(ETH_P_ALL))
+		return MNL_CB_OK;
+	if ((tc->tcm_handle & ~0xfU) == HF_TC_HANDLES)
+		dump->has_ours = true;
+	else if (!dump->has_ours)
+		dump->has_other_first = true;
+	return MNL_CB_OK;
+}
+
+static int dump_filters(bool outward, struct tc_dump *dump)
+{
+	return dump_tc(RTM_GETTFILTER,
+		       TC_H_MAKE(TC_H_CLSACT, outward ? TC_H_MIN_EGRESS : TC_H_MIN_INGRESS),
+		       take_filter, dump);
+}
+
+bool hf_cls_bpf_is_used(uint32_t ifindex)
+{
+	struct tc_dump dump = { .ifindex = ifindex };
+
+	return dump_filters(false, &dump) || dump_filters(true, &dump) || dump.has_any;
+}
+
+/* The qdisc `ingress` takes filters for outgoing packets, too, and runs them on incoming ones. */
+static bool is_misplaced(const struct hf_tc_hook *h)
+{
+	struct tc_dump dump = { .ifindex = h->ifindex };
+
+	return h->filter->outward && dump_tc(RTM_GETQDISC, 0, take_qdisc, &dump) == 0 &&
+	       dump.has_ingress;
+}
+
+enum hf_tc_place hf_cls_bpf_find(const struct hf_tc_hook *h)
+{
+	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)h->ifindex, .attach_point = side(h->filter));
+	struct tc_dump dump = { .ifindex = h->ifindex };
+
+	dump_filters(h->filter->outward, &dump);
+	if (!dump.has_ours || is_misplaced(h))
+		return HF_TC_MISSING;
+	for (uint32_t priority = 1; priority <= HF_CLS_BPF_PRIORITIES; priority++)
+		if (look_at_place(h->filter, &hook, h->filter->handle, priority) == OURS)
+			return dump.has_other_first ? HF_TC_BEHIND : HF_TC_FIRST;
+	return HF_TC_MISSING;
+}
+
+int hf_cls_bpf_attach(const struct hf_tc_hook *h, int program)
+{
+	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)h->ifindex, .attach_point = side(h->filter));
+	const int err = bpf_tc_hook_create(&hook);
+
+	if (err && err != -EEXIST)
+		return err;
+	if (is_misplaced(h))
+		return -EXDEV;
+	/* Within a priority the newest filter runs first. */
+	if (hf_cls_bpf_find(h) == HF_TC_BEHIND)
+		remove_ours(h->filter, &hook, 0);
+	return take_place(h->filter, &hook, program);
+}
+
+void hf_cls_bpf_detach(const struct hf_tc_hook *h)
+{
+	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)h->ifindex, .attach_point = side(h->filter));
+	struct tc_dump dump = { .ifindex = h->ifindex };
+
+	if (dump_filters(h->filter->outward, &dump) || dump.has_any)
+		remove_ours(h->filter, &hook, 0);
+}

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Attaches tc programs as filters of the qdisc clsact, on kernels without tcx. Ours are identified
+ * by their programs' names. Programs use tc_filter.h. */
+#ifndef HF_CLS_BPF_H
+#define HF_CLS_BPF_H
+
+#include "lib/bpf/tc_filter.h"
+
+#define HF_CLS_BPF_PRIORITIES 8
+
+/* Attaches the program as early as possible, in place of a former one of ours. Returns 0 or a
+ * negative errno. -EEXIST: no priority is free. -EXDEV: the qdisc is `ingress`, which sees no
+ * outgoing packets. */
+int hf_cls_bpf_attach(const struct hf_tc_hook *hook, int program);
+
+/* Filters of other kinds than bpf don't count, since nothing can get in front of them. */
+enum hf_tc_place hf_cls_bpf_find(const struct hf_tc_hook *hook);
+
+/* The qdisc stays, because others may use it by now. It does nothing by itself. */
+void hf_cls_bpf_detach(const struct hf_tc_hook *hook);
+
+/* Whether the interface has any filter. True if that can't be found out. */
+bool hf_cls_bpf_is_used(uint32_t ifindex);
+
+#endif

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lib/bpf/tcx.h"
+
+#include <bpf/bpf.h>
+#include <errno.h>
+#include <glob.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lib/bpf/bpffs.h"
+#include "lib/bpf/xdp_link.h"
+
+/* Debian 12's headers lack these. */
+#define TCX_INGRESS  46
+#define TCX_EGRESS   47
+#define TCX_FIRST    (1U << 3) /* BPF_F_BEFORE, without a program to be before */
+#define PROGRAMS_MAX 64
+
+#define PIN_SIZE 48
+
+static const char *name_pin(const struct hf_tc_hook *hook, char pin[PIN_SIZE])
+{
+	snprintf(pin, PIN_SIZE, HF_TCX_LINK "%x-%s-%u", hook->filter->handle,
+		 hook->filter->outward ? "out" : "in", hook->ifindex);
+	return pin;
+}
+
+static enum bpf_attach_type attach_type(const struct hf_tc_hook *hook)
+{
+	return hook->filter->outward ? TCX_EGRESS : TCX_INGRESS;
+}
+
+bool hf_tc_has_tcx(void)
+{
+	static bool has;
+	LIBBPF_OPTS(bpf_prog_query_opts, query);
+
+	has = has || bpf_prog_query_opts(1 /* lo */, TCX_INGRESS, &query) == 0;
+	return has;
+}
+
+/* Closes the link, and returns the id of its program; 0: it is not attached. */
+static uint32_t read_link(int link)
+{
+	struct bpf_link_info info = { 0 };
+	uint32_t length = sizeof(info);
+
+	if (link < 0)
+		return 0;
+	bpf_obj_get_info_by_fd(link, &info, &length);
+	close(link);
+	return info.xdp.ifindex ? info.prog_id : 0; /* a tcx link has it in the same place */
+}
+
+/* Programs of all instances count, since none of them ends the chain for another's packets. */
+static bool is_holdfasts(uint32_t id, uint32_t ifindex)
+{
+	char pattern[HF_BPFFS_PATH_SIZE];
+	bool found = false;
+	glob_t pins;
+
+	snprintf(pattern, sizeof(pattern), HF_BPFFS_ROOT "/*/" HF_TCX_LINK "*-%u", ifindex);
+	if (glob(pattern, GLOB_NOSORT, NULL, &pins) == 0)
+		for (size_t i = 0; i < pins.gl_pathc && !found; i++)
+			found = read_link(bpf_obj_get(pins.gl_pathv[i])) == id;
+	globfree(&pins);
+	return found;
+}
+
+enum hf_tc_place hf_tcx_find(const struct hf_tc_hook *hook)
+{
+	uint32_t ids[PROGRAMS_MAX];
+	LIBBPF_OPTS(bpf_prog_query_opts, query, .prog_ids = ids, .prog_cnt = PROGRAMS_MAX);
+	char pin[PIN_SIZE];
+	const uint32_t own = read_link(hf_bpffs_open(hook->instance, name_pin(hook, pin)));
+	enum hf_tc_place place = HF_TC_FIRST;
+
+	if (!own || bpf_prog_query_opts((int)hook->ifindex, attach_type(hook), &query))
+		return HF_TC_MISSING;
+	for (uint32_t i = 0; i < query.prog_cnt; i++) {
+		if (ids[i] == own)
+			return place;
+		if (place == HF_TC_FIRST && !is_holdfasts(ids[i], hook->ifindex))
+			place = HF_TC_BEHIND;
+	}
+	return HF_TC_MISSING;
+}
+
+static bool has_lost_interface(void *instance, const char *pin)
+{
+	return strncmp(pin, HF_TCX_LINK, strlen(HF_TCX_LINK)) == 0 &&
+	       !read_link(hf_bpffs_open(instance, pin));
+}
+
+/* A link can't move, and a program can't be attached twice. So the former link goes first. */
+static int replace_link(const struct hf_tc_hook *hook, const char *pin, int former, int program)
+{
+	LIBBPF_OPTS(bpf_link_create_opts, options, .flags = TCX_FIRST);
+	int link, err;
+
+	if (former >= 0)
+		bpf_link_detach(former);
+	link = bpf_link_create(program, (int)hook->ifindex, attach_type(hook), &options);
+	if (link < 0)
+		return link;
+	err = hf_bpffs_prepare(hook->instance);
+	if (!err)
+		err = hf_bpffs_pin(hook->instance, pin, link);
+	close(link);
+	hf_bpffs_unpin(hook->instance, has_lost_interface, (void *)hook->instance);
+	return err;
+}
+
+int hf_tcx_attach(const struct hf_tc_hook *hook, int program)
+{
+	char pin[PIN_SIZE];
+	const int former = hf_bpffs_open(hook->instance, name_pin(hook, pin));
+	const int err = hf_tcx_find(hook) == HF_TC_FIRST ? bpf_link_update(former, program, NULL)
+							 : replace_link(hook, pin, former, program);
+
+	if (former >= 0)
+		close(former);
+	return err;
+}
+
+void hf_tcx_detach(const struct hf_tc_hook *hook)
+{
+	char pin[PIN_SIZE], path[HF_BPFFS_PATH_SIZE];
+	const int link = hf_bpffs_open(hook->instance, name_pin(hook, pin));
+
+	if (link < 0)
+		return;
+	bpf_link_detach(link);
+	close(link);
+	unlink(hf_bpffs_path(hook->instance, pin, path));
+}

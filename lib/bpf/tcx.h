@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Attaches tc programs by tcx (Linux 6.6), which runs before all filters and needs no qdisc. Pinned
+ * links hold them. Programs use tc_filter.h. */
+#ifndef HF_TCX_H
+#define HF_TCX_H
+
+#include "lib/bpf/tc_filter.h"
+
+/* Attaches the program in front of those of others, in place of a former one of ours. Returns 0 or
+ * a negative errno. */
+int hf_tcx_attach(const struct hf_tc_hook *hook, int program);
+
+enum hf_tc_place hf_tcx_find(const struct hf_tc_hook *hook);
+
+void hf_tcx_detach(const struct hf_tc_hook *hook);
+
+#endif
