@@ -148,7 +148,7 @@ pools:
       # flows evenly. Default: 65,537.
       table_size: 65537
       # Whether a packet that no node knows may name a second backend, by GUE, if that one's lbhost
-      # is too old to return packets. All backends must run lbhost, and have no sockets behind NAT.
+      # is too old to return packets. All backends must run lbhost, and hide no sockets from it.
       # Default: true for gue, false for ipip.
       last_chance: true
       # Whether TCP connections go without pins while their backend's lbhost lists them. Backends

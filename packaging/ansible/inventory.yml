@@ -16,7 +16,7 @@ holdfast_backends:
         web1: {ansible_host: 192.0.2.21}
         web2: {ansible_host: 192.0.2.22}
     vars:
-        holdfast_host_options: --vip 203.0.113.0/24 --backend 192.0.2.0/24
+        holdfast_host_options: --vip 203.0.113.10 --backend 192.0.2.0/24
 all:
     vars:
         ansible_user: root
