@@ -7,6 +7,7 @@
 #include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nf_conntrack_tcp.h>
 #include "lbhost/bpf/socket.h"
+#include <bpf/bpf_core_read.h>
 
 /* The kernel's own types, reduced to the fields that are needed here (CO-RE). */
 struct ip_ct_tcp_state {
@@ -62,21 +63,31 @@ HF_INLINE struct nf_conn *hf_find_translation(void *ctx, bool is_tc, const struc
 	return NULL;
 }
 
-/* After the handshake, and before TIME_WAIT. */
-HF_INLINE bool hf_is_tracked_as_open(const struct nf_conn *ct)
+/* The verifier of Linux 6.1 knows only the first member of a union, so TCP's is copied out. */
+HF_INLINE __u8 hf_tracked_state(const struct nf_conn *ct)
 {
-	return ct->proto.tcp.state >= TCP_CONNTRACK_ESTABLISHED &&
-	       ct->proto.tcp.state <= TCP_CONNTRACK_LAST_ACK;
+	return BPF_CORE_READ(ct, proto.tcp.state);
 }
 
-/* As hf_fits_socket(). Windows are not followed while a flow table forwards the connection. */
-HF_INLINE bool hf_fits_translation(const struct nf_conn *ct, __u32 sequence)
+/* After the handshake, and before TIME_WAIT. */
+HF_INLINE bool hf_is_tracked_as_open(__u8 state)
 {
-	const __u32 next = ct->proto.tcp.seen[0].td_end, window = ct->proto.tcp.seen[1].td_maxwin;
+	return state >= TCP_CONNTRACK_ESTABLISHED && state <= TCP_CONNTRACK_LAST_ACK;
+}
 
-	if (!hf_is_tracked_as_open(ct) && ct->proto.tcp.state != TCP_CONNTRACK_SYN_RECV)
+/* As hf_fits_socket(). Windows are not followed while a flow table forwards the connection, and are
+ * not known for a while afterwards. */
+HF_INLINE bool hf_fits_translation(const struct nf_conn *ct, __u8 state, __u32 sequence)
+{
+	const __u32 next = BPF_CORE_READ(ct, proto.tcp.seen[0].td_end);
+	__u32 window;
+
+	if (!hf_is_tracked_as_open(state) && state != TCP_CONNTRACK_SYN_RECV)
 		return next - sequence <= 1;
-	return ct->status & IPS_OFFLOAD || !window || !ct->proto.tcp.seen[0].td_maxwin ||
+	if (hf_is_in_window(sequence, next, 0) || ct->status & IPS_OFFLOAD)
+		return true;
+	window = BPF_CORE_READ(ct, proto.tcp.seen[1].td_maxwin);
+	return !window || !BPF_CORE_READ(ct, proto.tcp.seen[0].td_maxwin) ||
 	       hf_is_in_window(sequence, next, window);
 }
 

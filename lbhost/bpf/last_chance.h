@@ -84,6 +84,7 @@ __attribute__((noinline)) int hf_see_translated(hf_context *ctx, const struct hf
 	enum hf_seen seen = HF_SEEN_NOTHING;
 	struct nf_conn *ct;
 	__u32 sequence;
+	__u8 state;
 
 	if (!p)
 		return seen;
@@ -91,8 +92,9 @@ __attribute__((noinline)) int hf_see_translated(hf_context *ctx, const struct hf
 	ct = hf_find_translation(ctx, HF_HOOK_IS_TC, p);
 	if (!ct)
 		return seen;
-	if (!p->l4_offset || hf_fits_translation(ct, sequence))
-		seen = hf_is_tracked_as_open(ct) ? HF_SEEN_CONNECTION : HF_SEEN_BEGINNING;
+	state = hf_tracked_state(ct);
+	if (!p->l4_offset || hf_fits_translation(ct, state, sequence))
+		seen = hf_is_tracked_as_open(state) ? HF_SEEN_CONNECTION : HF_SEEN_BEGINNING;
 	bpf_ct_release(ct);
 	return seen;
 }
