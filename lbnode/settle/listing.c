@@ -134,7 +134,8 @@ static uint16_t offer_listed(const struct hf_listing *l, uint16_t backend,
 
 	if (held && held != backend)
 		o.rival = hf_list_compare(list, entry, &rival->list);
-	if (o.rival == HF_RIVAL_LACKS && !(rival->lists && rival->visible >> entry->service & 1))
+	if (o.rival == HF_RIVAL_LACKS &&
+	    !(rival->lists && rival->was_visible >> entry->service & 1))
 		o.rival = HF_RIVAL_UNKNOWN;
 	if (!hf_sharing_offer(l->sharing, &o))
 		return held ? hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest)) : held;

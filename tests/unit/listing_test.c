@@ -188,6 +188,19 @@ static void the_connection_that_was_active_last_wins(void **state)
 	assert_int_equal(pinned_to(1), HF_NO_BACKEND);
 }
 
+static void a_list_corrects_a_pin_of_a_restarted_lbhost_without_new_connections(void **state)
+{
+	(void)state;
+	give_list(OTHER, 1, 0);
+	answer_probe(OTHER, 2, HF_LIST_PORT);
+	n.now.ms += 11000;
+	assert_true(hf_listing_begin(&n.listing, OTHER, n.now));
+	hf_listing_end(&n.listing, 0, n.now);
+	assert_int_equal(pinned_to(1), OTHER);
+	give_list(THIRD, 1, 0);
+	assert_int_equal(pinned_to(1), THIRD);
+}
+
 static void a_list_that_fails_leaves_nothing(void **state)
 {
 	(void)state;
@@ -300,6 +313,7 @@ int main(void)
 		TEST(an_exception_ends_when_two_lists_lack_it),
 		TEST(the_lists_of_another_lbhost_end_nothing),
 		TEST(the_connection_that_was_active_last_wins),
+		TEST(a_list_corrects_a_pin_of_a_restarted_lbhost_without_new_connections),
 		TEST(a_list_that_fails_leaves_nothing),
 		TEST(a_list_is_refused_beyond_its_quota),
 		TEST(the_last_list_of_a_stopped_lbhost_becomes_pins),
