@@ -149,7 +149,6 @@ static bool follow_id(struct hf_settling *s, uint16_t id, struct hf_ms now)
 		s->secret[id] = exists ? randombytes_random() | 1 : 0;
 		hf_hosts_reset(s->hosts, id, exists ? record->host.returns : HF_RETURNS_NOTHING,
 			       now);
-		s->hosts->host[id].hides = exists && record->host.hides;
 	}
 	return exists;
 }

@@ -93,7 +93,7 @@ void hf_backends_adopt(struct hf_backends *b, uint16_t id, const struct hf_backe
 		.drain_until = HF_MS(now.ms + drain.ms),
 		.encapsulation = gue ? HF_CONFIG_GUE : HF_CONFIG_IPIP,
 		.gue_port = __builtin_bswap16(entry->gue_port),
-		.host = { .returns = entry->returns, .hides = entry->hides },
+		.host = { .returns = entry->returns },
 	};
 	memcpy(record->address.word, entry->address, sizeof(record->address.word));
 	record->address.family = ipv4 ? 4 : 6;

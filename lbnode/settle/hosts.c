@@ -152,7 +152,8 @@ void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe
 		h->list_at.ms = 0;
 	hosts->progress += !h->returns;
 	h->returns = probe->host_version ? HF_RETURNS_ERRORS_TOO : HF_RETURNS_TCP;
-	h->hides |= probe->sockets == HF_SOCKETS_HIDDEN;
+	/* If it can, a list says this, together with the services that are not hidden. */
+	h->hides |= probe->sockets == HF_SOCKETS_HIDDEN && (h->error || !probe->list_port);
 	h->is_lost = false;
 	h->ticket = ticket;
 	h->changes = changes;
@@ -227,6 +228,7 @@ static void note_services(struct hf_hosts *hosts, struct hf_backend_host *h,
 	}
 	h->listed_changes = h->changes;
 	h->hidden = hidden;
+	h->hides |= hidden != 0;
 	h->visible = (r->visible | (is_old ? h->visible : 0)) & ~hidden;
 	h->was_visible = (h->was_visible | h->visible) & ~hidden;
 }
