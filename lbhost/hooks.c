@@ -99,7 +99,8 @@ static int take_tunnels(const struct hf_host_settings *s, const struct host_bpf 
 		return hf_bpffs_pin(s->instance, name_interface_pin(interface, true, pin), program);
 	err = hf_xdp_attach(s->instance, interface, program, s->generic);
 	if (err)
-		hf_notice("with the option --tc, lbhost needs no XDP");
+		hf_notice("for a bridge, give --interface its uplink; otherwise --tc lets lbhost "
+			  "do without XDP");
 	return err;
 }
 

@@ -13,9 +13,10 @@ enum health { GOOD, DOUBTFUL, BAD };
 /* One that --port names. */
 struct hf_examined_port {
 	struct hf_address vip;
-	uint16_t port;
+	uint16_t port, service;
 	uint8_t protocol;
 	bool has_listener;
+	bool is_led;	/* to the service's socket, which the kernel would not find */
 	bool is_needed; /* the other protocol has no service either */
 };
 

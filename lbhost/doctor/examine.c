@@ -376,6 +376,7 @@ int hf_host_examine(FILE *out, const char *instance, const struct hf_address *cl
 	if (access(HF_KERNEL_BTF, F_OK) < 0)
 		say(&e, BAD, "kernel", "Boot a kernel that is built with CONFIG_DEBUG_INFO_BTF.",
 		    "it has no BTF, without which lbhost's programs don't load");
+	hf_published_find(&e.published);
 	hf_examine_interfaces(&e);
 	if (!e.interfaces)
 		say(&e, BAD, "lbhost",
@@ -384,7 +385,6 @@ int hf_host_examine(FILE *out, const char *instance, const struct hf_address *cl
 			    : "Write its options to /etc/default/lbhost, and run `systemctl enable "
 			      "--now lbhost`.",
 		    "instance %s is not there: packets in tunnels are lost", instance);
-	hf_published_find(&e.published);
 	hf_examine_ports(&e);
 	look_at_allowed(&e);
 	look_at_vips(&e);

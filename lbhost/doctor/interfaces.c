@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* The doctor's checks of the interfaces that tunnels arrive on. */
 #include <linux/ethtool.h>
+#include <string.h>
+#include <unistd.h>
 
 #include "lbhost/arp.h"
 #include "lbhost/doctor/examination.h"
@@ -87,6 +89,24 @@ static void look_at_card(void *context, const char *name)
 		    "leave without one");
 }
 
+/* With br_netfilter, a bridge applies NAT to the outer packet, and then no more to the inner one.
+ */
+static void look_at_bridge(struct examination *e, const char *interface)
+{
+	char remedy[160];
+	struct hf_card card;
+
+	hf_card_read(&card, interface);
+	if (strcmp(card.driver, "bridge") != 0 || access("/proc/sys/net/bridge", F_OK) < 0)
+		return;
+	snprintf(remedy, sizeof(remedy),
+		 "Give --interface the bridge's uplink instead; `ip link show master %s` lists its "
+		 "ports.",
+		 interface);
+	say(e, e->published.count ? BAD : DOUBTFUL, interface, remedy,
+	    "it is a bridge, where packets from tunnels may miss this host's NAT");
+}
+
 static void look_at_settings(struct examination *e, const char *interface)
 {
 	struct hf_uppers uppers;
@@ -127,6 +147,7 @@ static void look_at_interface(void *context, const char *pin)
 		    is_in_tc ? " by tc, since the XDP hook is left to other programs" : "");
 	if (!is_in_tc && !hf_xdp_is_generic(if_nametoindex(name)))
 		hf_card_each(name, look_at_card, e);
+	look_at_bridge(e, name);
 	look_at_tc(e, name);
 	look_at_receive_offload(e, name);
 	look_at_settings(e, name);

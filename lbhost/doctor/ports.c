@@ -75,9 +75,15 @@ static void look_at_port(struct examination *e, const struct port_maps *maps,
 	if (!find_place(maps, key, &place) || e->port_count == 2 * HF_HOST_PORTS_MAX)
 		return;
 	is_published = hf_published_has(&e->published, ntohs(place.port));
-	e->port[e->port_count++] =
-		(struct hf_examined_port){ vip, ntohs(key.port), key.protocol, has_udp,
-					   has_tcp || !(has_udp || is_published) };
+	e->port[e->port_count++] = (struct hf_examined_port){
+		.vip = vip,
+		.port = ntohs(key.port),
+		.service = ntohs(place.port),
+		.protocol = key.protocol,
+		.has_listener = key.protocol == IPPROTO_UDP ? has_udp : has_tcp,
+		.is_led = place.is_bound || bpf_map_lookup_elem(maps->bound, &key, &other) == 0,
+		.is_needed = has_tcp || !(has_udp || is_published),
+	};
 	if (key.protocol == IPPROTO_UDP &&
 	    find_place(maps, (struct hf_host_bound){ key.vip, key.port, IPPROTO_TCP }, &other))
 		return; /* one line is enough for both */

@@ -12,6 +12,7 @@
 #include "lbhost/uppers.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/bpffs.h"
+#include "lib/ipv4_setting.h"
 #include "lib/next_hop.h"
 #include "lib/subnet.h"
 
@@ -19,6 +20,7 @@
 #define LATELY_MS  60000
 
 struct candidates {
+	const struct examination *e;
 	const struct hf_prefix *vips;
 	struct hf_trial trial[TRIALS_MAX];
 	bool is_needed[TRIALS_MAX]; /* clients ask for it, or --port names it */
@@ -69,6 +71,16 @@ static void add_asked_ports(const struct examination *e, struct candidates *c, b
 	close(map);
 }
 
+/* The VIP's port that --port leads to can't be used by clients. */
+static bool is_mapped_to(const struct candidates *c, uint16_t port)
+{
+	for (const struct hf_examined_port *p = c->e->port; p < c->e->port + c->e->port_count; p++)
+		if (p->service == port && p->protocol == IPPROTO_TCP &&
+		    hf_prefix_contains(c->vips, &p->vip))
+			return true;
+	return false;
+}
+
 static void add_listener(void *context, const struct hf_address *address, uint16_t port,
 			 bool is_udp)
 {
@@ -76,7 +88,7 @@ static void add_listener(void *context, const struct hf_address *address, uint16
 	const struct hf_address one = hf_vips_sample(c->vips);
 
 	c->has_udp |= is_udp;
-	if (!is_udp)
+	if (!is_udp && !is_mapped_to(c, port))
 		add_candidate(c, hf_vips_is_any(address) ? &one : address, port, false);
 }
 
@@ -93,7 +105,8 @@ static void find_candidates(const struct examination *e, struct candidates *c)
 	}
 	hf_listeners_each(c->vips, add_listener, c);
 	for (uint32_t i = 0; i < e->published.count; i++)
-		add_candidate(c, &one, e->published.port[i], false);
+		if (!is_mapped_to(c, e->published.port[i]))
+			add_candidate(c, &one, e->published.port[i], false);
 	add_asked_ports(e, c, false);
 }
 
@@ -175,6 +188,15 @@ static bool look_at_way_back(struct examination *e, const struct hf_prefix *vips
 	return false;
 }
 
+static bool is_led_to_socket(const struct examination *e, const struct hf_trial *t)
+{
+	for (const struct hf_examined_port *p = e->port; p < e->port + e->port_count; p++)
+		if (p->port == t->port && p->protocol == IPPROTO_TCP &&
+		    hf_address_equal(&p->vip, &t->vip))
+			return p->has_listener && p->is_led;
+	return false;
+}
+
 static void tell_failure(struct examination *e, enum health health, const struct hf_trial *t,
 			 const struct hf_address *client)
 {
@@ -182,7 +204,17 @@ static void tell_failure(struct examination *e, enum health health, const struct
 
 	hf_endpoint_format(&t->vip, t->port, about);
 	hf_address_format(client, text);
-	if (t->answer == HF_REFUSED)
+	if (t->answer == HF_REFUSED && is_led_to_socket(e, t))
+		say(e, health, about,
+		    "Have the service listen on this port of the VIP, and leave out that --port.",
+		    "its service listens, but connections are refused: the firewall rejects them, "
+		    "or this host has NAT rules, "
+		    "beside which this kernel does not let lbhost choose a socket");
+	else if (t->answer == HF_NO_ANSWER && hf_published_has(&e->published, t->port) &&
+		 t->vip.family == 4 && !hf_ipv4_setting("all", "forwarding"))
+		say(e, health, about, "sysctl -w net.ipv4.ip_forward=1",
+		    "NAT leads it to another address, but this host forwards no packets");
+	else if (t->answer == HF_REFUSED)
 		say(e, health, about,
 		    "Start the service on this VIP or on all addresses; `ss -ltnp` shows what "
 		    "listens.",
@@ -234,7 +266,7 @@ static void tell_answers(struct examination *e, const struct candidates *c, cons
 
 void hf_examine_services(struct examination *e, const struct hf_prefix *vips, const char *name)
 {
-	struct candidates c = { .vips = vips };
+	struct candidates c = { .e = e, .vips = vips };
 	struct hf_trial_path path;
 	struct hf_next_hop hop;
 	int err;
