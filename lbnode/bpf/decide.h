@@ -184,13 +184,6 @@ HF_INLINE enum hf_decision hf_decide(struct hf_recent_flow *r, const struct hf_f
 	return needs_no_pin ? HF_FOLLOW_SLOT : hf_decide_unpinned(r, f->service, tcp_flags, family);
 }
 
-/* Whether the flow's next packets can follow the decision without being looked at. */
-HF_INLINE bool hf_lasts(const struct hf_recent_flow *r, enum hf_decision decision)
-{
-	return decision == HF_FOLLOW_PIN ? hf_pin_after(r->pin, 0) == r->pin
-					 : decision == HF_FOLLOW_SLOT && r->bucket == HF_NO_BUCKET;
-}
-
 /* Counts a SYN, FIN or RST that follows its slot's home. */
 HF_INLINE void hf_count_unpinned(const struct hf_recent_flow *r, __u8 tcp_flags)
 {

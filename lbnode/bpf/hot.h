@@ -58,19 +58,27 @@ HF_INLINE struct hf_outcome hf_leave_unpinned(const struct hf_recent_flow *r, st
 HF_INLINE struct hf_outcome hf_follow_hot(struct hf_recent_flow *r, struct hf_hot h,
 					  struct hf_flow *f, __u8 family)
 {
-	enum hf_decision decision;
-
 	if (hf_begins_or_ends(h) && hf_mode_of(f->service) == HF_POOL_PINS &&
 	    !f->service->is_stateless)
 		return hf_leave_hot_path(); /* it will change a pin */
-	decision = hf_decide(r, f, h.word >> 24, family);
-	if (decision == HF_ASK && r->bucket == HF_NO_BUCKET)
-		return hf_leave_unpinned(r, h, f, family);
-	if (!hf_lasts(r, decision) || (hf_begins_or_ends(h) && decision == HF_FOLLOW_PIN))
+	switch (hf_decide(r, f, h.word >> 24, family)) {
+	case HF_FOLLOW_PIN:
+		return hf_begins_or_ends(h) || hf_pin_after(r->pin, 0) != r->pin
+			       ? hf_leave_hot_path()
+			       : hf_go_on();
+	case HF_FOLLOW_SLOT:
+		if (r->bucket != HF_NO_BUCKET)
+			return hf_leave_hot_path(); /* the flow's next packet is decided otherwise
+						     */
+		if (hf_begins_or_ends(h) && r->slot)
+			hf_count_unpinned(r, h.word >> 24);
+		return hf_go_on();
+	case HF_ASK:
+		return r->bucket == HF_NO_BUCKET ? hf_leave_unpinned(r, h, f, family)
+						 : hf_leave_hot_path();
+	default:
 		return hf_leave_hot_path();
-	if (hf_begins_or_ends(h) && r->slot)
-		hf_count_unpinned(r, h.word >> 24);
-	return hf_go_on();
+	}
 }
 
 /* Decides where a packet of the flow in `r` goes, and notes that there. Returns HF_GOES_ON if it

@@ -73,16 +73,9 @@ HF_INLINE struct hf_outcome hf_forward_error(struct xdp_md *ctx, struct hf_seen 
 					     struct hf_flow *f, struct hf_recent_flow *r,
 					     const struct hf_packet *flow, __u8 family)
 {
-	bool is_known = hf_recent_holds(r);
+	const enum hf_decision decision = hf_decide(r, f, 0, family);
+	const bool is_known = decision == HF_FOLLOW_PIN || decision == HF_FOLLOW_SLOT;
 
-	if (!is_known) {
-		const __u32 now = hf_epoch();
-		const enum hf_decision decision = hf_decide(r, f, 0, family);
-
-		is_known = decision == HF_FOLLOW_PIN || decision == HF_FOLLOW_SLOT;
-		/* The service table was read before the epoch. */
-		r->epoch = hf_lasts(r, decision) && hf_services() == f->table ? now : 0;
-	}
 	if (hf_limit_errors_about(is_known ? f->digest : 0))
 		return hf_drop(HF_COUNT_DROP_ICMP_LIMIT);
 	if (!is_known) {

@@ -82,8 +82,8 @@ HF_INLINE struct hf_packet hf_reread(const struct hf_recent_flow *r, __u8 family
 	return p;
 }
 
-/* The entry of the packet's flow, with its digest. It is never NULL, but the verifier requires the
- * check. */
+/* The entry of the packet's flow, with its digest and without a decision. It is never NULL, but the
+ * verifier requires the check. */
 HF_INLINE struct hf_recent_flow *hf_recent_of(const struct hf_packet *p)
 {
 	struct hf_recent_flows *all = hf_recent_flows();
@@ -92,8 +92,8 @@ HF_INLINE struct hf_recent_flow *hf_recent_of(const struct hf_packet *p)
 	if (!all)
 		return NULL;
 	r = hf_recent_place(all, p);
+	r->epoch = 0;
 	if (!hf_is_recent(r, p)) {
-		r->epoch = 0;
 		hf_recent_take(r, p);
 		r->digest = hf_flow_digest(p);
 	}
