@@ -3,7 +3,7 @@
 
 neighbours.py serve                       an overlay's end, TCP port 6091, and a plain UDP echo
 neighbours.py tunnel BACKEND DESTINATION  sends IPIP with a packet for DESTINATION
-neighbours.py ask VIP                     exits with 0 if the echo answers from the VIP
+neighbours.py ask VIP [BYTES]             exits with 0 if the echo answers from the VIP
 """
 import select
 import socket
@@ -24,7 +24,7 @@ def serve() -> None:
             if overlay in readable:
                 print("IPIP for", socket.inet_ntoa(overlay.recv(2000)[36:40]), flush=True)
             if echo in readable:
-                echo.sendto(*echo.recvfrom(2000))
+                echo.sendto(*echo.recvfrom(9000))
 
 
 def tunnel(backend: str, destination: str) -> None:
@@ -33,12 +33,12 @@ def tunnel(backend: str, destination: str) -> None:
         s.sendto(inner + bytes(8), (backend, 0))
 
 
-def ask(vip: str) -> None:
+def ask(vip: str, size: int) -> None:
     with socket.socket(socket.AF_INET6 if ":" in vip else socket.AF_INET, socket.SOCK_DGRAM) as s:
         s.settimeout(1)
         s.connect((vip, 53))
-        s.send(b"echo")
-        if s.recv(2000) != b"echo":
+        s.send(b"e" * size)
+        if s.recv(9000) != b"e" * size:
             sys.exit("another backend has answered")
 
 
@@ -47,4 +47,4 @@ if sys.argv[1] == "serve":
 elif sys.argv[1] == "tunnel":
     tunnel(sys.argv[2], sys.argv[3])
 else:
-    ask(sys.argv[2])
+    ask(sys.argv[2], int(sys.argv[3]) if sys.argv[3:] else 4)

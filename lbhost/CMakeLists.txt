@@ -30,6 +30,7 @@ add_executable(lbhost
     options_file.c
     programs.c
     published.c
+    service_sockets.c
     setup.c
     sockets.c
     uppers.c

@@ -226,11 +226,9 @@ static int serve(struct agent *a, const struct hf_host_settings *settings)
 		err = hf_setup_keep(settings, true);
 	if (!err)
 		err = hf_host_attach(a->host);
-	/* With --netns the other rights are kept: they are needed to open namespaces of other
-	 * processes. */
 	if (!err)
-		err = settings->namespace_count ? hf_preflight_drop_admin()
-						: hf_preflight_drop_rights(false);
+		err = hf_host_reads_processes(a->host) ? hf_preflight_drop_admin()
+						       : hf_preflight_drop_rights(false);
 	if (!err) {
 		hf_notice("decapsulating on %u interface%s, from %u allowed source%s",
 			  settings->interface_count, settings->interface_count == 1 ? "" : "s",

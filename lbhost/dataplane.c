@@ -17,6 +17,7 @@
 #include "lbhost/conntrack.h"
 #include "lbhost/hooks.h"
 #include "lbhost/namespaces.h"
+#include "lbhost/service_sockets.h"
 #include "lib/bpf/bpf_log.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/log.h"
@@ -192,6 +193,11 @@ static int load_host(struct hf_host *host)
 bool hf_host_sees_nat(const struct hf_host *host)
 {
 	return host->bpf->rodata->has_conntrack;
+}
+
+bool hf_host_reads_processes(const struct hf_host *host)
+{
+	return host->settings->namespace_count || hf_service_sockets_are_needed(host->bpf);
 }
 
 int hf_host_take_list_socket(struct hf_host *host, int socket)
@@ -416,8 +422,10 @@ static int pin_all(const struct hf_host *host)
 int hf_host_attach(struct hf_host *host)
 {
 	const char *instance = host->settings->instance;
-	int err = hf_hooks_attach(host->settings, host->bpf);
+	int err;
 
+	hf_service_sockets_keep(host->bpf);
+	err = hf_hooks_attach(host->settings, host->bpf);
 	if (!err)
 		err = hf_bound_attach(instance, host->bpf);
 	host->has_socket_programs = hf_bound_is_attached(instance, host->bpf);
@@ -444,6 +452,7 @@ void hf_host_restore(struct hf_host *host, bool filters_changed)
 
 	if (filters_changed || hf_tc_has_tcx())
 		hf_hooks_restore_filters(s, host->bpf);
+	hf_service_sockets_keep(host->bpf);
 	if (hf_now().ms < host->again.ms)
 		return;
 	err = hf_hooks_restore_links(s, host->bpf);

@@ -102,6 +102,9 @@ void hf_host_list_services(const struct hf_host *host, FILE *out);
 /* Whether the programs find connections behind NAT, so that lists must have them. */
 bool hf_host_sees_nat(const struct hf_host *host);
 
+/* Whether the agent must keep the right to open namespaces or sockets of other processes. */
+bool hf_host_reads_processes(const struct hf_host *host);
+
 /* Leads nodes that connect to the port of hf_host_offer_lists() to this listening socket, as long
  * as the agent runs. */
 int hf_host_take_list_socket(struct hf_host *host, int socket);

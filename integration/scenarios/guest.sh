@@ -27,10 +27,12 @@ done
 enable_be1 "${ports[@]}"
 expect_log "it works from tc, since XDP is taken" be1 lbhost "works from tc alone"
 expect_refusal "the doctor fails while no service listens" 1 "$vip:80: this host refuses" run_lbhost --doctor
+at_exit 'in_ns be1 nft delete table ip docker'
+in_ns be1 nft 'table ip docker { chain out { type nat hook postrouting priority 100; ip saddr 172.17.0.0/16 masquerade; }; }'
 start_responder be1 env PORTS_ABOVE=8000
 wait_for 30 "responder on be1" says be1 responder answers
 connects() { run_lbhost --doctor >"$SCRATCH/doctor" && grep "accepted on ports.* 80" "$SCRATCH/doctor"; }
-expect "the doctor's connections are accepted" connects
+expect_within 10 "the doctor's connections are accepted" connects
 for x in "${VIPS[@]}"; do
     expect_within 30 "it serves $x" serves "$x"
     expect_within 10 "and by UDP" answers_dns "$x"
@@ -62,6 +64,8 @@ expect_within 5 "another host's tunnel reaches the kernel" sends_ipip 10.244.1.5
 for x in "${VIPS[@]}"; do
     expect_within 20 "a UDP server on all addresses answers from $x" client python3 "$TOP/integration/neighbours.py" ask "$x"
 done
+expect_within 20 "a request in fragments reaches a service's second port" \
+    client python3 "$TOP/integration/neighbours.py" ask "$vip" 3000
 
 stop_program be1 lbhost
 expect "lbhost disable" run_lbhost disable

@@ -7,9 +7,9 @@
  * holdfast_ports finds the socket, and keeps it in a map. When the kernel looks for a listening
  * socket, it runs holdfast_socket first, which selects that one.
  *
- * The map takes no MPTCP socket, and later kernels than Linux 6.18 don't let tc programs write it.
- * Then holdfast_ports assigns the socket to each packet instead. Linux 6.1 refuses that for sockets
- * with SO_REUSEPORT, and it is lost when fragments are reassembled.
+ * Later kernels than Linux 6.18 don't let tc programs write that map, so the agent does
+ * (lbhost/service_sockets.h). While the socket is not there, holdfast_ports assigns it to each
+ * packet. Linux 6.1 refuses that for sockets with SO_REUSEPORT, and reassembly and NAT undo it.
  */
 #ifndef HF_LBHOST_BPF_BOUND_H
 #define HF_LBHOST_BPF_BOUND_H

@@ -209,7 +209,7 @@ static void tell_failure(struct examination *e, enum health health, const struct
 		    "Have the service listen on this port of the VIP, and leave out that --port.",
 		    "its service listens, but connections are refused: the firewall rejects them, "
 		    "or this host has NAT rules, "
-		    "beside which this kernel does not let lbhost choose a socket");
+		    "and lbhost could not keep the socket, as `journalctl -u lbhost` says");
 	else if (t->answer == HF_NO_ANSWER && hf_published_has(&e->published, t->port) &&
 		 t->vip.family == 4 && !hf_ipv4_setting("all", "forwarding"))
 		say(e, health, about, "sysctl -w net.ipv4.ip_forward=1",
