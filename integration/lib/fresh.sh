@@ -44,6 +44,7 @@ return_be1() {
     in_ns be1 sysctl -qw net.ipv6.ip_nonlocal_bind=0 net.ipv4.conf.spine1.rp_filter=0
     arp_of_be1 1 2
     vips_of_be1 add
+    record_backend be1
     start_backend be1
 }
 make_be1_fresh() { # until the scenario's end

@@ -15,8 +15,10 @@ record_links() {
     record edge $((1 << 18)) "$SPINE_NAMES"
     for x in $SPINE_NAMES; do record "$x" $((1 << 17)) "${SPINE_SIDES/segment/} $BACKEND_NAMES"; done
     [ -z "$SEGMENT" ] || record segment $((1 << 16)) "$SPINE_NAMES $NODE_NAMES"
-    for x in $BACKEND_NAMES; do record "$x" $((1 << 16)) "$SPINE_NAMES" --in; done
+    for x in $BACKEND_NAMES; do record_backend "$x"; done
 }
+# Again after a scenario has removed its qdisc.
+record_backend() { record "$1" $((1 << 16)) "$SPINE_NAMES" --in; } # BACKEND
 # The rings' names are SIDE-OTHER, the one where packets are seen first.
 record() { # SIDE CELLS OTHERS [--in]
     local x links=()

@@ -44,6 +44,7 @@ lacks "spine1 has a strict rp_filter" "sysctl -qw net/ipv4/conf/spine1/rp_filter
 in_ns lb1 sysctl -qw net.ipv4.conf.spine1.rp_filter=0
 
 # On a backend.
+at_exit 'record_backend be1'
 for round in 1 2; do
     remove_tc_programs be1 spine1
     expect_within 5 "be1 clamps again ($round)" has_filters be1 holdfast_out
