@@ -9,16 +9,29 @@ _Static_assert(sizeof(struct host_bpf__rodata) == sizeof(struct host_tc_bpf__rod
 		       sizeof(struct host_bpf__bss) == sizeof(struct host_tc_bpf__bss),
 	       "one skeleton serves both objects");
 
+/* A skeleton's entries may be shorter than libbpf's structures. */
+static void *find_entry(void *first, int size, int number)
+{
+	return first + (size_t)size * number;
+}
+
 static void use_tc_object(struct bpf_object_skeleton *s)
 {
 	s->data = host_tc_bpf__elf_bytes(&s->data_sz);
-	for (int i = 0; i < s->prog_cnt; i++)
-		if (strcmp(s->progs[i].name, "holdfast_in") == 0)
-			s->progs[i].name = "holdfast_ports";
+	for (int i = 0; i < s->prog_cnt; i++) {
+		struct bpf_prog_skeleton *program = find_entry(s->progs, s->prog_skel_sz, i);
+
+		if (strcmp(program->name, "holdfast_in") == 0)
+			program->name = "holdfast_ports";
+	}
 	/* Only XDP's code asks for the kernel's version. */
-	for (int i = 0; i < s->map_cnt; i++)
-		if (strstr(s->maps[i].name, ".kconfig"))
-			s->maps[i] = s->maps[--s->map_cnt];
+	for (int i = 0; i < s->map_cnt; i++) {
+		struct bpf_map_skeleton *map = find_entry(s->maps, s->map_skel_sz, i);
+
+		if (strstr(map->name, ".kconfig"))
+			memmove(map, find_entry(s->maps, s->map_skel_sz, --s->map_cnt),
+				s->map_skel_sz);
+	}
 }
 
 struct host_bpf *hf_programs_open(bool is_in_tc)
