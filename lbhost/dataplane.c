@@ -150,7 +150,7 @@ static int load_programs(struct hf_host *host, const struct hf_host_cookie *cook
 	struct host_bpf *bpf = hf_programs_open(is_in_tc);
 
 	if (!bpf)
-		return -errno;
+		return -ENOMEM;
 	host_bpf__destroy(host->bpf);
 	host->bpf = bpf;
 	memcpy((void *)&bpf->rodata->cookie, cookie, sizeof(*cookie));

@@ -15,20 +15,22 @@ static void *find_entry(void *first, int size, int number)
 	return first + (size_t)size * number;
 }
 
-static void use_tc_object(struct bpf_object_skeleton *s)
+static void use_tc_object(struct host_bpf *bpf)
 {
+	struct bpf_object_skeleton *s = bpf->skeleton;
+
 	s->data = host_tc_bpf__elf_bytes(&s->data_sz);
 	for (int i = 0; i < s->prog_cnt; i++) {
 		struct bpf_prog_skeleton *program = find_entry(s->progs, s->prog_skel_sz, i);
 
-		if (strcmp(program->name, "holdfast_in") == 0)
+		if (program->prog == &bpf->progs.holdfast_in)
 			program->name = "holdfast_ports";
 	}
 	/* Only XDP's code asks for the kernel's version. */
 	for (int i = 0; i < s->map_cnt; i++) {
 		struct bpf_map_skeleton *map = find_entry(s->maps, s->map_skel_sz, i);
 
-		if (strstr(map->name, ".kconfig"))
+		if (map->map == &bpf->maps.kconfig)
 			memmove(map, find_entry(s->maps, s->map_skel_sz, --s->map_cnt),
 				s->map_skel_sz);
 	}
@@ -40,12 +42,11 @@ struct host_bpf *hf_programs_open(bool is_in_tc)
 	int err = bpf ? host_bpf__create_skeleton(bpf) : -ENOMEM;
 
 	if (!err && is_in_tc)
-		use_tc_object(bpf->skeleton);
+		use_tc_object(bpf);
 	if (!err)
 		err = bpf_object__open_skeleton(bpf->skeleton, NULL);
 	if (!err)
 		return bpf;
 	host_bpf__destroy(bpf);
-	errno = -err;
 	return NULL;
 }

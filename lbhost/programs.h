@@ -8,8 +8,7 @@
 #include "lbhost/bpf/types.h"
 #include "host.skel.h"
 
-/* Either way progs.holdfast_in is the one that takes tunnels. Returns NULL and sets errno if it
- * fails. */
+/* Either way progs.holdfast_in is the one that takes tunnels. Returns NULL if it fails. */
 struct host_bpf *hf_programs_open(bool is_in_tc);
 
 #endif
