@@ -64,21 +64,28 @@ HF_INLINE void hf_clamp_options(struct __sk_buff *skb, const struct hf_packet *p
 		hf_set_mss(skb, l4 + at, l4 + offsetof(struct tcphdr, check), mss, limit - taken);
 }
 
+/* Not static, so that the verifier checks what follows once, and not for each form of headers. */
+__attribute__((noinline)) int hf_parse_outgoing(struct __sk_buff *skb, struct hf_packet *p)
+{
+	return p ? hf_parse((void *)(long)skb->data, (void *)(long)skb->data_end, p)
+		 : HF_PARSED_NOT_IP;
+}
+
 /* Handles the answers to SYNs. Returns tc's verdict. */
 HF_INLINE int hf_take_answer(struct __sk_buff *skb)
 {
-	void *data = (void *)(long)skb->data, *end = (void *)(long)skb->data_end;
 	struct hf_host_address vip;
 	const struct tcphdr *tcp;
 	struct hf_packet p = {};
 	__u32 *overhead, header;
 
-	if (hf_parse(data, end, &p) != HF_PARSED_FLOW || p.protocol != IPPROTO_TCP ||
+	if (hf_parse_outgoing(skb, &p) != HF_PARSED_FLOW || p.protocol != IPPROTO_TCP ||
 	    !(p.tcp_flags & HF_TCP_ACK) || !(p.tcp_flags & (HF_TCP_SYN | HF_TCP_RST)))
 		return TC_ACT_UNSPEC;
 	vip = hf_host_address(p.source, p.family);
 	overhead = bpf_map_lookup_elem(&vips, &vip);
-	tcp = hf_bytes_at(hf_l4(&p, data), sizeof(*tcp), end);
+	tcp = hf_bytes_at(hf_l4(&p, (void *)(long)skb->data), sizeof(*tcp),
+			  (void *)(long)skb->data_end);
 	if (!overhead || !tcp)
 		return TC_ACT_UNSPEC;
 	if (hf_ends_trial(&p))

@@ -109,16 +109,19 @@ HF_INLINE void hf_note_flow(struct hf_host_claim *claim, const struct hf_packet 
 	__builtin_memcpy(claim->destination, inner->destination, sizeof(claim->destination));
 }
 
-/* Looks in all namespaces that services live in, and behind NAT. */
-HF_INLINE enum hf_seen hf_see_anywhere(hf_context *ctx, const struct hf_packet *p)
+/* Looks in all namespaces that services live in, and behind NAT. Returns an enum hf_seen. Not
+ * static, so that the verifier checks it once, and not for each form that headers can have. */
+__attribute__((noinline)) int hf_see_anywhere(hf_context *ctx, const struct hf_packet *p)
 {
 	enum hf_seen seen = HF_SEEN_NOTHING;
 	__u64 netns;
 
+	if (!p)
+		return seen;
 	for (__u32 i = 0; i <= HF_HOST_NAMESPACES_MAX && seen == HF_SEEN_NOTHING; i++)
 		if (hf_get_namespace(i, &netns))
 			seen = hf_see(ctx, p, netns);
-	return seen == HF_SEEN_NOTHING ? hf_see_translated(ctx, p) : seen;
+	return seen == HF_SEEN_NOTHING ? hf_see_translated(ctx, p) : (int)seen;
 }
 
 /* Looks for the connection that an ICMP error quotes, since only the host with that connection can
