@@ -10,7 +10,7 @@ _Static_assert(sizeof(struct host_bpf__rodata) == sizeof(struct host_tc_bpf__rod
 	       "one skeleton serves both objects");
 
 /* A skeleton's entries may be shorter than libbpf's structures. */
-static void *find_entry(void *first, int size, int number)
+static void *skeleton_entry(void *first, int size, int number)
 {
 	return first + (size_t)size * number;
 }
@@ -21,17 +21,17 @@ static void use_tc_object(struct host_bpf *bpf)
 
 	s->data = host_tc_bpf__elf_bytes(&s->data_sz);
 	for (int i = 0; i < s->prog_cnt; i++) {
-		struct bpf_prog_skeleton *program = find_entry(s->progs, s->prog_skel_sz, i);
+		struct bpf_prog_skeleton *program = skeleton_entry(s->progs, s->prog_skel_sz, i);
 
 		if (program->prog == &bpf->progs.holdfast_in)
 			program->name = "holdfast_ports";
 	}
 	/* Only XDP's code asks for the kernel's version. */
 	for (int i = 0; i < s->map_cnt; i++) {
-		struct bpf_map_skeleton *map = find_entry(s->maps, s->map_skel_sz, i);
+		struct bpf_map_skeleton *map = skeleton_entry(s->maps, s->map_skel_sz, i);
 
 		if (map->map == &bpf->maps.kconfig)
-			memmove(map, find_entry(s->maps, s->map_skel_sz, --s->map_cnt),
+			memmove(map, skeleton_entry(s->maps, s->map_skel_sz, --s->map_cnt),
 				s->map_skel_sz);
 	}
 }
