@@ -18,7 +18,8 @@ add_library(lbnode_health STATIC
     health/health.c
     health/override.c
     health/sight.c
-    health/usable.c)
+    health/usable.c
+    health/weights.c)
 target_link_libraries(lbnode_health PUBLIC lbnode_members messages)
 
 # Looking at backends.
@@ -55,6 +56,7 @@ add_library(lbnode_flows STATIC
     flows/held.c
     flows/past.c
     flows/sharing.c
+    flows/silence.c
     flows/sweeper.c)
 target_link_libraries(lbnode_flows PUBLIC holdfast)
 
@@ -162,7 +164,8 @@ add_library(lbnode_agent STATIC
     agent/settling.c
     agent/steadying.c
     agent/syncd_news.c
-    agent/upkeep.c)
+    agent/upkeep.c
+    agent/vip_probes.c)
 target_link_libraries(lbnode_agent PUBLIC lbnode_probes lbnode_forwarding lbnode_flows lbnode_discovery
                       lbnode_lease lbnode_keep lbnode_steady lbnode_sync PkgConfig::SYSTEMD)
 

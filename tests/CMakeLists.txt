@@ -322,6 +322,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     set(health ${PROJECT_SOURCE_DIR}/lbnode/health)
     hf_fuzz(kept ${stored}/lib/default.notices,${stored}/lib/bgp/default.drained
             ${health}/agreement.c ${health}/check.c ${health}/health.c ${health}/override.c ${health}/sight.c ${health}/usable.c
+            ${health}/weights.c
             ${PROJECT_SOURCE_DIR}/lbnode/keep/notices_file.c ${PROJECT_SOURCE_DIR}/lbnode/keep/state_file.c
             ${PROJECT_SOURCE_DIR}/bgp/files.c ${PROJECT_SOURCE_DIR}/bgp/core/announce.c
             ${lib}/socket/last_words.c ${lib}/socket/program.c
