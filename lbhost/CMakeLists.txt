@@ -30,6 +30,10 @@ add_executable(lbhost
     options_file.c
     programs.c
     published.c
+    report/queues.c
+    report/reporter.c
+    report/results.c
+    report/unit.c
     service_sockets.c
     setup.c
     sockets.c

@@ -180,6 +180,7 @@ static int run_loop(struct agent *a, const struct hf_host_settings *settings)
 	uv_timer_start(&a->settings_timer, on_settings, 0, SYSCTL_MS);
 	hf_metrics_start(&a->metrics, &a->loop, &settings->metrics, HF_METRICS_LBHOST,
 			 hf_host_metrics, a->host);
+	a->lists.reporter = hf_reporter_start(&a->loop, a->host, settings);
 	hf_list_server_start(&a->lists, &a->loop, a->host, settings);
 	hf_host_offer_lists(a->host, a->lists.port);
 
@@ -191,12 +192,14 @@ static int run_loop(struct agent *a, const struct hf_host_settings *settings)
 	hf_metrics_stop(&a->metrics);
 	hf_host_offer_lists(a->host, 0);
 	hf_list_server_stop(&a->lists);
+	hf_reporter_stop(a->lists.reporter);
 	uv_close((uv_handle_t *)&a->news, NULL);
 	uv_close((uv_handle_t *)&a->claims, NULL);
 	uv_close((uv_handle_t *)&a->second, NULL);
 	uv_close((uv_handle_t *)&a->settings_timer, NULL);
 	uv_run(&a->loop, UV_RUN_DEFAULT);
 	uv_loop_close(&a->loop);
+	hf_reporter_free(a->lists.reporter);
 	return 0;
 }
 

@@ -21,6 +21,7 @@
 #include "lib/bpf/bpf_log.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/log.h"
+#include "lib/packet/returns.h"
 #include "lib/bpf/percpu.h"
 #include "lib/repairs.h"
 #include "lib/bpf/xdp_link.h"
@@ -244,6 +245,16 @@ void hf_host_offer_lists(struct hf_host *host, uint16_t port)
 {
 	host->bpf->bss->list_port = htons(port);
 	host->bpf->bss->agent_runs_until = (hf_now().ms + RUNS_MS) * 1000000;
+}
+
+struct hf_watch *hf_host_watch(struct hf_host *host)
+{
+	return &host->bpf->bss->watch;
+}
+
+void hf_host_tell_trouble(struct hf_host *host, bool is_troubled)
+{
+	host->bpf->bss->report_bits = HF_HOST_REPORTS | (is_troubled ? HF_HOST_IS_TROUBLED : 0);
 }
 
 bool hf_host_admits(const struct hf_host *host, const struct hf_list_request *request)

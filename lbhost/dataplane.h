@@ -58,6 +58,17 @@ static inline bool hf_mapping_has(const struct hf_host_mapping *m, uint8_t proto
 	return !m->protocol || m->protocol == protocol;
 }
 
+/* The VIP's port that leads to this port of a TCP service. */
+static inline uint16_t hf_host_vip_port(const struct hf_host_settings *s,
+					const struct hf_address *vip, uint16_t port)
+{
+	for (uint32_t i = 0; i < s->mapping_count; i++)
+		if (s->mapping[i].service == port && hf_mapping_has(&s->mapping[i], IPPROTO_TCP) &&
+		    hf_address_equal(&s->mapping[i].vip, vip))
+			return s->mapping[i].port;
+	return port;
+}
+
 /* Whether an earlier --port leads to the same service. Then answers would not tell which port to
  * restore, so packets keep theirs, and are led to the service's socket instead. */
 static inline bool hf_mapping_is_second(const struct hf_host_settings *s,
@@ -91,6 +102,11 @@ void hf_host_restore(struct hf_host *host, bool filters_changed);
 /* Tells the nodes' probes that this agent runs, and lists connections on `port`; 0: it does not.
  * Call it about once a second. */
 void hf_host_offer_lists(struct hf_host *host, uint16_t port);
+
+/* The connections that the programs watch. */
+struct hf_watch *hf_host_watch(struct hf_host *host);
+/* Tells the nodes' probes that there are reports, and whether to fetch one. */
+void hf_host_tell_trouble(struct hf_host *host, bool is_troubled);
 
 /* Whether the request comes from an lbnode: it has the ticket, or an lbnode that knows no tickets
  * has probed this host lately. */

@@ -25,12 +25,12 @@ struct list_request {
 	uv_tcp_t tcp; /* first, since callbacks get it */
 	uv_write_t write;
 	struct hf_list_server *server;
-	uint8_t bytes[HF_LIST_REQUEST_SIZE];
-	size_t used;
+	uint8_t bytes[HF_LIST_REQUEST_SIZE + HF_REPORT_ASKED_MAX * HF_REPORT_KEY_SIZE];
+	size_t used, size;
 	struct hf_list_request asks;
 	struct hf_ms came, oldest; /* its list must have been begun after `oldest` */
 	struct shared_list *list;  /* that is being sent */
-	uv_buf_t head;		   /* its age, and the services */
+	uv_buf_t head;		   /* its age, and the services; or a report */
 	LIST_ENTRY(list_request) link;
 };
 
@@ -182,8 +182,7 @@ static void begin_list(struct hf_list_server *s)
 static void serve_requests(struct hf_list_server *s)
 {
 	for (struct list_request *r = LIST_FIRST(&s->requests); r; r = LIST_NEXT(r, link)) {
-		if (r->used < sizeof(r->bytes) || r->list || r->head.base ||
-		    uv_is_closing((uv_handle_t *)r))
+		if (r->used < r->size || r->list || r->head.base || uv_is_closing((uv_handle_t *)r))
 			continue;
 		if (r->asks.only_services)
 			send_list(r, NULL);
@@ -199,7 +198,22 @@ static void give_request_room(uv_handle_t *handle, size_t suggested, uv_buf_t *r
 	struct list_request *r = (struct list_request *)handle;
 
 	(void)suggested;
-	*room = uv_buf_init((char *)r->bytes + r->used, sizeof(r->bytes) - r->used);
+	*room = uv_buf_init((char *)r->bytes + r->used, r->size - r->used);
+}
+
+static void send_report(struct list_request *r)
+{
+	struct hf_report_key asked[HF_REPORT_ASKED_MAX];
+	bool is_ready = r->server->reporter && (r->head.base = malloc(HF_REPORT_SIZE_MAX));
+
+	for (size_t i = 0; i < r->asks.service_count; i++)
+		is_ready &= hf_report_key_read(
+			r->bytes + HF_LIST_REQUEST_SIZE + i * HF_REPORT_KEY_SIZE, &asked[i]);
+	if (is_ready)
+		r->head.len = hf_reporter_write(r->server->reporter, asked, r->asks.service_count,
+						(uint8_t *)r->head.base);
+	if (!is_ready || uv_write(&r->write, (uv_stream_t *)r, &r->head, 1, on_list_sent))
+		close_request(r);
 }
 
 static void on_request_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *room)
@@ -207,16 +221,23 @@ static void on_request_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *ro
 	struct list_request *r = (struct list_request *)stream;
 
 	(void)room;
-	if (got >= 0 && (r->used += got) < sizeof(r->bytes))
+	if (got >= 0 && (r->used += got) < r->size)
 		return;
 	if (got < 0 || !hf_list_read_request(r->bytes, &r->asks) ||
-	    !hf_host_admits(r->server->host, &r->asks)) {
+	    !hf_host_admits(r->server->host, &r->asks) ||
+	    r->asks.service_count > HF_REPORT_ASKED_MAX) {
 		close_request(r);
 		return;
 	}
+	r->size = HF_LIST_REQUEST_SIZE + (size_t)r->asks.service_count * HF_REPORT_KEY_SIZE;
+	if (r->used < r->size)
+		return;
 	uv_read_stop(stream);
 	r->oldest = HF_MS(hf_now().ms - r->asks.age.ms);
-	serve_requests(r->server);
+	if (r->asks.wants_report)
+		send_report(r);
+	else
+		serve_requests(r->server);
 }
 
 static bool is_from_node(const struct list_request *r)
@@ -242,6 +263,7 @@ static void on_node_came(uv_stream_t *listener, int status)
 		return;
 	r->server = s;
 	r->came = hf_now();
+	r->size = HF_LIST_REQUEST_SIZE;
 	LIST_INSERT_HEAD(&s->requests, r, link);
 	s->request_count++;
 	uv_tcp_init(listener->loop, &r->tcp);

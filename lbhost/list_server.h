@@ -2,6 +2,7 @@
 /*
  * Gives nodes the list of this host's connections (lib/connection_list.h). Nodes that ask at about
  * the same time share one list. However often they ask, listing takes at most half of a processor.
+ * They fetch reports on the services in the same way.
  */
 #ifndef HF_LBHOST_LIST_SERVER_H
 #define HF_LBHOST_LIST_SERVER_H
@@ -10,10 +11,12 @@
 #include <uv.h>
 
 #include "lbhost/dataplane.h"
+#include "lbhost/report/reporter.h"
 #include "lib/time.h"
 
 struct hf_list_server {
-	uint16_t port; /* 0: it does not listen */
+	uint16_t port;		      /* 0: it does not listen */
+	struct hf_reporter *reporter; /* set by the caller; NULL: there are no reports */
 
 	/* The rest is list_server.c's own. */
 	const struct hf_host *host;
@@ -27,7 +30,7 @@ struct hf_list_server {
 	int last_error;
 };
 
-/* `server` must be all zero. Listens on the loopback address, to which nodes are led from
+/* The rest of `server` must be zero. Listens on the loopback address, to which nodes are led from
  * HF_LIST_PORT or, if a service has that, from another port. Failures are logged. */
 void hf_list_server_start(struct hf_list_server *server, uv_loop_t *loop, struct hf_host *host,
 			  const struct hf_host_settings *settings);

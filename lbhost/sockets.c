@@ -14,14 +14,26 @@
 #include "lib/connection_list.h"
 #include "lib/sockaddr.h"
 
-/* Those in which the host waits for packets from a client. */
-#define STATES                                                                                \
-	(1 << TCP_SYN_RECV | 1 << TCP_ESTABLISHED | 1 << TCP_FIN_WAIT1 | 1 << TCP_FIN_WAIT2 | \
-	 1 << TCP_CLOSE_WAIT | 1 << TCP_LAST_ACK | 1 << TCP_CLOSING)
+static const uint32_t states_of[] = {
+	[HF_LISTENING] = 1 << TCP_LISTEN,
+	[HF_UNCONNECTED] = 1 << TCP_CLOSE,
+	[HF_OPEN] = 1 << TCP_SYN_RECV | 1 << TCP_ESTABLISHED,
+	[HF_AWAITING] = 1 << TCP_SYN_RECV | 1 << TCP_ESTABLISHED | 1 << TCP_FIN_WAIT1 |
+			1 << TCP_FIN_WAIT2 | 1 << TCP_CLOSE_WAIT | 1 << TCP_LAST_ACK |
+			1 << TCP_CLOSING,
+};
+
+/* Where the kernel's struct tcp_info has tcpi_data_segs_out, which the C library's may lack. */
+#define DATA_SEGMENTS_OUT 156
 
 struct socket_dump {
 	const struct hf_host_settings *settings;
 	FILE *out;
+};
+
+struct socket_taker {
+	hf_socket_take take;
+	void *context;
 };
 
 static struct hf_address read_socket_address(uint8_t family, const uint32_t words[4])
@@ -33,35 +45,73 @@ static struct hf_address read_socket_address(uint8_t family, const uint32_t word
 	return address;
 }
 
-static uint16_t find_vip_port(const struct hf_host_settings *s, const struct hf_address *vip,
-			      uint16_t port)
+static void read_tcp_info(const struct nlattr *a, struct hf_socket *socket)
 {
-	for (uint32_t i = 0; i < s->mapping_count; i++)
-		if (s->mapping[i].service == port && hf_mapping_has(&s->mapping[i], IPPROTO_TCP) &&
-		    hf_address_equal(&s->mapping[i].vip, vip))
-			return s->mapping[i].port;
-	return port;
+	const struct tcp_info *info = mnl_attr_get_payload(a);
+	uint32_t segments;
+
+	if (mnl_attr_get_payload_len(a) < DATA_SEGMENTS_OUT + sizeof(segments))
+		return;
+	memcpy(&segments, (const char *)info + DATA_SEGMENTS_OUT, sizeof(segments));
+	socket->idle_ms = MIN(info->tcpi_last_data_recv, info->tcpi_last_ack_recv);
+	socket->received_ms = info->tcpi_last_data_recv;
+	socket->sent_ms = segments ? info->tcpi_last_data_sent : UINT32_MAX;
 }
 
-/* The time since the client's last packet, in ms. A connection that is being opened has none. */
-static uint32_t read_idle(const struct nlmsghdr *message)
+static int read_attribute(const struct nlattr *a, void *context)
 {
-	const void *end = mnl_nlmsg_get_payload_tail(message);
-	const struct nlattr *a =
-		mnl_nlmsg_get_payload_offset(message, sizeof(struct inet_diag_msg));
+	struct hf_socket *socket = context;
 
-	for (; mnl_attr_ok(a, (int)(end - (const void *)a)); a = mnl_attr_next(a)) {
-		const struct tcp_info *info = mnl_attr_get_payload(a);
+	if (mnl_attr_get_type(a) == INET_DIAG_INFO)
+		read_tcp_info(a, socket);
+	else if (mnl_attr_get_type(a) == INET_DIAG_SKV6ONLY)
+		socket->is_ipv6_only = mnl_attr_get_u8(a);
+	else if (mnl_attr_get_type(a) == INET_DIAG_CGROUP_ID)
+		socket->cgroup = mnl_attr_get_u64(a);
+	return MNL_CB_OK;
+}
 
-		if (mnl_attr_get_type(a) == INET_DIAG_INFO &&
-		    mnl_attr_get_payload_len(a) >= offsetof(struct tcp_info, tcpi_pmtu))
-			return MIN(info->tcpi_last_data_recv, info->tcpi_last_ack_recv);
+static int read_socket(const struct nlmsghdr *message, void *context)
+{
+	const struct inet_diag_msg *m = mnl_nlmsg_get_payload(message);
+	const struct socket_taker *taker = context;
+	struct hf_socket socket = {
+		.own = read_socket_address(m->idiag_family, m->id.idiag_src),
+		.peer = read_socket_address(m->idiag_family, m->id.idiag_dst),
+		.port = ntohs(m->id.idiag_sport),
+		.peer_port = ntohs(m->id.idiag_dport),
+		.is_half_open = m->idiag_state == TCP_SYN_RECV,
+		.is_accepted = m->idiag_inode,
+		.queued = m->idiag_rqueue,
+		.queue_max = m->idiag_wqueue,
+		/* The other sockets without times are the remains of closed ones. */
+		.idle_ms = m->idiag_state == TCP_SYN_RECV ? 0 : HF_CLOSED_IDLE_MS,
+		.sent_ms = UINT32_MAX,
+	};
+
+	mnl_attr_parse(message, sizeof(*m), read_attribute, &socket);
+	return taker->take(taker->context, &socket) ? MNL_CB_OK : MNL_CB_ERROR;
+}
+
+int hf_sockets_each(uint8_t protocol, enum hf_socket_states states, hf_socket_take take,
+		    void *context)
+{
+	char room[256] __attribute__((aligned(8)));
+	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
+	struct inet_diag_req_v2 *wanted = mnl_nlmsg_put_extra_header(request, sizeof(*wanted));
+	struct socket_taker taker = { take, context };
+	int err = 0;
+
+	request->nlmsg_type = SOCK_DIAG_BY_FAMILY;
+	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
+	wanted->sdiag_protocol = protocol;
+	wanted->idiag_states = states_of[states];
+	wanted->idiag_ext = 1 << (INET_DIAG_INFO - 1);
+	for (int i = 0; i < 2 && !err; i++) {
+		wanted->sdiag_family = i ? AF_INET6 : AF_INET;
+		err = hf_ask_kernel(NETLINK_SOCK_DIAG, request, read_socket, &taker);
 	}
-	/* The other sockets without these times are the remains of closed ones. */
-	return ((const struct inet_diag_msg *)mnl_nlmsg_get_payload(message))->idiag_state ==
-			       TCP_SYN_RECV
-		       ? 0
-		       : HF_CLOSED_IDLE_MS;
+	return err;
 }
 
 static bool write_connection(void *context, const struct hf_served_connection *c)
@@ -77,37 +127,16 @@ static bool write_connection(void *context, const struct hf_served_connection *c
 	if (s->allowed_count[HF_HOST_VIP] ? !hf_host_allows(s, HF_HOST_VIP, &c->vip)
 					  : !hf_address_is_routable(&c->vip))
 		return true;
-	entry.flow.destination_port = htons(find_vip_port(s, &c->vip, c->port));
+	entry.flow.destination_port = htons(hf_host_vip_port(s, &c->vip, c->port));
 	memcpy(entry.flow.source, c->client.word, sizeof(c->client.word));
 	memcpy(entry.flow.destination, c->vip.word, sizeof(c->vip.word));
 	return fwrite(bytes, hf_list_write_entry(bytes, &entry), 1, dump->out);
 }
 
-static int write_socket(const struct nlmsghdr *message, void *dump)
+static bool write_socket(void *dump, const struct hf_socket *s)
 {
-	const struct inet_diag_msg *m = mnl_nlmsg_get_payload(message);
-	const struct hf_served_connection c = {
-		read_socket_address(m->idiag_family, m->id.idiag_dst),
-		read_socket_address(m->idiag_family, m->id.idiag_src), ntohs(m->id.idiag_dport),
-		ntohs(m->id.idiag_sport), read_idle(message)
-	};
-
-	return write_connection(dump, &c) ? MNL_CB_OK : MNL_CB_ERROR;
-}
-
-static int dump_family(uint8_t family, struct socket_dump *dump)
-{
-	char room[256] __attribute__((aligned(8)));
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
-	struct inet_diag_req_v2 *wanted = mnl_nlmsg_put_extra_header(request, sizeof(*wanted));
-
-	request->nlmsg_type = SOCK_DIAG_BY_FAMILY;
-	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
-	wanted->sdiag_family = family;
-	wanted->sdiag_protocol = IPPROTO_TCP;
-	wanted->idiag_states = STATES;
-	wanted->idiag_ext = 1 << (INET_DIAG_INFO - 1);
-	return hf_ask_kernel(NETLINK_SOCK_DIAG, request, write_socket, dump);
+	return write_connection(dump, &(struct hf_served_connection){ s->peer, s->own, s->peer_port,
+								      s->port, s->idle_ms });
 }
 
 int hf_sockets_list(const struct hf_host_settings *settings, bool has_nat, char **list,
@@ -118,9 +147,7 @@ int hf_sockets_list(const struct hf_host_settings *settings, bool has_nat, char 
 
 	if (!dump.out)
 		return -ENOMEM;
-	err = dump_family(AF_INET, &dump);
-	if (!err)
-		err = dump_family(AF_INET6, &dump);
+	err = hf_sockets_each(IPPROTO_TCP, HF_AWAITING, write_socket, &dump);
 	if (!err && has_nat)
 		err = hf_conntrack_list(write_connection, &dump);
 	return fclose(dump.out) ? -ENOMEM : err;

@@ -1,11 +1,35 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Lists this host's TCP connections to its VIPs, as the kernel has them (sock_diag(7)). */
+/* Reads this host's sockets, and lists its TCP connections to its VIPs (sock_diag(7)). */
 #ifndef HF_LBHOST_SOCKETS_H
 #define HF_LBHOST_SOCKETS_H
 
 #include <stddef.h>
 
 #include "lbhost/dataplane.h"
+
+enum hf_socket_states {
+	HF_LISTENING,
+	HF_UNCONNECTED, /* UDP's */
+	HF_OPEN,	/* or half open */
+	HF_AWAITING,	/* packets from a client */
+};
+
+struct hf_socket {
+	struct hf_address own, peer;
+	uint16_t port, peer_port;
+	bool is_half_open, is_accepted, is_ipv6_only;
+	uint32_t queued;    /* bytes that are not read; of a listener: connections, */
+	uint32_t queue_max; /* and their limit */
+	/* Since the client's last packet, its last data, and the host's; UINT32_MAX: never. */
+	uint32_t idle_ms, received_ms, sent_ms;
+	uint64_t cgroup;
+};
+
+/* Calls take() for each socket of this namespace, which returns false to end with an error. Returns
+ * 0 or a negative errno. */
+typedef bool (*hf_socket_take)(void *context, const struct hf_socket *socket);
+int hf_sockets_each(uint8_t protocol, enum hf_socket_states states, hf_socket_take take,
+		    void *context);
 
 /* Makes a list's entries for connections (lib/connection_list.h), which the caller frees. Takes
  * seconds for a million of them, and may run in any thread. Returns 0 or a negative errno. */

@@ -40,6 +40,7 @@ add_library(holdfast STATIC
     quic_lb.c
     record.c
     repairs.c
+    service_report.c
     sockaddr.c
     speakers.c
     stamp.c

@@ -5,7 +5,8 @@
 
 #include "lib/address.h"
 
-#define ONLY_SERVICES 1 /* a request's flag */
+#define ONLY_SERVICES 1 /* a request's flags */
+#define REPORT	      2
 #define HEAD	      5 /* an entry's first byte, and its ports */
 #define FAMILY	      0x0f
 
@@ -32,7 +33,10 @@ void hf_list_write_request(uint8_t out[HF_LIST_REQUEST_SIZE], const struct hf_li
 		put_be32(out + 4, age);
 		return;
 	}
-	put_be32(out, 2 << 24 | (r->only_services ? ONLY_SERVICES << 16 : 0) | age);
+	if (r->wants_report)
+		put_be32(out, 2 << 24 | REPORT << 16 | r->service_count);
+	else
+		put_be32(out, 2 << 24 | (r->only_services ? ONLY_SERVICES << 16 : 0) | age);
 	memcpy(out + 4, &r->ticket, sizeof(r->ticket));
 }
 
@@ -43,6 +47,8 @@ bool hf_list_read_request(const uint8_t in[HF_LIST_REQUEST_SIZE], struct hf_list
 		return r->version == 1;
 	r->only_services = in[1] & ONLY_SERVICES;
 	r->age = HF_MS(get_be32(in) & UINT16_MAX);
+	r->wants_report = in[1] & REPORT;
+	r->service_count = r->wants_report ? r->age.ms : 0;
 	memcpy(&r->ticket, in + 4, sizeof(r->ticket));
 	return true;
 }

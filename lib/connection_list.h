@@ -32,6 +32,8 @@
 struct hf_list_request {
 	uint8_t version;
 	bool only_services;
+	bool wants_report;	/* instead of a list (lib/service_report.h) */
+	uint16_t service_count; /* in the age's place; their keys follow the request */
 	struct hf_ms age;
 	uint32_t ticket; /* as a probe has it (packet/returns.h) */
 };

@@ -9,6 +9,7 @@
 #define HF_LBHOST_BPF_DECAPSULATE_H
 
 #include "lbhost/bpf/trial.h"
+#include "lbhost/bpf/watch.h"
 #include "lib/packet/l2.h"
 #include "lib/packet/source.h"
 
@@ -263,6 +264,8 @@ __attribute__((noinline)) int hf_check_inner(hf_context *ctx, const struct hf_tu
 		hf_note_vip(at, &inner);
 		hf_note_syn(&inner);
 	}
+	if (inner.protocol == IPPROTO_TCP && parsed == HF_PARSED_FLOW)
+		hf_watch_inward(ctx, &inner);
 	return HF_HOST_GOOD;
 }
 

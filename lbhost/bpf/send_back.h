@@ -14,6 +14,7 @@
 __u64 agent_runs_until;
 __u32 ticket;
 __be16 list_port;
+__u8 report_bits; /* enum hf_report_bits */
 
 /* When the last probe of version 1 came. Its node will ask for a list without a ticket. */
 __u64 old_node_probed_at;
@@ -98,6 +99,7 @@ HF_INLINE bool hf_answer_probe(hf_context *ctx, const struct hf_tunnel_at *at)
 		old_node_probed_at = now;
 		return true;
 	}
+	probe->offset |= report_bits;
 	probe->changes = service_changes;
 	probe->host_version = HF_RETURNS_ERRORS_TOO;
 	probe->ticket = ticket;

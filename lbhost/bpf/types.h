@@ -120,6 +120,28 @@ struct hf_host_claim {
 
 _Static_assert(sizeof(struct hf_host_claim) == 92, "no padding");
 
+/* A new connection that is watched (watch.h). Times are ms of CLOCK_MONOTONIC; 0: not yet. Each
+ * field has one writer, so that both directions can run at once. */
+struct hf_watched {
+	struct hf_host_address client, vip;
+	__u32 began;
+	__u32 asked; /* the client's last data */
+	__u32 left;  /* its FIN or reset, if that came before the host's */
+	__be16 port; /* the VIP's */
+	__u8 is_check, is_repeated,
+		is_confirmed; /* the client has sent more than SYNs and resets */
+	__u8 is_accepted, is_answered,
+		is_closed; /* the host has sent a SYN; data; a FIN or reset */
+	__u32 reserved;
+};
+
+#define HF_WATCH_CELLS 4096
+
+struct hf_watch {
+	__u32 tag[HF_WATCH_CELLS]; /* a hash of the cell's connection; 0: it is free */
+	struct hf_watched cell[HF_WATCH_CELLS];
+};
+
 /* Frames that the doctor sends with this mark enter the interface instead of leaving it. */
 #define HF_HOST_TRIAL_MARK 0x48465452
 

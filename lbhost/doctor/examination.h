@@ -7,6 +7,7 @@
 
 #include "lbhost/dataplane.h"
 #include "lbhost/published.h"
+#include "lib/service_report.h"
 
 enum health { GOOD, DOUBTFUL, BAD };
 
@@ -21,7 +22,8 @@ struct hf_examined_port {
 };
 
 struct examination {
-	FILE *out;
+	FILE *out;		       /* NULL: nothing is printed, */
+	struct hf_host_report *report; /* and this gets the first fault */
 	const char *instance;
 	struct hf_address client; /* as which it connects; family 0: it chooses */
 	char interface[HF_HOST_INTERFACES_MAX][IF_NAMESIZE];

@@ -38,17 +38,23 @@ void say(struct examination *e, enum health health, const char *about, const cha
 	 const char *format, ...)
 {
 	static const char *const names[] = { "good", "doubtful", "BAD" };
+	char text[2200];
 	va_list arguments;
 
-	fprintf(e->out, "%-8s  %s: ", names[health], about);
 	va_start(arguments, format);
-	vfprintf(e->out, format, arguments);
+	vsnprintf(text, sizeof(text), format, arguments);
 	va_end(arguments);
-	fputc('\n', e->out);
+	if (!e->out && health == BAD && !e->is_bad) {
+		snprintf(e->report->fault, sizeof(e->report->fault), "%.30s: %.160s", about, text);
+		snprintf(e->report->remedy, sizeof(e->report->remedy), "%s", remedy);
+	}
+	e->is_bad |= health == BAD;
+	if (!e->out)
+		return;
+	fprintf(e->out, "%-8s  %s: %s\n", names[health], about, text);
 	if (remedy[0])
 		fprintf(e->out, "          %s%s\n",
 			hf_text_is_sentence(remedy) ? "" : "try: ", remedy);
-	e->is_bad |= health == BAD;
 }
 
 /* Whether --vip names the address. */
@@ -367,6 +373,15 @@ static void look_at_repairs(struct examination *e)
 		if (hf_repair_recurs(repair, hf_now()))
 			say(e, BAD, "other programs", HF_REPAIR_REMEDY, HF_REPAIR_RECURS,
 			    repair->name, "lbhost");
+}
+
+void hf_host_find_fault(const char *instance, struct hf_host_report *report)
+{
+	struct examination e = { .report = report, .instance = instance };
+
+	memset(report->fault, 0, sizeof(report->fault));
+	memset(report->remedy, 0, sizeof(report->remedy));
+	hf_examine_interfaces(&e);
 }
 
 int hf_host_examine(FILE *out, const char *instance, const struct hf_address *client)

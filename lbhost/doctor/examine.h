@@ -12,4 +12,9 @@
  * 0 if nothing is bad, else -EIO. */
 int hf_host_examine(FILE *out, const char *instance, const struct hf_address *client);
 
+/* Makes only the checks of the interfaces, which send nothing, and puts the first fault into the
+ * report. */
+struct hf_host_report;
+void hf_host_find_fault(const char *instance, struct hf_host_report *report);
+
 #endif

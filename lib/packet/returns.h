@@ -26,6 +26,13 @@ enum hf_returns { HF_RETURNS_NOTHING, HF_RETURNS_TCP, HF_RETURNS_ERRORS_TOO };
  * bits: it may have seen both kinds. */
 enum hf_sockets { HF_SOCKETS_UNKNOWN, HF_SOCKETS_VISIBLE, HF_SOCKETS_HIDDEN };
 
+/* In the reserved bits of a probe's `offset`: lbhost has reports (lib/service_report.h), and nodes
+ * should fetch one. */
+enum hf_report_bits { HF_HOST_REPORTS = 1, HF_HOST_IS_TROUBLED = 2 };
+
+/* The TTL of checks inside the tunnel, by which lbhost tells them from clients. */
+#define HF_CHECK_TTL 255
+
 /* A probe's TCP header. lbhost fills in `list_port`, `sockets` and, from version 2 on, `changes`,
  * `host_version` and `ticket`. A version of 0 stands for 1. */
 struct hf_return_probe {

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbhost/report/queues.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lbhost/report/unit.h"
+#include "lbhost/sockets.h"
+#include "lbhost/vips.h"
+
+#define UNREAD_MS 3000
+#define SENT_MS	  2500
+
+/* What the host has for a service. */
+struct listening {
+	struct hf_address address; /* where it must listen */
+	struct hf_address elsewhere;
+	bool is_there, is_full;
+	uint32_t queued;
+	uint64_t cgroup;
+};
+
+struct listener_dump {
+	struct hf_results *results;
+	uint16_t protocol;
+	uint32_t count;
+	uint16_t index[HF_RESULTS_SERVICES];
+	struct listening found[HF_RESULTS_SERVICES];
+};
+
+static void add_wanted(struct listener_dump *dump, uint32_t index, const struct hf_host_settings *s)
+{
+	struct hf_service_report *report = &dump->results->service[index].report;
+	struct listening *l = &dump->found[dump->count];
+
+	dump->index[dump->count++] = index;
+	*l = (struct listening){ .address = report->key.vip };
+	report->own_port = report->key.port;
+	for (const struct hf_host_mapping *m = s->mapping; m < s->mapping + s->mapping_count; m++)
+		if (m->port == report->key.port && hf_mapping_has(m, dump->protocol) &&
+		    hf_address_equal(&m->vip, &report->key.vip)) {
+			report->own_port = m->service;
+			l->address = m->only.family ? m->only : l->address;
+		}
+}
+
+static bool takes_address(const struct hf_socket *socket, const struct hf_address *address)
+{
+	if (!hf_vips_is_any(&socket->own))
+		return hf_address_equal(&socket->own, address);
+	return socket->own.family == address->family ||
+	       (socket->own.family == 6 && !socket->is_ipv6_only);
+}
+
+static bool take_listening(void *context, const struct hf_socket *socket)
+{
+	struct listener_dump *dump = context;
+
+	for (uint32_t i = 0; i < dump->count; i++) {
+		struct listening *l = &dump->found[i];
+
+		if (dump->results->service[dump->index[i]].report.own_port != socket->port)
+			continue;
+		if (!takes_address(socket, &l->address)) {
+			l->elsewhere = socket->own;
+			continue;
+		}
+		l->is_there = true;
+		l->cgroup = socket->cgroup;
+		if (dump->protocol != IPPROTO_TCP)
+			continue;
+		l->queued += socket->queued;
+		l->is_full |= socket->queued > socket->queue_max;
+	}
+	return true;
+}
+
+static void note_listening(struct hf_service_history *s, const struct listening *l,
+			   struct hf_ms now)
+{
+	s->report.facts &= ~(HF_NO_LISTENER | HF_QUEUE_FULL);
+	s->report.facts |= (l->is_there ? 0 : HF_NO_LISTENER) | (l->is_full ? HF_QUEUE_FULL : 0);
+	s->report.elsewhere = l->elsewhere;
+	hf_results_note_queue(s, l->queued, now);
+	if (!l->is_there || l->cgroup == s->cgroup)
+		return;
+	s->cgroup = l->cgroup;
+	hf_unit_find(s->cgroup, s->report.unit, sizeof(s->report.unit));
+}
+
+void hf_listeners_note(struct hf_results *results, const struct hf_host_settings *settings,
+		       struct hf_ms now)
+{
+	static struct listener_dump dump;
+
+	for (int is_udp = 0; is_udp < 2; is_udp++) {
+		dump.results = results;
+		dump.protocol = is_udp ? IPPROTO_UDP : IPPROTO_TCP;
+		dump.count = 0;
+		for (uint32_t i = 0; i < HF_RESULTS_SERVICES; i++)
+			if (results->key[i].protocol == dump.protocol)
+				add_wanted(&dump, i, settings);
+		if (!dump.count ||
+		    hf_sockets_each(dump.protocol, is_udp ? HF_UNCONNECTED : HF_LISTENING,
+				    take_listening, &dump))
+			continue;
+		for (uint32_t i = 0; i < dump.count; i++)
+			note_listening(&results->service[dump.index[i]], &dump.found[i], now);
+	}
+}
+
+struct queue_dump {
+	struct hf_queues *queues;
+	const struct hf_host_settings *settings;
+};
+
+static bool take_queue(void *context, const struct hf_socket *socket)
+{
+	const struct queue_dump *dump = context;
+	const struct hf_report_key key = {
+		socket->own, hf_host_vip_port(dump->settings, &socket->own, socket->port),
+		IPPROTO_TCP
+	};
+	const int i = hf_results_find(dump->queues->key, &key);
+
+	if (i < 0)
+		return true;
+	dump->queues->service[i].half_open += socket->is_half_open;
+	dump->queues->service[i].has_sent |= socket->sent_ms < SENT_MS;
+	dump->queues->service[i].unread +=
+		socket->queued && socket->is_accepted && socket->received_ms >= UNREAD_MS;
+	return true;
+}
+
+void hf_queues_read(struct hf_queues *queues, const struct hf_host_settings *settings)
+{
+	struct queue_dump dump = { queues, settings };
+
+	memset(queues->service, 0, sizeof(queues->service));
+	hf_sockets_each(IPPROTO_TCP, HF_OPEN, take_queue, &dump);
+}
+
+void hf_queues_apply(const struct hf_queues *queues, struct hf_results *results, struct hf_ms now)
+{
+	for (uint32_t i = 0; i < HF_RESULTS_SERVICES; i++) {
+		struct hf_service_history *s = &results->service[i];
+
+		if (!queues->key[i].vip.family ||
+		    !hf_report_key_equal(&queues->key[i], &results->key[i]))
+			continue;
+		s->report.unread = MIN(queues->service[i].unread, UINT16_MAX);
+		s->report.half_open = MIN(queues->service[i].half_open, UINT16_MAX);
+		if (queues->service[i].has_sent)
+			s->sent = now;
+	}
+}

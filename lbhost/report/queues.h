@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Asks the kernel who listens for each service, and what waits in its sockets (sock_diag(7)). */
+#ifndef HF_LBHOST_REPORT_QUEUES_H
+#define HF_LBHOST_REPORT_QUEUES_H
+
+#include "lbhost/dataplane.h"
+#include "lbhost/report/results.h"
+
+/* Notes the listener of each service, its accept queue, and its unit. */
+void hf_listeners_note(struct hf_results *results, const struct hf_host_settings *settings,
+		       struct hf_ms now);
+
+struct hf_queues {
+	struct hf_report_key key[HF_RESULTS_SERVICES]; /* set by the caller */
+	struct {
+		uint32_t unread, half_open;
+		bool has_sent; /* within the last seconds */
+	} service[HF_RESULTS_SERVICES];
+};
+
+/* Reads all connections of the host. May run in any thread. */
+void hf_queues_read(struct hf_queues *queues, const struct hf_host_settings *settings);
+void hf_queues_apply(const struct hf_queues *queues, struct hf_results *results, struct hf_ms now);
+
+#endif

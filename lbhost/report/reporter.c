@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbhost/report/reporter.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lbhost/doctor/examine.h"
+#include "lbhost/report/queues.h"
+#include "lib/next_hop.h"
+
+#define TURN_MS	      500
+#define DOCTOR_MS     3000
+#define OTHER_VIPS_MS 12000
+/* Reading all connections takes a hundredth of the time, at most. */
+#define QUEUES_MS    2000
+#define QUEUES_SHARE 100
+
+struct hf_reporter {
+	struct hf_host *host;
+	const struct hf_host_settings *settings;
+	uv_timer_t turn;
+	uv_work_t work;
+	struct hf_results results;
+	struct hf_queues queues; /* the worker's, while it runs */
+	struct hf_ms queues_due; /* HF_NEVER: it runs */
+	struct hf_ms queues_began, examined, other_vips_until;
+	uint64_t other_vips;
+	struct hf_host_report report; /* last, since its services follow */
+};
+
+static void read_queues(uv_work_t *work)
+{
+	struct hf_reporter *r = work->data;
+
+	hf_queues_read(&r->queues, r->settings);
+}
+
+static void on_queues_read(uv_work_t *work, int status)
+{
+	struct hf_reporter *r = work->data;
+	const struct hf_ms now = hf_now();
+
+	(void)status;
+	hf_queues_apply(&r->queues, &r->results, now);
+	r->queues_due.ms = now.ms + MAX(QUEUES_MS, (now.ms - r->queues_began.ms) * QUEUES_SHARE);
+}
+
+static void begin_queues(struct hf_reporter *r, struct hf_ms now)
+{
+	memcpy(r->queues.key, r->results.key, sizeof(r->queues.key));
+	r->queues_due.ms = HF_NEVER;
+	r->queues_began = now;
+	uv_queue_work(r->turn.loop, &r->work, read_queues, on_queues_read);
+}
+
+static void note_other_vips(struct hf_reporter *r, struct hf_ms now)
+{
+	const uint64_t count = hf_host_count(r->host, HF_HOST_DROP_VIP) +
+			       hf_host_count(r->host, HF_HOST_OTHER_TUNNELS);
+
+	if (count != r->other_vips)
+		r->other_vips_until.ms = now.ms + OTHER_VIPS_MS;
+	r->other_vips = count;
+	r->report.gets_other_vips = now.ms < r->other_vips_until.ms;
+}
+
+static void on_report_turn(uv_timer_t *timer)
+{
+	struct hf_reporter *r = timer->data;
+	const struct hf_ms now = hf_now();
+	bool has_services = false, is_troubled = false;
+
+	hf_results_take(&r->results, hf_host_watch(r->host), now);
+	note_other_vips(r, now);
+	for (uint32_t i = 0; i < HF_RESULTS_SERVICES; i++) {
+		has_services |= r->results.key[i].vip.family;
+		is_troubled |= r->results.key[i].vip.family &&
+			       hf_service_is_troubled(&r->results.service[i].report);
+	}
+	hf_host_tell_trouble(r->host, is_troubled || r->report.gets_other_vips);
+	if (!has_services)
+		return;
+	hf_listeners_note(&r->results, r->settings, now);
+	if (now.ms >= r->queues_due.ms)
+		begin_queues(r, now);
+}
+
+/* Routes are looked up only for a report. */
+static void add_service(struct hf_reporter *r, const struct hf_service_report *known)
+{
+	struct hf_service_report *s = &r->report.service[r->report.count];
+	struct hf_next_hop hop;
+
+	if (r->report.count == HF_REPORT_SERVICES_MAX || hf_report_find(&r->report, &known->key))
+		return;
+	r->report.count++;
+	*s = *known;
+	if (r->settings->allowed_count[HF_HOST_VIP] &&
+	    !hf_host_allows(r->settings, HF_HOST_VIP, &s->key.vip))
+		s->facts |= HF_VIP_NOT_NAMED;
+	if (hf_next_hop_find(&s->key.vip, NULL, &hop) != 0 || !hop.is_local)
+		s->facts |= HF_VIP_NOT_LOCAL;
+	else if (s->client.family && hf_next_hop_find(&s->client, &s->key.vip, &hop) != 0)
+		s->facts |= HF_NO_ROUTE;
+}
+
+/* Those that have had clients first, since a scan troubles any number of ports. */
+static void add_troubled(struct hf_reporter *r, bool has_opened)
+{
+	for (uint32_t i = 0; i < HF_RESULTS_SERVICES; i++) {
+		const struct hf_service_report *s = &r->results.service[i].report;
+
+		if (r->results.key[i].vip.family && !!(s->facts & HF_HAS_OPENED) == has_opened &&
+		    hf_service_is_troubled(s))
+			add_service(r, s);
+	}
+}
+
+size_t hf_reporter_write(struct hf_reporter *r, const struct hf_report_key *asked, uint32_t count,
+			 uint8_t out[HF_REPORT_SIZE_MAX])
+{
+	const struct hf_ms now = hf_now();
+	bool has_new = false;
+
+	for (uint32_t i = 0; i < count; i++) {
+		has_new |= hf_results_find(r->results.key, &asked[i]) < 0;
+		hf_results_get(&r->results, &asked[i], now);
+	}
+	if (has_new)
+		hf_listeners_note(&r->results, r->settings, now);
+	if (now.ms - r->examined.ms >= DOCTOR_MS) {
+		r->examined = now;
+		hf_host_find_fault(r->settings->instance, &r->report);
+	}
+	r->report.count = 0;
+	for (uint32_t i = 0; i < count; i++)
+		add_service(r, &hf_results_get(&r->results, &asked[i], now)->report);
+	add_troubled(r, true);
+	add_troubled(r, false);
+	return hf_report_write(out, &r->report);
+}
+
+struct hf_reporter *hf_reporter_start(uv_loop_t *loop, struct hf_host *host,
+				      const struct hf_host_settings *settings)
+{
+	struct hf_reporter *r =
+		calloc(1, sizeof(*r) + HF_REPORT_SERVICES_MAX * sizeof(r->report.service[0]));
+
+	if (!r)
+		return NULL;
+	r->host = host;
+	r->settings = settings;
+	uv_timer_init(loop, &r->turn);
+	r->turn.data = r->work.data = r;
+	uv_timer_start(&r->turn, on_report_turn, 0, TURN_MS);
+	return r;
+}
+
+void hf_reporter_stop(struct hf_reporter *r)
+{
+	if (r)
+		uv_close((uv_handle_t *)&r->turn, NULL);
+}
+
+void hf_reporter_free(struct hf_reporter *r)
+{
+	free(r);
+}

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Collects what nodes are told about this host's services (lib/service_report.h). */
+#ifndef HF_LBHOST_REPORT_REPORTER_H
+#define HF_LBHOST_REPORT_REPORTER_H
+
+#include <uv.h>
+
+#include "lbhost/dataplane.h"
+#include "lib/service_report.h"
+
+struct hf_reporter;
+
+/* Returns NULL without memory. */
+struct hf_reporter *hf_reporter_start(uv_loop_t *loop, struct hf_host *host,
+				      const struct hf_host_settings *settings);
+/* The loop must run between these two. */
+void hf_reporter_stop(struct hf_reporter *reporter);
+void hf_reporter_free(struct hf_reporter *reporter);
+
+/* Writes a report on these services, and on those in trouble. Returns its length. */
+size_t hf_reporter_write(struct hf_reporter *reporter, const struct hf_report_key *asked,
+			 uint32_t count, uint8_t out[HF_REPORT_SIZE_MAX]);
+
+#endif

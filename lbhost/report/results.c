@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbhost/report/results.h"
+
+#include <netinet/in.h>
+#include <string.h>
+#include <sys/param.h>
+
+#define OPENING_MS 1500	 /* the client's second SYN comes after a second */
+#define FLOOD_MS   2500	 /* by then a real client has repeated it */
+#define WAITED_MS  200	 /* a client that leaves sooner has not waited for an answer */
+#define WAITING_MS 8000	 /* services may be this slow */
+#define WATCH_MS   20000 /* a later answer is not seen */
+#define CHECK_MS   60000 /* for which a check's result is reported */
+#define QUEUED_MS  3000
+
+#define WAYS 8 /* places that a service can have */
+
+static uint32_t first_place(const struct hf_report_key *key)
+{
+	const uint32_t *word = key->vip.word;
+	const uint32_t sum = ntohl(word[0] ^ word[1] ^ word[2] ^ word[3]) * 65599 + key->port;
+
+	return (sum * 2654435761U >> 16) % (HF_RESULTS_SERVICES / WAYS) * WAYS;
+}
+
+int hf_results_find(const struct hf_report_key keys[HF_RESULTS_SERVICES],
+		    const struct hf_report_key *key)
+{
+	for (uint32_t i = first_place(key), end = i + WAYS; i < end; i++)
+		if (hf_report_key_equal(&keys[i], key))
+			return (int)i;
+	return -1;
+}
+
+static bool gives_way_sooner(const struct hf_service_history *a, const struct hf_service_history *b)
+{
+	const bool a_serves = a->report.facts & HF_HAS_OPENED;
+	const bool b_serves = b->report.facts & HF_HAS_OPENED;
+
+	return a_serves != b_serves ? b_serves : a->sent.ms < b->sent.ms;
+}
+
+struct hf_service_history *hf_results_get(struct hf_results *r, const struct hf_report_key *key,
+					  struct hf_ms now)
+{
+	const int found = hf_results_find(r->key, key);
+	uint32_t place = first_place(key);
+
+	if (found >= 0)
+		return &r->service[found];
+	for (uint32_t i = place, end = i + WAYS; i < end; i++)
+		if (gives_way_sooner(&r->service[i], &r->service[place]))
+			place = i;
+	r->key[place] = *key;
+	r->service[place] = (struct hf_service_history){ .report.key = *key,
+							 .newest_s = now.ms / 1000,
+							 .sent = now };
+	return &r->service[place];
+}
+
+/* The data plane's clock has 32 bits, and may be a tick ahead. */
+static int64_t age_of(uint32_t time, struct hf_ms now)
+{
+	return MAX((int32_t)((uint32_t)now.ms - time), 0);
+}
+
+static enum hf_result judge_handshake(const struct hf_watched *w, bool has_unseen_answers,
+				      struct hf_ms now)
+{
+	if (w->is_closed && !w->is_accepted)
+		return HF_RESULT_REFUSED;
+	if (age_of(w->began, now) < OPENING_MS)
+		return HF_RESULT_OPENING;
+	/* A reset, as of a scanner, shows neither a fault nor a client. */
+	if (w->left && w->is_accepted)
+		return HF_RESULT_NONE;
+	return w->is_accepted || has_unseen_answers ? HF_RESULT_UNCONFIRMED : HF_RESULT_DROPPED;
+}
+
+static enum hf_result judge_answer(const struct hf_watched *w, struct hf_ms now)
+{
+	const int64_t quiet = age_of(w->asked ? w->asked : w->began, now);
+
+	if (w->is_answered)
+		return HF_RESULT_ANSWERED;
+	if (!w->is_accepted || (w->left && quiet - age_of(w->left, now) < WAITED_MS))
+		return HF_RESULT_OPENED;
+	if (w->left)
+		return w->asked ? HF_RESULT_ABANDONED : HF_RESULT_IDLE;
+	if (w->is_closed)
+		return w->asked ? HF_RESULT_CUT : HF_RESULT_IDLE;
+	if (quiet >= WAITING_MS)
+		return w->asked ? HF_RESULT_WAITING : HF_RESULT_IDLE;
+	return age_of(w->began, now) < WATCH_MS ? HF_RESULT_PENDING : HF_RESULT_OPENED;
+}
+
+/* A client that repeats its SYN keeps its cell, or it would be counted several times. */
+static bool is_watched_enough(const struct hf_watched *w, enum hf_result result, struct hf_ms now)
+{
+	const bool is_patient = w->is_confirmed || w->is_repeated;
+
+	return w->is_answered || (w->is_closed && result != HF_RESULT_OPENING) ||
+	       result == HF_RESULT_OPENED ||
+	       age_of(w->began, now) >= (is_patient ? WATCH_MS : FLOOD_MS);
+}
+
+static struct hf_address address_of_watched(const struct hf_host_address *from)
+{
+	struct hf_address address = { .family = from->family == 4 ? 4 : 6 };
+
+	memcpy(address.word, from->word, hf_address_length(address.family));
+	return address;
+}
+
+static void note_check(struct hf_service_history *s, enum hf_result result, struct hf_ms began)
+{
+	if (result == HF_RESULT_OPENING || result == HF_RESULT_PENDING || began.ms < s->checked.ms)
+		return;
+	s->report.check = result;
+	s->checked = began;
+}
+
+static void change_count(uint16_t *count, int by)
+{
+	if (by < 0 ? *count > 0 : *count < UINT16_MAX)
+		*count += by;
+}
+
+static void count_result(struct hf_second *second, enum hf_result result, bool is_repeated, int by)
+{
+	if (result != HF_RESULT_NONE)
+		change_count(&second->count[result], by);
+	if (is_repeated && (result == HF_RESULT_DROPPED || result == HF_RESULT_UNCONFIRMED))
+		change_count(&second->repeated, by);
+}
+
+static void note_history(struct hf_service_history *s, const struct hf_watched *w,
+			 enum hf_result result, struct hf_ms now)
+{
+	if (result == HF_RESULT_DROPPED && (!w->is_check || !s->report.client.family))
+		s->report.client = address_of_watched(&w->client);
+	if (w->is_confirmed)
+		s->has_unseen_answers = !w->is_accepted;
+	if (w->is_check || !w->is_confirmed)
+		return;
+	s->report.facts |= HF_HAS_OPENED | (w->is_answered ? HF_HAS_ANSWERED : 0);
+	if (w->is_answered)
+		s->sent = now;
+}
+
+static void take_cell(struct hf_results *r, struct hf_watch *watch, uint32_t i, struct hf_ms now)
+{
+	const struct hf_watched w = watch->cell[i];
+	const struct hf_report_key key = { address_of_watched(&w.vip), ntohs(w.port), IPPROTO_TCP };
+	const struct hf_ms began = HF_MS(now.ms - age_of(w.began, now));
+	struct hf_service_history *s = hf_results_get(r, &key, now);
+	const int64_t ago = s->newest_s - began.ms / 1000;
+	const enum hf_result result = w.is_confirmed
+					      ? judge_answer(&w, now)
+					      : judge_handshake(&w, s->has_unseen_answers, now);
+
+	note_history(s, &w, result, now);
+	if (w.is_check) {
+		note_check(s, result, began);
+	} else if (ago < HF_REPORT_SECONDS) {
+		count_result(&s->report.second[ago], r->counted[i].result,
+			     r->counted[i].is_repeated, -1);
+		count_result(&s->report.second[ago], result, w.is_repeated, 1);
+	}
+	r->counted[i].result = result;
+	r->counted[i].is_repeated = w.is_repeated;
+	if (!is_watched_enough(&w, result, now))
+		return;
+	r->counted[i].result = HF_RESULT_NONE;
+	__atomic_store_n(&watch->tag[i], 0, __ATOMIC_RELEASE);
+}
+
+static void advance_seconds(struct hf_service_history *s, struct hf_ms now)
+{
+	const size_t by = MIN(now.ms / 1000 - s->newest_s, HF_REPORT_SECONDS);
+	struct hf_second *second = s->report.second;
+
+	memmove(second + by, second, (HF_REPORT_SECONDS - by) * sizeof(*second));
+	memset(second, 0, by * sizeof(*second));
+	s->newest_s = now.ms / 1000;
+	s->report.silent_s = MIN((now.ms - s->sent.ms) / 1000, UINT16_MAX);
+	if (now.ms - s->checked.ms > CHECK_MS)
+		s->report.check = HF_RESULT_NONE;
+}
+
+void hf_results_take(struct hf_results *r, struct hf_watch *watch, struct hf_ms now)
+{
+	for (uint32_t i = 0; i < HF_RESULTS_SERVICES; i++)
+		if (r->key[i].vip.family)
+			advance_seconds(&r->service[i], now);
+	for (uint32_t i = 0; i < HF_WATCH_CELLS; i++)
+		if (__atomic_load_n(&watch->tag[i], __ATOMIC_ACQUIRE))
+			take_cell(r, watch, i, now);
+}
+
+void hf_results_note_queue(struct hf_service_history *s, uint32_t queued, struct hf_ms now)
+{
+	if (!s->queued || queued < s->queued)
+		s->queued_since = now;
+	s->queued = queued;
+	s->report.unaccepted =
+		now.ms - s->queued_since.ms >= QUEUED_MS ? MIN(queued, UINT16_MAX) : 0;
+}

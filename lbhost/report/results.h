@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Turns the connections that the data plane watches (lbhost/bpf/watch.h) into counts for each
+ * service and second. No I/O. */
+#ifndef HF_LBHOST_REPORT_RESULTS_H
+#define HF_LBHOST_REPORT_RESULTS_H
+
+#include "lbhost/bpf/types.h"
+#include "lib/service_report.h"
+#include "lib/time.h"
+
+/* If there are more, as in a port scan, those that never had a client give way. */
+#define HF_RESULTS_SERVICES 1024
+
+struct hf_service_history {
+	struct hf_service_report report; /* its first second is `newest_s` */
+	int64_t newest_s;
+	struct hf_ms sent;	   /* when it last sent data, or became known */
+	struct hf_ms checked;	   /* when the check began whose result the report has */
+	bool has_unseen_answers;   /* they leave by an interface without lbhost's program */
+	uint32_t queued;	   /* the length of its accept queue, */
+	struct hf_ms queued_since; /* which has not shrunk since then */
+	uint64_t cgroup;	   /* of its listener */
+};
+
+/* All zero at first. */
+struct hf_results {
+	struct hf_report_key key[HF_RESULTS_SERVICES]; /* family 0: the place is free */
+	struct hf_service_history service[HF_RESULTS_SERVICES];
+	struct {
+		uint8_t result;
+		bool is_repeated;
+	} counted[HF_WATCH_CELLS];
+};
+
+/* Counts what has changed, and frees the cells of connections that will tell no more. Call it
+ * about twice a second. */
+void hf_results_take(struct hf_results *results, struct hf_watch *watch, struct hf_ms now);
+
+/* Returns the service's index in `keys`, or -1. */
+int hf_results_find(const struct hf_report_key keys[HF_RESULTS_SERVICES],
+		    const struct hf_report_key *key);
+/* Returns the service, which is added if it is new. */
+struct hf_service_history *hf_results_get(struct hf_results *results,
+					  const struct hf_report_key *key, struct hf_ms now);
+
+/* Takes the present length of the service's accept queue. */
+void hf_results_note_queue(struct hf_service_history *service, uint32_t queued, struct hf_ms now);
+
+#endif
