@@ -172,6 +172,9 @@ pools:
           host: www.example.net # Host header; default: the VIP or the backend's address
           status: 200-399       # default
           body: fine            # must occur in the first 64 KiB of the answer; default: any body
+          # Whether the header X-Load-Balancing-Endpoint-Weight of the answer, 0 to 1,000, replaces
+          # the backend's weight (docs/pools.md). Default: false.
+          reported_weight: false
           # For udp: `send: ping`, and `expect: pong` unless any answer will do. Both may contain
           # any bytes: `"\x1b\0\0"`, or base64 for bytes from \x80 on: `!!binary gAE=`.
           # For dns: `query: www.example.net`, which must be answered without an error.
@@ -197,15 +200,22 @@ pools:
       # If more than this percentage of the backends go down within ten seconds, all get traffic,
       # except those that refuse connections. Default: 100, which means never.
       panic_threshold: 50
+      # Whether all backends serve while none passes its check. With false, clients get what
+      # no_backend says, and there can be no panic_threshold (docs/pools.md). Default: true.
+      fail_open: true
+      # What happens to the TCP connections of a backend that goes down: keep or reset. Default:
+      # keep.
+      on_down: keep
       # What to do with a backend that passes its check but does not answer clients
       # (docs/health.md): down, report (by `lbctl status`) or off. Default: down until half of the
       # pool is down; report if the pool has no check, or affinity.
       passive: down
-      # What clients get when all backends are drained or disabled: reject (a reset or "port
-      # unreachable") or drop (nothing). Default: reject.
+      # What clients get when no backend serves: reject (a reset or "port unreachable") or drop
+      # (nothing). Default: reject.
       no_backend: reject
-      # With fewer usable backends, all nodes withdraw the addresses of the pool's services. A node
-      # that can reach fewer of the usable ones withdraws them, too. Default: 1.
+      # With fewer usable backends, the pool's backups serve. If none is up, all nodes withdraw the
+      # addresses of the pool's services. A node that can reach fewer of the usable ones withdraws
+      # them, too. Default: 1.
       min_backends: 1
       # Each runs lbhost (`lbhost enable`).
       backends:
@@ -218,6 +228,9 @@ pools:
           # server_id: in QUIC connection IDs. Default: derived from the name (`lbctl quic`).
           - {name: web3, address: "2001:db8:be:3::1", server_id: 0102030405060708}
           # cookie_id: in cookies, for example 7. Default: derived from the name (`lbctl cookie`).
+          # backup: serves only while fewer than min_backends others do. check: false exempts a
+          # backend from the pool's check, so that it always counts as up.
+          - {name: sorry, address: 192.0.2.109, backup: true, check: false}
 
     - name: games
       encapsulation: gue

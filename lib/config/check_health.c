@@ -104,6 +104,7 @@ static int check_keys(struct hf_config_checker *c, const struct written_check *c
 		{ "host", check->host, HTTP },
 		{ "status", check->status, HTTP },
 		{ "body", check->body, HTTP },
+		{ "reported_weight", check->reported_weight ? "" : NULL, HTTP },
 		{ "send", check->send, TYPE(UDP) },
 		{ "expect", check->expect, TYPE(UDP) },
 		{ "query", check->query, TYPE(DNS) },
@@ -234,6 +235,7 @@ static struct hf_config_check copy_check(const struct written_check *written)
 		.path = written->path,
 		.host = written->host,
 		.body = written->body,
+		.reads_weight = written->reported_weight == WRITTEN_TRUE,
 		.send = written->send,
 		.expect = written->expect,
 		.send_length = written->send_length,
@@ -266,6 +268,12 @@ int hf_config_check_health(struct hf_config_checker *c, uint32_t i)
 			     hf_config_path("pools[%u].panic_threshold", i),
 			     &pool->panic_threshold) < 0)
 		return -EINVAL;
+	pool->on_down = written->on_down;
+	pool->fails_closed = written->fail_open == WRITTEN_FALSE;
+	if (pool->fails_closed && pool->panic_threshold != PANIC_DEFAULT)
+		return hf_config_fault(c, hf_config_path("pools[%u].panic_threshold", i),
+				       "sends clients to backends that are down, which fail_open: "
+				       "false forbids; keep one of them");
 	pool->passive = written->passive ? written->passive : choose_passive(pool);
 	if (check->type == HF_CONFIG_CHECK_NONE)
 		return pool->passive != HF_CONFIG_PASSIVE_DOWN

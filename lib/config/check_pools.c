@@ -37,6 +37,8 @@ static int check_backend_entry(struct hf_config_checker *c, uint32_t pool, uint3
 	char path[HF_CONFIG_PATH];
 
 	backend->name = written->name;
+	backend->is_backup = written->backup;
+	backend->is_unchecked = written->check == WRITTEN_FALSE;
 	if (hf_config_name(c, backend->name,
 			   hf_config_path("pools[%u].backends[%u].name", pool, i)) < 0)
 		return -EINVAL;

@@ -54,6 +54,8 @@ enum hf_config_passive {
 	HF_CONFIG_PASSIVE_OFF,
 	HF_CONFIG_PASSIVE_DOWN,
 };
+/* What happens to the TCP connections of a backend that goes down. */
+enum hf_config_on_down { HF_CONFIG_ON_DOWN_KEEP, HF_CONFIG_ON_DOWN_RESET };
 enum hf_config_on_all_down { HF_CONFIG_ON_ALL_DOWN_ANNOUNCE, HF_CONFIG_ON_ALL_DOWN_WITHDRAW };
 
 enum hf_config_check_type {
@@ -81,6 +83,7 @@ struct hf_config_check {
 	uint16_t port;	 /* 0: a command's check of a pool whose services have none */
 	bool names_port; /* `port` is the check's own, not the services' */
 	uint16_t status_least, status_most;
+	bool reads_weight;     /* HTTP: the answer may report the backend's weight */
 	struct hf_address vip; /* THROUGH_TUNNEL: the destination of probes */
 };
 
@@ -111,6 +114,8 @@ struct hf_config_backend {
 	uint32_t weight; /* 1 or more */
 	uint8_t server_id[HF_CONFIG_SERVER_ID_MAX];
 	uint32_t cookie_id; /* its name in cookies */
+	bool is_backup;	    /* it serves only while fewer than min_backends others do */
+	bool is_unchecked;  /* it counts as up, whatever check its pool has */
 };
 
 struct hf_config_pool {
@@ -125,8 +130,10 @@ struct hf_config_pool {
 	uint32_t client_ipv4_bits, client_ipv6_bits;
 	uint32_t slow_start_ms;	  /* 0: none */
 	uint32_t panic_threshold; /* percent of the backends; 100: none */
+	bool fails_closed;	  /* backends that are down never serve, even if none is up */
+	enum hf_config_on_down on_down;
 	enum hf_config_passive passive;
-	uint32_t min_backends; /* with fewer usable ones, VIPs of its services are withdrawn */
+	uint32_t min_backends; /* with fewer usable ones, backups serve, or VIPs are withdrawn */
 	struct hf_config_quic quic[HF_CONFIG_QUIC_MAX];
 	uint32_t quic_count;  /* 0: connection IDs are not read */
 	uint32_t cookie_bits; /* of an id in TCP's timestamps; 0: these are not read */

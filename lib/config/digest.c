@@ -80,6 +80,12 @@ void hf_config_hash_pool(struct hf_config_hash *hash, const struct hf_config_poo
 		hash_quic(hash, &pool->quic[i]);
 	if (!pool->settles)
 		hash_text(hash, "settle");
+	if (pool->fails_closed)
+		hash_text(hash, "fail_open");
+	if (pool->on_down == HF_CONFIG_ON_DOWN_RESET)
+		hash_text(hash, "on_down");
+	if (pool->check.reads_weight)
+		hash_text(hash, "reported_weight");
 }
 
 void hf_config_hash_backend(struct hf_config_hash *hash, const char *name,
@@ -100,6 +106,18 @@ uint64_t hf_config_hash_end(struct hf_config_hash *hash)
 	return digest ? digest : 1;
 }
 
+static void hash_listed(struct hf_config_hash *hash, const struct hf_config_pool *pool,
+			const struct hf_config_backend *backend)
+{
+	hf_config_hash_backend(hash, backend->name, &backend->address, backend->weight);
+	if (backend->is_backup) {
+		hash_text(hash, "backup");
+		hash_bytes(hash, &pool->min_backends, sizeof(pool->min_backends));
+	}
+	if (backend->is_unchecked)
+		hash_text(hash, "check");
+}
+
 uint64_t hf_config_digest(const struct hf_config *config)
 {
 	struct hf_config_hash hash;
@@ -110,9 +128,7 @@ uint64_t hf_config_digest(const struct hf_config *config)
 
 		hf_config_hash_pool(&hash, pool, pool->backend_count);
 		for (uint32_t b = 0; b < pool->backend_count; b++)
-			hf_config_hash_backend(&hash, pool->backends[b].name,
-					       &pool->backends[b].address,
-					       pool->backends[b].weight);
+			hash_listed(&hash, pool, &pool->backends[b]);
 	}
 	return hf_config_hash_end(&hash);
 }

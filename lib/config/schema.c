@@ -37,6 +37,12 @@ static const struct hf_config_word refusals[] = {
 	{ NULL, 0 },
 };
 
+static const struct hf_config_word on_down[] = {
+	{ "keep", HF_CONFIG_ON_DOWN_KEEP },
+	{ "reset", HF_CONFIG_ON_DOWN_RESET },
+	{ NULL, 0 },
+};
+
 static const struct hf_config_word passives[] = {
 	{ "off", HF_CONFIG_PASSIVE_OFF },
 	{ "report", HF_CONFIG_PASSIVE_REPORT },
@@ -105,6 +111,7 @@ static const struct hf_config_key check_keys[] = {
 	KEY(TEXT, check, host),
 	KEY(TEXT, check, status),
 	KEY(TEXT, check, body),
+	KEY(WORD, check, reported_weight, .words = choices),
 	KEY(BYTES, check, send, .count_at = AT(check, send_length)),
 	KEY(BYTES, check, expect, .count_at = AT(check, expect_length)),
 	KEY(TEXT, check, query),
@@ -127,6 +134,8 @@ static const struct hf_config_key backend_keys[] = {
 	KEY(TEXT, backend, weight),
 	KEY(TEXT, backend, server_id),
 	KEY(TEXT, backend, cookie_id),
+	KEY(WORD, backend, backup, .words = booleans),
+	KEY(WORD, backend, check, .words = choices),
 	{ .name = NULL },
 };
 
@@ -144,6 +153,8 @@ static const struct hf_config_key pool_keys[] = {
 	KEY(WORD, pool, no_backend, .words = refusals),
 	KEY(TEXT, pool, slow_start),
 	KEY(TEXT, pool, panic_threshold),
+	KEY(WORD, pool, fail_open, .words = choices),
+	KEY(WORD, pool, on_down, .words = on_down),
 	KEY(WORD, pool, passive, .words = passives),
 	{ .name = "quic_lb",
 	  .kind = HF_KEY_LIST,

@@ -59,12 +59,25 @@ static void show_check(FILE *out, const struct hf_config_pool *pool)
 	if (pool->passive == HF_CONFIG_PASSIVE_DOWN || pool->passive == HF_CONFIG_PASSIVE_HALF)
 		fprintf(out, "  also down while it does not answer clients%s\n",
 			pool->passive == HF_CONFIG_PASSIVE_HALF ? ", up to half of the pool" : "");
+	if (check->reads_weight)
+		fprintf(out, "  backends report their weights in the answers\n");
+	if (pool->fails_closed)
+		fprintf(out, "  does not fail open: while no backend is up, none serves\n");
+	if (pool->on_down == HF_CONFIG_ON_DOWN_RESET)
+		fprintf(out, "  connections of a backend that goes down are reset\n");
+}
+
+static void show_listed(FILE *out, const struct hf_config_backend *backend)
+{
+	char text[HF_ADDRESS_TEXT];
+
+	fprintf(out, "  %-20s %-39s weight %u%s%s\n", backend->name,
+		hf_address_format(&backend->address, text), backend->weight,
+		backend->is_backup ? ", backup" : "", backend->is_unchecked ? ", not checked" : "");
 }
 
 static void show_pool(FILE *out, const struct hf_config_pool *pool)
 {
-	char text[HF_ADDRESS_TEXT];
-
 	fprintf(out, "pool %s: %s", pool->name, hf_config_encapsulation_name(pool->encapsulation));
 	if (pool->encapsulation == HF_CONFIG_GUE)
 		fprintf(out, " to port %u", pool->gue_port);
@@ -93,9 +106,7 @@ static void show_pool(FILE *out, const struct hf_config_pool *pool)
 		fprintf(out, "  and backends by %s\n",
 			pool->discover.file ? pool->discover.file : pool->discover.dns);
 	for (uint32_t i = 0; i < pool->backend_count; i++)
-		fprintf(out, "  %-20s %-39s weight %u\n", pool->backends[i].name,
-			hf_address_format(&pool->backends[i].address, text),
-			pool->backends[i].weight);
+		show_listed(out, &pool->backends[i]);
 }
 
 static void print_service(FILE *out, const struct hf_config *config,

@@ -25,6 +25,7 @@ struct written_check {
 	char *fall, *rise;
 	char *port;
 	char *path, *host, *status, *body;
+	enum written_choice reported_weight;
 	char *send, *expect; /* any bytes */
 	uint32_t send_length, expect_length;
 	char *query;
@@ -46,6 +47,8 @@ struct written_quic {
 struct written_backend {
 	char *name, *address, *port, *weight;
 	char *server_id, *cookie_id;
+	int backup; /* 0 or 1 */
+	enum written_choice check;
 };
 
 struct written_pool {
@@ -61,6 +64,8 @@ struct written_pool {
 	enum hf_config_no_backend no_backend;
 	char *slow_start;
 	char *panic_threshold;
+	enum written_choice fail_open;
+	enum hf_config_on_down on_down;
 	enum hf_config_passive passive;
 	struct written_quic *quic;
 	uint32_t quic_count;

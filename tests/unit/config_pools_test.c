@@ -335,6 +335,38 @@ static void names_in_cookies(void **state)
 		      11, "cookie_id", "no cookies");
 }
 
+static uint64_t digest_of(const char *text)
+{
+	uint64_t digest;
+
+	if (config_read(text, strlen(text)) < 0)
+		fail_msg("%s", config_error.text);
+	digest = hf_config_digest(config);
+	hf_config_free(config);
+	return digest;
+}
+
+static void keys_for_databases_count_unless_they_are_the_default(void **state)
+{
+	const uint64_t plain =
+		digest_of(SERVICES HEAD "pools: [{name: web, backends: [" BE("") "]}]");
+
+	(void)state;
+	assert_true(plain == digest_of(HEAD COOKIE("fail_open: true\n    on_down: keep",
+						   BE(", backup: false, check: true"))));
+	assert_true(plain != digest_of(HEAD COOKIE("fail_open: false", BE(""))));
+	assert_true(plain != digest_of(HEAD COOKIE("on_down: reset", BE(""))));
+	assert_true(plain !=
+		    digest_of(HEAD COOKIE("check: {type: http, reported_weight: true}", BE(""))));
+	assert_true(plain != digest_of(HEAD COOKIE("", BE(", backup: true"))));
+	assert_true(plain != digest_of(HEAD COOKIE("", BE(", check: false"))));
+	config_refuse(CHECKED("on_down: close"), 9, "on_down", "keep or reset");
+	config_refuse(CHECKED("check: {type: tcp, reported_weight: true}"), 9, "reported_weight",
+		      "no such key");
+	config_refuse(CHECKED("panic_threshold: 50\n    fail_open: false"), 9, "panic_threshold",
+		      "keep one of them");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -350,6 +382,7 @@ int main(void)
 		cmocka_unit_test(families),
 		cmocka_unit_test(names_in_connection_ids),
 		cmocka_unit_test(names_in_cookies),
+		cmocka_unit_test(keys_for_databases_count_unless_they_are_the_default),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
