@@ -166,19 +166,29 @@ static bool has_backend(const struct hf_config_pool *pool, const char *name)
 	return false;
 }
 
-/* Writes the members that the pool's table would have to `next`. Returns their number. */
-static uint32_t list_next(const struct members *m, const struct hf_config_pool *pool,
-			  struct hf_maglev_member *next)
+static bool is_spare_backup(const Holdfast__BackendState *b)
+{
+	return b->backup && !b->weight && hf_backend_is(b, HF_USABLE_UP);
+}
+
+/* Writes the listed backups that could serve to `next`, or the other listed backends. Returns their
+ * number. */
+static uint32_t list_listed(const struct members *m, const struct hf_config_pool *pool,
+			    bool are_backups, struct hf_maglev_member *next)
 {
 	uint32_t count = 0;
 
 	for (uint32_t b = 0; b < pool->backend_count; b++) {
 		const struct hf_config_backend *backend = &pool->backends[b];
-		uint32_t i = find_member(m, backend->name), weight = backend->weight;
+		uint32_t i, weight = backend->weight;
 
-		/* Backends that are down, or whose weight was overridden, keep their present
-		 * weight. */
-		if (i < m->count && m->list[i]->configured_weight == weight)
+		if (backend->is_backup != are_backups)
+			continue;
+		i = find_member(m, backend->name);
+		/* Backends that are down, or whose weight was overridden or reported, keep their
+		 * present weight. */
+		if (i < m->count && m->list[i]->configured_weight == weight &&
+		    !is_spare_backup(m->list[i]))
 			weight = m->list[i]->weight;
 		if (weight)
 			next[count++] = (struct hf_maglev_member){
@@ -186,12 +196,23 @@ static uint32_t list_next(const struct members *m, const struct hf_config_pool *
 				(uint16_t)(i < m->count ? i + 1 : m->count + b + 1)
 			};
 	}
+	return count;
+}
+
+/* Writes the members that the pool's table would have to `next`. Returns their number. */
+static uint32_t list_next(const struct members *m, const struct hf_config_pool *pool,
+			  struct hf_maglev_member *next)
+{
+	uint32_t count = list_listed(m, pool, false, next);
+
 	/* Members from a file or DNS stay. */
 	for (uint32_t i = 0; i < m->count && finds_members(pool); i++)
 		if (!has_backend(pool, m->list[i]->name) && m->list[i]->weight)
 			next[count++] =
 				(struct hf_maglev_member){ m->list[i]->name, m->list[i]->weight,
 							   (uint16_t)(i + 1) };
+	if (count < pool->min_backends)
+		count += list_listed(m, pool, true, next + count);
 	return count;
 }
 

@@ -56,7 +56,21 @@ static struct hf_cell get_backend_packets(const struct hf_row *r)
 	return hf_cell_sum((double)r->backend->packets, r->whole);
 }
 
-/* The reason for the backend's state: an override, a failed check or the member file. */
+/* Why a backend that is up has the weight that it has; nothing if that is the configured one. */
+static void append_role(char **text, const Holdfast__BackendState *b)
+{
+	if (b->backup)
+		hf_append_text(text, "%s", b->weight ? "backup, in use" : "backup, spare");
+	else if (!b->weight)
+		hf_append_text(text, "reports weight 0");
+	else if (!b->checked)
+		hf_append_text(text, "not checked");
+	if (b->reported_weight)
+		hf_append_text(text, "%sreports weight %u", b->backup ? "; " : "",
+			       b->reported_weight);
+}
+
+/* The reason for the backend's state: an override, a failed check, the member file or its role. */
 static struct hf_cell get_backend_why(const struct hf_row *r)
 {
 	const Holdfast__BackendState *b = r->backend->first;
@@ -74,8 +88,8 @@ static struct hf_cell get_backend_why(const struct hf_row *r)
 		hf_append_text(&cell.text, "%s", b->cause);
 	else if (!o && hf_backend_is(b, HF_USABLE_DRAINED))
 		hf_append_text(&cell.text, "%s", "drained by the pool's member file");
-	else if (!o && !b->checked)
-		hf_append_text(&cell.text, "not checked");
+	else if (!o)
+		append_role(&cell.text, b);
 	if (dissents)
 		hf_append_text(&cell.text, "%s%s", cell.text[0] ? "; " : "", dissents);
 	return cell;

@@ -89,8 +89,8 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_usabl
 		return;
 	switch (now->state) {
 	case HF_USABLE_DOWN:
-		hf_warning("backend %s of pool %s is down, its checks fail: %s", name, pool->name,
-			   now->verdict.cause);
+		hf_warning("backend %s of pool %s is down, its checks fail: %s%s", name, pool->name,
+			   now->verdict.cause, now->is_reset ? "; its connections are reset" : "");
 		return;
 	case HF_USABLE_STARTING:
 		hf_notice("backend %s of pool %s is up again, at first with %u of its weight of %u",
@@ -126,6 +126,33 @@ static void log_pool(const struct hf_config_pool *pool, enum hf_pool_state befor
 		hf_notice("pool %s: only backends that are up are used again", pool->name);
 }
 
+static bool is_on_backups(const struct hf_plan_pool *pool)
+{
+	return hf_usable_count_serving(pool->backends, pool->backend_count, true);
+}
+
+static bool is_serving(const struct hf_plan_pool *pool)
+{
+	return is_on_backups(pool) ||
+	       hf_usable_count_serving(pool->backends, pool->backend_count, false);
+}
+
+static void log_serving(const struct hf_plan_pool *before, const struct hf_plan_pool *now)
+{
+	const char *name = now->config->name;
+
+	if (is_serving(before) && !is_serving(now))
+		hf_error("pool %s: no backend takes new flows; see `lbctl backends`", name);
+	else if (!is_on_backups(before) && is_on_backups(now))
+		hf_warning(
+			"pool %s: too few backends serve, so its backups do; see `lbctl backends`",
+			name);
+	else if (is_on_backups(before) && !is_on_backups(now))
+		hf_notice(
+			"pool %s: its backups get no more new flows, and keep those that they have",
+			name);
+}
+
 /* Both plans are of one configuration. */
 static void log_changes(const struct hf_plan *before, const struct hf_plan *now)
 {
@@ -136,6 +163,7 @@ static void log_changes(const struct hf_plan *before, const struct hf_plan *now)
 			log_backend(pool->config, &before->pools[p].backends[b],
 				    &pool->backends[b]);
 		log_pool(pool->config, before->pools[p].state, pool->state);
+		log_serving(&before->pools[p], pool);
 	}
 }
 
@@ -222,8 +250,7 @@ static void on_plan_chosen(void *context)
 	hf_ahead_end(planner->ahead);
 }
 
-/* Makes a new plan of the same members, since verdicts, overrides or the weights of slow starts
- * have changed. */
+/* Makes a new plan of the same members, since verdicts, overrides or weights have changed. */
 static void plan_again(struct hf_planner *planner)
 {
 	struct hf_plan *plan = hf_plan_new(planner->members, planner->checking->health, hf_now());

@@ -76,6 +76,8 @@ static bool begin_pool(struct hf_pool_members *pool, const struct hf_config_pool
 		memcpy(m->server_id, b->server_id, sizeof(b->server_id));
 		m->cookie_id = b->cookie_id;
 		m->port = b->port;
+		m->is_backup = b->is_backup;
+		m->is_unchecked = b->is_unchecked;
 	}
 	return pool->member;
 }

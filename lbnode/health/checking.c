@@ -11,12 +11,15 @@
 /* The least time between two turns, in ms, so that many targets don't cause many turns. */
 #define TURN_EVERY 5
 
-static void on_probe_answer(void *context, bool good, const char *cause)
+static void on_probe_answer(void *context, bool good, const char *cause,
+			    struct hf_reported_weight weight)
 {
 	struct hf_checking_slot *slot = context;
 	struct hf_checking *c = slot->checking;
 
 	slot->probe = NULL;
+	if (good)
+		hf_health_take_weight(c->health, slot->target, weight, hf_now());
 	if (good || cause)
 		hf_health_ended(c->health, slot->target, good, cause, hf_now());
 	else

@@ -322,8 +322,13 @@ static void inherit(struct hf_health *h, struct hf_health_target *t, struct hf_m
 	t->check.failing = former->check.failing;
 }
 
+static bool is_checked(const struct hf_pool_members *pool, uint32_t i)
+{
+	return pool->config->check.type && !pool->member[i].is_unchecked;
+}
+
 /* Whether a pool has a backend that was there before, and can serve. If not, new ones must serve at
- * once. */
+ * once. In a pool that does not fail open, any backend that was there before is enough. */
 static bool has_living(const struct hf_health *h, const struct hf_pool_members *pool)
 {
 	const char *name = pool->config->name;
@@ -335,11 +340,22 @@ static bool has_living(const struct hf_health *h, const struct hf_pool_members *
 		enum hf_override_action action =
 			hf_override_find(h->board, name, member->name).action;
 
+		if (find_target(h, key) && pool->config->fails_closed)
+			return true;
 		if (find_target(h, key) && hf_verdict_is_up(&verdict) && !member->is_drained &&
 		    (action == HF_OVERRIDE_NONE || action == HF_OVERRIDE_WEIGHT))
 			return true;
 	}
 	return false;
+}
+
+/* A pool that does not fail open tries no backend on its clients, even if a reload makes all of
+ * them new. But those that this node has at its start, or discovers then, may be serving on other
+ * nodes. */
+static bool must_pass_first(const struct hf_health *h, const struct hf_pool_members *pool,
+			    uint32_t i)
+{
+	return pool->config->fails_closed && h->targets && i < pool->config->backend_count;
 }
 
 static uint32_t fill_targets(struct hf_health *h, const struct hf_all_members *members,
@@ -352,10 +368,13 @@ static uint32_t fill_targets(struct hf_health *h, const struct hf_all_members *m
 		const struct hf_config_check *check = &pool->config->check;
 		bool lives = check->type && has_living(h, pool);
 
-		for (uint32_t i = 0; check->type && i < pool->count; i++) {
+		for (uint32_t i = 0; i < pool->count; i++) {
 			const struct hf_pool_member *member = &pool->member[i];
-			struct hf_health_target *t = &targets[count++];
+			struct hf_health_target *t = &targets[count];
 
+			if (!is_checked(pool, i))
+				continue;
+			count++;
 			*t = (struct hf_health_target){
 				.key = hf_health_key(pool->config->name, member->identity),
 				.pool = pool->config,
@@ -363,24 +382,25 @@ static uint32_t fill_targets(struct hf_health *h, const struct hf_all_members *m
 				.rules = { check->interval_ms, check->timeout_ms, check->fall,
 					   check->rise },
 			};
-			t->has_joined = lives && !find_target(h, t->key);
+			t->has_joined =
+				(lives || must_pass_first(h, pool, i)) && !find_target(h, t->key);
 			inherit(h, t, now);
 		}
 	}
 	return count;
 }
 
-/* A pool without a check takes all its members to be up. If a verdict outlived the check, it would
- * count again as soon as the pool gets a new one, until that has a result. */
+/* Members without a check count as up. If a verdict outlived the check, it would
+ * count again as soon as the member gets a new one, until that has a result. */
 static void lift_verdicts(struct hf_health *h, const struct hf_pool_members *pool,
 			  struct hf_stamp stamp)
 {
 	struct hf_health_notice notice;
 
-	for (uint32_t i = 0; !pool->config->check.type && i < pool->count; i++) {
+	for (uint32_t i = 0; i < pool->count; i++) {
 		uint64_t key = hf_health_key(pool->config->name, pool->member[i].identity);
 
-		if (hf_verdict_lift(&notice, h->board, key, stamp))
+		if (!is_checked(pool, i) && hf_verdict_lift(&notice, h->board, key, stamp))
 			emit(h, &notice.notice);
 	}
 }
@@ -479,7 +499,7 @@ void hf_health_take(struct hf_health *h, const struct hf_notice *notices, uint32
 		    !hf_notice_is_credible(&notices[i], stamp) ||
 		    hf_board_post(h->board, &notices[i]) != HF_POSTED)
 			continue;
-		if (hf_override_read(&notices[i], &override)) {
+		if (hf_is_weight_notice(&notices[i]) || hf_override_read(&notices[i], &override)) {
 			changed = true;
 		} else if (hf_health_notice_key(&notices[i], &key)) {
 			changed = true;
@@ -544,6 +564,24 @@ void hf_health_ended(struct hf_health *h, uint32_t target, bool good, const char
 {
 	if (target < h->count && h->targets[target].probing)
 		conclude(h, &h->targets[target], good, cause, now);
+}
+
+void hf_health_take_weight(struct hf_health *h, uint32_t target, struct hf_reported_weight weight,
+			   struct hf_ms now)
+{
+	const struct hf_health_target *t = target < h->count ? &h->targets[target] : NULL;
+	uint64_t checkers[HF_CHECKERS];
+	struct hf_health_notice notice;
+	uint32_t count;
+
+	if (!t || !t->probing || !t->pool->check.reads_weight)
+		return;
+	count = hf_checkers(h->nodes, h->node_count, t->key, checkers);
+	if (hf_weight_poster(h->board, t->key, checkers, count) == h->self &&
+	    hf_weight_write(&notice, h->board, t->key, h->self, weight, hf_health_stamp(h, now),
+			    version_now(h, now)) &&
+	    emit(h, &notice.notice) == HF_POSTED)
+		h->output.changed(h->context);
 }
 
 /* The next probes are spread, since too many at once may have been the reason. */
@@ -706,8 +744,10 @@ enum hf_pool_state hf_health_weigh(struct hf_health *h, const struct hf_all_memb
 	for (uint32_t i = 0; i < pool->count; i++) {
 		uint64_t key = hf_health_key(name, pool->member[i].identity);
 
-		if (pool->config->check.type)
+		if (is_checked(pool, i))
 			usable[i].verdict = current_verdict(h, key, &usable[i].is_doubted);
+		if (is_checked(pool, i) && pool->config->check.reads_weight)
+			usable[i].reported = hf_weight_read(h->board, key);
 		usable[i].override = hf_override_find(h->board, name, pool->member[i].name);
 	}
 	state = hf_usable_weigh(usable, pool, members->config->timeouts.drain_ms,

@@ -53,7 +53,7 @@ struct hf_health_output {
 	bool (*give_up)(void *context, uint32_t target);
 	/* Sends a notice to all nodes. */
 	void (*post)(void *context, const struct hf_notice *notice);
-	/* A verdict or an override has changed, or a slow start has come further. */
+	/* A verdict, an override or a weight has changed. */
 	void (*changed)(void *context);
 };
 
@@ -92,6 +92,11 @@ void hf_health_take(struct hf_health *health, const struct hf_notice *notices, u
 /* Takes the result of a probe. `cause` tells why it failed, and may be NULL if it is good. */
 void hf_health_ended(struct hf_health *health, uint32_t target, bool good, const char *cause,
 		     struct hf_ms now);
+
+/* Takes the weight in the answer to a good probe, before hf_health_ended(). It is ignored unless
+ * the check asks for it. */
+void hf_health_take_weight(struct hf_health *health, uint32_t target,
+			   struct hf_reported_weight weight, struct hf_ms now);
 
 /* Notes that a probe was lost through this node's own fault. This says nothing about the backend,
  * and another probe follows. */

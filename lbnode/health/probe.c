@@ -87,6 +87,7 @@ static struct hf_probe *start_kind(const struct hf_probe_kind *kind, struct hf_p
 	probe->kind = kind;
 	probe->target = target;
 	probe->connection = -1;
+	probe->weight = (struct hf_reported_weight){ .is_known = false };
 	probe->done = done;
 	probe->context = context;
 	return probe;
@@ -141,7 +142,7 @@ void hf_probe_answer(struct hf_probe *probe, bool good, const char *cause)
 	hf_probe_done done = probe->done;
 	void *context = probe->context;
 
-	done(context, good, cause);
+	done(context, good, cause, probe->weight);
 	end_probe(probe);
 }
 

@@ -8,6 +8,7 @@
 
 #include <uv.h>
 
+#include "lbnode/health/weights.h"
 #include "lib/config/config.h"
 
 /* Where a probe goes. The target, and all that it points to, must last until the probe has its
@@ -24,8 +25,10 @@ struct hf_probe_target {
 
 /* Gets the result, once, and never from within hf_probe_start(). `cause` says why the backend is
  * not good, and is valid during the call. If a result is not good and has no cause, the probe was
- * lost through this node's own fault, which says nothing about the backend. */
-typedef void (*hf_probe_done)(void *context, bool good, const char *cause);
+ * lost through this node's own fault, which says nothing about the backend. `weight` is what an
+ * HTTP answer reports. */
+typedef void (*hf_probe_done)(void *context, bool good, const char *cause,
+			      struct hf_reported_weight weight);
 
 struct hf_prober; /* what all probes of a loop share */
 struct hf_probe;

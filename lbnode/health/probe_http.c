@@ -57,6 +57,17 @@ static bool check_response(const struct http *h, CURLcode result, char *cause, s
 	return !check->body || memmem(h->body, h->length, check->body, strlen(check->body));
 }
 
+/* Two such headers contradict each other, or are a list, which is no weight. */
+static void read_weight_header(struct http *h)
+{
+	struct curl_header *header;
+
+	if (curl_easy_header(h->easy, HF_WEIGHT_HEADER, 0, CURLH_HEADER, -1, &header) ==
+		    CURLHE_OK &&
+	    header->amount == 1)
+		h->probe.weight = hf_weight_parse(header->value);
+}
+
 static void take_answer(CURL *easy, CURLcode result)
 {
 	char cause[CURL_ERROR_SIZE];
@@ -65,6 +76,8 @@ static void take_answer(CURL *easy, CURLcode result)
 
 	curl_easy_getinfo(easy, CURLINFO_PRIVATE, (char **)&h);
 	good = check_response(h, result, cause, sizeof(cause));
+	if (good && h->probe.target->check->reads_weight)
+		read_weight_header(h);
 	hf_probe_answer(&h->probe, good, cause);
 }
 

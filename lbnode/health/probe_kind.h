@@ -36,6 +36,7 @@ struct hf_probe {
 	const struct hf_probe_kind *kind;
 	const struct hf_probe_target *target;
 	int connection; /* a duplicate of its socket, for getsockopt(); -1: none */
+	struct hf_reported_weight weight; /* set before hf_probe_answer(), if there is one */
 	hf_probe_done done;
 	void *context;
 };

@@ -26,7 +26,7 @@ static struct job *jobs;
 static uv_timer_t settling;
 
 /* Reports a result to lbnode. `cause` NULL: the probe was lost. */
-static void report(uint32_t number, bool good, const char *cause)
+static void report(uint32_t number, bool good, const char *cause, struct hf_reported_weight weight)
 {
 	Holdfast__ProbeResult result = HOLDFAST__PROBE_RESULT__INIT;
 	Holdfast__FromProber message = HOLDFAST__FROM_PROBER__INIT;
@@ -34,6 +34,8 @@ static void report(uint32_t number, bool good, const char *cause)
 	result.number = number;
 	result.is_good = good;
 	result.cause = (char *)(cause ? cause : "");
+	result.has_weight = weight.is_known;
+	result.weight = weight.value;
 	message.what_case = HOLDFAST__FROM_PROBER__WHAT_RESULT;
 	message.result = &result;
 	hf_child_report(&message.base);
@@ -57,12 +59,13 @@ static void end_job(struct job **at)
 	free(job);
 }
 
-static void on_job_done(void *context, bool good, const char *cause)
+static void on_job_done(void *context, bool good, const char *cause,
+			struct hf_reported_weight weight)
 {
 	const struct job *job = context;
 	uint32_t number = job->message->probe->number;
 
-	report(number, good, cause);
+	report(number, good, cause, weight);
 	end_job(find_job(number));
 }
 
@@ -95,6 +98,7 @@ static void fill_job(struct job *job)
 		.query = probe->query,
 		.status_least = probe->status_least,
 		.status_most = probe->status_most,
+		.reads_weight = probe->reads_weight,
 	};
 	job->target = (struct hf_probe_target){
 		.check = &job->check,
@@ -121,7 +125,8 @@ static void begin_job(Holdfast__ToProber *message, int socket)
 	job->probe = hf_probe_start_here(prober, &job->target, socket, on_job_done, job);
 	if (job->probe)
 		return;
-	report(message->probe->number, false, NULL);
+	report(message->probe->number, false, NULL,
+	       (struct hf_reported_weight){ .is_known = false });
 	end_job(&jobs);
 }
 

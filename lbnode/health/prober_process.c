@@ -57,6 +57,8 @@ static void take_result(const struct hf_prober_process *p, const Holdfast__Probe
 	if (!e)
 		return; /* it was given up meanwhile */
 	forget_probe(e);
+	if (result->has_weight && result->weight <= HF_REPORTED_WEIGHT_MAX)
+		e->probe.weight = (struct hf_reported_weight){ true, result->weight };
 	hf_probe_answer(&e->probe, result->is_good, result->cause[0] ? result->cause : NULL);
 }
 
@@ -145,6 +147,7 @@ static int hand_over_probe(struct elsewhere *e, const struct hf_probe_target *t,
 	probe.query = text_or_empty(check->query);
 	probe.status_least = check->status_least;
 	probe.status_most = check->status_most;
+	probe.reads_weight = check->reads_weight;
 	message.what_case = HOLDFAST__TO_PROBER__WHAT_PROBE;
 	message.probe = &probe;
 	return hf_child_tell(e->process->child, &message.base, socket);

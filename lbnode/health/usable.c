@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/maglev.h"
 #include "lib/record.h"
 
 #define STEPS 10 /* of a slow start */
@@ -14,6 +15,20 @@
 bool hf_usable_is_out(const struct hf_usable *u)
 {
 	return u->state == HF_USABLE_DRAINED || u->state == HF_USABLE_DISABLED;
+}
+
+bool hf_usable_is_idle(const struct hf_usable *u)
+{
+	return u->state == HF_USABLE_DOWN && !u->weight;
+}
+
+uint32_t hf_usable_count_serving(const struct hf_usable *usable, uint32_t count, bool are_backups)
+{
+	uint32_t serving = 0;
+
+	for (uint32_t i = 0; i < count; i++)
+		serving += usable[i].weight && usable[i].member.is_backup == are_backups;
+	return serving;
 }
 
 bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t more)
@@ -44,7 +59,10 @@ static bool is_same_override(const struct hf_override *a, const struct hf_overri
 bool hf_usable_equal(const struct hf_usable *a, const struct hf_usable *b)
 {
 	return a->state == b->state && a->full == b->full && a->weight == b->weight &&
-	       a->cut_off == b->cut_off && is_same_verdict(&a->verdict, &b->verdict) &&
+	       a->cut_off == b->cut_off && a->is_reset == b->is_reset &&
+	       a->reported.is_known == b->reported.is_known &&
+	       a->reported.value == b->reported.value &&
+	       is_same_verdict(&a->verdict, &b->verdict) &&
 	       is_same_override(&a->override, &b->override);
 }
 
@@ -78,11 +96,8 @@ static uint32_t started(struct hf_usable *u, uint32_t weight, uint32_t slow_star
 	return (weight * tenths + STEPS - 1) / STEPS;
 }
 
-static void weigh_member(struct hf_usable *u, const struct hf_config_pool *pool, uint32_t drain_ms,
-			 struct hf_stamp stamp, struct hf_stamp *again)
+static void set_usable_state(struct hf_usable *u, uint32_t drain_ms, struct hf_stamp stamp)
 {
-	u->full = u->override.action == HF_OVERRIDE_WEIGHT ? u->override.weight : u->member.weight;
-	u->weight = 0;
 	u->drain_left.ms = 0;
 	if (u->override.action == HF_OVERRIDE_DRAIN) {
 		u->state = HF_USABLE_DRAINED;
@@ -96,7 +111,57 @@ static void weigh_member(struct hf_usable *u, const struct hf_config_pool *pool,
 		u->state = HF_USABLE_DOWN;
 	} else {
 		u->state = HF_USABLE_UP;
-		u->weight = started(u, u->full, pool->slow_start_ms, stamp, again);
+	}
+}
+
+/* What the backends that are up report. */
+struct reported_sums {
+	uint64_t reported, configured; /* weights of those that report more than 0 */
+	bool is_any_willing;	       /* not all of them report 0 */
+};
+
+static struct reported_sums sum_reported(const struct hf_usable *usable, uint32_t count)
+{
+	struct reported_sums sums = { 0 };
+
+	for (const struct hf_usable *u = usable; u < usable + count; u++) {
+		if (u->state != HF_USABLE_UP)
+			continue;
+		sums.is_any_willing |= !u->reported.is_known || u->reported.value ||
+				       u->override.action == HF_OVERRIDE_WEIGHT;
+		sums.reported += u->reported.value;
+		sums.configured += u->reported.value ? u->member.weight : 0;
+	}
+	return sums;
+}
+
+/* Backends may report on any scale, so the weight of one that reports nothing is converted to
+ * theirs: with 100 beside 2 and 3 it would get nearly all flows. */
+static uint32_t full_weight(const struct hf_usable *u, const struct reported_sums *sums)
+{
+	uint64_t scaled;
+
+	if (u->override.action == HF_OVERRIDE_WEIGHT)
+		return u->override.weight;
+	if (u->reported.is_known && sums->is_any_willing)
+		return u->reported.value;
+	if (!sums->configured)
+		return u->member.weight;
+	scaled = (u->member.weight * sums->reported + sums->configured / 2) / sums->configured;
+	return scaled > HF_MAGLEV_WEIGHT_MAX ? HF_MAGLEV_WEIGHT_MAX : scaled ? scaled : 1;
+}
+
+/* Gives weights to those that are up. */
+static void weigh_members(struct hf_usable *usable, const struct hf_pool_members *pool,
+			  struct hf_stamp stamp, struct hf_stamp *again)
+{
+	const struct reported_sums sums = sum_reported(usable, pool->count);
+
+	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
+		u->full = full_weight(u, &sums);
+		u->weight = u->state == HF_USABLE_UP
+				    ? started(u, u->full, pool->config->slow_start_ms, stamp, again)
+				    : 0;
 	}
 }
 
@@ -122,23 +187,19 @@ static uint32_t most_at_once(uint32_t *since, uint32_t count)
 	return most;
 }
 
-static enum hf_pool_state judge(const struct hf_usable *usable, const struct hf_pool_members *pool)
+static bool is_in_panic(const struct hf_usable *usable, const struct hf_pool_members *pool)
 {
 	uint32_t *since = calloc(pool->count + 1, sizeof(*since));
-	uint32_t down = 0, joined = 0, candidates = 0;
+	uint32_t down = 0, candidates = 0;
 	bool panics;
 
 	for (uint32_t i = 0; i < pool->count; i++) {
-		if (hf_usable_is_out(&usable[i]))
+		if (hf_usable_is_out(&usable[i]) || usable[i].member.is_backup)
 			continue;
 		candidates++;
-		if (usable[i].state != HF_USABLE_DOWN)
-			continue;
 		/* One that has joined did not go down. */
-		if (hf_verdict_is_awaited(&usable[i].verdict)) {
-			joined++;
+		if (usable[i].state != HF_USABLE_DOWN || hf_verdict_is_awaited(&usable[i].verdict))
 			continue;
-		}
 		if (since)
 			since[down] = usable[i].verdict.since.tenths;
 		down++;
@@ -146,9 +207,30 @@ static enum hf_pool_state judge(const struct hf_usable *usable, const struct hf_
 	panics = since && (uint64_t)most_at_once(since, down) * 100 >
 				  (uint64_t)candidates * pool->config->panic_threshold;
 	free(since);
-	if (candidates && down + joined == candidates)
+	return panics;
+}
+
+static bool needs_backups(const struct hf_usable *usable, const struct hf_pool_members *pool)
+{
+	const uint32_t others = hf_usable_count_serving(usable, pool->count, false);
+
+	return !others || others < pool->config->min_backends;
+}
+
+static enum hf_pool_state judge(const struct hf_usable *usable, const struct hf_pool_members *pool)
+{
+	uint32_t candidates = 0, down = 0;
+
+	if (pool->config->fails_closed ||
+	    (needs_backups(usable, pool) && hf_usable_count_serving(usable, pool->count, true)))
+		return HF_POOL_NORMAL;
+	for (uint32_t i = 0; i < pool->count; i++) {
+		candidates += !hf_usable_is_out(&usable[i]);
+		down += usable[i].state == HF_USABLE_DOWN;
+	}
+	if (candidates && down == candidates)
 		return HF_POOL_FAIL_OPEN;
-	return panics ? HF_POOL_PANIC : HF_POOL_NORMAL;
+	return is_in_panic(usable, pool) ? HF_POOL_PANIC : HF_POOL_NORMAL;
 }
 
 /* What there is against a backend that is down. */
@@ -162,7 +244,7 @@ enum evidence {
 
 static enum evidence evidence_against(const struct hf_usable *u)
 {
-	if (u->state != HF_USABLE_DOWN)
+	if (hf_verdict_is_up(&u->verdict))
 		return NOT_DOWN;
 	if (u->is_doubted)
 		return NO_WITNESS;
@@ -177,7 +259,7 @@ static void use_anyway(struct hf_usable *usable, uint32_t count, enum hf_pool_st
 	enum evidence most = NOT_DOWN;
 
 	for (uint32_t i = 0; i < count; i++)
-		if (evidence_against(&usable[i]) < most)
+		if (usable[i].state == HF_USABLE_DOWN && evidence_against(&usable[i]) < most)
 			most = evidence_against(&usable[i]);
 	if (state == HF_POOL_PANIC)
 		most = FAILED;
@@ -186,17 +268,35 @@ static void use_anyway(struct hf_usable *usable, uint32_t count, enum hf_pool_st
 			usable[i].weight = usable[i].full;
 }
 
+/* A reset can't be taken back, so it needs a check that has really failed. A drain is no reason to
+ * keep connections on a backend that is down. */
+static bool must_reset(const struct hf_usable *u, const struct hf_config_pool *pool)
+{
+	const enum evidence evidence = evidence_against(u);
+
+	return pool->on_down == HF_CONFIG_ON_DOWN_RESET && !u->weight &&
+	       (evidence == FAILED || evidence == REFUSED) && !hf_verdict_is_awaited(&u->verdict);
+}
+
 enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_pool_members *pool,
 				   uint32_t drain_ms, struct hf_stamp stamp, struct hf_stamp *again)
 {
 	enum hf_pool_state state;
+	bool are_spare;
 
 	for (uint32_t i = 0; i < pool->count; i++) {
 		usable[i].member = pool->member[i];
-		weigh_member(&usable[i], pool->config, drain_ms, stamp, again);
+		set_usable_state(&usable[i], drain_ms, stamp);
 	}
+	weigh_members(usable, pool, stamp, again);
 	state = judge(usable, pool);
 	if (state != HF_POOL_NORMAL)
 		use_anyway(usable, pool->count, state);
+	are_spare = !needs_backups(usable, pool);
+	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
+		if (u->member.is_backup && are_spare)
+			u->weight = 0;
+		u->is_reset = must_reset(u, pool->config);
+	}
 	return state;
 }

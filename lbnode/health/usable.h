@@ -9,12 +9,16 @@
  *
  *  - **Fail open**: if none is up, all of them serve. Checks that fail everywhere are more likely
  *    to be wrong than all backends are to be dead, and there is nothing to lose. But those stay out
- *    against which there is more evidence than against others.
+ *    against which there is more evidence than against others. With `fail_open: false` none serves.
  *  - **Panic**: if more than `panic_threshold` percent of them went down within ten seconds, all of
  *    them serve until fewer are down, except those that refuse connections.
  *
- * A backend that has come back begins with a tenth of its weight, and has all of it after
- * `slow_start`.
+ * A **backup** is spare, and has no weight, while `min_backends` others serve. One that is up is
+ * preferred to both exceptions.
+ *
+ * A backend's weight is an operator's, or else the one that it reports (weights.h), or else the
+ * configured one. A backend that has come back begins with a tenth of its weight, and has all of it
+ * after `slow_start`.
  */
 #ifndef HF_LBNODE_HEALTH_USABLE_H
 #define HF_LBNODE_HEALTH_USABLE_H
@@ -22,6 +26,7 @@
 #include "lbnode/discovery/members.h"
 #include "lbnode/health/agreement.h"
 #include "lbnode/health/override.h"
+#include "lbnode/health/weights.h"
 #include "lib/time.h"
 #include "proto/state.h"
 
@@ -32,18 +37,20 @@ struct hf_usable {
 	struct hf_pool_member member;
 	struct hf_verdict verdict;
 	struct hf_override override;
+	struct hf_reported_weight reported;
 	bool is_doubted; /* the verdict is this node's own, without a witness (sight.h) */
 	enum hf_usable_state state;
-	uint32_t full;	 /* the weight that it has when it is up: its own, or an operator's */
+	uint32_t full;	 /* the weight that it has when it is up */
 	uint32_t weight; /* the weight that it has now; 0: it gets no new flows */
 	bool cut_off;	 /* all nodes agree that it is up, but this node's own check fails */
+	bool is_reset;	 /* it is down, and its pool ends the connections of such backends */
 	struct hf_ms drain_left; /* DRAINED: how much time its flows have left */
 };
 
 /*
- * Sets member, state and weights of usable[0..pool->count-1], whose verdicts, is_doubted and
- * overrides the caller has filled in. `stamp` is the cluster's clock, `drain_ms` how long a drain
- * lasts.
+ * Sets member, state and weights of usable[0..pool->count-1], whose verdicts, is_doubted,
+ * overrides and reported weights the caller has filled in. `stamp` is the cluster's clock,
+ * `drain_ms` how long a drain lasts.
  *
  * Weights may change by time alone. If so, and if that is before *again, *again becomes the stamp
  * at which to call this again.
@@ -58,6 +65,12 @@ bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t
 
 /* Whether it was taken out: drained or disabled. */
 bool hf_usable_is_out(const struct hf_usable *usable);
+
+/* Whether it is down, and not used anyway. Others may lack a weight too, but keep their flows. */
+bool hf_usable_is_idle(const struct hf_usable *usable);
+
+/* Returns how many backups have a weight or, with `are_backups` false, how many other backends. */
+uint32_t hf_usable_count_serving(const struct hf_usable *usable, uint32_t count, bool are_backups);
 
 /* Compares all but drain_left, which falls all the time. Both are of the same member. */
 bool hf_usable_equal(const struct hf_usable *a, const struct hf_usable *b);

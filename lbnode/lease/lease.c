@@ -14,6 +14,9 @@ static void count_pool(const struct hf_plan *plan, uint32_t p, hf_lease_look loo
 	const struct hf_plan_pool *pool = &plan->pools[p];
 
 	*counts = (struct hf_lease_vip){ .needed = pool->config->min_backends };
+	/* Backups are there to keep the service going with too few backends. */
+	if (hf_usable_count_serving(pool->backends, pool->backend_count, true))
+		counts->needed = 1;
 	for (uint32_t b = 0; b < pool->backend_count; b++) {
 		enum hf_usable_state state = pool->backends[b].state;
 		bool way, good;
@@ -24,6 +27,9 @@ static void count_pool(const struct hf_plan *plan, uint32_t p, hf_lease_look loo
 		counts->open++;
 		counts->ways += way;
 		if (state != HF_USABLE_UP && state != HF_USABLE_STARTING)
+			continue;
+		/* A node that reaches only a spare backup can't serve: it has no slots. */
+		if (pool->backends[b].member.is_backup && !pool->backends[b].weight)
 			continue;
 		counts->usable++;
 		counts->reachable += way && good;

@@ -141,8 +141,9 @@ static int serve(struct hf_backends *b, const struct hf_config_pool *pool,
 
 	if (id == HF_NO_BACKEND)
 		return -ENOSPC;
-	/* It is not idle if one of its pools has slots for it. */
-	record->idle = !usable->weight && (record->state != HF_BACKEND_SERVING || record->idle);
+	/* It is not idle if one of its pools can use it. */
+	record->idle =
+		hf_usable_is_idle(usable) && (record->state != HF_BACKEND_SERVING || record->idle);
 	record->state = HF_BACKEND_SERVING;
 	return 0;
 }

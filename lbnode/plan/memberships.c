@@ -69,10 +69,12 @@ static struct hf_membership membership_of(const struct hf_usable *usable, struct
 {
 	struct hf_membership m = { .standing = HF_SERVES };
 
-	if (hf_usable_is_out(usable)) {
+	if (usable->is_reset) {
+		m.standing = HF_HAS_LEFT;
+	} else if (hf_usable_is_out(usable)) {
 		m.standing = usable->drain_left.ms > 0 ? HF_LEAVES : HF_HAS_LEFT;
 		m.until.ms = now.ms + usable->drain_left.ms;
-	} else if (!usable->weight) {
+	} else if (hf_usable_is_idle(usable)) {
 		m.standing = HF_IS_DOWN;
 	} else if (usable->cut_off) {
 		m.standing = HF_CUT_OFF;

@@ -8,8 +8,8 @@
  *
  * What must hold: whatever the bad node thinks, no backend that lives is called dead, but while,
  * and just after, the cluster is in parts; all nodes follow the truth soon after it has changed;
- * and no two differ for longer than a round of gossip. Nodes that are cut off, and return, change
- * nothing for the others.
+ * and no two differ, in verdicts or in reported weights, for longer than a round of gossip. Nodes
+ *that are cut off, and return, change nothing for the others.
  */
 #include <sodium.h>
 #include <stdlib.h>
@@ -70,7 +70,8 @@ static struct hf_config_pool pool = {
 		   .interval_ms = INTERVAL,
 		   .timeout_ms = TIMEOUT,
 		   .fall = FALL,
-		   .rise = RISE },
+		   .rise = RISE,
+		   .reads_weight = true },
 };
 static const struct hf_config config = { .pools = &pool, .pool_count = 1 };
 static struct hf_pool_member backends[BACKENDS];
@@ -195,6 +196,12 @@ static void follow_board(struct checker *c)
 		hf_health_take(c->health, &copies[i].notice, 1, HF_MS(ms()));
 }
 
+/* Each answer reports another. */
+static struct hf_reported_weight any_weight(void)
+{
+	return (struct hf_reported_weight){ true, hf_random_below(&world.sim->random, 100) };
+}
+
 static void tick(struct checker *c)
 {
 	if (c->node->condition != SIM_UP)
@@ -209,6 +216,7 @@ static void tick(struct checker *c)
 		if (!c->pending[t].at || ms() < c->pending[t].at)
 			continue;
 		c->pending[t].at = 0;
+		hf_health_take_weight(c->health, t, any_weight(), HF_MS(ms()));
 		hf_health_ended(c->health, t, true, NULL, HF_MS(ms()));
 	}
 	if (ms() >= hf_health_deadline(c->health).ms)
@@ -221,6 +229,21 @@ static bool is_up_at(const struct checker *c, uint32_t backend)
 	struct hf_verdict v = hf_verdict_read(hf_health_board(c->health), key);
 
 	return hf_verdict_is_up(&v);
+}
+
+static bool weights_agree(uint32_t backend)
+{
+	const uint64_t key = hf_health_key(pool.name, backends[backend].identity);
+	uint32_t least = UINT32_MAX, most = 0, weight;
+
+	for (const struct checker *c = world.checkers; c < world.checkers + world.sim->count; c++) {
+		if (c->node->condition != SIM_UP || !c->health)
+			continue;
+		weight = hf_weight_read(hf_health_board(c->health), key).value;
+		least = weight < least ? weight : least;
+		most = weight > most ? weight : most;
+	}
+	return least >= most;
 }
 
 /* Those that are not cut off go by what they have seen. */
@@ -256,7 +279,7 @@ static void check_backend(uint32_t b)
 		else
 			down++;
 	}
-	if (!up || !down || !calm)
+	if (((!up || !down) && weights_agree(b)) || !calm)
 		world.differ[b].us = HF_NEVER;
 	else if (world.differ[b].us == HF_NEVER)
 		world.differ[b] = sim->now;

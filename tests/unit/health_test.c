@@ -816,6 +816,106 @@ static void bad_overrides_are_refused(void **state)
 	hf_board_delete(board);
 }
 
+/* After a reload; at its start a node must not take down what serves on the others. */
+static void a_pool_that_fails_closed_checks_new_backends_first(void **state)
+{
+	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	static const struct hf_config no_pools;
+	const struct hf_all_members nobody = { .config = &no_pools };
+	int posted = 0;
+	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), HF_MS(0));
+
+	(void)state;
+	checked.fails_closed = true;
+	checked.backend_count = 1;
+	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
+	assert_false(is_down(h, HF_MS(0)));
+	assert_int_equal(hf_health_configure(h, &nobody, HF_MS(0)), 0);
+	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
+	assert_true(is_down(h, HF_MS(0)));
+	/* One that is exempt from the check is up, whatever was found before. */
+	one_member.is_unchecked = true;
+	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
+	assert_int_equal(hf_health_target_count(h), 0);
+	assert_false(is_down(h, HF_MS(0)));
+	one_member.is_unchecked = checked.fails_closed = false;
+	hf_health_delete(h);
+}
+
+static void reported_weights_are_rounded(void **state)
+{
+	static const char *const bad[] = { "",	  "-1",	 "+1",	"1001",	 "1e2", "0x10",	     "nan",
+					   "inf", "1,2", "1 2", "1.2.3", ".",	"4294967297" };
+	static const struct {
+		const char *text;
+		uint32_t value;
+	} good[] = {
+		{ "0", 0 },	{ "0.0", 0 }, { "0.01", 1 },  { "3", 3 },     { "007", 7 },
+		{ "12.5", 13 }, { "99", 99 }, { "104", 100 }, { "256", 260 }, { "1000", 1000 }
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++)
+		assert_false(hf_weight_parse(bad[i]).is_known);
+	for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
+		assert_true(hf_weight_parse(good[i].text).is_known);
+		assert_int_equal(hf_weight_parse(good[i].text).value, good[i].value);
+	}
+}
+
+/* Returns the backend's weight after all its answers have had that header for so long. */
+static uint32_t weight_after(struct hf_health *h, struct hf_ms *now, const char *text, int seconds)
+{
+	struct hf_usable usable;
+
+	for (int i = 0; i < seconds * 10; i++) {
+		run_for(h, now, 100);
+		hf_health_take_weight(h, 0, hf_weight_parse(text), *now);
+		hf_health_ended(h, 0, true, NULL, *now);
+	}
+	hf_health_weigh(h, &all, 0, &usable, *now);
+	return usable.weight;
+}
+
+static void reported_weights_change_seldom(void **state)
+{
+	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	struct hf_ms now = HF_MS(0);
+	int posted = 0;
+	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
+
+	(void)state;
+	one_member.weight = 100;
+	assert_int_equal(hf_health_configure(h, &all, now), 0);
+	assert_int_equal(weight_after(h, &now, "50", 2), 100);
+	checked.check.reads_weight = true;
+	assert_int_equal(weight_after(h, &now, "50", 2), 50);
+	assert_int_equal(weight_after(h, &now, "80", 7), 50);
+	assert_int_equal(weight_after(h, &now, "80", 4), 80);
+	assert_int_equal(weight_after(h, &now, "87", 30), 80);
+	assert_int_equal(posted, 2);
+	/* The notice is repeated before it expires. */
+	assert_int_equal(weight_after(h, &now, "87", 90000), 80);
+	assert_int_equal(weight_after(h, &now, "many", 2), 100);
+	assert_int_equal(weight_after(h, &now, "30", 12), 30);
+	checked.check.reads_weight = false;
+	assert_int_equal(weight_after(h, &now, "30", 0), 100);
+	hf_health_delete(h);
+}
+
+static void a_checker_that_fails_leaves_the_weight_to_the_next(void **state)
+{
+	struct hf_health_notice n;
+
+	(void)state;
+	board = hf_board_new(1);
+	assert_int_equal(hf_weight_poster(board, 5, three, 3), three[0]);
+	assert_true(hf_opinion_write(&n, board, 5, three[0], false, "no answer", HF_STAMP(100), 1));
+	hf_board_post(board, &n.notice);
+	assert_int_equal(hf_weight_poster(board, 5, three, 3), three[1]);
+	hf_board_delete(board);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -844,6 +944,10 @@ int main(void)
 		cmocka_unit_test(newest_override_wins),
 		cmocka_unit_test(no_override_is_lost_on_a_full_board),
 		cmocka_unit_test(bad_overrides_are_refused),
+		cmocka_unit_test(a_pool_that_fails_closed_checks_new_backends_first),
+		cmocka_unit_test(reported_weights_are_rounded),
+		cmocka_unit_test(reported_weights_change_seldom),
+		cmocka_unit_test(a_checker_that_fails_leaves_the_weight_to_the_next),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

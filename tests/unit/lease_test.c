@@ -156,6 +156,20 @@ static void nodes_of_a_vip(void **state)
 	}
 }
 
+static void one_backup_is_enough_but_not_a_spare_one(void **state)
+{
+	(void)state;
+	config.service_count = 1;
+	web[2].member.is_backup = true;
+	assert_int_equal(fill("a"), 1);
+	assert_true(hf_lease_is_cut_off(vips, 1));
+	web[0].state = web[1].state = HF_USABLE_DOWN;
+	web[2].weight = 100;
+	assert_int_equal(fill(""), 1);
+	assert_int_equal(vips[0].reachable, 1);
+	assert_int_equal(vips[0].needed, 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -165,6 +179,7 @@ int main(void)
 		cmocka_unit_test_setup(one_that_looks_dead, set_up),
 		cmocka_unit_test_setup(a_pool_without_backends, set_up),
 		cmocka_unit_test_setup(nodes_of_a_vip, set_up),
+		cmocka_unit_test_setup(one_backup_is_enough_but_not_a_spare_one, set_up),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -154,6 +154,28 @@ static void a_freed_id_is_nobodys(void **state)
 	assert_null(hf_memberships_first(m, id));
 }
 
+static void flows_stay_on_a_spare_backup_but_not_after_a_reset(void **state)
+{
+	struct hf_plan *plan;
+
+	(void)state;
+	be[2].is_backup = true;
+	plan = hf_plan_of_config(&config, NULL, HF_MS(0));
+	assert_int_equal(plan->pools[WEB].backends[2].weight, 0);
+	for (int pool = WEB; pool <= DNS; pool++) {
+		plan->pools[pool].backends[0].state = HF_USABLE_DOWN;
+		plan->pools[pool].backends[0].weight = 0;
+	}
+	plan->pools[WEB].backends[0].is_reset = true;
+	apply_plan(plan, selves, 2, 0);
+	assert_int_equal(standing(WEB, 0), HF_HAS_LEFT);
+	assert_int_equal(standing(DNS, 0), HF_IS_DOWN);
+	assert_int_equal(standing(WEB, 2), HF_SERVES);
+	assert_int_equal(hf_backend_standing(hf_backends_record(backends, id_of(2))), HF_SERVES);
+	apply(selves, 2, 1000);
+	assert_int_equal(standing(WEB, 0), HF_SERVES);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -163,6 +185,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(what_a_service_had_leaves_its_next_pool, begin,
 						end),
 		cmocka_unit_test_setup_teardown(a_freed_id_is_nobodys, begin, end),
+		cmocka_unit_test_setup_teardown(flows_stay_on_a_spare_backup_but_not_after_a_reset,
+						begin, end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -29,6 +29,7 @@ static struct {
 	bool told, good;
 	bool is_accepted; /* if it was given up */
 	char cause[256];
+	struct hf_reported_weight weight;
 } heard;
 
 static void on_written(uv_write_t *request, int status)
@@ -175,9 +176,10 @@ static int end(void **state)
 	return uv_loop_close(&loop);
 }
 
-static void hear(void *context, bool good, const char *cause)
+static void hear(void *context, bool good, const char *cause, struct hf_reported_weight weight)
 {
 	(void)context;
+	heard.weight = weight;
 	assert_false(heard.told);
 	heard.told = true;
 	heard.good = good;
@@ -324,6 +326,36 @@ static void http(void **state)
 	/* Plain text where TLS is expected. */
 	check.type = HF_CONFIG_CHECK_HTTPS;
 	is_bad(&check, port, OK, "SSL");
+}
+
+#define WEIGHT(text) HF_WEIGHT_HEADER ": " text "\r\n"
+
+/* -1: none. */
+static int weight_in(const struct hf_config_check *check, const char *says)
+{
+	is_good(check, says);
+	return heard.weight.is_known ? (int)heard.weight.value : -1;
+}
+
+static void weights_in_headers(void **state)
+{
+	struct hf_config_check check = { .type = HF_CONFIG_CHECK_HTTP,
+					 .status_least = 200,
+					 .status_most = 399 };
+
+	(void)state;
+	assert_int_equal(weight_in(&check, "HTTP/1.0 200 OK\r\n" WEIGHT("7") "\r\n"), -1);
+	check.reads_weight = true;
+	assert_int_equal(weight_in(&check, "HTTP/1.0 200 OK\r\n" WEIGHT("7") "\r\n"), 7);
+	assert_int_equal(
+		weight_in(&check, "HTTP/1.0 200 OK\nx-load-balancing-endpoint-weight:\t0 \n\n"), 0);
+	assert_int_equal(weight_in(&check, OK), -1);
+	assert_int_equal(weight_in(&check, "HTTP/1.0 200 OK\r\n" WEIGHT("") "\r\n"), -1);
+	assert_int_equal(weight_in(&check, "HTTP/1.0 200 OK\r\n" WEIGHT("7") WEIGHT("8") "\r\n"),
+			 -1);
+	assert_int_equal(weight_in(&check, "HTTP/1.1 103 Hints\r\n" WEIGHT("7") "\r\n" OK), -1);
+	check.body = "fine";
+	assert_int_equal(weight_in(&check, "HTTP/1.0 200 OK\r\n" WEIGHT("7") "\r\nfine"), 7);
 }
 
 /* Its clients are served, too. */
@@ -496,10 +528,15 @@ int main(int argc, char **argv)
 		cmocka_unit_test(answers_come_before_the_turn),
 	};
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(tcp),		 cmocka_unit_test(http),
-		cmocka_unit_test(a_long_header), cmocka_unit_test(endless_http),
-		cmocka_unit_test(udp),		 cmocka_unit_test(dns),
-		cmocka_unit_test(command),	 cmocka_unit_test(https_of_an_old_server),
+		cmocka_unit_test(tcp),
+		cmocka_unit_test(http),
+		cmocka_unit_test(a_long_header),
+		cmocka_unit_test(endless_http),
+		cmocka_unit_test(udp),
+		cmocka_unit_test(dns),
+		cmocka_unit_test(command),
+		cmocka_unit_test(https_of_an_old_server),
+		cmocka_unit_test(weights_in_headers),
 	};
 
 	int failed;

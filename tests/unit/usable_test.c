@@ -7,7 +7,7 @@
 #include "lib/record.h"
 #include "tests/unit/unit.h"
 
-static struct hf_config_pool pool = { .panic_threshold = 50 };
+static struct hf_config_pool pool;
 static struct hf_pool_member ten[10];
 static const struct hf_pool_members members = { &pool, ten, 10 };
 static struct hf_usable usable[10];
@@ -16,8 +16,8 @@ static void all_up(void)
 {
 	memset(usable, 0, sizeof(usable));
 	for (int i = 0; i < 10; i++)
-		ten[i].weight = 100;
-	pool.slow_start_ms = 0;
+		ten[i] = (struct hf_pool_member){ .weight = 100 };
+	pool = (struct hf_config_pool){ .panic_threshold = 50, .min_backends = 1 };
 }
 
 static void down(int i, uint32_t since)
@@ -175,6 +175,125 @@ static void drains_end_at_the_same_time_everywhere(void **state)
 	assert_false(hf_usable_is_out(&usable[3]));
 }
 
+static void a_pool_that_fails_closed_uses_none(void **state)
+{
+	(void)state;
+	all_up();
+	pool.fails_closed = true;
+	for (int i = 0; i < 10; i++)
+		down(i, 1000);
+	assert_int_equal(weigh(2000), HF_POOL_NORMAL);
+	assert_int_equal(serving(), 0);
+}
+
+static void only_a_failed_check_resets_connections(void **state)
+{
+	(void)state;
+	all_up();
+	for (int i = 0; i < 5; i++)
+		down(i, 1000 + 500 * i);
+	weigh(9000);
+	assert_false(usable[0].is_reset);
+	pool.on_down = HF_CONFIG_ON_DOWN_RESET;
+	usable[1].override.action = usable[5].override.action = HF_OVERRIDE_DRAIN;
+	usable[2].is_doubted = true;
+	usable[3].verdict.since.tenths = 0; /* it has joined */
+	strcpy(usable[4].verdict.cause, HF_CAUSE_UNABLE " /missing");
+	weigh(9000);
+	for (int i = 0; i < 10; i++)
+		assert_int_equal(usable[i].is_reset, i < 2);
+	/* Backends that serve because the pool fails open keep theirs. */
+	memset(usable, 0, sizeof(usable));
+	for (int i = 0; i < 10; i++)
+		down(i, 1000);
+	assert_int_equal(weigh(9000), HF_POOL_FAIL_OPEN);
+	assert_false(usable[0].is_reset);
+}
+
+static void backups_serve_while_too_few_others_do(void **state)
+{
+	(void)state;
+	all_up();
+	pool.min_backends = 2;
+	for (int i = 3; i < 10; i++)
+		ten[i].is_backup = true;
+	down(0, 1000);
+	down(9, 1000);
+	weigh(2000);
+	assert_int_equal(serving(), 2);
+	assert_int_equal(usable[3].state, HF_USABLE_UP);
+	assert_false(hf_usable_is_idle(&usable[3]));
+	usable[1].override.action = HF_OVERRIDE_DRAIN;
+	assert_int_equal(weigh(2000), HF_POOL_NORMAL);
+	assert_int_equal(serving(), 1 + 6);
+	/* Neither panic nor fail open while a backup is up. */
+	down(2, 1000);
+	assert_int_equal(weigh(2000), HF_POOL_NORMAL);
+	assert_int_equal(serving(), 6);
+	for (int i = 3; i < 10; i++)
+		down(i, 1000);
+	assert_int_equal(weigh(2000), HF_POOL_FAIL_OPEN);
+	assert_int_equal(serving(), 2);
+	assert_true(usable[0].weight && usable[2].weight);
+}
+
+static void backups_that_fail_cause_no_panic(void **state)
+{
+	(void)state;
+	all_up();
+	down(0, 500);
+	for (int i = 3; i < 10; i++) {
+		ten[i].is_backup = true;
+		down(i, 1000);
+	}
+	assert_int_equal(weigh(2000), HF_POOL_NORMAL);
+	assert_int_equal(serving(), 2);
+}
+
+static void report_weight(int i, uint32_t weight)
+{
+	usable[i].reported = (struct hf_reported_weight){ true, weight };
+}
+
+static void reported_weights_count_less_than_overrides_and_verdicts(void **state)
+{
+	(void)state;
+	all_up();
+	report_weight(0, 2);
+	report_weight(1, 6);
+	report_weight(2, 0);
+	report_weight(3, 1000);
+	down(3, 1000);
+	report_weight(4, 0);
+	usable[4].override = (struct hf_override){ HF_OVERRIDE_WEIGHT, .weight = 7 };
+	ten[6].weight = 50;
+	ten[7].weight = 1;
+	weigh(2000);
+	for (int i = 0; i < 8; i++)
+		assert_int_equal(usable[i].weight, ((uint32_t[]){ 2, 6, 0, 0, 7, 4, 2, 1 })[i]);
+	assert_false(hf_usable_is_idle(&usable[2]));
+}
+
+static void a_pool_serves_although_all_report_0(void **state)
+{
+	(void)state;
+	all_up();
+	for (int i = 0; i < 10; i++)
+		report_weight(i, 0);
+	weigh(2000);
+	assert_int_equal(serving(), 10);
+	/* Unless a backup can take over. */
+	ten[9].is_backup = true;
+	report_weight(9, 5);
+	weigh(2000);
+	assert_int_equal(serving(), 1);
+	assert_int_equal(usable[9].weight, 5);
+	for (int i = 0; i < 10; i++)
+		down(i, 1000);
+	assert_int_equal(weigh(2000), HF_POOL_FAIL_OPEN);
+	assert_int_equal(serving(), 9);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -185,6 +304,12 @@ int main(void)
 		cmocka_unit_test(many_at_once_panic),
 		cmocka_unit_test(slow_starts),
 		cmocka_unit_test(drains_end_at_the_same_time_everywhere),
+		cmocka_unit_test(a_pool_that_fails_closed_uses_none),
+		cmocka_unit_test(only_a_failed_check_resets_connections),
+		cmocka_unit_test(backups_serve_while_too_few_others_do),
+		cmocka_unit_test(backups_that_fail_cause_no_panic),
+		cmocka_unit_test(reported_weights_count_less_than_overrides_and_verdicts),
+		cmocka_unit_test(a_pool_serves_although_all_report_0),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
