@@ -159,7 +159,8 @@ static void fit_real(struct fit *fit, const struct hf_virtual_server *server,
 	hf_address_format(&real->address, text);
 	real->is_left_out = fault;
 	if (fault) {
-		LOSE(fit, real->place, "real server %s: it %s", text, fault);
+		LOSE(fit, real->place, "%s %s: it %s",
+		     real->is_sorry ? "sorry_server" : "real server", text, fault);
 	} else if (!real->weight) {
 		real->is_left_out = real->is_drained = true;
 		LOSE(fit, real->place,
@@ -170,6 +171,24 @@ static void fit_real(struct fit *fit, const struct hf_virtual_server *server,
 		fit->backend_count++;
 		fit_port(fit, server, real);
 	}
+	if (real->is_sorry && !fault)
+		CHANGE(fit, real->place,
+		       "sorry_server %s: a backup, which keeps its connections when other backends "
+		       "are back",
+		       text);
+}
+
+/* Whether its weight counts. */
+static bool is_weighed(const struct hf_real_server *real)
+{
+	return !real->is_left_out && !real->is_sorry;
+}
+
+static bool has_backup(const struct hf_virtual_server *server)
+{
+	const struct hf_real_server *last = &server->reals[server->real_count - 1];
+
+	return last->is_sorry && !last->is_left_out;
 }
 
 /* These schedulers ignore weights, except for 0. */
@@ -195,14 +214,14 @@ static void fit_weights(struct fit *fit, struct hf_virtual_server *server)
 	uint32_t least = UINT32_MAX, most = 0;
 
 	for (uint32_t i = 0; i < server->real_count; i++)
-		if (!server->reals[i].is_left_out) {
+		if (is_weighed(&server->reals[i])) {
 			least = server->reals[i].weight < least ? server->reals[i].weight : least;
 			most = server->reals[i].weight > most ? server->reals[i].weight : most;
 		}
-	if (ignores_weights(server->scheduler))
+	if (!most || ignores_weights(server->scheduler))
 		least = most;
 	for (uint32_t i = 0; i < server->real_count; i++)
-		server->reals[i].weight = least == most
+		server->reals[i].weight = least == most || server->reals[i].is_sorry
 						  ? HF_CONFIG_WEIGHT_DEFAULT
 						  : scale_weight(server->reals[i].weight, most);
 	if (least != most && scale_weight(most, most) != most)
@@ -228,7 +247,7 @@ static void fit_quorum(struct fit *fit, struct hf_virtual_server *server)
 	uint64_t sum = 0;
 
 	for (uint32_t i = 0; i < server->real_count; i++)
-		if (!server->reals[i].is_left_out)
+		if (is_weighed(&server->reals[i]))
 			weights[count++] = server->reals[i].weight;
 	qsort(weights, count, sizeof(*weights), order_weights);
 	if (server->quorum < 2 || !count || !weights[0])
@@ -236,9 +255,10 @@ static void fit_quorum(struct fit *fit, struct hf_virtual_server *server)
 	while (server->min_backends < count && sum < server->quorum)
 		sum += weights[server->min_backends++];
 	CHANGE(fit, server->quorum_place,
-	       "quorum %u: min_backends %u; with fewer usable backends%s the VIP is withdrawn",
-	       server->quorum, server->min_backends,
-	       weights[0] == weights[count - 1] ? "" : ", whatever their weights,");
+	       "quorum %u: min_backends %u; with fewer usable backends%s %s", server->quorum,
+	       server->min_backends,
+	       weights[0] == weights[count - 1] ? "" : ", whatever their weights,",
+	       has_backup(server) ? "the backup serves beside them" : "the VIP is withdrawn");
 }
 
 static enum hf_forwarding choose_encapsulation(const struct hf_virtual_server *server)

@@ -267,7 +267,7 @@ static void compare_checkers(struct hf_import *import, const struct hf_virtual_s
 				     "%s: a pool has one check, and this one has that of line %u; "
 				     "one of type command can do more",
 				     c->name, first->place.line);
-		if (!real->checkers && !real->is_left_out)
+		if (!real->checkers && !real->is_left_out && !real->is_sorry)
 			hf_import_note(import, real->place, HF_IMPORT_CHANGED,
 				       "a real server without a check gets that of its pool, in "
 				       "line %u",
@@ -283,6 +283,27 @@ static void share_commands(struct hf_import *import, struct hf_virtual_server *s
 				hf_import_share_command(import, &server->reals[i].address, c);
 }
 
+/* keepalived removes a real server that fails, which ends its connections, unless it has
+ * inhibit_on_failure. A pool does the same for all its backends, and in doubt keeps them. */
+static void choose_on_down(struct hf_import *import, struct hf_virtual_server *server)
+{
+	const struct hf_real_server *ends = NULL, *keeps = NULL;
+
+	for (uint32_t i = 0; i < server->real_count; i++) {
+		const struct hf_real_server *real = &server->reals[i];
+
+		if (real->checkers && !real->is_left_out)
+			*(real->inhibit == HF_INHIBIT_ENDS ? &ends : &keeps) = real;
+	}
+	server->resets = ends && !keeps;
+	if (ends && keeps)
+		hf_import_note(
+			import, ends->place, HF_IMPORT_CHANGED,
+			"a real server without inhibit_on_failure keeps its connections when it "
+			"fails, like that of line %u; `on_down: reset` ends those of all",
+			keeps->place.line);
+}
+
 void hf_import_choose_check(struct hf_import *import, struct hf_virtual_server *server)
 {
 	share_commands(import, server);
@@ -295,6 +316,7 @@ void hf_import_choose_check(struct hf_import *import, struct hf_virtual_server *
 			if (!fit_checker(import, server, real, c))
 				continue;
 			server->check = c;
+			choose_on_down(import, server);
 			compare_checkers(import, server, &first);
 			return;
 		}

@@ -157,11 +157,23 @@ static bool read_endpoint(struct hf_import *import, const struct hf_statement *s
 
 static void take_sorry_server(struct hf_import *import, void *target, const struct hf_statement *s)
 {
-	struct hf_address address;
-	uint32_t port;
+	struct hf_real_server *sorry = &((struct hf_virtual_server *)target)->sorry;
 
-	(void)target;
-	read_endpoint(import, s, &address, &port);
+	*sorry = (struct hf_real_server){ .place = s->place, .weight = 1, .method = sorry->method };
+	sorry->is_sorry = read_endpoint(import, s, &sorry->address, &sorry->port);
+}
+
+static void take_sorry_method(struct hf_import *import, void *server, const struct hf_statement *s)
+{
+	take_method(import, s, &((struct hf_virtual_server *)server)->sorry.method);
+}
+
+static void take_inhibit(struct hf_import *import, void *real, const struct hf_statement *s)
+{
+	(void)import;
+	((struct hf_real_server *)real)->inhibit =
+		hf_import_is_choice("false off no", hf_import_value(s)) ? HF_INHIBIT_ENDS
+									: HF_INHIBIT_KEEPS;
 }
 
 static void take_checker(struct hf_import *import, void *real, const struct hf_statement *s)
@@ -178,7 +190,7 @@ static const struct hf_keyword real_rows[] = {
 	{ .name = "lvs_method", .kind = HF_TAKES_ANY, .take = take_real_method },
 	{ .name = "uthreshold", .kind = HF_TAKES_NUMBER, .lost = HF_NO_THRESHOLD },
 	{ .name = "lthreshold", .kind = HF_TAKES_NUMBER, .lost = HF_NO_THRESHOLD },
-	{ .name = "inhibit_on_failure", .kind = HF_TAKES_BOOLEAN }, /* Holdfast always does so */
+	{ .name = "inhibit_on_failure", .kind = HF_TAKES_BOOLEAN, .take = take_inhibit },
 	{ .name = "notify_up", .kind = HF_TAKES_TEXT, .lost = NO_SCRIPTS },
 	{ .name = "notify_down", .kind = HF_TAKES_TEXT, .lost = NO_SCRIPTS },
 	{ .name = "alpha", .kind = HF_TAKES_BOOLEAN, .changed = ALPHA },
@@ -238,7 +250,7 @@ static const struct hf_keyword virtual_rows[] = {
 	{ .name = "persistence_granularity", .kind = HF_TAKES_ANY, .take = take_granularity },
 	{ .name = "protocol", .kind = HF_TAKES_ANY, .take = take_protocol },
 	{ .name = "ha_suspend", .kind = HF_TAKES_NOTHING, .changed = BY_LEASE },
-	{ .name = "inhibit_on_failure", .kind = HF_TAKES_NOTHING },
+	{ .name = "inhibit_on_failure", .kind = HF_TAKES_NOTHING, .at = VIRTUAL(inhibits) },
 	{ .name = "alpha", .kind = HF_TAKES_NOTHING, .changed = ALPHA },
 	{ .name = "omega", .kind = HF_TAKES_NOTHING, .changed = BY_LEASE },
 	{ .name = "quorum_up", .kind = HF_TAKES_TEXT, .lost = NO_SCRIPTS },
@@ -256,13 +268,9 @@ static const struct hf_keyword virtual_rows[] = {
 	  .at = VIRTUAL(weight),
 	  .least = 1,
 	  .most = WEIGHT_MOST },
-	{ .name = "sorry_server",
-	  .kind = HF_TAKES_ANY,
-	  .take = take_sorry_server,
-	  .lost = "Holdfast has no server of last resort; clients get what no_backend says, or "
-		  "another site's VIP with on_all_down: withdraw" },
+	{ .name = "sorry_server", .kind = HF_TAKES_ANY, .take = take_sorry_server },
 	{ .name = "sorry_server_inhibit", .kind = HF_TAKES_NOTHING },
-	{ .name = "sorry_server_lvs_method", .kind = HF_TAKES_TEXT },
+	{ .name = "sorry_server_lvs_method", .kind = HF_TAKES_ANY, .take = take_sorry_method },
 	{ .name = "real_server", .kind = HF_TAKES_BLOCK, .take = take_real_server },
 };
 
@@ -301,6 +309,8 @@ static void complete_reals(struct hf_virtual_server *server)
 			real->weight = server->weight;
 		if (!real->method.place.line)
 			real->method = server->method;
+		if (real->inhibit == HF_INHIBIT_NOT_SET)
+			real->inhibit = server->inhibits ? HF_INHIBIT_KEEPS : HF_INHIBIT_ENDS;
 	}
 }
 
@@ -312,6 +322,8 @@ static void take_virtual_server(struct hf_import *import, void *target,
 	(void)target;
 	name_virtual_server(import, server, s);
 	hf_import_walk(import, &virtual_keywords, server, s);
+	if (server->sorry.is_sorry)
+		*hf_import_real(server, s->place) = server->sorry;
 	complete_reals(server);
 }
 

@@ -63,6 +63,9 @@ struct hf_checker {
 	struct hf_checker *next;
 };
 
+/* What keepalived does to the connections of a real server that fails: inhibit_on_failure. */
+enum hf_inhibit { HF_INHIBIT_NOT_SET, HF_INHIBIT_KEEPS, HF_INHIBIT_ENDS };
+
 struct hf_real_server {
 	struct hf_place place;
 	struct hf_address address;
@@ -75,6 +78,8 @@ struct hf_real_server {
 	struct hf_checker *checkers;
 	bool is_left_out;
 	bool is_drained; /* it had weight 0 */
+	bool is_sorry;	 /* the sorry_server */
+	enum hf_inhibit inhibit;
 };
 
 /* What clients connect to. */
@@ -120,7 +125,10 @@ struct hf_virtual_server {
 	uint32_t address_count;
 	struct hf_real_server *reals;
 	uint32_t real_count;
-	struct hf_checker *check; /* the pool's check; NULL: none */
+	struct hf_real_server sorry; /* while it is read; then it is the last of `reals` */
+	bool inhibits;		     /* inhibit_on_failure, for real servers that don't say */
+	bool resets;		     /* the pool ends the connections of a backend that goes down */
+	struct hf_checker *check;    /* the pool's check; NULL: none */
 	bool is_left_out;
 };
 

@@ -153,6 +153,8 @@ static void write_backend(const struct hf_real_server *real, FILE *out)
 		fprintf(out, ", port: %u", real->port);
 	if (real->weight != HF_CONFIG_WEIGHT_DEFAULT && !real->is_drained)
 		fprintf(out, ", weight: %u", real->weight);
+	if (real->is_sorry)
+		fprintf(out, ", backup: true, check: false");
 	fprintf(out, "}%s\n", real->is_drained ? " # it had weight 0" : "");
 }
 
@@ -176,8 +178,12 @@ static void write_pool(const struct hf_virtual_server *server, FILE *out)
 		fprintf(out, "      min_backends: %u\n", server->min_backends);
 	if (server->has_affinity)
 		write_affinity(server, out);
-	if (server->check)
+	if (server->resets)
+		fprintf(out, "      on_down: reset\n");
+	if (server->check) {
+		fprintf(out, "      fail_open: false\n");
 		write_check(server->check, out);
+	}
 	fprintf(out, "      backends:\n");
 	for (uint32_t i = 0; i < server->real_count; i++)
 		write_backend(&server->reals[i], out);
