@@ -6,6 +6,10 @@
  *
  * If a question gets no answer, the last addresses of that family stay that the same name had. So
  * half an answer removes nobody.
+ *
+ * Some servers shorten an answer by UDP without setting TC. Consul sends three random records
+ * without EDNS, and with it as many as fit. So a question goes by UDP with EDNS first, and again by
+ * TCP if records may be missing. If the first gets no answer, it is repeated without EDNS.
  */
 #include <ares.h>
 #include <arpa/nameser.h>
@@ -22,9 +26,10 @@
 #define TTL_MIN	    1	/* s */
 #define TTL_MAX	    300 /* s: so new addresses are found in time */
 #define RETRY_MS    5000
-#define TIMEOUT_MS  2000
-#define TRIES	    2
-#define LOST_MAX    64 /* if more questions get no answer, all last members stay */
+#define EDNS_SIZE   1232 /* bytes that pass any path without fragments */
+#define LOST_MAX    64	 /* if more questions get no answer, all last members stay */
+
+enum transport { BY_EDNS, BY_PLAIN_UDP, BY_TCP, TRANSPORTS };
 
 /* The name whose address a member is: the one that is followed, or the target of a SRV record. */
 struct origin {
@@ -35,8 +40,9 @@ struct origin {
 struct hf_dns_follower {
 	const struct hf_dns_name *name;
 	uv_loop_t *loop;
-	ares_channel channel;	  /* NULL: it could not be opened */
-	struct timespec resolver; /* time of last change of the resolv.conf that `channel` read */
+	ares_channel channel[TRANSPORTS]; /* all NULL: one could not be opened */
+	struct timespec resolver; /* time of last change of the resolv.conf that they read */
+	bool udp_is_short;	  /* an answer by TCP had more records than that by UDP */
 	uv_timer_t refresh, timeout;
 	uv_getaddrinfo_t naming; /* looks the server up */
 	int handles;		 /* how many are not closed yet */
@@ -70,6 +76,10 @@ struct question {
 	struct hf_dns_follower *dns;
 	uint32_t weight, name;
 	int type;
+	enum transport transport;
+	uint8_t *by_udp; /* the answer that TCP is to confirm, owned; NULL: none */
+	int udp_length;
+	char text[]; /* the name */
 };
 
 static void free_if_closed(struct hf_dns_follower *dns)
@@ -80,34 +90,38 @@ static void free_if_closed(struct hf_dns_follower *dns)
 
 static void set_timeout(struct hf_dns_follower *dns);
 
+/* Also handles time-outs. A channel ignores the sockets of the others. */
+static void process_sockets(struct hf_dns_follower *dns, ares_socket_t readable,
+			    ares_socket_t writable)
+{
+	for (int i = 0; i < TRANSPORTS; i++)
+		ares_process_fd(dns->channel[i], readable, writable);
+	set_timeout(dns);
+}
+
 static void on_dns_socket(uv_poll_t *poll, int status, int events)
 {
 	struct dns_watch *watch = poll->data;
-	struct hf_dns_follower *dns = watch->dns;
 	bool failed = status < 0;
 
-	ares_process_fd(dns->channel, failed || events & UV_READABLE ? watch->fd : ARES_SOCKET_BAD,
+	process_sockets(watch->dns, failed || events & UV_READABLE ? watch->fd : ARES_SOCKET_BAD,
 			failed || events & UV_WRITABLE ? watch->fd : ARES_SOCKET_BAD);
-	set_timeout(dns);
 }
 
 static void on_timeout(uv_timer_t *timer)
 {
-	struct hf_dns_follower *dns = timer->data;
-
-	ares_process_fd(dns->channel, ARES_SOCKET_BAD, ARES_SOCKET_BAD);
-	set_timeout(dns);
+	process_sockets(timer->data, ARES_SOCKET_BAD, ARES_SOCKET_BAD);
 }
 
 static void set_timeout(struct hf_dns_follower *dns)
 {
-	struct timeval most = { 1, 0 }, room, *wait;
+	struct timeval most = { 1, 0 }, room;
 
 	if (!dns->open || dns->closing)
 		return;
-	wait = ares_timeout(dns->channel, &most, &room); /* `most`, or less in `room` */
-	uv_timer_start(&dns->timeout, on_timeout, wait->tv_sec * 1000 + wait->tv_usec / 1000 + 1,
-		       0);
+	for (int i = 0; i < TRANSPORTS; i++)
+		most = *ares_timeout(dns->channel[i], &most, &room); /* `most`, or less in `room` */
+	uv_timer_start(&dns->timeout, on_timeout, most.tv_sec * 1000 + most.tv_usec / 1000 + 1, 0);
 }
 
 static void on_watch_closed(uv_handle_t *handle)
@@ -331,24 +345,96 @@ static void note_failure(struct hf_dns_follower *dns, const struct question *q, 
 	dns->lost_count++;
 }
 
-static void take_dns_answer(struct question *question, int status, const uint8_t *answer,
-			    int length)
+/* That there is no address of this family, or no such name, is an answer as well. */
+static bool is_answer(int status)
 {
-	const struct question q = *question;
-	struct hf_dns_follower *dns = q.dns;
+	return status == ARES_SUCCESS || status == ARES_ENOTFOUND || status == ARES_ENODATA;
+}
 
-	free(question);
-	if (status == ARES_EDESTRUCTION || dns->closing)
-		return;
-	/* That there is no address of this family, or no such name, is an answer as well. */
-	if (status == ARES_SUCCESS)
-		take_records(dns, answer, length, &q);
+static int count_records(const uint8_t *answer, int length)
+{
+	ns_msg message;
+
+	return ns_initparse(answer, length, &message) < 0 ? 0 : ns_msg_count(message, ns_s_an);
+}
+
+/* Whether the server may have left out records: it has ignored EDNS, or the datagram is rather
+ * full. An answer that is longer than a datagram had TC set, and c-ares has fetched it by TCP. */
+static bool may_be_short(const uint8_t *answer, int length)
+{
+	ns_msg message;
+	ns_rr rr;
+
+	if (length > EDNS_SIZE || ns_initparse(answer, length, &message) < 0)
+		return false;
+	for (int i = 0; i < ns_msg_count(message, ns_s_ar); i++)
+		if (!ns_parserr(&message, ns_s_ar, i, &rr) && ns_rr_type(rr) == ns_t_opt)
+			return length > EDNS_SIZE / 2;
+	return true;
+}
+
+static void send_question(struct question *q);
+
+/* Returns whether the question was sent again, by another transport. */
+static bool change_transport(struct question *q, int status, const uint8_t *answer, int length)
+{
+	if (q->transport == BY_EDNS && !is_answer(status)) {
+		q->transport = BY_PLAIN_UDP;
+	} else if (q->transport != BY_TCP && status == ARES_SUCCESS &&
+		   may_be_short(answer, length) && (q->by_udp = malloc(length))) {
+		memcpy(q->by_udp, answer, length);
+		q->udp_length = length;
+		q->transport = BY_TCP;
+	} else {
+		return false;
+	}
+	send_question(q);
+	return true;
+}
+
+/* If TCP fails, the answer by UDP counts, unless such answers are known to lack records. */
+static void take_confirmation(const struct question *q, int status, const uint8_t *answer,
+			      int length)
+{
+	struct hf_dns_follower *dns = q->dns;
+
+	if (status == ARES_SUCCESS) {
+		dns->udp_is_short |=
+			count_records(answer, length) > count_records(q->by_udp, q->udp_length);
+		take_records(dns, answer, length, q);
+	} else if (dns->udp_is_short) {
+		note_failure(dns, q, "no answer by TCP, and the server leaves out records by UDP");
+	} else {
+		take_records(dns, q->by_udp, q->udp_length, q);
+	}
+}
+
+static void end_dns_question(const struct question *q, int status, const uint8_t *answer,
+			     int length)
+{
+	struct hf_dns_follower *dns = q->dns;
+
+	if (q->transport == BY_TCP)
+		take_confirmation(q, status, answer, length);
+	else if (status == ARES_SUCCESS)
+		take_records(dns, answer, length, q);
 	else if (status == ARES_ENOTFOUND)
 		dns->missing++;
-	else if (status != ARES_ENODATA)
-		note_failure(dns, &q, describe_failure(status));
+	else if (!is_answer(status))
+		note_failure(dns, q, describe_failure(status));
 	if (!--dns->open)
 		end_round(dns);
+}
+
+static void take_dns_answer(struct question *q, int status, const uint8_t *answer, int length)
+{
+	if (status != ARES_EDESTRUCTION && !q->dns->closing) {
+		if (change_transport(q, status, answer, length))
+			return;
+		end_dns_question(q, status, answer, length);
+	}
+	free(q->by_udp);
+	free(q);
 }
 
 /* Only names without a dot are looked up in the search list of resolv.conf. For others, a wildcard
@@ -382,13 +468,15 @@ static void search_name(ares_channel channel, const char *name, int type, void *
 	ares_dns_record_destroy(record);
 }
 
-static void send_question(ares_channel channel, const char *name, int type, void *question)
+static void send_question(struct question *q)
 {
-	if (strchr(name, '.'))
-		ares_query_dnsrec(channel, name, ARES_CLASS_IN, (ares_dns_rec_type_t)type,
-				  on_dns_answer, question, NULL);
+	ares_channel channel = q->dns->channel[q->transport];
+
+	if (strchr(q->text, '.'))
+		ares_query_dnsrec(channel, q->text, ARES_CLASS_IN, (ares_dns_rec_type_t)q->type,
+				  on_dns_answer, q, NULL);
 	else
-		search_name(channel, name, type, question);
+		search_name(channel, q->text, q->type, q);
 }
 #else
 static void on_dns_answer(void *context, int status, int timeouts, unsigned char *answer,
@@ -398,10 +486,10 @@ static void on_dns_answer(void *context, int status, int timeouts, unsigned char
 	take_dns_answer(context, status, answer, length);
 }
 
-static void send_question(ares_channel channel, const char *name, int type, void *question)
+static void send_question(struct question *q)
 {
-	(strchr(name, '.') ? ares_query : ares_search)(channel, name, ns_c_in, type, on_dns_answer,
-						       question);
+	(strchr(q->text, '.') ? ares_query : ares_search)(q->dns->channel[q->transport], q->text,
+							  ns_c_in, q->type, on_dns_answer, q);
 }
 #endif
 
@@ -417,34 +505,53 @@ static uint32_t hash_name(const char *name)
 
 static void ask_resolver(struct hf_dns_follower *dns, const char *name, int type, uint32_t weight)
 {
-	struct question *question = malloc(sizeof(*question));
+	struct question *question = malloc(sizeof(*question) + strlen(name) + 1);
 
 	if (!question) {
 		snprintf(dns->failed, sizeof(dns->failed), "out of memory");
 		return;
 	}
-	*question = (struct question){ dns, weight, hash_name(name), type };
+	*question = (struct question){
+		.dns = dns, .weight = weight, .name = hash_name(name), .type = type
+	};
+	memcpy(question->text, name, strlen(name) + 1);
 	dns->open++;
-	send_question(dns->channel, name, type, question);
+	send_question(question);
 }
 
-static bool open_channel(struct hf_dns_follower *dns)
+/* Each server is tried once: the question without EDNS is the second try. */
+static bool open_channel(struct hf_dns_follower *dns, enum transport transport)
 {
+	static const struct {
+		int flags, timeout_ms;
+	} ways[] = { [BY_EDNS] = { ARES_FLAG_EDNS, 2000 },
+		     [BY_PLAIN_UDP] = { 0, 4000 },
+		     [BY_TCP] = { ARES_FLAG_USEVC, 2000 } };
 	struct ares_options options = {
-		.timeout = TIMEOUT_MS,
-		.tries = TRIES,
+		.flags = ways[transport].flags,
+		.timeout = ways[transport].timeout_ms,
+		.tries = 1,
+		.ednspsz = EDNS_SIZE,
 		.sock_state_cb = watch_dns_socket,
 		.sock_state_cb_data = dns,
 	};
-	int given = ARES_OPT_TIMEOUTMS | ARES_OPT_TRIES | ARES_OPT_SOCK_STATE_CB;
+	int given = ARES_OPT_FLAGS | ARES_OPT_EDNSPSZ | ARES_OPT_TIMEOUTMS | ARES_OPT_TRIES |
+		    ARES_OPT_SOCK_STATE_CB;
 
 	/* From 1.31 on c-ares keeps answers for up to an hour, unless told not to, by 0 seconds. */
 #ifdef ARES_OPT_QUERY_CACHE
 	given |= ARES_OPT_QUERY_CACHE;
 #endif
-	dns->channel = NULL;
 	return ares_library_init(ARES_LIB_INIT_ALL) == ARES_SUCCESS &&
-	       ares_init_options(&dns->channel, &options, given) == ARES_SUCCESS;
+	       ares_init_options(&dns->channel[transport], &options, given) == ARES_SUCCESS;
+}
+
+static void close_channels(struct hf_dns_follower *dns)
+{
+	for (int i = 0; i < TRANSPORTS; i++) {
+		ares_destroy(dns->channel[i]);
+		dns->channel[i] = NULL;
+	}
 }
 
 /* c-ares reads resolv.conf only when a channel is made, so a change of it needs a new one. */
@@ -453,12 +560,17 @@ static bool follow_resolver(struct hf_dns_follower *dns)
 	struct stat about = { 0 };
 
 	stat("/etc/resolv.conf", &about);
-	if (dns->channel && dns->resolver.tv_sec == about.st_mtim.tv_sec &&
+	if (dns->channel[0] && dns->resolver.tv_sec == about.st_mtim.tv_sec &&
 	    dns->resolver.tv_nsec == about.st_mtim.tv_nsec)
 		return true;
-	ares_destroy(dns->channel);
+	close_channels(dns);
 	dns->resolver = about.st_mtim;
-	return open_channel(dns);
+	dns->udp_is_short = false;
+	if (open_channel(dns, BY_EDNS) && open_channel(dns, BY_PLAIN_UDP) &&
+	    open_channel(dns, BY_TCP))
+		return true;
+	close_channels(dns);
+	return false;
 }
 
 static void begin_round(struct hf_dns_follower *dns)
@@ -499,7 +611,10 @@ static bool use_server(struct hf_dns_follower *dns, const struct addrinfo *found
 			used += snprintf(servers + used, sizeof(servers) - used,
 					 found->ai_family == AF_INET6 ? "%s[%s]:%u" : "%s%s:%u",
 					 used ? "," : "", text, port);
-	return used && ares_set_servers_ports_csv(dns->channel, servers) == ARES_SUCCESS;
+	for (int i = 0; i < TRANSPORTS; i++)
+		if (!used || ares_set_servers_ports_csv(dns->channel[i], servers) != ARES_SUCCESS)
+			return false;
+	return true;
 }
 
 static void on_server(uv_getaddrinfo_t *request, int status, struct addrinfo *found)
@@ -581,5 +696,5 @@ void hf_dns_leave(struct hf_dns_follower *dns)
 	uv_cancel((uv_req_t *)&dns->naming);
 	uv_close((uv_handle_t *)&dns->refresh, on_dns_closed);
 	uv_close((uv_handle_t *)&dns->timeout, on_dns_closed);
-	ares_destroy(dns->channel);
+	close_channels(dns);
 }

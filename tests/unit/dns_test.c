@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Members from DNS, by a server in the same loop that knows web.lab.test, db.lab.test and a service
- * of two targets: _srv.lab.test. */
+ * of two targets: _srv.lab.test. For many.lab.test it behaves as the test says. */
 #include <arpa/inet.h>
 #include <netinet/in.h>
 #include <stdio.h>
@@ -13,11 +13,19 @@
 #include "tests/unit/unit.h"
 
 static uv_loop_t loop;
-static uv_poll_t questions;
-static int fd;
+static uv_poll_t questions, connections;
+static int fd, listener;
 static char server[32], asked[512]; /* names, each with a blank behind it */
 static bool is_refusing;
 static const char *targets[2]; /* labels in lab.test */
+
+static struct manners {
+	int records;
+	enum { EDNS_KNOWN, EDNS_IGNORED, EDNS_FORMERR, EDNS_NOTIMP, EDNS_DROPPED } edns;
+	bool is_consul; /* by UDP: three records without EDNS, and never TC */
+	bool closes_tcp;
+	int connections; /* so far */
+} many;
 
 static struct {
 	char members[HF_ADDRESS_TEXT], why[128];
@@ -75,21 +83,44 @@ static size_t write_target(uint8_t *at, const char *label)
 	return 19 + length + 10;
 }
 
-static void on_question(uv_poll_t *poll, int status, int events)
-{
-	static const uint8_t record[] = { 0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 60, 0, 4, 192, 0, 2, 7 };
-	uint8_t message[1024];
-	struct sockaddr_in from;
-	socklen_t size = sizeof(from);
-	size_t end;
+static const uint8_t record[] = { 0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 60, 0, 4, 192, 0, 2, 7 };
 
-	(void)poll;
-	(void)status;
-	(void)events;
-	if (recvfrom(fd, message, 512, 0, (struct sockaddr *)&from, &size) < 0)
-		return;
-	end = read_question(message);
-	message[2] |= 0x80;		  /* an answer */
+/* The question ends at `end`. Returns the length of the answer, or 0 if there is none. */
+static size_t answer_many(uint8_t *message, size_t end, bool is_udp)
+{
+	static const uint8_t option[] = { 0, 0, 41, 4, 208, 0, 0, 0, 0, 0, 0 };
+	const bool has_edns = message[11] && many.edns != EDNS_IGNORED;
+	const size_t room = !is_udp    ? 4096
+			    : has_edns ? message[end + 3] << 8 | message[end + 4]
+				       : 512;
+	int count = many.is_consul && is_udp && !has_edns ? 3 : many.records;
+
+	message[3] = message[11] = 0;
+	if (has_edns && many.edns != EDNS_KNOWN) {
+		message[3] = many.edns == EDNS_FORMERR ? 1 : 4;
+		return many.edns == EDNS_DROPPED ? 0 : end;
+	}
+	for (; message[7] < count && end + sizeof(record) + sizeof(option) <= room; message[7]++) {
+		memcpy(message + end, record, sizeof(record));
+		message[end + 9] = 0; /* TTL */
+		end += sizeof(record);
+		message[end - 1] += message[7];
+	}
+	if (message[7] < count && !many.is_consul)
+		message[2] |= 2; /* TC */
+	message[11] = has_edns;
+	memcpy(message + end, option, sizeof(option));
+	return end + (has_edns ? sizeof(option) : 0);
+}
+
+/* Turns the question into its answer, and returns the length. */
+static size_t answer(uint8_t *message, bool is_udp)
+{
+	size_t end = read_question(message);
+
+	message[2] |= 0x80; /* an answer */
+	if (is_asked("many.lab.test"))
+		return answer_many(message, end, is_udp);
 	message[3] = is_refusing ? 5 : 3; /* REFUSED, NXDOMAIN */
 	message[10] = message[11] = 0;	  /* nothing else */
 	if (!is_refusing && (is_asked("web.lab.test") || is_asked("db.lab.test"))) {
@@ -107,7 +138,76 @@ static void on_question(uv_poll_t *poll, int status, int events)
 		end += write_target(message + end, targets[0]);
 		end += write_target(message + end, targets[1]);
 	}
-	sendto(fd, message, end, 0, (struct sockaddr *)&from, size);
+	return end;
+}
+
+static void on_question(uv_poll_t *poll, int status, int events)
+{
+	uint8_t message[4096];
+	struct sockaddr_in from;
+	socklen_t size = sizeof(from);
+	size_t length;
+
+	(void)poll;
+	(void)status;
+	(void)events;
+	if (recvfrom(fd, message, 512, 0, (struct sockaddr *)&from, &size) < 0)
+		return;
+	length = answer(message, true);
+	if (length)
+		sendto(fd, message, length, 0, (struct sockaddr *)&from, size);
+}
+
+static void on_stream_closed(uv_handle_t *handle)
+{
+	free(handle);
+}
+
+/* Answers one question, and closes the connection. */
+static void on_stream(uv_poll_t *poll, int status, int events)
+{
+	uint8_t message[2 + 4096];
+	size_t length;
+	int stream;
+
+	(void)status;
+	(void)events;
+	uv_fileno((uv_handle_t *)poll, &stream);
+	if (recv(stream, message, 512, 0) > 0 && !many.closes_tcp) {
+		length = answer(message + 2, false);
+		message[0] = (uint8_t)(length >> 8);
+		message[1] = (uint8_t)length;
+		send(stream, message, 2 + length, MSG_NOSIGNAL);
+	}
+	uv_close((uv_handle_t *)poll, on_stream_closed);
+	close(stream);
+}
+
+static void on_connection(uv_poll_t *poll, int status, int events)
+{
+	uv_poll_t *stream = malloc(sizeof(*stream));
+
+	(void)poll;
+	(void)status;
+	(void)events;
+	many.connections++;
+	uv_poll_init(&loop, stream, accept(listener, NULL, NULL));
+	uv_poll_start(stream, UV_READABLE, on_stream);
+}
+
+static void await_round(void)
+{
+	memset(&heard, 0, sizeof(heard));
+	asked[0] = '\0';
+	while (!heard.is_over)
+		uv_run(&loop, UV_RUN_ONCE);
+}
+
+static void leave(struct hf_dns_follower *dns)
+{
+	hf_dns_leave(dns);
+	for (int i = 0; i < 3; i++)
+		uv_run(&loop, UV_RUN_NOWAIT);
 }
 
 static void look_up(const char *name)
@@ -120,13 +220,8 @@ static void look_up(const char *name)
 	};
 	struct hf_dns_follower *dns = hf_dns_follow(&wanted, &loop);
 
-	memset(&heard, 0, sizeof(heard));
-	asked[0] = '\0';
-	while (!heard.is_over)
-		uv_run(&loop, UV_RUN_ONCE);
-	hf_dns_leave(dns);
-	for (int i = 0; i < 3; i++)
-		uv_run(&loop, UV_RUN_NOWAIT);
+	await_round();
+	leave(dns);
 }
 
 static void a_short_name_is_searched_for(void **state)
@@ -185,16 +280,80 @@ static void only_addresses_of_the_target_stay(void **state)
 	(void)state;
 	for (int i = 0; i < 2; i++) {
 		memcpy(targets, rounds[i], sizeof(targets));
-		heard.is_over = false;
 		dns = dns ? dns : hf_dns_follow(&wanted, &loop);
-		while (!heard.is_over)
-			uv_run(&loop, UV_RUN_ONCE);
+		await_round();
 		assert_int_equal(members.count, i ? 1 : 2);
 		assert_int_equal(heard.why[0] != 0, i);
 	}
-	hf_dns_leave(dns);
-	for (int i = 0; i < 3; i++)
-		uv_run(&loop, UV_RUN_NOWAIT);
+	leave(dns);
+	hf_found_clear(&members);
+}
+
+static struct hf_dns_follower *follow_many(struct manners manners)
+{
+	static struct hf_dns_name wanted;
+
+	wanted = (struct hf_dns_name){ .discover = { .dns = "many.lab.test", .server = server },
+				       .ipv4 = true,
+				       .take = take_list,
+				       .fail = fail_to,
+				       .context = &wanted };
+	many = manners;
+	return hf_dns_follow(&wanted, &loop);
+}
+
+static void all_records_are_found_whatever_the_server(void **state)
+{
+	static const struct manners servers[] = {
+		{ .records = 6, .is_consul = true, .closes_tcp = true },
+		{ .records = 200, .is_consul = true },
+		{ .records = 6, .is_consul = true, .edns = EDNS_IGNORED },
+		{ .records = 6, .is_consul = true, .edns = EDNS_FORMERR },
+		{ .records = 200 },
+		{ .records = 50, .closes_tcp = true },
+		{ .records = 50, .edns = EDNS_IGNORED },
+		{ .records = 6, .edns = EDNS_IGNORED, .closes_tcp = true },
+		{ .records = 6, .edns = EDNS_FORMERR, .closes_tcp = true },
+		{ .records = 6, .edns = EDNS_NOTIMP, .closes_tcp = true },
+		{ .records = 6, .edns = EDNS_DROPPED, .closes_tcp = true },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(servers) / sizeof(servers[0]); i++) {
+		struct hf_dns_follower *dns = follow_many(servers[i]);
+
+		await_round();
+		leave(dns);
+		if ((int)members.count != servers[i].records || heard.why[0])
+			fail_msg("server %zu: %u members; %s", i, members.count, heard.why);
+		hf_found_clear(&members);
+	}
+}
+
+static void a_small_answer_with_edns_needs_no_connection(void **state)
+{
+	struct hf_dns_follower *dns = follow_many((struct manners){ .records = 6 });
+
+	(void)state;
+	await_round();
+	leave(dns);
+	assert_int_equal(members.count, 6);
+	assert_int_equal(many.connections, 0);
+	hf_found_clear(&members);
+}
+
+static void an_answer_that_is_known_to_be_short_removes_nobody(void **state)
+{
+	struct hf_dns_follower *dns =
+		follow_many((struct manners){ .records = 200, .is_consul = true });
+
+	(void)state;
+	await_round();
+	many.closes_tcp = true;
+	await_round();
+	leave(dns);
+	assert_int_equal(members.count, 200);
+	assert_non_null(strstr(heard.why, "no answer by TCP"));
 	hf_found_clear(&members);
 }
 
@@ -207,11 +366,15 @@ static int begin(void **state)
 	address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
 	setenv("LOCALDOMAIN", "lab.test", 1);
 	fd = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK, 0);
-	if (bind(fd, (struct sockaddr *)&address, size) < 0 ||
-	    getsockname(fd, (struct sockaddr *)&address, &size) < 0)
+	listener = socket(AF_INET, SOCK_STREAM, 0);
+	if (bind(listener, (struct sockaddr *)&address, size) < 0 || listen(listener, 8) < 0 ||
+	    getsockname(listener, (struct sockaddr *)&address, &size) < 0 ||
+	    bind(fd, (struct sockaddr *)&address, size) < 0)
 		return -1;
 	snprintf(server, sizeof(server), "localhost:%u", ntohs(address.sin_port));
 	uv_loop_init(&loop);
+	uv_poll_init(&loop, &connections, listener);
+	uv_poll_start(&connections, UV_READABLE, on_connection);
 	uv_poll_init(&loop, &questions, fd);
 	return uv_poll_start(&questions, UV_READABLE, on_question);
 }
@@ -220,7 +383,9 @@ static int end(void **state)
 {
 	(void)state;
 	uv_close((uv_handle_t *)&questions, NULL);
+	uv_close((uv_handle_t *)&connections, NULL);
 	uv_run(&loop, UV_RUN_DEFAULT);
+	close(listener);
 	close(fd);
 	return uv_loop_close(&loop);
 }
@@ -232,6 +397,9 @@ int main(void)
 		cmocka_unit_test(a_long_name_is_not),
 		cmocka_unit_test(servers_that_refuse_are_told),
 		cmocka_unit_test(only_addresses_of_the_target_stay),
+		cmocka_unit_test(all_records_are_found_whatever_the_server),
+		cmocka_unit_test(a_small_answer_with_edns_needs_no_connection),
+		cmocka_unit_test(an_answer_that_is_known_to_be_short_removes_nobody),
 	};
 
 	return cmocka_run_group_tests(tests, begin, end);
