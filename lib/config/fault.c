@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define DIGITS "0123456789"
+
 int hf_config_fault(struct hf_config_checker *c, const char *path, const char *format, ...)
 {
 	unsigned long line = hf_config_locate(c->text, path);
@@ -44,47 +46,145 @@ bool hf_config_parse_number(const char *text, uint32_t *value)
 	       (text[0] != '0' || !text[1]);
 }
 
+/* A number that is written in a form which the configuration does not take. */
+struct number_form {
+	const char *name; /* NULL: it is not a number at all */
+	double value;	  /* negative: it is not certain what is meant */
+};
+
+/* The factor of what follows a number, or -1. `m` is minutes in a time, and else ambiguous. */
+static double find_factor(const char *unit, bool is_time)
+{
+	static const struct {
+		const char *name;
+		bool is_time;
+		double factor;
+	} units[] = { { "ms", true, 0.001 },  { "s", true, 1 },	    { "sec", true, 1 },
+		      { "seconds", true, 1 }, { "m", true, 60 },    { "min", true, 60 },
+		      { "h", true, 3600 },    { "d", true, 86400 }, { "k", false, 1e3 },
+		      { "K", false, 1e3 },    { "M", false, 1e6 },  { "%", false, 1 } };
+
+	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++)
+		if (units[i].is_time == is_time && strcmp(units[i].name, unit) == 0)
+			return units[i].factor;
+	return -1;
+}
+
+/* Returns the value of digits in groups of three, such as 2_000_000, or -1. */
+static double read_groups(const char *text)
+{
+	size_t at = strspn(text, DIGITS);
+	const char separator = text[at];
+	double value = (double)strtoul(text, NULL, 10);
+
+	if (!at || at > 3 || text[0] == '0' || !separator || !strchr("_,.' ", separator))
+		return -1;
+	for (; text[at] == separator && strspn(text + at + 1, DIGITS) == 3; at += 4)
+		value = value * 1000 + (double)strtoul(text + at + 1, NULL, 10);
+	return text[at] ? -1 : value;
+}
+
+static struct number_form find_form(const char *text, bool is_time)
+{
+	char *end;
+	const double value = strtod(text, &end), grouped = read_groups(text);
+
+	if (end == text || !strpbrk(text, DIGITS))
+		return (struct number_form){ NULL, -1 };
+	if (text[0] == '+' || text[0] == '-')
+		return (struct number_form){ "a sign", *end ? -1 : value };
+	if (is_time && *end == ',') /* 1,500 may be either */
+		return (struct number_form){ "a comma in place of a decimal point", -1 };
+	if (grouped >= 0 && (*end || !is_time))
+		return (struct number_form){ "separators between its digits", *end ? grouped : -1 };
+	if (text[0] == '0' && text[1] && strchr("xXob", text[1]))
+		return (struct number_form){ "the prefix of another base", *end ? -1 : value };
+	if (*end && strchr("_,.'", *end))
+		return (struct number_form){ "separators between its digits", -1 };
+	if (*end)
+		return (struct number_form){ "a unit",
+					     value * find_factor(end + (*end == ' '), is_time) };
+	if (strpbrk(text, "eE"))
+		return (struct number_form){ "an exponent", value };
+	if (strchr(text, '.'))
+		return (struct number_form){ "a decimal point", value };
+	if (text[0] == '0') /* YAML 1.1 reads it as octal */
+		return (struct number_form){ "a leading zero", -1 };
+	return (struct number_form){ "spaces around it", value };
+}
+
+/* The values that a key takes. */
+struct number_range {
+	double lowest, highest;
+	bool is_time, is_whole;
+};
+
+/* Names the form, and gives the number as it must be written if that is certain and valid. */
+static int refuse_form(struct hf_config_checker *c, const char *written, const char *path,
+		       struct number_range range)
+{
+	const struct number_form form = find_form(written, range.is_time);
+	const char *unit = range.is_time ? " of seconds" : "";
+
+	if (form.value > 0 && form.value >= range.lowest && form.value <= range.highest &&
+	    (!range.is_whole || form.value == (uint32_t)form.value))
+		return hf_config_fault(c, path,
+				       "\"%.40s\" has %s; write it as a plain number%s: %.10g",
+				       written, form.name, unit, form.value);
+	return hf_config_fault(c, path, "\"%.40s\" %s%s; use a plain %snumber%s, %.10g to %.10g",
+			       written, form.name ? "has " : "is not a number",
+			       form.name ? form.name : "", range.is_whole ? "whole " : "", unit,
+			       range.lowest, range.highest);
+}
+
+static int read_whole(struct hf_config_checker *c, const char *written, const char *path,
+		      struct number_range range, uint32_t *value)
+{
+	if (written[strspn(written, DIGITS)] || (written[0] == '0' && written[1]))
+		return refuse_form(c, written, path, range);
+	if (hf_config_parse_number(written, value) && *value >= range.lowest &&
+	    *value <= range.highest)
+		return 0;
+	return hf_config_fault(c, path, "%.40s is out of range; use %.0f to %.0f", written,
+			       range.lowest, range.highest);
+}
+
 int hf_config_number(struct hf_config_checker *c, const char *written, uint32_t otherwise,
 		     uint32_t lowest, uint32_t highest, const char *path, uint32_t *value)
 {
 	*value = otherwise;
-	if (!written ||
-	    (hf_config_parse_number(written, value) && *value >= lowest && *value <= highest))
+	if (!written)
 		return 0;
-	return hf_config_fault(c, path, "%.40s is out of range; use %u to %u", written, lowest,
-			       highest);
-}
-
-static bool parse_seconds(const char *text, uint32_t *ms)
-{
-	char *end;
-	double value;
-
-	if (strspn(text, "0123456789.") != strlen(text) || !strpbrk(text, "0123456789"))
-		return false;
-	value = strtod(text, &end);
-	if (*end || value > 1e6)
-		return false;
-	*ms = (uint32_t)(value * 1000 + 0.5);
-	return true;
+	return read_whole(c, written, path, (struct number_range){ lowest, highest, false, true },
+			  value);
 }
 
 int hf_config_seconds(struct hf_config_checker *c, const char *written, uint32_t otherwise,
 		      uint32_t lowest, uint32_t highest, const char *path, uint32_t *ms)
 {
+	const struct number_range range = { lowest / 1000.0, highest / 1000.0, true, false };
+	double seconds;
+	char *end;
+
 	*ms = otherwise;
-	if (!written || (parse_seconds(written, ms) && *ms >= lowest && *ms <= highest))
+	if (!written)
+		return 0;
+	seconds = strtod(written, &end);
+	if (*end || written[strspn(written, DIGITS ".")])
+		return refuse_form(c, written, path, range);
+	*ms = seconds > 1e6 ? UINT32_MAX : (uint32_t)(seconds * 1000 + 0.5);
+	if (*ms >= lowest && *ms <= highest)
 		return 0;
 	return hf_config_fault(c, path, "\"%.40s\" is not within %g to %g seconds", written,
-			       lowest / 1000.0, highest / 1000.0);
+			       range.lowest, range.highest);
 }
 
 int hf_config_whole_seconds(struct hf_config_checker *c, const char *written, uint32_t otherwise,
 			    uint32_t lowest, uint32_t highest, const char *path, uint32_t *ms)
 {
-	uint32_t seconds;
-	int err = hf_config_number(c, written, otherwise / 1000, lowest / 1000, highest / 1000,
-				   path, &seconds);
+	const struct number_range range = { lowest / 1000.0, highest / 1000.0, true, true };
+	uint32_t seconds = otherwise / 1000;
+	int err = written ? read_whole(c, written, path, range, &seconds) : 0;
 
 	*ms = seconds * 1000;
 	return err;

@@ -24,8 +24,14 @@ int hf_config_read(const struct hf_config_text *text, struct written_config **wr
 		   struct hf_config_error *error);
 void hf_config_free_written(struct written_config *written);
 
-/* unseen.c: adds to an error that its line has a no-break space, or a tab in its indentation. */
+/* Whether a scalar is YAML's null, which means "not set". `tag` is NULL if none was written. */
+bool hf_config_is_null(const char *text, bool is_plain, const char *tag);
+
+/* unseen.c: adds to an error that its line has a character like a no-break space, or a tab in its
+ * indentation. If such a character in another line is the cause, the error is about that line. */
 void hf_config_show_unseen(const struct hf_config_text *text, struct hf_config_error *error);
+/* Whether the value begins or ends with an invisible character that is not ASCII. */
+bool hf_config_has_unseen_edge(const char *value);
 
 /* locate.c: returns the line, from 1, of the value at `path`, such as "services[2].port". If a part
  * of the path is missing, it is the line of the innermost part that exists. */

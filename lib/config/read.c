@@ -137,9 +137,45 @@ static int expect(struct file_reader *r, const char *name, yaml_event_type_t typ
 	return fault(r, r->event.start_mark.line + 1, "%s: %s is needed here", name, what);
 }
 
-static int read_one_text(struct file_reader *r, const char *name, char **to)
+bool hf_config_is_null(const char *text, bool is_plain, const char *tag)
+{
+	if (tag)
+		return strcmp(tag, YAML_NULL_TAG) == 0;
+	return is_plain && (!strcmp(text, "null") || !strcmp(text, "Null") ||
+			    !strcmp(text, "NULL") || !strcmp(text, "~"));
+}
+
+static bool is_at_null(const struct file_reader *r)
+{
+	return r->event.type == YAML_SCALAR_EVENT &&
+	       hf_config_is_null((const char *)r->event.data.scalar.value,
+				 r->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE,
+				 (const char *)r->event.data.scalar.tag);
+}
+
+static int refuse_null(struct file_reader *r, const char *name)
+{
+	return fault(
+		r, r->line,
+		"%s: null means \"not set\", but a value is needed here; if you mean the word, "
+		"put it in quotes",
+		name);
+}
+
+/* A value without quotes can't be meant to begin or end with a space that YAML does not strip. */
+static int expect_single_value(struct file_reader *r, const char *name)
 {
 	int err = expect(r, name, YAML_SCALAR_EVENT, "a single value");
+
+	if (err || r->event.data.scalar.style != YAML_PLAIN_SCALAR_STYLE ||
+	    !hf_config_has_unseen_edge((const char *)r->event.data.scalar.value))
+		return err;
+	return fault(r, r->line, "%s: its value begins or ends with an invisible character", name);
+}
+
+static int read_one_text(struct file_reader *r, const char *name, char **to)
+{
+	int err = expect_single_value(r, name);
 	const char *value;
 
 	if (err)
@@ -154,7 +190,7 @@ static int read_one_text(struct file_reader *r, const char *name, char **to)
 static int read_bytes(struct file_reader *r, const char *name, char **to, uint32_t *length)
 {
 	static const char binary[] = "tag:yaml.org,2002:binary";
-	int err = expect(r, name, YAML_SCALAR_EVENT, "a single value");
+	int err = expect_single_value(r, name);
 	const char *value, *tag;
 	size_t size;
 
@@ -206,6 +242,8 @@ static int read_section(struct file_reader *r, const char *name, const struct hf
 
 static int read_one_entry(struct file_reader *r, const struct hf_config_key *key, void *entry)
 {
+	if (is_at_null(r))
+		return refuse_null(r, key->name);
 	return key->kind == HF_KEY_TEXTS ? read_one_text(r, key->name, entry)
 					 : read_section(r, key->name, key->keys, entry);
 }
@@ -262,6 +300,8 @@ static int read_value(struct file_reader *r, const struct hf_config_key *key, ch
 	void *to = section + key->at;
 	uint32_t *count = (uint32_t *)(section + key->count_at);
 
+	if (is_at_null(r))
+		return key->is_required ? refuse_null(r, key->name) : 0;
 	switch (key->kind) {
 	case HF_KEY_TEXT:
 		return read_one_text(r, key->name, to);

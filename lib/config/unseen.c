@@ -1,50 +1,170 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Finds characters that look like spaces in an editor, but make a line invalid. */
+/* Finds characters that an editor does not show, or shows like others, but that make a line
+ * invalid. They come with text from web pages, chats and word processors. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "lib/config/internal.h"
 
-#define NO_BREAK_SPACE "\xc2\xa0"
+static const struct lookalike {
+	const char *bytes, *name;
+	const char *meant; /* in ASCII */
+} lookalikes[] = {
+	{ "\u00a0", "a no-break space (U+00A0)", " " },
+	{ "\u202f", "a narrow no-break space (U+202F)", " " },
+	{ "\u2002", "an en space (U+2002)", " " },
+	{ "\u2003", "an em space (U+2003)", " " },
+	{ "\u2007", "a figure space (U+2007)", " " },
+	{ "\u2009", "a thin space (U+2009)", " " },
+	{ "\u3000", "an ideographic space (U+3000)", " " },
+	{ "\u00ad", "a soft hyphen (U+00AD)", "" },
+	{ "\u200b", "a zero-width space (U+200B)", "" },
+	{ "\u200e", "a left-to-right mark (U+200E)", "" },
+	{ "\u2060", "a word joiner (U+2060)", "" },
+	{ "\ufeff", "a byte order mark (U+FEFF)", "" },
+	{ "\u2011", "a no-break hyphen (U+2011)", "-" },
+	{ "\u2013", "an en dash (U+2013)", "-" },
+	{ "\u2014", "an em dash (U+2014)", "-" },
+	{ "\u2018", "a curly quote (U+2018)", "\"" },
+	{ "\u2019", "a curly quote (U+2019)", "\"" },
+	{ "\u201c", "a curly quote (U+201C)", "\"" },
+	{ "\u201d", "a curly quote (U+201D)", "\"" },
+	{ "\uff0c", "a full-width comma (U+FF0C)", "," },
+	{ "\uff1a", "a full-width colon (U+FF1A)", ":" },
+};
 
-static const char *find_line(const struct hf_config_text *text, unsigned long number,
-			     size_t *length)
+/* Returns NULL if none begins at `at`. */
+static const struct lookalike *match_lookalike(const char *at, const char *end)
 {
-	const char *line = text->bytes, *end = text->bytes + text->length, *next;
+	for (size_t i = 0; *at & 0x80 && i < sizeof(lookalikes) / sizeof(lookalikes[0]); i++) {
+		const size_t length = strlen(lookalikes[i].bytes);
 
-	while (--number && (next = memchr(line, '\n', end - line)))
-		line = next + 1;
-	next = memchr(line, '\n', end - line);
-	*length = (next ? next : end) - line;
-	return line;
+		if ((size_t)(end - at) >= length && memcmp(at, lookalikes[i].bytes, length) == 0)
+			return &lookalikes[i];
+	}
+	return NULL;
 }
 
-static bool is_indented_by_tab(const char *line, size_t length)
+bool hf_config_has_unseen_edge(const char *value)
 {
-	size_t i = 0;
+	const char *end = value + strlen(value);
 
-	while (i < length && line[i] == ' ')
-		i++;
-	return i < length && line[i] == '\t';
+	for (const char *at = value; at < end; at++) {
+		const struct lookalike *l = match_lookalike(at, end);
+
+		if (l && (!l->meant[0] || l->meant[0] == ' ') &&
+		    (at == value || at + strlen(l->bytes) == end))
+			return true;
+	}
+	return false;
+}
+
+/* Returns the one outside comments that is nearest to the line, or NULL, and sets *found to its
+ * line. A byte order mark may begin the file. */
+static const struct lookalike *find_nearest(const struct hf_config_text *text, long line,
+					    long *found)
+{
+	const char *end = text->bytes + text->length;
+	const struct lookalike *nearest = NULL;
+	bool is_comment = false;
+	long number = 1;
+
+	for (const char *at = text->bytes; at < end; at++) {
+		const struct lookalike *l = match_lookalike(at, end);
+		const bool is_first = at == text->bytes;
+
+		number += *at == '\n';
+		is_comment |= *at == '#' && (is_first || strchr(" \t\n", at[-1]));
+		is_comment &= *at != '\n';
+		if (!l || is_comment || (is_first && strcmp(l->bytes, "\ufeff") == 0) ||
+		    (nearest && labs(number - line) >= labs(*found - line)))
+			continue;
+		nearest = l;
+		*found = number;
+	}
+	return nearest;
+}
+
+static long line_of_error(const struct hf_config_text *text, const struct hf_config_error *error)
+{
+	return strtol(error->text + strlen(text->path) + 1, NULL, 10);
+}
+
+/* Returns the line at which reading the text fails, or 0. */
+static long find_unreadable_line(const struct hf_config_text *text)
+{
+	struct hf_config_error error = { "" };
+	struct written_config *written;
+	int err = hf_config_read(text, &written, &error);
+
+	hf_config_free_written(written);
+	return err ? line_of_error(text, &error) : 0;
+}
+
+/* Whether reading fails at the line, but does not once the character is replaced. */
+static bool is_cause(const struct hf_config_text *text, const struct lookalike *l, long line)
+{
+	struct hf_config_text mended = { .path = text->path, .bytes = malloc(text->length + 1) };
+	const char *end = text->bytes + text->length;
+	bool is;
+
+	for (const char *at = text->bytes; mended.bytes && at < end;) {
+		const bool matches = match_lookalike(at, end) == l;
+
+		mended.bytes[mended.length] = *(matches ? l->meant : at);
+		mended.length += matches ? strlen(l->meant) : 1;
+		at += matches ? strlen(l->bytes) : 1;
+	}
+	is = mended.bytes && find_unreadable_line(text) == line &&
+	     find_unreadable_line(&mended) != line;
+	free(mended.bytes);
+	return is;
+}
+
+static bool is_indented_by_tab(const struct hf_config_text *text, long number)
+{
+	const char *at = text->bytes, *end = text->bytes + text->length, *next;
+
+	while (--number && (next = memchr(at, '\n', end - at)))
+		at = next + 1;
+	while (at < end && *at == ' ')
+		at++;
+	return at < end && *at == '\t';
+}
+
+static void name_lookalike(const struct hf_config_text *text, const struct lookalike *l,
+			   struct hf_config_error *error)
+{
+	const size_t used = strlen(error->text);
+	char pattern[16] = "";
+
+	for (size_t i = 0; l->bytes[i]; i++)
+		snprintf(pattern + 4 * i, 5, "\\x%02x", (unsigned char)l->bytes[i]);
+	snprintf(error->text + used, sizeof(error->text) - used,
+		 "; this line has %s; replace it: sed -i 's/%s/%s/g' %s", l->name, pattern,
+		 l->meant, text->path);
 }
 
 void hf_config_show_unseen(const struct hf_config_text *text, struct hf_config_error *error)
 {
-	unsigned long number = strtoul(error->text + strlen(text->path) + 1, NULL, 10);
-	size_t length, used = strlen(error->text);
-	const char *line, *hint = NULL;
+	const long line = line_of_error(text, error);
+	const size_t used = strlen(error->text);
+	long found = 0;
+	const struct lookalike *l = find_nearest(text, line, &found);
 
-	if (!number)
+	if (!line)
 		return;
-	line = find_line(text, number, &length);
-	if (memmem(line, length, NO_BREAK_SPACE, strlen(NO_BREAK_SPACE)))
-		hint = "no-break space, which only looks like a space; replace it: "
-		       "sed -i 's/\\xc2\\xa0/ /g'";
-	else if (is_indented_by_tab(line, length))
-		hint = "tab before its text, where YAML needs spaces; replace it: "
-		       "sed -i 's/\\t/    /g'";
-	if (hint)
-		snprintf(error->text + used, sizeof(error->text) - used, "; this line has a %s %s",
-			 hint, text->path);
+	if (l && found == line) {
+		name_lookalike(text, l, error);
+	} else if (is_indented_by_tab(text, line)) {
+		snprintf(error->text + used, sizeof(error->text) - used,
+			 "; this line has a tab before its text, where YAML needs spaces; replace "
+			 "it: sed -i 's/\\t/    /g' %s",
+			 text->path);
+	} else if (l && is_cause(text, l, line)) {
+		snprintf(error->text, sizeof(error->text),
+			 "%s:%ld: a character that YAML reads as text", text->path, found);
+		name_lookalike(text, l, error);
+	}
 }

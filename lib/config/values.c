@@ -6,6 +6,8 @@
 #include <string.h>
 #include <yaml.h>
 
+#include "lib/config/internal.h"
+
 /* Limits, because anchors and aliases can make a small file expand to more than fits in memory. */
 #define DEPTH_MOST  8
 #define VALUES_MOST 1000000
@@ -40,9 +42,22 @@ static void add_value(struct values_reading *r, const char *text)
 	v->count++;
 }
 
+/* libyaml gives the tag of strings to all scalars that have none. */
+static bool is_unset(const yaml_node_t *node)
+{
+	const char *tag = (const char *)node->tag;
+
+	return node->type == YAML_SCALAR_NODE &&
+	       hf_config_is_null((const char *)node->data.scalar.value,
+				 node->data.scalar.style == YAML_PLAIN_SCALAR_STYLE,
+				 strcmp(tag, YAML_STR_TAG) == 0 ? NULL : tag);
+}
+
 static const char *text_of(const yaml_node_t *node)
 {
-	return node && node->type == YAML_SCALAR_NODE ? (const char *)node->data.scalar.value : "";
+	return node && node->type == YAML_SCALAR_NODE && !is_unset(node)
+		       ? (const char *)node->data.scalar.value
+		       : "";
 }
 
 static const char *find_text(struct values_reading *r, const yaml_node_t *item, const char *key)
@@ -136,7 +151,7 @@ static void visit(struct values_reading *r, const yaml_node_t *node, int depth)
 		visit_items(r, node, depth);
 	else if (node->type == YAML_SEQUENCE_NODE)
 		add_texts(r, node);
-	else
+	else if (!is_unset(node))
 		add_value(r, text_of(node));
 }
 

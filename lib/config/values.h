@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * A configuration file as a list of paths and their values, such as `pools[web].check.interval`
- * and `2`, to compare files key by key. Keys that are not in the file are not in the list,
- * either.
+ * and `2`, to compare files key by key. Keys that are not in the file, or are null, are not in
+ * the list.
  */
 #ifndef HF_CONFIG_VALUES_H
 #define HF_CONFIG_VALUES_H

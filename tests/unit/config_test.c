@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "lib/config/values.h"
 #include "tests/unit/config_file.h"
 #include "tests/unit/unit.h"
 
@@ -228,6 +229,70 @@ static void unseen_characters(void **state)
 	config_refuse(HEAD SERVICES "pools:\n\t- {name: web}\n", 8, "tab", "sed -i");
 	config_refuse(CHECKED("last_chance:\xc2\xa0true"), 9, "no-break space", "sed -i");
 	config_refuse(CHECKED("\xc2\xa0last_chance: true"), 9, "no-break space", "sed -i");
+	config_refuse("cluster:\n  name:\u00a0 prod\n  insecure: true\n" SERVICES POOL, 2,
+		      "no-break space", "sed -i 's/\\xc2\\xa0/ /g'");
+	config_refuse("cluster:\n  name:\u3000prod\n  # \u00a0\n\n  insecure: true\n" SERVICES POOL,
+		      2, "ideographic space", "sed -i");
+	config_refuse(CHECKED("last_\u200bchance: true"), 9, "zero-width space", "//g'");
+	config_refuse(CHECKED("encapsulation: \u201cgue\u201d"), 9, "curly quote", "sed -i");
+	config_refuse(CHECKED("check: {type: http, body: ok\u00a0}"), 9, "body", "no-break space");
+	config_take(CHECKED("check: {type: http, body: \"ok\u00a0\"}"));
+	config_take("\ufeff" CHECKED("check: {type: http, body: all\u00a0well} # \u00a0"));
+	/* They are not blamed for other faults. */
+	config_refuse(CHECKED("check: {type: http, body: all\u00a0well}") "colour: red\n", 11,
+		      "colour", "unknown key");
+	assert_null(strstr(config_error.text, "no-break"));
+}
+
+static void null_means_not_set(void **state)
+{
+	const char *plain = CHECKED("check: {type: http, body: null}");
+	const char *quoted = CHECKED("check: {type: http, body: 'null', host: !!str null}");
+	FILE *file = fmemopen((char *)plain, strlen(plain), "r");
+	struct hf_config_values values;
+
+	(void)state;
+	config_take(CHECKED("check: {type: http, path: ~, rise: NULL}") "bgp: null\n");
+	config_take(CHECKED("discover: !!null ''\n    settle: Null"));
+	assert_int_equal(config_read(plain, strlen(plain)), 0);
+	assert_null(config->pools[0].check.body);
+	hf_config_free(config);
+	assert_int_equal(config_read(quoted, strlen(quoted)), 0);
+	assert_string_equal(config->pools[0].check.body, "null");
+	assert_string_equal(config->pools[0].check.host, "null");
+	hf_config_free(config);
+	config_refuse(CHECKED("check: {type: null}"), 9, "type", "null means \"not set\"");
+	config_refuse(CLUSTER("seeds: [lb1, ~]", ""), 1, "seeds", "null means");
+	assert_int_equal(hf_config_values_read(file, &values), 0);
+	for (uint32_t i = 0; i < values.count; i++)
+		assert_null(strstr(values.list[i].path, "body"));
+	hf_config_values_free(&values);
+	fclose(file);
+}
+
+static void forms_of_numbers_are_named(void **state)
+{
+#define FLOWS(text)    "cluster: {insecure: true}\ntables: {flows: '" text "'}\n" SERVICES POOL, 2
+#define UDP(text)      "cluster: {insecure: true}\ntimeouts: {udp: '" text "'}\n" SERVICES POOL, 2
+#define INTERVAL(text) CHECKED("check: {type: tcp, interval: '" text "'}"), 9
+	(void)state;
+	config_refuse(FLOWS("2e+06"), "an exponent", "number: 2000000");
+	config_refuse(FLOWS("2_000_000"), "separators", "number: 2000000");
+	config_refuse(FLOWS("2,000,000"), "separators", "number: 2000000");
+	config_refuse(FLOWS("2.000.000"), "separators", "number: 2000000");
+	config_refuse(FLOWS("2000000.0"), "a decimal point", "number: 2000000");
+	config_refuse(FLOWS("2M"), "a unit", "number: 2000000");
+	config_refuse(FLOWS("0x100000"), "another base", "number: 1048576");
+	config_refuse(FLOWS("+2000000"), "a sign", "number: 2000000");
+	config_refuse(FLOWS("0200000"), "a leading zero", "use a plain whole number, ");
+	config_refuse(FLOWS("1e30"), "an exponent", "use a plain whole number, ");
+	config_refuse(FLOWS("many"), "is not a number", "use a plain whole number, ");
+	config_refuse(UDP("5m"), "a unit", "seconds: 300");
+	config_refuse(UDP("30.5"), "a decimal point", "whole number of seconds, ");
+	config_refuse(INTERVAL("2s"), "a unit", "seconds: 2");
+	config_refuse(INTERVAL("500 ms"), "a unit", "seconds: 0.5");
+	config_refuse(INTERVAL("1m30s"), "a unit", "use a plain number of seconds, ");
+	config_refuse(INTERVAL("0,5"), "a comma", "use a plain number of seconds, ");
 }
 
 static void truncated_files(void **state)
@@ -360,6 +425,8 @@ int main(void)
 		cmocka_unit_test(payloads_have_any_bytes),
 		cmocka_unit_test(words_in_any_case),
 		cmocka_unit_test(unseen_characters),
+		cmocka_unit_test(null_means_not_set),
+		cmocka_unit_test(forms_of_numbers_are_named),
 		cmocka_unit_test(truncated_files),
 		cmocka_unit_test(unreadable_files),
 		cmocka_unit_test(services),
