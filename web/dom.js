@@ -33,6 +33,16 @@ export function number(value) {
 	return String(Math.round(value));
 }
 
+// A few a second must not pass for none.
+export function rate(value) {
+	return value > 0 && value < 10 ? String(Number(value.toFixed(1))) : number(value);
+}
+
+// A text of lbctl or a daemon, whose commands stand in backquotes.
+export function prose(text) {
+	return (text ?? "").split(/`([^`]+)`/).map((part, i) => i % 2 ? make("code", null, part) : part);
+}
+
 export function duration(seconds) {
 	if (seconds < 120)
 		return `${Math.round(seconds)} s`;

@@ -1,6 +1,6 @@
 // Events as they come, the newest first.
 import { follow } from "./api.js";
-import { make, when } from "./dom.js";
+import { make, prose, when } from "./dom.js";
 
 const kept = 300;
 const warning = 4; // and below it: syslog's levels
@@ -21,7 +21,7 @@ function show(event) {
 		make("time", { datetime: at.toISOString(), title: at.toLocaleString() },
 			when(event.at_ms)),
 		make("span", { class: "source" }, `${event.node} ${event.program}`),
-		make("span", null, words[level] && make("b", null, words[level]), event.text));
+		make("span", null, words[level] && make("b", null, words[level]), prose(event.text)));
 }
 
 function take(events) {

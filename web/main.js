@@ -1,6 +1,6 @@
 // Asks every two seconds, and has each part of the page show its own.
 import { ask } from "./api.js";
-import { classOf, count, duration, make, mark, replace } from "./dom.js";
+import { classOf, count, duration, make, mark, prose, rate, replace } from "./dom.js";
 import { openDrops, showDrops } from "./drops.js";
 import { followEvents } from "./events.js";
 import { offerServices, openExplain } from "./explain.js";
@@ -24,8 +24,10 @@ function showState(name, state) {
 	document.title = `${state}: ${name}`;
 }
 
-// "on lb2: ..." says where to type the command.
+// A remedy is a sentence if it begins with a capital (lib/text.h). "on lb2: ..." says where to type a command.
 function showRemedy(remedy) {
+	if (/^[A-Z]/.test(remedy))
+		return make("p", { class: "remedy" }, prose(remedy));
 	const [, where, command] = remedy.match(/^(on \S+: )(.*)/) ?? [null, "", remedy];
 
 	return make("p", { class: "remedy" }, `try ${where}`, make("code", null, command));
@@ -34,7 +36,7 @@ function showRemedy(remedy) {
 function showProblem(problem) {
 	return make("li", { class: classOf(problem.severity) },
 		make("p", null, mark(problem.severity), " ",
-			problem.nodes.length ? make("b", null, `${problem.nodes.join(", ")}: `) : null, problem.text),
+			problem.nodes.length ? make("b", null, `${problem.nodes.join(", ")}: `) : null, prose(problem.text)),
 		problem.remedy ? showRemedy(problem.remedy) : null);
 }
 
@@ -73,6 +75,13 @@ function showProblems({ state, problems, nodes, versions }) {
 	};
 }
 
+// Of all services together, once two answers can be compared.
+function showConnections(rates) {
+	const known = [...rates.values()].filter(value => value !== null);
+
+	find("#connections b").textContent = known.length ? rate(known.reduce((a, b) => a + b)) : "?";
+}
+
 async function look() {
 	const [status, totals, overrides] = await Promise.all([ask("status"), ask("totals"), ask("overrides")]);
 	const rates = addSample(status, totals);
@@ -80,6 +89,7 @@ async function look() {
 	judge(status, totals);
 	showState(status.cluster || "cluster", status.state);
 	find("#asked").textContent = `seen from ${status.asked || "this node"} at ${new Date().toLocaleTimeString("en-GB")}`;
+	showConnections(rates.newAtService);
 	showProblems(status);
 	showOverrides(overrides, status.nodes);
 	drawPicture(status, totals);

@@ -1,6 +1,6 @@
 // The last ten minutes of all nodes, services and backends; the busiest of them as lines.
 import { ask } from "./api.js";
-import { duration, make, number, replace } from "./dom.js";
+import { duration, make, number, rate, replace } from "./dom.js";
 
 const keptS = 600;
 const pastStepS = 10; // PastRates
@@ -9,7 +9,9 @@ const root = document.querySelector("#rates");
 const controls = root.querySelector("form").elements;
 const plotAt = root.querySelector(".plot");
 const times = [];
-const history = { node: new Map(), service: new Map(), backend: new Map() };
+const kinds = ["node", "service", "backend", "newAtService", "newAtBackend"]; // packets, and new connections
+const makeMaps = () => Object.fromEntries(kinds.map(kind => [kind, new Map()]));
+const history = makeMaps();
 let plot = null;
 let names = [];
 let last = null; // the totals before
@@ -37,12 +39,12 @@ export function backendName(b) {
 	return `${b.pool}/${b.name}`;
 }
 
-// Packets a second by name; unknown unless as many nodes are in both sums.
-function ratesOf(list, before, name, seconds) {
-	const old = new Map((before ?? []).map(entry => [name(entry), entry.packets]));
+// How fast a counter grows, by name; unknown unless as many nodes are in both sums.
+function ratesOf(list, before, name, counter, seconds) {
+	const old = new Map((before ?? []).map(entry => [name(entry), entry[counter]]));
 
 	return new Map(list.map(entry => {
-		const more = entry.packets - old.get(name(entry));
+		const more = entry[counter] - old.get(name(entry));
 
 		return [name(entry), seconds > 0 && more >= 0 ? more / seconds : null];
 	}));
@@ -61,13 +63,15 @@ export function addSample(status, totals) {
 	const seconds = same ? (totals.at_ms - last.at_ms) / 1000 : 0;
 	const now = {
 		node: new Map(status.nodes.map(n => [n.name, n.packets_per_second])),
-		service: ratesOf(totals.services, last?.services, serviceName, seconds),
-		backend: ratesOf(totals.backends, last?.backends, backendName, seconds),
+		service: ratesOf(totals.services, last?.services, serviceName, "packets", seconds),
+		backend: ratesOf(totals.backends, last?.backends, backendName, "packets", seconds),
+		newAtService: ratesOf(totals.services, last?.services, serviceName, "new_flows", seconds),
+		newAtBackend: ratesOf(totals.backends, last?.backends, backendName, "new_flows", seconds),
 	};
 
 	last = totals;
 	times.push(Date.now() / 1000);
-	for (const kind of Object.keys(history))
+	for (const kind of kinds)
 		push(kind, now[kind]);
 	forgetOld();
 	return now;
@@ -89,7 +93,7 @@ function choose() {
 
 // Adds up what all nodes say of the same. Their last rates are of the same time.
 function sumPast(nodes) {
-	const sums = { node: new Map(), service: new Map(), backend: new Map() };
+	const sums = makeMaps();
 
 	for (const node of nodes)
 		for (const entry of node.past ?? []) {
@@ -98,7 +102,7 @@ function sumPast(nodes) {
 			const sum = sums[kind].get(name) ?? [];
 
 			sums[kind].set(name, sum);
-			entry.packets.reverse().forEach((rate, i) => sum[i] = (sum[i] ?? 0) + rate);
+			entry.packets.reverse().forEach((value, i) => sum[i] = (sum[i] ?? 0) + value);
 		}
 	return sums;
 }
@@ -145,7 +149,7 @@ function makePlot(size) {
 function showLegend(all) {
 	replace(root.querySelector(".legend"), names.map((name, i) => make("li", null,
 		make("i", { class: `line-${i + 1}` }), make("span", null, name),
-		make("b", null, number(all.get(name)?.at(-1))))));
+		make("b", null, rate(all.get(name)?.at(-1))))));
 }
 
 export function drawRates(isOther) {

@@ -1,5 +1,5 @@
 // The tables of nodes, services and backends: what is wrong first, then the busiest.
-import { classOf, duration, make, mark, number, replace } from "./dom.js";
+import { classOf, duration, make, mark, number, prose, rate, replace } from "./dom.js";
 import { said } from "./overrides.js";
 import { backendName, serviceName } from "./rates.js";
 
@@ -45,6 +45,7 @@ const tables = {
 		columns: [
 			["pool", s => s.pool],
 			["usable backends", s => part(s.usable, s.total), true],
+			["new connections/s", (s, rates) => rate(rates.newAtService.get(serviceName(s))), true],
 			["packets/s", (s, rates) => number(rates.service.get(serviceName(s))), true],
 		],
 	},
@@ -60,6 +61,7 @@ const tables = {
 			["unanswered", b => number(b.unanswered), true],
 			["weight", b => `${b.weight}/${b.configured_weight}`, true],
 			["flows", b => number(b.flows), true],
+			["new connections/s", (b, rates) => rate(rates.newAtBackend.get(backendName(b))), true],
 			["packets/s", (b, rates) => number(rates.backend.get(backendName(b))), true],
 			["address", b => b.address],
 		],
@@ -103,7 +105,7 @@ function drawRow(table, row) {
 	return make("tr", null,
 		make("td", null, make("b", null, table.name(row))),
 		make("td", null, mark(row.state)),
-		table.why && make("td", { class: "why" }, table.why(row, table.problems)),
+		table.why && make("td", { class: "why" }, prose(table.why(row, table.problems))),
 		table.columns.map(([title, cell, right]) =>
 			make("td", { class: right ? "number" : null, "data-title": title }, cell(row, table.rates))));
 }

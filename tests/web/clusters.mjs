@@ -35,7 +35,8 @@ export function makeFailing(real) {
 
 	status.state = "degraded";
 	status.problems = [problem("fault", null, "pool web: backend be1 does not answer new connections, but others do",
-		"on be1: lbhost --doctor", { pool: "web", backend: "be1" })];
+		"on be1: lbhost --doctor", { pool: "web", backend: "be1" }),
+	problem("fault", null, "nodes have different keys", "Copy the key file to the others, then run `lbctl reload`.")];
 	Object.assign(totals.backends[0], { unanswered: 31, failed_checks: 0 });
 	return { status, totals, overrides: [] };
 }

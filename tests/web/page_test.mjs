@@ -27,6 +27,8 @@ const changes = {
 		json.at_ms += 2000 * ++look;
 		for (const entry of [...json.services, ...json.backends, ...json.drops])
 			entry.packets *= look;
+		for (const entry of [...json.services, ...json.backends])
+			entry.new_flows = 5 * look;
 	},
 	overrides: () => null,
 };
@@ -97,7 +99,22 @@ const checks = {
 			`the picture says: ${pool}`);
 		expect("failing", backend.startsWith("web/be1 failing pool web: backend be1 does not answer"),
 			`the table says: ${backend}`);
+		const code = await page.locator("#problems code").allInnerTexts();
+
+		expect("failing", code.join("|") === "lbhost --doctor|lbctl reload", `set as code: ${code}`);
+		expect("failing", await page.locator("#connections b").innerText() === "2.5", "new connections in the heading");
+		for (const table of ["services", "backends"])
+			expect("failing", await page.locator(`#${table} [data-title='new connections/s']`).first().innerText() === "2.5",
+				`new connections of ${table}`);
+		await page.locator("#rates select").selectOption("new connections by backend");
+		await page.locator("#rates .legend li", { hasText: /web\/be1\s*2\.5/ }).waitFor();
+		await page.locator("#rates select").selectOption("packets by node");
 		await page.setViewportSize({ width: 390, height: 1000 });
+		const [problems, backends, picture, rates] = await Promise.all(["problems", "backends", "picture", "rates"]
+			.map(async id => (await page.locator(`#${id}`).boundingBox()).y));
+
+		expect("failing", problems < backends && backends < picture && backends < rates,
+			"a phone does not show backends between problems and charts");
 		const why = await page.locator("#backends td.why").first().boundingBox();
 
 		expect("failing", why.x >= 0 && why.x + why.width <= 390, "a phone does not show the reason");
