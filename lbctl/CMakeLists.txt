@@ -1,6 +1,6 @@
 # A library a room. Its link line says which others it may use (scripts/rooms looks at what is included).
 
-# What the daemons of all nodes say, and what follows from it. Only ask.c and gather.c do I/O.
+# What the daemons of all nodes say, and what follows from it. Only ask.c, gather.c and logs.c do I/O.
 add_library(lbctl_asking STATIC
     asking/ask.c
     asking/cluster.c
@@ -9,6 +9,7 @@ add_library(lbctl_asking STATIC
     asking/drain_state.c
     asking/gather.c
     asking/light_backends.c
+    asking/logs.c
     asking/rates.c
     asking/sums.c
     asking/vip_nodes.c
@@ -39,15 +40,19 @@ add_library(lbctl_views STATIC
     views/backends.c
     views/bgp.c
     views/counters.c
+    views/describe.c
+    views/description.c
     views/events.c
     views/explain.c
     views/explain_view.c
     views/flows.c
     views/nodes.c
     views/pcapng.c
+    views/restarts.c
     views/services.c
     views/status.c
     views/status_view.c
+    views/subject.c
     views/sync.c
     views/table.c
     views/top.c
@@ -67,7 +72,7 @@ add_library(lbctl_config STATIC
     config/quic.c)
 target_link_libraries(lbctl_config PUBLIC lbctl_views holdfast_next_hop)
 
-# The commands that change something.
+# The commands that change something, or wait for a change.
 add_library(lbctl_changes STATIC
     changes/change.c
     changes/connections.c
@@ -75,7 +80,8 @@ add_library(lbctl_changes STATIC
     changes/forget.c
     changes/learn.c
     changes/overrides.c
-    changes/reload.c)
+    changes/reload.c
+    changes/wait.c)
 target_link_libraries(lbctl_changes PUBLIC lbctl_config)
 
 # What a node's host lacks.

@@ -48,7 +48,8 @@ const struct argp_option hf_option_table[] = {
 	{ "pool", KEY_POOL, "NAME", 0, "With services, backends, flows: only this pool", 2 },
 	{ "state", KEY_STATE, "NAME", 0, "With backends, flows: only this state", 2 },
 	{ "count", 'c', "NUMBER", 0,
-	  "With events: the last NUMBER (default: 30); with flows: the NUMBER backends with most "
+	  "With events, describe: the last NUMBER (default: 30, 10); with flows: the NUMBER "
+	  "backends with most "
 	  "flows; with trace: end after NUMBER packets",
 	  2 },
 	{ "follow", 'f', NULL, 0, "With events: keep printing new ones", 2 },
@@ -64,9 +65,7 @@ const struct argp_option hf_option_table[] = {
 	{ "for", KEY_FOR, "SECONDS", 0,
 	  "With drain backend, disable, weight, trace: end after SECONDS (default: never)", 3 },
 	{ "timeout", KEY_TIMEOUT, "SECONDS", 0,
-	  "With drain node: wait at most SECONDS until it is drained (default: 300; 0: do not "
-	  "wait)",
-	  3 },
+	  "With drain node, wait: wait at most SECONDS (default: 300; 0: do not wait)", 3 },
 	{ "confirm", KEY_CONFIRM, "SECONDS", 0,
 	  "With reload: roll back after SECONDS unless you run `lbctl confirm`", 3 },
 	{ "canary", KEY_CANARY, "NAME", 0,
@@ -98,6 +97,9 @@ const struct hf_command hf_commands[] = {
 	  HF_SHOWS | HF_TAKES_POOL, NULL, "" },
 	{ "backends", "", "Show which backends serve, and why others don't", hf_command_backends, 0,
 	  0, HF_SHOWS | HF_TAKES_POOL | HF_TAKES_BACKEND | HF_TAKES_STATE, NULL, "" },
+	{ "describe", "backend|service|node NAME",
+	  "Show its state, why and since when, and its changes", hf_command_describe, 2, 2,
+	  HF_SHOWS | HF_TAKES_COUNT, "lbctl describe backend web/web1", NULL },
 	{ "flows", "", "Count flows by state and by backend", hf_command_flows, 0, 0,
 	  HF_SHOWS | HF_TAKES_POOL | HF_TAKES_BACKEND | HF_TAKES_STATE | HF_TAKES_COUNT |
 		  HF_TAKES_ALL,
@@ -129,6 +131,9 @@ const struct hf_command hf_commands[] = {
 	  "lbctl drain backend web/web1 --reason \"new disk\" --for 3600", NULL },
 	{ "undrain", "node|backend|service NAME", "Put it back into service", hf_command_undrain, 2,
 	  2, HF_TAKES_JSON | HF_TAKES_NODE | HF_TAKES_BY, "lbctl undrain node lb2", NULL },
+	{ "wait", "fine|drained|up|down [backend|service|node NAME]",
+	  "Wait until the cluster, or NAME, is in that state", hf_command_wait, 1, 3,
+	  HF_SHOWS | HF_TAKES_TIMEOUT, "lbctl wait drained backend web/web1 --timeout 600", NULL },
 	{ "disable", "[POOL/]BACKEND", "End all flows of a backend; undrain puts it back",
 	  hf_command_disable, 1, 1, HF_TAKES_JSON | HF_TAKES_BY | HF_TAKES_FOR,
 	  "lbctl disable web/web1", NULL },

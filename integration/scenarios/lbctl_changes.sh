@@ -19,7 +19,13 @@ for x in $NODE_NAMES; do
 done
 changes overrides
 expect "the drain is listed with author and reason" says 'ipip/be1 .*alice.*new disk'
+changes describe backend ipip/be1
+expect "the backend is described with author and reason" says 'reason  *drain by alice: new disk'
+expect "its drain is among its last changes" says 'lb[0-9].*: backend be1 of pool ipip is drained'
+expect_refusal "it has not drained while it has connections" \
+    1 'ipip/be1 still has [0-9]* flows' lbctl lb1 wait drained backend ipip/be1 --timeout 1
 expect "the backend is undrained" changes undrain backend ipip/be1
+expect "a script can wait until it serves again" changes wait fine backend ipip/be1
 expect "a backend gets another weight" changes weight be2 10
 expect_json "all nodes give it that weight in all pools" lb1 backends \
     "[backend(\"be2\").weight] | all(. == 10) and length == $((NODES * 2))"
@@ -36,10 +42,12 @@ expect_problem lb2 'is drained by bob .* ago: upgrade'
 changes events --count 200
 expect "the events have the drain, with author and reason" \
     says 'lb2 lbnode: draining.*by bob: upgrade'
+expect "a script sees that the node has drained" changes wait drained node lb2
 expect "the node is undrained" changes undrain node lb2
-expect_fine
+expect "a script can wait until all is fine" changes wait fine
 expect "a service is drained" changes drain service "${VIPS[1]}"
 expect_problem lb3 VIP_DRAINED
+expect "a script can wait until it is withdrawn" changes wait drained service "${VIPS[1]}"
 expect "the service is undrained" changes undrain service "${VIPS[1]}"
 expect_fine
 expect_refusal "a node that does not exist is refused" \

@@ -266,8 +266,10 @@ static void ask_some(const char *instance, struct hf_question_to *questions, uin
 	uv_run(&a.loop, UV_RUN_DEFAULT);
 	snprintf(why, sizeof(why), "it has not answered within %.3g s", patience_ms / 1000.0);
 	for (uint32_t i = 0; i < count; i++) {
-		if (!questions[i].over)
+		if (!questions[i].over) {
+			questions[i].silence = HF_SILENCE_LATE;
 			fail_question(&questions[i], why);
+		}
 		hf_client_delete(questions[i].client);
 	}
 	hf_client_delete(a.syncd);

@@ -32,8 +32,8 @@ enum hf_part {
 };
 #define HF_PARTS 8
 
-/* Why a daemon did not answer: reasons that have different remedies. */
-enum hf_silence { HF_SILENCE_OTHER, HF_SILENCE_STOPPED, HF_SILENCE_DENIED };
+/* Why a daemon did not answer. */
+enum hf_silence { HF_SILENCE_OTHER, HF_SILENCE_STOPPED, HF_SILENCE_DENIED, HF_SILENCE_LATE };
 
 /* A node's state, as reported by this node's syncd. */
 enum hf_node_life {

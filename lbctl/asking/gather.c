@@ -474,3 +474,11 @@ void hf_gather_later(const char *instance, struct hf_cluster *c, unsigned int pa
 	do_jobs(instance, jobs, count);
 	free(jobs);
 }
+
+int64_t hf_wall_clock(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_REALTIME, &now);
+	return now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}

@@ -20,6 +20,16 @@ const char *hf_change_ask(const struct hf_context *c, struct hf_question_to *q)
 	return hf_change_error(q);
 }
 
+void hf_ask_drain_state(struct hf_question_to *q)
+{
+	Holdfast__ToNode message = HOLDFAST__TO_NODE__INIT;
+	Holdfast__StateAsk body = HOLDFAST__STATE_ASK__INIT;
+
+	message.body_case = HOLDFAST__TO_NODE__BODY_STATE;
+	message.state = &body;
+	hf_ask_lbnode(q, &message);
+}
+
 /* The node has just answered another question, so its programs run. If one of an older version does
  * not answer this question, it does not know it. */
 static const char *explain_silence(struct hf_question_to *q)

@@ -13,6 +13,9 @@ const char *hf_change_ask(const struct hf_context *context, struct hf_question_t
 /* Returns the same for a question that has already been sent. */
 const char *hf_change_error(struct hf_question_to *question);
 
+/* Makes it the question for the progress of a node's drain: a NodeState. */
+void hf_ask_drain_state(struct hf_question_to *question);
+
 /* Prints the result of a change: a line, or with --json an object on a line. If the change failed,
  * also logs an error. */
 __attribute__((format(printf, 4, 5))) void hf_change_tell(const struct hf_context *context,

@@ -42,16 +42,6 @@ static void ask_drain(const struct hf_context *c, struct hf_question_to *q, bool
 	hf_ask_lbnode(q, &message);
 }
 
-static void ask_state(struct hf_question_to *q)
-{
-	Holdfast__ToNode message = HOLDFAST__TO_NODE__INIT;
-	Holdfast__StateAsk body = HOLDFAST__STATE_ASK__INIT;
-
-	message.body_case = HOLDFAST__TO_NODE__BODY_STATE;
-	message.state = &body;
-	hf_ask_lbnode(q, &message);
-}
-
 /* Returns why it is useless to wait any longer, or NULL. */
 static const char *find_drain_fault(const struct hf_question_to *q)
 {
@@ -108,7 +98,7 @@ static int wait_until_drained(const struct hf_context *c, const char *name,
 		fflush(stdout);
 		last = left;
 		hf_ask_free(q, 1);
-		ask_state(q);
+		hf_ask_drain_state(q);
 		error = hf_change_ask(c, q);
 		if (error) {
 			hf_change_tell(c, false, name, "lbnode: %s", error);

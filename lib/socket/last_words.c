@@ -4,6 +4,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "lib/socket/program.h"
@@ -29,10 +30,11 @@ void hf_last_words_keep(const char *name, const char *instance, const char *text
 	if (!program)
 		return;
 	unlink(path_of_words(program, instance, path));
-	file = text[0] ? fopen(path, "we") : NULL;
+	file = fopen(path, "we");
 	if (!file)
 		return;
-	fprintf(file, "%s\n", text);
+	if (text[0])
+		fprintf(file, "%s\n", text);
 	fclose(file);
 }
 
@@ -51,4 +53,15 @@ const char *hf_last_words_find(uint32_t program, const char *instance,
 	text[strcspn(text, "\n")] = '\0';
 	hf_text_calm(text);
 	return text;
+}
+
+int64_t hf_last_words_stopped_at(uint32_t program, const char *instance)
+{
+	char path[PATH_MAX];
+	struct stat about;
+
+	if (stat(path_of_words(hf_program_find(program), instance, path), &about) < 0 ||
+	    about.st_size)
+		return 0;
+	return about.st_mtim.tv_sec * 1000 + about.st_mtim.tv_nsec / 1000000;
 }

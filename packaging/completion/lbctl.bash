@@ -21,7 +21,9 @@ _lbctl() {
         -*) complete_by "$(grep -o -- '--[a-z-]*' <<<"$help" | sort -u)" ;;
         *)
             case $before in
-                drain | undrain) complete_by "node backend service" ;;
+                drain | undrain | describe | fine | drained) complete_by "node backend service" ;;
+                wait) complete_by "fine drained up down" ;;
+                up | down) complete_by backend ;;
                 forget) complete_by node ;;
                 import) complete_by "keepalived ipvsadm" ;;
                 check | diff | quic | cookie | support-bundle | keepalived | ipvsadm | --write | -w | --token-file | --tls-cert | --tls-key) mapfile -t COMPREPLY < <(compgen -f -- "$word") ;;

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* `lbctl ... --here`, where a single daemon of the node runs: it tells all that this one knows, and
- * names the others. */
+ * names the others. And the commands that only ask: describe, wait, and how long status waits. */
 #include "tests/unit/unit.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
+#include "lib/socket/last_words.h"
 #include "tests/unit/fake_cluster.h"
 
 static const struct {
@@ -17,6 +19,7 @@ static const struct {
 	{ "here-syncd", FAKE_SYNCD },
 	{ "here-lbnode", FAKE_LBNODE },
 	{ "here-lbbgp", FAKE_LBBGP },
+	{ "all", FAKE_ALL },
 };
 
 /* What the program of that variable prints, errors among it, and its exit status. */
@@ -148,6 +151,162 @@ static void others_tell_the_overrides(void **state)
 	must_say("here-syncd", "overrides", 3, "it does not run");
 }
 
+static int reset_nodes(void **state)
+{
+	(void)state;
+	for (int i = 0; i < 2; i++) {
+		memset(&fake_nodes[i], 0, sizeof(fake_nodes[i]));
+		fake_node_init(&fake_nodes[i], i);
+		fake_nodes[i].lbnode.n_counters = 1; /* without drops */
+	}
+	return 0;
+}
+
+static void take_down(Holdfast__BackendState *b)
+{
+	b->state = b->check = "down";
+	b->weight = 0;
+	b->cause = b->check_cause = "refused";
+	b->failed_checks = 3;
+	b->verdict_passed = true;
+	b->verdict_s = 70;
+}
+
+static void a_backend_is_described(void **state)
+{
+	Holdfast__BackendState *b = &fake_nodes[1].backend[0];
+
+	(void)state;
+	take_down(&fake_nodes[0].backend[0]);
+	take_down(b);
+	b->finding = "nothing listens on port 80";
+	b->remedy = "on be1: ss -ltn";
+	b->next_try_s = 4;
+	b->reports = b->on_trial = true;
+	fake_nodes[0].backend[0].backup = true;
+	fake_nodes[0].backend[0].reported_weight = 7;
+	must_print("all", "describe backend be1", 0,
+		   "backend web/be1: down\n  reason           refused\n");
+	must_print("all", "describe backend web/be1", 0, "next try         in 4 s\n");
+	must_print("all", "describe backend 192.0.2.101", 0, "a down (refused), b down (refused)");
+	must_print("all",
+		   "describe backend be1 --json | jq -c '.[] | [.state_s, .finding, .remedy, "
+		   ".next_try_s, "
+		   ".reports, .on_trial, .backup, .reported_weight, .problems[0].code]'",
+		   0,
+		   "[70,\"nothing listens on port 80\",\"on be1: ss "
+		   "-ltn\",4,true,true,true,7,\"BACKEND_DOWN\"]");
+	must_print(
+		"all",
+		"describe backend be2 --json | jq -c '.[] | [.state, has(\"reason\", \"remedy\", "
+		"\"finding\", \"next_try_s\", \"backup\", \"problems\")] | unique'",
+		0, "[false,\"up\"]");
+}
+
+static void services_and_nodes_are_described(void **state)
+{
+	static const char *const names[] = { "203.0.113.10", "203.0.113.10:80",
+					     "203.0.113.10:80/tcp", "web" };
+	char command[80];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		snprintf(command, sizeof(command), "describe service %s", names[i]);
+		must_print("all", command, 0, "service 203.0.113.10:80/tcp: fine\n");
+	}
+	must_print("all", "describe node b", 0, "node b: ready\n");
+	must_print("all", "describe node b -c 1 --json | jq -c '[.[0].changes[].text]'", 0,
+		   "[\"lbnode of node 1 speaks\"]");
+	fake_nodes[1].lbnode.ready = false;
+	fake_nodes[1].lbnode.why_not = "no snapshot yet";
+	must_print("all", "describe node b", 0,
+		   "node b: not ready\n  reason           no snapshot yet\n");
+	take_down(&fake_nodes[0].backend[0]);
+	must_print("all", "describe service web", 0,
+		   "degraded\n  reason           pool web: backend be1 is down");
+}
+
+static void what_does_not_exist_is_not_described(void **state)
+{
+	(void)state;
+	must_print("all", "describe backend be", 1, "there is no backend be; `lbctl backends`");
+	must_print("all", "describe backend mail/be1", 1, "there is no backend");
+	must_print("all", "describe service 203.0.113.10:81", 1, "there is no service");
+	must_print("all", "describe service 203.0.113.10:80/udp", 1, "there is no service");
+	must_print("all", "describe node z", 1, "there is no node z");
+	must_print("all", "describe pool web", 2, "use backend, service or node");
+	must_print("here-none", "describe backend be1", 3, "no daemon");
+}
+
+static void wait_has_clear_exit_statuses(void **state)
+{
+	(void)state;
+	must_print("all", "wait fine", 0, "cluster: fine");
+	must_print("all", "wait up backend be1 --json", 0, "\"done\": true");
+	take_down(&fake_nodes[1].backend[0]);
+	must_print("all", "wait up backend be1 --timeout 0", 1, "web/be1 is down: refused");
+	must_print("all", "wait down backend be1 --timeout 0", 1, "web/be1 is up");
+	take_down(&fake_nodes[0].backend[0]);
+	must_print("all", "wait down backend be1", 0, "be1: down");
+	must_print("all", "wait fine --timeout 1", 1,
+		   "not fine after 1 s: pool web: backend be1 is down");
+	must_print("all", "wait fine service web --timeout 0", 1, "be1 is down");
+	must_print("all", "wait fine backend be2", 0, "be2: fine");
+	must_print("all", "wait fine node b", 0, "b: fine");
+	must_print("all", "wait fine node z", 2, "there is no such node");
+	must_print("all", "wait drained", 2, "usage");
+	must_print("all", "wait up node a", 2, "usage");
+	must_print("all", "wait forever", 2, "use fine, drained");
+	must_print("here-none", "wait fine --timeout 0", 3, "not fine");
+	must_print("here-none", "wait drained backend be1 --timeout 0", 3, "not drained");
+}
+
+static void drained_means_that_nothing_is_left(void **state)
+{
+	static Holdfast__OverrideState drain = HOLDFAST__OVERRIDE_STATE__INIT;
+
+	(void)state;
+	must_print("all", "wait drained node b", 0, "b: drained");
+	must_print("all", "wait drained backend be1 --timeout 0", 1,
+		   "`lbctl drain backend web/be1`");
+	must_print("all", "wait drained service web --timeout 0", 1, "`lbctl drain service");
+	for (int i = 0; i < 2; i++) {
+		fake_nodes[i].backend[0].state = "drained";
+		fake_nodes[i].backend[0].pins = i;
+		fake_nodes[i].vip.drained = true;
+		fake_nodes[i].vip.state = i ? "draining" : "withdrawn";
+	}
+	must_print("all", "wait drained backend be1 --timeout 0", 1, "still has 1 flow");
+	must_print("all", "wait drained service web --timeout 0", 1, "b still announces it");
+	fake_nodes[1].backend[0].pins = 0;
+	fake_nodes[1].vip.state = "withdrawn";
+	must_print("all", "wait drained backend be1", 0, "be1: drained");
+	must_print("all", "wait drained service web", 0, "web: drained");
+	drain.set_at = (time(NULL) + 2) * 1000ULL;
+	fake_nodes[0].backend[0].override = &drain;
+	must_print("all", "wait drained backend be1 --timeout 0", 1, "being counted");
+}
+
+/* Each look asks for the counters twice, and makes a fake node older. */
+static uint64_t count_looks_of_status(const char *instance)
+{
+	fake_cluster_rewind();
+	must_print(instance, "status", 1, "lbbgp does not answer");
+	return (fake_nodes[0].service.flows / 10 + 1) / 2;
+}
+
+static void status_waits_only_for_a_daemon_that_has_just_ended(void **state)
+{
+	(void)state;
+	assert_int_equal(fake_cluster_open("no-lbbgp", FAKE_SYNCD | FAKE_LBNODE), 0);
+	assert_int_equal(count_looks_of_status("no-lbbgp"), 1);
+	hf_last_words_keep("lbbgp", "no-lbbgp", "it can't start");
+	assert_int_equal(count_looks_of_status("no-lbbgp"), 1);
+	hf_last_words_keep("lbbgp", "no-lbbgp", "");
+	assert_true(count_looks_of_status("no-lbbgp") > 1);
+	assert_int_equal(count_looks_of_status("no-lbbgp"), 1);
+}
+
 static int begin(void **state)
 {
 	int err = 0;
@@ -176,6 +335,13 @@ int main(void)
 		cmocka_unit_test(daemons_have_aliases),
 		cmocka_unit_test(a_process_names_its_instance),
 		cmocka_unit_test(others_tell_the_overrides),
+		cmocka_unit_test_setup(a_backend_is_described, reset_nodes),
+		cmocka_unit_test_setup(services_and_nodes_are_described, reset_nodes),
+		cmocka_unit_test_setup(what_does_not_exist_is_not_described, reset_nodes),
+		cmocka_unit_test_setup(wait_has_clear_exit_statuses, reset_nodes),
+		cmocka_unit_test_setup(drained_means_that_nothing_is_left, reset_nodes),
+		cmocka_unit_test_setup(status_waits_only_for_a_daemon_that_has_just_ended,
+				       reset_nodes),
 	};
 
 	return cmocka_run_group_tests(tests, begin, end);

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/asking/logs.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbctl/asking/gather.h"
+#include "lbctl/memory.h"
+#include "lbctl/message.h"
+#include "lib/log.h"
+#include "lib/socket/program.h"
+
+static void ask_log(struct hf_question_to *q, const struct hf_log_source *s)
+{
+	Holdfast__LogAsk body = HOLDFAST__LOG_ASK__INIT;
+	Holdfast__ToSync to_syncd = HOLDFAST__TO_SYNC__INIT;
+	Holdfast__ToNode to_lbnode = HOLDFAST__TO_NODE__INIT;
+	Holdfast__ToBgp to_lbbgp = HOLDFAST__TO_BGP__INIT;
+
+	body.after = s->after;
+	to_syncd.body_case = HOLDFAST__TO_SYNC__BODY_LOG;
+	to_lbnode.body_case = HOLDFAST__TO_NODE__BODY_LOG;
+	to_lbbgp.body_case = HOLDFAST__TO_BGP__BODY_LOG;
+	to_syncd.log = to_lbnode.log = to_lbbgp.log = &body;
+	hf_address_question(&s->node, q);
+	if (s->program == HOLDFAST__PROGRAM__PROGRAM_SYNCD)
+		hf_ask_syncd(q, &to_syncd);
+	else if (s->program == HOLDFAST__PROGRAM__PROGRAM_LBNODE)
+		hf_ask_lbnode(q, &to_lbnode);
+	else
+		hf_ask_lbbgp(q, &to_lbbgp);
+}
+
+/* Returns the log in the answer, or NULL if there is none. */
+static Holdfast__Log *log_in(const struct hf_question_to *q)
+{
+	const Holdfast__FromSync *from_syncd = (Holdfast__FromSync *)q->answer;
+	const Holdfast__FromNode *from_lbnode = (Holdfast__FromNode *)q->answer;
+	const Holdfast__FromBgp *from_lbbgp = (Holdfast__FromBgp *)q->answer;
+
+	if (!q->answer)
+		return NULL;
+	if (q->program == HOLDFAST__PROGRAM__PROGRAM_SYNCD)
+		return from_syncd->body_case == HOLDFAST__FROM_SYNC__BODY_LOG ? from_syncd->log
+									      : NULL;
+	if (q->program == HOLDFAST__PROGRAM__PROGRAM_LBNODE)
+		return from_lbnode->body_case == HOLDFAST__FROM_NODE__BODY_LOG ? from_lbnode->log
+									       : NULL;
+	return from_lbbgp->body_case == HOLDFAST__FROM_BGP__BODY_LOG ? from_lbbgp->log : NULL;
+}
+
+static void say_silent(struct hf_log_source *s, const char *why)
+{
+	/* A node may have no lbbgp. */
+	if (why[0] && !s->silent && s->program != HOLDFAST__PROGRAM__PROGRAM_LBBGP)
+		hf_warning("%s: %s: %s", s->node.name, hf_program_find(s->program)->name, why);
+	s->silent = why[0];
+}
+
+/* Moves the entries of the log to `lines`. */
+static void take_log(struct hf_log_source *s, Holdfast__Log *log, struct hf_events *lines)
+{
+	lines->list = hf_grow(lines->list, lines->count + log->n_entries, sizeof(*lines->list));
+	for (size_t i = 0; i < log->n_entries; i++) {
+		struct hf_event *e = &lines->list[lines->count++];
+
+		*e = (struct hf_event){ .entry = log->entries[i], .program = s->program };
+		memcpy(e->node, s->node.name, sizeof(e->node));
+		s->after = log->entries[i]->number;
+	}
+	s->more = log->n_entries && s->after < log->last;
+	log->n_entries = 0;
+	/* The daemon was restarted: read its new log from the beginning. */
+	if (s->started && log->started_ms != s->started) {
+		s->after = 0;
+		s->more = true;
+	}
+	s->started = log->started_ms;
+}
+
+/* Adds the new entries of all daemons. */
+static void hear(const char *instance, struct hf_log_sources *sources, struct hf_events *lines)
+{
+	struct hf_question_to *questions = hf_allocate(sources->count, sizeof(*questions));
+	struct hf_log_source **asked = hf_allocate(sources->count, sizeof(struct hf_log_source *));
+
+	for (uint32_t i = 0; i < sources->count; i++)
+		sources->list[i].more = true;
+	for (uint32_t open = 1; open;) {
+		open = 0;
+		for (uint32_t i = 0; i < sources->count; i++) {
+			if (!sources->list[i].more)
+				continue;
+			ask_log(&questions[open], &sources->list[i]);
+			asked[open++] = &sources->list[i];
+		}
+		hf_ask(instance, questions, open, HF_PATIENCE_MS);
+		for (uint32_t i = 0; i < open; i++) {
+			Holdfast__Log *log = log_in(&questions[i]);
+
+			asked[i]->more = false;
+			say_silent(asked[i], questions[i].why);
+			if (log)
+				take_log(asked[i], log, lines);
+		}
+		hf_ask_free(questions, open);
+	}
+	free(asked);
+	free(questions);
+}
+
+/* Entries of a daemon with the same time are sorted by number. */
+static int by_time(const void *a, const void *b)
+{
+	const struct hf_event *x = a, *y = b;
+	int order;
+
+	if (x->entry->at_ms != y->entry->at_ms)
+		return x->entry->at_ms < y->entry->at_ms ? -1 : 1;
+	order = strcmp(x->node, y->node);
+	if (!order)
+		order = (int)x->program - (int)y->program;
+	return order ? order : x->entry->number < y->entry->number ? -1 : 1;
+}
+
+static bool is_known(const struct hf_log_sources *sources, uint64_t id)
+{
+	for (uint32_t i = 0; i < sources->count; i++)
+		if (sources->list[i].node.id == id)
+			return true;
+	return false;
+}
+
+static struct hf_log_source *add_source(struct hf_log_sources *sources, const struct hf_node *n,
+					int program)
+{
+	struct hf_log_source *s;
+
+	sources->list = hf_grow(sources->list, sources->count + 1, sizeof(*sources->list));
+	s = &sources->list[sources->count++];
+	*s = (struct hf_log_source){ .program = (Holdfast__Program)program };
+	memcpy(s->node.name, n->name, sizeof(s->node.name));
+	s->node.id = n->id;
+	s->node.local = n->local;
+	return s;
+}
+
+void hf_logs_add_node(struct hf_log_sources *sources, const struct hf_node *n)
+{
+	if (!hf_node_can_ask(n) || is_known(sources, n->id))
+		return;
+	for (int p = HOLDFAST__PROGRAM__PROGRAM_SYNCD; p < HF_PROGRAMS; p++)
+		add_source(sources, n, p);
+}
+
+struct hf_events hf_logs_read(const char *instance, struct hf_log_sources *sources)
+{
+	struct hf_events lines = { .count = 0 };
+
+	hear(instance, sources, &lines);
+	if (lines.count)
+		qsort(lines.list, lines.count, sizeof(*lines.list), by_time);
+	return lines;
+}
+
+struct hf_events hf_logs_of_cluster(const char *instance, const struct hf_cluster *c)
+{
+	struct hf_log_sources sources = { .count = 0 };
+	struct hf_events lines;
+
+	for (uint32_t i = 0; i < c->count; i++)
+		for (int p = HOLDFAST__PROGRAM__PROGRAM_SYNCD; p < HF_PROGRAMS; p++)
+			if (hf_node_can_ask(&c->nodes[i]) && !c->nodes[i].why[p][0])
+				add_source(&sources, &c->nodes[i], p)->silent =
+					true; /* no warning */
+	lines = hf_logs_read(instance, &sources);
+	free(sources.list);
+	return lines;
+}
+
+void hf_events_free(struct hf_events *lines)
+{
+	for (uint32_t i = 0; i < lines->count; i++)
+		holdfast__log_entry__free_unpacked(lines->list[i].entry, NULL);
+	free(lines->list);
+	*lines = (struct hf_events){ .count = 0 };
+}
+
+json_t *hf_json_of_event(const struct hf_event *line)
+{
+	json_t *object = hf_json_of_message(&line->entry->base);
+
+	json_object_set_new(object, "node", json_string(line->node));
+	json_object_set_new(object, "program", json_string(hf_program_find(line->program)->name));
+	return object;
+}

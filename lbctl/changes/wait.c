@@ -1,0 +1,245 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* lbctl wait: ends when the cluster, or a backend, service or node, has reached a state. */
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "lbctl/asking/drain_state.h"
+#include "lbctl/changes/change.h"
+#include "lbctl/memory.h"
+#include "lbctl/views/status.h"
+#include "lbctl/views/subject.h"
+#include "lib/log.h"
+#include "lib/time.h"
+
+#define LOOK_MS 300
+/* Nodes count flows once a second, and a backend lists its connections every 5 s. So for a moment
+ * after a drain, the last connections are in no count. */
+#define COUNTED_MS 6000
+
+enum goal { GOAL_FINE, GOAL_DRAINED, GOAL_UP, GOAL_DOWN, GOALS };
+
+static const char *const goal_names[] = { "fine", "drained", "up", "down" };
+
+struct waiting {
+	const struct hf_context *context;
+	enum goal goal;
+	enum hf_kind kind; /* HF_KINDS: the cluster */
+	const char *name;
+	/* The result of the last look: */
+	struct hf_status status;
+	char *left;    /* what is still missing; NULL: nothing */
+	int code;      /* the exit status if it stays so */
+	bool is_final; /* waiting does not help */
+};
+
+static void note_problem(struct waiting *w, const struct hf_problem *p)
+{
+	char nodes[200];
+
+	hf_problem_nodes(p, nodes, sizeof(nodes));
+	hf_append_text(&w->left, "%s%s%s", nodes, nodes[0] ? ": " : "", p->text);
+}
+
+/* A node that does not answer may see it otherwise. Dead ones are not asked. */
+static bool is_told_by_all(struct waiting *w, enum hf_part part)
+{
+	if (hf_cluster_is_told(w->status.cluster, part))
+		return true;
+	hf_append_text(&w->left, "not all nodes answer; `lbctl status` says why");
+	return false;
+}
+
+/* Returns whether all nodes see the backend in the state, and adds up its flows. */
+static bool is_backend_in(struct waiting *w, const struct hf_subject *s, enum hf_usable_state state,
+			  uint64_t *flows)
+{
+	const struct hf_cluster *c = w->status.cluster;
+
+	for (uint32_t i = 0; i < c->count; i++) {
+		const Holdfast__BackendState *b = hf_backend_at(&c->nodes[i], s->backend);
+
+		if (!b)
+			continue;
+		*flows += b->pins;
+		if (hf_backend_is(b, state) ||
+		    (state == HF_USABLE_DRAINED && hf_backend_is(b, HF_USABLE_DISABLED)))
+			continue;
+		hf_append_text(&w->left, "%s is %s", s->name, b->state);
+		if (state == HF_USABLE_DRAINED)
+			hf_append_text(&w->left, "; `lbctl drain backend %s` drains it", s->name);
+		else if (hf_backend_is(b, HF_USABLE_DOWN))
+			hf_append_text(&w->left, ": %s", b->cause);
+		return false;
+	}
+	return is_told_by_all(w, HF_PART_BACKENDS);
+}
+
+static void look_at_backend(struct waiting *w, const struct hf_subject *s)
+{
+	static const enum hf_usable_state states[] = { HF_USABLE_UP, HF_USABLE_DRAINED,
+						       HF_USABLE_UP, HF_USABLE_DOWN };
+	const Holdfast__OverrideState *o = s->backend->override;
+	uint64_t flows = 0;
+
+	if (!is_backend_in(w, s, states[w->goal], &flows) || w->goal != GOAL_DRAINED)
+		return;
+	if (flows)
+		hf_append_text(&w->left, "%s still has %lu flow%s", s->name, (unsigned long)flows,
+			       flows == 1 ? "" : "s");
+	else if (o && llabs(hf_wall_clock() - (int64_t)o->set_at) < COUNTED_MS)
+		hf_append_text(&w->left, "the last connections of %s are being counted", s->name);
+}
+
+static void look_at_drained_service(struct waiting *w, const struct hf_subject *s)
+{
+	const struct hf_cluster *c = w->status.cluster;
+
+	for (uint32_t i = 0; i < c->count && !w->left; i++) {
+		const struct hf_node *n = &c->nodes[i];
+		const Holdfast__VipState *v = hf_vip_at(n, s->service);
+
+		if (v && !v->drained && !n->lbbgp->drained)
+			hf_append_text(
+				&w->left,
+				"it is not drained on %s; `lbctl drain service %s` drains it",
+				n->name, s->service->address);
+		else if (v && (hf_service_is_announced_at(n, s->service) || !n->lbbgp->settled))
+			hf_append_text(&w->left, "%s still announces it", n->name);
+	}
+	if (!w->left)
+		is_told_by_all(w, HF_PART_BGP);
+}
+
+static void look_at_drained_node(struct waiting *w, const struct hf_node *n)
+{
+	static struct hf_question_to q;
+	const Holdfast__FromNode *answer;
+
+	hf_address_question(n, &q);
+	hf_ask_drain_state(&q);
+	hf_ask(w->context->instance, &q, 1, HF_PATIENCE_MS);
+	answer = (Holdfast__FromNode *)q.answer;
+	if (!answer || answer->body_case != HOLDFAST__FROM_NODE__BODY_STATE) {
+		hf_append_text(&w->left, "its lbnode does not answer: %s", q.why);
+		w->code = HF_EXIT_UNKNOWN;
+	} else if (!answer->state->draining) {
+		hf_append_text(&w->left, "it is in service; `lbctl drain node %s` drains it",
+			       n->name);
+	} else if (hf_drain_left(answer->state)) {
+		hf_append_text(&w->left, "%s", hf_drain_left(answer->state));
+	} else if (hf_drain_risk(answer->state)) {
+		hf_append_text(&w->left, "%s", hf_drain_risk(answer->state));
+	}
+	hf_ask_free(&q, 1);
+}
+
+static void look_at_subject(struct waiting *w, const struct hf_subject *s)
+{
+	const struct hf_problem *trouble = hf_subject_trouble(s, &w->status.problems);
+
+	if (s->kind == HF_KIND_BACKEND)
+		look_at_backend(w, s);
+	else if (w->goal == GOAL_DRAINED && s->kind == HF_KIND_SERVICE)
+		look_at_drained_service(w, s);
+	else if (w->goal == GOAL_DRAINED)
+		look_at_drained_node(w, s->node);
+	if (w->goal != GOAL_FINE || w->left)
+		return;
+	if (trouble)
+		note_problem(w, trouble);
+	else if (s->kind == HF_KIND_SERVICE)
+		is_told_by_all(w, HF_PART_SERVICES);
+}
+
+static void look_at_subjects(struct waiting *w)
+{
+	uint32_t count;
+	struct hf_subject *subjects = hf_subjects_find(w->status.cluster, w->kind, w->name, &count);
+	const char *kind = hf_kind_name(w->kind);
+
+	for (uint32_t i = 0; i < count && !w->left; i++)
+		look_at_subject(w, &subjects[i]);
+	free(subjects);
+	if (count)
+		return;
+	w->is_final = hf_subjects_are_known(w->status.cluster, w->kind);
+	w->code = w->is_final ? HF_EXIT_WRONG : HF_EXIT_UNKNOWN;
+	if (w->is_final)
+		hf_append_text(&w->left, "there is no such %s; `lbctl %ss` lists them", kind, kind);
+	else
+		hf_append_text(&w->left,
+			       "no daemon that knows has answered; `lbctl status` says why");
+}
+
+static void look_once(struct waiting *w)
+{
+	const struct hf_status *s = &w->status;
+
+	w->code = HF_EXIT_FAILED;
+	hf_status_open(&w->status, w->context);
+	if (w->context->node && !s->cluster->count) {
+		hf_append_text(&w->left, "there is no node %s; `lbctl nodes` lists them",
+			       w->context->node);
+		w->code = HF_EXIT_WRONG;
+		w->is_final = true;
+	} else if (s->cluster->blind[0] || (w->kind == HF_KINDS && s->state > HF_STATE_DOUBTFUL)) {
+		if (s->problems.count)
+			note_problem(w, &s->problems.list[0]);
+		else
+			hf_append_text(&w->left, "no daemon has answered");
+		w->code = s->state == HF_STATE_UNKNOWN ? HF_EXIT_UNKNOWN : HF_EXIT_FAILED;
+		w->is_final = s->cluster->blindness == HF_SILENCE_DENIED && geteuid();
+	} else if (w->kind != HF_KINDS) {
+		look_at_subjects(w);
+	}
+	hf_status_close(&w->status);
+}
+
+static bool read_goal(struct waiting *w, char *const *words, int count)
+{
+	while (w->goal < GOALS && strcmp(words[0], goal_names[w->goal]) != 0)
+		w->goal++;
+	w->kind = count == 3 ? hf_kind_parse(words[1]) : HF_KINDS;
+	w->name = count == 3 ? words[2] : "cluster";
+	if (w->goal == GOALS)
+		hf_error("can't wait for \"%s\"; use fine, drained, up or down", words[0]);
+	else if (w->goal >= GOAL_UP && w->kind != HF_KIND_BACKEND)
+		hf_error("usage: lbctl wait %s backend NAME", words[0]);
+	else if (w->kind == HF_KINDS && (count > 1 || w->goal != GOAL_FINE))
+		hf_error("usage: lbctl wait %s backend|service|node NAME", words[0]);
+	else
+		return true;
+	return false;
+}
+
+int hf_command_wait(const struct hf_context *c)
+{
+	const struct timespec pause = { .tv_nsec = LOOK_MS * 1000000L };
+	const struct hf_ms until = HF_MS(hf_now().ms + c->timeout_s * 1000LL);
+	struct waiting w = { .context = c };
+
+	if (!read_goal(&w, c->words, c->word_count))
+		return HF_EXIT_WRONG;
+	look_once(&w);
+	if (w.left && !w.is_final && c->timeout_s && isatty(STDERR_FILENO))
+		hf_notice("waiting for up to %u s: %s", c->timeout_s, w.left);
+	while (w.left && !w.is_final && hf_now().ms < until.ms) {
+		free(w.left);
+		w.left = NULL;
+		nanosleep(&pause, NULL);
+		look_once(&w);
+	}
+	if (!w.left) {
+		hf_change_tell(c, true, w.name, "%s", goal_names[w.goal]);
+		return HF_EXIT_FINE;
+	}
+	if (w.is_final)
+		hf_change_tell(c, false, w.name, "%s", w.left);
+	else
+		hf_change_tell(c, false, w.name, "not %s after %u s: %s", goal_names[w.goal],
+			       c->timeout_s, w.left);
+	free(w.left);
+	return w.code;
+}

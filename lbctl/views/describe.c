@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* lbctl describe: all that is known about one backend, service or node. */
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "lbctl/asking/gather.h"
+#include "lbctl/views/description.h"
+#include "lbctl/views/view.h"
+#include "lib/log.h"
+#include "lib/text.h"
+
+#define CHANGES_DEFAULT 10
+#define LABEL		"  %-17s"
+#define CLOCK_TEXT	32
+
+static const char *write_clock(json_int_t ms, char text[CLOCK_TEXT])
+{
+	const time_t seconds = (time_t)(ms / 1000);
+	struct tm tm;
+
+	if (!localtime_r(&seconds, &tm) || !strftime(text, CLOCK_TEXT, "%Y-%m-%d %H:%M:%S", &tm))
+		text[0] = '\0';
+	return text;
+}
+
+static const char *text_at(const json_t *object, const char *key)
+{
+	const char *text = json_string_value(json_object_get(object, key));
+
+	return text ? text : "";
+}
+
+/* These print the value of a field. `other` is that of the field that goes with it. */
+static void print_value(const json_t *value, const json_t *other)
+{
+	if (json_is_string(value))
+		fputs(json_string_value(value), stdout);
+	else if (json_is_true(value))
+		fputs("yes", stdout);
+	else
+		printf("%lld", json_integer_value(value));
+	if (other)
+		printf(" of %lld", json_integer_value(other));
+}
+
+static void print_since(const json_t *value, const json_t *other)
+{
+	char clock[CLOCK_TEXT], age[HF_DURATION_TEXT];
+
+	printf("%s, %s ago", write_clock(json_integer_value(value), clock),
+	       hf_duration_text((uint32_t)json_integer_value(other), age));
+}
+
+static void print_delay(const json_t *value, const json_t *other)
+{
+	char left[HF_DURATION_TEXT];
+
+	(void)other;
+	printf("in %s", hf_duration_text((uint32_t)json_integer_value(value), left));
+}
+
+/* A list of names, or of nodes or backends with their states. */
+static void print_list(const json_t *value, const json_t *other)
+{
+	json_t *item;
+	size_t i;
+
+	(void)other;
+	json_array_foreach (value, i, item) {
+		fputs(i ? ", " : "", stdout);
+		if (json_is_string(item))
+			print_value(item, NULL);
+		else
+			printf("%s%s %s", text_at(item, "node"), text_at(item, "name"),
+			       text_at(item, "state"));
+		if (text_at(item, "cause")[0])
+			printf(" (%s)", text_at(item, "cause"));
+	}
+}
+
+static const struct {
+	const char *label, *key, *other;
+	void (*print)(const json_t *value, const json_t *other);
+} lines[] = {
+	{ "reason", "reason", "", print_value },
+	{ "since", "since", "state_s", print_since },
+	{ "its kernel says", "finding", "", print_value },
+	{ "remedy", "remedy", "", print_value },
+	{ "next try", "next_try_s", "", print_delay },
+	{ "on trial", "on_trial", "", print_value },
+	{ "override ends", "override_ends_s", "", print_delay },
+	{ "pool", "pool", "", print_value },
+	{ "address", "address", "", print_value },
+	{ "backup", "backup", "", print_value },
+	{ "weight", "weight", "configured_weight", print_value },
+	{ "reported weight", "reported_weight", "", print_value },
+	{ "checks", "checks", "", print_list },
+	{ "lbhost reports", "reports", "", print_value },
+	{ "usable", "usable", "total", print_value },
+	{ "backends", "backends", "", print_list },
+	{ "announced by", "announced_by", "", print_list },
+	{ "version", "version", "", print_value },
+	{ "kernel", "kernel", "", print_value },
+	{ "BGP sessions", "sessions_established", "sessions", print_value },
+	{ "VIPs announced", "vips_announced", "vips", print_value },
+	{ "flows", "flows", "", print_value },
+};
+
+/* Leaves out the problem that the reason already tells. */
+static void print_other_problems(const json_t *d)
+{
+	const char *reason = text_at(d, "reason"), *heading = "other problems:\n";
+	json_t *p;
+	size_t i;
+
+	json_array_foreach (json_object_get(d, "problems"), i, p) {
+		if (!i && reason[0] && strstr(text_at(p, "text"), reason))
+			continue;
+		printf("%s  %s\n    %s%s\n", heading, text_at(p, "text"),
+		       hf_text_is_sentence(text_at(p, "remedy")) ? "" : "try: ",
+		       text_at(p, "remedy"));
+		heading = "";
+	}
+}
+
+static void print_changes(const json_t *d)
+{
+	char clock[CLOCK_TEXT];
+	json_t *change;
+	size_t i;
+
+	json_array_foreach (json_object_get(d, "changes"), i, change) {
+		const json_t *nodes = json_object_get(change, "nodes");
+
+		printf("%s  %s%s%s ", i ? "" : "last changes:\n", hf_colour(HF_FAINT),
+		       write_clock(json_integer_value(json_object_get(change, "at_ms")), clock),
+		       hf_colour(HF_PLAIN));
+		if (json_array_size(nodes) > 3)
+			printf("%zu nodes", json_array_size(nodes));
+		else
+			print_list(nodes, NULL);
+		printf(": %s\n", text_at(change, "text"));
+	}
+}
+
+static void print_description(const json_t *d)
+{
+	printf("%s %s%s%s: %s\n", text_at(d, "kind"), hf_colour(HF_BOLD), text_at(d, "name"),
+	       hf_colour(HF_PLAIN), text_at(d, "state"));
+	for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++) {
+		const json_t *value = json_object_get(d, lines[i].key);
+
+		if (!value)
+			continue;
+		printf(LABEL, lines[i].label);
+		lines[i].print(value, json_object_get(d, lines[i].other));
+		putchar('\n');
+	}
+	print_other_problems(d);
+	print_changes(d);
+}
+
+static void show_subjects(const struct hf_context *c, const struct hf_status *status,
+			  const struct hf_subject *subjects, uint32_t count)
+{
+	struct hf_events logs = hf_logs_of_cluster(c->instance, status->cluster);
+	json_t *list = json_array();
+
+	for (uint32_t i = 0; i < count; i++) {
+		json_t *d = hf_describe(&subjects[i], status, &logs,
+					c->count ? c->count : CHANGES_DEFAULT, hf_wall_clock());
+
+		json_array_append_new(list, d);
+		if (c->json)
+			continue;
+		fputs(i ? "\n" : "", stdout);
+		print_description(d);
+	}
+	if (c->json)
+		hf_print_json(c, json_incref(list));
+	json_decref(list);
+	hf_events_free(&logs);
+}
+
+int hf_command_describe(const struct hf_context *c)
+{
+	const enum hf_kind kind = hf_kind_parse(c->words[0]);
+	struct hf_subject *subjects;
+	struct hf_status status;
+	int code = HF_EXIT_FINE;
+	uint32_t count;
+
+	if (kind == HF_KINDS) {
+		hf_error("can't describe a \"%s\"; use backend, service or node", c->words[0]);
+		return HF_EXIT_WRONG;
+	}
+	hf_status_open(&status, c);
+	subjects = hf_subjects_find(status.cluster, kind, c->words[1], &count);
+	if (count) {
+		if (status.cluster->blind[0])
+			hf_warning("nothing is known about other nodes: this node's syncd: %s",
+				   status.cluster->blind);
+		show_subjects(c, &status, subjects, count);
+	} else if (c->node && !status.cluster->count) {
+		hf_error("there is no node %s; `lbctl nodes` lists them", c->node);
+		code = HF_EXIT_FAILED;
+	} else if (hf_subjects_are_known(status.cluster, kind)) {
+		hf_error("there is no %s %s; `lbctl %ss` lists them", c->words[0], c->words[1],
+			 c->words[0]);
+		code = HF_EXIT_FAILED;
+	} else {
+		hf_error("no daemon that knows the %ss has answered; `lbctl status` says why",
+			 c->words[0]);
+		code = HF_EXIT_UNKNOWN;
+	}
+	free(subjects);
+	hf_status_close(&status);
+	return code;
+}

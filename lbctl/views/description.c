@@ -1,0 +1,354 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/views/description.h"
+
+#include <string.h>
+
+#include "lbctl/asking/drain_state.h"
+#include "lbctl/message.h"
+
+#define SAME_CHANGE_MS 5000 /* nodes log a change within this time of each other */
+#define NO_AGE	       INT64_MAX
+
+struct description {
+	json_t *object;
+	const struct hf_subject *subject;
+	const struct hf_status *status;
+	const struct hf_problem *trouble; /* NULL: it has none */
+	int64_t now;
+};
+
+/* These leave out what is empty, and keep a field that is already set. */
+static void put_field(struct description *d, const char *key, json_t *value)
+{
+	if (json_object_get(d->object, key) || (json_is_array(value) && !json_array_size(value)))
+		json_decref(value);
+	else
+		json_object_set_new(d->object, key, value);
+}
+
+static void put_text(struct description *d, const char *key, const char *text)
+{
+	if (text[0])
+		put_field(d, key, hf_json_clean(text));
+}
+
+static void put_nonzero(struct description *d, const char *key, uint64_t number)
+{
+	if (number)
+		put_field(d, key, json_integer((json_int_t)number));
+}
+
+static void put_flag(struct description *d, const char *key, bool flag)
+{
+	if (flag)
+		put_field(d, key, json_true());
+}
+
+static void put_age(struct description *d, int64_t ms)
+{
+	if (ms == NO_AGE)
+		return;
+	put_field(d, "since", json_integer(d->now - ms));
+	put_field(d, "state_s", json_integer(ms > 0 ? ms / 1000 : 0));
+}
+
+static int64_t younger_of(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+static int64_t age_of_backend(const Holdfast__BackendState *b, int64_t now)
+{
+	if (b->override &&
+	    (hf_backend_is(b, HF_USABLE_DRAINED) || hf_backend_is(b, HF_USABLE_DISABLED)))
+		return now - (int64_t)b->override->set_at;
+	return b->checked && b->verdict_passed && !hf_backend_is(b, HF_USABLE_DRAINED)
+		       ? b->verdict_s * 1000LL
+		       : NO_AGE;
+}
+
+static void put_backend_reason(struct description *d, const Holdfast__BackendState *b)
+{
+	const Holdfast__OverrideState *o = b->override;
+	char text[400];
+
+	if (hf_backend_is(b, HF_USABLE_DOWN))
+		put_text(d, "reason", b->cause);
+	if (o) {
+		snprintf(text, sizeof(text), "%s by %s%s%s", o->action, o->author,
+			 o->reason[0] ? ": " : "", o->reason);
+		put_text(d, "reason", text);
+		put_field(d, "override", hf_json_of_message(&o->base));
+		put_nonzero(d, "override_ends_s", o->seconds_left);
+	} else if (hf_backend_is(b, HF_USABLE_DRAINED)) {
+		put_text(d, "reason", "drained by the pool's member file");
+	}
+	if (!b->checked)
+		put_text(d, "reason", "its pool has no check");
+}
+
+/* Only some nodes check a backend, and get its reports. */
+static void put_backend_views(struct description *d)
+{
+	const struct hf_cluster *c = d->status->cluster;
+	json_t *checks = json_array();
+	uint64_t flows = 0, next_try = 0;
+
+	for (uint32_t i = 0; i < c->count; i++) {
+		const Holdfast__BackendState *b = hf_backend_at(&c->nodes[i], d->subject->backend);
+
+		if (!b)
+			continue;
+		flows += b->pins;
+		if (b->next_try_s && (!next_try || b->next_try_s < next_try))
+			next_try = b->next_try_s;
+		put_text(d, "finding", b->finding);
+		put_text(d, "remedy", b->remedy);
+		put_flag(d, "reports", b->reports);
+		put_flag(d, "on_trial", b->on_trial);
+		if (b->check[0])
+			json_array_append_new(
+				checks,
+				json_pack("{s:s, s:s, s:s*}", "node", c->nodes[i].name, "state",
+					  b->check, "cause",
+					  b->failed_checks && b->check_cause[0] ? b->check_cause
+										: NULL));
+	}
+	put_nonzero(d, "next_try_s", next_try);
+	put_field(d, "flows", json_integer((json_int_t)flows));
+	put_field(d, "checks", checks);
+}
+
+static void describe_backend(struct description *d)
+{
+	const Holdfast__BackendState *b = d->subject->backend;
+
+	put_text(d, "state", b->state);
+	put_backend_reason(d, b);
+	put_age(d, age_of_backend(b, d->now));
+	put_backend_views(d);
+	put_text(d, "pool", b->pool);
+	put_text(d, "address", b->address);
+	put_field(d, "weight", json_integer(b->weight));
+	put_field(d, "configured_weight", json_integer(b->configured_weight));
+	put_nonzero(d, "reported_weight", b->reported_weight);
+	put_flag(d, "backup", b->backup);
+}
+
+/* Returns the time since the last verdict on a backend of the pool, or the last override. */
+static int64_t put_service_backends(struct description *d)
+{
+	const struct hf_node *first = hf_cluster_first(d->status->cluster, HF_PART_BACKENDS);
+	json_t *list = json_array();
+	int64_t age = NO_AGE;
+	uint32_t next_try = 0;
+
+	for (size_t i = 0; first && i < first->backends->n_backends; i++) {
+		const Holdfast__BackendState *b = first->backends->backends[i];
+
+		if (strcmp(b->pool, d->subject->service->pool) != 0)
+			continue;
+		json_array_append_new(list,
+				      json_pack("{s:s, s:s}", "name", b->name, "state", b->state));
+		age = younger_of(age, age_of_backend(b, d->now));
+		if (b->next_try_s && (!next_try || b->next_try_s < next_try))
+			next_try = b->next_try_s;
+	}
+	put_nonzero(d, "next_try_s", next_try);
+	put_field(d, "backends", list);
+	return age;
+}
+
+/* Returns the time since a node last began or ended announcing it. */
+static int64_t put_service_nodes(struct description *d)
+{
+	const struct hf_cluster *c = d->status->cluster;
+	json_t *list = json_array();
+	int64_t age = NO_AGE;
+	bool is_drained = true;
+
+	for (uint32_t i = 0; i < c->count; i++) {
+		const Holdfast__VipState *v = hf_vip_at(&c->nodes[i], d->subject->service);
+
+		if (hf_service_is_announced_at(&c->nodes[i], d->subject->service))
+			json_array_append_new(list, json_string(c->nodes[i].name));
+		if (!v)
+			continue;
+		age = younger_of(age, v->since_ms);
+		is_drained &= v->drained;
+	}
+	if (is_drained && age != NO_AGE) {
+		put_text(d, "state", json_array_size(list) ? "draining" : "drained");
+		put_text(d, "reason", "drained by an operator on all nodes");
+	}
+	put_field(d, "announced_by", list);
+	return age;
+}
+
+static void describe_service(struct description *d)
+{
+	static const char *const states[] = {
+		[HF_OUTAGE] = "outage", [HF_FAULT] = "degraded", [HF_MAINTENANCE] = "maintenance"
+	};
+	const Holdfast__ServiceState *s = d->subject->service;
+	const int64_t age = younger_of(put_service_nodes(d), put_service_backends(d));
+
+	put_text(d, "state", d->trouble ? states[d->trouble->severity] : "fine");
+	/* Other problems begin without a change of backends or announcements. */
+	if (!d->trouble || d->trouble->severity == HF_MAINTENANCE || s->usable < s->total ||
+	    !hf_pool_is(s->pool_state, HF_POOL_NORMAL) ||
+	    d->trouble->code == HOLDFAST__PROBLEM__VIP_NOT_ANNOUNCED)
+		put_age(d, age);
+	put_text(d, "pool", s->pool);
+	put_text(d, "pool_state", s->pool_state);
+	put_field(d, "usable", json_integer(s->usable));
+	put_field(d, "total", json_integer(s->total));
+}
+
+/* Since it last started, joined, or began to announce VIPs. */
+static int64_t age_of_readiness(const struct hf_node *n)
+{
+	int64_t announced = -1;
+
+	for (size_t i = 0; n->lbbgp && i < n->lbbgp->n_vips; i++)
+		if (hf_vip_is(n->lbbgp->vips[i], HF_VIP_ANNOUNCED) &&
+		    n->lbbgp->vips[i]->since_ms > announced)
+			announced = n->lbbgp->vips[i]->since_ms;
+	return younger_of((int64_t)n->lbnode->up_ms, announced < 0 ? NO_AGE : announced);
+}
+
+static void put_node_state(struct description *d, const struct hf_node *n)
+{
+	const Holdfast__NodeFacts *f = n->lbnode;
+	char drain[HF_DRAIN_TEXT];
+
+	if (!hf_node_can_ask(n)) {
+		put_text(d, "state", hf_node_life_name(n->life));
+		put_age(d, n->since_ms);
+	} else if (!f) {
+		put_text(d, "state", "silent");
+	} else if (f->draining) {
+		put_text(d, "state", "drained");
+		put_text(d, "reason", hf_drain_text(f, drain));
+		put_age(d, f->drain ? d->now - (int64_t)f->drain->set_at : NO_AGE);
+	} else if (!f->ready) {
+		put_text(d, "state", "not ready");
+		put_text(d, "reason", f->why_not);
+	} else if (d->trouble && d->trouble->severity <= HF_FAULT) {
+		put_text(d, "state", d->trouble->severity == HF_OUTAGE ? "outage" : "degraded");
+	} else {
+		put_text(d, "state", "ready");
+		put_age(d, age_of_readiness(n));
+	}
+}
+
+static void describe_node(struct description *d)
+{
+	const struct hf_node *n = d->subject->node;
+	char address[HF_ADDRESS_TEXT];
+
+	put_node_state(d, n);
+	if (n->address.family)
+		put_text(d, "address", hf_address_format(&n->address, address));
+	if (n->lbnode) {
+		put_text(d, "version", hf_node_version(n));
+		put_text(d, "kernel", n->lbnode->kernel);
+		put_field(d, "flows", json_integer((json_int_t)n->lbnode->pins));
+	}
+	if (n->lbbgp && hf_bgp_is_known(n->lbbgp)) {
+		const uint32_t established = hf_bgp_established(n->lbbgp);
+
+		put_field(d, "sessions_established", json_integer(established));
+		put_field(d, "sessions", json_integer((json_int_t)n->lbbgp->n_sessions));
+		put_field(d, "vips_announced", json_integer(established ? n->lbbgp->out_count : 0));
+		put_field(d, "vips", json_integer(n->lbbgp->vip_count));
+	}
+}
+
+static void put_problems(struct description *d)
+{
+	json_t *list = json_array();
+	char nodes[200];
+
+	for (uint32_t i = 0; i < d->status->problems.count; i++) {
+		const struct hf_problem *p = &d->status->problems.list[i];
+
+		if (!hf_subject_has_problem(d->subject, p))
+			continue;
+		hf_problem_nodes(p, nodes, sizeof(nodes));
+		json_array_append_new(list, json_pack("{s:s, s:s, s:s++, s:s}", "code",
+						      hf_problem_code_name(p->code), "severity",
+						      hf_severity_name(p->severity), "text", nodes,
+						      nodes[0] ? ": " : "", p->text, "remedy",
+						      p->remedy));
+	}
+	put_field(d, "problems", list);
+}
+
+/* Returns the change that another node has logged with the same words a moment before, or NULL. */
+static json_t *find_same_change(json_t *changes, const struct hf_event *line)
+{
+	for (size_t i = json_array_size(changes); i--;) {
+		json_t *change = json_array_get(changes, i), *nodes, *node;
+		const char *text;
+		json_int_t at;
+		size_t k;
+
+		json_unpack(change, "{s:I, s:s, s:o}", "at_ms", &at, "text", &text, "nodes",
+			    &nodes);
+		if (at + SAME_CHANGE_MS < (json_int_t)line->entry->at_ms)
+			break;
+		if (strcmp(text, line->entry->text) != 0)
+			continue;
+		json_array_foreach (nodes, k, node)
+			if (strcmp(json_string_value(node), line->node) == 0)
+				return NULL;
+		return change;
+	}
+	return NULL;
+}
+
+static void put_changes(struct description *d, const struct hf_events *logs, uint32_t most)
+{
+	json_t *changes = json_array();
+
+	for (uint32_t i = 0; i < logs->count; i++) {
+		const struct hf_event *line = &logs->list[i];
+		json_t *same;
+
+		if (!hf_subject_is_in_log(d->subject, line->node, line->entry->text))
+			continue;
+		same = find_same_change(changes, line);
+		if (same)
+			json_array_append_new(json_object_get(same, "nodes"),
+					      json_string(line->node));
+		else
+			json_array_append_new(changes,
+					      json_pack("{s:I, s:[s], s:s}", "at_ms",
+							(json_int_t)line->entry->at_ms, "nodes",
+							line->node, "text", line->entry->text));
+	}
+	while (json_array_size(changes) > most)
+		json_array_remove(changes, 0);
+	put_field(d, "changes", changes);
+}
+
+json_t *hf_describe(const struct hf_subject *subject, const struct hf_status *status,
+		    const struct hf_events *logs, uint32_t changes, int64_t now)
+{
+	static void (*const by_kind[])(struct description *) = { describe_backend, describe_service,
+								 describe_node };
+	struct description d = { json_object(), subject, status,
+				 hf_subject_trouble(subject, &status->problems), now };
+
+	put_text(&d, "kind", hf_kind_name(subject->kind));
+	put_text(&d, "name", subject->name);
+	by_kind[subject->kind](&d);
+	if (d.trouble) {
+		put_text(&d, "reason", d.trouble->text);
+		put_text(&d, "remedy", d.trouble->remedy);
+	}
+	put_problems(&d);
+	put_changes(&d, logs, changes);
+	return d.object;
+}

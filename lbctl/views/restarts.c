@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/views/restarts.h"
+
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "lbctl/asking/gather.h"
+#include "lbctl/asking/logs.h"
+#include "lib/log.h"
+#include "lib/socket/last_words.h"
+#include "lib/time.h"
+
+#define AWAY_MS	     4000 /* from the end of a program until the next one listens */
+#define START_MS     8000 /* until the next one answers, on a busy machine */
+#define AGAIN_MS     300
+#define AWAITED_MOST 12 /* restarts that follow each other without a pause */
+
+/* Whether the problem may disappear when a program has finished its restart. */
+static bool may_come_from_restart(const struct hf_problem *p)
+{
+	switch (p->code) {
+	case HOLDFAST__PROBLEM__CLUSTER_UNKNOWN:
+	case HOLDFAST__PROBLEM__NODE_SUSPECT:
+	case HOLDFAST__PROBLEM__NODE_SILENT:
+	case HOLDFAST__PROBLEM__PROGRAM_SILENT:
+	case HOLDFAST__PROBLEM__LBNODE_NOT_CONNECTED:
+	case HOLDFAST__PROBLEM__OWNERS_DIFFER:
+	case HOLDFAST__PROBLEM__LEASE_MISSING:
+	case HOLDFAST__PROBLEM__BIRD_NOT_KNOWN_YET:
+	case HOLDFAST__PROBLEM__BIRD_UNREACHABLE:
+		return true;
+	case HOLDFAST__PROBLEM__NODE_LEFT:
+		return p->nodes[0]->since_ms < AWAY_MS;
+	default:
+		return p->severity == HF_DOUBT;
+	}
+}
+
+static bool may_all_come_from_restarts(const struct hf_status *s)
+{
+	bool may = s->state > HF_STATE_DOUBTFUL && s->cluster->blindness != HF_SILENCE_DENIED;
+
+	for (uint32_t i = 0; i < s->problems.count && may; i++)
+		may = may_come_from_restart(&s->problems.list[i]);
+	return may;
+}
+
+/* A program logs it when its neighbour on the node ends, even by a crash. Release 0.1.0 has the
+ * other words. */
+static bool tells_of_end(const char *text)
+{
+	static const char *const beginnings[] = { "lost the connection to ",
+						  "lbnode has gone: ", "syncd has gone: " };
+
+	for (size_t i = 0; i < sizeof(beginnings) / sizeof(beginnings[0]); i++)
+		if (strncmp(text, beginnings[i], strlen(beginnings[i])) == 0)
+			return true;
+	return false;
+}
+
+/* lbnode listens before it loads its data plane, and connects to syncd after that. */
+static bool is_lbnode_starting(const struct hf_node *n)
+{
+	return n->syncd && !n->syncd->lbnode &&
+	       n->silence[HOLDFAST__PROGRAM__PROGRAM_LBNODE] == HF_SILENCE_LATE;
+}
+
+/* Whether a program of the node has ended or started within the last seconds. */
+static bool is_restarting(const struct hf_node *n, const struct hf_events *logs,
+			  const char *instance)
+{
+	const int64_t since =
+		hf_wall_clock() - (is_lbnode_starting(n) ? AWAY_MS + START_MS : AWAY_MS);
+
+	if (n->life == HF_NODE_SUSPECT || (n->life == HF_NODE_LEFT && n->since_ms < AWAY_MS))
+		return true;
+	for (int p = HOLDFAST__PROGRAM__PROGRAM_SYNCD; n->local && p < HF_PROGRAMS; p++)
+		if (hf_last_words_stopped_at(p, instance) > since)
+			return true;
+	for (uint32_t i = logs->count; i-- && (int64_t)logs->list[i].entry->at_ms > since;)
+		if (strcmp(logs->list[i].node, n->name) == 0 &&
+		    (logs->list[i].entry->number == 1 || tells_of_end(logs->list[i].entry->text)))
+			return true;
+	return false;
+}
+
+static bool has_problem(const struct hf_status *s, const struct hf_node *n)
+{
+	for (uint32_t i = 0; i < s->problems.count; i++) {
+		const struct hf_problem *p = &s->problems.list[i];
+
+		if (p->severity == HF_DOUBT)
+			continue;
+		for (uint32_t k = 0; k < p->node_count; k++)
+			if (p->nodes[k] == n)
+				return true;
+		if (!p->node_count)
+			return true;
+	}
+	return false;
+}
+
+/* Tells restarts apart: by the node, and by its first program that is away. */
+static uint64_t name_restart(const struct hf_node *n)
+{
+	int program = HOLDFAST__PROGRAM__PROGRAM_SYNCD;
+
+	while (program < HF_PROGRAMS && !n->why[program][0])
+		program++;
+	return n->id + program;
+}
+
+/* Each restart has its own time, but only once, so that a program that keeps crashing is reported.
+ */
+struct awaited {
+	uint64_t restart[AWAITED_MOST];
+	uint32_t count;
+	struct hf_ms until;
+	bool is_second_look;
+};
+
+static void note_restart(struct awaited *a, uint64_t restart)
+{
+	for (uint32_t i = 0; i < a->count; i++)
+		if (a->restart[i] == restart)
+			return;
+	if (a->count == AWAITED_MOST)
+		return;
+	a->restart[a->count++] = restart;
+	a->until = HF_MS(hf_now().ms + START_MS);
+}
+
+/* While other nodes restart, a problem without such a cause gets a second look: its node may be
+ * the next one, or only busy. */
+static bool is_worth_waiting(const struct hf_status *s, const char *instance, struct awaited *a)
+{
+	struct hf_events logs = hf_logs_of_cluster(instance, s->cluster);
+	bool is_cause = false, is_any = a->count;
+
+	for (uint32_t i = 0; i < s->cluster->count; i++) {
+		const struct hf_node *n = &s->cluster->nodes[i];
+
+		if (!is_restarting(n, &logs, instance))
+			continue;
+		is_any = true;
+		if (!has_problem(s, n))
+			continue;
+		is_cause = true;
+		note_restart(a, name_restart(n));
+	}
+	hf_events_free(&logs);
+	a->is_second_look = !is_cause && is_any && !a->is_second_look;
+	return is_cause ? hf_now().ms < a->until.ms : a->is_second_look;
+}
+
+void hf_status_await_restarts(struct hf_status *s, const struct hf_context *context)
+{
+	const struct timespec pause = { .tv_nsec = AGAIN_MS * 1000000L };
+	struct awaited awaited = { .count = 0 };
+	bool is_told = !isatty(STDERR_FILENO);
+
+	while (may_all_come_from_restarts(s) && is_worth_waiting(s, context->instance, &awaited)) {
+		if (!is_told)
+			hf_notice("a program may be restarting; waiting for it");
+		is_told = true;
+		hf_status_close(s);
+		nanosleep(&pause, NULL);
+		hf_status_open(s, context);
+	}
+}

@@ -1,0 +1,228 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/views/subject.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "lbctl/asking/sums.h"
+#include "lbctl/memory.h"
+
+const char *hf_kind_name(enum hf_kind kind)
+{
+	static const char *const names[] = { "backend", "service", "node" };
+
+	return names[kind];
+}
+
+enum hf_kind hf_kind_parse(const char *word)
+{
+	enum hf_kind kind = HF_KIND_BACKEND;
+
+	while (kind < HF_KINDS && strcmp(word, hf_kind_name(kind)) != 0)
+		kind++;
+	return kind;
+}
+
+static bool names_backend(const char *name, const Holdfast__BackendState *b)
+{
+	const size_t length = strlen(b->pool);
+	struct hf_address wanted, own;
+
+	if (strncmp(name, b->pool, length) == 0 && name[length] == '/')
+		name += length + 1;
+	return strcmp(name, b->name) == 0 ||
+	       (hf_address_parse(name, &wanted) == 0 && hf_address_parse(b->address, &own) == 0 &&
+		hf_address_equal(&wanted, &own));
+}
+
+static const char *write_service(const Holdfast__ServiceState *s, char name[HF_SUBJECT_NAME])
+{
+	char ports[HF_PORTS_TEXT];
+
+	snprintf(name, HF_SUBJECT_NAME, strchr(s->address, ':') ? "[%s]:%s/%s" : "%s:%s/%s",
+		 s->address, hf_service_ports(s, ports), s->protocol);
+	return name;
+}
+
+static bool names_service(const char *name, const Holdfast__ServiceState *s)
+{
+	const char *slash = strrchr(name, '/');
+	char text[HF_SUBJECT_NAME];
+	struct hf_address address;
+	struct hf_prefix vips;
+	uint16_t port = 0;
+
+	if (!strcmp(name, s->pool) || !strcmp(name, s->address) ||
+	    !strcmp(name, write_service(s, text)))
+		return true;
+	if (slash && strcasecmp(slash + 1, s->protocol) != 0)
+		return false;
+	snprintf(text, sizeof(text), "%.*s", (int)(slash ? slash - name : HF_SUBJECT_NAME - 1),
+		 name);
+	if (hf_address_parse(text, &address) < 0 && hf_endpoint_parse(text, &address, &port) < 0)
+		return false;
+	return hf_prefix_parse(s->address, &vips) == 0 && hf_prefix_contains(&vips, &address) &&
+	       (!port || !s->port || port == s->port || (port > s->port && port <= s->last_port));
+}
+
+static void add_subject(struct hf_subject **list, uint32_t *count, const struct hf_subject *subject)
+{
+	*list = hf_grow(*list, *count + 1, sizeof(**list));
+	(*list)[(*count)++] = *subject;
+}
+
+static const struct hf_node *find_teller(const struct hf_cluster *c, enum hf_kind kind)
+{
+	return hf_cluster_first(c, kind == HF_KIND_BACKEND   ? HF_PART_BACKENDS
+				   : kind == HF_KIND_SERVICE ? HF_PART_SERVICES
+							     : HF_PART_SYNCD);
+}
+
+bool hf_subjects_are_known(const struct hf_cluster *c, enum hf_kind kind)
+{
+	return find_teller(c, kind);
+}
+
+struct hf_subject *hf_subjects_find(const struct hf_cluster *c, enum hf_kind kind, const char *name,
+				    uint32_t *count)
+{
+	const struct hf_node *n =
+		kind == HF_KIND_NODE ? hf_cluster_node(c, name) : find_teller(c, kind);
+	struct hf_subject *list = NULL, s = { .kind = kind };
+
+	*count = 0;
+	if (!n)
+		return NULL;
+	for (size_t i = 0; kind == HF_KIND_BACKEND && i < n->backends->n_backends; i++) {
+		s.backend = n->backends->backends[i];
+		snprintf(s.name, sizeof(s.name), "%s/%s", s.backend->pool, s.backend->name);
+		if (names_backend(name, s.backend))
+			add_subject(&list, count, &s);
+	}
+	for (size_t i = 0; kind == HF_KIND_SERVICE && i < n->services->n_services; i++) {
+		s.service = n->services->services[i];
+		write_service(s.service, s.name);
+		if (names_service(name, s.service))
+			add_subject(&list, count, &s);
+	}
+	if (kind == HF_KIND_NODE) {
+		s.node = n;
+		snprintf(s.name, sizeof(s.name), "%s", n->name);
+		add_subject(&list, count, &s);
+	}
+	return list;
+}
+
+const Holdfast__BackendState *hf_backend_at(const struct hf_node *n,
+					    const Holdfast__BackendState *b)
+{
+	for (size_t i = 0; n->backends && i < n->backends->n_backends; i++) {
+		const Holdfast__BackendState *own = n->backends->backends[i];
+
+		if (strcmp(own->name, b->name) == 0 && strcmp(own->pool, b->pool) == 0)
+			return own;
+	}
+	return NULL;
+}
+
+const Holdfast__VipState *hf_vip_at(const struct hf_node *n, const Holdfast__ServiceState *s)
+{
+	for (size_t i = 0; n->lbbgp && i < n->lbbgp->n_vips; i++)
+		if (strcmp(n->lbbgp->vips[i]->address, s->address) == 0)
+			return n->lbbgp->vips[i];
+	return NULL;
+}
+
+bool hf_service_is_announced_at(const struct hf_node *n, const Holdfast__ServiceState *s)
+{
+	const Holdfast__VipState *v = hf_vip_at(n, s);
+
+	return v && (hf_vip_is(v, HF_VIP_ANNOUNCED) || hf_vip_is(v, HF_VIP_DRAINING)) &&
+	       hf_bgp_established(n->lbbgp);
+}
+
+/* A dot or colon belongs to a name only if the name goes on, as in an address. */
+static bool continues_name(const char *at, int step)
+{
+	if (*at == '.' || *at == ':')
+		return step < 0 || isalnum((unsigned char)at[1]);
+	return isalnum((unsigned char)*at) || *at == '-' || *at == '_';
+}
+
+/* Whether the text has the name, and not only as a part of a longer one. A port may follow an IPv4
+ * address. */
+static bool mentions(const char *text, const char *name)
+{
+	for (const char *at = text; name[0] && (at = strstr(at, name)); at++) {
+		const char *end = at + strlen(name);
+
+		if ((at == text || !continues_name(at - 1, -1)) &&
+		    (!continues_name(end, 1) || (*end == ':' && !strchr(name, ':'))))
+			return true;
+	}
+	return false;
+}
+
+static bool mentions_pool(const char *text, const char *pool)
+{
+	char words[HF_SUBJECT_NAME];
+
+	snprintf(words, sizeof(words), "pool %s", pool);
+	return mentions(text, words);
+}
+
+/* A problem that several pools have begins with "pools A, B: ". */
+static bool is_in_pool(const struct hf_problem *p, const char *pool)
+{
+	char pools[1024];
+
+	snprintf(pools, sizeof(pools), "%.*s", (int)strcspn(p->text, ":"), p->text);
+	return p->pool && (strcmp(p->pool, pool) == 0 ||
+			   (strncmp(pools, "pools ", 6) == 0 && mentions(pools + 6, pool)));
+}
+
+static bool is_of_service(const struct hf_problem *p, const Holdfast__ServiceState *s)
+{
+	char own[HF_SUBJECT_NAME], other[HF_SUBJECT_NAME];
+
+	if (p->service)
+		return strcmp(write_service(p->service, other), write_service(s, own)) == 0;
+	return is_in_pool(p, s->pool) || mentions(p->text, s->address);
+}
+
+bool hf_subject_has_problem(const struct hf_subject *s, const struct hf_problem *p)
+{
+	if (s->kind == HF_KIND_SERVICE)
+		return is_of_service(p, s->service);
+	if (s->kind == HF_KIND_BACKEND)
+		return is_in_pool(p, s->backend->pool) &&
+		       (!p->backend || strcmp(p->backend, s->backend->name) == 0);
+	for (uint32_t i = 0; i < p->node_count; i++)
+		if (p->nodes[i] == s->node)
+			return true;
+	return s->node->local && p->code == HOLDFAST__PROBLEM__CLUSTER_UNKNOWN;
+}
+
+const struct hf_problem *hf_subject_trouble(const struct hf_subject *s,
+					    const struct hf_problems *problems)
+{
+	for (uint32_t i = 0; i < problems->count; i++)
+		if (problems->list[i].severity != HF_DOUBT &&
+		    hf_subject_has_problem(s, &problems->list[i]))
+			return &problems->list[i];
+	return NULL;
+}
+
+bool hf_subject_is_in_log(const struct hf_subject *s, const char *node, const char *text)
+{
+	const Holdfast__BackendState *b = s->backend;
+
+	if (s->kind == HF_KIND_SERVICE)
+		return mentions(text, s->service->address) || mentions_pool(text, s->service->pool);
+	if (s->kind == HF_KIND_BACKEND)
+		return (mentions(text, b->name) || mentions(text, b->address)) &&
+		       (mentions_pool(text, b->pool) || !strstr(text, "of pool "));
+	/* All nodes log the same about pools. */
+	return mentions(text, s->name) || (strcmp(node, s->name) == 0 && !mentions(text, "pool"));
+}

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The backend, service or node that `describe` and `wait` are about. No I/O. */
+#ifndef HF_LBCTL_SUBJECT_H
+#define HF_LBCTL_SUBJECT_H
+
+#include "lbctl/problems/problems.h"
+
+enum hf_kind { HF_KIND_BACKEND, HF_KIND_SERVICE, HF_KIND_NODE, HF_KINDS };
+
+#define HF_SUBJECT_NAME 160
+
+struct hf_subject {
+	enum hf_kind kind;
+	char name[HF_SUBJECT_NAME]; /* in full: web/web1, 203.0.113.10:80/tcp, lb1 */
+	/* By its kind. Backends and services are those of the first node that has answered. */
+	const Holdfast__BackendState *backend;
+	const Holdfast__ServiceState *service;
+	const struct hf_node *node;
+};
+
+const char *hf_kind_name(enum hf_kind kind);
+/* Returns HF_KINDS if the word is none of them. */
+enum hf_kind hf_kind_parse(const char *word);
+
+/*
+ * Returns all that the name stands for; the caller frees the list, which points into the cluster.
+ * A backend is [POOL/]NAME or an address. A service is VIP[:PORT][/PROTOCOL], or the name of its
+ * pool.
+ */
+struct hf_subject *hf_subjects_find(const struct hf_cluster *cluster, enum hf_kind kind,
+				    const char *name, uint32_t *count);
+/* Whether a daemon has answered that knows all subjects of the kind. */
+bool hf_subjects_are_known(const struct hf_cluster *cluster, enum hf_kind kind);
+
+/* Return the node's own view of the subject, or NULL if it has none. */
+const Holdfast__BackendState *hf_backend_at(const struct hf_node *node,
+					    const Holdfast__BackendState *backend);
+const Holdfast__VipState *hf_vip_at(const struct hf_node *node,
+				    const Holdfast__ServiceState *service);
+/* Whether routers get a route to the service from the node. */
+bool hf_service_is_announced_at(const struct hf_node *node, const Holdfast__ServiceState *service);
+
+bool hf_subject_has_problem(const struct hf_subject *subject, const struct hf_problem *problem);
+/* Returns the worst of its problems that is not only a doubt, or NULL. */
+const struct hf_problem *hf_subject_trouble(const struct hf_subject *subject,
+					    const struct hf_problems *problems);
+/* Whether a line of the log of the node with this name is about the subject. */
+bool hf_subject_is_in_log(const struct hf_subject *subject, const char *node, const char *text);
+
+#endif
