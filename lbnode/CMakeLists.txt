@@ -78,6 +78,8 @@ add_library(lbnode_routes STATIC
     routes/path_echo.c
     routes/path_mtu.c
     routes/path_search.c
+    routes/routers.c
+    routes/vip_probe_frame.c
     routes/xdp_sending.c)
 target_link_libraries(lbnode_routes PUBLIC holdfast PkgConfig::MNL PkgConfig::UV PkgConfig::BPF)
 
@@ -181,6 +183,7 @@ add_library(lbnode_control STATIC
     control/naming.c
     control/overrides.c
     control/past.c
+    control/probing.c
     control/reload_answers.c
     control/test_run.c
     control/tracing.c)

@@ -31,6 +31,7 @@
 #include "lbnode/agent/steadying.h"
 #include "lbnode/agent/syncd_news.h"
 #include "lbnode/agent/upkeep.h"
+#include "lbnode/agent/vip_probes.h"
 #include "lbnode/control/control.h"
 #include "lbnode/dataplane/attachment.h"
 #include "lbnode/dataplane/dataplane.h"
@@ -208,6 +209,8 @@ static void on_network(uv_poll_t *handle, int status, int events)
 	(void)events;
 	hf_forwarding_follow(p->forwarding, &news);
 	hf_upkeep_hear(p->upkeep, &news);
+	if (news.routes)
+		hf_vip_probes_follow(p->vip_probes);
 	hf_interfaces_follow(p->interfaces);
 	hf_lease_client_changed(p->lease);
 	if (p->tunnel)
@@ -241,6 +244,7 @@ static void on_turn(uv_timer_t *timer)
 	hf_settling_turn(p->settling);
 	if (hf_readiness_is_draining(p->readiness))
 		hf_readiness_quiet(p->readiness);
+	hf_vip_probes_turn(p->vip_probes);
 	hf_past_rates_turn(p->past, p->dataplane, p->backends, hf_forwarding_pools(p->forwarding));
 	if (hf_flows_turn(p->flows, hf_planner_plan(p->planner))) {
 		hf_interfaces_repair(p->interfaces);
@@ -309,6 +313,7 @@ static const struct step {
 	{ "reloads", hf_reload_open, hf_reload_close },
 	{ "first plan", hf_filling_plan, NULL },
 	{ "settled slots", hf_settling_open, hf_settling_close },
+	{ "probes for VIPs", hf_vip_probes_open, hf_vip_probes_close },
 	/* Everything is filled, so packets may arrive. */
 	{ "attachment", hf_interfaces_attach, NULL },
 	{ "fewer rights", drop_rights, NULL },

@@ -12,6 +12,7 @@
 #include "lbnode/agent/readiness.h"
 #include "lbnode/agent/reload.h"
 #include "lbnode/agent/steadying.h"
+#include "lbnode/agent/vip_probes.h"
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/flows/flood.h"
@@ -290,19 +291,12 @@ static const struct service_metric {
 	  offsetof(struct hf_traffic, flows) },
 };
 
-static void put_service(const struct hf_pools *pools, const struct hf_dataplane *dataplane,
-			FILE *out, const struct service_metric *metric,
-			const struct hf_config *config, const struct hf_config_service *service)
+static void put_service(FILE *out, const char *name, uint64_t value, const struct hf_config *config,
+			const struct hf_config_service *service)
 {
-	const struct hf_service *known = hf_pools_service_of(pools, service);
 	char vips[HF_ADDRESS_TEXT], ports[HF_PORTS_TEXT], protocol[HF_PROTOCOL_TEXT];
-	struct hf_traffic sum;
 
-	if (!known)
-		return;
-	sum = hf_dataplane_service_traffic(dataplane, known->id);
-	hf_metric_value(out, metric->name, *(const __u64 *)((const char *)&sum + metric->at), "vip",
-			hf_vips_format(&service->vips, vips), "port",
+	hf_metric_value(out, name, value, "vip", hf_vips_format(&service->vips, vips), "port",
 			hf_ports_format(service->port, service->last_port, ports), "protocol",
 			hf_protocol_format(service->protocol, protocol), "pool",
 			config->pools[service->pool].name, (char *)NULL);
@@ -315,8 +309,34 @@ static void put_services(const struct hf_pools *pools, const struct hf_dataplane
 		const struct service_metric *metric = &service_metrics[i];
 
 		hf_metric_head(out, metric->name, HF_METRIC_COUNTER, metric->text);
-		for (uint32_t s = 0; s < config->service_count; s++)
-			put_service(pools, dataplane, out, metric, config, &config->services[s]);
+		for (uint32_t s = 0; s < config->service_count; s++) {
+			const struct hf_service *known =
+				hf_pools_service_of(pools, &config->services[s]);
+			struct hf_traffic sum;
+
+			if (!known)
+				continue;
+			sum = hf_dataplane_service_traffic(dataplane, known->id);
+			put_service(out, metric->name,
+				    *(const __u64 *)((const char *)&sum + metric->at), config,
+				    &config->services[s]);
+		}
+	}
+}
+
+static void put_reach(const struct hf_silence *silence, const struct hf_config *config, FILE *out)
+{
+	static const char name[] = "holdfast_service_reachable";
+
+	hf_metric_head(out, name, HF_METRIC_GAUGE,
+		       "1: routers deliver probes for the service to a node; 0: they don't; "
+		       "missing: unknown");
+	for (uint32_t i = 0; i < config->service_count; i++) {
+		const struct hf_watched *w = hf_silence_find(silence, &config->services[i]);
+
+		if (w && (w->reach == HF_REACH_ARRIVES || w->reach == HF_REACH_LOST))
+			put_service(out, name, w->reach == HF_REACH_ARRIVES, config,
+				    &config->services[i]);
 	}
 }
 
@@ -378,6 +398,7 @@ static void put_all(void *context, FILE *out)
 	put_counters(p->dataplane, out);
 	put_services(hf_forwarding_pools(p->forwarding), p->dataplane,
 		     hf_planner_plan(p->planner)->config, out);
+	put_reach(hf_vip_probes_silence(p->vip_probes), hf_planner_plan(p->planner)->config, out);
 	put_pools(hf_planner_plan(p->planner), out);
 	put_backends(p, out);
 	put_health(hf_health_counters(p->health), hf_planner_count(p->planner), out);

@@ -5,6 +5,7 @@
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/settling.h"
 #include "lbnode/agent/steadying.h"
+#include "lbnode/agent/vip_probes.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/checking.h"
 #include "lbnode/lease/lease_client.h"
@@ -41,6 +42,8 @@ static void on_board(void *context, struct hf_stamp clock, const struct hf_notic
 
 	hf_health_set_clock(p->health, clock, hf_now());
 	hf_health_take(p->health, notices, count, hf_now());
+	for (uint32_t i = 0; i < count; i++)
+		hf_silence_take(hf_vip_probes_silence(p->vip_probes), &notices[i], hf_now());
 	hf_checking_settle(p->checking);
 }
 
@@ -57,6 +60,7 @@ static void on_cluster(void *context, const struct hf_cluster_news *news)
 
 	hf_forwarding_set_cluster(p->forwarding, news);
 	hf_lease_client_set_speakers(p->lease, news);
+	hf_vip_probes_set_cluster(p->vip_probes, news);
 	hf_steadying_share(p->steadying);
 }
 

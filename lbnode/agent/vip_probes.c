@@ -1,1 +1,301 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/agent/vip_probes.h"
+
+#include <errno.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbnode/agent/interfaces.h"
+#include "lbnode/agent/parts.h"
+#include "lbnode/agent/planner.h"
+#include "lbnode/forwarding/forwarding.h"
+#include "lbnode/sync/sync_client.h"
+#include "lib/log.h"
+#include "lib/packet/digest.h"
+#include "lib/text.h"
+
+#define CONTROL_PORT 9	  /* discard */
+#define ANY_PORT     443  /* stands for a service on all ports */
+#define CONTROL_MS   2500 /* one control may get lost */
+#define ROUTERS_MS   5000 /* the least time between two searches, since routes may keep changing */
+
+struct hf_vip_probes {
+	const struct hf_parts *parts;
+	struct hf_silence silence;
+	struct hf_probed_routers routers[2]; /* of IPv4 and IPv6 */
+	struct hf_probes_by_hand by_hand;
+	struct hf_key key; /* the flow key, as the data plane has it */
+	uint32_t sender;
+	uint64_t plans; /* that were put in force, as far as `silence` knows */
+	bool knows_routers, has_speaker;
+	struct hf_ms round_at, searched_at;
+};
+
+static const struct hf_config *config_in_force(const struct hf_vip_probes *v)
+{
+	return hf_planner_plan(v->parts->planner)->config;
+}
+
+const struct hf_probed_routers *hf_vip_probes_routers(const struct hf_vip_probes *v,
+						      uint32_t family)
+{
+	return &v->routers[family == 6];
+}
+
+static void find_routers(struct hf_vip_probes *v, uint32_t family)
+{
+	const struct hf_parts *p = v->parts;
+	struct hf_probed_routers *known = &v->routers[family == 6], found = { .count = 0 };
+
+	found.count = hf_routers_find(p->netlink, hf_forwarding_network(p->forwarding),
+				      hf_interfaces_names(p->interfaces),
+				      hf_interfaces_count(p->interfaces), family, found.route);
+	if (memcmp(found.route, known->route, sizeof(found.route)) != 0)
+		*known = found;
+}
+
+/* Probes come from an address of the tunnels, which routers are known to accept. */
+static struct hf_address choose_source(const struct hf_config_node *node,
+				       const struct hf_route *route)
+{
+	const struct hf_prefix *own =
+		route->source.family == 4 ? &node->source_ipv4 : &node->source_ipv6;
+
+	return own->address.family ? hf_prefix_address(own, !hf_prefix_is_host(own))
+				   : route->source;
+}
+
+bool hf_vip_probes_send(struct hf_vip_probes *v, const struct hf_probe_goal *goal,
+			const struct hf_vip_probe *payload)
+{
+	const struct hf_parts *p = v->parts;
+	const struct hf_network *network = hf_forwarding_network(p->forwarding);
+	const struct hf_route *route =
+		&hf_vip_probes_routers(v, goal->address.family)->route[payload->router];
+	const struct hf_nexthop router = hf_network_nexthop(network, route);
+	const struct hf_vip_probe_packet packet = { choose_source(&config_in_force(v)->node, route),
+						    *goal, randombytes_random(), *payload };
+	const struct hf_neighbour *neighbour =
+		hf_network_neighbour(network, route->ifindex, &route->via);
+	uint8_t frame[HF_VIP_PROBE_FRAME_MAX];
+
+	if (router.ifindex)
+		hf_resender_send(hf_dataplane_resender(p->dataplane), &router, frame,
+				 hf_vip_probe_frame(frame, &router, &packet, v->key));
+	else if (payload->kind == HF_VIP_PROBE_CONTROL &&
+		 !(neighbour && (neighbour->managed || neighbour->permanent)))
+		hf_netlink_manage(p->netlink, route->ifindex, &route->via, neighbour);
+	return router.ifindex;
+}
+
+static void send_controls(struct hf_vip_probes *v, const struct hf_probed_routers *routers)
+{
+	struct hf_vip_probe payload = { .sender = v->sender, .kind = HF_VIP_PROBE_CONTROL };
+
+	for (; payload.router < routers->count; payload.router++) {
+		struct hf_probe_goal goal = { routers->route[payload.router].source, CONTROL_PORT,
+					      IPPROTO_TCP };
+
+		payload.session = goal.address.family;
+		hf_vip_probes_send(v, &goal, &payload);
+		goal.protocol = IPPROTO_UDP;
+		hf_vip_probes_send(v, &goal, &payload);
+	}
+}
+
+/* Returns TCP or UDP; 0: the service has neither. */
+static uint8_t choose_protocol(const struct hf_config_service *service)
+{
+	if (service->protocol == IPPROTO_TCP || service->protocol == HF_PROTOCOL_ALL)
+		return IPPROTO_TCP;
+	return service->protocol == IPPROTO_UDP ? IPPROTO_UDP : 0;
+}
+
+static void send_routine(void *context, const struct hf_config_service *service, uint16_t place,
+			 uint32_t count)
+{
+	struct hf_vip_probes *v = context;
+	const struct hf_probe_goal goal = {
+		hf_prefix_address(&service->vips, !hf_prefix_is_host(&service->vips)),
+		service->port ? service->port : ANY_PORT, choose_protocol(service)
+	};
+	const uint32_t routers = hf_vip_probes_routers(v, goal.address.family)->count;
+
+	for (uint32_t i = 0; goal.protocol && i < count * routers; i++)
+		hf_vip_probes_send(v, &goal,
+				   &(struct hf_vip_probe){ .sender = v->sender,
+							   .session = v->silence.digest,
+							   .service = place,
+							   .router = i % routers });
+}
+
+/* Any probe that has come back to its sender shows that the router lets probes pass. */
+static void note_delivery(struct hf_vip_probes *v, const struct hf_vip_probe *probe,
+			  uint32_t family)
+{
+	if (probe->sender == v->sender && probe->router < HF_ROUTERS_MAX)
+		v->routers[family == 6].delivered[probe->router][probe->is_udp] = hf_now();
+}
+
+static void take_vip_probe(void *context, const struct hf_vip_probe *probe)
+{
+	struct hf_vip_probes *v = context;
+
+	if (probe->kind == HF_VIP_PROBE_BY_HAND) {
+		v->by_hand.probe[v->by_hand.next++ % HF_PROBES_BY_HAND] = *probe;
+	} else if (probe->kind == HF_VIP_PROBE_CONTROL) {
+		note_delivery(v, probe, probe->session);
+	} else if (probe->kind == HF_VIP_PROBE_ROUTINE && probe->session == v->silence.digest &&
+		   probe->service < v->silence.count) {
+		note_delivery(v, probe,
+			      v->silence.watched[probe->service].service.vips.address.family);
+		hf_silence_arrived(&v->silence, probe->service);
+	}
+}
+
+bool hf_vip_probes_pass(const struct hf_probed_routers *routers, uint32_t router, uint8_t protocol)
+{
+	const struct hf_ms delivered = routers->delivered[router][protocol == IPPROTO_UDP];
+
+	return delivered.ms && hf_now().ms - delivered.ms < CONTROL_MS;
+}
+
+static const char *doubt_probes(void *context, const struct hf_config_service *service)
+{
+	const struct hf_vip_probes *v = context;
+	const struct hf_probed_routers *routers =
+		hf_vip_probes_routers(v, service->vips.address.family);
+
+	if (!choose_protocol(service))
+		return "there are probes for TCP and UDP only";
+	if (!hf_sync_client_status(v->parts->sync)->connected)
+		return "syncd does not run";
+	if (config_in_force(v)->bgp.local_as && !v->has_speaker)
+		return "no node announces VIPs";
+	if (!routers->count)
+		return "no default route leads to a router on node.interfaces";
+	for (uint32_t i = 0; i < routers->count; i++)
+		if (!hf_vip_probes_pass(routers, i, choose_protocol(service)))
+			return "a router drops this node's probes, even those to its own address";
+	return NULL;
+}
+
+static uint64_t count_packets(void *context, const struct hf_config_service *service)
+{
+	const struct hf_parts *p = ((const struct hf_vip_probes *)context)->parts;
+	const struct hf_service *cell =
+		hf_pools_service_of(hf_forwarding_pools(p->forwarding), service);
+
+	return cell ? hf_dataplane_service_traffic(p->dataplane, cell->id).packets : 0;
+}
+
+static void post_arrivals(void *context, const struct hf_notice *notice)
+{
+	const struct hf_vip_probes *v = context;
+
+	hf_sync_client_post(v->parts->sync, notice);
+}
+
+static void log_outage(void *context, const struct hf_watched *w, uint32_t count, bool is_lost)
+{
+	char vips[HF_ADDRESS_TEXT], protocol[HF_PROTOCOL_TEXT], ports[HF_PORTS_TEXT];
+	char name[HF_ADDRESS_TEXT + 64], lasted[HF_DURATION_TEXT];
+	const int length = snprintf(name, sizeof(name), "%s %s port %s",
+				    hf_vips_format(&w->service.vips, vips),
+				    hf_protocol_format(w->service.protocol, protocol),
+				    hf_ports_format(w->service.port, w->service.last_port, ports));
+
+	(void)context;
+	if (count > 1)
+		snprintf(name + length, sizeof(name) - length, " and %u other service%s", count - 1,
+			 count > 2 ? "s" : "");
+	hf_duration_text((uint32_t)((hf_now().ms - w->lost_at.ms) / 1000), lasted);
+	if (is_lost)
+		hf_warning(
+			"outage of %s: routers have delivered neither packets nor probes for %s; "
+			"`lbctl status`",
+			name, lasted);
+	else
+		hf_notice("the outage of %s has ended after %s: packets arrive again", name,
+			  lasted);
+}
+
+void hf_vip_probes_turn(struct hf_vip_probes *v)
+{
+	const struct hf_silence_calls calls = { doubt_probes,  count_packets, send_routine,
+						post_arrivals, log_outage,    v };
+	const uint64_t plans = hf_planner_count(v->parts->planner);
+	const struct hf_ms now = hf_now();
+
+	if (now.ms - v->round_at.ms < HF_SILENCE_ROUND_MS)
+		return;
+	v->round_at = now;
+	if ((plans != v->plans || !v->silence.watched) &&
+	    hf_silence_configure(&v->silence, config_in_force(v),
+				 hf_digest(&(struct hf_packet){ .family = 4 }, v->key)) == 0)
+		v->plans = plans;
+	if (!v->knows_routers && now.ms - v->searched_at.ms >= ROUTERS_MS) {
+		find_routers(v, 4);
+		find_routers(v, 6);
+		v->knows_routers = true;
+		v->searched_at = now;
+	}
+	hf_silence_round(&v->silence, &calls, hf_health_stamp(v->parts->health, now), now);
+	send_controls(v, &v->routers[0]);
+	send_controls(v, &v->routers[1]);
+}
+
+void hf_vip_probes_follow(struct hf_vip_probes *v)
+{
+	v->knows_routers = false;
+}
+
+void hf_vip_probes_set_cluster(struct hf_vip_probes *v, const struct hf_cluster_news *news)
+{
+	uint64_t others[HF_MAX_PEERS];
+	uint32_t count = 0;
+
+	v->has_speaker = false;
+	for (const struct hf_cluster_member *m = news->member;
+	     m < news->member + news->member_count; m++) {
+		v->has_speaker |= !m->gone && m->can_announce;
+		if (!m->gone && m->id != news->self)
+			others[count++] = m->id;
+	}
+	hf_silence_set_nodes(&v->silence, news->self, others, count);
+}
+
+struct hf_silence *hf_vip_probes_silence(struct hf_vip_probes *v)
+{
+	return &v->silence;
+}
+
+const struct hf_probes_by_hand *hf_vip_probes_by_hand(const struct hf_vip_probes *v)
+{
+	return &v->by_hand;
+}
+
+int hf_vip_probes_open(struct hf_parts *p)
+{
+	struct hf_vip_probes *v = p->vip_probes = calloc(1, sizeof(*v));
+
+	if (!v)
+		return -ENOMEM;
+	v->parts = p;
+	v->sender = randombytes_random();
+	hf_key_derive(&p->keys->flow, HF_KEY_FLOW, &v->key, sizeof(v->key));
+	hf_rings_give_vip_probes_to(hf_dataplane_rings(p->dataplane), take_vip_probe, v);
+	return 0;
+}
+
+void hf_vip_probes_close(struct hf_parts *p)
+{
+	if (!p->vip_probes)
+		return;
+	hf_silence_free(&p->vip_probes->silence);
+	sodium_memzero(&p->vip_probes->key, sizeof(struct hf_key));
+	free(p->vip_probes);
+	p->vip_probes = NULL;
+}

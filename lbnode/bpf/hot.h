@@ -9,6 +9,7 @@
 
 #include "lbnode/bpf/meet.h"
 #include "lbnode/bpf/uncommon.h"
+#include "lbnode/bpf/vip_probe_types.h"
 #include "lib/packet/plain.h"
 
 /* What differs between the packets of a flow, in one register. */
@@ -90,6 +91,10 @@ HF_INLINE struct hf_outcome hf_decide_hot(struct hf_recent_flow *r, struct hf_ho
 	struct hf_packet p = hf_reread(r, family);
 	struct hf_outcome o;
 
+	if (!HF_LIKELY(!hf_is_vip_probe_port(p.source_port))) {
+		r->family = 0; /* it has no digest */
+		return hf_leave_hot_path();
+	}
 	f.service = f.table ? hf_service_find_fast(f.table, &p) : NULL;
 	p = hf_reread(r, family);
 	if (!HF_LIKELY(f.service)) {

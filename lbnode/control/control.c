@@ -14,6 +14,7 @@
 #include "lbnode/control/learning.h"
 #include "lbnode/control/overrides.h"
 #include "lbnode/control/past.h"
+#include "lbnode/control/probing.h"
 #include "lbnode/control/reload_answers.h"
 #include "lbnode/control/tracing.h"
 #include "lib/socket/server.h"
@@ -24,6 +25,7 @@ struct hf_control {
 	struct hf_reload_answers reloads;
 	struct hf_explainer explainer;
 	struct hf_tracing tracing;
+	struct hf_probing probing;
 };
 
 static bool set_draining(struct hf_parts *p, bool draining, const char *author, const char *reason,
@@ -92,6 +94,8 @@ static bool take_command(void *context, struct hf_connection *from, const Protob
 		return hf_explain(p, &c->explainer, message->explain, from);
 	case HOLDFAST__TO_NODE__BODY_TRACE:
 		return hf_tracing_answer(&c->tracing, message->trace, from);
+	case HOLDFAST__TO_NODE__BODY_PROBE:
+		return hf_probing_answer(&c->probing, message->probe, from);
 	case HOLDFAST__TO_NODE__BODY_PAST:
 		return hf_past_answer(p, message->past->from, from);
 	case HOLDFAST__TO_NODE__BODY_LEARN:
@@ -132,11 +136,13 @@ int hf_control_start(struct hf_parts *p)
 	c->reloads.rollout = p->rollout;
 	hf_reload_watch(p->reload, hf_reload_answers_give, &c->reloads);
 	hf_server_start(c->server, p->loop);
+	hf_probing_start(&c->probing, p);
 	return hf_tracing_start(&c->tracing, p);
 }
 
 void hf_control_stop(struct hf_parts *p)
 {
+	hf_probing_stop(&p->control->probing);
 	hf_tracing_stop(&p->control->tracing);
 	hf_explainer_stop(&p->control->explainer);
 	hf_server_close(p->control->server);

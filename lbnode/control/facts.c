@@ -17,6 +17,7 @@
 #include "lbnode/agent/rollout.h"
 #include "lbnode/agent/steadying.h"
 #include "lbnode/agent/upkeep.h"
+#include "lbnode/agent/vip_probes.h"
 #include "lbnode/bpf/service_table.h"
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/dataplane/dataplane.h"
@@ -319,6 +320,16 @@ static void fill_arrivals(const struct hf_arrival *a, Holdfast__ServiceState *to
 	to->flows_lately = a->lately.flows;
 	to->answered = a->lately.connections.answered;
 	to->silent = a->silent;
+	to->silent_ms = a->silent ? hf_now().ms - a->silent_since.ms : 0;
+}
+
+static void fill_probes(const struct hf_watched *w, Holdfast__ServiceState *to)
+{
+	if (!w)
+		return;
+	to->probes = (char *)hf_reach_name(w->reach);
+	to->why_unknown = (char *)w->why_unknown;
+	to->lost_ms = w->reach >= HF_REACH_LOST ? hf_now().ms - w->lost_at.ms : 0;
 }
 
 static void fill_service_traffic(const struct hf_parts *p, const struct hf_config_service *service,
@@ -358,6 +369,7 @@ static void fill_service(const struct hf_parts *p, uint32_t i, uint32_t at)
 		to->usable +=
 			pool->backends[b].weight > 0 && pool->backends[b].state != HF_USABLE_DOWN;
 	fill_service_traffic(p, service, to);
+	fill_probes(hf_silence_find(hf_vip_probes_silence(p->vip_probes), service), to);
 }
 
 bool hf_facts_answer_services(struct hf_parts *p, uint32_t from, struct hf_connection *to)

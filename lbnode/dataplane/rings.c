@@ -12,6 +12,8 @@ struct hf_rings {
 	struct ring_buffer *held, *questions; /* claims are read with `questions` */
 	void (*probe)(void *context, const struct hf_return_probe *probe);
 	void *probe_context;
+	void (*vip_probe)(void *context, const struct hf_vip_probe *probe);
+	void *vip_probe_context;
 	/* During a call that takes from them: */
 	void (*take)(void *context, const struct hf_held *fragment);
 	void (*ask)(void *context, const struct hf_question *question);
@@ -49,6 +51,8 @@ static int on_claim(void *context, void *data, size_t size)
 		r->claim(r->context, data);
 	else if (size == sizeof(struct hf_return_probe))
 		r->probe(r->probe_context, data);
+	else if (size == sizeof(struct hf_vip_probe))
+		r->vip_probe(r->vip_probe_context, data);
 	return 0;
 }
 
@@ -99,6 +103,14 @@ void hf_rings_give_probes_to(struct hf_rings *r,
 {
 	r->probe = take;
 	r->probe_context = context;
+}
+
+void hf_rings_give_vip_probes_to(struct hf_rings *r,
+				 void (*take)(void *context, const struct hf_vip_probe *probe),
+				 void *context)
+{
+	r->vip_probe = take;
+	r->vip_probe_context = context;
 }
 
 int hf_rings_held_fd(const struct hf_rings *r)

@@ -9,6 +9,7 @@
 #include <stdint.h>
 
 #include "lbnode/bpf/types.h"
+#include "lbnode/bpf/vip_probe_types.h"
 #include "lib/packet/returns.h"
 
 struct hf_rings;
@@ -32,6 +33,10 @@ void hf_rings_take_questions(struct hf_rings *rings,
 void hf_rings_give_probes_to(struct hf_rings *rings,
 			     void (*take)(void *context, const struct hf_return_probe *probe),
 			     void *context);
+/* So are probes for VIPs that have arrived. */
+void hf_rings_give_vip_probes_to(struct hf_rings *rings,
+				 void (*take)(void *context, const struct hf_vip_probe *probe),
+				 void *context);
 
 /* The same for held fragments. */
 int hf_rings_held_fd(const struct hf_rings *rings);

@@ -11,22 +11,12 @@ static void note_answers(struct hf_arrival *a, struct hf_ms now)
 {
 	if (a->look.connections.begun)
 		a->asked = now;
+	if (!a->silent)
+		a->silent_since = now;
 	if (a->look.connections.answered || now.ms - a->asked.ms > SILENT_MS)
 		a->silent = 0;
 	else
 		a->silent += a->look.connections.begun;
-}
-
-/* Connections that ended long ago must not hide those that have begun since. */
-static void fade_before(struct hf_arrival *a)
-{
-	struct hf_connections *c = &a->before.connections;
-
-	a->before.packets /= 2;
-	if (!a->look.connections.begun)
-		return;
-	c->begun = c->begun / 2 + a->look.connections.begun;
-	c->ended = c->ended / 2 + a->look.connections.ended;
 }
 
 /* Keeps the traffic before a silence in `before`. The last packets may be few, because the silence
@@ -39,7 +29,7 @@ static void note_packets(struct hf_arrival *a, bool were_any, struct hf_ms now)
 	if (a->lately.packets * 4 >= a->before.packets)
 		a->before = a->lately;
 	else
-		fade_before(a);
+		a->before.packets /= 2;
 	a->last = now;
 }
 

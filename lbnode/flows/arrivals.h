@@ -23,8 +23,9 @@ struct hf_arrival {
 	/* The same, when packets last arrived. All 0: none ever did. */
 	struct hf_arrived before;
 	struct hf_ms busy_since; /* since then, and until `last`, each look found new packets */
-	uint64_t silent;    /* connections begun since the last look that found an answered one */
-	struct hf_ms asked; /* the last look that found a new connection */
+	uint64_t silent; /* connections begun since the last look that found an answered one */
+	struct hf_ms silent_since; /* the look that found the first of them */
+	struct hf_ms asked;	   /* the last look that found a new connection */
 };
 
 /* Takes what was counted for a service until now. A count that has fallen belongs to another

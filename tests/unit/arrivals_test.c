@@ -77,6 +77,7 @@ static void a_silent_service_is_told_however_few_ask(void **state)
 	for (int i = 1; i <= 12; i++)
 		ask(&a, 5 + i, 5, 10000 + 10000 * i);
 	assert_int_equal(a.silent, 12);
+	assert_int_equal(a.silent_since.ms, 20000);
 	ask(&a, 18, 6, 140000);
 	assert_int_equal(a.silent, 0);
 	ask(&a, 40, 6, 150000);
@@ -85,21 +86,6 @@ static void a_silent_service_is_told_however_few_ask(void **state)
 	for (int i = 1; i <= 31; i++)
 		ask(&a, 40, 6, 150000 + 10000 * i);
 	assert_int_equal(a.silent, 0);
-}
-
-static void clients_that_come_after_a_rush_are_counted(void **state)
-{
-	struct hf_connections c = { 0 };
-	struct hf_traffic traffic = { 0 };
-	struct hf_arrival a = { 0 };
-
-	(void)state;
-	hf_arrivals_note(&a, &traffic, &c, HF_MS(5000));
-	traffic.packets = 100000;
-	c.ended = 500;
-	for (int look = 2; look < 8; look++, c.begun += 30, traffic.packets += 200)
-		hf_arrivals_note(&a, &traffic, &c, HF_MS(5000 * look));
-	assert_true(a.before.connections.begun > a.before.connections.ended);
 }
 
 static void another_service_of_the_same_id_begins_afresh(void **state)
@@ -139,7 +125,6 @@ int main(void)
 		cmocka_unit_test(silence_is_told_from_what_was_before),
 		cmocka_unit_test(how_a_busy_time_ended_is_remembered),
 		cmocka_unit_test(a_silent_service_is_told_however_few_ask),
-		cmocka_unit_test(clients_that_come_after_a_rush_are_counted),
 		cmocka_unit_test(another_service_of_the_same_id_begins_afresh),
 		cmocka_unit_test(connections_are_told_by_their_last_rounds),
 	};

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Sends probes for VIPs to this node's routers, and takes those that arrive. flows/silence.h
+ * decides what follows from them. */
+#ifndef HF_LBNODE_VIP_PROBES_H
+#define HF_LBNODE_VIP_PROBES_H
+
+#include "lbnode/flows/silence.h"
+#include "lbnode/routes/routers.h"
+#include "lbnode/routes/vip_probe_frame.h"
+
+struct hf_cluster_news;
+struct hf_parts;
+struct hf_vip_probes;
+
+struct hf_probed_routers {
+	struct hf_route route[HF_ROUTERS_MAX];
+	/* When it last delivered one of this node's probes to this node, of TCP and of UDP. */
+	struct hf_ms delivered[HF_ROUTERS_MAX][2];
+	uint32_t count;
+};
+
+/* The last probes of `lbctl probe` that have reached this node. */
+#define HF_PROBES_BY_HAND 2048
+struct hf_probes_by_hand {
+	struct hf_vip_probe probe[HF_PROBES_BY_HAND];
+	uint32_t next;
+};
+
+int hf_vip_probes_open(struct hf_parts *parts);
+void hf_vip_probes_close(struct hf_parts *parts);
+
+/* To be called several times a second. */
+void hf_vip_probes_turn(struct hf_vip_probes *probes);
+/* To be called when routes may have changed, and when syncd has reported the nodes. */
+void hf_vip_probes_follow(struct hf_vip_probes *probes);
+void hf_vip_probes_set_cluster(struct hf_vip_probes *probes, const struct hf_cluster_news *news);
+
+struct hf_silence *hf_vip_probes_silence(struct hf_vip_probes *probes);
+const struct hf_probed_routers *hf_vip_probes_routers(const struct hf_vip_probes *probes,
+						      uint32_t family);
+const struct hf_probes_by_hand *hf_vip_probes_by_hand(const struct hf_vip_probes *probes);
+
+/* Whether the router has lately delivered this node's probes of this protocol. */
+bool hf_vip_probes_pass(const struct hf_probed_routers *routers, uint32_t router, uint8_t protocol);
+
+/* Sends a probe to the router that the payload names. False: its MAC address is not known. */
+bool hf_vip_probes_send(struct hf_vip_probes *probes, const struct hf_probe_goal *goal,
+			const struct hf_vip_probe *payload);
+
+#endif

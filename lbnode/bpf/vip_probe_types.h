@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
+/*
+ * A probe for a VIP (docs/outages.md): a TCP reset or a UDP datagram that a node sends to a router,
+ * and that ends in the data plane of the node that gets it. For BPF and C alike.
+ */
+#ifndef HF_LBNODE_BPF_VIP_PROBE_TYPES_H
+#define HF_LBNODE_BPF_VIP_PROBE_TYPES_H
+
+#include "lib/packet/parse.h"
+
+/* Probes come from these ports, so the hot path needs only one comparison to leave them to the
+ * general path. There are several, so that routers spread probes over the nodes. */
+#define HF_VIP_PROBE_PORT  0xfe00
+#define HF_VIP_PROBE_PORTS 64
+
+enum hf_vip_probe_kind {
+	HF_VIP_PROBE_ROUTINE,
+	HF_VIP_PROBE_CONTROL, /* to the sender's own address */
+	HF_VIP_PROBE_BY_HAND,
+};
+
+/* The payload, in little-endian order. */
+struct hf_vip_probe {
+	__u32 tag;     /* the lower half of its flow's digest, which only nodes can compute */
+	__u32 sender;  /* random for each agent; by hand: lbctl's number for the node */
+	__u32 session; /* digest of the services; control: its family; by hand: lbctl's */
+	__u16 service; /* its place among these services */
+	__u8 router;   /* its place among the sender's routers */
+	__u8 kind : 7; /* enum hf_vip_probe_kind */
+	__u8 is_udp : 1;
+};
+
+_Static_assert(sizeof(struct hf_vip_probe) == 16,
+	       "the agent tells records of a ring by their size");
+
+HF_INLINE bool hf_is_vip_probe_port(__be16 port)
+{
+	return (port & bpf_htons((__u16)-HF_VIP_PROBE_PORTS)) == bpf_htons(HF_VIP_PROBE_PORT);
+}
+
+#endif

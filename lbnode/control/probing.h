@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Answers `lbctl probe`. Sends probes for a service to this node's routers, and connects to the
+ * service through the tunnel of each backend. Nothing waits: the caller asks again for results.
+ */
+#ifndef HF_LBNODE_PROBING_H
+#define HF_LBNODE_PROBING_H
+
+#include <uv.h>
+
+#include "lib/socket/server.h"
+#include "proto/control.pb-c.h"
+
+#define HF_PROBING_BACKENDS 64 /* at a time */
+
+struct hf_parts;
+
+/* Its fields are probing.c's own. */
+struct hf_probing {
+	struct hf_parts *parts;
+	uv_timer_t end;
+	uint32_t session, count;
+	uint32_t routers_sent; /* a bit for each */
+	struct hf_probing_backend {
+		uint64_t identity;
+		int socket; /* -1: the result is final */
+		int error;  /* 0: it has answered; EINPROGRESS: not yet; or another errno */
+	} backend[HF_PROBING_BACKENDS];
+};
+
+void hf_probing_start(struct hf_probing *probing, struct hf_parts *parts);
+void hf_probing_stop(struct hf_probing *probing);
+
+bool hf_probing_answer(struct hf_probing *probing, const Holdfast__ProbeAsk *ask,
+		       struct hf_connection *to);
+
+#endif
