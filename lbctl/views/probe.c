@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* lbctl probe: has all nodes send probes for a VIP, and asks them what has become of these. */
+#include "lbctl/views/probe.h"
+
+#include <netinet/in.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "lbctl/asking/gather.h"
+#include "lbctl/memory.h"
+#include "lbctl/views/view.h"
+#include "lib/log.h"
+#include "lib/protocol.h"
+
+#define BEGIN_MS 5000 /* a node may have to load the programs for its tunnels */
+#define PAUSE_MS 100
+#define PAUSES	 15 /* so that a lost SYN is sent again once */
+#define ANY_PORT 443
+
+struct probe_run {
+	const struct hf_context *context;
+	const struct hf_cluster *cluster;
+	struct hf_address vip;
+	Holdfast__ProbeAsk ask;
+	struct hf_question_to *questions; /* for each node */
+	Holdfast__Probed **answers;	  /* they belong to the questions; NULL: there is none */
+	json_t *errors;			  /* by node: why it is not asked any more */
+};
+
+static void take_probed(struct probe_run *r, uint32_t node, const struct hf_question_to *q)
+{
+	const Holdfast__FromNode *m = (const Holdfast__FromNode *)q->answer;
+	const Holdfast__Services *services = r->cluster->nodes[node].services;
+	const bool is_probed = m && m->body_case == HOLDFAST__FROM_NODE__BODY_PROBED;
+	const char *error = is_probed ? m->probed->error : q->why;
+
+	if (is_probed && !error[0])
+		r->answers[node] = m->probed;
+	else if (!is_probed && services && services->n_services &&
+		 !services->services[0]->probes[0])
+		error = "its lbnode is too old for probes";
+	if (!r->answers[node])
+		json_object_set_new(r->errors, r->cluster->nodes[node].name, json_string(error));
+}
+
+static bool is_in_run(const struct probe_run *r, uint32_t node)
+{
+	return !json_object_get(r->errors, r->cluster->nodes[node].name);
+}
+
+static void ask_all_nodes(struct probe_run *r, bool begin)
+{
+	const struct hf_cluster *c = r->cluster;
+	Holdfast__ToNode message = HOLDFAST__TO_NODE__INIT;
+	uint32_t count = 0;
+
+	hf_ask_free(r->questions, c->count);
+	memset(r->questions, 0, c->count * sizeof(*r->questions));
+	message.body_case = HOLDFAST__TO_NODE__BODY_PROBE;
+	message.probe = &r->ask;
+	r->ask.begin = begin;
+	for (uint32_t i = 0; i < c->count; i++) {
+		r->answers[i] = NULL;
+		r->ask.sender = i;
+		if (!is_in_run(r, i))
+			continue;
+		hf_address_question(&c->nodes[i], &r->questions[count]);
+		hf_ask_lbnode(&r->questions[count++], &message);
+	}
+	hf_ask(r->context->instance, r->questions, count, BEGIN_MS);
+	count = 0;
+	for (uint32_t i = 0; i < c->count; i++)
+		if (is_in_run(r, i))
+			take_probed(r, i, &r->questions[count++]);
+}
+
+static bool is_all_back(const struct probe_run *r)
+{
+	size_t sent = 0, arrived = 0;
+
+	for (uint32_t i = 0; i < r->cluster->count; i++) {
+		const Holdfast__Probed *p = r->answers[i];
+
+		for (size_t k = 0; p && k < p->n_backends; k++)
+			if (strcmp(p->backends[k]->result, "silent") == 0)
+				return false;
+		for (size_t k = 0; p && k < p->n_routers; k++)
+			sent += p->routers[k]->sent;
+		arrived += p ? p->n_arrivals : 0;
+	}
+	return arrived >= sent;
+}
+
+/* Probes the backends from ask.from on. Returns where to go on; 0: that was all. */
+static uint32_t probe_part(struct probe_run *r, json_t *report)
+{
+	const struct timespec pause = { .tv_nsec = PAUSE_MS * 1000000L };
+	bool is_filtered = false;
+	uint32_t next = 0;
+
+	r->ask.session = randombytes_random() | 1;
+	ask_all_nodes(r, true);
+	for (int i = 0; i < PAUSES && !is_all_back(r); i++) {
+		nanosleep(&pause, NULL);
+		ask_all_nodes(r, false);
+	}
+	hf_probe_add_backends(json_object_get(report, "backends"), r->cluster, r->answers);
+	for (uint32_t i = 0; i < r->cluster->count; i++) {
+		if (!r->answers[i])
+			continue;
+		json_object_set_new(report, "pool", json_string(r->answers[i]->pool));
+		is_filtered |= r->answers[i]->filtered;
+		next = next ? next : r->answers[i]->next;
+	}
+	if (!r->ask.from)
+		json_object_update_new(report,
+				       json_pack("{s:o, s:b}", "routers",
+						 hf_probe_list_routers(r->cluster, r->answers),
+						 "filtered", is_filtered));
+	return next > r->ask.from ? next : 0;
+}
+
+/* Fills in the report, which has the service's port and protocol. */
+static void probe_service(struct probe_run *r, json_t *report)
+{
+	r->errors = json_object();
+	json_object_update_new(
+		report, json_pack("{s:s, s:[], s:o}", "pool", "", "backends", "errors", r->errors));
+	/* The data plane of a node that has left may still get probes. */
+	for (const struct hf_node *n = r->cluster->nodes; n < r->cluster->nodes + r->cluster->count;
+	     n++)
+		if (!hf_node_can_ask(n))
+			json_object_set_new(r->errors, n->name,
+					    json_sprintf("not asked, because it is %s",
+							 hf_node_life_name(n->life)));
+	if (r->cluster->blind[0])
+		json_object_set_new(r->errors, "other nodes", json_string(r->cluster->blind));
+	r->ask.port = hf_probe_number(report, "port");
+	r->ask.protocol =
+		strcmp(hf_probe_text(report, "protocol"), "udp") == 0 ? IPPROTO_UDP : IPPROTO_TCP;
+	r->ask.from = 0;
+	do
+		r->ask.from = probe_part(r, report);
+	while (r->ask.from);
+}
+
+/* Returns the port of the service to probe; 0: it is not meant. `port` is 0 if none was named. */
+static uint32_t choose_port(const Holdfast__ServiceState *s, const struct hf_address *vip,
+			    uint16_t port)
+{
+	struct hf_prefix vips;
+
+	if (hf_prefix_parse(s->address, &vips) < 0 || !hf_prefix_contains(&vips, vip))
+		return 0;
+	if (!port)
+		return s->port ? s->port : ANY_PORT;
+	return !s->port || port == s->port || (port > s->port && port <= s->last_port) ? port : 0;
+}
+
+/* Adds a report with port and protocol for each service that is meant, unless there is one. */
+static void add_reports(json_t *reports, const Holdfast__Services *all,
+			const struct hf_address *vip, uint16_t port)
+{
+	char address[HF_ADDRESS_TEXT];
+
+	for (size_t i = 0; all && i < all->n_services; i++) {
+		const Holdfast__ServiceState *s = all->services[i];
+		const char *protocol = strcmp(s->protocol, "all") == 0 ? "tcp" : s->protocol;
+		const uint32_t chosen = choose_port(s, vip, port);
+		bool is_new =
+			chosen && (strcmp(protocol, "tcp") == 0 || strcmp(protocol, "udp") == 0);
+		json_t *report;
+		size_t k;
+
+		json_array_foreach (reports, k, report)
+			is_new &= hf_probe_number(report, "port") != (int)chosen ||
+				  strcmp(hf_probe_text(report, "protocol"), protocol) != 0;
+		if (is_new)
+			json_array_append_new(reports,
+					      json_pack("{s:s, s:s, s:i}", "address",
+							hf_address_format(vip, address), "protocol",
+							protocol, "port", (int)chosen));
+	}
+}
+
+/* Returns the exit status: a failure counts more than what is unknown. */
+static int probe_services(struct probe_run *r, json_t *reports)
+{
+	int status = HF_EXIT_FINE;
+	json_t *report;
+	size_t i;
+
+	r->ask.vip =
+		(ProtobufCBinaryData){ hf_address_length(r->vip.family), (uint8_t *)r->vip.word };
+	r->questions = hf_allocate(r->cluster->count, sizeof(*r->questions));
+	r->answers = hf_allocate(r->cluster->count, sizeof(Holdfast__Probed *));
+	json_array_foreach (reports, i, report) {
+		int found;
+
+		probe_service(r, report);
+		found = hf_probe_conclude(report);
+		status = status == HF_EXIT_FINE || found == HF_EXIT_DEGRADED ? found : status;
+		if (r->context->json)
+			continue;
+		fputs(i ? "\n" : "", stdout);
+		hf_probe_show(report);
+	}
+	hf_ask_free(r->questions, r->cluster->count);
+	free(r->questions);
+	free(r->answers);
+	if (r->context->json)
+		hf_print_json(r->context, json_pack("{s:O}", "services", reports));
+	return status;
+}
+
+int hf_command_probe(const struct hf_context *context)
+{
+	struct probe_run run = { .context = context, .ask = HOLDFAST__PROBE_ASK__INIT };
+	struct hf_cluster *c;
+	int status = HF_EXIT_WRONG;
+	json_t *reports;
+	uint16_t port;
+
+	if (hf_endpoint_parse(context->words[0], &run.vip, &port) < 0) {
+		hf_error("\"%.60s\" is not a VIP: write ADDRESS, ADDRESS:PORT, or [ADDRESS]:PORT "
+			 "for IPv6",
+			 context->words[0]);
+		return HF_EXIT_WRONG;
+	}
+	run.cluster = c = hf_gather(context->instance, HF_PART_SERVICES, NULL);
+	reports = json_array();
+	for (uint32_t i = 0; i < c->count; i++)
+		add_reports(reports, c->nodes[i].services, &run.vip, port);
+	if (json_array_size(reports)) {
+		status = probe_services(&run, reports);
+	} else if (hf_cluster_first(c, HF_PART_SERVICES)) {
+		hf_error("there is no TCP or UDP service at %s; `lbctl services` lists them",
+			 context->words[0]);
+	} else {
+		hf_error("no lbnode answers, so nothing was sent; `lbctl status`");
+		status = HF_EXIT_UNKNOWN;
+	}
+	json_decref(reports);
+	hf_cluster_free(c);
+	return status;
+}

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* lbctl probe: what has become of the probes for one service. */
+#ifndef HF_LBCTL_PROBE_H
+#define HF_LBCTL_PROBE_H
+
+#include <jansson.h>
+
+#include "lbctl/asking/cluster.h"
+
+/* The report on a service is the JSON that docs/outages.md describes. `answers` has one for each of
+ * the cluster's nodes, or NULL. No I/O (probe_report.c). */
+json_t *hf_probe_list_routers(const struct hf_cluster *cluster, Holdfast__Probed *const *answers);
+void hf_probe_add_backends(json_t *backends, const struct hf_cluster *cluster,
+			   Holdfast__Probed *const *answers);
+/* Adds "ends", "text" and "remedy" to the report. Returns the exit status. */
+int hf_probe_conclude(json_t *report);
+
+/* Prints a report (probe_view.c). */
+void hf_probe_show(const json_t *report);
+
+/* Return a member of an object: its text, or ""; its number, or 0. */
+static inline const char *hf_probe_text(const json_t *object, const char *key)
+{
+	const char *text = json_string_value(json_object_get(object, key));
+
+	return text ? text : "";
+}
+
+static inline int hf_probe_number(const json_t *object, const char *key)
+{
+	return (int)json_integer_value(json_object_get(object, key));
+}
+
+#endif
