@@ -6,7 +6,6 @@
  */
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <time.h>
 
 #include "lbctl/changes/change.h"
@@ -142,10 +141,10 @@ static bool roll_back_node(const struct hf_context *c, const struct hf_node *n, 
 	return !error;
 }
 
-static bool is_told_before(const struct hf_problems *before, const char *text)
+static bool is_told_before(const struct hf_problems *before, const struct hf_problem *p)
 {
 	for (uint32_t i = 0; i < before->count; i++)
-		if (strcmp(before->list[i].text, text) == 0)
+		if (hf_problem_is_same(&before->list[i], p))
 			return true;
 	return false;
 }
@@ -170,8 +169,7 @@ static char *find_new_fault(const struct hf_context *c, const struct hf_problems
 	for (uint32_t i = 0; i < now.problems.count && !found; i++) {
 		const struct hf_problem *p = &now.problems.list[i];
 
-		if (p->severity <= HF_FAULT && !is_told_before(before, p->text) &&
-		    !is_meant(p->code))
+		if (p->severity <= HF_FAULT && !is_told_before(before, p) && !is_meant(p->code))
 			hf_append_text(&found, "%s", p->text);
 	}
 	hf_status_close(&now);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Finds VIPs whose packets do not arrive although nodes announce them. A router may reject a route,
+ * Finds nodes that get none of a VIP's packets, or too many. A router may reject a node's route,
  * for example by an import filter, or not distribute flows over all nodes. Nodes can't ask routers,
  * so this compares the packets that each node receives.
  */
@@ -12,15 +12,12 @@
 #include "lbctl/problems/find.h"
 #include "lib/text.h"
 
-#define QUIET_MS  60000
-#define GONE_MS	  7000	  /* a busy VIP that is silent for longer has lost its packets */
-#define LOOK_MS	  5000	  /* nodes read their counters this often, at different times */
-#define SETTLE_MS 15000	  /* for routers and clients to follow an announcement */
-#define LEFT_MS	  300000  /* the longest outage if clients may have left */
-#define BUSY_MS	  20000	  /* a busy VIP has had packets for this long without a pause of 5 s */
-#define NEW_MS	  3600000 /* after this, a VIP that nobody uses is not reported */
-#define FLOWS	  30	  /* new flows that a node must miss, so that it is not by chance */
-#define PACKETS	  100	  /* in 10 s: so much traffic rarely stops by itself */
+#define QUIET_MS    60000
+#define GONE_MS	    7000  /* a node that is silent for longer may be left out */
+#define LOOK_MS	    5000  /* nodes read their counters this often, at different times */
+#define SETTLE_MS   15000 /* for routers and clients to follow an announcement */
+#define FLOWS	    30	  /* new flows that a node must miss, so that it is not by chance */
+#define SHARE_FLOWS 100	  /* new flows of each node in 10 s, to compare shares */
 
 /* A VIP's packets at one node, for all of its services. */
 struct arrival {
@@ -28,9 +25,7 @@ struct arrival {
 	uint64_t announced_ms; /* for how long; 0: not, or not to a next hop that the node holds */
 	uint64_t quiet_ms;     /* since the last packet for any of its services */
 	uint64_t lately;       /* new flows, in 10 s */
-	/* Packets, and TCP connections that began and ended, in the last 10 s with any packets. */
-	uint64_t before, begun, ended;
-	uint64_t busy_ms; /* how long packets had come without a pause, for any service */
+	uint64_t busy_ms;      /* how long packets had come without a pause, for any service */
 };
 
 /* A VIP, and its packets at each node. */
@@ -90,9 +85,6 @@ static void add_services(void **tree, const struct hf_node *n, uint32_t node)
 		if (s->busy_ms > a->busy_ms)
 			a->busy_ms = s->busy_ms;
 		a->lately += s->flows_lately;
-		a->before += s->packets_before;
-		a->begun += s->begun_before;
-		a->ended += s->ended_before;
 	}
 }
 
@@ -106,16 +98,6 @@ static void add_vip(struct alike *alike, const struct vip_arrivals *vip)
 {
 	alike->first = alike->first ? alike->first : vip;
 	alike->count++;
-}
-
-static const char *name_vips(const struct alike *alike, char text[HF_ADDRESS_TEXT + 32])
-{
-	int length = snprintf(text, HF_ADDRESS_TEXT, "%s", alike->first->address);
-
-	if (alike->count > 1)
-		snprintf(text + length, 32, " and %u other%s", alike->count - 1,
-			 alike->count > 2 ? "s" : "");
-	return text;
 }
 
 static uint64_t least(uint64_t a, uint64_t b)
@@ -210,7 +192,7 @@ static void find_passed_over(struct hf_problems *problems, const struct hf_clust
 {
 	const bool starves = is_starved(c, vips, count, node);
 	struct alike alike = { .count = 0 };
-	char since[HF_DURATION_TEXT], names[HF_ADDRESS_TEXT + 32];
+	char since[HF_DURATION_TEXT], names[HF_VIPS_TEXT];
 
 	for (size_t i = 0; i < count; i++)
 		if (is_passed_over(c, vips[i].at, node) ||
@@ -231,7 +213,7 @@ static void find_passed_over(struct hf_problems *problems, const struct hf_clust
 		       "and ports, and drop nothing on the way; until then, drain this node.",
 		       "no packet for %s has reached this node for %s, although it announces it "
 		       "and other nodes get some",
-		       name_vips(&alike, names), since);
+		       hf_problem_name_vips(alike.first->address, alike.count, names), since);
 }
 
 /* Returns the node's weight, or 0 if its syncd has not answered. */
@@ -256,7 +238,7 @@ static uint64_t sum_flows(const struct hf_cluster *c, const struct arrival *list
 		flows += list[i].lately;
 		*weight += weight_of(&c->nodes[i]);
 	}
-	return flows < (uint64_t)c->count * PACKETS ? 0 : flows;
+	return flows < (uint64_t)c->count * SHARE_FLOWS ? 0 : flows;
 }
 
 /* Returns how many times its share of the VIP's new flows a node gets, or 0 if this is unknown.
@@ -276,7 +258,7 @@ static void find_overloaded(struct hf_problems *problems, const struct hf_cluste
 			    const struct vip_arrivals *vips, size_t count, uint32_t node)
 {
 	struct alike alike = { .count = 0 };
-	char names[HF_ADDRESS_TEXT + 32];
+	char names[HF_VIPS_TEXT];
 
 	for (size_t i = 0; i < count; i++)
 		if (count_shares(c, vips[i].at, node) >= 1.5)
@@ -287,118 +269,8 @@ static void find_overloaded(struct hf_problems *problems, const struct hf_cluste
 			       "Check that routers hash flows by addresses and ports, and which "
 			       "weights they give the nodes.",
 			       "this node gets %.1f times its share of the new flows to %s",
-			       count_shares(c, alike.first->at, node), name_vips(&alike, names));
-}
-
-/* Combines all nodes: the longest announcement, the shortest silence, and the sums of the rest. */
-static struct arrival sum_arrivals(const struct arrival *list, uint32_t count)
-{
-	struct arrival sum = { .quiet_ms = UINT64_MAX };
-
-	for (uint32_t i = 0; i < count; i++) {
-		if (list[i].announced_ms > sum.announced_ms)
-			sum.announced_ms = list[i].announced_ms;
-		if (list[i].quiet_ms < sum.quiet_ms)
-			sum.quiet_ms = list[i].quiet_ms;
-		if (list[i].busy_ms > sum.busy_ms)
-			sum.busy_ms = list[i].busy_ms;
-		sum.before += list[i].before;
-		sum.begun += list[i].begun;
-		sum.ended += list[i].ended;
-	}
-	return sum;
-}
-
-/* Whether clients may have left by themselves, because all connections were closed. But short
- * connections may also have ended just before the path to the nodes was lost. */
-static bool may_have_left(const struct arrival *all)
-{
-	return all->ended && all->ended >= all->begun;
-}
-
-/* Returns how long a silence is reported: as long as the VIP was busy before, but at least
- * `least_ms`. */
-static uint64_t patience_ms(const struct arrival *all, uint64_t least_ms)
-{
-	return all->busy_ms > least_ms ? all->busy_ms : least_ms;
-}
-
-/* Returns how long a silence is an outage. This is shorter if no connections were cut off, because
- * clients may have left. */
-static uint64_t outage_ms(const struct arrival *all)
-{
-	if (all->begun > all->ended)
-		return patience_ms(all, NEW_MS);
-	return may_have_left(all) ? least(patience_ms(all, QUIET_MS), LEFT_MS)
-				  : patience_ms(all, QUIET_MS);
-}
-
-/* Whether a busy VIP has suddenly lost its packets. */
-static bool has_vanished(const struct arrival *all)
-{
-	return all->before >= PACKETS && all->busy_ms >= BUSY_MS && all->ended <= 2 * all->begun &&
-	       all->announced_ms >= SETTLE_MS && all->quiet_ms >= GONE_MS &&
-	       all->quiet_ms < outage_ms(all);
-}
-
-/* Why a VIP is reported for which no node receives packets. */
-enum silence { NOTHING, VANISHED, QUIET, NEVER_USED, SILENCES };
-
-/* A VIP that was not busy may just have no clients, so QUIET and NEVER_USED are only doubts. */
-static enum silence judge_silence(const struct arrival *all)
-{
-	if (has_vanished(all))
-		return VANISHED;
-	if (all->announced_ms < QUIET_MS || all->quiet_ms < QUIET_MS ||
-	    all->quiet_ms >= patience_ms(all, NEW_MS))
-		return NOTHING;
-	if (all->before >= PACKETS)
-		return QUIET;
-	return !all->before && all->announced_ms < NEW_MS ? NEVER_USED : NOTHING;
-}
-
-static void tell_silence(struct hf_problems *problems, enum silence silence,
-			 const struct alike *alike, const struct arrival *all)
-{
-	char since[HF_DURATION_TEXT], names[HF_ADDRESS_TEXT + 32];
-
-	name_vips(alike, names);
-	hf_duration_text((uint32_t)(all->quiet_ms / 1000), since);
-	if (silence == NEVER_USED)
-		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL,
-			       "Check that the router accepts the nodes' routes to it.",
-			       "no packet for %s has ever arrived", names);
-	else
-		hf_problem_add(
-			problems, HOLDFAST__PROBLEM__VIP_WITHOUT_PACKETS,
-			silence == VANISHED ? HF_OUTAGE : HF_DOUBT, NULL,
-			"Check that the router still has the nodes' routes to it.",
-			"no packet for %s has reached any node for %s, after %lu in the 10 s "
-			"before%s",
-			names, since, (unsigned long)all->before,
-			may_have_left(all)
-				? " (or its clients have left: they had closed all connections)"
-				: "");
-}
-
-static void find_unheard(struct hf_problems *problems, const struct vip_arrivals *vips,
-			 size_t count, uint32_t nodes)
-{
-	struct alike alike[SILENCES] = { 0 };
-
-	for (size_t i = 0; i < count; i++) {
-		const struct arrival all = sum_arrivals(vips[i].at, nodes);
-
-		add_vip(&alike[judge_silence(&all)], &vips[i]);
-	}
-	for (int silence = VANISHED; silence < SILENCES; silence++) {
-		struct arrival all;
-
-		if (!alike[silence].first)
-			continue;
-		all = sum_arrivals(alike[silence].first->at, nodes);
-		tell_silence(problems, (enum silence)silence, &alike[silence], &all);
-	}
+			       count_shares(c, alike.first->at, node),
+			       hf_problem_name_vips(alike.first->address, alike.count, names));
 }
 
 /* Lists the VIPs that the first node reports, and their packets at each node. The caller frees the
@@ -426,7 +298,6 @@ static struct vip_arrivals *list_arrivals(const struct hf_cluster *c, const Hold
 void hf_problems_of_arrivals(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	const struct hf_node *first = hf_cluster_first(c, HF_PART_BGP);
-	bool all_told = hf_cluster_is_told(c, HF_PART_SERVICES) && !c->only[0];
 	struct vip_arrivals *vips;
 	size_t count;
 
@@ -438,8 +309,6 @@ void hf_problems_of_arrivals(struct hf_problems *problems, const struct hf_clust
 		find_passed_over(problems, c, vips, count, n);
 		find_overloaded(problems, c, vips, count, n);
 	}
-	if (all_told)
-		find_unheard(problems, vips, count, c->count);
 	free(vips[0].at);
 	free(vips);
 }

@@ -138,6 +138,23 @@ static void find_vips_on_few(struct hf_problems *problems, const struct hf_vip_n
 		       first->count, first->chosen->wanted, others);
 }
 
+#define TIMED_VIPS 64 /* since each takes a search through all VIPs of all nodes */
+
+/* Returns the time since the last node withdrew the VIP; 0: unknown. */
+static uint64_t withdrawn_ms(const struct hf_cluster *c, const char *address)
+{
+	int64_t least = 0;
+
+	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++)
+		for (size_t i = 0; n->lbbgp && i < n->lbbgp->n_vips; i++) {
+			const Holdfast__VipState *v = n->lbbgp->vips[i];
+
+			if ((!least || v->since_ms < least) && strcmp(v->address, address) == 0)
+				least = v->since_ms;
+		}
+	return least;
+}
+
 /* Nodes that do not answer may still announce the VIPs that are reported here. */
 void hf_problems_of_vips(struct hf_problems *problems, const struct hf_cluster *c)
 {
@@ -148,11 +165,17 @@ void hf_problems_of_vips(struct hf_problems *problems, const struct hf_cluster *
 	if (c->only[0])
 		return;
 	vips = hf_vip_nodes_list(c, &count);
-	for (uint32_t i = 0; i < count; i++)
-		if (!vips[i].count)
-			hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_NOT_ANNOUNCED, HF_OUTAGE,
-				       NULL, "lbctl bgp", "%s is announced by no node that answers",
-				       vips[i].address);
+	for (uint32_t i = 0, timed = 0; i < count; i++) {
+		struct hf_problem *problem;
+
+		if (vips[i].count)
+			continue;
+		problem = hf_problem_add(
+			problems, HOLDFAST__PROBLEM__VIP_NOT_ANNOUNCED, HF_OUTAGE, NULL,
+			"lbctl bgp", "%s is announced by no node that answers", vips[i].address);
+		if (timed++ < TIMED_VIPS)
+			problem->lasted_ms = withdrawn_ms(c, vips[i].address);
+	}
 	if (hf_cluster_is_told(c, HF_PART_BGP))
 		find_vips_on_few(problems, vips, count);
 	hf_vip_nodes_free(vips, count);

@@ -109,6 +109,7 @@ void hf_problems_find(struct hf_problems *problems, const struct hf_cluster *c)
 	hf_problems_of_pools(problems, c);
 	hf_problems_of_lists(problems, c);
 	hf_problems_of_services(problems, c);
+	hf_problems_of_silent_vips(problems, c);
 	hf_problems_of_arrivals(problems, c);
 	hf_problems_of_paths(problems, c);
 	hf_problems_of_next_hops(problems, c);

@@ -31,8 +31,10 @@ struct hf_pool_sum;
 void hf_problems_of_answers(struct hf_problems *problems, const struct hf_cluster *cluster,
 			    const struct hf_backend_sum *backends, uint32_t backend_count,
 			    const struct hf_pool_sum *pools, uint32_t pool_count);
-/* arrivals.c: VIPs whose packets do not reach the nodes that announce them. */
+/* arrivals.c: nodes that get none of a VIP's packets, or too many. */
 void hf_problems_of_arrivals(struct hf_problems *problems, const struct hf_cluster *cluster);
+/* silence.c: VIPs and ports for which no node gets packets. */
+void hf_problems_of_silent_vips(struct hf_problems *problems, const struct hf_cluster *cluster);
 /* services.c: services that a node lacks although it announces their VIP. */
 void hf_problems_of_services(struct hf_problems *problems, const struct hf_cluster *cluster);
 /* paths.c: nodes whose own link loses large packets. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbctl/problems/problems.h"
 
+#include <ctype.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -78,6 +79,62 @@ void hf_problem_about_service(struct hf_problem *p, const Holdfast__ServiceState
 	p->service = s;
 }
 
+/* Skips a word that is only a number, and the unit of a duration behind it. */
+static const char *skip_amount(const char *text, const char *at)
+{
+	static const char *const units[] = { " s", " min", " h", " d" };
+	const char *end = at + strspn(at, "0123456789");
+
+	if (end == at || (at > text && at[-1] != ' ') || (*end && !strchr(" ,;", *end)) ||
+	    (at - text >= 5 && strncmp(at - 5, "port ", 5) == 0))
+		return at;
+	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++)
+		if (strncmp(end, units[i], strlen(units[i])) == 0 &&
+		    !isalpha((unsigned char)end[strlen(units[i])]))
+			return end + strlen(units[i]);
+	return end;
+}
+
+bool hf_problem_is_same(const struct hf_problem *a, const struct hf_problem *b)
+{
+	const char *x = a->text, *y = b->text;
+
+	if (a->code != b->code || a->severity != b->severity)
+		return false;
+	do {
+		x = skip_amount(a->text, x);
+		y = skip_amount(b->text, y);
+		if (*x != *y++)
+			return false;
+	} while (*x++);
+	return true;
+}
+
+static bool costs_packets(const struct hf_problem *p)
+{
+	switch (p->code) {
+	case HOLDFAST__PROBLEM__VIP_SKIPS_NODE:
+	case HOLDFAST__PROBLEM__BACKEND_NO_ROUTE:
+	case HOLDFAST__PROBLEM__INTERFACE_WITHOUT_PROGRAM:
+	case HOLDFAST__PROBLEM__INTERFACE_SEND_ERRORS:
+	case HOLDFAST__PROBLEM__INTERFACE_OVERRUN:
+	case HOLDFAST__PROBLEM__PACKETS_DROPPED:
+	case HOLDFAST__PROBLEM__SESSION_ON_FOREIGN_INTERFACE:
+		return p->severity <= HF_FAULT;
+	default:
+		return p->severity == HF_OUTAGE;
+	}
+}
+
+bool hf_problems_blame(const struct hf_problems *problems, const struct hf_node *node)
+{
+	for (const struct hf_problem *p = problems->list; p < problems->list + problems->count; p++)
+		for (uint32_t i = 0; i < p->node_count; i++)
+			if (p->nodes[i] == node && costs_packets(p))
+				return true;
+	return false;
+}
+
 void hf_problems_free(struct hf_problems *problems)
 {
 	for (uint32_t i = 0; i < problems->count; i++) {
@@ -108,6 +165,16 @@ const char *hf_problem_nodes(const struct hf_problem *problem, char *out, size_t
 		used += snprintf(out + used, size - used, "%s%s", i ? ", " : "",
 				 strcmp(name, "?") == 0 ? "this node" : name);
 	}
+	return out;
+}
+
+const char *hf_problem_name_vips(const char *first, uint32_t count, char out[HF_VIPS_TEXT])
+{
+	if (count > 1)
+		snprintf(out, HF_VIPS_TEXT, "%.49s and %u other%s", first, count - 1,
+			 count > 2 ? "s" : "");
+	else
+		snprintf(out, HF_VIPS_TEXT, "%.49s", first);
 	return out;
 }
 

@@ -19,6 +19,7 @@ struct hf_problem {
 	/* What it is about. NULL: none. */
 	const char *pool, *backend;
 	const Holdfast__ServiceState *service;
+	uint64_t lasted_ms; /* so far; 0: unknown */
 };
 
 /* What helps if this node has heard one whose key is not in its key file. A node that knows no
@@ -44,6 +45,12 @@ void hf_problem_about_pool(struct hf_problem *problem, const char *pool);
 void hf_problem_about_backend(struct hf_problem *problem, const Holdfast__BackendState *backend);
 void hf_problem_about_service(struct hf_problem *problem, const Holdfast__ServiceState *service);
 
+/* Whether both are the same problem, even if a number in its text has changed. They may be of
+ * different clusters. */
+bool hf_problem_is_same(const struct hf_problem *a, const struct hf_problem *b);
+/* Whether a problem shows that the node loses packets of its clients. */
+bool hf_problems_blame(const struct hf_problems *problems, const struct hf_node *node);
+
 /* Moves the worst problems to the front, and otherwise keeps the order. */
 void hf_problems_sort(struct hf_problems *problems);
 void hf_problems_free(struct hf_problems *problems);
@@ -51,6 +58,9 @@ void hf_problems_free(struct hf_problems *problems);
 const char *hf_severity_name(enum hf_severity severity);
 /* Writes the names of the problem's nodes to `out`, separated by commas. Returns `out`. */
 const char *hf_problem_nodes(const struct hf_problem *problem, char *out, size_t size);
+/* Writes "VIP" or "VIP and 2 others" for `count` VIPs. Returns `out`. */
+#define HF_VIPS_TEXT (HF_ADDRESS_TEXT + 32)
+const char *hf_problem_name_vips(const char *first, uint32_t count, char out[HF_VIPS_TEXT]);
 /* Writes the command that helps if a program did not answer for this reason. Returns `out`. */
 const char *hf_problem_of_silence(const char *program, enum hf_silence silence, char out[64]);
 /* Returns what happens if a VIP, or one of node.addresses, is not local on its node. Writes the

@@ -45,6 +45,22 @@ static enum hf_state find_state(const struct hf_status *s)
 	return states[s->problems.list[0].severity]; /* the worst one is the first */
 }
 
+bool hf_status_is_outage(const struct hf_status *s)
+{
+	return s->state == HF_STATE_DEGRADED && s->problems.list[0].severity == HF_OUTAGE;
+}
+
+uint64_t hf_status_outage_ms(const struct hf_status *s)
+{
+	uint64_t longest = 0;
+
+	for (uint32_t i = 0; hf_status_is_outage(s) && i < s->problems.count; i++)
+		if (s->problems.list[i].severity == HF_OUTAGE &&
+		    s->problems.list[i].lasted_ms > longest)
+			longest = s->problems.list[i].lasted_ms;
+	return longest;
+}
+
 void hf_status_open(struct hf_status *s, const struct hf_context *context)
 {
 	s->cluster = hf_gather(context->instance, HF_PROBLEMS_PARTS, context->node);
@@ -61,6 +77,17 @@ void hf_status_close(struct hf_status *s)
 	hf_cluster_free(s->cluster);
 }
 
+/* Returns when something began that has lasted so long, in ms since 1970; null for 0. */
+static json_t *json_of_start(uint64_t lasted_ms)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_REALTIME, &now);
+	return lasted_ms ? json_integer(now.tv_sec * 1000 + now.tv_nsec / 1000000 -
+					(json_int_t)lasted_ms)
+			 : json_null();
+}
+
 static json_t *json_of_problem(const struct hf_problem *p)
 {
 	json_t *nodes = json_array(), *object;
@@ -70,6 +97,8 @@ static json_t *json_of_problem(const struct hf_problem *p)
 	object = json_pack("{s:s, s:s, s:o, s:s, s:s}", "code", hf_problem_code_name(p->code),
 			   "severity", hf_severity_name(p->severity), "nodes", nodes, "text",
 			   p->text, "remedy", p->remedy);
+	if (p->lasted_ms)
+		json_object_set_new(object, "since", json_of_start(p->lasted_ms));
 	if (p->pool)
 		json_object_set_new(object, "pool", json_string(p->pool));
 	if (p->backend)
@@ -127,13 +156,13 @@ static json_t *json_of_lbbgp(const Holdfast__BgpState *b)
 			 (json_int_t)(hf_bgp_established(b) ? b->out_count : 0));
 }
 
-static json_t *json_of_summary(const struct hf_node *n)
+static json_t *json_of_summary(const struct hf_node *n, bool loses_packets)
 {
 	struct hf_node_rates rates;
 	bool known = hf_node_rates(n, &rates);
-	json_t *object = json_pack("{s:s, s:s, s:b, s:o}", "name", n->name, "state",
-				   hf_node_life_name(n->life), "local", n->local, "errors",
-				   hf_json_of_errors(n));
+	json_t *object = json_pack("{s:s, s:s, s:b, s:b, s:o}", "name", n->name, "state",
+				   hf_node_life_name(n->life), "local", n->local, "loses_packets",
+				   loses_packets, "errors", hf_json_of_errors(n));
 
 	if (n->lbnode)
 		json_object_update_new(object, json_of_lbnode(n));
@@ -184,14 +213,19 @@ static json_t *json_of_status(const struct hf_status *s)
 	for (uint32_t i = 0; i < s->problems.count; i++)
 		json_array_append_new(problems, json_of_problem(&s->problems.list[i]));
 	for (uint32_t i = 0; i < s->cluster->count; i++)
-		json_array_append_new(nodes, json_of_summary(&s->cluster->nodes[i]));
+		json_array_append_new(
+			nodes,
+			json_of_summary(&s->cluster->nodes[i],
+					hf_problems_blame(&s->problems, &s->cluster->nodes[i])));
 	for (uint32_t i = 0; i < s->pool_count; i++)
 		json_array_append_new(pools, json_of_pool(&s->pools[i], whole));
-	return json_pack("{s:s, s:s, s:o, s:s, s:o, s:o, s:o, s:o, s:o}", "cluster",
+	return json_pack("{s:s, s:s, s:o, s:s, s:b, s:o, s:o, s:o, s:o, s:o, s:o}", "cluster",
 			 s->cluster->name, "asked", s->cluster->asked, "blind",
 			 hf_json_or_null(s->cluster->blind), "state", hf_state_name(s->state),
-			 "problems", problems, "nodes", nodes, "pools", pools, "vips",
-			 json_of_vips(s->cluster), "versions", hf_json_of_versions(s->cluster));
+			 "outage", hf_status_is_outage(s), "outage_since",
+			 json_of_start(hf_status_outage_ms(s)), "problems", problems, "nodes",
+			 nodes, "pools", pools, "vips", json_of_vips(s->cluster), "versions",
+			 hf_json_of_versions(s->cluster));
 }
 
 /* Whether the problem may disappear when a program has finished its restart. */

@@ -2,6 +2,7 @@
 /* Prints the status as tables. */
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "lbctl/asking/cluster_json.h"
 #include "lbctl/memory.h"
@@ -9,6 +10,26 @@
 #include "lbctl/views/status.h"
 #include "lbctl/views/view.h"
 #include "lib/text.h"
+
+/* A row of the table of nodes. */
+struct node_row {
+	struct hf_row row; /* first, since columns get this */
+	bool loses_packets;
+};
+
+static bool does_lose_packets(const struct hf_row *r)
+{
+	return ((const struct node_row *)r)->loses_packets;
+}
+
+static struct hf_cell get_status_life(const struct hf_row *r)
+{
+	struct hf_cell cell = hf_get_life(r);
+
+	if (does_lose_packets(r))
+		cell.colour = HF_BAD;
+	return cell;
+}
 
 static struct hf_cell get_status_readiness(const struct hf_row *r)
 {
@@ -18,6 +39,8 @@ static struct hf_cell get_status_readiness(const struct hf_row *r)
 		return HF_NOT_KNOWN;
 	if (f->draining)
 		return hf_cell_text(HF_DOUBTFUL, "drained");
+	if (f->ready && does_lose_packets(r))
+		return hf_cell_text(HF_BAD, "loses packets");
 	return hf_cell_text(f->ready ? HF_GOOD : HF_BAD, "%s", f->ready ? "ready" : "not ready");
 }
 
@@ -90,7 +113,7 @@ static struct hf_cell get_status_drops(const struct hf_row *r)
 
 static const struct hf_column node_columns[] = {
 	{ "node", 0, hf_get_node },
-	{ "state", 0, hf_get_life },
+	{ "state", 0, get_status_life },
 	{ "", 0, get_status_readiness },
 	{ "version", HF_OPTIONAL, get_status_version },
 	{ "bgp", HF_OPTIONAL | HF_RIGHT, get_status_sessions },
@@ -211,21 +234,40 @@ static void show_pools(FILE *out, const struct hf_status *s)
 	hf_table_print(t, out);
 }
 
-void hf_status_show(FILE *out, const struct hf_status *s)
+static void show_heading(FILE *out, const struct hf_status *s)
 {
 	static const enum hf_colour colours[] = { HF_GOOD, HF_DOUBTFUL, HF_DOUBTFUL, HF_BAD,
 						  HF_BAD };
+	const uint64_t lasted_ms = hf_status_outage_ms(s);
+	const time_t began = time(NULL) - (time_t)(lasted_ms / 1000);
+	char since[32], lasted[HF_DURATION_TEXT];
+	struct tm local;
+
+	fprintf(out, "%s%s%s: %s%s%s", hf_colour(HF_BOLD),
+		s->cluster->name[0] ? s->cluster->name : "this node", hf_colour(HF_PLAIN),
+		hf_colour(colours[s->state]),
+		hf_status_is_outage(s) ? "outage" : hf_state_name(s->state), hf_colour(HF_PLAIN));
+	if (lasted_ms && strftime(since, sizeof(since), "%F %T", localtime_r(&began, &local)))
+		fprintf(out, " since %s (%s)", since,
+			hf_duration_text((uint32_t)(lasted_ms / 1000), lasted));
+	fputc('\n', out);
+}
+
+void hf_status_show(FILE *out, const struct hf_status *s)
+{
 	struct hf_table *nodes = HF_TABLE(node_columns);
 
-	fprintf(out, "%s%s%s: %s%s%s\n", hf_colour(HF_BOLD),
-		s->cluster->name[0] ? s->cluster->name : "this node", hf_colour(HF_PLAIN),
-		hf_colour(colours[s->state]), hf_state_name(s->state), hf_colour(HF_PLAIN));
+	show_heading(out, s);
 	for (uint32_t i = 0; i < s->problems.count; i++)
 		show_problem(out, &s->problems.list[i]);
 	show_versions(out, s->cluster);
 	fputc('\n', out);
-	for (uint32_t i = 0; i < s->cluster->count; i++)
-		hf_table_add(nodes, &(struct hf_row){ .node = &s->cluster->nodes[i] });
+	for (uint32_t i = 0; i < s->cluster->count; i++) {
+		const struct hf_node *n = &s->cluster->nodes[i];
+		const struct node_row row = { { .node = n }, hf_problems_blame(&s->problems, n) };
+
+		hf_table_add(nodes, &row.row);
+	}
 	hf_table_print(nodes, out);
 	if (!s->pool_count)
 		return;

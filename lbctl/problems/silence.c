@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Reports VIPs for which no node gets packets. That is an outage only if the nodes' probes are
+ * lost, too (docs/outages.md). Otherwise clients may just have left. */
+#include <search.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbctl/asking/sums.h"
+#include "lbctl/memory.h"
+#include "lbctl/problems/find.h"
+#include "lib/text.h"
+
+#define FOLLOW_MS 7000	  /* for routers to follow an announcement, and probes to show it */
+#define QUIET_MS  10000	  /* nodes read their counters every 5 s */
+#define UNUSED_MS 60000	  /* for the first client */
+#define NOTE_MS	  3600000 /* after this, silence is not reported any more */
+#define PACKETS	  100	  /* in 10 s; with fewer, pauses are usual */
+
+/* A VIP, at all nodes together. */
+struct silent_vip {
+	const char *address;
+	uint64_t announced_ms; /* the longest announcement */
+	uint64_t quiet_ms;     /* the shortest silence */
+	uint64_t before;       /* packets in the last 10 s with any */
+	/* One of its services whose probes arrive, are lost, have never arrived, or prove nothing.
+	 */
+	const Holdfast__ServiceState *open, *lost, *never, *unknown;
+};
+
+static int compare_silent_vips(const void *a, const void *b)
+{
+	return strcmp(((const struct silent_vip *)a)->address,
+		      ((const struct silent_vip *)b)->address);
+}
+
+static void take_service(struct silent_vip *vip, const Holdfast__ServiceState *s)
+{
+	if (s->quiet_ms < vip->quiet_ms)
+		vip->quiet_ms = s->quiet_ms;
+	vip->before += s->packets_before;
+	if (strcmp(s->probes, "arrive") == 0)
+		vip->open = vip->open ? vip->open : s;
+	else if (strcmp(s->probes, "lost") == 0)
+		vip->lost = vip->lost && vip->lost->lost_ms >= s->lost_ms ? vip->lost : s;
+	else if (strcmp(s->probes, "never arrived") == 0)
+		vip->never = s;
+	else
+		vip->unknown = s;
+}
+
+static void take_node(void **tree, struct silent_vip *vips, size_t *count, const struct hf_node *n)
+{
+	for (size_t i = 0; n->services && i < n->services->n_services; i++) {
+		const Holdfast__ServiceState *s = n->services->services[i];
+		struct silent_vip **vip;
+
+		vips[*count] = (struct silent_vip){ .address = s->address, .quiet_ms = UINT64_MAX };
+		vip = tsearch(&vips[*count], tree, compare_silent_vips);
+		if (!vip)
+			continue;
+		*count += *vip == &vips[*count];
+		take_service(*vip, s);
+		/* Without BGP, routers have static routes. */
+		if (n->lbnode && !n->lbnode->bgp && n->lbnode->up_ms > (*vip)->announced_ms)
+			(*vip)->announced_ms = n->lbnode->up_ms;
+	}
+	for (size_t i = 0; n->lbbgp && i < n->lbbgp->n_vips; i++) {
+		const Holdfast__VipState *v = n->lbbgp->vips[i];
+		struct silent_vip **vip = tfind(&(struct silent_vip){ .address = v->address }, tree,
+						compare_silent_vips);
+
+		if (vip && hf_vip_is(v, HF_VIP_ANNOUNCED) &&
+		    (uint64_t)v->since_ms > (*vip)->announced_ms)
+			(*vip)->announced_ms = v->since_ms;
+	}
+}
+
+enum silence { NOTHING, VIP_LOST, PORT_LOST, PORT_CLOSED, QUIET, NEVER_USED, SILENCES };
+
+static bool is_same_port(const Holdfast__ServiceState *a, const Holdfast__ServiceState *b)
+{
+	return a->port == b->port && a->last_port == b->last_port &&
+	       strcmp(a->protocol, b->protocol) == 0;
+}
+
+/* `is_whole`: all nodes have reported their packets. */
+static enum silence judge_silence(const struct silent_vip *vip, bool is_whole)
+{
+	/* A VIP that no node announces is reported as that. */
+	if (vip->announced_ms < FOLLOW_MS)
+		return NOTHING;
+	/* One node may learn a moment before another that probes arrive again. */
+	if (vip->lost && !(vip->open && is_same_port(vip->open, vip->lost)))
+		return vip->open || vip->quiet_ms + QUIET_MS < vip->lost->lost_ms ? PORT_LOST
+										  : VIP_LOST;
+	if (vip->never && vip->never->lost_ms < NOTE_MS)
+		return PORT_CLOSED;
+	if (!is_whole || vip->quiet_ms < QUIET_MS || vip->quiet_ms >= NOTE_MS ||
+	    vip->announced_ms < QUIET_MS)
+		return NOTHING;
+	if (vip->before)
+		return vip->before >= PACKETS ? QUIET : NOTHING;
+	return vip->quiet_ms >= UNUSED_MS && vip->announced_ms >= UNUSED_MS &&
+			       vip->announced_ms < NOTE_MS
+		       ? NEVER_USED
+		       : NOTHING;
+}
+
+/* Writes the command that probes the VIP, and the port of `s` unless that is NULL. */
+static const char *write_probe(const struct silent_vip *vip, const Holdfast__ServiceState *s,
+			       char command[HF_VIPS_TEXT])
+{
+	struct hf_prefix vips = { .length = 0 };
+	struct hf_address address;
+	char text[HF_ADDRESS_TEXT];
+
+	if (hf_prefix_parse(vip->address, &vips) < 0)
+		return "lbctl services";
+	address = hf_prefix_address(&vips, !hf_prefix_is_host(&vips));
+	snprintf(command, HF_VIPS_TEXT, "lbctl probe %s",
+		 s && s->port ? hf_endpoint_format(&address, s->port, text)
+			      : hf_address_format(&address, text));
+	return command;
+}
+
+static void tell_lost(struct hf_problems *problems, enum silence silence,
+		      const struct silent_vip *vip, const char *names)
+{
+	const Holdfast__ServiceState *s = vip->lost;
+	char since[HF_DURATION_TEXT], ports[HF_PORTS_TEXT], command[HF_VIPS_TEXT];
+	struct hf_problem *problem;
+
+	hf_duration_text((uint32_t)(s->lost_ms / 1000), since);
+	write_probe(vip, s, command);
+	if (silence == VIP_LOST)
+		problem = hf_problem_add(
+			problems, HOLDFAST__PROBLEM__VIP_WITHOUT_PACKETS, HF_OUTAGE, NULL, command,
+			"no packet for %s has reached any node for %s, not even the nodes' own "
+			"probes: the routers have no route from the nodes, or drop these packets",
+			names, since);
+	else
+		problem = hf_problem_add(
+			problems, HOLDFAST__PROBLEM__VIP_WITHOUT_PACKETS, HF_OUTAGE, NULL, command,
+			"the routers drop %s port %s of %s: neither packets nor probes for it have "
+			"reached any node for %s, but those for other ports do",
+			s->protocol, hf_service_ports(s, ports), names, since);
+	problem->lasted_ms = s->lost_ms;
+	hf_problem_about_service(problem, s);
+}
+
+static void tell_closed(struct hf_problems *problems, const struct silent_vip *vip,
+			const char *names)
+{
+	const Holdfast__ServiceState *s = vip->never;
+	char ports[HF_PORTS_TEXT], command[HF_VIPS_TEXT];
+
+	hf_problem_about_service(
+		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL,
+			       write_probe(vip, s, command),
+			       "no probe for %s port %s of %s has ever arrived: the routers drop "
+			       "it, or let only some sources pass",
+			       s->protocol, hf_service_ports(s, ports), names),
+		s);
+}
+
+static void tell_quiet(struct hf_problems *problems, const struct silent_vip *vip,
+		       const char *names)
+{
+	const char *probes = "the routers deliver probes, so it has no clients, or their packets "
+			     "are lost before these routers";
+	char since[HF_DURATION_TEXT], command[HF_VIPS_TEXT];
+	const char *why = "";
+
+	if (!vip->open) {
+		probes = "it is unknown whether the routers deliver any: ";
+		why = vip->unknown && vip->unknown->why_unknown[0] ? vip->unknown->why_unknown
+								   : "a node is too old for probes";
+	}
+	write_probe(vip, NULL, command);
+	if (vip->before)
+		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_WITHOUT_PACKETS, HF_DOUBT, NULL,
+			       command,
+			       "no packet for %s has reached any node for %s, after %lu in the 10 "
+			       "s before; %s%s",
+			       names, hf_duration_text((uint32_t)(vip->quiet_ms / 1000), since),
+			       (unsigned long)vip->before, probes, why);
+	else
+		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL, command,
+			       "no packet for %s has ever arrived; %s%s", names, probes, why);
+}
+
+/* Reports `count` VIPs with the same problem, by the first of them. */
+static void tell_silence(struct hf_problems *problems, enum silence silence,
+			 const struct silent_vip *first, uint32_t count)
+{
+	char names[HF_VIPS_TEXT];
+
+	hf_problem_name_vips(first->address, count, names);
+	if (silence == VIP_LOST || silence == PORT_LOST)
+		tell_lost(problems, silence, first, names);
+	else if (silence == PORT_CLOSED)
+		tell_closed(problems, first, names);
+	else
+		tell_quiet(problems, first, names);
+}
+
+void hf_problems_of_silent_vips(struct hf_problems *problems, const struct hf_cluster *c)
+{
+	const bool is_whole = hf_cluster_is_told(c, HF_PART_SERVICES) && !c->only[0];
+	const struct silent_vip *first[SILENCES] = { NULL };
+	uint32_t alike[SILENCES] = { 0 };
+	struct silent_vip *vips;
+	size_t room = 1, count = 0;
+	void *tree = NULL;
+
+	for (uint32_t i = 0; i < c->count; i++)
+		room += c->nodes[i].services ? c->nodes[i].services->n_services : 0;
+	vips = hf_allocate(room, sizeof(*vips));
+	for (uint32_t i = 0; i < c->count; i++)
+		take_node(&tree, vips, &count, &c->nodes[i]);
+	tdestroy(tree, hf_keep_entry);
+	for (size_t i = 0; i < count; i++) {
+		const enum silence silence = judge_silence(&vips[i], is_whole);
+
+		if (!alike[silence]++)
+			first[silence] = &vips[i];
+	}
+	for (int silence = VIP_LOST; silence < SILENCES; silence++)
+		if (first[silence])
+			tell_silence(problems, (enum silence)silence, first[silence],
+				     alike[silence]);
+	free(vips);
+}
