@@ -32,6 +32,7 @@ add_library(lbctl_problems STATIC
     problems/paths.c
     problems/pools.c
     problems/services.c
+    problems/silence.c
     problems/problems.c)
 target_link_libraries(lbctl_problems PUBLIC lbctl_asking)
 
@@ -49,6 +50,9 @@ add_library(lbctl_views STATIC
     views/nodes.c
     views/pcapng.c
     views/restarts.c
+    views/probe.c
+    views/probe_report.c
+    views/probe_view.c
     views/services.c
     views/status.c
     views/status_view.c

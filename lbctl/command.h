@@ -53,6 +53,7 @@ int hf_command_explain(const struct hf_context *context);
 int hf_command_cookie(const struct hf_context *context);
 int hf_command_quic(const struct hf_context *context);
 int hf_command_trace(const struct hf_context *context);
+int hf_command_probe(const struct hf_context *context);
 int hf_command_learn(const struct hf_context *context);
 int hf_command_drain(const struct hf_context *context);
 int hf_command_undrain(const struct hf_context *context);

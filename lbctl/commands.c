@@ -125,6 +125,8 @@ const struct hf_command hf_commands[] = {
 	  "Show what happens to packets on all nodes, live", hf_command_trace, 0, 2,
 	  HF_SHOWS | HF_TAKES_COUNT | HF_TAKES_FOR | HF_TAKES_DROPS,
 	  "lbctl trace 198.51.100.7 203.0.113.10:443 -w flow.pcapng", NULL },
+	{ "probe", "VIP[:PORT]", "Send packets through routers, nodes and backends; show where they end",
+	  hf_command_probe, 1, 1, HF_TAKES_JSON, "lbctl probe 203.0.113.10:443", NULL },
 	{ "drain", "node|backend|service NAME", "Take it out of service, but keep its connections",
 	  hf_command_drain, 2, 2,
 	  HF_TAKES_JSON | HF_TAKES_NODE | HF_TAKES_BY | HF_TAKES_FOR | HF_TAKES_TIMEOUT,

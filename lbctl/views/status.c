@@ -6,21 +6,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
-#include <unistd.h>
 
 #include "lbctl/asking/cluster_json.h"
 #include "lbctl/asking/gather.h"
 #include "lbctl/message.h"
 #include "lbctl/problems/find.h"
 #include "lbctl/asking/rates.h"
+#include "lbctl/views/restarts.h"
 #include "lbctl/views/view.h"
 #include "lbctl/asking/vip_nodes.h"
 #include "lib/log.h"
-#include "lib/time.h"
-
-#define RESTART_MS 8000 /* for all programs of a node, one after the other, on a busy machine */
-#define AGAIN_MS   300
 
 const char *hf_state_name(enum hf_state state)
 {
@@ -228,52 +223,6 @@ static json_t *json_of_status(const struct hf_status *s)
 			 hf_json_of_versions(s->cluster));
 }
 
-/* Whether the problem may disappear when a program has finished its restart. */
-static bool may_be_restart(const struct hf_problem *p)
-{
-	switch (p->code) {
-	case HOLDFAST__PROBLEM__CLUSTER_UNKNOWN:
-	case HOLDFAST__PROBLEM__NODE_SUSPECT:
-	case HOLDFAST__PROBLEM__NODE_SILENT:
-	case HOLDFAST__PROBLEM__PROGRAM_SILENT:
-	case HOLDFAST__PROBLEM__LBNODE_NOT_CONNECTED:
-	case HOLDFAST__PROBLEM__OWNERS_DIFFER:
-	case HOLDFAST__PROBLEM__LEASE_MISSING:
-	case HOLDFAST__PROBLEM__BIRD_NOT_KNOWN_YET:
-	case HOLDFAST__PROBLEM__BIRD_UNREACHABLE:
-		return true;
-	case HOLDFAST__PROBLEM__NODE_LEFT:
-		return p->nodes[0]->since_ms < RESTART_MS;
-	default:
-		return p->severity == HF_DOUBT;
-	}
-}
-
-static bool may_be_fine_soon(const struct hf_status *s)
-{
-	bool may_be = s->state > HF_STATE_DOUBTFUL && s->cluster->blindness != HF_SILENCE_DENIED;
-
-	for (uint32_t i = 0; i < s->problems.count && may_be; i++)
-		may_be = may_be_restart(&s->problems.list[i]);
-	return may_be;
-}
-
-/* An upgrade restarts the programs of each node, which is only a problem if they stay away. */
-static void wait_for_restarts(struct hf_status *s, const struct hf_context *context)
-{
-	const struct timespec pause = { .tv_nsec = AGAIN_MS * 1000000L };
-	const struct hf_ms until = HF_MS(hf_now().ms + RESTART_MS);
-
-	if (may_be_fine_soon(s) && isatty(STDERR_FILENO))
-		hf_notice("programs do not answer; they may be restarting, so wait %d s",
-			  RESTART_MS / 1000);
-	while (may_be_fine_soon(s) && hf_now().ms < until.ms) {
-		hf_status_close(s);
-		nanosleep(&pause, NULL);
-		hf_status_open(s, context);
-	}
-}
-
 int hf_command_status(const struct hf_context *context)
 {
 	static const int codes[] = { HF_EXIT_FINE, HF_EXIT_FINE, HF_EXIT_MAINTENANCE,
@@ -283,7 +232,7 @@ int hf_command_status(const struct hf_context *context)
 	hf_status_open(&s, context);
 	/* The status page asks again anyway, and --here is for nodes that lack programs. */
 	if (context->out == stdout && !context->node)
-		wait_for_restarts(&s, context);
+		hf_status_await_restarts(&s, context);
 	if (context->node && !s.cluster->count)
 		hf_error("there is no node %s; `lbctl nodes` lists them", context->node);
 	if (context->json)

@@ -506,6 +506,11 @@ const struct hf_backend *hf_forwarding_entry(const struct hf_forwarding *f, uint
 	return &f->written[id];
 }
 
+const struct hf_network *hf_forwarding_network(const struct hf_forwarding *f)
+{
+	return f->network;
+}
+
 struct hf_pools *hf_forwarding_pools(const struct hf_forwarding *f)
 {
 	return f->pools;

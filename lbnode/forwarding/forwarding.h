@@ -91,6 +91,9 @@ void hf_forwarding_swept(struct hf_forwarding *forwarding, const uint32_t *pins,
 /* The backend's entry, as the data plane has it. */
 const struct hf_backend *hf_forwarding_entry(const struct hf_forwarding *forwarding, uint16_t id);
 
+/* The kernel's links and neighbours. */
+const struct hf_network *hf_forwarding_network(const struct hf_forwarding *forwarding);
+
 struct hf_pools *hf_forwarding_pools(const struct hf_forwarding *forwarding);
 
 /* See hf_pools_expect(). */

@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "lib/log.h"
+#include "lib/socket/seqpacket.h"
 #include "lib/time.h"
 #include "lib/version.h"
 #include "proto/bgp.pb-c.h"
@@ -123,6 +124,8 @@ static void on_lbbgp_gone(void *context, int err)
 {
 	struct hf_lease_client *c = context;
 
+	if (c->connected)
+		hf_notice("lost the connection to lbbgp: %s", hf_seqpacket_why(err));
 	c->connected = c->heard = false;
 	c->hear(c->context, false, 0);
 	/* No lbbgp has ever run: even after it has ended, its socket stays there. */
