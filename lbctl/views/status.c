@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "lbctl/asking/cluster_json.h"
 #include "lbctl/asking/gather.h"
