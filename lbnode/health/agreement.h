@@ -34,7 +34,8 @@
 /* Causes that cause.c explains further. They travel in notices, so their text must not change. */
 #define HF_CAUSE_REFUSED "Connection refused" /* strerror(ECONNREFUSED) */
 #define HF_CAUSE_SILENT	 "no answer"	      /* causes of this kind begin with it, */
-#define HF_CAUSE_UNABLE	 "can't run"	      /* and so do these */
+#define HF_CAUSE_UNABLE	 "can't run"	      /* and so do these, */
+#define HF_CAUSE_STATUS	 "status"	      /* and these, of HTTP */
 
 /* In stamps: how long each is valid, and after which time it is posted again. */
 #define HF_OPINION_LIFE	 300

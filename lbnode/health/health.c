@@ -186,13 +186,19 @@ static void await_joined(struct hf_health *h, struct hf_health_target *t, struct
 		emit(h, &notice.notice);
 }
 
-/* Another checker has seen the backend answer, and this one has seen no failure since. */
-static void adopt_up(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+/* If other checkers have seen the backend answer, this one agrees, unless it has seen a failure
+ * since its last success. Then it may only be slower, and gets the time to look again. */
+static void follow_verdict(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
 
-	if (!hf_check_is_up(&t->check) && !t->check.failed && hf_verdict_is_up(&verdict))
-		begin_check(h, t, now);
+	if (!hf_check_is_up(&t->check) && hf_verdict_is_up(&verdict)) {
+		if (!t->check.failed)
+			begin_check(h, t, now);
+		else if (t->incarnation != verdict.incarnation)
+			t->turned = hf_health_stamp(h, now);
+	}
+	t->incarnation = verdict.incarnation;
 }
 
 /* Checkers notice at different times that clients get no answer, but all try the backend again at
@@ -246,7 +252,7 @@ static void consider(struct hf_health *h, struct hf_health_target *t, struct hf_
 	t->mine = mine;
 	if (!is_checker)
 		return;
-	adopt_up(h, t, now);
+	follow_verdict(h, t, now);
 	t->mute = now.ms < t->mute_until.ms;
 	stay_mute(h, t, now);
 	if (!hf_check_is_up(&t->check) && hf_sight_must_wait(&h->sight, t->check.failing, now)) {
@@ -264,6 +270,7 @@ static void consider(struct hf_health *h, struct hf_health_target *t, struct hf_
 	if (hf_verdict_write(&notice, h->board, t->key, checkers, count, stamp)) {
 		h->counters.verdicts++;
 		emit(h, &notice.notice);
+		follow_verdict(h, t, now);
 		h->output.changed(h->context);
 	}
 }
@@ -317,6 +324,7 @@ static void inherit(struct hf_health *h, struct hf_health_target *t, struct hf_m
 	t->mutes = former->mutes;
 	memcpy(t->cause, former->cause, sizeof(t->cause));
 	t->turned = former->turned;
+	t->incarnation = former->incarnation;
 	hf_check_begin(&t->check, &t->rules, hf_check_is_up(&former->check), now, chance(h));
 	t->check.failed = former->check.failed;
 	t->check.failing = former->check.failing;
@@ -527,11 +535,27 @@ int hf_health_override(struct hf_health *h, const struct hf_override *override, 
 	return 0;
 }
 
-static bool is_awaited(const struct hf_health *h, const struct hf_health_target *t)
+static bool is_one_success_enough(const struct hf_health *h, const struct hf_health_target *t)
 {
 	struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
 
-	return hf_verdict_is_awaited(&verdict);
+	return hf_verdict_is_awaited(&verdict) || hf_verdict_is_up(&verdict);
+}
+
+/* No verdict can follow a failure while checkers wait for a witness. */
+static struct hf_stamp counts_from(const struct hf_health *h, const struct hf_health_target *t,
+				   struct hf_ms now)
+{
+	if (!hf_check_is_up(&t->check) && !hf_sight_is_in_doubt(&h->sight, t->check.failing) &&
+	    hf_sight_must_wait(&h->sight, t->check.failing, now))
+		now.ms = t->check.failing.ms + HF_SIGHT_NODES_LOST_AFTER;
+	return hf_health_stamp(h, now);
+}
+
+/* A replica that says that it is one shows, too, that this node's network works. */
+static bool has_answered(bool good, const char *cause)
+{
+	return good || strncmp(cause, HF_CAUSE_STATUS, strlen(HF_CAUSE_STATUS)) == 0;
 }
 
 static void conclude(struct hf_health *h, struct hf_health_target *t, bool good, const char *cause,
@@ -545,14 +569,14 @@ static void conclude(struct hf_health *h, struct hf_health_target *t, bool good,
 		h->counters.failures++;
 		snprintf(t->cause, sizeof(t->cause), "%s", cause);
 	}
-	if (good && !hf_check_is_up(&t->check) && is_awaited(h, t))
+	if (good && !hf_check_is_up(&t->check) && is_one_success_enough(h, t))
 		hf_check_await(&t->check, &t->rules);
 	if (hf_check_ended(&t->check, &t->rules, good, now, chance(h))) {
-		t->turned = hf_health_stamp(h, now);
+		t->turned = counts_from(h, t, now);
 		consider(h, t, now);
 		h->output.changed(h->context);
 	}
-	if (good && hf_sight_answered(&h->sight, now)) {
+	if (has_answered(good, cause) && hf_sight_answered(&h->sight, now)) {
 		begin_anew(h, answered, now);
 		consider_all(h, now);
 	}

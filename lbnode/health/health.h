@@ -35,7 +35,9 @@ struct hf_health_target {
 	struct hf_ms until; /* probing: when no answer counts as a failure */
 	struct hf_ms took;  /* the last probe, until its answer or its end */
 	struct hf_check check;
-	struct hf_stamp turned;	      /* when this node last found it up or down */
+	uint32_t incarnation; /* of the last verdict that this node has followed */
+	/* Since when other checkers have had the time to find the same as this node. */
+	struct hf_stamp turned;
 	char cause[HF_CAUSE_MAX + 1]; /* of the last failure */
 	bool mute;		      /* its check passes, but its clients are not served */
 	struct hf_ms mute_until;

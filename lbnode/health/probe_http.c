@@ -49,7 +49,7 @@ static bool check_response(const struct http *h, CURLcode result, char *cause, s
 	}
 	curl_easy_getinfo(h->easy, CURLINFO_RESPONSE_CODE, &status);
 	if (status < check->status_least || status > check->status_most) {
-		snprintf(cause, size, "status %ld", status);
+		snprintf(cause, size, HF_CAUSE_STATUS " %ld", status);
 		return false;
 	}
 	snprintf(cause, size, "the body does not contain the expected text%s",

@@ -916,6 +916,64 @@ static void a_checker_that_fails_leaves_the_weight_to_the_next(void **state)
 	hf_board_delete(board);
 }
 
+static void fail_for(struct hf_health *h, struct hf_ms *now, const char *cause, int ms)
+{
+	for (int i = 0; i < ms; i += 100) {
+		run_for(h, now, 100);
+		hf_health_ended(h, 0, false, cause, *now);
+	}
+}
+
+static void an_answer_with_a_bad_status_is_a_witness(void **state)
+{
+	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	struct hf_ms now = HF_MS(0);
+	int posted = 0;
+	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
+
+	(void)state;
+	assert_int_equal(hf_health_configure(h, &all, now), 0);
+	fail_for(h, &now, "No route to host", 6000);
+	assert_int_equal(posted, 0);
+	fail_for(h, &now, "status 503", 6000);
+	assert_true(posted > 0);
+	hf_health_delete(h);
+}
+
+/* A node that disagrees for long withdraws the VIPs, if this is the only backend that serves. */
+static void a_checker_has_time_to_follow_the_others(void **state)
+{
+	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	static const uint64_t both[] = { 1, 2 };
+	const uint64_t key = hf_health_key("web", 5);
+	const struct hf_health_target *t;
+	struct hf_health_notice n;
+	struct hf_ms now = HF_MS(0);
+	int posted = 0;
+	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
+
+	(void)state;
+	assert_int_equal(hf_health_configure(h, &all, now), 0);
+	hf_health_set_nodes(h, 1, both, 2, now);
+	t = hf_health_target(h, 0);
+	while (!posted)
+		fail_for(h, &now, HF_CAUSE_REFUSED, 100);
+	assert_in_range(hf_stamp_age(t->turned, hf_health_stamp(h, now)).tenths, 0, 1);
+	assert_true(hf_opinion_write(&n, hf_health_board(h), key, 2, false, "", t->turned, 1));
+	hf_health_take(h, &n.notice, 1, now);
+	fail_for(h, &now, HF_CAUSE_REFUSED, 10000);
+	assert_true(hf_opinion_write(&n, hf_health_board(h), key, 2, true, "",
+				     hf_health_stamp(h, now), 2));
+	hf_health_take(h, &n.notice, 1, now);
+	assert_true(hf_verdict_lift(&n, hf_health_board(h), key, hf_health_stamp(h, now)));
+	hf_health_take(h, &n.notice, 1, now);
+	assert_int_equal(t->turned.tenths, hf_health_stamp(h, now).tenths);
+	run_for(h, &now, 1000);
+	hf_health_ended(h, 0, true, NULL, now);
+	assert_true(hf_health_finds_up(t));
+	hf_health_delete(h);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -948,6 +1006,8 @@ int main(void)
 		cmocka_unit_test(reported_weights_are_rounded),
 		cmocka_unit_test(reported_weights_change_seldom),
 		cmocka_unit_test(a_checker_that_fails_leaves_the_weight_to_the_next),
+		cmocka_unit_test(an_answer_with_a_bad_status_is_a_witness),
+		cmocka_unit_test(a_checker_has_time_to_follow_the_others),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
