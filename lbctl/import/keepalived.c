@@ -159,13 +159,18 @@ static void take_sorry_server(struct hf_import *import, void *target, const stru
 {
 	struct hf_real_server *sorry = &((struct hf_virtual_server *)target)->sorry;
 
-	*sorry = (struct hf_real_server){ .place = s->place, .weight = 1, .method = sorry->method };
+	*sorry = (struct hf_real_server){ .place = s->place, .weight = 1 };
 	sorry->is_sorry = read_endpoint(import, s, &sorry->address, &sorry->port);
 }
 
-static void take_sorry_method(struct hf_import *import, void *server, const struct hf_statement *s)
+static void take_sorry_method(struct hf_import *import, void *target, const struct hf_statement *s)
 {
-	take_method(import, s, &((struct hf_virtual_server *)server)->sorry.method);
+	struct hf_real_server *sorry = &((struct hf_virtual_server *)target)->sorry;
+
+	if (sorry->is_sorry)
+		take_method(import, s, &sorry->method);
+	else
+		hf_import_skip(import, s, "there is no sorry_server before it");
 }
 
 static void take_inhibit(struct hf_import *import, void *real, const struct hf_statement *s)

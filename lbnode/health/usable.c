@@ -19,7 +19,7 @@ bool hf_usable_is_out(const struct hf_usable *u)
 
 bool hf_usable_is_idle(const struct hf_usable *u)
 {
-	return u->state == HF_USABLE_DOWN && !u->weight;
+	return !u->weight && !u->is_spare;
 }
 
 uint32_t hf_usable_count_serving(const struct hf_usable *usable, uint32_t count, bool are_backups)
@@ -296,6 +296,8 @@ enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_poo
 	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
 		if (u->member.is_backup && are_spare)
 			u->weight = 0;
+		u->is_spare =
+			!u->weight && (u->state == HF_USABLE_UP || u->state == HF_USABLE_STARTING);
 		u->is_reset = must_reset(u, pool->config);
 	}
 	return state;

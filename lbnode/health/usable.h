@@ -43,6 +43,7 @@ struct hf_usable {
 	uint32_t full;	 /* the weight that it has when it is up */
 	uint32_t weight; /* the weight that it has now; 0: it gets no new flows */
 	bool cut_off;	 /* all nodes agree that it is up, but this node's own check fails */
+	bool is_spare;	 /* it is up without a weight: a backup, or it reports 0 */
 	bool is_reset;	 /* it is down, and its pool ends the connections of such backends */
 	struct hf_ms drain_left; /* DRAINED: how much time its flows have left */
 };
@@ -66,7 +67,7 @@ bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t
 /* Whether it was taken out: drained or disabled. */
 bool hf_usable_is_out(const struct hf_usable *usable);
 
-/* Whether it is down, and not used anyway. Others may lack a weight too, but keep their flows. */
+/* Whether its pool has no use for it. A spare one has no weight either, but keeps all its flows. */
 bool hf_usable_is_idle(const struct hf_usable *usable);
 
 /* Returns how many backups have a weight or, with `are_backups` false, how many other backends. */

@@ -24,7 +24,7 @@ LBCTL = os.environ.get("LBCTL", "build/lbctl/lbctl")
 # Reports with a line number of what it takes all the same.
 TAKEN = re.compile(r"deprecated|Config files missing|No config files|uid/gid|interface"
                    r"|BFD .* not configured|track_file|has empty label|only applies to"
-                   r"|already specified"
+                   r"|already specified|used without sorry_server"
                    r"|has no real servers|Duplicate .* - (overwriting|replacing)"
                    # Keywords, values and braces that it skips:
                    r"|Unknown keyword|Extra '}'|(invalid|negative) number"
