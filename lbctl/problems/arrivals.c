@@ -17,6 +17,7 @@
 #define LOOK_MS	    5000  /* nodes read their counters this often, at different times */
 #define SETTLE_MS   15000 /* for routers and clients to follow an announcement */
 #define FLOWS	    30	  /* new flows that a node must miss, so that it is not by chance */
+#define ROUNDS	    8	  /* the same for rounds of probes */
 #define SHARE_FLOWS 100	  /* new flows of each node in 10 s, to compare shares */
 
 /* A VIP's packets at one node, for all of its services. */
@@ -26,6 +27,8 @@ struct arrival {
 	uint64_t quiet_ms;     /* since the last packet for any of its services */
 	uint64_t lately;       /* new flows, in 10 s */
 	uint64_t busy_ms;      /* how long packets had come without a pause, for any service */
+	uint32_t probed;       /* services whose probes reach a node */
+	uint32_t passed_over;  /* those whose probes have stopped reaching this one */
 };
 
 /* A VIP, and its packets at each node. */
@@ -84,6 +87,10 @@ static void add_services(void **tree, const struct hf_node *n, uint32_t node)
 			a->quiet_ms = s->quiet_ms;
 		if (s->busy_ms > a->busy_ms)
 			a->busy_ms = s->busy_ms;
+		if (strcmp(s->probes, "arrive") == 0) {
+			a->probed++;
+			a->passed_over += s->passed_over >= ROUNDS;
+		}
 		a->lately += s->flows_lately;
 	}
 }
@@ -135,6 +142,26 @@ static uint64_t others_flows(const struct hf_cluster *c, const struct arrival *l
 			count++;
 		}
 	return count ? flows / count : 0;
+}
+
+/* Returns the node's weight, or 0 if its syncd has not answered. */
+static uint32_t weight_of(const struct hf_node *n)
+{
+	for (size_t i = 0; n->syncd && i < n->syncd->n_members; i++)
+		if (n->syncd->members[i]->id == n->syncd->self)
+			return n->syncd->members[i]->weight;
+	return 0;
+}
+
+/* Whether the node has lost its share of the VIP's probes, which shows however few clients there
+ * are. A node that has been given a small weight loses most of them anyway. */
+static bool misses_probes(const struct hf_cluster *c, const struct arrival *at, uint32_t node)
+{
+	for (uint32_t i = 0; at->passed_over && i < c->count; i++)
+		if (weight_of(&c->nodes[i]) > 2 * weight_of(&c->nodes[node]))
+			return false;
+	return at->probed && at->passed_over == at->probed && at->announced_ms >= SETTLE_MS &&
+	       at->quiet_ms >= GONE_MS;
 }
 
 /* Whether routers leave out the node, while the others get enough flows to be sure. */
@@ -196,6 +223,7 @@ static void find_passed_over(struct hf_problems *problems, const struct hf_clust
 
 	for (size_t i = 0; i < count; i++)
 		if (is_passed_over(c, vips[i].at, node) ||
+		    misses_probes(c, &vips[i].at[node], node) ||
 		    (starves && missing_ms(c, vips[i].at, node) >= GONE_MS))
 			add_vip(&alike, &vips[i]);
 	if (!alike.first)
@@ -214,15 +242,6 @@ static void find_passed_over(struct hf_problems *problems, const struct hf_clust
 		       "no packet for %s has reached this node for %s, although it announces it "
 		       "and other nodes get some",
 		       hf_problem_name_vips(alike.first->address, alike.count, names), since);
-}
-
-/* Returns the node's weight, or 0 if its syncd has not answered. */
-static uint32_t weight_of(const struct hf_node *n)
-{
-	for (size_t i = 0; n->syncd && i < n->syncd->n_members; i++)
-		if (n->syncd->members[i]->id == n->syncd->self)
-			return n->syncd->members[i]->weight;
-	return 0;
 }
 
 /* Returns the recent new flows of all nodes, and in *weight the sum of the nodes' weights. Returns

@@ -114,8 +114,7 @@ static const char *write_probe(const struct silent_vip *vip, const Holdfast__Ser
 	struct hf_address address;
 	char text[HF_ADDRESS_TEXT];
 
-	if (hf_prefix_parse(vip->address, &vips) < 0)
-		return "lbctl services";
+	hf_prefix_parse(vip->address, &vips);
 	address = hf_prefix_address(&vips, !hf_prefix_is_host(&vips));
 	snprintf(command, HF_VIPS_TEXT, "lbctl probe %s",
 		 s && s->port ? hf_endpoint_format(&address, s->port, text)
@@ -131,7 +130,7 @@ static void tell_lost(struct hf_problems *problems, enum silence silence,
 	struct hf_problem *problem;
 
 	hf_duration_text((uint32_t)(s->lost_ms / 1000), since);
-	write_probe(vip, s, command);
+	write_probe(vip, silence == PORT_LOST ? s : NULL, command);
 	if (silence == VIP_LOST)
 		problem = hf_problem_add(
 			problems, HOLDFAST__PROBLEM__VIP_WITHOUT_PACKETS, HF_OUTAGE, NULL, command,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <stdlib.h>
+#include <string.h>
 
 #include "lbctl/asking/gather.h"
 #include "lbctl/asking/rates.h"
@@ -74,6 +75,15 @@ static struct hf_cell get_service_bytes(const struct hf_row *r)
 	return hf_cell_sum((double)r->service->later.bytes, r->whole);
 }
 
+static struct hf_cell get_service_probes(const struct hf_row *r)
+{
+	const char *probes = r->service->first->probes;
+
+	return probes[0]
+		       ? hf_cell_text(strcmp(probes, "lost") == 0 ? HF_BAD : HF_PLAIN, "%s", probes)
+		       : HF_NOT_KNOWN;
+}
+
 static const struct hf_column columns[] = {
 	{ "service", 0, get_service_vip },
 	{ "port", HF_RIGHT, get_service_port },
@@ -86,6 +96,7 @@ static const struct hf_column columns[] = {
 	{ "new flows", HF_OPTIONAL | HF_RIGHT, get_service_flows },
 	{ "packets", HF_OPTIONAL | HF_RIGHT, get_service_packets },
 	{ "bytes", HF_OPTIONAL | HF_RIGHT, get_service_bytes },
+	{ "probes", HF_OPTIONAL, get_service_probes },
 };
 
 int hf_command_services(const struct hf_context *context)

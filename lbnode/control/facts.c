@@ -329,6 +329,7 @@ static void fill_probes(const struct hf_watched *w, Holdfast__ServiceState *to)
 		return;
 	to->probes = (char *)hf_reach_name(w->reach);
 	to->why_unknown = (char *)w->why_unknown;
+	to->passed_over = hf_silence_passed_over(w);
 	to->lost_ms = w->reach >= HF_REACH_LOST ? hf_now().ms - w->lost_at.ms : 0;
 }
 

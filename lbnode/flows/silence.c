@@ -15,6 +15,10 @@
 #define SUSPECT	      2	   /* rounds; in one, a probe's notice may just be late */
 /* Probes to each router for a suspect, since routers may send some to a node that has just died. */
 #define BURST 8
+#define USUAL 2 /* for other services, so that a node gets one in most rounds */
+/* A node's share of a service's probes is taken from so many rounds, at most and at least. */
+#define SHARE_MOST  64
+#define SHARE_LEAST 5
 
 _Static_assert(HF_CONFIG_SERVICES_MAX <= 8 * HF_NOTICE_BODY_MAX, "a bit for each in one notice");
 
@@ -225,6 +229,28 @@ static void count_miss(struct hf_watched *w, const struct hf_silence_calls *call
 				 calls->packets(calls->context, &w->service) > w->packets;
 }
 
+/* Counts a round in which a node got a probe for the service. */
+static void count_share(struct hf_watched *w, bool is_here)
+{
+	if (!is_here) {
+		w->elsewhere++;
+		return;
+	}
+	w->rounds += 1 + (w->elsewhere < SHARE_MOST ? w->elsewhere : SHARE_MOST);
+	w->rounds_here++;
+	w->elsewhere = 0;
+	if (w->rounds > SHARE_MOST) {
+		w->rounds /= 2;
+		w->rounds_here /= 2;
+	}
+}
+
+uint32_t hf_silence_passed_over(const struct hf_watched *w)
+{
+	return w->rounds_here < SHARE_LEAST ? 0
+					    : (uint64_t)w->elsewhere * w->rounds_here / w->rounds;
+}
+
 static bool is_probed_in_part(const struct hf_config_service *service)
 {
 	return service->port != service->last_port || !hf_prefix_is_host(&service->vips);
@@ -258,6 +284,7 @@ static uint32_t judge_vip(struct hf_silence *s, const struct hf_silence_calls *c
 		struct hf_watched *w = &s->watched[i];
 
 		if (has_bit(s->heard, i)) {
+			count_share(w, has_bit(s->here, i));
 			w->was_heard = true;
 			w->is_filtered = false;
 			set_reach(w, HF_REACH_ARRIVES, "");
@@ -307,7 +334,7 @@ static void probe_services(struct hf_silence *s, const struct hf_silence_calls *
 		if ((w->missed > 0) != are_missed)
 			continue;
 		calls->send(calls->context, &w->service, *next,
-			    w->missed >= SUSPECT && w->missed < HF_SILENCE_NEW ? BURST : 1);
+			    w->missed >= SUSPECT && w->missed < HF_SILENCE_NEW ? BURST : USUAL);
 		w->is_sent = true;
 		sent++;
 	}

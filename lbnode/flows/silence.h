@@ -49,6 +49,9 @@ struct hf_watched {
 	bool was_heard, is_sent, is_reported;
 	uint8_t missed;	  /* rounds */
 	uint64_t packets; /* of clients, when probes began to be missed */
+	/* Rounds in which any node got a probe: recent ones up to the last in which this node did,
+	 * those of them in which it did, and all since. */
+	uint32_t rounds, rounds_here, elsewhere;
 };
 
 struct hf_silence_calls {
@@ -104,5 +107,7 @@ void hf_silence_round(struct hf_silence *silence, const struct hf_silence_calls 
 /* NULL: the service is not watched yet. Valid until hf_silence_configure(). */
 const struct hf_watched *hf_silence_find(const struct hf_silence *silence,
 					 const struct hf_config_service *service);
+/* In how many rounds this node should have had a probe since its last one, by its former share. */
+uint32_t hf_silence_passed_over(const struct hf_watched *watched);
 
 #endif
