@@ -23,6 +23,13 @@ groups:
             annotations:
                 summary: "{{ $labels.instance }} does not announce {{ $labels.vip }}, because it can't serve it"
                 action: "on that node: lbctl bgp --here"
+          - alert: HoldfastServiceUnreachable
+            expr: max by (job, vip, protocol, port) (holdfast_service_reachable) == 0 unless on (job, vip) max by (job, vip) (holdfast_vip_announced) == 0
+            for: 15s
+            labels: {severity: page}
+            annotations:
+                summary: "routers deliver neither packets nor probes for {{ $labels.vip }} {{ $labels.protocol }} port {{ $labels.port }} to any node"
+                action: "on any node: lbctl status; lbctl probe {{ $labels.vip }}"
           - alert: HoldfastVipOnFewNodes
             expr: sum by (job, vip) (holdfast_vip_announced) < max by (job, vip) (holdfast_vip_nodes)
             for: 1m
