@@ -51,14 +51,13 @@ static void try_all_probes(void)
 	struct ring_buffer *ring =
 		ring_buffer__new(bpf_map__fd(h.bpf->maps.claims), take_record, NULL, NULL);
 	struct frame f, finished;
-	struct outer o;
 
 	for (uint32_t i = 0; i < 4 * HF_VIP_PROBE_PORTS; i++) {
 		/* Without the key it is a client's packet, whose flow the hot path may then know.
 		 */
 		make_probe(&f, i, HARNESS_KEY0 + 1);
-		expect_forwarded(&h, &f, &o);
-		expect_forwarded(&h, &f, &o);
+		assert_int_equal(verdict_run(&h, &f), XDP_TX);
+		assert_int_equal(verdict_run(&h, &f), XDP_TX);
 		assert_int_equal(ring_buffer__consume(ring), 0);
 		make_probe(&f, i, HARNESS_KEY0);
 		assert_int_equal(verdict_run(&h, &f), XDP_DROP);
