@@ -52,8 +52,11 @@ unfilter
 expect_within 10 "probes arrive again" all_probes '.probes == "arrive"'
 
 filter "oifname \"lb2\" ip daddr $vip drop"
+hinder spine1 "oifname \"lb2\" ip daddr $vip drop; ip6 daddr $vip6 tcp dport 7 drop" forward
 expect_within 25 "a node that routers send nothing is marked, even without clients" has lb1 status \
     'has_problem("lb2"; "VIP_SKIPS_NODE") and [.nodes[] | select(.loses_packets).name] == ["lb2"]'
+expect_within 15 "one router of two that drops a port is named" has lb1 status \
+    "has_problem(\"\"; \"router ${LINK6[lb1,spine1]%0} of lb1 drops tcp port 7 of $vip6,\")"
 unfilter
 
 at_exit 'is_alive be1 responder || return_backend be1'

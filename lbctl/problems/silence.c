@@ -10,11 +10,13 @@
 #include "lbctl/problems/find.h"
 #include "lib/text.h"
 
-#define FOLLOW_MS 7000	  /* for routers to follow an announcement, and probes to show it */
-#define QUIET_MS  10000	  /* nodes read their counters every 5 s */
-#define UNUSED_MS 60000	  /* for the first client */
-#define NOTE_MS	  3600000 /* after this, silence is not reported any more */
-#define PACKETS	  100	  /* in 10 s; with fewer, pauses are usual */
+#define FOLLOW_MS   7000    /* for routers to follow an announcement, and probes to show it */
+#define QUIET_MS    10000   /* nodes read their counters every 5 s */
+#define UNUSED_MS   60000   /* for the first client */
+#define NOTE_MS	    3600000 /* after this, silence is not reported any more */
+#define MISSED	    3	    /* rounds of probes that a node may miss by chance */
+#define MISSED_MORE 8	    /* and that all nodes together must miss beyond those */
+#define PACKETS	    100	    /* in 10 s; with fewer, pauses are usual */
 
 /* A VIP, at all nodes together. */
 struct silent_vip {
@@ -33,7 +35,7 @@ static int compare_silent_vips(const void *a, const void *b)
 		      ((const struct silent_vip *)b)->address);
 }
 
-static void take_service(struct silent_vip *vip, const Holdfast__ServiceState *s)
+static void add_to_vip(struct silent_vip *vip, const Holdfast__ServiceState *s)
 {
 	if (s->quiet_ms < vip->quiet_ms)
 		vip->quiet_ms = s->quiet_ms;
@@ -59,7 +61,7 @@ static void take_node(void **tree, struct silent_vip *vips, size_t *count, const
 		if (!vip)
 			continue;
 		*count += *vip == &vips[*count];
-		take_service(*vip, s);
+		add_to_vip(*vip, s);
 		/* Without BGP, routers have static routes. */
 		if (n->lbnode && !n->lbnode->bgp && n->lbnode->up_ms > (*vip)->announced_ms)
 			(*vip)->announced_ms = n->lbnode->up_ms;
@@ -107,14 +109,14 @@ static enum silence judge_silence(const struct silent_vip *vip, bool is_whole)
 }
 
 /* Writes the command that probes the VIP, and the port of `s` unless that is NULL. */
-static const char *write_probe(const struct silent_vip *vip, const Holdfast__ServiceState *s,
+static const char *write_probe(const char *vip, const Holdfast__ServiceState *s,
 			       char command[HF_VIPS_TEXT])
 {
 	struct hf_prefix vips = { .length = 0 };
 	struct hf_address address;
 	char text[HF_ADDRESS_TEXT];
 
-	hf_prefix_parse(vip->address, &vips);
+	hf_prefix_parse(vip, &vips);
 	address = hf_prefix_address(&vips, !hf_prefix_is_host(&vips));
 	snprintf(command, HF_VIPS_TEXT, "lbctl probe %s",
 		 s && s->port ? hf_endpoint_format(&address, s->port, text)
@@ -130,7 +132,7 @@ static void tell_lost(struct hf_problems *problems, enum silence silence,
 	struct hf_problem *problem;
 
 	hf_duration_text((uint32_t)(s->lost_ms / 1000), since);
-	write_probe(vip, silence == PORT_LOST ? s : NULL, command);
+	write_probe(vip->address, silence == PORT_LOST ? s : NULL, command);
 	if (silence == VIP_LOST)
 		problem = hf_problem_add(
 			problems, HOLDFAST__PROBLEM__VIP_WITHOUT_PACKETS, HF_OUTAGE, NULL, command,
@@ -155,7 +157,7 @@ static void tell_closed(struct hf_problems *problems, const struct silent_vip *v
 
 	hf_problem_about_service(
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL,
-			       write_probe(vip, s, command),
+			       write_probe(vip->address, s, command),
 			       "no probe for %s port %s of %s has ever arrived: the routers drop "
 			       "it, or let only some sources pass",
 			       s->protocol, hf_service_ports(s, ports), names),
@@ -175,7 +177,7 @@ static void tell_quiet(struct hf_problems *problems, const struct silent_vip *vi
 		why = vip->unknown && vip->unknown->why_unknown[0] ? vip->unknown->why_unknown
 								   : "a node is too old for probes";
 	}
-	write_probe(vip, NULL, command);
+	write_probe(vip->address, NULL, command);
 	if (vip->before)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_WITHOUT_PACKETS, HF_DOUBT, NULL,
 			       command,
@@ -201,6 +203,63 @@ static void tell_silence(struct hf_problems *problems, enum silence silence,
 		tell_closed(problems, first, names);
 	else
 		tell_quiet(problems, first, names);
+}
+
+/* Returns the node's report on the same service, if it has one on the routers that deliver it. */
+static const Holdfast__ServiceState *find_witness(const struct hf_node *n,
+						  const Holdfast__ServiceState *like)
+{
+	for (size_t i = 0; n->services && i < n->services->n_services; i++) {
+		const Holdfast__ServiceState *s = n->services->services[i];
+
+		if (is_same_port(s, like) && strcmp(s->address, like->address) == 0)
+			return s->worst_router[0] && s->passed_over < MISSED &&
+					       strcmp(s->probes, "arrive") == 0
+				       ? s
+				       : NULL;
+	}
+	return NULL;
+}
+
+/* Whether all nodes that get the service's probes have lost those through a router. If only some
+ * have, the router may just send the packets to other nodes. */
+static bool is_dropped_by_router(const struct hf_cluster *c, const Holdfast__ServiceState *like)
+{
+	uint32_t witnesses = 0, least = UINT32_MAX;
+
+	for (uint32_t i = 0; i < c->count && least >= MISSED; i++) {
+		const Holdfast__ServiceState *s = find_witness(&c->nodes[i], like);
+
+		witnesses += s != NULL;
+		if (s && s->router_missed < least)
+			least = s->router_missed;
+	}
+	return witnesses && least >= MISSED + MISSED_MORE / witnesses;
+}
+
+/* Reports the first service that one of several routers drops. */
+static void find_dropping_router(struct hf_problems *problems, const struct hf_cluster *c)
+{
+	char ports[HF_PORTS_TEXT], command[HF_VIPS_TEXT];
+
+	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++)
+		for (size_t i = 0; n->services && i < n->services->n_services; i++) {
+			const Holdfast__ServiceState *s = n->services->services[i];
+
+			if (s->router_missed < MISSED || s->passed_over >= MISSED ||
+			    !is_dropped_by_router(c, s))
+				continue;
+			hf_problem_about_service(
+				hf_problem_add(problems, HOLDFAST__PROBLEM__ROUTER_DROPS_SERVICE,
+					       HF_FAULT, NULL, write_probe(s->address, s, command),
+					       "router %s of %s drops %s port %s of %s, so clients "
+					       "that come through it fail: "
+					       "probes arrive only through other routers",
+					       s->worst_router, n->name, s->protocol,
+					       hf_service_ports(s, ports), s->address),
+				s);
+			return;
+		}
 }
 
 void hf_problems_of_silent_vips(struct hf_problems *problems, const struct hf_cluster *c)
@@ -229,4 +288,6 @@ void hf_problems_of_silent_vips(struct hf_problems *problems, const struct hf_cl
 			tell_silence(problems, (enum silence)silence, first[silence],
 				     alike[silence]);
 	free(vips);
+	if (is_whole)
+		find_dropping_router(problems, c);
 }

@@ -52,8 +52,10 @@ static void find_routers(struct hf_vip_probes *v, uint32_t family)
 	found.count = hf_routers_find(p->netlink, hf_forwarding_network(p->forwarding),
 				      hf_interfaces_names(p->interfaces),
 				      hf_interfaces_count(p->interfaces), family, found.route);
-	if (memcmp(found.route, known->route, sizeof(found.route)) != 0)
-		*known = found;
+	if (memcmp(found.route, known->route, sizeof(found.route)) == 0)
+		return;
+	*known = found;
+	hf_silence_forget_routers(&v->silence);
 }
 
 /* Probes come from an address of the tunnels, which routers are known to accept. */
@@ -131,28 +133,27 @@ static void send_routine(void *context, const struct hf_config_service *service,
 							   .router = i % routers });
 }
 
-/* Any probe that has come back to its sender shows that the router lets probes pass. */
-static void note_delivery(struct hf_vip_probes *v, const struct hf_vip_probe *probe,
-			  uint32_t family)
-{
-	if (probe->sender == v->sender && probe->router < HF_ROUTERS_MAX)
-		v->routers[family == 6].delivered[probe->router][probe->is_udp] = hf_now();
-}
-
 static void take_vip_probe(void *context, const struct hf_vip_probe *probe)
 {
 	struct hf_vip_probes *v = context;
+	const bool is_own = probe->sender == v->sender && probe->router < HF_ROUTERS_MAX;
+	uint32_t family = probe->session;
 
 	if (probe->kind == HF_VIP_PROBE_BY_HAND) {
 		v->by_hand.probe[v->by_hand.next++ % HF_PROBES_BY_HAND] = *probe;
-	} else if (probe->kind == HF_VIP_PROBE_CONTROL) {
-		note_delivery(v, probe, probe->session);
-	} else if (probe->kind == HF_VIP_PROBE_ROUTINE && probe->session == v->silence.digest &&
-		   probe->service < v->silence.count) {
-		note_delivery(v, probe,
-			      v->silence.watched[probe->service].service.vips.address.family);
-		hf_silence_arrived(&v->silence, probe->service);
+		return;
 	}
+	if (probe->kind == HF_VIP_PROBE_ROUTINE) {
+		if (probe->session != v->silence.digest || probe->service >= v->silence.count)
+			return;
+		family = v->silence.watched[probe->service].service.vips.address.family;
+		hf_silence_arrived(&v->silence, probe->service);
+		if (is_own)
+			hf_silence_returned(&v->silence, probe->service, probe->router);
+	}
+	/* Any probe that has come back to its sender serves as a control. */
+	if (is_own)
+		v->routers[family == 6].delivered[probe->router][probe->is_udp] = hf_now();
 }
 
 bool hf_vip_probes_pass(const struct hf_probed_routers *routers, uint32_t router, uint8_t protocol)
@@ -180,6 +181,25 @@ static const char *doubt_probes(void *context, const struct hf_config_service *s
 		if (!hf_vip_probes_pass(routers, i, choose_protocol(service)))
 			return "a router drops this node's probes, even those to its own address";
 	return NULL;
+}
+
+const struct hf_route *hf_vip_probes_worst_router(const struct hf_vip_probes *v,
+						  const struct hf_watched *w, uint32_t *missed)
+{
+	const struct hf_probed_routers *all =
+		hf_vip_probes_routers(v, w->service.vips.address.family);
+	const struct hf_route *worst = NULL;
+
+	*missed = 0;
+	for (uint32_t i = 0; i < all->count; i++) {
+		if (!hf_probe_share_is_known(&w->own_share[i]) ||
+		    !hf_vip_probes_pass(all, i, choose_protocol(&w->service)) ||
+		    hf_probe_share_missed(&w->own_share[i]) < *missed)
+			continue;
+		worst = &all->route[i];
+		*missed = hf_probe_share_missed(&w->own_share[i]);
+	}
+	return worst;
 }
 
 static uint64_t count_packets(void *context, const struct hf_config_service *service)

@@ -43,6 +43,12 @@ const struct hf_probes_by_hand *hf_vip_probes_by_hand(const struct hf_vip_probes
 /* Whether the router has lately delivered this node's probes of this protocol. */
 bool hf_vip_probes_pass(const struct hf_probed_routers *routers, uint32_t router, uint8_t protocol);
 
+/* The router that has missed most of its share of returning the service's probes to this node, and
+ * in *missed how much. NULL: no router's share is known. */
+const struct hf_route *hf_vip_probes_worst_router(const struct hf_vip_probes *probes,
+						  const struct hf_watched *watched,
+						  uint32_t *missed);
+
 /* Sends a probe to the router that the payload names. False: its MAC address is not known. */
 bool hf_vip_probes_send(struct hf_vip_probes *probes, const struct hf_probe_goal *goal,
 			const struct hf_vip_probe *payload);

@@ -13,6 +13,8 @@
 #define HF_VIP_PROBE_PORT  0xfe00
 #define HF_VIP_PROBE_PORTS 64
 
+#define HF_ROUTERS_MAX 4 /* of a node, for each family */
+
 enum hf_vip_probe_kind {
 	HF_VIP_PROBE_ROUTINE,
 	HF_VIP_PROBE_CONTROL, /* to the sender's own address */

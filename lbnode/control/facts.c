@@ -48,7 +48,8 @@ static struct {
 	size_t count;
 	Holdfast__InterfaceState interfaces[HF_INTERFACES_MAX], *interface_list[HF_INTERFACES_MAX];
 	Holdfast__ServiceState services[PAGE], *service_list[PAGE];
-	char addresses[PAGE][HF_ADDRESS_TEXT], protocols[PAGE][HF_PROTOCOL_TEXT];
+	char addresses[PAGE][HF_ADDRESS_TEXT], routers[PAGE][HF_ADDRESS_TEXT],
+		protocols[PAGE][HF_PROTOCOL_TEXT];
 	Holdfast__NodeDrain drain;
 	Holdfast__NextHop hops[HF_STEADY_HOPS_MAX], *hop_list[HF_STEADY_HOPS_MAX];
 	char hop_addresses[HF_STEADY_HOPS_MAX][HF_ADDRESS_TEXT],
@@ -323,13 +324,20 @@ static void fill_arrivals(const struct hf_arrival *a, Holdfast__ServiceState *to
 	to->silent_ms = a->silent ? hf_now().ms - a->silent_since.ms : 0;
 }
 
-static void fill_probes(const struct hf_watched *w, Holdfast__ServiceState *to)
+static void fill_probes(struct hf_vip_probes *probes, const struct hf_config_service *service,
+			char router[HF_ADDRESS_TEXT], Holdfast__ServiceState *to)
 {
+	const struct hf_watched *w = hf_silence_find(hf_vip_probes_silence(probes), service);
+	const struct hf_route *worst;
+
 	if (!w)
 		return;
+	worst = hf_vip_probes_worst_router(probes, w, &to->router_missed);
+	if (worst)
+		to->worst_router = (char *)hf_address_format(&worst->via, router);
 	to->probes = (char *)hf_reach_name(w->reach);
 	to->why_unknown = (char *)w->why_unknown;
-	to->passed_over = hf_silence_passed_over(w);
+	to->passed_over = hf_probe_share_missed(&w->share);
 	to->lost_ms = w->reach >= HF_REACH_LOST ? hf_now().ms - w->lost_at.ms : 0;
 }
 
@@ -370,7 +378,7 @@ static void fill_service(const struct hf_parts *p, uint32_t i, uint32_t at)
 		to->usable +=
 			pool->backends[b].weight > 0 && pool->backends[b].state != HF_USABLE_DOWN;
 	fill_service_traffic(p, service, to);
-	fill_probes(hf_silence_find(hf_vip_probes_silence(p->vip_probes), service), to);
+	fill_probes(p->vip_probes, service, page.routers[at], to);
 }
 
 bool hf_facts_answer_services(struct hf_parts *p, uint32_t from, struct hf_connection *to)

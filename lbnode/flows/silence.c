@@ -16,7 +16,7 @@
 /* Probes to each router for a suspect, since routers may send some to a node that has just died. */
 #define BURST 8
 #define USUAL 2 /* for other services, so that a node gets one in most rounds */
-/* A node's share of a service's probes is taken from so many rounds, at most and at least. */
+/* A node's share of a service's probes is taken from so many hits, at most and at least. */
 #define SHARE_MOST  64
 #define SHARE_LEAST 5
 
@@ -140,6 +140,18 @@ void hf_silence_arrived(struct hf_silence *s, uint16_t place)
 {
 	set_bit(s->here, place);
 	set_bit(s->heard, place);
+	s->watched[place].share.is_hit = true;
+}
+
+void hf_silence_returned(struct hf_silence *s, uint16_t place, uint32_t router)
+{
+	s->watched[place].own_share[router].is_hit = true;
+}
+
+void hf_silence_forget_routers(struct hf_silence *s)
+{
+	for (uint32_t i = 0; i < s->count; i++)
+		memset(s->watched[i].own_share, 0, sizeof(s->watched[i].own_share));
 }
 
 static void write_notice_key(uint8_t key[KEY_BYTES], uint8_t kind, uint64_t node, uint32_t digest)
@@ -229,26 +241,42 @@ static void count_miss(struct hf_watched *w, const struct hf_silence_calls *call
 				 calls->packets(calls->context, &w->service) > w->packets;
 }
 
-/* Counts a round in which a node got a probe for the service. */
-static void count_share(struct hf_watched *w, bool is_here)
+static void count_share(struct hf_probe_share *share)
 {
-	if (!is_here) {
-		w->elsewhere++;
+	if (!share->is_hit) {
+		share->gap++;
 		return;
 	}
-	w->rounds += 1 + (w->elsewhere < SHARE_MOST ? w->elsewhere : SHARE_MOST);
-	w->rounds_here++;
-	w->elsewhere = 0;
-	if (w->rounds > SHARE_MOST) {
-		w->rounds /= 2;
-		w->rounds_here /= 2;
+	share->rounds += 1 + (share->gap < SHARE_MOST ? share->gap : SHARE_MOST);
+	share->hits++;
+	share->gap = 0;
+	share->is_hit = false;
+	if (share->hits > SHARE_MOST) {
+		share->rounds /= 2;
+		share->hits /= 2;
 	}
 }
 
-uint32_t hf_silence_passed_over(const struct hf_watched *w)
+bool hf_probe_share_is_known(const struct hf_probe_share *share)
 {
-	return w->rounds_here < SHARE_LEAST ? 0
-					    : (uint64_t)w->elsewhere * w->rounds_here / w->rounds;
+	return share->hits >= SHARE_LEAST;
+}
+
+uint32_t hf_probe_share_missed(const struct hf_probe_share *share)
+{
+	return hf_probe_share_is_known(share) ? (uint64_t)share->gap * share->hits / share->rounds
+					      : 0;
+}
+
+/* Counts a round in which a node got a probe for the service. */
+static void count_arrival(struct hf_watched *w)
+{
+	count_share(&w->share);
+	for (int i = 0; i < HF_ROUTERS_MAX && w->is_sent; i++)
+		count_share(&w->own_share[i]);
+	w->was_heard = true;
+	w->is_filtered = false;
+	set_reach(w, HF_REACH_ARRIVES, "");
 }
 
 static bool is_probed_in_part(const struct hf_config_service *service)
@@ -284,10 +312,7 @@ static uint32_t judge_vip(struct hf_silence *s, const struct hf_silence_calls *c
 		struct hf_watched *w = &s->watched[i];
 
 		if (has_bit(s->heard, i)) {
-			count_share(w, has_bit(s->here, i));
-			w->was_heard = true;
-			w->is_filtered = false;
-			set_reach(w, HF_REACH_ARRIVES, "");
+			count_arrival(w);
 		} else {
 			if (w->is_sent)
 				count_miss(w, calls, has_bit(s->filtered, i), now);

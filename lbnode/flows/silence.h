@@ -18,6 +18,7 @@
 #define HF_LBNODE_FLOWS_SILENCE_H
 
 #include "lbnode/bpf/types.h"
+#include "lbnode/bpf/vip_probe_types.h"
 #include "lib/board.h"
 #include "lib/config/config.h"
 #include "lib/time.h"
@@ -38,20 +39,32 @@ enum hf_reach {
 
 const char *hf_reach_name(enum hf_reach reach);
 
+/* How often some kind of probe for a service reaches this node. It counts rounds in which any node
+ * got any probe for it: recent ones up to the last hit, the hits among them, and all rounds since.
+ */
+struct hf_probe_share {
+	uint32_t rounds, hits, gap;
+	bool is_hit; /* in this round */
+};
+
+/* Whether there have been enough hits to know the share. */
+bool hf_probe_share_is_known(const struct hf_probe_share *share);
+/* How many hits there should have been since the last one; 0 if the share is not known. */
+uint32_t hf_probe_share_missed(const struct hf_probe_share *share);
+
 struct hf_watched {
 	struct hf_config_service service;
 	enum hf_reach reach;
 	const char *why_unknown; /* "" unless it is */
 	struct hf_ms lost_at;	 /* when the first of the missed probes was sent */
 	bool is_filtered;
+	struct hf_probe_share share;			 /* of all nodes' probes */
+	struct hf_probe_share own_share[HF_ROUTERS_MAX]; /* of this node's, through each router */
 
 	/* The rest is silence.c's own. */
 	bool was_heard, is_sent, is_reported;
 	uint8_t missed;	  /* rounds */
 	uint64_t packets; /* of clients, when probes began to be missed */
-	/* Rounds in which any node got a probe: recent ones up to the last in which this node did,
-	 * those of them in which it did, and all since. */
-	uint32_t rounds, rounds_here, elsewhere;
 };
 
 struct hf_silence_calls {
@@ -95,10 +108,14 @@ void hf_silence_free(struct hf_silence *silence);
 void hf_silence_set_nodes(struct hf_silence *silence, uint64_t self, const uint64_t *others,
 			  uint32_t count);
 
-/* Takes a probe that has reached this node, by its place in `watched`, and any notice of the board.
- */
-void hf_silence_arrived(struct hf_silence *silence, uint16_t place);
+/* Takes any notice of the board. */
 void hf_silence_take(struct hf_silence *silence, const struct hf_notice *notice, struct hf_ms now);
+/* Takes a probe that has reached this node, by its service's place in `watched`. */
+void hf_silence_arrived(struct hf_silence *silence, uint16_t place);
+/* Also, if it is one that this node has sent to this router. */
+void hf_silence_returned(struct hf_silence *silence, uint16_t place, uint32_t router);
+/* To be called when the numbers of routers have new meanings. */
+void hf_silence_forget_routers(struct hf_silence *silence);
 
 /* To be called every HF_SILENCE_ROUND_MS. `stamp`: the cluster's clock. */
 void hf_silence_round(struct hf_silence *silence, const struct hf_silence_calls *calls,
@@ -107,7 +124,5 @@ void hf_silence_round(struct hf_silence *silence, const struct hf_silence_calls 
 /* NULL: the service is not watched yet. Valid until hf_silence_configure(). */
 const struct hf_watched *hf_silence_find(const struct hf_silence *silence,
 					 const struct hf_config_service *service);
-/* In how many rounds this node should have had a probe since its last one, by its former share. */
-uint32_t hf_silence_passed_over(const struct hf_watched *watched);
 
 #endif

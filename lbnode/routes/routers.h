@@ -3,9 +3,8 @@
 #ifndef HF_LBNODE_ROUTERS_H
 #define HF_LBNODE_ROUTERS_H
 
+#include "lbnode/bpf/vip_probe_types.h"
 #include "lbnode/routes/netlink.h"
-
-#define HF_ROUTERS_MAX 4 /* of each family */
 
 /* Fills in the routes to routers of this family that are behind one of the `interfaces`. Returns
  * their number. */

@@ -119,6 +119,19 @@ static void a_node_that_loses_its_probes_is_blamed(void **state)
 	expect_problem(HF_FAULT, NULL);
 }
 
+static void a_router_is_blamed_only_if_all_nodes_miss_it(void **state)
+{
+	(void)state;
+	set_nodes(0, "arrive");
+	fakes[0].service.worst_router = fakes[1].service.worst_router = "192.0.2.1";
+	fakes[0].service.router_missed = 50;
+	expect_problem(HF_FAULT, NULL);
+	fakes[1].service.router_missed = 7;
+	expect_problem(HF_FAULT, "router 192.0.2.1 of a drops tcp port 80 of 203.0.113.10");
+	fakes[0].service.passed_over = 50; /* it gets no probes at all, so one node is left */
+	expect_problem(HF_FAULT, NULL);
+}
+
 static void a_problem_stays_the_same_while_its_numbers_grow(void **state)
 {
 	static const struct {
@@ -187,6 +200,7 @@ int main(void)
 		cmocka_unit_test(lost_probes_count_only_if_routers_should_have_a_route),
 		cmocka_unit_test(a_dropped_port_is_named),
 		cmocka_unit_test(a_node_that_loses_its_probes_is_blamed),
+		cmocka_unit_test(a_router_is_blamed_only_if_all_nodes_miss_it),
 		cmocka_unit_test(a_problem_stays_the_same_while_its_numbers_grow),
 		cmocka_unit_test(lbctl_probe_finds_where_packets_end),
 	};

@@ -162,11 +162,11 @@ static void probes_at_another_node_count(void **state)
 	world.skips_second = true;
 	run(20);
 	expect_reach(HTTP, HF_REACH_ARRIVES);
-	assert_int_equal(hf_silence_passed_over(watched(0, HTTP)), 0);
-	assert_in_range(hf_silence_passed_over(watched(1, HTTP)), 15, 20);
+	assert_int_equal(hf_probe_share_missed(&watched(0, HTTP)->share), 0);
+	assert_in_range(hf_probe_share_missed(&watched(1, HTTP)->share), 15, 20);
 	world.skips_second = false;
 	run(2);
-	assert_int_equal(hf_silence_passed_over(watched(1, HTTP)), 0);
+	assert_int_equal(hf_probe_share_missed(&watched(1, HTTP)->share), 0);
 }
 
 static void a_standby_node_is_not_passed_over(void **state)
@@ -174,7 +174,7 @@ static void a_standby_node_is_not_passed_over(void **state)
 	(void)state;
 	world.skips_second = true;
 	run(100);
-	assert_int_equal(hf_silence_passed_over(watched(1, HTTP)), 0);
+	assert_int_equal(hf_probe_share_missed(&watched(1, HTTP)->share), 0);
 }
 
 static void a_filter_of_probes_is_remembered_after_clients_have_left(void **state)
