@@ -20,6 +20,10 @@
 #define SHARE_MOST  64
 #define SHARE_LEAST 5
 
+#define NOT_ALL_POST                                                                              \
+	"a node does not report probes: it is older, has other services, or its lbnode does not " \
+	"run"
+
 _Static_assert(HF_CONFIG_SERVICES_MAX <= 8 * HF_NOTICE_BODY_MAX, "a bit for each in one notice");
 
 const char *hf_reach_name(enum hf_reach reach)
@@ -284,8 +288,26 @@ static bool is_probed_in_part(const struct hf_config_service *service)
 	return service->port != service->last_port || !hf_prefix_is_host(&service->vips);
 }
 
-/* `is_vip_open`: packets for a service of the same VIP have arrived. */
-static void judge_service(struct hf_watched *w, const char *doubt, bool is_vip_open)
+/* What is known of a group of services: those of a VIP, or of an address family. */
+struct service_group {
+	bool was_heard, arrives, is_filtered; /* any of them */
+};
+
+static void add_to_group(struct service_group *group, const struct hf_watched *w)
+{
+	group->was_heard |= w->was_heard;
+	group->arrives |= w->reach == HF_REACH_ARRIVES && w->missed <= SUSPECT;
+	group->is_filtered |= w->is_filtered;
+}
+
+/* A filter shows only at services that have clients, but it may cover the others, too. */
+static bool may_share_filter(const struct hf_watched *w, const struct service_group *group)
+{
+	return group->is_filtered && !(group->arrives && w->was_heard);
+}
+
+static void judge_service(struct hf_watched *w, const char *doubt, const struct service_group *vip,
+			  const struct service_group *family)
 {
 	if (w->is_filtered)
 		set_reach(w, HF_REACH_UNKNOWN, "routers deliver clients' packets, but no probes");
@@ -293,21 +315,27 @@ static void judge_service(struct hf_watched *w, const char *doubt, bool is_vip_o
 		set_reach(w, HF_REACH_UNKNOWN, doubt);
 	if (w->missed < (w->was_heard ? HF_SILENCE_LOST : HF_SILENCE_NEW))
 		return;
+	if (may_share_filter(w, vip) || may_share_filter(w, family)) {
+		set_reach(w, HF_REACH_UNKNOWN, "routers filter the probes for other services, too");
+		return;
+	}
 	w->why_unknown = "";
-	w->reach = !w->was_heard && (is_vip_open || is_probed_in_part(&w->service)) ? HF_REACH_NEVER
-										    : HF_REACH_LOST;
+	w->reach = !w->was_heard && (vip->was_heard || is_probed_in_part(&w->service))
+			   ? HF_REACH_NEVER
+			   : HF_REACH_LOST;
 }
 
-/* Judges the services of one VIP, which begin at `first`. Returns where the next VIP's begin. */
+/* Judges the services of one VIP, which begin at `first`. `families`: IPv4 and IPv6. Returns where
+ * the next VIP's services begin. */
 static uint32_t judge_vip(struct hf_silence *s, const struct hf_silence_calls *calls,
-			  uint32_t first, bool all_post, struct hf_ms now)
+			  uint32_t first, const struct service_group families[2], struct hf_ms now)
 {
 	const struct hf_prefix *vips = &s->watched[first].service.vips;
-	bool is_open = false;
+	struct service_group vip = { false };
 	uint32_t end = first;
 
 	for (; end < s->count && hf_prefix_equal(&s->watched[end].service.vips, vips); end++)
-		is_open |= s->watched[end].was_heard || s->watched[end].is_filtered;
+		add_to_group(&vip, &s->watched[end]);
 	for (uint32_t i = first; i < end; i++) {
 		struct hf_watched *w = &s->watched[i];
 
@@ -317,10 +345,9 @@ static uint32_t judge_vip(struct hf_silence *s, const struct hf_silence_calls *c
 			if (w->is_sent)
 				count_miss(w, calls, has_bit(s->filtered, i), now);
 			judge_service(w,
-				      all_post ? calls->doubt(calls->context, &w->service)
-					       : "a node does not report probes: it is older, has "
-						 "other services, or its lbnode does not run",
-				      is_open);
+				      s->do_all_post ? calls->doubt(calls->context, &w->service)
+						     : NOT_ALL_POST,
+				      &vip, &families[vips->address.family == 6]);
 		}
 		w->is_sent = false;
 	}
@@ -368,17 +395,20 @@ static void probe_services(struct hf_silence *s, const struct hf_silence_calls *
 void hf_silence_round(struct hf_silence *s, const struct hf_silence_calls *calls,
 		      struct hf_stamp stamp, struct hf_ms now)
 {
-	const bool all_post = do_all_post(s, now);
+	struct service_group families[2] = { { false } };
 
+	s->do_all_post = do_all_post(s, now);
+	for (const struct hf_watched *w = s->watched; w < s->watched + s->count; w++)
+		add_to_group(&families[w->service.vips.address.family == 6], w);
 	for (uint32_t i = 0; i < s->count;)
-		i = judge_vip(s, calls, i, all_post, now);
+		i = judge_vip(s, calls, i, families, now);
 	report_changes(s, calls, true);
 	report_changes(s, calls, false);
 	if (s->self)
 		post_round(s, calls, stamp);
 	clear_bits(s);
 	/* An older node would forward probes to backends. */
-	if (!all_post)
+	if (!s->do_all_post)
 		return;
 	probe_services(s, calls, true);
 	probe_services(s, calls, false);

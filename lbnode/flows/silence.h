@@ -94,6 +94,7 @@ struct hf_silence {
 		struct hf_ms heard;
 	} peer[HF_MAX_PEERS];
 	uint32_t peer_count;
+	bool do_all_post; /* in this round */
 	/* Since the last round: probes at this node, probes at any node, others' filtered ones. */
 	uint8_t here[HF_NOTICE_BODY_MAX], heard[HF_NOTICE_BODY_MAX], filtered[HF_NOTICE_BODY_MAX];
 	uint32_t next[2]; /* to be probed: among all services, and among those that are missed */

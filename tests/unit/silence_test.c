@@ -200,6 +200,21 @@ static void a_filter_of_probes_is_remembered_after_clients_have_left(void **stat
 	expect_reach(HTTP, HF_REACH_LOST);
 }
 
+static void a_filter_may_cover_services_without_clients(void **state)
+{
+	(void)state;
+	run(5);
+	world.drops[HTTP] = world.drops[HTTPS] = world.drops[OTHER_VIP] = true;
+	for (int i = 0; i < 5; i++, world.packets[HTTP]++)
+		run(1);
+	run(100);
+	assert_int_equal(nodes[0].begun + nodes[1].begun, 0);
+	/* If the filter is for one port only, other VIPs are still watched. */
+	world.drops[HTTPS] = false;
+	run(HF_SILENCE_LOST + 3);
+	expect_reach(OTHER_VIP, HF_REACH_LOST);
+}
+
 static void nothing_is_sent_or_claimed_beside_an_older_node(void **state)
 {
 	(void)state;
@@ -260,6 +275,7 @@ int main(void)
 		TEST(probes_at_another_node_count),
 		TEST(a_standby_node_is_not_passed_over),
 		TEST(a_filter_of_probes_is_remembered_after_clients_have_left),
+		TEST(a_filter_may_cover_services_without_clients),
 		TEST(nothing_is_sent_or_claimed_beside_an_older_node),
 		TEST(bits_of_other_services_are_not_read),
 		TEST(a_port_that_was_never_open_is_not_an_outage),
