@@ -86,24 +86,19 @@ static const struct lookalike *find_nearest(const struct hf_config_text *text, l
 	return nearest;
 }
 
-static long line_of_error(const struct hf_config_text *text, const struct hf_config_error *error)
+static bool has_read_error(const struct hf_config_text *text, const struct hf_config_error *error)
 {
-	return strtol(error->text + strlen(text->path) + 1, NULL, 10);
-}
-
-/* Returns the line at which reading the text fails, or 0. */
-static long find_unreadable_line(const struct hf_config_text *text)
-{
-	struct hf_config_error error = { "" };
+	struct hf_config_error own = { "" };
 	struct written_config *written;
-	int err = hf_config_read(text, &written, &error);
+	int err = hf_config_read(text, &written, &own);
 
 	hf_config_free_written(written);
-	return err ? line_of_error(text, &error) : 0;
+	return err && strcmp(own.text, error->text) == 0;
 }
 
-/* Whether reading fails at the line, but does not once the character is replaced. */
-static bool is_cause(const struct hf_config_text *text, const struct lookalike *l, long line)
+/* Whether reading the text gives the error, but does not once the character is replaced. */
+static bool is_cause(const struct hf_config_text *text, const struct lookalike *l,
+		     const struct hf_config_error *error)
 {
 	struct hf_config_text mended = { .path = text->path, .bytes = malloc(text->length + 1) };
 	const char *end = text->bytes + text->length;
@@ -116,13 +111,13 @@ static bool is_cause(const struct hf_config_text *text, const struct lookalike *
 		mended.length += matches ? strlen(l->meant) : 1;
 		at += matches ? strlen(l->bytes) : 1;
 	}
-	is = mended.bytes && find_unreadable_line(text) == line &&
-	     find_unreadable_line(&mended) != line;
+	is = mended.bytes && has_read_error(text, error) && !has_read_error(&mended, error);
 	free(mended.bytes);
 	return is;
 }
 
-static bool is_indented_by_tab(const struct hf_config_text *text, long number)
+/* Whether the line begins so, after its spaces. */
+static bool begins_with(const struct hf_config_text *text, long number, const char *start)
 {
 	const char *at = text->bytes, *end = text->bytes + text->length, *next;
 
@@ -130,7 +125,7 @@ static bool is_indented_by_tab(const struct hf_config_text *text, long number)
 		at = next + 1;
 	while (at < end && *at == ' ')
 		at++;
-	return at < end && *at == '\t';
+	return (size_t)(end - at) >= strlen(start) && memcmp(at, start, strlen(start)) == 0;
 }
 
 static void name_lookalike(const struct hf_config_text *text, const struct lookalike *l,
@@ -148,7 +143,7 @@ static void name_lookalike(const struct hf_config_text *text, const struct looka
 
 void hf_config_show_unseen(const struct hf_config_text *text, struct hf_config_error *error)
 {
-	const long line = line_of_error(text, error);
+	const long line = strtol(error->text + strlen(text->path) + 1, NULL, 10);
 	const size_t used = strlen(error->text);
 	long found = 0;
 	const struct lookalike *l = find_nearest(text, line, &found);
@@ -157,12 +152,15 @@ void hf_config_show_unseen(const struct hf_config_text *text, struct hf_config_e
 		return;
 	if (l && found == line) {
 		name_lookalike(text, l, error);
-	} else if (is_indented_by_tab(text, line)) {
+	} else if (begins_with(text, line, "\t")) {
 		snprintf(error->text + used, sizeof(error->text) - used,
 			 "; this line has a tab before its text, where YAML needs spaces; replace "
 			 "it: sed -i 's/\\t/    /g' %s",
 			 text->path);
-	} else if (l && is_cause(text, l, line)) {
+	} else if (begins_with(text, line, "```")) {
+		snprintf(error->text + used, sizeof(error->text) - used,
+			 "; this line is a code fence of Markdown; remove it");
+	} else if (l && is_cause(text, l, error)) {
 		snprintf(error->text, sizeof(error->text),
 			 "%s:%ld: a character that YAML reads as text", text->path, found);
 		name_lookalike(text, l, error);

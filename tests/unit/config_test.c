@@ -229,8 +229,8 @@ static void unseen_characters(void **state)
 	config_refuse(HEAD SERVICES "pools:\n\t- {name: web}\n", 8, "tab", "sed -i");
 	config_refuse(CHECKED("last_chance:\xc2\xa0true"), 9, "no-break space", "sed -i");
 	config_refuse(CHECKED("\xc2\xa0last_chance: true"), 9, "no-break space", "sed -i");
-	config_refuse("cluster:\n  name:\u00a0 prod\n  insecure: true\n" SERVICES POOL, 2,
-		      "no-break space", "sed -i 's/\\xc2\\xa0/ /g'");
+	config_refuse("cluster:\n  name:\u00a0 prod\n  insecure: true\n", 2, "no-break space",
+		      "sed -i 's/\\xc2\\xa0/ /g'");
 	config_refuse("cluster:\n  name:\u3000prod\n  # \u00a0\n\n  insecure: true\n" SERVICES POOL,
 		      2, "ideographic space", "sed -i");
 	config_refuse(CHECKED("last_\u200bchance: true"), 9, "zero-width space", "//g'");
@@ -238,6 +238,7 @@ static void unseen_characters(void **state)
 	config_refuse(CHECKED("check: {type: http, body: ok\u00a0}"), 9, "body", "no-break space");
 	config_take(CHECKED("check: {type: http, body: \"ok\u00a0\"}"));
 	config_take("\ufeff" CHECKED("check: {type: http, body: all\u00a0well} # \u00a0"));
+	config_refuse("```yaml\n" HEAD SERVICES POOL "```\n", 1, "code fence", "remove it");
 	/* They are not blamed for other faults. */
 	config_refuse(CHECKED("check: {type: http, body: all\u00a0well}") "colour: red\n", 11,
 		      "colour", "unknown key");
