@@ -129,9 +129,9 @@ add_library(lbctl_web STATIC
     web/serve.c
     web/web.c)
 target_link_libraries(lbctl_web PUBLIC lbctl_views PkgConfig::MICROHTTPD)
-# web_files.c has them in the program.
+# files.c has them in the program.
 file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/web/*.* ${PROJECT_SOURCE_DIR}/web/uplot/*)
-set_source_files_properties(web/web_files.c PROPERTIES OBJECT_DEPENDS "${pages}")
+set_source_files_properties(web/files.c PROPERTIES OBJECT_DEPENDS "${pages}")
 set_source_files_properties(web/openapi.c PROPERTIES OBJECT_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/web/answers.json)
 
 add_executable(lbctl commands.c main.c process.c support_bundle.c)
