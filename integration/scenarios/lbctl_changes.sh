@@ -26,6 +26,10 @@ expect_refusal "it has not drained while it has connections" \
     1 'ipip/be1 still has [0-9]* flows' lbctl lb1 wait drained backend ipip/be1 --timeout 1
 expect "the backend is undrained" changes undrain backend ipip/be1
 expect "a script can wait until it serves again" changes wait fine backend ipip/be1
+changes describe backend be1 --json
+expect "it is up since the drain ended, and in its other pool nothing has changed" \
+    gojq -e 'map({(.name): .}) | add | .["ipip/be1"].state_s < 60 and
+        (.["gue/be1"].changes // [] | all(.text | contains("ipip") | not))' "$SCRATCH/text"
 expect "a backend gets another weight" changes weight be2 10
 expect_json "all nodes give it that weight in all pools" lb1 backends \
     "[backend(\"be2\").weight] | all(. == 10) and length == $((NODES * 2))"

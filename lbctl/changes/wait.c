@@ -51,9 +51,7 @@ static bool is_told_by_all(struct waiting *w, enum hf_part part)
 	return false;
 }
 
-/* Returns whether all nodes see the backend in the state, and adds up its flows. */
-static bool is_backend_in(struct waiting *w, const struct hf_subject *s, enum hf_usable_state state,
-			  uint64_t *flows)
+static bool is_backend_in(struct waiting *w, const struct hf_subject *s, enum hf_usable_state state)
 {
 	const struct hf_cluster *c = w->status.cluster;
 
@@ -62,7 +60,6 @@ static bool is_backend_in(struct waiting *w, const struct hf_subject *s, enum hf
 
 		if (!b)
 			continue;
-		*flows += b->pins;
 		if (hf_backend_is(b, state) ||
 		    (state == HF_USABLE_DRAINED && hf_backend_is(b, HF_USABLE_DISABLED)))
 			continue;
@@ -76,15 +73,46 @@ static bool is_backend_in(struct waiting *w, const struct hf_subject *s, enum hf
 	return is_told_by_all(w, HF_PART_BACKENDS);
 }
 
+/* Whether the pool has got packets of no other protocol. */
+static bool has_only_tcp(const struct hf_node *n, const char *pool)
+{
+	for (size_t i = 0; n->services && i < n->services->n_services; i++)
+		if (strcmp(n->services->services[i]->pool, pool) == 0 &&
+		    strcmp(n->services->services[i]->protocol, "tcp") != 0 &&
+		    n->services->services[i]->packets)
+			return false;
+	return n->services;
+}
+
+/* Pins outlive their connections by timeouts.tcp_closing. So the backend's own list counts, if it
+ * has all of its flows. */
+static uint64_t count_open_flows(const struct hf_cluster *c, const Holdfast__BackendState *backend)
+{
+	uint64_t pins = 0, listed = 0;
+	bool is_listed = true;
+
+	for (uint32_t i = 0; i < c->count; i++) {
+		const Holdfast__BackendState *b = hf_backend_at(&c->nodes[i], backend);
+
+		if (!b)
+			continue;
+		pins += b->pins;
+		listed = b->connections > listed ? b->connections : listed;
+		is_listed &= b->lists && !b->why_pins[0] && has_only_tcp(&c->nodes[i], b->pool);
+	}
+	return is_listed ? listed : pins;
+}
+
 static void look_at_backend(struct waiting *w, const struct hf_subject *s)
 {
 	static const enum hf_usable_state states[] = { HF_USABLE_UP, HF_USABLE_DRAINED,
 						       HF_USABLE_UP, HF_USABLE_DOWN };
 	const Holdfast__OverrideState *o = s->backend->override;
-	uint64_t flows = 0;
+	uint64_t flows;
 
-	if (!is_backend_in(w, s, states[w->goal], &flows) || w->goal != GOAL_DRAINED)
+	if (!is_backend_in(w, s, states[w->goal]) || w->goal != GOAL_DRAINED)
 		return;
+	flows = count_open_flows(w->status.cluster, s->backend);
 	if (flows)
 		hf_append_text(&w->left, "%s still has %lu flow%s", s->name, (unsigned long)flows,
 			       flows == 1 ? "" : "s");

@@ -110,7 +110,7 @@ static const struct {
 /* Leaves out the problem that the reason already tells. */
 static void print_other_problems(const json_t *d)
 {
-	const char *reason = text_at(d, "reason"), *heading = "other problems:\n";
+	const char *reason = text_at(d, "reason"), *heading = "also reported:\n";
 	json_t *p;
 	size_t i;
 

@@ -14,6 +14,7 @@ struct description {
 	const struct hf_subject *subject;
 	const struct hf_status *status;
 	const struct hf_problem *trouble; /* NULL: it has none */
+	const struct hf_events *logs;
 	int64_t now;
 };
 
@@ -83,8 +84,10 @@ static void put_backend_reason(struct description *d, const Holdfast__BackendSta
 	} else if (hf_backend_is(b, HF_USABLE_DRAINED)) {
 		put_text(d, "reason", "drained by the pool's member file");
 	}
+	if (b->backup && !b->weight && hf_backend_is(b, HF_USABLE_UP))
+		put_text(d, "reason", "a backup that is not needed now");
 	if (!b->checked)
-		put_text(d, "reason", "its pool has no check");
+		put_text(d, "reason", "not checked");
 }
 
 /* Only some nodes check a backend, and get its reports. */
@@ -119,13 +122,27 @@ static void put_backend_views(struct description *d)
 	put_field(d, "checks", checks);
 }
 
+/* The end of a drain or of a slow start is no verdict, so only the logs have its time. */
+static int64_t age_of_return(const struct description *d)
+{
+	for (uint32_t i = d->logs->count; i--;) {
+		const struct hf_event *e = &d->logs->list[i];
+
+		if (strstr(e->entry->text, " is up ") &&
+		    hf_subject_is_in_log(d->subject, e->node, e->entry->text))
+			return d->now - (int64_t)e->entry->at_ms;
+	}
+	return NO_AGE;
+}
+
 static void describe_backend(struct description *d)
 {
 	const Holdfast__BackendState *b = d->subject->backend;
 
 	put_text(d, "state", b->state);
 	put_backend_reason(d, b);
-	put_age(d, age_of_backend(b, d->now));
+	put_age(d, younger_of(age_of_backend(b, d->now),
+			      hf_backend_is(b, HF_USABLE_UP) ? age_of_return(d) : NO_AGE));
 	put_backend_views(d);
 	put_text(d, "pool", b->pool);
 	put_text(d, "address", b->address);
@@ -308,12 +325,12 @@ static json_t *find_same_change(json_t *changes, const struct hf_event *line)
 	return NULL;
 }
 
-static void put_changes(struct description *d, const struct hf_events *logs, uint32_t most)
+static void put_changes(struct description *d, uint32_t most)
 {
 	json_t *changes = json_array();
 
-	for (uint32_t i = 0; i < logs->count; i++) {
-		const struct hf_event *line = &logs->list[i];
+	for (uint32_t i = 0; i < d->logs->count; i++) {
+		const struct hf_event *line = &d->logs->list[i];
 		json_t *same;
 
 		if (!hf_subject_is_in_log(d->subject, line->node, line->entry->text))
@@ -338,8 +355,9 @@ json_t *hf_describe(const struct hf_subject *subject, const struct hf_status *st
 {
 	static void (*const by_kind[])(struct description *) = { describe_backend, describe_service,
 								 describe_node };
-	struct description d = { json_object(), subject, status,
-				 hf_subject_trouble(subject, &status->problems), now };
+	struct description d = { json_object(), subject,
+				 status,	hf_subject_trouble(subject, &status->problems),
+				 logs,		now };
 
 	put_text(&d, "kind", hf_kind_name(subject->kind));
 	put_text(&d, "name", subject->name);
@@ -349,6 +367,6 @@ json_t *hf_describe(const struct hf_subject *subject, const struct hf_status *st
 		put_text(&d, "remedy", d.trouble->remedy);
 	}
 	put_problems(&d);
-	put_changes(&d, logs, changes);
+	put_changes(&d, changes);
 	return d.object;
 }

@@ -214,15 +214,25 @@ const struct hf_problem *hf_subject_trouble(const struct hf_subject *s,
 	return NULL;
 }
 
-bool hf_subject_is_in_log(const struct hf_subject *s, const char *node, const char *text)
+/* Texts name a backend as "NAME of pool POOL", "POOL/NAME", or in all pools as "NAME" or "+/NAME".
+ */
+static bool mentions_backend(const char *text, const struct hf_subject *s)
 {
 	const Holdfast__BackendState *b = s->backend;
+	const char *in_pool = strstr(text, strchr(s->name, '/'));
 
+	if (in_pool && in_pool > text && in_pool[-1] != '+')
+		return mentions(text, s->name);
+	return (mentions(text, b->name) || mentions(text, b->address)) &&
+	       (mentions_pool(text, b->pool) || !strstr(text, "of pool "));
+}
+
+bool hf_subject_is_in_log(const struct hf_subject *s, const char *node, const char *text)
+{
 	if (s->kind == HF_KIND_SERVICE)
 		return mentions(text, s->service->address) || mentions_pool(text, s->service->pool);
 	if (s->kind == HF_KIND_BACKEND)
-		return (mentions(text, b->name) || mentions(text, b->address)) &&
-		       (mentions_pool(text, b->pool) || !strstr(text, "of pool "));
+		return mentions_backend(text, s);
 	/* All nodes log the same about pools. */
 	return mentions(text, s->name) || (strcmp(node, s->name) == 0 && !mentions(text, "pool"));
 }
