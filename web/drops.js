@@ -2,7 +2,7 @@
 // by one, as `lbctl trace --drops` has them: that takes the nodes some time for each packet, ends any
 // other trace, and is not for readers, since it shows clients' addresses.
 import { follow } from "./api.js";
-import { make, number, replace, when } from "./dom.js";
+import { make, number, prose, replace, when } from "./dom.js";
 
 const kept = 100;
 const recentMs = 60000;
@@ -55,7 +55,7 @@ function show(packet) {
 	return make("li", { class: packet.error ? "doubtful" : "bad" },
 		make("time", null, when(packet.error ? Date.now() : packet.at_us / 1000)),
 		make("span", { class: "source" }, packet.node),
-		make("span", null, make("b", null, packet.error ?? packet.reason), " ", way));
+		make("span", null, make("b", null, prose(packet.error ?? packet.reason)), " ", way));
 }
 
 function take(packets) {

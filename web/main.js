@@ -1,6 +1,6 @@
 // Asks every two seconds, and has each part of the page show its own.
 import { ask } from "./api.js";
-import { classOf, count, duration, make, mark, prose, rate, replace } from "./dom.js";
+import { classOf, count, duration, make, mark, prose, rate, replace, when } from "./dom.js";
 import { openDrops, showDrops } from "./drops.js";
 import { followEvents } from "./events.js";
 import { offerServices, openExplain } from "./explain.js";
@@ -36,7 +36,8 @@ function showRemedy(remedy) {
 function showProblem(problem) {
 	return make("li", { class: classOf(problem.severity) },
 		make("p", null, mark(problem.severity), " ",
-			problem.nodes.length ? make("b", null, `${problem.nodes.join(", ")}: `) : null, prose(problem.text)),
+			problem.nodes.length ? make("b", null, `${problem.nodes.join(", ")}: `) : null, prose(problem.text),
+			problem.since ? make("small", null, ` since ${when(problem.since)}`) : null),
 		problem.remedy ? showRemedy(problem.remedy) : null);
 }
 

@@ -13,7 +13,9 @@ function stateOfNode(n, isOut) {
 		return "silent";
 	if (n.draining)
 		return "drained";
-	return isOut ? "outage" : n.ready ? "ready" : "not ready";
+	if (isOut)
+		return "outage";
+	return n.loses_packets ? "failing" : n.ready ? "ready" : "not ready";
 }
 
 function stateOfVip(v) {

@@ -37,6 +37,8 @@ export function makeFailing(real) {
 	status.problems = [problem("fault", null, "pool web: backend be1 does not answer new connections, but others do",
 		"on be1: lbhost --doctor", { pool: "web", backend: "be1" }),
 	problem("fault", null, "nodes have different keys", "Copy the key file to the others, then run `lbctl reload`.")];
+	status.problems[0].since = Date.now() - 60000;
+	status.nodes[1].loses_packets = true;
 	Object.assign(totals.backends[0], { unanswered: 31, failed_checks: 0 });
 	return { status, totals, overrides: [] };
 }

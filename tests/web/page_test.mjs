@@ -76,7 +76,7 @@ const checks = {
 		await page.locator("#drops ul").getByText("tunnels to a VIP").first().waitFor();
 		await page.getByRole("button", { name: "Show each" }).click();
 		await page.locator("#drops li").getByText("[2001:db8::7]:4242 → [2001:db8:a::1]:80 tcp FS").waitFor();
-		await page.locator("#drops li").getByText("another `lbctl trace` has begun").waitFor();
+		await page.locator("#drops li").getByText("another lbctl trace has begun").waitFor();
 		await page.getByText("It has ended").waitFor();
 		await page.getByLabel("Client").focus();
 		await page.keyboard.type("192.0.2.7:4242");
@@ -99,6 +99,9 @@ const checks = {
 			`the picture says: ${pool}`);
 		expect("failing", backend.startsWith("web/be1 failing pool web: backend be1 does not answer"),
 			`the table says: ${backend}`);
+		expect("failing", /^b\sfailing/.test(await page.locator("#nodes tbody tr").first().innerText()),
+			"a node that loses packets passes for well");
+		await page.locator("#problems").getByText(/since .*\d\d:\d\d/).waitFor();
 		const code = await page.locator("#problems code").allInnerTexts();
 
 		expect("failing", code.join("|") === "lbhost --doctor|lbctl reload", `set as code: ${code}`);
