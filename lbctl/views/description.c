@@ -58,6 +58,11 @@ static int64_t younger_of(int64_t a, int64_t b)
 	return a < b ? a : b;
 }
 
+static int64_t age_of_trouble(const struct description *d)
+{
+	return d->trouble && d->trouble->lasted_ms ? (int64_t)d->trouble->lasted_ms : NO_AGE;
+}
+
 static int64_t age_of_backend(const Holdfast__BackendState *b, int64_t now)
 {
 	if (b->override &&
@@ -211,6 +216,7 @@ static void describe_service(struct description *d)
 	const int64_t age = younger_of(put_service_nodes(d), put_service_backends(d));
 
 	put_text(d, "state", d->trouble ? states[d->trouble->severity] : "fine");
+	put_age(d, age_of_trouble(d));
 	/* Other problems begin without a change of backends or announcements. */
 	if (!d->trouble || d->trouble->severity == HF_MAINTENANCE || s->usable < s->total ||
 	    !hf_pool_is(s->pool_state, HF_POOL_NORMAL) ||
@@ -253,6 +259,7 @@ static void put_node_state(struct description *d, const struct hf_node *n)
 		put_text(d, "reason", f->why_not);
 	} else if (d->trouble && d->trouble->severity <= HF_FAULT) {
 		put_text(d, "state", d->trouble->severity == HF_OUTAGE ? "outage" : "degraded");
+		put_age(d, age_of_trouble(d));
 	} else {
 		put_text(d, "state", "ready");
 		put_age(d, age_of_readiness(n));
