@@ -13,7 +13,9 @@ both_are_fine() { has_no_problem && by_release has_no_problem; }
 dies_and_returns() { kill_node "$1"; rehash; a_round; return_node "$1"; } # NODE
 is_fine_while() { # COMMAND...: whenever somebody looks
     "$@" &
-    while ! is_dead $!; do lbctl lb1 status || return 1; done
+    while ! is_dead $!; do
+        lbctl lb1 status >"$SCRATCH/status" || { grep '^[!-]' "$SCRATCH/status"; return 1; }
+    done
     wait $!
 }
 keeps_weight() { has "$1" backends 'each_backend(.pool == "gue" and .name == "be2"; .weight == 50)'; } # NODE

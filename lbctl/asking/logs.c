@@ -99,6 +99,7 @@ static void hear(const char *instance, struct hf_log_sources *sources, struct hf
 			Holdfast__Log *log = log_in(&questions[i]);
 
 			asked[i]->more = false;
+			lines->is_partial |= !log;
 			say_silent(asked[i], questions[i].why);
 			if (log)
 				take_log(asked[i], log, lines);

@@ -31,6 +31,7 @@ struct hf_event {
 struct hf_events {
 	struct hf_event *list; /* sorted by time */
 	uint32_t count;
+	bool is_partial; /* a daemon that was asked has not answered */
 };
 
 /* Adds the node's daemons, unless it can't be asked, or has been added. */

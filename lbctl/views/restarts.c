@@ -66,6 +66,13 @@ static bool is_lbnode_starting(const struct hf_node *n)
 	       n->silence[HOLDFAST__PROGRAM__PROGRAM_LBNODE] == HF_SILENCE_LATE;
 }
 
+/* lbnode stops listening before it leaves syncd. */
+static bool is_lbnode_ending(const struct hf_node *n)
+{
+	return n->syncd && n->syncd->lbnode && !n->lbnode &&
+	       n->silence[HOLDFAST__PROGRAM__PROGRAM_LBNODE] != HF_SILENCE_LATE;
+}
+
 /* Whether a program of the node has ended or started within the last seconds. */
 static bool is_restarting(const struct hf_node *n, const struct hf_events *logs,
 			  const char *instance)
@@ -76,7 +83,7 @@ static bool is_restarting(const struct hf_node *n, const struct hf_events *logs,
 	if (n->life == HF_NODE_SUSPECT || (n->life == HF_NODE_LEFT && n->since_ms < AWAY_MS))
 		return true;
 	for (int p = HOLDFAST__PROGRAM__PROGRAM_SYNCD; n->local && p < HF_PROGRAMS; p++)
-		if (hf_last_words_stopped_at(p, instance) > since)
+		if (n->why[p][0] && hf_last_words_restart_at(p, instance) > since)
 			return true;
 	for (uint32_t i = logs->count; i-- && (int64_t)logs->list[i].entry->at_ms > since;)
 		if (strcmp(logs->list[i].node, n->name) == 0 &&
@@ -132,15 +139,16 @@ static void note_restart(struct awaited *a, uint64_t restart)
 }
 
 /* While other nodes restart, a problem without such a cause gets a second look: its node may be
- * the next one, or only busy. */
+ * the next one, or only busy. So it does if a daemon has just gone, and its log with it. */
 static bool is_worth_waiting(const struct hf_status *s, const char *instance, struct awaited *a)
 {
 	struct hf_events logs = hf_logs_of_cluster(instance, s->cluster);
-	bool is_cause = false, is_any = a->count;
+	bool is_cause = false, is_any = a->count || logs.is_partial;
 
 	for (uint32_t i = 0; i < s->cluster->count; i++) {
 		const struct hf_node *n = &s->cluster->nodes[i];
 
+		is_any |= is_lbnode_ending(n);
 		if (!is_restarting(n, &logs, instance))
 			continue;
 		is_any = true;

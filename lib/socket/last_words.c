@@ -55,13 +55,20 @@ const char *hf_last_words_find(uint32_t program, const char *instance,
 	return text;
 }
 
-int64_t hf_last_words_stopped_at(uint32_t program, const char *instance)
+static int64_t time_of_file(const struct stat *about)
 {
-	char path[PATH_MAX];
-	struct stat about;
+	return about->st_mtim.tv_sec * 1000 + about->st_mtim.tv_nsec / 1000000;
+}
 
-	if (stat(path_of_words(hf_program_find(program), instance, path), &about) < 0 ||
-	    about.st_size)
+int64_t hf_last_words_restart_at(uint32_t program, const char *instance)
+{
+	const struct hf_program *p = hf_program_find(program);
+	struct stat words = { 0 }, bound = { 0 };
+	char path[PATH_MAX];
+
+	stat(path_of_words(p, instance, path), &words);
+	stat(hf_program_socket(p, instance, path), &bound);
+	if (words.st_size)
 		return 0;
-	return about.st_mtim.tv_sec * 1000 + about.st_mtim.tv_nsec / 1000000;
+	return time_of_file(time_of_file(&words) > time_of_file(&bound) ? &words : &bound);
 }

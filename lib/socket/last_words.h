@@ -15,8 +15,8 @@ void hf_last_words_keep(const char *program, const char *instance, const char *t
 const char *hf_last_words_find(uint32_t program, const char *instance,
 			       char text[HF_LAST_WORDS_SIZE]);
 
-/* Returns when the program last ended, in ms since 1970; 0 if it failed then, or never has ended.
- */
-int64_t hf_last_words_stopped_at(uint32_t program, const char *instance);
+/* Returns when the program last ended or began to listen, in ms since 1970. Returns 0 if it has
+ * never run, or its last run has failed. */
+int64_t hf_last_words_restart_at(uint32_t program, const char *instance);
 
 #endif
