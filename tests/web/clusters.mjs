@@ -11,7 +11,7 @@ export function makeFine(real) {
 	status.nodes = status.nodes.filter(n => n.state === "alive").map((n, i) => ({
 		...n, sessions_established: n.sessions ?? 1, sessions: n.sessions ?? 1, vips: 1,
 		vips_announced: 1, packets_per_second: 11200 - 900 * i, drops_per_second: 0,
-		draining: false, drain: undefined,
+		draining: false, drain: undefined, loses_packets: false,
 	}));
 	for (const pool of status.pools)
 		Object.assign(pool, { state: "normal", usable: pool.total, packets_per_second: 21500 });
