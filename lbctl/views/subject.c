@@ -24,7 +24,7 @@ enum hf_kind hf_kind_parse(const char *word)
 	return kind;
 }
 
-static bool names_backend(const char *name, const Holdfast__BackendState *b)
+static bool matches_backend(const char *name, const Holdfast__BackendState *b)
 {
 	const size_t length = strlen(b->pool);
 	struct hf_address wanted, own;
@@ -36,7 +36,7 @@ static bool names_backend(const char *name, const Holdfast__BackendState *b)
 		hf_address_equal(&wanted, &own));
 }
 
-static const char *write_service(const Holdfast__ServiceState *s, char name[HF_SUBJECT_NAME])
+static const char *spell_service(const Holdfast__ServiceState *s, char name[HF_SUBJECT_NAME])
 {
 	char ports[HF_PORTS_TEXT];
 
@@ -45,7 +45,7 @@ static const char *write_service(const Holdfast__ServiceState *s, char name[HF_S
 	return name;
 }
 
-static bool names_service(const char *name, const Holdfast__ServiceState *s)
+static bool matches_service(const char *name, const Holdfast__ServiceState *s)
 {
 	const char *slash = strrchr(name, '/');
 	char text[HF_SUBJECT_NAME];
@@ -54,7 +54,7 @@ static bool names_service(const char *name, const Holdfast__ServiceState *s)
 	uint16_t port = 0;
 
 	if (!strcmp(name, s->pool) || !strcmp(name, s->address) ||
-	    !strcmp(name, write_service(s, text)))
+	    !strcmp(name, spell_service(s, text)))
 		return true;
 	if (slash && strcasecmp(slash + 1, s->protocol) != 0)
 		return false;
@@ -97,13 +97,13 @@ struct hf_subject *hf_subjects_find(const struct hf_cluster *c, enum hf_kind kin
 	for (size_t i = 0; kind == HF_KIND_BACKEND && i < n->backends->n_backends; i++) {
 		s.backend = n->backends->backends[i];
 		snprintf(s.name, sizeof(s.name), "%s/%s", s.backend->pool, s.backend->name);
-		if (names_backend(name, s.backend))
+		if (matches_backend(name, s.backend))
 			add_subject(&list, count, &s);
 	}
 	for (size_t i = 0; kind == HF_KIND_SERVICE && i < n->services->n_services; i++) {
 		s.service = n->services->services[i];
-		write_service(s.service, s.name);
-		if (names_service(name, s.service))
+		spell_service(s.service, s.name);
+		if (matches_service(name, s.service))
 			add_subject(&list, count, &s);
 	}
 	if (kind == HF_KIND_NODE) {
@@ -187,7 +187,7 @@ static bool is_of_service(const struct hf_problem *p, const Holdfast__ServiceSta
 	char own[HF_SUBJECT_NAME], other[HF_SUBJECT_NAME];
 
 	if (p->service)
-		return strcmp(write_service(p->service, other), write_service(s, own)) == 0;
+		return strcmp(spell_service(p->service, other), spell_service(s, own)) == 0;
 	return is_in_pool(p, s->pool) || mentions(p->text, s->address);
 }
 
