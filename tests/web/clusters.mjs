@@ -11,7 +11,7 @@ export function makeFine(real) {
 	status.nodes = status.nodes.filter(n => n.state === "alive").map((n, i) => ({
 		...n, sessions_established: n.sessions ?? 1, sessions: n.sessions ?? 1, vips: 1,
 		vips_announced: 1, packets_per_second: 11200 - 900 * i, drops_per_second: 0,
-		draining: false, drain: undefined,
+		draining: false, drain: undefined, loses_packets: false,
 	}));
 	for (const pool of status.pools)
 		Object.assign(pool, { state: "normal", usable: pool.total, packets_per_second: 21500 });
@@ -37,6 +37,8 @@ export function makeFailing(real) {
 	status.problems = [problem("fault", null, "pool web: backend be1 does not answer new connections, but others do",
 		"on be1: lbhost --doctor", { pool: "web", backend: "be1" }),
 	problem("fault", null, "nodes have different keys", "Copy the key file to the others, then run `lbctl reload`.")];
+	status.problems[0].since = Date.now() - 60000;
+	status.nodes[1].loses_packets = true;
 	Object.assign(totals.backends[0], { unanswered: 31, failed_checks: 0 });
 	return { status, totals, overrides: [] };
 }
