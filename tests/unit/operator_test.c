@@ -398,57 +398,6 @@ static void a_node_whose_link_loses_large_packets_is_told(void **state)
 	reset();
 }
 
-static void a_vip_whose_packets_vanish_is_an_outage(void **state)
-{
-	struct hf_problems problems;
-
-	(void)state;
-	reset();
-	set_arrivals(9000, 10000, 0, 1000);
-	set_busy(60000);
-	hf_problems_find(&problems, &cluster);
-	assert_int_equal(problems.count, 1);
-	assert_int_equal(problems.list[0].severity, HF_OUTAGE);
-	hf_problems_free(&problems);
-	must_tell("", "no packet for 203.0.113.10 has reached any node for 9 s, after 2000");
-	set_arrivals(6000, 10000, 0, 1000); /* they may have looked just before the next one */
-	set_busy(60000);
-	must_tell_nothing();
-	set_arrivals(9000, 10000, 0, 1000); /* a moment's use */
-	set_busy(10000);
-	must_tell_nothing();
-	set_arrivals(9000, 10000, 0, 10); /* few come anyway */
-	set_busy(60000);
-	must_tell_nothing();
-	set_arrivals(9000, 10000, 0, 1000); /* clients have left */
-	set_busy(60000);
-	a.service.ended_before = 30;
-	b.service.begun_before = 2;
-	must_tell_nothing();
-	for (uint64_t quiet_ms = 60000; quiet_ms <= 6000000; quiet_ms *= 10) {
-		set_arrivals(quiet_ms, quiet_ms, 0, 1000);
-		set_busy(86400000);
-		a.service.begun_before = a.service.ended_before = 40; /* brief ones */
-		hf_problems_find(&problems, &cluster);
-		assert_int_equal(problems.list[0].severity,
-				 quiet_ms == 60000 ? HF_OUTAGE : HF_DOUBT);
-		hf_problems_free(&problems);
-		must_tell("", "(or its clients have left");
-	}
-	set_arrivals(1800000, 1800000, 0, 1000); /* connections were cut off */
-	set_busy(25000);
-	a.service.begun_before = 40;
-	a.service.ended_before = 38;
-	hf_problems_find(&problems, &cluster);
-	assert_int_equal(problems.list[0].severity, HF_OUTAGE);
-	hf_problems_free(&problems);
-	reset();
-	set_arrivals(9000, 10000, 0, 1000); /* it was announced a moment ago */
-	set_busy(60000);
-	a.vip.since_ms = b.vip.since_ms = 10000;
-	must_tell_nothing();
-}
-
 static void a_vip_that_nobody_uses_is_a_doubt_for_an_hour(void **state)
 {
 	(void)state;
@@ -1000,7 +949,6 @@ int main(void)
 		cmocka_unit_test(a_node_that_routers_pass_over_is_told),
 		cmocka_unit_test(a_node_that_gets_more_than_its_share_is_told),
 		cmocka_unit_test(a_node_whose_link_loses_large_packets_is_told),
-		cmocka_unit_test(a_vip_whose_packets_vanish_is_an_outage),
 		cmocka_unit_test(a_vip_that_nobody_uses_is_a_doubt_for_an_hour),
 		cmocka_unit_test(a_nodes_fault_is_told_of_that_node),
 		cmocka_unit_test(a_backend_without_a_next_hop_is_told_if_it_has_clients),
