@@ -11,7 +11,7 @@
 
 #define STUCK_LEAST   3 /* connections */
 #define STUCK_AFTER_S 5
-#define TROUBLE_S     12
+#define TROUBLE_S     16
 
 static const struct {
 	enum hf_result first, last; /* that fail; later ones have passed */

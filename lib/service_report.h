@@ -57,6 +57,7 @@ enum hf_service_fact {
 	HF_QUEUE_FULL = 1 << 4,
 	HF_HAS_OPENED = 1 << 5,	  /* a client's connection, at any time since lbhost started */
 	HF_HAS_ANSWERED = 1 << 6, /* the same for an answer */
+	HF_HAD_LISTENER = 1 << 7, /* and no connection was accepted without one since */
 };
 
 struct hf_service_report {

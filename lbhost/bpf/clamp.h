@@ -79,10 +79,8 @@ HF_INLINE int hf_take_answer(struct __sk_buff *skb)
 	struct hf_packet p = {};
 	__u32 *overhead, header;
 
-	if (hf_parse_outgoing(skb, &p) != HF_PARSED_FLOW || p.protocol != IPPROTO_TCP)
-		return TC_ACT_UNSPEC;
-	hf_watch_outward(skb, &p);
-	if (!(p.tcp_flags & HF_TCP_ACK) || !(p.tcp_flags & (HF_TCP_SYN | HF_TCP_RST)))
+	if (hf_parse_outgoing(skb, &p) != HF_PARSED_FLOW || p.protocol != IPPROTO_TCP ||
+	    !(p.tcp_flags & HF_TCP_ACK) || !(p.tcp_flags & (HF_TCP_SYN | HF_TCP_RST)))
 		return TC_ACT_UNSPEC;
 	vip = hf_host_address(p.source, p.family);
 	overhead = bpf_map_lookup_elem(&vips, &vip);

@@ -69,7 +69,7 @@ int holdfast_out(struct __sk_buff *skb)
 	}
 	if (ports_are_mapped)
 		hf_map_port(skb, true);
-	if (hf_take_answer(skb) == TC_ACT_SHOT)
+	if (hf_watch_outward(skb) & (HF_TCP_SYN | HF_TCP_RST) && hf_take_answer(skb) == TC_ACT_SHOT)
 		return TC_ACT_SHOT;
 	if (cookie.bits)
 		hf_give_cookie(skb);

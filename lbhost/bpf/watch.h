@@ -8,6 +8,7 @@
 #define HF_LBHOST_BPF_WATCH_H
 
 #include "lbhost/bpf/maps.h"
+#include "lbhost/bpf/segment.h"
 #include "lib/packet/returns.h"
 
 struct hf_watch watch;
@@ -93,26 +94,33 @@ HF_INLINE void hf_watch_inward(hf_context *ctx, const struct hf_packet *p)
 		hf_begin_watch(ctx, p, tag);
 }
 
-/* `p`: any TCP packet that leaves the host. Not static, as above. */
-__attribute__((noinline)) int hf_watch_outward(struct __sk_buff *skb, const struct hf_packet *p)
+/* Takes any packet that leaves the host. Returns its flags if it is TCP, or else 0. Not static, as
+ * above. */
+__attribute__((noinline)) int hf_watch_outward(struct __sk_buff *skb)
 {
+	const struct tcphdr *tcp;
+	struct hf_packet p = {};
 	struct hf_watched *w;
 	__u32 tag;
 
-	if (!p)
+	if (!hf_read_segment(skb, &p) || p.protocol != IPPROTO_TCP)
 		return 0;
-	tag = hf_watch_tag(p->destination, p->destination_port, p->source_port);
+	tcp = hf_bytes_at(hf_l4(&p, (void *)(long)skb->data), sizeof(*tcp),
+			  (void *)(long)skb->data_end);
+	if (!tcp)
+		return 0;
+	p.tcp_flags = ((const __u8 *)tcp)[13];
+	tag = hf_watch_tag(p.destination, tcp->dest, tcp->source);
 	if (watch.tag[hf_watch_index(tag)] != tag)
-		return 0;
+		return p.tcp_flags;
 	w = &watch.cell[hf_watch_index(tag)];
-	if (p->tcp_flags & HF_TCP_SYN)
+	if (tcp->syn)
 		w->is_accepted = true;
-	else if (!(p->tcp_flags & HF_TCP_RST) &&
-		 hf_has_payload(p, (void *)(long)skb->data, (void *)(long)skb->data_end))
+	else if (!tcp->rst && skb->len > p.l2_length + p.l4_offset + tcp->doff * 4U)
 		w->is_answered = true;
-	if (p->tcp_flags & (HF_TCP_FIN | HF_TCP_RST))
+	if (tcp->fin || tcp->rst)
 		w->is_closed = true;
-	return 0;
+	return p.tcp_flags;
 }
 
 #endif

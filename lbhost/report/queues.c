@@ -9,8 +9,9 @@
 #include "lbhost/sockets.h"
 #include "lbhost/vips.h"
 
-#define UNREAD_MS 3000
-#define SENT_MS	  2500
+#define UNREAD_MS    3000
+#define HALF_OPEN_MS 15000 /* those of checks come and go */
+#define SENT_MS	     2500
 
 /* What the host has for a service. */
 struct listening {
@@ -79,10 +80,9 @@ static bool take_listening(void *context, const struct hf_socket *socket)
 static void note_listening(struct hf_service_history *s, const struct listening *l,
 			   struct hf_ms now)
 {
-	s->report.facts &= ~(HF_NO_LISTENER | HF_QUEUE_FULL);
-	s->report.facts |= (l->is_there ? 0 : HF_NO_LISTENER) | (l->is_full ? HF_QUEUE_FULL : 0);
+	s->report.facts = (s->report.facts & ~HF_QUEUE_FULL) | (l->is_full ? HF_QUEUE_FULL : 0);
 	s->report.elsewhere = l->elsewhere;
-	hf_results_note_queue(s, l->queued, now);
+	hf_results_note_listener(s, l->is_there, l->queued, now);
 	if (!l->is_there || l->cgroup == s->cgroup)
 		return;
 	s->cgroup = l->cgroup;
@@ -150,7 +150,10 @@ void hf_queues_apply(const struct hf_queues *queues, struct hf_results *results,
 		    !hf_report_key_equal(&queues->key[i], &results->key[i]))
 			continue;
 		s->report.unread = MIN(queues->service[i].unread, UINT16_MAX);
-		s->report.half_open = MIN(queues->service[i].half_open, UINT16_MAX);
+		if (queues->service[i].half_open)
+			s->half_opened = now;
+		if (queues->service[i].half_open || now.ms - s->half_opened.ms > HALF_OPEN_MS)
+			s->report.half_open = MIN(queues->service[i].half_open, UINT16_MAX);
 		if (queues->service[i].has_sent)
 			s->sent = now;
 	}

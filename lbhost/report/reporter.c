@@ -29,7 +29,7 @@ struct hf_reporter {
 	struct hf_host_report report; /* last, since its services follow */
 };
 
-static void read_queues(uv_work_t *work)
+static void work_on_queues(uv_work_t *work)
 {
 	struct hf_reporter *r = work->data;
 
@@ -51,7 +51,7 @@ static void begin_queues(struct hf_reporter *r, struct hf_ms now)
 	memcpy(r->queues.key, r->results.key, sizeof(r->queues.key));
 	r->queues_due.ms = HF_NEVER;
 	r->queues_began = now;
-	uv_queue_work(r->turn.loop, &r->work, read_queues, on_queues_read);
+	uv_queue_work(r->turn.loop, &r->work, work_on_queues, on_queues_read);
 }
 
 static void note_other_vips(struct hf_reporter *r, struct hf_ms now)
@@ -86,23 +86,29 @@ static void on_report_turn(uv_timer_t *timer)
 		begin_queues(r, now);
 }
 
-/* Routes are looked up only for a report. */
-static void add_service(struct hf_reporter *r, const struct hf_service_report *known)
+static uint16_t find_obstacles(const struct hf_host_settings *settings,
+			       const struct hf_service_report *s)
 {
-	struct hf_service_report *s = &r->report.service[r->report.count];
+	const bool is_named = !settings->allowed_count[HF_HOST_VIP] ||
+			      hf_host_allows(settings, HF_HOST_VIP, &s->key.vip);
+	const uint16_t found = is_named ? 0 : HF_VIP_NOT_NAMED;
 	struct hf_next_hop hop;
 
-	if (r->report.count == HF_REPORT_SERVICES_MAX || hf_report_find(&r->report, &known->key))
-		return;
-	r->report.count++;
-	*s = *known;
-	if (r->settings->allowed_count[HF_HOST_VIP] &&
-	    !hf_host_allows(r->settings, HF_HOST_VIP, &s->key.vip))
-		s->facts |= HF_VIP_NOT_NAMED;
 	if (hf_next_hop_find(&s->key.vip, NULL, &hop) != 0 || !hop.is_local)
-		s->facts |= HF_VIP_NOT_LOCAL;
-	else if (s->client.family && hf_next_hop_find(&s->client, &s->key.vip, &hop) != 0)
-		s->facts |= HF_NO_ROUTE;
+		return found | HF_VIP_NOT_LOCAL;
+	if (s->client.family && hf_next_hop_find(&s->client, &s->key.vip, &hop) != 0)
+		return found | HF_NO_ROUTE;
+	return found;
+}
+
+/* Routes are looked up only for a report. */
+static void add_service(struct hf_reporter *r, struct hf_service_history *s)
+{
+	if (r->report.count == HF_REPORT_SERVICES_MAX || hf_report_find(&r->report, &s->report.key))
+		return;
+	hf_results_note_obstacles(s, HF_VIP_NOT_NAMED | HF_VIP_NOT_LOCAL | HF_NO_ROUTE,
+				  find_obstacles(r->settings, &s->report), hf_now());
+	r->report.service[r->report.count++] = s->report;
 }
 
 /* Those that have had clients first, since a scan troubles any number of ports. */
@@ -113,7 +119,7 @@ static void add_troubled(struct hf_reporter *r, bool has_opened)
 
 		if (r->results.key[i].vip.family && !!(s->facts & HF_HAS_OPENED) == has_opened &&
 		    hf_service_is_troubled(s))
-			add_service(r, s);
+			add_service(r, &r->results.service[i]);
 	}
 }
 
@@ -135,7 +141,7 @@ size_t hf_reporter_write(struct hf_reporter *r, const struct hf_report_key *aske
 	}
 	r->report.count = 0;
 	for (uint32_t i = 0; i < count; i++)
-		add_service(r, &hf_results_get(&r->results, &asked[i], now)->report);
+		add_service(r, hf_results_get(&r->results, &asked[i], now));
 	add_troubled(r, true);
 	add_troubled(r, false);
 	return hf_report_write(out, &r->report);

@@ -5,12 +5,13 @@
 #include <string.h>
 #include <sys/param.h>
 
-#define OPENING_MS 1500	 /* the client's second SYN comes after a second */
-#define FLOOD_MS   2500	 /* by then a real client has repeated it */
-#define WAITED_MS  200	 /* a client that leaves sooner has not waited for an answer */
-#define WAITING_MS 8000	 /* services may be this slow */
-#define WATCH_MS   20000 /* a later answer is not seen */
-#define CHECK_MS   60000 /* for which a check's result is reported */
+#define OPENING_MS 1500	  /* the client's second SYN comes after a second */
+#define FLOOD_MS   2500	  /* by then a real client has repeated it */
+#define WAITED_MS  200	  /* a client that leaves sooner has not waited for an answer */
+#define WAITING_MS 11000  /* any service may be this slow, or twice as slow as it has been */
+#define SLOWEST_MS 600000 /* for which a slow answer is remembered */
+#define WATCH_MS   20000  /* a later answer is not seen */
+#define CHECK_MS   60000  /* for which a check's result is reported */
 #define QUEUED_MS  3000
 
 #define WAYS 8 /* places that a service can have */
@@ -77,7 +78,8 @@ static enum hf_result judge_handshake(const struct hf_watched *w, bool has_unsee
 	return w->is_accepted || has_unseen_answers ? HF_RESULT_UNCONFIRMED : HF_RESULT_DROPPED;
 }
 
-static enum hf_result judge_answer(const struct hf_watched *w, struct hf_ms now)
+static enum hf_result judge_answer(const struct hf_watched *w, struct hf_ms slowest,
+				   struct hf_ms now)
 {
 	const int64_t quiet = age_of(w->asked ? w->asked : w->began, now);
 
@@ -89,7 +91,7 @@ static enum hf_result judge_answer(const struct hf_watched *w, struct hf_ms now)
 		return w->asked ? HF_RESULT_ABANDONED : HF_RESULT_IDLE;
 	if (w->is_closed)
 		return w->asked ? HF_RESULT_CUT : HF_RESULT_IDLE;
-	if (quiet >= WAITING_MS)
+	if (quiet >= MAX(WAITING_MS, 2 * slowest.ms))
 		return w->asked ? HF_RESULT_WAITING : HF_RESULT_IDLE;
 	return age_of(w->began, now) < WATCH_MS ? HF_RESULT_PENDING : HF_RESULT_OPENED;
 }
@@ -134,6 +136,17 @@ static void count_result(struct hf_second *second, enum hf_result result, bool i
 		change_count(&second->repeated, by);
 }
 
+static void note_answer(struct hf_service_history *s, const struct hf_watched *w, struct hf_ms now)
+{
+	const int64_t took = age_of(w->asked ? w->asked : w->began, now);
+
+	s->sent = now;
+	if (took < s->slowest.ms && now.ms - s->slowest_at.ms < SLOWEST_MS)
+		return;
+	s->slowest.ms = took;
+	s->slowest_at = now;
+}
+
 static void note_history(struct hf_service_history *s, const struct hf_watched *w,
 			 enum hf_result result, struct hf_ms now)
 {
@@ -141,11 +154,13 @@ static void note_history(struct hf_service_history *s, const struct hf_watched *
 		s->report.client = address_of_watched(&w->client);
 	if (w->is_confirmed)
 		s->has_unseen_answers = !w->is_accepted;
+	if (w->is_accepted && now.ms - age_of(w->began, now) > s->listened.ms + OPENING_MS)
+		s->report.facts &= ~HF_HAD_LISTENER;
 	if (w->is_check || !w->is_confirmed)
 		return;
 	s->report.facts |= HF_HAS_OPENED | (w->is_answered ? HF_HAS_ANSWERED : 0);
 	if (w->is_answered)
-		s->sent = now;
+		note_answer(s, w, now);
 }
 
 static void take_cell(struct hf_results *r, struct hf_watch *watch, uint32_t i, struct hf_ms now)
@@ -155,10 +170,11 @@ static void take_cell(struct hf_results *r, struct hf_watch *watch, uint32_t i, 
 	const struct hf_ms began = HF_MS(now.ms - age_of(w.began, now));
 	struct hf_service_history *s = hf_results_get(r, &key, now);
 	const int64_t ago = s->newest_s - began.ms / 1000;
-	const enum hf_result result = w.is_confirmed
-					      ? judge_answer(&w, now)
-					      : judge_handshake(&w, s->has_unseen_answers, now);
+	enum hf_result result = w.is_confirmed ? judge_answer(&w, s->slowest, now)
+					       : judge_handshake(&w, s->has_unseen_answers, now);
 
+	if (hf_result_fails(result, HF_STEP_ACCEPT) && began.ms < s->mended.ms)
+		result = HF_RESULT_NONE;
 	note_history(s, &w, result, now);
 	if (w.is_check) {
 		note_check(s, result, began);
@@ -198,8 +214,32 @@ void hf_results_take(struct hf_results *r, struct hf_watch *watch, struct hf_ms 
 			take_cell(r, watch, i, now);
 }
 
-void hf_results_note_queue(struct hf_service_history *s, uint32_t queued, struct hf_ms now)
+/* Failures that an obstacle has caused would be put down to something else once it has gone. */
+void hf_results_note_obstacles(struct hf_service_history *s, uint16_t looked_for, uint16_t found,
+			       struct hf_ms now)
 {
+	const bool is_mended = s->report.facts & looked_for & ~found;
+
+	s->report.facts = (s->report.facts & ~looked_for) | found;
+	if (!is_mended)
+		return;
+	s->mended = s->checked = now;
+	s->report.check = HF_RESULT_NONE;
+	for (int i = 0; i < HF_REPORT_SECONDS; i++) {
+		struct hf_second *second = &s->report.second[i];
+
+		second->count[HF_RESULT_REFUSED] = second->count[HF_RESULT_DROPPED] = 0;
+	}
+}
+
+void hf_results_note_listener(struct hf_service_history *s, bool is_there, uint32_t queued,
+			      struct hf_ms now)
+{
+	hf_results_note_obstacles(s, HF_NO_LISTENER, is_there ? 0 : HF_NO_LISTENER, now);
+	if (is_there) {
+		s->report.facts |= HF_HAD_LISTENER;
+		s->listened = now;
+	}
 	if (!s->queued || queued < s->queued)
 		s->queued_since = now;
 	s->queued = queued;

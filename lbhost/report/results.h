@@ -14,12 +14,16 @@
 struct hf_service_history {
 	struct hf_service_report report; /* its first second is `newest_s` */
 	int64_t newest_s;
-	struct hf_ms sent;	   /* when it last sent data, or became known */
-	struct hf_ms checked;	   /* when the check began whose result the report has */
-	bool has_unseen_answers;   /* they leave by an interface without lbhost's program */
-	uint32_t queued;	   /* the length of its accept queue, */
-	struct hf_ms queued_since; /* which has not shrunk since then */
-	uint64_t cgroup;	   /* of its listener */
+	struct hf_ms sent;		  /* when it last sent data, or became known */
+	struct hf_ms checked;		  /* when the check began whose result the report has */
+	struct hf_ms half_opened;	  /* when it last had such connections */
+	struct hf_ms mended;		  /* when an obstacle has last gone */
+	struct hf_ms listened;		  /* when it last had a listener */
+	struct hf_ms slowest, slowest_at; /* the longest that it has lately taken to answer */
+	bool has_unseen_answers;	  /* they leave by an interface without lbhost's program */
+	uint32_t queued;		  /* the length of its accept queue, */
+	struct hf_ms queued_since;	  /* which has not shrunk since then */
+	uint64_t cgroup;		  /* of its listener */
 };
 
 /* All zero at first. */
@@ -43,7 +47,11 @@ int hf_results_find(const struct hf_report_key keys[HF_RESULTS_SERVICES],
 struct hf_service_history *hf_results_get(struct hf_results *results,
 					  const struct hf_report_key *key, struct hf_ms now);
 
-/* Takes the present length of the service's accept queue. */
-void hf_results_note_queue(struct hf_service_history *service, uint32_t queued, struct hf_ms now);
+/* Takes which of the facts in `looked_for` hold now. */
+void hf_results_note_obstacles(struct hf_service_history *service, uint16_t looked_for,
+			       uint16_t found, struct hf_ms now);
+/* Takes whether the service has a listener now, and the length of its accept queue. */
+void hf_results_note_listener(struct hf_service_history *service, bool is_there, uint32_t queued,
+			      struct hf_ms now);
 
 #endif

@@ -246,10 +246,12 @@ static struct hf_config_check copy_check(const struct written_check *written)
 	};
 }
 
-/* With affinity, a single client that gets no answers would be enough to blame its backend. */
+/* With affinity, a single client that gets no answers would be enough to blame its backend. And
+ * connections that are reset can't be given back. */
 static enum hf_config_passive choose_passive(const struct hf_config_pool *pool)
 {
-	return pool->check.type == HF_CONFIG_CHECK_NONE || pool->client_ipv4_bits
+	return pool->check.type == HF_CONFIG_CHECK_NONE || pool->client_ipv4_bits ||
+			       pool->on_down == HF_CONFIG_ON_DOWN_RESET
 		       ? HF_CONFIG_PASSIVE_REPORT
 		       : HF_CONFIG_PASSIVE_HALF;
 }

@@ -133,8 +133,8 @@ static void connections_get_their_result(void **state)
 		{ "SsADaf", HF_RESULT_CUT, false },
 		{ "SsADrF", HF_RESULT_CUT, false },
 		{ "SsADa..Ff", HF_RESULT_ABANDONED, false },
-		{ "SsADa.........", HF_RESULT_WAITING, false },
-		{ "SsAD.....D.....", HF_RESULT_PENDING, false },
+		{ "SsADa............", HF_RESULT_WAITING, false },
+		{ "SsAD.......D.......", HF_RESULT_PENDING, false },
 		{ "SsA..F", HF_RESULT_IDLE, false },
 	};
 	struct hf_second sum;
