@@ -45,7 +45,7 @@ add_custom_target(lab_programs ALL DEPENDS pass_bpf_skeleton wire_bpf_skeleton)
 # for (resource groups).
 set(scenarios
     services affinity shared_servers udp_flows quic mptcp cookies service_removed reload nexthops routes big_transfers mtus
-    jumbo devices silent_backend silent_vip outages fragments backend_agent enabled_backend bound_services containers guest agent kernel_state resources
+    jumbo devices silent_backend causes silent_vip outages fragments backend_agent enabled_backend bound_services containers guest agent kernel_state resources
     restarts all_start_anew moved_vips vip_nodes gossip rehash node_death drain announcements enough_backends draining weights database steady metrics
     lbctl_shows lbctl_explains lbctl_traces lbctl_reports lbctl_changes lbctl_rolls_out health
     overrides discovery memory silent_path recorder many_reloads many_connections settled upgrade)

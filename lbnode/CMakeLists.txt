@@ -15,8 +15,10 @@ add_library(lbnode_health STATIC
     health/agreement.c
     health/cause.c
     health/check.c
+    health/finding.c
     health/health.c
     health/override.c
+    health/penalty.c
     health/sight.c
     health/usable.c
     health/weights.c)
@@ -152,16 +154,18 @@ add_library(lbnode_agent STATIC
     agent/checks.c
     agent/filling.c
     agent/flows.c
+    agent/host_client.c
     agent/interfaces.c
     agent/key_files.c
-    agent/list_client.c
     agent/node_metrics.c
     agent/old_host.c
+    agent/passive.c
     agent/past_rates.c
     agent/path_probes.c
     agent/planner.c
     agent/readiness.c
     agent/reload.c
+    agent/reports.c
     agent/rollout.c
     agent/settling.c
     agent/steadying.c

@@ -21,6 +21,7 @@
 #include "lbnode/agent/key_files.h"
 #include "lbnode/agent/node_metrics.h"
 #include "lbnode/agent/parts.h"
+#include "lbnode/agent/passive.h"
 #include "lbnode/agent/past_rates.h"
 #include "lbnode/agent/path_probes.h"
 #include "lbnode/agent/planner.h"
@@ -242,11 +243,12 @@ static void on_turn(uv_timer_t *timer)
 
 	hf_forwarding_refresh(p->forwarding);
 	hf_settling_turn(p->settling);
+	hf_passive_turn(p);
 	if (hf_readiness_is_draining(p->readiness))
 		hf_readiness_quiet(p->readiness);
 	hf_vip_probes_turn(p->vip_probes);
 	hf_past_rates_turn(p->past, p->dataplane, p->backends, hf_forwarding_pools(p->forwarding));
-	if (hf_flows_turn(p->flows, hf_planner_plan(p->planner))) {
+	if (hf_flows_turn(p->flows)) {
 		hf_interfaces_repair(p->interfaces);
 		hf_upkeep_turn(p);
 	}
@@ -313,6 +315,7 @@ static const struct step {
 	{ "reloads", hf_reload_open, hf_reload_close },
 	{ "first plan", hf_filling_plan, NULL },
 	{ "settled slots", hf_settling_open, hf_settling_close },
+	{ "passive health", hf_passive_open, hf_passive_close },
 	{ "probes for VIPs", hf_vip_probes_open, hf_vip_probes_close },
 	/* Everything is filled, so packets may arrive. */
 	{ "attachment", hf_interfaces_attach, NULL },
@@ -325,6 +328,7 @@ static const struct step {
 	{ "turns", start_turns, stop_turns },
 	{ "ends of turns", start_sleeps, stop_sleeps },
 	{ "probes and lists", hf_settling_start, hf_settling_stop },
+	{ "reports", hf_passive_start, hf_passive_stop },
 	{ "questions and fragments", hf_flows_start, hf_flows_stop },
 	{ "plans", hf_planner_start, hf_planner_stop },
 	{ "rollouts", hf_rollout_start, hf_rollout_stop },

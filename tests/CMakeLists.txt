@@ -111,7 +111,8 @@ hf_test(unit slices feed_core)
 hf_test(unit watch feed_core)
 add_dependencies(serve_test lbctl)
 add_dependencies(api_test lbctl)
-hf_test(unit health lbnode_flows lbnode_health sync_core)
+hf_test(unit health lbnode_health sync_core)
+hf_test(unit finding lbnode_flows lbnode_health)
 hf_test(unit usable lbnode_health)
 hf_test(unit held lbnode_flows)
 hf_test(unit import lbctl_import)
@@ -150,6 +151,8 @@ add_executable(sim_health sim/health.c)
 target_link_libraries(sim_health PRIVATE sim lbnode_health)
 add_executable(sim_homes sim/homes/backends.c sim/homes/main.c sim/homes/packets.c)
 target_link_libraries(sim_homes PRIVATE sim lbnode_settle)
+add_executable(sim_passive sim/passive.c ${PROJECT_SOURCE_DIR}/lbhost/report/results.c)
+target_link_libraries(sim_passive PRIVATE sync_core lbnode_health m)
 add_executable(sim_vips sim/vips.c)
 target_link_libraries(sim_vips PRIVATE sim bgp_core)
 hf_test(unit member sync_core)
@@ -184,6 +187,7 @@ foreach(nodes 1 2 3 5)
     sim_test(health_${nodes} $<TARGET_FILE:sim_health> --nodes ${nodes} --seeds 1-5 --minutes 10)
 endforeach()
 sim_test(homes $<TARGET_FILE:sim_homes> --nodes 4 --seeds 1-5 --minutes 10)
+sim_test(passive $<TARGET_FILE:sim_passive>) # with a new seed, which it prints
 sim_test(vips $<TARGET_FILE:sim_vips> --nodes 8 --seeds 1-1 --minutes 10)
 # Each run of these draws another size and other seeds, and first prints the command that repeats it.
 sim_test(drawn_soak $<TARGET_FILE:sim_soak> --draw 3-40 --minutes 8)
@@ -325,9 +329,11 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     set(stored ${CMAKE_CURRENT_SOURCE_DIR}/compat/d90eb36/stored)
     hf_fuzz(keys ${stored}/cluster.key ${lib}/keys.c)
     set(health ${PROJECT_SOURCE_DIR}/lbnode/health)
+    hf_fuzz(report ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/one.report ${health}/cause.c ${health}/finding.c
+            ${lib}/service_report.c ${lib}/address.c ${lib}/text.c)
     hf_fuzz(kept ${stored}/lib/default.notices,${stored}/lib/bgp/default.drained
             ${health}/agreement.c ${health}/check.c ${health}/health.c ${health}/override.c ${health}/sight.c ${health}/usable.c
-            ${health}/weights.c
+            ${health}/weights.c ${health}/finding.c ${health}/penalty.c ${lib}/service_report.c
             ${PROJECT_SOURCE_DIR}/lbnode/keep/notices_file.c ${PROJECT_SOURCE_DIR}/lbnode/keep/state_file.c
             ${PROJECT_SOURCE_DIR}/bgp/files.c ${PROJECT_SOURCE_DIR}/bgp/core/announce.c
             ${lib}/socket/last_words.c ${lib}/socket/program.c

@@ -87,6 +87,11 @@ static int by_backend(const void *a, const void *b)
 	return order ? order : strcmp(x->address, y->address);
 }
 
+static int rank_explanation(const Holdfast__BackendState *b)
+{
+	return 4 * b->mute + 2 * (b->remedy[0] != '\0') + (b->finding[0] != '\0');
+}
+
 static void add_backend(struct hf_backend_sum *sum, const struct hf_node *n,
 			const Holdfast__BackendState *b)
 {
@@ -97,6 +102,9 @@ static void add_backend(struct hf_backend_sum *sum, const struct hf_node *n,
 	sum->begun += b->begun;
 	sum->answered += b->answered;
 	sum->failed_checks += b->failed_checks;
+	if (strcmp(b->state, sum->first->state) == 0 &&
+	    rank_explanation(b) > rank_explanation(sum->explained))
+		sum->explained = b;
 	if (b->lists && !sum->listed)
 		sum->listed = b;
 	if (b->why_pins[0] && !sum->why_pins)
@@ -123,7 +131,7 @@ struct hf_backend_sum *hf_sum_backends(const struct hf_cluster *c, uint32_t *cou
 	*count = first ? first->backends->n_backends : 0;
 	sums = hf_allocate(*count, sizeof(*sums));
 	for (uint32_t i = 0; i < *count; i++) {
-		sums[i].first = first->backends->backends[i];
+		sums[i].first = sums[i].explained = first->backends->backends[i];
 		tsearch(&sums[i], &tree, by_backend);
 	}
 	for (uint32_t i = 0; i < c->count; i++) {

@@ -33,6 +33,8 @@ struct hf_backend_sum {
 	const struct hf_node *unanswered_at;  /* one of these nodes */
 	uint32_t mute_nodes;		      /* nodes whose clients get no answer from it */
 	const struct hf_node *mute_at;	      /* one of these nodes */
+	/* From the node that knows best why it fails; the first one's, if none knows. */
+	const Holdfast__BackendState *explained;
 	const Holdfast__BackendState *listed; /* by a node that has its list; NULL: none has */
 	const char *why_pins; /* of the first node that pins its flows; NULL: none does */
 	char *dissents; /* nodes whose checks disagree with the verdict, as text; NULL: none */

@@ -34,13 +34,14 @@ static const char *find_reach(const struct hf_context *c)
 	return where;
 }
 
-int hf_override_set(const struct hf_context *c, const char *name, const char *action,
-		    uint32_t weight)
+/* `what`: how to call it. */
+static int post_override(const struct hf_context *c, const char *name, const char *action,
+			 uint32_t weight, const char *what)
 {
 	static struct hf_question_to q;
 	Holdfast__ToNode message = HOLDFAST__TO_NODE__INIT;
 	Holdfast__OverrideSet body = HOLDFAST__OVERRIDE_SET__INIT;
-	char target[TARGET_MOST], what[32];
+	char target[TARGET_MOST];
 	const char *error;
 
 	write_target(name, target);
@@ -60,13 +61,21 @@ int hf_override_set(const struct hf_context *c, const char *name, const char *ac
 	hf_ask_free(&q, 1);
 	if (error)
 		return HF_EXIT_FAILED;
+	hf_change_tell(c, true, target, "%s, %s", what, find_reach(c));
+	return HF_EXIT_FINE;
+}
+
+int hf_override_set(const struct hf_context *c, const char *name, const char *action,
+		    uint32_t weight)
+{
+	char what[32];
+
 	if (strcmp(action, "weight") == 0)
 		snprintf(what, sizeof(what), "weight %u", weight);
 	else
 		snprintf(what, sizeof(what), "%s",
 			 strcmp(action, "none") == 0 ? "override ended" : action);
-	hf_change_tell(c, true, target, "%s, %s", what, find_reach(c));
-	return HF_EXIT_FINE;
+	return post_override(c, name, action, weight, what);
 }
 
 /* Whether both are for the same backend, but one for a single pool and the other for all. */
@@ -100,6 +109,27 @@ static bool is_overridden(const Holdfast__Overrides *overrides, const char *targ
 	return false;
 }
 
+/* Whether the target is down although a node's checks pass, which its clients are the cause of. */
+static bool has_penalty(const struct hf_context *c, const char *target)
+{
+	struct hf_cluster *cluster = hf_gather(c->instance, HF_PART_BACKENDS, NULL);
+	char name[TARGET_MOST];
+	bool found = false;
+
+	for (const struct hf_node *n = cluster->nodes; n < cluster->nodes + cluster->count; n++) {
+		for (size_t i = 0; n->backends && i < n->backends->n_backends; i++) {
+			const Holdfast__BackendState *b = n->backends->backends[i];
+
+			snprintf(name, sizeof(name), "%s/%s", target[0] == '+' ? "+" : b->pool,
+				 b->name);
+			found |= strcmp(name, target) == 0 && hf_backend_is(b, HF_USABLE_DOWN) &&
+				 strcmp(b->check, "up") == 0;
+		}
+	}
+	hf_cluster_free(cluster);
+	return found;
+}
+
 int hf_override_end(const struct hf_context *c, const char *name)
 {
 	struct hf_cluster *cluster = hf_gather(c->instance, HF_PART_OVERRIDES, HF_HERE);
@@ -114,6 +144,8 @@ int hf_override_end(const struct hf_context *c, const char *name)
 			       here ? here->why[HOLDFAST__PROGRAM__PROGRAM_LBNODE] : "?");
 	else if (is_overridden(known, target))
 		code = hf_override_set(c, name, "none", 0);
+	else if (has_penalty(c, target))
+		code = post_override(c, name, "none", 0, "penalty ended");
 	else
 		hf_change_tell(c, false, target,
 			       "it has no override to end; `lbctl overrides` lists them");

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Finds connections that get no answer, even if checks pass. A node sees only the client's packets,
- * but that is enough: a client that repeats its SYN, or falls silent, got no answer, and one that
- * sends more did.
+ * Finds connections that get no answer, even if checks pass. Where lbhost reports, nodes have a
+ * finding with its cause (lbnode/health/finding.h).
  *
- * SYN floods, and clients that answers do not reach, affect all backends and all nodes alike. So
+ * Of other backends a node sees only the client's packets: a client that repeats its SYN, or falls
+ * silent, got no answer. SYN floods look the same, but affect all backends and all nodes alike. So
  * each backend is compared with the others of its pool, and each node with the other nodes.
  */
 #include <stdio.h>
@@ -35,12 +35,10 @@ static bool is_checked_like_clients(const Holdfast__BackendState *b)
 	return b->tunnelled && b->verdict_up;
 }
 
-static const char *where_to_look(const Holdfast__BackendState *b, char remedy[160])
+static const char *where_to_look(const Holdfast__BackendState *b, char remedy[HF_BACKEND_REMEDY])
 {
-	if (is_checked_like_clients(b))
-		return LOOK_AT_THE_WAY_BACK;
-	snprintf(remedy, 160, "on %.100s: lbhost --doctor", b->name);
-	return remedy;
+	return is_checked_like_clients(b) && !b->remedy[0] ? LOOK_AT_THE_WAY_BACK
+							   : hf_problem_on_backend(b, remedy);
 }
 
 static const char *what_checks_say(const Holdfast__BackendState *b)
@@ -48,24 +46,83 @@ static const char *what_checks_say(const Holdfast__BackendState *b)
 	return is_checked_like_clients(b) ? "; its checks through the tunnel are good" : "";
 }
 
-/* Returns whether the pool does not answer. `b` is one of its backends. */
-static bool find_mute_pool(struct hf_problems *problems, const struct hf_pool_sum *pool,
-			   const Holdfast__BackendState *b)
-{
-	struct hf_problem *problem;
-	char remedy[160];
+/* A pool, with its backends and what they have in common. */
+struct judged_pool {
+	const struct hf_pool_sum *sum;
+	const struct hf_backend_sum *backends;
+	uint32_t count;
+	uint32_t serving, reporting, explained; /* the latter two of those that serve */
+	const Holdfast__BackendState *example;	/* with a finding */
+	const Holdfast__ServiceState *silent;	/* a service that answers no client */
+	uint32_t silent_count;
+	bool had_answers; /* any of its services, since the nodes have started */
+};
 
-	/* If the backends are down, that is already reported. */
-	if (!is_mute_pool(pool) || !hf_pool_is(pool->state, HF_POOL_NORMAL))
-		return false;
-	problem = hf_problem_add(problems, HOLDFAST__PROBLEM__POOL_NOT_ANSWERING, HF_OUTAGE, NULL,
-				 where_to_look(b, remedy),
-				 "no backend answers new connections%s (if nobody uses the pool "
-				 "yet, it may be a SYN flood)",
-				 what_checks_say(b));
-	hf_problem_about_pool(problem, pool->name);
-	hf_problem_in_pool(problem, pool->name);
-	return true;
+static void tell_silent_service(struct hf_problems *problems, const struct judged_pool *pool,
+				enum hf_severity severity, const char *remedy, const char *why)
+{
+	const Holdfast__ServiceState *s = pool->silent;
+	char ports[HF_PORTS_TEXT], others[48] = "";
+	struct hf_problem *problem;
+
+	if (pool->silent_count > 1)
+		snprintf(others, sizeof(others), " and %u other service%s", pool->silent_count - 1,
+			 pool->silent_count > 2 ? "s" : "");
+	problem = hf_problem_add(problems, HOLDFAST__PROBLEM__SERVICE_NOT_ANSWERING, severity, NULL,
+				 remedy, "%s %s port %s%s: no client gets an answer%s", s->address,
+				 s->protocol, hf_service_ports(s, ports), others, why);
+	hf_problem_about_service(problem, s);
+	problem->lasted_ms = s->silent_ms;
+}
+
+static void tell_mute_pool(struct hf_problems *problems, const struct judged_pool *pool,
+			   enum hf_severity severity, const char *remedy, const char *why)
+{
+	struct hf_problem *problem =
+		hf_problem_add(problems, HOLDFAST__PROBLEM__POOL_NOT_ANSWERING, severity, NULL,
+			       remedy, "no backend answers new connections%s", why);
+
+	hf_problem_about_pool(problem, pool->sum->name);
+	hf_problem_in_pool(problem, pool->sum->name);
+	problem->lasted_ms = pool->silent ? pool->silent->silent_ms : 0;
+}
+
+/* All backends have a finding. */
+static void tell_common_cause(struct hf_problems *problems, const struct judged_pool *pool)
+{
+	const Holdfast__BackendState *b = pool->example;
+	const enum hf_severity severity = b->mute ? HF_OUTAGE : HF_DOUBT;
+	char remedy[HF_BACKEND_REMEDY], why[600];
+
+	snprintf(why, sizeof(why), "; for example %.100s: %.450s", b->name, b->finding);
+	if (pool->silent && pool->sum->answered)
+		tell_silent_service(problems, pool, severity, where_to_look(b, remedy), why);
+	else
+		tell_mute_pool(problems, pool, severity, where_to_look(b, remedy), why);
+}
+
+/* Without reports, silence is an outage only where there have been answers. Returns whether the
+ * whole pool is silent. */
+static bool find_silence(struct hf_problems *problems, const struct judged_pool *pool)
+{
+	const Holdfast__BackendState *b = pool->backends[0].first;
+	char remedy[HF_BACKEND_REMEDY], why[160];
+
+	if (is_mute_pool(pool->sum)) {
+		snprintf(why, sizeof(why),
+			 "%s (if nobody uses the pool yet, it may be a SYN flood)",
+			 what_checks_say(b));
+		tell_mute_pool(problems, pool, pool->had_answers ? HF_OUTAGE : HF_DOUBT,
+			       where_to_look(b, remedy), why);
+	} else if (pool->silent) {
+		tell_silent_service(problems, pool,
+				    pool->silent->has_answered ? HF_OUTAGE : HF_DOUBT,
+				    "Check that the VIP is local on its backends, that a program "
+				    "listens on the port, and that no firewall or router drops "
+				    "the answers.",
+				    " (if nobody uses it yet, it may be a scan or a SYN flood)");
+	}
+	return is_mute_pool(pool->sum);
 }
 
 /* Whether the unanswered connections are old: recently there were none, or nearly all were
@@ -93,31 +150,46 @@ static bool is_mute(const struct hf_backend_sum *b, const struct hf_pool_sum *po
 static void tell_mute(struct hf_problems *problems, const struct hf_node *node,
 		      const Holdfast__BackendState *b)
 {
-	char remedy[160];
-	struct hf_problem *problem =
-		hf_problem_add(problems, HOLDFAST__PROBLEM__BACKEND_NOT_ANSWERING, HF_OUTAGE, node,
-			       where_to_look(b, remedy),
-			       "backend %s does not answer new connections, but others do%s",
-			       b->name, what_checks_say(b));
+	char remedy[HF_BACKEND_REMEDY];
+	struct hf_problem *problem = hf_problem_add(
+		problems, HOLDFAST__PROBLEM__BACKEND_NOT_ANSWERING,
+		b->finding[0] && !b->mute ? HF_DOUBT : HF_OUTAGE, node, where_to_look(b, remedy),
+		"backend %s does not answer new connections%s%s", b->name,
+		b->finding[0] ? ": " : ", but others do",
+		b->finding[0] ? b->finding : what_checks_say(b));
 
 	hf_problem_about_backend(problem, b);
 	hf_problem_in_pool(problem, b->pool);
 }
 
-/* Returns the node if only connections through a single one get no answer. Returns NULL if there
- * are several, or too few answers through others to compare. */
+static const Holdfast__BackendState *find_at_node(const struct hf_node *n,
+						  const Holdfast__BackendState *like)
+{
+	for (size_t i = 0; n->backends && i < n->backends->n_backends; i++)
+		if (strcmp(n->backends->backends[i]->name, like->name) == 0 &&
+		    strcmp(n->backends->backends[i]->pool, like->pool) == 0)
+			return n->backends->backends[i];
+	return NULL;
+}
+
+/* Returns the node if only connections through a single one get no answer. Nodes count at different
+ * times, so the one that notices a fault first must have had no answer for all of its 10 s, and the
+ * others nearly all of theirs. */
 static const struct hf_node *find_cut_off(const struct hf_backend_sum *b)
 {
-	if (b->mute_nodes > 1 || b->unanswered_nodes > 1 || b->answered < LEAST)
+	const struct hf_node *n = b->mute_nodes ? b->mute_at : b->unanswered_at;
+	const Holdfast__BackendState *there = n ? find_at_node(n, b->first) : NULL;
+
+	if (b->mute_nodes > 1 || !there || there->answered || there->returns || b->answered < LEAST)
 		return NULL;
-	return b->mute_nodes ? b->mute_at : b->unanswered_at;
+	return b->answered * 10 >= (b->begun - there->begun) * 9 ? n : NULL;
 }
 
 static void tell_cut_off(struct hf_problems *problems, const struct hf_node *node,
 			 const Holdfast__BackendState *b)
 {
 	struct hf_problem *problem;
-	char remedy[160];
+	char remedy[HF_BACKEND_REMEDY];
 
 	snprintf(remedy, sizeof(remedy), "on %.100s: lbhost --doctor", b->name);
 	problem = hf_problem_add(
@@ -129,50 +201,10 @@ static void tell_cut_off(struct hf_problems *problems, const struct hf_node *nod
 	hf_problem_in_pool(problem, b->pool);
 }
 
-static bool is_silent(const struct hf_service_sum *sum, const struct hf_pool_sum *pool)
-{
-	return !sum->answered && sum->silent >= LEAST &&
-	       (!pool || (!is_mute_pool(pool) && hf_pool_is(pool->state, HF_POOL_NORMAL)));
-}
-
-/* Reports services that answer no client, however few there are: all backends lack the VIP, the
- * port or a route back. */
-static void find_mute_services(struct hf_problems *problems, const struct hf_cluster *c,
-			       const struct hf_pool_sum *pools, uint32_t pool_count)
-{
-	uint32_t count, silent = 0;
-	struct hf_service_sum *sums = hf_sum_services(c, &count), *first = NULL;
-	char ports[HF_PORTS_TEXT], others[48] = "";
-
-	for (uint32_t i = 0; i < count; i++) {
-		if (!is_silent(&sums[i], hf_find_pool_sum(pools, pool_count, sums[i].first->pool)))
-			continue;
-		first = first ? first : &sums[i];
-		silent++;
-	}
-	if (silent > 1)
-		snprintf(others, sizeof(others), "; so for %u other service%s", silent - 1,
-			 silent > 2 ? "s" : "");
-	if (first)
-		hf_problem_about_service(
-			hf_problem_add(
-				problems, HOLDFAST__PROBLEM__SERVICE_NOT_ANSWERING, HF_OUTAGE, NULL,
-				"Check that the VIP is local on its backends, that a program "
-				"listens on the port, and that no firewall or router drops "
-				"the answers.",
-				"%s %s port %s: no client gets an answer: none of the last "
-				"%lu connections did%s (if nobody uses it yet, it may be a "
-				"scan or a SYN flood)",
-				first->first->address, first->first->protocol,
-				hf_service_ports(first->first, ports), (unsigned long)first->silent,
-				others),
-			first->first);
-	free(sums);
-}
-
 /* Connections through one node, to all backends. */
 struct by_node {
 	uint64_t begun, answered, unanswered;
+	bool returns;  /* a backend returns its probes, so its tunnels work */
 	bool dissents; /* its checks disagree with the verdict, which is already reported */
 };
 
@@ -184,6 +216,7 @@ static struct by_node sum_node(const struct hf_node *n)
 		sum.begun += n->backends->backends[i]->begun;
 		sum.answered += n->backends->backends[i]->answered;
 		sum.unanswered += n->backends->backends[i]->unanswered;
+		sum.returns |= n->backends->backends[i]->returns;
 		sum.dissents |= n->backends->backends[i]->dissents;
 	}
 	return sum;
@@ -191,15 +224,19 @@ static struct by_node sum_node(const struct hf_node *n)
 
 static void find_mute_nodes(struct hf_problems *problems, const struct hf_cluster *c)
 {
-	uint64_t answered = 0;
+	uint64_t answered = 0, begun = 0;
 
-	for (uint32_t i = 0; i < c->count; i++)
-		answered += sum_node(&c->nodes[i]).answered;
+	for (uint32_t i = 0; i < c->count; i++) {
+		const struct by_node sum = sum_node(&c->nodes[i]);
+
+		answered += sum.answered;
+		begun += sum.answered ? sum.begun : 0;
+	}
 	for (uint32_t i = 0; i < c->count; i++) {
 		const struct by_node sum = sum_node(&c->nodes[i]);
 
 		if (sum.answered || sum.begun < LEAST || sum.unanswered < LEAST ||
-		    answered < LEAST || sum.dissents)
+		    answered < LEAST || answered * 10 < begun * 9 || sum.returns || sum.dissents)
 			continue;
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_NOT_ANSWERED, HF_OUTAGE,
 			       &c->nodes[i],
@@ -217,35 +254,78 @@ static void judge_backend(struct hf_problems *problems, const struct hf_cluster 
 	/* If it is down, that is already reported. */
 	if (hf_backend_is(b->first, HF_USABLE_DOWN))
 		return;
-	if (!b->mute_nodes && !is_mute(b, pool))
+	if (!b->mute_nodes && !b->explained->finding[0] && (b->first->reports || !is_mute(b, pool)))
 		return;
-	if (find_cut_off(b) && c->count > 1)
+	if (c->count > 1 && find_cut_off(b))
 		tell_cut_off(problems, find_cut_off(b), b->first);
 	else
 		tell_mute(problems,
-			  b->unanswered_nodes == 1 && c->count > 1 ? b->unanswered_at : NULL,
-			  b->first);
+			  b->unanswered_nodes == 1 && c->count > 1 && !b->explained->finding[0]
+				  ? b->unanswered_at
+				  : NULL,
+			  b->explained);
+}
+
+static void add_judged_backend(struct judged_pool *pool, const struct hf_backend_sum *b)
+{
+	pool->count++;
+	if (!b->first->weight || hf_backend_is(b->first, HF_USABLE_DOWN))
+		return;
+	pool->serving++;
+	pool->reporting += b->first->reports;
+	if (!b->explained->finding[0])
+		return;
+	pool->explained++;
+	if (!pool->example || b->explained->mute > pool->example->mute)
+		pool->example = b->explained;
+}
+
+static void add_judged_services(struct judged_pool *pool, const struct hf_service_sum *services,
+				uint32_t count)
+{
+	for (const struct hf_service_sum *s = services; s < services + count; s++) {
+		if (strcmp(s->first->pool, pool->sum->name) != 0)
+			continue;
+		pool->had_answers |= s->first->has_answered;
+		if (s->answered || s->silent < LEAST)
+			continue;
+		pool->silent = pool->silent ? pool->silent : s->first;
+		pool->silent_count++;
+	}
+}
+
+static void judge_answers(struct hf_problems *problems, const struct hf_cluster *c,
+			  const struct judged_pool *pool)
+{
+	/* If its backends are down, that is already reported. */
+	if (!hf_pool_is(pool->sum->state, HF_POOL_NORMAL))
+		return;
+	if (pool->explained && pool->explained == pool->serving)
+		tell_common_cause(problems, pool);
+	else if (pool->reporting == pool->serving || !find_silence(problems, pool))
+		for (uint32_t i = 0; i < pool->count; i++)
+			judge_backend(problems, c, &pool->backends[i], pool->sum);
 }
 
 void hf_problems_of_answers(struct hf_problems *problems, const struct hf_cluster *c,
 			    const struct hf_backend_sum *backends, uint32_t backend_count,
 			    const struct hf_pool_sum *pools, uint32_t pool_count)
 {
-	const struct hf_pool_sum *pool = NULL;
-	bool is_told = false;
+	uint32_t service_count;
+	struct hf_service_sum *services = hf_sum_services(c, &service_count);
 
 	find_mute_nodes(problems, c);
-	find_mute_services(problems, c, pools, pool_count);
-	for (uint32_t i = 0; i < backend_count; i++) {
+	for (uint32_t i = 0; i < backend_count;) {
 		const char *name = backends[i].first->pool;
-		const struct hf_pool_sum *of = hf_find_pool_sum(pools, pool_count, name);
+		struct judged_pool pool = { .sum = hf_find_pool_sum(pools, pool_count, name),
+					    .backends = &backends[i] };
 
-		if (!of)
+		for (; i < backend_count && strcmp(backends[i].first->pool, name) == 0; i++)
+			add_judged_backend(&pool, &backends[i]);
+		if (!pool.sum)
 			continue;
-		if (of != pool)
-			is_told = find_mute_pool(problems, of, backends[i].first);
-		pool = of;
-		if (!is_told)
-			judge_backend(problems, c, &backends[i], pool);
+		add_judged_services(&pool, services, service_count);
+		judge_answers(problems, c, &pool);
 	}
+	free(services);
 }

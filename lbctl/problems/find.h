@@ -20,6 +20,10 @@ void hf_problems_of_bgp(struct hf_problems *problems, const struct hf_node *node
 void hf_problems_of_vips(struct hf_problems *problems, const struct hf_cluster *cluster);
 /* pools.c: pools and their backends. */
 void hf_problems_of_pools(struct hf_problems *problems, const struct hf_cluster *cluster);
+/* Writes what a node has found to mend a backend, or else how to find out. Returns it. */
+#define HF_BACKEND_REMEDY 320
+const char *hf_problem_on_backend(const Holdfast__BackendState *backend,
+				  char out[HF_BACKEND_REMEDY]);
 /* lists.c: backends whose lists of connections fail. */
 void hf_problems_of_lists(struct hf_problems *problems, const struct hf_cluster *cluster);
 /* hearing.c: members from which the node's syncd, which must have answered, gets no packets. */

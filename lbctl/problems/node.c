@@ -233,7 +233,7 @@ static const char *choose_remedy(const Holdfast__BackendState *b, char remedy[20
 static void find_dissent(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__BackendState *last = NULL;
-	char remedy[200], others[40] = "";
+	char remedy[HF_BACKEND_REMEDY], others[40] = "";
 	uint32_t count = 0;
 	bool is_up;
 
@@ -253,7 +253,8 @@ static void find_dissent(struct hf_problems *problems, const struct hf_node *n)
 		snprintf(others, sizeof(others), " (and so for %u more)", count - 1);
 	hf_problem_about_backend(
 		hf_problem_add(problems, HOLDFAST__PROBLEM__BACKEND_DISPUTED, HF_FAULT, n,
-			       choose_remedy(last, remedy),
+			       last->remedy[0] && !is_up ? hf_problem_on_backend(last, remedy)
+							 : choose_remedy(last, remedy),
 			       "this node finds backend %s/%s %s, but other nodes find it %s%s%s%s",
 			       last->pool, last->name, is_up ? "up" : "down", is_up ? "down" : "up",
 			       others, is_up || !last->check_cause[0] ? "" : ": ",

@@ -7,11 +7,21 @@
 
 #include "lbctl/problems/find.h"
 #include "lbctl/asking/sums.h"
+#include "lib/text.h"
 
 struct known_pools {
 	struct hf_pool_sum *list;
 	uint32_t count;
 };
+
+const char *hf_problem_on_backend(const Holdfast__BackendState *b, char out[HF_BACKEND_REMEDY])
+{
+	if (hf_text_is_sentence(b->remedy))
+		return b->remedy;
+	snprintf(out, HF_BACKEND_REMEDY, "on %.100s: %.200s", b->name,
+		 b->remedy[0] ? b->remedy : "lbhost --doctor");
+	return out;
+}
 
 /* A pool without backends appears only in its services. */
 static void find_empty_pools(struct hf_problems *problems, const struct hf_node *first,
@@ -27,20 +37,35 @@ static void find_empty_pools(struct hf_problems *problems, const struct hf_node 
 					       "pool %s has no backends, so none takes new flows",
 					       services->services[i]->pool),
 				services->services[i]->pool);
-	for (uint32_t i = 0; i < pools->count; i++)
-		if (pools->list[i].total && !pools->list[i].serving)
-			hf_problem_about_pool(
-				hf_problem_add(problems, HOLDFAST__PROBLEM__POOL_WITHOUT_BACKENDS,
-					       HF_OUTAGE, NULL, "lbctl backends",
-					       "pool %s: no backend takes new flows",
-					       pools->list[i].name),
-				pools->list[i].name);
 }
 
-static const char *tell_where(const Holdfast__BackendState *b, char remedy[160])
+/* Returns the pool's backend that went down last, or NULL. */
+static const Holdfast__BackendState *find_last_down(const struct hf_backend_sum *backends,
+						    uint32_t count, const char *pool)
 {
-	snprintf(remedy, 160, "on %.100s: lbhost --doctor", b->name);
-	return remedy;
+	const Holdfast__BackendState *last = NULL;
+
+	for (uint32_t i = 0; i < count; i++) {
+		const Holdfast__BackendState *b = backends[i].explained;
+
+		if (strcmp(b->pool, pool) == 0 && hf_backend_is(b, HF_USABLE_DOWN) &&
+		    (!last || b->verdict_s < last->verdict_s))
+			last = b;
+	}
+	return last;
+}
+
+static void tell_none_serves(struct hf_problems *problems, const struct hf_backend_sum *backends,
+			     uint32_t count, const char *pool)
+{
+	const Holdfast__BackendState *b = find_last_down(backends, count, pool);
+	struct hf_problem *problem = hf_problem_add(
+		problems, HOLDFAST__PROBLEM__POOL_WITHOUT_BACKENDS, HF_OUTAGE, NULL,
+		"lbctl backends", "pool %s: no backend takes new flows%s%s%s%s", pool,
+		b ? "; " : "", b ? b->name : "", b ? " is down: " : "", b ? b->cause : "");
+
+	hf_problem_about_pool(problem, pool);
+	problem->lasted_ms = b && b->verdict_passed ? b->verdict_s * 1000ULL : 0;
 }
 
 /* If so many backends are down that all are used, this is one problem, not one for each backend. */
@@ -48,18 +73,19 @@ static void tell_all_used(struct hf_problems *problems, const struct hf_backend_
 			  uint32_t count, const struct hf_pool_sum *pool)
 {
 	const Holdfast__BackendState *first = NULL;
-	uint32_t down = 0, used = 0, alike = 0;
-	char remedy[160], which[16] = "all";
+	uint32_t down = 0, used = 0, alike = 0, lasted_s = UINT32_MAX;
+	char remedy[HF_BACKEND_REMEDY], which[16] = "all";
 	struct hf_problem *problem;
 
 	for (uint32_t i = 0; i < count; i++) {
-		const Holdfast__BackendState *b = backends[i].first;
+		const Holdfast__BackendState *b = backends[i].explained;
 
 		if (strcmp(b->pool, pool->name) != 0 || !hf_backend_is(b, HF_USABLE_DOWN))
 			continue;
 		first = first ? first : b;
 		down++;
 		used += b->weight > 0;
+		lasted_s = b->verdict_s < lasted_s ? b->verdict_s : lasted_s;
 		alike += strcmp(b->cause, first->cause) == 0;
 	}
 	if (!first)
@@ -68,10 +94,11 @@ static void tell_all_used(struct hf_problems *problems, const struct hf_backend_
 		snprintf(which, sizeof(which), "%u", used);
 	problem = hf_problem_add(
 		problems, HOLDFAST__PROBLEM__BACKENDS_DOWN, HF_OUTAGE, NULL,
-		tell_where(first, remedy),
+		hf_problem_on_backend(first, remedy),
 		"%u of %u backends are down, and traffic still goes to %s of them%s%s: %s", down,
 		pool->total, which, alike < down ? "; for example " : "",
 		alike < down ? first->name : "", first->cause);
+	problem->lasted_ms = first->verdict_passed ? lasted_s * 1000ULL : 0;
 	hf_problem_about_pool(problem, pool->name);
 	hf_problem_in_pool(problem, pool->name);
 }
@@ -79,20 +106,25 @@ static void tell_all_used(struct hf_problems *problems, const struct hf_backend_
 static void find_down(struct hf_problems *problems, const struct hf_backend_sum *backends,
 		      uint32_t count, const struct known_pools *pools)
 {
-	char remedy[160];
+	char remedy[HF_BACKEND_REMEDY];
 
-	for (uint32_t i = 0; i < pools->count; i++)
-		if (!hf_pool_is(pools->list[i].state, HF_POOL_NORMAL))
-			tell_all_used(problems, backends, count, &pools->list[i]);
+	for (const struct hf_pool_sum *pool = pools->list; pool < pools->list + pools->count;
+	     pool++) {
+		if (pool->total && !pool->serving)
+			tell_none_serves(problems, backends, count, pool->name);
+		if (!hf_pool_is(pool->state, HF_POOL_NORMAL))
+			tell_all_used(problems, backends, count, pool);
+	}
 	for (uint32_t i = 0; i < count; i++) {
-		const Holdfast__BackendState *b = backends[i].first;
+		const Holdfast__BackendState *b = backends[i].explained;
 		struct hf_problem *problem;
 
 		if (!hf_backend_is(b, HF_USABLE_DOWN) || !hf_pool_is(b->pool_state, HF_POOL_NORMAL))
 			continue;
 		problem = hf_problem_add(problems, HOLDFAST__PROBLEM__BACKEND_DOWN, HF_FAULT, NULL,
-					 tell_where(b, remedy), "backend %s is down: %s", b->name,
-					 b->cause);
+					 hf_problem_on_backend(b, remedy), "backend %s is down: %s",
+					 b->name, b->cause);
+		problem->lasted_ms = b->verdict_passed ? b->verdict_s * 1000ULL : 0;
 		hf_problem_about_backend(problem, b);
 		hf_problem_in_pool(problem, b->pool);
 	}

@@ -85,7 +85,10 @@ static struct hf_cell get_backend_why(const struct hf_row *r)
 		hf_append_text(&cell.text, " (another %s)",
 			       hf_duration_text(o->seconds_left, left));
 	if (!o && hf_backend_is(b, HF_USABLE_DOWN))
-		hf_append_text(&cell.text, "%s", b->cause);
+		hf_append_text(&cell.text, "%s%s", b->on_trial ? "on trial; " : "",
+			       r->backend->explained->cause);
+	else if (!o && r->backend->explained->finding[0])
+		hf_append_text(&cell.text, "%s", r->backend->explained->finding);
 	else if (!o && hf_backend_is(b, HF_USABLE_DRAINED))
 		hf_append_text(&cell.text, "%s", "drained by the pool's member file");
 	else if (!o)

@@ -17,8 +17,9 @@
  * fail within an interval, and there is a verdict soon. Until then the VIP stays announced. */
 static bool has_just_failed(const struct hf_health_target *t, struct hf_stamp stamp)
 {
-	return !t->mute && hf_stamp_age(t->turned, stamp).tenths <=
-				   t->rules.interval * HF_STAMPS_SECOND / 1000 + HF_STAMPS_SECOND;
+	return !hf_health_finding(t) &&
+	       hf_stamp_age(t->turned, stamp).tenths <=
+		       t->rules.interval * HF_STAMPS_SECOND / 1000 + HF_STAMPS_SECOND;
 }
 
 /* This node's own check counts only if its result differs from the verdict. */

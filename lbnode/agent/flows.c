@@ -4,13 +4,9 @@
 #include "lbnode/agent/old_host.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/dataplane/dataplane.h"
-#include "lbnode/flows/connections.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pools_homes.h"
-#include "lbnode/health/cause.h"
-#include "lbnode/health/health.h"
 #include "lbnode/plan/backends.h"
-#include "lbnode/plan/plan.h"
 #include "lbnode/plan/tables.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/config/config.h"
@@ -163,67 +159,6 @@ static void on_held_readable(uv_poll_t *handle, int status, int events)
 	uv_timer_start(&f->held_turn, on_hold_turn, 0, TURN_MS);
 }
 
-/* Whether backends answer their clients. */
-
-static const struct hf_heard_of *find_heard(const struct hf_flows *f, const struct hf_usable *u)
-{
-	return hf_answers_of(&f->answers, hf_backends_id(f->backends, u->member.identity));
-}
-
-struct hf_heard_of hf_flows_heard_of(const struct hf_flows *f, const struct hf_plan_pool *pool)
-{
-	struct hf_heard_of all = { 0 };
-
-	for (uint32_t i = 0; i < pool->backend_count; i++) {
-		const struct hf_heard_of *heard = find_heard(f, &pool->backends[i]);
-
-		all.last = hf_connections_add(&all.last, &heard->last);
-		all.lately = hf_connections_add(&all.lately, &heard->lately);
-	}
-	return all;
-}
-
-/* Whether the backend may go down because of what its clients get, together with `lost` others of
- * the pool. */
-static bool can_go(const struct hf_plan_pool *pool, const struct hf_usable *u, uint32_t lost)
-{
-	return pool->config->passive == HF_CONFIG_PASSIVE_DOWN || u->state == HF_USABLE_DOWN ||
-	       hf_usable_can_lose(pool->backends, pool->backend_count, lost + 1);
-}
-
-static void judge_pool(const struct hf_flows *f, const struct hf_plan_pool *pool)
-{
-	static const char *const complaints[] = {
-		[HF_HEARD_NOTHING] = HF_CAUSE_CLIENTS, [HF_HEARD_HANGING] = HF_CAUSE_HANGING
-	};
-	const struct hf_heard_of all = hf_flows_heard_of(f, pool);
-	uint32_t lost = 0;
-
-	for (uint32_t i = 0; i < pool->backend_count; i++) {
-		const struct hf_usable *u = &pool->backends[i];
-		enum hf_heard heard = hf_answers_judge(find_heard(f, u), &all);
-		bool is_bad = heard == HF_HEARD_NOTHING || heard == HF_HEARD_HANGING;
-
-		if (heard == HF_HEARD_LITTLE || (is_bad && !can_go(pool, u, lost)))
-			continue;
-		lost += is_bad && u->state != HF_USABLE_DOWN;
-		hf_health_hear(f->health, hf_health_key(pool->config->name, u->member.identity),
-			       is_bad ? complaints[heard] : NULL, hf_now());
-	}
-}
-
-/* Reports to health which backends leave clients without an answer, for pools that want these
- * down. */
-static void judge_backends(const struct hf_flows *f, const struct hf_plan *plan)
-{
-	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
-		enum hf_config_passive passive = plan->pools[i].config->passive;
-
-		if (passive == HF_CONFIG_PASSIVE_DOWN || passive == HF_CONFIG_PASSIVE_HALF)
-			judge_pool(f, &plan->pools[i]);
-	}
-}
-
 /* Turns. */
 
 void hf_flows_set_timeouts(struct hf_flows *f, const struct hf_config *c)
@@ -317,8 +252,8 @@ static bool note_service(struct hf_flows *f, uint16_t id)
 }
 
 /* Reads the counts of all backends and services every HF_ANSWERS_MS, in as many turns as that
- * takes, and then judges all backends at once. */
-static void note_some(struct hf_flows *f, const struct hf_plan *plan)
+ * takes. */
+static void note_some(struct hf_flows *f)
 {
 	const uint32_t a_service = HF_MAX_BACKENDS / HF_MAX_SERVICES;
 	struct hf_answers *a = &f->answers;
@@ -333,10 +268,7 @@ static void note_some(struct hf_flows *f, const struct hf_plan *plan)
 		if (a->next % a_service == 0)
 			noted += note_service(f, a->next / a_service);
 	}
-	if (a->next < HF_MAX_BACKENDS)
-		return;
-	a->next = 0;
-	judge_backends(f, plan);
+	a->next %= HF_MAX_BACKENDS;
 }
 
 /* Most of the flows that the CPUs have just seen are the flood's. */
@@ -359,14 +291,14 @@ static void look_for_flood(struct hf_flows *f)
 		sample_flood(f);
 }
 
-bool hf_flows_turn(struct hf_flows *f, const struct hf_plan *plan)
+bool hf_flows_turn(struct hf_flows *f)
 {
 	const struct hf_sweep_view view = { is_gone, is_slot_doubtful, is_pin_kept, visit_pin, f };
 	const struct hf_sweep_counts *counts = hf_sweeper_counts(&f->sweeper);
 	bool is_over;
 
 	ask_owners_again(f);
-	note_some(f, plan);
+	note_some(f);
 	hf_flows_share(f);
 	hf_backends_set_shared(
 		f->backends,
@@ -396,7 +328,6 @@ int hf_flows_open(struct hf_parts *p)
 	f->forwarding = p->forwarding;
 	f->backends = p->backends;
 	f->sync = p->sync;
-	f->health = p->health;
 	hf_sweeper_init(&f->sweeper, hf_dataplane_flows(f->dataplane), buckets, hf_now());
 	hf_sharing_init(&f->sharing, hf_dataplane_flows(f->dataplane),
 			hf_dataplane_marks(f->dataplane), buckets,

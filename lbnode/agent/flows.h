@@ -26,8 +26,6 @@
 
 struct hf_config;
 struct hf_parts;
-struct hf_plan;
-struct hf_plan_pool;
 
 struct hf_flows {
 	struct hf_sweeper sweeper;
@@ -41,7 +39,6 @@ struct hf_flows {
 	struct hf_forwarding *forwarding;
 	struct hf_backends *backends;
 	struct hf_sync_client *sync;
-	struct hf_health *health;
 	struct hf_guesses guesses;
 	struct hf_held_queue held;
 	uv_poll_t questions, fragments;
@@ -59,9 +56,9 @@ void hf_flows_stop(struct hf_parts *parts);
 /* Takes the configuration's timeouts. */
 void hf_flows_set_timeouts(struct hf_flows *flows, const struct hf_config *config);
 
-/* Does what is due, and sweeps a part of the table. To be called 20 times a second, with the plan
- * in force. True: a pass over the whole table has ended, as it does every second. */
-bool hf_flows_turn(struct hf_flows *flows, const struct hf_plan *plan);
+/* Does what is due, and sweeps a part of the table. To be called 20 times a second.
+ * True: a pass over the whole table has ended, as it does every second. */
+bool hf_flows_turn(struct hf_flows *flows);
 
 /* Gives syncd what it had no room for until now, exceptions first. */
 void hf_flows_share(struct hf_flows *flows);
@@ -69,8 +66,5 @@ void hf_flows_share(struct hf_flows *flows);
 /* To be called when no owner knows the flow; or, if not `all` of them have answered, none so
  * far. */
 void hf_flows_unanswered(struct hf_flows *flows, const struct hf_question *question, bool all);
-
-/* The recent connections of all the pool's backends together. */
-struct hf_heard_of hf_flows_heard_of(const struct hf_flows *flows, const struct hf_plan_pool *pool);
 
 #endif

@@ -47,6 +47,7 @@ struct hf_parts {
 	struct hf_steadying *steadying;
 	struct hf_flows *flows;
 	struct hf_settling *settling;
+	struct hf_passive *passive;
 	struct hf_past_rates *past;
 	struct hf_path_probes *path_probes;
 	struct hf_vip_probes *vip_probes;

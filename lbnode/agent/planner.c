@@ -84,12 +84,16 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_usabl
 {
 	const char *name = now->member.name;
 
+	if (now->is_on_trial && !before->is_on_trial)
+		hf_notice("backend %s of pool %s is tried with a small share", name, pool->name);
+	else if (before->is_on_trial && !now->is_on_trial && now->state == HF_USABLE_DOWN)
+		hf_notice("backend %s of pool %s stays down after its trial", name, pool->name);
 	if (before->state == now->state &&
 	    (now->state != HF_USABLE_DOWN || !strcmp(before->verdict.cause, now->verdict.cause)))
 		return;
 	switch (now->state) {
 	case HF_USABLE_DOWN:
-		hf_warning("backend %s of pool %s is down, its checks fail: %s%s", name, pool->name,
+		hf_warning("backend %s of pool %s is down: %s%s", name, pool->name,
 			   now->verdict.cause, now->is_reset ? "; its connections are reset" : "");
 		return;
 	case HF_USABLE_STARTING:

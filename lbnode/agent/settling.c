@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "lbnode/agent/flows.h"
-#include "lbnode/agent/list_client.h"
+#include "lbnode/agent/host_client.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/readiness.h"
@@ -18,6 +18,7 @@
 #include "lib/log.h"
 
 #define LISTS_AT_ONCE	16
+#define LIST_MS		30000
 #define BACKENDS_A_TURN 4096
 #define TELL_MS		500 /* the least time between two rumours about homes */
 
@@ -26,9 +27,10 @@
 #define TURNS_FOR_LISTS 60
 
 struct list_fetch {
-	struct hf_list_client client;
+	struct hf_host_client client;
 	struct hf_settling *settling;
 	uint16_t backend; /* HF_NO_BACKEND: it is free */
+	struct hf_list_reader reader;
 	struct hf_listing listing;
 };
 
@@ -71,6 +73,15 @@ static struct hf_address source_for(const struct hf_settling *s, uint16_t id)
 	memcpy(source.word, entry->source, sizeof(source.word));
 	source.word[source.family == 4 ? 0 : 3] |= entry->entropy & htonl(1);
 	return source;
+}
+
+void hf_settling_connect(const struct hf_settling *s, struct hf_host_client *client, uint16_t id,
+			 uint16_t port)
+{
+	const struct hf_address from = source_for(s, id);
+
+	hf_host_client_start(client, s->loop, &from, &hf_backends_record(s->backends, id)->address,
+			     port);
 }
 
 static void follow_tables(struct hf_settling *s)
@@ -178,6 +189,17 @@ static bool take_entry(void *context, const struct hf_list_entry *entry)
 	return hf_listing_take(&((struct list_fetch *)context)->listing, entry);
 }
 
+static int take_list_bytes(void *context, const uint8_t *bytes, size_t length)
+{
+	static const int results[] = { [HF_LIST_GOES_ON] = -EAGAIN,
+				       [HF_LIST_COMPLETE] = 0,
+				       [HF_LIST_INVALID] = -EPROTO,
+				       [HF_LIST_TOO_LONG] = -EDQUOT };
+	struct list_fetch *f = context;
+
+	return results[hf_list_read(&f->reader, bytes, length, take_entry, f)];
+}
+
 static const char *explain_list_error(const struct hf_backend_host *h)
 {
 	if (h->error == -EDQUOT)
@@ -218,15 +240,13 @@ static struct list_fetch *find_free_fetch(struct hf_settling *s)
 
 static bool list_if_due(struct hf_settling *s, struct list_fetch *f, uint16_t id, struct hf_ms now)
 {
-	struct hf_address from;
-
 	if (!hf_listing_begin(&f->listing, id, now))
 		return false;
-	from = source_for(s, id);
 	f->backend = id;
-	hf_list_client_start(&f->client, s->loop, &from,
-			     &hf_backends_record(s->backends, id)->address, s->hosts->host[id].port,
-			     &f->listing.request);
+	f->reader = (struct hf_list_reader){ .count = 0 };
+	hf_list_write_request(f->client.request, &f->listing.request);
+	f->client.request_size = HF_LIST_REQUEST_SIZE;
+	hf_settling_connect(s, &f->client, id, s->hosts->host[id].port);
 	return true;
 }
 
@@ -274,7 +294,7 @@ void hf_settling_turn(struct hf_settling *s)
 	follow_tables(s);
 	for (int i = 0; i < LISTS_AT_ONCE; i++)
 		if (s->fetch[i].backend)
-			hf_list_client_expire(&s->fetch[i].client);
+			hf_host_client_expire(&s->fetch[i].client, HF_MS(LIST_MS));
 	move_homes(s, hf_now());
 	s->awaits_probe = !hf_hosts_may_probe(s->hosts, hf_now());
 	probe_some(s, end, hf_now());
@@ -347,7 +367,7 @@ int hf_settling_open(struct hf_parts *p)
 	hf_key_derive(&p->keys->flow, HF_KEY_FLOW, &s->settled->key, sizeof(s->settled->key));
 	for (struct list_fetch *f = s->fetch; f < s->fetch + LISTS_AT_ONCE; f++)
 		*f = (struct list_fetch){
-			.client = { .take = take_entry, .ended = on_list_ended, .context = f },
+			.client = { .take = take_list_bytes, .ended = on_list_ended, .context = f },
 			.settling = s,
 			.listing = { s->settled, &s->flows->sharing,
 				     .sweeper = &s->flows->sweeper },
@@ -367,7 +387,7 @@ void hf_settling_stop(struct hf_parts *p)
 {
 	for (int i = 0; i < LISTS_AT_ONCE; i++)
 		if (p->settling->fetch[i].backend)
-			hf_list_client_end(&p->settling->fetch[i].client, -ECANCELED);
+			hf_host_client_end(&p->settling->fetch[i].client, -ECANCELED);
 }
 
 void hf_settling_close(struct hf_parts *p)

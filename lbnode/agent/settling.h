@@ -7,6 +7,7 @@
 #include "lbnode/settle/hosts.h"
 
 struct hf_config_pool;
+struct hf_host_client;
 struct hf_parts;
 struct hf_settling;
 
@@ -28,6 +29,10 @@ uint64_t hf_settling_flows_of(const struct hf_settling *settling, uint16_t backe
 
 const struct hf_backend_host *hf_settling_host(const struct hf_settling *settling,
 					       uint16_t backend);
+
+/* Starts a client for this port of the backend's lbhost, from an address that it allows. */
+void hf_settling_connect(const struct hf_settling *settling, struct hf_host_client *client,
+			 uint16_t backend, uint16_t port);
 
 /* Why new TCP flows to the backend get pins; "": in settled slots they don't. */
 const char *hf_settling_why_pins(const struct hf_settling *settling,

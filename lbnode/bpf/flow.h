@@ -181,7 +181,6 @@ HF_INLINE enum hf_pin_state hf_first_state(const struct hf_packet *p)
 #define HF_BEGINS    1U
 #define HF_CONTINUES 2U /* after its SYN */
 #define HF_CLOSES    4U
-#define HF_WAS_BRIEF 8U
 
 HF_INLINE void hf_count_in(struct hf_connections *c, __u32 steps)
 {
@@ -190,7 +189,6 @@ HF_INLINE void hf_count_in(struct hf_connections *c, __u32 steps)
 	c->begun += steps & 1;
 	c->answered += steps >> 1 & 1;
 	c->ended += steps >> 2 & 1;
-	c->brief += steps >> 3 & 1;
 }
 
 HF_INLINE void hf_count_connection(const struct hf_flow *f, __u16 backend, __u32 steps)
@@ -304,13 +302,12 @@ HF_INLINE void hf_renew_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
 
 	if (HF_LIKELY(next == pin))
 		return;
-	/* A reset counts, too: a client sends one only in reply to a packet. */
-	if (hf_pin_state(pin) == HF_PIN_EMBRYONIC && hf_pin_state(next) != HF_PIN_EMBRYONIC)
+	/* A reset shows no answer: scanners send them, and so do hosts whose address was forged. */
+	if (hf_pin_state(pin) == HF_PIN_EMBRYONIC && hf_pin_state(next) != HF_PIN_EMBRYONIC &&
+	    hf_pin_state(next) != HF_PIN_RESET)
 		steps |= HF_CONTINUES;
-	/* The sweeper passes once a second, so it has not seen a brief connection. */
 	if (!hf_pin_is_over(pin) && hf_pin_is_over(next))
-		steps |= (pin & HF_PIN_IDLE_MASK) == HF_PIN_IDLE_NEW ? HF_CLOSES | HF_WAS_BRIEF
-								     : HF_CLOSES;
+		steps |= HF_CLOSES;
 	if (hf_pin_swap(cell, pin, next) && steps)
 		hf_count_connection(f, hf_pin_backend(pin), steps);
 }

@@ -395,13 +395,12 @@ struct hf_traffic {
 
 /* TCP connections, per CPU, and per backend or service. `answered`: the client has sent a packet
  * after its SYN, so it must have got an answer. `ended`: the client has closed or reset the
- * connection. `brief`: of those, connections that took less than about a second. `unwatched`:
- * further ones that began without a pin, so that nothing else is known of them. */
+ * connection. `unwatched`: further ones that began without a pin, so that nothing else is known of
+ * them. */
 struct hf_connections {
 	__u64 begun;
 	__u64 answered;
 	__u64 ended;
-	__u64 brief;
 	__u64 unwatched;
 };
 

@@ -3,6 +3,7 @@
 
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/parts.h"
+#include "lbnode/agent/passive.h"
 #include "lbnode/agent/path_probes.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/settling.h"
@@ -62,50 +63,87 @@ static struct {
 	Holdfast__BackendState states[PAGE], *list[PAGE];
 	Holdfast__OverrideState overrides[PAGE];
 	char addresses[PAGE][HF_ADDRESS_TEXT];
-	char causes[PAGE][HF_CAUSE_TEXT], own_causes[PAGE][HF_CAUSE_TEXT];
+	struct hf_cause causes[PAGE], own_causes[PAGE], findings[PAGE];
 } page;
+
+static uint32_t seconds_to_next_try(const struct hf_health *health,
+				    const struct hf_health_target *t, const struct hf_usable *u)
+{
+	const struct hf_trial_state trial =
+		hf_trial_read(hf_health_board(health), t->key, &u->verdict);
+	const struct hf_age to_trial =
+		hf_stamp_age(hf_health_stamp(health, hf_now()), hf_trial_due(&trial, &u->verdict));
+
+	if (u->state != HF_USABLE_DOWN || u->is_on_trial)
+		return 0;
+	if (hf_check_is_up(&t->check) && hf_penalty_holds(&t->penalty))
+		return to_trial.tenths / HF_STAMPS_SECOND + 1;
+	return t->check.next.ms > hf_now().ms ? (t->check.next.ms - hf_now().ms) / 1000 + 1 : 1;
+}
 
 /* Fills in the backend's check, in the page's entry `at`. */
 static void fill_check(const struct hf_health *health, const struct hf_config_pool *pool,
-		       const struct hf_usable *u, uint32_t at)
+		       const struct hf_usable *u, const struct hf_evidence *evidence, uint32_t at)
 {
 	Holdfast__BackendState *to = &page.states[at];
 	const struct hf_health_target *t =
 		hf_health_find(health, hf_health_key(pool->name, u->member.identity));
 	struct hf_stamp stamp = hf_health_stamp(health, hf_now());
+	const struct hf_finding *finding;
 
 	to->checked = t != NULL;
 	to->tunnelled = t && pool->check.through == HF_CONFIG_THROUGH_TUNNEL;
 	if (!t)
 		return;
+	finding = hf_health_finding(t);
 	to->verdict_up = hf_verdict_is_up(&u->verdict);
 	to->verdict_passed = u->verdict.incarnation;
-	to->verdict_s = hf_stamp_age(u->verdict.since, stamp).tenths / HF_STAMPS_SECOND;
+	if (u->verdict.since.tenths)
+		to->verdict_s = hf_stamp_age(u->verdict.since, stamp).tenths / HF_STAMPS_SECOND;
 	to->cause = (char *)u->verdict.cause;
-	if (!to->verdict_up)
-		to->cause = (char *)hf_cause_explain(to->cause, to->tunnelled, to->answers_pings,
-						     page.causes[at]);
+	if (!to->verdict_up) {
+		hf_cause_explain(&page.causes[at],
+				 t->mine && !hf_health_finds_up(t) ? hf_health_objection(t)
+								   : to->cause,
+				 finding, pool, evidence);
+		to->cause = page.causes[at].text;
+		to->remedy = t->mine && t->check.state == HF_CHECK_RISING
+				     ? "Wait: its checks pass again."
+				     : page.causes[at].remedy;
+	}
 	if (!t->mine)
 		return;
 	to->check = (char *)hf_check_state_name(t->check.state);
-	/* A failing check says more than clients that were lost a while ago. */
-	to->check_cause = (char *)hf_cause_explain(
-		hf_check_is_up(&t->check) && t->mute ? t->complaint : t->cause, to->tunnelled,
-		to->answers_pings, page.own_causes[at]);
+	to->check_cause = (char *)t->cause;
+	if (finding || t->check.failed) {
+		hf_cause_explain(&page.own_causes[at], hf_health_objection(t), finding, pool,
+				 evidence);
+		to->check_cause = page.own_causes[at].text;
+		if (!to->remedy[0] && !hf_health_finds_up(t))
+			to->remedy = page.own_causes[at].remedy;
+	}
 	to->failed_checks = t->check.failed;
 	to->dissents = hf_health_dissents(t, &u->verdict, stamp);
+	to->next_try_s = seconds_to_next_try(health, t, u);
 }
 
 /* Fills in how the backend serves its clients. Not called for pools with `passive: off`. */
-static void fill_answers(const struct hf_flows *f, const struct hf_heard_of *pool, uint16_t id,
-			 Holdfast__BackendState *to)
+static void fill_answers(const struct hf_flows *f, const struct hf_config_pool *pool, uint16_t id,
+			 const struct hf_evidence *evidence, uint32_t at)
 {
+	Holdfast__BackendState *to = &page.states[at];
 	const struct hf_heard_of *heard = hf_answers_of(&f->answers, id);
+	const struct hf_finding finding = hf_finding_make(evidence);
 
-	to->mute = hf_answers_judge(heard, pool) == HF_HEARD_NOTHING;
 	to->begun = heard->lately.begun + heard->lately.unwatched;
 	to->answered = heard->lately.answered + hf_answers_estimate(&heard->lately);
 	to->unanswered = hf_sweeper_counts(&f->sweeper)->unanswered[id];
+	if (!finding.harm || !to->weight)
+		return;
+	hf_cause_of_finding(&page.findings[at], &finding, pool, evidence);
+	to->mute = finding.harm >= HF_HARM_CERTAIN;
+	to->finding = page.findings[at].text;
+	to->remedy = page.findings[at].remedy;
 }
 
 static void fill_traffic(const struct hf_parts *p, uint16_t id, Holdfast__BackendState *to)
@@ -127,12 +165,13 @@ static void fill_traffic(const struct hf_parts *p, uint16_t id, Holdfast__Backen
 	to->answers_pings = hf_path_probes_heard(p->path_probes, id);
 }
 
-/* Fills in the page's entry `at`. `all`: the pool's connections. */
+/* Fills in the page's entry `at`. */
 static void fill_backend(const struct hf_parts *p, const struct hf_plan_pool *pool,
-			 const struct hf_heard_of *all, const struct hf_usable *u, uint32_t at)
+			 const struct hf_usable *u, uint32_t at)
 {
 	Holdfast__BackendState *to = page.list[at] = &page.states[at];
 	uint16_t id = hf_backends_id(p->backends, u->member.identity);
+	const struct hf_evidence evidence = hf_passive_evidence(p, u);
 
 	holdfast__backend_state__init(to);
 	to->pool = (char *)pool->config->name;
@@ -141,6 +180,11 @@ static void fill_backend(const struct hf_parts *p, const struct hf_plan_pool *po
 	to->state = (char *)hf_usable_state_name(u->state);
 	to->weight = u->weight;
 	to->configured_weight = u->member.weight;
+	to->backup = u->member.is_backup;
+	to->reported_weight = u->reported.value;
+	to->on_trial = u->is_on_trial;
+	to->reports =
+		evidence.had_lbhost && hf_settling_host(p->settling, id)->port && !evidence.error;
 	to->pool_state = (char *)hf_pool_state_name(pool->state);
 	to->encapsulation = (char *)hf_config_encapsulation_name(pool->config->encapsulation);
 	fill_traffic(p, id, to);
@@ -149,8 +193,8 @@ static void fill_backend(const struct hf_parts *p, const struct hf_plan_pool *po
 	if (id != HF_NO_BACKEND && pool->config->settles)
 		to->list_error = (char *)hf_settling_list_error(p->settling, id);
 	if (pool->config->passive != HF_CONFIG_PASSIVE_OFF)
-		fill_answers(p->flows, all, id, to);
-	fill_check(p->health, pool->config, u, at);
+		fill_answers(p->flows, pool->config, id, &evidence, at);
+	fill_check(p->health, pool->config, u, &evidence, at);
 	if (u->override.action == HF_OVERRIDE_NONE)
 		return;
 	holdfast__override_state__init(&page.overrides[at]);
@@ -169,13 +213,12 @@ bool hf_answer_backends(struct hf_parts *p, uint32_t from, struct hf_connection 
 
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
 		const struct hf_plan_pool *pool = &plan->pools[i];
-		struct hf_heard_of all = { 0 };
 
 		if (index + pool->backend_count > from && count < PAGE)
-			all = hf_flows_heard_of(p->flows, pool);
+			hf_passive_enter(p, pool);
 		for (uint32_t j = 0; j < pool->backend_count; j++, index++)
 			if (index >= from && count < PAGE)
-				fill_backend(p, pool, &all, &pool->backends[j], count++);
+				fill_backend(p, pool, &pool->backends[j], count++);
 	}
 	body.backends = page.list;
 	body.n_backends = count;

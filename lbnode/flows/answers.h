@@ -35,15 +35,8 @@ const struct hf_heard_of *hf_answers_of(const struct hf_answers *answers, uint16
 /* How many of the unwatched connections got an answer, if they fared like the others. */
 uint64_t hf_answers_estimate(const struct hf_connections *count);
 
-enum hf_heard {
-	HF_HEARD_LITTLE,  /* too few connections to tell */
-	HF_HEARD,	  /* clients get answers */
-	HF_HEARD_NOTHING, /* they get none, although clients of the pool's other backends do */
-	HF_HEARD_HANGING  /* it accepts connections, but then sends nothing, unlike the others */
-};
-
-/* `pool`: the sum of all its backends, including this one. If a SYN flood or the clients' own
- * network is the cause, all backends are affected alike, and none is blamed. */
-enum hf_heard hf_answers_judge(const struct hf_heard_of *backend, const struct hf_heard_of *pool);
+/* Whether no client of any of the backend's services gets an answer, while nearly all of the pool's
+ * others do. `pool`: the sum of all its backends, including this one. */
+bool hf_answers_are_missing(const struct hf_heard_of *backend, const struct hf_heard_of *pool);
 
 #endif

@@ -12,7 +12,6 @@ static inline struct hf_connections hf_connections_add(const struct hf_connectio
 		.begun = a->begun + b->begun,
 		.answered = a->answered + b->answered,
 		.ended = a->ended + b->ended,
-		.brief = a->brief + b->brief,
 		.unwatched = a->unwatched + b->unwatched,
 	};
 }
@@ -24,7 +23,6 @@ static inline struct hf_connections hf_connections_subtract(const struct hf_conn
 		.begun = a->begun - b->begun,
 		.answered = a->answered - b->answered,
 		.ended = a->ended - b->ended,
-		.brief = a->brief - b->brief,
 		.unwatched = a->unwatched - b->unwatched,
 	};
 }

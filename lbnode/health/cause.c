@@ -1,9 +1,261 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/health/cause.h"
 
+#include <errno.h>
+#include <netinet/in.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
+#define UNIT_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789:_.@-"
+
+__attribute__((format(printf, 2, 3))) static void add_words(struct hf_cause *out,
+							    const char *format, ...)
+{
+	const size_t used = strlen(out->text);
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(out->text + used, sizeof(out->text) - used, format, arguments);
+	va_end(arguments);
+}
+
+__attribute__((format(printf, 2, 3))) static void advise(struct hf_cause *out, const char *format,
+							 ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(out->remedy, sizeof(out->remedy), format, arguments);
+	va_end(arguments);
+}
+
+/* `command`: for the service's unit. Without a unit, the remedy shows the process. */
+static void advise_service(struct hf_cause *out, const struct hf_service_report *s,
+			   const char *command)
+{
+	const char protocol = s->key.protocol == IPPROTO_UDP ? 'u' : 't';
+
+	if (s->unit[0] && s->unit[0] != '-' && !s->unit[strspn(s->unit, UNIT_CHARACTERS)])
+		advise(out, "%s %s", command, s->unit);
+	else if (s->facts & HF_NO_LISTENER)
+		advise(out, "Start the service; `ss -l%cnp` shows what listens.", protocol);
+	else
+		advise(out, "ss -l%cnp sport = :%u", protocol, s->own_port);
+}
+
+static bool explain_vip(struct hf_cause *out, const struct hf_service_report *s)
+{
+	char vip[HF_ADDRESS_TEXT];
+
+	hf_address_format(&s->key.vip, vip);
+	if (s->facts & HF_VIP_NOT_NAMED) {
+		add_words(out, "the options of its lbhost do not name the VIP %s", vip);
+		advise(out, "Add `--vip %s` to its /etc/default/lbhost, and restart lbhost.", vip);
+	} else if (s->facts & HF_VIP_NOT_LOCAL) {
+		add_words(out, "it does not have the VIP %s", vip);
+		advise(out, "ip address add %s/%u dev lo", vip,
+		       8 * hf_address_length(s->key.vip.family));
+	}
+	return s->facts & (HF_VIP_NOT_NAMED | HF_VIP_NOT_LOCAL);
+}
+
+static void explain_refused(struct hf_cause *out, const struct hf_service_report *s)
+{
+	char address[HF_ADDRESS_TEXT], vip[HF_ADDRESS_TEXT];
+
+	if (!(s->facts & HF_NO_LISTENER)) {
+		add_words(out, "its service listens, but its firewall rejects connections");
+		advise(out, "nft list ruleset");
+	} else if (s->elsewhere.family) {
+		add_words(out, "its service listens on %s only, not on the VIP",
+			  hf_endpoint_format(&s->elsewhere, s->own_port, address));
+		advise(out, "Have the service listen on %s, or on all addresses.",
+		       hf_address_format(&s->key.vip, vip));
+	} else {
+		add_words(out, "nothing listens on its port %u", s->own_port);
+		advise_service(out, s, "systemctl start");
+	}
+}
+
+static bool explain_by_doctor(struct hf_cause *out, const struct hf_host_report *report)
+{
+	if (!report->fault[0])
+		return false;
+	add_words(out, "its lbhost finds: %s", report->fault);
+	advise(out, "%s", report->remedy);
+	return true;
+}
+
+static void explain_drop(struct hf_cause *out, const struct hf_service_report *s,
+			 const struct hf_host_report *report)
+{
+	char client[HF_ADDRESS_TEXT];
+
+	if (s->facts & HF_QUEUE_FULL) {
+		add_words(out, "its accept queue is full: the service is stopped, hangs, or is "
+			       "overloaded");
+		advise_service(out, s, "systemctl restart");
+	} else if (s->facts & HF_NO_ROUTE) {
+		add_words(out, "it has no route for its answers to %s",
+			  hf_address_format(&s->client, client));
+		advise(out, "Restore its default route; `ip -%u route` shows its routes.",
+		       s->client.family);
+	} else {
+		add_words(out, s->half_open
+				       ? "its answers do not leave the host: its firewall drops "
+					 "them, or its gateway does not answer"
+				       : "SYNs arrive, but its firewall drops them");
+		advise(out, "nft list ruleset");
+		add_words(out, "%s", report->fault[0] ? "; or " : "");
+		explain_by_doctor(out, report);
+	}
+}
+
+static void explain_silence(struct hf_cause *out, const struct hf_service_report *s,
+			    enum hf_result result)
+{
+	if (s->unaccepted)
+		add_words(out,
+			  "its service is stopped or hangs: %u connections wait to be accepted",
+			  s->unaccepted);
+	else if (s->unread)
+		add_words(out,
+			  "its service is stopped or hangs: nobody reads the requests of %u "
+			  "connections",
+			  s->unread);
+	else if (result == HF_RESULT_CUT)
+		add_words(out, "its service takes requests, and closes without an answer");
+	else if (result == HF_RESULT_IDLE)
+		add_words(out, "its service accepts connections, but sends nothing");
+	else
+		add_words(out, "its service hangs: it takes requests, and does not answer");
+	advise_service(out, s, "systemctl restart");
+}
+
+static void explain_result(struct hf_cause *out, const struct hf_service_report *s,
+			   enum hf_result result, const struct hf_host_report *report)
+{
+	if (result == HF_RESULT_REFUSED) {
+		explain_refused(out, s);
+	} else if (result == HF_RESULT_UNCONFIRMED) {
+		add_words(out,
+			  "its answers leave the host, but do not arrive: a router drops them");
+		advise(out, "Let routers and firewalls pass packets from the VIP; look for filters "
+			    "by source (uRPF).");
+	} else if (result != HF_RESULT_DROPPED) {
+		explain_silence(out, s, result);
+	} else if (!explain_vip(out, s)) {
+		explain_drop(out, s, report);
+	}
+}
+
+/* Probes don't return from a backend that had lbhost. False: nothing more is known. */
+static bool explain_tunnel(struct hf_cause *out, const struct hf_config_pool *pool,
+			   const struct hf_evidence *e)
+{
+	if (e->returns || !e->had_lbhost)
+		return false;
+	if (e->error == -ECONNREFUSED || e->error == -ECONNRESET) {
+		add_words(out, "its lbhost does not run, or does not allow this node");
+		advise(out,
+		       e->error == -ECONNRESET ? "lbhost --doctor" : "systemctl restart lbhost");
+	} else if (e->error && (e->had_lists || !e->is_heard)) {
+		add_words(
+			out,
+			"the host is down, or can't be reached: its lbhost does not answer either");
+		advise(out, "Check its power and its link, and the routes to it.");
+	} else if (e->report && !explain_by_doctor(out, e->report)) {
+		const bool is_gue = pool->encapsulation == HF_CONFIG_GUE;
+
+		add_words(out,
+			  "its lbhost runs, but tunnels don't get through: a filter on the path "
+			  "drops %s",
+			  is_gue ? "GUE" : "IPIP");
+		if (is_gue)
+			advise(out, "Allow UDP port %u between the nodes and this backend.",
+			       pool->gue_port);
+		else
+			advise(out,
+			       "Allow IP protocols 4 and 41 between the nodes and this backend.");
+	}
+	return out->remedy[0];
+}
+
+static bool explain_finding(struct hf_cause *out, const struct hf_finding *f,
+			    const struct hf_config_pool *pool, const struct hf_evidence *e)
+{
+	const struct hf_service_report *s = hf_report_find(e->report, &f->key);
+	char service[HF_ADDRESS_TEXT];
+
+	if (!s)
+		return explain_tunnel(out, pool, e);
+	add_words(out, "at %s, ", hf_endpoint_format(&s->key.vip, s->key.port, service));
+	explain_result(out, s, f->result, e->report);
+	return true;
+}
+
+void hf_cause_of_finding(struct hf_cause *out, const struct hf_finding *f,
+			 const struct hf_config_pool *pool, const struct hf_evidence *e)
+{
+	*out = (struct hf_cause){ .text = "" };
+	explain_finding(out, f, pool, e);
+}
+
+bool hf_cause_checked_service(const struct hf_config_pool *pool, const struct hf_evidence *e,
+			      struct hf_report_key *key)
+{
+	const struct hf_config_check *check = &pool->check;
+	const bool is_udp =
+		check->type == HF_CONFIG_CHECK_UDP || check->type == HF_CONFIG_CHECK_DNS;
+
+	*key = (struct hf_report_key){ check->vip, check->port,
+				       is_udp ? IPPROTO_UDP : IPPROTO_TCP };
+	if (check->through != HF_CONFIG_THROUGH_TUNNEL && e->service_count && !check->names_port)
+		key->vip = e->services[0]->vips.address;
+	return check->type && key->vip.family && key->port;
+}
+
+static bool is_cause_like(const char *cause, const char *kind)
+{
+	return strncmp(cause, kind, strlen(kind)) == 0;
+}
+
+bool hf_cause_is_of_clients(const char *cause)
+{
+	return is_cause_like(cause, "clients");
+}
+
+static bool explain_check(struct hf_cause *out, const char *cause,
+			  const struct hf_config_pool *pool, const struct hf_evidence *e)
+{
+	const bool is_tunnelled = pool->check.through == HF_CONFIG_THROUGH_TUNNEL;
+	const bool is_silent = is_cause_like(cause, HF_CAUSE_SILENT);
+	const struct hf_service_report *s = NULL;
+	struct hf_report_key key;
+
+	if (hf_cause_checked_service(pool, e, &key))
+		s = hf_report_find(e->report, &key);
+	if (is_silent && (is_tunnelled || e->error == -ETIMEDOUT) && explain_tunnel(out, pool, e))
+		return true;
+	if (!s)
+		return false;
+	if (strstr(cause, HF_CAUSE_REFUSED) &&
+	    (s->facts & HF_NO_LISTENER ? is_tunnelled || !s->elsewhere.family
+				       : is_tunnelled && s->check == HF_RESULT_REFUSED))
+		explain_refused(out, s);
+	else if (s->unaccepted || is_cause_like(cause, "accepts connections"))
+		explain_silence(out, s, HF_RESULT_WAITING);
+	else if (is_silent && is_tunnelled && s->facts & (HF_VIP_NOT_NAMED | HF_VIP_NOT_LOCAL))
+		explain_vip(out, s);
+	else if (is_silent && (s->check == HF_RESULT_DROPPED || s->check == HF_RESULT_UNCONFIRMED))
+		explain_result(out, s, s->check, e->report);
+	else if (!is_silent && !(s->facts & HF_NO_LISTENER))
+		advise_service(out, s, "journalctl -n 30 -u");
+	return out->text[0];
+}
+
+/* For a backend that has not told. */
 static const char *where_to_look(const char *cause, bool is_tunnelled, bool is_heard)
 {
 	if (strcmp(cause, HF_CAUSE_CLIENTS) == 0)
@@ -12,19 +264,30 @@ static const char *where_to_look(const char *cause, bool is_tunnelled, bool is_h
 				 "default route, its firewall, and routers that filter by source"
 			       : ", though its own address answers checks: look at lbhost, its "
 				 "--allow, and the VIP on the loopback device";
-	if (strcmp(cause, HF_CAUSE_HANGING) == 0)
-		return ", though its checks are good: have them ask for what clients ask for";
 	/* Any other failure shows that packets get through the tunnel. */
-	if (!is_tunnelled || !is_heard ||
-	    strncmp(cause, HF_CAUSE_SILENT, strlen(HF_CAUSE_SILENT)) != 0)
+	if (!is_tunnelled || !is_heard || !is_cause_like(cause, HF_CAUSE_SILENT))
 		return "";
 	return "; its own address answers pings: look at lbhost, its --allow, and firewalls in the "
 	       "tunnel's way";
 }
 
-const char *hf_cause_explain(const char *cause, bool is_tunnelled, bool is_heard,
-			     char text[HF_CAUSE_TEXT])
+void hf_cause_explain(struct hf_cause *out, const char *cause, const struct hf_finding *f,
+		      const struct hf_config_pool *pool, const struct hf_evidence *e)
 {
-	snprintf(text, HF_CAUSE_TEXT, "%s%s", cause, where_to_look(cause, is_tunnelled, is_heard));
-	return text;
+	struct hf_cause why = { .text = "" };
+	const bool is_known = f				      ? explain_finding(&why, f, pool, e)
+			      : hf_cause_is_of_clients(cause) ? false
+							      : explain_check(&why, cause, pool, e);
+
+	*out = (struct hf_cause){ .text = "" };
+	if (is_known)
+		add_words(out, "%s; %s", cause, why.text);
+	else
+		add_words(out, "%s%s", cause,
+			  e->had_lbhost && e->returns
+				  ? ""
+				  : where_to_look(cause,
+						  pool->check.through == HF_CONFIG_THROUGH_TUNNEL,
+						  e->is_heard));
+	memcpy(out->remedy, why.remedy, sizeof(out->remedy));
 }

@@ -1,22 +1,37 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Describes why a backend is down, and where to look. No I/O. */
+/* Says why a backend fails its checks or its clients, and what mends it. No I/O. */
 #ifndef HF_LBNODE_HEALTH_CAUSE_H
 #define HF_LBNODE_HEALTH_CAUSE_H
 
-#include <stdbool.h>
-
 #include "lbnode/health/agreement.h"
+#include "lbnode/health/finding.h"
 
 /* Causes for a backend whose checks pass, but whose clients are not served. */
 #define HF_CAUSE_CLIENTS "clients get no answer"
 #define HF_CAUSE_HANGING "clients' requests hang"
+#define HF_CAUSE_CUT	 "clients' connections are closed without an answer"
 
-#define HF_CAUSE_TEXT (HF_CAUSE_MAX + 160)
+#define HF_CAUSE_TEXT 400
 
-/* Writes the verdict's cause and where to look to `text`, and returns it. `is_tunnelled`: its
- * checks go through the tunnel to the VIP, like clients' packets. `is_heard`: its own address
- * answers pings. */
-const char *hf_cause_explain(const char *cause, bool is_tunnelled, bool is_heard,
-			     char text[HF_CAUSE_TEXT]);
+struct hf_cause {
+	char text[HF_CAUSE_TEXT];
+	char remedy[HF_REPORT_TEXT]; /* a command for the backend, or a sentence; may be empty */
+};
+
+/* Whether clients, and not checks, were the reason for a verdict with this cause. */
+bool hf_cause_is_of_clients(const char *cause);
+
+/* Explains a finding. */
+void hf_cause_of_finding(struct hf_cause *out, const struct hf_finding *finding,
+			 const struct hf_config_pool *pool, const struct hf_evidence *evidence);
+
+/* Writes the cause of a verdict or a failed check, followed by what explains it. `finding`: the one
+ * that has led to it, or NULL. */
+void hf_cause_explain(struct hf_cause *out, const char *cause, const struct hf_finding *finding,
+		      const struct hf_config_pool *pool, const struct hf_evidence *evidence);
+
+/* The service that the pool's checks go to. False: they go elsewhere. */
+bool hf_cause_checked_service(const struct hf_config_pool *pool, const struct hf_evidence *evidence,
+			      struct hf_report_key *key);
 
 #endif

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/lateness.h"
 #include "lib/record.h"
@@ -16,10 +17,6 @@
 #define RETRY	   1000
 /* In ms: how soon a backend that has joined is checked. */
 #define FIRST_WITHIN 1000
-/* In ms: how long a backend that does not answer its clients gets no new ones. This doubles each
- * time that it happens again, up to 16 times as long. */
-#define MUTE_MS	   30000
-#define MUTES_MOST 4
 
 #define LEFT_MOST 1024
 #define WITNESSES 16
@@ -142,7 +139,18 @@ static bool forget_target(struct hf_health *h, struct hf_health_target *t)
 
 bool hf_health_finds_up(const struct hf_health_target *t)
 {
-	return hf_check_is_up(&t->check) && !t->mute;
+	return hf_check_is_up(&t->check) && !hf_penalty_holds(&t->penalty);
+}
+
+const struct hf_finding *hf_health_finding(const struct hf_health_target *t)
+{
+	return hf_check_is_up(&t->check) && hf_penalty_holds(&t->penalty) ? &t->penalty.finding
+									  : NULL;
+}
+
+const char *hf_health_objection(const struct hf_health_target *t)
+{
+	return hf_health_finding(t) ? hf_penalty_cause(&t->penalty) : t->cause;
 }
 
 bool hf_health_dissents(const struct hf_health_target *t, const struct hf_verdict *verdict,
@@ -201,19 +209,6 @@ static void follow_verdict(struct hf_health *h, struct hf_health_target *t, stru
 	t->incarnation = verdict.incarnation;
 }
 
-/* Checkers notice at different times that clients get no answer, but all try the backend again at
- * the same time: counted from the verdict. */
-static void stay_mute(const struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
-{
-	struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
-	int64_t left =
-		(MUTE_MS << (t->mutes ? t->mutes - 1 : 0)) -
-		(int64_t)hf_stamp_age(verdict.since, hf_health_stamp(h, now)).tenths * STAMP_MS;
-
-	if (t->mute && !hf_verdict_is_up(&verdict) && now.ms + left > t->mute_until.ms)
-		t->mute_until.ms = now.ms + left;
-}
-
 static void await_witness(struct hf_health *h, struct hf_ms failing, struct hf_ms now)
 {
 	int64_t clearer = failing.ms + HF_SIGHT_NODES_LOST_AFTER;
@@ -247,20 +242,20 @@ static void consider(struct hf_health *h, struct hf_health_target *t, struct hf_
 		begin_check(h, t, now);
 	}
 	t->has_joined = false;
-	if (!mine)
+	if (!mine) {
 		forget_target(h, t);
+		t->penalty = (struct hf_penalty){ .repeats = 0 };
+	}
 	t->mine = mine;
 	if (!is_checker)
 		return;
 	follow_verdict(h, t, now);
-	t->mute = now.ms < t->mute_until.ms;
-	stay_mute(h, t, now);
 	if (!hf_check_is_up(&t->check) && hf_sight_must_wait(&h->sight, t->check.failing, now)) {
 		await_witness(h, t->check.failing, now);
 		return;
 	}
 	if (hf_opinion_write(&notice, h->board, t->key, h->self, hf_health_finds_up(t),
-			     t->mute ? t->complaint : t->cause, stamp, version_now(h, now))) {
+			     hf_health_objection(t), stamp, version_now(h, now))) {
 		h->counters.opinions++;
 		emit(h, &notice.notice);
 	}
@@ -318,10 +313,8 @@ static void inherit(struct hf_health *h, struct hf_health_target *t, struct hf_m
 	if (!former || !former->mine)
 		return;
 	t->mine = true;
-	t->mute = former->mute;
-	t->mute_until = former->mute_until;
-	t->complaint = former->complaint;
-	t->mutes = former->mutes;
+	if (hf_penalty_is_allowed(t->pool))
+		t->penalty = former->penalty;
 	memcpy(t->cause, former->cause, sizeof(t->cause));
 	t->turned = former->turned;
 	t->incarnation = former->incarnation;
@@ -507,7 +500,8 @@ void hf_health_take(struct hf_health *h, const struct hf_notice *notices, uint32
 		    !hf_notice_is_credible(&notices[i], stamp) ||
 		    hf_board_post(h->board, &notices[i]) != HF_POSTED)
 			continue;
-		if (hf_is_weight_notice(&notices[i]) || hf_override_read(&notices[i], &override)) {
+		if (hf_is_weight_notice(&notices[i]) || hf_notice_is_trial(&notices[i]) ||
+		    hf_override_read(&notices[i], &override)) {
 			changed = true;
 		} else if (hf_health_notice_key(&notices[i], &key)) {
 			changed = true;
@@ -576,6 +570,7 @@ static void conclude(struct hf_health *h, struct hf_health_target *t, bool good,
 		consider(h, t, now);
 		h->output.changed(h->context);
 	}
+	hf_penalty_checked(&t->penalty, &t->check);
 	if (has_answered(good, cause) && hf_sight_answered(&h->sight, now)) {
 		begin_anew(h, answered, now);
 		consider_all(h, now);
@@ -623,20 +618,68 @@ void hf_health_lost(struct hf_health *h, uint32_t target, struct hf_ms now)
 		try_again(h, &h->targets[target], now);
 }
 
-/* The opinion follows within a second (TIDY_EVERY). */
-void hf_health_hear(struct hf_health *h, uint64_t key, const char *complaint, struct hf_ms now)
+uint32_t hf_health_calm_s(const struct hf_health *h, uint64_t key, struct hf_ms now)
+{
+	const struct hf_health_target *t = find_target(h, key);
+	const struct hf_verdict verdict = hf_verdict_read(h->board, key);
+	const struct hf_stamp since = hf_trial_read(h->board, key, &verdict).since;
+
+	return hf_stamp_age(HF_STAMP(MAX(since.tenths, t ? t->penalty.since.tenths : 0)),
+			    hf_health_stamp(h, now))
+		       .tenths /
+	       HF_STAMPS_SECOND;
+}
+
+static void review_penalty(struct hf_health *h, struct hf_health_target *t,
+			   const struct hf_evidence *evidence, struct hf_stamp stamp)
+{
+	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
+	const struct hf_penalty_view view = {
+		.outlook = hf_penalty_holds(&t->penalty)
+				   ? hf_finding_review(&t->penalty.finding, evidence)
+				   : HF_OUTLOOK_UNKNOWN,
+		.check = &t->check,
+		.rules = &t->rules,
+		.verdict = &verdict,
+		.trial = hf_trial_read(h->board, t->key, &verdict),
+		.released = hf_override_last_ended(h->board, t->pool->name, t->member->name),
+	};
+	const enum hf_penalty_step step = hf_penalty_next(&t->penalty, &view, stamp);
+	struct hf_health_notice notice;
+
+	if (step == HF_PENALTY_ENDS) {
+		hf_penalty_end(&t->penalty, stamp);
+	} else if (step != HF_PENALTY_STAYS) {
+		hf_trial_write(&notice, h->board, t->key, h->self, step == HF_TRIAL_BEGINS, stamp);
+		emit(h, &notice.notice);
+		h->output.changed(h->context);
+	}
+}
+
+bool hf_health_hear(struct hf_health *h, uint64_t key, const struct hf_evidence *evidence,
+		    bool may_go, struct hf_ms now)
 {
 	struct hf_health_target *t = find_target(h, key);
+	const struct hf_verdict verdict = hf_verdict_read(h->board, key);
+	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	struct hf_finding finding;
+	bool held;
 
-	if (!t || !t->mine || t->mute)
-		return;
-	if (!complaint) {
-		t->mutes = 0;
-		return;
+	if (!t || !t->mine || !hf_penalty_is_allowed(t->pool))
+		return false;
+	held = hf_penalty_holds(&t->penalty);
+	review_penalty(h, t, evidence, stamp);
+	if (!held && may_go && hf_verdict_is_up(&verdict)) {
+		finding = hf_finding_make(evidence);
+		if (finding.harm == HF_HARM_AVOIDABLE)
+			hf_penalty_begin(&t->penalty, &finding, stamp);
 	}
-	t->complaint = complaint;
-	t->turned = hf_health_stamp(h, now);
-	t->mute_until.ms = now.ms + (MUTE_MS << (t->mutes < MUTES_MOST ? t->mutes++ : t->mutes));
+	if (held == hf_penalty_holds(&t->penalty))
+		return false;
+	t->turned = stamp;
+	consider(h, t, now);
+	h->output.changed(h->context);
+	return !held;
 }
 
 /* A command that can't be run counts as a failed check. If this node lacks something else, such as
@@ -770,6 +813,7 @@ enum hf_pool_state hf_health_weigh(struct hf_health *h, const struct hf_all_memb
 
 		if (is_checked(pool, i))
 			usable[i].verdict = current_verdict(h, key, &usable[i].is_doubted);
+		usable[i].is_on_trial = hf_trial_read(h->board, key, &usable[i].verdict).is_on;
 		if (is_checked(pool, i) && pool->config->check.reads_weight)
 			usable[i].reported = hf_weight_read(h->board, key);
 		usable[i].override = hf_override_find(h->board, name, pool->member[i].name);

@@ -12,6 +12,7 @@
 
 #include "lbnode/health/agreement.h"
 #include "lbnode/health/check.h"
+#include "lbnode/health/penalty.h"
 #include "lbnode/health/sight.h"
 #include "lbnode/health/usable.h"
 #include "lib/board.h"
@@ -39,10 +40,7 @@ struct hf_health_target {
 	/* Since when other checkers have had the time to find the same as this node. */
 	struct hf_stamp turned;
 	char cause[HF_CAUSE_MAX + 1]; /* of the last failure */
-	bool mute;		      /* its check passes, but its clients are not served */
-	struct hf_ms mute_until;
-	const char *complaint; /* of clients; NULL: there was none */
-	uint32_t mutes;	       /* how often, since clients last got answers */
+	struct hf_penalty penalty;    /* for failing its clients */
 };
 
 /* Health calls these. They must not call health back. */
@@ -104,14 +102,19 @@ void hf_health_take_weight(struct hf_health *health, uint32_t target,
  * and another probe follows. */
 void hf_health_lost(struct hf_health *health, uint32_t target, struct hf_ms now);
 
-/* Takes what this node's clients find, if others of the pool serve them. `complaint`: the backend
- * does not serve them, and why, as one of the constants of cause.h; NULL: it does. With a complaint
- * the backend counts as down for this node, for 30 s at first, and twice as long each time that
- * this happens again. */
-void hf_health_hear(struct hf_health *health, uint64_t key, const char *complaint,
-		    struct hf_ms now);
+/* For how many seconds the backend's share has not changed by a verdict or a trial. Only so much
+ * evidence counts. */
+uint32_t hf_health_calm_s(const struct hf_health *health, uint64_t key, struct hf_ms now);
+/* Takes the evidence about a backend, once a second while it is suspect or has a penalty. `may_go`:
+ * its pool can do without it. Returns true if a penalty begins. */
+bool hf_health_hear(struct hf_health *health, uint64_t key, const struct hf_evidence *evidence,
+		    bool may_go, struct hf_ms now);
 /* Whether this node, which checks it, finds the backend up. */
 bool hf_health_finds_up(const struct hf_health_target *target);
+/* The finding for which it does not; NULL if there is none, or a failing check, which says more. */
+const struct hf_finding *hf_health_finding(const struct hf_health_target *target);
+/* Why it does not, or last did not. */
+const char *hf_health_objection(const struct hf_health_target *target);
 /* Whether this node's result has differed from the verdict for so long that other checkers would
  * have found the same. */
 bool hf_health_dissents(const struct hf_health_target *target, const struct hf_verdict *verdict,

@@ -121,6 +121,26 @@ bool hf_override_read(const struct hf_notice *n, struct hf_override *o)
 	return read_body(n, o) && is_override_valid(o);
 }
 
+struct hf_stamp hf_override_last_ended(const struct hf_board *board, const char *pool,
+				       const char *backend)
+{
+	const char *const pools[] = { pool, ALL_POOLS };
+	char target[HF_OVERRIDE_TARGET_MAX + 1];
+	uint64_t last = HF_STAMP_EPOCH * 1000ULL;
+	struct hf_override one;
+
+	for (int i = 0; i < 2; i++) {
+		const struct hf_notice *n;
+
+		snprintf(target, sizeof(target), "%s/%s", pools[i], backend);
+		n = find_override(board, target);
+		if (n && hf_override_read(n, &one) && one.action == HF_OVERRIDE_NONE &&
+		    one.version > last)
+			last = one.version;
+	}
+	return HF_STAMP((last - HF_STAMP_EPOCH * 1000ULL) / (1000 / HF_STAMPS_SECOND));
+}
+
 struct hf_override hf_override_find(const struct hf_board *board, const char *pool,
 				    const char *backend)
 {

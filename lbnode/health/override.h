@@ -61,6 +61,10 @@ bool hf_override_read(const struct hf_notice *notice, struct hf_override *overri
 struct hf_override hf_override_find(const struct hf_board *board, const char *pool,
 				    const char *backend);
 
+/* When an operator has last taken an override of the backend back, or undrained it; 0: never. */
+struct hf_stamp hf_override_last_ended(const struct hf_board *board, const char *pool,
+				       const char *backend);
+
 const char *hf_override_action_name(enum hf_override_action action);
 
 #endif

@@ -12,6 +12,7 @@
 
 #include "lbnode/health/probe_kind.h"
 #include "lbnode/health/prober_process.h"
+#include "lib/packet/returns.h"
 #include "lib/curl_loop.h"
 
 struct hf_prober *hf_prober_new(uv_loop_t *loop, const char *program)
@@ -57,11 +58,13 @@ static int mark_socket(const struct hf_probe_target *target, int fd)
 {
 	/* Small enough to fit into any network's MTU with any tunnel's header. UDP sockets refuse
 	 * the option, and don't need it. */
-	const int segment = 1200;
+	const int segment = 1200, ttl = HF_CHECK_TTL;
 
 	if (!target->mark)
 		return 0;
 	setsockopt(fd, IPPROTO_TCP, TCP_MAXSEG, &segment, sizeof(segment));
+	setsockopt(fd, IPPROTO_IP, IP_TTL, &ttl, sizeof(ttl));
+	setsockopt(fd, IPPROTO_IPV6, IPV6_UNICAST_HOPS, &ttl, sizeof(ttl));
 	return setsockopt(fd, SOL_SOCKET, SO_MARK, &target->mark, sizeof(target->mark));
 }
 

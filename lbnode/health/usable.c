@@ -27,7 +27,8 @@ uint32_t hf_usable_count_serving(const struct hf_usable *usable, uint32_t count,
 	uint32_t serving = 0;
 
 	for (uint32_t i = 0; i < count; i++)
-		serving += usable[i].weight && usable[i].member.is_backup == are_backups;
+		serving += usable[i].weight && !usable[i].is_on_trial &&
+			   usable[i].member.is_backup == are_backups;
 	return serving;
 }
 
@@ -60,7 +61,7 @@ bool hf_usable_equal(const struct hf_usable *a, const struct hf_usable *b)
 {
 	return a->state == b->state && a->full == b->full && a->weight == b->weight &&
 	       a->cut_off == b->cut_off && a->is_reset == b->is_reset &&
-	       a->reported.is_known == b->reported.is_known &&
+	       a->is_on_trial == b->is_on_trial && a->reported.is_known == b->reported.is_known &&
 	       a->reported.value == b->reported.value &&
 	       is_same_verdict(&a->verdict, &b->verdict) &&
 	       is_same_override(&a->override, &b->override);
@@ -263,9 +264,11 @@ static void use_anyway(struct hf_usable *usable, uint32_t count, enum hf_pool_st
 			most = evidence_against(&usable[i]);
 	if (state == HF_POOL_PANIC)
 		most = FAILED;
-	for (uint32_t i = 0; i < count; i++)
+	for (uint32_t i = 0; i < count; i++) {
+		usable[i].is_on_trial = false;
 		if (usable[i].state == HF_USABLE_DOWN && evidence_against(&usable[i]) <= most)
 			usable[i].weight = usable[i].full;
+	}
 }
 
 /* A reset can't be taken back, so it needs a check that has really failed. A drain is no reason to
@@ -287,6 +290,7 @@ enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_poo
 	for (uint32_t i = 0; i < pool->count; i++) {
 		usable[i].member = pool->member[i];
 		set_usable_state(&usable[i], drain_ms, stamp);
+		usable[i].is_on_trial &= usable[i].state == HF_USABLE_DOWN;
 	}
 	weigh_members(usable, pool, stamp, again);
 	state = judge(usable, pool);
@@ -294,6 +298,8 @@ enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_poo
 		use_anyway(usable, pool->count, state);
 	are_spare = !needs_backups(usable, pool);
 	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
+		if (u->is_on_trial)
+			u->weight = (u->full + HF_TRIAL_PARTS - 1) / HF_TRIAL_PARTS;
 		if (u->member.is_backup && are_spare)
 			u->weight = 0;
 		u->is_spare =

@@ -30,6 +30,7 @@
 #include "lib/time.h"
 #include "proto/state.h"
 
+#define HF_TRIAL_PARTS	10  /* a backend on trial has one of so many parts of its weight */
 #define HF_PANIC_WINDOW 100 /* stamps */
 
 /* A member of a pool, as it serves now. */
@@ -38,7 +39,8 @@ struct hf_usable {
 	struct hf_verdict verdict;
 	struct hf_override override;
 	struct hf_reported_weight reported;
-	bool is_doubted; /* the verdict is this node's own, without a witness (sight.h) */
+	bool is_doubted;  /* the verdict is this node's own, without a witness (sight.h) */
+	bool is_on_trial; /* it is down, but has a small share (penalty.h) */
 	enum hf_usable_state state;
 	uint32_t full;	 /* the weight that it has when it is up */
 	uint32_t weight; /* the weight that it has now; 0: it gets no new flows */
@@ -49,7 +51,7 @@ struct hf_usable {
 };
 
 /*
- * Sets member, state and weights of usable[0..pool->count-1], whose verdicts, is_doubted,
+ * Sets member, state and weights of usable[0..pool->count-1], whose verdicts, is_doubted, trials,
  * overrides and reported weights the caller has filled in. `stamp` is the cluster's clock,
  * `drain_ms` how long a drain lasts.
  *

@@ -16,9 +16,30 @@ struct hf_choices {
 	} of_pool[];
 };
 
+/* A tenth of a weight of 1 is 1. So the others' are multiplied while such a member is on trial. */
+static uint32_t find_scale(const struct hf_plan_pool *pool)
+{
+	uint32_t scale = 1;
+
+	for (const struct hf_usable *u = pool->backends; u < pool->backends + pool->backend_count;
+	     u++) {
+		if (u->weight > HF_MAGLEV_WEIGHT_MAX / HF_TRIAL_PARTS)
+			return 1;
+		if (u->is_on_trial && u->weight && u->full < HF_TRIAL_PARTS)
+			scale = HF_TRIAL_PARTS;
+	}
+	return scale;
+}
+
+static uint32_t scale_weight(const struct hf_usable *u, uint32_t scale)
+{
+	return u->is_on_trial && u->weight && scale > 1 ? u->full : u->weight * scale;
+}
+
 int hf_choose_members(uint16_t *members, const struct hf_plan_pool *pool)
 {
 	struct hf_maglev_member *turns = calloc(pool->backend_count + 1, sizeof(*turns));
+	const uint32_t scale = find_scale(pool);
 	uint32_t count = 0;
 	int err = 0;
 
@@ -28,8 +49,8 @@ int hf_choose_members(uint16_t *members, const struct hf_plan_pool *pool)
 		const struct hf_usable *u = &pool->backends[i];
 
 		if (u->weight)
-			turns[count++] =
-				(struct hf_maglev_member){ u->member.name, u->weight, i + 1 };
+			turns[count++] = (struct hf_maglev_member){ u->member.name,
+								    scale_weight(u, scale), i + 1 };
 	}
 	/* If operators took out all backends, new flows have nowhere to go. */
 	memset(members, 0, pool->config->table_size * sizeof(*members));
@@ -42,6 +63,7 @@ int hf_choose_members(uint16_t *members, const struct hf_plan_pool *pool)
 uint64_t hf_choices_key(const struct hf_plan_pool *pool)
 {
 	uint8_t hash[crypto_generichash_BYTES_MIN];
+	const uint32_t scale = find_scale(pool);
 	crypto_generichash_state state;
 	uint64_t key;
 
@@ -50,7 +72,7 @@ uint64_t hf_choices_key(const struct hf_plan_pool *pool)
 				  sizeof(pool->config->table_size));
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
 		const struct hf_usable *u = &pool->backends[i];
-		const uint64_t about[] = { u->member.identity, u->weight };
+		const uint64_t about[] = { u->member.identity, scale_weight(u, scale) };
 		const char *name = u->member.name;
 
 		crypto_generichash_update(&state, (const uint8_t *)about, sizeof(about));

@@ -73,6 +73,7 @@ static void distrust(struct hf_hosts *hosts, struct hf_backend_host *h)
 	set_lists(hosts, h, false);
 	h->returns = HF_RETURNS_NOTHING;
 	h->port = 0;
+	h->is_troubled = false;
 	h->visible = h->connections = 0;
 }
 
@@ -158,6 +159,9 @@ void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe
 	h->ticket = ticket;
 	h->changes = changes;
 	h->port = ntohs(probe->list_port);
+	h->is_troubled = h->port && probe->offset & HF_HOST_IS_TROUBLED;
+	if (h->port)
+		h->report_port = probe->offset & HF_HOST_REPORTS ? h->port : 0;
 	set_lists(hosts, h, h->lists && h->port);
 }
 

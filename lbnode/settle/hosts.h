@@ -42,7 +42,10 @@ struct hf_backend_host {
 	uint32_t was_visible;	  /* to this lbhost or a former one, and not hidden since */
 	/* A service has become hidden, and had connections without a pin before nodes knew. */
 	bool has_hidden_at_home;
-	uint16_t port;			/* of its lists; 0: there are none to be had */
+	uint16_t port;	      /* of its lists; 0: there are none to be had */
+	uint16_t report_port; /* the last one at which it had reports; 0: it never had */
+	uint32_t ticket;
+	bool is_troubled;		/* it asks nodes to fetch a report */
 	int error;			/* why its last list failed, a negative errno; or 0 */
 	uint32_t connections, unpinned; /* in its last list */
 	struct hf_list list;		/* its last complete one */
@@ -50,7 +53,6 @@ struct hf_backend_host {
 	/* The rest is hosts.c's own. */
 	uint8_t missed, changes, listed_changes;
 	bool is_listing;
-	uint32_t ticket;
 	uint32_t asked, cleared; /* in which period its last list was asked for, and cleared it */
 	uint32_t listed;	 /* the same for its last complete one */
 	struct hf_ms heard, probe_at, list_at, rested_at, listing_at, hidden_at;

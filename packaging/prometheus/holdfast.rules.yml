@@ -80,12 +80,12 @@ groups:
                 summary: "no node holds some of the virtual next hops: flows that routers send there are lost"
                 action: "on any node: lbctl status"
           - alert: HoldfastNoAnswers
-            expr: increase(holdfast_backend_connections_total[2m]) > 20 and increase(holdfast_backend_answered_connections_total[2m]) == 0
+            expr: increase(holdfast_backend_connections_total[2m]) > 20 and increase(holdfast_backend_answered_connections_total[2m]) == 0 and holdfast_backend_answered_connections_total > 0
             for: 1m
             labels: {severity: page}
             annotations:
                 summary: "{{ $labels.backend }} of pool {{ $labels.pool }} does not answer clients that come through {{ $labels.instance }}, though its check may pass"
-                action: "on any node: lbctl status; on the backend: lbhost --doctor"
+                action: "on any node: lbctl status"
           - alert: HoldfastBackendDown
             expr: holdfast_backend_up == 0
             for: 5m

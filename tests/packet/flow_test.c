@@ -210,6 +210,7 @@ static void what_became_of_connections_is_counted(void **state)
 	(void)state;
 	for (int port = 5800; port < 5803; port++)
 		syn(port);
+	send_packet(IPPROTO_TCP, 5802, HF_TCP_RST); /* shows no answer */
 	ack(5800);
 	send_packet(IPPROTO_TCP, 5800, HF_TCP_FIN | HF_TCP_ACK);
 	ack(5800);
@@ -219,8 +220,7 @@ static void what_became_of_connections_is_counted(void **state)
 	after = count_connections();
 	assert_int_equal(after.begun - before.begun, 3);
 	assert_int_equal(after.answered - before.answered, 2);
-	assert_int_equal(after.ended - before.ended, 2);
-	assert_int_equal(after.brief - before.brief, 1);
+	assert_int_equal(after.ended - before.ended, 3);
 }
 
 /* Nobody has answered, and who should has left: the client's next SYN tries another. */

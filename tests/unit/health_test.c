@@ -4,9 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbnode/flows/answers.h"
 #include "lbnode/health/agreement.h"
-#include "lbnode/health/cause.h"
 #include "lbnode/health/check.h"
 #include "lbnode/health/health.h"
 #include "lbnode/health/override.h"
@@ -415,48 +413,71 @@ static void lost_probes_say_nothing(void **state)
 	hf_health_delete(h);
 }
 
-/* It is tried again after 30 s, 60 s, ...; and after 30 s again, once it has answered. */
-static void who_leaves_clients_without_an_answer_is_down(void **state)
+/* Without a report: none of its clients gets an answer, unlike the others'. */
+static const struct hf_evidence mute = { .seconds = 60, .is_mute = true, .begun = 9 };
+
+static struct hf_usable weigh_after(struct hf_health *h, struct hf_ms *now, int seconds,
+				    struct hf_evidence evidence)
 {
-	static const struct hf_health_output calls = { .probe = probe,
-						       .post = post,
-						       .changed = changed };
 	const uint64_t key = hf_health_key("web", 5);
+	struct hf_usable u = { .weight = 0 };
+
+	for (int i = 0; i < seconds; i++) {
+		is_up_after(h, now, 1);
+		evidence.seconds = hf_health_calm_s(h, key, *now);
+		hf_health_hear(h, key, &evidence, true, *now);
+	}
+	u.verdict = hf_verdict_read(hf_health_board(h), key);
+	u.is_on_trial = hf_trial_read(hf_health_board(h), key, &u.verdict).is_on;
+	return u;
+}
+
+static void a_backend_without_reports_is_tried_until_it_answers(void **state)
+{
+	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	const struct hf_evidence idle = { .begun = 0 }, answers = { .begun = 2, .answered = 2 };
 	struct hf_ms now = HF_MS(0);
 	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
+	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(1000), now);
 
 	(void)state;
 	assert_int_equal(hf_health_configure(h, &all, now), 0);
 	assert_true(is_up_after(h, &now, 10));
-	for (int length = 30; length <= 60; length *= 2) {
-		hf_health_hear(h, key, HF_CAUSE_CLIENTS, now);
-		assert_false(is_up_after(h, &now, 2));
-		assert_int_equal(hf_health_configure(h, &all, now), 0);
-		assert_false(is_up_after(h, &now, length - 5));
-		assert_true(is_up_after(h, &now, 5));
-	}
-	hf_health_hear(h, key, NULL, now);
-	hf_health_hear(h, key, HF_CAUSE_CLIENTS, now);
-	assert_false(is_up_after(h, &now, 2));
-	assert_true(is_up_after(h, &now, 30));
+	assert_false(hf_health_hear(h, hf_health_key("web", 5), &mute, false, now));
+	assert_true(hf_health_hear(h, hf_health_key("web", 5), &mute, true, now));
+	assert_int_equal(hf_health_configure(h, &all, now), 0);
+	assert_false(weigh_after(h, &now, 9, idle).is_on_trial);
+	assert_true(weigh_after(h, &now, 1, idle).is_on_trial);
+	assert_false(weigh_after(h, &now, 5, mute).is_on_trial);
+	assert_false(weigh_after(h, &now, 14, idle).is_on_trial); /* as long as it has been down */
+	assert_true(weigh_after(h, &now, 1, idle).is_on_trial);
+	assert_false(is_up_after(h, &now, 1));
+	weigh_after(h, &now, 5, answers);
+	assert_true(is_up_after(h, &now, 1));
 	hf_health_delete(h);
 }
 
-static void a_cause_says_where_to_look(void **state)
+static void undrain_ends_a_penalty(void **state)
 {
-	char text[HF_CAUSE_TEXT];
+	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	struct hf_override none = { .action = HF_OVERRIDE_NONE };
+	const struct hf_evidence idle = { .begun = 0 };
+	struct hf_ms now = HF_MS(0);
+	int posted = 0;
+	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(1000), now);
 
 	(void)state;
-	assert_non_null(strstr(hf_cause_explain(HF_CAUSE_CLIENTS, true, true, text),
-			       "clients get no answer, though its checks through the tunnel are "
-			       "good: look at its default route"));
-	assert_non_null(
-		strstr(hf_cause_explain(HF_CAUSE_CLIENTS, false, true, text), "look at lbhost"));
-	assert_non_null(strstr(hf_cause_explain("no answer within 500 ms", true, true, text),
-			       "no answer within 500 ms; its own address answers pings"));
-	assert_string_equal(hf_cause_explain("refused", true, true, text), "refused");
-	assert_string_equal(hf_cause_explain("refused", false, true, text), "refused");
+	assert_int_equal(hf_health_configure(h, &all, now), 0);
+	snprintf(none.target, sizeof(none.target), "+/%s", hf_health_target(h, 0)->member->name);
+	assert_int_equal(hf_health_override(h, &none, now), 0); /* an earlier one does not */
+	assert_true(is_up_after(h, &now, 10));
+	assert_true(hf_health_hear(h, hf_health_key("web", 5), &mute, true, now));
+	weigh_after(h, &now, 3, idle);
+	assert_false(is_up_after(h, &now, 1));
+	assert_int_equal(hf_health_override(h, &none, now), 0);
+	weigh_after(h, &now, 1, idle);
+	assert_true(is_up_after(h, &now, 1));
+	hf_health_delete(h);
 }
 
 /* Connections that began, were answered, ended, and were brief. */
@@ -635,87 +656,6 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 	assert_true(hf_verdict_write(&n, board, key, checkers, 3, HF_STAMP(1102)));
 	hf_board_delete(board);
 	board = NULL;
-}
-
-/* This node noticed ten seconds before the others that clients get no answer. */
-static void silent_backends_are_tried_together(void **state)
-{
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
-	static const uint64_t checkers[] = { 1, 2, 3 };
-	const uint64_t key = hf_health_key("web", 5);
-	struct hf_ms now = HF_MS(0);
-	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
-	struct hf_health_notice n;
-	struct hf_stamp stamp;
-
-	(void)state;
-	assert_int_equal(hf_health_configure(h, &all, now), 0);
-	hf_health_set_nodes(h, 1, checkers, 3, now);
-	assert_true(is_up_after(h, &now, 3));
-	hf_health_hear(h, key, "clients get no answer", now);
-	assert_true(is_up_after(h, &now, 10));
-	board = hf_board_new(1);
-	stamp = hf_health_stamp(h, now);
-	for (uint64_t checker = 2; checker <= 3; checker++) {
-		assert_true(hf_opinion_write(&n, board, key, checker, false, "x", stamp, 1));
-		post_health(&n);
-	}
-	assert_true(hf_verdict_write(&n, board, key, checkers, 3, stamp));
-	hf_health_take(h, &n.notice, 1, now);
-	is_up_after(h, &now, 25);
-	assert_true(hf_health_find(h, key)->mute);
-	is_up_after(h, &now, 10);
-	assert_false(hf_health_find(h, key)->mute);
-	hf_board_delete(board);
-	board = NULL;
-	hf_health_delete(h);
-}
-
-static void answers_are_compared_with_others(void **state)
-{
-	static const struct {
-		struct hf_connections backend, pool;
-		enum hf_heard heard;
-	} cases[] = {
-		{ OF(100, 0, 0, 0), OF(200, 100, 0, 0), HF_HEARD_NOTHING },
-		{ OF(100, 90, 0, 0), OF(200, 190, 0, 0), HF_HEARD },
-		{ OF(100, 49, 0, 0), OF(200, 149, 0, 0), HF_HEARD_NOTHING }, /* by IPv4, say */
-		{ OF(100, 52, 0, 0), OF(200, 152, 0, 0), HF_HEARD },
-		{ OF(18, 9, 0, 0), OF(200, 191, 0, 0), HF_HEARD },
-		{ OF(5, 0, 0, 0), OF(15, 10, 0, 0), HF_HEARD_NOTHING },	 /* clients that wait */
-		{ OF(4, 0, 0, 0), OF(200, 196, 0, 0), HF_HEARD_LITTLE }, /* one dead client */
-		{ OF(9, 0, 0, 0), OF(109, 85, 0, 0), HF_HEARD_LITTLE },
-		{ OF(100, 0, 0, 0), OF(100, 0, 0, 0), HF_HEARD_LITTLE },      /* no others */
-		{ OF(12, 0, 0, 0), OF(62, 25, 0, 0), HF_HEARD_LITTLE },	      /* half-open scans */
-		{ OF(9000, 10, 0, 0), OF(18000, 20, 0, 0), HF_HEARD_LITTLE }, /* a SYN flood */
-		{ OF(100, 95, 20, 0), OF(200, 195, 110, 90), HF_HEARD_HANGING },
-		{ OF(100, 95, 20, 0), OF(200, 195, 110, 40),
-		  HF_HEARD_LITTLE },					  /* others are slow, too */
-		{ OF(40, 39, 0, 0), OF(90, 85, 9, 9), HF_HEARD_LITTLE },  /* it may hang */
-		{ OF(10, 0, 0, 0), OF(10, 20, 20, 20), HF_HEARD_LITTLE }, /* theirs began before */
-	};
-
-	(void)state;
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		const struct hf_heard_of backend = { .lately = cases[i].backend };
-		const struct hf_heard_of pool = { .lately = cases[i].pool };
-
-		assert_int_equal(hf_answers_judge(&backend, &pool), cases[i].heard);
-	}
-}
-
-/* It fell silent in the middle of the round before the last one. */
-static void one_silent_round_of_a_busy_backend_is_enough(void **state)
-{
-	const struct hf_heard_of backend = { .last = OF(50, 0, 0, 0), .lately = OF(100, 25, 0, 0) };
-	const struct hf_heard_of pool = { .last = OF(200, 150, 0, 0),
-					  .lately = OF(400, 325, 0, 0) };
-	const struct hf_heard_of quiet = { .last = OF(5, 0, 0, 0), .lately = OF(10, 2, 0, 0) };
-
-	(void)state;
-	assert_int_equal(hf_answers_judge(&backend, &pool), HF_HEARD_NOTHING);
-	assert_int_equal(hf_answers_judge(&quiet, &pool), HF_HEARD_LITTLE);
 }
 
 static void override(const char *target, enum hf_override_action action, uint32_t weight,
@@ -989,16 +929,13 @@ int main(void)
 		cmocka_unit_test(checks_are_timed),
 		cmocka_unit_test(a_node_dissents_once_others_had_their_time),
 		cmocka_unit_test(lost_probes_say_nothing),
-		cmocka_unit_test(who_leaves_clients_without_an_answer_is_down),
-		cmocka_unit_test(a_cause_says_where_to_look),
+		cmocka_unit_test(a_backend_without_reports_is_tried_until_it_answers),
+		cmocka_unit_test(undrain_ends_a_penalty),
 		cmocka_unit_test(a_backend_that_joins_is_checked_first),
 		cmocka_unit_test(what_can_not_be_run_fails),
 		cmocka_unit_test(a_node_that_is_cut_off_keeps_its_findings),
 		cmocka_unit_test(a_node_that_has_lost_others_looks_for_a_witness),
 		cmocka_unit_test(opinions_from_before_a_return_do_not_count),
-		cmocka_unit_test(silent_backends_are_tried_together),
-		cmocka_unit_test(answers_are_compared_with_others),
-		cmocka_unit_test(one_silent_round_of_a_busy_backend_is_enough),
 		cmocka_unit_test(newest_override_wins),
 		cmocka_unit_test(no_override_is_lost_on_a_full_board),
 		cmocka_unit_test(bad_overrides_are_refused),

@@ -1,70 +1,65 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/agent/list_client.h"
+#include "lbnode/agent/host_client.h"
 
 #include <unistd.h>
 
 #include "lib/sockaddr.h"
 
-#define WHOLE_MS 30000
 #define SILENT_S 3     /* for the backend's kernel to answer anything */
 #define PIECE	 65536 /* bytes at a time: some 5,000 entries, which take a millisecond or two */
 
-static void on_list_closed(uv_handle_t *handle)
+static void on_host_closed(uv_handle_t *handle)
 {
-	struct hf_list_client *c = handle->data;
+	struct hf_host_client *c = handle->data;
 
 	close(c->fd);
 	c->ended(c->context, c->err);
 }
 
-void hf_list_client_end(struct hf_list_client *c, int err)
+void hf_host_client_end(struct hf_host_client *c, int err)
 {
 	if (uv_is_closing((uv_handle_t *)&c->poll))
 		return;
 	c->err = err;
-	uv_close((uv_handle_t *)&c->poll, on_list_closed);
+	uv_close((uv_handle_t *)&c->poll, on_host_closed);
 }
 
-void hf_list_client_expire(struct hf_list_client *c)
+void hf_host_client_expire(struct hf_host_client *c, struct hf_ms most)
 {
-	if (hf_now().ms - c->began.ms > WHOLE_MS)
-		hf_list_client_end(c, -ETIMEDOUT);
+	if (hf_now().ms - c->began.ms > most.ms)
+		hf_host_client_end(c, -ETIMEDOUT);
 }
 
-static void on_list_readable(uv_poll_t *poll, int status, int events)
+static void on_host_readable(uv_poll_t *poll, int status, int events)
 {
 	static uint8_t piece[PIECE];
-	struct hf_list_client *c = poll->data;
+	struct hf_host_client *c = poll->data;
 	ssize_t got = recv(c->fd, piece, sizeof(piece), 0);
-	enum hf_list_state state;
+	int err;
 
 	(void)events;
 	if (got < 0 && errno == EAGAIN && !status)
 		return;
 	if (got <= 0 || status) {
-		hf_list_client_end(c, got < 0 ? -errno : -ECONNRESET);
+		hf_host_client_end(c, got < 0 ? -errno : -ECONNRESET);
 		return;
 	}
-	state = hf_list_read(&c->reader, piece, got, c->take, c->context);
-	if (state != HF_LIST_GOES_ON)
-		hf_list_client_end(c, state == HF_LIST_COMPLETE	 ? 0
-				      : state == HF_LIST_INVALID ? -EPROTO
-								 : -EDQUOT);
+	err = c->take(c->context, piece, got);
+	if (err != -EAGAIN)
+		hf_host_client_end(c, err);
 }
 
 /* If the connection has failed, send() tells why. */
-static void on_list_connected(uv_poll_t *poll, int status, int events)
+static void on_host_connected(uv_poll_t *poll, int status, int events)
 {
-	struct hf_list_client *c = poll->data;
-	uint8_t request[HF_LIST_REQUEST_SIZE];
+	struct hf_host_client *c = poll->data;
 
 	(void)status;
 	(void)events;
-	hf_list_write_request(request, &c->request);
-	if (send(c->fd, request, sizeof(request), MSG_NOSIGNAL) < 0)
-		hf_list_client_end(c, -errno);
+	if (send(c->fd, c->request, c->request_size, MSG_NOSIGNAL) < 0)
+		hf_host_client_end(c, -errno);
 	else
-		uv_poll_start(poll, UV_READABLE, on_list_readable);
+		uv_poll_start(poll, UV_READABLE, on_host_readable);
 }
 
 /* Returns a socket or a negative errno. `from` is local by a route only, hence IP_FREEBIND. */
@@ -95,12 +90,9 @@ static int connect_from(const struct hf_address *from, const struct hf_address *
 	return err;
 }
 
-void hf_list_client_start(struct hf_list_client *c, uv_loop_t *loop, const struct hf_address *from,
-			  const struct hf_address *to, uint16_t port,
-			  const struct hf_list_request *request)
+void hf_host_client_start(struct hf_host_client *c, uv_loop_t *loop, const struct hf_address *from,
+			  const struct hf_address *to, uint16_t port)
 {
-	c->reader = (struct hf_list_reader){ .count = 0 };
-	c->request = *request;
 	c->began = hf_now();
 	c->fd = connect_from(from, to, port);
 	if (c->fd < 0) {
@@ -109,5 +101,5 @@ void hf_list_client_start(struct hf_list_client *c, uv_loop_t *loop, const struc
 	}
 	uv_poll_init(loop, &c->poll, c->fd);
 	c->poll.data = c;
-	uv_poll_start(&c->poll, UV_WRITABLE, on_list_connected);
+	uv_poll_start(&c->poll, UV_WRITABLE, on_host_connected);
 }

@@ -1,0 +1,103 @@
+#!/bin/bash
+# `lbctl status` names the cause of a backend's fault, and what mends it. The servers are nginx, which
+# answers checks itself, and passes clients on to the lab's server.
+source "$(dirname "$0")/../lib/scenario.sh"
+source integration/lib/servers.sh
+command -v nginx >/dev/null || die "nginx is missing; run scripts/setup servers"
+vip=${VIPS_GUE[0]}
+port=8088
+
+start_proxy() { # BACKEND [LISTEN [WHAT-TO-DO]]
+    local at=$RUN/$1
+    ! is_alive "$1" proxy || stop_program "$1" proxy KILL
+    cat >"$at/proxy.conf" <<END
+daemon off;
+master_process off;
+pid $at/proxy.own;
+events { worker_connections 4000; }
+http {
+    access_log off;
+    $(printf "%s_temp_path $at/nginx; " client_body proxy fastcgi uwsgi scgi)
+    server {
+        listen ${2:-$port};
+        location /healthz { return 200; }
+        location / { ${3:-proxy_pass http://127.0.0.1:80}; }
+    }
+}
+END
+    start_daemon "$1" proxy nginx -e stderr -c "$at/proxy.conf"
+    wait_for_server "$1" $port
+}
+stop_proxy() { ! is_alive "$1" proxy || stop_program "$1" proxy KILL; } # BACKEND
+ask_steadily() {
+    while :; do
+        curl -s -m 2.5 --parallel --parallel-immediate -o /dev/null "http://$vip:$port/[1-5]" 2>/dev/null &
+        sleep 0.25
+    done
+}
+says_only() { # PATTERN [REMEDY-PATTERN]: of all problems with backends
+    has lb1 status "each(.problems[] | select(.pool == \"proxies\");
+        (.text | test(\"$1\")) and (.remedy | test(\"${2:-}\")))"
+}
+expect_cause() { expect_within 25 "status says: $1" says_only "$@"; } # PATTERN [REMEDY-PATTERN]
+is_well() {
+    has lb1 status 'all(.problems[]; .pool != "proxies")' &&
+        has lb1 backends 'each_backend(.pool == "proxies"; .state == "up")'
+}
+await_well() { wait_for 60 "the pool to be well" is_well; }
+be2_is() { has lb1 backends "each_backend(.pool == \"proxies\" and .name == \"be2\"; $1)"; } # JQ-CONDITION
+
+at_exit 'on_all_backends stop_proxy'
+on_all_backends start_proxy
+at_exit 'remove_added "$vip"'
+members=$(for x in $BACKEND_NAMES; do printf '{name: %s, address: %s}, ' "$x" "${ADDRESS4[$x]}"; done)
+edit_configs "s|^services:|&\\n    - {address: $vip, port: $port, protocol: tcp, pool: proxies}|
+    s|^pools:|&\\n    - {name: proxies, encapsulation: gue, backends: [$members], check: {type: http, path: /healthz, interval: 1, fall: 4}}|"
+wait_for 30 "lbhosts to report" has lb1 backends 'each_backend(.pool == "proxies"; .reports)'
+start_in client1 bash -c "$(declare -p vip port; declare -f ask_steadily); ask_steadily"
+at_exit "kill $!"
+await_well
+
+stop_proxy be2
+expect_cause "be2.*nothing listens on its port $port"
+start_proxy be2 "${ADDRESS4[be2]}:$port"
+expect_cause "be2.*listens on ${ADDRESS4[be2]}:$port only" "listen on $vip"
+start_proxy be2
+expect_within 15 "a server that refused connections is soon back" is_well
+
+hang be2 proxy
+expect_cause "be2.*its service is stopped or hangs" "on be2: (ss -ltnp|systemctl restart)"
+wake be2 proxy
+await_well
+
+start_proxy be2 $port 'return 444'
+expect_cause "be2 is down.*closes without an answer"
+expect_within 20 "it is soon tried with a small share" be2_is '.on_trial and .weight == 10'
+expect_within 20 "and is out again, since it still fails" be2_is '.weight == 0'
+start_proxy be2
+expect "undrain releases it" lbctl lb1 undrain backend proxies/be2
+expect_within 5 "at once" be2_is '.state == "up"'
+await_well
+
+at_exit 'on_all_backends wake responder'
+on_all_backends hang responder
+expect_cause "no backend answers.*its service hangs"
+expect "no backend is taken out if all hang" has lb1 backends 'each_backend(.pool == "proxies"; .state == "up")'
+on_all_backends wake responder
+await_well
+
+hinder be2 "tcp dport $port drop"
+expect_cause "be2.*its firewall drops" "on be2: nft list ruleset"
+mend be2
+await_well
+
+for x in $SPINE_NAMES; do hinder "$x" "ip daddr ${ADDRESS4[be2]} udp dport 6080 drop" forward; done
+expect_cause "be2.*a filter on the path drops GUE" "UDP port 6080"
+for x in $SPINE_NAMES; do mend "$x"; done
+await_well
+
+in_ns be2 ip address del "$vip/32" dev lo
+at_exit 'add_address be2 "$vip" lo 2>/dev/null'
+expect_cause "be2.*does not have the VIP $vip" "on be2: ip address add $vip/32 dev lo"
+add_address be2 "$vip" lo
+await_well

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Sends one request to a backend's lbhost, and reads its list of connections or its report. */
+#ifndef HF_LBNODE_HOST_CLIENT_H
+#define HF_LBNODE_HOST_CLIENT_H
+
+#include <uv.h>
+
+#include "lib/address.h"
+#include "lib/connection_list.h"
+#include "lib/service_report.h"
+
+struct hf_host_client {
+	/* Set by the caller. take() returns -EAGAIN until the answer is complete. ended() gets 0 or
+	 * a negative errno; the client is free again then. */
+	uint8_t request[HF_LIST_REQUEST_SIZE + HF_REPORT_ASKED_MAX * HF_REPORT_KEY_SIZE];
+	size_t request_size;
+	int (*take)(void *context, const uint8_t *bytes, size_t length);
+	void (*ended)(void *context, int err);
+	void *context;
+
+	uv_poll_t poll;
+	int fd, err;
+	struct hf_ms began;
+};
+
+/* Sends the request. If that fails at once, so does the call of ended(). */
+void hf_host_client_start(struct hf_host_client *client, uv_loop_t *loop,
+			  const struct hf_address *from, const struct hf_address *to,
+			  uint16_t port);
+
+/* Ends a client that has started: now, or if it takes longer than `most`. */
+void hf_host_client_end(struct hf_host_client *client, int err);
+void hf_host_client_expire(struct hf_host_client *client, struct hf_ms most);
+
+#endif

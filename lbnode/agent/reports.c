@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/agent/reports.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/queue.h>
+
+#include "lbnode/agent/host_client.h"
+#include "lbnode/agent/settling.h"
+
+#define AT_ONCE	   16
+#define FETCH_MS   4000
+#define RECENT_MS  5000
+#define FORGET_MS  10000
+#define RETRY_MS   2000		 /* after a fetch that has failed */
+#define FAILED_MAX (AT_ONCE / 2) /* so that dead hosts leave room for the others */
+
+struct reporting_host {
+	TAILQ_ENTRY(reporting_host) link; /* in the order in which they get their turn */
+	uint16_t backend;
+	bool is_wanted, is_fetched;
+	uint32_t asked_count;
+	struct hf_report_key asked[HF_REPORT_ASKED_MAX];
+	struct hf_host_report *report;
+	int error;
+	struct hf_ms wanted, ended;
+};
+
+struct report_fetch {
+	struct hf_host_client client;
+	struct reporting_host *host; /* NULL: it is free */
+	struct hf_host_report *report;
+	size_t used;
+	uint8_t bytes[HF_REPORT_SIZE_MAX];
+};
+
+struct hf_reports {
+	uv_loop_t *loop;
+	const struct hf_settling *settling;
+	TAILQ_HEAD(, reporting_host) hosts;
+	uint32_t count;
+	struct reporting_host *host[HF_MAX_BACKENDS];
+	struct report_fetch fetch[AT_ONCE];
+};
+
+static int take_report_bytes(void *context, const uint8_t *bytes, size_t length)
+{
+	struct report_fetch *f = context;
+
+	if (length > sizeof(f->bytes) - f->used)
+		return -EPROTO;
+	memcpy(f->bytes + f->used, bytes, length);
+	f->used += length;
+	return hf_report_read(f->bytes, f->used, &f->report);
+}
+
+static void on_report_ended(void *context, int err)
+{
+	struct report_fetch *f = context;
+	struct reporting_host *h = f->host;
+
+	free(h->report);
+	h->report = f->report;
+	h->error = err;
+	h->ended = hf_now();
+	h->is_fetched = false;
+	f->host = NULL;
+	f->report = NULL;
+}
+
+struct hf_reports *hf_reports_new(uv_loop_t *loop, const struct hf_settling *settling)
+{
+	struct hf_reports *r = calloc(1, sizeof(*r));
+
+	if (!r)
+		return NULL;
+	r->loop = loop;
+	r->settling = settling;
+	TAILQ_INIT(&r->hosts);
+	for (struct report_fetch *f = r->fetch; f < r->fetch + AT_ONCE; f++)
+		f->client = (struct hf_host_client){ .take = take_report_bytes,
+						     .ended = on_report_ended,
+						     .context = f };
+	return r;
+}
+
+void hf_reports_stop(struct hf_reports *r)
+{
+	for (int i = 0; r && i < AT_ONCE; i++)
+		if (r->fetch[i].host)
+			hf_host_client_end(&r->fetch[i].client, -ECANCELED);
+}
+
+static void free_reporting_host(struct reporting_host *h)
+{
+	if (h)
+		free(h->report);
+	free(h);
+}
+
+void hf_reports_delete(struct hf_reports *r)
+{
+	for (uint32_t id = 0; r && id < HF_MAX_BACKENDS; id++)
+		free_reporting_host(r->host[id]);
+	free(r);
+}
+
+void hf_reports_want(struct hf_reports *r, uint16_t backend, const struct hf_report_key *key)
+{
+	struct reporting_host *h = r->host[backend];
+
+	if (!h) {
+		h = r->host[backend] = calloc(1, sizeof(*h));
+		if (!h)
+			return;
+		h->backend = backend;
+		TAILQ_INSERT_HEAD(&r->hosts, h, link);
+		r->count++;
+	}
+	h->is_wanted = true;
+	h->wanted = hf_now();
+	for (uint32_t i = 0; key && i < h->asked_count; i++)
+		if (hf_report_key_equal(&h->asked[i], key))
+			return;
+	if (key && h->asked_count < HF_REPORT_ASKED_MAX)
+		h->asked[h->asked_count++] = *key;
+}
+
+static void begin_fetch(struct hf_reports *r, struct report_fetch *f, struct reporting_host *h)
+{
+	const struct hf_backend_host *known = hf_settling_host(r->settling, h->backend);
+	const struct hf_list_request request = { .version = HF_RETURNS_ERRORS_TOO,
+						 .wants_report = true,
+						 .service_count = h->asked_count,
+						 .ticket = known->ticket };
+	uint8_t *key = f->client.request + HF_LIST_REQUEST_SIZE;
+
+	hf_list_write_request(f->client.request, &request);
+	for (uint32_t i = 0; i < h->asked_count; i++, key += HF_REPORT_KEY_SIZE)
+		hf_report_key_write(key, &h->asked[i]);
+	f->client.request_size = key - f->client.request;
+	f->host = h;
+	f->used = 0;
+	h->is_fetched = true;
+	h->is_wanted = false;
+	h->asked_count = 0;
+	hf_settling_connect(r->settling, &f->client, h->backend, known->report_port);
+}
+
+/* Returns NULL if there is no room for this host. */
+static struct report_fetch *find_fetch_for(struct hf_reports *r, const struct reporting_host *h)
+{
+	for (int i = h->error ? FAILED_MAX : 0; i < AT_ONCE; i++)
+		if (!r->fetch[i].host)
+			return &r->fetch[i];
+	return NULL;
+}
+
+void hf_reports_turn(struct hf_reports *r)
+{
+	const struct hf_ms now = hf_now();
+	struct reporting_host *h = TAILQ_FIRST(&r->hosts), *next;
+	struct report_fetch *f;
+
+	for (int i = 0; i < AT_ONCE; i++)
+		if (r->fetch[i].host)
+			hf_host_client_expire(&r->fetch[i].client, HF_MS(FETCH_MS));
+	for (uint32_t left = r->count; left; left--, h = next) {
+		next = TAILQ_NEXT(h, link);
+		if (h->is_fetched)
+			continue;
+		if (now.ms - h->wanted.ms > FORGET_MS) {
+			TAILQ_REMOVE(&r->hosts, h, link);
+			r->count--;
+			r->host[h->backend] = NULL;
+			free_reporting_host(h);
+		} else if (h->is_wanted && (!h->error || now.ms - h->ended.ms >= RETRY_MS) &&
+			   (f = find_fetch_for(r, h))) {
+			TAILQ_REMOVE(&r->hosts, h, link);
+			TAILQ_INSERT_TAIL(&r->hosts, h, link);
+			begin_fetch(r, f, h);
+		}
+	}
+}
+
+const struct hf_host_report *hf_reports_of(const struct hf_reports *r, uint16_t backend, int *error)
+{
+	const struct reporting_host *h = r->host[backend];
+
+	*error = h ? h->error : 0;
+	return h && hf_now().ms - h->ended.ms < RECENT_MS ? h->report : NULL;
+}

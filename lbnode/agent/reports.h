@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Fetches backends' reports (lib/service_report.h) while somebody wants them, and keeps the last
+ * one of each. */
+#ifndef HF_LBNODE_AGENT_REPORTS_H
+#define HF_LBNODE_AGENT_REPORTS_H
+
+#include <uv.h>
+
+#include "lib/service_report.h"
+
+struct hf_reports;
+struct hf_settling;
+
+/* Returns NULL without memory. */
+struct hf_reports *hf_reports_new(uv_loop_t *loop, const struct hf_settling *settling);
+/* The loop must run between these two. */
+void hf_reports_stop(struct hf_reports *reports);
+void hf_reports_delete(struct hf_reports *reports);
+
+/* Has the backend's next report fetched, and include this service if there is room. `key` may be
+ * NULL. */
+void hf_reports_want(struct hf_reports *reports, uint16_t backend, const struct hf_report_key *key);
+
+/* Begins the fetches that there is room for. To be called 20 times a second. */
+void hf_reports_turn(struct hf_reports *reports);
+
+/* Returns a recent report, valid until the event loop continues; or NULL, and then *error tells
+ * why the last fetch has failed, if it has. */
+const struct hf_host_report *hf_reports_of(const struct hf_reports *reports, uint16_t backend,
+					   int *error);
+
+#endif

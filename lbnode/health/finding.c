@@ -1,0 +1,353 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/health/finding.h"
+
+#include <netinet/in.h>
+#include <sys/param.h>
+
+#define LEAST 10 /* failures: so many are not there by chance */
+#define FEW   5	 /* the same, if nothing passes, and nearly all does elsewhere */
+#define SOME  3	 /* connections that show more than an accident */
+
+#define LASTING_S 2  /* between the first and the last failure, unless a fact explains them */
+#define RECENT_S  15 /* a connection that began earlier says nothing about the present */
+#define SERVED_S  5  /* the same for one that shows that a backend serves */
+
+#define IDLE_S	 20
+#define COUNTS_S 10 /* that a node's own counts look back */
+
+#define VIP_FACTS (HF_VIP_NOT_LOCAL | HF_VIP_NOT_NAMED)
+
+uint16_t hf_finding_obstacles(const struct hf_service_report *s, enum hf_result result)
+{
+	if (result == HF_RESULT_REFUSED)
+		return s->facts & HF_HAD_LISTENER ? s->facts & HF_NO_LISTENER : 0;
+	return result == HF_RESULT_DROPPED ? s->facts & (VIP_FACTS | HF_NO_ROUTE) : 0;
+}
+
+static struct hf_tally tally_of(const struct hf_service_report *s, enum hf_step step,
+				uint32_t seconds)
+{
+	struct hf_tally tally = { 0 };
+
+	for (uint32_t i = 0; s && i < MIN(seconds, HF_REPORT_SECONDS); i++)
+		hf_tally_add(&tally, &s->second[i], step);
+	return tally;
+}
+
+/* The connections of other backends to the same service. */
+struct peer_tally {
+	uint64_t passed,
+		all;	 /* at those where any has passed; the others may have the same fault */
+	uint64_t failed; /* at all of them */
+	uint32_t serving;
+};
+
+static struct peer_tally tally_peers(const struct hf_evidence *e, const struct hf_report_key *key,
+				     enum hf_step step, uint32_t seconds)
+{
+	struct peer_tally sum = { 0 };
+
+	for (uint32_t i = 0; i < e->peer_count; i++) {
+		const struct hf_tally t = tally_of(hf_report_find(e->peer[i], key), step, seconds);
+
+		sum.failed += t.failed;
+		sum.serving += t.passed > 0;
+		sum.passed += t.passed;
+		sum.all += t.passed ? t.passed + t.failed : 0;
+	}
+	return sum;
+}
+
+/* How many of the connections would have passed elsewhere. 0 if less than half do there, since then
+ * clients may be the cause. */
+static uint64_t count_due(const struct hf_tally *own, const struct peer_tally *peers)
+{
+	if (peers->passed < SOME || peers->passed * 2 < peers->all)
+		return 0;
+	return ((uint64_t)own->passed + own->failed) * peers->passed / peers->all;
+}
+
+static bool is_worse(const struct hf_tally *own, const struct peer_tally *peers)
+{
+	const uint64_t due = count_due(own, peers);
+
+	if (!own->passed && peers->passed * 10 >= peers->all * 9)
+		return due >= FEW;
+	return due >= own->passed + LEAST && due > own->passed * 2ULL;
+}
+
+/* The failures of a step in the last seconds. */
+struct failure_sum {
+	uint32_t count[HF_RESULTS], repeated;
+	enum hf_result most;
+	uint32_t newest, oldest; /* seconds ago */
+};
+
+static void add_failures(struct failure_sum *sum, const struct hf_second *second, enum hf_step step,
+			 uint32_t ago)
+{
+	sum->repeated += second->repeated;
+	for (enum hf_result r = 0; r < HF_RESULTS; r++) {
+		if (!hf_result_fails(r, step) || !second->count[r])
+			continue;
+		sum->newest = sum->most ? sum->newest : ago;
+		sum->oldest = ago;
+		sum->count[r] += second->count[r];
+		sum->most = sum->count[r] > sum->count[sum->most] ? r : sum->most;
+	}
+}
+
+static bool has_unobstructed_peer(const struct hf_evidence *e, const struct hf_finding *f)
+{
+	for (uint32_t i = 0; i < e->peer_count; i++) {
+		const struct hf_service_report *s = hf_report_find(e->peer[i], &f->key);
+		const struct hf_tally all = tally_of(s, f->step, HF_REPORT_SECONDS);
+
+		if (s && !hf_finding_obstacles(s, f->result) && all.passed &&
+		    (s->facts & HF_HAD_LISTENER || !tally_of(s, f->step, SERVED_S).failed))
+			return true;
+	}
+	return false;
+}
+
+/* Peers that served only before the failures, or after them, may have had the same. */
+static bool is_alone(const struct hf_evidence *e, const struct hf_finding *f,
+		     const struct hf_tally *own, const struct failure_sum *failures)
+{
+	const struct peer_tally until_now = tally_peers(e, &f->key, f->step, failures->oldest + 1);
+
+	/* One client without a route says little about the others. */
+	if (f->obstacles & ~HF_NO_ROUTE)
+		return has_unobstructed_peer(e, f);
+	return is_worse(own, &until_now) &&
+	       tally_peers(e, &f->key, f->step, failures->oldest).passed >
+		       tally_peers(e, &f->key, f->step, failures->newest + 1).passed;
+}
+
+static bool is_fine(const struct hf_tally *own)
+{
+	return own->passed >= SOME && own->passed > own->failed + own->pending;
+}
+
+/* No connection passes, here or elsewhere. Floods, scans and one-way protocols look like this. */
+static enum hf_harm weigh_total_failure(const struct hf_service_report *s,
+					const struct failure_sum *failures)
+{
+	const enum hf_harm harm = s->facts & HF_HAS_OPENED ? HF_HARM_CERTAIN : HF_HARM_POSSIBLE;
+
+	if (hf_finding_obstacles(s, failures->most))
+		return harm;
+	switch (failures->most) {
+	case HF_RESULT_REFUSED:
+		return harm;
+	case HF_RESULT_DROPPED:
+	case HF_RESULT_UNCONFIRMED:
+		if (failures->repeated >= SOME)
+			return harm;
+		return failures->most == HF_RESULT_DROPPED ? HF_HARM_POSSIBLE : HF_HARM_NONE;
+	case HF_RESULT_CUT:
+	case HF_RESULT_ABANDONED:
+		return s->facts & HF_HAS_ANSWERED ? HF_HARM_CERTAIN : HF_HARM_NONE;
+	case HF_RESULT_WAITING:
+		return s->facts & HF_HAS_ANSWERED ? HF_HARM_POSSIBLE : HF_HARM_NONE;
+	default:
+		return HF_HARM_NONE;
+	}
+}
+
+/* A service that has never answered may not be meant to. Then a single peer that does may be the
+ * broken one, and send error messages. */
+static bool should_answer(const struct hf_service_report *s, enum hf_result failure,
+			  const struct peer_tally *peers)
+{
+	return !hf_result_fails(failure, HF_STEP_ANSWER) || failure == HF_RESULT_CUT ||
+	       s->facts & HF_HAS_ANSWERED || peers->serving > 1;
+}
+
+static void keep_worse(struct hf_finding *worst, struct hf_finding other)
+{
+	if (other.harm > worst->harm)
+		*worst = other;
+}
+
+/* Looks back no further than it must: a second or two for a busy service, and longer for others. */
+static struct hf_finding judge_step(const struct hf_evidence *e, const struct hf_service_report *s,
+				    enum hf_step step)
+{
+	struct hf_finding worst = { .harm = HF_HARM_NONE }, f = { .key = s->key, .step = step };
+	struct failure_sum failures = { .repeated = 0 };
+	struct hf_tally own = { 0 };
+
+	for (uint32_t ago = 0; ago < MIN(e->seconds, HF_REPORT_SECONDS) && !is_fine(&own); ago++) {
+		const uint32_t failed = own.failed;
+		struct peer_tally peers;
+
+		hf_tally_add(&own, &s->second[ago], step);
+		add_failures(&failures, &s->second[ago], step, ago);
+		f.result = failures.most;
+		f.obstacles = hf_finding_obstacles(s, f.result);
+		if (own.failed == failed || failures.newest > RECENT_S ||
+		    (!f.obstacles && failures.oldest - failures.newest < LASTING_S))
+			continue;
+		peers = tally_peers(e, &s->key, step, ago + 1);
+		if (is_alone(e, &f, &own, &failures))
+			f.harm = should_answer(s, f.result, &peers) ? HF_HARM_AVOIDABLE
+								    : HF_HARM_POSSIBLE;
+		else if (!own.passed && own.failed >= FEW && peers.passed * 10 < peers.all + 10)
+			f.harm = weigh_total_failure(s, &failures);
+		keep_worse(&worst, f);
+	}
+	return worst;
+}
+
+static bool has_serving_peer(const struct hf_evidence *e, const struct hf_report_key *key)
+{
+	for (uint32_t i = 0; i < e->peer_count; i++) {
+		const struct hf_service_report *s = hf_report_find(e->peer[i], key);
+
+		if (s && s->silent_s < SERVED_S && s->facts & HF_HAS_ANSWERED && !s->unaccepted &&
+		    !s->unread)
+			return true;
+	}
+	return false;
+}
+
+/* Packets for a VIP that lbhost does not take are not watched, so the peers or the node must
+ * show that there are clients. */
+static struct hf_finding judge_facts(const struct hf_evidence *e, const struct hf_service_report *s)
+{
+	const struct peer_tally peers = tally_peers(e, &s->key, HF_STEP_HANDSHAKE, SERVED_S);
+	struct hf_finding found = { .key = s->key };
+
+	if (hf_service_is_stuck(s)) {
+		found.harm = has_serving_peer(e, &s->key) ? HF_HARM_AVOIDABLE : HF_HARM_CERTAIN;
+		found.step = HF_STEP_ANSWER;
+		found.result = HF_RESULT_WAITING;
+	} else if (s->facts & VIP_FACTS && e->report->gets_other_vips &&
+		   !tally_of(s, HF_STEP_ACCEPT, SOME).passed &&
+		   (peers.passed >= SOME || e->begun >= e->answered + SOME)) {
+		found.harm = peers.passed >= SOME	? HF_HARM_AVOIDABLE
+			     : s->facts & HF_HAS_OPENED ? HF_HARM_CERTAIN
+							: HF_HARM_POSSIBLE;
+		found.result = HF_RESULT_DROPPED;
+		found.obstacles = s->facts & VIP_FACTS;
+	}
+	return found;
+}
+
+/* Of several ports or VIPs, many have no server, and only scanners ask for them. */
+static bool is_of_pool(const struct hf_evidence *e, const struct hf_service_report *s)
+{
+	for (uint32_t i = 0; i < e->service_count; i++) {
+		const struct hf_config_service *c = e->services[i];
+
+		if ((c->protocol == s->key.protocol || c->protocol == HF_PROTOCOL_ALL) &&
+		    s->key.port >= c->port && s->key.port <= c->last_port &&
+		    hf_prefix_contains(&c->vips, &s->key.vip) &&
+		    (s->facts & HF_HAS_OPENED ||
+		     (c->port == c->last_port && hf_prefix_is_host(&c->vips))))
+			return s->key.protocol == IPPROTO_TCP;
+	}
+	return false;
+}
+
+struct hf_finding hf_finding_make(const struct hf_evidence *e)
+{
+	struct hf_finding worst = { .harm = HF_HARM_NONE };
+	const bool lacks_tunnel = e->had_lbhost && !e->returns;
+	bool opens = false;
+
+	for (uint32_t i = 0; e->report && i < e->report->count; i++) {
+		const struct hf_service_report *s = &e->report->service[i];
+
+		if (!is_of_pool(e, s))
+			continue;
+		opens |= tally_of(s, HF_STEP_HANDSHAKE, SERVED_S).passed;
+		for (enum hf_step step = 0; step < HF_STEPS; step++)
+			keep_worse(&worst, judge_step(e, s, step));
+		keep_worse(&worst, judge_facts(e, s));
+	}
+	if (e->seconds < COUNTS_S || (opens && e->returns))
+		return worst;
+	if (e->is_mute || (lacks_tunnel && e->begun >= FEW && !e->answered))
+		keep_worse(&worst, (struct hf_finding){
+					   .harm = e->is_mute ? HF_HARM_AVOIDABLE : HF_HARM_CERTAIN,
+					   .step = HF_STEP_HANDSHAKE,
+					   .lacks_tunnel = lacks_tunnel,
+				   });
+	return worst;
+}
+
+static uint32_t count_waiting(const struct hf_service_report *s, uint32_t seconds)
+{
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < MIN(seconds, HF_REPORT_SECONDS); i++)
+		count += s->second[i].count[HF_RESULT_WAITING];
+	return count;
+}
+
+/* The backend has failed before, so one failure is enough where the peers have hardly any. But a
+ * slow answer is one only if it has hung. */
+static bool fails_again(const struct hf_evidence *e, const struct hf_service_report *s,
+			const struct hf_finding *f)
+{
+	const bool has_hung = f->step == HF_STEP_ANSWER && f->result != HF_RESULT_CUT;
+
+	for (enum hf_step step = 0; step < HF_STEPS; step++) {
+		const struct hf_tally own = tally_of(s, step, e->seconds);
+		const uint32_t slow =
+			step == HF_STEP_ANSWER && !has_hung ? count_waiting(s, e->seconds) : 0;
+		const struct peer_tally peers = tally_peers(e, &s->key, step, RECENT_S);
+		const bool is_rare = peers.passed * 10 >= peers.all * 9;
+
+		if (peers.passed * 2 > peers.all && own.failed > own.passed + slow + !is_rare)
+			return true;
+	}
+	return hf_service_is_stuck(s);
+}
+
+/* Then it is no better elsewhere, perhaps because the others have this backend's load. */
+static bool peers_fail_too(const struct hf_evidence *e, const struct hf_finding *f)
+{
+	const struct peer_tally peers = tally_peers(e, &f->key, f->step, SERVED_S);
+
+	return peers.failed >= LEAST && peers.failed > peers.passed;
+}
+
+/* Whether the connections that were waiting when the penalty began have got their answers. */
+static bool was_only_slow(const struct hf_evidence *e, const struct hf_service_report *s)
+{
+	const struct hf_tally since = tally_of(s, HF_STEP_ANSWER, e->seconds);
+	const struct hf_tally all = tally_of(s, HF_STEP_ANSWER, e->seconds + RECENT_S);
+
+	return all.passed - since.passed >= SOME && !all.failed && !hf_service_is_stuck(s);
+}
+
+enum hf_outlook hf_finding_review(const struct hf_finding *f, const struct hf_evidence *e)
+{
+	const struct hf_service_report *s = hf_report_find(e->report, &f->key);
+	struct hf_tally own = tally_of(s, f->step, e->seconds);
+
+	if (f->lacks_tunnel)
+		return e->returns ? HF_OUTLOOK_RECOVERED : HF_OUTLOOK_FAILS;
+	if (s && (f->obstacles ? !(s->facts & f->obstacles) : peers_fail_too(e, f)))
+		return HF_OUTLOOK_RECOVERED;
+	if (s && f->result == HF_RESULT_WAITING && was_only_slow(e, s))
+		return HF_OUTLOOK_RECOVERED;
+	if (s && (fails_again(e, s, f) || s->facts & f->obstacles & HF_VIP_NOT_NAMED))
+		return HF_OUTLOOK_FAILS;
+	if (own.passed > own.failed + own.pending &&
+	    e->seconds >= (own.passed > 1 ? SOME : COUNTS_S))
+		return HF_OUTLOOK_RECOVERED;
+	/* No trial can tell while the service has no clients. */
+	if (s && !f->obstacles && e->seconds >= IDLE_S && !own.failed &&
+	    !tally_peers(e, &f->key, HF_STEP_ACCEPT, IDLE_S).all)
+		return HF_OUTLOOK_RECOVERED;
+	/* The node's own counts are up to 10 s old. */
+	if (e->seconds < SERVED_S || own.passed || own.pending)
+		return HF_OUTLOOK_UNKNOWN;
+	if (e->begun >= SOME - 1 && !e->answered)
+		return HF_OUTLOOK_FAILS;
+	return !s && e->answered ? HF_OUTLOOK_RECOVERED : HF_OUTLOOK_UNKNOWN;
+}
