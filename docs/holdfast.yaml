@@ -3,7 +3,8 @@
 #
 # `lbnode --check FILE` checks a file. `lbctl reload` loads it on all nodes, and `systemctl reload
 # lbnode` on this one; no flow is lost. A file with an error is refused as a whole, and the current
-# configuration stays in force. Times are in seconds. The addresses below are examples.
+# configuration stays in force. Times are in seconds, and numbers are plain, such as 2000000 or 0.5.
+# `null` or `~` means that a key is not set. The addresses below are examples.
 
 cluster:
     # The keys that all nodes share. Create the file with `syncd keygen /etc/holdfast/cluster.key`
@@ -208,7 +209,7 @@ pools:
       on_down: keep
       # What to do with a backend that passes its check but does not answer clients
       # (docs/health.md): down, report (by `lbctl status`) or off. Default: down until half of the
-      # pool is down; report if the pool has no check, or affinity.
+      # pool is down; report if the pool has no check, affinity, or `on_down: reset`.
       passive: down
       # What clients get when no backend serves: reject (a reset or "port unreachable") or drop
       # (nothing). Default: reject.
