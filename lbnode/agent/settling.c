@@ -54,6 +54,7 @@ struct hf_settling {
 	uint64_t told;	/* the digest of homes */
 	struct hf_ms told_at;
 	uint32_t next_probe, next_list, turns;
+	bool all_settled;     /* sync->all_settle in the last turn */
 	bool awaits_probe;    /* in this turn, a backend has not had the time to return its first */
 	uint32_t rank, nodes; /* this one among those that serve; of 0 if only others do */
 };
@@ -92,6 +93,10 @@ static void follow_tables(struct hf_settling *s)
 		accord = s->sync->all_settle ? HF_TABLES_AGREE : HF_NODES_OUTDATED;
 	if (accord != s->hosts->accord || s->plans != hf_planner_count(s->planner))
 		hf_hosts_change(s->hosts, accord, hf_now());
+	if (s->sync->connected && !s->sync->all_settle &&
+	    (s->all_settled || s->plans != hf_planner_count(s->planner)))
+		hf_hosts_hurry(s->hosts);
+	s->all_settled = s->sync->all_settle;
 	s->plans = hf_planner_count(s->planner);
 	s->hosts->patience = HF_MS(config_of(s)->timeouts.tcp_established_ms);
 }

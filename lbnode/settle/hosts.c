@@ -41,6 +41,13 @@ void hf_hosts_change(struct hf_hosts *hosts, enum hf_accord accord, struct hf_ms
 	hosts->calm_at = HF_MS(now.ms + HF_CALM_MS);
 }
 
+void hf_hosts_hurry(struct hf_hosts *hosts)
+{
+	for (uint32_t id = 1; id < HF_MAX_BACKENDS; id++)
+		if (hosts->host[id].lists)
+			hosts->host[id].list_at.ms = 0;
+}
+
 void hf_hosts_reset(struct hf_hosts *hosts, uint16_t id, enum hf_returns returns, struct hf_ms now)
 {
 	hosts->progress += hosts->host[id].returns || returns;

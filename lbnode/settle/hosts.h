@@ -74,6 +74,10 @@ struct hf_hosts {
 /* Call it when this node's tables have changed, or the accord. */
 void hf_hosts_change(struct hf_hosts *hosts, enum hf_accord accord, struct hf_ms now);
 
+/* Has all lists fetched at once. Call it after each change beside a node that knows no homes: that
+ * finds a connection in a slot that has moved only by another node's pin. */
+void hf_hosts_hurry(struct hf_hosts *hosts);
+
 /* Forgets all about an id. `returns`: as a former agent has found. */
 void hf_hosts_reset(struct hf_hosts *hosts, uint16_t id, enum hf_returns returns, struct hf_ms now);
 /* Forgets what is known of services with these bits, since their ids have new meanings. */

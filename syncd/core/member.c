@@ -194,18 +194,18 @@ void hf_members_set_live(struct hf_members *members, struct hf_member *member, b
 struct hf_common hf_members_common(const struct hf_members *members)
 {
 	struct hf_common common = { .settles = true };
+	bool differ = false;
 
 	for (uint32_t i = 0; i < members->count; i++) {
 		const struct hf_member *m = members->all[i];
 
 		if (!m->party.boot || !hf_member_lives(m))
 			continue;
-		if (!m->facts.tables || (common.tables && common.tables != m->facts.tables))
-			return (struct hf_common){ .tables = 0 };
+		differ |= !m->facts.tables || (common.tables && common.tables != m->facts.tables);
 		common.homes =
 			!common.tables || common.homes == m->facts.homes ? m->facts.homes : 0;
 		common.tables = m->facts.tables;
 		common.settles &= m->facts.protocol_most >= HF_PROTOCOL_SETTLES;
 	}
-	return common;
+	return differ ? (struct hf_common){ .settles = common.settles } : common;
 }

@@ -255,6 +255,21 @@ static void a_silent_backend_keeps_its_homes_and_costs_the_others_nothing(void *
 	assert_false(hf_settled_is_at_risk(&n.settled, OTHER));
 }
 
+static void lists_can_be_hurried_while_tables_differ(void **state)
+{
+	struct hf_hosts *hosts = &n.settled.hosts;
+	struct hf_list_request request;
+
+	(void)state;
+	give_list(HOME, 0, 0);
+	hf_hosts_change(hosts, HF_TABLES_DIFFER, n.now);
+	assert_false(
+		hf_hosts_take_list(hosts, HOME, &request, HF_MS(hosts->host[HOME].rested_at.ms)));
+	hf_hosts_hurry(hosts);
+	assert_true(
+		hf_hosts_take_list(hosts, HOME, &request, HF_MS(hosts->host[HOME].rested_at.ms)));
+}
+
 static void probes_that_were_not_sent_are_not_missed(void **state)
 {
 	struct hf_hosts *hosts = &n.settled.hosts;
@@ -318,6 +333,7 @@ int main(void)
 		TEST(a_list_is_refused_beyond_its_quota),
 		TEST(the_last_list_of_a_stopped_lbhost_becomes_pins),
 		TEST(a_silent_backend_keeps_its_homes_and_costs_the_others_nothing),
+		TEST(lists_can_be_hurried_while_tables_differ),
 		TEST(probes_that_were_not_sent_are_not_missed),
 		TEST(a_leaving_service_is_never_visible_but_gets_its_pins),
 		TEST(a_connection_whose_service_has_moved_gets_a_pin_even_at_home),
