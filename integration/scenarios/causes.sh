@@ -21,7 +21,7 @@ http {
     server {
         listen ${2:-$port};
         location /healthz { return 200; }
-        location / { ${3:-proxy_pass http://127.0.0.1:80}; }
+        location / { ${3:-proxy_pass http://$vip:80}; }
     }
 }
 END
@@ -29,6 +29,14 @@ END
     wait_for_server "$1" $port
 }
 stop_proxy() { ! is_alive "$1" proxy || stop_program "$1" proxy KILL; } # BACKEND
+remove_proxies() { # the lab's own drain would last an hour
+    local x
+    for x in $NODE_NAMES; do
+        put_back_config "$x"
+        edit_config "$x" '$atimeouts: {drain: 1}'
+    done
+    reload_all lbnode
+}
 ask_steadily() {
     while :; do
         curl -s -m 2.5 --parallel --parallel-immediate -o /dev/null "http://$vip:$port/[1-5]" 2>/dev/null &
@@ -49,7 +57,7 @@ be2_is() { has lb1 backends "each_backend(.pool == \"proxies\" and .name == \"be
 
 at_exit 'on_all_backends stop_proxy'
 on_all_backends start_proxy
-at_exit 'remove_added "$vip"'
+at_exit remove_proxies
 members=$(for x in $BACKEND_NAMES; do printf '{name: %s, address: %s}, ' "$x" "${ADDRESS4[$x]}"; done)
 edit_configs "s|^services:|&\\n    - {address: $vip, port: $port, protocol: tcp, pool: proxies}|
     s|^pools:|&\\n    - {name: proxies, encapsulation: gue, backends: [$members], check: {type: http, path: /healthz, interval: 1, fall: 4}}|"

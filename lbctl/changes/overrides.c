@@ -123,7 +123,7 @@ static bool has_penalty(const struct hf_context *c, const char *target)
 			snprintf(name, sizeof(name), "%s/%s", target[0] == '+' ? "+" : b->pool,
 				 b->name);
 			found |= strcmp(name, target) == 0 && hf_backend_is(b, HF_USABLE_DOWN) &&
-				 strcmp(b->check, "up") == 0;
+				 strcmp(b->check, "up") == 0 && !b->failed_checks;
 		}
 	}
 	hf_cluster_free(cluster);

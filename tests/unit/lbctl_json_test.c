@@ -114,6 +114,23 @@ static void spoil(void)
 	fake_nodes[1].lbbgp.out_count = 0;
 }
 
+/* Start times follow the clock. */
+static void clear_times(json_t *value)
+{
+	const char *key;
+	json_t *part;
+	size_t i;
+
+	json_array_foreach (value, i, part)
+		clear_times(part);
+	json_object_foreach (value, key, part) {
+		if (json_is_integer(part) &&
+		    (!strcmp(key, "since") || !strcmp(key, "outage_since")))
+			json_integer_set(part, 1);
+		clear_times(part);
+	}
+}
+
 /* All JSON values that the command prints, and its exit status. */
 static json_t *ask(const char *command)
 {
@@ -128,6 +145,7 @@ static json_t *ask(const char *command)
 	assert_non_null(pipe);
 	while ((value = json_loadf(pipe, JSON_DISABLE_EOF_CHECK, NULL)))
 		json_array_append_new(values, value);
+	clear_times(values);
 	return json_pack("{s:i, s:o}", "status", pclose(pipe) >> 8, "says", values);
 }
 

@@ -258,6 +258,53 @@ static void what_is_known_of_a_silent_backend_says_where_to_look(void **state)
 	must_tell("", "backend be1 is down: clients get no answer");
 }
 
+static void must_have(Holdfast__Problem code, enum hf_severity severity)
+{
+	struct hf_problems problems;
+
+	hf_problems_find(&problems, &cluster);
+	assert_int_equal(problems.count, 1);
+	assert_int_equal(problems.list[0].code, code);
+	assert_int_equal(problems.list[0].severity, severity);
+	hf_problems_free(&problems);
+}
+
+static void findings_are_told_with_their_remedy(void **state)
+{
+	(void)state;
+	reset();
+	b.backend[0].mute = true; /* the first node has not fetched the report yet */
+	b.backend[0].finding = "nothing listens";
+	b.backend[0].remedy = "systemctl start nginx.service";
+	must_advise("on be1: systemctl start nginx.service");
+	must_have(HOLDFAST__PROBLEM__BACKEND_NOT_ANSWERING, HF_OUTAGE);
+	b.backend[1].finding = "nothing listens";
+	must_tell("", "no backend answers new connections; for example be1: nothing listens");
+}
+
+static void syns_at_an_unused_vip_are_no_outage(void **state)
+{
+	(void)state;
+	reset();
+	set_unanswered(30, 30, 30, 30);
+	set_answered(0, 0, 0, 0);
+	must_have(HOLDFAST__PROBLEM__POOL_NOT_ANSWERING, HF_DOUBT);
+	a.service.has_answered = true;
+	must_have(HOLDFAST__PROBLEM__POOL_NOT_ANSWERING, HF_OUTAGE);
+	a.backend[0].reports = a.backend[1].reports = true; /* and they show no fault */
+	must_tell_nothing();
+}
+
+/* b has counted the last 10 s, and a the 10 s that ended five seconds ago. */
+static void the_node_that_notices_first_is_not_blamed(void **state)
+{
+	(void)state;
+	reset();
+	set_answered(30, 0, 60, 60);
+	b.backend[0].mute = true;
+	must_have(HOLDFAST__PROBLEM__BACKEND_NOT_ANSWERING, HF_OUTAGE);
+}
+
 /* The VIP's service on both nodes: since when no packet has come, and new flows of late. */
 static void set_arrivals(uint64_t quiet_on_a, uint64_t quiet_on_b, uint64_t flows_on_a,
 			 uint64_t before)
@@ -722,7 +769,7 @@ static void services_without_answers_are_told_together(void **state)
 	second.port = 443;
 	a.services.services = services;
 	a.services.n_services = 2;
-	must_tell("", "connections did; so for 1 other service");
+	must_tell("", "port 80 and 1 other service: no client gets an answer");
 }
 
 static void must_try(const char *remedy)
@@ -964,6 +1011,9 @@ int main(void)
 		cmocka_unit_test(a_command_that_lbbgp_names_is_the_remedy),
 		cmocka_unit_test(a_fault_in_two_pools_is_told_once),
 		cmocka_unit_test(services_without_answers_are_told_together),
+		cmocka_unit_test(findings_are_told_with_their_remedy),
+		cmocka_unit_test(syns_at_an_unused_vip_are_no_outage),
+		cmocka_unit_test(the_node_that_notices_first_is_not_blamed),
 		cmocka_unit_test(a_node_without_any_vip_is_told_sooner),
 		cmocka_unit_test(a_node_that_refuses_clients_is_told),
 		cmocka_unit_test(routers_that_hash_addresses_alone_are_told),
