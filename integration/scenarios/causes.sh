@@ -43,8 +43,8 @@ ask_steadily() {
         sleep 0.25
     done
 }
-says_only() { # PATTERN [REMEDY-PATTERN]: of all problems with backends
-    has lb1 status "each(.problems[] | select(.pool == \"proxies\");
+says_only() { # PATTERN [REMEDY-PATTERN]: of all faults of the pool
+    has lb1 status "each(.problems[] | select(.pool == \"proxies\" and .severity != \"doubt\");
         (.text | test(\"$1\")) and (.remedy | test(\"${2:-}\")))"
 }
 expect_cause() { expect_within 25 "status says: $1" says_only "$@"; } # PATTERN [REMEDY-PATTERN]

@@ -36,6 +36,7 @@ expect_within 30 "a backend without the VIP is named" \
     names_silent "" "pool ipip: backend be2 does not answer new connections"
 
 add_address be2 "$vip" lo
+expect_within 30 "and no longer once it has the VIP" names_none
 
 # Checks go by the tunnel and are good, but a firewall lets answers to nodes out alone. Then the backend
 # gets no new clients.
