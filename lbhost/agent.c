@@ -7,6 +7,7 @@
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>
 #include <net/if.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -199,7 +200,7 @@ static int run_loop(struct agent *a, const struct hf_host_settings *settings)
 	uv_close((uv_handle_t *)&a->settings_timer, NULL);
 	uv_run(&a->loop, UV_RUN_DEFAULT);
 	uv_loop_close(&a->loop);
-	hf_reporter_free(a->lists.reporter);
+	free(a->lists.reporter);
 	return 0;
 }
 

@@ -3,20 +3,17 @@
 
 #include <bpf/bpf.h>
 #include <dirent.h>
-#include <linux/inet_diag.h>
-#include <linux/sock_diag.h>
 #include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "lib/address.h"
-#include "lib/ask_kernel.h"
+#include "lbhost/sockets.h"
+#include "lbhost/vips.h"
 #include "lib/log.h"
-#include "lib/sockaddr.h"
 
 #define DESCRIPTORS_MAX 1024 /* of each process; servers open their listening sockets first */
 #define FAILURES_MAX	64
@@ -27,46 +24,27 @@ struct listener_search {
 	int rank; /* the kernel prefers the address itself, then the wildcard of its family */
 };
 
-static int take_listener(const struct nlmsghdr *message, void *context)
+static bool take_listener(void *context, const struct hf_socket *socket)
 {
-	const struct inet_diag_msg *m = mnl_nlmsg_get_payload(message);
-	struct hf_address address = { .family = m->idiag_family == AF_INET ? 4 : 6 };
-	static const uint32_t any[4];
 	struct listener_search *s = context;
-	const struct hf_host_address *wanted = &s->place->address;
-	int rank = 0;
+	const struct hf_address wanted = hf_address_of_key(&s->place->address);
+	int rank = hf_address_equal(&socket->own, &wanted) ? 3 : 0;
 
-	memcpy(address.word, m->id.idiag_src, hf_address_length(address.family));
-	hf_address_unmap(&address);
-	if (memcmp(address.word, any, sizeof(any)) == 0)
-		rank = address.family == wanted->family ? 2 : address.family == 6;
-	else if (address.family == wanted->family &&
-		 memcmp(address.word, wanted->word, sizeof(any)) == 0)
-		rank = 3;
-	if (m->id.idiag_sport == s->place->port && rank > s->rank) {
+	if (hf_vips_is_any(&socket->own))
+		rank = socket->own.family == wanted.family ? 2 : socket->own.family == 6;
+	if (socket->port == ntohs(s->place->port) && rank > s->rank) {
 		s->rank = rank;
-		s->inode = m->idiag_inode;
+		s->inode = socket->inode;
 	}
-	return MNL_CB_OK;
+	return true;
 }
 
 /* Returns the inode of the socket that listens there, or 0. */
 static uint32_t find_listener(const struct hf_host_place *place, uint8_t protocol)
 {
-	char room[256] __attribute__((aligned(8)));
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
-	struct inet_diag_req_v2 *wanted = mnl_nlmsg_put_extra_header(request, sizeof(*wanted));
 	struct listener_search search = { .place = place };
 
-	request->nlmsg_type = SOCK_DIAG_BY_FAMILY;
-	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
-	wanted->sdiag_protocol = protocol;
-	wanted->idiag_states = 1 << (protocol == IPPROTO_TCP ? TCP_LISTEN : TCP_CLOSE);
-	wanted->id.idiag_sport = place->port;
-	for (int i = 0; i < 2; i++) {
-		wanted->sdiag_family = i ? AF_INET6 : AF_INET;
-		hf_ask_kernel(NETLINK_SOCK_DIAG, request, take_listener, &search);
-	}
+	hf_sockets_each(protocol, HF_LISTENING, take_listener, &search);
 	return search.inode;
 }
 

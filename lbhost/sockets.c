@@ -16,7 +16,6 @@
 
 static const uint32_t states_of[] = {
 	[HF_LISTENING] = 1 << TCP_LISTEN,
-	[HF_UNCONNECTED] = 1 << TCP_CLOSE,
 	[HF_OPEN] = 1 << TCP_SYN_RECV | 1 << TCP_ESTABLISHED,
 	[HF_AWAITING] = 1 << TCP_SYN_RECV | 1 << TCP_ESTABLISHED | 1 << TCP_FIN_WAIT1 |
 			1 << TCP_FIN_WAIT2 | 1 << TCP_CLOSE_WAIT | 1 << TCP_LAST_ACK |
@@ -81,7 +80,7 @@ static int read_socket(const struct nlmsghdr *message, void *context)
 		.port = ntohs(m->id.idiag_sport),
 		.peer_port = ntohs(m->id.idiag_dport),
 		.is_half_open = m->idiag_state == TCP_SYN_RECV,
-		.is_accepted = m->idiag_inode,
+		.inode = m->idiag_inode,
 		.queued = m->idiag_rqueue,
 		.queue_max = m->idiag_wqueue,
 		/* The other sockets without times are the remains of closed ones. */
@@ -105,7 +104,7 @@ int hf_sockets_each(uint8_t protocol, enum hf_socket_states states, hf_socket_ta
 	request->nlmsg_type = SOCK_DIAG_BY_FAMILY;
 	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
 	wanted->sdiag_protocol = protocol;
-	wanted->idiag_states = states_of[states];
+	wanted->idiag_states = protocol == IPPROTO_UDP ? 1 << TCP_CLOSE : states_of[states];
 	wanted->idiag_ext = 1 << (INET_DIAG_INFO - 1);
 	for (int i = 0; i < 2 && !err; i++) {
 		wanted->sdiag_family = i ? AF_INET6 : AF_INET;

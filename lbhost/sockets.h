@@ -8,20 +8,20 @@
 #include "lbhost/dataplane.h"
 
 enum hf_socket_states {
-	HF_LISTENING,
-	HF_UNCONNECTED, /* UDP's */
-	HF_OPEN,	/* or half open */
-	HF_AWAITING,	/* packets from a client */
+	HF_LISTENING, /* for UDP: not connected */
+	HF_OPEN,      /* or half open */
+	HF_AWAITING,  /* packets from a client */
 };
 
 struct hf_socket {
 	struct hf_address own, peer;
 	uint16_t port, peer_port;
-	bool is_half_open, is_accepted, is_ipv6_only;
+	bool is_half_open, is_ipv6_only;
 	uint32_t queued;    /* bytes that are not read; of a listener: connections, */
 	uint32_t queue_max; /* and their limit */
 	/* Since the client's last packet, its last data, and the host's; UINT32_MAX: never. */
 	uint32_t idle_ms, received_ms, sent_ms;
+	uint32_t inode; /* 0: no process has accepted it */
 	uint64_t cgroup;
 };
 

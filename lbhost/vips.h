@@ -6,6 +6,7 @@
 #include <ifaddrs.h>
 #include <stdbool.h>
 
+#include "lbhost/bpf/types.h"
 #include "lib/address.h"
 
 /* What to say of a prefix of VIPs that is local as a whole. */
@@ -13,6 +14,13 @@
 	"is local as a whole: this host answers itself for all of these VIPs, and can't reach " \
 	"those of other pools"
 #define HF_VIPS_REMEDY "If it must, name only the VIPs that it serves, by a --vip each."
+
+/* An address as the BPF programs have it. */
+static inline struct hf_address hf_address_of_key(const struct hf_host_address *key)
+{
+	return (struct hf_address){ { key->word[0], key->word[1], key->word[2], key->word[3] },
+				    key->family == 4 ? 4 : 6 };
+}
 
 /* Whether an entry of getifaddrs() is a VIP. Writes its address to *vip. */
 bool hf_vip_read(const struct ifaddrs *entry, struct hf_address *vip);

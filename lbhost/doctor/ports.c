@@ -7,19 +7,12 @@
 
 #include "lbhost/doctor/examination.h"
 #include "lbhost/listeners.h"
+#include "lbhost/vips.h"
 #include "lib/bpf/bpffs.h"
 
 struct port_maps {
 	int ports, bound;
 };
-
-static struct hf_prefix prefix_of_key(const struct hf_host_address *key)
-{
-	struct hf_prefix prefix = { { .family = key->family }, 8 * hf_address_length(key->family) };
-
-	memcpy(prefix.address.word, key->word, sizeof(prefix.address.word));
-	return prefix;
-}
 
 /* Finds where the service of the VIP's port listens. False: no --port names it. */
 static bool find_place(const struct port_maps *maps, struct hf_host_bound key,
@@ -57,7 +50,8 @@ static bool has_listener(const struct port_maps *maps, struct hf_host_bound key,
 	key.protocol = protocol;
 	if (!find_place(maps, key, &place))
 		return false;
-	at = prefix_of_key(&place.address);
+	at = (struct hf_prefix){ hf_address_of_key(&place.address),
+				 8 * hf_address_length(place.address.family) };
 	return hf_listeners_have(&at, ntohs(place.port), protocol == IPPROTO_UDP);
 }
 
@@ -66,7 +60,7 @@ static void look_at_port(struct examination *e, const struct port_maps *maps,
 {
 	const bool has_tcp = has_listener(maps, key, IPPROTO_TCP),
 		   has_udp = has_listener(maps, key, IPPROTO_UDP);
-	const struct hf_address vip = prefix_of_key(&key.vip).address;
+	const struct hf_address vip = hf_address_of_key(&key.vip);
 	char text[HF_ADDRESS_TEXT], at[HF_ADDRESS_TEXT];
 	struct hf_host_place place, other;
 	struct hf_address address;
@@ -87,7 +81,7 @@ static void look_at_port(struct examination *e, const struct port_maps *maps,
 	if (key.protocol == IPPROTO_UDP &&
 	    find_place(maps, (struct hf_host_bound){ key.vip, key.port, IPPROTO_TCP }, &other))
 		return; /* one line is enough for both */
-	address = prefix_of_key(&place.address).address;
+	address = hf_address_of_key(&place.address);
 	hf_endpoint_format(&vip, ntohs(key.port), text);
 	if (has_tcp || has_udp)
 		say(e, GOOD, text, "", "its service listens on %s",

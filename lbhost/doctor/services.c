@@ -43,14 +43,6 @@ static void add_candidate(struct candidates *c, const struct hf_address *vip, ui
 	c->is_needed[i] |= is_needed;
 }
 
-static struct hf_address address_of_key(const struct hf_host_address *key)
-{
-	struct hf_address address = { .family = key->family };
-
-	memcpy(address.word, key->word, sizeof(address.word));
-	return address;
-}
-
 /* Adds the ports that clients have asked for: lately, or else earlier. */
 static void add_asked_ports(const struct examination *e, struct candidates *c, bool lately)
 {
@@ -62,7 +54,7 @@ static void add_asked_ports(const struct examination *e, struct candidates *c, b
 		return;
 	for (int err = bpf_map_get_next_key(map, NULL, &key), i = 0;
 	     !err && i < HF_HOST_SERVICES_MAX; err = bpf_map_get_next_key(map, &key, &key), i++) {
-		const struct hf_address vip = address_of_key(&key.vip);
+		const struct hf_address vip = hf_address_of_key(&key.vip);
 
 		if (bpf_map_lookup_elem(map, &key, &ns) == 0 &&
 		    (hf_now().ms - (int64_t)(ns / 1000000) < LATELY_MS) == lately)

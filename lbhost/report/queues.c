@@ -102,8 +102,7 @@ void hf_listeners_note(struct hf_results *results, const struct hf_host_settings
 			if (results->key[i].protocol == dump.protocol)
 				add_wanted(&dump, i, settings);
 		if (!dump.count ||
-		    hf_sockets_each(dump.protocol, is_udp ? HF_UNCONNECTED : HF_LISTENING,
-				    take_listening, &dump))
+		    hf_sockets_each(dump.protocol, HF_LISTENING, take_listening, &dump))
 			continue;
 		for (uint32_t i = 0; i < dump.count; i++)
 			note_listening(&results->service[dump.index[i]], &dump.found[i], now);
@@ -129,7 +128,7 @@ static bool take_queue(void *context, const struct hf_socket *socket)
 	dump->queues->service[i].half_open += socket->is_half_open;
 	dump->queues->service[i].has_sent |= socket->sent_ms < SENT_MS;
 	dump->queues->service[i].unread +=
-		socket->queued && socket->is_accepted && socket->received_ms >= UNREAD_MS;
+		socket->queued && socket->inode && socket->received_ms >= UNREAD_MS;
 	return true;
 }
 

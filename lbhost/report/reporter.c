@@ -168,8 +168,3 @@ void hf_reporter_stop(struct hf_reporter *r)
 	if (r)
 		uv_close((uv_handle_t *)&r->turn, NULL);
 }
-
-void hf_reporter_free(struct hf_reporter *r)
-{
-	free(r);
-}

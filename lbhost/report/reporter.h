@@ -13,9 +13,8 @@ struct hf_reporter;
 /* Returns NULL without memory. */
 struct hf_reporter *hf_reporter_start(uv_loop_t *loop, struct hf_host *host,
 				      const struct hf_host_settings *settings);
-/* The loop must run between these two. */
+/* The caller frees the reporter when the loop has run once more. */
 void hf_reporter_stop(struct hf_reporter *reporter);
-void hf_reporter_free(struct hf_reporter *reporter);
 
 /* Writes a report on these services, and on those in trouble. Returns its length. */
 size_t hf_reporter_write(struct hf_reporter *reporter, const struct hf_report_key *asked,

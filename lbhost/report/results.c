@@ -5,6 +5,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lbhost/vips.h"
+
 #define OPENING_MS 1500	  /* the client's second SYN comes after a second */
 #define FLOOD_MS   2500	  /* by then a real client has repeated it */
 #define WAITED_MS  200	  /* a client that leaves sooner has not waited for an answer */
@@ -106,14 +108,6 @@ static bool is_watched_enough(const struct hf_watched *w, enum hf_result result,
 	       age_of(w->began, now) >= (is_patient ? WATCH_MS : FLOOD_MS);
 }
 
-static struct hf_address address_of_watched(const struct hf_host_address *from)
-{
-	struct hf_address address = { .family = from->family == 4 ? 4 : 6 };
-
-	memcpy(address.word, from->word, hf_address_length(address.family));
-	return address;
-}
-
 static void note_check(struct hf_service_history *s, enum hf_result result, struct hf_ms began)
 {
 	if (result == HF_RESULT_OPENING || result == HF_RESULT_PENDING || began.ms < s->checked.ms)
@@ -151,7 +145,7 @@ static void note_history(struct hf_service_history *s, const struct hf_watched *
 			 enum hf_result result, struct hf_ms now)
 {
 	if (result == HF_RESULT_DROPPED && (!w->is_check || !s->report.client.family))
-		s->report.client = address_of_watched(&w->client);
+		s->report.client = hf_address_of_key(&w->client);
 	if (w->is_confirmed)
 		s->has_unseen_answers = !w->is_accepted;
 	if (w->is_accepted && now.ms - age_of(w->began, now) > s->listened.ms + OPENING_MS)
@@ -166,7 +160,7 @@ static void note_history(struct hf_service_history *s, const struct hf_watched *
 static void take_cell(struct hf_results *r, struct hf_watch *watch, uint32_t i, struct hf_ms now)
 {
 	const struct hf_watched w = watch->cell[i];
-	const struct hf_report_key key = { address_of_watched(&w.vip), ntohs(w.port), IPPROTO_TCP };
+	const struct hf_report_key key = { hf_address_of_key(&w.vip), ntohs(w.port), IPPROTO_TCP };
 	const struct hf_ms began = HF_MS(now.ms - age_of(w.began, now));
 	struct hf_service_history *s = hf_results_get(r, &key, now);
 	const int64_t ago = s->newest_s - began.ms / 1000;
