@@ -21,8 +21,10 @@
 #define START_MS  100000
 #define FAULT_MS  (START_MS + 30000)
 #define REPAIR_MS (FAULT_MS + 60000)
-#define END_MS	  (REPAIR_MS + 110000)
-#define BACKENDS  3
+#define END_MS	  (REPAIR_MS + 30000)
+/* The longest pause, a trial that fails for what was left of the fault, and the longest trial. */
+#define BACK_MS	 (REPAIR_MS + 2 * 60000 + 120000)
+#define BACKENDS 3
 
 /* What a server does with a connection. */
 enum manner { SERVES, IS_SLOW, IS_GONE, REJECTS, DROPS, LOSES_ANSWERS, CUTS, HANGS, COMPLAINS };
@@ -292,6 +294,14 @@ static void turn_node(void)
 			(run.fault->expected == IS_HARMLESS || (b && run.fault->manner != IS_GONE));
 }
 
+static bool has_penalty(const struct run *r)
+{
+	for (uint32_t b = 0; b < r->count; b++)
+		if (r->usable[b].weight != 100)
+			return true;
+	return false;
+}
+
 static struct run simulate(struct run cell, enum hf_config_passive passive, uint64_t seed)
 {
 	static const struct hf_health_output calls = { .probe = begin_probe,
@@ -310,7 +320,7 @@ static struct run simulate(struct run cell, enum hf_config_passive passive, uint
 	}
 	run.health = hf_health_new(&calls, NULL, seed, HF_STAMP(10000), run.now);
 	hf_health_configure(run.health, &all, run.now);
-	for (; run.now.ms < END_MS; run.now.ms += STEP_MS) {
+	for (; run.now.ms < (has_penalty(&run) ? BACK_MS : END_MS); run.now.ms += STEP_MS) {
 		for (uint32_t b = 0; b < run.count && run.now.ms % 500 == 0; b++)
 			turn_host(b);
 		turn_node();
@@ -340,10 +350,7 @@ static const char *find_wrong(const struct run *acting, const struct run *report
 		return "takes a healthy backend out";
 	if (must_heal(acting) && acting->failed_late > reporting->failed_late / 3)
 		return "does not heal";
-	for (uint32_t b = 0; b < acting->count; b++)
-		if (acting->usable[b].weight != 100)
-			return "keeps a penalty";
-	return NULL;
+	return has_penalty(acting) ? "keeps a penalty" : NULL;
 }
 
 /* Prints the clients that fail by default, in percent of those with `passive: report`. */
