@@ -21,7 +21,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 					       .last_port = UINT16_MAX,
 					       .protocol = IPPROTO_TCP };
 	const struct hf_config_service *services[] = { &all };
-	struct hf_config_pool pool = { .check = { HF_CONFIG_CHECK_TCP, HF_CONFIG_THROUGH_TUNNEL } };
+	struct hf_config_pool pool = { .check = { HF_CONFIG_CHECK_TCP,
+						  .through = HF_CONFIG_THROUGH_TUNNEL } };
 	struct hf_evidence e = { services, 1, .peer_count = 1, .seconds = 60, .had_lbhost = true };
 	struct hf_host_report *report;
 	struct hf_finding finding;
