@@ -69,11 +69,9 @@ target_link_libraries(lbctl_views PUBLIC lbctl_problems)
 # Configurations: checked, compared, and what backends must know of them.
 add_library(lbctl_config STATIC
     config/check.c
-    config/cookie.c
     config/diff.c
     config/diff_values.c
-    config/names.c
-    config/quic.c)
+    config/names.c)
 target_link_libraries(lbctl_config PUBLIC lbctl_views holdfast_next_hop)
 
 # The commands that change something, or wait for a change.

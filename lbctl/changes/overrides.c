@@ -3,7 +3,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "lbctl/changes/change.h"
 #include "lbctl/asking/cluster_json.h"
@@ -176,60 +175,32 @@ int hf_command_weight(const struct hf_context *c)
 	return hf_override_set(c, c->words[0], "weight", (uint32_t)weight);
 }
 
-static struct hf_cell get_override_target(const struct hf_row *r)
-{
-	return hf_cell_text(HF_BOLD, "%s%s", r->override->target,
-			    r->override->unknown ? " (not known here)" : "");
-}
-
-static struct hf_cell get_override_action(const struct hf_row *r)
-{
-	const Holdfast__OverrideState *o = r->override;
-
-	return o->weight ? hf_cell_text(HF_DOUBTFUL, "weight %u", o->weight)
-			 : hf_cell_text(HF_DOUBTFUL, "%s", o->action);
-}
-
-static struct hf_cell get_override_author(const struct hf_row *r)
-{
-	return hf_cell_text(HF_PLAIN, "%s", r->override->author);
-}
-
-static struct hf_cell get_override_since(const struct hf_row *r)
-{
-	time_t at = (time_t)(r->override->set_at / 1000);
-	char when[32] = "";
-	struct tm tm;
-
-	if (localtime_r(&at, &tm))
-		strftime(when, sizeof(when), "%Y-%m-%d %H:%M:%S", &tm);
-	return hf_cell_text(HF_PLAIN, "%s", when);
-}
-
-static struct hf_cell get_override_left(const struct hf_row *r)
-{
-	uint32_t left = r->override->seconds_left;
-
-	return left ? hf_cell_duration(left * 1000LL) : hf_cell_text(HF_PLAIN, "never");
-}
-
-static struct hf_cell get_override_reason(const struct hf_row *r)
-{
-	return hf_cell_text(HF_PLAIN, "%s", r->override->reason);
-}
-
 static const struct hf_column columns[] = {
-	{ "backend", 0, get_override_target }, { "override", 0, get_override_action },
-	{ "by", 0, get_override_author },      { "since", 0, get_override_since },
-	{ "ends in", 0, get_override_left },   { "reason", 0, get_override_reason },
+	{ "backend", 0 }, { "override", 0 }, { "by", 0 },
+	{ "since", 0 },	  { "ends in", 0 },  { "reason", 0 },
 };
+
+static void add_override_row(struct hf_table *t, const Holdfast__OverrideState *o)
+{
+	char since[HF_CLOCK_TEXT];
+
+	hf_table_add(
+		t, hf_cell_text(HF_BOLD, "%s%s", o->target, o->unknown ? " (not known here)" : ""));
+	hf_table_add(t, o->weight ? hf_cell_text(HF_DOUBTFUL, "weight %u", o->weight)
+				  : hf_cell_text(HF_DOUBTFUL, "%s", o->action));
+	hf_table_add(t, hf_cell_plain(o->author));
+	hf_table_add(t, hf_cell_plain(hf_clock_text((int64_t)o->set_at, since)));
+	hf_table_add(t, o->seconds_left ? hf_cell_duration(o->seconds_left * 1000LL)
+					: hf_cell_plain("never"));
+	hf_table_add(t, hf_cell_plain(o->reason));
+}
 
 static void show_overrides(const Holdfast__Overrides *overrides)
 {
 	struct hf_table *t = HF_TABLE(columns);
 
 	for (size_t i = 0; i < overrides->n_overrides; i++)
-		hf_table_add(t, &(struct hf_row){ .override = overrides->overrides[i] });
+		add_override_row(t, overrides->overrides[i]);
 	hf_table_print(t, stdout);
 }
 

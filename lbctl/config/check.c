@@ -172,34 +172,24 @@ int hf_command_check(const struct hf_context *context)
 	return HF_EXIT_FINE;
 }
 
-static struct hf_cell get_change_what(const struct hf_row *r)
-{
-	return hf_cell_text(HF_PLAIN, "%s", r->change->what);
-}
-
-static struct hf_cell get_change_flows(const struct hf_row *r)
-{
-	return hf_cell_text(r->change->flows ? HF_BAD : HF_PLAIN, "%lu",
-			    (unsigned long)r->change->flows);
-}
-
-static struct hf_cell get_change_text(const struct hf_row *r)
-{
-	return hf_cell_text(HF_PLAIN, "%s", r->change->text);
-}
-
 static const struct hf_column columns[] = {
-	{ "what", 0, get_change_what },
-	{ "flows touched", HF_RIGHT, get_change_flows },
-	{ "change", 0, get_change_text },
+	{ "what", 0 },
+	{ "flows touched", HF_RIGHT },
+	{ "change", 0 },
 };
 
 static void show_changes(const struct hf_changes *changes)
 {
 	struct hf_table *t = HF_TABLE(columns);
 
-	for (uint32_t i = 0; i < changes->count; i++)
-		hf_table_add(t, &(struct hf_row){ .change = &changes->list[i] });
+	for (uint32_t i = 0; i < changes->count; i++) {
+		const struct hf_change *c = &changes->list[i];
+
+		hf_table_add(t, hf_cell_plain(c->what));
+		hf_table_add(t, hf_cell_text(c->flows ? HF_BAD : HF_PLAIN, "%lu",
+					     (unsigned long)c->flows));
+		hf_table_add(t, hf_cell_plain(c->text));
+	}
 	if (changes->count)
 		hf_table_print(t, stdout);
 	else

@@ -6,56 +6,6 @@
 #include "lbctl/views/view.h"
 #include "lib/text.h"
 
-static struct hf_cell get_backend_pool(const struct hf_row *r)
-{
-	return hf_cell_text(HF_PLAIN, "%s", r->backend->first->pool);
-}
-
-static struct hf_cell get_backend_name(const struct hf_row *r)
-{
-	return hf_cell_text(HF_BOLD, "%s", r->backend->first->name);
-}
-
-static struct hf_cell get_backend_address(const struct hf_row *r)
-{
-	return hf_cell_text(HF_PLAIN, "%s", r->backend->first->address);
-}
-
-static struct hf_cell get_backend_state(const struct hf_row *r)
-{
-	return hf_cell_state(r->backend->first->state);
-}
-
-static struct hf_cell get_backend_weight(const struct hf_row *r)
-{
-	return hf_cell_text(HF_PLAIN, "%u/%u", r->backend->first->weight,
-			    r->backend->first->configured_weight);
-}
-
-static struct hf_cell get_backend_since(const struct hf_row *r)
-{
-	const Holdfast__BackendState *b = r->backend->first;
-
-	if (!b->checked || !b->verdict_passed)
-		return hf_cell_text(HF_PLAIN, "-");
-	return hf_cell_duration(b->verdict_s * 1000LL);
-}
-
-static struct hf_cell get_backend_flows(const struct hf_row *r)
-{
-	return hf_cell_sum((double)r->backend->pins, r->whole);
-}
-
-static struct hf_cell get_backend_new_flows(const struct hf_row *r)
-{
-	return hf_cell_sum((double)r->backend->flows, r->whole);
-}
-
-static struct hf_cell get_backend_packets(const struct hf_row *r)
-{
-	return hf_cell_sum((double)r->backend->packets, r->whole);
-}
-
 /* Why a backend that is up has the weight that it has; nothing if that is the configured one. */
 static void append_role(char **text, const Holdfast__BackendState *b)
 {
@@ -71,11 +21,11 @@ static void append_role(char **text, const Holdfast__BackendState *b)
 }
 
 /* The reason for the backend's state: an override, a failed check, the member file or its role. */
-static struct hf_cell get_backend_why(const struct hf_row *r)
+static struct hf_cell explain_state(const struct hf_backend_sum *sum)
 {
-	const Holdfast__BackendState *b = r->backend->first;
+	const Holdfast__BackendState *b = sum->first;
 	const Holdfast__OverrideState *o = b->override;
-	const char *dissents = r->backend->dissents;
+	const char *dissents = sum->dissents;
 	struct hf_cell cell = hf_cell_text(HF_PLAIN, "%s", "");
 	char left[HF_DURATION_TEXT];
 
@@ -86,9 +36,9 @@ static struct hf_cell get_backend_why(const struct hf_row *r)
 			       hf_duration_text(o->seconds_left, left));
 	if (!o && hf_backend_is(b, HF_USABLE_DOWN))
 		hf_append_text(&cell.text, "%s%s", b->on_trial ? "on trial; " : "",
-			       r->backend->explained->cause);
-	else if (!o && r->backend->explained->finding[0])
-		hf_append_text(&cell.text, "%s", r->backend->explained->finding);
+			       sum->explained->cause);
+	else if (!o && sum->explained->finding[0])
+		hf_append_text(&cell.text, "%s", sum->explained->finding);
 	else if (!o && hf_backend_is(b, HF_USABLE_DRAINED))
 		hf_append_text(&cell.text, "%s", "drained by the pool's member file");
 	else if (!o)
@@ -99,36 +49,51 @@ static struct hf_cell get_backend_why(const struct hf_row *r)
 }
 
 static const struct hf_column columns[] = {
-	{ "pool", 0, get_backend_pool },
-	{ "backend", 0, get_backend_name },
-	{ "address", HF_OPTIONAL, get_backend_address },
-	{ "state", 0, get_backend_state },
-	{ "weight", HF_RIGHT, get_backend_weight },
-	{ "for", HF_OPTIONAL | HF_RIGHT, get_backend_since },
-	{ "flows", HF_RIGHT, get_backend_flows },
-	{ "new flows", HF_OPTIONAL | HF_RIGHT, get_backend_new_flows },
-	{ "packets", HF_OPTIONAL | HF_RIGHT, get_backend_packets },
-	{ "why", 0, get_backend_why },
+	{ "pool", 0 },
+	{ "backend", 0 },
+	{ "address", HF_OPTIONAL },
+	{ "state", 0 },
+	{ "weight", HF_RIGHT },
+	{ "for", HF_OPTIONAL | HF_RIGHT },
+	{ "flows", HF_RIGHT },
+	{ "new flows", HF_OPTIONAL | HF_RIGHT },
+	{ "packets", HF_OPTIONAL | HF_RIGHT },
+	{ "why", 0 },
 };
+
+static void add_backend_row(struct hf_table *t, const struct hf_backend_sum *sum, bool whole)
+{
+	const Holdfast__BackendState *b = sum->first;
+	const bool has_verdict = b->checked && b->verdict_passed;
+
+	hf_table_add(t, hf_cell_plain(b->pool));
+	hf_table_add(t, hf_cell_text(HF_BOLD, "%s", b->name));
+	hf_table_add(t, hf_cell_plain(b->address));
+	hf_table_add(t, hf_cell_state(b->state));
+	hf_table_add(t, hf_cell_text(HF_PLAIN, "%u/%u", b->weight, b->configured_weight));
+	hf_table_add(t, has_verdict ? hf_cell_duration(b->verdict_s * 1000LL) : hf_cell_plain("-"));
+	hf_table_add(t, hf_cell_sum((double)sum->pins, whole));
+	hf_table_add(t, hf_cell_sum((double)sum->flows, whole));
+	hf_table_add(t, hf_cell_sum((double)sum->packets, whole));
+	hf_table_add(t, explain_state(sum));
+}
 
 int hf_command_backends(const struct hf_context *context)
 {
 	int status;
 	struct hf_cluster *c = hf_view_gather_or_print(context, HF_PART_BACKENDS, &status);
-	struct hf_row row = { .seconds = 0 };
 	struct hf_backend_sum *sums;
 	struct hf_table *t;
 	uint32_t count;
+	bool whole;
 
 	if (!c)
 		return status;
-	row.whole = hf_cluster_is_whole(c, HF_PART_BACKENDS);
+	whole = hf_cluster_is_whole(c, HF_PART_BACKENDS);
 	sums = hf_sum_backends(c, &count);
 	t = HF_TABLE(columns);
-	for (uint32_t i = 0; i < count; i++) {
-		row.backend = &sums[i];
-		hf_table_add(t, &row);
-	}
+	for (uint32_t i = 0; i < count; i++)
+		add_backend_row(t, &sums[i], whole);
 	hf_table_print(t, stdout);
 	hf_free_backend_sums(sums, count);
 	hf_cluster_free(c);

@@ -8,83 +8,46 @@
 #include "lbctl/asking/vip_nodes.h"
 #include "lib/text.h"
 
-static struct hf_cell get_bgp_as(const struct hf_row *r)
-{
-	return hf_cell_count(r->node->lbbgp->local_as);
-}
-
-/* 0: the node announces no weight. */
-static struct hf_cell get_bgp_weight(const struct hf_row *r)
-{
-	uint32_t weight = r->node->lbbgp->weight;
-
-	return weight ? hf_cell_count(weight) : hf_cell_text(HF_PLAIN, "-");
-}
-
-static struct hf_cell get_bgp_lease(const struct hf_row *r)
-{
-	int64_t left = r->node->lbbgp->lease_ms;
-
-	return left > 0 ? hf_cell_text(HF_PLAIN, "%.1f s", (double)left / 1000)
-			: hf_cell_text(HF_BAD, "over");
-}
-
-static struct hf_cell get_bgp_bird(const struct hf_row *r)
-{
-	const char *version = r->node->lbbgp->bird;
-
-	return version[0] ? hf_cell_text(HF_PLAIN, "%s", version)
-			  : hf_cell_text(HF_BAD, "not connected");
-}
-
-static struct hf_cell get_bgp_vips(const struct hf_row *r)
-{
-	const Holdfast__BgpState *b = r->node->lbbgp;
-
-	return hf_bgp_is_known(b) ? hf_cell_part(b->out_count, b->vip_count) : HF_NOT_KNOWN;
-}
-
-static struct hf_cell get_bgp_remark(const struct hf_row *r)
-{
-	const Holdfast__BgpState *b = r->node->lbbgp;
-
-	return hf_cell_text(HF_DOUBTFUL, "%s",
-			    b->draining	 ? "the node is drained"
-			    : b->drained ? "all VIPs are drained"
-			    : !b->ready	 ? b->why_not
-					 : "");
-}
-
 static const struct hf_column node_columns[] = {
-	{ "node", 0, hf_get_node },
-	{ "AS", HF_OPTIONAL | HF_RIGHT, get_bgp_as },
-	{ "weight", HF_OPTIONAL | HF_RIGHT, get_bgp_weight },
-	{ "lease", HF_RIGHT, get_bgp_lease },
-	{ "BIRD", 0, get_bgp_bird },
-	{ "VIPs", HF_RIGHT, get_bgp_vips },
-	{ "", 0, get_bgp_remark },
+	{ "node", 0 },
+	{ "AS", HF_OPTIONAL | HF_RIGHT },
+	{ "weight", HF_OPTIONAL | HF_RIGHT },
+	{ "lease", HF_RIGHT },
+	{ "BIRD", 0 },
+	{ "VIPs", HF_RIGHT },
+	{ "", 0 },
 };
 
-static struct hf_cell get_session_name(const struct hf_row *r)
+static void add_speaker_row(struct hf_table *t, const struct hf_node *n)
 {
-	return hf_cell_text(HF_PLAIN, "%s", r->session->name);
-}
+	const Holdfast__BgpState *b = n->lbbgp;
 
-static struct hf_cell get_session_neighbour(const struct hf_row *r)
-{
-	return hf_cell_text(HF_PLAIN, "%s", r->session->neighbour);
-}
-
-static struct hf_cell get_session_state(const struct hf_row *r)
-{
-	return hf_cell_state(r->session->state);
+	hf_table_add(t, hf_cell_node(n));
+	if (!b) {
+		hf_table_end_silent(t, hf_why_silent(n, HOLDFAST__PROGRAM__PROGRAM_LBBGP));
+		return;
+	}
+	hf_table_add(t, hf_cell_count(b->local_as));
+	/* 0: the node announces no weight. */
+	hf_table_add(t, b->weight ? hf_cell_count(b->weight) : hf_cell_plain("-"));
+	hf_table_add(t, b->lease_ms > 0
+				? hf_cell_text(HF_PLAIN, "%.1f s", (double)b->lease_ms / 1000)
+				: hf_cell_text(HF_BAD, "over"));
+	hf_table_add(t,
+		     b->bird[0] ? hf_cell_plain(b->bird) : hf_cell_text(HF_BAD, "not connected"));
+	hf_table_add(t,
+		     hf_bgp_is_known(b) ? hf_cell_part(b->out_count, b->vip_count) : HF_NOT_KNOWN);
+	hf_table_add(t, hf_cell_text(HF_DOUBTFUL, "%s",
+				     b->draining  ? "the node is drained"
+				     : b->drained ? "all VIPs are drained"
+				     : !b->ready  ? b->why_not
+						  : ""));
 }
 
 /* One entry for each address family. The lists should have the same length, but that depends on
  * lbbgp. */
-static struct hf_cell get_session_exports(const struct hf_row *r)
+static struct hf_cell list_exports(const Holdfast__SessionState *s)
 {
-	const Holdfast__SessionState *s = r->session;
 	struct hf_cell cell = hf_cell_text(HF_PLAIN, "%s", "");
 
 	for (size_t f = 0; f < s->n_families; f++) {
@@ -100,39 +63,23 @@ static struct hf_cell get_session_exports(const struct hf_row *r)
 }
 
 static const struct hf_column session_columns[] = {
-	{ "node", 0, hf_get_node },
-	{ "session", 0, get_session_name },
-	{ "neighbour", HF_OPTIONAL, get_session_neighbour },
-	{ "state", 0, get_session_state },
-	{ "exported VIPs", 0, get_session_exports },
+	{ "node", 0 },	{ "session", 0 },	{ "neighbour", HF_OPTIONAL },
+	{ "state", 0 }, { "exported VIPs", 0 },
 };
 
-static struct hf_cell get_vip_address(const struct hf_row *r)
+static void add_session_row(struct hf_table *t, const struct hf_node *n,
+			    const Holdfast__SessionState *s)
 {
-	return hf_cell_text(HF_PLAIN, "%s", r->vip->address);
-}
-
-static struct hf_cell get_vip_state(const struct hf_row *r)
-{
-	if (hf_bgp_is_known(r->node->lbbgp))
-		return hf_cell_state(r->vip->state);
-	return hf_cell_text(HF_DOUBTFUL, "to be %s", r->vip->state);
-}
-
-static struct hf_cell get_vip_since(const struct hf_row *r)
-{
-	return hf_cell_duration(r->vip->since_ms);
-}
-
-static struct hf_cell get_vip_usable(const struct hf_row *r)
-{
-	return hf_cell_text(HF_PLAIN, "%u/%u", r->vip->usable, r->vip->needed);
+	hf_table_add(t, hf_cell_node(n));
+	hf_table_add(t, hf_cell_plain(s->name));
+	hf_table_add(t, hf_cell_plain(s->neighbour));
+	hf_table_add(t, hf_cell_state(s->state));
+	hf_table_add(t, list_exports(s));
 }
 
 /* Why the VIP is not announced, or only for a while, or not with all backends. */
-static struct hf_cell get_vip_why(const struct hf_row *r)
+static struct hf_cell explain_vip(const Holdfast__VipState *v)
 {
-	const Holdfast__VipState *v = r->vip;
 	struct hf_cell cell = hf_cell_text(HF_PLAIN, "%s", v->why);
 	char left[HF_DURATION_TEXT];
 
@@ -146,19 +93,30 @@ static struct hf_cell get_vip_why(const struct hf_row *r)
 }
 
 static const struct hf_column vip_columns[] = {
-	{ "node", 0, hf_get_node },
-	{ "VIP", 0, get_vip_address },
-	{ "state", 0, get_vip_state },
-	{ "for", HF_OPTIONAL | HF_RIGHT, get_vip_since },
-	{ "usable/needed", HF_OPTIONAL | HF_RIGHT, get_vip_usable },
-	{ "why", 0, get_vip_why },
+	{ "node", 0 },
+	{ "VIP", 0 },
+	{ "state", 0 },
+	{ "for", HF_OPTIONAL | HF_RIGHT },
+	{ "usable/needed", HF_OPTIONAL | HF_RIGHT },
+	{ "why", 0 },
 };
+
+static void add_vip_row(struct hf_table *t, const struct hf_node *n, const Holdfast__VipState *v)
+{
+	hf_table_add(t, hf_cell_node(n));
+	hf_table_add(t, hf_cell_plain(v->address));
+	hf_table_add(t, hf_bgp_is_known(n->lbbgp)
+				? hf_cell_state(v->state)
+				: hf_cell_text(HF_DOUBTFUL, "to be %s", v->state));
+	hf_table_add(t, hf_cell_duration(v->since_ms));
+	hf_table_add(t, hf_cell_text(HF_PLAIN, "%u/%u", v->usable, v->needed));
+	hf_table_add(t, explain_vip(v));
+}
 
 /* Names the nodes that announce the VIP or do not (`announce`), and should or should not
  * (`are_to`). */
-static struct hf_cell name_nodes(const struct hf_row *r, bool announce, bool are_to)
+static struct hf_cell name_nodes(const struct hf_vip_nodes *v, bool announce, bool are_to)
 {
-	const struct hf_vip_nodes *v = r->vip_nodes;
 	struct hf_cell cell = hf_cell_text(HF_PLAIN, "%s", "");
 
 	for (uint32_t i = 0; i < v->cluster->count; i++) {
@@ -170,37 +128,9 @@ static struct hf_cell name_nodes(const struct hf_row *r, bool announce, bool are
 	return cell;
 }
 
-static struct hf_cell get_set_vip(const struct hf_row *r)
-{
-	return hf_cell_text(HF_PLAIN, "%s", r->vip_nodes->address);
-}
-
-static struct hf_cell get_set_count(const struct hf_row *r)
-{
-	return hf_cell_part(r->vip_nodes->count, r->vip_nodes->chosen->wanted);
-}
-
-static struct hf_cell get_set_nodes(const struct hf_row *r)
-{
-	return name_nodes(r, true, true);
-}
-
-static struct hf_cell get_set_missing(const struct hf_row *r)
-{
-	return name_nodes(r, false, true);
-}
-
-static struct hf_cell get_set_others(const struct hf_row *r)
-{
-	return name_nodes(r, true, false);
-}
-
 static const struct hf_column set_columns[] = {
-	{ "VIP", 0, get_set_vip },
-	{ "nodes", HF_RIGHT, get_set_count },
-	{ "announced by", 0, get_set_nodes },
-	{ "missing", 0, get_set_missing },
-	{ "leaving", 0, get_set_others },
+	{ "VIP", 0 },	  { "nodes", HF_RIGHT }, { "announced by", 0 },
+	{ "missing", 0 }, { "leaving", 0 },
 };
 
 /* Prints which nodes announce VIPs that only some should announce (bgp.vip_nodes). */
@@ -211,13 +141,15 @@ static void print_sets(const struct hf_cluster *c)
 	struct hf_vip_nodes *vips = hf_vip_nodes_list(c, &count);
 
 	for (uint32_t i = 0; i < count; i++) {
-		const struct hf_row row = { .vip_nodes = &vips[i] };
-
 		if (!vips[i].chosen->wanted)
 			continue;
 		if (!sets)
 			sets = HF_TABLE(set_columns);
-		hf_table_add(sets, &row);
+		hf_table_add(sets, hf_cell_plain(vips[i].address));
+		hf_table_add(sets, hf_cell_part(vips[i].count, vips[i].chosen->wanted));
+		hf_table_add(sets, name_nodes(&vips[i], true, true));
+		hf_table_add(sets, name_nodes(&vips[i], false, true));
+		hf_table_add(sets, name_nodes(&vips[i], true, false));
 	}
 	if (sets) {
 		printf("\n");
@@ -226,26 +158,18 @@ static void print_sets(const struct hf_cluster *c)
 	hf_vip_nodes_free(vips, count);
 }
 
-static struct hf_cell get_hop_address(const struct hf_row *r)
-{
-	return hf_cell_text(HF_PLAIN, "%s", r->next_hop->address);
-}
-
-static struct hf_cell get_hop_holder(const struct hf_row *r)
-{
-	return r->node ? hf_get_node(r) : hf_cell_text(HF_BAD, "nobody");
-}
-
-static struct hf_cell get_hop_since(const struct hf_row *r)
-{
-	return hf_cell_duration(r->next_hop->since_ms);
-}
-
 static const struct hf_column hop_columns[] = {
-	{ "next hop", 0, get_hop_address },
-	{ "held by", 0, get_hop_holder },
-	{ "for", HF_RIGHT, get_hop_since },
+	{ "next hop", 0 },
+	{ "held by", 0 },
+	{ "for", HF_RIGHT },
 };
+
+static void add_hop_row(struct hf_table *t, const Holdfast__NextHop *hop, struct hf_cell holder)
+{
+	hf_table_add(t, hf_cell_plain(hop->address));
+	hf_table_add(t, holder);
+	hf_table_add(t, hf_cell_duration(hop->since_ms));
+}
 
 /* All nodes have the same next hops, in the same order. */
 static void show_next_hops(const struct hf_cluster *c)
@@ -254,7 +178,6 @@ static void show_next_hops(const struct hf_cluster *c)
 	struct hf_table *table = HF_TABLE(hop_columns);
 
 	for (size_t i = 0; i < first->lbnode->n_next_hops; i++) {
-		struct hf_row row = { .next_hop = first->lbnode->next_hops[i] };
 		bool is_held = false;
 
 		for (uint32_t n = 0; n < c->count; n++) {
@@ -262,12 +185,12 @@ static void show_next_hops(const struct hf_cluster *c)
 
 			if (!f || i >= f->n_next_hops || !f->next_hops[i]->held)
 				continue;
-			row = (struct hf_row){ .node = &c->nodes[n], .next_hop = f->next_hops[i] };
-			hf_table_add(table, &row);
+			add_hop_row(table, f->next_hops[i], hf_cell_node(&c->nodes[n]));
 			is_held = true;
 		}
 		if (!is_held && !c->only[0])
-			hf_table_add(table, &row);
+			add_hop_row(table, first->lbnode->next_hops[i],
+				    hf_cell_text(HF_BAD, "nobody"));
 	}
 	printf("\n");
 	hf_table_print(table, stdout);
@@ -278,23 +201,15 @@ static void add_node(struct hf_table *nodes, struct hf_table *sessions, struct h
 		     const struct hf_node *n, bool is_alone)
 {
 	const Holdfast__BgpState *b = n->lbbgp;
-	struct hf_row row = { .node = n };
 
-	if (!b) {
-		hf_table_add_silent(nodes, &row, 1,
-				    hf_why_silent(n, HOLDFAST__PROGRAM__PROGRAM_LBBGP));
+	add_speaker_row(nodes, n);
+	if (!b)
 		return;
-	}
-	hf_table_add(nodes, &row);
-	for (size_t i = 0; i < b->n_sessions; i++) {
-		row.session = b->sessions[i];
-		hf_table_add(sessions, &row);
-	}
-	for (size_t i = 0; i < b->n_vips; i++) {
-		row.vip = b->vips[i];
-		if (is_alone || !row.vip->elsewhere)
-			hf_table_add(vips, &row);
-	}
+	for (size_t i = 0; i < b->n_sessions; i++)
+		add_session_row(sessions, n, b->sessions[i]);
+	for (size_t i = 0; i < b->n_vips; i++)
+		if (is_alone || !b->vips[i]->elsewhere)
+			add_vip_row(vips, n, b->vips[i]);
 }
 
 /* lbnode knows who holds virtual next hops, and is asked only if there are any. */

@@ -3,25 +3,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbctl/asking/rates.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/view.h"
 
-static struct hf_cell get_counter_name(const struct hf_row *r)
+static void add_counter_row(struct hf_table *t, const Holdfast__Counter *c, bool whole)
 {
-	bool drop = strncmp(r->counter->name, "drop_", 5) == 0;
-
-	return hf_cell_text(drop ? HF_DOUBTFUL : HF_PLAIN, "%s", r->counter->name);
-}
-
-static struct hf_cell get_counter_count(const struct hf_row *r)
-{
-	return hf_cell_text(r->whole ? HF_PLAIN : HF_DOUBTFUL, "%s%lu",
-			    r->whole ? "" : ">=", (unsigned long)r->counter->count);
-}
-
-static struct hf_cell get_counter_text(const struct hf_row *r)
-{
-	return hf_cell_text(HF_PLAIN, "%s", r->counter->text);
+	hf_table_add(t,
+		     hf_cell_text(hf_counter_is_drop(c) ? HF_DOUBTFUL : HF_PLAIN, "%s", c->name));
+	hf_table_add(t, hf_cell_exact_sum(c->count, whole));
+	hf_table_add(t, hf_cell_plain(c->text));
 }
 
 struct sums {
@@ -49,14 +40,13 @@ static void add_counters(struct sums *sums, Holdfast__Counter *const *counters, 
 int hf_command_counters(const struct hf_context *context)
 {
 	const struct hf_column columns[] = {
-		{ "counter", 0, get_counter_name },
-		{ context->node ? "count" : "all nodes", HF_RIGHT, get_counter_count },
-		{ "meaning", 0, get_counter_text },
+		{ "counter", 0 },
+		{ context->node ? "count" : "all nodes", HF_RIGHT },
+		{ "meaning", 0 },
 	};
 	int status;
 	struct hf_cluster *c = hf_view_gather_or_print(context, HF_PART_FACTS, &status);
 	struct sums sums = { .count = 0 };
-	struct hf_row row = { .node = NULL };
 	struct hf_table *t;
 
 	if (!c)
@@ -69,13 +59,10 @@ int hf_command_counters(const struct hf_context *context)
 		if (c->nodes[i].lbnode)
 			add_counters(&sums, c->nodes[i].lbnode->sharing_counters,
 				     c->nodes[i].lbnode->n_sharing_counters);
-	row.whole = hf_cluster_is_whole(c, HF_PART_FACTS);
 	t = HF_TABLE(columns);
-	for (uint32_t i = 0; i < sums.count; i++) {
-		row.counter = &sums.list[i];
-		if (row.counter->count || context->all)
-			hf_table_add(t, &row);
-	}
+	for (uint32_t i = 0; i < sums.count; i++)
+		if (sums.list[i].count || context->all)
+			add_counter_row(t, &sums.list[i], hf_cluster_is_whole(c, HF_PART_FACTS));
 	hf_table_print(t, stdout);
 	free(sums.list);
 	hf_cluster_free(c);

@@ -2,7 +2,6 @@
 /* lbctl describe: all that is known about one backend, service or node. */
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "lbctl/asking/gather.h"
 #include "lbctl/views/description.h"
@@ -12,17 +11,6 @@
 
 #define CHANGES_DEFAULT 10
 #define LABEL		"  %-17s"
-#define CLOCK_TEXT	32
-
-static const char *write_clock(json_int_t ms, char text[CLOCK_TEXT])
-{
-	const time_t seconds = (time_t)(ms / 1000);
-	struct tm tm;
-
-	if (!localtime_r(&seconds, &tm) || !strftime(text, CLOCK_TEXT, "%Y-%m-%d %H:%M:%S", &tm))
-		text[0] = '\0';
-	return text;
-}
 
 static const char *text_at(const json_t *object, const char *key)
 {
@@ -46,9 +34,9 @@ static void print_value(const json_t *value, const json_t *other)
 
 static void print_since(const json_t *value, const json_t *other)
 {
-	char clock[CLOCK_TEXT], age[HF_DURATION_TEXT];
+	char clock[HF_CLOCK_TEXT], age[HF_DURATION_TEXT];
 
-	printf("%s, %s ago", write_clock(json_integer_value(value), clock),
+	printf("%s, %s ago", hf_clock_text(json_integer_value(value), clock),
 	       hf_duration_text((uint32_t)json_integer_value(other), age));
 }
 
@@ -126,7 +114,7 @@ static void print_other_problems(const json_t *d)
 
 static void print_changes(const json_t *d)
 {
-	char clock[CLOCK_TEXT];
+	char clock[HF_CLOCK_TEXT];
 	json_t *change;
 	size_t i;
 
@@ -134,7 +122,7 @@ static void print_changes(const json_t *d)
 		const json_t *nodes = json_object_get(change, "nodes");
 
 		printf("%s  %s%s%s ", i ? "" : "last changes:\n", hf_colour(HF_FAINT),
-		       write_clock(json_integer_value(json_object_get(change, "at_ms")), clock),
+		       hf_clock_text(json_integer_value(json_object_get(change, "at_ms")), clock),
 		       hf_colour(HF_PLAIN));
 		if (json_array_size(nodes) > 3)
 			printf("%zu nodes", json_array_size(nodes));

@@ -32,15 +32,11 @@ static void print_event_json(const struct hf_event *e, FILE *out)
 
 static void print_event(const struct hf_event *e)
 {
-	time_t seconds = (time_t)(e->entry->at_ms / 1000);
-	char when[32] = "";
-	struct tm tm;
+	char when[HF_CLOCK_TEXT];
 
-	if (localtime_r(&seconds, &tm))
-		strftime(when, sizeof(when), "%Y-%m-%d %H:%M:%S", &tm);
-	printf("%s%s.%03d%s %s %s: %s%s%s\n", hf_colour(HF_FAINT), when,
-	       (int)(e->entry->at_ms % 1000), hf_colour(HF_PLAIN), e->node,
-	       hf_program_find(e->program)->name,
+	printf("%s%s.%03d%s %s %s: %s%s%s\n", hf_colour(HF_FAINT),
+	       hf_clock_text((int64_t)e->entry->at_ms, when), (int)(e->entry->at_ms % 1000),
+	       hf_colour(HF_PLAIN), e->node, hf_program_find(e->program)->name,
 	       hf_colour(e->entry->level <= HF_LOG_ERROR     ? HF_BAD
 			 : e->entry->level <= HF_LOG_WARNING ? HF_DOUBTFUL
 							     : HF_PLAIN),

@@ -7,48 +7,11 @@
 #include "lbctl/views/view.h"
 #include "lib/log.h"
 
-static struct hf_cell get_flow_state(const struct hf_row *r)
-{
-	return hf_cell_text(HF_PLAIN, "%s", r->counter->name);
-}
-
-static struct hf_cell get_flow_count(const struct hf_row *r)
-{
-	return hf_cell_count(r->counter->count);
-}
-
 static const struct hf_column state_columns[] = {
-	{ "node", 0, hf_get_node },
-	{ "state", 0, get_flow_state },
-	{ "flows", HF_RIGHT, get_flow_count },
+	{ "node", 0 },
+	{ "state", 0 },
+	{ "flows", HF_RIGHT },
 };
-
-static struct hf_cell get_flow_pool(const struct hf_row *r)
-{
-	return hf_cell_text(HF_PLAIN, "%s", r->backend->first->pool);
-}
-
-static struct hf_cell get_flow_backend(const struct hf_row *r)
-{
-	return hf_cell_text(HF_BOLD, "%s", r->backend->first->name);
-}
-
-static struct hf_cell get_flow_sum(const struct hf_row *r)
-{
-	return hf_cell_text(r->whole ? HF_PLAIN : HF_DOUBTFUL, "%s%lu",
-			    r->whole ? "" : ">=", (unsigned long)r->backend->pins);
-}
-
-static struct hf_cell get_flow_listed(const struct hf_row *r)
-{
-	return r->backend->listed ? hf_cell_text(HF_PLAIN, "%u", r->backend->listed->connections)
-				  : hf_cell_text(HF_PLAIN, "-");
-}
-
-static struct hf_cell get_flow_why(const struct hf_row *r)
-{
-	return hf_cell_text(HF_PLAIN, "%s", r->backend->why_pins ? r->backend->why_pins : "-");
-}
 
 static void show_states(const struct hf_context *context, const struct hf_cluster *c)
 {
@@ -56,13 +19,16 @@ static void show_states(const struct hf_context *context, const struct hf_cluste
 
 	for (uint32_t i = 0; i < c->count; i++) {
 		const Holdfast__NodeFacts *f = c->nodes[i].lbnode;
-		struct hf_row row = { .node = &c->nodes[i] };
 
 		for (size_t k = 0; f && k < f->n_pin_states; k++) {
-			row.counter = f->pin_states[k];
-			if ((row.counter->count || context->all) &&
-			    (!context->state || strcmp(context->state, row.counter->name) == 0))
-				hf_table_add(t, &row);
+			const Holdfast__Counter *state = f->pin_states[k];
+
+			if ((!state->count && !context->all) ||
+			    (context->state && strcmp(context->state, state->name) != 0))
+				continue;
+			hf_table_add(t, hf_cell_node(&c->nodes[i]));
+			hf_table_add(t, hf_cell_plain(state->name));
+			hf_table_add(t, hf_cell_count(state->count));
 		}
 	}
 	hf_table_print(t, stdout);
@@ -80,21 +46,27 @@ static int by_flows(const void *a, const void *b)
 static void show_backend_flows(const struct hf_context *context, const struct hf_cluster *c)
 {
 	const struct hf_column columns[] = {
-		{ "pool", 0, get_flow_pool },
-		{ "backend", 0, get_flow_backend },
-		{ context->node ? "flows" : "flows on all nodes", HF_RIGHT, get_flow_sum },
-		{ "listed", HF_RIGHT, get_flow_listed },
-		{ "pinned because", 0, get_flow_why },
+		{ "pool", 0 },
+		{ "backend", 0 },
+		{ context->node ? "flows" : "flows on all nodes", HF_RIGHT },
+		{ "listed", HF_RIGHT },
+		{ "pinned because", 0 },
 	};
 	struct hf_table *t = HF_TABLE(columns);
 	uint32_t count;
 	struct hf_backend_sum *sums = hf_sum_backends(c, &count);
-	struct hf_row row = { .whole = hf_cluster_is_whole(c, HF_PART_BACKENDS) };
+	const bool whole = hf_cluster_is_whole(c, HF_PART_BACKENDS);
 
 	qsort(sums, count, sizeof(*sums), by_flows);
 	for (uint32_t i = 0; i < count && (!context->count || i < context->count); i++) {
-		row.backend = &sums[i];
-		hf_table_add(t, &row);
+		const struct hf_backend_sum *b = &sums[i];
+
+		hf_table_add(t, hf_cell_plain(b->first->pool));
+		hf_table_add(t, hf_cell_text(HF_BOLD, "%s", b->first->name));
+		hf_table_add(t, hf_cell_exact_sum(b->pins, whole));
+		hf_table_add(t, b->listed ? hf_cell_count(b->listed->connections)
+					  : hf_cell_plain("-"));
+		hf_table_add(t, hf_cell_plain(b->why_pins ? b->why_pins : "-"));
 	}
 	hf_table_print(t, stdout);
 	hf_free_backend_sums(sums, count);

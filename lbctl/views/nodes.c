@@ -2,53 +2,8 @@
 #include "lbctl/asking/drain_state.h"
 #include "lbctl/views/view.h"
 
-static struct hf_cell get_node_address(const struct hf_row *r)
+static struct hf_cell tell_readiness(const Holdfast__NodeFacts *f)
 {
-	char text[HF_ADDRESS_TEXT] = "";
-
-	if (r->node->address.family)
-		hf_address_format(&r->node->address, text);
-	return hf_cell_text(HF_PLAIN, "%s", text);
-}
-
-static struct hf_cell get_node_since(const struct hf_row *r)
-{
-	return hf_cell_duration(r->node->since_ms);
-}
-
-static struct hf_cell get_node_version(const struct hf_row *r)
-{
-	return hf_cell_text(HF_PLAIN, "%s", hf_node_version(r->node));
-}
-
-static struct hf_cell get_node_kernel(const struct hf_row *r)
-{
-	return hf_cell_text(HF_PLAIN, "%s", r->node->lbnode->kernel);
-}
-
-static struct hf_cell get_node_up(const struct hf_row *r)
-{
-	return hf_cell_duration((int64_t)r->node->lbnode->up_ms);
-}
-
-static struct hf_cell get_node_config(const struct hf_row *r)
-{
-	return hf_cell_digest(r->node->lbnode->config);
-}
-
-static struct hf_cell get_node_taken(const struct hf_row *r)
-{
-	return hf_cell_duration((int64_t)r->node->lbnode->reloaded_ms);
-}
-
-static struct hf_cell get_node_tables(const struct hf_row *r)
-{
-	return hf_cell_digest(r->node->lbnode->tables);
-}
-
-static struct hf_cell get_node_readiness(const struct hf_row *r)
-{
-	const Holdfast__NodeFacts *f = r->node->lbnode;
 	char drain[HF_DRAIN_TEXT];
 
 	return hf_cell_text(f->ready ? HF_GOOD : HF_BAD, "%s%s%s", f->ready ? "ready" : f->why_not,
@@ -56,19 +11,42 @@ static struct hf_cell get_node_readiness(const struct hf_row *r)
 }
 
 static const struct hf_column columns[] = {
-	{ "node", 0, hf_get_node },
-	{ "address", HF_OPTIONAL, get_node_address },
-	{ "state", 0, hf_get_life },
-	{ "for", HF_OPTIONAL | HF_RIGHT, get_node_since },
+	{ "node", 0 },
+	{ "address", HF_OPTIONAL },
+	{ "state", 0 },
+	{ "for", HF_OPTIONAL | HF_RIGHT },
 	/* The following columns are from lbnode. */
-	{ "version", 0, get_node_version },
-	{ "kernel", HF_OPTIONAL, get_node_kernel },
-	{ "lbnode up", HF_OPTIONAL | HF_RIGHT, get_node_up },
-	{ "config", 0, get_node_config },
-	{ "taken", HF_OPTIONAL | HF_RIGHT, get_node_taken },
-	{ "tables", 0, get_node_tables },
-	{ "readiness", 0, get_node_readiness },
+	{ "version", 0 },
+	{ "kernel", HF_OPTIONAL },
+	{ "lbnode up", HF_OPTIONAL | HF_RIGHT },
+	{ "config", 0 },
+	{ "taken", HF_OPTIONAL | HF_RIGHT },
+	{ "tables", 0 },
+	{ "readiness", 0 },
 };
+
+static void add_node_row(struct hf_table *t, const struct hf_node *n)
+{
+	const Holdfast__NodeFacts *f = n->lbnode;
+	char text[HF_ADDRESS_TEXT];
+
+	hf_table_add(t, hf_cell_node(n));
+	hf_table_add(t,
+		     hf_cell_plain(n->address.family ? hf_address_format(&n->address, text) : ""));
+	hf_table_add(t, hf_cell_state(hf_node_life_name(n->life)));
+	hf_table_add(t, hf_cell_duration(n->since_ms));
+	if (!f) {
+		hf_table_end_silent(t, hf_why_silent(n, HOLDFAST__PROGRAM__PROGRAM_LBNODE));
+		return;
+	}
+	hf_table_add(t, hf_cell_plain(hf_node_version(n)));
+	hf_table_add(t, hf_cell_plain(f->kernel));
+	hf_table_add(t, hf_cell_duration((int64_t)f->up_ms));
+	hf_table_add(t, hf_cell_digest(f->config));
+	hf_table_add(t, hf_cell_duration((int64_t)f->reloaded_ms));
+	hf_table_add(t, hf_cell_digest(f->tables));
+	hf_table_add(t, tell_readiness(f));
+}
 
 int hf_command_nodes(const struct hf_context *context)
 {
@@ -79,16 +57,8 @@ int hf_command_nodes(const struct hf_context *context)
 	if (!c)
 		return status;
 	t = HF_TABLE(columns);
-	for (uint32_t i = 0; i < c->count; i++) {
-		const struct hf_node *n = &c->nodes[i];
-		const struct hf_row row = { .node = n };
-
-		if (n->lbnode)
-			hf_table_add(t, &row);
-		else
-			hf_table_add_silent(t, &row, 4,
-					    hf_why_silent(n, HOLDFAST__PROGRAM__PROGRAM_LBNODE));
-	}
+	for (uint32_t i = 0; i < c->count; i++)
+		add_node_row(t, &c->nodes[i]);
 	hf_table_print(t, stdout);
 	hf_cluster_free(c);
 	return status;

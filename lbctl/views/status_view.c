@@ -11,158 +11,77 @@
 #include "lbctl/views/view.h"
 #include "lib/text.h"
 
-/* A row of the table of nodes. */
-struct node_row {
-	struct hf_row row; /* first, since columns get this */
-	bool loses_packets;
-};
-
-static bool does_lose_packets(const struct hf_row *r)
+static struct hf_cell tell_service(const Holdfast__NodeFacts *f, bool loses_packets)
 {
-	return ((const struct node_row *)r)->loses_packets;
-}
-
-static struct hf_cell get_status_life(const struct hf_row *r)
-{
-	struct hf_cell cell = hf_get_life(r);
-
-	if (does_lose_packets(r))
-		cell.colour = HF_BAD;
-	return cell;
-}
-
-static struct hf_cell get_status_readiness(const struct hf_row *r)
-{
-	const Holdfast__NodeFacts *f = r->node->lbnode;
-
 	if (!f)
 		return HF_NOT_KNOWN;
 	if (f->draining)
 		return hf_cell_text(HF_DOUBTFUL, "drained");
-	if (f->ready && does_lose_packets(r))
+	if (f->ready && loses_packets)
 		return hf_cell_text(HF_BAD, "loses packets");
 	return hf_cell_text(f->ready ? HF_GOOD : HF_BAD, "%s", f->ready ? "ready" : "not ready");
 }
 
-static struct hf_cell get_status_version(const struct hf_row *r)
-{
-	const Holdfast__NodeFacts *f = r->node->lbnode;
-
-	return f ? hf_cell_text(HF_PLAIN, "%s", hf_node_version(r->node)) : HF_NOT_KNOWN;
-}
-
-static struct hf_cell get_status_sessions(const struct hf_row *r)
-{
-	const Holdfast__BgpState *b = r->node->lbbgp;
-
-	return b && hf_bgp_is_known(b) ? hf_cell_part(hf_bgp_established(b), b->n_sessions)
-				       : HF_NOT_KNOWN;
-}
-
-static struct hf_cell get_status_vips(const struct hf_row *r)
-{
-	const Holdfast__BgpState *b = r->node->lbbgp;
-
-	if (!b || !hf_bgp_is_known(b))
-		return HF_NOT_KNOWN;
-	/* Without a session, no router gets the announcements. */
-	return hf_cell_part(hf_bgp_established(b) ? b->out_count : 0, b->vip_count);
-}
-
-static struct hf_cell get_status_epoch(const struct hf_row *r)
-{
-	const Holdfast__Status *s = r->node->syncd;
-
-	return s ? hf_cell_count(s->epoch) : HF_NOT_KNOWN;
-}
-
-static struct hf_cell get_status_records(const struct hf_row *r)
-{
-	const Holdfast__Status *s = r->node->syncd;
-
-	return s ? hf_cell_number((double)s->records) : HF_NOT_KNOWN;
-}
-
-static struct hf_cell get_status_waiting(const struct hf_row *r)
-{
-	const Holdfast__Status *s = r->node->syncd;
-
-	return s ? hf_cell_number((double)hf_records_waiting(s)) : HF_NOT_KNOWN;
-}
-
-static struct hf_cell get_status_flows(const struct hf_row *r)
-{
-	const Holdfast__NodeFacts *f = r->node->lbnode;
-
-	return f ? hf_cell_number((double)f->pins) : HF_NOT_KNOWN;
-}
-
-static struct hf_cell get_status_packets(const struct hf_row *r)
-{
-	struct hf_node_rates rates;
-
-	return hf_node_rates(r->node, &rates) ? hf_cell_number(rates.forwarded) : HF_NOT_KNOWN;
-}
-
-static struct hf_cell get_status_drops(const struct hf_row *r)
-{
-	struct hf_node_rates rates;
-
-	return hf_node_rates(r->node, &rates) ? hf_cell_number(rates.dropped) : HF_NOT_KNOWN;
-}
-
 static const struct hf_column node_columns[] = {
-	{ "node", 0, hf_get_node },
-	{ "state", 0, get_status_life },
-	{ "", 0, get_status_readiness },
-	{ "version", HF_OPTIONAL, get_status_version },
-	{ "bgp", HF_OPTIONAL | HF_RIGHT, get_status_sessions },
-	{ "vips", HF_RIGHT, get_status_vips },
-	{ "epoch", HF_OPTIONAL | HF_RIGHT, get_status_epoch },
-	{ "records", HF_OPTIONAL | HF_RIGHT, get_status_records },
-	{ "waiting", HF_OPTIONAL | HF_RIGHT, get_status_waiting },
-	{ "flows", HF_RIGHT, get_status_flows },
-	{ "packets/s", HF_RIGHT, get_status_packets },
-	{ "drops/s", HF_RIGHT, get_status_drops },
+	{ "node", 0 },
+	{ "state", 0 },
+	{ "", 0 },
+	{ "version", HF_OPTIONAL },
+	{ "bgp", HF_OPTIONAL | HF_RIGHT },
+	{ "vips", HF_RIGHT },
+	{ "epoch", HF_OPTIONAL | HF_RIGHT },
+	{ "records", HF_OPTIONAL | HF_RIGHT },
+	{ "waiting", HF_OPTIONAL | HF_RIGHT },
+	{ "flows", HF_RIGHT },
+	{ "packets/s", HF_RIGHT },
+	{ "drops/s", HF_RIGHT },
 };
 
-static struct hf_cell get_pool_name(const struct hf_row *r)
+static void add_summary_row(struct hf_table *t, const struct hf_node *n, bool loses_packets)
 {
-	return hf_cell_text(HF_BOLD, "%s", r->pool->name);
-}
+	const Holdfast__NodeFacts *f = n->lbnode;
+	const Holdfast__Status *s = n->syncd;
+	const Holdfast__BgpState *b = n->lbbgp && hf_bgp_is_known(n->lbbgp) ? n->lbbgp : NULL;
+	const uint32_t sessions = b ? hf_bgp_established(b) : 0;
+	const char *life = hf_node_life_name(n->life);
+	struct hf_node_rates rates;
+	const bool has_rates = hf_node_rates(n, &rates);
 
-static struct hf_cell get_pool_state(const struct hf_row *r)
-{
-	/* Without a check, it is unknown whether the backends work. */
-	if (!r->pool->checked && hf_pool_is(r->pool->state, HF_POOL_NORMAL))
-		return hf_cell_text(HF_PLAIN, "not checked");
-	return hf_cell_state(r->pool->state);
-}
-
-static struct hf_cell get_pool_usable(const struct hf_row *r)
-{
-	return hf_cell_part(r->pool->usable, r->pool->total);
-}
-
-static struct hf_cell get_pool_flows(const struct hf_row *r)
-{
-	return hf_cell_sum((double)r->pool->pins, r->whole);
-}
-
-static struct hf_cell get_pool_packets(const struct hf_row *r)
-{
-	double rate = r->pool->packets_per_second;
-
-	return rate < 0 ? HF_NOT_KNOWN : hf_cell_sum(rate, r->whole);
+	hf_table_add(t, hf_cell_node(n));
+	hf_table_add(t, loses_packets ? hf_cell_text(HF_BAD, "%s", life) : hf_cell_state(life));
+	hf_table_add(t, tell_service(f, loses_packets));
+	hf_table_add(t, f ? hf_cell_plain(hf_node_version(n)) : HF_NOT_KNOWN);
+	hf_table_add(t, b ? hf_cell_part(sessions, b->n_sessions) : HF_NOT_KNOWN);
+	/* Without a session, no router gets the announcements. */
+	hf_table_add(t, b ? hf_cell_part(sessions ? b->out_count : 0, b->vip_count) : HF_NOT_KNOWN);
+	hf_table_add(t, s ? hf_cell_count(s->epoch) : HF_NOT_KNOWN);
+	hf_table_add(t, s ? hf_cell_number((double)s->records) : HF_NOT_KNOWN);
+	hf_table_add(t, s ? hf_cell_number((double)hf_records_waiting(s)) : HF_NOT_KNOWN);
+	hf_table_add(t, f ? hf_cell_number((double)f->pins) : HF_NOT_KNOWN);
+	hf_table_add(t, has_rates ? hf_cell_number(rates.forwarded) : HF_NOT_KNOWN);
+	hf_table_add(t, has_rates ? hf_cell_number(rates.dropped) : HF_NOT_KNOWN);
 }
 
 static const struct hf_column pool_columns[] = {
-	{ "pool", 0, get_pool_name },
-	{ "state", 0, get_pool_state },
-	{ "usable", HF_RIGHT, get_pool_usable },
-	{ "flows", HF_RIGHT, get_pool_flows },
-	{ "packets/s", HF_RIGHT, get_pool_packets },
+	{ "pool", 0 },
+	{ "state", 0 },
+	{ "usable", HF_RIGHT },
+	{ "flows", HF_RIGHT },
+	{ "packets/s", HF_RIGHT },
 };
+
+static void add_pool_row(struct hf_table *t, const struct hf_pool_sum *p, bool whole)
+{
+	/* Without a check, it is unknown whether the backends work. */
+	const bool is_unknown = !p->checked && hf_pool_is(p->state, HF_POOL_NORMAL);
+	const double rate = p->packets_per_second;
+
+	hf_table_add(t, hf_cell_text(HF_BOLD, "%s", p->name));
+	hf_table_add(t, is_unknown ? hf_cell_plain("not checked") : hf_cell_state(p->state));
+	hf_table_add(t, hf_cell_part(p->usable, p->total));
+	hf_table_add(t, hf_cell_sum((double)p->pins, whole));
+	hf_table_add(t, rate < 0 ? HF_NOT_KNOWN : hf_cell_sum(rate, whole));
+}
 
 /* Breaks the text into lines that fit the screen. */
 static void show_line(FILE *out, const char *first, const char *text, enum hf_colour colour)
@@ -224,13 +143,11 @@ static void show_versions(FILE *out, const struct hf_cluster *c)
 
 static void show_pools(FILE *out, const struct hf_status *s)
 {
-	struct hf_row row = { .whole = hf_cluster_is_whole(s->cluster, HF_PART_BACKENDS) };
+	const bool whole = hf_cluster_is_whole(s->cluster, HF_PART_BACKENDS);
 	struct hf_table *t = HF_TABLE(pool_columns);
 
-	for (uint32_t i = 0; i < s->pool_count; i++) {
-		row.pool = &s->pools[i];
-		hf_table_add(t, &row);
-	}
+	for (uint32_t i = 0; i < s->pool_count; i++)
+		add_pool_row(t, &s->pools[i], whole);
 	hf_table_print(t, out);
 }
 
@@ -264,9 +181,8 @@ void hf_status_show(FILE *out, const struct hf_status *s)
 	fputc('\n', out);
 	for (uint32_t i = 0; i < s->cluster->count; i++) {
 		const struct hf_node *n = &s->cluster->nodes[i];
-		const struct node_row row = { { .node = n }, hf_problems_blame(&s->problems, n) };
 
-		hf_table_add(nodes, &row.row);
+		add_summary_row(nodes, n, hf_problems_blame(&s->problems, n));
 	}
 	hf_table_print(nodes, out);
 	if (!s->pool_count)

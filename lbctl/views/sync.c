@@ -5,63 +5,21 @@
 #include "lbctl/memory.h"
 #include "lbctl/views/view.h"
 
-static struct hf_cell get_sync_readiness(const struct hf_row *r)
-{
-	const Holdfast__Status *s = r->node->syncd;
-
-	return hf_cell_text(s->ready ? HF_GOOD : HF_DOUBTFUL, "%s", s->readiness);
-}
-
-static struct hf_cell get_sync_epoch(const struct hf_row *r)
-{
-	return hf_cell_count(r->node->syncd->epoch);
-}
-
-static struct hf_cell get_sync_owners(const struct hf_row *r)
-{
-	return hf_cell_digest(r->node->syncd->view);
-}
-
-static struct hf_cell get_sync_settled(const struct hf_row *r)
-{
-	bool settled = r->node->syncd->settled;
-
-	return hf_cell_text(settled ? HF_GOOD : HF_DOUBTFUL, "%s", settled ? "yes" : "not yet");
-}
-
-static struct hf_cell get_sync_records(const struct hf_row *r)
-{
-	return hf_cell_number((double)r->node->syncd->records);
-}
-
-static struct hf_cell get_sync_waiting(const struct hf_row *r)
-{
-	return hf_cell_number((double)hf_records_waiting(r->node->syncd));
-}
-
-static struct hf_cell get_sync_lbnode(const struct hf_row *r)
-{
-	bool there = r->node->syncd->lbnode;
-
-	return hf_cell_text(there ? HF_GOOD : HF_BAD, "%s", there ? "connected" : "missing");
-}
-
 /* The IDs of the keys. The first one is in use. */
-static struct hf_cell get_sync_keys(const struct hf_row *r)
+static struct hf_cell list_keys(const Holdfast__Status *s)
 {
-	const ProtobufCBinaryData *ids = &r->node->syncd->key_ids;
+	const ProtobufCBinaryData *ids = &s->key_ids;
 	struct hf_cell cell = { .colour = HF_PLAIN };
 
-	if (r->node->syncd->insecure)
+	if (s->insecure)
 		return hf_cell_text(HF_BAD, "none");
 	for (size_t i = 0; i < ids->len; i++)
 		hf_append_text(&cell.text, "%s%02x", i ? " " : "", ids->data[i]);
 	return cell;
 }
 
-static struct hf_cell get_sync_others(const struct hf_row *r)
+static struct hf_cell list_unheard(const Holdfast__Status *s)
 {
-	const Holdfast__Status *s = r->node->syncd;
 	char *text = NULL;
 
 	for (size_t i = 0; i < s->n_members; i++) {
@@ -76,86 +34,58 @@ static struct hf_cell get_sync_others(const struct hf_row *r)
 }
 
 static const struct hf_column node_columns[] = {
-	{ "node", 0, hf_get_node },
-	{ "readiness", HF_OPTIONAL, get_sync_readiness },
-	{ "epoch", HF_RIGHT, get_sync_epoch },
-	{ "owners", HF_OPTIONAL, get_sync_owners },
-	{ "handed over", 0, get_sync_settled },
-	{ "records", HF_RIGHT, get_sync_records },
-	{ "waiting", HF_RIGHT, get_sync_waiting },
-	{ "lbnode", 0, get_sync_lbnode },
-	{ "keys", HF_OPTIONAL, get_sync_keys },
-	{ "other nodes", 0, get_sync_others },
+	{ "node", 0 },		 { "readiness", HF_OPTIONAL },
+	{ "epoch", HF_RIGHT },	 { "owners", HF_OPTIONAL },
+	{ "handed over", 0 },	 { "records", HF_RIGHT },
+	{ "waiting", HF_RIGHT }, { "lbnode", 0 },
+	{ "keys", HF_OPTIONAL }, { "other nodes", 0 },
 };
 
-static struct hf_cell get_member_name(const struct hf_row *r)
+static void add_syncd_row(struct hf_table *t, const struct hf_node *n)
 {
-	return hf_cell_text(HF_BOLD, "%s", r->member->name);
-}
+	const Holdfast__Status *s = n->syncd;
 
-static struct hf_cell get_member_state(const struct hf_row *r)
-{
-	return hf_cell_state(r->member->state);
-}
-
-static struct hf_cell get_member_ready(const struct hf_row *r)
-{
-	bool ready = r->member->ready;
-
-	return hf_cell_text(ready ? HF_GOOD : HF_DOUBTFUL, "%s", ready ? "yes" : "no");
-}
-
-static struct hf_cell get_member_since(const struct hf_row *r)
-{
-	return hf_cell_duration(r->member->since_ms);
-}
-
-static struct hf_cell get_member_heard(const struct hf_row *r)
-{
-	return hf_cell_duration(r->member->heard_ms);
-}
-
-static struct hf_cell get_member_epoch(const struct hf_row *r)
-{
-	return hf_cell_count(r->member->epoch);
-}
-
-static struct hf_cell get_member_queue(const struct hf_row *r)
-{
-	return hf_cell_count(r->member->queue);
-}
-
-static struct hf_cell get_member_address(const struct hf_row *r)
-{
-	char text[HF_ADDRESS_TEXT];
-
-	return hf_cell_text(HF_PLAIN, "%s", hf_member_endpoint(r->member, text));
+	hf_table_add(t, hf_cell_node(n));
+	if (!s) {
+		hf_table_end_silent(t, hf_why_silent(n, HOLDFAST__PROGRAM__PROGRAM_SYNCD));
+		return;
+	}
+	hf_table_add(t, hf_cell_text(s->ready ? HF_GOOD : HF_DOUBTFUL, "%s", s->readiness));
+	hf_table_add(t, hf_cell_count(s->epoch));
+	hf_table_add(t, hf_cell_digest(s->view));
+	hf_table_add(t, s->settled ? hf_cell_text(HF_GOOD, "yes")
+				   : hf_cell_text(HF_DOUBTFUL, "not yet"));
+	hf_table_add(t, hf_cell_number((double)s->records));
+	hf_table_add(t, hf_cell_number((double)hf_records_waiting(s)));
+	hf_table_add(t, s->lbnode ? hf_cell_text(HF_GOOD, "connected")
+				  : hf_cell_text(HF_BAD, "missing"));
+	hf_table_add(t, list_keys(s));
+	hf_table_add(t, list_unheard(s));
 }
 
 static const struct hf_column member_columns[] = {
-	{ "member", 0, get_member_name },
-	{ "state", 0, get_member_state },
-	{ "ready", 0, get_member_ready },
-	{ "for", HF_RIGHT, get_member_since },
-	{ "heard", HF_RIGHT, get_member_heard },
-	{ "epoch", HF_OPTIONAL | HF_RIGHT, get_member_epoch },
-	{ "waiting", HF_RIGHT, get_member_queue },
-	{ "address", 0, get_member_address },
+	{ "member", 0 },	 { "state", 0 },	{ "ready", 0 },
+	{ "for", HF_RIGHT },	 { "heard", HF_RIGHT }, { "epoch", HF_OPTIONAL | HF_RIGHT },
+	{ "waiting", HF_RIGHT }, { "address", 0 },
 };
 
-static struct hf_cell get_count_name(const struct hf_row *r)
+static void add_member_row(struct hf_table *t, const Holdfast__NodeMember *m)
 {
-	return hf_cell_text(HF_PLAIN, "%s", r->count->name);
-}
+	char address[HF_ADDRESS_TEXT];
 
-static struct hf_cell get_count_value(const struct hf_row *r)
-{
-	return hf_cell_count(r->count->count);
+	hf_table_add(t, hf_cell_text(HF_BOLD, "%s", m->name));
+	hf_table_add(t, hf_cell_state(m->state));
+	hf_table_add(t, m->ready ? hf_cell_text(HF_GOOD, "yes") : hf_cell_text(HF_DOUBTFUL, "no"));
+	hf_table_add(t, hf_cell_duration(m->since_ms));
+	hf_table_add(t, hf_cell_duration(m->heard_ms));
+	hf_table_add(t, hf_cell_count(m->epoch));
+	hf_table_add(t, hf_cell_count(m->queue));
+	hf_table_add(t, hf_cell_plain(hf_member_endpoint(m, address)));
 }
 
 static const struct hf_column count_columns[] = {
-	{ "counter", 0, get_count_name },
-	{ "count", HF_RIGHT, get_count_value },
+	{ "counter", 0 },
+	{ "count", HF_RIGHT },
 };
 
 /* Prints the members and counters of one syncd. */
@@ -164,10 +94,13 @@ static void show_details(const Holdfast__Status *s)
 	struct hf_table *members = HF_TABLE(member_columns), *counts = HF_TABLE(count_columns);
 
 	for (size_t i = 0; i < s->n_members; i++)
-		hf_table_add(members, &(struct hf_row){ .member = s->members[i] });
-	for (size_t i = 0; i < s->n_counters; i++)
-		if (s->counters[i]->count)
-			hf_table_add(counts, &(struct hf_row){ .count = s->counters[i] });
+		add_member_row(members, s->members[i]);
+	for (size_t i = 0; i < s->n_counters; i++) {
+		if (!s->counters[i]->count)
+			continue;
+		hf_table_add(counts, hf_cell_plain(s->counters[i]->name));
+		hf_table_add(counts, hf_cell_count(s->counters[i]->count));
+	}
 	printf("\n");
 	hf_table_print(members, stdout);
 	printf("\n");
@@ -185,19 +118,15 @@ int hf_command_sync(const struct hf_context *context)
 	t = HF_TABLE(node_columns);
 	for (uint32_t i = 0; i < c->count; i++) {
 		const struct hf_node *n = &c->nodes[i];
-		const struct hf_row row = { .node = n };
 
-		if (!n->syncd) {
-			hf_table_add_silent(t, &row, 1,
-					    hf_why_silent(n, HOLDFAST__PROGRAM__PROGRAM_SYNCD));
+		add_syncd_row(t, n);
+		if (!n->syncd)
 			continue;
-		}
 		/* All nodes report the same problems of other members, so these are left out. */
 		hf_show_complaints(n, n->syncd->problems,
 				   context->node || n->syncd->own_problems > n->syncd->n_problems
 					   ? n->syncd->n_problems
 					   : n->syncd->own_problems);
-		hf_table_add(t, &row);
 	}
 	hf_table_print(t, stdout);
 	if (context->node && c->count && c->nodes[0].syncd)

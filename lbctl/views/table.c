@@ -70,7 +70,7 @@ struct hf_cell hf_cell_text(enum hf_colour colour, const char *format, ...)
 	return cell;
 }
 
-static void add_cell(struct hf_table *t, struct hf_cell cell)
+void hf_table_add(struct hf_table *t, struct hf_cell cell)
 {
 	if (t->count == t->room) {
 		t->room = 2 * t->room + COLUMNS_MAX;
@@ -79,18 +79,11 @@ static void add_cell(struct hf_table *t, struct hf_cell cell)
 	t->cells[t->count++] = cell.text ? cell : hf_cell_text(HF_DOUBTFUL, "?");
 }
 
-void hf_table_add(struct hf_table *t, const struct hf_row *row)
+void hf_table_end_silent(struct hf_table *t, const char *why)
 {
-	for (uint32_t c = 0; c < t->column_count; c++)
-		add_cell(t, t->columns[c].get(row));
-}
-
-void hf_table_add_silent(struct hf_table *t, const struct hf_row *row, uint32_t known,
-			 const char *why)
-{
-	for (uint32_t c = 0; c + 1 < t->column_count; c++)
-		add_cell(t, c < known ? t->columns[c].get(row) : HF_NOT_KNOWN);
-	add_cell(t, hf_cell_text(HF_BAD, "%s", why));
+	while ((t->count + 1) % t->column_count)
+		hf_table_add(t, HF_NOT_KNOWN);
+	hf_table_add(t, hf_cell_text(HF_BAD, "%s", why));
 }
 
 static bool has_shape(const struct hf_table *t, uint32_t column, unsigned int shape)
@@ -210,6 +203,11 @@ void hf_table_print(struct hf_table *t, FILE *out)
 	put_row(out, t, headings, widths, 0);
 	for (uint32_t i = 0; i + t->column_count <= t->count; i += t->column_count)
 		put_row(out, t, &t->cells[i], widths, screen);
+	hf_table_free(t);
+}
+
+void hf_table_free(struct hf_table *t)
+{
 	for (uint32_t i = 0; i < t->count; i++)
 		free(t->cells[i].text);
 	free(t->cells);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Prints tables. A view is an array of columns, each with a function that returns a row's cell. The
- * table arranges the cells to fit the screen.
+ * Prints tables. A view has an array of columns, and adds the cells of each row from left to right.
+ * The table arranges the cells to fit the screen.
  */
 #ifndef HF_LBCTL_TABLE_H
 #define HF_LBCTL_TABLE_H
@@ -31,9 +31,6 @@ struct hf_cell {
 struct hf_cell hf_cell_text(enum hf_colour colour, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
 
-/* The data of a row. Defined in view.h. */
-struct hf_row;
-
 enum {
 	HF_RIGHT = 1 << 0,   /* aligned to the right, for numbers */
 	HF_OPTIONAL = 1 << 1 /* left out if the screen is too narrow */
@@ -42,7 +39,6 @@ enum {
 struct hf_column {
 	const char *heading;
 	unsigned int shape; /* HF_RIGHT, HF_OPTIONAL */
-	struct hf_cell (*get)(const struct hf_row *row);
 };
 
 struct hf_table;
@@ -51,12 +47,13 @@ struct hf_table;
 struct hf_table *hf_table_new(const struct hf_column *columns, uint32_t count);
 #define HF_TABLE(columns) hf_table_new(columns, sizeof(columns) / sizeof((columns)[0]))
 
-void hf_table_add(struct hf_table *table, const struct hf_row *row);
-/* Adds a row with only the first `known` cells, and the reason in the last one. */
-void hf_table_add_silent(struct hf_table *table, const struct hf_row *row, uint32_t known,
-			 const char *why);
+/* Adds the next cell. After the last column, a new row begins. */
+void hf_table_add(struct hf_table *table, struct hf_cell cell);
+/* Ends the row with unknown cells, and the reason in the last one. */
+void hf_table_end_silent(struct hf_table *table, const char *why);
 /* Prints and frees the table. The last column is broken into several lines if it does not fit. */
 void hf_table_print(struct hf_table *table, FILE *out);
+void hf_table_free(struct hf_table *table);
 
 #define HF_NUMBER_TEXT 24
 /* Writes a number such as "950", "12.3k" or "456M" to `text`, and returns it. */

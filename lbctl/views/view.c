@@ -2,6 +2,7 @@
 #include "lbctl/views/view.h"
 
 #include <string.h>
+#include <time.h>
 
 #include "lbctl/asking/cluster_json.h"
 #include "lbctl/asking/daemon_status.h"
@@ -29,6 +30,11 @@ static enum hf_colour colour_of(const char *state)
 		if (strcmp(state, bad[i]) == 0)
 			return HF_BAD;
 	return HF_DOUBTFUL;
+}
+
+struct hf_cell hf_cell_plain(const char *text)
+{
+	return hf_cell_text(HF_PLAIN, "%s", text);
 }
 
 struct hf_cell hf_cell_state(const char *state)
@@ -61,6 +67,11 @@ struct hf_cell hf_cell_sum(double sum, bool whole)
 			    whole ? "" : ">=", hf_number_text(sum, text));
 }
 
+struct hf_cell hf_cell_exact_sum(uint64_t sum, bool whole)
+{
+	return whole ? hf_cell_count(sum) : hf_cell_text(HF_DOUBTFUL, ">=%lu", (unsigned long)sum);
+}
+
 struct hf_cell hf_cell_duration(int64_t ms)
 {
 	char text[HF_DURATION_TEXT];
@@ -81,14 +92,19 @@ const char *hf_why_silent(const struct hf_node *n, Holdfast__Program program)
 	return n->why[program][0] ? n->why[program] : "not asked";
 }
 
-struct hf_cell hf_get_node(const struct hf_row *r)
+struct hf_cell hf_cell_node(const struct hf_node *n)
 {
-	return hf_cell_text(HF_BOLD, "%s%s", r->node->name, r->node->local ? " *" : "");
+	return hf_cell_text(HF_BOLD, "%s%s", n->name, n->local ? " *" : "");
 }
 
-struct hf_cell hf_get_life(const struct hf_row *r)
+const char *hf_clock_text(int64_t ms, char text[HF_CLOCK_TEXT])
 {
-	return hf_cell_state(hf_node_life_name(r->node->life));
+	const time_t seconds = (time_t)(ms / 1000);
+	struct tm tm;
+
+	if (!localtime_r(&seconds, &tm) || !strftime(text, HF_CLOCK_TEXT, "%Y-%m-%d %H:%M:%S", &tm))
+		text[0] = '\0';
+	return text;
 }
 
 void hf_show_complaints(const struct hf_node *n, char *const *problems, size_t count)

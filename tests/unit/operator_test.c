@@ -937,32 +937,19 @@ static void numbers_are_short(void **state)
 	must_read(99999999999.0, "100G");
 }
 
-struct hf_row {
-	const char *name, *why;
-	int count;
-};
-
-static struct hf_cell get_name(const struct hf_row *row)
+static void add_row(struct hf_table *t, const char *name, int count, const char *why)
 {
-	return hf_cell_text(HF_BOLD, "%s", row->name);
-}
-
-static struct hf_cell get_count(const struct hf_row *row)
-{
-	return row->count ? hf_cell_text(HF_PLAIN, "%d", row->count) : HF_NOT_KNOWN;
-}
-
-static struct hf_cell get_why(const struct hf_row *row)
-{
-	return hf_cell_text(HF_PLAIN, "%s", row->why);
+	hf_table_add(t, hf_cell_text(HF_BOLD, "%s", name));
+	hf_table_add(t, count ? hf_cell_text(HF_PLAIN, "%d", count) : HF_NOT_KNOWN);
+	hf_table_add(t, hf_cell_text(HF_PLAIN, "%s", why));
 }
 
 static void tables_are_aligned(void **state)
 {
 	static const struct hf_column columns[] = {
-		{ "name", 0, get_name },
-		{ "count", HF_RIGHT, get_count },
-		{ "why", 0, get_why },
+		{ "name", 0 },
+		{ "count", HF_RIGHT },
+		{ "why", 0 },
 	};
 	struct hf_table *t = HF_TABLE(columns);
 	char *text = NULL;
@@ -970,10 +957,11 @@ static void tables_are_aligned(void **state)
 	FILE *out = open_memstream(&text, &size);
 
 	(void)state;
-	hf_table_add(t, &(struct hf_row){ "a", "", 7 });
-	hf_table_add(t, &(struct hf_row){ "longer", "for that", 1234567 });
-	hf_table_add(t, &(struct hf_row){ "b", "none", 0 });
-	hf_table_add_silent(t, &(struct hf_row){ .name = "c" }, 1, "it hangs");
+	add_row(t, "a", 7, "");
+	add_row(t, "longer", 1234567, "for that");
+	add_row(t, "b", 0, "none");
+	hf_table_add(t, hf_cell_text(HF_BOLD, "c"));
+	hf_table_end_silent(t, "it hangs");
 	hf_table_print(t, out);
 	fclose(out);
 	assert_string_equal(text, "name      count  why\n"
