@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/address.h"
+#include "lbctl/memory.h"
 #include "lib/text.h"
 
 json_t *hf_json_clean(const char *text)
@@ -23,16 +23,29 @@ json_t *hf_json_clean(const char *text)
 	return json;
 }
 
+const char *hf_json_text(const json_t *object, const char *key)
+{
+	const char *text = json_string_value(json_object_get(object, key));
+
+	return text ? text : "";
+}
+
+struct hf_address hf_address_of_bytes(const ProtobufCBinaryData *bytes)
+{
+	struct hf_address address = { .family = bytes->len == 4 ? 4 : bytes->len == 16 ? 6 : 0 };
+
+	if (address.family)
+		memcpy(address.word, bytes->data, bytes->len);
+	return address;
+}
+
 static json_t *of_bytes(const ProtobufCBinaryData *bytes)
 {
 	char text[2 * 64 + 1] = "", address_text[HF_ADDRESS_TEXT];
+	const struct hf_address address = hf_address_of_bytes(bytes);
 
-	if (bytes->len == 4 || bytes->len == 16) {
-		struct hf_address address = { .family = bytes->len == 4 ? 4 : 6 };
-
-		memcpy(address.word, bytes->data, bytes->len);
+	if (address.family)
 		return json_string(hf_address_format(&address, address_text));
-	}
 	for (size_t i = 0; i < bytes->len && i < 64; i++)
 		snprintf(text + 2 * i, 3, "%02x", bytes->data[i]);
 	return json_string(text);
@@ -149,4 +162,51 @@ void hf_message_calm(ProtobufCMessage *message)
 				hf_message_calm(*(ProtobufCMessage **)at);
 		}
 	}
+}
+
+ProtobufCMessage *hf_message_new(const ProtobufCMessageDescriptor *type)
+{
+	ProtobufCMessage *message = hf_allocate(1, type->sizeof_message);
+
+	protobuf_c_message_init(type, message);
+	return message;
+}
+
+void *hf_message_field(ProtobufCMessage *message, const char *name)
+{
+	const ProtobufCFieldDescriptor *field =
+		protobuf_c_message_descriptor_get_field_by_name(message->descriptor, name);
+
+	return field && is_there(message, field) ? (char *)message + field->offset : NULL;
+}
+
+void hf_message_set_body(ProtobufCMessage *message, const char *name, const ProtobufCMessage *body)
+{
+	const ProtobufCFieldDescriptor *field =
+		protobuf_c_message_descriptor_get_field_by_name(message->descriptor, name);
+	char *base = (char *)message;
+
+	*(uint32_t *)(base + field->quantifier_offset) = body ? field->id : 0;
+	*(const void **)(base + field->offset) = body;
+}
+
+void hf_message_join(ProtobufCMessage *message, ProtobufCMessage *more, const char *name)
+{
+	const ProtobufCFieldDescriptor *field =
+		protobuf_c_message_descriptor_get_field_by_name(message->descriptor, name);
+	const bool is_list = field->label == PROTOBUF_C_LABEL_REPEATED;
+	const size_t size = is_list ? sizeof(void *) : 1;
+	const size_t count_at = is_list ? field->quantifier_offset
+					: field->offset + offsetof(ProtobufCBinaryData, len);
+	const size_t data_at = field->offset + (is_list ? 0 : offsetof(ProtobufCBinaryData, data));
+	size_t *count = (size_t *)((char *)message + count_at);
+	size_t *added = (size_t *)((char *)more + count_at);
+	void **data = (void **)((char *)message + data_at);
+
+	if (!*added)
+		return;
+	*data = hf_grow(*data, *count + *added, size);
+	memcpy((char *)*data + *count * size, *(void **)((char *)more + data_at), *added * size);
+	*count += *added;
+	*added = 0;
 }

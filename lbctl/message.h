@@ -1,11 +1,25 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Converts any message to JSON by its protobuf descriptor, so the files in proto/ document the
+/* Handles any message by its protobuf descriptor. So the files in proto/ also document the JSON
  * output. */
 #ifndef HF_LBCTL_MESSAGE_H
 #define HF_LBCTL_MESSAGE_H
 
 #include <jansson.h>
 #include <protobuf-c/protobuf-c.h>
+
+#include "lib/address.h"
+
+/* Returns a new message with default values, which the caller frees with free(3). */
+ProtobufCMessage *hf_message_new(const ProtobufCMessageDescriptor *type);
+/* Returns the address of the field with this name. NULL: there is none, or it is not set. */
+void *hf_message_field(ProtobufCMessage *message, const char *name);
+/* Sets this field of the message's oneof, or with NULL none. Does not free the former value. */
+void hf_message_set_body(ProtobufCMessage *message, const char *name, const ProtobufCMessage *body);
+/* Moves the bytes or submessages of a field of `more` to the end of the same field of `message`. */
+void hf_message_join(ProtobufCMessage *message, ProtobufCMessage *more, const char *name);
+
+/* Returns the address in 4 or 16 bytes. For other lengths, its family is 0. */
+struct hf_address hf_address_of_bytes(const ProtobufCBinaryData *bytes);
 
 /* Makes all strings in a message and its submessages safe for terminals and JSON (lib/text.h). */
 void hf_message_calm(ProtobufCMessage *message);
@@ -20,5 +34,8 @@ json_t *hf_json_of_message(const ProtobufCMessage *message);
 
 /* Returns a new string from untrusted text, with "?" for what JSON and terminals can't take. */
 json_t *hf_json_clean(const char *text);
+
+/* Returns the text of an object's member, or "". */
+const char *hf_json_text(const json_t *object, const char *key);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -24,32 +25,31 @@ struct hf_question_round {
 	bool is_syncd_there;
 };
 
-/* Sets the length to 0 if the message is too long. */
-static void pack_question(struct hf_question_to *q, const ProtobufCMessage *message)
+void hf_ask_program(struct hf_question_to *q, Holdfast__Program program, const char *name,
+		    const ProtobufCMessage *body)
 {
+	ProtobufCMessage *message = hf_message_new(hf_program_find(program)->to);
+
+	hf_message_set_body(message, name, body);
+	q->program = program;
 	q->length = protobuf_c_message_get_packed_size(message);
 	if (q->length <= sizeof(q->message))
 		protobuf_c_message_pack(message, q->message);
 	else
 		q->length = 0;
+	free(message);
 }
 
-void hf_ask_syncd(struct hf_question_to *q, const Holdfast__ToSync *message)
+void hf_ask_lbnode(struct hf_question_to *q, const char *name, const ProtobufCMessage *body)
 {
-	q->program = HOLDFAST__PROGRAM__PROGRAM_SYNCD;
-	pack_question(q, &message->base);
+	hf_ask_program(q, HOLDFAST__PROGRAM__PROGRAM_LBNODE, name, body);
 }
 
-void hf_ask_lbnode(struct hf_question_to *q, const Holdfast__ToNode *message)
+void *hf_answer_body(const struct hf_question_to *q, const char *name)
 {
-	q->program = HOLDFAST__PROGRAM__PROGRAM_LBNODE;
-	pack_question(q, &message->base);
-}
+	void **body = q->answer ? hf_message_field(q->answer, name) : NULL;
 
-void hf_ask_lbbgp(struct hf_question_to *q, const Holdfast__ToBgp *message)
-{
-	q->program = HOLDFAST__PROGRAM__PROGRAM_LBBGP;
-	pack_question(q, &message->base);
+	return body ? *body : NULL;
 }
 
 static void end_question(struct hf_question_to *q)

@@ -33,9 +33,12 @@ void hf_ask(const char *instance, struct hf_question_to *questions, uint32_t cou
 	    uint32_t patience_ms);
 void hf_ask_free(struct hf_question_to *questions, uint32_t count);
 
-/* Set the program and the message of a question. */
-void hf_ask_syncd(struct hf_question_to *question, const Holdfast__ToSync *message);
-void hf_ask_lbnode(struct hf_question_to *question, const Holdfast__ToNode *message);
-void hf_ask_lbbgp(struct hf_question_to *question, const Holdfast__ToBgp *message);
+/* Set the program and the message of a question. `name` is the field of ToSync, ToNode or ToBgp
+ * that holds the body. */
+void hf_ask_program(struct hf_question_to *question, Holdfast__Program program, const char *name,
+		    const ProtobufCMessage *body);
+void hf_ask_lbnode(struct hf_question_to *question, const char *name, const ProtobufCMessage *body);
+/* Returns the answer's body, if there is one in the field with this name, or else NULL. */
+void *hf_answer_body(const struct hf_question_to *question, const char *name);
 
 #endif

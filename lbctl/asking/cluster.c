@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbctl/message.h"
+
 /* syncd hears each member at least every PROBE_MS times the number of members. HEARD_MS is added to
  * that. */
 #define HEARD_MS 10000
@@ -142,12 +144,9 @@ const char *hf_node_version(const struct hf_node *n)
 
 const char *hf_member_endpoint(const Holdfast__NodeMember *m, char *text)
 {
-	struct hf_address address = { .family = m->address.len == 4 ? 4 : 6 };
+	const struct hf_address address = hf_address_of_bytes(&m->address);
 
-	if (m->address.len != 4 && m->address.len != 16)
-		return "-";
-	memcpy(address.word, m->address.data, m->address.len);
-	return hf_endpoint_format(&address, (uint16_t)m->port, text);
+	return address.family ? hf_endpoint_format(&address, (uint16_t)m->port, text) : "-";
 }
 
 uint64_t hf_records_waiting(const Holdfast__Status *syncd)

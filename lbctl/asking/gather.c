@@ -7,253 +7,64 @@
 #include <time.h>
 
 #include "lbctl/memory.h"
+#include "lbctl/message.h"
 #include "lib/time.h"
 
 #define SAMPLE_MS    200   /* between two readings of the counters */
 #define ALL_PAGES_MS 10000 /* ten times what the documented limits take */
 
-static void ask_status(struct hf_question_to *q, uint32_t from)
+static const struct part {
+	enum hf_part part;
+	size_t at;				/* of the answer, in struct hf_node */
+	const ProtobufCMessageDescriptor *type; /* of the question */
+	const char *question, *answer;		/* their fields in the program's messages */
+	const char
+		*list; /* the answer's field that further pages continue; NULL: it has one page */
+} part_table[HF_PARTS] = {
+#define PART(part, field, type) \
+	part, offsetof(struct hf_node, field), &holdfast__##type##__descriptor
+	{ PART(HF_PART_SYNCD, syncd, status_ask), "status", "status", NULL },
+	{ PART(HF_PART_FACTS, lbnode, facts_ask), "facts", "facts", NULL },
+	{ PART(HF_PART_SERVICES, services, services_ask), "services", "services", "services" },
+	{ PART(HF_PART_BACKENDS, backends, backends_ask), "backends", "backends", "backends" },
+	{ PART(HF_PART_OVERRIDES, overrides, overrides_ask), "overrides", "overrides",
+	  "overrides" },
+	{ PART(HF_PART_BGP, lbbgp, bgp_ask), "ask", "state", "vips" },
+	{ PART(HF_PART_WRITTEN, written, written_ask), "written", "written", "text" },
+	{ PART(HF_PART_PAST, past, past_ask), "past", "past", "rates" },
+#undef PART
+};
+
+static void ask_page(struct hf_question_to *q, const struct part *part, uint32_t from)
 {
-	Holdfast__ToSync m = HOLDFAST__TO_SYNC__INIT;
-	Holdfast__StatusAsk body = HOLDFAST__STATUS_ASK__INIT;
+	ProtobufCMessage *body = hf_message_new(part->type);
 
-	(void)from;
-	m.body_case = HOLDFAST__TO_SYNC__BODY_STATUS;
-	m.status = &body;
-	hf_ask_syncd(q, &m);
-}
-
-static void ask_facts(struct hf_question_to *q, uint32_t from)
-{
-	Holdfast__ToNode m = HOLDFAST__TO_NODE__INIT;
-	Holdfast__FactsAsk body = HOLDFAST__FACTS_ASK__INIT;
-
-	(void)from;
-	m.body_case = HOLDFAST__TO_NODE__BODY_FACTS;
-	m.facts = &body;
-	hf_ask_lbnode(q, &m);
-}
-
-static void ask_services(struct hf_question_to *q, uint32_t from)
-{
-	Holdfast__ToNode m = HOLDFAST__TO_NODE__INIT;
-	Holdfast__ServicesAsk body = HOLDFAST__SERVICES_ASK__INIT;
-
-	body.from = from;
-	m.body_case = HOLDFAST__TO_NODE__BODY_SERVICES;
-	m.services = &body;
-	hf_ask_lbnode(q, &m);
-}
-
-static void ask_backends(struct hf_question_to *q, uint32_t from)
-{
-	Holdfast__ToNode m = HOLDFAST__TO_NODE__INIT;
-	Holdfast__BackendsAsk body = HOLDFAST__BACKENDS_ASK__INIT;
-
-	body.from = from;
-	m.body_case = HOLDFAST__TO_NODE__BODY_BACKENDS;
-	m.backends = &body;
-	hf_ask_lbnode(q, &m);
-}
-
-static void ask_overrides(struct hf_question_to *q, uint32_t from)
-{
-	Holdfast__ToNode m = HOLDFAST__TO_NODE__INIT;
-	Holdfast__OverridesAsk body = HOLDFAST__OVERRIDES_ASK__INIT;
-
-	body.from = from;
-	m.body_case = HOLDFAST__TO_NODE__BODY_OVERRIDES;
-	m.overrides = &body;
-	hf_ask_lbnode(q, &m);
-}
-
-static void ask_written(struct hf_question_to *q, uint32_t from)
-{
-	Holdfast__ToNode m = HOLDFAST__TO_NODE__INIT;
-	Holdfast__WrittenAsk body = HOLDFAST__WRITTEN_ASK__INIT;
-
-	body.from = from;
-	m.body_case = HOLDFAST__TO_NODE__BODY_WRITTEN;
-	m.written = &body;
-	hf_ask_lbnode(q, &m);
-}
-
-static void ask_past(struct hf_question_to *q, uint32_t from)
-{
-	Holdfast__ToNode m = HOLDFAST__TO_NODE__INIT;
-	Holdfast__PastAsk body = HOLDFAST__PAST_ASK__INIT;
-
-	body.from = from;
-	m.body_case = HOLDFAST__TO_NODE__BODY_PAST;
-	m.past = &body;
-	hf_ask_lbnode(q, &m);
-}
-
-static void ask_bgp(struct hf_question_to *q, uint32_t from)
-{
-	Holdfast__ToBgp m = HOLDFAST__TO_BGP__INIT;
-	Holdfast__BgpAsk body = HOLDFAST__BGP_ASK__INIT;
-
-	body.from = from;
-	m.body_case = HOLDFAST__TO_BGP__BODY_ASK;
-	m.ask = &body;
-	hf_ask_lbbgp(q, &m);
+	if (part->list)
+		*(uint32_t *)hf_message_field(body, "from") = from;
+	hf_ask_program(q, hf_part_program(part->part), part->question, body);
+	free(body);
 }
 
 /*
- * These move a page of their part from the answer to the node. Entries of further pages are
- * appended to the first one. They return the number of the next page's first entry, 0 after the
- * last page, or -1 if the answer is of another type.
+ * Moves a page of the part from the answer to the node. Entries of further pages are appended to
+ * the first one. Returns the number of the next page's first entry, 0 after the last page, or -1 if
+ * there is no answer, or it is of another type.
  */
-static int64_t take_status(struct hf_node *n, ProtobufCMessage *answer)
+static int64_t take_page(struct hf_node *n, const struct part *part, const struct hf_question_to *q)
 {
-	Holdfast__FromSync *m = (Holdfast__FromSync *)answer;
+	ProtobufCMessage *page = hf_answer_body(q, part->answer);
+	void **have = (void **)((char *)n + part->at);
 
-	if (m->body_case != HOLDFAST__FROM_SYNC__BODY_STATUS)
+	if (!page)
 		return -1;
-	n->syncd = m->status;
-	m->body_case = HOLDFAST__FROM_SYNC__BODY__NOT_SET;
-	return 0;
-}
-
-static int64_t take_facts(struct hf_node *n, ProtobufCMessage *answer)
-{
-	Holdfast__FromNode *m = (Holdfast__FromNode *)answer;
-
-	if (m->body_case != HOLDFAST__FROM_NODE__BODY_FACTS)
-		return -1;
-	n->lbnode = m->facts;
-	m->body_case = HOLDFAST__FROM_NODE__BODY__NOT_SET;
-	return 0;
-}
-
-/* Moves the entries of `more` to the end of `list`. Returns the list, which may have moved. */
-static void *join_lists(void *list, size_t *count, const void *more, size_t *more_count)
-{
-	if (!*more_count)
-		return list;
-	list = hf_grow(list, *count + *more_count, sizeof(void *));
-	memcpy((char *)list + *count * sizeof(void *), more, *more_count * sizeof(void *));
-	*count += *more_count;
-	*more_count = 0;
-	return list;
-}
-
-static int64_t take_services(struct hf_node *n, ProtobufCMessage *answer)
-{
-	Holdfast__FromNode *m = (Holdfast__FromNode *)answer;
-	Holdfast__Services *page = m->services, *have = n->services;
-
-	if (m->body_case != HOLDFAST__FROM_NODE__BODY_SERVICES)
-		return -1;
-	if (have) {
-		have->services = join_lists(have->services, &have->n_services, page->services,
-					    &page->n_services);
-		return page->next;
+	if (*have && part->list) {
+		hf_message_join(*have, page, part->list);
+	} else {
+		*have = page;
+		hf_message_set_body(q->answer, part->answer, NULL);
 	}
-	n->services = page;
-	m->body_case = HOLDFAST__FROM_NODE__BODY__NOT_SET;
-	return page->next;
+	return part->list ? *(uint32_t *)hf_message_field(page, "next") : 0;
 }
-
-static int64_t take_backends(struct hf_node *n, ProtobufCMessage *answer)
-{
-	Holdfast__FromNode *m = (Holdfast__FromNode *)answer;
-	Holdfast__Backends *page = m->backends, *have = n->backends;
-
-	if (m->body_case != HOLDFAST__FROM_NODE__BODY_BACKENDS)
-		return -1;
-	if (have) {
-		have->backends = join_lists(have->backends, &have->n_backends, page->backends,
-					    &page->n_backends);
-		return page->next;
-	}
-	n->backends = page;
-	m->body_case = HOLDFAST__FROM_NODE__BODY__NOT_SET;
-	return page->next;
-}
-
-static int64_t take_overrides(struct hf_node *n, ProtobufCMessage *answer)
-{
-	Holdfast__FromNode *m = (Holdfast__FromNode *)answer;
-	Holdfast__Overrides *page = m->overrides, *have = n->overrides;
-
-	if (m->body_case != HOLDFAST__FROM_NODE__BODY_OVERRIDES)
-		return -1;
-	if (have) {
-		have->overrides = join_lists(have->overrides, &have->n_overrides, page->overrides,
-					     &page->n_overrides);
-		return page->next;
-	}
-	n->overrides = page;
-	m->body_case = HOLDFAST__FROM_NODE__BODY__NOT_SET;
-	return page->next;
-}
-
-static int64_t take_written(struct hf_node *n, ProtobufCMessage *answer)
-{
-	Holdfast__FromNode *m = (Holdfast__FromNode *)answer;
-	Holdfast__Written *page = m->written, *have = n->written;
-
-	if (m->body_case != HOLDFAST__FROM_NODE__BODY_WRITTEN)
-		return -1;
-	if (have) {
-		have->text.data = hf_grow(have->text.data, have->text.len + page->text.len, 1);
-		memcpy(have->text.data + have->text.len, page->text.data, page->text.len);
-		have->text.len += page->text.len;
-		return page->next;
-	}
-	n->written = page;
-	m->body_case = HOLDFAST__FROM_NODE__BODY__NOT_SET;
-	return page->next;
-}
-
-static int64_t take_past(struct hf_node *n, ProtobufCMessage *answer)
-{
-	Holdfast__FromNode *m = (Holdfast__FromNode *)answer;
-	Holdfast__Past *page = m->past, *have = n->past;
-
-	if (m->body_case != HOLDFAST__FROM_NODE__BODY_PAST)
-		return -1;
-	if (have) {
-		have->rates = join_lists(have->rates, &have->n_rates, page->rates, &page->n_rates);
-		return page->next;
-	}
-	n->past = page;
-	m->body_case = HOLDFAST__FROM_NODE__BODY__NOT_SET;
-	return page->next;
-}
-
-static int64_t take_bgp(struct hf_node *n, ProtobufCMessage *answer)
-{
-	Holdfast__FromBgp *m = (Holdfast__FromBgp *)answer;
-	Holdfast__BgpState *page = m->state, *have = n->lbbgp;
-
-	if (m->body_case != HOLDFAST__FROM_BGP__BODY_STATE)
-		return -1;
-	if (have) {
-		have->vips = join_lists(have->vips, &have->n_vips, page->vips, &page->n_vips);
-		return page->next;
-	}
-	n->lbbgp = page;
-	m->body_case = HOLDFAST__FROM_BGP__BODY__NOT_SET;
-	return page->next;
-}
-
-static const struct part {
-	enum hf_part part;
-	void (*ask)(struct hf_question_to *question, uint32_t from);
-	int64_t (*take)(struct hf_node *node, ProtobufCMessage *answer);
-} part_table[HF_PARTS] = {
-	{ HF_PART_SYNCD, ask_status, take_status },
-	{ HF_PART_FACTS, ask_facts, take_facts },
-	{ HF_PART_SERVICES, ask_services, take_services },
-	{ HF_PART_BACKENDS, ask_backends, take_backends },
-	{ HF_PART_OVERRIDES, ask_overrides, take_overrides },
-	{ HF_PART_BGP, ask_bgp, take_bgp },
-	{ HF_PART_WRITTEN, ask_written, take_written },
-	{ HF_PART_PAST, ask_past, take_past },
-};
 
 struct job {
 	struct hf_node *node;
@@ -281,7 +92,7 @@ static void fail_job(struct job *job, enum hf_silence silence, const char *why)
 
 static void take_answer(struct job *job, const struct hf_question_to *q, struct hf_ms until)
 {
-	int64_t next = q->answer ? job->part->take(job->node, q->answer) : -1;
+	int64_t next = take_page(job->node, job->part, q);
 
 	if (next < 0)
 		fail_job(job, q->silence,
@@ -305,7 +116,7 @@ static void do_jobs(const char *instance, struct job *jobs, uint32_t count)
 			if (jobs[i].over)
 				continue;
 			hf_address_question(jobs[i].node, &questions[open]);
-			jobs[i].part->ask(&questions[open], jobs[i].from);
+			ask_page(&questions[open], jobs[i].part, jobs[i].from);
 			asked[open++] = &jobs[i];
 		}
 		hf_ask(instance, questions, open, HF_PATIENCE_MS);
@@ -354,10 +165,7 @@ static void add_members(struct hf_cluster *c, Holdfast__Status *status)
 
 		snprintf(n->name, sizeof(n->name), "%s", m->name);
 		n->id = m->id;
-		if (m->address.len == 4 || m->address.len == 16) {
-			n->address.family = m->address.len == 4 ? 4 : 6;
-			memcpy(n->address.word, m->address.data, m->address.len);
-		}
+		n->address = hf_address_of_bytes(&m->address);
 		n->port = m->port;
 		n->life = read_life(m->state);
 		n->since_ms = m->since_ms;

@@ -13,40 +13,10 @@
 static void ask_log(struct hf_question_to *q, const struct hf_log_source *s)
 {
 	Holdfast__LogAsk body = HOLDFAST__LOG_ASK__INIT;
-	Holdfast__ToSync to_syncd = HOLDFAST__TO_SYNC__INIT;
-	Holdfast__ToNode to_lbnode = HOLDFAST__TO_NODE__INIT;
-	Holdfast__ToBgp to_lbbgp = HOLDFAST__TO_BGP__INIT;
 
 	body.after = s->after;
-	to_syncd.body_case = HOLDFAST__TO_SYNC__BODY_LOG;
-	to_lbnode.body_case = HOLDFAST__TO_NODE__BODY_LOG;
-	to_lbbgp.body_case = HOLDFAST__TO_BGP__BODY_LOG;
-	to_syncd.log = to_lbnode.log = to_lbbgp.log = &body;
 	hf_address_question(&s->node, q);
-	if (s->program == HOLDFAST__PROGRAM__PROGRAM_SYNCD)
-		hf_ask_syncd(q, &to_syncd);
-	else if (s->program == HOLDFAST__PROGRAM__PROGRAM_LBNODE)
-		hf_ask_lbnode(q, &to_lbnode);
-	else
-		hf_ask_lbbgp(q, &to_lbbgp);
-}
-
-/* Returns the log in the answer, or NULL if there is none. */
-static Holdfast__Log *log_in(const struct hf_question_to *q)
-{
-	const Holdfast__FromSync *from_syncd = (Holdfast__FromSync *)q->answer;
-	const Holdfast__FromNode *from_lbnode = (Holdfast__FromNode *)q->answer;
-	const Holdfast__FromBgp *from_lbbgp = (Holdfast__FromBgp *)q->answer;
-
-	if (!q->answer)
-		return NULL;
-	if (q->program == HOLDFAST__PROGRAM__PROGRAM_SYNCD)
-		return from_syncd->body_case == HOLDFAST__FROM_SYNC__BODY_LOG ? from_syncd->log
-									      : NULL;
-	if (q->program == HOLDFAST__PROGRAM__PROGRAM_LBNODE)
-		return from_lbnode->body_case == HOLDFAST__FROM_NODE__BODY_LOG ? from_lbnode->log
-									       : NULL;
-	return from_lbbgp->body_case == HOLDFAST__FROM_BGP__BODY_LOG ? from_lbbgp->log : NULL;
+	hf_ask_program(q, s->program, "log", &body.base);
 }
 
 static void say_silent(struct hf_log_source *s, const char *why)
@@ -96,7 +66,7 @@ static void hear(const char *instance, struct hf_log_sources *sources, struct hf
 		}
 		hf_ask(instance, questions, open, HF_PATIENCE_MS);
 		for (uint32_t i = 0; i < open; i++) {
-			Holdfast__Log *log = log_in(&questions[i]);
+			Holdfast__Log *log = hf_answer_body(&questions[i], "log");
 
 			asked[i]->more = false;
 			lines->is_partial |= !log;

@@ -22,12 +22,9 @@ const char *hf_change_ask(const struct hf_context *c, struct hf_question_to *q)
 
 void hf_ask_drain_state(struct hf_question_to *q)
 {
-	Holdfast__ToNode message = HOLDFAST__TO_NODE__INIT;
 	Holdfast__StateAsk body = HOLDFAST__STATE_ASK__INIT;
 
-	message.body_case = HOLDFAST__TO_NODE__BODY_STATE;
-	message.state = &body;
-	hf_ask_lbnode(q, &message);
+	hf_ask_lbnode(q, "state", &body.base);
 }
 
 /* The node has just answered another question, so its programs run. If one of an older version does
@@ -46,29 +43,16 @@ static const char *explain_silence(struct hf_question_to *q)
 
 const char *hf_change_error(struct hf_question_to *q)
 {
+	/* Result, BgpResult and Done all have an error, which is empty on success. */
+	ProtobufCMessage *result = hf_answer_body(q, "result"), *done = hf_answer_body(q, "done");
+	const char *error;
+
 	if (!q->answer)
 		return explain_silence(q);
-	if (q->program == HOLDFAST__PROGRAM__PROGRAM_LBNODE) {
-		const Holdfast__FromNode *m = (Holdfast__FromNode *)q->answer;
-
-		if (m->body_case == HOLDFAST__FROM_NODE__BODY_RESULT && m->result->error[0])
-			return m->result->error;
-		if (m->body_case == HOLDFAST__FROM_NODE__BODY_DONE && m->done->error[0])
-			return m->done->error;
-	} else if (q->program == HOLDFAST__PROGRAM__PROGRAM_LBBGP) {
-		const Holdfast__FromBgp *m = (Holdfast__FromBgp *)q->answer;
-
-		if (m->body_case == HOLDFAST__FROM_BGP__BODY_RESULT && m->result->error[0])
-			return m->result->error;
-		if (m->body_case == HOLDFAST__FROM_BGP__BODY_DONE && m->done->error[0])
-			return m->done->error;
-	} else {
-		const Holdfast__FromSync *m = (Holdfast__FromSync *)q->answer;
-
-		if (m->body_case == HOLDFAST__FROM_SYNC__BODY_DONE && m->done->error[0])
-			return m->done->error;
-	}
-	return NULL;
+	if (!result && !done)
+		return NULL;
+	error = *(char **)hf_message_field(result ? result : done, "error");
+	return error[0] ? error : NULL;
 }
 
 void hf_change_tell(const struct hf_context *c, bool done, const char *about, const char *format,
@@ -96,6 +80,18 @@ void hf_change_tell(const struct hf_context *c, bool done, const char *about, co
 	if (!done)
 		hf_error("%s: %s", name, text);
 	free(text);
+}
+
+bool hf_change_at(const struct hf_context *c, const struct hf_node *node, struct hf_question_to *q,
+		  const char *prefix, const char *done)
+{
+	const char *error;
+
+	hf_address_question(node, q);
+	error = hf_change_ask(c, q);
+	hf_change_tell(c, !error, node->name, "%s%s", error ? prefix : "", error ? error : done);
+	hf_ask_free(q, 1);
+	return !error;
 }
 
 bool hf_change_can(const struct hf_context *c, const struct hf_node *node)

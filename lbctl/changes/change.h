@@ -22,6 +22,11 @@ __attribute__((format(printf, 4, 5))) void hf_change_tell(const struct hf_contex
 							  bool done, const char *about,
 							  const char *format, ...);
 
+/* Sends the question to the node, and prints `done`, or the error after `prefix`. Frees the answer,
+ * and returns whether the change is done. */
+bool hf_change_at(const struct hf_context *context, const struct hf_node *node,
+		  struct hf_question_to *question, const char *prefix, const char *done);
+
 /* Returns whether the node can be asked. If not, prints an error. */
 bool hf_change_can(const struct hf_context *context, const struct hf_node *node);
 

@@ -28,18 +28,15 @@ static const struct hf_node *find_node(const struct hf_context *c, const char *n
 
 static void ask_drain(const struct hf_context *c, struct hf_question_to *q, bool drain)
 {
-	Holdfast__ToNode message = HOLDFAST__TO_NODE__INIT;
 	Holdfast__Drain drained = HOLDFAST__DRAIN__INIT;
 	Holdfast__Undrain undrained = HOLDFAST__UNDRAIN__INIT;
 
 	drained.author = undrained.author = (char *)c->by;
 	drained.reason = undrained.reason = (char *)c->reason;
-	message.body_case = drain ? HOLDFAST__TO_NODE__BODY_DRAIN : HOLDFAST__TO_NODE__BODY_UNDRAIN;
 	if (drain)
-		message.drain = &drained;
+		hf_ask_lbnode(q, "drain", &drained.base);
 	else
-		message.undrain = &undrained;
-	hf_ask_lbnode(q, &message);
+		hf_ask_lbnode(q, "undrain", &undrained.base);
 }
 
 /* Returns why it is useless to wait any longer, or NULL. */
@@ -143,13 +140,11 @@ static int drain_node(const struct hf_context *c, const char *name, bool drain)
 }
 
 /* `vips` of family 0 means all VIPs of the node. */
-static int drain_vip_at(const struct hf_context *c, const struct hf_node *node,
-			const struct hf_prefix *vips, bool drain)
+static bool drain_vip_at(const struct hf_context *c, const struct hf_node *node,
+			 const struct hf_prefix *vips, bool drain)
 {
 	static struct hf_question_to q;
-	Holdfast__ToBgp message = HOLDFAST__TO_BGP__INIT;
 	Holdfast__DrainVip body = HOLDFAST__DRAIN_VIP__INIT;
-	const char *error;
 
 	if (vips->address.family) {
 		body.address.data = (uint8_t *)vips->address.word;
@@ -159,20 +154,11 @@ static int drain_vip_at(const struct hf_context *c, const struct hf_node *node,
 	body.drained = drain;
 	body.author = (char *)c->by;
 	body.reason = (char *)c->reason;
-	message.body_case = HOLDFAST__TO_BGP__BODY_DRAIN;
-	message.drain = &body;
-	hf_address_question(node, &q);
-	hf_ask_lbbgp(&q, &message);
-	error = hf_change_ask(c, &q);
-	if (error)
-		hf_change_tell(c, false, node->name, "lbbgp: %s", error);
-	else
-		hf_change_tell(c, true, node->name, "%s",
-			       drain ? "drained: routers move to other paths, and then it is "
-				       "withdrawn (lbctl bgp)"
-				     : "not drained any more (lbctl bgp)");
-	hf_ask_free(&q, 1);
-	return error ? HF_EXIT_FAILED : HF_EXIT_FINE;
+	hf_ask_program(&q, HOLDFAST__PROGRAM__PROGRAM_LBBGP, "drain", &body.base);
+	return hf_change_at(
+		c, node, &q, "lbbgp: ",
+		drain ? "drained: routers move to other paths, and then it is withdrawn (lbctl bgp)"
+		      : "not drained any more (lbctl bgp)");
 }
 
 /* Parses "all", "203.0.113.10", "203.0.113.0/28", "203.0.113.10:80" or "[2001:db8::1]:80". The port
@@ -216,7 +202,7 @@ static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 	}
 	for (uint32_t i = 0; i < cluster->count; i++)
 		if (!hf_change_can(c, &cluster->nodes[i]) ||
-		    drain_vip_at(c, &cluster->nodes[i], &vips, drain))
+		    !drain_vip_at(c, &cluster->nodes[i], &vips, drain))
 			code = HF_EXIT_FAILED;
 	if (!cluster->count) {
 		hf_change_tell(c, false, c->node,

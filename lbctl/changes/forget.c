@@ -8,23 +8,14 @@
 static bool forget_at(const struct hf_context *c, const struct hf_node *at, const char *name)
 {
 	static struct hf_question_to q;
-	Holdfast__ToSync message = HOLDFAST__TO_SYNC__INIT;
 	Holdfast__Forget body = HOLDFAST__FORGET__INIT;
-	const char *error;
+	char done[HF_NAME_SIZE + 16];
 
 	body.name = (char *)name;
 	body.author = (char *)c->by;
-	message.body_case = HOLDFAST__TO_SYNC__BODY_FORGET;
-	message.forget = &body;
-	hf_address_question(at, &q);
-	hf_ask_syncd(&q, &message);
-	error = hf_change_ask(c, &q);
-	if (error)
-		hf_change_tell(c, false, at->name, "syncd: %s", error);
-	else
-		hf_change_tell(c, true, at->name, "%s is forgotten", name);
-	hf_ask_free(&q, 1);
-	return !error;
+	snprintf(done, sizeof(done), "%s is forgotten", name);
+	hf_ask_program(&q, HOLDFAST__PROGRAM__PROGRAM_SYNCD, "forget", &body.base);
+	return hf_change_at(c, at, &q, "syncd: ", done);
 }
 
 /* All nodes must forget it: one that does not would report it to the others again. */

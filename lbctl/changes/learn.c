@@ -47,7 +47,7 @@ static void fill_flow(const struct hf_ipvs_connection *c, Holdfast__OpenFlow *f)
 /* Returns NULL if the node has learnt the connections, and has passed them to its syncd, if it
  * runs. Returns an error otherwise. */
 static const char *ask(const struct lesson *l, struct hf_question_to *q,
-		       const Holdfast__ToNode *message, Holdfast__Learnt *learnt)
+		       const Holdfast__LearnFlows *body, Holdfast__Learnt *learnt)
 {
 	const struct hf_ms began = hf_now();
 	const char *why;
@@ -55,7 +55,7 @@ static const char *ask(const struct lesson *l, struct hf_question_to *q,
 	for (;; nanosleep(&a_moment, NULL)) {
 		memset(q, 0, sizeof(*q));
 		q->local = true;
-		hf_ask_lbnode(q, message);
+		hf_ask_lbnode(q, "learn", &body->base);
 		why = hf_change_ask(l->context, q);
 		if (why)
 			return why;
@@ -75,7 +75,6 @@ static void tell(struct lesson *l, uint32_t total)
 	static struct hf_question_to q;
 	static char error[HF_WHY_SIZE];
 	Holdfast__OpenFlow flows[A_MESSAGE], *list[A_MESSAGE];
-	Holdfast__ToNode message = HOLDFAST__TO_NODE__INIT;
 	Holdfast__LearnFlows body = HOLDFAST__LEARN_FLOWS__INIT;
 	Holdfast__Learnt learnt = HOLDFAST__LEARNT__INIT;
 	const char *why;
@@ -90,10 +89,8 @@ static void tell(struct lesson *l, uint32_t total)
 	body.n_flows = l->count;
 	body.total = total;
 	body.author = (char *)l->context->by;
-	message.body_case = HOLDFAST__TO_NODE__BODY_LEARN;
-	message.learn = &body;
 	l->count = 0;
-	why = ask(l, &q, &message, &learnt);
+	why = ask(l, &q, &body, &learnt);
 	if (why) {
 		snprintf(error, sizeof(error), "%s", why);
 		l->error = error;

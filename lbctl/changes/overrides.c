@@ -38,7 +38,6 @@ static int post_override(const struct hf_context *c, const char *name, const cha
 			 uint32_t weight, const char *what)
 {
 	static struct hf_question_to q;
-	Holdfast__ToNode message = HOLDFAST__TO_NODE__INIT;
 	Holdfast__OverrideSet body = HOLDFAST__OVERRIDE_SET__INIT;
 	char target[TARGET_MOST];
 	const char *error;
@@ -50,10 +49,8 @@ static int post_override(const struct hf_context *c, const char *name, const cha
 	body.author = (char *)c->by;
 	body.reason = (char *)c->reason;
 	body.seconds = c->for_s;
-	message.body_case = HOLDFAST__TO_NODE__BODY_OVERRIDE;
-	message.override = &body;
 	q.local = true; /* this node forwards it to all others */
-	hf_ask_lbnode(&q, &message);
+	hf_ask_lbnode(&q, "override", &body.base);
 	error = hf_change_ask(c, &q);
 	if (error)
 		hf_change_tell(c, false, target, "%s", error);

@@ -40,25 +40,11 @@ static uint32_t list_readers(const struct hf_node *n, struct reader *readers)
 static void ask_reader(const struct hf_context *c, const struct reader *r, bool is_trial,
 		       struct hf_question_to *q)
 {
-	Holdfast__ToNode to_node = HOLDFAST__TO_NODE__INIT;
-	Holdfast__ToSync to_sync = HOLDFAST__TO_SYNC__INIT;
-	Holdfast__ToBgp to_bgp = HOLDFAST__TO_BGP__INIT;
 	Holdfast__Reload body = HOLDFAST__RELOAD__INIT;
 
 	body.confirm_s = is_trial ? 0 : c->confirm_s;
-	to_node.body_case =
-		is_trial ? HOLDFAST__TO_NODE__BODY_TRIAL : HOLDFAST__TO_NODE__BODY_RELOAD;
-	to_sync.body_case =
-		is_trial ? HOLDFAST__TO_SYNC__BODY_TRIAL : HOLDFAST__TO_SYNC__BODY_RELOAD;
-	to_bgp.body_case = is_trial ? HOLDFAST__TO_BGP__BODY_TRIAL : HOLDFAST__TO_BGP__BODY_RELOAD;
-	to_node.reload = to_sync.reload = to_bgp.reload = &body;
 	hf_address_question(r->node, q);
-	if (r->program == HOLDFAST__PROGRAM__PROGRAM_LBNODE)
-		hf_ask_lbnode(q, &to_node);
-	else if (r->program == HOLDFAST__PROGRAM__PROGRAM_SYNCD)
-		hf_ask_syncd(q, &to_sync);
-	else
-		hf_ask_lbbgp(q, &to_bgp);
+	hf_ask_program(q, r->program, is_trial ? "trial" : "reload", &body.base);
 }
 
 static void tell_reader(const struct hf_context *c, const struct reader *r, const char *error,
@@ -122,23 +108,14 @@ static bool reload_node(const struct hf_context *c, const struct hf_node *n)
 static bool roll_back_node(const struct hf_context *c, const struct hf_node *n, const char *reason)
 {
 	static struct hf_question_to q;
-	Holdfast__ToNode message = HOLDFAST__TO_NODE__INIT;
 	Holdfast__Rollback body = HOLDFAST__ROLLBACK__INIT;
-	const char *error;
 
 	if (!hf_change_can(c, n))
 		return false;
 	body.author = (char *)c->by;
 	body.reason = (char *)reason;
-	message.body_case = HOLDFAST__TO_NODE__BODY_ROLLBACK;
-	message.rollback = &body;
-	hf_address_question(n, &q);
-	hf_ask_lbnode(&q, &message);
-	error = hf_change_ask(c, &q);
-	hf_change_tell(c, !error, n->name, "%s",
-		       error ? error : "rolled back to the previous configuration");
-	hf_ask_free(&q, 1);
-	return !error;
+	hf_ask_lbnode(&q, "rollback", &body.base);
+	return hf_change_at(c, n, &q, "", "rolled back to the previous configuration");
 }
 
 static bool is_told_before(const struct hf_problems *before, const struct hf_problem *p)
@@ -275,21 +252,13 @@ int hf_command_rollback(const struct hf_context *c)
 static bool confirm_node(const struct hf_context *c, const struct hf_node *n)
 {
 	static struct hf_question_to q;
-	Holdfast__ToNode message = HOLDFAST__TO_NODE__INIT;
 	Holdfast__Confirm body = HOLDFAST__CONFIRM__INIT;
-	const char *error;
 
 	if (!hf_change_can(c, n))
 		return false;
 	body.author = (char *)c->by;
-	message.body_case = HOLDFAST__TO_NODE__BODY_CONFIRM;
-	message.confirm = &body;
-	hf_address_question(n, &q);
-	hf_ask_lbnode(&q, &message);
-	error = hf_change_ask(c, &q);
-	hf_change_tell(c, !error, n->name, "%s", error ? error : "confirmed");
-	hf_ask_free(&q, 1);
-	return !error;
+	hf_ask_lbnode(&q, "confirm", &body.base);
+	return hf_change_at(c, n, &q, "", "confirmed");
 }
 
 static bool confirm_nodes(const struct hf_context *c, const struct hf_cluster *all)

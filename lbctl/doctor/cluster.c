@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Checks the daemons, their connections to other nodes, and BIRD. */
 #include <errno.h>
-#include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,7 +9,9 @@
 #include <unistd.h>
 
 #include "lbctl/doctor/doctor.h"
+#include "lbctl/message.h"
 #include "lbctl/problems/problems.h"
+#include "lib/sockaddr.h"
 #include "lib/socket/program.h"
 
 static void look_at_daemon(struct hf_findings *findings, const struct hf_node *n, enum hf_part part)
@@ -30,22 +31,19 @@ static void look_at_daemon(struct hf_findings *findings, const struct hf_node *n
 /* Returns 0 if the member accepts TCP connections, or a negative errno. */
 static int connect_to(const Holdfast__NodeMember *m)
 {
-	struct sockaddr_in ipv4 = { .sin_family = AF_INET, .sin_port = htons((uint16_t)m->port) };
-	struct sockaddr_in6 ipv6 = { .sin6_family = AF_INET6, .sin6_port = ipv4.sin_port };
-	const bool is_ipv4 = m->address.len == sizeof(ipv4.sin_addr);
+	const struct hf_address address = hf_address_of_bytes(&m->address);
 	const struct timeval patience = { .tv_usec = 500000 };
+	struct sockaddr_storage to;
+	const socklen_t length = hf_sockaddr_set(&to, &address, (uint16_t)m->port);
 	int fd, err;
 
-	if (!is_ipv4 && m->address.len != sizeof(ipv6.sin6_addr))
+	if (!length)
 		return -EINVAL;
-	fd = socket(is_ipv4 ? AF_INET : AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	fd = socket(to.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	if (fd < 0)
 		return -errno;
-	memcpy(is_ipv4 ? (void *)&ipv4.sin_addr : &ipv6.sin6_addr, m->address.data, m->address.len);
 	setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience));
-	err = connect(fd, is_ipv4 ? (struct sockaddr *)&ipv4 : (struct sockaddr *)&ipv6,
-		      is_ipv4 ? sizeof(ipv4) : sizeof(ipv6));
-	err = err ? -errno : 0;
+	err = connect(fd, (struct sockaddr *)&to, length) ? -errno : 0;
 	close(fd);
 	return err;
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "lbctl/asking/gather.h"
+#include "lbctl/message.h"
 #include "lbctl/views/description.h"
 #include "lbctl/views/view.h"
 #include "lib/log.h"
@@ -11,13 +12,6 @@
 
 #define CHANGES_DEFAULT 10
 #define LABEL		"  %-17s"
-
-static const char *text_at(const json_t *object, const char *key)
-{
-	const char *text = json_string_value(json_object_get(object, key));
-
-	return text ? text : "";
-}
 
 /* These print the value of a field. `other` is that of the field that goes with it. */
 static void print_value(const json_t *value, const json_t *other)
@@ -60,10 +54,10 @@ static void print_list(const json_t *value, const json_t *other)
 		if (json_is_string(item))
 			print_value(item, NULL);
 		else
-			printf("%s%s %s", text_at(item, "node"), text_at(item, "name"),
-			       text_at(item, "state"));
-		if (text_at(item, "cause")[0])
-			printf(" (%s)", text_at(item, "cause"));
+			printf("%s%s %s", hf_json_text(item, "node"), hf_json_text(item, "name"),
+			       hf_json_text(item, "state"));
+		if (hf_json_text(item, "cause")[0])
+			printf(" (%s)", hf_json_text(item, "cause"));
 	}
 }
 
@@ -98,16 +92,16 @@ static const struct {
 /* Leaves out the problem that the reason already tells. */
 static void print_other_problems(const json_t *d)
 {
-	const char *reason = text_at(d, "reason"), *heading = "also reported:\n";
+	const char *reason = hf_json_text(d, "reason"), *heading = "also reported:\n";
 	json_t *p;
 	size_t i;
 
 	json_array_foreach (json_object_get(d, "problems"), i, p) {
-		if (!i && reason[0] && strstr(text_at(p, "text"), reason))
+		if (!i && reason[0] && strstr(hf_json_text(p, "text"), reason))
 			continue;
-		printf("%s  %s\n    %s%s\n", heading, text_at(p, "text"),
-		       hf_text_is_sentence(text_at(p, "remedy")) ? "" : "try: ",
-		       text_at(p, "remedy"));
+		printf("%s  %s\n    %s%s\n", heading, hf_json_text(p, "text"),
+		       hf_text_is_sentence(hf_json_text(p, "remedy")) ? "" : "try: ",
+		       hf_json_text(p, "remedy"));
 		heading = "";
 	}
 }
@@ -128,14 +122,14 @@ static void print_changes(const json_t *d)
 			printf("%zu nodes", json_array_size(nodes));
 		else
 			print_list(nodes, NULL);
-		printf(": %s\n", text_at(change, "text"));
+		printf(": %s\n", hf_json_text(change, "text"));
 	}
 }
 
 static void print_description(const json_t *d)
 {
-	printf("%s %s%s%s: %s\n", text_at(d, "kind"), hf_colour(HF_BOLD), text_at(d, "name"),
-	       hf_colour(HF_PLAIN), text_at(d, "state"));
+	printf("%s %s%s%s: %s\n", hf_json_text(d, "kind"), hf_colour(HF_BOLD),
+	       hf_json_text(d, "name"), hf_colour(HF_PLAIN), hf_json_text(d, "state"));
 	for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++) {
 		const json_t *value = json_object_get(d, lines[i].key);
 

@@ -86,7 +86,6 @@ static bool read_packet(const struct hf_context *c, struct packet *p)
 static void ask_node(struct hf_question_to *q, const struct hf_node *n, struct packet *p,
 		     const ProtobufCBinaryData *frame)
 {
-	Holdfast__ToNode message = HOLDFAST__TO_NODE__INIT;
 	Holdfast__ExplainAsk body = HOLDFAST__EXPLAIN_ASK__INIT;
 
 	body.source.data = (uint8_t *)p->source.word;
@@ -101,10 +100,8 @@ static void ask_node(struct hf_question_to *q, const struct hf_node *n, struct p
 	body.echo = p->echo;
 	if (frame)
 		body.frame = *frame;
-	message.body_case = HOLDFAST__TO_NODE__BODY_EXPLAIN;
-	message.explain = &body;
 	hf_address_question(n, q);
-	hf_ask_lbnode(q, &message);
+	hf_ask_lbnode(q, "explain", &body.base);
 }
 
 const struct hf_node *hf_node_at(const struct hf_cluster *c, const ProtobufCBinaryData *address)

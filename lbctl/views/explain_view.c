@@ -11,13 +11,10 @@
 
 static const char *write_address(const ProtobufCBinaryData *bytes, char text[HF_ADDRESS_TEXT])
 {
-	struct hf_address address = { .family = bytes->len == 4 ? 4 : 6 };
+	const struct hf_address address = hf_address_of_bytes(bytes);
 
 	text[0] = '\0';
-	if (bytes->len != 4 && bytes->len != 16)
-		return text;
-	memcpy(address.word, bytes->data, bytes->len);
-	return hf_address_format(&address, text);
+	return address.family ? hf_address_format(&address, text) : text;
 }
 
 /* Returns the name of the node with this address, or if there is none, the address. */

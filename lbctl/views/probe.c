@@ -31,15 +31,13 @@ struct probe_run {
 
 static void take_probed(struct probe_run *r, uint32_t node, const struct hf_question_to *q)
 {
-	const Holdfast__FromNode *m = (const Holdfast__FromNode *)q->answer;
+	Holdfast__Probed *probed = hf_answer_body(q, "probed");
 	const Holdfast__Services *services = r->cluster->nodes[node].services;
-	const bool is_probed = m && m->body_case == HOLDFAST__FROM_NODE__BODY_PROBED;
-	const char *error = is_probed ? m->probed->error : q->why;
+	const char *error = probed ? probed->error : q->why;
 
-	if (is_probed && !error[0])
-		r->answers[node] = m->probed;
-	else if (!is_probed && services && services->n_services &&
-		 !services->services[0]->probes[0])
+	if (probed && !error[0])
+		r->answers[node] = probed;
+	else if (!probed && services && services->n_services && !services->services[0]->probes[0])
 		error = "its lbnode is too old for probes";
 	if (!r->answers[node])
 		json_object_set_new(r->errors, r->cluster->nodes[node].name, json_string(error));
@@ -53,13 +51,10 @@ static bool is_in_run(const struct probe_run *r, uint32_t node)
 static void ask_all_nodes(struct probe_run *r, bool begin)
 {
 	const struct hf_cluster *c = r->cluster;
-	Holdfast__ToNode message = HOLDFAST__TO_NODE__INIT;
 	uint32_t count = 0;
 
 	hf_ask_free(r->questions, c->count);
 	memset(r->questions, 0, c->count * sizeof(*r->questions));
-	message.body_case = HOLDFAST__TO_NODE__BODY_PROBE;
-	message.probe = &r->ask;
 	r->ask.begin = begin;
 	for (uint32_t i = 0; i < c->count; i++) {
 		r->answers[i] = NULL;
@@ -67,7 +62,7 @@ static void ask_all_nodes(struct probe_run *r, bool begin)
 		if (!is_in_run(r, i))
 			continue;
 		hf_address_question(&c->nodes[i], &r->questions[count]);
-		hf_ask_lbnode(&r->questions[count++], &message);
+		hf_ask_lbnode(&r->questions[count++], "probe", &r->ask.base);
 	}
 	hf_ask(r->context->instance, r->questions, count, BEGIN_MS);
 	count = 0;
@@ -139,7 +134,7 @@ static void probe_service(struct probe_run *r, json_t *report)
 		json_object_set_new(r->errors, "other nodes", json_string(r->cluster->blind));
 	r->ask.port = hf_probe_number(report, "port");
 	r->ask.protocol =
-		strcmp(hf_probe_text(report, "protocol"), "udp") == 0 ? IPPROTO_UDP : IPPROTO_TCP;
+		strcmp(hf_json_text(report, "protocol"), "udp") == 0 ? IPPROTO_UDP : IPPROTO_TCP;
 	r->ask.from = 0;
 	do
 		r->ask.from = probe_part(r, report);
@@ -176,7 +171,7 @@ static void add_reports(json_t *reports, const Holdfast__Services *all,
 
 		json_array_foreach (reports, k, report)
 			is_new &= hf_probe_number(report, "port") != (int)chosen ||
-				  strcmp(hf_probe_text(report, "protocol"), protocol) != 0;
+				  strcmp(hf_json_text(report, "protocol"), protocol) != 0;
 		if (is_new)
 			json_array_append_new(reports,
 					      json_pack("{s:s, s:s, s:i}", "address",

@@ -6,6 +6,7 @@
 #include <jansson.h>
 
 #include "lbctl/asking/cluster.h"
+#include "lbctl/message.h"
 
 /* The report on a service is the JSON that docs/outages.md describes. `answers` has one for each of
  * the cluster's nodes, or NULL. No I/O (probe_report.c). */
@@ -18,14 +19,7 @@ int hf_probe_conclude(json_t *report);
 /* Prints a report (probe_view.c). */
 void hf_probe_show(const json_t *report);
 
-/* Return a member of an object: its text, or ""; its number, or 0. */
-static inline const char *hf_probe_text(const json_t *object, const char *key)
-{
-	const char *text = json_string_value(json_object_get(object, key));
-
-	return text ? text : "";
-}
-
+/* Returns the number of an object's member, or 0. */
 static inline int hf_probe_number(const json_t *object, const char *key)
 {
 	return (int)json_integer_value(json_object_get(object, key));

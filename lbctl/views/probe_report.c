@@ -53,7 +53,7 @@ void hf_probe_add_backends(json_t *backends, const struct hf_cluster *c,
 
 static bool has_text(const json_t *object, const char *key, const char *text)
 {
-	return strcmp(hf_probe_text(object, key), text) == 0;
+	return strcmp(hf_json_text(object, key), text) == 0;
 }
 
 /* Takes `text` and `remedy`. Returns the exit status. */
@@ -110,8 +110,8 @@ static int end_at_router(json_t *report, const json_t *r)
 	return end_at(
 		report, "router",
 		json_sprintf("packets end at router %s (%s of %s): it has lost %d of %d probes",
-			     hf_probe_text(r, "address"), hf_probe_text(r, "interface"),
-			     hf_probe_text(r, "node"), sent - arrived, sent),
+			     hf_json_text(r, "address"), hf_json_text(r, "interface"),
+			     hf_json_text(r, "node"), sent - arrived, sent),
 		json_string(arrived ? "Check the router's next hops for the VIP, and its links to "
 				      "nodes that got no probe."
 				    : "Check that the router has the nodes' routes to the VIP, and "
@@ -124,7 +124,7 @@ static bool does_answer_others(const json_t *backends, const json_t *failed)
 	size_t i;
 
 	json_array_foreach (backends, i, b)
-		if (has_text(b, "name", hf_probe_text(failed, "name")) &&
+		if (has_text(b, "name", hf_json_text(failed, "name")) &&
 		    (has_text(b, "result", "answers") || has_text(b, "result", "refuses")))
 			return true;
 	return false;
@@ -132,14 +132,14 @@ static bool does_answer_others(const json_t *backends, const json_t *failed)
 
 static int end_at_backend(json_t *report, const json_t *b)
 {
-	const char *name = hf_probe_text(b, "name"), *node = hf_probe_text(b, "node");
+	const char *name = hf_json_text(b, "name"), *node = hf_json_text(b, "node");
 
 	if (has_text(b, "result", "not sent"))
 		return end_at(
 			report, "node",
 			json_sprintf("packets end at node %s: it can't send to backend %s: %s",
-				     node, name, hf_probe_text(b, "error")),
-			json_sprintf("on %s: ip route get %s", node, hf_probe_text(b, "address")));
+				     node, name, hf_json_text(b, "error")),
+			json_sprintf("on %s: ip route get %s", node, hf_json_text(b, "address")));
 	if (has_text(b, "result", "refuses"))
 		return end_at(report, "backend",
 			      json_sprintf("packets end at backend %s: it refuses connections to "
@@ -167,7 +167,7 @@ int hf_probe_conclude(json_t *report)
 	const bool is_udp = has_text(report, "protocol", "udp");
 	size_t i, serving = 0, reached = 0;
 
-	if (!hf_probe_text(report, "pool")[0])
+	if (!hf_json_text(report, "pool")[0])
 		return end_at(report, "unknown", json_string("no node has sent probes"),
 			      json_string("lbctl status"));
 	if (lossy && !doubt)

@@ -14,9 +14,8 @@ static void show_router(const json_t *r)
 	const json_t *name;
 	size_t i;
 
-	printf("  %s -> router %s (%s): %s", hf_probe_text(r, "node"), hf_probe_text(r, "address"),
-	       hf_probe_text(r, "interface"),
-	       hf_colour(sent && arrived >= sent ? HF_GOOD : HF_BAD));
+	printf("  %s -> router %s (%s): %s", hf_json_text(r, "node"), hf_json_text(r, "address"),
+	       hf_json_text(r, "interface"), hf_colour(sent && arrived >= sent ? HF_GOOD : HF_BAD));
 	if (!sent)
 		printf("not sent: its MAC address is unknown");
 	else
@@ -28,10 +27,10 @@ static void show_router(const json_t *r)
 
 static const char *describe_result(const json_t *b, bool is_udp)
 {
-	const char *result = hf_probe_text(b, "result");
+	const char *result = hf_json_text(b, "result");
 
 	if (strcmp(result, "not sent") == 0)
-		return hf_probe_text(b, "error");
+		return hf_json_text(b, "error");
 	if (strcmp(result, "silent") == 0)
 		return "no answer";
 	if (is_udp)
@@ -50,13 +49,13 @@ static void show_probed_backends(const json_t *backends, bool is_udp)
 	json_array_foreach (backends, i, b) {
 		char *key = NULL;
 
-		hf_append_text(&key, "backend %s (%s, %s): %s", hf_probe_text(b, "name"),
-			       hf_probe_text(b, "address"), hf_probe_text(b, "state"),
+		hf_append_text(&key, "backend %s (%s, %s): %s", hf_json_text(b, "name"),
+			       hf_json_text(b, "address"), hf_json_text(b, "state"),
 			       describe_result(b, is_udp));
 		json_object_set_new(lines, key,
-				    json_sprintf("%s%s%s", hf_probe_text(lines, key),
+				    json_sprintf("%s%s%s", hf_json_text(lines, key),
 						 json_object_get(lines, key) ? ", " : "",
-						 hf_probe_text(b, "node")));
+						 hf_json_text(b, "node")));
 		free(key);
 	}
 	json_object_foreach (lines, line, nodes)
@@ -66,21 +65,21 @@ static void show_probed_backends(const json_t *backends, bool is_udp)
 
 void hf_probe_show(const json_t *report)
 {
-	const char *remedy = hf_probe_text(report, "remedy"), *pool = hf_probe_text(report, "pool");
+	const char *remedy = hf_json_text(report, "remedy"), *pool = hf_json_text(report, "pool");
 	const char *node;
 	json_t *entry;
 	size_t i;
 
-	printf("%s%s %s port %d%s%s%s\n", hf_colour(HF_BOLD), hf_probe_text(report, "address"),
-	       hf_probe_text(report, "protocol"), hf_probe_number(report, "port"),
+	printf("%s%s %s port %d%s%s%s\n", hf_colour(HF_BOLD), hf_json_text(report, "address"),
+	       hf_json_text(report, "protocol"), hf_probe_number(report, "port"),
 	       hf_colour(HF_PLAIN), pool[0] ? ", pool " : "", pool);
 	json_object_foreach (json_object_get(report, "errors"), node, entry)
 		printf("  %s: %s\n", node, json_string_value(entry));
 	json_array_foreach (json_object_get(report, "routers"), i, entry)
 		show_router(entry);
 	show_probed_backends(json_object_get(report, "backends"),
-			     strcmp(hf_probe_text(report, "protocol"), "udp") == 0);
-	printf("%s%s%s\n", hf_colour(remedy[0] ? HF_BAD : HF_GOOD), hf_probe_text(report, "text"),
+			     strcmp(hf_json_text(report, "protocol"), "udp") == 0);
+	printf("%s%s%s\n", hf_colour(remedy[0] ? HF_BAD : HF_GOOD), hf_json_text(report, "text"),
 	       hf_colour(HF_PLAIN));
 	if (remedy[0])
 		printf("    %s%s\n", hf_text_is_sentence(remedy) ? "" : "try: ", remedy);

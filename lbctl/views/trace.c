@@ -92,7 +92,6 @@ static void set_address(ProtobufCBinaryData *to, const struct hf_address *addres
 
 static void ask_traced(const struct watching *w, uint32_t node, enum question question)
 {
-	Holdfast__ToNode message = HOLDFAST__TO_NODE__INIT;
 	Holdfast__TraceAsk body = HOLDFAST__TRACE_ASK__INIT;
 
 	body.session = w->session;
@@ -103,10 +102,8 @@ static void ask_traced(const struct watching *w, uint32_t node, enum question qu
 	body.drops = w->context->drops;
 	body.begin = question == BEGIN;
 	body.end = question == END;
-	message.body_case = HOLDFAST__TO_NODE__BODY_TRACE;
-	message.trace = &body;
 	hf_address_question(&w->cluster->nodes[node], &w->questions[node]);
-	hf_ask_lbnode(&w->questions[node], &message);
+	hf_ask_lbnode(&w->questions[node], "trace", &body.base);
 }
 
 static void print_line(const struct watching *w, json_t *object)

@@ -11,11 +11,10 @@
 static const char *write_end_of(const ProtobufCBinaryData *bytes, uint32_t port,
 				char text[HF_ADDRESS_TEXT])
 {
-	struct hf_address address = { .family = bytes->len == 4 ? 4 : 6 };
+	const struct hf_address address = hf_address_of_bytes(bytes);
 
-	if (bytes->len != 4 && bytes->len != 16)
+	if (!address.family)
 		return "?";
-	memcpy(address.word, bytes->data, bytes->len);
 	return port ? hf_endpoint_format(&address, (uint16_t)port, text)
 		    : hf_address_format(&address, text);
 }

@@ -42,10 +42,11 @@ void hf_ask(const char *instance, struct hf_question_to *questions, uint32_t cou
 	must(!count);
 }
 
-void hf_ask_lbnode(struct hf_question_to *question, const Holdfast__ToNode *message)
+void hf_ask_lbnode(struct hf_question_to *question, const char *name, const ProtobufCMessage *body)
 {
 	(void)question;
-	(void)message;
+	(void)name;
+	(void)body;
 	abort();
 }
 

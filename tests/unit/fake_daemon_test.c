@@ -199,15 +199,12 @@ int clock_gettime(clockid_t clock, struct timespec *now)
 
 static void a_daemon_hangs_and_lbctl_is_late(void **state)
 {
-	Holdfast__ToNode message = HOLDFAST__TO_NODE__INIT;
 	Holdfast__StateAsk body = HOLDFAST__STATE_ASK__INIT;
 	struct hf_question_to question = { .local = true };
 
 	(void)state;
 	answer = never;
-	message.body_case = HOLDFAST__TO_NODE__BODY_STATE;
-	message.state = &body;
-	hf_ask_lbnode(&question, &message);
+	hf_ask_lbnode(&question, "state", &body.base);
 	is_late = true;
 	alarm(60);
 	/* So that the time is up at each point of the loop once. */
