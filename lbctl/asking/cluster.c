@@ -137,6 +137,26 @@ bool hf_member_is_heard(const Holdfast__Status *syncd, const Holdfast__NodeMembe
 	return silent < HEARD_MS + (int64_t)syncd->n_members * PROBE_MS;
 }
 
+const Holdfast__BackendState *hf_backend_at(const struct hf_node *n,
+					    const Holdfast__BackendState *b)
+{
+	for (size_t i = 0; n->backends && i < n->backends->n_backends; i++) {
+		const Holdfast__BackendState *own = n->backends->backends[i];
+
+		if (strcmp(own->name, b->name) == 0 && strcmp(own->pool, b->pool) == 0)
+			return own;
+	}
+	return NULL;
+}
+
+const Holdfast__VipState *hf_vip_at(const struct hf_node *n, const Holdfast__ServiceState *s)
+{
+	for (size_t i = 0; n->lbbgp && i < n->lbbgp->n_vips; i++)
+		if (strcmp(n->lbbgp->vips[i]->address, s->address) == 0)
+			return n->lbbgp->vips[i];
+	return NULL;
+}
+
 const char *hf_node_version(const struct hf_node *n)
 {
 	return n->lbnode->build[0] ? n->lbnode->build : n->lbnode->version;

@@ -110,6 +110,11 @@ const struct hf_node *hf_cluster_first(const struct hf_cluster *cluster, enum hf
 /* Returns the daemon that answers the part. */
 Holdfast__Program hf_part_program(enum hf_part part);
 
+/* Return the node's own view of the backend or VIP, or NULL if it has none. */
+const Holdfast__BackendState *hf_backend_at(const struct hf_node *node,
+					    const Holdfast__BackendState *backend);
+const Holdfast__VipState *hf_vip_at(const struct hf_node *node,
+				    const Holdfast__ServiceState *service);
 /* Returns the version of the node's lbnode, which must have answered. */
 const char *hf_node_version(const struct hf_node *node);
 /* Whether syncd has recently received packets from the member itself, not only news about it. */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "lbctl/memory.h"
 #include "lbctl/message.h"
@@ -264,11 +265,10 @@ struct hf_cluster *hf_gather(const char *instance, unsigned int parts, const cha
 
 void hf_gather_later(const char *instance, struct hf_cluster *c, unsigned int parts)
 {
-	const struct timespec pause = { .tv_nsec = SAMPLE_MS * 1000000L };
 	struct job *jobs = hf_allocate((size_t)c->count * HF_PARTS, sizeof(*jobs));
 	uint32_t count = 0;
 
-	nanosleep(&pause, NULL);
+	usleep(SAMPLE_MS * 1000);
 	for (uint32_t i = 0; i < c->count; i++) {
 		const struct hf_node *n = &c->nodes[i];
 		struct hf_node *later = hf_allocate(1, sizeof(*later));

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "lbctl/changes/change.h"
 #include "lbctl/changes/overrides.h"
@@ -67,11 +68,10 @@ static int tell_drained(const struct hf_context *c, const char *name,
 static int wait_until_drained(const struct hf_context *c, const char *name,
 			      struct hf_question_to *q)
 {
-	const struct timespec pause = { .tv_nsec = LOOK_MS * 1000000L };
 	const time_t end = time(NULL) + c->timeout_s;
 	const char *error, *last = NULL;
 
-	for (;; nanosleep(&pause, NULL)) {
+	for (;; usleep(LOOK_MS * 1000)) {
 		const Holdfast__NodeState *state = ((Holdfast__FromNode *)q->answer)->state;
 		const char *left;
 

@@ -2,7 +2,6 @@
 /* lbctl wait: ends when the cluster, or a backend, service or node, has reached a state. */
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "lbctl/asking/drain_state.h"
@@ -244,7 +243,6 @@ static bool read_goal(struct waiting *w, char *const *words, int count)
 
 int hf_command_wait(const struct hf_context *c)
 {
-	const struct timespec pause = { .tv_nsec = LOOK_MS * 1000000L };
 	const struct hf_ms until = HF_MS(hf_now().ms + c->timeout_s * 1000LL);
 	struct waiting w = { .context = c };
 
@@ -256,7 +254,7 @@ int hf_command_wait(const struct hf_context *c)
 	while (w.left && !w.is_final && hf_now().ms < until.ms) {
 		free(w.left);
 		w.left = NULL;
-		nanosleep(&pause, NULL);
+		usleep(LOOK_MS * 1000);
 		look_once(&w);
 	}
 	if (!w.left) {

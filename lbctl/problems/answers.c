@@ -71,7 +71,7 @@ static void tell_silent_service(struct hf_problems *problems, const struct judge
 	problem = hf_problem_add(problems, HOLDFAST__PROBLEM__SERVICE_NOT_ANSWERING, severity, NULL,
 				 remedy, "%s %s port %s%s: no client gets an answer%s", s->address,
 				 s->protocol, hf_service_ports(s, ports), others, why);
-	hf_problem_about_service(problem, s);
+	problem->service = s;
 	problem->lasted_ms = s->silent_ms;
 }
 
@@ -82,7 +82,7 @@ static void tell_mute_pool(struct hf_problems *problems, const struct judged_poo
 		hf_problem_add(problems, HOLDFAST__PROBLEM__POOL_NOT_ANSWERING, severity, NULL,
 			       remedy, "no backend answers new connections%s", why);
 
-	hf_problem_about_pool(problem, pool->sum->name);
+	problem->pool = pool->sum->name;
 	hf_problem_in_pool(problem, pool->sum->name);
 	problem->lasted_ms = pool->silent ? pool->silent->silent_ms : 0;
 }
@@ -162,23 +162,13 @@ static void tell_mute(struct hf_problems *problems, const struct hf_node *node,
 	hf_problem_in_pool(problem, b->pool);
 }
 
-static const Holdfast__BackendState *find_at_node(const struct hf_node *n,
-						  const Holdfast__BackendState *like)
-{
-	for (size_t i = 0; n->backends && i < n->backends->n_backends; i++)
-		if (strcmp(n->backends->backends[i]->name, like->name) == 0 &&
-		    strcmp(n->backends->backends[i]->pool, like->pool) == 0)
-			return n->backends->backends[i];
-	return NULL;
-}
-
 /* Returns the node if only connections through a single one get no answer. Nodes count at different
  * times, so the one that notices a fault first must have had no answer for all of its 10 s, and the
  * others nearly all of theirs. */
 static const struct hf_node *find_cut_off(const struct hf_backend_sum *b)
 {
 	const struct hf_node *n = b->mute_nodes ? b->mute_at : b->unanswered_at;
-	const Holdfast__BackendState *there = n ? find_at_node(n, b->first) : NULL;
+	const Holdfast__BackendState *there = n ? hf_backend_at(n, b->first) : NULL;
 
 	if (b->mute_nodes > 1 || !there || there->answered || there->returns || b->answered < LEAST)
 		return NULL;

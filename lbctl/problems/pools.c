@@ -29,14 +29,17 @@ static void find_empty_pools(struct hf_problems *problems, const struct hf_node 
 {
 	const Holdfast__Services *services = first->services;
 
-	for (size_t i = 0; services && i < services->n_services; i++)
-		if (!hf_find_pool_sum(pools->list, pools->count, services->services[i]->pool))
-			hf_problem_about_pool(
-				hf_problem_add(problems, HOLDFAST__PROBLEM__POOL_WITHOUT_BACKENDS,
-					       HF_OUTAGE, NULL, "lbctl services",
-					       "pool %s has no backends, so none takes new flows",
-					       services->services[i]->pool),
-				services->services[i]->pool);
+	for (size_t i = 0; services && i < services->n_services; i++) {
+		const char *pool = services->services[i]->pool;
+		struct hf_problem *problem;
+
+		if (hf_find_pool_sum(pools->list, pools->count, pool))
+			continue;
+		problem = hf_problem_add(problems, HOLDFAST__PROBLEM__POOL_WITHOUT_BACKENDS,
+					 HF_OUTAGE, NULL, "lbctl services",
+					 "pool %s has no backends, so none takes new flows", pool);
+		problem->pool = pool;
+	}
 }
 
 /* Returns the pool's backend that went down last, or NULL. */
@@ -64,7 +67,7 @@ static void tell_none_serves(struct hf_problems *problems, const struct hf_backe
 		"lbctl backends", "pool %s: no backend takes new flows%s%s%s%s", pool,
 		b ? "; " : "", b ? b->name : "", b ? " is down: " : "", b ? b->cause : "");
 
-	hf_problem_about_pool(problem, pool);
+	problem->pool = pool;
 	problem->lasted_ms = b && b->verdict_passed ? b->verdict_s * 1000ULL : 0;
 }
 
@@ -99,7 +102,7 @@ static void tell_all_used(struct hf_problems *problems, const struct hf_backend_
 		pool->total, which, alike < down ? "; for example " : "",
 		alike < down ? first->name : "", first->cause);
 	problem->lasted_ms = first->verdict_passed ? lasted_s * 1000ULL : 0;
-	hf_problem_about_pool(problem, pool->name);
+	problem->pool = pool->name;
 	hf_problem_in_pool(problem, pool->name);
 }
 

@@ -63,20 +63,10 @@ static void begin_with_pools(struct hf_problem *p)
 	p->pools = NULL;
 }
 
-void hf_problem_about_pool(struct hf_problem *p, const char *pool)
-{
-	p->pool = pool;
-}
-
 void hf_problem_about_backend(struct hf_problem *p, const Holdfast__BackendState *b)
 {
 	p->pool = b->pool;
 	p->backend = b->name;
-}
-
-void hf_problem_about_service(struct hf_problem *p, const Holdfast__ServiceState *s)
-{
-	p->service = s;
 }
 
 /* Skips a word that is only a number, and the unit of a duration behind it. */

@@ -40,10 +40,8 @@ struct hf_problem *hf_problem_add(struct hf_problems *problems, Holdfast__Proble
 	__attribute__((format(printf, 6, 7)));
 /* Adds a pool to those that have the problem. */
 void hf_problem_in_pool(struct hf_problem *problem, const char *pool);
-/* Set what the problem is about. */
-void hf_problem_about_pool(struct hf_problem *problem, const char *pool);
+/* Sets the backend that the problem is about, and its pool. */
 void hf_problem_about_backend(struct hf_problem *problem, const Holdfast__BackendState *backend);
-void hf_problem_about_service(struct hf_problem *problem, const Holdfast__ServiceState *service);
 
 /* Whether both are the same problem, even if a number in its text has changed. They may be of
  * different clusters. */

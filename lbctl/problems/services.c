@@ -56,14 +56,6 @@ static bool has_service(const struct hf_node *n, const Holdfast__ServiceState *s
 	return false;
 }
 
-static bool announces_vip(const struct hf_node *n, const char *address)
-{
-	for (size_t i = 0; n->lbbgp && i < n->lbbgp->n_vips; i++)
-		if (strcmp(n->lbbgp->vips[i]->address, address) == 0)
-			return hf_vip_is(n->lbbgp->vips[i], HF_VIP_ANNOUNCED);
-	return false;
-}
-
 static struct {
 	uint32_t nodes;
 	const Holdfast__ServiceState *missing; /* one that half of the nodes have, and not all */
@@ -99,8 +91,9 @@ void hf_problems_of_services(struct hf_problems *problems, const struct hf_clust
 	for (uint32_t i = 0; search.missing && i < c->count; i++) {
 		const Holdfast__ServiceState *s = search.missing;
 		const struct hf_node *n = &c->nodes[i];
+		const Holdfast__VipState *v = hf_vip_at(n, s);
 
-		if (counts(n) && !has_service(n, s) && announces_vip(n, s->address))
+		if (counts(n) && !has_service(n, s) && v && hf_vip_is(v, HF_VIP_ANNOUNCED))
 			hf_problem_add(
 				problems, HOLDFAST__PROBLEM__CONFIGS_DIFFER, HF_OUTAGE, n,
 				"lbctl diff",

@@ -146,7 +146,7 @@ static void tell_lost(struct hf_problems *problems, enum silence silence,
 			"reached any node for %s, but those for other ports do",
 			s->protocol, hf_service_ports(s, ports), names, since);
 	problem->lasted_ms = s->lost_ms;
-	hf_problem_about_service(problem, s);
+	problem->service = s;
 }
 
 static void tell_closed(struct hf_problems *problems, const struct silent_vip *vip,
@@ -154,14 +154,14 @@ static void tell_closed(struct hf_problems *problems, const struct silent_vip *v
 {
 	const Holdfast__ServiceState *s = vip->never;
 	char ports[HF_PORTS_TEXT], command[HF_VIPS_TEXT];
+	struct hf_problem *problem;
 
-	hf_problem_about_service(
-		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL,
-			       write_probe(vip->address, s, command),
-			       "no probe for %s port %s of %s has ever arrived: the routers drop "
-			       "it, or let only some sources pass",
-			       s->protocol, hf_service_ports(s, ports), names),
-		s);
+	problem = hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL,
+				 write_probe(vip->address, s, command),
+				 "no probe for %s port %s of %s has ever arrived: the routers drop "
+				 "it, or let only some sources pass",
+				 s->protocol, hf_service_ports(s, ports), names);
+	problem->service = s;
 }
 
 static void tell_quiet(struct hf_problems *problems, const struct silent_vip *vip,
@@ -241,6 +241,7 @@ static bool is_dropped_by_router(const struct hf_cluster *c, const Holdfast__Ser
 static void find_dropping_router(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	char ports[HF_PORTS_TEXT], command[HF_VIPS_TEXT];
+	struct hf_problem *problem;
 
 	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++)
 		for (size_t i = 0; n->services && i < n->services->n_services; i++) {
@@ -249,15 +250,15 @@ static void find_dropping_router(struct hf_problems *problems, const struct hf_c
 			if (s->router_missed < MISSED || s->passed_over >= MISSED ||
 			    !is_dropped_by_router(c, s))
 				continue;
-			hf_problem_about_service(
+			problem =
 				hf_problem_add(problems, HOLDFAST__PROBLEM__ROUTER_DROPS_SERVICE,
 					       HF_FAULT, NULL, write_probe(s->address, s, command),
 					       "router %s of %s drops %s port %s of %s, so clients "
 					       "that come through it fail: "
 					       "probes arrive only through other routers",
 					       s->worst_router, n->name, s->protocol,
-					       hf_service_ports(s, ports), s->address),
-				s);
+					       hf_service_ports(s, ports), s->address);
+			problem->service = s;
 			return;
 		}
 }

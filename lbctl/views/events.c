@@ -3,7 +3,7 @@
 #include "lbctl/views/events.h"
 
 #include <stdlib.h>
-#include <time.h>
+#include <unistd.h>
 
 #include "lbctl/asking/gather.h"
 #include "lbctl/asking/logs.h"
@@ -20,15 +20,6 @@ struct hf_event_feed {
 	struct hf_log_sources sources;
 	uint32_t looks;
 };
-
-static void print_event_json(const struct hf_event *e, FILE *out)
-{
-	json_t *object = hf_json_of_event(e);
-
-	json_dumpf(object, out, JSON_COMPACT | JSON_PRESERVE_ORDER);
-	fputc('\n', out);
-	json_decref(object);
-}
 
 static void print_event(const struct hf_event *e)
 {
@@ -48,7 +39,7 @@ static void show_events(const struct hf_context *c, struct hf_events *events, ui
 {
 	for (uint32_t i = events->count > most ? events->count - most : 0; i < events->count; i++) {
 		if (c->json)
-			print_event_json(&events->list[i], c->out);
+			hf_print_json_line(c, hf_json_of_event(&events->list[i]));
 		else
 			print_event(&events->list[i]);
 	}
@@ -89,10 +80,8 @@ void hf_event_feed_free(struct hf_event_feed *feed)
 
 static void follow_events(const struct hf_context *c, struct hf_event_feed *feed)
 {
-	const struct timespec pause = { .tv_nsec = LOOK_MS * 1000000L };
-
 	for (feed->looks = 1;;) {
-		nanosleep(&pause, NULL);
+		usleep(LOOK_MS * 1000);
 		hf_event_feed_print(feed, c, UINT32_MAX);
 	}
 }

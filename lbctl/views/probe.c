@@ -6,7 +6,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
+#include <unistd.h>
 
 #include "lbctl/asking/gather.h"
 #include "lbctl/memory.h"
@@ -91,14 +91,13 @@ static bool is_all_back(const struct probe_run *r)
 /* Probes the backends from ask.from on. Returns where to go on; 0: that was all. */
 static uint32_t probe_part(struct probe_run *r, json_t *report)
 {
-	const struct timespec pause = { .tv_nsec = PAUSE_MS * 1000000L };
 	bool is_filtered = false;
 	uint32_t next = 0;
 
 	r->ask.session = randombytes_random() | 1;
 	ask_all_nodes(r, true);
 	for (int i = 0; i < PAUSES && !is_all_back(r); i++) {
-		nanosleep(&pause, NULL);
+		usleep(PAUSE_MS * 1000);
 		ask_all_nodes(r, false);
 	}
 	hf_probe_add_backends(json_object_get(report, "backends"), r->cluster, r->answers);

@@ -2,7 +2,6 @@
 #include "lbctl/views/restarts.h"
 
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "lbctl/asking/gather.h"
@@ -164,7 +163,6 @@ static bool is_worth_waiting(const struct hf_status *s, const char *instance, st
 
 void hf_status_await_restarts(struct hf_status *s, const struct hf_context *context)
 {
-	const struct timespec pause = { .tv_nsec = AGAIN_MS * 1000000L };
 	struct awaited awaited = { .count = 0 };
 	bool is_told = !isatty(STDERR_FILENO);
 
@@ -173,7 +171,7 @@ void hf_status_await_restarts(struct hf_status *s, const struct hf_context *cont
 			hf_notice("a program may be restarting; waiting for it");
 		is_told = true;
 		hf_status_close(s);
-		nanosleep(&pause, NULL);
+		usleep(AGAIN_MS * 1000);
 		hf_status_open(s, context);
 	}
 }

@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "lbctl/asking/cluster_json.h"
 #include "lbctl/asking/gather.h"
@@ -76,12 +75,7 @@ void hf_status_close(struct hf_status *s)
 /* Returns when something began that has lasted so long, in ms since 1970; null for 0. */
 static json_t *json_of_start(uint64_t lasted_ms)
 {
-	struct timespec now;
-
-	clock_gettime(CLOCK_REALTIME, &now);
-	return lasted_ms ? json_integer(now.tv_sec * 1000 + now.tv_nsec / 1000000 -
-					(json_int_t)lasted_ms)
-			 : json_null();
+	return lasted_ms ? json_integer(hf_wall_clock() - (json_int_t)lasted_ms) : json_null();
 }
 
 static json_t *json_of_problem(const struct hf_problem *p)

@@ -157,15 +157,14 @@ static void show_heading(FILE *out, const struct hf_status *s)
 						  HF_BAD };
 	const uint64_t lasted_ms = hf_status_outage_ms(s);
 	const time_t began = time(NULL) - (time_t)(lasted_ms / 1000);
-	char since[32], lasted[HF_DURATION_TEXT];
-	struct tm local;
+	char since[HF_CLOCK_TEXT], lasted[HF_DURATION_TEXT];
 
 	fprintf(out, "%s%s%s: %s%s%s", hf_colour(HF_BOLD),
 		s->cluster->name[0] ? s->cluster->name : "this node", hf_colour(HF_PLAIN),
 		hf_colour(colours[s->state]),
 		hf_status_is_outage(s) ? "outage" : hf_state_name(s->state), hf_colour(HF_PLAIN));
-	if (lasted_ms && strftime(since, sizeof(since), "%F %T", localtime_r(&began, &local)))
-		fprintf(out, " since %s (%s)", since,
+	if (lasted_ms)
+		fprintf(out, " since %s (%s)", hf_clock_text(began * 1000LL, since),
 			hf_duration_text((uint32_t)(lasted_ms / 1000), lasted));
 	fputc('\n', out);
 }

@@ -114,26 +114,6 @@ struct hf_subject *hf_subjects_find(const struct hf_cluster *c, enum hf_kind kin
 	return list;
 }
 
-const Holdfast__BackendState *hf_backend_at(const struct hf_node *n,
-					    const Holdfast__BackendState *b)
-{
-	for (size_t i = 0; n->backends && i < n->backends->n_backends; i++) {
-		const Holdfast__BackendState *own = n->backends->backends[i];
-
-		if (strcmp(own->name, b->name) == 0 && strcmp(own->pool, b->pool) == 0)
-			return own;
-	}
-	return NULL;
-}
-
-const Holdfast__VipState *hf_vip_at(const struct hf_node *n, const Holdfast__ServiceState *s)
-{
-	for (size_t i = 0; n->lbbgp && i < n->lbbgp->n_vips; i++)
-		if (strcmp(n->lbbgp->vips[i]->address, s->address) == 0)
-			return n->lbbgp->vips[i];
-	return NULL;
-}
-
 bool hf_service_is_announced_at(const struct hf_node *n, const Holdfast__ServiceState *s)
 {
 	const Holdfast__VipState *v = hf_vip_at(n, s);

@@ -32,11 +32,6 @@ struct hf_subject *hf_subjects_find(const struct hf_cluster *cluster, enum hf_ki
 /* Whether a daemon has answered that knows all subjects of the kind. */
 bool hf_subjects_are_known(const struct hf_cluster *cluster, enum hf_kind kind);
 
-/* Return the node's own view of the subject, or NULL if it has none. */
-const Holdfast__BackendState *hf_backend_at(const struct hf_node *node,
-					    const Holdfast__BackendState *backend);
-const Holdfast__VipState *hf_vip_at(const struct hf_node *node,
-				    const Holdfast__ServiceState *service);
 /* Whether routers get a route to the service from the node. */
 bool hf_service_is_announced_at(const struct hf_node *node, const Holdfast__ServiceState *service);
 

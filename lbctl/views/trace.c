@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "lbctl/asking/gather.h"
@@ -106,20 +105,13 @@ static void ask_traced(const struct watching *w, uint32_t node, enum question qu
 	hf_ask_lbnode(&w->questions[node], "trace", &body.base);
 }
 
-static void print_line(const struct watching *w, json_t *object)
-{
-	json_dumpf(object, w->context->out, JSON_COMPACT | JSON_PRESERVE_ORDER);
-	fputc('\n', w->context->out);
-	json_decref(object);
-}
-
 /* Reports once why a node can't trace. */
 static void say_why(struct watching *w, uint32_t node, const char *why)
 {
 	const char *name = w->cluster->nodes[node].name;
 
 	if (why[0] && !w->silent[node] && w->is_fed)
-		print_line(w, json_pack("{s:s, s:s}", "node", name, "error", why));
+		hf_print_json_line(w->context, json_pack("{s:s, s:s}", "node", name, "error", why));
 	else if (why[0] && !w->silent[node])
 		hf_warning("%s: %s", name, why);
 	w->silent[node] = why[0];
@@ -180,7 +172,7 @@ static void show_packet(struct watching *w, const struct seen_packet *s)
 	if (w->file)
 		write_packet(w, s, line);
 	if (w->context->json) {
-		print_line(w, hf_json_of_traced(w->cluster, s->node, s->packet));
+		hf_print_json_line(w->context, hf_json_of_traced(w->cluster, s->node, s->packet));
 	} else {
 		bool is_lost = hf_packet_is(s->packet, HF_PACKET_DROPPED);
 
@@ -233,7 +225,6 @@ static bool is_enough(const struct watching *w, struct hf_ms began)
 
 static int watch_packets(struct watching *w)
 {
-	const struct timespec pause = { .tv_nsec = LOOK_MS * 1000000L };
 	struct hf_ms began = hf_now();
 	uint32_t answers, lost;
 	bool more = look(w, BEGIN, &answers);
@@ -243,7 +234,7 @@ static int watch_packets(struct watching *w)
 	hf_notice("watching on %u of %u nodes; Ctrl-C ends it", answers, w->cluster->count);
 	while (!is_enough(w, began)) {
 		if (!more)
-			nanosleep(&pause, NULL);
+			usleep(LOOK_MS * 1000);
 		more = look(w, GO_ON, &lost);
 	}
 	look(w, END, &lost);

@@ -121,6 +121,13 @@ void hf_print_json(const struct hf_context *context, json_t *json)
 	json_decref(json);
 }
 
+void hf_print_json_line(const struct hf_context *context, json_t *json)
+{
+	json_dumpf(json, context->out, JSON_COMPACT | JSON_PRESERVE_ORDER);
+	fputc('\n', context->out);
+	json_decref(json);
+}
+
 static bool is_asked(Holdfast__Program program, unsigned int parts)
 {
 	for (unsigned int part = 1; part < 1U << HF_PARTS; part <<= 1)

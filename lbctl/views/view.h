@@ -37,6 +37,8 @@ void hf_show_complaints(const struct hf_node *node, char *const *problems, size_
 
 /* Prints the value to context->out, and frees it. */
 void hf_print_json(const struct hf_context *context, json_t *json);
+/* The same on one line, for streams. */
+void hf_print_json_line(const struct hf_context *context, json_t *json);
 
 /* Like hf_gather(), but also logs who did not answer. Sets *status to HF_EXIT_FINE if all have
  * answered and report no problems, to HF_EXIT_UNKNOWN if none has answered, and otherwise to

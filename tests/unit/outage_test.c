@@ -188,7 +188,7 @@ static void lbctl_probe_finds_where_packets_end(void **state)
 			cases[i].state, "result", cases[i].from_b, "state", cases[i].state);
 
 		assert_int_equal(hf_probe_conclude(report), cases[i].status);
-		assert_string_equal(hf_probe_text(report, "ends"), cases[i].ends);
+		assert_string_equal(hf_json_text(report, "ends"), cases[i].ends);
 		json_decref(report);
 	}
 }
