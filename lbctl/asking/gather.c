@@ -19,8 +19,8 @@ static const struct part {
 	size_t at;				/* of the answer, in struct hf_node */
 	const ProtobufCMessageDescriptor *type; /* of the question */
 	const char *question, *answer;		/* their fields in the program's messages */
-	const char
-		*list; /* the answer's field that further pages continue; NULL: it has one page */
+	/* The answer's field that further pages continue. NULL: it has one page. */
+	const char *list;
 } part_table[HF_PARTS] = {
 #define PART(part, field, type) \
 	part, offsetof(struct hf_node, field), &holdfast__##type##__descriptor
