@@ -3,7 +3,7 @@
 #include "lbctl/views/events.h"
 
 #include <stdlib.h>
-#include <time.h>
+#include <unistd.h>
 
 #include "lbctl/asking/gather.h"
 #include "lbctl/asking/logs.h"
@@ -21,26 +21,13 @@ struct hf_event_feed {
 	uint32_t looks;
 };
 
-static void print_event_json(const struct hf_event *e, FILE *out)
-{
-	json_t *object = hf_json_of_event(e);
-
-	json_dumpf(object, out, JSON_COMPACT | JSON_PRESERVE_ORDER);
-	fputc('\n', out);
-	json_decref(object);
-}
-
 static void print_event(const struct hf_event *e)
 {
-	time_t seconds = (time_t)(e->entry->at_ms / 1000);
-	char when[32] = "";
-	struct tm tm;
+	char when[HF_CLOCK_TEXT];
 
-	if (localtime_r(&seconds, &tm))
-		strftime(when, sizeof(when), "%Y-%m-%d %H:%M:%S", &tm);
-	printf("%s%s.%03d%s %s %s: %s%s%s\n", hf_colour(HF_FAINT), when,
-	       (int)(e->entry->at_ms % 1000), hf_colour(HF_PLAIN), e->node,
-	       hf_program_find(e->program)->name,
+	printf("%s%s.%03d%s %s %s: %s%s%s\n", hf_colour(HF_FAINT),
+	       hf_clock_text((int64_t)e->entry->at_ms, when), (int)(e->entry->at_ms % 1000),
+	       hf_colour(HF_PLAIN), e->node, hf_program_find(e->program)->name,
 	       hf_colour(e->entry->level <= HF_LOG_ERROR     ? HF_BAD
 			 : e->entry->level <= HF_LOG_WARNING ? HF_DOUBTFUL
 							     : HF_PLAIN),
@@ -52,7 +39,7 @@ static void show_events(const struct hf_context *c, struct hf_events *events, ui
 {
 	for (uint32_t i = events->count > most ? events->count - most : 0; i < events->count; i++) {
 		if (c->json)
-			print_event_json(&events->list[i], c->out);
+			hf_print_json_line(c, hf_json_of_event(&events->list[i]));
 		else
 			print_event(&events->list[i]);
 	}
@@ -93,10 +80,8 @@ void hf_event_feed_free(struct hf_event_feed *feed)
 
 static void follow_events(const struct hf_context *c, struct hf_event_feed *feed)
 {
-	const struct timespec pause = { .tv_nsec = LOOK_MS * 1000000L };
-
 	for (feed->looks = 1;;) {
-		nanosleep(&pause, NULL);
+		usleep(LOOK_MS * 1000);
 		hf_event_feed_print(feed, c, UINT32_MAX);
 	}
 }

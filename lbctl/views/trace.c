@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "lbctl/asking/gather.h"
@@ -92,7 +91,6 @@ static void set_address(ProtobufCBinaryData *to, const struct hf_address *addres
 
 static void ask_traced(const struct watching *w, uint32_t node, enum question question)
 {
-	Holdfast__ToNode message = HOLDFAST__TO_NODE__INIT;
 	Holdfast__TraceAsk body = HOLDFAST__TRACE_ASK__INIT;
 
 	body.session = w->session;
@@ -103,17 +101,8 @@ static void ask_traced(const struct watching *w, uint32_t node, enum question qu
 	body.drops = w->context->drops;
 	body.begin = question == BEGIN;
 	body.end = question == END;
-	message.body_case = HOLDFAST__TO_NODE__BODY_TRACE;
-	message.trace = &body;
 	hf_address_question(&w->cluster->nodes[node], &w->questions[node]);
-	hf_ask_lbnode(&w->questions[node], &message);
-}
-
-static void print_line(const struct watching *w, json_t *object)
-{
-	json_dumpf(object, w->context->out, JSON_COMPACT | JSON_PRESERVE_ORDER);
-	fputc('\n', w->context->out);
-	json_decref(object);
+	hf_ask_lbnode(&w->questions[node], "trace", &body.base);
 }
 
 /* Reports once why a node can't trace. */
@@ -122,7 +111,7 @@ static void say_why(struct watching *w, uint32_t node, const char *why)
 	const char *name = w->cluster->nodes[node].name;
 
 	if (why[0] && !w->silent[node] && w->is_fed)
-		print_line(w, json_pack("{s:s, s:s}", "node", name, "error", why));
+		hf_print_json_line(w->context, json_pack("{s:s, s:s}", "node", name, "error", why));
 	else if (why[0] && !w->silent[node])
 		hf_warning("%s: %s", name, why);
 	w->silent[node] = why[0];
@@ -183,7 +172,7 @@ static void show_packet(struct watching *w, const struct seen_packet *s)
 	if (w->file)
 		write_packet(w, s, line);
 	if (w->context->json) {
-		print_line(w, hf_json_of_traced(w->cluster, s->node, s->packet));
+		hf_print_json_line(w->context, hf_json_of_traced(w->cluster, s->node, s->packet));
 	} else {
 		bool is_lost = hf_packet_is(s->packet, HF_PACKET_DROPPED);
 
@@ -236,7 +225,6 @@ static bool is_enough(const struct watching *w, struct hf_ms began)
 
 static int watch_packets(struct watching *w)
 {
-	const struct timespec pause = { .tv_nsec = LOOK_MS * 1000000L };
 	struct hf_ms began = hf_now();
 	uint32_t answers, lost;
 	bool more = look(w, BEGIN, &answers);
@@ -246,7 +234,7 @@ static int watch_packets(struct watching *w)
 	hf_notice("watching on %u of %u nodes; Ctrl-C ends it", answers, w->cluster->count);
 	while (!is_enough(w, began)) {
 		if (!more)
-			nanosleep(&pause, NULL);
+			usleep(LOOK_MS * 1000);
 		more = look(w, GO_ON, &lost);
 	}
 	look(w, END, &lost);

@@ -42,10 +42,11 @@ void hf_ask(const char *instance, struct hf_question_to *questions, uint32_t cou
 	must(!count);
 }
 
-void hf_ask_lbnode(struct hf_question_to *question, const Holdfast__ToNode *message)
+void hf_ask_lbnode(struct hf_question_to *question, const char *name, const ProtobufCMessage *body)
 {
 	(void)question;
-	(void)message;
+	(void)name;
+	(void)body;
 	abort();
 }
 
@@ -78,6 +79,9 @@ SHOW(hf_command_status)
 SHOW(hf_command_nodes)
 SHOW(hf_command_services)
 SHOW(hf_command_backends)
+SHOW(hf_command_describe)
+SHOW(hf_command_probe)
+SHOW(hf_command_wait)
 SHOW(hf_command_flows)
 SHOW(hf_command_sync)
 SHOW(hf_command_bgp)
