@@ -1,6 +1,5 @@
 # The protocol: no socket, no clock. The simulator, tests and fuzzers link it, too.
 add_library(sync_core STATIC
-    cipher.c
     core/agenda.c
     core/call.c
     core/channel.c

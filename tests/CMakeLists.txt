@@ -366,7 +366,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     target_link_libraries(api_fuzz PRIVATE lbctl_views)
     # syncd's, with the core as it is, on two simulated nodes.
     file(GLOB core ${PROJECT_SOURCE_DIR}/syncd/core/*.c)
-    list(APPEND core ${PROJECT_SOURCE_DIR}/syncd/cipher.c ${lib}/address.c ${lib}/board.c ${lib}/lateness.c ${lib}/record.c sim/events.c
+    list(APPEND core ${lib}/address.c ${lib}/board.c ${lib}/lateness.c ${lib}/record.c sim/events.c
          sim/flows.c
          sim/invariants.c sim/loop.c sim/network.c sim/notices.c sim/streams.c sim/verbs.c)
     hf_fuzz(datagram ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/ping.datagram ${core})

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#define LAST crypto_secretstream_xchacha20poly1305_TAG_FINAL
+
 void hf_frames_key(uint8_t out[HF_CIPHER_KEY], const char what[8], const struct hf_seal_key *key,
 		   const uint8_t nonce[HF_FRAME_NONCE], const struct hf_party *asker,
 		   const struct hf_party *answerer)
@@ -19,7 +21,7 @@ void hf_frames_key(uint8_t out[HF_CIPHER_KEY], const char what[8], const struct 
 void hf_frames_begin(struct hf_frame_writer *w, const uint8_t key[HF_CIPHER_KEY])
 {
 	w->begun = false;
-	hf_cipher_stream_push_begin(&w->stream, w->header, key);
+	crypto_secretstream_xchacha20poly1305_init_push(&w->stream, w->header, key);
 }
 
 size_t hf_frames_write(struct hf_frame_writer *w, const uint8_t *plain, size_t length, bool last,
@@ -32,7 +34,8 @@ size_t hf_frames_write(struct hf_frame_writer *w, const uint8_t *plain, size_t l
 		memcpy(out, w->header, HF_CIPHER_STREAM_HEADER);
 		used = HF_CIPHER_STREAM_HEADER;
 	}
-	hf_cipher_stream_push(&w->stream, out + used + 2, plain, length, last);
+	crypto_secretstream_xchacha20poly1305_push(&w->stream, out + used + 2, NULL, plain, length,
+						   NULL, 0, last ? LAST : 0);
 	length += HF_CIPHER_FRAME;
 	out[used] = length;
 	out[used + 1] = length >> 8;
@@ -57,23 +60,25 @@ static enum hf_frame take_part(struct hf_frame_reader *r, uint8_t *plain, size_t
 			       const char **why)
 {
 	size_t filled = r->filled;
-	bool last = false;
+	unsigned char tag;
 
 	if (!r->begun) {
 		r->begun = true;
 		r->filled = 0;
 		*why = "its header is invalid";
-		return hf_cipher_stream_pull_begin(&r->stream, r->buffer, r->key) ? HF_FRAME_MORE
-										  : HF_FRAME_FAULT;
+		if (crypto_secretstream_xchacha20poly1305_init_pull(&r->stream, r->buffer, r->key))
+			return HF_FRAME_FAULT;
+		return HF_FRAME_MORE;
 	}
 	if (filled == 2)
 		return HF_FRAME_MORE;
 	r->filled = 0;
 	*why = "a frame was not authentic";
-	if (!hf_cipher_stream_pull(&r->stream, plain, r->buffer + 2, filled - 2, &last))
+	if (crypto_secretstream_xchacha20poly1305_pull(&r->stream, plain, NULL, &tag, r->buffer + 2,
+						       filled - 2, NULL, 0))
 		return HF_FRAME_FAULT;
 	*plain_length = filled - 2 - HF_CIPHER_FRAME;
-	return last ? HF_FRAME_LAST : HF_FRAME_NEXT;
+	return tag == LAST ? HF_FRAME_LAST : HF_FRAME_NEXT;
 }
 
 enum hf_frame hf_frames_read(struct hf_frame_reader *r, const uint8_t **bytes, size_t *length,

@@ -12,8 +12,13 @@
 #ifndef HF_SYNC_FRAMES_H
 #define HF_SYNC_FRAMES_H
 
-#include "syncd/core/cipher.h"
+#include <sodium.h>
+
 #include "syncd/core/seal.h"
+
+#define HF_CIPHER_STREAM_HEADER crypto_secretstream_xchacha20poly1305_HEADERBYTES
+/* A frame is so many bytes longer than its contents. */
+#define HF_CIPHER_FRAME crypto_secretstream_xchacha20poly1305_ABYTES
 
 #define HF_FRAMES_CHUNK 16384 /* bytes written at once, at most */
 #define HF_FRAME_MOST	(HF_FRAMES_CHUNK - 2 - HF_CIPHER_STREAM_HEADER)
@@ -24,17 +29,27 @@
 #define HF_FRAMES_SNAPSHOT "snapshot"
 #define HF_FRAMES_CALL	   "\0\0\0\0call"
 
+/* Derives a stream's key from the cluster's key and from `about`, which identifies this one stream
+ * to both sides. */
+static inline void hf_cipher_stream_key(uint8_t out[HF_CIPHER_KEY],
+					const uint8_t key[HF_CIPHER_KEY], const uint8_t *about,
+					size_t length)
+{
+	crypto_generichash(out, HF_CIPHER_KEY, about, length, key, HF_CIPHER_KEY);
+}
+
 /* Makes the key of the answer to a request with this nonce. */
 void hf_frames_key(uint8_t out[HF_CIPHER_KEY], const char what[8], const struct hf_seal_key *key,
 		   const uint8_t nonce[HF_FRAME_NONCE], const struct hf_party *asker,
 		   const struct hf_party *answerer);
 
 struct hf_frame_writer {
-	struct hf_cipher_stream stream;
+	crypto_secretstream_xchacha20poly1305_state stream;
 	uint8_t header[HF_CIPHER_STREAM_HEADER];
 	bool begun;
 };
 
+/* Makes a random header: the only random numbers that the core does not get from its caller. */
 void hf_frames_begin(struct hf_frame_writer *writer, const uint8_t key[HF_CIPHER_KEY]);
 /* Writes the next frame, and the header before the first one, to `out` of HF_FRAMES_CHUNK bytes.
  * Returns the number of bytes. `length` is HF_FRAME_PLAIN at most. */
@@ -43,7 +58,7 @@ size_t hf_frames_write(struct hf_frame_writer *writer, const uint8_t *plain, siz
 
 struct hf_frame_reader {
 	uint8_t key[HF_CIPHER_KEY];
-	struct hf_cipher_stream stream;
+	crypto_secretstream_xchacha20poly1305_state stream;
 	bool begun;
 	uint8_t buffer[2 + HF_FRAME_MOST];
 	size_t filled;

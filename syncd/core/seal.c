@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "syncd/core/seal.h"
 
+#include <sodium.h>
 #include <string.h>
 
 #define OPEN	   0x10
 #define NONCE_AT   4
 #define BESIDE	   (4 + 3 * 8)
 #define LENGTH_MAX 65535
+
+_Static_assert(HF_CIPHER_KEY == crypto_aead_xchacha20poly1305_ietf_KEYBYTES, "key");
+_Static_assert(HF_SEAL_HEADER - NONCE_AT == crypto_aead_xchacha20poly1305_ietf_NPUBBYTES, "nonce");
+_Static_assert(HF_CIPHER_TAG == crypto_aead_xchacha20poly1305_ietf_ABYTES, "tag");
 
 static uint16_t tag_of(uint64_t cluster)
 {
@@ -38,8 +43,9 @@ size_t hf_seal(const struct hf_seal_keys *keys, uint64_t cluster, const struct h
 	memcpy(out + 12, &sender->boot, 8);
 	memcpy(out + 20, &counter, 8);
 	fill_beside(beside, out, cluster, recipient ? recipient : &anyone);
-	hf_cipher_seal(out + HF_SEAL_HEADER, plain, length, beside, sizeof(beside), out + NONCE_AT,
-		       key->bytes);
+	crypto_aead_xchacha20poly1305_ietf_encrypt(out + HF_SEAL_HEADER, NULL, plain, length,
+						   beside, sizeof(beside), NULL, out + NONCE_AT,
+						   key->bytes);
 	return length + HF_SEAL_OVERHEAD;
 }
 
@@ -55,8 +61,9 @@ static enum hf_seal_fault open_with_any(const struct hf_seal_keys *keys, const u
 		if (sealed->key->id != bytes[1])
 			continue;
 		fault = HF_SEAL_FORGED;
-		if (hf_cipher_open(plain, bytes + HF_SEAL_HEADER, length - HF_SEAL_HEADER, beside,
-				   BESIDE, bytes + NONCE_AT, sealed->key->bytes))
+		if (crypto_aead_xchacha20poly1305_ietf_decrypt(
+			    plain, NULL, NULL, bytes + HF_SEAL_HEADER, length - HF_SEAL_HEADER,
+			    beside, BESIDE, bytes + NONCE_AT, sealed->key->bytes) == 0)
 			return HF_SEAL_GOOD;
 	}
 	return fault;

@@ -21,7 +21,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "syncd/core/cipher.h"
+/* XChaCha20-Poly1305 (draft-irtf-cfrg-xchacha). */
+#define HF_CIPHER_KEY 32
+#define HF_CIPHER_TAG 16
 
 #define HF_SEAL_VERSION	 1
 #define HF_SEAL_HEADER	 28

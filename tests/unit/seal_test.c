@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Sealed datagrams and the replay window. */
+#include "syncd/core/frames.h"
 #include "syncd/core/seal.h"
 
 #include <sodium.h>
