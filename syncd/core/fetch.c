@@ -11,6 +11,7 @@
 #include "syncd/core/request.h"
 #include "syncd/core/snapshot.h"
 #include "syncd/core/state.h"
+#include "syncd/core/sync.h"
 #include "syncd/core/view.h"
 
 #define SILENCE HF_SECONDS(3)
@@ -202,7 +203,7 @@ static bool take_frame(struct hf_sync *s, const uint8_t *plain, size_t length, b
 	return !last;
 }
 
-bool hf_fetch_take(struct hf_sync *s, const uint8_t *bytes, size_t length)
+bool hf_sync_fetched(struct hf_sync *s, const uint8_t *bytes, size_t length, struct hf_us now)
 {
 	struct hf_fetch *f = s->fetch;
 	uint8_t plain[HF_FRAME_PLAIN];
@@ -210,6 +211,7 @@ bool hf_fetch_take(struct hf_sync *s, const uint8_t *bytes, size_t length)
 	const char *why;
 	size_t part;
 
+	s->now = now;
 	if (!f || !f->open)
 		return false;
 	if (!bytes) {

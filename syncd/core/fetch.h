@@ -22,8 +22,6 @@ int hf_fetch_start(struct hf_sync *s);
 /* Does nothing if no fetch is in progress. */
 void hf_fetch_delete(struct hf_sync *s);
 
-/* As hf_sync_fetched(). */
-bool hf_fetch_take(struct hf_sync *s, const uint8_t *bytes, size_t length);
 void hf_fetch_turn(struct hf_sync *s);
 /* See hf_prober_excuse(). */
 void hf_fetch_excuse(struct hf_sync *s, struct hf_us due);

@@ -10,6 +10,7 @@
 #include "syncd/core/membership.h"
 #include "syncd/core/message.h"
 #include "syncd/core/state.h"
+#include "syncd/core/sync.h"
 #include "syncd/core/view.h"
 
 void hf_readiness_set(struct hf_sync *s, enum hf_readiness readiness)
@@ -200,8 +201,9 @@ void hf_join_turn(struct hf_sync *s)
 		leaving_turn(s);
 }
 
-void hf_join_leave(struct hf_sync *s)
+void hf_sync_leave(struct hf_sync *s, struct hf_us now)
 {
+	s->now = now;
 	if (s->joiner.readiness >= HF_LEAVING)
 		return;
 	hf_fetch_delete(s);

@@ -20,9 +20,6 @@ void hf_join_turn(struct hf_sync *s);
 /* See hf_prober_excuse(). */
 void hf_join_excuse(struct hf_sync *s, struct hf_us due);
 
-/* Starts to leave. Does nothing if this node is already leaving. */
-void hf_join_leave(struct hf_sync *s);
-
 /* Sets the readiness. Other nodes are told when this node starts or stops being ready to own
  * records, which also depends on whether its data plane serves. */
 void hf_readiness_set(struct hf_sync *s, enum hf_readiness readiness);

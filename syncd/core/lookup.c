@@ -8,6 +8,7 @@
 #include "syncd/core/message.h"
 #include "syncd/core/state.h"
 #include "syncd/core/store.h"
+#include "syncd/core/sync.h"
 #include "syncd/core/view.h"
 
 #define TIMEOUT	    HF_MILLISECONDS(50)
@@ -117,11 +118,13 @@ static void ask_next(struct hf_sync *s, struct hf_lookup *l)
 	hf_wake(s, l->until);
 }
 
-int hf_lookup_start(struct hf_sync *s, const uint64_t *digests, uint32_t count, uint32_t ticket)
+int hf_sync_lookup(struct hf_sync *s, const uint64_t *digests, uint32_t count, uint32_t ticket,
+		   struct hf_us now)
 {
 	struct hf_lookup *l;
 	uint32_t place = 0;
 
+	s->now = now;
 	while (place < HF_LOOKUPS && s->lookups[place])
 		place++;
 	if (place == HF_LOOKUPS || !count || count > HF_SYNC_LOOKUP_MAX)

@@ -9,9 +9,6 @@
 struct hf_member;
 struct hf_sync;
 
-/* As hf_sync_lookup(). */
-int hf_lookup_start(struct hf_sync *s, const uint64_t *digests, uint32_t count, uint32_t ticket);
-
 void hf_lookup_take(struct hf_sync *s, struct hf_member *from, const Holdfast__Lookup *lookup);
 void hf_lookup_take_answer(struct hf_sync *s, const Holdfast__Answer *answer);
 void hf_lookups_turn(struct hf_sync *s);

@@ -10,6 +10,7 @@
 #include "syncd/core/probe.h"
 #include "syncd/core/rumour.h"
 #include "syncd/core/state.h"
+#include "syncd/core/sync.h"
 #include "syncd/core/view.h"
 
 /* How long members that are dead or have left are remembered. During this time a dead one may
@@ -280,10 +281,12 @@ static void forget(struct hf_sync *s, struct hf_member *m)
 	hf_members_remove(&s->members, m);
 }
 
-int hf_membership_forget(struct hf_sync *s, uint64_t id)
+int hf_sync_forget(struct hf_sync *s, const char *name, struct hf_us now)
 {
+	const uint64_t id = hf_member_id(name);
 	struct hf_member *m = hf_members_find(&s->members, id);
 
+	s->now = now;
 	if (!m)
 		return 0;
 	if (m == s->self || hf_member_lives(m))

@@ -30,9 +30,6 @@ void hf_self_begins_new_life(struct hf_sync *s);
 #define HF_FAREWELLS 16
 void hf_self_leaves(struct hf_sync *s);
 
-/* As hf_sync_forget(). */
-int hf_membership_forget(struct hf_sync *s, uint64_t id);
-
 /* Forgets members that have been gone for long. */
 void hf_membership_turn(struct hf_sync *s);
 

@@ -7,6 +7,7 @@
 #include "syncd/core/message.h"
 #include "syncd/core/pull.h"
 #include "syncd/core/state.h"
+#include "syncd/core/sync.h"
 
 #define PULL_EVERY HF_MILLISECONDS(40)
 #define STEADY \
@@ -86,10 +87,12 @@ static bool merge_notice(struct hf_sync *s, const struct hf_notice *notice)
 	return posted == HF_POSTED;
 }
 
-void hf_notices_post(struct hf_sync *s, const struct hf_notice *notices, uint32_t count)
+void hf_sync_post(struct hf_sync *s, const struct hf_notice *notices, uint32_t count,
+		  struct hf_us now)
 {
 	bool news[HF_SYNC_POST_MAX];
 
+	s->now = now;
 	for (uint32_t i = 0; i < count; i++)
 		news[i] = merge_notice(s, &notices[i]);
 	for (uint32_t i = 0; i < s->members.live_count; i++) {

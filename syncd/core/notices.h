@@ -15,9 +15,6 @@
 struct hf_member;
 struct hf_sync;
 
-/* As hf_sync_post(). */
-void hf_notices_post(struct hf_sync *s, const struct hf_notice *notices, uint32_t count);
-
 void hf_notices_take(struct hf_sync *s, const Holdfast__Notices *notices);
 void hf_notices_take_pull(struct hf_sync *s, struct hf_member *from,
 			  const Holdfast__NoticesPull *pull);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "syncd/core/receive.h"
+/* Passes a received datagram to the part that handles it. */
 
 #include "proto/gossip.pb-c.h"
 #include "syncd/core/channel.h"
@@ -15,6 +15,7 @@
 #include "syncd/core/pull.h"
 #include "syncd/core/records.h"
 #include "syncd/core/state.h"
+#include "syncd/core/sync.h"
 
 #define EPOCH_LEAP  (1U << 20) /* larger jumps are ignored: no cluster changes that often */
 #define PULL_STEADY HF_MILLISECONDS(250)
@@ -214,13 +215,14 @@ static void take_sealed(struct hf_sync *s, const struct hf_endpoint *from,
 	take_datagram(s, m, sealed, d);
 }
 
-void hf_receive(struct hf_sync *s, const struct hf_endpoint *from, const uint8_t *bytes,
-		size_t length)
+void hf_sync_receive(struct hf_sync *s, const struct hf_endpoint *from, const uint8_t *bytes,
+		     size_t length, struct hf_us now)
 {
 	struct hf_sealed sealed;
 	enum hf_seal_fault fault = HF_SEAL_MALFORMED;
 	size_t plain = 0;
 
+	s->now = now;
 	s->counters.datagrams_received++;
 	s->counters.bytes_received += length;
 	if (s->joiner.readiness == HF_GONE)

@@ -6,6 +6,7 @@
 #include "syncd/core/exchange.h"
 #include "syncd/core/state.h"
 #include "syncd/core/store.h"
+#include "syncd/core/sync.h"
 
 /* A sixteenth of all shards is looked at each second, so a record outlives its life by 16 s at
  * most. */
@@ -91,10 +92,12 @@ void hf_records_apply(struct hf_sync *s, const struct hf_record *records, uint32
 	}
 }
 
-void hf_records_export(struct hf_sync *s, const struct hf_record *records, uint32_t count)
+void hf_sync_export(struct hf_sync *s, const struct hf_record *records, uint32_t count,
+		    struct hf_us now)
 {
 	const struct hf_owners *owners = &s->view.now;
 
+	s->now = now;
 	s->counters.records_exported += count;
 	for (uint32_t i = 0; i < count; i++) {
 		const uint64_t *owner = owners->owner[hf_shard(records[i].key)];

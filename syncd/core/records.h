@@ -10,9 +10,6 @@
 struct hf_member;
 struct hf_sync;
 
-/* As hf_sync_export(). */
-void hf_records_export(struct hf_sync *s, const struct hf_record *records, uint32_t count);
-
 void hf_records_take(struct hf_sync *s, struct hf_member *from, const Holdfast__Records *records);
 /* Merges records that another member sent. */
 void hf_records_apply(struct hf_sync *s, const struct hf_record *records, uint32_t count);

@@ -13,7 +13,6 @@
 #include "syncd/core/membership.h"
 #include "syncd/core/notices.h"
 #include "syncd/core/probe.h"
-#include "syncd/core/receive.h"
 #include "syncd/core/records.h"
 #include "syncd/core/rumour.h"
 #include "syncd/core/state.h"
@@ -106,13 +105,6 @@ void hf_sync_delete(struct hf_sync *s)
 	hf_board_delete(s->notices.board);
 	free(s->view.previous);
 	free(s);
-}
-
-void hf_sync_receive(struct hf_sync *s, const struct hf_endpoint *from, const uint8_t *bytes,
-		     size_t length, struct hf_us now)
-{
-	s->now = now;
-	hf_receive(s, from, bytes, length);
 }
 
 /* Extends all deadlines when a turn runs late: answers may have arrived, but not been read yet. */
@@ -249,11 +241,6 @@ const struct hf_owners *hf_sync_owners(const struct hf_sync *s)
 	return &s->view.now;
 }
 
-bool hf_sync_knows_owners(const struct hf_sync *s)
-{
-	return hf_view_is_known(s);
-}
-
 bool hf_sync_is_serving(const struct hf_sync *s)
 {
 	return s->serving;
@@ -329,45 +316,6 @@ void hf_sync_begin_new_life(struct hf_sync *s, struct hf_us now)
 	s->now = now;
 	hf_self_begins_new_life(s);
 	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_NEW_LIFE });
-}
-
-void hf_sync_leave(struct hf_sync *s, struct hf_us now)
-{
-	s->now = now;
-	hf_join_leave(s);
-}
-
-void hf_sync_export(struct hf_sync *s, const struct hf_record *records, uint32_t count,
-		    struct hf_us now)
-{
-	s->now = now;
-	hf_records_export(s, records, count);
-}
-
-int hf_sync_forget(struct hf_sync *s, const char *name, struct hf_us now)
-{
-	s->now = now;
-	return hf_membership_forget(s, hf_member_id(name));
-}
-
-int hf_sync_lookup(struct hf_sync *s, const uint64_t *digests, uint32_t count, uint32_t ticket,
-		   struct hf_us now)
-{
-	s->now = now;
-	return hf_lookup_start(s, digests, count, ticket);
-}
-
-void hf_sync_post(struct hf_sync *s, const struct hf_notice *notices, uint32_t count,
-		  struct hf_us now)
-{
-	s->now = now;
-	hf_notices_post(s, notices, count);
-}
-
-bool hf_sync_fetched(struct hf_sync *s, const uint8_t *bytes, size_t length, struct hf_us now)
-{
-	s->now = now;
-	return hf_fetch_take(s, bytes, length);
 }
 
 struct hf_stamp hf_sync_stamp(const struct hf_sync *s, struct hf_us now)

@@ -62,7 +62,7 @@ void hf_sync_set_can_announce(struct hf_sync *sync, bool can_announce, uint64_t 
 			      struct hf_us now);
 
 /* Starts to leave: hands over all records, and says farewell. The readiness is HF_GONE when that is
- * done, or after 5 s. */
+ * done, or after 5 s. Does nothing if this node is already leaving. */
 void hf_sync_leave(struct hf_sync *sync, struct hf_us now);
 
 /* Forgets a member that is gone for good, which otherwise happens after a day. Nodes that still

@@ -9,6 +9,7 @@
 #include "syncd/core/probe.h"
 #include "syncd/core/state.h"
 #include "syncd/core/store.h"
+#include "syncd/core/sync.h"
 
 /* Changes often come together, as when two nodes crash or all nodes start, so they are delayed for
  * a moment and applied together. While they continue, as in the partition of a large cluster, the
@@ -62,7 +63,7 @@ static bool all_choose_alike(const struct hf_sync *s)
 	return true;
 }
 
-bool hf_view_is_known(const struct hf_sync *s)
+bool hf_sync_knows_owners(const struct hf_sync *s)
 {
 	enum hf_readiness readiness = s->joiner.readiness;
 
@@ -71,7 +72,7 @@ bool hf_view_is_known(const struct hf_sync *s)
 
 bool hf_view_is_sure(const struct hf_sync *s)
 {
-	return hf_view_is_known(s) && s->view.now.count &&
+	return hf_sync_knows_owners(s) && s->view.now.count &&
 	       s->now.us - s->view.disturbed.us >= SURE_AFTER.us && all_choose_alike(s);
 }
 

@@ -22,8 +22,6 @@ void hf_view_changes(struct hf_sync *s);
 void hf_view_loses(struct hf_sync *s, const struct hf_member *owner);
 void hf_view_turn(struct hf_sync *s);
 
-/* As hf_sync_knows_owners(). */
-bool hf_view_is_known(const struct hf_sync *s);
 /* Whether a flow that no owner knows is certainly unknown to all other nodes. */
 bool hf_view_is_sure(const struct hf_sync *s);
 
