@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/handle.h"
+
 /* May outlive its use by hf_bird: it is freed when libuv has closed the pipe. */
 struct hf_bird_connection {
 	struct hf_bird *bird; /* NULL: hf_bird has dropped it */
@@ -17,11 +19,6 @@ struct command {
 	char text[];
 };
 
-static void on_bird_closed(uv_handle_t *handle)
-{
-	free(handle->data);
-}
-
 void hf_bird_disconnect(struct hf_bird *b)
 {
 	struct hf_bird_connection *c = b->connection;
@@ -30,7 +27,7 @@ void hf_bird_disconnect(struct hf_bird *b)
 		return;
 	b->connection = NULL;
 	c->bird = NULL;
-	uv_close((uv_handle_t *)&c->pipe, on_bird_closed);
+	uv_close((uv_handle_t *)&c->pipe, hf_handle_free_data);
 }
 
 static void lose(struct hf_bird *b, const char *why)

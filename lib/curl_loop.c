@@ -4,6 +4,8 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "lib/handle.h"
+
 struct hf_curl_loop {
 	CURLM *multi;
 	uv_loop_t *loop;
@@ -63,11 +65,6 @@ static void on_curl_socket(uv_poll_t *poll, int status, int events)
 	take_done(curl);
 }
 
-static void free_watch(uv_handle_t *handle)
-{
-	free(handle->data);
-}
-
 static int watch_curl_socket(CURL *easy, curl_socket_t fd, int what, void *context, void *former)
 {
 	struct hf_curl_loop *curl = context;
@@ -77,7 +74,7 @@ static int watch_curl_socket(CURL *easy, curl_socket_t fd, int what, void *conte
 	if (what == CURL_POLL_REMOVE) {
 		if (watch) {
 			uv_poll_stop(&watch->poll);
-			uv_close((uv_handle_t *)&watch->poll, free_watch);
+			uv_close((uv_handle_t *)&watch->poll, hf_handle_free_data);
 			curl_multi_assign(curl->multi, fd, NULL);
 		}
 		return 0;
@@ -119,17 +116,12 @@ struct hf_curl_loop *hf_curl_loop_new(uv_loop_t *loop, hf_curl_done done)
 	return curl;
 }
 
-static void free_curl_loop(uv_handle_t *handle)
-{
-	free(handle->data);
-}
-
 void hf_curl_loop_delete(struct hf_curl_loop *curl)
 {
 	if (!curl)
 		return;
 	curl_multi_cleanup(curl->multi);
-	uv_close((uv_handle_t *)&curl->timer, free_curl_loop);
+	uv_close((uv_handle_t *)&curl->timer, hf_handle_free_data);
 }
 
 int hf_curl_loop_add(struct hf_curl_loop *curl, CURL *easy)

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "lib/groups.h"
+#include "lib/handle.h"
 #include "lib/keys.h"
 #include "lib/log.h"
 #include "lib/daemon/command_line.h"
@@ -324,13 +325,6 @@ static int start_loop(struct daemon *d)
 	return d->seeds ? 0 : -ENOMEM;
 }
 
-/* Closes one of the daemon's own handles, if it was started. */
-static void close_handle(uv_handle_t *handle)
-{
-	if (handle->data)
-		uv_close(handle, NULL);
-}
-
 /* Handles are freed when the loop has run once more. */
 static void close_all(struct daemon *d)
 {
@@ -340,8 +334,8 @@ static void close_all(struct daemon *d)
 	hf_seeds_close(d->seeds);
 	hf_udp_close(d->udp);
 	hf_signals_end(&d->signals);
-	close_handle((uv_handle_t *)&d->timer);
-	close_handle((uv_handle_t *)&d->prepare);
+	hf_handle_close_started((uv_handle_t *)&d->timer);
+	hf_handle_close_started((uv_handle_t *)&d->prepare);
 	/* A name look-up in progress can't be cancelled and may take long, so don't wait for it. */
 	for (int i = 0; i < CLOSING_TURNS && uv_run(&d->host.loop, UV_RUN_NOWAIT); i++)
 		;

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "lib/handle.h"
 #include "lib/keys.h"
 #include "lib/lateness.h"
 #include "lib/log.h"
@@ -291,18 +292,13 @@ int hf_node_socket_open(struct hf_node_socket **nodes, struct hf_host *host)
 	return 0;
 }
 
-static void on_grace_closed(uv_handle_t *handle)
-{
-	free(handle->data);
-}
-
 void hf_node_socket_close(struct hf_node_socket *n)
 {
 	if (!n)
 		return;
 	n->closing = true;
 	hf_server_close(n->server);
-	uv_close((uv_handle_t *)&n->grace, on_grace_closed);
+	uv_close((uv_handle_t *)&n->grace, hf_handle_free_data);
 }
 
 void hf_node_socket_owners(void *nodes)

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "lib/handle.h"
 #include "syncd/core/call.h"
 #include "syncd/core/snapshot.h"
 #include "syncd/streams.h"
@@ -261,18 +262,13 @@ int hf_streams_open(struct hf_streams **streams, struct hf_host *host,
 	return err;
 }
 
-static void on_fetched_closed(uv_handle_t *handle)
-{
-	free(handle->data);
-}
-
 static void end_fetched(struct fetched *f)
 {
 	f->current = false;
 	if (f->streams->fetched == f)
 		f->streams->fetched = NULL;
 	if (!uv_is_closing((uv_handle_t *)&f->tcp))
-		uv_close((uv_handle_t *)&f->tcp, on_fetched_closed);
+		uv_close((uv_handle_t *)&f->tcp, hf_handle_free_data);
 }
 
 /* Ends a stream that failed, and tells the core if it still needs it. */
@@ -356,11 +352,6 @@ void hf_streams_settle(struct hf_streams *s)
 	hf_sync_fetched(s->host->sync, NULL, 0, hf_precise_now());
 }
 
-static void on_listener_closed(uv_handle_t *handle)
-{
-	free(handle->data);
-}
-
 void hf_streams_close(struct hf_streams *s)
 {
 	if (!s)
@@ -369,5 +360,5 @@ void hf_streams_close(struct hf_streams *s)
 		end_served(s->served);
 	if (s->fetched)
 		end_fetched(s->fetched);
-	uv_close((uv_handle_t *)&s->listener, on_listener_closed);
+	uv_close((uv_handle_t *)&s->listener, hf_handle_free_data);
 }

@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <systemd/sd-daemon.h>
 
+#include "lib/handle.h"
 #include "lib/time.h"
 
 static void on_reload_signal(uv_signal_t *handle, int signum)
@@ -53,18 +54,12 @@ void hf_signals_follow(struct hf_signals *signals, uv_loop_t *loop)
 		       watchdog_us / 2000); /* half of it, in ms */
 }
 
-static void close_started(uv_handle_t *handle)
-{
-	if (handle->data)
-		uv_close(handle, NULL);
-}
-
 void hf_signals_end(struct hf_signals *signals)
 {
-	close_started((uv_handle_t *)&signals->hangup);
-	close_started((uv_handle_t *)&signals->terminate);
-	close_started((uv_handle_t *)&signals->interrupt);
-	close_started((uv_handle_t *)&signals->watchdog);
+	hf_handle_close_started((uv_handle_t *)&signals->hangup);
+	hf_handle_close_started((uv_handle_t *)&signals->terminate);
+	hf_handle_close_started((uv_handle_t *)&signals->interrupt);
+	hf_handle_close_started((uv_handle_t *)&signals->watchdog);
 }
 
 void hf_notify_reloading(void)

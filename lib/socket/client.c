@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "lib/handle.h"
 #include "lib/socket/seqpacket.h"
 
 #define RETRY_MS	100
@@ -26,11 +27,6 @@ struct hf_client {
 
 static void on_retry(uv_timer_t *timer);
 
-static void on_retry_closed(uv_handle_t *handle)
-{
-	free(handle->data);
-}
-
 static void on_connection_over(uv_handle_t *handle)
 {
 	struct hf_client *c = handle->data;
@@ -38,7 +34,7 @@ static void on_connection_over(uv_handle_t *handle)
 	close(c->fd);
 	c->fd = -1;
 	if (c->is_deleted)
-		uv_close((uv_handle_t *)&c->retry, on_retry_closed);
+		uv_close((uv_handle_t *)&c->retry, hf_handle_free_data);
 	else if (!c->calls->once)
 		uv_timer_start(&c->retry, on_retry, RETRY_MS, 0);
 }
@@ -153,7 +149,7 @@ void hf_client_delete(struct hf_client *c)
 	if (c->is_open)
 		end_connection(c);
 	else if (c->fd < 0)
-		uv_close((uv_handle_t *)&c->retry, on_retry_closed);
+		uv_close((uv_handle_t *)&c->retry, hf_handle_free_data);
 }
 
 int hf_client_send(struct hf_client *c, const ProtobufCMessage *message)
