@@ -16,32 +16,6 @@ struct settings {
 	bool is_json;
 };
 
-static void set_group(void *context, const char *name, struct argp_state *state)
-{
-	(void)state;
-	((struct settings *)context)->daemon.group = name;
-}
-
-static void set_replace(void *context, const char *argument, struct argp_state *state)
-{
-	(void)argument;
-	(void)state;
-	((struct settings *)context)->daemon.replace = true;
-}
-
-static void set_vip(void *context, const char *vip, struct argp_state *state)
-{
-	(void)state;
-	((struct settings *)context)->vip = vip;
-}
-
-static void set_json(void *context, const char *argument, struct argp_state *state)
-{
-	(void)argument;
-	(void)state;
-	((struct settings *)context)->is_json = true;
-}
-
 static void take_neighbour(void *context, const char *text, struct argp_state *state)
 {
 	struct settings *s = context;
@@ -148,15 +122,17 @@ static int run_lbbgp(void *context, const struct hf_daemon_options *options)
 	return hf_bgp_run(options, &((struct settings *)context)->daemon);
 }
 
+static struct settings settings = { .daemon = { .group = HF_BGP_DEFAULT_GROUP } };
+
 static const struct hf_own_option own_options[] = {
 	{ .name = "group",
 	  .letter = 'g',
 	  .argument = "NAME",
 	  .help = "Group to run in, that of BIRD's socket (default: " HF_BGP_DEFAULT_GROUP ")",
-	  .take = set_group },
+	  .text = &settings.daemon.group },
 	{ .name = "replace",
 	  .help = "Replace a running lbbgp without withdrawing any VIP",
-	  .take = set_replace },
+	  .flag = &settings.daemon.replace },
 	{ .name = "print-bird-conf",
 	  .help = "Print a configuration for BIRD, with a session for each NAME=ADDRESS@AS",
 	  .act = print_bird_conf },
@@ -166,18 +142,18 @@ static const struct hf_own_option own_options[] = {
 	  .act = show_status },
 	{ .name = "json",
 	  .help = "With --status: print lbbgp's own JSON object",
-	  .take = set_json },
+	  .flag = &settings.is_json },
 	{ .name = "drain",
 	  .argument = "VIP",
 	  .is_optional = true,
 	  .help = "Alias of `lbctl drain service VIP --here` (default: all VIPs)",
-	  .take = set_vip,
+	  .text = &settings.vip,
 	  .act = drain_service },
 	{ .name = "undrain",
 	  .argument = "VIP",
 	  .is_optional = true,
 	  .help = "Alias of `lbctl undrain service VIP --here`",
-	  .take = set_vip,
+	  .text = &settings.vip,
 	  .act = undrain_service },
 	{ .name = NULL },
 };
@@ -201,7 +177,6 @@ int main(int argc, char **argv)
 		.check = check_config,
 		.run = run_lbbgp,
 	};
-	static struct settings settings = { .daemon = { .group = HF_BGP_DEFAULT_GROUP } };
 
 	return hf_daemon_main(&lbbgp, &settings, argc, argv);
 }

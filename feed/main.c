@@ -47,30 +47,6 @@ static void take_service(void *context, const char *text, struct argp_state *sta
 	((struct hf_feed_settings *)context)->service = read_name(text, "service", state);
 }
 
-static void take_port(void *context, const char *text, struct argp_state *state)
-{
-	(void)state;
-	((struct hf_feed_settings *)context)->port = text;
-}
-
-static void take_file(void *context, const char *text, struct argp_state *state)
-{
-	(void)state;
-	((struct hf_feed_settings *)context)->file = text;
-}
-
-static void take_token_file(void *context, const char *text, struct argp_state *state)
-{
-	(void)state;
-	((struct hf_feed_settings *)context)->server.token_file = text;
-}
-
-static void take_ca_file(void *context, const char *text, struct argp_state *state)
-{
-	(void)state;
-	((struct hf_feed_settings *)context)->server.ca_file = text;
-}
-
 static void take_metrics(void *context, const char *text, struct argp_state *state)
 {
 	struct hf_config_metrics *metrics = &((struct hf_feed_settings *)context)->metrics;
@@ -101,6 +77,8 @@ static int run_feed(void *context, const struct hf_daemon_options *options)
 	return hf_feed_run(s, options->user);
 }
 
+static struct hf_feed_settings settings;
+
 static const struct hf_own_option own_options[] = {
 	{ .name = "kubernetes",
 	  .argument = "URL",
@@ -124,21 +102,21 @@ static const struct hf_own_option own_options[] = {
 	  .letter = 'p',
 	  .argument = "NAME",
 	  .help = "Only endpoints in Kubernetes that have a port of this name",
-	  .take = take_port },
+	  .text = &settings.port },
 	{ .name = "file",
 	  .letter = 'f',
 	  .argument = "FILE",
 	  .help = "Member file to write, for `discover: {file: FILE}` in the pool",
-	  .take = take_file },
+	  .text = &settings.file },
 	{ .name = "token-file",
 	  .argument = "FILE",
 	  .help = "File with the token for the server; read again for each request",
-	  .take = take_token_file },
+	  .text = &settings.server.token_file },
 	{ .name = "ca-file",
 	  .argument = "FILE",
 	  .help = "File with the authorities to trust (default: the system's); read again for each "
 		  "request",
-	  .take = take_ca_file },
+	  .text = &settings.server.ca_file },
 	{ .name = "metrics",
 	  .argument = "ADDRESS:PORT",
 	  .help = "Serve metrics for Prometheus at this address (default: none)",
@@ -162,7 +140,6 @@ int main(int argc, char **argv)
 		.complete = check_settings,
 		.run = run_feed,
 	};
-	static struct hf_feed_settings settings;
 
 	return hf_daemon_main(&feed, &settings, argc, argv);
 }

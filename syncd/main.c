@@ -108,13 +108,6 @@ static int run_syncd(void *context, const struct hf_daemon_options *options)
 	return s->key_file ? hf_keygen(s->key_file, s->step) : hf_daemon_run(options);
 }
 
-static void set_json(void *context, const char *argument, struct argp_state *state)
-{
-	(void)argument;
-	(void)state;
-	((struct settings *)context)->is_json = true;
-}
-
 static int show_status(void *context, const struct hf_daemon_options *options)
 {
 	const struct settings *s = context;
@@ -124,6 +117,8 @@ static int show_status(void *context, const struct hf_daemon_options *options)
 							       s->is_json ? "--json" : NULL });
 }
 
+static struct settings settings;
+
 static const struct hf_own_option own_options[] = {
 	{ .name = "status",
 	  .letter = 's',
@@ -131,7 +126,7 @@ static const struct hf_own_option own_options[] = {
 	  .act = show_status },
 	{ .name = "json",
 	  .help = "With --status: print syncd's own JSON object",
-	  .take = set_json },
+	  .flag = &settings.is_json },
 	{ .name = NULL },
 };
 
@@ -158,7 +153,6 @@ int main(int argc, char **argv)
 		.check = check_config,
 		.run = run_syncd,
 	};
-	struct settings settings = { .is_json = false };
 
 	return hf_daemon_main(&syncd, &settings, argc, argv);
 }

@@ -91,6 +91,10 @@ static error_t take_own(struct command_line *l, int key, const char *argument,
 	for (int i = 0; own && own[i].name; i++) {
 		if (key != (own[i].letter ? own[i].letter : KEY_OWN + i))
 			continue;
+		if (own[i].text)
+			*own[i].text = argument;
+		if (own[i].flag)
+			*own[i].flag = true;
 		if (own[i].take)
 			own[i].take(l->settings, argument, state);
 		if (own[i].act)

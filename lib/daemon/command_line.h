@@ -28,6 +28,8 @@ struct hf_own_option {
 	const char *argument; /* the argument's name in --help; NULL: it takes none */
 	bool is_optional;     /* the argument is: take() may get NULL */
 	const char *help;
+	const char **text; /* where the argument is stored as it is; may be NULL */
+	bool *flag;	   /* becomes true if the option is given; may be NULL */
 	/* Stores the argument. A wrong one ends the program by argp_error(). May be NULL. */
 	void (*take)(void *settings, const char *argument, struct argp_state *state);
 	/* Runs in the daemon's place. NULL: the option is one of the daemon. */
