@@ -21,13 +21,10 @@
 
 static bool answer_result(const char *error, struct hf_connection *to)
 {
-	Holdfast__FromBgp message = HOLDFAST__FROM_BGP__INIT;
 	Holdfast__BgpResult body = HOLDFAST__BGP_RESULT__INIT;
 
 	body.error = (char *)error;
-	message.body_case = HOLDFAST__FROM_BGP__BODY_RESULT;
-	message.result = &body;
-	return hf_connection_send(to, &message.base) == 0;
+	return hf_connection_send_body(to, &body.base) == 0;
 }
 
 /* `length`: 0 if it is a single address. */
@@ -102,7 +99,6 @@ static bool take_speakers(struct hf_bgp *b, const Holdfast__Lease *lease)
 
 static bool take_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct hf_connection *to)
 {
-	Holdfast__FromBgp message = HOLDFAST__FROM_BGP__INIT;
 	Holdfast__LeaseTaken body = HOLDFAST__LEASE_TAKEN__INIT;
 
 	if (!take_vips(b, lease) || (lease->first && !take_speakers(b, lease)))
@@ -126,9 +122,7 @@ static bool take_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct hf
 	body.can_announce = b->announcer.ready && !b->announcer.drained &&
 			    hf_is_heard(&b->config->bgp, &b->driver.look, &b->announcer);
 	body.lacks = hf_announcer_lacks(&b->announcer);
-	message.body_case = HOLDFAST__FROM_BGP__BODY_TAKEN;
-	message.taken = &body;
-	return hf_connection_send(to, &message.base) == 0;
+	return hf_connection_send_body(to, &body.base) == 0;
 }
 
 static const char *drain_vip(struct hf_bgp *b, const Holdfast__DrainVip *word)
@@ -302,7 +296,6 @@ static void fill_problems(const struct hf_bgp *b, Holdfast__BgpState *to, struct
 
 static bool answer_state(const struct hf_bgp *b, uint32_t from, struct hf_connection *to)
 {
-	Holdfast__FromBgp message = HOLDFAST__FROM_BGP__INIT;
 	Holdfast__BgpState body = HOLDFAST__BGP_STATE__INIT;
 	const struct hf_announcer *a = &b->announcer;
 	struct hf_ms now = hf_now();
@@ -336,9 +329,7 @@ static bool answer_state(const struct hf_bgp *b, uint32_t from, struct hf_connec
 	fill_problems(b, &body, now);
 	fill_session_states(b, &body);
 	fill_bgp_counters(b, &body);
-	message.body_case = HOLDFAST__FROM_BGP__BODY_STATE;
-	message.state = &body;
-	return hf_connection_send(to, &message.base) == 0;
+	return hf_connection_send_body(to, &body.base) == 0;
 }
 
 /* Gives the successor the device's descriptor, and then the lock. */
@@ -361,23 +352,17 @@ static bool hand_over(struct hf_bgp *b, struct hf_connection *to)
 static bool answer_log(uint64_t after, struct hf_connection *to)
 {
 	static struct hf_log_page log;
-	Holdfast__FromBgp message = HOLDFAST__FROM_BGP__INIT;
 
-	message.body_case = HOLDFAST__FROM_BGP__BODY_LOG;
-	message.log = hf_log_message(&log, after);
-	return hf_connection_send(to, &message.base) == 0;
+	return hf_connection_send_body(to, &hf_log_message(&log, after)->base) == 0;
 }
 
 static bool answer_reload(struct hf_bgp *b, bool is_trial, struct hf_connection *to)
 {
-	Holdfast__FromBgp message = HOLDFAST__FROM_BGP__INIT;
 	Holdfast__Done body = HOLDFAST__DONE__INIT;
 
 	body.error = (char *)hf_bgp_reload(b, is_trial);
 	hf_bgp_settle(b);
-	message.body_case = HOLDFAST__FROM_BGP__BODY_DONE;
-	message.done = &body;
-	return hf_connection_send(to, &message.base) == 0;
+	return hf_connection_send_body(to, &body.base) == 0;
 }
 
 bool hf_bgp_answer(void *context, struct hf_connection *from, const ProtobufCMessage *message)

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "syncd/node_client.h"
 
+#include <errno.h>
 #include <string.h>
 
 #include "lib/log.h"
-#include "lib/socket/seqpacket.h"
 #include "lib/version.h"
 #include "syncd/host.h"
 #include "syncd/node_message.h"
@@ -13,43 +13,26 @@
 #define CREDIT_MOST 16384
 #define CREDIT_STEP 2048
 
-bool hf_node_client_send(struct hf_node_client *c, const uint8_t *packet, size_t length)
-{
-	return length && !hf_seqpacket_send_packed(c->connection->fd, packet, length);
-}
-
-static bool send_message(struct hf_node_client *c, const Holdfast__FromSync *message)
-{
-	return !hf_connection_send(c->connection, &message->base);
-}
-
 static bool send_hello(struct hf_node_client *c)
 {
-	Holdfast__FromSync message = HOLDFAST__FROM_SYNC__INIT;
 	Holdfast__NodeHello hello = HOLDFAST__NODE_HELLO__INIT;
 
 	hello.protocol = HF_NODE_PROTOCOL;
 	hello.program = "syncd " HF_VERSION;
-	message.body_case = HOLDFAST__FROM_SYNC__BODY_HELLO;
-	message.hello = &hello;
-	return send_message(c, &message);
+	return !hf_connection_send_body(c->connection, &hello.base);
 }
 
 static bool send_again(struct hf_node_client *c)
 {
-	Holdfast__FromSync message = HOLDFAST__FROM_SYNC__INIT;
 	Holdfast__ExportAgain again = HOLDFAST__EXPORT_AGAIN__INIT;
 
 	again.shards.data = (uint8_t *)&c->again;
 	again.shards.len = sizeof(c->again);
-	message.body_case = HOLDFAST__FROM_SYNC__BODY_EXPORT_AGAIN;
-	message.export_again = &again;
-	return send_message(c, &message);
+	return !hf_connection_send_body(c->connection, &again.base);
 }
 
 static void send_credit(struct hf_node_client *c)
 {
-	Holdfast__FromSync message = HOLDFAST__FROM_SYNC__INIT;
 	Holdfast__Credit credit = HOLDFAST__CREDIT__INIT;
 	uint32_t room;
 
@@ -61,22 +44,19 @@ static void send_credit(struct hf_node_client *c)
 	if (room < c->credit + CREDIT_STEP)
 		return;
 	credit.records = room - c->credit;
-	message.body_case = HOLDFAST__FROM_SYNC__BODY_CREDIT;
-	message.credit = &credit;
-	if (send_message(c, &message))
+	if (!hf_connection_send_body(c->connection, &credit.base))
 		c->credit = room;
 }
 
 static void send_owners(struct hf_node_client *c)
 {
-	size_t length =
-		hf_node_pack_owners(c->host->sync, hf_precise_now(), c->packet, HF_PACKET_MAX);
+	int err = hf_node_send_owners(c->connection, c->host->sync, hf_precise_now());
+	bool is_too_large = err == -EMSGSIZE || err == -ENOMEM;
 
-	if (!length)
+	if (is_too_large)
 		hf_error("the table of owners does not fit a packet, so lbnode keeps the former "
-			 "one; "
-			 "are there hundreds of nodes in this cluster?");
-	if (!length || hf_node_client_send(c, c->packet, length))
+			 "one; are there hundreds of nodes in this cluster?");
+	if (is_too_large || !err)
 		c->owners_due = false;
 }
 
@@ -89,10 +69,8 @@ static void send_keep(struct hf_node_client *c)
 
 	c->keep_due = false;
 	for (int i = 0; i < KEEPS_A_TURN && (count = hf_node_keep_next(&c->keep, sync)); i++) {
-		if (!hf_node_client_send(c, c->packet,
-					 hf_node_pack_keep(sync, c->keep.record, count,
-							   hf_precise_now(), c->packet,
-							   HF_PACKET_MAX)))
+		if (hf_node_send_keep(c->connection, sync, c->keep.record, count,
+				      hf_precise_now()) < 0)
 			break;
 		c->keep.count = 0;
 	}
@@ -111,10 +89,8 @@ static bool send_group(struct hf_node_client *c, uint32_t group)
 		for (count = 0; count < HF_NODE_BOARD_MOST; count++)
 			if (!(notices[count] = hf_board_next_of(board, group, &cursor)))
 				break;
-		if (count && !hf_node_client_send(c, c->packet,
-						  hf_node_pack_board(c->host->sync, notices, count,
-								     hf_precise_now(), c->packet,
-								     HF_PACKET_MAX)))
+		if (count && hf_node_send_board(c->connection, c->host->sync, notices, count,
+						hf_precise_now()) < 0)
 			return false;
 	} while (count == HF_NODE_BOARD_MOST);
 	return true;
@@ -133,10 +109,8 @@ static void send_board(struct hf_node_client *c)
 
 void hf_node_client_notice(struct hf_node_client *c, const struct hf_notice *notice)
 {
-	size_t length = hf_node_pack_board(c->host->sync, &notice, 1, hf_precise_now(), c->packet,
-					   HF_PACKET_MAX);
-
-	if (c->hello_due || !hf_node_client_send(c, c->packet, length))
+	if (c->hello_due ||
+	    hf_node_send_board(c->connection, c->host->sync, &notice, 1, hf_precise_now()) < 0)
 		c->board_due |= 1ULL << hf_board_group(notice->key, notice->key_length);
 }
 

@@ -8,14 +8,11 @@
 #include "syncd/core/sync.h"
 #include "syncd/node_keep.h"
 
-struct hf_calls;
 struct hf_host;
 
 struct hf_node_client {
 	struct hf_connection *connection;
 	struct hf_host *host;
-	struct hf_calls *calls;
-	uint8_t *packet; /* shared by all clients, of HF_PACKET_MAX bytes */
 	bool is_lbnode;
 	/* What must still be sent to it. */
 	bool hello_due, owners_due, again_due;
@@ -25,9 +22,6 @@ struct hf_node_client {
 	bool keep_due;	    /* the socket was full before all of it was sent */
 	uint64_t board_due; /* a bit for each group of the notice board */
 };
-
-/* Sends a packed message. False: not now. */
-bool hf_node_client_send(struct hf_node_client *client, const uint8_t *packet, size_t length);
 
 /* To be called when the client has said that it is lbnode: everything is due. */
 void hf_node_client_greeted(struct hf_node_client *client);

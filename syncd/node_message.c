@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "syncd/node_message.h"
 
+#include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,13 +20,6 @@
 #define RECENT	  HF_SECONDS(10)
 #define REFRESHED HF_SECONDS(60) /* all records are refreshed within this time */
 
-size_t hf_node_pack(const Holdfast__FromSync *message, uint8_t *out, size_t size)
-{
-	if (holdfast__from_sync__get_packed_size(message) > size)
-		return 0;
-	return holdfast__from_sync__pack(message, out);
-}
-
 /* Storage for a message's members; too large for a stack. */
 struct page {
 	Holdfast__NodeMember member[MEMBERS_MOST];
@@ -39,18 +33,9 @@ struct page {
 	uint32_t problem_count, own_problems;
 };
 
-static void fill_life(Holdfast__NodeMember *n, const struct hf_member *m, struct hf_us now)
-{
-	n->gone = !hf_member_lives(m);
-	n->lost = hf_member_is_lost(m, now);
-	n->serves = hf_member_lives(m) && m->facts.ready;
-	n->can_announce = n->serves && m->facts.can_announce;
-	n->lacks = m->facts.lacks;
-}
-
-/* Adds what a data plane needs to know about a member, and no more, so that all owners fit in a
- * packet. */
-static void fill_owner(struct page *page, const struct hf_member *m, struct hf_us now)
+/* Adds a member, with the fields that all messages have. */
+static Holdfast__NodeMember *add_to_page(struct page *page, const struct hf_member *m,
+					 struct hf_us now)
 {
 	Holdfast__NodeMember *n = &page->member[page->count];
 	const struct hf_endpoint *endpoint = &m->facts.endpoint;
@@ -60,11 +45,22 @@ static void fill_owner(struct page *page, const struct hf_member *m, struct hf_u
 	n->address.data = (uint8_t *)endpoint->address.word;
 	n->address.len = hf_address_length(endpoint->address.family);
 	n->port = endpoint->port;
-	n->ready = m->state == HF_MEMBER_ALIVE;
 	n->weight = m->facts.weight;
 	n->config = m->facts.config;
-	fill_life(n, m, now);
+	n->gone = !hf_member_lives(m);
+	n->lost = hf_member_is_lost(m, now);
+	n->serves = hf_member_lives(m) && m->facts.ready;
+	n->can_announce = n->serves && m->facts.can_announce;
+	n->lacks = m->facts.lacks;
 	page->list[page->count++] = n;
+	return n;
+}
+
+/* Adds what a data plane needs to know about a member, and no more, so that all owners fit in a
+ * packet. */
+static void fill_owner(struct page *page, const struct hf_member *m, struct hf_us now)
+{
+	add_to_page(page, m, now)->ready = m->state == HF_MEMBER_ALIVE;
 	page->place[m->index] = page->count;
 }
 
@@ -79,17 +75,12 @@ static bool has_rival(const struct hf_member *m, struct hf_us now)
 static void fill_member(struct page *page, const struct hf_member *m, const struct hf_sync *sync,
 			struct hf_us now)
 {
-	Holdfast__NodeMember *n = &page->member[page->count];
+	char *rival = page->rival[page->count];
+	Holdfast__NodeMember *n = add_to_page(page, m, now);
 	const struct hf_member_facts *f = &m->facts;
 	bool self = m == hf_sync_self(sync);
 
-	holdfast__node_member__init(n);
-	fill_life(n, m, now);
 	n->name = (char *)f->name;
-	n->id = m->party.id;
-	n->address.data = (uint8_t *)f->endpoint.address.word;
-	n->address.len = hf_address_length(f->endpoint.address.family);
-	n->port = f->endpoint.port;
 	n->state = (char *)hf_member_state_name(m->state);
 	n->ready = f->ready;
 	n->version = (char *)f->version;
@@ -97,18 +88,14 @@ static void fill_member(struct page *page, const struct hf_member *m, const stru
 	n->boot = m->party.boot;
 	n->epoch = self ? hf_sync_epoch(sync) : m->epoch;
 	n->view = self ? hf_sync_owners(sync)->view : m->view;
-	n->config = f->config;
 	n->tables = f->tables;
-	n->weight = f->weight;
 	n->since_ms = hf_ms_of_us(hf_since(m->since, now)).ms;
 	n->heard_ms = self			? 0
 		      : m->heard.us == HF_NEVER ? -1
 						: hf_ms_of_us(hf_since(m->heard, now)).ms;
 	n->queue = hf_sync_queue(m);
 	if (has_rival(m, now))
-		n->conflict = (char *)hf_endpoint_format(&m->rival.address, m->rival.port,
-							 page->rival[page->count]);
-	page->list[page->count++] = n;
+		n->conflict = (char *)hf_endpoint_format(&m->rival.address, m->rival.port, rival);
 }
 
 /* Adds all members, also dead ones: their data planes may keep forwarding without syncd, and their
@@ -163,16 +150,15 @@ static bool is_ready(const struct hf_sync *sync)
 	       readiness == HF_READY_TIMEOUT;
 }
 
-size_t hf_node_pack_owners(const struct hf_sync *sync, struct hf_us now, uint8_t *out, size_t size)
+int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, struct hf_us now)
 {
 	const struct hf_owners *owners = hf_sync_owners(sync);
 	const struct hf_owners *previous = hf_sync_previous_owners(sync);
 	const struct hf_common common = hf_members_common(hf_sync_members(sync));
-	Holdfast__FromSync message = HOLDFAST__FROM_SYNC__INIT;
 	Holdfast__Owners body = HOLDFAST__OWNERS__INIT;
 	struct page *page = calloc(1, sizeof(*page));
 	uint8_t *tables = malloc(2 * TABLE_BYTES);
-	size_t length = 0;
+	int err = -ENOMEM;
 
 	if (!page || !tables)
 		goto out;
@@ -195,13 +181,11 @@ size_t hf_node_pack_owners(const struct hf_sync *sync, struct hf_us now, uint8_t
 		body.previous.data = tables + TABLE_BYTES;
 		body.previous.len = fill_table(page, sync, previous, tables + TABLE_BYTES);
 	}
-	message.body_case = HOLDFAST__FROM_SYNC__BODY_OWNERS;
-	message.owners = &body;
-	length = hf_node_pack(&message, out, size);
+	err = hf_connection_send_body(to, &body.base);
 out:
 	free(tables);
 	free(page);
-	return length;
+	return err;
 }
 
 __attribute__((format(printf, 3, 4))) static void problem(struct page *page, Holdfast__Problem code,
@@ -317,19 +301,18 @@ static void fill_sync_counters(const struct hf_sync *sync, Holdfast__NamedCount 
 	}
 }
 
-size_t hf_node_pack_status(const struct hf_sync *sync, const struct hf_node_facts *facts,
-			   struct hf_us now, uint8_t *out, size_t size)
+int hf_node_send_status(struct hf_connection *to, const struct hf_sync *sync,
+			const struct hf_node_facts *facts, struct hf_us now)
 {
-	Holdfast__FromSync message = HOLDFAST__FROM_SYNC__INIT;
 	Holdfast__Status body = HOLDFAST__STATUS__INIT;
 	Holdfast__NamedCount counts[COUNTERS], *list[COUNTERS];
 	uint8_t key_ids[HF_KEYS_MAX];
 	char other_key[HF_ADDRESS_TEXT];
 	struct page *page = calloc(1, sizeof(*page));
-	size_t length;
+	int err;
 
 	if (!page)
-		return 0;
+		return -ENOMEM;
 	fill_members(page, sync, now);
 	find_problems(page, sync, facts, now);
 	fill_sync_counters(sync, counts, list);
@@ -360,18 +343,14 @@ size_t hf_node_pack_status(const struct hf_sync *sync, const struct hf_node_fact
 	body.up_ms = facts->up_ms;
 	body.key_ids.data = key_ids;
 	body.key_ids.len = hf_sync_key_ids(sync, key_ids);
-	message.body_case = HOLDFAST__FROM_SYNC__BODY_STATUS;
-	message.status = &body;
-	length = hf_node_pack(&message, out, size);
+	err = hf_connection_send_body(to, &body.base);
 	free(page);
-	return length;
+	return err;
 }
 
-size_t hf_node_pack_told(const struct hf_sync *sync, uint32_t ticket,
-			 const struct hf_record *records, uint32_t count, bool all,
-			 struct hf_us now, uint8_t *out, size_t size)
+int hf_node_send_told(struct hf_connection *to, const struct hf_sync *sync, uint32_t ticket,
+		      const struct hf_record *records, uint32_t count, bool all, struct hf_us now)
 {
-	Holdfast__FromSync message = HOLDFAST__FROM_SYNC__INIT;
 	Holdfast__Told body = HOLDFAST__TOLD__INIT;
 	uint8_t packed[HF_PACKED_SIZE(HF_SYNC_LOOKUP_MAX)];
 
@@ -379,15 +358,12 @@ size_t hf_node_pack_told(const struct hf_sync *sync, uint32_t ticket,
 	body.all = all;
 	body.packed.data = packed;
 	body.packed.len = hf_records_pack(records, count, hf_sync_stamp(sync, now), packed);
-	message.body_case = HOLDFAST__FROM_SYNC__BODY_TOLD;
-	message.told = &body;
-	return hf_node_pack(&message, out, size);
+	return hf_connection_send_body(to, &body.base);
 }
 
-size_t hf_node_pack_board(const struct hf_sync *sync, const struct hf_notice *const *notices,
-			  uint32_t count, struct hf_us now, uint8_t *out, size_t size)
+int hf_node_send_board(struct hf_connection *to, const struct hf_sync *sync,
+		       const struct hf_notice *const *notices, uint32_t count, struct hf_us now)
 {
-	Holdfast__FromSync message = HOLDFAST__FROM_SYNC__INIT;
 	Holdfast__Board body = HOLDFAST__BOARD__INIT;
 	Holdfast__Notice notice[HF_NODE_BOARD_MOST], *list[HF_NODE_BOARD_MOST];
 
@@ -398,21 +374,16 @@ size_t hf_node_pack_board(const struct hf_sync *sync, const struct hf_notice *co
 	body.clock = hf_sync_clock(sync, now).tenths;
 	body.n_notices = count;
 	body.notices = list;
-	message.body_case = HOLDFAST__FROM_SYNC__BODY_BOARD;
-	message.board = &body;
-	return hf_node_pack(&message, out, size);
+	return hf_connection_send_body(to, &body.base);
 }
 
-size_t hf_node_pack_keep(const struct hf_sync *sync, const struct hf_record *records,
-			 uint32_t count, struct hf_us now, uint8_t *out, size_t size)
+int hf_node_send_keep(struct hf_connection *to, const struct hf_sync *sync,
+		      const struct hf_record *records, uint32_t count, struct hf_us now)
 {
-	Holdfast__FromSync message = HOLDFAST__FROM_SYNC__INIT;
 	Holdfast__Keep body = HOLDFAST__KEEP__INIT;
 	uint8_t packed[HF_PACKED_SIZE(HF_NODE_KEEP_MOST)];
 
 	body.packed.data = packed;
 	body.packed.len = hf_records_pack(records, count, hf_sync_stamp(sync, now), packed);
-	message.body_case = HOLDFAST__FROM_SYNC__BODY_KEEP;
-	message.keep = &body;
-	return hf_node_pack(&message, out, size);
+	return hf_connection_send_body(to, &body.base);
 }

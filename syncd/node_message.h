@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Makes the messages of proto/node.proto that syncd sends, from the core's state. No I/O. */
+/* Makes messages of proto/node.proto from the core's state, and sends them. */
 #ifndef HF_SYNCD_NODE_MESSAGE_H
 #define HF_SYNCD_NODE_MESSAGE_H
 
+#include "lib/socket/server.h"
 #include "proto/node.pb-c.h"
 #include "syncd/core/sync.h"
 
@@ -16,20 +17,17 @@ struct hf_node_facts {
 	const char *shared_key; /* the key file, if the group `holdfast` can read it; else "" */
 };
 
-/* Each packs one message into `out` of `size` bytes. Returns its length; 0: it does not fit, or
- * there is no memory. */
-size_t hf_node_pack(const Holdfast__FromSync *message, uint8_t *out, size_t size);
-size_t hf_node_pack_owners(const struct hf_sync *sync, struct hf_us now, uint8_t *out, size_t size);
-size_t hf_node_pack_status(const struct hf_sync *sync, const struct hf_node_facts *facts,
-			   struct hf_us now, uint8_t *out, size_t size);
+/* Each sends one message. Returns 0, -ENOMEM, or an error of hf_connection_send(). */
+int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, struct hf_us now);
+int hf_node_send_status(struct hf_connection *to, const struct hf_sync *sync,
+			const struct hf_node_facts *facts, struct hf_us now);
 #define HF_NODE_KEEP_MOST 2048
-size_t hf_node_pack_keep(const struct hf_sync *sync, const struct hf_record *records,
-			 uint32_t count, struct hf_us now, uint8_t *out, size_t size);
+int hf_node_send_keep(struct hf_connection *to, const struct hf_sync *sync,
+		      const struct hf_record *records, uint32_t count, struct hf_us now);
 #define HF_NODE_BOARD_MOST 64
-size_t hf_node_pack_board(const struct hf_sync *sync, const struct hf_notice *const *notices,
-			  uint32_t count, struct hf_us now, uint8_t *out, size_t size);
-size_t hf_node_pack_told(const struct hf_sync *sync, uint32_t ticket,
-			 const struct hf_record *records, uint32_t count, bool all,
-			 struct hf_us now, uint8_t *out, size_t size);
+int hf_node_send_board(struct hf_connection *to, const struct hf_sync *sync,
+		       const struct hf_notice *const *notices, uint32_t count, struct hf_us now);
+int hf_node_send_told(struct hf_connection *to, const struct hf_sync *sync, uint32_t ticket,
+		      const struct hf_record *records, uint32_t count, bool all, struct hf_us now);
 
 #endif

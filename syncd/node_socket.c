@@ -4,15 +4,14 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "lib/daemon/log_message.h"
 #include "lib/handle.h"
 #include "lib/keys.h"
 #include "lib/lateness.h"
 #include "lib/log.h"
-#include "lib/socket/seqpacket.h"
 #include "syncd/calls.h"
 #include "syncd/events.h"
 #include "syncd/node_client.h"
-#include "syncd/node_command.h"
 #include "syncd/node_message.h"
 #include "syncd/node_take.h"
 
@@ -38,7 +37,6 @@ struct hf_node_socket {
 	bool closing;
 	struct asked asked[ASKED_MOST];
 	uint32_t next_ticket;
-	uint8_t packet[HF_PACKET_MAX];
 };
 
 static void set_serving(struct hf_node_socket *n, const struct hf_node_hello *hello, bool serving)
@@ -104,8 +102,6 @@ static bool on_client_came(void *context, struct hf_connection *who)
 		return false;
 	c->connection = who;
 	c->host = n->host;
-	c->calls = &n->calls;
-	c->packet = n->packet;
 	c->hello_due = true;
 	who->data = c;
 	return true;
@@ -176,17 +172,14 @@ static void send_status(struct hf_node_socket *n, struct hf_node_client *c)
 		.shared_key = key && hf_key_is_shared(key) ? key : "",
 	};
 
-	hf_node_client_send(c, n->packet,
-			    hf_node_pack_status(host->sync, &facts, hf_precise_now(), n->packet,
-						sizeof(n->packet)));
+	hf_node_send_status(c->connection, host->sync, &facts, hf_precise_now());
 }
 
 static void send_told(struct hf_node_client *c, uint32_t ticket, const struct hf_record *records,
 		      uint32_t count, bool all)
 {
-	hf_node_client_send(c, c->packet,
-			    hf_node_pack_told(c->host->sync, ticket, records, count, all,
-					      hf_precise_now(), c->packet, HF_PACKET_MAX));
+	hf_node_send_told(c->connection, c->host->sync, ticket, records, count, all,
+			  hf_precise_now());
 }
 
 /* Looks flows up for a client. If the core has too many look-ups open, answers at once without any
@@ -211,6 +204,54 @@ static bool look_up_for(struct hf_node_socket *n, struct hf_node_client *c,
 	}
 	send_told(c, message->ticket, NULL, 0, false);
 	return true;
+}
+
+static bool answer_call(void *context, uint32_t ticket, const char *error, const uint8_t *bytes,
+			size_t length)
+{
+	struct hf_node_client *c = context;
+	Holdfast__CallAnswer body = HOLDFAST__CALL_ANSWER__INIT;
+	int err;
+
+	body.ticket = ticket;
+	body.error = (char *)(error ? error : "");
+	body.message.data = (uint8_t *)bytes;
+	body.message.len = length;
+	err = hf_connection_send_body(c->connection, &body.base);
+	if (err != -EMSGSIZE)
+		return !err;
+	body.message.len = 0;
+	body.error = (char *)"its answer is too long";
+	return !hf_connection_send_body(c->connection, &body.base);
+}
+
+static void tell_log(struct hf_node_client *c, uint64_t after)
+{
+	static struct hf_log_page page;
+
+	hf_connection_send_body(c->connection, &hf_log_message(&page, after)->base);
+}
+
+static void tell_done(struct hf_node_client *c, const char *error)
+{
+	Holdfast__Done body = HOLDFAST__DONE__INIT;
+
+	body.error = (char *)error;
+	hf_connection_send_body(c->connection, &body.base);
+}
+
+static void forget_node(struct hf_node_client *c, const Holdfast__Forget *forget)
+{
+	switch (hf_sync_forget(c->host->sync, forget->name, hf_precise_now())) {
+	case -EBUSY:
+		tell_done(c, "it is alive: only a node that is gone can be forgotten");
+		return;
+	case -EAGAIN:
+		tell_done(c, "its flows are still being handed over: try again in half a minute");
+		return;
+	}
+	hf_notice("forgot %s, by %s", forget->name, forget->author);
+	tell_done(c, "");
 }
 
 static bool take_from_program(void *context, struct hf_connection *from,
@@ -238,19 +279,19 @@ static bool take_from_program(void *context, struct hf_connection *from,
 		send_status(n, c);
 		return true;
 	case HOLDFAST__TO_SYNC__BODY_CALL:
-		hf_node_call(c, m->call);
+		hf_calls_make(&n->calls, m->call, answer_call, c);
 		return true;
 	case HOLDFAST__TO_SYNC__BODY_LOG:
-		hf_node_tell_log(c, m->log->after);
+		tell_log(c, m->log->after);
 		return true;
 	case HOLDFAST__TO_SYNC__BODY_RELOAD:
-		hf_node_reload(c, false);
+		tell_done(c, n->host->reload(n->host, false));
 		return true;
 	case HOLDFAST__TO_SYNC__BODY_TRIAL:
-		hf_node_reload(c, true);
+		tell_done(c, n->host->reload(n->host, true));
 		return true;
 	case HOLDFAST__TO_SYNC__BODY_FORGET:
-		hf_node_forget(c, m->forget);
+		forget_node(c, m->forget);
 		return true;
 	case HOLDFAST__TO_SYNC__BODY__NOT_SET:
 	default: /* of a later version */
@@ -261,8 +302,15 @@ static bool take_from_program(void *context, struct hf_connection *from,
 static void refuse_program(void *context, struct hf_connection *from,
 			   const ProtobufCMessage *message)
 {
+	static const char why[] =
+		"permission denied: members of the group holdfast can't change anything; use sudo";
+	const Holdfast__ToSync *m = (const Holdfast__ToSync *)message;
+
 	(void)context;
-	hf_node_refuse(from->data, (const Holdfast__ToSync *)message);
+	if (m->body_case == HOLDFAST__TO_SYNC__BODY_CALL)
+		answer_call(from->data, m->call->ticket, why, NULL, 0);
+	else
+		tell_done(from->data, why);
 }
 
 int hf_node_socket_open(struct hf_node_socket **nodes, struct hf_host *host)

@@ -196,6 +196,24 @@ int hf_connection_send(struct hf_connection *to, const ProtobufCMessage *message
 	return hf_seqpacket_send(to->fd, message, -1);
 }
 
+int hf_connection_send_body(struct hf_connection *to, const ProtobufCMessage *body)
+{
+	const ProtobufCMessageDescriptor *kind = to->server->program->from;
+	char *message = alloca(kind->sizeof_message);
+
+	protobuf_c_message_init(kind, message);
+	for (unsigned int i = 0; i < kind->n_fields; i++) {
+		const ProtobufCFieldDescriptor *field = &kind->fields[i];
+
+		if (field->descriptor != body->descriptor)
+			continue;
+		memcpy(message + field->quantifier_offset, &field->id, sizeof(field->id));
+		memcpy(message + field->offset, &body, sizeof(body));
+		return hf_connection_send(to, (ProtobufCMessage *)message);
+	}
+	return -EINVAL;
+}
+
 void hf_connection_watch(struct hf_connection *c, bool is_waiting)
 {
 	if (c->is_over || c->is_waiting == is_waiting)

@@ -64,6 +64,9 @@ void hf_server_close(struct hf_server *server);
  * slowly. The loop ends connections that are broken. */
 int hf_connection_send(struct hf_connection *to, const ProtobufCMessage *message);
 
+/* The same for a message of program->from that has only this body, in the field of its type. */
+int hf_connection_send_body(struct hf_connection *to, const ProtobufCMessage *body);
+
 /* Sets whether the loop wakes up as soon as the client can take more. */
 void hf_connection_watch(struct hf_connection *connection, bool is_waiting);
 
