@@ -39,7 +39,7 @@ struct hf_node_socket {
 	uint32_t next_ticket;
 };
 
-static void set_serving(struct hf_node_socket *n, const struct hf_node_hello *hello, bool serving)
+static void set_serving(struct hf_node_socket *n, const Holdfast__NodeHello *hello, bool serving)
 {
 	const struct hf_member_facts *f = &hf_sync_self(n->host->sync)->facts;
 
@@ -115,38 +115,33 @@ void hf_node_socket_settle(struct hf_node_socket *n)
 	}
 }
 
-static bool greet_lbnode(struct hf_node_socket *n, struct hf_node_client *c,
-			 const Holdfast__NodeHello *message)
+static void take_state(struct hf_node_socket *n, const Holdfast__NodeHello *hello)
 {
-	struct hf_node_hello hello;
+	hf_sync_set_homes(n->host->sync, hello->homes, hf_precise_now());
+	set_serving(n, hello, hello->serving);
+	hf_sync_set_can_announce(n->host->sync, hello->can_announce, hello->lacks,
+				 hf_precise_now());
+}
 
-	hf_node_read_hello(message, &hello);
-	if (hello.protocol != HF_NODE_PROTOCOL) {
+static bool greet_lbnode(struct hf_node_socket *n, struct hf_node_client *c,
+			 const Holdfast__NodeHello *hello)
+{
+	char program[HF_NODE_PROGRAM_TEXT];
+
+	hf_node_read_program(hello, program);
+	if (hello->protocol != HF_NODE_PROTOCOL) {
 		hf_error("%s speaks protocol %u, this syncd %d: upgrade the older of the two",
-			 hello.program, hello.protocol, HF_NODE_PROTOCOL);
+			 program, hello->protocol, HF_NODE_PROTOCOL);
 		return false;
 	}
 	if (n->lbnode && n->lbnode != c)
 		hf_connection_end(n->lbnode->connection, "replaced by a newer connection");
 	uv_timer_stop(&n->grace);
-	hf_notice("%s is connected%s", hello.program,
-		  hello.serving ? "" : ", and does not serve yet");
+	hf_notice("%s is connected%s", program, hello->serving ? "" : ", and does not serve yet");
 	n->lbnode = c;
 	hf_node_client_greeted(c);
-	hf_sync_set_homes(n->host->sync, message->homes, hf_precise_now());
-	set_serving(n, &hello, hello.serving);
-	hf_sync_set_can_announce(n->host->sync, hello.can_announce, hello.lacks, hf_precise_now());
+	take_state(n, hello);
 	return true;
-}
-
-static void take_state(struct hf_node_socket *n, const Holdfast__NodeHello *message)
-{
-	struct hf_node_hello hello;
-
-	hf_node_read_hello(message, &hello);
-	hf_sync_set_homes(n->host->sync, message->homes, hf_precise_now());
-	set_serving(n, &hello, hello.serving);
-	hf_sync_set_can_announce(n->host->sync, hello.can_announce, hello.lacks, hf_precise_now());
 }
 
 static bool take_export(struct hf_node_client *c, const Holdfast__Export *message)

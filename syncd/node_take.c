@@ -10,18 +10,10 @@
 
 #define EXPORT_MOST 4096 /* records a packet */
 
-void hf_node_read_hello(const Holdfast__NodeHello *message, struct hf_node_hello *hello)
+void hf_node_read_program(const Holdfast__NodeHello *message, char program[HF_NODE_PROGRAM_TEXT])
 {
-	*hello = (struct hf_node_hello){
-		.protocol = message->protocol,
-		.config = message->config,
-		.tables = message->tables,
-		.serving = message->serving,
-		.can_announce = message->can_announce,
-		.lacks = message->lacks,
-	};
-	snprintf(hello->program, sizeof(hello->program), "%s", message->program);
-	for (char *c = hello->program; *c; c++)
+	snprintf(program, HF_NODE_PROGRAM_TEXT, "%s", message->program);
+	for (char *c = program; *c; c++)
 		if (!isprint((unsigned char)*c))
 			*c = '?';
 }

@@ -9,16 +9,10 @@
 #include "proto/node.pb-c.h"
 #include "syncd/core/sync.h"
 
-/* What lbnode reports about itself. */
-struct hf_node_hello {
-	char program[64]; /* printable */
-	uint32_t protocol;
-	uint64_t config, tables; /* digests */
-	bool serving, can_announce;
-	uint64_t lacks;
-};
+#define HF_NODE_PROGRAM_TEXT 64
 
-void hf_node_read_hello(const Holdfast__NodeHello *message, struct hf_node_hello *hello);
+/* Reads the name and version that lbnode reports, as a printable text. */
+void hf_node_read_program(const Holdfast__NodeHello *message, char program[HF_NODE_PROGRAM_TEXT]);
 
 /* Takes records of lbnode's flows. Returns their number. */
 int hf_node_take_export(struct hf_sync *sync, const Holdfast__Export *message, struct hf_us now);

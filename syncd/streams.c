@@ -41,7 +41,6 @@ struct fetched {
 	uv_connect_t connect;
 	uv_write_t write;
 	struct hf_streams *streams;
-	bool current; /* the core still wants it */
 	uint8_t request[2 + HF_SYNC_DATAGRAM_MAX];
 	size_t length;
 	uint8_t bytes[65536];
@@ -264,7 +263,6 @@ int hf_streams_open(struct hf_streams **streams, struct hf_host *host,
 
 static void end_fetched(struct fetched *f)
 {
-	f->current = false;
 	if (f->streams->fetched == f)
 		f->streams->fetched = NULL;
 	if (!uv_is_closing((uv_handle_t *)&f->tcp))
@@ -275,7 +273,7 @@ static void end_fetched(struct fetched *f)
 static void fail_fetch(struct fetched *f)
 {
 	struct hf_host *host = f->streams->host;
-	bool current = f->current;
+	bool current = f->streams->fetched == f;
 
 	end_fetched(f);
 	if (current)
@@ -330,7 +328,6 @@ void hf_streams_fetch(void *streams, const struct hf_endpoint *from, const uint8
 		return;
 	}
 	f->streams = s;
-	f->current = true;
 	f->length = length;
 	memcpy(f->request, request, length);
 	f->tcp.data = f->connect.data = f;

@@ -19,13 +19,13 @@ static void must(bool condition)
 static void take(struct hf_sync *sync, const Holdfast__ToSync *m, struct hf_us now)
 {
 	uint64_t digests[HF_SYNC_LOOKUP_MAX];
-	struct hf_node_hello hello;
+	char program[HF_NODE_PROGRAM_TEXT];
 	int count;
 
 	switch (m->body_case) {
 	case HOLDFAST__TO_SYNC__BODY_HELLO:
-		hf_node_read_hello(m->hello, &hello);
-		must(memchr(hello.program, 0, sizeof(hello.program)));
+		hf_node_read_program(m->hello, program);
+		must(memchr(program, 0, sizeof(program)));
 		break;
 	case HOLDFAST__TO_SYNC__BODY_EXPORT:
 		hf_node_take_export(sync, m->export, now);
