@@ -10,6 +10,15 @@ static const char *name_of(const struct hf_sync *sync, uint64_t id)
 	return m ? m->facts.name : "a node";
 }
 
+static void log_joined(const struct hf_member *m)
+{
+	char text[HF_ADDRESS_TEXT];
+
+	hf_notice("member %s (%s) is new: %s", m->facts.name,
+		  hf_endpoint_format(&m->facts.endpoint.address, m->facts.endpoint.port, text),
+		  hf_member_state_name(m->state));
+}
+
 static void log_state(const struct hf_sync *sync, const struct hf_event *e)
 {
 	const struct hf_member *m = e->member;
@@ -53,49 +62,37 @@ static void log_conflict(const struct hf_sync *sync, const struct hf_event *e)
 			rival, m->facts.name);
 }
 
-static void log_of_member(const struct hf_sync *sync, const struct hf_event *e)
+void hf_log_event(const struct hf_sync *sync, const struct hf_event *e)
 {
-	const struct hf_member_facts *f = &e->member->facts;
-	char text[HF_ADDRESS_TEXT];
-
 	switch (e->kind) {
+	case HF_EVENT_CONFLICT:
+		log_conflict(sync, e);
+		return;
 	case HF_EVENT_JOINED:
-		hf_notice("member %s (%s) is new: %s", f->name,
-			  hf_endpoint_format(&f->endpoint.address, f->endpoint.port, text),
-			  hf_member_state_name(e->member->state));
+		log_joined(e->member);
 		return;
 	case HF_EVENT_MEMBER:
 		log_state(sync, e);
 		return;
 	case HF_EVENT_RESTART:
-		hf_notice("member %s has restarted", f->name);
+		hf_notice("member %s has restarted", e->member->facts.name);
 		return;
 	case HF_EVENT_CLOCK:
 		hf_error("the clock of %s is wrong and is ignored; correct it, and restart syncd "
 			 "there",
-			 f->name);
+			 e->member->facts.name);
 		return;
-	default:
+	case HF_EVENT_VIEW:
+		hf_notice("epoch %u: %u nodes own the records", hf_sync_epoch(sync),
+			  hf_sync_owners(sync)->count);
 		return;
-	}
-}
-
-static void log_of_records(const struct hf_sync *sync, const struct hf_event *e)
-{
-	uint32_t epoch = hf_sync_epoch(sync);
-
-	if (e->kind == HF_EVENT_VIEW)
-		hf_notice("epoch %u: %u nodes own the records", epoch, hf_sync_owners(sync)->count);
-	else if (e->kind == HF_EVENT_SETTLED)
-		hf_notice("epoch %u: records are handed over%s%s", epoch,
+	case HF_EVENT_SETTLED:
+		hf_notice("epoch %u: records are handed over%s%s", hf_sync_epoch(sync),
 			  e->why ? " only in part: " : "", e->why ? e->why : "");
-	else
+		return;
+	case HF_EVENT_FETCH:
 		hf_warning("fetching a snapshot failed: %s; asking the next owner", e->why);
-}
-
-static void log_of_this_node(const struct hf_sync *sync, const struct hf_event *e)
-{
-	switch (e->kind) {
+		return;
 	case HF_EVENT_REFUTED:
 		hf_log(e->before == HF_MEMBER_SUSPECT ? HF_LOG_DEBUG : HF_LOG_WARNING,
 		       "%s called this node %s; refuted", name_of(sync, e->accuser),
@@ -116,35 +113,6 @@ static void log_of_this_node(const struct hf_sync *sync, const struct hf_event *
 	case HF_EVENT_PROTOCOL:
 		hf_error("refused a node, because its syncd and this one have no protocol version "
 			 "in common; upgrade the older of the two");
-		return;
-	default:
-		return;
-	}
-}
-
-void hf_log_event(const struct hf_sync *sync, const struct hf_event *e)
-{
-	switch (e->kind) {
-	case HF_EVENT_CONFLICT:
-		log_conflict(sync, e);
-		return;
-	case HF_EVENT_JOINED:
-	case HF_EVENT_MEMBER:
-	case HF_EVENT_RESTART:
-	case HF_EVENT_CLOCK:
-		log_of_member(sync, e);
-		return;
-	case HF_EVENT_VIEW:
-	case HF_EVENT_SETTLED:
-	case HF_EVENT_FETCH:
-		log_of_records(sync, e);
-		return;
-	case HF_EVENT_REFUTED:
-	case HF_EVENT_READINESS:
-	case HF_EVENT_NEW_LIFE:
-	case HF_EVENT_CLOCK_SET:
-	case HF_EVENT_PROTOCOL:
-		log_of_this_node(sync, e);
 		return;
 	}
 }
