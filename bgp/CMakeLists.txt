@@ -22,7 +22,6 @@ add_executable(lbbgp
     daemon.c
     device.c
     files.c
-    hand_over.c
     main.c
     metrics.c
     neighbour.c

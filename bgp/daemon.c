@@ -13,8 +13,6 @@
 #include "bgp/core/include.h"
 #include "bgp/device.h"
 #include "bgp/files.h"
-#include "bgp/hand_over.h"
-#include "bgp/metrics.h"
 #include "lib/daemon/fixed_keys.h"
 #include "lib/interface_up.h"
 #include "lib/log.h"
@@ -155,11 +153,6 @@ void hf_bgp_settle(struct hf_bgp *b)
 	uv_timer_start(&b->timer, on_driver_timer, next.ms > now.ms ? next.ms - now.ms : 0, 0);
 }
 
-static void settle(void *context)
-{
-	hf_bgp_settle(context);
-}
-
 static void adopt(void *context, const struct hf_prefix *vip, bool draining)
 {
 	struct hf_bgp *b = context;
@@ -194,7 +187,6 @@ static void put_in_force(struct hf_bgp *b, const struct hf_config *next)
 {
 	struct hf_announce_rules rules = rules_of(&next->bgp);
 
-	b->bird.path = next->bgp.bird_socket;
 	b->driver.apply.include = next->bgp.include;
 	hf_config_free(b->config);
 	b->config = next;
@@ -253,7 +245,6 @@ static void run_loop(struct hf_bgp *b)
 	hf_server_start(b->server, &b->loop);
 	hf_metrics_start(&b->metrics, &b->loop, &b->config->metrics, HF_METRICS_LBBGP,
 			 hf_bgp_metrics, b);
-	b->bird.loop = &b->loop;
 	hf_preflight_release_signals();
 	hf_notice("node %s, AS %u: BIRD at %s includes %s", b->config->node.name,
 		  b->config->bgp.local_as, b->config->bgp.bird_socket, b->config->bgp.include);
@@ -264,7 +255,7 @@ static void run_loop(struct hf_bgp *b)
 	hf_server_close(b->server);
 	b->server = NULL;
 	hf_metrics_stop(&b->metrics);
-	hf_bird_disconnect(&b->bird);
+	hf_bird_disconnect(b);
 	uv_close((uv_handle_t *)&b->timer, NULL);
 	hf_signals_end(&b->signals);
 	uv_run(&b->loop, UV_RUN_DEFAULT);
@@ -366,10 +357,6 @@ int hf_bgp_run(const struct hf_daemon_options *options, const struct hf_bgp_sett
 		return err;
 	}
 	hf_driver_init(&b->driver, b->config->bgp.include, &hf_bgp_driver_output, b);
-	b->bird = (struct hf_bird){ .driver = &b->driver,
-				    .path = b->config->bgp.bird_socket,
-				    .settle = settle,
-				    .context = b };
 	err = open_all(b, settings);
 	if (!err) {
 		run_loop(b);

@@ -34,4 +34,8 @@ int hf_device_parked(const char *name);
 /* Leaves it there for the next lbbgp. Does nothing without systemd. */
 void hf_device_park(int fd);
 
+/* Replaces a running lbbgp without a withdrawal: asks it for the descriptor, after which it ends.
+ * *device becomes -1 if no lbbgp runs. Returns 0 or a negative errno, logged. */
+int hf_hand_over_ask(const char *instance, int *device);
+
 #endif

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The state that the parts of lbbgp share: answers.c, metrics.c, surroundings.c, daemon.c. Only
- * daemon.c uses the other parts. */
+/* The state that the parts of lbbgp share: answers.c, bird.c, metrics.c, surroundings.c,
+ * daemon.c. */
 #ifndef HF_BGP_HOST_H
 #define HF_BGP_HOST_H
 
 #include <uv.h>
 
-#include "bgp/bird.h"
 #include "bgp/core/announce.h"
 #include "bgp/core/driver.h"
 #include "bgp/core/sets.h"
@@ -27,7 +26,7 @@ struct hf_bgp {
 	struct hf_speakers speakers;
 	struct hf_vip_sets sets;
 	struct hf_driver driver;
-	struct hf_bird bird;
+	struct hf_bird_connection *bird; /* NULL: none */
 	struct hf_server *server;
 	struct hf_vip_facts *draft; /* the VIPs of a lease that is not complete yet */
 	uint32_t draft_count;
@@ -52,6 +51,14 @@ void hf_bgp_settle(struct hf_bgp *bgp);
 /* Reloads the configuration; a trial only checks it. If it is invalid, the former one stays in
  * force. Returns the reason, which is logged, or "". */
 const char *hf_bgp_reload(struct hf_bgp *bgp, bool is_trial);
+
+/* bird.c: the functions of hf_driver_output for the connection. The context is a struct hf_bgp. */
+void hf_bird_connect(void *bgp);
+void hf_bird_disconnect(void *bgp);
+void hf_bird_send(void *bgp, const char *command);
+
+/* metrics.c. Writes the metrics of a struct hf_bgp (lib/daemon/metrics_server.h). */
+void hf_bgp_metrics(void *bgp, FILE *out);
 
 /* surroundings.c. The context is a struct hf_bgp. */
 extern const struct hf_driver_output hf_bgp_driver_output;

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "bgp/metrics.h"
-
+/* lbbgp's metrics for Prometheus. */
 #include "bgp/host.h"
 #include "lib/metrics.h"
 #include "lib/version.h"

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* The driver's callbacks (core/talk.h): BIRD's socket, the include, the log. */
-#include <string.h>
 #include <sys/inotify.h>
 #include <unistd.h>
 
@@ -8,22 +7,6 @@
 #include "bgp/device.h"
 #include "bgp/files.h"
 #include "lib/log.h"
-
-static void connect_bird(void *context)
-{
-	hf_bird_connect(&((struct hf_bgp *)context)->bird);
-}
-
-static void disconnect_bird(void *context)
-{
-	hf_bird_disconnect(&((struct hf_bgp *)context)->bird);
-}
-
-static void send_bird(void *context, const char *command)
-{
-	hf_debug("to BIRD: %.*s", (int)strcspn(command, "\n"), command);
-	hf_bird_send(&((struct hf_bgp *)context)->bird, command);
-}
 
 static int write_include(void *context, const char *text)
 {
@@ -83,9 +66,9 @@ static void report(void *context)
 }
 
 const struct hf_driver_output hf_bgp_driver_output = {
-	.connect = connect_bird,
-	.disconnect = disconnect_bird,
-	.send = send_bird,
+	.connect = hf_bird_connect,
+	.disconnect = hf_bird_disconnect,
+	.send = hf_bird_send,
 	.write = write_include,
 	.watch = watch_include,
 	.was_read = was_include_read,

@@ -19,20 +19,16 @@
 
 /* The codes that the driver handles, out of about a hundred. */
 enum hf_reply_code {
-	HF_REPLY_OK = 0,
 	HF_REPLY_WELCOME = 1,
 	HF_REPLY_RECONFIGURED = 3,
-	HF_REPLY_IN_PROGRESS = 4,   /* sessions have to restart first */
-	HF_REPLY_QUEUED = 5,	    /* another reconfiguration is in progress */
-	HF_REPLY_SHUTTING_DOWN = 6, /* BIRD shuts down, and ignores the command */
-	HF_REPLY_CONFIRMED = 18,    /* 19: there was nothing to confirm */
-	HF_REPLY_CHECKED = 20,	    /* the configuration is valid */
-	HF_REPLY_UNCONFIRMED = 22,  /* BIRD will take a configuration back unless it is confirmed */
-	HF_REPLY_VERSION = 1000,
-	HF_REPLY_PROTOCOL = 1002,      /* a row of `show protocols` */
+	HF_REPLY_IN_PROGRESS = 4,  /* sessions have to restart first */
+	HF_REPLY_QUEUED = 5,	   /* another reconfiguration is in progress */
+	HF_REPLY_CONFIRMED = 18,   /* 19: there was nothing to confirm */
+	HF_REPLY_CHECKED = 20,	   /* the configuration is valid */
+	HF_REPLY_UNCONFIRMED = 22, /* BIRD will take a configuration back unless it is confirmed */
+	HF_REPLY_PROTOCOL = 1002,  /* a row of `show protocols` */
 	HF_REPLY_PROTOCOL_MORE = 1006, /* what `show protocols all` adds to it */
 	HF_REPLY_ROUTE = 1007,
-	HF_REPLY_STATUS = 1011,
 	HF_REPLY_REFUSED = 8002, /* the configuration has a fault, which the text names */
 	HF_REPLY_ERROR = 8000,	 /* and above: the command failed */
 };
