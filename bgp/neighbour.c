@@ -3,35 +3,21 @@
 
 #include <dirent.h>
 #include <ifaddrs.h>
-#include <netinet/in.h>
 #include <stdbool.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "lib/address.h"
+#include "lib/subnet.h"
 
 #define LOWER "lower_"
 
-/* The address's bytes; NULL: of another family. */
-static const uint8_t *bytes_of(const struct sockaddr *a, uint8_t family)
-{
-	if (!a || a->sa_family != (family == 4 ? AF_INET : AF_INET6))
-		return NULL;
-	return family == 4 ? (const uint8_t *)&((const struct sockaddr_in *)a)->sin_addr
-			   : ((const struct sockaddr_in6 *)a)->sin6_addr.s6_addr;
-}
-
 static bool is_in_network(const struct ifaddrs *a, const struct hf_address *neighbour)
 {
-	const uint8_t *own = bytes_of(a->ifa_addr, neighbour->family);
-	const uint8_t *mask = bytes_of(a->ifa_netmask, neighbour->family);
-	const uint8_t *other = (const uint8_t *)neighbour->word;
+	struct hf_address own;
+	struct hf_prefix subnet;
 
-	for (size_t i = 0; own && mask && i < hf_address_length(neighbour->family); i++)
-		if ((own[i] ^ other[i]) & mask[i])
-			return false;
-	return own && mask && !(a->ifa_flags & IFF_LOOPBACK);
+	return hf_subnet_read(a, &own, &subnet) && hf_prefix_contains(&subnet, neighbour) &&
+	       !(a->ifa_flags & IFF_LOOPBACK);
 }
 
 /* Adds the lower interfaces of the last one. */

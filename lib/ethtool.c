@@ -7,40 +7,26 @@
 #include <linux/sockios.h>
 #include <net/if.h>
 #include <netpacket/packet.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <sys/socket.h>
-#include <unistd.h>
+
+#include "lib/interface_up.h"
 
 #define COUNTERS_MOST 65536
-
-/* Runs an ioctl of sockios.h for the interface. */
-static bool carry_out_on(const char *interface, unsigned long command, struct ifreq *request)
-{
-	int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	bool done;
-
-	snprintf(request->ifr_name, sizeof(request->ifr_name), "%s", interface);
-	done = fd >= 0 && ioctl(fd, command, request) == 0;
-	if (fd >= 0)
-		close(fd);
-	return done;
-}
 
 bool hf_ethtool(const char *interface, void *command)
 {
 	struct ifreq request = { .ifr_data = command };
 
-	return carry_out_on(interface, SIOCETHTOOL, &request);
+	return hf_interface_call(interface, SIOCETHTOOL, &request) == 0;
 }
 
 uint32_t hf_interface_mtu(const char *interface)
 {
 	struct ifreq request = { .ifr_mtu = 0 };
 
-	return carry_out_on(interface, SIOCGIFMTU, &request) ? (uint32_t)request.ifr_mtu : 0;
+	return hf_interface_call(interface, SIOCGIFMTU, &request) ? 0 : (uint32_t)request.ifr_mtu;
 }
 
 /* Such counters are, for veth: xdp_tx_errors, xdp_xmit_errors; virtio_net: xdp_tx_drops; mlx5:

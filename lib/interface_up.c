@@ -4,16 +4,15 @@
 #include <errno.h>
 #include <net/if.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* Returns 0 or a negative errno. */
-static int call_interface(unsigned long call, struct ifreq *request)
+int hf_interface_call(const char *name, unsigned long call, struct ifreq *request)
 {
 	int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0), err = 0;
 
+	snprintf(request->ifr_name, sizeof(request->ifr_name), "%s", name);
 	if (fd < 0 || ioctl(fd, call, request) < 0)
 		err = -errno;
 	if (fd >= 0)
@@ -21,26 +20,19 @@ static int call_interface(unsigned long call, struct ifreq *request)
 	return err;
 }
 
-static int read_flags(const char *name, struct ifreq *request)
-{
-	memset(request, 0, sizeof(*request));
-	snprintf(request->ifr_name, sizeof(request->ifr_name), "%s", name);
-	return call_interface(SIOCGIFFLAGS, request);
-}
-
 int hf_interface_is_up(const char *name)
 {
-	struct ifreq request;
-	int err = read_flags(name, &request);
+	struct ifreq request = { .ifr_flags = 0 };
+	int err = hf_interface_call(name, SIOCGIFFLAGS, &request);
 
 	return err ? err : (request.ifr_flags & IFF_UP) != 0;
 }
 
 int hf_interface_set_up(const char *name)
 {
-	struct ifreq request;
-	int err = read_flags(name, &request);
+	struct ifreq request = { .ifr_flags = 0 };
+	int err = hf_interface_call(name, SIOCGIFFLAGS, &request);
 
 	request.ifr_flags = (short)(request.ifr_flags | IFF_UP);
-	return err ? err : call_interface(SIOCSIFFLAGS, &request);
+	return err ? err : hf_interface_call(name, SIOCSIFFLAGS, &request);
 }

@@ -9,4 +9,9 @@ int hf_interface_is_up(const char *name);
 /* Sets it up. Needs CAP_NET_ADMIN. Returns 0 or a negative errno. */
 int hf_interface_set_up(const char *name);
 
+struct ifreq;
+
+/* Runs an ioctl of sockios.h for the interface. Returns 0 or a negative errno. */
+int hf_interface_call(const char *name, unsigned long call, struct ifreq *request);
+
 #endif

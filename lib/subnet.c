@@ -2,26 +2,21 @@
 #include "lib/subnet.h"
 
 #include <errno.h>
-#include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/sockaddr.h"
+
 bool hf_subnet_address(const struct sockaddr *from, struct hf_address *address)
 {
+	uint16_t port;
+
 	*address = (struct hf_address){ 0 };
-	if (!from || (from->sa_family != AF_INET && from->sa_family != AF_INET6))
-		return false;
-	address->family = from->sa_family == AF_INET ? 4 : 6;
-	if (address->family == 4)
-		memcpy(address->word, &((const struct sockaddr_in *)from)->sin_addr, 4);
-	else
-		memcpy(address->word, &((const struct sockaddr_in6 *)from)->sin6_addr, 16);
-	return true;
+	return from && hf_sockaddr_get(from, address, &port);
 }
 
-/* Reads an interface's address, and its subnet. */
-static bool read_subnet(const struct ifaddrs *entry, struct hf_address *address,
-			struct hf_prefix *subnet)
+bool hf_subnet_read(const struct ifaddrs *entry, struct hf_address *address,
+		    struct hf_prefix *subnet)
 {
 	struct hf_address mask;
 	uint32_t length = 0;
@@ -40,7 +35,7 @@ bool hf_subnet_is_none(const struct ifaddrs *entry)
 	struct hf_address address;
 	struct hf_prefix subnet;
 
-	return read_subnet(entry, &address, &subnet) && hf_prefix_is_host(&subnet);
+	return hf_subnet_read(entry, &address, &subnet) && hf_prefix_is_host(&subnet);
 }
 
 int hf_subnet_find(const struct hf_prefix *prefix, char interface[IF_NAMESIZE],
@@ -54,7 +49,7 @@ int hf_subnet_find(const struct hf_prefix *prefix, char interface[IF_NAMESIZE],
 	if (getifaddrs(&all) < 0)
 		return -errno;
 	for (struct ifaddrs *i = all; i && err == -ENOENT; i = i->ifa_next) {
-		if (!read_subnet(i, &address, &subnet) || (i->ifa_flags & IFF_LOOPBACK) ||
+		if (!hf_subnet_read(i, &address, &subnet) || (i->ifa_flags & IFF_LOOPBACK) ||
 		    subnet.length > prefix->length || hf_prefix_is_host(&subnet) ||
 		    !hf_prefix_contains(&subnet, &prefix->address))
 			continue;

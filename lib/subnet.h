@@ -12,6 +12,10 @@
 /* Reads an address from getifaddrs(). Returns false if it is neither IPv4 nor IPv6. */
 bool hf_subnet_address(const struct sockaddr *from, struct hf_address *address);
 
+/* Reads an interface's address, and its subnet. */
+bool hf_subnet_read(const struct ifaddrs *entry, struct hf_address *address,
+		    struct hf_prefix *subnet);
+
 /* Whether an entry of getifaddrs() is an address without a subnet (/32, /128). */
 bool hf_subnet_is_none(const struct ifaddrs *entry);
 
