@@ -9,8 +9,6 @@ target_link_libraries(feed_core PUBLIC holdfast PkgConfig::JANSSON)
 
 add_executable(holdfast-feed
     daemon.c
-    feed_metrics.c
     http.c
-    main.c
-    replace_file.c)
+    main.c)
 target_link_libraries(holdfast-feed PRIVATE feed_core holdfast_daemon holdfast_curl)

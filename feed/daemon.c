@@ -2,25 +2,29 @@
 #include "feed/daemon.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "feed/core/consul.h"
 #include "feed/core/watch.h"
-#include "feed/replace_file.h"
 #include "lib/daemon/metrics_server.h"
 #include "lib/daemon/preflight.h"
 #include "lib/daemon/signals.h"
 #include "lib/daemon/user.h"
 #include "lib/log.h"
+#include "lib/metrics.h"
+#include "lib/version.h"
 
 #define LOOK_EVERY_MS 5000 /* checks the file, which others may change, or can't be written */
 
 struct feed {
 	const struct hf_feed_settings *settings;
 	struct hf_feed_source *source;
-	struct hf_feed_counts counts;
+	uint64_t requests, failures, written; /* counters for the metrics */
 	struct hf_feed_http http;
 	char complaint[200]; /* the source's trouble, as logged */
 	int write_error;     /* as logged; 0: none */
@@ -37,7 +41,7 @@ static void log_trouble(struct feed *f)
 	if (strcmp(trouble, f->complaint) == 0)
 		return;
 	if (trouble[0]) {
-		f->counts.failures++;
+		f->failures++;
 		hf_warning("%s does not report changes of %s: %s; %s keeps the last good members",
 			   f->settings->server.url, f->settings->service, trouble,
 			   f->settings->file);
@@ -48,16 +52,51 @@ static void log_trouble(struct feed *f)
 	snprintf(f->complaint, sizeof(f->complaint), "%s", trouble);
 }
 
+static bool file_has_text(const char *path, const char *text)
+{
+	FILE *file = fopen(path, "re");
+	bool same = file;
+	int c;
+
+	while (same && (c = getc(file)) != EOF)
+		same = *text && (unsigned char)*text++ == c;
+	if (file)
+		fclose(file);
+	return same && !*text;
+}
+
+/* Writes FILE.new, and renames it, so a reader finds either the old text or the new one. Returns 0
+ * or a negative errno. */
+static int replace_file(const char *path, const char *text)
+{
+	char next[PATH_MAX];
+	FILE *file;
+	bool good;
+
+	snprintf(next, sizeof(next), "%s.new", path);
+	file = fopen(next, "we");
+	if (!file)
+		return -errno;
+	/* lbnode must be able to read it, and runs as another user. */
+	good = fputs(text, file) >= 0 && fflush(file) == 0 && fchmod(fileno(file), 0644) == 0 &&
+	       fsync(fileno(file)) == 0;
+	good &= fclose(file) == 0;
+	if (good && rename(next, path) == 0)
+		return 0;
+	unlink(next);
+	return errno ? -errno : -EIO;
+}
+
 static int write_members(struct feed *f)
 {
 	const struct hf_feed_source *s = f->source;
 	int err;
 
-	if (hf_file_has_text(f->settings->file, s->text))
+	if (file_has_text(f->settings->file, s->text))
 		return 0;
-	err = hf_replace_file(f->settings->file, s->text);
+	err = replace_file(f->settings->file, s->text);
 	if (!err) {
-		f->counts.written++;
+		f->written++;
 		hf_notice("%s: %u members of %s, %u of them drained", f->settings->file, s->members,
 			  f->settings->service, s->drained);
 		if (s->left_out)
@@ -109,7 +148,7 @@ static void on_ask(uv_timer_t *timer)
 	char why[256];
 
 	f->source->kind->ask(f->source, &question, hf_now());
-	f->counts.requests++;
+	f->requests++;
 	hf_debug("asking %s%s", f->settings->server.url, question.path);
 	if (hf_feed_http_ask(&f->http, &question, why, sizeof(why)) == 0)
 		return;
@@ -120,8 +159,30 @@ static void on_ask(uv_timer_t *timer)
 static void write_metrics(void *context, FILE *out)
 {
 	const struct feed *f = context;
+	const struct hf_feed_settings *settings = f->settings;
+	const struct hf_feed_source *source = f->source;
 
-	hf_feed_metrics(f->settings, f->source, &f->counts, out);
+	hf_metric_head(out, "holdfast_feed_info", HF_METRIC_GAUGE,
+		       "always 1; the labels name feed, service, file and version");
+	hf_metric_value(out, "holdfast_feed_info", 1, "name", settings->instance, "service",
+			settings->service, "file", settings->file, "version", HF_VERSION,
+			(char *)NULL);
+	hf_metric(out, "holdfast_feed_reports", HF_METRIC_GAUGE,
+		  "1: the source reports members; 0: it fails, and the file keeps the last valid "
+		  "ones",
+		  source->text && !source->trouble[0]);
+	hf_metric_head(out, "holdfast_feed_members", HF_METRIC_GAUGE,
+		       "members of the last valid report, by state");
+	hf_metric_value(out, "holdfast_feed_members", source->members - source->drained, "state",
+			"serving", (char *)NULL);
+	hf_metric_value(out, "holdfast_feed_members", source->drained, "state", "drained",
+			(char *)NULL);
+	hf_metric(out, "holdfast_feed_requests_total", HF_METRIC_COUNTER, "requests to the source",
+		  f->requests);
+	hf_metric(out, "holdfast_feed_failures_total", HF_METRIC_COUNTER,
+		  "times that the source began to fail, or failed for another reason", f->failures);
+	hf_metric(out, "holdfast_feed_files_written_total", HF_METRIC_COUNTER,
+		  "how often the member file was replaced", f->written);
 }
 
 static void stop_feed(void *context)

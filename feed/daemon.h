@@ -15,16 +15,8 @@ struct hf_feed_settings {
 	struct hf_config_metrics metrics; /* port 0: none are served */
 };
 
-/* Counters for the metrics. */
-struct hf_feed_counts {
-	uint64_t requests, failures, written;
-};
-
 /* Runs until SIGTERM or SIGINT. If it was started by root, it becomes `user`. Returns 0 or a
  * negative errno, logged. */
 int hf_feed_run(const struct hf_feed_settings *settings, const char *user);
-
-void hf_feed_metrics(const struct hf_feed_settings *settings, const struct hf_feed_source *source,
-		     const struct hf_feed_counts *counts, FILE *out);
 
 #endif
