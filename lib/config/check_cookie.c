@@ -50,16 +50,11 @@ static int read_cookie_id(struct hf_config_checker *c, uint32_t pool, uint32_t i
 				(1U << bits) - 1, path, &backend->cookie_id);
 }
 
-static const void *cookie_id_of(const void *array, uint32_t i)
-{
-	return &((const struct hf_config_backend *)array)[i].cookie_id;
-}
-
 static int order_ids(const void *left, const void *right)
 {
-	const uint32_t *a = left, *b = right;
+	const struct hf_config_backend *a = left, *b = right;
 
-	return *a < *b ? -1 : *a > *b;
+	return a->cookie_id < b->cookie_id ? -1 : a->cookie_id > b->cookie_id;
 }
 
 int hf_config_check_cookie(struct hf_config_checker *c, uint32_t i)
@@ -74,7 +69,8 @@ int hf_config_check_cookie(struct hf_config_checker *c, uint32_t i)
 			return -EINVAL;
 	if (!pool->cookie_bits)
 		return 0;
-	twin = hf_config_find_twin(cookie_id_of, pool->backends, pool->backend_count, order_ids);
+	twin = hf_config_find_twin(pool->backends, pool->backend_count, sizeof(*pool->backends),
+				   order_ids);
 	if (twin < 0)
 		return 0;
 	return hf_config_fault(c, hf_config_path("pools[%u].backends[%ld].cookie_id", i, twin),

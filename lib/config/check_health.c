@@ -22,6 +22,7 @@ struct key {
 	const char *name;
 	const char *written;
 	uint32_t types;
+	bool is_needed; /* by these types */
 };
 
 #define TYPE(name) (1U << HF_CONFIG_CHECK_##name)
@@ -100,20 +101,15 @@ static bool is_host(const char *text)
 static int check_keys(struct hf_config_checker *c, const struct written_check *check, uint32_t pool)
 {
 	const struct key keys[] = {
-		{ "path", check->path, HTTP },
-		{ "host", check->host, HTTP },
-		{ "status", check->status, HTTP },
-		{ "body", check->body, HTTP },
-		{ "reported_weight", check->reported_weight ? "" : NULL, HTTP },
-		{ "send", check->send, TYPE(UDP) },
-		{ "expect", check->expect, TYPE(UDP) },
-		{ "query", check->query, TYPE(DNS) },
-		{ "command", check->command ? "" : NULL, TYPE(COMMAND) },
-	};
-	const struct key needed[] = {
-		{ "send", check->send, TYPE(UDP) },
-		{ "query", check->query, TYPE(DNS) },
-		{ "command", check->command ? "" : NULL, TYPE(COMMAND) },
+		{ "path", check->path, HTTP, false },
+		{ "host", check->host, HTTP, false },
+		{ "status", check->status, HTTP, false },
+		{ "body", check->body, HTTP, false },
+		{ "reported_weight", check->reported_weight ? "" : NULL, HTTP, false },
+		{ "send", check->send, TYPE(UDP), true },
+		{ "expect", check->expect, TYPE(UDP), false },
+		{ "query", check->query, TYPE(DNS), true },
+		{ "command", check->command ? "" : NULL, TYPE(COMMAND), true },
 	};
 	const char *type = hf_config_check_name(check->type);
 
@@ -121,11 +117,11 @@ static int check_keys(struct hf_config_checker *c, const struct written_check *c
 		if (keys[i].written && !(keys[i].types >> check->type & 1))
 			return hf_config_fault(c, path_of_check(pool, keys[i].name),
 					       "a check of type %s has no such key", type);
-	for (size_t i = 0; i < sizeof(needed) / sizeof(needed[0]); i++)
-		if (!needed[i].written && needed[i].types >> check->type & 1)
+	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
+		if (keys[i].is_needed && !keys[i].written && keys[i].types >> check->type & 1)
 			return hf_config_fault(c, hf_config_path("pools[%u].check", pool),
 					       "a check of type %s needs the key %s", type,
-					       needed[i].name);
+					       keys[i].name);
 	if (check->path && check->path[0] != '/')
 		return hf_config_fault(c, path_of_check(pool, "path"),
 				       "\"%.80s\" must begin with /", check->path);
@@ -183,11 +179,7 @@ static enum hf_config_through usual_way(const struct hf_config_check *check,
  * network's. */
 static struct hf_address first_host(const struct hf_prefix *vips)
 {
-	struct hf_address host = vips->address;
-
-	if (!hf_prefix_is_host(vips))
-		host.word[hf_address_length(host.family) / 4 - 1] |= htonl(1);
-	return host;
+	return hf_prefix_address(vips, hf_prefix_is_host(vips) ? 0 : 1);
 }
 
 static int check_target(struct hf_config_checker *c, struct hf_config_check *check, uint32_t pool)

@@ -2,6 +2,7 @@
 /* Pools, and the backends that the file lists. */
 #include <errno.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "lib/config/internal.h"
 #include "lib/config/sorting.h"
@@ -53,19 +54,25 @@ static int check_backend_entry(struct hf_config_checker *c, uint32_t pool, uint3
 		hf_config_path("pools[%u].backends[%u].weight", pool, i), &backend->weight);
 }
 
-static const void *backend_name(const void *array, uint32_t i)
+static int order_backend_names(const void *left, const void *right)
 {
-	return ((const struct hf_config_backend *)array)[i].name;
+	const struct hf_config_backend *a = left, *b = right;
+
+	return strcmp(a->name, b->name);
 }
 
-static const void *backend_address(const void *array, uint32_t i)
+static int order_backend_addresses(const void *left, const void *right)
 {
-	return &((const struct hf_config_backend *)array)[i].address;
+	const struct hf_config_backend *a = left, *b = right;
+
+	return hf_config_order_addresses(&a->address, &b->address);
 }
 
-static const void *pool_name(const void *array, uint32_t i)
+static int order_pool_names(const void *left, const void *right)
 {
-	return ((const struct hf_config_pool *)array)[i].name;
+	const struct hf_config_pool *a = left, *b = right;
+
+	return strcmp(a->name, b->name);
 }
 
 static int check_backends(struct hf_config_checker *c, uint32_t i)
@@ -76,14 +83,14 @@ static int check_backends(struct hf_config_checker *c, uint32_t i)
 	for (uint32_t b = 0; b < pool->backend_count; b++)
 		if (check_backend_entry(c, i, b) < 0)
 			return -EINVAL;
-	twin = hf_config_find_twin(backend_name, pool->backends, pool->backend_count,
-				   hf_config_order_names);
+	twin = hf_config_find_twin(pool->backends, pool->backend_count, sizeof(*pool->backends),
+				   order_backend_names);
 	if (twin >= 0)
 		return hf_config_fault(c, hf_config_path("pools[%u].backends[%ld].name", i, twin),
 				       "\"%s\" is already a backend of this pool",
 				       pool->backends[twin].name);
-	twin = hf_config_find_twin(backend_address, pool->backends, pool->backend_count,
-				   hf_config_order_addresses);
+	twin = hf_config_find_twin(pool->backends, pool->backend_count, sizeof(*pool->backends),
+				   order_backend_addresses);
 	if (twin >= 0)
 		return hf_config_fault(c,
 				       hf_config_path("pools[%u].backends[%ld].address", i, twin),
@@ -185,8 +192,8 @@ int hf_config_check_pools(struct hf_config_checker *c)
 				       "their pool's quic_lb, and one in cookies; at most %d are "
 				       "possible",
 				       (unsigned long)server_ids, HF_CONFIG_SERVER_IDS_MAX);
-	twin = hf_config_find_twin(pool_name, config->pools, config->pool_count,
-				   hf_config_order_names);
+	twin = hf_config_find_twin(config->pools, config->pool_count, sizeof(*config->pools),
+				   order_pool_names);
 	if (twin >= 0)
 		return hf_config_fault(c, hf_config_path("pools[%ld].name", twin),
 				       "\"%s\" is already a pool", config->pools[twin].name);

@@ -76,11 +76,6 @@ static int order_server_ids(const void *left, const void *right)
 	return memcmp(a->server_id, b->server_id, a->length);
 }
 
-static const void *named_of(const void *array, uint32_t i)
-{
-	return &((const struct named *)array)[i];
-}
-
 /* Returns the index of a backend whose server ID begins like that of an earlier one, in the first
  * `shortest` bytes; -1: there is none. */
 static long find_namesake(const struct hf_config_pool *pool, uint32_t shortest)
@@ -91,7 +86,8 @@ static long find_namesake(const struct hf_config_pool *pool, uint32_t shortest)
 	for (uint32_t i = 0; named && i < pool->backend_count; i++)
 		named[i] = (struct named){ pool->backends[i].server_id, shortest };
 	if (named)
-		twin = hf_config_find_twin(named_of, named, pool->backend_count, order_server_ids);
+		twin = hf_config_find_twin(named, pool->backend_count, sizeof(*named),
+					   order_server_ids);
 	free(named);
 	return twin;
 }

@@ -182,7 +182,8 @@ static int check_overlaps(struct hf_config_checker *c, const struct hf_sortable 
 	char text[96];
 
 	for (uint32_t i = 0; i < count; i++) {
-		const struct hf_config_service *now = s[i].key, *before = i ? s[i - 1].key : NULL;
+		const struct hf_config_service *now = s[i].entry,
+					       *before = i ? s[i - 1].entry : NULL;
 
 		if (before && hf_config_is_same_service(before, now))
 			return hf_config_fault(c,
@@ -254,7 +255,7 @@ static int order_prefixes(const struct hf_prefix *l, const struct hf_prefix *r)
 static int order_vips_and_service(const void *vips, const void *entry)
 {
 	const struct hf_sortable *s = entry;
-	const struct hf_config_service *service = s->key;
+	const struct hf_config_service *service = s->entry;
 
 	return order_prefixes(vips, &service->vips);
 }
@@ -316,11 +317,6 @@ static int order_services(const void *left, const void *right)
 	return order ? order : (int)r->last_port - (int)l->last_port;
 }
 
-static const void *service_key(const void *array, uint32_t i)
-{
-	return (const struct hf_config_service *)array + i;
-}
-
 int hf_config_check_services(struct hf_config_checker *c)
 {
 	const struct hf_config *config = c->config;
@@ -330,7 +326,8 @@ int hf_config_check_services(struct hf_config_checker *c)
 	for (uint32_t i = 0; i < config->service_count; i++)
 		if (check_service(c, i) < 0)
 			return -EINVAL;
-	s = hf_config_sort(service_key, config->services, config->service_count, order_services);
+	s = hf_config_sort(config->services, config->service_count, sizeof(*config->services),
+			   order_services);
 	if (!s)
 		return hf_config_fault(c, "services", "out of memory");
 	err = check_overlaps(c, s, config->service_count);
