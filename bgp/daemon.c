@@ -194,8 +194,9 @@ static void put_in_force(struct hf_bgp *b, const struct hf_config *next)
 	hf_notice("reloaded");
 }
 
-static int take_config(struct hf_bgp *b, bool is_trial)
+static int take_config(void *context, bool is_trial)
 {
+	struct hf_bgp *b = context;
 	const char *path = b->options.config_path;
 	const struct hf_config *next = NULL;
 	bool is_good =
@@ -210,18 +211,7 @@ static int take_config(struct hf_bgp *b, bool is_trial)
 
 const char *hf_bgp_reload(struct hf_bgp *b, bool is_trial)
 {
-	uint64_t before = hf_log_last();
-	int err;
-
-	if (is_trial)
-		return take_config(b, true) < 0 ? hf_log_error_since(before) : "";
-	hf_notify_reloading();
-	err = take_config(b, false);
-	snprintf(b->refused, sizeof(b->refused), "%s", err ? hf_log_error_since(before) : "");
-	if (err)
-		hf_error("reload refused; the running configuration stays in force");
-	hf_notify_ready();
-	return b->refused;
+	return hf_run_reload(take_config, b, is_trial, b->refused);
 }
 
 static void on_reload(void *context)

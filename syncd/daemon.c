@@ -253,8 +253,9 @@ static void put_in_force(struct daemon *d, const struct hf_config *next,
 		  next->cluster.seed_count);
 }
 
-static int take_config(struct daemon *d, bool is_trial)
+static int take_config(void *context, bool is_trial)
 {
+	struct daemon *d = context;
 	const struct hf_config *next = NULL;
 	struct hf_seal_keys keys;
 	int err = hf_load_config(d->options.config_path, &next);
@@ -276,19 +277,7 @@ static int take_config(struct daemon *d, bool is_trial)
 /* `host` is the first member of a struct daemon, so the pointers are equal. */
 static const char *reload_all(struct hf_host *host, bool is_trial)
 {
-	uint64_t before = hf_log_last();
-	int err;
-
-	if (is_trial)
-		return take_config((struct daemon *)host, true) < 0 ? hf_log_error_since(before)
-								    : "";
-	hf_notify_reloading();
-	err = take_config((struct daemon *)host, false);
-	snprintf(host->refused, sizeof(host->refused), "%s", err ? hf_log_error_since(before) : "");
-	if (err)
-		hf_error("reload refused; the running configuration stays in force");
-	hf_notify_ready();
-	return host->refused;
+	return hf_run_reload(take_config, host, is_trial, host->refused);
 }
 
 static void on_reload(void *context)

@@ -2,6 +2,7 @@
 #include "lib/daemon/signals.h"
 
 #include <signal.h>
+#include <stdio.h>
 #include <systemd/sd-daemon.h>
 
 #include "lib/handle.h"
@@ -72,4 +73,21 @@ void hf_notify_reloading(void)
 void hf_notify_ready(void)
 {
 	sd_notify(0, "READY=1");
+}
+
+const char *hf_run_reload(int (*take)(void *context, bool is_trial), void *context, bool is_trial,
+			  char refused[HF_LOG_TEXT])
+{
+	uint64_t before = hf_log_last();
+	int err;
+
+	if (is_trial)
+		return take(context, true) < 0 ? hf_log_error_since(before) : "";
+	hf_notify_reloading();
+	err = take(context, false);
+	snprintf(refused, HF_LOG_TEXT, "%s", err ? hf_log_error_since(before) : "");
+	if (err)
+		hf_error("reload refused; the running configuration stays in force");
+	hf_notify_ready();
+	return refused;
 }

@@ -7,7 +7,10 @@
 #ifndef HF_SIGNALS_H
 #define HF_SIGNALS_H
 
+#include <stdbool.h>
 #include <uv.h>
+
+#include "lib/log.h"
 
 struct hf_signals {
 	void (*reload)(void *context); /* NULL: SIGHUP ends the program */
@@ -26,5 +29,10 @@ void hf_signals_end(struct hf_signals *signals);
 /* Notify systemd. A reload begins with the first call, and ends with the second. */
 void hf_notify_reloading(void);
 void hf_notify_ready(void);
+
+/* Runs a reload, or its trial, by `take`, which returns 0 or a negative errno, logged. Returns that
+ * error's text, or "". A reload also notifies systemd, and keeps the text in `refused`. */
+const char *hf_run_reload(int (*take)(void *context, bool is_trial), void *context, bool is_trial,
+			  char refused[HF_LOG_TEXT]);
 
 #endif
