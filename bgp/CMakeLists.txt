@@ -2,7 +2,6 @@
 add_library(bgp_core STATIC
     core/announce.c
     core/apply.c
-    core/carrier.c
     core/driver.c
     core/exports.c
     core/include.c
@@ -11,7 +10,6 @@ add_library(bgp_core STATIC
     core/sessions.c
     core/sets.c
     core/talk.c
-    core/times.c
     problems.c)
 target_link_libraries(bgp_core PUBLIC holdfast m)
 

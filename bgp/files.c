@@ -58,21 +58,6 @@ bool hf_file_holds(const char *path, const char *text)
 	return same;
 }
 
-static int write_text(int fd, const char *text)
-{
-	size_t length = strlen(text);
-
-	while (length) {
-		ssize_t written = write(fd, text, length);
-
-		if (written < 0)
-			return -errno;
-		text += written;
-		length -= written;
-	}
-	return 0;
-}
-
 static int replace_text(const char *path, const char *text, bool durable)
 {
 	const char *name = strrchr(path, '/') + 1;
@@ -86,7 +71,7 @@ static int replace_text(const char *path, const char *text, bool durable)
 	fd = open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0644);
 	if (fd < 0)
 		return -errno;
-	err = write_text(fd, text);
+	err = dprintf(fd, "%s", text) < 0 ? -errno : 0;
 	if (!err && durable && fsync(fd) < 0)
 		err = -errno;
 	if (close(fd) < 0 && !err)

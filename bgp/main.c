@@ -45,10 +45,12 @@ static bool announces(const char *path, const struct hf_config *config)
 	return false;
 }
 
-static void show_bgp_config(const char *path, const struct hf_config *config)
+static int check_config(const char *path, const struct hf_config *config)
 {
 	const struct hf_config_bgp *c = &config->bgp;
 
+	if (!announces(path, config))
+		return -EINVAL;
 	printf("%s: good\n", path);
 	printf("node %s, AS %u: BIRD at %s includes %s\n", config->node.name, c->local_as,
 	       c->bird_socket, c->include);
@@ -66,13 +68,6 @@ static void show_bgp_config(const char *path, const struct hf_config *config)
 	printf("%s; when all backends look dead they are %s\n",
 	       c->peer_count ? "" : " every BGP session",
 	       c->on_all_down == HF_CONFIG_ON_ALL_DOWN_ANNOUNCE ? "announced anyway" : "withdrawn");
-}
-
-static int check_config(const char *path, const struct hf_config *config)
-{
-	if (!announces(path, config))
-		return -EINVAL;
-	show_bgp_config(path, config);
 	return 0;
 }
 

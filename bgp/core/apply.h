@@ -28,7 +28,6 @@
 
 #include "bgp/core/sessions.h"
 #include "bgp/core/talk.h"
-#include "bgp/core/times.h"
 
 enum hf_apply_step {
 	HF_APPLY_REST,

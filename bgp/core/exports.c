@@ -140,3 +140,17 @@ uint32_t hf_exports_expected(const struct hf_exports *e, enum hf_family_index fa
 		count += e->vips[i].address.family == number_of(family);
 	return count;
 }
+
+bool hf_may_carry(const struct hf_announcer *a, const struct hf_exports *in_force, bool carrier)
+{
+	bool all = true, any = false;
+
+	for (uint32_t i = 0; i < in_force->count; i++) {
+		const struct hf_vip *vip = hf_announcer_find(a, &in_force->vips[i]);
+		bool out = vip && hf_vip_is_out(vip);
+
+		all &= out;
+		any |= out;
+	}
+	return any && (all || carrier);
+}

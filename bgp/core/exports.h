@@ -4,6 +4,7 @@
 #ifndef HF_BGP_EXPORTS_H
 #define HF_BGP_EXPORTS_H
 
+#include "bgp/core/announce.h"
 #include "bgp/core/reply.h"
 #include "bgp/core/sessions.h"
 #include "lib/address.h"
@@ -35,5 +36,18 @@ void hf_exports_tell(const struct hf_exports *exports, enum hf_family_index fami
 
 /* Returns how many VIPs of the family are expected. */
 uint32_t hf_exports_expected(const struct hf_exports *exports, enum hf_family_index family);
+
+/*
+ * Prevents wrong announcements: VIPs that BIRD still has in force, but that must be withdrawn.
+ *
+ * BIRD announces its routes only while the device that they lead to has a carrier (bgp/device.h).
+ * So the carrier is not switched on while BIRD has such a VIP, and it is switched off when BIRD has
+ * no other VIPs, even if BIRD refuses its new configuration.
+ *
+ * Returns whether the device may have a carrier. `in_force`: the VIPs that BIRD has in force;
+ * `carrier`: whether the device has one now.
+ */
+bool hf_may_carry(const struct hf_announcer *announcer, const struct hf_exports *in_force,
+		  bool carrier);
 
 #endif

@@ -23,7 +23,6 @@
 #include "bgp/core/exports.h"
 #include "bgp/core/sessions.h"
 #include "bgp/core/talk.h"
-#include "bgp/core/times.h"
 
 enum hf_look_step {
 	HF_LOOK_REST,
@@ -57,7 +56,7 @@ void hf_look_init(struct hf_look *look, struct hf_talk *talk);
 void hf_look_free(struct hf_look *look);
 
 /* Sets the text whose VIPs are expected from now on. It has just come into force, `configured` ms
- * after BIRD's start (times.h). */
+ * after BIRD's start (reply.h). */
 void hf_look_expect(struct hf_look *look, const char *in_force, int64_t configured,
 		    struct hf_ms now);
 

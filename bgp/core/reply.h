@@ -14,6 +14,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #define HF_REPLY_LINE_MAX 2048 /* longer lines are cut: only paths and attributes are that long */
 
@@ -53,5 +54,21 @@ void hf_reply_begin(struct hf_reply_reader *reader);
 /* Calls `take` for each line that the bytes complete. Returns 0, or -EPROTO if this is not BIRD. */
 int hf_reply_read(struct hf_reply_reader *reader, const char *bytes, size_t count,
 		  hf_reply_take take, void *context);
+
+/*
+ * When BIRD was started and configured, as `show status` reports it. BIRD computes these times for
+ * each reply, from a clock that may have been set in the meantime. So only differences between
+ * times in the same reply are meaningful, and they may be off by a millisecond or two.
+ */
+struct hf_bird_times {
+	int64_t started;    /* ms of BIRD's clock; -1: not known */
+	int64_t configured; /* ms after its start, when it last took a configuration; -1: not known
+			     */
+};
+
+#define HF_BIRD_TIMES_UNKNOWN ((struct hf_bird_times){ -1, -1 })
+
+/* Takes a line of the reply; ignores those without a time. */
+void hf_bird_times_take(struct hf_bird_times *times, const char *line);
 
 #endif

@@ -3,7 +3,7 @@
  * to be out, and goes when it has no other. */
 #include <stdio.h>
 
-#include "bgp/core/carrier.h"
+#include "bgp/core/exports.h"
 #include "tests/unit/unit.h"
 
 static struct hf_announcer a;
