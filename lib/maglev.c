@@ -129,16 +129,14 @@ out:
 
 int hf_maglev_fill(struct hf_maglev_member *members, uint32_t count, uint16_t *table, uint32_t size)
 {
-	struct hf_maglev_permutation *permutations =
-		calloc(count ? count : 1, sizeof(*permutations));
+	struct hf_maglev_permutation *permutations;
 	int err;
 
+	if (!hf_maglev_size_is_valid(size))
+		return -EINVAL;
+	permutations = calloc(count ? count : 1, sizeof(*permutations));
 	if (!permutations)
 		return -ENOMEM;
-	if (!hf_maglev_size_is_valid(size)) {
-		free(permutations);
-		return -EINVAL;
-	}
 	qsort(members, count, sizeof(*members), by_member_name);
 	for (uint32_t i = 0; i < count; i++)
 		permutations[i] = hf_maglev_permutation(members[i].name, size);

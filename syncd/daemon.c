@@ -25,7 +25,6 @@
 #include "lib/socket/program.h"
 #include "lib/version.h"
 #include "syncd/host.h"
-#include "syncd/metrics.h"
 #include "syncd/node_socket.h"
 #include "syncd/seeds.h"
 #include "syncd/streams.h"

@@ -9,6 +9,7 @@
 #ifndef HF_SYNCD_HOST_H
 #define HF_SYNCD_HOST_H
 
+#include <stdio.h>
 #include <uv.h>
 
 #include "lib/config/config.h"
@@ -26,5 +27,8 @@ struct hf_host {
 	 * former ones stay in force. Returns the reason, which is logged, or "". */
 	const char *(*reload)(struct hf_host *host, bool is_trial);
 };
+
+/* metrics.c. Writes the metrics of a struct hf_host (lib/daemon/metrics_server.h). */
+void hf_syncd_metrics(void *host, FILE *out);
 
 #endif

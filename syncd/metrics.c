@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "syncd/metrics.h"
-
+/* syncd's metrics for Prometheus. */
 #include <string.h>
 
 #include "lib/metrics.h"

@@ -25,17 +25,6 @@ struct hf_udp {
 	uint8_t bytes[BATCH][HF_SYNC_DATAGRAM_MAX];
 };
 
-static int explain_bind(const struct hf_endpoint *endpoint)
-{
-	int err = -errno;
-	char text[HF_ADDRESS_TEXT];
-
-	hf_error("can't listen on UDP %s: %s; is it an address of this node, and the port free? "
-		 "(node.gossip_address, cluster.port)",
-		 hf_endpoint_format(&endpoint->address, endpoint->port, text), strerror(errno));
-	return err;
-}
-
 /* Allows fragmentation, so that a datagram that is too large for its path still arrives. */
 static void set_options(int fd)
 {
@@ -55,9 +44,14 @@ static int bind_socket(const struct hf_endpoint *endpoint)
 	struct sockaddr_storage address;
 	socklen_t length = hf_endpoint_set(endpoint, &address);
 	int fd = socket(address.ss_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0), err;
+	char text[HF_ADDRESS_TEXT];
 
 	if (fd < 0 || bind(fd, (struct sockaddr *)&address, length) < 0) {
-		err = explain_bind(endpoint);
+		err = -errno;
+		hf_error("can't listen on UDP %s: %s; is it an address of this node, and the port "
+			 "free? (node.gossip_address, cluster.port)",
+			 hf_endpoint_format(&endpoint->address, endpoint->port, text),
+			 strerror(-err));
 		if (fd >= 0)
 			close(fd);
 		return err;
