@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/keys.h"
 #include "lib/version.h"
 #include "proto/notice.h"
 
@@ -239,9 +240,10 @@ static const char *find_other_key(const struct hf_sync *sync, struct hf_us now,
 	return hf_address_format(&from.address, text);
 }
 
-static void find_problems(struct page *page, const struct hf_sync *sync,
-			  const struct hf_node_facts *facts, struct hf_us now)
+static void find_problems(struct page *page, const struct hf_host *host, bool has_lbnode,
+			  struct hf_us now)
 {
+	const struct hf_sync *sync = host->sync;
 	const struct hf_members *members = hf_sync_members(sync);
 	const struct hf_sync_counters *c = hf_sync_counts(sync);
 	enum hf_readiness readiness = hf_sync_readiness(sync);
@@ -249,10 +251,10 @@ static void find_problems(struct page *page, const struct hf_sync *sync,
 	char text[HF_ADDRESS_TEXT];
 	const char *other_key = find_other_key(sync, now, text);
 
-	if (facts->insecure)
+	if (host->config->cluster.insecure)
 		problem(page, HOLDFAST__PROBLEM__CLUSTER_INSECURE,
 			"INSECURE: anyone can read and forge gossip; set cluster.key_file");
-	if (!facts->served)
+	if (!has_lbnode)
 		problem(page, HOLDFAST__PROBLEM__LBNODE_NOT_CONNECTED,
 			"lbnode is not connected: this node can't become an owner; is it "
 			"running?");
@@ -272,10 +274,11 @@ static void find_problems(struct page *page, const struct hf_sync *sync,
 		problem(page, HOLDFAST__PROBLEM__CLUSTER_NAME_DIFFERS,
 			"%s, or a node behind it, belongs to a cluster with another name than %s: "
 			"give both the same cluster.name, or remove it from the seeds",
-			hf_endpoint_format(&foreign.address, foreign.port, text), facts->cluster);
-	if (facts->refused && facts->refused[0])
+			hf_endpoint_format(&foreign.address, foreign.port, text),
+			host->config->cluster.name);
+	if (host->refused[0])
 		problem(page, HOLDFAST__PROBLEM__RELOAD_REFUSED, "the last reload was refused: %s",
-			facts->refused);
+			host->refused);
 	page->own_problems = page->problem_count;
 	for (uint32_t i = 0; i < members->count; i++)
 		find_member_problems(page, sync, members->all[i], now);
@@ -301,9 +304,11 @@ static void fill_sync_counters(const struct hf_sync *sync, Holdfast__NamedCount 
 	}
 }
 
-int hf_node_send_status(struct hf_connection *to, const struct hf_sync *sync,
-			const struct hf_node_facts *facts, struct hf_us now)
+int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bool has_lbnode,
+			struct hf_us now)
 {
+	const struct hf_sync *sync = host->sync;
+	const char *key = host->config->cluster.key_file;
 	Holdfast__Status body = HOLDFAST__STATUS__INIT;
 	Holdfast__NamedCount counts[COUNTERS], *list[COUNTERS];
 	uint8_t key_ids[HF_KEYS_MAX];
@@ -314,12 +319,12 @@ int hf_node_send_status(struct hf_connection *to, const struct hf_sync *sync,
 	if (!page)
 		return -ENOMEM;
 	fill_members(page, sync, now);
-	find_problems(page, sync, facts, now);
+	find_problems(page, host, has_lbnode, now);
 	fill_sync_counters(sync, counts, list);
 	body.name = (char *)hf_sync_self(sync)->facts.name;
-	body.cluster = (char *)facts->cluster;
+	body.cluster = (char *)host->config->cluster.name;
 	body.version = (char *)HF_VERSION;
-	body.insecure = facts->insecure;
+	body.insecure = host->config->cluster.insecure;
 	body.ready = hf_sync_self(sync)->facts.ready;
 	body.readiness = (char *)hf_readiness_name(hf_sync_readiness(sync));
 	body.epoch = hf_sync_epoch(sync);
@@ -336,11 +341,11 @@ int hf_node_send_status(struct hf_connection *to, const struct hf_sync *sync,
 	body.problem_codes = page->problem_codes;
 	body.n_problems = body.n_problem_codes = page->problem_count;
 	body.own_problems = page->own_problems;
-	body.shared_key = (char *)facts->shared_key;
+	body.shared_key = (char *)(key && hf_key_is_shared(key) ? key : "");
 	body.other_key = (char *)find_other_key(sync, now, other_key);
-	body.lbnode = facts->served;
+	body.lbnode = has_lbnode;
 	body.self = hf_sync_self(sync)->party.id;
-	body.up_ms = facts->up_ms;
+	body.up_ms = hf_ms_of_us(hf_since(host->started, now)).ms;
 	body.key_ids.data = key_ids;
 	body.key_ids.len = hf_sync_key_ids(sync, key_ids);
 	err = hf_connection_send_body(to, &body.base);

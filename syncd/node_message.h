@@ -5,22 +5,12 @@
 
 #include "lib/socket/server.h"
 #include "proto/node.pb-c.h"
-#include "syncd/core/sync.h"
-
-/* State that the core does not have. */
-struct hf_node_facts {
-	const char *cluster;
-	bool insecure;
-	bool served;		/* lbnode is connected */
-	uint64_t up_ms;		/* since it started */
-	const char *refused;	/* why the last reload was refused; "": it was not */
-	const char *shared_key; /* the key file, if the group `holdfast` can read it; else "" */
-};
+#include "syncd/host.h"
 
 /* Each sends one message. Returns 0, -ENOMEM, or an error of hf_connection_send(). */
 int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, struct hf_us now);
-int hf_node_send_status(struct hf_connection *to, const struct hf_sync *sync,
-			const struct hf_node_facts *facts, struct hf_us now);
+int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bool has_lbnode,
+			struct hf_us now);
 #define HF_NODE_KEEP_MOST 2048
 int hf_node_send_keep(struct hf_connection *to, const struct hf_sync *sync,
 		      const struct hf_record *records, uint32_t count, struct hf_us now);

@@ -6,7 +6,6 @@
 
 #include "lib/daemon/log_message.h"
 #include "lib/handle.h"
-#include "lib/keys.h"
 #include "lib/lateness.h"
 #include "lib/log.h"
 #include "syncd/calls.h"
@@ -154,22 +153,6 @@ static bool take_export(struct hf_node_client *c, const Holdfast__Export *messag
 	return true;
 }
 
-static void send_status(struct hf_node_socket *n, struct hf_node_client *c)
-{
-	const struct hf_host *host = n->host;
-	const char *key = host->config->cluster.key_file;
-	const struct hf_node_facts facts = {
-		.cluster = host->config->cluster.name,
-		.insecure = host->config->cluster.insecure,
-		.served = n->lbnode != NULL,
-		.up_ms = hf_ms_of_us(hf_since(host->started, hf_precise_now())).ms,
-		.refused = host->refused,
-		.shared_key = key && hf_key_is_shared(key) ? key : "",
-	};
-
-	hf_node_send_status(c->connection, host->sync, &facts, hf_precise_now());
-}
-
 static void send_told(struct hf_node_client *c, uint32_t ticket, const struct hf_record *records,
 		      uint32_t count, bool all)
 {
@@ -271,7 +254,7 @@ static bool take_from_program(void *context, struct hf_connection *from,
 	case HOLDFAST__TO_SYNC__BODY_ASK:
 		return look_up_for(n, c, m->ask);
 	case HOLDFAST__TO_SYNC__BODY_STATUS:
-		send_status(n, c);
+		hf_node_send_status(from, n->host, n->lbnode != NULL, hf_precise_now());
 		return true;
 	case HOLDFAST__TO_SYNC__BODY_CALL:
 		hf_calls_make(&n->calls, m->call, answer_call, c);
