@@ -41,7 +41,6 @@ add_executable(syncd
     main.c
     metrics.c
     node_client.c
-    node_keep.c
     node_message.c
     node_socket.c
     node_take.c

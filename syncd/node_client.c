@@ -60,6 +60,47 @@ static void send_owners(struct hf_node_client *c)
 		c->owners_due = false;
 }
 
+void hf_node_keep_add(struct hf_node_keep *k, const struct hf_record *record)
+{
+	uint32_t shard = hf_shard(record->key);
+
+	/* The whole shard will be read later. */
+	if (hf_shard_in(&k->due, shard) && !(shard == k->shard && k->cursor))
+		return;
+	if (k->count < HF_NODE_KEEP_MOST) {
+		k->record[k->count++] = *record;
+		return;
+	}
+	hf_shard_add(&k->due, shard);
+	if (shard == k->shard)
+		k->cursor = 0;
+}
+
+/* Prepares the next packet, from k->record on. Returns the number of its records; 0: there are
+ * none. When they are sent, the caller sets k->count to 0. */
+static uint32_t prepare_keep(struct hf_node_keep *k, const struct hf_sync *sync)
+{
+	while (k->count < HF_NODE_KEEP_MOST) {
+		uint32_t next = hf_shard_next(&k->due, k->shard), got;
+
+		if (next == HF_SHARDS)
+			next = hf_shard_next(&k->due, 0);
+		if (next == HF_SHARDS)
+			break;
+		if (next != k->shard)
+			k->cursor = 0;
+		k->shard = next;
+		got = hf_sync_read(sync, next, &k->cursor, k->record + k->count,
+				   HF_NODE_KEEP_MOST - k->count);
+		k->count += got;
+		if (!got) {
+			hf_shard_remove(&k->due, next);
+			k->cursor = 0;
+		}
+	}
+	return k->count;
+}
+
 #define KEEPS_A_TURN 64
 
 static void send_keep(struct hf_node_client *c)
@@ -68,7 +109,7 @@ static void send_keep(struct hf_node_client *c)
 	uint32_t count = 0;
 
 	c->keep_due = false;
-	for (int i = 0; i < KEEPS_A_TURN && (count = hf_node_keep_next(&c->keep, sync)); i++) {
+	for (int i = 0; i < KEEPS_A_TURN && (count = prepare_keep(&c->keep, sync)); i++) {
 		if (hf_node_send_keep(c->connection, sync, c->keep.record, count,
 				      hf_precise_now()) < 0)
 			break;
@@ -120,7 +161,8 @@ void hf_node_client_greeted(struct hf_node_client *c)
 	c->again = hf_all_shards;
 	c->credit = 0;
 	c->board_due = UINT64_MAX;
-	hf_node_keep_all(&c->keep);
+	c->keep.count = c->keep.shard = c->keep.cursor = 0;
+	c->keep.due = hf_all_shards;
 }
 
 /* Until syncd knows the owners, the data plane keeps the owners and peers that it had before syncd

@@ -6,9 +6,17 @@
 
 #include "lib/socket/server.h"
 #include "syncd/core/sync.h"
-#include "syncd/node_keep.h"
+#include "syncd/node_message.h"
 
-struct hf_host;
+/* The records of this node that must still be sent to lbnode. New ones are listed one by one. If
+ * lbnode is too slow for that, whole shards are sent again, so the memory for a slow lbnode is
+ * bounded. */
+struct hf_node_keep {
+	struct hf_record record[HF_NODE_KEEP_MOST]; /* the next packet */
+	uint32_t count;
+	struct hf_shard_set due;
+	uint32_t shard, cursor; /* where to continue with the shards that are due */
+};
 
 struct hf_node_client {
 	struct hf_connection *connection;
@@ -26,6 +34,8 @@ struct hf_node_client {
 /* To be called when the client has said that it is lbnode: everything is due. */
 void hf_node_client_greeted(struct hf_node_client *client);
 
+/* Lists a new record, to be sent later. */
+void hf_node_keep_add(struct hf_node_keep *keep, const struct hf_record *record);
 /* Sends a new notice, now or later. */
 void hf_node_client_notice(struct hf_node_client *client, const struct hf_notice *notice);
 
