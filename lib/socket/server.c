@@ -208,7 +208,7 @@ int hf_connection_send_body(struct hf_connection *to, const ProtobufCMessage *bo
 		if (field->descriptor != body->descriptor)
 			continue;
 		memcpy(message + field->quantifier_offset, &field->id, sizeof(field->id));
-		memcpy(message + field->offset, &body, sizeof(body));
+		memcpy(message + field->offset, &body, sizeof(void *));
 		return hf_connection_send(to, (ProtobufCMessage *)message);
 	}
 	return -EINVAL;
