@@ -61,6 +61,10 @@ struct agent {
 	uv_loop_t loop;
 	struct hf_signals signals;
 	uv_poll_t network;
+	struct hf_interfaces interfaces;
+	struct hf_readiness readiness;
+	struct hf_reload reload;
+	struct hf_vip_probes vip_probes;
 	struct hf_upkeep upkeep;
 	uv_timer_t turn;
 	uv_prepare_t sleep;
@@ -188,20 +192,6 @@ static void stop_loop(void *context)
 	uv_stop(p->loop);
 }
 
-static int follow_signals(struct hf_parts *p)
-{
-	struct hf_signals *signals = &agent_of(p)->signals;
-
-	*signals = (struct hf_signals){ .reload = reload_agent, .stop = stop_loop, .context = p };
-	hf_signals_follow(signals, p->loop);
-	return 0;
-}
-
-static void stop_signals(struct hf_parts *p)
-{
-	hf_signals_end(&agent_of(p)->signals);
-}
-
 static void on_network(uv_poll_t *handle, int status, int events)
 {
 	struct hf_parts *p = handle->data;
@@ -211,7 +201,7 @@ static void on_network(uv_poll_t *handle, int status, int events)
 	hf_forwarding_follow(p->forwarding, &news);
 	hf_upkeep_hear(p->upkeep, &news);
 	if (news.routes)
-		hf_vip_probes_follow(p->vip_probes);
+		p->vip_probes->knows_routers = false;
 	hf_interfaces_follow(p->interfaces);
 	hf_lease_client_changed(p->lease);
 	if (p->tunnel)
@@ -223,20 +213,6 @@ static void on_network(uv_poll_t *handle, int status, int events)
 		uv_poll_start(handle, UV_READABLE, on_network);
 }
 
-static int follow_network(struct hf_parts *p)
-{
-	uv_poll_t *network = &agent_of(p)->network;
-
-	uv_poll_init(p->loop, network, hf_netlink_fd(p->netlink));
-	network->data = p;
-	return uv_poll_start(network, UV_READABLE, on_network);
-}
-
-static void stop_following(struct hf_parts *p)
-{
-	uv_close((uv_handle_t *)&agent_of(p)->network, NULL);
-}
-
 static void on_turn(uv_timer_t *timer)
 {
 	struct hf_parts *p = timer->data;
@@ -244,30 +220,17 @@ static void on_turn(uv_timer_t *timer)
 	hf_forwarding_refresh(p->forwarding);
 	hf_settling_turn(p->settling);
 	hf_passive_turn(p);
-	if (hf_readiness_is_draining(p->readiness))
+	if (p->readiness->draining)
 		hf_readiness_quiet(p->readiness);
 	hf_vip_probes_turn(p->vip_probes);
-	hf_past_rates_turn(p->past, p->dataplane, p->backends, hf_forwarding_pools(p->forwarding));
+	hf_past_rates_turn(p->past, p->dataplane, p->backends, p->forwarding->pools);
 	if (hf_flows_turn(p->flows)) {
 		hf_interfaces_repair(p->interfaces);
 		hf_upkeep_turn(p);
 	}
 }
 
-static int start_turns(struct hf_parts *p)
-{
-	uv_timer_t *turn = &agent_of(p)->turn;
-
-	uv_timer_init(p->loop, turn);
-	turn->data = p;
-	return uv_timer_start(turn, on_turn, 0, HF_SWEEP_PASS_MS / HF_SWEEP_SLICES);
-}
-
-static void stop_turns(struct hf_parts *p)
-{
-	uv_close((uv_handle_t *)&agent_of(p)->turn, NULL);
-}
-
+/* Runs before the loop waits for the next event. */
 static void on_sleep(uv_prepare_t *sleep)
 {
 	const struct hf_parts *p = sleep->data;
@@ -275,25 +238,36 @@ static void on_sleep(uv_prepare_t *sleep)
 	hf_dataplane_end_turn(p->dataplane);
 }
 
-/* Runs before the loop waits for the next event. */
-static int start_sleeps(struct hf_parts *p)
+static int start_events(struct hf_parts *p)
 {
-	uv_prepare_t *sleep = &agent_of(p)->sleep;
+	struct agent *a = agent_of(p);
 
-	uv_prepare_init(p->loop, sleep);
-	sleep->data = p;
-	return uv_prepare_start(sleep, on_sleep);
+	a->signals = (struct hf_signals){ .reload = reload_agent, .stop = stop_loop, .context = p };
+	hf_signals_follow(&a->signals, p->loop);
+	a->upkeep.news = HF_NETLINK_ALL;
+	uv_poll_init(p->loop, &a->network, hf_netlink_fd(p->netlink));
+	uv_timer_init(p->loop, &a->turn);
+	uv_prepare_init(p->loop, &a->sleep);
+	a->network.data = a->turn.data = a->sleep.data = p;
+	uv_timer_start(&a->turn, on_turn, 0, HF_SWEEP_PASS_MS / HF_SWEEP_SLICES);
+	uv_prepare_start(&a->sleep, on_sleep);
+	return uv_poll_start(&a->network, UV_READABLE, on_network);
 }
 
-static void stop_sleeps(struct hf_parts *p)
+static void stop_events(struct hf_parts *p)
 {
-	uv_close((uv_handle_t *)&agent_of(p)->sleep, NULL);
+	struct agent *a = agent_of(p);
+
+	uv_close((uv_handle_t *)&a->sleep, NULL);
+	uv_close((uv_handle_t *)&a->turn, NULL);
+	uv_close((uv_handle_t *)&a->network, NULL);
+	hf_signals_end(&a->signals);
 }
 
 /* stop() is called in reverse order, also for the step whose start() failed. */
 static const struct step {
 	const char *name;
-	int (*start)(struct hf_parts *parts);
+	int (*start)(struct hf_parts *parts); /* NULL: there is nothing to be done */
 	void (*stop)(struct hf_parts *parts); /* NULL: there is nothing to be undone */
 } steps[] = {
 	{ "kernel and rights", check_machine, NULL },
@@ -309,7 +283,7 @@ static const struct step {
 	{ "data plane", hf_filling_load, hf_filling_unload },
 	{ "forwarding", hf_filling_learn, hf_filling_forget },
 	{ "flow table", hf_flows_open, NULL },
-	{ "readiness", hf_readiness_open, hf_readiness_close },
+	{ "readiness", hf_readiness_open, NULL },
 	{ "changes ahead", hf_ahead_open, hf_ahead_close },
 	{ "planner", hf_planner_open, hf_planner_close },
 	{ "reloads", hf_reload_open, hf_reload_close },
@@ -322,12 +296,8 @@ static const struct step {
 	{ "fewer rights", drop_rights, NULL },
 	{ "files kept", start_keeping, finish_keeping },
 	{ "event loop", open_loop, close_loop },
-	{ "signals", follow_signals, stop_signals },
-	{ "network", follow_network, stop_following },
-	{ "upkeep", hf_upkeep_start, NULL },
-	{ "turns", start_turns, stop_turns },
-	{ "ends of turns", start_sleeps, stop_sleeps },
-	{ "probes and lists", hf_settling_start, hf_settling_stop },
+	{ "signals, network and turns", start_events, stop_events },
+	{ "probes and lists", NULL, hf_settling_stop },
 	{ "reports", hf_passive_start, hf_passive_stop },
 	{ "questions and fragments", hf_flows_start, hf_flows_stop },
 	{ "plans", hf_planner_start, hf_planner_stop },
@@ -350,7 +320,7 @@ static int start_parts(struct hf_parts *p, size_t *count)
 
 	for (*count = 0; *count < STEPS && !err; (*count)++) {
 		hf_debug("starting: %s", steps[*count].name);
-		err = steps[*count].start(p);
+		err = steps[*count].start ? steps[*count].start(p) : 0;
 		if (err == -ENOMEM)
 			hf_error("out of memory at the start of: %s", steps[*count].name);
 	}
@@ -385,6 +355,10 @@ static struct agent *make_agent(const char *config_path, const char *instance)
 		.keys = &a->keys,
 		.loop = &a->loop,
 		.flows = &a->flows,
+		.interfaces = &a->interfaces,
+		.readiness = &a->readiness,
+		.reload = &a->reload,
+		.vip_probes = &a->vip_probes,
 		.upkeep = &a->upkeep,
 		.checking = &a->checking,
 		.sync = &a->sync,

@@ -19,9 +19,7 @@ struct waiter {
 };
 
 struct hf_ahead {
-	struct hf_forwarding *forwarding;
-	uv_loop_t *loop;
-	const bool *is_running; /* false: the agent stops */
+	const struct hf_parts *parts;
 	uv_work_t work;
 	bool is_busy;
 	struct waiter waiters[WAITERS_MAX];
@@ -45,9 +43,7 @@ int hf_ahead_open(struct hf_parts *p)
 	p->ahead = calloc(1, sizeof(*p->ahead));
 	if (!p->ahead)
 		return -ENOMEM;
-	p->ahead->forwarding = p->forwarding;
-	p->ahead->loop = p->loop;
-	p->ahead->is_running = &p->is_running;
+	p->ahead->parts = p;
 	return 0;
 }
 
@@ -90,7 +86,7 @@ void hf_ahead_end(struct hf_ahead *a)
 	struct waiter waiters[WAITERS_MAX];
 	uint32_t count = a->waiter_count;
 
-	hf_forwarding_expect(a->forwarding, NULL);
+	a->parts->forwarding->pools->ahead = NULL;
 	forget_choices(a);
 	a->is_busy = false;
 	/* The first of them may begin a change, for which the others wait again. */
@@ -104,7 +100,7 @@ void hf_ahead_end(struct hf_ahead *a)
 static void start_work(struct hf_ahead *a, uv_work_cb work, uv_after_work_cb done)
 {
 	a->work.data = a;
-	if (uv_queue_work(a->loop, &a->work, work, done) == 0)
+	if (uv_queue_work(a->parts->loop, &a->work, work, done) == 0)
 		return;
 	work(&a->work);
 	done(&a->work, 0);
@@ -123,7 +119,7 @@ static void on_config_read(uv_work_t *work, int status)
 	struct hf_ahead *a = work->data;
 
 	(void)status;
-	if (*a->is_running)
+	if (a->parts->is_running)
 		a->read(a->context, a->config, &a->error);
 	else
 		hf_config_free(a->config);
@@ -155,16 +151,16 @@ static void on_choices_made(uv_work_t *work, int status)
 	struct hf_ahead *a = work->data;
 
 	(void)status;
-	if (!*a->is_running)
+	if (!a->parts->is_running)
 		return;
-	hf_forwarding_expect(a->forwarding, a->choices);
+	a->parts->forwarding->pools->ahead = a->choices;
 	a->chosen(a->context);
 }
 
 void hf_ahead_choose(struct hf_ahead *a, const struct hf_plan *plan, void (*done)(void *context),
 		     void *context)
 {
-	const struct hf_pools *pools = hf_forwarding_pools(a->forwarding);
+	const struct hf_pools *pools = a->parts->forwarding->pools;
 	uint32_t count = 0;
 
 	a->plan = plan;

@@ -40,7 +40,7 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 {
 	struct hf_parts *p = context;
 	const struct hf_plan *plan = hf_planner_plan(p->planner);
-	const struct hf_leaving *leaving = hf_pools_leaving(hf_forwarding_pools(p->forwarding));
+	const struct hf_leaving *leaving = &p->forwarding->pools->leaving;
 	uint32_t most = plan->config->service_count + leaving->count;
 	struct hf_lease_vip *vips = calloc(most + 1, sizeof(*vips));
 	int count = vips ? hf_lease_fill(plan, check_backend, p, vips) : -ENOMEM;
@@ -53,7 +53,7 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 	p->steadying->is_cut_off = hf_lease_is_cut_off(vips, (uint32_t)count);
 	*lease = (struct hf_lease){
 		.ready = !why_not,
-		.draining = hf_readiness_is_draining(p->readiness),
+		.draining = p->readiness->draining,
 		.why_not = why_not ? why_not : "",
 		.vips = vips,
 		.count = hf_lease_add_leaving(vips, count, leaving, plan->config->bgp.vip_nodes),

@@ -64,7 +64,7 @@ static void adopt_cluster(const struct hf_parts *p)
 	struct hf_cluster *former = malloc(sizeof(*former));
 
 	if (former && hf_takeover_cluster(p->instance, former) == 0)
-		hf_forwarding_adopt_cluster(p->forwarding, former);
+		hf_peers_adopt(&p->forwarding->peers, former);
 	free(former);
 }
 
@@ -73,7 +73,7 @@ static void adopt_pool(void *context, const struct hf_config_pool *pool, uint16_
 {
 	const struct hf_parts *p = context;
 
-	hf_pools_adopt(hf_forwarding_pools(p->forwarding), pool, former, slots);
+	hf_pools_adopt(p->forwarding->pools, pool, former, slots);
 }
 
 static void adopt_other_pool(void *context, uint16_t former, int table, struct hf_slot *slots,
@@ -81,21 +81,21 @@ static void adopt_other_pool(void *context, uint16_t former, int table, struct h
 {
 	const struct hf_parts *p = context;
 
-	hf_pools_adopt_other(hf_forwarding_pools(p->forwarding), former, table, slots, size);
+	hf_pools_adopt_other(p->forwarding->pools, former, table, slots, size);
 }
 
 static void adopt_service(void *context, const struct hf_service *service)
 {
 	const struct hf_parts *p = context;
 
-	hf_pools_adopt_service(hf_forwarding_pools(p->forwarding), service, end_of_drain(p));
+	hf_pools_adopt_service(p->forwarding->pools, service, end_of_drain(p));
 }
 
 static void adopt_services(void *context, struct hf_service_table *table)
 {
 	const struct hf_parts *p = context;
 
-	hf_pools_adopt_table(hf_forwarding_pools(p->forwarding), table);
+	hf_pools_adopt_table(p->forwarding->pools, table);
 }
 
 static void adopt_standing(void *context, const struct hf_config_pool *pool, uint16_t backend,
@@ -103,8 +103,7 @@ static void adopt_standing(void *context, const struct hf_config_pool *pool, uin
 {
 	const struct hf_parts *p = context;
 
-	hf_pools_adopt_membership(hf_forwarding_pools(p->forwarding), pool, backend, standing,
-				  end_of_drain(p));
+	hf_pools_adopt_membership(p->forwarding->pools, pool, backend, standing, end_of_drain(p));
 }
 
 int hf_filling_learn(struct hf_parts *p)
@@ -117,12 +116,11 @@ int hf_filling_learn(struct hf_parts *p)
 		hf_error("can't learn the kernel's links and neighbours; start again");
 		return -EIO;
 	}
-	hf_forwarding_set_interfaces(p->forwarding, hf_interfaces_names(p->interfaces),
-				     hf_interfaces_count(p->interfaces),
+	hf_forwarding_set_interfaces(p->forwarding, p->interfaces->names, p->interfaces->count,
 				     p->config->node.xdp_mode == HF_CONFIG_XDP_GENERIC);
 	hf_forwarding_set_keys(p->forwarding, p->keys);
 	/* Only then do backends' ids, digests' slots and the maps' values mean the same. */
-	if (hf_dataplane_took_over(p->dataplane)) {
+	if (p->dataplane->took_over) {
 		adopt_cluster(p);
 		hf_takeover_pools(p->instance, p->config, &takers, p);
 	}
@@ -142,7 +140,8 @@ static int wait_for_neighbours(const struct hf_netlink *netlink, struct hf_forwa
 	struct hf_netlink_news news;
 	int err = 0;
 
-	while (!err && hf_forwarding_unresolved(forwarding) && (left = deadline - hf_now().ms) > 0)
+	while (!err && hf_nexthops_unresolved(forwarding->nexthops) &&
+	       (left = deadline - hf_now().ms) > 0)
 		if (poll(&fd, 1, (int)left) > 0)
 			err = hf_forwarding_follow(forwarding, &news);
 	return err;
@@ -154,7 +153,7 @@ int hf_filling_plan(struct hf_parts *p)
 	struct hf_plan *plan[2] = { NULL, NULL };
 	int err;
 
-	if (!hf_dataplane_took_over(p->dataplane)) {
+	if (!p->dataplane->took_over) {
 		former[0] =
 			hf_history_load_before(p->instance, HF_MS(p->config->timeouts.drain_ms));
 		former[1] = hf_history_load(p->instance);

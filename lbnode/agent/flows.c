@@ -27,7 +27,7 @@ static bool is_exception(void *context, uint64_t digest, uint16_t backend)
 {
 	const struct hf_flows *f = context;
 
-	return hf_pools_is_exception(hf_forwarding_pools(f->forwarding), digest, backend);
+	return hf_pools_is_exception(f->forwarding->pools, digest, backend);
 }
 
 static uint32_t name_backend(void *context, uint16_t backend)
@@ -65,8 +65,7 @@ static void ask_owners_again(struct hf_flows *f)
 {
 	struct hf_question question;
 
-	while (hf_sync_client_status(f->sync)->connected &&
-	       hf_guesses_next(&f->guesses, hf_now(), &question))
+	while (f->sync->status.connected && hf_guesses_next(&f->guesses, hf_now(), &question))
 		hf_sync_client_ask(f->sync, &question);
 }
 
@@ -74,7 +73,7 @@ static void ask_owners_again(struct hf_flows *f)
  * Meanwhile the data plane keeps asking. */
 void hf_flows_unanswered(struct hf_flows *f, const struct hf_question *q, bool all)
 {
-	const struct hf_pools *pools = hf_forwarding_pools(f->forwarding);
+	const struct hf_pools *pools = f->forwarding->pools;
 	struct hf_ms now = hf_now();
 	uint16_t choice = HF_NO_BACKEND;
 
@@ -102,8 +101,8 @@ static void on_questions(uv_poll_t *poll, int status, int events)
 
 	(void)status;
 	(void)events;
-	hf_rings_take_questions(hf_dataplane_rings(f->dataplane), ask_owners, hf_take_claim_of_host,
-				publish_pin, f);
+	hf_rings_take_questions(f->dataplane->rings, ask_owners, hf_take_claim_of_host, publish_pin,
+				f);
 	hf_sync_client_flush(f->sync);
 }
 
@@ -139,8 +138,7 @@ static void on_held_readable(uv_poll_t *handle, int status, int events);
 static void on_hold_turn(uv_timer_t *handle)
 {
 	struct hf_flows *f = handle->data;
-	uint32_t taken =
-		hf_rings_take_held(hf_dataplane_rings(f->dataplane), TURN_MOST, hold_fragment, f);
+	uint32_t taken = hf_rings_take_held(f->dataplane->rings, TURN_MOST, hold_fragment, f);
 
 	hf_hold_turn(&f->held, HF_MS(uv_now(handle->loop)), knows_datagram, run_fragment, f);
 	if (taken || f->held.count)
@@ -196,7 +194,7 @@ static bool is_slot_doubtful(void *context, uint64_t digest, uint16_t backend)
 
 	/* A backend that returns packets silences a wrong guess. */
 	return !hf_backends_record(f->backends, backend)->host.returns &&
-	       hf_pools_is_doubtful(hf_forwarding_pools(f->forwarding), digest, backend);
+	       hf_pools_is_doubtful(f->forwarding->pools, digest, backend);
 }
 
 static bool is_pin_kept(void *context, uint32_t bucket, uint32_t place, uint64_t pin)
@@ -210,8 +208,7 @@ static void visit_pin(void *context, uint32_t bucket, uint32_t place)
 {
 	struct hf_flows *f = context;
 
-	hf_settled_visit(hf_pools_settled(hf_forwarding_pools(f->forwarding)), &f->sharing, bucket,
-			 place, f->turn_began);
+	hf_settled_visit(&f->forwarding->pools->settled, &f->sharing, bucket, place, f->turn_began);
 }
 
 static void count_down_ranges(uint8_t may_have_pin[HF_PIN_RANGES])
@@ -243,7 +240,7 @@ static bool note_service(struct hf_flows *f, uint16_t id)
 	struct hf_traffic traffic;
 	struct hf_connections answers;
 
-	if (!hf_pools_has_service(hf_forwarding_pools(f->forwarding), id))
+	if (!hf_pools_has_service(f->forwarding->pools, id))
 		return false;
 	traffic = hf_dataplane_service_traffic(f->dataplane, id);
 	answers = hf_dataplane_service_answers(f->dataplane, id);
@@ -300,10 +297,8 @@ bool hf_flows_turn(struct hf_flows *f)
 	ask_owners_again(f);
 	note_some(f);
 	hf_flows_share(f);
-	hf_backends_set_shared(
-		f->backends,
-		hf_sync_client_status(f->sync)->connected ||
-			hf_pools_settled(hf_forwarding_pools(f->forwarding))->have_homes);
+	hf_backends_set_shared(f->backends, f->sync->status.connected ||
+						    f->forwarding->pools->settled.have_homes);
 	f->turn_began = hf_now();
 	is_over = hf_sweeper_turn(&f->sweeper, f->turn_began, &view);
 	hf_dataplane_tell_time(f->dataplane);
@@ -328,10 +323,9 @@ int hf_flows_open(struct hf_parts *p)
 	f->forwarding = p->forwarding;
 	f->backends = p->backends;
 	f->sync = p->sync;
-	hf_sweeper_init(&f->sweeper, hf_dataplane_flows(f->dataplane), buckets, hf_now());
-	hf_sharing_init(&f->sharing, hf_dataplane_flows(f->dataplane),
-			hf_dataplane_marks(f->dataplane), buckets,
-			hf_dataplane_sharing_counters(f->dataplane), &output, f);
+	hf_sweeper_init(&f->sweeper, f->dataplane->flows, buckets, hf_now());
+	hf_sharing_init(&f->sharing, f->dataplane->flows, f->dataplane->marks, buckets,
+			f->dataplane->counters, &output, f);
 	hf_flows_set_timeouts(f, p->config);
 	return 0;
 }
@@ -339,7 +333,7 @@ int hf_flows_open(struct hf_parts *p)
 int hf_flows_start(struct hf_parts *p)
 {
 	struct hf_flows *f = p->flows;
-	const struct hf_rings *rings = hf_dataplane_rings(f->dataplane);
+	const struct hf_rings *rings = f->dataplane->rings;
 	int err;
 
 	uv_poll_init(p->loop, &f->questions, hf_rings_questions_fd(rings));

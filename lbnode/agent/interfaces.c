@@ -2,9 +2,7 @@
 #include "lbnode/agent/interfaces.h"
 
 #include <errno.h>
-#include <net/if.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <unistd.h>
 
 #include "lbnode/agent/parts.h"
@@ -15,40 +13,19 @@
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/xdp_link.h"
 #include "lib/card.h"
-#include "lib/config/config.h"
 #include "lib/ethtool.h"
 #include "lib/log.h"
 #include "lib/repairs.h"
-#include "lib/time.h"
 
 #define AGAIN_MS  60000 /* after a repair that failed, which is logged each time */
 #define LOSSES_MS 10000
 
-struct hf_interfaces {
-	const char *instance;
-	struct hf_dataplane *dataplane;
-	enum hf_config_xdp_mode wanted;
-	char text[HF_INTERFACES_MAX][IF_NAMESIZE];
-	char *names[HF_INTERFACES_MAX]; /* in `text` */
-	uint32_t count;
-	uint32_t attached[HF_INTERFACES_MAX]; /* ifindex; 0: the interface is not there */
-	/* Descriptors, which keep the programs on their interfaces if the pins are deleted. 0: not
-	 * open. */
-	int links[HF_INTERFACES_MAX];
-	enum hf_config_xdp_mode mode[HF_INTERFACES_MAX];
-	struct hf_ms again; /* no repair before that */
-	struct hf_interface_losses losses[HF_INTERFACES_MAX];
-	struct hf_ms losses_next; /* when to look again */
-};
-
 int hf_interfaces_open(struct hf_parts *p)
 {
-	struct hf_interfaces *all = p->interfaces = calloc(1, sizeof(*all));
+	struct hf_interfaces *all = p->interfaces;
 	const struct hf_config_node *node = &p->config->node;
 	int found = 0;
 
-	if (!all)
-		return -ENOMEM;
 	all->instance = p->instance;
 	all->wanted = node->xdp_mode;
 	for (uint32_t i = 0; i < node->interface_count; i++)
@@ -75,15 +52,8 @@ static void close_link(struct hf_interfaces *all, uint32_t i)
 
 void hf_interfaces_close(struct hf_parts *p)
 {
-	for (uint32_t i = 0; p->interfaces && i < p->interfaces->count; i++)
+	for (uint32_t i = 0; i < p->interfaces->count; i++)
 		close_link(p->interfaces, i);
-	free(p->interfaces);
-	p->interfaces = NULL;
-}
-
-static struct hf_attachment *attachment_of(const struct hf_interfaces *all)
-{
-	return hf_dataplane_attachment(all->dataplane);
 }
 
 /* If the driver leaves no room in front of packets, a native program can't add headers. */
@@ -119,7 +89,7 @@ static int attach_one(struct hf_interfaces *all, uint32_t i)
 	int err;
 
 	all->mode[i] = choose_mode(all, i);
-	err = hf_attachment_attach(attachment_of(all), all->names[i], all->mode[i]);
+	err = hf_attachment_attach(all->dataplane->attachment, all->names[i], all->mode[i]);
 	hf_card_each(all->names[i], warn_of_tags, &all->mode[i]);
 	close_link(all, i);
 	all->attached[i] = err ? 0 : if_nametoindex(all->names[i]);
@@ -134,14 +104,14 @@ int hf_interfaces_attach(struct hf_parts *p)
 	int err;
 
 	all->dataplane = p->dataplane;
-	err = hf_attachment_stage(attachment_of(all));
+	err = hf_attachment_stage(all->dataplane->attachment);
 	if (all->wanted == HF_CONFIG_XDP_GENERIC)
 		hf_warning("node.xdp_mode is generic: packets are copied and go through most of "
 			   "the kernel before they are forwarded; for trials only");
 	for (uint32_t i = 0; i < all->count && !err; i++)
 		err = attach_one(all, i);
 	if (!err)
-		err = hf_attachment_commit(attachment_of(all), all->names, all->count);
+		err = hf_attachment_commit(all->dataplane->attachment, all->names, all->count);
 	if (!err)
 		hf_dataplane_end_takeover(p->dataplane);
 	return err ? err : hf_forwarding_attached(p->forwarding);
@@ -182,8 +152,8 @@ static int restore_pins(struct hf_interfaces *all)
 	int err = hf_bpffs_prepare(all->instance);
 
 	if (!err)
-		err = hf_attachment_stage(attachment_of(all));
-	return err ? err : hf_attachment_commit(attachment_of(all), all->names, all->count);
+		err = hf_attachment_stage(all->dataplane->attachment);
+	return err ? err : hf_attachment_commit(all->dataplane->attachment, all->names, all->count);
 }
 
 static int restore_program(struct hf_interfaces *all, uint32_t i)
@@ -237,16 +207,12 @@ static void look_at_losses(struct hf_interfaces *all)
 	all->losses_next.ms = hf_now().ms + LOSSES_MS;
 }
 
-const struct hf_interface_losses *hf_interfaces_losses(const struct hf_interfaces *all, uint32_t i)
-{
-	return &all->losses[i];
-}
-
 void hf_interfaces_restore_filters(struct hf_interfaces *all)
 {
 	for (uint32_t i = 0; i < all->count; i++)
 		if (all->attached[i])
-			hf_attachment_restore(attachment_of(all), all->names[i], all->mode[i]);
+			hf_attachment_restore(all->dataplane->attachment, all->names[i],
+					      all->mode[i]);
 }
 
 void hf_interfaces_repair(struct hf_interfaces *all)
@@ -273,26 +239,11 @@ void hf_interfaces_repair(struct hf_interfaces *all)
 			   all->instance);
 }
 
-uint32_t hf_interfaces_count(const struct hf_interfaces *all)
-{
-	return all->count;
-}
-
-char *const *hf_interfaces_names(const struct hf_interfaces *all)
-{
-	return all->names;
-}
-
 bool hf_interfaces_is_on(const struct hf_interfaces *all, uint32_t i)
 {
 	if (all->links[i] > 0)
 		return hf_xdp_link_holds(all->links[i], all->attached[i]);
 	return all->attached[i] && hf_xdp_is_on(all->attached[i]);
-}
-
-bool hf_interfaces_is_generic(const struct hf_interfaces *all, uint32_t i)
-{
-	return all->mode[i] == HF_CONFIG_XDP_GENERIC;
 }
 
 uint32_t hf_interfaces_any(const struct hf_interfaces *all)

@@ -7,10 +7,13 @@
 #ifndef HF_LBNODE_INTERFACES_H
 #define HF_LBNODE_INTERFACES_H
 
+#include <net/if.h>
 #include <stdbool.h>
 #include <stdint.h>
 
 #include "lbnode/bpf/types.h"
+#include "lib/config/config.h"
+#include "lib/time.h"
 
 #define HF_INTERFACES_MAX (HF_MACS_MAX / 2)
 
@@ -25,7 +28,25 @@ struct hf_interface_losses {
 };
 
 struct hf_parts;
-struct hf_interfaces;
+
+struct hf_interfaces {
+	const char *instance;
+	struct hf_dataplane *dataplane;
+	enum hf_config_xdp_mode wanted;
+	char text[HF_INTERFACES_MAX][IF_NAMESIZE];
+	char *names[HF_INTERFACES_MAX]; /* in `text` */
+	uint32_t count;
+	uint32_t attached[HF_INTERFACES_MAX]; /* ifindex; 0: the interface is not there */
+	/* Descriptors, which keep the programs on their interfaces if the pins are deleted. 0: not
+	 * open. */
+	int links[HF_INTERFACES_MAX];
+	enum hf_config_xdp_mode mode[HF_INTERFACES_MAX]; /* as configuration and driver allow */
+	struct hf_ms again;				 /* no repair before that */
+	/* The packets that an interface has lost, which the program's own counters don't include.
+	 */
+	struct hf_interface_losses losses[HF_INTERFACES_MAX];
+	struct hf_ms losses_next; /* when to look again */
+};
 
 /* Finds their names, in the configuration or by the default routes. -ENODEV: there are none. */
 int hf_interfaces_open(struct hf_parts *parts);
@@ -42,16 +63,8 @@ void hf_interfaces_restore_filters(struct hf_interfaces *interfaces);
 /* To be called every second or so: looks for lost programs and pins, and at drivers' errors. */
 void hf_interfaces_repair(struct hf_interfaces *interfaces);
 
-uint32_t hf_interfaces_count(const struct hf_interfaces *interfaces);
-/* hf_interfaces_count() names, valid until hf_interfaces_close(). */
-char *const *hf_interfaces_names(const struct hf_interfaces *interfaces);
 /* Whether the program runs on the interface of that index. */
 bool hf_interfaces_is_on(const struct hf_interfaces *interfaces, uint32_t index);
-/* Whether it runs there in generic mode, because the configuration or the driver requires it. */
-bool hf_interfaces_is_generic(const struct hf_interfaces *interfaces, uint32_t index);
-/* The packets that an interface has lost, which the program's own counters don't include. */
-const struct hf_interface_losses *hf_interfaces_losses(const struct hf_interfaces *interfaces,
-						       uint32_t index);
 /* The ifindex of an interface that has the program; 0: none has. */
 uint32_t hf_interfaces_any(const struct hf_interfaces *interfaces);
 /* Why packets are not forwarded as they should be; NULL: they are. */

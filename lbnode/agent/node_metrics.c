@@ -57,7 +57,7 @@ static void put_drops(const struct hf_dataplane *d, FILE *out)
 
 static void put_counters(struct hf_dataplane *d, FILE *out)
 {
-	const uint64_t *sharing = hf_dataplane_sharing_counters(d);
+	const uint64_t *sharing = d->counters;
 	char name[80];
 
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
@@ -267,16 +267,15 @@ static void put_interfaces(const struct hf_interfaces *all, FILE *out)
 {
 	hf_metric_head(out, "holdfast_interface_send_errors_total", HF_METRIC_COUNTER,
 		       "packets that the interface's driver could not send for XDP");
-	for (uint32_t i = 0; i < hf_interfaces_count(all); i++)
+	for (uint32_t i = 0; i < all->count; i++)
 		hf_metric_value(out, "holdfast_interface_send_errors_total",
-				hf_interfaces_losses(all, i)->unsent.sum, "interface",
-				hf_interfaces_names(all)[i], (char *)NULL);
+				all->losses[i].unsent.sum, "interface", all->names[i],
+				(char *)NULL);
 	hf_metric_head(out, "holdfast_interface_missed_total", HF_METRIC_COUNTER,
 		       "packets that the interface lost because its queues were full");
-	for (uint32_t i = 0; i < hf_interfaces_count(all); i++)
-		hf_metric_value(out, "holdfast_interface_missed_total",
-				hf_interfaces_losses(all, i)->missed.sum, "interface",
-				hf_interfaces_names(all)[i], (char *)NULL);
+	for (uint32_t i = 0; i < all->count; i++)
+		hf_metric_value(out, "holdfast_interface_missed_total", all->losses[i].missed.sum,
+				"interface", all->names[i], (char *)NULL);
 }
 
 static const struct service_metric {
@@ -367,28 +366,27 @@ static void put_health(const struct hf_health_counters *c, uint64_t plans, FILE 
 static void put_all(void *context, FILE *out)
 {
 	const struct hf_parts *p = context;
-	uint64_t taken_s_ago = (hf_now().ms - hf_reload_taken(p->reload).ms) / 1000;
+	uint64_t taken_s_ago = (hf_now().ms - p->reload->taken.ms) / 1000;
 
 	hf_metric_head(out, "holdfast_lbnode_info", HF_METRIC_GAUGE,
 		       "always 1; its labels name node and version");
 	hf_metric_value(out, "holdfast_lbnode_info", 1, "node", p->config->node.name, "version",
 			HF_VERSION, (char *)NULL);
-	hf_metric_refused(out, hf_reload_error(p->reload)[0]);
+	hf_metric_refused(out, p->reload->error[0]);
 	hf_metric_head(out, "holdfast_config_taken_timestamp_seconds", HF_METRIC_GAUGE,
 		       "when the current configuration was loaded, since 1970");
 	hf_metric_seconds(out, "holdfast_config_taken_timestamp_seconds",
 			  (double)(time(NULL) - taken_s_ago), (char *)NULL);
 	hf_metric(out, "holdfast_lbnode_draining", HF_METRIC_GAUGE,
-		  "1: this node is drained (`lbctl drain node`)",
-		  hf_readiness_is_draining(p->readiness));
+		  "1: this node is drained (`lbctl drain node`)", p->readiness->draining);
 	hf_metric(out, "holdfast_lbnode_sharing", HF_METRIC_GAUGE, "1: connected to syncd",
-		  hf_sync_client_status(p->sync)->connected);
+		  p->sync->status.connected);
 	hf_metric(out, "holdfast_lbnode_ready", HF_METRIC_GAUGE,
 		  "1: this node can serve; 0: `lbctl status` says why not",
 		  !hf_readiness_why_not(p->readiness));
 	hf_metric(out, "holdfast_unresolved_next_hops", HF_METRIC_GAUGE,
 		  "next hops in use whose neighbour does not answer",
-		  hf_forwarding_unresolved(p->forwarding));
+		  hf_nexthops_unresolved(p->forwarding->nexthops));
 	hf_metric(out, "holdfast_virtual_next_hops", HF_METRIC_GAUGE,
 		  "virtual next hops of the cluster (bgp.steady)", p->steadying->steady.count);
 	hf_metric(out, "holdfast_virtual_next_hops_held", HF_METRIC_GAUGE,
@@ -396,9 +394,8 @@ static void put_all(void *context, FILE *out)
 	put_interfaces(p->interfaces, out);
 	put_flows(p->flows, out);
 	put_counters(p->dataplane, out);
-	put_services(hf_forwarding_pools(p->forwarding), p->dataplane,
-		     hf_planner_plan(p->planner)->config, out);
-	put_reach(hf_vip_probes_silence(p->vip_probes), hf_planner_plan(p->planner)->config, out);
+	put_services(p->forwarding->pools, p->dataplane, hf_planner_plan(p->planner)->config, out);
+	put_reach(&p->vip_probes->silence, hf_planner_plan(p->planner)->config, out);
 	put_pools(hf_planner_plan(p->planner), out);
 	put_backends(p, out);
 	put_health(hf_health_counters(p->health), hf_planner_count(p->planner), out);

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The parts of a running agent: pointers through which they find each other. Each part keeps its
- * state to itself, behind its functions. agent.c starts the parts in the order of a table, and
- * stops them in reverse. When a part starts, it takes the pointers that it needs from here, and
- * keeps only those.
+ * The parts of a running agent: pointers through which they find each other. A part changes
+ * another's state only by that one's functions, unless its header says otherwise. agent.c starts
+ * the parts in the order of a table, and stops them in reverse.
  *
  * The functions in that table get all parts. open() and close() are called before and after the
  * event loop, start() and stop() within it. open() and start() return 0 or a negative errno,

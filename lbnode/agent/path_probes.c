@@ -236,8 +236,7 @@ static uint16_t find_backend_of(const struct hf_path_probes *all, const struct h
 	memcpy(packet.destination, flow->destination, sizeof(packet.destination));
 	hf_key_derive(&all->keys->flow, HF_KEY_FLOW, &key, sizeof(key));
 	pin = hf_sharing_pin_of(all->sharing, hf_digest(&packet, key));
-	return pin ? hf_pin_backend(pin)
-		   : hf_pools_home_of(hf_forwarding_pools(all->forwarding), &packet);
+	return pin ? hf_pin_backend(pin) : hf_pools_home_of(all->forwarding->pools, &packet);
 }
 
 static void doubt_path(void *context, const struct hf_path_news *news)

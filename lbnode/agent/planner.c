@@ -25,14 +25,7 @@
 #define APART_MS  250
 
 struct hf_planner {
-	const char *instance;
-	uv_loop_t *loop;
-	struct hf_ahead *ahead;
-	struct hf_flows *flows;
-	struct hf_forwarding *forwarding;
-	struct hf_checking *checking;
-	struct hf_sync_client *sync;
-	struct hf_lease_client *lease;
+	const struct hf_parts *parts;
 	const struct hf_config *config;
 	struct hf_discovery *discovery; /* of the configuration, */
 	struct hf_pool_keys *pool_keys; /* as these are */
@@ -51,16 +44,7 @@ int hf_planner_open(struct hf_parts *p)
 	p->planner = calloc(1, sizeof(*p->planner));
 	if (!p->planner)
 		return -ENOMEM;
-	*p->planner = (struct hf_planner){
-		.instance = p->instance,
-		.loop = p->loop,
-		.ahead = p->ahead,
-		.flows = p->flows,
-		.forwarding = p->forwarding,
-		.checking = p->checking,
-		.sync = p->sync,
-		.lease = p->lease,
-	};
+	p->planner->parts = p;
 	return 0;
 }
 
@@ -177,22 +161,23 @@ static void adopt_plan(struct hf_planner *planner, struct hf_plan *plan)
 	hf_plan_delete(planner->plan);
 	planner->plan = plan;
 	planner->count++;
-	hf_sharing_tables_changed(&planner->flows->sharing);
-	hf_flows_share(planner->flows);
-	hf_sync_client_set_digests(planner->sync, hf_config_digest(planner->config), plan->digest);
-	hf_lease_client_changed(planner->lease);
+	hf_sharing_tables_changed(&planner->parts->flows->sharing);
+	hf_flows_share(planner->parts->flows);
+	hf_sync_client_set_digests(planner->parts->sync, hf_config_digest(planner->config),
+				   plan->digest);
+	hf_lease_client_changed(planner->parts->lease);
 }
 
 /* Checks these members from now on, and puts a plan of them in force. */
 static int apply_members(struct hf_planner *planner, struct hf_all_members *members)
 {
 	struct hf_plan *plan;
-	int err = hf_checking_configure(planner->checking, members);
+	int err = hf_checking_configure(planner->parts->checking, members);
 
 	if (err)
 		return err;
-	plan = hf_plan_new(members, planner->checking->health, hf_now());
-	err = plan ? hf_forwarding_apply(planner->forwarding, plan, planner->plan, hf_now())
+	plan = hf_plan_new(members, planner->parts->health, hf_now());
+	err = plan ? hf_forwarding_apply(planner->parts->forwarding, plan, planner->plan, hf_now())
 		   : -ENOMEM;
 	if (err) {
 		hf_plan_delete(plan);
@@ -229,7 +214,7 @@ static int apply_discovery(struct hf_planner *planner)
 
 	if (err) {
 		if (planner->members)
-			hf_checking_configure(planner->checking, planner->members);
+			hf_checking_configure(planner->parts->checking, planner->members);
 		hf_all_members_delete(members);
 	} else {
 		log_left_out(config, left_out);
@@ -245,19 +230,19 @@ static void on_plan_chosen(void *context)
 	struct hf_plan *plan = planner->next;
 
 	planner->next = NULL;
-	if (hf_forwarding_apply(planner->forwarding, plan, planner->plan, hf_now()) == 0) {
+	if (hf_forwarding_apply(planner->parts->forwarding, plan, planner->plan, hf_now()) == 0) {
 		log_changes(planner->plan, plan);
 		adopt_plan(planner, plan);
 	} else {
 		hf_plan_delete(plan);
 	}
-	hf_ahead_end(planner->ahead);
+	hf_ahead_end(planner->parts->ahead);
 }
 
 /* Makes a new plan of the same members, since verdicts, overrides or weights have changed. */
 static void plan_again(struct hf_planner *planner)
 {
-	struct hf_plan *plan = hf_plan_new(planner->members, planner->checking->health, hf_now());
+	struct hf_plan *plan = hf_plan_new(planner->members, planner->parts->health, hf_now());
 
 	planner->planned = hf_now();
 	/* Opinions may change without changing a verdict. */
@@ -266,8 +251,8 @@ static void plan_again(struct hf_planner *planner)
 		return;
 	}
 	planner->next = plan;
-	hf_ahead_begin(planner->ahead);
-	hf_ahead_choose(planner->ahead, plan, on_plan_chosen, planner);
+	hf_ahead_begin(planner->parts->ahead);
+	hf_ahead_choose(planner->parts->ahead, plan, on_plan_chosen, planner);
 }
 
 static void plan_soon(void *context);
@@ -276,15 +261,15 @@ static void on_gathered(uv_timer_t *timer)
 {
 	struct hf_planner *planner = timer->data;
 
-	if (hf_ahead_must_wait(planner->ahead, plan_soon, planner))
+	if (hf_ahead_must_wait(planner->parts->ahead, plan_soon, planner))
 		return;
 	if (planner->members_changed)
 		apply_discovery(planner);
 	else
 		plan_again(planner);
 	planner->members_changed = false;
-	hf_notices_save(planner->instance, hf_health_board(planner->checking->health));
-	hf_checking_settle(planner->checking);
+	hf_notices_save(planner->parts->instance, hf_health_board(planner->parts->health));
+	hf_checking_settle(planner->parts->checking);
 }
 
 static void plan_soon(void *context)
@@ -293,7 +278,7 @@ static void plan_soon(void *context)
 	int64_t wait = planner->planned.ms + APART_MS - hf_now().ms;
 
 	if (!planner->is_running || uv_is_active((uv_handle_t *)&planner->timer) ||
-	    hf_ahead_must_wait(planner->ahead, plan_soon, planner))
+	    hf_ahead_must_wait(planner->parts->ahead, plan_soon, planner))
 		return;
 	uv_timer_start(&planner->timer, on_gathered, wait < GATHER_MS ? GATHER_MS : wait, 0);
 }
@@ -317,7 +302,7 @@ static void set_config(struct hf_planner *planner, const struct hf_config *confi
 	planner->config = config;
 	planner->discovery = discovery;
 	planner->pool_keys = keys;
-	hf_forwarding_set_pool_keys(planner->forwarding, config, keys);
+	hf_pools_set_keys(planner->parts->forwarding->pools, config, keys);
 }
 
 int hf_planner_configure(struct hf_planner *planner, const struct hf_config *config)
@@ -328,7 +313,7 @@ int hf_planner_configure(struct hf_planner *planner, const struct hf_config *con
 	int err;
 
 	set_config(planner, config,
-		   hf_discovery_new(config, planner->instance, on_members_changed, planner),
+		   hf_discovery_new(config, planner->parts->instance, on_members_changed, planner),
 		   hf_pool_keys_read(config));
 	err = !planner->discovery   ? -ENOMEM
 	      : !planner->pool_keys ? -EINVAL
@@ -342,7 +327,7 @@ int hf_planner_configure(struct hf_planner *planner, const struct hf_config *con
 	hf_discovery_delete(former_discovery);
 	hf_pool_keys_free(former_keys, former);
 	if (planner->is_running)
-		hf_discovery_start(planner->discovery, planner->loop);
+		hf_discovery_start(planner->discovery, planner->parts->loop);
 	return 0;
 }
 

@@ -23,26 +23,8 @@
 #include "lib/daemon/signals.h"
 #include "lib/log.h"
 
-struct hf_reload {
-	struct hf_parts *parts;
-	uint64_t number; /* of the last one that has begun */
-	bool is_on;
-	uint64_t log; /* the last line before it */
-	/* While it is on: */
-	const struct hf_config *next;
-	struct hf_plan *plan; /* whose choices are being made in advance */
-	/* Of the last one: */
-	char error[512];
-	struct hf_ms taken; /* when a configuration was put in force */
-	void (*ended)(void *context, uint64_t number, const char *error);
-	void *context;
-};
-
 int hf_reload_open(struct hf_parts *p)
 {
-	p->reload = calloc(1, sizeof(*p->reload));
-	if (!p->reload)
-		return -ENOMEM;
 	p->reload->parts = p;
 	p->reload->taken = hf_now();
 	return 0;
@@ -50,12 +32,8 @@ int hf_reload_open(struct hf_parts *p)
 
 void hf_reload_close(struct hf_parts *p)
 {
-	if (!p->reload)
-		return;
 	hf_plan_delete(p->reload->plan);
 	hf_config_free(p->reload->next);
-	free(p->reload);
-	p->reload = NULL;
 }
 
 static bool has_other_flow_table(const struct hf_config *now, const struct hf_config *next)
@@ -212,22 +190,4 @@ uint64_t hf_reload_begin(struct hf_reload *r)
 bool hf_reload_is_over(const struct hf_reload *r, uint64_t number)
 {
 	return number < r->number || (number == r->number && !r->is_on);
-}
-
-void hf_reload_watch(struct hf_reload *r,
-		     void (*ended)(void *context, uint64_t number, const char *error),
-		     void *context)
-{
-	r->ended = ended;
-	r->context = context;
-}
-
-const char *hf_reload_error(const struct hf_reload *r)
-{
-	return r->error;
-}
-
-struct hf_ms hf_reload_taken(const struct hf_reload *r)
-{
-	return r->taken;
 }

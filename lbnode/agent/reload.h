@@ -16,7 +16,23 @@
 
 struct hf_config;
 struct hf_parts;
-struct hf_reload;
+
+struct hf_reload {
+	struct hf_parts *parts;
+	uint64_t number; /* of the last one that has begun */
+	bool is_on;
+	uint64_t log; /* the last line before it */
+	/* While it is on: */
+	const struct hf_config *next;
+	struct hf_plan *plan; /* whose choices are being made in advance */
+	/* Of the last one: */
+	char error[512];    /* why it was refused; "": it was not, or there was none */
+	struct hf_ms taken; /* when a configuration was put in force */
+	/* Called at the end of each reload, with its number and `error`. All earlier reloads are
+	 * over then, too. */
+	void (*ended)(void *context, uint64_t number, const char *error);
+	void *context;
+};
 
 int hf_reload_open(struct hf_parts *parts);
 void hf_reload_close(struct hf_parts *parts);
@@ -25,19 +41,8 @@ void hf_reload_close(struct hf_parts *parts);
 uint64_t hf_reload_begin(struct hf_reload *reload);
 bool hf_reload_is_over(const struct hf_reload *reload, uint64_t number);
 
-/* Calls ended() at the end of each reload, with its number, and why it was refused, or "". All
- * earlier reloads are over then, too. */
-void hf_reload_watch(struct hf_reload *reload,
-		     void (*ended)(void *context, uint64_t number, const char *error),
-		     void *context);
-
 /* Returns whether this configuration, and the keys that it names, could be taken. If not, it logs
  * why. */
 bool hf_reload_could_take(const struct hf_reload *reload, const struct hf_config *next);
-
-/* Why the last one was refused; "": it was not, or there was none. */
-const char *hf_reload_error(const struct hf_reload *reload);
-/* When the configuration in force was taken. */
-struct hf_ms hf_reload_taken(const struct hf_reload *reload);
 
 #endif

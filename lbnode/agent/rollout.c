@@ -21,9 +21,7 @@ struct other {
 };
 
 struct hf_rollout {
-	const char *instance, *config_path;
-	uv_loop_t *loop;
-	struct hf_reload *reload;
+	const struct hf_parts *parts;
 	uv_timer_t timer;
 	struct hf_ms until; /* 0: nothing is to be confirmed */
 	struct other others[2];
@@ -71,8 +69,9 @@ static void reload_others(struct hf_rollout *r)
 
 	for (int i = 0; i < 2; i++)
 		if (!r->others[i].client)
-			r->others[i].client = hf_client_new(r->loop, r->others[i].program,
-							    r->instance, &calls, &r->others[i]);
+			r->others[i].client =
+				hf_client_new(r->parts->loop, r->others[i].program,
+					      r->parts->instance, &calls, &r->others[i]);
 }
 
 static void on_unconfirmed(uv_timer_t *timer)
@@ -80,7 +79,7 @@ static void on_unconfirmed(uv_timer_t *timer)
 	struct hf_rollout *r = timer->data;
 
 	if (!hf_rollout_go_back(r, "lbnode", "the new one was not confirmed in time")[0])
-		hf_reload_begin(r->reload);
+		hf_reload_begin(r->parts->reload);
 }
 
 int hf_rollout_start(struct hf_parts *p)
@@ -89,10 +88,7 @@ int hf_rollout_start(struct hf_parts *p)
 
 	if (!r)
 		return -ENOMEM;
-	r->instance = p->instance;
-	r->config_path = p->config_path;
-	r->loop = p->loop;
-	r->reload = p->reload;
+	r->parts = p;
 	r->others[0].program = HOLDFAST__PROGRAM__PROGRAM_SYNCD;
 	r->others[1].program = HOLDFAST__PROGRAM__PROGRAM_LBBGP;
 	uv_timer_init(p->loop, &r->timer);
@@ -120,7 +116,7 @@ void hf_rollout_stop(struct hf_parts *p)
 void hf_rollout_expect(struct hf_rollout *r, uint32_t seconds)
 {
 	r->until.ms = seconds ? hf_now().ms + seconds * 1000LL : 0;
-	hf_history_set_unconfirmed(r->instance, seconds);
+	hf_history_set_unconfirmed(r->parts->instance, seconds);
 	if (!seconds) {
 		uv_timer_stop(&r->timer);
 		return;
@@ -150,7 +146,7 @@ const char *hf_rollout_go_back(struct hf_rollout *r, const char *author, const c
 	uint64_t before = hf_log_last();
 
 	hf_rollout_expect(r, 0);
-	if (hf_history_go_back(r->instance, r->config_path) < 0)
+	if (hf_history_go_back(r->parts->instance, r->parts->config_path) < 0)
 		return hf_log_error_since(before);
 	hf_warning("rolled back to the previous configuration, by %s%s%s", author,
 		   reason[0] ? ": " : "", reason);

@@ -35,16 +35,10 @@ struct list_fetch {
 };
 
 struct hf_settling {
-	uv_loop_t *loop;
-	const struct hf_planner *planner;
+	const struct hf_parts *parts;
 	const struct hf_sync_status *sync;
-	struct hf_sync_client *client;
-	struct hf_readiness *readiness;
-	struct hf_dataplane *dataplane;
-	struct hf_forwarding *forwarding;
 	struct hf_pools *pools;
 	struct hf_backends *backends;
-	struct hf_flows *flows;
 	struct hf_settled *settled;
 	struct hf_hosts *hosts;
 
@@ -61,13 +55,13 @@ struct hf_settling {
 
 static const struct hf_config *config_of(const struct hf_settling *s)
 {
-	return hf_planner_plan(s->planner)->config;
+	return hf_planner_plan(s->parts->planner)->config;
 }
 
 /* An address that the backend's tunnels come from. */
 static struct hf_address source_for(const struct hf_settling *s, uint16_t id)
 {
-	const struct hf_backend *entry = hf_forwarding_entry(s->forwarding, id);
+	const struct hf_backend *entry = &s->parts->forwarding->written[id];
 	struct hf_address source = { .family =
 					     hf_backends_record(s->backends, id)->address.family };
 
@@ -81,30 +75,30 @@ void hf_settling_connect(const struct hf_settling *s, struct hf_host_client *cli
 {
 	const struct hf_address from = source_for(s, id);
 
-	hf_host_client_start(client, s->loop, &from, &hf_backends_record(s->backends, id)->address,
-			     port);
+	hf_host_client_start(client, s->parts->loop, &from,
+			     &hf_backends_record(s->backends, id)->address, port);
 }
 
 static void follow_tables(struct hf_settling *s)
 {
 	enum hf_accord accord = HF_TABLES_DIFFER;
 
-	if (s->sync->common_tables == hf_planner_plan(s->planner)->digest)
+	if (s->sync->common_tables == hf_planner_plan(s->parts->planner)->digest)
 		accord = s->sync->all_settle ? HF_TABLES_AGREE : HF_NODES_OUTDATED;
-	if (accord != s->hosts->accord || s->plans != hf_planner_count(s->planner))
+	if (accord != s->hosts->accord || s->plans != hf_planner_count(s->parts->planner))
 		hf_hosts_change(s->hosts, accord, hf_now());
 	if (s->sync->connected && !s->sync->all_settle &&
-	    (s->all_settled || s->plans != hf_planner_count(s->planner)))
+	    (s->all_settled || s->plans != hf_planner_count(s->parts->planner)))
 		hf_hosts_hurry(s->hosts);
 	s->all_settled = s->sync->all_settle;
-	s->plans = hf_planner_count(s->planner);
+	s->plans = hf_planner_count(s->parts->planner);
 	s->hosts->patience = HF_MS(config_of(s)->timeouts.tcp_established_ms);
 }
 
 /* The digest includes the tables', so that a late rumour can't pass for agreement. */
 static void move_homes(struct hf_settling *s, struct hf_ms now)
 {
-	const uint64_t tables = hf_planner_plan(s->planner)->digest;
+	const uint64_t tables = hf_planner_plan(s->parts->planner)->digest;
 	const uint64_t homes =
 		tables ^ hf_pools_move_homes(s->pools, tables ^ s->sync->common_homes);
 
@@ -112,18 +106,18 @@ static void move_homes(struct hf_settling *s, struct hf_ms now)
 		return;
 	s->told = homes;
 	s->told_at = now;
-	hf_sync_client_set_homes(s->client, homes);
+	hf_sync_client_set_homes(s->parts->sync, homes);
 }
 
 static void write_host(struct hf_settling *s, uint16_t id)
 {
 	const struct hf_backend_host *h = &s->hosts->host[id];
 
-	hf_dataplane_was_visible(s->dataplane)[id] = h->was_visible;
+	hf_dataplane_was_visible(s->parts->dataplane)[id] = h->was_visible;
 	if (hf_backends_set_host(
 		    s->backends, id,
 		    (struct hf_host_facts){ h->visible, h->returns, h->lists, h->hides }))
-		hf_forwarding_update(s->forwarding, id);
+		hf_forwarding_update(s->parts->forwarding, id);
 }
 
 /* Probes. */
@@ -131,8 +125,8 @@ static void write_host(struct hf_settling *s, uint16_t id)
 /* False: there is no next hop for it. */
 static bool send_return_probe(struct hf_settling *s, uint16_t id, const struct hf_address *vip)
 {
-	const struct hf_resender *sender = hf_dataplane_resender(s->dataplane);
-	const struct hf_backend *entry = hf_forwarding_entry(s->forwarding, id);
+	const struct hf_resender *sender = &s->parts->dataplane->resender;
+	const struct hf_backend *entry = &s->parts->forwarding->written[id];
 	const struct hf_probe_of_returns probe = { entry,	  &sender->nexthops[entry->nexthop],
 						   *vip,	  id,
 						   s->secret[id], randombytes_random() };
@@ -289,7 +283,7 @@ static void look_whether_informed(struct hf_settling *s, uint32_t end)
 	if (waits && ++s->turns < TURNS_FOR_LISTS)
 		return;
 	s->turns = TURNS_FOR_LISTS;
-	hf_readiness_set_informed(s->readiness);
+	hf_readiness_set_informed(s->parts->readiness);
 }
 
 void hf_settling_turn(struct hf_settling *s)
@@ -323,19 +317,13 @@ void hf_settling_set_nodes(struct hf_settling *s, uint64_t self, const uint64_t 
 
 uint64_t hf_settling_flows_of(const struct hf_settling *s, uint16_t id)
 {
-	return hf_sweeper_counts(&s->flows->sweeper)->backend[id] +
+	return hf_sweeper_counts(&s->parts->flows->sweeper)->backend[id] +
 	       (s->rank < s->nodes ? (s->hosts->host[id].unpinned + s->rank) / s->nodes : 0);
 }
 
 const struct hf_backend_host *hf_settling_host(const struct hf_settling *s, uint16_t id)
 {
 	return &s->hosts->host[id];
-}
-
-const char *hf_settling_why_pins(const struct hf_settling *s, const struct hf_config_pool *pool,
-				 uint16_t id)
-{
-	return hf_pools_why_pins(s->pools, pool, id);
 }
 
 const char *hf_settling_list_error(const struct hf_settling *s, uint16_t id)
@@ -345,46 +333,31 @@ const char *hf_settling_list_error(const struct hf_settling *s, uint16_t id)
 	return h->error && h->port && h->is_on_records ? explain_list_error(h) : "";
 }
 
-bool hf_settling_is_at_risk(const struct hf_settling *s, uint16_t id)
-{
-	return hf_settled_is_at_risk(s->settled, id);
-}
-
 int hf_settling_open(struct hf_parts *p)
 {
 	struct hf_settling *s = p->settling = calloc(1, sizeof(*s));
 
 	if (!s)
 		return -ENOMEM;
-	s->loop = p->loop;
-	s->planner = p->planner;
-	s->sync = hf_sync_client_status(p->sync);
-	s->client = p->sync;
-	s->readiness = p->readiness;
-	s->dataplane = p->dataplane;
-	s->forwarding = p->forwarding;
-	s->pools = hf_forwarding_pools(p->forwarding);
+	s->parts = p;
+	s->sync = &p->sync->status;
+	s->pools = p->forwarding->pools;
 	s->backends = p->backends;
-	s->flows = p->flows;
 	s->nodes = 1;
-	s->settled = hf_pools_settled(s->pools);
+	p->dataplane->rings->probe = take_return_probe;
+	p->dataplane->rings->probe_context = s;
+	s->settled = &s->pools->settled;
 	s->hosts = &s->settled->hosts;
 	hf_key_derive(&p->keys->flow, HF_KEY_FLOW, &s->settled->key, sizeof(s->settled->key));
 	for (struct list_fetch *f = s->fetch; f < s->fetch + LISTS_AT_ONCE; f++)
 		*f = (struct list_fetch){
 			.client = { .take = take_list_bytes, .ended = on_list_ended, .context = f },
 			.settling = s,
-			.listing = { s->settled, &s->flows->sharing,
-				     .sweeper = &s->flows->sweeper },
+			.listing = { s->settled, &p->flows->sharing,
+				     .sweeper = &p->flows->sweeper },
 		};
 	for (uint32_t id = 1; id < hf_backends_end(s->backends); id++)
 		follow_id(s, id, hf_now());
-	return 0;
-}
-
-int hf_settling_start(struct hf_parts *p)
-{
-	hf_rings_give_probes_to(hf_dataplane_rings(p->dataplane), take_return_probe, p->settling);
 	return 0;
 }
 

@@ -6,14 +6,12 @@
 
 #include "lbnode/settle/hosts.h"
 
-struct hf_config_pool;
 struct hf_host_client;
 struct hf_parts;
 struct hf_settling;
 
 int hf_settling_open(struct hf_parts *parts);
 void hf_settling_close(struct hf_parts *parts);
-int hf_settling_start(struct hf_parts *parts);
 void hf_settling_stop(struct hf_parts *parts);
 
 /* Does what is due. To be called 20 times a second. */
@@ -34,14 +32,7 @@ const struct hf_backend_host *hf_settling_host(const struct hf_settling *settlin
 void hf_settling_connect(const struct hf_settling *settling, struct hf_host_client *client,
 			 uint16_t backend, uint16_t port);
 
-/* Why new TCP flows to the backend get pins; "": in settled slots they don't. */
-const char *hf_settling_why_pins(const struct hf_settling *settling,
-				 const struct hf_config_pool *pool, uint16_t backend);
-
 /* Why the backend's lists keep failing; "": they don't. */
 const char *hf_settling_list_error(const struct hf_settling *settling, uint16_t backend);
-
-/* See hf_settled_is_at_risk(). */
-bool hf_settling_is_at_risk(const struct hf_settling *settling, uint16_t backend);
 
 #endif

@@ -155,9 +155,8 @@ void hf_steadying_restore(struct hf_steadying *s)
 
 bool hf_steadying_is_over(const struct hf_steadying *s)
 {
-	return s->bgp->steady.next_hops &&
-	       (hf_readiness_is_draining(s->readiness) || s->is_cut_off ||
-		(s->lease->heard && s->lease->withdrawn));
+	return s->bgp->steady.next_hops && (s->readiness->draining || s->is_cut_off ||
+					    (s->lease->heard && s->lease->withdrawn));
 }
 
 /* A node that can't announce, but could serve, keeps the next hops that it holds, since other nodes

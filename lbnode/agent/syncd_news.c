@@ -43,7 +43,7 @@ static void on_board(void *context, struct hf_stamp clock, const struct hf_notic
 	hf_health_set_clock(p->health, clock, hf_now());
 	hf_health_take(p->health, notices, count, hf_now());
 	for (uint32_t i = 0; i < count; i++)
-		hf_silence_take(hf_vip_probes_silence(p->vip_probes), &notices[i], hf_now());
+		hf_silence_take(&p->vip_probes->silence, &notices[i], hf_now());
 	hf_checking_settle(p->checking);
 }
 

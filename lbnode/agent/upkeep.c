@@ -15,12 +15,6 @@
 
 #define STRICT 1 /* rp_filter */
 
-int hf_upkeep_start(struct hf_parts *p)
-{
-	p->upkeep->news = HF_NETLINK_ALL;
-	return 0;
-}
-
 void hf_upkeep_hear(struct hf_upkeep *u, const struct hf_netlink_news *news)
 {
 	u->news.links_or_neighbours |= news->links_or_neighbours;
@@ -60,8 +54,8 @@ static void look_at_filters(struct hf_upkeep *u, const struct hf_interfaces *int
 {
 	char text[HF_SETUP_TEXT], remedy[HF_SETUP_TEXT];
 
-	for (uint32_t i = 0; i < hf_interfaces_count(interfaces); i++) {
-		const char *interface = hf_interfaces_names(interfaces)[i];
+	for (uint32_t i = 0; i < interfaces->count; i++) {
+		const char *interface = interfaces->names[i];
 		const bool was_strict = u->is_strict[i];
 
 		u->is_strict[i] = hf_ipv4_setting(interface, "rp_filter") == STRICT;

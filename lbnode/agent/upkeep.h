@@ -20,8 +20,6 @@ struct hf_upkeep {
 	bool is_strict[HF_INTERFACES_MAX]; /* the interface's rp_filter is */
 };
 
-int hf_upkeep_start(struct hf_parts *parts);
-
 /* Notes what the kernel has reported. */
 void hf_upkeep_hear(struct hf_upkeep *upkeep, const struct hf_netlink_news *news);
 

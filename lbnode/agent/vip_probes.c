@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/agent/vip_probes.h"
 
-#include <errno.h>
 #include <sodium.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "lbnode/agent/interfaces.h"
@@ -20,18 +18,6 @@
 #define ANY_PORT     443  /* stands for a service on all ports */
 #define CONTROL_MS   2500 /* one control may get lost */
 #define ROUTERS_MS   5000 /* the least time between two searches, since routes may keep changing */
-
-struct hf_vip_probes {
-	const struct hf_parts *parts;
-	struct hf_silence silence;
-	struct hf_probed_routers routers[2]; /* of IPv4 and IPv6 */
-	struct hf_probes_by_hand by_hand;
-	struct hf_key key; /* the flow key, as the data plane has it */
-	uint32_t sender;
-	uint64_t plans; /* that were put in force, as far as `silence` knows */
-	bool knows_routers, has_speaker;
-	struct hf_ms round_at, searched_at;
-};
 
 static const struct hf_config *config_in_force(const struct hf_vip_probes *v)
 {
@@ -49,9 +35,8 @@ static void find_routers(struct hf_vip_probes *v, uint32_t family)
 	const struct hf_parts *p = v->parts;
 	struct hf_probed_routers *known = &v->routers[family == 6], found = { .count = 0 };
 
-	found.count = hf_routers_find(p->netlink, hf_forwarding_network(p->forwarding),
-				      hf_interfaces_names(p->interfaces),
-				      hf_interfaces_count(p->interfaces), family, found.route);
+	found.count = hf_routers_find(p->netlink, p->forwarding->network, p->interfaces->names,
+				      p->interfaces->count, family, found.route);
 	if (memcmp(found.route, known->route, sizeof(found.route)) == 0)
 		return;
 	*known = found;
@@ -73,7 +58,7 @@ bool hf_vip_probes_send(struct hf_vip_probes *v, const struct hf_probe_goal *goa
 			const struct hf_vip_probe *payload)
 {
 	const struct hf_parts *p = v->parts;
-	const struct hf_network *network = hf_forwarding_network(p->forwarding);
+	const struct hf_network *network = p->forwarding->network;
 	const struct hf_route *route =
 		&hf_vip_probes_routers(v, goal->address.family)->route[payload->router];
 	const struct hf_nexthop router = hf_network_nexthop(network, route);
@@ -84,7 +69,7 @@ bool hf_vip_probes_send(struct hf_vip_probes *v, const struct hf_probe_goal *goa
 	uint8_t frame[HF_VIP_PROBE_FRAME_MAX];
 
 	if (router.ifindex)
-		hf_resender_send(hf_dataplane_resender(p->dataplane), &router, frame,
+		hf_resender_send(&p->dataplane->resender, &router, frame,
 				 hf_vip_probe_frame(frame, &router, &packet, v->key));
 	else if (payload->kind == HF_VIP_PROBE_CONTROL &&
 		 !(neighbour && (neighbour->managed || neighbour->permanent)))
@@ -171,7 +156,7 @@ static const char *doubt_probes(void *context, const struct hf_config_service *s
 
 	if (!choose_protocol(service))
 		return "there are probes for TCP and UDP only";
-	if (!hf_sync_client_status(v->parts->sync)->connected)
+	if (!v->parts->sync->status.connected)
 		return "syncd does not run";
 	if (config_in_force(v)->bgp.local_as && !v->has_speaker)
 		return "no node announces VIPs";
@@ -205,8 +190,7 @@ const struct hf_route *hf_vip_probes_worst_router(const struct hf_vip_probes *v,
 static uint64_t count_packets(void *context, const struct hf_config_service *service)
 {
 	const struct hf_parts *p = ((const struct hf_vip_probes *)context)->parts;
-	const struct hf_service *cell =
-		hf_pools_service_of(hf_forwarding_pools(p->forwarding), service);
+	const struct hf_service *cell = hf_pools_service_of(p->forwarding->pools, service);
 
 	return cell ? hf_dataplane_service_traffic(p->dataplane, cell->id).packets : 0;
 }
@@ -267,11 +251,6 @@ void hf_vip_probes_turn(struct hf_vip_probes *v)
 	send_controls(v, &v->routers[1]);
 }
 
-void hf_vip_probes_follow(struct hf_vip_probes *v)
-{
-	v->knows_routers = false;
-}
-
 void hf_vip_probes_set_cluster(struct hf_vip_probes *v, const struct hf_cluster_news *news)
 {
 	uint64_t others[HF_MAX_PEERS];
@@ -287,35 +266,20 @@ void hf_vip_probes_set_cluster(struct hf_vip_probes *v, const struct hf_cluster_
 	hf_silence_set_nodes(&v->silence, news->self, others, count);
 }
 
-struct hf_silence *hf_vip_probes_silence(struct hf_vip_probes *v)
-{
-	return &v->silence;
-}
-
-const struct hf_probes_by_hand *hf_vip_probes_by_hand(const struct hf_vip_probes *v)
-{
-	return &v->by_hand;
-}
-
 int hf_vip_probes_open(struct hf_parts *p)
 {
-	struct hf_vip_probes *v = p->vip_probes = calloc(1, sizeof(*v));
+	struct hf_vip_probes *v = p->vip_probes;
 
-	if (!v)
-		return -ENOMEM;
 	v->parts = p;
 	v->sender = randombytes_random();
 	hf_key_derive(&p->keys->flow, HF_KEY_FLOW, &v->key, sizeof(v->key));
-	hf_rings_give_vip_probes_to(hf_dataplane_rings(p->dataplane), take_vip_probe, v);
+	p->dataplane->rings->vip_probe = take_vip_probe;
+	p->dataplane->rings->vip_probe_context = v;
 	return 0;
 }
 
 void hf_vip_probes_close(struct hf_parts *p)
 {
-	if (!p->vip_probes)
-		return;
 	hf_silence_free(&p->vip_probes->silence);
 	sodium_memzero(&p->vip_probes->key, sizeof(struct hf_key));
-	free(p->vip_probes);
-	p->vip_probes = NULL;
 }

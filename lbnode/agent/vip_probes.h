@@ -10,7 +10,6 @@
 
 struct hf_cluster_news;
 struct hf_parts;
-struct hf_vip_probes;
 
 struct hf_probed_routers {
 	struct hf_route route[HF_ROUTERS_MAX];
@@ -26,19 +25,29 @@ struct hf_probes_by_hand {
 	uint32_t next;
 };
 
+struct hf_vip_probes {
+	const struct hf_parts *parts;
+	struct hf_silence silence;
+	struct hf_probed_routers routers[2]; /* of IPv4 and IPv6 */
+	struct hf_probes_by_hand by_hand;
+	struct hf_key key; /* the flow key, as the data plane has it */
+	uint32_t sender;
+	uint64_t plans;	    /* that were put in force, as far as `silence` knows */
+	bool knows_routers; /* to be cleared when routes may have changed */
+	bool has_speaker;
+	struct hf_ms round_at, searched_at;
+};
+
 int hf_vip_probes_open(struct hf_parts *parts);
 void hf_vip_probes_close(struct hf_parts *parts);
 
 /* To be called several times a second. */
 void hf_vip_probes_turn(struct hf_vip_probes *probes);
-/* To be called when routes may have changed, and when syncd has reported the nodes. */
-void hf_vip_probes_follow(struct hf_vip_probes *probes);
+/* To be called when syncd has reported the nodes. */
 void hf_vip_probes_set_cluster(struct hf_vip_probes *probes, const struct hf_cluster_news *news);
 
-struct hf_silence *hf_vip_probes_silence(struct hf_vip_probes *probes);
 const struct hf_probed_routers *hf_vip_probes_routers(const struct hf_vip_probes *probes,
 						      uint32_t family);
-const struct hf_probes_by_hand *hf_vip_probes_by_hand(const struct hf_vip_probes *probes);
 
 /* Whether the router has lately delivered this node's probes of this protocol. */
 bool hf_vip_probes_pass(const struct hf_probed_routers *routers, uint32_t router, uint8_t protocol);

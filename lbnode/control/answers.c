@@ -12,6 +12,7 @@
 #include "lbnode/control/overrides.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/forwarding/pools_homes.h"
 #include "lbnode/health/cause.h"
 #include "lbnode/lease/lease_client.h"
 #include "lbnode/plan/plan.h"
@@ -24,7 +25,7 @@
 /* A backend that answers nothing has no connections to lose. */
 static bool is_at_risk(const struct hf_parts *p, uint16_t id)
 {
-	return hf_settling_is_at_risk(p->settling, id) &&
+	return hf_settled_is_at_risk(&p->forwarding->pools->settled, id) &&
 	       (hf_settling_host(p->settling, id)->returns ||
 		hf_path_probes_heard(p->path_probes, id));
 }
@@ -40,12 +41,12 @@ static const char *name_backend_at_risk(const struct hf_parts *p, char name[HF_B
 
 bool hf_answer_state(struct hf_parts *p, struct hf_connection *to)
 {
-	const struct hf_sync_status *sync = hf_sync_client_status(p->sync);
+	const struct hf_sync_status *sync = &p->sync->status;
 	Holdfast__FromNode message = HOLDFAST__FROM_NODE__INIT;
 	Holdfast__NodeState body = HOLDFAST__NODE_STATE__INIT;
 	char name[HF_BACKEND_NAME];
 
-	body.draining = hf_readiness_is_draining(p->readiness);
+	body.draining = p->readiness->draining;
 	body.sharing = sync->connected;
 	body.owner = sync->owner;
 	body.others = sync->others;
@@ -189,7 +190,7 @@ static void fill_backend(const struct hf_parts *p, const struct hf_plan_pool *po
 	to->encapsulation = (char *)hf_config_encapsulation_name(pool->config->encapsulation);
 	fill_traffic(p, id, to);
 	if (id != HF_NO_BACKEND)
-		to->why_pins = (char *)hf_settling_why_pins(p->settling, pool->config, id);
+		to->why_pins = (char *)hf_pools_why_pins(p->forwarding->pools, pool->config, id);
 	if (id != HF_NO_BACKEND && pool->config->settles)
 		to->list_error = (char *)hf_settling_list_error(p->settling, id);
 	if (pool->config->passive != HF_CONFIG_PASSIVE_OFF)

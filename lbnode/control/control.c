@@ -134,7 +134,8 @@ int hf_control_start(struct hf_parts *p)
 		(struct hf_explainer){ .instance = p->instance, .keys = p->keys, .loop = p->loop };
 	c->reloads.reload = p->reload;
 	c->reloads.rollout = p->rollout;
-	hf_reload_watch(p->reload, hf_reload_answers_give, &c->reloads);
+	p->reload->ended = hf_reload_answers_give;
+	p->reload->context = &c->reloads;
 	hf_server_start(c->server, p->loop);
 	hf_probing_start(&c->probing, p);
 	return hf_tracing_start(&c->tracing, p);

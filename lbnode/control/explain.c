@@ -24,10 +24,7 @@
 
 /* One question, and the memory of its answer's texts. */
 struct explaining {
-	const struct hf_planner *planner;
-	const struct hf_backends *backends;
-	const struct hf_forwarding *forwarding;
-	struct hf_dataplane *dataplane;
+	const struct hf_parts *parts;
 	struct hf_later answer;
 	Holdfast__Explanation to;
 	struct hf_test_run run;
@@ -42,6 +39,12 @@ struct explaining {
 	char names[HF_COUNTER_END][HF_COUNTER_NAME];
 };
 
+static char *name_of_id(const struct explaining *e, uint16_t id, char text[HF_BACKEND_NAME])
+{
+	return (char *)hf_name_backend(hf_planner_plan(e->parts->planner), e->parts->backends, id,
+				       text);
+}
+
 static void explain_home(struct explaining *e, const struct hf_service *s,
 			 const struct hf_slot *slot)
 {
@@ -50,26 +53,24 @@ static void explain_home(struct explaining *e, const struct hf_service *s,
 					[HF_SLOT_WITH_EXCEPTIONS] = "with exceptions",
 					[HF_SLOT_CHANGING] = "changing" };
 
-	e->run.mode = hf_dataplane_modes(e->dataplane)[s->pool];
-	e->run.unlisted = hf_dataplane_unlisted(e->dataplane)[s->pool];
-	e->run.may_have_pin = hf_dataplane_may_have_pin(e->dataplane)[hf_pin_range(e->run.digest)];
+	e->run.mode = hf_dataplane_modes(e->parts->dataplane)[s->pool];
+	e->run.unlisted = hf_dataplane_unlisted(e->parts->dataplane)[s->pool];
+	e->run.may_have_pin =
+		hf_dataplane_may_have_pin(e->parts->dataplane)[hf_pin_range(e->run.digest)];
 	e->to.slot_state = states[hf_state_of_slot(slot, e->run.mode, e->run.may_have_pin)];
-	e->to.home = (char *)hf_name_backend(hf_planner_plan(e->planner), e->backends, slot->home,
-					     e->home);
+	e->to.home = name_of_id(e, slot->home, e->home);
 }
 
 static void explain_slot(struct explaining *e, const struct hf_service *s, uint32_t chooser)
 {
-	const struct hf_slot *slot = hf_pools_slot(hf_forwarding_pools(e->forwarding), s, chooser);
+	const struct hf_slot *slot = hf_pools_slot(e->parts->forwarding->pools, s, chooser);
 
 	e->to.slots = s->table_size;
 	e->to.slot = hf_slot(chooser, s->table_size);
 	if (!slot)
 		return;
-	e->to.choice = (char *)hf_name_backend(hf_planner_plan(e->planner), e->backends,
-					       slot->backend, e->choice);
-	e->to.former_choice = (char *)hf_name_backend(hf_planner_plan(e->planner), e->backends,
-						      slot->previous, e->former);
+	e->to.choice = name_of_id(e, slot->backend, e->choice);
+	e->to.former_choice = name_of_id(e, slot->previous, e->former);
 	e->to.fresh = slot->doubt & HF_DOUBT_FRESH;
 	if (s->protocol == IPPROTO_TCP && !s->is_stateless)
 		explain_home(e, s, slot);
@@ -82,14 +83,13 @@ static void explain_pin(struct explaining *e, const struct hf_sharing *sharing, 
 	if (!pin)
 		return;
 	e->run.pin = pin;
-	e->to.pin = (char *)hf_name_backend(hf_planner_plan(e->planner), e->backends,
-					    hf_pin_backend(pin), e->pin);
+	e->to.pin = name_of_id(e, hf_pin_backend(pin), e->pin);
 	e->to.pin_state = (char *)hf_pin_state_names[hf_pin_state(pin)];
 }
 
 static void explain_owners(struct explaining *e, uint64_t digest)
 {
-	const struct hf_cluster *c = hf_forwarding_cluster(e->forwarding);
+	const struct hf_cluster *c = &e->parts->forwarding->peers.written;
 	const uint16_t *candidate = c->shard[hf_shard(digest)].candidate;
 
 	e->to.shard = hf_shard(digest);
@@ -109,7 +109,7 @@ static void explain_owners(struct explaining *e, uint64_t digest)
 static void explain_next_hop(struct explaining *e)
 {
 	uint8_t *mac = e->run.frame;
-	const struct hf_nexthop *hop = hf_forwarding_next_hop(e->forwarding, mac);
+	const struct hf_nexthop *hop = hf_resender_find(&e->parts->dataplane->resender, mac);
 
 	if (hop && if_indextoname(hop->ifindex & ~HF_BY_KERNEL, e->device)) {
 		if (hop->ifindex & HF_BY_KERNEL)
@@ -129,8 +129,8 @@ static void explain_destination(struct explaining *e)
 	e->to.to.data = e->destination;
 	to.family = e->to.to.len == 4 ? 4 : 6;
 	memcpy(to.word, e->destination, e->to.to.len);
-	e->to.to_backend = (char *)hf_name_backend_at(hf_planner_plan(e->planner), &to, e->to.pool,
-						      e->backend);
+	e->to.to_backend = (char *)hf_name_backend_at(hf_planner_plan(e->parts->planner), &to,
+						      e->to.pool, e->backend);
 	explain_next_hop(e);
 }
 
@@ -175,8 +175,7 @@ static void explain_service(struct explaining *e, const struct hf_service *s)
 		 hf_ports_format(ntohs(s->port), ntohs(s->last_port), ports));
 	e->to.service = e->service;
 	e->to.stateless = s->is_stateless;
-	snprintf(e->pool, sizeof(e->pool), "%s",
-		 hf_name_pool(hf_forwarding_pools(e->forwarding), s));
+	snprintf(e->pool, sizeof(e->pool), "%s", hf_name_pool(e->parts->forwarding->pools, s));
 	e->to.pool = e->pool;
 }
 
@@ -184,20 +183,17 @@ static void explain_service(struct explaining *e, const struct hf_service *s)
 static void explain_flow(struct explaining *e, const struct hf_key_ring *keys,
 			 const struct hf_sharing *sharing, const Holdfast__ExplainAsk *ask)
 {
-	const struct hf_service_table *table =
-		hf_pools_services(hf_forwarding_pools(e->forwarding));
+	const struct hf_service_table *table = e->parts->forwarding->pools->services;
 	const struct hf_service *service;
 	struct hf_packet p = { .family = ask->source.len == 4 ? 4 : 6,
 			       .protocol = ask->protocol,
 			       .source_port = htons(ask->source_port),
 			       .destination_port = htons(ask->destination_port) };
 	struct hf_key flow_key;
-	uint64_t key[2];
 
 	memcpy(p.source, ask->source.data, ask->source.len);
 	memcpy(p.destination, ask->destination.data, ask->destination.len);
-	hf_key_derive(&keys->flow, HF_KEY_FLOW, key, sizeof(key));
-	flow_key = (struct hf_key){ key[0], key[1] };
+	hf_key_derive(&keys->flow, HF_KEY_FLOW, &flow_key, sizeof(flow_key));
 	e->run.digest = e->to.digest = hf_digest(&p, flow_key);
 	service = table ? hf_service_find(table, &p) : NULL;
 	if (!service)
@@ -210,11 +206,11 @@ static void explain_flow(struct explaining *e, const struct hf_key_ring *keys,
 	explain_pin(e, sharing, e->to.digest);
 	explain_owners(e, e->to.digest);
 	if (ask->connection_id.len)
-		e->to.named = (char *)hf_name_backend(
-			hf_planner_plan(e->planner), e->backends,
-			hf_pools_named(hf_forwarding_pools(e->forwarding), service->pool,
-				       ask->connection_id.data, ask->connection_id.len),
-			e->named);
+		e->to.named = name_of_id(e,
+					 hf_naming_find(&e->parts->forwarding->pools->naming,
+							service->pool, ask->connection_id.data,
+							ask->connection_id.len),
+					 e->named);
 }
 
 static void give_answer(struct explaining *e)
@@ -253,10 +249,7 @@ bool hf_explain(struct hf_parts *p, struct hf_explainer *explainer, const Holdfa
 
 	if (!e)
 		return false;
-	e->planner = p->planner;
-	e->backends = p->backends;
-	e->forwarding = p->forwarding;
-	e->dataplane = p->dataplane;
+	e->parts = p;
 	e->run.ifindex = hf_interfaces_any(p->interfaces);
 	e->answer = hf_connection_later(to);
 	holdfast__explanation__init(&e->to);

@@ -79,7 +79,7 @@ static void add_counter(const char *name, const char *text, uint64_t count)
 static void fill_counters(struct hf_dataplane *dataplane, const struct hf_sweep_counts *counts,
 			  Holdfast__NodeFacts *to)
 {
-	const uint64_t *sharing = hf_dataplane_sharing_counters(dataplane);
+	const uint64_t *sharing = dataplane->counters;
 
 	page.count = 0;
 	to->counters = page.counter_list;
@@ -105,15 +105,15 @@ static void fill_counters(struct hf_dataplane *dataplane, const struct hf_sweep_
 static void fill_interfaces(const struct hf_interfaces *all, Holdfast__NodeFacts *to)
 {
 	to->interfaces = page.interface_list;
-	to->n_interfaces = hf_interfaces_count(all);
+	to->n_interfaces = all->count;
 	for (uint32_t i = 0; i < to->n_interfaces; i++) {
 		holdfast__interface_state__init(&page.interfaces[i]);
-		page.interfaces[i].name = hf_interfaces_names(all)[i];
-		page.interfaces[i].send_errors = hf_interfaces_losses(all, i)->unsent.lately;
-		page.interfaces[i].missed = hf_interfaces_losses(all, i)->missed.lately;
+		page.interfaces[i].name = all->names[i];
+		page.interfaces[i].send_errors = all->losses[i].unsent.lately;
+		page.interfaces[i].missed = all->losses[i].missed.lately;
 		if (hf_interfaces_is_on(all, i))
 			page.interfaces[i].mode =
-				hf_interfaces_is_generic(all, i) ? "generic" : "native";
+				all->mode[i] == HF_CONFIG_XDP_GENERIC ? "generic" : "native";
 		page.interface_list[i] = &page.interfaces[i];
 	}
 }
@@ -140,23 +140,23 @@ static void fill_settings(const struct hf_parts *p, Holdfast__NodeFacts *to)
 	to->config = hf_config_digest(p->config);
 	to->tables = plan->digest;
 	to->services = plan->config->service_count;
-	to->reloaded_ms = hf_now().ms - hf_reload_taken(p->reload).ms;
-	to->reload_error = (char *)hf_reload_error(p->reload);
+	to->reloaded_ms = hf_now().ms - p->reload->taken.ms;
+	to->reload_error = (char *)p->reload->error;
 	to->confirm_ms = hf_rollout_left_ms(p->rollout);
 	to->bgp = p->config->bgp.local_as != 0;
 	add_tunnel_source(&p->config->node.source_ipv4, to);
 	add_tunnel_source(&p->config->node.source_ipv6, to);
 }
 
-static void fill_drain(const struct hf_node_drain *drain, Holdfast__NodeFacts *to)
+static void fill_drain(const struct hf_readiness *r, Holdfast__NodeFacts *to)
 {
-	to->draining = drain != NULL;
-	if (!drain)
+	to->draining = r->draining;
+	if (!r->draining)
 		return;
 	holdfast__node_drain__init(&page.drain);
-	page.drain.author = (char *)drain->author;
-	page.drain.reason = (char *)drain->reason;
-	page.drain.set_at = drain->at_ms;
+	page.drain.author = (char *)r->drain.author;
+	page.drain.reason = (char *)r->drain.reason;
+	page.drain.set_at = r->drain.at_ms;
 	to->drain = &page.drain;
 }
 
@@ -261,12 +261,12 @@ static void fill_setup_problems(const struct hf_interfaces *interfaces,
 				const struct hf_upkeep *upkeep, Holdfast__NodeFacts *to)
 {
 	fill_repairs(to);
-	for (uint32_t i = 0; i < hf_interfaces_count(interfaces); i++) {
+	for (uint32_t i = 0; i < interfaces->count; i++) {
 		const size_t n = to->n_setup_problems;
 
 		if (n == SETUP_MOST || !upkeep->is_strict[i])
 			continue;
-		hf_upkeep_explain_strict(hf_interfaces_names(interfaces)[i], page.setup_texts[n],
+		hf_upkeep_explain_strict(interfaces->names[i], page.setup_texts[n],
 					 page.setup_remedies[n]);
 		add_setup_problem(to, HOLDFAST__PROBLEM__SETUP_MISSING);
 	}
@@ -276,16 +276,16 @@ static void fill_state(const struct hf_parts *p, Holdfast__NodeFacts *to)
 {
 	const char *why_not = hf_readiness_why_not(p->readiness);
 
-	to->up_ms = hf_readiness_up(p->readiness).ms;
+	to->up_ms = hf_now().ms - p->readiness->started.ms;
 	to->quiet_ms = hf_readiness_quiet(p->readiness).ms;
 	to->keep_error = (char *)(hf_state_trouble() ? strerror(-hf_state_trouble()) : "");
 	to->unwatched = p->metrics->is_refused;
 	to->ready = !why_not;
 	to->why_not = (char *)(why_not ? why_not : "");
-	fill_drain(hf_readiness_drain(p->readiness), to);
-	to->sharing = hf_sync_client_status(p->sync)->connected;
+	fill_drain(p->readiness, to);
+	to->sharing = p->sync->status.connected;
 	to->pins_room = hf_sweeper_room(&p->flows->sweeper);
-	to->unresolved = hf_forwarding_unresolved(p->forwarding);
+	to->unresolved = hf_nexthops_unresolved(p->forwarding->nexthops);
 }
 
 bool hf_facts_answer(struct hf_parts *p, struct hf_connection *to)
@@ -328,7 +328,7 @@ static void fill_arrivals(const struct hf_arrival *a, Holdfast__ServiceState *to
 static void fill_probes(struct hf_vip_probes *probes, const struct hf_config_service *service,
 			char router[HF_ADDRESS_TEXT], Holdfast__ServiceState *to)
 {
-	const struct hf_watched *w = hf_silence_find(hf_vip_probes_silence(probes), service);
+	const struct hf_watched *w = hf_silence_find(&probes->silence, service);
 	const struct hf_route *worst;
 
 	if (!w)
@@ -345,8 +345,7 @@ static void fill_probes(struct hf_vip_probes *probes, const struct hf_config_ser
 static void fill_service_traffic(const struct hf_parts *p, const struct hf_config_service *service,
 				 Holdfast__ServiceState *to)
 {
-	const struct hf_service *cell =
-		hf_pools_service_of(hf_forwarding_pools(p->forwarding), service);
+	const struct hf_service *cell = hf_pools_service_of(p->forwarding->pools, service);
 	struct hf_traffic sum = { 0 };
 
 	if (cell) {

@@ -59,7 +59,7 @@ static void learn(struct hf_parts *p, const struct hf_packet *flow,
 	const struct hf_address vip = { { flow->destination[0], flow->destination[1],
 					  flow->destination[2], flow->destination[3] },
 					flow->family };
-	const struct hf_pools *pools = hf_forwarding_pools(p->forwarding);
+	const struct hf_pools *pools = p->forwarding->pools;
 	const struct hf_service *service =
 		hf_find_service(pools, &vip, ntohs(flow->destination_port), flow->protocol);
 	uint16_t backend = service ? backend_in_pool(hf_planner_plan(p->planner), p->backends,
@@ -96,7 +96,7 @@ bool hf_learning_answer(struct hf_parts *p, const Holdfast__LearnFlows *flows,
 	body.is_late |= !hf_sync_client_flush(p->sync);
 	if (flows->total && !body.is_late)
 		hf_notice("%u open connections learnt, by %s", flows->total, flows->author);
-	body.is_alone = !hf_sync_client_status(p->sync)->connected;
+	body.is_alone = !p->sync->status.connected;
 	message.body_case = HOLDFAST__FROM_NODE__BODY_LEARNT;
 	message.learnt = &body;
 	return hf_connection_send(to, &message.base) == 0;

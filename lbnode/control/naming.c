@@ -53,7 +53,7 @@ const char *hf_name_backend_at(const struct hf_plan *plan, const struct hf_addre
 const struct hf_service *hf_find_service(const struct hf_pools *pools, const struct hf_address *vip,
 					 uint16_t port, uint8_t protocol)
 {
-	const struct hf_service_table *table = hf_pools_services(pools);
+	const struct hf_service_table *table = pools->services;
 
 	return table ? hf_service_anyhow(table, vip->word, vip->family, htons(port), protocol)
 		     : NULL;

@@ -76,8 +76,7 @@ bool hf_past_answer(const struct hf_parts *p, uint32_t from, struct hf_connectio
 	page.index = page.count = 0;
 	add_entry(&p->past->node);
 	for (uint32_t i = 0; i < plan->config->service_count; i++)
-		add_service_rates(p->past, hf_forwarding_pools(p->forwarding),
-				  &plan->config->services[i]);
+		add_service_rates(p->past, p->forwarding->pools, &plan->config->services[i]);
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
 		add_pool_rates(p->past, p->backends, &plan->pools[i]);
 	body.rates = page.list;

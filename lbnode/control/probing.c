@@ -144,7 +144,7 @@ static void fill_routers(const struct hf_probing *g, const struct hf_probe_goal 
 
 static void fill_probe_arrivals(const struct hf_probing *g, Holdfast__Probed *to)
 {
-	const struct hf_vip_probe *all = hf_vip_probes_by_hand(g->parts->vip_probes)->probe;
+	const struct hf_vip_probe *all = g->parts->vip_probes->by_hand.probe;
 
 	to->arrivals = probed.arrival_list;
 	for (const struct hf_vip_probe *probe = all; probe < all + HF_PROBES_BY_HAND; probe++) {
@@ -211,10 +211,10 @@ static const struct hf_config_service *find_goal(const struct hf_parts *p,
 						 const struct hf_probe_goal *goal)
 {
 	const struct hf_config *config = hf_planner_plan(p->planner)->config;
-	const struct hf_pools *pools = hf_forwarding_pools(p->forwarding);
+	const struct hf_pools *pools = p->forwarding->pools;
 	const struct hf_service *cell =
-		hf_service_anyhow(hf_pools_services(pools), goal->address.word,
-				  goal->address.family, htons(goal->port), goal->protocol);
+		hf_service_anyhow(pools->services, goal->address.word, goal->address.family,
+				  htons(goal->port), goal->protocol);
 
 	for (uint32_t i = 0; cell && i < config->service_count; i++) {
 		const struct hf_service *known = hf_pools_service_of(pools, &config->services[i]);
@@ -249,7 +249,7 @@ static const char *run_probe_ask(struct hf_probing *g, const Holdfast__ProbeAsk 
 		begin_session(g, ask, pool, &goal);
 	if (ask->session != g->session)
 		return "another `lbctl probe` has begun meanwhile";
-	watched = hf_silence_find(hf_vip_probes_silence(g->parts->vip_probes), service);
+	watched = hf_silence_find(&g->parts->vip_probes->silence, service);
 	to->filtered = watched && watched->is_filtered;
 	to->pool = (char *)pool->config->name;
 	fill_routers(g, &goal, to);

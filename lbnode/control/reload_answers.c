@@ -37,7 +37,7 @@ bool hf_reload_answers_ask(struct hf_reload_answers *a, uint32_t confirm_s,
 		return hf_reload_answers_send(to, "too many reloads are waiting");
 	number = hf_reload_begin(a->reload);
 	if (hf_reload_is_over(a->reload, number))
-		return hf_reload_answers_send(to, hf_reload_error(a->reload));
+		return hf_reload_answers_send(to, a->reload->error);
 	a->waiting[a->count].answer = hf_connection_later(to);
 	a->waiting[a->count].confirm_s = confirm_s;
 	a->waiting[a->count++].number = number;

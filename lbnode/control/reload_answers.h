@@ -29,7 +29,7 @@ bool hf_reload_answers_ask(struct hf_reload_answers *answers, uint32_t confirm_s
 /* Answers with the error, or, if it is "", that all went well. */
 bool hf_reload_answers_send(struct hf_connection *to, const char *error);
 
-/* For hf_reload_watch(): answers all requests for this reload, or for an earlier one. `error`: why
+/* For a reload's ended(): answers all requests for this reload, or for an earlier one. `error`: why
  * it was refused, or "". */
 void hf_reload_answers_give(void *answers, uint64_t number, const char *error);
 

@@ -223,9 +223,7 @@ static void on_silence(uv_timer_t *timer)
 
 int hf_tracing_start(struct hf_tracing *tracing, const struct hf_parts *p)
 {
-	tracing->dataplane = p->dataplane;
-	tracing->planner = p->planner;
-	tracing->forwarding = p->forwarding;
+	tracing->parts = p;
 	uv_timer_init(p->loop, &tracing->silence);
 	tracing->silence.data = tracing;
 	return 0;
@@ -233,8 +231,6 @@ int hf_tracing_start(struct hf_tracing *tracing, const struct hf_parts *p)
 
 void hf_tracing_stop(struct hf_tracing *tracing)
 {
-	if (!tracing->dataplane)
-		return;
 	end_tracing(tracing);
 	uv_close((uv_handle_t *)&tracing->silence, NULL);
 }
@@ -262,7 +258,7 @@ static const char *watch(struct hf_tracing *tracing, const Holdfast__TraceAsk *a
 		return "";
 	read_trace_end(&ask->client, ask->client_port, &filter.client);
 	read_trace_end(&ask->vip, ask->vip_port, &filter.vip);
-	if (hf_dataplane_trace(tracing->dataplane, &filter, &tracing->tracer))
+	if (hf_tracer_open(&tracing->tracer, tracing->parts->dataplane->bpf, &filter))
 		return "the kernel refuses it; `lbctl events` tells why";
 	tracing->session = ask->session;
 	return "";
@@ -285,8 +281,8 @@ bool hf_tracing_answer(struct hf_tracing *tracing, const Holdfast__TraceAsk *ask
 	}
 	page.to_wall_ns = clocks_apart();
 	for (uint32_t i = 0; i < page.count; i++)
-		fill_packet(hf_planner_plan(tracing->planner),
-			    hf_forwarding_pools(tracing->forwarding), i);
+		fill_packet(hf_planner_plan(tracing->parts->planner),
+			    tracing->parts->forwarding->pools, i);
 	body.packets = page.list;
 	body.n_packets = page.count;
 	body.more = page.count == PAGE;

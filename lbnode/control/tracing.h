@@ -13,9 +13,7 @@ struct hf_tracer;
 
 /* Its fields are tracing.c's own. */
 struct hf_tracing {
-	struct hf_dataplane *dataplane; /* NULL: it has not been started */
-	const struct hf_planner *planner;
-	const struct hf_forwarding *forwarding;
+	const struct hf_parts *parts;
 	struct hf_tracer *tracer; /* NULL: no trace is running */
 	uint64_t session;
 	uv_timer_t silence; /* ends the trace when nobody asks for packets any more */

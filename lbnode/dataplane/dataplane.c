@@ -11,12 +11,8 @@
 #include <unistd.h>
 
 #include "lbnode/bpf/counters.h"
-#include "lbnode/dataplane/attachment.h"
 #include "lbnode/dataplane/kernel_table.h"
-#include "lbnode/dataplane/old_table.h"
-#include "lbnode/dataplane/resend.h"
 #include "lbnode/dataplane/takeover.h"
-#include "lbnode/dataplane/tracer.h"
 #include "lib/bpf/bpf_log.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/aes.h"
@@ -26,22 +22,6 @@
 #include "lib/bpf/percpu.h"
 #include "lib/bpf/tick.h"
 #include "lb.skel.h"
-
-struct hf_dataplane {
-	struct lb_bpf *bpf;
-	struct hf_attachment *attachment;
-	uint8_t secret[16];
-	struct hf_bucket *flows;
-	size_t flows_bytes;
-	struct hf_marks *marks;
-	size_t marks_bytes;
-	struct hf_old_table old; /* until this agent's program is in force */
-	uint64_t *counters;
-	struct hf_resender resender;
-	struct hf_rings *rings;
-	struct bpf_link *lost[3]; /* count what devices did not send */
-	bool took_over;		  /* a former agent's pins, and its backends' ids */
-};
 
 static int explain_load(int err)
 {
@@ -275,21 +255,6 @@ int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane
 	return 0;
 }
 
-bool hf_dataplane_took_over(const struct hf_dataplane *dp)
-{
-	return dp->took_over;
-}
-
-struct hf_bucket *hf_dataplane_flows(struct hf_dataplane *dp)
-{
-	return dp->flows;
-}
-
-struct hf_marks *hf_dataplane_marks(struct hf_dataplane *dp)
-{
-	return dp->marks;
-}
-
 uint8_t *hf_dataplane_modes(struct hf_dataplane *dp)
 {
 	return dp->bpf->bss->pool_modes;
@@ -308,11 +273,6 @@ uint32_t *hf_dataplane_was_visible(struct hf_dataplane *dp)
 uint8_t *hf_dataplane_may_have_pin(struct hf_dataplane *dp)
 {
 	return dp->bpf->bss->may_have_pin;
-}
-
-const struct hf_resender *hf_dataplane_resender(const struct hf_dataplane *dp)
-{
-	return &dp->resender;
 }
 
 uint64_t hf_dataplane_count(const struct hf_dataplane *dp, uint32_t counter)
@@ -378,21 +338,6 @@ uint32_t hf_dataplane_recent(const struct hf_dataplane *dp, struct hf_recent_flo
 	return count;
 }
 
-uint64_t *hf_dataplane_sharing_counters(struct hf_dataplane *dp)
-{
-	return dp->counters;
-}
-
-struct hf_attachment *hf_dataplane_attachment(struct hf_dataplane *dp)
-{
-	return dp->attachment;
-}
-
-struct hf_rings *hf_dataplane_rings(struct hf_dataplane *dp)
-{
-	return dp->rings;
-}
-
 bool hf_dataplane_knows_datagram(struct hf_dataplane *dp, uint64_t datagram)
 {
 	struct hf_fragment note;
@@ -404,12 +349,6 @@ bool hf_dataplane_knows_datagram(struct hf_dataplane *dp, uint64_t datagram)
 void hf_dataplane_run_held(struct hf_dataplane *dp, const struct hf_held *fragment)
 {
 	hf_resend(&dp->resender, bpf_program__fd(dp->bpf->progs.holdfast_held), fragment);
-}
-
-int hf_dataplane_trace(struct hf_dataplane *dp, const struct hf_trace_filter *filter,
-		       struct hf_tracer **tracer)
-{
-	return hf_tracer_open(tracer, dp->bpf, filter);
 }
 
 int hf_dataplane_lend(struct hf_dataplane *dp, struct bpf_map *backends, struct bpf_map *nexthops)

@@ -19,13 +19,27 @@
 #include "lbnode/bpf/pin.h"
 #include "lbnode/bpf/types.h"
 #include "lbnode/dataplane/attachment.h"
+#include "lbnode/dataplane/old_table.h"
 #include "lbnode/dataplane/resend.h"
 #include "lbnode/dataplane/rings.h"
 #include "lib/config/config.h"
 
-struct hf_dataplane;
-struct hf_trace_filter;
-struct hf_tracer;
+/* Others may use its fields, but only dataplane.c sets them. */
+struct hf_dataplane {
+	struct lb_bpf *bpf;
+	struct hf_attachment *attachment; /* its pins in bpffs and its links to interfaces */
+	struct hf_rings *rings;		  /* with fragments that must wait, questions and claims */
+	struct hf_resender resender;
+	bool took_over; /* a former agent's pins, and so the ids of its backends */
+	/* Mapped: */
+	struct hf_bucket *flows; /* the flow table, with settings->buckets buckets */
+	struct hf_marks *marks;	 /* the agent's marks, one for each bucket, */
+	uint64_t *counters;	 /* and its counters (HF_SHARING_COUNTERS) */
+	size_t flows_bytes, marks_bytes;
+	struct hf_old_table old;  /* until this agent's program is in force */
+	struct bpf_link *lost[3]; /* count what devices did not send */
+	uint8_t secret[16];
+};
 
 struct hf_dataplane_settings {
 	const char *instance;
@@ -47,27 +61,15 @@ int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane
  * fine. */
 void hf_dataplane_close(struct hf_dataplane *dataplane);
 
-/* Whether it has taken over a former agent's pins, and so the ids of its backends. */
-bool hf_dataplane_took_over(const struct hf_dataplane *dataplane);
-
 /* To be called once this agent's program is on all interfaces, and the former agent's on none. If
  * the former flow table has another size, copies the pins made there since hf_dataplane_open(). */
 void hf_dataplane_end_takeover(struct hf_dataplane *dataplane);
-
-/* The flow table, mapped, with settings->buckets buckets. It belongs to the data plane. */
-struct hf_bucket *hf_dataplane_flows(struct hf_dataplane *dataplane);
-/* The agent's marks, one for each bucket, and its counters (HF_SHARING_COUNTERS). They are mapped,
- * and belong to the data plane. */
-struct hf_marks *hf_dataplane_marks(struct hf_dataplane *dataplane);
-uint64_t *hf_dataplane_sharing_counters(struct hf_dataplane *dataplane);
 
 /* The program's own arrays `pool_modes` and `may_have_pin` (bpf/maps.h). */
 uint8_t *hf_dataplane_modes(struct hf_dataplane *dataplane);
 struct hf_unlisted *hf_dataplane_unlisted(struct hf_dataplane *dataplane);
 uint32_t *hf_dataplane_was_visible(struct hf_dataplane *dataplane);
 uint8_t *hf_dataplane_may_have_pin(struct hf_dataplane *dataplane);
-
-const struct hf_resender *hf_dataplane_resender(const struct hf_dataplane *dataplane);
 
 /* Sums over all CPUs since this agent started: of a counter (bpf/counters.h), and what was sent to
  * a backend, or for a service, by their ids. */
@@ -149,20 +151,10 @@ int hf_dataplane_remove_pool(struct hf_dataplane *dataplane, uint16_t id);
 /* Puts the cluster's table in force, as above. */
 int hf_dataplane_set_cluster(struct hf_dataplane *dataplane, const struct hf_cluster *cluster);
 
-/* Its pins in bpffs and its links to interfaces. They belong to the data plane. */
-struct hf_attachment *hf_dataplane_attachment(struct hf_dataplane *dataplane);
-
-/* The rings with fragments that must wait, questions and claims. They belong to the data plane. */
-struct hf_rings *hf_dataplane_rings(struct hf_dataplane *dataplane);
-
 /* Whether the datagram's first fragment has arrived. */
 bool hf_dataplane_knows_datagram(struct hf_dataplane *dataplane, uint64_t datagram);
 /* Gives a held fragment back to the data plane, as if it had just arrived. It is forwarded, or
  * counted and dropped, but not held again. */
 void hf_dataplane_run_held(struct hf_dataplane *dataplane, const struct hf_held *fragment);
-
-/* Opens a tracer (tracer.h), which must be closed before the data plane. */
-int hf_dataplane_trace(struct hf_dataplane *dataplane, const struct hf_trace_filter *filter,
-		       struct hf_tracer **tracer);
 
 #endif

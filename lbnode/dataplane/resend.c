@@ -46,8 +46,7 @@ void hf_resender_set_nexthop(struct hf_resender *r, uint32_t id, const struct hf
 		r->nexthop_count = id + 1;
 }
 
-/* The next hop whose MAC addresses the frame has; NULL: it is gone. */
-static const struct hf_nexthop *find_hop_of(const struct hf_resender *r, const uint8_t *frame)
+const struct hf_nexthop *hf_resender_find(const struct hf_resender *r, const uint8_t *frame)
 {
 	for (const struct hf_nexthop *hop = r->nexthops; hop < r->nexthops + r->nexthop_count;
 	     hop++)
@@ -89,5 +88,5 @@ void hf_resend(const struct hf_resender *r, int program, const struct hf_held *f
 	else if (run.retval == XDP_TX)
 		send_frame(r, fragment->ifindex, frame, run.data_size_out);
 	else if (run.retval == XDP_REDIRECT || run.retval == XDP_PASS)
-		hf_resender_send(r, find_hop_of(r, frame), frame, run.data_size_out);
+		hf_resender_send(r, hf_resender_find(r, frame), frame, run.data_size_out);
 }

@@ -32,4 +32,7 @@ void hf_resend(const struct hf_resender *resender, int program, const struct hf_
 void hf_resender_send(const struct hf_resender *resender, const struct hf_nexthop *hop,
 		      uint8_t *frame, size_t length);
 
+/* The next hop whose MAC addresses the frame has; NULL: it is gone. */
+const struct hf_nexthop *hf_resender_find(const struct hf_resender *resender, const uint8_t *frame);
+
 #endif

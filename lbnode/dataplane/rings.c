@@ -8,21 +8,6 @@
 
 #include "lib/log.h"
 
-struct hf_rings {
-	struct ring_buffer *held, *questions; /* claims are read with `questions` */
-	void (*probe)(void *context, const struct hf_return_probe *probe);
-	void *probe_context;
-	void (*vip_probe)(void *context, const struct hf_vip_probe *probe);
-	void *vip_probe_context;
-	/* During a call that takes from them: */
-	void (*take)(void *context, const struct hf_held *fragment);
-	void (*ask)(void *context, const struct hf_question *question);
-	void (*claim)(void *context, const struct hf_claimed *claim);
-	void (*publish)(void *context, uint64_t digest);
-	void *context;
-	uint32_t taken, most;
-};
-
 static int on_held_record(void *context, void *data, size_t size)
 {
 	struct hf_rings *r = context;
@@ -95,22 +80,6 @@ void hf_rings_take_questions(struct hf_rings *r,
 	r->publish = publish;
 	r->context = context;
 	ring_buffer__consume(r->questions);
-}
-
-void hf_rings_give_probes_to(struct hf_rings *r,
-			     void (*take)(void *context, const struct hf_return_probe *probe),
-			     void *context)
-{
-	r->probe = take;
-	r->probe_context = context;
-}
-
-void hf_rings_give_vip_probes_to(struct hf_rings *r,
-				 void (*take)(void *context, const struct hf_vip_probe *probe),
-				 void *context)
-{
-	r->vip_probe = take;
-	r->vip_probe_context = context;
 }
 
 int hf_rings_held_fd(const struct hf_rings *r)

@@ -12,7 +12,22 @@
 #include "lbnode/bpf/vip_probe_types.h"
 #include "lib/packet/returns.h"
 
-struct hf_rings;
+struct hf_rings {
+	struct ring_buffer *held, *questions; /* claims are read with `questions` */
+	/* Probes that have come back, and probes for VIPs that have arrived, are taken with
+	 * questions. These must be set first. */
+	void (*probe)(void *context, const struct hf_return_probe *probe);
+	void *probe_context;
+	void (*vip_probe)(void *context, const struct hf_vip_probe *probe);
+	void *vip_probe_context;
+	/* During a call that takes from them: */
+	void (*take)(void *context, const struct hf_held *fragment);
+	void (*ask)(void *context, const struct hf_question *question);
+	void (*claim)(void *context, const struct hf_claimed *claim);
+	void (*publish)(void *context, uint64_t digest);
+	void *context;
+	uint32_t taken, most;
+};
 
 /* Maps the rings. The maps' descriptors stay the caller's. NULL: it failed, which is logged. */
 struct hf_rings *hf_rings_open(int held, int questions, int claims);
@@ -28,15 +43,6 @@ void hf_rings_take_questions(struct hf_rings *rings,
 			     void (*ask)(void *context, const struct hf_question *question),
 			     void (*claim)(void *context, const struct hf_claimed *claim),
 			     void (*publish)(void *context, uint64_t digest), void *context);
-
-/* Probes that have come back are taken with them. This must be called first. */
-void hf_rings_give_probes_to(struct hf_rings *rings,
-			     void (*take)(void *context, const struct hf_return_probe *probe),
-			     void *context);
-/* So are probes for VIPs that have arrived. */
-void hf_rings_give_vip_probes_to(struct hf_rings *rings,
-				 void (*take)(void *context, const struct hf_vip_probe *probe),
-				 void *context);
 
 /* The same for held fragments. */
 int hf_rings_held_fd(const struct hf_rings *rings);

@@ -3,42 +3,16 @@
 
 #include <errno.h>
 #include <net/if.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "lbnode/routes/network.h"
-#include "lbnode/forwarding/peers.h"
-#include "lbnode/forwarding/pools.h"
 #include "lbnode/plan/tables.h"
 #include "lbnode/forwarding/nexthops.h"
 #include "lib/log.h"
-
-struct hf_forwarding {
-	struct hf_dataplane *dataplane;
-	struct hf_netlink *netlink;
-	struct hf_backends *backends;
-	struct hf_network *network;
-	struct hf_nexthops *nexthops;
-	struct hf_peers *peers;
-	const struct hf_plan *plan;	   /* in force */
-	char *const *interfaces;	   /* on which packets arrive */
-	uint32_t ifindex[HF_MACS_MAX / 2]; /* theirs: a renamed one keeps its program */
-	uint32_t interface_count;
-	struct hf_route route[HF_MAX_BACKENDS];
-	bool is_asked[HF_MAX_BACKENDS]; /* whether the kernel was asked for the route */
-	struct {
-		struct hf_ms until;
-		uint16_t mtu; /* 0: what the route says */
-	} path[HF_MAX_BACKENDS];
-	bool learnt; /* a path has changed, and the maps must be written again */
-	struct hf_backend written[HF_MAX_BACKENDS];
-	struct hf_pools *pools;
-	struct hf_lack lacks[HF_LACKS_MOST];
-	uint32_t lack_count;
-	bool is_looked; /* they are up to date with the routes */
-};
 
 struct hf_forwarding *hf_forwarding_new(struct hf_dataplane *dataplane, struct hf_netlink *netlink,
 					struct hf_backends *backends)
@@ -52,10 +26,10 @@ struct hf_forwarding *hf_forwarding_new(struct hf_dataplane *dataplane, struct h
 	f->backends = backends;
 	f->network = hf_network_new();
 	f->nexthops = hf_nexthops_new(dataplane, netlink, f->network);
-	f->peers = hf_peers_new(dataplane, netlink);
+	f->peers.dataplane = dataplane;
+	f->peers.netlink = netlink;
 	f->pools = hf_pools_new(dataplane, backends);
-	if (f->network && f->nexthops && f->peers && f->pools &&
-	    hf_netlink_dump(netlink, f->network) == 0)
+	if (f->network && f->nexthops && f->pools && hf_netlink_dump(netlink, f->network) == 0)
 		return f;
 	hf_forwarding_delete(f);
 	return NULL;
@@ -74,8 +48,8 @@ void hf_forwarding_delete(struct hf_forwarding *f)
 	if (!f)
 		return;
 	hf_pools_delete(f->pools);
-	hf_peers_delete(f->peers);
-	hf_nexthops_delete(f->nexthops);
+	sodium_memzero(&f->peers, sizeof(f->peers));
+	free(f->nexthops);
 	hf_network_delete(f->network);
 	free(f);
 }
@@ -168,7 +142,7 @@ static int query_routes(struct hf_forwarding *f, bool all)
 		f->is_asked[id] = true;
 	}
 	f->is_looked = false;
-	return hf_peers_query(f->peers);
+	return hf_peers_query(&f->peers);
 }
 
 static int visit_backends(struct hf_forwarding *f,
@@ -232,7 +206,7 @@ static int write_maps(struct hf_forwarding *f)
 	int err = visit_backends(f, claim);
 
 	write_macs(f);
-	hf_peers_claim(f->peers, f->nexthops);
+	hf_peers_claim(&f->peers, f->nexthops);
 	if (!err)
 		err = write_bond_members(f);
 	if (!err)
@@ -240,7 +214,7 @@ static int write_maps(struct hf_forwarding *f)
 	if (!err)
 		err = visit_backends(f, write_backend);
 	if (!err)
-		err = hf_peers_write(f->peers);
+		err = hf_peers_write(&f->peers);
 	return err ? err : hf_nexthops_release(f->nexthops);
 }
 
@@ -248,7 +222,7 @@ static int write_maps(struct hf_forwarding *f)
  * them. */
 static int write_standing(struct hf_forwarding *f, uint16_t id)
 {
-	const struct hf_memberships *all = hf_pools_memberships(f->pools);
+	const struct hf_memberships *all = f->pools->memberships;
 	const struct hf_membership *of = hf_memberships_first(all, id);
 	enum hf_standing best = hf_backend_standing(hf_backends_record(f->backends, id));
 	bool differs = hf_memberships_differ(all, id, best);
@@ -264,7 +238,7 @@ static int write_standing(struct hf_forwarding *f, uint16_t id)
 static bool has_no_standing(void *context, uint16_t pool, uint16_t backend)
 {
 	const struct hf_forwarding *f = context;
-	const struct hf_memberships *all = hf_pools_memberships(f->pools);
+	const struct hf_memberships *all = f->pools->memberships;
 	const struct hf_membership *of = hf_memberships_first(all, backend);
 
 	while (of && of->pool != pool)
@@ -422,12 +396,6 @@ bool hf_forwarding_reaches(const struct hf_forwarding *f, uint16_t backend)
 	       hf_nexthops_mtu(f->nexthops, f->written[backend].nexthop);
 }
 
-const struct hf_nexthop *hf_forwarding_next_hop(const struct hf_forwarding *f,
-						const uint8_t macs[12])
-{
-	return hf_nexthops_find(f->nexthops, macs);
-}
-
 const struct hf_lack *hf_forwarding_lacks(struct hf_forwarding *f, uint32_t *count)
 {
 	if (!f->is_looked)
@@ -435,11 +403,6 @@ const struct hf_lack *hf_forwarding_lacks(struct hf_forwarding *f, uint32_t *cou
 	f->is_looked = true;
 	*count = f->lack_count;
 	return f->lacks;
-}
-
-uint32_t hf_forwarding_unresolved(const struct hf_forwarding *f)
-{
-	return hf_nexthops_unresolved(f->nexthops);
 }
 
 static void forget_backend(void *context, uint16_t id)
@@ -466,57 +429,22 @@ void hf_forwarding_swept(struct hf_forwarding *f, const uint32_t *pins, struct h
 	forget_paths(f, now);
 	f->learnt |= hf_nexthops_look(f->nexthops);
 	hf_pools_end_freshness(f->pools, now);
-	if (hf_pools_outlived(f->pools, now))
+	/* A service that left the configuration has drained. */
+	if (hf_leaving_is_over(&f->pools->leaving, now))
 		hf_pools_apply(f->pools, f->plan, now);
-	if (hf_pools_end_drains(f->pools, now))
+	if (hf_memberships_end_drains(f->pools->memberships, now))
 		write_standings(f);
 }
 
 int hf_forwarding_set_cluster(struct hf_forwarding *f, const struct hf_cluster_news *news)
 {
-	int err = hf_peers_set(f->peers, news);
+	int err = hf_peers_set(&f->peers, news);
 
 	return err ? err : write_maps(f);
 }
 
-void hf_forwarding_adopt_cluster(struct hf_forwarding *f, const struct hf_cluster *former)
-{
-	hf_peers_adopt(f->peers, former);
-}
-
 void hf_forwarding_set_keys(struct hf_forwarding *f, const struct hf_key_ring *keys)
 {
-	hf_peers_set_keys(f->peers, keys);
-	hf_peers_write(f->peers);
-}
-
-void hf_forwarding_set_pool_keys(struct hf_forwarding *f, const struct hf_config *config,
-				 const struct hf_pool_keys *keys)
-{
-	hf_pools_set_keys(f->pools, config, keys);
-}
-
-const struct hf_cluster *hf_forwarding_cluster(const struct hf_forwarding *f)
-{
-	return hf_peers_cluster(f->peers);
-}
-
-const struct hf_backend *hf_forwarding_entry(const struct hf_forwarding *f, uint16_t id)
-{
-	return &f->written[id];
-}
-
-const struct hf_network *hf_forwarding_network(const struct hf_forwarding *f)
-{
-	return f->network;
-}
-
-struct hf_pools *hf_forwarding_pools(const struct hf_forwarding *f)
-{
-	return f->pools;
-}
-
-void hf_forwarding_expect(struct hf_forwarding *f, const struct hf_choices *choices)
-{
-	hf_pools_expect(f->pools, choices);
+	hf_peers_set_keys(&f->peers, keys);
+	hf_peers_write(&f->peers);
 }

@@ -11,6 +11,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lbnode/forwarding/peers.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/plan/cluster.h"
 #include "lbnode/dataplane/dataplane.h"
@@ -21,7 +22,31 @@
 #include "lib/own_addresses.h"
 #include "lib/time.h"
 
-struct hf_forwarding;
+/* Only forwarding/ changes its fields. */
+struct hf_forwarding {
+	struct hf_dataplane *dataplane;
+	struct hf_netlink *netlink;
+	struct hf_backends *backends;
+	struct hf_network *network; /* the kernel's links and neighbours */
+	struct hf_nexthops *nexthops;
+	struct hf_peers peers;
+	const struct hf_plan *plan;	   /* in force */
+	char *const *interfaces;	   /* on which packets arrive */
+	uint32_t ifindex[HF_MACS_MAX / 2]; /* theirs: a renamed one keeps its program */
+	uint32_t interface_count;
+	struct hf_route route[HF_MAX_BACKENDS];
+	bool is_asked[HF_MAX_BACKENDS]; /* whether the kernel was asked for the route */
+	struct {
+		struct hf_ms until;
+		uint16_t mtu; /* 0: what the route says */
+	} path[HF_MAX_BACKENDS];
+	bool learnt; /* a path has changed, and the maps must be written again */
+	struct hf_backend written[HF_MAX_BACKENDS]; /* as the data plane has them */
+	struct hf_pools *pools;
+	struct hf_lack lacks[HF_LACKS_MOST];
+	uint32_t lack_count;
+	bool is_looked; /* they are up to date with the routes */
+};
 
 /* All three stay the caller's, and must outlive it. Reads the kernel's links and neighbours. NULL:
  * that failed, or there is no memory. */
@@ -77,38 +102,13 @@ bool hf_forwarding_reaches(const struct hf_forwarding *forwarding, uint16_t back
  * routes have changed. */
 const struct hf_lack *hf_forwarding_lacks(struct hf_forwarding *forwarding, uint32_t *count);
 
-/* How many next hops are in use, but not resolved. */
-uint32_t hf_forwarding_unresolved(const struct hf_forwarding *forwarding);
-/* The next hop that frames with these Ethernet addresses go to; NULL: none does. */
-const struct hf_nexthop *hf_forwarding_next_hop(const struct hf_forwarding *forwarding,
-						const uint8_t macs[12]);
-
 /* To be called after each pass of the sweeper, with its counts: pins[id] of each backend, by a pass
  * that began at `began`. Removes backends that have drained, and path MTUs that have expired. */
 void hf_forwarding_swept(struct hf_forwarding *forwarding, const uint32_t *pins, struct hf_ms began,
 			 struct hf_ms now);
 
-/* The backend's entry, as the data plane has it. */
-const struct hf_backend *hf_forwarding_entry(const struct hf_forwarding *forwarding, uint16_t id);
-
-/* The kernel's links and neighbours. */
-const struct hf_network *hf_forwarding_network(const struct hf_forwarding *forwarding);
-
-struct hf_pools *hf_forwarding_pools(const struct hf_forwarding *forwarding);
-
-/* See hf_pools_expect(). */
-void hf_forwarding_expect(struct hf_forwarding *forwarding, const struct hf_choices *choices);
-const struct hf_cluster *hf_forwarding_cluster(const struct hf_forwarding *forwarding);
-
-/* Takes what a former agent knew of the other nodes. It holds until syncd reports. */
-void hf_forwarding_adopt_cluster(struct hf_forwarding *forwarding, const struct hf_cluster *former);
-
 /* Takes syncd's report of the other nodes, and the keys that envelopes to them are tagged with. */
 int hf_forwarding_set_cluster(struct hf_forwarding *forwarding, const struct hf_cluster_news *news);
 void hf_forwarding_set_keys(struct hf_forwarding *forwarding, const struct hf_key_ring *keys);
-
-/* Sets the keys of connection IDs and cookies; see hf_pools_set_keys(). */
-void hf_forwarding_set_pool_keys(struct hf_forwarding *forwarding, const struct hf_config *config,
-				 const struct hf_pool_keys *keys);
 
 #endif

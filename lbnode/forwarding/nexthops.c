@@ -62,11 +62,6 @@ void hf_nexthops_set_generic(struct hf_nexthops *hops, bool is_generic)
 	hops->is_generic = is_generic;
 }
 
-void hf_nexthops_delete(struct hf_nexthops *hops)
-{
-	free(hops);
-}
-
 uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *route)
 {
 	uint32_t vacant = 0;
@@ -231,17 +226,6 @@ int hf_nexthops_release(struct hf_nexthops *hops)
 		hop->claimed = false;
 	}
 	return err;
-}
-
-const struct hf_nexthop *hf_nexthops_find(const struct hf_nexthops *hops, const uint8_t macs[12])
-{
-	for (uint32_t id = 1; id < hops->count; id++) {
-		const struct hf_nexthop *hop = &hops->entry[id].written;
-
-		if (hop->ifindex && memcmp(hop->macs, macs, sizeof(hop->macs)) == 0)
-			return hop;
-	}
-	return NULL;
 }
 
 uint32_t hf_nexthops_mtu(const struct hf_nexthops *hops, uint32_t id)

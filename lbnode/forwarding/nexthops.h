@@ -20,10 +20,9 @@
 
 struct hf_nexthops;
 
-/* All three stay the caller's, and must outlive it. NULL: no memory. */
+/* All three stay the caller's, and must outlive it. To be freed; NULL: no memory. */
 struct hf_nexthops *hf_nexthops_new(struct hf_dataplane *dataplane, struct hf_netlink *netlink,
 				    const struct hf_network *network);
-void hf_nexthops_delete(struct hf_nexthops *hops);
 
 /* In generic mode every device sends what XDP redirects to it, since the kernel does that. */
 void hf_nexthops_set_generic(struct hf_nexthops *hops, bool is_generic);
@@ -42,9 +41,6 @@ int hf_nexthops_release(struct hf_nexthops *hops);
 /* Checks which devices can send what XDP redirects to them. True: that has changed, which is
  * logged, and a round is due. */
 bool hf_nexthops_look(struct hf_nexthops *hops);
-
-/* The next hop that frames with these Ethernet addresses go to; NULL: none does. */
-const struct hf_nexthop *hf_nexthops_find(const struct hf_nexthops *hops, const uint8_t macs[12]);
 
 /* The largest packet that an entry takes, in bytes; 0: its neighbour is not resolved. */
 uint32_t hf_nexthops_mtu(const struct hf_nexthops *hops, uint32_t id);

@@ -2,37 +2,10 @@
 #include "lbnode/forwarding/peers.h"
 
 #include <errno.h>
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "lib/log.h"
-
-struct hf_peers {
-	struct hf_dataplane *dataplane;
-	struct hf_netlink *netlink;
-	struct hf_cluster wanted, written;
-	struct hf_route route[HF_MAX_PEERS];
-};
-
-struct hf_peers *hf_peers_new(struct hf_dataplane *dataplane, struct hf_netlink *netlink)
-{
-	struct hf_peers *p = calloc(1, sizeof(*p));
-
-	if (!p)
-		return NULL;
-	p->dataplane = dataplane;
-	p->netlink = netlink;
-	return p;
-}
-
-void hf_peers_delete(struct hf_peers *p)
-{
-	if (!p)
-		return;
-	sodium_memzero(p, sizeof(*p));
-	free(p);
-}
 
 static void put_keys(struct hf_cluster *to, const struct hf_cluster *from)
 {
@@ -118,9 +91,4 @@ int hf_peers_write(struct hf_peers *p)
 	if (!err)
 		p->written = p->wanted;
 	return err;
-}
-
-const struct hf_cluster *hf_peers_cluster(const struct hf_peers *p)
-{
-	return &p->written;
 }

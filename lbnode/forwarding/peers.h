@@ -9,11 +9,13 @@
 #include "lbnode/forwarding/nexthops.h"
 #include "lib/keys.h"
 
-struct hf_peers;
-
-/* NULL: no memory. */
-struct hf_peers *hf_peers_new(struct hf_dataplane *dataplane, struct hf_netlink *netlink);
-void hf_peers_delete(struct hf_peers *peers);
+struct hf_peers {
+	struct hf_dataplane *dataplane;
+	struct hf_netlink *netlink;
+	struct hf_cluster wanted,
+		written; /* the table as it should be, and as it was written last */
+	struct hf_route route[HF_MAX_PEERS];
+};
 
 /* Takes the keys by which envelopes are tagged and checked. They are copied. */
 void hf_peers_set_keys(struct hf_peers *peers, const struct hf_key_ring *keys);
@@ -34,8 +36,5 @@ int hf_peers_query(struct hf_peers *peers);
  * logged. */
 void hf_peers_claim(struct hf_peers *peers, struct hf_nexthops *nexthops);
 int hf_peers_write(struct hf_peers *peers);
-
-/* The table as it was written last. */
-const struct hf_cluster *hf_peers_cluster(const struct hf_peers *peers);
 
 #endif

@@ -7,7 +7,6 @@
 
 #include "lbnode/bpf/service_key.h"
 #include "lbnode/dataplane/kernel_table.h"
-#include "lbnode/forwarding/pools_state.h"
 #include "lib/packet/digest.h"
 
 /* How long after a slot's change UDP flows may be unknown. */
@@ -182,26 +181,6 @@ void hf_pools_adopt_membership(struct hf_pools *p, const struct hf_config_pool *
 	hf_memberships_adopt(p->memberships, &membership);
 }
 
-const struct hf_memberships *hf_pools_memberships(const struct hf_pools *p)
-{
-	return p->memberships;
-}
-
-const struct hf_leaving *hf_pools_leaving(const struct hf_pools *p)
-{
-	return &p->leaving;
-}
-
-bool hf_pools_outlived(const struct hf_pools *p, struct hf_ms now)
-{
-	return hf_leaving_is_over(&p->leaving, now);
-}
-
-bool hf_pools_end_drains(struct hf_pools *p, struct hf_ms now)
-{
-	return hf_memberships_end_drains(p->memberships, now);
-}
-
 /* The table stays in force meanwhile, since all readers and writers access a slot as one word. */
 static void end_freshness(struct pool_slot *pool)
 {
@@ -327,19 +306,9 @@ uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_question *q, s
 	return slot->backend;
 }
 
-uint16_t hf_pools_named(const struct hf_pools *p, uint16_t pool, const uint8_t *id, size_t length)
-{
-	return hf_naming_find(&p->naming, pool, id, length);
-}
-
 const char *hf_pools_name_of(const struct hf_pools *p, uint16_t pool)
 {
 	return pool < HF_MAX_POOLS ? p->pool[pool].name : "";
-}
-
-const struct hf_service_table *hf_pools_services(const struct hf_pools *p)
-{
-	return p->services;
 }
 
 bool hf_pools_has_service(const struct hf_pools *p, uint16_t id)
@@ -354,7 +323,7 @@ bool hf_pools_has_service(const struct hf_pools *p, uint16_t id)
 const struct hf_service *hf_pools_service_of(const struct hf_pools *p,
 					     const struct hf_config_service *service)
 {
-	const struct hf_service_table *table = hf_pools_services(p);
+	const struct hf_service_table *table = p->services;
 	const struct hf_service key = hf_service_key(service);
 
 	return table ? hf_service_same(table, &key) : NULL;

@@ -10,16 +10,50 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lbnode/forwarding/naming.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/plan/choices.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/plan/leaving.h"
 #include "lbnode/plan/memberships.h"
 #include "lbnode/plan/server_ids.h"
+#include "lbnode/plan/tables.h"
+#include "lbnode/settle/settled.h"
 #include "lib/config/config.h"
 #include "lib/time.h"
 
-struct hf_pools;
+struct pool_slot {
+	char name[HF_CONFIG_NAME_MAX + 1]; /* "": free */
+	uint32_t size;
+	uint64_t key;	       /* hash of what the choices in force depend on (choices.h) */
+	bool is_ours;	       /* the slots are in this agent's data plane, not a former one's */
+	bool is_named;	       /* connection IDs may name its backends */
+	struct hf_slot *slots; /* mapped; NULL: none is in force yet */
+	struct hf_ms changed;  /* 0: not, or long ago */
+	struct hf_address vip; /* of one of its TCP services, if it has any */
+};
+
+/* Only forwarding/ changes its fields, except for `ahead` and `settled`. */
+struct hf_pools {
+	struct hf_ms began; /* when the first tables were made */
+	bool has_history;
+	struct hf_dataplane *dataplane;
+	const struct hf_backends *backends;
+	const struct hf_choices *ahead; /* made in advance for the next plan; NULL: none */
+	struct pool_slot pool[HF_MAX_POOLS];
+	uint32_t end;			    /* all pools from here on are free */
+	struct hf_memberships *memberships; /* which pools each backend is in */
+	bool forgotten[HF_MAX_BACKENDS];    /* to be removed from the slots */
+	uint32_t to_forget;		    /* of how many pools they still must be removed */
+	uint16_t heirs[HF_MAX_POOLS]; /* by a former agent's pool: its number here, plus 1; 0: none
+				       */
+	struct hf_service_ids service_ids;
+	struct hf_service_table *services; /* in force; NULL: none are yet */
+	struct hf_leaving leaving;	   /* removed services that drain; in `services`, too */
+	struct hf_naming naming;
+	struct hf_service_table *adopted; /* a former agent's, until the first plan */
+	struct hf_settled settled;
+};
 
 /* Both stay the caller's, and must outlive the pools. Backends must have their ids before they are
  * applied here. NULL: out of memory. */
@@ -33,9 +67,6 @@ void hf_pools_set_keys(struct hf_pools *pools, const struct hf_config *config,
 
 /* How many of the plan's pools need new choices, and which: missing[0..pool_count-1]. */
 uint32_t hf_pools_missing(const struct hf_pools *pools, const struct hf_plan *plan, bool *missing);
-/* Lends choices that were made in advance, which the next hf_pools_apply() uses where it can. NULL
- * ends this. */
-void hf_pools_expect(struct hf_pools *pools, const struct hf_choices *choices);
 
 /* Makes all tables before it puts the first one in force. */
 int hf_pools_apply(struct hf_pools *pools, const struct hf_plan *plan, struct hf_ms now);
@@ -62,19 +93,6 @@ void hf_pools_adopt_table(struct hf_pools *pools, struct hf_service_table *table
 void hf_pools_adopt_membership(struct hf_pools *pools, const struct hf_config_pool *pool,
 			       uint16_t backend, enum hf_standing standing, struct hf_ms until);
 
-/* Which pools each backend is in. */
-const struct hf_memberships *hf_pools_memberships(const struct hf_pools *pools);
-
-/* Services that drain, since the configuration no longer has them. */
-const struct hf_leaving *hf_pools_leaving(const struct hf_pools *pools);
-
-/* Whether a service that left the configuration has drained. Then the same plan must be applied
- * again. */
-bool hf_pools_outlived(const struct hf_pools *pools, struct hf_ms now);
-
-/* Ends drains of backends that leave pools, if their time is up. True: there were some. */
-bool hf_pools_end_drains(struct hf_pools *pools, struct hf_ms now);
-
 /* Begins to remove a backend that is gone from all slots that remember it, which must be done
  * before its id is given again. Each hf_pools_forget_some() does a part; false: all is done. */
 void hf_pools_forget_backend(struct hf_pools *pools, uint16_t id);
@@ -100,15 +118,9 @@ uint16_t hf_pools_choice(const struct hf_pools *pools, uint16_t pool, uint32_t c
 uint16_t hf_pools_guess(const struct hf_pools *pools, const struct hf_question *question,
 			struct hf_ms now);
 
-/* The backend that a QUIC connection ID names in a pool; HF_NO_BACKEND: none. */
-uint16_t hf_pools_named(const struct hf_pools *pools, uint16_t pool, const uint8_t *id,
-			size_t length);
-
 /* The name of the pool with this id; "": there is none. */
 const char *hf_pools_name_of(const struct hf_pools *pools, uint16_t pool);
 
-/* The services in force; NULL: none are yet. */
-const struct hf_service_table *hf_pools_services(const struct hf_pools *pools);
 /* Whether a service has this id, even if it has left the configuration and only drains. */
 bool hf_pools_has_service(const struct hf_pools *pools, uint16_t id);
 /* A service of the configuration, as the table has it; NULL: it is not in force. */
@@ -117,5 +129,17 @@ const struct hf_service *hf_pools_service_of(const struct hf_pools *pools,
 /* The chooser's slot in the service's pool; NULL: there is none. */
 const struct hf_slot *hf_pools_slot(const struct hf_pools *pools, const struct hf_service *service,
 				    uint32_t chooser);
+
+/* For pools*.c only. */
+
+/* Returns the pool's place, or a free one: there are twice as many places as pools. */
+uint16_t hf_pools_find(const struct hf_pools *pools, const struct hf_config_pool *pool);
+void hf_pools_name(struct hf_pools *pools, uint16_t id, const struct hf_config_pool *pool);
+
+/* Before `next` is put in force: keeps the service table until now, if flows need it. */
+int hf_pools_keep_former(struct hf_pools *pools, const struct hf_service_table *next);
+/* After that: notes which pools want homes. ids[i] is that of the configuration's i-th pool. */
+void hf_pools_configure_homes(struct hf_pools *pools, const struct hf_config *config,
+			      const uint16_t *ids);
 
 #endif

@@ -7,7 +7,7 @@
 
 #include "lbnode/bpf/service_table.h"
 #include "lbnode/dataplane/kernel_table.h"
-#include "lbnode/forwarding/pools_state.h"
+#include "lbnode/forwarding/pools.h"
 #include "lib/log.h"
 
 /* The tables of a plan: all are made before the first is put in force. */
@@ -136,11 +136,6 @@ uint32_t hf_pools_missing(const struct hf_pools *p, const struct hf_plan *plan, 
 		count += missing[i];
 	}
 	return count;
-}
-
-void hf_pools_expect(struct hf_pools *p, const struct hf_choices *choices)
-{
-	p->ahead = choices;
 }
 
 static int make_service_table(struct hf_pools *p, const struct hf_config *config,

@@ -7,13 +7,7 @@
 
 #include "lbnode/bpf/service_key.h"
 #include "lbnode/dataplane/kernel_table.h"
-#include "lbnode/forwarding/pools_state.h"
 #include "lib/packet/digest.h"
-
-struct hf_settled *hf_pools_settled(struct hf_pools *p)
-{
-	return &p->settled;
-}
 
 int hf_pools_keep_former(struct hf_pools *p, const struct hf_service_table *next)
 {

@@ -6,8 +6,6 @@
 #include "lbnode/forwarding/pools.h"
 #include "lbnode/settle/settled.h"
 
-struct hf_settled *hf_pools_settled(struct hf_pools *pools);
-
 /* As hf_settled_move(), and removes the former service table when it can go. */
 uint64_t hf_pools_move_homes(struct hf_pools *pools, uint64_t common);
 
@@ -17,7 +15,7 @@ const struct hf_address *hf_pools_vip_to_probe(const struct hf_pools *pools, uin
 /* The home of the flow's slot; HF_NO_BACKEND: it has none. */
 uint16_t hf_pools_home_of(const struct hf_pools *pools, const struct hf_packet *flow);
 
-/* See hf_homes_why_pins(). */
+/* Why new TCP flows to the backend get pins; "": in settled slots they don't. */
 const char *hf_pools_why_pins(const struct hf_pools *pools, const struct hf_config_pool *pool,
 			      uint16_t backend);
 

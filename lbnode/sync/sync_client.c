@@ -192,11 +192,6 @@ void hf_sync_client_set_can_announce(struct hf_sync_client *c, bool can_announce
 	hf_sync_client_flush(c);
 }
 
-const struct hf_sync_status *hf_sync_client_status(const struct hf_sync_client *c)
-{
-	return &c->status;
-}
-
 static void take_board(struct hf_sync_client *c, const Holdfast__Board *board)
 {
 	struct hf_notice notices[HF_CLIENT_NOTICES];

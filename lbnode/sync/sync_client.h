@@ -45,8 +45,8 @@ struct hf_sync_status {
 	bool all_settle;      /* they all know settled slots */
 };
 
-/* All zero at first: then all calls are allowed, and nothing is sent. Its fields are
- * sync_client.c's own. */
+/* All zero at first: then all calls are allowed, and nothing is sent. Others may read
+ * `status`; the rest is sync_client.c's own. */
 struct hf_sync_client {
 	struct hf_client *client;
 	struct hf_sharing *sharing;
@@ -69,8 +69,6 @@ struct hf_sync_client {
 void hf_sync_client_start(struct hf_sync_client *client, uv_loop_t *loop, const char *instance,
 			  struct hf_sharing *sharing, const struct hf_sync_client_calls *calls);
 void hf_sync_client_stop(struct hf_sync_client *client);
-
-const struct hf_sync_status *hf_sync_client_status(const struct hf_sync_client *client);
 
 /* Sets what other nodes are told of this one: digests of its configuration and its tables; whether
  * it drains, since it then owns no records; whether a router hears of VIPs from it, and which VIPs
