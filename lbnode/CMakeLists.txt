@@ -83,7 +83,7 @@ add_library(lbnode_routes STATIC
     routes/routers.c
     routes/vip_probe_frame.c
     routes/xdp_sending.c)
-target_link_libraries(lbnode_routes PUBLIC holdfast PkgConfig::MNL PkgConfig::UV PkgConfig::BPF)
+target_link_libraries(lbnode_routes PUBLIC holdfast_next_hop PkgConfig::UV PkgConfig::BPF)
 
 # Files that outlive the agent.
 add_library(lbnode_keep STATIC

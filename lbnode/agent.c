@@ -43,7 +43,6 @@
 #include "lbnode/keep/state_file.h"
 #include "lbnode/lease/lease_client.h"
 #include "lbnode/plan/backends.h"
-#include "lbnode/routes/listener.h"
 #include "lbnode/routes/netlink.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/bpf/bpffs.h"

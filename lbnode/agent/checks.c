@@ -24,7 +24,7 @@ static void on_health_changed(void *context)
 	/* Notices that were kept are loaded before there is a planner, whose first plan uses
 	 * them. */
 	if (p->planner)
-		hf_planner_health_changed(p->planner);
+		hf_planner_plan_soon(p->planner);
 }
 
 static uint32_t mark_probe(void *context, uint32_t number, const struct hf_config_pool *pool,

@@ -42,8 +42,7 @@ struct hf_interfaces {
 	int links[HF_INTERFACES_MAX];
 	enum hf_config_xdp_mode mode[HF_INTERFACES_MAX]; /* as configuration and driver allow */
 	struct hf_ms again;				 /* no repair before that */
-	/* The packets that an interface has lost, which the program's own counters don't include.
-	 */
+	/* Packets that an interface has lost, which the program's own counters don't include. */
 	struct hf_interface_losses losses[HF_INTERFACES_MAX];
 	struct hf_ms losses_next; /* when to look again */
 };

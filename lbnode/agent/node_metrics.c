@@ -98,20 +98,6 @@ struct subject {
 	uint16_t id;
 };
 
-/* Each of these gives a backend's value of a metric. False: it has none. */
-
-static bool get_up(const struct subject *s, uint64_t *value)
-{
-	*value = s->backend->state != HF_USABLE_DOWN;
-	return true;
-}
-
-static bool get_weight(const struct subject *s, uint64_t *value)
-{
-	*value = s->backend->weight;
-	return true;
-}
-
 /* NULL: this node does not check it. */
 static const struct hf_health_target *own_check(const struct subject *s)
 {
@@ -121,93 +107,73 @@ static const struct hf_health_target *own_check(const struct subject *s)
 	return t && t->mine ? t : NULL;
 }
 
-static bool get_dissent(const struct subject *s, uint64_t *value)
+enum quantity { UP, WEIGHT, DISSENT, FLOWS, LISTED, UNANSWERED, BEGUN, ANSWERED, PACKETS, BYTES };
+
+/* A backend's value of a metric; -1: it has none. */
+static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 {
-	const struct hf_health_target *t = own_check(s);
+	const struct hf_parts *p = s->parts;
+	const struct hf_backend_host *host = hf_settling_host(p->settling, s->id);
+	const struct hf_heard_of *heard = hf_answers_of(&p->flows->answers, s->id);
+	const struct hf_health_target *t;
 
-	if (!t)
-		return false;
-	*value = hf_health_finds_up(t) != hf_verdict_is_up(&s->backend->verdict);
-	return true;
-}
-
-static bool get_flows(const struct subject *s, uint64_t *value)
-{
-	*value = hf_settling_flows_of(s->parts->settling, s->id);
-	return true;
-}
-
-static bool get_listed(const struct subject *s, uint64_t *value)
-{
-	const struct hf_backend_host *host = hf_settling_host(s->parts->settling, s->id);
-
-	*value = host->connections;
-	return host->lists;
-}
-
-static bool get_unanswered(const struct subject *s, uint64_t *value)
-{
-	*value = hf_sweeper_counts(&s->parts->flows->sweeper)->unanswered[s->id];
-	return true;
-}
-
-static bool get_begun(const struct subject *s, uint64_t *value)
-{
-	*value = hf_dataplane_connections(s->parts->dataplane, s->id).begun +
-		 hf_answers_of(&s->parts->flows->answers, s->id)->unwatched;
-	return true;
-}
-
-static bool get_answered(const struct subject *s, uint64_t *value)
-{
-	*value = hf_dataplane_connections(s->parts->dataplane, s->id).answered +
-		 hf_answers_of(&s->parts->flows->answers, s->id)->unwatched_answered;
-	return true;
-}
-
-static bool get_packets(const struct subject *s, uint64_t *value)
-{
-	*value = hf_dataplane_backend_traffic(s->parts->dataplane, s->id).packets;
-	return true;
-}
-
-static bool get_bytes(const struct subject *s, uint64_t *value)
-{
-	*value = hf_dataplane_backend_traffic(s->parts->dataplane, s->id).bytes;
-	return true;
+	switch (quantity) {
+	case UP:
+		return s->backend->state != HF_USABLE_DOWN;
+	case WEIGHT:
+		return s->backend->weight;
+	case DISSENT:
+		t = own_check(s);
+		return t ? hf_health_finds_up(t) != hf_verdict_is_up(&s->backend->verdict) : -1;
+	case FLOWS:
+		return hf_settling_flows_of(p->settling, s->id);
+	case LISTED:
+		return host->lists ? (int64_t)host->connections : -1;
+	case UNANSWERED:
+		return hf_sweeper_counts(&p->flows->sweeper)->unanswered[s->id];
+	case BEGUN:
+		return hf_dataplane_connections(p->dataplane, s->id).begun + heard->unwatched;
+	case ANSWERED:
+		return hf_dataplane_connections(p->dataplane, s->id).answered +
+		       heard->unwatched_answered;
+	case PACKETS:
+		return hf_dataplane_backend_traffic(p->dataplane, s->id).packets;
+	case BYTES:
+		return hf_dataplane_backend_traffic(p->dataplane, s->id).bytes;
+	}
+	return -1;
 }
 
 static const struct backend_metric {
 	const char *name;
 	enum hf_metric_type type;
 	const char *text;
-	bool (*get)(const struct subject *subject, uint64_t *value);
+	enum quantity quantity;
 } backend_metrics[] = {
 	{ "holdfast_backend_up", HF_METRIC_GAUGE,
 	  "1: up, 0: down, by the verdict of all nodes; holdfast_backend_weight tells whether it "
 	  "serves",
-	  get_up },
+	  UP },
 	{ "holdfast_backend_weight", HF_METRIC_GAUGE,
-	  "current weight of the backend; 0: it gets no new flows", get_weight },
+	  "current weight of the backend; 0: it gets no new flows", WEIGHT },
 	{ "holdfast_backend_dissent", HF_METRIC_GAUGE,
-	  "1: this node's own checks contradict the verdict", get_dissent },
+	  "1: this node's own checks contradict the verdict", DISSENT },
 	{ "holdfast_backend_flows", HF_METRIC_GAUGE,
 	  "pins of the backend, and this node's share of its connections without one; a backend in "
 	  "several pools has them in each",
-	  get_flows },
+	  FLOWS },
 	{ "holdfast_backend_listed_connections", HF_METRIC_GAUGE,
-	  "open TCP connections through all nodes, by the backend's own list", get_listed },
+	  "open TCP connections through all nodes, by the backend's own list", LISTED },
 	{ "holdfast_backend_unanswered", HF_METRIC_GAUGE,
 	  "connections of the last minute whose client got no answer from the backend",
-	  get_unanswered },
-	{ "holdfast_backend_connections_total", HF_METRIC_COUNTER, "new TCP connections",
-	  get_begun },
+	  UNANSWERED },
+	{ "holdfast_backend_connections_total", HF_METRIC_COUNTER, "new TCP connections", BEGUN },
 	{ "holdfast_backend_answered_connections_total", HF_METRIC_COUNTER,
-	  "of those, connections whose client got an answer and went on", get_answered },
+	  "of those, connections whose client got an answer and went on", ANSWERED },
 	{ "holdfast_backend_packets_total", HF_METRIC_COUNTER,
-	  "packets sent to the backend; one in several pools has them in each", get_packets },
+	  "packets sent to the backend; one in several pools has them in each", PACKETS },
 	{ "holdfast_backend_bytes_total", HF_METRIC_COUNTER,
-	  "bytes sent to the backend, without the tunnel's headers", get_bytes },
+	  "bytes sent to the backend, without the tunnel's headers", BYTES },
 };
 
 /* Puts one metric of one backend. */
@@ -216,9 +182,9 @@ typedef void (*put_backend)(FILE *out, const void *metric, const struct subject 
 static void put_count(FILE *out, const void *metric, const struct subject *s)
 {
 	const struct backend_metric *m = metric;
-	uint64_t value;
+	const int64_t value = measure_backend(s, m->quantity);
 
-	if (m->get(s, &value))
+	if (value != -1)
 		hf_metric_value(out, m->name, value, "pool", s->pool->name, "backend",
 				s->backend->member.name, (char *)NULL);
 }

@@ -6,22 +6,6 @@
 #include "lbnode/forwarding/pools.h"
 #include "lbnode/plan/backends.h"
 
-static void remember_backend(struct hf_past_rates *past, const struct hf_dataplane *dataplane,
-			     const struct hf_backends *backends, uint16_t id, struct hf_ms now)
-{
-	if (hf_backends_record(backends, id)->state != HF_BACKEND_FREE)
-		hf_past_note(&past->backends[id],
-			     hf_dataplane_backend_traffic(dataplane, id).packets, now);
-}
-
-static void remember_service(struct hf_past_rates *past, const struct hf_dataplane *dataplane,
-			     const struct hf_pools *pools, uint16_t id, struct hf_ms now)
-{
-	if (hf_pools_has_service(pools, id))
-		hf_past_note(&past->services[id],
-			     hf_dataplane_service_traffic(dataplane, id).packets, now);
-}
-
 void hf_past_rates_turn(struct hf_past_rates *past, const struct hf_dataplane *dataplane,
 			const struct hf_backends *backends, const struct hf_pools *pools)
 {
@@ -32,9 +16,13 @@ void hf_past_rates_turn(struct hf_past_rates *past, const struct hf_dataplane *d
 	if (end < past->next)
 		hf_past_note(&past->node, hf_dataplane_count(dataplane, HF_COUNT_FORWARDED), now);
 	for (; past->next != end; past->next = (past->next + 1) % HF_MAX_BACKENDS) {
-		remember_backend(past, dataplane, backends, (uint16_t)past->next, now);
-		if (past->next % a_service == 0)
-			remember_service(past, dataplane, pools, (uint16_t)(past->next / a_service),
-					 now);
+		const uint16_t id = past->next, service = id / a_service;
+
+		if (hf_backends_record(backends, id)->state != HF_BACKEND_FREE)
+			hf_past_note(&past->backends[id],
+				     hf_dataplane_backend_traffic(dataplane, id).packets, now);
+		if (id % a_service == 0 && hf_pools_has_service(pools, service))
+			hf_past_note(&past->services[service],
+				     hf_dataplane_service_traffic(dataplane, service).packets, now);
 	}
 }

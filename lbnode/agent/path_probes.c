@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/agent/path_probes.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
-#include <netinet/icmp6.h>
-#include <netinet/in.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/parts.h"
@@ -20,34 +16,30 @@
 #include "lbnode/routes/path_echo.h"
 #include "lbnode/routes/path_search.h"
 #include "lib/keys.h"
+#include "lib/log.h"
 #include "lib/packet/digest.h"
+#include "lib/sockaddr.h"
 
 #define TURN_MS 100
 #define TURNS	10 /* each backend is looked at once a second */
 /* The time between two looks at a path, in ms. It grows if there would be more than LOOKS a
  * second. */
-#define LOOK_MS	    8000
-#define LOOKS	    500
-#define HEARD_MS    (LOOK_MS + 5000)
-#define PACKET_MAX  9216
-#define MESSAGES    64 /* the most that are read at once */
-#define MESSAGE_MAX 2048
-#define HEADER4	    20
-#define HEADER6	    40
-/* ICMP_FILTER, ICMP_ECHOREPLY and ICMP_DEST_UNREACH of <linux/icmp.h>, which does not go together
- * with <net/if.h>. */
-#define RAW_FILTER  1
-#define ECHO_REPLY  0
-#define UNREACHABLE 3
+#define LOOK_MS	   8000
+#define LOOKS	   500
+#define HEARD_MS   (LOOK_MS + 5000)
+#define PACKET_MAX 9216
+#define HEADER4	   20
+#define HEADER6	   40
+/* At most REPORTS_WHILE reports are taken in WHILE_MS, since each costs a search through all
+ * backends. The rest are dropped. */
+#define WHILE_MS      50
+#define REPORTS_WHILE 64
 
 struct hf_path_probes {
-	struct hf_forwarding *forwarding;
-	const struct hf_backends *backends;
-	const struct hf_sharing *sharing;
-	const struct hf_key_ring *keys;
-	struct hf_listener listener; /* of routers' reports */
-	int ipv4, ipv6;		     /* sockets; negative: there is none */
-	uv_poll_t poll4, poll6;
+	const struct hf_parts *parts;
+	struct hf_listener reports, pings; /* the former about the tunnels' packets */
+	struct hf_ms since;		   /* when the current period began, */
+	uint32_t reported;		   /* and how many reports have come in it */
 	uv_timer_t timer;
 	uint8_t key[HF_PATH_ECHO_KEY];
 	uint32_t turn;
@@ -58,40 +50,19 @@ struct hf_path_probes {
 	struct hf_ms heard[HF_MAX_BACKENDS];
 };
 
-static int open_pinger(int family, int protocol)
-{
-	const int probe = IP_PMTUDISC_PROBE; /* the kernel neither cuts nor refuses them */
-	int fd = socket(family, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, protocol);
-	const uint32_t all_but_ours = ~(1U << ECHO_REPLY | 1U << UNREACHABLE);
-	struct icmp6_filter ours6;
-
-	if (fd < 0)
-		return -errno;
-	if (family == AF_INET) {
-		setsockopt(fd, IPPROTO_IP, IP_MTU_DISCOVER, &probe, sizeof(probe));
-		setsockopt(fd, SOL_RAW, RAW_FILTER, &all_but_ours, sizeof(all_but_ours));
-		return fd;
-	}
-	ICMP6_FILTER_SETBLOCKALL(&ours6);
-	ICMP6_FILTER_SETPASS(ICMP6_ECHO_REPLY, &ours6);
-	ICMP6_FILTER_SETPASS(ICMP6_PACKET_TOO_BIG, &ours6);
-	setsockopt(fd, IPPROTO_IPV6, IPV6_MTU_DISCOVER, &probe, sizeof(probe));
-	setsockopt(fd, IPPROTO_ICMPV6, ICMP6_FILTER, &ours6, sizeof(ours6));
-	return fd;
-}
-
 int hf_path_probes_open(struct hf_parts *p)
 {
 	struct hf_path_probes *all = p->path_probes = calloc(1, sizeof(*all));
 
 	if (!all)
 		return -ENOMEM;
-	all->backends = p->backends;
-	all->sharing = &p->flows->sharing;
-	all->keys = p->keys;
-	hf_listener_open(&all->listener);
-	all->ipv4 = open_pinger(AF_INET, IPPROTO_ICMP);
-	all->ipv6 = open_pinger(AF_INET6, IPPROTO_ICMPV6);
+	all->parts = p;
+	if (!hf_listener_open(&all->reports, false))
+		hf_warning("can't open raw ICMP sockets: %s; without them routers can't ask for "
+			   "smaller tunnel packets, so set the MTU of the routes, or grant "
+			   "CAP_NET_RAW",
+			   strerror(errno));
+	hf_listener_open(&all->pings, true);
 	randombytes_buf(all->key, sizeof(all->key));
 	all->rest_ms = LOOK_MS;
 	return 0;
@@ -103,11 +74,8 @@ void hf_path_probes_close(struct hf_parts *p)
 
 	if (!all)
 		return;
-	hf_listener_close(&all->listener);
-	if (all->ipv4 >= 0)
-		close(all->ipv4);
-	if (all->ipv6 >= 0)
-		close(all->ipv6);
+	hf_listener_close(&all->reports);
+	hf_listener_close(&all->pings);
 	free(all);
 	p->path_probes = NULL;
 }
@@ -116,28 +84,25 @@ static void send_ping(const struct hf_path_probes *all, uint16_t id, const struc
 		      uint16_t size)
 {
 	static uint8_t packet[PACKET_MAX];
-	struct sockaddr_in v4 = { .sin_family = AF_INET };
-	struct sockaddr_in6 v6 = { .sin6_family = AF_INET6 };
-	bool is_v4 = to->family == 4;
+	struct sockaddr_storage address;
+	const socklen_t length = hf_sockaddr_set(&address, to, 0);
 
-	memcpy(&v4.sin_addr, to->word, sizeof(v4.sin_addr));
-	memcpy(&v6.sin6_addr, to->word, sizeof(v6.sin6_addr));
 	hf_path_echo_write(to->family, all->key, id, size, packet);
 	/* A ping that can't be sent counts as lost. */
-	sendto(is_v4 ? all->ipv4 : all->ipv6, packet, size - (is_v4 ? HEADER4 : HEADER6), 0,
-	       is_v4 ? (struct sockaddr *)&v4 : (struct sockaddr *)&v6,
-	       is_v4 ? sizeof(v4) : sizeof(v6));
+	sendto(all->pings.ear[to->family == 6].fd, packet,
+	       size - (to->family == 4 ? HEADER4 : HEADER6), 0, (struct sockaddr *)&address,
+	       length);
 }
 
 static void probe_backend(struct hf_path_probes *all, uint16_t id)
 {
-	const struct hf_backend_record *record = hf_backends_record(all->backends, id);
+	const struct hf_backend_record *record = hf_backends_record(all->parts->backends, id);
 	uint16_t size;
 
 	if (record->state != HF_BACKEND_SERVING && record->state != HF_BACKEND_DRAINING)
 		return;
-	if (!hf_forwarding_learnt(all->forwarding, id))
-		all->full[id] = hf_forwarding_mtu(all->forwarding, id);
+	if (!hf_forwarding_learnt(all->parts->forwarding, id))
+		all->full[id] = hf_forwarding_mtu(all->parts->forwarding, id);
 	if (all->full[id] > PACKET_MAX)
 		all->full[id] = PACKET_MAX;
 	all->count++;
@@ -152,7 +117,7 @@ static void probe_backend(struct hf_path_probes *all, uint16_t id)
 static void on_probe_turn(uv_timer_t *timer)
 {
 	struct hf_path_probes *all = timer->data;
-	uint32_t end = hf_backends_end(all->backends);
+	uint32_t end = hf_backends_end(all->parts->backends);
 
 	for (uint32_t id = 1 + all->turn; id < end; id += TURNS)
 		probe_backend(all, id);
@@ -168,7 +133,7 @@ static void on_probe_turn(uv_timer_t *timer)
 static void take_reply(struct hf_path_probes *all, const struct hf_path_echo *echo)
 {
 	struct hf_path_search *search = &all->search[echo->backend];
-	struct hf_forwarding *forwarding = all->forwarding;
+	struct hf_forwarding *forwarding = all->parts->forwarding;
 	uint16_t limit;
 
 	all->heard[echo->backend] = hf_now();
@@ -183,41 +148,22 @@ static void take_reply(struct hf_path_probes *all, const struct hf_path_echo *ec
 static void take_report(struct hf_path_probes *all, const struct hf_path_echo *echo)
 {
 	if (hf_path_search_told(&all->search[echo->backend], echo->size, echo->mtu, hf_now()))
-		hf_forwarding_measured(all->forwarding, echo->backend, echo->mtu, true, hf_now());
+		hf_forwarding_measured(all->parts->forwarding, echo->backend, echo->mtu, true,
+				       hf_now());
 }
 
-static void on_answer(uv_poll_t *poll, int status, int events)
+static void take_echo(void *all, const struct hf_address *receiver, const void *message,
+		      size_t length)
 {
-	struct hf_path_probes *all = poll->data;
-	bool is_v4 = poll == &all->poll4;
-	uint32_t message[MESSAGE_MAX / sizeof(uint32_t)];
-	ssize_t length;
+	const uint8_t *key = ((const struct hf_path_probes *)all)->key;
+	struct hf_path_echo echo;
+	enum hf_path_echo_says says =
+		hf_path_echo_read(receiver->family, key, message, length, &echo);
 
-	(void)events;
-	for (int i = 0; i < MESSAGES; i++) {
-		struct hf_path_echo echo;
-		enum hf_path_echo_says says;
-
-		length = recv(is_v4 ? all->ipv4 : all->ipv6, message, sizeof(message), 0);
-		if (length < 0)
-			break;
-		says = hf_path_echo_read(is_v4 ? 4 : 6, all->key, message, length, &echo);
-		if (says == HF_PATH_ECHO_TOO_BIG)
-			take_report(all, &echo);
-		else if (says == HF_PATH_ECHO_ANSWERED)
-			take_reply(all, &echo);
-	}
-	if (status < 0)
-		uv_poll_start(poll, UV_READABLE, on_answer);
-}
-
-static void listen_for_answers(struct hf_path_probes *all, uv_loop_t *loop, uv_poll_t *poll, int fd)
-{
-	if (fd < 0)
-		return;
-	uv_poll_init(loop, poll, fd);
-	poll->data = all;
-	uv_poll_start(poll, UV_READABLE, on_answer);
+	if (says == HF_PATH_ECHO_TOO_BIG)
+		take_report(all, &echo);
+	else if (says == HF_PATH_ECHO_ANSWERED)
+		take_reply(all, &echo);
 }
 
 /* The flow's backend, as far as this node knows; HF_NO_BACKEND: it does not know. */
@@ -234,28 +180,38 @@ static uint16_t find_backend_of(const struct hf_path_probes *all, const struct h
 
 	memcpy(packet.source, flow->source, sizeof(packet.source));
 	memcpy(packet.destination, flow->destination, sizeof(packet.destination));
-	hf_key_derive(&all->keys->flow, HF_KEY_FLOW, &key, sizeof(key));
-	pin = hf_sharing_pin_of(all->sharing, hf_digest(&packet, key));
-	return pin ? hf_pin_backend(pin) : hf_pools_home_of(all->forwarding->pools, &packet);
+	hf_key_derive(&all->parts->keys->flow, HF_KEY_FLOW, &key, sizeof(key));
+	pin = hf_sharing_pin_of(&all->parts->flows->sharing, hf_digest(&packet, key));
+	return pin ? hf_pin_backend(pin) : hf_pools_home_of(all->parts->forwarding->pools, &packet);
 }
 
-static void doubt_path(void *context, const struct hf_path_news *news)
+static void doubt_path(void *context, const struct hf_address *receiver, const void *message,
+		       size_t length)
 {
 	struct hf_path_probes *all = context;
-	uint16_t backend = find_backend_of(all, &news->flow);
+	const struct hf_ms now = hf_now();
+	struct hf_path_news news;
+	uint16_t backend;
 
-	if (hf_forwarding_is_doubted(all->forwarding, news, backend))
-		hf_path_search_hurry(&all->search[backend], hf_now());
+	if (!hf_path_mtu_read(receiver->family, message, length, receiver, &news))
+		return;
+	if (now.ms - all->since.ms >= WHILE_MS) {
+		all->since = now;
+		all->reported = 0;
+	}
+	if (all->reported++ >= REPORTS_WHILE)
+		return;
+	backend = find_backend_of(all, &news.flow);
+	if (hf_forwarding_is_doubted(all->parts->forwarding, &news, backend))
+		hf_path_search_hurry(&all->search[backend], now);
 }
 
 int hf_path_probes_start(struct hf_parts *p)
 {
 	struct hf_path_probes *all = p->path_probes;
 
-	all->forwarding = p->forwarding;
-	hf_listener_start(&all->listener, p->loop, doubt_path, all);
-	listen_for_answers(all, p->loop, &all->poll4, all->ipv4);
-	listen_for_answers(all, p->loop, &all->poll6, all->ipv6);
+	hf_listener_start(&all->reports, p->loop, doubt_path, all);
+	hf_listener_start(&all->pings, p->loop, take_echo, all);
 	uv_timer_init(p->loop, &all->timer);
 	all->timer.data = all;
 	return uv_timer_start(&all->timer, on_probe_turn, TURN_MS, TURN_MS);
@@ -265,11 +221,8 @@ void hf_path_probes_stop(struct hf_parts *p)
 {
 	struct hf_path_probes *all = p->path_probes;
 
-	hf_listener_stop(&all->listener);
-	if (all->ipv4 >= 0)
-		uv_close((uv_handle_t *)&all->poll4, NULL);
-	if (all->ipv6 >= 0)
-		uv_close((uv_handle_t *)&all->poll6, NULL);
+	hf_listener_stop(&all->reports);
+	hf_listener_stop(&all->pings);
 	uv_close((uv_handle_t *)&all->timer, NULL);
 }
 

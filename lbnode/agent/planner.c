@@ -255,13 +255,11 @@ static void plan_again(struct hf_planner *planner)
 	hf_ahead_choose(planner->parts->ahead, plan, on_plan_chosen, planner);
 }
 
-static void plan_soon(void *context);
-
 static void on_gathered(uv_timer_t *timer)
 {
 	struct hf_planner *planner = timer->data;
 
-	if (hf_ahead_must_wait(planner->parts->ahead, plan_soon, planner))
+	if (hf_ahead_must_wait(planner->parts->ahead, hf_planner_plan_soon, planner))
 		return;
 	if (planner->members_changed)
 		apply_discovery(planner);
@@ -272,13 +270,13 @@ static void on_gathered(uv_timer_t *timer)
 	hf_checking_settle(planner->parts->checking);
 }
 
-static void plan_soon(void *context)
+void hf_planner_plan_soon(void *context)
 {
 	struct hf_planner *planner = context;
 	int64_t wait = planner->planned.ms + APART_MS - hf_now().ms;
 
 	if (!planner->is_running || uv_is_active((uv_handle_t *)&planner->timer) ||
-	    hf_ahead_must_wait(planner->parts->ahead, plan_soon, planner))
+	    hf_ahead_must_wait(planner->parts->ahead, hf_planner_plan_soon, planner))
 		return;
 	uv_timer_start(&planner->timer, on_gathered, wait < GATHER_MS ? GATHER_MS : wait, 0);
 }
@@ -288,12 +286,7 @@ static void on_members_changed(void *context)
 	struct hf_planner *planner = context;
 
 	planner->members_changed = true;
-	plan_soon(planner);
-}
-
-void hf_planner_health_changed(struct hf_planner *planner)
-{
-	plan_soon(planner);
+	hf_planner_plan_soon(planner);
 }
 
 static void set_config(struct hf_planner *planner, const struct hf_config *config,

@@ -24,7 +24,7 @@ void hf_planner_stop(struct hf_parts *parts);
 int hf_planner_configure(struct hf_planner *planner, const struct hf_config *config);
 
 /* Verdicts, overrides or weights have changed: a new plan follows soon. */
-void hf_planner_health_changed(struct hf_planner *planner);
+void hf_planner_plan_soon(void *planner);
 
 /* The plan in force, valid until the event loop continues; and how many have been in force. */
 const struct hf_plan *hf_planner_plan(const struct hf_planner *planner);

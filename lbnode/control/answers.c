@@ -42,7 +42,6 @@ static const char *name_backend_at_risk(const struct hf_parts *p, char name[HF_B
 bool hf_answer_state(struct hf_parts *p, struct hf_connection *to)
 {
 	const struct hf_sync_status *sync = &p->sync->status;
-	Holdfast__FromNode message = HOLDFAST__FROM_NODE__INIT;
 	Holdfast__NodeState body = HOLDFAST__NODE_STATE__INIT;
 	char name[HF_BACKEND_NAME];
 
@@ -54,9 +53,7 @@ bool hf_answer_state(struct hf_parts *p, struct hf_connection *to)
 	body.announced = !hf_lease_client_is_withdrawn(p->lease);
 	body.at_risk = (char *)name_backend_at_risk(p, name);
 	body.quiet_ms = hf_readiness_quiet(p->readiness).ms;
-	message.body_case = HOLDFAST__FROM_NODE__BODY_STATE;
-	message.state = &body;
-	return hf_connection_send(to, &message.base) == 0;
+	return hf_connection_send(to, HF_ANSWER(STATE, state, &body)) == 0;
 }
 
 /* Storage of a page, too large for a stack. */
@@ -206,7 +203,6 @@ static void fill_backend(const struct hf_parts *p, const struct hf_plan_pool *po
 
 bool hf_answer_backends(struct hf_parts *p, uint32_t from, struct hf_connection *to)
 {
-	Holdfast__FromNode message = HOLDFAST__FROM_NODE__INIT;
 	Holdfast__Backends body = HOLDFAST__BACKENDS__INIT;
 	const struct hf_health_counters *counters = hf_health_counters(p->health);
 	const struct hf_plan *plan = hf_planner_plan(p->planner);
@@ -230,7 +226,5 @@ bool hf_answer_backends(struct hf_parts *p, uint32_t from, struct hf_connection 
 	body.opinions = counters->opinions;
 	body.verdicts = counters->verdicts;
 	body.plans = hf_planner_count(p->planner);
-	message.body_case = HOLDFAST__FROM_NODE__BODY_BACKENDS;
-	message.backends = &body;
-	return hf_connection_send(to, &message.base) == 0;
+	return hf_connection_send(to, HF_ANSWER(BACKENDS, backends, &body)) == 0;
 }

@@ -13,6 +13,7 @@
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/bpf/service_key.h"
+#include "lbnode/control/answers.h"
 #include "lbnode/control/explain_frame.h"
 #include "lbnode/control/naming.h"
 #include "lbnode/dataplane/counter_info.h"
@@ -215,11 +216,7 @@ static void explain_flow(struct explaining *e, const struct hf_key_ring *keys,
 
 static void give_answer(struct explaining *e)
 {
-	Holdfast__FromNode message = HOLDFAST__FROM_NODE__INIT;
-
-	message.body_case = HOLDFAST__FROM_NODE__BODY_EXPLANATION;
-	message.explanation = &e->to;
-	hf_later_answer(&e->answer, &message.base);
+	hf_later_answer(&e->answer, HF_ANSWER(EXPLANATION, explanation, &e->to));
 	free(e);
 }
 

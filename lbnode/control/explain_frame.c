@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "lbnode/checksum.h"
 #include "lib/packet/quic_lb.h"
 
 #define TTL	     64
@@ -17,18 +18,6 @@
 #define OTHER_LENGTH 8			       /* of a packet of another protocol */
 #define TIMESTAMPS   12			       /* with what aligns them: RFC 7323, appendix A */
 #define QUIC_MIN     (1 + HF_QUIC_ID_MAX + 20) /* RFC 9001 section 5.4.2 */
-
-/* The checksum of an IPv4 header. */
-static uint16_t sum_up(const uint8_t *b)
-{
-	uint32_t sum = 0;
-
-	for (size_t i = 0; i < sizeof(struct iphdr); i += 2)
-		sum += b[i] << 8 | b[i + 1];
-	while (sum >> 16)
-		sum = (sum & 0xffff) + (sum >> 16);
-	return htons(~sum);
-}
 
 static size_t put_ip(const Holdfast__ExplainAsk *ask, uint8_t *at, size_t length)
 {
@@ -40,8 +29,7 @@ static size_t put_ip(const Holdfast__ExplainAsk *ask, uint8_t *at, size_t length
 		ip.frag_off = htons(IP_DF);
 		memcpy(&ip.saddr, ask->source.data, 4);
 		memcpy(&ip.daddr, ask->destination.data, 4);
-		memcpy(at, &ip, sizeof(ip));
-		ip.check = sum_up(at);
+		ip.check = hf_checksum_of(&ip, sizeof(ip));
 		memcpy(at, &ip, sizeof(ip));
 		return sizeof(ip);
 	}

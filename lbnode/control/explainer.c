@@ -15,7 +15,6 @@
 
 /* A packet that the process runs, or will run. */
 struct errand {
-	struct errand *next;
 	void (*done)(void *context, const struct hf_test_run *run);
 	void *context;
 };
@@ -24,22 +23,18 @@ struct hf_explaining_process {
 	struct hf_explainer *explainer;
 	int socket; /* to it */
 	uv_poll_t poll;
-	uv_timer_t timer; /* of the oldest errand */
-	int handles;	  /* that are not closed yet */
-	struct errand *first, **last;
-	uint32_t waiting;
+	uv_timer_t timer;		     /* of the oldest errand */
+	int handles;			     /* that are not closed yet */
+	struct errand errands[WAITING_MOST]; /* a ring */
+	uint32_t first, waiting;
 };
 
 static void end_errand(struct hf_explaining_process *process, const struct hf_test_run *run)
 {
-	struct errand *errand = process->first;
+	const struct errand errand = process->errands[process->first++ % WAITING_MOST];
 
-	process->first = errand->next;
-	if (!process->first)
-		process->last = &process->first;
 	process->waiting--;
-	errand->done(errand->context, run);
-	free(errand);
+	errand.done(errand.context, run);
 }
 
 static void on_explainer_closed(uv_handle_t *handle)
@@ -60,7 +55,7 @@ void hf_explainer_stop(struct hf_explainer *x)
 	if (!process)
 		return;
 	x->process = NULL;
-	while (process->first)
+	while (process->waiting)
 		end_errand(process, &failed);
 	uv_close((uv_handle_t *)&process->poll, on_explainer_closed);
 	uv_close((uv_handle_t *)&process->timer, on_explainer_closed);
@@ -83,7 +78,7 @@ static void on_run(uv_poll_t *poll, int status, int events)
 	if (got < 0 && (errno == EAGAIN || errno == EINTR) && status >= 0)
 		return;
 	/* The process has ended, as it does when it is not used. */
-	if (got != (ssize_t)sizeof(run) || !process->first) {
+	if (got != (ssize_t)sizeof(run) || !process->waiting) {
 		hf_explainer_stop(process->explainer);
 		return;
 	}
@@ -145,7 +140,6 @@ static int open_process(struct hf_explainer *x)
 	}
 	process->explainer = x;
 	process->socket = socket;
-	process->last = &process->first;
 	uv_poll_init(x->loop, &process->poll, socket);
 	uv_timer_init(x->loop, &process->timer);
 	process->handles = 2;
@@ -155,35 +149,21 @@ static int open_process(struct hf_explainer *x)
 	return 0;
 }
 
-static int give_errand(struct hf_explaining_process *process, const struct hf_test_run *run,
-		       const struct errand *wanted)
-{
-	struct errand *errand;
-
-	if (process->waiting == WAITING_MOST)
-		return -EBUSY;
-	errand = malloc(sizeof(*errand));
-	if (!errand)
-		return -ENOMEM;
-	*errand = *wanted;
-	if (send(process->socket, run, sizeof(*run), MSG_NOSIGNAL | MSG_DONTWAIT) < 0) {
-		int err = -errno;
-
-		free(errand);
-		return err;
-	}
-	*process->last = errand;
-	process->last = &errand->next;
-	if (!process->waiting++)
-		uv_timer_start(&process->timer, on_late, LATE_MS, 0);
-	return 0;
-}
-
 int hf_explainer_run(struct hf_explainer *x, const struct hf_test_run *run,
 		     void (*done)(void *context, const struct hf_test_run *run), void *context)
 {
-	const struct errand errand = { NULL, done, context };
 	int err = x->process ? 0 : open_process(x);
+	struct hf_explaining_process *process = x->process;
 
-	return err ? err : give_errand(x->process, run, &errand);
+	if (err)
+		return err;
+	if (process->waiting == WAITING_MOST)
+		return -EBUSY;
+	if (send(process->socket, run, sizeof(*run), MSG_NOSIGNAL | MSG_DONTWAIT) < 0)
+		return -errno;
+	process->errands[(process->first + process->waiting) % WAITING_MOST] =
+		(struct errand){ done, context };
+	if (!process->waiting++)
+		uv_timer_start(&process->timer, on_late, LATE_MS, 0);
+	return 0;
 }

@@ -19,6 +19,7 @@
 #include "lbnode/agent/upkeep.h"
 #include "lbnode/agent/vip_probes.h"
 #include "lbnode/bpf/service_table.h"
+#include "lbnode/control/answers.h"
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/forwarding/forwarding.h"
@@ -290,7 +291,6 @@ static void fill_state(const struct hf_parts *p, Holdfast__NodeFacts *to)
 
 bool hf_facts_answer(struct hf_parts *p, struct hf_connection *to)
 {
-	Holdfast__FromNode message = HOLDFAST__FROM_NODE__INIT;
 	Holdfast__NodeFacts body = HOLDFAST__NODE_FACTS__INIT;
 	struct utsname kernel;
 
@@ -306,9 +306,7 @@ bool hf_facts_answer(struct hf_parts *p, struct hf_connection *to)
 	fill_flood(&p->flows->flood, &body);
 	fill_lacks(p->forwarding, &body);
 	fill_setup_problems(p->interfaces, p->upkeep, &body);
-	message.body_case = HOLDFAST__FROM_NODE__BODY_FACTS;
-	message.facts = &body;
-	return hf_connection_send(to, &message.base) == 0;
+	return hf_connection_send(to, HF_ANSWER(FACTS, facts, &body)) == 0;
 }
 
 static void fill_arrivals(const struct hf_arrival *a, Holdfast__ServiceState *to)
@@ -383,7 +381,6 @@ static void fill_service(const struct hf_parts *p, uint32_t i, uint32_t at)
 
 bool hf_facts_answer_services(struct hf_parts *p, uint32_t from, struct hf_connection *to)
 {
-	Holdfast__FromNode message = HOLDFAST__FROM_NODE__INIT;
 	Holdfast__Services body = HOLDFAST__SERVICES__INIT;
 	uint32_t all = hf_planner_plan(p->planner)->config->service_count, count = 0;
 
@@ -392,14 +389,11 @@ bool hf_facts_answer_services(struct hf_parts *p, uint32_t from, struct hf_conne
 	body.services = page.service_list;
 	body.n_services = count;
 	body.next = from + count < all ? from + count : 0;
-	message.body_case = HOLDFAST__FROM_NODE__BODY_SERVICES;
-	message.services = &body;
-	return hf_connection_send(to, &message.base) == 0;
+	return hf_connection_send(to, HF_ANSWER(SERVICES, services, &body)) == 0;
 }
 
 bool hf_facts_answer_written(const char *instance, uint32_t from, struct hf_connection *to)
 {
-	Holdfast__FromNode message = HOLDFAST__FROM_NODE__INIT;
 	Holdfast__Written body = HOLDFAST__WRITTEN__INIT;
 	size_t length = 0;
 	uint8_t *text = hf_history_text(instance, &length);
@@ -410,18 +404,12 @@ bool hf_facts_answer_written(const char *instance, uint32_t from, struct hf_conn
 		body.text.len = length - from < TEXT_MOST ? length - from : TEXT_MOST;
 		body.next = from + body.text.len < length ? from + (uint32_t)body.text.len : 0;
 	}
-	message.body_case = HOLDFAST__FROM_NODE__BODY_WRITTEN;
-	message.written = &body;
-	is_sent = hf_connection_send(to, &message.base) == 0;
+	is_sent = hf_connection_send(to, HF_ANSWER(WRITTEN, written, &body)) == 0;
 	free(text);
 	return is_sent;
 }
 
 bool hf_facts_answer_log(uint64_t after, struct hf_connection *to)
 {
-	Holdfast__FromNode message = HOLDFAST__FROM_NODE__INIT;
-
-	message.body_case = HOLDFAST__FROM_NODE__BODY_LOG;
-	message.log = hf_log_message(&page.log, after);
-	return hf_connection_send(to, &message.base) == 0;
+	return hf_connection_send(to, HF_ANSWER(LOG, log, hf_log_message(&page.log, after))) == 0;
 }

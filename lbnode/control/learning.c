@@ -8,6 +8,7 @@
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/bpf/service_table.h"
+#include "lbnode/control/answers.h"
 #include "lbnode/control/naming.h"
 #include "lbnode/flows/sharing.h"
 #include "lbnode/plan/backends.h"
@@ -81,23 +82,20 @@ static void learn(struct hf_parts *p, const struct hf_packet *flow,
 bool hf_learning_answer(struct hf_parts *p, const Holdfast__LearnFlows *flows,
 			struct hf_connection *to)
 {
-	Holdfast__FromNode message = HOLDFAST__FROM_NODE__INIT;
 	Holdfast__Learnt body = HOLDFAST__LEARNT__INIT;
 	struct hf_address backend;
 	struct hf_packet flow;
-	uint64_t key[2];
+	struct hf_key key;
 
-	hf_key_derive(&p->keys->flow, HF_KEY_FLOW, key, sizeof(key));
+	hf_key_derive(&p->keys->flow, HF_KEY_FLOW, &key, sizeof(key));
 	for (size_t i = 0; i < flows->n_flows; i++) {
 		if (!read_flow(flows->flows[i], &flow, &backend))
 			return false;
-		learn(p, &flow, &backend, (struct hf_key){ key[0], key[1] }, &body);
+		learn(p, &flow, &backend, key, &body);
 	}
 	body.is_late |= !hf_sync_client_flush(p->sync);
 	if (flows->total && !body.is_late)
 		hf_notice("%u open connections learnt, by %s", flows->total, flows->author);
 	body.is_alone = !p->sync->status.connected;
-	message.body_case = HOLDFAST__FROM_NODE__BODY_LEARNT;
-	message.learnt = &body;
-	return hf_connection_send(to, &message.base) == 0;
+	return hf_connection_send(to, HF_ANSWER(LEARNT, learnt, &body)) == 0;
 }

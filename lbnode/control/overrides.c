@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lbnode/control/answers.h"
 #include "lbnode/health/checking.h"
 #include "lbnode/plan/plan.h"
 #include "lib/log.h"
@@ -105,20 +106,16 @@ void hf_overrides_fill(const struct hf_plan *plan, const struct hf_health *healt
 bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_checking *checking,
 			     const Holdfast__OverrideSet *set, struct hf_connection *to)
 {
-	Holdfast__FromNode message = HOLDFAST__FROM_NODE__INIT;
 	Holdfast__Result body = HOLDFAST__RESULT__INIT;
 	const char *error = set_override(plan, checking, set);
 
 	body.error = (char *)(error ? error : "");
-	message.body_case = HOLDFAST__FROM_NODE__BODY_RESULT;
-	message.result = &body;
-	return hf_connection_send(to, &message.base) == 0;
+	return hf_connection_send(to, HF_ANSWER(RESULT, result, &body)) == 0;
 }
 
 bool hf_overrides_answer(const struct hf_plan *plan, const struct hf_health *health, uint32_t from,
 			 struct hf_connection *to)
 {
-	Holdfast__FromNode message = HOLDFAST__FROM_NODE__INIT;
 	Holdfast__Overrides body = HOLDFAST__OVERRIDES__INIT;
 	Holdfast__OverrideState states[PAGE], *list[PAGE];
 	struct hf_override overrides[PAGE];
@@ -138,7 +135,5 @@ bool hf_overrides_answer(const struct hf_plan *plan, const struct hf_health *hea
 	body.overrides = list;
 	body.n_overrides = count;
 	body.next = count == PAGE ? from + PAGE : 0;
-	message.body_case = HOLDFAST__FROM_NODE__BODY_OVERRIDES;
-	message.overrides = &body;
-	return hf_connection_send(to, &message.base) == 0;
+	return hf_connection_send(to, HF_ANSWER(OVERRIDES, overrides, &body)) == 0;
 }

@@ -4,6 +4,7 @@
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/past_rates.h"
 #include "lbnode/agent/planner.h"
+#include "lbnode/control/answers.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/plan/plan.h"
@@ -68,7 +69,6 @@ static void add_pool_rates(const struct hf_past_rates *past, const struct hf_bac
 
 bool hf_past_answer(const struct hf_parts *p, uint32_t from, struct hf_connection *to)
 {
-	Holdfast__FromNode message = HOLDFAST__FROM_NODE__INIT;
 	Holdfast__Past body = HOLDFAST__PAST__INIT;
 	const struct hf_plan *plan = hf_planner_plan(p->planner);
 
@@ -82,7 +82,5 @@ bool hf_past_answer(const struct hf_parts *p, uint32_t from, struct hf_connectio
 	body.rates = page.list;
 	body.n_rates = page.count;
 	body.next = from + page.count < page.index ? from + page.count : 0;
-	message.body_case = HOLDFAST__FROM_NODE__BODY_PAST;
-	message.past = &body;
-	return hf_connection_send(to, &message.base) == 0;
+	return hf_connection_send(to, HF_ANSWER(PAST, past, &body)) == 0;
 }

@@ -12,6 +12,7 @@
 #include "lbnode/agent/vip_probes.h"
 #include "lbnode/bpf/probe_types.h"
 #include "lbnode/bpf/service_table.h"
+#include "lbnode/control/answers.h"
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lib/sockaddr.h"
@@ -260,13 +261,10 @@ static const char *run_probe_ask(struct hf_probing *g, const Holdfast__ProbeAsk 
 bool hf_probing_answer(struct hf_probing *g, const Holdfast__ProbeAsk *ask,
 		       struct hf_connection *to)
 {
-	Holdfast__FromNode message = HOLDFAST__FROM_NODE__INIT;
 	Holdfast__Probed body = HOLDFAST__PROBED__INIT;
 
 	body.error = (char *)run_probe_ask(g, ask, &body);
-	message.body_case = HOLDFAST__FROM_NODE__BODY_PROBED;
-	message.probed = &body;
-	return hf_connection_send(to, &message.base) == 0;
+	return hf_connection_send(to, HF_ANSWER(PROBED, probed, &body)) == 0;
 }
 
 void hf_probing_start(struct hf_probing *g, struct hf_parts *parts)

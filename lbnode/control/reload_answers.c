@@ -6,26 +6,17 @@
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/reload.h"
 #include "lbnode/agent/rollout.h"
+#include "lbnode/control/answers.h"
 #include "lib/config/config.h"
 #include "lib/log.h"
 #include "proto/control.pb-c.h"
 
-static void fill_done(const char *error, Holdfast__Done *body, Holdfast__FromNode *message)
-{
-	holdfast__done__init(body);
-	holdfast__from_node__init(message);
-	body->error = (char *)error;
-	message->body_case = HOLDFAST__FROM_NODE__BODY_DONE;
-	message->done = body;
-}
-
 bool hf_reload_answers_send(struct hf_connection *to, const char *error)
 {
-	Holdfast__FromNode message;
-	Holdfast__Done body;
+	Holdfast__Done body = HOLDFAST__DONE__INIT;
 
-	fill_done(error, &body, &message);
-	return hf_connection_send(to, &message.base) == 0;
+	body.error = (char *)error;
+	return hf_connection_send(to, HF_ANSWER(DONE, done, &body)) == 0;
 }
 
 bool hf_reload_answers_ask(struct hf_reload_answers *a, uint32_t confirm_s,
@@ -47,11 +38,10 @@ bool hf_reload_answers_ask(struct hf_reload_answers *a, uint32_t confirm_s,
 void hf_reload_answers_give(void *answers, uint64_t number, const char *error)
 {
 	struct hf_reload_answers *a = answers;
-	Holdfast__FromNode message;
-	Holdfast__Done body;
+	Holdfast__Done body = HOLDFAST__DONE__INIT;
 	uint32_t left = 0, confirm_s = 0;
 
-	fill_done(error, &body, &message);
+	body.error = (char *)error;
 	for (uint32_t i = 0; i < a->count; i++)
 		if (a->waiting[i].number <= number && a->waiting[i].confirm_s)
 			confirm_s = a->waiting[i].confirm_s;
@@ -61,7 +51,7 @@ void hf_reload_answers_give(void *answers, uint64_t number, const char *error)
 		if (a->waiting[i].number > number)
 			a->waiting[left++] = a->waiting[i];
 		else
-			hf_later_answer(&a->waiting[i].answer, &message.base);
+			hf_later_answer(&a->waiting[i].answer, HF_ANSWER(DONE, done, &body));
 	a->count = left;
 }
 
@@ -84,7 +74,6 @@ static void read_trial(uv_work_t *work)
 static void on_trial_read(uv_work_t *work, int status)
 {
 	struct trial *t = work->data;
-	Holdfast__FromNode message = HOLDFAST__FROM_NODE__INIT;
 	Holdfast__Done body = HOLDFAST__DONE__INIT;
 	uint64_t before = hf_log_last();
 
@@ -94,9 +83,7 @@ static void on_trial_read(uv_work_t *work, int status)
 			body.error = t->error.text;
 		else if (!hf_reload_could_take(t->parts->reload, t->config))
 			body.error = (char *)hf_log_error_since(before);
-		message.body_case = HOLDFAST__FROM_NODE__BODY_DONE;
-		message.done = &body;
-		hf_later_answer(&t->answer, &message.base);
+		hf_later_answer(&t->answer, HF_ANSWER(DONE, done, &body));
 	}
 	hf_config_free(t->config);
 	free(t);

@@ -10,6 +10,7 @@
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/bpf/outcome.h"
+#include "lbnode/control/answers.h"
 #include "lbnode/control/naming.h"
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/dataplane/dataplane.h"
@@ -267,7 +268,6 @@ static const char *watch(struct hf_tracing *tracing, const Holdfast__TraceAsk *a
 bool hf_tracing_answer(struct hf_tracing *tracing, const Holdfast__TraceAsk *ask,
 		       struct hf_connection *to)
 {
-	Holdfast__FromNode message = HOLDFAST__FROM_NODE__INIT;
 	Holdfast__Trace body = HOLDFAST__TRACE__INIT;
 
 	body.error = (char *)watch(tracing, ask);
@@ -286,7 +286,5 @@ bool hf_tracing_answer(struct hf_tracing *tracing, const Holdfast__TraceAsk *ask
 	body.packets = page.list;
 	body.n_packets = page.count;
 	body.more = page.count == PAGE;
-	message.body_case = HOLDFAST__FROM_NODE__BODY_TRACE;
-	message.trace = &body;
-	return hf_connection_send(to, &message.base) == 0;
+	return hf_connection_send(to, HF_ANSWER(TRACE, trace, &body)) == 0;
 }

@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/discovery/members.h"
 #include "lbnode/discovery/source.h"
 #include "lbnode/keep/state_file.h"
 #include "lib/log.h"
@@ -20,8 +19,6 @@ struct hf_discovery {
 	bool started;
 	struct hf_found_list *lists;
 	struct hf_source *sources;
-	struct hf_file_source **files;
-	struct hf_dns_source **dns;
 };
 
 static const char *source_name(const struct hf_source *source)
@@ -60,7 +57,7 @@ void hf_source_take(struct hf_source *source, const struct hf_found *found, uint
 		    const char *why)
 {
 	struct hf_discovery *d = source->discovery;
-	struct hf_found_list *list = &d->lists[source->index], next = { NULL, 0 };
+	struct hf_found_list *list = source->list, next = { NULL, 0 };
 	const bool was_failing = source->complaint[0];
 
 	if (hf_found_set(&next, found, count) < 0) {
@@ -89,7 +86,7 @@ void hf_source_take(struct hf_source *source, const struct hf_found *found, uint
 
 void hf_source_fail(struct hf_source *source, const char *why)
 {
-	uint32_t count = source->discovery->lists[source->index].count;
+	uint32_t count = source->list->count;
 
 	if (!note_complaint(source, why))
 		return;
@@ -97,19 +94,8 @@ void hf_source_fail(struct hf_source *source, const char *why)
 		   source->pool->name, source_name(source), why, count);
 }
 
-const struct hf_found_list *hf_source_list(const struct hf_source *source)
-{
-	return &source->discovery->lists[source->index];
-}
-
-bool hf_source_wants(const struct hf_source *source, uint32_t family)
-{
-	return hf_node_has_source(&source->discovery->config->node, family);
-}
-
 static void remember(struct hf_source *source)
 {
-	struct hf_found_list *list = &source->discovery->lists[source->index];
 	char name[NAME_MAX], why[128];
 	char *text;
 	size_t length;
@@ -117,7 +103,7 @@ static void remember(struct hf_source *source)
 	state_name(source, name);
 	text = (char *)hf_state_load(name, &length);
 	if (text)
-		hf_found_parse(text, list, why, sizeof(why));
+		hf_found_parse(text, source->list, why, sizeof(why));
 	free(text);
 	if (source->pool->discover.file)
 		hf_file_source_read(source);
@@ -137,14 +123,13 @@ struct hf_discovery *hf_discovery_new(const struct hf_config *config, const char
 	d->context = context;
 	d->lists = calloc(count, sizeof(*d->lists));
 	d->sources = calloc(count, sizeof(*d->sources));
-	d->files = calloc(count, sizeof(struct hf_file_source *));
-	d->dns = calloc(count, sizeof(struct hf_dns_source *));
-	if (!d->lists || !d->sources || !d->files || !d->dns) {
+	if (!d->lists || !d->sources) {
 		hf_discovery_delete(d);
 		return NULL;
 	}
 	for (uint32_t i = 0; i < count; i++) {
-		d->sources[i] = (struct hf_source){ d, &config->pools[i], i, "" };
+		d->sources[i] = (struct hf_source){ d, &config->pools[i], &config->node,
+						    .list = &d->lists[i] };
 		if (config->pools[i].discover.file || config->pools[i].discover.dns)
 			remember(&d->sources[i]);
 	}
@@ -156,9 +141,9 @@ void hf_discovery_start(struct hf_discovery *d, uv_loop_t *loop)
 	d->started = true;
 	for (uint32_t i = 0; i < d->config->pool_count; i++) {
 		if (d->config->pools[i].discover.file)
-			d->files[i] = hf_file_source_new(&d->sources[i], loop);
+			d->sources[i].file = hf_file_source_new(&d->sources[i], loop);
 		if (d->config->pools[i].discover.dns)
-			d->dns[i] = hf_dns_source_new(&d->sources[i], loop);
+			d->sources[i].dns = hf_dns_source_new(&d->sources[i], loop);
 	}
 }
 
@@ -166,18 +151,16 @@ void hf_discovery_delete(struct hf_discovery *d)
 {
 	if (!d)
 		return;
-	for (uint32_t i = 0; i < d->config->pool_count; i++) {
-		if (d->files && d->files[i])
-			hf_file_source_delete(d->files[i]);
-		if (d->dns && d->dns[i])
-			hf_dns_source_delete(d->dns[i]);
+	for (uint32_t i = 0; d->sources && i < d->config->pool_count; i++) {
+		if (d->sources[i].file)
+			hf_file_source_delete(d->sources[i].file);
+		if (d->sources[i].dns)
+			hf_dns_source_delete(d->sources[i].dns);
 		if (d->lists)
 			hf_found_clear(&d->lists[i]);
 	}
 	free(d->lists);
 	free(d->sources);
-	free(d->files);
-	free(d->dns);
 	free(d);
 }
 

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbnode/discovery/members.h"
 #include "lbnode/discovery/source.h"
 #include "lib/daemon/child.h"
 #include "lib/maglev.h"
@@ -80,7 +81,7 @@ static int send_name(const struct hf_dns_source *dns, Holdfast__ResolvedAddress 
 		     Holdfast__ResolvedAddress **list)
 {
 	const struct hf_config_discover *discover = &dns->source->pool->discover;
-	const struct hf_found_list *last = hf_source_list(dns->source);
+	const struct hf_found_list *last = dns->source->list;
 	Holdfast__FollowName follow = HOLDFAST__FOLLOW_NAME__INIT;
 	Holdfast__ToResolver message = HOLDFAST__TO_RESOLVER__INIT;
 
@@ -97,8 +98,8 @@ static int send_name(const struct hf_dns_source *dns, Holdfast__ResolvedAddress 
 	follow.type = discover->type;
 	follow.name = (char *)discover->dns;
 	follow.server = (char *)(discover->server ? discover->server : "");
-	follow.ipv4 = hf_source_wants(dns->source, 4);
-	follow.ipv6 = hf_source_wants(dns->source, 6);
+	follow.ipv4 = hf_node_has_source(dns->source->node, 4);
+	follow.ipv6 = hf_node_has_source(dns->source->node, 6);
 	follow.last = list;
 	follow.n_last = last->count;
 	message.what_case = HOLDFAST__TO_RESOLVER__WHAT_FOLLOW;
@@ -109,7 +110,7 @@ static int send_name(const struct hf_dns_source *dns, Holdfast__ResolvedAddress 
 static void on_follow(uv_timer_t *timer)
 {
 	const struct hf_dns_source *dns = timer->data;
-	uint32_t count = hf_source_list(dns->source)->count + 1;
+	uint32_t count = dns->source->list->count + 1;
 	Holdfast__ResolvedAddress *addresses = calloc(count, sizeof(*addresses));
 	Holdfast__ResolvedAddress **list = calloc(count, sizeof(Holdfast__ResolvedAddress *));
 

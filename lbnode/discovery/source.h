@@ -9,8 +9,11 @@
 struct hf_source {
 	struct hf_discovery *discovery;
 	const struct hf_config_pool *pool;
-	uint32_t index;	     /* of the pool */
-	char complaint[128]; /* why it fails, as logged; empty: it works */
+	const struct hf_config_node *node;
+	struct hf_found_list *list;  /* its last good report */
+	char complaint[128];	     /* why it fails, as logged; empty: it works */
+	struct hf_file_source *file; /* NULL: not followed, */
+	struct hf_dns_source *dns;   /* likewise */
 };
 
 /* Takes a report: it replaces the last one if it differs. `found` stays the caller's. `why`: why it
@@ -19,14 +22,6 @@ void hf_source_take(struct hf_source *source, const struct hf_found *found, uint
 		    const char *why);
 /* Notes that the source failed. That is logged once for each reason. */
 void hf_source_fail(struct hf_source *source, const char *why);
-
-/* Returns the source's last good report. */
-const struct hf_found_list *hf_source_list(const struct hf_source *source);
-/* Whether this node can reach backends of a family, 4 or 6. */
-bool hf_source_wants(const struct hf_source *source, uint32_t family);
-
-struct hf_file_source;
-struct hf_dns_source;
 
 /* Both begin to follow the source, and return NULL without memory. After delete the loop must run
  * once more. */

@@ -89,14 +89,6 @@ static int ask_dns(struct udp *udp, const char *name)
 	return send(udp->fd, question, length, 0) < 0 ? -errno : 0;
 }
 
-static int connect_to(int fd, const struct hf_probe_target *target)
-{
-	struct sockaddr_storage address;
-	socklen_t length = hf_sockaddr_set(&address, &target->address, target->port);
-
-	return connect(fd, (struct sockaddr *)&address, length) < 0 ? -errno : 0;
-}
-
 static int send_probe(struct udp *udp, const struct hf_config_check *check)
 {
 	if (check->type == HF_CONFIG_CHECK_DNS)
@@ -108,7 +100,9 @@ static struct hf_probe *start_udp(struct hf_prober *prober, const struct hf_prob
 				  int socket)
 {
 	struct udp *udp = calloc(1, sizeof(*udp));
-	int err = udp ? connect_to(socket, target) : -ENOMEM;
+	struct sockaddr_storage address;
+	const socklen_t length = hf_sockaddr_set(&address, &target->address, target->port);
+	int err = udp && connect(socket, (struct sockaddr *)&address, length) < 0 ? -errno : 0;
 
 	if (!udp || (err && hf_probe_is_own_fault(-err))) {
 		close(socket);

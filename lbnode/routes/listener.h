@@ -1,36 +1,34 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Receives routers' reports about the tunnels' packets (path_mtu.h), by raw ICMP sockets. */
+/* A pair of raw sockets, for ICMP and ICMPv6. They receive routers' reports of packets that are too
+ * big (path_mtu.h), and may send pings and receive their replies. */
 #ifndef HF_LBNODE_LISTENER_H
 #define HF_LBNODE_LISTENER_H
 
 #include <uv.h>
 
-#include "lbnode/routes/path_mtu.h"
-#include "lib/time.h"
+#include "lib/address.h"
 
 struct hf_ear {
 	int fd; /* -1: none */
-	uint32_t family;
 	uv_poll_t poll;
 };
 
+/* Gets a message. `receiver` has its family, and for IPv6 the address that it was sent to. */
+typedef void (*hf_listener_take)(void *context, const struct hf_address *receiver,
+				 const void *message, size_t length);
+
 struct hf_listener {
-	void (*learn)(void *context, const struct hf_path_news *news);
+	hf_listener_take take;
 	void *context;
-	struct hf_ear ipv4, ipv6;
-	struct hf_ms since; /* when the current period began, */
-	uint32_t heard;	    /* and how many reports have come in it */
+	struct hf_ear ear[2]; /* of IPv4 and IPv6 */
 };
 
-/* Opens the sockets, which takes CAP_NET_RAW. Without it a warning is logged, and path MTUs are
- * those of the kernel's routes. */
-void hf_listener_open(struct hf_listener *listener);
+/* Opens the sockets, which takes CAP_NET_RAW. False: one is missing, and errno tells why. */
+bool hf_listener_open(struct hf_listener *listener, bool is_for_pings);
 void hf_listener_close(struct hf_listener *listener);
 
-/* Calls learn() for each report, except in a flood of them. After hf_listener_stop() the loop must
- * run once more, to close the handles. */
-void hf_listener_start(struct hf_listener *listener, uv_loop_t *loop,
-		       void (*learn)(void *context, const struct hf_path_news *news),
+/* After hf_listener_stop() the loop must run once more, to close the handles. */
+void hf_listener_start(struct hf_listener *listener, uv_loop_t *loop, hf_listener_take take,
 		       void *context);
 void hf_listener_stop(struct hf_listener *listener);
 

@@ -290,22 +290,9 @@ static int ask_kernel(struct hf_netlink *nl, struct nlmsghdr *request, mnl_cb_t 
 	return 0;
 }
 
-/* The kernel complains in its log about a header that is longer than the type's own. */
-static size_t header_length(uint16_t type)
-{
-	switch (type) {
-	case RTM_GETLINK:
-		return sizeof(struct ifinfomsg);
-	case RTM_GETADDR:
-		return sizeof(struct ifaddrmsg);
-	case RTM_GETNEIGH:
-		return sizeof(struct ndmsg);
-	default:
-		return sizeof(struct rtmsg);
-	}
-}
-
-static int dump(struct hf_netlink *nl, uint16_t type, uint8_t family, mnl_cb_t take, void *data)
+/* The kernel complains in its log about a header whose `length` exceeds that of the type's own. */
+static int dump(struct hf_netlink *nl, uint16_t type, size_t length, uint8_t family, mnl_cb_t take,
+		void *data)
 {
 	/* ifinfomsg is the largest; the first byte of each is the family. */
 	char room[NLMSG_HDRLEN + sizeof(struct ifinfomsg)] __attribute__((aligned(8)));
@@ -314,7 +301,7 @@ static int dump(struct hf_netlink *nl, uint16_t type, uint8_t family, mnl_cb_t t
 
 	request->nlmsg_type = type;
 	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
-	header = mnl_nlmsg_put_extra_header(request, header_length(type));
+	header = mnl_nlmsg_put_extra_header(request, length);
 	*header = family;
 	return ask_kernel(nl, request, take, data);
 }
@@ -329,9 +316,10 @@ int hf_netlink_dump(struct hf_netlink *nl, struct hf_network *network)
 
 	for (int i = 0; i < DUMP_TRIES && err == -EINTR; i++) {
 		hf_network_clear(network);
-		err = dump(nl, RTM_GETLINK, AF_UNSPEC, take_event, &in);
+		err = dump(nl, RTM_GETLINK, sizeof(struct ifinfomsg), AF_UNSPEC, take_event, &in);
 		if (!err)
-			err = dump(nl, RTM_GETNEIGH, AF_UNSPEC, take_event, &in);
+			err = dump(nl, RTM_GETNEIGH, sizeof(struct ndmsg), AF_UNSPEC, take_event,
+				   &in);
 	}
 	return err ? err : in.err;
 }
@@ -503,7 +491,7 @@ static int take_held(const struct nlmsghdr *message, void *data)
 int hf_netlink_let_go(struct hf_netlink *nl)
 {
 	struct held held = { .count = 0 };
-	int err = dump(nl, RTM_GETADDR, AF_UNSPEC, take_held, &held);
+	int err = dump(nl, RTM_GETADDR, sizeof(struct ifaddrmsg), AF_UNSPEC, take_held, &held);
 
 	for (uint32_t i = 0; i < held.count && !err; i++)
 		err = hf_netlink_hold(nl, held.ifindex[i], &held.address[i], 0);
@@ -556,9 +544,11 @@ int hf_netlink_default_interfaces(struct hf_netlink *nl, char (*names)[IF_NAMESI
 	int err = network ? hf_netlink_dump(nl, network) : -ENOMEM;
 
 	if (!err)
-		err = dump(nl, RTM_GETROUTE, AF_INET, take_default_route, &in);
+		err = dump(nl, RTM_GETROUTE, sizeof(struct rtmsg), AF_INET, take_default_route,
+			   &in);
 	if (!err)
-		err = dump(nl, RTM_GETROUTE, AF_INET6, take_default_route, &in);
+		err = dump(nl, RTM_GETROUTE, sizeof(struct rtmsg), AF_INET6, take_default_route,
+			   &in);
 	hf_network_delete(network);
 	return err ? err : (int)in.count;
 }

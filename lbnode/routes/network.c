@@ -51,8 +51,8 @@ static struct hf_link *find_link(const struct hf_network *network, uint32_t ifin
 	return NULL;
 }
 
-static struct hf_neighbour *find_neighbour(const struct hf_network *network, uint32_t ifindex,
-					   const struct hf_address *address)
+struct hf_neighbour *hf_network_neighbour(const struct hf_network *network, uint32_t ifindex,
+					  const struct hf_address *address)
 {
 	for (uint32_t i = 0; i < network->neighbour_count; i++)
 		if (network->neighbours[i].ifindex == ifindex &&
@@ -86,7 +86,7 @@ void hf_network_remove_link(struct hf_network *network, uint32_t ifindex)
 int hf_network_set_neighbour(struct hf_network *network, const struct hf_neighbour *neighbour)
 {
 	struct hf_neighbour *known =
-		find_neighbour(network, neighbour->ifindex, &neighbour->address);
+		hf_network_neighbour(network, neighbour->ifindex, &neighbour->address);
 
 	if (!known) {
 		if (!reserve((void **)&network->neighbours, network->neighbour_count,
@@ -101,7 +101,7 @@ int hf_network_set_neighbour(struct hf_network *network, const struct hf_neighbo
 void hf_network_remove_neighbour(struct hf_network *network, uint32_t ifindex,
 				 const struct hf_address *address)
 {
-	struct hf_neighbour *neighbour = find_neighbour(network, ifindex, address);
+	struct hf_neighbour *neighbour = hf_network_neighbour(network, ifindex, address);
 
 	if (neighbour)
 		*neighbour = network->neighbours[--network->neighbour_count];
@@ -150,12 +150,6 @@ uint32_t hf_network_members(const struct hf_network *network, uint32_t bond, uin
 	return count;
 }
 
-const struct hf_neighbour *hf_network_neighbour(const struct hf_network *network, uint32_t ifindex,
-						const struct hf_address *address)
-{
-	return find_neighbour(network, ifindex, address);
-}
-
 /* Outermost tag first. Tags are collected from the inside out, on the way down to the device. */
 static void push_tag(struct hf_nexthop *nexthop, const struct hf_link *vlan)
 {
@@ -168,7 +162,8 @@ static void push_tag(struct hf_nexthop *nexthop, const struct hf_link *vlan)
 struct hf_nexthop hf_network_nexthop(const struct hf_network *network, const struct hf_route *route)
 {
 	const struct hf_link *link = find_link(network, route->ifindex);
-	const struct hf_neighbour *neighbour = find_neighbour(network, route->ifindex, &route->via);
+	const struct hf_neighbour *neighbour =
+		hf_network_neighbour(network, route->ifindex, &route->via);
 	const struct hf_nexthop unknown = { 0 };
 	struct hf_nexthop nexthop = { 0 };
 	uint32_t mtu;

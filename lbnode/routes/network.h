@@ -71,8 +71,8 @@ uint32_t hf_network_members(const struct hf_network *network, uint32_t bond, uin
 			    uint32_t room);
 
 /* NULL: not known. Valid until the network changes. */
-const struct hf_neighbour *hf_network_neighbour(const struct hf_network *network, uint32_t ifindex,
-						const struct hf_address *address);
+struct hf_neighbour *hf_network_neighbour(const struct hf_network *network, uint32_t ifindex,
+					  const struct hf_address *address);
 
 /*
  * The data plane's entry for a route: the device below its VLANs, their tags, both MACs and the

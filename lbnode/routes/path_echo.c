@@ -7,6 +7,7 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "lbnode/checksum.h"
 #include "lbnode/routes/path_mtu.h"
 
 #define HEADER4 20
@@ -20,19 +21,6 @@ struct ping {
 
 _Static_assert(sizeof(struct ping) == HF_PATH_ECHO_BYTES, "no padding");
 _Static_assert(HF_PATH_ECHO_KEY == crypto_shorthash_KEYBYTES, "the key is SipHash's");
-
-/* All but the first bytes are 0, so the sum is theirs alone. */
-static uint16_t sum_of(const struct ping *ping)
-{
-	uint16_t words[sizeof(*ping) / 2];
-	uint32_t sum = 0;
-
-	memcpy(words, ping, sizeof(words));
-	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
-		sum += words[i];
-	sum = (sum & 0xffff) + (sum >> 16);
-	return (uint16_t) ~(sum + (sum >> 16));
-}
 
 static void make_secret(const uint8_t *key, uint16_t backend, uint8_t *secret)
 {
@@ -49,8 +37,8 @@ void hf_path_echo_write(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY], ui
 			     .size = size };
 
 	make_secret(key, backend, ping.secret);
-	/* The kernel fills in the checksum of ICMPv6. */
-	ping.checksum = family == 4 ? sum_of(&ping) : 0;
+	/* The kernel fills in the checksum of ICMPv6. All later bytes are 0, and add nothing. */
+	ping.checksum = family == 4 ? hf_checksum_of(&ping, sizeof(ping)) : 0;
 	memcpy(bytes, &ping, sizeof(ping));
 }
 

@@ -4,18 +4,10 @@
 #include <arpa/inet.h>
 #include <string.h>
 
+#include "lbnode/checksum.h"
 #include "lib/packet/icmp.h"
 
 #define IPV6_LEAST 1280
-
-static uint16_t sum_words(const uint8_t *bytes, size_t length)
-{
-	uint64_t sum = 0;
-
-	for (size_t i = 0; i < length; i++)
-		sum += i % 2 ? bytes[i] : bytes[i] << 8;
-	return hf_checksum_fold(sum);
-}
 
 /* The kernel checks the checksum of ICMPv6 messages, but not of ICMP ones. */
 static bool find_message(uint32_t family, void *start, void *end, struct hf_packet *p)
@@ -25,7 +17,7 @@ static bool find_message(uint32_t family, void *start, void *end, struct hf_pack
 	if (family == 4)
 		return hf_parse_ipv4(p, start, end, length) == HF_PARSED_OTHER &&
 		       p->protocol == IPPROTO_ICMP &&
-		       sum_words(hf_l4(p, start), p->length - p->l4_offset) == 0;
+		       hf_checksum_of(hf_l4(p, start), p->length - p->l4_offset) == 0;
 	p->family = 6;
 	p->length = length;
 	return true;

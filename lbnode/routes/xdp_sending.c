@@ -2,10 +2,10 @@
 #include "lbnode/routes/xdp_sending.h"
 
 #include <bpf/libbpf.h>
-#include <libmnl/libmnl.h>
 #include <linux/genetlink.h>
 #include <linux/if_link.h>
-#include <string.h>
+
+#include "lib/ask_kernel.h"
 
 /* These are from linux/netdev.h (Linux 6.3), which Debian 12 does not have. */
 #define NETDEV_FAMILY		"netdev"
@@ -15,67 +15,43 @@
 #define NETDEV_XDP_ACT_NDO_XMIT 4
 #define NETDEV_XDP_NDO_XMIT_SG	64
 
-#define BUFFER 8192
-
+/* An attribute of an answer, which holds a number. */
 struct wanted_link {
 	uint16_t type;
-	const struct nlattr *found;
+	uint64_t value; /* 0: the answer does not have it */
 };
 
-static int find_attribute(const struct nlattr *attribute, void *data)
+static int find_attribute(const struct nlmsghdr *answer, void *data)
 {
 	struct wanted_link *wanted = data;
+	const struct nlattr *a;
 
-	if (mnl_attr_get_type(attribute) == wanted->type)
-		wanted->found = attribute;
+	mnl_attr_for_each(a, answer, GENL_HDRLEN)
+	{
+		if (mnl_attr_get_type(a) == wanted->type)
+			wanted->value = mnl_attr_get_payload_len(a) == sizeof(uint16_t)
+						? mnl_attr_get_u16(a)
+						: mnl_attr_get_u64(a);
+	}
 	return MNL_CB_OK;
 }
 
-/* Asks generic netlink one question. Returns the attribute `wanted` of the answer, in `buffer`;
- * NULL: there is none. */
-static const struct nlattr *ask_genetlink(struct mnl_socket *socket, uint8_t command,
-					  uint16_t wanted, char *buffer)
+/* Asks generic netlink one question. Returns the attribute `wanted` of the answer; 0: there is
+ * none. */
+static uint64_t ask_genetlink(uint16_t family, uint8_t command, uint16_t key, const void *value,
+			      size_t size, uint16_t wanted)
 {
-	struct nlmsghdr *message = (struct nlmsghdr *)buffer;
-	struct genlmsghdr *header = mnl_nlmsg_get_payload(message);
+	char room[64] __attribute__((aligned(8))) = { 0 };
+	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
+	struct genlmsghdr *header = mnl_nlmsg_put_extra_header(request, sizeof(*header));
 	struct wanted_link answer = { .type = wanted };
 
-	message->nlmsg_flags = NLM_F_REQUEST;
-	header->cmd = command;
-	header->version = 1;
-	if (mnl_socket_sendto(socket, message, message->nlmsg_len) < 0 ||
-	    mnl_socket_recvfrom(socket, buffer, BUFFER) < (ssize_t)(NLMSG_HDRLEN + GENL_HDRLEN) ||
-	    message->nlmsg_type == NLMSG_ERROR)
-		return NULL;
-	mnl_attr_parse(message, GENL_HDRLEN, find_attribute, &answer);
-	return answer.found;
-}
-
-static struct nlmsghdr *begin_request(char *buffer, uint16_t type)
-{
-	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
-
-	message->nlmsg_type = type;
-	mnl_nlmsg_put_extra_header(message, sizeof(struct genlmsghdr));
-	return message;
-}
-
-/* False: the kernel is older than Linux 6.3, and does not tell. */
-static bool get_features(struct mnl_socket *socket, uint32_t ifindex, uint64_t *features)
-{
-	char buffer[BUFFER] __attribute__((aligned(8)));
-	const struct nlattr *answer;
-
-	mnl_attr_put_strz(begin_request(buffer, GENL_ID_CTRL), CTRL_ATTR_FAMILY_NAME,
-			  NETDEV_FAMILY);
-	answer = ask_genetlink(socket, CTRL_CMD_GETFAMILY, CTRL_ATTR_FAMILY_ID, buffer);
-	if (!answer)
-		return false;
-	mnl_attr_put_u32(begin_request(buffer, mnl_attr_get_u16(answer)), NETDEV_A_DEV_IFINDEX,
-			 ifindex);
-	answer = ask_genetlink(socket, NETDEV_CMD_DEV_GET, NETDEV_A_DEV_FEATURES, buffer);
-	*features = answer ? mnl_attr_get_u64(answer) : 0;
-	return true;
+	request->nlmsg_type = family;
+	request->nlmsg_flags = NLM_F_REQUEST;
+	*header = (struct genlmsghdr){ .cmd = command, .version = 1 };
+	mnl_attr_put(request, key, size, value);
+	hf_ask_kernel(NETLINK_GENERIC, request, find_attribute, &answer);
+	return answer.value;
 }
 
 /* Most drivers create queues for redirected frames only if the device has a program of its own. */
@@ -88,15 +64,14 @@ static bool has_native_program(uint32_t ifindex)
 
 bool hf_xdp_sends(uint32_t ifindex, bool jumbo)
 {
-	uint64_t needed = NETDEV_XDP_ACT_NDO_XMIT | (jumbo ? NETDEV_XDP_NDO_XMIT_SG : 0);
-	struct mnl_socket *socket = mnl_socket_open2(NETLINK_GENERIC, SOCK_CLOEXEC);
-	uint64_t features = 0;
-	bool known;
+	const uint64_t needed = NETDEV_XDP_ACT_NDO_XMIT | (jumbo ? NETDEV_XDP_NDO_XMIT_SG : 0);
+	const uint16_t netdev =
+		ask_genetlink(GENL_ID_CTRL, CTRL_CMD_GETFAMILY, CTRL_ATTR_FAMILY_NAME,
+			      NETDEV_FAMILY, sizeof(NETDEV_FAMILY), CTRL_ATTR_FAMILY_ID);
 
-	if (!socket)
+	if (!netdev) /* the kernel is older than Linux 6.3, and does not tell */
 		return has_native_program(ifindex);
-	known = mnl_socket_bind(socket, 0, MNL_SOCKET_AUTOPID) == 0 &&
-		get_features(socket, ifindex, &features);
-	mnl_socket_close(socket);
-	return known ? (features & needed) == needed : has_native_program(ifindex);
+	return (ask_genetlink(netdev, NETDEV_CMD_DEV_GET, NETDEV_A_DEV_IFINDEX, &ifindex,
+			      sizeof(ifindex), NETDEV_A_DEV_FEATURES) &
+		needed) == needed;
 }
