@@ -10,6 +10,7 @@
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/bpf/outcome.h"
+#include "lbnode/control/answers.h"
 #include "lbnode/control/naming.h"
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/dataplane/dataplane.h"
@@ -223,9 +224,7 @@ static void on_silence(uv_timer_t *timer)
 
 int hf_tracing_start(struct hf_tracing *tracing, const struct hf_parts *p)
 {
-	tracing->dataplane = p->dataplane;
-	tracing->planner = p->planner;
-	tracing->forwarding = p->forwarding;
+	tracing->parts = p;
 	uv_timer_init(p->loop, &tracing->silence);
 	tracing->silence.data = tracing;
 	return 0;
@@ -233,8 +232,6 @@ int hf_tracing_start(struct hf_tracing *tracing, const struct hf_parts *p)
 
 void hf_tracing_stop(struct hf_tracing *tracing)
 {
-	if (!tracing->dataplane)
-		return;
 	end_tracing(tracing);
 	uv_close((uv_handle_t *)&tracing->silence, NULL);
 }
@@ -262,7 +259,7 @@ static const char *watch(struct hf_tracing *tracing, const Holdfast__TraceAsk *a
 		return "";
 	read_trace_end(&ask->client, ask->client_port, &filter.client);
 	read_trace_end(&ask->vip, ask->vip_port, &filter.vip);
-	if (hf_dataplane_trace(tracing->dataplane, &filter, &tracing->tracer))
+	if (hf_tracer_open(&tracing->tracer, tracing->parts->dataplane->bpf, &filter))
 		return "the kernel refuses it; `lbctl events` tells why";
 	tracing->session = ask->session;
 	return "";
@@ -271,7 +268,6 @@ static const char *watch(struct hf_tracing *tracing, const Holdfast__TraceAsk *a
 bool hf_tracing_answer(struct hf_tracing *tracing, const Holdfast__TraceAsk *ask,
 		       struct hf_connection *to)
 {
-	Holdfast__FromNode message = HOLDFAST__FROM_NODE__INIT;
 	Holdfast__Trace body = HOLDFAST__TRACE__INIT;
 
 	body.error = (char *)watch(tracing, ask);
@@ -285,12 +281,10 @@ bool hf_tracing_answer(struct hf_tracing *tracing, const Holdfast__TraceAsk *ask
 	}
 	page.to_wall_ns = clocks_apart();
 	for (uint32_t i = 0; i < page.count; i++)
-		fill_packet(hf_planner_plan(tracing->planner),
-			    hf_forwarding_pools(tracing->forwarding), i);
+		fill_packet(hf_planner_plan(tracing->parts->planner),
+			    tracing->parts->forwarding->pools, i);
 	body.packets = page.list;
 	body.n_packets = page.count;
 	body.more = page.count == PAGE;
-	message.body_case = HOLDFAST__FROM_NODE__BODY_TRACE;
-	message.trace = &body;
-	return hf_connection_send(to, &message.base) == 0;
+	return hf_connection_send(to, HF_ANSWER(TRACE, trace, &body)) == 0;
 }
