@@ -83,7 +83,7 @@ struct report_coder {
 
 #define HEAD_SIZE (3 * 2 + 2 * HF_REPORT_TEXT)
 #define SERVICE_SIZE \
-	(HF_REPORT_KEY_SIZE + 7 * 2 + 2 * 17 + HF_REPORT_UNIT + HF_REPORT_SECONDS * HF_RESULTS * 2)
+	(HF_REPORT_KEY_SIZE + 8 * 2 + 2 * 17 + HF_REPORT_UNIT + HF_REPORT_SECONDS * HF_RESULTS * 2)
 
 _Static_assert(HEAD_SIZE + HF_REPORT_SERVICES_MAX * SERVICE_SIZE <= HF_REPORT_SIZE_MAX, "it fits");
 
@@ -91,7 +91,7 @@ static void code_bytes(struct report_coder *c, void *field, size_t size)
 {
 	if (c->in)
 		memcpy(field, c->in + c->at, size);
-	else
+	else if (c->out)
 		memcpy(c->out + c->at, field, size);
 	c->at += size;
 }
@@ -140,7 +140,7 @@ static void code_key(struct report_coder *c, struct hf_report_key *key)
 static void code_service(struct report_coder *c, struct hf_service_report *s)
 {
 	uint16_t *const numbers[] = { &s->facts,  &s->check,	 &s->own_port, &s->unaccepted,
-				      &s->unread, &s->half_open, &s->silent_s };
+				      &s->unread, &s->half_open, &s->silent_s, &s->troubled_s };
 
 	code_key(c, &s->key);
 	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)

@@ -37,7 +37,8 @@ enum hf_result {
 	HF_RESULTS,
 };
 
-/* Connections that began in the same second. */
+/* Connections that began in the same second. Abandoned ones count when their client left: time-outs
+ * keep coming, while clients that are stopped leave all at once. */
 struct hf_second {
 	uint16_t count[HF_RESULTS];
 	uint16_t repeated; /* failed handshakes whose SYN came again, unlike that of a flood */
@@ -68,6 +69,7 @@ struct hf_service_report {
 	uint16_t unaccepted; /* connections in a queue that has not shrunk for seconds */
 	uint16_t unread;     /* connections with a request that has not been read for seconds */
 	uint16_t half_open;
+	uint16_t troubled_s;	     /* for how long hf_service_is_troubled() has held */
 	uint16_t silent_s;	     /* since the service has last sent data to a client */
 	struct hf_address elsewhere; /* HF_NO_LISTENER: the port is open on this address only */
 	struct hf_address client;    /* whose SYN was last dropped */

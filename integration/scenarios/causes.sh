@@ -90,6 +90,8 @@ await_well
 at_exit 'on_all_backends wake responder'
 on_all_backends hang responder
 expect_cause "no backend answers.*its service hangs"
+expect_within 5 "that outage has a start" has lb1 status '.outage and .outage_since != null'
+expect_log "and is an event" lb1 lbnode "be1 of pool proxies fails its clients"
 expect "no backend is taken out if all hang" has lb1 backends 'each_backend(.pool == "proxies"; .state == "up")'
 on_all_backends wake responder
 await_well

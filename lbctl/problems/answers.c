@@ -84,7 +84,9 @@ static void tell_mute_pool(struct hf_problems *problems, const struct judged_poo
 
 	problem->pool = pool->sum->name;
 	hf_problem_in_pool(problem, pool->sum->name);
-	problem->lasted_ms = pool->silent ? pool->silent->silent_ms : 0;
+	problem->lasted_ms = pool->example  ? pool->example->finding_s * 1000ULL
+			     : pool->silent ? pool->silent->silent_ms
+					    : 0;
 }
 
 /* All backends have a finding. */
@@ -158,6 +160,7 @@ static void tell_mute(struct hf_problems *problems, const struct hf_node *node,
 		b->finding[0] ? ": " : ", but others do",
 		b->finding[0] ? b->finding : what_checks_say(b));
 
+	problem->lasted_ms = b->finding_s * 1000ULL;
 	hf_problem_about_backend(problem, b);
 	hf_problem_in_pool(problem, b->pool);
 }

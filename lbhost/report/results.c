@@ -55,9 +55,9 @@ struct hf_service_history *hf_results_get(struct hf_results *r, const struct hf_
 		if (gives_way_sooner(&r->service[i], &r->service[place]))
 			place = i;
 	r->key[place] = *key;
-	r->service[place] = (struct hf_service_history){ .report.key = *key,
-							 .newest_s = now.ms / 1000,
-							 .sent = now };
+	r->service[place] = (struct hf_service_history){
+		.report.key = *key, .newest_s = now.ms / 1000, .sent = now, .untroubled = now
+	};
 	return &r->service[place];
 }
 
@@ -122,12 +122,16 @@ static void change_count(uint16_t *count, int by)
 		*count += by;
 }
 
-static void count_result(struct hf_second *second, enum hf_result result, bool is_repeated, int by)
+static void count_result(struct hf_service_history *s, const struct hf_counted *c, int by)
 {
-	if (result != HF_RESULT_NONE)
-		change_count(&second->count[result], by);
-	if (is_repeated && (result == HF_RESULT_DROPPED || result == HF_RESULT_UNCONFIRMED))
-		change_count(&second->repeated, by);
+	const int64_t ago = s->newest_s - c->second;
+
+	if (c->result == HF_RESULT_NONE || ago < 0 || ago >= HF_REPORT_SECONDS)
+		return;
+	change_count(&s->report.second[ago].count[c->result], by);
+	if (c->is_repeated &&
+	    (c->result == HF_RESULT_DROPPED || c->result == HF_RESULT_UNCONFIRMED))
+		change_count(&s->report.second[ago].repeated, by);
 }
 
 static void note_answer(struct hf_service_history *s, const struct hf_watched *w, struct hf_ms now)
@@ -163,22 +167,24 @@ static void take_cell(struct hf_results *r, struct hf_watch *watch, uint32_t i, 
 	const struct hf_report_key key = { hf_address_of_key(&w.vip), ntohs(w.port), IPPROTO_TCP };
 	const struct hf_ms began = HF_MS(now.ms - age_of(w.began, now));
 	struct hf_service_history *s = hf_results_get(r, &key, now);
-	const int64_t ago = s->newest_s - began.ms / 1000;
 	enum hf_result result = w.is_confirmed ? judge_answer(&w, s->slowest, now)
 					       : judge_handshake(&w, s->has_unseen_answers, now);
+	struct hf_counted counted;
 
 	if (hf_result_fails(result, HF_STEP_ACCEPT) && began.ms < s->mended.ms)
 		result = HF_RESULT_NONE;
 	note_history(s, &w, result, now);
+	counted = (struct hf_counted){
+		result, w.is_repeated,
+		(result == HF_RESULT_ABANDONED ? now.ms - age_of(w.left, now) : began.ms) / 1000
+	};
 	if (w.is_check) {
 		note_check(s, result, began);
-	} else if (ago < HF_REPORT_SECONDS) {
-		count_result(&s->report.second[ago], r->counted[i].result,
-			     r->counted[i].is_repeated, -1);
-		count_result(&s->report.second[ago], result, w.is_repeated, 1);
+	} else {
+		count_result(s, &r->counted[i], -1);
+		count_result(s, &counted, 1);
 	}
-	r->counted[i].result = result;
-	r->counted[i].is_repeated = w.is_repeated;
+	r->counted[i] = counted;
 	if (!is_watched_enough(&w, result, now))
 		return;
 	r->counted[i].result = HF_RESULT_NONE;
@@ -194,6 +200,9 @@ static void advance_seconds(struct hf_service_history *s, struct hf_ms now)
 	memset(second, 0, by * sizeof(*second));
 	s->newest_s = now.ms / 1000;
 	s->report.silent_s = MIN((now.ms - s->sent.ms) / 1000, UINT16_MAX);
+	if (!hf_service_is_troubled(&s->report))
+		s->untroubled = now;
+	s->report.troubled_s = MIN((now.ms - s->untroubled.ms) / 1000, UINT16_MAX);
 	if (now.ms - s->checked.ms > CHECK_MS)
 		s->report.check = HF_RESULT_NONE;
 }

@@ -17,6 +17,7 @@ struct hf_service_history {
 	struct hf_ms sent;		  /* when it last sent data, or became known */
 	struct hf_ms checked;		  /* when the check began whose result the report has */
 	struct hf_ms half_opened;	  /* when it last had such connections */
+	struct hf_ms untroubled;	  /* when it last was */
 	struct hf_ms mended;		  /* when an obstacle has last gone */
 	struct hf_ms listened;		  /* when it last had a listener */
 	struct hf_ms slowest, slowest_at; /* the longest that it has lately taken to answer */
@@ -26,14 +27,18 @@ struct hf_service_history {
 	uint64_t cgroup;		  /* of its listener */
 };
 
+/* How a watched connection is in its service's counts. */
+struct hf_counted {
+	uint8_t result;
+	bool is_repeated;
+	int64_t second;
+};
+
 /* All zero at first. */
 struct hf_results {
 	struct hf_report_key key[HF_RESULTS_SERVICES]; /* family 0: the place is free */
 	struct hf_service_history service[HF_RESULTS_SERVICES];
-	struct {
-		uint8_t result;
-		bool is_repeated;
-	} counted[HF_WATCH_CELLS];
+	struct hf_counted counted[HF_WATCH_CELLS];
 };
 
 /* Counts what has changed, and frees the cells of connections that will tell no more. Call it

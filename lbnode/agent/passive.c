@@ -14,15 +14,19 @@
 #include "lbnode/health/cause.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/plan/plan.h"
+#include "lib/log.h"
 
 /* Each second, reports are asked for, and judged a little later. */
 #define ROUND_MS 1000
 #define JUDGE_MS 300
 
+#define LOG_MS 300000 /* before a backend's failures are logged again */
+
 struct hf_passive {
 	struct hf_reports *reports;
 	struct hf_ms asked;
 	bool has_judged;
+	struct hf_ms logged[HF_MAX_BACKENDS];
 
 	/* The pool that was entered: */
 	const struct hf_plan_pool *pool;
@@ -172,11 +176,14 @@ static void ask_about_member(const struct hf_parts *p, const struct hf_usable *u
 
 static void ask_about_pool(const struct hf_parts *p, const struct hf_plan_pool *pool)
 {
+	bool is_entered = false;
+
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
 		if (!is_suspect(p, pool, &pool->backends[i]))
 			continue;
-		if (p->passive->pool != pool)
+		if (!is_entered)
 			hf_passive_enter(p, pool);
+		is_entered = true;
 		ask_about_member(p, &pool->backends[i]);
 	}
 }
@@ -192,26 +199,48 @@ static uint32_t count_going(const struct hf_parts *p, const struct hf_plan_pool 
 	return count;
 }
 
+/* A backend that gets a penalty is logged when it goes down. */
+static void log_failure(const struct hf_parts *p, const struct hf_usable *u,
+			const struct hf_evidence *evidence)
+{
+	const struct hf_config_pool *pool = p->passive->pool->config;
+	const struct hf_finding finding = hf_finding_make(evidence);
+	struct hf_ms *logged = &p->passive->logged[id_of_member(p, u)];
+	struct hf_cause cause;
+
+	if (finding.harm < HF_HARM_CERTAIN || (logged->ms && hf_now().ms - logged->ms < LOG_MS))
+		return;
+	*logged = hf_now();
+	hf_cause_of_finding(&cause, &finding, pool, evidence);
+	hf_warning("backend %s of pool %s fails its clients: %s", u->member.name, pool->name,
+		   cause.text[0] ? cause.text : "they get no answer");
+}
+
 static void judge_pool(const struct hf_parts *p, const struct hf_plan_pool *pool)
 {
+	bool is_entered = false;
 	uint32_t going = 0;
 
-	for (uint32_t i = 0; pool->config->check.type && i < pool->backend_count; i++) {
+	for (uint32_t i = 0; i < pool->backend_count; i++) {
 		const struct hf_usable *u = &pool->backends[i];
 		struct hf_evidence evidence;
 
-		if (!is_suspect(p, pool, u))
+		if (pool->config->passive == HF_CONFIG_PASSIVE_OFF || !is_suspect(p, pool, u))
 			continue;
-		if (p->passive->pool != pool) {
+		if (!is_entered) {
 			hf_passive_enter(p, pool);
 			going = count_going(p, pool);
+			is_entered = true;
 		}
 		evidence = hf_passive_evidence(p, u);
-		going += hf_health_hear(
-			p->health, key_of_member(pool, u), &evidence,
-			pool->config->passive == HF_CONFIG_PASSIVE_DOWN ||
-				hf_usable_can_lose(pool->backends, pool->backend_count, going + 1),
-			hf_now());
+		if (hf_health_hear(p->health, key_of_member(pool, u), &evidence,
+				   pool->config->passive == HF_CONFIG_PASSIVE_DOWN ||
+					   hf_usable_can_lose(pool->backends, pool->backend_count,
+							      going + 1),
+				   hf_now()))
+			going++;
+		else if (u->weight && u->state != HF_USABLE_DOWN)
+			log_failure(p, u, &evidence);
 	}
 }
 
@@ -221,7 +250,6 @@ void hf_passive_turn(struct hf_parts *p)
 	struct hf_passive *s = p->passive;
 	const int64_t passed = hf_now().ms - s->asked.ms;
 
-	s->pool = NULL;
 	if (!s->has_judged && passed >= JUDGE_MS) {
 		s->has_judged = true;
 		for (uint32_t i = 0; i < plan->config->pool_count; i++)

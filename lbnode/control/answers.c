@@ -132,6 +132,7 @@ static void fill_answers(const struct hf_flows *f, const struct hf_config_pool *
 	Holdfast__BackendState *to = &page.states[at];
 	const struct hf_heard_of *heard = hf_answers_of(&f->answers, id);
 	const struct hf_finding finding = hf_finding_make(evidence);
+	const struct hf_service_report *service = hf_report_find(evidence->report, &finding.key);
 
 	to->begun = heard->lately.begun + heard->lately.unwatched;
 	to->answered = heard->lately.answered + hf_answers_estimate(&heard->lately);
@@ -141,6 +142,7 @@ static void fill_answers(const struct hf_flows *f, const struct hf_config_pool *
 	hf_cause_of_finding(&page.findings[at], &finding, pool, evidence);
 	to->mute = finding.harm >= HF_HARM_CERTAIN;
 	to->finding = page.findings[at].text;
+	to->finding_s = service ? service->troubled_s : 0;
 	to->remedy = page.findings[at].remedy;
 }
 

@@ -39,7 +39,10 @@ static void advise_service(struct hf_cause *out, const struct hf_service_report 
 	if (s->unit[0] && s->unit[0] != '-' && !s->unit[strspn(s->unit, UNIT_CHARACTERS)])
 		advise(out, "%s %s", command, s->unit);
 	else if (s->facts & HF_NO_LISTENER)
-		advise(out, "Start the service; `ss -l%cnp` shows what listens.", protocol);
+		advise(out,
+		       "Start the service, or its container, again; `ss -l%cnp` shows what "
+		       "listens.",
+		       protocol);
 	else
 		advise(out, "ss -l%cnp sport = :%u", protocol, s->own_port);
 }
@@ -73,7 +76,8 @@ static void explain_refused(struct hf_cause *out, const struct hf_service_report
 		advise(out, "Have the service listen on %s, or on all addresses.",
 		       hf_address_format(&s->key.vip, vip));
 	} else {
-		add_words(out, "nothing listens on its port %u", s->own_port);
+		add_words(out, "nothing listens on its port %u%s", s->own_port,
+			  s->facts & HF_HAD_LISTENER ? "" : ", or where its NAT leads");
 		advise_service(out, s, "systemctl start");
 	}
 }

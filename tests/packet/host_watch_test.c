@@ -175,6 +175,25 @@ static void a_late_answer_corrects_the_count(void **state)
 		assert_int_equal(host_programs->bss->watch.tag[i], 0);
 }
 
+static void clients_that_leave_together_count_in_one_second(void **state)
+{
+	struct hf_service_report report;
+	struct hf_second sum;
+
+	(void)state;
+	forget_all();
+	play("SsAD....", 1234);
+	play("SsAD....", 1235);
+	play("F", 1234);
+	play("F", 1235);
+	report = report_after(8, &sum);
+	assert_int_equal(sum.count[HF_RESULT_ABANDONED], 2);
+	for (int i = 1, first = 0; i < HF_REPORT_SECONDS; i++) {
+		first += !report.second[first].count[HF_RESULT_ABANDONED];
+		assert_true(i - first < 3 || !report.second[i].count[HF_RESULT_ABANDONED]);
+	}
+}
+
 static void checks_are_not_clients(void **state)
 {
 	struct hf_service_report report;
@@ -216,6 +235,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(connections_get_their_result),
 		cmocka_unit_test(a_late_answer_corrects_the_count),
+		cmocka_unit_test(clients_that_leave_together_count_in_one_second),
 		cmocka_unit_test(checks_are_not_clients),
 		cmocka_unit_test(few_clients_share_a_cell),
 	};
