@@ -210,9 +210,10 @@ static void find_of_syncd(struct hf_problems *problems, const struct hf_node *n)
 	}
 }
 
+/* Of a node that dissents. Its check may pass while the backend fails its clients. */
 static bool finds_up(const Holdfast__BackendState *b)
 {
-	return strcmp(b->check, hf_usable_state_name(HF_USABLE_UP)) == 0;
+	return !b->verdict_up;
 }
 
 /* If the backend answers pings, the path works, but not the tunnel. */

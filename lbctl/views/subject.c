@@ -168,7 +168,7 @@ static bool is_of_service(const struct hf_problem *p, const Holdfast__ServiceSta
 
 	if (p->service)
 		return strcmp(spell_service(p->service, other), spell_service(s, own)) == 0;
-	return is_in_pool(p, s->pool) || mentions(p->text, s->address);
+	return p->pool ? is_in_pool(p, s->pool) : mentions(p->text, s->address);
 }
 
 bool hf_subject_has_problem(const struct hf_subject *s, const struct hf_problem *p)
