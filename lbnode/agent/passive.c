@@ -20,13 +20,14 @@
 #define ROUND_MS 1000
 #define JUDGE_MS 300
 
-#define LOG_MS 300000 /* before a backend's failures are logged again */
+#define LOG_MS	   300000 /* before a member's failures are logged again */
+#define LOGGED_MAX 65536
 
 struct hf_passive {
 	struct hf_reports *reports;
 	struct hf_ms asked;
 	bool has_judged;
-	struct hf_ms logged[HF_MAX_BACKENDS];
+	struct hf_ms logged[LOGGED_MAX]; /* by a member's key; a few share a place */
 
 	/* The pool that was entered: */
 	const struct hf_plan_pool *pool;
@@ -205,7 +206,7 @@ static void log_failure(const struct hf_parts *p, const struct hf_usable *u,
 {
 	const struct hf_config_pool *pool = p->passive->pool->config;
 	const struct hf_finding finding = hf_finding_make(evidence);
-	struct hf_ms *logged = &p->passive->logged[id_of_member(p, u)];
+	struct hf_ms *logged = &p->passive->logged[key_of_member(p->passive->pool, u) % LOGGED_MAX];
 	struct hf_cause cause;
 
 	if (finding.harm < HF_HARM_CERTAIN || (logged->ms && hf_now().ms - logged->ms < LOG_MS))
