@@ -53,7 +53,9 @@ static struct peer_tally tally_peers(const struct hf_evidence *e, const struct h
 		sum.failed += t.failed;
 		sum.serving += t.passed > 0;
 		sum.passed += t.passed;
-		sum.all += t.passed ? t.passed + t.failed : 0;
+		/* Backends differ in how long they let a connection wait before it has failed. */
+		sum.all += t.passed ? t.passed + t.failed + (step == HF_STEP_ANSWER ? t.pending : 0)
+				    : 0;
 	}
 	return sum;
 }
@@ -67,13 +69,17 @@ static uint64_t count_due(const struct hf_tally *own, const struct peer_tally *p
 	return ((uint64_t)own->passed + own->failed) * peers->passed / peers->all;
 }
 
-static bool is_worse(const struct hf_tally *own, const struct peer_tally *peers)
+/* Many connections that are not answered are idle, or block by design. So a backend hangs only if
+ * it answers next to none. */
+static bool is_worse(const struct hf_tally *own, const struct peer_tally *peers,
+		     enum hf_result failure)
 {
+	const uint64_t times = failure == HF_RESULT_IDLE || failure >= HF_RESULT_ABANDONED ? 20 : 2;
 	const uint64_t due = count_due(own, peers);
 
 	if (!own->passed && peers->passed * 10 >= peers->all * 9)
 		return due >= FEW;
-	return due >= own->passed + LEAST && due > own->passed * 2ULL;
+	return due >= own->passed + LEAST && due > own->passed * times;
 }
 
 /* The failures of a step in the last seconds. */
@@ -119,7 +125,7 @@ static bool is_alone(const struct hf_evidence *e, const struct hf_finding *f,
 	/* One client without a route says little about the others. */
 	if (f->obstacles & ~HF_NO_ROUTE)
 		return has_unobstructed_peer(e, f);
-	return is_worse(own, &until_now) &&
+	return is_worse(own, &until_now, f->result) &&
 	       tally_peers(e, &f->key, f->step, failures->oldest).passed >
 		       tally_peers(e, &f->key, f->step, failures->newest + 1).passed;
 }

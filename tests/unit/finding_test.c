@@ -129,6 +129,21 @@ static void a_failure_everywhere_needs_real_clients(void **state)
 	must_find(HF_HARM_CERTAIN, "its service hangs", "ss -ltnp sport = :80");
 }
 
+static void idle_connections_are_no_hang(void **state)
+{
+	(void)state;
+	fill(peer, HF_RESULT_ANSWERED, false);
+	fill(own, HF_RESULT_IDLE, false);
+	must_find(HF_HARM_AVOIDABLE, "sends nothing", "");
+	for (int i = 0; i < 10; i++)
+		peer->service[0].second[i].count[HF_RESULT_PENDING] = 20;
+	must_find(HF_HARM_NONE, "", "");
+	fill(peer, HF_RESULT_ANSWERED, false);
+	for (int i = 0; i < 10; i++)
+		own->service[0].second[i].count[HF_RESULT_ANSWERED] = 1;
+	must_find(HF_HARM_NONE, "", "");
+}
+
 static void other_services_do_not_count(void **state)
 {
 	(void)state;
@@ -212,6 +227,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(facts_name_the_cause, begin, end),
 		cmocka_unit_test_setup_teardown(a_failure_everywhere_needs_real_clients, begin,
 						end),
+		cmocka_unit_test_setup_teardown(idle_connections_are_no_hang, begin, end),
 		cmocka_unit_test_setup_teardown(other_services_do_not_count, begin, end),
 		cmocka_unit_test_setup_teardown(unread_requests_need_no_new_connections, begin,
 						end),
