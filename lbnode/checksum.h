@@ -2,7 +2,8 @@
 #ifndef HF_LBNODE_CHECKSUM_H
 #define HF_LBNODE_CHECKSUM_H
 
-#include <arpa/inet.h>
+#include <stdint.h>
+#include <string.h>
 
 #include "lib/packet/checksum.h"
 
@@ -11,9 +12,13 @@ static inline uint16_t hf_checksum_of(const void *bytes, size_t length)
 {
 	uint64_t sum = 0;
 
-	for (size_t i = 0; i < length; i++)
-		sum += ((const uint8_t *)bytes)[i] << (i % 2 ? 0 : 8);
-	return htons(hf_checksum_fold(sum));
+	for (size_t i = 0; i < length; i += 2) {
+		uint16_t word = 0;
+
+		memcpy(&word, (const uint8_t *)bytes + i, length - i > 1 ? 2 : 1);
+		sum += word;
+	}
+	return hf_checksum_fold(sum);
 }
 
 #endif
