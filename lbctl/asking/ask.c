@@ -65,9 +65,15 @@ static void fail_question(struct hf_question_to *q, const char *why)
 	end_question(q);
 }
 
+/* Daemons hang up on users who may not ask. Root always may, so its daemon has just ended. */
+static int blame_reset(int err)
+{
+	return (err == -ECONNRESET || err == -EPIPE) && geteuid() == 0 ? -ECONNREFUSED : err;
+}
+
 static enum hf_silence silence_of(int err)
 {
-	switch (err) {
+	switch (blame_reset(err)) {
 	case -ENOENT:
 	case -ECONNREFUSED:
 		return HF_SILENCE_STOPPED;
@@ -84,7 +90,7 @@ static enum hf_silence silence_of(int err)
 
 static const char *why_not(int err)
 {
-	switch (err) {
+	switch (blame_reset(err)) {
 	case -ENOENT:
 	case -ECONNREFUSED:
 		return "it does not run";
