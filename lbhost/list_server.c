@@ -205,14 +205,15 @@ static void send_report(struct list_request *r)
 {
 	struct hf_report_key asked[HF_REPORT_ASKED_MAX];
 	bool is_ready = r->server->reporter && (r->head.base = malloc(HF_REPORT_SIZE_MAX));
+	uv_buf_t report = r->head;
 
 	for (size_t i = 0; i < r->asks.service_count; i++)
 		is_ready &= hf_report_key_read(
 			r->bytes + HF_LIST_REQUEST_SIZE + i * HF_REPORT_KEY_SIZE, &asked[i]);
 	if (is_ready)
-		r->head.len = hf_reporter_write(r->server->reporter, asked, r->asks.service_count,
-						(uint8_t *)r->head.base);
-	if (!is_ready || uv_write(&r->write, (uv_stream_t *)r, &r->head, 1, on_list_sent))
+		report.len = hf_reporter_write(r->server->reporter, asked, r->asks.service_count,
+					       (uint8_t *)report.base);
+	if (!is_ready || uv_write(&r->write, (uv_stream_t *)r, &report, 1, on_list_sent))
 		close_request(r);
 }
 
