@@ -43,7 +43,7 @@ static double compare_with_lru(struct bench *b, const struct floor_bpf *floor)
 	like.kind = b->of->kind == NEW || b->of->kind == SETTLED_NEW ? LRU_NEW : LRU_HIT;
 	like.flows = b->of->flows;
 	if ((b->of->kind != HIT && b->of->kind != SETTLED && like.kind != LRU_NEW) ||
-	    b->of->quic_id || !bench_open(&lru, &like, floor))
+	    b->of->quic_id || b->of->pools || !bench_open(&lru, &like, floor))
 		return 0;
 	turns[0] = (struct contender){ .run = run_wrapped, .context = &b->baseline };
 	turns[1] = (struct contender){ .run = bench_run, .context = b };
@@ -63,15 +63,16 @@ static void print_case(const struct bench_case *c, const struct result *r, bool 
 		       const char *comma)
 {
 	if (json) {
-		printf("%s\n    {\"name\": \"%s\", \"ns\": %.1f, \"ns_above\": %.1f, "
+		printf("%s\n    {\"name\": \"%s\", \"mpps\": %.2f, \"ns\": %.1f, \"ns_above\": "
+		       "%.1f, "
 		       "\"ns_above_low\": %.1f, \"lru_ratio\": %.2f, \"noisy\": %s}",
-		       comma, c->name, r->ns, r->above.middle, r->above.low, r->lru_ratio,
-		       r->is_noisy ? "true" : "false");
+		       comma, c->name, 1000 / r->ns, r->ns, r->above.middle, r->above.low,
+		       r->lru_ratio, r->is_noisy ? "true" : "false");
 		return;
 	}
-	printf("%-29s %6.0f ns  %+6.1f (%+.1f) above the %s's %.0f", c->name, r->ns,
-	       r->above.middle, r->above.low, c->kind == PASSED ? "empty program" : "floor",
-	       r->base);
+	printf("%-29s %5.1f Mpps %4.0f ns  %+6.1f (%+.1f) above the %s's %.0f", c->name,
+	       1000 / r->ns, r->ns, r->above.middle, r->above.low,
+	       c->kind == PASSED ? "empty program" : "floor", r->base);
 	if (r->lru_ratio)
 		printf("; lru %.1f times that", r->lru_ratio);
 	puts(r->is_noisy ? TOO_NOISY : "");
@@ -168,7 +169,8 @@ static void run_live(const struct floor_bpf *floor, bool json)
 		unsigned int cpus;
 	} lives[] = { { "tcp4_hit_1", 1, 1 },	      { "tcp4_hit_1", 1, 2 },
 		      { "tcp4_hit_64k", 1 << 16, 1 }, { "tcp4_hit_64k", 1 << 16, 2 },
-		      { "settled_64k", 1 << 16, 1 },  { "settled_64k", 1 << 16, 2 } };
+		      { "settled_64k", 1 << 16, 1 },  { "settled_64k", 1 << 16, 2 },
+		      { "busy_8_pools", 1 << 19, 1 }, { "busy_8_pools", 1 << 19, 2 } };
 
 	for (size_t i = 0; i < sizeof(lives) / sizeof(lives[0]); i++) {
 		struct live_figure f = live_time(lives[i].name, floor, lives[i].cpus);
@@ -220,10 +222,11 @@ static void run_all(const char *only, const struct floor_bpf *floor, bool json)
 /* Without names: of the cases that stand for the others. */
 static void run_comparison(const char *other, char **names, int count)
 {
-	static char *usual[] = { "tcp4_hit_1",	  "tcp6_hit_1",		 "udp4_hit_1",
-				 "gue4_hit_1",	  "tcp4_hit_64k",	 "tcp4_hit_512k",
-				 "tcp4_hit_4m",	  "syn_insert_8m",	 "icmp_error",
-				 "second_chance", "second_chance_first", "not_ours" };
+	static char *usual[] = { "busy_8_pools",  "tcp4_hit_1",	   "tcp6_hit_1",
+				 "udp4_hit_1",	  "gue4_hit_1",	   "tcp4_hit_64k",
+				 "tcp4_hit_512k", "tcp4_hit_4m",   "syn_insert_8m",
+				 "icmp_error",	  "second_chance", "second_chance_first",
+				 "not_ours" };
 
 	if (!count) {
 		names = usual;

@@ -16,6 +16,7 @@
 #include "lbnode/plan/cluster.h"
 #include "lbnode/plan/tables.h"
 #include "lib/packet/parse.h"
+#include "lib/time.h"
 
 #define OWN_NAMESPACE "/proc/thread-self/ns/net"
 
@@ -24,6 +25,10 @@
  * questions to the agent have room for. */
 #define RUNS	     10000U
 #define RUNS_LIMITED 6000U
+
+#define SYN_EACH 64 /* packets */
+/* How long a sample's range stays marked: until the next list, and for HF_RANGE_SWEEPS more. */
+#define SAMPLE_MS 7500
 
 #define CONFIGURATION(more)                                                                  \
 	"cluster: {insecure: true}\n"                                                        \
@@ -62,51 +67,55 @@ static const char with_prefix[] =
 #define VIP6	   "2001:db8:cafe::10"
 #define ALL_PORTS4 "203.0.113.12"
 #define IN_PREFIX4 "203.0.113.70"
+#define MANY4	   "198.18.0.0"
 #define TCP	   IPPROTO_TCP
 #define UDP	   IPPROTO_UDP
 
 const struct bench_case bench_cases[] = {
-	{ "tcp4_hit_1", HIT, V4, VIP4, TCP, 80, 1, 0, NULL },
-	{ "tcp4_hit_1_traced", TRACED, V4, VIP4, TCP, 80, 1, 0, NULL },
-	{ "all_ports_hit_1", HIT, V4, ALL_PORTS4, TCP, 80, 1, 0, NULL },
-	{ "prefix_hit_1", HIT, V4, IN_PREFIX4, TCP, 80, 1, 0, NULL },
-	{ "tcp6_hit_1", HIT, V6, VIP6, TCP, 80, 1, 0, NULL },
-	{ "udp4_hit_1", HIT, V4, VIP4, UDP, 53, 1, 0, NULL },
-	{ "gue4_hit_1", HIT, V4, GUE4, TCP, 80, 1, 0, NULL },
-	{ "tcp4_hit_256", HIT, V4, VIP4, TCP, 80, 1 << 8, 0, NULL },
-	{ "tcp4_hit_1k", HIT, V4, VIP4, TCP, 80, 1 << 10, 0, NULL },
-	{ "tcp4_hit_64k", HIT, V4, VIP4, TCP, 80, 1 << 16, 0, NULL },
-	{ "tcp4_hit_512k", HIT, V4, VIP4, TCP, 80, 1 << 19, 0, NULL },
-	{ "tcp4_hit_512k_after_syn_flood", HIT, V4, VIP4, TCP, 80, 1 << 19, 10000000, NULL },
-	{ "tcp4_hit_4m", HIT, V4, VIP4, TCP, 80, 1 << 22, 0, NULL },
-	{ "syn_insert_8m", NEW, V4, VIP4, TCP, 80, 1 << 23, 0, NULL },
-	{ "settled_1", SETTLED, V4, VIP4, TCP, 80, 1, 0, NULL },
-	{ "settled_64k", SETTLED, V4, VIP4, TCP, 80, 1 << 16, 0, NULL },
-	{ "settled_512k", SETTLED, V4, VIP4, TCP, 80, 1 << 19, 0, NULL },
-	{ "settled_4m", SETTLED, V4, VIP4, TCP, 80, 1 << 22, 0, NULL },
-	{ "settled_syn_8m", SETTLED_NEW, V4, VIP4, TCP, 80, 1 << 23, 0, NULL },
+	{ "busy_8_pools", SETTLED, V4, MANY4, TCP, 80, 1 << 19, 0, NULL, 8, 100 },
+	{ "busy_8_large_pools", SETTLED, V4, MANY4, TCP, 80, 1 << 19, 0, NULL, 8, 500 },
+	{ "busy_500_pools", SETTLED, V4, MANY4, TCP, 80, 1 << 19, 0, NULL, 500, 12 },
+	{ "tcp4_hit_1", HIT, V4, VIP4, TCP, 80, 1, 0, NULL, 0, 0 },
+	{ "tcp4_hit_1_traced", TRACED, V4, VIP4, TCP, 80, 1, 0, NULL, 0, 0 },
+	{ "all_ports_hit_1", HIT, V4, ALL_PORTS4, TCP, 80, 1, 0, NULL, 0, 0 },
+	{ "prefix_hit_1", HIT, V4, IN_PREFIX4, TCP, 80, 1, 0, NULL, 0, 0 },
+	{ "tcp6_hit_1", HIT, V6, VIP6, TCP, 80, 1, 0, NULL, 0, 0 },
+	{ "udp4_hit_1", HIT, V4, VIP4, UDP, 53, 1, 0, NULL, 0, 0 },
+	{ "gue4_hit_1", HIT, V4, GUE4, TCP, 80, 1, 0, NULL, 0, 0 },
+	{ "tcp4_hit_256", HIT, V4, VIP4, TCP, 80, 1 << 8, 0, NULL, 0, 0 },
+	{ "tcp4_hit_1k", HIT, V4, VIP4, TCP, 80, 1 << 10, 0, NULL, 0, 0 },
+	{ "tcp4_hit_64k", HIT, V4, VIP4, TCP, 80, 1 << 16, 0, NULL, 0, 0 },
+	{ "tcp4_hit_512k", HIT, V4, VIP4, TCP, 80, 1 << 19, 0, NULL, 0, 0 },
+	{ "tcp4_hit_512k_after_syn_flood", HIT, V4, VIP4, TCP, 80, 1 << 19, 10000000, NULL, 0, 0 },
+	{ "tcp4_hit_4m", HIT, V4, VIP4, TCP, 80, 1 << 22, 0, NULL, 0, 0 },
+	{ "syn_insert_8m", NEW, V4, VIP4, TCP, 80, 1 << 23, 0, NULL, 0, 0 },
+	{ "settled_1", SETTLED, V4, VIP4, TCP, 80, 1, 0, NULL, 0, 0 },
+	{ "settled_64k", SETTLED, V4, VIP4, TCP, 80, 1 << 16, 0, NULL, 0, 0 },
+	{ "settled_512k", SETTLED, V4, VIP4, TCP, 80, 1 << 19, 0, NULL, 0, 0 },
+	{ "settled_4m", SETTLED, V4, VIP4, TCP, 80, 1 << 22, 0, NULL, 0, 0 },
+	{ "settled_syn_8m", SETTLED_NEW, V4, VIP4, TCP, 80, 1 << 23, 0, NULL, 0, 0 },
 	/* QUIC clients that have moved: their IDs, by the draft's vectors, name the backend. */
-	{ "udp_insert_8m", NEW, V4, VIP4, UDP, 53, 1 << 23, 0, NULL },
+	{ "udp_insert_8m", NEW, V4, VIP4, UDP, 53, 1 << 23, 0, NULL, 0, 0 },
 	{ "quic_clear_8m", NEW, V4, VIP4, UDP, 443, 1 << 23, 0,
-	  "\x70\xed\x79\x3a\x51\xd4\x9b\x8f\x5f\x01\x02\x03\x04\x05\x06\x07\x08" },
+	  "\x70\xed\x79\x3a\x51\xd4\x9b\x8f\x5f\x01\x02\x03\x04\x05\x06\x07\x08", 0, 0 },
 	{ "quic_block_8m", NEW, V4, VIP4, UDP, 443, 1 << 23, 0,
-	  "\x50\x4d\xd2\xd0\x5a\x7b\x0d\xe9\xb2\xb9\x90\x7a\xfb\x5e\xcf\x8c\xc3" },
+	  "\x50\x4d\xd2\xd0\x5a\x7b\x0d\xe9\xb2\xb9\x90\x7a\xfb\x5e\xcf\x8c\xc3", 0, 0 },
 	{ "quic_3_passes_8m", NEW, V4, VIP4, UDP, 443, 1 << 23, 0,
-	  "\x07\x20\xb1\xd0\x7b\x35\x9d\x3c" },
+	  "\x07\x20\xb1\xd0\x7b\x35\x9d\x3c", 0, 0 },
 	{ "quic_4_passes_8m", NEW, V4, VIP4, UDP, 443, 1 << 23, 0,
-	  "\x2f\xcc\x38\x1b\xc7\x4c\xb4\xfb\xad\x28\x23\xa3\xd1\xf8\xfe\xd2" },
+	  "\x2f\xcc\x38\x1b\xc7\x4c\xb4\xfb\xad\x28\x23\xa3\xd1\xf8\xfe\xd2", 0, 0 },
 	/* From so many routers, about as many flows. */
-	{ "icmp_error", QUOTED, V4, VIP4, TCP, 80, 1 << 8, 0, NULL },
+	{ "icmp_error", QUOTED, V4, VIP4, TCP, 80, 1 << 8, 0, NULL, 0, 0 },
 	/* Few flows, which are asked for once a round; or many, so that each packet asks. */
-	{ "second_chance", STRANGE, V4, VIP4, TCP, 80, 1 << 8, 0, NULL },
-	{ "second_chance_first", STRANGE, V4, VIP4, TCP, 80, 1 << 18, 0, NULL },
-	{ "not_ours", PASSED, V4, "203.0.113.99", TCP, 80, 1, 0, NULL },
-	{ "lru_tcp4_hit_1", LRU_HIT, V4, VIP4, TCP, 80, 1, 0, NULL },
-	{ "lru_tcp4_hit_64k", LRU_HIT, V4, VIP4, TCP, 80, 1 << 16, 0, NULL },
-	{ "lru_tcp4_hit_512k", LRU_HIT, V4, VIP4, TCP, 80, 1 << 19, 0, NULL },
-	{ "lru_tcp4_hit_4m", LRU_HIT, V4, VIP4, TCP, 80, 1 << 22, 0, NULL },
-	{ "lru_syn_insert_8m", LRU_NEW, V4, VIP4, TCP, 80, 1 << 23, 0, NULL },
-	{ NULL, HIT, NULL, NULL, 0, 0, 0, 0, NULL },
+	{ "second_chance", STRANGE, V4, VIP4, TCP, 80, 1 << 8, 0, NULL, 0, 0 },
+	{ "second_chance_first", STRANGE, V4, VIP4, TCP, 80, 1 << 18, 0, NULL, 0, 0 },
+	{ "not_ours", PASSED, V4, "203.0.113.99", TCP, 80, 1, 0, NULL, 0, 0 },
+	{ "lru_tcp4_hit_1", LRU_HIT, V4, VIP4, TCP, 80, 1, 0, NULL, 0, 0 },
+	{ "lru_tcp4_hit_64k", LRU_HIT, V4, VIP4, TCP, 80, 1 << 16, 0, NULL, 0, 0 },
+	{ "lru_tcp4_hit_512k", LRU_HIT, V4, VIP4, TCP, 80, 1 << 19, 0, NULL, 0, 0 },
+	{ "lru_tcp4_hit_4m", LRU_HIT, V4, VIP4, TCP, 80, 1 << 22, 0, NULL, 0, 0 },
+	{ "lru_syn_insert_8m", LRU_NEW, V4, VIP4, TCP, 80, 1 << 23, 0, NULL, 0, 0 },
+	{ NULL, HIT, NULL, NULL, 0, 0, 0, 0, NULL, 0, 0 },
 };
 
 const struct bench_case *bench_find(const char *name)
@@ -115,6 +124,16 @@ const struct bench_case *bench_find(const char *name)
 		if (strcmp(c->name, name) == 0)
 			return c;
 	return NULL;
+}
+
+uint32_t bench_vips(const struct bench_case *c)
+{
+	return 2 * c->pools;
+}
+
+uint32_t bench_syn_each(const struct bench_case *c)
+{
+	return c->pools ? SYN_EACH : 0;
 }
 
 static void die(const char *what)
@@ -200,7 +219,8 @@ static int attach_somewhere(struct wrap_bpf *wrap)
 
 struct wrapped bench_wrap(const struct bench *b, int program, uint32_t outer, uint32_t verdict)
 {
-	const struct wrapper_settings settings = { program, b->of->flows, outer };
+	const struct wrapper_settings settings = { program, b->of->flows, outer, bench_vips(b->of),
+						   bench_syn_each(b->of) };
 	struct wrap_bpf *wrap = wrapper_open(&b->frame, &settings);
 
 	return (struct wrapped){ wrap, &b->frame, verdict, attach_somewhere(wrap) };
@@ -215,7 +235,7 @@ void bench_unwrap(struct wrapped *w)
 /* Of unknown flows, to another port than the case's. */
 static void flood(int program, uint32_t packets)
 {
-	const struct wrapper_settings settings = { program, 1 << 24, 20 };
+	const struct wrapper_settings settings = { program, 1 << 24, 20, 0, 0 };
 	struct wrap_bpf *wrap;
 	struct frame f;
 
@@ -263,15 +283,51 @@ static void join_cluster(struct harness *h)
 	harness_set_cluster(h, &cluster);
 }
 
+/* The caller frees it. */
+static char *configure_pools(const struct bench_case *c)
+{
+	size_t length;
+	char *text;
+	FILE *out = open_memstream(&text, &length);
+
+	if (!out)
+		die("write a configuration");
+	fputs("cluster: {insecure: true}\n"
+	      "node: {name: bench, addresses: [198.51.100.16/28]}\nservices:\n",
+	      out);
+	for (uint32_t i = 0; i < bench_vips(c); i++)
+		fprintf(out, "  - {address: 198.18.%u.%u, port: 80, protocol: tcp, pool: p%u}\n",
+			i / 256, i % 256, i % c->pools);
+	fputs("pools:\n", out);
+	for (uint32_t i = 0; i < c->pools * c->backends_a_pool; i++) {
+		if (i % c->backends_a_pool == 0)
+			fprintf(out, "  - name: p%u\n    backends:\n", i / c->backends_a_pool);
+		fprintf(out, "      - {name: b%u, address: 198.19.%u.%u}\n", i, i / 250,
+			i % 250 + 1);
+	}
+	if (fclose(out))
+		die("write a configuration");
+	return text;
+}
+
+static void take_samples(struct bench *b)
+{
+	const struct hf_ms began = hf_now();
+
+	while (hf_now().ms - began.ms < SAMPLE_MS)
+		bench_run(b);
+}
+
 /* Flow tables are sized for the case's flows, as the operator's guide says to. */
 static int open_holdfast(struct bench *b)
 {
 	const struct hf_trace_filter others = { .client = { .family = 4 } };
 	const struct bench_case *c = b->of;
+	const char *usual = strcmp(c->destination, IN_PREFIX4) ? bench_configuration : with_prefix;
+	char *large = c->pools ? configure_pools(c) : NULL;
 
-	harness_open(&b->harness,
-		     strcmp(c->destination, IN_PREFIX4) ? bench_configuration : with_prefix,
-		     hf_flow_buckets(c->flows));
+	harness_open(&b->harness, large ?: usual, hf_flow_buckets(c->flows));
+	free(large);
 	b->harness.bpf->bss->macs[0] = hf_mac(b->frame.bytes); /* as on a real node */
 	if (c->kind == SETTLED || c->kind == SETTLED_NEW)
 		harness_settle(&b->harness);
@@ -309,6 +365,8 @@ bool bench_open(struct bench *b, const struct bench_case *c, const struct floor_
 		harness_establish(&b->harness);
 	if (c->flood)
 		flood(program, c->flood);
+	if (c->pools)
+		take_samples(b);
 	return true;
 }
 
@@ -334,6 +392,8 @@ double bench_run(void *bench)
 {
 	struct bench *b = bench;
 
+	if (b->of->pools)
+		harness_end_turn(&b->harness);
 	if (!is_limited(b->of))
 		return run_wrapped(&b->program);
 	harness_forgive(&b->harness);

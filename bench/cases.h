@@ -28,6 +28,9 @@ struct bench_case {
 	uint32_t flows;	     /* a power of 2 */
 	uint32_t flood;	     /* so many SYNs of unknown flows once its own are known */
 	const char *quic_id; /* in the packet's short header */
+	/* If it has pools, it is a busy node: they have two services each, connections keep
+	 * beginning, and the agent's loop turns. */
+	uint32_t pools, backends_a_pool;
 };
 
 struct floor_bpf;
@@ -38,6 +41,10 @@ extern const struct bench_case bench_cases[]; /* ends with a case without a name
 
 /* What the node of nearly all of them is told. */
 extern const char bench_configuration[];
+
+/* For bpf/scatter.h. */
+uint32_t bench_vips(const struct bench_case *c);
+uint32_t bench_syn_each(const struct bench_case *c);
 
 /* NULL: there is no such case. */
 const struct bench_case *bench_find(const char *name);

@@ -75,7 +75,7 @@ void serve_rounds(const char *name, const struct floor_bpf *floor)
 	struct bench b;
 	char what;
 
-	if (!bench_open(&b, bench_find(name), floor))
+	if (!bench_find(name) || !bench_open(&b, bench_find(name), floor))
 		exit(1);
 	while (read(STDIN_FILENO, &what, 1) == 1) {
 		double ns = what == ASK_PROGRAM ? bench_run(&b) : run_wrapped(&b.baseline);

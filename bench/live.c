@@ -66,6 +66,8 @@ static struct mirror_bpf *open_mirror(const struct bench *b)
 		die("open the mirror");
 	mirror->rodata->outer_length = 20;
 	mirror->rodata->flows = b->of->flows;
+	mirror->rodata->vips = bench_vips(b->of);
+	mirror->rodata->syn_each = bench_syn_each(b->of);
 	mirror->rodata->source_offset = b->frame.l3 + 12;
 	mirror->rodata->id_offset = b->frame.l3 + 4;
 	mirror->rodata->port_offset = b->frame.l4;

@@ -29,6 +29,8 @@ struct wrap_bpf *wrapper_open(const struct frame *f, const struct wrapper_settin
 		die("open the wrapper");
 	wrap->rodata->outer_length = settings->outer_length;
 	wrap->rodata->flows = settings->flows;
+	wrap->rodata->vips = settings->vips;
+	wrap->rodata->syn_each = settings->syn_each;
 	wrap->rodata->source_offset = f->l3 + 12;
 	wrap->rodata->id_offset = f->l3 + 4;
 	wrap->rodata->port_offset = f->l4;

@@ -12,9 +12,10 @@
 #include "wrap.skel.h"
 
 struct wrapper_settings {
-	int program;	       /* its descriptor */
-	uint32_t flows;	       /* to cycle through: a power of 2; 1: the frame's own */
-	uint32_t outer_length; /* what the program prepends to the IP packet */
+	int program;		 /* its descriptor */
+	uint32_t flows;		 /* to cycle through: a power of 2; 1: the frame's own */
+	uint32_t outer_length;	 /* what the program prepends to the IP packet */
+	uint32_t vips, syn_each; /* as in bpf/scatter.h, or 0 */
 };
 
 /* The frame of one of the wrapper's flows, which differ in source and port: IPv4 if there are many.

@@ -316,15 +316,15 @@ static void empty_maps(struct lb_bpf *bpf)
 }
 
 /* Most of a test's time would go into making and emptying maps, one entry after the other. */
-static void make_maps_handy(struct lb_bpf *bpf)
+static void make_maps_handy(struct lb_bpf *bpf, uint32_t counted)
 {
 	struct bpf_map *map;
 
 	bpf_object__for_each_map (map, bpf->obj)
 		if (bpf_map__type(map) == BPF_MAP_TYPE_ARRAY)
 			bpf_map__set_map_flags(map, bpf_map__map_flags(map) | BPF_F_MMAPABLE);
-	bpf_map__set_max_entries(bpf->maps.backend_traffic, COUNTED_BACKENDS);
-	bpf_map__set_max_entries(bpf->maps.connections, COUNTED_BACKENDS);
+	bpf_map__set_max_entries(bpf->maps.backend_traffic, counted);
+	bpf_map__set_max_entries(bpf->maps.connections, counted);
 }
 
 /* The verifier takes seconds: what it has passed is kept for the process's next harness. */
@@ -333,12 +333,14 @@ static struct {
 	uint32_t buckets;
 } kept;
 
-static struct lb_bpf *load(uint32_t buckets)
+static struct lb_bpf *load(uint32_t buckets, uint32_t backends)
 {
+	const uint32_t counted = backends < COUNTED_BACKENDS ? COUNTED_BACKENDS : backends;
 	struct lb_bpf *bpf = kept.bpf;
 
 	kept.bpf = NULL;
-	if (bpf && kept.buckets == buckets) {
+	if (bpf && kept.buckets == buckets &&
+	    bpf_map__max_entries(bpf->maps.connections) == counted) {
 		empty_maps(bpf);
 		memset(bpf->bss->pool_modes, 0, sizeof(bpf->bss->pool_modes));
 		memset(bpf->bss->may_have_pin, 0, sizeof(bpf->bss->may_have_pin));
@@ -360,7 +362,7 @@ static struct lb_bpf *load(uint32_t buckets)
 	hf_aes_fill(&bpf->rodata->aes_encrypt, &bpf->rodata->aes_decrypt);
 	bpf_map__set_max_entries(bpf->maps.flows, buckets);
 	bpf_map__set_max_entries(bpf->maps.marks, buckets);
-	make_maps_handy(bpf);
+	make_maps_handy(bpf, counted);
 	MUST(lb_bpf__load(bpf) == 0, "load the BPF object (as root?)");
 	bpf->bss->time_of_day = hf_time_of_day();
 	return bpf;
@@ -376,7 +378,7 @@ void harness_open(struct harness *h, const char *yaml, uint32_t buckets)
 	MUST(h->backends && h->memberships &&
 		     hf_backends_apply(h->backends, h->plan, HF_MS(0)) == 0,
 	     "backends");
-	h->bpf = load(buckets);
+	h->bpf = load(buckets, hf_backends_end(h->backends));
 	h->flows = mmap(NULL, sizeof(*h->flows) * buckets, PROT_READ | PROT_WRITE, MAP_SHARED,
 			bpf_map__fd(h->bpf->maps.flows), 0);
 	MUST(h->flows != MAP_FAILED, "map the flow table");

@@ -28,7 +28,9 @@ static uint32_t firm;
 
 static void play(uint16_t port, uint8_t flags, uint32_t flows, uint32_t packets)
 {
-	struct wrapper_settings settings = { bpf_program__fd(h.bpf->progs.holdfast), flows, OUTER };
+	struct wrapper_settings settings = { .program = bpf_program__fd(h.bpf->progs.holdfast),
+					     .flows = flows,
+					     .outer_length = OUTER };
 	struct wrap_bpf *wrap;
 	struct frame f;
 
