@@ -297,7 +297,9 @@ static void ask(struct connection *c)
 		return;
 	if (sent > 0)
 		buffer = uv_buf_init(c->request + sent, length - sent);
-	if (uv_write(&c->write, (uv_stream_t *)&c->tcp, &buffer, 1, on_written) < 0)
+	/* The kernel reports a reset once. After that, a read finds an ordinary end. */
+	if ((sent < 0 && sent != UV_EAGAIN) ||
+	    uv_write(&c->write, (uv_stream_t *)&c->tcp, &buffer, 1, on_written) < 0)
 		end_connection(c, LOAD_RESET);
 }
 
