@@ -50,19 +50,23 @@ void hf_leaving_add(struct hf_leaving *l, const struct hf_service *service, stru
 int hf_leaving_update(struct hf_leaving *l, const struct hf_service_table *former,
 		      struct hf_service_table *next, struct hf_ms now, struct hf_ms drain)
 {
+	const struct hf_ms end = HF_MS(now.ms + drain.ms);
 	struct hf_leaving still = { .all = calloc(l->count + count_services(former) + 1,
 						  sizeof(*still.all)) };
 
 	if (!still.all)
 		return -ENOMEM;
-	for (uint32_t i = 0; i < l->count; i++)
-		if (now.ms < l->all[i].until.ms && !is_served(next, &l->all[i].service))
-			add_left(&still, &l->all[i].service, l->all[i].until);
+	for (uint32_t i = 0; i < l->count; i++) {
+		const struct hf_ms until = l->all[i].until.ms < end.ms ? l->all[i].until : end;
+
+		if (now.ms < until.ms && !is_served(next, &l->all[i].service))
+			add_left(&still, &l->all[i].service, until);
+	}
 	for (uint32_t i = 0; former && i < HF_SERVICE_CELLS; i++) {
 		const struct hf_service *s = &former->cell[i];
 
 		if (s->protocol && !s->is_leaving && !is_served(next, s) && drain.ms)
-			add_left(&still, s, HF_MS(now.ms + drain.ms));
+			add_left(&still, s, end);
 	}
 	for (uint32_t i = 0; i < still.count; i++)
 		hf_service_table_add(next, &still.all[i].service);

@@ -22,7 +22,8 @@ struct hf_leaving {
 	uint32_t count;
 };
 
-/* Adds the services that are in the former table and not in `next`. They drain for `drain`.
+/* Adds the services that are in the former table and not in `next`. They drain for `drain`,
+ * and none for longer.
  * `former` may be NULL. Writes all services that still drain to `next`. Returns 0, or -ENOMEM with
  * nothing changed. */
 int hf_leaving_update(struct hf_leaving *leaving, const struct hf_service_table *former,
