@@ -184,6 +184,14 @@ HF_INLINE bool hf_is_for_a_vip(const struct hf_packet *inner, bool certain)
 	return device && (!certain || *device == HF_HOST_ON_LOOPBACK);
 }
 
+/* The address that tunnels go to is not a VIP either. */
+HF_INLINE bool hf_carries_vip(const struct hf_packet *outer, const struct hf_packet *inner,
+			      bool certain)
+{
+	return !hf_is_same_address(inner->destination, outer->destination) &&
+	       hf_is_for_a_vip(inner, certain);
+}
+
 enum hf_cargo { HF_CARGO_UNREADABLE, HF_CARGO_FOR_VIP, HF_CARGO_OTHER };
 
 /* Reads only the inner destination, since the packet may be none of lbhost's business. Returns an
@@ -207,11 +215,7 @@ __attribute__((noinline)) int hf_read_cargo(hf_context *ctx, const struct hf_tun
 		hf_take_ipv6_addresses(&inner, l3);
 	else
 		return HF_CARGO_UNREADABLE;
-	/* The address that tunnels go to is not a VIP either. */
-	return !hf_is_same_address(inner.destination, t->outer.destination) &&
-			       hf_is_for_a_vip(&inner, certain)
-		       ? HF_CARGO_FOR_VIP
-		       : HF_CARGO_OTHER;
+	return hf_carries_vip(&t->outer, &inner, certain) ? HF_CARGO_FOR_VIP : HF_CARGO_OTHER;
 }
 
 /* Parses the inner packet, which must be complete and lie within the outer one. Returns an enum
@@ -277,7 +281,10 @@ HF_INLINE bool hf_unwrap(hf_context *ctx, const struct hf_tunnel *t)
 
 	if (t->is_gue && !has_had_gue)
 		has_had_gue = true;
-	return hf_move_l2(ctx, t->outer.l2_length, t->outer_length, protocol);
+	if (!hf_move_l2(ctx, t->outer.l2_length, t->outer_length, protocol))
+		return false;
+	hf_count(t->is_gue ? HF_HOST_DECAPSULATED_GUE : HF_HOST_DECAPSULATED_IPIP);
+	return true;
 }
 
 HF_INLINE int hf_drop(enum hf_host_counter why)

@@ -4,6 +4,7 @@
  * (bound.h, answers.h). */
 #include "lbhost/bpf/bound.h"
 #include "lbhost/bpf/clamp.h"
+#include "lbhost/bpf/hot.h"
 #include "lbhost/bpf/receive.h"
 
 #ifndef HF_IN_TC
@@ -11,7 +12,7 @@ SEC("xdp.frags")
 int holdfast_in(struct xdp_md *ctx)
 {
 	hf_pull_headers(ctx);
-	return hf_decapsulate(ctx);
+	return hf_take_hot(ctx) ? XDP_PASS : hf_decapsulate(ctx);
 }
 #endif
 

@@ -110,10 +110,7 @@ HF_INLINE int hf_take_inner(hf_context *ctx, const struct hf_tunnel *t)
 	}
 	if (cookie.bits)
 		hf_take_cookie(ctx, &at);
-	if (!hf_unwrap(ctx, t))
-		return hf_drop(HF_HOST_DROP_INTERNAL);
-	hf_count(t->is_gue ? HF_HOST_DECAPSULATED_GUE : HF_HOST_DECAPSULATED_IPIP);
-	return XDP_PASS;
+	return hf_unwrap(ctx, t) ? XDP_PASS : hf_drop(HF_HOST_DROP_INTERNAL);
 }
 
 /* Handles a packet without a tunnel. If it is for a VIP, its connection has cookies all the

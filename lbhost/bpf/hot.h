@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
+/*
+ * The hot path unwraps plain packets from the middle of this host's flows. It leaves all others,
+ * unchanged and not counted, to receive.h.
+ *
+ * Packets of a flow arrive in trains, and all look-ups have the same result for them. So each CPU
+ * remembers the flows that it has unwrapped, until the next jiffy. A TCP packet is taken for the
+ * same connection only if it begins exactly where the last one ended, since its client may have
+ * opened another one from the same port. If this host has just ended it, its reset is right.
+ */
+#ifndef HF_LBHOST_BPF_HOT_H
+#define HF_LBHOST_BPF_HOT_H
+
+#include "lbhost/bpf/last_chance.h"
+#include "lib/packet/plain.h"
+#include "lib/packet/returns.h"
+
+#define HF_TRAINS 128
+
+struct hf_train {
+	__u64 outer[4], inner[4]; /* addresses */
+	__u64 rest;		  /* ports, protocol, families, and whether the node asks */
+	__u64 jiffy;		  /* of the look-ups; 0: they have failed */
+	__u32 next;		  /* sequence number */
+};
+
+struct {
+	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
+	__uint(max_entries, HF_TRAINS);
+	__type(key, __u32);
+	__type(value, struct hf_train);
+} trains SEC(".maps");
+
+/* Parses a tunnel's packet if both headers are plain, and nothing in it needs to be changed. */
+HF_INLINE bool hf_parse_plain_tunnel(void *data, void *end, struct hf_tunnel *t,
+				     struct hf_packet *inner)
+{
+	enum hf_parsed parsed = hf_parse_plain(data, end, &t->outer);
+	void *l3;
+
+	if (parsed == HF_PARSED_MALFORMED ||
+	    hf_find_inner(t, parsed, data, end) != HF_FOUND_TUNNEL || t->option_words)
+		return false;
+	inner->l2_length = t->outer.l2_length + t->outer_length;
+	l3 = hf_l3(inner, data);
+	parsed = t->protocol == IPPROTO_IPIP ? hf_parse_plain_ipv4(inner, l3, end)
+					     : hf_parse_plain_ipv6(inner, l3, end);
+	return parsed == HF_PARSED_FLOW && t->outer_length + inner->length <= t->outer.length &&
+	       !((t->outer.tos ^ inner->tos) & HF_ECN_MASK) &&
+	       !(inner->tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST));
+}
+
+/* Stores the value, and returns the bits that this has changed. */
+HF_INLINE __u64 hf_replace(__u64 *word, __u64 value)
+{
+	const __u64 changed = *word ^ value;
+
+	*word = value;
+	return changed;
+}
+
+HF_INLINE __u64 hf_replace_addresses(__u64 word[4], const struct hf_packet *p)
+{
+	return hf_replace(&word[0], hf_pair(p->source)) |
+	       hf_replace(&word[1], hf_pair(p->source + 2)) |
+	       hf_replace(&word[2], hf_pair(p->destination)) |
+	       hf_replace(&word[3], hf_pair(p->destination + 2));
+}
+
+/* Gives the entry to the packet's flow. Returns whether the packet continues its train. */
+HF_INLINE bool hf_join_train(hf_context *ctx, struct hf_train *train, const struct hf_packet *outer,
+			     const struct hf_packet *inner, bool asks)
+{
+	const struct tcphdr *tcp = hf_bytes_at(hf_l4(inner, (void *)(long)ctx->data), sizeof(*tcp),
+					       (void *)(long)ctx->data_end);
+	__u64 changed = hf_replace_addresses(train->outer, outer) |
+			hf_replace_addresses(train->inner, inner) |
+			hf_replace(&train->rest, (__u64)inner->ports << 32 | asks << 24 |
+							 inner->protocol << 16 |
+							 inner->family << 8 | outer->family) |
+			hf_replace(&train->jiffy, bpf_jiffies64());
+
+	if (asks && tcp) {
+		changed |= train->next ^ bpf_ntohl(tcp->seq);
+		train->next =
+			bpf_ntohl(tcp->seq) + inner->length - inner->l4_offset - tcp->doff * 4;
+	}
+	return !changed;
+}
+
+/* Whether the packet comes from a client, by a node's tunnel, for a VIP. Not static, so that the
+ * verifier checks it once. */
+__attribute__((noinline)) int hf_is_ours(const struct hf_packet *outer,
+					 const struct hf_packet *inner)
+{
+	return outer && inner && hf_is_local(outer) &&
+	       hf_is_allowed(HF_HOST_NODE, outer->source, outer->family) &&
+	       hf_carries_vip(outer, inner, false) && !hf_is_nested(inner, HF_PARSED_FLOW) &&
+	       hf_is_from_a_client(inner);
+}
+
+HF_INLINE bool hf_is_known_here(hf_context *ctx, struct hf_packet *inner)
+{
+	const __be16 port = inner->destination_port;
+	int seen;
+
+	hf_enter_port(inner);
+	seen = hf_see_anywhere(ctx, inner);
+	inner->destination_port = port;
+	return seen != HF_SEEN_NOTHING;
+}
+
+/* Returns whether it has unwrapped the packet. Not static, so that it has a stack frame of its
+ * own. */
+__attribute__((noinline)) int hf_take_hot(hf_context *ctx)
+{
+	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
+	struct hf_tunnel t = { .is_gue = false };
+	struct hf_packet inner = { .l4_offset = 0 };
+	struct hf_train *train;
+	__u32 place;
+	bool asks;
+
+	if (cookie.bits || !hf_parse_plain_tunnel(data, end, &t, &inner))
+		return false;
+	asks = hf_has_return_ttl(hf_l3(&t.outer, data), t.outer.family, end);
+	if (asks && inner.protocol != IPPROTO_TCP)
+		return false;
+	place = hf_watch_tag(inner.source, inner.source_port, inner.destination_port) >> 1;
+	place %= HF_TRAINS;
+	if (!(train = bpf_map_lookup_elem(&trains, &place)))
+		return false;
+	if (!hf_join_train(ctx, train, &t.outer, &inner, asks) &&
+	    (!hf_is_ours(&t.outer, &inner) || (asks && !hf_is_known_here(ctx, &inner)))) {
+		train->jiffy = 0;
+		return false;
+	}
+	if (inner.protocol == IPPROTO_TCP)
+		hf_watch_inward(ctx, &inner);
+	return hf_unwrap(ctx, &t);
+}
+
+#endif
