@@ -506,7 +506,8 @@ void harness_set_host(struct harness *h, uint16_t id, bool returns, bool lists)
 		h, id,
 		(struct hf_host_facts){ .visible = lists ? UINT32_MAX : 0,
 					.returns = returns ? HF_RETURNS_ERRORS_TOO : 0,
-					.lists = lists });
+					.lists = lists,
+					.reports = lists });
 }
 
 void harness_settle(struct harness *h)

@@ -114,9 +114,9 @@ static void write_host(struct hf_settling *s, uint16_t id)
 	const struct hf_backend_host *h = &s->hosts->host[id];
 
 	hf_dataplane_was_visible(s->parts->dataplane)[id] = h->was_visible;
-	if (hf_backends_set_host(
-		    s->backends, id,
-		    (struct hf_host_facts){ h->visible, h->returns, h->lists, h->hides }))
+	if (hf_backends_set_host(s->backends, id,
+				 (struct hf_host_facts){ h->visible, h->returns, h->lists, h->hides,
+							 h->report_port }))
 		hf_forwarding_update(s->parts->forwarding, id);
 }
 

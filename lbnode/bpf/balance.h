@@ -72,7 +72,7 @@ HF_INLINE void hf_balance(struct hf_flow *f, struct hf_recent_flow *r)
 	} else if (decision == HF_CHOOSE) {
 		hf_choose(f, cell, r->pin);
 		if (r->slot && f->is_new)
-			hf_count_sample(f->backend_id, r->service);
+			hf_count_sample(f->backend_id, r->service, f->digest);
 	} else if (decision == HF_FOLLOW_PIN && cell) {
 		hf_renew_pin(f, cell, r->pin);
 	} else if (r->slot && tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST)) {

@@ -130,7 +130,7 @@ HF_INLINE bool hf_needs_no_pin(struct hf_recent_flow *r, const struct hf_flow *f
 	if (!hf_is_syn(tcp_flags))
 		return hf_find_standing(service, choice, id) != HF_HAS_LEFT;
 	return r->slot != HF_SLOT_CHANGING && hf_takes_unpinned(service, choice, id) &&
-	       !hf_wants_sample(id, service->id);
+	       !hf_wants_sample(id, service->id, r->digest, choice->reports);
 }
 
 /* The slot's choice if flows without a pin are there, or else HF_NO_BACKEND. Notes the slot's state

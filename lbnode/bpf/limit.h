@@ -40,6 +40,12 @@
 #define HF_WATCHED_US	 100000
 #define HF_WATCHED_BURST 20
 
+/* A sample makes all flows in its range of digests read the flow table, for some seconds. So
+ * beyond 200 per second, samples are taken only in one range of 64. */
+#define HF_WATCHED_ANYWHERE_US	  5000
+#define HF_WATCHED_ANYWHERE_BURST 400
+#define HF_WATCHED_RANGES_APART	  64
+
 enum hf_limited {
 	HF_LIMITED_ERRORS,
 	HF_LIMITED_ANSWERS,
@@ -162,22 +168,32 @@ HF_INLINE bool hf_limit_strays(__u64 digest, __u16 service)
 	return true;
 }
 
-/* Whether a new connection that needs no pin gets one all the same. Pins show whether clients get
- * an answer, so each backend and each service has a sample of ten per second. */
-HF_INLINE bool hf_wants_sample(__u32 backend, __u32 service)
+HF_INLINE __u64 *hf_watched_cell(__u32 key)
 {
-	service += HF_MAX_BACKENDS;
-	return hf_limit_next(bpf_map_lookup_elem(&watched, &backend), HF_WATCHED_US,
-			     HF_WATCHED_BURST) ||
-	       hf_limit_next(bpf_map_lookup_elem(&watched, &service), HF_WATCHED_US,
+	return bpf_map_lookup_elem(&watched, &key);
+}
+
+/* Whether a new connection that needs no pin gets one all the same. Pins show whether clients get
+ * an answer, so each backend and each service has a sample of up to ten per second. A backend that
+ * `reports` can do with fewer. */
+HF_INLINE bool hf_wants_sample(__u32 backend, __u32 service, __u64 digest, bool reports)
+{
+	if (reports && hf_pin_range(digest) % HF_WATCHED_RANGES_APART &&
+	    !hf_limit_next(hf_watched_cell(HF_WATCHED_ALL), HF_WATCHED_ANYWHERE_US,
+			   HF_WATCHED_ANYWHERE_BURST))
+		return false;
+	return hf_limit_next(hf_watched_cell(backend), HF_WATCHED_US, HF_WATCHED_BURST) ||
+	       hf_limit_next(hf_watched_cell(HF_MAX_BACKENDS + service), HF_WATCHED_US,
 			     HF_WATCHED_BURST);
 }
 
-HF_INLINE void hf_count_sample(__u32 backend, __u32 service)
+HF_INLINE void hf_count_sample(__u32 backend, __u32 service, __u64 digest)
 {
-	service += HF_MAX_BACKENDS;
-	if (hf_limit_rate(bpf_map_lookup_elem(&watched, &backend), HF_WATCHED_US, HF_WATCHED_BURST))
-		hf_limit_rate(bpf_map_lookup_elem(&watched, &service), HF_WATCHED_US,
+	if (hf_pin_range(digest) % HF_WATCHED_RANGES_APART)
+		hf_limit_rate(hf_watched_cell(HF_WATCHED_ALL), HF_WATCHED_ANYWHERE_US,
+			      HF_WATCHED_ANYWHERE_BURST);
+	if (hf_limit_rate(hf_watched_cell(backend), HF_WATCHED_US, HF_WATCHED_BURST))
+		hf_limit_rate(hf_watched_cell(HF_MAX_BACKENDS + service), HF_WATCHED_US,
 			      HF_WATCHED_BURST);
 }
 

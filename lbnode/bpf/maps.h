@@ -289,11 +289,11 @@ struct {
 	__type(value, __u64);
 } second_chances SEC(".maps");
 
-/* The same for new connections that get a pin only to be watched: by backend, and then by
- * service. */
+/* The same for new connections that get a pin only to be watched: by backend, then by
+ * service, and then for all. */
 struct {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, HF_MAX_BACKENDS + HF_MAX_SERVICES);
+	__uint(max_entries, HF_WATCHED_ALL + 1);
 	__type(key, __u32);
 	__type(value, __u64);
 } watched SEC(".maps");

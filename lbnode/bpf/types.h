@@ -24,6 +24,7 @@
 #define HF_MAX_SERVER_IDS 131072
 #define HF_LIMIT_CELLS	  65536
 #define HF_TRIED_CELLS	  16384
+#define HF_WATCHED_ALL	  (HF_MAX_BACKENDS + HF_MAX_SERVICES) /* see the map `watched` */
 
 /* Rate limits of a CPU for all sources together: second chances, the flows that take them, and each
  * service's strays (unknown.h). */
@@ -85,7 +86,8 @@ struct hf_backend {
 	__u8 returns;	    /* enum hf_returns (lib/packet/returns.h) */
 	__u8 lists : 1;	    /* its lbhost lists its connections */
 	__u8 hides : 1;	    /* it has had sockets that its lbhost can't see */
-	__u8 unused : 6;
+	__u8 reports : 1;   /* its lbhost watches its new connections itself */
+	__u8 unused : 5;
 	__u32 visible; /* hf_service_bit() of services whose sockets its lbhost can see */
 };
 

@@ -256,7 +256,8 @@ bool hf_backends_set_host(struct hf_backends *b, uint16_t id, struct hf_host_fac
 
 	b->record[id].host = host;
 	return before.returns != host.returns || before.lists != host.lists ||
-	       before.hides != host.hides || before.visible != host.visible;
+	       before.hides != host.hides || before.visible != host.visible ||
+	       before.reports != host.reports;
 }
 
 bool hf_backends_set_divided(struct hf_backends *b, uint16_t id, bool is_divided)

@@ -41,7 +41,7 @@ enum hf_backend_state {
 struct hf_host_facts {
 	uint32_t visible;
 	uint8_t returns;
-	bool lists, hides;
+	bool lists, hides, reports;
 };
 
 struct hf_backend_record {

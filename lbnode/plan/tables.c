@@ -274,6 +274,7 @@ struct hf_backend hf_backend_entry(const struct hf_backend_record *record,
 		.returns = record->host.returns,
 		.lists = record->host.lists,
 		.hides = record->host.hides,
+		.reports = record->host.reports,
 		.visible = record->host.visible,
 		.identity = record->identity,
 	};

@@ -163,7 +163,7 @@ static void read_clock(void)
 /* Leaves all samples of the backends and of the settled services, or none for nearly 2 s. */
 static void set_samples(bool are_left)
 {
-	const uint32_t cells[] = { 1, 2, 3, HF_MAX_BACKENDS, HF_MAX_BACKENDS + 4 };
+	const uint32_t cells[] = { 1, 2, 3, HF_MAX_BACKENDS, HF_MAX_BACKENDS + 4, HF_WATCHED_ALL };
 	const uint64_t due = are_left ? 0 : verdict_us() + clock_ahead + 3700000;
 
 	for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++)

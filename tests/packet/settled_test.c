@@ -135,6 +135,46 @@ static void only_a_sample_of_new_connections_gets_pins(void **state)
 	assert_int_equal(count_pins(), sample + 300);
 }
 
+static uint32_t count_marked_ranges(void)
+{
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < HF_PIN_RANGES; i++)
+		count += i % 64 && h.bpf->bss->may_have_pin[i];
+	return count;
+}
+
+/* As if each SYN were for another backend. */
+static void send_syns_to_many(uint16_t first, uint16_t count)
+{
+	const uint32_t cell = A;
+	const uint64_t unused = 0;
+
+	for (uint16_t port = first; port < first + count; port++) {
+		bpf_map_update_elem(bpf_map__fd(h.bpf->maps.watched), &cell, &unused, 0);
+		send_syns(port, 1);
+	}
+}
+
+static void samples_leave_most_ranges_alone(void **state)
+{
+	const uint64_t began = verdict_us();
+	uint32_t pins;
+
+	(void)state;
+	set_slots(A, 0, A);
+	send_syns_to_many(2000, 6000);
+	assert_in_range(count_marked_ranges(), 350, 405 + (verdict_us() - began) / 5000);
+	pins = count_pins();
+	assert_true(pins > count_marked_ranges() + 6000 / 64 / 2);
+	harness_set_host_facts(&h, A,
+			       (struct hf_host_facts){ .visible = UINT32_MAX,
+						       .returns = HF_RETURNS_TCP,
+						       .lists = true });
+	send_syns_to_many(10000, 1000);
+	assert_int_equal(count_pins(), pins + 1000);
+}
+
 static void backends_are_tried_in_turn(void **state)
 {
 	(void)state;
@@ -429,6 +469,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		BY(only_a_sample_of_new_connections_gets_pins, "ipip"),
+		BY(samples_leave_most_ranges_alone, "ipip"),
 		BY(backends_are_tried_in_turn, "ipip"),
 		BY(backends_are_tried_in_turn, "gue"),
 		BY(a_silent_home_comes_last, "ipip"),
