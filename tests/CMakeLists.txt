@@ -4,7 +4,7 @@ add_compile_options($<$<CONFIG:RelWithDebInfo>:-g1>)
 add_library(frame STATIC frame.c)
 
 add_library(xdp_harness STATIC xdp_harness.c)
-target_link_libraries(xdp_harness PUBLIC lbnode_plan lbnode_flows holdfast_bpf lb_bpf frame)
+target_link_libraries(xdp_harness PUBLIC lbnode_settle holdfast_bpf lb_bpf frame)
 
 # hf_test(FOLDER NAME LIBRARY...): NAME_test.c, a cmocka program and a ctest of that label. What only computes is nice
 # to the labs that run at the same time.
@@ -45,6 +45,7 @@ target_sources(envelope_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/claim.c)
 hf_test(unit keys holdfast)
 hf_test(unit key_files holdfast_socket)
 target_sources(key_files_test PRIVATE ${PROJECT_SOURCE_DIR}/lbctl/doctor/keys.c ${PROJECT_SOURCE_DIR}/syncd/keygen.c)
+hf_test(unit summary lbnode_settle)
 hf_test(unit host_doctor holdfast_next_hop)
 target_sources(host_doctor_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/filters.c
                ${PROJECT_SOURCE_DIR}/lbhost/backlog.c ${PROJECT_SOURCE_DIR}/lbhost/listeners.c ${PROJECT_SOURCE_DIR}/lbhost/published.c

@@ -13,6 +13,7 @@
 
 #include "lbnode/plan/server_ids.h"
 #include "lbnode/plan/tables.h"
+#include "lbnode/settle/summary.h"
 #include "lib/aes.h"
 #include "lib/bpf/percpu.h"
 #include "lib/bpf/tick.h"
@@ -69,6 +70,31 @@ static int make_array(uint32_t value_size, uint32_t count, uint32_t flags)
 	return fd;
 }
 
+/* As the agent does, it makes a summary only for a pool with homes. */
+static void summarise(struct harness *h, uint32_t pool, const struct hf_slot *slots, uint32_t size)
+{
+	const int outer = bpf_map__fd(h->bpf->maps.summaries);
+	struct hf_summary *summary;
+	uint32_t id;
+	int fd;
+
+	if (bpf_map_lookup_elem(outer, &pool, &id) == 0) {
+		fd = bpf_map_get_fd_by_id(id);
+	} else if (!slots[0].home) {
+		return;
+	} else {
+		fd = make_array(sizeof(*summary), 1, BPF_F_MMAPABLE);
+		set(h, h->bpf->maps.summaries, pool, &fd, sizeof(fd));
+	}
+	summary = mmap(NULL, sizeof(*summary), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+	MUST(summary != MAP_FAILED, "map a summary");
+	hf_summary_empty(summary);
+	hf_summary_set_members(summary, slots, size);
+	hf_summary_update(summary, slots, size);
+	munmap(summary, sizeof(*summary));
+	close(fd);
+}
+
 static void set_pool(struct harness *h, uint32_t i)
 {
 	const uint32_t size = h->config->pools[i].table_size;
@@ -85,6 +111,7 @@ static void set_pool(struct harness *h, uint32_t i)
 			.backend = slots[s],
 			.doubt = h->config->pools[i].quic_count ? HF_DOUBT_IS_NAMED : 0,
 		};
+	summarise(h, i, table, size);
 	munmap(table, size * sizeof(*table));
 	free(slots);
 	set(h, h->bpf->maps.pools, i, &fd, sizeof(fd));
@@ -485,6 +512,7 @@ void harness_fill_slots(struct harness *h, struct hf_slot slot)
 
 	for (uint32_t i = 0; i < size; i++)
 		slots[i] = slot;
+	summarise(h, 0, slots, size);
 	munmap(slots, size * sizeof(slot));
 	harness_end_turn(h);
 }
@@ -518,6 +546,7 @@ void harness_settle(struct harness *h)
 
 		for (uint32_t i = 0; i < size; i++)
 			slots[i].home = slots[i].backend;
+		summarise(h, pool, slots, size);
 		munmap(slots, size * sizeof(*slots));
 		h->bpf->bss->pool_modes[pool] = HF_POOL_SETTLES;
 	}

@@ -140,11 +140,20 @@ HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *r, const struct hf_
 {
 	const enum hf_pool_mode mode = hf_mode_of(service);
 	const struct hf_slot *slot;
+	struct hf_packet p;
+	__u32 chooser;
+	__u16 home;
 
 	r->slot = HF_SLOT_HAS_NO_HOME;
 	if (mode == HF_POOL_PINS && !service->is_stateless)
 		return HF_NO_BACKEND;
-	slot = hf_slot_of_recent(r, service, family);
+	p = hf_reread(r, family);
+	chooser = hf_chooser_of(service, &p, r->digest);
+	if (HF_LIKELY(mode == HF_POOL_SETTLES && (home = hf_settled_home(service, chooser)))) {
+		r->slot = hf_state_if_settled(may_have_pin[hf_pin_range(r->digest)]);
+		return home;
+	}
+	slot = hf_find_slot(service, chooser);
 	if (!slot)
 		return HF_NO_BACKEND;
 	if (mode == HF_POOL_PINS)

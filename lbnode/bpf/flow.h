@@ -120,6 +120,19 @@ HF_INLINE const struct hf_slot *hf_find_slot(const struct hf_service *service, _
 	return bpf_map_lookup_elem(table, &place);
 }
 
+/* The slot's home if that is its choice, and the pool's summary says so. */
+HF_INLINE __u16 hf_settled_home(const struct hf_service *service, __u32 chooser)
+{
+	__u32 key = service->pool;
+	void *table = bpf_map_lookup_elem(&summaries, &key);
+	const struct hf_summary *summary;
+
+	key = 0;
+	if (!HF_LIKELY(table && (summary = bpf_map_lookup_elem(table, &key))))
+		return HF_NO_BACKEND;
+	return hf_summary_home(summary, hf_slot(chooser, service->table_size));
+}
+
 HF_INLINE __u16 hf_choice(const struct hf_service *service, __u32 chooser)
 {
 	const struct hf_slot *slot = hf_find_slot(service, chooser);

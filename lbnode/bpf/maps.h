@@ -127,6 +127,22 @@ struct {
 	__array(values, struct pool_table);
 } pools SEC(".maps");
 
+struct pool_summary {
+	__uint(type, BPF_MAP_TYPE_ARRAY);
+	__uint(map_flags, BPF_F_MMAPABLE);
+	__uint(max_entries, 1);
+	__uint(key_size, sizeof(__u32));
+	__uint(value_size, sizeof(struct hf_summary));
+};
+
+/* By pool id, for pools that may settle. */
+struct {
+	__uint(type, BPF_MAP_TYPE_ARRAY_OF_MAPS);
+	__uint(max_entries, HF_MAX_POOLS);
+	__type(key, __u32);
+	__array(values, struct pool_summary);
+} summaries SEC(".maps");
+
 struct {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
 	__uint(map_flags, BPF_F_MMAPABLE);

@@ -163,6 +163,28 @@ struct hf_slot {
 	__u16 home;	/* has its TCP connections that have no pin; HF_NO_BACKEND: all have one */
 };
 
+/* What most packets need of a pool's first slots, in an eighth or a quarter of their room: the home
+ * of each slot whose home is its choice (settle/summary.h). 0: the slot must be read. */
+#define HF_SUMMARY_SLOTS   65536
+#define HF_SUMMARY_MEMBERS 256
+struct hf_summary {
+	__u64 is_wide;
+	__u16 member[HF_SUMMARY_MEMBERS];
+	union {
+		__u8 narrow[HF_SUMMARY_SLOTS]; /* indexes into `member` */
+		__u16 wide[HF_SUMMARY_SLOTS];  /* ids, if there are too many for that */
+	};
+};
+
+HF_INLINE __u16 hf_summary_home(const struct hf_summary *summary, __u64 place)
+{
+	HF_OPAQUE(place); /* or the compiler omits the bound that the verifier needs */
+	if (!HF_LIKELY(place < HF_SUMMARY_SLOTS))
+		return HF_NO_BACKEND;
+	return HF_LIKELY(!summary->is_wide) ? summary->member[summary->narrow[place]]
+					    : summary->wide[place];
+}
+
 /* How a pool's TCP flows are kept (docs/connections.md). */
 enum hf_pool_mode {
 	HF_POOL_PINS,
@@ -201,6 +223,11 @@ HF_INLINE void hf_expect_pin(__u8 may_have_pin[HF_PIN_RANGES], __u64 digest)
 		may_have_pin[hf_pin_range(digest)] = HF_RANGE_SWEEPS;
 }
 
+HF_INLINE enum hf_slot_state hf_state_if_settled(bool may_have_pin)
+{
+	return may_have_pin ? HF_SLOT_WITH_EXCEPTIONS : HF_SLOT_SETTLED;
+}
+
 HF_INLINE enum hf_slot_state hf_state_of_slot(const struct hf_slot *slot, enum hf_pool_mode mode,
 					      bool may_have_pin)
 {
@@ -208,7 +235,7 @@ HF_INLINE enum hf_slot_state hf_state_of_slot(const struct hf_slot *slot, enum h
 		return HF_SLOT_HAS_NO_HOME;
 	if (slot->home != slot->backend || mode != HF_POOL_SETTLES)
 		return HF_SLOT_CHANGING;
-	return may_have_pin ? HF_SLOT_WITH_EXCEPTIONS : HF_SLOT_SETTLED;
+	return hf_state_if_settled(may_have_pin);
 }
 
 /* The keys of the map `services` (settle/settled.h). */

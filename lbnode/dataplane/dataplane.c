@@ -500,6 +500,11 @@ int hf_dataplane_set_pools(struct hf_dataplane *dp, const uint32_t *ids, const i
 	return err;
 }
 
+int hf_dataplane_set_summary(struct hf_dataplane *dp, uint16_t pool, int table)
+{
+	return set_map(dp->bpf->maps.summaries, pool, &table, sizeof(table));
+}
+
 int hf_dataplane_set_services(struct hf_dataplane *dp, int table)
 {
 	return set_map(dp->bpf->maps.services, HF_SERVICES_NOW, &table, sizeof(table));

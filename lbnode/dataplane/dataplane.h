@@ -141,6 +141,7 @@ int hf_dataplane_lend(struct hf_dataplane *dataplane, struct bpf_map *backends,
  * some 13 ms. */
 int hf_dataplane_set_pools(struct hf_dataplane *dataplane, const uint32_t *ids, const int *tables,
 			   uint32_t count);
+int hf_dataplane_set_summary(struct hf_dataplane *dataplane, uint16_t pool, int table);
 int hf_dataplane_set_services(struct hf_dataplane *dataplane, int table);
 /* -1: there is none any more. */
 int hf_dataplane_set_former_services(struct hf_dataplane *dataplane, int table);

@@ -20,28 +20,42 @@ static int make_array(const char *name, uint32_t value_size, uint32_t count, uin
 	return fd;
 }
 
+static int map_array(int fd, size_t bytes, void **table)
+{
+	void *mapped = fd < 0 ? NULL : mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+
+	if (mapped != MAP_FAILED) {
+		*table = mapped;
+		return fd;
+	}
+	hf_error("can't map a pool's table: %s", strerror(errno));
+	close(fd);
+	return -ENOMEM;
+}
+
 int hf_kernel_table_of_slots(uint32_t size, struct hf_slot **slots)
 {
-	size_t bytes = size * sizeof(**slots);
-	int fd = make_array("pool_table", sizeof(**slots), size, BPF_F_INNER_MAP | BPF_F_MMAPABLE);
-	void *table;
-
-	if (fd < 0)
-		return fd;
-	table = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
-	if (table == MAP_FAILED) {
-		hf_error("can't map a pool's table: %s", strerror(errno));
-		close(fd);
-		return -ENOMEM;
-	}
-	*slots = table;
-	return fd;
+	return map_array(
+		make_array("pool_table", sizeof(**slots), size, BPF_F_INNER_MAP | BPF_F_MMAPABLE),
+		size * sizeof(**slots), (void **)slots);
 }
 
 void hf_kernel_table_unmap(struct hf_slot *slots, uint32_t size)
 {
 	if (slots)
 		munmap(slots, size * sizeof(*slots));
+}
+
+int hf_kernel_table_of_summary(struct hf_summary **summary)
+{
+	return map_array(make_array("pool_summary", sizeof(**summary), 1, BPF_F_MMAPABLE),
+			 sizeof(**summary), (void **)summary);
+}
+
+void hf_kernel_table_unmap_summary(struct hf_summary *summary)
+{
+	if (summary)
+		munmap(summary, sizeof(*summary));
 }
 
 int hf_kernel_table_of_one(const char *name, const void *value, uint32_t bytes)

@@ -17,6 +17,10 @@ int hf_kernel_table_of_slots(uint32_t size, struct hf_slot **slots);
 /* NULL is fine. */
 void hf_kernel_table_unmap(struct hf_slot *slots, uint32_t size);
 
+/* The same for a pool's summary. */
+int hf_kernel_table_of_summary(struct hf_summary **summary);
+void hf_kernel_table_unmap_summary(struct hf_summary *summary);
+
 /* A table with one entry of `bytes` bytes, which are copied. */
 int hf_kernel_table_of_one(const char *name, const void *value, uint32_t bytes);
 

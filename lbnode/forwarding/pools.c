@@ -43,8 +43,10 @@ void hf_pools_delete(struct hf_pools *p)
 {
 	if (!p)
 		return;
-	for (uint32_t i = 0; i < HF_MAX_POOLS; i++)
+	for (uint32_t i = 0; i < HF_MAX_POOLS; i++) {
 		hf_kernel_table_unmap(p->pool[i].slots, p->pool[i].size);
+		hf_kernel_table_unmap_summary(p->settled.pool[i].summary);
+	}
 	hf_memberships_delete(p->memberships);
 	free(p->services);
 	for (uint32_t id = 1; id < p->settled.backend_end; id++)

@@ -37,6 +37,7 @@ struct pool_slot {
 struct hf_pools {
 	struct hf_ms began; /* when the first tables were made */
 	bool has_history;
+	bool lacks_memory; /* for a summary; the next plan tries again */
 	struct hf_dataplane *dataplane;
 	const struct hf_backends *backends;
 	const struct hf_choices *ahead; /* made in advance for the next plan; NULL: none */

@@ -8,6 +8,7 @@
 #include "lbnode/bpf/service_table.h"
 #include "lbnode/dataplane/kernel_table.h"
 #include "lbnode/forwarding/pools.h"
+#include "lbnode/settle/summary.h"
 #include "lib/log.h"
 
 /* The tables of a plan: all are made before the first is put in force. */
@@ -218,6 +219,7 @@ static void pool_is_in_force(struct hf_pools *p, struct made *made, uint32_t i, 
 	slot->is_ours = true;
 	homes->slots = slot->slots;
 	homes->size = slot->size;
+	hf_summary_set_members(homes->summary, homes->slots, homes->size);
 	hf_homes_changed(homes);
 	pool->slots = NULL;
 }
@@ -231,6 +233,7 @@ static int put_pools_in_force(struct hf_pools *p, struct made *made, struct hf_m
 		if (made->pool[i].table < 0)
 			continue;
 		ids[count] = made->pool_ids[i];
+		hf_summary_empty(p->settled.pool[ids[count]].summary);
 		tables[count++] = made->pool[i].table;
 	}
 	if (ids && tables)
@@ -242,12 +245,14 @@ static int put_pools_in_force(struct hf_pools *p, struct made *made, struct hf_m
 	return err;
 }
 
+/* Its summary stays for the next pool with this id. */
 static void forget_pool(struct hf_pools *p, uint16_t id)
 {
+	hf_summary_empty(p->settled.pool[id].summary);
 	hf_dataplane_remove_pool(p->dataplane, id);
 	hf_kernel_table_unmap(p->pool[id].slots, p->pool[id].size);
 	p->pool[id] = (struct pool_slot){ .slots = NULL };
-	p->settled.pool[id] = (struct hf_homes){ .slots = NULL };
+	p->settled.pool[id] = (struct hf_homes){ .summary = p->settled.pool[id].summary };
 }
 
 /* Pools come first, then the services that use them. Finally, pools that no service uses are

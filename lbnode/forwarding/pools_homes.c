@@ -7,6 +7,7 @@
 
 #include "lbnode/bpf/service_key.h"
 #include "lbnode/dataplane/kernel_table.h"
+#include "lbnode/settle/summary.h"
 #include "lib/packet/digest.h"
 
 int hf_pools_keep_former(struct hf_pools *p, const struct hf_service_table *next)
@@ -41,7 +42,32 @@ void hf_pools_configure_homes(struct hf_pools *p, const struct hf_config *config
 		if (hf_keeps_tcp(s))
 			p->pool[s->pool].vip = hf_service_vips(s).address;
 	}
+	p->lacks_memory = false;
 	hf_settled_configure(&p->settled, p->services, may_settle);
+}
+
+/* One at a time, since each costs a grace period of the kernel. */
+static void add_summary(struct hf_pools *p)
+{
+	struct hf_homes *pool = p->settled.pool;
+	struct hf_summary *summary = NULL;
+	int table;
+
+	while (pool < p->settled.pool + p->end && (!pool->exist || pool->summary))
+		pool++;
+	if (pool == p->settled.pool + p->end || p->lacks_memory)
+		return;
+	table = hf_kernel_table_of_summary(&summary);
+	hf_summary_set_members(summary, pool->slots, pool->size);
+	hf_summary_update(summary, pool->slots, pool->size);
+	p->lacks_memory =
+		table < 0 || hf_dataplane_set_summary(p->dataplane, pool - p->settled.pool, table);
+	if (p->lacks_memory)
+		hf_kernel_table_unmap_summary(summary);
+	else
+		pool->summary = summary;
+	if (table >= 0)
+		close(table);
 }
 
 uint64_t hf_pools_move_homes(struct hf_pools *p, uint64_t common)
@@ -52,6 +78,7 @@ uint64_t hf_pools_move_homes(struct hf_pools *p, uint64_t common)
 		free(p->settled.former);
 		p->settled.former = NULL;
 	}
+	add_summary(p);
 	return hf_settled_move(&p->settled, common);
 }
 

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 
+#include "lbnode/settle/summary.h"
 #include "lib/mix.h"
 
 void hf_homes_changed(struct hf_homes *homes)
@@ -91,7 +92,7 @@ const char *hf_homes_why_pins(const struct hf_homes *homes, const struct hf_host
 		return h->error == -EDQUOT ? "its list of connections exceeds its quota"
 					   : "its list of connections does not arrive";
 	if (h->hidden)
-		return "a service has its sockets in a container, behind NAT, or bound to a device";
+		return "a service has its sockets in a container, or bound to a device";
 	if (homes->waiting || !homes->exist)
 		return "the pool has changed, and some slots wait for a list";
 	return hosts->homes_agree ? "" : "another node waits for a list";

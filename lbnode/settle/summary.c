@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/settle/summary.h"
+
+#include <string.h>
+
+/* Entry by entry, since half of an id is another backend's. */
+void hf_summary_empty(struct hf_summary *s)
+{
+	for (uint32_t i = 0; s && i < HF_SUMMARY_SLOTS; i++)
+		((volatile uint16_t *)s->wide)[i] = HF_NO_BACKEND;
+}
+
+void hf_summary_set_members(struct hf_summary *s, const struct hf_slot *slots, uint32_t size)
+{
+	bool is_member[HF_MAX_BACKENDS] = { [HF_NO_BACKEND] = true };
+	uint32_t count = 1;
+
+	if (!s)
+		return;
+	memset(s->member, 0, sizeof(s->member));
+	for (uint32_t i = 0; i < size && i < HF_SUMMARY_SLOTS; i++) {
+		if (is_member[slots[i].backend])
+			continue;
+		is_member[slots[i].backend] = true;
+		if (count < HF_SUMMARY_MEMBERS)
+			s->member[count] = slots[i].backend;
+		count++;
+	}
+	s->is_wide = count > HF_SUMMARY_MEMBERS;
+}
+
+void hf_summary_update(struct hf_summary *s, const struct hf_slot *slots, uint32_t size)
+{
+	uint8_t index_of[HF_MAX_BACKENDS] = { 0 };
+
+	if (!s)
+		return;
+	for (uint32_t i = 1; i < HF_SUMMARY_MEMBERS && s->member[i]; i++)
+		index_of[s->member[i]] = i;
+	for (uint32_t i = 0; i < size && i < HF_SUMMARY_SLOTS; i++) {
+		const uint16_t home = slots[i].home == slots[i].backend ? slots[i].home : 0;
+
+		/* A write would take the line out of all other CPUs' caches. */
+		if (s->is_wide && s->wide[i] != home)
+			s->wide[i] = home;
+		else if (!s->is_wide && s->narrow[i] != index_of[home])
+			s->narrow[i] = index_of[home];
+	}
+}
