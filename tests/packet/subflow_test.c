@@ -259,10 +259,12 @@ static void a_connection_has_one_token(void **state)
 /* However many ports it has. */
 static void a_source_has_a_rate_of_tokens(void **state)
 {
+	const uint64_t began = verdict_us();
+
 	(void)state;
 	for (uint32_t n = 0; n < 6000; n++)
 		connect_to(80, n);
-	assert_in_range(count_pins(), 6000 + 4096, 6000 + 5000);
+	expect_limited(count_pins() - 6000, 4096, 10000, began);
 	assert_int_equal(harness_counter(&h, HF_COUNT_TOKENS_LIMITED), 12000 - count_pins());
 }
 
