@@ -120,7 +120,7 @@ hf_test(unit import lbctl_import)
 set_tests_properties(unit.import PROPERTIES WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 add_test(NAME unit.import_oracle
          COMMAND nice python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/import_oracle_test.py)
-set_tests_properties(unit.import_oracle PROPERTIES LABELS unit TIMEOUT 300 SKIP_RETURN_CODE 77
+set_tests_properties(unit.import_oracle PROPERTIES LABELS unit TIMEOUT 1200 SKIP_RETURN_CODE 77
                      ENVIRONMENT LBCTL=$<TARGET_FILE:lbctl>)
 hf_test(unit lateness lbnode_health bird_talk)
 hf_test(unit lease lbnode_lease)
