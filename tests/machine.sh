@@ -57,9 +57,10 @@ fetch_kernel() { # VERSION FOLDER [PACKAGE]
 }
 
 # Its serial line is the standard output. With a thread for each of its processors QEMU fails now and
-# then if this machine is busy. The plainest processor is the fastest to emulate.
+# then if this machine is busy, and so does the kernel's test of its timer. The plainest
+# processor is the fastest to emulate.
 boot() { # KERNEL-FOLDER INITRD QEMU-OPTION...
     timeout 2400 qemu-system-x86_64 -accel tcg,thread=single -cpu qemu64 -m 2048 -nographic \
         -no-reboot "${@:3}" -kernel "$1"/boot/vmlinuz-* -initrd "$2" \
-        -append "console=ttyS0 quiet panic=-1"
+        -append "console=ttyS0 quiet panic=-1 no_timer_check"
 }
