@@ -73,7 +73,7 @@ void steps_time(double ns[STEPS], const struct floor_bpf *floor)
 	CPU_ZERO(&one);
 	CPU_SET(sched_getcpu(), &one);
 	sched_setaffinity(0, sizeof(one), &one);
-	bench_open(&b, &bench_cases[0], floor);
+	bench_open(&b, bench_find("tcp4_hit_1"), floor);
 	for (uint32_t i = 0; i < STEPS; i++) {
 		walk[i] = open_walk(&b.harness, i);
 		wrapped[i] = bench_wrap(&b, bpf_program__fd(walk[i]->progs.walk), 20, XDP_TX);
