@@ -36,17 +36,20 @@ static double receive(void *context)
 
 static void time_packets(void)
 {
-	static struct frame inner, usual, returnable;
-	static struct contender turns[] = { { .run = receive, .context = &usual },
-					    { .run = receive, .context = &returnable } };
+	static struct frame inner, next, first;
+	static struct contender turns[] = { { .run = receive, .context = &next },
+					    { .run = receive, .context = &first } };
 	int connection = host_connect(4);
 
+	/* A packet without data continues itself (lbhost/bpf/hot.h). */
+	frame_flow(&inner, IPPROTO_TCP, CLIENT4, 1234, VIP4, 80, HF_TCP_ACK, 0);
+	host_ipip(&next, &inner, NODE6, BACKEND6);
 	host_client_packet(&inner, 4, HF_TCP_ACK);
-	host_ipip(&usual, &inner, NODE6, BACKEND6);
-	returnable = usual;
-	returnable.bytes[usual.l3 + offsetof(struct ipv6hdr, hop_limit)] = HF_RETURN_TTL;
+	host_ipip(&first, &inner, NODE6, BACKEND6);
+	next.bytes[next.l3 + offsetof(struct ipv6hdr, hop_limit)] = HF_RETURN_TTL;
+	first.bytes[first.l3 + offsetof(struct ipv6hdr, hop_limit)] = HF_RETURN_TTL;
 	take_turns(turns, 2, 0, 1);
-	printf("a packet: %.0f ns, and %.0f more to look for its socket\n",
+	printf("a packet: %.0f ns, and %.0f more for the first of a train\n",
 	       cost_of(&turns[0]).middle, cost_above(&turns[1], &turns[0]).middle);
 	close(connection);
 }
