@@ -45,6 +45,7 @@ target_sources(envelope_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/claim.c)
 hf_test(unit keys holdfast)
 hf_test(unit key_files holdfast_socket)
 target_sources(key_files_test PRIVATE ${PROJECT_SOURCE_DIR}/lbctl/doctor/keys.c ${PROJECT_SOURCE_DIR}/syncd/keygen.c)
+hf_test(unit answers lbnode_flows)
 hf_test(unit summary lbnode_settle)
 hf_test(unit host_doctor holdfast_next_hop)
 target_sources(host_doctor_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/filters.c

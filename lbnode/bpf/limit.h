@@ -41,9 +41,10 @@
 #define HF_WATCHED_BURST 20
 
 /* A sample makes all flows in its range of digests read the flow table, for some seconds. So
- * beyond 200 per second, samples are taken only in one range of 64. */
+ * beyond 200 per second, samples are taken only in one range of 64, or after 10 s without any. */
 #define HF_WATCHED_ANYWHERE_US	  5000
 #define HF_WATCHED_ANYWHERE_BURST 400
+#define HF_WATCHED_LEAST_US	  10000000
 #define HF_WATCHED_RANGES_APART	  64
 
 enum hf_limited {
@@ -173,18 +174,25 @@ HF_INLINE __u64 *hf_watched_cell(__u32 key)
 	return bpf_map_lookup_elem(&watched, &key);
 }
 
+HF_INLINE bool hf_is_sample_due(__u32 key, bool is_dear)
+{
+	const __u64 *cell = hf_watched_cell(key);
+
+	return is_dear ? cell && *cell + HF_WATCHED_LEAST_US < hf_coarse_us()
+		       : hf_limit_next(cell, HF_WATCHED_US, HF_WATCHED_BURST) != 0;
+}
+
 /* Whether a new connection that needs no pin gets one all the same. Pins show whether clients get
  * an answer, so each backend and each service has a sample of up to ten per second. A backend that
  * `reports` can do with fewer. */
 HF_INLINE bool hf_wants_sample(__u32 backend, __u32 service, __u64 digest, bool reports)
 {
-	if (reports && hf_pin_range(digest) % HF_WATCHED_RANGES_APART &&
-	    !hf_limit_next(hf_watched_cell(HF_WATCHED_ALL), HF_WATCHED_ANYWHERE_US,
-			   HF_WATCHED_ANYWHERE_BURST))
-		return false;
-	return hf_limit_next(hf_watched_cell(backend), HF_WATCHED_US, HF_WATCHED_BURST) ||
-	       hf_limit_next(hf_watched_cell(HF_MAX_BACKENDS + service), HF_WATCHED_US,
-			     HF_WATCHED_BURST);
+	const bool is_dear = reports && hf_pin_range(digest) % HF_WATCHED_RANGES_APART &&
+			     !hf_limit_next(hf_watched_cell(HF_WATCHED_ALL), HF_WATCHED_ANYWHERE_US,
+					    HF_WATCHED_ANYWHERE_BURST);
+
+	return hf_is_sample_due(backend, is_dear) ||
+	       hf_is_sample_due(HF_MAX_BACKENDS + service, is_dear);
 }
 
 HF_INLINE void hf_count_sample(__u32 backend, __u32 service, __u64 digest)
@@ -192,9 +200,8 @@ HF_INLINE void hf_count_sample(__u32 backend, __u32 service, __u64 digest)
 	if (hf_pin_range(digest) % HF_WATCHED_RANGES_APART)
 		hf_limit_rate(hf_watched_cell(HF_WATCHED_ALL), HF_WATCHED_ANYWHERE_US,
 			      HF_WATCHED_ANYWHERE_BURST);
-	if (hf_limit_rate(hf_watched_cell(backend), HF_WATCHED_US, HF_WATCHED_BURST))
-		hf_limit_rate(hf_watched_cell(HF_MAX_BACKENDS + service), HF_WATCHED_US,
-			      HF_WATCHED_BURST);
+	hf_limit_rate(hf_watched_cell(backend), HF_WATCHED_US, HF_WATCHED_BURST);
+	hf_limit_rate(hf_watched_cell(HF_MAX_BACKENDS + service), HF_WATCHED_US, HF_WATCHED_BURST);
 }
 
 #endif

@@ -135,7 +135,7 @@ static void fill_answers(const struct hf_flows *f, const struct hf_config_pool *
 	const struct hf_service_report *service = hf_report_find(evidence->report, &finding.key);
 
 	to->begun = heard->lately.begun + heard->lately.unwatched;
-	to->answered = heard->lately.answered + hf_answers_estimate(&heard->lately);
+	to->answered = heard->lately.answered + hf_answers_estimate(heard, &heard->lately);
 	to->unanswered = hf_sweeper_counts(&f->sweeper)->unanswered[id];
 	if (!finding.harm || !to->weight)
 		return;

@@ -5,9 +5,12 @@
 
 #define FEW 5 /* connections without an answer: so many are not there by chance */
 
-uint64_t hf_answers_estimate(const struct hf_connections *c)
+uint64_t hf_answers_estimate(const struct hf_heard_of *heard, const struct hf_connections *c)
 {
-	return c->answered < c->begun ? c->unwatched * c->answered / c->begun : c->unwatched;
+	const struct hf_connections *like = c->begun ? c : &heard->sample;
+
+	return like->answered < like->begun ? c->unwatched * like->answered / like->begun
+					    : c->unwatched;
 }
 
 void hf_answers_note(struct hf_answers *a, uint16_t backend, const struct hf_connections *count)
@@ -17,8 +20,10 @@ void hf_answers_note(struct hf_answers *a, uint16_t backend, const struct hf_con
 
 	heard->lately = hf_connections_add(&heard->last, &last);
 	heard->last = last;
+	if (last.begun || last.answered)
+		heard->sample = last;
 	heard->unwatched += last.unwatched;
-	heard->unwatched_answered += hf_answers_estimate(&last);
+	heard->unwatched_answered += hf_answers_estimate(heard, &last);
 	a->then[backend] = *count;
 }
 

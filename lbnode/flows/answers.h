@@ -14,6 +14,7 @@
  * fewer clients needs two intervals. */
 struct hf_heard_of {
 	struct hf_connections last, lately; /* since the last note, and since the one before */
+	struct hf_connections sample;	    /* the last interval that had connections with a pin */
 	/* Connections without a pin until the last note, and how many of them got an answer, if
 	 * they fared like those with one. */
 	uint64_t unwatched, unwatched_answered;
@@ -33,7 +34,7 @@ void hf_answers_note(struct hf_answers *answers, uint16_t backend,
 const struct hf_heard_of *hf_answers_of(const struct hf_answers *answers, uint16_t backend);
 
 /* How many of the unwatched connections got an answer, if they fared like the others. */
-uint64_t hf_answers_estimate(const struct hf_connections *count);
+uint64_t hf_answers_estimate(const struct hf_heard_of *heard, const struct hf_connections *count);
 
 /* Whether no client of any of the backend's services gets an answer, while nearly all of the pool's
  * others do. `pool`: the sum of all its backends, including this one. */

@@ -122,7 +122,7 @@ static void only_a_sample_of_new_connections_gets_pins(void **state)
 	set_slots(A, 0, A);
 	send_syns(2000, 2000);
 	sample = count_pins();
-	expect_limited(sample / 2, 20, 100000, began); /* of the backend, and of the service */
+	expect_limited(sample, 20, 100000, began);
 	assert_int_equal(harness_backend_traffic(&h, A).flows, 2000);
 	h.bpf->bss->pool_modes[0] = HF_POOL_HAS_HOMES;
 	send_syns(5000, 100);
@@ -144,15 +144,18 @@ static uint32_t count_marked_ranges(void)
 	return count;
 }
 
-/* As if each SYN were for another backend. */
-static void send_syns_to_many(uint16_t first, uint16_t count)
+/* As if each SYN were for another backend, which had its last sample `ago` microseconds ago. */
+static void send_syns_to_many(uint16_t first, uint16_t count, uint64_t ago)
 {
-	const uint32_t cell = A;
-	const uint64_t unused = 0;
+	const uint32_t backend = A, all = HF_WATCHED_ALL;
+	const int watched = bpf_map__fd(h.bpf->maps.watched);
+	uint64_t last;
 
 	for (uint16_t port = first; port < first + count; port++) {
-		bpf_map_update_elem(bpf_map__fd(h.bpf->maps.watched), &cell, &unused, 0);
 		send_syns(port, 1);
+		bpf_map_lookup_elem(watched, &all, &last); /* up to 2 s ahead */
+		last -= ago;
+		bpf_map_update_elem(watched, &backend, &last, 0);
 	}
 }
 
@@ -163,16 +166,19 @@ static void samples_leave_most_ranges_alone(void **state)
 
 	(void)state;
 	set_slots(A, 0, A);
-	send_syns_to_many(2000, 6000);
-	assert_in_range(count_marked_ranges(), 350, 405 + (verdict_us() - began) / 5000);
+	send_syns_to_many(2000, 6000, 3000000);
+	assert_in_range(count_marked_ranges(), 350, 410 + (verdict_us() - began) / 5000);
+	assert_true(count_pins() > count_marked_ranges() + 6000 / 64 / 2);
+	send_syns_to_many(8000, 1, 13000000);
 	pins = count_pins();
-	assert_true(pins > count_marked_ranges() + 6000 / 64 / 2);
+	send_syns_to_many(9000, 500, 13000000);
+	assert_int_equal(count_pins(), pins + 500);
 	harness_set_host_facts(&h, A,
 			       (struct hf_host_facts){ .visible = UINT32_MAX,
 						       .returns = HF_RETURNS_TCP,
 						       .lists = true });
-	send_syns_to_many(10000, 1000);
-	assert_int_equal(count_pins(), pins + 1000);
+	send_syns_to_many(10000, 1000, 3000000);
+	assert_int_equal(count_pins(), pins + 1500);
 }
 
 static void backends_are_tried_in_turn(void **state)
@@ -356,7 +362,7 @@ static void syns_with_options_get_no_more_pins(void **state)
 		frame_finish(&f);
 		assert_int_equal(verdict_run(&h, &f), XDP_TX);
 	}
-	expect_limited(count_pins() / 3, 20, 100000, began); /* one backend, two services */
+	expect_limited(count_pins() / 2, 20, 100000, began); /* two services */
 }
 
 static void other_packets_are_handled_as_always(void **state)
