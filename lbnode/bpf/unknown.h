@@ -233,8 +233,10 @@ HF_INLINE void hf_note_return(const struct hf_seen *s, const struct hf_service *
 		hf_expect_pin(may_have_pin, s->digest); /* the hot path has passed over it */
 		return;
 	}
-	if (s->met != HF_MET_FLOW || !hf_pin_swap(cell, *pin, next))
+	if (s->met != HF_MET_FLOW)
 		return;
+	/* If the agent has just replaced it, the packet must not follow the former pin either. */
+	hf_pin_swap(cell, *pin, next);
 	*pin = next;
 	if (next && hf_mode_of(service) == HF_POOL_PINS)
 		hf_may_ask(s, service);
