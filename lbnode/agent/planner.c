@@ -89,9 +89,9 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_usabl
 		return;
 	case HF_USABLE_DRAINED:
 	case HF_USABLE_DISABLED:
-		hf_notice("backend %s of pool %s is %s, by %s: %s", name, pool->name,
+		hf_notice("backend %s of pool %s is %s, by %s%s%s", name, pool->name,
 			  hf_usable_state_name(now->state), now->override.author,
-			  now->override.reason);
+			  now->override.reason[0] ? ": " : "", now->override.reason);
 		return;
 	}
 }
