@@ -74,6 +74,8 @@ HF_INLINE void hf_balance(struct hf_flow *f, struct hf_recent_flow *r)
 		if (r->slot && f->is_new)
 			hf_count_sample(f->backend_id, r->service, f->digest);
 	} else if (decision == HF_FOLLOW_PIN && cell) {
+		if (hf_is_syn(tcp_flags))
+			hf_expect_own_pin(f);
 		hf_renew_pin(f, cell, r->pin);
 	} else if (r->slot && tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST)) {
 		hf_count_unpinned(r, tcp_flags);

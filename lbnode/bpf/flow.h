@@ -266,14 +266,20 @@ HF_INLINE struct hf_outcome hf_refuse_flow(const struct hf_service *service)
 	return service->rejects ? hf_hand_over(HF_IS_REJECTED) : hf_drop(HF_COUNT_DROP_NO_BACKEND);
 }
 
+/* A connection that begins by a pin must go on by it, in a settled slot too. */
+HF_INLINE void hf_expect_own_pin(const struct hf_flow *f)
+{
+	if (f->service && hf_mode_of(f->service) != HF_POOL_PINS)
+		hf_expect_pin(may_have_pin, f->digest);
+}
+
 /* Pins a new flow to f->backend_id. If `cell` is not NULL, it holds the flow's former pin `old`,
  * which is replaced. */
 HF_INLINE void hf_pin_begun(struct hf_flow *f, __u64 *cell, __u64 old)
 {
 	__u64 pin;
 
-	if (f->service && hf_mode_of(f->service) != HF_POOL_PINS)
-		hf_expect_pin(may_have_pin, f->digest);
+	hf_expect_own_pin(f);
 	if (!cell) {
 		hf_pin_flow(f);
 		return;

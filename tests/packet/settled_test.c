@@ -302,6 +302,20 @@ static void floods_of_strays_end_at_the_node(void **state)
 	assert_string_equal(path_from(5, HF_TCP_ACK), "Ba");
 }
 
+/* As a record of the port's former connection is, until the sweeper has come by. */
+static void a_pin_that_a_syn_has_followed_is_not_overlooked(void **state)
+{
+	struct frame syn;
+
+	(void)state;
+	set_slots(A, D, A);
+	harness_set_host(&h, A, true, false);
+	pin_as(D, HF_PIN_ESTABLISHED);
+	host_client_packet(&syn, 4, HF_TCP_SYN);
+	assert_string_equal(path_of(&syn), "D");
+	assert_int_equal(path_of(&ack)[0], 'D');
+}
+
 static void backends_without_a_list_are_tried_too(void **state)
 {
 	(void)state;
@@ -475,6 +489,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		BY(only_a_sample_of_new_connections_gets_pins, "ipip"),
+		BY(a_pin_that_a_syn_has_followed_is_not_overlooked, "ipip"),
 		BY(samples_leave_most_ranges_alone, "ipip"),
 		BY(backends_are_tried_in_turn, "ipip"),
 		BY(backends_are_tried_in_turn, "gue"),
