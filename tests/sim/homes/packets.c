@@ -98,6 +98,8 @@ void send_syn(struct node *n, uint32_t flow)
 	c->has_lost_pin = false;
 	w.begun++;
 	w.unpinned += needs_none && !follows_pin;
+	if (follows_pin && n->mode != HF_POOL_PINS)
+		hf_expect_pin(n->may_have_pin, digest_of(flow));
 	if (follows_pin)
 		set_pin(n, flow, hf_pin_after(pin, HF_TCP_SYN));
 	else if (!has_pin && (!needs_none || (pin && is_marked)))
