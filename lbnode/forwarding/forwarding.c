@@ -117,6 +117,7 @@ int hf_forwarding_update(struct hf_forwarding *f, uint16_t id)
 	entry.returns = record->host.returns;
 	entry.lists = record->host.lists;
 	entry.hides = record->host.hides;
+	entry.reports = record->host.reports;
 	entry.visible = record->host.visible;
 	entry.is_divided = record->is_divided;
 	err = hf_dataplane_set_backend(f->dataplane, id, &entry);
