@@ -20,11 +20,13 @@ drain_and_settle() { # BACKEND
     wait_for 10 "$1 to drain" backend_is "$1" drained
     settle
 }
+is_cheap() { python3 "$TOP/integration/check_settled.py" "$PREFIX$1"; } # NODE
 start_afresh() { on_all_nodes kill_node; on_all_nodes power_on; wait_for 90 "the lab" lab_is_whole; }
 
 edit_configs '/settle: false/d'
 start_afresh
 expect_within 20 "all slots settle" is_settled
+expect_within 10 "the data plane has summaries, and takes few samples" is_cheap lb1
 expect "lbctl explain says so" explains "state: \(settled\|with exceptions\)"
 for version in 1 2; do
     expect "a user of a node gets no list of version $version" is_refused_list lb1 "${SOURCE4[lb1]%/*}" $version
@@ -40,6 +42,7 @@ pkill -STOP -P "$LOAD"
 at_exit 'pkill -CONT -x flowload'
 drain_and_settle be2
 drain_and_settle be3
+expect_within 10 "summaries follow the slots" is_cheap lb1
 expect "exceptions are pinned on all nodes" on_all_nodes has_exceptions
 start_afresh
 pkill -CONT -P "$LOAD"
@@ -76,6 +79,7 @@ done
 on_all_nodes return_lbnode
 rehash
 a_round
+expect_within 30 "so they do for other pools, after a restart" is_cheap lb1
 
 note_counters nodes records_exported
 use_pins

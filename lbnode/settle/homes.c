@@ -62,6 +62,7 @@ bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts)
 			homes->waiting += hf_mix(i + 1);
 	}
 	homes->may_lag |= homes->has_stuck;
+	hf_summary_update(homes->summary, homes->slots, homes->size);
 	return true;
 }
 
@@ -92,7 +93,7 @@ const char *hf_homes_why_pins(const struct hf_homes *homes, const struct hf_host
 		return h->error == -EDQUOT ? "its list of connections exceeds its quota"
 					   : "its list of connections does not arrive";
 	if (h->hidden)
-		return "a service has its sockets in a container, or bound to a device";
+		return "a service has its sockets in a container, behind NAT, or bound to a device";
 	if (homes->waiting || !homes->exist)
 		return "the pool has changed, and some slots wait for a list";
 	return hosts->homes_agree ? "" : "another node waits for a list";
