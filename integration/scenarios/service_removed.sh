@@ -50,11 +50,17 @@ stop_load
 restore_config
 wait_for 20 "the VIP to be announced" all_announced
 
-with_config "/address: \"$vip\"/d"
-expect "all nodes reload without the service" lbctl lb1 reload
 with_config "/address: \"$vip\"/d" 4
-expect "all nodes reload to shorten its drain" lbctl lb1 reload
+expect "all nodes reload without the service" lbctl lb1 reload
 expect_within 20 "its VIP is withdrawn when it has drained" has_no_way spine1 "$vip"
+restore_config
+wait_for 20 "the VIP to be announced" all_announced
+
+with_config "/address: \"$vip\"/d"
+expect "all nodes reload to drain it for long" lbctl lb1 reload
+with_config "/address: \"$vip\"/d" 4
+expect "all nodes reload with a lower timeouts.drain" lbctl lb1 reload
+expect_within 20 "that shortens its drain" has_no_way spine1 "$vip"
 restore_config
 wait_for 20 "the VIP to be announced" all_announced
 
