@@ -174,12 +174,12 @@ HF_INLINE __u64 *hf_watched_cell(__u32 key)
 	return bpf_map_lookup_elem(&watched, &key);
 }
 
-HF_INLINE bool hf_is_sample_due(__u32 key, bool is_dear)
+HF_INLINE bool hf_is_sample_due(__u32 key, bool is_costly)
 {
 	const __u64 *cell = hf_watched_cell(key);
 
-	return is_dear ? cell && *cell + HF_WATCHED_LEAST_US < hf_coarse_us()
-		       : hf_limit_next(cell, HF_WATCHED_US, HF_WATCHED_BURST) != 0;
+	return is_costly ? cell && *cell + HF_WATCHED_LEAST_US < hf_coarse_us()
+			 : hf_limit_next(cell, HF_WATCHED_US, HF_WATCHED_BURST) != 0;
 }
 
 /* Whether a new connection that needs no pin gets one all the same. Pins show whether clients get
@@ -187,12 +187,12 @@ HF_INLINE bool hf_is_sample_due(__u32 key, bool is_dear)
  * `reports` can do with fewer. */
 HF_INLINE bool hf_wants_sample(__u32 backend, __u32 service, __u64 digest, bool reports)
 {
-	const bool is_dear = reports && hf_pin_range(digest) % HF_WATCHED_RANGES_APART &&
-			     !hf_limit_next(hf_watched_cell(HF_WATCHED_ALL), HF_WATCHED_ANYWHERE_US,
-					    HF_WATCHED_ANYWHERE_BURST);
+	const bool is_costly = reports && hf_pin_range(digest) % HF_WATCHED_RANGES_APART &&
+			       !hf_limit_next(hf_watched_cell(HF_WATCHED_ALL),
+					      HF_WATCHED_ANYWHERE_US, HF_WATCHED_ANYWHERE_BURST);
 
-	return hf_is_sample_due(backend, is_dear) ||
-	       hf_is_sample_due(HF_MAX_BACKENDS + service, is_dear);
+	return hf_is_sample_due(backend, is_costly) ||
+	       hf_is_sample_due(HF_MAX_BACKENDS + service, is_costly);
 }
 
 HF_INLINE void hf_count_sample(__u32 backend, __u32 service, __u64 digest)

@@ -23,9 +23,8 @@ struct hf_leaving {
 };
 
 /* Adds the services that are in the former table and not in `next`. They drain for `drain`,
- * and none for longer.
- * `former` may be NULL. Writes all services that still drain to `next`. Returns 0, or -ENOMEM with
- * nothing changed. */
+ * which also shortens longer drains. `former` may be NULL. Writes all services that still drain to
+ * `next`. Returns 0, or -ENOMEM with nothing changed. */
 int hf_leaving_update(struct hf_leaving *leaving, const struct hf_service_table *former,
 		      struct hf_service_table *next, struct hf_ms now, struct hf_ms drain);
 /* Adds a service that a former agent had. Without memory it is left out. */
