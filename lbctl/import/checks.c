@@ -247,9 +247,9 @@ static const struct {
 	{ "FILE_CHECK", HF_CHECKER_OTHER, &file_keywords },
 };
 
-void hf_import_checker(struct hf_import *import, struct hf_real_server *real,
-		       const struct hf_statement *s)
+void hf_import_checker(struct hf_import *import, void *target, const struct hf_statement *s)
 {
+	struct hf_real_server *real = target;
 	struct hf_checker *c = hf_import_allocate(import, sizeof(*c)), **end = &real->checkers;
 	size_t i = 0;
 

@@ -52,9 +52,9 @@ static const char *read_tunnel(const struct hf_statement *s, struct hf_forwardin
 	return NULL;
 }
 
-static void take_method(struct hf_import *import, const struct hf_statement *s,
-			struct hf_forwarding_method *method)
+static void take_method(struct hf_import *import, void *target, const struct hf_statement *s)
 {
+	struct hf_forwarding_method *method = target;
 	const char *value = hf_import_value(s), *wrong;
 	struct hf_forwarding_method read = { .place = s->place };
 
@@ -72,17 +72,6 @@ static void take_method(struct hf_import *import, const struct hf_statement *s,
 	if (wrong)
 		hf_import_refuse(import, s, wrong);
 	*method = read;
-}
-
-static void take_virtual_method(struct hf_import *import, void *server,
-				const struct hf_statement *s)
-{
-	take_method(import, s, &((struct hf_virtual_server *)server)->method);
-}
-
-static void take_real_method(struct hf_import *import, void *real, const struct hf_statement *s)
-{
-	take_method(import, s, &((struct hf_real_server *)real)->method);
 }
 
 static void take_protocol(struct hf_import *import, void *target, const struct hf_statement *s)
@@ -168,7 +157,7 @@ static void take_sorry_method(struct hf_import *import, void *target, const stru
 	struct hf_real_server *sorry = &((struct hf_virtual_server *)target)->sorry;
 
 	if (sorry->is_sorry)
-		take_method(import, s, &sorry->method);
+		take_method(import, &sorry->method, s);
 	else
 		hf_import_skip(import, s, "there is no sorry_server before it");
 }
@@ -181,34 +170,29 @@ static void take_inhibit(struct hf_import *import, void *real, const struct hf_s
 									: HF_INHIBIT_KEEPS;
 }
 
-static void take_checker(struct hf_import *import, void *real, const struct hf_statement *s)
-{
-	hf_import_checker(import, real, s);
-}
-
 static const struct hf_keyword real_rows[] = {
 	{ .name = "retry", .kind = HF_TAKES_NUMBER, .at = REAL(times.retry), .least = 1 },
 	{ .name = "virtualhost", .kind = HF_TAKES_TEXT, .at = REAL(host) },
 	{ .name = "snmp_name", .kind = HF_TAKES_TEXT },
 	{ .name = "smtp_alert", .kind = HF_TAKES_BOOLEAN, .lost = NO_MAIL },
 	{ .name = "weight", .kind = HF_TAKES_NUMBER, .at = REAL(weight), .most = WEIGHT_MOST },
-	{ .name = "lvs_method", .kind = HF_TAKES_ANY, .take = take_real_method },
+	{ .name = "lvs_method", .kind = HF_TAKES_ANY, .at = REAL(method), .take = take_method },
 	{ .name = "uthreshold", .kind = HF_TAKES_NUMBER, .lost = HF_NO_THRESHOLD },
 	{ .name = "lthreshold", .kind = HF_TAKES_NUMBER, .lost = HF_NO_THRESHOLD },
 	{ .name = "inhibit_on_failure", .kind = HF_TAKES_BOOLEAN, .take = take_inhibit },
 	{ .name = "notify_up", .kind = HF_TAKES_TEXT, .lost = NO_SCRIPTS },
 	{ .name = "notify_down", .kind = HF_TAKES_TEXT, .lost = NO_SCRIPTS },
 	{ .name = "alpha", .kind = HF_TAKES_BOOLEAN, .changed = ALPHA },
-	{ .name = "HTTP_GET", .kind = HF_TAKES_BLOCK, .take = take_checker },
-	{ .name = "SSL_GET", .kind = HF_TAKES_BLOCK, .take = take_checker },
-	{ .name = "TCP_CHECK", .kind = HF_TAKES_BLOCK, .take = take_checker },
-	{ .name = "SMTP_CHECK", .kind = HF_TAKES_BLOCK, .take = take_checker },
-	{ .name = "DNS_CHECK", .kind = HF_TAKES_BLOCK, .take = take_checker },
-	{ .name = "MISC_CHECK", .kind = HF_TAKES_BLOCK, .take = take_checker },
-	{ .name = "UDP_CHECK", .kind = HF_TAKES_BLOCK, .take = take_checker },
-	{ .name = "PING_CHECK", .kind = HF_TAKES_BLOCK, .take = take_checker },
-	{ .name = "BFD_CHECK", .kind = HF_TAKES_BLOCK, .take = take_checker },
-	{ .name = "FILE_CHECK", .kind = HF_TAKES_BLOCK, .take = take_checker },
+	{ .name = "HTTP_GET", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
+	{ .name = "SSL_GET", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
+	{ .name = "TCP_CHECK", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
+	{ .name = "SMTP_CHECK", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
+	{ .name = "DNS_CHECK", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
+	{ .name = "MISC_CHECK", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
+	{ .name = "UDP_CHECK", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
+	{ .name = "PING_CHECK", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
+	{ .name = "BFD_CHECK", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
+	{ .name = "FILE_CHECK", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
 };
 
 static const struct hf_keywords real_keywords = {
@@ -248,8 +232,8 @@ static const struct hf_keyword virtual_rows[] = {
 	{ .name = "sh-fallback", .kind = HF_TAKES_NOTHING },
 	{ .name = "mh-port", .kind = HF_TAKES_NOTHING, .take = take_port_flag },
 	{ .name = "mh-fallback", .kind = HF_TAKES_NOTHING },
-	{ .name = "lb_kind", .kind = HF_TAKES_ANY, .take = take_virtual_method },
-	{ .name = "lvs_method", .kind = HF_TAKES_ANY, .take = take_virtual_method },
+	{ .name = "lb_kind", .kind = HF_TAKES_ANY, .at = VIRTUAL(method), .take = take_method },
+	{ .name = "lvs_method", .kind = HF_TAKES_ANY, .at = VIRTUAL(method), .take = take_method },
 	{ .name = "persistence_engine", .kind = HF_TAKES_TEXT, .lost = HF_NO_ENGINE },
 	{ .name = "persistence_timeout", .kind = HF_TAKES_ANY, .take = take_persistence },
 	{ .name = "persistence_granularity", .kind = HF_TAKES_ANY, .take = take_granularity },
@@ -319,12 +303,10 @@ static void complete_reals(struct hf_virtual_server *server)
 	}
 }
 
-static void take_virtual_server(struct hf_import *import, void *target,
-				const struct hf_statement *s)
+static void take_virtual_server(struct hf_import *import, const struct hf_statement *s)
 {
 	struct hf_virtual_server *server = hf_import_server(import, s->place);
 
-	(void)target;
 	name_virtual_server(import, server, s);
 	hf_import_walk(import, &virtual_keywords, server, s);
 	if (server->sorry.is_sorry)
@@ -417,7 +399,7 @@ static void take_root(struct hf_import *import, const struct hf_statement *s)
 	const char *word = s->words[0];
 
 	if (strcmp(word, "virtual_server") == 0 && s->has_block)
-		take_virtual_server(import, NULL, s);
+		take_virtual_server(import, s);
 	else if (strcmp(word, "virtual_server_group") == 0 && s->has_block)
 		hf_import_group_check(import, s);
 	else if (strncmp(word, "virtual_server", strlen("virtual_server")) == 0)

@@ -92,10 +92,8 @@ bool hf_import_is_choice(const char *choices, const char *text)
 }
 
 /* Returns NULL, or what was expected if the value is invalid. */
-static const char *take_value(const struct hf_keyword *k, void *target,
-			      const struct hf_statement *s)
+static const char *take_value(const struct hf_keyword *k, void *field, const struct hf_statement *s)
 {
-	void *field = k->at ? (char *)target + k->at - 1 : NULL;
 	const char *value = hf_import_value(s);
 	struct hf_address address;
 	uint32_t number = 0;
@@ -143,6 +141,7 @@ static const char *take_value(const struct hf_keyword *k, void *target,
 static void take_keyword(struct hf_import *import, const struct hf_keyword *k, void *target,
 			 const struct hf_statement *s)
 {
+	void *field = k->at ? (char *)target + k->at - 1 : NULL;
 	bool needs_block = k->kind == HF_TAKES_BLOCK;
 	const char *wrong;
 
@@ -150,7 +149,7 @@ static void take_keyword(struct hf_import *import, const struct hf_keyword *k, v
 		hf_import_refuse(import, s, needs_block ? "a block in { }" : "no block");
 		return;
 	}
-	wrong = take_value(k, target, s);
+	wrong = take_value(k, field, s);
 	if (wrong) {
 		hf_import_skip_value(import, s, wrong);
 		return;
@@ -160,7 +159,7 @@ static void take_keyword(struct hf_import *import, const struct hf_keyword *k, v
 			       "%s%s%s: %s", s->words[0], s->word_count > 1 ? " " : "",
 			       hf_import_value(s), k->lost ? k->lost : k->changed);
 	if (k->take)
-		k->take(import, target, s);
+		k->take(import, k->kind == HF_TAKES_ANY && field ? field : target, s);
 }
 
 void hf_import_unknown(struct hf_import *import, const struct hf_statement *s)

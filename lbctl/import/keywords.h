@@ -15,7 +15,7 @@ enum hf_keyword_kind {
 	HF_TAKES_TIME,	  /* seconds; uint32_t, milliseconds; not 0 if `least` is not 0 */
 	HF_TAKES_BOOLEAN, /* the value may be missing; no field */
 	HF_TAKES_ADDRESS, /* const char * */
-	HF_TAKES_ANY,	  /* take() parses it */
+	HF_TAKES_ANY,	  /* take() parses it; with a field, that is its target */
 	HF_TAKES_BLOCK,	  /* take() parses the block */
 };
 
@@ -86,8 +86,7 @@ bool hf_import_is_choice(const char *choices, const char *text);
 /* Returns the statement's second word, or "". */
 const char *hf_import_value(const struct hf_statement *s);
 
-/* Reads a checker of a real server (checks.c). */
-void hf_import_checker(struct hf_import *import, struct hf_real_server *real,
-		       const struct hf_statement *s);
+/* Reads a checker of the target, which is a struct hf_real_server (checks.c). */
+void hf_import_checker(struct hf_import *import, void *target, const struct hf_statement *s);
 
 #endif
