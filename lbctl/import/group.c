@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbctl/import/group.h"
-
+/* keepalived's virtual_server_group: addresses, ranges and firewall marks that share servers. */
 #include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>

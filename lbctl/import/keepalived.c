@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "lbctl/import/import.h"
-#include "lbctl/import/group.h"
 #include "lbctl/import/keywords.h"
 
 #define VIRTUAL(member) HF_FIELD(hf_virtual_server, member)
