@@ -2,6 +2,7 @@
 /* keepalived has checkers for each real server, and Holdfast has one check for a pool: the first
  * checker that it supports. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "lbctl/import/import.h"
 
@@ -174,20 +175,14 @@ static void fit_times(struct hf_import *import, const struct hf_virtual_server *
 
 	t->delay_loop = first_time(t->delay_loop, real->times.delay_loop, server->times.delay_loop,
 				   DELAY_LOOP);
-	if (t->delay_loop < INTERVAL_LEAST)
-		t->delay_loop = INTERVAL_LEAST;
-	if (t->delay_loop > INTERVAL_MOST)
-		t->delay_loop = INTERVAL_MOST;
+	t->delay_loop = MIN(MAX(t->delay_loop, INTERVAL_LEAST), INTERVAL_MOST);
 	t->connect_timeout = first_time(t->connect_timeout, real->times.connect_timeout,
 					server->times.connect_timeout, CONNECT_TIMEOUT);
 	if (c->type == HF_CHECKER_MISC)
 		t->connect_timeout = c->command_timeout && c->command_timeout < 3600
 					     ? c->command_timeout * 1000
 					     : t->delay_loop;
-	if (t->connect_timeout < INTERVAL_LEAST)
-		t->connect_timeout = INTERVAL_LEAST;
-	if (t->connect_timeout > t->delay_loop)
-		t->connect_timeout = t->delay_loop;
+	t->connect_timeout = MIN(MAX(t->connect_timeout, INTERVAL_LEAST), t->delay_loop);
 	t->retry = retries < FALL_MOST ? retries + 1 : FALL_MOST;
 	if ((uint64_t)t->delay_loop * t->retry > SLOW)
 		hf_import_note(import, c->place, HF_IMPORT_CHANGED,

@@ -5,6 +5,7 @@
  * and skips, are skipped with a note. Errors that change the meaning of the rest are refused.
  */
 #include <string.h>
+#include <sys/param.h>
 
 #include "lbctl/import/import.h"
 #include "lbctl/import/keywords.h"
@@ -320,9 +321,7 @@ static void take_virtual_server(struct hf_import *import, const struct hf_statem
 static uint32_t fit_timeout(struct hf_import *import, const struct hf_statement *s,
 			    const char *name, uint32_t seconds)
 {
-	uint32_t fit = seconds < TIMEOUT_LEAST	? TIMEOUT_LEAST
-		       : seconds > TIMEOUT_MOST ? TIMEOUT_MOST
-						: seconds;
+	uint32_t fit = MIN(MAX(seconds, TIMEOUT_LEAST), TIMEOUT_MOST);
 
 	if (fit != seconds)
 		hf_import_note(import, s->place, HF_IMPORT_CHANGED,

@@ -322,17 +322,14 @@ static bool replace_use(struct lexer *l, const char *line)
 {
 	const char *start = line, *end;
 	const struct definition *d = find_use(l, &start, &end);
-	size_t before, value;
+	size_t size;
 	char *text;
 
 	if (!d)
 		return false;
-	before = (size_t)(start - line);
-	value = d->length;
-	text = hf_import_allocate(l->import, before + value + strlen(end) + 1);
-	memcpy(text, line, before);
-	memcpy(text + before, d->value, value);
-	memcpy(text + before + value, end, strlen(end) + 1);
+	size = (size_t)(start - line) + d->length + strlen(end) + 1;
+	text = hf_import_allocate(l->import, size);
+	snprintf(text, size, "%.*s%s%s", (int)(start - line), line, d->value, end);
 	take_lines(l, text);
 	return true;
 }
