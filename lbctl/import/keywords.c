@@ -35,17 +35,12 @@ const char *hf_import_value(const struct hf_statement *s)
 	return s->word_count > 1 ? s->words[1] : "";
 }
 
-static bool is_number(const char *text)
-{
-	return text[0] && strspn(text, "0123456789") == strlen(text);
-}
-
 bool hf_import_number(const char *text, uint32_t least, uint32_t most, uint32_t *number)
 {
 	unsigned long value;
 
 	text += text[0] == '+';
-	if (!is_number(text) || strlen(text) > 10)
+	if (!text[0] || text[strspn(text, "0123456789")] || strlen(text) > 10)
 		return false;
 	value = strtoul(text, NULL, 10);
 	*number = (uint32_t)value;

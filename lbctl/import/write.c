@@ -80,25 +80,23 @@ static void write_bytes(FILE *out, const char *key, const char *hex)
 	free(base64);
 }
 
-static void write_vips(const struct hf_virtual_server *server, const struct hf_virtual_address *a,
-		       FILE *out)
-{
-	char vips[HF_ADDRESS_TEXT], ports[HF_PORTS_TEXT];
-
-	fprintf(out, "    - {address: \"%s\", ", hf_vips_format(&a->vips, vips));
-	if (server->protocol != HF_VIRTUAL_SCTP)
-		fprintf(out, "port: %s, ", hf_import_format_port(a->port, ports));
-	fprintf(out, "protocol: %s, pool: \"%s\"%s}\n", hf_import_name_protocol(server->protocol),
-		server->name,
-		server->is_one_packet && server->protocol == HF_VIRTUAL_UDP ? ", stateless: true"
-									    : "");
-}
-
 static void write_services(const struct hf_virtual_server *server, FILE *out)
 {
-	for (uint32_t i = 0; i < server->address_count; i++)
-		if (!server->addresses[i].is_left_out)
-			write_vips(server, &server->addresses[i], out);
+	const bool is_stateless = server->is_one_packet && server->protocol == HF_VIRTUAL_UDP;
+	char vips[HF_ADDRESS_TEXT], ports[HF_PORTS_TEXT];
+
+	for (uint32_t i = 0; i < server->address_count; i++) {
+		const struct hf_virtual_address *a = &server->addresses[i];
+
+		if (a->is_left_out)
+			continue;
+		fprintf(out, "    - {address: \"%s\", ", hf_vips_format(&a->vips, vips));
+		if (server->protocol != HF_VIRTUAL_SCTP)
+			fprintf(out, "port: %s, ", hf_import_format_port(a->port, ports));
+		fprintf(out, "protocol: %s, pool: \"%s\"%s}\n",
+			hf_import_name_protocol(server->protocol), server->name,
+			is_stateless ? ", stateless: true" : "");
+	}
 }
 
 static void write_command(const struct hf_checker *c, FILE *out)
