@@ -98,9 +98,7 @@ target_link_libraries(lbctl_doctor PUBLIC lbctl_views holdfast_next_hop)
 
 # Configurations of IPVS as Holdfast's. Only import.c and files.c do I/O: the fuzzer has another files.c.
 add_library(lbctl_import STATIC
-    import/affinity.c
     import/checks.c
-    import/command.c
     import/files.c
     import/fit.c
     import/group.c

@@ -317,12 +317,12 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     set(import ${PROJECT_SOURCE_DIR}/lbctl/import)
     set(golden ${CMAKE_CURRENT_SOURCE_DIR}/golden/import)
     hf_fuzz(import ${golden}/checks.conf,${golden}/groups.conf,${golden}/services.conf,${golden}/affinity.conf,${golden}/globals.conf,${golden}/by_hand.rules,${golden}/saved.rules
-            ${config} ${import}/affinity.c ${import}/checks.c ${import}/command.c ${import}/fit.c ${import}/group.c ${import}/health.c ${import}/ipvsadm.c
+            ${config} ${import}/checks.c ${import}/fit.c ${import}/group.c ${import}/health.c ${import}/ipvsadm.c
             ${import}/keepalived.c ${import}/keywords.c ${import}/lexer.c ${import}/model.c ${import}/notes.c ${import}/services.c
             ${import}/write.c
             ${PROJECT_SOURCE_DIR}/lbctl/memory.c)
     hf_fuzz(include ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/tree.includes
-            ${config} ${import}/affinity.c ${import}/checks.c ${import}/command.c ${import}/files.c ${import}/fit.c ${import}/group.c ${import}/health.c
+            ${config} ${import}/checks.c ${import}/files.c ${import}/fit.c ${import}/group.c ${import}/health.c
             ${import}/keepalived.c ${import}/keywords.c ${import}/lexer.c ${import}/model.c ${import}/notes.c ${import}/services.c
             ${PROJECT_SOURCE_DIR}/lbctl/memory.c)
     hf_fuzz(parse ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/tcp6.frame)

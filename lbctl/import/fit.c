@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Reduces virtual servers to what Holdfast supports, with a note for everything that is left out.
  * The limits are those of lib/config/check_pools.c, so that the result is valid. */
+#include <arpa/inet.h>
 #include <search.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,6 +11,10 @@
 #include "lib/config/config.h"
 #include "lib/config/sorting.h"
 #include "lib/maglev.h"
+
+#define IPV4_BITS_LEAST 8
+#define IPV6_BITS_LEAST 16
+#define FTP_PORT	21
 
 struct fit {
 	struct hf_import *import;
@@ -290,6 +295,72 @@ static void fit_methods(struct fit *fit, struct hf_virtual_server *server)
 	server->method.kind = pool;
 }
 
+static bool hashes_clients(const struct hf_virtual_server *server)
+{
+	const char *name = server->scheduler;
+
+	return name && (strcmp(name, "sh") == 0 || strcmp(name, "mh") == 0) &&
+	       !server->hashes_ports;
+}
+
+static bool has_port(const struct hf_virtual_server *server, uint32_t port)
+{
+	for (uint32_t i = 0; i < server->address_count; i++)
+		if (!server->addresses[i].is_left_out && server->addresses[i].port == port)
+			return true;
+	return false;
+}
+
+static uint32_t fit_bits(struct fit *fit, struct hf_place place, uint32_t bits, uint32_t least)
+{
+	if (bits >= least)
+		return bits;
+	CHANGE(fit, place, "persistence for networks of /%u: /%u is the largest", bits, least);
+	return least;
+}
+
+static uint32_t fit_mask(struct fit *fit, const struct hf_persistence *p)
+{
+	uint32_t bits = p->ipv4_mask == UINT32_MAX ? 32 : (uint32_t)__builtin_clz(~p->ipv4_mask);
+	struct hf_address mask = { { htonl(p->ipv4_mask) }, 4 };
+	char text[HF_ADDRESS_TEXT];
+
+	if (bits == 32 || !(p->ipv4_mask << bits))
+		return fit_bits(fit, p->mask_place, bits, IPV4_BITS_LEAST);
+	LOSE(fit, p->mask_place,
+	     "mask %s is not that of a prefix, so each address is a client of its own; set "
+	     "affinity_ipv4 instead",
+	     hf_address_format(&mask, text));
+	return 32;
+}
+
+/*
+ * Decides whether all connections of a client go to one backend. IPVS remembers clients for a while
+ * (persistence), or hashes their addresses (schedulers sh and mh). With affinity, Holdfast hashes
+ * them, too. The limits are those of check_affinity() in lib/config/check_pools.c.
+ */
+static void fit_affinity(struct fit *fit, struct hf_virtual_server *server)
+{
+	const struct hf_persistence *p = &server->persistence;
+	bool is_persistent = p->place.line || has_port(server, 0);
+
+	server->has_affinity = is_persistent || hashes_clients(server);
+	server->client_ipv4_bits = 32;
+	server->client_ipv6_bits = 128;
+	if (!is_persistent)
+		return;
+	CHANGE(fit, p->place.line ? p->place : server->place,
+	       "%s: a client's connections stay together without a timeout; when the pool "
+	       "changes, new ones may go to another backend, and open ones stay",
+	       p->place.line ? "persistence" : "no port, which means persistence to IPVS");
+	server->client_ipv4_bits = fit_mask(fit, p);
+	server->client_ipv6_bits = fit_bits(fit, p->mask_place, p->ipv6_bits, IPV6_BITS_LEAST);
+	if (server->protocol == HF_VIRTUAL_TCP && has_port(server, FTP_PORT))
+		LOSE(fit, server->place,
+		     "FTP: IPVS takes data connections to the same server; add services "
+		     "with this pool for port 20 and for 1024-65535");
+}
+
 static void fit_server(struct fit *fit, struct hf_virtual_server *server)
 {
 	void *seen = NULL;
@@ -307,7 +378,7 @@ static void fit_server(struct fit *fit, struct hf_virtual_server *server)
 	fit_methods(fit, server);
 	fit_quorum(fit, server);
 	fit_weights(fit, server);
-	hf_import_fit_affinity(fit->import, server);
+	fit_affinity(fit, server);
 	hf_import_choose_check(fit->import, server);
 	if (server->is_one_packet && server->protocol == HF_VIRTUAL_UDP)
 		CHANGE(fit, server->place,

@@ -7,8 +7,6 @@
  *   ipvsadm.c     ipvsadm's lines -> virtual servers
  *   services.c    virtual servers -> services
  *   fit.c         their other settings, as far as Holdfast supports them; health.c: their checkers
- *   command.c     check commands of servers -> one command for the pool
- *   affinity.c    persistence and schedulers that hash -> affinity
  *   write.c       virtual servers -> holdfast.yaml
  *   model.h       virtual servers; notes.h: notes for the operator
  *
@@ -30,16 +28,8 @@ uint32_t hf_import_fit(struct hf_import *import);
 /* Removes addresses that can't be a service, and virtual servers without any service. */
 void hf_import_fit_services(struct hf_import *import);
 
-/* Decides whether all connections of a client go to one backend. */
-void hf_import_fit_affinity(struct hf_import *import, struct hf_virtual_server *server);
-
 /* Chooses the check of a pool, and fills in its times. */
 void hf_import_choose_check(struct hf_import *import, struct hf_virtual_server *server);
-
-/* If the checker's command names its server, replaces the address with $HOLDFAST_ADDRESS, so that
- * it can check all servers of the pool. */
-void hf_import_share_command(struct hf_import *import, const struct hf_address *server,
-			     struct hf_checker *checker);
 
 /* Writes the result of hf_import_fit() as a configuration that `lbctl check` accepts. */
 void hf_import_write(const struct hf_import *import, const char *source, FILE *out);
