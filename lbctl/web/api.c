@@ -16,7 +16,6 @@
 
 #define FRESH_MS       1000 /* many clients cost the cluster no more than one */
 #define WORDS_MOST     3
-#define NAME_MOST      16 /* length of a word's name */
 #define COMMANDS_MOST  48
 #define STATUS_FINE    200
 #define STATUS_WRONG   400
@@ -49,15 +48,7 @@ static struct view {
 	char *question; /* its parameters; NULL: not asked yet */
 	struct hf_api_answer answer;
 	struct hf_ms at;
-} views[COMMANDS_MOST];
-
-static pthread_once_t once = PTHREAD_ONCE_INIT;
-
-static void init_views(void)
-{
-	for (size_t i = 0; i < COMMANDS_MOST; i++)
-		pthread_mutex_init(&views[i].busy, NULL);
-}
+} views[COMMANDS_MOST] = { [0 ... COMMANDS_MOST - 1] = { .busy = PTHREAD_MUTEX_INITIALIZER } };
 
 const struct hf_command *hf_api_command(size_t number)
 {
@@ -224,7 +215,6 @@ void hf_api_ask(const char *instance, const struct hf_command *command,
 	struct hf_context c = { .instance = instance, .reason = "", .json = true, .words = words };
 	struct view *v = find_view(command);
 
-	pthread_once(&once, init_views);
 	if (!take_parameters(&c, command, parameters, count, why)) {
 		hf_api_fail(answer, STATUS_WRONG, why);
 		return;
