@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* lbctl serve: listens, and starts the HTTP server for the API and the status page. */
-#include <arpa/inet.h>
 #include <errno.h>
-#include <netinet/in.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,8 +12,8 @@
 
 #include "lbctl/commands.h"
 #include "lbctl/web/web.h"
-#include "lib/address.h"
 #include "lib/log.h"
+#include "lib/sockaddr.h"
 
 #define ADDRESS_MOST	 96U /* connections of one address: idle ones, streams and answers */
 #define CONNECTIONS_MOST (2 * ADDRESS_MOST) /* so that one address can't block others */
@@ -102,16 +100,12 @@ static int bind_socket_file(int fd, const char *path)
 
 static int bind_address(int fd, const struct listen_place *place)
 {
-	struct sockaddr_in v4 = { .sin_family = AF_INET, .sin_port = htons(place->port) };
-	struct sockaddr_in6 v6 = { .sin6_family = AF_INET6, .sin6_port = htons(place->port) };
+	struct sockaddr_storage name;
+	socklen_t length = hf_sockaddr_set(&name, &place->address, place->port);
 	const int yes = 1;
 
-	memcpy(&v4.sin_addr, place->address.word, sizeof(v4.sin_addr));
-	memcpy(&v6.sin6_addr, place->address.word, sizeof(v6.sin6_addr));
 	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes));
-	if (place->address.family == 4)
-		return bind(fd, (struct sockaddr *)&v4, sizeof(v4));
-	return bind(fd, (struct sockaddr *)&v6, sizeof(v6));
+	return bind(fd, (struct sockaddr *)&name, length);
 }
 
 /* Returns a descriptor. On failure, logs the error and returns -1. */
