@@ -35,4 +35,7 @@ void hf_api_ask(const char *instance, const struct hf_command *command,
 /* Sets the answer to an object with this error. */
 void hf_api_fail(struct hf_api_answer *answer, unsigned int status, const char *error);
 
+/* Returns the API's OpenAPI description as JSON (openapi.c). The caller frees it. */
+char *hf_openapi_write(void);
+
 #endif

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbctl/web/files.h"
-
 #include <string.h>
 
 #include "lbctl/web/embed.h"
+#include "lbctl/web/web.h"
 
 HF_EMBED(hf_web_index, "web/index.html");
 HF_EMBED(hf_web_style, "web/style.css");

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbctl/web/openapi.h"
-
+/* The API's OpenAPI description, generated from the tables of commands and options. */
 #include <jansson.h>
 #include <string.h>
 

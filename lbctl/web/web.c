@@ -9,8 +9,6 @@
 #include "lbctl/web/api.h"
 #include "lbctl/web/event_stream.h"
 #include "lbctl/web/idle.h"
-#include "lbctl/web/openapi.h"
-#include "lbctl/web/files.h"
 
 #define PARAMETERS_MOST 16
 #define ETAG_SIZE	20

@@ -14,6 +14,16 @@ struct hf_web {
 	struct hf_guard guard;
 };
 
+/* A file of web/, which is embedded in the program (files.c). */
+struct hf_web_file {
+	const char *path; /* path in the URL */
+	const char *type;
+	const char *begin, *end;
+};
+
+/* Returns NULL if there is no such file. */
+const struct hf_web_file *hf_web_file_find(const char *path);
+
 /* The request handler for libmicrohttpd. `context` is a struct hf_web. Each connection has a
  * thread, because an answer may take seconds. */
 enum MHD_Result hf_web_answer(void *context, struct MHD_Connection *connection, const char *url,
