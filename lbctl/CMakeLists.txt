@@ -120,7 +120,6 @@ add_library(lbctl_web STATIC
     web/event_stream.c
     web/files.c
     web/guard.c
-    web/idle.c
     web/openapi.c
     web/serve.c
     web/web.c)

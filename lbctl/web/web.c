@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbctl/web/web.h"
 
+#include <pthread.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #include "lbctl/web/api.h"
 #include "lbctl/web/event_stream.h"
-#include "lbctl/web/idle.h"
 
 #define PARAMETERS_MOST 16
+#define IDLE_MOST	32
 #define ETAG_SIZE	20
 #define JSON		"application/json"
 
@@ -166,6 +168,47 @@ static enum MHD_Result answer_api(const struct hf_web *w, struct MHD_Connection 
 		    : MHD_NO;
 }
 
+/* Connections that have not sent a complete request. One more than IDLE_MOST closes the one that
+ * has been idle longest. So clients that send no request, or an endless header, don't block others.
+ */
+static pthread_mutex_t idle_lock = PTHREAD_MUTEX_INITIALIZER;
+static int idle[IDLE_MOST]; /* sockets, the one that has been idle longest first */
+static int idle_count;
+
+static void remove_idle(int i)
+{
+	idle_count--;
+	memmove(&idle[i], &idle[i + 1], (size_t)(idle_count - i) * sizeof(idle[0]));
+}
+
+static void forget_idle(int fd)
+{
+	for (int i = idle_count - 1; i >= 0; i--)
+		if (idle[i] == fd)
+			remove_idle(i);
+}
+
+/* The connection begins to wait for a request. */
+static void begin_idle(int fd)
+{
+	pthread_mutex_lock(&idle_lock);
+	forget_idle(fd);
+	if (idle_count == IDLE_MOST) {
+		shutdown(idle[0], SHUT_RDWR); /* its thread notices, and closes it */
+		remove_idle(0);
+	}
+	idle[idle_count++] = fd;
+	pthread_mutex_unlock(&idle_lock);
+}
+
+/* The connection has a complete request, or will be closed. Does nothing if it is not idle. */
+static void end_idle(int fd)
+{
+	pthread_mutex_lock(&idle_lock);
+	forget_idle(fd);
+	pthread_mutex_unlock(&idle_lock);
+}
+
 static int socket_of(struct MHD_Connection *connection)
 {
 	return MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
@@ -177,9 +220,9 @@ void hf_web_follow_connection(void *context, struct MHD_Connection *connection, 
 	(void)context;
 	(void)state;
 	if (what == MHD_CONNECTION_NOTIFY_STARTED)
-		hf_idle_begin(socket_of(connection));
+		begin_idle(socket_of(connection));
 	else
-		hf_idle_end(socket_of(connection));
+		end_idle(socket_of(connection));
 }
 
 void hf_web_end_request(void *context, struct MHD_Connection *connection, void **state,
@@ -188,7 +231,7 @@ void hf_web_end_request(void *context, struct MHD_Connection *connection, void *
 	(void)context;
 	(void)state;
 	(void)how;
-	hf_idle_begin(socket_of(connection));
+	begin_idle(socket_of(connection));
 }
 
 enum MHD_Result hf_web_answer(void *context, struct MHD_Connection *connection, const char *url,
@@ -212,7 +255,7 @@ enum MHD_Result hf_web_answer(void *context, struct MHD_Connection *connection, 
 		*state = context;
 		return MHD_YES;
 	}
-	hf_idle_end(socket_of(connection));
+	end_idle(socket_of(connection));
 	if (why)
 		return refuse(connection, MHD_HTTP_FORBIDDEN, why);
 	if (file)
