@@ -6,8 +6,6 @@
 #include <unistd.h>
 
 #include "lbctl/asking/gather.h"
-#include "lbctl/asking/logs.h"
-#include "lbctl/memory.h"
 #include "lbctl/views/view.h"
 #include "lib/socket/program.h"
 #include "lib/log.h"
@@ -15,11 +13,6 @@
 #define LOOK_MS	      500
 #define COUNT_DEFAULT 30
 #define REFIND	      10 /* rounds after which the list of nodes is updated */
-
-struct hf_event_feed {
-	struct hf_log_sources sources;
-	uint32_t looks;
-};
 
 static void print_event(const struct hf_event *e)
 {
@@ -65,17 +58,6 @@ void hf_event_feed_print(struct hf_event_feed *feed, const struct hf_context *c,
 		find_sources(c, feed);
 	events = hf_logs_read(c->instance, &feed->sources);
 	show_events(c, &events, most);
-}
-
-struct hf_event_feed *hf_event_feed_new(void)
-{
-	return hf_allocate(1, sizeof(struct hf_event_feed));
-}
-
-void hf_event_feed_free(struct hf_event_feed *feed)
-{
-	free(feed->sources.list);
-	free(feed);
 }
 
 static void follow_events(const struct hf_context *c, struct hf_event_feed *feed)

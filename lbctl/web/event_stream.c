@@ -19,8 +19,8 @@ static atomic_int streams;
 
 struct stream {
 	struct hf_context context;
-	struct hf_event_feed *events;
-	void *drops; /* one of the two is NULL */
+	struct hf_event_feed events;
+	void *drops; /* NULL: the stream has `events` */
 	char *text;  /* to be sent, from malloc(3); NULL: nothing */
 	size_t size, sent;
 	bool is_open; /* the first events have been read */
@@ -55,10 +55,10 @@ static void hear_news(struct stream *s)
 	s->context.out = open_memstream(&lines, &size);
 	if (!s->context.out)
 		return;
-	if (s->events)
-		hf_event_feed_print(s->events, &s->context, s->is_open ? UINT32_MAX : AT_FIRST);
-	else
+	if (s->drops)
 		hf_trace_feed_print(s->drops);
+	else
+		hf_event_feed_print(&s->events, &s->context, s->is_open ? UINT32_MAX : AT_FIRST);
 	s->is_open = true;
 	fclose(s->context.out);
 	write_events(s, lines);
@@ -85,10 +85,9 @@ static void close_stream(void *context)
 {
 	struct stream *s = context;
 
-	if (s->events)
-		hf_event_feed_free(s->events);
-	else
+	if (s->drops)
 		hf_trace_feed_close(s->drops);
+	free(s->events.sources.list);
 	free(s->text);
 	free(s);
 	streams--;
@@ -99,18 +98,9 @@ bool hf_event_stream_is_of(const struct hf_command *command)
 	return command->run == hf_command_events || command->run == hf_drops_print;
 }
 
-static bool open_feed(struct stream *s, const struct hf_command *command)
-{
-	if (command->run == hf_command_events)
-		s->events = hf_event_feed_new();
-	else
-		s->drops = hf_trace_feed_open(&s->context);
-	return s->events || s->drops;
-}
-
 struct MHD_Response *hf_event_stream_open(const char *instance, const struct hf_command *command)
 {
-	struct MHD_Response *response;
+	struct MHD_Response *response = NULL;
 	struct stream *s;
 
 	if (streams++ >= STREAMS_MOST) {
@@ -119,13 +109,11 @@ struct MHD_Response *hf_event_stream_open(const char *instance, const struct hf_
 	}
 	s = hf_allocate(1, sizeof(*s));
 	s->context = (struct hf_context){ .instance = instance, .json = true, .drops = true };
-	if (!open_feed(s, command)) {
-		free(s);
-		streams--;
-		return NULL;
-	}
-	response = MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, BLOCK, read_stream, s,
-						     close_stream);
+	if (command->run == hf_drops_print)
+		s->drops = hf_trace_feed_open(&s->context);
+	if (s->drops || command->run == hf_command_events)
+		response = MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, BLOCK, read_stream,
+							     s, close_stream);
 	if (!response)
 		close_stream(s);
 	return response;
