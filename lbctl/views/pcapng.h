@@ -6,19 +6,14 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "proto/control.pb-c.h"
+
 /* Writes the file's header. */
 void hf_pcapng_begin(FILE *out);
 /* Adds an interface. The first one is number 0. */
 void hf_pcapng_add_interface(FILE *out, const char *name);
-
-struct hf_pcapng_packet {
-	uint32_t interface;
-	uint64_t at_us;	      /* since 1970 */
-	const uint8_t *bytes; /* an Ethernet frame's first `kept` bytes */
-	uint32_t kept, length;
-	const char *comment;
-};
-
-void hf_pcapng_add_packet(FILE *out, const struct hf_pcapng_packet *packet);
+/* Adds the packet's Ethernet frame, as far as the node has kept it. */
+void hf_pcapng_add_packet(FILE *out, uint32_t interface, const Holdfast__TracedPacket *packet,
+			  const char *comment);
 
 #endif

@@ -150,27 +150,14 @@ static int by_age(const void *a, const void *b)
 	return x->packet->at_us < y->packet->at_us ? -1 : 1;
 }
 
-static void write_packet(const struct watching *w, const struct seen_packet *s, const char *line)
-{
-	const struct hf_pcapng_packet packet = {
-		.interface = (uint32_t)(s->node - w->cluster->nodes),
-		.at_us = s->packet->at_us,
-		.bytes = s->packet->frame.data,
-		.kept = (uint32_t)s->packet->frame.len,
-		.length = s->packet->frame_length,
-		.comment = line,
-	};
-
-	hf_pcapng_add_packet(w->file, &packet);
-}
-
 static void show_packet(struct watching *w, const struct seen_packet *s)
 {
 	char line[LINE];
 
 	hf_trace_line(w->cluster, s->node, s->packet, line, sizeof(line));
 	if (w->file)
-		write_packet(w, s, line);
+		hf_pcapng_add_packet(w->file, (uint32_t)(s->node - w->cluster->nodes), s->packet,
+				     line);
 	if (w->context->json) {
 		hf_print_json_line(w->context, hf_json_of_traced(w->cluster, s->node, s->packet));
 	} else {
