@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "feed/core/consul.h"
 
-#include <errno.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -101,7 +100,6 @@ static int add_entry(struct hf_feed_list *list, const json_t *entry)
 	struct health health = read_checks(json_object_get(entry, "Checks"));
 	uint32_t weight = read_weight(service, health.warns);
 	char name[HF_CONFIG_NAME_MAX + 2];
-	int err;
 
 	if (!address || !*address)
 		address = json_string_value(json_object_get(node, "Address"));
@@ -110,10 +108,8 @@ static int add_entry(struct hf_feed_list *list, const json_t *entry)
 	/* If the name is truncated, it is also too long for the file, and the address is used
 	 * instead. */
 	snprintf(name, sizeof(name), "%s.%s", host ? host : "", id ? id : "");
-	err = hf_feed_list_add(list, name, address, weight ? weight : HF_CONFIG_WEIGHT_DEFAULT,
-			       health.is_in_maintenance || !weight);
-	/* Skip an address that can't be a backend, such as a host name, but keep the others. */
-	return err == -ENOMEM ? err : 0;
+	return hf_feed_list_add(list, name, address, weight ? weight : HF_CONFIG_WEIGHT_DEFAULT,
+				health.is_in_maintenance || !weight);
 }
 
 static bool take_health(struct consul *c)

@@ -53,7 +53,7 @@ int hf_feed_list_add(struct hf_feed_list *list, const char *name, const char *ad
 
 	if (hf_address_parse(address, &m.address) < 0 || !hf_address_is_routable(&m.address)) {
 		list->left_out++;
-		return -EINVAL;
+		return 0;
 	}
 	if (name && is_file_name(name))
 		snprintf(m.name, sizeof(m.name), "%s", name);

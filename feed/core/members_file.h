@@ -21,7 +21,8 @@ struct hf_feed_list {
 };
 
 /* Adds a member. If the name is missing or not valid in the file, the address becomes its name.
- * Returns 0, -EINVAL if a backend can't have this address, or -ENOMEM. */
+ * An address that a backend can't have, such as a host name, only counts in `left_out`. Returns 0
+ * or -ENOMEM. */
 int hf_feed_list_add(struct hf_feed_list *list, const char *name, const char *address,
 		     uint32_t weight, bool is_drained);
 /* Adds all members of another list. Returns 0 or -ENOMEM. */

@@ -55,14 +55,11 @@ static int add_endpoint(struct hf_feed_list *list, const json_t *endpoint)
 	const char *address = json_string_value(json_array_get(addresses, 0));
 	enum condition condition = condition_of(endpoint);
 	char name[HF_CONFIG_NAME_MAX + 8];
-	int err;
 
 	if (!address || condition == NO_MEMBER)
 		return 0;
-	err = hf_feed_list_add(list, write_member_name(endpoint, address, name), address,
-			       HF_CONFIG_WEIGHT_DEFAULT, condition == DRAINED);
-	/* Skip an address that can't be a backend, such as a host name, but keep the others. */
-	return err == -ENOMEM ? err : 0;
+	return hf_feed_list_add(list, write_member_name(endpoint, address, name), address,
+				HF_CONFIG_WEIGHT_DEFAULT, condition == DRAINED);
 }
 
 static bool has_port(const json_t *object, const char *wanted)
