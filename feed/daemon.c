@@ -224,13 +224,6 @@ static void run_loop(struct feed *f)
 	uv_close((uv_handle_t *)&f->writing, NULL);
 }
 
-static struct hf_feed_source *new_source(const struct hf_feed_settings *s)
-{
-	if (s->is_consul)
-		return hf_consul_new(s->service);
-	return hf_watch_new(s->name_space, s->service, s->port);
-}
-
 static int serve_feed(struct feed *f)
 {
 	int err = uv_loop_init(&f->loop);
@@ -267,7 +260,9 @@ int hf_feed_run(const struct hf_feed_settings *settings, const char *name)
 	err = hf_user_become(user);
 	if (err)
 		return err;
-	f.source = new_source(settings);
+	f.source = settings->is_consul
+			   ? hf_consul_new(settings->service)
+			   : hf_watch_new(settings->name_space, settings->service, settings->port);
 	if (!f.source) {
 		hf_error("out of memory");
 		return -ENOMEM;

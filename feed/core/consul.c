@@ -186,7 +186,6 @@ struct hf_feed_source *hf_consul_new(const char *service)
 	c->source.kind = &consul_kind;
 	if (asprintf(&c->path, "/v1/health/service/%s", service) >= 0)
 		return &c->source;
-	c->path = NULL;
-	free_consul(&c->source);
+	free(c);
 	return NULL;
 }

@@ -92,8 +92,6 @@ static struct hf_feed_slice **find_slice(struct hf_feed_slices *slices, const ch
 
 static void free_slice(struct hf_feed_slice *slice)
 {
-	if (!slice)
-		return;
 	hf_feed_list_clear(&slice->members);
 	free(slice->name);
 	free(slice);
