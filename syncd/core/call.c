@@ -17,7 +17,6 @@ int hf_call_new(struct hf_sync *s, uint64_t id, uint32_t program, const uint8_t 
 		size_t length, struct hf_us now, struct hf_call **call,
 		struct hf_call_request *request)
 {
-	Holdfast__Datagram d = HOLDFAST__DATAGRAM__INIT;
 	Holdfast__Call body = HOLDFAST__CALL__INIT;
 	const struct hf_member *m = hf_members_find(&s->members, id);
 	uint64_t nonce[HF_FRAME_NONCE / 8];
@@ -36,9 +35,7 @@ int hf_call_new(struct hf_sync *s, uint64_t id, uint32_t program, const uint8_t 
 	body.program = program;
 	body.message.data = (uint8_t *)message;
 	body.message.len = length;
-	d.body_case = HOLDFAST__DATAGRAM__BODY_CALL;
-	d.call = &body;
-	request->length = hf_request_seal(s, m, &d);
+	request->length = hf_request_seal(s, m, &body.base);
 	memcpy(request->bytes, s->sealed, request->length);
 	request->to = m->facts.endpoint;
 	hf_frames_key((*call)->reader.key, HF_FRAMES_CALL, &s->keys.key[0], (uint8_t *)nonce,

@@ -218,7 +218,6 @@ static struct hf_us resend_after(const struct hf_channel *c, const struct hf_bat
 
 static void send_batch(struct hf_sync *s, struct hf_member *member, struct hf_batch *batch)
 {
-	Holdfast__Datagram d = HOLDFAST__DATAGRAM__INIT;
 	Holdfast__Records message = HOLDFAST__RECORDS__INIT;
 	uint8_t packed[HF_PACKED_SIZE(HF_CHANNEL_BATCH_MAX)];
 	struct hf_channel *c = member->channel;
@@ -231,9 +230,7 @@ static void send_batch(struct hf_sync *s, struct hf_member *member, struct hf_ba
 	message.sequence = batch->sequence;
 	message.packed.data = packed;
 	message.packed.len = hf_records_pack(batch->records, batch->count, hf_stamp_now(s), packed);
-	d.body_case = HOLDFAST__DATAGRAM__BODY_RECORDS;
-	d.records = &message;
-	hf_send(s, member, &d);
+	hf_send(s, member, &message.base);
 	due = hf_after(s->now, resend_after(c, batch));
 	if (due.us < c->next_resend.us)
 		c->next_resend = due;
@@ -437,15 +434,12 @@ void hf_channel_take_acks(struct hf_sync *s, struct hf_member *member,
 
 static void send_acks(struct hf_sync *s, struct hf_member *member)
 {
-	Holdfast__Datagram d = HOLDFAST__DATAGRAM__INIT;
 	Holdfast__RecordsAck acks = HOLDFAST__RECORDS_ACK__INIT;
 	struct hf_channel *c = member->channel;
 
 	acks.sequence = c->acks;
 	acks.n_sequence = c->ack_count;
-	d.body_case = HOLDFAST__DATAGRAM__BODY_RECORDS_ACK;
-	d.records_ack = &acks;
-	hf_send(s, member, &d);
+	hf_send(s, member, &acks.base);
 	c->ack_count = 0;
 	c->ack_at.us = HF_NEVER;
 }

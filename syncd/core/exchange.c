@@ -201,7 +201,6 @@ bool hf_exchanges_are_confirmed(const struct hf_sync *s)
 /* Returns the number of records that it read. */
 static uint64_t send_digests(struct hf_sync *s, struct hf_member *m, uint32_t page)
 {
-	Holdfast__Datagram d = HOLDFAST__DATAGRAM__INIT;
 	Holdfast__Compare compare = HOLDFAST__COMPARE__INIT;
 	struct hf_exchange *x = m->exchange;
 	uint8_t entries[HF_EXCHANGE_PAGE * ENTRY], *p = entries;
@@ -225,9 +224,7 @@ static uint64_t send_digests(struct hf_sync *s, struct hf_member *m, uint32_t pa
 	compare.before = x->before.tenths;
 	compare.shards.data = entries;
 	compare.shards.len = p - entries;
-	d.body_case = HOLDFAST__DATAGRAM__BODY_COMPARE;
-	d.compare = &compare;
-	hf_send(s, m, &d);
+	hf_send(s, m, &compare.base);
 	return records;
 }
 
@@ -410,7 +407,6 @@ static bool may_compare(const struct hf_sync *s, struct hf_member *m,
 void hf_exchange_take_compare(struct hf_sync *s, struct hf_member *from,
 			      const Holdfast__Compare *compare)
 {
-	Holdfast__Datagram d = HOLDFAST__DATAGRAM__INIT;
 	Holdfast__Differ differ = HOLDFAST__DIFFER__INIT;
 	uint8_t shards[HF_EXCHANGE_PAGE * 2];
 	size_t count = compare->shards.len / ENTRY, differing = 0;
@@ -443,9 +439,7 @@ void hf_exchange_take_compare(struct hf_sync *s, struct hf_member *from,
 	differ.full = hf_store_is_full(s->store);
 	differ.shards.data = shards;
 	differ.shards.len = 2 * differing;
-	d.body_case = HOLDFAST__DATAGRAM__BODY_DIFFER;
-	d.differ = &differ;
-	hf_send(s, from, &d);
+	hf_send(s, from, &differ.base);
 }
 
 void hf_exchange_take_differ(struct hf_sync *s, struct hf_member *from,

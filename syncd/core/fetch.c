@@ -43,7 +43,6 @@ static struct hf_member *source_for(struct hf_sync *s, uint32_t shard)
 static void send_request(struct hf_sync *s, struct hf_member *source)
 {
 	struct hf_fetch *f = s->fetch;
-	Holdfast__Datagram d = HOLDFAST__DATAGRAM__INIT;
 	Holdfast__Fetch message = HOLDFAST__FETCH__INIT;
 	uint64_t nonce[HF_FRAME_NONCE / 8];
 	size_t length;
@@ -53,9 +52,7 @@ static void send_request(struct hf_sync *s, struct hf_member *source)
 	message.nonce.len = sizeof(nonce);
 	message.shards.data = (uint8_t *)&f->asked;
 	message.shards.len = sizeof(f->asked);
-	d.body_case = HOLDFAST__DATAGRAM__BODY_FETCH;
-	d.fetch = &message;
-	length = hf_request_seal(s, source, &d);
+	length = hf_request_seal(s, source, &message.base);
 	memset(&f->reader, 0, sizeof(f->reader));
 	hf_frames_key(f->reader.key, HF_FRAMES_SNAPSHOT, &s->keys.key[0], (uint8_t *)nonce,
 		      &s->self->party, &source->party);

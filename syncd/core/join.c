@@ -152,7 +152,6 @@ static bool all_is_sent(const struct hf_sync *s)
 static void leaving_turn(struct hf_sync *s)
 {
 	struct hf_joiner *j = &s->joiner;
-	Holdfast__Datagram farewell = HOLDFAST__DATAGRAM__INIT;
 
 	if (s->now.us < j->leave_until.us && !all_is_sent(s)) {
 		hf_wake(s, j->leave_until);
@@ -161,7 +160,7 @@ static void leaving_turn(struct hf_sync *s)
 	hf_self_leaves(s);
 	/* Tell more members than usual, because this node can't repeat the rumour. */
 	for (uint32_t i = 0; i < s->members.live_count && i < HF_FAREWELLS; i++)
-		hf_send(s, s->members.live[i], &farewell);
+		hf_send(s, s->members.live[i], NULL);
 	hf_readiness_set(s, HF_GONE);
 }
 

@@ -58,16 +58,13 @@ static uint32_t wire_ticket(const struct hf_lookup *l)
 static void send_lookup(struct hf_sync *s, struct hf_lookup *l, struct hf_member *m,
 			const uint64_t *digests, uint32_t count)
 {
-	Holdfast__Datagram d = HOLDFAST__DATAGRAM__INIT;
 	Holdfast__Lookup message = HOLDFAST__LOOKUP__INIT;
 	uint8_t packed[HF_SYNC_LOOKUP_MAX * HF_PACKED_DIGEST];
 
 	message.ticket = wire_ticket(l);
 	message.digests.data = packed;
 	message.digests.len = hf_digests_pack(digests, count, packed);
-	d.body_case = HOLDFAST__DATAGRAM__BODY_LOOKUP;
-	d.lookup = &message;
-	hf_send(s, m, &d);
+	hf_send(s, m, &message.base);
 }
 
 /* Records that fit in an answer. */
@@ -152,7 +149,6 @@ int hf_sync_lookup(struct hf_sync *s, const uint64_t *digests, uint32_t count, u
 
 void hf_lookup_take(struct hf_sync *s, struct hf_member *from, const Holdfast__Lookup *lookup)
 {
-	Holdfast__Datagram d = HOLDFAST__DATAGRAM__INIT;
 	Holdfast__Answer answer = HOLDFAST__ANSWER__INIT;
 	uint64_t digests[HF_SYNC_LOOKUP_MAX];
 	struct hf_record known[HF_SYNC_LOOKUP_MAX];
@@ -175,9 +171,7 @@ void hf_lookup_take(struct hf_sync *s, struct hf_member *from, const Holdfast__L
 	answer.ticket = lookup->ticket;
 	answer.packed.data = packed;
 	answer.packed.len = hf_records_pack(known, count, hf_stamp_now(s), packed);
-	d.body_case = HOLDFAST__DATAGRAM__BODY_ANSWER;
-	d.answer = &answer;
-	hf_send(s, from, &d);
+	hf_send(s, from, &answer.base);
 }
 
 static void add_found(struct hf_lookup *l, const struct hf_record *record)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "syncd/core/message.h"
 
+#include <string.h>
+
 #include "lib/board.h"
 #include "syncd/core/rumour.h"
 #include "syncd/core/state.h"
@@ -44,32 +46,50 @@ static void fill_about(const struct hf_sync *s, Holdfast__About *about)
 	about->board = hf_board_digest(s->notices.board);
 }
 
-/* Returns 0 if it does not fit, which would be a bug in this node. Nothing is sent then. */
-static size_t pack_datagram(struct hf_sync *s, const Holdfast__Datagram *datagram)
+/* Returns a datagram that has this body in the field of its type; NULL: it has none. */
+static Holdfast__Datagram wrap_body(const ProtobufCMessage *body)
 {
-	size_t size = holdfast__datagram__get_packed_size(datagram);
+	const ProtobufCMessageDescriptor *kind = &holdfast__datagram__descriptor;
+	Holdfast__Datagram datagram = HOLDFAST__DATAGRAM__INIT;
 
-	if (size > sizeof(s->plain))
-		return 0;
-	return holdfast__datagram__pack(datagram, s->plain);
+	for (unsigned int i = 0; body && i < kind->n_fields; i++) {
+		if (kind->fields[i].descriptor != body->descriptor)
+			continue;
+		datagram.body_case = kind->fields[i].id;
+		memcpy((char *)&datagram + kind->fields[i].offset, &body, sizeof(void *));
+	}
+	return datagram;
 }
 
-size_t hf_seal_message(struct hf_sync *s, const struct hf_party *recipient,
-		       Holdfast__Datagram *datagram)
+/* A datagram that does not fit would be a bug in this node, and is sealed without contents. */
+static size_t seal_datagram(struct hf_sync *s, const struct hf_party *recipient,
+			    Holdfast__Datagram datagram)
 {
 	Holdfast__About about;
-	size_t length;
+	size_t length = 0;
 
 	fill_about(s, &about);
-	datagram->about = &about;
-	length = pack_datagram(s, datagram);
-	datagram->about = NULL;
+	datagram.about = &about;
+	if (holdfast__datagram__get_packed_size(&datagram) <= sizeof(s->plain))
+		length = holdfast__datagram__pack(&datagram, s->plain);
 	return hf_seal(&s->keys, s->settings.cluster, &s->self->party, ++s->counter, recipient,
 		       s->plain, length, s->sealed);
 }
 
-static void send_sealed(struct hf_sync *s, const struct hf_endpoint *to, size_t length)
+size_t hf_seal_message(struct hf_sync *s, const struct hf_party *recipient,
+		       const ProtobufCMessage *body)
 {
+	return seal_datagram(s, recipient, wrap_body(body));
+}
+
+static void send_datagram(struct hf_sync *s, const struct hf_endpoint *to,
+			  const struct hf_party *recipient, Holdfast__Datagram datagram)
+{
+	size_t length;
+
+	if (s->joiner.readiness == HF_GONE)
+		return;
+	length = seal_datagram(s, recipient, datagram);
 	s->counters.datagrams_sent++;
 	s->counters.bytes_sent += length;
 	s->output.datagram(s->output.udp, to, s->sealed, length);
@@ -92,40 +112,37 @@ static bool carries_rumours(const Holdfast__Datagram *datagram)
 	case HOLDFAST__DATAGRAM__BODY_RELAY:
 	case HOLDFAST__DATAGRAM__BODY_NACK:
 	case HOLDFAST__DATAGRAM__BODY_STATE_PULL:
-		return !datagram->n_rumours;
+		return true;
 	default:
 		return false;
 	}
 }
 
-void hf_send(struct hf_sync *s, struct hf_member *to, Holdfast__Datagram *datagram)
+void hf_send(struct hf_sync *s, struct hf_member *to, const ProtobufCMessage *body)
 {
+	Holdfast__Datagram datagram = wrap_body(body);
 	struct hf_rumour_page page;
 	size_t room = s->settings.datagram - HF_SEAL_OVERHEAD - ABOUT_ROOM;
 
-	if (s->joiner.readiness == HF_GONE)
-		return;
-	page.count = 0;
-	if (carries_rumours(datagram)) {
-		hf_rumour_fill(s, to, &page, room - holdfast__datagram__get_packed_size(datagram));
-		datagram->n_rumours = page.count;
-		datagram->rumours = page.list;
+	if (carries_rumours(&datagram)) {
+		hf_rumour_fill(s, to, &page, room - holdfast__datagram__get_packed_size(&datagram));
+		datagram.n_rumours = page.count;
+		datagram.rumours = page.list;
 	}
-	send_sealed(s, &to->facts.endpoint, hf_seal_message(s, &to->party, datagram));
-	if (page.count) {
-		datagram->n_rumours = 0;
-		datagram->rumours = NULL;
-	}
+	send_datagram(s, &to->facts.endpoint, &to->party, datagram);
 }
 
-void hf_send_hello(struct hf_sync *s, const struct hf_endpoint *to,
-		   const struct hf_party *recipient, Holdfast__Hello *hello)
+void hf_send_rumours(struct hf_sync *s, struct hf_member *to, struct hf_rumour_page *page)
 {
 	Holdfast__Datagram datagram = HOLDFAST__DATAGRAM__INIT;
 
-	if (s->joiner.readiness == HF_GONE)
-		return;
-	datagram.body_case = HOLDFAST__DATAGRAM__BODY_HELLO;
-	datagram.hello = hello;
-	send_sealed(s, to, hf_seal_message(s, recipient, &datagram));
+	datagram.n_rumours = page->count;
+	datagram.rumours = page->list;
+	send_datagram(s, &to->facts.endpoint, &to->party, datagram);
+}
+
+void hf_send_hello(struct hf_sync *s, const struct hf_endpoint *to,
+		   const struct hf_party *recipient, const Holdfast__Hello *hello)
+{
+	send_datagram(s, to, recipient, wrap_body(&hello->base));
 }

@@ -11,23 +11,26 @@
 #include "proto/gossip.pb-c.h"
 #include "syncd/core/member.h"
 
+struct hf_rumour_page;
 struct hf_sync;
 
-/* Sends a datagram to a member. Adds this node's state (receive.c), and rumours if there is room.
- * `datagram` stays the caller's. */
-void hf_send(struct hf_sync *s, struct hf_member *to, Holdfast__Datagram *datagram);
+/* Sends a datagram with this body, which may be NULL, to a member. Adds this node's state
+ * (receive.c), and rumours if there is room. */
+void hf_send(struct hf_sync *s, struct hf_member *to, const ProtobufCMessage *body);
+/* The same with exactly these rumours, and no body. */
+void hf_send_rumours(struct hf_sync *s, struct hf_member *to, struct hf_rumour_page *page);
 
-/* The same to an endpoint, at first contact. `recipient` NULL: it is not known which node is
+/* Sends a hello to an endpoint, at first contact. `recipient` NULL: it is not known which node is
  * there. */
 void hf_send_hello(struct hf_sync *s, const struct hf_endpoint *to,
-		   const struct hf_party *recipient, Holdfast__Hello *hello);
+		   const struct hf_party *recipient, const Holdfast__Hello *hello);
 
 /* NULL: not decodable. Valid until the next one is decoded. */
 Holdfast__Datagram *hf_decode(struct hf_sync *s, const uint8_t *bytes, size_t length);
 
-/* Seals the datagram into s->sealed, and returns its length. */
+/* Seals a datagram with this body into s->sealed, and returns its length. */
 size_t hf_seal_message(struct hf_sync *s, const struct hf_party *recipient,
-		       Holdfast__Datagram *datagram);
+		       const ProtobufCMessage *body);
 
 /* The size that a message's body may have in any datagram, in bytes. */
 uint32_t hf_body_room(const struct hf_sync *s);

@@ -26,17 +26,14 @@ struct notice_page {
 
 static void send_notices(struct hf_sync *s, struct hf_member *to, struct notice_page *page)
 {
-	Holdfast__Datagram datagram = HOLDFAST__DATAGRAM__INIT;
 	Holdfast__Notices body = HOLDFAST__NOTICES__INIT;
 
 	if (!page->count)
 		return;
 	body.n_notices = page->count;
 	body.notices = page->list;
-	datagram.body_case = HOLDFAST__DATAGRAM__BODY_NOTICES;
-	datagram.notices = &body;
 	s->counters.notices_sent += page->count;
-	hf_send(s, to, &datagram);
+	hf_send(s, to, &body.base);
 	page->count = 0;
 	page->bytes = 0;
 }
@@ -154,7 +151,6 @@ void hf_notices_take_pull(struct hf_sync *s, struct hf_member *from,
 
 void hf_notices_follow(struct hf_sync *s, struct hf_member *from, uint64_t digest)
 {
-	Holdfast__Datagram datagram = HOLDFAST__DATAGRAM__INIT;
 	Holdfast__NoticesPull body = HOLDFAST__NOTICES_PULL__INIT;
 	uint64_t groups[HF_BOARD_GROUPS];
 
@@ -170,9 +166,7 @@ void hf_notices_follow(struct hf_sync *s, struct hf_member *from, uint64_t diges
 		groups[i] = hf_board_group_digest(s->notices.board, i);
 	body.groups.data = (uint8_t *)groups;
 	body.groups.len = sizeof(groups);
-	datagram.body_case = HOLDFAST__DATAGRAM__BODY_NOTICES_PULL;
-	datagram.notices_pull = &body;
-	hf_send(s, from, &datagram);
+	hf_send(s, from, &body.base);
 }
 
 void hf_notices_turn(struct hf_sync *s)

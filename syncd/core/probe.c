@@ -20,13 +20,10 @@
 
 static void send_ping(struct hf_sync *s, struct hf_member *m, uint32_t sequence)
 {
-	Holdfast__Datagram d = HOLDFAST__DATAGRAM__INIT;
 	Holdfast__Ping ping = HOLDFAST__PING__INIT;
 
 	ping.sequence = sequence;
-	d.body_case = HOLDFAST__DATAGRAM__BODY_PING;
-	d.ping = &ping;
-	hf_send(s, m, &d);
+	hf_send(s, m, &ping.base);
 }
 
 static void begin_round(struct hf_sync *s, struct hf_member *m)
@@ -66,14 +63,11 @@ void hf_probe_end(struct hf_sync *s, struct hf_member *m)
 
 static void ask_relay(struct hf_sync *s, struct hf_member *relay, const struct hf_member *m)
 {
-	Holdfast__Datagram d = HOLDFAST__DATAGRAM__INIT;
 	Holdfast__Relay ask = HOLDFAST__RELAY__INIT;
 
 	ask.sequence = m->probe.last;
 	ask.member = m->party.id;
-	d.body_case = HOLDFAST__DATAGRAM__BODY_RELAY;
-	d.relay = &ask;
-	hf_send(s, relay, &d);
+	hf_send(s, relay, &ask.base);
 }
 
 /* Asks three random members, or all if there are fewer. */
@@ -139,13 +133,10 @@ void hf_probe_accused(struct hf_sync *s, struct hf_member *m, uint64_t accuser)
 
 void hf_probe_take_ping(struct hf_sync *s, struct hf_member *from, const Holdfast__Ping *ping)
 {
-	Holdfast__Datagram d = HOLDFAST__DATAGRAM__INIT;
 	Holdfast__Ack ack = HOLDFAST__ACK__INIT;
 
 	ack.sequence = ping->sequence;
-	d.body_case = HOLDFAST__DATAGRAM__BODY_ACK;
-	d.ack = &ack;
-	hf_send(s, from, &d);
+	hf_send(s, from, &ack.base);
 }
 
 static void take_pong(struct hf_sync *s, struct hf_member *m, uint32_t sequence)
@@ -168,22 +159,13 @@ static void take_pong(struct hf_sync *s, struct hf_member *m, uint32_t sequence)
 static void report_ping(struct hf_sync *s, const struct hf_relayed_ping *relay, bool ack)
 {
 	struct hf_member *asker = hf_members_find(&s->members, relay->asker);
-	Holdfast__Datagram d = HOLDFAST__DATAGRAM__INIT;
 	Holdfast__Ack yes = HOLDFAST__ACK__INIT;
 	Holdfast__Nack no = HOLDFAST__NACK__INIT;
 
-	if (!asker || !hf_member_lives(asker))
-		return;
 	yes.sequence = no.sequence = relay->asked;
 	yes.member = no.member = relay->member;
-	if (ack) {
-		d.body_case = HOLDFAST__DATAGRAM__BODY_ACK;
-		d.ack = &yes;
-	} else {
-		d.body_case = HOLDFAST__DATAGRAM__BODY_NACK;
-		d.nack = &no;
-	}
-	hf_send(s, asker, &d);
+	if (asker && hf_member_lives(asker))
+		hf_send(s, asker, ack ? &yes.base : &no.base);
 }
 
 static void answer_relays(struct hf_sync *s, const struct hf_member *m, uint32_t sequence)

@@ -11,7 +11,6 @@
 
 void hf_pull_ask(struct hf_sync *s, struct hf_member *from)
 {
-	Holdfast__Datagram d = HOLDFAST__DATAGRAM__INIT;
 	Holdfast__StatePull pull = HOLDFAST__STATE_PULL__INIT;
 
 	if (s->now.us < s->knowledge.next_pull.us)
@@ -23,9 +22,7 @@ void hf_pull_ask(struct hf_sync *s, struct hf_member *from)
 		pull.groups.data = (uint8_t *)s->members.group;
 		pull.groups.len = sizeof(s->members.group);
 	}
-	d.body_case = HOLDFAST__DATAGRAM__BODY_STATE_PULL;
-	d.state_pull = &pull;
-	hf_send(s, from, &d);
+	hf_send(s, from, &pull.base);
 }
 
 /* Whether the asker has the same digest of the member's group as this node. */
@@ -56,7 +53,6 @@ void hf_pull_answer(struct hf_sync *s, struct hf_member *asker, const Holdfast__
 	if (hf_pulls_too_soon(s, &asker->pulled, PULL_EVERY))
 		return;
 	while (i < s->members.count) {
-		Holdfast__Datagram d = HOLDFAST__DATAGRAM__INIT;
 		struct hf_rumour_page page = { .count = 0 };
 		size_t room = hf_body_room(s);
 
@@ -64,9 +60,7 @@ void hf_pull_answer(struct hf_sync *s, struct hf_member *asker, const Holdfast__
 		       (knows_group(s, pull, s->members.all[i]) ||
 			hf_rumour_add(&page, s->members.all[i], true, &room)))
 			i++;
-		d.n_rumours = page.count;
-		d.rumours = page.list;
 		if (page.count)
-			hf_send(s, asker, &d);
+			hf_send_rumours(s, asker, &page);
 	}
 }

@@ -81,9 +81,9 @@ void hf_request_nonce(struct hf_sync *s, uint64_t nonce[HF_FRAME_NONCE / 8])
 		nonce[i] = hf_random_next(&s->random);
 }
 
-size_t hf_request_seal(struct hf_sync *s, const struct hf_member *to, Holdfast__Datagram *datagram)
+size_t hf_request_seal(struct hf_sync *s, const struct hf_member *to, const ProtobufCMessage *body)
 {
-	size_t length = hf_seal_message(s, &to->party, datagram);
+	size_t length = hf_seal_message(s, &to->party, body);
 
 	memmove(s->sealed + 2, s->sealed, length);
 	s->sealed[0] = length;

@@ -42,6 +42,6 @@ bool hf_request_open(struct hf_sync *sync, const uint8_t *bytes, size_t length, 
 /* For the parts of the core that send requests. */
 void hf_request_nonce(struct hf_sync *s, uint64_t nonce[HF_FRAME_NONCE / 8]);
 /* Seals a request into s->sealed, preceded by its length. Returns the number of bytes. */
-size_t hf_request_seal(struct hf_sync *s, const struct hf_member *to, Holdfast__Datagram *datagram);
+size_t hf_request_seal(struct hf_sync *s, const struct hf_member *to, const ProtobufCMessage *body);
 
 #endif

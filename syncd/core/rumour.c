@@ -116,14 +116,12 @@ void hf_rumour_fill(struct hf_sync *s, const struct hf_member *to, struct hf_rum
 
 void hf_rumours_turn(struct hf_sync *s)
 {
-	Holdfast__Datagram empty = HOLDFAST__DATAGRAM__INIT;
-
 	if (s->now.us >= s->rumours.at_once.us) {
 		s->rumours.at_once.us = HF_NEVER;
 		for (int i = 0; i < FANOUT && s->members.live_count; i++)
 			hf_send(s,
 				s->members.live[hf_random_below(&s->random, s->members.live_count)],
-				&empty);
+				NULL);
 	}
 	hf_wake(s, s->rumours.at_once);
 }
