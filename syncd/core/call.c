@@ -19,7 +19,6 @@ int hf_call_new(struct hf_sync *s, uint64_t id, uint32_t program, const uint8_t 
 {
 	Holdfast__Call body = HOLDFAST__CALL__INIT;
 	const struct hf_member *m = hf_members_find(&s->members, id);
-	uint64_t nonce[HF_FRAME_NONCE / 8];
 
 	s->now = now;
 	if (!m || m == s->self || !hf_member_lives(m))
@@ -29,17 +28,13 @@ int hf_call_new(struct hf_sync *s, uint64_t id, uint32_t program, const uint8_t 
 	*call = calloc(1, sizeof(**call));
 	if (!*call)
 		return -ENOMEM;
-	hf_request_nonce(s, nonce);
-	body.nonce.data = (uint8_t *)nonce;
-	body.nonce.len = sizeof(nonce);
 	body.program = program;
 	body.message.data = (uint8_t *)message;
 	body.message.len = length;
-	request->length = hf_request_seal(s, m, &body.base);
+	request->length =
+		hf_request_seal(s, m, &body.base, &body.nonce, HF_FRAMES_CALL, (*call)->reader.key);
 	memcpy(request->bytes, s->sealed, request->length);
 	request->to = m->facts.endpoint;
-	hf_frames_key((*call)->reader.key, HF_FRAMES_CALL, &s->keys.key[0], (uint8_t *)nonce,
-		      &s->self->party, &m->party);
 	return 0;
 }
 

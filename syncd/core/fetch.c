@@ -44,18 +44,13 @@ static void send_request(struct hf_sync *s, struct hf_member *source)
 {
 	struct hf_fetch *f = s->fetch;
 	Holdfast__Fetch message = HOLDFAST__FETCH__INIT;
-	uint64_t nonce[HF_FRAME_NONCE / 8];
 	size_t length;
 
-	hf_request_nonce(s, nonce);
-	message.nonce.data = (uint8_t *)nonce;
-	message.nonce.len = sizeof(nonce);
 	message.shards.data = (uint8_t *)&f->asked;
 	message.shards.len = sizeof(f->asked);
-	length = hf_request_seal(s, source, &message.base);
 	memset(&f->reader, 0, sizeof(f->reader));
-	hf_frames_key(f->reader.key, HF_FRAMES_SNAPSHOT, &s->keys.key[0], (uint8_t *)nonce,
-		      &s->self->party, &source->party);
+	length = hf_request_seal(s, source, &message.base, &message.nonce, HF_FRAMES_SNAPSHOT,
+				 f->reader.key);
 	f->open = true;
 	f->heard = s->now;
 	s->output.fetch(s->output.streams, &source->facts.endpoint, s->sealed, length);

@@ -75,16 +75,18 @@ bool hf_request_open(struct hf_sync *s, const uint8_t *bytes, size_t length, str
 	return true;
 }
 
-void hf_request_nonce(struct hf_sync *s, uint64_t nonce[HF_FRAME_NONCE / 8])
+size_t hf_request_seal(struct hf_sync *s, const struct hf_member *to, const ProtobufCMessage *body,
+		       ProtobufCBinaryData *nonce, const char what[8], uint8_t key[HF_CIPHER_KEY])
 {
+	uint64_t words[HF_FRAME_NONCE / 8];
+	size_t length;
+
 	for (int i = 0; i < HF_FRAME_NONCE / 8; i++)
-		nonce[i] = hf_random_next(&s->random);
-}
-
-size_t hf_request_seal(struct hf_sync *s, const struct hf_member *to, const ProtobufCMessage *body)
-{
-	size_t length = hf_seal_message(s, &to->party, body);
-
+		words[i] = hf_random_next(&s->random);
+	*nonce = (ProtobufCBinaryData){ .len = sizeof(words), .data = (uint8_t *)words };
+	hf_frames_key(key, what, &s->keys.key[0], nonce->data, &s->self->party, &to->party);
+	length = hf_seal_message(s, &to->party, body);
+	*nonce = (ProtobufCBinaryData){ 0 };
 	memmove(s->sealed + 2, s->sealed, length);
 	s->sealed[0] = length;
 	s->sealed[1] = length >> 8;

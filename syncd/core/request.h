@@ -39,9 +39,10 @@ size_t hf_request_length(const uint8_t *bytes);
 bool hf_request_open(struct hf_sync *sync, const uint8_t *bytes, size_t length, struct hf_us now,
 		     struct hf_request *request);
 
-/* For the parts of the core that send requests. */
-void hf_request_nonce(struct hf_sync *s, uint64_t nonce[HF_FRAME_NONCE / 8]);
-/* Seals a request into s->sealed, preceded by its length. Returns the number of bytes. */
-size_t hf_request_seal(struct hf_sync *s, const struct hf_member *to, const ProtobufCMessage *body);
+/* For the parts of the core that send requests. Seals `body` into s->sealed, preceded by its
+ * length, with a new nonce in its field `nonce`. Makes the `key` of the answer for the purpose
+ * `what` (frames.h). Returns the number of bytes. */
+size_t hf_request_seal(struct hf_sync *s, const struct hf_member *to, const ProtobufCMessage *body,
+		       ProtobufCBinaryData *nonce, const char what[8], uint8_t key[HF_CIPHER_KEY]);
 
 #endif
