@@ -3,7 +3,6 @@ add_library(sync_core STATIC
     core/agenda.c
     core/call.c
     core/channel.c
-    core/claim.c
     core/cluster_clock.c
     core/exchange.c
     core/fetch.c

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "syncd/core/greeting.h"
 
-#include "syncd/core/claim.h"
 #include "syncd/core/membership.h"
 #include "syncd/core/message.h"
 #include "syncd/core/pull.h"
@@ -65,15 +64,14 @@ static void send_greeting(struct hf_sync *s, const struct hf_endpoint *to,
 {
 	Holdfast__Hello hello = HOLDFAST__HELLO__INIT;
 	Holdfast__Member self, receiver;
-	uint8_t address[16], unused[16];
 
-	hf_claim_write(s->self, &self, true, address);
+	hf_claim_write(s->self, &self, true);
 	hello.self = &self;
 	hello.token = g->token;
 	hello.echo = g->echo;
 	hello.conflict = g->conflict;
 	if (g->receiver) {
-		hf_claim_write(g->receiver, &receiver, true, unused);
+		hf_claim_write(g->receiver, &receiver, true);
 		hello.receiver = &receiver;
 	}
 	hf_send_hello(s, to, party, &hello);

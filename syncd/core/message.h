@@ -28,6 +28,11 @@ void hf_send_hello(struct hf_sync *s, const struct hf_endpoint *to,
 /* NULL: not decodable. Valid until the next one is decoded. */
 Holdfast__Datagram *hf_decode(struct hf_sync *s, const uint8_t *bytes, size_t length);
 
+/* Reads a claim about a member. False: the message is not a claim within all limits. */
+bool hf_claim_read(const Holdfast__Member *message, struct hf_member_claim *claim);
+/* `facts`: includes the member's facts. The message then points into the member. */
+void hf_claim_write(const struct hf_member *member, Holdfast__Member *message, bool facts);
+
 /* Seals a datagram with this body into s->sealed, and returns its length. */
 size_t hf_seal_message(struct hf_sync *s, const struct hf_party *recipient,
 		       const ProtobufCMessage *body);

@@ -3,7 +3,6 @@
 
 #include "proto/gossip.pb-c.h"
 #include "syncd/core/channel.h"
-#include "syncd/core/claim.h"
 #include "syncd/core/cluster_clock.h"
 #include "syncd/core/exchange.h"
 #include "syncd/core/greeting.h"

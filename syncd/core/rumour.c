@@ -3,7 +3,6 @@
 
 #include <math.h>
 
-#include "syncd/core/claim.h"
 #include "syncd/core/message.h"
 #include "syncd/core/state.h"
 
@@ -72,7 +71,7 @@ bool hf_rumour_add(struct hf_rumour_page *page, const struct hf_member *about, b
 	if (page->count == HF_RUMOURS_MOST)
 		return false;
 	m = &page->members[page->count];
-	hf_claim_write(about, m, facts, page->addresses[page->count]);
+	hf_claim_write(about, m, facts);
 	size = holdfast__member__get_packed_size(m) + 3; /* with its tag and length */
 	if (size > *room)
 		return false;

@@ -25,7 +25,6 @@ void hf_rumour_stop(struct hf_sync *s, struct hf_member *about);
 struct hf_rumour_page {
 	Holdfast__Member members[HF_RUMOURS_MOST];
 	Holdfast__Member *list[HF_RUMOURS_MOST];
-	uint8_t addresses[HF_RUMOURS_MOST][16];
 	uint32_t count;
 };
 
