@@ -28,6 +28,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/queue.h>
 
 #include "lib/address.h"
 #include "lib/stamp.h"
@@ -134,7 +135,7 @@ struct hf_member {
 	/* Rumours about it (rumour.h). */
 	uint32_t rumour_left;
 	bool rumour_urgent;
-	struct hf_member *rumour_next, *rumour_previous;
+	TAILQ_ENTRY(hf_member) rumour;
 };
 
 /* An entry of the hash table. It has the id, too, so that a search need not read members. */

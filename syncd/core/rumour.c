@@ -10,43 +10,15 @@
 #define FANOUT	    3
 #define COALESCE    HF_MILLISECONDS(1)
 
-static struct hf_member **first_of(struct hf_sync *s, const struct hf_member *m)
+static struct hf_rumour_queue *queue_of(struct hf_sync *s, const struct hf_member *m)
 {
-	return &s->rumours.first[m->rumour_urgent ? 0 : 1];
-}
-
-static struct hf_member **last_of(struct hf_sync *s, const struct hf_member *m)
-{
-	return &s->rumours.last[m->rumour_urgent ? 0 : 1];
-}
-
-static void append_rumour(struct hf_sync *s, struct hf_member *m)
-{
-	m->rumour_next = NULL;
-	m->rumour_previous = *last_of(s, m);
-	if (m->rumour_previous)
-		m->rumour_previous->rumour_next = m;
-	else
-		*first_of(s, m) = m;
-	*last_of(s, m) = m;
-}
-
-static void detach_rumour(struct hf_sync *s, struct hf_member *m)
-{
-	if (m->rumour_previous)
-		m->rumour_previous->rumour_next = m->rumour_next;
-	else
-		*first_of(s, m) = m->rumour_next;
-	if (m->rumour_next)
-		m->rumour_next->rumour_previous = m->rumour_previous;
-	else
-		*last_of(s, m) = m->rumour_previous;
+	return m->rumour_urgent ? &s->rumours.urgent : &s->rumours.others;
 }
 
 void hf_rumour_stop(struct hf_sync *s, struct hf_member *about)
 {
 	if (about->rumour_left)
-		detach_rumour(s, about);
+		TAILQ_REMOVE(queue_of(s, about), about, rumour);
 	about->rumour_left = 0;
 }
 
@@ -55,7 +27,7 @@ void hf_rumour_start(struct hf_sync *s, struct hf_member *about, bool urgent)
 	hf_rumour_stop(s, about);
 	about->rumour_urgent = urgent;
 	about->rumour_left = TELL_FACTOR * (uint32_t)ceil(log10(s->members.live_count + 2));
-	append_rumour(s, about);
+	TAILQ_INSERT_TAIL(queue_of(s, about), about, rumour);
 	if (!urgent || s->rumours.at_once.us != HF_NEVER)
 		return;
 	s->rumours.at_once = hf_after(s->now, COALESCE);
@@ -80,24 +52,20 @@ bool hf_rumour_add(struct hf_rumour_page *page, const struct hf_member *about, b
 	return true;
 }
 
-static void fill_from(struct hf_sync *s, int class, const struct hf_member *to,
+static void fill_from(struct hf_rumour_queue *queue, const struct hf_member *to,
 		      struct hf_rumour_page *page, size_t *room)
 {
-	struct hf_member *m = s->rumours.first[class], *end = s->rumours.last[class], *next;
-	bool last;
+	struct hf_member *end = TAILQ_LAST(queue, hf_rumour_queue), *next;
 
-	for (; m; m = next) {
-		next = m->rumour_next;
-		last = m == end;
+	for (struct hf_member *m = TAILQ_FIRST(queue); m; m = next) {
+		next = m == end ? NULL : TAILQ_NEXT(m, rumour);
 		if (m != to || m->state == HF_MEMBER_ALIVE) {
 			if (!hf_rumour_add(page, m, m->state == HF_MEMBER_ALIVE, room))
 				return;
-			detach_rumour(s, m);
+			TAILQ_REMOVE(queue, m, rumour);
 			if (--m->rumour_left)
-				append_rumour(s, m);
+				TAILQ_INSERT_TAIL(queue, m, rumour);
 		}
-		if (last)
-			return;
 	}
 }
 
@@ -109,8 +77,8 @@ void hf_rumour_fill(struct hf_sync *s, const struct hf_member *to, struct hf_rum
 	 * can refute that (Lifeguard's buddy system). */
 	if (to->state != HF_MEMBER_ALIVE)
 		hf_rumour_add(page, to, false, &room);
-	for (int class = 0; class < 2; class ++)
-		fill_from(s, class, to, page, &room);
+	fill_from(&s->rumours.urgent, to, page, &room);
+	fill_from(&s->rumours.others, to, page, &room);
 }
 
 void hf_rumours_turn(struct hf_sync *s)

@@ -39,7 +39,7 @@ struct hf_prober {
 /* Two queues of members with rumours about them. The first one has urgent rumours, such as deaths
  * and returns, and is sent first. */
 struct hf_rumours {
-	struct hf_member *first[2], *last[2];
+	TAILQ_HEAD(hf_rumour_queue, hf_member) urgent, others;
 	struct hf_us at_once; /* when urgent ones are sent on their own; HF_NEVER: there are none */
 };
 

@@ -74,6 +74,8 @@ struct hf_sync *hf_sync_new(const struct hf_sync_settings *settings,
 	s->clock.set_at = now;
 	s->token_key = (struct hf_key){ settings->token_key[0], settings->token_key[1] };
 	hf_random_seed(&s->random, settings->seed);
+	TAILQ_INIT(&s->rumours.urgent);
+	TAILQ_INIT(&s->rumours.others);
 	hf_health_init(&s->health);
 	hf_owners_init(&s->view.now, settings->replicas);
 	s->view.settled = true;
