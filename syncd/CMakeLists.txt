@@ -17,7 +17,6 @@ add_library(sync_core STATIC
     core/notices.c
     core/owners.c
     core/probe.c
-    core/pull.c
     core/random.c
     core/receive.c
     core/records.c

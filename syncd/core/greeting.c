@@ -3,7 +3,7 @@
 
 #include "syncd/core/membership.h"
 #include "syncd/core/message.h"
-#include "syncd/core/pull.h"
+#include "syncd/core/rumour.h"
 #include "syncd/core/state.h"
 
 #define TOKEN_LIFE     HF_SECONDS(10)

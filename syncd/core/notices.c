@@ -5,7 +5,7 @@
 
 #include "proto/notice.h"
 #include "syncd/core/message.h"
-#include "syncd/core/pull.h"
+#include "syncd/core/rumour.h"
 #include "syncd/core/state.h"
 #include "syncd/core/sync.h"
 

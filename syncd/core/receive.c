@@ -11,8 +11,8 @@
 #include "syncd/core/message.h"
 #include "syncd/core/notices.h"
 #include "syncd/core/probe.h"
-#include "syncd/core/pull.h"
 #include "syncd/core/records.h"
+#include "syncd/core/rumour.h"
 #include "syncd/core/state.h"
 #include "syncd/core/sync.h"
 

@@ -2,6 +2,7 @@
 #include "syncd/core/rumour.h"
 
 #include <math.h>
+#include <string.h>
 
 #include "syncd/core/message.h"
 #include "syncd/core/state.h"
@@ -9,6 +10,7 @@
 #define TELL_FACTOR 4
 #define FANOUT	    3
 #define COALESCE    HF_MILLISECONDS(1)
+#define PULL_EVERY  HF_MILLISECONDS(250)
 
 static struct hf_rumour_queue *queue_of(struct hf_sync *s, const struct hf_member *m)
 {
@@ -34,8 +36,10 @@ void hf_rumour_start(struct hf_sync *s, struct hf_member *about, bool urgent)
 	hf_wake(s, s->rumours.at_once);
 }
 
-bool hf_rumour_add(struct hf_rumour_page *page, const struct hf_member *about, bool facts,
-		   size_t *room)
+/* Adds what is known about a member if it fits into *room bytes, and subtracts its size from them.
+ * False: it does not fit. */
+static bool add_rumour(struct hf_rumour_page *page, const struct hf_member *about, bool facts,
+		       size_t *room)
 {
 	Holdfast__Member *m;
 	size_t size;
@@ -60,7 +64,7 @@ static void fill_from(struct hf_rumour_queue *queue, const struct hf_member *to,
 	for (struct hf_member *m = TAILQ_FIRST(queue); m; m = next) {
 		next = m == end ? NULL : TAILQ_NEXT(m, rumour);
 		if (m != to || m->state == HF_MEMBER_ALIVE) {
-			if (!hf_rumour_add(page, m, m->state == HF_MEMBER_ALIVE, room))
+			if (!add_rumour(page, m, m->state == HF_MEMBER_ALIVE, room))
 				return;
 			TAILQ_REMOVE(queue, m, rumour);
 			if (--m->rumour_left)
@@ -76,7 +80,7 @@ void hf_rumour_fill(struct hf_sync *s, const struct hf_member *to, struct hf_rum
 	/* If this node considers the recipient suspect or dead, it tells it so first, so that it
 	 * can refute that (Lifeguard's buddy system). */
 	if (to->state != HF_MEMBER_ALIVE)
-		hf_rumour_add(page, to, false, &room);
+		add_rumour(page, to, false, &room);
 	fill_from(&s->rumours.urgent, to, page, &room);
 	fill_from(&s->rumours.others, to, page, &room);
 }
@@ -91,4 +95,59 @@ void hf_rumours_turn(struct hf_sync *s)
 				NULL);
 	}
 	hf_wake(s, s->rumours.at_once);
+}
+
+void hf_pull_ask(struct hf_sync *s, struct hf_member *from)
+{
+	Holdfast__StatePull pull = HOLDFAST__STATE_PULL__INIT;
+
+	if (s->now.us < s->knowledge.next_pull.us)
+		return;
+	s->knowledge.next_pull = hf_after(s->now, PULL_EVERY);
+	/* The digests cover live members only. A new node also needs the others, so it asks for
+	 * all. */
+	if (s->knowledge.was_equal) {
+		pull.groups.data = (uint8_t *)s->members.group;
+		pull.groups.len = sizeof(s->members.group);
+	}
+	hf_send(s, from, &pull.base);
+}
+
+/* Whether the asker has the same digest of the member's group as this node. */
+static bool knows_group(const struct hf_sync *s, const Holdfast__StatePull *pull,
+			const struct hf_member *m)
+{
+	uint32_t group = hf_member_group(m);
+	uint64_t theirs;
+
+	if (pull->groups.len != sizeof(s->members.group))
+		return false;
+	memcpy(&theirs, pull->groups.data + group * sizeof(theirs), sizeof(theirs));
+	return theirs == s->members.group[group];
+}
+
+bool hf_pulls_too_soon(const struct hf_sync *s, struct hf_us *last, struct hf_us every)
+{
+	if (last->us && s->now.us - last->us < every.us / 2)
+		return true;
+	*last = s->now;
+	return false;
+}
+
+void hf_pull_answer(struct hf_sync *s, struct hf_member *asker, const Holdfast__StatePull *pull)
+{
+	uint32_t i = 0;
+
+	if (hf_pulls_too_soon(s, &asker->pulled, PULL_EVERY))
+		return;
+	while (i < s->members.count) {
+		struct hf_rumour_page page = { .count = 0 };
+		size_t room = hf_body_room(s);
+
+		while (i < s->members.count && (knows_group(s, pull, s->members.all[i]) ||
+						add_rumour(&page, s->members.all[i], true, &room)))
+			i++;
+		if (page.count)
+			hf_send_rumours(s, asker, &page);
+	}
 }

@@ -6,6 +6,8 @@
  * has spread, and stops, after O(log n) rounds. There is at most one rumour about each member,
  * always the latest. Deaths, farewells and returns take precedence, and are also sent to three
  * members at once. So they reach a hundred nodes in about five steps, without waiting for pings.
+ *
+ * A node whose view of the members still differs pulls many members' states at once.
  */
 #ifndef HF_SYNC_RUMOUR_H
 #define HF_SYNC_RUMOUR_H
@@ -28,14 +30,19 @@ struct hf_rumour_page {
 	uint32_t count;
 };
 
-/* Adds what is known about a member if it fits into *room bytes, and subtracts its size from them.
- * False: it does not fit. */
-bool hf_rumour_add(struct hf_rumour_page *page, const struct hf_member *about, bool facts,
-		   size_t *room);
-
 /* Fills a page with rumours for a member, up to `room` bytes. */
 void hf_rumour_fill(struct hf_sync *s, const struct hf_member *to, struct hf_rumour_page *page,
 		    size_t room);
 void hf_rumours_turn(struct hf_sync *s);
+
+/* Asks a member for the states that differ, unless this node has asked one a moment ago. */
+void hf_pull_ask(struct hf_sync *s, struct hf_member *from);
+
+/* Sends all members of the groups that differ, with their facts, in as many datagrams as needed. */
+void hf_pull_answer(struct hf_sync *s, struct hf_member *asker, const Holdfast__StatePull *pull);
+
+/* Whether to ignore a request, because it follows the one at *last sooner than any syncd would send
+ * it. `every` is the interval at which a syncd asks. If false, *last is set to the current time. */
+bool hf_pulls_too_soon(const struct hf_sync *s, struct hf_us *last, struct hf_us every);
 
 #endif
