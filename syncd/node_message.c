@@ -50,7 +50,7 @@ static Holdfast__NodeMember *add_to_page(struct page *page, const struct hf_memb
 	n->config = m->facts.config;
 	n->gone = !hf_member_lives(m);
 	n->lost = hf_member_is_lost(m, now);
-	n->serves = hf_member_lives(m) && m->facts.ready;
+	n->serves = hf_member_may_own(m);
 	n->can_announce = n->serves && m->facts.can_announce;
 	n->lacks = m->facts.lacks;
 	page->list[page->count++] = n;

@@ -18,10 +18,10 @@ int hf_call_new(struct hf_sync *s, uint64_t id, uint32_t program, const uint8_t 
 		struct hf_call_request *request)
 {
 	Holdfast__Call body = HOLDFAST__CALL__INIT;
-	const struct hf_member *m = hf_members_find(&s->members, id);
+	const struct hf_member *m = hf_live_other(s, id);
 
 	s->now = now;
-	if (!m || m == s->self || !hf_member_lives(m))
+	if (!m)
 		return -ENOENT;
 	if (!length || length > HF_CALL_MESSAGE)
 		return -EMSGSIZE;

@@ -162,11 +162,9 @@ void hf_exchanges_begin(struct hf_sync *s)
 		if (!hf_store_shard_count(s->store, shard) && !hf_owners_owns(owners, shard, self))
 			continue;
 		for (uint32_t rank = 0; rank < owners->replicas; rank++) {
-			uint64_t id = owners->owner[shard][rank];
-			struct hf_member *m =
-				id && id != self ? hf_members_find(&s->members, id) : NULL;
+			struct hf_member *m = hf_live_other(s, owners->owner[shard][rank]);
 
-			if (m && hf_member_lives(m))
+			if (m)
 				exchange_of(s, m);
 		}
 	}

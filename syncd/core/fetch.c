@@ -32,9 +32,9 @@ static struct hf_member *source_for(struct hf_sync *s, uint32_t shard)
 
 	for (uint32_t i = 0; i < owners->replicas; i++) {
 		uint64_t id = owners->owner[shard][(s->fetch->failures + i) % owners->replicas];
-		struct hf_member *m = id ? hf_members_find(&s->members, id) : NULL;
+		struct hf_member *m = hf_live_other(s, id);
 
-		if (m && m != s->self && hf_member_lives(m))
+		if (m)
 			return m;
 	}
 	return NULL;

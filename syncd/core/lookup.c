@@ -20,16 +20,12 @@ _Static_assert(ATTEMPTS > 2 * HF_REPLICAS_MAX, "owners and previous owners are a
 static struct hf_member *find_candidate(struct hf_sync *s, uint64_t digest, uint32_t attempt)
 {
 	const struct hf_owners *owners = &s->view.now;
-	struct hf_member *m;
-	uint64_t id;
 
 	if (attempt >= owners->replicas) {
 		attempt -= owners->replicas;
 		owners = s->view.previous;
 	}
-	id = owners ? owners->owner[hf_shard(digest)][attempt] : 0;
-	m = id && id != s->self->party.id ? hf_members_find(&s->members, id) : NULL;
-	return m && hf_member_lives(m) ? m : NULL;
+	return owners ? hf_live_other(s, owners->owner[hf_shard(digest)][attempt]) : NULL;
 }
 
 static void take_found(struct hf_lookup *l, uint32_t i, const struct hf_record *record)

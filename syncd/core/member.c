@@ -78,6 +78,8 @@ void hf_members_count(struct hf_members *members, const struct hf_member *member
 	uint64_t share =
 		hf_mix(member->party.id ^ hf_mix(member->party.boot ^ hf_mix(member->incarnation)));
 
+	if (!hf_member_lives(member))
+		return;
 	if (!in)
 		share = -share;
 	members->digest += share;

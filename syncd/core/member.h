@@ -177,6 +177,11 @@ static inline bool hf_member_lives(const struct hf_member *member)
 	return member->state == HF_MEMBER_ALIVE || member->state == HF_MEMBER_SUSPECT;
 }
 
+static inline bool hf_member_may_own(const struct hf_member *member)
+{
+	return hf_member_lives(member) && member->facts.ready;
+}
+
 /* A dead member is *lost* for this long: perhaps its syncd was only not scheduled, or the network
  * was partitioned. Its data plane keeps forwarding, and still knows its flows. Stalls of machines
  * are shorter than this, and connections can't wait any longer. */
@@ -192,7 +197,7 @@ bool hf_member_accept(struct hf_member *member, uint64_t counter);
 /* Whether the claim replaces what is known of the member. */
 bool hf_claim_counts(const struct hf_member_claim *claim, const struct hf_member *known);
 
-/* Adds a member to the digests, or removes it from them. */
+/* Adds a member to the digests, or removes it from them. Only live members count. */
 void hf_members_count(struct hf_members *members, const struct hf_member *member, bool in);
 
 static inline uint32_t hf_member_group(const struct hf_member *member)

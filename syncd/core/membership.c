@@ -20,23 +20,11 @@
 #define UNHEARD_KEPT HF_SECONDS(600)
 #define FORGET_EVERY HF_SECONDS(10)
 
-static void count_in(struct hf_sync *s, const struct hf_member *m)
-{
-	if (hf_member_lives(m))
-		hf_members_count(&s->members, m, true);
-}
-
-static void count_out(struct hf_sync *s, const struct hf_member *m)
-{
-	if (hf_member_lives(m))
-		hf_members_count(&s->members, m, false);
-}
-
 static void raise_incarnation(struct hf_sync *s, uint32_t above, bool urgent)
 {
-	count_out(s, s->self);
+	hf_members_count(&s->members, s->self, false);
 	s->self->incarnation = above + 1;
-	count_in(s, s->self);
+	hf_members_count(&s->members, s->self, true);
 	s->knowledge.changed_at = s->now;
 	hf_rumour_start(s, s->self, urgent);
 }
@@ -53,12 +41,12 @@ void hf_self_begins_new_life(struct hf_sync *s)
 {
 	if (s->self->state == HF_MEMBER_LEFT)
 		return;
-	count_out(s, s->self);
+	hf_members_count(&s->members, s->self, false);
 	s->self->party.boot = hf_mix(hf_random_next(&s->random) ^ hf_mix(s->now.us) ^
 				     hf_mix(hf_stamp_now(s).tenths)) |
 			      1;
 	s->counter = 0;
-	count_in(s, s->self);
+	hf_members_count(&s->members, s->self, true);
 	hf_self_changed(s);
 	s->output.export_again(s->output.node, &hf_all_shards);
 }
@@ -66,7 +54,7 @@ void hf_self_begins_new_life(struct hf_sync *s)
 void hf_self_leaves(struct hf_sync *s)
 {
 	hf_self_changed(s);
-	count_out(s, s->self);
+	hf_members_count(&s->members, s->self, false);
 	s->self->state = HF_MEMBER_LEFT;
 	s->self->rumour_left = HF_FAREWELLS;
 }
@@ -150,14 +138,9 @@ static void set_state(struct hf_sync *s, struct hf_member *m, const struct hf_me
 	/* Suspecting a member does not end its life, and a refutation does not begin one. */
 	if (another || hf_member_lives(m) != lived)
 		m->since = s->now;
-	count_in(s, m);
+	hf_members_count(&s->members, m, true);
 	hf_members_set_live(&s->members, m, hf_member_lives(m));
 	s->knowledge.changed_at = s->now;
-}
-
-static bool is_owner(const struct hf_member *m)
-{
-	return hf_member_lives(m) && m->facts.ready;
 }
 
 /* Whether both lead to the same choice of the nodes that announce each VIP. */
@@ -182,12 +165,12 @@ static void take_claim(struct hf_sync *s, struct hf_member *m, const struct hf_m
 	bool is_new = !m->party.boot, restarted = !is_new && claim->party.boot != m->party.boot;
 	enum hf_member_state before = m->state;
 	bool returned = !hf_member_lives(m) && claim->state == HF_MEMBER_ALIVE;
-	bool owned = !is_new && is_owner(m), changes_view;
+	bool owned = !is_new && hf_member_may_own(m), changes_view;
 	bool announces_alike = !claim->has_facts || announce_alike(&m->facts, &claim->facts);
 	const struct hf_common common = hf_members_common(&s->members);
 
 	if (!is_new)
-		count_out(s, m);
+		hf_members_count(&s->members, m, false);
 	if (!is_new && (restarted || claim->state >= HF_MEMBER_DEAD))
 		hf_view_loses(s, m);
 	if (restarted)
@@ -200,7 +183,7 @@ static void take_claim(struct hf_sync *s, struct hf_member *m, const struct hf_m
 		hf_probe_end(s, m);
 	if (!hf_member_lives(m))
 		end_dealings(s, m);
-	changes_view = restarted || owned != is_owner(m);
+	changes_view = restarted || owned != hf_member_may_own(m);
 	hf_rumour_start(s, m, !hf_member_lives(m) || returned || changes_view);
 	if (changes_view)
 		hf_view_changes(s);

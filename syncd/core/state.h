@@ -202,6 +202,14 @@ static inline struct hf_stamp hf_stamp_now(const struct hf_sync *s)
 	return hf_stamp_at(s, s->now);
 }
 
+/* Returns the member with this id if it is another node, and lives. Else NULL, also for id 0. */
+static inline struct hf_member *hf_live_other(const struct hf_sync *s, uint64_t id)
+{
+	struct hf_member *m = hf_members_find(&s->members, id);
+
+	return m && m != s->self && hf_member_lives(m) ? m : NULL;
+}
+
 static inline void hf_report(struct hf_sync *s, const struct hf_event *event)
 {
 	s->output.event(s->output.node, event);

@@ -76,11 +76,6 @@ bool hf_view_is_sure(const struct hf_sync *s)
 	       s->now.us - s->view.disturbed.us >= SURE_AFTER.us && all_choose_alike(s);
 }
 
-static bool may_own(const struct hf_member *m)
-{
-	return hf_member_lives(m) && m->facts.ready;
-}
-
 /* All nodes export their flows of a lost owner's shards again. It would be hard to know whether
  * another node still holds them, and merging costs little. This includes shards that it owned
  * before: it may have been about to hand them over. */
@@ -111,7 +106,7 @@ static uint64_t next_view(const struct hf_sync *s)
 	uint64_t view = 0;
 
 	for (uint32_t i = 0; i < s->members.count; i++)
-		if (may_own(s->members.all[i]))
+		if (hf_member_may_own(s->members.all[i]))
 			view += hf_owners_share(s->members.all[i]->party.id);
 	return view;
 }
@@ -129,7 +124,7 @@ static void follow_members(struct hf_sync *s)
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < s->members.count; i++)
-		if (may_own(s->members.all[i]))
+		if (hf_member_may_own(s->members.all[i]))
 			ids[count++] = s->members.all[i]->party.id;
 	qsort(ids, count, sizeof(ids[0]), compare_ids);
 	hf_owners_set(&s->view.now, ids, count);
