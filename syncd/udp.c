@@ -5,6 +5,7 @@
 #include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "lib/log.h"
@@ -168,8 +169,6 @@ int hf_udp_find_route(const struct hf_endpoint *to, struct hf_address *source, u
 		return err ? err : -EAFNOSUPPORT;
 	*source = own.address;
 	mtu -= v4 ? IPV4_HEADERS : IPV6_HEADERS;
-	if (mtu < HF_SYNC_DATAGRAM_MIN)
-		mtu = HF_SYNC_DATAGRAM_MIN;
-	*datagram = mtu > HF_SYNC_DATAGRAM_MAX ? HF_SYNC_DATAGRAM_MAX : mtu;
+	*datagram = MIN(MAX(mtu, HF_SYNC_DATAGRAM_MIN), HF_SYNC_DATAGRAM_MAX);
 	return 0;
 }

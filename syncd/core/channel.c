@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "syncd/core/exchange.h"
 #include "syncd/core/message.h"
@@ -207,13 +208,11 @@ static void take_batch(struct hf_queue *q, struct hf_batch *batch, uint32_t most
 
 static struct hf_us resend_after(const struct hf_channel *c, const struct hf_batch *batch)
 {
-	struct hf_us wait = { c->round_trip.us + 4 * c->variation.us };
+	int64_t wait = MAX(c->round_trip.us + 4 * c->variation.us, RESEND_LEAST.us);
 
-	if (wait.us < RESEND_LEAST.us)
-		wait = RESEND_LEAST;
-	for (uint32_t i = 1; i < batch->tries && wait.us < RESEND_MOST.us; i++)
-		wait.us *= 2;
-	return wait.us < RESEND_MOST.us ? wait : RESEND_MOST;
+	for (uint32_t i = 1; i < batch->tries && wait < RESEND_MOST.us; i++)
+		wait *= 2;
+	return HF_US(MIN(wait, RESEND_MOST.us));
 }
 
 static void send_batch(struct hf_sync *s, struct hf_member *member, struct hf_batch *batch)
@@ -232,8 +231,7 @@ static void send_batch(struct hf_sync *s, struct hf_member *member, struct hf_ba
 	message.packed.len = hf_records_pack(batch->records, batch->count, hf_stamp_now(s), packed);
 	hf_send(s, member, &message.base);
 	due = hf_after(s->now, resend_after(c, batch));
-	if (due.us < c->next_resend.us)
-		c->next_resend = due;
+	c->next_resend.us = MIN(c->next_resend.us, due.us);
 	hf_agenda_add(s, member, c->next_resend);
 }
 
@@ -264,11 +262,8 @@ static bool grow_flight(struct hf_channel *c)
 static bool cut_batch(struct hf_sync *s, struct hf_member *member, uint32_t size)
 {
 	struct hf_channel *c = member->channel;
-	uint32_t left = count_queued(&c->exceptions) + count_queued(&c->others);
 	struct hf_batch *batch = NULL;
 
-	if (size > left)
-		size = left;
 	if (grow_flight(c))
 		batch = malloc(sizeof(*batch) + size * sizeof(batch->records[0]));
 	if (!batch)
@@ -315,7 +310,7 @@ static void send_queued(struct hf_sync *s, struct hf_member *member)
 			hf_agenda_add(s, member, c->flush);
 			return;
 		}
-		if (!cut_batch(s, member, size))
+		if (!cut_batch(s, member, MIN(size, left)))
 			return;
 	}
 	if (!left)
@@ -386,11 +381,9 @@ static void count_losses(struct hf_sync *s, struct hf_channel *c)
 	if (s->now.us < c->round_ends.us)
 		return;
 	if (c->round_lost * LOSS_TOLERATED > c->round_sent && c->round_lost > 1)
-		c->threshold = c->window =
-			c->window / 2 < WINDOW_LEAST ? WINDOW_LEAST : c->window / 2;
+		c->threshold = c->window = MAX(c->window / 2, WINDOW_LEAST);
 	c->round_sent = c->round_lost = 0;
-	c->round_ends =
-		hf_after(s->now, c->round_trip.us > ROUND_LEAST.us ? c->round_trip : ROUND_LEAST);
+	c->round_ends = hf_after(s->now, HF_US(MAX(c->round_trip.us, ROUND_LEAST.us)));
 }
 
 static void end_batch(struct hf_sync *s, struct hf_channel *c, uint32_t sequence)

@@ -2,6 +2,7 @@
 #include "syncd/core/cluster_clock.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "syncd/core/channel.h"
 #include "syncd/core/membership.h"
@@ -70,12 +71,10 @@ static int64_t find_majority(const struct hf_sync *s)
 		all++;
 		if (m->clock_ahead > HF_CLOCK_LEAD) {
 			ahead++;
-			nearest_ahead =
-				m->clock_ahead < nearest_ahead ? m->clock_ahead : nearest_ahead;
+			nearest_ahead = MIN(nearest_ahead, m->clock_ahead);
 		} else if (m->clock_ahead < -HF_CLOCK_LEAD) {
 			behind++;
-			nearest_behind =
-				m->clock_ahead > nearest_behind ? m->clock_ahead : nearest_behind;
+			nearest_behind = MAX(nearest_behind, m->clock_ahead);
 		}
 	}
 	if (2 * ahead > all || (2 * ahead == all && nearest_ahead <= LEAP_MOST))

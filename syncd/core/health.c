@@ -2,6 +2,7 @@
 #include "syncd/core/health.h"
 
 #include <math.h>
+#include <sys/param.h>
 
 /* Below TIMEOUT_LEAST, scheduling on the machines delays answers more than the network does. Nodes
  * with round trips longer than TIMEOUT_MOST are too far apart for a cluster. */
@@ -25,9 +26,7 @@ void hf_health_good(struct hf_health *health)
 
 void hf_health_bad(struct hf_health *health, uint32_t by)
 {
-	health->awareness += by;
-	if (health->awareness > HF_AWARENESS_MAX)
-		health->awareness = HF_AWARENESS_MAX;
+	health->awareness = MIN(health->awareness + by, HF_AWARENESS_MAX);
 }
 
 void hf_health_ping(struct hf_health *health, bool answered)
@@ -47,20 +46,11 @@ struct hf_us hf_health_timeout(const struct hf_health *health)
 {
 	int64_t wait = health->round_trip.us + 4 * health->variation.us;
 
-	if (wait < TIMEOUT_LEAST.us)
-		wait = TIMEOUT_LEAST.us;
-	if (wait > TIMEOUT_MOST.us)
-		wait = TIMEOUT_MOST.us;
+	wait = MIN(MAX(wait, TIMEOUT_LEAST.us), TIMEOUT_MOST.us);
 	return HF_US(wait * (1 + health->awareness));
 }
 
 double hf_health_evidence(const struct hf_health *health)
 {
-	double loss = health->loss;
-
-	if (loss < LOSS_LEAST)
-		loss = LOSS_LEAST;
-	if (loss > LOSS_MOST)
-		loss = LOSS_MOST;
-	return -log10(loss);
+	return -log10(MIN(MAX(health->loss, LOSS_LEAST), LOSS_MOST));
 }

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "syncd/core/random.h"
 
@@ -220,9 +221,7 @@ void hf_records_shift(struct hf_record *records, uint32_t count, int64_t tenths)
 	for (uint32_t i = 0; i < count; i++) {
 		int64_t shifted = records[i].stamp.tenths + tenths;
 
-		records[i].stamp.tenths = shifted < 1		 ? 1
-					  : shifted > UINT32_MAX ? UINT32_MAX
-								 : shifted;
+		records[i].stamp.tenths = MIN(MAX(shifted, 1), UINT32_MAX);
 	}
 }
 

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "syncd/core/channel.h"
 #include "syncd/core/exchange.h"
@@ -29,17 +30,11 @@
 
 static struct hf_us coalesce(struct hf_sync *s)
 {
-	const int64_t most = s->members.live_count * COALESCE_A_MEMBER.us;
-	struct hf_us *wait = &s->view.wait;
+	const int64_t most = MIN(s->members.live_count * COALESCE_A_MEMBER.us, COALESCE_MOST.us);
+	const int64_t wait = s->now.us - s->view.since.us > QUIET.us ? 0 : 2 * s->view.wait.us;
 
-	wait->us = s->now.us - s->view.since.us > QUIET.us ? 0 : 2 * wait->us;
-	if (wait->us > most)
-		wait->us = most;
-	if (wait->us > COALESCE_MOST.us)
-		*wait = COALESCE_MOST;
-	if (wait->us < COALESCE.us)
-		*wait = COALESCE;
-	return *wait;
+	s->view.wait.us = MAX(MIN(wait, most), COALESCE.us);
+	return s->view.wait;
 }
 
 void hf_view_changes(struct hf_sync *s)
@@ -184,9 +179,7 @@ static void change_view(struct hf_sync *s)
 		return;
 	}
 	ask_for_lost(s);
-	if (v->highest < v->epoch)
-		v->highest = v->epoch;
-	v->epoch = ++v->highest;
+	v->epoch = v->highest = MAX(v->highest, v->epoch) + 1;
 	v->since = s->now;
 	v->gave_up = false;
 	hf_exchanges_restart(s);
@@ -281,19 +274,15 @@ static void end_previous(struct hf_sync *s, const char *why)
 static bool has_lost(struct hf_sync *s)
 {
 	const struct hf_owners *previous = s->view.previous;
-	bool has = false;
 
 	s->view.look.us = HF_NEVER;
 	for (uint32_t i = 0; i < previous->count; i++) {
 		const struct hf_member *m = hf_members_find(&s->members, previous->members[i]);
 
-		if (!m || !hf_member_is_lost(m, s->now))
-			continue;
-		if (hf_after(m->since, HF_MEMBER_LOST).us < s->view.look.us)
-			s->view.look = hf_after(m->since, HF_MEMBER_LOST);
-		has = true;
+		if (m && hf_member_is_lost(m, s->now))
+			s->view.look.us = MIN(s->view.look.us, m->since.us + HF_MEMBER_LOST.us);
 	}
-	return has;
+	return s->view.look.us != HF_NEVER;
 }
 
 static void follow_lost(struct hf_sync *s)
