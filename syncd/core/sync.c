@@ -223,11 +223,6 @@ uint32_t hf_sync_read(const struct hf_sync *s, uint32_t shard, uint32_t *cursor,
 	return hf_store_read(s->store, shard, cursor, records, most);
 }
 
-const struct hf_record *hf_sync_find(const struct hf_sync *s, uint64_t digest)
-{
-	return hf_store_find(s->store, digest);
-}
-
 const struct hf_member *hf_sync_self(const struct hf_sync *s)
 {
 	return s->self;

@@ -86,9 +86,6 @@ uint32_t hf_sync_room(const struct hf_sync *sync);
 int hf_sync_lookup(struct hf_sync *sync, const uint64_t *digests, uint32_t count, uint32_t ticket,
 		   struct hf_us now);
 
-/* The record that this node itself holds; NULL: none. Valid until the core is called again. */
-const struct hf_record *hf_sync_find(const struct hf_sync *sync, uint64_t digest);
-
 /* The records of a shard that this node holds, as hf_store_read() gives them. */
 uint32_t hf_sync_read(const struct hf_sync *sync, uint32_t shard, uint32_t *cursor,
 		      struct hf_record *records, uint32_t most);

@@ -3,9 +3,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "syncd/core/state.h"
+#include "syncd/core/store.h"
 #include "tests/sim/sim.h"
 
 #define REFRESH HF_SECONDS(60)
+
+const struct hf_record *sim_held(const struct hf_sync *sync, uint64_t digest)
+{
+	return hf_store_find(sync->store, digest);
+}
 
 static void export_one(struct sim *sim, struct sim_flow *flow)
 {

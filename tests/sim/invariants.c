@@ -147,7 +147,7 @@ bool sim_members_agree(struct sim *sim, void *unused)
 static bool has(const struct sim_node *node, const struct sim_flow *flow)
 {
 	const struct hf_record *held =
-		node->sync ? hf_sync_find(node->sync, hf_record_digest(&flow->record)) : NULL;
+		node->sync ? sim_held(node->sync, hf_record_digest(&flow->record)) : NULL;
 
 	return held && held->backend == flow->record.backend;
 }
@@ -156,7 +156,7 @@ static bool has(const struct sim_node *node, const struct sim_flow *flow)
 static bool has_this_or_newer(const struct sim_node *node, const struct sim_flow *flow)
 {
 	const struct hf_record *held =
-		node->sync ? hf_sync_find(node->sync, hf_record_digest(&flow->record)) : NULL;
+		node->sync ? sim_held(node->sync, hf_record_digest(&flow->record)) : NULL;
 
 	return held && (held->backend == flow->record.backend ||
 			held->stamp.tenths >= flow->record.stamp.tenths);
@@ -170,7 +170,7 @@ static void note_holders(struct sim *sim, const struct sim_flow *flow)
 	for (uint32_t i = 0; i < sim->count; i++) {
 		const struct sim_node *n = &sim->nodes[i];
 		const struct hf_record *held =
-			n->sync ? hf_sync_find(n->sync, hf_record_digest(&flow->record)) : NULL;
+			n->sync ? sim_held(n->sync, hf_record_digest(&flow->record)) : NULL;
 
 		if (held)
 			sim_note(sim, "  %s has backend %u, stamp %u", n->name, held->backend,
@@ -226,7 +226,7 @@ static bool holder_lives(const struct sim *sim, const struct sim_flow *flow)
 static void note_seen(struct sim *sim, struct sim_flow *flow, uint32_t node)
 {
 	const struct sim_node *n = &sim->nodes[node];
-	const struct hf_record *held = hf_sync_find(n->sync, hf_record_digest(&flow->record));
+	const struct hf_record *held = sim_held(n->sync, hf_record_digest(&flow->record));
 	int64_t left = (int64_t)held->stamp.tenths + HF_RECORD_LIFE.tenths -
 		       hf_sync_stamp(n->sync, sim_local(n, sim->now)).tenths;
 

@@ -149,7 +149,7 @@ static uint32_t count_hops(const struct sim_node *node, uint64_t digest)
 					      hf_sync_previous_owners(node->sync) };
 	uint32_t hops = 0;
 
-	if (hf_sync_find(node->sync, digest))
+	if (sim_held(node->sync, digest))
 		return 0;
 	for (int i = 0; i < 2 && tables[i]; i++) {
 		for (uint32_t rank = 0; rank < tables[i]->replicas; rank++) {
@@ -159,7 +159,7 @@ static uint32_t count_hops(const struct sim_node *node, uint64_t digest)
 			if (owner == node)
 				continue;
 			hops++;
-			if (owner && owner->sync && hf_sync_find(owner->sync, digest))
+			if (owner && owner->sync && sim_held(owner->sync, digest))
 				return hops;
 		}
 	}

@@ -159,6 +159,8 @@ double sim_chance(struct sim *sim);
 struct hf_us sim_between(struct sim *sim, struct hf_us least, struct hf_us most);
 
 /* flows.c */
+/* The record that this core itself holds; NULL: none. Valid until the core is called again. */
+const struct hf_record *sim_held(const struct hf_sync *sync, uint64_t digest);
 void sim_add_flows(struct sim *sim, uint32_t node, uint32_t count, struct hf_us life);
 void sim_export(struct sim *sim, uint32_t node, const struct hf_shard_set *shards); /* NULL: all */
 void sim_refresh(struct sim *sim); /* ends flows, and exports those that are due */

@@ -122,7 +122,7 @@ static void a_joiner_is_ready_with_its_snapshot(void **state)
 
 		if (!hf_owners_owns(owners, hf_shard(digest), member(0, who)->party.id))
 			continue;
-		assert_non_null(hf_sync_find(core(who), digest));
+		assert_non_null(sim_held(core(who), digest));
 		held++;
 	}
 	assert_in_range(held, 5000, 7000);
@@ -457,9 +457,9 @@ static void exceptions_come_first(void **state)
 	r.key |= HF_RECORD_EXCEPTION;
 	hf_sync_export(core(0), &r, 1, sim_local(&sim->nodes[0], sim->now));
 	sim_schedule(&sim->nodes[0]);
-	while (!hf_sync_find(core(1), digest) && sim->now.us < HF_SECONDS(30).us)
+	while (!sim_held(core(1), digest) && sim->now.us < HF_SECONDS(30).us)
 		sim_run_for(sim, HF_MILLISECONDS(1));
-	assert_non_null(hf_sync_find(core(1), digest));
+	assert_non_null(sim_held(core(1), digest));
 	assert_in_range(hf_sync_record_count(core(1)), 1, 10000);
 }
 
@@ -478,8 +478,7 @@ static void what_is_confirmed_has_arrived(void **state)
 
 		sim->network.loss = i < 1000 ? 0.1 : 0;
 		for (; arrived + waiting < i; arrived++)
-			assert_non_null(
-				hf_sync_find(core(1), hf_mix(arrived + 1) & HF_DIGEST_MASK));
+			assert_non_null(sim_held(core(1), hf_mix(arrived + 1) & HF_DIGEST_MASK));
 		r.key = (hf_mix(i + 1) & HF_DIGEST_MASK) | (i % 3 ? HF_RECORD_EXCEPTION : 0);
 		r.stamp = hf_sync_stamp(core(0), now);
 		hf_sync_export(core(0), &r, 1, now);
