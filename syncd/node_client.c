@@ -6,12 +6,13 @@
 
 #include "lib/log.h"
 #include "lib/version.h"
-#include "syncd/host.h"
+#include "proto/notice.h"
 #include "syncd/node_message.h"
 
 /* The most credit that a client has, and how much must be missing before it gets more. */
 #define CREDIT_MOST 16384
 #define CREDIT_STEP 2048
+#define BOARD_MOST  64 /* notices in a packet */
 
 static bool send_hello(struct hf_node_client *c)
 {
@@ -106,34 +107,52 @@ static uint32_t prepare_keep(struct hf_node_keep *k, const struct hf_sync *sync)
 static void send_keep(struct hf_node_client *c)
 {
 	const struct hf_sync *sync = c->host->sync;
+	Holdfast__Keep body = HOLDFAST__KEEP__INIT;
+	uint8_t packed[HF_PACKED_SIZE(HF_NODE_KEEP_MOST)];
 	uint32_t count = 0;
 
-	c->keep_due = false;
+	body.packed.data = packed;
 	for (int i = 0; i < KEEPS_A_TURN && (count = prepare_keep(&c->keep, sync)); i++) {
-		if (hf_node_send_keep(c->connection, sync, c->keep.record, count,
-				      hf_precise_now()) < 0)
+		body.packed.len = hf_records_pack(c->keep.record, count,
+						  hf_sync_stamp(sync, hf_precise_now()), packed);
+		if (hf_connection_send_body(c->connection, &body.base) < 0)
 			break;
 		c->keep.count = 0;
 	}
 	c->keep_due = count > 0;
 }
 
+static bool send_page(struct hf_node_client *c, const struct hf_notice *const *notices,
+		      uint32_t count)
+{
+	Holdfast__Board body = HOLDFAST__BOARD__INIT;
+	Holdfast__Notice notice[BOARD_MOST], *list[BOARD_MOST];
+
+	for (uint32_t i = 0; i < count; i++) {
+		hf_notice_write(&notice[i], notices[i]);
+		list[i] = &notice[i];
+	}
+	body.clock = hf_sync_clock(c->host->sync, hf_precise_now()).tenths;
+	body.n_notices = count;
+	body.notices = list;
+	return !hf_connection_send_body(c->connection, &body.base);
+}
+
 /* Sends a group of notices. False: the client's socket is full. */
 static bool send_group(struct hf_node_client *c, uint32_t group)
 {
 	const struct hf_board *board = hf_sync_board(c->host->sync);
-	const struct hf_notice *notices[HF_NODE_BOARD_MOST];
+	const struct hf_notice *notices[BOARD_MOST];
 	uint64_t cursor = 0;
 	uint32_t count;
 
 	do {
-		for (count = 0; count < HF_NODE_BOARD_MOST; count++)
+		for (count = 0; count < BOARD_MOST; count++)
 			if (!(notices[count] = hf_board_next_of(board, group, &cursor)))
 				break;
-		if (count && hf_node_send_board(c->connection, c->host->sync, notices, count,
-						hf_precise_now()) < 0)
+		if (count && !send_page(c, notices, count))
 			return false;
-	} while (count == HF_NODE_BOARD_MOST);
+	} while (count == BOARD_MOST);
 	return true;
 }
 
@@ -150,8 +169,7 @@ static void send_board(struct hf_node_client *c)
 
 void hf_node_client_notice(struct hf_node_client *c, const struct hf_notice *notice)
 {
-	if (c->hello_due ||
-	    hf_node_send_board(c->connection, c->host->sync, &notice, 1, hf_precise_now()) < 0)
+	if (c->hello_due || !send_page(c, &notice, 1))
 		c->board_due |= 1ULL << hf_board_group(notice->key, notice->key_length);
 }
 

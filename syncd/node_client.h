@@ -5,8 +5,9 @@
 #define HF_SYNCD_NODE_CLIENT_H
 
 #include "lib/socket/server.h"
-#include "syncd/core/sync.h"
-#include "syncd/node_message.h"
+#include "syncd/host.h"
+
+#define HF_NODE_KEEP_MOST 2048 /* records in a packet */
 
 /* The records of this node that must still be sent to lbnode. New ones are listed one by one. If
  * lbnode is too slow for that, whole shards are sent again, so the memory for a slow lbnode is

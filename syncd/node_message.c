@@ -9,7 +9,6 @@
 
 #include "lib/keys.h"
 #include "lib/version.h"
-#include "proto/notice.h"
 
 #define MEMBERS_MOST  1024 /* in one message */
 #define SHOWN_MOST    256  /* with all details: a packet has room for them */
@@ -351,44 +350,4 @@ int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bo
 	err = hf_connection_send_body(to, &body.base);
 	free(page);
 	return err;
-}
-
-int hf_node_send_told(struct hf_connection *to, const struct hf_sync *sync, uint32_t ticket,
-		      const struct hf_record *records, uint32_t count, bool all, struct hf_us now)
-{
-	Holdfast__Told body = HOLDFAST__TOLD__INIT;
-	uint8_t packed[HF_PACKED_SIZE(HF_SYNC_LOOKUP_MAX)];
-
-	body.ticket = ticket;
-	body.all = all;
-	body.packed.data = packed;
-	body.packed.len = hf_records_pack(records, count, hf_sync_stamp(sync, now), packed);
-	return hf_connection_send_body(to, &body.base);
-}
-
-int hf_node_send_board(struct hf_connection *to, const struct hf_sync *sync,
-		       const struct hf_notice *const *notices, uint32_t count, struct hf_us now)
-{
-	Holdfast__Board body = HOLDFAST__BOARD__INIT;
-	Holdfast__Notice notice[HF_NODE_BOARD_MOST], *list[HF_NODE_BOARD_MOST];
-
-	for (uint32_t i = 0; i < count; i++) {
-		hf_notice_write(&notice[i], notices[i]);
-		list[i] = &notice[i];
-	}
-	body.clock = hf_sync_clock(sync, now).tenths;
-	body.n_notices = count;
-	body.notices = list;
-	return hf_connection_send_body(to, &body.base);
-}
-
-int hf_node_send_keep(struct hf_connection *to, const struct hf_sync *sync,
-		      const struct hf_record *records, uint32_t count, struct hf_us now)
-{
-	Holdfast__Keep body = HOLDFAST__KEEP__INIT;
-	uint8_t packed[HF_PACKED_SIZE(HF_NODE_KEEP_MOST)];
-
-	body.packed.data = packed;
-	body.packed.len = hf_records_pack(records, count, hf_sync_stamp(sync, now), packed);
-	return hf_connection_send_body(to, &body.base);
 }

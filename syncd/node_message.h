@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Makes messages of proto/node.proto from the core's state, and sends them. */
+/* Makes the large messages of proto/node.proto from the core's state, and sends them. */
 #ifndef HF_SYNCD_NODE_MESSAGE_H
 #define HF_SYNCD_NODE_MESSAGE_H
 
@@ -11,13 +11,5 @@
 int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, struct hf_us now);
 int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bool has_lbnode,
 			struct hf_us now);
-#define HF_NODE_KEEP_MOST 2048
-int hf_node_send_keep(struct hf_connection *to, const struct hf_sync *sync,
-		      const struct hf_record *records, uint32_t count, struct hf_us now);
-#define HF_NODE_BOARD_MOST 64
-int hf_node_send_board(struct hf_connection *to, const struct hf_sync *sync,
-		       const struct hf_notice *const *notices, uint32_t count, struct hf_us now);
-int hf_node_send_told(struct hf_connection *to, const struct hf_sync *sync, uint32_t ticket,
-		      const struct hf_record *records, uint32_t count, bool all, struct hf_us now);
 
 #endif

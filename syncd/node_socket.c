@@ -156,8 +156,15 @@ static bool take_export(struct hf_node_client *c, const Holdfast__Export *messag
 static void send_told(struct hf_node_client *c, uint32_t ticket, const struct hf_record *records,
 		      uint32_t count, bool all)
 {
-	hf_node_send_told(c->connection, c->host->sync, ticket, records, count, all,
-			  hf_precise_now());
+	struct hf_stamp now = hf_sync_stamp(c->host->sync, hf_precise_now());
+	Holdfast__Told body = HOLDFAST__TOLD__INIT;
+	uint8_t packed[HF_PACKED_SIZE(HF_SYNC_LOOKUP_MAX)];
+
+	body.ticket = ticket;
+	body.all = all;
+	body.packed.data = packed;
+	body.packed.len = hf_records_pack(records, count, now, packed);
+	hf_connection_send_body(c->connection, &body.base);
 }
 
 /* Looks flows up for a client. If the core has too many look-ups open, answers at once without any
