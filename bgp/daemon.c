@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* lbbgp first creates its device, which needs CAP_NET_ADMIN, and then becomes a user without any
+/* Runs lbbgp: start, loop, reload, hand-over and stop. The core makes the decisions
+ * (core/announce.h, core/driver.h), and this carries them out.
+ *
+ * lbbgp first creates its device, which needs CAP_NET_ADMIN, and then becomes a user without any
  * capabilities. */
-#include "bgp/daemon.h"
 #include "bgp/host.h"
 
 #include <errno.h>

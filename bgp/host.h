@@ -17,6 +17,11 @@
 #include "lib/log.h"
 #include "lib/socket/server.h"
 
+struct hf_bgp_settings {
+	const char *group; /* of the user that lbbgp becomes */
+	bool replace;	   /* take over from a running lbbgp, if there is one */
+};
+
 struct hf_bgp {
 	struct hf_daemon_options options;
 	const struct hf_config *config;
@@ -44,6 +49,10 @@ struct hf_bgp {
 	uv_timer_t timer;
 	struct hf_signals signals;
 };
+
+/* Runs until SIGTERM or SIGINT, or until a successor has taken over. Returns 0, or a negative
+ * errno, which is logged; -EINVAL: the configuration is invalid. */
+int hf_bgp_run(const struct hf_daemon_options *options, const struct hf_bgp_settings *settings);
 
 /* Takes all steps that are due. To be called after each change. */
 void hf_bgp_settle(struct hf_bgp *bgp);

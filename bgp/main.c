@@ -3,10 +3,12 @@
 #include <stdio.h>
 
 #include "bgp/bird_conf.h"
-#include "bgp/daemon.h"
+#include "bgp/host.h"
 #include "lib/daemon/command_line.h"
 #include "lib/daemon/fixed_keys.h"
 #include "lib/daemon/lbctl_alias.h"
+
+#define DEFAULT_GROUP "bird" /* the group of BIRD's socket */
 
 struct settings {
 	struct hf_bgp_settings daemon;
@@ -117,13 +119,13 @@ static int run_lbbgp(void *context, const struct hf_daemon_options *options)
 	return hf_bgp_run(options, &((struct settings *)context)->daemon);
 }
 
-static struct settings settings = { .daemon = { .group = HF_BGP_DEFAULT_GROUP } };
+static struct settings settings = { .daemon = { .group = DEFAULT_GROUP } };
 
 static const struct hf_own_option own_options[] = {
 	{ .name = "group",
 	  .letter = 'g',
 	  .argument = "NAME",
-	  .help = "Group to run in, that of BIRD's socket (default: " HF_BGP_DEFAULT_GROUP ")",
+	  .help = "Group to run in, that of BIRD's socket (default: " DEFAULT_GROUP ")",
 	  .text = &settings.daemon.group },
 	{ .name = "replace",
 	  .help = "Replace a running lbbgp without withdrawing any VIP",

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
+ * Runs the daemon: starts it, reloads its configuration, and leaves the cluster at the end.
+ *
  * If syncd is started as root, it binds the gossip socket as root, and then becomes a user without
  * rights, since it is the one program that reads bytes from other nodes.
  */
-#include "syncd/daemon.h"
-
 #include <errno.h>
 #include <sodium.h>
 #include <stdlib.h>

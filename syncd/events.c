@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "syncd/events.h"
-
 #include "lib/log.h"
+#include "syncd/host.h"
 
 static const char *name_of(const struct hf_sync *sync, uint64_t id)
 {

@@ -28,6 +28,16 @@ struct hf_host {
 	const char *(*reload)(struct hf_host *host, bool is_trial);
 };
 
+struct hf_daemon_options;
+
+/* daemon.c. Runs until SIGTERM or SIGINT, and then until it has left the cluster. A second signal
+ * ends it at once. Returns 0, or a negative errno, which is logged; -EINVAL: the configuration is
+ * invalid. */
+int hf_daemon_run(const struct hf_daemon_options *options);
+
+/* events.c. Logs an event of the core, with the former state, the new one and the reason. */
+void hf_log_event(const struct hf_sync *sync, const struct hf_event *event);
+
 /* metrics.c. Writes the metrics of a struct hf_host (lib/daemon/metrics_server.h). */
 void hf_syncd_metrics(void *host, FILE *out);
 

@@ -7,7 +7,7 @@
 #include "lib/daemon/command_line.h"
 #include "lib/daemon/lbctl_alias.h"
 #include "lib/keys.h"
-#include "syncd/daemon.h"
+#include "syncd/host.h"
 #include "syncd/keygen.h"
 
 struct settings {

@@ -9,7 +9,6 @@
 #include "lib/lateness.h"
 #include "lib/log.h"
 #include "syncd/calls.h"
-#include "syncd/events.h"
 #include "syncd/node_client.h"
 #include "syncd/node_message.h"
 #include "syncd/node_take.h"
