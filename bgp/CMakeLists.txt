@@ -22,7 +22,6 @@ add_executable(lbbgp
     files.c
     main.c
     metrics.c
-    neighbour.c
-    surroundings.c)
+    neighbour.c)
 target_link_libraries(lbbgp PRIVATE bgp_core messages holdfast_daemon PkgConfig::UV
                       PkgConfig::SYSTEMD)

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The connection to BIRD's control socket, for the driver (core/driver.h). */
+/* The driver's callbacks (core/talk.h): the connection to BIRD's socket, the include, the log. */
 #include <stdlib.h>
 #include <string.h>
+#include <sys/inotify.h>
+#include <unistd.h>
 
+#include "bgp/device.h"
+#include "bgp/files.h"
 #include "bgp/host.h"
 #include "lib/handle.h"
 
@@ -83,7 +87,7 @@ static void on_bird_connected(uv_connect_t *request, int status)
 	hf_bgp_settle(b);
 }
 
-void hf_bird_connect(void *bgp)
+static void connect_bird(void *bgp)
 {
 	struct hf_bgp *b = bgp;
 	struct hf_bird_connection *c;
@@ -106,7 +110,7 @@ static void on_sent(uv_write_t *request, int status)
 	free(request);
 }
 
-void hf_bird_send(void *bgp, const char *text)
+static void send_command(void *bgp, const char *text)
 {
 	struct hf_bgp *b = bgp;
 	size_t length = strlen(text);
@@ -123,3 +127,71 @@ void hf_bird_send(void *bgp, const char *text)
 	if (uv_write(&command->request, (uv_stream_t *)&b->bird->pipe, &bytes, 1, on_sent) < 0)
 		free(command);
 }
+
+static int write_include(void *context, const char *text)
+{
+	return hf_file_write(((struct hf_bgp *)context)->config->bgp.include, text);
+}
+
+/* BIRD opens all files that its configuration includes. */
+static bool was_include_read(void *context)
+{
+	struct hf_bgp *b = context;
+	/* Events of a watched file have no name, so all have one size. */
+	struct inotify_event events[16];
+	/* If it can't be watched, the driver finds out after `configure` whether our protocols are
+	 * there. */
+	bool was = b->readers < 0;
+	ssize_t got;
+
+	while (b->readers >= 0 && (got = read(b->readers, events, sizeof(events))) > 0)
+		for (size_t i = 0; i < (size_t)got / sizeof(events[0]); i++)
+			was |= (events[i].mask & IN_OPEN) != 0;
+	return was;
+}
+
+/* The inotify descriptor is never closed, because that takes the kernel milliseconds. */
+static void watch_include(void *context)
+{
+	struct hf_bgp *b = context;
+
+	if (b->readers < 0)
+		b->readers = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
+	if (b->readers < 0)
+		return;
+	if (inotify_add_watch(b->readers, b->config->bgp.include, IN_OPEN) < 0) {
+		close(b->readers);
+		b->readers = -1;
+		return;
+	}
+	was_include_read(b);
+}
+
+static bool holds_include(void *context, const char *text)
+{
+	return hf_file_holds(((struct hf_bgp *)context)->config->bgp.include, text);
+}
+
+static void report(void *context)
+{
+	struct hf_bgp *b = context;
+	struct hf_problems before = b->problems;
+
+	if (b->driver.talk.counters.restored != b->restored)
+		hf_warning("somebody had changed %s: it was written again", b->config->bgp.include);
+	b->restored = b->driver.talk.counters.restored;
+	hf_problems_of_bird(&b->problems, &b->config->bgp, &b->driver,
+			    hf_device_is_up(b->device, b->config->bgp.device));
+	hf_problems_log(&before, &b->problems);
+}
+
+const struct hf_driver_output hf_bgp_driver_output = {
+	.connect = connect_bird,
+	.disconnect = hf_bird_disconnect,
+	.send = send_command,
+	.write = write_include,
+	.watch = watch_include,
+	.was_read = was_include_read,
+	.holds = holds_include,
+	.report = report,
+};

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The state that the parts of lbbgp share: answers.c, bird.c, metrics.c, surroundings.c,
- * daemon.c. */
+/* The state that the parts of lbbgp share: answers.c, bird.c, metrics.c, daemon.c. */
 #ifndef HF_BGP_HOST_H
 #define HF_BGP_HOST_H
 
@@ -61,16 +60,12 @@ void hf_bgp_settle(struct hf_bgp *bgp);
  * force. Returns the reason, which is logged, or "". */
 const char *hf_bgp_reload(struct hf_bgp *bgp, bool is_trial);
 
-/* bird.c: the functions of hf_driver_output for the connection. The context is a struct hf_bgp. */
-void hf_bird_connect(void *bgp);
+/* bird.c. The context is a struct hf_bgp. */
+extern const struct hf_driver_output hf_bgp_driver_output;
 void hf_bird_disconnect(void *bgp);
-void hf_bird_send(void *bgp, const char *command);
 
 /* metrics.c. Writes the metrics of a struct hf_bgp (lib/daemon/metrics_server.h). */
 void hf_bgp_metrics(void *bgp, FILE *out);
-
-/* surroundings.c. The context is a struct hf_bgp. */
-extern const struct hf_driver_output hf_bgp_driver_output;
 
 /* answers.c. See hf_server_calls.take; the context is a struct hf_bgp. */
 bool hf_bgp_answer(void *bgp, struct hf_connection *from, const ProtobufCMessage *message);
