@@ -21,7 +21,6 @@ add_executable(lbbgp
     device.c
     files.c
     main.c
-    metrics.c
-    neighbour.c)
+    metrics.c)
 target_link_libraries(lbbgp PRIVATE bgp_core messages holdfast_daemon PkgConfig::UV
                       PkgConfig::SYSTEMD)

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* lbbgp's answers to the lbnode of its node, and to operators (proto/bgp.proto). */
+#include <dirent.h>
 #include <errno.h>
+#include <ifaddrs.h>
+#include <net/if.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,14 +13,16 @@
 #include "bgp/host.h"
 #include "bgp/device.h"
 #include "bgp/files.h"
-#include "bgp/neighbour.h"
 #include "lib/daemon/log_message.h"
 #include "lib/socket/seqpacket.h"
+#include "lib/subnet.h"
 #include "lib/version.h"
 #include "proto/bgp.pb-c.h"
 
-#define PAGE	     200 /* VIPs in an answer: far less than fits a packet */
-#define SESSIONS_MAX 64	 /* in an answer */
+#define PAGE	       200 /* VIPs in an answer: far less than fits a packet */
+#define SESSIONS_MAX   64  /* in an answer */
+#define INTERFACES_MAX 4   /* of a session */
+#define LOWER	       "lower_"
 
 static bool answer_result(const char *error, struct hf_connection *to)
 {
@@ -152,8 +157,8 @@ static struct {
 	Holdfast__VipState vips[PAGE], *vip_list[PAGE];
 	char addresses[PAGE][HF_ADDRESS_TEXT];
 	Holdfast__SessionState sessions[SESSIONS_MAX], *session_list[SESSIONS_MAX];
-	char interface_names[SESSIONS_MAX][HF_NEIGHBOUR_INTERFACES][IF_NAMESIZE];
-	char *interfaces[SESSIONS_MAX][HF_NEIGHBOUR_INTERFACES];
+	char interface_names[SESSIONS_MAX][INTERFACES_MAX][IF_NAMESIZE];
+	char *interfaces[SESSIONS_MAX][INTERFACES_MAX];
 	char *families[SESSIONS_MAX][HF_FAMILIES], *missing[SESSIONS_MAX][HF_FAMILIES];
 	uint32_t exported[SESSIONS_MAX][HF_FAMILIES], announced[SESSIONS_MAX][HF_FAMILIES];
 	protobuf_c_boolean told[SESSIONS_MAX][HF_FAMILIES];
@@ -206,6 +211,56 @@ static void fill_vip(const struct hf_vip *vip, uint32_t i, struct hf_ms now)
 	to->elsewhere = is_elsewhere(vip);
 }
 
+static bool is_in_network(const struct ifaddrs *a, const struct hf_address *neighbour)
+{
+	struct hf_address own;
+	struct hf_prefix subnet;
+
+	return hf_subnet_read(a, &own, &subnet) && hf_prefix_contains(&subnet, neighbour) &&
+	       !(a->ifa_flags & IFF_LOOPBACK);
+}
+
+/* Adds the lower interfaces of the last one. */
+static size_t add_lower(char names[INTERFACES_MAX][IF_NAMESIZE], size_t count)
+{
+	char path[64];
+	struct dirent *entry;
+	DIR *folder;
+
+	snprintf(path, sizeof(path), "/sys/class/net/%s", names[count - 1]);
+	folder = opendir(path);
+	while (folder && count < INTERFACES_MAX && (entry = readdir(folder)))
+		if (strncmp(entry->d_name, LOWER, strlen(LOWER)) == 0)
+			snprintf(names[count++], IF_NAMESIZE, "%.15s",
+				 entry->d_name + strlen(LOWER));
+	if (folder)
+		closedir(folder);
+	return count;
+}
+
+/* Names the interfaces on which packets from a neighbour arrive, and so those from clients: the one
+ * whose network the address is in, and its lower interfaces, as those of a VLAN or a bridge.
+ * Returns how many; 0: the neighbour is further away, or its address can't be read. */
+static size_t find_interfaces(const char *neighbour, char names[INTERFACES_MAX][IF_NAMESIZE])
+{
+	const char *scope = strchr(neighbour, '%');
+	struct ifaddrs *all = NULL;
+	struct hf_address address;
+	size_t count = 0;
+
+	if (scope) {
+		snprintf(names[count++], IF_NAMESIZE, "%.15s", scope + 1);
+		return add_lower(names, count);
+	}
+	if (hf_address_parse(neighbour, &address) < 0 || getifaddrs(&all) < 0)
+		return 0;
+	for (const struct ifaddrs *a = all; a && !count; a = a->ifa_next)
+		if (is_in_network(a, &address))
+			snprintf(names[count++], IF_NAMESIZE, "%s", a->ifa_name);
+	freeifaddrs(all);
+	return count ? add_lower(names, count) : 0;
+}
+
 static void fill_session(const struct hf_bgp *b, const struct hf_session *s, uint32_t i)
 {
 	Holdfast__SessionState *to = &page.sessions[i];
@@ -218,7 +273,7 @@ static void fill_session(const struct hf_bgp *b, const struct hf_session *s, uin
 	to->state = (char *)s->state;
 	to->error = (char *)s->error;
 	to->expected = hf_session_is_expected(&b->config->bgp, s->name);
-	to->n_interfaces = hf_neighbour_interfaces(s->neighbour, page.interface_names[i]);
+	to->n_interfaces = find_interfaces(s->neighbour, page.interface_names[i]);
 	to->interfaces = page.interfaces[i];
 	for (size_t k = 0; k < to->n_interfaces; k++)
 		page.interfaces[i][k] = page.interface_names[i][k];
