@@ -31,8 +31,10 @@ void hf_announcer_free(struct hf_announcer *a)
 	a->count = 0;
 }
 
-static int compare_prefixes(const struct hf_prefix *a, const struct hf_prefix *b)
+static int order_vips(const void *first, const void *second)
 {
+	const struct hf_prefix *a = &((const struct hf_vip *)first)->facts.prefix;
+	const struct hf_prefix *b = &((const struct hf_vip *)second)->facts.prefix;
 	int order = (int)a->address.family - (int)b->address.family;
 
 	if (!order)
@@ -40,24 +42,13 @@ static int compare_prefixes(const struct hf_prefix *a, const struct hf_prefix *b
 	return order ? order : (int)a->length - (int)b->length;
 }
 
-static int order_vips(const void *a, const void *b)
-{
-	return compare_prefixes(&((const struct hf_vip *)a)->facts.prefix,
-				&((const struct hf_vip *)b)->facts.prefix);
-}
-
-static struct hf_vip *find_vip(const struct hf_announcer *a, const struct hf_prefix *prefix)
+struct hf_vip *hf_announcer_find(const struct hf_announcer *a, const struct hf_prefix *prefix)
 {
 	struct hf_vip key = { .facts.prefix = *prefix };
 
 	if (!a->count)
 		return NULL;
 	return bsearch(&key, a->vips, a->count, sizeof(key), order_vips);
-}
-
-const struct hf_vip *hf_announcer_find(const struct hf_announcer *a, const struct hf_prefix *vip)
-{
-	return find_vip(a, vip);
 }
 
 static bool is_to_keep(const struct hf_vip *vip)
@@ -92,24 +83,27 @@ static void sort(struct hf_announcer *a)
 		qsort(a->vips, a->count, sizeof(*a->vips), order_vips);
 }
 
+static int add_vip(struct hf_announcer *a, struct hf_vip vip)
+{
+	int err = make_room(a, 1);
+
+	if (err)
+		return err;
+	vip.empty.ms = vip.moved.ms = HF_NEVER;
+	a->vips[a->count++] = vip;
+	sort(a);
+	return 0;
+}
+
 int hf_announcer_adopt(struct hf_announcer *a, const struct hf_prefix *prefix, bool draining,
 		       struct hf_ms now)
 {
-	struct hf_vip *vip = find_vip(a, prefix);
-	int err = vip ? 0 : make_room(a, 1);
-
-	if (err || vip)
-		return err;
-	a->vips[a->count++] = (struct hf_vip){
-		.facts.prefix = *prefix,
-		.state = draining ? HF_VIP_DRAINING : HF_VIP_ANNOUNCED,
-		.since = now,
-		.until = HF_MS(now.ms + a->rules.drain_time.ms),
-		.empty = HF_MS(HF_NEVER),
-		.moved = HF_MS(HF_NEVER),
-	};
-	sort(a);
-	return 0;
+	if (hf_announcer_find(a, prefix))
+		return 0;
+	return add_vip(a, (struct hf_vip){ .facts.prefix = *prefix,
+					   .state = draining ? HF_VIP_DRAINING : HF_VIP_ANNOUNCED,
+					   .since = now,
+					   .until = HF_MS(now.ms + a->rules.drain_time.ms) });
 }
 
 int hf_announcer_lease(struct hf_announcer *a, bool ready, bool draining,
@@ -128,7 +122,7 @@ int hf_announcer_lease(struct hf_announcer *a, bool ready, bool draining,
 	before = a->count;
 	for (uint32_t i = 0; i < count; i++) {
 		struct hf_announcer known = { .vips = a->vips, .count = before };
-		struct hf_vip *vip = find_vip(&known, &facts[i].prefix);
+		struct hf_vip *vip = hf_announcer_find(&known, &facts[i].prefix);
 
 		if (!vip) {
 			vip = &a->vips[a->count++];
@@ -154,29 +148,15 @@ int hf_announcer_lease(struct hf_announcer *a, bool ready, bool draining,
 int hf_announcer_drain(struct hf_announcer *a, const struct hf_prefix *prefix, bool drained,
 		       struct hf_ms now)
 {
-	struct hf_vip *vip = prefix ? find_vip(a, prefix) : NULL;
-	int err;
+	struct hf_vip *vip = prefix ? hf_announcer_find(a, prefix) : NULL;
 
-	if (!prefix) {
+	if (!prefix)
 		a->drained = drained;
-		return 0;
-	}
-	if (vip || !drained) {
-		if (vip)
-			vip->drained = drained;
-		return 0;
-	}
-	err = make_room(a, 1);
-	if (err)
-		return err;
-	a->vips[a->count++] = (struct hf_vip){
-		.facts.prefix = *prefix,
-		.drained = true,
-		.since = now,
-		.empty = HF_MS(HF_NEVER),
-		.moved = HF_MS(HF_NEVER),
-	};
-	sort(a);
+	else if (vip)
+		vip->drained = drained;
+	else if (drained)
+		return add_vip(a, (struct hf_vip){
+					  .facts.prefix = *prefix, .drained = true, .since = now });
 	return 0;
 }
 

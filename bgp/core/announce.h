@@ -156,8 +156,7 @@ struct hf_ms hf_announcer_turn(struct hf_announcer *announcer, struct hf_ms now)
 void hf_announcer_excuse(struct hf_announcer *announcer, struct hf_ms due, struct hf_ms now);
 
 /* Returns NULL if the VIP is not known. */
-const struct hf_vip *hf_announcer_find(const struct hf_announcer *announcer,
-				       const struct hf_prefix *vip);
+struct hf_vip *hf_announcer_find(const struct hf_announcer *announcer, const struct hf_prefix *vip);
 
 /* Returns a key for the VIP, which is the same on all nodes. */
 uint64_t hf_vip_key(const struct hf_prefix *vip);
