@@ -28,41 +28,28 @@ static int read_code(const char *text)
 	return code;
 }
 
-/* Returns 0 or -EPROTO. *more becomes false if the taker wants no more lines. */
-static int take_line(struct hf_reply_reader *r, hf_reply_take take, void *context, bool *more)
+/* Parses the line that is complete in the reader. Returns false if it is invalid. */
+static bool parse_reply_line(struct hf_reply_reader *r, struct hf_reply_line *line)
 {
-	struct hf_reply_line line = { .code = r->code };
-	int code;
-
-	r->line[r->length] = '\0';
-	if (r->line[0] == '+')
-		return 0;
 	if (r->line[0] == ' ') {
-		if (r->code < 0)
-			return -EPROTO;
-		line.text = r->line + 1;
-		*more = take(context, &line);
-		return 0;
+		*line = (struct hf_reply_line){ .code = r->code, .text = r->line + 1 };
+		return r->code >= 0;
 	}
-	code = read_code(r->line);
-	if (code < 0 || (r->line[CODE_DIGITS] != ' ' && r->line[CODE_DIGITS] != '-'))
-		return -EPROTO;
-	line.code = code;
-	line.last = r->line[CODE_DIGITS] == ' ';
-	line.text = r->line + CODE_DIGITS + 1;
-	r->code = line.last ? -1 : code;
-	*more = take(context, &line);
-	return 0;
+	line->code = read_code(r->line);
+	if (line->code < 0 || (r->line[CODE_DIGITS] != ' ' && r->line[CODE_DIGITS] != '-'))
+		return false;
+	line->last = r->line[CODE_DIGITS] == ' ';
+	line->text = r->line + CODE_DIGITS + 1;
+	r->code = line->last ? -1 : line->code;
+	return true;
 }
 
 int hf_reply_read(struct hf_reply_reader *r, const char *bytes, size_t count, hf_reply_take take,
 		  void *context)
 {
-	bool more = true;
+	struct hf_reply_line line;
 
-	for (size_t i = 0; i < count && more; i++) {
-		int err;
-
+	for (size_t i = 0; i < count; i++) {
 		if (!bytes[i])
 			return -EPROTO;
 		if (bytes[i] != '\n') {
@@ -70,12 +57,14 @@ int hf_reply_read(struct hf_reply_reader *r, const char *bytes, size_t count, hf
 				r->line[r->length++] = bytes[i];
 			continue;
 		}
-		err = take_line(r, take, context, &more);
-		if (!more)
-			return err;
+		r->line[r->length] = '\0';
 		r->length = 0;
-		if (err)
-			return err;
+		if (r->line[0] == '+')
+			continue;
+		if (!parse_reply_line(r, &line))
+			return -EPROTO;
+		if (!take(context, &line))
+			break;
 	}
 	return 0;
 }

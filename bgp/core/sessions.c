@@ -60,28 +60,19 @@ static void take_detail(struct hf_sessions *s, const char *text)
 							 : -1;
 		if (s->channel >= 0)
 			now->channel[s->channel].there = true;
-		return;
-	}
-	value = value_of(text, "State");
-	if (value) {
-		if (s->channel >= 0)
-			now->channel[s->channel].up = strcmp(value, "UP") == 0;
-		return;
-	}
-	value = value_of(text, "BGP state");
-	if (value) {
+	} else if ((value = value_of(text, "State")) && s->channel >= 0) {
+		now->channel[s->channel].up = strcmp(value, "UP") == 0;
+	} else if ((value = value_of(text, "BGP state"))) {
 		snprintf(now->state, sizeof(now->state), "%s", value);
 		now->established = strcmp(value, "Established") == 0;
-		return;
-	}
-	value = value_of(text, "Last error");
-	if (value)
+	} else if ((value = value_of(text, "Last error"))) {
 		snprintf(now->error, sizeof(now->error), "%.*s", (int)sizeof(now->error) - 1,
 			 value);
-	now->dynamic |= value_of(text, "Neighbor range") != NULL;
-	value = value_of(text, "Neighbor address");
-	if (value)
+	} else if ((value = value_of(text, "Neighbor address"))) {
 		snprintf(now->neighbour, sizeof(now->neighbour), "%s", value);
+	} else if (value_of(text, "Neighbor range")) {
+		now->dynamic = true;
+	}
 }
 
 void hf_sessions_take(struct hf_sessions *s, const struct hf_reply_line *line)
