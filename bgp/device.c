@@ -22,19 +22,12 @@
 #define PARKED_NAME "holdfast-device"
 #define PATIENCE_S  2
 
-static void name_device(struct ifreq *request, const char *name)
-{
-	memset(request, 0, sizeof(*request));
-	snprintf(request->ifr_name, sizeof(request->ifr_name), "%s", name);
-}
-
 int hf_device_open(const char *name)
 {
-	struct ifreq request;
+	struct ifreq request = { .ifr_flags = IFF_TUN | IFF_NO_PI };
 	int fd = open("/dev/net/tun", O_RDWR | O_NONBLOCK | O_CLOEXEC), err = 0;
 
-	name_device(&request, name);
-	request.ifr_flags = IFF_TUN | IFF_NO_PI;
+	snprintf(request.ifr_name, sizeof(request.ifr_name), "%s", name);
 	if (fd < 0 || ioctl(fd, TUNSETIFF, &request) < 0)
 		err = -errno;
 	if (!err) {
@@ -53,9 +46,8 @@ int hf_device_open(const char *name)
 
 bool hf_device_is(int fd, const char *name)
 {
-	struct ifreq request;
+	struct ifreq request = { 0 };
 
-	memset(&request, 0, sizeof(request));
 	return ioctl(fd, TUNGETIFF, &request) == 0 &&
 	       strncmp(request.ifr_name, name, sizeof(request.ifr_name)) == 0;
 }
