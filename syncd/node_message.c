@@ -231,12 +231,11 @@ static void find_member_problems(struct page *page, const struct hf_sync *sync,
 static const char *find_other_key(const struct hf_sync *sync, struct hf_us now,
 				  char text[HF_ADDRESS_TEXT])
 {
-	struct hf_endpoint from;
-	struct hf_us at = hf_sync_key_refused_at(sync, &from);
+	const struct hf_refusal *last = hf_sync_refused(sync, HF_SEAL_KEY);
 
-	if (!hf_sync_counts(sync)->drop_key || now.us - at.us >= RECENT.us)
+	if (!hf_sync_counts(sync)->drop_key || now.us - last->at.us >= RECENT.us)
 		return "";
-	return hf_address_format(&from.address, text);
+	return hf_address_format(&last->from.address, text);
 }
 
 static void find_problems(struct page *page, const struct hf_host *host, bool has_lbnode,
@@ -246,7 +245,7 @@ static void find_problems(struct page *page, const struct hf_host *host, bool ha
 	const struct hf_members *members = hf_sync_members(sync);
 	const struct hf_sync_counters *c = hf_sync_counts(sync);
 	enum hf_readiness readiness = hf_sync_readiness(sync);
-	struct hf_endpoint foreign;
+	const struct hf_refusal *foreign = hf_sync_refused(sync, HF_SEAL_CLUSTER);
 	char text[HF_ADDRESS_TEXT];
 	const char *other_key = find_other_key(sync, now, text);
 
@@ -269,11 +268,11 @@ static void find_problems(struct page *page, const struct hf_host *host, bool ha
 		problem(page, HOLDFAST__PROBLEM__SNAPSHOT_LATE,
 			"the snapshot took too long: records may be missing until they are "
 			"refreshed, within a minute");
-	if (c->drop_cluster && now.us - hf_sync_foreign(sync, &foreign).us < RECENT.us)
+	if (c->drop_cluster && now.us - foreign->at.us < RECENT.us)
 		problem(page, HOLDFAST__PROBLEM__CLUSTER_NAME_DIFFERS,
 			"%s, or a node behind it, belongs to a cluster with another name than %s: "
 			"give both the same cluster.name, or remove it from the seeds",
-			hf_endpoint_format(&foreign.address, foreign.port, text),
+			hf_endpoint_format(&foreign->from.address, foreign->from.port, text),
 			host->config->cluster.name);
 	if (host->refused[0])
 		problem(page, HOLDFAST__PROBLEM__RELOAD_REFUSED, "the last reload was refused: %s",

@@ -43,6 +43,12 @@ struct hf_event {
 	const char *why; /* a constant, or NULL */
 };
 
+/* The last datagram that could not be opened for one reason. */
+struct hf_refusal {
+	struct hf_endpoint from;
+	struct hf_us at; /* 0: there was none */
+};
+
 /*
  * Callbacks that the core's user implements. The first argument of each is the pointer declared
  * above it. Any function that takes `now` may call them, and they must not call the core.

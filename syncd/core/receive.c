@@ -155,14 +155,7 @@ static void count_fault(struct hf_sync *s, const struct hf_endpoint *from, enum 
 	};
 
 	++*counters[fault];
-	if (fault == HF_SEAL_KEY) {
-		s->key_refused_from = *from;
-		s->key_refused_at = s->now;
-	}
-	if (fault == HF_SEAL_CLUSTER) {
-		s->foreign = *from;
-		s->foreign_at = s->now;
-	}
+	s->refused[fault] = (struct hf_refusal){ *from, s->now };
 }
 
 /* Takes a hello. With a known boot id it is accepted once, like all datagrams. With an unknown one,

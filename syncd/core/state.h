@@ -158,11 +158,7 @@ struct hf_sync {
 	uint32_t snapshots;		       /* being served */
 	struct hf_noticeboard notices;
 	struct hf_sync_counters counters;
-	struct hf_us key_refused_at; /* last; 0: never */
-	struct hf_endpoint key_refused_from;
-	struct hf_us foreign_at; /* when a node of another cluster, `foreign`, last sent a datagram;
-				    0: never */
-	struct hf_endpoint foreign;
+	struct hf_refusal refused[HF_SEAL_FORGED + 1]; /* by enum hf_seal_fault */
 
 	/* Buffers for one datagram at a time. */
 	uint8_t plain[HF_SYNC_DATAGRAM_MAX];

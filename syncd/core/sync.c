@@ -275,16 +275,9 @@ struct hf_us hf_sync_readiness_since(const struct hf_sync *s)
 	return s->joiner.readiness_since;
 }
 
-struct hf_us hf_sync_foreign(const struct hf_sync *s, struct hf_endpoint *from)
+const struct hf_refusal *hf_sync_refused(const struct hf_sync *s, enum hf_seal_fault fault)
 {
-	*from = s->foreign;
-	return s->foreign_at;
-}
-
-struct hf_us hf_sync_key_refused_at(const struct hf_sync *s, struct hf_endpoint *from)
-{
-	*from = s->key_refused_from;
-	return s->key_refused_at;
+	return &s->refused[fault];
 }
 
 const char *hf_readiness_name(enum hf_readiness readiness)

@@ -122,10 +122,7 @@ bool hf_sync_is_alone(const struct hf_sync *sync);
 struct hf_us hf_sync_readiness_since(const struct hf_sync *sync);
 const char *hf_readiness_name(enum hf_readiness readiness);
 
-/* When a datagram under a key that is not in the ring last came, and from where; 0: never. */
-struct hf_us hf_sync_key_refused_at(const struct hf_sync *sync, struct hf_endpoint *from);
-/* When the last datagram of another cluster came, and from where; 0: never. */
-struct hf_us hf_sync_foreign(const struct hf_sync *sync, struct hf_endpoint *from);
+const struct hf_refusal *hf_sync_refused(const struct hf_sync *sync, enum hf_seal_fault fault);
 
 /* The cluster's clock. */
 struct hf_stamp hf_sync_stamp(const struct hf_sync *sync, struct hf_us now);
