@@ -102,11 +102,19 @@ static void tell_core(struct hf_seeds *s)
 
 static void look_up_next(struct hf_seeds *s);
 
-static void take_addresses(struct name *name, const struct addrinfo *list)
+static void take_addresses(struct hf_seeds *s, struct name *name, int status,
+			   const struct addrinfo *list)
 {
+	if (status && !name->complained)
+		hf_warning("seed %s has no address: %s; syncd tries again every 30 s",
+			   name->seed.host, uv_strerror(status));
+	name->complained = status != 0;
+	if (status)
+		return;
 	name->count = 0;
 	for (; list && name->count < ADDRESSES_MAX; list = list->ai_next)
 		name->count += hf_endpoint_get(list->ai_addr, &name->found[name->count]);
+	tell_core(s);
 }
 
 static void free_if_done(struct hf_seeds *s)
@@ -118,31 +126,15 @@ static void free_if_done(struct hf_seeds *s)
 static void on_addresses(uv_getaddrinfo_t *request, int status, struct addrinfo *list)
 {
 	struct hf_seeds *s = request->data;
-	struct name *name = &s->names[s->next];
 
 	s->busy = false;
-	if (s->closing) {
-		uv_freeaddrinfo(list);
-		free_if_done(s);
-		return;
-	}
-	if (s->asked != s->generation) {
-		uv_freeaddrinfo(list);
-		look_up_next(s);
-		return;
-	}
-	if (status == 0) {
-		take_addresses(name, list);
-		name->complained = false;
-		tell_core(s);
-	} else if (!name->complained) {
-		hf_warning("seed %s has no address: %s; syncd tries again every 30 s",
-			   name->seed.host, uv_strerror(status));
-		name->complained = true;
-	}
+	if (!s->closing && s->asked == s->generation)
+		take_addresses(s, &s->names[s->next++], status, list);
 	uv_freeaddrinfo(list);
-	s->next++;
-	look_up_next(s);
+	if (s->closing)
+		free_if_done(s);
+	else
+		look_up_next(s);
 }
 
 /* Looks up one name at a time, so one request is enough. */
