@@ -20,6 +20,7 @@
 #include <sys/stat.h>
 
 #include "lbnode/discovery/dns.h"
+#include "lib/handle.h"
 #include "lib/maglev.h"
 
 #define MEMBERS_MAX 4096
@@ -43,9 +44,10 @@ struct hf_dns_follower {
 	ares_channel channel[TRANSPORTS]; /* all NULL: one could not be opened */
 	struct timespec resolver; /* time of last change of the resolv.conf that they read */
 	bool udp_is_short;	  /* an answer by TCP had more records than that by UDP */
+	struct dns_watch *watches;
 	uv_timer_t refresh, timeout;
 	uv_getaddrinfo_t naming; /* looks the server up */
-	int handles;		 /* how many are not closed yet */
+	int handles;		 /* how many of these three are still in use */
 	bool closing;
 	/* About this round: */
 	uint32_t open; /* questions without an answer */
@@ -124,24 +126,12 @@ static void set_timeout(struct hf_dns_follower *dns)
 	uv_timer_start(&dns->timeout, on_timeout, most.tv_sec * 1000 + most.tv_usec / 1000 + 1, 0);
 }
 
-static void on_watch_closed(uv_handle_t *handle)
-{
-	struct dns_watch *watch = handle->data;
-	struct hf_dns_follower *dns = watch->dns;
-
-	free(watch);
-	dns->handles--;
-	free_if_closed(dns);
-}
-
-static struct dns_watch *watches; /* of all sources */
-
 static void watch_dns_socket(void *context, ares_socket_t fd, int readable, int writable)
 {
 	struct hf_dns_follower *dns = context;
-	struct dns_watch **at = &watches, *watch;
+	struct dns_watch **at = &dns->watches, *watch;
 
-	while (*at && ((*at)->fd != fd || (*at)->dns != dns))
+	while (*at && (*at)->fd != fd)
 		at = &(*at)->next;
 	watch = *at;
 	if (!readable && !writable) {
@@ -149,17 +139,16 @@ static void watch_dns_socket(void *context, ares_socket_t fd, int readable, int 
 			return;
 		*at = watch->next;
 		uv_poll_stop(&watch->poll);
-		uv_close((uv_handle_t *)&watch->poll, on_watch_closed);
+		uv_close((uv_handle_t *)&watch->poll, hf_handle_free_data);
 		return;
 	}
 	if (!watch) {
 		watch = calloc(1, sizeof(*watch));
 		if (!watch)
 			return; /* the question times out */
-		*watch = (struct dns_watch){ .dns = dns, .fd = fd, .next = watches };
+		*watch = (struct dns_watch){ .dns = dns, .fd = fd, .next = dns->watches };
 		watch->poll.data = watch;
-		watches = watch;
-		dns->handles++;
+		dns->watches = watch;
 		uv_poll_init(dns->loop, &watch->poll, fd);
 	}
 	uv_poll_start(&watch->poll, (readable ? UV_READABLE : 0) | (writable ? UV_WRITABLE : 0),

@@ -9,6 +9,7 @@
 #include "lbnode/discovery/members.h"
 #include "lbnode/discovery/source.h"
 #include "lib/daemon/child.h"
+#include "lib/handle.h"
 #include "lib/maglev.h"
 #include "proto/lookup.pb-c.h"
 
@@ -137,11 +138,6 @@ struct hf_dns_source *hf_dns_source_new(struct hf_source *source, uv_loop_t *loo
 	return dns;
 }
 
-static void on_source_closed(uv_handle_t *handle)
-{
-	free(handle->data);
-}
-
 void hf_dns_source_delete(struct hf_dns_source *dns)
 {
 	struct hf_dns_source **at = &sources;
@@ -150,7 +146,7 @@ void hf_dns_source_delete(struct hf_dns_source *dns)
 	while (*at != dns)
 		at = &(*at)->next;
 	*at = dns->next;
-	uv_close((uv_handle_t *)&dns->follow, on_source_closed);
+	uv_close((uv_handle_t *)&dns->follow, hf_handle_free_data);
 	message.what_case = HOLDFAST__TO_RESOLVER__WHAT_LEAVE;
 	message.leave = dns->number;
 	if (resolver && hf_child_tell(resolver, &message.base, -1) < 0)

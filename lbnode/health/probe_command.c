@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "lbnode/health/probe_kind.h"
+#include "lib/handle.h"
 
 #define ARGUMENTS_MAX 64 /* lib/config/schema.c */
 
@@ -18,18 +19,13 @@ struct command {
 	bool over; /* it has ended or was given up: no result is reported */
 };
 
-static void on_command_closed(uv_handle_t *handle)
-{
-	free(handle->data);
-}
-
 static void on_ended(uv_process_t *process, int64_t status, int signal)
 {
 	struct command *c = process->data;
 	char cause[48];
 
 	if (c->over) {
-		uv_close((uv_handle_t *)process, on_command_closed);
+		uv_close((uv_handle_t *)process, hf_handle_free_data);
 		return;
 	}
 	if (signal)
@@ -38,7 +34,7 @@ static void on_ended(uv_process_t *process, int64_t status, int signal)
 		snprintf(cause, sizeof(cause), "the command ended with %d", (int)status);
 	c->over = true;
 	hf_probe_answer(&c->probe, !signal && status == 0, cause);
-	uv_close((uv_handle_t *)process, on_command_closed);
+	uv_close((uv_handle_t *)process, hf_handle_free_data);
 }
 
 static int spawn(struct hf_prober *prober, struct command *c, const struct hf_probe_target *t)
@@ -81,7 +77,7 @@ static struct hf_probe *start_command(struct hf_prober *prober,
 	if (spawn(prober, c, target) == 0)
 		return &c->probe;
 	/* libuv needs it closed even if it never ran. */
-	uv_close((uv_handle_t *)&c->process, on_command_closed);
+	uv_close((uv_handle_t *)&c->process, hf_handle_free_data);
 	return NULL;
 }
 

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "lbnode/health/probe_kind.h"
+#include "lib/handle.h"
 #include "lib/sockaddr.h"
 
 struct tcp {
@@ -34,17 +35,12 @@ static void on_tcp_refusal(uv_timer_t *timer)
 	hf_probe_answer(&tcp->probe, false, strerror(tcp->error));
 }
 
-static void on_tcp_closed(uv_handle_t *handle)
-{
-	free(handle->data);
-}
-
 /* Closes the second handle of a probe that failed at once. */
 static void on_refused_closed(uv_handle_t *handle)
 {
 	struct tcp *tcp = handle->data;
 
-	uv_close((uv_handle_t *)&tcp->refusal, on_tcp_closed);
+	uv_close((uv_handle_t *)&tcp->refusal, hf_handle_free_data);
 }
 
 static struct hf_probe *start_tcp(struct hf_prober *prober, const struct hf_probe_target *target,
@@ -67,7 +63,7 @@ static struct hf_probe *start_tcp(struct hf_prober *prober, const struct hf_prob
 	if (!err)
 		return &tcp->probe;
 	if (hf_probe_is_own_fault(-err)) {
-		uv_close((uv_handle_t *)&tcp->socket, on_tcp_closed);
+		uv_close((uv_handle_t *)&tcp->socket, hf_handle_free_data);
 		return NULL;
 	}
 	tcp->error = -err;
@@ -82,8 +78,8 @@ static void end_tcp(struct hf_probe *probe)
 
 	if (tcp->error)
 		uv_close((uv_handle_t *)&tcp->socket, on_refused_closed);
-	else if (uv_tcp_close_reset(&tcp->socket, on_tcp_closed) < 0)
-		uv_close((uv_handle_t *)&tcp->socket, on_tcp_closed);
+	else if (uv_tcp_close_reset(&tcp->socket, hf_handle_free_data) < 0)
+		uv_close((uv_handle_t *)&tcp->socket, hf_handle_free_data);
 }
 
 const struct hf_probe_kind hf_probe_tcp = { start_tcp, end_tcp, SOCK_STREAM, false };

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "lbnode/health/probe_kind.h"
+#include "lib/handle.h"
 #include "lib/sockaddr.h"
 
 #define DATAGRAM 4096
@@ -122,11 +123,6 @@ static struct hf_probe *start_udp(struct hf_prober *prober, const struct hf_prob
 	return &udp->probe;
 }
 
-static void on_udp_closed(uv_handle_t *handle)
-{
-	free(handle->data);
-}
-
 static void end_udp(struct hf_probe *probe)
 {
 	struct udp *udp = (struct udp *)probe;
@@ -135,7 +131,7 @@ static void end_udp(struct hf_probe *probe)
 		uv_poll_stop(&udp->poll);
 	close(udp->fd);
 	uv_close(udp->error ? (uv_handle_t *)&udp->refusal : (uv_handle_t *)&udp->poll,
-		 on_udp_closed);
+		 hf_handle_free_data);
 }
 
 const struct hf_probe_kind hf_probe_udp = { start_udp, end_udp, SOCK_DGRAM, true };
