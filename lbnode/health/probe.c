@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "lbnode/health/probe_kind.h"
-#include "lbnode/health/prober_process.h"
+#include "lib/daemon/child.h"
 #include "lib/packet/returns.h"
 #include "lib/curl_loop.h"
 
@@ -30,7 +30,7 @@ void hf_prober_delete(struct hf_prober *prober)
 {
 	if (!prober)
 		return;
-	hf_prober_process_stop(prober->process);
+	hf_child_stop(prober->child);
 	hf_curl_loop_delete(prober->curl);
 	free(prober);
 }
@@ -142,10 +142,7 @@ bool hf_probe_give_up(struct hf_probe *probe)
 
 void hf_probe_answer(struct hf_probe *probe, bool good, const char *cause)
 {
-	hf_probe_done done = probe->done;
-	void *context = probe->context;
-
-	done(context, good, cause, probe->weight);
+	probe->done(probe->context, good, cause, probe->weight);
 	end_probe(probe);
 }
 

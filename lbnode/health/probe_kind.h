@@ -10,15 +10,17 @@
 
 #define HF_PROBE_ANSWER_MAX 65536 /* bytes of an answer that are looked at */
 
-struct hf_curl_loop;
-struct hf_prober_process;
-
 struct hf_prober {
 	uv_loop_t *loop;
-	struct hf_curl_loop *curl;	   /* NULL: not used yet */
-	const char *program;		   /* as for hf_prober_new() */
-	struct hf_prober_process *process; /* NULL: it does not run */
-	struct hf_ms started;		   /* when it was last started */
+	struct hf_curl_loop *curl; /* NULL: not used yet */
+	const char *program;	   /* as for hf_prober_new() */
+	/* The unprivileged process: */
+	struct hf_child *child;		/* NULL: it does not run */
+	struct hf_ms started;		/* when it was last started */
+	struct hf_remote_probe *probes; /* that it makes */
+	uint32_t last;			/* number of a probe */
+	void (*settled)(void *context);
+	void *context;
 };
 
 struct hf_probe_kind {

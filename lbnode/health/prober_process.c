@@ -12,34 +12,24 @@
 #define AGAIN_MS 1000 /* the least time from one start of the process to the next */
 
 /* A probe that the process makes. */
-struct elsewhere {
+struct hf_remote_probe {
 	struct hf_probe probe;
-	struct hf_prober_process *process; /* NULL: it knows nothing of the probe any more */
+	struct hf_prober *prober; /* NULL: its process knows nothing of the probe any more */
 	uint32_t number;
-	struct elsewhere *next;
+	struct hf_remote_probe *next;
 };
 
-/* One run of the process. */
-struct hf_prober_process {
-	struct hf_prober *prober;
-	struct hf_child *child;
-	struct elsewhere *probes;
-	uint32_t last; /* number of a probe */
-	void (*settled)(void *context);
-	void *context;
-};
-
-static void forget_probe(struct elsewhere *e)
+static void forget_probe(struct hf_remote_probe *e)
 {
-	struct elsewhere **at = &e->process->probes;
+	struct hf_remote_probe **at = &e->prober->probes;
 
 	while (*at != e)
 		at = &(*at)->next;
 	*at = e->next;
-	e->process = NULL;
+	e->prober = NULL;
 }
 
-static void be_settled(struct hf_prober_process *p)
+static void be_settled(struct hf_prober *p)
 {
 	void (*settled)(void *context) = p->settled;
 
@@ -48,9 +38,9 @@ static void be_settled(struct hf_prober_process *p)
 		settled(p->context);
 }
 
-static void take_result(const struct hf_prober_process *p, const Holdfast__ProbeResult *result)
+static void take_result(const struct hf_prober *p, const Holdfast__ProbeResult *result)
 {
-	struct elsewhere *e = p->probes;
+	struct hf_remote_probe *e = p->probes;
 
 	while (e && e->number != result->number)
 		e = e->next;
@@ -64,7 +54,7 @@ static void take_result(const struct hf_prober_process *p, const Holdfast__Probe
 
 static void on_result(void *context, const ProtobufCMessage *base)
 {
-	struct hf_prober_process *p = context;
+	struct hf_prober *p = context;
 	const Holdfast__FromProber *message = (const Holdfast__FromProber *)base;
 
 	if (message->what_case == HOLDFAST__FROM_PROBER__WHAT_RESULT)
@@ -75,46 +65,30 @@ static void on_result(void *context, const ProtobufCMessage *base)
 
 static void on_prober_ended(void *context)
 {
-	struct hf_prober_process *p = context;
+	struct hf_prober *p = context;
 
-	p->prober->process = NULL;
+	p->child = NULL;
 	while (p->probes) {
-		struct elsewhere *e = p->probes;
+		struct hf_remote_probe *e = p->probes;
 
 		forget_probe(e);
 		hf_probe_answer(&e->probe, false, NULL);
 	}
 	be_settled(p);
-	free(p);
 }
 
-static struct hf_prober_process *start_prober(struct hf_prober *prober)
+/* Starts the process if it does not run, and may be started again. Returns whether it runs. */
+static bool start_prober(struct hf_prober *p)
 {
 	static const struct hf_child_calls calls = { HF_PROBER_NAME,
 						     &holdfast__from_prober__descriptor, on_result,
 						     on_prober_ended };
-	struct hf_prober_process *p;
 
-	if (hf_now().ms < prober->started.ms + AGAIN_MS)
-		return NULL;
-	prober->started = hf_now();
-	p = calloc(1, sizeof(*p));
-	if (p)
-		p->child = hf_child_start(prober->loop, prober->program, &calls, p);
-	if (!p || !p->child) {
-		free(p);
-		return NULL;
+	if (!p->child && hf_now().ms >= p->started.ms + AGAIN_MS) {
+		p->started = hf_now();
+		p->child = hf_child_start(p->loop, p->program, &calls, p);
 	}
-	p->prober = prober;
-	return p;
-}
-
-void hf_prober_process_stop(struct hf_prober_process *p)
-{
-	if (!p)
-		return;
-	hf_child_stop(p->child);
-	free(p);
+	return p->child;
 }
 
 static ProtobufCBinaryData address_bytes(const struct hf_address *address)
@@ -128,13 +102,13 @@ static char *text_or_empty(const char *text)
 	return (char *)(text ? text : "");
 }
 
-static int hand_over_probe(struct elsewhere *e, const struct hf_probe_target *t, int socket)
+static int hand_over_probe(struct hf_prober *p, const struct hf_probe_target *t, int socket)
 {
 	const struct hf_config_check *check = t->check;
 	Holdfast__Probe probe = HOLDFAST__PROBE__INIT;
 	Holdfast__ToProber message = HOLDFAST__TO_PROBER__INIT;
 
-	probe.number = e->number;
+	probe.number = ++p->last;
 	probe.type = check->type;
 	probe.address = address_bytes(&t->address);
 	probe.port = t->port;
@@ -150,34 +124,28 @@ static int hand_over_probe(struct elsewhere *e, const struct hf_probe_target *t,
 	probe.reads_weight = check->reads_weight;
 	message.what_case = HOLDFAST__TO_PROBER__WHAT_PROBE;
 	message.probe = &probe;
-	return hf_child_tell(e->process->child, &message.base, socket);
+	return hf_child_tell(p->child, &message.base, socket);
 }
 
-static struct hf_probe *start_elsewhere(struct hf_prober *prober,
-					const struct hf_probe_target *target, int socket)
+static struct hf_probe *start_elsewhere(struct hf_prober *p, const struct hf_probe_target *target,
+					int socket)
 {
-	struct elsewhere *e = calloc(1, sizeof(*e));
+	struct hf_remote_probe *e = malloc(sizeof(*e));
+	const bool is_sent = start_prober(p) && e && hand_over_probe(p, target, socket) == 0;
 
-	if (!prober->process)
-		prober->process = start_prober(prober);
-	if (e && prober->process) {
-		e->process = prober->process;
-		e->number = ++e->process->last;
-	}
-	if (!e || !e->process || hand_over_probe(e, target, socket) < 0) {
-		close(socket);
+	close(socket);
+	if (!is_sent) {
 		free(e);
 		return NULL;
 	}
-	close(socket);
-	e->next = e->process->probes;
-	e->process->probes = e;
+	*e = (struct hf_remote_probe){ .prober = p, .number = p->last, .next = p->probes };
+	p->probes = e;
 	return &e->probe;
 }
 
 /* Sends an order. If that fails, the process is ended, since its probes would otherwise go on for
  * ever. */
-static void give_order(const struct hf_prober_process *p, const Holdfast__ToProber *message)
+static void give_order(const struct hf_prober *p, const Holdfast__ToProber *message)
 {
 	if (hf_child_tell(p->child, &message->base, -1) < 0)
 		hf_child_end(p->child);
@@ -185,24 +153,23 @@ static void give_order(const struct hf_prober_process *p, const Holdfast__ToProb
 
 static void end_elsewhere(struct hf_probe *probe)
 {
-	struct elsewhere *e = (struct elsewhere *)probe;
+	struct hf_remote_probe *e = (struct hf_remote_probe *)probe;
 	Holdfast__ToProber message = HOLDFAST__TO_PROBER__INIT;
 
-	if (e->process) {
+	if (e->prober) {
 		message.what_case = HOLDFAST__TO_PROBER__WHAT_GIVE_UP;
 		message.give_up = e->number;
-		give_order(e->process, &message);
+		give_order(e->prober, &message);
 		forget_probe(e);
 	}
 	free(e);
 }
 
-void hf_prober_settle(struct hf_prober *prober, void (*settled)(void *context), void *context)
+void hf_prober_settle(struct hf_prober *p, void (*settled)(void *context), void *context)
 {
-	struct hf_prober_process *p = prober->process;
 	Holdfast__ToProber message = HOLDFAST__TO_PROBER__INIT;
 
-	if (!p || !p->probes) {
+	if (!p->probes) {
 		settled(context);
 		return;
 	}

@@ -11,16 +11,11 @@
 #ifndef HF_LBNODE_HEALTH_PROBER_PROCESS_H
 #define HF_LBNODE_HEALTH_PROBER_PROCESS_H
 
-struct hf_prober_process;
-
 /* The name (argv[0]) by which lbnode starts itself as that process. */
 #define HF_PROBER_NAME "lbnode-probes"
 
 /* The main function of that process. Carries out the orders that lbnode sends on descriptor 0.
  * Returns the exit status. */
 int hf_prober_main(void);
-
-/* Ends the process. The loop must run until it has. Does nothing for NULL. */
-void hf_prober_process_stop(struct hf_prober_process *process);
 
 #endif
