@@ -2,14 +2,20 @@
 #include "lbnode/discovery/discovery.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "lbnode/discovery/source.h"
 #include "lbnode/keep/state_file.h"
 #include "lib/log.h"
+
+#define LOOK_EVERY 500 /* ms */
+#define FILE_MAX   (16 << 20)
 
 struct hf_discovery {
 	const struct hf_config *config;
@@ -94,6 +100,75 @@ void hf_source_fail(struct hf_source *source, const char *why)
 		   source->pool->name, source_name(source), why, count);
 }
 
+static char *read_text(const char *path, char *why, size_t size)
+{
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	struct stat status;
+	char *text = NULL;
+	ssize_t length = -1;
+
+	if (fd < 0) {
+		snprintf(why, size, "%s", strerror(errno));
+		return NULL;
+	}
+	if (fstat(fd, &status) == 0 && S_ISREG(status.st_mode) && status.st_size <= FILE_MAX)
+		text = malloc(status.st_size + 1);
+	if (text)
+		length = read(fd, text, status.st_size);
+	close(fd);
+	if (length >= 0) {
+		text[length] = '\0';
+		return text;
+	}
+	snprintf(why, size, "it can't be read, or has more than 16 MB");
+	free(text);
+	return NULL;
+}
+
+/* Reads the file now; needs no loop. */
+static void read_member_file(struct hf_source *source)
+{
+	struct hf_found_list list = { NULL, 0 };
+	char why[128];
+	char *text = read_text(source->pool->discover.file, why, sizeof(why));
+	int err = text ? hf_found_parse(text, &list, why, sizeof(why)) : -EIO;
+
+	free(text);
+	if (err == -ENODATA)
+		hf_source_fail(source, "it has no members");
+	else if (err)
+		hf_source_fail(source, err == -ENOMEM ? "out of memory" : why);
+	else
+		hf_source_take(source, list.member, list.count, "");
+	hf_found_clear(&list);
+}
+
+static void on_change(uv_fs_poll_t *poll, int status, const uv_stat_t *before, const uv_stat_t *now)
+{
+	(void)status;
+	(void)before;
+	(void)now;
+	read_member_file(poll->data);
+}
+
+/* The file is polled, so it may be replaced, be missing for a while, or lie on any file system. */
+static void follow_file(struct hf_source *source, uv_loop_t *loop)
+{
+	source->file = calloc(1, sizeof(*source->file));
+	if (!source->file)
+		return;
+	source->file->data = source;
+	uv_fs_poll_init(loop, source->file);
+	uv_fs_poll_start(source->file, on_change, source->pool->discover.file, LOOK_EVERY);
+	/* It may have changed since it was read. */
+	read_member_file(source);
+}
+
+static void on_file_closed(uv_handle_t *handle)
+{
+	free(handle);
+}
+
 static void remember(struct hf_source *source)
 {
 	char name[NAME_MAX], why[128];
@@ -106,7 +181,7 @@ static void remember(struct hf_source *source)
 		hf_found_parse(text, source->list, why, sizeof(why));
 	free(text);
 	if (source->pool->discover.file)
-		hf_file_source_read(source);
+		read_member_file(source);
 }
 
 struct hf_discovery *hf_discovery_new(const struct hf_config *config, const char *instance,
@@ -141,7 +216,7 @@ void hf_discovery_start(struct hf_discovery *d, uv_loop_t *loop)
 	d->started = true;
 	for (uint32_t i = 0; i < d->config->pool_count; i++) {
 		if (d->config->pools[i].discover.file)
-			d->sources[i].file = hf_file_source_new(&d->sources[i], loop);
+			follow_file(&d->sources[i], loop);
 		if (d->config->pools[i].discover.dns)
 			d->sources[i].dns = hf_dns_source_new(&d->sources[i], loop);
 	}
@@ -153,7 +228,7 @@ void hf_discovery_delete(struct hf_discovery *d)
 		return;
 	for (uint32_t i = 0; d->sources && i < d->config->pool_count; i++) {
 		if (d->sources[i].file)
-			hf_file_source_delete(d->sources[i].file);
+			uv_close((uv_handle_t *)d->sources[i].file, on_file_closed);
 		if (d->sources[i].dns)
 			hf_dns_source_delete(d->sources[i].dns);
 		if (d->lists)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Shared by discovery.c, file.c and resolver.c. No other file includes it. */
+/* Shared by discovery.c and resolver.c. No other file includes it. */
 #ifndef HF_LBNODE_DISCOVERY_SOURCE_H
 #define HF_LBNODE_DISCOVERY_SOURCE_H
 
@@ -10,10 +10,10 @@ struct hf_source {
 	struct hf_discovery *discovery;
 	const struct hf_config_pool *pool;
 	const struct hf_config_node *node;
-	struct hf_found_list *list;  /* its last good report */
-	char complaint[128];	     /* why it fails, as logged; empty: it works */
-	struct hf_file_source *file; /* NULL: not followed, */
-	struct hf_dns_source *dns;   /* likewise */
+	struct hf_found_list *list; /* its last good report */
+	char complaint[128];	    /* why it fails, as logged; empty: it works */
+	uv_fs_poll_t *file;	    /* NULL: not followed, */
+	struct hf_dns_source *dns;  /* likewise */
 };
 
 /* Takes a report: it replaces the last one if it differs. `found` stays the caller's. `why`: why it
@@ -23,14 +23,9 @@ void hf_source_take(struct hf_source *source, const struct hf_found *found, uint
 /* Notes that the source failed. That is logged once for each reason. */
 void hf_source_fail(struct hf_source *source, const char *why);
 
-/* Both begin to follow the source, and return NULL without memory. After delete the loop must run
- * once more. */
-struct hf_file_source *hf_file_source_new(struct hf_source *source, uv_loop_t *loop);
-void hf_file_source_delete(struct hf_file_source *file);
+/* Begins to follow the source. Returns NULL without memory. After hf_dns_source_delete() the loop
+ * must run once more. */
 struct hf_dns_source *hf_dns_source_new(struct hf_source *source, uv_loop_t *loop);
 void hf_dns_source_delete(struct hf_dns_source *dns);
-
-/* Reads the file now; needs no loop. */
-void hf_file_source_read(struct hf_source *source);
 
 #endif
