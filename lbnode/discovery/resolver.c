@@ -3,6 +3,7 @@
  * lbnode. */
 #include "lbnode/discovery/resolver.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,7 +12,6 @@
 #include "lib/daemon/child.h"
 #include "lib/handle.h"
 #include "lib/maglev.h"
-#include "proto/lookup.pb-c.h"
 
 #define AGAIN_MS 1000 /* from the end of a process until the next one starts */
 
@@ -78,49 +78,53 @@ static void on_resolver_ended(void *unused)
 static const struct hf_child_calls calls = { HF_RESOLVER_NAME, &holdfast__from_resolver__descriptor,
 					     on_resolved, on_resolver_ended };
 
-static int send_name(const struct hf_dns_source *dns, Holdfast__ResolvedAddress *addresses,
-		     Holdfast__ResolvedAddress **list)
+Holdfast__ResolvedAddress **hf_resolved_write(const struct hf_found *found, uint32_t count)
+{
+	Holdfast__ResolvedAddress **list, *addresses;
+
+	list = calloc(count + 1, sizeof(Holdfast__ResolvedAddress *) + sizeof(*addresses));
+	if (!list)
+		return NULL;
+	addresses = (Holdfast__ResolvedAddress *)(list + count);
+	for (uint32_t i = 0; i < count; i++) {
+		list[i] = &addresses[i];
+		holdfast__resolved_address__init(list[i]);
+		list[i]->address.data = (uint8_t *)found[i].address.word;
+		list[i]->address.len = hf_address_length(found[i].address.family);
+		list[i]->weight = found[i].weight;
+	}
+	return list;
+}
+
+static int send_name(const struct hf_dns_source *dns)
 {
 	const struct hf_config_discover *discover = &dns->source->pool->discover;
 	const struct hf_found_list *last = dns->source->list;
 	Holdfast__FollowName follow = HOLDFAST__FOLLOW_NAME__INIT;
 	Holdfast__ToResolver message = HOLDFAST__TO_RESOLVER__INIT;
+	int err;
 
-	for (uint32_t i = 0; i < last->count; i++) {
-		const struct hf_address *address = &last->member[i].address;
-
-		holdfast__resolved_address__init(&addresses[i]);
-		addresses[i].address.data = (uint8_t *)address->word;
-		addresses[i].address.len = hf_address_length(address->family);
-		addresses[i].weight = last->member[i].weight;
-		list[i] = &addresses[i];
-	}
 	follow.number = dns->number;
 	follow.type = discover->type;
 	follow.name = (char *)discover->dns;
 	follow.server = (char *)(discover->server ? discover->server : "");
 	follow.ipv4 = hf_node_has_source(dns->source->node, 4);
 	follow.ipv6 = hf_node_has_source(dns->source->node, 6);
-	follow.last = list;
+	follow.last = hf_resolved_write(last->member, last->count);
 	follow.n_last = last->count;
 	message.what_case = HOLDFAST__TO_RESOLVER__WHAT_FOLLOW;
 	message.follow = &follow;
-	return hf_child_tell(resolver, &message.base, -1);
+	err = follow.last ? hf_child_tell(resolver, &message.base, -1) : -ENOMEM;
+	free(follow.last);
+	return err;
 }
 
 static void on_follow(uv_timer_t *timer)
 {
-	const struct hf_dns_source *dns = timer->data;
-	uint32_t count = dns->source->list->count + 1;
-	Holdfast__ResolvedAddress *addresses = calloc(count, sizeof(*addresses));
-	Holdfast__ResolvedAddress **list = calloc(count, sizeof(Holdfast__ResolvedAddress *));
-
 	if (!resolver)
 		resolver = hf_child_start(timer->loop, "/proc/self/exe", &calls, NULL);
-	if (!resolver || !addresses || !list || send_name(dns, addresses, list) < 0)
+	if (!resolver || send_name(timer->data) < 0)
 		uv_timer_start(timer, on_follow, AGAIN_MS, 0);
-	free(addresses);
-	free(list);
 }
 
 struct hf_dns_source *hf_dns_source_new(struct hf_source *source, uv_loop_t *loop)

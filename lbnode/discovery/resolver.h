@@ -7,10 +7,17 @@
 #ifndef HF_LBNODE_DISCOVERY_RESOLVER_H
 #define HF_LBNODE_DISCOVERY_RESOLVER_H
 
+#include "lbnode/discovery/found.h"
+#include "proto/lookup.pb-c.h"
+
 /* The name (argv[0]) by which lbnode starts itself as that process. */
 #define HF_RESOLVER_NAME "lbnode-resolver"
 
 /* The main function of that process. Returns the exit status. */
 int hf_resolver_main(void);
+
+/* Lists the addresses and weights for a message. The list points into `found`, and the caller frees
+ * it. Returns NULL without memory. */
+Holdfast__ResolvedAddress **hf_resolved_write(const struct hf_found *found, uint32_t count);
 
 #endif

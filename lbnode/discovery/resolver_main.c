@@ -9,7 +9,6 @@
 #include "lbnode/discovery/dns.h"
 #include "lbnode/discovery/resolver.h"
 #include "lib/daemon/child.h"
-#include "proto/lookup.pb-c.h"
 
 /* A name that lbnode wants to be followed. */
 struct wanted_name {
@@ -25,36 +24,21 @@ static void report_found(void *context, const struct hf_found *found, uint32_t c
 			 const char *why)
 {
 	struct wanted_name *w = context;
-	Holdfast__ResolvedAddress *addresses = calloc(count, sizeof(*addresses));
-	Holdfast__ResolvedAddress **list = calloc(count, sizeof(Holdfast__ResolvedAddress *));
 	Holdfast__FromResolver message = HOLDFAST__FROM_RESOLVER__INIT;
 
-	if (!addresses || !list || hf_found_set(&w->name.last, found, count) < 0)
-		abort();
-	for (uint32_t i = 0; i < count; i++) {
-		holdfast__resolved_address__init(&addresses[i]);
-		addresses[i].address.data = (uint8_t *)found[i].address.word;
-		addresses[i].address.len = hf_address_length(found[i].address.family);
-		addresses[i].weight = found[i].weight;
-		list[i] = &addresses[i];
-	}
 	message.number = w->message->follow->number;
-	message.addresses = list;
+	message.addresses = hf_resolved_write(found, count);
 	message.n_addresses = count;
 	message.failed = (char *)why;
+	if (!message.addresses || (count && hf_found_set(&w->name.last, found, count) < 0))
+		abort();
 	hf_child_report(&message.base);
-	free(addresses);
-	free(list);
+	free(message.addresses);
 }
 
 static void report_failure(void *context, const char *why)
 {
-	const struct wanted_name *w = context;
-	Holdfast__FromResolver message = HOLDFAST__FROM_RESOLVER__INIT;
-
-	message.number = w->message->follow->number;
-	message.failed = (char *)why;
-	hf_child_report(&message.base);
+	report_found(context, NULL, 0, why);
 }
 
 static void take_last(const Holdfast__FollowName *follow, struct hf_found_list *last)
