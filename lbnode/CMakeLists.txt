@@ -143,7 +143,6 @@ target_link_libraries(lbnode_forwarding PUBLIC lbnode_routes lbnode_plan lbnode_
 # The connection to syncd.
 add_library(lbnode_sync STATIC
     sync/asking.c
-    sync/owners.c
     sync/sync_client.c)
 target_link_libraries(lbnode_sync PUBLIC lbnode_flows lbnode_plan holdfast_socket)
 
