@@ -36,7 +36,7 @@ static const char *source_name(const struct hf_source *source)
 
 static void state_name(const struct hf_source *source, char name[NAME_MAX])
 {
-	snprintf(name, NAME_MAX, "%s.members-%s", source->discovery->instance, source->pool->name);
+	snprintf(name, NAME_MAX, "members-%s", source->pool->name);
 }
 
 static void keep(struct hf_source *source, const struct hf_found_list *list)
@@ -46,7 +46,7 @@ static void keep(struct hf_source *source, const struct hf_found_list *list)
 
 	state_name(source, name);
 	if (text)
-		hf_state_save(name, (const uint8_t *)text, strlen(text));
+		hf_state_save(source->discovery->instance, name, text, strlen(text));
 	free(text);
 }
 
@@ -176,7 +176,7 @@ static void remember(struct hf_source *source)
 	size_t length;
 
 	state_name(source, name);
-	text = (char *)hf_state_load(name, &length);
+	text = hf_state_load(source->discovery->instance, name, &length);
 	if (text)
 		hf_found_parse(text, source->list, why, sizeof(why));
 	free(text);

@@ -18,17 +18,10 @@
 #define BEFORE	    "before.yaml"
 #define UNCONFIRMED "unconfirmed" /* holds the number of seconds */
 
-static const char *name_kept(const char *instance, const char *what, char name[NAME_MAX])
-{
-	snprintf(name, NAME_MAX, "%s.%s", instance, what);
-	return name;
-}
-
 static bool is_unconfirmed(const char *instance)
 {
-	char name[NAME_MAX];
 	size_t length;
-	char *text = (char *)hf_state_load(name_kept(instance, UNCONFIRMED, name), &length);
+	char *text = hf_state_load(instance, UNCONFIRMED, &length);
 	bool waits = text && atoi(text);
 
 	free(text);
@@ -39,41 +32,36 @@ static bool is_unconfirmed(const char *instance)
  * force. The former one is written first, so that it is not lost if this host dies in between. */
 void hf_history_save(const char *instance, const struct hf_config *config)
 {
-	char name[NAME_MAX];
 	size_t former_length;
-	uint8_t *former = hf_state_load(name_kept(instance, IN_FORCE, name), &former_length);
+	uint8_t *former = hf_state_load(instance, IN_FORCE, &former_length);
 
 	if (!former || config->text_length != former_length ||
 	    memcmp(config->text, former, former_length) != 0) {
 		if (former && !is_unconfirmed(instance))
-			hf_state_save(name_kept(instance, BEFORE, name), former, former_length);
-		hf_state_save(name_kept(instance, IN_FORCE, name), (const uint8_t *)config->text,
-			      config->text_length);
+			hf_state_save(instance, BEFORE, former, former_length);
+		hf_state_save(instance, IN_FORCE, config->text, config->text_length);
 	}
 	free(former);
 }
 
 uint8_t *hf_history_text(const char *instance, size_t *length)
 {
-	char name[NAME_MAX];
-
-	return hf_state_load(name_kept(instance, IN_FORCE, name), length);
+	return hf_state_load(instance, IN_FORCE, length);
 }
 
-static const struct hf_config *load_kept(const char *path)
+static const struct hf_config *load_kept(const char *instance, const char *what)
 {
 	const struct hf_config *config = NULL;
 	struct hf_config_error error;
+	char path[PATH_MAX];
 
+	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s.%s", instance, what);
 	return hf_config_load(path, &config, &error) == 0 ? config : NULL;
 }
 
 const struct hf_config *hf_history_load(const char *instance)
 {
-	char path[PATH_MAX];
-
-	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s." IN_FORCE, instance);
-	return load_kept(path);
+	return load_kept(instance, IN_FORCE);
 }
 
 const struct hf_config *hf_history_load_before(const char *instance, struct hf_ms within)
@@ -84,18 +72,17 @@ const struct hf_config *hf_history_load_before(const char *instance, struct hf_m
 	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s." IN_FORCE, instance);
 	if (stat(path, &about) < 0 || time(NULL) - about.st_mtime > within.ms / 1000)
 		return NULL;
-	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s." BEFORE, instance);
-	return load_kept(path);
+	return load_kept(instance, BEFORE);
 }
 
 void hf_history_set_unconfirmed(const char *instance, uint32_t seconds)
 {
-	char name[NAME_MAX], text[16];
+	char text[16];
 
 	if (!seconds && !is_unconfirmed(instance))
 		return;
 	snprintf(text, sizeof(text), "%u\n", seconds);
-	hf_state_save(name_kept(instance, UNCONFIRMED, name), (uint8_t *)text, strlen(text));
+	hf_state_save(instance, UNCONFIRMED, text, strlen(text));
 }
 
 /* Replaces the file in one step, and keeps its mode and group. */
@@ -125,14 +112,14 @@ static int replace_file(const char *path, const uint8_t *text, size_t length)
 
 /* Checks the text that was kept, since a later version may have written one that this version
  * refuses. */
-static int check_kept(const char *name)
+static int check_kept(const char *instance)
 {
 	const struct hf_config *config = NULL;
 	struct hf_config_error error;
 	char path[PATH_MAX];
 	int err;
 
-	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s", name);
+	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s." BEFORE, instance);
 	err = hf_config_load(path, &config, &error);
 	if (err)
 		hf_error("the former configuration is not valid any more, and this one stays: %s",
@@ -143,9 +130,9 @@ static int check_kept(const char *name)
 
 int hf_history_go_back(const char *instance, const char *config_path)
 {
-	char name[NAME_MAX], path[PATH_MAX];
+	char path[PATH_MAX];
 	size_t length;
-	uint8_t *text = hf_state_load(name_kept(instance, BEFORE, name), &length);
+	uint8_t *text = hf_state_load(instance, BEFORE, &length);
 	int err = -ENOENT;
 
 	if (!text) {
@@ -153,7 +140,7 @@ int hf_history_go_back(const char *instance, const char *config_path)
 			 "time");
 		return err;
 	}
-	err = check_kept(name);
+	err = check_kept(instance);
 	if (err) {
 		free(text);
 		return err;
@@ -162,8 +149,8 @@ int hf_history_go_back(const char *instance, const char *config_path)
 	free(text);
 	if (err)
 		hf_error("%s can't be replaced: %s; the former one is " HF_STATE_DIRECTORY
-			 "/%s: copy it there, and `lbctl reload`",
-			 config_path, strerror(-err), name);
+			 "/%s." BEFORE ": copy it there, and `lbctl reload`",
+			 config_path, strerror(-err), instance);
 	return err;
 }
 

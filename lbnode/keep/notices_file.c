@@ -2,8 +2,6 @@
 /* The file is a Board of proto/node.proto. */
 #include "lbnode/keep/notices_file.h"
 
-#include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "lbnode/keep/state_file.h"
@@ -11,22 +9,17 @@
 #include "proto/node.pb-c.h"
 #include "proto/notice.h"
 
-static void name_of(const char *instance, char name[NAME_MAX])
-{
-	snprintf(name, NAME_MAX, "%s.notices", instance);
-}
+#define NOTICES "notices"
 
 static void save(const char *instance, const Holdfast__Board *body)
 {
 	size_t length = holdfast__board__get_packed_size(body);
 	uint8_t *bytes = malloc(length ? length : 1);
-	char name[NAME_MAX];
 
 	if (!bytes)
 		return;
 	holdfast__board__pack(body, bytes);
-	name_of(instance, name);
-	hf_state_save(name, bytes, length);
+	hf_state_save(instance, NOTICES, bytes, length);
 	free(bytes);
 }
 
@@ -57,19 +50,19 @@ void hf_notices_load(const char *instance,
 {
 	Holdfast__Board *body = NULL;
 	struct hf_notice notice;
-	char name[NAME_MAX];
 	uint8_t *bytes;
 	size_t length;
 
-	name_of(instance, name);
-	bytes = hf_state_load(name, &length);
+	bytes = hf_state_load(instance, NOTICES, &length);
 	if (bytes)
 		body = holdfast__board__unpack(NULL, length, bytes);
 	for (size_t i = 0; body && i < body->n_notices; i++)
 		if (hf_notice_read(body->notices[i], &notice))
 			take(context, &notice);
 	if (bytes && !body)
-		hf_warning(HF_STATE_DIRECTORY "/%s can't be understood, and is left out", name);
+		hf_warning(HF_STATE_DIRECTORY "/%s." NOTICES
+					      " can't be understood, and is left out",
+			   instance);
 	holdfast__board__free_unpacked(body, NULL);
 	free(bytes);
 }

@@ -7,6 +7,7 @@
 #include <pthread.h>
 #include <signal.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -199,17 +200,17 @@ void hf_state_finish(void)
 	pthread_mutex_unlock(&lock);
 }
 
-int hf_state_save(const char *name, const uint8_t *bytes, size_t length)
+int hf_state_save(const char *instance, const char *what, const void *bytes, size_t length)
 {
 	struct contents *c = malloc(sizeof(*c) + length);
 
 	if (!c)
 		return -ENOMEM;
-	snprintf(c->name, sizeof(c->name), "%s", name);
+	snprintf(c->name, sizeof(c->name), "%s.%s", instance, what);
 	c->length = length;
 	memcpy(c->bytes, bytes, length);
 	pthread_mutex_lock(&lock);
-	free(take_waiting(name));
+	free(take_waiting(c->name));
 	add_waiting(c);
 	pthread_cond_broadcast(&changed);
 	pthread_mutex_unlock(&lock);
@@ -226,7 +227,7 @@ int hf_state_trouble(void)
 	return err;
 }
 
-uint8_t *hf_state_load(const char *name, size_t *length)
+void *hf_state_load(const char *instance, const char *what, size_t *length)
 {
 	char path[PATH_MAX];
 	struct stat status;
@@ -234,7 +235,7 @@ uint8_t *hf_state_load(const char *name, size_t *length)
 	bool good;
 	int fd;
 
-	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s", name);
+	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s.%s", instance, what);
 	fd = open(path, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)
 		return NULL;

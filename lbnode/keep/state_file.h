@@ -9,7 +9,6 @@
 #define HF_LBNODE_STATE_FILE_H
 
 #include <stddef.h>
-#include <stdint.h>
 
 #define HF_STATE_DIRECTORY "/var/lib/holdfast"
 
@@ -20,14 +19,14 @@ void hf_state_start(void);
 /* Writes what still waits, but takes no longer than some seconds. */
 void hf_state_finish(void);
 
-/* Copies the bytes, which are written to disk later. Returns 0 or -ENOMEM. */
-int hf_state_save(const char *name, const uint8_t *bytes, size_t length);
+/* Copies the bytes, which are written to the file INSTANCE.WHAT later. Returns 0 or -ENOMEM. */
+int hf_state_save(const char *instance, const char *what, const void *bytes, size_t length);
 
 /* Why something that was saved is not on disk, as a negative errno; 0: all is, or will soon be. */
 int hf_state_trouble(void);
 
 /* Returns what was saved under that name, followed by a 0 byte. The caller frees it. NULL: there is
  * nothing usable. */
-uint8_t *hf_state_load(const char *name, size_t *length);
+void *hf_state_load(const char *instance, const char *what, size_t *length);
 
 #endif
