@@ -13,10 +13,20 @@
 		PROTOBUF_C_MESSAGE_INIT(&holdfast__from_node__descriptor), \
 		.body_case = HOLDFAST__FROM_NODE__BODY_##NAME, .field = (body) })
 
+struct hf_explainer;
 struct hf_parts;
 
 bool hf_answer_state(struct hf_parts *parts, struct hf_connection *to);
 /* A page of backends, beginning with the one of this index. */
 bool hf_answer_backends(struct hf_parts *parts, uint32_t from, struct hf_connection *to);
+/* A page of past rates, from that entry on: the node, its services, its backends. */
+bool hf_past_answer(const struct hf_parts *parts, uint32_t from, struct hf_connection *to);
+/* Reports these flows to their owners, and answers how many there are. Also false if the message is
+ * wrong. */
+bool hf_learning_answer(struct hf_parts *parts, const Holdfast__LearnFlows *flows,
+			struct hf_connection *to);
+/* What would happen to a packet. Mostly answers later. */
+bool hf_explain(struct hf_parts *parts, struct hf_explainer *explainer,
+		const Holdfast__ExplainAsk *ask, struct hf_connection *to);
 
 #endif

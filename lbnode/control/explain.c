@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/control/explain.h"
-
+/* Explains what would happen to a packet: from the plan, the flow table, the records' owners, and a
+ * run of the XDP program (explainer.h). */
 #include <arpa/inet.h>
 #include <linux/bpf.h>
 #include <net/if.h>
@@ -15,6 +15,7 @@
 #include "lbnode/bpf/service_key.h"
 #include "lbnode/control/answers.h"
 #include "lbnode/control/explain_frame.h"
+#include "lbnode/control/explainer.h"
 #include "lbnode/control/naming.h"
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/forwarding/forwarding.h"

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/control/learning.h"
-
+/* Takes over open connections of another load balancer, whose VIPs move here. */
 #include <arpa/inet.h>
 #include <string.h>
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/control/past.h"
-
+/* Reports the rates of the last ten minutes. */
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/past_rates.h"
 #include "lbnode/agent/planner.h"

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/control/test_run.h"
-
+/*
+ * Runs the XDP program on a packet without sending or changing anything: a second copy of
+ * the program has its own maps for everything that it writes. Its flow table has the
+ * minimal size and only the flow's own pin, so a crowded table and rate limits are not
+ * considered.
+ */
 #include <bpf/bpf.h>
 #include <bpf/libbpf.h>
 #include <errno.h>
@@ -11,6 +15,7 @@
 
 #include "lbnode/bpf/pin.h"
 #include "lbnode/bpf/types.h"
+#include "lbnode/control/explainer.h"
 #include "lib/aes.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/percpu.h"
