@@ -28,8 +28,8 @@ void hf_backends_delete(struct hf_backends *backends)
 	free(backends);
 }
 
-/* Whether the id stands for a backend. Only these records are in the index. */
-static bool has_meaning(const struct hf_backend_record *record)
+/* Only these records are in the index. */
+bool hf_backend_exists(const struct hf_backend_record *record)
 {
 	return record->state == HF_BACKEND_SERVING || record->state == HF_BACKEND_DRAINING;
 }
@@ -49,11 +49,11 @@ static void index_rebuild(struct hf_backends *b)
 {
 	memset(b->index, 0, sizeof(b->index));
 	for (uint32_t id = 1; id < b->end; id++)
-		if (has_meaning(&b->record[id]))
+		if (hf_backend_exists(&b->record[id]))
 			index_add(b, id);
 }
 
-static uint16_t index_find(const struct hf_backends *b, uint64_t identity)
+uint16_t hf_backends_id(const struct hf_backends *b, uint64_t identity)
 {
 	uint32_t at = hf_backend_name(identity) % INDEX_CELLS;
 
@@ -116,7 +116,7 @@ static uint16_t next_free(struct hf_backends *b)
 static uint16_t give_id(struct hf_backends *b, const struct hf_config_pool *pool,
 			const struct hf_pool_member *member)
 {
-	uint16_t id = index_find(b, member->identity);
+	uint16_t id = hf_backends_id(b, member->identity);
 
 	if (id != HF_NO_BACKEND)
 		return id;
@@ -152,7 +152,7 @@ static int serve(struct hf_backends *b, const struct hf_config_pool *pool,
 static int drain_backend(struct hf_backends *b, const struct hf_config_pool *pool,
 			 const struct hf_usable *usable, struct hf_ms now)
 {
-	uint16_t id = index_find(b, usable->member.identity);
+	uint16_t id = hf_backends_id(b, usable->member.identity);
 	struct hf_backend_record *record;
 
 	if (id == HF_NO_BACKEND && usable->drain_left.ms <= 0)
@@ -226,25 +226,20 @@ int hf_backends_apply(struct hf_backends *b, const struct hf_plan *plan, struct 
 	return err;
 }
 
-uint16_t hf_backends_id(const struct hf_backends *b, uint64_t identity)
-{
-	return index_find(b, identity);
-}
-
 uint16_t hf_backends_at(const struct hf_backends *b, const struct hf_address *address,
 			enum hf_config_encapsulation encapsulation, uint16_t gue_port)
 {
-	uint16_t id = index_find(b, hf_identity(address, encapsulation, gue_port));
+	uint16_t id = hf_backends_id(b, hf_identity(address, encapsulation, gue_port));
 
 	if (id != HF_NO_BACKEND)
 		return id;
 	encapsulation = encapsulation == HF_CONFIG_GUE ? HF_CONFIG_IPIP : HF_CONFIG_GUE;
-	return index_find(b, hf_identity(address, encapsulation, gue_port));
+	return hf_backends_id(b, hf_identity(address, encapsulation, gue_port));
 }
 
 bool hf_backends_set_answers(struct hf_backends *b, uint16_t id)
 {
-	bool is_new = has_meaning(&b->record[id]) && !b->record[id].answers;
+	bool is_new = hf_backend_exists(&b->record[id]) && !b->record[id].answers;
 
 	b->record[id].answers |= is_new;
 	return is_new;

@@ -96,6 +96,9 @@ bool hf_backends_set_host(struct hf_backends *backends, uint16_t id, struct hf_h
  */
 bool hf_backends_set_divided(struct hf_backends *backends, uint16_t id, bool is_divided);
 
+/* Whether the id stands for a backend: it is SERVING or DRAINING. */
+bool hf_backend_exists(const struct hf_backend_record *record);
+
 /* Returns the backend's standing in the pool where it is best (memberships.h). */
 enum hf_standing hf_backend_standing(const struct hf_backend_record *record);
 

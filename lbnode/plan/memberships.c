@@ -46,7 +46,7 @@ static bool is_in(const struct hf_memberships *m, uint16_t pool, uint16_t backen
 	return of;
 }
 
-static int add_membership(struct hf_memberships *m, const struct hf_membership *fresh)
+int hf_memberships_adopt(struct hf_memberships *m, const struct hf_membership *fresh)
 {
 	if (is_in(m, fresh->pool, fresh->backend))
 		return 0;
@@ -94,7 +94,7 @@ static int add_pool(struct hf_memberships *m, const struct hf_plan_pool *pool, u
 		fresh.pool = id;
 		fresh.backend = hf_backends_id(backends, u->member.identity);
 		if (fresh.backend != HF_NO_BACKEND) /* else its drain has ended */
-			err = add_membership(m, &fresh);
+			err = hf_memberships_adopt(m, &fresh);
 	}
 	return err;
 }
@@ -113,14 +113,7 @@ static int add_former_membership(struct hf_memberships *m, const struct hf_membe
 	} else if (fresh.until.ms > until.ms) {
 		fresh.until = until;
 	}
-	return add_membership(m, &fresh);
-}
-
-static bool has_record(const struct hf_backends *backends, uint16_t id)
-{
-	enum hf_backend_state state = hf_backends_record(backends, id)->state;
-
-	return state == HF_BACKEND_SERVING || state == HF_BACKEND_DRAINING;
+	return hf_memberships_adopt(m, &fresh);
 }
 
 int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
@@ -139,7 +132,7 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 	for (uint32_t h = heir_count; h-- > 0;)
 		of[heirs[h].pool] = h;
 	for (uint32_t i = 1; i <= m->count && !err; i++)
-		if (has_record(backends, m->all[i].backend))
+		if (hf_backend_exists(hf_backends_record(backends, m->all[i].backend)))
 			for (uint32_t h = of[m->all[i].pool];
 			     h < heir_count && heirs[h].pool == m->all[i].pool && !err; h++)
 				err = add_former_membership(fresh, &m->all[i], heirs[h].heir,
@@ -151,11 +144,6 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 	}
 	hf_memberships_delete(fresh);
 	return err;
-}
-
-int hf_memberships_adopt(struct hf_memberships *m, const struct hf_membership *membership)
-{
-	return add_membership(m, membership);
 }
 
 bool hf_memberships_end_drains(struct hf_memberships *m, struct hf_ms now)
