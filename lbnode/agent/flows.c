@@ -304,7 +304,7 @@ bool hf_flows_turn(struct hf_flows *f)
 	hf_dataplane_tell_time(f->dataplane);
 	if (is_over) {
 		count_down_ranges(hf_dataplane_may_have_pin(f->dataplane));
-		hf_sharing_set_crowded(&f->sharing, hf_sweeper_is_crowded(&f->sweeper));
+		f->sharing.is_crowded = hf_sweeper_is_crowded(&f->sweeper);
 		look_for_flood(f);
 		hf_forwarding_swept(f->forwarding, counts->backend, counts->began, hf_now());
 	}

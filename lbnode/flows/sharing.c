@@ -41,16 +41,6 @@ void hf_sharing_init(struct hf_sharing *s, struct hf_bucket *buckets, struct hf_
 	};
 }
 
-void hf_sharing_set_open(struct hf_sharing *s, bool is_open)
-{
-	s->open = is_open;
-}
-
-void hf_sharing_set_crowded(struct hf_sharing *s, bool is_crowded)
-{
-	s->is_crowded = is_crowded;
-}
-
 static struct hf_mark *mark_of(const struct hf_sharing *s, uint32_t bucket, uint32_t place)
 {
 	return &s->marks[bucket].mark[place];
@@ -401,11 +391,6 @@ uint64_t hf_sharing_pin_of(const struct hf_sharing *s, uint64_t digest)
 	uint64_t pin = 0;
 
 	return hf_flow_find(table_of(s), digest, (__u64 *)&pin) ? pin : 0;
-}
-
-void hf_sharing_asked(struct hf_sharing *s, uint32_t count)
-{
-	s->counters[HF_SHARING_FLOWS_ASKED] += count;
 }
 
 void hf_sharing_told(struct hf_sharing *s, const struct hf_record *record, bool guessed)

@@ -56,8 +56,8 @@ struct hf_sharing {
 	const struct hf_sharing_output *output;
 	void *context;
 	struct hf_ms now; /* of the call that is under way */
-	bool open;	  /* there is somebody to export to */
-	bool is_crowded;  /* the flow table is */
+	bool open;	  /* set by the caller: there is somebody to export to */
+	bool is_crowded;  /* set by the caller: the flow table is (sweeper.h) */
 	bool urgent;
 	uint32_t urgent_next; /* the next bucket in which exceptions are looked for */
 };
@@ -66,12 +66,6 @@ struct hf_sharing {
 void hf_sharing_init(struct hf_sharing *sharing, struct hf_bucket *buckets, struct hf_marks *marks,
 		     uint32_t count, uint64_t *counters, const struct hf_sharing_output *output,
 		     void *context);
-
-/* Says whether there is somebody to export to. At first there is not. */
-void hf_sharing_set_open(struct hf_sharing *sharing, bool is_open);
-
-/* Says whether the flow table is crowded (sweeper.h). At first it is not. */
-void hf_sharing_set_crowded(struct hf_sharing *sharing, bool is_crowded);
 
 /* Exports the pin in the cell if that is due. The sweeper calls this for each pin. */
 void hf_sharing_visit(struct hf_sharing *sharing, uint32_t bucket, uint32_t place,
@@ -112,9 +106,6 @@ uint64_t hf_sharing_pin_of(const struct hf_sharing *sharing, uint64_t digest);
  * for the record. */
 bool hf_sharing_learn(struct hf_sharing *sharing, uint64_t digest, uint16_t backend,
 		      enum hf_pin_state state);
-
-/* Counts flows that the owners are asked about. */
-void hf_sharing_asked(struct hf_sharing *sharing, uint32_t count);
 
 /* Takes an owner's answer about a flow whose packets come here. `guessed`: the flow's pin is only a
  * guess, even if packets have come since. */

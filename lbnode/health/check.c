@@ -23,11 +23,6 @@ void hf_check_await(struct hf_check *check, const struct hf_check_rules *rules)
 	check->streak = rules->rise - 1;
 }
 
-void hf_check_started(struct hf_check *check, struct hf_ms now)
-{
-	check->started = now;
-}
-
 static uint32_t pause_after(const struct hf_check *check, const struct hf_check_rules *rules)
 {
 	uint32_t sooner;

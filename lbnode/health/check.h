@@ -34,7 +34,7 @@ struct hf_check {
 	enum hf_check_state state;
 	uint32_t streak;      /* FAILING, RISING: how many probes in a row */
 	uint32_t failed;      /* probes since one was good */
-	struct hf_ms started; /* when the last probe began */
+	struct hf_ms started; /* set by the caller: when the last probe began */
 	struct hf_ms failing; /* since when probes have failed in a row */
 	struct hf_ms next;    /* when the next one must begin */
 };
@@ -46,9 +46,6 @@ void hf_check_begin(struct hf_check *check, const struct hf_check_rules *rules, 
 
 /* The next success is enough for the backend to be up. */
 void hf_check_await(struct hf_check *check, const struct hf_check_rules *rules);
-
-/* Notes that a probe begins. */
-void hf_check_started(struct hf_check *check, struct hf_ms now);
 
 /* Takes a probe's result and sets check->next, up to a tenth of an interval early. Returns true if
  * the result has taken the backend up or down. */

@@ -711,7 +711,7 @@ static void judge_target(struct hf_health *h, struct hf_health_target *t, struct
 	}
 	if (!t->probing && now.ms >= t->check.next.ms) {
 		h->counters.probes++;
-		hf_check_started(&t->check, now);
+		t->check.started = now;
 		t->until.ms = now.ms + t->rules.timeout;
 		t->probing = h->output.probe(h->context, t - h->targets);
 		if (!t->probing)

@@ -89,7 +89,7 @@ static void flush_questions(struct hf_sync_client *c)
 	message.body_case = HOLDFAST__TO_SYNC__BODY_ASK;
 	message.ask = &body;
 	if (send_message(c, &message))
-		hf_sharing_asked(c->sharing, asked->count);
+		c->sharing->counters[HF_SHARING_FLOWS_ASKED] += asked->count;
 	else
 		hf_asking_end(asked);
 }
@@ -359,7 +359,7 @@ static void on_syncd_gone(void *context, int err)
 		   hf_seqpacket_why(err));
 	c->status.connected = false;
 	c->status.common_tables = 0;
-	hf_sharing_set_open(c->sharing, false);
+	c->sharing->open = false;
 	hf_asking_clear(&c->asking);
 	c->credit = c->batch_count = 0;
 	c->calls.connected(c->calls.context, false);
@@ -380,7 +380,7 @@ static void greet_syncd(void *context, const Holdfast__NodeHello *hello)
 	}
 	hf_notice("connected to syncd: flows are shared with other nodes");
 	c->status.connected = c->board_due = true;
-	hf_sharing_set_open(c->sharing, true);
+	c->sharing->open = true;
 	c->calls.connected(c->calls.context, true);
 }
 

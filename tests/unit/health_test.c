@@ -25,7 +25,7 @@ static const char *states_of(const char *answers, bool up)
 	for (size_t i = 0; i < strlen(answers); i++) {
 		bool was = hf_check_is_up(&check), told;
 
-		hf_check_started(&check, check.next);
+		check.started = check.next;
 		told = hf_check_ended(&check, &rules, answers[i] != 'x', HF_MS(check.next.ms + 10),
 				      0);
 		assert_int_equal(told, was != hf_check_is_up(&check));
@@ -75,14 +75,14 @@ static void down_within_fall_intervals(void **state)
 		/* Longer ones can't be told from each other in time. */
 		r.timeout = 1 + hf_random_below(&random, r.interval * (r.fall - 1) / r.fall);
 		hf_check_begin(&check, &r, true, HF_MS(0), hf_random_next(&random) >> 33);
-		hf_check_started(&check, check.next);
+		check.started = check.next;
 		died = check.next.ms + 1;
 		hf_check_ended(&check, &r, true, HF_MS(died), hf_random_next(&random) >> 33);
 		for (uint32_t f = 0; f < r.fall; f++) {
 			int64_t start = check.next.ms;
 
 			assert_true(hf_check_is_up(&check));
-			hf_check_started(&check, HF_MS(start));
+			check.started = HF_MS(start);
 			hf_check_ended(&check, &r, false, HF_MS(start + r.timeout),
 				       hf_random_next(&random) >> 33);
 			if (f == r.fall - 1 &&

@@ -205,7 +205,7 @@ static void weak_pins_are_not_shared_in_a_crowd(void **state)
 	__u64 *cell = put(digest_of(1), HF_PIN_EMBRYONIC, OTHER);
 
 	(void)state;
-	hf_sharing_set_crowded(&sharing, true);
+	sharing.is_crowded = true;
 	*cell = hf_pin_after(*cell, HF_TCP_ACK);
 	sweep_for(5000);
 	hf_sharing_tables_changed(&sharing);
@@ -216,7 +216,7 @@ static void weak_pins_are_not_shared_in_a_crowd(void **state)
 	assert_int_equal(exported_count, 1);
 	assert_int_equal(ages[0], 0);
 	/* With room again, they are. */
-	hf_sharing_set_crowded(&sharing, false);
+	sharing.is_crowded = false;
 	put(digest_of(2), HF_PIN_ESTABLISHED, BACKEND);
 	sweep_for(2050);
 	assert_int_equal(exported_count, 2);

@@ -159,7 +159,7 @@ static void start_agent(struct node *n)
 	n->agent_started = w.turn;
 	hf_settled_configure(s, &services, (const bool[]){ true });
 	hf_sharing_init(&n->sharing, n->buckets, n->marks, BUCKETS, n->counters, &output, n);
-	hf_sharing_set_open(&n->sharing, true);
+	n->sharing.open = true;
 	hf_sweeper_init(&n->sweeper, n->buckets, BUCKETS, NOW);
 	hf_sweeper_set_timeouts(&n->sweeper, (const struct hf_ms[HF_SWEEP_AGES]){
 						     [HF_PIN_ADOPTED] = HF_MS(PATIENCE_MS),
