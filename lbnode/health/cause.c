@@ -225,11 +225,6 @@ static bool is_cause_like(const char *cause, const char *kind)
 	return strncmp(cause, kind, strlen(kind)) == 0;
 }
 
-bool hf_cause_is_of_clients(const char *cause)
-{
-	return is_cause_like(cause, "clients");
-}
-
 static bool explain_check(struct hf_cause *out, const char *cause,
 			  const struct hf_config_pool *pool, const struct hf_evidence *e)
 {
@@ -279,9 +274,9 @@ void hf_cause_explain(struct hf_cause *out, const char *cause, const struct hf_f
 		      const struct hf_config_pool *pool, const struct hf_evidence *e)
 {
 	struct hf_cause why = { .text = "" };
-	const bool is_known = f				      ? explain_finding(&why, f, pool, e)
-			      : hf_cause_is_of_clients(cause) ? false
-							      : explain_check(&why, cause, pool, e);
+	const bool is_of_clients = is_cause_like(cause, "clients"); /* and not of checks */
+	const bool is_known = f ? explain_finding(&why, f, pool, e)
+				: !is_of_clients && explain_check(&why, cause, pool, e);
 
 	*out = (struct hf_cause){ .text = "" };
 	if (is_known)

@@ -18,9 +18,6 @@ struct hf_cause {
 	char remedy[HF_REPORT_TEXT]; /* a command for the backend, or a sentence; may be empty */
 };
 
-/* Whether clients, and not checks, were the reason for a verdict with this cause. */
-bool hf_cause_is_of_clients(const char *cause);
-
 /* Explains a finding. */
 void hf_cause_of_finding(struct hf_cause *out, const struct hf_finding *finding,
 			 const struct hf_config_pool *pool, const struct hf_evidence *evidence);

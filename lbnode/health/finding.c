@@ -17,7 +17,8 @@
 
 #define VIP_FACTS (HF_VIP_NOT_LOCAL | HF_VIP_NOT_NAMED)
 
-uint16_t hf_finding_obstacles(const struct hf_service_report *s, enum hf_result result)
+/* The facts of a service that explain such a result. */
+static uint16_t find_obstacles(const struct hf_service_report *s, enum hf_result result)
 {
 	if (result == HF_RESULT_REFUSED)
 		return s->facts & HF_HAD_LISTENER ? s->facts & HF_NO_LISTENER : 0;
@@ -109,7 +110,7 @@ static bool has_unobstructed_peer(const struct hf_evidence *e, const struct hf_f
 		const struct hf_service_report *s = hf_report_find(e->peer[i], &f->key);
 		const struct hf_tally all = tally_of(s, f->step, HF_REPORT_SECONDS);
 
-		if (s && !hf_finding_obstacles(s, f->result) && all.passed &&
+		if (s && !find_obstacles(s, f->result) && all.passed &&
 		    (s->facts & HF_HAD_LISTENER || !tally_of(s, f->step, SERVED_S).failed))
 			return true;
 	}
@@ -141,7 +142,7 @@ static enum hf_harm weigh_total_failure(const struct hf_service_report *s,
 {
 	const enum hf_harm harm = s->facts & HF_HAS_OPENED ? HF_HARM_CERTAIN : HF_HARM_POSSIBLE;
 
-	if (hf_finding_obstacles(s, failures->most))
+	if (find_obstacles(s, failures->most))
 		return harm;
 	switch (failures->most) {
 	case HF_RESULT_REFUSED:
@@ -191,7 +192,7 @@ static struct hf_finding judge_step(const struct hf_evidence *e, const struct hf
 		hf_tally_add(&own, &s->second[ago], step);
 		add_failures(&failures, &s->second[ago], step, ago);
 		f.result = failures.most;
-		f.obstacles = hf_finding_obstacles(s, f.result);
+		f.obstacles = find_obstacles(s, f.result);
 		if (own.failed == failed || failures.newest > RECENT_S ||
 		    (!f.obstacles && failures.oldest - failures.newest < LASTING_S))
 			continue;

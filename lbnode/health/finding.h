@@ -58,7 +58,4 @@ enum hf_outlook { HF_OUTLOOK_UNKNOWN, HF_OUTLOOK_FAILS, HF_OUTLOOK_RECOVERED };
 enum hf_outlook hf_finding_review(const struct hf_finding *finding,
 				  const struct hf_evidence *evidence);
 
-/* The facts of a service that explain such a result. */
-uint16_t hf_finding_obstacles(const struct hf_service_report *service, enum hf_result result);
-
 #endif

@@ -121,23 +121,29 @@ bool hf_override_read(const struct hf_notice *n, struct hf_override *o)
 	return read_body(n, o) && is_override_valid(o);
 }
 
+/* False: the board has no valid override of that target. */
+static bool read_target(const struct hf_board *board, const char *pool, const char *backend,
+			struct hf_override *o)
+{
+	char target[HF_OVERRIDE_TARGET_MAX + 1];
+	const struct hf_notice *n;
+
+	snprintf(target, sizeof(target), "%s/%s", pool, backend);
+	n = find_override(board, target);
+	return n && hf_override_read(n, o);
+}
+
 struct hf_stamp hf_override_last_ended(const struct hf_board *board, const char *pool,
 				       const char *backend)
 {
 	const char *const pools[] = { pool, ALL_POOLS };
-	char target[HF_OVERRIDE_TARGET_MAX + 1];
 	uint64_t last = HF_STAMP_EPOCH * 1000ULL;
 	struct hf_override one;
 
-	for (int i = 0; i < 2; i++) {
-		const struct hf_notice *n;
-
-		snprintf(target, sizeof(target), "%s/%s", pools[i], backend);
-		n = find_override(board, target);
-		if (n && hf_override_read(n, &one) && one.action == HF_OVERRIDE_NONE &&
+	for (int i = 0; i < 2; i++)
+		if (read_target(board, pools[i], backend, &one) && one.action == HF_OVERRIDE_NONE &&
 		    one.version > last)
 			last = one.version;
-	}
 	return HF_STAMP((last - HF_STAMP_EPOCH * 1000ULL) / (1000 / HF_STAMPS_SECOND));
 }
 
@@ -146,17 +152,11 @@ struct hf_override hf_override_find(const struct hf_board *board, const char *po
 {
 	const char *const pools[] = { pool, ALL_POOLS };
 	struct hf_override best = { .action = HF_OVERRIDE_NONE }, one;
-	char target[HF_OVERRIDE_TARGET_MAX + 1];
 
-	for (int i = 0; i < 2; i++) {
-		const struct hf_notice *n;
-
-		snprintf(target, sizeof(target), "%s/%s", pools[i], backend);
-		n = find_override(board, target);
+	for (int i = 0; i < 2; i++)
 		/* One that was taken back does not affect the other one. */
-		if (n && hf_override_read(n, &one) && one.action != HF_OVERRIDE_NONE &&
+		if (read_target(board, pools[i], backend, &one) && one.action != HF_OVERRIDE_NONE &&
 		    one.version > best.version)
 			best = one;
-	}
 	return best;
 }
