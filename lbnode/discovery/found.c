@@ -138,15 +138,12 @@ static int parse_lines(char *text, struct hf_found *members, uint32_t *count, ch
 		       size_t size)
 {
 	uint32_t number = 0;
-	char *next;
 
-	for (char *line = text; line; line = next) {
+	while (text) {
+		char *line = strsep(&text, "\n");
 		const char *fault;
 
 		number++;
-		next = strchr(line, '\n');
-		if (next)
-			*next++ = '\0';
 		line[strcspn(line, "#")] = '\0';
 		if (!line[strspn(line, " \t\r")])
 			continue;
@@ -203,10 +200,7 @@ bool hf_found_equal(const struct hf_found_list *a, const struct hf_found_list *b
 	if (a->count != b->count)
 		return false;
 	for (uint32_t i = 0; i < a->count; i++)
-		if (strcmp(a->member[i].name, b->member[i].name) != 0 ||
-		    !hf_address_equal(&a->member[i].address, &b->member[i].address) ||
-		    a->member[i].weight != b->member[i].weight ||
-		    a->member[i].is_drained != b->member[i].is_drained)
+		if (order_by_address(&a->member[i], &b->member[i]) != 0)
 			return false;
 	return true;
 }
