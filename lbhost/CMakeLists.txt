@@ -4,7 +4,6 @@ bpf_object(host_tc_bpf bpf/host_tc.bpf.c)
 add_executable(lbhost
     agent.c
     arp.c
-    backlog.c
     bound.c
     by_hand.c
     claim.c

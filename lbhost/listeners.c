@@ -1,27 +1,22 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbhost/listeners.h"
 
-#include <stdio.h>
-#include <string.h>
+#include <netinet/tcp.h>
 
 #include "lbhost/vips.h"
 
 #define PORTS_MOST 64
 #define QUIC	   443
 
-/* States in /proc/net of sockets without a peer. */
-#define TCP_LISTENS 0x0a
-#define UDP_IS_OPEN 0x07
-
 static const struct protocol {
 	const char *name, *files[2];
-	unsigned int state;
+	unsigned int state; /* of sockets without a peer */
 	uint16_t own[8]; /* ports of the host itself: SSH, BGP; DHCP's clients, NTP, BFD, VXLAN */
 } protocols[] = {
-	{ "TCP", { "/proc/net/tcp", "/proc/net/tcp6" }, TCP_LISTENS, { 22, 179 } },
+	{ "TCP", { "/proc/net/tcp", "/proc/net/tcp6" }, TCP_LISTEN, { 22, 179 } },
 	{ "UDP",
 	  { "/proc/net/udp", "/proc/net/udp6" },
-	  UDP_IS_OPEN,
+	  TCP_CLOSE,
 	  { 68, 123, 546, 3784, 4784, 4789, 8472 } },
 };
 
@@ -51,35 +46,19 @@ static void add_port(void *context, const struct hf_address *address, uint16_t p
 		ports->port[ports->count++] = port;
 }
 
-/* Reads a line of /proc/net. The address is 0 if the socket listens on all addresses. */
-static bool read_listener(const char *line, const struct protocol *p, struct hf_address *address,
-			  uint16_t *port)
-{
-	unsigned int state, number;
-	char text[33];
-
-	if (sscanf(line, " %*d: %32[0-9A-F]:%x %*[0-9A-F]:%*x %x", text, &number, &state) != 3 ||
-	    state != p->state || !hf_vips_read_hex(text, address))
-		return false;
-	*port = (uint16_t)number;
-	return true;
-}
-
 /* A socket on :: may take IPv4, but one on 0.0.0.0 takes no IPv6. */
 static void read_listeners(const struct protocol *p, const struct hf_prefix *vips,
 			   hf_listener_take take, void *context)
 {
-	struct hf_address address;
-	char line[256];
-	uint16_t port;
+	struct hf_proc_socket s;
 
 	for (int i = vips->address.family == 6; i < 2; i++) {
 		FILE *file = fopen(p->files[i], "re");
 
-		while (file && fgets(line, sizeof(line), file))
-			if (read_listener(line, p, &address, &port) && !is_hosts_own(p, port) &&
-			    (hf_vips_is_any(&address) || hf_prefix_contains(vips, &address)))
-				take(context, &address, port, p->state == UDP_IS_OPEN);
+		while (hf_proc_socket_next(file, &s))
+			if (s.state == p->state && !is_hosts_own(p, s.port) &&
+			    (hf_vips_is_any(&s.own) || hf_prefix_contains(vips, &s.own)))
+				take(context, &s.own, s.port, p->state == TCP_CLOSE);
 		if (file)
 			fclose(file);
 	}
@@ -102,7 +81,7 @@ bool hf_listeners_list(const struct hf_prefix *vips, char *text, size_t size)
 		ports.count = 0;
 		read_listeners(&protocols[i], vips, add_port, &ports);
 		for (uint32_t k = 0; k < ports.count && used + 16 < size; k++) {
-			has_quic |= protocols[i].state == UDP_IS_OPEN && ports.port[k] == QUIC;
+			has_quic |= protocols[i].state == TCP_CLOSE && ports.port[k] == QUIC;
 			used += snprintf(text + used, size - used, "%s%s%s%u",
 					 k	? ", "
 					 : used ? "; "
@@ -130,14 +109,46 @@ bool hf_listeners_find(uint32_t family, uint16_t port, struct hf_address *addres
 
 	for (uint32_t i = 0; i < sizeof(protocols) / sizeof(protocols[0]) && !found; i++) {
 		FILE *file = fopen(protocols[i].files[family == 6], "re");
-		char line[256];
-		uint16_t other;
+		struct hf_proc_socket s;
 
-		while (file && !found && fgets(line, sizeof(line), file))
-			found = read_listener(line, &protocols[i], address, &other) &&
-				other == port && !hf_vips_is_any(address);
+		while (!found && hf_proc_socket_next(file, &s)) {
+			*address = s.own;
+			found = s.state == protocols[i].state && s.port == port &&
+				!hf_vips_is_any(address);
+		}
 		if (file)
 			fclose(file);
 	}
 	return found;
+}
+
+/* A listening socket's receive queue is the connections that wait for accept(2). */
+void hf_backlog_read(struct hf_backlog *b, const struct hf_prefix *vips, FILE *file)
+{
+	struct hf_proc_socket s;
+
+	while (hf_proc_socket_next(file, &s)) {
+		if (s.state == TCP_LISTEN && s.queued > b->unaccepted &&
+		    (hf_vips_is_any(&s.own) || hf_prefix_contains(vips, &s.own))) {
+			b->unaccepted = s.queued;
+			b->port = s.port;
+		}
+		if (s.state == TCP_SYN_RECV && s.repeated && hf_prefix_contains(vips, &s.own))
+			b->unconfirmed++;
+	}
+}
+
+struct hf_backlog hf_backlog_find(const struct hf_prefix *vips)
+{
+	struct hf_backlog backlog = { 0 };
+
+	for (int i = 0; i < 2; i++) {
+		FILE *file = fopen(protocols[0].files[i], "re");
+
+		if (!file)
+			continue;
+		hf_backlog_read(&backlog, vips, file);
+		fclose(file);
+	}
+	return backlog;
 }

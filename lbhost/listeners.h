@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 
 #include "lib/address.h"
 
@@ -25,5 +26,17 @@ bool hf_listeners_have(const struct hf_prefix *vips, uint16_t port, bool is_udp)
 
 /* Finds a service that listens on this port of one address only. */
 bool hf_listeners_find(uint32_t family, uint16_t port, struct hf_address *address);
+
+/* TCP connections to a VIP that wait for the service to accept them, or for the client's ACK. */
+struct hf_backlog {
+	uint32_t unaccepted;  /* established, but not accepted yet: the most at one port */
+	uint16_t port;	      /* that port */
+	uint32_t unconfirmed; /* half-open, and the SYN-ACK has been retransmitted */
+};
+
+/* Counts the connections of this network namespace to addresses in the prefix. */
+struct hf_backlog hf_backlog_find(const struct hf_prefix *vips);
+/* Adds the connections in a file in the format of /proc/net/tcp. */
+void hf_backlog_read(struct hf_backlog *backlog, const struct hf_prefix *vips, FILE *file);
 
 #endif

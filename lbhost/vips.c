@@ -3,14 +3,11 @@
 
 #include <net/if.h>
 #include <netinet/in.h>
-#include <stdio.h>
+#include <netinet/tcp.h>
 #include <string.h>
 
 #include "lib/next_hop.h"
 #include "lib/subnet.h"
-
-#define LISTENS	  0x0a /* of /proc/net/tcp */
-#define TIME_WAIT 0x06
 
 bool hf_vip_read(const struct ifaddrs *a, struct hf_address *vip)
 {
@@ -72,7 +69,8 @@ bool hf_vips_are_here(const struct hf_prefix *vips)
 	return hf_next_hop_find(&one, NULL, &hop) == 0 && hop.is_local;
 }
 
-bool hf_vips_read_hex(const char *text, struct hf_address *address)
+/* Reads 8 or 32 hexadecimal digits. IPv4-mapped IPv6 addresses become IPv4 addresses. */
+static bool read_hex_address(const char *text, struct hf_address *address)
 {
 	unsigned int w[4];
 	int words = sscanf(text, "%8x%8x%8x%8x", &w[0], &w[1], &w[2], &w[3]);
@@ -87,22 +85,21 @@ bool hf_vips_read_hex(const char *text, struct hf_address *address)
 	return words == 1 || words == 4;
 }
 
+bool hf_proc_socket_next(FILE *file, struct hf_proc_socket *s)
+{
+	char line[256], own[33], peer[33];
+
+	while (file && fgets(line, sizeof(line), file))
+		if (sscanf(line, " %*d: %32[0-9A-F]:%hx %32[0-9A-F]:%*x %x %*x:%x %*x:%*x %x", own,
+			   &s->port, peer, &s->state, &s->queued, &s->repeated) == 6 &&
+		    read_hex_address(own, &s->own) && read_hex_address(peer, &s->peer))
+			return true;
+	return false;
+}
+
 bool hf_vips_is_any(const struct hf_address *a)
 {
 	return !(a->word[0] | a->word[1] | a->word[2] | a->word[3]);
-}
-
-/* Reads the two addresses in a line of /proc/net/tcp or tcp6. Returns false if it is not an open
- * connection. */
-static bool read_connection(const char *line, struct hf_address *own, struct hf_address *peer)
-{
-	char ends[2][33];
-	unsigned int state;
-
-	return sscanf(line, " %*d: %32[0-9A-F]:%*x %32[0-9A-F]:%*x %x", ends[0], ends[1], &state) ==
-		       3 &&
-	       state != LISTENS && state != TIME_WAIT && hf_vips_read_hex(ends[0], own) &&
-	       hf_vips_read_hex(ends[1], peer);
 }
 
 /* Finds a client of the VIPs, or of any VIP if that is NULL. `list` has the host's addresses. */
@@ -110,18 +107,20 @@ static bool find_client_in(const struct ifaddrs *list, const struct hf_prefix *v
 			   struct hf_address *peer)
 {
 	static const char *const files[] = { "/proc/net/tcp", "/proc/net/tcp6" };
-	struct hf_address own;
-	char line[256];
+	struct hf_proc_socket s;
 	bool found = false;
 
 	for (int i = 0; i < 2; i++) {
 		FILE *file = fopen(files[i], "re");
 
-		while (file && !found && fgets(line, sizeof(line), file))
-			found = read_connection(line, &own, peer) && !is_own(list, peer) &&
-				(vips ? hf_prefix_contains(vips, &own) &&
+		while (!found && hf_proc_socket_next(file, &s)) {
+			*peer = s.peer;
+			found = s.state != TCP_LISTEN && s.state != TCP_TIME_WAIT &&
+				!is_own(list, peer) &&
+				(vips ? hf_prefix_contains(vips, &s.own) &&
 						 !hf_prefix_contains(vips, peer)
-				      : is_vip_in(list, &own));
+				      : is_vip_in(list, &s.own));
+		}
 		if (file)
 			fclose(file);
 	}

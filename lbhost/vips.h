@@ -5,6 +5,7 @@
 
 #include <ifaddrs.h>
 #include <stdbool.h>
+#include <stdio.h>
 
 #include "lbhost/bpf/types.h"
 #include "lib/address.h"
@@ -39,9 +40,16 @@ struct hf_address hf_vips_sample(const struct hf_prefix *vips);
  * first usable address is looked up. */
 bool hf_vips_are_here(const struct hf_prefix *vips);
 
-/* Reads an address in the format of /proc/net/tcp: 8 or 32 hexadecimal digits. IPv4-mapped IPv6
- * addresses become IPv4 addresses. */
-bool hf_vips_read_hex(const char *text, struct hf_address *address);
+/* A line of /proc/net/tcp, tcp6, udp or udp6. */
+struct hf_proc_socket {
+	struct hf_address own, peer;
+	uint16_t port;
+	unsigned int state; /* TCP_LISTEN and so on; a UDP socket without a peer has TCP_CLOSE */
+	unsigned int queued, repeated; /* its receive queue, and its retransmissions */
+};
+
+/* Reads the next socket of such a file, which may be NULL. Returns false at its end. */
+bool hf_proc_socket_next(FILE *file, struct hf_proc_socket *socket);
 /* Whether this is the wildcard address, 0.0.0.0 or ::. */
 bool hf_vips_is_any(const struct hf_address *address);
 

@@ -49,7 +49,7 @@ hf_test(unit answers lbnode_flows)
 hf_test(unit summary lbnode_settle)
 hf_test(unit host_doctor holdfast_next_hop)
 target_sources(host_doctor_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/filters.c
-               ${PROJECT_SOURCE_DIR}/lbhost/backlog.c ${PROJECT_SOURCE_DIR}/lbhost/listeners.c ${PROJECT_SOURCE_DIR}/lbhost/published.c
+               ${PROJECT_SOURCE_DIR}/lbhost/listeners.c ${PROJECT_SOURCE_DIR}/lbhost/published.c
                ${PROJECT_SOURCE_DIR}/lbhost/vips.c)
 hf_test(unit options_file holdfast)
 target_sources(options_file_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/options_file.c)

@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 #include "lbhost/agent.h"
-#include "lbhost/backlog.h"
 #include "lbhost/bpf/types.h"
 #include "lbhost/cookie.h"
 #include "lbhost/doctor/examination.h"

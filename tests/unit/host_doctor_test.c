@@ -6,7 +6,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "lbhost/backlog.h"
 #include "lbhost/filters.h"
 #include "lbhost/listeners.h"
 #include "lbhost/published.h"
