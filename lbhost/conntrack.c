@@ -6,11 +6,10 @@
 #include <linux/netfilter/nf_conntrack_tcp.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "lib/ask_kernel.h"
+#include "lib/ipv4_setting.h"
 
 #define TIMEOUTS "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_"
 
@@ -106,24 +105,11 @@ static int take_tracked(const struct nlmsghdr *message, void *context)
 	return dump->take(dump->context, &c) ? MNL_CB_OK : MNL_CB_ERROR;
 }
 
-static uint32_t read_timeout(const char *path)
-{
-	FILE *file = fopen(path, "re");
-	char text[16] = "";
-
-	if (!file)
-		return 0;
-	if (!fgets(text, sizeof(text), file))
-		text[0] = '\0';
-	fclose(file);
-	return strtoul(text, NULL, 10);
-}
-
 int hf_conntrack_list(bool (*take)(void *context, const struct hf_served_connection *connection),
 		      void *context)
 {
-	struct conntrack_dump dump = { take, context, read_timeout(TIMEOUTS "established"),
-				       read_timeout(TIMEOUTS "unacknowledged") };
+	struct conntrack_dump dump = { take, context, hf_sysctl_read(TIMEOUTS "established", 0),
+				       hf_sysctl_read(TIMEOUTS "unacknowledged", 0) };
 	char room[256] __attribute__((aligned(8)));
 	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
 

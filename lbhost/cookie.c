@@ -10,6 +10,7 @@
 
 #include "lbhost/vips.h"
 #include "lib/bpf/bpffs.h"
+#include "lib/ipv4_setting.h"
 #include "lib/keys.h"
 #include "lib/log.h"
 #include "lib/packet/cookie.h"
@@ -26,14 +27,7 @@ bool hf_cookie_parse(const char *text, struct hf_cookie_settings *settings)
 
 int hf_cookie_setting(void)
 {
-	FILE *file = fopen("/proc/sys/net/ipv4/tcp_timestamps", "re");
-	int setting = -1;
-
-	if (file && fscanf(file, "%d", &setting) != 1)
-		setting = -1;
-	if (file)
-		fclose(file);
-	return setting;
+	return hf_sysctl_read("/proc/sys/net/ipv4/tcp_timestamps", -1);
 }
 
 int32_t hf_cookie_lag(const struct hf_host_cookie *cookie)

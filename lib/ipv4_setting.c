@@ -3,20 +3,25 @@
 
 #include <stdio.h>
 
+int hf_sysctl_read(const char *path, int otherwise)
+{
+	FILE *file = fopen(path, "re");
+	int value;
+
+	if (!file)
+		return otherwise;
+	if (fscanf(file, "%d", &value) != 1)
+		value = otherwise;
+	fclose(file);
+	return value;
+}
+
 static int read_ipv4_sysctl(const char *interface, const char *name)
 {
 	char path[128];
-	int value = 0;
-	FILE *f;
 
 	snprintf(path, sizeof(path), "/proc/sys/net/ipv4/conf/%s/%s", interface, name);
-	f = fopen(path, "re");
-	if (!f)
-		return 0;
-	if (fscanf(f, "%d", &value) != 1)
-		value = 0;
-	fclose(f);
-	return value;
+	return hf_sysctl_read(path, 0);
 }
 
 int hf_ipv4_setting(const char *interface, const char *name)

@@ -25,6 +25,7 @@
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/percpu.h"
 #include "lib/config/server_id.h"
+#include "lib/ipv4_setting.h"
 #include "lib/next_hop.h"
 #include "lib/repairs.h"
 #include "lib/subnet.h"
@@ -265,17 +266,14 @@ static bool has_mptcp(void)
 /* Says to which address clients open more subflows: docs/named-connections.md. */
 static void look_at_mptcp(struct examination *e)
 {
-	FILE *file = fopen("/proc/sys/net/mptcp/allow_join_initial_addr_port", "re");
-	int by_vip = 1;
+	const int by_vip = hf_sysctl_read("/proc/sys/net/mptcp/allow_join_initial_addr_port", -1);
 
-	if (file && fscanf(file, "%d", &by_vip) == 1 && has_mptcp())
+	if (by_vip >= 0 && has_mptcp())
 		say(e, GOOD, "MPTCP",
 		    by_vip ? "Set mptcp to true for such services, in the nodes' configuration."
 			   : "ip mptcp endpoint show",
 		    "is in use, and clients open more subflows to %s",
 		    by_vip ? "the VIP" : "other addresses of this host");
-	if (file)
-		fclose(file);
 }
 
 /* Only doubtful, because the rules may well be meant to drop these packets. */
