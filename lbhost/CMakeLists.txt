@@ -3,7 +3,6 @@ bpf_object(host_tc_bpf bpf/host_tc.bpf.c)
 
 add_executable(lbhost
     agent.c
-    arp.c
     bound.c
     by_hand.c
     claim.c

@@ -3,7 +3,6 @@
 
 #include <stdio.h>
 
-#include "lbhost/arp.h"
 #include "lbhost/uppers.h"
 #include "lbhost/vips.h"
 #include "lib/ipv4_setting.h"
@@ -11,6 +10,17 @@
 #include "lib/repairs.h"
 
 #define STRICT 1 /* rp_filter */
+
+/* From ip-sysctl.rst: answer only for addresses of the interface that the request came by, and send
+ * requests only from such addresses. */
+#define ARP_IGNORE   1
+#define ARP_ANNOUNCE 2
+
+bool hf_arp_is_quiet(const char *interface)
+{
+	return hf_ipv4_setting(interface, "arp_ignore") >= ARP_IGNORE &&
+	       hf_ipv4_setting(interface, "arp_announce") >= ARP_ANNOUNCE;
+}
 
 /* Whether to log it: it is missing, and was not before. */
 static bool is_newly_missing(const char *what, bool is_missing)
@@ -39,7 +49,11 @@ static void watch_interface(const char *interface)
 
 	snprintf(what, sizeof(what), "arp_ignore and arp_announce of %s", interface);
 	if (is_newly_missing(what, !hf_arp_is_quiet(interface)))
-		hf_arp_warn(interface);
+		hf_warning(
+			"interface %s answers ARP requests for VIPs, or sends some in their name: "
+			"neighbours would send to this host and not to the nodes; `sysctl -w "
+			"net.ipv4.conf.all.arp_ignore=%d net.ipv4.conf.all.arp_announce=%d`",
+			interface, ARP_IGNORE, ARP_ANNOUNCE);
 	snprintf(what, sizeof(what), "rp_filter of %s", interface);
 	if (is_newly_missing(what, hf_ipv4_setting(interface, "rp_filter") == STRICT))
 		hf_warning("interface %s has a strict rp_filter: clients whose answers leave by "

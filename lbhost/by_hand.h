@@ -11,4 +11,9 @@
  * addresses or routes have changed, and every few seconds for sysctls. */
 void hf_by_hand_look(const struct hf_host_settings *settings);
 
+/* Whether the interface uses only its own addresses in ARP. By default, Linux answers requests for
+ * any of its addresses on any interface. That includes VIPs on the loopback device: neighbours
+ * would send the VIP's packets to this host, not to a node. */
+bool hf_arp_is_quiet(const char *interface);
+
 #endif

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbhost/arp.h"
+#include "lbhost/by_hand.h"
 #include "lbhost/doctor/examination.h"
 #include "lbhost/hooks.h"
 #include "lbhost/uppers.h"
