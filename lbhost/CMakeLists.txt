@@ -7,7 +7,6 @@ add_executable(lbhost
     by_hand.c
     claim.c
     claim_sender.c
-    clsact.c
     conntrack.c
     cookie.c
     dataplane.c

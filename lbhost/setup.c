@@ -8,10 +8,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbhost/clsact.h"
 #include "lbhost/local_route.h"
 #include "lbhost/uppers.h"
 #include "lbhost/vips.h"
+#include "lib/bpf/cls_bpf.h"
 #include "lib/bpf/tc_filter.h"
 #include "lib/daemon/preflight.h"
 #include "lib/ipv4_setting.h"

@@ -252,7 +252,7 @@ bpf_object(others_bpf packet/others.bpf.c)
 hf_test(packet hooks holdfast_bpf others_bpf PkgConfig::CAPNG)
 hf_test(packet host_bound host)
 hf_test(packet host_setup holdfast_bpf holdfast_next_hop PkgConfig::MNL)
-target_sources(host_setup_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/clsact.c
+target_sources(host_setup_test PRIVATE
                ${PROJECT_SOURCE_DIR}/lbhost/local_route.c ${PROJECT_SOURCE_DIR}/lbhost/setup.c
                ${PROJECT_SOURCE_DIR}/lbhost/uppers.c ${PROJECT_SOURCE_DIR}/lbhost/vips.c)
 hf_test(packet cookie host verdict)

@@ -7,6 +7,7 @@
 #include <linux/if_ether.h>
 #include <linux/pkt_sched.h>
 #include <linux/rtnetlink.h>
+#include <net/if.h>
 #include <netinet/in.h>
 #include <string.h>
 #include <unistd.h>
@@ -152,11 +153,30 @@ static int dump_filters(bool outward, struct tc_dump *dump)
 		       take_filter, dump);
 }
 
-bool hf_cls_bpf_is_used(uint32_t ifindex)
+/* If the filters can't be listed, the qdisc counts as used. */
+static int remove_unused(int interface)
 {
-	struct tc_dump dump = { .ifindex = ifindex };
+	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = interface,
+		    .attach_point = BPF_TC_INGRESS | BPF_TC_EGRESS);
+	struct tc_dump dump = { .ifindex = interface };
 
-	return dump_filters(false, &dump) || dump_filters(true, &dump) || dump.has_any;
+	if (dump_filters(false, &dump) || dump_filters(true, &dump) || dump.has_any)
+		return -EBUSY;
+	return bpf_tc_hook_destroy(&hook);
+}
+
+int hf_clsact_set(const char *interface, bool wanted)
+{
+	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = if_nametoindex(interface),
+		    .attach_point = BPF_TC_EGRESS);
+	int err;
+
+	if (!hook.ifindex)
+		return -ENOENT;
+	err = wanted ? bpf_tc_hook_create(&hook) : remove_unused(hook.ifindex);
+	if (err == -EEXIST || err == -EINVAL || err == -ENOENT)
+		return wanted;
+	return err ? err : !wanted;
 }
 
 /* The qdisc `ingress` takes filters for outgoing packets, too, and runs them on incoming ones. */

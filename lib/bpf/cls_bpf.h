@@ -19,7 +19,8 @@ enum hf_tc_place hf_cls_bpf_find(const struct hf_tc_hook *hook);
 /* The qdisc stays, because others may use it by now. It does nothing by itself. */
 void hf_cls_bpf_detach(const struct hf_tc_hook *hook);
 
-/* Whether the interface has any filter. True if that can't be found out. */
-bool hf_cls_bpf_is_used(uint32_t ifindex);
+/* Adds clsact to the interface, or removes it if it has no filters. Returns whether there was one
+ * before, or a negative errno; -EBUSY: it has filters, and was not removed. */
+int hf_clsact_set(const char *interface, bool wanted);
 
 #endif
