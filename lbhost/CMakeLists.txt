@@ -30,7 +30,6 @@ add_executable(lbhost
     report/queues.c
     report/reporter.c
     report/results.c
-    report/unit.c
     service_sockets.c
     setup.c
     sockets.c

@@ -1,17 +1,21 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbhost/report/queues.h"
 
+#include <glob.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/stat.h>
 
-#include "lbhost/report/unit.h"
 #include "lbhost/sockets.h"
 #include "lbhost/vips.h"
 
 #define UNREAD_MS    3000
 #define HALF_OPEN_MS 15000 /* those of checks come and go */
 #define SENT_MS	     2500
+
+/* Instances of a template are in a slice of their own. */
+#define SERVICES "/sys/fs/cgroup/system.slice/{,*.slice/}*.service"
 
 /* What the host has for a service. */
 struct listening {
@@ -77,6 +81,25 @@ static bool take_listening(void *context, const struct hf_socket *socket)
 	return true;
 }
 
+/* Writes the name of systemd's service whose control group has this id, or "". */
+static void find_unit(uint64_t cgroup, char *name, size_t size)
+{
+	struct stat directory;
+	glob_t units;
+
+	memset(name, 0, size);
+	if (glob(SERVICES, GLOB_BRACE | GLOB_NOSORT, NULL, &units) != 0)
+		return;
+	for (size_t i = 0; i < units.gl_pathc; i++) {
+		const char *unit = strrchr(units.gl_pathv[i], '/') + 1;
+
+		if (stat(units.gl_pathv[i], &directory) == 0 && directory.st_ino == cgroup &&
+		    strlen(unit) < size)
+			snprintf(name, size, "%s", unit);
+	}
+	globfree(&units);
+}
+
 static void note_listening(struct hf_service_history *s, const struct listening *l,
 			   struct hf_ms now)
 {
@@ -86,7 +109,7 @@ static void note_listening(struct hf_service_history *s, const struct listening 
 	if (!l->is_there || l->cgroup == s->cgroup)
 		return;
 	s->cgroup = l->cgroup;
-	hf_unit_find(s->cgroup, s->report.unit, sizeof(s->report.unit));
+	find_unit(s->cgroup, s->report.unit, sizeof(s->report.unit));
 }
 
 void hf_listeners_note(struct hf_results *results, const struct hf_host_settings *settings,
