@@ -6,7 +6,6 @@
 #include "bgp/host.h"
 #include "lib/daemon/command_line.h"
 #include "lib/daemon/fixed_keys.h"
-#include "lib/daemon/lbctl_alias.h"
 
 #define DEFAULT_GROUP "bird" /* the group of BIRD's socket */
 

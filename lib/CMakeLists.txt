@@ -69,7 +69,6 @@ add_library(holdfast_daemon STATIC
     daemon/child.c
     daemon/command_line.c
     daemon/fixed_keys.c
-    daemon/lbctl_alias.c
     daemon/signals.c
     daemon/log_message.c
     daemon/metrics_server.c

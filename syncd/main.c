@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "lib/daemon/command_line.h"
-#include "lib/daemon/lbctl_alias.h"
 #include "lib/keys.h"
 #include "syncd/host.h"
 #include "syncd/keygen.h"

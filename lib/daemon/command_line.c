@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "lib/daemon/preflight.h"
 #include "lib/instance.h"
@@ -214,4 +215,20 @@ int hf_daemon_main(const struct hf_daemon_program *program, void *settings, int 
 	if (l.act)
 		return exit_status(l.act->act(settings, &l.options));
 	return exit_status(run_daemon(&l));
+}
+
+int hf_become_lbctl(const struct hf_daemon_options *options,
+		    const char *const words[HF_LBCTL_WORDS])
+{
+	const char *arguments[HF_LBCTL_WORDS + 5] = { "lbctl", "--here", "--instance",
+						      options->instance };
+	int err;
+
+	for (int i = 0; i < HF_LBCTL_WORDS && words[i]; i++)
+		arguments[4 + i] = words[i];
+	execvp("lbctl", (char *const *)arguments);
+	execv("/usr/sbin/lbctl", (char *const *)arguments); /* which cron's PATH leaves out */
+	err = -errno;
+	hf_error("can't run lbctl: %s", strerror(errno));
+	return err;
 }
