@@ -90,7 +90,6 @@ add_library(holdfast_bpf STATIC
     bpf/percpu.c
     bpf/tc_filter.c
     bpf/tcx.c
-    bpf/tick.c
     bpf/xdp_link.c
     bpf/xdp_reason.c)
 target_link_libraries(holdfast_bpf PUBLIC holdfast_daemon holdfast_next_hop PkgConfig::BPF)

@@ -46,8 +46,15 @@ static inline struct hf_ms hf_ms_of_us(struct hf_us time)
 struct hf_ms hf_now(void);
 struct hf_us hf_precise_now(void);
 
+/* Returns the time of day, in ms since 1970. */
+int64_t hf_wall_clock(void);
+
 /* Returns the difference between the time of day and the monotonic clock, in milliseconds. It has
  * only the lower 32 bits, as TCP's timestamps do (lib/packet/cookie.h). */
 uint32_t hf_time_of_day(void);
+
+/* Returns the length of a jiffy in microseconds. BPF programs can read jiffies, but not their
+ * length. */
+uint32_t hf_tick_us(void);
 
 #endif

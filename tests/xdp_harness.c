@@ -16,7 +16,6 @@
 #include "lbnode/settle/summary.h"
 #include "lib/aes.h"
 #include "lib/bpf/percpu.h"
-#include "lib/bpf/tick.h"
 #include "lib/packet/digest.h"
 #include "lib/packet/returns.h"
 #include "lib/time.h"

@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "lbctl/memory.h"
@@ -281,12 +280,4 @@ void hf_gather_later(const char *instance, struct hf_cluster *c, unsigned int pa
 	}
 	do_jobs(instance, jobs, count);
 	free(jobs);
-}
-
-int64_t hf_wall_clock(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_REALTIME, &now);
-	return now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }

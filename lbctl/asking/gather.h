@@ -16,9 +16,6 @@ struct hf_cluster *hf_gather(const char *instance, unsigned int parts, const cha
  * that did not answer the first time are not asked again. */
 void hf_gather_later(const char *instance, struct hf_cluster *cluster, unsigned int parts);
 
-/* Returns the time of day, in ms since 1970, to compare with the times in answers. */
-int64_t hf_wall_clock(void);
-
 /* Addresses the question to this node. */
 void hf_address_question(const struct hf_node *node, struct hf_question_to *question);
 

@@ -9,6 +9,7 @@
 #include "lbctl/views/view.h"
 #include "lib/log.h"
 #include "lib/text.h"
+#include "lib/time.h"
 
 #define CHANGES_DEFAULT 10
 #define LABEL		"  %-17s"

@@ -16,6 +16,7 @@
 #include "lbctl/views/view.h"
 #include "lbctl/asking/vip_nodes.h"
 #include "lib/log.h"
+#include "lib/time.h"
 
 const char *hf_state_name(enum hf_state state)
 {

@@ -20,7 +20,6 @@
 #include "lib/time.h"
 #include "lib/packet/siphash.h"
 #include "lib/bpf/percpu.h"
-#include "lib/bpf/tick.h"
 #include "lb.skel.h"
 
 static int explain_load(int err)
