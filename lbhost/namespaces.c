@@ -25,16 +25,14 @@ static int open_namespace(const char *name)
 	return open(path, O_RDONLY | O_CLOEXEC);
 }
 
-static int take_id(const struct nlattr *attribute, void *id)
-{
-	if (mnl_attr_get_type(attribute) == NETNSA_NSID)
-		*(int32_t *)id = mnl_attr_get_u32(attribute);
-	return MNL_CB_OK;
-}
-
 static int take_reply(const struct nlmsghdr *reply, void *id)
 {
-	return mnl_attr_parse(reply, sizeof(struct rtgenmsg), take_id, id);
+	const struct nlattr *a;
+
+	mnl_attr_for_each (a, reply, sizeof(struct rtgenmsg))
+		if (mnl_attr_get_type(a) == NETNSA_NSID)
+			*(int32_t *)id = mnl_attr_get_u32(a);
+	return MNL_CB_OK;
 }
 
 /* Sends a request of this type for the namespace `fd`, and reads the id from the reply. */

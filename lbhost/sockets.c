@@ -57,19 +57,6 @@ static void read_tcp_info(const struct nlattr *a, struct hf_socket *socket)
 	socket->sent_ms = segments ? info->tcpi_last_data_sent : UINT32_MAX;
 }
 
-static int read_attribute(const struct nlattr *a, void *context)
-{
-	struct hf_socket *socket = context;
-
-	if (mnl_attr_get_type(a) == INET_DIAG_INFO)
-		read_tcp_info(a, socket);
-	else if (mnl_attr_get_type(a) == INET_DIAG_SKV6ONLY)
-		socket->is_ipv6_only = mnl_attr_get_u8(a);
-	else if (mnl_attr_get_type(a) == INET_DIAG_CGROUP_ID)
-		socket->cgroup = mnl_attr_get_u64(a);
-	return MNL_CB_OK;
-}
-
 static int read_socket(const struct nlmsghdr *message, void *context)
 {
 	const struct inet_diag_msg *m = mnl_nlmsg_get_payload(message);
@@ -87,8 +74,16 @@ static int read_socket(const struct nlmsghdr *message, void *context)
 		.idle_ms = m->idiag_state == TCP_SYN_RECV ? 0 : HF_CLOSED_IDLE_MS,
 		.sent_ms = UINT32_MAX,
 	};
+	const struct nlattr *a;
 
-	mnl_attr_parse(message, sizeof(*m), read_attribute, &socket);
+	mnl_attr_for_each (a, message, sizeof(*m)) {
+		if (mnl_attr_get_type(a) == INET_DIAG_INFO)
+			read_tcp_info(a, &socket);
+		else if (mnl_attr_get_type(a) == INET_DIAG_SKV6ONLY)
+			socket.is_ipv6_only = mnl_attr_get_u8(a);
+		else if (mnl_attr_get_type(a) == INET_DIAG_CGROUP_ID)
+			socket.cgroup = mnl_attr_get_u64(a);
+	}
 	return taker->take(taker->context, &socket) ? MNL_CB_OK : MNL_CB_ERROR;
 }
 

@@ -8,11 +8,6 @@
 
 #include "lib/ask_kernel.h"
 
-struct link_facts {
-	int parent, master;
-	bool is_stacked; /* its parent is below it in this namespace, and not a veth's peer */
-};
-
 static bool has_index(const struct hf_uppers *uppers, int index)
 {
 	for (uint32_t i = 0; i < uppers->count; i++)
@@ -28,41 +23,29 @@ static void add_upper(struct hf_uppers *uppers, int index)
 		uppers->index[uppers->count++] = index;
 }
 
-static int take_link_fact(const struct nlattr *attribute, void *context)
-{
-	struct link_facts *facts = context;
-
-	switch (mnl_attr_get_type(attribute)) {
-	case IFLA_LINK:
-		facts->parent = (int)mnl_attr_get_u32(attribute);
-		break;
-	case IFLA_MASTER:
-		facts->master = (int)mnl_attr_get_u32(attribute);
-		break;
-	case IFLA_LINK_NETNSID:
-		facts->is_stacked = false;
-		break;
-	case IFLA_LINKINFO: /* which begins with the kind */
-		facts->is_stacked &=
-			strcmp(mnl_attr_get_str(mnl_attr_get_payload(attribute)), "veth") != 0;
-		break;
-	default:
-		break;
-	}
-	return MNL_CB_OK;
-}
-
 static int take_link(const struct nlmsghdr *message, void *uppers)
 {
 	const struct ifinfomsg *link = mnl_nlmsg_get_payload(message);
-	struct link_facts facts = { .is_stacked = true };
+	bool is_stacked =
+		true; /* its parent is below it in this namespace, and not a veth's peer */
+	int parent = 0, master = 0;
+	const struct nlattr *a;
 
-	mnl_attr_parse(message, sizeof(*link), take_link_fact, &facts);
-	if (facts.parent && facts.is_stacked && link->ifi_type == ARPHRD_ETHER &&
-	    has_index(uppers, facts.parent))
+	mnl_attr_for_each (a, message, sizeof(*link)) {
+		if (mnl_attr_get_type(a) == IFLA_LINK)
+			parent = (int)mnl_attr_get_u32(a);
+		else if (mnl_attr_get_type(a) == IFLA_MASTER)
+			master = (int)mnl_attr_get_u32(a);
+		else if (mnl_attr_get_type(a) == IFLA_LINK_NETNSID)
+			is_stacked = false;
+		else if (mnl_attr_get_type(a) == IFLA_LINKINFO) /* which begins with the kind */
+			is_stacked &=
+				strcmp(mnl_attr_get_str(mnl_attr_get_payload(a)), "veth") != 0;
+	}
+	if (parent && is_stacked && link->ifi_type == ARPHRD_ETHER && has_index(uppers, parent))
 		add_upper(uppers, link->ifi_index);
-	if (facts.master && has_index(uppers, link->ifi_index))
-		add_upper(uppers, facts.master);
+	if (master && has_index(uppers, link->ifi_index))
+		add_upper(uppers, master);
 	return MNL_CB_OK;
 }
 

@@ -10,18 +10,10 @@
 #include "lib/ask_kernel.h"
 #include "lib/ethtool.h"
 
-static int take_route_metric(const struct nlattr *metric, void *data)
-{
-	struct hf_next_hop *hop = data;
-
-	if (mnl_attr_get_type(metric) == RTAX_MTU)
-		hop->mtu = mnl_attr_get_u32(metric);
-	return MNL_CB_OK;
-}
-
 static int take_route_attribute(const struct nlattr *attribute, void *data)
 {
 	struct hf_next_hop *hop = data;
+	const struct nlattr *metric;
 
 	if (mnl_attr_get_type(attribute) == RTA_OIF)
 		if_indextoname(mnl_attr_get_u32(attribute), hop->interface);
@@ -31,7 +23,9 @@ static int take_route_attribute(const struct nlattr *attribute, void *data)
 		       hf_address_length(hop->gateway.family));
 	}
 	if (mnl_attr_get_type(attribute) == RTA_METRICS)
-		mnl_attr_parse_nested(attribute, take_route_metric, hop);
+		mnl_attr_for_each_nested (metric, attribute)
+			if (mnl_attr_get_type(metric) == RTAX_MTU)
+				hop->mtu = mnl_attr_get_u32(metric);
 	return MNL_CB_OK;
 }
 

@@ -26,8 +26,7 @@ static int find_attribute(const struct nlmsghdr *answer, void *data)
 	struct wanted_link *wanted = data;
 	const struct nlattr *a;
 
-	mnl_attr_for_each(a, answer, GENL_HDRLEN)
-	{
+	mnl_attr_for_each (a, answer, GENL_HDRLEN) {
 		if (mnl_attr_get_type(a) == wanted->type)
 			wanted->value = mnl_attr_get_payload_len(a) == sizeof(uint16_t)
 						? mnl_attr_get_u16(a)
