@@ -64,9 +64,8 @@ struct hf_address hf_vips_sample(const struct hf_prefix *vips)
 bool hf_vips_are_here(const struct hf_prefix *vips)
 {
 	const struct hf_address one = hf_vips_sample(vips);
-	struct hf_next_hop hop;
 
-	return hf_next_hop_find(&one, NULL, &hop) == 0 && hop.is_local;
+	return hf_next_hop_is_local(&one);
 }
 
 /* Reads 8 or 32 hexadecimal digits. IPv4-mapped IPv6 addresses become IPv4 addresses. */

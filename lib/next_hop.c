@@ -42,33 +42,25 @@ static int take_route_found(const struct nlmsghdr *message, void *data)
 	return mnl_attr_parse(message, sizeof(*rt), take_route_attribute, hop);
 }
 
-static void ask_for_route(struct nlmsghdr *question, const struct hf_address *to,
-			  const struct hf_address *from, uint32_t flags)
-{
-	const uint32_t length = hf_address_length(to->family);
-	struct rtmsg *rt;
-
-	question->nlmsg_type = RTM_GETROUTE;
-	question->nlmsg_flags = NLM_F_REQUEST;
-	rt = mnl_nlmsg_put_extra_header(question, sizeof(*rt));
-	rt->rtm_family = to->family == 4 ? AF_INET : AF_INET6;
-	rt->rtm_dst_len = (uint8_t)(8 * length);
-	rt->rtm_flags = flags;
-	mnl_attr_put(question, RTA_DST, length, to->word);
-	if (!from)
-		return;
-	rt->rtm_src_len = (uint8_t)(8 * length);
-	mnl_attr_put(question, RTA_SRC, length, from->word);
-}
-
 /* Asks the kernel, and passes its answer to `read`. Returns 0 or a negative errno. */
 static int ask_for_next_hop(const struct hf_address *to, const struct hf_address *from,
 			    uint32_t flags, mnl_cb_t read, void *context)
 {
 	char room[256] __attribute__((aligned(8)));
 	struct nlmsghdr *question = mnl_nlmsg_put_header(room);
+	struct rtmsg *rt = mnl_nlmsg_put_extra_header(question, sizeof(*rt));
+	const uint32_t length = hf_address_length(to->family);
 
-	ask_for_route(question, to, from, flags);
+	question->nlmsg_type = RTM_GETROUTE;
+	question->nlmsg_flags = NLM_F_REQUEST;
+	rt->rtm_family = to->family == 4 ? AF_INET : AF_INET6;
+	rt->rtm_dst_len = (uint8_t)(8 * length);
+	rt->rtm_flags = flags;
+	mnl_attr_put(question, RTA_DST, length, to->word);
+	if (from) {
+		rt->rtm_src_len = (uint8_t)(8 * length);
+		mnl_attr_put(question, RTA_SRC, length, from->word);
+	}
 	return hf_ask_kernel(NETLINK_ROUTE, question, read, context);
 }
 
@@ -84,6 +76,13 @@ int hf_next_hop_find(const struct hf_address *to, const struct hf_address *from,
 	if (!err && !hop->mtu)
 		hop->mtu = hf_interface_mtu(hop->interface);
 	return err;
+}
+
+bool hf_next_hop_is_local(const struct hf_address *address)
+{
+	struct hf_next_hop hop;
+
+	return hf_next_hop_find(address, NULL, &hop) == 0 && hop.is_local;
 }
 
 struct interfaces {

@@ -21,6 +21,9 @@ struct hf_next_hop {
 int hf_next_hop_find(const struct hf_address *to, const struct hf_address *from,
 		     struct hf_next_hop *hop);
 
+/* Whether the address is this machine's own, be it only by a route. */
+bool hf_next_hop_is_local(const struct hf_address *address);
+
 /* Calls `take` for each interface of the route to an address: several for a multipath route, none
  * if there is no route. */
 void hf_next_hop_interfaces(const struct hf_address *to,

@@ -94,7 +94,7 @@ static uint16_t find_obstacles(const struct hf_host_settings *settings,
 	const uint16_t found = is_named ? 0 : HF_VIP_NOT_NAMED;
 	struct hf_next_hop hop;
 
-	if (hf_next_hop_find(&s->key.vip, NULL, &hop) != 0 || !hop.is_local)
+	if (!hf_next_hop_is_local(&s->key.vip))
 		return found | HF_VIP_NOT_LOCAL;
 	if (s->client.family && hf_next_hop_find(&s->client, &s->key.vip, &hop) != 0)
 		return found | HF_NO_ROUTE;
