@@ -21,11 +21,11 @@
 #include "lib/bpf/bpf_log.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/log.h"
-#include "lib/packet/returns.h"
 #include "lib/bpf/percpu.h"
 #include "lib/repairs.h"
 #include "lib/bpf/xdp_link.h"
 #include "lib/packet/returns.h"
+#include "lib/subnet.h"
 
 #define AGAIN_MS    60000  /* until the next attempt after a failure, which is logged each time */
 #define RUNS_MS	    3000   /* how long the agent counts as running after it has said so */
@@ -344,17 +344,14 @@ void hf_host_close(struct hf_host *host)
 	free(host);
 }
 
-static bool key_of(const struct sockaddr *address, struct hf_host_address *key)
+static bool key_of(const struct sockaddr *from, struct hf_host_address *key)
 {
-	if (address && address->sa_family == AF_INET) {
-		*key = address_key(&((const struct sockaddr_in *)address)->sin_addr, 4);
-		return true;
-	}
-	if (address && address->sa_family == AF_INET6) {
-		*key = address_key(&((const struct sockaddr_in6 *)address)->sin6_addr, 6);
-		return true;
-	}
-	return false;
+	struct hf_address address;
+
+	if (!hf_subnet_address(from, &address))
+		return false;
+	*key = address_key(address.word, address.family);
+	return true;
 }
 
 static bool is_listed(const struct ifaddrs *list, const struct hf_host_address *key)
