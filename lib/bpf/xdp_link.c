@@ -178,49 +178,39 @@ static void explain_refusal(const char *interface, uint32_t ifindex, int program
 		hf_error("can't attach to interface %s: %s", interface, strerror(-err));
 }
 
-/* Opens a link if it is attached to an interface. Returns its descriptor and fills in *info, or
- * returns -1. */
-static int open_live(const char *instance, const char *pin, struct bpf_link_info *info)
-{
-	__u32 length = sizeof(*info);
-	char interface[16];
-	int link;
-
-	if (!hf_xdp_link_interface(pin, interface))
-		return -1;
-	link = hf_bpffs_open(instance, pin);
-	memset(info, 0, sizeof(*info));
-	if (link >= 0 && bpf_obj_get_info_by_fd(link, info, &length) == 0 && info->xdp.ifindex)
-		return link;
-	if (link >= 0)
-		close(link);
-	return -1;
-}
-
-struct search {
+/* A visit to those of an instance's links that are attached to an interface. */
+struct link_visit {
 	const char *instance;
-	uint32_t id;
-	bool found;
+	uint32_t id;	    /* of a program to look for */
+	const int *program; /* that they are to run from now on; NULL: none */
+	bool is_found, has_failed;
 };
 
-static void find_program(void *context, const char *pin)
+static void visit_link(void *context, const char *pin)
 {
-	struct search *search = context;
-	struct bpf_link_info info;
-	int link = open_live(search->instance, pin, &info);
+	struct link_visit *visit = context;
+	struct bpf_link_info info = { 0 };
+	__u32 length = sizeof(info);
+	char interface[16];
+	const int link =
+		hf_xdp_link_interface(pin, interface) ? hf_bpffs_open(visit->instance, pin) : -1;
 
-	if (link >= 0) {
-		search->found |= info.prog_id == search->id;
-		close(link);
+	if (link < 0)
+		return;
+	if (bpf_obj_get_info_by_fd(link, &info, &length) == 0 && info.xdp.ifindex) {
+		visit->is_found |= info.prog_id == visit->id;
+		if (visit->program)
+			visit->has_failed |= bpf_link_update(link, *visit->program, NULL) != 0;
 	}
+	close(link);
 }
 
 bool hf_xdp_runs(const char *instance, uint32_t id)
 {
-	struct search search = { .instance = instance, .id = id };
+	struct link_visit visit = { .instance = instance, .id = id };
 
-	hf_bpffs_each(instance, find_program, &search);
-	return search.found;
+	hf_bpffs_each(instance, visit_link, &visit);
+	return visit.is_found;
 }
 
 bool hf_xdp_is_on(uint32_t ifindex)
@@ -230,29 +220,11 @@ bool hf_xdp_is_on(uint32_t ifindex)
 	return bpf_xdp_query_id((int)ifindex, 0, &id) < 0 || id;
 }
 
-struct update {
-	const char *instance;
-	int program;
-	bool failed;
-};
-
-static void update_link(void *context, const char *pin)
-{
-	struct update *update = context;
-	struct bpf_link_info info;
-	int link = open_live(update->instance, pin, &info);
-
-	if (link >= 0) {
-		update->failed |= bpf_link_update(link, update->program, NULL) != 0;
-		close(link);
-	}
-}
-
 bool hf_xdp_update_all(const char *instance, int program)
 {
-	struct update update = { .instance = instance, .program = program };
+	struct link_visit visit = { .instance = instance, .program = &program };
 
-	return hf_bpffs_each(instance, update_link, &update) == 0 && !update.failed;
+	return hf_bpffs_each(instance, visit_link, &visit) == 0 && !visit.has_failed;
 }
 
 static int make_link(const char *instance, const char *pin, uint32_t ifindex, int program,
