@@ -28,7 +28,7 @@ struct lesson {
 	uint32_t strange;   /* lines that are not ipvsadm's */
 	uint32_t confirmed; /* those of `taken` that have reached their owners */
 	bool is_alone, is_unconfirmed;
-	const char *error;
+	char error[HF_WHY_SIZE]; /* "": none */
 };
 
 static void fill_flow(const struct hf_ipvs_connection *c, Holdfast__OpenFlow *f)
@@ -73,13 +73,12 @@ static const char *ask(const struct lesson *l, struct hf_question_to *q,
 static void tell(struct lesson *l, uint32_t total)
 {
 	static struct hf_question_to q;
-	static char error[HF_WHY_SIZE];
 	Holdfast__OpenFlow flows[A_MESSAGE], *list[A_MESSAGE];
 	Holdfast__LearnFlows body = HOLDFAST__LEARN_FLOWS__INIT;
 	Holdfast__Learnt learnt = HOLDFAST__LEARNT__INIT;
 	const char *why;
 
-	if (l->error || (!l->count && !total))
+	if (l->error[0] || (!l->count && !total))
 		return;
 	for (uint32_t i = 0; i < l->count; i++) {
 		fill_flow(&l->next[i], &flows[i]);
@@ -91,10 +90,8 @@ static void tell(struct lesson *l, uint32_t total)
 	body.author = (char *)l->context->by;
 	l->count = 0;
 	why = ask(l, &q, &body, &learnt);
-	if (why) {
-		snprintf(error, sizeof(error), "%s", why);
-		l->error = error;
-	}
+	if (why)
+		snprintf(l->error, sizeof(l->error), "%s", why);
 	l->taken += learnt.taken;
 	l->without_service += learnt.without_service;
 	l->without_backend += learnt.without_backend;
@@ -120,7 +117,7 @@ static void wait_for_owners(struct lesson *l)
 {
 	struct hf_ms began = hf_now(), since;
 
-	if (l->error || l->is_alone || l->is_unconfirmed || l->confirmed == l->taken)
+	if (l->error[0] || l->is_alone || l->is_unconfirmed || l->confirmed == l->taken)
 		return;
 	is_confirmed(l, began);
 	since = hf_now();
@@ -137,7 +134,7 @@ static void read_list(struct lesson *l, FILE *file)
 	char *line = NULL;
 	size_t room = 0;
 
-	while (!l->error && getline(&line, &room, file) >= 0) {
+	while (!l->error[0] && getline(&line, &room, file) >= 0) {
 		line[strcspn(line, "\n")] = '\0';
 		switch (hf_ipvs_read(line, &l->next[l->count])) {
 		case HF_IPVS_OPEN:
@@ -162,7 +159,7 @@ static int tell_result(const struct lesson *l)
 {
 	uint32_t lost = l->without_service + l->without_backend;
 
-	if (l->error) {
+	if (l->error[0]) {
 		hf_change_tell(l->context, false, ABOUT, "lbnode: %s", l->error);
 		return HF_EXIT_FAILED;
 	}
