@@ -8,6 +8,7 @@
 #include "lbhost/agent.h"
 #include "lbhost/doctor/examine.h"
 #include "lbhost/enable.h"
+#include "lbhost/setup.h"
 #include "lib/address.h"
 #include "lib/daemon/command_line.h"
 #include "lib/log.h"
@@ -296,6 +297,13 @@ static int detach(void *context, const struct hf_daemon_options *options)
 	return hf_host_clean(options->instance);
 }
 
+static int allow_early_bind(void *context, const struct hf_daemon_options *options)
+{
+	if (!((struct settings *)context)->host.sets_up || hf_host_is_pinned(options->instance))
+		return 0;
+	return hf_setup_early(options->instance);
+}
+
 static int run_host(void *context, const struct hf_daemon_options *options)
 {
 	struct settings *s = context;
@@ -397,6 +405,9 @@ static const struct hf_own_option own_options[] = {
 	  .letter = 'D',
 	  .help = "Remove the BPF programs, which keep running when lbhost is stopped",
 	  .act = detach },
+	{ .name = "early",
+	  .help = "With --set-up: let services bind VIPs before lbhost has made them local",
+	  .act = allow_early_bind },
 	{ .name = NULL },
 };
 

@@ -315,6 +315,16 @@ int hf_setup_keep(const struct hf_host_settings *s, bool has_rivals)
 	return err ? err : take_back_unwanted(&r);
 }
 
+int hf_setup_early(const char *instance)
+{
+	static struct record r;
+	int err;
+
+	load_record(&r, instance);
+	err = put_in_force(&r, SYSCTL "ipv4/ip_nonlocal_bind", 1);
+	return err ? err : put_in_force(&r, NONLOCAL_BIND, 1);
+}
+
 void hf_setup_show(FILE *out, const char *instance)
 {
 	static struct record r;

@@ -20,6 +20,10 @@ int hf_setup_check(const struct hf_host_settings *settings);
  * hide local ones (local_route.h). Returns 0 or a negative errno, logged. */
 int hf_setup_keep(const struct hf_host_settings *settings, bool has_rivals);
 
+/* Lets services bind any address, until hf_setup_keep() has made the VIPs local. Returns 0 or a
+ * negative errno, logged. */
+int hf_setup_early(const char *instance);
+
 /* Writes a line for each setting that --set-up has changed. */
 void hf_setup_show(FILE *out, const char *instance);
 

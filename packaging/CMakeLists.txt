@@ -14,7 +14,7 @@ function(hf_units component)
         endforeach()" COMPONENT ${component})
 endfunction()
 hf_units(node lbnode.service syncd.service lbbgp.service holdfast-web.service)
-hf_units(host lbhost.service)
+hf_units(host lbhost.service lbhost-boot.service)
 hf_units(feed holdfast-feed@.service)
 
 install(TARGETS lbnode syncd lbbgp lbctl RUNTIME DESTINATION sbin COMPONENT node)
