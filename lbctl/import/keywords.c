@@ -43,8 +43,10 @@ bool hf_import_number(const char *text, uint32_t least, uint32_t most, uint32_t 
 	if (!text[0] || text[strspn(text, "0123456789")] || strlen(text) > 10)
 		return false;
 	value = strtoul(text, NULL, 10);
+	if (value < least || value > (most ? most : UINT32_MAX))
+		return false;
 	*number = (uint32_t)value;
-	return value >= least && value <= (most ? most : UINT32_MAX);
+	return true;
 }
 
 bool hf_import_mask(const char *text, bool is_ipv4, struct hf_persistence *persistence)
