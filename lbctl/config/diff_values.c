@@ -94,6 +94,12 @@ static char *name_readers(const struct values_reader *readers, uint32_t count)
 	return text;
 }
 
+static bool is_nodes_own(const char *path)
+{
+	return strncmp(path, "node.", 5) == 0 || strcmp(path, "bgp.local_as") == 0 ||
+	       strcmp(path, "metrics.address") == 0;
+}
+
 static void compare_path(struct hf_changes *changes, struct values_reader *readers, uint32_t count,
 			 const char *path)
 {
@@ -107,8 +113,7 @@ static void compare_path(struct hf_changes *changes, struct values_reader *reade
 		r->text = has ? r->values.list[r->at].text : NULL;
 		differs |= !is_equal(r->text, readers[0].text);
 	}
-	/* The `node` section is different on each node. */
-	if (differs && strncmp(path, "node.", 5) != 0) {
+	if (differs && !is_nodes_own(path)) {
 		camps = name_readers(readers, count);
 		hf_change_add(changes, "key", 0, "%s: %s", path, camps);
 		free(camps);
