@@ -46,6 +46,7 @@ int hf_command_describe(const struct hf_context *context);
 int hf_command_flows(const struct hf_context *context);
 int hf_command_sync(const struct hf_context *context);
 int hf_command_bgp(const struct hf_context *context);
+int hf_command_vips(const struct hf_context *context);
 int hf_command_events(const struct hf_context *context);
 int hf_command_counters(const struct hf_context *context);
 int hf_command_top(const struct hf_context *context);

@@ -108,6 +108,8 @@ const struct hf_command hf_commands[] = {
 	  HF_SHOWS, NULL, "" },
 	{ "bgp", "", "Show BGP sessions, and which VIPs are announced", hf_command_bgp, 0, 0,
 	  HF_SHOWS, NULL, "" },
+	{ "vips", "", "Show which node holds which VIP or next hop by ARP", hf_command_vips, 0, 0,
+	  HF_SHOWS, NULL, NULL },
 	{ "events", "", "Show the latest log messages of all nodes", hf_command_events, 0, 0,
 	  HF_SHOWS | HF_TAKES_COUNT | HF_TAKES_FOLLOW, "lbctl events -f", "" },
 	{ "counters", "", "Count packets forwarded, answered and dropped", hf_command_counters, 0,

@@ -24,7 +24,6 @@ add_executable(lbhost
     local_route.c
     main.c
     namespaces.c
-    options_file.c
     programs.c
     published.c
     report/queues.c

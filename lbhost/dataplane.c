@@ -24,6 +24,7 @@
 #include "lib/bpf/percpu.h"
 #include "lib/repairs.h"
 #include "lib/bpf/xdp_link.h"
+#include "lib/packet/own_backend.h"
 #include "lib/packet/returns.h"
 #include "lib/subnet.h"
 
@@ -164,6 +165,7 @@ static int load_programs(struct hf_host *host, const struct hf_host_cookie *cook
 	bpf->rodata->ports_are_mapped = s->mapping_count;
 	/* Listing those of other namespaces would take CAP_SYS_ADMIN. */
 	bpf->bss->all_are_hidden = s->namespace_count;
+	bpf->bss->host_link = if_nametoindex(HF_HOST_LINK);
 	bpf->bss->ticket = randombytes_random();
 	hf_bound_prepare(bpf, has_bound_services(s));
 	return host_bpf__load(bpf);
@@ -458,6 +460,7 @@ void hf_host_restore(struct hf_host *host, bool filters_changed)
 	const struct hf_host_settings *s = host->settings;
 	int err;
 
+	host->bpf->bss->host_link = if_nametoindex(HF_HOST_LINK);
 	if (filters_changed || hf_tc_has_tcx())
 		hf_hooks_restore_filters(s, host->bpf);
 	hf_service_sockets_keep(host->bpf);

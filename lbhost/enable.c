@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "lbhost/agent.h"
-#include "lbhost/options_file.h"
+#include "lib/options_file.h"
 #include "lbhost/setup.h"
 #include "lbhost/vips.h"
 #include "lib/card.h"
@@ -19,7 +19,8 @@
 #include "lib/next_hop.h"
 #include "lib/subnet.h"
 
-#define SET_UP "--set-up"
+#define SET_UP	    "--set-up"
+#define NODE_WAIT_S 5
 
 /* Characters that need no quotes, neither in the file nor where systemd splits it into words. */
 #define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.,:=/[]@+"
@@ -169,6 +170,10 @@ static int start_service(const char *options, const char *former, const char *in
 {
 	int err = hf_options_write(HF_OPTIONS_FILE, options);
 
+	/* A node ends its own lbhost when it sees these options. */
+	for (int i = 0; i < NODE_WAIT_S && !former[0] && hf_preflight_is_locked("lbhost", instance);
+	     i++)
+		sleep(1);
 	if (!err)
 		err = run("systemctl enable --quiet lbhost");
 	if (!err)

@@ -16,6 +16,9 @@
 #define IN_TC	 "tc-"
 #define PIN_SIZE (sizeof(IN_TC) + HF_XDP_LINK_SIZE)
 
+/* At a boot, lbnode may start after lbhost. */
+#define LBNODE_ENABLED "/etc/systemd/system/multi-user.target.wants/lbnode.service"
+
 static const struct hf_tc_filter clamp = { "holdfast_out", "the MSS clamp", 0x4846, true };
 static const struct hf_tc_filter entry = { "holdfast_ports", "the program for incoming packets",
 					   0x4846, false };
@@ -54,6 +57,10 @@ static bool is_held(const char *instance, const char *interface, bool is_in_tc)
 
 bool hf_hooks_need_tc(const struct hf_host_settings *s)
 {
+	if (!s->avoids_xdp && access(LBNODE_ENABLED, F_OK) == 0) {
+		hf_notice("this host is a node, too, so lbhost works from tc alone");
+		return true;
+	}
 	for (uint32_t i = 0; i < s->interface_count && !s->avoids_xdp; i++) {
 		const uint32_t ifindex = if_nametoindex(s->interface[i]);
 

@@ -11,29 +11,6 @@
 #include "lib/ask_kernel.h"
 #include "lib/next_hop.h"
 
-int hf_local_route_set(const struct hf_prefix *vips, bool wanted)
-{
-	char room[256] __attribute__((aligned(8)));
-	struct nlmsghdr *message = mnl_nlmsg_put_header(room);
-	struct rtmsg *rt = mnl_nlmsg_put_extra_header(message, sizeof(*rt));
-	int err;
-
-	message->nlmsg_type = wanted ? RTM_NEWROUTE : RTM_DELROUTE;
-	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK | (wanted ? NLM_F_CREATE | NLM_F_EXCL : 0);
-	rt->rtm_family = vips->address.family == 4 ? AF_INET : AF_INET6;
-	rt->rtm_dst_len = (uint8_t)vips->length;
-	rt->rtm_table = RT_TABLE_LOCAL;
-	rt->rtm_type = RTN_LOCAL;
-	rt->rtm_scope = RT_SCOPE_HOST;
-	rt->rtm_protocol = RTPROT_STATIC;
-	mnl_attr_put(message, RTA_DST, hf_address_length(vips->address.family), vips->address.word);
-	mnl_attr_put_u32(message, RTA_OIF, if_nametoindex("lo"));
-	err = hf_ask_kernel(NETLINK_ROUTE, message, NULL, NULL);
-	if (err == (wanted ? -EEXIST : -ESRCH))
-		return wanted;
-	return err ? err : !wanted;
-}
-
 static int take_destination(const struct nlattr *attribute, void *data)
 {
 	struct hf_address *to = data;

@@ -12,9 +12,6 @@
 
 #include "lib/address.h"
 
-/* Adds the route, or removes it. Returns whether there was one before, or a negative errno. */
-int hf_local_route_set(const struct hf_prefix *vips, bool wanted);
-
 /*
  * Until the first rule is added, Linux keeps local routes with the others (fib_unmerge()). Then an
  * IPv4 route with a longer prefix counts more than the VIPs' local one, and packets for them leave

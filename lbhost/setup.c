@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <ifaddrs.h>
+#include <linux/rtnetlink.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -17,6 +18,7 @@
 #include "lib/ipv4_setting.h"
 #include "lib/log.h"
 #include "lib/next_hop.h"
+#include "lib/own_addresses.h"
 #include "lib/repairs.h"
 #include "lib/subnet.h"
 
@@ -134,7 +136,8 @@ static int set_value(const char *name, int value)
 		return set_sysctl(name, value);
 	if (strncmp(name, CLSACT, strlen(CLSACT)) == 0)
 		return hf_clsact_set(name + strlen(CLSACT), value);
-	return hf_prefix_parse(name, &vips) == 0 ? hf_local_route_set(&vips, value) : -EINVAL;
+	return hf_prefix_parse(name, &vips) == 0 ? hf_local_route_set(&vips, RTPROT_STATIC, value)
+						 : -EINVAL;
 }
 
 static const char *describe(const struct change *c, char *text, size_t size)

@@ -41,6 +41,7 @@ add_library(lbnode_plan STATIC
     plan/backends.c
     plan/choices.c
     plan/cluster.c
+    plan/host_options.c
     plan/leaving.c
     plan/memberships.c
     plan/plan.c
@@ -78,6 +79,7 @@ add_library(lbnode_routes STATIC
     routes/listener.c
     routes/netlink.c
     routes/network.c
+    routes/node_link.c
     routes/path_echo.c
     routes/path_mtu.c
     routes/path_search.c
@@ -158,6 +160,7 @@ add_library(lbnode_agent STATIC
     agent/key_files.c
     agent/node_metrics.c
     agent/old_host.c
+    agent/own_backend.c
     agent/passive.c
     agent/past_rates.c
     agent/path_probes.c

@@ -13,13 +13,11 @@
 #include <unistd.h>
 
 #include "lbnode/agent/ahead.h"
-#include "lbnode/agent/announcing.h"
-#include "lbnode/agent/checks.h"
-#include "lbnode/agent/filling.h"
+#include "lbnode/agent/steps.h"
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/interfaces.h"
 #include "lbnode/agent/key_files.h"
-#include "lbnode/agent/node_metrics.h"
+#include "lbnode/agent/own_backend.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/passive.h"
 #include "lbnode/agent/past_rates.h"
@@ -30,7 +28,6 @@
 #include "lbnode/agent/rollout.h"
 #include "lbnode/agent/settling.h"
 #include "lbnode/agent/steadying.h"
-#include "lbnode/agent/syncd_news.h"
 #include "lbnode/agent/upkeep.h"
 #include "lbnode/agent/vip_probes.h"
 #include "lbnode/control/control.h"
@@ -72,6 +69,7 @@ struct agent {
 	struct hf_sync_client sync;
 	struct hf_lease_client lease;
 	struct hf_steadying steadying;
+	struct hf_own_backend own_backend;
 	struct hf_past_rates past;
 	struct hf_metrics_server metrics;
 };
@@ -205,7 +203,7 @@ static void on_network(uv_poll_t *handle, int status, int events)
 	hf_lease_client_changed(p->lease);
 	if (p->tunnel)
 		hf_probe_tunnel_follow(p->tunnel);
-	hf_steadying_follow(p->steadying, news.held);
+	hf_steadying_follow(p->steadying, &news);
 	/* When the kernel had to drop reports, the socket is in error, and libuv stops polling it.
 	 */
 	if (status < 0)
@@ -226,6 +224,7 @@ static void on_turn(uv_timer_t *timer)
 	if (hf_flows_turn(p->flows)) {
 		hf_interfaces_repair(p->interfaces);
 		hf_upkeep_turn(p);
+		hf_own_backend_turn(p);
 	}
 }
 
@@ -308,6 +307,7 @@ static const struct step {
 	{ "checks", hf_checks_start, hf_checks_stop },
 	{ "operators", hf_control_start, hf_control_stop },
 	{ "path probes", hf_path_probes_start, hf_path_probes_stop },
+	{ "own backend", NULL, hf_own_backend_stop },
 };
 
 #define STEPS (sizeof(steps) / sizeof(steps[0]))
@@ -333,9 +333,20 @@ static void stop_parts(struct hf_parts *p, size_t count)
 			steps[count].stop(p);
 }
 
+/* Follows node.set_up, from the configuration of the former agent to `next`. */
+static void set_addresses(const char *instance, const struct hf_config *next)
+{
+	const struct hf_config *former = hf_history_load(instance);
+
+	hf_own_addresses_set(former, next);
+	hf_config_free(former);
+}
+
 static void run_loop(struct hf_parts *p)
 {
+	set_addresses(p->instance, p->config);
 	hf_history_save(p->instance, p->config);
+	hf_own_backend_turn(p);
 	hf_preflight_release_signals();
 	hf_planner_log(p->planner, "forwarding");
 	hf_notify_ready();
@@ -363,6 +374,7 @@ static struct agent *make_agent(const char *config_path, const char *instance)
 		.sync = &a->sync,
 		.lease = &a->lease,
 		.steadying = &a->steadying,
+		.own_backend = &a->own_backend,
 		.past = &a->past,
 		.metrics = &a->metrics,
 	};
@@ -397,12 +409,17 @@ int hf_agent_run(const char *config_path, const char *instance)
 int hf_agent_detach(const char *instance)
 {
 	int lock = hf_preflight_lock(HF_RUN_DIRECTORY, "lbnode", instance), err;
+	const bool has_link = hf_interfaces_had_node_link(instance);
 
 	if (lock < 0)
 		return lock;
 	hf_lease_end(instance);
 	hf_steadying_end();
 	err = hf_attachment_remove(instance);
+	if (!err) {
+		set_addresses(instance, NULL);
+		hf_own_backend_end(instance, has_link);
+	}
 	close(lock);
 	if (err == -ENOENT)
 		hf_error("there is no data plane of instance %s; `ls " HF_BPFFS_ROOT "`", instance);

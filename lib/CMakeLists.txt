@@ -36,6 +36,7 @@ add_library(holdfast STATIC
     log.c
     maglev.c
     metrics.c
+    options_file.c
     protocol.c
     quic_lb.c
     record.c

@@ -63,4 +63,9 @@ const char *hf_prefix_format(const struct hf_prefix *prefix, char *text);
 const char *hf_vips_format(const struct hf_prefix *vips, char *text);
 const char *hf_endpoint_format(const struct hf_address *address, uint16_t port, char *text);
 
+static inline struct hf_prefix hf_prefix_of_host(const struct hf_address *address)
+{
+	return (struct hf_prefix){ *address, 8 * hf_address_length(address->family) };
+}
+
 #endif

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Finds addresses that a node's own kernel must have, but does not: the sources of its tunnels, and
- * the VIPs. */
+/* Addresses that a node's own kernel must have: the sources of its tunnels, and the VIPs. */
 #ifndef HF_OWN_ADDRESSES_H
 #define HF_OWN_ADDRESSES_H
 
@@ -17,5 +16,13 @@ struct hf_lack {
 /* Fills in all missing addresses of node.addresses, and the first missing VIP. Returns how many
  * there are. */
 uint32_t hf_own_addresses_look(const struct hf_config *config, struct hf_lack lacks[HF_LACKS_MOST]);
+
+/* Makes them local if `next` has node.set_up, and undoes that for those that only `former` has.
+ * Either may be NULL. Errors are logged. */
+void hf_own_addresses_set(const struct hf_config *former, const struct hf_config *next);
+
+/* Adds or removes `local PREFIX dev lo`; `protocol` tells whose route it is. Returns whether there
+ * was one before, or a negative errno. */
+int hf_local_route_set(const struct hf_prefix *prefix, uint8_t protocol, bool wanted);
 
 #endif

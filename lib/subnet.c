@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "lib/sockaddr.h"
 
@@ -38,41 +37,42 @@ bool hf_subnet_is_none(const struct ifaddrs *entry)
 	return hf_subnet_read(entry, &address, &subnet) && hf_prefix_is_host(&subnet);
 }
 
-int hf_subnet_find(const struct hf_prefix *prefix, char interface[IF_NAMESIZE],
-		   struct hf_address *own)
+int hf_subnet_search(const struct ifaddrs *all, const struct hf_prefix *prefix,
+		     char interface[IF_NAMESIZE], struct hf_address *own)
 {
-	struct ifaddrs *all = NULL;
 	struct hf_address address;
 	struct hf_prefix subnet;
-	int err = -ENOENT;
 
-	if (getifaddrs(&all) < 0)
-		return -errno;
-	for (struct ifaddrs *i = all; i && err == -ENOENT; i = i->ifa_next) {
+	for (const struct ifaddrs *i = all; i; i = i->ifa_next) {
 		if (!hf_subnet_read(i, &address, &subnet) || (i->ifa_flags & IFF_LOOPBACK) ||
 		    subnet.length > prefix->length || hf_prefix_is_host(&subnet) ||
 		    !hf_prefix_contains(&subnet, &prefix->address))
 			continue;
 		snprintf(interface, IF_NAMESIZE, "%s", i->ifa_name);
 		*own = address;
-		err = hf_prefix_contains(prefix, &address) ? -EADDRINUSE : 0;
+		return hf_prefix_contains(prefix, &address) ? -EADDRINUSE : 0;
 	}
+	return -ENOENT;
+}
+
+int hf_subnet_find(const struct hf_prefix *prefix, char interface[IF_NAMESIZE],
+		   struct hf_address *own)
+{
+	struct ifaddrs *all;
+	int err;
+
+	if (getifaddrs(&all) < 0)
+		return -errno;
+	err = hf_subnet_search(all, prefix, interface, own);
 	freeifaddrs(all);
 	return err;
 }
 
-void hf_subnet_addresses(const char *interface,
-			 void (*take)(void *context, const struct hf_address *address),
-			 void *context)
+const struct ifaddrs *hf_subnet_entry(const struct ifaddrs *all, const struct hf_address *address)
 {
-	struct ifaddrs *all = NULL;
-	struct hf_address address;
+	struct hf_address own;
 
-	if (getifaddrs(&all) < 0)
-		return;
-	for (struct ifaddrs *i = all; i; i = i->ifa_next)
-		if (strcmp(i->ifa_name, interface) == 0 && hf_subnet_is_none(i) &&
-		    hf_subnet_address(i->ifa_addr, &address))
-			take(context, &address);
-	freeifaddrs(all);
+	while (all && !(hf_subnet_address(all->ifa_addr, &own) && hf_address_equal(&own, address)))
+		all = all->ifa_next;
+	return all;
 }

@@ -24,10 +24,11 @@ bool hf_subnet_is_none(const struct ifaddrs *entry);
  * errno. Addresses without a subnet (/32, /128) don't count. */
 int hf_subnet_find(const struct hf_prefix *prefix, char interface[IF_NAMESIZE],
 		   struct hf_address *own);
+/* The same, in a list of getifaddrs(). */
+int hf_subnet_search(const struct ifaddrs *all, const struct hf_prefix *prefix,
+		     char interface[IF_NAMESIZE], struct hf_address *own);
 
-/* Calls `take` for each address without a subnet that the interface has. */
-void hf_subnet_addresses(const char *interface,
-			 void (*take)(void *context, const struct hf_address *address),
-			 void *context);
+/* Returns the list's entry of an address, or NULL. */
+const struct ifaddrs *hf_subnet_entry(const struct ifaddrs *all, const struct hf_address *address);
 
 #endif

@@ -115,6 +115,7 @@ shares flows, lbbgp announces addresses through BIRD, and lbctl operates
 them all.")
 set(CPACK_DEBIAN_NODE_PACKAGE_DEPENDS "systemd | systemd-standalone-sysusers, systemd | systemd-standalone-tmpfiles, procps")
 set(CPACK_DEBIAN_NODE_PACKAGE_RECOMMENDS bird2)
+set(CPACK_DEBIAN_NODE_PACKAGE_SUGGESTS holdfast-host)
 set(CPACK_DEBIAN_NODE_PACKAGE_CONTROL_EXTRA
     "${CMAKE_CURRENT_SOURCE_DIR}/debian/node/postinst;${CMAKE_CURRENT_SOURCE_DIR}/debian/node/prerm;${CMAKE_CURRENT_SOURCE_DIR}/debian/node/postrm")
 set(CPACK_DEBIAN_HOST_PACKAGE_NAME holdfast-host)

@@ -52,7 +52,6 @@ target_sources(host_doctor_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/filters.c
                ${PROJECT_SOURCE_DIR}/lbhost/listeners.c ${PROJECT_SOURCE_DIR}/lbhost/published.c
                ${PROJECT_SOURCE_DIR}/lbhost/vips.c)
 hf_test(unit options_file holdfast)
-target_sources(options_file_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/options_file.c)
 hf_test(unit preflight holdfast_bpf)
 hf_test(unit rounds)
 target_sources(rounds_test PRIVATE ${PROJECT_SOURCE_DIR}/bench/rounds.c)

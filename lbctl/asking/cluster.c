@@ -157,6 +157,25 @@ const Holdfast__VipState *hf_vip_at(const struct hf_node *n, const Holdfast__Ser
 	return NULL;
 }
 
+const Holdfast__NextHop *hf_hop_at(const struct hf_node *n, const char *address)
+{
+	const Holdfast__NodeFacts *f = n->lbnode;
+
+	for (size_t i = 0; f && i < f->n_next_hops + f->n_arp_vips; i++)
+		if (strcmp(hf_hop_of(f, i)->address, address) == 0)
+			return hf_hop_of(f, i);
+	return NULL;
+}
+
+uint32_t hf_hops_held(Holdfast__NextHop *const *hops, size_t count)
+{
+	uint32_t held = 0;
+
+	for (size_t i = 0; i < count; i++)
+		held += hops[i]->held;
+	return held;
+}
+
 const char *hf_node_version(const struct hf_node *n)
 {
 	return n->lbnode->build[0] ? n->lbnode->build : n->lbnode->version;

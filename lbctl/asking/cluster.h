@@ -143,4 +143,14 @@ const char *hf_problem_code_name(Holdfast__Problem code);
 /* Returns the number of established sessions. */
 uint32_t hf_bgp_established(const Holdfast__BgpState *lbbgp);
 
+/* A node's VIPs by ARP, and after them its virtual next hops. */
+static inline const Holdfast__NextHop *hf_hop_of(const Holdfast__NodeFacts *f, size_t i)
+{
+	return i < f->n_arp_vips ? f->arp_vips[i] : f->next_hops[i - f->n_arp_vips];
+}
+
+/* Returns one of these as the node has it, or NULL. */
+const Holdfast__NextHop *hf_hop_at(const struct hf_node *node, const char *address);
+uint32_t hf_hops_held(Holdfast__NextHop *const *hops, size_t count);
+
 #endif

@@ -33,6 +33,10 @@ const char *hf_drain_left(const Holdfast__NodeState *state)
 					"they are lost";
 	if (state->announced)
 		return "routers are moving to other paths; then lbbgp withdraws its VIPs";
+	if (state->held && state->others)
+		return "other nodes are taking over its VIPs and next hops";
+	if (state->serves)
+		return "it is a backend, too, and its connections have not ended yet";
 	if (state->quiet_ms < QUIET_MS)
 		return "packets still come: its VIPs must be withdrawn (by lbbgp, or in BIRD)";
 	return NULL;

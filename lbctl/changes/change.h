@@ -33,4 +33,11 @@ bool hf_change_can(const struct hf_context *context, const struct hf_node *node)
 /* Returns false, and prints an error, if the change is for all nodes but the others are unknown. */
 bool hf_change_sees_all(const struct hf_context *context, const struct hf_cluster *cluster);
 
+/* `name` is "POOL/BACKEND", or "BACKEND" for all pools that have it. `action` is that of
+ * OverrideSet in control.proto. Both print the result, and return the exit status. */
+int hf_override_set(const struct hf_context *context, const char *name, const char *action,
+		    uint32_t weight);
+/* Fails if there is no such override: a misspelt name must not look like success. */
+int hf_override_end(const struct hf_context *context, const char *name);
+
 #endif

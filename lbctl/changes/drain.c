@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "lbctl/changes/change.h"
-#include "lbctl/changes/overrides.h"
 #include "lbctl/asking/drain_state.h"
 #include "lib/address.h"
 #include "lib/log.h"
@@ -146,6 +145,13 @@ static bool drain_vip_at(const struct hf_context *c, const struct hf_node *node,
 	static struct hf_question_to q;
 	Holdfast__DrainVip body = HOLDFAST__DRAIN_VIP__INIT;
 
+	if (node->lbnode && !node->lbnode->bgp) {
+		hf_change_tell(c, false, node->name,
+			       "single VIPs can be drained only with BGP; `lbctl drain node %s` "
+			       "moves all of them",
+			       node->name);
+		return false;
+	}
 	if (vips->address.family) {
 		body.address.data = (uint8_t *)vips->address.word;
 		body.address.len = hf_address_length(vips->address.family);
@@ -195,7 +201,7 @@ static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 			 "reach them; add --node or --here");
 		return HF_EXIT_WRONG;
 	}
-	cluster = hf_gather(c->instance, 0, c->node);
+	cluster = hf_gather(c->instance, HF_PART_FACTS, c->node);
 	if (!hf_change_sees_all(c, cluster)) {
 		hf_cluster_free(cluster);
 		return HF_EXIT_FAILED;

@@ -56,26 +56,39 @@ static bool has_keys(const struct hf_config *config, char *why, size_t size)
 	return true;
 }
 
-/* Whether this machine is on the subnet of the virtual next hops. If not, writes the reason to
- * `why`. */
-static bool is_on_subnet(const struct hf_prefix *prefix, const char *key, char *why, size_t size)
+/* Whether this machine is on the subnet of addresses that nodes hold. If not, writes the reason to
+ * the error. */
+static bool is_on_subnet(const struct hf_prefix *prefix, const char *section, const char *key,
+			 struct hf_config_error *error)
 {
 	char interface[IF_NAMESIZE], text[HF_ADDRESS_TEXT], own_text[HF_ADDRESS_TEXT];
 	struct hf_address own;
 	int err = prefix->address.family ? hf_subnet_find(prefix, interface, &own) : 0;
 
 	if (err == -EADDRINUSE)
-		snprintf(why, size,
-			 "bgp.steady.%s: %s has %s, which is this machine's own address on %s; "
-			 "next hops belong to no host",
-			 key, hf_prefix_format(prefix, text), hf_address_format(&own, own_text),
-			 interface);
+		snprintf(error->text, sizeof(error->text),
+			 "%s.%s: %s has %s, which is this machine's own address on %s; "
+			 "use addresses that belong to no host",
+			 section, key, hf_prefix_format(prefix, text),
+			 hf_address_format(&own, own_text), interface);
 	else if (err)
-		snprintf(why, size,
-			 "bgp.steady.%s: no interface has a subnet with all of %s; next hops must "
+		snprintf(error->text, sizeof(error->text),
+			 "%s.%s: no interface has a subnet with all of %s; it must "
 			 "be on the segment that nodes share with routers",
-			 key, hf_prefix_format(prefix, text));
+			 section, key, hf_prefix_format(prefix, text));
 	return !err;
+}
+
+static bool fits_host(const struct hf_config *c, struct hf_config_error *error)
+{
+	const struct hf_config_steady *steady = &c->bgp.steady;
+	const bool has_only_arp = c->by_arp && !c->bgp.local_as && !steady->next_hops;
+
+	for (uint32_t i = 0; i < c->service_count && has_only_arp; i++)
+		if (!is_on_subnet(&c->services[i].vips, "announce", "arp", error))
+			return false;
+	return is_on_subnet(&steady->prefix_ipv4, steady->key, "prefix", error) &&
+	       is_on_subnet(&steady->prefix_ipv6, steady->key, "prefix_ipv6", error);
 }
 
 /* Loads a configuration. Unless it is for another machine (--offline), also checks its keys and
@@ -87,11 +100,8 @@ static const struct hf_config *load_config(const char *path, bool is_offline,
 
 	if (hf_config_load(path, &config, error) < 0)
 		return NULL;
-	if (!is_offline && (!has_keys(config, error->text, sizeof(error->text)) ||
-			    !is_on_subnet(&config->bgp.steady.prefix_ipv4, "prefix", error->text,
-					  sizeof(error->text)) ||
-			    !is_on_subnet(&config->bgp.steady.prefix_ipv6, "prefix_ipv6",
-					  error->text, sizeof(error->text)))) {
+	if (!is_offline &&
+	    (!has_keys(config, error->text, sizeof(error->text)) || !fits_host(config, error))) {
 		hf_config_free(config);
 		return NULL;
 	}

@@ -10,7 +10,7 @@
 
 #include "lbctl/doctor/doctor.h"
 #include "lbctl/message.h"
-#include "lbctl/problems/problems.h"
+#include "lbctl/problems/find.h"
 #include "lib/sockaddr.h"
 #include "lib/socket/program.h"
 
@@ -204,6 +204,27 @@ static void look_at_bfd(struct hf_findings *findings, const struct hf_config *co
 			       "BGP's hold time");
 }
 
+/* Checks the addresses that nodes hold on their segments, and what lbnode has found itself. */
+static void look_at_held(struct hf_findings *findings, const struct hf_cluster *cluster,
+			 const Holdfast__NodeFacts *f)
+{
+	struct hf_problems problems = { .count = 0 };
+
+	for (size_t i = 0; i < f->n_setup_problems; i++)
+		if (f->setup_problems[i]->code == HOLDFAST__PROBLEM__SETUP_NOT_RESTORED)
+			hf_finding_add(findings, HF_HEALTH_BAD, "lbnode",
+				       f->setup_problems[i]->remedy, "%s",
+				       f->setup_problems[i]->text);
+	hf_problems_of_next_hops(&problems, cluster);
+	for (uint32_t i = 0; i < problems.count; i++)
+		hf_finding_add(findings, HF_HEALTH_BAD, "ARP", problems.list[i].remedy, "%s",
+			       problems.list[i].text);
+	if (!problems.count && f->n_arp_vips + f->n_next_hops)
+		hf_finding_add(findings, HF_HEALTH_GOOD, "ARP", "",
+			       "no VIP or next hop lacks a holder, or has two");
+	hf_problems_free(&problems);
+}
+
 void hf_doctor_cluster(struct hf_findings *findings, const struct hf_config *config,
 		       const struct hf_cluster *cluster)
 {
@@ -221,6 +242,8 @@ void hf_doctor_cluster(struct hf_findings *findings, const struct hf_config *con
 			look_at_member(findings, cluster, local->syncd, local->syncd->members[i]);
 	if (local->syncd)
 		look_at_keys(findings, cluster, local->syncd);
+	if (local->lbnode)
+		look_at_held(findings, cluster, local->lbnode);
 	if (local->backends)
 		look_at_measured_paths(findings, local->backends);
 	if (local->lbbgp) {

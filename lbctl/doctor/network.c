@@ -44,7 +44,7 @@ static void look_at_offloads(void *findings, const char *card)
 
 /* The path to a backend must carry a client's largest packet with the tunnel's headers. */
 static void look_at_path(struct hf_findings *findings, const struct hf_config_pool *pool,
-			 const struct hf_config_backend *backend)
+			 const struct hf_config_backend *backend, bool has_lbhost)
 {
 	struct hf_next_hop hop;
 	bool is_reached = hf_next_hop_find(&backend->address, NULL, &hop) == 0;
@@ -61,7 +61,7 @@ static void look_at_path(struct hf_findings *findings, const struct hf_config_po
 		 needed);
 	if (!is_reached)
 		hf_finding_add(findings, HF_HEALTH_BAD, about, command, "there is no route to it");
-	else if (hop.mtu < needed && pool->last_chance)
+	else if (hop.mtu < needed && (pool->last_chance || has_lbhost))
 		hf_finding_add(findings, HF_HEALTH_GOOD, about, "",
 			       "lbhost fits TCP to the tunnel, whose MTU by %s is %u",
 			       hop.interface, hop.mtu);
@@ -147,6 +147,14 @@ static void look_at_addresses(struct hf_findings *findings, const struct hf_conf
 	}
 }
 
+static bool returns(const struct hf_node *n, const struct hf_config_backend *backend)
+{
+	for (size_t i = 0; n && n->backends && i < n->backends->n_backends; i++)
+		if (strcmp(n->backends->backends[i]->name, backend->name) == 0)
+			return n->backends->backends[i]->returns;
+	return false;
+}
+
 void hf_doctor_network(struct hf_findings *findings, const struct hf_config *config,
 		       const Holdfast__NodeFacts *facts, const struct hf_cluster *cluster)
 {
@@ -160,5 +168,7 @@ void hf_doctor_network(struct hf_findings *findings, const struct hf_config *con
 	for (uint32_t p = 0; config && p < config->pool_count; p++)
 		for (uint32_t b = 0; b < config->pools[p].backend_count && paths < PATHS_MOST;
 		     b++, paths++)
-			look_at_path(findings, &config->pools[p], &config->pools[p].backends[b]);
+			look_at_path(
+				findings, &config->pools[p], &config->pools[p].backends[b],
+				returns(hf_cluster_local(cluster), &config->pools[p].backends[b]));
 }

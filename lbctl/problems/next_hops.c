@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Finds virtual next hops (docs/steady.md) that no node holds, or several hosts, and routers that
- * still send packets to a former holder. */
+/* Finds virtual next hops and VIPs by ARP (docs/steady.md) that no node holds, or several hosts,
+ * and routers that still send packets to a former holder. */
 #include <stdio.h>
 #include <string.h>
 
@@ -13,20 +13,15 @@
 #define ROUTER_MS  15000 /* for routers to apply an announcement */
 #define PACKETS_MS 10000 /* longer than the 5 s to which quiet_ms is exact */
 
-/* Returns the state of a next hop on a node, or NULL if the node does not know it. */
-static const Holdfast__NextHop *same_hop(const struct hf_node *n, const char *address)
+static bool is_a_node(const struct hf_cluster *c, const char *address, const char *mac)
 {
-	for (size_t i = 0; n->lbnode && i < n->lbnode->n_next_hops; i++)
-		if (strcmp(n->lbnode->next_hops[i]->address, address) == 0)
-			return n->lbnode->next_hops[i];
-	return NULL;
-}
+	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++) {
+		const Holdfast__NextHop *hop = hf_hop_at(n, address);
 
-static bool is_a_node(const struct hf_cluster *c, const char *mac)
-{
-	for (uint32_t i = 0; i < c->count; i++)
-		if (c->nodes[i].lbnode && strcmp(c->nodes[i].lbnode->segment_mac, mac) == 0)
+		if (n->lbnode && (strcmp(n->lbnode->segment_mac, mac) == 0 ||
+				  (hop && strcmp(hop->mac, mac) == 0)))
 			return true;
+	}
 	return false;
 }
 
@@ -51,12 +46,12 @@ static struct holders find_holders(const struct hf_cluster *c, const char *addre
 	struct holders h = { .is_steady = true };
 
 	for (uint32_t i = 0; i < c->count; i++) {
-		const Holdfast__NextHop *hop = same_hop(&c->nodes[i], address);
+		const Holdfast__NextHop *hop = hf_hop_at(&c->nodes[i], address);
 
 		if (!hop)
 			continue;
 		h.is_steady &= hop->since_ms >= CHANGE_MS;
-		if (has_rival(hop) && !is_a_node(c, hop->rival))
+		if (has_rival(hop) && !is_a_node(c, address, hop->rival))
 			h.rival = hop->rival;
 		if (hop->held && !h.first)
 			h.first = &c->nodes[i];
@@ -67,9 +62,10 @@ static struct holders find_holders(const struct hf_cluster *c, const char *addre
 }
 
 static void judge_next_hop(struct hf_problems *problems, const struct hf_cluster *c,
-			   const char *address)
+			   const char *address, bool is_vip)
 {
 	const struct holders h = find_holders(c, address);
+	const char *noun = is_vip ? "VIP" : "next hop";
 	char remedy[160];
 
 	/* A node that does not answer may hold it. */
@@ -79,18 +75,18 @@ static void judge_next_hop(struct hf_problems *problems, const struct hf_cluster
 		snprintf(remedy, sizeof(remedy), "Find that host, and remove %s from it.", address);
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN,
 			       h.first ? HF_FAULT : HF_OUTAGE, NULL, remedy,
-			       "the host with MAC address %s has next hop %s, but is not a node: "
+			       "the host with MAC address %s has %s %s, but is not a node: "
 			       "it gets packets for VIPs",
-			       h.rival, address);
+			       h.rival, noun, address);
 	} else if (h.second) {
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_SHARED, HF_FAULT, h.first,
 			       "Check that the segment carries ARP between the two.",
-			       "next hop %s is held by %s, too: routers may change between the two",
+			       "%s %s is held by %s, too: routers may change between the two", noun,
 			       address, h.second->name);
 	} else if (!h.first) {
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_FREE, HF_OUTAGE, NULL,
-			       "lbctl bgp",
-			       "no node holds next hop %s: flows that routers send there are lost",
+			       "lbctl vips",
+			       "no node holds %s %s: flows that routers send there are lost", noun,
 			       address);
 	}
 }
@@ -148,5 +144,7 @@ void hf_problems_of_next_hops(struct hf_problems *problems, const struct hf_clus
 	if (!first || c->only[0])
 		return;
 	for (size_t i = 0; i < first->lbnode->n_next_hops; i++)
-		judge_next_hop(problems, c, first->lbnode->next_hops[i]->address);
+		judge_next_hop(problems, c, first->lbnode->next_hops[i]->address, false);
+	for (size_t i = 0; i < first->lbnode->n_arp_vips; i++)
+		judge_next_hop(problems, c, first->lbnode->arp_vips[i]->address, true);
 }

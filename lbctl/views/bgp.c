@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* lbctl bgp: which VIPs are announced to which peers, and why others are withdrawn. */
+/* lbctl bgp: which VIPs are announced to which peers, and why others are withdrawn.
+ * lbctl vips: which node holds which address on its segment. */
 #include <string.h>
 
 #include "lbctl/asking/gather.h"
@@ -163,6 +164,11 @@ static const struct hf_column hop_columns[] = {
 	{ "held by", 0 },
 	{ "for", HF_RIGHT },
 };
+static const struct hf_column arp_columns[] = {
+	{ "VIP by ARP", 0 },
+	{ "held by", 0 },
+	{ "for", HF_RIGHT },
+};
 
 static void add_hop_row(struct hf_table *t, const Holdfast__NextHop *hop, struct hf_cell holder)
 {
@@ -171,29 +177,44 @@ static void add_hop_row(struct hf_table *t, const Holdfast__NextHop *hop, struct
 	hf_table_add(t, hf_cell_duration(hop->since_ms));
 }
 
-/* All nodes have the same next hops, in the same order. */
-static void show_next_hops(const struct hf_cluster *c)
+static void show_holders(const struct hf_cluster *c, struct hf_table *table,
+			 Holdfast__NextHop *const *hops, size_t count)
 {
-	const struct hf_node *first = hf_cluster_first(c, HF_PART_FACTS);
-	struct hf_table *table = HF_TABLE(hop_columns);
-
-	for (size_t i = 0; i < first->lbnode->n_next_hops; i++) {
+	for (size_t i = 0; i < count; i++) {
 		bool is_held = false;
 
-		for (uint32_t n = 0; n < c->count; n++) {
-			const Holdfast__NodeFacts *f = c->nodes[n].lbnode;
+		for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++) {
+			const Holdfast__NextHop *hop = hf_hop_at(n, hops[i]->address);
 
-			if (!f || i >= f->n_next_hops || !f->next_hops[i]->held)
-				continue;
-			add_hop_row(table, f->next_hops[i], hf_cell_node(&c->nodes[n]));
-			is_held = true;
+			if (hop && hop->held)
+				add_hop_row(table, hop, hf_cell_node(n));
+			is_held |= hop && hop->held;
 		}
 		if (!is_held && !c->only[0])
-			add_hop_row(table, first->lbnode->next_hops[i],
-				    hf_cell_text(HF_BAD, "nobody"));
+			add_hop_row(table, hops[i], hf_cell_text(HF_BAD, "nobody"));
 	}
-	printf("\n");
 	hf_table_print(table, stdout);
+}
+
+int hf_command_vips(const struct hf_context *context)
+{
+	int status;
+	struct hf_cluster *c = hf_view_gather_or_print(context, HF_PART_FACTS, &status);
+	const struct hf_node *first = c ? hf_cluster_first(c, HF_PART_FACTS) : NULL;
+	const Holdfast__NodeFacts *f = first ? first->lbnode : NULL;
+
+	if (f && f->n_arp_vips)
+		show_holders(c, HF_TABLE(arp_columns), f->arp_vips, f->n_arp_vips);
+	if (f && f->n_next_hops) {
+		printf("%s", f->n_arp_vips ? "\n" : "");
+		show_holders(c, HF_TABLE(hop_columns), f->next_hops, f->n_next_hops);
+	}
+	if (f && f->bgp)
+		printf("VIPs are announced by BGP: see `lbctl bgp`\n");
+	else if (f && !f->n_arp_vips && !f->n_next_hops)
+		printf("no VIP is announced: routers need routes to the nodes' own addresses\n");
+	hf_cluster_free(c);
+	return status;
 }
 
 /* If all nodes were asked, leaves out VIPs that only others should announce. */
@@ -230,6 +251,7 @@ int hf_command_bgp(const struct hf_context *context)
 	int status;
 	struct hf_cluster *c = hf_view_gather_or_print(context, find_parts(context), &status);
 	struct hf_table *nodes, *sessions, *vips;
+	const struct hf_node *first;
 
 	if (!c)
 		return status;
@@ -250,9 +272,12 @@ int hf_command_bgp(const struct hf_context *context)
 	hf_table_print(vips, stdout);
 	if (!c->only[0])
 		print_sets(c);
-	if (hf_cluster_first(c, HF_PART_FACTS) &&
-	    hf_cluster_first(c, HF_PART_FACTS)->lbnode->n_next_hops)
-		show_next_hops(c);
+	first = hf_cluster_first(c, HF_PART_FACTS);
+	if (first && first->lbnode->n_next_hops) {
+		printf("\n");
+		show_holders(c, HF_TABLE(hop_columns), first->lbnode->next_hops,
+			     first->lbnode->n_next_hops);
+	}
 	hf_cluster_free(c);
 	return status;
 }

@@ -160,6 +160,8 @@ static void show_step(const struct hf_ways *ways, const struct hf_step *step, bo
 		printf("  not known: %s\n", step->error);
 		return;
 	}
+	if (e->holds_vip)
+		printf("  this node holds the VIP by ARP, so packets arrive here\n");
 	show_service(e, ways->has_id);
 	if (e->n_may_know)
 		printf("  nodes that may know it, in the order in which they are asked:");

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbctl/views/restarts.h"
+#include "lbctl/views/status.h"
 
 #include <string.h>
 #include <unistd.h>

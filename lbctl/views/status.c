@@ -12,7 +12,6 @@
 #include "lbctl/message.h"
 #include "lbctl/problems/find.h"
 #include "lbctl/asking/rates.h"
-#include "lbctl/views/restarts.h"
 #include "lbctl/views/view.h"
 #include "lbctl/asking/vip_nodes.h"
 #include "lib/log.h"
@@ -124,6 +123,16 @@ static json_t *json_of_lbnode(const struct hf_node *n)
 			   "ready", f->ready, "draining", f->draining, "pins", (json_int_t)f->pins,
 			   "pins_room", (json_int_t)f->pins_room, "config", config, "tables",
 			   tables);
+	if (f->n_arp_vips && !f->bgp)
+		json_object_update_new(object,
+				       json_pack("{s:i, s:i}", "vips", (int)f->n_arp_vips,
+						 "vips_announced",
+						 (int)hf_hops_held(f->arp_vips, f->n_arp_vips)));
+	if (f->n_next_hops)
+		json_object_update_new(object,
+				       json_pack("{s:i, s:i}", "next_hops", (int)f->n_next_hops,
+						 "next_hops_held",
+						 (int)hf_hops_held(f->next_hops, f->n_next_hops)));
 	if (f->drain)
 		json_object_set_new(object, "drain", hf_json_of_message(&f->drain->base));
 	return object;
@@ -168,13 +177,33 @@ static json_t *json_of_summary(const struct hf_node *n, bool loses_packets)
 	return object;
 }
 
-/* Lists VIPs that only some nodes should announce (bgp.vip_nodes). */
+static json_t *json_of_arp_vip(const struct hf_cluster *c, const char *address)
+{
+	json_t *holding = json_array(), *chosen = json_array();
+
+	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++) {
+		const Holdfast__NextHop *hop = hf_hop_at(n, address);
+
+		if (hop && hop->held)
+			json_array_append_new(holding, json_string(n->name));
+		if (hop && hop->own)
+			json_array_append_new(chosen, json_string(n->name));
+	}
+	return json_pack("{s:s, s:i, s:o, s:o}", "address", address, "wanted", 1, "announced_by",
+			 holding, "chosen", chosen);
+}
+
+/* Lists VIPs that only some nodes should announce: by ARP, or for bgp.vip_nodes. */
 static json_t *json_of_vips(const struct hf_cluster *c)
 {
+	const struct hf_node *first = hf_cluster_first(c, HF_PART_FACTS);
 	json_t *list = json_array();
 	uint32_t count;
 	struct hf_vip_nodes *vips = hf_vip_nodes_list(c, &count);
 
+	for (size_t i = 0; first && i < first->lbnode->n_arp_vips; i++)
+		json_array_append_new(list,
+				      json_of_arp_vip(c, first->lbnode->arp_vips[i]->address));
 	for (uint32_t i = 0; i < count; i++) {
 		json_t *announcing = json_array(), *chosen = json_array();
 

@@ -37,4 +37,8 @@ uint64_t hf_status_outage_ms(const struct hf_status *status);
 /* Prints tables (status_view.c). */
 void hf_status_show(FILE *out, const struct hf_status *status);
 
+/* Opens the status again while its only problems may come from a program that went away within the
+ * last seconds. Returns at once if a program has been stopped for longer, or hangs. */
+void hf_status_await_restarts(struct hf_status *status, const struct hf_context *context);
+
 #endif

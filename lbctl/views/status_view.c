@@ -22,6 +22,18 @@ static struct hf_cell tell_service(const Holdfast__NodeFacts *f, bool loses_pack
 	return hf_cell_text(f->ready ? HF_GOOD : HF_BAD, "%s", f->ready ? "ready" : "not ready");
 }
 
+/* What a node without BGP holds on its segments. */
+static struct hf_cell tell_held(const Holdfast__NodeFacts *f)
+{
+	if (f->n_arp_vips)
+		return hf_cell_text(HF_PLAIN, "%u/%zu", hf_hops_held(f->arp_vips, f->n_arp_vips),
+				    f->n_arp_vips);
+	return f->n_next_hops
+		       ? hf_cell_text(HF_PLAIN, "%u/%zu hops",
+				      hf_hops_held(f->next_hops, f->n_next_hops), f->n_next_hops)
+		       : HF_NOT_KNOWN;
+}
+
 static const struct hf_column node_columns[] = {
 	{ "node", 0 },
 	{ "state", 0 },
@@ -51,9 +63,14 @@ static void add_summary_row(struct hf_table *t, const struct hf_node *n, bool lo
 	hf_table_add(t, loses_packets ? hf_cell_text(HF_BAD, "%s", life) : hf_cell_state(life));
 	hf_table_add(t, tell_service(f, loses_packets));
 	hf_table_add(t, f ? hf_cell_plain(hf_node_version(n)) : HF_NOT_KNOWN);
-	hf_table_add(t, b ? hf_cell_part(sessions, b->n_sessions) : HF_NOT_KNOWN);
-	/* Without a session, no router gets the announcements. */
-	hf_table_add(t, b ? hf_cell_part(sessions ? b->out_count : 0, b->vip_count) : HF_NOT_KNOWN);
+	if (b) {
+		hf_table_add(t, hf_cell_part(sessions, b->n_sessions));
+		/* Without a session, no router gets the announcements. */
+		hf_table_add(t, hf_cell_part(sessions ? b->out_count : 0, b->vip_count));
+	} else {
+		hf_table_add(t, f && !f->bgp ? hf_cell_plain("-") : HF_NOT_KNOWN);
+		hf_table_add(t, f && !f->bgp ? tell_held(f) : HF_NOT_KNOWN);
+	}
 	hf_table_add(t, s ? hf_cell_count(s->epoch) : HF_NOT_KNOWN);
 	hf_table_add(t, s ? hf_cell_number((double)s->records) : HF_NOT_KNOWN);
 	hf_table_add(t, s ? hf_cell_number((double)hf_records_waiting(s)) : HF_NOT_KNOWN);

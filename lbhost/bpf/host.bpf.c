@@ -2,10 +2,12 @@
 /* The backend's programs. holdfast_in (XDP) takes packets out of tunnels, holdfast_ports (tc) leads
  * them to their services, and holdfast_out (tc) handles outgoing ones. The others run at sockets
  * (bound.h, answers.h). */
+#include <linux/if_packet.h>
 #include "lbhost/bpf/bound.h"
 #include "lbhost/bpf/clamp.h"
 #include "lbhost/bpf/hot.h"
 #include "lbhost/bpf/receive.h"
+#include "lib/packet/own_backend.h"
 
 #ifndef HF_IN_TC
 SEC("xdp.frags")
@@ -38,6 +40,26 @@ __attribute__((noinline)) int hf_prepare_delivery(struct __sk_buff *skb)
 	return 0;
 }
 
+/* The ifindex of HF_HOST_LINK; 0: this host is not a node. With an initialiser it has the same
+ * place in both objects, although only one uses it (programs.c). */
+__u32 host_link = 0;
+
+#ifdef HF_IN_TC
+/* Sends a frame back to where it came from, which may be this host's own node. */
+HF_INLINE int hf_turn_back(struct __sk_buff *skb)
+{
+	__u32 ifindex = skb->ifindex;
+
+	HF_OPAQUE(ifindex); /* or clang keeps the field's address, which the verifier refuses */
+	if (!host_link ||
+	    !hf_has_node_link_mac((void *)(long)skb->data, 0, (void *)(long)skb->data_end))
+		return bpf_redirect(ifindex, 0);
+	if (skb->vlan_present)
+		bpf_skb_vlan_pop(skb);
+	return bpf_redirect(host_link, 0);
+}
+#endif
+
 #define HF_QUOTING_MAX 256 /* bytes: enough for an ICMP error with the headers that it quotes */
 
 SEC("tc")
@@ -48,9 +70,13 @@ int holdfast_ports(struct __sk_buff *skb)
 	    !hf_bytes_at((void *)(long)skb->data, HF_QUOTING_MAX, (void *)(long)skb->data_end))
 		bpf_skb_pull_data(skb, skb->len < HF_QUOTING_MAX ? skb->len : HF_QUOTING_MAX);
 #ifdef HF_IN_TC
+	/* The node's frame has the MAC address of the interface with the backend's address. */
+	if (host_link &&
+	    hf_has_node_link_mac((void *)(long)skb->data, ETH_ALEN, (void *)(long)skb->data_end))
+		bpf_skb_change_type(skb, PACKET_HOST);
 	switch (hf_decapsulate(skb)) {
 	case XDP_TX:
-		return bpf_redirect(skb->ifindex, 0);
+		return hf_turn_back(skb);
 	case XDP_DROP:
 		return TC_ACT_SHOT;
 	}

@@ -123,7 +123,7 @@ HF_INLINE void hf_turn_ipv4(struct iphdr *ip, const struct hf_packet *outer)
 {
 	const __be16 before = *(__be16 *)&ip->ttl;
 
-	ip->ttl = HF_TUNNEL_TTL;
+	ip->ttl = HF_RETURNED_TTL;
 	ip->check = hf_checksum_replace(ip->check, before, *(__be16 *)&ip->ttl);
 	ip->saddr = outer->destination[0];
 	ip->daddr = outer->source[0];
@@ -131,7 +131,7 @@ HF_INLINE void hf_turn_ipv4(struct iphdr *ip, const struct hf_packet *outer)
 
 HF_INLINE void hf_turn_ipv6(struct ipv6hdr *ip, const struct hf_packet *outer)
 {
-	ip->hop_limit = HF_TUNNEL_TTL;
+	ip->hop_limit = HF_RETURNED_TTL;
 	for (int i = 0; i < 4; i++) {
 		ip->saddr.s6_addr32[i] = outer->destination[i];
 		ip->daddr.s6_addr32[i] = outer->source[i];

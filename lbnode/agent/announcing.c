@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/agent/announcing.h"
+#include "lbnode/agent/steps.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -58,6 +58,7 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 		.vips = vips,
 		.count = hf_lease_add_leaving(vips, count, leaving, plan->config->bgp.vip_nodes),
 	};
+	hf_steadying_set_vips(p->steadying, vips, lease->count);
 	return true;
 }
 
@@ -70,15 +71,19 @@ static void hear_lbbgp(void *context, bool can_announce, uint64_t lacks)
 	hf_steadying_share(p->steadying);
 }
 
-void hf_announcing_configure(struct hf_lease_client *lease, const struct hf_config_bgp *bgp)
+void hf_announcing_configure(struct hf_parts *p)
 {
-	hf_lease_client_set_life(lease, HF_MS(bgp->local_as ? bgp->lease_time_ms : 0));
+	const struct hf_config_bgp *bgp = &p->config->bgp;
+
+	hf_lease_client_set_life(p->lease, HF_MS(bgp->lease_time_ms), bgp->local_as);
+	if (!bgp->lease_time_ms)
+		hear_lbbgp(p, false, 0);
 }
 
 int hf_announcing_start(struct hf_parts *p)
 {
 	hf_lease_client_start(p->lease, p->loop, p->instance, fill_lease, hear_lbbgp, p);
-	hf_announcing_configure(p->lease, &p->config->bgp);
+	hf_announcing_configure(p);
 	return 0;
 }
 

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/agent/checks.h"
+#include "lbnode/agent/steps.h"
 
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/dataplane/probe_tunnel.h"
+#include "lbnode/forwarding/forwarding.h"
+#include "lbnode/forwarding/pools_homes.h"
 #include "lbnode/health/checking.h"
 #include "lbnode/keep/notices_file.h"
 #include "lbnode/plan/backends.h"
@@ -36,6 +38,18 @@ static uint32_t mark_probe(void *context, uint32_t number, const struct hf_confi
 	return p->tunnel ? hf_probe_tunnel_mark(p->tunnel, number, id, &pool->check.vip) : 0;
 }
 
+static enum hf_checked_host locate_backend(void *context, const struct hf_pool_member *member)
+{
+	const struct hf_parts *p = context;
+	const uint16_t id = hf_backends_id(p->backends, member->identity);
+	const bool is_probed = hf_pools_vip_to_probe(p->forwarding->pools, id);
+
+	if (!hf_forwarding_is_own(p->forwarding, id))
+		return HF_HOST_OTHER;
+	return is_probed && !hf_backends_record(p->backends, id)->host.returns ? HF_HOST_OWN_UNREADY
+									       : HF_HOST_OWN;
+}
+
 static void take_kept(void *context, const struct hf_notice *notice)
 {
 	const struct hf_parts *p = context;
@@ -45,7 +59,8 @@ static void take_kept(void *context, const struct hf_notice *notice)
 
 int hf_checks_open(struct hf_parts *p)
 {
-	const struct hf_checking_calls calls = { post_notice, on_health_changed, mark_probe, p };
+	const struct hf_checking_calls calls = { post_notice, on_health_changed, mark_probe,
+						 locate_backend, p };
 	int err = hf_checking_open(p->checking, p->loop, &calls);
 
 	if (err)

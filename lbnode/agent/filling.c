@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/agent/filling.h"
+#include "lbnode/agent/steps.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -117,7 +117,8 @@ int hf_filling_learn(struct hf_parts *p)
 		return -EIO;
 	}
 	hf_forwarding_set_interfaces(p->forwarding, p->interfaces->names, p->interfaces->count,
-				     p->config->node.xdp_mode == HF_CONFIG_XDP_GENERIC);
+				     p->config->node.xdp_mode == HF_CONFIG_XDP_GENERIC &&
+					     p->interfaces->count == p->interfaces->own_count);
 	hf_forwarding_set_keys(p->forwarding, p->keys);
 	/* Only then do backends' ids, digests' slots and the maps' values mean the same. */
 	if (p->dataplane->took_over) {

@@ -67,4 +67,9 @@ void hf_flows_share(struct hf_flows *flows);
  * far. */
 void hf_flows_unanswered(struct hf_flows *flows, const struct hf_question *question, bool all);
 
+struct hf_claimed;
+
+/* `flows`: a struct hf_flows. */
+void hf_take_claim_of_host(void *flows, const struct hf_claimed *claim);
+
 #endif

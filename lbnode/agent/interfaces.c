@@ -15,10 +15,70 @@
 #include "lib/card.h"
 #include "lib/ethtool.h"
 #include "lib/log.h"
+#include "lib/packet/own_backend.h"
 #include "lib/repairs.h"
+#include "lib/subnet.h"
 
 #define AGAIN_MS  60000 /* after a repair that failed, which is logged each time */
 #define LOSSES_MS 10000
+
+/* Returns the number of ifindexes then. */
+static uint32_t add_subnet(const struct ifaddrs *list, const struct hf_address *address,
+			   uint32_t ifindex[HF_INTERFACES_MAX], uint32_t count)
+{
+	const struct hf_prefix host = hf_prefix_of_host(address);
+	char name[IF_NAMESIZE];
+	struct hf_address own;
+
+	if (!address->family || hf_subnet_search(list, &host, name, &own) == -ENOENT)
+		return count;
+	for (uint32_t i = 0; i < count; i++)
+		if (ifindex[i] == if_nametoindex(name))
+			return count;
+	if (count < HF_INTERFACES_MAX)
+		ifindex[count++] = if_nametoindex(name);
+	return count;
+}
+
+/* With `announce`, packets also arrive on the subnets of VIPs, next hops and backends. */
+static int find_interfaces(struct hf_parts *p)
+{
+	const struct hf_config *c = p->config;
+	uint32_t ifindex[HF_INTERFACES_MAX], count = 0;
+	struct ifaddrs *list;
+
+	if (c->announces && getifaddrs(&list) == 0) {
+		count = add_subnet(list, &c->bgp.steady.prefix_ipv4.address, ifindex, count);
+		count = add_subnet(list, &c->bgp.steady.prefix_ipv6.address, ifindex, count);
+		for (uint32_t i = 0; i < c->service_count && c->by_arp; i++)
+			count = add_subnet(list, &c->services[i].vips.address, ifindex, count);
+		for (uint32_t i = 0; i < c->pool_count; i++)
+			count = add_subnet(list, &c->pools[i].backends[0].address, ifindex, count);
+		freeifaddrs(list);
+	}
+	return hf_netlink_default_interfaces(p->netlink, ifindex, count, p->interfaces->text,
+					     HF_INTERFACES_MAX);
+}
+
+bool hf_interfaces_had_node_link(const char *instance)
+{
+	char pin[HF_XDP_LINK_SIZE], path[HF_BPFFS_PATH_SIZE];
+
+	return if_nametoindex(HF_NODE_LINK) &&
+	       access(hf_bpffs_path(instance, hf_xdp_link_pin(HF_NODE_LINK, pin), path), F_OK) == 0;
+}
+
+void hf_interfaces_add_node_link(struct hf_parts *p)
+{
+	struct hf_interfaces *all = p->interfaces;
+
+	if (all->count > all->own_count || all->count == HF_INTERFACES_MAX)
+		return;
+	all->names[all->count++] = HF_NODE_LINK;
+	/* Its program is native, and can't redirect to every device. */
+	if (p->forwarding)
+		hf_forwarding_set_interfaces(p->forwarding, all->names, all->count, false);
+}
 
 int hf_interfaces_open(struct hf_parts *p)
 {
@@ -31,11 +91,14 @@ int hf_interfaces_open(struct hf_parts *p)
 	for (uint32_t i = 0; i < node->interface_count; i++)
 		snprintf(all->text[i], IF_NAMESIZE, "%s", node->interfaces[i]);
 	if (!node->interface_count)
-		found = hf_netlink_default_interfaces(p->netlink, all->text, HF_INTERFACES_MAX);
+		found = find_interfaces(p);
 	all->count = found > 0 ? (uint32_t)found : node->interface_count;
 	for (uint32_t i = 0; i < all->count; i++)
 		all->names[i] = all->text[i];
-	if (all->count)
+	all->own_count = all->count;
+	if (hf_interfaces_had_node_link(p->instance))
+		hf_interfaces_add_node_link(p);
+	if (all->own_count)
 		return 0;
 	hf_error("%s: node.interfaces is not given, and no default route says which they are; name "
 		 "them",
@@ -61,6 +124,8 @@ static enum hf_config_xdp_mode choose_mode(const struct hf_interfaces *all, uint
 {
 	struct hf_card card;
 
+	if (i == all->own_count)
+		return HF_CONFIG_XDP_NATIVE;
 	hf_card_read(&card, all->names[i]);
 	if (all->wanted == HF_CONFIG_XDP_GENERIC || !card.has_no_room)
 		return all->wanted;
@@ -131,7 +196,7 @@ void hf_interfaces_follow(struct hf_interfaces *all)
 			hf_error(
 				"interface %s is gone; packets are forwarded again when it is back",
 				name);
-		else if (attach_one(all, i) == 0)
+		else if (attach_one(all, i) == 0 && i < all->own_count)
 			hf_notice("interface %s is back, and forwards", name);
 	}
 }
@@ -258,7 +323,7 @@ const char *hf_interfaces_trouble(const struct hf_interfaces *all)
 {
 	uint32_t running = 0;
 
-	for (uint32_t i = 0; i < all->count; i++) {
+	for (uint32_t i = 0; i < all->own_count; i++) {
 		bool runs = hf_interfaces_is_on(all, i);
 
 		running += runs;

@@ -36,6 +36,7 @@ struct hf_interfaces {
 	char text[HF_INTERFACES_MAX][IF_NAMESIZE];
 	char *names[HF_INTERFACES_MAX]; /* in `text` */
 	uint32_t count;
+	uint32_t own_count;		      /* without HF_NODE_LINK, which comes last */
 	uint32_t attached[HF_INTERFACES_MAX]; /* ifindex; 0: the interface is not there */
 	/* Descriptors, which keep the programs on their interfaces if the pins are deleted. 0: not
 	 * open. */
@@ -54,6 +55,11 @@ void hf_interfaces_close(struct hf_parts *parts);
 
 /* Attaches the program to all of them, and replaces a former agent's. */
 int hf_interfaces_attach(struct hf_parts *parts);
+
+/* Whether the instance's former agent has attached its program to HF_NODE_LINK. */
+bool hf_interfaces_had_node_link(const char *instance);
+/* Adds HF_NODE_LINK, which gets the program when it is there. */
+void hf_interfaces_add_node_link(struct hf_parts *parts);
 
 /* To be called when the network has changed: an interface that is back gets the program again. */
 void hf_interfaces_follow(struct hf_interfaces *interfaces);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/agent/node_metrics.h"
+#include "lbnode/agent/steps.h"
 
 #include <string.h>
 #include <time.h>
@@ -329,6 +329,22 @@ static void put_health(const struct hf_health_counters *c, uint64_t plans, FILE 
 		  "changes of the tables that were applied", plans);
 }
 
+static void put_held(const struct hf_steady *s, FILE *out)
+{
+	char text[HF_ADDRESS_TEXT];
+
+	hf_metric(out, "holdfast_virtual_next_hops", HF_METRIC_GAUGE,
+		  "virtual next hops of the cluster (bgp.steady)", s->count - s->vip_count);
+	hf_metric(out, "holdfast_virtual_next_hops_held", HF_METRIC_GAUGE,
+		  "virtual next hops that this node holds", hf_steady_held(s, false));
+	hf_metric_head(out, "holdfast_vip_held", HF_METRIC_GAUGE,
+		       "1: this node answers ARP or neighbour discovery for the VIP");
+	for (const struct hf_hop *hop = s->hop; hop < s->hop + s->count; hop++)
+		if (hop->is_vip && hop->ifindex)
+			hf_metric_value(out, "holdfast_vip_held", hop->is_held, "vip",
+					hf_address_format(&hop->address, text), (char *)NULL);
+}
+
 static void put_all(void *context, FILE *out)
 {
 	const struct hf_parts *p = context;
@@ -353,10 +369,7 @@ static void put_all(void *context, FILE *out)
 	hf_metric(out, "holdfast_unresolved_next_hops", HF_METRIC_GAUGE,
 		  "next hops in use whose neighbour does not answer",
 		  hf_nexthops_unresolved(p->forwarding->nexthops));
-	hf_metric(out, "holdfast_virtual_next_hops", HF_METRIC_GAUGE,
-		  "virtual next hops of the cluster (bgp.steady)", p->steadying->steady.count);
-	hf_metric(out, "holdfast_virtual_next_hops_held", HF_METRIC_GAUGE,
-		  "virtual next hops that this node holds", hf_steady_held(&p->steadying->steady));
+	put_held(&p->steadying->steady, out);
 	put_interfaces(p->interfaces, out);
 	put_flows(p->flows, out);
 	put_counters(p->dataplane, out);

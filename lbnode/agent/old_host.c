@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/agent/old_host.h"
 
 #include <string.h>
 

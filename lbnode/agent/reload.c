@@ -8,8 +8,7 @@
 #include <string.h>
 
 #include "lbnode/agent/ahead.h"
-#include "lbnode/agent/announcing.h"
-#include "lbnode/agent/checks.h"
+#include "lbnode/agent/steps.h"
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/key_files.h"
 #include "lbnode/agent/parts.h"
@@ -91,10 +90,11 @@ static int take_config(struct hf_parts *p, const struct hf_config *next)
 	if (err)
 		return err;
 	p->config = next;
+	hf_own_addresses_set(former, next);
 	hf_flows_set_timeouts(p->flows, next);
 	hf_checks_set_tunnel(p);
-	hf_announcing_configure(p->lease, &next->bgp);
-	hf_steadying_configure(p->steadying, &next->bgp);
+	hf_steadying_configure(p->steadying);
+	hf_announcing_configure(p);
 	hf_config_free(former);
 	return 0;
 }

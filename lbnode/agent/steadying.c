@@ -7,34 +7,34 @@
 
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/readiness.h"
+#include "lbnode/forwarding/forwarding.h"
 #include "lbnode/lease/lease_client.h"
 #include "lbnode/routes/netlink.h"
 #include "lib/log.h"
 #include "lib/repairs.h"
 #include "lib/subnet.h"
 
-static int hold_address(void *context, const struct hf_address *address, struct hf_ms life)
+static int hold_address(void *context, const struct hf_hop *hop, struct hf_ms life)
 {
 	const struct hf_steadying *s = context;
 
-	return hf_netlink_hold(s->netlink, s->segment.ifindex, address,
+	return hf_netlink_hold(s->parts->netlink, hop->ifindex, &hop->address,
 			       (uint32_t)((life.ms + 999) / 1000));
 }
 
-static void let_address_go(void *context, const struct hf_address *address)
+/* An error does not matter: the kernel may have removed the address already. */
+static void let_address_go(void *context, const struct hf_hop *hop)
 {
-	const struct hf_steadying *s = context;
-
-	/* An error does not matter: the kernel may have removed the address already. */
-	hf_netlink_hold(s->netlink, s->segment.ifindex, address, 0);
+	hold_address(context, hop, HF_MS(0));
 }
 
-static void say_on_segment(void *context, enum hf_neighbour_kind kind,
-			   const struct hf_address *address)
+static void say_on_segment(void *context, enum hf_neighbour_kind kind, const struct hf_hop *hop)
 {
 	const struct hf_steadying *s = context;
+	const struct hf_link *link = hf_network_link(s->parts->forwarding->network, hop->ifindex);
 
-	hf_segment_send(&s->segment, kind, address);
+	if (link)
+		hf_segment_send(&s->segment, kind, &hop->address, hop->ifindex, link->mac);
 }
 
 static const struct hf_steady_output output = {
@@ -46,11 +46,12 @@ static const struct hf_steady_output output = {
 static void on_steady_timer(uv_timer_t *timer);
 
 /* Reads the socket first: if the agent was late, an answer may be waiting there. */
-static void turn(struct hf_steadying *s)
+static void turn(void *context)
 {
+	struct hf_steadying *s = context;
 	struct hf_ms next;
 
-	if (!s->segment.ifindex || !s->segment.is_up)
+	if (!s->segment.listens)
 		return;
 	hf_segment_read(&s->segment);
 	next = hf_steady_turn(&s->steady, hf_now());
@@ -64,79 +65,67 @@ static void on_steady_timer(uv_timer_t *timer)
 	turn(timer->data);
 }
 
-static void hear_neighbour(void *context, enum hf_neighbour_kind kind,
+static void hear_neighbour(void *context, enum hf_neighbour_kind kind, uint32_t ifindex,
 			   const struct hf_address *address, const uint8_t mac[6])
 {
 	struct hf_steadying *s = context;
 
-	hf_steady_hear(&s->steady, kind, address, mac, hf_now());
+	hf_steady_hear(&s->steady, kind, ifindex, address, mac, hf_now());
 }
 
-static void adopt_address(void *context, const struct hf_address *address)
+/* Returns the interface on the hop's segment, or 0. Both families' next hops are on the same one.
+ * A VIP is held only where the data plane gets its packets. */
+static uint32_t find_segment(struct hf_steadying *s, const struct ifaddrs *all,
+			     const struct hf_hop *hop)
 {
-	hf_steady_adopt(context, address);
-}
-
-/* Finds the segment. Both families' prefixes are on the same one. */
-static void find_segment(struct hf_steadying *s, const struct hf_config_steady *config)
-{
-	const struct hf_prefix *prefix =
-		config->prefix_ipv4.address.family ? &config->prefix_ipv4 : &config->prefix_ipv6;
-	char text[HF_ADDRESS_TEXT];
+	const struct hf_config_steady *config = &s->parts->config->bgp.steady;
+	const struct hf_forwarding *forwarding = s->parts->forwarding;
+	const struct hf_prefix prefix = hop->is_vip ? hf_prefix_of_host(&hop->address)
+					: config->prefix_ipv4.address.family ? config->prefix_ipv4
+									     : config->prefix_ipv6;
+	char interface[IF_NAMESIZE], text[HF_ADDRESS_TEXT];
+	const struct hf_link *link;
 	struct hf_address own;
+	const int err = hf_subnet_search(all, &prefix, interface, &own);
 
-	if (hf_subnet_find(prefix, s->interface, &own) == 0 &&
-	    hf_segment_join(&s->segment, s->interface) == 0) {
-		hf_notice("next hops of %s are on %s", hf_prefix_format(prefix, text),
-			  s->interface);
-		hf_subnet_addresses(s->interface, adopt_address, &s->steady);
-		s->is_lost = false;
-	} else if (!s->is_lost) {
+	if (err && !hop->is_vip && !s->is_lost)
 		hf_error("can't hold next hops, because no interface is on the subnet of %s; run "
 			 "`lbctl check`",
-			 hf_prefix_format(prefix, text));
-		s->is_lost = true;
-	}
+			 hf_prefix_format(&prefix, text));
+	if (!hop->is_vip)
+		s->is_lost = err;
+	link = err ? NULL : hf_network_link(forwarding->network, if_nametoindex(interface));
+	return link && link->up && (!hop->is_vip || hf_forwarding_accepts(forwarding, link->mac))
+		       ? link->ifindex
+		       : 0;
 }
 
-struct presence {
-	const struct hf_steady *steady;
-	bool has[HF_STEADY_HOPS_MAX]; /* the interface has the hop's address */
-};
-
-static void note_presence(void *context, const struct hf_address *address)
+/* Finds the hops' interfaces, and compares their addresses with what is held. `is_gone`: an address
+ * has been removed. This comes before they are renewed, which would hide that. */
+static void place_hops(struct hf_steadying *s, bool is_gone)
 {
-	struct presence *presence = context;
+	struct ifaddrs *all;
 
-	for (uint32_t i = 0; i < presence->steady->count; i++)
-		presence->has[i] |= hf_address_equal(&presence->steady->hop[i].address, address);
-}
-
-/* Before this node renews its addresses, and so hides that one was missing. */
-static void look_for_removed(struct hf_steadying *s)
-{
-	struct presence presence = { .steady = &s->steady };
-
-	hf_subnet_addresses(s->interface, note_presence, &presence);
-	for (uint32_t i = 0; i < s->steady.count; i++)
-		s->is_robbed |= s->steady.hop[i].is_held && !presence.has[i];
-}
-
-void hf_steadying_follow(struct hf_steadying *s, bool is_gone)
-{
-	uint32_t former = s->segment.ifindex;
-
-	if (!s->bgp->steady.next_hops)
+	if (!s->steady.count || getifaddrs(&all) < 0)
 		return;
-	if (is_gone)
-		look_for_removed(s);
-	if (!former || hf_segment_join(&s->segment, s->interface) < 0)
-		find_segment(s, &s->bgp->steady);
-	/* An interface that was created again has lost all its addresses. */
-	if (!s->segment.ifindex || !s->segment.is_up || (former && former != s->segment.ifindex)) {
-		hf_steady_let_all_go(&s->steady, hf_now());
-		s->is_robbed = false;
+	for (struct hf_hop *hop = s->steady.hop; hop < s->steady.hop + s->steady.count; hop++) {
+		const struct ifaddrs *entry = hf_subnet_entry(all, &hop->address);
+		const uint32_t former = hop->ifindex;
+
+		hf_steady_place(&s->steady, hop, find_segment(s, all, hop), hf_now());
+		while (entry && if_nametoindex(entry->ifa_name) != hop->ifindex)
+			entry = hf_subnet_entry(entry->ifa_next, &hop->address);
+		hop->is_held |= !former && entry && hf_subnet_is_none(entry);
+		s->is_robbed |= is_gone && hop->is_held && !entry;
 	}
+	freeifaddrs(all);
+}
+
+void hf_steadying_follow(struct hf_steadying *s, const struct hf_netlink_news *news)
+{
+	if (!news->routes && !news->held)
+		return;
+	place_hops(s, news->held);
 	turn(s);
 }
 
@@ -148,46 +137,74 @@ void hf_steadying_restore(struct hf_steadying *s)
 	hf_steady_renew(&s->steady, hf_now());
 	turn(s);
 	if (hf_repair_note("the virtual next hops", HF_PUT_BACK, hf_now()))
-		hf_warning("another program had removed virtual next hops from interface %s: this "
-			   "node holds them again",
-			   s->interface);
+		hf_warning("another program had removed virtual next hops or VIPs from their "
+			   "interface: this node holds them again");
 }
 
 bool hf_steadying_is_over(const struct hf_steadying *s)
 {
-	return s->bgp->steady.next_hops && (s->readiness->draining || s->is_cut_off ||
-					    (s->lease->heard && s->lease->withdrawn));
+	const struct hf_parts *p = s->parts;
+	const bool has_next_hops = p->config->bgp.steady.next_hops;
+
+	return ((has_next_hops || p->config->by_arp) &&
+		(p->readiness->draining || s->is_cut_off)) ||
+	       (has_next_hops && p->lease->heard && p->lease->withdrawn);
 }
 
 /* A node that can't announce, but could serve, keeps the next hops that it holds, since other nodes
  * announce the same ones. So a restart of lbnode, syncd, lbbgp or BIRD moves nothing. */
 void hf_steadying_share(struct hf_steadying *s)
 {
-	const struct hf_speakers *speakers = &s->lease->speakers, unknown = { 0 };
+	const struct hf_speakers *speakers = &s->parts->lease->speakers, unknown = { 0 };
+	const bool is_over = hf_steadying_is_over(s);
 
-	if (!s->bgp->steady.next_hops)
+	if (!s->steady.count)
 		return;
-	if (!hf_speakers_self(speakers) && !hf_steadying_is_over(s))
+	if (!hf_speakers_self(speakers) && !is_over)
 		speakers = &unknown;
-	hf_steady_share(&s->steady, speakers, hf_now());
+	hf_steady_share(&s->steady, speakers,
+			!is_over && !hf_readiness_why_not(s->parts->readiness), hf_now());
 	turn(s);
 }
 
-void hf_steadying_configure(struct hf_steadying *s, const struct hf_config_bgp *bgp)
+void hf_steadying_configure(struct hf_steadying *s)
 {
-	s->bgp = bgp;
-	hf_steady_configure(&s->steady, &bgp->steady, HF_MS(bgp->lease_time_ms), hf_now());
-	s->segment.ifindex = 0; /* it may be another one now */
-	hf_steadying_follow(s, false);
+	const struct hf_config *config = s->parts->config;
+
+	if (!config->by_arp)
+		s->vip_count = 0;
+	hf_steady_configure(&s->steady, &config->bgp.steady, s->vips, s->vip_count,
+			    HF_MS(config->bgp.lease_time_ms), hf_now());
+	if (s->steady.count)
+		hf_segment_listen(&s->segment, s->parts->loop);
+	place_hops(s, false);
 	hf_steadying_share(s);
+}
+
+void hf_steadying_set_vips(struct hf_steadying *s, const struct hf_lease_vip *vips, uint32_t count)
+{
+	uint32_t taken = 0;
+	bool differs = false;
+
+	for (uint32_t i = 0; i < count && s->parts->config->by_arp; i++) {
+		if (!hf_prefix_is_host(&vips[i].vips) || taken == HF_CONFIG_ARP_VIPS_MAX)
+			continue;
+		differs |= !hf_address_equal(&s->vips[taken], &vips[i].vips.address);
+		s->vips[taken++] = vips[i].vips.address;
+	}
+	differs |= taken != s->vip_count;
+	s->vip_count = taken;
+	if (differs)
+		hf_steadying_configure(s);
 }
 
 int hf_steadying_open(struct hf_parts *p)
 {
 	int err = hf_segment_open(&p->steadying->segment);
 
-	if (err && p->config->bgp.steady.next_hops)
-		hf_error("can't open a packet socket: %s; next hops need one, so grant CAP_NET_RAW",
+	if (err && (p->config->bgp.steady.next_hops || p->config->by_arp))
+		hf_error("can't open a packet socket: %s; next hops and ARP need one, so grant "
+			 "CAP_NET_RAW",
 			 strerror(-err));
 	return 0;
 }
@@ -201,14 +218,14 @@ int hf_steadying_start(struct hf_parts *p)
 {
 	struct hf_steadying *s = p->steadying;
 
-	s->netlink = p->netlink;
-	s->readiness = p->readiness;
-	s->lease = p->lease;
+	s->parts = p;
+	s->segment.hear = hear_neighbour;
+	s->segment.heard = turn;
+	s->segment.context = s;
 	hf_steady_init(&s->steady, &output, s);
 	uv_timer_init(p->loop, &s->timer);
 	s->timer.data = s;
-	hf_segment_start(&s->segment, p->loop, hear_neighbour, s);
-	hf_steadying_configure(s, &p->config->bgp);
+	hf_steadying_configure(s);
 	return 0;
 }
 
@@ -228,11 +245,12 @@ void hf_steadying_end(void)
 	if (!held)
 		held = hf_netlink_let_go(netlink);
 	if (held < 0)
-		hf_warning("can't release next hops: %s; they expire within bgp.lease_time",
-			   strerror(-held));
+		hf_warning(
+			"can't release next hops and VIPs: %s; they expire within bgp.lease_time",
+			strerror(-held));
 	hf_netlink_close(netlink);
 	if (held > 0) {
-		hf_notice("released %d next hops; other nodes take them over", held);
+		hf_notice("released %d next hops and VIPs; other nodes take them over", held);
 		sleep(HF_STEADY_HANDOVER_S);
 	}
 }

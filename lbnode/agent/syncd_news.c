@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/agent/syncd_news.h"
+#include "lbnode/agent/steps.h"
 
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/parts.h"

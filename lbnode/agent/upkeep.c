@@ -11,6 +11,7 @@
 #include "lib/interface_up.h"
 #include "lib/ipv4_setting.h"
 #include "lib/log.h"
+#include "lib/own_addresses.h"
 #include "lib/repairs.h"
 
 #define STRICT 1 /* rp_filter */
@@ -18,6 +19,7 @@
 void hf_upkeep_hear(struct hf_upkeep *u, const struct hf_netlink_news *news)
 {
 	u->news.links_or_neighbours |= news->links_or_neighbours;
+	u->news.routes |= news->routes;
 	u->news.filters |= news->filters;
 	u->news.settings |= news->settings;
 }
@@ -54,7 +56,7 @@ static void look_at_filters(struct hf_upkeep *u, const struct hf_interfaces *int
 {
 	char text[HF_SETUP_TEXT], remedy[HF_SETUP_TEXT];
 
-	for (uint32_t i = 0; i < interfaces->count; i++) {
+	for (uint32_t i = 0; i < interfaces->own_count; i++) {
 		const char *interface = interfaces->names[i];
 		const bool was_strict = u->is_strict[i];
 
@@ -78,6 +80,8 @@ void hf_upkeep_turn(struct hf_parts *p)
 			hf_probe_tunnel_restore(p->tunnel);
 	}
 	hf_steadying_restore(p->steadying);
+	if (news.routes)
+		hf_own_addresses_set(NULL, p->config);
 	if (news.links_or_neighbours)
 		keep_device_up(&p->config->bgp);
 	if (news.settings)

@@ -11,6 +11,7 @@
 
 #include <linux/pkt_cls.h>
 #include "lbnode/bpf/maps.h"
+#include "lib/packet/own_backend.h"
 
 HF_INLINE bool hf_same_macs(const __u8 *a, const __u8 *b)
 {
@@ -20,6 +21,18 @@ HF_INLINE bool hf_same_macs(const __u8 *a, const __u8 *b)
 	for (int i = 0; i < 12; i++)
 		same &= a[i] == b[i];
 	return same;
+}
+
+__u32 node_link; /* the ifindex of HF_NODE_LINK */
+
+/* Frames for this machine's own backend that come from there must still pass lbhost. */
+HF_INLINE int hf_send_to_own_backend(struct __sk_buff *skb)
+{
+	if (skb->ifindex != node_link)
+		return TC_ACT_UNSPEC;
+	return hf_has_node_link_mac((void *)(long)skb->data, ETH_ALEN, (void *)(long)skb->data_end)
+		       ? bpf_redirect(backend_interface, BPF_F_INGRESS)
+		       : TC_ACT_SHOT;
 }
 
 HF_INLINE int hf_send_by_kernel(struct __sk_buff *skb)
@@ -34,7 +47,7 @@ HF_INLINE int hf_send_by_kernel(struct __sk_buff *skb)
 	nexthop = bpf_map_lookup_elem(&nexthops, &key);
 	if (!nexthop || !(nexthop->ifindex & HF_BY_KERNEL) ||
 	    !hf_same_macs(nexthop->macs, (const __u8 *)&mark))
-		return TC_ACT_UNSPEC;
+		return hf_send_to_own_backend(skb);
 	if (bpf_skb_store_bytes(skb, 0, nexthop->real_macs, sizeof(nexthop->real_macs), 0))
 		return TC_ACT_SHOT;
 	return bpf_redirect(nexthop->ifindex & ~HF_BY_KERNEL, 0);

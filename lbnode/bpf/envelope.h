@@ -29,6 +29,16 @@ HF_INLINE __be16 hf_envelope_holds(const struct hf_gue_header *gue, const struct
 	return 0;
 }
 
+HF_INLINE bool hf_is_envelope(struct xdp_md *ctx, const struct hf_packet *p)
+{
+	const void *udp =
+		hf_bytes_at(hf_l4(p, (void *)(long)ctx->data),
+			    HF_GUE_BYTES + sizeof(struct hf_envelope), (void *)(long)ctx->data_end);
+
+	HF_OPAQUE(udp); /* as below */
+	return udp && hf_envelope_holds(udp + sizeof(struct udphdr), udp + HF_GUE_BYTES);
+}
+
 /* Removes the envelope, and stores its header in *e. Returns HF_GOES_ON or a drop. */
 HF_INLINE struct hf_outcome hf_open_envelope(struct xdp_md *ctx, const struct hf_packet *p,
 					     struct hf_envelope *e)
@@ -131,7 +141,8 @@ HF_INLINE struct hf_outcome hf_take_tunnel(struct xdp_md *ctx)
 	if (hf_is_own(p->family == 4 ? &table->own4 : &table->own6, p) &&
 	    hf_is_cookie_return(ctx, p))
 		return hf_take_cookie_return(ctx, s, c);
-	if (!c || c->own_family != p->family || !hf_is_address(c->own_address, p->destination))
+	if (!c || c->own_family != p->family || !hf_is_address(c->own_address, p->destination) ||
+	    (backend_interface && !hf_is_envelope(ctx, p)))
 		return hf_is_tunnel_to_us(table, p, HF_PARSED_FLOW) ? hf_drop(HF_COUNT_DROP_TUNNEL)
 								    : hf_pass();
 	if (!hf_is_peer(c, p->source))

@@ -53,6 +53,9 @@ __u8 may_have_pin[HF_PIN_RANGES];
 bool backends_return;
 __u32 tunnel_sources[HF_SOURCE_CELLS];
 
+/* The interface on which this machine's lbhost takes tunnels; 0: it is not a backend. */
+__u32 backend_interface;
+
 /* By a part of the digest: another part, of a flow that has sent a packet before (limit.h). */
 #define HF_SENDER_CELLS (1 << 18)
 __u16 senders[HF_SENDER_CELLS];

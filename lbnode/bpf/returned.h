@@ -50,6 +50,15 @@ __attribute__((noinline)) int hf_holds_ours(struct xdp_md *ctx, __u32 holds)
 	return hf_probe_in(l3, holds, end) || hf_is_vip(table, inner.destination, inner.family);
 }
 
+/* Whether a tunnel may be for this machine's own backend, as far as its TTL tells. */
+HF_INLINE bool hf_is_for_own_backend(struct xdp_md *ctx, const struct hf_packet *p)
+{
+	const __u8 ttl = hf_outer_ttl(hf_l3(p, (void *)(long)ctx->data), p->family,
+				      (void *)(long)ctx->data_end);
+
+	return backend_interface && (ttl < HF_RETURNED_TTL_LEAST || ttl > HF_RETURNED_TTL);
+}
+
 /* Without node.addresses, tunnels come from the node's own address, which may have others, too. */
 HF_INLINE bool hf_is_returned(struct xdp_md *ctx, const struct hf_service_table *table,
 			      const struct hf_packet *p)
@@ -58,7 +67,7 @@ HF_INLINE bool hf_is_returned(struct xdp_md *ctx, const struct hf_service_table 
 	const __u32 to = hf_address_hash(p->destination);
 	__u32 cell = to % HF_SOURCE_CELLS;
 
-	if (holds != IPPROTO_IPIP && holds != IPPROTO_IPV6)
+	if ((holds != IPPROTO_IPIP && holds != IPPROTO_IPV6) || hf_is_for_own_backend(ctx, p))
 		return false;
 	HF_OPAQUE(cell); /* the verifier knows no bounds of a remainder */
 	return hf_is_own(p->family == 4 ? &table->own4 : &table->own6, p) ||

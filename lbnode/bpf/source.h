@@ -57,12 +57,13 @@ HF_INLINE bool hf_is_tunnel(const struct hf_packet *p, enum hf_parsed parsed)
 
 /* Whether this is a tunnel's packet to a VIP, or to the addresses that this node's own tunnels come
  * from. Apart from other nodes' envelopes, such packets come only from somebody who poses as a
- * node, or from a node that takes this one for a backend. */
+ * node, or from a node that takes this one for a backend although it is not. */
 HF_INLINE bool hf_is_tunnel_to_us(const struct hf_service_table *table, const struct hf_packet *p,
 				  enum hf_parsed parsed)
 {
 	return hf_is_tunnel(p, parsed) &&
-	       (hf_is_own(p->family == 4 ? &table->own4 : &table->own6, p) ||
+	       ((!backend_interface &&
+		 hf_is_own(p->family == 4 ? &table->own4 : &table->own6, p)) ||
 		hf_is_vip(table, p->destination, p->family));
 }
 

@@ -35,6 +35,8 @@ HF_INLINE struct hf_outcome hf_leave_by(struct xdp_md *ctx, __u32 ifindex, bool 
 	if (HF_LIKELY(ifindex == ctx->ingress_ifindex) ||
 	    (is_bond && hf_came_by_bond(ctx, ifindex)))
 		return hf_end_by(XDP_TX, HF_COUNT_FORWARDED);
+	if (ifindex & HF_OWN_BACKEND)
+		return hf_end_by(XDP_PASS, HF_COUNT_FORWARDED);
 	if (bpf_redirect_map(&devices, ifindex, XDP_DROP) == XDP_REDIRECT)
 		return hf_end_by(XDP_REDIRECT, HF_COUNT_FORWARDED);
 	if (!(ifindex & HF_BY_KERNEL))

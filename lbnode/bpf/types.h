@@ -95,6 +95,10 @@ struct hf_backend {
  * (by_kernel.h). No device has such an index, so a redirect to it always fails. */
 #define HF_BY_KERNEL 0x80000000U
 
+/* Another such flag: the backend is this machine (lib/packet/own_backend.h). The other bits are the
+ * ifindex of HF_HOST_LINK, or 0. */
+#define HF_OWN_BACKEND 0x40000000U
+
 /* Takes the place of the MAC addresses in such a frame until the kernel has received it. */
 struct hf_kernel_mark {
 	__u8 secret[10];

@@ -2,12 +2,14 @@
 #include "lbnode/control/answers.h"
 
 #include "lbnode/agent/flows.h"
+#include "lbnode/agent/own_backend.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/passive.h"
 #include "lbnode/agent/path_probes.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/settling.h"
 #include "lbnode/agent/readiness.h"
+#include "lbnode/agent/steadying.h"
 #include "lbnode/control/naming.h"
 #include "lbnode/control/overrides.h"
 #include "lbnode/dataplane/dataplane.h"
@@ -51,6 +53,9 @@ bool hf_answer_state(struct hf_parts *p, struct hf_connection *to)
 	body.others = sync->others;
 	body.gave_up = sync->gave_up;
 	body.announced = !hf_lease_client_is_withdrawn(p->lease);
+	body.held = hf_steady_held(&p->steadying->steady, true) +
+		    hf_steady_held(&p->steadying->steady, false);
+	body.serves = body.draining && hf_own_backend_is_busy(p);
 	body.at_risk = (char *)name_backend_at_risk(p, name);
 	body.quiet_ms = hf_readiness_quiet(p->readiness).ms;
 	return hf_connection_send(to, HF_ANSWER(STATE, state, &body)) == 0;

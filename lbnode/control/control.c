@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "lbnode/agent/own_backend.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/readiness.h"
@@ -30,6 +31,7 @@ static bool set_draining(struct hf_parts *p, bool draining, const char *author, 
 			 struct hf_connection *to)
 {
 	hf_readiness_set_draining(p->readiness, draining, author, reason);
+	hf_own_backend_turn(p);
 	return hf_answer_state(p, to);
 }
 

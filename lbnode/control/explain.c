@@ -12,6 +12,7 @@
 #include "lbnode/agent/interfaces.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
+#include "lbnode/agent/steadying.h"
 #include "lbnode/bpf/service_key.h"
 #include "lbnode/control/answers.h"
 #include "lbnode/control/explain_frame.h"
@@ -113,6 +114,8 @@ static void explain_next_hop(struct explaining *e)
 	uint8_t *mac = e->run.frame;
 	const struct hf_nexthop *hop = hf_resender_find(&e->parts->dataplane->resender, mac);
 
+	if (hop && hop->ifindex & HF_OWN_BACKEND)
+		return;
 	if (hop && if_indextoname(hop->ifindex & ~HF_BY_KERNEL, e->device)) {
 		if (hop->ifindex & HF_BY_KERNEL)
 			memcpy(mac, hop->real_macs, sizeof(hop->real_macs));
@@ -144,8 +147,8 @@ static void explain_run(struct explaining *e)
 		e->to.error = e->error;
 		return;
 	}
-	/* The program passed the packet only for the kernel to send it. */
-	if (e->run.counters[HF_COUNT_BY_KERNEL])
+	/* The program passed the packet only for the kernel to send it, or for lbhost. */
+	if (e->run.verdict == XDP_PASS && e->run.counters[HF_COUNT_FORWARDED])
 		e->run.verdict = XDP_REDIRECT;
 	e->to.verdict = (char *)hf_xdp_action_name(e->run.verdict);
 	e->to.counters = e->counter_list;
@@ -170,6 +173,7 @@ static void explain_run(struct explaining *e)
 static void explain_service(struct explaining *e, const struct hf_service *s)
 {
 	const struct hf_prefix vips = hf_service_vips(s);
+	const struct hf_hop *hop = hf_steady_find(&e->parts->steadying->steady, &vips.address);
 	char text[HF_ADDRESS_TEXT], protocol[HF_PROTOCOL_TEXT], ports[HF_PORTS_TEXT];
 
 	snprintf(e->service, sizeof(e->service), "%s %s %s", hf_vips_format(&vips, text),
@@ -177,6 +181,7 @@ static void explain_service(struct explaining *e, const struct hf_service *s)
 		 hf_ports_format(ntohs(s->port), ntohs(s->last_port), ports));
 	e->to.service = e->service;
 	e->to.stateless = s->is_stateless;
+	e->to.holds_vip = hop && hop->is_held;
 	snprintf(e->pool, sizeof(e->pool), "%s", hf_name_pool(e->parts->forwarding->pools, s));
 	e->to.pool = e->pool;
 }

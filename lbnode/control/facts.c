@@ -10,6 +10,7 @@
 
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/interfaces.h"
+#include "lbnode/agent/own_backend.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/readiness.h"
@@ -54,8 +55,8 @@ static struct {
 	Holdfast__NodeDrain drain;
 	Holdfast__NextHop hops[HF_STEADY_HOPS_MAX], *hop_list[HF_STEADY_HOPS_MAX];
 	char hop_addresses[HF_STEADY_HOPS_MAX][HF_ADDRESS_TEXT],
-		rivals[HF_STEADY_HOPS_MAX][MAC_TEXT];
-	char segment_mac[MAC_TEXT];
+		rivals[HF_STEADY_HOPS_MAX][MAC_TEXT], macs[HF_STEADY_HOPS_MAX][MAC_TEXT];
+	char segment[IF_NAMESIZE];
 	Holdfast__Flood flood;
 	char sources[HF_FLOOD_SOURCES][HF_ADDRESS_TEXT], *source_list[HF_FLOOD_SOURCES];
 	char tunnel_sources[2][HF_ADDRESS_TEXT], *tunnel_source_list[2];
@@ -106,7 +107,7 @@ static void fill_counters(struct hf_dataplane *dataplane, const struct hf_sweep_
 static void fill_interfaces(const struct hf_interfaces *all, Holdfast__NodeFacts *to)
 {
 	to->interfaces = page.interface_list;
-	to->n_interfaces = all->count;
+	to->n_interfaces = all->own_count;
 	for (uint32_t i = 0; i < to->n_interfaces; i++) {
 		holdfast__interface_state__init(&page.interfaces[i]);
 		page.interfaces[i].name = all->names[i];
@@ -168,31 +169,40 @@ static char *format_mac(const uint8_t mac[6], char text[MAC_TEXT])
 	return text;
 }
 
-static void fill_next_hops(const struct hf_steadying *steadying, Holdfast__NodeFacts *to)
+static void fill_hop(const struct hf_parts *p, const struct hf_hop *hop, size_t at)
 {
-	const struct hf_steady *s = &steadying->steady;
-	struct hf_ms now = hf_now();
+	const struct hf_link *link = hf_network_link(p->forwarding->network, hop->ifindex);
+	Holdfast__NextHop *out = page.hop_list[at] = &page.hops[at];
 
-	for (uint32_t i = 0; i < s->count; i++) {
-		const struct hf_hop *hop = &s->hop[i];
-		Holdfast__NextHop *out = page.hop_list[i] = &page.hops[i];
-
-		holdfast__next_hop__init(out);
-		out->address = (char *)hf_address_format(&hop->address, page.hop_addresses[i]);
-		out->held = hop->is_held;
-		out->own = hop->role == HF_HOP_OWN;
-		out->since_ms = now.ms - hop->since.ms;
-		if (!hop->rival_at.ms)
-			continue;
-		out->rival = format_mac(hop->rival, page.rivals[i]);
-		out->rival_ms = now.ms - hop->rival_at.ms;
-	}
-	to->next_hops = page.hop_list;
-	to->n_next_hops = s->count;
-	if (!s->count || !steadying->segment.ifindex)
+	holdfast__next_hop__init(out);
+	out->address = (char *)hf_address_format(&hop->address, page.hop_addresses[at]);
+	out->held = hop->is_held;
+	out->own = hop->role == HF_HOP_OWN;
+	out->since_ms = hf_now().ms - hop->since.ms;
+	if (link)
+		out->mac = format_mac(link->mac, page.macs[at]);
+	if (!hop->rival_at.ms)
 		return;
-	to->segment = (char *)steadying->interface;
-	to->segment_mac = format_mac(steadying->segment.mac, page.segment_mac);
+	out->rival = format_mac(hop->rival, page.rivals[at]);
+	out->rival_ms = hf_now().ms - hop->rival_at.ms;
+}
+
+static void fill_next_hops(const struct hf_parts *p, Holdfast__NodeFacts *to)
+{
+	const struct hf_steady *s = &p->steadying->steady;
+
+	to->next_hops = page.hop_list;
+	to->n_next_hops = s->count - s->vip_count;
+	to->arp_vips = page.hop_list + to->n_next_hops;
+	for (uint32_t i = 0; i < s->count; i++)
+		if (!s->hop[i].is_vip)
+			fill_hop(p, &s->hop[i], i);
+		else if (s->hop[i].ifindex)
+			fill_hop(p, &s->hop[i], to->n_next_hops + to->n_arp_vips++);
+	if (!to->n_next_hops || !if_indextoname(s->hop[0].ifindex, page.segment))
+		return;
+	to->segment = page.segment;
+	to->segment_mac = page.hops[0].mac;
 }
 
 static void fill_flood(const struct hf_flood *flood, Holdfast__NodeFacts *to)
@@ -258,9 +268,44 @@ static void fill_repairs(Holdfast__NodeFacts *to)
 	}
 }
 
-static void fill_setup_problems(const struct hf_interfaces *interfaces,
-				const struct hf_upkeep *upkeep, Holdfast__NodeFacts *to)
+/* Reports the first VIP that ARP can't announce here, if nothing else announces it. */
+static void fill_unheld(const struct hf_parts *p, Holdfast__NodeFacts *to)
 {
+	const struct hf_config *c = p->config;
+	char text[HF_ADDRESS_TEXT];
+
+	if (!c->by_arp || c->bgp.local_as || c->bgp.steady.next_hops)
+		return;
+	for (uint32_t i = 0; i < c->service_count; i++) {
+		const struct hf_prefix *vips = &c->services[i].vips;
+		const struct hf_hop *hop = hf_steady_find(&p->steadying->steady, &vips->address);
+
+		if (hf_prefix_is_host(vips) && (!hop || hop->ifindex))
+			continue;
+		snprintf(page.setup_texts[to->n_setup_problems], HF_SETUP_TEXT,
+			 "ARP can't announce %s: it is not a single address on the subnet of an "
+			 "interface that is up and in node.interfaces",
+			 hf_vips_format(vips, text));
+		snprintf(page.setup_remedies[to->n_setup_problems], HF_SETUP_TEXT,
+			 "Correct the address, or route it (announce.steady, bgp). For a new "
+			 "interface, restart lbnode.");
+		add_setup_problem(to, HOLDFAST__PROBLEM__SETUP_NOT_RESTORED);
+		return;
+	}
+}
+
+static void fill_setup_problems(const struct hf_parts *p, Holdfast__NodeFacts *to)
+{
+	const struct hf_interfaces *interfaces = p->interfaces;
+	const struct hf_upkeep *upkeep = p->upkeep;
+
+	if (p->own_backend->trouble) {
+		snprintf(page.setup_texts[0], HF_SETUP_TEXT, "this node is a backend, too, but %s",
+			 p->own_backend->trouble);
+		snprintf(page.setup_remedies[0], HF_SETUP_TEXT, "%s", p->own_backend->remedy);
+		add_setup_problem(to, HOLDFAST__PROBLEM__SETUP_NOT_RESTORED);
+	}
+	fill_unheld(p, to);
 	fill_repairs(to);
 	for (uint32_t i = 0; i < interfaces->count; i++) {
 		const size_t n = to->n_setup_problems;
@@ -302,10 +347,10 @@ bool hf_facts_answer(struct hf_parts *p, struct hf_connection *to)
 	fill_state(p, &body);
 	fill_interfaces(p->interfaces, &body);
 	fill_counters(p->dataplane, hf_sweeper_counts(&p->flows->sweeper), &body);
-	fill_next_hops(p->steadying, &body);
+	fill_next_hops(p, &body);
 	fill_flood(&p->flows->flood, &body);
 	fill_lacks(p->forwarding, &body);
-	fill_setup_problems(p->interfaces, p->upkeep, &body);
+	fill_setup_problems(p, &body);
 	return hf_connection_send(to, HF_ANSWER(FACTS, facts, &body)) == 0;
 }
 

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbnode/agent/checks.h"
+#include "lbnode/agent/steps.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/vip_probes.h"

@@ -66,7 +66,7 @@ int hf_attachment_attach(struct hf_attachment *a, const char *interface,
 void hf_attachment_restore(struct hf_attachment *a, const char *interface,
 			   enum hf_config_xdp_mode mode)
 {
-	if (mode == HF_CONFIG_XDP_NATIVE)
+	if (mode == HF_CONFIG_XDP_NATIVE || a->bpf->bss->node_link)
 		hf_tc_filter_restore(&sender, a->instance, interface,
 				     bpf_program__fd(a->bpf->progs.holdfast_send));
 }

@@ -454,6 +454,12 @@ void hf_dataplane_leave_to_kernel(const struct hf_dataplane *dp, uint32_t id, ui
 	memcpy(nexthop->macs, &mark, sizeof(nexthop->macs));
 }
 
+void hf_dataplane_set_own_backend(struct hf_dataplane *dp, uint32_t interface, uint32_t node_link)
+{
+	dp->bpf->bss->backend_interface = interface;
+	dp->bpf->bss->node_link = node_link;
+}
+
 void hf_dataplane_set_macs(struct hf_dataplane *dp, const uint64_t macs[HF_MACS_MAX])
 {
 	/* Each address is written as one word. Until all are written, one may be there twice, or

@@ -158,4 +158,9 @@ bool hf_dataplane_knows_datagram(struct hf_dataplane *dataplane, uint64_t datagr
  * counted and dropped, but not held again. */
 void hf_dataplane_run_held(struct hf_dataplane *dataplane, const struct hf_held *fragment);
 
+/* Sets the ifindexes of the interface on which this machine's lbhost takes tunnels, 0 if it is not
+ * a backend, and of HF_NODE_LINK. */
+void hf_dataplane_set_own_backend(struct hf_dataplane *dataplane, uint32_t interface,
+				  uint32_t node_link);
+
 #endif

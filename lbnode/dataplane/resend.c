@@ -69,7 +69,7 @@ void hf_resender_send(const struct hf_resender *r, const struct hf_nexthop *hop,
 {
 	if (hop && hop->ifindex & HF_BY_KERNEL)
 		memcpy(frame, hop->real_macs, sizeof(hop->real_macs));
-	send_frame(r, hop ? hop->ifindex & ~HF_BY_KERNEL : 0, frame, length);
+	send_frame(r, hop ? hop->ifindex & ~(HF_BY_KERNEL | HF_OWN_BACKEND) : 0, frame, length);
 }
 
 void hf_resend(const struct hf_resender *r, int program, const struct hf_held *fragment)

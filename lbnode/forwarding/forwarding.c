@@ -13,6 +13,9 @@
 #include "lbnode/plan/tables.h"
 #include "lbnode/forwarding/nexthops.h"
 #include "lib/log.h"
+#include "lib/packet/own_backend.h"
+
+#define LOOPBACK 1 /* ifindex */
 
 struct hf_forwarding *hf_forwarding_new(struct hf_dataplane *dataplane, struct hf_netlink *netlink,
 					struct hf_backends *backends)
@@ -67,7 +70,18 @@ static struct hf_prefix tunnel_source(const struct hf_forwarding *f, uint32_t fa
 
 	if (configured->address.family)
 		return *configured;
-	return (struct hf_prefix){ route->source, hf_address_length(family) * 8 };
+	return hf_prefix_of_host(&route->source);
+}
+
+/* The interface of this node that packets for a local address arrive on. */
+static uint32_t find_arrival(const struct hf_forwarding *f, const struct hf_route *route)
+{
+	const uint32_t device = hf_network_device(f->network, route->ifindex);
+
+	for (uint32_t i = 0; i < f->interface_count; i++)
+		if (f->ifindex[i] == device)
+			return device;
+	return f->ifindex[0];
 }
 
 /* Returns the entry that the backend should have, and claims the next hop that it names. */
@@ -78,6 +92,11 @@ static struct hf_backend plan_backend(struct hf_forwarding *f, uint16_t id)
 	struct hf_prefix source = tunnel_source(f, record->address.family, &route);
 	bool has_way = route.ifindex && source.address.family == record->address.family;
 
+	if (route.is_local) {
+		f->backend_interface = find_arrival(f, &route);
+		if (route.ifindex == LOOPBACK)
+			route.ifindex = f->backend_interface;
+	}
 	if (f->path[id].mtu && (!route.mtu || f->path[id].mtu < route.mtu))
 		route.mtu = f->path[id].mtu;
 	return hf_backend_entry(record, &source,
@@ -165,9 +184,10 @@ static int claim(struct hf_forwarding *f, uint16_t id)
 
 static void write_macs(struct hf_forwarding *f)
 {
-	uint64_t macs[HF_MACS_MAX] = { 0 }, own[2];
+	uint64_t *macs = f->macs, own[2];
 	uint32_t count = 0;
 
+	memset(f->macs, 0, sizeof(f->macs));
 	for (uint32_t i = 0; i < f->interface_count; i++) {
 		uint32_t ifindex = if_nametoindex(f->interfaces[i]);
 
@@ -187,6 +207,14 @@ static void write_macs(struct hf_forwarding *f)
 	hf_dataplane_set_macs(f->dataplane, macs);
 }
 
+bool hf_forwarding_accepts(const struct hf_forwarding *f, const uint8_t mac[6])
+{
+	for (int i = 0; i < HF_MACS_MAX; i++)
+		if (f->macs[i] == hf_mac(mac))
+			return true;
+	return false;
+}
+
 /* Members that have left their bond need not be removed, since they lose the XDP program, too. */
 static int write_bond_members(struct hf_forwarding *f)
 {
@@ -204,9 +232,13 @@ static int write_bond_members(struct hf_forwarding *f)
 /* Next hops are written before the backends that name them, and emptied after those. */
 static int write_maps(struct hf_forwarding *f)
 {
-	int err = visit_backends(f, claim);
+	int err;
 
 	write_macs(f);
+	f->backend_interface = 0;
+	err = visit_backends(f, claim);
+	hf_dataplane_set_own_backend(f->dataplane, f->backend_interface,
+				     if_nametoindex(HF_NODE_LINK));
 	hf_peers_claim(&f->peers, f->nexthops);
 	if (!err)
 		err = write_bond_members(f);
@@ -389,6 +421,11 @@ static void forget_paths(struct hf_forwarding *f, struct hf_ms now)
 		f->path[id].mtu = 0;
 		f->learnt = true;
 	}
+}
+
+bool hf_forwarding_is_own(const struct hf_forwarding *f, uint16_t backend)
+{
+	return f->is_asked[backend] && f->route[backend].is_local;
 }
 
 bool hf_forwarding_reaches(const struct hf_forwarding *f, uint16_t backend)

@@ -34,6 +34,8 @@ struct hf_forwarding {
 	char *const *interfaces;	   /* on which packets arrive */
 	uint32_t ifindex[HF_MACS_MAX / 2]; /* theirs: a renamed one keeps its program */
 	uint32_t interface_count;
+	uint64_t macs[HF_MACS_MAX];
+	uint32_t backend_interface; /* ifindex; 0: this node is not a backend */
 	struct hf_route route[HF_MAX_BACKENDS];
 	bool is_asked[HF_MAX_BACKENDS]; /* whether the kernel was asked for the route */
 	struct {
@@ -94,6 +96,12 @@ int hf_forwarding_attached(struct hf_forwarding *forwarding);
 /* Puts in force what was learnt since the last time. To be called often: without news it costs
  * nothing. */
 int hf_forwarding_refresh(struct hf_forwarding *forwarding);
+
+/* Whether the data plane gets frames for this MAC address. */
+bool hf_forwarding_accepts(const struct hf_forwarding *forwarding, const uint8_t mac[6]);
+
+/* Whether the backend is this machine. */
+bool hf_forwarding_is_own(const struct hf_forwarding *forwarding, uint16_t backend);
 
 /* Whether a backend's next hop is resolved, so that packets can be forwarded to it. */
 bool hf_forwarding_reaches(const struct hf_forwarding *forwarding, uint16_t backend);

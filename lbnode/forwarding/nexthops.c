@@ -6,8 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/routes/xdp_sending.h"
+#include "lbnode/routes/netlink.h"
 #include "lib/log.h"
+#include "lib/packet/own_backend.h"
 
 #define DEVICES	  256
 #define FRAME_MAX 3498 /* what fits into a page beside XDP's headroom and the kernel's own data */
@@ -19,7 +20,7 @@ struct hop_entry {
 	bool used;    /* a backend's entry may name it */
 	bool claimed; /* in the current round */
 	bool missed;  /* it was not resolved when it was last written */
-	bool by_kernel;
+	bool by_kernel, is_local;
 	struct hf_nexthop written;
 };
 
@@ -70,7 +71,7 @@ uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *rout
 		struct hop_entry *hop = &hops->entry[i];
 
 		if (hop->ifindex == route->ifindex && hop->mtu == route->mtu &&
-		    hf_address_equal(&hop->via, &route->via)) {
+		    hop->is_local == route->is_local && hf_address_equal(&hop->via, &route->via)) {
 			hop->claimed = true;
 			return i;
 		}
@@ -86,6 +87,7 @@ uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *rout
 		.ifindex = route->ifindex,
 		.via = route->via,
 		.mtu = route->mtu,
+		.is_local = route->is_local,
 		.claimed = true,
 		.written = hops->entry[vacant].written,
 	};
@@ -151,12 +153,17 @@ bool hf_nexthops_look(struct hf_nexthops *hops)
  * route names. */
 static struct hf_nexthop plan_nexthop(struct hf_nexthops *hops, struct hop_entry *hop, uint32_t id)
 {
-	const struct hf_route route = { .ifindex = hop->ifindex, .via = hop->via, .mtu = hop->mtu };
+	const struct hf_route route = {
+		.ifindex = hop->ifindex, .via = hop->via, .mtu = hop->mtu, .is_local = hop->is_local
+	};
 	struct hf_nexthop nexthop = hf_network_nexthop(hops->network, &route);
-	bool by_kernel = nexthop.ifindex && !sends(hops, nexthop.ifindex, nexthop.mtu > FRAME_MAX);
+	bool by_kernel;
 
-	if (!nexthop.ifindex)
+	if (nexthop.ifindex && hop->is_local)
+		nexthop.ifindex = HF_OWN_BACKEND | if_nametoindex(HF_HOST_LINK);
+	if (!nexthop.ifindex || hop->is_local)
 		return nexthop;
+	by_kernel = !sends(hops, nexthop.ifindex, nexthop.mtu > FRAME_MAX);
 	hop->by_kernel = by_kernel;
 	if (by_kernel)
 		hf_dataplane_leave_to_kernel(hops->dataplane, id, hop->ifindex, &nexthop);
@@ -184,14 +191,14 @@ static int write_hop(struct hf_nexthops *hops, uint32_t id)
 	struct hf_nexthop nexthop = plan_nexthop(hops, hop, id);
 	int err = 0;
 
-	if (!neighbour || (!neighbour->managed && !neighbour->permanent))
+	if (!hop->is_local && (!neighbour || (!neighbour->managed && !neighbour->permanent)))
 		manage(hops, hop, neighbour != NULL);
 	if (nexthop.ifindex ? hop->missed : hop->written.ifindex != 0)
 		log_hop(hop, nexthop.ifindex != 0);
 	hop->missed = !nexthop.ifindex;
 	if (memcmp(&nexthop, &hop->written, sizeof(nexthop)) == 0)
 		return 0;
-	if (nexthop.ifindex && !hop->by_kernel)
+	if (nexthop.ifindex && !hop->by_kernel && !hop->is_local)
 		err = hf_dataplane_add_device(hops->dataplane, nexthop.ifindex);
 	if (!err)
 		err = hf_dataplane_set_nexthop(hops->dataplane, id, &nexthop);

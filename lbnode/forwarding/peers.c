@@ -77,8 +77,9 @@ void hf_peers_claim(struct hf_peers *p, struct hf_nexthops *nexthops)
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++)
 		if (is_peer(p, i))
 			p->wanted.peer[i].nexthop =
-				p->route[i].ifindex ? hf_nexthops_claim(nexthops, &p->route[i])
-						    : HF_NO_NEXTHOP;
+				p->route[i].ifindex && !p->route[i].is_local
+					? hf_nexthops_claim(nexthops, &p->route[i])
+					: HF_NO_NEXTHOP;
 }
 
 int hf_peers_write(struct hf_peers *p)

@@ -28,22 +28,25 @@ static void on_probe_answer(void *context, bool good, const char *cause,
 }
 
 /* Returns the address that a probe's socket is connected to. Nothing is sent there, but it needs a
- * route. It is the backend's own address, unless the VIP has another family; then it is an address
- * that nobody has (RFC 7600, RFC 6666). */
+ * route. It is the backend's own address, unless that is NULL, or the VIP has another family; then
+ * it is an address that nobody has (RFC 7600, RFC 6666). */
 static struct hf_address stand_in(const struct hf_address *backend, const struct hf_address *vip)
 {
 	struct hf_address nobody = { .family = vip->family };
 
-	if (backend->family == vip->family)
+	if (backend && backend->family == vip->family)
 		return *backend;
 	hf_address_parse(vip->family == 4 ? "192.0.0.8" : "100::1", &nobody);
 	return nobody;
 }
 
+/* This machine's own packets can't take a tunnel to itself. So its probes go straight to the VIP,
+ * but without lbhost they go nowhere.  */
 static bool fill_target(const struct hf_checking *c, uint32_t number, struct hf_probe_target *to)
 {
 	const struct hf_health_target *t = hf_health_target(c->health, number);
 	const struct hf_config_check *check = &t->pool->check;
+	const enum hf_checked_host host = c->calls.locate(c->calls.context, t->member);
 
 	*to = (struct hf_probe_target){
 		.check = check,
@@ -52,13 +55,16 @@ static bool fill_target(const struct hf_checking *c, uint32_t number, struct hf_
 		.address = t->member->address,
 		.port = check->port,
 	};
-	if (check->through == HF_CONFIG_THROUGH_ADDRESS) {
+	if (check->through == HF_CONFIG_THROUGH_TUNNEL) {
+		to->vip = &check->vip;
+		to->address = check->vip;
+	}
+	if (check->through == HF_CONFIG_THROUGH_ADDRESS || host == HF_HOST_OWN) {
 		if (t->member->port && !check->names_port)
 			to->port = t->member->port;
 		return true;
 	}
-	to->vip = &check->vip;
-	to->address = stand_in(&t->member->address, &check->vip);
+	to->address = stand_in(host == HF_HOST_OTHER ? &t->member->address : NULL, &check->vip);
 	to->mark = c->calls.mark(c->calls.context, number, t->pool, t->member);
 	return to->mark;
 }

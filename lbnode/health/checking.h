@@ -18,6 +18,12 @@ struct hf_checking_slot {
 	struct hf_probe_target to;
 };
 
+enum hf_checked_host {
+	HF_HOST_OTHER,
+	HF_HOST_OWN,	     /* this machine, */
+	HF_HOST_OWN_UNREADY, /* whose lbhost does not return probes */
+};
+
 struct hf_checking_calls {
 	void (*post)(void *context, const struct hf_notice *notice);
 	void (*changed)(void *context);
@@ -25,6 +31,7 @@ struct hf_checking_calls {
 	 * now. `number` is the target's. */
 	uint32_t (*mark)(void *context, uint32_t number, const struct hf_config_pool *pool,
 			 const struct hf_pool_member *member);
+	enum hf_checked_host (*locate)(void *context, const struct hf_pool_member *member);
 	void *context;
 };
 

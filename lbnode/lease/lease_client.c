@@ -102,11 +102,14 @@ static void on_lease_timer(uv_timer_t *timer)
 	struct hf_lease lease;
 
 	set_lease_timer(c, renew < RENEW_MS ? renew : RENEW_MS);
-	if (!c->connected || !c->ask(c->context, &lease))
+	if (!c->ask(c->context, &lease))
 		return;
-	c->holds_until.ms = hf_now().ms + c->lease_time.ms;
+	if (!c->client)
+		c->hear(c->context, lease.ready && !lease.draining, 0);
+	if (c->connected)
+		c->holds_until.ms = hf_now().ms + c->lease_time.ms;
 	/* If the lease can't be sent now, it is sent again on the next connection. */
-	if (!send_lease(c, &lease))
+	if (c->connected && !send_lease(c, &lease))
 		hf_client_hang_up(c->client, -EAGAIN);
 	free(lease.vips);
 }
@@ -168,7 +171,7 @@ static void end_lease(struct hf_lease_client *c)
 	c->lease_time.ms = 0;
 }
 
-void hf_lease_client_set_life(struct hf_lease_client *c, struct hf_ms life)
+void hf_lease_client_set_life(struct hf_lease_client *c, struct hf_ms life, bool has_lbbgp)
 {
 	static const struct hf_client_calls from_lbbgp = {
 		.connected = on_lbbgp_connected,
@@ -176,13 +179,14 @@ void hf_lease_client_set_life(struct hf_lease_client *c, struct hf_ms life)
 		.gone = on_lbbgp_gone,
 	};
 
+	if (!has_lbbgp)
+		end_lease(c);
 	if (!life.ms) {
 		uv_timer_stop(&c->timer);
-		end_lease(c);
 		return;
 	}
 	/* The former lbnode may have renewed it a moment ago. */
-	if (!c->client) {
+	if (has_lbbgp && !c->client) {
 		c->holds_until.ms = hf_now().ms + life.ms;
 		c->client = hf_client_new(c->timer.loop, HOLDFAST__PROGRAM__PROGRAM_LBBGP,
 					  c->instance, &from_lbbgp, c);
@@ -200,7 +204,8 @@ void hf_lease_client_set_speakers(struct hf_lease_client *c, const struct hf_clu
 
 void hf_lease_client_changed(struct hf_lease_client *c)
 {
-	if (c->started && c->connected && uv_timer_get_due_in(&c->timer) > GATHER_MS)
+	if (c->started && (c->connected || (!c->client && c->lease_time.ms)) &&
+	    uv_timer_get_due_in(&c->timer) > GATHER_MS)
 		set_lease_timer(c, GATHER_MS);
 }
 
@@ -214,7 +219,7 @@ void hf_lease_client_stop(struct hf_lease_client *c)
 
 bool hf_lease_client_is_withdrawn(const struct hf_lease_client *c)
 {
-	return !c->lease_time.ms || (c->heard ? c->withdrawn : hf_now().ms >= c->holds_until.ms);
+	return !c->client || (c->heard ? c->withdrawn : hf_now().ms >= c->holds_until.ms);
 }
 
 static bool serve_nothing(void *context, struct hf_lease *lease)
@@ -242,7 +247,7 @@ void hf_lease_end(const char *instance)
 	if (uv_loop_init(&loop) < 0)
 		return;
 	hf_lease_client_start(&c, &loop, instance, serve_nothing, ignore, NULL);
-	hf_lease_client_set_life(&c, HF_MS(END_MS));
+	hf_lease_client_set_life(&c, HF_MS(END_MS), true);
 	while (!hf_lease_client_is_withdrawn(&c) && hf_now().ms < until) {
 		uv_run(&loop, UV_RUN_ONCE);
 		announced |= c.heard && !c.withdrawn;

@@ -29,7 +29,7 @@ typedef bool (*hf_lease_ask)(void *context, struct hf_lease *lease);
 
 struct hf_lease_client {
 	uv_timer_t timer;	  /* of the next renewal */
-	struct hf_client *client; /* NULL: there is no lease to renew */
+	struct hf_client *client; /* NULL: there is no lbbgp */
 	const char *instance;
 	bool started;
 	bool connected;
@@ -48,8 +48,9 @@ void hf_lease_client_start(struct hf_lease_client *client, uv_loop_t *loop, cons
 			   hf_lease_ask ask, hf_lease_hear hear, void *context);
 void hf_lease_client_stop(struct hf_lease_client *client);
 
-/* Sets how long a lease lasts, in ms; 0: the configuration has no `bgp`. */
-void hf_lease_client_set_life(struct hf_lease_client *client, struct hf_ms life);
+/* Sets how long a lease lasts; 0: there are none. Without lbbgp they are not sent, and hear() gets
+ * whether the node serves. */
+void hf_lease_client_set_life(struct hf_lease_client *client, struct hf_ms life, bool has_lbbgp);
 
 /* Whether BIRD announces nothing of this node, as lbbgp reports. While no lbbgp runs, the next one
  * may still take over what the last lease allowed. */

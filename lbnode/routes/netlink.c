@@ -15,7 +15,7 @@
 
 #define BUFFER	       32768 /* the kernel's own dumps use as much */
 #define RECEIVE_BUFFER (4 << 20)
-#define HELD_MOST      256
+#define HELD_MOST      512
 #define HELD	       104 /* "h": marks the addresses that are held (IFA_PROTO); no one else's */
 
 struct hf_netlink {
@@ -363,7 +363,8 @@ static int take_route(const struct nlmsghdr *message, void *data)
 	struct hf_route *route = &answer->route;
 	const struct rta_cacheinfo *cache;
 
-	if (rt->rtm_type != RTN_UNICAST)
+	route->is_local = rt->rtm_type == RTN_LOCAL;
+	if (rt->rtm_type != RTN_UNICAST && !route->is_local)
 		return MNL_CB_OK;
 	parse(message, sizeof(*rt), a, RTA_MAX);
 	if (a[RTA_OIF])
@@ -409,9 +410,12 @@ int hf_netlink_route(struct hf_netlink *nl, const struct hf_address *destination
 	struct route_answer answer = { .route.via = *destination };
 	int err = ask_route(nl, destination, 0, &answer);
 
-	/* A path MTU that was learnt from a router's report hides the route's own. */
-	if (!err && answer.expires)
+	/* A path MTU that was learnt from a router's report hides the route's own, and the
+	 * loopback device hides the interface of a local address. */
+	if (!err && (answer.expires || answer.route.is_local))
 		err = ask_route(nl, destination, RTM_F_FIB_MATCH, &answer);
+	if (answer.route.is_local)
+		answer.route.source = *destination;
 	*route = answer.route;
 	/* By these errors the kernel says that there is no route. */
 	if (err == -ENETUNREACH || err == -EHOSTUNREACH || err == -EACCES || err == -EINVAL)
@@ -537,7 +541,8 @@ static int take_default_route(const struct nlmsghdr *message, void *data)
 	return MNL_CB_OK;
 }
 
-int hf_netlink_default_interfaces(struct hf_netlink *nl, char (*names)[IF_NAMESIZE], uint32_t room)
+int hf_netlink_default_interfaces(struct hf_netlink *nl, const uint32_t *more, uint32_t count,
+				  char (*names)[IF_NAMESIZE], uint32_t room)
 {
 	struct hf_network *network = hf_network_new();
 	struct interface_list in = { network, names, room, 0 };
@@ -549,6 +554,8 @@ int hf_netlink_default_interfaces(struct hf_netlink *nl, char (*names)[IF_NAMESI
 	if (!err)
 		err = dump(nl, RTM_GETROUTE, sizeof(struct rtmsg), AF_INET6, take_default_route,
 			   &in);
+	for (uint32_t i = 0; i < count && !err; i++)
+		add_interface(&in, more[i]);
 	hf_network_delete(network);
 	return err ? err : (int)in.count;
 }

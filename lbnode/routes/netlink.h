@@ -65,10 +65,18 @@ int hf_netlink_hold(struct hf_netlink *netlink, uint32_t ifindex, const struct h
 /* Removes all such addresses from the machine. Returns how many there were, or a negative errno. */
 int hf_netlink_let_go(struct hf_netlink *netlink);
 
-/* Fills in the names of the interfaces that default routes use, `room` at most. For a VLAN device
- * this is the device below it, since only that one runs XDP programs. Returns their number, or a
- * negative errno. */
-int hf_netlink_default_interfaces(struct hf_netlink *netlink, char (*names)[IF_NAMESIZE],
-				  uint32_t room);
+/* Fills in the names of the interfaces that default routes use, and of `count` more, `room` at
+ * most. For a VLAN device this is the device below it, since only that one runs XDP programs.
+ * Returns their number, or a negative errno. */
+int hf_netlink_default_interfaces(struct hf_netlink *netlink, const uint32_t *more, uint32_t count,
+				  char (*names)[IF_NAMESIZE], uint32_t room);
+
+/* Creates the veth pair of lib/packet/own_backend.h if it is missing, and sets it up. */
+int hf_node_link_keep(void);
+void hf_node_link_remove(void);
+
+/* Whether the device sends frames that XDP redirects to it. This is also needed for XDP_TX on a
+ * veth, by its peer. `jumbo`: frames may be larger than a buffer of the driver. */
+bool hf_xdp_sends(uint32_t ifindex, bool jumbo);
 
 #endif

@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/packet/own_backend.h"
+
 struct hf_network {
 	struct hf_link *links;
 	uint32_t link_count, link_room;
@@ -43,7 +45,7 @@ static bool reserve(void **array, uint32_t count, uint32_t *room, size_t size)
 	return true;
 }
 
-static struct hf_link *find_link(const struct hf_network *network, uint32_t ifindex)
+struct hf_link *hf_network_link(const struct hf_network *network, uint32_t ifindex)
 {
 	for (uint32_t i = 0; i < network->link_count; i++)
 		if (network->links[i].ifindex == ifindex)
@@ -63,7 +65,7 @@ struct hf_neighbour *hf_network_neighbour(const struct hf_network *network, uint
 
 int hf_network_set_link(struct hf_network *network, const struct hf_link *link)
 {
-	struct hf_link *known = find_link(network, link->ifindex);
+	struct hf_link *known = hf_network_link(network, link->ifindex);
 
 	if (!known) {
 		if (!reserve((void **)&network->links, network->link_count, &network->link_room,
@@ -77,7 +79,7 @@ int hf_network_set_link(struct hf_network *network, const struct hf_link *link)
 
 void hf_network_remove_link(struct hf_network *network, uint32_t ifindex)
 {
-	struct hf_link *link = find_link(network, ifindex);
+	struct hf_link *link = hf_network_link(network, ifindex);
 
 	if (link)
 		*link = network->links[--network->link_count];
@@ -115,11 +117,11 @@ void hf_network_clear(struct hf_network *network)
 
 bool hf_network_macs(const struct hf_network *network, uint32_t ifindex, uint64_t macs[2])
 {
-	const struct hf_link *link = find_link(network, ifindex), *master;
+	const struct hf_link *link = hf_network_link(network, ifindex), *master;
 
 	if (!link || !link->ethernet)
 		return false;
-	master = find_link(network, link->master);
+	master = hf_network_link(network, link->master);
 	macs[0] = hf_mac(link->mac);
 	macs[1] = master && master->ethernet ? hf_mac(master->mac) : macs[0];
 	return true;
@@ -127,11 +129,11 @@ bool hf_network_macs(const struct hf_network *network, uint32_t ifindex, uint64_
 
 uint32_t hf_network_device(const struct hf_network *network, uint32_t ifindex)
 {
-	const struct hf_link *link = find_link(network, ifindex);
+	const struct hf_link *link = hf_network_link(network, ifindex);
 
 	while (link && link->vlan_id && link->parent) {
 		ifindex = link->parent;
-		link = find_link(network, ifindex);
+		link = hf_network_link(network, ifindex);
 	}
 	return ifindex;
 }
@@ -139,7 +141,7 @@ uint32_t hf_network_device(const struct hf_network *network, uint32_t ifindex)
 uint32_t hf_network_members(const struct hf_network *network, uint32_t bond, uint32_t *members,
 			    uint32_t room)
 {
-	const struct hf_link *master = find_link(network, bond);
+	const struct hf_link *master = hf_network_link(network, bond);
 	uint32_t count = 0;
 
 	if (!master || !master->is_bond)
@@ -161,23 +163,25 @@ static void push_tag(struct hf_nexthop *nexthop, const struct hf_link *vlan)
 
 struct hf_nexthop hf_network_nexthop(const struct hf_network *network, const struct hf_route *route)
 {
-	const struct hf_link *link = find_link(network, route->ifindex);
+	const struct hf_link *link = hf_network_link(network, route->ifindex);
 	const struct hf_neighbour *neighbour =
 		hf_network_neighbour(network, route->ifindex, &route->via);
+	const bool is_resolved = route->is_local || (neighbour && neighbour->usable);
 	const struct hf_nexthop unknown = { 0 };
 	struct hf_nexthop nexthop = { 0 };
 	uint32_t mtu;
 
-	if (!link || !link->up || !link->ethernet || !neighbour || !neighbour->usable)
+	if (!link || !link->up || !link->ethernet || !is_resolved)
 		return unknown;
-	memcpy(nexthop.macs, neighbour->mac, 6);
-	memcpy(nexthop.macs + 6, link->mac, 6);
+	memcpy(nexthop.macs, route->is_local ? link->mac : neighbour->mac, 6);
+	memcpy(nexthop.macs + 6, route->is_local ? (const uint8_t *)HF_NODE_LINK_MAC : link->mac,
+	       6);
 	mtu = route->mtu && route->mtu < link->mtu ? route->mtu : link->mtu;
 	while (link->vlan_id && link->parent) {
 		if (nexthop.vlan_tags == 2)
 			return unknown;
 		push_tag(&nexthop, link);
-		link = find_link(network, link->parent);
+		link = hf_network_link(network, link->parent);
 		if (!link || !link->up)
 			return unknown;
 	}

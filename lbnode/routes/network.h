@@ -40,6 +40,7 @@ struct hf_route {
 	struct hf_address via;	  /* the router, or the address itself when it is on the link */
 	struct hf_address source; /* the address that the kernel would send from */
 	uint32_t mtu;		  /* the route's own; 0: the link's */
+	bool is_local;		  /* the address is this machine's own, on that interface */
 };
 
 struct hf_network;
@@ -71,6 +72,7 @@ uint32_t hf_network_members(const struct hf_network *network, uint32_t bond, uin
 			    uint32_t room);
 
 /* NULL: not known. Valid until the network changes. */
+struct hf_link *hf_network_link(const struct hf_network *network, uint32_t ifindex);
 struct hf_neighbour *hf_network_neighbour(const struct hf_network *network, uint32_t ifindex,
 					  const struct hf_address *address);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/routes/xdp_sending.h"
+#include "lbnode/routes/netlink.h"
 
 #include <bpf/libbpf.h>
 #include <linux/genetlink.h>

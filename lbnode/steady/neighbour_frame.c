@@ -27,7 +27,11 @@ struct discovery_frame {
 _Static_assert(sizeof(struct discovery_frame) == HF_NEIGHBOUR_FRAME_MAX, "the longest frame");
 
 #define WISH	    htonl(1) /* in a solicitation's reserved field */
+#define RELEASE	    htonl(2)
 #define OPTION_SIZE (sizeof(struct nd_opt_hdr) + 6)
+
+/* The target's MAC address in ARP's release. In a wish it is the sender's. */
+static const uint8_t released[6] = { 2, 'h', 'f', 0, 0, 2 };
 
 static size_t write_arp(uint8_t *frame, enum hf_neighbour_kind kind,
 			const struct hf_address *address, const uint8_t mac[6])
@@ -47,8 +51,8 @@ static size_t write_arp(uint8_t *frame, enum hf_neighbour_kind kind,
 	memcpy(f.arp.arp_tpa, address->word, 4);
 	if (kind == HF_NEIGHBOUR_CLAIM)
 		memcpy(f.arp.arp_spa, address->word, 4);
-	if (kind == HF_NEIGHBOUR_WISH)
-		memcpy(f.arp.arp_tha, mac, 6);
+	if (kind == HF_NEIGHBOUR_WISH || kind == HF_NEIGHBOUR_RELEASE)
+		memcpy(f.arp.arp_tha, kind == HF_NEIGHBOUR_WISH ? mac : released, 6);
 	memcpy(frame, &f, sizeof(f));
 	return sizeof(f);
 }
@@ -71,7 +75,7 @@ static uint16_t sum_message(const struct discovery_frame *f, uint32_t length)
 }
 
 static void write_solicitation(struct discovery_frame *f, const struct hf_address *address,
-			       bool is_wish)
+			       enum hf_neighbour_kind kind)
 {
 	static const uint8_t solicited[13] = { 0xff, 2, [11] = 1, [12] = 0xff };
 	const uint8_t *target = (const uint8_t *)address->word;
@@ -80,7 +84,8 @@ static void write_solicitation(struct discovery_frame *f, const struct hf_addres
 	memcpy(to, solicited, sizeof(solicited));
 	memcpy(to + 13, target + 13, 3);
 	f->message.nd_na_type = ND_NEIGHBOR_SOLICIT;
-	f->message.nd_na_flags_reserved = is_wish ? WISH : 0;
+	if (kind != HF_NEIGHBOUR_QUESTION)
+		f->message.nd_na_flags_reserved = kind == HF_NEIGHBOUR_WISH ? WISH : RELEASE;
 }
 
 static void write_advertisement(struct discovery_frame *f, const struct hf_address *address,
@@ -110,7 +115,7 @@ static size_t write_discovery(uint8_t *frame, enum hf_neighbour_kind kind,
 	if (kind == HF_NEIGHBOUR_CLAIM)
 		write_advertisement(&f, address, mac);
 	else
-		write_solicitation(&f, address, kind == HF_NEIGHBOUR_WISH);
+		write_solicitation(&f, address, kind);
 	f.message.nd_na_cksum = sum_message(&f, (uint32_t)length);
 	f.ethernet.ether_dhost[0] = f.ethernet.ether_dhost[1] = 0x33; /* RFC 2464, section 7 */
 	memcpy(f.ethernet.ether_dhost + 2, f.ip.ip6_dst.s6_addr + 12, 4);
@@ -138,6 +143,8 @@ static enum hf_neighbour_kind read_arp(const struct arp_frame *f, struct hf_addr
 	memcpy(mac, f->arp.arp_sha, 6);
 	if (is_claim)
 		return HF_NEIGHBOUR_CLAIM;
+	if (memcmp(f->arp.arp_tha, released, 6) == 0)
+		return HF_NEIGHBOUR_RELEASE;
 	return memcmp(f->arp.arp_tha, mac, 6) == 0 ? HF_NEIGHBOUR_WISH : HF_NEIGHBOUR_QUESTION;
 }
 
@@ -154,6 +161,8 @@ static enum hf_neighbour_kind read_discovery(const struct discovery_frame *f,
 	if (f->message.nd_na_type != ND_NEIGHBOR_SOLICIT ||
 	    memcmp(&f->ip.ip6_src, &in6addr_any, sizeof(in6addr_any)) != 0)
 		return HF_NEIGHBOUR_NOTHING;
+	if (f->message.nd_na_flags_reserved == RELEASE)
+		return HF_NEIGHBOUR_RELEASE;
 	return f->message.nd_na_flags_reserved == WISH ? HF_NEIGHBOUR_WISH : HF_NEIGHBOUR_QUESTION;
 }
 

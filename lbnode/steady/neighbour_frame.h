@@ -9,6 +9,7 @@
  *   before it uses it. It names no sender address, so nobody learns anything from it.
  * - A wish: a question that says, in a field that hosts ignore, that its sender should have the
  *   address. Other nodes then give it up.
+ * - A release: a question that says in the same way that its sender has given the address up.
  */
 #ifndef HF_LBNODE_NEIGHBOUR_FRAME_H
 #define HF_LBNODE_NEIGHBOUR_FRAME_H
@@ -24,10 +25,11 @@ enum hf_neighbour_kind {
 	HF_NEIGHBOUR_NOTHING,  /* the frame is none of these */
 	HF_NEIGHBOUR_QUESTION, /* who has the address? */
 	HF_NEIGHBOUR_WISH,     /* a question from the node that should have the address */
+	HF_NEIGHBOUR_RELEASE,  /* a question from the node that had it until now */
 	HF_NEIGHBOUR_CLAIM,    /* its sender has the address: an announcement, or an answer */
 };
 
-/* Writes a question, a wish or an announcement of the host that has `mac`. Returns its length. */
+/* Writes a frame of the host that has `mac`. Returns its length. */
 size_t hf_neighbour_write(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX], enum hf_neighbour_kind kind,
 			  const struct hf_address *address, const uint8_t mac[6]);
 

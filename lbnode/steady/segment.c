@@ -6,11 +6,8 @@
 #include <linux/filter.h>
 #include <linux/if_packet.h>
 #include <net/ethernet.h>
-#include <net/if.h>
 #include <netinet/icmp6.h>
-#include <stdio.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -18,13 +15,15 @@
 
 #define AT_ONCE 1000 /* frames per read, so that a flood of them does not stop the agent */
 
-/* Lets only ARP and neighbour discovery of other hosts pass, so that the agent wakes for nothing
+static const uint16_t protocols[2] = { ETHERTYPE_ARP, ETHERTYPE_IPV6 };
+
+/* Lets only ARP and neighbour discovery for this host pass, so that the agent wakes for nothing
  * else. */
 static int filter_frames(int fd)
 {
 	struct sock_filter code[] = {
 		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, SKF_AD_OFF + SKF_AD_PKTTYPE),
-		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, PACKET_OUTGOING, 9, 0),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, PACKET_OTHERHOST, 9, 0),
 		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, 12),
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETHERTYPE_ARP, 6, 0),
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETHERTYPE_IPV6, 0, 6),
@@ -41,27 +40,39 @@ static int filter_frames(int fd)
 	return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)) ? -errno : 0;
 }
 
-void hf_segment_read(struct hf_segment *s)
+static void read_frames(struct hf_segment *s, int fd)
 {
 	uint8_t frame[2 * HF_NEIGHBOUR_FRAME_MAX], mac[6];
 	struct hf_address address;
 
 	for (int i = 0; i < AT_ONCE; i++) {
-		ssize_t length = recv(s->fd, frame, sizeof(frame), 0);
+		struct sockaddr_ll from = { 0 };
+		socklen_t size = sizeof(from);
+		ssize_t length =
+			recvfrom(fd, frame, sizeof(frame), 0, (struct sockaddr *)&from, &size);
 		enum hf_neighbour_kind kind;
 
 		if (length < 0)
 			return;
 		kind = hf_neighbour_read(frame, (size_t)length, &address, mac);
-		if (kind != HF_NEIGHBOUR_NOTHING)
-			s->hear(s->context, kind, &address, mac);
+		if (kind != HF_NEIGHBOUR_NOTHING && from.sll_pkttype != PACKET_LOOPBACK)
+			s->hear(s->context, kind, (uint32_t)from.sll_ifindex, &address, mac);
 	}
+}
+
+void hf_segment_read(struct hf_segment *s)
+{
+	read_frames(s, s->fd[0]);
+	read_frames(s, s->fd[1]);
 }
 
 static void on_frames(uv_poll_t *poll, int status, int events)
 {
+	struct hf_segment *s = poll->data;
+
 	(void)events;
-	hf_segment_read(poll->data);
+	hf_segment_read(s);
+	s->heard(s->context);
 	/* libuv stops polling a socket in error. Reading has cleared the error. */
 	if (status < 0)
 		uv_poll_start(poll, UV_READABLE, on_frames);
@@ -69,11 +80,13 @@ static void on_frames(uv_poll_t *poll, int status, int events)
 
 int hf_segment_open(struct hf_segment *s)
 {
-	int err;
+	int err = 0;
 
-	*s = (struct hf_segment){ .fd = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC,
-					       0) };
-	err = s->fd < 0 ? -errno : filter_frames(s->fd);
+	*s = (struct hf_segment){ .fd = { -1, -1 } };
+	for (int i = 0; i < 2 && !err; i++) {
+		s->fd[i] = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+		err = s->fd[i] < 0 ? -errno : filter_frames(s->fd[i]);
+	}
 	if (err)
 		hf_segment_close(s);
 	return err;
@@ -81,61 +94,47 @@ int hf_segment_open(struct hf_segment *s)
 
 void hf_segment_close(struct hf_segment *s)
 {
-	if (s->fd >= 0)
-		close(s->fd);
-	s->fd = -1;
+	for (int i = 0; i < 2; i++) {
+		if (s->fd[i] >= 0)
+			close(s->fd[i]);
+		s->fd[i] = -1;
+	}
 }
 
-void hf_segment_start(struct hf_segment *s, uv_loop_t *loop, hf_segment_hear hear, void *context)
+/* A socket for all protocols would get a copy of each packet that the host sends. */
+void hf_segment_listen(struct hf_segment *s, uv_loop_t *loop)
 {
-	s->hear = hear;
-	s->context = context;
-	if (s->fd < 0)
+	if (s->listens || s->fd[0] < 0)
 		return;
-	uv_poll_init(loop, &s->poll, s->fd);
-	s->poll.data = s;
-	uv_poll_start(&s->poll, UV_READABLE, on_frames);
+	s->listens = true;
+	for (int i = 0; i < 2; i++) {
+		struct sockaddr_ll at = { .sll_family = AF_PACKET,
+					  .sll_protocol = htons(protocols[i]) };
+
+		if (bind(s->fd[i], (struct sockaddr *)&at, sizeof(at)) < 0)
+			hf_error("can't listen for ARP and neighbour discovery: %s",
+				 strerror(errno));
+		uv_poll_init(loop, &s->poll[i], s->fd[i]);
+		s->poll[i].data = s;
+		uv_poll_start(&s->poll[i], UV_READABLE, on_frames);
+	}
 }
 
 void hf_segment_stop(struct hf_segment *s)
 {
-	if (s->poll.data)
-		uv_close((uv_handle_t *)&s->poll, NULL);
-}
-
-/* Asks the kernel for one thing about an interface. */
-static bool ask_interface(int fd, unsigned long what, const char *interface, struct ifreq *answer)
-{
-	*answer = (struct ifreq){ 0 };
-	snprintf(answer->ifr_name, sizeof(answer->ifr_name), "%s", interface);
-	return ioctl(fd, what, answer) == 0;
-}
-
-int hf_segment_join(struct hf_segment *s, const char *interface)
-{
-	struct sockaddr_ll at = { .sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL) };
-	struct ifreq answer;
-
-	s->is_up = ask_interface(s->fd, SIOCGIFFLAGS, interface, &answer) &&
-		   (answer.ifr_flags & IFF_UP) && (answer.ifr_flags & IFF_RUNNING);
-	if (ask_interface(s->fd, SIOCGIFHWADDR, interface, &answer))
-		memcpy(s->mac, answer.ifr_hwaddr.sa_data, sizeof(s->mac));
-	at.sll_ifindex = (int)if_nametoindex(interface);
-	if (at.sll_ifindex == (int)s->ifindex)
-		return 0;
-	s->ifindex = 0;
-	if (!at.sll_ifindex || bind(s->fd, (struct sockaddr *)&at, sizeof(at)) < 0)
-		return -errno;
-	s->ifindex = (uint32_t)at.sll_ifindex;
-	return 0;
+	for (int i = 0; i < 2 && s->listens; i++)
+		uv_close((uv_handle_t *)&s->poll[i], NULL);
 }
 
 void hf_segment_send(const struct hf_segment *s, enum hf_neighbour_kind kind,
-		     const struct hf_address *address)
+		     const struct hf_address *address, uint32_t ifindex, const uint8_t mac[6])
 {
+	const struct sockaddr_ll to = { .sll_family = AF_PACKET,
+					.sll_protocol = htons(protocols[address->family == 6]),
+					.sll_ifindex = (int)ifindex };
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
-	size_t length = hf_neighbour_write(frame, kind, address, s->mac);
+	size_t length = hf_neighbour_write(frame, kind, address, mac);
 
-	if (send(s->fd, frame, length, 0) < 0)
-		hf_debug("a frame about a next hop is lost: %s", strerror(errno));
+	if (sendto(s->fd[0], frame, length, 0, (const struct sockaddr *)&to, sizeof(to)) < 0)
+		hf_debug("a frame about a held address is lost: %s", strerror(errno));
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The segment that nodes share with routers: sends and receives the frames of neighbour_frame.h. */
+/* The segments that nodes share with routers and clients: sends and receives the frames of
+ * neighbour_frame.h, on all interfaces. */
 #ifndef HF_LBNODE_SEGMENT_H
 #define HF_LBNODE_SEGMENT_H
 
@@ -8,36 +9,29 @@
 
 #include "lbnode/steady/neighbour_frame.h"
 
-typedef void (*hf_segment_hear)(void *context, enum hf_neighbour_kind kind,
-				const struct hf_address *address, const uint8_t mac[6]);
-
 struct hf_segment {
-	uint32_t ifindex; /* 0: none is joined */
-	uint8_t mac[6];
-	bool is_up; /* the interface is up, and has a carrier */
-	int fd;	    /* -1: there is none */
-	uv_poll_t poll;
-	hf_segment_hear hear;
+	int fd[2]; /* for ARP and for IPv6; -1: there is none */
+	uv_poll_t poll[2];
+	bool listens;
+	/* The caller sets these. `heard` follows each series of frames that the loop has read. */
+	void (*hear)(void *context, enum hf_neighbour_kind kind, uint32_t ifindex,
+		     const struct hf_address *address, const uint8_t mac[6]);
+	void (*heard)(void *context);
 	void *context;
 };
 
-/* Opens a packet socket, which takes CAP_NET_RAW. Returns 0 or a negative errno. */
+/* Opens packet sockets, which takes CAP_NET_RAW. Returns 0 or a negative errno. */
 int hf_segment_open(struct hf_segment *segment);
 void hf_segment_close(struct hf_segment *segment);
 
-/* Between hf_segment_start() and hf_segment_stop(), calls hear() for each frame. After
- * hf_segment_stop() the loop must run once more, to close the handle. */
-void hf_segment_start(struct hf_segment *segment, uv_loop_t *loop, hf_segment_hear hear,
-		      void *context);
+/* Calls hear() for each frame from now on, until hf_segment_stop(). After that the loop must run
+ * once more, to close the handles. */
+void hf_segment_listen(struct hf_segment *segment, uv_loop_t *loop);
 void hf_segment_stop(struct hf_segment *segment);
 
-/* Uses this interface from now on, or reads its state again. Returns 0 or a negative errno: then
- * there is no segment. */
-int hf_segment_join(struct hf_segment *segment, const char *interface);
-
-/* Sends a question or an announcement to all hosts. */
+/* Sends a frame to all hosts, by the interface that has this index and MAC address. */
 void hf_segment_send(const struct hf_segment *segment, enum hf_neighbour_kind kind,
-		     const struct hf_address *address);
+		     const struct hf_address *address, uint32_t ifindex, const uint8_t mac[6]);
 
 /* Reads all frames that have arrived, and calls hear() for each. */
 void hf_segment_read(struct hf_segment *segment);

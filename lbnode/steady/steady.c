@@ -2,6 +2,7 @@
 #include "lbnode/steady/steady.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/log.h"
 
@@ -14,6 +15,9 @@
 /* The time from an answer to the next question. The holder may not know yet that the next hop is
  * another node's, or it may not be one of the nodes. */
 #define ANSWERED HF_MS(300)
+/* The node that is next in line for a VIP asks just as often, so that it need not wait for gossip
+ * to notice a death. But all VIPs together cause no more than one question in this time. */
+#define VIP_GAP HF_MS(10)
 /* The time between two announcements. A router may miss one, or ignore it within a second of the
  * last (Linux: locktime). */
 #define ANNOUNCE      HF_MS(1100)
@@ -27,7 +31,7 @@ void hf_steady_init(struct hf_steady *s, const struct hf_steady_output *output, 
 	*s = (struct hf_steady){ .output = output, .context = context };
 }
 
-static struct hf_hop *find_hop(struct hf_steady *s, const struct hf_address *address)
+struct hf_hop *hf_steady_find(struct hf_steady *s, const struct hf_address *address)
 {
 	for (uint32_t i = 0; i < s->count; i++)
 		if (hf_address_equal(&s->hop[i].address, address))
@@ -35,98 +39,128 @@ static struct hf_hop *find_hop(struct hf_steady *s, const struct hf_address *add
 	return NULL;
 }
 
-static void let_go(struct hf_steady *s, struct hf_hop *hop, const char *why, struct hf_ms now)
+static void log_move(const struct hf_hop *hop, const char *what, const char *why)
 {
 	char text[HF_ADDRESS_TEXT];
 
-	hf_debug("released next hop %s: %s", hf_address_format(&hop->address, text), why);
-	s->output->let_go(s->context, &hop->address);
+	hf_address_format(&hop->address, text);
+	if (hop->is_vip)
+		hf_notice("%s VIP %s: %s", what, text, why);
+	else
+		hf_debug("%s next hop %s: %s", what, text, why);
+}
+
+static void let_go(struct hf_steady *s, struct hf_hop *hop, const char *why, struct hf_ms now)
+{
+	log_move(hop, "released", why);
+	s->output->let_go(s->context, hop);
 	hop->is_held = false;
 	hop->since = hop->due = now;
 	hop->silence = 0;
 }
 
-void hf_steady_let_all_go(struct hf_steady *s, struct hf_ms now)
+void hf_steady_place(struct hf_steady *s, struct hf_hop *hop, uint32_t ifindex, struct hf_ms now)
 {
-	for (uint32_t i = 0; i < s->count; i++) {
-		if (s->hop[i].is_held)
-			let_go(s, &s->hop[i], "the segment can't be reached", now);
-		s->hop[i].due = now;
-	}
+	if (ifindex == hop->ifindex)
+		return;
+	if (hop->is_held)
+		let_go(s, hop, "the segment can't be reached", now);
+	hop->ifindex = ifindex;
+	hop->due = now;
+	hop->silence = 0;
 }
 
-static void add_hops(struct hf_steady *s, const struct hf_steady *former,
-		     const struct hf_prefix *prefix, uint32_t count, struct hf_ms now)
+static void add_hop(struct hf_steady *s, struct hf_steady *former, struct hf_address address,
+		    bool is_vip, struct hf_ms now)
 {
-	for (uint32_t i = 0; prefix->address.family && i < count; i++) {
-		struct hf_hop *hop = &s->hop[s->count++];
-		const struct hf_hop *known;
+	const struct hf_hop *known = hf_steady_find(former, &address);
+	const struct hf_hop new = { .address = address, .due = now, .since = now };
 
-		*hop = (struct hf_hop){ .address = hf_prefix_address(prefix, i),
-					.due = now,
-					.since = now };
-		known = find_hop((struct hf_steady *)former, &hop->address);
-		if (known)
-			*hop = *known;
-	}
+	s->hop[s->count] = known ? *known : new;
+	s->hop[s->count++].is_vip = is_vip;
 }
 
 void hf_steady_configure(struct hf_steady *s, const struct hf_config_steady *config,
-			 struct hf_ms life, struct hf_ms now)
+			 const struct hf_address *vips, uint32_t vip_count, struct hf_ms life,
+			 struct hf_ms now)
 {
+	const struct hf_prefix *prefixes[] = { &config->prefix_ipv4, &config->prefix_ipv6 };
 	struct hf_steady former = *s;
 
 	s->life = life;
 	s->each = config->next_hops;
+	s->vip_count = vip_count;
 	s->count = 0;
-	add_hops(s, &former, &config->prefix_ipv4, config->next_hops, now);
-	add_hops(s, &former, &config->prefix_ipv6, config->next_hops, now);
+	for (int p = 0; p < 2; p++)
+		for (uint32_t i = 0; prefixes[p]->address.family && i < s->each; i++)
+			add_hop(s, &former, hf_prefix_address(prefixes[p], i), false, now);
+	for (uint32_t i = 0; i < vip_count; i++)
+		add_hop(s, &former, vips[i], true, now);
 	for (uint32_t i = 0; i < former.count; i++)
-		if (former.hop[i].is_held && !find_hop(s, &former.hop[i].address))
+		if (former.hop[i].is_held && !hf_steady_find(s, &former.hop[i].address))
 			let_go(s, &former.hop[i], "it is not in the configuration any more", now);
 	s->renewed.ms = now.ms - life.ms / RENEWALS;
 }
 
-void hf_steady_adopt(struct hf_steady *s, const struct hf_address *address)
-{
-	struct hf_hop *hop = find_hop(s, address);
+/* A speaker that could have a hop. */
+struct bid {
+	const struct hf_speaker *speaker;
+	uint64_t score;
+	uint32_t *vips; /* that it has got so far */
+};
 
-	if (hop)
-		hop->is_held = true;
+/* There may be too few VIPs for scores to spread them, so each goes to a node with the fewest. */
+static bool is_better(const struct bid *a, const struct bid *b, bool is_vip)
+{
+	uint64_t load_a, load_b;
+
+	if (!b->speaker)
+		return true;
+	load_a = (*a->vips + 1ULL) * b->speaker->weight;
+	load_b = (*b->vips + 1ULL) * a->speaker->weight;
+	if (is_vip && load_a != load_b)
+		return load_a < load_b;
+	return hf_speaker_outweighs(a->speaker, a->score, b->speaker, b->score);
 }
 
-/* `hop`: which of `count` next hops it is. The result is the same on all nodes. */
-static enum hf_hop_role find_role(const struct hf_speakers *speakers, uint32_t hop, uint32_t count)
+/* The result is the same on all nodes. A node has the same next hops in both families. */
+static enum hf_hop_role find_role(const struct hf_steady *s, const struct hf_speakers *speakers,
+				  uint32_t index, uint32_t *vips)
 {
-	const struct hf_speaker *best = NULL, *next = NULL;
-	uint64_t best_score = 0, next_score = 0;
+	const struct hf_hop *hop = &s->hop[index];
+	struct bid best = { NULL }, next = { NULL };
 
 	for (uint32_t i = 0; i < speakers->count; i++) {
-		const struct hf_speaker *speaker = &speakers->speaker[i];
-		uint64_t score = hf_speaker_even_score(speaker, hop, count);
+		struct bid bid = { &speakers->speaker[i], .vips = &vips[i] };
 
-		if (!best || hf_speaker_outweighs(speaker, score, best, best_score)) {
+		bid.score = hop->is_vip
+				    ? hf_speaker_score(bid.speaker,
+						       hop->address.word[0] ^ hop->address.word[3])
+				    : hf_speaker_even_score(bid.speaker, index % s->each, s->each);
+		if (is_better(&bid, &best, hop->is_vip)) {
 			next = best;
-			next_score = best_score;
-			best = speaker;
-			best_score = score;
-		} else if (!next || hf_speaker_outweighs(speaker, score, next, next_score)) {
-			next = speaker;
-			next_score = score;
+			best = bid;
+		} else if (is_better(&bid, &next, hop->is_vip)) {
+			next = bid;
 		}
 	}
-	if (!speakers->self || !best)
+	if (!speakers->self || !best.speaker)
 		return HF_HOP_KEPT;
-	if (best->id == speakers->self)
+	*best.vips += hop->is_vip;
+	if (best.speaker->id == speakers->self)
 		return HF_HOP_OWN;
-	return next && next->id == speakers->self ? HF_HOP_SPARE : HF_HOP_FOREIGN;
+	return next.speaker && next.speaker->id == speakers->self ? HF_HOP_SPARE : HF_HOP_FOREIGN;
 }
 
-/* A node has the same next hops in both families. */
-void hf_steady_share(struct hf_steady *s, const struct hf_speakers *speakers, struct hf_ms now)
+void hf_steady_share(struct hf_steady *s, const struct hf_speakers *speakers, bool can_serve,
+		     struct hf_ms now)
 {
+	uint32_t vips[speakers->count + 1];
+
+	memset(vips, 0, sizeof(vips));
+	s->can_serve = can_serve;
 	for (uint32_t i = 0; i < s->count; i++) {
-		enum hf_hop_role role = find_role(speakers, i % s->each, s->each);
+		enum hf_hop_role role = find_role(s, speakers, i, vips);
 
 		if (role == s->hop[i].role)
 			continue;
@@ -141,14 +175,22 @@ static bool is_to_stay(const struct hf_hop *hop)
 	return hop->role == HF_HOP_OWN || hop->role == HF_HOP_KEPT;
 }
 
+/* Whether this node takes the hop within a moment if nobody answers for it. */
+static bool is_eager(const struct hf_steady *s, const struct hf_hop *hop)
+{
+	return hop->role == HF_HOP_OWN ||
+	       (hop->is_vip && s->can_serve && hop->role != HF_HOP_FOREIGN);
+}
+
 /* Another host has the address, or is about to take it. */
-static void hear_claim(struct hf_hop *hop, const uint8_t mac[6], struct hf_ms now)
+static void hear_claim(const struct hf_steady *s, struct hf_hop *hop, const uint8_t mac[6],
+		       struct hf_ms now)
 {
 	hop->silence = 0;
 	hop->rival_at = now;
 	memcpy(hop->rival, mac, 6);
-	if (!hop->is_held && hop->role == HF_HOP_OWN) {
-		hop->due = HF_MS(now.ms + ANSWERED.ms);
+	if (!hop->is_held && is_eager(s, hop)) {
+		hop->due = HF_MS(now.ms + MAX(ANSWERED.ms, s->vip_count * VIP_GAP.ms));
 	} else if (hop->is_held && hop->announced >= ANNOUNCEMENTS) {
 		/* Announce it once more, after a moment in which the other host may give it up. */
 		hop->announced = ANNOUNCEMENTS - 1;
@@ -156,39 +198,48 @@ static void hear_claim(struct hf_hop *hop, const uint8_t mac[6], struct hf_ms no
 	}
 }
 
-void hf_steady_hear(struct hf_steady *s, enum hf_neighbour_kind kind,
+void hf_steady_hear(struct hf_steady *s, enum hf_neighbour_kind kind, uint32_t ifindex,
 		    const struct hf_address *address, const uint8_t mac[6], struct hf_ms now)
 {
-	struct hf_hop *hop = find_hop(s, address);
+	struct hf_hop *hop = hf_steady_find(s, address);
 
-	if (!hop || kind == HF_NEIGHBOUR_QUESTION)
+	if (!hop || hop->ifindex != ifindex || kind == HF_NEIGHBOUR_QUESTION)
 		return;
+	if (kind == HF_NEIGHBOUR_RELEASE) {
+		if (!hop->is_held && hop->role == HF_HOP_OWN) {
+			hop->silence = SILENCE;
+			hop->due = now;
+		}
+		return;
+	}
 	if (hop->is_held && !is_to_stay(hop)) {
 		let_go(s, hop, "it moves to another node", now);
 		hop->due = HF_MS(now.ms + SPARE_ASK.ms);
+		if (kind == HF_NEIGHBOUR_WISH)
+			s->output->say(s->context, HF_NEIGHBOUR_RELEASE, hop);
 	}
 	if (kind == HF_NEIGHBOUR_CLAIM)
-		hear_claim(hop, mac, now);
+		hear_claim(s, hop, mac, now);
 }
 
 static void take(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
 {
 	char text[HF_ADDRESS_TEXT];
-	int err = s->output->hold(s->context, &hop->address, s->life);
+	int err = s->output->hold(s->context, hop, s->life);
 
 	hop->due = HF_MS(now.ms + ANNOUNCE.ms);
 	hop->silence = 0;
 	if (err) {
-		hf_warning("can't hold next hop %s: %s", hf_address_format(&hop->address, text),
-			   strerror(-err));
+		hf_warning("can't hold %s %s: %s", hop->is_vip ? "VIP" : "next hop",
+			   hf_address_format(&hop->address, text), strerror(-err));
 		return;
 	}
-	hf_debug("holding next hop %s%s", hf_address_format(&hop->address, text),
-		 hop->role == HF_HOP_OWN ? "" : ", because no other host answers for it");
+	log_move(hop, "holding",
+		 hop->role == HF_HOP_OWN ? "it is this node's" : "no other host answers for it");
 	hop->is_held = true;
 	hop->since = now;
 	hop->announced = 1;
-	s->output->say(s->context, HF_NEIGHBOUR_CLAIM, &hop->address);
+	s->output->say(s->context, HF_NEIGHBOUR_CLAIM, hop);
 }
 
 static void ask(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
@@ -199,10 +250,9 @@ static void ask(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
 		take(s, hop, now);
 		return;
 	}
-	s->output->say(s->context, is_own ? HF_NEIGHBOUR_WISH : HF_NEIGHBOUR_QUESTION,
-		       &hop->address);
+	s->output->say(s->context, is_own ? HF_NEIGHBOUR_WISH : HF_NEIGHBOUR_QUESTION, hop);
 	hop->silence++;
-	hop->due = HF_MS(now.ms + (is_own ? OWN_ASK.ms : SPARE_ASK.ms));
+	hop->due = HF_MS(now.ms + (is_eager(s, hop) ? OWN_ASK.ms : SPARE_ASK.ms));
 }
 
 /* Looks for other hosts with the address. A holder that should not keep it announces it instead of
@@ -211,12 +261,11 @@ static void ask(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
 static void look_after(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
 {
 	if (hop->announced < ANNOUNCEMENTS) {
-		s->output->say(s->context, HF_NEIGHBOUR_CLAIM, &hop->address);
+		s->output->say(s->context, HF_NEIGHBOUR_CLAIM, hop);
 		hop->due = HF_MS(now.ms + (ANNOUNCE.ms << hop->announced++));
 	} else {
 		s->output->say(s->context,
-			       is_to_stay(hop) ? HF_NEIGHBOUR_QUESTION : HF_NEIGHBOUR_CLAIM,
-			       &hop->address);
+			       is_to_stay(hop) ? HF_NEIGHBOUR_QUESTION : HF_NEIGHBOUR_CLAIM, hop);
 		hop->due = HF_MS(now.ms + CHECK.ms);
 	}
 }
@@ -232,7 +281,7 @@ static void renew_held(struct hf_steady *s, struct hf_ms now)
 
 		if (hop->is_held && is_late)
 			let_go(s, hop, "it was not renewed in time", now);
-		else if (hop->is_held && s->output->hold(s->context, &hop->address, s->life) < 0)
+		else if (hop->is_held && s->output->hold(s->context, hop, s->life) < 0)
 			hop->is_held = false;
 	}
 	s->renewed = now;
@@ -244,22 +293,23 @@ void hf_steady_renew(struct hf_steady *s, struct hf_ms now)
 		s->renewed.ms = now.ms - s->life.ms / RENEWALS;
 }
 
-uint32_t hf_steady_held(const struct hf_steady *s)
+uint32_t hf_steady_held(const struct hf_steady *s, bool are_vips)
 {
 	uint32_t held = 0;
 
 	for (uint32_t i = 0; i < s->count; i++)
-		held += s->hop[i].is_held;
+		held += s->hop[i].is_held && s->hop[i].is_vip == are_vips;
 	return held;
 }
 
 /* Logs one line for all changes together. */
 static void log_held(struct hf_steady *s)
 {
-	uint32_t held = hf_steady_held(s);
+	uint32_t held = hf_steady_held(s, false);
 
 	if (held != s->logged)
-		hf_notice("holding %u of %u next hops (was %u)", held, s->count, s->logged);
+		hf_notice("holding %u of %u next hops (was %u)", held, s->count - s->vip_count,
+			  s->logged);
 	s->logged = held;
 }
 
@@ -275,7 +325,8 @@ struct hf_ms hf_steady_turn(struct hf_steady *s, struct hf_ms now)
 	for (uint32_t i = 0; i < s->count; i++) {
 		struct hf_hop *hop = &s->hop[i];
 
-		if (!hop->is_held && hop->role == HF_HOP_FOREIGN)
+		/* Those that should have a VIP may not be on its segment. */
+		if (!hop->ifindex || (!hop->is_held && hop->role == HF_HOP_FOREIGN && !hop->is_vip))
 			continue;
 		if (now.ms >= hop->due.ms && hop->is_held)
 			look_after(s, hop, now);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Decides which virtual next hops this node holds (docs/steady.md). The caller passes in the time
- * and the frames that were received. Addresses to hold and frames to send go out through callbacks.
- * No I/O.
+ * Decides which addresses of its segments this node holds: virtual next hops, and VIPs by ARP
+ * (docs/steady.md). Both are called hops here. The caller passes in the time and the frames that
+ * were received. Addresses to hold and frames to send go out through callbacks. No I/O.
  *
  * The speakers (lib/speakers.h) determine which node should have a next hop. The current holder is
  * the host that answers for its address on the segment. So a node takes nothing from a live one,
@@ -14,8 +14,9 @@
  *	      ^                                                               |
  *	      `---- it is another node's, and that node asks for it
  *
- * During a move, nobody answers for some 600 ms. Routers still know the former holder's MAC address
- * then, and its data plane forwards what arrives.
+ * The former holder announces its release, and the new one takes over at once. If that frame is
+ * lost, nobody answers for some 600 ms. Routers still know the former holder's MAC address then,
+ * and its data plane forwards what arrives.
  */
 #ifndef HF_LBNODE_STEADY_H
 #define HF_LBNODE_STEADY_H
@@ -28,8 +29,8 @@
 #include "lib/speakers.h"
 #include "lib/time.h"
 
-#define HF_STEADY_HOPS_MAX   128 /* of both families */
-#define HF_STEADY_HANDOVER_S 8	 /* time for others to take what a node without an agent gives up */
+#define HF_STEADY_HOPS_MAX   (128 + HF_CONFIG_ARP_VIPS_MAX) /* next hops of both families, VIPs */
+#define HF_STEADY_HANDOVER_S 8 /* time for others to take what a node without an agent gives up */
 
 enum hf_hop_role {
 	HF_HOP_FOREIGN, /* another node should have it */
@@ -40,8 +41,9 @@ enum hf_hop_role {
 
 struct hf_hop {
 	struct hf_address address;
+	uint32_t ifindex; /* of its segment; 0: this node can't reach that */
 	enum hf_hop_role role;
-	bool is_held;
+	bool is_vip, is_held;
 	struct hf_ms since;    /* when is_held last changed */
 	uint32_t silence;      /* questions in a row that nobody has answered */
 	uint32_t announced;    /* how often, since this node took it */
@@ -53,42 +55,48 @@ struct hf_hop {
 struct hf_steady_output {
 	/* Holds the address for `life` from now, or extends its time. Returns 0 or a negative
 	 * errno. */
-	int (*hold)(void *context, const struct hf_address *address, struct hf_ms life);
-	void (*let_go)(void *context, const struct hf_address *address);
+	int (*hold)(void *context, const struct hf_hop *hop, struct hf_ms life);
+	void (*let_go)(void *context, const struct hf_hop *hop);
 	/* Sends an announcement or a question to all hosts of the segment. */
-	void (*say)(void *context, enum hf_neighbour_kind kind, const struct hf_address *address);
+	void (*say)(void *context, enum hf_neighbour_kind kind, const struct hf_hop *hop);
 };
 
 struct hf_steady {
 	const struct hf_steady_output *output;
 	void *context;
 	struct hf_hop hop[HF_STEADY_HOPS_MAX];
-	uint32_t count, each; /* of all, and of each family */
+	uint32_t count, each; /* of all, and of the next hops of each family */
+	uint32_t vip_count;   /* they come last */
+	bool can_serve;
 	struct hf_ms life;    /* of an address that is not renewed */
 	struct hf_ms renewed; /* when all held addresses were last renewed */
-	uint32_t logged;      /* how many were held when that was last logged */
+	uint32_t logged;      /* how many next hops were held when that was last logged */
 };
 
 /* `output` and `context` must outlive it. */
 void hf_steady_init(struct hf_steady *steady, const struct hf_steady_output *output, void *context);
 
-/* Replaces the next hops with those of the configuration, and gives up those that are gone. `life`:
- * how long an address outlives an agent that does not renew it. */
+/* Replaces the hops with the configuration's next hops and these VIPs, and gives up those that are
+ * gone. `life`: how long an address outlives an agent that does not renew it. */
 void hf_steady_configure(struct hf_steady *steady, const struct hf_config_steady *config,
-			 struct hf_ms life, struct hf_ms now);
+			 const struct hf_address *vips, uint32_t vip_count, struct hf_ms life,
+			 struct hf_ms now);
 
-/* Takes over an address that a former agent has left on the interface. */
-void hf_steady_adopt(struct hf_steady *steady, const struct hf_address *address);
+/* NULL: there is no such hop. The caller sets `is_held` if a former agent has left the address on
+ * its interface. */
+struct hf_hop *hf_steady_find(struct hf_steady *steady, const struct hf_address *address);
 
-/* Gives up all next hops, since nobody on the segment can hear this node any more. */
-void hf_steady_let_all_go(struct hf_steady *steady, struct hf_ms now);
-
-/* Shares the next hops among the speakers. If this node's id is 0, nothing is known of others. */
-void hf_steady_share(struct hf_steady *steady, const struct hf_speakers *speakers,
+/* Sets a hop's interface, or 0. If it had another one, the hop is given up. */
+void hf_steady_place(struct hf_steady *steady, struct hf_hop *hop, uint32_t ifindex,
 		     struct hf_ms now);
 
-/* Takes a question or an announcement of another host, with this MAC address. */
-void hf_steady_hear(struct hf_steady *steady, enum hf_neighbour_kind kind,
+/* Shares the hops among the speakers. If this node's id is 0, nothing is known of others. It then
+ * takes VIPs that nobody holds at once if it `can_serve`, and otherwise after some seconds. */
+void hf_steady_share(struct hf_steady *steady, const struct hf_speakers *speakers, bool can_serve,
+		     struct hf_ms now);
+
+/* Takes a frame that another host, with this MAC address, has sent to the interface. */
+void hf_steady_hear(struct hf_steady *steady, enum hf_neighbour_kind kind, uint32_t ifindex,
 		    const struct hf_address *address, const uint8_t mac[6], struct hf_ms now);
 
 /* To be called when another program has removed an address. The next turn renews all that are
@@ -99,7 +107,7 @@ void hf_steady_renew(struct hf_steady *steady, struct hf_ms now);
  * before. */
 struct hf_ms hf_steady_turn(struct hf_steady *steady, struct hf_ms now);
 
-/* How many this node holds. */
-uint32_t hf_steady_held(const struct hf_steady *steady);
+/* How many VIPs this node holds, or how many next hops. */
+uint32_t hf_steady_held(const struct hf_steady *steady, bool are_vips);
 
 #endif

@@ -73,6 +73,7 @@ static int check_node(struct hf_config_checker *c)
 	const struct written_node *written = &c->written->node;
 
 	c->config->node.xdp_mode = written->xdp_mode;
+	c->config->node.sets_up = written->set_up;
 	if (check_node_name(c) < 0 || check_interfaces(c) < 0)
 		return -EINVAL;
 	for (uint32_t i = 0; i < written->address_count; i++)

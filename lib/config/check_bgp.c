@@ -131,17 +131,17 @@ int hf_config_check_bgp(struct hf_config_checker *c)
 	struct hf_config_bgp *bgp = &c->config->bgp;
 	size_t length;
 
-	if (check_bgp_pools(c) < 0 || check_sets(c) < 0)
+	if (check_bgp_pools(c) < 0 || check_sets(c) < 0 || hf_config_check_steady(c) < 0)
 		return -EINVAL;
 	if (!written->local_as)
-		return 0;
+		return c->config->announces ? check_bgp_times(c, bgp) : 0;
 	bgp->on_all_down = written->on_all_down;
 	bgp->ucmp = written->ucmp != WRITTEN_FALSE;
 	if (hf_config_number(c, written->local_as, 0, 1, UINT32_MAX, "bgp.local_as",
 			     &bgp->local_as) < 0)
 		return -EINVAL;
 	if (check_bgp_times(c, bgp) < 0 || check_drain(c, bgp) < 0 || check_peers(c, bgp) < 0 ||
-	    check_device(c, bgp) < 0 || hf_config_check_steady(c) < 0)
+	    check_device(c, bgp) < 0)
 		return -EINVAL;
 	if (check_path(c, written->bird_socket, HF_CONFIG_BIRD_SOCKET, "bgp.bird_socket",
 		       &bgp->bird_socket) < 0)

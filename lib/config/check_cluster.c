@@ -68,6 +68,20 @@ static int check_seeds(struct hf_config_checker *c)
 	return 0;
 }
 
+static int check_tunnel_sources(struct hf_config_checker *c)
+{
+	const struct written_cluster *written = &c->written->cluster;
+	struct hf_config_cluster *cluster = &c->config->cluster;
+
+	for (uint32_t i = 0; i < written->source_count; i++)
+		if (hf_prefix_parse(written->tunnel_sources[i], &cluster->sources[i]) < 0)
+			return hf_config_fault(c, hf_config_path("cluster.tunnel_sources[%u]", i),
+					       "\"%.80s\" is not a prefix, such as 198.51.100.0/24",
+					       written->tunnel_sources[i]);
+	cluster->source_count = written->source_count;
+	return 0;
+}
+
 static int check_gossip_address(struct hf_config_checker *c)
 {
 	struct hf_config_node *node = &c->config->node;
@@ -119,7 +133,7 @@ int hf_config_check_cluster(struct hf_config_checker *c)
 	if (hf_config_number(c, c->written->node.weight, HF_CONFIG_WEIGHT_DEFAULT, 1, 65535,
 			     "node.weight", &c->config->node.weight) < 0)
 		return -EINVAL;
-	if (check_metrics(c) < 0 || check_seeds(c) < 0)
+	if (check_metrics(c) < 0 || check_seeds(c) < 0 || check_tunnel_sources(c) < 0)
 		return -EINVAL;
 	return check_gossip_address(c);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Virtual next hops: addresses that belong to no host, but to whichever node holds them. Whether
- * they are on an interface's subnet depends on the machine (lib/subnet.h). */
+/* Addresses that belong to no host, but to whichever node holds them: virtual next hops, and VIPs
+ * by ARP. Whether they are on an interface's subnet depends on the machine (lib/subnet.h). */
 #include <errno.h>
 
 #include "lib/config/internal.h"
@@ -63,30 +63,64 @@ static int refuse_vip_nodes(struct hf_config_checker *c)
 {
 	for (uint32_t i = 0; i < c->config->service_count; i++)
 		if (c->config->services[i].vip_nodes)
-			return hf_config_fault(c, "bgp.steady",
+			return hf_config_fault(c, c->config->bgp.steady.key,
 					       "next hops send each VIP's packets to all nodes, "
 					       "but vip_nodes is %u; remove one of the two",
 					       c->config->services[i].vip_nodes);
 	return 0;
 }
 
-int hf_config_check_steady(struct hf_config_checker *c)
+static int check_next_hops(struct hf_config_checker *c, const struct written_steady *written)
 {
-	const struct written_steady *written = &c->written->bgp.steady;
 	struct hf_config_steady *steady = &c->config->bgp.steady;
 
-	if (!written->next_hops)
-		return 0;
-	if (refuse_vip_nodes(c) < 0)
-		return -EINVAL;
-	if (hf_config_number(c, written->next_hops, 0, NEXT_HOPS_MIN, NEXT_HOPS_MAX,
-			     "bgp.steady.next_hops", &steady->next_hops) < 0)
+	if (refuse_vip_nodes(c) < 0 ||
+	    hf_config_number(c, written->next_hops, 0, NEXT_HOPS_MIN, NEXT_HOPS_MAX,
+			     hf_config_path("%s.next_hops", steady->key), &steady->next_hops) < 0)
 		return -EINVAL;
 	if (!written->prefix && !written->prefix_ipv6)
-		return hf_config_fault(c, "bgp.steady",
+		return hf_config_fault(c, steady->key,
 				       "needs prefix for IPv4 VIPs, or prefix_ipv6 for IPv6 VIPs");
-	if (check_prefix(c, written->prefix, 4, "bgp.steady.prefix", &steady->prefix_ipv4) < 0)
+	if (check_prefix(c, written->prefix, 4, hf_config_path("%s.prefix", steady->key),
+			 &steady->prefix_ipv4) < 0)
 		return -EINVAL;
-	return check_prefix(c, written->prefix_ipv6, 6, "bgp.steady.prefix_ipv6",
-			    &steady->prefix_ipv6);
+	return check_prefix(c, written->prefix_ipv6, 6,
+			    hf_config_path("%s.prefix_ipv6", steady->key), &steady->prefix_ipv6);
+}
+
+static int check_arp(struct hf_config_checker *c)
+{
+	const struct hf_config_service *all = c->config->services;
+	uint32_t vips = 0;
+
+	for (uint32_t i = 0; i < c->config->service_count; i++) {
+		uint32_t first = 0;
+
+		while (!hf_prefix_equal(&all[first].vips, &all[i].vips))
+			first++;
+		vips += first == i && hf_prefix_is_host(&all[i].vips);
+	}
+	if (vips <= HF_CONFIG_ARP_VIPS_MAX)
+		return 0;
+	return hf_config_fault(c, "announce.arp",
+			       "%u VIPs, but ARP is for %d at most; use announce.steady or bgp",
+			       vips, HF_CONFIG_ARP_VIPS_MAX);
+}
+
+int hf_config_check_steady(struct hf_config_checker *c)
+{
+	const struct written_steady *own = &c->written->announce.steady;
+	const struct written_steady *of_bgp = &c->written->bgp.steady;
+
+	c->config->by_arp = c->written->announce.arp;
+	c->config->announces = c->config->by_arp || own->next_hops;
+	c->config->bgp.steady.key = own->next_hops ? "announce.steady" : "bgp.steady";
+	if (c->config->by_arp && check_arp(c) < 0)
+		return -EINVAL;
+	if (own->next_hops && of_bgp->next_hops)
+		return hf_config_fault(c, "bgp.steady",
+				       "it means the same as announce.steady; keep one of them");
+	if (!own->next_hops && !of_bgp->next_hops)
+		return 0;
+	return check_next_hops(c, own->next_hops ? own : of_bgp);
 }

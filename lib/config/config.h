@@ -37,6 +37,8 @@
 #define HF_CONFIG_METRICS_PORT	  9160
 #define HF_CONFIG_PEERS_MAX	  64
 #define HF_CONFIG_VIP_NODES_MAX	  32
+#define HF_CONFIG_ARP_VIPS_MAX	  256
+#define HF_CONFIG_SOURCES_MAX	  16
 #define HF_CONFIG_BIRD_SOCKET	  "/run/bird/bird.ctl"
 #define HF_CONFIG_BIRD_INCLUDE	  "/var/lib/holdfast/bgp/vips.conf"
 #define HF_CONFIG_BGP_DEVICE	  "holdfast0"
@@ -165,6 +167,7 @@ struct hf_config_node {
 	struct hf_prefix source_ipv6;
 	struct hf_address gossip_address; /* family 0: the one that the route to the seeds has */
 	uint32_t weight;
+	bool sets_up; /* lbnode makes VIPs and the sources of tunnels local */
 };
 
 /* A node to ask for the cluster: a name or an address. */
@@ -181,10 +184,13 @@ struct hf_config_cluster {
 	uint32_t owners; /* of each record */
 	struct hf_config_seed seeds[HF_CONFIG_SEEDS_MAX];
 	uint32_t seed_count;
+	struct hf_prefix sources[HF_CONFIG_SOURCES_MAX]; /* of all nodes' tunnels */
+	uint32_t source_count;
 };
 
 /* Virtual next hops, on a segment that nodes share with routers (docs/steady.md). */
 struct hf_config_steady {
+	const char *key;    /* where the file has them: announce.steady or bgp.steady */
 	uint32_t next_hops; /* of each family; 0: nodes announce their own addresses */
 	struct hf_prefix prefix_ipv4,
 		prefix_ipv6; /* begin with the next hops; family 0: none of that family */
@@ -192,7 +198,8 @@ struct hf_config_steady {
 
 /* How VIPs are announced through BIRD (bgp/). */
 struct hf_config_bgp {
-	uint32_t local_as;   /* 0: Holdfast announces nothing, and the rest is not set */
+	/* 0: there is no BGP. Only `steady` and, with `announce`, the times are set then. */
+	uint32_t local_as;
 	char *const *peers;  /* BIRD's names of the sessions that VIPs must be exported to */
 	uint32_t peer_count; /* 0: all BGP sessions */
 	const char *bird_socket, *include, *device;
@@ -223,6 +230,8 @@ struct hf_config {
 	uint32_t flows;
 	struct hf_config_timeouts timeouts;
 	struct hf_config_bgp bgp;
+	bool announces; /* the section `announce` asks for something: */
+	bool by_arp;	/* nodes hold the VIPs that are on their subnets */
 	struct hf_config_metrics metrics;
 	struct hf_config_service *services;
 	uint32_t service_count;

@@ -118,6 +118,17 @@ static void hash_listed(struct hf_config_hash *hash, const struct hf_config_pool
 		hash_text(hash, "check");
 }
 
+static void hash_announce(struct hf_config_hash *hash, const struct hf_config *config)
+{
+	const struct hf_config_steady *steady = &config->bgp.steady;
+	const uint32_t numbers[] = { config->by_arp, steady->next_hops };
+
+	hash_text(hash, "announce");
+	hash_bytes(hash, numbers, sizeof(numbers));
+	hash_address(hash, &steady->prefix_ipv4.address);
+	hash_address(hash, &steady->prefix_ipv6.address);
+}
+
 uint64_t hf_config_digest(const struct hf_config *config)
 {
 	struct hf_config_hash hash;
@@ -130,5 +141,7 @@ uint64_t hf_config_digest(const struct hf_config *config)
 		for (uint32_t b = 0; b < pool->backend_count; b++)
 			hash_listed(&hash, pool, &pool->backends[b]);
 	}
+	if (config->announces)
+		hash_announce(&hash, config);
 	return hf_config_hash_end(&hash);
 }

@@ -108,7 +108,7 @@ int hf_config_check_cluster(struct hf_config_checker *checker);
 /* check_bgp.c: how VIPs are announced. */
 int hf_config_check_bgp(struct hf_config_checker *checker);
 
-/* check_steady.c: virtual next hops. All else must be checked. */
+/* check_steady.c: VIPs by ARP, and virtual next hops. All else must be checked. */
 int hf_config_check_steady(struct hf_config_checker *checker);
 
 #endif

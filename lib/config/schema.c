@@ -191,6 +191,7 @@ static const struct hf_config_key node_keys[] = {
 	KEY(TEXTS, node, addresses, .count_at = AT(node, address_count), .most = 2),
 	KEY(TEXT, node, gossip_address),
 	KEY(TEXT, node, weight),
+	KEY(WORD, node, set_up, .words = booleans),
 	{ .name = NULL },
 };
 
@@ -200,6 +201,8 @@ static const struct hf_config_key cluster_keys[] = {
 	KEY(TEXT, cluster, owners),
 	KEY(TEXTS, cluster, seeds, .count_at = AT(cluster, seed_count),
 	    .most = HF_CONFIG_SEEDS_MAX),
+	KEY(TEXTS, cluster, tunnel_sources, .count_at = AT(cluster, source_count),
+	    .most = HF_CONFIG_SOURCES_MAX),
 	KEY(TEXT, cluster, key_file),
 	KEY(WORD, cluster, insecure, .words = booleans),
 	{ .name = NULL },
@@ -233,6 +236,12 @@ static const struct hf_config_key steady_keys[] = {
 	{ .name = NULL },
 };
 
+static const struct hf_config_key announce_keys[] = {
+	KEY(WORD, announce, arp, .words = booleans),
+	KEY(SECTION, announce, steady, .keys = steady_keys),
+	{ .name = NULL },
+};
+
 static const struct hf_config_key bgp_keys[] = {
 	KEY(TEXT, bgp, local_as, REQUIRED),
 	KEY(TEXTS, bgp, peers, .count_at = AT(bgp, peer_count), .most = HF_CONFIG_PEERS_MAX),
@@ -263,6 +272,7 @@ const struct hf_config_key hf_config_keys[] = {
 	KEY(SECTION, config, node, .keys = node_keys),
 	KEY(SECTION, config, tables, .keys = tables_keys),
 	KEY(SECTION, config, timeouts, .keys = timeouts_keys),
+	KEY(SECTION, config, announce, .keys = announce_keys),
 	KEY(SECTION, config, bgp, .keys = bgp_keys),
 	KEY(SECTION, config, metrics, .keys = metrics_keys),
 	KEY(LIST, config, services, REQUIRED, .count_at = AT(config, service_count),

@@ -133,6 +133,10 @@ void hf_show_config(FILE *out, const char *path, const struct hf_config *config)
 	fprintf(out, "cluster: %s%s\n", config->cluster.insecure ? "INSECURE, no key" : "key in ",
 		config->cluster.insecure ? "" : config->cluster.key_file);
 	show_node(out, config);
+	if (config->by_arp)
+		fprintf(out, "VIPs on this node's subnets are announced by ARP\n");
+	if (config->announces && config->bgp.steady.next_hops)
+		fprintf(out, "routers reach VIPs by %u next hops\n", config->bgp.steady.next_hops);
 	show_limits(out, config);
 	for (uint32_t i = 0; i < config->pool_count; i++)
 		show_pool(out, &config->pools[i]);

@@ -93,12 +93,15 @@ struct written_node {
 	uint32_t address_count;
 	char *gossip_address;
 	char *weight;
+	int set_up; /* 0 or 1 */
 };
 
 struct written_cluster {
 	char *name, *port, *owners;
 	char **seeds;
 	uint32_t seed_count;
+	char **tunnel_sources;
+	uint32_t source_count;
 	char *key_file;
 	int insecure; /* 0 or 1 */
 };
@@ -112,6 +115,11 @@ struct written_timeouts {
 struct written_steady {
 	char *next_hops; /* NULL: there is no such section */
 	char *prefix, *prefix_ipv6;
+};
+
+struct written_announce {
+	int arp; /* 0 or 1 */
+	struct written_steady steady;
 };
 
 struct written_bgp {
@@ -141,6 +149,7 @@ struct written_config {
 	struct written_node node;
 	struct written_tables tables;
 	struct written_timeouts timeouts;
+	struct written_announce announce;
 	struct written_bgp bgp;
 	struct written_metrics metrics;
 	struct written_service *services;

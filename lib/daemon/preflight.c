@@ -125,6 +125,20 @@ int hf_preflight_lock(const char *directory, const char *program, const char *in
 	return fd;
 }
 
+bool hf_preflight_is_locked(const char *program, const char *instance)
+{
+	char path[256];
+	bool is_locked;
+	int fd;
+
+	snprintf(path, sizeof(path), HF_RUN_DIRECTORY "/%s-%s.lock", program, instance);
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	is_locked = fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0;
+	if (fd >= 0)
+		close(fd);
+	return is_locked;
+}
+
 static void mask_signals(int how)
 {
 	sigset_t set;

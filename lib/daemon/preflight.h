@@ -22,6 +22,8 @@ int hf_preflight_rights(void);
  * the lock is held until that is closed. Returns -EBUSY if another process has it. Makes the
  * directory if there is none. */
 int hf_preflight_lock(const char *directory, const char *program, const char *instance);
+/* Whether a process has that lock, in HF_RUN_DIRECTORY. */
+bool hf_preflight_is_locked(const char *program, const char *instance);
 
 /* Drops all capabilities except CAP_BPF, CAP_NET_ADMIN and CAP_PERFMON and, for programs that start
  * processes as other users, CAP_SETUID and CAP_SETGID. Returns 0 or -EPERM. */

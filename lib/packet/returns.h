@@ -6,7 +6,8 @@
  *
  * The node asks for this by the outer TTL or hop limit. That costs no byte, works with all tunnels,
  * and means nothing to other decapsulators. The packet comes back in the same tunnel, with the
- * addresses swapped and the usual TTL, so it fits the path that it came by.
+ * addresses swapped, so it fits the path that it came by. Its TTL tells it from a tunnel to the
+ * node's own backend, which has the usual one. Former releases return packets with that one, too.
  *
  * A probe finds out whether this works. It is a reset to port 0 of a VIP, which a host without
  * lbhost ignores. lbhost returns it, and fills in what it knows.
@@ -16,8 +17,10 @@
 
 #include "lib/packet/parse.h"
 
-#define HF_RETURN_TTL	    255
-#define HF_RETURN_TTL_LEAST 224 /* when it arrives */
+#define HF_RETURN_TTL	      255
+#define HF_RETURN_TTL_LEAST   224 /* when it arrives */
+#define HF_RETURNED_TTL	      192
+#define HF_RETURNED_TTL_LEAST 160
 
 /* What a backend sends back. The numbers are also the versions of probes. */
 enum hf_returns { HF_RETURNS_NOTHING, HF_RETURNS_TCP, HF_RETURNS_ERRORS_TOO };
@@ -64,14 +67,21 @@ HF_INLINE struct hf_return_probe *hf_probe_in(void *l3, __u8 protocol, void *end
 	return probe && !probe->zero && probe->flags == HF_TCP_RST ? probe : NULL;
 }
 
-/* Whether the tunnel whose outer header is at `ip` has the TTL that asks for a return. */
-HF_INLINE bool hf_has_return_ttl(const void *ip, __u8 family, void *end)
+/* The TTL of the tunnel whose outer header is at `ip`. */
+HF_INLINE __u8 hf_outer_ttl(const void *ip, __u8 family, void *end)
 {
 	const __u8 *bytes = hf_bytes_at(ip, sizeof(struct iphdr), end);
 
-	return bytes &&
-	       bytes[family == 4 ? offsetof(struct iphdr, ttl)
-				 : offsetof(struct ipv6hdr, hop_limit)] >= HF_RETURN_TTL_LEAST;
+	if (!bytes)
+		return 0;
+	return bytes[family == 4 ? offsetof(struct iphdr, ttl)
+				 : offsetof(struct ipv6hdr, hop_limit)];
+}
+
+/* Whether it asks for a return. */
+HF_INLINE bool hf_has_return_ttl(const void *ip, __u8 family, void *end)
+{
+	return hf_outer_ttl(ip, family, end) >= HF_RETURN_TTL_LEAST;
 }
 
 #endif

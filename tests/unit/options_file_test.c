@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbhost/options_file.h"
+#include "lib/options_file.h"
 #include "tests/unit/unit.h"
 
 #define PACKAGED "# Options of lbhost, for instance:\n#LBHOST_OPTIONS=\"--vip 203.0.113.10\"\n"

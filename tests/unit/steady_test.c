@@ -38,27 +38,28 @@ static bool answers(const struct node *n, uint32_t hop)
 	return n->is_alive && n->until[hop].ms > now.ms;
 }
 
-static int hold(void *context, const struct hf_address *address, struct hf_ms life)
+static int hold(void *context, const struct hf_hop *held, struct hf_ms life)
 {
 	struct node *n = context;
-	uint32_t hop = number_of(address);
+	uint32_t hop = number_of(&held->address);
 
 	n->moves += !answers(n, hop);
 	n->until[hop].ms = now.ms + life.ms;
 	return 0;
 }
 
-static void let_go(void *context, const struct hf_address *address)
+static void let_go(void *context, const struct hf_hop *hop)
 {
 	struct node *n = context;
 
 	n->moves++;
-	n->until[number_of(address)].ms = 0;
+	n->until[number_of(&hop->address)].ms = 0;
 }
 
 /* All agents hear it, and the kernels of those that have the address answer a question. */
-static void say(void *context, enum hf_neighbour_kind kind, const struct hf_address *address)
+static void say(void *context, enum hf_neighbour_kind kind, const struct hf_hop *hop)
 {
+	const struct hf_address *address = &hop->address;
 	struct node *n = context;
 	const uint8_t mac[6] = { 2 };
 
@@ -68,9 +69,9 @@ static void say(void *context, enum hf_neighbour_kind kind, const struct hf_addr
 		if (other == n || !other->is_alive || other->is_cut_off != n->is_cut_off)
 			continue;
 		if (kind != HF_NEIGHBOUR_CLAIM && answers(other, number_of(address)))
-			hf_steady_hear(&n->steady, HF_NEIGHBOUR_CLAIM, address, mac, now);
+			hf_steady_hear(&n->steady, HF_NEIGHBOUR_CLAIM, 1, address, mac, now);
 		if (!other->is_hung)
-			hf_steady_hear(&other->steady, kind, address, mac, now);
+			hf_steady_hear(&other->steady, kind, 1, address, mac, now);
 	}
 }
 
@@ -87,7 +88,7 @@ static void share(const bool speaks[NODES], struct node *to)
 			if (speaks[i])
 				list[speakers.count++] = node[i].speaker;
 		if (!to || to == n)
-			hf_steady_share(&n->steady, &speakers, now);
+			hf_steady_share(&n->steady, &speakers, speaks[n - node], now);
 	}
 }
 
@@ -128,20 +129,47 @@ static void assert_each_is_held_once(void)
 /* All but the last one speak. */
 static int begin(void **state)
 {
-	(void)state;
+	struct hf_address vips[HOPS];
+
+	config.next_hops = *state ? 0 : HOPS; /* or as many VIPs */
 	now = HF_MS(1000000);
 	hf_prefix_parse("192.0.2.64/28", &config.prefix_ipv4);
+	for (int i = 0; i < HOPS; i++)
+		vips[i] = hf_prefix_address(&config.prefix_ipv4, i);
 	for (int i = 0; i < NODES; i++) {
 		node[i] = (struct node){ .is_alive = true,
 					 .speaker = { .id = 1000 + i, .weight = 100 } };
 		hf_steady_init(&node[i].steady, &output, &node[i]);
-		hf_steady_configure(&node[i].steady, &config, LIFE, now);
+		hf_steady_configure(&node[i].steady, &config, vips, config.next_hops ? 0 : HOPS,
+				    LIFE, now);
+		for (int k = 0; k < HOPS; k++)
+			hf_steady_place(&node[i].steady, &node[i].steady.hop[k], 1, now);
 	}
 	share((bool[]){ true, true, true, false }, NULL);
 	run_for(1000);
 	assert_each_is_held_once();
 	forget_moves();
 	return 0;
+}
+
+static void vips_are_spread_and_outlive_a_holder_without_gossip(void **state)
+{
+	(void)state;
+	for (int i = 0; i < 3; i++)
+		assert_in_range(held_by(i), HOPS / 3, HOPS / 3 + 1);
+	run_for(5000);
+	node[0].is_alive = false;
+	run_for(700);
+	assert_each_is_held_once();
+}
+
+static void vips_always_have_a_holder_during_a_drain(void **state)
+{
+	(void)state;
+	share((bool[]){ false, true, true, false }, NULL);
+	run_for(2 * FREQUENCY);
+	assert_int_equal(held_by(0), 0);
+	assert_each_is_held_once();
 }
 
 static void a_node_joins(void **state)
@@ -288,6 +316,10 @@ static void frames(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_prestate_setup_teardown(
+			vips_are_spread_and_outlive_a_holder_without_gossip, begin, NULL, &config),
+		cmocka_unit_test_prestate_setup_teardown(vips_always_have_a_holder_during_a_drain,
+							 begin, NULL, &config),
 		cmocka_unit_test_setup(a_node_joins, begin),
 		cmocka_unit_test_setup(a_node_dies, begin),
 		cmocka_unit_test_setup(nodes_are_drained, begin),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbhost/options_file.h"
+#include "lib/options_file.h"
 
 #include <errno.h>
 #include <stdbool.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* /etc/default/lbhost, from which systemd reads lbhost's options. It is a shell-like file, in which
  * lbhost changes only the line LBHOST_OPTIONS="...". */
-#ifndef HF_LBHOST_OPTIONS_FILE_H
-#define HF_LBHOST_OPTIONS_FILE_H
+#ifndef HF_OPTIONS_FILE_H
+#define HF_OPTIONS_FILE_H
 
 #include <stddef.h>
 #include <stdio.h>

@@ -1,0 +1,289 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/agent/own_backend.h"
+
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "lbnode/agent/interfaces.h"
+#include "lbnode/agent/parts.h"
+#include "lbnode/agent/planner.h"
+#include "lbnode/agent/readiness.h"
+#include "lbnode/agent/settling.h"
+#include "lbnode/forwarding/forwarding.h"
+#include "lbnode/health/checking.h"
+#include "lbnode/keep/state_file.h"
+#include "lbnode/plan/host_options.h"
+#include "lbnode/routes/netlink.h"
+#include "lib/daemon/preflight.h"
+#include "lib/log.h"
+#include "lib/options_file.h"
+#include "lib/subnet.h"
+
+#define KEPT	   "lbhost" /* the state file with hf_own_backend.kept */
+#define WORDS_MAX  1024	    /* more than lbhost accepts */
+#define AGAIN_MS   3000
+#define MISSING	   127	/* the exit status if there is no lbhost */
+#define COUNTED_MS 6000 /* lists come every 5 s */
+#define WITH_NODE  "its node is drained"
+
+static bool is_own(const struct hf_parts *p, const struct hf_usable *u)
+{
+	return hf_forwarding_is_own(p->forwarding, hf_backends_id(p->backends, u->member.identity));
+}
+
+static const struct hf_usable *find_own(const void *parts, const struct hf_plan_pool *pool)
+{
+	const struct hf_parts *p = parts;
+
+	for (uint32_t i = 0; p->forwarding->backend_interface && i < pool->backend_count; i++)
+		if (is_own(p, &pool->backends[i]))
+			return &pool->backends[i];
+	return NULL;
+}
+
+static const char *name_instance(const char *node, char name[80])
+{
+	snprintf(name, 80, strcmp(node, "default") == 0 ? "lbhost" : "%.58s-host", node);
+	return name;
+}
+
+/* Runs the words of `command`. The child must not speak to systemd in this process's name. */
+static pid_t spawn_lbhost(const char *command)
+{
+	char *words[WORDS_MAX + 1] = { NULL }, *copy = strdup(command), *rest = copy;
+	char *environment[3] = { NULL }, **next = environment;
+	pid_t pid;
+
+	for (char **e = environ; *e && next < environment + 2; e++)
+		if (strncmp(*e, "PATH=", 5) == 0 || strncmp(*e, "JOURNAL_STREAM=", 15) == 0)
+			*next++ = *e;
+	for (int i = 0; copy && i < WORDS_MAX; i++)
+		words[i] = strtok_r(rest, " \n", &rest);
+	pid = copy ? fork() : -1;
+	if (!pid) {
+		prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); /* new ones would clear the signal */
+		prctl(PR_SET_PDEATHSIG, SIGTERM);
+		closefrom(STDERR_FILENO + 1);
+		execvpe("lbhost", words, environment);
+		execve("/usr/sbin/lbhost", words, environment);
+		_exit(MISSING);
+	}
+	free(copy);
+	return pid > 0 ? pid : 0;
+}
+
+static pid_t detach_lbhost(const char *instance)
+{
+	char name[80], command[128];
+
+	snprintf(command, sizeof(command), "lbhost --detach --instance=%s",
+		 name_instance(instance, name));
+	return spawn_lbhost(command);
+}
+
+/* Other nodes' tunnels come from the subnets of the interfaces, or from cluster.tunnel_sources. */
+static void write_sources(FILE *out, const struct hf_parts *p)
+{
+	const struct hf_config *c = p->config;
+	const struct hf_prefix *own[] = { &c->node.source_ipv4, &c->node.source_ipv6 };
+	char text[HF_ADDRESS_TEXT];
+	struct hf_address address;
+	struct hf_prefix subnet;
+	struct ifaddrs *all = NULL;
+
+	for (uint32_t i = 0; i < c->cluster.source_count; i++)
+		fprintf(out, " --allow=%s", hf_prefix_format(&c->cluster.sources[i], text));
+	for (int i = 0; i < 2; i++)
+		if (own[i]->address.family)
+			fprintf(out, " --allow=%s", hf_prefix_format(own[i], text));
+	getifaddrs(&all);
+	for (uint32_t id = 1; id < hf_backends_end(p->backends); id++) {
+		const struct ifaddrs *entry =
+			hf_forwarding_is_own(p->forwarding, id)
+				? hf_subnet_entry(all,
+						  &hf_backends_record(p->backends, id)->address)
+				: NULL;
+
+		if (entry && hf_subnet_read(entry, &address, &subnet))
+			fprintf(out, " --allow=%s", hf_prefix_format(&subnet, text));
+	}
+	freeifaddrs(all);
+}
+
+static char *write_command(const struct hf_parts *p)
+{
+	char *command = NULL, name[80];
+	size_t size;
+	FILE *out = open_memstream(&command, &size);
+
+	if (!out)
+		return NULL;
+	fprintf(out, "lbhost --tc --set-up --instance=%s", name_instance(p->instance, name));
+	for (uint32_t i = 0; i < p->interfaces->own_count; i++)
+		fprintf(out, " --interface=%s", p->interfaces->names[i]);
+	write_sources(out, p);
+	fprintf(out, " %s", p->own_backend->kept);
+	fclose(out);
+	return command;
+}
+
+/* Replaces *text with `next`, unless that is NULL. Returns whether it differs. */
+static bool replace_text(char **text, char *next)
+{
+	const bool differs = next && (!*text || strcmp(*text, next) != 0);
+
+	free(next ? *text : NULL);
+	*text = next ? next : *text;
+	return differs;
+}
+
+static void keep_options(struct hf_parts *p, char *options)
+{
+	struct hf_own_backend *o = p->own_backend;
+
+	if (replace_text(&o->kept, options))
+		hf_state_save(p->instance, KEPT, o->kept, strlen(o->kept));
+}
+
+static void reap_lbhost(struct hf_own_backend *o)
+{
+	int status;
+
+	if (!o->child || waitpid(o->child, &status, WNOHANG) != o->child)
+		return;
+	o->child = 0;
+	if (!status)
+		return;
+	o->again = HF_MS(hf_now().ms + AGAIN_MS);
+	o->trouble = "its lbhost has failed";
+	o->remedy = "journalctl -n 30 -u lbnode";
+	if (WIFEXITED(status) && WEXITSTATUS(status) == MISSING) {
+		o->trouble = "lbhost is not installed";
+		o->remedy = "apt-get install holdfast-host";
+	}
+}
+
+static bool has_other_lbhost(const struct hf_parts *p)
+{
+	char options[HF_OPTIONS_SIZE] = "", name[80];
+
+	if (strcmp(p->instance, "default") == 0)
+		hf_options_read(HF_OPTIONS_FILE, options);
+	return options[0] || (!p->own_backend->child &&
+			      hf_preflight_is_locked("lbhost", name_instance(p->instance, name)));
+}
+
+/* New options end the child, and a later turn starts the next one. */
+static void keep_lbhost(struct hf_parts *p)
+{
+	struct hf_own_backend *o = p->own_backend;
+	const bool is_others = has_other_lbhost(p), drains = hf_now().ms < o->drain_ends.ms;
+	const bool ends = !o->wanted[0] && (!drains || !p->forwarding->backend_interface);
+
+	if (!is_others && !ends)
+		keep_options(p, hf_host_options_keep(o->wanted, drains ? o->kept : ""));
+	if ((replace_text(&o->command, write_command(p)) || is_others || ends) && o->child)
+		kill(o->child, SIGTERM);
+	if (is_others || ends || (o->child && hf_now().ms > o->again.ms + AGAIN_MS))
+		o->trouble = NULL;
+	if (o->child || hf_now().ms < o->again.ms)
+		return;
+	if (is_others || ends) {
+		o->child = is_others || !o->kept[0] ? 0 : detach_lbhost(p->instance);
+		keep_options(p, strdup(""));
+	} else if (o->command) {
+		o->child = spawn_lbhost(o->command);
+	}
+}
+
+/* An operator's own drain of the backend stays. After a restart, the node is not drained. */
+static void follow_drain(struct hf_parts *p, const struct hf_plan_pool *pool,
+			 const struct hf_usable *u)
+{
+	const bool draining = p->readiness->draining;
+	const struct hf_override now =
+		hf_override_find(hf_health_board(p->health), pool->config->name, u->member.name);
+	struct hf_override o = { .action = draining ? HF_OVERRIDE_DRAIN : HF_OVERRIDE_NONE,
+				 .reason = WITH_NODE };
+
+	if (draining ? p->own_backend->was_draining || hf_usable_is_out(u)
+		     : now.action != HF_OVERRIDE_DRAIN || strcmp(now.reason, WITH_NODE) != 0)
+		return;
+	if (!draining)
+		o.expires.tenths =
+			hf_health_stamp(p->health, hf_now()).tenths + HF_OVERRIDE_GONE_LIFE;
+	snprintf(o.target, sizeof(o.target), "%s/%s", pool->config->name, u->member.name);
+	snprintf(o.author, sizeof(o.author), "%s", p->config->node.name);
+	if (hf_health_override(p->health, &o, hf_now()) < 0)
+		hf_error("can't change the state of backend %s together with its node", o.target);
+	hf_checking_settle(p->checking);
+}
+
+void hf_own_backend_turn(struct hf_parts *p)
+{
+	const struct hf_plan *plan = hf_planner_plan(p->planner);
+	struct hf_own_backend *o = p->own_backend;
+	size_t length;
+
+	if (!o->kept && !(o->kept = hf_state_load(p->instance, KEPT, &length)))
+		o->kept = strdup("");
+	for (const struct hf_plan_pool *pool = plan->pools;
+	     pool < plan->pools + plan->config->pool_count; pool++)
+		if (find_own(p, pool))
+			follow_drain(p, pool, find_own(p, pool));
+	o->was_draining = p->readiness->draining;
+	reap_lbhost(o);
+	if (!o->kept || (!p->forwarding->backend_interface && !o->kept[0]))
+		return;
+	if (replace_text(&o->wanted, hf_host_options_make(plan, find_own, p)))
+		o->drain_ends = HF_MS(hf_now().ms + p->config->timeouts.drain_ms);
+	if (p->forwarding->backend_interface && hf_node_link_keep() == 0)
+		hf_interfaces_add_node_link(p);
+	if (o->wanted)
+		keep_lbhost(p);
+}
+
+void hf_own_backend_stop(struct hf_parts *p)
+{
+	struct hf_own_backend *o = p->own_backend;
+
+	if (o->child && kill(o->child, SIGTERM) == 0 && kill(o->child, SIGCONT) == 0)
+		waitpid(o->child, NULL, 0);
+	free(o->wanted);
+	free(o->kept);
+	free(o->command);
+}
+
+bool hf_own_backend_is_busy(const struct hf_parts *p)
+{
+	for (uint32_t id = 1; id < hf_backends_end(p->backends); id++) {
+		const struct hf_backend_host *host = hf_settling_host(p->settling, id);
+
+		if (hf_forwarding_is_own(p->forwarding, id) &&
+		    (hf_wall_clock() - (int64_t)p->readiness->drain.at_ms < COUNTED_MS ||
+		     (host->lists ? host->connections : hf_settling_flows_of(p->settling, id))))
+			return true;
+	}
+	return false;
+}
+
+void hf_own_backend_end(const char *instance, bool has_link)
+{
+	size_t length = 0;
+	char *kept = hf_state_load(instance, KEPT, &length);
+	const pid_t child = kept && length ? detach_lbhost(instance) : 0;
+
+	free(kept);
+	if (has_link)
+		hf_node_link_remove();
+	if (!child)
+		return;
+	waitpid(child, NULL, 0);
+	hf_state_save(instance, KEPT, "", 0);
+	hf_state_start();
+	hf_state_finish();
+}

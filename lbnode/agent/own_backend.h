@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * If a pool lists an address of this node, it is a backend, too (lib/packet/own_backend.h). Then
+ * lbnode keeps the veth pair, drains the backend together with the node, and runs lbhost as its
+ * child, unless the operator has set one up.
+ */
+#ifndef HF_LBNODE_OWN_BACKEND_H
+#define HF_LBNODE_OWN_BACKEND_H
+
+#include <stdbool.h>
+#include <sys/types.h>
+
+#include "lib/time.h"
+
+struct hf_parts;
+
+/* All zero at first. Texts are NULL or allocated. */
+struct hf_own_backend {
+	char *wanted;		      /* options for its VIPs (plan/host_options.h), */
+	char *kept;		      /* and with those that drain; "": lbhost is not attached */
+	struct hf_ms drain_ends;      /* of those */
+	char *command;		      /* of the child */
+	pid_t child;		      /* 0: none runs */
+	struct hf_ms again;	      /* when it may be started */
+	const char *trouble, *remedy; /* static; NULL: lbhost works, or is not needed */
+	bool was_draining;
+};
+
+/* To be called every second or so, and when the node's drain begins or ends. */
+void hf_own_backend_turn(struct hf_parts *parts);
+/* Ends lbhost, whose programs stay attached. */
+void hf_own_backend_stop(struct hf_parts *parts);
+
+/* Whether the backend of a drained node may still have connections. */
+bool hf_own_backend_is_busy(const struct hf_parts *parts);
+
+/* For removing a data plane while no agent runs: removes lbhost's programs, and the veth pair. */
+void hf_own_backend_end(const char *instance, bool has_link);
+
+#endif

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The options of a node's own lbhost that follow from the plan. They are a text with a line for
+ * each VIP, such as "--vip=192.0.2.100 --port=192.0.2.100:80=8080/tcp". No I/O.
+ */
+#ifndef HF_LBNODE_HOST_OPTIONS_H
+#define HF_LBNODE_HOST_OPTIONS_H
+
+#include "lbnode/plan/plan.h"
+
+/* Returns this machine's member of the pool, or NULL. */
+typedef const struct hf_usable *(*hf_own_member)(const void *context,
+						 const struct hf_plan_pool *pool);
+
+/* Both return a text that the caller frees, or NULL without memory. */
+char *hf_host_options_make(const struct hf_plan *plan, hf_own_member find, const void *context);
+/* Adds the former lines of VIPs that `wanted` lacks, whose connections may still drain. */
+char *hf_host_options_keep(const char *wanted, const char *former);
+
+#endif
