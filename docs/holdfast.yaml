@@ -24,9 +24,13 @@ cluster:
     # How many nodes store each flow's record: 1 to 3, the same on all nodes. With 2, no record is
     # lost when a node dies.
     owners: 2
+    # Where all nodes' tunnels come from, for the lbhost of a node that is a backend, too. Default:
+    # the subnet of that backend's address.
+    # tunnel_sources: [198.51.100.0/24]
 
 # This node. Defaults: the host's name, the interfaces of the default routes, and for tunnels the
-# source address of the route to each backend.
+# source address of the route to each backend. With `announce`, the interfaces on the subnets of
+# VIPs, next hops and each pool's first backend count, too.
 node:
     name: lb1
     # Interfaces on which clients' packets arrive. The XDP program is attached to each.
@@ -38,11 +42,13 @@ node:
     # Source addresses of tunnels to the backends, at most one prefix for each family. The network
     # must route it to this node. With a prefix the source differs from flow to flow, so that ECMP
     # and the backends' receive queues can spread IPIP; GUE has its UDP source port for that.
-    # Backends must accept these addresses (lbhost --nodes). They must be local on this node (`ip
-    # route add local 198.51.100.16/28 dev lo`), because routers send ICMP errors to them, and
+    # Backends must accept these addresses (lbhost --nodes). They must be local on this node (see
+    # set_up), because routers send ICMP errors to them, and
     # lists of connections are fetched from them. Tunnels to them are dropped, except for those in
     # which backends answer. Returns also work without this key (docs/connections.md).
     addresses: [198.51.100.16/28, "2001:db8:1b:1::/64"]
+    # true: lbnode makes these addresses and the VIPs local, except for VIPs on its own subnets.
+    set_up: false
     # The address at which the other nodes' syncd reach this one. Default: the source address of the
     # route to the first seed.
     gossip_address: 192.0.2.11
@@ -66,8 +72,15 @@ timeouts:
     udp: 120
     drain: 3600             # how long a drained or removed backend keeps its flows
 
-# How lbbgp announces the services' addresses through BIRD (docs/bgp.md). Without this section you
-# have to announce them yourself. The same on all nodes, except for local_as if each has its own.
+# How VIPs reach the nodes without BGP, or beside it (docs/steady.md). The same on all nodes.
+# announce:
+#     # One node answers ARP and neighbour discovery for each VIP that is on the nodes' subnet.
+#     arp: true
+#     # Next hops for the routers' static routes. The same as bgp.steady.
+#     steady: {next_hops: 16, prefix: 192.0.2.64/28}
+
+# How lbbgp announces the services' addresses through BIRD (docs/bgp.md). Without this section and
+# `announce`, that is up to you. The same on all nodes, except for local_as if each has its own.
 bgp:
     local_as: 64602
     # BIRD's names of the sessions that must export the VIPs: lbbgp reports if one is down or lacks
