@@ -69,6 +69,7 @@ target_link_libraries(lbctl_views PUBLIC lbctl_problems)
 # Configurations: checked, compared, and what backends must know of them.
 add_library(lbctl_config STATIC
     config/check.c
+    config/file.c
     config/diff.c
     config/diff_values.c
     config/names.c)
@@ -76,6 +77,7 @@ target_link_libraries(lbctl_config PUBLIC lbctl_views holdfast_next_hop)
 
 # The commands that change something, or wait for a change.
 add_library(lbctl_changes STATIC
+    changes/apply.c
     changes/change.c
     changes/connections.c
     changes/drain.c
@@ -114,6 +116,15 @@ add_library(lbctl_import STATIC
     import/write.c)
 target_link_libraries(lbctl_import PUBLIC lbctl_asking)
 
+# How a host becomes a node. handshake.c does no I/O.
+add_library(lbctl_setup STATIC
+    setup/handshake.c
+    setup/host.c
+    setup/init.c
+    setup/invite.c
+    setup/join.c)
+target_link_libraries(lbctl_setup PUBLIC lbctl_config lbctl_import)
+
 # The status page, and the API.
 add_library(lbctl_web STATIC
     web/api.c
@@ -130,4 +141,4 @@ set_source_files_properties(web/files.c PROPERTIES OBJECT_DEPENDS "${pages}")
 set_source_files_properties(web/openapi.c PROPERTIES OBJECT_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/web/answers.json)
 
 add_executable(lbctl commands.c main.c process.c support_bundle.c)
-target_link_libraries(lbctl PRIVATE lbctl_changes lbctl_doctor lbctl_import lbctl_web)
+target_link_libraries(lbctl PRIVATE lbctl_changes lbctl_doctor lbctl_import lbctl_setup lbctl_web)

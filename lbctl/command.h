@@ -17,6 +17,14 @@ enum {
 	HF_EXIT_MAINTENANCE = 4
 };
 
+#define HF_WORDS_MOST 64
+
+/* The values of an option that may be repeated. */
+struct hf_words {
+	const char *list[HF_WORDS_MOST];
+	uint32_t count;
+};
+
 struct hf_context {
 	FILE *out; /* where JSON goes */
 	const char *instance;
@@ -33,7 +41,9 @@ struct hf_context {
 	const char *id;	  /* a connection ID, in hex */
 	const char *echo; /* TSecr, as tcpdump prints it */
 	const char *listen, *token_file, *tls_cert, *tls_key;
-	char **words; /* arguments after the command's name */
+	struct hf_words vips, backends;
+	const struct hf_applied *applied; /* NULL: nodes reload their files as they are */
+	char **words;			  /* arguments after the command's name */
 	int word_count;
 };
 
@@ -64,6 +74,11 @@ int hf_command_weight(const struct hf_context *context);
 int hf_command_forget(const struct hf_context *context);
 int hf_command_overrides(const struct hf_context *context);
 int hf_command_reload(const struct hf_context *context);
+int hf_command_apply(const struct hf_context *context);
+int hf_command_init(const struct hf_context *context);
+int hf_command_invite(const struct hf_context *context);
+int hf_command_join(const struct hf_context *context);
+int hf_command_reset(const struct hf_context *context);
 int hf_command_confirm(const struct hf_context *context);
 int hf_command_rollback(const struct hf_context *context);
 int hf_command_check(const struct hf_context *context);

@@ -31,6 +31,7 @@ enum {
 	KEY_TOKEN,
 	KEY_CERTIFICATE,
 	KEY_PRIVATE,
+	KEY_VIP,
 };
 
 const struct argp_option hf_option_table[] = {
@@ -44,7 +45,11 @@ const struct argp_option hf_option_table[] = {
 	{ "here", KEY_HERE, NULL, 0, "Only this node; works even if some of its daemons do not run",
 	  1 },
 	{ "all", KEY_ALL, NULL, 0, "With counters, flows: include those that are 0", 2 },
-	{ "backend", KEY_BACKEND, "NAME", 0, "With backends, flows: only this backend", 2 },
+	{ "backend", KEY_BACKEND, "NAME", 0,
+	  "With backends, flows: only this backend; with init: ADDRESS[:PORT] of a server, "
+	  "repeatable",
+	  2 },
+	{ "vip", KEY_VIP, "ADDRESS:PORT", 0, "With init: a TCP service, repeatable", 2 },
 	{ "pool", KEY_POOL, "NAME", 0, "With services, backends, flows: only this pool", 2 },
 	{ "state", KEY_STATE, "NAME", 0, "With backends, flows: only this state", 2 },
 	{ "count", 'c', "NUMBER", 0,
@@ -63,14 +68,18 @@ const struct argp_option hf_option_table[] = {
 	{ "by", KEY_BY, "NAME", 0, "Author recorded with the change (default: you)", 3 },
 	{ "reason", KEY_REASON, "TEXT", 0, "Reason recorded with the change", 3 },
 	{ "for", KEY_FOR, "SECONDS", 0,
-	  "With drain backend, disable, weight, trace: end after SECONDS (default: never)", 3 },
+	  "With drain backend, disable, weight, trace, invite: end after SECONDS (default: never; "
+	  "invite: 3600)",
+	  3 },
 	{ "timeout", KEY_TIMEOUT, "SECONDS", 0,
 	  "With drain node, wait: wait at most SECONDS (default: 300; 0: do not wait)", 3 },
 	{ "confirm", KEY_CONFIRM, "SECONDS", 0,
-	  "With reload: roll back after SECONDS unless you run `lbctl confirm`", 3 },
+	  "With reload, apply: roll back after SECONDS unless you run `lbctl confirm`", 3 },
 	{ "canary", KEY_CANARY, "NAME", 0,
-	  "With reload: reload node NAME first, and the others only if it causes no problem", 3 },
-	{ "force", KEY_FORCE, NULL, 0, "With reload: also if some nodes can't load their file", 3 },
+	  "With reload, apply: reload node NAME first, and the others only if it causes no problem",
+	  3 },
+	{ "force", KEY_FORCE, NULL, 0,
+	  "With reload, apply: also if some nodes can't load their file", 3 },
 	{ "offline", KEY_OFFLINE, NULL, 0,
 	  "With check: ignore the key file, for machines that are not nodes", 3 },
 	{ "config", 'C', "FILE", 0, "With doctor: configuration file (default: lbnode's)", 3 },
@@ -152,6 +161,9 @@ const struct hf_command hf_commands[] = {
 	{ "reload", "", "Load the configuration files on all nodes, or on none", hf_command_reload,
 	  0, 0, HF_TAKES_JSON | HF_TAKES_NODE | HF_TAKES_BY | HF_TAKES_ROLLOUT,
 	  "lbctl reload --canary lb2 --confirm 300", NULL },
+	{ "apply", "[FILE]", "Put a file's services and pools on all nodes, or on none",
+	  hf_command_apply, 0, 1, HF_TAKES_JSON | HF_TAKES_NODE | HF_TAKES_BY | HF_TAKES_ROLLOUT,
+	  "lbctl apply holdfast.yaml --confirm 300", NULL },
 	{ "confirm", "", "Keep the configuration of `reload --confirm`", hf_command_confirm, 0, 0,
 	  HF_TAKES_JSON | HF_TAKES_NODE | HF_TAKES_BY, NULL, NULL },
 	{ "rollback", "", "Go back to the previous configuration", hf_command_rollback, 0, 0,
@@ -169,6 +181,14 @@ const struct hf_command hf_commands[] = {
 	  "Take over open connections from `ipvsadm -Lnc`, so that VIPs can move here",
 	  hf_command_learn, 1, 1, HF_TAKES_JSON | HF_TAKES_BY,
 	  "ssh director ipvsadm -Lnc | lbctl learn -", NULL },
+	{ "init", "[FILE]", "Make this host the first node of a cluster", hf_command_init, 0, 1,
+	  HF_TAKES_VIP | HF_TAKES_BACKEND,
+	  "lbctl init --vip 192.0.2.100:80 --backend 192.0.2.21 --backend 192.0.2.22", NULL },
+	{ "invite", "", "Print a token with which one host can join", hf_command_invite, 0, 0,
+	  HF_TAKES_FOR, NULL, NULL },
+	{ "join", "NODE TOKEN", "Make this host a node of NODE's cluster", hf_command_join, 2, 2, 0,
+	  NULL, NULL },
+	{ "reset", "", "Undo init or join on this host", hf_command_reset, 0, 0, 0, NULL, NULL },
 	{ "doctor", "", "Check this node's kernel, network, keys and BIRD", hf_command_doctor, 0, 0,
 	  HF_TAKES_JSON | HF_TAKES_CONFIG, NULL, NULL },
 	{ "serve", "", "Serve the status page, and the output of --json, by HTTP", hf_command_serve,
@@ -190,6 +210,7 @@ const struct hf_setting hf_settings[] = {
 	{ KEY_ALL, HF_TAKES_ALL, HF_SETTING_FLAG, AT(all) },
 	{ KEY_POOL, HF_TAKES_POOL, HF_SETTING_TEXT, AT(pool) },
 	{ KEY_BACKEND, HF_TAKES_BACKEND, HF_SETTING_TEXT, AT(backend) },
+	{ KEY_VIP, HF_TAKES_VIP, HF_SETTING_WORDS, offsetof(struct hf_context, vips), "vip" },
 	{ KEY_STATE, HF_TAKES_STATE, HF_SETTING_TEXT, AT(state) },
 	{ KEY_SYN, HF_TAKES_SYN, HF_SETTING_FLAG, AT(syn) },
 	{ KEY_ID, HF_TAKES_SYN, HF_SETTING_TEXT, AT(id) },
@@ -245,13 +266,27 @@ static bool read_number(const char *text, uint32_t *number)
 	return text[0] >= '0' && text[0] <= '9' && !*end && value <= 1000000000;
 }
 
+static bool add_word(struct hf_words *words, const char *text, const char *option,
+		     char why[HF_SETTING_WHY])
+{
+	if (words->count < HF_WORDS_MOST)
+		words->list[words->count++] = text;
+	else
+		snprintf(why, HF_SETTING_WHY, "%s may be given %d times", option, HF_WORDS_MOST);
+	return !why[0];
+}
+
 bool hf_setting_take(struct hf_context *context, const struct hf_setting *s, const char *text,
 		     char why[HF_SETTING_WHY])
 {
 	void *field = (char *)context + s->at;
 
 	why[0] = '\0';
+	if (s->key == KEY_BACKEND && !add_word(&context->backends, text, s->name, why))
+		return false;
 	switch (s->kind) {
+	case HF_SETTING_WORDS:
+		return add_word(field, text, s->name, why);
 	case HF_SETTING_FLAG:
 		*(bool *)field = true;
 		return true;

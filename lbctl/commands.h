@@ -35,6 +35,7 @@ enum {
 	HF_TAKES_OFFLINE = 1 << 15,
 	HF_TAKES_LISTEN = 1 << 16, /* and the files of its token and TLS */
 	HF_TAKES_STRICT = 1 << 17,
+	HF_TAKES_VIP = 1 << 18,
 	HF_SHOWS = HF_TAKES_JSON | HF_TAKES_NODE,
 };
 
@@ -57,6 +58,7 @@ struct hf_setting {
 		HF_SETTING_FLAG,
 		HF_SETTING_NUMBER,
 		HF_SETTING_TEXT,
+		HF_SETTING_WORDS,
 		HF_SETTING_SAID, /* text of up to HF_SAID_MOST characters, for daemons */
 		HF_SETTING_HERE
 	} kind;

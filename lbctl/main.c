@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <argp.h>
+#include <sodium.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -186,6 +187,8 @@ int main(int argc, char **argv)
 	argp_err_exit_status = HF_EXIT_WRONG;
 	argp_parse(&parser, argc, argv, 0, NULL, &o);
 	hf_log_open("lbctl", HF_LOG_NOTICE);
+	if (sodium_init() < 0)
+		return HF_EXIT_FAILED;
 	hf_colours_open(stdout);
 	o.context.words = o.words;
 	if (!o.context.by)

@@ -191,6 +191,7 @@ add_library(lbnode_control STATIC
     control/past.c
     control/probing.c
     control/reload_answers.c
+    control/staging.c
     control/test_run.c
     control/tracing.c)
 target_link_libraries(lbnode_control PUBLIC lbnode_agent)

@@ -41,6 +41,7 @@ add_library(holdfast STATIC
     quic_lb.c
     record.c
     repairs.c
+    sections.c
     service_report.c
     sockaddr.c
     speakers.c

@@ -117,6 +117,7 @@ hf_test(unit finding lbnode_flows lbnode_health)
 hf_test(unit usable lbnode_health)
 hf_test(unit held lbnode_flows)
 hf_test(unit import lbctl_import)
+hf_test(unit setup lbctl_setup)
 set_tests_properties(unit.import PROPERTIES WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 add_test(NAME unit.import_oracle
          COMMAND nice python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/import_oracle_test.py)
@@ -324,6 +325,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${config} ${import}/checks.c ${import}/files.c ${import}/fit.c ${import}/group.c ${import}/health.c
             ${import}/keepalived.c ${import}/keywords.c ${import}/lexer.c ${import}/model.c ${import}/notes.c ${import}/services.c
             ${PROJECT_SOURCE_DIR}/lbctl/memory.c)
+    hf_fuzz(join ${PROJECT_SOURCE_DIR}/docs/holdfast.yaml ${PROJECT_SOURCE_DIR}/lbctl/setup/handshake.c ${lib}/sections.c)
     hf_fuzz(parse ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/tcp6.frame)
     hf_fuzz(list ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/one.list ${lib}/connection_list.c ${lib}/address.c ${lib}/text.c)
     hf_fuzz(options ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/mptcp.options)

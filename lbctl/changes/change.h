@@ -33,6 +33,18 @@ bool hf_change_can(const struct hf_context *context, const struct hf_node *node)
 /* Returns false, and prints an error, if the change is for all nodes but the others are unknown. */
 bool hf_change_sees_all(const struct hf_context *context, const struct hf_cluster *cluster);
 
+/* The shared sections of the file that `lbctl apply` puts on all nodes. */
+struct hf_applied {
+	char *text;
+	size_t length;
+	uint8_t hash[32];
+};
+
+/* Sends context->applied to the node, for a trial. Prints only errors. */
+bool hf_apply_send(const struct hf_context *context, const struct hf_node *node);
+/* Whether they differ from those that the node had in force (HF_PART_WRITTEN). */
+bool hf_apply_changes(const struct hf_applied *applied, const struct hf_node *node);
+
 /* `name` is "POOL/BACKEND", or "BACKEND" for all pools that have it. `action` is that of
  * OverrideSet in control.proto. Both print the result, and return the exit status. */
 int hf_override_set(const struct hf_context *context, const char *name, const char *action,

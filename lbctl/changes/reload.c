@@ -2,7 +2,8 @@
 /*
  * Reloads the configuration on all nodes. First, each daemon checks whether it could load its file,
  * and nothing changes unless all can. Then the nodes reload. With --canary, one node reloads first,
- * and the others only if this causes no new problem.
+ * and the others only if this causes no new problem. `lbctl apply` takes the same steps, with
+ * sections that it sends to the nodes.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -43,6 +44,9 @@ static void ask_reader(const struct hf_context *c, const struct reader *r, bool 
 	Holdfast__Reload body = HOLDFAST__RELOAD__INIT;
 
 	body.confirm_s = is_trial ? 0 : c->confirm_s;
+	if (c->applied)
+		body.staged = (ProtobufCBinaryData){ sizeof(c->applied->hash),
+						     (uint8_t *)c->applied->hash };
 	hf_address_question(r->node, q);
 	hf_ask_program(q, r->program, is_trial ? "trial" : "reload", &body.base);
 }
@@ -65,7 +69,8 @@ static bool try_nodes(const struct hf_context *c, const struct hf_cluster *clust
 	bool all_can = true;
 
 	for (uint32_t i = 0; i < cluster->count; i++)
-		if (hf_change_can(c, &cluster->nodes[i]))
+		if (hf_change_can(c, &cluster->nodes[i]) &&
+		    (!c->applied || hf_apply_send(c, &cluster->nodes[i])))
 			count += list_readers(&cluster->nodes[i], readers + count);
 		else
 			all_can = false;
@@ -190,22 +195,36 @@ static const struct hf_node *find_canary(const struct hf_context *c, const struc
 	return n;
 }
 
+/* A file is applied on all nodes or on none. Node `failed` has refused it despite its trial. */
+static void undo_applied(const struct hf_context *c, const struct hf_cluster *all,
+			 const struct hf_node *canary, const struct hf_node *failed)
+{
+	for (const struct hf_node *n = all->nodes; n < all->nodes + all->count; n++)
+		if ((n < failed || n == canary) && hf_apply_changes(c->applied, n))
+			roll_back_node(c, n, "another node has refused it");
+}
+
 static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *all)
 {
 	const struct hf_node *canary = c->canary ? find_canary(c, all) : NULL;
-	bool done = true;
+	bool done;
 
 	if (c->canary && !canary)
 		return false;
-	if (!c->force && !try_nodes(c, all)) {
+	done = (c->force && !c->applied) || try_nodes(c, all);
+	if (!done && !c->force) {
 		hf_error("nothing was changed; with --force, nodes that can reload do so");
 		return false;
 	}
 	if (canary && !try_canary(c, canary))
 		return false;
-	for (uint32_t i = 0; i < all->count; i++)
-		if (&all->nodes[i] != canary)
-			done &= reload_node(c, &all->nodes[i]);
+	for (const struct hf_node *n = all->nodes; n < all->nodes + all->count; n++) {
+		done &= n == canary || reload_node(c, n);
+		if (!done && c->applied && !c->force) {
+			undo_applied(c, all, canary, n);
+			return false;
+		}
+	}
 	if (done && c->confirm_s)
 		hf_notice("run `lbctl confirm` within %u s, or all nodes are rolled back",
 			  c->confirm_s);
@@ -216,7 +235,8 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 static int change_nodes(const struct hf_context *c,
 			bool (*change)(const struct hf_context *c, const struct hf_cluster *all))
 {
-	struct hf_cluster *all = hf_gather(c->instance, HF_PART_FACTS, c->node);
+	struct hf_cluster *all =
+		hf_gather(c->instance, HF_PART_FACTS | (c->applied ? HF_PART_WRITTEN : 0), c->node);
 	bool done = hf_change_sees_all(c, all);
 
 	if (done && !all->count) {

@@ -7,6 +7,7 @@
 
 #include "lbctl/config/check.h"
 #include "lbctl/config/diff.h"
+#include "lbctl/config/file.h"
 #include "lbctl/asking/gather.h"
 #include "lbctl/asking/light_backends.h"
 #include "lbctl/message.h"
@@ -17,8 +18,6 @@
 #include "lib/log.h"
 #include "lib/own_addresses.h"
 #include "lib/subnet.h"
-
-#define DEFAULT_CONFIG "/etc/holdfast/holdfast.yaml"
 
 /* Whether a key file is valid. `err` is the result of reading it. Users who may not read keys can
  * still check the rest of the configuration. */
@@ -115,7 +114,7 @@ static void find_config(const struct hf_context *context, char *path, size_t siz
 	const struct hf_node *here = hf_cluster_local(c);
 
 	snprintf(path, size, "%s",
-		 here && here->lbnode ? here->lbnode->config_path : DEFAULT_CONFIG);
+		 here && here->lbnode ? here->lbnode->config_path : HF_DEFAULT_CONFIG);
 	hf_cluster_free(c);
 }
 

@@ -97,7 +97,7 @@ static char *name_readers(const struct values_reader *readers, uint32_t count)
 static bool is_nodes_own(const char *path)
 {
 	return strncmp(path, "node.", 5) == 0 || strcmp(path, "bgp.local_as") == 0 ||
-	       strcmp(path, "metrics.address") == 0;
+	       strcmp(path, "metrics.address") == 0 || strncmp(path, "cluster.seeds", 13) == 0;
 }
 
 static void compare_path(struct hf_changes *changes, struct values_reader *readers, uint32_t count,

@@ -49,7 +49,8 @@ static bool roll_back(struct hf_control *c, const Holdfast__Rollback *by, struct
 	const char *error = hf_rollout_go_back(c->parts->rollout, by->author, by->reason);
 
 	return error[0] ? hf_reload_answers_send(to, error)
-			: hf_reload_answers_ask(&c->reloads, 0, to);
+			: hf_reload_answers_ask(&c->reloads,
+						&(Holdfast__Reload)HOLDFAST__RELOAD__INIT, to);
 }
 
 static bool take_command(void *context, struct hf_connection *from, const ProtobufCMessage *any)
@@ -83,9 +84,12 @@ static bool take_command(void *context, struct hf_connection *from, const Protob
 	case HOLDFAST__TO_NODE__BODY_LOG:
 		return hf_facts_answer_log(message->log->after, from);
 	case HOLDFAST__TO_NODE__BODY_RELOAD:
-		return hf_reload_answers_ask(&c->reloads, message->reload->confirm_s, from);
+		return hf_reload_answers_ask(&c->reloads, message->reload, from);
 	case HOLDFAST__TO_NODE__BODY_TRIAL:
-		return hf_trial_answer(p, from);
+		return hf_trial_answer(&c->reloads, message->trial, from);
+	case HOLDFAST__TO_NODE__BODY_STAGE:
+		return hf_reload_answers_send(from,
+					      hf_staging_add(&c->reloads.staging, message->stage));
 	case HOLDFAST__TO_NODE__BODY_CONFIRM:
 		return confirm(p->rollout, message->confirm, from);
 	case HOLDFAST__TO_NODE__BODY_ROLLBACK:
@@ -120,8 +124,10 @@ int hf_control_open(struct hf_parts *p)
 
 void hf_control_close(struct hf_parts *p)
 {
-	if (p->control)
+	if (p->control) {
 		hf_server_close(p->control->server);
+		free(p->control->reloads.staging.text);
+	}
 	free(p->control);
 	p->control = NULL;
 }

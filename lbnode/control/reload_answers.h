@@ -4,11 +4,10 @@
 #define HF_LBNODE_RELOAD_ANSWERS_H
 
 #include "lbnode/agent/reload.h"
+#include "lbnode/control/staging.h"
 #include "lib/socket/server.h"
 
 #define HF_RELOADS_ASKED 16 /* further requests are refused */
-
-struct hf_parts;
 
 /* Its fields are reload_answers.c's own. */
 struct hf_reload_answers {
@@ -20,10 +19,12 @@ struct hf_reload_answers {
 		uint32_t confirm_s; /* time to confirm the new configuration; 0: it need not be */
 	} waiting[HF_RELOADS_ASKED];
 	uint32_t count;
+	struct hf_staging staging;
+	uint64_t staged; /* the reload that takes the staged file; 0: none */
 };
 
 /* Begins a reload, and answers now or later. False: no answer can be sent. */
-bool hf_reload_answers_ask(struct hf_reload_answers *answers, uint32_t confirm_s,
+bool hf_reload_answers_ask(struct hf_reload_answers *answers, const Holdfast__Reload *request,
 			   struct hf_connection *to);
 
 /* Answers with the error, or, if it is "", that all went well. */
@@ -33,8 +34,9 @@ bool hf_reload_answers_send(struct hf_connection *to, const char *error);
  * it was refused, or "". */
 void hf_reload_answers_give(void *answers, uint64_t number, const char *error);
 
-/* Answers whether the configuration file, as it stands now, could be taken. Nothing changes. It
- * answers later, since a thread reads the file. False: no answer can be sent. */
-bool hf_trial_answer(const struct hf_parts *parts, struct hf_connection *to);
+/* Answers whether the configuration file, as it stands now or as staged, could be taken. Nothing
+ * changes. It answers later, since a thread reads the file. False: no answer can be sent. */
+bool hf_trial_answer(struct hf_reload_answers *answers, const Holdfast__Reload *request,
+		     struct hf_connection *to);
 
 #endif

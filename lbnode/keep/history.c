@@ -85,17 +85,14 @@ void hf_history_set_unconfirmed(const char *instance, uint32_t seconds)
 	hf_state_save(instance, UNCONFIRMED, text, strlen(text));
 }
 
-/* Replaces the file in one step, and keeps its mode and group. */
-static int replace_file(const char *path, const uint8_t *text, size_t length)
+int hf_write_like(const char *model, const char *path, const void *text, size_t length)
 {
-	char next[PATH_MAX + 8];
 	struct stat about;
 	int fd, err = 0;
 
-	if (stat(path, &about) < 0)
+	if (stat(model, &about) < 0)
 		return -errno;
-	snprintf(next, sizeof(next), "%s.new", path);
-	fd = open(next, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, about.st_mode & 0777);
+	fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, about.st_mode & 0777);
 	if (fd < 0)
 		return -errno;
 	/* open() leaves out what the umask has. */
@@ -103,6 +100,17 @@ static int replace_file(const char *path, const uint8_t *text, size_t length)
 	    fsync(fd) < 0 || (about.st_gid != getegid() && fchown(fd, (uid_t)-1, about.st_gid) < 0))
 		err = -errno;
 	close(fd);
+	return err;
+}
+
+/* Replaces the file in one step. */
+static int replace_file(const char *path, const uint8_t *text, size_t length)
+{
+	char next[PATH_MAX + 8];
+	int err;
+
+	snprintf(next, sizeof(next), "%s.new", path);
+	err = hf_write_like(path, next, text, length);
 	if (!err && rename(next, path) < 0)
 		err = -errno;
 	if (err)

@@ -32,6 +32,9 @@ uint8_t *hf_history_text(const char *instance, size_t *length);
  * confirmed. */
 void hf_history_set_unconfirmed(const char *instance, uint32_t seconds);
 
+/* Writes a file that gets the mode and the group of `model`. Returns 0 or a negative errno. */
+int hf_write_like(const char *model, const char *path, const void *text, size_t length);
+
 /* Replaces the file with the configuration before. Returns 0 or a negative errno, logged. */
 int hf_history_go_back(const char *instance, const char *config_path);
 

@@ -117,6 +117,7 @@ static enum hf_caller needed_by_lbnode(const Holdfast__ToNode *m)
 	case HOLDFAST__TO_NODE__BODY_OVERRIDE:
 	case HOLDFAST__TO_NODE__BODY_RELOAD:
 	case HOLDFAST__TO_NODE__BODY_TRIAL:
+	case HOLDFAST__TO_NODE__BODY_STAGE:
 	case HOLDFAST__TO_NODE__BODY_CONFIRM:
 	case HOLDFAST__TO_NODE__BODY_ROLLBACK:
 	case HOLDFAST__TO_NODE__BODY_TRACE: /* clients' addresses, which are kept nowhere */

@@ -26,7 +26,7 @@ _lbctl() {
                 up | down) complete_by backend ;;
                 forget) complete_by node ;;
                 import) complete_by "keepalived ipvsadm" ;;
-                check | diff | quic | cookie | support-bundle | keepalived | ipvsadm | --write | -w | --token-file | --tls-cert | --tls-key) mapfile -t COMPREPLY < <(compgen -f -- "$word") ;;
+                check | diff | apply | init | quic | cookie | support-bundle | keepalived | ipvsadm | --write | -w | --token-file | --tls-cert | --tls-key) mapfile -t COMPREPLY < <(compgen -f -- "$word") ;;
                 lbctl) complete_by "$(sed -n '/^Commands:/,/^$/s/^  \([a-z-]*\).*/\1/p' <<<"$help")" ;;
             esac
             ;;

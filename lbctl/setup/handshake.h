@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The two messages of `lbctl join`. Each end makes a key pair for this one
+ * exchange. The request proves that its sender has the token. The reply is encrypted with a key
+ * that depends on both pairs and on the token, so it proves the same, and a token that becomes
+ * known later does not open it.
+ */
+#ifndef HF_LBCTL_HANDSHAKE_H
+#define HF_LBCTL_HANDSHAKE_H
+
+#include <sodium.h>
+#include <stdbool.h>
+
+#define HF_JOIN_PORT	 6092
+#define HF_JOIN_OVERHEAD (crypto_kx_PUBLICKEYBYTES + crypto_secretbox_MACBYTES)
+
+struct hf_join_token {
+	uint8_t bytes[16];
+};
+
+struct hf_join_pair {
+	uint8_t public_key[crypto_kx_PUBLICKEYBYTES], secret_key[crypto_kx_SECRETKEYBYTES];
+};
+
+struct hf_join_request {
+	uint8_t public_key[crypto_kx_PUBLICKEYBYTES], proof[32];
+};
+
+struct hf_join_request hf_join_request(const struct hf_join_token *token,
+				       const uint8_t public_key[crypto_kx_PUBLICKEYBYTES]);
+
+bool hf_join_is_invited(const struct hf_join_token *token, const struct hf_join_request *request);
+
+/* Writes length + HF_JOIN_OVERHEAD bytes to `reply`. Returns false if the request's key is weak. */
+bool hf_join_seal(const struct hf_join_token *token, const struct hf_join_pair *own,
+		  const struct hf_join_request *request, const char *text, size_t length,
+		  uint8_t *reply);
+
+/* Writes length - HF_JOIN_OVERHEAD bytes to `text`. Returns false if the reply is not authentic. */
+bool hf_join_open(const struct hf_join_token *token, const struct hf_join_pair *own,
+		  const uint8_t *reply, size_t length, char *text);
+
+#endif

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* lbctl init: makes this host the first node of a cluster that announces its VIPs by ARP. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbctl/import/model.h"
+#include "lbctl/setup/host.h"
+#include "lib/log.h"
+#include "lib/sections.h"
+#include "lib/subnet.h"
+
+#define ANNOUNCE \
+	"# One node holds each VIP; another takes over if it fails.\nannounce: {arp: true}\n"
+
+struct endpoint {
+	struct hf_address address;
+	char text[HF_ADDRESS_TEXT]; /* of the address */
+	uint16_t port;		    /* 0: none was given */
+};
+
+static bool read_endpoints(const struct hf_words *words, bool are_vips, struct endpoint *list)
+{
+	for (uint32_t i = 0; i < words->count; i++) {
+		struct hf_config_seed seed;
+		const bool has_port = hf_config_parse_seed(words->list[i], 0, &seed);
+
+		if (hf_address_parse(has_port ? seed.host : words->list[i], &list[i].address) < 0 ||
+		    (are_vips && !has_port)) {
+			hf_error("--%s \"%.80s\" is not an address%s port, such as 192.0.2.100:80 "
+				 "or [2001:db8::100]:80",
+				 are_vips ? "vip" : "backend", words->list[i],
+				 are_vips ? " with a" : ", with or without a");
+			return false;
+		}
+		hf_address_format(&list[i].address, list[i].text);
+		list[i].port = has_port ? seed.port : 0;
+	}
+	return true;
+}
+
+static void write_pool(FILE *out, uint16_t port, const struct endpoint *backends, uint32_t count)
+{
+	char name[HF_ADDRESS_TEXT];
+
+	fprintf(out,
+		"    - name: port-%u\n      check: {type: tcp, interval: 1, timeout: 1}\n"
+		"      backends:\n",
+		port);
+	for (const struct endpoint *b = backends; b < backends + count; b++) {
+		fprintf(out, "          - {name: \"%s\", address: \"%s\"",
+			hf_import_name_backend(&b->address, name), b->text);
+		fprintf(out, b->port ? ", port: %u}\n" : "}\n", b->port);
+	}
+}
+
+/* Each port has a pool, so that its backends are checked at that port. */
+static bool write_from_options(FILE *out, const struct hf_context *c,
+			       struct hf_config_cluster *cluster)
+{
+	struct endpoint vips[HF_WORDS_MOST], backends[HF_WORDS_MOST];
+	bool has_pool[UINT16_MAX + 1] = { false };
+	char interface[IF_NAMESIZE];
+	struct hf_prefix first;
+	struct hf_address own;
+
+	if (!read_endpoints(&c->vips, true, vips) || !read_endpoints(&c->backends, false, backends))
+		return false;
+	/* The seed makes syncd use this segment, even if the default route leads elsewhere. */
+	if (hf_prefix_parse(vips[0].text, &first) == 0 &&
+	    hf_subnet_find(&first, interface, &own) == 0)
+		hf_address_format(&own, cluster->seeds[cluster->seed_count++].host);
+	hf_host_write_head(out, cluster);
+	fputs(ANNOUNCE "services:\n", out);
+	for (const struct endpoint *v = vips; v < vips + c->vips.count; v++)
+		fprintf(out, "    - {address: \"%s\", port: %u, protocol: tcp, pool: port-%u}\n",
+			v->text, v->port, v->port);
+	fputs("pools:\n", out);
+	for (const struct endpoint *v = vips; v < vips + c->vips.count; v++) {
+		if (!has_pool[v->port])
+			write_pool(out, v->port, backends, c->backends.count);
+		has_pool[v->port] = true;
+	}
+	return true;
+}
+
+static bool write_from_file(FILE *out, const char *path, const struct hf_config_cluster *cluster)
+{
+	const struct hf_config *config;
+	struct hf_config_error error;
+
+	if (hf_config_load(path, &config, &error) < 0) {
+		hf_error("%s", error.text);
+		return false;
+	}
+	hf_host_write_head(out, cluster);
+	if (!config->announces && !config->bgp.local_as)
+		fputs(ANNOUNCE, out);
+	hf_sections_write(out, config->text, config->text_length,
+			  HF_SECTIONS_HOST | HF_SECTIONS_SHARED);
+	hf_config_free(config);
+	return true;
+}
+
+int hf_command_init(const struct hf_context *c)
+{
+	struct hf_config_cluster cluster = { HF_CONFIG_CLUSTER_DEFAULT,
+					     .port = HF_CONFIG_GOSSIP_PORT };
+	char *config = NULL;
+	int status = HF_EXIT_WRONG;
+	size_t size;
+	FILE *out = open_memstream(&config, &size);
+	bool is_written = false;
+
+	if (c->word_count && !c->vips.count && !c->backends.count)
+		is_written = write_from_file(out, c->words[0], &cluster);
+	else if (!c->word_count && c->vips.count && c->backends.count)
+		is_written = write_from_options(out, c, &cluster);
+	else
+		hf_error("init takes either a file, or --vip and --backend; see `lbctl init "
+			 "--help`");
+	fclose(out);
+	if (is_written)
+		status = hf_host_is_free(config) && hf_host_set_up(c, config, NULL)
+				 ? hf_command_invite(c)
+				 : HF_EXIT_FAILED;
+	free(config);
+	return status;
+}

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * lbctl invite: leaves a process behind that gives the key and the configuration to the first host
+ * that has the token, and ends. The token is kept nowhere else, so it ends with that process.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <stdlib.h>
+#include <string.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include "lbctl/asking/gather.h"
+#include "lbctl/config/file.h"
+#include "lbctl/memory.h"
+#include "lbctl/setup/handshake.h"
+#include "lbctl/setup/host.h"
+#include "lib/log.h"
+#include "lib/sections.h"
+#include "lib/sockaddr.h"
+#include "lib/text.h"
+
+#define VALID_S	   3600
+#define PATIENCE_S 10
+
+/* This node comes first: the route to the first seed determines the new node's address. */
+static void write_head(FILE *out, const struct hf_cluster *all, struct hf_config_cluster cluster)
+{
+	hf_address_format(&hf_cluster_local(all)->address, cluster.seeds[0].host);
+	cluster.seed_count = 1;
+	for (const struct hf_node *n = all->nodes; n < all->nodes + all->count; n++)
+		if (!n->local && n->life != HF_NODE_LEFT &&
+		    cluster.seed_count < HF_CONFIG_SEEDS_MAX)
+			hf_address_format(&n->address, cluster.seeds[cluster.seed_count++].host);
+	hf_host_write_head(out, &cluster);
+}
+
+/* Returns the key file, a 0 byte, and a configuration for a new node; or NULL, after an error. */
+static char *pack_files(const char *instance, struct hf_address *own, size_t *length)
+{
+	struct hf_cluster *all = hf_gather(instance, HF_PART_FACTS, NULL);
+	const struct hf_node *here = hf_cluster_local(all);
+	struct hf_config_error error = { "lbnode or syncd does not answer; see `lbctl status`" };
+	const struct hf_config *config = NULL;
+	char *files = NULL, *keys = NULL;
+
+	if (here && here->lbnode && here->address.family &&
+	    hf_config_load(here->lbnode->config_path, &config, &error) == 0) {
+		keys = config->cluster.key_file ? hf_read_file(config->cluster.key_file, NULL)
+						: NULL;
+		strcpy(error.text,
+		       "the cluster has no key that this user can read; try it with sudo");
+	}
+	if (keys) {
+		FILE *out = open_memstream(&files, length);
+
+		*own = here->address;
+		fwrite(keys, 1, strlen(keys) + 1, out);
+		write_head(out, all, config->cluster);
+		hf_sections_write(out, config->text, config->text_length,
+				  HF_SECTIONS_HOST | HF_SECTIONS_SHARED);
+		fclose(out);
+	} else {
+		hf_error("%s", error.text);
+	}
+	free(keys);
+	hf_config_free(config);
+	hf_cluster_free(all);
+	return files;
+}
+
+/* A connection is accepted only when its request has arrived, so no stranger can keep us waiting.
+ */
+static int open_listener(const struct hf_address *own)
+{
+	struct sockaddr_storage address;
+	const socklen_t length = hf_sockaddr_set(&address, own, HF_JOIN_PORT);
+	const int fd = socket(address.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0), wait = PATIENCE_S;
+
+	/* The former invitation's socket may not be closed yet. */
+	setsockopt(fd, SOL_SOCKET, SO_REUSEPORT, &wait, sizeof(wait));
+	setsockopt(fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &wait, sizeof(wait));
+	if (bind(fd, (struct sockaddr *)&address, length) == 0 && listen(fd, SOMAXCONN) == 0)
+		return fd;
+	hf_error("can't listen on TCP port %d: %s; see `ss -ltnp sport = :%d`", HF_JOIN_PORT,
+		 strerror(errno), HF_JOIN_PORT);
+	return -1;
+}
+
+static void answer(int fd, const char *instance, const struct hf_join_token *token,
+		   const struct hf_join_request *request)
+{
+	struct hf_join_pair pair;
+	struct hf_address own;
+	size_t length = 0;
+	char *files = pack_files(instance, &own, &length);
+	uint8_t *reply = hf_allocate(length + HF_JOIN_OVERHEAD, 1);
+
+	crypto_kx_keypair(pair.public_key, pair.secret_key);
+	if (files && hf_join_seal(token, &pair, request, files, length, reply))
+		send(fd, reply, length + HF_JOIN_OVERHEAD, MSG_NOSIGNAL);
+	free(reply);
+	free(files);
+}
+
+static void serve_once(int listener, const char *instance, const struct hf_join_token *token)
+{
+	for (;;) {
+		struct sockaddr_storage from;
+		socklen_t size = sizeof(from);
+		const int fd = accept(listener, (struct sockaddr *)&from, &size);
+		struct hf_join_request request;
+		char text[HF_ADDRESS_TEXT];
+		struct hf_address peer;
+		uint16_t port;
+
+		if (recv(fd, &request, sizeof(request), MSG_DONTWAIT) == sizeof(request) &&
+		    hf_join_is_invited(token, &request) &&
+		    hf_sockaddr_get((struct sockaddr *)&from, &peer, &port)) {
+			close(listener);
+			syslog(LOG_AUTH | LOG_NOTICE,
+			       "giving the cluster key to %s, which was invited",
+			       hf_address_format(&peer, text));
+			answer(fd, instance, token, &request);
+			return;
+		}
+		close(fd);
+	}
+}
+
+static void leave_terminal(void)
+{
+	const int nothing = open("/dev/null", O_RDWR);
+
+	setsid();
+	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
+		dup2(nothing, fd);
+}
+
+int hf_command_invite(const struct hf_context *c)
+{
+	char hex[2 * sizeof(struct hf_join_token) + 1], text[HF_ADDRESS_TEXT],
+		time[HF_DURATION_TEXT];
+	const uint32_t seconds = c->for_s ? c->for_s : VALID_S;
+	struct hf_join_token token;
+	struct hf_address own;
+	size_t length;
+	char *files = pack_files(c->instance, &own, &length);
+	int lock, listener;
+	pid_t pid;
+
+	if (!files)
+		return HF_EXIT_FAILED;
+	free(files);
+	lock = hf_invitation_cancel();
+	listener = lock < 0 ? -1 : open_listener(&own);
+	if (listener < 0)
+		return HF_EXIT_FAILED;
+	randombytes_buf(&token, sizeof(token));
+	fflush(stdout);
+	pid = fork();
+	if (pid == 0) {
+		leave_terminal();
+		alarm(seconds);
+		serve_once(listener, c->instance, &token);
+		_exit(0);
+	}
+	if (pid < 0 || pwrite(lock, &pid, sizeof(pid), 0) < 0) {
+		hf_error("can't wait for a node to join: %s", strerror(errno));
+		return HF_EXIT_FAILED;
+	}
+	printf("To add one node, run this on it within %s; `lbctl invite` makes a new token:\n"
+	       "    lbctl join %s %s\n",
+	       hf_duration_text(seconds, time), hf_address_format(&own, text),
+	       sodium_bin2hex(hex, sizeof(hex), token.bytes, sizeof(token)));
+	return HF_EXIT_FINE;
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* lbctl join: fetches the key and the configuration from the node that has made the token. */
+#include <errno.h>
+#include <netdb.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lbctl/memory.h"
+#include "lbctl/setup/handshake.h"
+#include "lbctl/setup/host.h"
+#include "lib/log.h"
+#include "lib/sections.h"
+#include "lib/time.h"
+
+#define PATIENCE_S 10
+#define TOTAL_MS   60000
+#define NEW_TOKEN  "`lbctl invite` on that node makes a new one"
+
+static int connect_to(const char *host)
+{
+	const struct addrinfo hints = { .ai_socktype = SOCK_STREAM };
+	const struct timeval patience = { .tv_sec = PATIENCE_S };
+	struct addrinfo *found = NULL;
+	char port[8];
+	int fd = -1, err;
+
+	snprintf(port, sizeof(port), "%d", HF_JOIN_PORT);
+	err = getaddrinfo(host, port, &hints, &found);
+	if (err) {
+		hf_error("%s: %s; give the address that `lbctl invite` printed", host,
+			 gai_strerror(err));
+		return -1;
+	}
+	for (const struct addrinfo *a = found; a && fd < 0; a = a->ai_next) {
+		fd = socket(a->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+		setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience));
+		setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
+		if (connect(fd, a->ai_addr, a->ai_addrlen) < 0) {
+			err = errno == EINPROGRESS ? ETIMEDOUT : errno;
+			close(fd);
+			fd = -1;
+		}
+	}
+	freeaddrinfo(found);
+	if (fd < 0 && err == ECONNREFUSED)
+		hf_error("%s expects no node: the token is used up, or has expired; " NEW_TOKEN,
+			 host);
+	else if (fd < 0)
+		hf_error("can't reach %s: %s; firewalls must allow TCP port %s", host,
+			 strerror(err), port);
+	return fd;
+}
+
+/* Returns the key file, followed by the configuration; or NULL, after an error. */
+static char *fetch_files(int fd, const char *host, const struct hf_join_token *token)
+{
+	uint8_t *reply = hf_allocate(HF_SECTIONS_MAX, 1);
+	char *files = hf_allocate(HF_SECTIONS_MAX, 1);
+	const int64_t until = hf_now().ms + TOTAL_MS;
+	struct hf_join_request request;
+	struct hf_join_pair pair;
+	size_t length = 0;
+	ssize_t got;
+
+	crypto_kx_keypair(pair.public_key, pair.secret_key);
+	request = hf_join_request(token, pair.public_key);
+	send(fd, &request, sizeof(request), MSG_NOSIGNAL);
+	while (hf_now().ms < until &&
+	       (got = read(fd, reply + length, HF_SECTIONS_MAX - length)) > 0)
+		length += (size_t)got;
+	if (!hf_join_open(token, &pair, reply, length, files)) {
+		hf_error(length ? "the reply of %s is cut short, or not from the maker of this "
+				  "token; " NEW_TOKEN
+				: "%s does not accept this token; " NEW_TOKEN,
+			 host);
+		free(files);
+		files = NULL;
+	}
+	free(reply);
+	return files;
+}
+
+int hf_command_join(const struct hf_context *c)
+{
+	struct hf_join_token token;
+	char *files = NULL;
+	size_t length = 0;
+	bool done;
+	int fd;
+
+	if (sodium_hex2bin(token.bytes, sizeof(token), c->words[1], strlen(c->words[1]), NULL,
+			   &length, NULL) < 0 ||
+	    length != sizeof(token)) {
+		hf_error("a token has %zu hexadecimal digits; `lbctl invite` on a node prints one",
+			 2 * sizeof(token));
+		return HF_EXIT_WRONG;
+	}
+	fd = hf_host_is_free(NULL) ? connect_to(c->words[0]) : -1;
+	if (fd >= 0) {
+		files = fetch_files(fd, c->words[0], &token);
+		close(fd);
+	}
+	done = files && hf_host_set_up(c, files + strlen(files) + 1, files);
+	if (files && !done)
+		hf_notice("the token is used up; " NEW_TOKEN);
+	free(files);
+	return done ? HF_EXIT_FINE : HF_EXIT_FAILED;
+}

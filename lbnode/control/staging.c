@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/control/staging.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lbnode/keep/history.h"
+#include "lib/sections.h"
+
+#define RIVAL "another `lbctl apply` has interfered; try again"
+
+const char *hf_staging_add(struct hf_staging *s, const Holdfast__Stage *piece)
+{
+	char *text;
+
+	if (s->state == HF_STAGING_BUSY || (piece->from && piece->from != s->length))
+		return RIVAL;
+	if (piece->from + piece->text.len > HF_SECTIONS_MAX)
+		return "the file is too large; copy it to each node, and run `lbctl reload`";
+	text = realloc(s->text, piece->from + piece->text.len + 1);
+	if (!text)
+		return strerror(ENOMEM);
+	if (piece->text.len)
+		memcpy(text + piece->from, piece->text.data, piece->text.len);
+	s->text = text;
+	s->length = piece->from + piece->text.len;
+	s->state = HF_STAGING_OPEN;
+	return "";
+}
+
+static bool has_hash(const struct hf_staging *s, ProtobufCBinaryData hash)
+{
+	return hash.len == sizeof(s->hash) && memcmp(hash.data, s->hash, hash.len) == 0;
+}
+
+const char *hf_staging_begin(struct hf_staging *s, const char *config_path,
+			     ProtobufCBinaryData hash)
+{
+	if (s->state != HF_STAGING_OPEN || !s->text)
+		return RIVAL;
+	crypto_generichash(s->hash, sizeof(s->hash), (uint8_t *)s->text, s->length, NULL, 0);
+	if (!has_hash(s, hash))
+		return RIVAL;
+	if (!realpath(config_path, s->path))
+		return "its configuration file is gone; see `lbctl doctor` there";
+	snprintf(s->next, sizeof(s->next), "%s.next", s->path);
+	s->state = HF_STAGING_BUSY;
+	return "";
+}
+
+int hf_staging_load(const struct hf_staging *s, const struct hf_config **config,
+		    struct hf_config_error *error)
+{
+	const struct hf_config *own;
+	char *text = NULL;
+	size_t length;
+	FILE *out;
+	int err = hf_config_load(s->path, &own, error);
+
+	if (err)
+		return err;
+	out = open_memstream(&text, &length);
+	if (out) {
+		hf_sections_write(out, own->text, own->text_length, HF_SECTIONS_OWN);
+		hf_sections_write(out, s->text, s->length, HF_SECTIONS_SHARED);
+	}
+	err = out && fclose(out) == 0 ? hf_write_like(s->path, s->next, text, length) : -ENOMEM;
+	free(text);
+	hf_config_free(own);
+	if (!err)
+		return hf_config_load(s->next, config, error);
+	snprintf(error->text, sizeof(error->text),
+		 "can't write %.300s: %s; change the file by other means, and run `lbctl reload`",
+		 s->next, strerror(-err));
+	return err;
+}
+
+static bool is_known(const char *name, const char *known)
+{
+	return !name || (known && strcmp(name, known) == 0);
+}
+
+/* Whether pool `a` names no program or file that `b` does not name in the same place. */
+static bool names_no_more(const struct hf_config_pool *a, const struct hf_config_pool *b)
+{
+	bool is_same =
+		is_known(a->discover.file, b->discover.file) &&
+		is_known(a->cookie_key_file, b->cookie_key_file) &&
+		(!a->check.command_count || a->check.command_count == b->check.command_count);
+
+	for (uint32_t i = 0; is_same && i < a->check.command_count; i++)
+		is_same = is_known(a->check.command[i], b->check.command[i]);
+	for (uint32_t i = 0; is_same && i < a->quic_count; i++)
+		is_same = is_known(a->quic[i].key_file,
+				   i < b->quic_count ? b->quic[i].key_file : NULL);
+	return is_same;
+}
+
+const char *hf_staging_judge(const struct hf_config *now, const struct hf_config *next)
+{
+	static const struct hf_config_pool none;
+	static char why[256];
+
+	if (now->cluster.insecure)
+		return "with cluster.insecure anybody could apply a file; copy it to each node, "
+		       "and "
+		       "run `lbctl reload`";
+	/* YAML has ways to begin a section that lib/sections.h does not see. */
+	if (!is_known(next->bgp.include, now->bgp.include) ||
+	    !is_known(next->bgp.bird_socket, now->bgp.bird_socket))
+		return "the section bgp names a new file; run `lbctl reload` first";
+	for (const struct hf_config_pool *p = next->pools; p < next->pools + next->pool_count;
+	     p++) {
+		bool is_harmless = names_no_more(p, &none);
+
+		for (uint32_t i = 0; i < now->pool_count && !is_harmless; i++)
+			is_harmless = names_no_more(p, &now->pools[i]);
+		if (is_harmless)
+			continue;
+		snprintf(why, sizeof(why),
+			 "pool %s names a new command or file, which only root on this node may "
+			 "do; edit the file on each node, and run `lbctl reload`",
+			 p->name);
+		return why;
+	}
+	return "";
+}
+
+static int swap_files(const struct hf_staging *s)
+{
+	return renameat2(AT_FDCWD, s->next, AT_FDCWD, s->path, RENAME_EXCHANGE);
+}
+
+const char *hf_staging_commit(struct hf_staging *s, ProtobufCBinaryData hash)
+{
+	if (s->state != HF_STAGING_PASSED || !has_hash(s, hash))
+		return "the new file has not passed its trial here";
+	if (swap_files(s) < 0)
+		return "its file can't be replaced; change it by other means, and run `lbctl "
+		       "reload`";
+	s->state = HF_STAGING_BUSY;
+	return "";
+}
+
+void hf_staging_end(struct hf_staging *s, bool is_refused)
+{
+	if (is_refused)
+		swap_files(s);
+	else
+		unlink(s->next);
+	s->state = HF_STAGING_OPEN;
+}

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Takes sections out of a configuration file's text, as they are written. A section begins at a
+ * line that has its name in the first column, and the comments just above belong to it.
+ */
+#ifndef HF_SECTIONS_H
+#define HF_SECTIONS_H
+
+#include <stddef.h>
+#include <stdio.h>
+
+enum hf_sections {
+	HF_SECTIONS_NODE = 1 << 0,   /* cluster, node: they say who this node is */
+	HF_SECTIONS_HOST = 1 << 1,   /* bgp, metrics, tables: they may depend on the host */
+	HF_SECTIONS_SHARED = 1 << 2, /* all others, also misspelt ones */
+	HF_SECTIONS_OWN = HF_SECTIONS_NODE | HF_SECTIONS_HOST,
+};
+
+/* The most that `lbctl apply` and `lbctl join` send: 65,535 backends take some 5 MB. */
+#define HF_SECTIONS_MAX (8 << 20)
+
+/* Writes the sections of these kinds. Returns the kinds that the text has. */
+unsigned int hf_sections_write(FILE *out, const char *text, size_t length, unsigned int kinds);
+
+#endif
