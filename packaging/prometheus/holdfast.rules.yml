@@ -79,6 +79,13 @@ groups:
             annotations:
                 summary: "no node holds some of the virtual next hops: flows that routers send there are lost"
                 action: "on any node: lbctl status"
+          - alert: HoldfastVipNotHeld
+            expr: sum by (job, vip) (holdfast_vip_held) == 0
+            for: 30s
+            labels: {severity: page}
+            annotations:
+                summary: "no node answers ARP or neighbour discovery for {{ $labels.vip }}"
+                action: "on any node: lbctl status"
           - alert: HoldfastNoAnswers
             expr: increase(holdfast_backend_connections_total[2m]) > 20 and increase(holdfast_backend_answered_connections_total[2m]) == 0 and holdfast_backend_answered_connections_total > 0
             for: 1m
