@@ -82,7 +82,7 @@ link_machine() { # NAME ADDRESS
 }
 make_network() {
     ip link set lo up
-    ip link add switch type bridge
+    ip link add switch address 02:00:00:00:00:01 type bridge
     ip link set switch up
     ip addr add 192.0.2.1/24 dev switch
     link_machine lb1 192.0.2.11
