@@ -5,49 +5,39 @@
 #include "lib/config/internal.h"
 #include "lib/config/server_id.h"
 #include "lib/config/sorting.h"
-#include "lib/packet/cookie.h"
 
-#define BITS_DEFAULT 10 /* 1,024 ids, and echoes of an hour */
-
-static int check_cookie_keys(struct hf_config_checker *c, uint32_t i)
+static int check_cookie_keys(const struct hf_written *w, struct hf_config_pool *pool,
+			     bool node_has_addresses)
 {
-	const struct written_pool *written = &c->written->pools[i];
-	struct hf_config_pool *pool = &c->config->pools[i];
-
-	if (!written->cookie)
-		return !written->cookie_key_file && !written->cookie_bits
-			       ? 0
-			       : hf_config_fault(c, hf_config_path("pools[%u]", i),
-						 "cookie_key_file and cookie_bits need cookie: "
-						 "timestamps; add it");
-	if (!written->cookie_key_file)
-		return hf_config_fault(c, hf_config_path("pools[%u].cookie", i),
-				       "cookies need a key; add cookie_key_file");
-	if (!c->written->node.address_count)
-		return hf_config_fault(c, hf_config_path("pools[%u].cookie", i),
+	if (!hf_written_word(w, "cookie")) {
+		pool->cookie_bits = 0;
+		if (!pool->cookie_key_file && !hf_written_get(w, "cookie_bits"))
+			return 0;
+		return hf_config_fault(
+			w, "", "cookie_key_file and cookie_bits need cookie: timestamps; add it");
+	}
+	if (!pool->cookie_key_file)
+		return hf_config_fault(w, "cookie", "cookies need a key; add cookie_key_file");
+	if (!node_has_addresses)
+		return hf_config_fault(w, "cookie",
 				       "cookies need node.addresses, to which backends return "
 				       "packets of unknown connections; add it");
 	if (!pool->last_chance)
 		return hf_config_fault(
-			c, hf_config_path("pools[%u].last_chance", i),
+			w, "last_chance",
 			"false contradicts cookies, which need lbhost on all backends; remove it");
-	pool->cookie_key_file = written->cookie_key_file;
-	return hf_config_number(c, written->cookie_bits, BITS_DEFAULT, HF_COOKIE_BITS_MIN,
-				HF_COOKIE_BITS_MAX, hf_config_path("pools[%u].cookie_bits", i),
-				&pool->cookie_bits);
+	return 0;
 }
 
-static int read_cookie_id(struct hf_config_checker *c, uint32_t pool, uint32_t i)
+static int read_cookie_id(const struct hf_written *w, struct hf_config_backend *backend,
+			  uint32_t bits)
 {
-	const char *written = c->written->pools[pool].backends[i].cookie_id;
-	struct hf_config_backend *backend = &c->config->pools[pool].backends[i];
-	uint32_t bits = c->config->pools[pool].cookie_bits;
-	const char *path = hf_config_path("pools[%u].backends[%u].cookie_id", pool, i);
+	const struct hf_written *id = hf_written_get(w, "cookie_id");
 
 	if (!bits)
-		return written ? hf_config_fault(c, path, "the pool has no cookies") : 0;
-	return hf_config_number(c, written, hf_cookie_id_of_name(backend->name, bits), 0,
-				(1U << bits) - 1, path, &backend->cookie_id);
+		return id ? hf_config_fault(id, "", "the pool has no cookies") : 0;
+	backend->cookie_id = hf_cookie_id_of_name(backend->name, bits);
+	return hf_config_number(id, HF_KEY_NUMBER, 0, (1U << bits) - 1, &backend->cookie_id);
 }
 
 static int order_ids(const void *left, const void *right)
@@ -57,15 +47,16 @@ static int order_ids(const void *left, const void *right)
 	return a->cookie_id < b->cookie_id ? -1 : a->cookie_id > b->cookie_id;
 }
 
-int hf_config_check_cookie(struct hf_config_checker *c, uint32_t i)
+int hf_config_check_cookie(const struct hf_written *w, struct hf_config_pool *pool,
+			   bool node_has_addresses)
 {
-	struct hf_config_pool *pool = &c->config->pools[i];
 	long twin;
 
-	if (check_cookie_keys(c, i) < 0)
+	if (check_cookie_keys(w, pool, node_has_addresses) < 0)
 		return -EINVAL;
 	for (uint32_t b = 0; b < pool->backend_count; b++)
-		if (read_cookie_id(c, i, b) < 0)
+		if (read_cookie_id(hf_written_entry(w, "backends", b), &pool->backends[b],
+				   pool->cookie_bits) < 0)
 			return -EINVAL;
 	if (!pool->cookie_bits)
 		return 0;
@@ -73,7 +64,7 @@ int hf_config_check_cookie(struct hf_config_checker *c, uint32_t i)
 				   order_ids);
 	if (twin < 0)
 		return 0;
-	return hf_config_fault(c, hf_config_path("pools[%u].backends[%ld].cookie_id", i, twin),
+	return hf_config_fault(hf_written_entry(w, "backends", twin), "cookie_id",
 			       "another backend has the ID %u, too; use another one, from 0 to %u",
 			       pool->backends[twin].cookie_id, (1U << pool->cookie_bits) - 1);
 }

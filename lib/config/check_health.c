@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* How a pool's backends are checked: times, thresholds, and the keys that each type of check needs.
- * And where members come from that the file does not list. */
+/* How a pool's backends are checked, and the keys that each type of check needs. And where
+ * members come from that the file does not list. */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <stdio.h>
@@ -8,19 +8,12 @@
 
 #include "lib/config/internal.h"
 
-#define INTERVAL_DEFAULT 2000 /* ms, as all times */
-#define INTERVAL_MIN	 100
-#define INTERVAL_MAX	 3600000
-#define TIMEOUT_MIN	 10
-#define COUNT_MAX	 100
-#define SLOW_START_MAX	 3600000
-#define PANIC_DEFAULT	 100 /* never: most often the backends are dead, not the checks */
-#define PATH_LENGTH_MAX	 1024
+#define TIMEOUT_MIN	10 /* ms */
+#define PATH_LENGTH_MAX 1024
 
-/* A key that only some types of check have, and whether it was written. */
+/* A key that only some types of check have. */
 struct key {
 	const char *name;
-	const char *written;
 	uint32_t types;
 	bool is_needed; /* by these types */
 };
@@ -28,35 +21,17 @@ struct key {
 #define TYPE(name) (1U << HF_CONFIG_CHECK_##name)
 #define HTTP	   (TYPE(HTTP) | TYPE(HTTPS))
 
-static const char *path_of_check(uint32_t pool, const char *key)
+static int check_timeout(const struct hf_written *w, struct hf_config_check *check)
 {
-	return hf_config_path("pools[%u].check.%s", pool, key);
-}
-
-static int check_intervals(struct hf_config_checker *c, struct hf_config_check *check,
-			   uint32_t pool)
-{
-	const struct written_check *written = &c->written->pools[pool].check;
-	uint32_t usual;
-
-	if (hf_config_seconds(c, written->interval, INTERVAL_DEFAULT, INTERVAL_MIN, INTERVAL_MAX,
-			      path_of_check(pool, "interval"), &check->interval_ms) < 0)
-		return -EINVAL;
-	usual = check->interval_ms / 2 < 1000 ? check->interval_ms / 2 : 1000;
-	if (hf_config_seconds(c, written->timeout, usual, TIMEOUT_MIN, check->interval_ms,
-			      path_of_check(pool, "timeout"), &check->timeout_ms) < 0)
-		return -EINVAL;
-	if (hf_config_number(c, written->fall, 3, 1, COUNT_MAX, path_of_check(pool, "fall"),
-			     &check->fall) < 0)
-		return -EINVAL;
-	return hf_config_number(c, written->rise, 2, 1, COUNT_MAX, path_of_check(pool, "rise"),
-				&check->rise);
+	check->timeout_ms = check->interval_ms / 2 < 1000 ? check->interval_ms / 2 : 1000;
+	return hf_config_number(hf_written_get(w, "timeout"), HF_KEY_TIME, TIMEOUT_MIN,
+				check->interval_ms, &check->timeout_ms);
 }
 
 /* "200", "200-399". */
-static int check_status(struct hf_config_checker *c, struct hf_config_check *check, uint32_t pool)
+static int check_status(const struct hf_written *w, struct hf_config_check *check)
 {
-	const char *text = c->written->pools[pool].check.status;
+	const char *text = hf_written_text(w, "status");
 	char first[8];
 	uint32_t least = 200, most = 399;
 	size_t dash;
@@ -67,9 +42,8 @@ static int check_status(struct hf_config_checker *c, struct hf_config_check *che
 		if (!hf_config_parse_number(first, &least) ||
 		    !hf_config_parse_number(text[dash] ? text + dash + 1 : first, &most) ||
 		    least < 100 || most > 599 || least > most)
-			return hf_config_fault(c, path_of_check(pool, "status"),
-					       "\"%.40s\" is not a status; use 200 or 200-399",
-					       text);
+			return hf_config_fault(
+				w, "status", "\"%.40s\" is not a status; use 200 or 200-399", text);
 	}
 	check->status_least = least;
 	check->status_most = most;
@@ -98,47 +72,45 @@ static bool is_host(const char *text)
 	return hf_config_host_is_good(name) && (port || strlen(text) <= HF_CONFIG_HOST_MAX);
 }
 
-static int check_keys(struct hf_config_checker *c, const struct written_check *check, uint32_t pool)
+static int check_keys(const struct hf_written *w, const struct hf_config_check *check)
 {
-	const struct key keys[] = {
-		{ "path", check->path, HTTP, false },
-		{ "host", check->host, HTTP, false },
-		{ "status", check->status, HTTP, false },
-		{ "body", check->body, HTTP, false },
-		{ "reported_weight", check->reported_weight ? "" : NULL, HTTP, false },
-		{ "send", check->send, TYPE(UDP), true },
-		{ "expect", check->expect, TYPE(UDP), false },
-		{ "query", check->query, TYPE(DNS), true },
-		{ "command", check->command ? "" : NULL, TYPE(COMMAND), true },
+	static const struct key keys[] = {
+		{ "path", HTTP, false },
+		{ "host", HTTP, false },
+		{ "status", HTTP, false },
+		{ "body", HTTP, false },
+		{ "reported_weight", HTTP, false },
+		{ "send", TYPE(UDP), true },
+		{ "expect", TYPE(UDP), false },
+		{ "query", TYPE(DNS), true },
+		{ "command", TYPE(COMMAND), true },
 	};
+	const struct key *end = keys + sizeof(keys) / sizeof(keys[0]);
 	const char *type = hf_config_check_name(check->type);
 
-	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
-		if (keys[i].written && !(keys[i].types >> check->type & 1))
-			return hf_config_fault(c, path_of_check(pool, keys[i].name),
-					       "a check of type %s has no such key", type);
-	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
-		if (keys[i].is_needed && !keys[i].written && keys[i].types >> check->type & 1)
-			return hf_config_fault(c, hf_config_path("pools[%u].check", pool),
-					       "a check of type %s needs the key %s", type,
-					       keys[i].name);
+	for (const struct key *k = keys; k < end; k++)
+		if (hf_written_get(w, k->name) && !(k->types >> check->type & 1))
+			return hf_config_fault(w, k->name, "a check of type %s has no such key",
+					       type);
+	for (const struct key *k = keys; k < end; k++)
+		if (k->is_needed && !hf_written_get(w, k->name) && k->types >> check->type & 1)
+			return hf_config_fault(w, "", "a check of type %s needs the key %s", type,
+					       k->name);
 	if (check->path && check->path[0] != '/')
-		return hf_config_fault(c, path_of_check(pool, "path"),
-				       "\"%.80s\" must begin with /", check->path);
+		return hf_config_fault(w, "path", "\"%.80s\" must begin with /", check->path);
 	/* libcurl would refuse each probe whose URL has blanks or quotes. */
 	if (check->path && (strpbrk(check->path, " \t\"") || strlen(check->path) > PATH_LENGTH_MAX))
-		return hf_config_fault(c, path_of_check(pool, "path"),
+		return hf_config_fault(w, "path",
 				       "has blanks or quotes, or more than %d characters; write "
 				       "them as %%20 and the like",
 				       PATH_LENGTH_MAX);
 	if (check->host && !is_host(check->host))
 		return hf_config_fault(
-			c, path_of_check(pool, "host"),
+			w, "host",
 			"\"%.80s\" is not a host; use a name or an address, with :PORT if needed",
 			check->host);
 	if (check->command && check->command[0][0] != '/')
-		return hf_config_fault(c, path_of_check(pool, "command"),
-				       "\"%.80s\" is not the full path of a program",
+		return hf_config_fault(w, "command", "\"%.80s\" is not the full path of a program",
 				       check->command[0]);
 	return 0;
 }
@@ -182,60 +154,26 @@ static struct hf_address first_host(const struct hf_prefix *vips)
 	return hf_prefix_address(vips, hf_prefix_is_host(vips) ? 0 : 1);
 }
 
-static int check_target(struct hf_config_checker *c, struct hf_config_check *check, uint32_t pool)
+static int check_target(const struct hf_written *w, struct hf_config_check *check,
+			const struct hf_config_service *service)
 {
-	const char *written = c->written->pools[pool].check.port;
-	const struct hf_config_service *service = service_of(c->config, pool);
-	uint32_t port = service && service->port == service->last_port ? service->port : 0;
-
-	if (hf_config_number(c, written, port, written ? 1 : 0, 65535, path_of_check(pool, "port"),
-			     &port) < 0)
-		return -EINVAL;
-	check->port = port;
-	check->names_port = written;
-	if (!port && check->type != HF_CONFIG_CHECK_COMMAND)
+	check->names_port = check->port;
+	if (!check->port && service && service->port == service->last_port)
+		check->port = service->port;
+	if (!check->port && check->type != HF_CONFIG_CHECK_COMMAND)
 		return hf_config_fault(
-			c, hf_config_path("pools[%u].check", pool),
-			"no service of this pool says which port to check; add port");
-	switch (c->written->pools[pool].check.through) {
-	case WRITTEN_ANY_WAY:
+			w, "", "no service of this pool says which port to check; add port");
+	if (!hf_written_get(w, "through"))
 		check->through = usual_way(check, service);
-		break;
-	case WRITTEN_ADDRESS:
-		check->through = HF_CONFIG_THROUGH_ADDRESS;
-		break;
-	case WRITTEN_TUNNEL:
-		check->through = HF_CONFIG_THROUGH_TUNNEL;
-		break;
-	}
 	if (check->through != HF_CONFIG_THROUGH_TUNNEL)
 		return 0;
 	if (check->type == HF_CONFIG_CHECK_COMMAND)
-		return hf_config_fault(c, path_of_check(pool, "through"),
-				       "a command can't be sent through a tunnel");
+		return hf_config_fault(w, "through", "a command can't be sent through a tunnel");
 	if (!service)
-		return hf_config_fault(c, path_of_check(pool, "through"),
+		return hf_config_fault(w, "through",
 				       "no service of this pool has a VIP to send checks to");
 	check->vip = first_host(&service->vips);
 	return 0;
-}
-
-static struct hf_config_check copy_check(const struct written_check *written)
-{
-	return (struct hf_config_check){
-		.type = written->type,
-		.path = written->path,
-		.host = written->host,
-		.body = written->body,
-		.reads_weight = written->reported_weight == WRITTEN_TRUE,
-		.send = written->send,
-		.expect = written->expect,
-		.send_length = written->send_length,
-		.expect_length = written->expect_length,
-		.query = written->query,
-		.command = written->command,
-		.command_count = written->command_count,
-	};
 }
 
 /* With affinity, a single client that gets no answers would be enough to blame its backend. And
@@ -248,65 +186,48 @@ static enum hf_config_passive choose_passive(const struct hf_config_pool *pool)
 		       : HF_CONFIG_PASSIVE_HALF;
 }
 
-int hf_config_check_health(struct hf_config_checker *c, uint32_t i)
+int hf_config_check_health(const struct hf_written *w, struct hf_config *config)
 {
-	const struct written_pool *written = &c->written->pools[i];
-	struct hf_config_pool *pool = &c->config->pools[i];
+	const struct hf_written *section = hf_written_get(w, "check");
+	struct hf_config_pool *pool = &config->pools[w->index];
 	struct hf_config_check *check = &pool->check;
 
-	*check = copy_check(&written->check);
-	if (hf_config_whole_seconds(c, written->slow_start, 0, 0, SLOW_START_MAX,
-				    hf_config_path("pools[%u].slow_start", i),
-				    &pool->slow_start_ms) < 0 ||
-	    hf_config_number(c, written->panic_threshold, PANIC_DEFAULT, 1, 100,
-			     hf_config_path("pools[%u].panic_threshold", i),
-			     &pool->panic_threshold) < 0)
-		return -EINVAL;
-	pool->on_down = written->on_down;
-	pool->fails_closed = written->fail_open == WRITTEN_FALSE;
-	if (pool->fails_closed && pool->panic_threshold != PANIC_DEFAULT)
-		return hf_config_fault(c, hf_config_path("pools[%u].panic_threshold", i),
+	if (pool->fails_closed && pool->panic_threshold != 100)
+		return hf_config_fault(w, "panic_threshold",
 				       "sends clients to backends that are down, which fail_open: "
 				       "false forbids; keep one of them");
-	pool->passive = written->passive ? written->passive : choose_passive(pool);
-	if (check->type == HF_CONFIG_CHECK_NONE)
-		return pool->passive != HF_CONFIG_PASSIVE_DOWN
-			       ? 0
-			       : hf_config_fault(c, hf_config_path("pools[%u].passive", i),
-						 "down needs a check, which notices when the "
-						 "backend has recovered; add one, or use report");
-	if (check_keys(c, &written->check, i) < 0 || check_intervals(c, check, i) < 0 ||
-	    check_status(c, check, i) < 0)
+	if (!hf_written_get(w, "passive"))
+		pool->passive = choose_passive(pool);
+	if (!section && pool->passive == HF_CONFIG_PASSIVE_DOWN)
+		return hf_config_fault(w, "passive",
+				       "down needs a check, which notices when the "
+				       "backend has recovered; add one, or use report");
+	if (!section)
+		return 0;
+	if (check_keys(section, check) < 0 || check_timeout(section, check) < 0 ||
+	    check_status(section, check) < 0)
 		return -EINVAL;
-	return check_target(c, check, i);
+	return check_target(section, check, service_of(config, w->index));
 }
 
-int hf_config_check_discover(struct hf_config_checker *c, uint32_t i)
+int hf_config_check_discover(const struct hf_written *w, const struct hf_config_pool *pool)
 {
-	const struct written_discover *d = &c->written->pools[i].discover;
-	struct hf_config_pool *pool = &c->config->pools[i];
-	const char *path = hf_config_path("pools[%u].discover", i);
+	const struct hf_config_discover *d = &pool->discover;
 	struct hf_config_seed server;
 
-	pool->discover = (struct hf_config_discover){ d->file, d->dns, d->type, d->server };
-	if (!d->file && !d->dns) {
-		if (d->server || d->type)
-			return hf_config_fault(c, path, "needs file or dns");
-		if (!pool->backend_count)
-			return hf_config_fault(
-				c, hf_config_path("pools[%u]", i),
-				"has no backends; list some, or have them discovered");
-		return 0;
-	}
+	if (!d->file && !d->dns && (d->server || d->type))
+		return hf_config_fault(w, "discover", "needs file or dns");
+	if (!d->file && !d->dns && !pool->backend_count)
+		return hf_config_fault(w, "",
+				       "has no backends; list some, or have them discovered");
 	if (d->file && d->dns)
-		return hf_config_fault(c, path, "file contradicts dns; keep one of them");
+		return hf_config_fault(w, "discover", "file contradicts dns; keep one of them");
 	if (d->file && (d->server || d->type))
-		return hf_config_fault(c, path, "type and server need dns, not file");
+		return hf_config_fault(w, "discover", "type and server need dns, not file");
 	if (d->file && d->file[0] != '/')
-		return hf_config_fault(c, hf_config_path("pools[%u].discover.file", i),
-				       "\"%.80s\" is not a full path", d->file);
+		return hf_config_fault(w, "discover.file", "\"%.80s\" is not a full path", d->file);
 	if (d->server && !hf_config_parse_seed(d->server, 53, &server))
-		return hf_config_fault(c, hf_config_path("pools[%u].discover.server", i),
+		return hf_config_fault(w, "discover.server",
 				       "\"%.80s\" is not the address of a server", d->server);
 	return 0;
 }

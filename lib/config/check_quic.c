@@ -13,107 +13,88 @@
 #define BOTH_MAX      19 /* of the 20 bytes of an ID the first one is taken */
 #define BOTH_IN_BLOCK 16
 
-static int check_format(struct hf_config_checker *c, uint32_t pool, uint32_t i)
+static int check_format(const struct hf_written *w, struct hf_config_quic *all)
 {
-	const struct written_quic *written = &c->written->pools[pool].quic[i];
-	struct hf_config_quic *all = c->config->pools[pool].quic, *q = &all[i];
-	uint32_t rest;
+	struct hf_config_quic *q = &all[w->index];
+	const uint32_t rest = BOTH_IN_BLOCK - q->server_id_length;
 
-	if (hf_config_number(c, written->rotation, 0, 0, HF_CONFIG_QUIC_MAX - 1,
-			     hf_config_path("pools[%u].quic_lb[%u].rotation", pool, i),
-			     &q->rotation) < 0 ||
-	    hf_config_number(c, written->server_id_length, 8, 1, HF_CONFIG_SERVER_ID_MAX,
-			     hf_config_path("pools[%u].quic_lb[%u].server_id_length", pool, i),
-			     &q->server_id_length) < 0)
+	q->nonce_length = rest < NONCE_MIN ? NONCE_MIN : rest;
+	if (hf_config_number(hf_written_get(w, "nonce_length"), HF_KEY_NUMBER, NONCE_MIN,
+			     BOTH_MAX - q->server_id_length, &q->nonce_length) < 0)
 		return -EINVAL;
-	rest = BOTH_IN_BLOCK - q->server_id_length;
-	if (hf_config_number(c, written->nonce_length, rest < NONCE_MIN ? NONCE_MIN : rest,
-			     NONCE_MIN, BOTH_MAX - q->server_id_length,
-			     hf_config_path("pools[%u].quic_lb[%u].nonce_length", pool, i),
-			     &q->nonce_length) < 0)
-		return -EINVAL;
-	q->key_file = written->key_file;
-	for (uint32_t j = 0; j < i; j++)
-		if (all[j].rotation == q->rotation)
-			return hf_config_fault(
-				c, hf_config_path("pools[%u].quic_lb[%u].rotation", pool, i),
-				"%u is already used; each entry needs its own", q->rotation);
+	for (uint32_t i = 0; i < w->index; i++)
+		if (all[i].rotation == q->rotation)
+			return hf_config_fault(w, "rotation",
+					       "%u is already used; each entry needs its own",
+					       q->rotation);
 	return 0;
 }
 
-static int read_server_id(struct hf_config_checker *c, uint32_t pool, uint32_t i, uint32_t longest)
+static int read_server_id(const struct hf_written *w, struct hf_config_backend *backend,
+			  uint32_t longest)
 {
-	const struct written_backend *written = &c->written->pools[pool].backends[i];
-	struct hf_config_backend *backend = &c->config->pools[pool].backends[i];
-	const char *path = hf_config_path("pools[%u].backends[%u].server_id", pool, i), *end;
+	const char *text = hf_written_text(w, "server_id"), *end;
 	size_t length;
 
 	hf_server_id_of_name(backend->name, backend->server_id);
-	if (!written->server_id)
+	if (!text)
 		return 0;
 	if (!longest)
-		return hf_config_fault(c, path, "needs quic_lb in the pool");
+		return hf_config_fault(w, "server_id", "needs quic_lb in the pool");
 	memset(backend->server_id, 0, sizeof(backend->server_id));
-	if (sodium_hex2bin(backend->server_id, sizeof(backend->server_id), written->server_id,
-			   strlen(written->server_id), NULL, &length, &end) < 0 ||
+	if (sodium_hex2bin(backend->server_id, sizeof(backend->server_id), text, strlen(text), NULL,
+			   &length, &end) < 0 ||
 	    *end)
-		return hf_config_fault(c, path, "\"%.40s\" is not 1 to %d bytes as hex digits",
-				       written->server_id, HF_CONFIG_SERVER_ID_MAX);
+		return hf_config_fault(w, "server_id",
+				       "\"%.40s\" is not 1 to %d bytes as hex digits", text,
+				       HF_CONFIG_SERVER_ID_MAX);
 	if (length < longest)
-		return hf_config_fault(c, path, "%zu bytes, but quic_lb reads %u", length, longest);
+		return hf_config_fault(w, "server_id", "%zu bytes, but quic_lb reads %u", length,
+				       longest);
 	return 0;
 }
 
-struct named {
-	const uint8_t *server_id;
-	uint32_t length; /* bytes that are compared */
-};
-
 static int order_server_ids(const void *left, const void *right)
 {
-	const struct named *a = left, *b = right;
-
-	return memcmp(a->server_id, b->server_id, a->length);
+	return memcmp(left, right, HF_CONFIG_SERVER_ID_MAX);
 }
 
 /* Returns the index of a backend whose server ID begins like that of an earlier one, in the first
  * `shortest` bytes; -1: there is none. */
 static long find_namesake(const struct hf_config_pool *pool, uint32_t shortest)
 {
-	struct named *named = calloc(pool->backend_count + 1, sizeof(*named));
-	long twin = -1;
+	uint8_t(*ids)[HF_CONFIG_SERVER_ID_MAX] = calloc(pool->backend_count + 1, sizeof(*ids));
+	long twin;
 
-	for (uint32_t i = 0; named && i < pool->backend_count; i++)
-		named[i] = (struct named){ pool->backends[i].server_id, shortest };
-	if (named)
-		twin = hf_config_find_twin(named, pool->backend_count, sizeof(*named),
-					   order_server_ids);
-	free(named);
+	if (!ids)
+		return -1;
+	for (uint32_t i = 0; i < pool->backend_count; i++)
+		memcpy(ids[i], pool->backends[i].server_id, shortest);
+	twin = hf_config_find_twin(ids, pool->backend_count, sizeof(*ids), order_server_ids);
+	free(ids);
 	return twin;
 }
 
-int hf_config_check_quic(struct hf_config_checker *c, uint32_t i)
+int hf_config_check_quic(const struct hf_written *w, struct hf_config_pool *pool)
 {
-	struct hf_config_pool *pool = &c->config->pools[i];
 	uint32_t longest = 0, shortest = HF_CONFIG_SERVER_ID_MAX;
 	long twin;
 
-	pool->quic_count = c->written->pools[i].quic_count;
 	for (uint32_t q = 0; q < pool->quic_count; q++) {
 		uint32_t *length = &pool->quic[q].server_id_length;
 
-		if (check_format(c, i, q) < 0)
+		if (check_format(hf_written_entry(w, "quic_lb", q), pool->quic) < 0)
 			return -EINVAL;
 		longest = *length > longest ? *length : longest;
 		shortest = *length < shortest ? *length : shortest;
 	}
 	for (uint32_t b = 0; b < pool->backend_count; b++)
-		if (read_server_id(c, i, b, longest) < 0)
+		if (read_server_id(hf_written_entry(w, "backends", b), &pool->backends[b],
+				   longest) < 0)
 			return -EINVAL;
 	twin = longest ? find_namesake(pool, shortest) : -1;
 	if (twin >= 0)
-		return hf_config_fault(c,
-				       hf_config_path("pools[%u].backends[%ld].server_id", i, twin),
+		return hf_config_fault(hf_written_entry(w, "backends", twin), "server_id",
 				       "another backend's begins with the same %u byte%s; use "
 				       "another one, or a longer server_id_length",
 				       shortest, shortest == 1 ? "" : "s");

@@ -22,13 +22,14 @@ static bool can_be_served(uint8_t protocol)
 	return !memchr(others, protocol, sizeof(others));
 }
 
-static int check_protocol(struct hf_config_checker *c, const char *text, uint32_t i,
-			  uint8_t *protocol)
+static int check_protocol(const struct hf_written *w, uint8_t *protocol)
 {
+	const char *text = hf_written_text(w, "protocol");
+
 	if (hf_protocol_parse(text, protocol) == 0 && can_be_served(*protocol))
 		return 0;
 	return hf_config_fault(
-		c, hf_config_path("services[%u].protocol", i),
+		w, "protocol",
 		"\"%.20s\" is not a service's protocol; use tcp, udp, sctp, dccp, udplite, "
 		"gre, esp, a number, or all",
 		text);
@@ -39,55 +40,53 @@ static bool has_ports(uint8_t protocol)
 	return protocol == IPPROTO_TCP || protocol == IPPROTO_UDP;
 }
 
-static int check_ports(struct hf_config_checker *c, const char *text, uint32_t i,
-		       struct hf_config_service *s)
+static int check_ports(const struct hf_written *w, struct hf_config_service *s)
 {
-	const char *path = hf_config_path("services[%u].port", i);
+	const char *text = hf_written_text(w, "port");
 	char protocol[HF_PROTOCOL_TEXT];
 
 	if (!text && has_ports(s->protocol))
-		return hf_config_fault(c, hf_config_path("services[%u]", i),
+		return hf_config_fault(w, "",
 				       "port is missing; use 1 to 65535, a range like 5000-5999, "
 				       "or all");
 	if (hf_ports_parse(text ? text : "all", &s->port, &s->last_port) < 0)
-		return hf_config_fault(c, path,
+		return hf_config_fault(w, "port",
 				       "\"%.20s\" is not a port; use 1 to 65535, a range like "
 				       "5000-5999, or all",
 				       text);
 	if (has_ports(s->protocol) || (!s->port && s->last_port == UINT16_MAX))
 		return 0;
-	return hf_config_fault(c, path, "protocol %s has no ports; remove port",
+	return hf_config_fault(w, "port", "protocol %s has no ports; remove port",
 			       hf_protocol_format(s->protocol, protocol));
 }
 
-static int find_service_pool(struct hf_config_checker *c, const char *name, uint32_t i,
+static int find_service_pool(const struct hf_written *w, const struct hf_config *config,
 			     uint32_t *pool)
 {
-	for (uint32_t p = 0; p < c->config->pool_count; p++) {
-		if (strcmp(c->config->pools[p].name, name) == 0) {
-			*pool = p;
+	const char *name = hf_written_text(w, "pool");
+
+	for (*pool = 0; *pool < config->pool_count; ++*pool)
+		if (strcmp(config->pools[*pool].name, name) == 0)
 			return 0;
-		}
-	}
-	return hf_config_fault(c, hf_config_path("services[%u].pool", i),
-			       "there is no pool \"%.63s\"; define it under pools", name);
+	return hf_config_fault(w, "pool", "there is no pool \"%.63s\"; define it under pools",
+			       name);
 }
 
 /* lbhost would mistake a client's datagrams to this port for tunnels inside tunnels. */
-static int check_tunnel_port(struct hf_config_checker *c, const struct hf_config_service *service,
-			     uint32_t i)
+static int check_tunnel_port(const struct hf_written *w, const struct hf_config *config,
+			     const struct hf_config_service *service)
 {
 	bool taken = service->port == HF_GUE_PORT;
 
 	if (service->protocol != IPPROTO_UDP || service->port != service->last_port)
 		return 0;
-	for (uint32_t p = 0; p < c->config->pool_count; p++)
-		taken |= c->config->pools[p].encapsulation == HF_CONFIG_GUE &&
-			 c->config->pools[p].gue_port == service->port;
+	for (uint32_t p = 0; p < config->pool_count; p++)
+		taken |= config->pools[p].encapsulation == HF_CONFIG_GUE &&
+			 config->pools[p].gue_port == service->port;
 	if (!taken)
 		return 0;
 	return hf_config_fault(
-		c, hf_config_path("services[%u].port", i),
+		w, "port",
 		"UDP port %u is that of GUE tunnels, which must not come from clients; use "
 		"another",
 		service->port);
@@ -97,56 +96,41 @@ static int check_tunnel_port(struct hf_config_checker *c, const struct hf_config
 #define IPV4_BITS_MIN 16
 #define IPV6_BITS_MIN 32
 
-static int check_vips(struct hf_config_checker *c, const char *text, uint32_t i,
-		      struct hf_prefix *vips)
+static int check_vips(const struct hf_written *w, struct hf_prefix *vips)
 {
-	const char *path = hf_config_path("services[%u].address", i);
+	const char *text = hf_written_text(w, "address");
 
 	if (hf_prefix_parse(text, vips) < 0)
-		return hf_config_fault(c, path,
+		return hf_config_fault(w, "address",
 				       "\"%.80s\" is neither an IPv4 nor an IPv6 address, nor a "
 				       "prefix",
 				       text);
 	if (!hf_address_is_routable(&vips->address))
 		return hf_config_fault(
-			c, path, "%s can't be a VIP: it is not a single host's address", text);
+			w, "address", "%s can't be a VIP: it is not a single host's address", text);
 	if (!hf_prefix_is_exact(text, vips))
-		return hf_config_fault(c, path,
+		return hf_config_fault(w, "address",
 				       "\"%.80s\" has bits beyond its length; write the address "
 				       "alone, or the prefix",
 				       text);
 	if (vips->length < (vips->address.family == 4 ? IPV4_BITS_MIN : IPV6_BITS_MIN))
-		return hf_config_fault(c, path, "%s is too large; a service can have a /%d at most",
-				       text,
+		return hf_config_fault(w, "address",
+				       "%s is too large; a service can have a /%d at most", text,
 				       vips->address.family == 4 ? IPV4_BITS_MIN : IPV6_BITS_MIN);
 	return 0;
 }
 
-static int check_service(struct hf_config_checker *c, uint32_t i)
+static int check_service(const struct hf_written *w, struct hf_config *config)
 {
-	const struct written_service *written = &c->written->services[i];
-	struct hf_config_service *service = &c->config->services[i];
+	struct hf_config_service *service = &config->services[w->index];
 
-	service->stateless = written->stateless;
-	service->mptcp = written->mptcp;
-	if (check_vips(c, written->address, i, &service->vips) < 0 ||
-	    check_protocol(c, written->protocol, i, &service->protocol) < 0 ||
-	    check_ports(c, written->port, i, service) < 0 ||
-	    find_service_pool(c, written->pool, i, &service->pool) < 0)
+	if (check_vips(w, &service->vips) < 0 || check_protocol(w, &service->protocol) < 0 ||
+	    check_ports(w, service) < 0 || find_service_pool(w, config, &service->pool) < 0)
 		return -EINVAL;
 	if (service->mptcp && (service->protocol != IPPROTO_TCP || service->stateless))
-		return hf_config_fault(c, hf_config_path("services[%u].mptcp", i),
+		return hf_config_fault(w, "mptcp",
 				       "needs protocol tcp, and contradicts stateless; remove it");
-	return check_tunnel_port(c, service, i);
-}
-
-static unsigned long line_of_service(struct hf_config_checker *c,
-				     const struct hf_config_service *service)
-{
-	char path[HF_CONFIG_PATH];
-
-	snprintf(path, sizeof(path), "services[%u]", (uint32_t)(service - c->config->services));
-	return hf_config_locate(c->text, path);
+	return check_tunnel_port(w, config, service);
 }
 
 static bool same_but_ports(const struct hf_config_service *a, const struct hf_config_service *b)
@@ -175,72 +159,69 @@ static bool is_crossing(const struct hf_config_service *a, const struct hf_confi
 
 /* The services are sorted: those with the same VIPs and protocol are adjacent, in the order of
  * their first ports. */
-static int check_overlaps(struct hf_config_checker *c, const struct hf_sortable *s, uint32_t count)
+static int check_overlaps(const struct hf_written *list, const struct hf_sortable *s)
 {
-	const struct hf_config_service *ranges[RANGES_MOST];
+	const struct hf_sortable *ranges[RANGES_MOST];
 	uint32_t range_count = 0;
 	char text[96];
 
-	for (uint32_t i = 0; i < count; i++) {
+	for (uint32_t i = 0; i < list->count; i++) {
+		const struct hf_written *w = list->entries[s[i].index];
 		const struct hf_config_service *now = s[i].entry,
 					       *before = i ? s[i - 1].entry : NULL;
 
 		if (before && hf_config_is_same_service(before, now))
-			return hf_config_fault(c,
-					       hf_config_path("services[%u].address", s[i].index),
-					       "%s is already the service in line %lu",
+			return hf_config_fault(w, "address", "%s is already the service in line %u",
 					       format_service(now, text, sizeof(text)),
-					       line_of_service(c, before));
+					       list->entries[s[i - 1].index]->line);
 		if (!before || !same_but_ports(before, now))
 			range_count = 0;
 		for (uint32_t r = 0; r < range_count; r++)
-			if (is_crossing(ranges[r], now))
+			if (is_crossing(ranges[r]->entry, now))
 				return hf_config_fault(
-					c, hf_config_path("services[%u].port", s[i].index),
-					"%s partly overlaps the service in line %lu; let one "
+					w, "port",
+					"%s partly overlaps the service in line %u; let one "
 					"contain the other, or separate them",
 					format_service(now, text, sizeof(text)),
-					line_of_service(c, ranges[r]));
+					list->entries[ranges[r]->index]->line);
 		if (now->port == now->last_port)
 			continue;
 		if (range_count == RANGES_MOST)
-			return hf_config_fault(c, hf_config_path("services[%u].port", s[i].index),
-					       "more than %d ranges of ports for one address and "
-					       "protocol",
-					       RANGES_MOST);
-		ranges[range_count++] = now;
+			return hf_config_fault(
+				w, "port",
+				"more than %d ranges of ports for one address and protocol",
+				RANGES_MOST);
+		ranges[range_count++] = &s[i];
 	}
 	return 0;
 }
 
-/* The lengths of VIPs' prefixes, other than those of single addresses. */
+/* One of the VIPs' prefixes for each family and length, other than those of single addresses. */
 #define LENGTHS_MOST 8
 struct lengths {
-	struct {
-		uint32_t family, length;
-	} list[LENGTHS_MOST];
+	const struct hf_prefix *list[LENGTHS_MOST];
 	uint32_t count;
 };
 
-static int collect_lengths(struct hf_config_checker *c, struct lengths *lengths)
+static int collect_lengths(const struct hf_written *list, const struct hf_config *config,
+			   struct lengths *lengths)
 {
-	for (uint32_t i = 0; i < c->config->service_count; i++) {
-		const struct hf_prefix *vips = &c->config->services[i].vips;
+	for (uint32_t i = 0; i < config->service_count; i++) {
+		const struct hf_prefix *vips = &config->services[i].vips;
 		uint32_t k = 0;
 
-		while (k < lengths->count && (lengths->list[k].family != vips->address.family ||
-					      lengths->list[k].length != vips->length))
+		while (k < lengths->count &&
+		       (lengths->list[k]->address.family != vips->address.family ||
+			lengths->list[k]->length != vips->length))
 			k++;
 		if (k < lengths->count || hf_prefix_is_host(vips))
 			continue;
 		if (k == LENGTHS_MOST)
 			return hf_config_fault(
-				c, hf_config_path("services[%u].address", i),
+				list->entries[i], "address",
 				"VIPs have prefixes of more than %d different lengths; use fewer",
 				LENGTHS_MOST);
-		lengths->list[k].family = vips->address.family;
-		lengths->list[k].length = vips->length;
-		lengths->count++;
+		lengths->list[lengths->count++] = vips;
 	}
 	return 0;
 }
@@ -270,33 +251,33 @@ static const struct hf_sortable *find_vips(const struct hf_address *address,
 		bsearch(&vips, s, count, sizeof(*s), order_vips_and_service);
 
 	for (uint32_t i = 0; i < lengths->count && !found; i++) {
-		if (lengths->list[i].family != address->family)
+		if (lengths->list[i]->address.family != address->family)
 			continue;
-		vips = hf_prefix_of(address, lengths->list[i].length);
+		vips = hf_prefix_of(address, lengths->list[i]->length);
 		found = bsearch(&vips, s, count, sizeof(*s), order_vips_and_service);
 	}
 	return found;
 }
 
 /* Checks that no VIP is a backend's own address. */
-static int check_circles(struct hf_config_checker *c, const struct hf_sortable *s, uint32_t count)
+static int check_circles(const struct hf_written *list, const struct hf_config *config,
+			 const struct hf_sortable *s)
 {
-	const struct hf_config *config = c->config;
 	struct lengths lengths = { .count = 0 };
 
-	if (collect_lengths(c, &lengths) < 0)
+	if (collect_lengths(list, config, &lengths) < 0)
 		return -EINVAL;
 	for (uint32_t p = 0; p < config->pool_count; p++) {
 		const struct hf_config_pool *pool = &config->pools[p];
 
 		for (uint32_t b = 0; b < pool->backend_count; b++) {
 			const struct hf_sortable *found =
-				find_vips(&pool->backends[b].address, &lengths, s, count);
+				find_vips(&pool->backends[b].address, &lengths, s, list->count);
 			char text[HF_ADDRESS_TEXT];
 
 			if (found)
 				return hf_config_fault(
-					c, hf_config_path("services[%u].address", found->index),
+					list->entries[found->index], "address",
 					"%s is a backend's own address, too: packets for it would "
 					"loop",
 					hf_address_format(&pool->backends[b].address, text));
@@ -317,22 +298,22 @@ static int order_services(const void *left, const void *right)
 	return order ? order : (int)r->last_port - (int)l->last_port;
 }
 
-int hf_config_check_services(struct hf_config_checker *c)
+int hf_config_check_services(const struct hf_written *root, struct hf_config *config)
 {
-	const struct hf_config *config = c->config;
+	const struct hf_written *list = hf_written_get(root, "services");
 	struct hf_sortable *s;
 	int err;
 
 	for (uint32_t i = 0; i < config->service_count; i++)
-		if (check_service(c, i) < 0)
+		if (check_service(list->entries[i], config) < 0)
 			return -EINVAL;
 	s = hf_config_sort(config->services, config->service_count, sizeof(*config->services),
 			   order_services);
 	if (!s)
-		return hf_config_fault(c, "services", "out of memory");
-	err = check_overlaps(c, s, config->service_count);
+		return hf_config_fault(list, "", "out of memory");
+	err = check_overlaps(list, s);
 	if (!err)
-		err = check_circles(c, s, config->service_count);
+		err = check_circles(list, config, s);
 	free(s);
 	return err;
 }

@@ -9,135 +9,208 @@
 #include "lib/config/internal.h"
 #include "lib/text.h"
 
-#define FILE_MAX (64UL << 20) /* 65,535 backends take some 5 MB */
-
-/* A configuration with the texts that it points to. Callers see only the first member. */
-struct loaded {
-	struct hf_config config;
-	struct written_config *written;
+/* Memory for a configuration's texts and lists: a list of blocks. */
+struct config_block {
+	struct config_block *next;
+	max_align_t bytes[];
 };
 
-/* Reads all of the file, which may be a pipe, into text->bytes. Returns 0 or a negative errno. */
-static int read_whole_file(FILE *file, struct hf_config_text *text)
-{
-	size_t room = 0, got;
-	char *bytes;
+/* A configuration with all that it points to. Callers see only the first member. */
+struct loaded {
+	struct hf_config config;
+	struct config_block *blocks;
+};
 
-	do {
-		room = room ? 2 * room : 65536;
-		bytes = room > FILE_MAX ? NULL : realloc(text->bytes, room);
-		if (!bytes)
-			return room > FILE_MAX ? -EFBIG : -ENOMEM;
-		text->bytes = bytes;
-		got = fread(bytes + text->length, 1, room - text->length, file);
-		text->length += got;
-	} while (text->length == room);
-	return ferror(file) ? -errno : 0;
+/* Returns zeroed memory that lasts as long as the configuration, or NULL. */
+static void *allocate_block(struct loaded *loaded, size_t size)
+{
+	struct config_block *block = calloc(1, sizeof(*block) + size);
+
+	if (!block)
+		return NULL;
+	block->next = loaded->blocks;
+	loaded->blocks = block;
+	return block->bytes;
 }
 
-static int read_file(const char *path, struct hf_config_text *text, struct hf_config_error *error)
+static void free_loaded(struct loaded *loaded)
 {
-	FILE *file = fopen(path, "re");
-	int err;
+	while (loaded->blocks) {
+		struct config_block *block = loaded->blocks;
 
-	*text = (struct hf_config_text){ .path = path };
-	err = file ? read_whole_file(file, text) : -errno;
-	if (file)
-		fclose(file);
-	if (err) {
-		free(text->bytes);
-		snprintf(error->text, sizeof(error->text), "%s: can't read it: %s", path,
-			 strerror(-err));
+		loaded->blocks = block->next;
+		free(block);
 	}
+	free(loaded->config.text);
+	free(loaded);
+}
+
+static int keep_text(struct loaded *loaded, const struct hf_written *w, const char **to)
+{
+	char *copy = allocate_block(loaded, w->length + 1);
+
+	if (!copy)
+		return -ENOMEM;
+	*to = memcpy(copy, w->text, w->length);
+	return 0;
+}
+
+static int fill_text(struct loaded *loaded, const struct hf_config_key *key,
+		     const struct hf_written *w, char *section)
+{
+	const char **to = (const char **)(section + key->at);
+
+	if (w && key->kind == HF_KEY_NAME && !hf_config_name_is_good(w->text))
+		return hf_config_fault(
+			w, "",
+			"\"%.80s\" is not a name; use 1 to %d letters, digits, '.', '_' or '-'",
+			w->text, HF_CONFIG_NAME_MAX);
+	if (!key->size)
+		return 0;
+	if (w && key->kind == HF_KEY_BYTES)
+		*(uint32_t *)(section + key->count_at) = w->length;
+	*to = key->usual_text;
+	return w ? keep_text(loaded, w, to) : 0;
+}
+
+static int fill_number(const struct hf_config_key *key, const struct hf_written *w, char *section)
+{
+	uint32_t value = 0;
+	int err = hf_config_number(w, key->kind, key->lowest, key->highest, &value);
+
+	hf_config_set_number(key, section, w ? value : key->usual);
 	return err;
 }
 
-/* Allocates arrays for all that was written; the checks fill them. Returns false if there is no
- * memory. */
-static bool allocate_arrays(struct hf_config *config, const struct written_config *written)
-{
-	config->services = calloc(written->service_count, sizeof(*config->services));
-	config->pools = calloc(written->pool_count, sizeof(*config->pools));
-	if (!config->services || !config->pools)
-		return false;
-	config->service_count = written->service_count;
-	config->pool_count = written->pool_count;
-	for (uint32_t i = 0; i < config->pool_count; i++) {
-		struct hf_config_pool *pool = &config->pools[i];
+static int fill_section(struct loaded *loaded, const struct hf_config_key *keys,
+			const struct hf_written *w, char *section);
 
-		pool->backend_count = written->pools[i].backend_count;
-		pool->backends = calloc(pool->backend_count + 1, sizeof(*pool->backends));
-		if (!pool->backends)
-			return false;
+/* A missing list of sections is empty, and a missing list of texts is NULL. */
+static int fill_list(struct loaded *loaded, const struct hf_config_key *key,
+		     const struct hf_written *w, char *section)
+{
+	const size_t size = key->keys ? key->entry_size : sizeof(char *);
+	const uint32_t count = w ? w->count : 0;
+	char *entries = section + key->at;
+	int err = 0;
+
+	if (!key->size || (!w && !key->keys))
+		return 0;
+	if (!key->is_array) {
+		entries = allocate_block(loaded, (count + 1) * size);
+		memcpy(section + key->at, &entries, sizeof(entries));
 	}
-	return true;
+	if (!entries)
+		return -ENOMEM;
+	*(uint32_t *)(section + key->count_at) = count;
+	for (uint32_t i = 0; i < count && !err; i++)
+		err = key->keys ? fill_section(loaded, key->keys, w->entries[i], entries + i * size)
+				: keep_text(loaded, w->entries[i], (const char **)entries + i);
+	return err;
 }
 
-static int fill_config(struct loaded *loaded, const struct hf_config_text *text,
-		       struct hf_config_error *error)
+/* Sets a key's member to what was written, or to its default if `w` is NULL. */
+static int fill_key(struct loaded *loaded, const struct hf_config_key *key,
+		    const struct hf_written *w, char *section)
 {
-	struct hf_config_checker checker = {
-		.text = text, .error = error, .written = loaded->written, .config = &loaded->config
-	};
+	switch (key->kind) {
+	case HF_KEY_TEXT:
+	case HF_KEY_NAME:
+	case HF_KEY_BYTES:
+		return fill_text(loaded, key, w, section);
+	case HF_KEY_WORD:
+		hf_config_set_number(key, section, w ? w->word : key->usual);
+		break;
+	case HF_KEY_NUMBER:
+	case HF_KEY_TIME:
+	case HF_KEY_SECONDS:
+		return fill_number(key, w, section);
+	case HF_KEY_TEXTS:
+	case HF_KEY_LIST:
+		return fill_list(loaded, key, w, section);
+	case HF_KEY_SECTION:
+		return fill_section(loaded, key->keys, w, section + key->at);
+	case HF_KEY_PARSED:
+		break;
+	}
+	return 0;
+}
 
-	if (!allocate_arrays(&loaded->config, loaded->written))
-		return hf_config_fault(&checker, "services", "out of memory");
-	return hf_config_check(&checker);
+static int fill_section(struct loaded *loaded, const struct hf_config_key *keys,
+			const struct hf_written *w, char *section)
+{
+	int err = 0;
+
+	if (!w && keys->is_required)
+		return 0;
+	for (const struct hf_config_key *key = keys; key->name && !err; key++)
+		err = fill_key(loaded, key, hf_written_get(w, key->name), section);
+	return err;
 }
 
 /* If the text is valid, the configuration takes over its bytes. */
-static int load_text(struct hf_config_text *text, const struct hf_config **config,
-		     struct hf_config_error *error)
+static int load_text(struct hf_config_text *text, const struct hf_config **config)
 {
 	struct loaded *loaded = calloc(1, sizeof(*loaded));
+	struct hf_written *root;
 	int err;
 
-	if (!loaded) {
-		snprintf(error->text, sizeof(error->text), "%s: out of memory", text->path);
+	if (!loaded)
 		return -ENOMEM;
-	}
-	err = hf_config_read(text, &loaded->written, error);
+	err = hf_written_read(text, &root);
 	if (!err)
-		err = fill_config(loaded, text, error);
+		err = fill_section(loaded, hf_config_keys, root, (char *)&loaded->config);
+	if (!err)
+		err = hf_config_check(root, &loaded->config);
+	hf_written_free(root);
 	if (err) {
-		hf_config_show_unseen(text, error);
-		hf_config_free(&loaded->config);
+		free_loaded(loaded);
 		return err;
 	}
 	loaded->config.text = text->bytes;
 	loaded->config.text_length = text->length;
-	text->bytes = NULL;
 	*config = &loaded->config;
 	return 0;
 }
 
+static int read_file(struct hf_config_text *text)
+{
+	FILE *file = fopen(text->path, "re");
+	int err = file ? hf_config_read_bytes(file, text) : -errno;
+
+	if (file)
+		fclose(file);
+	if (err) {
+		free(text->bytes);
+		snprintf(text->error->text, sizeof(text->error->text), "%s: can't read it: %s",
+			 text->path, strerror(-err));
+	}
+	return err;
+}
+
 int hf_config_load(const char *path, const struct hf_config **config, struct hf_config_error *error)
 {
-	struct hf_config_text text;
-	int err = read_file(path, &text, error);
+	struct hf_config_text text = { .path = path, .error = error };
+	int err = read_file(&text);
 
 	if (err)
 		return err;
-	err = load_text(&text, config, error);
+	err = load_text(&text, config);
+	if (!err)
+		return 0;
+	if (err == -ENOMEM)
+		snprintf(error->text, sizeof(error->text), "%s: out of memory", path);
+	else
+		hf_config_show_unseen(&text, error);
+	hf_text_calm(error->text);
 	free(text.bytes);
-	if (err)
-		hf_text_calm(error->text);
 	return err;
 }
 
 void hf_config_free(const struct hf_config *config)
 {
-	struct loaded *loaded = (struct loaded *)config;
-
-	if (!loaded)
-		return;
-	for (uint32_t i = 0; i < config->pool_count; i++)
-		free(config->pools[i].backends);
-	free(config->pools);
-	free(config->services);
-	free(config->text);
-	hf_config_free_written(loaded->written);
-	free(loaded);
+	if (config)
+		free_loaded((struct loaded *)config);
 }
 
 bool hf_config_is_same_service(const struct hf_config_service *a, const struct hf_config_service *b)
@@ -152,23 +225,6 @@ bool hf_config_is_vip(const struct hf_config *config, const struct hf_address *a
 		if (hf_prefix_contains(&config->services[i].vips, address))
 			return true;
 	return false;
-}
-
-const char *hf_config_check_name(enum hf_config_check_type type)
-{
-	static const char *const names[] = {
-		[HF_CONFIG_CHECK_NONE] = "none",       [HF_CONFIG_CHECK_TCP] = "tcp",
-		[HF_CONFIG_CHECK_HTTP] = "http",       [HF_CONFIG_CHECK_HTTPS] = "https",
-		[HF_CONFIG_CHECK_UDP] = "udp",	       [HF_CONFIG_CHECK_DNS] = "dns",
-		[HF_CONFIG_CHECK_COMMAND] = "command",
-	};
-
-	return names[type];
-}
-
-const char *hf_config_encapsulation_name(enum hf_config_encapsulation encapsulation)
-{
-	return encapsulation == HF_CONFIG_IPIP ? "ipip" : "gue";
 }
 
 uint64_t hf_config_pins(uint32_t flows)

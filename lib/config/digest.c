@@ -4,21 +4,17 @@
  * is under way. So a file must have the same digest in every version that accepts it:
  * tests/golden/configs has files with the digests that they keep.
  *
- * What is hashed now stays as it is. A key that is added counts only where it is used, with its
- * name before it, at the end of its service, pool or backend:
- *
- *	if (pool->new_key) {
- *		hash_text(hash, "new_key");
- *		hash_bytes(hash, &pool->new_key, sizeof(pool->new_key));
- *	}
- *
- * Then add a file that uses it to tests/golden/configs.
+ * What is hashed now stays as it is. A new word, number or text of schema.c needs no code here:
+ * hash_keys() adds it if it does not have its default. Add a file that uses it to
+ * tests/golden/configs.
  */
 #include "lib/config/digest.h"
 
 #include <string.h>
 
-static const unsigned char key[crypto_generichash_BYTES_MIN] = "holdfast config";
+#include "lib/config/schema.h"
+
+static const unsigned char seed[crypto_generichash_BYTES_MIN] = "holdfast config";
 
 static void hash_bytes(struct hf_config_hash *hash, const void *bytes, size_t size)
 {
@@ -37,6 +33,51 @@ static void hash_address(struct hf_config_hash *hash, const struct hf_address *a
 	hash_bytes(hash, address->word, sizeof(address->word));
 }
 
+static void hash_if_set(struct hf_config_hash *hash, const struct hf_config_key *key,
+			const char *section)
+{
+	if (key->kind == HF_KEY_TEXT || key->kind == HF_KEY_NAME) {
+		const char *text = *(const char *const *)(section + key->at);
+
+		if (!text || (key->usual_text && strcmp(text, key->usual_text) == 0))
+			return;
+		hash_text(hash, key->name);
+		hash_text(hash, text);
+	} else if (key->words || key->kind == HF_KEY_NUMBER || key->kind == HF_KEY_TIME ||
+		   key->kind == HF_KEY_SECONDS) {
+		const int64_t value = hf_config_get_number(key, section);
+
+		if (value == key->usual)
+			return;
+		hash_text(hash, key->name);
+		if (value != !key->usual) /* for the opposite of a default, the name is enough */
+			hash_bytes(hash, &value, sizeof(value));
+	}
+}
+
+/* A missing section with a required key is all zeros, which are not its defaults. */
+static bool is_filled(const struct hf_config_key *keys, const char *section)
+{
+	for (size_t i = 0; i < keys->size; i++)
+		if (section[keys->at + i])
+			return true;
+	return !keys->is_required;
+}
+
+/* Hashes the keys that count if they are set, also those of inner sections. */
+static void hash_keys(struct hf_config_hash *hash, const struct hf_config_key *keys,
+		      const void *section)
+{
+	for (const struct hf_config_key *key = keys; key->name; key++) {
+		if (key->digest != HF_DIGEST_IF_SET)
+			continue;
+		if (key->kind != HF_KEY_SECTION)
+			hash_if_set(hash, key, section);
+		else if (is_filled(key->keys, (const char *)section + key->at))
+			hash_keys(hash, key->keys, (const char *)section + key->at);
+	}
+}
+
 static void hash_service(struct hf_config_hash *hash, const struct hf_config_service *s,
 			 const char *pool)
 {
@@ -46,11 +87,12 @@ static void hash_service(struct hf_config_hash *hash, const struct hf_config_ser
 	hash_address(hash, &s->vips.address);
 	hash_bytes(hash, numbers, sizeof(numbers));
 	hash_text(hash, pool);
+	hash_keys(hash, hf_config_service_keys, s);
 }
 
 void hf_config_hash_begin(struct hf_config_hash *hash, const struct hf_config *config)
 {
-	crypto_generichash_init(&hash->state, key, sizeof(key), crypto_generichash_BYTES_MIN);
+	crypto_generichash_init(&hash->state, seed, sizeof(seed), crypto_generichash_BYTES_MIN);
 	for (uint32_t i = 0; i < config->service_count; i++)
 		hash_service(hash, &config->services[i],
 			     config->pools[config->services[i].pool].name);
@@ -62,6 +104,7 @@ static void hash_quic(struct hf_config_hash *hash, const struct hf_config_quic *
 				     q->key_file != NULL };
 
 	hash_bytes(hash, numbers, sizeof(numbers));
+	hash_keys(hash, hf_config_quic_keys, q);
 }
 
 void hf_config_hash_pool(struct hf_config_hash *hash, const struct hf_config_pool *pool,
@@ -78,14 +121,7 @@ void hf_config_hash_pool(struct hf_config_hash *hash, const struct hf_config_poo
 		hash_bytes(hash, &pool->cookie_bits, sizeof(pool->cookie_bits));
 	for (uint32_t i = 0; i < pool->quic_count; i++)
 		hash_quic(hash, &pool->quic[i]);
-	if (!pool->settles)
-		hash_text(hash, "settle");
-	if (pool->fails_closed)
-		hash_text(hash, "fail_open");
-	if (pool->on_down == HF_CONFIG_ON_DOWN_RESET)
-		hash_text(hash, "on_down");
-	if (pool->check.reads_weight)
-		hash_text(hash, "reported_weight");
+	hash_keys(hash, hf_config_pool_keys, pool);
 }
 
 void hf_config_hash_backend(struct hf_config_hash *hash, const char *name,
@@ -114,8 +150,7 @@ static void hash_listed(struct hf_config_hash *hash, const struct hf_config_pool
 		hash_text(hash, "backup");
 		hash_bytes(hash, &pool->min_backends, sizeof(pool->min_backends));
 	}
-	if (backend->is_unchecked)
-		hash_text(hash, "check");
+	hash_keys(hash, hf_config_backend_keys, backend);
 }
 
 static void hash_announce(struct hf_config_hash *hash, const struct hf_config *config)
@@ -143,5 +178,6 @@ uint64_t hf_config_digest(const struct hf_config *config)
 	}
 	if (config->announces)
 		hash_announce(&hash, config);
+	hash_keys(&hash, hf_config_keys, config);
 	return hf_config_hash_end(&hash);
 }

@@ -11,29 +11,18 @@
 
 #define DIGITS "0123456789"
 
-int hf_config_fault(struct hf_config_checker *c, const char *path, const char *format, ...)
+int hf_config_fault(const struct hf_written *w, const char *key, const char *format, ...)
 {
-	unsigned long line = hf_config_locate(c->text, path);
-	char what[400];
+	struct hf_config_error *error = w->file->error;
+	char what[400], path[HF_WRITTEN_PATH];
 	va_list arguments;
 
 	va_start(arguments, format);
 	vsnprintf(what, sizeof(what), format, arguments);
 	va_end(arguments);
-	snprintf(c->error->text, sizeof(c->error->text), "%s:%lu: %s: %s", c->text->path, line,
-		 path, what);
+	snprintf(error->text, sizeof(error->text), "%s:%u: %s: %s", w->file->path,
+		 hf_written_line(w, key), hf_written_path(w, key, path), what);
 	return -EINVAL;
-}
-
-const char *hf_config_path(const char *format, ...)
-{
-	static _Thread_local char path[HF_CONFIG_PATH];
-	va_list arguments;
-
-	va_start(arguments, format);
-	vsnprintf(path, sizeof(path), format, arguments);
-	va_end(arguments);
-	return path;
 }
 
 bool hf_config_parse_number(const char *text, uint32_t *value)
@@ -120,74 +109,55 @@ struct number_range {
 };
 
 /* Names the form, and gives the number as it must be written if that is certain and valid. */
-static int refuse_form(struct hf_config_checker *c, const char *written, const char *path,
-		       struct number_range range)
+static int refuse_form(const struct hf_written *w, struct number_range range)
 {
-	const struct number_form form = find_form(written, range.is_time);
+	const struct number_form form = find_form(w->text, range.is_time);
 	const char *unit = range.is_time ? " of seconds" : "";
 
 	if (form.value > 0 && form.value >= range.lowest && form.value <= range.highest &&
 	    (!range.is_whole || form.value == (uint32_t)form.value))
-		return hf_config_fault(c, path,
+		return hf_config_fault(w, "",
 				       "\"%.40s\" has %s; write it as a plain number%s: %.10g",
-				       written, form.name, unit, form.value);
-	return hf_config_fault(c, path, "\"%.40s\" %s%s; use a plain %snumber%s, %.10g to %.10g",
-			       written, form.name ? "has " : "is not a number",
+				       w->text, form.name, unit, form.value);
+	return hf_config_fault(w, "", "\"%.40s\" %s%s; use a plain %snumber%s, %.10g to %.10g",
+			       w->text, form.name ? "has " : "is not a number",
 			       form.name ? form.name : "", range.is_whole ? "whole " : "", unit,
 			       range.lowest, range.highest);
 }
 
-static int read_whole(struct hf_config_checker *c, const char *written, const char *path,
-		      struct number_range range, uint32_t *value)
+static int read_whole(const struct hf_written *w, struct number_range range, uint32_t *value)
 {
-	if (written[strspn(written, DIGITS)] || (written[0] == '0' && written[1]))
-		return refuse_form(c, written, path, range);
-	if (hf_config_parse_number(written, value) && *value >= range.lowest &&
-	    *value <= range.highest)
-		return 0;
-	return hf_config_fault(c, path, "%.40s is out of range; use %.0f to %.0f", written,
-			       range.lowest, range.highest);
+	if (w->text[strspn(w->text, DIGITS)] || (w->text[0] == '0' && w->text[1]))
+		return refuse_form(w, range);
+	if (!hf_config_parse_number(w->text, value) || *value < range.lowest ||
+	    *value > range.highest)
+		return hf_config_fault(w, "", "%.40s is out of range; use %.0f to %.0f", w->text,
+				       range.lowest, range.highest);
+	*value *= range.is_time ? 1000 : 1;
+	return 0;
 }
 
-int hf_config_number(struct hf_config_checker *c, const char *written, uint32_t otherwise,
-		     uint32_t lowest, uint32_t highest, const char *path, uint32_t *value)
+int hf_config_number(const struct hf_written *w, enum hf_key_kind kind, uint32_t lowest,
+		     uint32_t highest, uint32_t *value)
 {
-	*value = otherwise;
-	if (!written)
-		return 0;
-	return read_whole(c, written, path, (struct number_range){ lowest, highest, false, true },
-			  value);
-}
-
-int hf_config_seconds(struct hf_config_checker *c, const char *written, uint32_t otherwise,
-		      uint32_t lowest, uint32_t highest, const char *path, uint32_t *ms)
-{
-	const struct number_range range = { lowest / 1000.0, highest / 1000.0, true, false };
+	const double unit = kind == HF_KEY_NUMBER ? 1 : 1000;
+	const struct number_range range = { lowest / unit, highest / unit, kind != HF_KEY_NUMBER,
+					    kind != HF_KEY_TIME };
 	double seconds;
 	char *end;
 
-	*ms = otherwise;
-	if (!written)
+	if (!w)
 		return 0;
-	seconds = strtod(written, &end);
-	if (*end || written[strspn(written, DIGITS ".")])
-		return refuse_form(c, written, path, range);
-	*ms = seconds > 1e6 ? UINT32_MAX : (uint32_t)(seconds * 1000 + 0.5);
-	if (*ms >= lowest && *ms <= highest)
+	if (range.is_whole)
+		return read_whole(w, range, value);
+	seconds = strtod(w->text, &end);
+	if (*end || w->text[strspn(w->text, DIGITS ".")])
+		return refuse_form(w, range);
+	*value = seconds > 1e6 ? UINT32_MAX : (uint32_t)(seconds * 1000 + 0.5);
+	if (*value >= lowest && *value <= highest)
 		return 0;
-	return hf_config_fault(c, path, "\"%.40s\" is not within %g to %g seconds", written,
+	return hf_config_fault(w, "", "\"%.40s\" is not within %g to %g seconds", w->text,
 			       range.lowest, range.highest);
-}
-
-int hf_config_whole_seconds(struct hf_config_checker *c, const char *written, uint32_t otherwise,
-			    uint32_t lowest, uint32_t highest, const char *path, uint32_t *ms)
-{
-	const struct number_range range = { lowest / 1000.0, highest / 1000.0, true, true };
-	uint32_t seconds = otherwise / 1000;
-	int err = written ? read_whole(c, written, path, range, &seconds) : 0;
-
-	*ms = seconds * 1000;
-	return err;
 }
 
 bool hf_config_host_is_good(const char *name)
@@ -201,13 +171,4 @@ bool hf_config_host_is_good(const char *name)
 bool hf_config_name_is_good(const char *name)
 {
 	return hf_config_host_is_good(name) && strlen(name) <= HF_CONFIG_NAME_MAX;
-}
-
-int hf_config_name(struct hf_config_checker *c, const char *name, const char *path)
-{
-	if (hf_config_name_is_good(name))
-		return 0;
-	return hf_config_fault(
-		c, path, "\"%.80s\" is not a name; use 1 to %d letters, digits, '.', '_' or '-'",
-		name, HF_CONFIG_NAME_MAX);
 }

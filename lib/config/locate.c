@@ -1,75 +1,76 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/*
- * Finds the line of a value in the file. read.c keeps no lines. So when a check fails, the text is
- * read once more, as a tree of nodes with marks, and the value's path is followed from the root.
- */
-#include "lib/config/internal.h"
-
-#include <stdlib.h>
+/* Finds a value in the file as it was written, its line, and its path. */
 #include <string.h>
-#include <yaml.h>
 
-static yaml_node_t *child_by_key(yaml_document_t *tree, yaml_node_t *node, const char *key,
-				 size_t length)
+#include "lib/config/written.h"
+
+static const struct hf_written *find_value(const struct hf_written *w, const char *key,
+					   size_t length)
 {
-	yaml_node_pair_t *pair;
-
-	if (node->type != YAML_MAPPING_NODE)
-		return NULL;
-	for (pair = node->data.mapping.pairs.start; pair < node->data.mapping.pairs.top; pair++) {
-		yaml_node_t *name = yaml_document_get_node(tree, pair->key);
-
-		if (name->type == YAML_SCALAR_NODE && name->data.scalar.length == length &&
-		    memcmp(name->data.scalar.value, key, length) == 0)
-			return yaml_document_get_node(tree, pair->value);
-	}
+	for (uint32_t i = 0; w && w->type == HF_WRITTEN_SECTION && i < w->count; i += 2)
+		if (strncmp(w->entries[i]->text, key, length) == 0 && !w->entries[i]->text[length])
+			return w->entries[i + 1];
 	return NULL;
 }
 
-static yaml_node_t *child_by_index(yaml_document_t *tree, yaml_node_t *node, long index)
+/* Follows the parts of *key as far as they exist, and leaves the others in it. */
+static const struct hf_written *follow_key(const struct hf_written *w, const char **key)
 {
-	yaml_node_item_t *item;
+	while (**key) {
+		size_t length = strcspn(*key, ".");
+		const struct hf_written *value = find_value(w, *key, length);
 
-	if (node->type != YAML_SEQUENCE_NODE)
-		return NULL;
-	item = node->data.sequence.items.start + index;
-	return item < node->data.sequence.items.top ? yaml_document_get_node(tree, *item) : NULL;
+		if (!value)
+			break;
+		w = value;
+		*key += length + ((*key)[length] == '.');
+	}
+	return w;
 }
 
-static unsigned long walk(yaml_document_t *tree, const char *path)
+const struct hf_written *hf_written_get(const struct hf_written *w, const char *key)
 {
-	yaml_node_t *node = yaml_document_get_root_node(tree);
-	unsigned long line = 1;
-
-	while (node) {
-		line = node->start_mark.line + 1;
-		if (*path == '[') {
-			node = child_by_index(tree, node, strtol(path + 1, (char **)&path, 10));
-			path += *path == ']';
-		} else {
-			path += *path == '.';
-			if (!*path)
-				break;
-			node = child_by_key(tree, node, path, strcspn(path, ".["));
-			path += strcspn(path, ".[");
-		}
-	}
-	return line;
+	w = follow_key(w, &key);
+	return w && !*key && !w->is_null ? w : NULL;
 }
 
-unsigned long hf_config_locate(const struct hf_config_text *text, const char *path)
+const char *hf_written_text(const struct hf_written *w, const char *key)
 {
-	yaml_document_t tree;
-	yaml_parser_t parser;
-	unsigned long line = 1;
+	w = hf_written_get(w, key);
+	return w ? w->text : NULL;
+}
 
-	if (!yaml_parser_initialize(&parser))
-		return line;
-	yaml_parser_set_input_string(&parser, (unsigned char *)text->bytes, text->length);
-	if (yaml_parser_load(&parser, &tree)) {
-		line = walk(&tree, path);
-		yaml_document_delete(&tree);
+int hf_written_word(const struct hf_written *w, const char *key)
+{
+	w = hf_written_get(w, key);
+	return w ? w->word : 0;
+}
+
+const struct hf_written *hf_written_entry(const struct hf_written *w, const char *key, uint32_t i)
+{
+	w = hf_written_get(w, key);
+	return w && i < w->count ? w->entries[i] : NULL;
+}
+
+uint32_t hf_written_line(const struct hf_written *w, const char *key)
+{
+	return follow_key(w, &key)->line;
+}
+
+const char *hf_written_path(const struct hf_written *w, const char *key, char path[HF_WRITTEN_PATH])
+{
+	const struct hf_written *parent = w->parent;
+	size_t used;
+
+	if (!parent) {
+		path[0] = '\0';
+	} else if (parent->type == HF_WRITTEN_SECTION) {
+		hf_written_path(parent, parent->entries[w->index - 1]->text, path);
+	} else {
+		used = strlen(hf_written_path(parent, "", path));
+		snprintf(path + used, HF_WRITTEN_PATH - used, "[%u]", w->index);
 	}
-	yaml_parser_delete(&parser);
-	return line;
+	used = strlen(path);
+	snprintf(path + used, HF_WRITTEN_PATH - used, "%s%s", used && *key ? "." : "", key);
+	return path;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Reads the text of a configuration file into a `struct written_config`, by the keys of schema.c.
+/* Reads the text of a configuration file into a tree, and checks its form by the keys of schema.c.
  * Errors are reported in the same form as those of the checks. */
 #include <errno.h>
 #include <stdarg.h>
@@ -12,52 +12,51 @@
 #include <yaml.h>
 
 #include "lib/config/internal.h"
-#include "lib/config/schema.h"
 
 struct file_reader {
 	const struct hf_config_text *text;
-	struct hf_config_error *error;
-	struct written_config *written;
 	yaml_parser_t parser;
-	yaml_event_t event; /* the current one */
-	size_t line;	    /* of the last scalar, from 1 */
-	uint32_t depth, documents;
-	bool is_over; /* nothing more can be read: it is the end, or there was a fault */
+	struct hf_written *root;
+	struct hf_written *open; /* the list or section that gets the next value */
+	uint32_t line;		 /* of the last text, from 1 */
+	uint32_t depth, documents, values;
 };
+
+#define FILE_MAX   (64UL << 20) /* 65,535 backends take some 5 MB */
+#define VALUES_MAX 2000000	/* with all their keys, they have 1.1 million */
 
 /* A configuration nests four deep. libyaml needs quadratic time for thousands of levels. */
 #define DEPTH_MAX 10
 
-/* Memory for what was written: a list of blocks. */
-struct written_memory {
-	struct written_memory *next;
-	max_align_t bytes[];
-};
-
-__attribute__((format(printf, 3, 4))) static int fault(struct file_reader *r, size_t line,
-						       const char *format, ...)
+int hf_config_read_bytes(FILE *file, struct hf_config_text *text)
 {
-	size_t used =
-		snprintf(r->error->text, sizeof(r->error->text), "%s:%zu: ", r->text->path, line);
+	size_t room = 0, got;
+	char *bytes;
+
+	do {
+		room = room ? 2 * room : 65536;
+		bytes = room > FILE_MAX ? NULL : realloc(text->bytes, room);
+		if (!bytes)
+			return room > FILE_MAX ? -EFBIG : -ENOMEM;
+		text->bytes = bytes;
+		got = fread(bytes + text->length, 1, room - text->length, file);
+		text->length += got;
+	} while (text->length == room);
+	return ferror(file) ? -errno : 0;
+}
+
+__attribute__((format(printf, 3, 4))) static int fault(const struct hf_config_text *text,
+						       size_t line, const char *format, ...)
+{
+	struct hf_config_error *error = text->error;
+	size_t used = snprintf(error->text, sizeof(error->text), "%s:%zu: ", text->path, line);
 	va_list arguments;
 
 	va_start(arguments, format);
-	if (used < sizeof(r->error->text))
-		vsnprintf(r->error->text + used, sizeof(r->error->text) - used, format, arguments);
+	if (used < sizeof(error->text))
+		vsnprintf(error->text + used, sizeof(error->text) - used, format, arguments);
 	va_end(arguments);
 	return -EINVAL;
-}
-
-/* Copies the bytes, and adds a NUL. Returns NULL if there is no memory. */
-static void *keep_bytes(struct file_reader *r, const void *bytes, size_t size)
-{
-	struct written_memory *memory = calloc(1, sizeof(*memory) + size + 1);
-
-	if (!memory)
-		return NULL;
-	memory->next = r->written->memory;
-	r->written->memory = memory;
-	return memcpy(memory->bytes, bytes, size);
 }
 
 /* For such an error the parser's marks don't give the line, so this counts lines. */
@@ -67,7 +66,7 @@ static int encoding_fault(struct file_reader *r)
 
 	for (size_t i = 0; i < r->parser.problem_offset && i < r->text->length; i++)
 		line += r->text->bytes[i] == '\n';
-	return fault(r, line,
+	return fault(r->text, line,
 		     "a character that is not UTF-8; if the file comes from Windows, convert it: "
 		     "iconv -f WINDOWS-1252 -t UTF-8 %.200s",
 		     r->text->path);
@@ -84,60 +83,12 @@ static int syntax_fault(struct file_reader *r)
 
 	if (p->error == YAML_READER_ERROR && strstr(p->problem, "UTF-8"))
 		return encoding_fault(r);
-	return fault(r, (is_late ? p->context_mark.line : p->problem_mark.line) + 1,
+	return fault(r->text, (is_late ? p->context_mark.line : p->problem_mark.line) + 1,
 		     "not YAML: %s%s%s", p->problem ? p->problem : "unreadable",
 		     p->context ? ", " : "", p->context ? p->context : "");
 }
 
-/* Refuses YAML that no configuration needs. */
-static int check_event(struct file_reader *r)
-{
-	size_t line = r->event.start_mark.line + 1;
-
-	switch (r->event.type) {
-	case YAML_DOCUMENT_START_EVENT:
-		if (++r->documents > 1)
-			return fault(r, line, "a second document; use only one");
-		return 0;
-	case YAML_ALIAS_EVENT:
-		return fault(r, line, "an alias (*); write out its value");
-	case YAML_SEQUENCE_START_EVENT:
-	case YAML_MAPPING_START_EVENT:
-		if (++r->depth > DEPTH_MAX)
-			return fault(r, line, "nested too deep for a configuration");
-		return 0;
-	case YAML_SEQUENCE_END_EVENT:
-	case YAML_MAPPING_END_EVENT:
-		r->depth--;
-		return 0;
-	case YAML_SCALAR_EVENT:
-		r->line = line;
-		return 0;
-	default:
-		return 0;
-	}
-}
-
-/* Reads the next event. */
-static int next_event(struct file_reader *r)
-{
-	int err;
-
-	yaml_event_delete(&r->event);
-	err = yaml_parser_parse(&r->parser, &r->event) ? check_event(r) : syntax_fault(r);
-	r->is_over = err || r->event.type == YAML_STREAM_END_EVENT;
-	return err;
-}
-
-/* Reports a fault, which says what is needed, unless the current event is of this type. */
-static int expect(struct file_reader *r, const char *name, yaml_event_type_t type, const char *what)
-{
-	if (r->event.type == type)
-		return 0;
-	return fault(r, r->event.start_mark.line + 1, "%s: %s is needed here", name, what);
-}
-
-bool hf_config_is_null(const char *text, bool is_plain, const char *tag)
+static bool is_null(const char *text, bool is_plain, const char *tag)
 {
 	if (tag)
 		return strcmp(tag, YAML_NULL_TAG) == 0;
@@ -145,285 +96,268 @@ bool hf_config_is_null(const char *text, bool is_plain, const char *tag)
 			    !strcmp(text, "NULL") || !strcmp(text, "~"));
 }
 
-static bool is_at_null(const struct file_reader *r)
+/* Adds a value, with room for a text, to what is open. Returns NULL if there is no memory. */
+static struct hf_written *add_written(struct file_reader *r, enum hf_written_type type, size_t line,
+				      size_t length)
 {
-	return r->event.type == YAML_SCALAR_EVENT &&
-	       hf_config_is_null((const char *)r->event.data.scalar.value,
-				 r->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE,
-				 (const char *)r->event.data.scalar.tag);
+	struct hf_written *open = r->open, *w;
+
+	if (open && !(open->count & (open->count - 1))) { /* it is full at each power of two */
+		void *more = reallocarray(open->entries, open->count ? 2 * open->count : 1,
+					  sizeof(void *));
+
+		if (!more)
+			return NULL;
+		open->entries = more;
+	}
+	w = calloc(1, sizeof(*w) + length + 1);
+	if (!w)
+		return NULL;
+	r->values++;
+	*w = (struct hf_written){
+		.file = r->text, .parent = open, .type = type, .line = line, .length = length
+	};
+	if (!open)
+		return r->root = w;
+	w->index = open->count++;
+	return open->entries[w->index] = w;
 }
 
-static int refuse_null(struct file_reader *r, const char *name)
+static int add_scalar(struct file_reader *r, const yaml_event_t *event, size_t line)
+{
+	struct hf_written *w = add_written(r, HF_WRITTEN_TEXT, line, event->data.scalar.length);
+	const char *tag = (const char *)event->data.scalar.tag;
+
+	if (!w)
+		return -ENOMEM;
+	memcpy(w->text, event->data.scalar.value, w->length + 1);
+	w->is_plain = event->data.scalar.style == YAML_PLAIN_SCALAR_STYLE;
+	w->is_null = is_null(w->text, w->is_plain, tag);
+	w->is_binary = tag && strcmp(tag, "tag:yaml.org,2002:binary") == 0;
+	r->line = line;
+	return 0;
+}
+
+/* Refuses YAML that no configuration needs. */
+static int add_event(struct file_reader *r, const yaml_event_t *event)
+{
+	size_t line = event->start_mark.line + 1;
+
+	if (r->values > VALUES_MAX)
+		return fault(r->text, line, "too many values for a configuration");
+	switch (event->type) {
+	case YAML_DOCUMENT_START_EVENT:
+		if (++r->documents > 1)
+			return fault(r->text, line, "a second document; use only one");
+		return 0;
+	case YAML_ALIAS_EVENT:
+		return fault(r->text, line, "an alias (*); write out its value");
+	case YAML_SEQUENCE_START_EVENT:
+	case YAML_MAPPING_START_EVENT:
+		if (++r->depth > DEPTH_MAX)
+			return fault(r->text, line, "nested too deep for a configuration");
+		r->open = add_written(r,
+				      event->type == YAML_MAPPING_START_EVENT ? HF_WRITTEN_SECTION
+									      : HF_WRITTEN_LIST,
+				      line, 0);
+		return r->open ? 0 : -ENOMEM;
+	case YAML_SEQUENCE_END_EVENT:
+	case YAML_MAPPING_END_EVENT:
+		r->depth--;
+		r->open->last_line = r->line;
+		r->open = r->open->parent;
+		return 0;
+	case YAML_SCALAR_EVENT:
+		return add_scalar(r, event, line);
+	default:
+		return 0;
+	}
+}
+
+int hf_written_parse(const struct hf_config_text *text, struct hf_written **root)
+{
+	struct file_reader r = { .text = text };
+	int err = yaml_parser_initialize(&r.parser) ? 0 : -ENOMEM;
+	yaml_event_t event;
+
+	if (!err)
+		yaml_parser_set_input_string(&r.parser, (unsigned char *)text->bytes, text->length);
+	while (!err && !r.parser.stream_end_produced) {
+		err = yaml_parser_parse(&r.parser, &event) ? add_event(&r, &event)
+							   : syntax_fault(&r);
+		yaml_event_delete(&event);
+	}
+	yaml_parser_delete(&r.parser);
+	*root = r.root;
+	return err;
+}
+
+void hf_written_free(struct hf_written *w)
+{
+	if (!w)
+		return;
+	for (uint32_t i = 0; i < w->count; i++)
+		hf_written_free(w->entries[i]);
+	free(w->entries);
+	free(w);
+}
+
+static int refuse_type(const struct hf_written *w, const char *name, const char *needed)
+{
+	return fault(w->file, w->line, "%s: %s is needed here", name, needed);
+}
+
+static int refuse_null(const struct hf_written *w, const char *name)
 {
 	return fault(
-		r, r->line,
+		w->file, w->line,
 		"%s: null means \"not set\", but a value is needed here; if you mean the word, "
 		"put it in quotes",
 		name);
 }
 
-/* A value without quotes can't be meant to begin or end with a space that YAML does not strip. */
-static int expect_single_value(struct file_reader *r, const char *name)
+static int read_bytes(struct hf_written *w, const char *name)
 {
-	int err = expect(r, name, YAML_SCALAR_EVENT, "a single value");
+	size_t size = w->length;
 
-	if (err || r->event.data.scalar.style != YAML_PLAIN_SCALAR_STYLE ||
-	    !hf_config_has_unseen_edge((const char *)r->event.data.scalar.value))
-		return err;
-	return fault(r, r->line, "%s: its value begins or ends with an invisible character", name);
-}
-
-static int read_one_text(struct file_reader *r, const char *name, char **to)
-{
-	int err = expect_single_value(r, name);
-	const char *value;
-
-	if (err)
-		return err;
-	value = (const char *)r->event.data.scalar.value;
-	if (!value[0])
-		return fault(r, r->line, "%s: empty; give it a value, or remove it", name);
-	*to = keep_bytes(r, value, strlen(value));
-	return *to ? 0 : -ENOMEM;
-}
-
-static int read_bytes(struct file_reader *r, const char *name, char **to, uint32_t *length)
-{
-	static const char binary[] = "tag:yaml.org,2002:binary";
-	int err = expect_single_value(r, name);
-	const char *value, *tag;
-	size_t size;
-
-	if (err)
-		return err;
-	value = (const char *)r->event.data.scalar.value;
-	tag = (const char *)r->event.data.scalar.tag;
-	size = r->event.data.scalar.length;
-	*to = keep_bytes(r, value, size);
-	if (!*to)
-		return -ENOMEM;
-	if (tag && strcmp(tag, binary) == 0 &&
-	    sodium_base642bin((unsigned char *)*to, size, value, size, " \r\n\t", &size, NULL,
+	if (w->is_binary &&
+	    sodium_base642bin((unsigned char *)w->text, size, w->text, size, " \r\n\t", &size, NULL,
 			      sodium_base64_VARIANT_ORIGINAL) != 0)
 		size = 0;
-	*length = (uint32_t)size;
+	w->length = (uint32_t)size;
 	if (size)
 		return 0;
-	return fault(r, r->line, "%s: empty, or not the base64 that !!binary needs", name);
+	return fault(w->file, w->line, "%s: empty, or not the base64 that !!binary needs", name);
 }
 
-static int read_word(struct file_reader *r, const struct hf_config_key *key, void *to)
+static int read_single_value(struct hf_written *w, const struct hf_config_key *key)
 {
-	int err = expect(r, key->name, YAML_SCALAR_EVENT, "a single word");
-	const struct hf_config_word *w = key->words;
-	char all[128] = "";
-	size_t used = 0;
-
-	if (err)
-		return err;
-	while (w->word && strcasecmp(w->word, (const char *)r->event.data.scalar.value) != 0)
-		w++;
-	if (w->word) {
-		memcpy(to, &w->value, sizeof(w->value));
-		return 0;
-	}
-	for (w = key->words; w->word && used < sizeof(all); w++)
-		used += snprintf(all + used, sizeof(all) - used, "%s%s",
-				 w == key->words ? ""
-				 : w[1].word	 ? ", "
-						 : " or ",
-				 w->word);
-	return fault(r, r->line, "%s: \"%.40s\" is unknown; use %s", key->name,
-		     (const char *)r->event.data.scalar.value, all);
-}
-
-static int read_section(struct file_reader *r, const char *name, const struct hf_config_key *keys,
-			void *section);
-
-static int read_one_entry(struct file_reader *r, const struct hf_config_key *key, void *entry)
-{
-	if (is_at_null(r))
-		return refuse_null(r, key->name);
-	return key->kind == HF_KEY_TEXTS ? read_one_text(r, key->name, entry)
-					 : read_section(r, key->name, key->keys, entry);
-}
-
-static int read_all_entries(struct file_reader *r, const struct hf_config_key *key, size_t size,
-			    char **entries, uint32_t *count)
-{
-	uint32_t room = 0;
-	int err = next_event(r);
-
-	for (*count = 0; !err && r->event.type != YAML_SEQUENCE_END_EVENT; ++*count) {
-		if (*count == key->most)
-			return fault(r, r->event.start_mark.line + 1, "%s: more than %u entries",
-				     key->name, key->most);
-		if (*count == room) {
-			char *more = reallocarray(*entries, room = room ? 2 * room : 4, size);
-
-			if (!more)
-				return -ENOMEM;
-			*entries = more;
-		}
-		memset(*entries + *count * size, 0, size);
-		err = read_one_entry(r, key, *entries + *count * size);
-		if (!err)
-			err = next_event(r);
-	}
-	return err;
-}
-
-static int read_entries(struct file_reader *r, const struct hf_config_key *key, void *to,
-			uint32_t *count)
-{
-	size_t size = key->kind == HF_KEY_TEXTS ? sizeof(char *) : key->size;
-	size_t line = r->event.start_mark.line + 1;
-	char *entries = NULL;
-	int err = expect(r, key->name, YAML_SEQUENCE_START_EVENT, "a list");
-
-	if (!err)
-		err = read_all_entries(r, key, size, &entries, count);
-	if (!err && !*count)
-		err = fault(r, line, "%s: empty; give it an entry, or remove it", key->name);
-	if (!err) {
-		void *kept = keep_bytes(r, entries, *count * size);
-
-		memcpy(to, &kept, sizeof(kept));
-		err = kept ? 0 : -ENOMEM;
-	}
-	free(entries);
-	return err;
-}
-
-static int read_value(struct file_reader *r, const struct hf_config_key *key, char *section)
-{
-	void *to = section + key->at;
-	uint32_t *count = (uint32_t *)(section + key->count_at);
-
-	if (is_at_null(r))
-		return key->is_required ? refuse_null(r, key->name) : 0;
-	switch (key->kind) {
-	case HF_KEY_TEXT:
-		return read_one_text(r, key->name, to);
-	case HF_KEY_BYTES:
-		return read_bytes(r, key->name, to, count);
-	case HF_KEY_WORD:
-		return read_word(r, key, to);
-	case HF_KEY_SECTION:
-		return read_section(r, key->name, key->keys, to);
-	case HF_KEY_TEXTS:
-	case HF_KEY_LIST:
-		return read_entries(r, key, to, count);
-	}
-	return -EINVAL;
-}
-
-static int refuse_key(struct file_reader *r, const char *name)
-{
-	const char *like = hf_config_key_like(name);
-
-	if (!like)
-		return fault(r, r->line, "%.63s: unknown key; `man holdfast.yaml` lists all", name);
-	if (strcmp(like, name) == 0)
-		return fault(r, r->line, "%s: unknown key here; it belongs elsewhere", name);
-	return fault(r, r->line, "%.63s: unknown key; perhaps you mean %s", name, like);
-}
-
-/* Finds the key that the current event names. It must not have been `seen` in this section. */
-static int find_key(struct file_reader *r, const char *section, const struct hf_config_key *keys,
-		    uint64_t *seen, const struct hf_config_key **key)
-{
-	int err = expect(r, section, YAML_SCALAR_EVENT, "a key");
-	const char *name;
-
-	if (err)
-		return err;
-	name = (const char *)r->event.data.scalar.value;
-	for (*key = keys; (*key)->name && strcmp((*key)->name, name) != 0; ++*key)
-		;
-	if (!(*key)->name)
-		return refuse_key(r, name);
-	if (*seen >> (*key - keys) & 1)
-		return fault(r, r->line, "%s: given twice; keep one", name);
-	*seen |= 1ULL << (*key - keys);
+	if (w->type != HF_WRITTEN_TEXT)
+		return refuse_type(w, key->name, "a single value");
+	/* A value without quotes can't be meant to begin or end with a space that YAML does not
+	 * strip. */
+	if (w->is_plain && hf_config_has_unseen_edge(w->text))
+		return fault(w->file, w->line,
+			     "%s: its value begins or ends with an invisible character", key->name);
+	if (key->kind == HF_KEY_BYTES)
+		return read_bytes(w, key->name);
+	if (!w->text[0])
+		return fault(w->file, w->line, "%s: empty; give it a value, or remove it",
+			     key->name);
 	return 0;
 }
 
-static int read_section(struct file_reader *r, const char *name, const struct hf_config_key *keys,
-			void *section)
+static int read_word(struct hf_written *w, const struct hf_config_key *key)
 {
-	int err = expect(r, name, YAML_MAPPING_START_EVENT, "a section with keys");
+	char all[128] = "";
+	size_t used = 0;
+
+	if (w->type != HF_WRITTEN_TEXT)
+		return refuse_type(w, key->name, "a single word");
+	for (const struct hf_config_word *k = key->words; k->word && used < sizeof(all); k++) {
+		w->word = k->value;
+		if (strcasecmp(k->word, w->text) == 0)
+			return 0;
+		used += snprintf(all + used, sizeof(all) - used, "%s%s",
+				 !used	     ? ""
+				 : k[1].word ? ", "
+					     : " or ",
+				 k->word);
+	}
+	return fault(w->file, w->line, "%s: \"%.40s\" is unknown; use %s", key->name, w->text, all);
+}
+
+static int read_section(struct hf_written *w, const char *name, const struct hf_config_key *keys);
+
+static int read_entries(struct hf_written *w, const struct hf_config_key *key)
+{
+	int err = 0;
+
+	if (w->type != HF_WRITTEN_LIST)
+		return refuse_type(w, key->name, "a list");
+	if (!w->count)
+		return fault(w->file, w->line, "%s: empty; give it an entry, or remove it",
+			     key->name);
+	for (uint32_t i = 0; i < w->count && !err; i++) {
+		struct hf_written *entry = w->entries[i];
+
+		if (i == key->highest)
+			return fault(w->file, entry->line, "%s: more than %u entries", key->name,
+				     i);
+		if (entry->is_null)
+			return refuse_null(entry, key->name);
+		err = key->keys ? read_section(entry, key->name, key->keys)
+				: read_single_value(entry, key);
+	}
+	return err;
+}
+
+static int read_value(struct hf_written *w, const struct hf_config_key *key)
+{
+	if (w->is_null)
+		return key->is_required ? refuse_null(w, key->name) : 0;
+	switch (key->kind) {
+	case HF_KEY_WORD:
+		return read_word(w, key);
+	case HF_KEY_SECTION:
+		return read_section(w, key->name, key->keys);
+	case HF_KEY_TEXTS:
+	case HF_KEY_LIST:
+		return read_entries(w, key);
+	default:
+		return read_single_value(w, key);
+	}
+}
+
+static int refuse_key(const struct hf_written *w)
+{
+	const char *like = hf_config_key_like(w->text);
+
+	if (!like)
+		return fault(w->file, w->line, "%.63s: unknown key; `man holdfast.yaml` lists all",
+			     w->text);
+	if (strcmp(like, w->text) == 0)
+		return fault(w->file, w->line, "%s: unknown key here; it belongs elsewhere", like);
+	return fault(w->file, w->line, "%.63s: unknown key; perhaps you mean %s", w->text, like);
+}
+
+static int read_section(struct hf_written *w, const char *name, const struct hf_config_key *keys)
+{
 	const struct hf_config_key *key;
 	uint64_t seen = 0;
 
-	if (!err)
-		err = next_event(r);
-	while (!err && r->event.type != YAML_MAPPING_END_EVENT) {
-		err = find_key(r, name, keys, &seen, &key);
-		if (!err)
-			err = next_event(r);
-		if (!err)
-			err = read_value(r, key, section);
-		if (!err)
-			err = next_event(r);
-	}
-	for (key = keys; !err && key->name; key++)
-		if (key->is_required && !(seen >> (key - keys) & 1))
-			err = fault(r, r->line, "%s: missing, and required", key->name);
-	return err;
-}
+	if (w->type != HF_WRITTEN_SECTION)
+		return refuse_type(w, name, "a section with keys");
+	for (uint32_t i = 0; i < w->count; i += 2) {
+		const struct hf_written *k = w->entries[i];
 
-static int read_document(struct file_reader *r)
-{
-	int err = next_event(r); /* the stream's beginning */
-
-	if (!err)
-		err = next_event(r);
-	if (!err && r->is_over)
-		return fault(r, 1, "services: missing, and required: the file is empty");
-	if (!err)
-		err = next_event(r);
-	return err ? err : read_section(r, "the file", hf_config_keys, r->written);
-}
-
-/* Reads the rest of the file. If that is not YAML, it reports this fault instead of the earlier
- * one, which may be a consequence: wrong indentation can move a key to the wrong section. */
-static int read_rest(struct file_reader *r, int err)
-{
-	const struct hf_config_error first = *r->error;
-
-	while (!r->is_over)
-		if (next_event(r) < 0)
+		if (k->type != HF_WRITTEN_TEXT)
+			return refuse_type(k, name, "a key");
+		for (key = keys; key->name && strcmp(key->name, k->text) != 0; key++)
+			;
+		if (!key->name)
+			return refuse_key(k);
+		if (seen >> (key - keys) & 1)
+			return fault(k->file, k->line, "%s: given twice; keep one", key->name);
+		seen |= 1ULL << (key - keys);
+		if (read_value(w->entries[i + 1], key) < 0)
 			return -EINVAL;
-	*r->error = first;
-	return err;
+	}
+	for (key = keys; key->name; key++)
+		if (key->is_required && !(seen >> (key - keys) & 1))
+			return fault(w->file, w->last_line, "%s: missing, and required", key->name);
+	return 0;
 }
 
-int hf_config_read(const struct hf_config_text *text, struct written_config **written,
-		   struct hf_config_error *error)
+/* Faults of YAML come first, because others may be their consequence: wrong indentation can move a
+ * key to the wrong section. */
+int hf_written_read(const struct hf_config_text *text, struct hf_written **root)
 {
-	struct file_reader r = { .text = text, .error = error };
-	int err = -ENOMEM;
+	int err = hf_written_parse(text, root);
 
-	r.written = *written = calloc(1, sizeof(**written));
-	if (r.written && yaml_parser_initialize(&r.parser)) {
-		yaml_parser_set_input_string(&r.parser, (unsigned char *)text->bytes, text->length);
-		err = read_rest(&r, read_document(&r));
-		yaml_event_delete(&r.event);
-		yaml_parser_delete(&r.parser);
-	}
-	if (err == -ENOMEM)
-		snprintf(error->text, sizeof(error->text), "%s: out of memory", text->path);
-	return err;
-}
-
-void hf_config_free_written(struct written_config *written)
-{
-	while (written && written->memory) {
-		struct written_memory *memory = written->memory;
-
-		written->memory = memory->next;
-		free(memory);
-	}
-	free(written);
+	if (err)
+		return err;
+	if (!*root)
+		return fault(text, 1, "services: missing, and required: the file is empty");
+	return read_section(*root, "the file", hf_config_keys);
 }

@@ -1,60 +1,45 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The keys of the configuration file and their nesting. Numbers are read as texts: check.c and its
- * neighbours check them, and all ranges. */
+/* The keys of the configuration file: their nesting, members, defaults and ranges, and whether they
+ * count in the digest. Rules that involve several keys are in check.c and its neighbours. */
 #include "lib/config/schema.h"
 
-#include "lib/config/written.h"
+#include "lib/config/config.h"
+#include "lib/maglev.h"
+#include "lib/packet/base.h"
+#include "lib/packet/cookie.h"
 
-/* Members have the names of their keys. */
-#define AT(section, key) offsetof(struct written_##section, key)
-#define KEY(type, section, key, ...)                                                     \
-	{                                                                                \
-		.name = #key, .kind = HF_KEY_##type, .at = AT(section, key), __VA_ARGS__ \
-	}
+/* Kinds. Those of numbers take the default, the lowest and the highest value. */
+#define TEXT	       .kind = HF_KEY_TEXT
+#define NAME	       .kind = HF_KEY_NAME
+#define PARSED	       .kind = HF_KEY_PARSED
+#define BYTES	       .kind = HF_KEY_BYTES
+#define WORD(list)     .kind = HF_KEY_WORD, .words = (list)
+#define WORDS(...)     WORD(((const struct hf_config_word[]){ __VA_ARGS__, { NULL, 0 } }))
+#define RANGE(a, b, c) .usual = (a), .lowest = (b), .highest = (c)
+#define NUMBER(...)    .kind = HF_KEY_NUMBER, RANGE(__VA_ARGS__)
+#define TIME(...)      .kind = HF_KEY_TIME, RANGE(__VA_ARGS__)
+#define SECONDS(...)   .kind = HF_KEY_SECONDS, RANGE(__VA_ARGS__)
+#define TEXTS(most)    .kind = HF_KEY_TEXTS, .highest = (most)
+#define SECTION(list)  .kind = HF_KEY_SECTION, .keys = (list)
+#define LIST(entry, most)                                      \
+	.kind = HF_KEY_LIST, .keys = hf_config_##entry##_keys, \
+	.entry_size = sizeof(struct hf_config_##entry), .highest = (most)
+
+/* Members: of a section's struct, or of `struct hf_config` itself. */
+#define MEMBER(type, member) \
+	.at = offsetof(type, member), .size = sizeof(__typeof__(((type *)0)->member))
+#define IN(section, member)    MEMBER(struct hf_config_##section, member)
+#define TOP(member)	       MEMBER(struct hf_config, member)
+#define COUNT(section, member) .count_at = offsetof(struct hf_config_##section, member)
+
 #define REQUIRED .is_required = true
+#define FIXED	 .digest = HF_DIGEST_FIXED
+#define UNHASHED .digest = HF_DIGEST_NEVER
 
-static const struct hf_config_word affinities[] = {
-	{ "flow", WRITTEN_FLOW },
-	{ "client", WRITTEN_CLIENT },
-	{ NULL, 0 },
-};
+#define HOUR 3600000 /* ms, as all times */
 
-static const struct hf_config_word cookies[] = {
-	{ "none", WRITTEN_NO_COOKIE },
-	{ "timestamps", WRITTEN_TIMESTAMPS },
-	{ NULL, 0 },
-};
-
-static const struct hf_config_word encapsulations[] = {
-	{ "ipip", HF_CONFIG_IPIP },
-	{ "gue", HF_CONFIG_GUE },
-	{ NULL, 0 },
-};
-
-static const struct hf_config_word refusals[] = {
-	{ "reject", HF_CONFIG_REJECT },
-	{ "drop", HF_CONFIG_DROP },
-	{ NULL, 0 },
-};
-
-static const struct hf_config_word on_down[] = {
-	{ "keep", HF_CONFIG_ON_DOWN_KEEP },
-	{ "reset", HF_CONFIG_ON_DOWN_RESET },
-	{ NULL, 0 },
-};
-
-static const struct hf_config_word passives[] = {
-	{ "off", HF_CONFIG_PASSIVE_OFF },
-	{ "report", HF_CONFIG_PASSIVE_REPORT },
-	{ "down", HF_CONFIG_PASSIVE_DOWN },
-	{ NULL, 0 },
-};
-
-static const struct hf_config_word xdp_modes[] = {
-	{ "native", HF_CONFIG_XDP_NATIVE },
-	{ "generic", HF_CONFIG_XDP_GENERIC },
-	{ NULL, 0 },
-};
+/* With less, a live flow might look idle for two passes of the sweeper. The most is a week. */
+#define TIMEOUT(usual) SECONDS(usual, 4000, 7 * 24 * HOUR)
 
 static const struct hf_config_word booleans[] = {
 	{ "true", true },
@@ -62,10 +47,16 @@ static const struct hf_config_word booleans[] = {
 	{ NULL, 0 },
 };
 
-/* For keys whose default is not "false". */
-static const struct hf_config_word choices[] = {
-	{ "true", WRITTEN_TRUE },
-	{ "false", WRITTEN_FALSE },
+/* For members that say the opposite of their key. */
+static const struct hf_config_word negations[] = {
+	{ "true", false },
+	{ "false", true },
+	{ NULL, 0 },
+};
+
+static const struct hf_config_word encapsulations[] = {
+	{ "ipip", HF_CONFIG_IPIP },
+	{ "gue", HF_CONFIG_GUE },
 	{ NULL, 0 },
 };
 
@@ -79,206 +70,252 @@ static const struct hf_config_word check_types[] = {
 	{ NULL, 0 },
 };
 
-static const struct hf_config_word ways_through[] = {
-	{ "address", WRITTEN_ADDRESS },
-	{ "tunnel", WRITTEN_TUNNEL },
-	{ NULL, 0 },
-};
-
-static const struct hf_config_word dns_types[] = {
-	{ "address", HF_CONFIG_DNS_ADDRESS },
-	{ "srv", HF_CONFIG_DNS_SRV },
-	{ NULL, 0 },
-};
-
 static const struct hf_config_key discover_keys[] = {
-	KEY(TEXT, discover, file),
-	KEY(TEXT, discover, dns),
-	KEY(WORD, discover, type, .words = dns_types),
-	KEY(TEXT, discover, server),
+	{ "file", TEXT, IN(discover, file) },
+	{ "dns", TEXT, IN(discover, dns) },
+	{ "type", WORDS({ "address", HF_CONFIG_DNS_ADDRESS }, { "srv", HF_CONFIG_DNS_SRV }),
+	  IN(discover, type) },
+	{ "server", TEXT, IN(discover, server) },
 	{ .name = NULL },
 };
 
 static const struct hf_config_key check_keys[] = {
-	KEY(WORD, check, type, REQUIRED, .words = check_types),
-	KEY(WORD, check, through, .words = ways_through),
-	KEY(TEXT, check, interval),
-	KEY(TEXT, check, timeout),
-	KEY(TEXT, check, fall),
-	KEY(TEXT, check, rise),
-	KEY(TEXT, check, port),
-	KEY(TEXT, check, path),
-	KEY(TEXT, check, host),
-	KEY(TEXT, check, status),
-	KEY(TEXT, check, body),
-	KEY(WORD, check, reported_weight, .words = choices),
-	KEY(BYTES, check, send, .count_at = AT(check, send_length)),
-	KEY(BYTES, check, expect, .count_at = AT(check, expect_length)),
-	KEY(TEXT, check, query),
-	KEY(TEXTS, check, command, .count_at = AT(check, command_count), .most = 64),
+	{ "type", WORD(check_types), IN(check, type), REQUIRED, UNHASHED },
+	{ "through",
+	  WORDS({ "address", HF_CONFIG_THROUGH_ADDRESS }, { "tunnel", HF_CONFIG_THROUGH_TUNNEL }),
+	  IN(check, through), UNHASHED },
+	{ "interval", TIME(2000, 100, HOUR), IN(check, interval_ms), UNHASHED },
+	{ "timeout", PARSED, IN(check, timeout_ms), UNHASHED },
+	{ "fall", NUMBER(3, 1, 100), IN(check, fall), UNHASHED },
+	{ "rise", NUMBER(2, 1, 100), IN(check, rise), UNHASHED },
+	{ "port", NUMBER(0, 1, 65535), IN(check, port), UNHASHED },
+	{ "path", TEXT, IN(check, path), UNHASHED },
+	{ "host", TEXT, IN(check, host), UNHASHED },
+	{ "status", PARSED, IN(check, status_least), UNHASHED },
+	{ "body", TEXT, IN(check, body), UNHASHED },
+	{ "reported_weight", WORD(booleans), IN(check, reads_weight) },
+	{ "send", BYTES, IN(check, send), COUNT(check, send_length), UNHASHED },
+	{ "expect", BYTES, IN(check, expect), COUNT(check, expect_length), UNHASHED },
+	{ "query", TEXT, IN(check, query), UNHASHED },
+	{ "command", TEXTS(64), IN(check, command), COUNT(check, command_count), UNHASHED },
 	{ .name = NULL },
 };
 
-static const struct hf_config_key quic_keys[] = {
-	KEY(TEXT, quic, rotation),
-	KEY(TEXT, quic, server_id_length),
-	KEY(TEXT, quic, nonce_length),
-	KEY(TEXT, quic, key_file),
+const struct hf_config_key hf_config_quic_keys[] = {
+	{ "rotation", NUMBER(0, 0, HF_CONFIG_QUIC_MAX - 1), IN(quic, rotation), FIXED },
+	{ "server_id_length", NUMBER(8, 1, HF_CONFIG_SERVER_ID_MAX), IN(quic, server_id_length),
+	  FIXED },
+	{ "nonce_length", PARSED, IN(quic, nonce_length), FIXED },
+	{ "key_file", TEXT, IN(quic, key_file), FIXED },
 	{ .name = NULL },
 };
 
-static const struct hf_config_key backend_keys[] = {
-	KEY(TEXT, backend, name, REQUIRED),
-	KEY(TEXT, backend, address, REQUIRED),
-	KEY(TEXT, backend, port),
-	KEY(TEXT, backend, weight),
-	KEY(TEXT, backend, server_id),
-	KEY(TEXT, backend, cookie_id),
-	KEY(WORD, backend, backup, .words = booleans),
-	KEY(WORD, backend, check, .words = choices),
+const struct hf_config_key hf_config_backend_keys[] = {
+	{ "name", NAME, IN(backend, name), REQUIRED, FIXED },
+	{ "address", PARSED, IN(backend, address), REQUIRED, FIXED },
+	{ "port", NUMBER(0, 1, 65535), IN(backend, port), UNHASHED },
+	{ "weight", NUMBER(HF_CONFIG_WEIGHT_DEFAULT, 1, HF_MAGLEV_WEIGHT_MAX), IN(backend, weight),
+	  FIXED },
+	{ "server_id", PARSED, IN(backend, server_id), UNHASHED },
+	{ "cookie_id", PARSED, IN(backend, cookie_id), UNHASHED },
+	{ "backup", WORD(booleans), IN(backend, is_backup), FIXED },
+	{ "check", WORD(negations), IN(backend, is_unchecked) },
 	{ .name = NULL },
 };
 
-static const struct hf_config_key pool_keys[] = {
-	KEY(TEXT, pool, name, REQUIRED),
-	KEY(WORD, pool, encapsulation, .words = encapsulations),
-	KEY(TEXT, pool, gue_port),
-	KEY(TEXT, pool, table_size),
-	KEY(WORD, pool, affinity, .words = affinities),
-	KEY(TEXT, pool, affinity_ipv4),
-	KEY(TEXT, pool, affinity_ipv6),
-	KEY(TEXT, pool, min_backends),
-	KEY(WORD, pool, last_chance, .words = choices),
-	KEY(WORD, pool, settle, .words = choices),
-	KEY(WORD, pool, no_backend, .words = refusals),
-	KEY(TEXT, pool, slow_start),
-	KEY(TEXT, pool, panic_threshold),
-	KEY(WORD, pool, fail_open, .words = choices),
-	KEY(WORD, pool, on_down, .words = on_down),
-	KEY(WORD, pool, passive, .words = passives),
-	{ .name = "quic_lb",
-	  .kind = HF_KEY_LIST,
-	  .at = AT(pool, quic),
-	  .count_at = AT(pool, quic_count),
-	  .keys = quic_keys,
-	  .size = sizeof(struct written_quic),
-	  .most = HF_CONFIG_QUIC_MAX },
-	KEY(WORD, pool, cookie, .words = cookies),
-	KEY(TEXT, pool, cookie_key_file),
-	KEY(TEXT, pool, cookie_bits),
-	KEY(SECTION, pool, check, .keys = check_keys),
-	KEY(SECTION, pool, discover, .keys = discover_keys),
-	KEY(LIST, pool, backends, .count_at = AT(pool, backend_count), .keys = backend_keys,
-	    .size = sizeof(struct written_backend), .most = HF_CONFIG_BACKENDS_MAX),
+const struct hf_config_key hf_config_pool_keys[] = {
+	{ "name", NAME, IN(pool, name), REQUIRED, FIXED },
+	{ "encapsulation", WORD(encapsulations), IN(pool, encapsulation), FIXED },
+	{ "gue_port", NUMBER(HF_GUE_PORT, 1, 65535), IN(pool, gue_port), FIXED },
+	{ "table_size", NUMBER(HF_MAGLEV_SIZE_DEFAULT, 3, HF_MAGLEV_SIZE_MAX), IN(pool, table_size),
+	  FIXED },
+	{ "affinity", WORDS({ "flow", false }, { "client", true }), FIXED },
+	{ "affinity_ipv4", NUMBER(32, 8, 32), IN(pool, client_ipv4_bits), FIXED },
+	{ "affinity_ipv6", NUMBER(128, 16, 128), IN(pool, client_ipv6_bits), FIXED },
+	{ "min_backends", NUMBER(1, 1, HF_CONFIG_BACKENDS_MAX), IN(pool, min_backends), FIXED },
+	{ "last_chance", WORD(booleans), IN(pool, last_chance), FIXED },
+	{ "settle", WORD(booleans), .usual = true, IN(pool, settles) },
+	{ "no_backend", WORDS({ "reject", HF_CONFIG_REJECT }, { "drop", HF_CONFIG_DROP }),
+	  IN(pool, no_backend), FIXED },
+	{ "slow_start", SECONDS(0, 0, HOUR), IN(pool, slow_start_ms), UNHASHED },
+	/* By default never: most often the backends are dead, not the checks. */
+	{ "panic_threshold", NUMBER(100, 1, 100), IN(pool, panic_threshold), UNHASHED },
+	{ "fail_open", WORD(negations), IN(pool, fails_closed) },
+	{ "on_down",
+	  WORDS({ "keep", HF_CONFIG_ON_DOWN_KEEP }, { "reset", HF_CONFIG_ON_DOWN_RESET }),
+	  IN(pool, on_down) },
+	{ "passive",
+	  WORDS({ "off", HF_CONFIG_PASSIVE_OFF }, { "report", HF_CONFIG_PASSIVE_REPORT },
+		{ "down", HF_CONFIG_PASSIVE_DOWN }),
+	  IN(pool, passive), UNHASHED },
+	{ "quic_lb", LIST(quic, HF_CONFIG_QUIC_MAX), IN(pool, quic), COUNT(pool, quic_count),
+	  .is_array = true, FIXED },
+	{ "cookie", WORDS({ "none", false }, { "timestamps", true }), FIXED },
+	{ "cookie_key_file", TEXT, IN(pool, cookie_key_file), UNHASHED },
+	/* By default 1,024 ids, and echoes of an hour. */
+	{ "cookie_bits", NUMBER(10, HF_COOKIE_BITS_MIN, HF_COOKIE_BITS_MAX), IN(pool, cookie_bits),
+	  FIXED },
+	{ "check", SECTION(check_keys), IN(pool, check) },
+	{ "discover", SECTION(discover_keys), IN(pool, discover), UNHASHED },
+	{ "backends", LIST(backend, HF_CONFIG_BACKENDS_MAX), IN(pool, backends),
+	  COUNT(pool, backend_count), FIXED },
 	{ .name = NULL },
 };
 
-static const struct hf_config_key service_keys[] = {
-	KEY(TEXT, service, address, REQUIRED),
-	KEY(TEXT, service, port),
-	KEY(TEXT, service, protocol, REQUIRED),
-	KEY(TEXT, service, pool, REQUIRED),
-	KEY(WORD, service, stateless, .words = booleans),
-	KEY(WORD, service, mptcp, .words = booleans),
-	KEY(TEXT, service, vip_nodes),
+const struct hf_config_key hf_config_service_keys[] = {
+	{ "address", PARSED, IN(service, vips), REQUIRED, FIXED },
+	{ "port", PARSED, IN(service, port), FIXED },
+	{ "protocol", PARSED, IN(service, protocol), REQUIRED, FIXED },
+	{ "pool", PARSED, IN(service, pool), REQUIRED, FIXED },
+	{ "stateless", WORD(booleans), IN(service, stateless), FIXED },
+	{ "mptcp", WORD(booleans), IN(service, mptcp), FIXED },
+	{ "vip_nodes", PARSED, IN(service, vip_nodes), FIXED },
 	{ .name = NULL },
 };
 
 static const struct hf_config_key node_keys[] = {
-	KEY(TEXT, node, name),
-	KEY(TEXTS, node, interfaces, .count_at = AT(node, interface_count), .most = 64),
-	KEY(WORD, node, xdp_mode, .words = xdp_modes),
-	KEY(TEXTS, node, addresses, .count_at = AT(node, address_count), .most = 2),
-	KEY(TEXT, node, gossip_address),
-	KEY(TEXT, node, weight),
-	KEY(WORD, node, set_up, .words = booleans),
+	{ "name", NAME },
+	{ "interfaces", TEXTS(64), IN(node, interfaces), COUNT(node, interface_count) },
+	{ "xdp_mode",
+	  WORDS({ "native", HF_CONFIG_XDP_NATIVE }, { "generic", HF_CONFIG_XDP_GENERIC }),
+	  IN(node, xdp_mode) },
+	{ "addresses", TEXTS(2) },
+	{ "gossip_address", PARSED, IN(node, gossip_address) },
+	{ "weight", NUMBER(HF_CONFIG_WEIGHT_DEFAULT, 1, 65535), IN(node, weight) },
+	{ "set_up", WORD(booleans), IN(node, sets_up) },
 	{ .name = NULL },
 };
 
 static const struct hf_config_key cluster_keys[] = {
-	KEY(TEXT, cluster, name),
-	KEY(TEXT, cluster, port),
-	KEY(TEXT, cluster, owners),
-	KEY(TEXTS, cluster, seeds, .count_at = AT(cluster, seed_count),
-	    .most = HF_CONFIG_SEEDS_MAX),
-	KEY(TEXTS, cluster, tunnel_sources, .count_at = AT(cluster, source_count),
-	    .most = HF_CONFIG_SOURCES_MAX),
-	KEY(TEXT, cluster, key_file),
-	KEY(WORD, cluster, insecure, .words = booleans),
+	{ "name", NAME, .usual_text = HF_CONFIG_CLUSTER_DEFAULT, IN(cluster, name), UNHASHED },
+	{ "port", NUMBER(HF_CONFIG_GOSSIP_PORT, 1, 65535), IN(cluster, port), UNHASHED },
+	{ "owners", NUMBER(2, 1, 3), IN(cluster, owners), UNHASHED },
+	{ "seeds", TEXTS(HF_CONFIG_SEEDS_MAX), UNHASHED },
+	{ "tunnel_sources", TEXTS(HF_CONFIG_SOURCES_MAX), UNHASHED },
+	{ "key_file", TEXT, IN(cluster, key_file), UNHASHED },
+	{ "insecure", WORD(booleans), IN(cluster, insecure), UNHASHED },
 	{ .name = NULL },
 };
 
 static const struct hf_config_key tables_keys[] = {
-	KEY(TEXT, tables, flows),
+	{ "flows", NUMBER(HF_CONFIG_FLOWS_DEFAULT, HF_CONFIG_FLOWS_MIN, HF_CONFIG_FLOWS_MAX),
+	  TOP(flows) },
 	{ .name = NULL },
 };
 
 static const struct hf_config_key timeouts_keys[] = {
-	KEY(TEXT, timeouts, tcp_embryonic),
-	KEY(TEXT, timeouts, tcp_established),
-	KEY(TEXT, timeouts, tcp_closing),
-	KEY(TEXT, timeouts, udp_new),
-	KEY(TEXT, timeouts, udp),
-	KEY(TEXT, timeouts, drain),
+	{ "tcp_embryonic", TIMEOUT(60000), IN(timeouts, tcp_embryonic_ms), UNHASHED },
+	{ "tcp_established", TIMEOUT(2 * HOUR), IN(timeouts, tcp_established_ms), UNHASHED },
+	{ "tcp_closing", TIMEOUT(60000), IN(timeouts, tcp_closing_ms), UNHASHED },
+	{ "udp_new", TIMEOUT(30000), IN(timeouts, udp_new_ms), UNHASHED },
+	{ "udp", TIMEOUT(120000), IN(timeouts, udp_ms), UNHASHED },
+	{ "drain", TIMEOUT(HOUR), IN(timeouts, drain_ms), UNHASHED },
 	{ .name = NULL },
 };
 
-static const struct hf_config_word on_all_down[] = {
-	{ "announce", HF_CONFIG_ON_ALL_DOWN_ANNOUNCE },
-	{ "withdraw", HF_CONFIG_ON_ALL_DOWN_WITHDRAW },
-	{ NULL, 0 },
-};
-
 static const struct hf_config_key steady_keys[] = {
-	KEY(TEXT, steady, next_hops, REQUIRED),
-	KEY(TEXT, steady, prefix),
-	KEY(TEXT, steady, prefix_ipv6),
+	/* Most routers spread flows over no more than 64. */
+	{ "next_hops", NUMBER(0, 2, 64), IN(steady, next_hops), REQUIRED, FIXED },
+	{ "prefix", PARSED, IN(steady, prefix_ipv4), FIXED },
+	{ "prefix_ipv6", PARSED, IN(steady, prefix_ipv6), FIXED },
 	{ .name = NULL },
 };
 
 static const struct hf_config_key announce_keys[] = {
-	KEY(WORD, announce, arp, .words = booleans),
-	KEY(SECTION, announce, steady, .keys = steady_keys),
+	{ "arp", WORD(booleans), TOP(by_arp), FIXED },
+	{ "steady", SECTION(steady_keys), TOP(bgp.steady) },
 	{ .name = NULL },
 };
 
 static const struct hf_config_key bgp_keys[] = {
-	KEY(TEXT, bgp, local_as, REQUIRED),
-	KEY(TEXTS, bgp, peers, .count_at = AT(bgp, peer_count), .most = HF_CONFIG_PEERS_MAX),
-	KEY(TEXT, bgp, bird_socket),
-	KEY(TEXT, bgp, include),
-	KEY(TEXT, bgp, device),
-	KEY(TEXT, bgp, lease_time),
-	KEY(TEXT, bgp, sync_timeout),
-	KEY(TEXT, bgp, hold_down),
-	KEY(TEXT, bgp, drain_time),
-	KEY(TEXT, bgp, drain_prepend),
-	KEY(TEXT, bgp, drain_med),
-	KEY(TEXT, bgp, vip_nodes),
-	KEY(WORD, bgp, on_all_down, .words = on_all_down),
-	KEY(WORD, bgp, ucmp, .words = choices),
-	KEY(SECTION, bgp, steady, .keys = steady_keys),
+	{ "local_as", NUMBER(0, 1, UINT32_MAX), IN(bgp, local_as), REQUIRED, UNHASHED },
+	{ "peers", TEXTS(HF_CONFIG_PEERS_MAX), IN(bgp, peers), COUNT(bgp, peer_count), UNHASHED },
+	{ "bird_socket", TEXT, .usual_text = HF_CONFIG_BIRD_SOCKET, IN(bgp, bird_socket),
+	  UNHASHED },
+	{ "include", TEXT, .usual_text = HF_CONFIG_BIRD_INCLUDE, IN(bgp, include), UNHASHED },
+	{ "device", TEXT, .usual_text = HF_CONFIG_BGP_DEVICE, IN(bgp, device), UNHASHED },
+	{ "lease_time", TIME(HF_CONFIG_LEASE_DEFAULT, 500, HOUR), IN(bgp, lease_time_ms),
+	  UNHASHED },
+	{ "sync_timeout", TIME(HF_CONFIG_SYNC_DEFAULT, 0, HOUR), IN(bgp, sync_timeout_ms),
+	  UNHASHED },
+	{ "hold_down", TIME(HF_CONFIG_HOLD_DEFAULT, 0, HOUR), IN(bgp, hold_down_ms), UNHASHED },
+	{ "drain_time", TIME(HF_CONFIG_DRAIN_DEFAULT, 0, HOUR), IN(bgp, drain_time_ms), UNHASHED },
+	{ "drain_prepend", NUMBER(0, 0, 10), IN(bgp, drain_prepend), UNHASHED },
+	{ "drain_med", NUMBER(-1, 0, UINT32_MAX), IN(bgp, drain_med), UNHASHED },
+	{ "vip_nodes", PARSED, IN(bgp, vip_nodes), UNHASHED }, /* it counts in its services */
+	{ "on_all_down",
+	  WORDS({ "announce", HF_CONFIG_ON_ALL_DOWN_ANNOUNCE },
+		{ "withdraw", HF_CONFIG_ON_ALL_DOWN_WITHDRAW }),
+	  IN(bgp, on_all_down), UNHASHED },
+	{ "ucmp", WORD(booleans), .usual = true, IN(bgp, ucmp), UNHASHED },
+	{ "steady", SECTION(steady_keys), IN(bgp, steady), UNHASHED },
 	{ .name = NULL },
 };
 
 static const struct hf_config_key metrics_keys[] = {
-	KEY(TEXT, metrics, address),
-	KEY(TEXT, metrics, port),
+	{ "address", PARSED, IN(metrics, address) },
+	{ "port", NUMBER(HF_CONFIG_METRICS_PORT, 0, 65533), IN(metrics, port) },
 	{ .name = NULL },
 };
 
 const struct hf_config_key hf_config_keys[] = {
-	KEY(SECTION, config, cluster, REQUIRED, .keys = cluster_keys),
-	KEY(SECTION, config, node, .keys = node_keys),
-	KEY(SECTION, config, tables, .keys = tables_keys),
-	KEY(SECTION, config, timeouts, .keys = timeouts_keys),
-	KEY(SECTION, config, announce, .keys = announce_keys),
-	KEY(SECTION, config, bgp, .keys = bgp_keys),
-	KEY(SECTION, config, metrics, .keys = metrics_keys),
-	KEY(LIST, config, services, REQUIRED, .count_at = AT(config, service_count),
-	    .keys = service_keys, .size = sizeof(struct written_service),
-	    .most = HF_CONFIG_SERVICES_MAX),
-	KEY(LIST, config, pools, REQUIRED, .count_at = AT(config, pool_count), .keys = pool_keys,
-	    .size = sizeof(struct written_pool), .most = HF_CONFIG_POOLS_MAX),
+	{ "cluster", SECTION(cluster_keys), TOP(cluster), REQUIRED },
+	{ "node", SECTION(node_keys), TOP(node), UNHASHED },
+	{ "tables", SECTION(tables_keys), UNHASHED },
+	{ "timeouts", SECTION(timeouts_keys), TOP(timeouts) },
+	{ "announce", SECTION(announce_keys) },
+	{ "bgp", SECTION(bgp_keys), TOP(bgp) },
+	{ "metrics", SECTION(metrics_keys), TOP(metrics), UNHASHED },
+	{ "services", LIST(service, HF_CONFIG_SERVICES_MAX), TOP(services),
+	  .count_at = offsetof(struct hf_config, service_count), REQUIRED, FIXED },
+	{ "pools", LIST(pool, HF_CONFIG_POOLS_MAX), TOP(pools),
+	  .count_at = offsetof(struct hf_config, pool_count), REQUIRED, FIXED },
 	{ .name = NULL },
 };
+
+int64_t hf_config_get_number(const struct hf_config_key *key, const void *section)
+{
+	const void *member = (const char *)section + key->at;
+
+	switch (key->size) {
+	case sizeof(uint8_t):
+		return *(const uint8_t *)member;
+	case sizeof(uint16_t):
+		return *(const uint16_t *)member;
+	case sizeof(uint32_t):
+		return *(const uint32_t *)member;
+	default:
+		return *(const int64_t *)member;
+	}
+}
+
+void hf_config_set_number(const struct hf_config_key *key, void *section, int64_t value)
+{
+	void *member = (char *)section + key->at;
+
+	if (key->size == sizeof(uint8_t))
+		*(uint8_t *)member = value;
+	else if (key->size == sizeof(uint16_t))
+		*(uint16_t *)member = value;
+	else if (key->size == sizeof(uint32_t))
+		*(uint32_t *)member = value;
+	else if (key->size == sizeof(int64_t))
+		*(int64_t *)member = value;
+}
+
+static const char *name_value(const struct hf_config_word *w, int value)
+{
+	while (w->word && w->value != value)
+		w++;
+	return w->word ? w->word : "none";
+}
+
+const char *hf_config_check_name(enum hf_config_check_type type)
+{
+	return name_value(check_types, type);
+}
+
+const char *hf_config_encapsulation_name(enum hf_config_encapsulation encapsulation)
+{
+	return name_value(encapsulations, encapsulation);
+}

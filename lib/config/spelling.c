@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "lib/config/internal.h"
-#include "lib/config/schema.h"
 
 #define LENGTH_MOST 40
 #define EDITS_MOST  2

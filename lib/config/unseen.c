@@ -86,13 +86,15 @@ static const struct lookalike *find_nearest(const struct hf_config_text *text, l
 	return nearest;
 }
 
-static bool has_read_error(const struct hf_config_text *text, const struct hf_config_error *error)
+static bool has_read_error(struct hf_config_text text, const struct hf_config_error *error)
 {
 	struct hf_config_error own = { "" };
-	struct written_config *written;
-	int err = hf_config_read(text, &written, &own);
+	struct hf_written *root;
+	int err;
 
-	hf_config_free_written(written);
+	text.error = &own;
+	err = hf_written_read(&text, &root);
+	hf_written_free(root);
 	return err && strcmp(own.text, error->text) == 0;
 }
 
@@ -111,7 +113,7 @@ static bool is_cause(const struct hf_config_text *text, const struct lookalike *
 		mended.length += matches ? strlen(l->meant) : 1;
 		at += matches ? strlen(l->bytes) : 1;
 	}
-	is = mended.bytes && has_read_error(text, error) && !has_read_error(&mended, error);
+	is = mended.bytes && has_read_error(*text, error) && !has_read_error(mended, error);
 	free(mended.bytes);
 	return is;
 }

@@ -19,8 +19,8 @@ struct hf_config_values {
 	uint32_t count;
 };
 
-/* Returns 0, -EINVAL if the file is not YAML, or is nested too deep or too long, or -ENOMEM. The
- * caller frees the values in any case. */
+/* Returns 0, -EINVAL if the file is not YAML that a configuration may have, or another negative
+ * errno. The caller frees the values in any case. */
 int hf_config_values_read(FILE *from, struct hf_config_values *values);
 void hf_config_values_free(struct hf_config_values *values);
 
