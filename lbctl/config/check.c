@@ -90,23 +90,6 @@ static bool fits_host(const struct hf_config *c, struct hf_config_error *error)
 	       is_on_subnet(&steady->prefix_ipv6, steady->key, "prefix_ipv6", error);
 }
 
-/* Loads a configuration. Unless it is for another machine (--offline), also checks its keys and
- * next hops. Returns NULL, with the reason in error->text, if it is invalid. */
-static const struct hf_config *load_config(const char *path, bool is_offline,
-					   struct hf_config_error *error)
-{
-	const struct hf_config *config = NULL;
-
-	if (hf_config_load(path, &config, error) < 0)
-		return NULL;
-	if (!is_offline &&
-	    (!has_keys(config, error->text, sizeof(error->text)) || !fits_host(config, error))) {
-		hf_config_free(config);
-		return NULL;
-	}
-	return config;
-}
-
 /* Writes the path of the running lbnode's configuration to `path`. */
 static void find_config(const struct hf_context *context, char *path, size_t size)
 {
@@ -121,11 +104,19 @@ static void find_config(const struct hf_context *context, char *path, size_t siz
 const struct hf_config *hf_load_meant(const struct hf_context *context, bool is_offline, char *path,
 				      size_t size, struct hf_config_error *error)
 {
+	const struct hf_config *config = NULL;
+
 	if (context->word_count)
 		snprintf(path, size, "%s", context->words[0]);
 	else
 		find_config(context, path, size);
-	return load_config(path, is_offline, error);
+	if (hf_config_load(path, &config, error) < 0)
+		return NULL;
+	if (is_offline ||
+	    (has_keys(config, error->text, sizeof(error->text)) && fits_host(config, error)))
+		return config;
+	hf_config_free(config);
+	return NULL;
 }
 
 /* Only warns, because the file may be installed before the addresses are set up. */
