@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lbctl/message.h"
+#include "lib/format.h"
 #include "lib/socket/program.h"
 
 json_t *hf_json_or_null(const char *text)
@@ -95,7 +96,7 @@ static json_t *json_of_node(const struct hf_node *n)
 	if (n->id)
 		snprintf(id, sizeof(id), "0x%016" PRIx64, n->id);
 	if (n->address.family)
-		hf_address_format(&n->address, address);
+		HF_ADDRESS(&n->address);
 	object = json_pack("{s:s, s:s, s:s, s:I, s:b, s:s, s:I, s:o}", "name", n->name, "id", id,
 			   "address", address, "port", (json_int_t)n->port, "local", n->local,
 			   "state", hf_node_life_name(n->life), "since_ms", (json_int_t)n->since_ms,

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbctl/asking/drain_state.h"
 
-#include <stddef.h>
 #include <stdio.h>
 
-#include "lib/text.h"
+#include "lib/format.h"
 
 #define QUIET_MS 3000 /* routers may take a moment to move flows, and clients retransmit */
 
@@ -12,16 +11,14 @@ const char *hf_drain_text(const Holdfast__NodeFacts *f, char text[HF_DRAIN_TEXT]
 {
 	const Holdfast__NodeDrain *d = f->drain;
 	uint64_t set_s = d ? d->set_at / 1000 : 0;
-	char ago[HF_DURATION_TEXT];
 
-	if (!d) {
+	if (d)
+		snprintf(text, HF_DRAIN_TEXT, "drained by %s %s ago%s%s",
+			 d->author[0] ? d->author : "an operator",
+			 HF_DURATION(f->clock_s > set_s ? f->clock_s - set_s : 0),
+			 d->reason[0] ? ": " : "", d->reason);
+	else
 		snprintf(text, HF_DRAIN_TEXT, "drained by an operator");
-		return text;
-	}
-	hf_duration_text((uint32_t)(f->clock_s > set_s ? f->clock_s - set_s : 0), ago);
-	snprintf(text, HF_DRAIN_TEXT, "drained by %s %s ago%s%s",
-		 d->author[0] ? d->author : "an operator", ago, d->reason[0] ? ": " : "",
-		 d->reason);
 	return text;
 }
 

@@ -23,6 +23,7 @@ struct hf_service_sum *hf_sum_services(const struct hf_cluster *cluster, uint32_
 
 /* Writes the service's ports to `text`, of HF_PORTS_TEXT bytes. Returns `text`. */
 const char *hf_service_ports(const Holdfast__ServiceState *service, char *text);
+#define HF_PORTS(service) hf_service_ports(service, (char[HF_PORTS_TEXT]){ "" })
 
 struct hf_backend_sum {
 	const Holdfast__BackendState *first;

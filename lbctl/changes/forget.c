@@ -3,19 +3,18 @@
 #include <string.h>
 
 #include "lbctl/changes/change.h"
+#include "lib/format.h"
 #include "lib/log.h"
 
 static bool forget_at(const struct hf_context *c, const struct hf_node *at, const char *name)
 {
 	static struct hf_question_to q;
 	Holdfast__Forget body = HOLDFAST__FORGET__INIT;
-	char done[HF_NAME_SIZE + 16];
 
 	body.name = (char *)name;
 	body.author = (char *)c->by;
-	snprintf(done, sizeof(done), "%s is forgotten", name);
 	hf_ask_program(&q, HOLDFAST__PROGRAM__PROGRAM_SYNCD, "forget", &body.base);
-	return hf_change_at(c, at, &q, "syncd: ", done);
+	return hf_change_at(c, at, &q, "syncd: ", HF_FORMAT("%s is forgotten", name));
 }
 
 /* All nodes must forget it: one that does not would report it to the others again. */

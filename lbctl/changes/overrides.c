@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-
 #include <stdlib.h>
 #include <string.h>
 
 #include "lbctl/changes/change.h"
 #include "lbctl/asking/cluster_json.h"
 #include "lbctl/views/view.h"
+#include "lib/format.h"
 #include "lib/log.h"
-#include "lib/text.h"
 
 #define TARGET_MOST 160
 
@@ -63,14 +62,9 @@ static int post_override(const struct hf_context *c, const char *name, const cha
 int hf_override_set(const struct hf_context *c, const char *name, const char *action,
 		    uint32_t weight)
 {
-	char what[32];
-
-	if (strcmp(action, "weight") == 0)
-		snprintf(what, sizeof(what), "weight %u", weight);
-	else
-		snprintf(what, sizeof(what), "%s",
-			 strcmp(action, "none") == 0 ? "override ended" : action);
-	return post_override(c, name, action, weight, what);
+	return post_override(c, name, action, weight,
+			     strcmp(action, "weight") == 0 ? HF_FORMAT("weight %u", weight)
+							   : action);
 }
 
 /* Whether both are for the same backend, but one for a single pool and the other for all. */
@@ -138,7 +132,7 @@ int hf_override_end(const struct hf_context *c, const char *name)
 		hf_change_tell(c, false, target, "lbnode: %s",
 			       here ? here->why[HOLDFAST__PROGRAM__PROGRAM_LBNODE] : "?");
 	else if (is_overridden(known, target))
-		code = hf_override_set(c, name, "none", 0);
+		code = post_override(c, name, "none", 0, "override ended");
 	else if (has_penalty(c, target))
 		code = post_override(c, name, "none", 0, "penalty ended");
 	else
@@ -178,14 +172,12 @@ static const struct hf_column columns[] = {
 
 static void add_override_row(struct hf_table *t, const Holdfast__OverrideState *o)
 {
-	char since[HF_CLOCK_TEXT];
-
 	hf_table_add(
 		t, hf_cell_text(HF_BOLD, "%s%s", o->target, o->unknown ? " (not known here)" : ""));
 	hf_table_add(t, o->weight ? hf_cell_text(HF_DOUBTFUL, "weight %u", o->weight)
 				  : hf_cell_text(HF_DOUBTFUL, "%s", o->action));
 	hf_table_add(t, hf_cell_plain(o->author));
-	hf_table_add(t, hf_cell_plain(hf_clock_text((int64_t)o->set_at, since)));
+	hf_table_add(t, hf_cell_plain(HF_CLOCK((int64_t)o->set_at)));
 	hf_table_add(t, o->seconds_left ? hf_cell_duration(o->seconds_left * 1000LL)
 					: hf_cell_plain("never"));
 	hf_table_add(t, hf_cell_plain(o->reason));

@@ -9,6 +9,7 @@
 #include "lbctl/doctor/doctor.h"
 #include "lib/card.h"
 #include "lib/ethtool.h"
+#include "lib/format.h"
 
 /* the value of chassis_asset_tag on Azure */
 #define AZURE "7783-7084-3265-9085-8269-3286-77"
@@ -31,22 +32,19 @@ static bool contains(const char *path, const char *text)
 static void look_at_queues(struct hf_findings *findings, const struct hf_card *card)
 {
 	uint32_t dropping = hf_card_dropping_processors(card);
-	char remedy[160];
 
 	if (!dropping)
 		return;
-	if (card->processors <= card->queues_max)
-		snprintf(remedy, sizeof(remedy), "ethtool -L %s combined %u", card->interface,
-			 card->processors);
-	else
-		snprintf(remedy, sizeof(remedy),
-			 "Use all %u queues, and let network cards interrupt only the first %u "
-			 "processors (/proc/irq/*/smp_affinity_list).",
-			 card->queues_max, card->queues_max);
-	hf_finding_add(findings, HF_HEALTH_BAD, card->interface, remedy,
-		       "the driver %s drops packets from other interfaces on %u of %u processors, "
-		       "which have no queue",
-		       card->driver, dropping, card->processors);
+	hf_finding_add(
+		findings, HF_HEALTH_BAD, card->interface,
+		card->processors <= card->queues_max
+			? HF_FORMAT("ethtool -L %s combined %u", card->interface, card->processors)
+			: HF_FORMAT("Use all %u queues, and let network cards interrupt only the "
+				    "first %u processors (/proc/irq/*/smp_affinity_list).",
+				    card->queues_max, card->queues_max),
+		"the driver %s drops packets from other interfaces on %u of %u processors, "
+		"which have no queue",
+		card->driver, dropping, card->processors);
 }
 
 struct look {
@@ -100,13 +98,12 @@ static void look_at_idle(struct hf_findings *findings, const char *interface, bo
 /* Replaces a VLAN with the interface below it, to which lbnode attaches. */
 static void go_below_vlans(char interface[IF_NAMESIZE])
 {
-	char pattern[80];
 	struct hf_card card;
 	glob_t below;
 
 	hf_card_read(&card, interface);
-	snprintf(pattern, sizeof(pattern), "/sys/class/net/%s/lower_*", interface);
-	if (strcmp(card.driver, HF_VLAN_DRIVER) != 0 || glob(pattern, 0, NULL, &below) != 0)
+	if (strcmp(card.driver, HF_VLAN_DRIVER) != 0 ||
+	    glob(HF_FORMAT("/sys/class/net/%s/lower_*", interface), 0, NULL, &below) != 0)
 		return;
 	snprintf(interface, IF_NAMESIZE, "%s",
 		 strstr(below.gl_pathv[0], "lower_") + strlen("lower_"));

@@ -2,7 +2,6 @@
 /* Checks the daemons, their connections to other nodes, and BIRD. */
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/time.h>
@@ -11,6 +10,7 @@
 #include "lbctl/doctor/doctor.h"
 #include "lbctl/message.h"
 #include "lbctl/problems/find.h"
+#include "lib/format.h"
 #include "lib/sockaddr.h"
 #include "lib/socket/program.h"
 
@@ -52,20 +52,19 @@ static int connect_to(const Holdfast__NodeMember *m)
 static void look_at_lost_member(struct hf_findings *findings, const Holdfast__NodeMember *m)
 {
 	const int err = connect_to(m);
-	char remedy[120];
 
-	if (!err) {
-		snprintf(remedy, sizeof(remedy), "Open UDP port %ld between the nodes.",
-			 (long)m->port);
-		hf_finding_add(findings, HF_HEALTH_BAD, m->name, remedy,
+	if (!err)
+		hf_finding_add(findings, HF_HEALTH_BAD, m->name,
+			       HF_FORMAT("Open UDP port %u between the nodes.", m->port),
 			       "takes connections by TCP, but is not heard by UDP");
-		return;
-	}
-	snprintf(remedy, sizeof(remedy), "on %.63s: %s", m->name,
-		 err == -ECONNREFUSED ? "systemctl enable --now syncd" : "lbctl doctor");
-	hf_finding_add(findings, HF_HEALTH_BAD, m->name, remedy, "%s",
-		       err == -ECONNREFUSED ? "its syncd does not run"
-					    : "this node can't reach it by UDP or TCP");
+	else if (err == -ECONNREFUSED)
+		hf_finding_add(findings, HF_HEALTH_BAD, m->name,
+			       HF_FORMAT("on %.63s: systemctl enable --now syncd", m->name),
+			       "its syncd does not run");
+	else
+		hf_finding_add(findings, HF_HEALTH_BAD, m->name,
+			       HF_FORMAT("on %.63s: lbctl doctor", m->name),
+			       "this node can't reach it by UDP or TCP");
 }
 
 /* Gossip uses UDP; calls and snapshots use TCP. If only one of them reaches the member, a firewall
@@ -77,10 +76,8 @@ static void look_at_member(struct hf_findings *findings, const struct hf_cluster
 	bool lives = !m->gone;
 	bool heard = hf_member_is_heard(status, m), answers = n && n->syncd;
 	const char *why = n ? n->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD] : "";
-	char remedy[120];
+	const char *remedy = HF_FORMAT("Open UDP and TCP port %u between the nodes.", m->port);
 
-	snprintf(remedy, sizeof(remedy), "Open UDP and TCP port %ld between the nodes.",
-		 (long)m->port);
 	if (strcmp(m->state, hf_member_state_name(HF_MEMBER_LEFT)) == 0)
 		return;
 	if (lives && heard && answers)
@@ -107,17 +104,14 @@ static void look_at_measured_paths(struct hf_findings *findings, const Holdfast_
 
 	for (size_t i = 0; i < list->n_backends; i++) {
 		const Holdfast__BackendState *b = list->backends[i];
-		char about[160], remedy[200];
 
 		if (!b->learnt_mtu)
 			continue;
 		limited++;
-		snprintf(about, sizeof(about), "%.60s/%.60s", b->pool, b->name);
-		snprintf(remedy, sizeof(remedy),
-			 "Raise the path's MTU; or, on %.60s, add `--mtu %u` to "
-			 "/etc/default/lbhost and restart lbhost.",
-			 b->name, b->learnt_mtu);
-		hf_finding_add(findings, HF_HEALTH_BAD, about, remedy,
+		hf_finding_add(findings, HF_HEALTH_BAD, HF_FORMAT("%.60s/%.60s", b->pool, b->name),
+			       HF_FORMAT("Raise the path's MTU; or, on %.60s, add `--mtu %u` to "
+					 "/etc/default/lbhost and restart lbhost.",
+					 b->name, b->learnt_mtu),
 			       "its path loses packets of more than %u bytes", b->learnt_mtu);
 	}
 	if (!limited && list->n_backends)

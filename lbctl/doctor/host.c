@@ -2,7 +2,6 @@
 /* Checks the host: its kernel, the user's rights, the BPF file system, and the clock. */
 #include <linux/magic.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/timex.h>
 #include <sys/utsname.h>
 #include <sys/vfs.h>

@@ -9,6 +9,7 @@
 #include "lbctl/problems/problems.h"
 #include "lib/card.h"
 #include "lib/ethtool.h"
+#include "lib/format.h"
 #include "lib/next_hop.h"
 #include "lib/own_addresses.h"
 
@@ -32,13 +33,11 @@ static long read_setting(const char *interface, const char *name)
 static void look_at_offloads(void *findings, const char *card)
 {
 	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };
-	char remedy[80];
 
 	if (!hf_ethtool(card, &flags) || !(flags.data & ETH_FLAG_LRO))
 		return;
-	snprintf(remedy, sizeof(remedy), "ethtool -K %s lro off", card);
 	hf_finding_add(
-		findings, HF_HEALTH_BAD, card, remedy,
+		findings, HF_HEALTH_BAD, card, HF_FORMAT("ethtool -K %s lro off", card),
 		"large receive offload (LRO) is on, and makes packets that XDP can't forward");
 }
 
@@ -50,24 +49,23 @@ static void look_at_path(struct hf_findings *findings, const struct hf_config_po
 	bool is_reached = hf_next_hop_find(&backend->address, NULL, &hop) == 0;
 	uint32_t needed = CLIENT_MTU + (backend->address.family == 4 ? ROOM_IPV4 : ROOM_IPV6) +
 			  (pool->encapsulation == HF_CONFIG_GUE ? ROOM_GUE : 0);
-	char about[80], text[HF_ADDRESS_TEXT], command[HF_ADDRESS_TEXT + 16], remedy[200];
+	const char *about = HF_FORMAT("%.30s/%.40s", pool->name, backend->name);
 
-	snprintf(about, sizeof(about), "%.30s/%.40s", pool->name, backend->name);
-	snprintf(command, sizeof(command), "ip route get %s",
-		 hf_address_format(&backend->address, text));
-	snprintf(remedy, sizeof(remedy),
-		 "Raise the MTU of the whole path to %u; or run lbhost on the backends, and set "
-		 "the pool's last_chance to true.",
-		 needed);
 	if (!is_reached)
-		hf_finding_add(findings, HF_HEALTH_BAD, about, command, "there is no route to it");
+		hf_finding_add(findings, HF_HEALTH_BAD, about,
+			       HF_FORMAT("ip route get %s", HF_ADDRESS(&backend->address)),
+			       "there is no route to it");
 	else if (hop.mtu < needed && (pool->last_chance || has_lbhost))
 		hf_finding_add(findings, HF_HEALTH_GOOD, about, "",
 			       "lbhost fits TCP to the tunnel, whose MTU by %s is %u",
 			       hop.interface, hop.mtu);
 	else if (hop.mtu < needed)
 		hf_finding_add(
-			findings, HF_HEALTH_DOUBTFUL, about, remedy,
+			findings, HF_HEALTH_DOUBTFUL, about,
+			HF_FORMAT("Raise the MTU of the whole path to %u; or run lbhost on the "
+				  "backends, and set "
+				  "the pool's last_chance to true.",
+				  needed),
 			"MTU %u by %s is less than %u, a client's largest packet in a tunnel: "
 			"clients that send such packets are told to send smaller ones",
 			hop.mtu, hop.interface, needed);
@@ -78,17 +76,16 @@ static void look_at_rp_filter(struct hf_findings *findings, const char *interfac
 {
 	long own = read_setting(interface, "rp_filter");
 	long all = read_setting("all", "rp_filter");
-	char remedy[120];
 
 	/* The larger of the two values applies. 1 is strict. */
 	if ((own > all ? own : all) != 1)
 		return;
-	snprintf(remedy, sizeof(remedy), "sysctl -w net/ipv4/conf/%s/rp_filter=2",
-		 all == 1 ? "all" : interface);
-	hf_finding_add(findings, HF_HEALTH_DOUBTFUL, "rp_filter", remedy,
-		       "is strict on %s: gossip and answers to checks are dropped where paths are "
-		       "not symmetric, as behind ECMP",
-		       all == 1 ? "all interfaces" : interface);
+	hf_finding_add(
+		findings, HF_HEALTH_DOUBTFUL, "rp_filter",
+		HF_FORMAT("sysctl -w net/ipv4/conf/%s/rp_filter=2", all == 1 ? "all" : interface),
+		"is strict on %s: gossip and answers to checks are dropped where paths are "
+		"not symmetric, as behind ECMP",
+		all == 1 ? "all interfaces" : interface);
 }
 
 static void look_at_interface(struct hf_findings *findings, const Holdfast__InterfaceState *state)

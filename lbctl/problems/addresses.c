@@ -2,7 +2,6 @@
 /* VIPs and node.addresses that are not local on their node, and node.addresses that several nodes
  * share. */
 #include <stdio.h>
-#include <string.h>
 
 #include "lbctl/problems/find.h"
 
@@ -48,15 +47,14 @@ static void find_lacks(struct hf_problems *problems, const struct hf_cluster *c,
 {
 	for (size_t i = 0; i < n->lbnode->n_lacks; i++) {
 		const Holdfast__Lack *lack = n->lbnode->lacks[i];
-		char command[80], remedy[160];
+		char command[80];
 		const char *consequence = hf_problem_of_lack(lack->address, lack->is_vip, command);
 
 		/* The other node would be cut off from this one. */
 		if (!lack->is_vip && hf_problem_rival(c, n, lack->address))
 			continue;
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_ADDRESS_MISSING, HF_DOUBT, n,
-			       hf_problem_on_node(n, command, remedy), "%s %s", lack->address,
-			       consequence);
+			       HF_ON_NODE(n, "%s", command), "%s %s", lack->address, consequence);
 	}
 }
 

@@ -13,6 +13,7 @@
 
 #include "lbctl/problems/find.h"
 #include "lbctl/asking/sums.h"
+#include "lib/format.h"
 
 #define LEAST 10 /* fewer connections prove nothing */
 #define TIMES 4	 /* how much worse than the others a backend must be */
@@ -62,7 +63,7 @@ static void tell_silent_service(struct hf_problems *problems, const struct judge
 				enum hf_severity severity, const char *remedy, const char *why)
 {
 	const Holdfast__ServiceState *s = pool->silent;
-	char ports[HF_PORTS_TEXT], others[48] = "";
+	char others[48] = "";
 	struct hf_problem *problem;
 
 	if (pool->silent_count > 1)
@@ -70,7 +71,7 @@ static void tell_silent_service(struct hf_problems *problems, const struct judge
 			 pool->silent_count > 2 ? "s" : "");
 	problem = hf_problem_add(problems, HOLDFAST__PROBLEM__SERVICE_NOT_ANSWERING, severity, NULL,
 				 remedy, "%s %s port %s%s: no client gets an answer%s", s->address,
-				 s->protocol, hf_service_ports(s, ports), others, why);
+				 s->protocol, HF_PORTS(s), others, why);
 	problem->service = s;
 	problem->lasted_ms = s->silent_ms;
 }
@@ -94,9 +95,9 @@ static void tell_common_cause(struct hf_problems *problems, const struct judged_
 {
 	const Holdfast__BackendState *b = pool->example;
 	const enum hf_severity severity = b->mute ? HF_OUTAGE : HF_DOUBT;
-	char remedy[HF_BACKEND_REMEDY], why[600];
+	const char *why = HF_FORMAT("; for example %.100s: %.450s", b->name, b->finding);
+	char remedy[HF_BACKEND_REMEDY];
 
-	snprintf(why, sizeof(why), "; for example %.100s: %.450s", b->name, b->finding);
 	if (pool->silent && pool->sum->answered)
 		tell_silent_service(problems, pool, severity, where_to_look(b, remedy), why);
 	else
@@ -108,22 +109,20 @@ static void tell_common_cause(struct hf_problems *problems, const struct judged_
 static bool find_silence(struct hf_problems *problems, const struct judged_pool *pool)
 {
 	const Holdfast__BackendState *b = pool->backends[0].first;
-	char remedy[HF_BACKEND_REMEDY], why[160];
+	char remedy[HF_BACKEND_REMEDY];
 
-	if (is_mute_pool(pool->sum)) {
-		snprintf(why, sizeof(why),
-			 "%s (if nobody uses the pool yet, it may be a SYN flood)",
-			 what_checks_say(b));
+	if (is_mute_pool(pool->sum))
 		tell_mute_pool(problems, pool, pool->had_answers ? HF_OUTAGE : HF_DOUBT,
-			       where_to_look(b, remedy), why);
-	} else if (pool->silent) {
+			       where_to_look(b, remedy),
+			       HF_FORMAT("%s (if nobody uses the pool yet, it may be a SYN flood)",
+					 what_checks_say(b)));
+	else if (pool->silent)
 		tell_silent_service(problems, pool,
 				    pool->silent->has_answered ? HF_OUTAGE : HF_DOUBT,
 				    "Check that the VIP is local on its backends, that a program "
 				    "listens on the port, and that no firewall or router drops "
 				    "the answers.",
 				    " (if nobody uses it yet, it may be a scan or a SYN flood)");
-	}
 	return is_mute_pool(pool->sum);
 }
 
@@ -181,15 +180,13 @@ static const struct hf_node *find_cut_off(const struct hf_backend_sum *b)
 static void tell_cut_off(struct hf_problems *problems, const struct hf_node *node,
 			 const Holdfast__BackendState *b)
 {
-	struct hf_problem *problem;
-	char remedy[HF_BACKEND_REMEDY];
-
-	snprintf(remedy, sizeof(remedy), "on %.100s: lbhost --doctor", b->name);
-	problem = hf_problem_add(
-		problems, HOLDFAST__PROBLEM__BACKEND_PATH_BROKEN, HF_OUTAGE, node, remedy,
+	struct hf_problem *problem = hf_problem_add(
+		problems, HOLDFAST__PROBLEM__BACKEND_PATH_BROKEN, HF_OUTAGE, node,
+		HF_FORMAT("on %.100s: lbhost --doctor", b->name),
 		"backend %s does not answer connections through this node, but those through other "
 		"nodes: the path between the two is broken, or lbhost does not allow this node",
 		b->name);
+
 	hf_problem_about_backend(problem, b);
 	hf_problem_in_pool(problem, b->pool);
 }

@@ -10,7 +10,7 @@
 
 #include "lbctl/memory.h"
 #include "lbctl/problems/find.h"
-#include "lib/text.h"
+#include "lib/format.h"
 
 #define QUIET_MS    60000
 #define GONE_MS	    7000  /* a node that is silent for longer may be left out */
@@ -219,7 +219,7 @@ static void find_passed_over(struct hf_problems *problems, const struct hf_clust
 {
 	const bool starves = is_starved(c, vips, count, node);
 	struct alike alike = { .count = 0 };
-	char since[HF_DURATION_TEXT], names[HF_VIPS_TEXT];
+	char names[HF_VIPS_TEXT];
 
 	for (size_t i = 0; i < count; i++)
 		if (is_passed_over(c, vips[i].at, node) ||
@@ -235,13 +235,13 @@ static void find_passed_over(struct hf_problems *problems, const struct hf_clust
 			       "at others: routers hash flows by addresses alone");
 		return;
 	}
-	hf_duration_text((uint32_t)(alike.first->at[node].quiet_ms / 1000), since);
 	hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_SKIPS_NODE, HF_FAULT, &c->nodes[node],
 		       "Check that the routers accept this node's route, hash flows by addresses "
 		       "and ports, and drop nothing on the way; until then, drain this node.",
 		       "no packet for %s has reached this node for %s, although it announces it "
 		       "and other nodes get some",
-		       hf_problem_name_vips(alike.first->address, alike.count, names), since);
+		       hf_problem_name_vips(alike.first->address, alike.count, names),
+		       HF_DURATION(alike.first->at[node].quiet_ms / 1000));
 }
 
 /* Returns the recent new flows of all nodes, and in *weight the sum of the nodes' weights. Returns

@@ -5,7 +5,7 @@
 
 #include "lbctl/problems/find.h"
 #include "lbctl/asking/vip_nodes.h"
-#include "lib/text.h"
+#include "lib/format.h"
 
 static bool lacks_backends(const struct hf_node *n)
 {
@@ -49,16 +49,14 @@ static void find_of_bird(struct hf_problems *problems, const struct hf_node *n)
 static void find_meant_vip(struct hf_problems *problems, const struct hf_node *n,
 			   const Holdfast__VipState *v)
 {
-	char remedy[160], left[HF_DURATION_TEXT];
-
-	snprintf(remedy, sizeof(remedy), "lbctl undrain service %s", v->address);
 	if (v->drained)
-		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_DRAINED, HF_MAINTENANCE, n, remedy,
+		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_DRAINED, HF_MAINTENANCE, n,
+			       HF_FORMAT("lbctl undrain service %s", v->address),
 			       "%s is drained by an operator", v->address);
 	else if (hf_vip_is(v, HF_VIP_HELD))
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_HELD, HF_FAULT, n, "lbctl events",
 			       "%s is held for another %s: %s", v->address,
-			       hf_duration_text((uint32_t)(v->left_ms / 1000), left), v->why);
+			       HF_DURATION(v->left_ms / 1000), v->why);
 }
 
 /* Whether lbnode is attached to one of the session's interfaces. */
@@ -93,16 +91,15 @@ static void find_open_interfaces(struct hf_problems *problems, const struct hf_n
 void hf_problems_of_bgp(struct hf_problems *problems, const struct hf_node *n)
 {
 	bool drained = n->lbnode && n->lbnode->draining;
-	char remedy[160];
 
 	find_of_bird(problems, n);
 	if (drained)
 		return;
 	if (n->lbnode)
 		find_open_interfaces(problems, n);
-	snprintf(remedy, sizeof(remedy), "lbctl undrain service all --node %s", n->name);
 	if (n->lbbgp->drained)
-		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_DRAINED, HF_MAINTENANCE, n, remedy,
+		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_DRAINED, HF_MAINTENANCE, n,
+			       HF_FORMAT("lbctl undrain service all --node %s", n->name),
 			       "all of its VIPs are drained by an operator");
 	for (size_t i = 0; i < n->lbbgp->n_vips; i++)
 		find_meant_vip(problems, n, n->lbbgp->vips[i]);

@@ -1,23 +1,20 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbctl/problems/find.h"
 
-#include <stdio.h>
 #include <string.h>
 
+#include "lib/format.h"
 #include "lib/socket/program.h"
-#include "lib/text.h"
 
 /* Whether the node uses an unknown key. Others ignore its packets then, even if it is alive. The
  * syncd that noticed the key reports it. */
 static bool has_other_key(const struct hf_cluster *c, const struct hf_node *n)
 {
-	char address[HF_ADDRESS_TEXT];
-
 	if (!n->address.family)
 		return false;
-	hf_address_format(&n->address, address);
 	for (uint32_t i = 0; i < c->count; i++)
-		if (c->nodes[i].syncd && strcmp(c->nodes[i].syncd->other_key, address) == 0)
+		if (c->nodes[i].syncd &&
+		    strcmp(c->nodes[i].syncd->other_key, HF_ADDRESS(&n->address)) == 0)
 			return true;
 	return false;
 }
@@ -25,21 +22,20 @@ static bool has_other_key(const struct hf_cluster *c, const struct hf_node *n)
 static void find_dead(struct hf_problems *problems, const struct hf_cluster *c,
 		      const struct hf_node *n)
 {
-	char since[HF_DURATION_TEXT], remedy[160];
+	const char *since = HF_DURATION(n->since_ms / 1000);
 
-	hf_duration_text((uint32_t)(n->since_ms / 1000), since);
 	if (has_other_key(c, n))
 		return;
 	if (n->life == HF_NODE_DEAD)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_DEAD, HF_FAULT, n,
-			       hf_problem_on_node(n, "lbctl doctor", remedy),
+			       HF_ON_NODE(n, "lbctl doctor"),
 			       "the node is dead, or can't be reached: no other node has heard it "
 			       "on UDP port %u for %s",
 			       n->port, since);
 	else if (n->life == HF_NODE_LEFT)
 		hf_problem_add(
 			problems, HOLDFAST__PROBLEM__NODE_LEFT, HF_MAINTENANCE, n,
-			hf_problem_on_node(n, "systemctl start syncd", remedy),
+			HF_ON_NODE(n, "systemctl start syncd"),
 			"its syncd was stopped %s ago, so nothing is known about the node, which "
 			"may still forward packets; if it is gone for good: lbctl forget node %s",
 			since, n->name);
@@ -58,7 +54,7 @@ static void find_silent(struct hf_problems *problems, const struct hf_cluster *c
 			const struct hf_node *n)
 {
 	const char *silent = n->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD];
-	char command[64], remedy[160];
+	char command[64];
 
 	/* find_dead() has already reported this. */
 	if (n->life == HF_NODE_SUSPECT && !n->local)
@@ -67,9 +63,8 @@ static void find_silent(struct hf_problems *problems, const struct hf_cluster *c
 	if (silent[0] && !n->local) {
 		/* If it is alive, gossip arrives by UDP. `lbctl doctor` checks TCP. */
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_SILENT, HF_FAULT, n,
-			       n->life == HF_NODE_ALIVE
-				       ? "lbctl doctor"
-				       : hf_problem_on_node(n, "systemctl restart syncd", remedy),
+			       n->life == HF_NODE_ALIVE ? "lbctl doctor"
+							: HF_ON_NODE(n, "systemctl restart syncd"),
 			       "its syncd can't be asked, so nothing is known about the node: %s",
 			       silent);
 		return;
@@ -85,8 +80,8 @@ static void find_silent(struct hf_problems *problems, const struct hf_cluster *c
 			continue;
 		hf_problem_of_silence(program, n->silence[i], command);
 		hf_problem_add(problems, HOLDFAST__PROBLEM__PROGRAM_SILENT, HF_FAULT, n,
-			       hf_problem_on_node(n, command, remedy), "%s does not answer: %s",
-			       program, n->why[i]);
+			       HF_ON_NODE(n, "%s", command), "%s does not answer: %s", program,
+			       n->why[i]);
 	}
 }
 

@@ -24,6 +24,7 @@ void hf_problems_of_pools(struct hf_problems *problems, const struct hf_cluster 
 #define HF_BACKEND_REMEDY 320
 const char *hf_problem_on_backend(const Holdfast__BackendState *backend,
 				  char out[HF_BACKEND_REMEDY]);
+#define HF_ON_BACKEND(backend) hf_problem_on_backend(backend, (char[HF_BACKEND_REMEDY]){ "" })
 /* lists.c: backends whose lists of connections fail. */
 void hf_problems_of_lists(struct hf_problems *problems, const struct hf_cluster *cluster);
 /* hearing.c: members from which the node's syncd, which must have answered, gets no packets. */

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Finds nodes that do not receive each other's UDP packets. They know from others that they are
  * alive, but share nothing with each other. */
-#include <stdio.h>
-#include <string.h>
-
 #include "lbctl/problems/find.h"
 
 /* Returns what the node `at` knows about a member, or NULL if it does not know it or has not

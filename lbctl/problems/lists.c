@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Backends whose connections nodes can't learn from their lists. Neither problem is a fault yet. */
-#include <stdio.h>
-
 #include "lbctl/problems/find.h"
 
 static void find_in_backend(struct hf_problems *problems, const struct hf_node *node,

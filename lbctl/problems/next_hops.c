@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Finds virtual next hops and VIPs by ARP (docs/steady.md) that no node holds, or several hosts,
  * and routers that still send packets to a former holder. */
-#include <stdio.h>
 #include <string.h>
 
 #include "lbctl/problems/find.h"
-#include "lib/text.h"
+#include "lib/format.h"
 
 #define CHANGE_MS  5000	 /* a next hop may be moving between nodes */
 #define MOMENT_MS  1000	 /* the former holder's last answer may arrive late */
@@ -66,29 +65,27 @@ static void judge_next_hop(struct hf_problems *problems, const struct hf_cluster
 {
 	const struct holders h = find_holders(c, address);
 	const char *noun = is_vip ? "VIP" : "next hop";
-	char remedy[160];
 
 	/* A node that does not answer may hold it. */
 	if (!h.is_steady || (!h.first && !hf_cluster_is_told(c, HF_PART_FACTS)))
 		return;
-	if (h.rival) {
-		snprintf(remedy, sizeof(remedy), "Find that host, and remove %s from it.", address);
+	if (h.rival)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN,
-			       h.first ? HF_FAULT : HF_OUTAGE, NULL, remedy,
+			       h.first ? HF_FAULT : HF_OUTAGE, NULL,
+			       HF_FORMAT("Find that host, and remove %s from it.", address),
 			       "the host with MAC address %s has %s %s, but is not a node: "
 			       "it gets packets for VIPs",
 			       h.rival, noun, address);
-	} else if (h.second) {
+	else if (h.second)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_SHARED, HF_FAULT, h.first,
 			       "Check that the segment carries ARP between the two.",
 			       "%s %s is held by %s, too: routers may change between the two", noun,
 			       address, h.second->name);
-	} else if (!h.first) {
+	else if (!h.first)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_FREE, HF_OUTAGE, NULL,
 			       "lbctl vips",
 			       "no node holds %s %s: flows that routers send there are lost", noun,
 			       address);
-	}
 }
 
 static bool is_ipv6(const char *address)

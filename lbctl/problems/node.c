@@ -6,6 +6,7 @@
 #include "lbctl/asking/drain_state.h"
 #include "lbctl/problems/find.h"
 #include "lbctl/asking/rates.h"
+#include "lib/format.h"
 #include "lib/groups.h"
 #include "lib/text.h"
 
@@ -18,20 +19,16 @@
 static void find_losses(struct hf_problems *problems, const struct hf_node *n,
 			const Holdfast__InterfaceState *interface)
 {
-	char command[80], remedy[160];
-
-	snprintf(command, sizeof(command), "ethtool -S %s | grep xdp", interface->name);
 	if (interface->send_errors)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__INTERFACE_SEND_ERRORS, HF_FAULT, n,
-			       hf_problem_on_node(n, command, remedy),
+			       HF_ON_NODE(n, "ethtool -S %s | grep xdp", interface->name),
 			       "the driver of %s could not send %u packets within 10 s: does it "
 			       "have a queue for each processor or, if it is a veth, an XDP "
 			       "program at its other end?",
 			       interface->name, interface->send_errors);
-	snprintf(command, sizeof(command), "ethtool -S %s", interface->name);
 	if (interface->missed >= MISSED_LEAST)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__INTERFACE_OVERRUN, HF_FAULT, n,
-			       hf_problem_on_node(n, command, remedy),
+			       HF_ON_NODE(n, "ethtool -S %s", interface->name),
 			       "%s lost %u packets within 10 s because its queues were full: are "
 			       "its processors busy, its queues too few, or its rings small?",
 			       interface->name, interface->missed);
@@ -41,14 +38,12 @@ static void find_interfaces(struct hf_problems *problems, const struct hf_node *
 {
 	for (size_t i = 0; i < n->lbnode->n_interfaces; i++) {
 		const Holdfast__InterfaceState *interface = n->lbnode->interfaces[i];
-		char command[80], remedy[160];
 
 		find_losses(problems, n, interface);
 		if (interface->mode[0])
 			continue;
-		snprintf(command, sizeof(command), "ip link show %s", interface->name);
 		hf_problem_add(problems, HOLDFAST__PROBLEM__INTERFACE_WITHOUT_PROGRAM, HF_FAULT, n,
-			       hf_problem_on_node(n, command, remedy),
+			       HF_ON_NODE(n, "ip link show %s", interface->name),
 			       "interface %s does not exist, or has no XDP program",
 			       interface->name);
 	}
@@ -58,32 +53,29 @@ static void find_interfaces(struct hf_problems *problems, const struct hf_node *
 static void find_complaints(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
-	char remedy[160], drain[HF_DRAIN_TEXT];
+	char drain[HF_DRAIN_TEXT];
 
 	if (!f->ready)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_NOT_READY, HF_FAULT, n,
-			       hf_problem_on_node(n, "journalctl -u lbnode", remedy),
+			       HF_ON_NODE(n, "journalctl -u lbnode"),
 			       "the node is not ready to serve: %s", f->why_not);
-	snprintf(remedy, sizeof(remedy), "lbctl undrain node %s", n->name);
 	if (f->draining)
-		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_DRAINED, HF_MAINTENANCE, n, remedy,
-			       "the node is %s", hf_drain_text(f, drain));
+		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_DRAINED, HF_MAINTENANCE, n,
+			       HF_FORMAT("lbctl undrain node %s", n->name), "the node is %s",
+			       hf_drain_text(f, drain));
 	if (f->reload_error[0])
 		hf_problem_add(problems, HOLDFAST__PROBLEM__RELOAD_REFUSED, HF_FAULT, n,
-			       hf_problem_on_node(n, "lbctl check", remedy),
-			       "the last reload was refused: %s", f->reload_error);
-	if (f->confirm_ms) {
-		char left[HF_DURATION_TEXT];
-
+			       HF_ON_NODE(n, "lbctl check"), "the last reload was refused: %s",
+			       f->reload_error);
+	if (f->confirm_ms)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__CONFIG_ON_TRIAL, HF_MAINTENANCE, n,
 			       "lbctl confirm",
 			       "the configuration is not confirmed: it is rolled back in %s, or at "
 			       "once by `lbctl rollback`",
-			       hf_duration_text((uint32_t)(f->confirm_ms / 1000), left));
-	}
+			       HF_DURATION(f->confirm_ms / 1000));
 	if (f->unwatched)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__METRICS_NOT_SERVED, HF_FAULT, n,
-			       hf_problem_on_node(n, "ss -ltnp", remedy),
+			       HF_ON_NODE(n, "ss -ltnp"),
 			       "lbnode serves no metrics: another program has its metrics.port");
 	if (f->keep_error[0])
 		hf_problem_add(problems, HOLDFAST__PROBLEM__STATE_NOT_KEPT, HF_FAULT, n,
@@ -126,14 +118,12 @@ static void find_setup_problems(struct hf_problems *problems, const struct hf_no
 {
 	for (size_t i = 0; i < n->lbnode->n_setup_problems; i++) {
 		const Holdfast__SetupProblem *setup = n->lbnode->setup_problems[i];
-		char remedy[160];
 
 		hf_problem_add(
 			problems, setup->code,
 			setup->code == HOLDFAST__PROBLEM__SETUP_MISSING ? HF_DOUBT : HF_FAULT, n,
-			hf_text_is_sentence(setup->remedy)
-				? setup->remedy
-				: hf_problem_on_node(n, setup->remedy, remedy),
+			hf_text_is_sentence(setup->remedy) ? setup->remedy
+							   : HF_ON_NODE(n, "%s", setup->remedy),
 			"%s", setup->text);
 	}
 }
@@ -141,17 +131,16 @@ static void find_setup_problems(struct hf_problems *problems, const struct hf_no
 static void find_of_lbnode(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
-	char remedy[160];
 
 	find_complaints(problems, n);
 	if (!f->sharing && n->syncd)
 		hf_problem_add(
 			problems, HOLDFAST__PROBLEM__LBNODE_NOT_CONNECTED, HF_FAULT, n,
-			hf_problem_on_node(n, "journalctl -u lbnode", remedy),
+			HF_ON_NODE(n, "journalctl -u lbnode"),
 			"lbnode is not connected to syncd: its flows are known to no other node");
 	if (f->unresolved)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NEIGHBOURS_UNRESOLVED, HF_FAULT, n,
-			       hf_problem_on_node(n, "ip neighbour", remedy),
+			       HF_ON_NODE(n, "ip neighbour"),
 			       "%u next hops to backends do not answer", f->unresolved);
 	find_full_table(problems, n);
 	find_interfaces(problems, n);
@@ -172,13 +161,10 @@ static void find_conflicts(struct hf_problems *problems, const Holdfast__Status 
 /* This is only a doubt, because the group may have no members. */
 static void find_shared_key(struct hf_problems *problems, const struct hf_node *n)
 {
-	char command[120], remedy[160];
-
 	if (!n->syncd->shared_key[0])
 		return;
-	snprintf(command, sizeof(command), "chown root:" HF_GROUP_KEY " %s", n->syncd->shared_key);
 	hf_problem_add(problems, HOLDFAST__PROBLEM__KEY_READABLE, HF_DOUBT, n,
-		       hf_problem_on_node(n, command, remedy),
+		       HF_ON_NODE(n, "chown root:" HF_GROUP_KEY " %s", n->syncd->shared_key),
 		       "members of the group " HF_GROUP_READERS " can read the cluster key, and so "
 		       "join the cluster as a node");
 }
@@ -210,22 +196,12 @@ static void find_of_syncd(struct hf_problems *problems, const struct hf_node *n)
 	}
 }
 
-/* Of a node that dissents. Its check may pass while the backend fails its clients. */
-static bool finds_up(const Holdfast__BackendState *b)
-{
-	return !b->verdict_up;
-}
-
 /* If the backend answers pings, the path works, but not the tunnel. */
-static const char *choose_remedy(const Holdfast__BackendState *b, char remedy[200])
+static const char *choose_remedy(const Holdfast__BackendState *b, char remedy[HF_BACKEND_REMEDY])
 {
-	if (finds_up(b))
-		return "lbctl backends";
-	if (b->answers_pings) {
-		snprintf(remedy, 200, "on %.100s: lbhost --doctor", b->name);
-		return remedy;
-	}
-	snprintf(remedy, 200,
+	if (b->remedy[0] || b->answers_pings)
+		return hf_problem_on_backend(b, remedy);
+	snprintf(remedy, HF_BACKEND_REMEDY,
 		 "Check the route to %.45s, and the firewall of %.60s: `lbhost --doctor` there.",
 		 b->address, b->name);
 	return remedy;
@@ -234,6 +210,7 @@ static const char *choose_remedy(const Holdfast__BackendState *b, char remedy[20
 static void find_dissent(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__BackendState *last = NULL;
+	struct hf_problem *problem;
 	char remedy[HF_BACKEND_REMEDY], others[40] = "";
 	uint32_t count = 0;
 	bool is_up;
@@ -249,18 +226,16 @@ static void find_dissent(struct hf_problems *problems, const struct hf_node *n)
 	}
 	if (!count)
 		return;
-	is_up = finds_up(last);
+	is_up = !last->verdict_up; /* its check may pass while the backend fails its clients */
 	if (count > 1)
 		snprintf(others, sizeof(others), " (and so for %u more)", count - 1);
-	hf_problem_about_backend(
-		hf_problem_add(problems, HOLDFAST__PROBLEM__BACKEND_DISPUTED, HF_FAULT, n,
-			       last->remedy[0] && !is_up ? hf_problem_on_backend(last, remedy)
-							 : choose_remedy(last, remedy),
-			       "this node finds backend %s/%s %s, but other nodes find it %s%s%s%s",
-			       last->pool, last->name, is_up ? "up" : "down", is_up ? "down" : "up",
-			       others, is_up || !last->check_cause[0] ? "" : ": ",
-			       is_up ? "" : last->check_cause),
-		last);
+	problem = hf_problem_add(
+		problems, HOLDFAST__PROBLEM__BACKEND_DISPUTED, HF_FAULT, n,
+		is_up ? "lbctl backends" : choose_remedy(last, remedy),
+		"this node finds backend %s/%s %s, but other nodes find it %s%s%s%s", last->pool,
+		last->name, is_up ? "up" : "down", is_up ? "down" : "up", others,
+		is_up || !last->check_cause[0] ? "" : ": ", is_up ? "" : last->check_cause);
+	hf_problem_about_backend(problem, last);
 }
 
 /* Whether the node's own link loses large packets, which limits all of its paths. */
@@ -277,7 +252,6 @@ static bool has_narrow_link(const struct hf_problems *problems, const struct hf_
 static void find_narrow_paths(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__BackendState *narrowest = NULL;
-	char remedy[240];
 
 	for (size_t i = 0; i < n->backends->n_backends; i++) {
 		const Holdfast__BackendState *b = n->backends->backends[i];
@@ -287,12 +261,11 @@ static void find_narrow_paths(struct hf_problems *problems, const struct hf_node
 	}
 	if (!narrowest || has_narrow_link(problems, n))
 		return;
-	snprintf(remedy, sizeof(remedy),
-		 "Raise the path's MTU; or, on %s, add `--mtu %u` to /etc/default/lbhost and "
-		 "restart lbhost.",
-		 narrowest->name, narrowest->learnt_mtu);
 	hf_problem_add(
-		problems, HOLDFAST__PROBLEM__BACKEND_PATH_MTU, HF_FAULT, n, remedy,
+		problems, HOLDFAST__PROBLEM__BACKEND_PATH_MTU, HF_FAULT, n,
+		HF_FORMAT("Raise the path's MTU; or, on %s, add `--mtu %u` to /etc/default/lbhost "
+			  "and restart lbhost.",
+			  narrowest->name, narrowest->learnt_mtu),
 		"the path to %s/%s carries packets of %u bytes at most, tunnels' headers included",
 		narrowest->pool, narrowest->name, narrowest->learnt_mtu);
 }
@@ -313,15 +286,13 @@ static void find_unreached(struct hf_problems *problems, const struct hf_node *n
 {
 	for (size_t i = 0; i < n->backends->n_backends; i++) {
 		const Holdfast__BackendState *b = n->backends->backends[i];
-		char command[80], remedy[160];
 		struct hf_problem *problem;
 
 		if (!is_missed(b))
 			continue;
-		snprintf(command, sizeof(command), "ip route get %s", b->address);
 		problem = hf_problem_add(
 			problems, HOLDFAST__PROBLEM__BACKEND_NO_ROUTE, HF_FAULT, n,
-			hf_problem_on_node(n, command, remedy),
+			HF_ON_NODE(n, "ip route get %s", b->address),
 			"no route to backend %s: its connections through this node hang", b->name);
 		hf_problem_about_backend(problem, b);
 		hf_problem_in_pool(problem, b->pool);

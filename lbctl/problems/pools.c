@@ -77,7 +77,7 @@ static void tell_all_used(struct hf_problems *problems, const struct hf_backend_
 {
 	const Holdfast__BackendState *first = NULL;
 	uint32_t down = 0, used = 0, alike = 0, lasted_s = UINT32_MAX;
-	char remedy[HF_BACKEND_REMEDY], which[16] = "all";
+	char which[16] = "all";
 	struct hf_problem *problem;
 
 	for (uint32_t i = 0; i < count; i++) {
@@ -96,8 +96,7 @@ static void tell_all_used(struct hf_problems *problems, const struct hf_backend_
 	if (used < down)
 		snprintf(which, sizeof(which), "%u", used);
 	problem = hf_problem_add(
-		problems, HOLDFAST__PROBLEM__BACKENDS_DOWN, HF_OUTAGE, NULL,
-		hf_problem_on_backend(first, remedy),
+		problems, HOLDFAST__PROBLEM__BACKENDS_DOWN, HF_OUTAGE, NULL, HF_ON_BACKEND(first),
 		"%u of %u backends are down, and traffic still goes to %s of them%s%s: %s", down,
 		pool->total, which, alike < down ? "; for example " : "",
 		alike < down ? first->name : "", first->cause);
@@ -109,8 +108,6 @@ static void tell_all_used(struct hf_problems *problems, const struct hf_backend_
 static void find_down(struct hf_problems *problems, const struct hf_backend_sum *backends,
 		      uint32_t count, const struct known_pools *pools)
 {
-	char remedy[HF_BACKEND_REMEDY];
-
 	for (const struct hf_pool_sum *pool = pools->list; pool < pools->list + pools->count;
 	     pool++) {
 		if (pool->total && !pool->serving)
@@ -125,8 +122,8 @@ static void find_down(struct hf_problems *problems, const struct hf_backend_sum 
 		if (!hf_backend_is(b, HF_USABLE_DOWN) || !hf_pool_is(b->pool_state, HF_POOL_NORMAL))
 			continue;
 		problem = hf_problem_add(problems, HOLDFAST__PROBLEM__BACKEND_DOWN, HF_FAULT, NULL,
-					 hf_problem_on_backend(b, remedy), "backend %s is down: %s",
-					 b->name, b->cause);
+					 HF_ON_BACKEND(b), "backend %s is down: %s", b->name,
+					 b->cause);
 		problem->lasted_ms = b->verdict_passed ? b->verdict_s * 1000ULL : 0;
 		hf_problem_about_backend(problem, b);
 		hf_problem_in_pool(problem, b->pool);

@@ -4,6 +4,7 @@
 #define HF_LBCTL_PROBLEMS_H
 
 #include "lbctl/asking/cluster.h"
+#include "lib/format.h"
 
 /* The last two are not faults: what operators have asked for, and what may or may not be wrong. */
 enum hf_severity { HF_OUTAGE, HF_FAULT, HF_MAINTENANCE, HF_DOUBT };
@@ -73,5 +74,6 @@ const struct hf_node *hf_problem_rival(const struct hf_cluster *cluster, const s
 int hf_problem_split(const char *text, char command[HF_COMMAND_SIZE]);
 /* Writes the command, after "on NODE: " if it is for another node. Returns `out`. */
 const char *hf_problem_on_node(const struct hf_node *node, const char *command, char out[160]);
+#define HF_ON_NODE(node, ...) hf_problem_on_node(node, HF_FORMAT(__VA_ARGS__), (char[160]){ "" })
 
 #endif

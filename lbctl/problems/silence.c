@@ -8,7 +8,7 @@
 #include "lbctl/asking/sums.h"
 #include "lbctl/memory.h"
 #include "lbctl/problems/find.h"
-#include "lib/text.h"
+#include "lib/format.h"
 
 #define FOLLOW_MS   7000    /* for routers to follow an announcement, and probes to show it */
 #define QUIET_MS    10000   /* nodes read their counters every 5 s */
@@ -114,13 +114,11 @@ static const char *write_probe(const char *vip, const Holdfast__ServiceState *s,
 {
 	struct hf_prefix vips = { .length = 0 };
 	struct hf_address address;
-	char text[HF_ADDRESS_TEXT];
 
 	hf_prefix_parse(vip, &vips);
 	address = hf_prefix_address(&vips, !hf_prefix_is_host(&vips));
 	snprintf(command, HF_VIPS_TEXT, "lbctl probe %s",
-		 s && s->port ? hf_endpoint_format(&address, s->port, text)
-			      : hf_address_format(&address, text));
+		 s && s->port ? HF_ENDPOINT(&address, s->port) : HF_ADDRESS(&address));
 	return command;
 }
 
@@ -128,10 +126,10 @@ static void tell_lost(struct hf_problems *problems, enum silence silence,
 		      const struct silent_vip *vip, const char *names)
 {
 	const Holdfast__ServiceState *s = vip->lost;
-	char since[HF_DURATION_TEXT], ports[HF_PORTS_TEXT], command[HF_VIPS_TEXT];
+	const char *since = HF_DURATION(s->lost_ms / 1000);
+	char command[HF_VIPS_TEXT];
 	struct hf_problem *problem;
 
-	hf_duration_text((uint32_t)(s->lost_ms / 1000), since);
 	write_probe(vip->address, silence == PORT_LOST ? s : NULL, command);
 	if (silence == VIP_LOST)
 		problem = hf_problem_add(
@@ -144,7 +142,7 @@ static void tell_lost(struct hf_problems *problems, enum silence silence,
 			problems, HOLDFAST__PROBLEM__VIP_WITHOUT_PACKETS, HF_OUTAGE, NULL, command,
 			"the routers drop %s port %s of %s: neither packets nor probes for it have "
 			"reached any node for %s, but those for other ports do",
-			s->protocol, hf_service_ports(s, ports), names, since);
+			s->protocol, HF_PORTS(s), names, since);
 	problem->lasted_ms = s->lost_ms;
 	problem->service = s;
 }
@@ -153,14 +151,14 @@ static void tell_closed(struct hf_problems *problems, const struct silent_vip *v
 			const char *names)
 {
 	const Holdfast__ServiceState *s = vip->never;
-	char ports[HF_PORTS_TEXT], command[HF_VIPS_TEXT];
+	char command[HF_VIPS_TEXT];
 	struct hf_problem *problem;
 
 	problem = hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL,
 				 write_probe(vip->address, s, command),
 				 "no probe for %s port %s of %s has ever arrived: the routers drop "
 				 "it, or let only some sources pass",
-				 s->protocol, hf_service_ports(s, ports), names);
+				 s->protocol, HF_PORTS(s), names);
 	problem->service = s;
 }
 
@@ -169,7 +167,7 @@ static void tell_quiet(struct hf_problems *problems, const struct silent_vip *vi
 {
 	const char *probes = "the routers deliver probes, so it has no clients, or their packets "
 			     "are lost before these routers";
-	char since[HF_DURATION_TEXT], command[HF_VIPS_TEXT];
+	char command[HF_VIPS_TEXT];
 	const char *why = "";
 
 	if (!vip->open) {
@@ -183,8 +181,8 @@ static void tell_quiet(struct hf_problems *problems, const struct silent_vip *vi
 			       command,
 			       "no packet for %s has reached any node for %s, after %lu in the 10 "
 			       "s before; %s%s",
-			       names, hf_duration_text((uint32_t)(vip->quiet_ms / 1000), since),
-			       (unsigned long)vip->before, probes, why);
+			       names, HF_DURATION(vip->quiet_ms / 1000), (unsigned long)vip->before,
+			       probes, why);
 	else
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL, command,
 			       "no packet for %s has ever arrived; %s%s", names, probes, why);
@@ -240,7 +238,7 @@ static bool is_dropped_by_router(const struct hf_cluster *c, const Holdfast__Ser
 /* Reports the first service that one of several routers drops. */
 static void find_dropping_router(struct hf_problems *problems, const struct hf_cluster *c)
 {
-	char ports[HF_PORTS_TEXT], command[HF_VIPS_TEXT];
+	char command[HF_VIPS_TEXT];
 	struct hf_problem *problem;
 
 	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++)
@@ -250,14 +248,12 @@ static void find_dropping_router(struct hf_problems *problems, const struct hf_c
 			if (s->router_missed < MISSED || s->passed_over >= MISSED ||
 			    !is_dropped_by_router(c, s))
 				continue;
-			problem =
-				hf_problem_add(problems, HOLDFAST__PROBLEM__ROUTER_DROPS_SERVICE,
-					       HF_FAULT, NULL, write_probe(s->address, s, command),
-					       "router %s of %s drops %s port %s of %s, so clients "
-					       "that come through it fail: "
-					       "probes arrive only through other routers",
-					       s->worst_router, n->name, s->protocol,
-					       hf_service_ports(s, ports), s->address);
+			problem = hf_problem_add(
+				problems, HOLDFAST__PROBLEM__ROUTER_DROPS_SERVICE, HF_FAULT, NULL,
+				write_probe(s->address, s, command),
+				"router %s of %s drops %s port %s of %s, so clients that come "
+				"through it fail: probes arrive only through other routers",
+				s->worst_router, n->name, s->protocol, HF_PORTS(s), s->address);
 			problem->service = s;
 			return;
 		}

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include <string.h>
-
 #include "lbctl/memory.h"
 #include "lbctl/asking/sums.h"
 #include "lbctl/views/view.h"
-#include "lib/text.h"
+#include "lib/format.h"
 
 /* Why a backend that is up has the weight that it has; nothing if that is the configured one. */
 static void append_role(char **text, const Holdfast__BackendState *b)
@@ -27,13 +25,11 @@ static struct hf_cell explain_state(const struct hf_backend_sum *sum)
 	const Holdfast__OverrideState *o = b->override;
 	const char *dissents = sum->dissents;
 	struct hf_cell cell = hf_cell_text(HF_PLAIN, "%s", "");
-	char left[HF_DURATION_TEXT];
 
 	if (o)
 		hf_append_text(&cell.text, "%s by %s: %s", o->action, o->author, o->reason);
 	if (o && o->seconds_left)
-		hf_append_text(&cell.text, " (another %s)",
-			       hf_duration_text(o->seconds_left, left));
+		hf_append_text(&cell.text, " (another %s)", HF_DURATION(o->seconds_left));
 	if (!o && hf_backend_is(b, HF_USABLE_DOWN))
 		hf_append_text(&cell.text, "%s%s", b->on_trial ? "on trial; " : "",
 			       sum->explained->cause);

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* lbctl bgp: which VIPs are announced to which peers, and why others are withdrawn.
  * lbctl vips: which node holds which address on its segment. */
-#include <string.h>
-
 #include "lbctl/asking/gather.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/view.h"
 #include "lbctl/asking/vip_nodes.h"
-#include "lib/text.h"
+#include "lib/format.h"
 
 static const struct hf_column node_columns[] = {
 	{ "node", 0 },
@@ -82,11 +80,10 @@ static void add_session_row(struct hf_table *t, const struct hf_node *n,
 static struct hf_cell explain_vip(const Holdfast__VipState *v)
 {
 	struct hf_cell cell = hf_cell_text(HF_PLAIN, "%s", v->why);
-	char left[HF_DURATION_TEXT];
 
 	if (v->left_ms)
 		hf_append_text(&cell.text, "%sfor another %s", cell.text[0] ? ", " : "",
-			       hf_duration_text((uint32_t)((v->left_ms + 999) / 1000), left));
+			       HF_DURATION((v->left_ms + 999) / 1000));
 	if (v->reachable < v->usable)
 		hf_append_text(&cell.text, "%sonly %u of its backends can be reached",
 			       cell.text[0] ? "; " : "", v->reachable);

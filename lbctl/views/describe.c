@@ -7,6 +7,7 @@
 #include "lbctl/message.h"
 #include "lbctl/views/description.h"
 #include "lbctl/views/view.h"
+#include "lib/format.h"
 #include "lib/log.h"
 #include "lib/text.h"
 #include "lib/time.h"
@@ -29,18 +30,14 @@ static void print_value(const json_t *value, const json_t *other)
 
 static void print_since(const json_t *value, const json_t *other)
 {
-	char clock[HF_CLOCK_TEXT], age[HF_DURATION_TEXT];
-
-	printf("%s, %s ago", hf_clock_text(json_integer_value(value), clock),
-	       hf_duration_text((uint32_t)json_integer_value(other), age));
+	printf("%s, %s ago", HF_CLOCK(json_integer_value(value)),
+	       HF_DURATION(json_integer_value(other)));
 }
 
 static void print_delay(const json_t *value, const json_t *other)
 {
-	char left[HF_DURATION_TEXT];
-
 	(void)other;
-	printf("in %s", hf_duration_text((uint32_t)json_integer_value(value), left));
+	printf("in %s", HF_DURATION(json_integer_value(value)));
 }
 
 /* A list of names, or of nodes or backends with their states. */
@@ -109,7 +106,6 @@ static void print_other_problems(const json_t *d)
 
 static void print_changes(const json_t *d)
 {
-	char clock[HF_CLOCK_TEXT];
 	json_t *change;
 	size_t i;
 
@@ -117,7 +113,7 @@ static void print_changes(const json_t *d)
 		const json_t *nodes = json_object_get(change, "nodes");
 
 		printf("%s  %s%s%s ", i ? "" : "last changes:\n", hf_colour(HF_FAINT),
-		       hf_clock_text(json_integer_value(json_object_get(change, "at_ms")), clock),
+		       HF_CLOCK(json_integer_value(json_object_get(change, "at_ms"))),
 		       hf_colour(HF_PLAIN));
 		if (json_array_size(nodes) > 3)
 			printf("%zu nodes", json_array_size(nodes));

@@ -5,6 +5,7 @@
 
 #include "lbctl/asking/drain_state.h"
 #include "lbctl/message.h"
+#include "lib/format.h"
 
 #define SAME_CHANGE_MS 5000 /* nodes log a change within this time of each other */
 #define NO_AGE	       INT64_MAX
@@ -76,14 +77,13 @@ static int64_t age_of_backend(const Holdfast__BackendState *b, int64_t now)
 static void put_backend_reason(struct description *d, const Holdfast__BackendState *b)
 {
 	const Holdfast__OverrideState *o = b->override;
-	char text[400];
 
 	if (hf_backend_is(b, HF_USABLE_DOWN))
 		put_text(d, "reason", b->cause);
 	if (o) {
-		snprintf(text, sizeof(text), "%s by %s%s%s", o->action, o->author,
-			 o->reason[0] ? ": " : "", o->reason);
-		put_text(d, "reason", text);
+		put_text(d, "reason",
+			 HF_FORMAT("%s by %s%s%s", o->action, o->author, o->reason[0] ? ": " : "",
+				   o->reason));
 		put_field(d, "override", hf_json_of_message(&o->base));
 		put_nonzero(d, "override_ends_s", o->seconds_left);
 	} else if (hf_backend_is(b, HF_USABLE_DRAINED)) {
@@ -269,11 +269,10 @@ static void put_node_state(struct description *d, const struct hf_node *n)
 static void describe_node(struct description *d)
 {
 	const struct hf_node *n = d->subject->node;
-	char address[HF_ADDRESS_TEXT];
 
 	put_node_state(d, n);
 	if (n->address.family)
-		put_text(d, "address", hf_address_format(&n->address, address));
+		put_text(d, "address", HF_ADDRESS(&n->address));
 	if (n->lbnode) {
 		put_text(d, "version", hf_node_version(n));
 		put_text(d, "kernel", n->lbnode->kernel);

@@ -16,10 +16,8 @@
 
 static void print_event(const struct hf_event *e)
 {
-	char when[HF_CLOCK_TEXT];
-
 	printf("%s%s.%03d%s %s %s: %s%s%s\n", hf_colour(HF_FAINT),
-	       hf_clock_text((int64_t)e->entry->at_ms, when), (int)(e->entry->at_ms % 1000),
+	       HF_CLOCK((int64_t)e->entry->at_ms), (int)(e->entry->at_ms % 1000),
 	       hf_colour(HF_PLAIN), e->node, hf_program_find(e->program)->name,
 	       hf_colour(e->entry->level <= HF_LOG_ERROR     ? HF_BAD
 			 : e->entry->level <= HF_LOG_WARNING ? HF_DOUBTFUL

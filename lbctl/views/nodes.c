@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbctl/asking/drain_state.h"
 #include "lbctl/views/view.h"
+#include "lib/format.h"
 
 static struct hf_cell tell_readiness(const Holdfast__NodeFacts *f)
 {
@@ -28,11 +29,9 @@ static const struct hf_column columns[] = {
 static void add_node_row(struct hf_table *t, const struct hf_node *n)
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
-	char text[HF_ADDRESS_TEXT];
 
 	hf_table_add(t, hf_cell_node(n));
-	hf_table_add(t,
-		     hf_cell_plain(n->address.family ? hf_address_format(&n->address, text) : ""));
+	hf_table_add(t, hf_cell_plain(n->address.family ? HF_ADDRESS(&n->address) : ""));
 	hf_table_add(t, hf_cell_state(hf_node_life_name(n->life)));
 	hf_table_add(t, hf_cell_duration(n->since_ms));
 	if (!f) {

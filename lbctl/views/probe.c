@@ -11,6 +11,7 @@
 #include "lbctl/asking/gather.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/view.h"
+#include "lib/format.h"
 #include "lib/log.h"
 #include "lib/protocol.h"
 
@@ -157,8 +158,6 @@ static uint32_t choose_port(const Holdfast__ServiceState *s, const struct hf_add
 static void add_reports(json_t *reports, const Holdfast__Services *all,
 			const struct hf_address *vip, uint16_t port)
 {
-	char address[HF_ADDRESS_TEXT];
-
 	for (size_t i = 0; all && i < all->n_services; i++) {
 		const Holdfast__ServiceState *s = all->services[i];
 		const char *protocol = strcmp(s->protocol, "all") == 0 ? "tcp" : s->protocol;
@@ -172,10 +171,9 @@ static void add_reports(json_t *reports, const Holdfast__Services *all,
 			is_new &= hf_probe_number(report, "port") != (int)chosen ||
 				  strcmp(hf_json_text(report, "protocol"), protocol) != 0;
 		if (is_new)
-			json_array_append_new(reports,
-					      json_pack("{s:s, s:s, s:i}", "address",
-							hf_address_format(vip, address), "protocol",
-							protocol, "port", (int)chosen));
+			json_array_append_new(reports, json_pack("{s:s, s:s, s:i}", "address",
+								 HF_ADDRESS(vip), "protocol",
+								 protocol, "port", (int)chosen));
 	}
 }
 

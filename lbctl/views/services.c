@@ -43,11 +43,10 @@ static void add_service_row(struct hf_table *t, const struct hf_service_sum *sum
 			    bool whole)
 {
 	const Holdfast__ServiceState *s = sum->first;
-	char ports[HF_PORTS_TEXT];
 
 	hf_table_add(t, hf_cell_text(HF_BOLD, "%s", s->address));
 	hf_table_add(t, s->port && !s->last_port ? hf_cell_count(s->port)
-						 : hf_cell_plain(hf_service_ports(s, ports)));
+						 : hf_cell_plain(HF_PORTS(s)));
 	hf_table_add(t, hf_cell_plain(s->protocol));
 	hf_table_add(t, hf_cell_plain(s->pool));
 	hf_table_add(t, hf_cell_part(s->usable, s->total));

@@ -5,7 +5,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "lbctl/asking/cluster_json.h"
 #include "lbctl/asking/gather.h"
@@ -14,6 +13,7 @@
 #include "lbctl/asking/rates.h"
 #include "lbctl/views/view.h"
 #include "lbctl/asking/vip_nodes.h"
+#include "lib/format.h"
 #include "lib/log.h"
 #include "lib/time.h"
 
@@ -114,15 +114,12 @@ static json_t *json_of_pool(const struct hf_pool_sum *p, bool whole)
 static json_t *json_of_lbnode(const struct hf_node *n)
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
-	char config[24], tables[24];
-	json_t *object;
+	json_t *object = json_pack(
+		"{s:s, s:b, s:b, s:I, s:I, s:s, s:s}", "version", hf_node_version(n), "ready",
+		f->ready, "draining", f->draining, "pins", (json_int_t)f->pins, "pins_room",
+		(json_int_t)f->pins_room, "config", HF_FORMAT("0x%016" PRIx64, f->config), "tables",
+		HF_FORMAT("0x%016" PRIx64, f->tables));
 
-	snprintf(config, sizeof(config), "0x%016" PRIx64, f->config);
-	snprintf(tables, sizeof(tables), "0x%016" PRIx64, f->tables);
-	object = json_pack("{s:s, s:b, s:b, s:I, s:I, s:s, s:s}", "version", hf_node_version(n),
-			   "ready", f->ready, "draining", f->draining, "pins", (json_int_t)f->pins,
-			   "pins_room", (json_int_t)f->pins_room, "config", config, "tables",
-			   tables);
 	if (f->n_arp_vips && !f->bgp)
 		json_object_update_new(object,
 				       json_pack("{s:i, s:i}", "vips", (int)f->n_arp_vips,

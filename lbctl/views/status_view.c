@@ -9,6 +9,7 @@
 #include "lbctl/asking/rates.h"
 #include "lbctl/views/status.h"
 #include "lbctl/views/view.h"
+#include "lib/format.h"
 #include "lib/text.h"
 
 static struct hf_cell tell_service(const Holdfast__NodeFacts *f, bool loses_packets)
@@ -174,15 +175,14 @@ static void show_heading(FILE *out, const struct hf_status *s)
 						  HF_BAD };
 	const uint64_t lasted_ms = hf_status_outage_ms(s);
 	const time_t began = time(NULL) - (time_t)(lasted_ms / 1000);
-	char since[HF_CLOCK_TEXT], lasted[HF_DURATION_TEXT];
 
 	fprintf(out, "%s%s%s: %s%s%s", hf_colour(HF_BOLD),
 		s->cluster->name[0] ? s->cluster->name : "this node", hf_colour(HF_PLAIN),
 		hf_colour(colours[s->state]),
 		hf_status_is_outage(s) ? "outage" : hf_state_name(s->state), hf_colour(HF_PLAIN));
 	if (lasted_ms)
-		fprintf(out, " since %s (%s)", hf_clock_text(began * 1000LL, since),
-			hf_duration_text((uint32_t)(lasted_ms / 1000), lasted));
+		fprintf(out, " since %s (%s)", HF_CLOCK(began * 1000LL),
+			HF_DURATION(lasted_ms / 1000));
 	fputc('\n', out);
 }
 

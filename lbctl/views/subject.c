@@ -7,6 +7,7 @@
 
 #include "lbctl/asking/sums.h"
 #include "lbctl/memory.h"
+#include "lib/format.h"
 
 const char *hf_kind_name(enum hf_kind kind)
 {
@@ -38,10 +39,8 @@ static bool matches_backend(const char *name, const Holdfast__BackendState *b)
 
 static const char *spell_service(const Holdfast__ServiceState *s, char name[HF_SUBJECT_NAME])
 {
-	char ports[HF_PORTS_TEXT];
-
 	snprintf(name, HF_SUBJECT_NAME, strchr(s->address, ':') ? "[%s]:%s/%s" : "%s:%s/%s",
-		 s->address, hf_service_ports(s, ports), s->protocol);
+		 s->address, HF_PORTS(s), s->protocol);
 	return name;
 }
 
@@ -146,18 +145,14 @@ static bool mentions(const char *text, const char *name)
 
 static bool mentions_pool(const char *text, const char *pool)
 {
-	char words[HF_SUBJECT_NAME];
-
-	snprintf(words, sizeof(words), "pool %s", pool);
-	return mentions(text, words);
+	return mentions(text, HF_FORMAT("pool %s", pool));
 }
 
 /* A problem that several pools have begins with "pools A, B: ". */
 static bool is_in_pool(const struct hf_problem *p, const char *pool)
 {
-	char pools[1024];
+	const char *pools = HF_FORMAT("%.*s", (int)strcspn(p->text, ":"), p->text);
 
-	snprintf(pools, sizeof(pools), "%.*s", (int)strcspn(p->text, ":"), p->text);
 	return p->pool && (strcmp(p->pool, pool) == 0 ||
 			   (strncmp(pools, "pools ", 6) == 0 && mentions(pools + 6, pool)));
 }

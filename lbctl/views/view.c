@@ -7,9 +7,9 @@
 #include "lbctl/asking/cluster_json.h"
 #include "lbctl/asking/daemon_status.h"
 #include "lbctl/asking/gather.h"
+#include "lib/format.h"
 #include "lib/socket/program.h"
 #include "lib/log.h"
-#include "lib/text.h"
 
 static enum hf_colour colour_of(const char *state)
 {
@@ -74,11 +74,9 @@ struct hf_cell hf_cell_exact_sum(uint64_t sum, bool whole)
 
 struct hf_cell hf_cell_duration(int64_t ms)
 {
-	char text[HF_DURATION_TEXT];
-
 	if (ms < 0)
 		return hf_cell_text(HF_DOUBTFUL, "never");
-	return hf_cell_text(HF_PLAIN, "%s", hf_duration_text((uint32_t)(ms / 1000), text));
+	return hf_cell_text(HF_PLAIN, "%s", HF_DURATION(ms / 1000));
 }
 
 struct hf_cell hf_cell_part(uint64_t part, uint64_t all)

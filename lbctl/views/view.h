@@ -31,6 +31,7 @@ const char *hf_why_silent(const struct hf_node *node, Holdfast__Program program)
 #define HF_CLOCK_TEXT 32
 /* Writes a time in ms since 1970 as the local date and time, and returns `text`. */
 const char *hf_clock_text(int64_t ms, char text[HF_CLOCK_TEXT]);
+#define HF_CLOCK(ms) hf_clock_text(ms, (char[HF_CLOCK_TEXT]){ "" })
 
 /* Prints problems that one of the node's programs has reported. */
 void hf_show_complaints(const struct hf_node *node, char *const *problems, size_t count);

@@ -25,6 +25,7 @@
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/percpu.h"
 #include "lib/config/server_id.h"
+#include "lib/format.h"
 #include "lib/ipv4_setting.h"
 #include "lib/next_hop.h"
 #include "lib/repairs.h"
@@ -147,15 +148,14 @@ static void look_at_vips(struct examination *e)
 /* Whether another route hides the local one, as it may without --set-up. */
 static void look_at_routes(struct examination *e, const struct hf_prefix *vips)
 {
-	char text[HF_ADDRESS_TEXT], remedy[HF_ADDRESS_TEXT + 80];
+	char text[HF_ADDRESS_TEXT];
 	struct hf_prefix route;
 
 	if (!hf_local_route_is_hidden(vips, &route))
 		return;
 	hf_vips_format(&route, text);
-	snprintf(remedy, sizeof(remedy),
-		 "Name these VIPs by a --vip of their own, too: `--vip %s`.", text);
-	say(e, BAD, text, remedy,
+	say(e, BAD, text,
+	    HF_FORMAT("Name these VIPs by a --vip of their own, too: `--vip %s`.", text),
 	    "a route of this host leads elsewhere: clients of these VIPs get no answer");
 }
 
@@ -163,7 +163,7 @@ static void look_at_routes(struct examination *e, const struct hf_prefix *vips)
 static void look_at_named(struct examination *e, const struct hf_prefix *vip)
 {
 	const struct hf_address one = hf_vips_sample(vip);
-	char text[HF_ADDRESS_TEXT], remedy[HF_ADDRESS_TEXT + 32];
+	char text[HF_ADDRESS_TEXT];
 	struct hf_next_hop hop;
 
 	if (hf_address_is_here(&one))
@@ -184,8 +184,7 @@ static void look_at_named(struct examination *e, const struct hf_prefix *vip)
 	}
 	e->lacks_vip = true;
 	hf_address_format(&vip->address, text);
-	snprintf(remedy, sizeof(remedy), "ip address add %s/%u dev lo", text, vip->length);
-	say(e, BAD, text, remedy,
+	say(e, BAD, text, HF_FORMAT("ip address add %s/%u dev lo", text, vip->length),
 	    "--vip names it, and this host does not have it: its clients get no answer");
 }
 
@@ -280,11 +279,9 @@ static void look_at_mptcp(struct examination *e)
 static void tell_filter(void *context, const char *chain)
 {
 	struct examination *e = context;
-	char remedy[500];
 
 	e->filters++;
-	snprintf(remedy, sizeof(remedy), "nft list chain %s", chain);
-	say(e, DOUBTFUL, "filters", remedy,
+	say(e, DOUBTFUL, "filters", HF_FORMAT("nft list chain %s", chain),
 	    "chain %s drops packets: does it let clients in, and answers out?", chain);
 }
 
@@ -352,8 +349,7 @@ static void look_at_drops(struct examination *e)
 			    i == HF_HOST_DROP_SOURCE
 				    ? "Have --allow in /etc/default/lbhost name the "
 				      "node.addresses of all nodes, and any IPVS director, and "
-				      "restart "
-				      "lbhost."
+				      "restart lbhost."
 				    : "lbhost --stats",
 			    "%lu %s", (unsigned long)count, counter_texts[i]);
 	}

@@ -12,6 +12,7 @@
 #include "lib/bpf/xdp_link.h"
 #include "lib/card.h"
 #include "lib/ethtool.h"
+#include "lib/format.h"
 #include "lib/ipv4_setting.h"
 
 #define TUNNEL_MTU_LEAST (1280 + 40 + 12) /* IPv6's minimum MTU, plus IPv6, UDP and GUE */
@@ -20,25 +21,21 @@
  * interface. */
 static void look_at_filter(struct examination *e, const char *interface)
 {
-	char remedy[160];
-
 	if (hf_ipv4_setting(interface, "rp_filter") != 1)
 		return;
-	snprintf(remedy, sizeof(remedy),
-		 "sysctl -w net/ipv4/conf/all/rp_filter=0 net/ipv4/conf/%s/rp_filter=0", interface);
-	say(e, BAD, interface, remedy,
+	say(e, BAD, interface,
+	    HF_FORMAT("sysctl -w net/ipv4/conf/all/rp_filter=0 net/ipv4/conf/%s/rp_filter=0",
+		      interface),
 	    "rp_filter is strict: clients whose answers leave by another interface get none");
 }
 
 static void look_at_receive_offload(struct examination *e, const char *interface)
 {
 	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };
-	char remedy[80];
 
 	if (!hf_ethtool(interface, &flags) || !(flags.data & ETH_FLAG_LRO))
 		return;
-	snprintf(remedy, sizeof(remedy), "ethtool -K %s lro off", interface);
-	say(e, BAD, interface, remedy,
+	say(e, BAD, interface, HF_FORMAT("ethtool -K %s lro off", interface),
 	    "large receive offload (LRO) joins packets before lbhost sees them");
 }
 
@@ -46,11 +43,9 @@ static void look_at_receive_offload(struct examination *e, const char *interface
 static void look_at_mtu(struct examination *e, const char *interface)
 {
 	const uint32_t mtu = hf_interface_mtu(interface);
-	char remedy[80];
 
-	snprintf(remedy, sizeof(remedy), "ip link set %s mtu 1500", interface);
 	if (mtu && mtu < TUNNEL_MTU_LEAST)
-		say(e, BAD, interface, remedy,
+		say(e, BAD, interface, HF_FORMAT("ip link set %s mtu 1500", interface),
 		    "MTU %u is less than %d: the smallest packets that clients may be asked for "
 		    "don't fit in a tunnel",
 		    mtu, TUNNEL_MTU_LEAST);
@@ -93,17 +88,16 @@ static void look_at_card(void *context, const char *name)
  */
 static void look_at_bridge(struct examination *e, const char *interface)
 {
-	char remedy[160];
 	struct hf_card card;
 
 	hf_card_read(&card, interface);
 	if (strcmp(card.driver, "bridge") != 0 || access("/proc/sys/net/bridge", F_OK) < 0)
 		return;
-	snprintf(remedy, sizeof(remedy),
-		 "Give --interface the bridge's uplink instead; `ip link show master %s` lists its "
-		 "ports.",
-		 interface);
-	say(e, e->published.count ? BAD : DOUBTFUL, interface, remedy,
+	say(e, e->published.count ? BAD : DOUBTFUL, interface,
+	    HF_FORMAT("Give --interface the bridge's uplink instead; `ip link show master %s` "
+		      "lists its "
+		      "ports.",
+		      interface),
 	    "it is a bridge, where packets from tunnels may miss this host's NAT");
 }
 

@@ -2,13 +2,13 @@
 /* The doctor's checks of what --port names, as the data plane's maps have it. */
 #include <bpf/bpf.h>
 #include <netinet/in.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "lbhost/doctor/examination.h"
 #include "lbhost/listeners.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/bpffs.h"
+#include "lib/format.h"
 
 struct port_maps {
 	int ports, bound;
@@ -28,18 +28,17 @@ static bool find_place(const struct port_maps *maps, struct hf_host_bound key,
 static void tell_nobody_listens(struct examination *e, const char *vip,
 				const struct hf_address *place, uint16_t service)
 {
-	char text[HF_ADDRESS_TEXT], other[HF_ADDRESS_TEXT], remedy[2 * HF_ADDRESS_TEXT + 80];
+	const char *text = HF_ENDPOINT(place, service);
 	struct hf_address only;
 
-	hf_endpoint_format(place, service, text);
-	snprintf(remedy, sizeof(remedy),
-		 "Have the service listen on %s, or on all addresses; `ss -ltn` shows where it "
-		 "does.",
-		 text);
-	if (hf_listeners_find(place->family, service, &only))
-		snprintf(remedy, sizeof(remedy), "Give lbhost the option --port %s=%s instead.",
-			 vip, hf_endpoint_format(&only, service, other));
-	say(e, DOUBTFUL, vip, remedy, "no service listens on %s, to which --port leads", text);
+	say(e, DOUBTFUL, vip,
+	    hf_listeners_find(place->family, service, &only)
+		    ? HF_FORMAT("Give lbhost the option --port %s=%s instead.", vip,
+				HF_ENDPOINT(&only, service))
+		    : HF_FORMAT("Have the service listen on %s, or on all addresses; `ss -ltn` "
+				"shows where it does.",
+				text),
+	    "no service listens on %s, to which --port leads", text);
 }
 
 static bool has_listener(const struct port_maps *maps, struct hf_host_bound key, uint8_t protocol)
@@ -61,7 +60,7 @@ static void look_at_port(struct examination *e, const struct port_maps *maps,
 	const bool has_tcp = has_listener(maps, key, IPPROTO_TCP),
 		   has_udp = has_listener(maps, key, IPPROTO_UDP);
 	const struct hf_address vip = hf_address_of_key(&key.vip);
-	char text[HF_ADDRESS_TEXT], at[HF_ADDRESS_TEXT];
+	char text[HF_ADDRESS_TEXT];
 	struct hf_host_place place, other;
 	struct hf_address address;
 	bool is_published;
@@ -85,7 +84,7 @@ static void look_at_port(struct examination *e, const struct port_maps *maps,
 	hf_endpoint_format(&vip, ntohs(key.port), text);
 	if (has_tcp || has_udp)
 		say(e, GOOD, text, "", "its service listens on %s",
-		    hf_endpoint_format(&address, ntohs(place.port), at));
+		    HF_ENDPOINT(&address, ntohs(place.port)));
 	else if (is_published)
 		say(e, GOOD, text, "", "port %u leads to a container", ntohs(place.port));
 	else

@@ -12,6 +12,7 @@
 #include "lbhost/uppers.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/bpffs.h"
+#include "lib/format.h"
 #include "lib/ipv4_setting.h"
 #include "lib/next_hop.h"
 #include "lib/subnet.h"
@@ -156,24 +157,21 @@ static bool look_at_way_back(struct examination *e, const struct hf_prefix *vips
 			     const struct hf_address *client)
 {
 	const struct hf_address vip = hf_vips_sample(vips);
-	char text[HF_ADDRESS_TEXT], remedy[IF_NAMESIZE + 80];
 	struct hf_next_hop hop;
 
 	if (hf_next_hop_find(client, &vip, &hop) != 0) {
 		say(e, BAD, name,
 		    "Add a default route; or, if all clients are elsewhere, name one of them by "
 		    "--from.",
-		    "there is no route for its answers to a client such as %s",
-		    hf_address_format(client, text));
+		    "there is no route for its answers to a client such as %s", HF_ADDRESS(client));
 		return false;
 	}
 	if (find_interface_below(e, hop.interface)) {
 		say(e, GOOD, name, "", "its answers leave by %s", hop.interface);
 		return true;
 	}
-	snprintf(remedy, sizeof(remedy), "Give lbhost the option --interface %s, too.",
-		 hop.interface);
-	say(e, e->port_count ? BAD : DOUBTFUL, name, remedy,
+	say(e, e->port_count ? BAD : DOUBTFUL, name,
+	    HF_FORMAT("Give lbhost the option --interface %s, too.", hop.interface),
 	    "its answers leave by %s, where lbhost can neither lower their MSS nor restore their "
 	    "ports",
 	    hop.interface);
@@ -192,10 +190,8 @@ static bool is_led_to_socket(const struct examination *e, const struct hf_trial 
 static void tell_failure(struct examination *e, enum health health, const struct hf_trial *t,
 			 const struct hf_address *client)
 {
-	char about[HF_ADDRESS_TEXT], text[HF_ADDRESS_TEXT];
+	const char *about = HF_ENDPOINT(&t->vip, t->port);
 
-	hf_endpoint_format(&t->vip, t->port, about);
-	hf_address_format(client, text);
 	if (t->answer == HF_REFUSED && is_led_to_socket(e, t))
 		say(e, health, about,
 		    "Have the service listen on this port of the VIP, and leave out that --port.",
@@ -217,9 +213,8 @@ static void tell_failure(struct examination *e, enum health health, const struct
 		    "Look at `nft list ruleset`; if only some clients may connect, name one by "
 		    "--from.",
 		    "a connection from %s gets no answer: a firewall or another program drops it, "
-		    "or the "
-		    "service's queue is full, or the gateway does not answer",
-		    text);
+		    "or the service's queue is full, or the gateway does not answer",
+		    HF_ADDRESS(client));
 }
 
 static void tell_answers(struct examination *e, const struct candidates *c, const char *name,
