@@ -157,6 +157,14 @@ const Holdfast__VipState *hf_vip_at(const struct hf_node *n, const Holdfast__Ser
 	return NULL;
 }
 
+const Holdfast__NodeMember *hf_member_at(const struct hf_node *n, uint64_t id)
+{
+	for (size_t i = 0; n->syncd && i < n->syncd->n_members; i++)
+		if (n->syncd->members[i]->id == id)
+			return n->syncd->members[i];
+	return NULL;
+}
+
 const Holdfast__NextHop *hf_hop_at(const struct hf_node *n, const char *address)
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
@@ -268,4 +276,9 @@ uint32_t hf_bgp_established(const Holdfast__BgpState *b)
 	for (size_t i = 0; i < b->n_sessions; i++)
 		count += hf_session_is_established(b->sessions[i]);
 	return count;
+}
+
+int hf_compare_keys(const void *a, const void *b)
+{
+	return strcmp(*(const char *const *)a, *(const char *const *)b);
 }

@@ -115,6 +115,8 @@ const Holdfast__BackendState *hf_backend_at(const struct hf_node *node,
 					    const Holdfast__BackendState *backend);
 const Holdfast__VipState *hf_vip_at(const struct hf_node *node,
 				    const Holdfast__ServiceState *service);
+/* Returns what the node's syncd knows about a member; NULL: nothing, or it has not answered. */
+const Holdfast__NodeMember *hf_member_at(const struct hf_node *node, uint64_t id);
 /* Returns the version of the node's lbnode, which must have answered. */
 const char *hf_node_version(const struct hf_node *node);
 /* Whether syncd has recently received packets from the member itself, not only news about it. */
@@ -152,5 +154,8 @@ static inline const Holdfast__NextHop *hf_hop_of(const Holdfast__NodeFacts *f, s
 /* Returns one of these as the node has it, or NULL. */
 const Holdfast__NextHop *hf_hop_at(const struct hf_node *node, const char *address);
 uint32_t hf_hops_held(Holdfast__NextHop *const *hops, size_t count);
+
+/* For tsearch(3): compares two structs whose first member is a `const char *`. */
+int hf_compare_keys(const void *a, const void *b);
 
 #endif

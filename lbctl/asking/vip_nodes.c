@@ -3,7 +3,6 @@
 
 #include <search.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "lbctl/memory.h"
 
@@ -17,12 +16,6 @@ static bool announces(const Holdfast__BgpState *b)
 		for (size_t k = 0; k < b->sessions[i]->n_exported; k++)
 			exports |= b->sessions[i]->exported[k] > 0;
 	return b->bird[0] && (!b->n_sessions || hf_bgp_established(b)) && (b->settled || exports);
-}
-
-static int by_address(const void *a, const void *b)
-{
-	return strcmp(((const struct hf_vip_nodes *)a)->address,
-		      ((const struct hf_vip_nodes *)b)->address);
 }
 
 static void add_state(struct hf_vip_nodes *vip, uint32_t node, bool heard,
@@ -54,9 +47,8 @@ struct hf_vip_nodes *hf_vip_nodes_list(const struct hf_cluster *c, uint32_t *cou
 		for (size_t k = 0; b && k < b->n_vips; k++) {
 			struct hf_vip_nodes *new = &vips[*count], **known;
 
-			new->cluster = c;
 			new->address = b->vips[k]->address;
-			known = tsearch(new, &tree, by_address);
+			known = tsearch(new, &tree, hf_compare_keys);
 			if (!known)
 				continue;
 			if (*known == new) {

@@ -6,10 +6,9 @@
 #include "lbctl/asking/cluster.h"
 
 struct hf_vip_nodes {
-	const struct hf_cluster *cluster;
-	const char *address;
-	bool *announces; /* for each node of the cluster */
-	uint32_t count;	 /* of nodes that announce it */
+	const char *address; /* the key of a tree */
+	bool *announces;     /* for each node of the cluster */
+	uint32_t count;	     /* of nodes that announce it */
 	/* The state with the most recent choice of the nodes that should announce it. */
 	const Holdfast__VipState *chosen;
 };

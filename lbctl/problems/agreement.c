@@ -43,51 +43,30 @@ static void say_keys(const struct hf_node *n, char said[SAID_SIZE])
 
 typedef void (*say_f)(const struct hf_node *node, char said[SAID_SIZE]);
 
-/* Returns the first node with the same value as this one, or `count` if this one has none. */
-static uint32_t find_camp(char (*said)[SAID_SIZE], uint32_t count, uint32_t node)
-{
-	if (!said[node][0])
-		return count;
-	for (uint32_t i = 0; i < node; i++)
-		if (strcmp(said[i], said[node]) == 0)
-			return i;
-	return node;
-}
-
-/* Returns a text such as "a, b against c", or NULL if all values are equal. The caller frees it. */
-static char *name_camps(const struct hf_cluster *c, say_f say)
+/* Returns whether all nodes agree. If not, adds a problem that ends like "a, b against c". */
+static bool compare_nodes(struct hf_problems *problems, const struct hf_cluster *c, say_f say,
+			  Holdfast__Problem code, const char *what, const char *remedy)
 {
 	char(*said)[SAID_SIZE] = hf_allocate(c->count, sizeof(*said)), *text = NULL;
-	uint32_t camps = 0;
+	uint32_t groups = 0;
 
 	for (uint32_t i = 0; i < c->count; i++)
 		say(&c->nodes[i], said[i]);
 	for (uint32_t i = 0; i < c->count; i++) {
-		if (find_camp(said, c->count, i) != i)
+		if (!said[i][0])
 			continue;
-		hf_append_text(&text, "%s%s", camps++ ? " against " : "", c->nodes[i].name);
+		hf_append_text(&text, "%s%s", groups++ ? " against " : "", c->nodes[i].name);
 		for (uint32_t k = i + 1; k < c->count; k++)
-			if (strcmp(said[k], said[i]) == 0)
+			if (strcmp(said[k], said[i]) == 0) {
 				hf_append_text(&text, ", %s", c->nodes[k].name);
+				said[k][0] = '\0'; /* it starts no group */
+			}
 	}
+	if (groups > 1)
+		hf_problem_add(problems, code, HF_FAULT, NULL, remedy, "%s: %s", what, text);
 	free(said);
-	if (camps > 1)
-		return text;
 	free(text);
-	return NULL;
-}
-
-/* Returns whether all nodes agree. If not, adds a problem. */
-static bool compare_nodes(struct hf_problems *problems, const struct hf_cluster *c, say_f say,
-			  Holdfast__Problem code, const char *what, const char *remedy)
-{
-	char *camps = name_camps(c, say);
-
-	if (!camps)
-		return true;
-	hf_problem_add(problems, code, HF_FAULT, NULL, remedy, "%s: %s", what, camps);
-	free(camps);
-	return false;
+	return groups <= 1;
 }
 
 /* Whether a verdict is so recent that some nodes may not have applied it yet. */

@@ -7,7 +7,6 @@
  * silent, got no answer. SYN floods look the same, but affect all backends and all nodes alike. So
  * each backend is compared with the others of its pool, and each node with the other nodes.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -63,15 +62,13 @@ static void tell_silent_service(struct hf_problems *problems, const struct judge
 				enum hf_severity severity, const char *remedy, const char *why)
 {
 	const Holdfast__ServiceState *s = pool->silent;
-	char others[48] = "";
-	struct hf_problem *problem;
+	const uint32_t others = pool->silent_count - 1;
+	struct hf_problem *problem = hf_problem_add(
+		problems, HOLDFAST__PROBLEM__SERVICE_NOT_ANSWERING, severity, NULL, remedy,
+		"%s %s port %s%s: no client gets an answer%s", s->address, s->protocol, HF_PORTS(s),
+		others ? HF_FORMAT(" and %u other service%s", others, others > 1 ? "s" : "") : "",
+		why);
 
-	if (pool->silent_count > 1)
-		snprintf(others, sizeof(others), " and %u other service%s", pool->silent_count - 1,
-			 pool->silent_count > 2 ? "s" : "");
-	problem = hf_problem_add(problems, HOLDFAST__PROBLEM__SERVICE_NOT_ANSWERING, severity, NULL,
-				 remedy, "%s %s port %s%s: no client gets an answer%s", s->address,
-				 s->protocol, HF_PORTS(s), others, why);
 	problem->service = s;
 	problem->lasted_ms = s->silent_ms;
 }
@@ -279,8 +276,7 @@ static void add_judged_services(struct judged_pool *pool, const struct hf_servic
 		pool->had_answers |= s->first->has_answered;
 		if (s->answered || s->silent < LEAST)
 			continue;
-		pool->silent = pool->silent ? pool->silent : s->first;
-		pool->silent_count++;
+		pool->silent = pool->silent_count++ ? pool->silent : s->first;
 	}
 }
 

@@ -7,6 +7,7 @@
 #include <search.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lbctl/memory.h"
 #include "lbctl/problems/find.h"
@@ -33,21 +34,15 @@ struct arrival {
 
 /* A VIP, and its packets at each node. */
 struct vip_arrivals {
-	const char *address;
+	const char *address; /* the key of the tree */
 	struct arrival *at;
 };
-
-static int by_vip(const void *a, const void *b)
-{
-	return strcmp(((const struct vip_arrivals *)a)->address,
-		      ((const struct vip_arrivals *)b)->address);
-}
 
 /* Returns NULL if the VIP is not in the tree. */
 static struct arrival *arrival_at(void **tree, const char *address, uint32_t node)
 {
 	const struct vip_arrivals like = { .address = address };
-	struct vip_arrivals **found = tfind(&like, tree, by_vip);
+	struct vip_arrivals **found = tfind(&like, tree, hf_compare_keys);
 
 	return found ? &(*found)->at[node] : NULL;
 }
@@ -55,11 +50,9 @@ static struct arrival *arrival_at(void **tree, const char *address, uint32_t nod
 /* Whether routers send packets to the node. With virtual next hops, it must hold one. */
 static bool is_in_the_way(const struct hf_node *n)
 {
-	size_t held = 0;
+	const Holdfast__NodeFacts *f = n->lbnode;
 
-	for (size_t i = 0; n->lbnode && i < n->lbnode->n_next_hops; i++)
-		held += n->lbnode->next_hops[i]->held;
-	return held || !n->lbnode || !n->lbnode->n_next_hops;
+	return !f || !f->n_next_hops || hf_hops_held(f->next_hops, f->n_next_hops);
 }
 
 static void add_announcements(void **tree, const struct hf_node *n, uint32_t node)
@@ -68,9 +61,8 @@ static void add_announcements(void **tree, const struct hf_node *n, uint32_t nod
 		const Holdfast__VipState *v = n->lbbgp->vips[i];
 		struct arrival *a = arrival_at(tree, v->address, node);
 
-		if (!a || !hf_vip_is(v, HF_VIP_ANNOUNCED))
-			continue;
-		a->announced_ms = is_in_the_way(n) ? v->since_ms : 0;
+		if (a && hf_vip_is(v, HF_VIP_ANNOUNCED))
+			a->announced_ms = is_in_the_way(n) ? v->since_ms : 0;
 	}
 }
 
@@ -83,33 +75,14 @@ static void add_services(void **tree, const struct hf_node *n, uint32_t node)
 		if (!a)
 			continue;
 		a->services++;
-		if (s->quiet_ms < a->quiet_ms)
-			a->quiet_ms = s->quiet_ms;
-		if (s->busy_ms > a->busy_ms)
-			a->busy_ms = s->busy_ms;
+		a->quiet_ms = MIN(a->quiet_ms, s->quiet_ms);
+		a->busy_ms = MAX(a->busy_ms, s->busy_ms);
 		if (strcmp(s->probes, "arrive") == 0) {
 			a->probed++;
 			a->passed_over += s->passed_over >= ROUNDS;
 		}
 		a->lately += s->flows_lately;
 	}
-}
-
-/* VIPs with the same problem. */
-struct alike {
-	const struct vip_arrivals *first; /* NULL: none */
-	uint32_t count;
-};
-
-static void add_vip(struct alike *alike, const struct vip_arrivals *vip)
-{
-	alike->first = alike->first ? alike->first : vip;
-	alike->count++;
-}
-
-static uint64_t least(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
 }
 
 /* Returns how long the node has received no packets although it announced the VIP and other nodes
@@ -128,7 +101,7 @@ static uint64_t missing_ms(const struct hf_cluster *c, const struct arrival *lis
 		if (i != node && list[i].quiet_ms + LOOK_MS < list[node].quiet_ms &&
 		    list[i].busy_ms > busy_ms)
 			busy_ms = list[i].busy_ms;
-	return least(busy_ms, least(list[node].quiet_ms, list[node].announced_ms));
+	return MIN(busy_ms, MIN(list[node].quiet_ms, list[node].announced_ms));
 }
 
 /* Returns the other nodes' new flows in 10 s, on average. */
@@ -147,10 +120,9 @@ static uint64_t others_flows(const struct hf_cluster *c, const struct arrival *l
 /* Returns the node's weight, or 0 if its syncd has not answered. */
 static uint32_t weight_of(const struct hf_node *n)
 {
-	for (size_t i = 0; n->syncd && i < n->syncd->n_members; i++)
-		if (n->syncd->members[i]->id == n->syncd->self)
-			return n->syncd->members[i]->weight;
-	return 0;
+	const Holdfast__NodeMember *self = n->syncd ? hf_member_at(n, n->syncd->self) : NULL;
+
+	return self ? self->weight : 0;
 }
 
 /* Whether the node has lost its share of the VIP's probes, which shows however few clients there
@@ -180,9 +152,9 @@ static bool is_starved(const struct hf_cluster *c, const struct vip_arrivals *vi
 	uint64_t flows = 0;
 
 	for (size_t i = 0; i < count; i++) {
-		uint64_t missing = missing_ms(c, vips[i].at, node), others;
+		uint64_t missing = missing_ms(c, vips[i].at, node);
+		uint64_t others = others_flows(c, vips[i].at, node);
 
-		others = others_flows(c, vips[i].at, node);
 		if (others && missing < GONE_MS)
 			return false;
 		flows += others * missing;
@@ -218,15 +190,16 @@ static void find_passed_over(struct hf_problems *problems, const struct hf_clust
 			     const struct vip_arrivals *vips, size_t count, uint32_t node)
 {
 	const bool starves = is_starved(c, vips, count, node);
-	struct alike alike = { .count = 0 };
+	const struct vip_arrivals *first = NULL;
+	uint32_t alike = 0;
 	char names[HF_VIPS_TEXT];
 
 	for (size_t i = 0; i < count; i++)
 		if (is_passed_over(c, vips[i].at, node) ||
 		    misses_probes(c, &vips[i].at[node], node) ||
 		    (starves && missing_ms(c, vips[i].at, node) >= GONE_MS))
-			add_vip(&alike, &vips[i]);
-	if (!alike.first)
+			first = alike++ ? first : &vips[i];
+	if (!first)
 		return;
 	if (is_hashed_by_address(c, vips, count)) {
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_SHARE_UNFAIR, HF_FAULT, NULL,
@@ -240,56 +213,49 @@ static void find_passed_over(struct hf_problems *problems, const struct hf_clust
 		       "and ports, and drop nothing on the way; until then, drain this node.",
 		       "no packet for %s has reached this node for %s, although it announces it "
 		       "and other nodes get some",
-		       hf_problem_name_vips(alike.first->address, alike.count, names),
-		       HF_DURATION(alike.first->at[node].quiet_ms / 1000));
+		       hf_problem_name_vips(first->address, alike, names),
+		       HF_DURATION(first->at[node].quiet_ms / 1000));
 }
 
-/* Returns the recent new flows of all nodes, and in *weight the sum of the nodes' weights. Returns
- * 0 if a node had none, or if they are too few to compare shares. */
-static uint64_t sum_flows(const struct hf_cluster *c, const struct arrival *list, uint64_t *weight)
+/* Returns how many times its share of the VIP's new flows a node gets, or 0 if a node had
+ * none, or they are too few to compare. Routers may not know the nodes' weights, so an equal share
+ * is fair, too. */
+static double count_shares(const struct hf_cluster *c, const struct arrival *list, uint32_t node)
 {
-	uint64_t flows = 0;
+	uint64_t flows = 0, weight = 0;
+	double fair;
 
-	*weight = 0;
 	for (uint32_t i = 0; i < c->count; i++) {
 		if (!list[i].lately || list[i].announced_ms < QUIET_MS || !weight_of(&c->nodes[i]))
 			return 0;
 		flows += list[i].lately;
-		*weight += weight_of(&c->nodes[i]);
+		weight += weight_of(&c->nodes[i]);
 	}
-	return flows < (uint64_t)c->count * SHARE_FLOWS ? 0 : flows;
-}
-
-/* Returns how many times its share of the VIP's new flows a node gets, or 0 if this is unknown.
- * Routers may not know the nodes' weights, so an equal share is fair, too. */
-static double count_shares(const struct hf_cluster *c, const struct arrival *list, uint32_t node)
-{
-	uint64_t weight, flows = sum_flows(c, list, &weight);
-	double fair = flows ? (double)weight_of(&c->nodes[node]) / (double)weight : 1;
-
-	if (fair < 1.0 / c->count)
-		fair = 1.0 / c->count;
-	return flows ? (double)list[node].lately / (double)flows / fair : 0;
+	if (flows < (uint64_t)c->count * SHARE_FLOWS)
+		return 0;
+	fair = MAX((double)weight_of(&c->nodes[node]) / (double)weight, 1.0 / c->count);
+	return (double)list[node].lately / (double)flows / fair;
 }
 
 /* Reports a node that gets too many flows: routers hash only addresses, or use other weights. */
 static void find_overloaded(struct hf_problems *problems, const struct hf_cluster *c,
 			    const struct vip_arrivals *vips, size_t count, uint32_t node)
 {
-	struct alike alike = { .count = 0 };
+	const struct vip_arrivals *first = NULL;
+	uint32_t alike = 0;
 	char names[HF_VIPS_TEXT];
 
 	for (size_t i = 0; i < count; i++)
 		if (count_shares(c, vips[i].at, node) >= 1.5)
-			add_vip(&alike, &vips[i]);
-	if (alike.first)
+			first = alike++ ? first : &vips[i];
+	if (first)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_SHARE_UNFAIR, HF_DOUBT,
 			       &c->nodes[node],
 			       "Check that routers hash flows by addresses and ports, and which "
 			       "weights they give the nodes.",
 			       "this node gets %.1f times its share of the new flows to %s",
-			       count_shares(c, alike.first->at, node),
-			       hf_problem_name_vips(alike.first->address, alike.count, names));
+			       count_shares(c, first->at, node),
+			       hf_problem_name_vips(first->address, alike, names));
 }
 
 /* Lists the VIPs that the first node reports, and their packets at each node. The caller frees the
@@ -304,7 +270,7 @@ static struct vip_arrivals *list_arrivals(const struct hf_cluster *c, const Hold
 		all[i].quiet_ms = UINT64_MAX;
 	for (size_t i = 0; i < b->n_vips; i++) {
 		vips[i] = (struct vip_arrivals){ b->vips[i]->address, &all[i * c->count] };
-		tsearch(&vips[i], &tree, by_vip);
+		tsearch(&vips[i], &tree, hf_compare_keys);
 	}
 	for (uint32_t i = 0; i < c->count; i++) {
 		add_announcements(&tree, &c->nodes[i], i);

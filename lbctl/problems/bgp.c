@@ -23,26 +23,20 @@ static bool is_consequence(const struct hf_node *n, Holdfast__Problem code)
 	       (code == HOLDFAST__PROBLEM__VIP_WITHDRAWN && lacks_backends(n));
 }
 
-static void tell_of_bird(struct hf_problems *problems, const struct hf_node *n,
-			 Holdfast__Problem code, const char *text)
-{
-	char command[HF_COMMAND_SIZE] = "", remedy[160] = "lbctl bgp";
-	int length = hf_problem_split(text, command);
-
-	if (code == HOLDFAST__PROBLEM__BIRD_UNREACHABLE)
-		snprintf(command, sizeof(command), "systemctl restart bird");
-	if (command[0])
-		hf_problem_on_node(n, command, remedy);
-	hf_problem_add(problems, code, HF_FAULT, n, remedy, "%.*s", length, text);
-}
-
 static void find_of_bird(struct hf_problems *problems, const struct hf_node *n)
 {
 	for (size_t i = 0; i < n->lbbgp->n_problems; i++) {
 		const Holdfast__Problem code = hf_problem_of_lbbgp(n->lbbgp, i);
+		const char *text = n->lbbgp->problems[i];
+		char command[HF_COMMAND_SIZE] = "";
+		const int length = hf_problem_split(text, command);
 
+		if (code == HOLDFAST__PROBLEM__BIRD_UNREACHABLE)
+			snprintf(command, sizeof(command), "systemctl restart bird");
 		if (!is_consequence(n, code))
-			tell_of_bird(problems, n, code, n->lbbgp->problems[i]);
+			hf_problem_add(problems, code, HF_FAULT, n,
+				       command[0] ? HF_ON_NODE(n, "%s", command) : "lbctl bgp",
+				       "%.*s", length, text);
 	}
 }
 
@@ -90,10 +84,8 @@ static void find_open_interfaces(struct hf_problems *problems, const struct hf_n
  * cluster, they are listed. */
 void hf_problems_of_bgp(struct hf_problems *problems, const struct hf_node *n)
 {
-	bool drained = n->lbnode && n->lbnode->draining;
-
 	find_of_bird(problems, n);
-	if (drained)
+	if (n->lbnode && n->lbnode->draining)
 		return;
 	if (n->lbnode)
 		find_open_interfaces(problems, n);
@@ -108,31 +100,20 @@ void hf_problems_of_bgp(struct hf_problems *problems, const struct hf_node *n)
 /* Nodes need a moment to adapt their announcements after one has joined or left. */
 #define MOMENT_MS 5000
 
-static bool is_on_few(const struct hf_vip_nodes *vip)
-{
-	return vip->count && vip->count < vip->chosen->wanted && vip->chosen->chosen_ms > MOMENT_MS;
-}
-
 static void find_vips_on_few(struct hf_problems *problems, const struct hf_vip_nodes *vips,
 			     uint32_t count)
 {
 	const struct hf_vip_nodes *first = NULL;
-	char others[48] = "";
 	uint32_t few = 0;
 
-	for (uint32_t i = 0; i < count; i++) {
-		if (!is_on_few(&vips[i]))
-			continue;
-		first = first ? first : &vips[i];
-		few++;
-	}
-	if (!first)
-		return;
-	if (few > 1)
-		snprintf(others, sizeof(others), ", and %u other VIPs by too few", few - 1);
-	hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_ON_FEW_NODES, HF_FAULT, NULL, "lbctl bgp",
-		       "%s is announced by only %u of %u nodes (vip_nodes)%s", first->address,
-		       first->count, first->chosen->wanted, others);
+	for (const struct hf_vip_nodes *v = vips; v < vips + count; v++)
+		if (v->count && v->count < v->chosen->wanted && v->chosen->chosen_ms > MOMENT_MS)
+			first = few++ ? first : v;
+	if (first)
+		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_ON_FEW_NODES, HF_FAULT, NULL,
+			       "lbctl bgp", "%s is announced by only %u of %u nodes (vip_nodes)%s",
+			       first->address, first->count, first->chosen->wanted,
+			       few > 1 ? HF_FORMAT(", and %u other VIPs by too few", few - 1) : "");
 }
 
 #define TIMED_VIPS 64 /* since each takes a search through all VIPs of all nodes */

@@ -211,7 +211,7 @@ static void find_dissent(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__BackendState *last = NULL;
 	struct hf_problem *problem;
-	char remedy[HF_BACKEND_REMEDY], others[40] = "";
+	char remedy[HF_BACKEND_REMEDY];
 	uint32_t count = 0;
 	bool is_up;
 
@@ -227,13 +227,12 @@ static void find_dissent(struct hf_problems *problems, const struct hf_node *n)
 	if (!count)
 		return;
 	is_up = !last->verdict_up; /* its check may pass while the backend fails its clients */
-	if (count > 1)
-		snprintf(others, sizeof(others), " (and so for %u more)", count - 1);
 	problem = hf_problem_add(
 		problems, HOLDFAST__PROBLEM__BACKEND_DISPUTED, HF_FAULT, n,
 		is_up ? "lbctl backends" : choose_remedy(last, remedy),
 		"this node finds backend %s/%s %s, but other nodes find it %s%s%s%s", last->pool,
-		last->name, is_up ? "up" : "down", is_up ? "down" : "up", others,
+		last->name, is_up ? "up" : "down", is_up ? "down" : "up",
+		count > 1 ? HF_FORMAT(" (and so for %u more)", count - 1) : "",
 		is_up || !last->check_cause[0] ? "" : ": ", is_up ? "" : last->check_cause);
 	hf_problem_about_backend(problem, last);
 }
@@ -270,17 +269,6 @@ static void find_narrow_paths(struct hf_problems *problems, const struct hf_node
 		narrowest->pool, narrowest->name, narrowest->learnt_mtu);
 }
 
-/* Nothing depends on a backend without slots and flows: an operator has taken it out of service. */
-static bool is_in_use(const Holdfast__BackendState *b)
-{
-	return b->weight || b->pins;
-}
-
-static bool is_missed(const Holdfast__BackendState *b)
-{
-	return b->unreached && is_in_use(b) && !hf_backend_is(b, HF_USABLE_DOWN);
-}
-
 /* Without a route to a backend, a node still announces the VIP if it reaches enough others. */
 static void find_unreached(struct hf_problems *problems, const struct hf_node *n)
 {
@@ -288,7 +276,8 @@ static void find_unreached(struct hf_problems *problems, const struct hf_node *n
 		const Holdfast__BackendState *b = n->backends->backends[i];
 		struct hf_problem *problem;
 
-		if (!is_missed(b))
+		/* Without slots and flows, an operator has taken it out of service. */
+		if (!b->unreached || !(b->weight || b->pins) || hf_backend_is(b, HF_USABLE_DOWN))
 			continue;
 		problem = hf_problem_add(
 			problems, HOLDFAST__PROBLEM__BACKEND_NO_ROUTE, HF_FAULT, n,

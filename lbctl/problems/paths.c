@@ -2,6 +2,8 @@
 /* Finds a node whose own link loses large packets: then all of its paths to backends lose them, but
  * not those of other nodes. Clients' packets are lost before they reach the node, so they get no
  * ICMP error. */
+#include <sys/param.h>
+
 #include "lbctl/problems/find.h"
 
 #define CLIENT_MTU 1500 /* the largest packets that clients send */
@@ -18,8 +20,7 @@ static uint32_t find_limit(const struct hf_node *n)
 
 		if (!mtu || mtu >= CLIENT_MTU)
 			return 0;
-		if (mtu > limit)
-			limit = mtu;
+		limit = MAX(limit, mtu);
 	}
 	return n->backends->n_backends < LEAST ? 0 : limit;
 }

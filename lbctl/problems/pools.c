@@ -4,9 +4,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lbctl/problems/find.h"
 #include "lbctl/asking/sums.h"
+#include "lib/format.h"
 #include "lib/text.h"
 
 struct known_pools {
@@ -62,10 +64,10 @@ static void tell_none_serves(struct hf_problems *problems, const struct hf_backe
 			     uint32_t count, const char *pool)
 {
 	const Holdfast__BackendState *b = find_last_down(backends, count, pool);
-	struct hf_problem *problem = hf_problem_add(
-		problems, HOLDFAST__PROBLEM__POOL_WITHOUT_BACKENDS, HF_OUTAGE, NULL,
-		"lbctl backends", "pool %s: no backend takes new flows%s%s%s%s", pool,
-		b ? "; " : "", b ? b->name : "", b ? " is down: " : "", b ? b->cause : "");
+	struct hf_problem *problem =
+		hf_problem_add(problems, HOLDFAST__PROBLEM__POOL_WITHOUT_BACKENDS, HF_OUTAGE, NULL,
+			       "lbctl backends", "pool %s: no backend takes new flows%s", pool,
+			       b ? HF_FORMAT("; %s is down: %s", b->name, b->cause) : "");
 
 	problem->pool = pool;
 	problem->lasted_ms = b && b->verdict_passed ? b->verdict_s * 1000ULL : 0;
@@ -77,7 +79,6 @@ static void tell_all_used(struct hf_problems *problems, const struct hf_backend_
 {
 	const Holdfast__BackendState *first = NULL;
 	uint32_t down = 0, used = 0, alike = 0, lasted_s = UINT32_MAX;
-	char which[16] = "all";
 	struct hf_problem *problem;
 
 	for (uint32_t i = 0; i < count; i++) {
@@ -88,18 +89,17 @@ static void tell_all_used(struct hf_problems *problems, const struct hf_backend_
 		first = first ? first : b;
 		down++;
 		used += b->weight > 0;
-		lasted_s = b->verdict_s < lasted_s ? b->verdict_s : lasted_s;
+		lasted_s = MIN(lasted_s, b->verdict_s);
 		alike += strcmp(b->cause, first->cause) == 0;
 	}
 	if (!first)
 		return;
-	if (used < down)
-		snprintf(which, sizeof(which), "%u", used);
 	problem = hf_problem_add(
 		problems, HOLDFAST__PROBLEM__BACKENDS_DOWN, HF_OUTAGE, NULL, HF_ON_BACKEND(first),
 		"%u of %u backends are down, and traffic still goes to %s of them%s%s: %s", down,
-		pool->total, which, alike < down ? "; for example " : "",
-		alike < down ? first->name : "", first->cause);
+		pool->total, used < down ? HF_FORMAT("%u", used) : "all",
+		alike < down ? "; for example " : "", alike < down ? first->name : "",
+		first->cause);
 	problem->lasted_ms = first->verdict_passed ? lasted_s * 1000ULL : 0;
 	problem->pool = pool->name;
 	hf_problem_in_pool(problem, pool->name);

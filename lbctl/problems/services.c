@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Finds services that a node lacks although it announces their VIP: it refuses their clients. */
-#include <search.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,16 +8,10 @@
 
 #define SETTLE_MS 15000 /* a reload of all nodes takes no longer */
 
-/* A service, and how many nodes have it. */
-struct served {
-	const Holdfast__ServiceState *service;
-	uint32_t nodes;
-};
-
 static int order_served(const void *left, const void *right)
 {
-	const Holdfast__ServiceState *a = ((const struct served *)left)->service;
-	const Holdfast__ServiceState *b = ((const struct served *)right)->service;
+	const Holdfast__ServiceState *a = *(const Holdfast__ServiceState *const *)left;
+	const Holdfast__ServiceState *b = *(const Holdfast__ServiceState *const *)right;
 	int by_address = strcmp(a->address, b->address);
 
 	if (by_address)
@@ -33,63 +26,47 @@ static bool counts(const struct hf_node *n)
 	return n->services && n->lbnode && !n->lbnode->draining;
 }
 
-static void count_services(void **tree, const struct hf_node *n)
-{
-	for (size_t i = 0; i < n->services->n_services; i++) {
-		struct served *served = hf_allocate(1, sizeof(*served)), **found;
-
-		served->service = n->services->services[i];
-		found = tsearch(served, tree, order_served);
-		(*found)->nodes++;
-		if (*found != served)
-			free(served);
-	}
-}
-
 static bool has_service(const struct hf_node *n, const Holdfast__ServiceState *service)
 {
-	const struct served wanted = { service, 0 };
-
 	for (size_t i = 0; i < n->services->n_services; i++)
-		if (order_served(&wanted, &(struct served){ n->services->services[i], 0 }) == 0)
+		if (order_served(&service, &n->services->services[i]) == 0)
 			return true;
 	return false;
 }
 
-static struct {
-	uint32_t nodes;
-	const Holdfast__ServiceState *missing; /* one that half of the nodes have, and not all */
-} search;
-
-static void look_at_service(const void *node, VISIT visit, int depth)
+/* Returns a service that half of the nodes have, and not all, or NULL. */
+static const Holdfast__ServiceState *find_missing(const struct hf_cluster *c)
 {
-	const struct served *served = *(const struct served *const *)node;
+	const Holdfast__ServiceState **all = hf_allocate(1, sizeof(void *)), *missing = NULL;
+	size_t count = 0, nodes = 0;
 
-	(void)depth;
-	if ((visit == postorder || visit == leaf) && served->nodes < search.nodes &&
-	    served->nodes * 2 >= search.nodes)
-		search.missing = served->service;
+	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++) {
+		if (!counts(n))
+			continue;
+		nodes++;
+		all = hf_grow(all, count + n->services->n_services, sizeof(void *));
+		for (size_t i = 0; i < n->services->n_services; i++)
+			all[count++] = n->services->services[i];
+	}
+	qsort(all, count, sizeof(void *), order_served);
+	for (size_t i = 0, same; i < count; i += same) {
+		for (same = 1; i + same < count && order_served(&all[i], &all[i + same]) == 0;)
+			same++;
+		if (same < nodes && same * 2 >= nodes)
+			missing = all[i];
+	}
+	free(all);
+	return missing;
 }
 
 void hf_problems_of_services(struct hf_problems *problems, const struct hf_cluster *c)
 {
-	void *tree = NULL;
+	const Holdfast__ServiceState *s = find_missing(c);
 
-	search.nodes = 0;
-	search.missing = NULL;
-	for (uint32_t i = 0; i < c->count; i++) {
-		if (!counts(&c->nodes[i]))
-			continue;
-		if (c->nodes[i].lbnode->reloaded_ms < SETTLE_MS) {
-			tdestroy(tree, free);
+	for (uint32_t i = 0; i < c->count; i++)
+		if (counts(&c->nodes[i]) && c->nodes[i].lbnode->reloaded_ms < SETTLE_MS)
 			return;
-		}
-		search.nodes++;
-		count_services(&tree, &c->nodes[i]);
-	}
-	twalk(tree, look_at_service);
-	for (uint32_t i = 0; search.missing && i < c->count; i++) {
-		const Holdfast__ServiceState *s = search.missing;
+	for (uint32_t i = 0; s && i < c->count; i++) {
 		const struct hf_node *n = &c->nodes[i];
 		const Holdfast__VipState *v = hf_vip_at(n, s);
 
@@ -101,5 +78,4 @@ void hf_problems_of_services(struct hf_problems *problems, const struct hf_clust
 				"for %s port %u, as others have: it refuses those clients",
 				s->address, s->protocol, s->port);
 	}
-	tdestroy(tree, free);
 }

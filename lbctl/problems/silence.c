@@ -4,6 +4,7 @@
 #include <search.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lbctl/asking/sums.h"
 #include "lbctl/memory.h"
@@ -20,7 +21,7 @@
 
 /* A VIP, at all nodes together. */
 struct silent_vip {
-	const char *address;
+	const char *address;   /* the key of the tree */
 	uint64_t announced_ms; /* the longest announcement */
 	uint64_t quiet_ms;     /* the shortest silence */
 	uint64_t before;       /* packets in the last 10 s with any */
@@ -29,16 +30,9 @@ struct silent_vip {
 	const Holdfast__ServiceState *open, *lost, *never, *unknown;
 };
 
-static int compare_silent_vips(const void *a, const void *b)
-{
-	return strcmp(((const struct silent_vip *)a)->address,
-		      ((const struct silent_vip *)b)->address);
-}
-
 static void add_to_vip(struct silent_vip *vip, const Holdfast__ServiceState *s)
 {
-	if (s->quiet_ms < vip->quiet_ms)
-		vip->quiet_ms = s->quiet_ms;
+	vip->quiet_ms = MIN(vip->quiet_ms, s->quiet_ms);
 	vip->before += s->packets_before;
 	if (strcmp(s->probes, "arrive") == 0)
 		vip->open = vip->open ? vip->open : s;
@@ -57,7 +51,7 @@ static void take_node(void **tree, struct silent_vip *vips, size_t *count, const
 		struct silent_vip **vip;
 
 		vips[*count] = (struct silent_vip){ .address = s->address, .quiet_ms = UINT64_MAX };
-		vip = tsearch(&vips[*count], tree, compare_silent_vips);
+		vip = tsearch(&vips[*count], tree, hf_compare_keys);
 		if (!vip)
 			continue;
 		*count += *vip == &vips[*count];
@@ -68,8 +62,8 @@ static void take_node(void **tree, struct silent_vip *vips, size_t *count, const
 	}
 	for (size_t i = 0; n->lbbgp && i < n->lbbgp->n_vips; i++) {
 		const Holdfast__VipState *v = n->lbbgp->vips[i];
-		struct silent_vip **vip = tfind(&(struct silent_vip){ .address = v->address }, tree,
-						compare_silent_vips);
+		struct silent_vip **vip =
+			tfind(&(struct silent_vip){ .address = v->address }, tree, hf_compare_keys);
 
 		if (vip && hf_vip_is(v, HF_VIP_ANNOUNCED) &&
 		    (uint64_t)v->since_ms > (*vip)->announced_ms)
@@ -152,13 +146,13 @@ static void tell_closed(struct hf_problems *problems, const struct silent_vip *v
 {
 	const Holdfast__ServiceState *s = vip->never;
 	char command[HF_VIPS_TEXT];
-	struct hf_problem *problem;
+	struct hf_problem *problem =
+		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL,
+			       write_probe(vip->address, s, command),
+			       "no probe for %s port %s of %s has ever arrived: the routers drop "
+			       "it, or let only some sources pass",
+			       s->protocol, HF_PORTS(s), names);
 
-	problem = hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL,
-				 write_probe(vip->address, s, command),
-				 "no probe for %s port %s of %s has ever arrived: the routers drop "
-				 "it, or let only some sources pass",
-				 s->protocol, HF_PORTS(s), names);
 	problem->service = s;
 }
 

@@ -113,12 +113,13 @@ static void add_vip_row(struct hf_table *t, const struct hf_node *n, const Holdf
 
 /* Names the nodes that announce the VIP or do not (`announce`), and should or should not
  * (`are_to`). */
-static struct hf_cell name_nodes(const struct hf_vip_nodes *v, bool announce, bool are_to)
+static struct hf_cell name_nodes(const struct hf_cluster *c, const struct hf_vip_nodes *v,
+				 bool announce, bool are_to)
 {
 	struct hf_cell cell = hf_cell_text(HF_PLAIN, "%s", "");
 
-	for (uint32_t i = 0; i < v->cluster->count; i++) {
-		const struct hf_node *n = &v->cluster->nodes[i];
+	for (uint32_t i = 0; i < c->count; i++) {
+		const struct hf_node *n = &c->nodes[i];
 
 		if (v->announces[i] == announce && hf_vip_nodes_has(v, n) == are_to)
 			hf_append_text(&cell.text, "%s%s", cell.text[0] ? ", " : "", n->name);
@@ -145,9 +146,9 @@ static void print_sets(const struct hf_cluster *c)
 			sets = HF_TABLE(set_columns);
 		hf_table_add(sets, hf_cell_plain(vips[i].address));
 		hf_table_add(sets, hf_cell_part(vips[i].count, vips[i].chosen->wanted));
-		hf_table_add(sets, name_nodes(&vips[i], true, true));
-		hf_table_add(sets, name_nodes(&vips[i], false, true));
-		hf_table_add(sets, name_nodes(&vips[i], true, false));
+		hf_table_add(sets, name_nodes(c, &vips[i], true, true));
+		hf_table_add(sets, name_nodes(c, &vips[i], false, true));
+		hf_table_add(sets, name_nodes(c, &vips[i], true, false));
 	}
 	if (sets) {
 		printf("\n");
