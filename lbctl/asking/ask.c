@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "lbctl/message.h"
+#include "lib/format.h"
 #include "lib/socket/client.h"
 #include "lib/socket/last_words.h"
 
@@ -66,48 +67,29 @@ static void fail_question(struct hf_question_to *q, const char *why)
 }
 
 /* Daemons hang up on users who may not ask. Root always may, so its daemon has just ended. */
-static int blame_reset(int err)
-{
-	return (err == -ECONNRESET || err == -EPIPE) && geteuid() == 0 ? -ECONNREFUSED : err;
-}
-
 static enum hf_silence silence_of(int err)
 {
-	switch (blame_reset(err)) {
-	case -ENOENT:
-	case -ECONNREFUSED:
+	if (err == -ECONNRESET || err == -EPIPE)
+		return geteuid() ? HF_SILENCE_DENIED : HF_SILENCE_STOPPED;
+	if (err == -ENOENT || err == -ECONNREFUSED)
 		return HF_SILENCE_STOPPED;
-	case -EACCES:
-	case -ECONNRESET:
-	case -EPIPE:
+	if (err == -EACCES || (err == -ENODATA && geteuid()))
 		return HF_SILENCE_DENIED;
-	case -ENODATA:
-		return geteuid() ? HF_SILENCE_DENIED : HF_SILENCE_OTHER;
-	default:
-		return HF_SILENCE_OTHER;
-	}
+	return HF_SILENCE_OTHER;
 }
 
 static const char *why_not(int err)
 {
-	switch (blame_reset(err)) {
-	case -ENOENT:
-	case -ECONNREFUSED:
+	if (silence_of(err) == HF_SILENCE_STOPPED)
 		return "it does not run";
-	case -EAGAIN:
-		return "it hangs: it accepts no connections";
-	case -EACCES:
-	case -ECONNRESET:
-	case -EPIPE:
-		return "permission denied; use sudo, or join the group holdfast";
-	case -EBADMSG:
-		return "invalid answer; does it have another version?";
-	case -ENODATA:
+	if (err == -ENODATA)
 		return geteuid() ? "permission denied; use sudo"
 				 : "it does not know this request; does it have another version?";
-	default:
-		return strerror(-err);
-	}
+	if (silence_of(err) == HF_SILENCE_DENIED)
+		return "permission denied; use sudo, or join the group holdfast";
+	if (err == -EAGAIN)
+		return "it hangs: it accepts no connections";
+	return err == -EBADMSG ? "invalid answer; does it have another version?" : strerror(-err);
 }
 
 static void ask_here(void *context, const Holdfast__NodeHello *hello)
@@ -135,17 +117,15 @@ static void take_local_answer(void *context, const ProtobufCMessage *answer)
 static void lose_program(void *context, int err)
 {
 	struct hf_question_to *q = context;
-
-	char why[HF_WHY_SIZE], words[HF_LAST_WORDS_SIZE] = "";
+	char words[HF_LAST_WORDS_SIZE] = "";
 
 	if (q->over)
 		return;
 	q->silence = silence_of(err);
 	if (q->silence == HF_SILENCE_STOPPED)
 		hf_last_words_find(q->program, q->asking->instance, words);
-	snprintf(why, sizeof(why), "%s%s%.120s", why_not(err), words[0] ? "; its last error: " : "",
-		 words);
-	fail_question(q, why);
+	fail_question(q, HF_FORMAT("%s%s%.120s", why_not(err), words[0] ? "; its last error: " : "",
+				   words));
 }
 
 static void ask_there(struct hf_question_round *a, struct hf_question_to *q)
@@ -230,8 +210,7 @@ static void on_time_up(uv_timer_t *timer)
 	uv_timer_start(timer, on_time_up, 1, 0);
 }
 
-static void begin_question(struct hf_question_round *a, const char *instance,
-			   struct hf_question_to *q)
+static void begin_question(struct hf_question_round *a, struct hf_question_to *q)
 {
 	static const struct hf_client_calls here = {
 		.once = true, .connected = ask_here, .take = take_local_answer, .gone = lose_program
@@ -249,9 +228,9 @@ static void begin_question(struct hf_question_round *a, const char *instance,
 	if (!q->length)
 		fail_question(q, "the question is too long");
 	else if (q->local)
-		q->client = hf_client_new(&a->loop, q->program, instance, &here, q);
+		q->client = hf_client_new(&a->loop, q->program, a->instance, &here, q);
 	else if (!a->syncd)
-		a->syncd = hf_client_new(&a->loop, HOLDFAST__PROGRAM__PROGRAM_SYNCD, instance,
+		a->syncd = hf_client_new(&a->loop, HOLDFAST__PROGRAM__PROGRAM_SYNCD, a->instance,
 					 &there, a);
 }
 
@@ -261,20 +240,19 @@ static void ask_some(const char *instance, struct hf_question_to *questions, uin
 	struct hf_question_round a = {
 		.questions = questions, .count = count, .open = count, .instance = instance
 	};
-	char why[HF_WHY_SIZE];
 
 	uv_loop_init(&a.loop);
 	uv_timer_init(&a.loop, &a.timer);
 	a.timer.data = &a;
 	uv_timer_start(&a.timer, on_time_up, patience_ms, 0);
 	for (uint32_t i = 0; i < count; i++)
-		begin_question(&a, instance, &questions[i]);
+		begin_question(&a, &questions[i]);
 	uv_run(&a.loop, UV_RUN_DEFAULT);
-	snprintf(why, sizeof(why), "it has not answered within %.3g s", patience_ms / 1000.0);
 	for (uint32_t i = 0; i < count; i++) {
 		if (!questions[i].over) {
 			questions[i].silence = HF_SILENCE_LATE;
-			fail_question(&questions[i], why);
+			fail_question(&questions[i], HF_FORMAT("it has not answered within %.3g s",
+							       patience_ms / 1000.0));
 		}
 		hf_client_delete(questions[i].client);
 	}

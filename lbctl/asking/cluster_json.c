@@ -2,7 +2,6 @@
 #include "lbctl/asking/cluster_json.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "lbctl/message.h"
@@ -25,95 +24,78 @@ json_t *hf_json_of_errors(const struct hf_node *n)
 	return errors;
 }
 
-/* Returns the version's entry in the list, which is added if it is missing. */
+/* Returns the nodes of the version's entry in the list, which is added if it is missing. */
 static json_t *find_version(json_t *versions, const char *version)
 {
 	json_t *entry;
 	size_t i;
 
 	json_array_foreach (versions, i, entry)
-		if (strcmp(json_string_value(json_object_get(entry, "version")), version) == 0)
-			return entry;
+		if (strcmp(hf_json_text(entry, "version"), version) == 0)
+			return json_object_get(entry, "nodes");
 	entry = json_pack("{s:s, s:[]}", "version", version, "nodes");
 	json_array_append_new(versions, entry);
-	return entry;
+	return json_object_get(entry, "nodes");
 }
 
 json_t *hf_json_of_versions(const struct hf_cluster *c)
 {
 	json_t *versions = json_array();
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		const struct hf_node *n = &c->nodes[i];
-
+	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++)
 		if (n->lbnode)
-			json_array_append_new(
-				json_object_get(find_version(versions, hf_node_version(n)),
-						"nodes"),
-				json_string(n->name));
-	}
+			json_array_append_new(find_version(versions, hf_node_version(n)),
+					      json_string(n->name));
 	return versions;
 }
 
-/* Converts only this list of the message. */
-static json_t *take_list(const ProtobufCMessage *message, const char *name)
+/* Converts the message, or only its list with this name. Returns NULL for no message. */
+static json_t *convert_answer(const void *message, const char *list)
 {
-	json_t *whole = hf_json_of_message(message), *list;
+	json_t *whole = message ? hf_json_of_message(message) : NULL;
+	json_t *part = json_incref(list ? json_object_get(whole, list) : whole);
 
-	list = json_incref(json_object_get(whole, name));
 	json_decref(whole);
-	return list;
+	return part;
 }
 
 json_t *hf_json_of_overrides(const Holdfast__Overrides *overrides)
 {
-	return take_list(&overrides->base, "overrides");
+	return convert_answer(overrides, "overrides");
 }
 
-static void add_answers(json_t *object, const struct hf_node *n)
+/* Leaves out what is missing. */
+static json_t *json_of_answers(const struct hf_node *n)
 {
-	if (n->syncd)
-		json_object_set_new(object, "syncd", hf_json_of_message(&n->syncd->base));
-	if (n->lbnode)
-		json_object_set_new(object, "lbnode", hf_json_of_message(&n->lbnode->base));
-	if (n->services)
-		json_object_set_new(object, "services", take_list(&n->services->base, "services"));
-	if (n->backends)
-		json_object_set_new(object, "backends", take_list(&n->backends->base, "backends"));
-	if (n->overrides)
-		json_object_set_new(object, "overrides", hf_json_of_overrides(n->overrides));
-	if (n->past)
-		json_object_set_new(object, "past", take_list(&n->past->base, "rates"));
-	if (n->lbbgp)
-		json_object_set_new(object, "lbbgp", hf_json_of_message(&n->lbbgp->base));
+	return json_pack("{s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*}", "syncd",
+			 convert_answer(n->syncd, NULL), "lbnode", convert_answer(n->lbnode, NULL),
+			 "services", convert_answer(n->services, "services"), "backends",
+			 convert_answer(n->backends, "backends"), "overrides",
+			 convert_answer(n->overrides, "overrides"), "past",
+			 convert_answer(n->past, "rates"), "lbbgp", convert_answer(n->lbbgp, NULL));
 }
 
 static json_t *json_of_node(const struct hf_node *n)
 {
-	char id[24] = "0", address[HF_ADDRESS_TEXT] = "";
-	json_t *object;
+	const char *id = n->id ? HF_FORMAT("0x%016" PRIx64, n->id) : "0";
+	const char *address = n->address.family ? HF_ADDRESS(&n->address) : "";
+	json_t *object =
+		json_pack("{s:s, s:s, s:s, s:I, s:b, s:s, s:I, s:o}", "name", n->name, "id", id,
+			  "address", address, "port", (json_int_t)n->port, "local", n->local,
+			  "state", hf_node_life_name(n->life), "since_ms", (json_int_t)n->since_ms,
+			  "errors", hf_json_of_errors(n));
 
-	if (n->id)
-		snprintf(id, sizeof(id), "0x%016" PRIx64, n->id);
-	if (n->address.family)
-		HF_ADDRESS(&n->address);
-	object = json_pack("{s:s, s:s, s:s, s:I, s:b, s:s, s:I, s:o}", "name", n->name, "id", id,
-			   "address", address, "port", (json_int_t)n->port, "local", n->local,
-			   "state", hf_node_life_name(n->life), "since_ms", (json_int_t)n->since_ms,
-			   "errors", hf_json_of_errors(n));
-	add_answers(object, n);
+	json_object_update_new(object, json_of_answers(n));
 	return object;
 }
 
 json_t *hf_json_of_cluster(const struct hf_cluster *c)
 {
-	json_t *nodes = json_array(), *object;
+	json_t *nodes = json_array();
 
 	for (uint32_t i = 0; i < c->count; i++)
 		json_array_append_new(nodes, json_of_node(&c->nodes[i]));
-	object = json_pack("{s:s, s:s, s:o, s:o}", "cluster", c->name, "asked", c->asked, "blind",
-			   hf_json_or_null(c->blind), "nodes", nodes);
-	if (c->only[0])
-		json_object_set_new(object, "only", json_string(c->only));
-	return object;
+	return json_pack("{s:s, s:s, s:o, s:o, s:s*}", "cluster", c->name, "asked", c->asked,
+			 "blind", hf_json_or_null(c->blind), "nodes", nodes, "only",
+			 c->only[0] ? c->only : NULL);
 }

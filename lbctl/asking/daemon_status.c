@@ -8,10 +8,7 @@
 
 static json_t *of_digest(uint64_t digest)
 {
-	char text[24];
-
-	snprintf(text, sizeof(text), "%016" PRIx64, digest);
-	return json_string(text);
+	return json_sprintf("%016" PRIx64, digest);
 }
 
 static json_t *of_codes(const Holdfast__Problem *codes, size_t count)
@@ -35,12 +32,9 @@ static json_t *of_texts(char *const *texts, size_t count)
 static json_t *of_keys(const ProtobufCBinaryData *ids)
 {
 	json_t *list = json_array();
-	char text[4];
 
-	for (size_t i = 0; i < ids->len; i++) {
-		snprintf(text, sizeof(text), "%02x", ids->data[i]);
-		json_array_append_new(list, json_string(text));
-	}
+	for (size_t i = 0; i < ids->len; i++)
+		json_array_append_new(list, json_sprintf("%02x", ids->data[i]));
 	return list;
 }
 

@@ -102,18 +102,17 @@ static bool is_known(const struct hf_log_sources *sources, uint64_t id)
 	return false;
 }
 
-static struct hf_log_source *add_source(struct hf_log_sources *sources, const struct hf_node *n,
-					int program)
+static void add_source(struct hf_log_sources *sources, const struct hf_node *n, int program,
+		       bool is_quiet)
 {
 	struct hf_log_source *s;
 
 	sources->list = hf_grow(sources->list, sources->count + 1, sizeof(*sources->list));
 	s = &sources->list[sources->count++];
-	*s = (struct hf_log_source){ .program = (Holdfast__Program)program };
+	*s = (struct hf_log_source){ .program = (Holdfast__Program)program, .silent = is_quiet };
 	memcpy(s->node.name, n->name, sizeof(s->node.name));
 	s->node.id = n->id;
 	s->node.local = n->local;
-	return s;
 }
 
 void hf_logs_add_node(struct hf_log_sources *sources, const struct hf_node *n)
@@ -121,7 +120,7 @@ void hf_logs_add_node(struct hf_log_sources *sources, const struct hf_node *n)
 	if (!hf_node_can_ask(n) || is_known(sources, n->id))
 		return;
 	for (int p = HOLDFAST__PROGRAM__PROGRAM_SYNCD; p < HF_PROGRAMS; p++)
-		add_source(sources, n, p);
+		add_source(sources, n, p, false);
 }
 
 struct hf_events hf_logs_read(const char *instance, struct hf_log_sources *sources)
@@ -142,8 +141,7 @@ struct hf_events hf_logs_of_cluster(const char *instance, const struct hf_cluste
 	for (uint32_t i = 0; i < c->count; i++)
 		for (int p = HOLDFAST__PROGRAM__PROGRAM_SYNCD; p < HF_PROGRAMS; p++)
 			if (hf_node_can_ask(&c->nodes[i]) && !c->nodes[i].why[p][0])
-				add_source(&sources, &c->nodes[i], p)->silent =
-					true; /* no warning */
+				add_source(&sources, &c->nodes[i], p, true);
 	lines = hf_logs_read(instance, &sources);
 	free(sources.list);
 	return lines;

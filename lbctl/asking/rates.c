@@ -2,6 +2,7 @@
 #include "lbctl/asking/rates.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #define DROP "drop_"
 
@@ -61,10 +62,8 @@ bool hf_node_rates(const struct hf_node *n, struct hf_node_rates *rates)
 		if (!hf_counter_is_drop(c))
 			continue;
 		rates->dropped += rate;
-		if (rate <= most)
-			continue;
-		most = rate;
-		rates->worst = c;
+		rates->worst = rate > most ? c : rates->worst;
+		most = MAX(most, rate);
 	}
 	return true;
 }

@@ -40,10 +40,10 @@ static void add_traffic(void **tree, const Holdfast__Services *list, bool later)
 {
 	for (size_t i = 0; list && i < list->n_services; i++) {
 		const Holdfast__ServiceState *s = list->services[i];
-		struct hf_service_sum like = { .first = s }, *sum;
+		struct hf_service_sum like = { .first = s },
+				      *sum = find_sum(&like, tree, by_service);
 		struct hf_traffic_sum *to;
 
-		sum = find_sum(&like, tree, by_service);
 		if (!sum)
 			continue;
 		if (!later) {
