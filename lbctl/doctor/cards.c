@@ -2,14 +2,13 @@
 /* Checks the node's network cards, even if lbnode does not run: settings with which drivers refuse
  * XDP programs or drop packets that no counter of Holdfast shows, and limits of the cloud. */
 #include <glob.h>
-#include <linux/ethtool.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "lbctl/doctor/doctor.h"
 #include "lib/card.h"
-#include "lib/ethtool.h"
 #include "lib/format.h"
+#include "lib/ipv4_setting.h"
 
 /* the value of chassis_asset_tag on Azure */
 #define AZURE "7783-7084-3265-9085-8269-3286-77"
@@ -139,20 +138,13 @@ static void look_at_running(struct hf_findings *findings, const Holdfast__NodeFa
 	}
 }
 
-static uint32_t count_backends(const struct hf_config *config)
-{
-	uint32_t count = 0;
-
-	for (uint32_t i = 0; i < config->pool_count; i++)
-		count += config->pools[i].backend_count;
-	return count;
-}
-
 static void look_at_neighbours(struct hf_findings *findings, const struct hf_config *config)
 {
-	long most = hf_doctor_number("/proc/sys/net/ipv4/neigh/default/gc_thresh3");
-	uint32_t backends = count_backends(config);
+	long most = hf_sysctl_read("/proc/sys/net/ipv4/neigh/default/gc_thresh3", -1);
+	uint32_t backends = 0;
 
+	for (uint32_t i = 0; i < config->pool_count; i++)
+		backends += config->pools[i].backend_count;
 	if (most < 0 || backends < most)
 		return;
 	hf_finding_add(

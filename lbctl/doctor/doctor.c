@@ -10,6 +10,7 @@
 
 #include "lbctl/asking/gather.h"
 #include "lbctl/memory.h"
+#include "lbctl/message.h"
 #include "lbctl/views/view.h"
 #include "lib/text.h"
 
@@ -17,12 +18,15 @@
 
 static const char *const health_names[] = { "good", "doubtful", "bad" };
 
-static char *write_plain(const char *text)
+static bool has_finding(const struct hf_findings *findings, const char *text)
 {
-	char *copy = NULL;
+	const json_t *f;
+	size_t i;
 
-	hf_append_text(&copy, "%s", text);
-	return copy;
+	json_array_foreach (findings->list, i, f)
+		if (strcmp(hf_json_text(f, "text"), text) == 0)
+			return true;
+	return false;
 }
 
 void hf_finding_add(struct hf_findings *findings, enum hf_health health, const char *about,
@@ -36,42 +40,14 @@ void hf_finding_add(struct hf_findings *findings, enum hf_health health, const c
 	va_start(arguments, format);
 	text = hf_write_text(format, arguments);
 	va_end(arguments);
-	for (uint32_t i = 0; i < findings->count && is_told_once; i++) {
-		if (strcmp(findings->list[i].text, text) != 0)
-			continue;
-		free(text);
-		return;
+	if (!is_told_once || !has_finding(findings, text)) {
+		json_array_append_new(findings->list,
+				      json_pack("{s:o, s:s, s:s, s:o}", "about",
+						hf_json_clean(about), "state", health_names[health],
+						"text", text, "remedy", hf_json_clean(remedy)));
+		findings->is_bad |= health == HF_HEALTH_BAD;
 	}
-	findings->list = hf_grow(findings->list, findings->count + 1, sizeof(*findings->list));
-	findings->list[findings->count++] = (struct hf_finding){
-		.health = health,
-		.about = write_plain(about),
-		.text = text,
-		.remedy = write_plain(remedy),
-	};
-}
-
-static void free_findings(struct hf_findings *findings)
-{
-	for (uint32_t i = 0; i < findings->count; i++) {
-		free(findings->list[i].about);
-		free(findings->list[i].text);
-		free(findings->list[i].remedy);
-	}
-	free(findings->list);
-}
-
-long hf_doctor_number(const char *path)
-{
-	FILE *file = fopen(path, "r");
-	long number = -1;
-
-	if (!file)
-		return -1;
-	if (fscanf(file, "%ld", &number) != 1)
-		number = -1;
-	fclose(file);
-	return number;
+	free(text);
 }
 
 static const struct hf_config *load_running(struct hf_findings *findings,
@@ -96,55 +72,40 @@ static const struct hf_config *load_running(struct hf_findings *findings,
 	return config;
 }
 
-static void show_finding(const struct hf_finding *f)
+static void show_findings(const json_t *list, enum hf_health health, enum hf_colour colour)
 {
-	static const enum hf_colour colours[] = { HF_GOOD, HF_DOUBTFUL, HF_BAD };
+	const json_t *f;
+	size_t i;
 
-	printf("%s%-8s%s  %s: %s\n", hf_colour(colours[f->health]), health_names[f->health],
-	       hf_colour(HF_PLAIN), f->about, f->text);
-	if (f->remedy[0])
-		printf("          %s%s\n",
-		       hf_text_is_sentence(f->remedy) ? "" : "try: ", f->remedy);
+	json_array_foreach (list, i, f) {
+		const char *remedy = hf_json_text(f, "remedy");
+
+		if (strcmp(hf_json_text(f, "state"), health_names[health]) != 0)
+			continue;
+		printf("%s%-8s%s  %s: %s\n", hf_colour(colour), health_names[health],
+		       hf_colour(HF_PLAIN), hf_json_text(f, "about"), hf_json_text(f, "text"));
+		if (remedy[0])
+			printf("          %s%s\n",
+			       hf_text_is_sentence(remedy) ? "" : "try: ", remedy);
+	}
 }
 
 /* Prints only the names of what is good, each once. */
-static void show_good(const struct hf_findings *findings)
+static void show_good(const json_t *list)
 {
 	const char *last = "";
+	const json_t *f;
+	size_t i;
 
-	for (uint32_t i = 0; i < findings->count; i++) {
-		const struct hf_finding *f = &findings->list[i];
+	json_array_foreach (list, i, f) {
+		const char *about = hf_json_text(f, "about");
 
-		if (f->health != HF_HEALTH_GOOD || strcmp(f->about, last) == 0)
+		if (strcmp(hf_json_text(f, "state"), "good") != 0 || strcmp(about, last) == 0)
 			continue;
-		printf("%s%s", last[0] ? ", " : "good: ", f->about);
-		last = f->about;
+		printf("%s%s", last[0] ? ", " : "good: ", about);
+		last = about;
 	}
 	printf("%s", last[0] ? "\n" : "");
-}
-
-/* Prints the worst problems first, and at the end what is good. */
-static void show_findings(const struct hf_findings *findings)
-{
-	for (int health = HF_HEALTH_BAD; health > HF_HEALTH_GOOD; health--)
-		for (uint32_t i = 0; i < findings->count; i++)
-			if ((int)findings->list[i].health == health)
-				show_finding(&findings->list[i]);
-	show_good(findings);
-}
-
-static json_t *json_of_findings(const struct hf_findings *findings)
-{
-	json_t *list = json_array();
-
-	for (uint32_t i = 0; i < findings->count; i++) {
-		const struct hf_finding *f = &findings->list[i];
-
-		json_array_append_new(list, json_pack("{s:s, s:s, s:s, s:s}", "about", f->about,
-						      "state", health_names[f->health], "text",
-						      f->text, "remedy", f->remedy));
-	}
-	return list;
 }
 
 int hf_command_doctor(const struct hf_context *context)
@@ -154,25 +115,24 @@ int hf_command_doctor(const struct hf_context *context)
 			  HF_PART_SYNCD | HF_PART_FACTS | HF_PART_BACKENDS | HF_PART_BGP, NULL);
 	const struct hf_node *local = hf_cluster_local(c);
 	const Holdfast__NodeFacts *facts = local ? local->lbnode : NULL;
-	struct hf_findings findings = { .count = 0 };
+	struct hf_findings findings = { .list = json_array() };
 	const struct hf_config *config = load_running(&findings, context, facts);
-	int code = HF_EXIT_FINE;
 
 	hf_doctor_host(&findings, config);
 	hf_doctor_keys(&findings, config);
 	hf_doctor_network(&findings, config, facts, c);
 	hf_doctor_cards(&findings, config, facts);
 	hf_doctor_cluster(&findings, config, c);
-	for (uint32_t i = 0; i < findings.count; i++)
-		if (findings.list[i].health == HF_HEALTH_BAD)
-			code = HF_EXIT_DEGRADED;
-	if (context->json)
-		hf_print_json(context, json_of_findings(&findings));
-	else
-		show_findings(&findings);
+	if (context->json) {
+		hf_print_json(context, json_incref(findings.list));
+	} else {
+		show_findings(findings.list, HF_HEALTH_BAD, HF_BAD);
+		show_findings(findings.list, HF_HEALTH_DOUBTFUL, HF_DOUBTFUL);
+		show_good(findings.list);
+	}
 	if (config)
 		hf_config_free(config);
-	free_findings(&findings);
+	json_decref(findings.list);
 	hf_cluster_free(c);
-	return code;
+	return findings.is_bad ? HF_EXIT_DEGRADED : HF_EXIT_FINE;
 }

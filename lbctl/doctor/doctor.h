@@ -4,27 +4,22 @@
 #ifndef HF_LBCTL_DOCTOR_H
 #define HF_LBCTL_DOCTOR_H
 
+#include <jansson.h>
+
 #include "lbctl/asking/cluster.h"
 #include "lib/config/config.h"
 
 enum hf_health { HF_HEALTH_GOOD, HF_HEALTH_DOUBTFUL, HF_HEALTH_BAD };
 
-struct hf_finding {
-	enum hf_health health;
-	char *about, *text, *remedy; /* the remedy: a command or a sentence (lib/text.h), or "" */
-};
-
 struct hf_findings {
-	struct hf_finding *list;
-	uint32_t count;
+	json_t *list; /* as --json prints it */
+	bool is_bad;
 };
 
+/* `remedy` is a command, a sentence (lib/text.h), or "". */
 void hf_finding_add(struct hf_findings *findings, enum hf_health health, const char *about,
 		    const char *remedy, const char *format, ...)
 	__attribute__((format(printf, 5, 6)));
-
-/* Returns the number in a file of /proc or /sys, or -1 if it can't be read. */
-long hf_doctor_number(const char *path);
 
 /* In all checks, `config` is NULL if there is no valid configuration, and `facts` is NULL if lbnode
  * does not answer. */

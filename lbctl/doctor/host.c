@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "lbctl/doctor/doctor.h"
+#include "lib/ipv4_setting.h"
 
 #define KERNEL_MAJOR 6
 #define KERNEL_MINOR 1
@@ -40,7 +41,7 @@ static void look_at_bpf(struct hf_findings *findings)
 			       "not mounted at /sys/fs/bpf: the data plane would end with lbnode");
 	else
 		hf_finding_add(findings, HF_HEALTH_GOOD, "bpffs", "", "mounted");
-	if (hf_doctor_number("/proc/sys/net/core/bpf_jit_enable") == 0)
+	if (hf_sysctl_read("/proc/sys/net/core/bpf_jit_enable", -1) == 0)
 		hf_finding_add(findings, HF_HEALTH_BAD, "BPF",
 			       "sysctl -w net.core.bpf_jit_enable=1",
 			       "programs are interpreted, several times slower than compiled");

@@ -10,6 +10,7 @@
 #include "lib/card.h"
 #include "lib/ethtool.h"
 #include "lib/format.h"
+#include "lib/ipv4_setting.h"
 #include "lib/next_hop.h"
 #include "lib/own_addresses.h"
 
@@ -18,15 +19,6 @@
 #define ROOM_IPV6  40
 #define ROOM_GUE   12 /* UDP and GUE */
 #define PATHS_MOST 64 /* backends that are checked */
-
-/* Returns an IPv4 sysctl of the interface, or -1. */
-static long read_setting(const char *interface, const char *name)
-{
-	char path[160];
-
-	snprintf(path, sizeof(path), "/proc/sys/net/ipv4/conf/%s/%s", interface, name);
-	return hf_doctor_number(path);
-}
 
 /* Checks a card. For a bond, these are its members, because it reports LRO even without their
  * support. */
@@ -74,18 +66,16 @@ static void look_at_path(struct hf_findings *findings, const struct hf_config_po
 /* A strict rp_filter drops gossip and answers to checks, but not the packets that XDP forwards. */
 static void look_at_rp_filter(struct hf_findings *findings, const char *interface)
 {
-	long own = read_setting(interface, "rp_filter");
-	long all = read_setting("all", "rp_filter");
+	const bool is_for_all = hf_ipv4_setting("all", "rp_filter") == 1;
 
-	/* The larger of the two values applies. 1 is strict. */
-	if ((own > all ? own : all) != 1)
+	if (hf_ipv4_setting(interface, "rp_filter") != 1)
 		return;
 	hf_finding_add(
 		findings, HF_HEALTH_DOUBTFUL, "rp_filter",
-		HF_FORMAT("sysctl -w net/ipv4/conf/%s/rp_filter=2", all == 1 ? "all" : interface),
+		HF_FORMAT("sysctl -w net/ipv4/conf/%s/rp_filter=2", is_for_all ? "all" : interface),
 		"is strict on %s: gossip and answers to checks are dropped where paths are "
 		"not symmetric, as behind ECMP",
-		all == 1 ? "all interfaces" : interface);
+		is_for_all ? "all interfaces" : interface);
 }
 
 static void look_at_interface(struct hf_findings *findings, const Holdfast__InterfaceState *state)
@@ -134,13 +124,13 @@ static void look_at_addresses(struct hf_findings *findings, const struct hf_conf
 				? NULL
 				: hf_problem_rival(cluster, hf_cluster_local(cluster), address);
 
-		if (rival) {
+		if (rival)
 			hf_finding_add(findings, HF_HEALTH_BAD, address,
 				       "Give each node its own node.addresses, and reload.",
 				       "it is in node.addresses of %s, too", rival->name);
-			continue;
-		}
-		hf_finding_add(findings, HF_HEALTH_DOUBTFUL, address, command, "%s", consequence);
+		else
+			hf_finding_add(findings, HF_HEALTH_DOUBTFUL, address, command, "%s",
+				       consequence);
 	}
 }
 
