@@ -23,24 +23,23 @@ static struct hf_cell explain_state(const struct hf_backend_sum *sum)
 {
 	const Holdfast__BackendState *b = sum->first;
 	const Holdfast__OverrideState *o = b->override;
-	const char *dissents = sum->dissents;
-	struct hf_cell cell = hf_cell_text(HF_PLAIN, "%s", "");
+	struct hf_cell cell = hf_cell_plain("");
 
 	if (o)
 		hf_append_text(&cell.text, "%s by %s: %s", o->action, o->author, o->reason);
-	if (o && o->seconds_left)
-		hf_append_text(&cell.text, " (another %s)", HF_DURATION(o->seconds_left));
-	if (!o && hf_backend_is(b, HF_USABLE_DOWN))
+	else if (hf_backend_is(b, HF_USABLE_DOWN))
 		hf_append_text(&cell.text, "%s%s", b->on_trial ? "on trial; " : "",
 			       sum->explained->cause);
-	else if (!o && sum->explained->finding[0])
+	else if (sum->explained->finding[0])
 		hf_append_text(&cell.text, "%s", sum->explained->finding);
-	else if (!o && hf_backend_is(b, HF_USABLE_DRAINED))
-		hf_append_text(&cell.text, "%s", "drained by the pool's member file");
-	else if (!o)
+	else if (hf_backend_is(b, HF_USABLE_DRAINED))
+		hf_append_text(&cell.text, "drained by the pool's member file");
+	else
 		append_role(&cell.text, b);
-	if (dissents)
-		hf_append_text(&cell.text, "%s%s", cell.text[0] ? "; " : "", dissents);
+	if (o && o->seconds_left)
+		hf_append_text(&cell.text, " (another %s)", HF_DURATION(o->seconds_left));
+	if (sum->dissents)
+		hf_append_text(&cell.text, "%s%s", cell.text[0] ? "; " : "", sum->dissents);
 	return cell;
 }
 

@@ -157,17 +157,6 @@ static void print_sets(const struct hf_cluster *c)
 	hf_vip_nodes_free(vips, count);
 }
 
-static const struct hf_column hop_columns[] = {
-	{ "next hop", 0 },
-	{ "held by", 0 },
-	{ "for", HF_RIGHT },
-};
-static const struct hf_column arp_columns[] = {
-	{ "VIP by ARP", 0 },
-	{ "held by", 0 },
-	{ "for", HF_RIGHT },
-};
-
 static void add_hop_row(struct hf_table *t, const Holdfast__NextHop *hop, struct hf_cell holder)
 {
 	hf_table_add(t, hf_cell_plain(hop->address));
@@ -175,9 +164,14 @@ static void add_hop_row(struct hf_table *t, const Holdfast__NextHop *hop, struct
 	hf_table_add(t, hf_cell_duration(hop->since_ms));
 }
 
-static void show_holders(const struct hf_cluster *c, struct hf_table *table,
+static void show_holders(const struct hf_cluster *c, const char *heading,
 			 Holdfast__NextHop *const *hops, size_t count)
 {
+	const struct hf_column columns[] = { { heading, 0 },
+					     { "held by", 0 },
+					     { "for", HF_RIGHT } };
+	struct hf_table *table = HF_TABLE(columns);
+
 	for (size_t i = 0; i < count; i++) {
 		bool is_held = false;
 
@@ -202,10 +196,10 @@ int hf_command_vips(const struct hf_context *context)
 	const Holdfast__NodeFacts *f = first ? first->lbnode : NULL;
 
 	if (f && f->n_arp_vips)
-		show_holders(c, HF_TABLE(arp_columns), f->arp_vips, f->n_arp_vips);
+		show_holders(c, "VIP by ARP", f->arp_vips, f->n_arp_vips);
 	if (f && f->n_next_hops) {
 		printf("%s", f->n_arp_vips ? "\n" : "");
-		show_holders(c, HF_TABLE(hop_columns), f->next_hops, f->n_next_hops);
+		show_holders(c, "next hop", f->next_hops, f->n_next_hops);
 	}
 	if (f && f->bgp)
 		printf("VIPs are announced by BGP: see `lbctl bgp`\n");
@@ -273,8 +267,7 @@ int hf_command_bgp(const struct hf_context *context)
 	first = hf_cluster_first(c, HF_PART_FACTS);
 	if (first && first->lbnode->n_next_hops) {
 		printf("\n");
-		show_holders(c, HF_TABLE(hop_columns), first->lbnode->next_hops,
-			     first->lbnode->n_next_hops);
+		show_holders(c, "next hop", first->lbnode->next_hops, first->lbnode->n_next_hops);
 	}
 	hf_cluster_free(c);
 	return status;

@@ -177,9 +177,7 @@ int hf_command_describe(const struct hf_context *c)
 	hf_status_open(&status, c);
 	subjects = hf_subjects_find(status.cluster, kind, c->words[1], &count);
 	if (count) {
-		if (status.cluster->blind[0])
-			hf_warning("nothing is known about other nodes: this node's syncd: %s",
-				   status.cluster->blind);
+		hf_view_sees_all(status.cluster);
 		show_subjects(c, &status, subjects, count);
 	} else if (c->node && !status.cluster->count) {
 		hf_error("there is no node %s; `lbctl nodes` lists them", c->node);

@@ -58,14 +58,6 @@ void hf_event_feed_print(struct hf_event_feed *feed, const struct hf_context *c,
 	show_events(c, &events, most);
 }
 
-static void follow_events(const struct hf_context *c, struct hf_event_feed *feed)
-{
-	for (feed->looks = 1;;) {
-		usleep(LOOK_MS * 1000);
-		hf_event_feed_print(feed, c, UINT32_MAX);
-	}
-}
-
 static bool is_any_silent(const struct hf_event_feed *feed)
 {
 	for (uint32_t i = 0; i < feed->sources.count; i++)
@@ -77,7 +69,7 @@ static bool is_any_silent(const struct hf_event_feed *feed)
 
 int hf_command_events(const struct hf_context *c)
 {
-	struct hf_event_feed feed = { .looks = 0 };
+	struct hf_event_feed feed = { .looks = 1 };
 	struct hf_events events;
 	int code = HF_EXIT_UNKNOWN;
 
@@ -91,8 +83,10 @@ int hf_command_events(const struct hf_context *c)
 	else
 		code = is_any_silent(&feed) ? HF_EXIT_DEGRADED : HF_EXIT_FINE;
 	show_events(c, &events, c->count ? c->count : COUNT_DEFAULT);
-	if (c->follow && code != HF_EXIT_UNKNOWN)
-		follow_events(c, &feed);
+	while (c->follow && code != HF_EXIT_UNKNOWN) {
+		usleep(LOOK_MS * 1000);
+		hf_event_feed_print(&feed, c, UINT32_MAX);
+	}
 	free(feed.sources.list);
 	return code;
 }

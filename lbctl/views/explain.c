@@ -117,26 +117,21 @@ const struct hf_node *hf_node_at(const struct hf_cluster *c, const ProtobufCBina
 }
 
 /* Adds a step, which takes the answer from the question. */
-static void add_step(struct hf_way *way, const struct hf_cluster *c, const struct hf_node *n,
-		     struct hf_question_to *q)
+static void add_step(struct hf_way *way, const struct hf_cluster *c, struct hf_question_to *q)
 {
 	struct hf_step *step = &way->steps[way->count++];
-	const char *why = q->why;
+	const Holdfast__Explanation *e = hf_answer_body(q, "explanation");
+	const char *why =
+		q->why[0] ? q->why : "it does not know this request; does it have another version?";
 
-	*step = (struct hf_step){ .node = n, .answer = (Holdfast__FromNode *)q->answer };
+	*step = (struct hf_step){ .node = q->about, .answer = (Holdfast__FromNode *)q->answer };
 	q->answer = NULL;
-	if (step->answer && step->answer->body_case == HOLDFAST__FROM_NODE__BODY_EXPLANATION)
-		step->explained = step->answer->explanation;
-	else if (!why[0])
-		why = "it does not know this request; does it have another version?";
-	if (step->explained && step->explained->error[0]) {
-		why = step->explained->error;
-		step->explained = NULL;
+	if (e && !e->error[0]) {
+		step->explained = e;
+		step->to = hf_node_at(c, &e->to);
+	} else {
+		snprintf(step->error, sizeof(step->error), "%s", e ? e->error : why);
 	}
-	if (step->explained)
-		step->to = hf_node_at(c, &step->explained->to);
-	else
-		snprintf(step->error, sizeof(step->error), "%s", why);
 }
 
 /* Adds a step for each further node to which the packet would be sent. */
@@ -152,17 +147,8 @@ static void follow_packet(const struct hf_context *context, const struct hf_clus
 			return;
 		ask_node(&q, last->to, p, &last->explained->frame);
 		hf_ask(context->instance, &q, 1, PATIENCE_MS);
-		add_step(way, c, last->to, &q);
+		add_step(way, c, &q);
 	}
-}
-
-static bool is_asked_to_explain(const struct hf_context *context, const struct hf_node *n)
-{
-	if (!hf_node_is_meant(n, context->node))
-		return false;
-	if (!hf_node_can_ask(n))
-		hf_warning("%s: not asked, because it is %s", n->name, hf_node_life_name(n->life));
-	return hf_node_can_ask(n);
 }
 
 /* Asks every node, because routers may send the packet to any of them. */
@@ -170,21 +156,16 @@ static void find_ways(struct hf_ways *ways, const struct hf_context *context, st
 {
 	const struct hf_cluster *c = ways->cluster;
 	struct hf_question_to *questions = hf_allocate(c->count, sizeof(*questions));
-	const struct hf_node **asked = hf_allocate(c->count, sizeof(struct hf_node *));
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		if (!is_asked_to_explain(context, &c->nodes[i]))
-			continue;
-		ask_node(&questions[ways->count], &c->nodes[i], p, NULL);
-		asked[ways->count++] = &c->nodes[i];
-	}
+	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++)
+		if (hf_node_is_meant(n, context->node) && hf_view_can_ask(n))
+			ask_node(&questions[ways->count++], n, p, NULL);
 	hf_ask(context->instance, questions, ways->count, PATIENCE_MS);
 	ways->list = hf_allocate(ways->count, sizeof(*ways->list));
 	for (uint32_t i = 0; i < ways->count; i++) {
-		add_step(&ways->list[i], c, asked[i], &questions[i]);
+		add_step(&ways->list[i], c, &questions[i]);
 		follow_packet(context, c, p, &ways->list[i]);
 	}
-	free(asked);
 	free(questions);
 }
 
@@ -219,8 +200,7 @@ int hf_command_explain(const struct hf_context *context)
 		return HF_EXIT_WRONG;
 	c = hf_gather(context->instance, 0, NULL);
 	ways = (struct hf_ways){ .cluster = c, .has_id = p.id_length };
-	if (c->blind[0])
-		hf_warning("nothing is known about other nodes: this node's syncd: %s", c->blind);
+	hf_view_sees_all(c);
 	find_ways(&ways, context, &p);
 	if (context->node && !ways.count)
 		hf_error("node %s is unknown or can't be asked", context->node);

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lbctl/asking/rates.h"
 #include "lbctl/views/explain.h"
 #include "lbctl/message.h"
 #include "lbctl/views/table.h"
@@ -64,43 +65,39 @@ static bool is_verdict(const Holdfast__Explanation *e, enum xdp_action action)
 	return strcmp(e->verdict, hf_xdp_action_name(action)) == 0;
 }
 
-/* Writes where this node sends the packet, or why it drops it. */
-static const char *write_end(const struct hf_step *step, char text[256])
+/* Prints where this node sends the packet, or why it drops it. */
+static void print_end(const struct hf_step *step)
 {
 	const Holdfast__Explanation *e = step->explained;
 	const char *why = "";
 	char to[HF_ADDRESS_TEXT];
 
-	if (!e) {
-		snprintf(text, 256, "? (%s)", step->error);
-		return text;
-	}
-	for (size_t i = 0; i < e->n_counters; i++)
-		if (strncmp(e->counters[i]->name, "drop_", 5) == 0 || !why[0])
+	for (size_t i = 0; e && i < e->n_counters; i++)
+		if (hf_counter_is_drop(e->counters[i]) || !why[0])
 			why = e->counters[i]->name;
-	write_address(&e->to, to);
-	if (is_verdict(e, XDP_ABORTED))
-		snprintf(text, 256, "DROPPED (the program aborted)");
+	if (!e)
+		printf("? (%s)", step->error);
+	else if (is_verdict(e, XDP_ABORTED))
+		printf("DROPPED (the program aborted)");
 	else if (is_verdict(e, XDP_DROP))
-		snprintf(text, 256, "DROPPED (%s)", why);
+		printf("DROPPED (%s)", why);
 	else if (is_verdict(e, XDP_PASS))
-		snprintf(text, 256, "the node's own kernel");
+		printf("the node's own kernel");
 	else if (e->to_backend[0])
-		snprintf(text, 256, "%s (%s)", e->to_backend, to);
+		printf("%s (%s)", e->to_backend, write_address(&e->to, to));
 	else
-		snprintf(text, 256, "%s", to);
-	return text;
+		printf("%s", write_address(&e->to, to));
 }
 
 static void show_way(const struct hf_way *way)
 {
-	char text[256];
-
 	printf("  client");
 	for (uint32_t i = 0; i < way->count; i++)
 		printf(" %s %s%s%s", i ? "==second chance==>" : "-->", hf_colour(HF_BOLD),
 		       way->steps[i].node->name, hf_colour(HF_PLAIN));
-	printf(" --> %s\n", write_end(&way->steps[way->count - 1], text));
+	printf(" --> ");
+	print_end(&way->steps[way->count - 1]);
+	printf("\n");
 }
 
 static void show_service(const Holdfast__Explanation *e, bool has_id)
@@ -137,12 +134,12 @@ static void show_service(const Holdfast__Explanation *e, bool has_id)
 static void show_verdict(const struct hf_step *step)
 {
 	const Holdfast__Explanation *e = step->explained;
-	char text[256];
 
+	printf("  => %s", step->to || e->to.len ? "sent to " : "");
 	if (step->to)
-		printf("  => sent to node %s", step->to->name);
+		printf("node %s", step->to->name);
 	else
-		printf("  => %s%s", e->to.len ? "sent to " : "", write_end(step, text));
+		print_end(step);
 	if (e->next_hop[0])
 		printf(", by %s to %s", e->device[0] ? e->device : "?", e->next_hop);
 	printf("\n");
@@ -178,14 +175,9 @@ static void show_step(const struct hf_ways *ways, const struct hf_step *step, bo
 
 static bool is_alike(const struct hf_cluster *c, const struct hf_step *a, const struct hf_step *b)
 {
-	json_t *x, *y;
-	bool alike;
+	json_t *x = json_of_step(c, a), *y = json_of_step(c, b);
+	const bool alike = json_equal(x, y);
 
-	if (a->node != b->node)
-		return false;
-	x = json_of_step(c, a);
-	y = json_of_step(c, b);
-	alike = json_equal(x, y);
 	json_decref(x);
 	json_decref(y);
 	return alike;
@@ -196,7 +188,8 @@ static bool is_shown(const struct hf_ways *ways, uint32_t way, const struct hf_s
 {
 	for (uint32_t i = 0; i < way; i++)
 		for (uint32_t k = 1; k < ways->list[i].count; k++)
-			if (is_alike(ways->cluster, &ways->list[i].steps[k], step))
+			if (ways->list[i].steps[k].node == step->node &&
+			    is_alike(ways->cluster, &ways->list[i].steps[k], step))
 				return true;
 	return false;
 }

@@ -4,6 +4,7 @@
 
 #include "lbctl/command.h"
 #include "lbctl/views/probe.h"
+#include "lib/format.h"
 
 static json_t *json_of_router(const struct hf_cluster *c, Holdfast__Probed *const *answers,
 			      uint32_t sender, uint32_t router)
@@ -56,10 +57,10 @@ static bool has_text(const json_t *object, const char *key, const char *text)
 	return strcmp(hf_json_text(object, key), text) == 0;
 }
 
-/* Takes `text` and `remedy`. Returns the exit status. */
-static int end_at(json_t *report, const char *where, json_t *text, json_t *remedy)
+/* Returns the exit status. */
+static int end_at(json_t *report, const char *where, const char *text, const char *remedy)
 {
-	json_object_update_new(report, json_pack("{s:s, s:o, s:o}", "ends", where, "text", text,
+	json_object_update_new(report, json_pack("{s:s, s:s, s:s}", "ends", where, "text", text,
 						 "remedy", remedy));
 	if (strcmp(where, "unknown") == 0)
 		return HF_EXIT_UNKNOWN;
@@ -107,15 +108,14 @@ static int end_at_router(json_t *report, const json_t *r)
 {
 	const int arrived = hf_probe_number(r, "arrived"), sent = hf_probe_number(r, "sent");
 
-	return end_at(
-		report, "router",
-		json_sprintf("packets end at router %s (%s of %s): it has lost %d of %d probes",
-			     hf_json_text(r, "address"), hf_json_text(r, "interface"),
-			     hf_json_text(r, "node"), sent - arrived, sent),
-		json_string(arrived ? "Check the router's next hops for the VIP, and its links to "
-				      "nodes that got no probe."
-				    : "Check that the router has the nodes' routes to the VIP, and "
-				      "no filter for the port."));
+	return end_at(report, "router",
+		      HF_FORMAT("packets end at router %s (%s of %s): it has lost %d of %d probes",
+				hf_json_text(r, "address"), hf_json_text(r, "interface"),
+				hf_json_text(r, "node"), sent - arrived, sent),
+		      arrived ? "Check the router's next hops for the VIP, and its links to "
+				"nodes that got no probe."
+			      : "Check that the router has the nodes' routes to the VIP, and "
+				"no filter for the port.");
 }
 
 static bool does_answer_others(const json_t *backends, const json_t *failed)
@@ -137,27 +137,27 @@ static int end_at_backend(json_t *report, const json_t *b)
 	if (has_text(b, "result", "not sent"))
 		return end_at(
 			report, "node",
-			json_sprintf("packets end at node %s: it can't send to backend %s: %s",
-				     node, name, hf_json_text(b, "error")),
-			json_sprintf("on %s: ip route get %s", node, hf_json_text(b, "address")));
+			HF_FORMAT("packets end at node %s: it can't send to backend %s: %s", node,
+				  name, hf_json_text(b, "error")),
+			HF_FORMAT("on %s: ip route get %s", node, hf_json_text(b, "address")));
 	if (has_text(b, "result", "refuses"))
 		return end_at(report, "backend",
-			      json_sprintf("packets end at backend %s: it refuses connections to "
-					   "the VIP's port",
-					   name),
-			      json_sprintf("on %s: ss -ltn sport = :%d", name,
-					   hf_probe_number(report, "port")));
+			      HF_FORMAT("packets end at backend %s: it refuses connections to "
+					"the VIP's port",
+					name),
+			      HF_FORMAT("on %s: ss -ltn sport = :%d", name,
+					hf_probe_number(report, "port")));
 	if (does_answer_others(json_object_get(report, "backends"), b))
 		return end_at(report, "path",
-			      json_sprintf("packets end between node %s and backend %s, which "
-					   "answers other nodes",
-					   node, name),
-			      json_sprintf("on %s: lbhost --doctor", name));
+			      HF_FORMAT("packets end between node %s and backend %s, which "
+					"answers other nodes",
+					node, name),
+			      HF_FORMAT("on %s: lbhost --doctor", name));
 	return end_at(
 		report, "backend",
-		json_sprintf("packets end at backend %s, or on the path to it: it answers no node",
-			     name),
-		json_sprintf("on %s: lbhost --doctor", name));
+		HF_FORMAT("packets end at backend %s, or on the path to it: it answers no node",
+			  name),
+		HF_FORMAT("on %s: lbhost --doctor", name));
 }
 
 int hf_probe_conclude(json_t *report)
@@ -168,8 +168,7 @@ int hf_probe_conclude(json_t *report)
 	size_t i, serving = 0, reached = 0;
 
 	if (!hf_json_text(report, "pool")[0])
-		return end_at(report, "unknown", json_string("no node has sent probes"),
-			      json_string("lbctl status"));
+		return end_at(report, "unknown", "no node has sent probes", "lbctl status");
 	if (lossy && !doubt)
 		return end_at_router(report, lossy);
 	json_array_foreach (json_object_get(report, "backends"), i, b) {
@@ -183,22 +182,18 @@ int hf_probe_conclude(json_t *report)
 		reached += !has_text(b, "result", "silent");
 	}
 	if (!serving)
-		return end_at(
-			report, "node",
-			json_string("packets end at the nodes: the pool has no backend in service"),
-			json_string("lbctl backends"));
+		return end_at(report, "node",
+			      "packets end at the nodes: the pool has no backend in service",
+			      "lbctl backends");
 	if (doubt)
-		return end_at(
-			report, "unknown",
-			json_sprintf("it is unknown whether routers deliver packets: %s", doubt),
-			json_string("Connect to the VIP from a client."));
+		return end_at(report, "unknown",
+			      HF_FORMAT("it is unknown whether routers deliver packets: %s", doubt),
+			      "Connect to the VIP from a client.");
 	if (reached < serving)
 		return end_at(report, "unknown",
-			      json_string("packets reach the nodes, but not all backends answer "
-					  "TCP, so their tunnels can't be tested"),
-			      json_string("lbctl backends"));
-	return end_at(
-		report, "service",
-		json_string("packets pass routers and nodes, and reach all backends in service"),
-		json_string(""));
+			      "packets reach the nodes, but not all backends answer "
+			      "TCP, so their tunnels can't be tested",
+			      "lbctl backends");
+	return end_at(report, "service",
+		      "packets pass routers and nodes, and reach all backends in service", "");
 }

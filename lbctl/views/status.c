@@ -72,10 +72,10 @@ void hf_status_close(struct hf_status *s)
 	hf_cluster_free(s->cluster);
 }
 
-/* Returns when something began that has lasted so long, in ms since 1970; null for 0. */
+/* Returns when something began that has lasted so long, in ms since 1970; NULL for 0. */
 static json_t *json_of_start(uint64_t lasted_ms)
 {
-	return lasted_ms ? json_integer(hf_wall_clock() - (json_int_t)lasted_ms) : json_null();
+	return lasted_ms ? json_integer(hf_wall_clock() - (json_int_t)lasted_ms) : NULL;
 }
 
 static json_t *json_of_problem(const struct hf_problem *p)
@@ -84,15 +84,10 @@ static json_t *json_of_problem(const struct hf_problem *p)
 
 	for (uint32_t i = 0; i < p->node_count; i++)
 		json_array_append_new(nodes, json_string(p->nodes[i]->name));
-	object = json_pack("{s:s, s:s, s:o, s:s, s:s}", "code", hf_problem_code_name(p->code),
-			   "severity", hf_severity_name(p->severity), "nodes", nodes, "text",
-			   p->text, "remedy", p->remedy);
-	if (p->lasted_ms)
-		json_object_set_new(object, "since", json_of_start(p->lasted_ms));
-	if (p->pool)
-		json_object_set_new(object, "pool", json_string(p->pool));
-	if (p->backend)
-		json_object_set_new(object, "backend", json_string(p->backend));
+	object = json_pack("{s:s, s:s, s:o, s:s, s:s, s:o*, s:s*, s:s*}", "code",
+			   hf_problem_code_name(p->code), "severity", hf_severity_name(p->severity),
+			   "nodes", nodes, "text", p->text, "remedy", p->remedy, "since",
+			   json_of_start(p->lasted_ms), "pool", p->pool, "backend", p->backend);
 	if (p->service)
 		json_object_update_new(object,
 				       json_pack("{s:s, s:s, s:I}", "address", p->service->address,
@@ -153,13 +148,14 @@ static json_t *json_of_lbbgp(const Holdfast__BgpState *b)
 			 (json_int_t)(hf_bgp_established(b) ? b->out_count : 0));
 }
 
-static json_t *json_of_summary(const struct hf_node *n, bool loses_packets)
+static json_t *json_of_summary(const struct hf_status *s, const struct hf_node *n)
 {
 	struct hf_node_rates rates;
 	bool known = hf_node_rates(n, &rates);
-	json_t *object = json_pack("{s:s, s:s, s:b, s:b, s:o}", "name", n->name, "state",
-				   hf_node_life_name(n->life), "local", n->local, "loses_packets",
-				   loses_packets, "errors", hf_json_of_errors(n));
+	json_t *object =
+		json_pack("{s:s, s:s, s:b, s:b, s:o}", "name", n->name, "state",
+			  hf_node_life_name(n->life), "local", n->local, "loses_packets",
+			  hf_problems_blame(&s->problems, n), "errors", hf_json_of_errors(n));
 
 	if (n->lbnode)
 		json_object_update_new(object, json_of_lbnode(n));
@@ -190,6 +186,21 @@ static json_t *json_of_arp_vip(const struct hf_cluster *c, const char *address)
 			 holding, "chosen", chosen);
 }
 
+static json_t *json_of_bgp_vip(const struct hf_cluster *c, const struct hf_vip_nodes *vip)
+{
+	json_t *announcing = json_array(), *chosen = json_array();
+
+	for (uint32_t i = 0; i < c->count; i++) {
+		if (vip->announces[i])
+			json_array_append_new(announcing, json_string(c->nodes[i].name));
+		if (hf_vip_nodes_has(vip, &c->nodes[i]))
+			json_array_append_new(chosen, json_string(c->nodes[i].name));
+	}
+	return json_pack("{s:s, s:I, s:o, s:o}", "address", vip->address, "wanted",
+			 (json_int_t)vip->chosen->wanted, "announced_by", announcing, "chosen",
+			 chosen);
+}
+
 /* Lists VIPs that only some nodes should announce: by ARP, or for bgp.vip_nodes. */
 static json_t *json_of_vips(const struct hf_cluster *c)
 {
@@ -201,23 +212,9 @@ static json_t *json_of_vips(const struct hf_cluster *c)
 	for (size_t i = 0; first && i < first->lbnode->n_arp_vips; i++)
 		json_array_append_new(list,
 				      json_of_arp_vip(c, first->lbnode->arp_vips[i]->address));
-	for (uint32_t i = 0; i < count; i++) {
-		json_t *announcing = json_array(), *chosen = json_array();
-
-		for (uint32_t k = 0; k < c->count; k++) {
-			if (vips[i].announces[k])
-				json_array_append_new(announcing, json_string(c->nodes[k].name));
-			if (hf_vip_nodes_has(&vips[i], &c->nodes[k]))
-				json_array_append_new(chosen, json_string(c->nodes[k].name));
-		}
+	for (uint32_t i = 0; i < count; i++)
 		if (vips[i].chosen->wanted)
-			json_array_append_new(
-				list, json_pack("{s:s, s:I, s:O, s:O}", "address", vips[i].address,
-						"wanted", (json_int_t)vips[i].chosen->wanted,
-						"announced_by", announcing, "chosen", chosen));
-		json_decref(announcing);
-		json_decref(chosen);
-	}
+			json_array_append_new(list, json_of_bgp_vip(c, &vips[i]));
 	hf_vip_nodes_free(vips, count);
 	return list;
 }
@@ -230,13 +227,10 @@ static json_t *json_of_status(const struct hf_status *s)
 	for (uint32_t i = 0; i < s->problems.count; i++)
 		json_array_append_new(problems, json_of_problem(&s->problems.list[i]));
 	for (uint32_t i = 0; i < s->cluster->count; i++)
-		json_array_append_new(
-			nodes,
-			json_of_summary(&s->cluster->nodes[i],
-					hf_problems_blame(&s->problems, &s->cluster->nodes[i])));
+		json_array_append_new(nodes, json_of_summary(s, &s->cluster->nodes[i]));
 	for (uint32_t i = 0; i < s->pool_count; i++)
 		json_array_append_new(pools, json_of_pool(&s->pools[i], whole));
-	return json_pack("{s:s, s:s, s:o, s:s, s:b, s:o, s:o, s:o, s:o, s:o, s:o}", "cluster",
+	return json_pack("{s:s, s:s, s:o, s:s, s:b, s:o?, s:o, s:o, s:o, s:o, s:o}", "cluster",
 			 s->cluster->name, "asked", s->cluster->asked, "blind",
 			 hf_json_or_null(s->cluster->blind), "state", hf_state_name(s->state),
 			 "outage", hf_status_is_outage(s), "outage_since",

@@ -50,8 +50,10 @@ static const struct hf_column node_columns[] = {
 	{ "drops/s", HF_RIGHT },
 };
 
-static void add_summary_row(struct hf_table *t, const struct hf_node *n, bool loses_packets)
+static void add_summary_row(struct hf_table *t, const struct hf_status *status,
+			    const struct hf_node *n)
 {
+	const bool loses_packets = hf_problems_blame(&status->problems, n);
 	const Holdfast__NodeFacts *f = n->lbnode;
 	const Holdfast__Status *s = n->syncd;
 	const Holdfast__BgpState *b = n->lbbgp && hf_bgp_is_known(n->lbbgp) ? n->lbbgp : NULL;
@@ -108,11 +110,8 @@ static void show_line(FILE *out, const char *first, const char *text, enum hf_co
 
 	fprintf(out, "%s%s%s", hf_colour(colour), first, hf_colour(HF_PLAIN));
 	while (strlen(text) > room) {
-		size_t part = room;
+		const size_t part = hf_line_length(text, room);
 
-		while (part && text[part] != ' ')
-			part--;
-		part = part ? part : room;
 		fprintf(out, "%.*s\n    ", (int)part, text);
 		text += part;
 		text += *text == ' ';
@@ -122,18 +121,12 @@ static void show_line(FILE *out, const char *first, const char *text, enum hf_co
 
 static void show_problem(FILE *out, const struct hf_problem *p)
 {
-	static const struct {
-		const char *mark;
-		enum hf_colour colour;
-	} marks[] = { { "!! ", HF_BAD },
-		      { "! ", HF_DOUBTFUL },
-		      { "- ", HF_DOUBTFUL },
-		      { "? ", HF_DOUBTFUL } };
+	static const char *const marks[] = { "!! ", "! ", "- ", "? " };
 	char nodes[200], text[1400];
 
 	hf_problem_nodes(p, nodes, sizeof(nodes));
 	snprintf(text, sizeof(text), "%s%s%s", nodes, nodes[0] ? ": " : "", p->text);
-	show_line(out, marks[p->severity].mark, text, marks[p->severity].colour);
+	show_line(out, marks[p->severity], text, p->severity == HF_OUTAGE ? HF_BAD : HF_DOUBTFUL);
 	show_line(out, hf_text_is_sentence(p->remedy) ? "    " : "    try: ", p->remedy, HF_FAINT);
 }
 
@@ -195,11 +188,8 @@ void hf_status_show(FILE *out, const struct hf_status *s)
 		show_problem(out, &s->problems.list[i]);
 	show_versions(out, s->cluster);
 	fputc('\n', out);
-	for (uint32_t i = 0; i < s->cluster->count; i++) {
-		const struct hf_node *n = &s->cluster->nodes[i];
-
-		add_summary_row(nodes, n, hf_problems_blame(&s->problems, n));
-	}
+	for (uint32_t i = 0; i < s->cluster->count; i++)
+		add_summary_row(nodes, s, &s->cluster->nodes[i]);
 	hf_table_print(nodes, out);
 	if (!s->pool_count)
 		return;

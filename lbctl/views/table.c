@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "lbctl/memory.h"
@@ -96,8 +97,7 @@ static void measure(const struct hf_table *t, uint32_t *widths)
 	for (uint32_t c = 0; c < t->column_count; c++) {
 		widths[c] = strlen(t->columns[c].heading);
 		for (uint32_t i = c; i < t->count; i += t->column_count)
-			if (strlen(t->cells[i].text) > widths[c])
-				widths[c] = strlen(t->cells[i].text);
+			widths[c] = MAX(widths[c], strlen(t->cells[i].text));
 	}
 }
 
@@ -130,8 +130,7 @@ static void put_cell(FILE *out, const char *text, enum hf_colour colour, uint32_
 		fprintf(out, "%*s", room, "");
 }
 
-/* Returns how much of the text fits on this line, up to a space if possible. */
-static size_t line_of(const char *text, size_t room)
+size_t hf_line_length(const char *text, size_t room)
 {
 	size_t end = room;
 
@@ -159,7 +158,7 @@ static void put_last(FILE *out, const struct hf_cell *cell, uint32_t indent, uin
 	for (;; text += part) {
 		while (*text == ' ')
 			text++;
-		part = line_of(text, room);
+		part = hf_line_length(text, room);
 		fprintf(out, "%s%.*s%s", hf_colour(cell->colour), (int)part, text,
 			hf_colour(HF_PLAIN));
 		if (!text[part])

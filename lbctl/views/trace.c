@@ -4,9 +4,9 @@
 
 #include <errno.h>
 #include <signal.h>
+#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 #include <unistd.h>
 
 #include "lbctl/asking/gather.h"
@@ -18,7 +18,6 @@
 
 #define LOOK_MS	    100
 #define PATIENCE_MS 5000 /* for the first answer, a node loads a program */
-#define LINE	    1000
 
 enum question { BEGIN, GO_ON, END };
 
@@ -117,55 +116,47 @@ static void say_why(struct watching *w, uint32_t node, const char *why)
 	w->silent[node] = why[0];
 }
 
-static void say_missed(struct watching *w, uint32_t node, uint64_t missed)
-{
-	if (missed > w->missed[node])
-		hf_warning("%s: %lu packets are not shown, because there were too many; trace "
-			   "fewer flows",
-			   w->cluster->nodes[node].name, (unsigned long)(missed - w->missed[node]));
-	w->missed[node] = missed;
-}
-
 /* Returns the node's trace. If there is none, reports the reason and returns NULL. */
 static const Holdfast__Trace *trace_in(struct watching *w, uint32_t node)
 {
 	const struct hf_question_to *q = &w->questions[node];
-	const Holdfast__FromNode *m = (Holdfast__FromNode *)q->answer;
+	const Holdfast__Trace *trace = hf_answer_body(q, "trace");
 
-	if (!m || m->body_case != HOLDFAST__FROM_NODE__BODY_TRACE) {
-		say_why(w, node, m ? "it can't trace; does it have another version?" : q->why);
+	if (!trace) {
+		say_why(w, node,
+			q->answer ? "it can't trace; does it have another version?" : q->why);
 		return NULL;
 	}
-	say_why(w, node, m->trace->error);
-	say_missed(w, node, m->trace->missed);
-	return m->trace;
+	say_why(w, node, trace->error);
+	if (trace->missed > w->missed[node])
+		hf_warning("%s: %lu packets are not shown, because there were too many; trace "
+			   "fewer flows",
+			   q->about->name, (unsigned long)(trace->missed - w->missed[node]));
+	w->missed[node] = trace->missed;
+	return trace;
 }
 
 static int by_age(const void *a, const void *b)
 {
 	const struct seen_packet *x = a, *y = b;
 
-	if (x->packet->at_us == y->packet->at_us)
-		return 0;
-	return x->packet->at_us < y->packet->at_us ? -1 : 1;
+	return (x->packet->at_us > y->packet->at_us) - (x->packet->at_us < y->packet->at_us);
 }
 
 static void show_packet(struct watching *w, const struct seen_packet *s)
 {
-	char line[LINE];
+	char *line = hf_trace_line(w->cluster, s->node, s->packet);
 
-	hf_trace_line(w->cluster, s->node, s->packet, line, sizeof(line));
 	if (w->file)
 		hf_pcapng_add_packet(w->file, (uint32_t)(s->node - w->cluster->nodes), s->packet,
 				     line);
-	if (w->context->json) {
+	if (w->context->json)
 		hf_print_json_line(w->context, hf_json_of_traced(w->cluster, s->node, s->packet));
-	} else {
-		bool is_lost = hf_packet_is(s->packet, HF_PACKET_DROPPED);
-
-		printf("%s%s%s\n", is_lost ? hf_colour(HF_BAD) : "", line,
-		       is_lost ? hf_colour(HF_PLAIN) : "");
-	}
+	else if (hf_packet_is(s->packet, HF_PACKET_DROPPED))
+		printf("%s%s%s\n", hf_colour(HF_BAD), line, hf_colour(HF_PLAIN));
+	else
+		puts(line);
+	free(line);
 	w->shown++;
 }
 
@@ -233,15 +224,11 @@ static void keep_asked(struct hf_cluster *c)
 {
 	uint32_t count = 0;
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		if (hf_node_can_ask(&c->nodes[i])) {
+	for (uint32_t i = 0; i < c->count; i++)
+		if (hf_view_can_ask(&c->nodes[i]))
 			c->nodes[count++] = c->nodes[i];
-			continue;
-		}
-		hf_warning("%s: not asked, because it is %s", c->nodes[i].name,
-			   hf_node_life_name(c->nodes[i].life));
-		hf_node_drop(&c->nodes[i], ~0U);
-	}
+		else
+			hf_node_drop(&c->nodes[i], ~0U);
 	c->count = count;
 }
 
@@ -270,16 +257,14 @@ static int close_file(struct watching *w)
 	return -1;
 }
 
-static int open_watching(struct watching *w)
+static void open_watching(struct watching *w)
 {
-	if (getrandom(&w->session, sizeof(w->session), 0) < 0)
-		return -1;
+	randombytes_buf(&w->session, sizeof(w->session));
 	w->cluster = hf_gather(w->context->instance, 0, w->context->node);
 	keep_asked(w->cluster);
 	w->questions = hf_allocate(w->cluster->count, sizeof(*w->questions));
 	w->silent = hf_allocate(w->cluster->count, sizeof(*w->silent));
 	w->missed = hf_allocate(w->cluster->count, sizeof(*w->missed));
-	return 0;
 }
 
 static void close_watching(struct watching *w)
@@ -299,8 +284,7 @@ int hf_command_trace(const struct hf_context *context)
 		return HF_EXIT_WRONG;
 	signal(SIGINT, on_interrupt);
 	signal(SIGTERM, on_interrupt);
-	if (open_watching(&w) < 0)
-		return HF_EXIT_FAILED;
+	open_watching(&w);
 	if (open_file(&w) == 0) {
 		code = watch_packets(&w);
 		if (close_file(&w) < 0)
@@ -315,10 +299,8 @@ void *hf_trace_feed_open(const struct hf_context *context)
 	struct watching *w = hf_allocate(1, sizeof(*w));
 
 	*w = (struct watching){ .context = context, .is_fed = true };
-	if (open_watching(w) == 0)
-		return w;
-	free(w);
-	return NULL;
+	open_watching(w);
+	return w;
 }
 
 void hf_trace_feed_print(void *feed)
@@ -344,8 +326,6 @@ int hf_drops_print(const struct hf_context *context)
 
 	drops.drops = true;
 	feed = hf_trace_feed_open(&drops);
-	if (!feed)
-		return HF_EXIT_FAILED;
 	hf_trace_feed_print(feed);
 	sleep(1);
 	hf_trace_feed_print(feed);

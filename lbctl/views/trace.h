@@ -8,16 +8,15 @@
 #include "lbctl/asking/cluster.h"
 #include "lbctl/command.h"
 
-/* Writes a line about the packet to `text`: where it came from, and what the node did with it.
- * Returns `text`. */
-const char *hf_trace_line(const struct hf_cluster *cluster, const struct hf_node *node,
-			  const Holdfast__TracedPacket *packet, char *text, size_t size);
+/* Returns a line about the packet: where it came from, and what the node did with it. The caller
+ * frees it. */
+char *hf_trace_line(const struct hf_cluster *cluster, const struct hf_node *node,
+		    const Holdfast__TracedPacket *packet);
 /* Returns a new object. */
 json_t *hf_json_of_traced(const struct hf_cluster *cluster, const struct hf_node *node,
 			  const Holdfast__TracedPacket *packet);
 
-/* Prepares a trace on all nodes for a stream (event_stream.h). The context must outlive it. Returns
- * NULL on failure. */
+/* Prepares a trace on all nodes for a stream (event_stream.h). The context must outlive it. */
 void *hf_trace_feed_open(const struct hf_context *context);
 /* Prints the packets since the last call, each as an object on a line. If a node can't trace,
  * prints the reason once. */

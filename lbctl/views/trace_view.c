@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Prints a traced packet as a line or JSON. */
 #include <stdio.h>
-#include <string.h>
 #include <time.h>
 
+#include "lbctl/memory.h"
 #include "lbctl/views/explain.h"
 #include "lbctl/message.h"
 #include "lbctl/views/trace.h"
@@ -19,22 +19,6 @@ static const char *write_end_of(const ProtobufCBinaryData *bytes, uint32_t port,
 		    : hf_address_format(&address, text);
 }
 
-/* Writes where the packet was sent: a backend, a node, or the address if it is not one of them any
- * more. */
-static const char *write_way(const struct hf_cluster *c, const Holdfast__TracedPacket *p,
-			     char text[256])
-{
-	const struct hf_node *node = hf_node_at(c, &p->to);
-	char address[HF_ADDRESS_TEXT];
-
-	write_end_of(&p->to, 0, address);
-	if (p->to_backend[0])
-		snprintf(text, 256, "%s (%s)", p->to_backend, address);
-	else
-		snprintf(text, 256, "%s", node ? node->name : address);
-	return text;
-}
-
 static const char *write_time(uint64_t at_us, char text[32])
 {
 	time_t seconds = (time_t)(at_us / 1000000);
@@ -47,38 +31,28 @@ static const char *write_time(uint64_t at_us, char text[32])
 	return text;
 }
 
-/* Appends the packet's QUIC connection ID to the line, if it was read. */
-static void write_id(const ProtobufCBinaryData *id, char *text, size_t size)
+char *hf_trace_line(const struct hf_cluster *c, const struct hf_node *n,
+		    const Holdfast__TracedPacket *p)
 {
-	size_t used = strlen(text);
+	const struct hf_node *next = hf_node_at(c, &p->to);
+	char from[HF_ADDRESS_TEXT], to[HF_ADDRESS_TEXT], when[32], *line = NULL;
 
-	if (!id->len || used + 2 * id->len + 16 > size)
-		return;
-	used += snprintf(text + used, size - used, ", QUIC ID ");
-	for (size_t i = 0; i < id->len; i++)
-		used += snprintf(text + used, size - used, "%02x", id->data[i]);
-}
-
-const char *hf_trace_line(const struct hf_cluster *c, const struct hf_node *n,
-			  const Holdfast__TracedPacket *p, char *text, size_t size)
-{
-	char from[HF_ADDRESS_TEXT], to[HF_ADDRESS_TEXT], when[32], target[256];
-	int used = snprintf(text, size, "%s %s: %s > %s %s, %u bytes ", write_time(p->at_us, when),
-			    n->name, write_end_of(&p->source, p->source_port, from),
-			    write_end_of(&p->destination, p->destination_port, to), p->kind,
-			    p->length);
-
-	if (used < 0 || (size_t)used >= size)
-		return text;
-	if (hf_packet_is(p, HF_PACKET_FORWARDED))
-		snprintf(text + used, size - used, "--> %s, %s", write_way(c, p, target),
-			 p->reason);
-	else if (hf_packet_is(p, HF_PACKET_DROPPED))
-		snprintf(text + used, size - used, "DROPPED: %s", p->reason);
-	else
-		snprintf(text + used, size - used, "%s: %s", p->verdict, p->reason);
-	write_id(&p->connection_id, text, size);
-	return text;
+	hf_append_text(&line, "%s %s: %s > %s %s, %u bytes ", write_time(p->at_us, when), n->name,
+		       write_end_of(&p->source, p->source_port, from),
+		       write_end_of(&p->destination, p->destination_port, to), p->kind, p->length);
+	if (hf_packet_is(p, HF_PACKET_DROPPED))
+		hf_append_text(&line, "DROPPED: %s", p->reason);
+	else if (!hf_packet_is(p, HF_PACKET_FORWARDED))
+		hf_append_text(&line, "%s: %s", p->verdict, p->reason);
+	else if (p->to_backend[0])
+		hf_append_text(&line, "--> %s (%s), %s", p->to_backend, write_end_of(&p->to, 0, to),
+			       p->reason);
+	else /* a node, or an address that is neither a node nor a backend any more */
+		hf_append_text(&line, "--> %s, %s", next ? next->name : write_end_of(&p->to, 0, to),
+			       p->reason);
+	for (size_t i = 0; i < p->connection_id.len; i++)
+		hf_append_text(&line, "%s%02x", i ? "" : ", QUIC ID ", p->connection_id.data[i]);
+	return line;
 }
 
 json_t *hf_json_of_traced(const struct hf_cluster *c, const struct hf_node *n,

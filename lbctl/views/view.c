@@ -49,9 +49,7 @@ struct hf_cell hf_cell_digest(uint64_t digest)
 
 struct hf_cell hf_cell_number(double number)
 {
-	char text[HF_NUMBER_TEXT];
-
-	return hf_cell_text(HF_PLAIN, "%s", hf_number_text(number, text));
+	return hf_cell_sum(number, true);
 }
 
 struct hf_cell hf_cell_count(uint64_t count)
@@ -134,13 +132,25 @@ static bool is_asked(Holdfast__Program program, unsigned int parts)
 	return false;
 }
 
+bool hf_view_sees_all(const struct hf_cluster *c)
+{
+	if (c->blind[0])
+		hf_warning("nothing is known about other nodes: this node's syncd: %s", c->blind);
+	return !c->blind[0];
+}
+
+bool hf_view_can_ask(const struct hf_node *n)
+{
+	if (!hf_node_can_ask(n))
+		hf_warning("%s: not asked, because it is %s", n->name, hf_node_life_name(n->life));
+	return hf_node_can_ask(n);
+}
+
 /* Returns whether the node has answered all questions. If not, logs the reason. */
 static bool say_of_node(const struct hf_node *n, unsigned int parts)
 {
-	bool good = hf_node_can_ask(n);
+	bool good = hf_view_can_ask(n);
 
-	if (!good)
-		hf_warning("%s: not asked, because it is %s", n->name, hf_node_life_name(n->life));
 	for (int i = HOLDFAST__PROGRAM__PROGRAM_SYNCD; i < HF_PROGRAMS; i++) {
 		Holdfast__Program program = (Holdfast__Program)i;
 
@@ -152,38 +162,30 @@ static bool say_of_node(const struct hf_node *n, unsigned int parts)
 	return good;
 }
 
-static void say_problems(const struct hf_node *n, char *const *problems, size_t count)
+/* Logs the problems, and returns whether there are none. */
+static bool say_problems(const struct hf_node *n, char *const *problems, size_t count)
 {
 	for (size_t i = 0; i < count; i++)
 		hf_warning("%s: %s", n->name, problems[i]);
-}
-
-/* Returns whether syncd and lbbgp, if they were asked, report no problems. Logs these. */
-static bool has_no_problems(const struct hf_node *n, unsigned int parts)
-{
-	const Holdfast__Status *syncd = parts & HF_PART_SYNCD ? n->syncd : NULL;
-	const Holdfast__BgpState *lbbgp = parts & HF_PART_BGP ? n->lbbgp : NULL;
-
-	if (syncd)
-		say_problems(n, syncd->problems, syncd->n_problems);
-	if (lbbgp)
-		say_problems(n, lbbgp->problems, lbbgp->n_problems);
-	return !(syncd && syncd->n_problems) && !(lbbgp && lbbgp->n_problems);
+	return !count;
 }
 
 struct hf_cluster *hf_view_gather(const struct hf_context *context, unsigned int parts, int *status)
 {
 	struct hf_cluster *c = hf_gather(context->instance, parts, context->node);
-	bool any = false, good = !c->blind[0];
+	bool any = false, good = hf_view_sees_all(c);
 
-	if (c->blind[0])
-		hf_warning("nothing is known about other nodes: this node's syncd: %s", c->blind);
 	if (context->node && !c->count)
 		hf_error("there is no node %s; `lbctl nodes` lists them", context->node);
 	for (uint32_t i = 0; i < c->count; i++) {
-		good &= say_of_node(&c->nodes[i], parts);
-		good &= has_no_problems(&c->nodes[i], parts);
-		any |= hf_node_has(&c->nodes[i], parts);
+		const struct hf_node *n = &c->nodes[i];
+
+		good &= say_of_node(n, parts);
+		if (parts & HF_PART_SYNCD && n->syncd)
+			good &= say_problems(n, n->syncd->problems, n->syncd->n_problems);
+		if (parts & HF_PART_BGP && n->lbbgp)
+			good &= say_problems(n, n->lbbgp->problems, n->lbbgp->n_problems);
+		any |= hf_node_has(n, parts);
 	}
 	*status = !any ? HF_EXIT_UNKNOWN : good ? HF_EXIT_FINE : HF_EXIT_DEGRADED;
 	return c;

@@ -41,6 +41,10 @@ void hf_print_json(const struct hf_context *context, json_t *json);
 /* The same on one line, for streams. */
 void hf_print_json_line(const struct hf_context *context, json_t *json);
 
+/* Log a warning, and return false, if other nodes are unknown, or if this one cannot be asked. */
+bool hf_view_sees_all(const struct hf_cluster *cluster);
+bool hf_view_can_ask(const struct hf_node *node);
+
 /* Like hf_gather(), but also logs who did not answer. Sets *status to HF_EXIT_FINE if all have
  * answered and report no problems, to HF_EXIT_UNKNOWN if none has answered, and otherwise to
  * HF_EXIT_DEGRADED. The caller frees the result. */
