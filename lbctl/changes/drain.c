@@ -12,19 +12,6 @@
 
 #define LOOK_MS 200
 
-/* Returns NULL, and prints an error, if there is no such node. */
-static const struct hf_node *find_node(const struct hf_context *c, const char *name,
-				       const struct hf_cluster *cluster)
-{
-	const struct hf_node *n = hf_cluster_node(cluster, name);
-
-	if (!n)
-		hf_change_tell(
-			c, false, name, "there is no such node%s%s; `lbctl nodes` lists them",
-			cluster->blind[0] ? ", as far as is known: syncd: " : "", cluster->blind);
-	return n;
-}
-
 static void ask_drain(const struct hf_context *c, struct hf_question_to *q, bool drain)
 {
 	Holdfast__Drain drained = HOLDFAST__DRAIN__INIT;
@@ -38,103 +25,90 @@ static void ask_drain(const struct hf_context *c, struct hf_question_to *q, bool
 		hf_ask_lbnode(q, "undrain", &undrained.base);
 }
 
-/* Returns why it is useless to wait any longer, or NULL. */
-static const char *find_drain_fault(const struct hf_question_to *q)
+/* Prints why the node's lbnode has not done it, and returns false then. */
+static bool ask_node_to(const struct hf_context *c, struct hf_question_to *q)
 {
-	const Holdfast__FromNode *answer = (Holdfast__FromNode *)q->answer;
+	const char *error = hf_change_ask(c, q);
 
-	if (answer->body_case != HOLDFAST__FROM_NODE__BODY_STATE)
-		return "unexpected answer from lbnode; does it have another version?";
-	return answer->state->draining ? NULL : "someone has put it back into service";
+	if (error)
+		hf_change_tell(c, false, q->about->name, "lbnode: %s", error);
+	return !error;
 }
 
-static int tell_drained(const struct hf_context *c, const char *name,
-			const Holdfast__NodeState *state)
+/* Prints how the drain has ended, or why it is useless to wait any longer. Returns whether the node
+ * can be stopped. */
+static bool tell_end(const struct hf_context *c, const char *name, const Holdfast__NodeState *state)
 {
-	const char *risk = hf_drain_risk(state);
-
-	if (risk)
-		hf_change_tell(c, false, name, "drained, but %s", risk);
-	else
+	if (!state) {
+		hf_change_tell(c, false, name,
+			       "unexpected answer from lbnode; does it have another version?");
+	} else if (!state->draining) {
+		hf_change_tell(c, false, name, "someone has put it back into service");
+	} else if (hf_drain_left(state)) {
+		hf_change_tell(
+			c, false, name,
+			"not done after %u s: %s; it stays drained until `lbctl undrain node %s`",
+			c->timeout_s, hf_drain_left(state), name);
+	} else if (hf_drain_risk(state)) {
+		hf_change_tell(c, false, name, "drained, but %s", hf_drain_risk(state));
+	} else {
 		hf_change_tell(c, true, name,
 			       "drained: you can stop lbnode and syncd there, and then run `lbnode "
 			       "--detach`");
-	return risk ? HF_EXIT_FAILED : HF_EXIT_FINE;
+		return true;
+	}
+	return false;
 }
 
 /* `q` has the answer to the drain, and is used again to ask for the state. */
-static int wait_until_drained(const struct hf_context *c, const char *name,
-			      struct hf_question_to *q)
+static bool wait_until_drained(const struct hf_context *c, const char *name,
+			       struct hf_question_to *q)
 {
 	const time_t end = time(NULL) + c->timeout_s;
-	const char *error, *last = NULL;
 
-	for (;; usleep(LOOK_MS * 1000)) {
-		const Holdfast__NodeState *state = ((Holdfast__FromNode *)q->answer)->state;
-		const char *left;
+	for (const char *last = NULL;; usleep(LOOK_MS * 1000)) {
+		const Holdfast__NodeState *state = hf_answer_body(q, "state");
+		const char *left = state && state->draining ? hf_drain_left(state) : NULL;
 
-		error = find_drain_fault(q);
-		if (error) {
-			hf_change_tell(c, false, name, "%s", error);
-			return HF_EXIT_FAILED;
-		}
-		left = hf_drain_left(state);
-		if (!left)
-			return tell_drained(c, name, state);
-		if (time(NULL) >= end) {
-			hf_change_tell(c, false, name,
-				       "not done after %u s: %s; it stays drained until `lbctl "
-				       "undrain node %s`",
-				       c->timeout_s, left, name);
-			return HF_EXIT_FAILED;
-		}
+		if (!left || time(NULL) >= end)
+			return tell_end(c, name, state);
 		if (left != last && !c->json)
 			printf("%s: %s\n", name, left);
 		fflush(stdout);
 		last = left;
 		hf_ask_free(q, 1);
 		hf_ask_drain_state(q);
-		error = hf_change_ask(c, q);
-		if (error) {
-			hf_change_tell(c, false, name, "lbnode: %s", error);
-			return HF_EXIT_FAILED;
-		}
+		if (!ask_node_to(c, q))
+			return false;
 	}
-}
-
-static int see_drained(const struct hf_context *c, const char *name, bool drain,
-		       struct hf_question_to *q)
-{
-	if (drain && c->timeout_s)
-		return wait_until_drained(c, name, q);
-	if (drain)
-		hf_change_tell(c, true, name,
-			       "draining; `lbctl drain node %s` waits until it is done", name);
-	else
-		hf_change_tell(c, true, name, "back in service");
-	return HF_EXIT_FINE;
 }
 
 static int drain_node(const struct hf_context *c, const char *name, bool drain)
 {
 	static struct hf_question_to q;
 	struct hf_cluster *cluster = hf_gather(c->instance, 0, NULL);
-	const struct hf_node *node = find_node(c, name, cluster);
-	int code = HF_EXIT_FAILED;
-	const char *error;
+	const struct hf_node *node = hf_cluster_node(cluster, name);
+	bool is_done = false;
 
 	if (node) {
 		hf_address_question(node, &q);
 		ask_drain(c, &q, drain);
-		error = hf_change_ask(c, &q);
-		if (error)
-			hf_change_tell(c, false, name, "lbnode: %s", error);
-		else
-			code = see_drained(c, name, drain, &q);
-		hf_ask_free(&q, 1);
+		is_done = ask_node_to(c, &q);
+	} else {
+		hf_change_tell(
+			c, false, name, "there is no such node%s%s; `lbctl nodes` lists them",
+			cluster->blind[0] ? ", as far as is known: syncd: " : "", cluster->blind);
 	}
+	if (is_done && !drain)
+		hf_change_tell(c, true, name, "back in service");
+	else if (is_done && !c->timeout_s)
+		hf_change_tell(c, true, name,
+			       "draining; `lbctl drain node %s` waits until it is done", name);
+	else if (is_done)
+		is_done = wait_until_drained(c, name, &q);
+	hf_ask_free(&q, 1);
 	hf_cluster_free(cluster);
-	return code;
+	return is_done ? HF_EXIT_FINE : HF_EXIT_FAILED;
 }
 
 /* `vips` of family 0 means all VIPs of the node. */

@@ -52,11 +52,10 @@ static int post_override(const struct hf_context *c, const char *name, const cha
 	error = hf_change_ask(c, &q);
 	if (error)
 		hf_change_tell(c, false, target, "%s", error);
+	else
+		hf_change_tell(c, true, target, "%s, %s", what, find_reach(c));
 	hf_ask_free(&q, 1);
-	if (error)
-		return HF_EXIT_FAILED;
-	hf_change_tell(c, true, target, "%s, %s", what, find_reach(c));
-	return HF_EXIT_FINE;
+	return error ? HF_EXIT_FAILED : HF_EXIT_FINE;
 }
 
 int hf_override_set(const struct hf_context *c, const char *name, const char *action,

@@ -2,6 +2,7 @@
 /* lbctl wait: ends when the cluster, or a backend, service or node, has reached a state. */
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "lbctl/asking/drain_state.h"
@@ -57,9 +58,7 @@ static bool is_backend_in(struct waiting *w, const struct hf_subject *s, enum hf
 	for (uint32_t i = 0; i < c->count; i++) {
 		const Holdfast__BackendState *b = hf_backend_at(&c->nodes[i], s->backend);
 
-		if (!b)
-			continue;
-		if (hf_backend_is(b, state) ||
+		if (!b || hf_backend_is(b, state) ||
 		    (state == HF_USABLE_DRAINED && hf_backend_is(b, HF_USABLE_DISABLED)))
 			continue;
 		hf_append_text(&w->left, "%s is %s", s->name, b->state);
@@ -96,7 +95,7 @@ static uint64_t count_open_flows(const struct hf_cluster *c, const Holdfast__Bac
 		if (!b)
 			continue;
 		pins += b->pins;
-		listed = b->connections > listed ? b->connections : listed;
+		listed = MAX(listed, b->connections);
 		is_listed &= b->lists && !b->why_pins[0] && has_only_tcp(&c->nodes[i], b->pool);
 	}
 	return is_listed ? listed : pins;
@@ -142,22 +141,22 @@ static void look_at_drained_service(struct waiting *w, const struct hf_subject *
 static void look_at_drained_node(struct waiting *w, const struct hf_node *n)
 {
 	static struct hf_question_to q;
-	const Holdfast__FromNode *answer;
+	const Holdfast__NodeState *state;
 
 	hf_address_question(n, &q);
 	hf_ask_drain_state(&q);
 	hf_ask(w->context->instance, &q, 1, HF_PATIENCE_MS);
-	answer = (Holdfast__FromNode *)q.answer;
-	if (!answer || answer->body_case != HOLDFAST__FROM_NODE__BODY_STATE) {
+	state = hf_answer_body(&q, "state");
+	if (!state) {
 		hf_append_text(&w->left, "its lbnode does not answer: %s", q.why);
 		w->code = HF_EXIT_UNKNOWN;
-	} else if (!answer->state->draining) {
+	} else if (!state->draining) {
 		hf_append_text(&w->left, "it is in service; `lbctl drain node %s` drains it",
 			       n->name);
-	} else if (hf_drain_left(answer->state)) {
-		hf_append_text(&w->left, "%s", hf_drain_left(answer->state));
-	} else if (hf_drain_risk(answer->state)) {
-		hf_append_text(&w->left, "%s", hf_drain_risk(answer->state));
+	} else if (hf_drain_left(state)) {
+		hf_append_text(&w->left, "%s", hf_drain_left(state));
+	} else if (hf_drain_risk(state)) {
+		hf_append_text(&w->left, "%s", hf_drain_risk(state));
 	}
 	hf_ask_free(&q, 1);
 }
