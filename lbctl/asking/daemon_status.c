@@ -70,14 +70,13 @@ static json_t *of_syncd(const Holdfast__Status *s)
 		json_object_set_new(counters, s->counters[i]->name,
 				    json_integer((json_int_t)s->counters[i]->count));
 	json_object_update_new(status,
-			       json_pack("{s:I, s:o, s:b, s:I, s:b, s:o, s:o, s:o, s:o}", "epoch",
-					 (json_int_t)s->epoch, "view", of_digest(s->view),
+			       json_pack("{s:I, s:o, s:b, s:I, s:b, s:o, s:o, s:o, s:o, s:o}",
+					 "epoch", (json_int_t)s->epoch, "view", of_digest(s->view),
 					 "settled", s->settled, "records", (json_int_t)s->records,
 					 "lbnode", s->lbnode, "keys", of_keys(&s->key_ids),
 					 "problems", of_texts(s->problems, s->n_problems),
-					 "members", members, "counters", counters));
-	json_object_set_new(status, "problem_codes",
-			    of_codes(s->problem_codes, s->n_problem_codes));
+					 "members", members, "counters", counters, "problem_codes",
+					 of_codes(s->problem_codes, s->n_problem_codes)));
 	return status;
 }
 
@@ -133,13 +132,12 @@ static json_t *of_lbbgp(const Holdfast__BgpState *b)
 		json_object_set_new(counters, b->counters[i]->name,
 				    json_integer((json_int_t)b->counters[i]->count));
 	json_object_update_new(
-		status, json_pack("{s:o, s:b, s:s, s:b, s:s, s:s, s:o, s:o, s:o, s:o}", "lease",
-				  of_lease(b), "drained", b->drained, "bird", b->bird, "settled",
-				  b->settled, "include", b->include, "device", b->device,
+		status, json_pack("{s:o, s:b, s:s, s:b, s:s, s:s, s:o, s:o, s:o, s:o, s:o}",
+				  "lease", of_lease(b), "drained", b->drained, "bird", b->bird,
+				  "settled", b->settled, "include", b->include, "device", b->device,
 				  "problems", of_texts(b->problems, b->n_problems), "counters",
-				  counters, "sessions", sessions, "vips", vips));
-	json_object_set_new(status, "problem_codes",
-			    of_codes(b->problem_codes, b->n_problem_codes));
+				  counters, "sessions", sessions, "vips", vips, "problem_codes",
+				  of_codes(b->problem_codes, b->n_problem_codes)));
 	return status;
 }
 

@@ -128,18 +128,23 @@ static void do_jobs(const char *instance, struct job *jobs, uint32_t count)
 	free(questions);
 }
 
-/* Skips parts that the node has answered, and daemons that did not answer `before`. */
-static uint32_t add_jobs(struct job *jobs, uint32_t count, struct hf_node *n,
-			 const struct hf_node *before, unsigned int parts)
+/* Asks for a node's `later` if it has one. Skips parts that are there already, and daemons that did
+ * not answer the first time. */
+static void fetch_parts(const char *instance, struct hf_cluster *c, unsigned int parts)
 {
-	for (int p = 0; p < HF_PARTS; p++) {
-		const struct part *part = &part_table[p];
+	struct job *jobs = hf_allocate((size_t)c->count * HF_PARTS, sizeof(*jobs));
+	uint32_t count = 0;
 
-		if (parts & part->part && hf_node_can_ask(n) && !hf_node_has(n, part->part) &&
-		    !before->why[hf_part_program(part->part)][0])
-			jobs[count++] = (struct job){ .node = n, .part = part };
+	for (struct hf_node *n = c->nodes; n < c->nodes + c->count; n++) {
+		struct hf_node *to = n->later ? n->later : n;
+
+		for (const struct part *p = part_table; p < part_table + HF_PARTS; p++)
+			if (parts & p->part && hf_node_can_ask(n) && !hf_node_has(to, p->part) &&
+			    !n->why[hf_part_program(p->part)][0])
+				jobs[count++] = (struct job){ .node = to, .part = p };
 	}
-	return count;
+	do_jobs(instance, jobs, count);
+	free(jobs);
 }
 
 static enum hf_node_life read_life(const char *state)
@@ -177,16 +182,15 @@ static void add_members(struct hf_cluster *c, Holdfast__Status *status)
 /* Without syncd, only this node is known. Its name comes from lbnode. */
 static void add_self(const char *instance, struct hf_cluster *c, const struct hf_node *self)
 {
-	struct job job = { .part = &part_table[1] };
+	struct hf_node *n = hf_allocate(1, sizeof(*n));
 
-	c->nodes = hf_allocate(1, sizeof(*c->nodes));
+	*n = *self;
+	c->nodes = n;
 	c->count = 1;
-	c->nodes[0] = *self;
-	job.node = &c->nodes[0];
-	do_jobs(instance, &job, 1);
-	if (job.node->lbnode)
-		snprintf(job.node->name, HF_NAME_SIZE, "%s", job.node->lbnode->node);
-	snprintf(c->asked, sizeof(c->asked), "%s", job.node->name);
+	fetch_parts(instance, c, HF_PART_FACTS);
+	if (n->lbnode)
+		snprintf(n->name, HF_NAME_SIZE, "%s", n->lbnode->node);
+	snprintf(c->asked, sizeof(c->asked), "%s", n->name);
 	snprintf(c->blind, sizeof(c->blind), "%s", self->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD]);
 	c->blindness = self->silence[HOLDFAST__PROGRAM__PROGRAM_SYNCD];
 }
@@ -247,16 +251,10 @@ static void name_here(struct hf_cluster *c)
 struct hf_cluster *hf_gather(const char *instance, unsigned int parts, const char *only)
 {
 	struct hf_cluster *c = find_nodes(instance);
-	struct job *jobs;
-	uint32_t count = 0;
 
 	if (only)
 		keep_only(c, only);
-	jobs = hf_allocate((size_t)c->count * HF_PARTS, sizeof(*jobs));
-	for (uint32_t i = 0; i < c->count; i++)
-		count = add_jobs(jobs, count, &c->nodes[i], &c->nodes[i], parts);
-	do_jobs(instance, jobs, count);
-	free(jobs);
+	fetch_parts(instance, c, parts);
 	if (only && !only[0] && c->count)
 		name_here(c);
 	return c;
@@ -264,20 +262,10 @@ struct hf_cluster *hf_gather(const char *instance, unsigned int parts, const cha
 
 void hf_gather_later(const char *instance, struct hf_cluster *c, unsigned int parts)
 {
-	struct job *jobs = hf_allocate((size_t)c->count * HF_PARTS, sizeof(*jobs));
-	uint32_t count = 0;
-
 	usleep(SAMPLE_MS * 1000);
-	for (uint32_t i = 0; i < c->count; i++) {
-		const struct hf_node *n = &c->nodes[i];
-		struct hf_node *later = hf_allocate(1, sizeof(*later));
-
-		later->local = n->local;
-		later->id = n->id;
-		later->life = n->life;
-		c->nodes[i].later = later;
-		count = add_jobs(jobs, count, later, n, parts);
+	for (struct hf_node *n = c->nodes; n < c->nodes + c->count; n++) {
+		n->later = hf_allocate(1, sizeof(*n->later));
+		*n->later = (struct hf_node){ .local = n->local, .id = n->id, .life = n->life };
 	}
-	do_jobs(instance, jobs, count);
-	free(jobs);
+	fetch_parts(instance, c, parts);
 }

@@ -48,38 +48,6 @@ static void take_log(struct hf_log_source *s, Holdfast__Log *log, struct hf_even
 	s->started = log->started_ms;
 }
 
-/* Adds the new entries of all daemons. */
-static void hear(const char *instance, struct hf_log_sources *sources, struct hf_events *lines)
-{
-	struct hf_question_to *questions = hf_allocate(sources->count, sizeof(*questions));
-	struct hf_log_source **asked = hf_allocate(sources->count, sizeof(struct hf_log_source *));
-
-	for (uint32_t i = 0; i < sources->count; i++)
-		sources->list[i].more = true;
-	for (uint32_t open = 1; open;) {
-		open = 0;
-		for (uint32_t i = 0; i < sources->count; i++) {
-			if (!sources->list[i].more)
-				continue;
-			ask_log(&questions[open], &sources->list[i]);
-			asked[open++] = &sources->list[i];
-		}
-		hf_ask(instance, questions, open, HF_PATIENCE_MS);
-		for (uint32_t i = 0; i < open; i++) {
-			Holdfast__Log *log = hf_answer_body(&questions[i], "log");
-
-			asked[i]->more = false;
-			lines->is_partial |= !log;
-			say_silent(asked[i], questions[i].why);
-			if (log)
-				take_log(asked[i], log, lines);
-		}
-		hf_ask_free(questions, open);
-	}
-	free(asked);
-	free(questions);
-}
-
 /* Entries of a daemon with the same time are sorted by number. */
 static int by_time(const void *a, const void *b)
 {
@@ -125,9 +93,34 @@ void hf_logs_add_node(struct hf_log_sources *sources, const struct hf_node *n)
 
 struct hf_events hf_logs_read(const char *instance, struct hf_log_sources *sources)
 {
+	struct hf_question_to *questions = hf_allocate(sources->count, sizeof(*questions));
+	struct hf_log_source **asked = hf_allocate(sources->count, sizeof(struct hf_log_source *));
 	struct hf_events lines = { .count = 0 };
 
-	hear(instance, sources, &lines);
+	for (uint32_t i = 0; i < sources->count; i++)
+		sources->list[i].more = true;
+	for (uint32_t open = 1; open;) {
+		open = 0;
+		for (uint32_t i = 0; i < sources->count; i++) {
+			if (!sources->list[i].more)
+				continue;
+			ask_log(&questions[open], &sources->list[i]);
+			asked[open++] = &sources->list[i];
+		}
+		hf_ask(instance, questions, open, HF_PATIENCE_MS);
+		for (uint32_t i = 0; i < open; i++) {
+			Holdfast__Log *log = hf_answer_body(&questions[i], "log");
+
+			asked[i]->more = false;
+			lines.is_partial |= !log;
+			say_silent(asked[i], questions[i].why);
+			if (log)
+				take_log(asked[i], log, &lines);
+		}
+		hf_ask_free(questions, open);
+	}
+	free(asked);
+	free(questions);
 	if (lines.count)
 		qsort(lines.list, lines.count, sizeof(*lines.list), by_time);
 	return lines;

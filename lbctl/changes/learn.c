@@ -131,24 +131,18 @@ static void wait_for_owners(struct lesson *l)
 
 static void read_list(struct lesson *l, FILE *file)
 {
+	enum hf_ipvs_line kind;
 	char *line = NULL;
 	size_t room = 0;
 
 	while (!l->error[0] && getline(&line, &room, file) >= 0) {
 		line[strcspn(line, "\n")] = '\0';
-		switch (hf_ipvs_read(line, &l->next[l->count])) {
-		case HF_IPVS_OPEN:
-			if (++l->count == A_MESSAGE)
-				tell(l, 0);
-			if (l->taken - l->confirmed >= AT_ONCE)
-				wait_for_owners(l);
-			break;
-		case HF_IPVS_STRANGE:
-			l->strange++;
-			break;
-		case HF_IPVS_OTHER:
-			break;
-		}
+		kind = hf_ipvs_read(line, &l->next[l->count]);
+		l->strange += kind == HF_IPVS_STRANGE;
+		if (kind == HF_IPVS_OPEN && ++l->count == A_MESSAGE)
+			tell(l, 0);
+		if (l->taken - l->confirmed >= AT_ONCE)
+			wait_for_owners(l);
 	}
 	free(line);
 	tell(l, l->taken + l->count);

@@ -81,7 +81,7 @@ static void look_at_card(void *context, const char *name)
 		look_at_queues(look->findings, &card);
 }
 
-/* Checks an interface while lbnode does not run. Otherwise, look_at_running() does. */
+/* Checks an interface while lbnode does not run. */
 static void look_at_idle(struct hf_findings *findings, const char *interface, bool is_alone)
 {
 	struct look look = { findings, interface, is_alone, "" };
@@ -128,16 +128,6 @@ static void look_at_default_interface(struct hf_findings *findings)
 		fclose(routes);
 }
 
-static void look_at_running(struct hf_findings *findings, const Holdfast__NodeFacts *facts)
-{
-	for (size_t i = 0; i < facts->n_interfaces; i++) {
-		const Holdfast__InterfaceState *state = facts->interfaces[i];
-		struct look look = { findings, state->name, facts->n_interfaces == 1, state->mode };
-
-		hf_card_each(state->name, look_at_card, &look);
-	}
-}
-
 static void look_at_neighbours(struct hf_findings *findings, const struct hf_config *config)
 {
 	long most = hf_sysctl_read("/proc/sys/net/ipv4/neigh/default/gc_thresh3", -1);
@@ -170,8 +160,12 @@ static void look_at_cloud(struct hf_findings *findings, const struct hf_config *
 void hf_doctor_cards(struct hf_findings *findings, const struct hf_config *config,
 		     const Holdfast__NodeFacts *facts)
 {
-	if (facts)
-		look_at_running(findings, facts);
+	for (size_t i = 0; facts && i < facts->n_interfaces; i++) {
+		const Holdfast__InterfaceState *state = facts->interfaces[i];
+		struct look look = { findings, state->name, facts->n_interfaces == 1, state->mode };
+
+		hf_card_each(state->name, look_at_card, &look);
+	}
 	for (uint32_t i = 0; !facts && config && i < config->node.interface_count; i++)
 		look_at_idle(findings, config->node.interfaces[i],
 			     config->node.interface_count == 1);

@@ -55,8 +55,7 @@ static void look_at_path(struct hf_findings *findings, const struct hf_config_po
 		hf_finding_add(
 			findings, HF_HEALTH_DOUBTFUL, about,
 			HF_FORMAT("Raise the MTU of the whole path to %u; or run lbhost on the "
-				  "backends, and set "
-				  "the pool's last_chance to true.",
+				  "backends, and set the pool's last_chance to true.",
 				  needed),
 			"MTU %u by %s is less than %u, a client's largest packet in a tunnel: "
 			"clients that send such packets are told to send smaller ones",

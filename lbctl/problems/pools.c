@@ -11,11 +11,6 @@
 #include "lib/format.h"
 #include "lib/text.h"
 
-struct known_pools {
-	struct hf_pool_sum *list;
-	uint32_t count;
-};
-
 const char *hf_problem_on_backend(const Holdfast__BackendState *b, char out[HF_BACKEND_REMEDY])
 {
 	if (hf_text_is_sentence(b->remedy))
@@ -27,7 +22,7 @@ const char *hf_problem_on_backend(const Holdfast__BackendState *b, char out[HF_B
 
 /* A pool without backends appears only in its services. */
 static void find_empty_pools(struct hf_problems *problems, const struct hf_node *first,
-			     const struct known_pools *pools)
+			     const struct hf_pool_sum *pools, uint32_t count)
 {
 	const Holdfast__Services *services = first->services;
 
@@ -35,7 +30,7 @@ static void find_empty_pools(struct hf_problems *problems, const struct hf_node 
 		const char *pool = services->services[i]->pool;
 		struct hf_problem *problem;
 
-		if (hf_find_pool_sum(pools->list, pools->count, pool))
+		if (hf_find_pool_sum(pools, count, pool))
 			continue;
 		problem = hf_problem_add(problems, HOLDFAST__PROBLEM__POOL_WITHOUT_BACKENDS,
 					 HF_OUTAGE, NULL, "lbctl services",
@@ -44,11 +39,12 @@ static void find_empty_pools(struct hf_problems *problems, const struct hf_node 
 	}
 }
 
-/* Returns the pool's backend that went down last, or NULL. */
-static const Holdfast__BackendState *find_last_down(const struct hf_backend_sum *backends,
-						    uint32_t count, const char *pool)
+/* Names the backend that went down last. */
+static void tell_none_serves(struct hf_problems *problems, const struct hf_backend_sum *backends,
+			     uint32_t count, const char *pool)
 {
 	const Holdfast__BackendState *last = NULL;
+	struct hf_problem *problem;
 
 	for (uint32_t i = 0; i < count; i++) {
 		const Holdfast__BackendState *b = backends[i].explained;
@@ -57,20 +53,12 @@ static const Holdfast__BackendState *find_last_down(const struct hf_backend_sum 
 		    (!last || b->verdict_s < last->verdict_s))
 			last = b;
 	}
-	return last;
-}
-
-static void tell_none_serves(struct hf_problems *problems, const struct hf_backend_sum *backends,
-			     uint32_t count, const char *pool)
-{
-	const Holdfast__BackendState *b = find_last_down(backends, count, pool);
-	struct hf_problem *problem =
+	problem =
 		hf_problem_add(problems, HOLDFAST__PROBLEM__POOL_WITHOUT_BACKENDS, HF_OUTAGE, NULL,
 			       "lbctl backends", "pool %s: no backend takes new flows%s", pool,
-			       b ? HF_FORMAT("; %s is down: %s", b->name, b->cause) : "");
-
+			       last ? HF_FORMAT("; %s is down: %s", last->name, last->cause) : "");
 	problem->pool = pool;
-	problem->lasted_ms = b && b->verdict_passed ? b->verdict_s * 1000ULL : 0;
+	problem->lasted_ms = last && last->verdict_passed ? last->verdict_s * 1000ULL : 0;
 }
 
 /* If so many backends are down that all are used, this is one problem, not one for each backend. */
@@ -105,45 +93,40 @@ static void tell_all_used(struct hf_problems *problems, const struct hf_backend_
 	hf_problem_in_pool(problem, pool->name);
 }
 
-static void find_down(struct hf_problems *problems, const struct hf_backend_sum *backends,
-		      uint32_t count, const struct known_pools *pools)
+static void tell_down(struct hf_problems *problems, const Holdfast__BackendState *b)
 {
-	for (const struct hf_pool_sum *pool = pools->list; pool < pools->list + pools->count;
-	     pool++) {
-		if (pool->total && !pool->serving)
-			tell_none_serves(problems, backends, count, pool->name);
-		if (!hf_pool_is(pool->state, HF_POOL_NORMAL))
-			tell_all_used(problems, backends, count, pool);
-	}
-	for (uint32_t i = 0; i < count; i++) {
-		const Holdfast__BackendState *b = backends[i].explained;
-		struct hf_problem *problem;
+	struct hf_problem *problem =
+		hf_problem_add(problems, HOLDFAST__PROBLEM__BACKEND_DOWN, HF_FAULT, NULL,
+			       HF_ON_BACKEND(b), "backend %s is down: %s", b->name, b->cause);
 
-		if (!hf_backend_is(b, HF_USABLE_DOWN) || !hf_pool_is(b->pool_state, HF_POOL_NORMAL))
-			continue;
-		problem = hf_problem_add(problems, HOLDFAST__PROBLEM__BACKEND_DOWN, HF_FAULT, NULL,
-					 HF_ON_BACKEND(b), "backend %s is down: %s", b->name,
-					 b->cause);
-		problem->lasted_ms = b->verdict_passed ? b->verdict_s * 1000ULL : 0;
-		hf_problem_about_backend(problem, b);
-		hf_problem_in_pool(problem, b->pool);
-	}
+	problem->lasted_ms = b->verdict_passed ? b->verdict_s * 1000ULL : 0;
+	hf_problem_about_backend(problem, b);
+	hf_problem_in_pool(problem, b->pool);
 }
 
 void hf_problems_of_pools(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	const struct hf_node *first = hf_cluster_first(c, HF_PART_BACKENDS);
 	struct hf_backend_sum *backends;
-	struct known_pools pools;
-	uint32_t count;
+	struct hf_pool_sum *pools;
+	uint32_t count, pool_count;
 
 	if (!first)
 		return;
-	pools.list = hf_sum_pools(c, &pools.count);
+	pools = hf_sum_pools(c, &pool_count);
 	backends = hf_sum_backends(c, &count);
-	find_empty_pools(problems, first, &pools);
-	find_down(problems, backends, count, &pools);
-	hf_problems_of_answers(problems, c, backends, count, pools.list, pools.count);
+	find_empty_pools(problems, first, pools, pool_count);
+	for (uint32_t i = 0; i < pool_count; i++) {
+		if (pools[i].total && !pools[i].serving)
+			tell_none_serves(problems, backends, count, pools[i].name);
+		if (!hf_pool_is(pools[i].state, HF_POOL_NORMAL))
+			tell_all_used(problems, backends, count, &pools[i]);
+	}
+	for (uint32_t i = 0; i < count; i++)
+		if (hf_backend_is(backends[i].explained, HF_USABLE_DOWN) &&
+		    hf_pool_is(backends[i].explained->pool_state, HF_POOL_NORMAL))
+			tell_down(problems, backends[i].explained);
+	hf_problems_of_answers(problems, c, backends, count, pools, pool_count);
 	hf_free_backend_sums(backends, count);
-	free(pools.list);
+	free(pools);
 }

@@ -159,27 +159,26 @@ static void tell_closed(struct hf_problems *problems, const struct silent_vip *v
 static void tell_quiet(struct hf_problems *problems, const struct silent_vip *vip,
 		       const char *names)
 {
-	const char *probes = "the routers deliver probes, so it has no clients, or their packets "
-			     "are lost before these routers";
+	const char *why = vip->unknown && vip->unknown->why_unknown[0]
+				  ? vip->unknown->why_unknown
+				  : "a node is too old for probes";
+	const char *probes =
+		vip->open ? "the routers deliver probes, so it has no clients, or their packets "
+			    "are lost before these routers"
+			  : HF_FORMAT("it is unknown whether the routers deliver any: %s", why);
 	char command[HF_VIPS_TEXT];
-	const char *why = "";
 
-	if (!vip->open) {
-		probes = "it is unknown whether the routers deliver any: ";
-		why = vip->unknown && vip->unknown->why_unknown[0] ? vip->unknown->why_unknown
-								   : "a node is too old for probes";
-	}
 	write_probe(vip->address, NULL, command);
 	if (vip->before)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_WITHOUT_PACKETS, HF_DOUBT, NULL,
 			       command,
 			       "no packet for %s has reached any node for %s, after %lu in the 10 "
-			       "s before; %s%s",
+			       "s before; %s",
 			       names, HF_DURATION(vip->quiet_ms / 1000), (unsigned long)vip->before,
-			       probes, why);
+			       probes);
 	else
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL, command,
-			       "no packet for %s has ever arrived; %s%s", names, probes, why);
+			       "no packet for %s has ever arrived; %s", names, probes);
 }
 
 /* Reports `count` VIPs with the same problem, by the first of them. */

@@ -51,14 +51,13 @@ int hf_command_counters(const struct hf_context *context)
 
 	if (!c)
 		return status;
-	for (uint32_t i = 0; i < c->count; i++)
-		if (c->nodes[i].lbnode)
-			add_counters(&sums, c->nodes[i].lbnode->counters,
-				     c->nodes[i].lbnode->n_counters);
-	for (uint32_t i = 0; i < c->count; i++)
-		if (c->nodes[i].lbnode)
-			add_counters(&sums, c->nodes[i].lbnode->sharing_counters,
-				     c->nodes[i].lbnode->n_sharing_counters);
+	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++)
+		if (n->lbnode)
+			add_counters(&sums, n->lbnode->counters, n->lbnode->n_counters);
+	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++)
+		if (n->lbnode)
+			add_counters(&sums, n->lbnode->sharing_counters,
+				     n->lbnode->n_sharing_counters);
 	t = HF_TABLE(columns);
 	for (uint32_t i = 0; i < sums.count; i++)
 		if (sums.list[i].count || context->all)

@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbctl/asking/gather.h"
 #include "lbctl/message.h"
 #include "lbctl/views/description.h"
 #include "lbctl/views/view.h"

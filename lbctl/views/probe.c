@@ -13,7 +13,6 @@
 #include "lbctl/views/view.h"
 #include "lib/format.h"
 #include "lib/log.h"
-#include "lib/protocol.h"
 
 #define BEGIN_MS 5000 /* a node may have to load the programs for its tunnels */
 #define PAUSE_MS 100

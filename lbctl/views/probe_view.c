@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Prints the report of `lbctl probe` on a service. */
-#include <stdlib.h>
 #include <string.h>
 
-#include "lbctl/memory.h"
 #include "lbctl/views/probe.h"
 #include "lbctl/views/table.h"
+#include "lib/format.h"
 #include "lib/text.h"
 
 static void show_router(const json_t *r)
@@ -47,16 +46,14 @@ static void show_probed_backends(const json_t *backends, bool is_udp)
 	size_t i;
 
 	json_array_foreach (backends, i, b) {
-		char *key = NULL;
+		const char *key = HF_FORMAT("backend %s (%s, %s): %s", hf_json_text(b, "name"),
+					    hf_json_text(b, "address"), hf_json_text(b, "state"),
+					    describe_result(b, is_udp));
 
-		hf_append_text(&key, "backend %s (%s, %s): %s", hf_json_text(b, "name"),
-			       hf_json_text(b, "address"), hf_json_text(b, "state"),
-			       describe_result(b, is_udp));
 		json_object_set_new(lines, key,
 				    json_sprintf("%s%s%s", hf_json_text(lines, key),
 						 json_object_get(lines, key) ? ", " : "",
 						 hf_json_text(b, "node")));
-		free(key);
 	}
 	json_object_foreach (lines, line, nodes)
 		printf("  %s -> %s\n", json_string_value(nodes), line);

@@ -4,7 +4,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbctl/asking/gather.h"
 #include "lbctl/asking/logs.h"
 #include "lib/log.h"
 #include "lib/socket/last_words.h"

@@ -6,7 +6,6 @@
 #include "lbctl/asking/rates.h"
 #include "lbctl/asking/sums.h"
 #include "lbctl/views/view.h"
-#include "lib/protocol.h"
 
 /* The number decreases if lbnode was restarted on a node, because its counters begin at 0 again. */
 static struct hf_cell make_rate(uint64_t before, uint64_t later, double seconds, bool whole)

@@ -152,16 +152,6 @@ static void show_versions(FILE *out, const struct hf_cluster *c)
 	json_decref(versions);
 }
 
-static void show_pools(FILE *out, const struct hf_status *s)
-{
-	const bool whole = hf_cluster_is_whole(s->cluster, HF_PART_BACKENDS);
-	struct hf_table *t = HF_TABLE(pool_columns);
-
-	for (uint32_t i = 0; i < s->pool_count; i++)
-		add_pool_row(t, &s->pools[i], whole);
-	hf_table_print(t, out);
-}
-
 static void show_heading(FILE *out, const struct hf_status *s)
 {
 	static const enum hf_colour colours[] = { HF_GOOD, HF_DOUBTFUL, HF_DOUBTFUL, HF_BAD,
@@ -181,7 +171,8 @@ static void show_heading(FILE *out, const struct hf_status *s)
 
 void hf_status_show(FILE *out, const struct hf_status *s)
 {
-	struct hf_table *nodes = HF_TABLE(node_columns);
+	struct hf_table *t = HF_TABLE(node_columns);
+	const bool whole = hf_cluster_is_whole(s->cluster, HF_PART_BACKENDS);
 
 	show_heading(out, s);
 	for (uint32_t i = 0; i < s->problems.count; i++)
@@ -189,10 +180,13 @@ void hf_status_show(FILE *out, const struct hf_status *s)
 	show_versions(out, s->cluster);
 	fputc('\n', out);
 	for (uint32_t i = 0; i < s->cluster->count; i++)
-		add_summary_row(nodes, s, &s->cluster->nodes[i]);
-	hf_table_print(nodes, out);
+		add_summary_row(t, s, &s->cluster->nodes[i]);
+	hf_table_print(t, out);
 	if (!s->pool_count)
 		return;
 	fputc('\n', out);
-	show_pools(out, s);
+	t = HF_TABLE(pool_columns);
+	for (uint32_t i = 0; i < s->pool_count; i++)
+		add_pool_row(t, &s->pools[i], whole);
+	hf_table_print(t, out);
 }

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "lbctl/views/status.h"
-#include "lbctl/views/view.h"
+#include "lbctl/views/table.h"
 #include "lib/log.h"
 
 #define REFRESH_MS 1000
