@@ -95,8 +95,7 @@ static void look_at_bridge(struct examination *e, const char *interface)
 		return;
 	say(e, e->published.count ? BAD : DOUBTFUL, interface,
 	    HF_FORMAT("Give --interface the bridge's uplink instead; `ip link show master %s` "
-		      "lists its "
-		      "ports.",
+		      "lists its ports.",
 		      interface),
 	    "it is a bridge, where packets from tunnels may miss this host's NAT");
 }
