@@ -6,7 +6,6 @@
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pools_homes.h"
 #include "lbnode/plan/backends.h"
-#include "lbnode/plan/tables.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/config/config.h"
 #include "lib/time.h"
@@ -316,15 +315,14 @@ int hf_flows_open(struct hf_parts *p)
 	static const struct hf_sharing_output output = { is_exception, name_backend, find_backend,
 							 export_record };
 	struct hf_flows *f = p->flows;
-	uint32_t buckets = hf_flow_buckets(p->config->flows);
 
 	f->dataplane = p->dataplane;
 	f->forwarding = p->forwarding;
 	f->backends = p->backends;
 	f->sync = p->sync;
-	hf_sweeper_init(&f->sweeper, f->dataplane->flows, buckets, hf_now());
-	hf_sharing_init(&f->sharing, f->dataplane->flows, f->dataplane->marks, buckets,
-			f->dataplane->counters, &output, f);
+	hf_sweeper_init(&f->sweeper, f->dataplane->flows, f->dataplane->buckets, hf_now());
+	hf_sharing_init(&f->sharing, f->dataplane->flows, f->dataplane->marks,
+			f->dataplane->buckets, f->dataplane->counters, &output, f);
 	hf_flows_set_timeouts(f, p->config);
 	return 0;
 }

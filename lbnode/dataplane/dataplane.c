@@ -6,7 +6,6 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -65,21 +64,18 @@ static int load_program(struct hf_dataplane *dp, const struct hf_dataplane_setti
 
 static void *map_whole(struct bpf_map *map, size_t bytes)
 {
-	void *mapped = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, bpf_map__fd(map), 0);
+	void *mapped = hf_kernel_table_map(bpf_map__fd(map), bytes);
 
-	if (mapped != MAP_FAILED)
-		return mapped;
-	hf_error("can't map %s, %zu bytes: %s; lower tables.flows", bpf_map__name(map), bytes,
-		 strerror(errno));
-	return NULL;
+	if (!mapped)
+		hf_error("can't map %s, %zu bytes: %s; lower tables.flows", bpf_map__name(map),
+			 bytes, strerror(errno));
+	return mapped;
 }
 
-static int map_flows(struct hf_dataplane *dp, uint32_t buckets)
+static int map_flows(struct hf_dataplane *dp)
 {
-	dp->flows_bytes = sizeof(struct hf_bucket) * buckets;
-	dp->marks_bytes = sizeof(struct hf_marks) * buckets;
-	dp->flows = map_whole(dp->bpf->maps.flows, dp->flows_bytes);
-	dp->marks = map_whole(dp->bpf->maps.marks, dp->marks_bytes);
+	dp->flows = map_whole(dp->bpf->maps.flows, sizeof(*dp->flows) * dp->buckets);
+	dp->marks = map_whole(dp->bpf->maps.marks, sizeof(*dp->marks) * dp->buckets);
 	dp->counters = map_whole(dp->bpf->maps.sharing, sizeof(uint64_t) * HF_SHARING_COUNTER_END);
 	return dp->flows && dp->marks && dp->counters ? 0 : -ENOMEM;
 }
@@ -125,17 +121,16 @@ static int open_rings(struct hf_dataplane *dp)
 
 static void copy_old_table(struct hf_dataplane *dp)
 {
-	const struct hf_flow_table flows = { dp->flows, dp->flows_bytes / sizeof(*dp->flows) };
+	const struct hf_flow_table flows = { dp->flows, dp->buckets };
 
 	if (dp->old.buckets)
 		hf_old_table_copy(&dp->old, flows, dp->marks);
 }
 
 /* Opens a former agent's table if it has another size. One of the same size is used as it is. */
-static void take_old_table(struct hf_dataplane *dp, const struct hf_former *former,
-			   uint32_t buckets)
+static void take_old_table(struct hf_dataplane *dp, const struct hf_former *former)
 {
-	if (former->flows < 0 || former->buckets == buckets)
+	if (former->flows < 0 || former->buckets == dp->buckets)
 		return;
 	if (hf_old_table_open(&dp->old, former->flows, former->marks, former->buckets))
 		hf_warning("can't map the flow table of the agent before this one: its flows go by "
@@ -155,12 +150,12 @@ static int load(struct hf_dataplane *dp, const struct hf_dataplane_settings *set
 	int err = load_program(dp, settings, former);
 
 	if (!err)
-		err = map_flows(dp, settings->buckets);
+		err = map_flows(dp);
 	if (!err)
 		err = open_rings(dp);
 	if (err)
 		return err;
-	take_old_table(dp, former, settings->buckets);
+	take_old_table(dp, former);
 	if (former->flows >= 0 && former->version == 2)
 		hf_old_table_renew((struct hf_flow_table){ dp->flows, settings->buckets });
 	watch_lost(dp);
@@ -187,12 +182,9 @@ void hf_dataplane_close(struct hf_dataplane *dp)
 		hf_dataplane_end_turn(dp); /* a program in force keeps forwarding */
 	hf_attachment_close(dp->attachment);
 	hf_old_table_close(&dp->old);
-	if (dp->flows)
-		munmap(dp->flows, dp->flows_bytes);
-	if (dp->marks)
-		munmap(dp->marks, dp->marks_bytes);
-	if (dp->counters)
-		munmap(dp->counters, sizeof(uint64_t) * HF_SHARING_COUNTER_END);
+	hf_kernel_table_unmap(dp->flows, sizeof(*dp->flows) * dp->buckets);
+	hf_kernel_table_unmap(dp->marks, sizeof(*dp->marks) * dp->buckets);
+	hf_kernel_table_unmap(dp->counters, sizeof(uint64_t) * HF_SHARING_COUNTER_END);
 	hf_resender_close(&dp->resender);
 	for (size_t i = 0; i < sizeof(dp->lost) / sizeof(dp->lost[0]); i++)
 		bpf_link__destroy(dp->lost[i]);
@@ -236,6 +228,7 @@ int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane
 	dp = calloc(1, sizeof(*dp));
 	if (!dp)
 		return -ENOMEM;
+	dp->buckets = settings->buckets;
 	memcpy(dp->secret, settings->secret, sizeof(dp->secret));
 	err = hf_resender_open(&dp->resender);
 	if (!err)

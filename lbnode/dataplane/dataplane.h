@@ -32,10 +32,10 @@ struct hf_dataplane {
 	struct hf_resender resender;
 	bool took_over; /* a former agent's pins, and so the ids of its backends */
 	/* Mapped: */
-	struct hf_bucket *flows; /* the flow table, with settings->buckets buckets */
-	struct hf_marks *marks;	 /* the agent's marks, one for each bucket, */
-	uint64_t *counters;	 /* and its counters (HF_SHARING_COUNTERS) */
-	size_t flows_bytes, marks_bytes;
+	struct hf_bucket *flows;  /* the flow table */
+	struct hf_marks *marks;	  /* the agent's marks, one for each bucket, */
+	uint64_t *counters;	  /* and its counters (HF_SHARING_COUNTERS) */
+	uint32_t buckets;	  /* of the flow table */
 	struct hf_old_table old;  /* until this agent's program is in force */
 	struct bpf_link *lost[3]; /* count what devices did not send */
 	uint8_t secret[16];

@@ -20,14 +20,24 @@ static int make_array(const char *name, uint32_t value_size, uint32_t count, uin
 	return fd;
 }
 
+void *hf_kernel_table_map(int table, size_t bytes)
+{
+	void *mapped = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, table, 0);
+
+	return mapped == MAP_FAILED ? NULL : mapped;
+}
+
+void hf_kernel_table_unmap(void *mapped, size_t bytes)
+{
+	if (mapped)
+		munmap(mapped, bytes);
+}
+
 static int map_array(int fd, size_t bytes, void **table)
 {
-	void *mapped = fd < 0 ? NULL : mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
-
-	if (mapped != MAP_FAILED) {
-		*table = mapped;
+	*table = fd < 0 ? NULL : hf_kernel_table_map(fd, bytes);
+	if (fd < 0 || *table)
 		return fd;
-	}
 	hf_error("can't map a pool's table: %s", strerror(errno));
 	close(fd);
 	return -ENOMEM;
@@ -40,22 +50,10 @@ int hf_kernel_table_of_slots(uint32_t size, struct hf_slot **slots)
 		size * sizeof(**slots), (void **)slots);
 }
 
-void hf_kernel_table_unmap(struct hf_slot *slots, uint32_t size)
-{
-	if (slots)
-		munmap(slots, size * sizeof(*slots));
-}
-
 int hf_kernel_table_of_summary(struct hf_summary **summary)
 {
 	return map_array(make_array("pool_summary", sizeof(**summary), 1, BPF_F_MMAPABLE),
 			 sizeof(**summary), (void **)summary);
-}
-
-void hf_kernel_table_unmap_summary(struct hf_summary *summary)
-{
-	if (summary)
-		munmap(summary, sizeof(*summary));
 }
 
 int hf_kernel_table_of_one(const char *name, const void *value, uint32_t bytes)

@@ -7,6 +7,7 @@
 #ifndef HF_LBNODE_KERNEL_TABLE_H
 #define HF_LBNODE_KERNEL_TABLE_H
 
+#include <stddef.h>
 #include <stdint.h>
 
 #include "lbnode/bpf/types.h"
@@ -14,12 +15,13 @@
 /* A pool's table with `size` slots, all 0. *slots is set to their mapping. They may be written
  * while the table is in force, until the caller unmaps them. */
 int hf_kernel_table_of_slots(uint32_t size, struct hf_slot **slots);
-/* NULL is fine. */
-void hf_kernel_table_unmap(struct hf_slot *slots, uint32_t size);
-
 /* The same for a pool's summary. */
 int hf_kernel_table_of_summary(struct hf_summary **summary);
-void hf_kernel_table_unmap_summary(struct hf_summary *summary);
+
+/* Maps any array for reading and writing. NULL: that failed, which is not logged; see errno. */
+void *hf_kernel_table_map(int table, size_t bytes);
+/* NULL is fine. */
+void hf_kernel_table_unmap(void *mapped, size_t bytes);
 
 /* A table with one entry of `bytes` bytes, which are copied. */
 int hf_kernel_table_of_one(const char *name, const void *value, uint32_t bytes);

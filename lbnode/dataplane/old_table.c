@@ -2,20 +2,14 @@
 #include "lbnode/dataplane/old_table.h"
 
 #include <errno.h>
-#include <sys/mman.h>
 
-static void *map(int fd, size_t bytes)
-{
-	void *mapped = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
-
-	return mapped == MAP_FAILED ? NULL : mapped;
-}
+#include "lbnode/dataplane/kernel_table.h"
 
 int hf_old_table_open(struct hf_old_table *old, int flows, int marks, uint32_t count)
 {
 	*old = (struct hf_old_table){
-		.buckets = map(flows, count * sizeof(*old->buckets)),
-		.marks = map(marks, count * sizeof(*old->marks)),
+		.buckets = hf_kernel_table_map(flows, count * sizeof(*old->buckets)),
+		.marks = hf_kernel_table_map(marks, count * sizeof(*old->marks)),
 		.count = count,
 	};
 	if (old->buckets && old->marks)
@@ -26,10 +20,8 @@ int hf_old_table_open(struct hf_old_table *old, int flows, int marks, uint32_t c
 
 void hf_old_table_close(struct hf_old_table *old)
 {
-	if (old->buckets)
-		munmap(old->buckets, old->count * sizeof(*old->buckets));
-	if (old->marks)
-		munmap(old->marks, old->count * sizeof(*old->marks));
+	hf_kernel_table_unmap(old->buckets, old->count * sizeof(*old->buckets));
+	hf_kernel_table_unmap(old->marks, old->count * sizeof(*old->marks));
 	*old = (struct hf_old_table){ .buckets = NULL };
 }
 

@@ -44,8 +44,8 @@ void hf_pools_delete(struct hf_pools *p)
 	if (!p)
 		return;
 	for (uint32_t i = 0; i < HF_MAX_POOLS; i++) {
-		hf_kernel_table_unmap(p->pool[i].slots, p->pool[i].size);
-		hf_kernel_table_unmap_summary(p->settled.pool[i].summary);
+		hf_kernel_table_unmap(p->pool[i].slots, p->pool[i].size * sizeof(struct hf_slot));
+		hf_kernel_table_unmap(p->settled.pool[i].summary, sizeof(struct hf_summary));
 	}
 	hf_memberships_delete(p->memberships);
 	free(p->services);
@@ -135,7 +135,7 @@ void hf_pools_adopt_other(struct hf_pools *p, uint16_t former, int table, struct
 	uint32_t id;
 
 	if (p->heirs[former]) {
-		hf_kernel_table_unmap(slots, size);
+		hf_kernel_table_unmap(slots, size * sizeof(*slots));
 		return;
 	}
 	snprintf(name, sizeof(name), "?%u", former);

@@ -33,7 +33,8 @@ static void unmake(struct made *made)
 	for (uint32_t i = 0; i < made->pools; i++) {
 		if (made->pool[i].table >= 0)
 			close(made->pool[i].table);
-		hf_kernel_table_unmap(made->pool[i].slots, made->pool[i].size);
+		hf_kernel_table_unmap(made->pool[i].slots,
+				      made->pool[i].size * sizeof(struct hf_slot));
 	}
 	if (made->services >= 0)
 		close(made->services);
@@ -214,7 +215,7 @@ static void pool_is_in_force(struct hf_pools *p, struct made *made, uint32_t i, 
 	if (pool->table < 0)
 		return;
 	slot->changed = slot->slots ? now : HF_MS(0);
-	hf_kernel_table_unmap(slot->slots, slot->size);
+	hf_kernel_table_unmap(slot->slots, slot->size * sizeof(struct hf_slot));
 	slot->slots = pool->slots;
 	slot->is_ours = true;
 	homes->slots = slot->slots;
@@ -250,7 +251,7 @@ static void forget_pool(struct hf_pools *p, uint16_t id)
 {
 	hf_summary_empty(p->settled.pool[id].summary);
 	hf_dataplane_remove_pool(p->dataplane, id);
-	hf_kernel_table_unmap(p->pool[id].slots, p->pool[id].size);
+	hf_kernel_table_unmap(p->pool[id].slots, p->pool[id].size * sizeof(struct hf_slot));
 	p->pool[id] = (struct pool_slot){ .slots = NULL };
 	p->settled.pool[id] = (struct hf_homes){ .summary = p->settled.pool[id].summary };
 }

@@ -63,7 +63,7 @@ static void add_summary(struct hf_pools *p)
 	p->lacks_memory =
 		table < 0 || hf_dataplane_set_summary(p->dataplane, pool - p->settled.pool, table);
 	if (p->lacks_memory)
-		hf_kernel_table_unmap_summary(summary);
+		hf_kernel_table_unmap(summary, sizeof(*summary));
 	else
 		pool->summary = summary;
 	if (table >= 0)
