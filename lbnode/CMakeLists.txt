@@ -139,7 +139,8 @@ add_library(lbnode_forwarding STATIC
     forwarding/peers.c
     forwarding/pools.c
     forwarding/pools_apply.c
-    forwarding/pools_homes.c)
+    forwarding/pools_homes.c
+    forwarding/pools_takeover.c)
 target_link_libraries(lbnode_forwarding PUBLIC lbnode_routes lbnode_plan lbnode_settle lbnode_dataplane holdfast_next_hop)
 
 # The connection to syncd.

@@ -4,13 +4,11 @@
 #include <errno.h>
 #include <poll.h>
 #include <sodium.h>
-#include <stdlib.h>
 
 #include "lbnode/agent/interfaces.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/dataplane/dataplane.h"
-#include "lbnode/dataplane/takeover.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/keep/history.h"
 #include "lbnode/plan/plan.h"
@@ -21,12 +19,6 @@
 #include "lib/time.h"
 
 #define NEIGHBOURS_WAIT_MS 1000 /* ARP's and ND's own retransmission timer */
-
-/* When the drains end of backends and services that only a former agent had. */
-static struct hf_ms end_of_drain(const struct hf_parts *p)
-{
-	return HF_MS(hf_now().ms + p->config->timeouts.drain_ms);
-}
 
 static void adopt_backend(void *context, uint16_t id, const struct hf_backend *entry)
 {
@@ -59,58 +51,8 @@ void hf_filling_unload(struct hf_parts *p)
 	p->dataplane = NULL;
 }
 
-static void adopt_cluster(const struct hf_parts *p)
-{
-	struct hf_cluster *former = malloc(sizeof(*former));
-
-	if (former && hf_takeover_cluster(p->instance, former) == 0)
-		hf_peers_adopt(&p->forwarding->peers, former);
-	free(former);
-}
-
-static void adopt_pool(void *context, const struct hf_config_pool *pool, uint16_t former,
-		       struct hf_slot *slots)
-{
-	const struct hf_parts *p = context;
-
-	hf_pools_adopt(p->forwarding->pools, pool, former, slots);
-}
-
-static void adopt_other_pool(void *context, uint16_t former, int table, struct hf_slot *slots,
-			     uint32_t size)
-{
-	const struct hf_parts *p = context;
-
-	hf_pools_adopt_other(p->forwarding->pools, former, table, slots, size);
-}
-
-static void adopt_service(void *context, const struct hf_service *service)
-{
-	const struct hf_parts *p = context;
-
-	hf_pools_adopt_service(p->forwarding->pools, service, end_of_drain(p));
-}
-
-static void adopt_services(void *context, struct hf_service_table *table)
-{
-	const struct hf_parts *p = context;
-
-	hf_pools_adopt_table(p->forwarding->pools, table);
-}
-
-static void adopt_standing(void *context, const struct hf_config_pool *pool, uint16_t backend,
-			   enum hf_standing standing)
-{
-	const struct hf_parts *p = context;
-
-	hf_pools_adopt_membership(p->forwarding->pools, pool, backend, standing, end_of_drain(p));
-}
-
 int hf_filling_learn(struct hf_parts *p)
 {
-	const struct hf_pool_takers takers = { adopt_pool, adopt_other_pool, adopt_service,
-					       adopt_services, adopt_standing };
-
 	p->forwarding = hf_forwarding_new(p->dataplane, p->netlink, p->backends);
 	if (!p->forwarding) {
 		hf_error("can't learn the kernel's links and neighbours; start again");
@@ -122,8 +64,8 @@ int hf_filling_learn(struct hf_parts *p)
 	hf_forwarding_set_keys(p->forwarding, p->keys);
 	/* Only then do backends' ids, digests' slots and the maps' values mean the same. */
 	if (p->dataplane->took_over) {
-		adopt_cluster(p);
-		hf_takeover_pools(p->instance, p->config, &takers, p);
+		hf_peers_take_over(&p->forwarding->peers, p->instance);
+		hf_pools_take_over(p->forwarding->pools, p->instance, p->config, hf_now());
 	}
 	return 0;
 }

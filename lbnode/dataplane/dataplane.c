@@ -11,7 +11,6 @@
 
 #include "lbnode/bpf/counters.h"
 #include "lbnode/dataplane/kernel_table.h"
-#include "lbnode/dataplane/takeover.h"
 #include "lib/bpf/bpf_log.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/aes.h"
@@ -165,15 +164,6 @@ static int load(struct hf_dataplane *dp, const struct hf_dataplane_settings *set
 	return err ? err : set_map(dp->bpf->maps.layout, 1, &layout, sizeof(layout));
 }
 
-static void close_former(struct hf_former *former)
-{
-	if (former->flows < 0)
-		return;
-	close(former->flows);
-	close(former->marks);
-	former->flows = former->marks = -1;
-}
-
 void hf_dataplane_close(struct hf_dataplane *dp)
 {
 	if (!dp)
@@ -193,26 +183,8 @@ void hf_dataplane_close(struct hf_dataplane *dp)
 	free(dp);
 }
 
-/* Pins mean something only together with the ids of their backends. */
-static struct hf_former
-take_over(struct hf_dataplane *dp, const char *instance, const struct hf_layout *layout,
-	  void (*adopt)(void *context, uint16_t id, const struct hf_backend *entry), void *context)
-{
-	struct hf_former former;
-	int backends;
-
-	if (!hf_takeover_open(instance, layout, &former))
-		return former;
-	backends = hf_takeover_backends(instance, adopt, context);
-	dp->took_over = backends > 0;
-	if (backends < 0)
-		close_former(&former);
-	return former;
-}
-
 int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane_settings *settings,
-		      void (*adopt)(void *context, uint16_t id, const struct hf_backend *entry),
-		      void *context)
+		      hf_takeover_adopt adopt, void *context)
 {
 	struct hf_layout layout = hf_takeover_layout(settings->flow_key, settings->buckets);
 	struct hf_dataplane *dp;
@@ -234,9 +206,10 @@ int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane
 	if (!err)
 		err = hf_attachment_open(&dp->attachment, settings->instance);
 	if (!err) {
-		former = take_over(dp, settings->instance, &layout, adopt, context);
+		dp->took_over =
+			hf_takeover_open(settings->instance, &layout, &former, adopt, context);
 		err = load(dp, settings, &former, layout);
-		close_former(&former);
+		hf_takeover_close(&former);
 	}
 	if (err) {
 		hf_dataplane_close(dp);

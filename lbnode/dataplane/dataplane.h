@@ -22,6 +22,7 @@
 #include "lbnode/dataplane/old_table.h"
 #include "lbnode/dataplane/resend.h"
 #include "lbnode/dataplane/rings.h"
+#include "lbnode/dataplane/takeover.h"
 #include "lib/config/config.h"
 
 /* Others may use its fields, but only dataplane.c sets them. */
@@ -54,8 +55,7 @@ struct hf_dataplane_settings {
  * entry) for each backend that its pins may name. Nothing is attached or pinned yet.
  */
 int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane_settings *settings,
-		      void (*adopt)(void *context, uint16_t id, const struct hf_backend *entry),
-		      void *context);
+		      hf_takeover_adopt adopt, void *context);
 
 /* Closes it. The program in force stays, and keeps forwarding (hf_attachment_close()). NULL is
  * fine. */

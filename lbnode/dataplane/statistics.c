@@ -7,11 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <unistd.h>
 
 #include "lbnode/bpf/pin.h"
 #include "lbnode/bpf/service_key.h"
 #include "lbnode/dataplane/counter_info.h"
+#include "lbnode/dataplane/takeover.h"
 #include "lib/address.h"
 #include "lib/bpf/array.h"
 #include "lib/bpf/bpffs.h"
@@ -132,24 +132,13 @@ static void show_service(struct source *s, const struct hf_service *service, boo
 	show_traffic(s, &t);
 }
 
-static int open_inner_map(int outer)
-{
-	__u32 zero = 0, id;
-
-	if (bpf_map_lookup_elem(outer, &zero, &id) < 0)
-		return -errno;
-	return bpf_map_get_fd_by_id(id);
-}
-
 static void show_services(struct source *s)
 {
 	struct hf_service_table *table = calloc(1, sizeof(*table));
-	int inner = open_inner_map(s->services);
 	bool first = true;
-	__u32 zero = 0;
 
 	fprintf(s->out, s->json ? "\n \"services\": [" : "Services\n");
-	if (table && inner >= 0 && bpf_map_lookup_elem(inner, &zero, table) == 0) {
+	if (table && hf_takeover_services(s->instance, HF_SERVICES_NOW, table) == 0) {
 		for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++) {
 			if (!table->cell[i].family || !table->cell[i].protocol)
 				continue;
@@ -158,8 +147,6 @@ static void show_services(struct source *s)
 		}
 	}
 	fprintf(s->out, s->json ? "]," : "");
-	if (inner >= 0)
-		close(inner);
 	free(table);
 }
 

@@ -2,15 +2,16 @@
 #include "lbnode/forwarding/peers.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "lib/log.h"
 
-static void put_keys(struct hf_cluster *to, const struct hf_cluster *from)
+/* Replaces the table, but for its keys. */
+static void set_wanted(struct hf_peers *p, struct hf_cluster *next)
 {
-	memcpy(to->hop_key, from->hop_key, sizeof(to->hop_key));
-	to->hop_key_count = from->hop_key_count;
+	memcpy(next->hop_key, p->wanted.hop_key, sizeof(next->hop_key));
+	next->hop_key_count = p->wanted.hop_key_count;
+	p->wanted = *next;
 }
 
 void hf_peers_set_keys(struct hf_peers *p, const struct hf_key_ring *keys)
@@ -26,27 +27,25 @@ void hf_peers_set_keys(struct hf_peers *p, const struct hf_key_ring *keys)
 
 int hf_peers_set(struct hf_peers *p, const struct hf_cluster_news *news)
 {
-	struct hf_cluster *next = malloc(sizeof(*next));
-	int err = next ? hf_cluster_build(next, news, &p->wanted) : -ENOMEM;
+	struct hf_cluster next;
+	int err = hf_cluster_build(&next, news, &p->wanted);
 
 	if (err) {
 		hf_error("can't use syncd's view of the cluster: %s; the previous one stays in "
 			 "force",
 			 err == -ENOENT ? "it does not name this node" : strerror(-err));
-	} else {
-		put_keys(next, &p->wanted);
-		p->wanted = *next;
+		return err;
 	}
-	free(next);
-	return err ? err : hf_peers_query(p);
+	set_wanted(p, &next);
+	return hf_peers_query(p);
 }
 
-void hf_peers_adopt(struct hf_peers *p, const struct hf_cluster *former)
+void hf_peers_take_over(struct hf_peers *p, const char *instance)
 {
-	struct hf_cluster keys = p->wanted;
+	struct hf_cluster former;
 
-	p->wanted = *former;
-	put_keys(&p->wanted, &keys);
+	if (hf_takeover_cluster(instance, &former) == 0)
+		set_wanted(p, &former);
 }
 
 static bool is_peer(const struct hf_peers *p, uint32_t i)

@@ -22,7 +22,7 @@ void hf_peers_set_keys(struct hf_peers *peers, const struct hf_key_ring *keys);
 
 /* Takes what the agent before this one had in its table. It holds until syncd reports, so a restart
  * makes no node believe that it is alone. */
-void hf_peers_adopt(struct hf_peers *peers, const struct hf_cluster *former);
+void hf_peers_take_over(struct hf_peers *peers, const char *instance);
 
 /* Takes syncd's report. The caller must then run a round of next hops and have the table written. 0
  * or a negative errno. */

@@ -46,8 +46,6 @@ struct hf_pools {
 	struct hf_memberships *memberships; /* which pools each backend is in */
 	bool forgotten[HF_MAX_BACKENDS];    /* to be removed from the slots */
 	uint32_t to_forget;		    /* of how many pools they still must be removed */
-	uint16_t heirs[HF_MAX_POOLS]; /* by a former agent's pool: its number here, plus 1; 0: none
-				       */
 	struct hf_service_ids service_ids;
 	struct hf_service_table *services; /* in force; NULL: none are yet */
 	struct hf_leaving leaving;	   /* removed services that drain; in `services`, too */
@@ -72,27 +70,10 @@ uint32_t hf_pools_missing(const struct hf_pools *pools, const struct hf_plan *pl
 /* Makes all tables before it puts the first one in force. */
 int hf_pools_apply(struct hf_pools *pools, const struct hf_plan *plan, struct hf_ms now);
 
-/* Takes a former agent's table of a pool, which had the number `former` there, so that the next
- * hf_pools_apply() remembers it. `slots` are mapped (dataplane/kernel_table.h), and belong to the
- * pools from now on. */
-void hf_pools_adopt(struct hf_pools *pools, const struct hf_config_pool *pool, uint16_t former,
-		    struct hf_slot *slots);
-
-/* The same for a pool that the configuration may not have. `table`: the descriptor of its slots. */
-void hf_pools_adopt_other(struct hf_pools *pools, uint16_t former, int table, struct hf_slot *slots,
-			  uint32_t size);
-
-/* Takes a service of a former agent that drains until `until`, after its pool. */
-void hf_pools_adopt_service(struct hf_pools *pools, const struct hf_service *service,
-			    struct hf_ms until);
-
-/* Takes a former agent's service table, after its pools, and frees it. */
-void hf_pools_adopt_table(struct hf_pools *pools, struct hf_service_table *table);
-
-/* Takes a backend's state in a pool of a former agent. If the backend leaves the pool (HF_LEAVES),
- * it does so until `until`. */
-void hf_pools_adopt_membership(struct hf_pools *pools, const struct hf_config_pool *pool,
-			       uint16_t backend, enum hf_standing standing, struct hf_ms until);
+/* Takes a former agent's tables, services and backends' states, so that the next hf_pools_apply()
+ * remembers them. Those that the configuration does not have drain from `now` on. */
+void hf_pools_take_over(struct hf_pools *pools, const char *instance,
+			const struct hf_config *config, struct hf_ms now);
 
 /* Begins to remove a backend that is gone from all slots that remember it, which must be done
  * before its id is given again. Each hf_pools_forget_some() does a part; false: all is done. */
