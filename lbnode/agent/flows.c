@@ -99,8 +99,7 @@ static void on_questions(uv_poll_t *poll, int status, int events)
 
 	(void)status;
 	(void)events;
-	hf_rings_take_questions(f->dataplane->rings, ask_owners, hf_take_claim_of_host, publish_pin,
-				f);
+	hf_rings_take_questions(&f->dataplane->rings);
 	hf_sync_client_flush(f->sync);
 }
 
@@ -136,7 +135,7 @@ static void on_held_readable(uv_poll_t *handle, int status, int events);
 static void on_hold_turn(uv_timer_t *handle)
 {
 	struct hf_flows *f = handle->data;
-	uint32_t taken = hf_rings_take_held(f->dataplane->rings, TURN_MOST, hold_fragment, f);
+	uint32_t taken = hf_rings_take_held(&f->dataplane->rings, TURN_MOST);
 
 	hf_hold_turn(&f->held, HF_MS(uv_now(handle->loop)), knows_datagram, run_fragment, f);
 	if (taken || f->held.count)
@@ -330,9 +329,14 @@ int hf_flows_open(struct hf_parts *p)
 int hf_flows_start(struct hf_parts *p)
 {
 	struct hf_flows *f = p->flows;
-	const struct hf_rings *rings = f->dataplane->rings;
+	struct hf_rings *rings = &f->dataplane->rings;
 	int err;
 
+	rings->hold = hold_fragment;
+	rings->ask = ask_owners;
+	rings->claim = hf_take_claim_of_host;
+	rings->publish = publish_pin;
+	rings->context = f;
 	uv_poll_init(p->loop, &f->questions, hf_rings_questions_fd(rings));
 	uv_poll_init(p->loop, &f->fragments, hf_rings_held_fd(rings));
 	uv_timer_init(p->loop, &f->held_turn);

@@ -344,8 +344,8 @@ int hf_settling_open(struct hf_parts *p)
 	s->pools = p->forwarding->pools;
 	s->backends = p->backends;
 	s->nodes = 1;
-	p->dataplane->rings->probe = take_return_probe;
-	p->dataplane->rings->probe_context = s;
+	p->dataplane->rings.probe = take_return_probe;
+	p->dataplane->rings.probe_context = s;
 	s->settled = &s->pools->settled;
 	s->hosts = &s->settled->hosts;
 	hf_key_derive(&p->keys->flow, HF_KEY_FLOW, &s->settled->key, sizeof(s->settled->key));

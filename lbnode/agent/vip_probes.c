@@ -273,8 +273,8 @@ int hf_vip_probes_open(struct hf_parts *p)
 	v->parts = p;
 	v->sender = randombytes_random();
 	hf_key_derive(&p->keys->flow, HF_KEY_FLOW, &v->key, sizeof(v->key));
-	p->dataplane->rings->vip_probe = take_vip_probe;
-	p->dataplane->rings->vip_probe_context = v;
+	p->dataplane->rings.vip_probe = take_vip_probe;
+	p->dataplane->rings.vip_probe_context = v;
 	return 0;
 }
 

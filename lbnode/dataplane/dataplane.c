@@ -89,6 +89,11 @@ static int set_map(struct bpf_map *map, uint32_t key, const void *value, size_t 
 	return err;
 }
 
+static int remove_entry(struct bpf_map *map, uint32_t key)
+{
+	return bpf_map__delete_elem(map, &key, sizeof(key), 0);
+}
+
 /* Without this, packets that devices refuse are lost without being counted. */
 static void watch_lost(struct hf_dataplane *dp)
 {
@@ -108,14 +113,6 @@ static void watch_lost(struct hf_dataplane *dp)
 		if (!dp->lost[i])
 			hf_warning("can't count what devices refuse to send: %s", strerror(errno));
 	}
-}
-
-static int open_rings(struct hf_dataplane *dp)
-{
-	dp->rings =
-		hf_rings_open(bpf_map__fd(dp->bpf->maps.held), bpf_map__fd(dp->bpf->maps.questions),
-			      bpf_map__fd(dp->bpf->maps.claims));
-	return dp->rings ? 0 : -ENOMEM;
 }
 
 static void copy_old_table(struct hf_dataplane *dp)
@@ -151,7 +148,9 @@ static int load(struct hf_dataplane *dp, const struct hf_dataplane_settings *set
 	if (!err)
 		err = map_flows(dp);
 	if (!err)
-		err = open_rings(dp);
+		err = hf_rings_open(&dp->rings, bpf_map__fd(dp->bpf->maps.held),
+				    bpf_map__fd(dp->bpf->maps.questions),
+				    bpf_map__fd(dp->bpf->maps.claims));
 	if (err)
 		return err;
 	take_old_table(dp, former);
@@ -178,7 +177,7 @@ void hf_dataplane_close(struct hf_dataplane *dp)
 	hf_resender_close(&dp->resender);
 	for (size_t i = 0; i < sizeof(dp->lost) / sizeof(dp->lost[0]); i++)
 		bpf_link__destroy(dp->lost[i]);
-	hf_rings_close(dp->rings);
+	hf_rings_close(&dp->rings);
 	lb_bpf__destroy(dp->bpf);
 	free(dp);
 }
@@ -202,9 +201,8 @@ int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane
 		return -ENOMEM;
 	dp->buckets = settings->buckets;
 	memcpy(dp->secret, settings->secret, sizeof(dp->secret));
-	err = hf_resender_open(&dp->resender);
-	if (!err)
-		err = hf_attachment_open(&dp->attachment, settings->instance);
+	hf_resender_open(&dp->resender);
+	err = hf_attachment_open(&dp->attachment, settings->instance);
 	if (!err) {
 		dp->took_over =
 			hf_takeover_open(settings->instance, &layout, &former, adopt, context);
@@ -316,13 +314,6 @@ void hf_dataplane_run_held(struct hf_dataplane *dp, const struct hf_held *fragme
 	hf_resend(&dp->resender, bpf_program__fd(dp->bpf->progs.holdfast_held), fragment);
 }
 
-int hf_dataplane_lend(struct hf_dataplane *dp, struct bpf_map *backends, struct bpf_map *nexthops)
-{
-	int err = bpf_map__reuse_fd(backends, bpf_map__fd(dp->bpf->maps.backends));
-
-	return err ? err : bpf_map__reuse_fd(nexthops, bpf_map__fd(dp->bpf->maps.nexthops));
-}
-
 int hf_dataplane_set_backend(struct hf_dataplane *dp, uint16_t id, const struct hf_backend *backend)
 {
 	const uint32_t source = hf_address_hash(backend->source);
@@ -361,11 +352,9 @@ void hf_dataplane_clean_standings(struct hf_dataplane *dp,
 int hf_dataplane_set_quic_formats(struct hf_dataplane *dp, uint16_t pool,
 				  const struct hf_quic_formats *formats)
 {
-	__u32 key = pool;
-
 	if (formats)
-		return set_map(dp->bpf->maps.quic_formats, key, formats, sizeof(*formats));
-	return bpf_map__delete_elem(dp->bpf->maps.quic_formats, &key, sizeof(key), 0);
+		return set_map(dp->bpf->maps.quic_formats, pool, formats, sizeof(*formats));
+	return remove_entry(dp->bpf->maps.quic_formats, pool);
 }
 
 int hf_dataplane_set_cookie_format(struct hf_dataplane *dp, uint16_t pool,
@@ -476,24 +465,15 @@ int hf_dataplane_set_summary(struct hf_dataplane *dp, uint16_t pool, int table)
 	return set_map(dp->bpf->maps.summaries, pool, &table, sizeof(table));
 }
 
-int hf_dataplane_set_services(struct hf_dataplane *dp, int table)
+int hf_dataplane_set_services(struct hf_dataplane *dp, uint32_t which, int table)
 {
-	return set_map(dp->bpf->maps.services, HF_SERVICES_NOW, &table, sizeof(table));
-}
-
-int hf_dataplane_set_former_services(struct hf_dataplane *dp, int table)
-{
-	__u32 key = HF_SERVICES_FORMER;
-
-	return table < 0 ? bpf_map__delete_elem(dp->bpf->maps.services, &key, sizeof(key), 0)
-			 : set_map(dp->bpf->maps.services, key, &table, sizeof(table));
+	return table < 0 ? remove_entry(dp->bpf->maps.services, which)
+			 : set_map(dp->bpf->maps.services, which, &table, sizeof(table));
 }
 
 int hf_dataplane_remove_pool(struct hf_dataplane *dp, uint16_t id)
 {
-	__u32 key = id;
-
-	return bpf_map__delete_elem(dp->bpf->maps.pools, &key, sizeof(key), 0);
+	return remove_entry(dp->bpf->maps.pools, id);
 }
 
 int hf_dataplane_clear_service(struct hf_dataplane *dp, uint16_t id)

@@ -25,11 +25,11 @@
 #include "lbnode/dataplane/takeover.h"
 #include "lib/config/config.h"
 
-/* Others may use its fields, but only dataplane.c sets them. */
+/* Others may use its fields, but only dataplane.c sets them, except for the rings' callbacks. */
 struct hf_dataplane {
 	struct lb_bpf *bpf;
 	struct hf_attachment *attachment; /* its pins in bpffs and its links to interfaces */
-	struct hf_rings *rings;		  /* with fragments that must wait, questions and claims */
+	struct hf_rings rings;		  /* with fragments that must wait, questions and claims */
 	struct hf_resender resender;
 	bool took_over; /* a former agent's pins, and so the ids of its backends */
 	/* Mapped: */
@@ -130,21 +130,14 @@ void hf_dataplane_set_macs(struct hf_dataplane *dataplane, const uint64_t macs[H
 /* Lets next hops leave by the device. */
 int hf_dataplane_add_device(struct hf_dataplane *dataplane, uint32_t ifindex);
 
-/* Lets another program share the maps of backends and next hops. To be called before that program
- * is loaded. Errors are not logged. */
-struct bpf_map;
-int hf_dataplane_lend(struct hf_dataplane *dataplane, struct bpf_map *backends,
-		      struct bpf_map *nexthops);
-
 /* Puts tables (kernel_table.h) in force, each in one step. On return, no packet uses a former table
  * any more. From Linux 6.8 on, all tables together take only one of the kernel's grace periods,
  * some 13 ms. */
 int hf_dataplane_set_pools(struct hf_dataplane *dataplane, const uint32_t *ids, const int *tables,
 			   uint32_t count);
 int hf_dataplane_set_summary(struct hf_dataplane *dataplane, uint16_t pool, int table);
-int hf_dataplane_set_services(struct hf_dataplane *dataplane, int table);
-/* -1: there is none any more. */
-int hf_dataplane_set_former_services(struct hf_dataplane *dataplane, int table);
+/* `which`: HF_SERVICES_NOW or HF_SERVICES_FORMER. `table` -1: there is none any more. */
+int hf_dataplane_set_services(struct hf_dataplane *dataplane, uint32_t which, int table);
 /* Sets a service's traffic to 0, before another one gets its id. */
 int hf_dataplane_clear_service(struct hf_dataplane *dataplane, uint16_t id);
 int hf_dataplane_remove_pool(struct hf_dataplane *dataplane, uint16_t id);

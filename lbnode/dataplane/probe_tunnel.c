@@ -10,6 +10,8 @@
 #include "lbnode/bpf/probe_types.h"
 #include "lib/log.h"
 #include "lib/bpf/tc_filter.h"
+#include "lib/packet/siphash.h"
+#include "lb.skel.h"
 #include "probe.skel.h"
 
 #define INTERFACES 256
@@ -98,7 +100,11 @@ int hf_probe_tunnel_open(struct hf_probe_tunnel **tunnel, const char *instance,
 	t->instance = instance;
 	t->bpf = probe_bpf__open();
 	if (t->bpf)
-		err = hf_dataplane_lend(dataplane, t->bpf->maps.backends, t->bpf->maps.nexthops);
+		err = bpf_map__reuse_fd(t->bpf->maps.backends,
+					bpf_map__fd(dataplane->bpf->maps.backends));
+	if (!err)
+		err = bpf_map__reuse_fd(t->bpf->maps.nexthops,
+					bpf_map__fd(dataplane->bpf->maps.nexthops));
 	if (!err)
 		err = probe_bpf__load(t->bpf);
 	if (err) {

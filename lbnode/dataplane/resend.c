@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <linux/if_packet.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -14,27 +13,19 @@
 /* More than any outer headers add. */
 #define GROWTH_MAX 256
 
-int hf_resender_open(struct hf_resender *r)
+void hf_resender_open(struct hf_resender *r)
 {
-	r->fd = -1;
-	r->nexthop_count = 0;
-	r->nexthops = calloc(HF_MAX_BACKENDS, sizeof(*r->nexthops));
-	if (!r->nexthops)
-		return -ENOMEM;
 	r->fd = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0); /* only sends */
 	if (r->fd < 0)
 		hf_warning("can't open a packet socket: %s; fragments that arrive before their "
 			   "datagram's first one are lost; grant CAP_NET_RAW",
 			   strerror(errno));
-	return 0;
 }
 
 void hf_resender_close(struct hf_resender *r)
 {
 	if (r->fd >= 0)
 		close(r->fd);
-	free(r->nexthops);
-	r->nexthops = NULL;
 }
 
 void hf_resender_set_nexthop(struct hf_resender *r, uint32_t id, const struct hf_nexthop *nexthop)

@@ -12,14 +12,15 @@
 
 #include "lbnode/bpf/types.h"
 
+/* All zero at first. */
 struct hf_resender {
-	int fd;			     /* -1: fragments that come early are lost */
-	struct hf_nexthop *nexthops; /* by id, as the data plane has them */
+	int fd;					     /* -1: fragments that come early are lost */
+	struct hf_nexthop nexthops[HF_MAX_BACKENDS]; /* by id, as the data plane has them */
 	uint32_t nexthop_count;
 };
 
-/* Needs CAP_NET_RAW; without it a warning is logged, and nothing can be sent. 0 or -ENOMEM. */
-int hf_resender_open(struct hf_resender *resender);
+/* Needs CAP_NET_RAW; without it a warning is logged, and nothing can be sent. */
+void hf_resender_open(struct hf_resender *resender);
 void hf_resender_close(struct hf_resender *resender);
 
 void hf_resender_set_nexthop(struct hf_resender *resender, uint32_t id,

@@ -3,7 +3,6 @@
 
 #include <bpf/libbpf.h>
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "lib/log.h"
@@ -13,7 +12,7 @@ static int on_held_record(void *context, void *data, size_t size)
 	struct hf_rings *r = context;
 
 	if (size == sizeof(struct hf_held))
-		r->take(r->context, data);
+		r->hold(r->context, data);
 	return ++r->taken < r->most ? 0 : -EAGAIN; /* only ends the call */
 }
 
@@ -41,28 +40,20 @@ static int on_claim(void *context, void *data, size_t size)
 	return 0;
 }
 
-struct hf_rings *hf_rings_open(int held, int questions, int claims)
+int hf_rings_open(struct hf_rings *r, int held, int questions, int claims)
 {
-	struct hf_rings *r = calloc(1, sizeof(*r));
-
-	if (!r)
-		return NULL;
 	r->held = ring_buffer__new(held, on_held_record, r, NULL);
 	r->questions = ring_buffer__new(questions, on_question, r, NULL);
 	if (r->held && r->questions && ring_buffer__add(r->questions, claims, on_claim, r) == 0)
-		return r;
+		return 0;
 	hf_error("can't map the data plane's rings: %s", strerror(errno));
-	hf_rings_close(r);
-	return NULL;
+	return -ENOMEM;
 }
 
 void hf_rings_close(struct hf_rings *r)
 {
-	if (!r)
-		return;
 	ring_buffer__free(r->held);
 	ring_buffer__free(r->questions);
-	free(r);
 }
 
 int hf_rings_questions_fd(const struct hf_rings *r)
@@ -70,15 +61,8 @@ int hf_rings_questions_fd(const struct hf_rings *r)
 	return ring_buffer__epoll_fd(r->questions);
 }
 
-void hf_rings_take_questions(struct hf_rings *r,
-			     void (*ask)(void *context, const struct hf_question *question),
-			     void (*claim)(void *context, const struct hf_claimed *claim),
-			     void (*publish)(void *context, uint64_t digest), void *context)
+void hf_rings_take_questions(struct hf_rings *r)
 {
-	r->ask = ask;
-	r->claim = claim;
-	r->publish = publish;
-	r->context = context;
 	ring_buffer__consume(r->questions);
 }
 
@@ -87,12 +71,8 @@ int hf_rings_held_fd(const struct hf_rings *r)
 	return ring_buffer__epoll_fd(r->held);
 }
 
-uint32_t hf_rings_take_held(struct hf_rings *r, uint32_t most,
-			    void (*take)(void *context, const struct hf_held *fragment),
-			    void *context)
+uint32_t hf_rings_take_held(struct hf_rings *r, uint32_t most)
 {
-	r->take = take;
-	r->context = context;
 	r->taken = 0;
 	r->most = most;
 	ring_buffer__consume(r->held);

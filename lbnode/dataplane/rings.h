@@ -14,41 +14,35 @@
 
 struct hf_rings {
 	struct ring_buffer *held, *questions; /* claims are read with `questions` */
-	/* Probes that have come back, and probes for VIPs that have arrived, are taken with
-	 * questions. These must be set first. */
-	void (*probe)(void *context, const struct hf_return_probe *probe);
-	void *probe_context;
-	void (*vip_probe)(void *context, const struct hf_vip_probe *probe);
-	void *vip_probe_context;
-	/* During a call that takes from them: */
-	void (*take)(void *context, const struct hf_held *fragment);
+	/* Set by the caller before it takes anything. Pointers are valid during the call. publish()
+	 * means that other nodes need the pin of this digest at once. */
+	void (*hold)(void *context, const struct hf_held *fragment);
 	void (*ask)(void *context, const struct hf_question *question);
 	void (*claim)(void *context, const struct hf_claimed *claim);
 	void (*publish)(void *context, uint64_t digest);
 	void *context;
-	uint32_t taken, most;
+	/* The same for probes that have come back, and for probes for VIPs that have arrived. */
+	void (*probe)(void *context, const struct hf_return_probe *probe);
+	void *probe_context;
+	void (*vip_probe)(void *context, const struct hf_vip_probe *probe);
+	void *vip_probe_context;
+	uint32_t taken, most; /* during hf_rings_take_held() */
 };
 
-/* Maps the rings. The maps' descriptors stay the caller's. NULL: it failed, which is logged. */
-struct hf_rings *hf_rings_open(int held, int questions, int claims);
-/* NULL is fine. */
+/* Maps the rings. The maps' descriptors stay the caller's. 0 or -ENOMEM, logged. */
+int hf_rings_open(struct hf_rings *rings, int held, int questions, int claims);
+/* Also if that has failed. */
 void hf_rings_close(struct hf_rings *rings);
 
 /* Returns a descriptor that is readable while there are questions or claims. It belongs to the
  * rings. */
 int hf_rings_questions_fd(const struct hf_rings *rings);
-/* Calls ask() or claim() for each of them, with a pointer that is valid during the call. Calls
- * publish() if other nodes need the pin of this digest at once. */
-void hf_rings_take_questions(struct hf_rings *rings,
-			     void (*ask)(void *context, const struct hf_question *question),
-			     void (*claim)(void *context, const struct hf_claimed *claim),
-			     void (*publish)(void *context, uint64_t digest), void *context);
+/* Calls a function for each of them, and for each probe. */
+void hf_rings_take_questions(struct hf_rings *rings);
 
 /* The same for held fragments. */
 int hf_rings_held_fd(const struct hf_rings *rings);
-/* Calls take() for at most `most` fragments, and returns their number. */
-uint32_t hf_rings_take_held(struct hf_rings *rings, uint32_t most,
-			    void (*take)(void *context, const struct hf_held *fragment),
-			    void *context);
+/* Calls hold() for at most `most` fragments, and returns their number. */
+uint32_t hf_rings_take_held(struct hf_rings *rings, uint32_t most);
 
 #endif

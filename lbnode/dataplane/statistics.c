@@ -33,14 +33,6 @@ static uint64_t read_counter(struct source *s, uint32_t counter)
 	return sum;
 }
 
-static struct hf_traffic read_traffic(int map, uint32_t id)
-{
-	struct hf_traffic sum;
-
-	hf_percpu_read(map, id, (uint64_t *)&sum, sizeof(sum) / sizeof(uint64_t));
-	return sum;
-}
-
 static void show_flows(struct source *s)
 {
 	uint64_t count[HF_PIN_STATES + 1] = { 0 };
@@ -67,27 +59,25 @@ static void show_flows(struct source *s)
 	fprintf(s->out, s->json ? "}," : "");
 }
 
-static void show_counter(struct source *s, bool first, const char *upper, const char *text,
+static void show_counter(struct source *s, bool first, const struct hf_counter_info *info,
 			 unsigned long value)
 {
 	char name[HF_COUNTER_NAME];
 
-	hf_counter_name(upper, name);
+	hf_counter_name(info->name, name);
 	if (s->json)
 		fprintf(s->out, "%s\"%s\": %lu", first ? "" : ", ", name, value);
 	else
-		fprintf(s->out, "  %-22s %12lu  %s\n", name, value, text);
+		fprintf(s->out, "  %-22s %12lu  %s\n", name, value, info->text);
 }
 
 static void show_counters(struct source *s)
 {
 	fprintf(s->out, s->json ? "\n \"counters\": {" : "Packets\n");
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
-		show_counter(s, i == 0, hf_counter_info[i].name, hf_counter_info[i].text,
-			     read_counter(s, i));
+		show_counter(s, i == 0, &hf_counter_info[i], read_counter(s, i));
 	for (int i = 0; i < HF_FORMER_COUNTERS; i++)
-		show_counter(s, false, hf_former_counters[i].info.name,
-			     hf_former_counters[i].info.text,
+		show_counter(s, false, &hf_former_counters[i].info,
 			     read_counter(s, hf_former_counters[i].counter));
 	fprintf(s->out, s->json ? "}," : "");
 }
@@ -99,23 +89,25 @@ static void show_sharing(struct source *s)
 		__u64 value = 0;
 
 		bpf_map_lookup_elem(s->sharing, &i, &value);
-		show_counter(s, i == 0, hf_sharing_info[i].name, hf_sharing_info[i].text, value);
+		show_counter(s, i == 0, &hf_sharing_info[i], value);
 	}
 	fprintf(s->out, s->json ? "}," : "");
 }
 
-static void show_traffic(struct source *s, const struct hf_traffic *t)
+static void show_traffic(struct source *s, int map, uint32_t id)
 {
+	struct hf_traffic t;
+
+	hf_percpu_read(map, id, (uint64_t *)&t, sizeof(t) / sizeof(uint64_t));
 	fprintf(s->out,
 		s->json ? "\"packets\": %lu, \"bytes\": %lu, \"flows\": %lu}"
 			: " %12lu packets %15lu bytes %10lu flows\n",
-		(unsigned long)t->packets, (unsigned long)t->bytes, (unsigned long)t->flows);
+		(unsigned long)t.packets, (unsigned long)t.bytes, (unsigned long)t.flows);
 }
 
 static void show_service(struct source *s, const struct hf_service *service, bool first)
 {
 	const struct hf_prefix vips = hf_service_vips(service);
-	struct hf_traffic t = read_traffic(s->service_traffic, service->id);
 	const uint16_t first_port = ntohs(service->port), last_port = ntohs(service->last_port);
 	char text[HF_ADDRESS_TEXT], protocol[HF_PROTOCOL_TEXT], ports[HF_PORTS_TEXT];
 
@@ -129,7 +121,7 @@ static void show_service(struct source *s, const struct hf_service *service, boo
 			first ? "" : ",", protocol, text, first_port, last_port);
 	else
 		fprintf(s->out, "  %-7s %-43s %-11s", protocol, text, ports);
-	show_traffic(s, &t);
+	show_traffic(s, s->service_traffic, service->id);
 }
 
 static void show_services(struct source *s)
@@ -157,7 +149,6 @@ static void show_backend(struct source *s, uint32_t id, const struct hf_backend 
 	bool ipv4 = entry->encapsulation == HF_ENCAP_IPIP_OVER_IPV4 ||
 		    entry->encapsulation == HF_ENCAP_GUE_OVER_IPV4;
 	struct hf_address address = { .family = ipv4 ? 4 : 6 };
-	struct hf_traffic t = read_traffic(s->backend_traffic, id);
 	char text[HF_ADDRESS_TEXT];
 
 	memcpy(address.word, entry->address, sizeof(address.word));
@@ -167,7 +158,7 @@ static void show_backend(struct source *s, uint32_t id, const struct hf_backend 
 			first ? "" : ",", text, gue ? "gue" : "ipip");
 	else
 		fprintf(s->out, "  %-4s %-45s", gue ? "gue" : "ipip", text);
-	show_traffic(s, &t);
+	show_traffic(s, s->backend_traffic, id);
 }
 
 static void show_backends(struct source *s)

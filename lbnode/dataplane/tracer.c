@@ -6,15 +6,15 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "lbnode/bpf/outcome.h"
 #include "lbnode/bpf/types.h"
 #include "lib/log.h"
+#include "lib/time.h"
 #include "lb.skel.h"
 #include "trace.skel.h"
 
-#define PATIENCE_S 5 /* without this process the data plane stops tracing by then */
+#define PATIENCE_MS 5000 /* without this process the data plane stops tracing by then */
 
 struct hf_tracer {
 	struct lb_bpf *data_plane;
@@ -36,11 +36,7 @@ static int on_traced(void *context, void *data, size_t size)
 
 static void stay_awake(struct hf_tracer *t)
 {
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	*(volatile __u64 *)&t->bpf->bss->until =
-		(now.tv_sec + PATIENCE_S) * 1000000000ULL + (__u64)now.tv_nsec;
+	*(volatile __u64 *)&t->bpf->bss->until = (hf_now().ms + PATIENCE_MS) * 1000000;
 }
 
 static int load_tracer(struct hf_tracer *t, const struct hf_trace_filter *filter)

@@ -265,7 +265,7 @@ static int put_in_force(struct hf_pools *p, struct made *made, struct hf_ms now)
 	if (!err)
 		err = hf_pools_keep_former(p, made->service_table);
 	if (!err)
-		err = hf_dataplane_set_services(p->dataplane, made->services);
+		err = hf_dataplane_set_services(p->dataplane, HF_SERVICES_NOW, made->services);
 	if (!err) {
 		free(p->services);
 		free(p->adopted);

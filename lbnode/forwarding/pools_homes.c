@@ -22,7 +22,8 @@ int hf_pools_keep_former(struct hf_pools *p, const struct hf_service_table *next
 	if (table < 0)
 		return table;
 	s->former = malloc(sizeof(*before));
-	err = s->former ? hf_dataplane_set_former_services(p->dataplane, table) : -ENOMEM;
+	err = s->former ? hf_dataplane_set_services(p->dataplane, HF_SERVICES_FORMER, table)
+			: -ENOMEM;
 	close(table);
 	if (s->former)
 		*s->former = *before;
@@ -74,7 +75,7 @@ uint64_t hf_pools_move_homes(struct hf_pools *p, uint64_t common)
 {
 	p->settled.backend_end = hf_backends_end(p->backends);
 	if (hf_settled_ends_former(&p->settled) &&
-	    !hf_dataplane_set_former_services(p->dataplane, -1)) {
+	    !hf_dataplane_set_services(p->dataplane, HF_SERVICES_FORMER, -1)) {
 		free(p->settled.former);
 		p->settled.former = NULL;
 	}
