@@ -22,6 +22,7 @@ struct hf_netlink {
 	struct mnl_socket *events;
 	struct mnl_socket *queries;
 	uint32_t sequence;
+	struct nlmsghdr request[16]; /* the header, and room for the rest */
 	char buffer[BUFFER];
 };
 
@@ -78,34 +79,30 @@ int hf_netlink_fd(const struct hf_netlink *nl)
 	return mnl_socket_get_fd(nl->events);
 }
 
-/* Sorts attributes by type, and skips types above `max`. */
-struct attributes {
-	const struct nlattr **table;
-	uint16_t max;
-};
-
-static int collect_attribute(const struct nlattr *attribute, void *data)
-{
-	struct attributes *a = data;
-
-	if (mnl_attr_get_type(attribute) <= a->max)
-		a->table[mnl_attr_get_type(attribute)] = attribute;
-	return MNL_CB_OK;
-}
-
+/* These sort attributes by type, and skip types above `max`. */
 static void parse(const struct nlmsghdr *message, size_t header, const struct nlattr **table,
 		  uint16_t max)
 {
-	struct attributes a = { table, max };
+	const struct nlattr *a;
 
-	mnl_attr_parse(message, header, collect_attribute, &a);
+	mnl_attr_for_each (a, message, header)
+		if (mnl_attr_get_type(a) <= max)
+			table[mnl_attr_get_type(a)] = a;
 }
 
 static void parse_nested(const struct nlattr *nest, const struct nlattr **table, uint16_t max)
 {
-	struct attributes a = { table, max };
+	const struct nlattr *a;
 
-	mnl_attr_parse_nested(nest, collect_attribute, &a);
+	mnl_attr_for_each_nested (a, nest)
+		if (mnl_attr_get_type(a) <= max)
+			table[mnl_attr_get_type(a)] = a;
+}
+
+/* 0 if the attribute is missing. */
+static uint32_t get_u32(const struct nlattr *attribute)
+{
+	return attribute ? mnl_attr_get_u32(attribute) : 0;
 }
 
 static bool get_address(const struct nlattr *attribute, uint8_t af, struct hf_address *address)
@@ -153,12 +150,9 @@ static int take_link(const struct nlmsghdr *message, struct hf_network *network)
 		return 0;
 	}
 	parse(message, sizeof(*info), a, IFLA_MAX);
-	if (a[IFLA_MTU])
-		link.mtu = mnl_attr_get_u32(a[IFLA_MTU]);
-	if (a[IFLA_LINK])
-		link.parent = mnl_attr_get_u32(a[IFLA_LINK]);
-	if (a[IFLA_MASTER])
-		link.master = mnl_attr_get_u32(a[IFLA_MASTER]);
+	link.mtu = get_u32(a[IFLA_MTU]);
+	link.parent = get_u32(a[IFLA_LINK]);
+	link.master = get_u32(a[IFLA_MASTER]);
 	if (a[IFLA_ADDRESS] && mnl_attr_get_payload_len(a[IFLA_ADDRESS]) == sizeof(link.mac))
 		memcpy(link.mac, mnl_attr_get_payload(a[IFLA_ADDRESS]), sizeof(link.mac));
 	if (a[IFLA_LINKINFO])
@@ -191,8 +185,7 @@ static int take_neighbour(const struct nlmsghdr *message, struct hf_network *net
 		memcpy(neighbour.mac, mnl_attr_get_payload(a[NDA_LLADDR]), sizeof(neighbour.mac));
 	else
 		neighbour.usable = false;
-	if (a[NDA_FLAGS_EXT])
-		neighbour.managed = mnl_attr_get_u32(a[NDA_FLAGS_EXT]) & NTF_EXT_MANAGED;
+	neighbour.managed = get_u32(a[NDA_FLAGS_EXT]) & NTF_EXT_MANAGED;
 	return hf_network_set_neighbour(network, &neighbour);
 }
 
@@ -264,10 +257,20 @@ static void drop_rest(struct mnl_socket *socket, char *buffer)
 		;
 }
 
-/* Sends a request and passes every answer to `take`. -EINTR: what is dumped has changed meanwhile.
- */
-static int ask_kernel(struct hf_netlink *nl, struct nlmsghdr *request, mnl_cb_t take, void *data)
+/* Begins nl->request. Returns its second header, of `length` bytes, all 0. */
+static void *begin_request(struct hf_netlink *nl, uint16_t type, uint16_t flags, size_t length)
 {
+	struct nlmsghdr *request = mnl_nlmsg_put_header(nl->request);
+
+	request->nlmsg_type = type;
+	request->nlmsg_flags = NLM_F_REQUEST | flags;
+	return mnl_nlmsg_put_extra_header(request, length);
+}
+
+/* Sends it, and passes every answer to `take`. -EINTR: what is dumped has changed meanwhile. */
+static int ask_kernel(struct hf_netlink *nl, mnl_cb_t take, void *data)
+{
+	struct nlmsghdr *request = nl->request;
 	unsigned int port = mnl_socket_get_portid(nl->queries);
 	ssize_t got;
 	int more = 1;
@@ -294,16 +297,10 @@ static int ask_kernel(struct hf_netlink *nl, struct nlmsghdr *request, mnl_cb_t 
 static int dump(struct hf_netlink *nl, uint16_t type, size_t length, uint8_t family, mnl_cb_t take,
 		void *data)
 {
-	/* ifinfomsg is the largest; the first byte of each is the family. */
-	char room[NLMSG_HDRLEN + sizeof(struct ifinfomsg)] __attribute__((aligned(8)));
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
-	uint8_t *header;
+	uint8_t *header = begin_request(nl, type, NLM_F_DUMP, length);
 
-	request->nlmsg_type = type;
-	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
-	header = mnl_nlmsg_put_extra_header(request, length);
-	*header = family;
-	return ask_kernel(nl, request, take, data);
+	*header = family; /* the first byte of each */
+	return ask_kernel(nl, take, data);
 }
 
 /* If links or neighbours change during a dump, it begins again. */
@@ -379,7 +376,7 @@ static int take_route(const struct nlmsghdr *message, void *data)
 	}
 	if (a[RTA_METRICS])
 		parse_nested(a[RTA_METRICS], metrics, RTAX_MAX);
-	route->mtu = metrics[RTAX_MTU] ? mnl_attr_get_u32(metrics[RTAX_MTU]) : 0;
+	route->mtu = get_u32(metrics[RTAX_MTU]);
 	cache = a[RTA_CACHEINFO] ? mnl_attr_get_payload(a[RTA_CACHEINFO]) : NULL;
 	answer->expires = cache && cache->rta_expires;
 	return MNL_CB_OK;
@@ -389,19 +386,14 @@ static int take_route(const struct nlmsghdr *message, void *data)
 static int ask_route(struct hf_netlink *nl, const struct hf_address *destination, uint32_t flags,
 		     struct route_answer *answer)
 {
-	char room[256] __attribute__((aligned(8)));
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
+	struct rtmsg *rt = begin_request(nl, RTM_GETROUTE, 0, sizeof(*rt));
 	uint32_t length = hf_address_length(destination->family);
-	struct rtmsg *rt;
 
-	request->nlmsg_type = RTM_GETROUTE;
-	request->nlmsg_flags = NLM_F_REQUEST;
-	rt = mnl_nlmsg_put_extra_header(request, sizeof(*rt));
 	rt->rtm_family = destination->family == 4 ? AF_INET : AF_INET6;
 	rt->rtm_dst_len = length * 8;
 	rt->rtm_flags = flags;
-	mnl_attr_put(request, RTA_DST, length, destination->word);
-	return ask_kernel(nl, request, take_route, answer);
+	mnl_attr_put(nl->request, RTA_DST, length, destination->word);
+	return ask_kernel(nl, take_route, answer);
 }
 
 int hf_netlink_route(struct hf_netlink *nl, const struct hf_address *destination,
@@ -426,21 +418,16 @@ int hf_netlink_route(struct hf_netlink *nl, const struct hf_address *destination
 int hf_netlink_manage(struct hf_netlink *nl, uint32_t ifindex, const struct hf_address *address,
 		      bool known)
 {
-	char room[256] __attribute__((aligned(8)));
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
-	struct ndmsg *nd;
+	const uint16_t flags = NLM_F_ACK | NLM_F_CREATE | (known ? NLM_F_REPLACE : NLM_F_EXCL);
+	struct ndmsg *nd = begin_request(nl, RTM_NEWNEIGH, flags, sizeof(*nd));
 	int err;
 
-	request->nlmsg_type = RTM_NEWNEIGH;
-	request->nlmsg_flags =
-		NLM_F_REQUEST | NLM_F_ACK | NLM_F_CREATE | (known ? NLM_F_REPLACE : NLM_F_EXCL);
-	nd = mnl_nlmsg_put_extra_header(request, sizeof(*nd));
 	nd->ndm_family = address->family == 4 ? AF_INET : AF_INET6;
 	nd->ndm_ifindex = ifindex;
 	nd->ndm_state = NUD_NONE;
-	mnl_attr_put(request, NDA_DST, hf_address_length(address->family), address->word);
-	mnl_attr_put_u32(request, NDA_FLAGS_EXT, NTF_EXT_MANAGED);
-	err = ask_kernel(nl, request, NULL, NULL);
+	mnl_attr_put(nl->request, NDA_DST, hf_address_length(address->family), address->word);
+	mnl_attr_put_u32(nl->request, NDA_FLAGS_EXT, NTF_EXT_MANAGED);
+	err = ask_kernel(nl, NULL, NULL);
 	return err == -EEXIST ? 0 : err;
 }
 
@@ -451,27 +438,22 @@ int hf_netlink_hold(struct hf_netlink *nl, uint32_t ifindex, const struct hf_add
 {
 	const struct ifa_cacheinfo life = { .ifa_valid = seconds };
 	uint32_t length = hf_address_length(address->family);
-	char room[256] __attribute__((aligned(8)));
-	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
-	struct ifaddrmsg *ifa;
+	const uint16_t flags = NLM_F_ACK | (seconds ? NLM_F_CREATE | NLM_F_REPLACE : 0);
+	struct ifaddrmsg *ifa =
+		begin_request(nl, seconds ? RTM_NEWADDR : RTM_DELADDR, flags, sizeof(*ifa));
 
-	request->nlmsg_type = seconds ? RTM_NEWADDR : RTM_DELADDR;
-	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
-	if (seconds)
-		request->nlmsg_flags |= NLM_F_CREATE | NLM_F_REPLACE;
-	ifa = mnl_nlmsg_put_extra_header(request, sizeof(*ifa));
 	ifa->ifa_family = address->family == 4 ? AF_INET : AF_INET6;
 	ifa->ifa_prefixlen = (uint8_t)(8 * length);
 	ifa->ifa_scope = address->family == 4 ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE;
 	ifa->ifa_index = ifindex;
-	mnl_attr_put(request, IFA_LOCAL, length, address->word);
-	mnl_attr_put(request, IFA_ADDRESS, length, address->word);
+	mnl_attr_put(nl->request, IFA_LOCAL, length, address->word);
+	mnl_attr_put(nl->request, IFA_ADDRESS, length, address->word);
 	if (seconds) {
-		mnl_attr_put_u32(request, IFA_FLAGS, IFA_F_NODAD | IFA_F_NOPREFIXROUTE);
-		mnl_attr_put(request, IFA_CACHEINFO, sizeof(life), &life);
-		mnl_attr_put_u8(request, IFA_PROTO, HELD);
+		mnl_attr_put_u32(nl->request, IFA_FLAGS, IFA_F_NODAD | IFA_F_NOPREFIXROUTE);
+		mnl_attr_put(nl->request, IFA_CACHEINFO, sizeof(life), &life);
+		mnl_attr_put_u8(nl->request, IFA_PROTO, HELD);
 	}
-	return ask_kernel(nl, request, NULL, NULL);
+	return ask_kernel(nl, NULL, NULL);
 }
 
 struct held {
@@ -529,8 +511,7 @@ static int take_default_route(const struct nlmsghdr *message, void *data)
 	if (rt->rtm_dst_len != 0 || rt->rtm_type != RTN_UNICAST)
 		return MNL_CB_OK;
 	parse(message, sizeof(*rt), a, RTA_MAX);
-	if (a[RTA_OIF])
-		add_interface(data, mnl_attr_get_u32(a[RTA_OIF]));
+	add_interface(data, get_u32(a[RTA_OIF]));
 	if (a[RTA_MULTIPATH]) {
 		const struct rtnexthop *hop = mnl_attr_get_payload(a[RTA_MULTIPATH]);
 		int left = mnl_attr_get_payload_len(a[RTA_MULTIPATH]);

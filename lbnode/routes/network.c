@@ -10,9 +10,9 @@
 
 struct hf_network {
 	struct hf_link *links;
-	uint32_t link_count, link_room;
+	uint32_t link_count;
 	struct hf_neighbour *neighbours;
-	uint32_t neighbour_count, neighbour_room;
+	uint32_t neighbour_count;
 };
 
 struct hf_network *hf_network_new(void)
@@ -27,22 +27,6 @@ void hf_network_delete(struct hf_network *network)
 	free(network->links);
 	free(network->neighbours);
 	free(network);
-}
-
-/* Room for one more; false without memory. */
-static bool reserve(void **array, uint32_t count, uint32_t *room, size_t size)
-{
-	uint32_t more = *room ? *room * 2 : 16;
-	void *grown;
-
-	if (count < *room)
-		return true;
-	grown = realloc(*array, more * size);
-	if (!grown)
-		return false;
-	*array = grown;
-	*room = more;
-	return true;
 }
 
 struct hf_link *hf_network_link(const struct hf_network *network, uint32_t ifindex)
@@ -68,10 +52,11 @@ int hf_network_set_link(struct hf_network *network, const struct hf_link *link)
 	struct hf_link *known = hf_network_link(network, link->ifindex);
 
 	if (!known) {
-		if (!reserve((void **)&network->links, network->link_count, &network->link_room,
-			     sizeof(*link)))
+		known = reallocarray(network->links, network->link_count + 1, sizeof(*known));
+		if (!known)
 			return -ENOMEM;
-		known = &network->links[network->link_count++];
+		network->links = known;
+		known += network->link_count++;
 	}
 	*known = *link;
 	return 0;
@@ -91,10 +76,12 @@ int hf_network_set_neighbour(struct hf_network *network, const struct hf_neighbo
 		hf_network_neighbour(network, neighbour->ifindex, &neighbour->address);
 
 	if (!known) {
-		if (!reserve((void **)&network->neighbours, network->neighbour_count,
-			     &network->neighbour_room, sizeof(*neighbour)))
+		known = reallocarray(network->neighbours, network->neighbour_count + 1,
+				     sizeof(*known));
+		if (!known)
 			return -ENOMEM;
-		known = &network->neighbours[network->neighbour_count++];
+		network->neighbours = known;
+		known += network->neighbour_count++;
 	}
 	*known = *neighbour;
 	return 0;
