@@ -15,7 +15,6 @@
 #include "lbnode/routes/listener.h"
 #include "lbnode/routes/path_echo.h"
 #include "lbnode/routes/path_search.h"
-#include "lib/keys.h"
 #include "lib/log.h"
 #include "lib/packet/digest.h"
 #include "lib/sockaddr.h"
@@ -167,22 +166,12 @@ static void take_echo(void *all, const struct hf_address *receiver, const void *
 }
 
 /* The flow's backend, as far as this node knows; HF_NO_BACKEND: it does not know. */
-static uint16_t find_backend_of(const struct hf_path_probes *all, const struct hf_path_flow *flow)
+static uint16_t find_backend_of(const struct hf_parts *p, const struct hf_packet *flow)
 {
-	struct hf_packet packet = {
-		.family = flow->family,
-		.protocol = flow->protocol,
-		.source_port = flow->source_port,
-		.destination_port = flow->destination_port,
-	};
-	struct hf_key key;
-	uint64_t pin;
+	const struct hf_pools *pools = p->forwarding->pools;
+	uint64_t pin = hf_sharing_pin_of(&p->flows->sharing, hf_digest(flow, pools->settled.key));
 
-	memcpy(packet.source, flow->source, sizeof(packet.source));
-	memcpy(packet.destination, flow->destination, sizeof(packet.destination));
-	hf_key_derive(&all->parts->keys->flow, HF_KEY_FLOW, &key, sizeof(key));
-	pin = hf_sharing_pin_of(&all->parts->flows->sharing, hf_digest(&packet, key));
-	return pin ? hf_pin_backend(pin) : hf_pools_home_of(all->parts->forwarding->pools, &packet);
+	return pin ? hf_pin_backend(pin) : hf_pools_home_of(pools, flow);
 }
 
 static void doubt_path(void *context, const struct hf_address *receiver, const void *message,
@@ -201,7 +190,7 @@ static void doubt_path(void *context, const struct hf_address *receiver, const v
 	}
 	if (all->reported++ >= REPORTS_WHILE)
 		return;
-	backend = find_backend_of(all, &news.flow);
+	backend = find_backend_of(all->parts, &news.flow);
 	if (hf_forwarding_is_doubted(all->parts->forwarding, &news, backend))
 		hf_path_search_hurry(&all->search[backend], now);
 }

@@ -2,8 +2,8 @@
 #include "lbnode/routes/path_echo.h"
 
 #include <arpa/inet.h>
+#include <linux/icmp.h>
 #include <netinet/icmp6.h>
-#include <netinet/ip_icmp.h>
 #include <sodium.h>
 #include <string.h>
 

@@ -89,11 +89,6 @@ static bool read_quoted_flow(const struct hf_packet *quoted, void *message, void
 	return hf_parse_quoted(&around, start, end, flow) == HF_PARSED_FLOW;
 }
 
-static bool same(const uint32_t a[4], const uint32_t b[4])
-{
-	return memcmp(a, b, 4 * sizeof(*a)) == 0;
-}
-
 bool hf_path_mtu_read(uint32_t family, const void *message, size_t length,
 		      const struct hf_address *receiver, struct hf_path_news *news)
 {
@@ -102,7 +97,8 @@ bool hf_path_mtu_read(uint32_t family, const void *message, size_t length,
 	uint32_t mtu = read_report(family, start, end, &p);
 
 	if (!mtu || !is_tunnel(hf_parse_quoted(&p, start, end, &quoted), &quoted) ||
-	    !same(quoted.source, family == 4 ? p.destination : receiver->word))
+	    memcmp(quoted.source, family == 4 ? p.destination : receiver->word,
+		   sizeof(quoted.source)) != 0)
 		return false;
 	quoted.family = family;
 	if (length_of(&quoted, start, end) <= mtu || !read_quoted_flow(&quoted, start, end, &flow))
@@ -112,13 +108,8 @@ bool hf_path_mtu_read(uint32_t family, const void *message, size_t length,
 		.destination.family = family,
 		.gue_port = quoted.protocol == IPPROTO_UDP ? ntohs(quoted.destination_port) : 0,
 		.mtu = mtu,
-		.flow = { .source_port = flow.source_port,
-			  .destination_port = flow.destination_port,
-			  .family = flow.family,
-			  .protocol = flow.protocol },
+		.flow = flow,
 	};
-	memcpy(news->flow.source, flow.source, sizeof(flow.source));
-	memcpy(news->flow.destination, flow.destination, sizeof(flow.destination));
 	memcpy(news->source.word, quoted.source, sizeof(quoted.source));
 	memcpy(news->destination.word, quoted.destination, sizeof(quoted.destination));
 	return true;

@@ -11,6 +11,7 @@
 #include <stdint.h>
 
 #include "lib/address.h"
+#include "lib/packet/parse.h"
 
 /* After ten minutes a larger size may be tried (RFC 1191 section 6.3, RFC 8201 section 4). */
 #define HF_PATH_MTU_MS 600000
@@ -19,13 +20,6 @@
 #define HF_PATH_MTU_LEAST4 1312
 #define HF_PATH_MTU_LEAST6 1332
 
-/* A client's packet: addresses and ports in network order, IPv4 addresses in word 0. */
-struct hf_path_flow {
-	uint32_t source[4], destination[4];
-	uint16_t source_port, destination_port;
-	uint8_t family, protocol;
-};
-
 struct hf_path_news {
 	struct hf_address source;      /* of the tunnel's packet: this node */
 	struct hf_address destination; /* the tunnel's other end */
@@ -33,7 +27,7 @@ struct hf_path_news {
 	uint16_t mtu;		       /* a multiple of 4, so that there are not too many of them */
 	/* The flow of the packet inside. Anyone can send such a message, and a client knows its own
 	 * flows. So it is only a reason to measure the path (path_search.h). */
-	struct hf_path_flow flow;
+	struct hf_packet flow;
 };
 
 /*
