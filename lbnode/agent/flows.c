@@ -180,9 +180,8 @@ void hf_flows_set_timeouts(struct hf_flows *f, const struct hf_config *c)
 static bool is_gone(void *context, uint16_t id)
 {
 	const struct hf_flows *f = context;
-	enum hf_backend_state state = hf_backends_record(f->backends, id)->state;
 
-	return state == HF_BACKEND_FREE || state == HF_BACKEND_GONE;
+	return !hf_backend_exists(hf_backends_record(f->backends, id));
 }
 
 static bool is_slot_doubtful(void *context, uint64_t digest, uint16_t backend)

@@ -98,7 +98,7 @@ static void probe_backend(struct hf_path_probes *all, uint16_t id)
 	const struct hf_backend_record *record = hf_backends_record(all->parts->backends, id);
 	uint16_t size;
 
-	if (record->state != HF_BACKEND_SERVING && record->state != HF_BACKEND_DRAINING)
+	if (!hf_backend_exists(record))
 		return;
 	if (!hf_forwarding_learnt(all->parts->forwarding, id))
 		all->full[id] = hf_forwarding_mtu(all->parts->forwarding, id);

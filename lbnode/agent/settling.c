@@ -53,11 +53,6 @@ struct hf_settling {
 	uint32_t rank, nodes; /* this one among those that serve; of 0 if only others do */
 };
 
-static const struct hf_config *config_of(const struct hf_settling *s)
-{
-	return hf_planner_plan(s->parts->planner)->config;
-}
-
 /* An address that the backend's tunnels come from. */
 static struct hf_address source_for(const struct hf_settling *s, uint16_t id)
 {
@@ -81,9 +76,10 @@ void hf_settling_connect(const struct hf_settling *s, struct hf_host_client *cli
 
 static void follow_tables(struct hf_settling *s)
 {
+	const struct hf_plan *plan = hf_planner_plan(s->parts->planner);
 	enum hf_accord accord = HF_TABLES_DIFFER;
 
-	if (s->sync->common_tables == hf_planner_plan(s->parts->planner)->digest)
+	if (s->sync->common_tables == plan->digest)
 		accord = s->sync->all_settle ? HF_TABLES_AGREE : HF_NODES_OUTDATED;
 	if (accord != s->hosts->accord || s->plans != hf_planner_count(s->parts->planner))
 		hf_hosts_change(s->hosts, accord, hf_now());
@@ -92,7 +88,7 @@ static void follow_tables(struct hf_settling *s)
 		hf_hosts_hurry(s->hosts);
 	s->all_settled = s->sync->all_settle;
 	s->plans = hf_planner_count(s->parts->planner);
-	s->hosts->patience = HF_MS(config_of(s)->timeouts.tcp_established_ms);
+	s->hosts->patience = HF_MS(plan->config->timeouts.tcp_established_ms);
 }
 
 /* The digest includes the tables', so that a late rumour can't pass for agreement. */
@@ -152,8 +148,7 @@ static void take_return_probe(void *context, const struct hf_return_probe *probe
 static bool follow_id(struct hf_settling *s, uint16_t id, struct hf_ms now)
 {
 	const struct hf_backend_record *record = hf_backends_record(s->backends, id);
-	const bool exists =
-		record->state == HF_BACKEND_SERVING || record->state == HF_BACKEND_DRAINING;
+	const bool exists = hf_backend_exists(record);
 
 	if (exists != (s->secret[id] != 0)) {
 		s->secret[id] = exists ? randombytes_random() | 1 : 0;

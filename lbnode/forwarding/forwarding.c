@@ -41,7 +41,7 @@ struct hf_forwarding *hf_forwarding_new(struct hf_dataplane *dataplane, struct h
 void hf_forwarding_set_interfaces(struct hf_forwarding *f, char *const *names, uint32_t count,
 				  bool is_generic)
 {
-	hf_nexthops_set_generic(f->nexthops, is_generic);
+	f->is_generic = is_generic;
 	f->interfaces = names;
 	f->interface_count = count;
 }
@@ -55,11 +55,6 @@ void hf_forwarding_delete(struct hf_forwarding *f)
 	free(f->nexthops);
 	hf_network_delete(f->network);
 	free(f);
-}
-
-static bool is_reached(const struct hf_backend_record *record)
-{
-	return record->state == HF_BACKEND_SERVING || record->state == HF_BACKEND_DRAINING;
 }
 
 static struct hf_prefix tunnel_source(const struct hf_forwarding *f, uint32_t family,
@@ -152,7 +147,7 @@ static int query_routes(struct hf_forwarding *f, bool all)
 		const struct hf_backend_record *record = hf_backends_record(f->backends, id);
 		int err;
 
-		if (!is_reached(record) || (!all && f->is_asked[id]))
+		if (!hf_backend_exists(record) || (!all && f->is_asked[id]))
 			continue;
 		err = hf_netlink_route(f->netlink, &record->address, &f->route[id]);
 		if (err) {
@@ -171,7 +166,7 @@ static int visit_backends(struct hf_forwarding *f,
 	int err = 0;
 
 	for (uint32_t id = 1; id < hf_backends_end(f->backends) && !err; id++)
-		if (is_reached(hf_backends_record(f->backends, id)))
+		if (hf_backend_exists(hf_backends_record(f->backends, id)))
 			err = visit(f, id);
 	return err;
 }
@@ -243,7 +238,7 @@ static int write_maps(struct hf_forwarding *f)
 	if (!err)
 		err = write_bond_members(f);
 	if (!err)
-		err = hf_nexthops_write(f->nexthops);
+		err = hf_nexthops_write(f->nexthops, f->is_generic);
 	if (!err)
 		err = visit_backends(f, write_backend);
 	if (!err)
@@ -271,12 +266,9 @@ static int write_standing(struct hf_forwarding *f, uint16_t id)
 static bool has_no_standing(void *context, uint16_t pool, uint16_t backend)
 {
 	const struct hf_forwarding *f = context;
-	const struct hf_memberships *all = f->pools->memberships;
-	const struct hf_membership *of = hf_memberships_first(all, backend);
 
-	while (of && of->pool != pool)
-		of = hf_memberships_next(all, of);
-	return !of || !hf_backends_record(f->backends, backend)->is_divided;
+	return !hf_memberships_find(f->pools->memberships, pool, backend) ||
+	       !hf_backends_record(f->backends, backend)->is_divided;
 }
 
 static int write_standings(struct hf_forwarding *f)
@@ -341,26 +333,17 @@ static bool is_about(const struct hf_forwarding *f, uint16_t id, const struct hf
 	uint16_t port = record->encapsulation == HF_CONFIG_GUE ? record->gue_port : 0;
 	struct hf_prefix source;
 
-	if (!is_reached(record) || port != news->gue_port ||
+	if (!hf_backend_exists(record) || port != news->gue_port ||
 	    !hf_address_equal(&record->address, &news->destination))
 		return false;
 	source = tunnel_source(f, record->address.family, &f->route[id]);
 	return hf_prefix_contains(&source, &news->source);
 }
 
-/* `mtu` 0: as the route says. */
-static void limit_path(struct hf_forwarding *f, uint16_t id, uint16_t mtu, struct hf_ms now)
-{
-	f->path[id].mtu = mtu;
-	f->path[id].until.ms = now.ms + HF_PATH_MTU_MS;
-	f->learnt = true;
-}
-
 bool hf_forwarding_is_doubted(const struct hf_forwarding *f, const struct hf_path_news *news,
 			      uint16_t id)
 {
-	return id != HF_NO_BACKEND && is_about(f, id, news) &&
-	       news->mtu < hf_nexthops_mtu(f->nexthops, f->written[id].nexthop);
+	return id != HF_NO_BACKEND && is_about(f, id, news) && news->mtu < hf_forwarding_mtu(f, id);
 }
 
 uint32_t hf_forwarding_mtu(const struct hf_forwarding *f, uint16_t backend)
@@ -371,14 +354,13 @@ uint32_t hf_forwarding_mtu(const struct hf_forwarding *f, uint16_t backend)
 void hf_forwarding_measured(struct hf_forwarding *f, uint16_t id, uint16_t mtu, bool is_told,
 			    struct hf_ms now)
 {
-	uint16_t former = f->path[id].mtu;
 	char text[HF_ADDRESS_TEXT];
 
-	if (mtu == former) {
-		f->path[id].until.ms = now.ms + HF_PATH_MTU_MS;
+	f->path[id].until.ms = now.ms + HF_PATH_MTU_MS;
+	if (mtu == f->path[id].mtu)
 		return;
-	}
-	limit_path(f, id, mtu, now);
+	f->path[id].mtu = mtu;
+	f->learnt = true;
 	hf_address_format(&hf_backends_record(f->backends, id)->address, text);
 	if (mtu && is_told)
 		hf_notice("a router reports that the path to backend %s carries packets of %u "
@@ -430,8 +412,7 @@ bool hf_forwarding_is_own(const struct hf_forwarding *f, uint16_t backend)
 
 bool hf_forwarding_reaches(const struct hf_forwarding *f, uint16_t backend)
 {
-	return backend != HF_NO_BACKEND &&
-	       hf_nexthops_mtu(f->nexthops, f->written[backend].nexthop);
+	return backend != HF_NO_BACKEND && hf_forwarding_mtu(f, backend);
 }
 
 const struct hf_lack *hf_forwarding_lacks(struct hf_forwarding *f, uint32_t *count)

@@ -34,6 +34,7 @@ struct hf_forwarding {
 	char *const *interfaces;	   /* on which packets arrive */
 	uint32_t ifindex[HF_MACS_MAX / 2]; /* theirs: a renamed one keeps its program */
 	uint32_t interface_count;
+	bool is_generic; /* the program runs on them in generic mode */
 	uint64_t macs[HF_MACS_MAX];
 	uint32_t backend_interface; /* ifindex; 0: this node is not a backend */
 	struct hf_route route[HF_MAX_BACKENDS];

@@ -14,13 +14,11 @@
 #define FRAME_MAX 3498 /* what fits into a page beside XDP's headroom and the kernel's own data */
 
 struct hop_entry {
-	uint32_t ifindex;
-	struct hf_address via;
-	uint32_t mtu;
-	bool used;    /* a backend's entry may name it */
-	bool claimed; /* in the current round */
-	bool missed;  /* it was not resolved when it was last written */
-	bool by_kernel, is_local;
+	struct hf_route route; /* its source does not matter */
+	bool used;	       /* a backend's entry may name it */
+	bool claimed;	       /* in the current round */
+	bool missed;	       /* it was not resolved when it was last written */
+	bool by_kernel;
 	struct hf_nexthop written;
 };
 
@@ -58,11 +56,6 @@ struct hf_nexthops *hf_nexthops_new(struct hf_dataplane *dataplane, struct hf_ne
 	return hops;
 }
 
-void hf_nexthops_set_generic(struct hf_nexthops *hops, bool is_generic)
-{
-	hops->is_generic = is_generic;
-}
-
 uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *route)
 {
 	uint32_t vacant = 0;
@@ -70,8 +63,9 @@ uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *rout
 	for (uint32_t i = 1; i < hops->count; i++) {
 		struct hop_entry *hop = &hops->entry[i];
 
-		if (hop->ifindex == route->ifindex && hop->mtu == route->mtu &&
-		    hop->is_local == route->is_local && hf_address_equal(&hop->via, &route->via)) {
+		if (hop->route.ifindex == route->ifindex && hop->route.mtu == route->mtu &&
+		    hop->route.is_local == route->is_local &&
+		    hf_address_equal(&hop->route.via, &route->via)) {
 			hop->claimed = true;
 			return i;
 		}
@@ -84,10 +78,7 @@ uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *rout
 		vacant = hops->count++;
 	}
 	hops->entry[vacant] = (struct hop_entry){
-		.ifindex = route->ifindex,
-		.via = route->via,
-		.mtu = route->mtu,
-		.is_local = route->is_local,
+		.route = *route,
 		.claimed = true,
 		.written = hops->entry[vacant].written,
 	};
@@ -98,7 +89,7 @@ static void log_hop(const struct hop_entry *hop, bool resolved)
 {
 	char text[HF_ADDRESS_TEXT];
 
-	hf_address_format(&hop->via, text);
+	hf_address_format(&hop->route.via, text);
 	if (resolved)
 		hf_notice("next hop %s is resolved", text);
 	else
@@ -153,52 +144,47 @@ bool hf_nexthops_look(struct hf_nexthops *hops)
  * route names. */
 static struct hf_nexthop plan_nexthop(struct hf_nexthops *hops, struct hop_entry *hop, uint32_t id)
 {
-	const struct hf_route route = {
-		.ifindex = hop->ifindex, .via = hop->via, .mtu = hop->mtu, .is_local = hop->is_local
-	};
-	struct hf_nexthop nexthop = hf_network_nexthop(hops->network, &route);
-	bool by_kernel;
+	struct hf_nexthop nexthop = hf_network_nexthop(hops->network, &hop->route);
 
-	if (nexthop.ifindex && hop->is_local)
+	if (nexthop.ifindex && hop->route.is_local)
 		nexthop.ifindex = HF_OWN_BACKEND | if_nametoindex(HF_HOST_LINK);
-	if (!nexthop.ifindex || hop->is_local)
+	if (!nexthop.ifindex || hop->route.is_local)
 		return nexthop;
-	by_kernel = !sends(hops, nexthop.ifindex, nexthop.mtu > FRAME_MAX);
-	hop->by_kernel = by_kernel;
-	if (by_kernel)
-		hf_dataplane_leave_to_kernel(hops->dataplane, id, hop->ifindex, &nexthop);
+	hop->by_kernel = !sends(hops, nexthop.ifindex, nexthop.mtu > FRAME_MAX);
+	if (hop->by_kernel)
+		hf_dataplane_leave_to_kernel(hops->dataplane, id, hop->route.ifindex, &nexthop);
 	return nexthop;
 }
 
 /* Makes the kernel keep a neighbour resolved. */
 static void manage(struct hf_nexthops *hops, const struct hop_entry *hop, bool is_known)
 {
-	int err = hf_netlink_manage(hops->netlink, hop->ifindex, &hop->via, is_known);
+	int err = hf_netlink_manage(hops->netlink, hop->route.ifindex, &hop->route.via, is_known);
 
 	if (err != -ENOBUFS || hops->is_full)
 		return;
 	hops->is_full = true;
 	hf_error("the kernel's table of neighbours is full, so packets to some next hops are "
 		 "dropped; `sysctl -w net.ipv%u.neigh.default.gc_thresh3=16384`",
-		 hop->via.family);
+		 hop->route.via.family);
 }
 
 static int write_hop(struct hf_nexthops *hops, uint32_t id)
 {
 	struct hop_entry *hop = &hops->entry[id];
 	const struct hf_neighbour *neighbour =
-		hf_network_neighbour(hops->network, hop->ifindex, &hop->via);
+		hf_network_neighbour(hops->network, hop->route.ifindex, &hop->route.via);
 	struct hf_nexthop nexthop = plan_nexthop(hops, hop, id);
 	int err = 0;
 
-	if (!hop->is_local && (!neighbour || (!neighbour->managed && !neighbour->permanent)))
+	if (!hop->route.is_local && (!neighbour || (!neighbour->managed && !neighbour->permanent)))
 		manage(hops, hop, neighbour != NULL);
 	if (nexthop.ifindex ? hop->missed : hop->written.ifindex != 0)
 		log_hop(hop, nexthop.ifindex != 0);
 	hop->missed = !nexthop.ifindex;
 	if (memcmp(&nexthop, &hop->written, sizeof(nexthop)) == 0)
 		return 0;
-	if (nexthop.ifindex && !hop->by_kernel && !hop->is_local)
+	if (nexthop.ifindex && !hop->by_kernel && !hop->route.is_local)
 		err = hf_dataplane_add_device(hops->dataplane, nexthop.ifindex);
 	if (!err)
 		err = hf_dataplane_set_nexthop(hops->dataplane, id, &nexthop);
@@ -207,10 +193,11 @@ static int write_hop(struct hf_nexthops *hops, uint32_t id)
 	return err;
 }
 
-int hf_nexthops_write(struct hf_nexthops *hops)
+int hf_nexthops_write(struct hf_nexthops *hops, bool is_generic)
 {
 	int err = 0;
 
+	hops->is_generic = is_generic;
 	for (uint32_t id = 1; id < hops->count && !err; id++)
 		if (hops->entry[id].claimed)
 			err = write_hop(hops, id);

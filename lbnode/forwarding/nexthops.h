@@ -24,16 +24,14 @@ struct hf_nexthops;
 struct hf_nexthops *hf_nexthops_new(struct hf_dataplane *dataplane, struct hf_netlink *netlink,
 				    const struct hf_network *network);
 
-/* In generic mode every device sends what XDP redirects to it, since the kernel does that. */
-void hf_nexthops_set_generic(struct hf_nexthops *hops, bool is_generic);
-
 /* Returns the entry of a route's next hop. HF_NO_NEXTHOP: the route leads nowhere, or there are no
  * more entries. */
 uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *route);
 
 /* Writes what has changed of the claimed next hops, and makes the kernel keep their neighbours
- * resolved. 0 or a negative errno, logged. */
-int hf_nexthops_write(struct hf_nexthops *hops);
+ * resolved. In generic mode every device sends what XDP redirects to it, since the kernel does
+ * that. 0 or a negative errno, logged. */
+int hf_nexthops_write(struct hf_nexthops *hops, bool is_generic);
 
 /* Ends the round: empties entries that nobody claimed. 0 or a negative errno, logged. */
 int hf_nexthops_release(struct hf_nexthops *hops);

@@ -140,57 +140,51 @@ bool hf_pools_forget_some(struct hf_pools *p)
 	return p->to_forget;
 }
 
-static const struct hf_slot *slot_of(const struct pool_slot *pool, uint32_t chooser)
+static const struct hf_slot *slot_of(const struct hf_pools *p, uint16_t pool, uint32_t chooser)
 {
-	return pool->slots ? &pool->slots[hf_slot(chooser, pool->size)] : NULL;
+	if (pool >= HF_MAX_POOLS || !p->pool[pool].slots)
+		return NULL;
+	return &p->pool[pool].slots[hf_slot(chooser, p->pool[pool].size)];
 }
 
-/* The slot of a pin's flow. NULL: there is none, or the client's address selects it, which a pin
- * does not have. */
-static const struct hf_slot *slot_of_pin(const struct hf_pools *p, uint16_t pool, uint64_t digest)
+/* The slot of a pin's flow in the first pool where the backend is its choice, or NULL. Pools in
+ * which the client's address selects the slot don't count, since a pin does not have that. */
+static const struct hf_slot *slot_of_pin(const struct hf_pools *p, uint64_t digest,
+					 uint16_t backend)
 {
-	return p->settled.pool[pool].is_by_client ? NULL
-						  : slot_of(&p->pool[pool], hf_chooser(digest));
+	const struct hf_membership *of = hf_memberships_first(p->memberships, backend);
+
+	for (; of; of = hf_memberships_next(p->memberships, of)) {
+		const struct hf_slot *slot = slot_of(p, of->pool, hf_chooser(digest));
+
+		if (slot && !p->settled.pool[of->pool].is_by_client && slot->backend == backend)
+			return slot;
+	}
+	return NULL;
 }
 
 bool hf_pools_is_exception(const struct hf_pools *p, uint64_t digest, uint16_t backend)
 {
-	const struct hf_membership *of = hf_memberships_first(p->memberships, backend);
-
-	for (; of; of = hf_memberships_next(p->memberships, of)) {
-		const struct hf_slot *slot = slot_of_pin(p, of->pool, digest);
-
-		if (slot && slot->backend == backend)
-			return false;
-	}
-	return true;
+	return !slot_of_pin(p, digest, backend);
 }
 
 bool hf_pools_is_doubtful(const struct hf_pools *p, uint64_t digest, uint16_t backend)
 {
-	const struct hf_membership *of = hf_memberships_first(p->memberships, backend);
+	const struct hf_slot *slot = slot_of_pin(p, digest, backend);
 
-	for (; of; of = hf_memberships_next(p->memberships, of)) {
-		const struct hf_slot *slot = slot_of_pin(p, of->pool, digest);
-
-		if (slot && slot->backend == backend)
-			return slot->previous != HF_NO_BACKEND;
-	}
-	return true;
+	return !slot || slot->previous != HF_NO_BACKEND;
 }
 
 uint16_t hf_pools_choice(const struct hf_pools *p, uint16_t pool, uint32_t chooser)
 {
-	const struct hf_slot *slot = pool < HF_MAX_POOLS ? slot_of(&p->pool[pool], chooser) : NULL;
+	const struct hf_slot *slot = slot_of(p, pool, chooser);
 
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
 uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_question *q, struct hf_ms now)
 {
-	const uint16_t pool = q->pool;
-	const struct hf_slot *slot =
-		pool < HF_MAX_POOLS ? slot_of(&p->pool[pool], q->chooser) : NULL;
+	const struct hf_slot *slot = slot_of(p, q->pool, q->chooser);
 
 	if (slot && q->state == HF_PIN_ADOPTED) {
 		const struct hf_backend_host *h =
@@ -208,7 +202,7 @@ uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_question *q, s
 	if (!p->has_history && now.ms - p->began.ms < HISTORY_MS)
 		return HF_NO_BACKEND;
 	if (!slot ||
-	    ((slot->doubt & HF_DOUBT_FRESH) && now.ms - p->pool[pool].changed.ms < UNSURE_MS))
+	    ((slot->doubt & HF_DOUBT_FRESH) && now.ms - p->pool[q->pool].changed.ms < UNSURE_MS))
 		return HF_NO_BACKEND;
 	return slot->backend;
 }
@@ -230,14 +224,13 @@ bool hf_pools_has_service(const struct hf_pools *p, uint16_t id)
 const struct hf_service *hf_pools_service_of(const struct hf_pools *p,
 					     const struct hf_config_service *service)
 {
-	const struct hf_service_table *table = p->services;
 	const struct hf_service key = hf_service_key(service);
 
-	return table ? hf_service_same(table, &key) : NULL;
+	return p->services ? hf_service_same(p->services, &key) : NULL;
 }
 
 const struct hf_slot *hf_pools_slot(const struct hf_pools *p, const struct hf_service *service,
 				    uint32_t chooser)
 {
-	return slot_of(&p->pool[service->pool], chooser);
+	return slot_of(p, service->pool, chooser);
 }

@@ -37,7 +37,8 @@ const struct hf_membership *hf_memberships_next(const struct hf_memberships *m,
 	return of->next ? &m->all[of->next] : NULL;
 }
 
-static bool is_in(const struct hf_memberships *m, uint16_t pool, uint16_t backend)
+const struct hf_membership *hf_memberships_find(const struct hf_memberships *m, uint16_t pool,
+						uint16_t backend)
 {
 	const struct hf_membership *of = hf_memberships_first(m, backend);
 
@@ -48,7 +49,7 @@ static bool is_in(const struct hf_memberships *m, uint16_t pool, uint16_t backen
 
 int hf_memberships_adopt(struct hf_memberships *m, const struct hf_membership *fresh)
 {
-	if (is_in(m, fresh->pool, fresh->backend))
+	if (hf_memberships_find(m, fresh->pool, fresh->backend))
 		return 0;
 	if (m->count + 1 >= m->room) {
 		uint32_t room = m->room ? m->room * 2 : 64;

@@ -63,6 +63,10 @@ const struct hf_membership *hf_memberships_first(const struct hf_memberships *me
 const struct hf_membership *hf_memberships_next(const struct hf_memberships *memberships,
 						const struct hf_membership *membership);
 
+/* NULL: the backend is not in the pool, and was not. */
+const struct hf_membership *hf_memberships_find(const struct hf_memberships *memberships,
+						uint16_t pool, uint16_t backend);
+
 /* Whether the backend's standing in one of its pools differs from `best`. */
 bool hf_memberships_differ(const struct hf_memberships *memberships, uint16_t backend,
 			   enum hf_standing best);

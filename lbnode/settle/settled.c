@@ -131,12 +131,10 @@ void hf_settled_configure(struct hf_settled *p, const struct hf_service_table *s
 
 bool hf_settled_is_member(const struct hf_settled *p, uint16_t pool, uint16_t backend)
 {
-	for (const struct hf_membership *of = hf_memberships_first(p->memberships, backend); of;
-	     of = hf_memberships_next(p->memberships, of))
-		if (of->pool == pool)
-			return of->standing != HF_HAS_LEFT;
+	const struct hf_membership *of = hf_memberships_find(p->memberships, pool, backend);
+
 	/* One without any pool was draining when this agent took over. */
-	return !hf_memberships_first(p->memberships, backend);
+	return of ? of->standing != HF_HAS_LEFT : !hf_memberships_first(p->memberships, backend);
 }
 
 /* Adds the backend to those that are tried in its pools. `lists`: only where homes may lag. */
