@@ -33,7 +33,7 @@ struct hf_ahead {
 		     const struct hf_config_error *error);
 	/* Choosing: */
 	const struct hf_plan *plan;
-	bool *missing; /* by pool of the plan */
+	bool missing[HF_CONFIG_POOLS_MAX]; /* by pool of the plan */
 	struct hf_choices *choices;
 	void (*chosen)(void *context);
 };
@@ -47,18 +47,10 @@ int hf_ahead_open(struct hf_parts *p)
 	return 0;
 }
 
-static void forget_choices(struct hf_ahead *a)
-{
-	hf_choices_delete(a->choices);
-	free(a->missing);
-	a->choices = NULL;
-	a->missing = NULL;
-}
-
 void hf_ahead_close(struct hf_parts *p)
 {
 	if (p->ahead)
-		forget_choices(p->ahead);
+		hf_choices_delete(p->ahead->choices);
 	free(p->ahead);
 	p->ahead = NULL;
 }
@@ -87,7 +79,8 @@ void hf_ahead_end(struct hf_ahead *a)
 	uint32_t count = a->waiter_count;
 
 	a->parts->forwarding->pools->ahead = NULL;
-	forget_choices(a);
+	hf_choices_delete(a->choices);
+	a->choices = NULL;
 	a->is_busy = false;
 	/* The first of them may begin a change, for which the others wait again. */
 	memcpy(waiters, a->waiters, sizeof(waiters));
@@ -160,15 +153,11 @@ static void on_choices_made(uv_work_t *work, int status)
 void hf_ahead_choose(struct hf_ahead *a, const struct hf_plan *plan, void (*done)(void *context),
 		     void *context)
 {
-	const struct hf_pools *pools = a->parts->forwarding->pools;
-	uint32_t count = 0;
+	const uint32_t count = hf_pools_missing(a->parts->forwarding->pools, plan, a->missing);
 
 	a->plan = plan;
 	a->chosen = done;
 	a->context = context;
-	a->missing = calloc(plan->config->pool_count + 1, sizeof(*a->missing));
-	if (a->missing)
-		count = hf_pools_missing(pools, plan, a->missing);
 	a->choices = count ? hf_choices_new(count) : NULL;
 	if (a->choices)
 		start_work(a, choose_missing, on_choices_made);

@@ -205,11 +205,9 @@ static void log_left_out(const struct hf_config *config, const uint32_t *left_ou
 static int apply_discovery(struct hf_planner *planner)
 {
 	const struct hf_config *config = planner->config;
-	uint32_t *left_out = calloc(config->pool_count + 1, sizeof(*left_out));
+	uint32_t left_out[HF_CONFIG_POOLS_MAX] = { 0 };
 	struct hf_all_members *members =
-		left_out ? hf_all_members_new(config, hf_discovery_lists(planner->discovery),
-					      left_out)
-			 : NULL;
+		hf_all_members_new(config, hf_discovery_lists(planner->discovery), left_out);
 	int err = members ? apply_members(planner, members) : -ENOMEM;
 
 	if (err) {
@@ -219,7 +217,6 @@ static int apply_discovery(struct hf_planner *planner)
 	} else {
 		log_left_out(config, left_out);
 	}
-	free(left_out);
 	return err;
 }
 

@@ -21,8 +21,8 @@ struct made_pool {
 };
 
 struct made {
-	uint16_t *pool_ids;
-	struct made_pool *pool;
+	uint16_t pool_ids[HF_CONFIG_POOLS_MAX];
+	struct made_pool pool[HF_CONFIG_POOLS_MAX];
 	int services;
 	struct hf_service_table *service_table; /* what is in it */
 	uint32_t pools;				/* how many are made */
@@ -39,8 +39,6 @@ static void unmake(struct made *made)
 	if (made->services >= 0)
 		close(made->services);
 	free(made->service_table);
-	free(made->pool_ids);
-	free(made->pool);
 }
 
 /* Whether the table in force has these choices already. Then no new one is made, since each
@@ -64,17 +62,6 @@ static void mark_named(struct hf_slot *slots, uint32_t size, bool is_named)
 			(slots[i].doubt & ~HF_DOUBT_IS_NAMED) | (is_named ? HF_DOUBT_IS_NAMED : 0);
 }
 
-/* Returns the table's descriptor, or a negative errno. */
-static int make_slots(const struct pool_slot *slot, const uint16_t *choices, uint32_t size,
-		      struct hf_slot **slots)
-{
-	int table = hf_kernel_table_of_slots(size, slots);
-
-	if (table >= 0)
-		hf_slots_remember(*slots, choices, slot->slots, size);
-	return table;
-}
-
 /* Whether the choices would be the same again. Their key tells this before they are made. */
 static bool is_as_before(const struct pool_slot *slot, uint64_t key)
 {
@@ -91,14 +78,14 @@ static int make_choices(const struct hf_pools *p, const struct pool_slot *slot,
 						hf_choices_find(p->ahead, to->key))
 			  : -ENOMEM;
 
-	if (err) {
+	if (err)
 		hf_error("can't build the table of pool %s: %s", pool->config->name,
 			 strerror(-err));
-	} else {
-		if (!has_choices(slot, choices))
-			err = to->table = make_slots(slot, choices, size, &to->slots);
-		if (to->slots)
-			mark_named(to->slots, size, to->is_named);
+	else if (!has_choices(slot, choices))
+		err = to->table = hf_kernel_table_of_slots(size, &to->slots);
+	if (to->slots) {
+		hf_slots_remember(to->slots, choices, slot->slots, size);
+		mark_named(to->slots, size, to->is_named);
 	}
 	free(choices);
 	return err < 0 ? err : 0;
@@ -177,22 +164,6 @@ static int make_services(struct hf_pools *p, const struct hf_config *config, str
 	return err;
 }
 
-static int make_tables(struct hf_pools *p, const struct hf_plan *plan, struct made *made,
-		       struct hf_ms now)
-{
-	const struct hf_config *config = plan->config;
-	int err = 0;
-
-	*made = (struct made){ .services = -1 };
-	made->pool_ids = calloc(config->pool_count, sizeof(*made->pool_ids));
-	made->pool = calloc(config->pool_count, sizeof(*made->pool));
-	if (!made->pool_ids || !made->pool)
-		return -ENOMEM;
-	for (uint32_t i = 0; i < config->pool_count && !err; i++)
-		err = make_pool(p, &plan->pools[i], made);
-	return err ? err : make_services(p, config, made, now);
-}
-
 static bool made_has(const struct made *made, uint16_t id)
 {
 	for (uint32_t i = 0; i < made->pools; i++)
@@ -227,20 +198,17 @@ static void pool_is_in_force(struct hf_pools *p, struct made *made, uint32_t i, 
 
 static int put_pools_in_force(struct hf_pools *p, struct made *made, struct hf_ms now)
 {
-	uint32_t *ids = calloc(made->pools + 1, sizeof(*ids)), count = 0;
-	int *tables = calloc(made->pools + 1, sizeof(*tables)), err = -ENOMEM;
+	uint32_t ids[HF_CONFIG_POOLS_MAX], count = 0;
+	int tables[HF_CONFIG_POOLS_MAX], err;
 
-	for (uint32_t i = 0; ids && tables && i < made->pools; i++) {
+	for (uint32_t i = 0; i < made->pools; i++) {
 		if (made->pool[i].table < 0)
 			continue;
 		ids[count] = made->pool_ids[i];
 		hf_summary_empty(p->settled.pool[ids[count]].summary);
 		tables[count++] = made->pool[i].table;
 	}
-	if (ids && tables)
-		err = hf_dataplane_set_pools(p->dataplane, ids, tables, count);
-	free(ids);
-	free(tables);
+	err = hf_dataplane_set_pools(p->dataplane, ids, tables, count);
 	for (uint32_t i = 0; i < made->pools && !err; i++)
 		pool_is_in_force(p, made, i, now);
 	return err;
@@ -285,16 +253,12 @@ static int compare_heirs(const void *a, const void *b)
 	return memcmp(a, b, sizeof(struct hf_heir));
 }
 
-/* Returns which pools have taken the place of which others, sorted and without duplicates. NULL: no
- * memory. */
-static struct hf_heir *find_heirs(const struct hf_pools *p, const struct made *made,
-				  uint32_t *count)
+/* Finds which pools have taken the place of which others, sorted and without duplicates. Returns
+ * their number. */
+static uint32_t find_heirs(const struct hf_pools *p, const struct made *made, struct hf_heir *heirs)
 {
-	struct hf_heir *heirs = calloc(HF_MAX_SERVICES + HF_MAX_POOLS, sizeof(*heirs));
-	uint32_t found = 0, i;
+	uint32_t found = 0, count = 0, i;
 
-	if (!heirs)
-		return NULL;
 	for (i = 0; i < made->pools; i++)
 		heirs[found++] = (struct hf_heir){ made->pool_ids[i], made->pool_ids[i] };
 	for (i = 0; p->services && i < HF_SERVICE_CELLS; i++) {
@@ -307,24 +271,28 @@ static struct hf_heir *find_heirs(const struct hf_pools *p, const struct made *m
 			heirs[found++] = (struct hf_heir){ s->pool, now->pool };
 	}
 	qsort(heirs, found, sizeof(*heirs), compare_heirs);
-	for (*count = i = 0; i < found; i++)
+	for (i = 0; i < found; i++)
 		if (i == 0 || compare_heirs(&heirs[i], &heirs[i - 1]) != 0)
-			heirs[(*count)++] = heirs[i];
-	return heirs;
+			heirs[count++] = heirs[i];
+	return count;
 }
 
 int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms now)
 {
-	struct hf_heir *heirs = NULL;
-	struct made made;
-	uint32_t count;
-	int err = make_tables(p, plan, &made, now);
+	struct hf_heir heirs[HF_CONFIG_POOLS_MAX + HF_SERVICE_CELLS];
+	struct made made = { .services = -1 };
+	uint32_t count = 0;
+	int err = 0;
 
+	for (uint32_t i = 0; i < plan->config->pool_count && !err; i++)
+		err = make_pool(p, &plan->pools[i], &made);
+	if (!err)
+		err = make_services(p, plan->config, &made, now);
 	if (!p->began.ms)
 		p->began = now;
 	if (!err) {
-		heirs = find_heirs(p, &made, &count);
-		err = heirs ? put_in_force(p, &made, now) : -ENOMEM;
+		count = find_heirs(p, &made, heirs);
+		err = put_in_force(p, &made, now);
 	}
 	if (!err)
 		hf_pools_configure_homes(p, plan->config, made.pool_ids);
@@ -333,7 +301,6 @@ int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms 
 	if (!err)
 		err = hf_memberships_apply(p->memberships, plan, made.pool_ids, p->backends, heirs,
 					   count, now);
-	free(heirs);
 	unmake(&made);
 	return err;
 }

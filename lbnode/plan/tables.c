@@ -181,11 +181,9 @@ void hf_service_ids_assign(struct hf_service_ids *ids, const struct hf_config *c
 int hf_service_table_build(struct hf_service_table *table, const struct hf_config *config,
 			   const uint16_t *service_ids, const uint16_t *pool_ids)
 {
-	const struct hf_config_service **services = calloc(config->service_count, sizeof(void *));
+	const struct hf_config_service *services[HF_MAX_SERVICES];
 	bool done = false;
 
-	if (!services)
-		return -ENOMEM;
 	for (uint32_t i = 0; i < config->service_count; i++)
 		services[i] = &config->services[i];
 	qsort(services, config->service_count, sizeof(void *), order_specific);
@@ -196,7 +194,6 @@ int hf_service_table_build(struct hf_service_table *table, const struct hf_confi
 		table->own6 = own(&config->node.source_ipv6);
 		done = add_all(table, config, services, service_ids, pool_ids);
 	}
-	free(services);
 	return done ? 0 : -ENOSPC;
 }
 
