@@ -47,13 +47,6 @@ static void on_board(void *context, struct hf_stamp clock, const struct hf_notic
 	hf_checking_settle(p->checking);
 }
 
-static const struct hf_board *get_board(void *context)
-{
-	const struct hf_parts *p = context;
-
-	return hf_health_board(p->health);
-}
-
 static void on_cluster(void *context, const struct hf_cluster_news *news)
 {
 	const struct hf_parts *p = context;
@@ -74,7 +67,8 @@ static void on_unknown(void *context, const struct hf_question *question, bool a
 int hf_syncd_news_start(struct hf_parts *p)
 {
 	const struct hf_sync_client_calls calls = {
-		on_syncd_connected, on_nodes, on_board, get_board, on_cluster, on_unknown, p
+		on_syncd_connected, on_nodes,	on_board, hf_health_board(p->health),
+		on_cluster,	    on_unknown, p
 	};
 
 	hf_sync_client_start(p->sync, p->loop, p->instance, &p->flows->sharing, &calls);

@@ -2,7 +2,6 @@
 #include "lbnode/sync/sync_client.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "lib/log.h"
@@ -12,15 +11,17 @@
 #include "proto/node.pb-c.h"
 #include "proto/notice.h"
 
-/* False: it can't be sent now. */
-static bool send_message(struct hf_sync_client *c, const Holdfast__ToSync *message)
-{
-	return hf_client_send(c->client, &message->base) == 0;
-}
+/* Sends a message whose body of the kind KIND is in this `field`. False: it can't be sent now. */
+#define SEND(c, KIND, field, body)                                                               \
+	(hf_client_send((c)->client,                                                             \
+			&(Holdfast__ToSync){                                                     \
+				.base = PROTOBUF_C_MESSAGE_INIT(&holdfast__to_sync__descriptor), \
+				.body_case = HOLDFAST__TO_SYNC__BODY_##KIND,                     \
+				.field = (body) }                                                \
+				 .base) == 0)
 
 static bool send_hello(struct hf_sync_client *c, bool first)
 {
-	Holdfast__ToSync message = HOLDFAST__TO_SYNC__INIT;
 	Holdfast__NodeHello hello = HOLDFAST__NODE_HELLO__INIT;
 
 	hello.protocol = HF_NODE_PROTOCOL;
@@ -31,17 +32,11 @@ static bool send_hello(struct hf_sync_client *c, bool first)
 	hello.can_announce = c->can_announce;
 	hello.lacks = c->lacks;
 	hello.homes = c->homes ? c->homes : 1;
-	message.body_case = first ? HOLDFAST__TO_SYNC__BODY_HELLO : HOLDFAST__TO_SYNC__BODY_STATE;
-	if (first)
-		message.hello = &hello;
-	else
-		message.state = &hello;
-	return send_message(c, &message);
+	return first ? SEND(c, HELLO, hello, &hello) : SEND(c, STATE, state, &hello);
 }
 
 static void flush_batch(struct hf_sync_client *c)
 {
-	Holdfast__ToSync message = HOLDFAST__TO_SYNC__INIT;
 	Holdfast__Export body = HOLDFAST__EXPORT__INIT;
 	uint8_t packed[HF_PACKED_SIZE(HF_CLIENT_BATCH)];
 
@@ -49,9 +44,7 @@ static void flush_batch(struct hf_sync_client *c)
 		return;
 	body.packed.data = packed;
 	body.packed.len = hf_aged_records_pack(c->batch, c->batch_count, packed);
-	message.body_case = HOLDFAST__TO_SYNC__BODY_EXPORT;
-	message.export = &body;
-	if (send_message(c, &message))
+	if (SEND(c, EXPORT, export, &body))
 		c->batch_count = 0;
 }
 
@@ -73,7 +66,6 @@ bool hf_sync_client_export(struct hf_sync_client *c, const struct hf_record *rec
 /* What can't be sent now will be asked again, by the flow's next packet. */
 static void flush_questions(struct hf_sync_client *c)
 {
-	Holdfast__ToSync message = HOLDFAST__TO_SYNC__INIT;
 	Holdfast__Ask body = HOLDFAST__ASK__INIT;
 	uint64_t digests[HF_ASKED_FLOWS];
 	uint8_t packed[HF_ASKED_FLOWS * HF_PACKED_DIGEST];
@@ -86,9 +78,7 @@ static void flush_questions(struct hf_sync_client *c)
 	body.ticket = asked->ticket;
 	body.digests.data = packed;
 	body.digests.len = hf_digests_pack(digests, asked->count, packed);
-	message.body_case = HOLDFAST__TO_SYNC__BODY_ASK;
-	message.ask = &body;
-	if (send_message(c, &message))
+	if (SEND(c, ASK, ask, &body))
 		c->sharing->counters[HF_SHARING_FLOWS_ASKED] += asked->count;
 	else
 		hf_asking_end(asked);
@@ -104,14 +94,11 @@ void hf_sync_client_ask(struct hf_sync_client *c, const struct hf_question *ques
 
 static bool send_notices(struct hf_sync_client *c, Holdfast__Notice **list, uint32_t count)
 {
-	Holdfast__ToSync message = HOLDFAST__TO_SYNC__INIT;
 	Holdfast__Post body = HOLDFAST__POST__INIT;
 
 	body.notices = list;
 	body.n_notices = count;
-	message.body_case = HOLDFAST__TO_SYNC__BODY_POST;
-	message.post = &body;
-	return !count || send_message(c, &message);
+	return !count || SEND(c, POST, post, &body);
 }
 
 void hf_sync_client_post(struct hf_sync_client *c, const struct hf_notice *notice)
@@ -126,14 +113,13 @@ void hf_sync_client_post(struct hf_sync_client *c, const struct hf_notice *notic
 
 static void post_all(struct hf_sync_client *c)
 {
-	const struct hf_board *board = c->calls.all(c->calls.context);
 	Holdfast__Notice messages[HF_CLIENT_NOTICES], *list[HF_CLIENT_NOTICES];
 	const struct hf_notice *notice;
 	uint64_t cursor = 0;
 	uint32_t count = 0;
 	bool sent = true;
 
-	while (sent && (notice = hf_board_next(board, &cursor))) {
+	while (sent && (notice = hf_board_next(c->calls.all, &cursor))) {
 		hf_notice_write(&messages[count], notice);
 		list[count] = &messages[count];
 		if (++count < HF_CLIENT_NOTICES)
@@ -277,44 +263,27 @@ static bool read_member(const Holdfast__NodeMember *from, struct hf_cluster_memb
 	return true;
 }
 
-/* The tables follow `news` in the same memory. */
-static void copy_tables(const Holdfast__Owners *owners, size_t bytes, struct hf_cluster_news *news)
-{
-	uint8_t *tables = (uint8_t *)(news + 1);
-
-	news->now = memcpy(tables, owners->now.data, bytes);
-	if (owners->previous.len)
-		news->previous = memcpy(tables + bytes, owners->previous.data, bytes);
-}
-
-/* The caller frees the result. NULL: the message can't be understood, which is logged, or there is
- * no memory. */
-static struct hf_cluster_news *read_owners(const Holdfast__Owners *owners)
+/* `news` points into the message. False: that can't be understood. */
+static bool read_owners(const Holdfast__Owners *owners, struct hf_cluster_news *news)
 {
 	size_t bytes = (size_t)HF_SHARDS * owners->replicas * sizeof(uint16_t);
-	struct hf_cluster_news *news;
 	bool good = owners->replicas && owners->now.len == bytes &&
 		    owners->n_members < HF_MAX_PEERS &&
 		    (!owners->previous.len || owners->previous.len == bytes);
 
-	if (!good) {
+	if (!good)
 		hf_error("syncd's table of owners is invalid: the previous one stays in force; do "
 			 "both programs have the same version?");
-		return NULL;
-	}
-	news = calloc(1, sizeof(*news) + 2 * bytes);
-	if (!news)
-		return NULL;
-	news->self = owners->self;
-	news->epoch = owners->epoch;
-	news->replicas = owners->replicas;
-	copy_tables(owners, bytes, news);
+	*news = (struct hf_cluster_news){
+		.self = owners->self,
+		.epoch = owners->epoch,
+		.replicas = owners->replicas,
+		.now = (const void *)owners->now.data,
+		.previous = owners->previous.len ? (const void *)owners->previous.data : NULL,
+	};
 	for (size_t i = 0; i < owners->n_members && good; i++)
 		good = read_member(owners->members[i], &news->member[news->member_count++]);
-	if (good)
-		return news;
-	free(news);
-	return NULL;
+	return good;
 }
 
 /* Fills in the nodes that check backends. Returns their number. */
@@ -330,20 +299,19 @@ static uint32_t list_checking(const Holdfast__Owners *owners, uint64_t nodes[HF_
 
 static void take_owners(struct hf_sync_client *c, const Holdfast__Owners *owners)
 {
-	struct hf_cluster_news *news = read_owners(owners);
+	struct hf_cluster_news news;
 	uint64_t nodes[HF_MAX_PEERS];
 
-	if (!news)
+	if (!read_owners(owners, &news))
 		return;
-	c->calls.cluster(c->calls.context, news);
-	c->status.owner = hf_cluster_owns(news);
-	c->status.others = hf_cluster_has_others(news);
+	c->calls.cluster(c->calls.context, &news);
+	c->status.owner = hf_cluster_owns(&news);
+	c->status.others = hf_cluster_has_others(&news);
 	c->status.gave_up = owners->gave_up;
 	c->status.ready = owners->ready;
 	c->status.common_tables = owners->ready ? owners->tables : 0;
 	c->status.common_homes = owners->homes;
 	c->status.all_settle = owners->settles;
-	free(news);
 	c->calls.nodes(c->calls.context, HF_STAMP(owners->clock), owners->self, nodes,
 		       list_checking(owners, nodes));
 }

@@ -25,8 +25,8 @@ struct hf_sync_client_calls {
 		      uint32_t count);
 	void (*board)(void *context, struct hf_stamp clock, const struct hf_notice *notices,
 		      uint32_t count);
-	/* Returns all notices, to be posted when syncd is back, or was too slow for some. */
-	const struct hf_board *(*all)(void *context);
+	/* All notices, to be posted when syncd is back, or was too slow for some. */
+	const struct hf_board *all;
 	/* The other nodes, and which flows each node owns. */
 	void (*cluster)(void *context, const struct hf_cluster_news *news);
 	/* No owner knows the flow; or, if not `all` of them have answered, none yet. */
