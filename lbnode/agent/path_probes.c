@@ -5,6 +5,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 
 #include "lbnode/agent/flows.h"
@@ -101,9 +102,7 @@ static void probe_backend(struct hf_path_probes *all, uint16_t id)
 	if (!hf_backend_exists(record))
 		return;
 	if (!hf_forwarding_learnt(all->parts->forwarding, id))
-		all->full[id] = hf_forwarding_mtu(all->parts->forwarding, id);
-	if (all->full[id] > PACKET_MAX)
-		all->full[id] = PACKET_MAX;
+		all->full[id] = MIN(hf_forwarding_mtu(all->parts->forwarding, id), PACKET_MAX);
 	all->count++;
 	hf_path_search_after(&all->search[id], all->rest_ms, hf_now());
 	if (record->idle)
@@ -123,9 +122,7 @@ static void on_probe_turn(uv_timer_t *timer)
 	all->turn = (all->turn + 1) % TURNS;
 	if (all->turn)
 		return;
-	all->rest_ms = all->count * 1000 / LOOKS;
-	if (all->rest_ms < LOOK_MS)
-		all->rest_ms = LOOK_MS;
+	all->rest_ms = MAX(all->count * 1000 / LOOKS, LOOK_MS);
 	all->count = 0;
 }
 

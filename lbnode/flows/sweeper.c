@@ -3,6 +3,7 @@
 
 #include <stddef.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* Watched pins start at HF_PIN_IDLE_SILENT. From there to the end are 13 steps, and the first may
  * come at once. Firm pins have 6 of them, and weak ones 7 (bpf/pin.h). */
@@ -62,9 +63,8 @@ uint32_t hf_sweeper_quota(const struct hf_sweeper *s, uint16_t backend)
 	const int64_t others = (int64_t)(c->state[HF_PIN_ESTABLISHED] + c->state[HF_PIN_UDP] +
 					 c->state[HF_PIN_EMBRYONIC] - c->unproven + c->added) -
 			       c->backend[backend];
-	const int64_t half = (planned - (others > 0 ? others : 0)) / 2;
 
-	return half > planned / QUOTAS_AT_LEAST ? half : planned / QUOTAS_AT_LEAST;
+	return MAX((planned - MAX(others, 0)) / 2, planned / QUOTAS_AT_LEAST);
 }
 
 /* Whether pins that age in this way divide their idle counts between firm and weak ones. */
@@ -75,11 +75,9 @@ static bool is_divided(int age)
 
 static void begin_pass(struct hf_sweeper *s, struct hf_ms now)
 {
-	int64_t elapsed = now.ms - s->pass_began.ms, before = s->clock.ms;
+	const int64_t before = s->clock.ms;
 
-	if (elapsed > 2 * HF_SWEEP_PASS_MS)
-		elapsed = 2 * HF_SWEEP_PASS_MS;
-	s->clock.ms += elapsed;
+	s->clock.ms += MIN(now.ms - s->pass_began.ms, 2 * HF_SWEEP_PASS_MS);
 	s->pass_began = now;
 	for (int age = 0; age < HF_SWEEP_AGES; age++) {
 		int64_t timeout = s->timeout[age].ms;
@@ -225,12 +223,10 @@ bool hf_sweeper_turn(struct hf_sweeper *s, struct hf_ms now, const struct hf_swe
 
 bool hf_sweeper_slice(struct hf_sweeper *s, struct hf_ms now, const struct hf_sweep_view *view)
 {
-	uint32_t end = s->next + slice_size(s);
+	const uint32_t end = MIN(s->next + slice_size(s), s->count);
 
 	if (s->next == 0)
 		begin_pass(s, now);
-	if (end > s->count)
-		end = s->count;
 	for (uint32_t i = s->next; i < end; i++)
 		if (!is_empty(&s->buckets[i]))
 			sweep_bucket(s, i, view);

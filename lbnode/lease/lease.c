@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lbnode/bpf/service_key.h"
 
@@ -41,13 +42,11 @@ static void count_pool(const struct hf_plan *plan, uint32_t p, hf_lease_look loo
  * the configuration says otherwise. So it must not hide another service that lacks backends. */
 static int64_t spare(const struct hf_lease_vip *vip, bool announce_all_down)
 {
-	uint32_t have = vip->usable < vip->reachable ? vip->usable : vip->reachable;
-
 	if (!vip->open)
 		return INT64_MIN;
 	if (!vip->usable && vip->ways && announce_all_down)
 		return INT64_MAX;
-	return (int64_t)have - vip->needed;
+	return (int64_t)MIN(vip->usable, vip->reachable) - vip->needed;
 }
 
 static int order_lease(const void *a, const void *b)
@@ -72,9 +71,7 @@ static void name_service(const struct hf_config_service *service, char *text, si
 /* The greater number of nodes; 0 stands for all. */
 static uint32_t most_nodes(uint32_t a, uint32_t b)
 {
-	if (!a || !b)
-		return 0;
-	return a > b ? a : b;
+	return a && b ? MAX(a, b) : 0;
 }
 
 int hf_lease_fill(const struct hf_plan *plan, hf_lease_look look, void *context,

@@ -2,6 +2,7 @@
 #include "lbnode/settle/hosts.h"
 
 #include <errno.h>
+#include <sys/param.h>
 
 #define PROBE_MS      1000
 #define PROBES_MISSED 4
@@ -22,14 +23,9 @@
 #define USUAL_ENTRIES_A_MS  10
 #define URGENT_ENTRIES_A_MS 200
 
-static int64_t later_of(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
-
 static void spend(struct hf_ms *free_at, int64_t ms, struct hf_ms now)
 {
-	free_at->ms = later_of(free_at->ms, now.ms - BURST_MS) + ms;
+	free_at->ms = MAX(free_at->ms, now.ms - BURST_MS) + ms;
 }
 
 void hf_hosts_change(struct hf_hosts *hosts, enum hf_accord accord, struct hf_ms now)
@@ -151,8 +147,7 @@ void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe
 	const bool has_started = ticket != h->ticket || (probe->list_port && !h->port);
 
 	h->missed = 0;
-	if (h->probe_at.ms > now.ms + PROBE_MS)
-		h->probe_at.ms = now.ms + PROBE_MS;
+	h->probe_at.ms = MIN(h->probe_at.ms, now.ms + PROBE_MS);
 	/* Sockets may have become hidden, and no list comes that would tell. */
 	if (has_started || (changes != h->listed_changes && (h->error || !probe->list_port)))
 		h->visible = 0;
@@ -188,7 +183,7 @@ bool hf_hosts_take_list(struct hf_hosts *hosts, uint16_t id, struct hf_list_requ
 		!h->list_at.ms || (h->is_awaited && is_calm && h->asked != hosts->period);
 
 	if (!h->port || h->is_listing || now.ms < h->rested_at.ms ||
-	    (!is_urgent && now.ms < later_of(h->list_at.ms, hosts->lists_free_at.ms)))
+	    (!is_urgent && now.ms < MAX(h->list_at.ms, hosts->lists_free_at.ms)))
 		return false;
 	*r = (struct hf_list_request){ .version = h->returns, .ticket = h->ticket };
 	/* Old enough to be shared with other nodes, but not the same as last time. */
@@ -248,15 +243,14 @@ void hf_hosts_listed(struct hf_hosts *hosts, uint16_t id, const struct hf_list_r
 		     const struct hf_list_result *r, struct hf_ms now)
 {
 	struct hf_backend_host *h = &hosts->host[id];
-	const int64_t rest = r->entries / URGENT_ENTRIES_A_MS;
 
 	h->is_listing = false;
 	h->error = r->error;
-	h->rested_at.ms = now.ms + (rest < RETRY_MS_MOST ? rest : RETRY_MS_MOST);
+	h->rested_at.ms = now.ms + MIN(r->entries / URGENT_ENTRIES_A_MS, RETRY_MS_MOST);
 	if (h->list_at.ms && r->error)
 		h->list_at.ms = h->rested_at.ms + (h->has_listed ? PROBE_MS : SELDOM_MS);
 	else if (h->list_at.ms)
-		h->list_at.ms = now.ms + later_of(LIST_MS, r->entries / USUAL_ENTRIES_A_MS);
+		h->list_at.ms = now.ms + MAX(LIST_MS, r->entries / USUAL_ENTRIES_A_MS);
 	set_lists(hosts, h, !r->error && !request->only_services);
 	if (!r->error)
 		note_services(hosts, h, r, now);
