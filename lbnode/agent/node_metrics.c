@@ -26,13 +26,13 @@
 
 #define DROP "DROP_"
 
-/* "FLOWS_NEW" in a metric's name: holdfast_flows_new_total. */
-static const char *metric_name(const char *counter, char name[80])
+/* Puts "FLOWS_NEW" as holdfast_flows_new_total. */
+static void put_counter(FILE *out, const struct hf_counter_info *info, uint64_t value)
 {
-	char lower[HF_COUNTER_NAME];
+	char lower[HF_COUNTER_NAME], name[80];
 
-	snprintf(name, 80, "holdfast_%s_total", hf_counter_name(counter, lower));
-	return name;
+	snprintf(name, sizeof(name), "holdfast_%s_total", hf_counter_name(info->name, lower));
+	hf_metric(out, name, HF_METRIC_COUNTER, info->text, value);
 }
 
 static bool is_drop(uint32_t counter)
@@ -57,22 +57,15 @@ static void put_drops(const struct hf_dataplane *d, FILE *out)
 
 static void put_counters(struct hf_dataplane *d, FILE *out)
 {
-	const uint64_t *sharing = d->counters;
-	char name[80];
-
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
 		if (!is_drop(i))
-			hf_metric(out, metric_name(hf_counter_info[i].name, name),
-				  HF_METRIC_COUNTER, hf_counter_info[i].text,
-				  hf_dataplane_count(d, i));
+			put_counter(out, &hf_counter_info[i], hf_dataplane_count(d, i));
 	for (int i = 0; i < HF_FORMER_COUNTERS; i++)
-		hf_metric(out, metric_name(hf_former_counters[i].info.name, name),
-			  HF_METRIC_COUNTER, hf_former_counters[i].info.text,
-			  hf_dataplane_count(d, hf_former_counters[i].counter));
+		put_counter(out, &hf_former_counters[i].info,
+			    hf_dataplane_count(d, hf_former_counters[i].counter));
 	put_drops(d, out);
 	for (uint32_t i = 0; i < HF_SHARING_COUNTER_END; i++)
-		hf_metric(out, metric_name(hf_sharing_info[i].name, name), HF_METRIC_COUNTER,
-			  hf_sharing_info[i].text, sharing[i]);
+		put_counter(out, &hf_sharing_info[i], d->counters[i]);
 }
 
 static void put_flows(const struct hf_flows *f, FILE *out)
