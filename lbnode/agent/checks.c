@@ -5,7 +5,6 @@
 #include "lbnode/agent/planner.h"
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/forwarding/pools_homes.h"
 #include "lbnode/health/checking.h"
 #include "lbnode/keep/notices_file.h"
 #include "lbnode/plan/backends.h"

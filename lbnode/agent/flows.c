@@ -4,7 +4,6 @@
 #include "lbnode/agent/parts.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/forwarding/pools_homes.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/config/config.h"

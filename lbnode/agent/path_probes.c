@@ -11,7 +11,6 @@
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/forwarding/pools_homes.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/routes/listener.h"
 #include "lbnode/routes/path_echo.h"

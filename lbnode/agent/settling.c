@@ -11,7 +11,6 @@
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/readiness.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/forwarding/pools_homes.h"
 #include "lbnode/settle/listing.h"
 #include "lbnode/settle/probe_frame.h"
 #include "lbnode/sync/sync_client.h"

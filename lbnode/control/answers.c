@@ -14,7 +14,6 @@
 #include "lbnode/control/overrides.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/forwarding/pools_homes.h"
 #include "lbnode/health/cause.h"
 #include "lbnode/lease/lease_client.h"
 #include "lbnode/plan/plan.h"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/forwarding/pools_homes.h"
+/* Puts in force what settle/ decides about the pools' homes. */
+#include "lbnode/forwarding/pools.h"
 
 #include <errno.h>
 #include <stdlib.h>
