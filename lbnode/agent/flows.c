@@ -79,7 +79,7 @@ void hf_flows_unanswered(struct hf_flows *f, const struct hf_question *q, bool a
 	if (all && !q->is_fragment && !q->times)
 		choice = hf_pools_guess(pools, q, now);
 	if (choice == HF_NO_BACKEND && q->state == HF_PIN_UDP_NEW &&
-	    hf_guesses_unknown(&f->guesses, q, now) == HF_GUESS_CHOICE)
+	    hf_guesses_unknown(&f->guesses, q, now))
 		choice = hf_pools_choice(pools, q->pool, q->chooser);
 	if (choice != HF_NO_BACKEND)
 		hf_sharing_guess(&f->sharing, q->digest, choice, q->state);

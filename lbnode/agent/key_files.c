@@ -3,47 +3,45 @@
 
 #include <errno.h>
 #include <sodium.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "lib/groups.h"
 #include "lib/log.h"
 
-int hf_key_file_read(const struct hf_config *config, struct hf_key_ring *keys)
+static int read_ring(const char *path, struct hf_key_ring *keys)
 {
 	char why[512];
-	int err;
+	int err = hf_key_ring_read(path, keys, why, sizeof(why));
 
+	if (err)
+		hf_error("%s", why);
+	return err;
+}
+
+int hf_key_file_read(const struct hf_config *config, struct hf_key_ring *keys)
+{
 	if (config->cluster.insecure) {
 		hf_warning("cluster.insecure: the flow key is public, so anyone can create flows "
 			   "that collide in the flow table; for trials only");
 		hf_key_ring_insecure(keys);
 		return 0;
 	}
-	err = hf_key_ring_read(config->cluster.key_file, keys, why, sizeof(why));
-	if (err)
-		hf_error("%s", why);
-	return err;
+	return read_ring(config->cluster.key_file, keys);
 }
 
 int hf_key_file_read_again(const struct hf_config *config, const struct hf_key_ring *now,
 			   struct hf_key_ring *next)
 {
-	char why[512];
 	int err;
 
 	*next = *now;
 	if (config->cluster.insecure)
 		return 0;
-	err = hf_key_ring_read(config->cluster.key_file, next, why, sizeof(why));
-	if (!err && sodium_memcmp(&next->flow, &now->flow, sizeof(next->flow)) != 0) {
-		snprintf(why, sizeof(why), "the flow key in %s has changed, which needs a restart",
-			 config->cluster.key_file);
-		err = -EINVAL;
-	}
-	if (err)
-		hf_error("%s", why);
-	return err;
+	err = read_ring(config->cluster.key_file, next);
+	if (err || sodium_memcmp(&next->flow, &now->flow, sizeof(next->flow)) == 0)
+		return err;
+	hf_error("the flow key in %s has changed, which needs a restart", config->cluster.key_file);
+	return -EINVAL;
 }
 
 /* `key`: the key of the configuration that names the file. */

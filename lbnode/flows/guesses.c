@@ -15,16 +15,13 @@ static bool ask_again(struct hf_guesses *g, const struct hf_question *question, 
 	return true;
 }
 
-enum hf_guess hf_guesses_unknown(struct hf_guesses *g, const struct hf_question *question,
-				 struct hf_ms now)
+bool hf_guesses_unknown(struct hf_guesses *g, const struct hf_question *question, struct hf_ms now)
 {
 	if (question->is_fragment && question->times < HF_GUESS_FRAGMENTS) {
 		ask_again(g, question, now);
-		return HF_GUESS_NOT;
+		return false;
 	}
-	if (question->is_fragment)
-		return HF_GUESS_CHOICE;
-	return !question->times && ask_again(g, question, now) ? HF_GUESS_CHOICE : HF_GUESS_NOT;
+	return question->is_fragment || (!question->times && ask_again(g, question, now));
 }
 
 bool hf_guesses_next(struct hf_guesses *g, struct hf_ms now, struct hf_question *question)

@@ -34,13 +34,9 @@ struct hf_guesses {
 	uint32_t first, count;
 };
 
-/* Decides what becomes of a flow that no owner knows. */
-enum hf_guess {
-	HF_GUESS_NOT,	/* leave it as it is, for now or for good */
-	HF_GUESS_CHOICE /* pin it to its slot's choice */
-};
-enum hf_guess hf_guesses_unknown(struct hf_guesses *guesses, const struct hf_question *question,
-				 struct hf_ms now);
+/* Takes a flow that no owner knows. Returns whether it is to be pinned to its slot's choice now. */
+bool hf_guesses_unknown(struct hf_guesses *guesses, const struct hf_question *question,
+			struct hf_ms now);
 
 /* Takes the next question that is to be asked again. False: none is due. */
 bool hf_guesses_next(struct hf_guesses *guesses, struct hf_ms now, struct hf_question *question);

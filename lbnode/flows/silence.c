@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/mix.h"
 
@@ -31,16 +32,6 @@ const char *hf_reach_name(enum hf_reach reach)
 	static const char *const names[] = { "unknown", "arrive", "lost", "never arrived" };
 
 	return names[reach];
-}
-
-static bool has_bit(const uint8_t *bits, uint32_t place)
-{
-	return bits[place / 8] >> place % 8 & 1;
-}
-
-static void set_bit(uint8_t *bits, uint32_t place)
-{
-	bits[place / 8] |= 1 << place % 8;
 }
 
 static void clear_bits(struct hf_silence *s)
@@ -142,8 +133,8 @@ void hf_silence_set_nodes(struct hf_silence *s, uint64_t self, const uint64_t *o
 
 void hf_silence_arrived(struct hf_silence *s, uint16_t place)
 {
-	set_bit(s->here, place);
-	set_bit(s->heard, place);
+	setbit(s->here, place);
+	setbit(s->heard, place);
 	s->watched[place].share.is_hit = true;
 }
 
@@ -209,7 +200,7 @@ static void post_round(const struct hf_silence *s, const struct hf_silence_calls
 	post_bits(s, calls, KIND_ARRIVED, s->here, stamp);
 	for (uint32_t i = 0; i < s->count; i++) {
 		if (s->watched[i].is_filtered)
-			set_bit(filtered, i);
+			setbit(filtered, i);
 		has_filtered |= s->watched[i].is_filtered;
 	}
 	if (has_filtered)
@@ -251,7 +242,7 @@ static void count_share(struct hf_probe_share *share)
 		share->gap++;
 		return;
 	}
-	share->rounds += 1 + (share->gap < SHARE_MOST ? share->gap : SHARE_MOST);
+	share->rounds += 1 + MIN(share->gap, SHARE_MOST);
 	share->hits++;
 	share->gap = 0;
 	share->is_hit = false;
@@ -339,11 +330,11 @@ static uint32_t judge_vip(struct hf_silence *s, const struct hf_silence_calls *c
 	for (uint32_t i = first; i < end; i++) {
 		struct hf_watched *w = &s->watched[i];
 
-		if (has_bit(s->heard, i)) {
+		if (isset(s->heard, i)) {
 			count_arrival(w);
 		} else {
 			if (w->is_sent)
-				count_miss(w, calls, has_bit(s->filtered, i), now);
+				count_miss(w, calls, isset(s->filtered, i), now);
 			judge_service(w,
 				      s->do_all_post ? calls->doubt(calls->context, &w->service)
 						     : NOT_ALL_POST,

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "lbnode/bpf/service_table.h"
 #include "lbnode/plan/tables.h"
@@ -18,55 +17,43 @@ static bool is_served(const struct hf_service_table *table, const struct hf_serv
 	       hf_service_has_port(next, s->port) && hf_service_has_port(next, s->last_port);
 }
 
-static uint32_t count_services(const struct hf_service_table *table)
+int hf_leaving_add(struct hf_leaving *l, const struct hf_service *service, struct hf_ms until)
 {
-	uint32_t count = 0;
+	struct hf_left_service *left = reallocarray(l->all, l->count + 1, sizeof(*left));
 
-	for (uint32_t i = 0; table && i < HF_SERVICE_CELLS; i++)
-		count += table->cell[i].protocol != 0;
-	return count;
-}
-
-static void add_left(struct hf_leaving *l, const struct hf_service *service, struct hf_ms until)
-{
-	struct hf_left_service *left = &l->all[l->count++];
-
+	if (!left)
+		return -ENOMEM;
+	l->all = left;
+	left += l->count++;
 	*left = (struct hf_left_service){ *service, until };
 	left->service.is_leaving = 1;
 	/* Another service may have its id, so its traffic is not counted. */
 	left->service.id = HF_MAX_SERVICES;
-}
-
-void hf_leaving_add(struct hf_leaving *l, const struct hf_service *service, struct hf_ms until)
-{
-	struct hf_left_service *all = realloc(l->all, (l->count + 1) * sizeof(*all));
-
-	if (!all)
-		return;
-	l->all = all;
-	add_left(l, service, until);
+	return 0;
 }
 
 int hf_leaving_update(struct hf_leaving *l, const struct hf_service_table *former,
 		      struct hf_service_table *next, struct hf_ms now, struct hf_ms drain)
 {
 	const struct hf_ms end = HF_MS(now.ms + drain.ms);
-	struct hf_leaving still = { .all = calloc(l->count + count_services(former) + 1,
-						  sizeof(*still.all)) };
+	struct hf_leaving still = { .count = 0 };
+	int err = 0;
 
-	if (!still.all)
-		return -ENOMEM;
-	for (uint32_t i = 0; i < l->count; i++) {
+	for (uint32_t i = 0; i < l->count && !err; i++) {
 		const struct hf_ms until = l->all[i].until.ms < end.ms ? l->all[i].until : end;
 
 		if (now.ms < until.ms && !is_served(next, &l->all[i].service))
-			add_left(&still, &l->all[i].service, until);
+			err = hf_leaving_add(&still, &l->all[i].service, until);
 	}
-	for (uint32_t i = 0; former && i < HF_SERVICE_CELLS; i++) {
+	for (uint32_t i = 0; former && i < HF_SERVICE_CELLS && !err; i++) {
 		const struct hf_service *s = &former->cell[i];
 
 		if (s->protocol && !s->is_leaving && !is_served(next, s) && drain.ms)
-			add_left(&still, s, end);
+			err = hf_leaving_add(&still, s, end);
+	}
+	if (err) {
+		hf_leaving_clear(&still);
+		return err;
 	}
 	for (uint32_t i = 0; i < still.count; i++)
 		hf_service_table_add(next, &still.all[i].service);

@@ -27,9 +27,9 @@ struct hf_leaving {
  * `next`. Returns 0, or -ENOMEM with nothing changed. */
 int hf_leaving_update(struct hf_leaving *leaving, const struct hf_service_table *former,
 		      struct hf_service_table *next, struct hf_ms now, struct hf_ms drain);
-/* Adds a service that a former agent had. Without memory it is left out. */
-void hf_leaving_add(struct hf_leaving *leaving, const struct hf_service *service,
-		    struct hf_ms until);
+/* Adds a service that a former agent had. Returns 0 or -ENOMEM. */
+int hf_leaving_add(struct hf_leaving *leaving, const struct hf_service *service,
+		   struct hf_ms until);
 void hf_leaving_clear(struct hf_leaving *leaving);
 
 /* Whether one of the services needs the pool with this id. */

@@ -10,11 +10,11 @@ static void one_that_begins_is_pinned_at_once(void **state)
 	struct hf_question q = { .digest = 7 }, again;
 
 	(void)state;
-	assert_int_equal(hf_guesses_unknown(&g, &q, HF_MS(0)), HF_GUESS_CHOICE);
+	assert_true(hf_guesses_unknown(&g, &q, HF_MS(0)));
 	assert_false(hf_guesses_next(&g, HF_MS(HF_GUESS_HOLD_MS - 1), &again));
 	assert_true(hf_guesses_next(&g, HF_MS(HF_GUESS_HOLD_MS), &again));
 	assert_int_equal(again.digest, 7);
-	assert_int_equal(hf_guesses_unknown(&g, &again, HF_MS(0)), HF_GUESS_NOT);
+	assert_false(hf_guesses_unknown(&g, &again, HF_MS(0)));
 	assert_false(hf_guesses_next(&g, HF_MS(HF_NEVER), &again));
 }
 
@@ -25,11 +25,11 @@ static void fragments_wait_for_the_flows_own_node(void **state)
 
 	(void)state;
 	for (int i = 0; i < HF_GUESS_FRAGMENTS; i++) {
-		assert_int_equal(hf_guesses_unknown(&g, &q, HF_MS(now)), HF_GUESS_NOT);
+		assert_false(hf_guesses_unknown(&g, &q, HF_MS(now)));
 		now += HF_GUESS_HOLD_MS;
 		assert_true(hf_guesses_next(&g, HF_MS(now), &q));
 	}
-	assert_int_equal(hf_guesses_unknown(&g, &q, HF_MS(now)), HF_GUESS_CHOICE);
+	assert_true(hf_guesses_unknown(&g, &q, HF_MS(now)));
 	assert_false(hf_guesses_next(&g, HF_MS(HF_NEVER), &q));
 }
 
@@ -39,8 +39,8 @@ static void a_flood_has_no_guesses(void **state)
 
 	(void)state;
 	for (int i = 0; i < HF_GUESSES; i++)
-		assert_int_equal(hf_guesses_unknown(&g, &q, HF_MS(0)), HF_GUESS_CHOICE);
-	assert_int_equal(hf_guesses_unknown(&g, &q, HF_MS(0)), HF_GUESS_NOT);
+		assert_true(hf_guesses_unknown(&g, &q, HF_MS(0)));
+	assert_false(hf_guesses_unknown(&g, &q, HF_MS(0)));
 }
 
 int main(void)
