@@ -272,7 +272,7 @@ int hf_passive_open(struct hf_parts *p)
 
 int hf_passive_start(struct hf_parts *p)
 {
-	p->passive->reports = hf_reports_new(p->loop, p->settling);
+	p->passive->reports = hf_reports_new(p->settling);
 	return p->passive->reports ? 0 : -ENOMEM;
 }
 

@@ -35,7 +35,6 @@ struct report_fetch {
 };
 
 struct hf_reports {
-	uv_loop_t *loop;
 	const struct hf_settling *settling;
 	TAILQ_HEAD(, reporting_host) hosts;
 	uint32_t count;
@@ -68,13 +67,12 @@ static void on_report_ended(void *context, int err)
 	f->report = NULL;
 }
 
-struct hf_reports *hf_reports_new(uv_loop_t *loop, const struct hf_settling *settling)
+struct hf_reports *hf_reports_new(const struct hf_settling *settling)
 {
 	struct hf_reports *r = calloc(1, sizeof(*r));
 
 	if (!r)
 		return NULL;
-	r->loop = loop;
 	r->settling = settling;
 	TAILQ_INIT(&r->hosts);
 	for (struct report_fetch *f = r->fetch; f < r->fetch + AT_ONCE; f++)

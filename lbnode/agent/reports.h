@@ -4,15 +4,13 @@
 #ifndef HF_LBNODE_AGENT_REPORTS_H
 #define HF_LBNODE_AGENT_REPORTS_H
 
-#include <uv.h>
-
 #include "lib/service_report.h"
 
 struct hf_reports;
 struct hf_settling;
 
 /* Returns NULL without memory. */
-struct hf_reports *hf_reports_new(uv_loop_t *loop, const struct hf_settling *settling);
+struct hf_reports *hf_reports_new(const struct hf_settling *settling);
 /* The loop must run between these two. */
 void hf_reports_stop(struct hf_reports *reports);
 void hf_reports_delete(struct hf_reports *reports);

@@ -115,28 +115,23 @@ static void watch_lost(struct hf_dataplane *dp)
 	}
 }
 
-static void copy_old_table(struct hf_dataplane *dp)
+/* A former agent's table of the same size is used as it is. One of another size is copied. */
+static void take_old_table(struct hf_dataplane *dp, const struct hf_former *former)
 {
 	const struct hf_flow_table flows = { dp->flows, dp->buckets };
 
-	if (dp->old.buckets)
-		hf_old_table_copy(&dp->old, flows, dp->marks);
-}
-
-/* Opens a former agent's table if it has another size. One of the same size is used as it is. */
-static void take_old_table(struct hf_dataplane *dp, const struct hf_former *former)
-{
-	if (former->flows < 0 || former->buckets == dp->buckets)
-		return;
-	if (hf_old_table_open(&dp->old, former->flows, former->marks, former->buckets))
+	if (former->buckets != dp->buckets &&
+	    hf_old_table_open(&dp->old, former->flows, former->marks, former->buckets))
 		hf_warning("can't map the flow table of the agent before this one: its flows go by "
 			   "their slots' choice, or by other nodes' records");
-	copy_old_table(dp);
+	hf_old_table_copy(&dp->old, flows, dp->marks);
+	if (former->version == 2)
+		hf_old_table_renew(flows);
 }
 
 void hf_dataplane_end_takeover(struct hf_dataplane *dp)
 {
-	copy_old_table(dp);
+	hf_old_table_copy(&dp->old, (struct hf_flow_table){ dp->flows, dp->buckets }, dp->marks);
 	hf_old_table_close(&dp->old);
 }
 
@@ -153,9 +148,8 @@ static int load(struct hf_dataplane *dp, const struct hf_dataplane_settings *set
 				    bpf_map__fd(dp->bpf->maps.claims));
 	if (err)
 		return err;
-	take_old_table(dp, former);
-	if (former->flows >= 0 && former->version == 2)
-		hf_old_table_renew((struct hf_flow_table){ dp->flows, settings->buckets });
+	if (former->flows >= 0)
+		take_old_table(dp, former);
 	watch_lost(dp);
 	memset(dp->bpf->bss->may_have_pin, HF_RANGE_SWEEPS, HF_PIN_RANGES);
 	err = set_map(dp->bpf->maps.layout, 0, &layout, sizeof(layout));

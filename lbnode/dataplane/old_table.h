@@ -21,7 +21,7 @@ int hf_old_table_open(struct hf_old_table *old, int flows, int marks, uint32_t c
 /* It may be called if nothing is open. */
 void hf_old_table_close(struct hf_old_table *old);
 
-/* Copies the pins that the table `to`, whose marks are `marks`, lacks. */
+/* Copies the pins that the table `to`, whose marks are `marks`, lacks; none if nothing is open. */
 void hf_old_table_copy(const struct hf_old_table *old, struct hf_flow_table to,
 		       struct hf_marks *marks);
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/flows/sweeper.h"
 
-#include <stddef.h>
 #include <string.h>
 #include <sys/param.h>
 

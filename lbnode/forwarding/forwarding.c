@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/forwarding/forwarding.h"
 
-#include <errno.h>
 #include <net/if.h>
 #include <sodium.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "lbnode/routes/network.h"
 #include "lbnode/plan/tables.h"

@@ -160,7 +160,6 @@ void hf_lease_client_start(struct hf_lease_client *c, uv_loop_t *loop, const cha
 	c->context = context;
 	uv_timer_init(loop, &c->timer);
 	c->timer.data = c;
-	c->started = true;
 }
 
 static void end_lease(struct hf_lease_client *c)
@@ -204,7 +203,7 @@ void hf_lease_client_set_speakers(struct hf_lease_client *c, const struct hf_clu
 
 void hf_lease_client_changed(struct hf_lease_client *c)
 {
-	if (c->started && (c->connected || (!c->client && c->lease_time.ms)) &&
+	if ((c->connected || (!c->client && c->lease_time.ms)) &&
 	    uv_timer_get_due_in(&c->timer) > GATHER_MS)
 		set_lease_timer(c, GATHER_MS);
 }
@@ -214,7 +213,6 @@ void hf_lease_client_stop(struct hf_lease_client *c)
 	end_lease(c);
 	hf_speakers_free(&c->speakers);
 	uv_close((uv_handle_t *)&c->timer, NULL);
-	c->started = false;
 }
 
 bool hf_lease_client_is_withdrawn(const struct hf_lease_client *c)

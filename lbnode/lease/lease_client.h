@@ -31,7 +31,6 @@ struct hf_lease_client {
 	uv_timer_t timer;	  /* of the next renewal */
 	struct hf_client *client; /* NULL: there is no lbbgp */
 	const char *instance;
-	bool started;
 	bool connected;
 	bool heard, withdrawn;	  /* what lbbgp has said on this connection, if it has */
 	struct hf_ms lease_time;  /* how long a lease lasts */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/plan/cluster.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <string.h>
 
