@@ -139,26 +139,20 @@ static void take_reply(struct hf_path_probes *all, const struct hf_path_echo *ec
 		hf_forwarding_measured(forwarding, echo->backend, limit, false, hf_now());
 }
 
-/* Takes a router's report that one of the pings was too big. */
-static void take_report(struct hf_path_probes *all, const struct hf_path_echo *echo)
-{
-	if (hf_path_search_told(&all->search[echo->backend], echo->size, echo->mtu, hf_now()))
-		hf_forwarding_measured(all->parts->forwarding, echo->backend, echo->mtu, true,
-				       hf_now());
-}
-
-static void take_echo(void *all, const struct hf_address *receiver, const void *message,
+static void take_echo(void *context, const struct hf_address *receiver, const void *message,
 		      size_t length)
 {
-	const uint8_t *key = ((const struct hf_path_probes *)all)->key;
+	struct hf_path_probes *all = context;
 	struct hf_path_echo echo;
 	enum hf_path_echo_says says =
-		hf_path_echo_read(receiver->family, key, message, length, &echo);
+		hf_path_echo_read(receiver->family, all->key, message, length, &echo);
 
-	if (says == HF_PATH_ECHO_TOO_BIG)
-		take_report(all, &echo);
-	else if (says == HF_PATH_ECHO_ANSWERED)
+	if (says == HF_PATH_ECHO_ANSWERED)
 		take_reply(all, &echo);
+	else if (says == HF_PATH_ECHO_TOO_BIG &&
+		 hf_path_search_told(&all->search[echo.backend], echo.size, echo.mtu, hf_now()))
+		hf_forwarding_measured(all->parts->forwarding, echo.backend, echo.mtu, true,
+				       hf_now());
 }
 
 /* The flow's backend, as far as this node knows; HF_NO_BACKEND: it does not know. */

@@ -40,21 +40,17 @@ void hf_readiness_set_informed(struct hf_readiness *r)
 	hf_lease_client_changed(r->parts->lease);
 }
 
-static void keep_drain(struct hf_node_drain *drain, const char *author, const char *reason)
-{
-	drain->at_ms = (uint64_t)time(NULL) * 1000;
-	snprintf(drain->author, sizeof(drain->author), "%s", author);
-	snprintf(drain->reason, sizeof(drain->reason), "%s", reason);
-}
-
 void hf_readiness_set_draining(struct hf_readiness *r, bool draining, const char *author,
 			       const char *reason)
 {
 	if (draining == r->draining)
 		return;
 	r->draining = draining;
-	if (draining)
-		keep_drain(&r->drain, author, reason);
+	if (draining) {
+		r->drain.at_ms = (uint64_t)time(NULL) * 1000;
+		snprintf(r->drain.author, sizeof(r->drain.author), "%s", author);
+		snprintf(r->drain.reason, sizeof(r->drain.reason), "%s", reason);
+	}
 	r->quiet_since = hf_now();
 	hf_sync_client_set_draining(r->parts->sync, draining);
 	hf_lease_client_changed(r->parts->lease);

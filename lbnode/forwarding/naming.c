@@ -29,13 +29,6 @@ static int put_format(struct hf_naming *n, uint16_t pool, const struct hf_quic_f
 	return hf_dataplane_set_quic_formats(n->dataplane, pool, formats);
 }
 
-static void remove_format(struct hf_naming *n, uint16_t pool)
-{
-	hf_dataplane_set_quic_formats(n->dataplane, pool, NULL);
-	free(n->formats[pool]);
-	n->formats[pool] = NULL;
-}
-
 static int put_formats(struct hf_naming *n, const struct hf_config *config,
 		       const uint16_t *pool_ids)
 {
@@ -52,9 +45,13 @@ static int put_formats(struct hf_naming *n, const struct hf_config *config,
 		err = put_format(n, pool_ids[i], &formats);
 		has[pool_ids[i]] = true;
 	}
-	for (uint32_t i = 0; i < HF_MAX_POOLS && !err; i++)
-		if (n->formats[i] && !has[i])
-			remove_format(n, i);
+	for (uint32_t i = 0; i < HF_MAX_POOLS && !err; i++) {
+		if (!n->formats[i] || has[i])
+			continue;
+		hf_dataplane_set_quic_formats(n->dataplane, i, NULL);
+		free(n->formats[i]);
+		n->formats[i] = NULL;
+	}
 	return err;
 }
 

@@ -10,14 +10,6 @@
 #define ANYWHERE6   0x20000000 /* 2000:: and on, likewise */
 #define MEMBERS_MAX 16
 
-static bool is_named(uint32_t ifindex, const uint32_t *named, uint32_t count)
-{
-	for (uint32_t i = 0; i < count; i++)
-		if (named[i] == ifindex)
-			return true;
-	return false;
-}
-
 /* Whether packets from the route's device pass one of the interfaces. */
 static bool is_behind(const struct hf_network *network, const struct hf_route *route,
 		      char *const *interfaces, uint32_t interface_count)
@@ -27,9 +19,13 @@ static bool is_behind(const struct hf_network *network, const struct hf_route *r
 	const uint32_t count =
 		2 + hf_network_members(network, devices[1], devices + 2, MEMBERS_MAX);
 
-	for (uint32_t i = 0; i < interface_count; i++)
-		if (is_named(if_nametoindex(interfaces[i]), devices, count))
-			return true;
+	for (uint32_t i = 0; i < interface_count; i++) {
+		const uint32_t ifindex = if_nametoindex(interfaces[i]);
+
+		for (uint32_t j = 0; j < count; j++)
+			if (devices[j] == ifindex)
+				return true;
+	}
 	return false;
 }
 
