@@ -6,28 +6,25 @@
 /* Each key encrypts one message. */
 static const uint8_t nonce[crypto_secretbox_NONCEBYTES];
 
-/* Hashes 32 bytes with the token as the key. `use` has 16 characters. */
-static void hash_with_token(const struct hf_join_token *token, const char *use, const uint8_t *in,
-			    uint8_t out[32])
+/* `use` has 16 characters. */
+static void hash_with_token(const struct hf_join_token *token, const char *use, const void *in,
+			    size_t length, uint8_t out[32])
 {
-	crypto_generichash_blake2b_salt_personal(out, 32, in, 32, token->bytes,
+	crypto_generichash_blake2b_salt_personal(out, 32, in, length, token->bytes,
 						 sizeof(token->bytes), NULL, (const uint8_t *)use);
 }
 
-struct hf_join_request hf_join_request(const struct hf_join_token *token,
-				       const uint8_t public_key[crypto_kx_PUBLICKEYBYTES])
+void hf_join_sign(const struct hf_join_token *token, struct hf_join_request *request)
 {
-	struct hf_join_request request;
-
-	memcpy(request.public_key, public_key, sizeof(request.public_key));
-	hash_with_token(token, "holdfast 1 proof", public_key, request.proof);
-	return request;
+	hash_with_token(token, "holdfast 1 proof", request, offsetof(struct hf_join_request, proof),
+			request->proof);
 }
 
 bool hf_join_is_invited(const struct hf_join_token *token, const struct hf_join_request *request)
 {
-	const struct hf_join_request right = hf_join_request(token, request->public_key);
+	struct hf_join_request right = *request;
 
+	hf_join_sign(token, &right);
 	return crypto_verify_32(right.proof, request->proof) == 0;
 }
 
@@ -40,7 +37,7 @@ bool hf_join_seal(const struct hf_join_token *token, const struct hf_join_pair *
 	if (crypto_kx_server_session_keys(unused, shared, own->public_key, own->secret_key,
 					  request->public_key) < 0)
 		return false;
-	hash_with_token(token, "holdfast 1 reply", shared, key);
+	hash_with_token(token, "holdfast 1 reply", shared, sizeof(shared), key);
 	crypto_secretbox_easy(mempcpy(reply, own->public_key, sizeof(own->public_key)),
 			      (const uint8_t *)text, length, nonce, key);
 	return true;
@@ -55,7 +52,7 @@ bool hf_join_open(const struct hf_join_token *token, const struct hf_join_pair *
 	    crypto_kx_client_session_keys(shared, unused, own->public_key, own->secret_key, reply) <
 		    0)
 		return false;
-	hash_with_token(token, "holdfast 1 reply", shared, key);
+	hash_with_token(token, "holdfast 1 reply", shared, sizeof(shared), key);
 	return crypto_secretbox_open_easy((uint8_t *)text, reply + crypto_kx_PUBLICKEYBYTES,
 					  length - crypto_kx_PUBLICKEYBYTES, nonce, key) == 0;
 }

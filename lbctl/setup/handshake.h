@@ -23,11 +23,13 @@ struct hf_join_pair {
 };
 
 struct hf_join_request {
-	uint8_t public_key[crypto_kx_PUBLICKEYBYTES], proof[32];
+	uint8_t public_key[crypto_kx_PUBLICKEYBYTES];
+	char host_name[64]; /* filled with 0 bytes, if it is shorter */
+	uint8_t proof[32];  /* covers all before it */
 };
 
-struct hf_join_request hf_join_request(const struct hf_join_token *token,
-				       const uint8_t public_key[crypto_kx_PUBLICKEYBYTES]);
+/* Fills in the proof. */
+void hf_join_sign(const struct hf_join_token *token, struct hf_join_request *request);
 
 bool hf_join_is_invited(const struct hf_join_token *token, const struct hf_join_request *request);
 

@@ -6,7 +6,7 @@
 #include "lbctl/command.h"
 #include "lib/config/config.h"
 
-/* Writes the sections `cluster` and `node` of a new node. */
+/* Writes the sections `cluster` and `node` of a new node, in this order. */
 void hf_host_write_head(FILE *out, const struct hf_config_cluster *cluster);
 
 /* Whether this is root, and the host has no configuration, or else just this one. */

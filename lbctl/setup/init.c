@@ -38,7 +38,8 @@ static bool read_endpoints(const struct hf_words *words, bool are_vips, struct e
 	return true;
 }
 
-static void write_pool(FILE *out, uint16_t port, const struct endpoint *backends, uint32_t count)
+static void write_port_pool(FILE *out, uint16_t port, const struct endpoint *backends,
+			    uint32_t count)
 {
 	char name[HF_ADDRESS_TEXT];
 
@@ -77,7 +78,7 @@ static bool write_from_options(FILE *out, const struct hf_context *c,
 	fputs("pools:\n", out);
 	for (const struct endpoint *v = vips; v < vips + c->vips.count; v++) {
 		if (!has_pool[v->port])
-			write_pool(out, v->port, backends, c->backends.count);
+			write_port_pool(out, v->port, backends, c->backends.count);
 		has_pool[v->port] = true;
 	}
 	return true;

@@ -26,7 +26,8 @@
 #define PATIENCE_S 10
 
 /* This node comes first: the route to the first seed determines the new node's address. */
-static void write_head(FILE *out, const struct hf_cluster *all, struct hf_config_cluster cluster)
+static void write_seeded_head(FILE *out, const struct hf_cluster *all,
+			      struct hf_config_cluster cluster)
 {
 	hf_address_format(&hf_cluster_local(all)->address, cluster.seeds[0].host);
 	cluster.seed_count = 1;
@@ -37,8 +38,30 @@ static void write_head(FILE *out, const struct hf_cluster *all, struct hf_config
 	hf_host_write_head(out, &cluster);
 }
 
+static bool is_taken(const struct hf_cluster *all, const char *name)
+{
+	const struct hf_node *n = hf_cluster_node(all, name);
+
+	return n && hf_node_can_ask(n);
+}
+
+/* Cloned machines have the same host name, but nodes must not. The name of a dead node is free. */
+static void write_name(FILE *out, const struct hf_cluster *all, const char *host_name)
+{
+	char name[HF_CONFIG_NAME_MAX + 1];
+	unsigned int number = 2;
+
+	snprintf(name, sizeof(name), "%.*s", HF_CONFIG_NAME_MAX, host_name);
+	if (!name[0] || !is_taken(all, name))
+		return;
+	while (is_taken(all, name))
+		snprintf(name, sizeof(name), "%.50s-%u", host_name, number++);
+	fprintf(out, "    name: \"%s\" # another node has this host's name\n", name);
+}
+
 /* Returns the key file, a 0 byte, and a configuration for a new node; or NULL, after an error. */
-static char *pack_files(const char *instance, struct hf_address *own, size_t *length)
+static char *pack_files(const char *instance, const char *host_name, struct hf_address *own,
+			size_t *length)
 {
 	struct hf_cluster *all = hf_gather(instance, HF_PART_FACTS, NULL);
 	const struct hf_node *here = hf_cluster_local(all);
@@ -58,7 +81,8 @@ static char *pack_files(const char *instance, struct hf_address *own, size_t *le
 
 		*own = here->address;
 		fwrite(keys, 1, strlen(keys) + 1, out);
-		write_head(out, all, config->cluster);
+		write_seeded_head(out, all, config->cluster);
+		write_name(out, all, host_name);
 		hf_sections_write(out, config->text, config->text_length,
 				  HF_SECTIONS_HOST | HF_SECTIONS_SHARED);
 		fclose(out);
@@ -71,7 +95,7 @@ static char *pack_files(const char *instance, struct hf_address *own, size_t *le
 	return files;
 }
 
-/* A connection is accepted only when its request has arrived, so no stranger can keep us waiting.
+/* A connection is accepted only when its request has arrived, so nobody can keep us waiting.
  */
 static int open_listener(const struct hf_address *own)
 {
@@ -95,7 +119,7 @@ static void answer(int fd, const char *instance, const struct hf_join_token *tok
 	struct hf_join_pair pair;
 	struct hf_address own;
 	size_t length = 0;
-	char *files = pack_files(instance, &own, &length);
+	char *files = pack_files(instance, request->host_name, &own, &length);
 	uint8_t *reply = hf_allocate(length + HF_JOIN_OVERHEAD, 1);
 
 	crypto_kx_keypair(pair.public_key, pair.secret_key);
@@ -147,7 +171,7 @@ int hf_command_invite(const struct hf_context *c)
 	struct hf_join_token token;
 	struct hf_address own;
 	size_t length;
-	char *files = pack_files(c->instance, &own, &length);
+	char *files = pack_files(c->instance, "", &own, &length);
 	int lock, listener;
 	pid_t pid;
 

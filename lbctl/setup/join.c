@@ -17,7 +17,7 @@
 #define TOTAL_MS   60000
 #define NEW_TOKEN  "`lbctl invite` on that node makes a new one"
 
-static int connect_to(const char *host)
+static int connect_to_inviter(const char *host)
 {
 	const struct addrinfo hints = { .ai_socktype = SOCK_STREAM };
 	const struct timeval patience = { .tv_sec = PATIENCE_S };
@@ -58,13 +58,15 @@ static char *fetch_files(int fd, const char *host, const struct hf_join_token *t
 	uint8_t *reply = hf_allocate(HF_SECTIONS_MAX, 1);
 	char *files = hf_allocate(HF_SECTIONS_MAX, 1);
 	const int64_t until = hf_now().ms + TOTAL_MS;
-	struct hf_join_request request;
+	struct hf_join_request request = { .host_name = "" };
 	struct hf_join_pair pair;
 	size_t length = 0;
 	ssize_t got;
 
 	crypto_kx_keypair(pair.public_key, pair.secret_key);
-	request = hf_join_request(token, pair.public_key);
+	memcpy(request.public_key, pair.public_key, sizeof(pair.public_key));
+	gethostname(request.host_name, sizeof(request.host_name));
+	hf_join_sign(token, &request);
 	send(fd, &request, sizeof(request), MSG_NOSIGNAL);
 	while (hf_now().ms < until &&
 	       (got = read(fd, reply + length, HF_SECTIONS_MAX - length)) > 0)
@@ -96,7 +98,7 @@ int hf_command_join(const struct hf_context *c)
 			 2 * sizeof(token));
 		return HF_EXIT_WRONG;
 	}
-	fd = hf_host_is_free(NULL) ? connect_to(c->words[0]) : -1;
+	fd = hf_host_is_free(NULL) ? connect_to_inviter(c->words[0]) : -1;
 	if (fd >= 0) {
 		files = fetch_files(fd, c->words[0], &token);
 		close(fd);

@@ -25,7 +25,9 @@ static struct exchange exchange_with(const struct hf_join_token *token)
 		e.token = *token;
 	crypto_kx_keypair(e.joiner.public_key, e.joiner.secret_key);
 	crypto_kx_keypair(e.node.public_key, e.node.secret_key);
-	e.request = hf_join_request(&e.token, e.joiner.public_key);
+	e.request = (struct hf_join_request){ .host_name = "web2" };
+	memcpy(e.request.public_key, e.joiner.public_key, sizeof(e.request.public_key));
+	hf_join_sign(&e.token, &e.request);
 	assert_true(hf_join_seal(&e.token, &e.node, &e.request, SECRET, sizeof(SECRET), e.reply));
 	return e;
 }
@@ -62,13 +64,13 @@ static void a_changed_or_short_message_is_refused(void **state)
 
 static void both_ends_need_the_token(void **state)
 {
-	struct exchange e = exchange_with(NULL), stranger = exchange_with(NULL);
+	struct exchange e = exchange_with(NULL), other = exchange_with(NULL);
 
 	(void)state;
-	assert_false(hf_join_is_invited(&e.token, &stranger.request));
-	assert_true(hf_join_seal(&stranger.token, &stranger.node, &e.request, SECRET,
-				 sizeof(SECRET), stranger.reply));
-	assert_false(opens(&e, stranger.reply, sizeof(stranger.reply)));
+	assert_false(hf_join_is_invited(&e.token, &other.request));
+	assert_true(hf_join_seal(&other.token, &other.node, &e.request, SECRET, sizeof(SECRET),
+				 other.reply));
+	assert_false(opens(&e, other.reply, sizeof(other.reply)));
 }
 
 static void the_token_does_not_open_a_recorded_reply(void **state)
