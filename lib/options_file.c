@@ -53,7 +53,7 @@ const char *hf_options_instance(char options[HF_OPTIONS_SIZE])
 
 /* Copies the next option, with its argument after a space, and returns what follows; NULL at the
  * end. */
-static const char *take_option(const char *options, char option[HF_OPTIONS_SIZE])
+static const char *take_next_option(const char *options, char option[HF_OPTIONS_SIZE])
 {
 	const char *end;
 	size_t name;
@@ -74,10 +74,10 @@ void hf_options_show_removed(FILE *out, const char *former, const char *options)
 {
 	char old[HF_OPTIONS_SIZE], new[HF_OPTIONS_SIZE];
 
-	while ((former = take_option(former, old))) {
+	while ((former = take_next_option(former, old))) {
 		const char *rest = options;
 
-		while ((rest = take_option(rest, new)) && strcmp(old, new) != 0)
+		while ((rest = take_next_option(rest, new)) && strcmp(old, new) != 0)
 			;
 		if (!rest)
 			fprintf(out, "removed, since it was not given again: %s\n", old);
