@@ -250,9 +250,9 @@ static void ask(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
 		take(s, hop, now);
 		return;
 	}
-	s->output->say(s->context, is_own ? HF_NEIGHBOUR_WISH : HF_NEIGHBOUR_QUESTION, hop);
 	hop->silence++;
 	hop->due = HF_MS(now.ms + (is_eager(s, hop) ? OWN_ASK.ms : SPARE_ASK.ms));
+	s->output->say(s->context, is_own ? HF_NEIGHBOUR_WISH : HF_NEIGHBOUR_QUESTION, hop);
 }
 
 /* Looks for other hosts with the address. A holder that should not keep it announces it instead of
