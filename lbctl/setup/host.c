@@ -99,7 +99,7 @@ static bool is_valid(const struct hf_context *context)
 	return config;
 }
 
-static bool run_command(const char *command)
+static bool run_in_shell(const char *command)
 {
 	if (system(command) == 0)
 		return true;
@@ -109,8 +109,8 @@ static bool run_command(const char *command)
 
 static bool stop_node(void)
 {
-	return run_command("systemctl disable --quiet --now " UNITS) &&
-	       run_command("lbnode --detach && rm -f /var/lib/holdfast/default.*");
+	return run_in_shell("systemctl disable --quiet --now " UNITS) &&
+	       run_in_shell("lbnode --detach && rm -f /var/lib/holdfast/default.*");
 }
 
 /* Returns the same as create_file(). Without `keys` it makes new ones. */
@@ -128,7 +128,7 @@ static int create_keys(const char *keys)
 		result = 0;
 	else if (keys)
 		result = create_file(KEY_FILE, keys, 0640, group->gr_gid);
-	else if (run_command("said=$(syncd keygen " KEY_FILE " 2>&1) || ! echo \"$said\" >&2"))
+	else if (run_in_shell("said=$(syncd keygen " KEY_FILE " 2>&1) || ! echo \"$said\" >&2"))
 		result = 1;
 	free(present);
 	return result;
@@ -142,7 +142,7 @@ bool hf_host_set_up(const struct hf_context *context, const char *config, const 
 
 	new_config = new_key < 0 ? -1 : create_file(HF_DEFAULT_CONFIG, config, 0644, 0);
 	is_good = new_config >= 0 && is_valid(context);
-	if (is_good && run_command("systemctl enable --quiet --now " UNITS)) {
+	if (is_good && run_in_shell("systemctl enable --quiet --now " UNITS)) {
 		printf("%s " KEY_FILE "\n%s " HF_DEFAULT_CONFIG "\nenabled and started: " UNITS
 		       "\nThis host is a node, also after a reboot. To undo this: `lbctl reset`\n",
 		       new_key ? "wrote" : "kept", new_config ? "wrote" : "kept");
@@ -192,7 +192,7 @@ int hf_command_reset(const struct hf_context *context)
 	if (access(LOCK, F_OK) == 0)
 		hf_invitation_cancel();
 	if (!stop_node() ||
-	    !run_command("mv " HF_DEFAULT_CONFIG " " HF_DEFAULT_CONFIG ".old && rm -f " KEY_FILE))
+	    !run_in_shell("mv " HF_DEFAULT_CONFIG " " HF_DEFAULT_CONFIG ".old && rm -f " KEY_FILE))
 		return HF_EXIT_FAILED;
 	printf("stopped and disabled: " UNITS "\nremoved " KEY_FILE
 	       "\nmoved the configuration to " HF_DEFAULT_CONFIG
