@@ -186,44 +186,10 @@ static void take_cookie(void *context, const char *text, struct argp_state *stat
 			   text);
 }
 
-static void take_cookie_key(void *context, const char *text, struct argp_state *state)
-{
-	(void)state;
-	((struct settings *)context)->host.cookie.key_file = text;
-}
-
-static void set_generic(void *context, const char *argument, struct argp_state *state)
-{
-	(void)argument;
-	(void)state;
-	((struct settings *)context)->host.generic = true;
-}
-
-static void avoid_xdp(void *context, const char *argument, struct argp_state *state)
-{
-	(void)argument;
-	(void)state;
-	((struct settings *)context)->host.avoids_xdp = true;
-}
-
 static void take_client(void *context, const char *text, struct argp_state *state)
 {
 	if (hf_address_parse(text, &((struct settings *)context)->client) < 0)
 		argp_error(state, "--from: \"%s\" is not an address", text);
-}
-
-static void set_up(void *context, const char *argument, struct argp_state *state)
-{
-	(void)argument;
-	(void)state;
-	((struct settings *)context)->host.sets_up = true;
-}
-
-static void set_json(void *context, const char *argument, struct argp_state *state)
-{
-	(void)argument;
-	(void)state;
-	((struct settings *)context)->json = true;
 }
 
 static void take_command(void *context, const char *word, struct argp_state *state)
@@ -237,19 +203,12 @@ static void take_command(void *context, const char *word, struct argp_state *sta
 
 static void check_mappings(const struct hf_host_settings *s, struct argp_state *state)
 {
-	const uint32_t count = s->allowed_count[HF_HOST_VIP];
 	char text[HF_ADDRESS_TEXT];
 
-	for (uint32_t i = 0; i < s->mapping_count && count; i++) {
-		uint32_t v = 0;
-
-		while (v < count &&
-		       !hf_prefix_contains(&s->allowed[HF_HOST_VIP][v], &s->mapping[i].vip))
-			v++;
-		if (v == count)
+	for (uint32_t i = 0; i < s->mapping_count && s->allowed_count[HF_HOST_VIP]; i++)
+		if (!hf_host_allows(s, HF_HOST_VIP, &s->mapping[i].vip))
 			argp_error(state, "--port: no --vip contains %s",
 				   hf_address_format(&s->mapping[i].vip, text));
-	}
 }
 
 static void check_settings(void *context, struct argp_state *state)
@@ -318,6 +277,9 @@ static int run_host(void *context, const struct hf_daemon_options *options)
 				    : hf_host_run(&s->host);
 }
 
+static struct settings given = { .host = { .gue_port = HF_GUE_PORT,
+					   .metrics.port = METRICS_PORT } };
+
 static const struct hf_own_option own_options[] = {
 	{ .name = "interface",
 	  .letter = 'I',
@@ -371,18 +333,18 @@ static const struct hf_own_option own_options[] = {
 	{ .name = "cookie-key",
 	  .argument = "FILE",
 	  .help = "The pool's cookie_key_file, for --cookie",
-	  .take = take_cookie_key },
+	  .text = &given.host.cookie.key_file },
 	{ .name = "set-up",
 	  .help = "Set up this host, too: make the addresses of --vip local, don't answer ARP "
 		  "requests for them, and loosen a strict rp_filter; --detach undoes this",
-	  .take = set_up },
+	  .flag = &given.host.sets_up },
 	{ .name = "generic",
 	  .help = "Use generic XDP, for drivers without native XDP",
-	  .take = set_generic },
+	  .flag = &given.host.generic },
 	{ .name = "tc",
 	  .help = "Leave the XDP hook to other programs, and work from tc alone (default: only if "
 		  "the hook is taken)",
-	  .take = avoid_xdp },
+	  .flag = &given.host.avoids_xdp },
 	{ .name = "metrics",
 	  .argument = "ADDRESS:PORT",
 	  .help = "Serve metrics for Prometheus at this address, or none (default: 127.0.0.1:9163)",
@@ -396,7 +358,7 @@ static const struct hf_own_option own_options[] = {
 	  .help = "With --doctor: connect as this client (default: one that is connected, or an "
 		  "address that only a default route leads to)",
 	  .take = take_client },
-	{ .name = "json", .help = "With --stats: print one JSON object", .take = set_json },
+	{ .name = "json", .help = "With --stats: print one JSON object", .flag = &given.json },
 	{ .name = "stats",
 	  .letter = 's',
 	  .help = "Print the instance's counters",
@@ -431,10 +393,8 @@ int main(int argc, char **argv)
 		.complete = check_settings,
 		.run = run_host,
 	};
-	static struct settings settings = { .host = { .gue_port = HF_GUE_PORT,
-						      .metrics = { .port = METRICS_PORT } } };
 
-	settings.arguments = argv + 1;
-	hf_address_parse("127.0.0.1", &settings.host.metrics.address);
-	return hf_daemon_main(&lbhost, &settings, argc, argv);
+	given.arguments = argv + 1;
+	hf_address_parse("127.0.0.1", &given.host.metrics.address);
+	return hf_daemon_main(&lbhost, &given, argc, argv);
 }
