@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbhost/agent.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <libmnl/libmnl.h>
 #include <linux/netlink.h>
@@ -25,7 +24,6 @@
 #include "lib/bpf/bpffs.h"
 #include "lib/log.h"
 #include "lib/repairs.h"
-#include "lib/bpf/percpu.h"
 #include "lib/daemon/metrics_server.h"
 #include "lib/daemon/signals.h"
 #include "lib/daemon/preflight.h"
@@ -302,46 +300,4 @@ int hf_host_clean(const char *instance)
 	err = take_back_host(instance);
 	close(lock);
 	return err;
-}
-
-static const struct {
-	const char *name;
-	const char *text;
-} counter_info[] = {
-#define HF_HOST_COUNTER_INFO(name, text) { #name, text },
-	HF_HOST_COUNTERS(HF_HOST_COUNTER_INFO)
-};
-
-static void show_counter(FILE *out, int map, uint32_t i, bool json)
-{
-	char name[64] = "";
-	uint64_t value;
-
-	for (size_t c = 0; counter_info[i].name[c] && c < sizeof(name) - 1; c++)
-		name[c] = tolower((unsigned char)counter_info[i].name[c]);
-	hf_percpu_read(map, i, &value, 1);
-	if (json)
-		fprintf(out, "%s\"%s\": %lu", i ? ", " : "", name, (unsigned long)value);
-	else
-		fprintf(out, "  %-18s %12lu  %s\n", name, (unsigned long)value,
-			counter_info[i].text);
-}
-
-int hf_host_show_statistics(FILE *out, const char *instance, bool json)
-{
-	int map = hf_bpffs_open_map(instance, "counters", sizeof(uint64_t));
-
-	if (map < 0) {
-		hf_error("there is no instance %s: %s", instance,
-			 map == -ENOENT	  ? "its lbhost does not run"
-			 : map == -EINVAL ? "it is of another version"
-					  : strerror(-map));
-		return map;
-	}
-	fprintf(out, json ? "{\"instance\": \"%s\", \"counters\": {" : "Instance %s\n", instance);
-	for (uint32_t i = 0; i < HF_HOST_COUNTER_END; i++)
-		show_counter(out, map, i, json);
-	fprintf(out, json ? "}}\n" : "");
-	close(map);
-	return 0;
 }

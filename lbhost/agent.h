@@ -5,7 +5,6 @@
 #define HF_LBHOST_AGENT_H
 
 #include <stdbool.h>
-#include <stdio.h>
 
 #include "lbhost/dataplane.h"
 
@@ -19,8 +18,5 @@ int hf_host_clean(const char *instance);
 /* Returns the path of the file in which the instance's lbhost notes what other programs keep
  * removing (lib/repairs.h). The next call overwrites it. */
 const char *hf_host_repairs_path(const char *instance);
-
-/* Prints the counters: a text, or one JSON object {"instance", "counters": {name: n}}. */
-int hf_host_show_statistics(FILE *out, const char *instance, bool json);
 
 #endif

@@ -2,9 +2,15 @@
 #include "lbhost/host_metrics.h"
 
 #include <ctype.h>
+#include <errno.h>
+#include <inttypes.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "lbhost/dataplane.h"
+#include "lib/bpf/bpffs.h"
+#include "lib/bpf/percpu.h"
+#include "lib/log.h"
 #include "lib/metrics.h"
 #include "lib/version.h"
 
@@ -50,4 +56,31 @@ void hf_host_metrics(void *context, FILE *out)
 			 lower(counters[i].name, text));
 		hf_metric(out, name, HF_METRIC_COUNTER, counters[i].text, hf_host_count(host, i));
 	}
+}
+
+int hf_host_show_statistics(FILE *out, const char *instance, bool json)
+{
+	int map = hf_bpffs_open_map(instance, "counters", sizeof(uint64_t));
+	char name[64];
+	uint64_t value;
+
+	if (map < 0) {
+		hf_error("there is no instance %s: %s", instance,
+			 map == -ENOENT	  ? "its lbhost does not run"
+			 : map == -EINVAL ? "it is of another version"
+					  : strerror(-map));
+		return map;
+	}
+	fprintf(out, json ? "{\"instance\": \"%s\", \"counters\": {" : "Instance %s\n", instance);
+	for (uint32_t i = 0; i < HF_HOST_COUNTER_END; i++) {
+		hf_percpu_read(map, i, &value, 1);
+		lower(counters[i].name, name);
+		if (json)
+			fprintf(out, "%s\"%s\": %" PRIu64, i ? ", " : "", name, value);
+		else
+			fprintf(out, "  %-18s %12" PRIu64 "  %s\n", name, value, counters[i].text);
+	}
+	fprintf(out, json ? "}}\n" : "");
+	close(map);
+	return 0;
 }

@@ -8,6 +8,7 @@
 #include "lbhost/agent.h"
 #include "lbhost/doctor/examine.h"
 #include "lbhost/enable.h"
+#include "lbhost/host_metrics.h"
 #include "lbhost/setup.h"
 #include "lib/address.h"
 #include "lib/daemon/command_line.h"
