@@ -14,7 +14,6 @@
 
 #include "lbhost/by_hand.h"
 #include "lbhost/bpf/types.h"
-#include "lbhost/claim_sender.h"
 #include "lbhost/hooks.h"
 #include "lbhost/host_metrics.h"
 #include "lbhost/list_server.h"
@@ -135,11 +134,6 @@ static void on_settings(uv_timer_t *handle)
 	keep_settings(((struct agent *)handle->data)->settings, false);
 }
 
-static void send_claim(void *context, const struct hf_host_claim *claim)
-{
-	hf_claim_sender_send(context, claim);
-}
-
 /* The data plane limits how many there are (bpf/claim.h). */
 static void on_claims(uv_poll_t *handle, int status, int events)
 {
@@ -147,7 +141,7 @@ static void on_claims(uv_poll_t *handle, int status, int events)
 
 	(void)status;
 	(void)events;
-	hf_host_take_claims(a->host, send_claim, &a->sender);
+	hf_host_send_claims(a->host, &a->sender);
 }
 
 static void stop_loop(void *context)

@@ -40,8 +40,7 @@ struct hf_host {
 	bool has_socket_programs; /* they could be attached */
 	int list_link;		  /* negative: none */
 	struct ring_buffer *claims;
-	void (*tell)(void *context, const struct hf_host_claim *claim);
-	void *tell_context;
+	struct hf_claim_sender *sender; /* of those */
 };
 
 static struct hf_host_address address_key(const void *bytes, uint32_t family)
@@ -218,7 +217,7 @@ static int on_host_claim(void *context, void *data, size_t size)
 	struct hf_host *host = context;
 
 	if (size == sizeof(struct hf_host_claim))
-		host->tell(host->tell_context, data);
+		hf_claim_sender_send(host->sender, data);
 	return 0;
 }
 
@@ -293,12 +292,9 @@ int hf_host_claims_fd(struct hf_host *host)
 	return ring_buffer__epoll_fd(host->claims);
 }
 
-void hf_host_take_claims(struct hf_host *host,
-			 void (*tell)(void *context, const struct hf_host_claim *claim),
-			 void *context)
+void hf_host_send_claims(struct hf_host *host, struct hf_claim_sender *sender)
 {
-	host->tell = tell;
-	host->tell_context = context;
+	host->sender = sender;
 	ring_buffer__consume(host->claims);
 }
 

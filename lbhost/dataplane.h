@@ -9,6 +9,7 @@
 #include <stdio.h>
 
 #include "lbhost/bpf/types.h"
+#include "lbhost/claim_sender.h"
 #include "lbhost/cookie.h"
 #include "lib/address.h"
 #include "lib/connection_list.h"
@@ -129,11 +130,9 @@ int hf_host_take_list_socket(struct hf_host *host, int socket);
 uint64_t hf_host_count(const struct hf_host *host, enum hf_host_counter counter);
 
 /* Claims: connections of this host that a node has asked for. The descriptor is readable when there
- * are some; hf_host_take_claims() calls tell() for each. */
+ * are some; hf_host_send_claims() sends them all. */
 int hf_host_claims_fd(struct hf_host *host);
-void hf_host_take_claims(struct hf_host *host,
-			 void (*tell)(void *context, const struct hf_host_claim *claim),
-			 void *context);
+void hf_host_send_claims(struct hf_host *host, struct hf_claim_sender *sender);
 
 /* True if programs of an earlier agent are still attached. */
 bool hf_host_is_pinned(const char *instance);
