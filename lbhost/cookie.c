@@ -89,26 +89,22 @@ static bool is_same(const struct hf_host_cookie *a, const struct hf_host_cookie 
 	       sodium_memcmp(a->key, b->key, sizeof(a->key)) == 0;
 }
 
-/* Whether cookies can begin now. Connections that began with tcp_timestamps=2 look like those with
- * a cookie: they would get one, and stall. */
-static bool may_begin(void)
+/* Called when cookies are used for the first time. Connections that began with tcp_timestamps=2
+ * look like those with a cookie: they would get one, and stall. */
+static int begin(void)
 {
-	if (hf_cookie_setting() != 2 || !hf_vips_have_connections())
-		return true;
+	struct hf_address client;
+
+	if (hf_cookie_setting() != 2) {
+		hf_notice("connections have cookies from `sysctl -w net.ipv4.tcp_timestamps=2` on");
+		return 0;
+	}
+	if (!hf_vips_find_client(NULL, &client))
+		return 0;
 	hf_error("connections are open that began with tcp_timestamps=2, and would stall: `sysctl "
 		 "-w net.ipv4.tcp_timestamps=1`, start again when they have ended, and then set it "
 		 "to 2");
-	return false;
-}
-
-/* Called when cookies are used for the first time. */
-static int begin(void)
-{
-	if (!may_begin())
-		return -EINVAL; /* systemd does not start it again: an operator has to look */
-	if (hf_cookie_setting() != 2)
-		hf_notice("connections have cookies from `sysctl -w net.ipv4.tcp_timestamps=2` on");
-	return 0;
+	return -EINVAL; /* systemd does not start it again: an operator has to look */
 }
 
 int hf_cookie_open(const char *instance, const struct hf_cookie_settings *settings,

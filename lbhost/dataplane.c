@@ -18,6 +18,7 @@
 #include "lbhost/hooks.h"
 #include "lbhost/namespaces.h"
 #include "lbhost/service_sockets.h"
+#include "lbhost/vips.h"
 #include "lib/bpf/bpf_log.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/log.h"
@@ -342,35 +343,17 @@ void hf_host_close(struct hf_host *host)
 	free(host);
 }
 
-static bool key_of(const struct sockaddr *from, struct hf_host_address *key)
-{
-	struct hf_address address;
-
-	if (!hf_subnet_address(from, &address))
-		return false;
-	*key = address_key(address.word, address.family);
-	return true;
-}
-
-static bool is_listed(const struct ifaddrs *list, const struct hf_host_address *key)
-{
-	struct hf_host_address other;
-
-	for (; list; list = list->ifa_next)
-		if (key_of(list->ifa_addr, &other) && memcmp(&other, key, sizeof(other)) == 0)
-			return true;
-	return false;
-}
-
 static void remove_unlisted(int map, const struct ifaddrs *list)
 {
 	struct hf_host_address key, next;
 	int err = bpf_map_get_next_key(map, NULL, &next);
 
 	while (!err) {
+		const struct hf_address address = hf_address_of_key(&next);
+
 		key = next;
 		err = bpf_map_get_next_key(map, &key, &next);
-		if (!is_listed(list, &key))
+		if (!hf_subnet_entry(list, &address))
 			bpf_map_delete_elem(map, &key);
 	}
 }
@@ -379,6 +362,7 @@ int hf_host_refresh_addresses(struct hf_host *host)
 {
 	int map = bpf_map__fd(host->bpf->maps.local_addresses), err = 0;
 	struct hf_host_address key;
+	struct hf_address address;
 	struct ifaddrs *list;
 	uint8_t device;
 
@@ -387,9 +371,11 @@ int hf_host_refresh_addresses(struct hf_host *host)
 		return -errno;
 	}
 	for (struct ifaddrs *a = list; a && !err; a = a->ifa_next) {
+		if (!hf_subnet_address(a->ifa_addr, &address))
+			continue;
+		key = address_key(address.word, address.family);
 		device = a->ifa_flags & IFF_LOOPBACK ? HF_HOST_ON_LOOPBACK : HF_HOST_ON_OTHER;
-		if (key_of(a->ifa_addr, &key))
-			err = bpf_map_update_elem(map, &key, &device, BPF_ANY);
+		err = bpf_map_update_elem(map, &key, &device, BPF_ANY);
 	}
 	if (err)
 		hf_error("can't note the host's addresses: %s", strerror(-err));

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "lib/next_hop.h"
+#include "lib/sockaddr.h"
 #include "lib/subnet.h"
 
 bool hf_vip_read(const struct ifaddrs *a, struct hf_address *vip)
@@ -23,16 +24,6 @@ const struct hf_address *hf_vips_client(uint32_t family)
 	return &address[family == 6];
 }
 
-static bool is_own(const struct ifaddrs *list, const struct hf_address *address)
-{
-	struct hf_address own;
-
-	for (const struct ifaddrs *a = list; a; a = a->ifa_next)
-		if (hf_subnet_address(a->ifa_addr, &own) && hf_address_equal(&own, address))
-			return true;
-	return false;
-}
-
 /* A local address that no interface has is local by a route, as VIPs are with --set-up. */
 static bool is_vip_in(const struct ifaddrs *list, const struct hf_address *address)
 {
@@ -41,7 +32,7 @@ static bool is_vip_in(const struct ifaddrs *list, const struct hf_address *addre
 	for (const struct ifaddrs *a = list; a; a = a->ifa_next)
 		if (hf_vip_read(a, &vip) && hf_address_equal(&vip, address))
 			return true;
-	return hf_address_is_routable(address) && !is_own(list, address);
+	return hf_address_is_routable(address) && !hf_subnet_entry(list, address);
 }
 
 bool hf_address_is_here(const struct hf_address *address)
@@ -51,7 +42,7 @@ bool hf_address_is_here(const struct hf_address *address)
 
 	if (getifaddrs(&list) < 0)
 		return true;
-	found = is_own(list, address);
+	found = hf_subnet_entry(list, address);
 	freeifaddrs(list);
 	return found;
 }
@@ -71,16 +62,11 @@ bool hf_vips_are_here(const struct hf_prefix *vips)
 /* Reads 8 or 32 hexadecimal digits. IPv4-mapped IPv6 addresses become IPv4 addresses. */
 static bool read_hex_address(const char *text, struct hf_address *address)
 {
-	unsigned int w[4];
+	unsigned int w[4] = { 0 };
 	int words = sscanf(text, "%8x%8x%8x%8x", &w[0], &w[1], &w[2], &w[3]);
 
-	*address = (struct hf_address){ .family = 4 };
-	if (words == 1 || (words == 4 && !w[0] && !w[1] && w[2] == htonl(0xffff))) { /* of IPv4 */
-		address->word[0] = w[words - 1];
-	} else if (words == 4) {
-		address->family = 6;
-		memcpy(address->word, w, sizeof(w));
-	}
+	*address = (struct hf_address){ { w[0], w[1], w[2], w[3] }, words == 4 ? 6 : 4 };
+	hf_address_unmap(address);
 	return words == 1 || words == 4;
 }
 
@@ -115,7 +101,7 @@ static bool find_client_in(const struct ifaddrs *list, const struct hf_prefix *v
 		while (!found && hf_proc_socket_next(file, &s)) {
 			*peer = s.peer;
 			found = s.state != TCP_LISTEN && s.state != TCP_TIME_WAIT &&
-				!is_own(list, peer) &&
+				!hf_subnet_entry(list, peer) &&
 				(vips ? hf_prefix_contains(vips, &s.own) &&
 						 !hf_prefix_contains(vips, peer)
 				      : is_vip_in(list, &s.own));
@@ -136,11 +122,4 @@ bool hf_vips_find_client(const struct hf_prefix *vips, struct hf_address *client
 	found = find_client_in(list, vips, client);
 	freeifaddrs(list);
 	return found;
-}
-
-bool hf_vips_have_connections(void)
-{
-	struct hf_address client;
-
-	return hf_vips_find_client(NULL, &client);
 }

@@ -53,11 +53,8 @@ bool hf_proc_socket_next(FILE *file, struct hf_proc_socket *socket);
 /* Whether this is the wildcard address, 0.0.0.0 or ::. */
 bool hf_vips_is_any(const struct hf_address *address);
 
-/* Whether this network namespace has an open TCP connection between a VIP and another host. True if
- * that can't be found out. */
-bool hf_vips_have_connections(void);
-
-/* Finds the client of one such connection to these VIPs. */
+/* Finds the client of an open TCP connection between these VIPs and another host, in this network
+ * namespace. `vips` NULL: any VIP; then it also returns true if that can't be found out. */
 bool hf_vips_find_client(const struct hf_prefix *vips, struct hf_address *client);
 
 #endif
