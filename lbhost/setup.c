@@ -59,8 +59,11 @@ struct record {
 	uint32_t count;
 };
 
-static void load_record(struct record *r, const char *instance)
+/* The result is valid until the next call. */
+static struct record *load_record(const char *instance)
 {
+	static struct record record;
+	struct record *r = &record;
 	struct change *c = r->change;
 	FILE *file;
 
@@ -74,6 +77,7 @@ static void load_record(struct record *r, const char *instance)
 	}
 	if (file)
 		fclose(file);
+	return r;
 }
 
 /* Replaces the file atomically, so that a crash can't leave half of it. */
@@ -299,53 +303,47 @@ static int take_back_unwanted(struct record *r)
 
 int hf_setup_keep(const struct hf_host_settings *s, bool has_rivals)
 {
-	static struct record r;
+	struct record *r = load_record(s->instance);
 	int err = 0;
 
-	load_record(&r, s->instance);
 	for (uint32_t i = 0; i < s->interface_count && !err; i++) {
-		err = add_clsact(&r, s->interface[i]);
+		err = add_clsact(r, s->interface[i]);
 		if (!err)
-			err = keep_settings_above(&r, s->interface[i]);
+			err = keep_settings_above(r, s->interface[i]);
 	}
 	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP] && !err; i++) {
-		err = let_services_use(&r, &s->allowed[HF_HOST_VIP][i]);
+		err = let_services_use(r, &s->allowed[HF_HOST_VIP][i]);
 		if (!err)
-			err = keep_route(&r, &s->allowed[HF_HOST_VIP][i]);
+			err = keep_route(r, &s->allowed[HF_HOST_VIP][i]);
 		if (!err)
-			err = outdo_rivals(&r, &s->allowed[HF_HOST_VIP][i], has_rivals);
+			err = outdo_rivals(r, &s->allowed[HF_HOST_VIP][i], has_rivals);
 	}
-	return err ? err : take_back_unwanted(&r);
+	return err ? err : take_back_unwanted(r);
 }
 
 int hf_setup_early(const char *instance)
 {
-	static struct record r;
-	int err;
+	struct record *r = load_record(instance);
+	int err = put_in_force(r, SYSCTL "ipv4/ip_nonlocal_bind", 1);
 
-	load_record(&r, instance);
-	err = put_in_force(&r, SYSCTL "ipv4/ip_nonlocal_bind", 1);
-	return err ? err : put_in_force(&r, NONLOCAL_BIND, 1);
+	return err ? err : put_in_force(r, NONLOCAL_BIND, 1);
 }
 
 void hf_setup_show(FILE *out, const char *instance)
 {
-	static struct record r;
+	struct record *r = load_record(instance);
 	char text[NAME_SIZE + 40];
 
-	load_record(&r, instance);
-	for (uint32_t i = 0; i < r.count; i++)
-		fprintf(out, "%s\n", describe(&r.change[i], text, sizeof(text)));
+	for (uint32_t i = 0; i < r->count; i++)
+		fprintf(out, "%s\n", describe(&r->change[i], text, sizeof(text)));
 }
 
 int hf_setup_undo(const char *instance)
 {
-	static struct record r;
-	int err;
+	struct record *r = load_record(instance);
+	int err = take_back_unwanted(r);
 
-	load_record(&r, instance);
-	err = take_back_unwanted(&r);
-	unlink(r.path);
+	unlink(r->path);
 	return err;
 }
 
