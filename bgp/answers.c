@@ -404,13 +404,6 @@ static bool hand_over(struct hf_bgp *b, struct hf_connection *to)
 	return true;
 }
 
-static bool answer_log(uint64_t after, struct hf_connection *to)
-{
-	static struct hf_log_page log;
-
-	return hf_connection_send_body(to, &hf_log_message(&log, after)->base) == 0;
-}
-
 static bool answer_reload(struct hf_bgp *b, bool is_trial, struct hf_connection *to)
 {
 	Holdfast__Done body = HOLDFAST__DONE__INIT;
@@ -437,7 +430,7 @@ bool hf_bgp_answer(void *context, struct hf_connection *from, const ProtobufCMes
 	case HOLDFAST__TO_BGP__BODY_ASK:
 		return answer_state(b, m->ask->from, from);
 	case HOLDFAST__TO_BGP__BODY_LOG:
-		return answer_log(m->log->after, from);
+		return hf_log_answer(m->log->after, from);
 	case HOLDFAST__TO_BGP__BODY_RELOAD:
 		return answer_reload(b, false, from);
 	case HOLDFAST__TO_BGP__BODY_TRIAL:

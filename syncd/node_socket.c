@@ -209,13 +209,6 @@ static bool answer_call(void *context, uint32_t ticket, const char *error, const
 	return !hf_connection_send_body(c->connection, &body.base);
 }
 
-static void tell_log(struct hf_node_client *c, uint64_t after)
-{
-	static struct hf_log_page page;
-
-	hf_connection_send_body(c->connection, &hf_log_message(&page, after)->base);
-}
-
 static void tell_done(struct hf_node_client *c, const char *error)
 {
 	Holdfast__Done body = HOLDFAST__DONE__INIT;
@@ -266,7 +259,7 @@ static bool take_from_program(void *context, struct hf_connection *from,
 		hf_calls_make(&n->calls, m->call, answer_call, c);
 		return true;
 	case HOLDFAST__TO_SYNC__BODY_LOG:
-		tell_log(c, m->log->after);
+		hf_log_answer(m->log->after, from);
 		return true;
 	case HOLDFAST__TO_SYNC__BODY_RELOAD:
 		tell_done(c, n->host->reload(n->host, false));

@@ -64,7 +64,6 @@ static struct {
 	char lack_addresses[HF_LACKS_MOST][HF_ADDRESS_TEXT];
 	Holdfast__SetupProblem setup[SETUP_MOST], *setup_list[SETUP_MOST];
 	char setup_texts[SETUP_MOST][HF_SETUP_TEXT], setup_remedies[SETUP_MOST][HF_SETUP_TEXT];
-	struct hf_log_page log;
 } page;
 
 static void add_counter(const char *name, const char *text, uint64_t count)
@@ -456,5 +455,5 @@ bool hf_facts_answer_written(const char *instance, uint32_t from, struct hf_conn
 
 bool hf_facts_answer_log(uint64_t after, struct hf_connection *to)
 {
-	return hf_connection_send(to, HF_ANSWER(LOG, log, hf_log_message(&page.log, after))) == 0;
+	return hf_log_answer(after, to);
 }

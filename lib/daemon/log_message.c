@@ -1,25 +1,29 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lib/daemon/log_message.h"
 
-Holdfast__Log *hf_log_message(struct hf_log_page *page, uint64_t after)
-{
-	const struct hf_log_line *line;
-	size_t count = 0;
+#include "lib/log.h"
+#include "proto/common.pb-c.h"
 
-	while (count < HF_LOG_PAGE && (line = hf_log_next(after))) {
-		Holdfast__LogEntry *entry = &page->entries[count];
+#define PAGE 100 /* entries: these always fit in a packet */
+
+bool hf_log_answer(uint64_t after, struct hf_connection *to)
+{
+	Holdfast__LogEntry entries[PAGE], *list[PAGE];
+	Holdfast__Log body = HOLDFAST__LOG__INIT;
+	const struct hf_log_line *line;
+
+	while (body.n_entries < PAGE && (line = hf_log_next(after))) {
+		Holdfast__LogEntry *entry = &entries[body.n_entries];
 
 		holdfast__log_entry__init(entry);
 		entry->number = after = line->number;
 		entry->at_ms = line->at_ms;
 		entry->level = line->level;
 		entry->text = (char *)line->text;
-		page->list[count++] = entry;
+		list[body.n_entries++] = entry;
 	}
-	holdfast__log__init(&page->log);
-	page->log.entries = page->list;
-	page->log.n_entries = count;
-	page->log.last = hf_log_last();
-	page->log.started_ms = hf_log_started();
-	return &page->log;
+	body.entries = list;
+	body.last = hf_log_last();
+	body.started_ms = hf_log_started();
+	return hf_connection_send_body(to, &body.base) == 0;
 }

@@ -3,18 +3,9 @@
 #ifndef HF_LOG_MESSAGE_H
 #define HF_LOG_MESSAGE_H
 
-#include "lib/log.h"
-#include "proto/common.pb-c.h"
+#include "lib/socket/server.h"
 
-#define HF_LOG_PAGE 100 /* entries: these always fit in a packet */
-
-struct hf_log_page {
-	Holdfast__Log log;
-	Holdfast__LogEntry entries[HF_LOG_PAGE], *list[HF_LOG_PAGE];
-};
-
-/* Returns up to HF_LOG_PAGE lines that follow the line `after`. They are valid until the next line
- * is logged. */
-Holdfast__Log *hf_log_message(struct hf_log_page *page, uint64_t after);
+/* Sends the lines that follow the line `after`, as many as fit. False: they can't be sent. */
+bool hf_log_answer(uint64_t after, struct hf_connection *to);
 
 #endif
