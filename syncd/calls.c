@@ -19,7 +19,7 @@ struct hf_calling {
 	uv_write_t write;
 	uv_timer_t timer;
 	struct hf_calls *calls;
-	struct hf_calling *next;
+	LIST_ENTRY(hf_calling) link;
 	struct hf_call *call;
 	struct hf_call_request request;
 	uint32_t ticket, tries;
@@ -41,11 +41,7 @@ static void on_call_closed(uv_handle_t *handle)
 
 static void end_call(struct hf_calling *c)
 {
-	struct hf_calling **at = &c->calls->first;
-
-	while (*at != c)
-		at = &(*at)->next;
-	*at = c->next;
+	LIST_REMOVE(c, link);
 	c->calls->count--;
 	uv_close((uv_handle_t *)&c->tcp, on_call_closed);
 	uv_close((uv_handle_t *)&c->timer, on_call_closed);
@@ -130,8 +126,7 @@ static void start_call(struct hf_calling *c)
 	uv_tcp_init(loop, &c->tcp);
 	uv_timer_init(loop, &c->timer);
 	uv_timer_start(&c->timer, on_late, PATIENCE_MS, 0);
-	c->next = c->calls->first;
-	c->calls->first = c;
+	LIST_INSERT_HEAD(&c->calls->all, c, link);
 	c->calls->count++;
 	err = uv_tcp_connect(&c->connect, &c->tcp, (struct sockaddr *)&address, on_call_connected);
 	if (err)
@@ -177,8 +172,8 @@ void hf_calls_cancel(struct hf_calls *calls, const void *context)
 {
 	struct hf_calling *next;
 
-	for (struct hf_calling *c = calls->first; c; c = next) {
-		next = c->next;
+	for (struct hf_calling *c = LIST_FIRST(&calls->all); c; c = next) {
+		next = LIST_NEXT(c, link);
 		if (c->context == context)
 			end_call(c);
 	}

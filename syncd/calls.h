@@ -3,13 +3,15 @@
 #ifndef HF_SYNCD_CALLS_H
 #define HF_SYNCD_CALLS_H
 
+#include <sys/queue.h>
+
 #include "proto/node.pb-c.h"
 #include "syncd/host.h"
 
 /* The calls in progress. Starts zeroed, except for the host. */
 struct hf_calls {
 	struct hf_host *host;
-	struct hf_calling *first;
+	LIST_HEAD(, hf_calling) all;
 	uint32_t count;
 };
 

@@ -6,6 +6,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/queue.h>
 
 #include "lib/log.h"
 #include "syncd/endpoint.h"
@@ -23,7 +24,7 @@ struct served {
 	uv_timer_t timer;
 	uv_write_t write;
 	struct hf_streams *streams;
-	struct served *next;
+	LIST_ENTRY(served) link;
 	struct hf_request wants;
 	struct hf_snapshot *snapshot; /* for HF_REQUEST_SNAPSHOT; else `relay` */
 	struct hf_relay *relay;
@@ -49,7 +50,7 @@ struct fetched {
 struct hf_streams {
 	uv_tcp_t listener;
 	struct hf_host *host;
-	struct served *served;
+	LIST_HEAD(, served) served;
 	uint32_t served_count;
 	struct fetched *fetched; /* NULL: none */
 	bool failed;
@@ -67,13 +68,9 @@ static void on_served_closed(uv_handle_t *handle)
 
 static void end_served(struct served *s)
 {
-	struct served **at = &s->streams->served;
-
 	if (uv_is_closing((uv_handle_t *)&s->tcp))
 		return;
-	while (*at != s)
-		at = &(*at)->next;
-	*at = s->next;
+	LIST_REMOVE(s, link);
 	s->streams->served_count--;
 	hf_snapshot_delete(s->snapshot);
 	hf_relay_delete(s->relay);
@@ -146,7 +143,7 @@ static uint32_t count_relays(const struct hf_streams *streams)
 {
 	uint32_t count = 0;
 
-	for (const struct served *s = streams->served; s; s = s->next)
+	for (const struct served *s = LIST_FIRST(&streams->served); s; s = LIST_NEXT(s, link))
 		count += s->relay != NULL;
 	return count;
 }
@@ -199,13 +196,13 @@ static void on_request(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 
 /* If there are too many streams, ends the oldest one without a valid request. False: all have
  * one. */
-static bool make_room(struct hf_streams *streams)
+static bool make_room(const struct served *newest)
 {
 	struct served *oldest = NULL;
 
-	if (streams->served_count <= SERVED_MOST)
+	if (newest->streams->served_count <= SERVED_MOST)
 		return true;
-	for (struct served *s = streams->served->next; s; s = s->next)
+	for (struct served *s = LIST_NEXT(newest, link); s; s = LIST_NEXT(s, link))
 		if (!s->snapshot && !s->relay)
 			oldest = s;
 	if (oldest)
@@ -225,10 +222,9 @@ static void on_stream_connection(uv_stream_t *listener, int status)
 	s->tcp.data = s->timer.data = s->write.data = s;
 	uv_tcp_init(&streams->host->loop, &s->tcp);
 	uv_timer_init(&streams->host->loop, &s->timer);
-	s->next = streams->served;
-	streams->served = s;
+	LIST_INSERT_HEAD(&streams->served, s, link);
 	streams->served_count++;
-	if (uv_accept(listener, (uv_stream_t *)&s->tcp) < 0 || !make_room(streams) ||
+	if (uv_accept(listener, (uv_stream_t *)&s->tcp) < 0 || !make_room(s) ||
 	    uv_read_start((uv_stream_t *)&s->tcp, give_buffer, on_request) < 0) {
 		end_served(s);
 		return;
@@ -353,8 +349,8 @@ void hf_streams_close(struct hf_streams *s)
 {
 	if (!s)
 		return;
-	while (s->served)
-		end_served(s->served);
+	while (!LIST_EMPTY(&s->served))
+		end_served(LIST_FIRST(&s->served));
 	if (s->fetched)
 		end_fetched(s->fetched);
 	uv_close((uv_handle_t *)&s->listener, hf_handle_free_data);

@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/queue.h>
 
 #include "lbnode/discovery/members.h"
 #include "lbnode/discovery/source.h"
@@ -19,11 +20,11 @@ struct hf_dns_source {
 	struct hf_source *source;
 	uint32_t number;
 	uv_timer_t follow;
-	struct hf_dns_source *next;
+	LIST_ENTRY(hf_dns_source) link;
 };
 
-static struct hf_child *resolver;     /* NULL: it does not run */
-static struct hf_dns_source *sources; /* of all configurations: at a reload there are two */
+static struct hf_child *resolver;	   /* NULL: it does not run */
+static LIST_HEAD(, hf_dns_source) sources; /* of all configurations: at a reload there are two */
 
 static bool read_resolved(const Holdfast__ResolvedAddress *from, struct hf_found *m)
 {
@@ -52,11 +53,11 @@ static void take_resolved(struct hf_source *source, const Holdfast__FromResolver
 static void on_resolved(void *unused, const ProtobufCMessage *base)
 {
 	const Holdfast__FromResolver *message = (const Holdfast__FromResolver *)base;
-	const struct hf_dns_source *dns = sources;
+	const struct hf_dns_source *dns = LIST_FIRST(&sources);
 
 	(void)unused;
 	while (dns && dns->number != message->number)
-		dns = dns->next;
+		dns = LIST_NEXT(dns, link);
 	if (!dns)
 		return; /* the name is no longer followed */
 	if (!message->n_addresses)
@@ -71,7 +72,7 @@ static void on_resolver_ended(void *unused)
 {
 	(void)unused;
 	resolver = NULL;
-	for (struct hf_dns_source *dns = sources; dns; dns = dns->next)
+	for (struct hf_dns_source *dns = LIST_FIRST(&sources); dns; dns = LIST_NEXT(dns, link))
 		uv_timer_start(&dns->follow, on_follow, AGAIN_MS, 0);
 }
 
@@ -134,8 +135,8 @@ struct hf_dns_source *hf_dns_source_new(struct hf_source *source, uv_loop_t *loo
 
 	if (!dns)
 		return NULL;
-	*dns = (struct hf_dns_source){ .source = source, .number = ++last, .next = sources };
-	sources = dns;
+	*dns = (struct hf_dns_source){ .source = source, .number = ++last };
+	LIST_INSERT_HEAD(&sources, dns, link);
 	dns->follow.data = dns;
 	uv_timer_init(loop, &dns->follow);
 	uv_timer_start(&dns->follow, on_follow, 0, 0);
@@ -144,18 +145,15 @@ struct hf_dns_source *hf_dns_source_new(struct hf_source *source, uv_loop_t *loo
 
 void hf_dns_source_delete(struct hf_dns_source *dns)
 {
-	struct hf_dns_source **at = &sources;
 	Holdfast__ToResolver message = HOLDFAST__TO_RESOLVER__INIT;
 
-	while (*at != dns)
-		at = &(*at)->next;
-	*at = dns->next;
+	LIST_REMOVE(dns, link);
 	uv_close((uv_handle_t *)&dns->follow, hf_handle_free_data);
 	message.what_case = HOLDFAST__TO_RESOLVER__WHAT_LEAVE;
 	message.leave = dns->number;
 	if (resolver && hf_child_tell(resolver, &message.base, -1) < 0)
 		hf_child_end(resolver);
-	if (sources)
+	if (!LIST_EMPTY(&sources))
 		return;
 	hf_child_stop(resolver);
 	resolver = NULL;

@@ -3,6 +3,7 @@
 #ifndef HF_LBNODE_HEALTH_PROBE_KIND_H
 #define HF_LBNODE_HEALTH_PROBE_KIND_H
 
+#include <sys/queue.h>
 #include <sys/socket.h>
 
 #include "lbnode/health/probe.h"
@@ -15,10 +16,10 @@ struct hf_prober {
 	struct hf_curl_loop *curl; /* NULL: not used yet */
 	const char *program;	   /* as for hf_prober_new() */
 	/* The unprivileged process: */
-	struct hf_child *child;		/* NULL: it does not run */
-	struct hf_ms started;		/* when it was last started */
-	struct hf_remote_probe *probes; /* that it makes */
-	uint32_t last;			/* number of a probe */
+	struct hf_child *child;		     /* NULL: it does not run */
+	struct hf_ms started;		     /* when it was last started */
+	LIST_HEAD(, hf_remote_probe) probes; /* that it makes */
+	uint32_t last;			     /* number of a probe */
 	void (*settled)(void *context);
 	void *context;
 };

@@ -18,20 +18,29 @@ struct job {
 	struct hf_address vip;
 	struct hf_probe_target target;
 	struct hf_probe *probe;
-	struct job *next;
+	LIST_ENTRY(job) link;
 };
 
 static struct hf_prober *prober;
-static struct job *jobs;
+static LIST_HEAD(, job) jobs;
 static uv_timer_t settling;
 
-/* Reports a result to lbnode. `cause` NULL: the probe was lost. */
-static void report(uint32_t number, bool good, const char *cause, struct hf_reported_weight weight)
+static void end_job(struct job *job)
 {
+	LIST_REMOVE(job, link);
+	holdfast__to_prober__free_unpacked(job->message, NULL);
+	free(job);
+}
+
+/* Reports the result to lbnode, and ends the job. `cause` NULL: the probe was lost. */
+static void on_job_done(void *context, bool good, const char *cause,
+			struct hf_reported_weight weight)
+{
+	struct job *job = context;
 	Holdfast__ProbeResult result = HOLDFAST__PROBE_RESULT__INIT;
 	Holdfast__FromProber message = HOLDFAST__FROM_PROBER__INIT;
 
-	result.number = number;
+	result.number = job->message->probe->number;
 	result.is_good = good;
 	result.cause = (char *)(cause ? cause : "");
 	result.has_weight = weight.is_known;
@@ -39,34 +48,7 @@ static void report(uint32_t number, bool good, const char *cause, struct hf_repo
 	message.what_case = HOLDFAST__FROM_PROBER__WHAT_RESULT;
 	message.result = &result;
 	hf_child_report(&message.base);
-}
-
-static struct job **find_job(uint32_t number)
-{
-	struct job **at = &jobs;
-
-	while (*at && (*at)->message->probe->number != number)
-		at = &(*at)->next;
-	return at;
-}
-
-static void end_job(struct job **at)
-{
-	struct job *job = *at;
-
-	*at = job->next;
-	holdfast__to_prober__free_unpacked(job->message, NULL);
-	free(job);
-}
-
-static void on_job_done(void *context, bool good, const char *cause,
-			struct hf_reported_weight weight)
-{
-	const struct job *job = context;
-	uint32_t number = job->message->probe->number;
-
-	report(number, good, cause, weight);
-	end_job(find_job(number));
+	end_job(job);
 }
 
 static const char *text_or_null(const char *text)
@@ -119,25 +101,23 @@ static void begin_job(Holdfast__ToProber *message, int socket)
 	if (!job)
 		abort();
 	job->message = message;
-	job->next = jobs;
-	jobs = job;
+	LIST_INSERT_HEAD(&jobs, job, link);
 	fill_job(job);
 	job->probe = hf_probe_start_here(prober, &job->target, socket, on_job_done, job);
-	if (job->probe)
-		return;
-	report(message->probe->number, false, NULL,
-	       (struct hf_reported_weight){ .is_known = false });
-	end_job(&jobs);
+	if (!job->probe)
+		on_job_done(job, false, NULL, (struct hf_reported_weight){ .is_known = false });
 }
 
 static void give_up_job(uint32_t number)
 {
-	struct job **at = find_job(number);
+	struct job *job = LIST_FIRST(&jobs);
 
-	if (!*at)
+	while (job && job->message->probe->number != number)
+		job = LIST_NEXT(job, link);
+	if (!job)
 		return; /* its result is on the way */
-	hf_probe_give_up((*at)->probe);
-	end_job(at);
+	hf_probe_give_up(job->probe);
+	end_job(job);
 }
 
 static void on_settled(uv_timer_t *timer)

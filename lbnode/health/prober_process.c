@@ -16,16 +16,12 @@ struct hf_remote_probe {
 	struct hf_probe probe;
 	struct hf_prober *prober; /* NULL: its process knows nothing of the probe any more */
 	uint32_t number;
-	struct hf_remote_probe *next;
+	LIST_ENTRY(hf_remote_probe) link;
 };
 
 static void forget_probe(struct hf_remote_probe *e)
 {
-	struct hf_remote_probe **at = &e->prober->probes;
-
-	while (*at != e)
-		at = &(*at)->next;
-	*at = e->next;
+	LIST_REMOVE(e, link);
 	e->prober = NULL;
 }
 
@@ -40,10 +36,10 @@ static void be_settled(struct hf_prober *p)
 
 static void take_result(const struct hf_prober *p, const Holdfast__ProbeResult *result)
 {
-	struct hf_remote_probe *e = p->probes;
+	struct hf_remote_probe *e = LIST_FIRST(&p->probes);
 
 	while (e && e->number != result->number)
-		e = e->next;
+		e = LIST_NEXT(e, link);
 	if (!e)
 		return; /* it was given up meanwhile */
 	forget_probe(e);
@@ -68,8 +64,8 @@ static void on_prober_ended(void *context)
 	struct hf_prober *p = context;
 
 	p->child = NULL;
-	while (p->probes) {
-		struct hf_remote_probe *e = p->probes;
+	while (!LIST_EMPTY(&p->probes)) {
+		struct hf_remote_probe *e = LIST_FIRST(&p->probes);
 
 		forget_probe(e);
 		hf_probe_answer(&e->probe, false, NULL);
@@ -138,8 +134,8 @@ static struct hf_probe *start_elsewhere(struct hf_prober *p, const struct hf_pro
 		free(e);
 		return NULL;
 	}
-	*e = (struct hf_remote_probe){ .prober = p, .number = p->last, .next = p->probes };
-	p->probes = e;
+	*e = (struct hf_remote_probe){ .prober = p, .number = p->last };
+	LIST_INSERT_HEAD(&p->probes, e, link);
 	return &e->probe;
 }
 
@@ -169,7 +165,7 @@ void hf_prober_settle(struct hf_prober *p, void (*settled)(void *context), void 
 {
 	Holdfast__ToProber message = HOLDFAST__TO_PROBER__INIT;
 
-	if (!p->probes) {
+	if (LIST_EMPTY(&p->probes)) {
 		settled(context);
 		return;
 	}
