@@ -17,6 +17,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "lbnode/discovery/dns.h"
@@ -155,14 +156,6 @@ static void watch_dns_socket(void *context, ares_socket_t fd, int readable, int 
 		      on_dns_socket);
 }
 
-/* If several SRV records lead to one address, it has the sum of their weights. */
-static void add_weight(struct hf_found *m, uint32_t weight)
-{
-	m->weight += weight;
-	if (m->weight > HF_MAGLEV_WEIGHT_MAX)
-		m->weight = HF_MAGLEV_WEIGHT_MAX;
-}
-
 static struct hf_found *find_address(struct hf_dns_follower *dns, const struct hf_address *address)
 {
 	for (uint32_t i = 0; i < dns->count; i++)
@@ -182,11 +175,11 @@ static void add_address(struct hf_dns_follower *dns, const ns_rr *rr, const stru
 	m->address.family = family;
 	memcpy(m->address.word, ns_rr_rdata(*rr), ns_rr_rdlen(*rr));
 	known = find_address(dns, &m->address);
-	if (known) {
-		if (dns->name->discover.type == HF_CONFIG_DNS_SRV)
-			add_weight(known, q->weight);
+	/* If several SRV records lead to one address, it has the sum of their weights. */
+	if (known && dns->name->discover.type == HF_CONFIG_DNS_SRV)
+		known->weight = MIN(known->weight + q->weight, HF_MAGLEV_WEIGHT_MAX);
+	if (known)
 		return;
-	}
 	m->weight = q->weight;
 	hf_found_name(&m->address, m->name);
 	dns->origin[dns->count] = (struct origin){ m->address, q->name };

@@ -26,7 +26,7 @@ struct hf_dns_source {
 static struct hf_child *resolver;	   /* NULL: it does not run */
 static LIST_HEAD(, hf_dns_source) sources; /* of all configurations: at a reload there are two */
 
-static bool read_resolved(const Holdfast__ResolvedAddress *from, struct hf_found *m)
+bool hf_resolved_read(const Holdfast__ResolvedAddress *from, struct hf_found *m)
 {
 	*m = (struct hf_found){ .weight = from->weight };
 	if ((from->address.len != 4 && from->address.len != 16) || !from->weight ||
@@ -44,7 +44,7 @@ static void take_resolved(struct hf_source *source, const Holdfast__FromResolver
 	uint32_t count = 0;
 
 	for (size_t i = 0; found && i < message->n_addresses; i++)
-		count += read_resolved(message->addresses[i], &found[count]);
+		count += hf_resolved_read(message->addresses[i], &found[count]);
 	if (count)
 		hf_source_take(source, found, count, message->failed);
 	free(found);

@@ -45,14 +45,8 @@ static void take_last(const Holdfast__FollowName *follow, struct hf_found_list *
 {
 	struct hf_found *found = calloc(follow->n_last + 1, sizeof(*found));
 
-	for (size_t i = 0; found && i < follow->n_last; i++) {
-		const Holdfast__ResolvedAddress *from = follow->last[i];
-
-		found[i].weight = from->weight;
-		found[i].address.family = from->address.len == 4 ? 4 : 6;
-		memcpy(found[i].address.word, from->address.data, from->address.len);
-		hf_found_name(&found[i].address, found[i].name);
-	}
+	for (size_t i = 0; found && i < follow->n_last; i++)
+		hf_resolved_read(follow->last[i], &found[i]);
 	if (!found || (follow->n_last && hf_found_set(last, found, follow->n_last) < 0))
 		abort();
 	free(found);
