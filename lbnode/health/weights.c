@@ -31,23 +31,18 @@ struct hf_reported_weight hf_weight_parse(const char *text)
 	return (struct hf_reported_weight){ true, value || number == 0 ? value : 1 };
 }
 
-static void write_weight_key(uint8_t out[WEIGHT_KEY], uint64_t key)
+static const struct hf_notice *find_weight(const struct hf_board *board, uint64_t key,
+					   uint8_t bytes[WEIGHT_KEY])
 {
-	out[0] = KIND_WEIGHT;
-	memcpy(out + 1, &key, sizeof(key));
-}
-
-static const struct hf_notice *find_weight(const struct hf_board *board, uint64_t key)
-{
-	uint8_t bytes[WEIGHT_KEY];
-
-	write_weight_key(bytes, key);
-	return hf_board_find(board, bytes, sizeof(bytes));
+	bytes[0] = KIND_WEIGHT;
+	memcpy(bytes + 1, &key, sizeof(key));
+	return hf_board_find(board, bytes, WEIGHT_KEY);
 }
 
 struct hf_reported_weight hf_weight_read(const struct hf_board *board, uint64_t key)
 {
-	const struct hf_notice *n = find_weight(board, key);
+	uint8_t bytes[WEIGHT_KEY];
+	const struct hf_notice *n = find_weight(board, key, bytes);
 	uint32_t value = UINT32_MAX;
 
 	if (n && n->body_length >= 8)
@@ -80,7 +75,7 @@ bool hf_weight_write(struct hf_health_notice *out, const struct hf_board *board,
 		     uint64_t self, struct hf_reported_weight seen, struct hf_stamp stamp,
 		     uint64_t version)
 {
-	const struct hf_notice *former = find_weight(board, key);
+	const struct hf_notice *former = find_weight(board, key, out->key);
 	struct hf_reported_weight weight = hf_weight_read(board, key);
 	struct hf_stamp since = HF_STAMP(0);
 
@@ -96,7 +91,6 @@ bool hf_weight_write(struct hf_health_notice *out, const struct hf_board *board,
 		   former->expires.tenths > stamp.tenths + WEIGHT_LIFE - WEIGHT_AGAIN) {
 		return false;
 	}
-	write_weight_key(out->key, key);
 	memcpy(out->body, &since, 4);
 	memcpy(out->body + 4, &weight.value, 4);
 	out->notice = (struct hf_notice){
