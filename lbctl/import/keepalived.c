@@ -361,35 +361,14 @@ static void take_globals(struct hf_import *import, const struct hf_statement *gl
 
 static bool is_known_root(const char *word)
 {
-	static const char *const others[] = {
-		"SSL",
-		"linkbeat_use_polling",
-		"linkbeat_interfaces",
-		"net_namespace",
-		"net_namespace_ipvs",
-		"namespace_with_ipsets",
-		"instance",
-		"interface_up_down_delays",
-		"child_wait_time",
-		"use_pid_dir",
-		"vrrp_track_process",
-		"vrrp_track_file",
-		"track_file",
-		"vrrp_script",
-		"vrrp_sync_group",
-		"static_ipaddress",
-		"static_routes",
-		"static_rules",
-		"track_group",
-		"garp_group",
-		"bfd_instance",
-		"vrrp_instance",
-	};
+	static const char others[] =
+		"SSL linkbeat_use_polling linkbeat_interfaces net_namespace net_namespace_ipvs "
+		"namespace_with_ipsets instance interface_up_down_delays child_wait_time "
+		"use_pid_dir vrrp_track_process vrrp_track_file track_file vrrp_script "
+		"vrrp_sync_group static_ipaddress static_routes static_rules track_group "
+		"garp_group bfd_instance vrrp_instance";
 
-	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
-		if (strcmp(others[i], word) == 0)
-			return true;
-	return false;
+	return !strchr(word, ' ') && hf_import_is_choice(others, word);
 }
 
 static void take_root(struct hf_import *import, const struct hf_statement *s)
