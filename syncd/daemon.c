@@ -239,7 +239,7 @@ static const struct hf_fixed_key fixed_keys[] = {
 static void put_in_force(struct daemon *d, const struct hf_config *next,
 			 const struct hf_seal_keys *keys)
 {
-	const struct hf_member_facts *f = &hf_sync_self(d->host.sync)->facts;
+	const struct hf_member_facts *f = &d->host.sync->self->facts;
 	uint8_t key_ids[HF_KEYS_MAX];
 
 	hf_config_free(d->host.config);
@@ -247,7 +247,7 @@ static void put_in_force(struct daemon *d, const struct hf_config *next,
 	hf_sync_set_keys(d->host.sync, keys);
 	hf_seeds_reload(d->seeds);
 	hf_sync_set_self(d->host.sync, f->config, f->tables, next->node.weight,
-			 hf_sync_is_serving(d->host.sync), hf_precise_now());
+			 d->host.sync->serving, hf_precise_now());
 	hf_notice("reloaded: %u keys, %u seeds", hf_sync_key_ids(d->host.sync, key_ids),
 		  next->cluster.seed_count);
 }

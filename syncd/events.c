@@ -4,7 +4,7 @@
 
 static const char *name_of(const struct hf_sync *sync, uint64_t id)
 {
-	const struct hf_member *m = id ? hf_members_find(hf_sync_members(sync), id) : NULL;
+	const struct hf_member *m = id ? hf_members_find(&sync->members, id) : NULL;
 
 	return m ? m->facts.name : "a node";
 }
@@ -44,7 +44,7 @@ static void log_state(const struct hf_sync *sync, const struct hf_event *e)
 
 static void log_conflict(const struct hf_sync *sync, const struct hf_event *e)
 {
-	const struct hf_member *m = e->member ? e->member : hf_sync_self(sync);
+	const struct hf_member *m = e->member ? e->member : sync->self;
 	char text[HF_ADDRESS_TEXT], rival[HF_ADDRESS_TEXT];
 
 	hf_endpoint_format(&m->facts.endpoint.address, m->facts.endpoint.port, text);
@@ -82,11 +82,11 @@ void hf_log_event(const struct hf_sync *sync, const struct hf_event *e)
 			 e->member->facts.name);
 		return;
 	case HF_EVENT_VIEW:
-		hf_notice("epoch %u: %u nodes own the records", hf_sync_epoch(sync),
+		hf_notice("epoch %u: %u nodes own the records", sync->view.epoch,
 			  hf_sync_owners(sync)->count);
 		return;
 	case HF_EVENT_SETTLED:
-		hf_notice("epoch %u: records are handed over%s%s", hf_sync_epoch(sync),
+		hf_notice("epoch %u: records are handed over%s%s", sync->view.epoch,
 			  e->why ? " only in part: " : "", e->why ? e->why : "");
 		return;
 	case HF_EVENT_FETCH:

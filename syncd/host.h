@@ -14,6 +14,7 @@
 
 #include "lib/config/config.h"
 #include "lib/log.h"
+#include "syncd/core/state.h"
 #include "syncd/core/sync.h"
 
 struct hf_host {

@@ -4,6 +4,7 @@
 
 #include "lib/metrics.h"
 #include "lib/version.h"
+#include "syncd/core/channel.h"
 #include "syncd/host.h"
 
 static void put_sync_counters(const struct hf_sync *sync, FILE *out)
@@ -15,7 +16,7 @@ static void put_sync_counters(const struct hf_sync *sync, FILE *out)
 		HF_SYNC_COUNTERS(HF_SYNC_COUNTER)
 #undef HF_SYNC_COUNTER
 	};
-	const uint64_t *values = (const uint64_t *)hf_sync_counts(sync);
+	const uint64_t *values = (const uint64_t *)&sync->counters;
 
 	for (size_t i = 0; i < sizeof(counters) / sizeof(counters[0]); i++)
 		hf_metric(out, counters[i].name, HF_METRIC_COUNTER, counters[i].help, values[i]);
@@ -23,8 +24,8 @@ static void put_sync_counters(const struct hf_sync *sync, FILE *out)
 
 static void put_members(const struct hf_sync *sync, FILE *out)
 {
-	const struct hf_members *members = hf_sync_members(sync);
-	const struct hf_member_facts *self = &hf_sync_self(sync)->facts;
+	const struct hf_members *members = &sync->members;
+	const struct hf_member_facts *self = &sync->self->facts;
 
 	hf_metric_head(out, "holdfast_member_alive", HF_METRIC_GAUGE,
 		       "1: alive, as far as this node knows; the label state says more");
@@ -45,7 +46,7 @@ static void put_members(const struct hf_sync *sync, FILE *out)
 		       "records that wait to be sent to the member");
 	for (uint32_t i = 0; i < members->count; i++)
 		hf_metric_value(out, "holdfast_member_queued_records",
-				hf_sync_queue(members->all[i]), "member",
+				hf_channel_waiting(members->all[i]->channel), "member",
 				members->all[i]->facts.name, (char *)NULL);
 }
 
@@ -60,14 +61,14 @@ void hf_syncd_metrics(void *context, FILE *out)
 			host->config->cluster.name, "version", HF_VERSION, (char *)NULL);
 	hf_metric_refused(out, host->refused[0]);
 	hf_metric(out, "holdfast_syncd_ready", HF_METRIC_GAUGE,
-		  "1: this node is ready to own records", hf_sync_self(sync)->facts.ready);
+		  "1: this node is ready to own records", sync->self->facts.ready);
 	hf_metric(out, "holdfast_syncd_insecure", HF_METRIC_GAUGE,
 		  "1: without a key, anyone can read and forge gossip",
 		  host->config->cluster.insecure);
 	hf_metric(
 		out, "holdfast_syncd_lbnode_serving", HF_METRIC_GAUGE,
 		"1: lbnode serves, or did so within the last ten seconds; 0 also if it is drained",
-		hf_sync_is_serving(sync));
+		sync->serving);
 	hf_metric(out, "holdfast_sync_records", HF_METRIC_GAUGE,
 		  "records that this node holds for the cluster", hf_sync_record_count(sync));
 	hf_metric(out, "holdfast_sync_handing_over", HF_METRIC_GAUGE,

@@ -7,6 +7,7 @@
 #include "lib/log.h"
 #include "lib/version.h"
 #include "proto/notice.h"
+#include "syncd/core/store.h"
 #include "syncd/node_message.h"
 
 /* The most credit that a client has, and how much must be missing before it gets more. */
@@ -91,8 +92,8 @@ static uint32_t prepare_keep(struct hf_node_keep *k, const struct hf_sync *sync)
 		if (next != k->shard)
 			k->cursor = 0;
 		k->shard = next;
-		got = hf_sync_read(sync, next, &k->cursor, k->record + k->count,
-				   HF_NODE_KEEP_MOST - k->count);
+		got = hf_store_read(sync->store, next, &k->cursor, k->record + k->count,
+				    HF_NODE_KEEP_MOST - k->count);
 		k->count += got;
 		if (!got) {
 			hf_shard_remove(&k->due, next);
@@ -141,7 +142,7 @@ static bool send_page(struct hf_node_client *c, const struct hf_notice *const *n
 /* Sends a group of notices. False: the client's socket is full. */
 static bool send_group(struct hf_node_client *c, uint32_t group)
 {
-	const struct hf_board *board = hf_sync_board(c->host->sync);
+	const struct hf_board *board = c->host->sync->notices.board;
 	const struct hf_notice *notices[BOARD_MOST];
 	uint64_t cursor = 0;
 	uint32_t count;

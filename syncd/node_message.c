@@ -9,6 +9,7 @@
 
 #include "lib/keys.h"
 #include "lib/version.h"
+#include "syncd/core/channel.h"
 
 #define MEMBERS_MOST  1024 /* in one message */
 #define SHOWN_MOST    256  /* with all details: a packet has room for them */
@@ -78,7 +79,7 @@ static void fill_member(struct page *page, const struct hf_member *m, const stru
 	char *rival = page->rival[page->count];
 	Holdfast__NodeMember *n = add_to_page(page, m, now);
 	const struct hf_member_facts *f = &m->facts;
-	bool self = m == hf_sync_self(sync);
+	bool self = m == sync->self;
 
 	n->name = (char *)f->name;
 	n->state = (char *)hf_member_state_name(m->state);
@@ -86,14 +87,14 @@ static void fill_member(struct page *page, const struct hf_member *m, const stru
 	n->version = (char *)f->version;
 	n->incarnation = m->incarnation;
 	n->boot = m->party.boot;
-	n->epoch = self ? hf_sync_epoch(sync) : m->epoch;
+	n->epoch = self ? sync->view.epoch : m->epoch;
 	n->view = self ? hf_sync_owners(sync)->view : m->view;
 	n->tables = f->tables;
 	n->since_ms = hf_ms_of_us(hf_since(m->since, now)).ms;
 	n->heard_ms = self			? 0
 		      : m->heard.us == HF_NEVER ? -1
 						: hf_ms_of_us(hf_since(m->heard, now)).ms;
-	n->queue = hf_sync_queue(m);
+	n->queue = hf_channel_waiting(m->channel);
 	if (has_rival(m, now))
 		n->conflict = (char *)hf_endpoint_format(&m->rival.address, m->rival.port, rival);
 }
@@ -102,7 +103,7 @@ static void fill_member(struct page *page, const struct hf_member *m, const stru
  * packets must be accepted. Live members come first, in case there is no room for all. */
 static void fill_owners(struct page *page, const struct hf_sync *sync, struct hf_us now)
 {
-	const struct hf_members *members = hf_sync_members(sync);
+	const struct hf_members *members = &sync->members;
 
 	for (int gone = 0; gone <= 1; gone++)
 		for (uint32_t i = 0; i < members->count && page->count < OWNERS_MOST; i++)
@@ -112,7 +113,7 @@ static void fill_owners(struct page *page, const struct hf_sync *sync, struct hf
 
 static void fill_members(struct page *page, const struct hf_sync *sync, struct hf_us now)
 {
-	const struct hf_members *members = hf_sync_members(sync);
+	const struct hf_members *members = &sync->members;
 
 	for (uint32_t i = 0; i < members->count && page->count < SHOWN_MOST; i++)
 		fill_member(page, members->all[i], sync, now);
@@ -120,7 +121,7 @@ static void fill_members(struct page *page, const struct hf_sync *sync, struct h
 
 static uint16_t index_of(const struct page *page, const struct hf_sync *sync, uint64_t id)
 {
-	const struct hf_member *m = id ? hf_members_find(hf_sync_members(sync), id) : NULL;
+	const struct hf_member *m = id ? hf_members_find(&sync->members, id) : NULL;
 
 	return m && page->place[m->index] ? page->place[m->index] - 1 : NO_OWNER;
 }
@@ -154,7 +155,7 @@ int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, st
 {
 	const struct hf_owners *owners = hf_sync_owners(sync);
 	const struct hf_owners *previous = hf_sync_previous_owners(sync);
-	const struct hf_common common = hf_members_common(hf_sync_members(sync));
+	const struct hf_common common = hf_members_common(&sync->members);
 	Holdfast__Owners body = HOLDFAST__OWNERS__INIT;
 	struct page *page = calloc(1, sizeof(*page));
 	uint8_t *tables = malloc(2 * TABLE_BYTES);
@@ -163,15 +164,15 @@ int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, st
 	if (!page || !tables)
 		goto out;
 	fill_owners(page, sync, now);
-	body.epoch = hf_sync_epoch(sync);
+	body.epoch = sync->view.epoch;
 	body.view = owners->view;
 	body.members = page->list;
 	body.n_members = page->count;
 	body.replicas = owners->replicas;
-	body.self = hf_sync_self(sync)->party.id;
+	body.self = sync->self->party.id;
 	body.now.data = tables;
 	body.now.len = fill_table(page, sync, owners, tables);
-	body.gave_up = hf_sync_gave_up(sync);
+	body.gave_up = sync->view.gave_up;
 	body.clock = hf_sync_clock(sync, now).tenths;
 	body.ready = is_ready(sync);
 	body.tables = common.tables;
@@ -205,7 +206,7 @@ __attribute__((format(printf, 3, 4))) static void problem(struct page *page, Hol
 static void find_member_problems(struct page *page, const struct hf_sync *sync,
 				 const struct hf_member *m, struct hf_us now)
 {
-	const struct hf_member *self = hf_sync_self(sync);
+	const struct hf_member *self = sync->self;
 	char text[HF_ADDRESS_TEXT];
 
 	if (has_rival(m, now))
@@ -231,9 +232,9 @@ static void find_member_problems(struct page *page, const struct hf_sync *sync,
 static const char *find_other_key(const struct hf_sync *sync, struct hf_us now,
 				  char text[HF_ADDRESS_TEXT])
 {
-	const struct hf_refusal *last = hf_sync_refused(sync, HF_SEAL_KEY);
+	const struct hf_refusal *last = &sync->refused[HF_SEAL_KEY];
 
-	if (!hf_sync_counts(sync)->drop_key || now.us - last->at.us >= RECENT.us)
+	if (!sync->counters.drop_key || now.us - last->at.us >= RECENT.us)
 		return "";
 	return hf_address_format(&last->from.address, text);
 }
@@ -242,10 +243,10 @@ static void find_problems(struct page *page, const struct hf_host *host, bool ha
 			  struct hf_us now)
 {
 	const struct hf_sync *sync = host->sync;
-	const struct hf_members *members = hf_sync_members(sync);
-	const struct hf_sync_counters *c = hf_sync_counts(sync);
+	const struct hf_members *members = &sync->members;
+	const struct hf_sync_counters *c = &sync->counters;
 	enum hf_readiness readiness = hf_sync_readiness(sync);
-	const struct hf_refusal *foreign = hf_sync_refused(sync, HF_SEAL_CLUSTER);
+	const struct hf_refusal *foreign = &sync->refused[HF_SEAL_CLUSTER];
 	char text[HF_ADDRESS_TEXT];
 	const char *other_key = find_other_key(sync, now, text);
 
@@ -264,7 +265,7 @@ static void find_problems(struct page *page, const struct hf_host *host, bool ha
 			"no seed has answered yet: check cluster.seeds, the keys, and that "
 			"UDP and TCP cluster.port are open");
 	if (readiness == HF_READY_TIMEOUT &&
-	    now.us - hf_sync_readiness_since(sync).us < REFRESHED.us)
+	    now.us - sync->joiner.readiness_since.us < REFRESHED.us)
 		problem(page, HOLDFAST__PROBLEM__SNAPSHOT_LATE,
 			"the snapshot took too long: records may be missing until they are "
 			"refreshed, within a minute");
@@ -292,7 +293,7 @@ static void fill_sync_counters(const struct hf_sync *sync, Holdfast__NamedCount 
 		HF_SYNC_COUNTERS(HF_SYNC_COUNTER)
 #undef HF_SYNC_COUNTER
 	};
-	const uint64_t *values = (const uint64_t *)hf_sync_counts(sync);
+	const uint64_t *values = (const uint64_t *)&sync->counters;
 
 	for (size_t i = 0; i < COUNTERS; i++) {
 		holdfast__named_count__init(&counts[i]);
@@ -319,13 +320,13 @@ int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bo
 	fill_members(page, sync, now);
 	find_problems(page, host, has_lbnode, now);
 	fill_sync_counters(sync, counts, list);
-	body.name = (char *)hf_sync_self(sync)->facts.name;
+	body.name = (char *)sync->self->facts.name;
 	body.cluster = (char *)host->config->cluster.name;
 	body.version = (char *)HF_VERSION;
 	body.insecure = host->config->cluster.insecure;
-	body.ready = hf_sync_self(sync)->facts.ready;
+	body.ready = sync->self->facts.ready;
 	body.readiness = (char *)hf_readiness_name(hf_sync_readiness(sync));
-	body.epoch = hf_sync_epoch(sync);
+	body.epoch = sync->view.epoch;
 	body.view = hf_sync_owners(sync)->view;
 	body.settled = !hf_sync_previous_owners(sync);
 	body.records = hf_sync_record_count(sync);
@@ -342,7 +343,7 @@ int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bo
 	body.shared_key = (char *)(key && hf_key_is_shared(key) ? key : "");
 	body.other_key = (char *)find_other_key(sync, now, other_key);
 	body.lbnode = has_lbnode;
-	body.self = hf_sync_self(sync)->party.id;
+	body.self = sync->self->party.id;
 	body.up_ms = hf_ms_of_us(hf_since(host->started, now)).ms;
 	body.key_ids.data = key_ids;
 	body.key_ids.len = hf_sync_key_ids(sync, key_ids);

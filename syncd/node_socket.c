@@ -39,7 +39,7 @@ struct hf_node_socket {
 
 static void set_serving(struct hf_node_socket *n, const Holdfast__NodeHello *hello, bool serving)
 {
-	const struct hf_member_facts *f = &hf_sync_self(n->host->sync)->facts;
+	const struct hf_member_facts *f = &n->host->sync->self->facts;
 
 	hf_sync_set_self(n->host->sync, hello ? hello->config : f->config,
 			 hello ? hello->tables : f->tables, f->weight, serving, hf_precise_now());

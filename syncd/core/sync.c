@@ -217,30 +217,9 @@ uint32_t hf_sync_room(const struct hf_sync *s)
 	return room;
 }
 
-uint32_t hf_sync_read(const struct hf_sync *s, uint32_t shard, uint32_t *cursor,
-		      struct hf_record *records, uint32_t most)
-{
-	return hf_store_read(s->store, shard, cursor, records, most);
-}
-
-const struct hf_member *hf_sync_self(const struct hf_sync *s)
-{
-	return s->self;
-}
-
-const struct hf_members *hf_sync_members(const struct hf_sync *s)
-{
-	return &s->members;
-}
-
 const struct hf_owners *hf_sync_owners(const struct hf_sync *s)
 {
 	return &s->view.now;
-}
-
-bool hf_sync_is_serving(const struct hf_sync *s)
-{
-	return s->serving;
 }
 
 uint32_t hf_sync_key_ids(const struct hf_sync *s, uint8_t ids[HF_KEYS_MAX])
@@ -248,11 +227,6 @@ uint32_t hf_sync_key_ids(const struct hf_sync *s, uint8_t ids[HF_KEYS_MAX])
 	for (uint32_t i = 0; i < s->keys.count; i++)
 		ids[i] = s->keys.key[i].id;
 	return s->keys.count;
-}
-
-bool hf_sync_gave_up(const struct hf_sync *s)
-{
-	return s->view.gave_up;
 }
 
 const struct hf_owners *hf_sync_previous_owners(const struct hf_sync *s)
@@ -270,16 +244,6 @@ bool hf_sync_is_alone(const struct hf_sync *s)
 	return s->joiner.seed_count && s->members.count < 2;
 }
 
-struct hf_us hf_sync_readiness_since(const struct hf_sync *s)
-{
-	return s->joiner.readiness_since;
-}
-
-const struct hf_refusal *hf_sync_refused(const struct hf_sync *s, enum hf_seal_fault fault)
-{
-	return &s->refused[fault];
-}
-
 const char *hf_readiness_name(enum hf_readiness readiness)
 {
 	static const char *const names[] = {
@@ -294,11 +258,6 @@ const char *hf_readiness_name(enum hf_readiness readiness)
 	};
 
 	return names[readiness];
-}
-
-uint32_t hf_sync_epoch(const struct hf_sync *s)
-{
-	return s->view.epoch;
 }
 
 void hf_sync_begin_new_life(struct hf_sync *s, struct hf_us now)
@@ -318,24 +277,9 @@ struct hf_stamp hf_sync_clock(const struct hf_sync *s, struct hf_us now)
 	return s->clock.known ? hf_stamp_at(s, now) : HF_STAMP(0);
 }
 
-const struct hf_board *hf_sync_board(const struct hf_sync *s)
-{
-	return s->notices.board;
-}
-
 uint64_t hf_sync_record_count(const struct hf_sync *s)
 {
 	return hf_store_count(s->store);
-}
-
-const struct hf_sync_counters *hf_sync_counts(const struct hf_sync *s)
-{
-	return &s->counters;
-}
-
-uint32_t hf_sync_queue(const struct hf_member *member)
-{
-	return hf_channel_waiting(member->channel);
 }
 
 struct hf_us hf_sync_behind(const struct hf_sync *s, struct hf_us now)

@@ -54,7 +54,6 @@ void hf_sync_set_seeds(struct hf_sync *sync, const struct hf_endpoint *seeds, ui
  * weight. `serving`: its data plane forwards packets, so this node can own records. */
 void hf_sync_set_self(struct hf_sync *sync, uint64_t config, uint64_t tables, uint32_t weight,
 		      bool serving, struct hf_us now);
-bool hf_sync_is_serving(const struct hf_sync *sync);
 
 /* Sets whether this node can announce VIPs to a router, and which ones it can't
  * (lib/speakers.h). */
@@ -86,16 +85,12 @@ uint32_t hf_sync_room(const struct hf_sync *sync);
 int hf_sync_lookup(struct hf_sync *sync, const uint64_t *digests, uint32_t count, uint32_t ticket,
 		   struct hf_us now);
 
-/* The records of a shard that this node holds, as hf_store_read() gives them. */
-uint32_t hf_sync_read(const struct hf_sync *sync, uint32_t shard, uint32_t *cursor,
-		      struct hf_record *records, uint32_t most);
 uint64_t hf_sync_record_count(const struct hf_sync *sync);
 
 /* Puts notices on the board, and sends new ones to all members. `count` is HF_SYNC_POST_MAX at
  * most. A notice that has expired or does not fit is counted, and left out. */
 void hf_sync_post(struct hf_sync *sync, const struct hf_notice *notices, uint32_t count,
 		  struct hf_us now);
-const struct hf_board *hf_sync_board(const struct hf_sync *sync);
 
 /* Takes bytes from the stream that output->fetch() opened. `bytes` NULL: the stream has ended.
  * False: the core needs no more of it; close it. */
@@ -105,34 +100,23 @@ bool hf_sync_fetched(struct hf_sync *sync, const uint8_t *bytes, size_t length, 
  * that from the highest protocol that it names, since older versions pass on no unknown fields. */
 void hf_sync_set_homes(struct hf_sync *sync, uint64_t homes, struct hf_us now);
 
-/* For displays, the data plane's tables and tests. What pointers point to belongs to the core. */
-const struct hf_member *hf_sync_self(const struct hf_sync *sync);
-const struct hf_members *hf_sync_members(const struct hf_sync *sync);
+/* For the data plane's tables, which belong to the core. Displays read state.h. */
 const struct hf_owners *hf_sync_owners(const struct hf_sync *sync);
 const struct hf_owners *hf_sync_previous_owners(const struct hf_sync *sync); /* NULL: handed over */
 /* False: this node has just started, and does not know the other nodes yet. */
 bool hf_sync_knows_owners(const struct hf_sync *sync);
-/* Whether the last hand-over timed out before all nodes had confirmed it. */
-bool hf_sync_gave_up(const struct hf_sync *sync);
-uint32_t hf_sync_epoch(const struct hf_sync *sync);
 
 enum hf_readiness hf_sync_readiness(const struct hf_sync *sync);
 /* Whether no other node has ever answered, though there are seeds. */
 bool hf_sync_is_alone(const struct hf_sync *sync);
-struct hf_us hf_sync_readiness_since(const struct hf_sync *sync);
 const char *hf_readiness_name(enum hf_readiness readiness);
-
-const struct hf_refusal *hf_sync_refused(const struct hf_sync *sync, enum hf_seal_fault fault);
 
 /* The cluster's clock. */
 struct hf_stamp hf_sync_stamp(const struct hf_sync *sync, struct hf_us now);
 /* The same for other programs; 0: this node does not know it yet. */
 struct hf_stamp hf_sync_clock(const struct hf_sync *sync, struct hf_us now);
 
-/* How many records wait to be sent to the member. */
-uint32_t hf_sync_queue(const struct hf_member *member);
 /* At most how long the oldest record has waited for its acknowledgement; 0: none waits. */
 struct hf_us hf_sync_behind(const struct hf_sync *sync, struct hf_us now);
-const struct hf_sync_counters *hf_sync_counts(const struct hf_sync *sync);
 
 #endif

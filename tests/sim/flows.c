@@ -14,6 +14,31 @@ const struct hf_record *sim_held(const struct hf_sync *sync, uint64_t digest)
 	return hf_store_find(sync->store, digest);
 }
 
+const struct hf_member *hf_sync_self(const struct hf_sync *s)
+{
+	return s->self;
+}
+
+const struct hf_members *hf_sync_members(const struct hf_sync *s)
+{
+	return &s->members;
+}
+
+const struct hf_board *hf_sync_board(const struct hf_sync *s)
+{
+	return s->notices.board;
+}
+
+const struct hf_sync_counters *hf_sync_counts(const struct hf_sync *s)
+{
+	return &s->counters;
+}
+
+uint32_t hf_sync_epoch(const struct hf_sync *s)
+{
+	return s->view.epoch;
+}
+
 static void export_one(struct sim *sim, struct sim_flow *flow)
 {
 	struct sim_node *node = &sim->nodes[flow->holder];

@@ -159,6 +159,13 @@ double sim_chance(struct sim *sim);
 struct hf_us sim_between(struct sim *sim, struct hf_us least, struct hf_us most);
 
 /* flows.c */
+/* Parts of the core's state. Tests of health can't include state.h, whose names are lbnode's, too.
+ */
+const struct hf_member *hf_sync_self(const struct hf_sync *s);
+const struct hf_members *hf_sync_members(const struct hf_sync *s);
+const struct hf_board *hf_sync_board(const struct hf_sync *s);
+const struct hf_sync_counters *hf_sync_counts(const struct hf_sync *s);
+uint32_t hf_sync_epoch(const struct hf_sync *s);
 /* The record that this core itself holds; NULL: none. Valid until the core is called again. */
 const struct hf_record *sim_held(const struct hf_sync *sync, uint64_t digest);
 void sim_add_flows(struct sim *sim, uint32_t node, uint32_t count, struct hf_us life);
