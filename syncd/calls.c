@@ -35,7 +35,7 @@ static void on_call_closed(uv_handle_t *handle)
 
 	if (--c->handles)
 		return;
-	hf_call_delete(c->call);
+	free(c->call);
 	free(c);
 }
 
@@ -62,10 +62,9 @@ static void on_late(uv_timer_t *timer)
 static void deliver_answer(uv_timer_t *timer)
 {
 	struct hf_calling *c = timer->data;
-	size_t length;
-	const uint8_t *answer = hf_call_answer(c->call, &length);
 
-	if (c->done(c->context, c->ticket, NULL, answer, length) || ++c->tries == TRIES_MOST)
+	if (c->done(c->context, c->ticket, NULL, c->call->answer, c->call->length) ||
+	    ++c->tries == TRIES_MOST)
 		end_call(c);
 	else
 		uv_timer_start(timer, deliver_answer, AGAIN_MS, 0);

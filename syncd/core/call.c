@@ -7,12 +7,6 @@
 
 #include "syncd/core/state.h"
 
-struct hf_call {
-	struct hf_frame_reader reader;
-	uint8_t answer[HF_CALL_ANSWER];
-	size_t length;
-};
-
 int hf_call_new(struct hf_sync *s, uint64_t id, uint32_t program, const uint8_t *message,
 		size_t length, struct hf_us now, struct hf_call **call,
 		struct hf_call_request *request)
@@ -38,11 +32,6 @@ int hf_call_new(struct hf_sync *s, uint64_t id, uint32_t program, const uint8_t 
 	return 0;
 }
 
-void hf_call_delete(struct hf_call *call)
-{
-	free(call);
-}
-
 int hf_call_take(struct hf_call *c, const uint8_t *bytes, size_t length)
 {
 	uint8_t plain[HF_FRAME_PLAIN];
@@ -60,12 +49,6 @@ int hf_call_take(struct hf_call *c, const uint8_t *bytes, size_t length)
 			return 1;
 	}
 	return 0;
-}
-
-const uint8_t *hf_call_answer(const struct hf_call *c, size_t *length)
-{
-	*length = c->length;
-	return c->answer;
 }
 
 size_t hf_call_reply(const struct hf_request *r, const uint8_t *answer, size_t length, uint8_t *out)

@@ -15,7 +15,11 @@
 #define HF_CALL_ANSWER	65536
 #define HF_CALL_REPLY	(HF_CALL_ANSWER + HF_FRAMES_CHUNK)
 
-struct hf_call;
+struct hf_call {
+	struct hf_frame_reader reader;
+	uint8_t answer[HF_CALL_ANSWER];
+	size_t length; /* of the answer so far */
+};
 
 /* The request to send over TCP, and its destination. */
 struct hf_call_request {
@@ -24,19 +28,16 @@ struct hf_call_request {
 	size_t length;
 };
 
-/* Asks a program on another node. Returns 0 and sets *call, which the caller deletes; -ENOENT if
+/* Asks a program on another node. Returns 0 and sets *call, which the caller frees; -ENOENT if
  * the node is unknown or not alive; -EMSGSIZE if the message is empty or longer than
  * HF_CALL_MESSAGE; or -ENOMEM. */
 int hf_call_new(struct hf_sync *sync, uint64_t node, uint32_t program, const uint8_t *message,
 		size_t length, struct hf_us now, struct hf_call **call,
 		struct hf_call_request *request);
-void hf_call_delete(struct hf_call *call);
 
 /* Takes received bytes. Returns 1 when the answer is complete, 0 if more must follow, or
  * -EBADMSG. */
 int hf_call_take(struct hf_call *call, const uint8_t *bytes, size_t length);
-/* The answer belongs to the call, and is freed with it. */
-const uint8_t *hf_call_answer(const struct hf_call *call, size_t *length);
 
 /* On the answering node: writes the reply to a request to `out`, which has room for HF_CALL_REPLY
  * bytes, and returns its length. `length` is HF_CALL_ANSWER at most. */

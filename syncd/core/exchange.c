@@ -116,7 +116,7 @@ static struct hf_stamp arrived_before(const struct hf_sync *s)
  * their number. */
 static uint32_t choose_shards(const struct hf_sync *s, const struct hf_member *m, bool all)
 {
-	const struct hf_shard_set *held = hf_store_shards(s->store);
+	const struct hf_shard_set *held = &s->store->held;
 	struct hf_exchange *x = m->exchange;
 	uint32_t count = 0;
 
@@ -193,7 +193,7 @@ void hf_exchange_soon(struct hf_sync *s, struct hf_member *member)
 
 bool hf_exchanges_are_confirmed(const struct hf_sync *s)
 {
-	return !hf_store_count(s->store) || (s->view.dirty.us == HF_NEVER && !s->unconfirmed);
+	return !s->store->count || (s->view.dirty.us == HF_NEVER && !s->unconfirmed);
 }
 
 /* Returns the number of records that it read. */
@@ -228,7 +228,7 @@ static uint64_t send_digests(struct hf_sync *s, struct hf_member *m, uint32_t pa
 
 static struct hf_us pause_of(struct hf_sync *s)
 {
-	int64_t every = EVERY.us + hf_store_count(s->store) / READ_A_SECOND * HF_SECONDS(1).us;
+	int64_t every = EVERY.us + s->store->count / READ_A_SECOND * HF_SECONDS(1).us;
 
 	return HF_US(every / 2 + hf_random_below(&s->random, every));
 }

@@ -18,18 +18,6 @@
  * has missed a refresh, and expires within half a minute. */
 #define MISSED HF_AGE(HF_RECORD_LIFE.tenths - 30 * HF_STAMPS_SECOND)
 
-struct shard {
-	struct hf_record *slots; /* backend 0: free */
-	uint32_t size;		 /* power of two, or 0 */
-	uint32_t count;
-};
-
-struct hf_store {
-	struct shard shards[HF_SHARDS];
-	struct hf_shard_set held;
-	uint64_t count, most;
-};
-
 struct hf_store *hf_store_new(uint64_t most)
 {
 	struct hf_store *store = calloc(1, sizeof(*store));
@@ -50,13 +38,13 @@ void hf_store_delete(struct hf_store *store)
 
 /* Digests are SipHashes under a secret key, so any bits will do, except those that choose the
  * shard. */
-static uint32_t home_of(const struct shard *shard, uint64_t digest)
+static uint32_t home_of(const struct hf_store_shard *shard, uint64_t digest)
 {
 	return (digest >> 16) & (shard->size - 1);
 }
 
 /* The digest's slot, or the free one where it would be. The table always has a free one. */
-static uint32_t slot_of(const struct shard *shard, uint64_t digest)
+static uint32_t slot_of(const struct hf_store_shard *shard, uint64_t digest)
 {
 	uint32_t i = home_of(shard, digest);
 
@@ -65,9 +53,9 @@ static uint32_t slot_of(const struct shard *shard, uint64_t digest)
 	return i;
 }
 
-static bool grow_shard(struct shard *shard)
+static bool grow_shard(struct hf_store_shard *shard)
 {
-	struct shard larger = { .size = shard->size ? 2 * shard->size : SLOTS_LEAST };
+	struct hf_store_shard larger = { .size = shard->size ? 2 * shard->size : SLOTS_LEAST };
 
 	larger.slots = calloc(larger.size, sizeof(*larger.slots));
 	if (!larger.slots)
@@ -98,7 +86,7 @@ static enum hf_merge replace_record(struct hf_record *held, const struct hf_reco
 
 enum hf_merge hf_store_merge(struct hf_store *store, const struct hf_record *record)
 {
-	struct shard *shard = &store->shards[hf_shard(record->key)];
+	struct hf_store_shard *shard = &store->shards[hf_shard(record->key)];
 	struct hf_record *slot;
 
 	if ((shard->count + 1) * 4 > shard->size * 3 && !grow_shard(shard))
@@ -117,18 +105,13 @@ enum hf_merge hf_store_merge(struct hf_store *store, const struct hf_record *rec
 
 const struct hf_record *hf_store_find(const struct hf_store *store, uint64_t digest)
 {
-	const struct shard *shard = &store->shards[hf_shard(digest)];
+	const struct hf_store_shard *shard = &store->shards[hf_shard(digest)];
 	const struct hf_record *slot;
 
 	if (!shard->count)
 		return NULL;
 	slot = &shard->slots[slot_of(shard, digest & HF_DIGEST_MASK)];
 	return slot->backend ? slot : NULL;
-}
-
-uint64_t hf_store_count(const struct hf_store *store)
-{
-	return store->count;
 }
 
 bool hf_store_is_full(const struct hf_store *store)
@@ -141,14 +124,9 @@ uint32_t hf_store_shard_count(const struct hf_store *store, uint32_t shard)
 	return store->shards[shard].count;
 }
 
-const struct hf_shard_set *hf_store_shards(const struct hf_store *store)
-{
-	return &store->held;
-}
-
 uint32_t hf_store_shard_digest(const struct hf_store *store, uint32_t shard, struct hf_stamp before)
 {
-	const struct shard *s = &store->shards[shard];
+	const struct hf_store_shard *s = &store->shards[shard];
 	uint64_t digest = 0;
 
 	for (uint32_t i = 0; i < s->size; i++) {
@@ -164,7 +142,7 @@ uint32_t hf_store_shard_digest(const struct hf_store *store, uint32_t shard, str
 uint32_t hf_store_read(const struct hf_store *store, uint32_t shard, uint32_t *cursor,
 		       struct hf_record *records, uint32_t most)
 {
-	const struct shard *s = &store->shards[shard];
+	const struct hf_store_shard *s = &store->shards[shard];
 	uint32_t found = 0;
 
 	for (; *cursor < s->size && found < most; ++*cursor)
@@ -175,7 +153,7 @@ uint32_t hf_store_read(const struct hf_store *store, uint32_t shard, uint32_t *c
 
 /* Removes a slot's record, and moves those behind it up, so that each is still found when the
  * search begins at its home (Knuth 6.4, algorithm R). */
-static void erase_slot(struct shard *shard, uint32_t hole)
+static void erase_slot(struct hf_store_shard *shard, uint32_t hole)
 {
 	uint32_t mask = shard->size - 1;
 
@@ -193,7 +171,7 @@ static void erase_slot(struct shard *shard, uint32_t hole)
 
 uint32_t hf_store_expire(struct hf_store *store, uint32_t shard, struct hf_stamp oldest)
 {
-	struct shard *s = &store->shards[shard];
+	struct hf_store_shard *s = &store->shards[shard];
 	uint32_t before = s->count;
 
 	/* The record that was moved up into the slot must be looked at, too. */
@@ -208,7 +186,7 @@ uint32_t hf_store_expire(struct hf_store *store, uint32_t shard, struct hf_stamp
 
 void hf_store_drop(struct hf_store *store, uint32_t shard)
 {
-	struct shard *s = &store->shards[shard];
+	struct hf_store_shard *s = &store->shards[shard];
 
 	store->count -= s->count;
 	hf_shard_remove(&store->held, shard);

@@ -14,7 +14,18 @@
 
 #include "lib/record.h"
 
-struct hf_store;
+struct hf_store_shard {
+	struct hf_record *slots; /* backend 0: free */
+	uint32_t size;		 /* power of two, or 0 */
+	uint32_t count;
+};
+
+/* Only store.c changes it. */
+struct hf_store {
+	struct hf_store_shard shards[HF_SHARDS];
+	struct hf_shard_set held; /* the shards of which there are records */
+	uint64_t count, most;
+};
 
 enum hf_merge {
 	HF_MERGE_NEW,	  /* the digest was not known */
@@ -33,11 +44,8 @@ enum hf_merge hf_store_merge(struct hf_store *store, const struct hf_record *rec
 /* NULL: not held. Valid until the store is changed. */
 const struct hf_record *hf_store_find(const struct hf_store *store, uint64_t digest);
 
-uint64_t hf_store_count(const struct hf_store *store);
 bool hf_store_is_full(const struct hf_store *store);
 uint32_t hf_store_shard_count(const struct hf_store *store, uint32_t shard);
-/* The shards of which records are held. */
-const struct hf_shard_set *hf_store_shards(const struct hf_store *store);
 
 /* Returns a digest that is equal on all nodes that hold the same backends for the same flows; 0:
  * there are none. Owners learn of a flow, and of its refreshes, at different times. So flows that

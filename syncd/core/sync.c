@@ -279,7 +279,7 @@ struct hf_stamp hf_sync_clock(const struct hf_sync *s, struct hf_us now)
 
 uint64_t hf_sync_record_count(const struct hf_sync *s)
 {
-	return hf_store_count(s->store);
+	return s->store->count;
 }
 
 struct hf_us hf_sync_behind(const struct hf_sync *s, struct hf_us now)

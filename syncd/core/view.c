@@ -240,7 +240,7 @@ static bool is_handed_on(struct hf_sync *s, uint32_t shard)
 
 static void drop_foreign(struct hf_sync *s)
 {
-	const struct hf_shard_set *held = hf_store_shards(s->store);
+	const struct hf_shard_set *held = &s->store->held;
 
 	/* The records that a joining node holds are those that it will own. */
 	if (!hf_owners_has(&s->view.now, s->self->party.id) && s->joiner.readiness < HF_LEAVING)

@@ -90,10 +90,11 @@ static void a_question_arrives_and_its_answer_too(void **state)
 	for (size_t i = 0; i + 1 < length; i++)
 		assert_int_equal(hf_call_take(call, reply + i, 1), 0);
 	assert_int_equal(hf_call_take(call, reply + length - 1, 1), 1);
-	told = hf_call_answer(call, &length);
+	told = call->answer;
+	length = call->length;
 	assert_int_equal(length, 4);
 	assert_memory_equal(told, "that", 4);
-	hf_call_delete(call);
+	free(call);
 	free(reply);
 }
 
@@ -115,10 +116,11 @@ static void answers_have_any_length_up_to_the_longest(void **state)
 		length = answer(&request, bytes, lengths[i], &reply);
 		assert_in_range(length, lengths[i], HF_CALL_REPLY);
 		assert_int_equal(hf_call_take(call, reply, length), 1);
-		told = hf_call_answer(call, &length);
+		told = call->answer;
+		length = call->length;
 		assert_int_equal(length, lengths[i]);
 		assert_memory_equal(told, bytes, length);
-		hf_call_delete(call);
+		free(call);
 		free(reply);
 	}
 }
@@ -134,7 +136,7 @@ static void a_question_is_answered_once(void **state)
 	assert_true(open_at(1, &request));
 	assert_false(open_at(1, &request));
 	assert_int_equal(hf_sync_counts(core(1))->requests_refused, refused + 1);
-	hf_call_delete(call);
+	free(call);
 }
 
 static void it_is_worth_nothing_to_another_node(void **state)
@@ -145,7 +147,7 @@ static void it_is_worth_nothing_to_another_node(void **state)
 	(void)state;
 	assert_false(open_at(2, &request));
 	assert_true(open_at(1, &request));
-	hf_call_delete(call);
+	free(call);
 }
 
 static void no_byte_can_be_changed(void **state)
@@ -165,7 +167,7 @@ static void no_byte_can_be_changed(void **state)
 		length = answer(&request, (const uint8_t *)"done", 4, &reply);
 		reply[randombytes_uniform(length)] ^= 1;
 		assert_int_not_equal(hf_call_take(call, reply, length), 1);
-		hf_call_delete(call);
+		free(call);
 		free(reply);
 	}
 }
@@ -182,8 +184,8 @@ static void an_answer_to_another_question_is_none(void **state)
 	length = answer(&request, (const uint8_t *)"1", 1, &reply);
 	second = ask("two?");
 	assert_int_equal(hf_call_take(second, reply, length), -EBADMSG);
-	hf_call_delete(first);
-	hf_call_delete(second);
+	free(first);
+	free(second);
 	free(reply);
 }
 
@@ -205,7 +207,7 @@ static void whom_nobody_can_ask(void **state)
 	assert_int_equal(hf_call_new(core(0), id_of(1), 2, message, HF_CALL_MESSAGE, now_of(0),
 				     &call, &asked),
 			 0);
-	hf_call_delete(call);
+	free(call);
 }
 
 int main(void)

@@ -224,7 +224,7 @@ static void comparisons_have_a_limit(void **state)
 	sim_add_flows(sim, 0, 30000, HF_SECONDS(300));
 	seconds(5);
 	/* One shard, over and over again. */
-	shard = hf_shard_next(hf_store_shards(core(0)->store), 0);
+	shard = hf_shard_next(&core(0)->store->held, 0);
 	for (size_t i = 0; i < sizeof(entries); i += 6)
 		memcpy(entries + i, &shard, sizeof(shard));
 	compare.shards.data = entries;
@@ -273,7 +273,7 @@ static void rounds_have_a_pause(void **state)
 	seconds(10);
 	x = member(0, ROGUE)->exchange;
 	do
-		entry[0] = hf_shard_next(hf_store_shards(core(0)->store), entry[0] + 1);
+		entry[0] = hf_shard_next(&core(0)->store->held, entry[0] + 1);
 	while (!hf_owners_owns(&core(0)->view.now, entry[0], member(0, ROGUE)->party.id));
 	compare.before = clock_of(0);
 	compare.shards.data = (uint8_t *)entry;

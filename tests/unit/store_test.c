@@ -30,9 +30,9 @@ static void merges(void **state)
 	assert_int_equal(hf_store_merge(s, &c), HF_MERGE_NEW);
 	assert_int_equal(hf_store_merge(s, &d), HF_MERGE_FULL);
 	assert_int_equal(hf_store_find(s, 0x11ab)->backend, 2);
-	assert_int_equal(hf_store_count(s), 2);
+	assert_int_equal(s->count, 2);
 	hf_store_drop(s, 0);
-	assert_int_equal(hf_store_count(s), 0);
+	assert_int_equal(s->count, 0);
 	assert_int_equal(hf_store_merge(s, &d), HF_MERGE_NEW);
 	hf_store_delete(s);
 }
@@ -140,7 +140,7 @@ static void agrees_with_a_model(void **state)
 			else
 				i++;
 		}
-		assert_int_equal(hf_store_count(s), count);
+		assert_int_equal(s->count, count);
 		for (i = 0; i < count; i++) {
 			r = *hf_store_find(s, model[i].key);
 			r.key &= ~(uint64_t)HF_RECORD_HOLDERS;
