@@ -172,15 +172,6 @@ static bool is_elsewhere(const struct hf_vip *vip)
 	return vip->state == HF_VIP_WITHDRAWN && vip->why == HF_WHY_ELSEWHERE;
 }
 
-static uint32_t count_elsewhere(const struct hf_announcer *a)
-{
-	uint32_t count = 0;
-
-	for (uint32_t i = 0; i < a->count; i++)
-		count += is_elsewhere(&a->vips[i]);
-	return count;
-}
-
 static void fill_set(const struct hf_vip_set *set, Holdfast__VipState *to, struct hf_ms now)
 {
 	if (!set)
@@ -364,7 +355,8 @@ static bool answer_state(const struct hf_bgp *b, uint32_t from, struct hf_connec
 	body.vips = page.vip_list;
 	body.n_vips = count;
 	body.next = from + count < a->count ? from + count : 0;
-	body.vip_count = a->count - count_elsewhere(a);
+	for (uint32_t i = 0; i < a->count; i++)
+		body.vip_count += !is_elsewhere(&a->vips[i]);
 	body.out_count = count_out(a);
 	body.node = (char *)b->config->node.name;
 	body.local_as = b->config->bgp.local_as;

@@ -58,12 +58,6 @@ static char *make_include(const struct hf_bgp *b, uint32_t *count)
 	return hf_include_write(&style, &b->announcer, count);
 }
 
-static void set_carrier(struct hf_bgp *b, bool carrier)
-{
-	hf_device_set_carrier(b->device, carrier);
-	b->carrier = carrier;
-}
-
 /* Makes BIRD's announcements follow the states of the VIPs. */
 static void plan(struct hf_bgp *b, struct hf_ms now)
 {
@@ -75,9 +69,11 @@ static void plan(struct hf_bgp *b, struct hf_ms now)
 		return;
 	}
 	/* The carrier stays as it was taken over until it is known what BIRD has in force. */
-	if (!count || b->driver.apply.in_force)
-		set_carrier(b, hf_may_carry(&b->announcer, &b->driver.look.exports, b->carrier));
-	hf_driver_want(&b->driver, text, now);
+	if (!count || b->driver.apply.in_force) {
+		b->carrier = hf_may_carry(&b->announcer, &b->driver.look.exports, b->carrier);
+		hf_device_set_carrier(b->device, b->carrier);
+	}
+	hf_apply_want(&b->driver.apply, text, now);
 	free(text);
 }
 

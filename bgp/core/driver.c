@@ -14,12 +14,7 @@ void hf_driver_init(struct hf_driver *d, const char *include, const struct hf_dr
 void hf_driver_free(struct hf_driver *d)
 {
 	hf_apply_free(&d->apply);
-	hf_look_free(&d->look);
-}
-
-int hf_driver_want(struct hf_driver *d, const char *text, struct hf_ms now)
-{
-	return hf_apply_want(&d->apply, text, now);
+	hf_exports_free(&d->look.exports);
 }
 
 bool hf_driver_is_settled(const struct hf_driver *d)

@@ -30,9 +30,6 @@ void hf_driver_init(struct hf_driver *driver, const char *include,
 		    const struct hf_driver_output *output, void *context);
 void hf_driver_free(struct hf_driver *driver);
 
-/* Sets the text that must be in force, and copies it. Returns 0 or -ENOMEM. */
-int hf_driver_want(struct hf_driver *driver, const char *text, struct hf_ms now);
-
 void hf_driver_connected(struct hf_driver *driver, struct hf_ms now);
 /* The connection has ended, or could not be made. */
 void hf_driver_lost(struct hf_driver *driver, const char *why, struct hf_ms now);

@@ -22,11 +22,6 @@ void hf_look_init(struct hf_look *l, struct hf_talk *talk)
 	};
 }
 
-void hf_look_free(struct hf_look *l)
-{
-	hf_exports_free(&l->exports);
-}
-
 static void enter_look(struct hf_look *l, enum hf_look_step step)
 {
 	static const char *const names[] = { "rest", "status", "trial", "sessions", "exports" };

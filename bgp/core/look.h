@@ -53,7 +53,6 @@ struct hf_look {
 };
 
 void hf_look_init(struct hf_look *look, struct hf_talk *talk);
-void hf_look_free(struct hf_look *look);
 
 /* Sets the text whose VIPs are expected from now on. It has just come into force, `configured` ms
  * after BIRD's start (reply.h). */

@@ -104,7 +104,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	now = HF_MS(1);
 	connecting = connected = asked = false;
 	hf_driver_init(&d, config.include, &output, NULL);
-	hf_driver_want(&d, WANTED, now);
+	hf_apply_want(&d.apply, WANTED, now);
 	turn(0);
 	for (size_t i = 0; i < size; i++) {
 		if (data[i] == 0xff)

@@ -121,7 +121,7 @@ void begin(void)
 
 void apply(const char *text, const char *when)
 {
-	assert_int_equal(hf_driver_want(&d, text, now), 0);
+	assert_int_equal(hf_apply_want(&d.apply, text, now), 0);
 	hf_driver_turn(&d, now);
 	expect("configure check\n");
 	assert_string_equal(file, text);

@@ -44,7 +44,7 @@ static void a_text_comes_in_force(void **state)
 	assert_true(!s[1].established && s[1].channel[HF_IPV6].there && !s[1].channel[HF_IPV6].up);
 	/* The same again is nothing new. */
 	forget();
-	assert_int_equal(hf_driver_want(&d, TWO, now), 0);
+	assert_int_equal(hf_apply_want(&d.apply, TWO, now), 0);
 	assert_true(hf_driver_is_settled(&d));
 }
 
@@ -55,10 +55,10 @@ static void a_newer_text(void **state)
 	begin();
 	say(GREETING);
 	skip_look();
-	hf_driver_want(&d, "first", now);
+	hf_apply_want(&d.apply, "first", now);
 	hf_driver_turn(&d, now);
 	say(CHECKED);
-	hf_driver_want(&d, TWO, now);
+	hf_apply_want(&d.apply, TWO, now);
 	say(RECONFIGURED);
 	say(STATUS("2"));
 	say(PROTOCOLS);

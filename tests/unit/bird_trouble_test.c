@@ -19,7 +19,7 @@ static void a_fault_of_the_configuration(void **state)
 	say(EXPORTED);
 	forget();
 	/* Somebody else's: the new text stays in the file, for when they have mended theirs. */
-	assert_int_equal(hf_driver_want(&d, "text", now), 0);
+	assert_int_equal(hf_apply_want(&d.apply, "text", now), 0);
 	hf_driver_turn(&d, now);
 	expect("configure check\n");
 	say(FAULT);
@@ -45,7 +45,7 @@ static void an_include_that_is_not_there(void **state)
 	begin();
 	say(GREETING);
 	skip_look();
-	hf_driver_want(&d, TWO, now);
+	hf_apply_want(&d.apply, TWO, now);
 	hf_driver_turn(&d, now);
 	expect("configure check\n");
 	/* Nobody opened it. */
@@ -93,7 +93,7 @@ static void an_include_that_goes(void **state)
 	say(ALL);
 	say(EXPORTED);
 	forget();
-	hf_driver_want(&d, "text", now);
+	hf_apply_want(&d.apply, "text", now);
 	hf_driver_turn(&d, now);
 	say(CHECKED);
 	say(IN_PROGRESS);
@@ -111,7 +111,7 @@ static void a_confirmation_of_nothing(void **state)
 	begin();
 	say(GREETING);
 	skip_look();
-	hf_driver_want(&d, TWO, now);
+	hf_apply_want(&d.apply, TWO, now);
 	hf_driver_turn(&d, now);
 	say(CHECKED);
 	say("0002-Reading configuration from /etc/bird/bird.conf\n0005 Reconfiguration already in "
@@ -144,7 +144,7 @@ static void a_reconfiguration_in_progress(void **state)
 	begin();
 	say(GREETING);
 	skip_look();
-	hf_driver_want(&d, TWO, now);
+	hf_apply_want(&d.apply, TWO, now);
 	hf_driver_turn(&d, now);
 	say(CHECKED);
 	say(IN_PROGRESS);
@@ -329,7 +329,7 @@ static void a_trial_is_let_alone_by_all_but_vips(void **state)
 	say(ALL);
 	say("0000 \n");
 	forget();
-	assert_int_equal(hf_driver_want(&d, "text", now), 0);
+	assert_int_equal(hf_apply_want(&d.apply, "text", now), 0);
 	hf_driver_turn(&d, now);
 	expect("configure check\n");
 }
@@ -360,7 +360,7 @@ static void silence(void **state)
 	begin();
 	say(GREETING);
 	skip_look();
-	hf_driver_want(&d, TWO, now);
+	hf_apply_want(&d.apply, TWO, now);
 	hf_driver_turn(&d, now);
 	expect("configure check\n");
 	/* Told soon, though it may be busy for longer. */
@@ -424,7 +424,7 @@ static void what_it_will_not_do(void **state)
 	begin();
 	say(GREETING);
 	skip_look();
-	hf_driver_want(&d, TWO, now);
+	hf_apply_want(&d.apply, TWO, now);
 	hf_driver_turn(&d, now);
 	say("8007 Access denied\n");
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_DENIED);

@@ -176,7 +176,7 @@ static void an_answer_of_birds_that_lies_unread(void **state)
 	begin();
 	say(GREETING);
 	skip_look();
-	assert_int_equal(hf_driver_want(&d, TWO, now), 0);
+	assert_int_equal(hf_apply_want(&d.apply, TWO, now), 0);
 	due = hf_driver_turn(&d, now);
 	expect("configure check\n");
 	now.ms += 15000;
