@@ -14,6 +14,7 @@
 
 #include "lib/log.h"
 #include "lib/metrics.h"
+#include "lib/sockaddr.h"
 
 #define CONNECTIONS_MOST 16U
 #define PATIENCE_S	 5U
@@ -177,15 +178,11 @@ static void serve_scrapes(struct hf_metrics_server *s)
 static struct MHD_Daemon *listen_at(struct hf_metrics_server *s, const struct hf_address *address,
 				    uint16_t port)
 {
-	struct sockaddr_in v4 = { .sin_family = AF_INET, .sin_port = htons(port) };
-	struct sockaddr_in6 v6 = { .sin6_family = AF_INET6, .sin6_port = htons(port) };
-	bool is_v4 = address->family == 4;
+	struct sockaddr_storage at;
 
-	memcpy(&v4.sin_addr, address->word, sizeof(v4.sin_addr));
-	memcpy(&v6.sin6_addr, address->word, sizeof(v6.sin6_addr));
-	return MHD_start_daemon(MHD_USE_EPOLL | (is_v4 ? 0U : MHD_USE_IPv6), port, NULL, NULL,
-				answer_scrape, s, MHD_OPTION_SOCK_ADDR,
-				is_v4 ? (const void *)&v4 : (const void *)&v6,
+	hf_sockaddr_set(&at, address, port);
+	return MHD_start_daemon(MHD_USE_EPOLL | (address->family == 4 ? 0U : MHD_USE_IPv6), port,
+				NULL, NULL, answer_scrape, s, MHD_OPTION_SOCK_ADDR, &at,
 				MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MOST,
 				MHD_OPTION_CONNECTION_TIMEOUT, PATIENCE_S, MHD_OPTION_END);
 }
