@@ -299,9 +299,10 @@ static void end_round(struct hf_dns_follower *dns)
 		keep_lost(dns);
 		dns->name->take(dns->name->context, dns->found, dns->count, dns->failed);
 	} else {
-		dns->name->fail(dns->name->context, dns->failed[0] ? dns->failed
-						    : dns->missing ? ares_strerror(ARES_ENOTFOUND)
-								   : "the name has no addresses");
+		dns->name->take(dns->name->context, NULL, 0,
+				dns->failed[0] ? dns->failed
+				: dns->missing ? ares_strerror(ARES_ENOTFOUND)
+					       : "the name has no addresses");
 	}
 	uv_timer_start(&dns->refresh, on_refresh, good ? ttl * 1000ULL : RETRY_MS, 0);
 }
@@ -577,7 +578,7 @@ static void begin_round(struct hf_dns_follower *dns)
 
 static void try_later(struct hf_dns_follower *dns, const char *why)
 {
-	dns->name->fail(dns->name->context, why);
+	dns->name->take(dns->name->context, NULL, 0, why);
 	uv_timer_start(&dns->refresh, on_refresh, RETRY_MS, 0);
 }
 

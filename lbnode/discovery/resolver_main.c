@@ -36,11 +36,6 @@ static void report_found(void *context, const struct hf_found *found, uint32_t c
 	free(message.addresses);
 }
 
-static void report_failure(void *context, const char *why)
-{
-	report_found(context, NULL, 0, why);
-}
-
 static void take_last(const Holdfast__FollowName *follow, struct hf_found_list *last)
 {
 	struct hf_found *found = calloc(follow->n_last + 1, sizeof(*found));
@@ -68,7 +63,6 @@ static void begin_name(Holdfast__ToResolver *message, uv_loop_t *loop)
 		.ipv4 = follow->ipv4,
 		.ipv6 = follow->ipv6,
 		.take = report_found,
-		.fail = report_failure,
 		.context = w,
 	};
 	take_last(follow, &w->name.last);

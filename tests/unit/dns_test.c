@@ -35,17 +35,13 @@ static struct {
 static void take(void *context, const struct hf_found *found, uint32_t count, const char *why)
 {
 	(void)context;
+	snprintf(heard.why, sizeof(heard.why), "%s", why);
+	heard.is_over = true;
+	if (!count)
+		return;
 	assert_string_equal(why, "");
 	assert_int_equal(count, 1);
 	hf_address_format(&found->address, heard.members);
-	heard.is_over = true;
-}
-
-static void fail_to(void *context, const char *why)
-{
-	(void)context;
-	snprintf(heard.why, sizeof(heard.why), "%s", why);
-	heard.is_over = true;
 }
 
 /* Returns where the question ends, and notes its name. */
@@ -216,7 +212,6 @@ static void look_up(const char *name)
 		.discover = { .dns = name, .server = server },
 		.ipv4 = true,
 		.take = take,
-		.fail = fail_to,
 	};
 	struct hf_dns_follower *dns = hf_dns_follow(&wanted, &loop);
 
@@ -271,7 +266,6 @@ static void only_addresses_of_the_target_stay(void **state)
 		.discover = { .type = HF_CONFIG_DNS_SRV, .dns = "_srv.lab.test", .server = server },
 		.ipv4 = true,
 		.take = take_list,
-		.fail = fail_to,
 		.context = &wanted,
 	};
 	static const char *const rounds[][2] = { { "web", "db" }, { "web", "bad" } };
@@ -296,7 +290,6 @@ static struct hf_dns_follower *follow_many(struct manners manners)
 	wanted = (struct hf_dns_name){ .discover = { .dns = "many.lab.test", .server = server },
 				       .ipv4 = true,
 				       .take = take_list,
-				       .fail = fail_to,
 				       .context = &wanted };
 	many = manners;
 	return hf_dns_follow(&wanted, &loop);
