@@ -15,7 +15,7 @@ void hf_frames_key(uint8_t out[HF_CIPHER_KEY], const char what[8], const struct 
 	memcpy(about + 8, nonce, HF_FRAME_NONCE);
 	memcpy(about + 8 + HF_FRAME_NONCE, asker, sizeof(*asker));
 	memcpy(about + 8 + HF_FRAME_NONCE + sizeof(*asker), answerer, sizeof(*answerer));
-	hf_cipher_stream_key(out, key->bytes, about, sizeof(about));
+	crypto_generichash(out, HF_CIPHER_KEY, about, sizeof(about), key->bytes, HF_CIPHER_KEY);
 }
 
 void hf_frames_begin(struct hf_frame_writer *w, const uint8_t key[HF_CIPHER_KEY])

@@ -29,15 +29,6 @@
 #define HF_FRAMES_SNAPSHOT "snapshot"
 #define HF_FRAMES_CALL	   "\0\0\0\0call"
 
-/* Derives a stream's key from the cluster's key and from `about`, which identifies this one stream
- * to both sides. */
-static inline void hf_cipher_stream_key(uint8_t out[HF_CIPHER_KEY],
-					const uint8_t key[HF_CIPHER_KEY], const uint8_t *about,
-					size_t length)
-{
-	crypto_generichash(out, HF_CIPHER_KEY, about, length, key, HF_CIPHER_KEY);
-}
-
 /* Makes the key of the answer to a request with this nonce. */
 void hf_frames_key(uint8_t out[HF_CIPHER_KEY], const char what[8], const struct hf_seal_key *key,
 		   const uint8_t nonce[HF_FRAME_NONCE], const struct hf_party *asker,

@@ -140,8 +140,11 @@ static void derived_keys(void **state)
 	static const char stream[] =
 #include "tests/golden/stream_key.inc"
 		;
+	const uint8_t about[8 + HF_FRAME_NONCE + 2 * sizeof(struct hf_party)] = "snapshot";
+	const struct hf_party nobody = { 0, 0 };
 	struct hf_cluster_key key;
-	uint8_t derived[32];
+	struct hf_seal_key sealing;
+	uint8_t derived[32], of_frames[32];
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(key.bytes); i++)
@@ -150,8 +153,12 @@ static void derived_keys(void **state)
 	must_be(derived, 32, gossip);
 	hf_key_derive(&key, HF_KEY_ID, derived, 16);
 	must_be(derived, 16, id);
-	hf_cipher_stream_key(derived, key.bytes, (const uint8_t *)"snapshot", 8);
+	crypto_generichash(derived, 32, about, 8, key.bytes, 32);
 	must_be(derived, 32, stream);
+	memcpy(sealing.bytes, key.bytes, 32);
+	hf_frames_key(of_frames, HF_FRAMES_SNAPSHOT, &sealing, about + 8, &nobody, &nobody);
+	crypto_generichash(derived, 32, about, sizeof(about), key.bytes, 32);
+	assert_memory_equal(of_frames, derived, 32);
 }
 
 static void replays(void **state)
