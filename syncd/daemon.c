@@ -240,7 +240,6 @@ static void put_in_force(struct daemon *d, const struct hf_config *next,
 			 const struct hf_seal_keys *keys)
 {
 	const struct hf_member_facts *f = &d->host.sync->self->facts;
-	uint8_t key_ids[HF_KEYS_MAX];
 
 	hf_config_free(d->host.config);
 	d->host.config = next;
@@ -248,8 +247,7 @@ static void put_in_force(struct daemon *d, const struct hf_config *next,
 	hf_seeds_reload(d->seeds);
 	hf_sync_set_self(d->host.sync, f->config, f->tables, next->node.weight,
 			 d->host.sync->serving, hf_precise_now());
-	hf_notice("reloaded: %u keys, %u seeds", hf_sync_key_ids(d->host.sync, key_ids),
-		  next->cluster.seed_count);
+	hf_notice("reloaded: %u keys, %u seeds", keys->count, next->cluster.seed_count);
 }
 
 static int take_config(void *context, bool is_trial)

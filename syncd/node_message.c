@@ -260,7 +260,7 @@ static void find_problems(struct page *page, const struct hf_host *host, bool ha
 	if (other_key[0])
 		problem(page, HOLDFAST__PROBLEM__KEY_UNKNOWN,
 			"%s uses a key that is not in this node's file", other_key);
-	else if (readiness == HF_JOINING || hf_sync_is_alone(sync))
+	else if (readiness == HF_JOINING || (sync->joiner.seed_count && members->count < 2))
 		problem(page, HOLDFAST__PROBLEM__SEEDS_SILENT,
 			"no seed has answered yet: check cluster.seeds, the keys, and that "
 			"UDP and TCP cluster.port are open");
@@ -346,7 +346,8 @@ int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bo
 	body.self = sync->self->party.id;
 	body.up_ms = hf_ms_of_us(hf_since(host->started, now)).ms;
 	body.key_ids.data = key_ids;
-	body.key_ids.len = hf_sync_key_ids(sync, key_ids);
+	for (uint32_t i = 0; i < sync->keys.count; i++)
+		key_ids[body.key_ids.len++] = sync->keys.key[i].id;
 	err = hf_connection_send_body(to, &body.base);
 	free(page);
 	return err;

@@ -32,7 +32,7 @@
 /* Whether this node holds records of the shard that its owner `peer` should have, too. */
 static bool has_for_owner(const struct hf_sync *s, uint32_t shard, uint64_t peer)
 {
-	return hf_store_shard_count(s->store, shard) && hf_owners_owns(&s->view.now, shard, peer);
+	return s->store->shards[shard].count && hf_owners_owns(&s->view.now, shard, peer);
 }
 
 static void set_confirmed(struct hf_sync *s, struct hf_exchange *x, bool confirmed)
@@ -159,7 +159,7 @@ void hf_exchanges_begin(struct hf_sync *s)
 	uint64_t self = s->self->party.id;
 
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++) {
-		if (!hf_store_shard_count(s->store, shard) && !hf_owners_owns(owners, shard, self))
+		if (!s->store->shards[shard].count && !hf_owners_owns(owners, shard, self))
 			continue;
 		for (uint32_t rank = 0; rank < owners->replicas; rank++) {
 			struct hf_member *m = hf_live_other(s, owners->owner[shard][rank]);
@@ -212,7 +212,7 @@ static uint64_t send_digests(struct hf_sync *s, struct hf_member *m, uint32_t pa
 		if (i < page * HF_EXCHANGE_PAGE)
 			continue;
 		digest = hf_store_shard_digest(s->store, shard, x->before);
-		records += hf_store_shard_count(s->store, shard);
+		records += s->store->shards[shard].count;
 		memcpy(p, &(uint16_t){ shard }, 2);
 		memcpy(p + 2, &digest, 4);
 		p += ENTRY;
@@ -395,7 +395,7 @@ static bool may_compare(const struct hf_sync *s, struct hf_member *m,
 	if (m->compared.us > s->now.us + HF_SECONDS(1).us)
 		return false;
 	for (size_t i = 0; i < count; i++)
-		records += hf_store_shard_count(s->store, shard_of(compare, i));
+		records += s->store->shards[shard_of(compare, i)].count;
 	if (m->compared.us < s->now.us)
 		m->compared = s->now;
 	m->compared.us += records / READ_A_US_FOR_ANOTHER;
@@ -434,7 +434,7 @@ void hf_exchange_take_compare(struct hf_sync *s, struct hf_member *from,
 	}
 	differ.round = compare->round;
 	differ.page = compare->page;
-	differ.full = hf_store_is_full(s->store);
+	differ.full = s->store->count >= s->store->most;
 	differ.shards.data = shards;
 	differ.shards.len = 2 * differing;
 	hf_send(s, from, &differ.base);

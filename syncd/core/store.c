@@ -114,16 +114,6 @@ const struct hf_record *hf_store_find(const struct hf_store *store, uint64_t dig
 	return slot->backend ? slot : NULL;
 }
 
-bool hf_store_is_full(const struct hf_store *store)
-{
-	return store->count >= store->most;
-}
-
-uint32_t hf_store_shard_count(const struct hf_store *store, uint32_t shard)
-{
-	return store->shards[shard].count;
-}
-
 uint32_t hf_store_shard_digest(const struct hf_store *store, uint32_t shard, struct hf_stamp before)
 {
 	const struct hf_store_shard *s = &store->shards[shard];

@@ -44,9 +44,6 @@ enum hf_merge hf_store_merge(struct hf_store *store, const struct hf_record *rec
 /* NULL: not held. Valid until the store is changed. */
 const struct hf_record *hf_store_find(const struct hf_store *store, uint64_t digest);
 
-bool hf_store_is_full(const struct hf_store *store);
-uint32_t hf_store_shard_count(const struct hf_store *store, uint32_t shard);
-
 /* Returns a digest that is equal on all nodes that hold the same backends for the same flows; 0:
  * there are none. Owners learn of a flow, and of its refreshes, at different times. So flows that
  * are newer than `before` are left out. The time of the last refresh only matters if the record is

@@ -100,8 +100,7 @@ void hf_sync_delete(struct hf_sync *s)
 	}
 	for (uint32_t i = 0; i < HF_LOOKUPS; i++)
 		free(s->lookups[i]);
-	if (s->members.by_id)
-		hf_members_clear(&s->members);
+	hf_members_clear(&s->members);
 	hf_fetch_delete(s);
 	hf_store_delete(s->store);
 	hf_board_delete(s->notices.board);
@@ -222,13 +221,6 @@ const struct hf_owners *hf_sync_owners(const struct hf_sync *s)
 	return &s->view.now;
 }
 
-uint32_t hf_sync_key_ids(const struct hf_sync *s, uint8_t ids[HF_KEYS_MAX])
-{
-	for (uint32_t i = 0; i < s->keys.count; i++)
-		ids[i] = s->keys.key[i].id;
-	return s->keys.count;
-}
-
 const struct hf_owners *hf_sync_previous_owners(const struct hf_sync *s)
 {
 	return s->view.previous;
@@ -237,11 +229,6 @@ const struct hf_owners *hf_sync_previous_owners(const struct hf_sync *s)
 enum hf_readiness hf_sync_readiness(const struct hf_sync *s)
 {
 	return s->joiner.readiness;
-}
-
-bool hf_sync_is_alone(const struct hf_sync *s)
-{
-	return s->joiner.seed_count && s->members.count < 2;
 }
 
 const char *hf_readiness_name(enum hf_readiness readiness)

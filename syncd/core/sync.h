@@ -42,8 +42,6 @@ struct hf_us hf_sync_deadline(const struct hf_sync *sync);
 
 /* From now on seals by keys->key[0] and opens by all of them. */
 void hf_sync_set_keys(struct hf_sync *sync, const struct hf_seal_keys *keys);
-/* The ids of all keys, the one in force first; their number. */
-uint32_t hf_sync_key_ids(const struct hf_sync *sync, uint8_t ids[HF_KEYS_MAX]);
 
 /* Sets the seeds: endpoints through which this node finds the cluster. Its own endpoint is left
  * out, and so are seeds beyond HF_SYNC_SEEDS_MAX. A node without seeds may start a cluster
@@ -107,8 +105,6 @@ const struct hf_owners *hf_sync_previous_owners(const struct hf_sync *sync); /* 
 bool hf_sync_knows_owners(const struct hf_sync *sync);
 
 enum hf_readiness hf_sync_readiness(const struct hf_sync *sync);
-/* Whether no other node has ever answered, though there are seeds. */
-bool hf_sync_is_alone(const struct hf_sync *sync);
 const char *hf_readiness_name(enum hf_readiness readiness);
 
 /* The cluster's clock. */

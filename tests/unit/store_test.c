@@ -149,7 +149,7 @@ static void agrees_with_a_model(void **state)
 	}
 	while ((got = hf_store_read(s, 0, &cursor, page, 7)))
 		seen += got;
-	assert_int_equal(seen, hf_store_shard_count(s, 0));
+	assert_int_equal(seen, s->shards[0].count);
 	hf_store_delete(s);
 }
 
