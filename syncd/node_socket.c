@@ -45,23 +45,15 @@ static void set_serving(struct hf_node_socket *n, const Holdfast__NodeHello *hel
 			 hello ? hello->tables : f->tables, f->weight, serving, hf_precise_now());
 }
 
-static void on_grace_over(uv_timer_t *timer);
-
-static void wait_for_lbnode(struct hf_node_socket *n, struct hf_ms until, struct hf_ms now)
-{
-	n->grace_until = until;
-	uv_timer_start(&n->grace, on_grace_over, until.ms - now.ms, 0);
-}
-
 static void on_grace_over(uv_timer_t *timer)
 {
 	struct hf_node_socket *n = timer->data;
 	struct hf_ms now = hf_ms_of_us(hf_precise_now());
-	struct hf_ms until = hf_lateness_move(n->grace_until, n->grace_until, now);
 
 	/* If syncd itself was not running, lbnode may have come back in the meantime. */
-	if (until.ms > now.ms) {
-		wait_for_lbnode(n, until, now);
+	n->grace_until = hf_lateness_move(n->grace_until, n->grace_until, now);
+	if (n->grace_until.ms > now.ms) {
+		uv_timer_start(timer, on_grace_over, n->grace_until.ms - now.ms, 0);
 		return;
 	}
 	hf_warning("lbnode has not come back for %d s: this node owns no records until it does",
@@ -73,7 +65,6 @@ static void on_client_gone(void *context, struct hf_connection *who, const char 
 {
 	struct hf_node_socket *n = context;
 	struct hf_node_client *c = who->data;
-	struct hf_ms now = hf_ms_of_us(hf_precise_now());
 
 	if (!c)
 		return;
@@ -84,8 +75,9 @@ static void on_client_gone(void *context, struct hf_connection *who, const char 
 	if (n->lbnode == c) {
 		n->lbnode = NULL;
 		hf_notice("lost the connection to lbnode: %s", why);
+		n->grace_until.ms = hf_ms_of_us(hf_precise_now()).ms + GRACE_MS;
 		if (!n->closing)
-			wait_for_lbnode(n, HF_MS(now.ms + GRACE_MS), now);
+			uv_timer_start(&n->grace, on_grace_over, GRACE_MS, 0);
 	}
 	free(c);
 	who->data = NULL;

@@ -149,22 +149,9 @@ static enum MHD_Result answer_scrape(void *context, struct MHD_Connection *conne
 	return metrics ? MHD_queue_response(connection, MHD_HTTP_OK, metrics) : MHD_NO;
 }
 
-static void serve_scrapes(struct hf_metrics_server *s);
-
-static void on_metrics_timer(uv_timer_t *timer)
+static void serve_scrapes(uv_timer_t *timer)
 {
-	serve_scrapes(timer->data);
-}
-
-static void on_ready(uv_poll_t *poll, int status, int events)
-{
-	(void)status;
-	(void)events;
-	serve_scrapes(poll->data);
-}
-
-static void serve_scrapes(struct hf_metrics_server *s)
-{
+	const struct hf_metrics_server *s = timer->data;
 	MHD_UNSIGNED_LONG_LONG wait;
 
 	MHD_run(s->http);
@@ -172,7 +159,14 @@ static void serve_scrapes(struct hf_metrics_server *s)
 	 * again only if it is run after one has ended, so it is run once more in any case. */
 	if (MHD_get_timeout(s->http, &wait) != MHD_YES || wait > WAIT_MOST_MS)
 		wait = WAIT_MOST_MS;
-	uv_timer_start(&s->timer, on_metrics_timer, wait ? wait : 1, 0);
+	uv_timer_start(timer, serve_scrapes, wait ? wait : 1, 0);
+}
+
+static void on_ready(uv_poll_t *poll, int status, int events)
+{
+	(void)status;
+	(void)events;
+	serve_scrapes(poll->data);
 }
 
 static struct MHD_Daemon *listen_at(struct hf_metrics_server *s, const struct hf_address *address,
@@ -213,9 +207,10 @@ void hf_metrics_start(struct hf_metrics_server *s, uv_loop_t *loop,
 	}
 	uv_timer_init(loop, &s->timer);
 	uv_poll_init(loop, &s->poll, info->epoll_fd);
-	s->timer.data = s->poll.data = s;
+	s->timer.data = s;
+	s->poll.data = &s->timer;
 	uv_poll_start(&s->poll, UV_READABLE, on_ready);
-	serve_scrapes(s);
+	serve_scrapes(&s->timer);
 }
 
 void hf_metrics_stop(struct hf_metrics_server *s)
