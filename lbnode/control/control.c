@@ -11,7 +11,6 @@
 #include "lbnode/agent/rollout.h"
 #include "lbnode/control/answers.h"
 #include "lbnode/control/explainer.h"
-#include "lbnode/control/facts.h"
 #include "lbnode/control/overrides.h"
 #include "lbnode/control/probing.h"
 #include "lbnode/control/reload_answers.h"

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/control/facts.h"
-
+/* Reports this node's facts, its services, its configuration and its log. */
 #include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
