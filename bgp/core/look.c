@@ -59,23 +59,14 @@ void hf_look_break_off(struct hf_look *l)
 
 void hf_look_take(struct hf_look *l, const struct hf_reply_line *line)
 {
-	switch (l->step) {
-	case HF_LOOK_STATUS:
+	if (l->step == HF_LOOK_STATUS)
 		hf_bird_times_take(&l->times, line->text);
-		return;
-	case HF_LOOK_TRIAL:
+	else if (l->step == HF_LOOK_TRIAL)
 		l->talk->trial |= line->code == HF_REPLY_UNCONFIRMED;
-		return;
-	case HF_LOOK_SESSIONS:
+	else if (l->step == HF_LOOK_SESSIONS)
 		hf_sessions_take(&l->reading, line);
-		return;
-	case HF_LOOK_EXPORTS:
+	else if (l->step == HF_LOOK_EXPORTS)
 		hf_exports_take(&l->exports, line);
-		return;
-	case HF_LOOK_REST:
-	default:
-		return;
-	}
 }
 
 static bool differ(int64_t a, int64_t b)
