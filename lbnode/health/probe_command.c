@@ -24,17 +24,15 @@ static void on_ended(uv_process_t *process, int64_t status, int signal)
 	struct command *c = process->data;
 	char cause[48];
 
-	if (c->over) {
-		uv_close((uv_handle_t *)process, hf_handle_free_data);
+	uv_close((uv_handle_t *)process, hf_handle_free_data);
+	if (c->over)
 		return;
-	}
 	if (signal)
 		snprintf(cause, sizeof(cause), "the command was ended by signal %d", signal);
 	else
 		snprintf(cause, sizeof(cause), "the command ended with %d", (int)status);
 	c->over = true;
 	hf_probe_answer(&c->probe, !signal && status == 0, cause);
-	uv_close((uv_handle_t *)process, hf_handle_free_data);
 }
 
 static int spawn(struct hf_prober *prober, struct command *c, const struct hf_probe_target *t)

@@ -213,13 +213,11 @@ static struct hf_probe *start_http(struct hf_prober *prober, const struct hf_pro
 	h->easy = curl_easy_init();
 	if (target->check->body)
 		h->body = malloc(HF_PROBE_ANSWER_MAX);
-	if (!h->easy || (target->check->body && !h->body) || !set_target(h, target)) {
-		end_http(&h->probe);
-		return NULL;
+	if (h->easy && (!target->check->body || h->body) && set_target(h, target)) {
+		set_options(h);
+		if (hf_curl_loop_add(h->curl, h->easy) == 0)
+			return &h->probe;
 	}
-	set_options(h);
-	if (hf_curl_loop_add(h->curl, h->easy) == 0)
-		return &h->probe;
 	end_http(&h->probe);
 	return NULL;
 }
