@@ -9,7 +9,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "bgp/core/include.h"
 #include "bgp/host.h"
 #include "bgp/device.h"
 #include "bgp/files.h"

@@ -20,7 +20,6 @@
 #include "lbhost/local_route.h"
 #include "lbhost/setup.h"
 #include "lib/bpf/bpf_log.h"
-#include "lib/bpf/bpffs.h"
 #include "lib/log.h"
 #include "lib/repairs.h"
 #include "lib/daemon/metrics_server.h"

@@ -4,8 +4,6 @@
 #ifndef HF_LBHOST_AGENT_H
 #define HF_LBHOST_AGENT_H
 
-#include <stdbool.h>
-
 #include "lbhost/dataplane.h"
 
 /* Runs until SIGTERM or SIGINT. Returns 0 or a negative errno, logged. */

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* syncd's metrics for Prometheus. */
-#include <string.h>
 
 #include "lib/metrics.h"
 #include "lib/version.h"

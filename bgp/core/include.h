@@ -22,8 +22,6 @@
 #ifndef HF_BGP_INCLUDE_H
 #define HF_BGP_INCLUDE_H
 
-#include <stddef.h>
-
 #include "bgp/core/announce.h"
 #include "lib/config/config.h"
 

@@ -2,7 +2,6 @@
 #include "lbhost/report/queues.h"
 
 #include <glob.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 #include <sys/stat.h>

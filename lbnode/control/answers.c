@@ -18,7 +18,6 @@
 #include "lbnode/lease/lease_client.h"
 #include "lbnode/plan/plan.h"
 #include "lbnode/sync/sync_client.h"
-#include "lib/record.h"
 #include "lib/time.h"
 
 #define PAGE 100 /* entries: far less than a packet */

@@ -20,7 +20,6 @@
 #include "lbnode/control/naming.h"
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/plan/plan.h"
 #include "lib/keys.h"
 #include "lib/packet/digest.h"
 #include "lib/packet/shard.h"

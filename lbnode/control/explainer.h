@@ -35,9 +35,6 @@ struct hf_test_run {
 void hf_test_run_serve(const char *instance, const uint64_t flow_key[2], int socket)
 	__attribute__((noreturn));
 
-struct hf_explaining_process;
-struct hf_key_ring;
-
 /* `process` is NULL at first. Its fields are explainer.c's own. */
 struct hf_explainer {
 	const char *instance;

@@ -18,7 +18,6 @@
 #include "lbnode/agent/steadying.h"
 #include "lbnode/agent/upkeep.h"
 #include "lbnode/agent/vip_probes.h"
-#include "lbnode/bpf/service_table.h"
 #include "lbnode/control/answers.h"
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/dataplane/dataplane.h"

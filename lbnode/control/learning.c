@@ -6,7 +6,6 @@
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
-#include "lbnode/bpf/service_table.h"
 #include "lbnode/control/answers.h"
 #include "lbnode/control/naming.h"
 #include "lbnode/flows/sharing.h"

@@ -9,7 +9,6 @@
 #include "lbnode/health/checking.h"
 #include "lbnode/plan/plan.h"
 #include "lib/log.h"
-#include "lib/record.h"
 #include "lib/time.h"
 
 #define PAGE 100 /* entries: far less than a packet */

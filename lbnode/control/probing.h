@@ -13,8 +13,6 @@
 
 #define HF_PROBING_BACKENDS 64 /* at a time */
 
-struct hf_parts;
-
 /* Its fields are probing.c's own. */
 struct hf_probing {
 	struct hf_parts *parts;

@@ -19,7 +19,6 @@
 #include "lib/aes.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/percpu.h"
-#include "lib/packet/siphash.h"
 #include "lib/time.h"
 #include "lb.skel.h"
 

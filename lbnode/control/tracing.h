@@ -8,9 +8,6 @@
 #include "lib/socket/server.h"
 #include "proto/control.pb-c.h"
 
-struct hf_parts;
-struct hf_tracer;
-
 /* Its fields are tracing.c's own. */
 struct hf_tracing {
 	const struct hf_parts *parts;

@@ -3,7 +3,6 @@
  * are trusted. */
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "lbnode/discovery/dns.h"

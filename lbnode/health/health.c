@@ -8,7 +8,6 @@
 #include <sys/param.h>
 
 #include "lib/lateness.h"
-#include "lib/record.h"
 
 #define STAMP_MS (1000 / HF_STAMPS_SECOND)
 /* In ms: how often opinions and verdicts are looked through for those that must be repeated; and

@@ -2,11 +2,9 @@
 /* An operator's program: the backend is good if it exits with 0. Its environment tells which
  * backend to check. When its time is up, it is killed together with all processes that it started.
  */
-#include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "lbnode/health/probe_kind.h"
 #include "lib/handle.h"

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* TCP: the backend is good if the connection opens. It is reset, not closed. So neither side keeps
  * it in TIME_WAIT, and the application does not wait for a request. */
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "lib/maglev.h"
-#include "lib/record.h"
 
 #define STEPS 10 /* of a slow start */
 /* A member that a member file drains keeps its flows as long as the file lists it. Half of

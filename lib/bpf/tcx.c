@@ -2,7 +2,6 @@
 #include "lib/bpf/tcx.h"
 
 #include <bpf/bpf.h>
-#include <errno.h>
 #include <glob.h>
 #include <stdio.h>
 #include <string.h>

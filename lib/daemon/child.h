@@ -8,7 +8,6 @@
 #ifndef HF_CHILD_H
 #define HF_CHILD_H
 
-#include <stdbool.h>
 #include <uv.h>
 
 #include "lib/socket/seqpacket.h"

@@ -2,7 +2,6 @@
 #include "syncd/core/channel.h"
 
 #include <stdlib.h>
-#include <string.h>
 #include <sys/param.h>
 
 #include "syncd/core/exchange.h"

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "syncd/core/channel.h"
 #include "syncd/core/message.h"
 #include "syncd/core/state.h"
 #include "syncd/core/store.h"

@@ -43,9 +43,6 @@
 
 _Static_assert(HF_EXCHANGE_PAGES < 32, "unanswered has a bit for each");
 
-struct hf_sync;
-struct hf_member;
-
 enum hf_exchange_state { HF_EXCHANGE_IDLE, HF_EXCHANGE_COMPARING, HF_EXCHANGE_PUSHING };
 
 struct hf_exchange {

@@ -9,9 +9,6 @@
 #ifndef HF_SYNC_FETCH_H
 #define HF_SYNC_FETCH_H
 
-#include <stdbool.h>
-#include <stddef.h>
-
 #include "syncd/core/clock.h"
 
 struct hf_sync;

@@ -92,9 +92,6 @@ struct hf_life {
 	struct hf_replay replay;
 };
 
-struct hf_channel;
-struct hf_exchange;
-
 struct hf_member {
 	struct hf_party party;
 	uint32_t incarnation;

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "syncd/core/channel.h"
 #include "syncd/core/exchange.h"

@@ -6,7 +6,6 @@
 
 #include "syncd/core/channel.h"
 #include "syncd/core/cluster_clock.h"
-#include "syncd/core/exchange.h"
 #include "syncd/core/fetch.h"
 #include "syncd/core/join.h"
 #include "syncd/core/lookup.h"
