@@ -27,7 +27,7 @@ HF_INLINE bool hf_has_node_link_mac(const void *frame, __u32 at, void *end)
 	bool same = macs;
 
 	for (int i = 0; i < ETH_ALEN && same; i++)
-		same = macs[at + i] == HF_NODE_LINK_MAC[i];
+		same = macs[at + i] == (__u8)HF_NODE_LINK_MAC[i];
 	return same;
 }
 
