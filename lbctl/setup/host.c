@@ -33,7 +33,7 @@ void hf_host_write_head(FILE *out, const struct hf_config_cluster *c)
 		c->name);
 	if (c->port != HF_CONFIG_GOSSIP_PORT)
 		fprintf(out, "    port: %u\n", c->port);
-	if (c->owners)
+	if (c->owners != HF_CONFIG_OWNERS)
 		fprintf(out, "    owners: %u\n", c->owners);
 	for (uint32_t i = 0; i < c->seed_count; i++)
 		fprintf(out, "%s\"%s\"%s", i ? ", " : "    seeds: [", c->seeds[i].host,

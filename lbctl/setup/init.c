@@ -105,7 +105,8 @@ static bool write_from_file(FILE *out, const char *path, const struct hf_config_
 int hf_command_init(const struct hf_context *c)
 {
 	struct hf_config_cluster cluster = { HF_CONFIG_CLUSTER_DEFAULT,
-					     .port = HF_CONFIG_GOSSIP_PORT };
+					     .port = HF_CONFIG_GOSSIP_PORT,
+					     .owners = HF_CONFIG_OWNERS };
 	char *config = NULL;
 	int status = HF_EXIT_WRONG;
 	size_t size;

@@ -189,7 +189,7 @@ static const struct hf_config_key node_keys[] = {
 static const struct hf_config_key cluster_keys[] = {
 	{ "name", NAME, .usual_text = HF_CONFIG_CLUSTER_DEFAULT, IN(cluster, name), UNHASHED },
 	{ "port", NUMBER(HF_CONFIG_GOSSIP_PORT, 1, 65535), IN(cluster, port), UNHASHED },
-	{ "owners", NUMBER(2, 1, 3), IN(cluster, owners), UNHASHED },
+	{ "owners", NUMBER(HF_CONFIG_OWNERS, 1, 3), IN(cluster, owners), UNHASHED },
 	{ "seeds", TEXTS(HF_CONFIG_SEEDS_MAX), UNHASHED },
 	{ "tunnel_sources", TEXTS(HF_CONFIG_SOURCES_MAX), UNHASHED },
 	{ "key_file", TEXT, IN(cluster, key_file), UNHASHED },
