@@ -181,7 +181,8 @@ static bool has_other_lbhost(const struct hf_parts *p)
 static void keep_lbhost(struct hf_parts *p)
 {
 	struct hf_own_backend *o = p->own_backend;
-	const bool is_others = has_other_lbhost(p), drains = hf_now().ms < o->drain_ends.ms;
+	const bool is_others = has_other_lbhost(p),
+		   drains = hf_now().ms < o->changed.ms + p->config->timeouts.drain_ms;
 	const bool ends = !o->wanted[0] && (!drains || !p->forwarding->backend_interface);
 
 	if (!is_others && !ends)
@@ -240,7 +241,7 @@ void hf_own_backend_turn(struct hf_parts *p)
 	if (!o->kept || (!p->forwarding->backend_interface && !o->kept[0]))
 		return;
 	if (replace_text(&o->wanted, hf_host_options_make(plan, find_own, p)))
-		o->drain_ends = HF_MS(hf_now().ms + p->config->timeouts.drain_ms);
+		o->changed = hf_now();
 	if (p->forwarding->backend_interface && hf_node_link_keep() == 0)
 		hf_interfaces_add_node_link(p);
 	if (o->wanted)

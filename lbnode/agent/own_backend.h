@@ -18,7 +18,7 @@ struct hf_parts;
 struct hf_own_backend {
 	char *wanted;		      /* options for its VIPs (plan/host_options.h), */
 	char *kept;		      /* and with those that drain; "": lbhost is not attached */
-	struct hf_ms drain_ends;      /* of those */
+	struct hf_ms changed;	      /* when `wanted` last did */
 	char *command;		      /* of the child */
 	pid_t child;		      /* 0: none runs */
 	struct hf_ms again;	      /* when it may be started */
