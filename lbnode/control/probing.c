@@ -67,6 +67,7 @@ static int connect_through(struct hf_probing *g, const struct hf_pool_member *me
 			  : 0;
 	struct hf_address stand_in = member->address;
 	struct sockaddr_storage to;
+	const bool is_own = hf_forwarding_is_own(p->forwarding, id);
 	socklen_t length;
 
 	if (!mark)
@@ -75,9 +76,12 @@ static int connect_through(struct hf_probing *g, const struct hf_pool_member *me
 		return EHOSTUNREACH;
 	if (stand_in.family != goal->address.family)
 		hf_address_parse(goal->address.family == 4 ? "192.0.0.8" : "100::1", &stand_in);
-	length = hf_sockaddr_set(&to, &stand_in, goal->port);
+	/* This machine's own packets can't take a tunnel to itself. */
+	length = is_own ? hf_sockaddr_set(&to, &goal->address,
+					  member->port ? member->port : goal->port)
+			: hf_sockaddr_set(&to, &stand_in, goal->port);
 	*fd = socket(to.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-	if (*fd < 0 || setsockopt(*fd, SOL_SOCKET, SO_MARK, &mark, sizeof(mark)) < 0 ||
+	if (*fd < 0 || (!is_own && setsockopt(*fd, SOL_SOCKET, SO_MARK, &mark, sizeof(mark)) < 0) ||
 	    connect(*fd, (struct sockaddr *)&to, length) < 0)
 		return errno;
 	return 0;
