@@ -387,8 +387,8 @@ static void take_root(struct hf_import *import, const struct hf_statement *s)
 		hf_import_unknown(import, s);
 	else if (strcmp(word, "vrrp_instance") == 0)
 		hf_import_note(import, s->place, HF_IMPORT_CHANGED,
-			       "vrrp_instance %s: all nodes announce the VIPs by BGP instead, and "
-			       "all serve (docs/bgp.md)",
+			       "vrrp_instance %s: nodes announce the VIPs by ARP or BGP instead "
+			       "(docs/steady.md)",
 			       hf_import_value(s));
 }
 

@@ -70,12 +70,14 @@ static void judge_next_hop(struct hf_problems *problems, const struct hf_cluster
 	if (!h.is_steady || (!h.first && !hf_cluster_is_told(c, HF_PART_FACTS)))
 		return;
 	if (h.rival)
-		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN,
-			       h.first ? HF_FAULT : HF_OUTAGE, NULL,
-			       HF_FORMAT("Find that host, and remove %s from it.", address),
-			       "the host with MAC address %s has %s %s, but is not a node: "
-			       "it gets packets for VIPs",
-			       h.rival, noun, address);
+		hf_problem_add(
+			problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN, h.first ? HF_FAULT : HF_OUTAGE,
+			NULL,
+			HF_FORMAT("Find that host, and remove %s from it; or use another address.",
+				  address),
+			"the host with MAC address %s has %s %s, but is not a node: "
+			"it gets packets for VIPs",
+			h.rival, noun, address);
 	else if (h.second)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_SHARED, HF_FAULT, h.first,
 			       "Check that the segment carries ARP between the two.",

@@ -30,6 +30,7 @@
 #include "lib/next_hop.h"
 #include "lib/repairs.h"
 #include "lib/subnet.h"
+#include "lib/options_file.h"
 #include "lib/text.h"
 
 #define WAITING_LEAST	 3 /* connections */
@@ -380,7 +381,9 @@ void hf_host_find_fault(const char *instance, struct hf_host_report *report)
 int hf_host_examine(FILE *out, const char *instance, const struct hf_address *client)
 {
 	struct examination e = { .out = out, .instance = instance, .client = *client };
+	char options[HF_OPTIONS_SIZE];
 
+	hf_options_read(HF_OPTIONS_FILE, options);
 	if (access(HF_KERNEL_BTF, F_OK) < 0)
 		say(&e, BAD, "kernel", "Boot a kernel that is built with CONFIG_DEBUG_INFO_BTF.",
 		    "it has no BTF, without which lbhost's programs don't load");
@@ -388,10 +391,8 @@ int hf_host_examine(FILE *out, const char *instance, const struct hf_address *cl
 	hf_examine_interfaces(&e);
 	if (!e.interfaces)
 		say(&e, BAD, "lbhost",
-		    access("/etc/default/lbhost", F_OK) == 0
-			    ? "systemctl enable --now lbhost"
-			    : "Write its options to /etc/default/lbhost, and run `systemctl enable "
-			      "--now lbhost`.",
+		    options[0] ? "systemctl enable --now lbhost"
+			       : "Run `lbhost enable --nodes PREFIX --vip ADDRESS`.",
 		    "instance %s is not there: packets in tunnels are lost", instance);
 	hf_examine_ports(&e);
 	look_at_allowed(&e);
