@@ -72,6 +72,7 @@ add_library(lbctl_config STATIC
     config/file.c
     config/diff.c
     config/diff_values.c
+    config/free_vips.c
     config/names.c)
 target_link_libraries(lbctl_config PUBLIC lbctl_views holdfast_next_hop)
 

@@ -23,7 +23,9 @@ static unsigned int find_kind(const char *line, const char *end)
 		return 0;
 	for (size_t i = 0; i < sizeof(own) / sizeof(own[0]); i++)
 		if (after == name + strlen(own[i]) && has_prefix(name, end, own[i]))
-			return i < 2 ? HF_SECTIONS_NODE : HF_SECTIONS_HOST;
+			return i == 0	? HF_SECTIONS_CLUSTER
+			       : i == 1 ? HF_SECTIONS_NODE
+					: HF_SECTIONS_HOST;
 	return HF_SECTIONS_SHARED;
 }
 

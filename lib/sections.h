@@ -10,16 +10,17 @@
 #include <stdio.h>
 
 enum hf_sections {
-	HF_SECTIONS_NODE = 1 << 0,   /* cluster, node: they say who this node is */
-	HF_SECTIONS_HOST = 1 << 1,   /* bgp, metrics, tables: they may depend on the host */
-	HF_SECTIONS_SHARED = 1 << 2, /* all others, also misspelt ones */
-	HF_SECTIONS_OWN = HF_SECTIONS_NODE | HF_SECTIONS_HOST,
+	HF_SECTIONS_CLUSTER = 1 << 0,
+	HF_SECTIONS_NODE = 1 << 1,
+	HF_SECTIONS_HOST = 1 << 2,   /* bgp, metrics, tables: they may depend on the host */
+	HF_SECTIONS_SHARED = 1 << 3, /* all others, also misspelt ones */
+	HF_SECTIONS_OWN = HF_SECTIONS_CLUSTER | HF_SECTIONS_NODE | HF_SECTIONS_HOST,
 };
 
 /* The most that `lbctl apply` and `lbctl join` send: 65,535 backends take some 5 MB. */
 #define HF_SECTIONS_MAX (8 << 20)
 
-/* Writes the sections of these kinds. Returns the kinds that the text has. */
+/* Writes the sections of these kinds, which may be none. Returns the kinds that the text has. */
 unsigned int hf_sections_write(FILE *out, const char *text, size_t length, unsigned int kinds);
 
 #endif

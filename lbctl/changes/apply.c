@@ -1,29 +1,24 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* lbctl apply: sends a file's shared sections to all nodes, which then reload with them. */
-#include <errno.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
-#include <sys/stat.h>
 
 #include "lbctl/changes/change.h"
+#include "lbctl/config/check.h"
 #include "lbctl/config/file.h"
-#include "lib/config/config.h"
 #include "lib/log.h"
 #include "lib/sections.h"
 
 #define PIECE (HF_QUESTION_MAX - 64)
 
-/* Returns the kinds of sections that the text has. The caller frees to->text. */
-static unsigned int pick_shared(const char *text, size_t length, struct hf_applied *to)
+/* The caller frees to->text. */
+static void pick_shared(const char *text, size_t length, struct hf_applied *to)
 {
-	FILE *out = open_memstream(&to->text, &to->length);
-	const unsigned int kinds = hf_sections_write(out, text, length, HF_SECTIONS_SHARED);
-
-	fclose(out);
+	to->text = hf_pick_sections(text, length, HF_SECTIONS_SHARED);
+	to->length = strlen(to->text);
 	crypto_generichash(to->hash, sizeof(to->hash), (uint8_t *)to->text, to->length, NULL, 0);
-	return kinds;
 }
 
 bool hf_apply_changes(const struct hf_applied *applied, const struct hf_node *n)
@@ -56,40 +51,43 @@ bool hf_apply_send(const struct hf_context *c, const struct hf_node *n)
 	return !error;
 }
 
-/* A whole configuration is checked here first, unless it came by a pipe, so that errors name the
- * lines of this file. */
-static bool read_shared(const char *path, struct hf_applied *applied)
+/* The file is checked here first, so that errors name its lines. */
+static const struct hf_config *load_applied(const char *path, const struct hf_node *here)
 {
-	const struct hf_config *config = NULL;
-	struct hf_config_error error = { "" };
-	struct stat about;
-	size_t length;
-	char *text = hf_read_file(path, &length);
-	const unsigned int kinds = text ? pick_shared(text, length, applied) : 0;
+	char *own = hf_pick_sections(here->written->text.data, here->written->text.len,
+				     HF_SECTIONS_OWN);
+	const struct hf_config *config = hf_load_file_sections(path, own);
+	char *given = config ? hf_pick_sections(config->text, config->text_length, HF_SECTIONS_OWN)
+			     : NULL;
 
-	if (!text)
-		hf_error("%s: can't read it: %s", path, strerror(errno));
-	else if (!(kinds & HF_SECTIONS_SHARED))
-		hf_error("%s has no line that begins with `services:` or `pools:`; it must be YAML "
-			 "in UTF-8, with sections in the first column",
-			 path);
-	else if (kinds & HF_SECTIONS_NODE && stat(path, &about) == 0 && S_ISREG(about.st_mode) &&
-		 hf_config_load(path, &config, &error) < 0)
-		hf_error("%s", error.text);
-	hf_config_free(config);
-	free(text);
-	return kinds & HF_SECTIONS_SHARED && !error.text[0];
+	if (given && strcmp(given, own) != 0)
+		hf_notice("nodes keep their own sections cluster, node, bgp, metrics and tables");
+	free(given);
+	free(own);
+	return config;
 }
 
 int hf_command_apply(const struct hf_context *context)
 {
+	struct hf_cluster *all =
+		hf_gather(context->instance, HF_PART_WRITTEN | HF_PART_SERVICES, NULL);
+	const struct hf_node *here = hf_cluster_local(all);
+	const struct hf_config *config = NULL;
 	struct hf_applied applied = { .text = NULL };
 	struct hf_context c = *context;
-	int status = HF_EXIT_WRONG;
+	int status = HF_EXIT_FAILED;
 
-	c.applied = &applied;
-	if (read_shared(c.word_count ? c.words[0] : HF_DEFAULT_CONFIG, &applied))
+	if (!here || !here->written || !here->written->text.len)
+		hf_error("this node's lbnode does not answer; see `lbctl status`");
+	else if (!(config = load_applied(c.word_count ? c.words[0] : HF_DEFAULT_CONFIG, here)))
+		status = HF_EXIT_WRONG;
+	if (config && (c.force || hf_vips_are_free(config, all))) {
+		pick_shared(config->text, config->text_length, &applied);
+		c.applied = &applied;
 		status = hf_command_reload(&c);
+	}
 	free(applied.text);
+	hf_config_free(config);
+	hf_cluster_free(all);
 	return status;
 }

@@ -3,6 +3,7 @@
 #ifndef HF_LBCTL_CHECK_H
 #define HF_LBCTL_CHECK_H
 
+#include "lbctl/asking/cluster.h"
 #include "lbctl/command.h"
 #include "lib/config/config.h"
 
@@ -12,5 +13,9 @@
  * reason. */
 const struct hf_config *hf_load_meant(const struct hf_context *context, bool is_offline, char *path,
 				      size_t size, struct hf_config_error *error);
+
+/* Whether no host has one of the VIPs that nodes are to hold by ARP. Those that the nodes of `all`
+ * serve already (HF_PART_SERVICES) are not tried; it may be NULL. Errors are logged. */
+bool hf_vips_are_free(const struct hf_config *config, const struct hf_cluster *all);
 
 #endif

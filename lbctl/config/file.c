@@ -3,8 +3,12 @@
 
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
 
 #include "lbctl/memory.h"
+#include "lib/format.h"
+#include "lib/log.h"
 #include "lib/sections.h"
 
 char *hf_read_file(const char *path, size_t *length)
@@ -27,4 +31,62 @@ char *hf_read_file(const char *path, size_t *length)
 	free(text);
 	errno = err;
 	return NULL;
+}
+
+char *hf_pick_sections(const void *text, size_t length, unsigned int kinds)
+{
+	char *picked = NULL;
+	FILE *out = open_memstream(&picked, &(size_t){ 0 });
+
+	hf_sections_write(out, text, length, kinds);
+	fclose(out);
+	return picked;
+}
+
+static void log_renamed(const char *error, const char *path, const char *name)
+{
+	char *text = NULL;
+
+	for (const char *at; (at = strstr(error, path)); error = at + strlen(path))
+		hf_append_text(&text, "%.*s%s", (int)(at - error), error, name);
+	hf_error("%s%s", text ? text : "", error);
+	free(text);
+}
+
+const struct hf_config *hf_load_sections(const char *name, const char *text, size_t length,
+					 const char *own)
+{
+	FILE *file = fdopen(memfd_create("sections", MFD_CLOEXEC), "w");
+	const unsigned int kinds = hf_sections_write(file, text, length, 0);
+	const char *path = HF_FORMAT("/proc/self/fd/%d", fileno(file));
+	const struct hf_config *config = NULL;
+	struct hf_config_error error;
+
+	fwrite(text, 1, length, file);
+	fputc('\n', file);
+	if (!(kinds & HF_SECTIONS_CLUSTER))
+		hf_sections_write(file, own, strlen(own), ~kinds);
+	fflush(file);
+	if (!(kinds & HF_SECTIONS_SHARED))
+		hf_error("%s has no line that begins with `services:`; it must be YAML in UTF-8, "
+			 "with "
+			 "sections in the first column. `lbctl import` translates keepalived's "
+			 "files",
+			 name);
+	else if (hf_config_load(path, &config, &error) < 0)
+		log_renamed(error.text, path, name);
+	fclose(file);
+	return config;
+}
+
+const struct hf_config *hf_load_file_sections(const char *path, const char *own)
+{
+	size_t length = 0;
+	char *text = hf_read_file(path, &length);
+	const struct hf_config *config = text ? hf_load_sections(path, text, length, own) : NULL;
+
+	if (!text)
+		hf_error("%s: can't read it: %s", path, strerror(errno));
+	free(text);
+	return config;
 }

@@ -10,16 +10,20 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "lbctl/config/check.h"
 #include "lbctl/config/file.h"
 #include "lib/groups.h"
 #include "lib/log.h"
+#include "lib/next_hop.h"
 
 #define KEY_FILE "/etc/holdfast/cluster.key"
 #define LOCK	 "/run/holdfast/invitation.lock"
 #define UNITS	 "lbnode syncd"
+#define START	 "systemctl enable --quiet --now " UNITS
+#define GENERIC	 "    xdp_mode: generic # the driver has refused the native mode\n"
 #define MARK	 "# Written by `lbctl init` or `lbctl join`; `lbctl reset` undoes that.\n"
 
 void hf_host_write_head(FILE *out, const struct hf_config_cluster *c)
@@ -28,7 +32,7 @@ void hf_host_write_head(FILE *out, const struct hf_config_cluster *c)
 
 	fprintf(out,
 		MARK "# `man holdfast.yaml` explains every key. After a change, `lbctl apply`\n"
-		     "# puts this file's services and pools on all nodes.\n"
+		     "# puts all sections below `node` on all nodes.\n"
 		     "cluster:\n    name: \"%s\"\n    key_file: " KEY_FILE "\n",
 		c->name);
 	if (c->port != HF_CONFIG_GOSSIP_PORT)
@@ -42,7 +46,6 @@ void hf_host_write_head(FILE *out, const struct hf_config_cluster *c)
 		fprintf(out, "%s\"%s\"%s", i ? ", " : "    tunnel_sources: [",
 			hf_prefix_format(&c->sources[i], text),
 			i + 1 < c->source_count ? "" : "]\n");
-	fputs("node:\n    set_up: true\n", out);
 }
 
 static bool is_root(void)
@@ -55,8 +58,12 @@ static bool is_root(void)
 bool hf_host_is_free(const char *config)
 {
 	char *present = hf_read_file(HF_DEFAULT_CONFIG, NULL);
-	bool is_free = !present || (config && strcmp(present, config) == 0);
+	char *added = present ? strstr(present, GENERIC) : NULL;
+	bool is_free;
 
+	if (added)
+		memmove(added, added + strlen(GENERIC), strlen(added + strlen(GENERIC)) + 1);
+	is_free = !present || (config && strcmp(present, config) == 0);
 	if (!is_free)
 		hf_error("this host is a node already, by " HF_DEFAULT_CONFIG
 			 "; to change it, edit "
@@ -83,20 +90,36 @@ static int create_file(const char *path, const char *text, mode_t mode, gid_t gr
 	return result;
 }
 
+static bool lacks_lbhost(const struct hf_config *c)
+{
+	bool is_backend = false;
+
+	for (const struct hf_config_pool *p = c->pools; p < c->pools + c->pool_count; p++)
+		for (uint32_t i = 0; i < p->backend_count && !is_backend; i++)
+			is_backend = hf_next_hop_is_local(&p->backends[i].address);
+	if (!is_backend || system("command -v lbhost >/dev/null") == 0)
+		return false;
+	hf_error(
+		"this host is a backend, too, and needs lbhost; install the package holdfast-host");
+	return true;
+}
+
 static bool is_valid(const struct hf_context *context)
 {
 	char *words[] = { (char *)HF_DEFAULT_CONFIG }, path[PATH_MAX];
 	struct hf_context named = *context;
 	struct hf_config_error error;
 	const struct hf_config *config;
+	bool is_good;
 
 	named.words = words;
 	named.word_count = 1;
 	config = hf_load_meant(&named, false, path, sizeof(path), &error);
 	if (!config)
 		hf_error("%s", error.text);
+	is_good = config && !lacks_lbhost(config);
 	hf_config_free(config);
-	return config;
+	return is_good;
 }
 
 static bool run_in_shell(const char *command)
@@ -110,7 +133,37 @@ static bool run_in_shell(const char *command)
 static bool stop_node(void)
 {
 	return run_in_shell("systemctl disable --quiet --now " UNITS) &&
-	       run_in_shell("lbnode --detach && rm -f /var/lib/holdfast/default.*");
+	       run_in_shell("[ ! -d /sys/fs/bpf/holdfast/default ] || lbnode --detach") &&
+	       run_in_shell("rm -f /var/lib/holdfast/default.*");
+}
+
+/* Bridges, and the cards of many small servers, have no native XDP. So if lbnode does not start
+ * with a new file, it is tried in generic mode. */
+static bool start_node(const char *config, bool is_new)
+{
+	const char *rest = is_new ? strstr(config, HF_NODE_SECTION) : NULL;
+	int status = system(START " 2>/dev/null");
+	char *generic;
+
+	if (WIFEXITED(status) && status && rest && !strstr(config, "xdp_mode") && stop_node() &&
+	    asprintf(&generic, "%.*s" HF_NODE_SECTION GENERIC "%s", (int)(rest - config), config,
+		     rest + strlen(HF_NODE_SECTION)) > 0) {
+		unlink(HF_DEFAULT_CONFIG);
+		status = create_file(HF_DEFAULT_CONFIG, generic, 0644, 0) < 0
+				 ? -1
+				 : system(START " 2>/dev/null");
+		free(generic);
+		if (!status)
+			hf_warning(
+				"lbnode runs in XDP's generic mode, which is several times slower; "
+				"`journalctl -u lbnode` says why the native mode has failed");
+	}
+	if (WIFEXITED(status) && status) {
+		hf_error("`" START "` has failed:");
+		run_in_shell(
+			"journalctl -q -u lbnode -u syncd -p err -o cat -n 3 --since -1min >&2");
+	}
+	return !status;
 }
 
 /* Returns the same as create_file(). Without `keys` it makes new ones. */
@@ -142,7 +195,7 @@ bool hf_host_set_up(const struct hf_context *context, const char *config, const 
 
 	new_config = new_key < 0 ? -1 : create_file(HF_DEFAULT_CONFIG, config, 0644, 0);
 	is_good = new_config >= 0 && is_valid(context);
-	if (is_good && run_in_shell("systemctl enable --quiet --now " UNITS)) {
+	if (is_good && start_node(config, new_config)) {
 		printf("%s " KEY_FILE "\n%s " HF_DEFAULT_CONFIG "\nenabled and started: " UNITS
 		       "\nThis host is a node, also after a reboot. To undo this: `lbctl reset`\n",
 		       new_key ? "wrote" : "kept", new_config ? "wrote" : "kept");

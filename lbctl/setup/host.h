@@ -6,7 +6,10 @@
 #include "lbctl/command.h"
 #include "lib/config/config.h"
 
-/* Writes the sections `cluster` and `node` of a new node, in this order. */
+/* The section `node` of a new node. More keys may follow. */
+#define HF_NODE_SECTION "node:\n    set_up: true\n"
+
+/* Writes the first lines of a new node's file, with the section `cluster`. */
 void hf_host_write_head(FILE *out, const struct hf_config_cluster *cluster);
 
 /* Whether this is root, and the host has no configuration, or else just this one. */

@@ -2,7 +2,10 @@
 /* lbctl init: makes this host the first node of a cluster that announces its VIPs by ARP. */
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "lbctl/config/check.h"
+#include "lbctl/config/file.h"
 #include "lbctl/import/model.h"
 #include "lbctl/setup/host.h"
 #include "lib/log.h"
@@ -71,7 +74,7 @@ static bool write_from_options(FILE *out, const struct hf_context *c,
 	    hf_subnet_find(&first, interface, &own) == 0)
 		hf_address_format(&own, cluster->seeds[cluster->seed_count++].host);
 	hf_host_write_head(out, cluster);
-	fputs(ANNOUNCE "services:\n", out);
+	fputs(HF_NODE_SECTION ANNOUNCE "services:\n", out);
 	for (const struct endpoint *v = vips; v < vips + c->vips.count; v++)
 		fprintf(out, "    - {address: \"%s\", port: %u, protocol: tcp, pool: port-%u}\n",
 			v->text, v->port, v->port);
@@ -84,22 +87,33 @@ static bool write_from_options(FILE *out, const struct hf_context *c,
 	return true;
 }
 
-static bool write_from_file(FILE *out, const char *path, const struct hf_config_cluster *cluster)
+/* Of the file's section `cluster`, only the key is replaced. */
+static bool write_from_file(FILE *out, const char *path)
 {
-	const struct hf_config *config;
-	struct hf_config_error error;
+	const struct hf_config *c = hf_load_file_sections(path, "cluster: {insecure: true}");
 
-	if (hf_config_load(path, &config, &error) < 0) {
-		hf_error("%s", error.text);
+	if (!c)
 		return false;
-	}
-	hf_host_write_head(out, cluster);
-	if (!config->announces && !config->bgp.local_as)
+	hf_host_write_head(out, &c->cluster);
+	if (!(hf_sections_write(out, c->text, c->text_length, HF_SECTIONS_NODE) & HF_SECTIONS_NODE))
+		fputs(HF_NODE_SECTION, out);
+	if (!c->announces && !c->bgp.local_as)
 		fputs(ANNOUNCE, out);
-	hf_sections_write(out, config->text, config->text_length,
-			  HF_SECTIONS_HOST | HF_SECTIONS_SHARED);
-	hf_config_free(config);
+	hf_sections_write(out, c->text, c->text_length, HF_SECTIONS_HOST | HF_SECTIONS_SHARED);
+	hf_config_free(c);
 	return true;
+}
+
+/* If init has run before, the VIPs are in use by this cluster. */
+static bool may_use_vips(const char *text)
+{
+	const struct hf_config *config =
+		hf_load_sections(HF_DEFAULT_CONFIG, text, strlen(text), "");
+	const bool may =
+		config && (access(HF_DEFAULT_CONFIG, F_OK) == 0 || hf_vips_are_free(config, NULL));
+
+	hf_config_free(config);
+	return may;
 }
 
 int hf_command_init(const struct hf_context *c)
@@ -114,7 +128,7 @@ int hf_command_init(const struct hf_context *c)
 	bool is_written = false;
 
 	if (c->word_count && !c->vips.count && !c->backends.count)
-		is_written = write_from_file(out, c->words[0], &cluster);
+		is_written = write_from_file(out, c->words[0]);
 	else if (!c->word_count && c->vips.count && c->backends.count)
 		is_written = write_from_options(out, c, &cluster);
 	else
@@ -122,7 +136,8 @@ int hf_command_init(const struct hf_context *c)
 			 "--help`");
 	fclose(out);
 	if (is_written)
-		status = hf_host_is_free(config) && hf_host_set_up(c, config, NULL)
+		status = hf_host_is_free(config) && may_use_vips(config) &&
+					 hf_host_set_up(c, config, NULL)
 				 ? hf_command_invite(c)
 				 : HF_EXIT_FAILED;
 	free(config);

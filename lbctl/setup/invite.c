@@ -36,6 +36,7 @@ static void write_seeded_head(FILE *out, const struct hf_cluster *all,
 		    cluster.seed_count < HF_CONFIG_SEEDS_MAX)
 			hf_address_format(&n->address, cluster.seeds[cluster.seed_count++].host);
 	hf_host_write_head(out, &cluster);
+	fputs(HF_NODE_SECTION, out);
 }
 
 static bool is_taken(const struct hf_cluster *all, const char *name)

@@ -109,6 +109,8 @@ const char *hf_staging_judge(const struct hf_config *now, const struct hf_config
 		return "with cluster.insecure anybody could apply a file; copy it to each node, "
 		       "and "
 		       "run `lbctl reload`";
+	if (now->announces && !next->announces && !next->bgp.local_as)
+		return "without the section `announce` no packet would reach the VIPs; keep it";
 	/* YAML has ways to begin a section that lib/sections.h does not see. */
 	if (!is_known(next->bgp.include, now->bgp.include) ||
 	    !is_known(next->bgp.bird_socket, now->bgp.bird_socket))

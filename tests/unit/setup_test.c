@@ -100,7 +100,7 @@ static void sections_keep_their_comments(void **state)
 				   "- name: web\n  node: x\n\"bgp\" : {local_as: 1}\nnodes: 1";
 
 	(void)state;
-	expect_sections(text, HF_SECTIONS_NODE, "# head\n\ncluster:\n  name: a\n");
+	expect_sections(text, HF_SECTIONS_CLUSTER, "# head\n\ncluster:\n  name: a\n");
 	expect_sections(text, HF_SECTIONS_HOST, "\"bgp\" : {local_as: 1}\n");
 	expect_sections(text, HF_SECTIONS_SHARED,
 			"# about pools\npools:\n- name: web\n  node: x\nnodes: 1\n");

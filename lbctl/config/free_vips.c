@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Connects to each new VIP. Only a host that has it can accept or refuse that. An owner whose
+ * firewall keeps the SYN from it is not found. */
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lbctl/config/check.h"
+#include "lib/format.h"
+#include "lib/log.h"
+#include "lib/next_hop.h"
+#include "lib/sockaddr.h"
+#include "lib/subnet.h"
+
+#define ANSWER_MS    700
+#define DISCARD_PORT 9
+
+static bool is_served(const struct hf_cluster *all, const struct hf_address *vip)
+{
+	const char *text = HF_ADDRESS(vip);
+
+	for (uint32_t i = 0; all && i < all->count; i++) {
+		const Holdfast__Services *list = all->nodes[i].services;
+
+		for (size_t k = 0; list && k < list->n_services; k++)
+			if (strcmp(list->services[k]->address, text) == 0)
+				return true;
+	}
+	return false;
+}
+
+static bool is_new_on_segment(const struct hf_config *c, const struct hf_config_service *s,
+			      const struct hf_cluster *all)
+{
+	char interface[IF_NAMESIZE];
+	struct hf_address own;
+
+	for (const struct hf_config_service *before = c->services; before < s; before++)
+		if (hf_prefix_equal(&before->vips, &s->vips))
+			return false;
+	return hf_prefix_is_host(&s->vips) &&
+	       hf_subnet_find(&s->vips, interface, &own) != -ENOENT &&
+	       !is_served(all, &s->vips.address);
+}
+
+/* An address without a subnet is a VIP that was made local for direct routing. */
+static bool is_own_address(const struct hf_address *vip)
+{
+	struct ifaddrs *all = NULL;
+	const struct ifaddrs *entry = getifaddrs(&all) == 0 ? hf_subnet_entry(all, vip) : NULL;
+	const bool is_own = entry && !hf_subnet_is_none(entry);
+
+	freeifaddrs(all);
+	return is_own;
+}
+
+/* Returns a socket that becomes ready if the VIP is taken, or -1 if there is nothing to ask. */
+static int ask_for_owner(const struct hf_address *vip)
+{
+	struct sockaddr_storage to;
+	const socklen_t length = hf_sockaddr_set(&to, vip, DISCARD_PORT);
+	int fd;
+
+	if (hf_next_hop_is_local(vip) && !is_own_address(vip))
+		return -1;
+	fd = socket(to.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	connect(fd, (struct sockaddr *)&to, length);
+	return fd;
+}
+
+static bool has_owner(const struct pollfd *asked)
+{
+	socklen_t size = sizeof(int);
+	int err = 0;
+
+	getsockopt(asked->fd, SOL_SOCKET, SO_ERROR, &err, &size);
+	return asked->revents && err != EHOSTUNREACH;
+}
+
+bool hf_vips_are_free(const struct hf_config *c, const struct hf_cluster *all)
+{
+	const struct hf_address *vips[HF_CONFIG_ARP_VIPS_MAX];
+	struct pollfd asked[HF_CONFIG_ARP_VIPS_MAX];
+	uint32_t count = 0;
+	bool are_free = true;
+
+	for (uint32_t i = 0; c->by_arp && i < c->service_count && count < HF_CONFIG_ARP_VIPS_MAX;
+	     i++)
+		if (is_new_on_segment(c, &c->services[i], all)) {
+			vips[count] = &c->services[i].vips.address;
+			asked[count] = (struct pollfd){ ask_for_owner(vips[count]), POLLOUT, 0 };
+			count++;
+		}
+	poll(asked, count, count ? ANSWER_MS : 0);
+	for (uint32_t i = 0; i < count; i++) {
+		const bool is_taken = has_owner(&asked[i]);
+
+		if (is_taken)
+			hf_error("%s is in use on this segment; choose a free address as the VIP, "
+				 "or "
+				 "stop what holds it, such as keepalived",
+				 HF_ADDRESS(vips[i]));
+		are_free &= !is_taken;
+		close(asked[i].fd);
+	}
+	return are_free;
+}
