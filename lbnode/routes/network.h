@@ -34,13 +34,14 @@ struct hf_neighbour {
 	bool managed;	/* the kernel keeps it resolved by itself */
 };
 
-/* The kernel's route to an address. ifindex 0: there is none. */
+/* The kernel's route to an address. ifindex 0: there is none. It has no padding, so routes can be
+ * compared as bytes. */
 struct hf_route {
 	uint32_t ifindex;
 	struct hf_address via;	  /* the router, or the address itself when it is on the link */
 	struct hf_address source; /* the address that the kernel would send from */
 	uint32_t mtu;		  /* the route's own; 0: the link's */
-	bool is_local;		  /* the address is this machine's own, on that interface */
+	uint32_t is_local;	  /* the address is this machine's own, on that interface */
 };
 
 struct hf_network;
