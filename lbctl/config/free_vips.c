@@ -65,7 +65,7 @@ static int ask_for_owner(const struct hf_address *vip)
 	if (hf_next_hop_is_local(vip) && !is_own_address(vip))
 		return -1;
 	fd = socket(to.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-	connect(fd, (struct sockaddr *)&to, length);
+	(void)connect(fd, (struct sockaddr *)&to, length); /* poll() reports an error, too */
 	return fd;
 }
 

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "lbnode/plan/plan.h"
 
@@ -56,6 +57,7 @@ int hf_memberships_adopt(struct hf_memberships *m, const struct hf_membership *f
 
 		if (!all)
 			return -ENOMEM;
+		memset(all + m->room, 0, (room - m->room) * sizeof(*all));
 		m->all = all;
 		m->room = room;
 	}

@@ -128,7 +128,7 @@ static enum hf_hop_role find_role(const struct hf_steady *s, const struct hf_spe
 				  uint32_t index, uint32_t *vips)
 {
 	const struct hf_hop *hop = &s->hop[index];
-	struct bid best = { NULL }, next = { NULL };
+	struct bid best = { .speaker = NULL }, next = best;
 
 	for (uint32_t i = 0; i < speakers->count; i++) {
 		struct bid bid = { &speakers->speaker[i], .vips = &vips[i] };

@@ -50,6 +50,13 @@ void hf_ask_lbnode(struct hf_question_to *question, const char *name, const Prot
 	abort();
 }
 
+void *hf_answer_body(const struct hf_question_to *question, const char *name)
+{
+	(void)question;
+	(void)name;
+	abort();
+}
+
 void hf_address_question(const struct hf_node *node, struct hf_question_to *question)
 {
 	(void)node;
@@ -112,6 +119,12 @@ NEVER(hf_command_disable)
 NEVER(hf_command_weight)
 NEVER(hf_command_forget)
 NEVER(hf_command_reload)
+NEVER(hf_command_apply)
+NEVER(hf_command_init)
+NEVER(hf_command_invite)
+NEVER(hf_command_join)
+NEVER(hf_command_reset)
+NEVER(hf_command_vips)
 NEVER(hf_command_confirm)
 NEVER(hf_command_rollback)
 NEVER(hf_command_check)
