@@ -168,6 +168,7 @@ int main(int argc, char **argv)
 		.user = "holdfast-bgp",
 		.debug = "commands for BIRD",
 		.options = own_options,
+		.abbreviations = { { "d", "debug" } },
 		.take_argument = take_neighbour,
 		.complete = check_arguments,
 		.check = check_config,

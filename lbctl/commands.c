@@ -93,6 +93,9 @@ const struct argp_option hf_option_table[] = {
 	{ "tls-cert", KEY_CERTIFICATE, "FILE", 0,
 	  "With serve: certificate (PEM); needed for access from other machines", 3 },
 	{ "tls-key", KEY_PRIVATE, "FILE", 0, "With serve: key of the certificate (PEM)", 3 },
+	/* Abbreviations that releases have accepted. */
+	{ "a", KEY_ALL, NULL, OPTION_HIDDEN, NULL, 3 },
+	{ "v", HF_KEY_VERSION, NULL, OPTION_HIDDEN, NULL, 3 },
 	{ "as-daemon", HF_KEY_AS_DAEMON, NULL, OPTION_HIDDEN, NULL, 3 },
 	{ 0 },
 };

@@ -13,6 +13,7 @@
 #define HF_DEFAULT_LISTEN   "127.0.0.1:9180"
 #define HF_KEY_AS_DAEMON    0x80 /* --as-daemon, which --help does not show */
 #define HF_KEY_PID	    0x81 /* --pid, which all commands accept */
+#define HF_KEY_VERSION	    0x82 /* --v, which releases without --vip took for --version */
 #define HF_SAID_MOST	    120	 /* length limit of an author or a reason */
 
 /* The options that a command accepts, in addition to --instance. */

@@ -80,6 +80,9 @@ static error_t take_option(int key, char *argument, struct argp_state *state)
 				     argument);
 		o->context.instance = o->instance;
 		return 0;
+	case HF_KEY_VERSION:
+		puts(argp_program_version);
+		exit(HF_EXIT_FINE);
 	case HF_KEY_AS_DAEMON:
 		o->context.as_daemon = true;
 		return 0;

@@ -386,6 +386,7 @@ int main(int argc, char **argv)
 			"`enable`, the VIPs must be addresses of this host, usually on its "
 			"loopback interface.",
 		.arguments = "\nenable --nodes=PREFIX --vip=PREFIX\ndisable",
+		.abbreviations = { { "n", "netns" }, { "s", "stats" } },
 		.take_argument = take_command,
 		.instance = HF_HOST_INSTANCE,
 		.names = "Name under /sys/fs/bpf/holdfast",

@@ -15,7 +15,7 @@
 #include "lib/version.h"
 
 #define DEFAULT_CONFIG "/etc/holdfast/holdfast.yaml"
-#define OPTIONS_MOST   32
+#define OPTIONS_MOST   48
 #define HELP_SIZE      200
 
 enum { EXIT_WRONG = 2 };
@@ -67,6 +67,22 @@ static void add_common_options(struct command_line *l)
 		add_option(l, &of_config[i]);
 	if (p->user)
 		add_option(l, &user);
+}
+
+/* An exact name wins over all that begin with it. */
+static void add_abbreviations(struct command_line *l)
+{
+	for (uint32_t i = 0; i < l->count; i++)
+		for (int k = 0; k < HF_ABBREVIATIONS; k++) {
+			const struct hf_abbreviation *a = &l->program->abbreviations[k];
+			struct argp_option option = l->table[i];
+
+			if (!a->name || !option.name || strcmp(option.name, a->of) != 0)
+				continue;
+			option.name = a->name;
+			option.flags |= OPTION_HIDDEN;
+			add_option(l, &option);
+		}
 }
 
 static void add_own_options(struct command_line *l)
@@ -154,6 +170,7 @@ static void parse_command_line(struct command_line *l, int argc, char **argv)
 
 	add_common_options(l);
 	add_own_options(l);
+	add_abbreviations(l);
 	snprintf(help, sizeof(help), "%s\v%s%s%s", p->about, p->more, p->more[0] ? "\n\n" : "",
 		 exits);
 	snprintf(version, sizeof(version), "%s (Holdfast) " HF_VERSION, p->name);

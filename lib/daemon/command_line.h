@@ -36,6 +36,12 @@ struct hf_own_option {
 	int (*act)(void *settings, const struct hf_daemon_options *options);
 };
 
+/* An abbreviation that a release has accepted, and that a later option would make ambiguous. */
+#define HF_ABBREVIATIONS 2
+struct hf_abbreviation {
+	const char *name, *of;
+};
+
 struct hf_daemon_program {
 	const char *name;
 	const char *about;     /* --help, before the options: what the program does */
@@ -46,6 +52,7 @@ struct hf_daemon_program {
 	const char *user;      /* the default of --user; NULL: it has no such option */
 	const char *debug;     /* --help: what is logged only with --debug */
 	const struct hf_own_option *options; /* ends with one that has no name; NULL: none */
+	struct hf_abbreviation abbreviations[HF_ABBREVIATIONS];
 	/* Stores an argument that belongs to no option. NULL: there must be none. */
 	void (*take_argument)(void *settings, const char *argument, struct argp_state *state);
 	/* Called before the daemon runs. If an option is missing, it ends the program by

@@ -9,6 +9,8 @@ longer true ends in "gone", or in what is so now. Options that are new must be i
 """
 import glob
 import os
+import re
+import subprocess
 import sys
 
 import record
@@ -28,6 +30,24 @@ def find_faults(recorded: dict[str, surface.Facts], found: dict[str, surface.Fac
             if not fits(was, found[kind].get(subject, "gone"))]
 
 
+def find_lost_abbreviations(build: str, release: str) -> list[str]:
+    """Beginnings of options that were unique in the release, and are ambiguous now."""
+    lines = surface.read_facts(release, "commands")
+    lost = []
+    for program in surface.PROGRAMS:
+        known = {"help", "usage", "version", "program-name"} | {
+            option for line in lines if line.startswith(f"{program} ")
+            for option in re.findall(r" --([a-z-]+)", line)}
+        for option in known - {"program-name"}:
+            short = next((option[:i] for i in range(1, len(option))
+                          if sum(other.startswith(option[:i]) for other in known) == 1), option)
+            said = subprocess.run([os.path.join(build, surface.PROGRAMS[program]), f"--{short}",
+                                   "--help", "--help"], capture_output=True, text=True, check=False)
+            if "ambiguous" in said.stderr:
+                lost.append(f"{program} --{short} was --{option}; now it is ambiguous")
+    return lost
+
+
 def check(build: str, release: str) -> list[str]:
     recorded = {kind: surface.read_facts(release, kind) for kind in surface.KINDS}
     of_node = {kind: recorded[kind] for kind in surface.OF_NODE}
@@ -39,7 +59,7 @@ def check(build: str, release: str) -> list[str]:
     commands, views = surface.look_at_commands(build, late, release)
     found["commands"] |= commands
     found["json"] |= views
-    return find_faults(recorded, found)
+    return find_faults(recorded, found) + find_lost_abbreviations(build, release)
 
 
 def main() -> None:
