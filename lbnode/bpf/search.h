@@ -108,7 +108,9 @@ __attribute__((noinline)) __u32 hf_last_resort(void)
 	standing = hf_standing_of(service, home);
 	if (standing == HF_HAS_LEFT)
 		return HF_NO_BACKEND;
-	if (standing == HF_IS_DOWN && !hf_returning_host(service->pool, slot->backend))
+	/* A home that still returns probes is alive, whatever its checks say. */
+	if (standing == HF_IS_DOWN && !hf_returning_host(service->pool, slot->backend) &&
+	    !hf_returning_host(service->pool, home))
 		return slot->backend;
 	return hf_has_denied(s, service, home) ? slot->backend : home;
 }
