@@ -6,6 +6,7 @@
 #include "lbnode/agent/settling.h"
 #include "lbnode/agent/steadying.h"
 #include "lbnode/agent/vip_probes.h"
+#include "lbnode/dataplane/dataplane.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/checking.h"
 #include "lbnode/lease/lease_client.h"
@@ -30,6 +31,7 @@ static void on_nodes(void *context, struct hf_stamp clock, uint64_t self, const 
 	const struct hf_parts *p = context;
 
 	hf_health_set_clock(p->health, clock, hf_now());
+	hf_dataplane_set_node_count(p->dataplane, count);
 	hf_health_set_nodes(p->health, self, nodes, count, hf_now());
 	hf_settling_set_nodes(p->settling, self, nodes, count);
 	hf_checking_settle(p->checking);

@@ -69,7 +69,8 @@
 	X(DROP_INTERNAL, "internal error: no headroom for a header, or a failed map look-up")      \
 	X(TRIES, "packets without a reliable pin, sent to a backend that may have their flow")     \
 	X(RETURNS, "packets that a backend sent back, because it has no such connection")          \
-	X(DROP_STRAY, "packets that all backends have sent back, beyond their rate limit")
+	X(DROP_STRAY, "packets that no backend knows: beyond their rate limit, or as nodes "       \
+		      "change")
 
 #define HF_COUNTER_ENUM(name, text) HF_COUNT_##name,
 

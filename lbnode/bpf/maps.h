@@ -55,6 +55,8 @@ __u32 tunnel_sources[HF_SOURCE_CELLS];
 
 /* The interface on which this machine's lbhost takes tunnels; 0: it is not a backend. */
 __u32 backend_interface;
+/* When a node last came or went, by CLOCK_MONOTONIC. */
+__u64 nodes_changed_ns;
 
 /* By a part of the digest: another part, of a flow that has sent a packet before (limit.h). */
 #define HF_SENDER_CELLS (1 << 18)

@@ -20,6 +20,7 @@
 
 /* Other nodes are asked about a flow at most once every 2^17 us, 131 ms. */
 #define HF_ASKED_SHIFT 17
+#define HF_UNSURE_NS   10000000000ULL
 
 /* The index of the next node that may know the flow; 0: there is none. It is never the node that
  * the spine chose. Nodes that can't be reached are left out, and then *hidden is set. */
@@ -86,6 +87,15 @@ HF_INLINE struct hf_outcome hf_check_unknown(const struct hf_seen *s)
 	return hf_check_flow(table, &s->packet);
 }
 
+/* Where nodes are backends, a node that is cut off takes its backend and its knowledge with it.
+ * Until checks and gossip agree again, no backend may reset a connection that another one has. */
+HF_INLINE bool hf_is_too_early_to_give_up(const struct hf_seen *s, const struct hf_service *service)
+{
+	return backend_interface && s->met == HF_MET_FLOW && hf_continues_tcp(s, service) &&
+	       hf_mode_of(service) != HF_POOL_PINS &&
+	       bpf_ktime_get_ns() - nodes_changed_ns < HF_UNSURE_NS;
+}
+
 /* The packet goes to its slot's choice, because nobody knows the flow, or nobody can be asked.
  * `pinned`: the flow is pinned there, since nobody will be asked later either. */
 HF_INLINE struct hf_outcome hf_take_choice(const struct hf_seen *s,
@@ -97,6 +107,8 @@ HF_INLINE struct hf_outcome hf_take_choice(const struct hf_seen *s,
 	f.instead = hf_check_unknown(s);
 	if (!hf_goes_on(f.instead))
 		return f.instead;
+	if (hf_is_too_early_to_give_up(s, service))
+		return hf_drop(HF_COUNT_DROP_STRAY);
 	if (hf_mode_of(service) != HF_POOL_PINS && hf_continues_tcp(s, service))
 		f.backend_id = hf_last_resort();
 	if (f.backend_id)

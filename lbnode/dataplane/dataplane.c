@@ -403,6 +403,13 @@ void hf_dataplane_leave_to_kernel(const struct hf_dataplane *dp, uint32_t id, ui
 	memcpy(nexthop->macs, &mark, sizeof(nexthop->macs));
 }
 
+void hf_dataplane_set_node_count(struct hf_dataplane *dp, uint32_t count)
+{
+	if (count != dp->node_count)
+		dp->bpf->bss->nodes_changed_ns = (uint64_t)hf_now().ms * 1000000;
+	dp->node_count = count;
+}
+
 void hf_dataplane_set_own_backend(struct hf_dataplane *dp, uint32_t interface, uint32_t node_link)
 {
 	dp->bpf->bss->backend_interface = interface;

@@ -40,6 +40,7 @@ struct hf_dataplane {
 	struct hf_old_table old;  /* until this agent's program is in force */
 	struct bpf_link *lost[3]; /* count what devices did not send */
 	uint8_t secret[16];
+	uint32_t node_count;
 };
 
 struct hf_dataplane_settings {
@@ -150,6 +151,9 @@ bool hf_dataplane_knows_datagram(struct hf_dataplane *dataplane, uint64_t datagr
 /* Gives a held fragment back to the data plane, as if it had just arrived. It is forwarded, or
  * counted and dropped, but not held again. */
 void hf_dataplane_run_held(struct hf_dataplane *dataplane, const struct hf_held *fragment);
+
+/* Notes the time if the number of living nodes has changed. */
+void hf_dataplane_set_node_count(struct hf_dataplane *dataplane, uint32_t count);
 
 /* Sets the ifindexes of the interface on which this machine's lbhost takes tunnels, 0 if it is not
  * a backend, and of HF_NODE_LINK. */
