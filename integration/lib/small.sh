@@ -62,7 +62,7 @@ boot() { # SERVER
 }
 switch_off() { # SERVER
     ip link del "$1"
-    ip netns pids "$1" | xargs kill -9
+    ip netns pids "$1" | xargs kill -9 2>/dev/null || true # children may have ended with their parents
     ip netns del "$1"
     rm -rf /sys/fs/bpf/holdfast/"$1"{,-host} /run/holdfast/lbhost-"$1"-host.setup
 }
