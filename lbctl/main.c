@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <argp.h>
+#include <errno.h>
 #include <sodium.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "lbctl/commands.h"
+#include "lbctl/config/file.h"
 #include "lbctl/process.h"
 #include "lbctl/views/table.h"
 #include "lib/instance.h"
@@ -184,6 +187,7 @@ int main(int argc, char **argv)
 	struct options o = {
 		.context = { .out = stdout, .reason = "", .timeout_s = 300 },
 	};
+	int status;
 
 	if (is_help_of_command(argc, argv))
 		return HF_EXIT_FINE;
@@ -198,5 +202,10 @@ int main(int argc, char **argv)
 		o.context.by = getenv("SUDO_USER") ? getenv("SUDO_USER") : getenv("USER");
 	if (!o.context.by || strlen(o.context.by) > HF_SAID_MOST)
 		o.context.by = "root";
-	return o.command->run(&o.context);
+	status = o.command->run(&o.context);
+	if (status == HF_EXIT_UNKNOWN && strcmp(o.context.instance, HF_DEFAULT_INSTANCE) == 0 &&
+	    access(HF_DEFAULT_CONFIG, F_OK) < 0 && errno == ENOENT)
+		hf_notice("there is no " HF_DEFAULT_CONFIG
+			  " yet; `lbctl init` or `lbctl join` makes this host a node");
+	return status;
 }
