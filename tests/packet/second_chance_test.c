@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lbnode/bpf/flow_table.h"
 #include "lbnode/plan/cluster.h"
 #include "lib/packet/base.h"
 #include "lib/packet/digest.h"
@@ -159,6 +160,83 @@ static int to_backend(const struct frame *f, const struct frame *inner)
 	assert_memory_equal(o.inner, inner->bytes + inner->l3, o.inner_length);
 	assert_int_equal(o.destination[0], 192);
 	return o.destination[3];
+}
+
+enum { HOME = 1, STALE };
+
+/* All slots are settled at a home that has stopped returning, and the flow has another pin. */
+static void pin_beside_silent_home(const struct frame *f)
+{
+	const uint64_t digest = harness_digest(f);
+
+	harness_settle(&h);
+	harness_fill_slots(&h, (struct hf_slot){ .backend = HOME, .home = HOME });
+	harness_set_host(&h, HOME, false, false);
+	hf_flow_put((struct hf_flow_table){ h.flows, h.buckets }, digest,
+		    hf_pin(digest, STALE, HF_PIN_ESTABLISHED));
+	hf_expect_pin(h.bpf->bss->may_have_pin, digest);
+}
+
+static void return_from_stale(struct frame *outer, const struct frame *inner)
+{
+	const uint8_t gue[4] = { 0, 4, 0, 0 };
+
+	frame_ethernet(outer);
+	frame_ipv4(outer, "192.0.2.2", SELF);
+	frame_udp(outer, 50000, 6080);
+	frame_append(outer, gue, sizeof(gue));
+	frame_append(outer, inner->bytes + inner->l3, inner->length - inner->l3);
+	outer->bytes[outer->l3 + 8] = 192;
+	frame_finish(outer);
+}
+
+/* Whether the packet goes to the stale backend for good when other nodes have sent it back. That
+ * fails if a period of 131 ms ends in between. */
+static bool ends_after_one_round(const struct frame *f, uint32_t verdict)
+{
+	struct frame outer;
+
+	harness_forgive(&h);
+	return_from_stale(&outer, f);
+	expect_sent(&outer, f, NODE2, 0, 1);
+	envelop(&outer, f, 0, 2);
+	return verdict_run(&h, &outer) == verdict &&
+	       (verdict == XDP_DROP || (to_backend(&outer, f) == STALE && o.ttl != 255));
+}
+
+static void an_owners_pin_from_an_earlier_connection_resets_nothing(void **state)
+{
+	struct frame f, outer;
+
+	(void)state;
+	flow(&f, 1000, HF_TCP_ACK);
+	pin_beside_silent_home(&f);
+	envelop(&outer, &f, 0, 2);
+	assert_int_equal(to_backend(&outer, &f), STALE);
+	assert_int_equal(o.ttl, 255);
+	harness_set_host(&h, HOME, true, true);
+	return_from_stale(&outer, &f);
+	assert_int_equal(to_backend(&outer, &f), HOME);
+	harness_set_host(&h, HOME, false, false);
+	assert_true(ends_after_one_round(&f, XDP_TX) || ends_after_one_round(&f, XDP_TX));
+}
+
+static void a_node_that_is_a_backend_resets_nothing_while_nodes_change(void **state)
+{
+	struct frame f, unknown, outer;
+
+	(void)state;
+	flow(&f, 1000, HF_TCP_ACK);
+	flow(&unknown, 1001, HF_TCP_ACK);
+	pin_beside_silent_home(&f);
+	h.bpf->bss->backend_interface = HARNESS_OTHER_IFINDEX;
+	h.bpf->bss->nodes_changed_ns = verdict_us() * 1000;
+	assert_true(ends_after_one_round(&f, XDP_DROP) || ends_after_one_round(&f, XDP_DROP));
+	envelop(&outer, &unknown, 1, 2);
+	expect_dropped(&h, &outer, HF_COUNT_DROP_STRAY);
+	h.bpf->bss->nodes_changed_ns -= 11000000000;
+	assert_int_equal(to_backend(&outer, &unknown), HOME);
+	h.bpf->bss->backend_interface = 0;
 }
 
 static void unknown_flows_go_to_the_owner(void **state)
@@ -485,6 +563,8 @@ int main(void)
 #define T(name) cmocka_unit_test_setup_teardown(name, begin, end)
 	const struct CMUnitTest tests[] = {
 		T(unknown_flows_go_to_the_owner),
+		T(an_owners_pin_from_an_earlier_connection_resets_nothing),
+		T(a_node_that_is_a_backend_resets_nothing_while_nodes_change),
 		T(new_and_known_flows_do_not),
 		T(envelopes_of_known_flows_go_to_their_backends),
 		T(envelopes_of_unknown_flows_go_on_once),
