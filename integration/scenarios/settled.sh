@@ -114,3 +114,7 @@ end_nat
 start_load 200
 expect_within 30 "slots settle again once the backend lists its connections" is_settled
 stop_load
+
+# Nodes would keep be1's homes for two hours, for the connections that it has hidden.
+for x in $NODE_NAMES; do stop_program "$x" lbnode; done
+on_all_nodes return_lbnode
