@@ -20,6 +20,12 @@ static void say_config(const struct hf_node *n, char said[SAID_SIZE])
 		snprintf(said, SAID_SIZE, "%" PRIx64, n->lbnode->config);
 }
 
+static void say_shared(const struct hf_node *n, char said[SAID_SIZE])
+{
+	if (n->lbnode && !n->lbnode->draining && n->lbnode->shared)
+		snprintf(said, SAID_SIZE, "%" PRIx64, n->lbnode->shared);
+}
+
 static void say_tables(const struct hf_node *n, char said[SAID_SIZE])
 {
 	if (n->lbnode && !n->lbnode->draining)
@@ -63,7 +69,8 @@ static bool compare_nodes(struct hf_problems *problems, const struct hf_cluster 
 			}
 	}
 	if (groups > 1)
-		hf_problem_add(problems, code, HF_FAULT, NULL, remedy, "%s: %s", what, text);
+		hf_problem_add(problems, code, say == say_shared ? HF_DOUBT : HF_FAULT, NULL,
+			       remedy, "%s: %s", what, text);
 	free(said);
 	free(text);
 	return groups <= 1;
@@ -109,10 +116,16 @@ static void compare_clocks(struct hf_problems *problems, const struct hf_cluster
 
 void hf_problems_of_agreement(struct hf_problems *problems, const struct hf_cluster *c)
 {
-	if (compare_nodes(problems, c, say_config, HOLDFAST__PROBLEM__CONFIGS_DIFFER,
-			  "nodes have different configurations (of services, pools or backends)",
-			  "lbctl diff") &&
-	    !is_settling(c))
+	const bool are_equal = compare_nodes(
+		problems, c, say_config, HOLDFAST__PROBLEM__CONFIGS_DIFFER,
+		"nodes have different configurations (of services, pools or backends)",
+		"lbctl diff");
+
+	if (are_equal)
+		compare_nodes(problems, c, say_shared, HOLDFAST__PROBLEM__SETTINGS_DIFFER,
+			      "nodes have different settings; one may have missed a change",
+			      "lbctl diff");
+	if (are_equal && !is_settling(c))
 		compare_nodes(
 			problems, c, say_tables, HOLDFAST__PROBLEM__TABLES_DIFFER,
 			"nodes send new flows to different backends, though their configurations "

@@ -26,6 +26,7 @@
 #include "lbnode/keep/state_file.h"
 #include "lbnode/plan/plan.h"
 #include "lbnode/sync/sync_client.h"
+#include "lib/config/values.h"
 #include "lib/daemon/log_message.h"
 #include "lib/daemon/metrics_server.h"
 #include "lib/repairs.h"
@@ -129,6 +130,23 @@ static void add_tunnel_source(const struct hf_prefix *source, Holdfast__NodeFact
 	to->n_tunnel_sources++;
 }
 
+/* The file is read once after each reload. */
+static uint64_t find_shared_digest(const struct hf_parts *p)
+{
+	static struct hf_ms taken = { -1 };
+	static uint64_t digest;
+	size_t length;
+	uint8_t *text;
+
+	if (taken.ms == p->reload->taken.ms)
+		return digest;
+	taken = p->reload->taken;
+	text = hf_history_text(p->instance, &length);
+	digest = text ? hf_config_values_digest((char *)text, length) : 0;
+	free(text);
+	return digest;
+}
+
 static void fill_settings(const struct hf_parts *p, Holdfast__NodeFacts *to)
 {
 	const struct hf_plan *plan = hf_planner_plan(p->planner);
@@ -137,6 +155,8 @@ static void fill_settings(const struct hf_parts *p, Holdfast__NodeFacts *to)
 	to->config_path = (char *)p->config_path;
 	to->clock_s = (uint64_t)time(NULL);
 	to->config = hf_config_digest(p->config);
+	/* Files for former releases may differ on purpose, and their status must stay "fine". */
+	to->shared = p->config->node.sets_up || p->config->announces ? find_shared_digest(p) : 0;
 	to->tables = plan->digest;
 	to->services = plan->config->service_count;
 	to->reloaded_ms = hf_now().ms - p->reload->taken.ms;

@@ -24,4 +24,7 @@ struct hf_config_values {
 int hf_config_values_read(FILE *from, struct hf_config_values *values);
 void hf_config_values_free(struct hf_config_values *values);
 
+/* A digest of the values in the file's shared sections (lib/sections.h); 0: they can't be read. */
+uint64_t hf_config_values_digest(const char *text, size_t length);
+
 #endif
