@@ -373,7 +373,9 @@ static struct lb_bpf *load(uint32_t buckets, uint32_t backends)
 		memset(bpf->bss->unlisted, 0, sizeof(bpf->bss->unlisted));
 		memset(bpf->bss->senders, 0, sizeof(bpf->bss->senders));
 		memset(bpf->bss->tunnel_sources, 0, sizeof(bpf->bss->tunnel_sources));
+		memset(bpf->bss->was_visible, 0, sizeof(bpf->bss->was_visible));
 		bpf->bss->backends_return = false;
+		bpf->bss->backend_interface = 0;
 		return bpf;
 	}
 	lb_bpf__destroy(bpf);

@@ -108,7 +108,7 @@ static void write_host(struct hf_settling *s, uint16_t id)
 {
 	const struct hf_backend_host *h = &s->hosts->host[id];
 
-	hf_dataplane_was_visible(s->parts->dataplane)[id] = h->was_visible;
+	hf_dataplane_was_visible(s->parts->dataplane)[id] = hf_hosts_was_visible(h);
 	if (hf_backends_set_host(s->backends, id,
 				 (struct hf_host_facts){ h->visible, h->returns, h->lists, h->hides,
 							 h->report_port }))

@@ -93,7 +93,7 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_recent_flow *r,
 		backend ? hf_find_standing(service, backend, r->backend) : HF_HAS_LEFT;
 
 	if (hf_is_syn(tcp_flags) ? service->has_names
-				 : backend && hf_pin_state(r->pin) == HF_PIN_ADOPTED)
+				 : backend && hf_needs_search(service, backend, r->pin))
 		return HF_ASK;
 	/* A pin whose backend is gone may be left from an earlier connection. */
 	if (!backend || hf_may_begin_again(r->protocol == IPPROTO_TCP, tcp_flags, r->pin, standing))

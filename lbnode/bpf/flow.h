@@ -46,6 +46,27 @@ HF_INLINE bool hf_sees_sockets(const struct hf_backend *backend, const struct hf
 	return backend->visible & hf_service_bit(service->id) && service->protocol == IPPROTO_TCP;
 }
 
+HF_INLINE bool hf_saw_sockets(const struct hf_service *service, __u16 id)
+{
+	return was_visible[id & (HF_MAX_BACKENDS - 1)] & hf_service_bit(service->id);
+}
+
+/* Whether the backend is dead or cut off. It can't return a packet that an outdated pin sends it,
+ * so the other backends that may have the connection are tried first. */
+HF_INLINE bool hf_is_absent(const struct hf_service *service, const struct hf_backend *backend,
+			    __u16 id)
+{
+	return !backend->returns && hf_saw_sockets(service, id) &&
+	       hf_mode_of(service) != HF_POOL_PINS;
+}
+
+HF_INLINE bool hf_needs_search(const struct hf_service *service, const struct hf_backend *backend,
+			       __u64 pin)
+{
+	return hf_pin_state(pin) == HF_PIN_ADOPTED ||
+	       hf_is_absent(service, backend, hf_pin_backend(pin));
+}
+
 /* The outer TTL for a packet that follows a pin. That may be left from an earlier connection with
  * the same ports, so the backend is asked to return the packet, unless it may return them all. */
 HF_INLINE __u8 hf_ttl_for(const struct hf_service *service, const struct hf_backend *backend,
@@ -53,10 +74,7 @@ HF_INLINE __u8 hf_ttl_for(const struct hf_service *service, const struct hf_back
 {
 	if (!backend->returns || service->protocol != IPPROTO_TCP || service->is_stateless)
 		return 0;
-	return !backend->hides ||
-			       was_visible[id & (HF_MAX_BACKENDS - 1)] & hf_service_bit(service->id)
-		       ? HF_RETURN_TTL
-		       : 0;
+	return !backend->hides || hf_saw_sockets(service, id) ? HF_RETURN_TTL : 0;
 }
 
 /* The backend's entry; NULL: there is no such backend. */

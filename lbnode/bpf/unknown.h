@@ -289,45 +289,45 @@ HF_INLINE bool hf_doubts_pin(const struct hf_cluster *c, const struct hf_seen *s
 	       hf_candidate(c, s, &hidden);
 }
 
-enum hf_pin_trust { HF_PIN_IS_FINAL, HF_PIN_IS_TRIED, HF_PIN_IS_DENIED };
-
 /*
- * How far a pin to this backend is trusted, which may be left from an earlier connection with the
- * same ports. A packet from an envelope is only tried there, unless its home has denied it. After a
- * return this node searches, and asks other nodes, as if the spine had chosen it. If they send the
- * packet back, it is not tried again. Not static: the verifier looks at it once.
+ * Whether backends are tried for a TCP packet whose flow has this pin, or none. A pin may be left
+ * from an earlier connection with the same ports. So the receiver of an envelope searches, too, if
+ * the sender could not try the slot's home. After a return it goes on as if the spine had chosen
+ * it. If it then asks other nodes, and they send the packet back, it does not search again. Not
+ * static: the verifier looks at it once.
  */
-__attribute__((noinline)) int hf_trust_in_pin(__u16 id)
+__attribute__((noinline)) int hf_searches(__u64 pin)
 {
 	const struct hf_seen *s = hf_recall();
 	const struct hf_service *service = s ? hf_service_of(s) : NULL;
-	const struct hf_backend *backend = hf_find_backend(id);
-	bool is_too_early;
+	const struct hf_backend *backend = hf_find_backend(hf_pin_backend(pin));
 	__u64 now;
 
-	if (!service || !backend || s->met != HF_MET_FLOW || !hf_continues_tcp(s, service) ||
-	    s->packet.tcp_flags & HF_TCP_RST || !hf_sees_sockets(backend, service))
-		return HF_PIN_IS_FINAL;
-	is_too_early = hf_is_too_early_to_give_up(s, service);
-	if (s->hops ? !hf_not_asked(s, &now) : s->returned)
-		return is_too_early ? HF_PIN_IS_DENIED : HF_PIN_IS_FINAL;
-	return s->hops && (is_too_early || !s->returned) && hf_returning_host(service->pool, id)
-		       ? HF_PIN_IS_TRIED
-		       : HF_PIN_IS_FINAL;
+	if (!service || !backends_return || s->met == HF_MET_FIRST_FRAGMENT ||
+	    !hf_continues_tcp(s, service))
+		return false;
+	if (!s->hops)
+		return s->returned || !backend || hf_needs_search(service, backend, pin);
+	return backend && !s->returned && s->met == HF_MET_FLOW &&
+	       !(s->packet.tcp_flags & HF_TCP_RST) && hf_not_asked(s, &now) &&
+	       (hf_sees_sockets(backend, service) ||
+		hf_is_absent(service, backend, hf_pin_backend(pin)));
 }
 
-/* The packet goes to its pin's backend, as far as that is trusted. Returns HF_GOES_ON or a drop. */
-HF_INLINE struct hf_outcome hf_take_pin(const struct hf_seen *s, __u64 *cell, __u64 pin,
-					struct hf_target *to)
+/* Whether it is too early for the pin's backend to get the packet for good, since it has denied it,
+ * or can't be asked. Not static, as above. */
+__attribute__((noinline)) int hf_is_too_early_for(__u64 pin)
 {
-	const enum hf_pin_trust trust = hf_trust_in_pin(hf_pin_backend(pin));
+	const struct hf_seen *s = hf_recall();
+	const struct hf_service *service = s ? hf_service_of(s) : NULL;
+	const struct hf_backend *backend = hf_find_backend(hf_pin_backend(pin));
+	__u64 now;
 
-	if (trust == HF_PIN_IS_DENIED)
-		return hf_drop(HF_COUNT_DROP_STRAY);
-	hf_follow_pin(s, cell, pin, to);
-	if (trust == HF_PIN_IS_TRIED)
-		*to = (struct hf_target){ .backend = to->backend, .ttl = HF_RETURN_TTL };
-	return hf_go_on();
+	if (!service || !backend || !hf_is_too_early_to_give_up(s, service))
+		return false;
+	return hf_is_absent(service, backend, hf_pin_backend(pin)) ||
+	       (hf_sees_sockets(backend, service) &&
+		(s->hops ? !hf_not_asked(s, &now) : s->returned));
 }
 
 /* Fills *to with the next backend to try, if one is left. *pin is the flow's, in `cell`, or 0.
@@ -376,9 +376,7 @@ HF_INLINE struct hf_outcome hf_place(struct xdp_md *ctx, const struct hf_cluster
 	if (s->may_have_pin && !service->is_stateless)
 		cell = hf_flow_find(hf_flows(), s->digest, &pin);
 	pin = cell && hf_find_backend_for(service, hf_pin_backend(pin)) ? pin : 0;
-	if (backends_return && !s->hops && s->met != HF_MET_FIRST_FRAGMENT &&
-	    hf_continues_tcp(s, service) &&
-	    (s->returned || !pin || hf_pin_state(pin) == HF_PIN_ADOPTED)) {
+	if (hf_searches(pin)) {
 		const struct hf_outcome o = hf_try_backend(s, service, cell, &pin, to);
 
 		if (!hf_goes_on(o) || to->backend)
@@ -386,8 +384,12 @@ HF_INLINE struct hf_outcome hf_place(struct xdp_md *ctx, const struct hf_cluster
 	} else if (s->returned && !s->hops) {
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	}
-	if (cell && pin && !hf_doubts_pin(c, s, service, pin))
-		return hf_take_pin(s, cell, pin, to);
+	if (cell && pin && !hf_doubts_pin(c, s, service, pin)) {
+		if (hf_is_too_early_for(pin))
+			return hf_drop(HF_COUNT_DROP_STRAY);
+		hf_follow_pin(s, cell, pin, to);
+		return hf_go_on();
+	}
 	if (service->is_stateless)
 		return hf_take_choice(s, service, false, to);
 	if (!s->hops && hf_begins_flow(ctx, s, service))

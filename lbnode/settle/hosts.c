@@ -272,6 +272,11 @@ bool hf_hosts_is_cleared(const struct hf_hosts *hosts, uint16_t id)
 	return hosts->period && h->cleared == hosts->period && !h->has_hidden_at_home;
 }
 
+uint32_t hf_hosts_was_visible(const struct hf_backend_host *h)
+{
+	return !h->returns && h->error == -ECONNREFUSED ? 0 : h->was_visible;
+}
+
 bool hf_hosts_is_stuck(const struct hf_hosts *hosts, uint16_t id)
 {
 	return !hosts->host[id].lists || hosts->host[id].has_hidden_at_home;

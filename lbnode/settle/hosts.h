@@ -121,4 +121,7 @@ bool hf_hosts_is_cleared(const struct hf_hosts *hosts, uint16_t id);
 /* Whether no list can clear the backend at present. */
 bool hf_hosts_is_stuck(const struct hf_hosts *hosts, uint16_t id);
 
+/* For the data plane. None if the backend is there, but has no lbhost with returns any more. */
+uint32_t hf_hosts_was_visible(const struct hf_backend_host *h);
+
 #endif

@@ -219,6 +219,15 @@ static void an_owners_pin_from_an_earlier_connection_resets_nothing(void **state
 	assert_int_equal(to_backend(&outer, &f), HOME);
 	harness_set_host(&h, HOME, false, false);
 	assert_true(ends_after_one_round(&f, XDP_TX) || ends_after_one_round(&f, XDP_TX));
+	/* The pin's backend is cut off, and this node reaches the home. */
+	flow(&f, 1001, HF_TCP_ACK);
+	pin_beside_silent_home(&f);
+	harness_set_host(&h, HOME, true, true);
+	harness_set_host(&h, STALE, false, false);
+	h.bpf->bss->was_visible[STALE] = UINT32_MAX;
+	envelop(&outer, &f, 0, 2);
+	assert_int_equal(to_backend(&outer, &f), HOME);
+	assert_int_equal(o.ttl, 255);
 }
 
 static void a_node_that_is_a_backend_resets_nothing_while_nodes_change(void **state)
@@ -234,9 +243,12 @@ static void a_node_that_is_a_backend_resets_nothing_while_nodes_change(void **st
 	assert_true(ends_after_one_round(&f, XDP_DROP) || ends_after_one_round(&f, XDP_DROP));
 	envelop(&outer, &unknown, 1, 2);
 	expect_dropped(&h, &outer, HF_COUNT_DROP_STRAY);
+	h.bpf->bss->was_visible[STALE] = UINT32_MAX;
+	harness_set_host(&h, STALE, false, false);
+	expect_dropped(&h, &f, HF_COUNT_DROP_STRAY);
 	h.bpf->bss->nodes_changed_ns -= 11000000000;
+	assert_int_equal(to_backend(&f, &f), STALE);
 	assert_int_equal(to_backend(&outer, &unknown), HOME);
-	h.bpf->bss->backend_interface = 0;
 }
 
 static void unknown_flows_go_to_the_owner(void **state)

@@ -243,6 +243,24 @@ static void a_restarted_lbhost_still_returns_what_a_wrong_pin_sends(void **state
 	assert_string_equal(path_of(&ack), "DAd");
 }
 
+static void a_pin_to_an_absent_backend_comes_last(void **state)
+{
+	const int connection = host_connect(4);
+
+	(void)state;
+	set_slots(A, 0, A);
+	pin_as(D, HF_PIN_ESTABLISHED);
+	hf_expect_pin(h.bpf->bss->may_have_pin, harness_digest(&ack));
+	h.bpf->bss->was_visible[D] = UINT32_MAX;
+	harness_set_host(&h, D, false, false);
+	assert_string_equal(path_of(&ack), "A");
+	close(connection);
+	assert_string_equal(path_of(&ack), "Ad");
+	h.bpf->bss->was_visible[D] = 0;
+	harness_end_turn(&h);
+	assert_string_equal(path_of(&ack), "d");
+}
+
 /* Uses up a service's rate of strays on all CPUs, for nearly 4 s from the last one. */
 static void use_up_strays(uint16_t service)
 {
@@ -496,6 +514,7 @@ int main(void)
 		BY(a_silent_home_comes_last, "ipip"),
 		BY(wrong_and_overlooked_pins_cost_a_detour, "gue"),
 		BY(a_restarted_lbhost_still_returns_what_a_wrong_pin_sends, "ipip"),
+		BY(a_pin_to_an_absent_backend_comes_last, "ipip"),
 		BY(floods_of_strays_end_at_the_node, "ipip"),
 		BY(nobody_is_tried_before_a_settled_home_that_returns_nothing, "ipip"),
 		BY(backends_without_a_list_are_tried_too, "ipip"),

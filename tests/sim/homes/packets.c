@@ -37,6 +37,12 @@ static bool asks_pinned(const struct node *n, uint16_t b, uint32_t flow)
 		host_of(n, b)->was_visible & hf_service_bit(flow % SERVICES));
 }
 
+static bool is_absent(const struct node *n, uint16_t b, uint32_t flow)
+{
+	return !host_of(n, b)->returns && n->mode != HF_POOL_PINS &&
+	       hf_hosts_was_visible(host_of(n, b)) & hf_service_bit(flow % SERVICES);
+}
+
 static bool takes_unpinned(const struct node *n, uint16_t b, uint32_t flow)
 {
 	return host_of(n, b)->lists && sees_sockets(n, b, flow);
@@ -186,7 +192,8 @@ static uint16_t find_backend(struct node *n, uint32_t flow, uint8_t tcp_flags)
 	const uint64_t pin = looks ? pin_of(n, flow) : 0;
 	uint16_t to = !pin && is_at_home ? slot->home : 0;
 
-	if (pin && hf_pin_state(pin) != HF_PIN_ADOPTED) {
+	if (pin && hf_pin_state(pin) != HF_PIN_ADOPTED &&
+	    !is_absent(n, hf_pin_backend(pin), flow)) {
 		to = follow_pin(n, flow, tcp_flags);
 		if (!asks_pinned(n, to, flow))
 			return to;
