@@ -41,8 +41,10 @@ uint16_t hf_path_search_turn(struct hf_path_search *s, uint16_t mtu, struct hf_m
 	/* Pings that were lost while the MTU changed say nothing about the path. */
 	if (!s->size || s->mtu != mtu) {
 		s->mtu = s->full = mtu;
+		s->is_heard = false;
 		try_size(s, HF_PATH_FULL, mtu);
-	} else if (s->tries == TRIES && (s->phase == HF_PATH_FULL || s->phase == HF_PATH_TOLD)) {
+	} else if (s->tries == (s->is_heard ? 1 : TRIES - 1) &&
+		   (s->phase == HF_PATH_FULL || s->phase == HF_PATH_TOLD)) {
 		try_size(s, HF_PATH_SMALL, SMALL);
 	} else if (s->tries == TRIES) {
 		try_size(s, s->phase, s->phase == HF_PATH_SMALLER ? smaller_than(s->size) : 0);
@@ -61,6 +63,13 @@ bool hf_path_search_answered(struct hf_path_search *s, uint16_t size, struct hf_
 {
 	if (!s->size || size != s->size)
 		return false;
+	/* The backend may have been away until now, so the large ping gets its last try. */
+	if (s->phase == HF_PATH_SMALL && !s->is_heard) {
+		try_size(s, s->full == s->mtu ? HF_PATH_FULL : HF_PATH_TOLD, s->full);
+		s->is_heard = true;
+		s->next = now;
+		return false;
+	}
 	if (s->phase == HF_PATH_SMALL) {
 		try_size(s, HF_PATH_SMALLER, smaller_than(s->full));
 		s->next = now;

@@ -29,6 +29,7 @@ struct hf_path_search {
 	uint16_t mtu;	   /* the route's, when the search began */
 	uint16_t full;	   /* the largest size that may get through, or that is needed */
 	uint8_t tries;	   /* how many were sent of that size */
+	bool is_heard;	   /* a small ping has been answered */
 	struct hf_ms next; /* when something is due; 0: at once */
 };
 

@@ -69,6 +69,16 @@ static void who_answers_nothing_has_no_limit(void **state)
 	assert_int_equal(search(&s, &now, 1500, 0, 300), -1);
 }
 
+static void a_backend_that_comes_back_has_no_limit(void **state)
+{
+	struct hf_path_search s = { 0 };
+	int64_t now = 1000;
+
+	(void)state;
+	assert_int_equal(search(&s, &now, 1500, 0, 2), -1);
+	assert_int_equal(search(&s, &now, 1500, 1500, 10), 0);
+}
+
 /* An answer may be late, or forged. */
 static void only_answers_to_what_was_sent_count(void **state)
 {
@@ -169,6 +179,7 @@ int main(void)
 		cmocka_unit_test(a_limit_is_found_that_nobody_tells),
 		cmocka_unit_test(clients_need_not_wait_until_the_search_is_over),
 		cmocka_unit_test(who_answers_nothing_has_no_limit),
+		cmocka_unit_test(a_backend_that_comes_back_has_no_limit),
 		cmocka_unit_test(only_answers_to_what_was_sent_count),
 		cmocka_unit_test(a_search_begins_again_with_another_mtu),
 		cmocka_unit_test(what_routers_say_of_pings_counts),
