@@ -20,6 +20,7 @@
 #define HF_LBNODE_BPF_RECENT_H
 
 #include "lbnode/bpf/maps.h"
+#include <bpf/bpf_core_read.h>
 #include "lib/packet/digest.h"
 
 HF_INLINE __u64 hf_flow_digest(const struct hf_packet *p)
@@ -108,10 +109,15 @@ HF_INLINE __u64 *hf_recent_cell(const struct hf_recent_flow *r)
 	return bucket ? hf_cell_at(bucket, r->place) : NULL;
 }
 
-/* The current epoch. It must be read before any table. */
+/* The current epoch, which must be read before any table. Only x86, which that type shows, keeps
+ * loads in order by itself. BPF has no barrier, but an atomic exchange is one. */
 HF_INLINE __u32 hf_epoch(void)
 {
-	return *(volatile __u32 *)&epoch;
+	const __u32 now = *(volatile __u32 *)&epoch;
+
+	if (!HF_LIKELY(bpf_core_type_exists(struct cpuinfo_x86{})))
+		__sync_lock_test_and_set(&(volatile __u32){ 0 }, now);
+	return now;
 }
 
 /* Whether the entry's decision is still valid. */
@@ -119,7 +125,7 @@ HF_INLINE bool hf_recent_holds(const struct hf_recent_flow *r)
 {
 	struct hf_bucket *bucket;
 
-	if (r->epoch != hf_epoch())
+	if (r->epoch != *(volatile __u32 *)&epoch) /* nothing is decided, so it needs no barrier */
 		return false;
 	bucket = bpf_map_lookup_elem(&flows, &r->bucket);
 	return !bucket || hf_pin_read(hf_cell_at(bucket, r->place)) == r->pin;
