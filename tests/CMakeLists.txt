@@ -231,6 +231,7 @@ hf_test(packet still_breaks verdict)
 hf_test(packet routes lbnode_routes)
 hf_test(packet bond verdict lbnode_routes pass_bpf)
 hf_test(packet refusal holdfast_bpf pass_bpf)
+hf_test(packet resolver lbnode_discovery)
 hf_test(packet flood xdp_harness wrapper)
 add_library(host STATIC packet/host.c ${PROJECT_SOURCE_DIR}/lbhost/bound.c ${PROJECT_SOURCE_DIR}/lbhost/programs.c
             ${PROJECT_SOURCE_DIR}/lbhost/conntrack.c)

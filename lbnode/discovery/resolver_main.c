@@ -113,7 +113,7 @@ static void on_name(uv_poll_t *poll, int status, int events)
 int hf_resolver_main(void)
 {
 	/* Where resolv.conf may be, since it may be a link. */
-	static const char *const folders[] = { "/etc", "/run", "/var", NULL };
+	static const char *const folders[] = { "/etc", "/run", "/var", "/usr/lib/systemd", NULL };
 	uv_loop_t loop;
 	uv_poll_t orders;
 
