@@ -28,14 +28,13 @@ static void end_request(struct hf_feed_http *h)
 	h->headers = NULL;
 }
 
-/* Returns "" if there is no such header. */
-static const char *find_header(CURL *easy, const char *name)
+static size_t take_field(char *line, size_t size, size_t count, void *context)
 {
-	struct curl_header *header;
+	struct hf_feed_http *h = context;
 
-	if (curl_easy_header(easy, name, 0, CURLH_HEADER, -1, &header) == CURLHE_OK)
-		return header->value;
-	return "";
+	hf_curl_field_read(&h->index, "X-Consul-Index", line, size * count);
+	hf_curl_field_read(&h->filtered, "X-Consul-Results-Filtered-By-ACLs", line, size * count);
+	return size * count;
 }
 
 static void end_answer(CURL *easy, CURLcode result)
@@ -46,10 +45,9 @@ static void end_answer(CURL *easy, CURLcode result)
 
 	curl_easy_getinfo(easy, CURLINFO_PRIVATE, (char **)&h);
 	curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &answer.status);
-	snprintf(index, sizeof(index), "%s", find_header(easy, "X-Consul-Index"));
+	snprintf(index, sizeof(index), "%.31s", h->index.value);
 	answer.index = index;
-	answer.is_filtered =
-		strcasecmp(find_header(easy, "X-Consul-Results-Filtered-By-ACLs"), "true") == 0;
+	answer.is_filtered = strcasecmp(h->filtered.value, "true") == 0;
 	if (result != CURLE_OK) {
 		snprintf(error, sizeof(error), "%s",
 			 h->error[0] ? h->error : curl_easy_strerror(result));
@@ -182,11 +180,8 @@ static void set_request_options(struct hf_feed_http *h, struct hf_ms patience)
 	CURL *easy = h->easy;
 
 	h->error[0] = '\0';
+	h->index = h->filtered = (struct hf_curl_field){ .count = 0 };
 	curl_easy_setopt(easy, CURLOPT_PRIVATE, h);
-	curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
-	curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
-	curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* ignores proxies in the environment */
-	curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
 	curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, CONNECT_SECONDS);
 	curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)patience.ms);
 	curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
@@ -198,11 +193,15 @@ static void set_request_options(struct hf_feed_http *h, struct hf_ms patience)
 	curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, h->error);
 	curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, take_part);
 	curl_easy_setopt(easy, CURLOPT_WRITEDATA, h);
+	curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, take_field);
+	curl_easy_setopt(easy, CURLOPT_HEADERDATA, h);
 	if (h->server->ca_file) {
 		curl_easy_setopt(easy, CURLOPT_CAINFO, h->server->ca_file);
 		curl_easy_setopt(easy, CURLOPT_CAPATH, NULL); /* not the system's either */
 	}
+#if CURL_AT_LEAST_VERSION(7, 87, 0) /* older versions have no such cache */
 	curl_easy_setopt(easy, CURLOPT_CA_CACHE_TIMEOUT, 0L);
+#endif
 }
 
 int hf_feed_http_ask(struct hf_feed_http *h, const struct hf_feed_question *q, char *why,

@@ -27,6 +27,7 @@ struct hf_feed_http {
 	struct hf_curl_loop *curl;
 	CURL *easy; /* NULL: no request is in progress */
 	struct curl_slist *headers;
+	struct hf_curl_field index, filtered; /* of Consul's answer */
 	char error[CURL_ERROR_SIZE];
 };
 

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#define CURL_DISABLE_DEPRECATION /* CURLOPT_PROTOCOLS has no successor before 7.85 */
 #include "lib/curl_loop.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "lib/handle.h"
 
@@ -126,10 +129,33 @@ void hf_curl_loop_delete(struct hf_curl_loop *curl)
 
 int hf_curl_loop_add(struct hf_curl_loop *curl, CURL *easy)
 {
+	curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+	curl_easy_setopt(easy, CURLOPT_PROTOCOLS, (long)(CURLPROTO_HTTP | CURLPROTO_HTTPS));
+	curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* also if the environment names one */
+	curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
 	return curl_multi_add_handle(curl->multi, easy) == CURLM_OK ? 0 : -ENOMEM;
 }
 
 void hf_curl_loop_remove(struct hf_curl_loop *curl, CURL *easy)
 {
 	curl_multi_remove_handle(curl->multi, easy);
+}
+
+void hf_curl_field_read(struct hf_curl_field *field, const char *name, const char *line,
+			size_t length)
+{
+	size_t at = strlen(name) + 1;
+
+	if (length > 5 && memcmp(line, "HTTP/", 5) == 0)
+		*field = (struct hf_curl_field){ .count = 0 };
+	while (length && isspace((unsigned char)line[length - 1]))
+		length--;
+	field->is_complete |= !length;
+	if (field->is_complete || length < at || line[at - 1] != ':' ||
+	    strncasecmp(line, name, at - 1) != 0)
+		return;
+	while (at < length && isblank((unsigned char)line[at]))
+		at++;
+	if (!field->count++ && length - at < sizeof(field->value))
+		memcpy(field->value, line + at, length - at);
 }

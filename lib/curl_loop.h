@@ -5,6 +5,7 @@
 #define HF_CURL_LOOP_H
 
 #include <curl/curl.h>
+#include <stdbool.h>
 #include <uv.h>
 
 struct hf_curl_loop;
@@ -18,9 +19,21 @@ typedef void (*hf_curl_done)(CURL *easy, CURLcode result);
 struct hf_curl_loop *hf_curl_loop_new(uv_loop_t *loop, hf_curl_done done);
 void hf_curl_loop_delete(struct hf_curl_loop *curl);
 
-/* Begins a transfer. Returns 0 or -ENOMEM. */
+/* Begins a transfer by HTTP or HTTPS, on a connection of its own and without a proxy. Returns 0 or
+ * -ENOMEM. */
 int hf_curl_loop_add(struct hf_curl_loop *curl, CURL *easy);
 /* Ends a transfer, whether it is done or not. */
 void hf_curl_loop_remove(struct hf_curl_loop *curl, CURL *easy);
+
+/* One field of an answer's header. It starts zeroed. */
+struct hf_curl_field {
+	char value[64];	    /* the first one, without blanks around it; "": none, or too long */
+	unsigned int count; /* how often it occurs */
+	bool is_complete;   /* the header has ended, and only trailers can follow */
+};
+
+/* Call it from CURLOPT_HEADERFUNCTION for each line. Interim answers (1xx) don't count. */
+void hf_curl_field_read(struct hf_curl_field *field, const char *name, const char *line,
+			size_t length);
 
 #endif

@@ -23,6 +23,7 @@
 #include "lbnode/discovery/dns.h"
 #include "lib/handle.h"
 #include "lib/maglev.h"
+#include "lib/sockaddr.h"
 
 #define MEMBERS_MAX 4096
 #define TTL_MIN	    1	/* s */
@@ -587,13 +588,14 @@ static void try_later(struct hf_dns_follower *dns, const char *why)
 static bool use_server(struct hf_dns_follower *dns, const struct addrinfo *found, uint16_t port)
 {
 	char text[HF_ADDRESS_TEXT], servers[8 * HF_ADDRESS_TEXT];
+	struct hf_address address;
 	size_t used = 0;
 
 	for (; found && used + sizeof(text) + 10 < sizeof(servers); found = found->ai_next)
-		if (uv_ip_name(found->ai_addr, text, sizeof(text)) == 0)
+		if (hf_sockaddr_get(found->ai_addr, &address, &(uint16_t){ 0 }))
 			used += snprintf(servers + used, sizeof(servers) - used,
 					 found->ai_family == AF_INET6 ? "%s[%s]:%u" : "%s%s:%u",
-					 used ? "," : "", text, port);
+					 used ? "," : "", hf_address_format(&address, text), port);
 	for (int i = 0; i < TRANSPORTS; i++)
 		if (!used || ares_set_servers_ports_csv(dns->channel[i], servers) != ARES_SUCCESS)
 			return false;

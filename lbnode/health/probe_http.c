@@ -25,6 +25,7 @@ struct http {
 	size_t header;	/* how many bytes of it were read */
 	size_t length;	/* how many bytes of the body were read */
 	bool is_enough; /* the status was read, and the check names no text */
+	struct hf_curl_field weight;
 	char error[CURL_ERROR_SIZE];
 };
 
@@ -57,17 +58,6 @@ static bool check_response(const struct http *h, CURLcode result, char *cause, s
 	return !check->body || memmem(h->body, h->length, check->body, strlen(check->body));
 }
 
-/* Two such headers contradict each other, or are a list, which is no weight. */
-static void read_weight_header(struct http *h)
-{
-	struct curl_header *header;
-
-	if (curl_easy_header(h->easy, HF_WEIGHT_HEADER, 0, CURLH_HEADER, -1, &header) ==
-		    CURLHE_OK &&
-	    header->amount == 1)
-		h->probe.weight = hf_weight_parse(header->value);
-}
-
 static void take_answer(CURL *easy, CURLcode result)
 {
 	char cause[CURL_ERROR_SIZE];
@@ -76,8 +66,9 @@ static void take_answer(CURL *easy, CURLcode result)
 
 	curl_easy_getinfo(easy, CURLINFO_PRIVATE, (char **)&h);
 	good = check_response(h, result, cause, sizeof(cause));
-	if (good && h->probe.target->check->reads_weight)
-		read_weight_header(h);
+	/* Two such headers contradict each other, or are a list, which is no weight. */
+	if (good && h->probe.target->check->reads_weight && h->weight.count == 1)
+		h->probe.weight = hf_weight_parse(h->weight.value);
 	hf_probe_answer(&h->probe, good, cause);
 }
 
@@ -103,6 +94,7 @@ static size_t take_header(char *bytes, size_t size, size_t count, void *context)
 	long status = 0;
 
 	h->header += size * count;
+	hf_curl_field_read(&h->weight, HF_WEIGHT_HEADER, bytes, size * count);
 	if (!h->body && (bytes[0] == '\r' || bytes[0] == '\n')) {
 		curl_easy_getinfo(h->easy, CURLINFO_RESPONSE_CODE, &status);
 		h->is_enough = status >= 200;
@@ -156,11 +148,7 @@ static void set_options(struct http *h)
 	CURL *easy = h->easy;
 
 	curl_easy_setopt(easy, CURLOPT_PRIVATE, h);
-	curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
-	curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
-	curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* also if the environment names one */
 	curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, 1L);
-	curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
 	curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
 	curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
 	curl_easy_setopt(easy, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_0);

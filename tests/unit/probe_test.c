@@ -354,8 +354,16 @@ static void weights_in_headers(void **state)
 	assert_int_equal(weight_in(&check, "HTTP/1.0 200 OK\r\n" WEIGHT("7") WEIGHT("8") "\r\n"),
 			 -1);
 	assert_int_equal(weight_in(&check, "HTTP/1.1 103 Hints\r\n" WEIGHT("7") "\r\n" OK), -1);
+	assert_int_equal(weight_in(&check, "HTTP/1.1 103 Hints\r\n\r\nHTTP/1.1 200 OK\r\n" WEIGHT(
+						   "7") "\r\n"),
+			 7);
+	assert_int_equal(weight_in(&check, "HTTP/1.0 200 OK\r\n" HF_WEIGHT_HEADER "s: 7\r\n\r\n"),
+			 -1);
 	check.body = "fine";
 	assert_int_equal(weight_in(&check, "HTTP/1.0 200 OK\r\n" WEIGHT("7") "\r\nfine"), 7);
+	assert_int_equal(weight_in(&check, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
+					   "4\r\nfine\r\n0\r\n" WEIGHT("7") "\r\n"),
+			 -1);
 }
 
 /* Its clients are served, too. */
