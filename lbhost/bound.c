@@ -62,24 +62,27 @@ void hf_bound_prepare(struct host_bpf *bpf, bool are_there)
 	bpf_program__set_autoload(bpf->progs.holdfast_socket, are_there);
 }
 
-/* `target`: a network namespace or a cgroup. */
+/* `target`: a network namespace or a cgroup, which is closed; or -1, with errno set. */
 static int attach_to(const char *instance, const char *pin, const struct bpf_program *program,
 		     int target)
 {
 	const int fd = bpf_program__fd(program);
-	int link = hf_bpffs_open(instance, pin), err = -ENOENT;
+	int link, err;
 
-	if (link >= 0) {
-		err = bpf_link_update(link, fd, NULL);
+	if (target < 0)
+		return -errno;
+	link = hf_bpffs_open(instance, pin);
+	err = link < 0 ? link : bpf_link_update(link, fd, NULL);
+	if (link >= 0)
 		close(link);
+	if (err) {
+		link = bpf_link_create(fd, target, bpf_program__expected_attach_type(program),
+				       NULL);
+		err = link < 0 ? link : hf_bpffs_pin(instance, pin, link);
+		if (link >= 0)
+			close(link);
 	}
-	if (!err)
-		return 0;
-	link = bpf_link_create(fd, target, bpf_program__expected_attach_type(program), NULL);
-	if (link < 0)
-		return link;
-	err = hf_bpffs_pin(instance, pin, link);
-	close(link);
+	close(target);
 	return err;
 }
 
@@ -113,36 +116,14 @@ int hf_bound_link_namespace(const struct bpf_program *program)
 	return link;
 }
 
-static int attach_answers(const char *instance, const struct host_bpf *bpf)
-{
-	const int cgroup = open_cgroup();
-	int err = cgroup < 0 ? -errno
-			     : attach_to(instance, ANSWER4, bpf->progs.holdfast_answer4, cgroup);
-
-	if (!err)
-		err = attach_to(instance, ANSWER6, bpf->progs.holdfast_answer6, cgroup);
-	if (cgroup >= 0)
-		close(cgroup);
-	return err;
-}
-
-static int attach_socket_choice(const char *instance, const struct host_bpf *bpf)
-{
-	const int netns = open_own_namespace();
-	const int err =
-		netns < 0 ? -errno : attach_to(instance, SOCKET, bpf->progs.holdfast_socket, netns);
-
-	if (netns >= 0)
-		close(netns);
-	return err;
-}
-
 int hf_bound_attach(const char *instance, const struct host_bpf *bpf)
 {
 	char path[HF_BPFFS_PATH_SIZE];
-	int err = attach_answers(instance, bpf);
+	int err = attach_to(instance, ANSWER4, bpf->progs.holdfast_answer4, open_cgroup());
 	const char *remedy = err == -ENODEV ? "; cgroup2 must be mounted at /sys/fs/cgroup" : "";
 
+	if (!err)
+		err = attach_to(instance, ANSWER6, bpf->progs.holdfast_answer6, open_cgroup());
 	if (!bpf->rodata->services_are_bound) {
 		unlink(hf_bpffs_path(instance, SOCKET, path));
 		if (err)
@@ -152,7 +133,7 @@ int hf_bound_attach(const char *instance, const struct host_bpf *bpf)
 		return 0;
 	}
 	if (!err)
-		err = attach_socket_choice(instance, bpf);
+		err = attach_to(instance, SOCKET, bpf->progs.holdfast_socket, open_own_namespace());
 	if (err)
 		hf_error("can't lead packets to the services that --port names: %s%s",
 			 strerror(-err), remedy);
@@ -163,14 +144,9 @@ int hf_bound_attach(const char *instance, const struct host_bpf *bpf)
 static bool is_attached(const char *instance, const char *pin)
 {
 	struct bpf_link_info info = { 0 };
-	__u32 length = sizeof(info);
-	int link = hf_bpffs_open(instance, pin);
-	bool is_read = link >= 0 && bpf_obj_get_info_by_fd(link, &info, &length) == 0;
 
-	if (link >= 0)
-		close(link);
-	return is_read && (info.type == BPF_LINK_TYPE_NETNS ? info.netns.netns_ino != 0
-							    : info.cgroup.cgroup_id != 0);
+	return hf_bpf_take_info(hf_bpffs_open(instance, pin), &info, sizeof(info)) &&
+	       (info.type == BPF_LINK_TYPE_NETNS ? info.netns.netns_ino : info.cgroup.cgroup_id);
 }
 
 bool hf_bound_is_attached(const char *instance, const struct host_bpf *bpf)

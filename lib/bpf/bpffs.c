@@ -211,3 +211,12 @@ void hf_bpffs_remove(const char *instance)
 	if (rmdir(hf_bpffs_path(instance, NULL, path)) == 0)
 		rmdir(HF_BPFFS_ROOT); /* fails while another instance is there */
 }
+
+bool hf_bpf_take_info(int fd, void *info, uint32_t size)
+{
+	const bool is_read = fd >= 0 && bpf_obj_get_info_by_fd(fd, info, &size) == 0;
+
+	if (fd >= 0)
+		close(fd);
+	return is_read;
+}

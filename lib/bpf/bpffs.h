@@ -54,4 +54,7 @@ int hf_bpffs_unpin(const char *instance, bool (*remove)(void *context, const cha
 /* Removes the instance's directory if it is empty, and the root if it was the last. */
 void hf_bpffs_remove(const char *instance);
 
+/* Reads the kernel's struct bpf_*_info about `fd`, which may be a negative errno, and closes it. */
+bool hf_bpf_take_info(int fd, void *info, uint32_t size);
+
 #endif

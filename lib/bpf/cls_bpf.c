@@ -10,9 +10,9 @@
 #include <net/if.h>
 #include <netinet/in.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "lib/ask_kernel.h"
+#include "lib/bpf/bpffs.h"
 
 /* The handle that most programs use, such as Cilium, and Holdfast 0.1.0 did. */
 #define COMMON_HANDLE 1
@@ -22,16 +22,12 @@
 static bool is_our_program(const struct hf_tc_filter *filter, uint32_t id, uint32_t handle)
 {
 	struct bpf_prog_info info = { 0 };
-	uint32_t length = sizeof(info);
-	int program = id ? bpf_prog_get_fd_by_id(id) : -ENOENT;
-	bool ours;
+	const int program = id ? bpf_prog_get_fd_by_id(id) : -ENOENT;
 
-	if (program < 0)
-		return program == -EPERM && handle == filter->handle;
-	ours = bpf_obj_get_info_by_fd(program, &info, &length) == 0 &&
-	       strcmp(info.name, filter->program) == 0;
-	close(program);
-	return ours;
+	if (program == -EPERM)
+		return handle == filter->handle;
+	return hf_bpf_take_info(program, &info, sizeof(info)) &&
+	       !strcmp(info.name, filter->program);
 }
 
 enum place { VACANT, OURS, TAKEN };

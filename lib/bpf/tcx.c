@@ -43,12 +43,8 @@ bool hf_tc_has_tcx(void)
 static uint32_t read_link(int link)
 {
 	struct bpf_link_info info = { 0 };
-	uint32_t length = sizeof(info);
 
-	if (link < 0)
-		return 0;
-	bpf_obj_get_info_by_fd(link, &info, &length);
-	close(link);
+	hf_bpf_take_info(link, &info, sizeof(info));
 	return info.xdp.ifindex ? info.prog_id : 0; /* a tcx link has it in the same place */
 }
 

@@ -80,15 +80,10 @@ static int take_over_link(const char *instance, const char *pin, uint32_t ifinde
 static void explain_occupied(const char *interface, uint32_t ifindex)
 {
 	struct bpf_prog_info info = { 0 };
-	__u32 id = 0, length = sizeof(info);
-	int fd = -1;
+	__u32 id = 0;
 
 	if (bpf_xdp_query_id(ifindex, 0, &id) == 0 && id)
-		fd = bpf_prog_get_fd_by_id(id);
-	if (fd >= 0) {
-		bpf_obj_get_info_by_fd(fd, &info, &length);
-		close(fd);
-	}
+		hf_bpf_take_info(bpf_prog_get_fd_by_id(id), &info, sizeof(info));
 	/* Our programs are attached by links, which iproute2 can't detach. */
 	if (strncmp(info.name, "holdfast", strlen("holdfast")) == 0)
 		hf_error("interface %s already has an XDP program, \"%s\" (id %u), of another "
