@@ -24,6 +24,7 @@
 #include "lib/repairs.h"
 #include "lib/daemon/metrics_server.h"
 #include "lib/daemon/signals.h"
+#include "lib/bpf/features.h"
 #include "lib/daemon/preflight.h"
 
 struct agent {
@@ -260,11 +261,9 @@ static int take_back_host(const char *instance)
 int hf_host_run(const struct hf_host_settings *settings)
 {
 	struct agent a = { .settings = settings };
-	int lock, err = hf_preflight_kernel();
+	int lock, err = hf_kernel_check(false);
 	bool was_there;
 
-	if (!err)
-		err = hf_preflight_rights();
 	if (err)
 		return err;
 	lock = hf_preflight_lock(HF_RUN_DIRECTORY, "lbhost", settings->instance);

@@ -18,7 +18,6 @@
 #include "lbhost/namespaces.h"
 #include "lbhost/service_sockets.h"
 #include "lbhost/vips.h"
-#include "lib/bpf/bpf_log.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/log.h"
 #include "lib/bpf/percpu.h"
@@ -159,7 +158,7 @@ static int load_programs(struct hf_host *host, const struct hf_host_cookie *cook
 	bpf->rodata->tunnel_mtu = s->mtu;
 	bpf->rodata->vips_are_named = s->allowed_count[HF_HOST_VIP];
 	bpf->rodata->backends_are_named = s->allowed_count[HF_HOST_BACKEND];
-	bpf->rodata->has_syn_cookies = !access("/proc/sys/net/ipv4/tcp_syncookies", F_OK);
+	bpf->rodata->has_syn_cookies = hf_kernel_has("syn_cookies");
 	bpf->rodata->has_conntrack = has_conntrack;
 	bpf->rodata->ports_are_mapped = s->mapping_count;
 	/* Listing those of other namespaces would take CAP_SYS_ADMIN. */
@@ -183,12 +182,11 @@ static int load_host(struct hf_host *host)
 		if (!err)
 			hf_notice("connections behind NAT get pins: lbhost needs the module "
 				  "nf_conntrack_netlink to see them, and CAP_SYS_ADMIN while it "
-				  "starts");
+				  "starts, on Linux 6.1 without lockdown=confidentiality");
 	}
 	if (err)
-		hf_error("the kernel refuses the BPF programs: %s; %s", strerror(-err),
-			 access(HF_KERNEL_BTF, F_OK) ? "it must be built with CONFIG_DEBUG_INFO_BTF"
-						     : "run as root, with --debug for its reasons");
+		hf_error("the kernel refuses the BPF programs: %s; --debug shows the reasons",
+			 strerror(-err));
 	return err ? err : hf_cookie_keep(host->settings->instance, &cookie);
 }
 
@@ -305,7 +303,6 @@ int hf_host_open(struct hf_host **host, const struct hf_host_settings *settings)
 
 	if (!h)
 		return -ENOMEM;
-	hf_bpf_log_open();
 	h->settings = settings;
 	h->list_link = -1;
 	for (uint32_t i = 0; i < settings->namespace_count; i++)

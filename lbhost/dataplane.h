@@ -12,11 +12,11 @@
 #include "lbhost/claim_sender.h"
 #include "lbhost/cookie.h"
 #include "lib/address.h"
+#include "lib/bpf/features.h"
 #include "lib/connection_list.h"
 #include "lib/config/config.h"
 
 #define HF_HOST_INTERFACES_MAX 16
-#define HF_KERNEL_BTF	       "/sys/kernel/btf/vmlinux"
 
 /* Where the service of a VIP's port listens. Ports in host order. */
 struct hf_host_mapping {

@@ -57,11 +57,17 @@ static bool is_held(const char *instance, const char *interface, bool is_in_tc)
 
 bool hf_hooks_need_tc(const struct hf_host_settings *s)
 {
-	if (!s->avoids_xdp && access(LBNODE_ENABLED, F_OK) == 0) {
+	if (s->avoids_xdp)
+		return true;
+	if (access(LBNODE_ENABLED, F_OK) == 0) {
 		hf_notice("this host is a node, too, so lbhost works from tc alone");
 		return true;
 	}
-	for (uint32_t i = 0; i < s->interface_count && !s->avoids_xdp; i++) {
+	if (!hf_kernel_has("multi_buffer")) {
+		hf_notice("the kernel lacks multi-buffer XDP, so lbhost works from tc alone");
+		return true;
+	}
+	for (uint32_t i = 0; i < s->interface_count; i++) {
 		const uint32_t ifindex = if_nametoindex(s->interface[i]);
 
 		if (!ifindex || !hf_xdp_is_on(ifindex) ||
@@ -71,7 +77,7 @@ bool hf_hooks_need_tc(const struct hf_host_settings *s)
 			  s->interface[i]);
 		return true;
 	}
-	return s->avoids_xdp;
+	return false;
 }
 
 static void detach_filters(const char *instance, const char *interface)

@@ -36,6 +36,29 @@ static void use_tc_object(struct host_bpf *bpf)
 	}
 }
 
+/* Linux 5.15 refuses a call of a function that it lacks even in dead code, but not a call of an
+ * unknown helper. From version 1.2 on, libbpf makes this change itself. */
+static int hide_missing_calls(struct bpf_program *program, struct bpf_prog_load_opts *options,
+			      long cookie)
+{
+	struct bpf_insn *all = (struct bpf_insn *)bpf_program__insns(program);
+
+	(void)options;
+	(void)cookie;
+	for (struct bpf_insn *i = all; i < all + bpf_program__insn_cnt(program); i++)
+		if (i->code == (BPF_JMP | BPF_CALL) && i->src_reg == BPF_PSEUDO_KFUNC_CALL &&
+		    !i->imm)
+			i->src_reg = 0;
+	return 0;
+}
+
+__attribute__((constructor)) static void register_tc_handler(void)
+{
+	LIBBPF_OPTS(libbpf_prog_handler_opts, options, .prog_prepare_load_fn = hide_missing_calls);
+
+	libbpf_register_prog_handler("tc", BPF_PROG_TYPE_SCHED_CLS, 0, &options);
+}
+
 struct host_bpf *hf_programs_open(bool is_in_tc)
 {
 	struct host_bpf *bpf = calloc(1, sizeof(*bpf));

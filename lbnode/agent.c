@@ -45,6 +45,7 @@
 #include "lib/bpf/bpffs.h"
 #include "lib/daemon/metrics_server.h"
 #include "lib/daemon/fixed_keys.h"
+#include "lib/bpf/features.h"
 #include "lib/daemon/preflight.h"
 #include "lib/daemon/signals.h"
 #include "lib/log.h"
@@ -81,10 +82,8 @@ static struct agent *agent_of(struct hf_parts *p)
 
 static int check_machine(struct hf_parts *p)
 {
-	int err = hf_preflight_kernel();
-
 	(void)p;
-	return err ? err : hf_preflight_rights();
+	return hf_kernel_check(true);
 }
 
 static int read_keys(struct hf_parts *p)

@@ -88,6 +88,7 @@ add_library(holdfast_bpf STATIC
     bpf/bpffs.c
     bpf/array.c
     bpf/cls_bpf.c
+    bpf/features.c
     bpf/module_btf.c
     bpf/percpu.c
     bpf/tc_filter.c
@@ -95,5 +96,7 @@ add_library(holdfast_bpf STATIC
     bpf/xdp_link.c
     bpf/xdp_reason.c)
 target_link_libraries(holdfast_bpf PUBLIC holdfast_daemon holdfast_next_hop PkgConfig::BPF)
+bpf_object(features_bpf bpf/features.bpf.c)
+target_link_libraries(holdfast_bpf PRIVATE features_bpf)
 # Only libbpf calls what module_btf.c defines.
 target_link_options(holdfast_bpf INTERFACE -Wl,--undefined=bpf_btf_get_next_id)

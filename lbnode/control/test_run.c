@@ -16,7 +16,7 @@
 #include "lbnode/bpf/pin.h"
 #include "lbnode/bpf/types.h"
 #include "lbnode/control/explainer.h"
-#include "lib/aes.h"
+#include "lbnode/dataplane/dataplane.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/percpu.h"
 #include "lib/time.h"
@@ -43,21 +43,6 @@ static int share_maps(const char *instance, struct lb_bpf *bpf)
 			close(fd);
 	}
 	return err;
-}
-
-static int load_copy(const char *instance, const uint64_t key[2], struct lb_bpf *bpf)
-{
-	int err;
-
-	bpf->rodata->flow_key.k0 = key[0];
-	bpf->rodata->flow_key.k1 = key[1];
-	bpf->rodata->bucket_count = BUCKETS;
-	bpf->rodata->tick_us = hf_tick_us();
-	hf_aes_fill(&bpf->rodata->aes_encrypt, &bpf->rodata->aes_decrypt);
-	err = bpf_map__set_max_entries(bpf->maps.flows, BUCKETS);
-	if (!err)
-		err = share_maps(instance, bpf);
-	return err ? err : lb_bpf__load(bpf);
 }
 
 /* Puts the flow's pin in its place, and empties the rest of both buckets. */
@@ -120,8 +105,8 @@ void hf_test_run_serve(const char *instance, const uint64_t flow_key[2], int soc
 {
 	static struct hf_test_run run;
 	struct pollfd wait = { .fd = socket, .events = POLLIN };
-	struct lb_bpf *bpf = lb_bpf__open();
-	int err = bpf ? load_copy(instance, flow_key, bpf) : -errno;
+	struct lb_bpf *bpf = hf_dataplane_prepare(flow_key, BUCKETS);
+	int err = bpf ? share_maps(instance, bpf) ?: lb_bpf__load(bpf) : -errno;
 
 	while (poll(&wait, 1, IDLE_MS) > 0 &&
 	       recv(socket, &run, sizeof(run), 0) == (ssize_t)sizeof(run)) {

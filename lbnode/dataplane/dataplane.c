@@ -11,8 +11,8 @@
 
 #include "lbnode/bpf/counters.h"
 #include "lbnode/dataplane/kernel_table.h"
-#include "lib/bpf/bpf_log.h"
 #include "lib/bpf/bpffs.h"
+#include "lib/bpf/features.h"
 #include "lib/aes.h"
 #include "lib/log.h"
 #include "lib/time.h"
@@ -22,15 +22,30 @@
 
 static int explain_load(int err)
 {
-	if (err == -EPERM || err == -EACCES)
-		hf_error("the kernel refuses the BPF program: no permission; run as root, or with "
-			 "CAP_BPF, CAP_NET_ADMIN and CAP_PERFMON");
-	else if (err == -ENOMEM || err == -E2BIG)
+	if (err == -ENOMEM || err == -E2BIG)
 		hf_error("no memory for the BPF maps; lower tables.flows");
 	else
 		hf_error("the kernel refuses the BPF program: %s; --debug shows the reasons",
 			 strerror(-err));
 	return err;
+}
+
+struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets)
+{
+	const bool may_trace = hf_kernel_has("tracing");
+	struct lb_bpf *bpf = lb_bpf__open();
+
+	if (!bpf)
+		return NULL;
+	bpf->rodata->flow_key = (struct hf_key){ flow_key[0], flow_key[1] };
+	bpf->rodata->bucket_count = buckets;
+	bpf->rodata->tick_us = hf_tick_us();
+	hf_aes_fill(&bpf->rodata->aes_encrypt, &bpf->rodata->aes_decrypt);
+	bpf_map__set_max_entries(bpf->maps.flows, buckets); /* fails only after loading */
+	bpf_program__set_autoload(bpf->progs.holdfast_lost, may_trace);
+	bpf_program__set_autoload(bpf->progs.holdfast_unsent, may_trace);
+	bpf_program__set_autoload(bpf->progs.holdfast_exception, may_trace);
+	return bpf;
 }
 
 static int load_program(struct hf_dataplane *dp, const struct hf_dataplane_settings *settings,
@@ -39,19 +54,12 @@ static int load_program(struct hf_dataplane *dp, const struct hf_dataplane_setti
 	bool fits = former->flows >= 0 && former->buckets == settings->buckets;
 	int err;
 
-	dp->bpf = lb_bpf__open();
+	dp->bpf = hf_dataplane_prepare(settings->flow_key, settings->buckets);
 	if (!dp->bpf)
 		return explain_load(-errno);
-	dp->bpf->rodata->flow_key.k0 = settings->flow_key[0];
-	dp->bpf->rodata->flow_key.k1 = settings->flow_key[1];
-	dp->bpf->rodata->limit_key.k0 = settings->limit_key[0];
-	dp->bpf->rodata->limit_key.k1 = settings->limit_key[1];
-	dp->bpf->rodata->bucket_count = settings->buckets;
-	dp->bpf->rodata->tick_us = hf_tick_us();
-	hf_aes_fill(&dp->bpf->rodata->aes_encrypt, &dp->bpf->rodata->aes_decrypt);
-	err = bpf_map__set_max_entries(dp->bpf->maps.flows, settings->buckets);
-	if (!err)
-		err = bpf_map__set_max_entries(dp->bpf->maps.marks, settings->buckets);
+	dp->bpf->rodata->limit_key =
+		(struct hf_key){ settings->limit_key[0], settings->limit_key[1] };
+	err = bpf_map__set_max_entries(dp->bpf->maps.marks, settings->buckets);
 	if (!err && fits)
 		err = bpf_map__reuse_fd(dp->bpf->maps.flows, former->flows);
 	if (!err && fits)
@@ -81,8 +89,10 @@ static int map_flows(struct hf_dataplane *dp)
 
 static int set_map(struct bpf_map *map, uint32_t key, const void *value, size_t size)
 {
-	int err = bpf_map__update_elem(map, &key, sizeof(key), value, size, BPF_ANY);
+	int err;
 
+	__atomic_thread_fence(__ATOMIC_RELEASE); /* the entry may refer to what was just written */
+	err = bpf_map__update_elem(map, &key, sizeof(key), value, size, BPF_ANY);
 	if (err)
 		hf_error("can't write entry %u of the map %s: %s", key, bpf_map__name(map),
 			 strerror(-err));
@@ -150,7 +160,11 @@ static int load(struct hf_dataplane *dp, const struct hf_dataplane_settings *set
 		return err;
 	if (former->flows >= 0)
 		take_old_table(dp, former);
-	watch_lost(dp);
+	if (bpf_program__autoload(dp->bpf->progs.holdfast_lost))
+		watch_lost(dp);
+	else
+		hf_warning("can't count what devices refuse to send: the kernel forbids BPF "
+			   "tracing; boot without lockdown=confidentiality");
 	memset(dp->bpf->bss->may_have_pin, HF_RANGE_SWEEPS, HF_PIN_RANGES);
 	err = set_map(dp->bpf->maps.layout, 0, &layout, sizeof(layout));
 	layout.version = HF_LAYOUT;
@@ -184,7 +198,6 @@ int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane
 	struct hf_former former;
 	int err;
 
-	hf_bpf_log_open();
 	err = hf_bpffs_prepare(settings->instance);
 	if (!err)
 		err = hf_takeover_recover(settings->instance);

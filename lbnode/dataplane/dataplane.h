@@ -66,6 +66,9 @@ void hf_dataplane_close(struct hf_dataplane *dataplane);
  * the former flow table has another size, copies the pins made there since hf_dataplane_open(). */
 void hf_dataplane_end_takeover(struct hf_dataplane *dataplane);
 
+/* Opens the program for this kernel, without loading it. Returns NULL and sets errno on failure. */
+struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets);
+
 /* The program's own arrays `pool_modes` and `may_have_pin` (bpf/maps.h). */
 uint8_t *hf_dataplane_modes(struct hf_dataplane *dataplane);
 struct hf_unlisted *hf_dataplane_unlisted(struct hf_dataplane *dataplane);

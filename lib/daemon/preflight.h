@@ -6,13 +6,6 @@
 
 #include <stdbool.h>
 
-/* Checks that this is Linux 6.1 or newer. Returns -ENOTSUP if not. */
-int hf_preflight_kernel(void);
-
-/* Returns whether a release, as uname(2) gives it, is older than that. A release that can't be read
- * counts as new enough. */
-bool hf_preflight_kernel_is_old(const char *release);
-
 /* Checks that this process may load BPF programs and change the network. Returns -EPERM if not. */
 int hf_preflight_rights(void);
 

@@ -7,18 +7,6 @@
 #include "lib/daemon/preflight.h"
 #include "tests/unit/unit.h"
 
-static void kernels(void **state)
-{
-	(void)state;
-	assert_true(hf_preflight_kernel_is_old("5.10.0-28-amd64"));
-	assert_true(hf_preflight_kernel_is_old("6.0.19"));
-	assert_true(hf_preflight_kernel_is_old("4.19"));
-	assert_false(hf_preflight_kernel_is_old("6.1.0-18-amd64"));
-	assert_false(hf_preflight_kernel_is_old("6.18.44"));
-	assert_false(hf_preflight_kernel_is_old("7.0-rc1"));
-	assert_false(hf_preflight_kernel_is_old("next"));
-}
-
 /* bpffs takes no dots, VLAN interfaces have them. */
 static void link_pins(void **state)
 {
@@ -69,7 +57,6 @@ static void reload_waits_for_the_start(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(kernels),
 		cmocka_unit_test(link_pins),
 		cmocka_unit_test(reload_waits_for_the_start),
 	};

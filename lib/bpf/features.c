@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lib/bpf/features.h"
+
+#include <unistd.h>
+
+#include "features.skel.h"
+#include "lib/bpf/bpf_log.h"
+#include "lib/daemon/preflight.h"
+#include "lib/log.h"
+
+static const struct required_feature {
+	const char *probe;
+	bool by_node, by_host;
+	const char *message;
+} required[] = {
+	{ "programs", true, true, "BPF programs; allow bpf(2) in the seccomp profile" },
+	{ "multi_buffer", true, false, "multi-buffer XDP; use Linux 6.1 or newer" },
+	{ "pointers", true, true, "pointer arguments in BPF; use Linux 5.15 or newer" },
+	{ "exchange", true, true, "atomic exchange in BPF; use Linux 5.15 (arm64: 6.1) or newer" },
+	{ "check_mtu", false, true, "bpf_check_mtu(); use Linux 5.15 or newer" },
+	{ "socket_lookup", false, true, "sk_lookup programs; use Linux 5.15 or newer" },
+	{ "cgroups", false, true, "BPF for cgroups; use one with CONFIG_CGROUP_BPF" },
+	{ NULL },
+};
+
+bool hf_kernel_has(const char *feature)
+{
+	struct features_bpf *probes = features_bpf__open();
+	struct bpf_program *p;
+	bool loads;
+
+	if (!probes)
+		return false;
+	bpf_object__for_each_program (p, probes->obj)
+		bpf_program__set_autoload(p, strcmp(bpf_program__name(p), feature) == 0);
+	loads = features_bpf__load(probes) == 0;
+	features_bpf__destroy(probes);
+	return loads;
+}
+
+int hf_kernel_check(bool is_node)
+{
+	hf_bpf_log_open();
+	if (hf_preflight_rights())
+		return -EPERM;
+	if (access(HF_KERNEL_BTF, F_OK) < 0) {
+		hf_error("the kernel has no BTF at " HF_KERNEL_BTF
+			 "; use one with CONFIG_DEBUG_INFO_BTF, and in a container mount /sys");
+		return -ENOTSUP;
+	}
+	for (const struct required_feature *r = required; r->probe; r++)
+		if ((is_node ? r->by_node : r->by_host) && !hf_kernel_has(r->probe)) {
+			hf_error("the kernel does not offer %s", r->message);
+			return -ENOTSUP;
+		}
+	return 0;
+}

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Asks the kernel what BPF programs may use. Its version does not tell, since distributions add
+ * features to old kernels. */
+#ifndef HF_BPF_FEATURES_H
+#define HF_BPF_FEATURES_H
+
+#include <stdbool.h>
+
+#define HF_KERNEL_BTF "/sys/kernel/btf/vmlinux"
+
+/* `feature`: the name of a program in features.bpf.c. */
+bool hf_kernel_has(const char *feature);
+/* Checks the rights, BTF, and the features that lbnode or lbhost can't do without. Returns 0, or
+ * logs the first that is missing and returns a negative errno. */
+int hf_kernel_check(bool is_node);
+
+#endif
