@@ -42,7 +42,7 @@ int http_send(const char *path, const char *request, size_t length)
 		used += got;
 	http_answer[used] = '\0';
 	close(fd);
-	sscanf(http_answer, "HTTP/1.1 %d", &status);
+	sscanf(http_answer, "HTTP/1.%*d %d", &status);
 	return status;
 }
 
