@@ -42,6 +42,7 @@
 #include "lbnode/plan/backends.h"
 #include "lbnode/routes/netlink.h"
 #include "lbnode/sync/sync_client.h"
+#include "lib/bpf/bpf_log.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/daemon/metrics_server.h"
 #include "lib/daemon/fixed_keys.h"
@@ -412,6 +413,7 @@ int hf_agent_detach(const char *instance)
 
 	if (lock < 0)
 		return lock;
+	hf_bpf_log_open();
 	hf_lease_end(instance);
 	hf_steadying_end();
 	err = hf_attachment_remove(instance);
