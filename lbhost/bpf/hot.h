@@ -24,12 +24,7 @@ struct hf_train {
 	__u32 next;		  /* sequence number */
 };
 
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, HF_TRAINS);
-	__type(key, __u32);
-	__type(value, struct hf_train);
-} trains SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_train, HF_TRAINS) trains SEC(".maps");
 
 /* Parses a tunnel's packet if both headers are plain, and nothing in it needs to be changed. */
 HF_INLINE bool hf_parse_plain_tunnel(void *data, void *end, struct hf_tunnel *t,

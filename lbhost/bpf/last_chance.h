@@ -186,12 +186,7 @@ struct hf_onward {
 };
 
 /* Of the current packet. It is too large for the stack. */
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, 1);
-	__type(key, __u32);
-	__type(value, struct hf_onward);
-} onward_in_hand SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_onward, 1) onward_in_hand SEC(".maps");
 
 HF_INLINE struct hf_onward *hf_clear_onward(void)
 {

@@ -36,12 +36,7 @@ struct {
 } local_addresses SEC(".maps");
 
 /* Network namespaces in which connections are looked for, besides the host's own. */
-struct {
-	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, HF_HOST_NAMESPACES_MAX);
-	__type(key, __u32);
-	__type(value, struct hf_host_namespace);
-} namespaces SEC(".maps");
+HF_MAP(ARRAY, struct hf_host_namespace, HF_HOST_NAMESPACES_MAX) namespaces SEC(".maps");
 
 /* VIPs for which SYNs have arrived in tunnels, with the bytes that the tunnel adds to a packet. */
 struct {
@@ -58,35 +53,15 @@ struct {
 } claims SEC(".maps");
 
 /* The claim that the current packet may need. It is too large for the stack. */
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, 1);
-	__type(key, __u32);
-	__type(value, struct hf_host_claim);
-} in_hand SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_host_claim, 1) in_hand SEC(".maps");
 
 /* The TCP options of the current packet, which are too large as well. */
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, 1);
-	__type(key, __u32);
-	__type(value, struct hf_tcp_options);
-} options_in_hand SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_tcp_options, 1) options_in_hand SEC(".maps");
 
 /* The time of the last claim, by a part of the token (claim.h). */
-struct {
-	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, HF_HOST_CLAIM_CELLS);
-	__type(key, __u32);
-	__type(value, __u64);
-} claimed SEC(".maps");
+HF_MAP(ARRAY, __u64, HF_HOST_CLAIM_CELLS) claimed SEC(".maps");
 
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, HF_HOST_COUNTER_END);
-	__type(key, __u32);
-	__type(value, __u64);
-} counters SEC(".maps");
+HF_MAP(PERCPU_ARRAY, __u64, HF_HOST_COUNTER_END) counters SEC(".maps");
 
 HF_INLINE void hf_count(enum hf_host_counter counter)
 {

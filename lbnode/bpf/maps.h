@@ -94,12 +94,7 @@ struct {
 } sharing SEC(".maps");
 
 /* Used only by the agent. It is pinned beside `flows` and says what they mean. */
-struct {
-	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, 2);
-	__type(key, __u32);
-	__type(value, struct hf_layout);
-} layout SEC(".maps");
+HF_MAP(ARRAY, struct hf_layout, 2) layout SEC(".maps");
 
 struct service_table {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
@@ -166,12 +161,7 @@ struct {
 	__type(value, __u32);
 } standings SEC(".maps");
 
-struct {
-	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, HF_MAX_BACKENDS);
-	__type(key, __u32);
-	__type(value, struct hf_nexthop);
-} nexthops SEC(".maps");
+HF_MAP(ARRAY, struct hf_nexthop, HF_MAX_BACKENDS) nexthops SEC(".maps");
 
 /* By pool id: of pools whose connection IDs name backends. */
 struct {
@@ -183,20 +173,10 @@ struct {
 } quic_formats SEC(".maps");
 
 /* By pool id: how its cookies are read. */
-struct {
-	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, HF_MAX_POOLS);
-	__type(key, __u32);
-	__type(value, struct hf_cookie_format);
-} cookie_formats SEC(".maps");
+HF_MAP(ARRAY, struct hf_cookie_format, HF_MAX_POOLS) cookie_formats SEC(".maps");
 
 /* By a part of the digest: the last flow that was sent by its cookie, and when (old_host/). */
-struct {
-	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, HF_TRIED_CELLS);
-	__type(key, __u32);
-	__type(value, __u64);
-} tried SEC(".maps");
+HF_MAP(ARRAY, __u64, HF_TRIED_CELLS) tried SEC(".maps");
 
 /* The ids of the backends that connection IDs and cookies name. */
 struct {
@@ -208,12 +188,7 @@ struct {
 } server_ids SEC(".maps");
 
 /* One element: the connection ID of the current packet. */
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, 1);
-	__type(key, __u32);
-	__type(value, struct hf_quic_id);
-} quic_id SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_quic_id, 1) quic_id SEC(".maps");
 
 struct cluster_table {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
@@ -231,20 +206,10 @@ struct {
 } cluster SEC(".maps");
 
 /* One element: what is known of the current packet, for the program that takes it over. */
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, 1);
-	__type(key, __u32);
-	__type(value, struct hf_seen);
-} seen SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_seen, 1) seen SEC(".maps");
 
 /* One element: the flows that this CPU has just seen (recent.h). */
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, 1);
-	__type(key, __u32);
-	__type(value, struct hf_recent_flows);
-} recent SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_recent_flows, 1) recent SEC(".maps");
 
 /* To the agent: struct hf_question and struct hf_urgent. */
 struct {
@@ -261,22 +226,12 @@ struct {
 
 /* By a part of the digest: the last flow that the agent was asked about, and when (unknown.h). */
 #define HF_ASKED_CELLS 16384
-struct {
-	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, HF_ASKED_CELLS);
-	__type(key, __u32);
-	__type(value, __u64);
-} asked SEC(".maps");
+HF_MAP(ARRAY, __u64, HF_ASKED_CELLS) asked SEC(".maps");
 
 /* By a part of the digest: the last flow that began on a port whose former connection still has a
  * pin, and when (subflow.h). */
 #define HF_HANDSHAKE_CELLS 16384
-struct {
-	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, HF_HANDSHAKE_CELLS);
-	__type(key, __u32);
-	__type(value, __u64);
-} handshakes SEC(".maps");
+HF_MAP(ARRAY, __u64, HF_HANDSHAKE_CELLS) handshakes SEC(".maps");
 
 /* By the ifindex of a bond's member: the ifindex of the bond. */
 struct {
@@ -295,29 +250,14 @@ struct {
 } devices SEC(".maps");
 
 /* By a hash of source and purpose: the time up to which the source has used its rate (limit.h). */
-struct {
-	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, HF_LIMIT_CELLS);
-	__type(key, __u32);
-	__type(value, __u64);
-} limits SEC(".maps");
+HF_MAP(ARRAY, __u64, HF_LIMIT_CELLS) limits SEC(".maps");
 
 /* The same for all second chances of a CPU, whatever their sources, by enum hf_cpu_limit. */
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, HF_CPU_LIMITS);
-	__type(key, __u32);
-	__type(value, __u64);
-} second_chances SEC(".maps");
+HF_MAP(PERCPU_ARRAY, __u64, HF_CPU_LIMITS) second_chances SEC(".maps");
 
 /* The same for new connections that get a pin only to be watched: by backend, then by
  * service, and then for all. */
-struct {
-	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, HF_WATCHED_ALL + 1);
-	__type(key, __u32);
-	__type(value, __u64);
-} watched SEC(".maps");
+HF_MAP(ARRAY, __u64, HF_WATCHED_ALL + 1) watched SEC(".maps");
 
 /* By datagram: where its fragments go. When the map is full, the kernel evicts the least recently
  * used entry. */
@@ -334,41 +274,16 @@ struct {
 	__uint(max_entries, 1 << 20);
 } held SEC(".maps");
 
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, HF_COUNTER_END);
-	__type(key, __u32);
-	__type(value, __u64);
-} counters SEC(".maps");
+HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) counters SEC(".maps");
 
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, HF_MAX_SERVICES);
-	__type(key, __u32);
-	__type(value, struct hf_traffic);
-} service_traffic SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_traffic, HF_MAX_SERVICES) service_traffic SEC(".maps");
 
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, HF_MAX_BACKENDS);
-	__type(key, __u32);
-	__type(value, struct hf_traffic);
-} backend_traffic SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_traffic, HF_MAX_BACKENDS) backend_traffic SEC(".maps");
 
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, HF_MAX_BACKENDS);
-	__type(key, __u32);
-	__type(value, struct hf_connections);
-} connections SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_connections, HF_MAX_BACKENDS) connections SEC(".maps");
 
 /* The same by service. */
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, HF_MAX_SERVICES);
-	__type(key, __u32);
-	__type(value, struct hf_connections);
-} service_answers SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_connections, HF_MAX_SERVICES) service_answers SEC(".maps");
 
 /* A coarse clock, used only off the hot path. */
 HF_INLINE __u64 hf_coarse_us(void)

@@ -16,26 +16,11 @@
 char LICENSE[] SEC("license") = "Dual BSD/GPL";
 
 /* These two maps are the data plane's. */
-struct {
-	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, HF_MAX_BACKENDS);
-	__type(key, __u32);
-	__type(value, struct hf_backend);
-} backends SEC(".maps");
+HF_MAP(ARRAY, struct hf_backend, HF_MAX_BACKENDS) backends SEC(".maps");
 
-struct {
-	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, HF_MAX_BACKENDS);
-	__type(key, __u32);
-	__type(value, struct hf_nexthop);
-} nexthops SEC(".maps");
+HF_MAP(ARRAY, struct hf_nexthop, HF_MAX_BACKENDS) nexthops SEC(".maps");
 
-struct {
-	__uint(type, BPF_MAP_TYPE_ARRAY);
-	__uint(max_entries, HF_PROBE_TARGETS);
-	__type(key, __u32);
-	__type(value, struct hf_tunnel_target);
-} targets SEC(".maps");
+HF_MAP(ARRAY, struct hf_tunnel_target, HF_PROBE_TARGETS) targets SEC(".maps");
 
 struct {
 	__uint(type, BPF_MAP_TYPE_LRU_HASH);

@@ -109,13 +109,16 @@ HF_INLINE __u64 *hf_recent_cell(const struct hf_recent_flow *r)
 	return bucket ? hf_cell_at(bucket, r->place) : NULL;
 }
 
+struct cpuinfo_x86 {
+};
+
 /* The current epoch, which must be read before any table. Only x86, which that type shows, keeps
  * loads in order by itself. BPF has no barrier, but an atomic exchange is one. */
 HF_INLINE __u32 hf_epoch(void)
 {
 	const __u32 now = *(volatile __u32 *)&epoch;
 
-	if (!HF_LIKELY(bpf_core_type_exists(struct cpuinfo_x86{})))
+	if (!HF_LIKELY(bpf_core_type_exists(struct cpuinfo_x86)))
 		__sync_lock_test_and_set(&(volatile __u32){ 0 }, now);
 	return now;
 }

@@ -27,42 +27,17 @@ __u64 missed;
 /* This variable and the next three maps are the data plane's. */
 __u32 is_tracing SEC(".data.trace");
 
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, HF_COUNTER_END);
-	__type(key, __u32);
-	__type(value, __u64);
-} counters SEC(".maps");
+HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) counters SEC(".maps");
 
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, 1);
-	__type(key, __u32);
-	__type(value, struct hf_seen);
-} seen SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_seen, 1) seen SEC(".maps");
 
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, 1);
-	__type(key, __u32);
-	__type(value, struct hf_quic_id);
-} quic_id SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_quic_id, 1) quic_id SEC(".maps");
 
 /* The counters after the previous packet. */
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, HF_COUNTER_END);
-	__type(key, __u32);
-	__type(value, __u64);
-} before SEC(".maps");
+HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) before SEC(".maps");
 
 /* The current packet. */
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_ARRAY);
-	__uint(max_entries, 1);
-	__type(key, __u32);
-	__type(value, struct hf_traced);
-} in_hand SEC(".maps");
+HF_MAP(PERCPU_ARRAY, struct hf_traced, 1) in_hand SEC(".maps");
 
 struct {
 	__uint(type, BPF_MAP_TYPE_RINGBUF);

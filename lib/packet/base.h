@@ -22,6 +22,15 @@
 /* Makes the compiler forget what it knows about the number's value. */
 #define HF_OPAQUE(number) asm volatile("" : "+r"(number))
 
+/* The type of a BPF map whose `kind` is ARRAY or PERCPU_ARRAY, without flags. */
+#define HF_MAP(kind, element, count)               \
+	struct {                                   \
+		__uint(type, BPF_MAP_TYPE_##kind); \
+		__uint(max_entries, count);        \
+		__type(key, __u32);                \
+		__type(value, element);            \
+	}
+
 #define HF_ROTL64(x, n) (((x) << (n)) | ((x) >> (64 - (n))))
 
 #define HF_GUE_PORT 6080 /* IANA's for GUE */
