@@ -72,6 +72,7 @@ add_custom_command(
     DEPENDS yaml-manual ${PROJECT_SOURCE_DIR}/docs/holdfast.yaml VERBATIM)
 install(FILES ${page} DESTINATION share/man/man5 COMPONENT node OPTIONAL)
 add_custom_target(manuals DEPENDS ${pages} ${page} ${changes})
+add_subdirectory(downgrade)
 
 # Both shells read --help themselves.
 foreach(program lbnode syncd lbbgp lbhost holdfast-feed)

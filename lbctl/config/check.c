@@ -150,6 +150,7 @@ static void warn_of_light_backends(const struct hf_config_pool *pool)
 int hf_command_check(const struct hf_context *context)
 {
 	struct hf_config_error error = { 0 };
+	int code = HF_EXIT_FINE;
 	char path[4096];
 	const struct hf_config *config =
 		hf_load_meant(context, context->offline, path, sizeof(path), &error);
@@ -158,8 +159,10 @@ int hf_command_check(const struct hf_context *context)
 		hf_print_json(context,
 			      json_pack("{s:o, s:b, s:o}", "file", hf_json_clean(path), "good",
 					config != NULL, "error", hf_json_clean(error.text)));
-	else if (config)
+	else if (config && !context->all)
 		hf_show_config(stdout, path, config);
+	else if (config && hf_config_values_list(stdout, config) < 0)
+		code = HF_EXIT_UNKNOWN;
 	if (!config) {
 		fprintf(stderr, "%s\n", error.text);
 		return HF_EXIT_FAILED;
@@ -169,7 +172,7 @@ int hf_command_check(const struct hf_context *context)
 	for (uint32_t i = 0; i < config->pool_count; i++)
 		warn_of_light_backends(&config->pools[i]);
 	hf_config_free(config);
-	return HF_EXIT_FINE;
+	return code;
 }
 
 static const struct hf_column columns[] = {

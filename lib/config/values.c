@@ -123,6 +123,33 @@ int hf_config_values_read(FILE *from, struct hf_config_values *values)
 	return r.err;
 }
 
+static void list_written(FILE *out, const struct hf_written *w)
+{
+	const bool has_keys = w->type == HF_WRITTEN_SECTION;
+	const bool is_binary = w->is_binary || strlen(w->text) < w->length;
+	const char *text = w->is_null ? "!!null" : is_binary ? "!!binary" : w->text;
+	char path[HF_WRITTEN_PATH];
+
+	if (w->parent)
+		fprintf(out, "%u %s %.*s\n", w->line, hf_written_path(w, "", path),
+			(int)strcspn(text, "\n"), text);
+	for (uint32_t i = has_keys; i < w->count; i += 1 + has_keys)
+		list_written(out, w->entries[i]);
+}
+
+int hf_config_values_list(FILE *out, const struct hf_config *config)
+{
+	struct hf_config_error error;
+	const struct hf_config_text text = { "", config->text, config->text_length, &error };
+	struct hf_written *root;
+	const int err = hf_written_parse(&text, &root);
+
+	if (!err)
+		list_written(out, root);
+	hf_written_free(root);
+	return err;
+}
+
 void hf_config_values_free(struct hf_config_values *values)
 {
 	for (uint32_t i = 0; i < values->count; i++) {

@@ -27,4 +27,8 @@ void hf_config_values_free(struct hf_config_values *values);
 /* A digest of the values in the file's shared sections (lib/sections.h); 0: they can't be read. */
 uint64_t hf_config_values_digest(const char *text, size_t length);
 
+/* Writes "LINE PATH VALUE" for each section, list and text. Returns 0 or -ENOMEM. */
+struct hf_config;
+int hf_config_values_list(FILE *out, const struct hf_config *config);
+
 #endif
