@@ -149,13 +149,12 @@ int hf_key_read(const char *path, uint8_t *key, size_t bytes, char *why, size_t 
 	return -EINVAL;
 }
 
-bool hf_key_is_shared(const char *path)
+bool hf_key_is_for(const char *path, const char *group)
 {
-	const struct group *readers = getgrnam(HF_GROUP_READERS);
+	const struct group *g = getgrnam(group);
 	struct stat st;
 
-	return readers && stat(path, &st) == 0 && st.st_gid == readers->gr_gid &&
-	       (st.st_mode & S_IRGRP);
+	return g && stat(path, &st) == 0 && st.st_gid == g->gr_gid && (st.st_mode & S_IRGRP);
 }
 
 void hf_key_ring_insecure(struct hf_key_ring *ring)

@@ -12,7 +12,7 @@
  * root:holdfast-key, mode 0640. Other key files are for root alone. A file that everyone can read,
  * or that others than its owner can write, is refused. One that the group `holdfast` can read,
  * whose members must not change anything, is accepted, so that such nodes start after an upgrade.
- * Daemons warn of it (hf_key_is_shared()), and so do `lbctl status` and `lbctl doctor`.
+ * Daemons warn of it (hf_key_is_for()), and so do `lbctl status` and `lbctl doctor`.
  */
 #ifndef HF_KEYS_H
 #define HF_KEYS_H
@@ -51,8 +51,8 @@ int hf_key_ring_read(const char *path, struct hf_key_ring *ring, char *why, size
 /* Reads a key file that has only one key, of `bytes` bytes. Returns the same as above. */
 int hf_key_read(const char *path, uint8_t *key, size_t bytes, char *why, size_t size);
 
-/* Returns whether the group `holdfast` can read the file. */
-bool hf_key_is_shared(const char *path);
+/* Returns whether the file has this group, which can read it. */
+bool hf_key_is_for(const char *path, const char *group);
 
 /* Fills in the key of insecure clusters, which is public and the same everywhere. */
 void hf_key_ring_insecure(struct hf_key_ring *ring);

@@ -62,7 +62,7 @@ struct daemon {
 
 static void warn_of_readers(const char *path)
 {
-	if (hf_key_is_shared(path))
+	if (hf_key_is_for(path, HF_GROUP_READERS))
 		hf_warning("members of the group " HF_GROUP_READERS
 			   " can read the cluster key, and "
 			   "so join the cluster as a node; `chown root:" HF_GROUP_KEY " %s`",

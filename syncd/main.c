@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "lib/daemon/command_line.h"
+#include "lib/groups.h"
 #include "lib/keys.h"
 #include "syncd/host.h"
 #include "syncd/keygen.h"
@@ -70,7 +71,7 @@ static void show_sync_config(const char *path, const struct hf_config *config,
 	printf("%s: good\n", path);
 	printf("cluster %s: %s", c->name, c->insecure ? "INSECURE, no key" : c->key_file);
 	if (!c->insecure)
-		printf(", %u keys", ring->count);
+		printf(ring->count ? ", %u keys" : ", which this user may not read", ring->count);
 	printf("; each record at %u nodes\n", c->owners);
 	printf("node %s: gossip on port %u of %s, weight %u\n", config->node.name, c->port,
 	       config->node.gossip_address.family
@@ -92,6 +93,8 @@ static int check_config(const char *path, const struct hf_config *config)
 
 	if (!config->cluster.insecure)
 		err = hf_key_ring_read(config->cluster.key_file, &ring, why, sizeof(why));
+	if (err == -EACCES && hf_key_is_for(config->cluster.key_file, HF_GROUP_KEY))
+		err = 0; /* syncd can read it, only this user can't */
 	if (err)
 		fprintf(stderr, "%s\n", why);
 	else

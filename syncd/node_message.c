@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/groups.h"
 #include "lib/keys.h"
 #include "lib/version.h"
 #include "syncd/core/channel.h"
@@ -340,7 +341,7 @@ int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bo
 	body.problem_codes = page->problem_codes;
 	body.n_problems = body.n_problem_codes = page->problem_count;
 	body.own_problems = page->own_problems;
-	body.shared_key = (char *)(key && hf_key_is_shared(key) ? key : "");
+	body.shared_key = (char *)(key && hf_key_is_for(key, HF_GROUP_READERS) ? key : "");
 	body.other_key = (char *)find_other_key(sync, now, other_key);
 	body.lbnode = has_lbnode;
 	body.self = sync->self->party.id;

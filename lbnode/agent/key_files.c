@@ -54,7 +54,7 @@ static bool read_pool_key(const struct hf_config_pool *pool, const char *key, co
 		hf_error("pool %s, %s: %s", pool->name, key, why);
 		return false;
 	}
-	if (hf_key_is_shared(path))
+	if (hf_key_is_for(path, HF_GROUP_READERS))
 		hf_warning("pool %s, %s: members of the group " HF_GROUP_READERS
 			   " can read the key; `chown root:root %s`",
 			   pool->name, key, path);

@@ -3,7 +3,9 @@
 
     tests/compat/stored_test.py BUILD [TEST]...
 """
+import grp
 import os
+import subprocess
 import sys
 import unittest
 
@@ -45,6 +47,21 @@ class Stored(unittest.TestCase):
             file.write(text + "key_of_later: 1\n")
         self.assertIn("key_of_later", node.ask("lbctl", "rollback", "--here", "--json"))
         self.assertEqual(read(surface.CONFIG), text)
+
+    def test_a_user_who_may_not_read_the_key_can_check_the_rest(self) -> None:
+        """Only a key that syncd can't read needs a chown."""
+        groups = f"{surface.WORK}/group"
+        with open(groups, "w", encoding="utf-8") as file:
+            file.write("holdfast-key:x:4242:\n")
+        subprocess.run(["mount", "--bind", groups, "/etc/group"], check=True)
+        self.addCleanup(subprocess.run, ["umount", "/etc/group"], check=True)
+        os.chmod(surface.KEY, 0o640)
+        for group, status in ((grp.getgrnam("holdfast-key").gr_gid, 0), (0, 2)):
+            os.chown(surface.KEY, 0, group)
+            done = subprocess.run(["./syncd", "--check", surface.CONFIG], cwd=f"{BUILD}/syncd",
+                                  user=4243, group=4243, extra_groups=[], capture_output=True,
+                                  text=True, check=False)
+            self.assertEqual((done.returncode, "chown" in done.stderr), (status, bool(status)))
 
 
 if __name__ == "__main__":
