@@ -3,7 +3,8 @@
 
 function findTrouble(problems, severities, about) {
 	return problems.find(p => severities.includes(p.severity) &&
-		Object.entries(about).every(([field, value]) => p[field] === value));
+		Object.entries(about).every(([field, value]) => p[field] === value ||
+			(field === "pool" && p.pools?.includes(value))));
 }
 
 function stateOfNode(n, isOut) {

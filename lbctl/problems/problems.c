@@ -58,9 +58,7 @@ static void begin_with_pools(struct hf_problem *p)
 		return;
 	hf_append_text(&text, "pool%s %s: %s", strchr(p->pools, ',') ? "s" : "", p->pools, p->text);
 	free(p->text);
-	free(p->pools);
 	p->text = text;
-	p->pools = NULL;
 }
 
 void hf_problem_about_backend(struct hf_problem *p, const Holdfast__BackendState *b)
@@ -131,6 +129,7 @@ void hf_problems_free(struct hf_problems *problems)
 		free(problems->list[i].text);
 		free(problems->list[i].remedy);
 		free(problems->list[i].nodes);
+		free(problems->list[i].pools);
 	}
 	free(problems->list);
 	*problems = (struct hf_problems){ .count = 0 };

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "lbctl/asking/cluster_json.h"
 #include "lbctl/asking/gather.h"
@@ -80,14 +81,20 @@ static json_t *json_of_start(uint64_t lasted_ms)
 
 static json_t *json_of_problem(const struct hf_problem *p)
 {
+	json_t *pools = p->pools && strchr(p->pools, ',') ? json_array() : NULL;
 	json_t *nodes = json_array(), *object;
 
 	for (uint32_t i = 0; i < p->node_count; i++)
 		json_array_append_new(nodes, json_string(p->nodes[i]->name));
-	object = json_pack("{s:s, s:s, s:o, s:s, s:s, s:o*, s:s*, s:s*}", "code",
+	for (const char *at = p->pools; pools && *at; at += strspn(at, ", ")) {
+		json_array_append_new(pools, json_stringn(at, strcspn(at, ",")));
+		at += strcspn(at, ",");
+	}
+	object = json_pack("{s:s, s:s, s:o, s:s, s:s, s:o*, s:s*, s:o*, s:s*}", "code",
 			   hf_problem_code_name(p->code), "severity", hf_severity_name(p->severity),
 			   "nodes", nodes, "text", p->text, "remedy", p->remedy, "since",
-			   json_of_start(p->lasted_ms), "pool", p->pool, "backend", p->backend);
+			   json_of_start(p->lasted_ms), "pool", p->pool, "pools", pools, "backend",
+			   p->backend);
 	if (p->service)
 		json_object_update_new(object,
 				       json_pack("{s:s, s:s, s:I}", "address", p->service->address,

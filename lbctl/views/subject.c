@@ -148,13 +148,9 @@ static bool mentions_pool(const char *text, const char *pool)
 	return mentions(text, HF_FORMAT("pool %s", pool));
 }
 
-/* A problem that several pools have begins with "pools A, B: ". */
 static bool is_in_pool(const struct hf_problem *p, const char *pool)
 {
-	const char *pools = HF_FORMAT("%.*s", (int)strcspn(p->text, ":"), p->text);
-
-	return p->pool && (strcmp(p->pool, pool) == 0 ||
-			   (strncmp(pools, "pools ", 6) == 0 && mentions(pools + 6, pool)));
+	return p->pool && mentions(p->pools ? p->pools : p->pool, pool);
 }
 
 static bool is_of_service(const struct hf_problem *p, const Holdfast__ServiceState *s)

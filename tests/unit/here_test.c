@@ -226,6 +226,17 @@ static void services_and_nodes_are_described(void **state)
 		   "degraded\n  reason           pool web: backend be1 is down");
 }
 
+static void a_problem_of_two_pools_names_both(void **state)
+{
+	(void)state;
+	take_down(&fake_nodes[0].backend[0]);
+	fake_nodes[0].backend[1] = fake_nodes[0].backend[0];
+	fake_nodes[0].backend[1].pool = "api";
+	must_print("all", "status --here --json | jq -c '[.problems[].pools | values | sort]'", 0,
+		   "[[\"api\",\"web\"]]");
+	must_print("all", "describe backend api/be1", 0, "backend be1 is down");
+}
+
 static void what_does_not_exist_is_not_described(void **state)
 {
 	(void)state;
@@ -340,6 +351,7 @@ int main(void)
 		cmocka_unit_test(others_tell_the_overrides),
 		cmocka_unit_test_setup(a_backend_is_described, reset_nodes),
 		cmocka_unit_test_setup(services_and_nodes_are_described, reset_nodes),
+		cmocka_unit_test_setup(a_problem_of_two_pools_names_both, reset_nodes),
 		cmocka_unit_test_setup(what_does_not_exist_is_not_described, reset_nodes),
 		cmocka_unit_test_setup(wait_has_clear_exit_statuses, reset_nodes),
 		cmocka_unit_test_setup(drained_means_that_nothing_is_left, reset_nodes),
