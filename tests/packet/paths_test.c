@@ -231,6 +231,11 @@ static void must(bool holds, const char *claim, int number, enum path path)
 		fail_msg("seed %u, case %d, path %d: failed: %s", seed, number, path, claim);
 }
 
+static bool is_same_frame(const struct frame *a, const struct frame *b)
+{
+	return a->length == b->length && memcmp(a->bytes, b->bytes, a->length) == 0;
+}
+
 static void compare_paths(const struct state *s, int number)
 {
 	const struct result cold = send_by(s, COLD);
@@ -243,8 +248,8 @@ static void compare_paths(const struct state *s, int number)
 		must(r.pin == cold.pin && r.pins == cold.pins, "so is the table", number, path);
 		must(!memcmp(r.to, cold.to, sizeof(r.to)) && r.ttl == cold.ttl, "so is the tunnel",
 		     number, path);
-		must(path == OPTIONS || !memcmp(&r.frame, &cold.frame, sizeof(r.frame)),
-		     "so is the frame", number, path);
+		must(path == OPTIONS || is_same_frame(&r.frame, &cold.frame), "so is the frame",
+		     number, path);
 	}
 	if (s->flags == HF_TCP_ACK) {
 		const struct result r = send_by(s, QUOTED);

@@ -118,10 +118,11 @@ static double draw(void)
 
 static uint32_t draw_arrivals(double rate)
 {
-	uint32_t count = 0;
+	double at = -log(draw());
+	uint32_t count;
 
-	for (double at = -log(draw()); at < rate * STEP_MS / 1000; at -= log(draw()))
-		count++;
+	for (count = 0; at < rate * STEP_MS / 1000; count++)
+		at -= log(draw());
 	return count;
 }
 

@@ -124,7 +124,7 @@ static int set_up(void **state)
 	hf_service_table_add(&n.services, &service);
 	for (int i = 0; i < SLOTS; i++)
 		n.slots[i] = (struct hf_slot){ .backend = HOME, .home = HOME };
-	for (uint16_t b = HOME; b < BACKEND_END; b++) {
+	for (int b = HOME; b < BACKEND_END; b++) {
 		hf_memberships_adopt(n.memberships, &(struct hf_membership){ .backend = b });
 		answer_probe(b, 1, HF_LIST_PORT);
 	}
@@ -137,7 +137,7 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
 	(void)state;
-	for (uint16_t b = HOME; b < BACKEND_END; b++)
+	for (int b = HOME; b < BACKEND_END; b++)
 		hf_list_clear(&n.settled.hosts.host[b].list);
 	hf_memberships_delete(n.memberships);
 	return 0;
@@ -241,7 +241,7 @@ static void the_last_list_of_a_stopped_lbhost_becomes_pins(void **state)
 static void a_silent_backend_keeps_its_homes_and_costs_the_others_nothing(void **state)
 {
 	(void)state;
-	for (uint16_t b = HOME; b < BACKEND_END; b++)
+	for (int b = HOME; b < BACKEND_END; b++)
 		give_list(b, 0, 0);
 	for (int i = 0; i < 6; i++, n.now.ms += 1000)
 		hf_hosts_take_probe(&n.settled.hosts, HOME, n.now);
