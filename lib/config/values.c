@@ -137,10 +137,10 @@ static void list_written(FILE *out, const struct hf_written *w)
 		list_written(out, w->entries[i]);
 }
 
-int hf_config_values_list(FILE *out, const struct hf_config *config)
+int hf_config_values_list(FILE *out, const char *yaml, size_t length)
 {
 	struct hf_config_error error;
-	const struct hf_config_text text = { "", config->text, config->text_length, &error };
+	const struct hf_config_text text = { "", (char *)yaml, length, &error };
 	struct hf_written *root;
 	const int err = hf_written_parse(&text, &root);
 

@@ -28,7 +28,6 @@ void hf_config_values_free(struct hf_config_values *values);
 uint64_t hf_config_values_digest(const char *text, size_t length);
 
 /* Writes "LINE PATH VALUE" for each section, list and text. Returns 0 or -ENOMEM. */
-struct hf_config;
-int hf_config_values_list(FILE *out, const struct hf_config *config);
+int hf_config_values_list(FILE *out, const char *yaml, size_t length);
 
 #endif

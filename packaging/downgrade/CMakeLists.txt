@@ -6,7 +6,7 @@ function(hf_downgrade_check package component)
     add_custom_command(
         OUTPUT ${text}.gz
         COMMAND help2man --no-info --section=8 "--name=says whether Holdfast can be downgraded safely"
-                --version-string=${PROJECT_VERSION} --output=${text} ${CMAKE_CURRENT_BINARY_DIR}/${name}
+                --version-string=Holdfast --output=${text} ${CMAKE_CURRENT_BINARY_DIR}/${name}
         COMMAND ${GZIP} -9nf ${text}
         DEPENDS check VERBATIM)
     add_custom_target(${name}-manual DEPENDS ${text}.gz)
