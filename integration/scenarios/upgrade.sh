@@ -1,11 +1,12 @@
 #!/bin/bash
-# 2,000 connections survive an upgrade from the last release, one node after the other, and a return to it, while pools
+# 2,000 connections survive an upgrade from the last release, and downgrades to it, nodes first and backends first, while pools
 # change and nodes of either version die. Once a node has settled, neither version's `lbctl status` reports a problem.
+# Each downgrade of a node follows the advice of packaging/downgrade/check. HF_RELEASE=d90eb36 tries an older release.
 # lab up --frr
-RELEASE=$("$(dirname "$0")/../../scripts/build-release" d90eb36) || exit # 77: there is no history to build it from
+COMMIT=${HF_RELEASE:-89bdddcd}
+RELEASE=$("$(dirname "$0")/../../scripts/build-release" "$COMMIT") || exit # 77: there is no history to build it from
 source "$(dirname "$0")/../lib/scenario.sh"
 source integration/lib/events.sh
-NEXT_BIN=$RELEASE
 
 by_release() { local BIN=$RELEASE; "$@"; } # COMMAND...: with the programs of the last release
 has_no_problem() { has lb1 status '.problems == []'; }
@@ -19,17 +20,107 @@ is_fine_while() { # COMMAND...: whenever somebody looks
     wait $!
 }
 keeps_weight() { has "$1" backends 'each_backend(.pool == "gue" and .name == "be2"; .weight == 50)'; } # NODE
+restart_lbhosts() { local x; for x in $BACKEND_NAMES; do stop_program "$x" lbhost; return_lbhost "$x"; done; }
 
-start_load_with_records 2000
-expect "\`lbctl status\` says that all is well while nodes return to the last release" \
-    is_fine_while by_release event_rolling_restart
-expect "and while they are upgraded again" is_fine_while event_rolling_restart
+advise() { # NODE
+    PATH=$BIN/lbctl:$PATH in_ns "$1" packaging/downgrade/check --instance="$PREFIX$1" --config="$RUN/$1/holdfast.yaml" "$COMMIT"
+}
+advises() { grep -q "$2" <<<"$(advise "$1")"; } # NODE TEXT
+follow_advice() { # NODE
+    if advises "$1" 'set `settle: false`'; then # in a lab of one node
+        use_pins
+        edit_config "$1" '/settle:/d'
+    fi
+    advise "$1" | sed -n 's/.*`rm \(.*\)`$/\1/p' | xargs -r rm || true
+    wait_for 20 "a downgrade of $1 to be safe" advise "$1"
+}
+downgrade_node() { follow_advice "$1"; by_release restart_programs "$1"; } # NODE
+downgrade_nodes() { local x; for x in $NODE_NAMES; do downgrade_node "$x"; done; }
+downgrade_backends() {
+    by_release restart_lbhosts
+    [ "$COMMIT" != d90eb36 ] || wait_for 20 "nodes to miss all returns" has lb1 backends 'each_backend(true; .returns | not)'
+}
+
+# After one change, a slot's previous backend would still lead to its connections.
+change_twice() { pick_backend; remove_two a_round; rehash; a_round; }
+
+# With its own data planes, not those that this build has left.
+begin_with_release() {
+    local x
+    for x in $BACKEND_NAMES; do
+        stop_program "$x" lbhost
+        in_ns "$x" "$BIN/lbhost/lbhost" --instance "$PREFIX$x" --detach 2>/dev/null
+        by_release return_lbhost "$x"
+    done
+    for x in $NODE_NAMES; do
+        kill_programs "$x"
+        in_ns "$x" "$BIN/lbnode/lbnode" --instance "$PREFIX$x" --detach 2>/dev/null
+        by_release start_node "$x"
+    done
+    expect_within 60 "the last release runs everywhere" by_release has_no_problem
+    wait_for 60 "BGP" routing_is_settled
+}
+
+# These send only in silent_load_survives, so no packet renews what nodes know of them.
+start_silent_load() {
+    start_in client1 "$BIN/integration/flowload" --json -c 400 --idle -p "$(take_ports 400)" -s 36000 $(all_targets) \
+        >"$SCRATCH/silent.json" 2>"$SCRATCH/silent.log"
+    SILENT=$!
+    wait_for 10 "silent connections" load_is_open "$SCRATCH/silent.log" 400
+}
+# Pins that connections got at their start, or from the other release, would hide what a downgrade loses.
+wait_for_pins_to_go() {
+    settle
+    wait_for 20 "lists to name all connections" has lb1 backends 'all(.nodes[]; [.backends[].connections] | add >= 2400)'
+    # A node has not counted its pins until its first sweep ends.
+    wait_for 30 "pins to go" has lb1 nodes \
+        'all(.nodes[].lbnode; .up_ms > 3000 and all(.pin_states[]; .name != "established" or .count < 40))'
+}
+silent_load_survives() {
+    local lines; lines=$(grep -c -e ' is over$' -e ' are open$' "$SCRATCH/silent.log")
+    kill -USR1 "$SILENT"
+    comes_true 30 rounds_are_over "$lines" "$SCRATCH/silent.log" && ! only_faults <"$SCRATCH/silent.log" | grep .
+}
+
+# A last chance would rescue connections that the nodes have forgotten.
+set_last_chance() { sed -i "s/last_chance: .*/last_chance: $1/" "$RUN"/lb*/lab.yaml; } # true|false
+at_exit "set_last_chance true"
+set_last_chance false
+restore_pools
+begin_with_release
+start_load 2000
+start_silent_load
+restart_lbhosts
+expect "\`lbctl status\` says that all is well while nodes are upgraded, after the backends" is_fine_while event_rolling_restart
+
+wait_for_pins_to_go
+expect "and while they return to the last release" is_fine_while downgrade_nodes
+downgrade_backends
+change_twice
+expect "silent connections survive a downgrade that begins with the nodes" silent_load_survives
+restore_pools
+
+expect "all is well while nodes are upgraded, before the backends" is_fine_while event_rolling_restart
+restart_lbhosts
+wait_for_pins_to_go
 at_exit "override lb1 gue/be2=none >/dev/null"
 override lb1 gue/be2=weight:50 >/dev/null
-run_event rolling_upgrade lb1
+downgrade_backends
+for x in $NODE_NAMES; do
+    restore_pools
+    downgrade_node "$x"
+    change_twice
+done
+expect "silent connections survive a downgrade that begins with the backends" silent_load_survives
+kill -TERM "$SILENT"
+wait "$SILENT"
+restore_pools
+event_rolling_restart
+restart_lbhosts
 expect_within 10 "a weight outlives the return to the last release, and the upgrade" keeps_weight lb1
 expect_within 20 "nothing is wrong after the upgrade" both_are_fine
 
+[ "$NODES" -gt 1 ] || { stop_load; exit; }
 by_release restart_programs lb1
 expect_within 20 "nothing is wrong with one node of the last release" both_are_fine
 by_release dies_and_returns lb1
