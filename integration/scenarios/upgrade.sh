@@ -36,7 +36,10 @@ follow_advice() { # NODE
 }
 downgrade_node() { follow_advice "$1"; by_release restart_programs "$1"; } # NODE
 downgrade_nodes() { local x; for x in $NODE_NAMES; do downgrade_node "$x"; done; }
+# For a release without returns, the check advises a pause before and after.
 downgrade_backends() {
+    [ "$COMMIT" != d90eb36 ] || wait_for 20 "the last change of a pool to end" has lb1 backends \
+        'each_backend(true; .why_pins // "" | test("a list|different tables") | not)'
     by_release restart_lbhosts
     [ "$COMMIT" != d90eb36 ] || wait_for 20 "nodes to miss all returns" has lb1 backends 'each_backend(true; .returns | not)'
 }
@@ -44,7 +47,7 @@ downgrade_backends() {
 # After one change, a slot's previous backend would still lead to its connections.
 change_twice() { pick_backend; remove_two a_round; rehash; a_round; }
 
-# With its own data planes, not those that this build has left.
+# With its own data planes, and without the records that earlier scenarios have left.
 begin_with_release() {
     local x
     for x in $BACKEND_NAMES; do
@@ -55,8 +58,8 @@ begin_with_release() {
     for x in $NODE_NAMES; do
         kill_programs "$x"
         in_ns "$x" "$BIN/lbnode/lbnode" --instance "$PREFIX$x" --detach 2>/dev/null
-        by_release start_node "$x"
     done
+    by_release on_all_nodes start_node
     expect_within 60 "the last release runs everywhere" by_release has_no_problem
     wait_for 60 "BGP" routing_is_settled
 }
@@ -105,6 +108,7 @@ restart_lbhosts
 wait_for_pins_to_go
 at_exit "override lb1 gue/be2=none >/dev/null"
 override lb1 gue/be2=weight:50 >/dev/null
+wait_for 10 "the new weight" keeps_weight lb1
 downgrade_backends
 for x in $NODE_NAMES; do
     restore_pools
