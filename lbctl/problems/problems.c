@@ -47,6 +47,12 @@ struct hf_problem *hf_problem_add(struct hf_problems *problems, Holdfast__Proble
 
 void hf_problem_in_pool(struct hf_problem *p, const char *pool)
 {
+	const size_t length = strlen(pool);
+
+	/* Each node that has the problem names the pool again. */
+	for (const char *at = p->pools; at && (at = strstr(at, pool)); at++)
+		if ((at == p->pools || at[-1] == ' ') && (!at[length] || at[length] == ','))
+			return;
 	hf_append_text(&p->pools, "%s%s", p->pools ? ", " : "", pool);
 }
 

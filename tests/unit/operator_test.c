@@ -554,6 +554,8 @@ static void a_backend_without_a_next_hop_is_told_if_it_has_clients(void **state)
 	reset();
 	b.backend[0].unreached = true;
 	must_tell("b", "no route to backend be1");
+	a.backend[0].unreached = b.backend[0].unreached = true;
+	must_tell("a, b", "pool web: no route to backend be1");
 	set_out(&b.backend[0], "drained", 1);
 	must_tell("b", "no route to backend be1");
 	set_out(&b.backend[0], "drained", 0);
