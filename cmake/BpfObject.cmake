@@ -11,7 +11,8 @@ function(bpf_object target source)
     add_custom_command(
         OUTPUT ${object}
         COMMAND ${HF_CLANG} -O2 -g -target bpf -mcpu=v3 -Wall -Wextra $<$<BOOL:${HF_WERROR}>:-Werror>
-                -I${PROJECT_SOURCE_DIR} -I/usr/include/${CMAKE_LIBRARY_ARCHITECTURE}
+                -I${PROJECT_SOURCE_DIR} -I${CMAKE_SYSROOT}/usr/include/${CMAKE_LIBRARY_ARCHITECTURE}
+                $<$<BOOL:${CMAKE_SYSROOT}>:--sysroot=${CMAKE_SYSROOT}>
                 -MD -MT ${object} -MF ${object}.d
                 -c ${CMAKE_CURRENT_SOURCE_DIR}/${source} -o ${object}
         DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${source}
