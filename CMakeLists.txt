@@ -1,9 +1,7 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.20)
 project(holdfast LANGUAGES C)
 
-set(CMAKE_C_STANDARD 17)
-set(CMAKE_C_EXTENSIONS ON)
-set(CMAKE_C_STANDARD_REQUIRED ON)
+add_compile_options(-std=gnu17) # CMAKE_C_STANDARD knows 17 only from CMake 3.21 on
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE RelWithDebInfo)

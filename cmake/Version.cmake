@@ -1,5 +1,5 @@
 # Writes what the programs call their version, and the packages theirs, where it is not what was written before.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.20)
 if(NOT HF_VERSION)
     execute_process(COMMAND ${CMAKE_CURRENT_LIST_DIR}/../scripts/version OUTPUT_VARIABLE HF_VERSION
                     OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)

@@ -295,7 +295,7 @@ function(fuzzed_object source)
         target_link_libraries(${object} PRIVATE messages)
         add_dependencies(${object} version)
     endif()
-    return(PROPAGATE object)
+    set(object ${object} PARENT_SCOPE)
 endfunction()
 
 # Fuzzers, which need clang: hf_fuzz(NAME SEED-FILE SOURCE...). Here each runs a bounded and repeatable
