@@ -176,7 +176,7 @@ add_library(lbnode_agent STATIC
     agent/upkeep.c
     agent/vip_probes.c)
 target_link_libraries(lbnode_agent PUBLIC lbnode_probes lbnode_forwarding lbnode_flows lbnode_discovery
-                      lbnode_lease lbnode_keep lbnode_steady lbnode_sync PkgConfig::SYSTEMD)
+                      lbnode_lease lbnode_keep lbnode_steady lbnode_sync)
 
 # What operators ask, and tell.
 add_library(lbnode_control STATIC

@@ -3,10 +3,42 @@
 
 #include <signal.h>
 #include <stdio.h>
-#include <systemd/sd-daemon.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/un.h>
+#include <unistd.h>
 
 #include "lib/handle.h"
 #include "lib/time.h"
+
+/* As sd_notify(3), without libsystemd. "@" begins an abstract address. */
+static void notify_systemd(const char *state)
+{
+	const char *path = getenv("NOTIFY_SOCKET");
+	struct sockaddr_un to = { .sun_family = AF_UNIX };
+	const size_t length = path ? strlen(path) : 0;
+	int fd;
+
+	if (!length || length > sizeof(to.sun_path))
+		return;
+	memcpy(to.sun_path, path, length);
+	if (path[0] == '@')
+		to.sun_path[0] = '\0';
+	fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	if (fd < 0)
+		return;
+	sendto(fd, state, strlen(state), MSG_NOSIGNAL, (struct sockaddr *)&to,
+	       offsetof(struct sockaddr_un, sun_path) + length);
+	close(fd);
+}
+
+/* As sd_watchdog_enabled(3): the watchdog's time in microseconds; 0: this process has none. */
+static uint64_t read_watchdog(void)
+{
+	const char *time = getenv("WATCHDOG_USEC"), *pid = getenv("WATCHDOG_PID");
+
+	return time && (!pid || strtol(pid, NULL, 10) == getpid()) ? strtoull(time, NULL, 10) : 0;
+}
 
 static void on_reload_signal(uv_signal_t *handle, int signum)
 {
@@ -21,14 +53,14 @@ static void on_stop_signal(uv_signal_t *handle, int signum)
 	const struct hf_signals *signals = handle->data;
 
 	(void)signum;
-	sd_notify(0, "STOPPING=1");
+	notify_systemd("STOPPING=1");
 	signals->stop(signals->context);
 }
 
 static void on_watchdog(uv_timer_t *timer)
 {
 	(void)timer;
-	sd_notify(0, "WATCHDOG=1");
+	notify_systemd("WATCHDOG=1");
 }
 
 static void follow_signal(struct hf_signals *signals, uv_loop_t *loop, uv_signal_t *handle,
@@ -41,13 +73,13 @@ static void follow_signal(struct hf_signals *signals, uv_loop_t *loop, uv_signal
 
 void hf_signals_follow(struct hf_signals *signals, uv_loop_t *loop)
 {
-	uint64_t watchdog_us = 0;
+	const uint64_t watchdog_us = read_watchdog();
 
 	if (signals->reload)
 		follow_signal(signals, loop, &signals->hangup, on_reload_signal, SIGHUP);
 	follow_signal(signals, loop, &signals->terminate, on_stop_signal, SIGTERM);
 	follow_signal(signals, loop, &signals->interrupt, on_stop_signal, SIGINT);
-	if (sd_watchdog_enabled(0, &watchdog_us) <= 0)
+	if (!watchdog_us)
 		return;
 	uv_timer_init(loop, &signals->watchdog);
 	signals->watchdog.data = signals;
@@ -65,14 +97,18 @@ void hf_signals_end(struct hf_signals *signals)
 
 void hf_notify_reloading(void)
 {
+	char state[64];
+
 	/* systemd ignores the notification if this time is before that of its own request, even by
 	 * rounding. */
-	sd_notifyf(0, "RELOADING=1\nMONOTONIC_USEC=%lu", (unsigned long)hf_precise_now().us);
+	snprintf(state, sizeof(state), "RELOADING=1\nMONOTONIC_USEC=%lu",
+		 (unsigned long)hf_precise_now().us);
+	notify_systemd(state);
 }
 
 void hf_notify_ready(void)
 {
-	sd_notify(0, "READY=1");
+	notify_systemd("READY=1");
 }
 
 const char *hf_run_reload(int (*take)(void *context, bool is_trial), void *context, bool is_trial,
