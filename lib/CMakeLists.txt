@@ -76,7 +76,7 @@ add_library(holdfast_daemon STATIC
     daemon/metrics_server.c
     daemon/preflight.c
     daemon/user.c)
-target_link_libraries(holdfast_daemon PUBLIC holdfast_socket PRIVATE PkgConfig::CAPNG PkgConfig::MICROHTTPD)
+target_link_libraries(holdfast_daemon PUBLIC holdfast_socket PRIVATE PkgConfig::CAPNG)
 
 # HTTP and TLS by libcurl, on libuv's loop.
 add_library(holdfast_curl STATIC curl_loop.c)

@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lib/daemon/metrics_server.h"
 
-#include <arpa/inet.h>
 #include <dirent.h>
-#include <errno.h>
-#include <microhttpd.h>
-#include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -17,9 +13,24 @@
 
 #define CONNECTIONS_MOST 16U
 #define PATIENCE_S	 5U
-#define WAIT_MOST_MS	 1000
 #define FRESH_MS	 1000
 #define TYPE		 "text/plain; version=0.0.4; charset=utf-8"
+
+struct hf_metrics_text {
+	uv_buf_t text;
+	uint32_t users;
+};
+
+/* A connection. It has one request, and ends with the answer. */
+struct hf_scrape {
+	uv_tcp_t tcp; /* first, since callbacks get it */
+	uv_write_t write;
+	LIST_ENTRY(hf_scrape) link;
+	struct hf_metrics_text *metrics; /* that are being sent */
+	size_t used, unsent;
+	uint32_t idle_s;
+	char head[256], request[32768];
+};
 
 static double seconds_of(struct timeval t)
 {
@@ -71,113 +82,158 @@ static void put_process(FILE *out)
 			  (char *)NULL);
 }
 
-static struct MHD_Response *new_response(size_t size, const char *text,
-					 enum MHD_ResponseMemoryMode mode)
+static struct hf_metrics_text *release_metrics(struct hf_metrics_text *m)
 {
-	struct MHD_Response *response = MHD_create_response_from_buffer(size, (void *)text, mode);
-
-	if (response)
-		MHD_add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, TYPE);
-	return response;
-}
-
-static struct MHD_Response *make_metrics(struct hf_metrics_server *s)
-{
-	char *text = NULL;
-	size_t size = 0;
-	FILE *out = open_memstream(&text, &size);
-
-	if (!out)
-		return NULL;
-	s->fill(s->context, out);
-	put_process(out);
-	if (fclose(out) == 0)
-		return new_response(size, text, MHD_RESPMEM_MUST_FREE);
-	free(text);
+	if (m && !--m->users) {
+		free(m->text.base);
+		free(m);
+	}
 	return NULL;
 }
 
-static void forget_metrics(struct hf_metrics_server *s)
-{
-	if (s->metrics)
-		MHD_destroy_response(s->metrics);
-	s->metrics = NULL;
-}
-
 /* Reuses the metrics of the last second, so that many scrapers cost as much as one. */
-static struct MHD_Response *get_metrics(struct hf_metrics_server *s)
+static struct hf_metrics_text *get_metrics(struct hf_metrics_server *s)
 {
+	struct hf_metrics_text *m;
+	FILE *out;
+
 	if (s->metrics && hf_now().ms - s->made.ms < FRESH_MS)
 		return s->metrics;
-	forget_metrics(s);
-	s->metrics = make_metrics(s);
+	s->metrics = release_metrics(s->metrics);
+	m = calloc(1, sizeof(*m));
+	if (!m)
+		return NULL;
+	m->users = 1;
+	out = open_memstream(&m->text.base, &m->text.len);
+	if (out) {
+		s->fill(s->context, out);
+		put_process(out);
+	}
+	s->metrics = out && fclose(out) == 0 ? m : release_metrics(m);
 	s->made = hf_now();
 	return s->metrics;
 }
 
-static enum MHD_Result refuse_scrape(struct MHD_Connection *connection, unsigned int status,
-				     const char *why)
-{
-	struct MHD_Response *response = new_response(strlen(why), why, MHD_RESPMEM_PERSISTENT);
-	enum MHD_Result result;
+static void accept_scrape(struct hf_metrics_server *s);
 
-	if (!response)
-		return MHD_NO;
-	result = MHD_queue_response(connection, status, response);
-	MHD_destroy_response(response);
-	return result;
+static void free_scrape(uv_handle_t *handle)
+{
+	struct hf_scrape *c = (struct hf_scrape *)handle;
+	struct hf_metrics_server *s = handle->data;
+
+	LIST_REMOVE(c, link);
+	s->scrape_count--;
+	release_metrics(c->metrics);
+	free(c);
+	accept_scrape(s);
 }
 
-static enum MHD_Result answer_scrape(void *context, struct MHD_Connection *connection,
-				     const char *url, const char *method, const char *version,
-				     const char *body, size_t *body_size, void **state)
+static void close_scrape(struct hf_scrape *c)
 {
-	struct MHD_Response *metrics;
-
-	(void)version;
-	(void)body;
-	(void)body_size;
-	(void)state;
-	if (strcmp(method, MHD_HTTP_METHOD_GET) != 0 && strcmp(method, MHD_HTTP_METHOD_HEAD) != 0)
-		return refuse_scrape(connection, MHD_HTTP_METHOD_NOT_ALLOWED,
-				     "only GET and HEAD are allowed\n");
-	if (strcmp(url, "/metrics") != 0)
-		return refuse_scrape(connection, MHD_HTTP_NOT_FOUND,
-				     "not found; metrics are at /metrics\n");
-	metrics = get_metrics(context);
-	return metrics ? MHD_queue_response(connection, MHD_HTTP_OK, metrics) : MHD_NO;
+	if (!uv_is_closing((uv_handle_t *)c))
+		uv_close((uv_handle_t *)c, free_scrape);
 }
 
-static void serve_scrapes(uv_timer_t *timer)
-{
-	const struct hf_metrics_server *s = timer->data;
-	MHD_UNSIGNED_LONG_LONG wait;
-
-	MHD_run(s->http);
-	/* libmicrohttpd stops listening while all connections are in use. It begins
-	 * again only if it is run after one has ended, so it is run once more in any case. */
-	if (MHD_get_timeout(s->http, &wait) != MHD_YES || wait > WAIT_MOST_MS)
-		wait = WAIT_MOST_MS;
-	uv_timer_start(timer, serve_scrapes, wait ? wait : 1, 0);
-}
-
-static void on_ready(uv_poll_t *poll, int status, int events)
+static void on_answer_sent(uv_write_t *write, int status)
 {
 	(void)status;
-	(void)events;
-	serve_scrapes(poll->data);
+	close_scrape((struct hf_scrape *)write->handle);
 }
 
-static struct MHD_Daemon *listen_at(struct hf_metrics_server *s, const struct hf_address *address,
-				    uint16_t port)
+/* `text` must last until it is sent. */
+static void send_answer(struct hf_scrape *c, const char *status, const char *text, size_t size)
 {
-	struct sockaddr_storage at;
+	const int length = snprintf(c->head, sizeof(c->head),
+				    "HTTP/1.1 %s\r\nContent-Type: " TYPE
+				    "\r\nContent-Length: %zu\r\nConnection: close\r\n\r\n",
+				    status, size);
+	const uv_buf_t parts[] = { { c->head, length }, { (char *)text, size } };
+	const bool is_head = strncmp(c->request, "HEAD ", 5) == 0;
 
-	hf_sockaddr_set(&at, address, port);
-	return MHD_start_daemon(MHD_USE_EPOLL | (address->family == 4 ? 0U : MHD_USE_IPv6), port,
-				NULL, NULL, answer_scrape, s, MHD_OPTION_SOCK_ADDR, &at,
-				MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MOST,
-				MHD_OPTION_CONNECTION_TIMEOUT, PATIENCE_S, MHD_OPTION_END);
+	uv_read_stop((uv_stream_t *)c);
+	if (uv_write(&c->write, (uv_stream_t *)c, parts, is_head ? 1 : 2, on_answer_sent))
+		close_scrape(c);
+}
+
+static void answer_scrape(struct hf_scrape *c)
+{
+	static const char not_allowed[] = "only GET and HEAD are allowed\n",
+			  not_found[] = "not found; metrics are at /metrics\n";
+	char method[8] = "", path[16] = "";
+
+	sscanf(c->request, "%7s %15[^? \r\n]", method, path);
+	if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0) {
+		send_answer(c, "405 Method Not Allowed", not_allowed, strlen(not_allowed));
+	} else if (strcmp(path, "/metrics") != 0) {
+		send_answer(c, "404 Not Found", not_found, strlen(not_found));
+	} else if ((c->metrics = get_metrics(c->tcp.data))) {
+		c->metrics->users++;
+		send_answer(c, "200 OK", c->metrics->text.base, c->metrics->text.len);
+	} else {
+		close_scrape(c);
+	}
+}
+
+/* The last byte stays 0. A request that leaves no room ends with UV_ENOBUFS. */
+static void give_scrape_room(uv_handle_t *handle, size_t suggested, uv_buf_t *room)
+{
+	struct hf_scrape *c = (struct hf_scrape *)handle;
+
+	(void)suggested;
+	*room = uv_buf_init(c->request + c->used, sizeof(c->request) - 1 - c->used);
+}
+
+static void on_scrape_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *room)
+{
+	struct hf_scrape *c = (struct hf_scrape *)stream;
+
+	(void)room;
+	if (got < 0) {
+		close_scrape(c);
+		return;
+	}
+	c->used += got;
+	if (strstr(c->request, "\n\r\n") || strstr(c->request, "\n\n"))
+		answer_scrape(c);
+}
+
+/* libuv takes no other connection until this one is accepted, so they wait in the kernel. */
+static void accept_scrape(struct hf_metrics_server *s)
+{
+	struct hf_scrape *c;
+
+	if (!s->has_waiting || s->scrape_count == CONNECTIONS_MOST || !(c = calloc(1, sizeof(*c))))
+		return;
+	s->has_waiting = false;
+	s->scrape_count++;
+	LIST_INSERT_HEAD(&s->scrapes, c, link);
+	uv_tcp_init(s->listener.loop, &c->tcp);
+	c->tcp.data = s;
+	if (uv_accept((uv_stream_t *)&s->listener, (uv_stream_t *)c) ||
+	    uv_read_start((uv_stream_t *)c, give_scrape_room, on_scrape_read))
+		close_scrape(c);
+}
+
+static void on_scraper_came(uv_stream_t *listener, int status)
+{
+	struct hf_metrics_server *s = listener->data;
+
+	s->has_waiting = status == 0;
+	accept_scrape(s);
+}
+
+/* Each second: ends connections whose request does not come, or whose answer is not read. */
+static void expire_scrapes(uv_timer_t *timer)
+{
+	struct hf_metrics_server *s = timer->data;
+
+	for (struct hf_scrape *c = LIST_FIRST(&s->scrapes); c; c = LIST_NEXT(c, link)) {
+		c->idle_s = c->unsent == c->tcp.write_queue_size ? c->idle_s + 1 : 0;
+		c->unsent = c->tcp.write_queue_size;
+		if (c->idle_s > PATIENCE_S)
+			close_scrape(c);
+	}
+	accept_scrape(s); /* if there was no memory for it */
 }
 
 void hf_metrics_start(struct hf_metrics_server *s, uv_loop_t *loop,
@@ -185,40 +241,39 @@ void hf_metrics_start(struct hf_metrics_server *s, uv_loop_t *loop,
 		      void (*fill)(void *context, FILE *out), void *context)
 {
 	uint16_t port = (uint16_t)(config->port + offset);
-	const union MHD_DaemonInfo *info;
+	struct sockaddr_storage at;
 	char text[HF_ADDRESS_TEXT];
+	int err;
 
 	s->fill = fill;
 	s->context = context;
 	if (!config->port)
 		return;
-	s->http = listen_at(s, &config->address, port);
-	info = s->http ? MHD_get_daemon_info(s->http, MHD_DAEMON_INFO_EPOLL_FD) : NULL;
-	if (!info) {
+	uv_tcp_init(loop, &s->listener);
+	uv_timer_init(loop, &s->timer);
+	s->listener.data = s->timer.data = s;
+	uv_timer_start(&s->timer, expire_scrapes, 1000, 1000);
+	hf_sockaddr_set(&at, &config->address, port);
+	err = uv_tcp_bind(&s->listener, (struct sockaddr *)&at,
+			  config->address.family == 4 ? 0 : UV_TCP_IPV6ONLY);
+	if (!err)
+		err = uv_listen((uv_stream_t *)&s->listener, SOMAXCONN, on_scraper_came);
+	s->is_refused = err;
+	if (err)
 		hf_warning("can't serve metrics at %s: %s; choose another port, with "
 			   "--metrics for lbhost and holdfast-feed, or else with metrics.port",
-			   hf_endpoint_format(&config->address, port, text), strerror(errno));
-		if (s->http)
-			MHD_stop_daemon(s->http);
-		s->http = NULL;
-		s->is_refused = true;
-		return;
-	}
-	uv_timer_init(loop, &s->timer);
-	uv_poll_init(loop, &s->poll, info->epoll_fd);
-	s->timer.data = s;
-	s->poll.data = &s->timer;
-	uv_poll_start(&s->poll, UV_READABLE, on_ready);
-	serve_scrapes(&s->timer);
+			   hf_endpoint_format(&config->address, port, text), strerror(-err));
 }
 
 void hf_metrics_stop(struct hf_metrics_server *s)
 {
-	if (!s->http)
+	if (!s->listener.data)
 		return;
+	s->listener.data = NULL;
+	s->has_waiting = false;
 	uv_close((uv_handle_t *)&s->timer, NULL);
-	uv_close((uv_handle_t *)&s->poll, NULL);
-	MHD_stop_daemon(s->http);
-	s->http = NULL;
-	forget_metrics(s);
+	uv_close((uv_handle_t *)&s->listener, NULL);
+	for (struct hf_scrape *c = LIST_FIRST(&s->scrapes); c; c = LIST_NEXT(c, link))
+		close_scrape(c);
+	s->metrics = release_metrics(s->metrics);
 }

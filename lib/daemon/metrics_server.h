@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Serves metrics to Prometheus by HTTP (GET /metrics). libmicrohttpd runs in the daemon's own event
- * loop. */
+/* Serves metrics to Prometheus by HTTP (GET /metrics), in the daemon's own event loop. */
 #ifndef HF_METRICS_SERVER_H
 #define HF_METRICS_SERVER_H
 
 #include <stdbool.h>
 #include <stdio.h>
+#include <sys/queue.h>
 #include <uv.h>
 
 #include "lib/config/config.h"
@@ -21,13 +21,15 @@ enum hf_metrics_offset {
 };
 
 struct hf_metrics_server {
-	struct MHD_Daemon *http; /* NULL: none is served */
+	uv_tcp_t listener; /* its `data` is NULL unless the server is started */
 	void (*fill)(void *context, FILE *out);
 	void *context;
-	bool is_refused;	      /* the port could not be opened */
-	struct MHD_Response *metrics; /* the last ones; NULL: there were none */
+	bool is_refused;		 /* the port could not be opened */
+	bool has_waiting;		 /* a connection is not accepted yet */
+	struct hf_metrics_text *metrics; /* the last ones; NULL: there were none */
 	struct hf_ms made;
-	uv_poll_t poll;
+	LIST_HEAD(, hf_scrape) scrapes;
+	uint32_t scrape_count;
 	uv_timer_t timer;
 };
 
@@ -36,7 +38,7 @@ struct hf_metrics_server {
 void hf_metrics_start(struct hf_metrics_server *server, uv_loop_t *loop,
 		      const struct hf_config_metrics *config, enum hf_metrics_offset offset,
 		      void (*fill)(void *context, FILE *out), void *context);
-/* Does nothing if no metrics are served. */
+/* The loop must run once more while `server` exists. Does nothing if it was not started. */
 void hf_metrics_stop(struct hf_metrics_server *server);
 
 #endif

@@ -3,6 +3,7 @@
 #include "lib/daemon/metrics_server.h"
 
 #include <arpa/inet.h>
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -10,15 +11,19 @@
 
 #include "tests/unit/unit.h"
 
+#define GET   "GET /metrics HTTP/1.1\r\n\r\n"
+#define LARGE (32 << 20) /* more than sockets hold */
+
 static uv_loop_t loop;
 static struct hf_metrics_server server;
 static struct hf_config_metrics config;
-static int computed;
+static int computed, padding;
 
 static void fill(void *context, FILE *out)
 {
 	(void)context;
 	fprintf(out, "computed %d\n", ++computed);
+	fprintf(out, "%*s", padding, "");
 }
 
 /* A port that was free a moment ago. */
@@ -41,7 +46,7 @@ static int begin(void **state)
 	config.port = find_port();
 	uv_loop_init(&loop);
 	hf_metrics_start(&server, &loop, &config, HF_METRICS_LBNODE, fill, NULL);
-	return server.http ? 0 : -1;
+	return server.is_refused ? -1 : 0;
 }
 
 static int end(void **state)
@@ -52,26 +57,39 @@ static int end(void **state)
 	return uv_loop_close(&loop);
 }
 
-/* Runs the loop until the whole answer has come. */
-static const char *ask(const char *request)
+static int send_request(const char *request)
 {
-	static char answer[8192];
 	struct sockaddr_in name = { .sin_family = AF_INET,
 				    .sin_port = htons(config.port),
 				    .sin_addr = { htonl(INADDR_LOOPBACK) } };
 	int fd = socket(AF_INET, SOCK_STREAM, 0);
-	size_t used = 0;
-	ssize_t got;
 
 	assert_int_equal(connect(fd, (struct sockaddr *)&name, sizeof(name)), 0);
 	send(fd, request, strlen(request), MSG_NOSIGNAL);
-	while ((got = recv(fd, answer + used, sizeof(answer) - 1 - used, MSG_DONTWAIT)) != 0) {
+	uv_run(&loop, UV_RUN_NOWAIT);
+	return fd;
+}
+
+/* Runs the loop until the server has ended the connection. */
+static const char *read_answer(int fd)
+{
+	static char answer[LARGE + 8192];
+	size_t used = 0;
+	ssize_t got;
+
+	while ((got = recv(fd, answer + used, sizeof(answer) - 1 - used, MSG_DONTWAIT)) > 0 ||
+	       (got < 0 && errno == EAGAIN)) {
 		used += got > 0 ? got : 0;
-		uv_run(&loop, UV_RUN_NOWAIT);
+		uv_run(&loop, got > 0 ? UV_RUN_NOWAIT : UV_RUN_ONCE);
 	}
 	close(fd);
 	answer[used] = '\0';
 	return answer;
+}
+
+static const char *ask(const char *request)
+{
+	return read_answer(send_request(request));
 }
 
 static void many_scrapes_cost_as_much_as_one(void **state)
@@ -95,11 +113,83 @@ static void nothing_else_is_served(void **state)
 	assert_non_null(strstr(ask("PUT /metrics HTTP/1.0\r\n\r\n"), " 405 "));
 }
 
+static void requests_come_in_several_forms(void **state)
+{
+	const int fd = send_request("GET /met");
+	const char *head = ask("HEAD /metrics HTTP/1.1\r\n\r\n");
+
+	(void)state;
+	assert_non_null(strstr(head, " 200 "));
+	assert_string_equal(strstr(head, "\r\n\r\n"), "\r\n\r\n");
+	assert_non_null(strstr(ask("GET /metrics?name=x HTTP/1.0\n\n"), " 200 "));
+	dprintf(fd, "rics HTTP/1.1\r\n\r\n");
+	assert_non_null(strstr(read_answer(fd), " 200 "));
+}
+
+static void a_request_that_is_too_long_gets_no_answer(void **state)
+{
+	static char request[40000];
+
+	(void)state;
+	snprintf(request, sizeof(request), "GET /metrics HTTP/1.1\r\nX: %*s\r\n\r\n", 39000, "");
+	assert_string_equal(ask(request), "");
+}
+
+static void a_slow_reader_keeps_its_metrics(void **state)
+{
+	const char *answer;
+	size_t length = 0;
+	int slow;
+
+	(void)state;
+	padding = LARGE;
+	server.made.ms -= 61000;
+	slow = send_request(GET);
+	for (const int before = computed; computed == before;)
+		uv_run(&loop, UV_RUN_ONCE);
+	padding = 0;
+	server.made.ms -= 61000;
+	assert_true(strlen(ask(GET)) < 8192);
+	answer = read_answer(slow);
+	assert_int_equal(sscanf(strstr(answer, "Content-Length:"), "%*s %zu", &length), 1);
+	assert_true(length > LARGE);
+	assert_int_equal(strlen(strstr(answer, "\r\n\r\n") + 4), length);
+}
+
+static void idle_connections_make_room_for_a_waiting_one(void **state)
+{
+	int idle[16];
+
+	(void)state;
+	for (int i = 0; i < 16; i++)
+		idle[i] = send_request("GET /met");
+	uv_timer_set_repeat(&server.timer, 20); /* instead of a second */
+	assert_non_null(strstr(ask(GET), " 200 "));
+	assert_true(server.scrape_count < 16);
+	for (int i = 0; i < 16; i++)
+		assert_string_equal(read_answer(idle[i]), "");
+}
+
+static void a_port_in_use_is_refused(void **state)
+{
+	static struct hf_metrics_server second;
+
+	(void)state;
+	hf_metrics_start(&second, &loop, &config, HF_METRICS_LBNODE, fill, NULL);
+	assert_true(second.is_refused);
+	hf_metrics_stop(&second);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(many_scrapes_cost_as_much_as_one),
 		cmocka_unit_test(nothing_else_is_served),
+		cmocka_unit_test(requests_come_in_several_forms),
+		cmocka_unit_test(a_request_that_is_too_long_gets_no_answer),
+		cmocka_unit_test(a_slow_reader_keeps_its_metrics),
+		cmocka_unit_test(idle_connections_make_room_for_a_waiting_one),
+		cmocka_unit_test(a_port_in_use_is_refused),
 	};
 
 	return cmocka_run_group_tests(tests, begin, end);
