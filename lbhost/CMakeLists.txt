@@ -35,3 +35,26 @@ add_executable(lbhost
     uppers.c
     vips.c)
 target_link_libraries(lbhost PRIVATE holdfast_bpf holdfast_next_hop host_bpf host_tc_bpf PkgConfig::MNL PkgConfig::UV)
+
+# install.sh as a C string, after the units as its variables. A package does that work itself.
+set(script "")
+if(HF_LBHOST_ALONE)
+    set(units ${PROJECT_SOURCE_DIR}/packaging)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
+                 install.sh ${units}/lbhost.service ${units}/lbhost-boot.service)
+    file(READ ${units}/lbhost.service service)
+    file(READ ${units}/lbhost-boot.service boot_service)
+    file(READ install.sh script)
+    foreach(name service boot_service)
+        string(REPLACE "'" "'\\''" text "${${name}}")
+        string(PREPEND script "${name}='${text}'\n")
+    endforeach()
+    string(HEX "${script}" script)
+    string(REGEX REPLACE "(..)" "\\\\x\\1" script "${script}")
+endif()
+file(CONFIGURE OUTPUT install.sh.h CONTENT "#define HF_INSTALL_SH \"@script@\"\n" @ONLY)
+
+if(HF_STATIC)
+    # Unused functions go, and with them all calls of NSS. lib/bpf/module_btf.c replaces a function of libbpf.
+    target_link_options(lbhost PRIVATE -static-pie -Wl,--gc-sections,--allow-multiple-definition,-z,now)
+endif()

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "lbhost/agent.h"
+#include "lbhost/install.sh.h"
 #include "lib/options_file.h"
 #include "lbhost/setup.h"
 #include "lbhost/vips.h"
@@ -156,6 +157,15 @@ static int run(const char *command)
 	return -EIO;
 }
 
+/* Runs a step of install.sh, which prints what it does. A packaged lbhost has an empty script. */
+static int install(const char *step)
+{
+	char command[sizeof(HF_INSTALL_SH) + 32];
+
+	snprintf(command, sizeof(command), "set -- %s\n%s", step, HF_INSTALL_SH);
+	return system(command) == 0 ? 0 : -EIO;
+}
+
 static int end_service(const char *instance)
 {
 	int err = run("systemctl disable --quiet --now lbhost");
@@ -179,10 +189,11 @@ static int start_service(const char *options, const char *former, const char *in
 	if (!err)
 		err = run("systemctl restart lbhost");
 	if (!err)
-		return 0;
+		return install("commit");
 	if (!former[0])
 		end_service(instance);
-	else if (hf_options_write(HF_OPTIONS_FILE, former) == 0)
+	install("undo");
+	if (former[0] && hf_options_write(HF_OPTIONS_FILE, former) == 0)
 		run("systemctl restart lbhost");
 	hf_notice("%s", former[0] ? "the former options are in force again"
 				  : "nothing has changed: this host is not a backend");
@@ -215,6 +226,8 @@ int hf_host_enable(struct hf_host_settings *s, char *const *arguments)
 	if (!err && !write_options(options, s, arguments, names_interfaces))
 		err = -EINVAL;
 	if (!err)
+		err = install("add");
+	if (!err)
 		err = start_service(options, former, s->instance);
 	if (err)
 		return err;
@@ -244,8 +257,10 @@ int hf_host_disable(void)
 	hf_preflight_release_signals();
 	if (!err)
 		err = read_former(former);
-	if (!err)
+	if (!err && install("is-there") == 0)
 		err = end_service(hf_host_enabled_instance());
+	if (!err)
+		err = install("remove");
 	if (!err)
 		printf("This host is not a backend any more. All settings are restored.\n");
 	return err;

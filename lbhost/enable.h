@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* `lbhost enable` makes this host a backend, also after a reboot, and `lbhost disable` undoes this.
- * Both print their changes. */
+ * Both print their changes. An lbhost that is built alone also installs and removes itself. */
 #ifndef HF_LBHOST_ENABLE_H
 #define HF_LBHOST_ENABLE_H
 

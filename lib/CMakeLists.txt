@@ -79,8 +79,10 @@ add_library(holdfast_daemon STATIC
 target_link_libraries(holdfast_daemon PUBLIC holdfast_socket PRIVATE PkgConfig::CAPNG)
 
 # HTTP and TLS by libcurl, on libuv's loop.
-add_library(holdfast_curl STATIC curl_loop.c)
-target_link_libraries(holdfast_curl PUBLIC PkgConfig::UV PkgConfig::CURL)
+if(NOT HF_LBHOST_ALONE)
+    add_library(holdfast_curl STATIC curl_loop.c)
+    target_link_libraries(holdfast_curl PUBLIC PkgConfig::UV PkgConfig::CURL)
+endif()
 
 # What a program that loads BPF programs needs besides.
 add_library(holdfast_bpf STATIC
