@@ -4,9 +4,10 @@
 #include <dirent.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
+#include <time.h>
 #include <unistd.h>
 
+#include "lib/handle.h"
 #include "lib/log.h"
 #include "lib/metrics.h"
 #include "lib/sockaddr.h"
@@ -31,11 +32,6 @@ struct hf_scrape {
 	uint32_t idle_s;
 	char head[256], request[32768];
 };
-
-static double seconds_of(struct timeval t)
-{
-	return (double)t.tv_sec + (double)t.tv_usec / 1e6;
-}
 
 static uint64_t count_descriptors(void)
 {
@@ -65,13 +61,10 @@ static uint64_t resident_bytes(void)
 /* About the process itself, with the names that Prometheus' client libraries use. */
 static void put_process(FILE *out)
 {
-	struct rusage usage = { 0 };
-
-	getrusage(RUSAGE_SELF, &usage);
 	hf_metric_head(out, "process_cpu_seconds_total", HF_METRIC_COUNTER,
 		       "time that the process has used processors");
-	hf_metric_seconds(out, "process_cpu_seconds_total",
-			  seconds_of(usage.ru_utime) + seconds_of(usage.ru_stime), (char *)NULL);
+	hf_metric_seconds(out, "process_cpu_seconds_total", (double)clock() / CLOCKS_PER_SEC,
+			  (char *)NULL);
 	hf_metric(out, "process_resident_memory_bytes", HF_METRIC_GAUGE,
 		  "memory of the process that is not swapped out", resident_bytes());
 	hf_metric(out, "process_open_fds", HF_METRIC_GAUGE, "open file descriptors",
@@ -200,9 +193,10 @@ static void on_scrape_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *roo
 /* libuv takes no other connection until this one is accepted, so they wait in the kernel. */
 static void accept_scrape(struct hf_metrics_server *s)
 {
-	struct hf_scrape *c;
+	const bool is_due = s->has_waiting && s->scrape_count < CONNECTIONS_MOST;
+	struct hf_scrape *c = is_due ? calloc(1, sizeof(*c)) : NULL;
 
-	if (!s->has_waiting || s->scrape_count == CONNECTIONS_MOST || !(c = calloc(1, sizeof(*c))))
+	if (!c)
 		return;
 	s->has_waiting = false;
 	s->scrape_count++;
@@ -267,12 +261,9 @@ void hf_metrics_start(struct hf_metrics_server *s, uv_loop_t *loop,
 
 void hf_metrics_stop(struct hf_metrics_server *s)
 {
-	if (!s->listener.data)
-		return;
-	s->listener.data = NULL;
 	s->has_waiting = false;
-	uv_close((uv_handle_t *)&s->timer, NULL);
-	uv_close((uv_handle_t *)&s->listener, NULL);
+	hf_handle_close_started((uv_handle_t *)&s->timer);
+	hf_handle_close_started((uv_handle_t *)&s->listener);
 	for (struct hf_scrape *c = LIST_FIRST(&s->scrapes); c; c = LIST_NEXT(c, link))
 		close_scrape(c);
 	s->metrics = release_metrics(s->metrics);
