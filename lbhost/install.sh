@@ -6,7 +6,7 @@
 #   commit      drops the replaced files
 #   undo        puts the replaced files back
 #   is-there    fails if there is no service
-#   remove      removes everything
+#   remove      removes all that `add` has installed
 program=/usr/sbin/lbhost units=/etc/systemd/system options=/etc/default/lbhost
 files="$program $units/lbhost-boot.service $units/lbhost.service"
 
@@ -57,5 +57,5 @@ add)
 commit) commit ;;
 undo) undo && drop_options ;;
 is-there) [ -e $units/lbhost.service ] ;;
-remove) commit && undo && drop_options ;;
+remove) [ ! -e $units/lbhost.service ] || { commit && undo && drop_options; } ;;
 esac
