@@ -16,7 +16,7 @@ function(hf_test folder name)
     if(folder STREQUAL packet AND NOT name STREQUAL flood) # the longest, which would end last
         set(after_others nice)
     endif()
-    add_test(NAME ${folder}.${name} COMMAND ${after_others} $<TARGET_FILE:${name}_test>)
+    add_test(NAME ${folder}.${name} COMMAND ${after_others} ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:${name}_test>)
     set_tests_properties(${folder}.${name} PROPERTIES LABELS ${folder} TIMEOUT 1200)
 endfunction()
 
