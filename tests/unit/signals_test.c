@@ -9,10 +9,11 @@
 
 #include "tests/unit/unit.h"
 
+static struct sockaddr_un at = { .sun_family = AF_UNIX };
+
 /* Binds a socket, and names it in NOTIFY_SOCKET. */
 static int listen_as_systemd(const char *prefix)
 {
-	struct sockaddr_un at = { .sun_family = AF_UNIX };
 	const int length = sprintf(at.sun_path, "%sholdfast-notify-%d", prefix, getpid());
 	const int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK, 0);
 
@@ -43,7 +44,7 @@ static void a_reload_is_notified_to_a_path(void **state)
 	(void)state;
 	hf_notify_reloading();
 	hf_notify_ready();
-	unlink(getenv("NOTIFY_SOCKET"));
+	unlink(at.sun_path);
 	assert_int_equal(sscanf(receive(fd), "RELOADING=1\nMONOTONIC_USEC=%lu", &began), 1);
 	assert_in_range(began, 1, uv_hrtime() / 1000);
 	assert_string_equal(receive(fd), "READY=1");
