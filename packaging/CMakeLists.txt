@@ -30,6 +30,13 @@ install(TARGETS lbhost RUNTIME DESTINATION sbin COMPONENT host)
 install(TARGETS holdfast-feed RUNTIME DESTINATION sbin COMPONENT feed)
 install(FILES holdfast-feed.sysusers DESTINATION lib/sysusers.d RENAME holdfast-feed.conf COMPONENT feed)
 
+install(SCRIPT OtherPrefix.cmake ALL_COMPONENTS) # after the programs and systemd's files
+
+if(BUILD_TESTING)
+    add_test(NAME install.prefix COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/try-prefix ${PROJECT_BINARY_DIR})
+    set_tests_properties(install.prefix PROPERTIES SKIP_RETURN_CODE 77)
+endif()
+
 # What Debian's policy wants of each package.
 find_program(GZIP gzip)
 set(changes ${CMAKE_CURRENT_BINARY_DIR}/changelog.gz)
