@@ -1,4 +1,4 @@
-# Where things are installed, and three Debian packages of them: packaging/deb makes all.
+# Where things are installed, and three packages of them: packaging/deb and packaging/rpm make all.
 
 # Units name the programs as packages have them; below another prefix they are changed. CPack's own is no place to run from.
 function(hf_units component)
@@ -147,4 +147,5 @@ This package has holdfast-feed, which writes the members of pools as
 Kubernetes or Consul know them. It runs on the nodes.")
 set(CPACK_DEBIAN_FEED_PACKAGE_CONTROL_EXTRA
     "${CMAKE_CURRENT_SOURCE_DIR}/debian/feed/postinst;${CMAKE_CURRENT_SOURCE_DIR}/debian/feed/prerm;${CMAKE_CURRENT_SOURCE_DIR}/debian/feed/postrm")
+include(Rpm.cmake)
 include(CPack)
