@@ -30,8 +30,6 @@ install(TARGETS lbhost RUNTIME DESTINATION sbin COMPONENT host)
 install(TARGETS holdfast-feed RUNTIME DESTINATION sbin COMPONENT feed)
 install(FILES holdfast-feed.sysusers DESTINATION lib/sysusers.d RENAME holdfast-feed.conf COMPONENT feed)
 
-install(SCRIPT OtherPrefix.cmake ALL_COMPONENTS) # after the programs and systemd's files
-
 if(BUILD_TESTING)
     add_test(NAME install.prefix COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/try-prefix ${PROJECT_BINARY_DIR})
     set_tests_properties(install.prefix PROPERTIES SKIP_RETURN_CODE 77)
@@ -99,6 +97,11 @@ endforeach()
 
 install(FILES completion/lbctl.bash DESTINATION share/bash-completion/completions RENAME lbctl COMPONENT node)
 install(FILES completion/lbctl.zsh DESTINATION share/zsh/vendor-completions RENAME _lbctl COMPONENT node)
+
+# After all files.
+foreach(component node host feed)
+    install(SCRIPT OtherPrefix.cmake COMPONENT ${component})
+endforeach()
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_NAME holdfast)

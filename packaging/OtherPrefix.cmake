@@ -14,7 +14,11 @@ if(is_refused)
     return()
 endif()
 
-foreach(path IN LISTS CMAKE_INSTALL_MANIFEST_FILES)
+# It runs once for each component.
+set(paths ${CMAKE_INSTALL_MANIFEST_FILES})
+list(REMOVE_ITEM paths "" ${hf_handled})
+list(APPEND hf_handled ${paths})
+foreach(path IN LISTS paths)
     get_filename_component(path "${path}" ABSOLUTE)
     file(RELATIVE_PATH name "${prefix}" "${path}")
     get_filename_component(folder "${name}" DIRECTORY)
