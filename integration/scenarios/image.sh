@@ -72,6 +72,9 @@ remove_containers() {
 
 logged() { podman logs "$1" 2>&1 | grep "$2"; } # CONTAINER PATTERN
 ends_cleanly() { podman stop "$1" && [ "$(podman inspect --format '{{.State.ExitCode}}' "$1")" = 0 ]; } # CONTAINER
+finds_backends_up() {
+    podman exec holdfast lbctl backends --here --json | select_json 'each_backend(true; .check == "up")' -e
+}
 serves() { all_in_cluster && is_announced $node; }
 expect_service() {
     expect_within 30 "lbhost runs in its container" logged holdfast-host decapsulating
@@ -79,6 +82,7 @@ expect_service() {
     expect_within 60 "lbctl in its container finds the cluster fine" podman exec holdfast lbctl status
 }
 
+check_pools "type: http, through: tunnel" # which needs capabilities, and a user of its own
 make_container_host
 expect "Podman loads the image" podman load -i "$IMAGE"
 expect_refusal "a node without a configuration ends, and names the file" 2 holdfast.yaml \
@@ -93,6 +97,9 @@ expect_service
 expect "lbhost has set its host up" [ "$(in_ns $backend sysctl -n net.ipv4.conf.spine1.arp_ignore)" = 1 ]
 expect "only root and the group holdfast can reach the node's programs" \
     [ "$(podman exec holdfast find /run/holdfast -type s -group holdfast -perm 660 | wc -l)" = 3 ]
+expect_within 20 "the node's own checks find the backends up" finds_backends_up
+podman kill --signal HUP holdfast >/dev/null
+expect_within 10 "SIGHUP reloads its configuration" logged holdfast "lbnode: .*reloaded"
 
 start_load 1000
 expect "the node forwards some of the connections" [ "$(podman exec holdfast lbnode --stats --json | gojq .counters.forwarded)" -gt 0 ]
