@@ -7,7 +7,7 @@
 - name: Write it
   ansible.builtin.copy:
     content: "{{ _holdfast_bird_conf.stdout }}\n"
-    dest: /etc/bird/bird.conf
+    dest: "{{ _holdfast_system.bird_conf }}"
     owner: bird
     group: bird
     mode: "0640"

@@ -7,6 +7,9 @@
     _specs: "{{ (lookup('file', role_path ~ '/meta/argument_specs.yml') | from_yaml).argument_specs }}"
     _unknown: "{{ query('varnames', '^holdfast_') | difference(_specs.main.options.keys() | list) }}"
 
+- name: The kind of system
+  ansible.builtin.include_tasks: system.yml
+
 # Backends first: they must accept a new node's tunnels before it has any.
 - name: Set up a backend
   ansible.builtin.include_tasks: backend.yml

@@ -14,7 +14,7 @@
       register: _holdfast_bird
 
     - name: Install BIRD
-      ansible.builtin.apt: {name: bird2}
+      ansible.builtin.package: {name: "{{ _holdfast_system.bird }}", state: present, use: "{{ ansible_facts.pkg_mgr }}"}
       when: _holdfast_has_bird and not _holdfast_bird.stat.exists
 
     - name: The cluster key

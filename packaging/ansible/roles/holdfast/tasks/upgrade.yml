@@ -1,3 +1,6 @@
+- name: The kind of system
+  ansible.builtin.include_tasks: system.yml
+
 - name: Upgrade a backend
   ansible.builtin.include_tasks: upgrade_backend.yml
   vars: {_package: holdfast-host}

@@ -11,3 +11,10 @@ _holdfast_yaml: >-
 _holdfast_tunnels: >-
     {{ groups['holdfast_nodes'] | map('extract', hostvars) | selectattr('holdfast_node', 'defined') |
        map(attribute='holdfast_node') | selectattr('addresses', 'defined') | map(attribute='addresses') | flatten }}
+# By package manager. `files` follows a package's name in the names of its files.
+_holdfast_systems:
+    apt: {suffix: deb, files: "_*.deb", bird: bird2, bird_conf: /etc/bird/bird.conf}
+    dnf: &rpm {suffix: rpm, files: "-[0-9]*.rpm", bird: bird, bird_conf: /etc/bird.conf}
+    dnf5: *rpm
+_holdfast_system: "{{ _holdfast_systems[ansible_facts.pkg_mgr] }}"
+_holdfast_copy: "/var/cache/{{ _package }}.{{ _holdfast_system.suffix }}"
