@@ -26,7 +26,7 @@
 #include "lbnode/keep/state_file.h"
 #include "lbnode/plan/plan.h"
 #include "lbnode/sync/sync_client.h"
-#include "lib/config/values.h"
+#include "lib/config/digest.h"
 #include "lib/daemon/log_message.h"
 #include "lib/daemon/metrics_server.h"
 #include "lib/repairs.h"
@@ -142,7 +142,7 @@ static uint64_t find_shared_digest(const struct hf_parts *p)
 		return digest;
 	taken = p->reload->taken;
 	text = hf_history_text(p->instance, &length);
-	digest = text ? hf_config_values_digest((char *)text, length) : 0;
+	digest = text ? hf_config_shared_digest((char *)text, length) : 0;
 	free(text);
 	return digest;
 }

@@ -106,7 +106,7 @@ void hf_test_run_serve(const char *instance, const uint64_t flow_key[2], int soc
 	static struct hf_test_run run;
 	struct pollfd wait = { .fd = socket, .events = POLLIN };
 	struct lb_bpf *bpf = hf_dataplane_prepare(flow_key, BUCKETS);
-	int err = bpf ? share_maps(instance, bpf) ?: lb_bpf__load(bpf) : -errno;
+	int err = bpf ? share_maps(instance, bpf) ?: lb_bpf__load(bpf) : -ENOMEM;
 
 	while (poll(&wait, 1, IDLE_MS) > 0 &&
 	       recv(socket, &run, sizeof(run), 0) == (ssize_t)sizeof(run)) {

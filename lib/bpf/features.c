@@ -20,7 +20,7 @@ static const struct required_feature {
 	{ "check_mtu", false, true, "bpf_check_mtu(); use Linux 5.15 or newer" },
 	{ "socket_lookup", false, true, "sk_lookup programs; use Linux 5.15 or newer" },
 	{ "cgroups", false, true, "BPF for cgroups; use one with CONFIG_CGROUP_BPF" },
-	{ NULL },
+	{ .probe = NULL },
 };
 
 bool hf_kernel_has(const char *feature)

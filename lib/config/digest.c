@@ -10,9 +10,12 @@
  */
 #include "lib/config/digest.h"
 
+#include <errno.h>
 #include <string.h>
 
 #include "lib/config/schema.h"
+#include "lib/config/values.h"
+#include "lib/sections.h"
 
 static const unsigned char seed[crypto_generichash_BYTES_MIN] = "holdfast config";
 
@@ -180,4 +183,26 @@ uint64_t hf_config_digest(const struct hf_config *config)
 		hash_announce(&hash, config);
 	hash_keys(&hash, hf_config_keys, config);
 	return hf_config_hash_end(&hash);
+}
+
+uint64_t hf_config_shared_digest(const char *text, size_t length)
+{
+	struct hf_config_values values = { NULL, 0 };
+	struct hf_config_hash hash;
+	FILE *shared = fmemopen(NULL, length + 2, "w+");
+	int err = -ENOMEM;
+
+	if (shared) {
+		hf_sections_write(shared, text, length, HF_SECTIONS_SHARED);
+		rewind(shared);
+		err = hf_config_values_read(shared, &values);
+		fclose(shared);
+	}
+	crypto_generichash_init(&hash.state, seed, sizeof(seed), crypto_generichash_BYTES_MIN);
+	for (uint32_t i = 0; !err && i < values.count; i++) {
+		hash_text(&hash, values.list[i].path);
+		hash_text(&hash, values.list[i].text);
+	}
+	hf_config_values_free(&values);
+	return err ? 0 : hf_config_hash_end(&hash);
 }

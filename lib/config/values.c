@@ -5,9 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lib/config/digest.h"
 #include "lib/config/written.h"
-#include "lib/sections.h"
 
 #define PATH_SIZE 512
 
@@ -158,28 +156,4 @@ void hf_config_values_free(struct hf_config_values *values)
 	}
 	free(values->list);
 	*values = (struct hf_config_values){ NULL, 0 };
-}
-
-uint64_t hf_config_values_digest(const char *text, size_t length)
-{
-	struct hf_config_values values = { NULL, 0 };
-	struct hf_config_hash hash;
-	FILE *shared = fmemopen(NULL, length + 2, "w+");
-	int err = -ENOMEM;
-
-	if (shared) {
-		hf_sections_write(shared, text, length, HF_SECTIONS_SHARED);
-		rewind(shared);
-		err = hf_config_values_read(shared, &values);
-		fclose(shared);
-	}
-	crypto_generichash_init(&hash.state, NULL, 0, crypto_generichash_BYTES_MIN);
-	for (uint32_t i = 0; !err && i < values.count; i++) {
-		const struct hf_config_value *v = &values.list[i];
-
-		crypto_generichash_update(&hash.state, (uint8_t *)v->path, strlen(v->path) + 1);
-		crypto_generichash_update(&hash.state, (uint8_t *)v->text, strlen(v->text) + 1);
-	}
-	hf_config_values_free(&values);
-	return err ? 0 : hf_config_hash_end(&hash);
 }

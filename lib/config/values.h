@@ -24,9 +24,6 @@ struct hf_config_values {
 int hf_config_values_read(FILE *from, struct hf_config_values *values);
 void hf_config_values_free(struct hf_config_values *values);
 
-/* A digest of the values in the file's shared sections (lib/sections.h); 0: they can't be read. */
-uint64_t hf_config_values_digest(const char *text, size_t length);
-
 /* Writes "LINE PATH VALUE" for each section, list and text. Returns 0 or -ENOMEM. */
 int hf_config_values_list(FILE *out, const char *yaml, size_t length);
 

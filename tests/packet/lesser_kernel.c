@@ -14,7 +14,7 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
-#define NEXT(function) ((typeof(&function))dlsym(RTLD_NEXT, #function))
+#define NEXT(function) ((typeof(&(function)))dlsym(RTLD_NEXT, #function))
 
 static const struct {
 	int helper;
