@@ -72,6 +72,8 @@ static void set_lists(struct hf_hosts *hosts, struct hf_backend_host *h, bool li
 
 static void distrust(struct hf_hosts *hosts, struct hf_backend_host *h)
 {
+	h->is_absent |= h->error == -ETIMEDOUT || h->error == -EHOSTUNREACH ||
+			h->error == -ENETUNREACH || (h->is_listing && !h->error);
 	hosts->progress += h->returns;
 	set_lists(hosts, h, false);
 	h->returns = HF_RETURNS_NOTHING;
@@ -157,7 +159,7 @@ void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe
 	h->returns = probe->host_version ? HF_RETURNS_ERRORS_TOO : HF_RETURNS_TCP;
 	/* If it can, a list says this, together with the services that are not hidden. */
 	h->hides |= probe->sockets == HF_SOCKETS_HIDDEN && (h->error || !probe->list_port);
-	h->is_lost = false;
+	h->is_lost = h->is_absent = false;
 	h->ticket = ticket;
 	h->changes = changes;
 	h->port = ntohs(probe->list_port);
@@ -274,7 +276,7 @@ bool hf_hosts_is_cleared(const struct hf_hosts *hosts, uint16_t id)
 
 uint32_t hf_hosts_was_visible(const struct hf_backend_host *h)
 {
-	return !h->returns && h->error == -ECONNREFUSED ? 0 : h->was_visible;
+	return h->returns || h->is_absent ? h->was_visible : 0;
 }
 
 bool hf_hosts_is_stuck(const struct hf_hosts *hosts, uint16_t id)

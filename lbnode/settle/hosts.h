@@ -35,7 +35,8 @@ struct hf_backend_host {
 	bool lists;
 	bool is_on_records; /* it has not listed for a while */
 	bool has_listed;    /* at any time, so it can be a home */
-	bool is_lost; /* it has not returned anything for longer than a silent flow's pin lives */
+	bool is_lost;	/* it has not returned anything for longer than a silent flow's pin lives */
+	bool is_absent; /* it answers no probe, and does not even refuse a request for its list */
 	bool is_awaited;	  /* set by the caller: slots wait until it is cleared */
 	bool hides;		  /* its lbhost has said at any time that sockets are hidden */
 	uint32_t visible, hidden; /* hf_service_bit() of services, by their sockets */

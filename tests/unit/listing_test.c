@@ -270,6 +270,27 @@ static void lists_can_be_hurried_while_tables_differ(void **state)
 		hf_hosts_take_list(hosts, HOME, &request, HF_MS(hosts->host[HOME].rested_at.ms)));
 }
 
+/* Others may be about to get an lbhost without returns, too, and must not be tried for its pins. */
+static void only_a_backend_that_cannot_be_reached_is_absent(void **state)
+{
+	struct hf_hosts *hosts = &n.settled.hosts;
+
+	(void)state;
+	for (int b = HOME; b < BACKEND_END; b++)
+		give_list(b, 0, 0);
+	begin_list(HOME);
+	hf_listing_end(&n.listing, -ECONNREFUSED, n.now);
+	answer_probe(OTHER, hosts->host[OTHER].ticket, 0);
+	begin_list(THIRD);
+	for (int i = 0; i < 6; i++, n.now.ms += 1000)
+		for (int b = HOME; b < BACKEND_END; b++)
+			hf_hosts_take_probe(hosts, b, n.now);
+	hf_listing_end(&n.listing, 0, n.now);
+	assert_false(hf_hosts_was_visible(&hosts->host[HOME]));
+	assert_false(hf_hosts_was_visible(&hosts->host[OTHER]));
+	assert_true(hf_hosts_was_visible(&hosts->host[THIRD]));
+}
+
 static void probes_that_were_not_sent_are_not_missed(void **state)
 {
 	struct hf_hosts *hosts = &n.settled.hosts;
@@ -333,6 +354,7 @@ int main(void)
 		TEST(a_list_is_refused_beyond_its_quota),
 		TEST(the_last_list_of_a_stopped_lbhost_becomes_pins),
 		TEST(a_silent_backend_keeps_its_homes_and_costs_the_others_nothing),
+		TEST(only_a_backend_that_cannot_be_reached_is_absent),
 		TEST(lists_can_be_hurried_while_tables_differ),
 		TEST(probes_that_were_not_sent_are_not_missed),
 		TEST(a_leaving_service_is_never_visible_but_gets_its_pins),
