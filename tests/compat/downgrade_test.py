@@ -178,6 +178,15 @@ class Options(unittest.TestCase):
             self.compare(f"--port {value}")
             self.compare(f"--port={value}")
 
+    def test_ports_that_lead_to_one(self) -> None:
+        for second in ("10:81=8080", "10:8080=127.0.0.1:81", "10:81=8081", "11:80=8080"):
+            self.compare(f"--port 203.0.113.10:80=8080 --port=203.0.113.{second}")
+
+    def test_line_ends_of_windows_change_nothing(self) -> None:
+        for last, status in (("--set-up", 0), ("--port 203.0.113.10:80=8080/tcp", 1)):
+            write(OPTIONS, f'LBHOST_OPTIONS="-I eth0 {last}"\r\n')
+            self.assertEqual(check("89bdddcd", f"--options={OPTIONS}").returncode, status)
+
 
 class Versions(unittest.TestCase):
     def test_a_release_is_known_by_the_version_of_its_programs(self) -> None:
