@@ -72,8 +72,6 @@ static void set_lists(struct hf_hosts *hosts, struct hf_backend_host *h, bool li
 
 static void distrust(struct hf_hosts *hosts, struct hf_backend_host *h)
 {
-	h->is_absent |= h->error == -ETIMEDOUT || h->error == -EHOSTUNREACH ||
-			h->error == -ENETUNREACH || (h->is_listing && !h->error);
 	hosts->progress += h->returns;
 	set_lists(hosts, h, false);
 	h->returns = HF_RETURNS_NOTHING;
@@ -115,6 +113,9 @@ bool hf_hosts_take_probe(struct hf_hosts *hosts, uint16_t id, struct hf_ms now)
 	 * tried there. */
 	if (h->missed == 1 && h->lists)
 		h->list_at.ms = 0;
+	if (h->missed > 1)
+		h->is_absent |= h->error == -ETIMEDOUT || h->error == -EHOSTUNREACH ||
+				h->error == -ENETUNREACH || (h->is_listing && !h->error);
 	if (h->missed < (h->error == -ECONNREFUSED && h->port ? 1 : PROBES_MISSED))
 		h->missed++;
 	else

@@ -282,10 +282,12 @@ static void only_a_backend_that_cannot_be_reached_is_absent(void **state)
 	hf_listing_end(&n.listing, -ECONNREFUSED, n.now);
 	answer_probe(OTHER, hosts->host[OTHER].ticket, 0);
 	begin_list(THIRD);
-	for (int i = 0; i < 6; i++, n.now.ms += 1000)
+	for (int i = 0; i < 6; i++, n.now.ms += 1000) {
 		for (int b = HOME; b < BACKEND_END; b++)
 			hf_hosts_take_probe(hosts, b, n.now);
-	hf_listing_end(&n.listing, 0, n.now);
+		if (i == 3) /* it is back, but has not answered a probe yet */
+			hf_listing_end(&n.listing, 0, n.now);
+	}
 	assert_false(hf_hosts_was_visible(&hosts->host[HOME]));
 	assert_false(hf_hosts_was_visible(&hosts->host[OTHER]));
 	assert_true(hf_hosts_was_visible(&hosts->host[THIRD]));
