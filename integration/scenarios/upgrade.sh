@@ -102,6 +102,8 @@ downgrade_backends
 change_twice
 expect "silent connections survive a downgrade that begins with the nodes" silent_load_survives
 restore_pools
+reload_all lbnode
+wait_for 20 "all nodes to have the same pools again" has_no_problem
 
 expect "all is well while nodes are upgraded, before the backends" is_fine_while event_rolling_restart
 restart_lbhosts
