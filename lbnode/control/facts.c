@@ -130,20 +130,15 @@ static void add_tunnel_source(const struct hf_prefix *source, Holdfast__NodeFact
 	to->n_tunnel_sources++;
 }
 
-/* The file is read once after each reload. */
+/* The text is parsed once after each reload. */
 static uint64_t find_shared_digest(const struct hf_parts *p)
 {
 	static struct hf_ms taken = { -1 };
 	static uint64_t digest;
-	size_t length;
-	uint8_t *text;
 
-	if (taken.ms == p->reload->taken.ms)
-		return digest;
+	if (taken.ms != p->reload->taken.ms)
+		digest = hf_config_shared_digest(p->config->text, p->config->text_length);
 	taken = p->reload->taken;
-	text = hf_history_text(p->instance, &length);
-	digest = text ? hf_config_shared_digest((char *)text, length) : 0;
-	free(text);
 	return digest;
 }
 
