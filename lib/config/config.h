@@ -44,7 +44,12 @@
 #define HF_CONFIG_BIRD_INCLUDE	  "/var/lib/holdfast/bgp/vips.conf"
 #define HF_CONFIG_BGP_DEVICE	  "holdfast0"
 
-enum hf_config_encapsulation { HF_CONFIG_IPIP, HF_CONFIG_GUE };
+enum hf_config_encapsulation {
+	HF_CONFIG_IPIP,
+	HF_CONFIG_GUE,
+	HF_CONFIG_DIRECT, /* "none": packets go to the backend's MAC address */
+	HF_CONFIG_AS_POOL,
+};
 enum hf_config_xdp_mode { HF_CONFIG_XDP_NATIVE, HF_CONFIG_XDP_GENERIC };
 enum hf_config_through { HF_CONFIG_THROUGH_ADDRESS, HF_CONFIG_THROUGH_TUNNEL };
 enum hf_config_dns_type { HF_CONFIG_DNS_ADDRESS, HF_CONFIG_DNS_SRV };
@@ -115,6 +120,7 @@ struct hf_config_backend {
 	struct hf_address address;
 	uint32_t port;	 /* that its service listens on; 0: the VIP's */
 	uint32_t weight; /* 1 or more */
+	enum hf_config_encapsulation encapsulation;
 	uint8_t server_id[HF_CONFIG_SERVER_ID_MAX];
 	uint32_t cookie_id; /* its name in cookies */
 	bool is_backup;	    /* it serves only while fewer than min_backends others do */

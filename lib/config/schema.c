@@ -57,6 +57,7 @@ static const struct hf_config_word negations[] = {
 static const struct hf_config_word encapsulations[] = {
 	{ "ipip", HF_CONFIG_IPIP },
 	{ "gue", HF_CONFIG_GUE },
+	{ "none", HF_CONFIG_DIRECT },
 	{ NULL, 0 },
 };
 
@@ -116,6 +117,8 @@ const struct hf_config_key hf_config_backend_keys[] = {
 	{ "port", NUMBER(0, 1, 65535), IN(backend, port), UNHASHED },
 	{ "weight", NUMBER(HF_CONFIG_WEIGHT_DEFAULT, 1, HF_MAGLEV_WEIGHT_MAX), IN(backend, weight),
 	  FIXED },
+	{ "encapsulation", WORD(encapsulations), .usual = HF_CONFIG_AS_POOL,
+	  IN(backend, encapsulation) },
 	{ "server_id", PARSED, IN(backend, server_id), UNHASHED },
 	{ "cookie_id", PARSED, IN(backend, cookie_id), UNHASHED },
 	{ "backup", WORD(booleans), IN(backend, is_backup), FIXED },

@@ -71,9 +71,13 @@ static void show_listed(FILE *out, const struct hf_config_backend *backend)
 {
 	char text[HF_ADDRESS_TEXT];
 
-	fprintf(out, "  %-20s %-39s weight %u%s%s\n", backend->name,
+	fprintf(out, "  %-20s %-39s weight %u%s%s", backend->name,
 		hf_address_format(&backend->address, text), backend->weight,
 		backend->is_backup ? ", backup" : "", backend->is_unchecked ? ", not checked" : "");
+	if (backend->encapsulation != HF_CONFIG_AS_POOL)
+		fprintf(out, ", encapsulation %s",
+			hf_config_encapsulation_name(backend->encapsulation));
+	fputc('\n', out);
 }
 
 static void show_pool(FILE *out, const struct hf_config_pool *pool)
