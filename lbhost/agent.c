@@ -14,6 +14,7 @@
 
 #include "lbhost/by_hand.h"
 #include "lbhost/bpf/types.h"
+#include "lbhost/cleanup.h"
 #include "lbhost/hooks.h"
 #include "lbhost/host_metrics.h"
 #include "lbhost/list_server.h"
@@ -261,12 +262,11 @@ static int take_back_host(const char *instance)
 int hf_host_run(const struct hf_host_settings *settings)
 {
 	struct agent a = { .settings = settings };
-	int lock, err = hf_kernel_check(false);
+	int err = hf_kernel_check(false);
+	HF_CLOSED int lock =
+		err ? err : hf_preflight_lock(HF_RUN_DIRECTORY, "lbhost", settings->instance);
 	bool was_there;
 
-	if (err)
-		return err;
-	lock = hf_preflight_lock(HF_RUN_DIRECTORY, "lbhost", settings->instance);
 	if (lock < 0)
 		return lock;
 	was_there = hf_host_is_pinned(settings->instance);
@@ -278,18 +278,15 @@ int hf_host_run(const struct hf_host_settings *settings)
 			   "again, or `lbhost --detach`");
 	else
 		take_back_host(settings->instance);
-	close(lock);
 	return err;
 }
 
 int hf_host_clean(const char *instance)
 {
-	int lock = hf_preflight_lock(HF_RUN_DIRECTORY, "lbhost", instance), err;
+	HF_CLOSED int lock = hf_preflight_lock(HF_RUN_DIRECTORY, "lbhost", instance);
 
 	if (lock < 0)
 		return lock;
 	hf_bpf_log_open();
-	err = take_back_host(instance);
-	close(lock);
-	return err;
+	return take_back_host(instance);
 }

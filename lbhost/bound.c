@@ -10,6 +10,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "lbhost/cleanup.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/log.h"
 
@@ -24,14 +25,11 @@
 /* Returns 0 if the kernel has no such cookies. Then no socket matches. */
 static uint64_t read_netns_cookie(void)
 {
-	int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	HF_CLOSED int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	socklen_t length = sizeof(uint64_t);
 	uint64_t value = 0;
 
-	if (fd < 0)
-		return 0;
 	getsockopt(fd, SOL_SOCKET, SO_NETNS_COOKIE, &value, &length);
-	close(fd);
 	return value;
 }
 
@@ -62,28 +60,22 @@ void hf_bound_prepare(struct host_bpf *bpf, bool are_there)
 	bpf_program__set_autoload(bpf->progs.holdfast_socket, are_there);
 }
 
-/* `target`: a network namespace or a cgroup, which is closed; or -1, with errno set. */
+/* `opened`: a network namespace or a cgroup, which is closed; or -1, with errno set. */
 static int attach_to(const char *instance, const char *pin, const struct bpf_program *program,
-		     int target)
+		     int opened)
 {
-	const int fd = bpf_program__fd(program);
-	int link, err;
+	HF_CLOSED int target = opened;
+	HF_CLOSED int former = -1;
+	HF_CLOSED int link = -1;
 
 	if (target < 0)
 		return -errno;
-	link = hf_bpffs_open(instance, pin);
-	err = link < 0 ? link : bpf_link_update(link, fd, NULL);
-	if (link >= 0)
-		close(link);
-	if (err) {
-		link = bpf_link_create(fd, target, bpf_program__expected_attach_type(program),
-				       NULL);
-		err = link < 0 ? link : hf_bpffs_pin(instance, pin, link);
-		if (link >= 0)
-			close(link);
-	}
-	close(target);
-	return err;
+	former = hf_bpffs_open(instance, pin);
+	if (former >= 0 && bpf_link_update(former, bpf_program__fd(program), NULL) == 0)
+		return 0;
+	link = bpf_link_create(bpf_program__fd(program), target,
+			       bpf_program__expected_attach_type(program), NULL);
+	return link < 0 ? link : hf_bpffs_pin(instance, pin, link);
 }
 
 /* Opens the root of cgroup version 2, which all sockets belong to. */
@@ -106,14 +98,10 @@ static int open_own_namespace(void)
 
 int hf_bound_link_namespace(const struct bpf_program *program)
 {
-	const int netns = open_own_namespace();
-	const int link =
-		netns < 0 ? -errno
-			  : bpf_link_create(bpf_program__fd(program), netns, BPF_SK_LOOKUP, NULL);
+	HF_CLOSED int netns = open_own_namespace();
 
-	if (netns >= 0)
-		close(netns);
-	return link;
+	return netns < 0 ? -errno
+			 : bpf_link_create(bpf_program__fd(program), netns, BPF_SK_LOOKUP, NULL);
 }
 
 int hf_bound_attach(const char *instance, const struct host_bpf *bpf)

@@ -6,8 +6,8 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
+#include "lbhost/cleanup.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/ipv4_setting.h"
@@ -37,34 +37,25 @@ int32_t hf_cookie_lag(const struct hf_host_cookie *cookie)
 
 bool hf_cookie_find(const char *instance, struct hf_host_cookie *cookie)
 {
-	int map = hf_bpffs_open_map(instance, HF_COOKIE_PIN, sizeof(*cookie));
-	uint32_t zero = 0;
-	bool found = map >= 0 && bpf_map_lookup_elem(map, &zero, cookie) == 0;
+	HF_CLOSED int map = hf_bpffs_open_map(instance, HF_COOKIE_PIN, sizeof(*cookie));
 
-	if (map >= 0)
-		close(map);
-	return found && cookie->bits;
+	return map >= 0 && bpf_map_lookup_elem(map, &(uint32_t){ 0 }, cookie) == 0 && cookie->bits;
 }
 
 int hf_cookie_keep(const char *instance, const struct hf_host_cookie *cookie)
 {
 	struct hf_host_cookie kept;
-	uint32_t zero = 0;
-	int map, err = 0;
+	HF_CLOSED int map = -1;
+	int err;
 
 	if (!cookie->bits || hf_cookie_find(instance, &kept))
 		return 0;
 	map = bpf_map_create(BPF_MAP_TYPE_ARRAY, HF_COOKIE_PIN, sizeof(uint32_t), sizeof(*cookie),
 			     1, NULL);
-	if (map < 0 || bpf_map_update_elem(map, &zero, cookie, BPF_ANY) < 0)
-		err = -errno;
+	err = map < 0 ? map : bpf_map_update_elem(map, &(uint32_t){ 0 }, cookie, BPF_ANY);
 	if (err)
 		hf_error("the kernel can't keep the cookie: %s", strerror(-err));
-	else
-		err = hf_bpffs_pin(instance, HF_COOKIE_PIN, map);
-	if (map >= 0)
-		close(map);
-	return err;
+	return err ? err : hf_bpffs_pin(instance, HF_COOKIE_PIN, map);
 }
 
 static int read_settings(const struct hf_cookie_settings *settings, struct hf_host_cookie *cookie)

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "lbhost/bound.h"
+#include "lbhost/cleanup.h"
 #include "lbhost/conntrack.h"
 #include "lbhost/hooks.h"
 #include "lbhost/namespaces.h"
@@ -359,7 +360,7 @@ int hf_host_refresh_addresses(struct hf_host *host)
 	int map = bpf_map__fd(host->bpf->maps.local_addresses), err = 0;
 	struct hf_host_address key;
 	struct hf_address address;
-	struct ifaddrs *list;
+	HF_FREED_IFADDRS struct ifaddrs *list = NULL;
 	uint8_t device;
 
 	if (getifaddrs(&list) < 0) {
@@ -377,7 +378,6 @@ int hf_host_refresh_addresses(struct hf_host *host)
 		hf_error("can't note the host's addresses: %s", strerror(-err));
 	else
 		remove_unlisted(map, list);
-	freeifaddrs(list);
 	return err;
 }
 
@@ -455,9 +455,7 @@ void hf_host_restore(struct hf_host *host, bool filters_changed)
 
 bool hf_host_is_pinned(const char *instance)
 {
-	int program = hf_bpffs_open(instance, HF_PROGRAM_PIN);
+	HF_CLOSED int program = hf_bpffs_open(instance, HF_PROGRAM_PIN);
 
-	if (program >= 0)
-		close(program);
 	return program >= 0;
 }

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "lbhost/agent.h"
+#include "lbhost/cleanup.h"
 #include "lbhost/install.sh.h"
 #include "lib/options_file.h"
 #include "lbhost/setup.h"
@@ -74,7 +75,7 @@ static bool is_uplink(const char *interface)
 static void find_uplinks(struct hf_host_settings *s)
 {
 	struct hf_address address;
-	struct ifaddrs *list;
+	HF_FREED_IFADDRS struct ifaddrs *list = NULL;
 
 	if (getifaddrs(&list) < 0)
 		return;
@@ -82,7 +83,6 @@ static void find_uplinks(struct hf_host_settings *s)
 		if (hf_subnet_address(a->ifa_addr, &address) && hf_address_is_routable(&address) &&
 		    !hf_subnet_is_none(a) && is_uplink(a->ifa_name))
 			add_interface(s, a->ifa_name);
-	freeifaddrs(list);
 }
 
 /* Adds the uplinks, and the interfaces that lead to nodes and to clients. */

@@ -5,6 +5,8 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "lbhost/cleanup.h"
+
 #define NOT_FOUND 127 /* as the shell says of a command that is not installed */
 
 /* A verdict is a word of its own: not the "drop" of a comment's "drops", nor of a chain's name. */
@@ -42,12 +44,9 @@ void hf_filters_read(FILE *ruleset, hf_filter_tell tell, void *context)
 /* Whether there are tables of iptables-legacy, which nft does not see. */
 static bool has_legacy(const char *path)
 {
-	FILE *file = fopen(path, "re");
-	bool found = file && fgetc(file) != EOF;
+	HF_CLOSED_FILE FILE *file = fopen(path, "re");
 
-	if (file)
-		fclose(file);
-	return found;
+	return file && fgetc(file) != EOF;
 }
 
 const char *hf_filters_look(hf_filter_tell tell, void *context)

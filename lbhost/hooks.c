@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lbhost/cleanup.h"
 #include "lbhost/programs.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/xdp_link.h"
@@ -46,13 +47,9 @@ bool hf_hooks_read_pin(const char *pin, char interface[IF_NAMESIZE], bool *is_in
 static bool is_held(const char *instance, const char *interface, bool is_in_tc)
 {
 	char pin[PIN_SIZE];
-	const int fd = hf_bpffs_open(instance, name_interface_pin(interface, is_in_tc, pin));
-	const bool holds =
-		fd >= 0 && (is_in_tc || hf_xdp_link_holds(fd, if_nametoindex(interface)));
+	HF_CLOSED int fd = hf_bpffs_open(instance, name_interface_pin(interface, is_in_tc, pin));
 
-	if (fd >= 0)
-		close(fd);
-	return holds;
+	return fd >= 0 && (is_in_tc || hf_xdp_link_holds(fd, if_nametoindex(interface)));
 }
 
 bool hf_hooks_need_tc(const struct hf_host_settings *s)

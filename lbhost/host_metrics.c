@@ -5,8 +5,8 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
-#include <unistd.h>
 
+#include "lbhost/cleanup.h"
 #include "lbhost/dataplane.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/percpu.h"
@@ -60,7 +60,7 @@ void hf_host_metrics(void *context, FILE *out)
 
 int hf_host_show_statistics(FILE *out, const char *instance, bool json)
 {
-	int map = hf_bpffs_open_map(instance, "counters", sizeof(uint64_t));
+	HF_CLOSED int map = hf_bpffs_open_map(instance, "counters", sizeof(uint64_t));
 	char name[64];
 	uint64_t value;
 
@@ -81,6 +81,5 @@ int hf_host_show_statistics(FILE *out, const char *instance, bool json)
 			fprintf(out, "  %-18s %12" PRIu64 "  %s\n", name, value, counters[i].text);
 	}
 	fprintf(out, json ? "}}\n" : "");
-	close(map);
 	return 0;
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lbhost/cleanup.h"
 #include "lbhost/sockets.h"
 #include "lib/connection_list.h"
 #include "lib/log.h"
@@ -302,10 +303,8 @@ static int bind_listener(bool is_loopback, uint16_t *port)
 
 static bool is_port_in_use(uint16_t port)
 {
-	const int fd = bind_listener(false, &port);
+	HF_CLOSED int fd = bind_listener(false, &port);
 
-	if (fd >= 0)
-		close(fd);
 	return fd == -EADDRINUSE;
 }
 

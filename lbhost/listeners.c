@@ -3,6 +3,7 @@
 
 #include <netinet/tcp.h>
 
+#include "lbhost/cleanup.h"
 #include "lbhost/vips.h"
 
 #define PORTS_MOST 64
@@ -53,14 +54,12 @@ static void read_listeners(const struct protocol *p, const struct hf_prefix *vip
 	struct hf_proc_socket s;
 
 	for (int i = vips->address.family == 6; i < 2; i++) {
-		FILE *file = fopen(p->files[i], "re");
+		HF_CLOSED_FILE FILE *file = fopen(p->files[i], "re");
 
 		while (hf_proc_socket_next(file, &s))
 			if (s.state == p->state && !is_hosts_own(p, s.port) &&
 			    (hf_vips_is_any(&s.own) || hf_prefix_contains(vips, &s.own)))
 				take(context, &s.own, s.port, p->state == TCP_CLOSE);
-		if (file)
-			fclose(file);
 	}
 }
 
@@ -105,21 +104,18 @@ bool hf_listeners_have(const struct hf_prefix *vips, uint16_t port, bool is_udp)
 
 bool hf_listeners_find(uint32_t family, uint16_t port, struct hf_address *address)
 {
-	bool found = false;
-
-	for (uint32_t i = 0; i < sizeof(protocols) / sizeof(protocols[0]) && !found; i++) {
-		FILE *file = fopen(protocols[i].files[family == 6], "re");
+	for (uint32_t i = 0; i < sizeof(protocols) / sizeof(protocols[0]); i++) {
+		HF_CLOSED_FILE FILE *file = fopen(protocols[i].files[family == 6], "re");
 		struct hf_proc_socket s;
 
-		while (!found && hf_proc_socket_next(file, &s)) {
+		while (hf_proc_socket_next(file, &s)) {
 			*address = s.own;
-			found = s.state == protocols[i].state && s.port == port &&
-				!hf_vips_is_any(address);
+			if (s.state == protocols[i].state && s.port == port &&
+			    !hf_vips_is_any(address))
+				return true;
 		}
-		if (file)
-			fclose(file);
 	}
-	return found;
+	return false;
 }
 
 /* A listening socket's receive queue is the connections that wait for accept(2). */
@@ -143,12 +139,9 @@ struct hf_backlog hf_backlog_find(const struct hf_prefix *vips)
 	struct hf_backlog backlog = { 0 };
 
 	for (int i = 0; i < 2; i++) {
-		FILE *file = fopen(protocols[0].files[i], "re");
+		HF_CLOSED_FILE FILE *file = fopen(protocols[0].files[i], "re");
 
-		if (!file)
-			continue;
 		hf_backlog_read(&backlog, vips, file);
-		fclose(file);
 	}
 	return backlog;
 }

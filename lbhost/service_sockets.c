@@ -11,8 +11,10 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "lbhost/cleanup.h"
 #include "lbhost/sockets.h"
 #include "lbhost/vips.h"
+#include "lib/format.h"
 #include "lib/log.h"
 
 #define DESCRIPTORS_MAX 1024 /* of each process; servers open their listening sockets first */
@@ -51,19 +53,13 @@ static uint32_t find_listener(const struct hf_host_place *place, uint8_t protoco
 /* Other files may have the same inode. Unlike fd/, fdinfo/ needs no further capability. */
 static bool is_descriptor_of(int pid, int number, uint32_t inode)
 {
-	char path[64], line[80];
-	unsigned long found = 0;
-	FILE *file;
+	HF_CLOSED_FILE FILE *file = fopen(HF_FORMAT("/proc/%d/fdinfo/%d", pid, number), "re");
+	char line[80];
 
-	snprintf(path, sizeof(path), "/proc/%d/fdinfo/%d", pid, number);
-	file = fopen(path, "re");
-	if (!file)
-		return false;
-	while (!found && fgets(line, sizeof(line), file))
+	while (file && fgets(line, sizeof(line), file))
 		if (strncmp(line, "ino:", 4) == 0)
-			found = strtoul(line + 4, NULL, 10);
-	fclose(file);
-	return found == inode;
+			return strtoul(line + 4, NULL, 10) == inode;
+	return false;
 }
 
 static bool is_socket_with(int fd, uint32_t inode)
@@ -76,37 +72,29 @@ static bool is_socket_with(int fd, uint32_t inode)
 /* Returns a copy of the process's descriptor for the socket, or -1. */
 static int copy_from_process(int pid, uint32_t inode)
 {
+	HF_CLOSED_DIR DIR *numbers = opendir(HF_FORMAT("/proc/%d/fdinfo", pid));
 	struct dirent *entry;
-	int copy = -1;
-	char path[64];
-	DIR *numbers;
 
-	snprintf(path, sizeof(path), "/proc/%d/fdinfo", pid);
-	numbers = opendir(path);
-	for (int i = 0; numbers && copy < 0 && i < DESCRIPTORS_MAX && (entry = readdir(numbers));
-	     i++) {
+	for (int i = 0; numbers && i < DESCRIPTORS_MAX && (entry = readdir(numbers)); i++) {
 		const int number = (int)strtol(entry->d_name, NULL, 10);
-		const int process = is_descriptor_of(pid, number, inode)
-					    ? (int)syscall(SYS_pidfd_open, pid, 0)
-					    : -1;
+		HF_CLOSED int process = is_descriptor_of(pid, number, inode)
+						? (int)syscall(SYS_pidfd_open, pid, 0)
+						: -1;
+		const int copy =
+			process < 0 ? -1 : (int)syscall(SYS_pidfd_getfd, process, number, 0);
 
-		if (process < 0)
+		if (copy < 0)
 			continue;
-		copy = (int)syscall(SYS_pidfd_getfd, process, number, 0);
-		close(process);
-		if (copy >= 0 && !is_socket_with(copy, inode)) {
-			close(copy);
-			copy = -1;
-		}
+		if (is_socket_with(copy, inode))
+			return copy;
+		close(copy);
 	}
-	if (numbers)
-		closedir(numbers);
-	return copy;
+	return -1;
 }
 
 static int copy_socket(uint32_t inode)
 {
-	DIR *processes = opendir("/proc");
+	HF_CLOSED_DIR DIR *processes = opendir("/proc");
 	struct dirent *entry;
 	int copy = -1;
 
@@ -116,8 +104,6 @@ static int copy_socket(uint32_t inode)
 		if (pid > 0)
 			copy = copy_from_process(pid, inode);
 	}
-	if (processes)
-		closedir(processes);
 	return copy;
 }
 
@@ -125,15 +111,13 @@ static int copy_socket(uint32_t inode)
 static void keep_socket(int map, const struct hf_host_bound *key, uint32_t inode)
 {
 	static uint32_t failed[FAILURES_MAX], failures;
-	uint64_t value;
-	int copy;
+	HF_CLOSED int copy = -1;
 
 	for (int i = 0; i < FAILURES_MAX; i++)
 		if (failed[i] == inode)
 			return;
 	copy = copy_socket(inode);
-	value = (uint64_t)copy;
-	if (copy < 0 || bpf_map_update_elem(map, key, &value, BPF_ANY)) {
+	if (copy < 0 || bpf_map_update_elem(map, key, &(uint64_t){ copy }, BPF_ANY)) {
 		failed[failures++ % FAILURES_MAX] = inode;
 		hf_notice(
 			"can't keep the socket for port %u: it is MPTCP's, or lbhost lacks "
@@ -141,8 +125,6 @@ static void keep_socket(int map, const struct hf_host_bound *key, uint32_t inode
 			"the service gets no fragments, and no packets if this host has NAT rules",
 			ntohs(key->port));
 	}
-	if (copy >= 0)
-		close(copy);
 }
 
 bool hf_service_sockets_are_needed(const struct host_bpf *bpf)

@@ -9,12 +9,14 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lbhost/cleanup.h"
 #include "lbhost/local_route.h"
 #include "lbhost/uppers.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/cls_bpf.h"
 #include "lib/bpf/tc_filter.h"
 #include "lib/daemon/preflight.h"
+#include "lib/format.h"
 #include "lib/ipv4_setting.h"
 #include "lib/log.h"
 #include "lib/next_hop.h"
@@ -65,7 +67,7 @@ static struct record *load_record(const char *instance)
 	static struct record record;
 	struct record *r = &record;
 	struct change *c = r->change;
-	FILE *file;
+	HF_CLOSED_FILE FILE *file = NULL;
 
 	r->count = 0;
 	snprintf(r->path, sizeof(r->path), HF_RUN_DIRECTORY "/lbhost-%s.setup", instance);
@@ -75,8 +77,6 @@ static struct record *load_record(const char *instance)
 		c->is_wanted = false;
 		c = &r->change[++r->count];
 	}
-	if (file)
-		fclose(file);
 	return r;
 }
 
@@ -111,20 +111,15 @@ static struct change *find_change(struct record *r, const char *name)
 /* Returns the former value, or a negative errno. */
 static int set_sysctl(const char *name, int value)
 {
-	char path[NAME_SIZE + 16], text[16] = "";
-	int fd, length, former = -EIO;
+	HF_CLOSED int fd = open(HF_FORMAT("/proc/sys/%s", name), O_RDWR | O_CLOEXEC);
+	char text[16] = "";
+	int length, former;
 
-	snprintf(path, sizeof(path), "/proc/sys/%s", name);
-	fd = open(path, O_RDWR | O_CLOEXEC);
 	if (fd < 0)
 		return -errno;
-	if (pread(fd, text, sizeof(text) - 1, 0) > 0)
-		former = atoi(text);
+	former = pread(fd, text, sizeof(text) - 1, 0) > 0 ? atoi(text) : -EIO;
 	length = snprintf(text, sizeof(text), "%d\n", value);
-	if (former >= 0 && former != value && pwrite(fd, text, length, 0) < 0)
-		former = -errno;
-	close(fd);
-	return former;
+	return former >= 0 && former != value && pwrite(fd, text, length, 0) < 0 ? -errno : former;
 }
 
 static bool is_sysctl(const char *name)
@@ -360,17 +355,15 @@ static int refuse(const struct hf_prefix *vips, const struct hf_address *address
 static int check_own_addresses(const struct hf_prefix *vips)
 {
 	struct hf_address own;
-	struct ifaddrs *list;
-	int err = 0;
+	HF_FREED_IFADDRS struct ifaddrs *list = NULL;
 
 	if (getifaddrs(&list) < 0)
 		return -errno;
-	for (const struct ifaddrs *a = list; a && !err; a = a->ifa_next)
+	for (const struct ifaddrs *a = list; a; a = a->ifa_next)
 		if (!(a->ifa_flags & IFF_LOOPBACK) && hf_subnet_address(a->ifa_addr, &own) &&
 		    !hf_subnet_is_none(a) && hf_prefix_contains(vips, &own))
-			err = refuse(vips, &own, "an address of this host");
-	freeifaddrs(list);
-	return err;
+			return refuse(vips, &own, "an address of this host");
+	return 0;
 }
 
 static int check_gateway(const struct hf_prefix *vips, const struct hf_address *to)

@@ -5,6 +5,7 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 
+#include "lbhost/cleanup.h"
 #include "lib/next_hop.h"
 #include "lib/sockaddr.h"
 #include "lib/subnet.h"
@@ -36,14 +37,9 @@ static bool is_vip_in(const struct ifaddrs *list, const struct hf_address *addre
 
 bool hf_address_is_here(const struct hf_address *address)
 {
-	struct ifaddrs *list = NULL;
-	bool found;
+	HF_FREED_IFADDRS struct ifaddrs *list = NULL;
 
-	if (getifaddrs(&list) < 0)
-		return true;
-	found = hf_subnet_entry(list, address);
-	freeifaddrs(list);
-	return found;
+	return getifaddrs(&list) < 0 || hf_subnet_entry(list, address);
 }
 
 struct hf_address hf_vips_sample(const struct hf_prefix *vips)
@@ -86,39 +82,25 @@ bool hf_vips_is_any(const struct hf_address *a)
 	return !(a->word[0] | a->word[1] | a->word[2] | a->word[3]);
 }
 
-/* Finds a client of the VIPs, or of any VIP if that is NULL. `list` has the host's addresses. */
-static bool find_client_in(const struct ifaddrs *list, const struct hf_prefix *vips,
-			   struct hf_address *peer)
-{
-	static const char *const files[] = { "/proc/net/tcp", "/proc/net/tcp6" };
-	struct hf_proc_socket s;
-	bool found = false;
-
-	for (int i = 0; i < 2; i++) {
-		FILE *file = fopen(files[i], "re");
-
-		while (!found && hf_proc_socket_next(file, &s)) {
-			*peer = s.peer;
-			found = s.state != TCP_LISTEN && s.state != TCP_TIME_WAIT &&
-				!hf_subnet_entry(list, peer) &&
-				(vips ? hf_prefix_contains(vips, &s.own) &&
-						 !hf_prefix_contains(vips, peer)
-				      : is_vip_in(list, &s.own));
-		}
-		if (file)
-			fclose(file);
-	}
-	return found;
-}
-
 bool hf_vips_find_client(const struct hf_prefix *vips, struct hf_address *client)
 {
-	struct ifaddrs *list = NULL;
-	bool found;
+	HF_FREED_IFADDRS struct ifaddrs *list = NULL;
+	struct hf_proc_socket s;
 
 	if (getifaddrs(&list) < 0)
 		return !vips;
-	found = find_client_in(list, vips, client);
-	freeifaddrs(list);
-	return found;
+	for (int i = 0; i < 2; i++) {
+		HF_CLOSED_FILE FILE *file = fopen(i ? "/proc/net/tcp6" : "/proc/net/tcp", "re");
+
+		while (hf_proc_socket_next(file, &s)) {
+			*client = s.peer;
+			if (s.state != TCP_LISTEN && s.state != TCP_TIME_WAIT &&
+			    !hf_subnet_entry(list, client) &&
+			    (vips ? hf_prefix_contains(vips, &s.own) &&
+					     !hf_prefix_contains(vips, client)
+				  : is_vip_in(list, &s.own)))
+				return true;
+		}
+	}
+	return false;
 }

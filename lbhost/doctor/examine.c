@@ -14,6 +14,7 @@
 
 #include "lbhost/agent.h"
 #include "lbhost/bpf/types.h"
+#include "lbhost/cleanup.h"
 #include "lbhost/cookie.h"
 #include "lbhost/doctor/examination.h"
 #include "lbhost/filters.h"
@@ -121,7 +122,7 @@ static void look_at_vip(struct examination *e, const struct hf_prefix *vips, con
 static void look_at_vips(struct examination *e)
 {
 	uint32_t others[2] = { 0 }; /* of IPv4 and IPv6 */
-	struct ifaddrs *list = NULL;
+	HF_FREED_IFADDRS struct ifaddrs *list = NULL;
 	struct hf_address address;
 
 	if (getifaddrs(&list) < 0)
@@ -134,7 +135,6 @@ static void look_at_vips(struct examination *e)
 				    a->ifa_name);
 		else if (address.family && hf_address_is_routable(&address))
 			others[address.family == 6]++;
-	freeifaddrs(list);
 	if (e->vips || e->lacks_vip)
 		return;
 	if (!e->has_named && (others[0] > 1 || others[1] > 1))
@@ -250,7 +250,7 @@ static const char *const counter_texts[] = {
 /* Whether this network namespace has MPTCP sockets. */
 static bool has_mptcp(void)
 {
-	FILE *file = fopen("/proc/net/protocols", "re");
+	HF_CLOSED_FILE FILE *file = fopen("/proc/net/protocols", "re");
 	char line[256];
 	long sockets, all = 0;
 
@@ -258,8 +258,6 @@ static bool has_mptcp(void)
 		if (sscanf(line, "MPTCP %*d %ld", &sockets) == 1 ||
 		    sscanf(line, "MPTCPv6 %*d %ld", &sockets) == 1)
 			all += sockets;
-	if (file)
-		fclose(file);
 	return all > 0;
 }
 
@@ -335,7 +333,7 @@ static void look_at_cookie(struct examination *e)
 /* Whatever was dropped since lbhost started, with the reason. */
 static void look_at_drops(struct examination *e)
 {
-	int map = hf_bpffs_open_map(e->instance, "counters", sizeof(uint64_t));
+	HF_CLOSED int map = hf_bpffs_open_map(e->instance, "counters", sizeof(uint64_t));
 
 	for (uint32_t i = HF_HOST_DROP_SOURCE; map >= 0 && i < HF_HOST_COUNTER_END; i++) {
 		uint64_t count = 0;
@@ -354,8 +352,6 @@ static void look_at_drops(struct examination *e)
 				    : "lbhost --stats",
 			    "%lu %s", (unsigned long)count, counter_texts[i]);
 	}
-	if (map >= 0)
-		close(map);
 }
 
 static void look_at_repairs(struct examination *e)

@@ -2,8 +2,8 @@
 /* The doctor's checks of what --port names, as the data plane's maps have it. */
 #include <bpf/bpf.h>
 #include <netinet/in.h>
-#include <unistd.h>
 
+#include "lbhost/cleanup.h"
 #include "lbhost/doctor/examination.h"
 #include "lbhost/listeners.h"
 #include "lbhost/vips.h"
@@ -93,9 +93,9 @@ static void look_at_port(struct examination *e, const struct port_maps *maps,
 
 void hf_examine_ports(struct examination *e)
 {
-	const struct port_maps maps = { hf_bpffs_open_map(e->instance, "ports", sizeof(uint16_t)),
-					hf_bpffs_open_map(e->instance, "bound",
-							  sizeof(struct hf_host_place)) };
+	HF_CLOSED int ports = hf_bpffs_open_map(e->instance, "ports", sizeof(uint16_t));
+	HF_CLOSED int bound = hf_bpffs_open_map(e->instance, "bound", sizeof(struct hf_host_place));
+	const struct port_maps maps = { ports, bound };
 	struct hf_host_place place;
 	struct hf_host_bound kept;
 	struct hf_host_port key;
@@ -110,8 +110,4 @@ void hf_examine_ports(struct examination *e)
 	     err = bpf_map_get_next_key(maps.bound, &kept, &kept))
 		if (bpf_map_lookup_elem(maps.bound, &kept, &place) == 0 && place.port != kept.port)
 			look_at_port(e, &maps, kept);
-	if (maps.ports >= 0)
-		close(maps.ports);
-	if (maps.bound >= 0)
-		close(maps.bound);
 }

@@ -4,8 +4,8 @@
 #include <errno.h>
 #include <netinet/in.h>
 #include <string.h>
-#include <unistd.h>
 
+#include "lbhost/cleanup.h"
 #include "lbhost/doctor/examination.h"
 #include "lbhost/doctor/trial.h"
 #include "lbhost/listeners.h"
@@ -47,7 +47,7 @@ static void add_candidate(struct candidates *c, const struct hf_address *vip, ui
 /* Adds the ports that clients have asked for: lately, or else earlier. */
 static void add_asked_ports(const struct examination *e, struct candidates *c, bool lately)
 {
-	const int map = hf_bpffs_open_map(e->instance, "last_syns", sizeof(uint64_t));
+	HF_CLOSED int map = hf_bpffs_open_map(e->instance, "last_syns", sizeof(uint64_t));
 	struct hf_host_port key;
 	uint64_t ns;
 
@@ -61,7 +61,6 @@ static void add_asked_ports(const struct examination *e, struct candidates *c, b
 		    (hf_now().ms - (int64_t)(ns / 1000000) < LATELY_MS) == lately)
 			add_candidate(c, &vip, ntohs(key.port), lately);
 	}
-	close(map);
 }
 
 /* The VIP's port that --port leads to can't be used by clients. */
@@ -122,7 +121,7 @@ static void find_own_address(const struct examination *e, const struct hf_prefix
 			     struct hf_trial_path *path)
 {
 	struct hf_address address;
-	struct ifaddrs *list;
+	HF_FREED_IFADDRS struct ifaddrs *list = NULL;
 
 	if (getifaddrs(&list) < 0)
 		return;
@@ -131,7 +130,6 @@ static void find_own_address(const struct examination *e, const struct hf_prefix
 		    e->node[address.family == 6].family && !hf_prefix_contains(vips, &address) &&
 		    (!path->own.family || strcmp(a->ifa_name, path->device) == 0))
 			path->own = address;
-	freeifaddrs(list);
 	path->node = e->node[path->own.family == 6];
 }
 

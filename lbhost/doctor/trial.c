@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "lbhost/bpf/types.h"
+#include "lbhost/cleanup.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/xdp_link.h"
 #include "lib/packet/tunnel.h"
@@ -126,24 +127,12 @@ static int send_segment(const struct sender *s, const struct hf_trial *t, uint8_
 	return enter_interface(s, start, (void *)end - start);
 }
 
-static int open_sender(struct sender *s)
+static int prepare_sender(struct sender *s)
 {
-	s->program = hf_bpffs_open(s->path->instance, HF_PROGRAM_PIN);
-	s->trials = hf_bpffs_open_map(s->path->instance, "trials", sizeof(uint32_t));
-	s->socket = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
 	if (s->socket < 0 || setsockopt(s->socket, SOL_SOCKET, SO_MARK,
 					&(uint32_t){ HF_HOST_TRIAL_MARK }, sizeof(uint32_t)) < 0)
 		return -errno;
 	return s->program < 0 ? s->program : s->trials < 0 ? s->trials : address_device(s);
-}
-
-static void close_sender(const struct sender *s)
-{
-	const int fds[] = { s->program, s->trials, s->socket };
-
-	for (size_t i = 0; i < sizeof(fds) / sizeof(fds[0]); i++)
-		if (fds[i] >= 0)
-			close(fds[i]);
 }
 
 static struct hf_host_asker key_of_trial(const struct sender *s, const struct hf_trial *t,
@@ -196,8 +185,12 @@ static bool read_answers(const struct sender *s, struct hf_trial *trials, uint32
 
 int hf_trials_run(const struct hf_trial_path *path, struct hf_trial *trials, uint32_t count)
 {
-	struct sender s = { .path = path, .sequence = randombytes_random() };
-	int err = open_sender(&s);
+	const uint32_t sequence = randombytes_random();
+	HF_CLOSED int program = hf_bpffs_open(path->instance, HF_PROGRAM_PIN);
+	HF_CLOSED int map = hf_bpffs_open_map(path->instance, "trials", sizeof(uint32_t));
+	HF_CLOSED int fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
+	struct sender s = { path, program, map, fd, .sequence = sequence };
+	int err = prepare_sender(&s);
 	uint32_t begun = 0;
 	struct hf_ms until;
 
@@ -208,6 +201,5 @@ int hf_trials_run(const struct hf_trial_path *path, struct hf_trial *trials, uin
 		usleep(POLL_US);
 	for (uint32_t i = 0; i < begun; i++)
 		end_trial(&s, &trials[i], i);
-	close_sender(&s);
 	return err;
 }
