@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbhost/agent.h"
 
+#include <bpf/libbpf.h>
 #include <errno.h>
 #include <libmnl/libmnl.h>
 #include <linux/netlink.h>
@@ -29,15 +30,13 @@
 #include "lib/daemon/preflight.h"
 
 struct agent {
-	struct hf_host *host;
-	const struct hf_host_settings *settings;
+	struct hf_host host;
 	int network;	  /* a netlink socket: changes of addresses, routes, and tc's filters */
 	bool has_changed; /* any of them, since the last second began */
 	bool has_rivals;  /* routes that may hide the VIPs' local ones */
 	uv_loop_t loop;
 	struct hf_signals signals;
 	uv_poll_t news, claims;
-	struct hf_claim_sender sender;
 	uv_timer_t second, settings_timer;
 	struct hf_metrics_server metrics;
 	struct hf_list_server lists;
@@ -64,23 +63,21 @@ static int watch_network(void)
 	return fd;
 }
 
-static bool has_addresses(const struct nlmsghdr *message, int length)
+/* Returns whether addresses have changed. */
+static bool take_changes(struct agent *a, const struct nlmsghdr *message, int length)
 {
-	for (; mnl_nlmsg_ok(message, length); message = mnl_nlmsg_next(message, &length))
-		if (message->nlmsg_type == RTM_NEWADDR || message->nlmsg_type == RTM_DELADDR)
-			return true;
-	return false;
-}
-
-static bool has_rivals(const struct hf_host_settings *s, const struct nlmsghdr *message, int length)
-{
+	const struct hf_host_settings *s = a->host.settings;
+	bool has_addresses = false;
 	struct hf_prefix route;
 
-	for (; mnl_nlmsg_ok(message, length); message = mnl_nlmsg_next(message, &length))
+	for (; mnl_nlmsg_ok(message, length); message = mnl_nlmsg_next(message, &length)) {
+		has_addresses |=
+			message->nlmsg_type == RTM_NEWADDR || message->nlmsg_type == RTM_DELADDR;
 		for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP]; i++)
-			if (hf_local_route_is_rival(&s->allowed[HF_HOST_VIP][i], message, &route))
-				return true;
-	return false;
+			a->has_rivals |= hf_local_route_is_rival(&s->allowed[HF_HOST_VIP][i],
+								 message, &route);
+	}
+	return has_addresses;
 }
 
 /* Reads all addresses again, whichever has changed. If the kernel had to drop reports, the socket
@@ -94,14 +91,12 @@ static void on_network(uv_poll_t *handle, int status, int events)
 
 	(void)events;
 	while ((got = recv(a->network, report, sizeof(report), 0)) > 0 || errno == ENOBUFS) {
-		const struct nlmsghdr *message = (const struct nlmsghdr *)report;
-
-		is_stale |= got < 0 || has_addresses(message, (int)got);
-		a->has_rivals |= got < 0 || has_rivals(a->settings, message, (int)got);
+		is_stale |= got < 0 || take_changes(a, (const struct nlmsghdr *)report, (int)got);
+		a->has_rivals |= got < 0;
 	}
 	a->has_changed = true;
 	if (is_stale)
-		hf_host_refresh_addresses(a->host);
+		hf_host_refresh_addresses(&a->host);
 	if (status < 0)
 		uv_poll_start(handle, UV_READABLE, on_network);
 }
@@ -121,18 +116,17 @@ static void on_second(uv_timer_t *handle)
 	const bool has_changed = a->has_changed;
 
 	a->has_changed = false;
-	hf_host_offer_lists(a->host, a->lists.port);
+	hf_host_offer_lists(&a->host, a->lists.port);
 	hf_list_server_expire(&a->lists);
-	hf_host_refresh_namespaces(a->host); /* a container may have a new one */
-	hf_host_restore(a->host, has_changed);
+	hf_host_restore(&a->host, has_changed);
 	if (has_changed)
-		keep_settings(a->settings, a->has_rivals);
+		keep_settings(a->host.settings, a->has_rivals);
 	a->has_rivals = false;
 }
 
 static void on_settings(uv_timer_t *handle)
 {
-	keep_settings(((struct agent *)handle->data)->settings, false);
+	keep_settings(((struct agent *)handle->data)->host.settings, false);
 }
 
 /* The data plane limits how many there are (bpf/claim.h). */
@@ -142,7 +136,7 @@ static void on_claims(uv_poll_t *handle, int status, int events)
 
 	(void)status;
 	(void)events;
-	hf_host_send_claims(a->host, &a->sender);
+	ring_buffer__consume(a->host.claims);
 }
 
 static void stop_loop(void *context)
@@ -163,7 +157,7 @@ static int run_loop(struct agent *a, const struct hf_host_settings *settings)
 	uv_poll_init(&a->loop, &a->news, a->network);
 	a->news.data = a;
 	uv_poll_start(&a->news, UV_READABLE, on_network);
-	uv_poll_init(&a->loop, &a->claims, hf_host_claims_fd(a->host));
+	uv_poll_init(&a->loop, &a->claims, ring_buffer__epoll_fd(a->host.claims));
 	a->claims.data = a;
 	uv_poll_start(&a->claims, UV_READABLE, on_claims);
 	uv_timer_init(&a->loop, &a->second);
@@ -173,10 +167,10 @@ static int run_loop(struct agent *a, const struct hf_host_settings *settings)
 	a->settings_timer.data = a;
 	uv_timer_start(&a->settings_timer, on_settings, 0, SYSCTL_MS);
 	hf_metrics_start(&a->metrics, &a->loop, &settings->metrics, HF_METRICS_LBHOST,
-			 hf_host_metrics, a->host);
-	a->lists.reporter = hf_reporter_start(&a->loop, a->host, settings);
-	hf_list_server_start(&a->lists, &a->loop, a->host, settings);
-	hf_host_offer_lists(a->host, a->lists.port);
+			 hf_host_metrics, &a->host);
+	a->lists.reporter = hf_reporter_start(&a->loop, &a->host);
+	hf_list_server_start(&a->lists, &a->loop, &a->host);
+	hf_host_offer_lists(&a->host, a->lists.port);
 
 	hf_preflight_release_signals();
 	hf_notify_ready();
@@ -184,7 +178,7 @@ static int run_loop(struct agent *a, const struct hf_host_settings *settings)
 
 	hf_signals_end(&a->signals);
 	hf_metrics_stop(&a->metrics);
-	hf_host_offer_lists(a->host, 0);
+	hf_host_offer_lists(&a->host, 0);
 	hf_list_server_stop(&a->lists);
 	hf_reporter_stop(a->lists.reporter);
 	uv_close((uv_handle_t *)&a->news, NULL);
@@ -210,34 +204,31 @@ static int need_interface(const struct hf_host_settings *s)
 static int serve(struct agent *a, const struct hf_host_settings *settings)
 {
 	/* Opened before the addresses are listed, so that no change is missed in between. */
-	int err = a->network = watch_network();
+	HF_CLOSED int network = watch_network();
+	int err = network < 0 ? network : need_interface(settings);
 
-	if (err < 0)
+	if (err)
 		return err;
-	err = need_interface(settings);
-	if (!err)
-		err = hf_host_open(&a->host, settings);
+	a->network = network;
+	err = hf_host_open(&a->host, settings);
 	if (!err && settings->sets_up)
 		err = hf_setup_check(settings);
 	if (!err && settings->sets_up)
 		err = hf_setup_keep(settings, true);
 	if (!err)
-		err = hf_host_attach(a->host);
+		err = hf_host_attach(&a->host);
 	if (!err)
-		err = hf_host_reads_processes(a->host) ? hf_preflight_drop_admin()
-						       : hf_preflight_drop_rights(false);
+		err = hf_host_reads_processes(&a->host) ? hf_preflight_drop_admin()
+							: hf_preflight_drop_rights(false);
 	if (!err) {
 		hf_notice("decapsulating on %u interface%s, from %u allowed source%s",
 			  settings->interface_count, settings->interface_count == 1 ? "" : "s",
 			  settings->allowed_count[HF_HOST_NODE],
 			  settings->allowed_count[HF_HOST_NODE] == 1 ? "" : "s");
 		hf_repairs_keep(hf_host_repairs_path(settings->instance));
-		hf_claim_sender_open(&a->sender);
 		err = run_loop(a, settings);
-		hf_claim_sender_close(&a->sender);
 	}
-	hf_host_close(a->host);
-	close(a->network);
+	hf_host_close(&a->host);
 	return err;
 }
 
@@ -261,7 +252,7 @@ static int take_back_host(const char *instance)
 
 int hf_host_run(const struct hf_host_settings *settings)
 {
-	struct agent a = { .settings = settings };
+	struct agent a = { .network = -1 };
 	int err = hf_kernel_check(false);
 	HF_CLOSED int lock =
 		err ? err : hf_preflight_lock(HF_RUN_DIRECTORY, "lbhost", settings->instance);

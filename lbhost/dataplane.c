@@ -8,7 +8,6 @@
 #include <net/if.h>
 #include <netinet/in.h>
 #include <sodium.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -16,7 +15,6 @@
 #include "lbhost/cleanup.h"
 #include "lbhost/conntrack.h"
 #include "lbhost/hooks.h"
-#include "lbhost/namespaces.h"
 #include "lbhost/service_sockets.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/bpffs.h"
@@ -32,58 +30,29 @@
 #define RUNS_MS	    3000   /* how long the agent counts as running after it has said so */
 #define OLD_NODE_MS 150000 /* the longest time between two probes of a node */
 
-struct hf_host {
-	const struct hf_host_settings *settings;
-	struct host_bpf *bpf;
-	struct hf_namespace namespace[HF_HOST_NAMESPACES_MAX];
-	struct hf_ms again;	  /* nothing is attached again before this time */
-	bool has_socket_programs; /* they could be attached */
-	int list_link;		  /* negative: none */
-	struct ring_buffer *claims;
-	struct hf_claim_sender *sender; /* of those */
-};
-
-static struct hf_host_address address_key(const void *bytes, uint32_t family)
-{
-	struct hf_host_address key = { .family = family };
-
-	memcpy(key.word, bytes, hf_address_length(family));
-	return key;
-}
-
-static int allow(struct hf_host *host, enum hf_host_role role, const struct hf_prefix *prefix)
-{
-	struct hf_host_prefix key = {
-		.length = HF_HOST_FAMILY_BITS + prefix->length,
-		.address = address_key(prefix->address.word, prefix->address.family),
-	};
-	uint8_t yes = 1;
-	int err;
-
-	key.address.family = hf_host_family(prefix->address.family, role);
-	err = bpf_map__update_elem(host->bpf->maps.allowed, &key, sizeof(key), &yes, sizeof(yes),
-				   BPF_ANY);
-	if (err)
-		hf_error("can't note the addresses of nodes, VIPs and backends: %s",
-			 strerror(-err));
-	return err;
-}
-
 static int allow_all(struct hf_host *host)
 {
 	const struct hf_host_settings *s = host->settings;
 	int err = 0;
 
 	for (int role = 0; role < HF_HOST_ROLES; role++)
-		for (uint32_t i = 0; i < s->allowed_count[role] && !err; i++)
-			err = allow(host, role, &s->allowed[role][i]);
+		for (uint32_t i = 0; i < s->allowed_count[role] && !err; i++) {
+			const struct hf_host_prefix key =
+				hf_key_of_prefix(&s->allowed[role][i], role);
+
+			err = bpf_map_update_elem(bpf_map__fd(host->bpf->maps.allowed), &key,
+						  &(uint8_t){ 1 }, BPF_ANY);
+		}
+	if (err)
+		hf_error("can't note the addresses of nodes, VIPs and backends: %s",
+			 strerror(-err));
 	return err;
 }
 
 static int map_port(struct hf_host *host, const struct hf_host_mapping *m, uint8_t protocol,
 		    bool outward)
 {
-	const struct hf_host_port key = { address_key(m->vip.word, m->vip.family),
+	const struct hf_host_port key = { hf_key_of_address(&m->vip),
 					  htons(outward ? m->service : m->port), outward,
 					  protocol };
 	const uint16_t other = htons(outward ? m->port : m->service);
@@ -97,9 +66,8 @@ static int place_service(struct hf_host *host, const struct hf_host_mapping *m, 
 			 uint16_t port)
 {
 	const struct hf_address *at = m->only.family ? &m->only : &m->vip;
-	const struct hf_host_bound key = { address_key(m->vip.word, m->vip.family), htons(port),
-					   protocol };
-	const struct hf_host_place place = { address_key(at->word, at->family), htons(m->service),
+	const struct hf_host_bound key = { hf_key_of_address(&m->vip), htons(port), protocol };
+	const struct hf_host_place place = { hf_key_of_address(at), htons(m->service),
 					     m->only.family != 0 };
 
 	return bpf_map__update_elem(host->bpf->maps.bound, &key, sizeof(key), &place, sizeof(place),
@@ -191,11 +159,6 @@ static int load_host(struct hf_host *host)
 	return err ? err : hf_cookie_keep(host->settings->instance, &cookie);
 }
 
-bool hf_host_sees_nat(const struct hf_host *host)
-{
-	return host->bpf->rodata->has_conntrack;
-}
-
 bool hf_host_reads_processes(const struct hf_host *host)
 {
 	return host->settings->namespace_count || hf_service_sockets_are_needed(host->bpf);
@@ -211,12 +174,10 @@ int hf_host_take_list_socket(struct hf_host *host, int socket)
 	return host->list_link < 0 ? host->list_link : 0;
 }
 
-static int on_host_claim(void *context, void *data, size_t size)
+static int on_host_claim(void *sender, void *data, size_t size)
 {
-	struct hf_host *host = context;
-
 	if (size == sizeof(struct hf_host_claim))
-		hf_claim_sender_send(host->sender, data);
+		hf_claim_sender_send(sender, data);
 	return 0;
 }
 
@@ -224,8 +185,8 @@ static int open_ring(struct hf_host *host)
 {
 	int err;
 
-	host->claims =
-		ring_buffer__new(bpf_map__fd(host->bpf->maps.claims), on_host_claim, host, NULL);
+	host->claims = ring_buffer__new(bpf_map__fd(host->bpf->maps.claims), on_host_claim,
+					&host->sender, NULL);
 	if (host->claims)
 		return 0;
 	err = -errno;
@@ -245,16 +206,6 @@ void hf_host_offer_lists(struct hf_host *host, uint16_t port)
 {
 	host->bpf->bss->list_port = htons(port);
 	host->bpf->bss->agent_runs_until = (hf_now().ms + RUNS_MS) * 1000000;
-}
-
-struct hf_watch *hf_host_watch(struct hf_host *host)
-{
-	return &host->bpf->bss->watch;
-}
-
-void hf_host_tell_trouble(struct hf_host *host, bool is_troubled)
-{
-	host->bpf->bss->report_bits = HF_HOST_REPORTS | (is_troubled ? HF_HOST_IS_TROUBLED : 0);
 }
 
 bool hf_host_admits(const struct hf_host *host, const struct hf_list_request *request)
@@ -286,29 +237,21 @@ void hf_host_list_services(const struct hf_host *host, FILE *out)
 	}
 }
 
-int hf_host_claims_fd(struct hf_host *host)
+static void refresh_namespaces(struct hf_host *host)
 {
-	return ring_buffer__epoll_fd(host->claims);
+	for (uint32_t i = 0; i < host->settings->namespace_count; i++)
+		hf_namespace_refresh(&host->namespace[i], i,
+				     bpf_map__fd(host->bpf->maps.namespaces));
 }
 
-void hf_host_send_claims(struct hf_host *host, struct hf_claim_sender *sender)
+int hf_host_open(struct hf_host *h, const struct hf_host_settings *settings)
 {
-	host->sender = sender;
-	ring_buffer__consume(host->claims);
-}
+	int err = hf_bpffs_prepare(settings->instance);
 
-int hf_host_open(struct hf_host **host, const struct hf_host_settings *settings)
-{
-	struct hf_host *h = calloc(1, sizeof(*h));
-	int err;
-
-	if (!h)
-		return -ENOMEM;
-	h->settings = settings;
-	h->list_link = -1;
+	*h = (struct hf_host){ .settings = settings, .list_link = -1 };
+	hf_claim_sender_open(&h->sender);
 	for (uint32_t i = 0; i < settings->namespace_count; i++)
-		h->namespace[i] = (struct hf_namespace){ .name = settings->namespace[i] };
-	err = hf_bpffs_prepare(settings->instance);
+		h->namespace[i].name = settings->namespace[i];
 	if (!err)
 		err = load_host(h);
 	if (!err)
@@ -320,24 +263,17 @@ int hf_host_open(struct hf_host **host, const struct hf_host_settings *settings)
 	if (!err)
 		err = hf_host_refresh_addresses(h);
 	if (!err)
-		hf_host_refresh_namespaces(h);
-	if (err) {
-		hf_host_close(h);
-		return err;
-	}
-	*host = h;
-	return 0;
+		refresh_namespaces(h);
+	return err;
 }
 
 void hf_host_close(struct hf_host *host)
 {
-	if (!host)
-		return;
+	hf_claim_sender_close(&host->sender);
 	if (host->list_link >= 0)
 		close(host->list_link);
 	ring_buffer__free(host->claims);
 	host_bpf__destroy(host->bpf);
-	free(host);
 }
 
 static void remove_unlisted(int map, const struct ifaddrs *list)
@@ -370,7 +306,7 @@ int hf_host_refresh_addresses(struct hf_host *host)
 	for (struct ifaddrs *a = list; a && !err; a = a->ifa_next) {
 		if (!hf_subnet_address(a->ifa_addr, &address))
 			continue;
-		key = address_key(address.word, address.family);
+		key = hf_key_of_address(&address);
 		device = a->ifa_flags & IFF_LOOPBACK ? HF_HOST_ON_LOOPBACK : HF_HOST_ON_OTHER;
 		err = bpf_map_update_elem(map, &key, &device, BPF_ANY);
 	}
@@ -379,14 +315,6 @@ int hf_host_refresh_addresses(struct hf_host *host)
 	else
 		remove_unlisted(map, list);
 	return err;
-}
-
-void hf_host_refresh_namespaces(struct hf_host *host)
-{
-	int map = bpf_map__fd(host->bpf->maps.namespaces);
-
-	for (uint32_t i = 0; i < host->settings->namespace_count; i++)
-		hf_namespace_refresh(&host->namespace[i], i, map);
 }
 
 /* Pins the maps that other lbhost processes read, and the program, by which they see that this
@@ -438,6 +366,7 @@ void hf_host_restore(struct hf_host *host, bool filters_changed)
 	const struct hf_host_settings *s = host->settings;
 	int err;
 
+	refresh_namespaces(host); /* a container may have a new one */
 	host->bpf->bss->host_link = if_nametoindex(HF_HOST_LINK);
 	if (filters_changed || hf_tc_has_tcx())
 		hf_hooks_restore_filters(s, host->bpf);

@@ -11,6 +11,7 @@
 #include "lbhost/bpf/types.h"
 #include "lbhost/claim_sender.h"
 #include "lbhost/cookie.h"
+#include "lbhost/namespaces.h"
 #include "lib/address.h"
 #include "lib/bpf/features.h"
 #include "lib/connection_list.h"
@@ -82,32 +83,35 @@ static inline bool hf_mapping_is_second(const struct hf_host_settings *s,
 	return false;
 }
 
-struct hf_host;
+/* Others may use `settings`, the maps and variables of `bpf` (programs.h), and `claims`. */
+struct hf_host {
+	const struct hf_host_settings *settings;
+	struct host_bpf *bpf;
+	struct ring_buffer *claims; /* consuming it sends them to the nodes that have asked */
+	struct hf_claim_sender sender;
+	struct hf_namespace namespace[HF_HOST_NAMESPACES_MAX];
+	struct hf_ms again;	  /* nothing is attached again before this time */
+	bool has_socket_programs; /* they could be attached */
+	int list_link;		  /* negative: none */
+};
 
-/* Loads the programs and fills their maps. Attaches nothing yet. */
-int hf_host_open(struct hf_host **host, const struct hf_host_settings *settings);
+/* Loads the programs and fills their maps. Attaches nothing yet. The host must be closed even if
+ * this fails. */
+int hf_host_open(struct hf_host *host, const struct hf_host_settings *settings);
 void hf_host_close(struct hf_host *host);
 
 /* Copies the addresses that the host has now into the programs' map. */
 int hf_host_refresh_addresses(struct hf_host *host);
 
-/* Checks whether the services' namespaces have changed. Call it about once a second. */
-void hf_host_refresh_namespaces(struct hf_host *host);
-
 int hf_host_attach(struct hf_host *host);
 /* Attaches programs again if they were detached, their pins deleted, or their interface recreated.
- * Call it about once a second. `filters_changed`: tc's filters may have changed, which the kernel
- * reports. */
+ * Follows the services' namespaces, too. Call it about once a second. `filters_changed`: tc's
+ * filters may have changed, which the kernel reports. */
 void hf_host_restore(struct hf_host *host, bool filters_changed);
 
 /* Tells the nodes' probes that this agent runs, and lists connections on `port`; 0: it does not.
  * Call it about once a second. */
 void hf_host_offer_lists(struct hf_host *host, uint16_t port);
-
-/* The connections that the programs watch. */
-struct hf_watch *hf_host_watch(struct hf_host *host);
-/* Tells the nodes' probes that there are reports, and whether to fetch one. */
-void hf_host_tell_trouble(struct hf_host *host, bool is_troubled);
 
 /* Whether the request comes from an lbnode: it has the ticket, or an lbnode that knows no tickets
  * has probed this host lately. */
@@ -115,9 +119,6 @@ bool hf_host_admits(const struct hf_host *host, const struct hf_list_request *re
 /* Writes a list's entries for the services that have opened connections since this agent started.
  */
 void hf_host_list_services(const struct hf_host *host, FILE *out);
-
-/* Whether the programs find connections behind NAT, so that lists must have them. */
-bool hf_host_sees_nat(const struct hf_host *host);
 
 /* Whether the agent must keep the right to open namespaces or sockets of other processes. */
 bool hf_host_reads_processes(const struct hf_host *host);
@@ -128,11 +129,6 @@ int hf_host_take_list_socket(struct hf_host *host, int socket);
 
 /* Returns a counter's sum since the programs were loaded. */
 uint64_t hf_host_count(const struct hf_host *host, enum hf_host_counter counter);
-
-/* Claims: connections of this host that a node has asked for. The descriptor is readable when there
- * are some; hf_host_send_claims() sends them all. */
-int hf_host_claims_fd(struct hf_host *host);
-void hf_host_send_claims(struct hf_host *host, struct hf_claim_sender *sender);
 
 /* True if programs of an earlier agent are still attached. */
 bool hf_host_is_pinned(const char *instance);

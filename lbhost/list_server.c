@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "lbhost/cleanup.h"
+#include "lbhost/programs.h"
 #include "lbhost/sockets.h"
 #include "lib/connection_list.h"
 #include "lib/log.h"
@@ -142,7 +143,7 @@ static void make_list(uv_work_t *work)
 {
 	struct hf_list_server *s = work->data;
 
-	s->next->err = hf_sockets_list(s->settings, hf_host_sees_nat(s->host),
+	s->next->err = hf_sockets_list(s->host->settings, s->host->bpf->rodata->has_conntrack,
 				       &s->next->connections.base, &s->next->connections.len);
 }
 
@@ -253,7 +254,7 @@ static bool is_from_node(const struct list_request *r)
 	    !hf_sockaddr_get((struct sockaddr *)&from, &address, &port))
 		return false;
 	hf_address_unmap(&address);
-	return hf_host_allows(r->server->settings, HF_HOST_NODE, &address);
+	return hf_host_allows(r->server->host->settings, HF_HOST_NODE, &address);
 }
 
 static void on_node_came(uv_stream_t *listener, int status)
@@ -308,15 +309,13 @@ static bool is_port_in_use(uint16_t port)
 	return fd == -EADDRINUSE;
 }
 
-void hf_list_server_start(struct hf_list_server *s, uv_loop_t *loop, struct hf_host *host,
-			  const struct hf_host_settings *settings)
+void hf_list_server_start(struct hf_list_server *s, uv_loop_t *loop, struct hf_host *host)
 {
 	uint16_t port = 0;
 	const int fd = bind_listener(true, &port);
 	int err;
 
 	s->host = host;
-	s->settings = settings;
 	uv_tcp_init(loop, &s->listener);
 	uv_timer_init(loop, &s->pause);
 	s->listener.data = s->pause.data = s->work.data = s;

@@ -20,7 +20,6 @@ struct hf_list_server {
 
 	/* The rest is list_server.c's own. */
 	const struct hf_host *host;
-	const struct hf_host_settings *settings;
 	uv_tcp_t listener;
 	uv_timer_t pause;
 	uv_work_t work;
@@ -32,8 +31,7 @@ struct hf_list_server {
 
 /* The rest of `server` must be zero. Listens on the loopback address, to which nodes are led from
  * HF_LIST_PORT or, if a service has that, from another port. Failures are logged. */
-void hf_list_server_start(struct hf_list_server *server, uv_loop_t *loop, struct hf_host *host,
-			  const struct hf_host_settings *settings);
+void hf_list_server_start(struct hf_list_server *server, uv_loop_t *loop, struct hf_host *host);
 /* The loop must run once more after this. */
 void hf_list_server_stop(struct hf_list_server *server);
 

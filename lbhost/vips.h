@@ -23,6 +23,23 @@ static inline struct hf_address hf_address_of_key(const struct hf_host_address *
 				    key->family == 4 ? 4 : 6 };
 }
 
+static inline struct hf_host_address hf_key_of_address(const struct hf_address *a)
+{
+	return (struct hf_host_address){ .word = { a->word[0], a->word[1], a->word[2], a->word[3] },
+					 .family = a->family };
+}
+
+/* The key of a prefix in the map `allowed`. */
+static inline struct hf_host_prefix hf_key_of_prefix(const struct hf_prefix *prefix,
+						     enum hf_host_role role)
+{
+	struct hf_host_prefix key = { HF_HOST_FAMILY_BITS + prefix->length,
+				      hf_key_of_address(&prefix->address) };
+
+	key.address.family = hf_host_family(prefix->address.family, role);
+	return key;
+}
+
 /* Whether an entry of getifaddrs() is a VIP. Writes its address to *vip. */
 bool hf_vip_read(const struct ifaddrs *entry, struct hf_address *vip);
 

@@ -63,13 +63,10 @@ void say(struct examination *e, enum health health, const char *about, const cha
 /* Whether --vip names the address. */
 static bool is_named(const struct examination *e, const struct hf_address *address)
 {
-	struct hf_host_prefix key = {
-		.length = HF_HOST_FAMILY_BITS + 128,
-		.address = { .family = hf_host_family(address->family, HF_HOST_VIP) },
-	};
+	const struct hf_host_prefix key =
+		hf_key_of_prefix(&(struct hf_prefix){ *address, 128 }, HF_HOST_VIP);
 	uint8_t value;
 
-	memcpy(key.address.word, address->word, sizeof(key.address.word));
 	return bpf_map_lookup_elem(e->allowed, &key, &value) == 0;
 }
 

@@ -15,6 +15,7 @@
 
 #include "lbhost/bpf/types.h"
 #include "lbhost/cleanup.h"
+#include "lbhost/vips.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/xdp_link.h"
 #include "lib/packet/tunnel.h"
@@ -138,12 +139,9 @@ static int prepare_sender(struct sender *s)
 static struct hf_host_asker key_of_trial(const struct sender *s, const struct hf_trial *t,
 					 uint32_t number)
 {
-	struct hf_host_asker key = { { .family = s->path->client.family },
-				     htons(PORT_FIRST + (s->sequence + number) % PORTS),
-				     htons(t->port) };
-
-	memcpy(key.client.word, s->path->client.word, sizeof(key.client.word));
-	return key;
+	return (struct hf_host_asker){ hf_key_of_address(&s->path->client),
+				       htons(PORT_FIRST + (s->sequence + number) % PORTS),
+				       htons(t->port) };
 }
 
 static int begin_trial(struct sender *s, const struct hf_trial *t, uint32_t number)

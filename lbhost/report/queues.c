@@ -131,35 +131,28 @@ void hf_listeners_note(struct hf_results *results, const struct hf_host_settings
 	}
 }
 
-struct queue_dump {
-	struct hf_queues *queues;
-	const struct hf_host_settings *settings;
-};
-
 static bool take_queue(void *context, const struct hf_socket *socket)
 {
-	const struct queue_dump *dump = context;
+	struct hf_queues *queues = context;
 	const struct hf_report_key key = {
-		socket->own, hf_host_vip_port(dump->settings, &socket->own, socket->port),
+		socket->own, hf_host_vip_port(queues->settings, &socket->own, socket->port),
 		IPPROTO_TCP
 	};
-	const int i = hf_results_find(dump->queues->key, &key);
+	const int i = hf_results_find(queues->key, &key);
 
 	if (i < 0)
 		return true;
-	dump->queues->service[i].half_open += socket->is_half_open;
-	dump->queues->service[i].has_sent |= socket->sent_ms < SENT_MS;
-	dump->queues->service[i].unread +=
+	queues->service[i].half_open += socket->is_half_open;
+	queues->service[i].has_sent |= socket->sent_ms < SENT_MS;
+	queues->service[i].unread +=
 		socket->queued && socket->inode && socket->received_ms >= UNREAD_MS;
 	return true;
 }
 
-void hf_queues_read(struct hf_queues *queues, const struct hf_host_settings *settings)
+void hf_queues_read(struct hf_queues *queues)
 {
-	struct queue_dump dump = { queues, settings };
-
 	memset(queues->service, 0, sizeof(queues->service));
-	hf_sockets_each(IPPROTO_TCP, HF_OPEN, take_queue, &dump);
+	hf_sockets_each(IPPROTO_TCP, HF_OPEN, take_queue, queues);
 }
 
 void hf_queues_apply(const struct hf_queues *queues, struct hf_results *results, struct hf_ms now)

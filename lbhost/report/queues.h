@@ -11,7 +11,8 @@ void hf_listeners_note(struct hf_results *results, const struct hf_host_settings
 		       struct hf_ms now);
 
 struct hf_queues {
-	struct hf_report_key key[HF_RESULTS_SERVICES]; /* set by the caller */
+	const struct hf_host_settings *settings;       /* set by the caller, */
+	struct hf_report_key key[HF_RESULTS_SERVICES]; /* and so are these */
 	struct {
 		uint32_t unread, half_open;
 		bool has_sent; /* within the last seconds */
@@ -19,7 +20,7 @@ struct hf_queues {
 };
 
 /* Reads all connections of the host. May run in any thread. */
-void hf_queues_read(struct hf_queues *queues, const struct hf_host_settings *settings);
+void hf_queues_read(struct hf_queues *queues);
 void hf_queues_apply(const struct hf_queues *queues, struct hf_results *results, struct hf_ms now);
 
 #endif

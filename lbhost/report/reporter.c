@@ -6,8 +6,10 @@
 #include <sys/param.h>
 
 #include "lbhost/doctor/examine.h"
+#include "lbhost/programs.h"
 #include "lbhost/report/queues.h"
 #include "lib/next_hop.h"
+#include "lib/packet/returns.h"
 
 #define TURN_MS	      500
 #define DOCTOR_MS     3000
@@ -18,7 +20,6 @@
 
 struct hf_reporter {
 	struct hf_host *host;
-	const struct hf_host_settings *settings;
 	uv_timer_t turn;
 	uv_work_t work;
 	struct hf_results results;
@@ -33,7 +34,7 @@ static void work_on_queues(uv_work_t *work)
 {
 	struct hf_reporter *r = work->data;
 
-	hf_queues_read(&r->queues, r->settings);
+	hf_queues_read(&r->queues);
 }
 
 static void on_queues_read(uv_work_t *work, int status)
@@ -69,19 +70,21 @@ static void on_report_turn(uv_timer_t *timer)
 {
 	struct hf_reporter *r = timer->data;
 	const struct hf_ms now = hf_now();
-	bool has_services = false, is_troubled = false;
+	bool has_services = false, is_troubled;
 
-	hf_results_take(&r->results, hf_host_watch(r->host), now);
+	hf_results_take(&r->results, &r->host->bpf->bss->watch, now);
 	note_other_vips(r, now);
+	is_troubled = r->report.gets_other_vips;
 	for (uint32_t i = 0; i < HF_RESULTS_SERVICES; i++) {
 		has_services |= r->results.key[i].vip.family;
 		is_troubled |= r->results.key[i].vip.family &&
 			       hf_service_is_troubled(&r->results.service[i].report);
 	}
-	hf_host_tell_trouble(r->host, is_troubled || r->report.gets_other_vips);
+	/* The nodes' probes learn that there are reports, and whether to fetch one. */
+	r->host->bpf->bss->report_bits = HF_HOST_REPORTS | (is_troubled ? HF_HOST_IS_TROUBLED : 0);
 	if (!has_services)
 		return;
-	hf_listeners_note(&r->results, r->settings, now);
+	hf_listeners_note(&r->results, r->host->settings, now);
 	if (now.ms >= r->queues_due.ms)
 		begin_queues(r, now);
 }
@@ -107,7 +110,7 @@ static void add_service(struct hf_reporter *r, struct hf_service_history *s)
 	if (r->report.count == HF_REPORT_SERVICES_MAX || hf_report_find(&r->report, &s->report.key))
 		return;
 	hf_results_note_obstacles(s, HF_VIP_NOT_NAMED | HF_VIP_NOT_LOCAL | HF_NO_ROUTE,
-				  find_obstacles(r->settings, &s->report), hf_now());
+				  find_obstacles(r->host->settings, &s->report), hf_now());
 	r->report.service[r->report.count++] = s->report;
 }
 
@@ -134,10 +137,10 @@ size_t hf_reporter_write(struct hf_reporter *r, const struct hf_report_key *aske
 		hf_results_get(&r->results, &asked[i], now);
 	}
 	if (has_new)
-		hf_listeners_note(&r->results, r->settings, now);
+		hf_listeners_note(&r->results, r->host->settings, now);
 	if (now.ms - r->examined.ms >= DOCTOR_MS) {
 		r->examined = now;
-		hf_host_find_fault(r->settings->instance, &r->report);
+		hf_host_find_fault(r->host->settings->instance, &r->report);
 	}
 	r->report.count = 0;
 	for (uint32_t i = 0; i < count; i++)
@@ -147,8 +150,7 @@ size_t hf_reporter_write(struct hf_reporter *r, const struct hf_report_key *aske
 	return hf_report_write(out, &r->report);
 }
 
-struct hf_reporter *hf_reporter_start(uv_loop_t *loop, struct hf_host *host,
-				      const struct hf_host_settings *settings)
+struct hf_reporter *hf_reporter_start(uv_loop_t *loop, struct hf_host *host)
 {
 	struct hf_reporter *r =
 		calloc(1, sizeof(*r) + HF_REPORT_SERVICES_MAX * sizeof(r->report.service[0]));
@@ -156,7 +158,7 @@ struct hf_reporter *hf_reporter_start(uv_loop_t *loop, struct hf_host *host,
 	if (!r)
 		return NULL;
 	r->host = host;
-	r->settings = settings;
+	r->queues.settings = host->settings;
 	uv_timer_init(loop, &r->turn);
 	r->turn.data = r->work.data = r;
 	uv_timer_start(&r->turn, on_report_turn, 0, TURN_MS);

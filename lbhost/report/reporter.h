@@ -11,8 +11,7 @@
 struct hf_reporter;
 
 /* Returns NULL without memory. */
-struct hf_reporter *hf_reporter_start(uv_loop_t *loop, struct hf_host *host,
-				      const struct hf_host_settings *settings);
+struct hf_reporter *hf_reporter_start(uv_loop_t *loop, struct hf_host *host);
 /* The caller frees the reporter when the loop has run once more. */
 void hf_reporter_stop(struct hf_reporter *reporter);
 
