@@ -14,7 +14,7 @@
 #define TIMEOUTS "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_"
 
 struct conntrack_dump {
-	bool (*take)(void *context, const struct hf_served_connection *connection);
+	hf_socket_take take;
 	void *context;
 	uint32_t established_s, unacknowledged_s; /* timeouts */
 };
@@ -88,10 +88,10 @@ static int take_tracked(const struct nlmsghdr *message, void *context)
 	/* A connection in a flow table is reported without its state and timeout. */
 	const uint8_t state = tcp ? read_big_endian(find_nested(tcp, CTA_PROTOINFO_TCP_STATE))
 				  : TCP_CONNTRACK_ESTABLISHED;
-	const struct hf_served_connection c = {
-		.client = read_tuple_address(addresses, CTA_IP_V4_SRC, CTA_IP_V6_SRC),
-		.vip = read_tuple_address(addresses, CTA_IP_V4_DST, CTA_IP_V6_DST),
-		.client_port = read_big_endian(find_nested(ports, CTA_PROTO_SRC_PORT)),
+	const struct hf_socket c = {
+		.peer = read_tuple_address(addresses, CTA_IP_V4_SRC, CTA_IP_V6_SRC),
+		.own = read_tuple_address(addresses, CTA_IP_V4_DST, CTA_IP_V6_DST),
+		.peer_port = read_big_endian(find_nested(ports, CTA_PROTO_SRC_PORT)),
 		.port = read_big_endian(find_nested(ports, CTA_PROTO_DST_PORT)),
 		.idle_ms = tcp ? guess_idle_ms(dump, state,
 					       read_big_endian(find_top(message, CTA_TIMEOUT)))
@@ -105,8 +105,7 @@ static int take_tracked(const struct nlmsghdr *message, void *context)
 	return dump->take(dump->context, &c) ? MNL_CB_OK : MNL_CB_ERROR;
 }
 
-int hf_conntrack_list(bool (*take)(void *context, const struct hf_served_connection *connection),
-		      void *context)
+int hf_conntrack_list(hf_socket_take take, void *context)
 {
 	struct conntrack_dump dump = { take, context, hf_sysctl_read(TIMEOUTS "established", 0),
 				       hf_sysctl_read(TIMEOUTS "unacknowledged", 0) };

@@ -3,19 +3,21 @@
 
 #include <libmnl/libmnl.h>
 #include <linux/rtnetlink.h>
-#include <string.h>
 #include <sys/socket.h>
 
 #include "lib/ask_kernel.h"
 #include "lib/next_hop.h"
 
-static int take_destination(const struct nlattr *attribute, void *data)
+static struct hf_prefix read_destination(const struct nlmsghdr *message)
 {
-	struct hf_address *to = data;
+	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
+	struct hf_prefix to = { { .family = 4 }, rt->rtm_dst_len };
+	const struct nlattr *a;
 
-	if (mnl_attr_get_type(attribute) == RTA_DST && mnl_attr_get_payload_len(attribute) == 4)
-		memcpy(to->word, mnl_attr_get_payload(attribute), 4);
-	return MNL_CB_OK;
+	mnl_attr_for_each (a, message, sizeof(*rt))
+		if (mnl_attr_get_type(a) == RTA_DST && mnl_attr_get_payload_len(a) == 4)
+			to.address.word[0] = mnl_attr_get_u32(a);
+	return to;
 }
 
 bool hf_local_route_is_rival(const struct hf_prefix *vips, const struct nlmsghdr *message,
@@ -26,8 +28,7 @@ bool hf_local_route_is_rival(const struct hf_prefix *vips, const struct nlmsghdr
 	if (message->nlmsg_type != RTM_NEWROUTE || rt->rtm_family != AF_INET ||
 	    rt->rtm_type != RTN_UNICAST || rt->rtm_dst_len <= vips->length)
 		return false;
-	*route = (struct hf_prefix){ { .family = 4 }, rt->rtm_dst_len };
-	mnl_attr_parse(message, sizeof(*rt), take_destination, &route->address);
+	*route = read_destination(message);
 	return hf_prefix_contains(vips, &route->address);
 }
 
@@ -39,25 +40,21 @@ struct route_search {
 
 static int take_route(const struct nlmsghdr *message, void *data)
 {
-	struct hf_prefix route;
 	struct route_search *s = data;
 	struct hf_next_hop hop;
 
-	if (s->is_found || !hf_local_route_is_rival(s->vips, message, &route) ||
-	    hf_next_hop_find(&route.address, NULL, &hop) < 0 || hop.is_local)
-		return MNL_CB_OK;
-	*s->route = route;
-	s->is_found = true;
+	if (!s->is_found && hf_local_route_is_rival(s->vips, message, s->route))
+		s->is_found =
+			hf_next_hop_find(&s->route->address, NULL, &hop) == 0 && !hop.is_local;
 	return MNL_CB_OK;
 }
 
 static int take_local_route(const struct nlmsghdr *message, void *data)
 {
 	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
-	struct hf_prefix route = { { .family = 4 }, rt->rtm_dst_len };
+	const struct hf_prefix route = read_destination(message);
 	struct route_search *s = data;
 
-	mnl_attr_parse(message, sizeof(*rt), take_destination, &route.address);
 	s->is_found |= rt->rtm_type == RTN_LOCAL && hf_prefix_equal(&route, s->vips);
 	return MNL_CB_OK;
 }

@@ -108,29 +108,23 @@ int hf_sockets_each(uint8_t protocol, enum hf_socket_states states, hf_socket_ta
 	return err;
 }
 
-static bool write_connection(void *context, const struct hf_served_connection *c)
+static bool write_connection(void *context, const struct hf_socket *c)
 {
 	const struct socket_dump *dump = context;
 	const struct hf_host_settings *s = dump->settings;
 	struct hf_list_entry entry = { HF_ENTRY_CONNECTION,
-				       { .family = c->vip.family,
-					 .source_port = htons(c->client_port) },
+				       { .family = c->own.family,
+					 .source_port = htons(c->peer_port) },
 				       c->idle_ms };
 	uint8_t bytes[HF_LIST_ENTRY_MAX];
 
-	if (s->allowed_count[HF_HOST_VIP] ? !hf_host_allows(s, HF_HOST_VIP, &c->vip)
-					  : !hf_address_is_routable(&c->vip))
+	if (s->allowed_count[HF_HOST_VIP] ? !hf_host_allows(s, HF_HOST_VIP, &c->own)
+					  : !hf_address_is_routable(&c->own))
 		return true;
-	entry.flow.destination_port = htons(hf_host_vip_port(s, &c->vip, c->port));
-	memcpy(entry.flow.source, c->client.word, sizeof(c->client.word));
-	memcpy(entry.flow.destination, c->vip.word, sizeof(c->vip.word));
+	entry.flow.destination_port = htons(hf_host_vip_port(s, &c->own, c->port));
+	memcpy(entry.flow.source, c->peer.word, sizeof(c->peer.word));
+	memcpy(entry.flow.destination, c->own.word, sizeof(c->own.word));
 	return fwrite(bytes, hf_list_write_entry(bytes, &entry), 1, dump->out);
-}
-
-static bool write_socket(void *dump, const struct hf_socket *s)
-{
-	return write_connection(dump, &(struct hf_served_connection){ s->peer, s->own, s->peer_port,
-								      s->port, s->idle_ms });
 }
 
 int hf_sockets_list(const struct hf_host_settings *settings, bool has_nat, char **list,
@@ -141,7 +135,7 @@ int hf_sockets_list(const struct hf_host_settings *settings, bool has_nat, char 
 
 	if (!dump.out)
 		return -ENOMEM;
-	err = hf_sockets_each(IPPROTO_TCP, HF_AWAITING, write_socket, &dump);
+	err = hf_sockets_each(IPPROTO_TCP, HF_AWAITING, write_connection, &dump);
 	if (!err && has_nat)
 		err = hf_conntrack_list(write_connection, &dump);
 	return fclose(dump.out) ? -ENOMEM : err;
