@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbhost/by_hand.h"
 
-#include <stdio.h>
-
 #include "lbhost/uppers.h"
 #include "lbhost/vips.h"
+#include "lib/format.h"
 #include "lib/ipv4_setting.h"
 #include "lib/log.h"
 #include "lib/repairs.h"
@@ -45,17 +44,15 @@ static void watch_vips(const struct hf_prefix *vips, bool *was_here)
 
 static void watch_interface(const char *interface)
 {
-	char what[HF_REPAIR_NAME];
-
-	snprintf(what, sizeof(what), "arp_ignore and arp_announce of %s", interface);
-	if (is_newly_missing(what, !hf_arp_is_quiet(interface)))
+	if (is_newly_missing(HF_FORMAT("arp_ignore and arp_announce of %s", interface),
+			     !hf_arp_is_quiet(interface)))
 		hf_warning(
 			"interface %s answers ARP requests for VIPs, or sends some in their name: "
 			"neighbours would send to this host and not to the nodes; `sysctl -w "
 			"net.ipv4.conf.all.arp_ignore=%d net.ipv4.conf.all.arp_announce=%d`",
 			interface, ARP_IGNORE, ARP_ANNOUNCE);
-	snprintf(what, sizeof(what), "rp_filter of %s", interface);
-	if (is_newly_missing(what, hf_ipv4_setting(interface, "rp_filter") == STRICT))
+	if (is_newly_missing(HF_FORMAT("rp_filter of %s", interface),
+			     hf_ipv4_setting(interface, "rp_filter") == STRICT))
 		hf_warning("interface %s has a strict rp_filter: clients whose answers leave by "
 			   "another interface get none; `sysctl -w net/ipv4/conf/%s/rp_filter=2`",
 			   interface, interface);

@@ -9,6 +9,7 @@
 
 #include "lbhost/claim.h"
 #include "lbhost/vips.h"
+#include "lib/format.h"
 #include "lib/log.h"
 #include "lib/packet/base.h"
 #include "lib/sockaddr.h"
@@ -43,13 +44,12 @@ static void put_source(struct msghdr *message, int level, int type, const void *
 /* Logs the first failure only: there may be thousands a second. */
 static void complain(struct hf_claim_sender *s, const struct hf_address *node)
 {
-	char text[HF_ADDRESS_TEXT];
 	int err = errno;
 
 	if (s->complained || err == EAGAIN || err == EWOULDBLOCK || err == ENOBUFS)
 		return;
 	hf_warning("can't report a connection to its node: %s; is there a route to %s?",
-		   strerror(err), hf_address_format(node, text));
+		   strerror(err), HF_ADDRESS(node));
 	s->complained = true;
 }
 

@@ -12,6 +12,7 @@
 #include "lbhost/agent.h"
 #include "lbhost/cleanup.h"
 #include "lbhost/install.sh.h"
+#include "lib/format.h"
 #include "lib/options_file.h"
 #include "lbhost/setup.h"
 #include "lbhost/vips.h"
@@ -62,11 +63,10 @@ static void add_interface(void *context, const char *interface)
 static bool is_uplink(const char *interface)
 {
 	struct hf_card card;
-	char path[64];
 
-	snprintf(path, sizeof(path), "/sys/class/net/%s/device", interface);
 	hf_card_read(&card, interface);
-	return access(path, F_OK) == 0 || strcmp(card.driver, "bonding") == 0 ||
+	return access(HF_FORMAT("/sys/class/net/%s/device", interface), F_OK) == 0 ||
+	       strcmp(card.driver, "bonding") == 0 ||
 	       strcmp(card.driver, "veth") == 0; /* this host is a container itself */
 }
 

@@ -10,6 +10,7 @@
 #include "lbhost/dataplane.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/percpu.h"
+#include "lib/format.h"
 #include "lib/log.h"
 #include "lib/metrics.h"
 #include "lib/version.h"
@@ -36,7 +37,7 @@ static const char *lower(const char *name, char text[64])
 void hf_host_metrics(void *context, FILE *out)
 {
 	const struct hf_host *host = context;
-	char text[64], name[96];
+	char text[64];
 
 	hf_metric_head(out, "holdfast_lbhost_info", HF_METRIC_GAUGE,
 		       "always 1; its label names the version");
@@ -49,13 +50,12 @@ void hf_host_metrics(void *context, FILE *out)
 			hf_metric_value(out, "holdfast_host_dropped_packets_total",
 					hf_host_count(host, i), "reason",
 					lower(counters[i].name + strlen(DROP), text), (char *)NULL);
-	for (int i = 0; i < HF_HOST_COUNTER_END; i++) {
-		if (strncmp(counters[i].name, DROP, strlen(DROP)) == 0)
-			continue;
-		snprintf(name, sizeof(name), "holdfast_host_%s_total",
-			 lower(counters[i].name, text));
-		hf_metric(out, name, HF_METRIC_COUNTER, counters[i].text, hf_host_count(host, i));
-	}
+	for (int i = 0; i < HF_HOST_COUNTER_END; i++)
+		if (strncmp(counters[i].name, DROP, strlen(DROP)) != 0)
+			hf_metric(
+				out,
+				HF_FORMAT("holdfast_host_%s_total", lower(counters[i].name, text)),
+				HF_METRIC_COUNTER, counters[i].text, hf_host_count(host, i));
 }
 
 int hf_host_show_statistics(FILE *out, const char *instance, bool json)

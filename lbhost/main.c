@@ -12,6 +12,7 @@
 #include "lbhost/setup.h"
 #include "lib/address.h"
 #include "lib/daemon/command_line.h"
+#include "lib/format.h"
 #include "lib/log.h"
 #include "lib/packet/base.h"
 
@@ -59,15 +60,11 @@ static void take_node(void *context, const char *text, struct argp_state *state)
 static void take_vip(void *context, const char *text, struct argp_state *state)
 {
 	struct settings *s = context;
-	char first[HF_ADDRESS_TEXT];
-	struct hf_address address;
+	const struct hf_prefix *vips =
+		&s->host.allowed[HF_HOST_VIP][s->host.allowed_count[HF_HOST_VIP]];
 
 	take_prefix(context, HF_HOST_VIP, text, state);
-	snprintf(first, sizeof(first), "%.*s", (int)strcspn(text, "/"), text);
-	if (hf_address_parse(first, &address) == 0 &&
-	    !hf_address_equal(
-		    &address,
-		    &s->host.allowed[HF_HOST_VIP][s->host.allowed_count[HF_HOST_VIP] - 1].address))
+	if (!hf_prefix_is_exact(text, vips))
 		s->with_host_bits = text;
 }
 
@@ -204,12 +201,10 @@ static void take_command(void *context, const char *word, struct argp_state *sta
 
 static void check_mappings(const struct hf_host_settings *s, struct argp_state *state)
 {
-	char text[HF_ADDRESS_TEXT];
-
 	for (uint32_t i = 0; i < s->mapping_count && s->allowed_count[HF_HOST_VIP]; i++)
 		if (!hf_host_allows(s, HF_HOST_VIP, &s->mapping[i].vip))
 			argp_error(state, "--port: no --vip contains %s",
-				   hf_address_format(&s->mapping[i].vip, text));
+				   HF_ADDRESS(&s->mapping[i].vip));
 }
 
 static void check_settings(void *context, struct argp_state *state)

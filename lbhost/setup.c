@@ -83,12 +83,10 @@ static struct record *load_record(const char *instance)
 /* Replaces the file atomically, so that a crash can't leave half of it. */
 static int save_record(const struct record *r)
 {
-	char path[140];
-	FILE *file;
+	const char *path = HF_FORMAT("%s.new", r->path);
+	FILE *file = fopen(path, "we");
 	int err = 0;
 
-	snprintf(path, sizeof(path), "%s.new", r->path);
-	file = fopen(path, "we");
 	for (uint32_t i = 0; file && i < r->count; i++)
 		fprintf(file, "%s %d %d\n", r->change[i].name, r->change[i].former,
 			r->change[i].now);
@@ -195,9 +193,8 @@ static void want(struct record *r, const char *name)
 
 static int keep_setting(struct record *r, const char *interface, const struct rule *rule)
 {
-	char name[NAME_SIZE];
+	const char *name = HF_FORMAT("net/ipv4/conf/%s/%s", interface, rule->name);
 
-	snprintf(name, sizeof(name), "net/ipv4/conf/%s/%s", interface, rule->name);
 	want(r, name);
 	if (!(rule->wrong >> (hf_ipv4_setting(interface, rule->name) & 31) & 1))
 		return 0;
@@ -208,9 +205,8 @@ static int keep_setting(struct record *r, const char *interface, const struct ru
  * again. */
 static int add_clsact(struct record *r, const char *interface)
 {
-	char name[NAME_SIZE];
+	const char *name = HF_FORMAT(CLSACT "%s", interface);
 
-	snprintf(name, sizeof(name), CLSACT "%s", interface);
 	want(r, name);
 	return hf_tc_has_tcx() || find_change(r, name) ? 0 : put_in_force(r, name, true);
 }
@@ -344,10 +340,10 @@ int hf_setup_undo(const char *instance)
 
 static int refuse(const struct hf_prefix *vips, const struct hf_address *address, const char *what)
 {
-	char prefix[HF_ADDRESS_TEXT], text[HF_ADDRESS_TEXT];
+	char prefix[HF_ADDRESS_TEXT];
 
 	hf_error("--vip %s has %s, %s: this host would be cut off; name smaller prefixes of VIPs",
-		 hf_prefix_format(vips, prefix), hf_address_format(address, text), what);
+		 hf_prefix_format(vips, prefix), HF_ADDRESS(address), what);
 	return -EINVAL;
 }
 

@@ -189,21 +189,19 @@ static void look_at_named(struct examination *e, const struct hf_prefix *vip)
 /* Writes the prefixes of a role, with commas, as many as fit. */
 static void list_allowed(struct examination *e, enum hf_host_role role, char *text, size_t size)
 {
-	struct hf_host_prefix key, next;
+	struct hf_host_prefix key;
 	size_t used = 0;
-	int err = bpf_map_get_next_key(e->allowed, NULL, &next);
 
 	text[0] = '\0';
-	while (!err) {
-		struct hf_prefix prefix = { .length = next.length - HF_HOST_FAMILY_BITS };
+	for (int err = bpf_map_get_next_key(e->allowed, NULL, &key); !err;
+	     err = bpf_map_get_next_key(e->allowed, &key, &key)) {
+		struct hf_prefix prefix = { hf_address_of_key(&key.address),
+					    key.length - HF_HOST_FAMILY_BITS };
 		char written[HF_ADDRESS_TEXT];
 
-		key = next;
-		err = bpf_map_get_next_key(e->allowed, &key, &next);
 		if (key.address.family >> 8 != role)
 			continue;
 		prefix.address.family = key.address.family & 255;
-		memcpy(prefix.address.word, key.address.word, sizeof(prefix.address.word));
 		hf_prefix_format(&prefix, written);
 		if (role == HF_HOST_NODE)
 			e->node[prefix.address.family == 6] = hf_vips_sample(&prefix);
