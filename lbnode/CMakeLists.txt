@@ -30,8 +30,7 @@ add_library(lbnode_probes STATIC
     health/probe.c
     health/probe_command.c
     health/probe_http.c
-    health/probe_tcp.c
-    health/probe_udp.c
+    health/probe_socket.c
     health/prober_main.c
     health/prober_process.c)
 target_link_libraries(lbnode_probes PUBLIC lbnode_health holdfast_curl holdfast_daemon resolv)
