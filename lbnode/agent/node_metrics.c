@@ -100,7 +100,19 @@ static const struct hf_health_target *own_check(const struct subject *s)
 	return t && t->mine ? t : NULL;
 }
 
-enum quantity { UP, WEIGHT, DISSENT, FLOWS, LISTED, UNANSWERED, BEGUN, ANSWERED, PACKETS, BYTES };
+enum quantity {
+	UP,
+	WEIGHT,
+	DISSENT,
+	FLOWS,
+	LISTED,
+	UNANSWERED,
+	BEGUN,
+	ANSWERED,
+	PACKETS,
+	BYTES,
+	CHECK_MS
+};
 
 /* A backend's value of a metric; -1: it has none. */
 static int64_t measure_backend(const struct subject *s, enum quantity quantity)
@@ -133,6 +145,9 @@ static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 		return hf_dataplane_backend_traffic(p->dataplane, s->id).packets;
 	case BYTES:
 		return hf_dataplane_backend_traffic(p->dataplane, s->id).bytes;
+	case CHECK_MS:
+		t = own_check(s);
+		return t ? t->took.ms : -1;
 	}
 	return -1;
 }
@@ -167,34 +182,29 @@ static const struct backend_metric {
 	  "packets sent to the backend; one in several pools has them in each", PACKETS },
 	{ "holdfast_backend_bytes_total", HF_METRIC_COUNTER,
 	  "bytes sent to the backend, without the tunnel's headers", BYTES },
+	{ "holdfast_backend_check_seconds", HF_METRIC_GAUGE,
+	  "duration of this node's last check of the backend", CHECK_MS },
 };
 
-/* Puts one metric of one backend. */
-typedef void (*put_backend)(FILE *out, const void *metric, const struct subject *subject);
-
-static void put_count(FILE *out, const void *metric, const struct subject *s)
+static void put_backend(FILE *out, const struct backend_metric *m, const struct subject *s)
 {
-	const struct backend_metric *m = metric;
 	const int64_t value = measure_backend(s, m->quantity);
 
-	if (value != -1)
+	if (value == -1)
+		return;
+	if (m->quantity == CHECK_MS)
+		hf_metric_seconds(out, m->name, (double)value / 1000, "pool", s->pool->name,
+				  "backend", s->backend->member.name, (char *)NULL);
+	else
 		hf_metric_value(out, m->name, value, "pool", s->pool->name, "backend",
 				s->backend->member.name, (char *)NULL);
 }
 
-static void put_check_time(FILE *out, const void *name, const struct subject *s)
-{
-	const struct hf_health_target *t = own_check(s);
-
-	if (t)
-		hf_metric_seconds(out, name, (double)t->took.ms / 1000, "pool", s->pool->name,
-				  "backend", s->backend->member.name, (char *)NULL);
-}
-
-static void put_each(const struct hf_parts *p, FILE *out, put_backend put, const void *metric)
+static void put_backends(const struct hf_parts *p, const struct backend_metric *metric, FILE *out)
 {
 	const struct hf_plan *plan = hf_planner_plan(p->planner);
 
+	hf_metric_head(out, metric->name, metric->type, metric->text);
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
 		const struct hf_plan_pool *pool = &plan->pools[i];
 
@@ -202,24 +212,9 @@ static void put_each(const struct hf_parts *p, FILE *out, put_backend put, const
 			const struct hf_usable *backend = &pool->backends[j];
 			const uint16_t id = hf_backends_id(p->backends, backend->member.identity);
 
-			put(out, metric, &(struct subject){ p, pool->config, backend, id });
+			put_backend(out, metric, &(struct subject){ p, pool->config, backend, id });
 		}
 	}
-}
-
-static void put_backends(const struct hf_parts *p, FILE *out)
-{
-	static const char check_time[] = "holdfast_backend_check_seconds";
-
-	for (size_t i = 0; i < sizeof(backend_metrics) / sizeof(backend_metrics[0]); i++) {
-		const struct backend_metric *metric = &backend_metrics[i];
-
-		hf_metric_head(out, metric->name, metric->type, metric->text);
-		put_each(p, out, put_count, metric);
-	}
-	hf_metric_head(out, check_time, HF_METRIC_GAUGE,
-		       "duration of this node's last check of the backend");
-	put_each(p, out, put_check_time, check_time);
 }
 
 static void put_interfaces(const struct hf_interfaces *all, FILE *out)
@@ -369,7 +364,8 @@ static void put_all(void *context, FILE *out)
 	put_services(p->forwarding->pools, p->dataplane, hf_planner_plan(p->planner)->config, out);
 	put_reach(&p->vip_probes->silence, hf_planner_plan(p->planner)->config, out);
 	put_pools(hf_planner_plan(p->planner), out);
-	put_backends(p, out);
+	for (size_t i = 0; i < sizeof(backend_metrics) / sizeof(backend_metrics[0]); i++)
+		put_backends(p, &backend_metrics[i], out);
 	put_health(hf_health_counters(p->health), hf_planner_count(p->planner), out);
 }
 
