@@ -44,6 +44,7 @@ int hf_ahead_open(struct hf_parts *p)
 	if (!p->ahead)
 		return -ENOMEM;
 	p->ahead->parts = p;
+	p->ahead->work.data = p->ahead;
 	return 0;
 }
 
@@ -89,16 +90,6 @@ void hf_ahead_end(struct hf_ahead *a)
 		waiters[i].retry(waiters[i].context);
 }
 
-/* Does the work in a thread, or here if there can be none. */
-static void start_work(struct hf_ahead *a, uv_work_cb work, uv_after_work_cb done)
-{
-	a->work.data = a;
-	if (uv_queue_work(a->parts->loop, &a->work, work, done) == 0)
-		return;
-	work(&a->work);
-	done(&a->work, 0);
-}
-
 static void read_config(uv_work_t *work)
 {
 	struct hf_ahead *a = work->data;
@@ -127,7 +118,7 @@ void hf_ahead_read(struct hf_ahead *a, const char *path,
 	a->config = NULL;
 	a->read = done;
 	a->context = context;
-	start_work(a, read_config, on_config_read);
+	uv_queue_work(a->parts->loop, &a->work, read_config, on_config_read);
 }
 
 static void choose_missing(uv_work_t *work)
@@ -160,7 +151,7 @@ void hf_ahead_choose(struct hf_ahead *a, const struct hf_plan *plan, void (*done
 	a->context = context;
 	a->choices = count ? hf_choices_new(count) : NULL;
 	if (a->choices)
-		start_work(a, choose_missing, on_choices_made);
+		uv_queue_work(a->parts->loop, &a->work, choose_missing, on_choices_made);
 	else
 		done(context);
 }

@@ -11,8 +11,8 @@
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/vip_probes.h"
 #include "lbnode/bpf/probe_types.h"
-#include "lbnode/bpf/service_table.h"
 #include "lbnode/control/answers.h"
+#include "lbnode/control/naming.h"
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lib/sockaddr.h"
@@ -218,8 +218,7 @@ static const struct hf_config_service *find_goal(const struct hf_parts *p,
 	const struct hf_config *config = hf_planner_plan(p->planner)->config;
 	const struct hf_pools *pools = p->forwarding->pools;
 	const struct hf_service *cell =
-		hf_service_anyhow(pools->services, goal->address.word, goal->address.family,
-				  htons(goal->port), goal->protocol);
+		hf_find_service(pools, &goal->address, goal->port, goal->protocol);
 
 	for (uint32_t i = 0; cell && i < config->service_count; i++) {
 		const struct hf_service *known = hf_pools_service_of(pools, &config->services[i]);

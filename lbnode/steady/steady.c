@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lib/format.h"
 #include "lib/log.h"
 
 #define SILENCE 3 /* questions without an answer, since one may get lost */
@@ -41,13 +42,10 @@ struct hf_hop *hf_steady_find(struct hf_steady *s, const struct hf_address *addr
 
 static void log_move(const struct hf_hop *hop, const char *what, const char *why)
 {
-	char text[HF_ADDRESS_TEXT];
-
-	hf_address_format(&hop->address, text);
 	if (hop->is_vip)
-		hf_notice("%s VIP %s: %s", what, text, why);
+		hf_notice("%s VIP %s: %s", what, HF_ADDRESS(&hop->address), why);
 	else
-		hf_debug("%s next hop %s: %s", what, text, why);
+		hf_debug("%s next hop %s: %s", what, HF_ADDRESS(&hop->address), why);
 }
 
 static void let_go(struct hf_steady *s, struct hf_hop *hop, const char *why, struct hf_ms now)
@@ -224,14 +222,13 @@ void hf_steady_hear(struct hf_steady *s, enum hf_neighbour_kind kind, uint32_t i
 
 static void take(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
 {
-	char text[HF_ADDRESS_TEXT];
 	int err = s->output->hold(s->context, hop, s->life);
 
 	hop->due = HF_MS(now.ms + ANNOUNCE.ms);
 	hop->silence = 0;
 	if (err) {
 		hf_warning("can't hold %s %s: %s", hop->is_vip ? "VIP" : "next hop",
-			   hf_address_format(&hop->address, text), strerror(-err));
+			   HF_ADDRESS(&hop->address), strerror(-err));
 		return;
 	}
 	log_move(hop, "holding",
