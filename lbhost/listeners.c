@@ -26,10 +26,10 @@ struct ports {
 	uint32_t count;
 };
 
-static bool is_hosts_own(const struct protocol *p, uint16_t port)
+static bool has_port(const uint16_t *ports, size_t count, uint16_t port)
 {
-	for (uint32_t i = 0; i < sizeof(p->own) / sizeof(p->own[0]); i++)
-		if (p->own[i] == port)
+	for (size_t i = 0; i < count; i++)
+		if (ports[i] == port)
 			return true;
 	return false;
 }
@@ -40,10 +40,7 @@ static void add_port(void *context, const struct hf_address *address, uint16_t p
 
 	(void)address;
 	(void)is_udp;
-	for (uint32_t i = 0; i < ports->count; i++)
-		if (ports->port[i] == port)
-			return;
-	if (ports->count < PORTS_MOST)
+	if (ports->count < PORTS_MOST && !has_port(ports->port, ports->count, port))
 		ports->port[ports->count++] = port;
 }
 
@@ -57,7 +54,8 @@ static void read_listeners(const struct protocol *p, const struct hf_prefix *vip
 		HF_CLOSED_FILE FILE *file = fopen(p->files[i], "re");
 
 		while (hf_proc_socket_next(file, &s))
-			if (s.state == p->state && !is_hosts_own(p, s.port) &&
+			if (s.state == p->state &&
+			    !has_port(p->own, sizeof(p->own) / sizeof(p->own[0]), s.port) &&
 			    (hf_vips_is_any(&s.own) || hf_prefix_contains(vips, &s.own)))
 				take(context, &s.own, s.port, p->state == TCP_CLOSE);
 	}
@@ -96,10 +94,7 @@ bool hf_listeners_have(const struct hf_prefix *vips, uint16_t port, bool is_udp)
 	struct ports ports = { .count = 0 };
 
 	read_listeners(&protocols[is_udp], vips, add_port, &ports);
-	for (uint32_t k = 0; k < ports.count; k++)
-		if (ports.port[k] == port)
-			return true;
-	return false;
+	return has_port(ports.port, ports.count, port);
 }
 
 bool hf_listeners_find(uint32_t family, uint16_t port, struct hf_address *address)

@@ -18,6 +18,7 @@
 
 /* What the host has for a service. */
 struct listening {
+	struct hf_service_history *service;
 	struct hf_address address; /* where it must listen */
 	struct hf_address elsewhere;
 	bool is_there, is_full;
@@ -26,20 +27,18 @@ struct listening {
 };
 
 struct listener_dump {
-	struct hf_results *results;
 	uint16_t protocol;
 	uint32_t count;
-	uint16_t index[HF_RESULTS_SERVICES];
 	struct listening found[HF_RESULTS_SERVICES];
 };
 
-static void add_wanted(struct listener_dump *dump, uint32_t index, const struct hf_host_settings *s)
+static void add_wanted(struct listener_dump *dump, struct hf_service_history *service,
+		       const struct hf_host_settings *s)
 {
-	struct hf_service_report *report = &dump->results->service[index].report;
-	struct listening *l = &dump->found[dump->count];
+	struct hf_service_report *report = &service->report;
+	struct listening *l = &dump->found[dump->count++];
 
-	dump->index[dump->count++] = index;
-	*l = (struct listening){ .address = report->key.vip };
+	*l = (struct listening){ service, .address = report->key.vip };
 	report->own_port = report->key.port;
 	for (const struct hf_host_mapping *m = s->mapping; m < s->mapping + s->mapping_count; m++)
 		if (m->port == report->key.port && hf_mapping_has(m, dump->protocol) &&
@@ -64,7 +63,7 @@ static bool take_listening(void *context, const struct hf_socket *socket)
 	for (uint32_t i = 0; i < dump->count; i++) {
 		struct listening *l = &dump->found[i];
 
-		if (dump->results->service[dump->index[i]].report.own_port != socket->port)
+		if (l->service->report.own_port != socket->port)
 			continue;
 		if (!takes_address(socket, &l->address)) {
 			l->elsewhere = socket->own;
@@ -117,17 +116,16 @@ void hf_listeners_note(struct hf_results *results, const struct hf_host_settings
 	static struct listener_dump dump;
 
 	for (int is_udp = 0; is_udp < 2; is_udp++) {
-		dump.results = results;
 		dump.protocol = is_udp ? IPPROTO_UDP : IPPROTO_TCP;
 		dump.count = 0;
 		for (uint32_t i = 0; i < HF_RESULTS_SERVICES; i++)
 			if (results->key[i].protocol == dump.protocol)
-				add_wanted(&dump, i, settings);
+				add_wanted(&dump, &results->service[i], settings);
 		if (!dump.count ||
 		    hf_sockets_each(dump.protocol, HF_LISTENING, take_listening, &dump))
 			continue;
 		for (uint32_t i = 0; i < dump.count; i++)
-			note_listening(&results->service[dump.index[i]], &dump.found[i], now);
+			note_listening(dump.found[i].service, &dump.found[i], now);
 	}
 }
 
