@@ -43,7 +43,7 @@ static uint64_t score(uint64_t node, uint64_t key)
 
 uint32_t hf_checkers(const uint64_t *nodes, uint32_t count, uint64_t key, uint64_t out[HF_CHECKERS])
 {
-	uint64_t scores[HF_CHECKERS];
+	uint64_t scores[HF_CHECKERS + 1], best[HF_CHECKERS + 1]; /* the last one has dropped out */
 	uint32_t found = 0;
 
 	for (uint32_t i = 0; i < count; i++) {
@@ -51,16 +51,13 @@ uint32_t hf_checkers(const uint64_t *nodes, uint32_t count, uint64_t key, uint64
 		uint32_t at = found < HF_CHECKERS ? found++ : HF_CHECKERS;
 
 		for (; at && mine > scores[at - 1]; at--) {
-			if (at == HF_CHECKERS)
-				continue;
 			scores[at] = scores[at - 1];
-			out[at] = out[at - 1];
+			best[at] = best[at - 1];
 		}
-		if (at == HF_CHECKERS)
-			continue;
 		scores[at] = mine;
-		out[at] = nodes[i];
+		best[at] = nodes[i];
 	}
+	memcpy(out, best, found * sizeof(*out));
 	return found;
 }
 

@@ -193,16 +193,14 @@ static bool is_in_panic(const struct hf_usable *usable, const struct hf_pool_mem
 	uint32_t down = 0, candidates = 0;
 	bool panics;
 
-	for (uint32_t i = 0; i < pool->count; i++) {
+	for (uint32_t i = 0; since && i < pool->count; i++) {
 		if (hf_usable_is_out(&usable[i]) || usable[i].member.is_backup)
 			continue;
 		candidates++;
 		/* One that has joined did not go down. */
 		if (usable[i].state != HF_USABLE_DOWN || hf_verdict_is_awaited(&usable[i].verdict))
 			continue;
-		if (since)
-			since[down] = usable[i].verdict.since.tenths;
-		down++;
+		since[down++] = usable[i].verdict.since.tenths;
 	}
 	panics = since && (uint64_t)most_at_once(since, down) * 100 >
 				  (uint64_t)candidates * pool->config->panic_threshold;
