@@ -191,6 +191,7 @@ add_library(lbnode_control STATIC
     control/past.c
     control/probing.c
     control/reload_answers.c
+    control/scratch.c
     control/staging.c
     control/test_run.c
     control/tracing.c)

@@ -14,6 +14,7 @@
 #include "lbnode/control/overrides.h"
 #include "lbnode/control/probing.h"
 #include "lbnode/control/reload_answers.h"
+#include "lbnode/control/scratch.h"
 #include "lbnode/control/tracing.h"
 #include "lib/socket/server.h"
 
@@ -58,6 +59,7 @@ static bool take_command(void *context, struct hf_connection *from, const Protob
 	struct hf_control *c = context;
 	struct hf_parts *p = c->parts;
 
+	hf_scratch_clear();
 	switch (message->body_case) {
 	case HOLDFAST__TO_NODE__BODY_DRAIN:
 		return set_draining(p, true, message->drain->author, message->drain->reason, from);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lbnode/control/answers.h"
+#include "lbnode/control/scratch.h"
 #include "lbnode/health/checking.h"
 #include "lbnode/plan/plan.h"
 #include "lib/log.h"
@@ -116,23 +117,16 @@ bool hf_overrides_answer(const struct hf_plan *plan, const struct hf_health *hea
 			 struct hf_connection *to)
 {
 	Holdfast__Overrides body = HOLDFAST__OVERRIDES__INIT;
-	Holdfast__OverrideState states[PAGE], *list[PAGE];
-	struct hf_override overrides[PAGE];
+	struct hf_override overrides[PAGE], *o = overrides;
 	const struct hf_notice *notice;
-	uint32_t index = 0, count = 0;
+	uint32_t index = 0;
 	uint64_t cursor = 0;
 
-	while (count < PAGE && (notice = hf_board_next(hf_health_board(health), &cursor))) {
-		if (!hf_override_read(notice, &overrides[count]) ||
-		    overrides[count].action == HF_OVERRIDE_NONE || index++ < from)
-			continue;
-		holdfast__override_state__init(&states[count]);
-		hf_overrides_fill(plan, health, &overrides[count], &states[count]);
-		list[count] = &states[count];
-		count++;
-	}
-	body.overrides = list;
-	body.n_overrides = count;
-	body.next = count == PAGE ? from + PAGE : 0;
+	while (body.n_overrides < PAGE &&
+	       (notice = hf_board_next(hf_health_board(health), &cursor)))
+		if (hf_override_read(notice, o) && o->action != HF_OVERRIDE_NONE && index++ >= from)
+			hf_overrides_fill(plan, health, o++,
+					  HF_APPEND(&body, overrides, HF_NEW(override_state)));
+	body.next = body.n_overrides == PAGE ? from + PAGE : 0;
 	return hf_connection_send(to, HF_ANSWER(OVERRIDES, overrides, &body)) == 0;
 }

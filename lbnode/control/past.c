@@ -4,6 +4,7 @@
 #include "lbnode/agent/past_rates.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/control/answers.h"
+#include "lbnode/control/scratch.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/plan/plan.h"
@@ -12,26 +13,21 @@
 
 #define PAGE 100 /* entries: a quarter of a packet */
 
-/* Storage of a page, too large for a stack. */
 static struct {
-	Holdfast__PastRates entries[PAGE], *list[PAGE];
-	uint32_t rates[PAGE][HF_PAST_RATES];
-	char addresses[PAGE][HF_ADDRESS_TEXT], protocols[PAGE][HF_PROTOCOL_TEXT];
-	uint32_t from, index, count; /* the first entry to send, the next one, how many are here */
+	Holdfast__Past *body;
+	uint32_t from, index; /* the first entry to send, and the next one */
 } page;
 
 /* Returns the next entry, if it is on this page, otherwise NULL. `past` may be NULL. */
 static Holdfast__PastRates *add_entry(const struct hf_past *past)
 {
-	uint32_t at = page.count;
-	Holdfast__PastRates *to = &page.entries[at % PAGE];
+	Holdfast__PastRates *to;
 
-	if (page.index++ < page.from || at == PAGE)
+	if (page.index++ < page.from || page.body->n_rates == PAGE)
 		return NULL;
-	holdfast__past_rates__init(to);
-	to->packets = page.rates[at];
-	to->n_packets = past ? hf_past_read(past, page.rates[at]) : 0;
-	page.list[page.count++] = to;
+	to = HF_APPEND(page.body, rates, HF_NEW(past_rates));
+	to->packets = hf_scratch(HF_PAST_RATES * sizeof(*to->packets));
+	to->n_packets = past ? hf_past_read(past, to->packets) : 0;
 	return to;
 }
 
@@ -43,9 +39,8 @@ static void add_service_rates(const struct hf_past_rates *past, const struct hf_
 
 	if (!to)
 		return;
-	to->address = (char *)hf_vips_format(&service->vips, page.addresses[page.count - 1]);
-	to->protocol =
-		(char *)hf_protocol_format(service->protocol, page.protocols[page.count - 1]);
+	to->address = HF_TEXT_BY(hf_vips_format, &service->vips);
+	to->protocol = (char *)hf_protocol_format(service->protocol, hf_scratch(HF_PROTOCOL_TEXT));
 	to->port = service->port;
 	if (service->port && service->last_port != service->port)
 		to->last_port = service->last_port;
@@ -68,18 +63,16 @@ static void add_pool_rates(const struct hf_past_rates *past, const struct hf_bac
 
 bool hf_past_answer(const struct hf_parts *p, uint32_t from, struct hf_connection *to)
 {
-	Holdfast__Past body = HOLDFAST__PAST__INIT;
+	Holdfast__Past *body = page.body = HF_NEW(past);
 	const struct hf_plan *plan = hf_planner_plan(p->planner);
 
 	page.from = from;
-	page.index = page.count = 0;
+	page.index = 0;
 	add_entry(&p->past->node);
 	for (uint32_t i = 0; i < plan->config->service_count; i++)
 		add_service_rates(p->past, p->forwarding->pools, &plan->config->services[i]);
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
 		add_pool_rates(p->past, p->backends, &plan->pools[i]);
-	body.rates = page.list;
-	body.n_rates = page.count;
-	body.next = from + page.count < page.index ? from + page.count : 0;
-	return hf_connection_send(to, HF_ANSWER(PAST, past, &body)) == 0;
+	body->next = from + body->n_rates < page.index ? from + body->n_rates : 0;
+	return hf_connection_send(to, HF_ANSWER(PAST, past, body)) == 0;
 }

@@ -13,22 +13,13 @@
 #include "lbnode/bpf/probe_types.h"
 #include "lbnode/control/answers.h"
 #include "lbnode/control/naming.h"
+#include "lbnode/control/scratch.h"
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lib/sockaddr.h"
 
 #define SESSION_MS 10000
 #define PROBES	   16 /* to each router */
-
-/* What an answer points to. */
-static struct {
-	Holdfast__ProbedRouter routers[HF_ROUTERS_MAX], *router_list[HF_ROUTERS_MAX];
-	char router_addresses[HF_ROUTERS_MAX][HF_ADDRESS_TEXT];
-	char interfaces[HF_ROUTERS_MAX][IF_NAMESIZE];
-	Holdfast__ProbeArrival arrivals[HF_PROBES_BY_HAND], *arrival_list[HF_PROBES_BY_HAND];
-	Holdfast__ProbedBackend backends[HF_PROBING_BACKENDS], *backend_list[HF_PROBING_BACKENDS];
-	char addresses[HF_PROBING_BACKENDS][HF_ADDRESS_TEXT];
-} probed;
 
 static void settle_backend(struct hf_probing_backend *b, int error)
 {
@@ -133,34 +124,28 @@ static void fill_routers(const struct hf_probing *g, const struct hf_probe_goal 
 		hf_vip_probes_routers(g->parts->vip_probes, goal->address.family);
 
 	for (uint32_t i = 0; i < all->count; i++) {
-		Holdfast__ProbedRouter *out = probed.router_list[i] = &probed.routers[i];
+		Holdfast__ProbedRouter *out = HF_APPEND(to, routers, HF_NEW(probed_router));
 
-		holdfast__probed_router__init(out);
-		out->address =
-			(char *)hf_address_format(&all->route[i].via, probed.router_addresses[i]);
-		if (if_indextoname(all->route[i].ifindex, probed.interfaces[i]))
-			out->interface = probed.interfaces[i];
+		out->address = HF_TEXT_BY(hf_address_format, &all->route[i].via);
+		out->interface =
+			if_indextoname(all->route[i].ifindex, hf_scratch(IF_NAMESIZE)) ?: "";
 		out->sent = g->routers_sent >> i & 1 ? PROBES : 0;
 		out->control = hf_vip_probes_pass(all, i, goal->protocol);
 	}
-	to->routers = probed.router_list;
-	to->n_routers = all->count;
 }
 
 static void fill_probe_arrivals(const struct hf_probing *g, Holdfast__Probed *to)
 {
 	const struct hf_vip_probe *all = g->parts->vip_probes->by_hand.probe;
 
-	to->arrivals = probed.arrival_list;
 	for (const struct hf_vip_probe *probe = all; probe < all + HF_PROBES_BY_HAND; probe++) {
-		Holdfast__ProbeArrival *out = &probed.arrivals[to->n_arrivals];
+		Holdfast__ProbeArrival *out;
 
 		if (probe->session != g->session)
 			continue;
-		holdfast__probe_arrival__init(out);
+		out = HF_APPEND(to, arrivals, HF_NEW(probe_arrival));
 		out->sender = probe->sender;
 		out->router = probe->router;
-		to->arrivals[to->n_arrivals++] = out;
 	}
 }
 
@@ -190,7 +175,7 @@ static bool fill_probed_backends(struct hf_probing *g, const struct hf_plan_pool
 				 uint32_t from, Holdfast__Probed *to)
 {
 	for (uint32_t i = 0; i < g->count; i++) {
-		Holdfast__ProbedBackend *out = probed.backend_list[i] = &probed.backends[i];
+		Holdfast__ProbedBackend *out = HF_NEW(probed_backend);
 		const struct hf_usable *backend;
 
 		if ((uint64_t)from + i >= pool->backend_count)
@@ -198,15 +183,11 @@ static bool fill_probed_backends(struct hf_probing *g, const struct hf_plan_pool
 		backend = &pool->backends[from + i];
 		if (backend->member.identity != g->backend[i].identity)
 			return false;
-		holdfast__probed_backend__init(out);
 		out->name = (char *)backend->member.name;
-		out->address =
-			(char *)hf_address_format(&backend->member.address, probed.addresses[i]);
+		out->address = HF_TEXT_BY(hf_address_format, &backend->member.address);
 		out->state = (char *)hf_usable_state_name(backend->state);
-		fill_result(&g->backend[i], out);
+		fill_result(&g->backend[i], HF_APPEND(to, backends, out));
 	}
-	to->backends = probed.backend_list;
-	to->n_backends = g->count;
 	to->next = from + g->count < pool->backend_count ? from + g->count : 0;
 	return true;
 }
@@ -258,7 +239,10 @@ static const char *run_probe_ask(struct hf_probing *g, const Holdfast__ProbeAsk 
 	to->pool = (char *)pool->config->name;
 	fill_routers(g, &goal, to);
 	fill_probe_arrivals(g, to);
-	return fill_probed_backends(g, pool, ask->from, to) ? "" : "the pool has changed meanwhile";
+	if (fill_probed_backends(g, pool, ask->from, to))
+		return "";
+	to->n_backends = 0;
+	return "the pool has changed meanwhile";
 }
 
 bool hf_probing_answer(struct hf_probing *g, const Holdfast__ProbeAsk *ask,

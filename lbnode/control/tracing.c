@@ -12,6 +12,7 @@
 #include "lbnode/bpf/outcome.h"
 #include "lbnode/control/answers.h"
 #include "lbnode/control/naming.h"
+#include "lbnode/control/scratch.h"
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/dataplane/tracer.h"
@@ -22,22 +23,17 @@
 #define PAGE	   100 /* packets in an answer: half of what it has room for */
 #define KIND_TEXT  48
 
-/* Storage of an answer, too large for a stack. */
-static struct {
-	Holdfast__TracedPacket packets[PAGE], *list[PAGE];
-	struct hf_traced traced[PAGE];
-	char interfaces[PAGE][IF_NAMESIZE], kinds[PAGE][KIND_TEXT], backends[PAGE][HF_BACKEND_NAME];
-	char names[HF_COUNTER_END][HF_COUNTER_NAME];
-	char *counters[PAGE][HF_COUNTER_END];
+struct traced_page {
+	struct hf_traced *traced;
 	uint32_t count;
-	int64_t to_wall_ns; /* from the data plane's clock */
-} page;
+};
 
 static bool keep_traced(void *context, const struct hf_traced *packet)
 {
-	(void)context;
-	page.traced[page.count++] = *packet;
-	return page.count < PAGE;
+	struct traced_page *page = context;
+
+	page->traced[page->count++] = *packet;
+	return page->count < PAGE;
 }
 
 /* Writes them as tcpdump does. */
@@ -141,17 +137,8 @@ static enum hf_packet_fate find_fate(enum hf_counter counted)
 	}
 }
 
-static void name_counters(const struct hf_traced *t, uint32_t i, Holdfast__TracedPacket *to)
-{
-	to->counters = page.counters[i];
-	for (uint32_t c = 0; c < HF_COUNTER_END; c++)
-		if (t->counters >> c & 1)
-			to->counters[to->n_counters++] =
-				(char *)hf_counter_name(hf_counter_info[c].name, page.names[c]);
-}
-
 static void fill_way(const struct hf_plan *plan, const struct hf_pools *pools,
-		     const struct hf_traced *t, uint32_t i, Holdfast__TracedPacket *to)
+		     const struct hf_traced *t, Holdfast__TracedPacket *to)
 {
 	const struct hf_packet *packet = &t->packet;
 	enum hf_counter counted = hf_counted_as((struct hf_outcome){ t->outcome });
@@ -170,26 +157,22 @@ static void fill_way(const struct hf_plan *plan, const struct hf_pools *pools,
 	to->to.data = (uint8_t *)t->to;
 	to->to.len = hf_address_length(end.family);
 	to->to_backend = (char *)hf_name_backend_at(plan, &end, hf_name_pool(pools, service),
-						    page.backends[i]);
+						    hf_scratch(HF_BACKEND_NAME));
 }
 
-static void fill_packet(const struct hf_plan *plan, const struct hf_pools *pools, uint32_t i)
+static void fill_packet(const struct hf_plan *plan, const struct hf_pools *pools,
+			struct hf_traced *t, int64_t to_wall_ns, Holdfast__TracedPacket *to)
 {
-	struct hf_traced *t = &page.traced[i];
-	Holdfast__TracedPacket *to = page.list[i] = &page.packets[i];
-
-	holdfast__traced_packet__init(to);
-	to->at_us = ((int64_t)t->time + page.to_wall_ns) / 1000;
-	if (if_indextoname(t->ifindex, page.interfaces[i]))
-		to->interface = page.interfaces[i];
+	to->at_us = ((int64_t)t->time + to_wall_ns) / 1000;
+	to->interface = if_indextoname(t->ifindex, hf_scratch(IF_NAMESIZE)) ?: "";
 	to->source.data = (uint8_t *)t->packet.source;
 	to->destination.data = (uint8_t *)t->packet.destination;
 	to->source.len = to->destination.len = hf_address_length(t->packet.family);
 	to->source_port = ntohs(t->packet.source_port);
 	to->destination_port = ntohs(t->packet.destination_port);
 	to->protocol = t->packet.protocol;
-	write_kind(t, page.kinds[i]);
-	to->kind = page.kinds[i];
+	to->kind = hf_scratch(KIND_TEXT);
+	write_kind(t, to->kind);
 	to->length = t->glance.length;
 	to->frame.data = t->head;
 	to->frame.len = t->has_head;
@@ -198,8 +181,12 @@ static void fill_packet(const struct hf_plan *plan, const struct hf_pools *pools
 		to->connection_id.data = t->quic_id;
 		to->connection_id.len = sizeof(t->quic_id);
 	}
-	name_counters(t, i, to);
-	fill_way(plan, pools, t, i, to);
+	for (uint32_t c = 0; c < HF_COUNTER_END; c++)
+		if (t->counters >> c & 1)
+			HF_APPEND(to, counters,
+				  (char *)hf_counter_name(hf_counter_info[c].name,
+							  hf_scratch(HF_COUNTER_NAME)));
+	fill_way(plan, pools, t, to);
 }
 
 static int64_t clocks_apart(void)
@@ -269,22 +256,21 @@ bool hf_tracing_answer(struct hf_tracing *tracing, const Holdfast__TraceAsk *ask
 		       struct hf_connection *to)
 {
 	Holdfast__Trace body = HOLDFAST__TRACE__INIT;
+	struct traced_page page = { hf_scratch(PAGE * sizeof(*page.traced)), 0 };
+	const int64_t to_wall_ns = clocks_apart();
 
 	body.error = (char *)watch(tracing, ask);
-	page.count = 0;
 	if (!body.error[0]) {
-		hf_tracer_take(tracing->tracer, keep_traced, NULL);
+		hf_tracer_take(tracing->tracer, keep_traced, &page);
 		body.missed = hf_tracer_missed(tracing->tracer);
 		uv_timer_start(&tracing->silence, on_silence, SILENCE_MS, 0);
 		if (ask->end)
 			end_tracing(tracing);
 	}
-	page.to_wall_ns = clocks_apart();
 	for (uint32_t i = 0; i < page.count; i++)
 		fill_packet(hf_planner_plan(tracing->parts->planner),
-			    tracing->parts->forwarding->pools, i);
-	body.packets = page.list;
-	body.n_packets = page.count;
+			    tracing->parts->forwarding->pools, &page.traced[i], to_wall_ns,
+			    HF_APPEND(&body, packets, HF_NEW(traced_packet)));
 	body.more = page.count == PAGE;
 	return hf_connection_send(to, HF_ANSWER(TRACE, trace, &body)) == 0;
 }

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/control/scratch.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static uint64_t words[1 << 18]; /* 2 MB: several times what the largest page takes */
+static size_t used;
+
+void hf_scratch_clear(void)
+{
+	used = 0;
+}
+
+void *hf_scratch(size_t size)
+{
+	void *start = words + used;
+
+	used += (size + sizeof(words[0]) - 1) / sizeof(words[0]);
+	if (used > sizeof(words) / sizeof(words[0]))
+		abort();
+	return start;
+}
+
+char *hf_scratch_copy(const char *text)
+{
+	return memcpy(hf_scratch(strlen(text) + 1), text, strlen(text) + 1);
+}
+
+void *hf_scratch_message(const ProtobufCMessageDescriptor *type)
+{
+	void *message = hf_scratch(type->sizeof_message);
+
+	protobuf_c_message_init(type, message);
+	return message;
+}
+
+/* A list is full when its length is a power of two. */
+void *hf_scratch_grow(void *list, size_t count)
+{
+	if (!count)
+		return hf_scratch(sizeof(void *));
+	if (count & (count - 1))
+		return list;
+	return memcpy(hf_scratch(2 * count * sizeof(void *)), list, count * sizeof(void *));
+}
