@@ -9,12 +9,14 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lbhost/cleanup.h"
 #include "lbhost/local_route.h"
 #include "lbhost/uppers.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/cls_bpf.h"
 #include "lib/bpf/tc_filter.h"
 #include "lib/daemon/preflight.h"
+#include "lib/format.h"
 #include "lib/ipv4_setting.h"
 #include "lib/log.h"
 #include "lib/next_hop.h"
@@ -65,7 +67,7 @@ static struct record *load_record(const char *instance)
 	static struct record record;
 	struct record *r = &record;
 	struct change *c = r->change;
-	FILE *file;
+	HF_CLOSED_FILE FILE *file = NULL;
 
 	r->count = 0;
 	snprintf(r->path, sizeof(r->path), HF_RUN_DIRECTORY "/lbhost-%s.setup", instance);
@@ -75,20 +77,16 @@ static struct record *load_record(const char *instance)
 		c->is_wanted = false;
 		c = &r->change[++r->count];
 	}
-	if (file)
-		fclose(file);
 	return r;
 }
 
 /* Replaces the file atomically, so that a crash can't leave half of it. */
 static int save_record(const struct record *r)
 {
-	char path[140];
-	FILE *file;
+	const char *path = HF_FORMAT("%s.new", r->path);
+	FILE *file = fopen(path, "we");
 	int err = 0;
 
-	snprintf(path, sizeof(path), "%s.new", r->path);
-	file = fopen(path, "we");
 	for (uint32_t i = 0; file && i < r->count; i++)
 		fprintf(file, "%s %d %d\n", r->change[i].name, r->change[i].former,
 			r->change[i].now);
@@ -111,20 +109,15 @@ static struct change *find_change(struct record *r, const char *name)
 /* Returns the former value, or a negative errno. */
 static int set_sysctl(const char *name, int value)
 {
-	char path[NAME_SIZE + 16], text[16] = "";
-	int fd, length, former = -EIO;
+	HF_CLOSED int fd = open(HF_FORMAT("/proc/sys/%s", name), O_RDWR | O_CLOEXEC);
+	char text[16] = "";
+	int length, former;
 
-	snprintf(path, sizeof(path), "/proc/sys/%s", name);
-	fd = open(path, O_RDWR | O_CLOEXEC);
 	if (fd < 0)
 		return -errno;
-	if (pread(fd, text, sizeof(text) - 1, 0) > 0)
-		former = atoi(text);
+	former = pread(fd, text, sizeof(text) - 1, 0) > 0 ? atoi(text) : -EIO;
 	length = snprintf(text, sizeof(text), "%d\n", value);
-	if (former >= 0 && former != value && pwrite(fd, text, length, 0) < 0)
-		former = -errno;
-	close(fd);
-	return former;
+	return former >= 0 && former != value && pwrite(fd, text, length, 0) < 0 ? -errno : former;
 }
 
 static bool is_sysctl(const char *name)
@@ -200,9 +193,8 @@ static void want(struct record *r, const char *name)
 
 static int keep_setting(struct record *r, const char *interface, const struct rule *rule)
 {
-	char name[NAME_SIZE];
+	const char *name = HF_FORMAT("net/ipv4/conf/%s/%s", interface, rule->name);
 
-	snprintf(name, sizeof(name), "net/ipv4/conf/%s/%s", interface, rule->name);
 	want(r, name);
 	if (!(rule->wrong >> (hf_ipv4_setting(interface, rule->name) & 31) & 1))
 		return 0;
@@ -213,9 +205,8 @@ static int keep_setting(struct record *r, const char *interface, const struct ru
  * again. */
 static int add_clsact(struct record *r, const char *interface)
 {
-	char name[NAME_SIZE];
+	const char *name = HF_FORMAT(CLSACT "%s", interface);
 
-	snprintf(name, sizeof(name), CLSACT "%s", interface);
 	want(r, name);
 	return hf_tc_has_tcx() || find_change(r, name) ? 0 : put_in_force(r, name, true);
 }
@@ -349,10 +340,10 @@ int hf_setup_undo(const char *instance)
 
 static int refuse(const struct hf_prefix *vips, const struct hf_address *address, const char *what)
 {
-	char prefix[HF_ADDRESS_TEXT], text[HF_ADDRESS_TEXT];
+	char prefix[HF_ADDRESS_TEXT];
 
 	hf_error("--vip %s has %s, %s: this host would be cut off; name smaller prefixes of VIPs",
-		 hf_prefix_format(vips, prefix), hf_address_format(address, text), what);
+		 hf_prefix_format(vips, prefix), HF_ADDRESS(address), what);
 	return -EINVAL;
 }
 
@@ -360,17 +351,15 @@ static int refuse(const struct hf_prefix *vips, const struct hf_address *address
 static int check_own_addresses(const struct hf_prefix *vips)
 {
 	struct hf_address own;
-	struct ifaddrs *list;
-	int err = 0;
+	HF_FREED_IFADDRS struct ifaddrs *list = NULL;
 
 	if (getifaddrs(&list) < 0)
 		return -errno;
-	for (const struct ifaddrs *a = list; a && !err; a = a->ifa_next)
+	for (const struct ifaddrs *a = list; a; a = a->ifa_next)
 		if (!(a->ifa_flags & IFF_LOOPBACK) && hf_subnet_address(a->ifa_addr, &own) &&
 		    !hf_subnet_is_none(a) && hf_prefix_contains(vips, &own))
-			err = refuse(vips, &own, "an address of this host");
-	freeifaddrs(list);
-	return err;
+			return refuse(vips, &own, "an address of this host");
+	return 0;
 }
 
 static int check_gateway(const struct hf_prefix *vips, const struct hf_address *to)

@@ -30,8 +30,7 @@ add_library(lbnode_probes STATIC
     health/probe.c
     health/probe_command.c
     health/probe_http.c
-    health/probe_tcp.c
-    health/probe_udp.c
+    health/probe_socket.c
     health/prober_main.c
     health/prober_process.c)
 target_link_libraries(lbnode_probes PUBLIC lbnode_health holdfast_curl holdfast_daemon resolv)
@@ -192,6 +191,7 @@ add_library(lbnode_control STATIC
     control/past.c
     control/probing.c
     control/reload_answers.c
+    control/scratch.c
     control/staging.c
     control/test_run.c
     control/tracing.c)
