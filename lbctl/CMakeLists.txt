@@ -24,6 +24,7 @@ add_library(lbctl_problems STATIC
     problems/answers.c
     problems/arrivals.c
     problems/bgp.c
+    problems/direct.c
     problems/find.c
     problems/hearing.c
     problems/lists.c

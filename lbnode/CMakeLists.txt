@@ -171,6 +171,7 @@ add_library(lbnode_agent STATIC
     agent/rollout.c
     agent/settling.c
     agent/steadying.c
+    agent/direct.c
     agent/syncd_news.c
     agent/upkeep.c
     agent/vip_probes.c)

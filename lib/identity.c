@@ -11,7 +11,8 @@ uint64_t hf_identity(const struct hf_address *address, enum hf_config_encapsulat
 		struct hf_address address;
 		uint32_t encapsulation;
 		uint32_t gue_port;
-	} end = { *address, encapsulation, encapsulation == HF_CONFIG_GUE ? gue_port : 0 };
+	} end = { *address, encapsulation == HF_CONFIG_GUE,
+		  encapsulation == HF_CONFIG_GUE ? gue_port : 0 };
 	uint64_t identity;
 
 	crypto_shorthash((unsigned char *)&identity, (const unsigned char *)&end, sizeof(end), key);

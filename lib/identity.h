@@ -11,7 +11,7 @@
 #include "lib/config/config.h"
 
 /* Hashes a tunnel endpoint; the same on all nodes. `gue_port`, in host order, only matters with
- * GUE. */
+ * GUE. A backend without a tunnel has the identity that it would have with IPIP. */
 uint64_t hf_identity(const struct hf_address *address, enum hf_config_encapsulation encapsulation,
 		     uint16_t gue_port);
 

@@ -151,7 +151,7 @@ static void look_at_cloud(struct hf_findings *findings, const struct hf_config *
 	if (!contains("/sys/class/dmi/id/chassis_asset_tag", AZURE))
 		return;
 	for (uint32_t i = 0; i < config->pool_count; i++)
-		if (config->pools[i].encapsulation != HF_CONFIG_GUE)
+		if (config->pools[i].encapsulation == HF_CONFIG_IPIP)
 			hf_finding_add(findings, HF_HEALTH_BAD, config->pools[i].name,
 				       "Set the pool's encapsulation to gue.",
 				       "this pool uses IPIP, which Azure drops");

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "lbctl/doctor/doctor.h"
-#include "lbctl/problems/problems.h"
+#include "lbctl/problems/find.h"
 #include "lib/card.h"
 #include "lib/ethtool.h"
 #include "lib/format.h"
@@ -37,16 +37,22 @@ static void look_at_offloads(void *findings, const char *card)
 static void look_at_path(struct hf_findings *findings, const struct hf_config_pool *pool,
 			 const struct hf_config_backend *backend, bool has_lbhost)
 {
+	const bool is_direct = hf_config_kind(pool, backend) == HF_CONFIG_DIRECT;
 	struct hf_next_hop hop;
 	bool is_reached = hf_next_hop_find(&backend->address, NULL, &hop) == 0;
 	uint32_t needed = CLIENT_MTU + (backend->address.family == 4 ? ROOM_IPV4 : ROOM_IPV6) +
-			  (pool->encapsulation == HF_CONFIG_GUE ? ROOM_GUE : 0);
+			  (hf_config_kind(pool, backend) == HF_CONFIG_GUE ? ROOM_GUE : 0);
 	const char *about = HF_FORMAT("%.30s/%.40s", pool->name, backend->name);
 
 	if (!is_reached)
 		hf_finding_add(findings, HF_HEALTH_BAD, about,
 			       HF_FORMAT("ip route get %s", HF_ADDRESS(&backend->address)),
 			       "there is no route to it");
+	else if (is_direct && (hop.gateway.family || hop.is_local))
+		hf_finding_add(findings, HF_HEALTH_BAD, about, HF_OFF_LINK_REMEDY,
+			       "it " HF_OFF_LINK);
+	else if (is_direct)
+		return;
 	else if (hop.mtu < needed && (pool->last_chance || has_lbhost))
 		hf_finding_add(findings, HF_HEALTH_GOOD, about, "",
 			       "lbhost fits TCP to the tunnel, whose MTU by %s is %u",

@@ -110,6 +110,10 @@ void hf_problems_find(struct hf_problems *problems, const struct hf_cluster *c)
 	hf_problems_of_next_hops(problems, c);
 	for (uint32_t i = 0; i < c->count; i++) {
 		hf_problems_of_node(problems, &c->nodes[i]);
+		for (size_t k = 0; c->nodes[i].backends && k < c->nodes[i].backends->n_backends;
+		     k++)
+			hf_problems_of_direct(problems, &c->nodes[i],
+					      c->nodes[i].backends->backends[k]);
 		if (c->nodes[i].syncd)
 			hf_problems_of_hearing(problems, c, &c->nodes[i]);
 	}

@@ -27,6 +27,13 @@ const char *hf_problem_on_backend(const Holdfast__BackendState *backend,
 #define HF_ON_BACKEND(backend) hf_problem_on_backend(backend, (char[HF_BACKEND_REMEDY]){ "" })
 /* lists.c: backends whose lists of connections fail. */
 void hf_problems_of_lists(struct hf_problems *problems, const struct hf_cluster *cluster);
+/* direct.c: a backend with `encapsulation: none`. */
+#define HF_OFF_LINK \
+	"gets no packets: encapsulation none needs another host on one of this node's links"
+#define HF_OFF_LINK_REMEDY \
+	"Put the node on its segment; or run lbhost there, with encapsulation: ipip."
+void hf_problems_of_direct(struct hf_problems *problems, const struct hf_node *node,
+			   const Holdfast__BackendState *backend);
 /* hearing.c: members from which the node's syncd, which must have answered, gets no packets. */
 void hf_problems_of_hearing(struct hf_problems *problems, const struct hf_cluster *cluster,
 			    const struct hf_node *node);

@@ -53,6 +53,7 @@ static const struct hf_column columns[] = {
 	{ "flows", HF_RIGHT },
 	{ "new flows", HF_OPTIONAL | HF_RIGHT },
 	{ "packets", HF_OPTIONAL | HF_RIGHT },
+	{ "kind", HF_OPTIONAL },
 	{ "why", 0 },
 };
 
@@ -70,6 +71,7 @@ static void add_backend_row(struct hf_table *t, const struct hf_backend_sum *sum
 	hf_table_add(t, hf_cell_sum((double)sum->pins, whole));
 	hf_table_add(t, hf_cell_sum((double)sum->flows, whole));
 	hf_table_add(t, hf_cell_sum((double)sum->packets, whole));
+	hf_table_add(t, hf_cell_plain(b->encapsulation));
 	hf_table_add(t, explain_state(sum));
 }
 

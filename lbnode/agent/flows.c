@@ -92,6 +92,11 @@ static void publish_pin(void *context, uint64_t digest)
 	hf_sharing_publish(&f->sharing, digest, hf_now());
 }
 
+static void note_young(void *context, uint64_t digest)
+{
+	hf_sharing_note_young(&((struct hf_flows *)context)->sharing, digest, hf_now());
+}
+
 static void on_questions(uv_poll_t *poll, int status, int events)
 {
 	struct hf_flows *f = poll->data;
@@ -216,6 +221,7 @@ static void count_down_ranges(uint8_t may_have_pin[HF_PIN_RANGES])
 void hf_flows_share(struct hf_flows *f)
 {
 	hf_sharing_find_exceptions(&f->sharing, hf_now());
+	hf_sharing_publish_young(&f->sharing, hf_now());
 	hf_sync_client_flush(f->sync);
 }
 
@@ -334,6 +340,7 @@ int hf_flows_start(struct hf_parts *p)
 	rings->ask = ask_owners;
 	rings->claim = hf_take_claim_of_host;
 	rings->publish = publish_pin;
+	rings->young = note_young;
 	rings->context = f;
 	uv_poll_init(p->loop, &f->questions, hf_rings_questions_fd(rings));
 	uv_poll_init(p->loop, &f->fragments, hf_rings_held_fd(rings));

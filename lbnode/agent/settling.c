@@ -127,7 +127,7 @@ static bool send_return_probe(struct hf_settling *s, uint16_t id, const struct h
 						   s->secret[id], randombytes_random() };
 	uint8_t frame[HF_PROBE_FRAME_MAX];
 
-	if (probe.nexthop->ifindex)
+	if (probe.nexthop->ifindex && !hf_is_direct(entry->encapsulation))
 		hf_resender_send(sender, probe.nexthop, frame, hf_probe_frame(frame, &probe));
 	return probe.nexthop->ifindex;
 }

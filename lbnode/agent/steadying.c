@@ -32,9 +32,11 @@ static void say_on_segment(void *context, enum hf_neighbour_kind kind, const str
 {
 	const struct hf_steadying *s = context;
 	const struct hf_link *link = hf_network_link(s->parts->forwarding->network, hop->ifindex);
+	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
 
 	if (link)
-		hf_segment_send(&s->segment, kind, &hop->address, hop->ifindex, link->mac);
+		hf_segment_send(&s->segment, hop->ifindex, frame,
+				hf_neighbour_write(frame, kind, &hop->address, link->mac));
 }
 
 static const struct hf_steady_output output = {
@@ -71,6 +73,8 @@ static void hear_neighbour(void *context, enum hf_neighbour_kind kind, uint32_t 
 	struct hf_steadying *s = context;
 
 	hf_steady_hear(&s->steady, kind, ifindex, address, mac, hf_now());
+	if (kind == HF_NEIGHBOUR_CLAIM)
+		hf_direct_hear(s->parts, address, mac);
 }
 
 /* Returns the interface on the hop's segment, or 0. Both families' next hops are on the same one.

@@ -4,6 +4,7 @@
 #ifndef HF_LBNODE_STEADYING_H
 #define HF_LBNODE_STEADYING_H
 
+#include "lbnode/agent/direct.h"
 #include "lbnode/steady/segment.h"
 #include "lbnode/steady/steady.h"
 
@@ -21,6 +22,7 @@ struct hf_steadying {
 	bool is_lost;	 /* no interface is on the next hops' subnet, which is logged once */
 	bool is_robbed;	 /* somebody has removed an address that this node holds */
 	struct hf_steady steady;
+	struct hf_direct direct; /* it shares the segment's socket */
 };
 
 /* Whether this node does not serve VIPs, or serves them worse than others. Then it holds no

@@ -80,6 +80,7 @@ void hf_upkeep_turn(struct hf_parts *p)
 			hf_probe_tunnel_restore(p->tunnel);
 	}
 	hf_steadying_restore(p->steadying);
+	hf_direct_turn(p);
 	if (news.routes)
 		hf_own_addresses_set(NULL, p->config);
 	if (news.links_or_neighbours)

@@ -124,6 +124,48 @@ HF_INLINE struct hf_outcome hf_take_envelope(struct xdp_md *ctx, struct hf_seen 
 	return hf_hand_over(HF_IS_UNKNOWN);
 }
 
+/* The id of the node with this MAC address, if it may know the flow; otherwise 0. Not static, as
+ * above. */
+__attribute__((noinline)) __u32 hf_candidate_at(__u64 mac, __u64 digest)
+{
+	const struct hf_cluster *c = hf_members();
+
+	for (int i = 0; c && i < HF_CANDIDATES_MAX; i++) {
+		const struct hf_backend *peer =
+			&c->peer[c->shard[hf_shard(digest)].candidate[i] & (HF_MAX_PEERS - 1)];
+		const __u32 key = peer->nexthop;
+		const struct hf_nexthop *hop = bpf_map_lookup_elem(&nexthops, &key);
+
+		if (hop && hf_mac(hop->ifindex & HF_BY_KERNEL ? hop->real_macs : hop->macs) == mac)
+			return peer->identity;
+	}
+	return 0;
+}
+
+/* Takes a packet that another node has passed on without an envelope. It has no tag, since whoever
+ * is on the link can send to the backends anyway. Other frames of its EtherTypes pass. */
+HF_INLINE struct hf_outcome hf_take_bare(struct xdp_md *ctx)
+{
+	struct hf_seen *s = hf_recall();
+	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
+	const void *macs = hf_bytes_at(data, ETH_HLEN, end);
+	struct hf_packet frame;
+	__be16 was = 0, *type;
+	void *l3 = hf_parse_ethernet(&frame, data, end, &was);
+	const __u16 hops = bpf_ntohs(was) - HF_BARE_ETHERTYPE;
+
+	if (!s || !macs || !l3 || hops >= HF_HOPS_MAX || !(type = hf_bytes_at(l3 - 2, 3, end)))
+		return hf_pass();
+	*type = *(__u8 *)(type + 1) >> 4 == 4 ? bpf_htons(ETH_P_IP) : bpf_htons(ETH_P_IPV6);
+	if (!hf_meet(ctx, s) || !s->digest) {
+		*type = was;
+		return hf_pass();
+	}
+	s->hops = hops + 1;
+	s->origin = hf_candidate_at(hf_mac(macs + ETH_ALEN), s->digest);
+	return hf_hand_over(HF_IS_UNKNOWN);
+}
+
 HF_INLINE struct hf_outcome hf_take_tunnel(struct xdp_md *ctx)
 {
 	const struct hf_service_table *table = hf_services();

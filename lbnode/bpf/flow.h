@@ -7,7 +7,7 @@
 #define HF_LBNODE_BPF_FLOW_H
 
 #include "lib/packet/digest.h"
-#include "lbnode/bpf/maps.h"
+#include "lbnode/bpf/limit.h"
 #include "lbnode/bpf/source.h"
 #include "lib/packet/returns.h"
 
@@ -331,6 +331,19 @@ HF_INLINE void hf_choose(struct hf_flow *f, __u64 *cell, __u64 old)
 		hf_pin_begun(f, cell, old);
 }
 
+/* Tells the agent about a connection that only its pin can lead to. Not static, as above. */
+__attribute__((noinline)) int hf_report_young(__u64 digest, __u32 id)
+{
+	const struct hf_backend *backend = hf_find_backend(id);
+	struct hf_young_flow young = { .digest = digest };
+	__u32 key = HF_CPU_YOUNG;
+
+	return backend && !backend->returns &&
+	       !hf_limit_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_YOUNG_US,
+			      HF_LIMIT_YOUNG_BURST) &&
+	       !bpf_ringbuf_output(&questions, &young, sizeof(young), 0);
+}
+
 /* If another CPU changes the pin first, that has refreshed it as well. */
 HF_INLINE void hf_renew_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
 {
@@ -345,8 +358,11 @@ HF_INLINE void hf_renew_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
 		steps |= HF_CONTINUES;
 	if (!hf_pin_is_over(pin) && hf_pin_is_over(next))
 		steps |= HF_CLOSES;
-	if (hf_pin_swap(cell, pin, next) && steps)
-		hf_count_connection(f, hf_pin_backend(pin), steps);
+	if (!hf_pin_swap(cell, pin, next) || !steps)
+		return;
+	hf_count_connection(f, hf_pin_backend(pin), steps);
+	if (steps == HF_CONTINUES)
+		hf_report_young(f->digest, hf_pin_backend(pin));
 }
 
 /* A new flow needs its slot and both of its buckets. This fetches them at the same time. */

@@ -161,6 +161,9 @@ HF_INLINE const struct hf_nexthop *hf_wrap_hot(struct xdp_md *ctx, const struct 
 		return hf_encapsulate_hot(ctx, r, h, to, by, HF_ENCAP_IPIP_OVER_IPV6) ? by : NULL;
 	case HF_ENCAP_GUE_OVER_IPV6:
 		return hf_encapsulate_hot(ctx, r, h, to, by, HF_ENCAP_GUE_OVER_IPV6) ? by : NULL;
+	case HF_ENCAP_DIRECT_IPV4:
+	case HF_ENCAP_DIRECT_IPV6:
+		return hf_encapsulate_hot(ctx, r, h, to, by, HF_ENCAP_DIRECT_IPV4) ? by : NULL;
 	default:
 		return NULL;
 	}

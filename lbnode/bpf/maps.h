@@ -48,9 +48,10 @@ __u32 was_visible[HF_MAX_BACKENDS];
 
 __u8 may_have_pin[HF_PIN_RANGES];
 
-/* From the entries in `backends`: whether any has ever returned packets; and hf_address_hash() of
- * their tunnels' sources, each at its remainder. */
+/* From the entries in `backends`: whether any has ever returned packets, or had no tunnel; and
+ * hf_address_hash() of their tunnels' sources, each at its remainder. */
 bool backends_return;
+bool has_direct_backends;
 __u32 tunnel_sources[HF_SOURCE_CELLS];
 
 /* The interface on which this machine's lbhost takes tunnels; 0: it is not a backend. */
@@ -211,7 +212,7 @@ HF_MAP(PERCPU_ARRAY, struct hf_seen, 1) seen SEC(".maps");
 /* One element: the flows that this CPU has just seen (recent.h). */
 HF_MAP(PERCPU_ARRAY, struct hf_recent_flows, 1) recent SEC(".maps");
 
-/* To the agent: struct hf_question and struct hf_urgent. */
+/* To the agent: struct hf_question, struct hf_urgent and struct hf_young_flow. */
 struct {
 	__uint(type, BPF_MAP_TYPE_RINGBUF);
 	__uint(max_entries, 1 << 18);

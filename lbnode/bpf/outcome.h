@@ -30,6 +30,7 @@ enum hf_fate {
 	HF_IS_TOO_BIG,	/* for the tunnel, and its sender is told the size that fits */
 	HF_IS_TRACED,	/* decided, and an operator traces packets (trace.bpf.c) */
 	HF_IS_PULLED,	/* its headers are now in the first buffer, so the hot path starts again */
+	HF_IS_BARE,	/* not IP, but perhaps a second chance without an envelope */
 	HF_FATES,
 };
 

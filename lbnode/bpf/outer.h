@@ -25,6 +25,7 @@ struct hf_inner {
 	__u8 l2_length;
 	__u8 ttl;	   /* as in struct hf_outer */
 	__u8 option_words; /* of private data behind the GUE header */
+	__be16 ethertype;  /* of a frame without a tunnel; 0: that of the packet's family */
 };
 
 /* The private data: an envelope, or a last chance. */
@@ -35,7 +36,17 @@ struct hf_option {
 
 HF_INLINE bool hf_is_over_ipv4(__u8 encapsulation)
 {
-	return encapsulation == HF_ENCAP_IPIP_OVER_IPV4 || encapsulation == HF_ENCAP_GUE_OVER_IPV4;
+	return encapsulation == HF_ENCAP_IPIP_OVER_IPV4 ||
+	       encapsulation == HF_ENCAP_GUE_OVER_IPV4 || encapsulation == HF_ENCAP_DIRECT_IPV4;
+}
+
+HF_INLINE __be16 hf_ethertype_of(__u8 encapsulation, const struct hf_inner *in)
+{
+	if (in->ethertype)
+		return in->ethertype;
+	return (hf_is_direct(encapsulation) ? in->family == 4 : hf_is_over_ipv4(encapsulation))
+		       ? bpf_htons(ETH_P_IP)
+		       : bpf_htons(ETH_P_IPV6);
 }
 
 /* IPIP has no room for an option, but lbhost understands GUE, too. */
@@ -53,8 +64,10 @@ HF_INLINE __u32 hf_outer_length(__u8 encapsulation)
 		return sizeof(struct ipv6hdr);
 	case HF_ENCAP_GUE_OVER_IPV4:
 		return sizeof(struct iphdr) + HF_GUE_BYTES;
-	default:
+	case HF_ENCAP_GUE_OVER_IPV6:
 		return sizeof(struct ipv6hdr) + HF_GUE_BYTES;
+	default:
+		return 0;
 	}
 }
 
@@ -126,13 +139,15 @@ HF_INLINE bool hf_write_outer(void *out, void *end, const struct hf_backend *bac
 		hf_write_ipv4_to(out, backend, in, IPPROTO_UDP, in->length + outer);
 		hf_write_gue_to(out + sizeof(struct iphdr), backend, in);
 		return true;
-	default:
+	case HF_ENCAP_GUE_OVER_IPV6:
 		out = hf_bytes_at(out, sizeof(struct ipv6hdr) + HF_GUE_BYTES, end);
 		if (!out)
 			return false;
 		hf_write_ipv6_to(out, backend, in, IPPROTO_UDP,
 				 in->length + HF_GUE_BYTES + in->option_words * 4);
 		hf_write_gue_to(out + sizeof(struct ipv6hdr), backend, in);
+		return true;
+	default:
 		return true;
 	}
 }

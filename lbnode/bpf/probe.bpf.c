@@ -135,7 +135,7 @@ static __always_inline int encapsulate(struct __sk_buff *skb, const struct packe
 	struct ethhdr *eth;
 	void *data, *end;
 
-	if (bpf_skb_adjust_room(skb, outer, BPF_ADJ_ROOM_MAC, room_flags(encapsulation)))
+	if (outer && bpf_skb_adjust_room(skb, outer, BPF_ADJ_ROOM_MAC, room_flags(encapsulation)))
 		return TC_ACT_SHOT;
 	data = (void *)(long)skb->data;
 	end = (void *)(long)skb->data_end;
@@ -148,7 +148,7 @@ static __always_inline int encapsulate(struct __sk_buff *skb, const struct packe
 		return bpf_redirect(nexthop->ifindex & ~HF_BY_KERNEL, 0);
 	}
 	__builtin_memcpy(eth, nexthop->macs, sizeof(nexthop->macs));
-	eth->h_proto = hf_is_over_ipv4(encapsulation) ? bpf_htons(ETH_P_IP) : bpf_htons(ETH_P_IPV6);
+	eth->h_proto = hf_ethertype_of(encapsulation, &in);
 	/* The inner tag first. */
 	if (nexthop->vlan_tags > 1 &&
 	    bpf_skb_vlan_push(skb, nexthop->vlan[1].protocol, bpf_ntohs(nexthop->vlan[1].tci)))

@@ -34,9 +34,17 @@ HF_INLINE __u8 hf_envelope_flags(const struct hf_seen *s)
 	}
 }
 
+/* Backends without a tunnel have no lbhost that would make clients send smaller packets. */
+HF_INLINE bool hf_goes_bare(const struct hf_backend *node, const struct hf_seen *s)
+{
+	return has_direct_backends && node->is_on_link &&
+	       hf_room_for_option(node, s->packet.length) < HF_ENVELOPE_WORDS;
+}
+
 HF_INLINE struct hf_outcome hf_send_to_peer(struct xdp_md *ctx, const struct hf_cluster *c,
 					    const struct hf_seen *s, __u16 peer)
 {
+	const struct hf_backend *node = &c->peer[peer & (HF_MAX_PEERS - 1)];
 	struct hf_inner inner = hf_inner_of(&s->packet, s->digest);
 	struct hf_option option = {};
 	struct hf_envelope envelope = {
@@ -56,7 +64,12 @@ HF_INLINE struct hf_outcome hf_send_to_peer(struct xdp_md *ctx, const struct hf_
 	inner.option_words = HF_ENVELOPE_WORDS;
 	inner.ttl = hf_has_tried_home() ? HF_RETURN_TTL : 0;
 	hf_count(s->hops ? HF_COUNT_ENVELOPES_SENT_ON : HF_COUNT_SECOND_CHANCES);
-	return hf_transmit(ctx, &inner, &c->peer[peer & (HF_MAX_PEERS - 1)],
+	if (hf_goes_bare(node, s)) {
+		inner.option_words = 0;
+		inner.ethertype = bpf_htons(HF_BARE_ETHERTYPE + s->hops);
+		return hf_transmit(ctx, &inner, node, HF_ENCAP_DIRECT_IPV4, NULL);
+	}
+	return hf_transmit(ctx, &inner, node,
 			   c->own_family == 4 ? HF_ENCAP_GUE_OVER_IPV4 : HF_ENCAP_GUE_OVER_IPV6,
 			   &option);
 }

@@ -63,7 +63,10 @@ HF_INLINE __u32 hf_l2_length_to(const struct hf_nexthop *nexthop)
 HF_INLINE bool hf_make_room(struct xdp_md *ctx, __u32 l2_length, const struct hf_nexthop *nexthop,
 			    __u32 outer)
 {
-	return HF_LIKELY(!bpf_xdp_adjust_head(ctx, l2_length - hf_l2_length_to(nexthop) - outer));
+	const int by = l2_length - hf_l2_length_to(nexthop) - outer;
+
+	return (__builtin_constant_p(outer) && !outer && !by) ||
+	       HF_LIKELY(!bpf_xdp_adjust_head(ctx, by));
 }
 
 /* Fills that room. It never fails, but the verifier requires the checks. */
@@ -78,9 +81,7 @@ HF_INLINE bool hf_write_tunnel(struct xdp_md *ctx, const struct hf_inner *in,
 	data = hf_bytes_at((void *)(long)ctx->data, HF_L2_LENGTH_MAX, end);
 	if (!data)
 		return false;
-	out = hf_write_ethernet(data, nexthop,
-				hf_is_over_ipv4(encapsulation) ? bpf_htons(ETH_P_IP)
-							       : bpf_htons(ETH_P_IPV6));
+	out = hf_write_ethernet(data, nexthop, hf_ethertype_of(encapsulation, in));
 	return hf_write_outer(out, end, backend, encapsulation, in, outer) &&
 	       hf_write_option(out + header, end, option, in->option_words);
 }

@@ -26,9 +26,9 @@
 #define HF_TRIED_CELLS	  16384
 #define HF_WATCHED_ALL	  (HF_MAX_BACKENDS + HF_MAX_SERVICES) /* see the map `watched` */
 
-/* Rate limits of a CPU for all sources together: second chances, the flows that take them, and each
- * service's strays (unknown.h). */
-enum hf_cpu_limit { HF_CPU_PACKETS, HF_CPU_FLOWS, HF_CPU_STRAYS };
+/* Rate limits of a CPU for all sources together: second chances, the flows that take them, young
+ * connections that the agent is told about, and each service's strays (unknown.h). */
+enum hf_cpu_limit { HF_CPU_PACKETS, HF_CPU_FLOWS, HF_CPU_YOUNG, HF_CPU_STRAYS };
 #define HF_CPU_LIMITS (HF_CPU_STRAYS + HF_MAX_SERVICES)
 
 /* Which outer header a backend's packets get. */
@@ -38,7 +38,14 @@ enum hf_encapsulation {
 	HF_ENCAP_IPIP_OVER_IPV6,
 	HF_ENCAP_GUE_OVER_IPV4,
 	HF_ENCAP_GUE_OVER_IPV6,
+	HF_ENCAP_DIRECT_IPV4, /* no outer header; the family is that of the backend's address */
+	HF_ENCAP_DIRECT_IPV6,
 };
+
+HF_INLINE bool hf_is_direct(__u8 encapsulation)
+{
+	return encapsulation >= HF_ENCAP_DIRECT_IPV4;
+}
 
 /* The state of a backend in a pool. */
 enum hf_standing {
@@ -78,16 +85,17 @@ struct hf_backend {
 	__u32 checksum;	  /* only read by an older lbnode that takes over (plan/tables.c) */
 	__u32 nexthop;	  /* index into `nexthops` */
 	__be16 gue_port;
-	__u8 encapsulation; /* enum hf_encapsulation */
-	__u8 standing;	    /* enum hf_standing: in the best of its pools */
-	__u64 identity;	    /* names this backend to the next agent (lbnode/plan/backends.h) */
-	__u8 is_divided;    /* its state differs between pools: see the map `standings` */
-	__u8 answers;	    /* its lbhost understands tokens (old_host/claim.h) */
-	__u8 returns;	    /* enum hf_returns (lib/packet/returns.h) */
-	__u8 lists : 1;	    /* its lbhost lists its connections */
-	__u8 hides : 1;	    /* it has had sockets that its lbhost can't see */
-	__u8 reports : 1;   /* its lbhost watches its new connections itself */
-	__u8 unused : 5;
+	__u8 encapsulation;  /* enum hf_encapsulation */
+	__u8 standing;	     /* enum hf_standing: in the best of its pools */
+	__u64 identity;	     /* names this backend to the next agent (lbnode/plan/backends.h) */
+	__u8 is_divided;     /* its state differs between pools: see the map `standings` */
+	__u8 answers;	     /* its lbhost understands tokens (old_host/claim.h) */
+	__u8 returns;	     /* enum hf_returns (lib/packet/returns.h) */
+	__u8 lists : 1;	     /* its lbhost lists its connections */
+	__u8 hides : 1;	     /* it has had sockets that its lbhost can't see */
+	__u8 reports : 1;    /* its lbhost watches its new connections itself */
+	__u8 is_on_link : 1; /* of a node: no router is in between */
+	__u8 unused : 4;
 	__u32 visible; /* hf_service_bit() of services whose sockets its lbhost can see */
 };
 
@@ -387,6 +395,11 @@ struct hf_question {
 /* Also from the data plane to the agent: other nodes need the pin of this digest at once. */
 struct hf_urgent {
 	__u64 digest;
+};
+
+/* The same, but only if the connection is still open a moment later. */
+struct hf_young_flow {
+	__u64 digest, reserved;
 };
 
 /* A backend's claim to have the flow's connection. The data plane has checked that the backend was

@@ -14,6 +14,7 @@ int holdfast(struct xdp_md *ctx);
 int holdfast_general(struct xdp_md *ctx);
 int holdfast_fragment(struct xdp_md *ctx);
 int holdfast_tunnel(struct xdp_md *ctx);
+int holdfast_bare(struct xdp_md *ctx);
 int holdfast_claim(struct xdp_md *ctx);
 int holdfast_returned(struct xdp_md *ctx);
 int holdfast_unknown(struct xdp_md *ctx);
@@ -33,6 +34,7 @@ struct {
 		[HF_IS_NOT_HOT] = (void *)&holdfast_general,
 		[HF_IS_FRAGMENT] = (void *)&holdfast_fragment,
 		[HF_IS_TUNNEL] = (void *)&holdfast_tunnel,
+		[HF_IS_BARE] = (void *)&holdfast_bare,
 		[HF_IS_CLAIM] = (void *)&holdfast_claim,
 		[HF_IS_RETURNED] = (void *)&holdfast_returned,
 		[HF_IS_UNKNOWN] = (void *)&holdfast_unknown,
@@ -77,6 +79,7 @@ HF_INLINE int hf_end(struct xdp_md *ctx, struct hf_outcome o)
 		HF_TAKE_OVER(ctx, HF_IS_NOT_HOT);
 		HF_TAKE_OVER(ctx, HF_IS_FRAGMENT);
 		HF_TAKE_OVER(ctx, HF_IS_TUNNEL);
+		HF_TAKE_OVER(ctx, HF_IS_BARE);
 		HF_TAKE_OVER(ctx, HF_IS_CLAIM);
 		HF_TAKE_OVER(ctx, HF_IS_RETURNED);
 		HF_TAKE_OVER(ctx, HF_IS_UNKNOWN);

@@ -8,6 +8,7 @@
 #include "lbnode/agent/path_probes.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/settling.h"
+#include "lbnode/agent/steadying.h"
 #include "lbnode/agent/readiness.h"
 #include "lbnode/agent/steadying.h"
 #include "lbnode/control/naming.h"
@@ -189,9 +190,14 @@ static void fill_backend(const struct hf_parts *p, const struct hf_plan_pool *po
 	to->reports =
 		evidence.had_lbhost && hf_settling_host(p->settling, id)->port && !evidence.error;
 	to->pool_state = (char *)hf_pool_state_name(pool->state);
-	to->encapsulation = (char *)hf_config_encapsulation_name(pool->config->encapsulation);
+	to->encapsulation = (char *)hf_config_encapsulation_name(u->member.encapsulation);
+	to->off_link = hf_forwarding_is_off_link(p->forwarding, id);
+	to->answers_arp = u->member.encapsulation == HF_CONFIG_DIRECT &&
+			  p->steadying->direct.backend[id].answers_vip;
 	fill_traffic(p, id, to);
-	if (id != HF_NO_BACKEND)
+	if (u->member.encapsulation == HF_CONFIG_DIRECT)
+		to->why_pins = "its encapsulation is none";
+	else if (id != HF_NO_BACKEND)
 		to->why_pins = (char *)hf_pools_why_pins(p->forwarding->pools, pool->config, id);
 	if (id != HF_NO_BACKEND && pool->config->settles)
 		to->list_error = (char *)hf_settling_list_error(p->settling, id);

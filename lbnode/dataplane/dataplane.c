@@ -326,6 +326,7 @@ int hf_dataplane_set_backend(struct hf_dataplane *dp, uint16_t id, const struct 
 	const uint32_t source = hf_address_hash(backend->source);
 
 	dp->bpf->bss->backends_return |= backend->returns;
+	dp->bpf->bss->has_direct_backends |= hf_is_direct(backend->encapsulation);
 	if (backend->nexthop)
 		dp->bpf->bss->tunnel_sources[source % HF_SOURCE_CELLS] = source;
 	return set_map(dp->bpf->maps.backends, id, backend, sizeof(*backend));

@@ -20,6 +20,7 @@ struct hf_rings {
 	void (*ask)(void *context, const struct hf_question *question);
 	void (*claim)(void *context, const struct hf_claimed *claim);
 	void (*publish)(void *context, uint64_t digest);
+	void (*young)(void *context, uint64_t digest); /* see struct hf_young_flow */
 	void *context;
 	/* The same for probes that have come back, and for probes for VIPs that have arrived. */
 	void (*probe)(void *context, const struct hf_return_probe *probe);

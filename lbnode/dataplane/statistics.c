@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/bpf/entry.h"
 #include "lbnode/dataplane/statistics.h"
 
 #include <arpa/inet.h>
@@ -144,20 +145,16 @@ static void show_services(struct source *s)
 
 static void show_backend(struct source *s, uint32_t id, const struct hf_backend *entry, bool first)
 {
-	bool gue = entry->encapsulation == HF_ENCAP_GUE_OVER_IPV4 ||
-		   entry->encapsulation == HF_ENCAP_GUE_OVER_IPV6;
-	bool ipv4 = entry->encapsulation == HF_ENCAP_IPIP_OVER_IPV4 ||
-		    entry->encapsulation == HF_ENCAP_GUE_OVER_IPV4;
-	struct hf_address address = { .family = ipv4 ? 4 : 6 };
+	const char *kind = hf_config_encapsulation_name(hf_entry_kind(entry));
+	const struct hf_address address = hf_entry_address(entry);
 	char text[HF_ADDRESS_TEXT];
 
-	memcpy(address.word, entry->address, sizeof(address.word));
 	hf_address_format(&address, text);
 	if (s->json)
 		fprintf(s->out, "%s\n  {\"address\": \"%s\", \"encapsulation\": \"%s\", ",
-			first ? "" : ",", text, gue ? "gue" : "ipip");
+			first ? "" : ",", text, kind);
 	else
-		fprintf(s->out, "  %-4s %-45s", gue ? "gue" : "ipip", text);
+		fprintf(s->out, "  %-4s %-45s", kind, text);
 	show_traffic(s, s->backend_traffic, id);
 }
 

@@ -25,14 +25,16 @@ bool hf_node_has_source(const struct hf_config_node *node, uint32_t family)
 }
 
 static struct hf_pool_member *add_member(struct hf_pool_members *pool, const char *name,
-					 const struct hf_address *address, uint32_t weight)
+					 const struct hf_address *address, uint32_t weight,
+					 enum hf_config_encapsulation kind)
 {
 	struct hf_pool_member *m = &pool->member[pool->count++];
 
 	snprintf(m->name, sizeof(m->name), "%s", name);
 	m->address = *address;
 	m->weight = weight;
-	m->identity = hf_identity(address, pool->config->encapsulation, pool->config->gue_port);
+	m->encapsulation = kind;
+	m->identity = hf_identity(address, kind, pool->config->gue_port);
 	return m;
 }
 
@@ -54,7 +56,8 @@ static uint32_t add_found(struct hf_pool_members *pool, const struct hf_config *
 			left_out++;
 			continue;
 		}
-		m = add_member(pool, found->name, &found->address, found->weight);
+		m = add_member(pool, found->name, &found->address, found->weight,
+			       pool->config->encapsulation);
 		m->is_drained = found->is_drained;
 		hf_server_id_of_name(found->name, m->server_id);
 		if (pool->config->cookie_bits)
@@ -71,7 +74,8 @@ static bool begin_pool(struct hf_pool_members *pool, const struct hf_config_pool
 	pool->member = calloc(room + 1, sizeof(*pool->member));
 	for (uint32_t i = 0; pool->member && i < config->backend_count; i++) {
 		const struct hf_config_backend *b = &config->backends[i];
-		struct hf_pool_member *m = add_member(pool, b->name, &b->address, b->weight);
+		struct hf_pool_member *m = add_member(pool, b->name, &b->address, b->weight,
+						      hf_config_kind(config, b));
 
 		memcpy(m->server_id, b->server_id, sizeof(b->server_id));
 		m->cookie_id = b->cookie_id;

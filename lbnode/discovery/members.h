@@ -18,10 +18,11 @@
 struct hf_pool_member {
 	char name[HF_CONFIG_NAME_MAX + 1];
 	struct hf_address address;
-	uint32_t port;				    /* of its service; 0: the VIP's */
-	uint32_t weight;			    /* as configured, or discovered: 1 or more */
-	bool is_drained;			    /* by the source that reported it */
-	bool is_backup, is_unchecked;		    /* as in struct hf_config_backend */
+	uint32_t port;		      /* of its service; 0: the VIP's */
+	uint32_t weight;	      /* as configured, or discovered: 1 or more */
+	bool is_drained;	      /* by the source that reported it */
+	bool is_backup, is_unchecked; /* as in struct hf_config_backend */
+	enum hf_config_encapsulation encapsulation;
 	uint64_t identity;			    /* of its tunnel endpoint (lib/identity.h) */
 	uint8_t server_id[HF_CONFIG_SERVER_ID_MAX]; /* its name in QUIC connection IDs, */
 	uint32_t cookie_id;			    /* and in cookies */

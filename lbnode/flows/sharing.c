@@ -386,6 +386,25 @@ void hf_sharing_publish(struct hf_sharing *s, uint64_t digest, struct hf_ms now)
 	s->counters[HF_SHARING_RECORDS_EXPORTED]++;
 }
 
+void hf_sharing_note_young(struct hf_sharing *s, uint64_t digest, struct hf_ms now)
+{
+	if (s->young_in - s->young_out == HF_YOUNG_MOST)
+		return;
+	s->young[s->young_in % HF_YOUNG_MOST].digest = digest;
+	s->young[s->young_in++ % HF_YOUNG_MOST].due.ms = now.ms + HF_YOUNG_MS;
+}
+
+void hf_sharing_publish_young(struct hf_sharing *s, struct hf_ms now)
+{
+	while (s->young_out != s->young_in &&
+	       s->young[s->young_out % HF_YOUNG_MOST].due.ms <= now.ms) {
+		const uint64_t digest = s->young[s->young_out++ % HF_YOUNG_MOST].digest;
+
+		if (is_shared(s, hf_sharing_pin_of(s, digest)))
+			hf_sharing_publish(s, digest, now);
+	}
+}
+
 uint64_t hf_sharing_pin_of(const struct hf_sharing *s, uint64_t digest)
 {
 	uint64_t pin = 0;

@@ -5,6 +5,7 @@
  *
  *   a pin is older than a pass of the sweeper -----------------> exported
  *   its backend is not its slot's choice (an exception) -------> exported at once
+ *   its backend has no lbhost, and it has lasted HF_YOUNG_MS --> exported at once
  *   every HF_REFRESH_MS ---------------------------------------> exported again
  *   a record of another node's flow comes ---------------------> a pin, kept for others
  *
@@ -31,6 +32,8 @@
 #include "lib/record.h"
 #include "lib/time.h"
 
+#define HF_YOUNG_MS   100 /* most short requests end sooner, and need no record */
+#define HF_YOUNG_MOST 4096
 #define HF_REFRESH_MS 60000
 #define HF_KEPT_MS    200000 /* as long as a record's life */
 /* More than HF_REFRESH_MS and all delays. */
@@ -60,6 +63,11 @@ struct hf_sharing {
 	bool is_crowded;  /* set by the caller: the flow table is (sweeper.h) */
 	bool urgent;
 	uint32_t urgent_next; /* the next bucket in which exceptions are looked for */
+	struct {
+		uint64_t digest;
+		struct hf_ms due;
+	} young[HF_YOUNG_MOST]; /* a queue */
+	uint32_t young_in, young_out;
 };
 
 /* There are `count` buckets, and as many marks. They and the counters stay the caller's. */
@@ -97,6 +105,11 @@ void hf_sharing_keep(struct hf_sharing *sharing, const struct hf_record *record)
 
 /* Exports the digest's pin at once, whatever its age and backend. */
 void hf_sharing_publish(struct hf_sharing *sharing, uint64_t digest, struct hf_ms now);
+
+/* Notes a connection that has just been established. hf_sharing_publish_young() exports those that
+ * are due and still open. If there are too many, the others wait for the sweeper. */
+void hf_sharing_note_young(struct hf_sharing *sharing, uint64_t digest, struct hf_ms now);
+void hf_sharing_publish_young(struct hf_sharing *sharing, struct hf_ms now);
 
 /* The flow's pin; 0: it has none here. */
 uint64_t hf_sharing_pin_of(const struct hf_sharing *sharing, uint64_t digest);

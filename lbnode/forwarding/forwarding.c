@@ -76,6 +76,14 @@ static uint32_t find_arrival(const struct hf_forwarding *f, const struct hf_rout
 	return f->ifindex[0];
 }
 
+bool hf_forwarding_is_off_link(const struct hf_forwarding *f, uint16_t id)
+{
+	const struct hf_backend_record *record = hf_backends_record(f->backends, id);
+
+	return record->encapsulation == HF_CONFIG_DIRECT &&
+	       !hf_route_is_on_link(&f->route[id], &record->address);
+}
+
 /* Returns the entry that the backend should have, and claims the next hop that it names. */
 static struct hf_backend plan_backend(struct hf_forwarding *f, uint16_t id)
 {
@@ -84,6 +92,8 @@ static struct hf_backend plan_backend(struct hf_forwarding *f, uint16_t id)
 	struct hf_prefix source = tunnel_source(f, record->address.family, &route);
 	bool has_way = route.ifindex && source.address.family == record->address.family;
 
+	if (hf_forwarding_is_off_link(f, id))
+		return hf_backend_entry(record, &source, HF_NO_NEXTHOP);
 	if (route.is_local) {
 		f->backend_interface = find_arrival(f, &route);
 		if (route.ifindex == LOOPBACK)
@@ -106,8 +116,10 @@ static int write_backend(struct hf_forwarding *f, uint16_t id)
 		return 0;
 	hf_address_format(&record->address, text);
 	if (!entry.nexthop && (written->nexthop || !written->encapsulation))
-		hf_warning("no route to backend %s: its packets are dropped; see `ip route get %s`",
-			   text, text);
+		hf_warning(
+			"no route to backend %s%s: its packets are dropped; see `ip route get %s`",
+			text, hf_is_direct(entry.encapsulation) ? " on this node's links" : "",
+			text);
 	else if (entry.nexthop && written->encapsulation && !written->nexthop)
 		hf_notice("backend %s can be reached again", text);
 	err = hf_dataplane_set_backend(f->dataplane, id, &entry);
@@ -125,7 +137,7 @@ int hf_forwarding_update(struct hf_forwarding *f, uint16_t id)
 	if (entry.encapsulation == HF_ENCAP_NONE)
 		return 0;
 	entry.answers = record->answers;
-	entry.returns = record->host.returns;
+	entry.returns = hf_is_direct(entry.encapsulation) ? 0 : record->host.returns;
 	entry.lists = record->host.lists;
 	entry.hides = record->host.hides;
 	entry.reports = record->host.reports;

@@ -101,6 +101,9 @@ int hf_forwarding_refresh(struct hf_forwarding *forwarding);
 /* Whether the data plane gets frames for this MAC address. */
 bool hf_forwarding_accepts(const struct hf_forwarding *forwarding, const uint8_t mac[6]);
 
+/* Whether the backend has no tunnel, but is not a neighbour of this node. */
+bool hf_forwarding_is_off_link(const struct hf_forwarding *forwarding, uint16_t backend);
+
 /* Whether the backend is this machine. */
 bool hf_forwarding_is_own(const struct hf_forwarding *forwarding, uint16_t backend);
 

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "lbnode/bpf/entry.h"
 #include "lib/log.h"
 
 /* Replaces the table, but for its keys. */
@@ -56,17 +57,17 @@ static bool is_peer(const struct hf_peers *p, uint32_t i)
 int hf_peers_query(struct hf_peers *p)
 {
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++) {
-		struct hf_address address = { .family = p->wanted.own_family };
+		const struct hf_address address = hf_entry_address(&p->wanted.peer[i]);
 		int err;
 
 		if (!is_peer(p, i))
 			continue;
-		memcpy(address.word, p->wanted.peer[i].address, sizeof(address.word));
 		err = hf_netlink_route(p->netlink, &address, &p->route[i]);
 		if (err) {
 			hf_error("can't ask the kernel for routes: %s", strerror(-err));
 			return err;
 		}
+		p->wanted.peer[i].is_on_link = hf_route_is_on_link(&p->route[i], &address);
 	}
 	return 0;
 }

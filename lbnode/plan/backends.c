@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbnode/bpf/entry.h"
 #include "lbnode/plan/plan.h"
 
 #define INDEX_CELLS (2 * HF_MAX_BACKENDS)
@@ -81,22 +82,17 @@ void hf_backends_adopt(struct hf_backends *b, uint16_t id, const struct hf_backe
 		       struct hf_ms now, struct hf_ms drain)
 {
 	struct hf_backend_record *record = &b->record[id];
-	bool gue = entry->encapsulation == HF_ENCAP_GUE_OVER_IPV4 ||
-		   entry->encapsulation == HF_ENCAP_GUE_OVER_IPV6;
-	bool ipv4 = entry->encapsulation == HF_ENCAP_GUE_OVER_IPV4 ||
-		    entry->encapsulation == HF_ENCAP_IPIP_OVER_IPV4;
 
 	*record = (struct hf_backend_record){
 		.state = HF_BACKEND_DRAINING,
 		.identity = entry->identity,
 		.drain_began = now,
 		.drain_until = HF_MS(now.ms + drain.ms),
-		.encapsulation = gue ? HF_CONFIG_GUE : HF_CONFIG_IPIP,
+		.encapsulation = hf_entry_kind(entry),
 		.gue_port = __builtin_bswap16(entry->gue_port),
 		.host = { .returns = entry->returns },
 	};
-	memcpy(record->address.word, entry->address, sizeof(record->address.word));
-	record->address.family = ipv4 ? 4 : 6;
+	record->address = hf_entry_address(entry);
 	index_add(b, id);
 }
 
@@ -112,24 +108,42 @@ static uint16_t next_free(struct hf_backends *b)
 	return HF_NO_BACKEND;
 }
 
+/* A backend that takes up or gives up GUE gets another identity. If it has no tunnel before or
+ * after, it keeps its id, and so its pins. Returns that id, or HF_NO_BACKEND. */
+static uint16_t rename_backend(struct hf_backends *b, const struct hf_config_pool *pool,
+			       const struct hf_pool_member *m)
+{
+	const uint16_t id = hf_backends_at(b, &m->address, m->encapsulation, pool->gue_port);
+	struct hf_backend_record *record = &b->record[id];
+
+	if (record->state != HF_BACKEND_DRAINING ||
+	    (record->encapsulation != HF_CONFIG_DIRECT && m->encapsulation != HF_CONFIG_DIRECT))
+		return HF_NO_BACKEND;
+	record->identity = m->identity;
+	record->gue_port = pool->gue_port;
+	index_rebuild(b);
+	return id;
+}
+
 /* Returns the member's id, a new one if it has none; HF_NO_BACKEND: none is free. */
 static uint16_t give_id(struct hf_backends *b, const struct hf_config_pool *pool,
 			const struct hf_pool_member *member)
 {
-	uint16_t id = hf_backends_id(b, member->identity);
+	uint16_t id = hf_backends_id(b, member->identity) ?: rename_backend(b, pool, member);
 
-	if (id != HF_NO_BACKEND)
-		return id;
-	id = next_free(b);
-	if (id == HF_NO_BACKEND)
-		return id;
-	b->record[id] = (struct hf_backend_record){
-		.identity = member->identity,
-		.address = member->address,
-		.encapsulation = pool->encapsulation,
-		.gue_port = pool->gue_port,
-	};
-	index_add(b, id);
+	if (id == HF_NO_BACKEND && (id = next_free(b)) != HF_NO_BACKEND) {
+		b->record[id] = (struct hf_backend_record){
+			.identity = member->identity,
+			.address = member->address,
+			.gue_port = pool->gue_port,
+		};
+		index_add(b, id);
+	}
+	/* If its pools disagree it gets no tunnel, since it may have nothing that would open one.
+	 */
+	if (id != HF_NO_BACKEND && (b->record[id].state != HF_BACKEND_SERVING ||
+				    member->encapsulation == HF_CONFIG_DIRECT))
+		b->record[id].encapsulation = member->encapsulation;
 	return id;
 }
 
@@ -170,16 +184,21 @@ static int drain_backend(struct hf_backends *b, const struct hf_config_pool *poo
 	return 0;
 }
 
-/* Applies either the members of the pool that are taken out, or all others. */
-static int apply_pool(struct hf_backends *b, const struct hf_plan_pool *pool, bool are_out,
+/* The order in which members are applied. A backend that serves one pool is not renamed for
+ * another, and does not drain, whatever its state there. */
+enum round { KNOWN, NEW, OUT, ROUNDS };
+
+static int apply_pool(struct hf_backends *b, const struct hf_plan_pool *pool, enum round round,
 		      struct hf_ms now)
 {
+	const struct hf_usable *u = pool->backends;
 	int err = 0;
 
-	for (uint32_t i = 0; i < pool->backend_count && !err; i++)
-		if (hf_usable_is_out(&pool->backends[i]) == are_out)
-			err = are_out ? drain_backend(b, pool->config, &pool->backends[i], now)
-				      : serve(b, pool->config, &pool->backends[i]);
+	for (; u < pool->backends + pool->backend_count && !err; u++)
+		if (hf_usable_is_out(u))
+			err = round == OUT ? drain_backend(b, pool->config, u, now) : 0;
+		else if (round == NEW || (round == KNOWN && hf_backends_id(b, u->member.identity)))
+			err = serve(b, pool->config, u);
 	return err;
 }
 
@@ -215,11 +234,9 @@ int hf_backends_apply(struct hf_backends *b, const struct hf_plan *plan, struct 
 	b->has_cookies = false;
 	for (uint32_t p = 0; p < plan->config->pool_count; p++)
 		b->has_cookies |= plan->config->pools[p].cookie_bits > 0;
-	/* Serving members come first: a backend that serves one pool does not drain, whatever its
-	 * state in others. */
-	for (int are_out = 0; are_out <= 1; are_out++)
+	for (enum round round = KNOWN; round < ROUNDS; round++)
 		for (uint32_t p = 0; p < plan->config->pool_count && !err; p++)
-			err = apply_pool(b, &plan->pools[p], are_out, now);
+			err = apply_pool(b, &plan->pools[p], round, now);
 	if (err)
 		memcpy(b, before, sizeof(*b));
 	free(before);

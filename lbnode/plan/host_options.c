@@ -43,7 +43,7 @@ char *hf_host_options_make(const struct hf_plan *plan, hf_own_member find, const
 			is_written[s - c->services] = true;
 			write_port(out, s, own[s->pool]->member.port);
 		}
-		if (pool->encapsulation == HF_CONFIG_GUE)
+		if (own[c->services[i].pool]->member.encapsulation == HF_CONFIG_GUE)
 			fprintf(out, " --gue-port=%u", pool->gue_port);
 		fputs(" \n", out);
 	}

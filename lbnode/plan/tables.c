@@ -234,6 +234,8 @@ void hf_slots_remember(struct hf_slot *slots, const uint16_t *choices, const str
 
 static uint8_t encapsulation_of(const struct hf_backend_record *record)
 {
+	if (record->encapsulation == HF_CONFIG_DIRECT)
+		return record->address.family == 4 ? HF_ENCAP_DIRECT_IPV4 : HF_ENCAP_DIRECT_IPV6;
 	if (record->encapsulation == HF_CONFIG_IPIP)
 		return record->address.family == 4 ? HF_ENCAP_IPIP_OVER_IPV4
 						   : HF_ENCAP_IPIP_OVER_IPV6;
@@ -268,7 +270,7 @@ struct hf_backend hf_backend_entry(const struct hf_backend_record *record,
 		.standing = hf_backend_standing(record),
 		.is_divided = record->is_divided,
 		.answers = record->answers,
-		.returns = record->host.returns,
+		.returns = record->encapsulation == HF_CONFIG_DIRECT ? 0 : record->host.returns,
 		.lists = record->host.lists,
 		.hides = record->host.hides,
 		.reports = record->host.reports,

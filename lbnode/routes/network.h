@@ -44,6 +44,11 @@ struct hf_route {
 	uint32_t is_local;	  /* the address is this machine's own, on that interface */
 };
 
+static inline bool hf_route_is_on_link(const struct hf_route *route, const struct hf_address *to)
+{
+	return route->ifindex && !route->is_local && hf_address_equal(&route->via, to);
+}
+
 struct hf_network;
 
 /* NULL: no memory. */

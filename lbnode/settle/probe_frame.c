@@ -47,7 +47,7 @@ size_t hf_probe_frame(uint8_t frame[HF_PROBE_FRAME_MAX], const struct hf_probe_o
 				     .length = write_reset(packet + outer / 4, p),
 				     .family = p->vip.family,
 				     .ttl = HF_RETURN_TTL };
-	const uint16_t type = htons(hf_is_over_ipv4(encapsulation) ? ETH_P_IP : ETH_P_IPV6);
+	const uint16_t type = hf_ethertype_of(encapsulation, &in);
 	const size_t l2 = hf_write_ethernet(ethernet, p->nexthop, type) - (void *)ethernet;
 
 	hf_write_outer(packet, (void *)packet + sizeof(packet), p->backend, encapsulation, &in,

@@ -132,6 +132,28 @@ size_t hf_neighbour_write(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX], enum hf_neighbo
 				    : write_discovery(frame, kind, address, mac);
 }
 
+size_t hf_neighbour_write_request(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX],
+				  const struct hf_address *address, const struct hf_address *own,
+				  const uint8_t mac[6], const uint8_t *to)
+{
+	struct discovery_frame *f = (struct discovery_frame *)frame;
+	const size_t length = hf_neighbour_write(frame, HF_NEIGHBOUR_QUESTION, address, mac);
+
+	if (to)
+		memcpy(frame, to, 6);
+	if (address->family == 4) {
+		memcpy(((struct arp_frame *)frame)->arp.arp_spa, own->word, 4);
+		return length;
+	}
+	memcpy(&f->ip.ip6_src, own->word, 16);
+	f->ip.ip6_plen = htons(sizeof(f->message) + OPTION_SIZE);
+	f->option = (struct nd_opt_hdr){ ND_OPT_SOURCE_LINKADDR, 1 };
+	memcpy(f->mac, mac, 6);
+	f->message.nd_na_cksum = 0;
+	f->message.nd_na_cksum = sum_message(f, sizeof(f->message) + OPTION_SIZE);
+	return sizeof(*f);
+}
+
 static enum hf_neighbour_kind read_arp(const struct arp_frame *f, struct hf_address *address,
 				       uint8_t mac[6])
 {

@@ -33,6 +33,13 @@ enum hf_neighbour_kind {
 size_t hf_neighbour_write(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX], enum hf_neighbour_kind kind,
 			  const struct hf_address *address, const uint8_t mac[6]);
 
+/* Writes an ordinary request for `address` from `own`, whose answer the kernel learns from. Unlike
+ * a question, it can't make a host that is just starting take its address for a duplicate. `to`:
+ * the receiver's MAC address; NULL: all hosts. */
+size_t hf_neighbour_write_request(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX],
+				  const struct hf_address *address, const struct hf_address *own,
+				  const uint8_t mac[6], const uint8_t *to);
+
 /* Reads which of these a frame is, its address, and its sender's MAC address. Ordinary requests, by
  * which hosts only resolve an address, are HF_NEIGHBOUR_NOTHING. */
 enum hf_neighbour_kind hf_neighbour_read(const uint8_t *frame, size_t length,

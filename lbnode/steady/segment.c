@@ -126,15 +126,12 @@ void hf_segment_stop(struct hf_segment *s)
 		uv_close((uv_handle_t *)&s->poll[i], NULL);
 }
 
-void hf_segment_send(const struct hf_segment *s, enum hf_neighbour_kind kind,
-		     const struct hf_address *address, uint32_t ifindex, const uint8_t mac[6])
+void hf_segment_send(const struct hf_segment *s, uint32_t ifindex, const uint8_t *frame,
+		     size_t length)
 {
-	const struct sockaddr_ll to = { .sll_family = AF_PACKET,
-					.sll_protocol = htons(protocols[address->family == 6]),
-					.sll_ifindex = (int)ifindex };
-	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
-	size_t length = hf_neighbour_write(frame, kind, address, mac);
+	struct sockaddr_ll to = { .sll_family = AF_PACKET, .sll_ifindex = (int)ifindex };
 
+	memcpy(&to.sll_protocol, frame + offsetof(struct ether_header, ether_type), 2);
 	if (sendto(s->fd[0], frame, length, 0, (const struct sockaddr *)&to, sizeof(to)) < 0)
-		hf_debug("a frame about a held address is lost: %s", strerror(errno));
+		hf_debug("a frame of ARP or neighbour discovery is lost: %s", strerror(errno));
 }

@@ -29,9 +29,8 @@ void hf_segment_close(struct hf_segment *segment);
 void hf_segment_listen(struct hf_segment *segment, uv_loop_t *loop);
 void hf_segment_stop(struct hf_segment *segment);
 
-/* Sends a frame to all hosts, by the interface that has this index and MAC address. */
-void hf_segment_send(const struct hf_segment *segment, enum hf_neighbour_kind kind,
-		     const struct hf_address *address, uint32_t ifindex, const uint8_t mac[6]);
+void hf_segment_send(const struct hf_segment *segment, uint32_t ifindex, const uint8_t *frame,
+		     size_t length);
 
 /* Reads all frames that have arrived, and calls hear() for each. */
 void hf_segment_read(struct hf_segment *segment);

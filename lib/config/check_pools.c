@@ -90,11 +90,20 @@ static int check_affinity(const struct hf_written *w, struct hf_config_pool *poo
 			       "affinity_ipv4 and affinity_ipv6 need affinity: client; add it");
 }
 
+static bool has_direct_backends(const struct hf_config_pool *pool)
+{
+	for (uint32_t b = 0; b < pool->backend_count; b++)
+		if (pool->backends[b].encapsulation == HF_CONFIG_DIRECT)
+			return true;
+	return pool->encapsulation == HF_CONFIG_DIRECT;
+}
+
 static int check_pool(const struct hf_written *w, const struct hf_config_node *node,
 		      struct hf_config_pool *pool)
 {
 	if (hf_written_get(w, "gue_port") && pool->encapsulation != HF_CONFIG_GUE)
-		return hf_config_fault(w, "gue_port", "the pool's encapsulation is ipip");
+		return hf_config_fault(w, "gue_port", "the pool's encapsulation is %s",
+				       hf_config_encapsulation_name(pool->encapsulation));
 	/* With IPIP, the kernel's own tunnel device may decapsulate instead of lbhost. */
 	if (!hf_written_get(w, "last_chance"))
 		pool->last_chance =
@@ -104,6 +113,10 @@ static int check_pool(const struct hf_written *w, const struct hf_config_node *n
 			w, "table_size",
 			"%u slots; use a prime of 3 to %d, some 100 times the backends",
 			pool->table_size, HF_MAGLEV_SIZE_MAX);
+	if (hf_written_word(w, "cookie") && has_direct_backends(pool))
+		return hf_config_fault(
+			w, "cookie",
+			"cookies need lbhost on all backends, but one has encapsulation: none");
 	if (check_affinity(w, pool) < 0 || check_backends(w, node, pool) < 0 ||
 	    hf_config_check_cookie(w, pool, has_sources(node)) < 0)
 		return -EINVAL;

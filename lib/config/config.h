@@ -153,6 +153,13 @@ struct hf_config_pool {
 	uint32_t backend_count;
 };
 
+static inline enum hf_config_encapsulation hf_config_kind(const struct hf_config_pool *pool,
+							  const struct hf_config_backend *backend)
+{
+	return backend->encapsulation == HF_CONFIG_AS_POOL ? pool->encapsulation
+							   : backend->encapsulation;
+}
+
 struct hf_config_service {
 	struct hf_prefix vips;	  /* a single address, or all of a prefix */
 	uint16_t port, last_port; /* host order; 0 to 65535: all, or the protocol has none */

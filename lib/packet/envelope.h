@@ -44,6 +44,11 @@
 #include <bpf/bpf_endian.h>
 #include "lib/packet/siphash.h"
 
+/* A packet that is too large for an envelope goes to a node on the same link as it is. Its
+ * EtherType is then this one plus the envelope's `hops`: the two that IEEE 802 leaves to local use.
+ */
+#define HF_BARE_ETHERTYPE 0x88b5
+
 #define HF_ENVELOPE_VERSION 1
 
 enum hf_envelope_kind {

@@ -29,7 +29,7 @@ HF_INLINE __u32 hf_name_other(struct hf_option *option, const struct hf_seen *s,
 		return 0;
 	other = hf_find_backend_for(service,
 				    slot->backend == backend ? slot->previous : slot->backend);
-	if (!other)
+	if (!other || hf_is_direct(other->encapsulation))
 		return 0;
 	/* It has been tried, or it has had no connection here for a while. */
 	if (s->returned && (other->returns || (slot->home == slot->backend && !slot->doubt)))
@@ -91,7 +91,7 @@ HF_INLINE __u32 hf_put_last_chance(struct hf_option *option, const struct hf_see
 	const __u32 room = hf_room_for_option(to, s->packet.length);
 	__u32 name = hf_name_other(option, s, id), question;
 
-	if (!name || name > room)
+	if (!name || name > room || hf_is_direct(to->encapsulation))
 		return 0;
 	hf_count(HF_COUNT_LAST_CHANCES);
 	question = hf_put_question(option, name, s, to);

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Watches backends without a tunnel by ARP and neighbour discovery. The kernel would trust a MAC
+ * address for up to 45 s. So each backend is asked for its address there, and all hosts are asked
+ * if it does not answer. It is also asked for a VIP of its segment, which it must not answer for.
+ */
+#ifndef HF_LBNODE_DIRECT_H
+#define HF_LBNODE_DIRECT_H
+
+#include "lbnode/bpf/types.h"
+#include "lib/address.h"
+
+struct hf_parts;
+
+struct hf_direct {
+	struct hf_direct_backend {
+		uint32_t vip;	     /* the IPv4 address that it is asked for; 0: none */
+		bool unanswered;     /* the last request for its own address */
+		uint8_t answers_vip; /* for so many more requests, it is taken to answer for the VIP
+				      */
+	} backend[HF_MAX_BACKENDS];
+	uint32_t count, turns;
+};
+
+/* To be called every second. */
+void hf_direct_turn(const struct hf_parts *parts);
+/* Takes a host's claim to an address. */
+void hf_direct_hear(const struct hf_parts *parts, const struct hf_address *address,
+		    const uint8_t mac[6]);
+
+#endif
