@@ -9,7 +9,7 @@ target_link_libraries(bench PRIVATE xdp_harness lbnode_dataplane wrapper floor_b
                       mirror_bpf steps_bpf)
 add_dependencies(bench relay_bpf_skeleton) # for bench/tcp
 
-add_executable(bench_records records.c ${PROJECT_SOURCE_DIR}/syncd/endpoint.c)
+add_executable(bench_records records.c)
 target_link_libraries(bench_records PRIVATE sync_core)
 
 add_executable(bench_verifier verifier.c)

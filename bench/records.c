@@ -15,9 +15,9 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "lib/sockaddr.h"
 #include "syncd/core/random.h"
 #include "syncd/core/sync.h"
-#include "syncd/endpoint.h"
 
 #define DATAGRAM 1452
 #define ROUNDS	 5
@@ -42,7 +42,7 @@ static void send_datagram(void *context, const struct hf_endpoint *to, const uin
 {
 	struct side *side = context;
 	struct sockaddr_storage address;
-	socklen_t size = hf_endpoint_set(to, &address);
+	socklen_t size = hf_sockaddr_set(&address, &to->address, to->port);
 
 	side->datagrams++;
 	side->bytes += length + 28;
@@ -103,8 +103,9 @@ static void open_socket(struct side *side, uint16_t port)
 	side->endpoint.port = port;
 	side->fd = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK, 0);
 	setsockopt(side->fd, SOL_SOCKET, SO_RCVBUFFORCE, &size, sizeof(size));
-	if (side->fd < 0 || bind(side->fd, (struct sockaddr *)&address,
-				 hf_endpoint_set(&side->endpoint, &address)) < 0)
+	if (side->fd < 0 ||
+	    bind(side->fd, (struct sockaddr *)&address,
+		 hf_sockaddr_set(&address, &side->endpoint.address, side->endpoint.port)) < 0)
 		die("no socket on 127.0.0.1");
 }
 
@@ -186,7 +187,8 @@ static double with_cores(uint64_t from, uint64_t count)
 static double bare(uint64_t datagrams, uint64_t count)
 {
 	struct sockaddr_storage address;
-	socklen_t size = hf_endpoint_set(&sides[1].endpoint, &address);
+	socklen_t size =
+		hf_sockaddr_set(&address, &sides[1].endpoint.address, sides[1].endpoint.port);
 	uint8_t bytes[DATAGRAM] = { 0 };
 	struct hf_us began = hf_precise_now();
 

@@ -33,7 +33,6 @@ target_link_libraries(sync_core PUBLIC messages holdfast m)
 add_executable(syncd
     calls.c
     daemon.c
-    endpoint.c
     events.c
     keygen.c
     main.c
@@ -45,6 +44,7 @@ add_executable(syncd
     relay.c
     seeds.c
     streams.c
+    tcp.c
     udp.c)
 target_link_libraries(syncd PRIVATE sync_core holdfast_daemon PkgConfig::UV
                       PkgConfig::CAPNG)

@@ -5,6 +5,7 @@
 
 #include <sys/queue.h>
 
+#include "lib/socket/server.h"
 #include "proto/node.pb-c.h"
 #include "syncd/host.h"
 
@@ -15,17 +16,15 @@ struct hf_calls {
 	uint32_t count;
 };
 
-/* Takes a call's result: an answer, or `error`, a text that says why there is none. Called from the
- * loop, or from within hf_calls_make(). Returns false if it can't take the answer now: then it is
- * called again soon. */
-typedef bool (*hf_calls_done)(void *context, uint32_t ticket, const char *error,
-			      const uint8_t *answer, size_t length);
+/* Starts a call, and sends its answer or its error to `asker`, now or later. The caller keeps
+ * `ask`, and may free it afterwards. */
+void hf_calls_make(struct hf_calls *calls, const Holdfast__CallAsk *ask,
+		   struct hf_connection *asker);
 
-/* Starts a call. All errors go to done(). The caller keeps `ask`, and may free it afterwards. */
-void hf_calls_make(struct hf_calls *calls, const Holdfast__CallAsk *ask, hf_calls_done done,
-		   void *context);
+/* Answers a call with a text that says why it has failed. */
+void hf_calls_refuse(struct hf_connection *asker, uint32_t ticket, const char *why);
 
-/* Ends the calls that were made with this context, without calling done(). */
-void hf_calls_cancel(struct hf_calls *calls, const void *context);
+/* Ends the asker's calls, without an answer. */
+void hf_calls_cancel(struct hf_calls *calls, const struct hf_connection *asker);
 
 #endif

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/format.h"
 #include "lib/groups.h"
 #include "lib/handle.h"
 #include "lib/keys.h"
@@ -30,7 +31,6 @@
 #include "syncd/streams.h"
 #include "syncd/udp.h"
 
-#define CLOSING_TURNS	 100
 #define JOIN_TIMEOUT	 HF_SECONDS(5)
 #define SNAPSHOT_TIMEOUT HF_SECONDS(30)
 /* The number of records that a node may hold, per flow in its own table. With R owners for each
@@ -50,10 +50,10 @@ struct daemon {
 	struct hf_signals signals;
 	uv_timer_t timer;     /* the core's */
 	uv_prepare_t prepare; /* runs before the loop waits */
-	struct hf_udp *udp;
-	struct hf_streams *streams;
-	struct hf_node_socket *nodes;
-	struct hf_seeds *seeds;
+	struct hf_udp udp;
+	struct hf_streams streams;
+	struct hf_node_socket nodes;
+	struct hf_seeds seeds;
 	struct hf_metrics_server metrics;
 	bool stopping;
 	/* CLOCK_REALTIME minus CLOCK_BOOTTIME, in ms. It changes when the wall clock is set. */
@@ -140,19 +140,7 @@ static void check_files(const struct daemon *d)
 
 static int make_core(struct daemon *d, const struct hf_seal_keys *keys, uint32_t datagram)
 {
-	const struct hf_sync_output output = {
-		.udp = d->udp,
-		.datagram = hf_udp_send,
-		.streams = d->streams,
-		.fetch = hf_streams_fetch,
-		.node = d->nodes,
-		.event = hf_node_socket_event,
-		.told = hf_node_socket_told,
-		.record = hf_node_socket_record,
-		.notice = hf_node_socket_notice,
-		.owners = hf_node_socket_owners,
-		.export_again = hf_node_socket_export_again,
-	};
+	struct hf_sync_output output = hf_node_socket_output(&d->nodes);
 	struct hf_sync_settings settings = {
 		.name = d->host.config->node.name,
 		.version = HF_VERSION,
@@ -167,6 +155,10 @@ static int make_core(struct daemon *d, const struct hf_seal_keys *keys, uint32_t
 		.snapshot_timeout = SNAPSHOT_TIMEOUT,
 	};
 
+	output.udp = &d->udp;
+	output.datagram = hf_udp_send;
+	output.streams = &d->streams;
+	output.fetch = hf_streams_fetch;
 	randombytes_buf(&settings.boot, sizeof(settings.boot));
 	randombytes_buf(&settings.seed, sizeof(settings.seed));
 	randombytes_buf(settings.token_key, sizeof(settings.token_key));
@@ -217,8 +209,7 @@ static void before_waiting(uv_prepare_t *prepare)
 {
 	struct daemon *d = prepare->data;
 
-	hf_streams_settle(d->streams);
-	hf_node_socket_settle(d->nodes);
+	hf_node_socket_settle(&d->nodes);
 	if (d->stopping && hf_sync_readiness(d->host.sync) == HF_GONE)
 		uv_stop(&d->host.loop);
 	uv_update_time(&d->host.loop);
@@ -244,7 +235,7 @@ static void put_in_force(struct daemon *d, const struct hf_config *next,
 	hf_config_free(d->host.config);
 	d->host.config = next;
 	hf_sync_set_keys(d->host.sync, keys);
-	hf_seeds_reload(d->seeds);
+	hf_seeds_reload(&d->seeds);
 	hf_sync_set_self(d->host.sync, f->config, f->tables, next->node.weight,
 			 d->host.sync->serving, hf_precise_now());
 	hf_notice("reloaded: %u keys, %u seeds", keys->count, next->cluster.seed_count);
@@ -296,7 +287,7 @@ static void leave_cluster(void *context)
 	hf_sync_leave(d->host.sync, hf_precise_now());
 }
 
-static int start_loop(struct daemon *d)
+static void start_loop(struct daemon *d)
 {
 	uv_timer_init(&d->host.loop, &d->timer);
 	uv_prepare_init(&d->host.loop, &d->prepare);
@@ -307,34 +298,12 @@ static int start_loop(struct daemon *d)
 	hf_signals_follow(&d->signals, &d->host.loop);
 	hf_metrics_start(&d->metrics, &d->host.loop, &d->host.config->metrics, HF_METRICS_SYNCD,
 			 hf_syncd_metrics, &d->host);
-	d->seeds = hf_seeds_new(&d->host);
-	return d->seeds ? 0 : -ENOMEM;
-}
-
-/* Handles are freed when the loop has run once more. */
-static void close_all(struct daemon *d)
-{
-	hf_metrics_stop(&d->metrics);
-	hf_streams_close(d->streams);
-	hf_node_socket_close(d->nodes);
-	hf_seeds_close(d->seeds);
-	hf_udp_close(d->udp);
-	hf_signals_end(&d->signals);
-	hf_handle_close_started((uv_handle_t *)&d->timer);
-	hf_handle_close_started((uv_handle_t *)&d->prepare);
-	/* A name look-up in progress can't be cancelled and may take long, so don't wait for it. */
-	for (int i = 0; i < CLOSING_TURNS && uv_run(&d->host.loop, UV_RUN_NOWAIT); i++)
-		;
-	hf_sync_delete(d->host.sync);
-	hf_config_free(d->host.config);
-	if (uv_loop_close(&d->host.loop) == 0)
-		free(d);
+	hf_seeds_start(&d->seeds, &d->host);
 }
 
 static int open_all(struct daemon *d, const struct passwd *user)
 {
 	struct hf_seal_keys keys;
-	char text[HF_ADDRESS_TEXT];
 	uint32_t datagram;
 	int err = find_endpoint(d, &datagram);
 
@@ -351,43 +320,37 @@ static int open_all(struct daemon *d, const struct passwd *user)
 	if (!err)
 		err = make_core(d, &keys, datagram);
 	sodium_memzero(&keys, sizeof(keys));
-	if (!err)
-		err = start_loop(d);
 	if (err)
 		return err;
+	start_loop(d);
 	check_files(d);
 	hf_notice("node %s of cluster %s at %s, datagrams of %u bytes", d->host.config->node.name,
-		  d->host.config->cluster.name,
-		  hf_endpoint_format(&d->endpoint.address, d->endpoint.port, text), datagram);
+		  d->host.config->cluster.name, HF_ENDPOINT(&d->endpoint.address, d->endpoint.port),
+		  datagram);
 	return 0;
 }
 
 int hf_daemon_run(const struct hf_daemon_options *options)
 {
+	static struct daemon the_daemon; /* lasts until the process exits */
 	const struct passwd *user = geteuid() ? NULL : hf_user_find(options->user, NULL);
-	struct daemon *d = calloc(1, sizeof(*d));
+	struct daemon *d = &the_daemon;
 	int err, lock;
 
-	if (!d)
-		return -ENOMEM;
 	d->options = *options;
+	d->udp.fd = -1;
 	d->host.instance = options->instance;
 	d->host.reload = reload_all;
 	d->host.started = hf_precise_now();
 	err = hf_load_config(options->config_path, &d->host.config);
-	if (err) {
-		free(d);
+	if (err)
 		return err;
-	}
 	lock = (geteuid() == 0 && !user) ||
 			       hf_user_directory(user, HF_RUN_DIRECTORY, HF_SYNCD_DIRECTORY) < 0
 		       ? -EPERM
 		       : hf_user_lock(user, HF_SYNCD_DIRECTORY, "syncd", options->instance);
-	if (lock < 0 || uv_loop_init(&d->host.loop) < 0) {
-		hf_config_free(d->host.config);
-		free(d);
+	if (lock < 0 || uv_loop_init(&d->host.loop) < 0)
 		return lock < 0 ? lock : -ENOMEM;
-	}
 	err = open_all(d, user);
 	hf_preflight_release_signals();
 	if (!err) {
@@ -395,7 +358,9 @@ int hf_daemon_run(const struct hf_daemon_options *options)
 		uv_run(&d->host.loop, UV_RUN_DEFAULT);
 		hf_notice("stopped");
 	}
-	close_all(d);
+	hf_server_close(d->nodes.server);
+	hf_loop_end(&d->host.loop);
+	close(d->udp.fd);
 	close(lock);
 	/* -EINVAL is reserved for an invalid configuration. */
 	return err == -EINVAL ? -EIO : err;

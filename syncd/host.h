@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * State that the daemon's parts share: udp.c, streams.c, calls.c, seeds.c, node_socket.c. daemon.c
- * creates it before them, and frees it after them. No part depends on daemon.c.
+ * creates it before them, and it lasts until the process exits. No part depends on daemon.c.
  *
  * The parts call the core directly, and need not do anything afterwards: before the loop waits
  * again, daemon.c sets the core's timer, and makes the parts send what is due.

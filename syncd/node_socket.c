@@ -5,10 +5,8 @@
 #include <stdlib.h>
 
 #include "lib/daemon/log_message.h"
-#include "lib/handle.h"
 #include "lib/lateness.h"
 #include "lib/log.h"
-#include "syncd/calls.h"
 #include "syncd/node_client.h"
 #include "syncd/node_message.h"
 #include "syncd/node_take.h"
@@ -16,26 +14,6 @@
 /* How long this node stays an owner without lbnode, which may be restarting while its data plane
  * keeps forwarding. */
 #define GRACE_MS 10000
-
-/* A client's look-up that is in progress in the core. */
-struct asked {
-	struct hf_node_client *client; /* NULL: free, or gone */
-	uint32_t core_ticket, ticket;
-};
-
-#define ASKED_MOST 64 /* as many as the core can have open */
-
-struct hf_node_socket {
-	struct hf_server *server;
-	uv_timer_t grace;
-	struct hf_ms grace_until;
-	struct hf_host *host;
-	struct hf_calls calls;
-	struct hf_node_client *lbnode;
-	bool closing;
-	struct asked asked[ASKED_MOST];
-	uint32_t next_ticket;
-};
 
 static void set_serving(struct hf_node_socket *n, const Holdfast__NodeHello *hello, bool serving)
 {
@@ -68,16 +46,15 @@ static void on_client_gone(void *context, struct hf_connection *who, const char 
 
 	if (!c)
 		return;
-	hf_calls_cancel(&n->calls, c);
-	for (int i = 0; i < ASKED_MOST; i++)
+	hf_calls_cancel(&n->calls, who);
+	for (int i = 0; i < HF_LOOKUPS; i++)
 		if (n->asked[i].client == c)
 			n->asked[i].client = NULL;
 	if (n->lbnode == c) {
 		n->lbnode = NULL;
 		hf_notice("lost the connection to lbnode: %s", why);
 		n->grace_until.ms = hf_ms_of_us(hf_precise_now()).ms + GRACE_MS;
-		if (!n->closing)
-			uv_timer_start(&n->grace, on_grace_over, GRACE_MS, 0);
+		uv_timer_start(&n->grace, on_grace_over, GRACE_MS, 0);
 	}
 	free(c);
 	who->data = NULL;
@@ -163,16 +140,16 @@ static void send_told(struct hf_node_client *c, uint32_t ticket, const struct hf
 static bool look_up_for(struct hf_node_socket *n, struct hf_node_client *c,
 			const Holdfast__Ask *message)
 {
-	struct asked *asked = n->asked;
+	struct hf_asked *asked = n->asked;
 	uint64_t digests[HF_SYNC_LOOKUP_MAX];
 	int count = hf_node_read_ask(message, digests);
 
 	if (count < 0)
 		return false;
-	while (asked < n->asked + ASKED_MOST && asked->client)
+	while (asked < n->asked + HF_LOOKUPS && asked->client)
 		asked++;
-	if (asked < n->asked + ASKED_MOST) {
-		*asked = (struct asked){ c, ++n->next_ticket, message->ticket };
+	if (asked < n->asked + HF_LOOKUPS) {
+		*asked = (struct hf_asked){ c, ++n->next_ticket, message->ticket };
 		if (hf_sync_lookup(n->host->sync, digests, count, asked->core_ticket,
 				   hf_precise_now()) == 0)
 			return true;
@@ -180,25 +157,6 @@ static bool look_up_for(struct hf_node_socket *n, struct hf_node_client *c,
 	}
 	send_told(c, message->ticket, NULL, 0, false);
 	return true;
-}
-
-static bool answer_call(void *context, uint32_t ticket, const char *error, const uint8_t *bytes,
-			size_t length)
-{
-	struct hf_node_client *c = context;
-	Holdfast__CallAnswer body = HOLDFAST__CALL_ANSWER__INIT;
-	int err;
-
-	body.ticket = ticket;
-	body.error = (char *)(error ? error : "");
-	body.message.data = (uint8_t *)bytes;
-	body.message.len = length;
-	err = hf_connection_send_body(c->connection, &body.base);
-	if (err != -EMSGSIZE)
-		return !err;
-	body.message.len = 0;
-	body.error = (char *)"its answer is too long";
-	return !hf_connection_send_body(c->connection, &body.base);
 }
 
 static void tell_done(struct hf_node_client *c, const char *error)
@@ -248,16 +206,15 @@ static bool take_from_program(void *context, struct hf_connection *from,
 		hf_node_send_status(from, n->host, n->lbnode != NULL, hf_precise_now());
 		return true;
 	case HOLDFAST__TO_SYNC__BODY_CALL:
-		hf_calls_make(&n->calls, m->call, answer_call, c);
+		hf_calls_make(&n->calls, m->call, from);
 		return true;
 	case HOLDFAST__TO_SYNC__BODY_LOG:
 		hf_log_answer(m->log->after, from);
 		return true;
 	case HOLDFAST__TO_SYNC__BODY_RELOAD:
-		tell_done(c, n->host->reload(n->host, false));
-		return true;
 	case HOLDFAST__TO_SYNC__BODY_TRIAL:
-		tell_done(c, n->host->reload(n->host, true));
+		tell_done(c,
+			  n->host->reload(n->host, m->body_case == HOLDFAST__TO_SYNC__BODY_TRIAL));
 		return true;
 	case HOLDFAST__TO_SYNC__BODY_FORGET:
 		forget_node(c, m->forget);
@@ -277,12 +234,12 @@ static void refuse_program(void *context, struct hf_connection *from,
 
 	(void)context;
 	if (m->body_case == HOLDFAST__TO_SYNC__BODY_CALL)
-		answer_call(from->data, m->call->ticket, why, NULL, 0);
+		hf_calls_refuse(from, m->call->ticket, why);
 	else
 		tell_done(from->data, why);
 }
 
-int hf_node_socket_open(struct hf_node_socket **nodes, struct hf_host *host)
+int hf_node_socket_open(struct hf_node_socket *n, struct hf_host *host)
 {
 	static const struct hf_server_calls server_calls = {
 		.take = take_from_program,
@@ -290,35 +247,20 @@ int hf_node_socket_open(struct hf_node_socket **nodes, struct hf_host *host)
 		.came = on_client_came,
 		.gone = on_client_gone,
 	};
-	struct hf_node_socket *n = calloc(1, sizeof(*n));
 	int err;
 
-	if (!n)
-		return -ENOMEM;
 	n->host = n->calls.host = host;
 	err = hf_server_open(&n->server, HOLDFAST__PROGRAM__PROGRAM_SYNCD, host->instance,
 			     &server_calls, n);
-	if (err) {
-		free(n);
+	if (err)
 		return err;
-	}
 	uv_timer_init(&host->loop, &n->grace);
 	n->grace.data = n;
 	hf_server_start(n->server, &host->loop);
-	*nodes = n;
 	return 0;
 }
 
-void hf_node_socket_close(struct hf_node_socket *n)
-{
-	if (!n)
-		return;
-	n->closing = true;
-	hf_server_close(n->server);
-	uv_close((uv_handle_t *)&n->grace, hf_handle_free_data);
-}
-
-void hf_node_socket_owners(void *nodes)
+static void on_core_owners(void *nodes)
 {
 	struct hf_node_socket *n = nodes;
 
@@ -328,16 +270,16 @@ void hf_node_socket_owners(void *nodes)
 
 /* The Owners message also has the state of all members, this node's readiness and the cluster's
  * clock, so it must be sent again when one of these changes. */
-void hf_node_socket_event(void *nodes, const struct hf_event *event)
+static void on_core_event(void *nodes, const struct hf_event *event)
 {
 	struct hf_node_socket *n = nodes;
 
 	hf_log_event(n->host->sync, event);
 	if (event->member || event->kind == HF_EVENT_READINESS || event->kind == HF_EVENT_CLOCK_SET)
-		hf_node_socket_owners(n);
+		on_core_owners(n);
 }
 
-void hf_node_socket_record(void *nodes, const struct hf_record *record)
+static void on_core_record(void *nodes, const struct hf_record *record)
 {
 	struct hf_node_socket *n = nodes;
 
@@ -345,7 +287,7 @@ void hf_node_socket_record(void *nodes, const struct hf_record *record)
 		hf_node_keep_add(&n->lbnode->keep, record);
 }
 
-void hf_node_socket_notice(void *nodes, const struct hf_notice *notice)
+static void on_core_notice(void *nodes, const struct hf_notice *notice)
 {
 	struct hf_node_socket *n = nodes;
 
@@ -353,7 +295,7 @@ void hf_node_socket_notice(void *nodes, const struct hf_notice *notice)
 		hf_node_client_notice(n->lbnode, notice);
 }
 
-void hf_node_socket_export_again(void *nodes, const struct hf_shard_set *shards)
+static void on_core_export_again(void *nodes, const struct hf_shard_set *shards)
 {
 	struct hf_node_socket *n = nodes;
 
@@ -364,17 +306,30 @@ void hf_node_socket_export_again(void *nodes, const struct hf_shard_set *shards)
 	n->lbnode->again_due = true;
 }
 
-void hf_node_socket_told(void *nodes, uint32_t ticket, const struct hf_record *records,
+static void on_core_told(void *nodes, uint32_t ticket, const struct hf_record *records,
 			 uint32_t count, bool all)
 {
 	struct hf_node_socket *n = nodes;
 
-	for (int i = 0; i < ASKED_MOST; i++) {
-		struct asked *asked = &n->asked[i];
+	for (int i = 0; i < HF_LOOKUPS; i++) {
+		struct hf_asked *asked = &n->asked[i];
 
 		if (!asked->client || asked->core_ticket != ticket)
 			continue;
 		send_told(asked->client, asked->ticket, records, count, all);
 		asked->client = NULL;
 	}
+}
+
+struct hf_sync_output hf_node_socket_output(struct hf_node_socket *n)
+{
+	return (struct hf_sync_output){
+		.node = n,
+		.event = on_core_event,
+		.told = on_core_told,
+		.record = on_core_record,
+		.notice = on_core_notice,
+		.owners = on_core_owners,
+		.export_again = on_core_export_again,
+	};
 }

@@ -10,23 +10,30 @@
 #ifndef HF_SYNCD_NODE_SOCKET_H
 #define HF_SYNCD_NODE_SOCKET_H
 
-#include "syncd/host.h"
+#include "syncd/calls.h"
 
-struct hf_node_socket;
+/* A client's look-up that is in progress in the core. */
+struct hf_asked {
+	struct hf_node_client *client; /* NULL: free, or gone */
+	uint32_t core_ticket, ticket;
+};
+
+struct hf_node_socket {
+	struct hf_server *server;
+	uv_timer_t grace;
+	struct hf_ms grace_until;
+	struct hf_host *host;
+	struct hf_calls calls;
+	struct hf_node_client *lbnode;
+	struct hf_asked asked[HF_LOOKUPS];
+	uint32_t next_ticket;
+};
 
 /* 0 or a negative errno, logged. */
-int hf_node_socket_open(struct hf_node_socket **nodes, struct hf_host *host);
-/* NULL is fine. Memory is freed when the loop has run once more. */
-void hf_node_socket_close(struct hf_node_socket *nodes);
+int hf_node_socket_open(struct hf_node_socket *nodes, struct hf_host *host);
 
-/* hf_sync_output's functions for the node, of a struct hf_node_socket. */
-void hf_node_socket_event(void *nodes, const struct hf_event *event);
-void hf_node_socket_told(void *nodes, uint32_t ticket, const struct hf_record *records,
-			 uint32_t count, bool all);
-void hf_node_socket_record(void *nodes, const struct hf_record *record);
-void hf_node_socket_notice(void *nodes, const struct hf_notice *notice);
-void hf_node_socket_owners(void *nodes);
-void hf_node_socket_export_again(void *nodes, const struct hf_shard_set *shards);
+/* Returns the core's callbacks for the node. The caller adds those for the network. */
+struct hf_sync_output hf_node_socket_output(struct hf_node_socket *nodes);
 
 /* Sends what is due, as far as the clients take it. */
 void hf_node_socket_settle(struct hf_node_socket *nodes);

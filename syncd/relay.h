@@ -7,17 +7,19 @@
 #include "syncd/core/request.h"
 #include "syncd/host.h"
 
-/* Takes the answer, which is valid until this returns. `length` 0: there is none. */
-typedef void (*hf_relay_done)(void *context, const uint8_t *answer, size_t length);
+/* The owner sets `done` and `context`, and leaves the rest zeroed. */
+struct hf_relay {
+	/* Takes the answer, which is valid until this returns. `length` 0: there is none. */
+	void (*done)(void *context, const uint8_t *answer, size_t length);
+	void *context;
+	struct hf_client *client; /* NULL: it has answered */
+	ProtobufCMessage *question;
+};
 
-struct hf_relay;
-
-/* Asks the program. Calls done() once, from the loop. NULL: it can't be asked, and done() is not
+/* Asks the program. Calls done() once, from the loop. False: it can't be asked, and done() is not
  * called. */
-struct hf_relay *hf_relay_new(struct hf_host *host, const struct hf_request *request,
-			      hf_relay_done done, void *context);
-/* Frees the relay, without calling done() if there is no answer yet. Must also be called after
- * done(). NULL is fine. */
-void hf_relay_delete(struct hf_relay *relay);
+bool hf_relay_start(struct hf_relay *relay, struct hf_host *host, const struct hf_request *request);
+/* Frees what the relay holds, in any state. done() is not called afterwards. */
+void hf_relay_end(struct hf_relay *relay);
 
 #endif

@@ -3,35 +3,14 @@
 
 #include <errno.h>
 #include <netdb.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
+#include "lib/format.h"
 #include "lib/log.h"
-#include "syncd/endpoint.h"
+#include "lib/sockaddr.h"
 #include "syncd/udp.h"
 
-#define EVERY_MS      30000
-#define ADDRESSES_MAX 4 /* of one name */
-
-struct name {
-	struct hf_config_seed seed;
-	struct hf_endpoint found[ADDRESSES_MAX];
-	uint32_t count;
-	bool complained;
-};
-
-struct hf_seeds {
-	struct hf_host *host;
-	uv_timer_t timer;
-	uv_getaddrinfo_t request;
-	bool busy, closing, closed;
-	struct name names[HF_CONFIG_SEEDS_MAX];
-	uint32_t count;
-	uint32_t next; /* index of the next name to look up */
-	uint32_t generation,
-		asked; /* number of changes of the list: now, and when the look-up began */
-};
+#define EVERY_MS 30000
 
 static const struct addrinfo datagrams = { .ai_socktype = SOCK_DGRAM };
 
@@ -47,19 +26,15 @@ static bool is_other(const struct hf_config *config, const struct hf_endpoint *s
 static int way_to(const struct hf_config *config, const struct hf_config_seed *seed, int flags,
 		  struct hf_address *source, uint32_t *datagram)
 {
-	struct addrinfo hints = datagrams, *list;
+	struct addrinfo hints = { .ai_socktype = SOCK_DGRAM, .ai_flags = flags }, *list;
 	struct hf_endpoint endpoint;
-	int err = -ENOENT;
-	char port[8];
+	int err = getaddrinfo(seed->host, HF_FORMAT("%u", seed->port), &hints, &list);
 
-	hints.ai_flags = flags;
-	snprintf(port, sizeof(port), "%u", seed->port);
-	err = getaddrinfo(seed->host, port, &hints, &list);
 	if (err)
 		return err == EAI_AGAIN ? -EAGAIN : -ENOENT;
 	err = -ENOENT;
 	for (struct addrinfo *at = list; at && err; at = at->ai_next)
-		if (hf_endpoint_get(at->ai_addr, &endpoint) &&
+		if (hf_sockaddr_get(at->ai_addr, &endpoint.address, &endpoint.port) &&
 		    hf_udp_find_route(&endpoint, source, datagram) == 0 &&
 		    hf_address_is_routable(source) && is_other(config, &endpoint, source))
 			err = 0;
@@ -102,7 +77,7 @@ static void tell_core(struct hf_seeds *s)
 
 static void look_up_next(struct hf_seeds *s);
 
-static void take_addresses(struct hf_seeds *s, struct name *name, int status,
+static void take_addresses(struct hf_seeds *s, struct hf_seed_name *name, int status,
 			   const struct addrinfo *list)
 {
 	if (status && !name->complained)
@@ -112,15 +87,12 @@ static void take_addresses(struct hf_seeds *s, struct name *name, int status,
 	if (status)
 		return;
 	name->count = 0;
-	for (; list && name->count < ADDRESSES_MAX; list = list->ai_next)
-		name->count += hf_endpoint_get(list->ai_addr, &name->found[name->count]);
-	tell_core(s);
-}
+	for (; list && name->count < HF_SEED_ADDRESSES; list = list->ai_next) {
+		struct hf_endpoint *found = &name->found[name->count];
 
-static void free_if_done(struct hf_seeds *s)
-{
-	if (s->closed && !s->busy)
-		free(s);
+		name->count += hf_sockaddr_get(list->ai_addr, &found->address, &found->port);
+	}
+	tell_core(s);
 }
 
 static void on_addresses(uv_getaddrinfo_t *request, int status, struct addrinfo *list)
@@ -128,29 +100,24 @@ static void on_addresses(uv_getaddrinfo_t *request, int status, struct addrinfo 
 	struct hf_seeds *s = request->data;
 
 	s->busy = false;
-	if (!s->closing && s->asked == s->generation)
+	if (!s->is_outdated)
 		take_addresses(s, &s->names[s->next++], status, list);
 	uv_freeaddrinfo(list);
-	if (s->closing)
-		free_if_done(s);
-	else
-		look_up_next(s);
+	look_up_next(s);
 }
 
 /* Looks up one name at a time, so one request is enough. */
 static void look_up_next(struct hf_seeds *s)
 {
 	const struct hf_config_seed *seed;
-	char port[8];
 
 	if (s->busy || s->next >= s->count)
 		return;
 	seed = &s->names[s->next].seed;
-	snprintf(port, sizeof(port), "%u", seed->port);
 	s->request.data = s;
-	s->asked = s->generation;
-	s->busy = uv_getaddrinfo(&s->host->loop, &s->request, on_addresses, seed->host, port,
-				 &datagrams) == 0;
+	s->is_outdated = false;
+	s->busy = uv_getaddrinfo(&s->host->loop, &s->request, on_addresses, seed->host,
+				 HF_FORMAT("%u", seed->port), &datagrams) == 0;
 }
 
 static void on_seeds_timer(uv_timer_t *timer)
@@ -164,7 +131,7 @@ static void on_seeds_timer(uv_timer_t *timer)
 }
 
 /* Takes a seed that is an address, and needs no look-up. */
-static void take_literal(struct name *name)
+static void take_literal(struct hf_seed_name *name)
 {
 	if (hf_address_parse(name->seed.host, &name->found[0].address) < 0)
 		return;
@@ -173,7 +140,7 @@ static void take_literal(struct name *name)
 }
 
 /* Keeps the addresses of a seed that was already in the former list. */
-static void carry_over(struct name *name, const struct name *before, uint32_t count)
+static void carry_over(struct hf_seed_name *name, const struct hf_seed_name *before, uint32_t count)
 {
 	for (uint32_t i = 0; i < count; i++)
 		if (strcmp(before[i].seed.host, name->seed.host) == 0 &&
@@ -184,7 +151,7 @@ static void carry_over(struct name *name, const struct name *before, uint32_t co
 void hf_seeds_reload(struct hf_seeds *s)
 {
 	const struct hf_config_cluster *cluster = &s->host->config->cluster;
-	struct name before[HF_CONFIG_SEEDS_MAX];
+	struct hf_seed_name before[HF_CONFIG_SEEDS_MAX];
 	uint32_t before_count = s->count;
 
 	memcpy(before, s->names, sizeof(before));
@@ -195,38 +162,17 @@ void hf_seeds_reload(struct hf_seeds *s)
 		carry_over(&s->names[i], before, before_count);
 		take_literal(&s->names[i]);
 	}
-	s->generation++;
+	s->is_outdated = true;
 	s->next = 0;
 	tell_core(s);
 	look_up_next(s);
 }
 
-struct hf_seeds *hf_seeds_new(struct hf_host *host)
+void hf_seeds_start(struct hf_seeds *s, struct hf_host *host)
 {
-	struct hf_seeds *s = calloc(1, sizeof(*s));
-
-	if (!s)
-		return NULL;
 	s->host = host;
 	uv_timer_init(&host->loop, &s->timer);
 	s->timer.data = s;
 	uv_timer_start(&s->timer, on_seeds_timer, EVERY_MS, EVERY_MS);
 	hf_seeds_reload(s);
-	return s;
-}
-
-static void on_seeds_closed(uv_handle_t *handle)
-{
-	struct hf_seeds *s = handle->data;
-
-	s->closed = true;
-	free_if_done(s);
-}
-
-void hf_seeds_close(struct hf_seeds *s)
-{
-	if (!s)
-		return;
-	s->closing = true;
-	uv_close((uv_handle_t *)&s->timer, on_seeds_closed);
 }

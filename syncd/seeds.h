@@ -6,7 +6,25 @@
 
 #include "syncd/host.h"
 
-struct hf_seeds;
+#define HF_SEED_ADDRESSES 4 /* of one name */
+
+struct hf_seed_name {
+	struct hf_config_seed seed;
+	struct hf_endpoint found[HF_SEED_ADDRESSES];
+	uint32_t count;
+	bool complained;
+};
+
+struct hf_seeds {
+	struct hf_host *host;
+	uv_timer_t timer;
+	uv_getaddrinfo_t request;
+	bool busy;
+	bool is_outdated; /* the list has changed since the look-up began */
+	struct hf_seed_name names[HF_CONFIG_SEEDS_MAX];
+	uint32_t count;
+	uint32_t next; /* index of the next name to look up */
+};
 
 /* Finds the route to the first seed that is another node: its source address, and how many bytes a
  * datagram may have. Blocks while it looks up names. Returns 0, or a negative errno if no seed is
@@ -14,10 +32,9 @@ struct hf_seeds;
 int hf_seeds_find_route(const struct hf_config *config, struct hf_address *source,
 			uint32_t *datagram);
 
-/* Starts to look up the names in host->config. NULL: no memory. */
-struct hf_seeds *hf_seeds_new(struct hf_host *host);
+/* Starts to look up the names in host->config. */
+void hf_seeds_start(struct hf_seeds *seeds, struct hf_host *host);
 /* To be called when host->config has changed: uses its names from now on. */
 void hf_seeds_reload(struct hf_seeds *seeds);
-void hf_seeds_close(struct hf_seeds *seeds);
 
 #endif

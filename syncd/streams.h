@@ -4,22 +4,24 @@
 #ifndef HF_SYNCD_STREAMS_H
 #define HF_SYNCD_STREAMS_H
 
+#include <sys/queue.h>
+
 #include "syncd/host.h"
 
-struct hf_streams;
+struct hf_streams {
+	uv_tcp_t listener;
+	struct hf_host *host;
+	LIST_HEAD(, served) served;
+	uint32_t served_count;
+	struct fetched *fetched; /* NULL: none */
+};
 
 /* Listens on the node's endpoint. 0 or a negative errno, logged. */
-int hf_streams_open(struct hf_streams **streams, struct hf_host *host,
+int hf_streams_open(struct hf_streams *streams, struct hf_host *host,
 		    const struct hf_endpoint *endpoint);
-/* Ends all streams. NULL is fine. Memory is freed when the loop has run once more. */
-void hf_streams_close(struct hf_streams *streams);
 
 /* hf_sync_output.fetch, of a struct hf_streams. */
 void hf_streams_fetch(void *streams, const struct hf_endpoint *from, const uint8_t *request,
 		      size_t length);
-
-/* Reports a fetch to the core that failed immediately. hf_streams_fetch() can't do that, because
- * the core is calling it. */
-void hf_streams_settle(struct hf_streams *streams);
 
 #endif

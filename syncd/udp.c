@@ -3,28 +3,20 @@
 
 #include <errno.h>
 #include <netinet/in.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "lib/format.h"
 #include "lib/log.h"
-#include "syncd/endpoint.h"
+#include "lib/sockaddr.h"
 
-/* Up to BATCHES * BATCH datagrams are read before the loop handles other events. */
-#define BATCH	64
+/* Up to BATCHES * HF_UDP_BATCH datagrams are read before the loop handles other events. */
 #define BATCHES 8
 /* Bytes in the socket's buffers: some 50 ms of records at full rate. */
 #define BUFFER	     (4 << 20)
 #define IPV4_HEADERS 28
 #define IPV6_HEADERS 48
-
-struct hf_udp {
-	int fd;
-	uv_poll_t poll;
-	struct hf_host *host;
-	uint8_t bytes[BATCH][HF_SYNC_DATAGRAM_MAX];
-};
 
 /* Allows fragmentation, so that a datagram that is too large for its path still arrives. */
 static void set_options(int fd)
@@ -39,37 +31,15 @@ static void set_options(int fd)
 		setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &size, sizeof(size));
 }
 
-/* The socket, or a negative errno, logged. */
-static int bind_socket(const struct hf_endpoint *endpoint)
-{
-	struct sockaddr_storage address;
-	socklen_t length = hf_endpoint_set(endpoint, &address);
-	int fd = socket(address.ss_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0), err;
-	char text[HF_ADDRESS_TEXT];
-
-	if (fd < 0 || bind(fd, (struct sockaddr *)&address, length) < 0) {
-		err = -errno;
-		hf_error("can't listen on UDP %s: %s; is it an address of this node, and the port "
-			 "free? (node.gossip_address, cluster.port)",
-			 hf_endpoint_format(&endpoint->address, endpoint->port, text),
-			 strerror(-err));
-		if (fd >= 0)
-			close(fd);
-		return err;
-	}
-	set_options(fd);
-	return fd;
-}
-
 static int receive_datagrams(struct hf_udp *u)
 {
-	struct sockaddr_storage from[BATCH];
-	struct mmsghdr messages[BATCH];
-	struct iovec parts[BATCH];
+	struct sockaddr_storage from[HF_UDP_BATCH];
+	struct mmsghdr messages[HF_UDP_BATCH];
+	struct iovec parts[HF_UDP_BATCH];
 	struct hf_endpoint endpoint;
 	int count;
 
-	for (int i = 0; i < BATCH; i++) {
+	for (int i = 0; i < HF_UDP_BATCH; i++) {
 		parts[i] = (struct iovec){ u->bytes[i], sizeof(u->bytes[i]) };
 		messages[i].msg_hdr = (struct msghdr){
 			.msg_name = &from[i],
@@ -78,9 +48,9 @@ static int receive_datagrams(struct hf_udp *u)
 			.msg_iovlen = 1,
 		};
 	}
-	count = recvmmsg(u->fd, messages, BATCH, MSG_DONTWAIT, NULL);
+	count = recvmmsg(u->fd, messages, HF_UDP_BATCH, MSG_DONTWAIT, NULL);
 	for (int i = 0; i < count; i++)
-		if (hf_endpoint_get((struct sockaddr *)&from[i], &endpoint))
+		if (hf_sockaddr_get((struct sockaddr *)&from[i], &endpoint.address, &endpoint.port))
 			hf_sync_receive(u->host->sync, &endpoint, u->bytes[i], messages[i].msg_len,
 					hf_precise_now());
 	return count;
@@ -92,33 +62,32 @@ static void on_datagrams(uv_poll_t *handle, int status, int events)
 
 	(void)events;
 	for (int i = 0; i < BATCHES; i++)
-		if (receive_datagrams(u) < BATCH)
+		if (receive_datagrams(u) < HF_UDP_BATCH)
 			break;
 	/* libuv stops polling after an error. Reading has cleared the error, so start again. */
 	if (status < 0)
 		uv_poll_start(handle, UV_READABLE, on_datagrams);
 }
 
-int hf_udp_open(struct hf_udp **udp, struct hf_host *host, const struct hf_endpoint *endpoint)
+int hf_udp_open(struct hf_udp *u, struct hf_host *host, const struct hf_endpoint *endpoint)
 {
-	struct hf_udp *u = calloc(1, sizeof(*u));
+	struct sockaddr_storage address;
+	socklen_t length = hf_sockaddr_set(&address, &endpoint->address, endpoint->port);
 	int err;
 
-	if (!u)
-		return -ENOMEM;
 	u->host = host;
-	u->fd = bind_socket(endpoint);
-	err = u->fd < 0 ? u->fd : uv_poll_init(&host->loop, &u->poll, u->fd);
-	if (err) {
-		if (u->fd >= 0)
-			close(u->fd);
-		free(u);
+	u->poll.data = u;
+	u->fd = socket(address.ss_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	if (u->fd < 0 || bind(u->fd, (struct sockaddr *)&address, length) < 0) {
+		err = -errno;
+		hf_error("can't listen on UDP %s: %s; is it an address of this node, and the port "
+			 "free? (node.gossip_address, cluster.port)",
+			 HF_ENDPOINT(&endpoint->address, endpoint->port), strerror(-err));
 		return err;
 	}
-	u->poll.data = u;
-	uv_poll_start(&u->poll, UV_READABLE, on_datagrams);
-	*udp = u;
-	return 0;
+	set_options(u->fd);
+	return uv_poll_init(&host->loop, &u->poll, u->fd)
+		       ?: uv_poll_start(&u->poll, UV_READABLE, on_datagrams);
 }
 
 /* A datagram that can't be sent is treated as lost on the wire, so errors are ignored. */
@@ -126,31 +95,17 @@ void hf_udp_send(void *udp, const struct hf_endpoint *to, const uint8_t *bytes, 
 {
 	struct hf_udp *u = udp;
 	struct sockaddr_storage address;
-	socklen_t size = hf_endpoint_set(to, &address);
+	socklen_t size = hf_sockaddr_set(&address, &to->address, to->port);
 
 	if (size)
 		sendto(u->fd, bytes, length, MSG_DONTWAIT | MSG_NOSIGNAL,
 		       (struct sockaddr *)&address, size);
 }
 
-static void on_udp_closed(uv_handle_t *handle)
-{
-	struct hf_udp *u = handle->data;
-
-	close(u->fd);
-	free(u);
-}
-
-void hf_udp_close(struct hf_udp *u)
-{
-	if (u)
-		uv_close((uv_handle_t *)&u->poll, on_udp_closed);
-}
-
 int hf_udp_find_route(const struct hf_endpoint *to, struct hf_address *source, uint32_t *datagram)
 {
 	struct sockaddr_storage address;
-	socklen_t length = hf_endpoint_set(to, &address);
+	socklen_t length = hf_sockaddr_set(&address, &to->address, to->port);
 	int fd = socket(address.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0), err = 0, mtu = 0;
 	bool v4 = to->address.family == 4;
 	struct hf_endpoint own;
@@ -165,7 +120,7 @@ int hf_udp_find_route(const struct hf_endpoint *to, struct hf_address *source, u
 			       &length) < 0)
 		err = -errno;
 	close(fd);
-	if (err || !hf_endpoint_get((struct sockaddr *)&address, &own))
+	if (err || !hf_sockaddr_get((struct sockaddr *)&address, &own.address, &own.port))
 		return err ? err : -EAFNOSUPPORT;
 	*source = own.address;
 	mtu -= v4 ? IPV4_HEADERS : IPV6_HEADERS;

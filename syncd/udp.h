@@ -5,17 +5,21 @@
 
 #include "syncd/host.h"
 
-struct hf_udp;
+#define HF_UDP_BATCH 64 /* datagrams that are read at once */
 
-/* Binds the node's endpoint, and passes received datagrams to the core. Returns 0 and sets *udp, or
- * returns a negative errno, which is logged. */
-int hf_udp_open(struct hf_udp **udp, struct hf_host *host, const struct hf_endpoint *endpoint);
+struct hf_udp {
+	int fd;
+	uv_poll_t poll;
+	struct hf_host *host;
+	uint8_t bytes[HF_UDP_BATCH][HF_SYNC_DATAGRAM_MAX];
+};
+
+/* Binds the node's endpoint, and passes received datagrams to the core. Returns 0 or a negative
+ * errno, which is logged. The caller closes udp->fd. */
+int hf_udp_open(struct hf_udp *udp, struct hf_host *host, const struct hf_endpoint *endpoint);
 
 /* hf_sync_output.datagram, of a struct hf_udp. */
 void hf_udp_send(void *udp, const struct hf_endpoint *to, const uint8_t *bytes, size_t length);
-
-/* NULL is fine. Memory is freed when the loop has run once more. */
-void hf_udp_close(struct hf_udp *udp);
 
 /* Asks the kernel for the route to an endpoint: its source address, and how many bytes a datagram
  * may have. 0 or a negative errno: there is no route. */

@@ -148,20 +148,27 @@ static enum hf_caller needed_by_lbbgp(const Holdfast__ToBgp *m)
 	}
 }
 
-/* A call is a question if its message is one. A call within a call is never forwarded. */
+ProtobufCMessage *hf_caller_unpack(uint32_t program, const uint8_t *bytes, size_t length)
+{
+	const struct hf_program *to = hf_program_find(program);
+	ProtobufCMessage *m = to ? protobuf_c_message_unpack(to->to, NULL, length, bytes) : NULL;
+
+	if (!m || program != HOLDFAST__PROGRAM__PROGRAM_SYNCD ||
+	    ((Holdfast__ToSync *)m)->body_case != HOLDFAST__TO_SYNC__BODY_CALL)
+		return m;
+	protobuf_c_message_free_unpacked(m, NULL);
+	return NULL;
+}
+
+/* A call is a question if its message is one. */
 static enum hf_caller needed_by_call(const Holdfast__CallAsk *call)
 {
-	const struct hf_program *to = hf_program_find(call->program);
 	ProtobufCMessage *m =
-		to ? protobuf_c_message_unpack(to->to, NULL, call->message.len, call->message.data)
-		   : NULL;
-	bool is_call = m && call->program == HOLDFAST__PROGRAM__PROGRAM_SYNCD &&
-		       ((Holdfast__ToSync *)m)->body_case == HOLDFAST__TO_SYNC__BODY_CALL;
-	enum hf_caller needed = m && !is_call ? hf_caller_needed(m) : HF_CALLER_OPERATOR;
+		hf_caller_unpack(call->program, call->message.data, call->message.len);
+	bool is_question = m && hf_caller_needed(m) == HF_CALLER_READER;
 
-	if (m)
-		protobuf_c_message_free_unpacked(m, NULL);
-	return needed == HF_CALLER_READER ? HF_CALLER_READER : HF_CALLER_OPERATOR;
+	protobuf_c_message_free_unpacked(m, NULL);
+	return is_question ? HF_CALLER_READER : HF_CALLER_OPERATOR;
 }
 
 static enum hf_caller needed_by_syncd(const Holdfast__ToSync *m)

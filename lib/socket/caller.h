@@ -29,4 +29,8 @@ enum hf_caller hf_caller_of(int fd);
 /* Returns the lowest of these that may send this message (a ToSync, ToNode or ToBgp). */
 enum hf_caller hf_caller_needed(const ProtobufCMessage *message);
 
+/* Unpacks the message of a call to a program, for the caller to free. Returns NULL if it is
+ * invalid, or a call itself: a call within a call is never forwarded. */
+ProtobufCMessage *hf_caller_unpack(uint32_t program, const uint8_t *bytes, size_t length);
+
 #endif
