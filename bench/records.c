@@ -142,7 +142,7 @@ static void serve(struct side *side)
 
 	for (int i = 0; i < 64 && (length = recv(side->fd, bytes, sizeof(bytes), 0)) > 0; i++)
 		hf_sync_receive(side->sync, from, bytes, length, hf_precise_now());
-	if (hf_precise_now().us >= hf_sync_deadline(side->sync).us)
+	if (hf_precise_now().us >= side->sync->deadline.us)
 		hf_sync_turn(side->sync, hf_precise_now());
 }
 
@@ -150,8 +150,7 @@ static void join(void)
 {
 	struct hf_us until = hf_after(hf_precise_now(), HF_SECONDS(10));
 
-	while (hf_sync_owners(sides[0].sync)->count < 2 ||
-	       hf_sync_owners(sides[1].sync)->count < 2) {
+	while (sides[0].sync->view.now.count < 2 || sides[1].sync->view.now.count < 2) {
 		serve(&sides[0]);
 		serve(&sides[1]);
 		if (hf_precise_now().us > until.us)
@@ -162,10 +161,10 @@ static void join(void)
 /* Records a second from core to core, all of them new. */
 static double with_cores(uint64_t from, uint64_t count)
 {
-	uint64_t before = hf_sync_record_count(sides[1].sync), next = from;
+	uint64_t before = sides[1].sync->store->count, next = from;
 	struct hf_us began = hf_precise_now();
 
-	while (hf_sync_record_count(sides[1].sync) - before < count) {
+	while (sides[1].sync->store->count - before < count) {
 		struct hf_record records[512];
 		uint32_t n = 0;
 
@@ -173,7 +172,7 @@ static double with_cores(uint64_t from, uint64_t count)
 			records[n++] = (struct hf_record){
 				.key = hf_mix(next++) & HF_DIGEST_MASK,
 				.backend = 1,
-				.stamp = hf_sync_stamp(sides[0].sync, hf_precise_now()),
+				.stamp = hf_stamp_at(sides[0].sync, hf_precise_now()),
 			};
 		if (n)
 			hf_sync_export(sides[0].sync, records, n, hf_precise_now());

@@ -195,7 +195,7 @@ static void on_core_timer(uv_timer_t *timer)
 
 static void set_core_timer(struct daemon *d)
 {
-	struct hf_us deadline = hf_sync_deadline(d->host.sync);
+	struct hf_us deadline = d->host.sync->deadline;
 	int64_t wait = deadline.us - hf_precise_now().us;
 
 	if (deadline.us == HF_NEVER)
@@ -210,7 +210,7 @@ static void before_waiting(uv_prepare_t *prepare)
 	struct daemon *d = prepare->data;
 
 	hf_node_socket_settle(&d->nodes);
-	if (d->stopping && hf_sync_readiness(d->host.sync) == HF_GONE)
+	if (d->stopping && d->host.sync->joiner.readiness == HF_GONE)
 		uv_stop(&d->host.loop);
 	uv_update_time(&d->host.loop);
 	set_core_timer(d);
@@ -234,7 +234,7 @@ static void put_in_force(struct daemon *d, const struct hf_config *next,
 
 	hf_config_free(d->host.config);
 	d->host.config = next;
-	hf_sync_set_keys(d->host.sync, keys);
+	d->host.sync->keys = *keys;
 	hf_seeds_reload(&d->seeds);
 	hf_sync_set_self(d->host.sync, f->config, f->tables, next->node.weight,
 			 d->host.sync->serving, hf_precise_now());

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "lib/format.h"
 #include "lib/log.h"
 #include "syncd/host.h"
+
+#define PLACE(endpoint) HF_ENDPOINT(&(endpoint).address, (endpoint).port)
 
 static const char *name_of(const struct hf_sync *sync, uint64_t id)
 {
@@ -9,23 +12,11 @@ static const char *name_of(const struct hf_sync *sync, uint64_t id)
 	return m ? m->facts.name : "a node";
 }
 
-static void log_joined(const struct hf_member *m)
-{
-	char text[HF_ADDRESS_TEXT];
-
-	hf_notice("member %s (%s) is new: %s", m->facts.name,
-		  hf_endpoint_format(&m->facts.endpoint.address, m->facts.endpoint.port, text),
-		  hf_member_state_name(m->state));
-}
-
 static void log_state(const struct hf_sync *sync, const struct hf_event *e)
 {
 	const struct hf_member *m = e->member;
-	char text[HF_ADDRESS_TEXT];
 	bool bad = m->state == HF_MEMBER_DEAD;
 
-	if (e->before == m->state)
-		return;
 	/* Suspicions are normal where datagrams get lost. */
 	if (m->state == HF_MEMBER_SUSPECT ||
 	    (m->state == HF_MEMBER_ALIVE && e->before == HF_MEMBER_SUSPECT)) {
@@ -34,10 +25,8 @@ static void log_state(const struct hf_sync *sync, const struct hf_event *e)
 		return;
 	}
 	hf_log(bad ? HF_LOG_WARNING : HF_LOG_NOTICE, "member %s (%s): %s -> %s%s%s%s%s",
-	       m->facts.name,
-	       hf_endpoint_format(&m->facts.endpoint.address, m->facts.endpoint.port, text),
-	       hf_member_state_name(e->before), hf_member_state_name(m->state),
-	       bad && e->accuser ? ", says " : "",
+	       m->facts.name, PLACE(m->facts.endpoint), hf_member_state_name(e->before),
+	       hf_member_state_name(m->state), bad && e->accuser ? ", says " : "",
 	       bad && e->accuser ? name_of(sync, e->accuser) : "", e->why ? ": " : "",
 	       e->why ? e->why : "");
 }
@@ -45,20 +34,16 @@ static void log_state(const struct hf_sync *sync, const struct hf_event *e)
 static void log_conflict(const struct hf_sync *sync, const struct hf_event *e)
 {
 	const struct hf_member *m = e->member ? e->member : sync->self;
-	char text[HF_ADDRESS_TEXT], rival[HF_ADDRESS_TEXT];
 
-	hf_endpoint_format(&m->facts.endpoint.address, m->facts.endpoint.port, text);
-	hf_endpoint_format(&m->rival.address, m->rival.port, rival);
 	if (e->member)
 		hf_error("two nodes have the name %s: %s, and %s, which is refused; give one of "
-			 "them "
-			 "another node.name",
-			 m->facts.name, text, rival);
+			 "them another node.name",
+			 m->facts.name, PLACE(m->facts.endpoint), PLACE(m->rival));
 	else
 		hf_error(
 			"the node at %s has this node's name, %s, too; give one of the two another "
 			"node.name, and restart it",
-			rival, m->facts.name);
+			PLACE(m->rival), m->facts.name);
 }
 
 void hf_log_event(const struct hf_sync *sync, const struct hf_event *e)
@@ -68,7 +53,8 @@ void hf_log_event(const struct hf_sync *sync, const struct hf_event *e)
 		log_conflict(sync, e);
 		return;
 	case HF_EVENT_JOINED:
-		log_joined(e->member);
+		hf_notice("member %s (%s) is new: %s", e->member->facts.name,
+			  PLACE(e->member->facts.endpoint), hf_member_state_name(e->member->state));
 		return;
 	case HF_EVENT_MEMBER:
 		log_state(sync, e);
@@ -83,7 +69,7 @@ void hf_log_event(const struct hf_sync *sync, const struct hf_event *e)
 		return;
 	case HF_EVENT_VIEW:
 		hf_notice("epoch %u: %u nodes own the records", sync->view.epoch,
-			  hf_sync_owners(sync)->count);
+			  sync->view.now.count);
 		return;
 	case HF_EVENT_SETTLED:
 		hf_notice("epoch %u: records are handed over%s%s", sync->view.epoch,
@@ -98,7 +84,7 @@ void hf_log_event(const struct hf_sync *sync, const struct hf_event *e)
 		       hf_member_state_name(e->before));
 		return;
 	case HF_EVENT_READINESS:
-		hf_notice("%s", hf_readiness_name(hf_sync_readiness(sync)));
+		hf_notice("%s", hf_readiness_name(sync->joiner.readiness));
 		return;
 	case HF_EVENT_NEW_LIFE:
 		hf_warning("this machine was stopped for a while, or started from a snapshot: "

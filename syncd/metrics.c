@@ -1,25 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* syncd's metrics for Prometheus. */
 
+#include "lib/format.h"
 #include "lib/metrics.h"
 #include "lib/version.h"
 #include "syncd/core/channel.h"
 #include "syncd/host.h"
-
-static void put_sync_counters(const struct hf_sync *sync, FILE *out)
-{
-	static const struct {
-		const char *name, *help;
-	} counters[] = {
-#define HF_SYNC_COUNTER(name, help) { "holdfast_sync_" #name "_total", help },
-		HF_SYNC_COUNTERS(HF_SYNC_COUNTER)
-#undef HF_SYNC_COUNTER
-	};
-	const uint64_t *values = (const uint64_t *)&sync->counters;
-
-	for (size_t i = 0; i < sizeof(counters) / sizeof(counters[0]); i++)
-		hf_metric(out, counters[i].name, HF_METRIC_COUNTER, counters[i].help, values[i]);
-}
 
 static void put_members(const struct hf_sync *sync, FILE *out)
 {
@@ -69,10 +55,13 @@ void hf_syncd_metrics(void *context, FILE *out)
 		"1: lbnode serves, or did so within the last ten seconds; 0 also if it is drained",
 		sync->serving);
 	hf_metric(out, "holdfast_sync_records", HF_METRIC_GAUGE,
-		  "records that this node holds for the cluster", hf_sync_record_count(sync));
+		  "records that this node holds for the cluster", sync->store->count);
 	hf_metric(out, "holdfast_sync_handing_over", HF_METRIC_GAUGE,
 		  "1: members have changed, and not all owners have their records yet",
-		  hf_sync_previous_owners(sync) != NULL);
+		  sync->view.previous != NULL);
 	put_members(sync, out);
-	put_sync_counters(sync, out);
+	for (size_t i = 0; i < HF_SYNC_COUNT; i++)
+		hf_metric(out, HF_FORMAT("holdfast_sync_%s_total", hf_sync_counter_list[i].name),
+			  HF_METRIC_COUNTER, hf_sync_counter_list[i].help,
+			  ((const uint64_t *)&sync->counters)[i]);
 }

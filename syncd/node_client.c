@@ -53,12 +53,11 @@ static void send_credit(struct hf_node_client *c)
 static void send_owners(struct hf_node_client *c)
 {
 	int err = hf_node_send_owners(c->connection, c->host->sync, hf_precise_now());
-	bool is_too_large = err == -EMSGSIZE || err == -ENOMEM;
 
-	if (is_too_large)
+	if (err == -EMSGSIZE)
 		hf_error("the table of owners does not fit a packet, so lbnode keeps the former "
 			 "one; are there hundreds of nodes in this cluster?");
-	if (is_too_large || !err)
+	if (err == -EMSGSIZE || !err)
 		c->owners_due = false;
 }
 
@@ -115,7 +114,7 @@ static void send_keep(struct hf_node_client *c)
 	body.packed.data = packed;
 	for (int i = 0; i < KEEPS_A_TURN && (count = prepare_keep(&c->keep, sync)); i++) {
 		body.packed.len = hf_records_pack(c->keep.record, count,
-						  hf_sync_stamp(sync, hf_precise_now()), packed);
+						  hf_stamp_at(sync, hf_precise_now()), packed);
 		if (hf_connection_send_body(c->connection, &body.base) < 0)
 			break;
 		c->keep.count = 0;
@@ -184,27 +183,23 @@ void hf_node_client_greeted(struct hf_node_client *c)
 	c->keep.due = hf_all_shards;
 }
 
-/* Until syncd knows the owners, the data plane keeps the owners and peers that it had before syncd
- * started. */
-static bool knows_owners(const struct hf_node_client *c)
-{
-	return hf_sync_knows_owners(c->host->sync);
-}
-
 bool hf_node_client_is_due(const struct hf_node_client *c)
 {
 	bool waits = c->owners_due || c->again_due || c->keep_due;
 
-	return c->hello_due || (c->is_lbnode && ((waits && knows_owners(c)) || c->board_due));
+	return c->hello_due ||
+	       (c->is_lbnode && ((waits && hf_sync_knows_owners(c->host->sync)) || c->board_due));
 }
 
+/* Until syncd knows the owners, the data plane keeps the owners and peers that it had before syncd
+ * started. */
 void hf_node_client_serve(struct hf_node_client *c)
 {
 	if (c->hello_due && send_hello(c))
 		c->hello_due = false;
 	if (!c->is_lbnode || c->hello_due)
 		return;
-	if (c->owners_due && knows_owners(c))
+	if (c->owners_due && hf_sync_knows_owners(c->host->sync))
 		send_owners(c);
 	if (c->again_due && !c->owners_due && send_again(c)) {
 		c->again_due = false;
@@ -212,7 +207,7 @@ void hf_node_client_serve(struct hf_node_client *c)
 	}
 	if (!c->again_due)
 		send_credit(c);
-	if ((!c->owners_due || !knows_owners(c)))
+	if (!c->owners_due || !hf_sync_knows_owners(c->host->sync))
 		send_board(c);
 	if (!c->owners_due)
 		send_keep(c);

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "syncd/node_message.h"
 
-#include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
+#include "lib/format.h"
 #include "lib/groups.h"
 #include "lib/keys.h"
 #include "lib/version.h"
@@ -33,7 +32,15 @@ struct page {
 	char *problems[PROBLEMS_MOST];
 	Holdfast__Problem problem_codes[PROBLEMS_MOST];
 	uint32_t problem_count, own_problems;
+	uint16_t now[HF_SHARDS * HF_REPLICAS_MAX], previous[HF_SHARDS * HF_REPLICAS_MAX];
 };
+
+static struct page *begin_page(void)
+{
+	static struct page page;
+
+	return memset(&page, 0, sizeof(page));
+}
 
 /* Adds a member, with the fields that all messages have. */
 static Holdfast__NodeMember *add_to_page(struct page *page, const struct hf_member *m,
@@ -56,14 +63,6 @@ static Holdfast__NodeMember *add_to_page(struct page *page, const struct hf_memb
 	n->lacks = m->facts.lacks;
 	page->list[page->count++] = n;
 	return n;
-}
-
-/* Adds what a data plane needs to know about a member, and no more, so that all owners fit in a
- * packet. */
-static void fill_owner(struct page *page, const struct hf_member *m, struct hf_us now)
-{
-	add_to_page(page, m, now)->ready = m->state == HF_MEMBER_ALIVE;
-	page->place[m->index] = page->count;
 }
 
 static bool has_rival(const struct hf_member *m, struct hf_us now)
@@ -89,7 +88,7 @@ static void fill_member(struct page *page, const struct hf_member *m, const stru
 	n->incarnation = m->incarnation;
 	n->boot = m->party.boot;
 	n->epoch = self ? sync->view.epoch : m->epoch;
-	n->view = self ? hf_sync_owners(sync)->view : m->view;
+	n->view = self ? sync->view.now.view : m->view;
 	n->tables = f->tables;
 	n->since_ms = hf_ms_of_us(hf_since(m->since, now)).ms;
 	n->heard_ms = self			? 0
@@ -101,23 +100,21 @@ static void fill_member(struct page *page, const struct hf_member *m, const stru
 }
 
 /* Adds all members, also dead ones: their data planes may keep forwarding without syncd, and their
- * packets must be accepted. Live members come first, in case there is no room for all. */
+ * packets must be accepted. Live members come first, in case there is no room for all. Adds only
+ * what a data plane needs to know, so that all owners fit in a packet. */
 static void fill_owners(struct page *page, const struct hf_sync *sync, struct hf_us now)
 {
 	const struct hf_members *members = &sync->members;
 
 	for (int gone = 0; gone <= 1; gone++)
-		for (uint32_t i = 0; i < members->count && page->count < OWNERS_MOST; i++)
-			if (hf_member_lives(members->all[i]) == !gone)
-				fill_owner(page, members->all[i], now);
-}
+		for (uint32_t i = 0; i < members->count && page->count < OWNERS_MOST; i++) {
+			const struct hf_member *m = members->all[i];
 
-static void fill_members(struct page *page, const struct hf_sync *sync, struct hf_us now)
-{
-	const struct hf_members *members = &sync->members;
-
-	for (uint32_t i = 0; i < members->count && page->count < SHOWN_MOST; i++)
-		fill_member(page, members->all[i], sync, now);
+			if (hf_member_lives(m) == gone)
+				continue;
+			add_to_page(page, m, now)->ready = m->state == HF_MEMBER_ALIVE;
+			page->place[i] = page->count;
+		}
 }
 
 static uint16_t index_of(const struct page *page, const struct hf_sync *sync, uint64_t id)
@@ -127,43 +124,24 @@ static uint16_t index_of(const struct page *page, const struct hf_sync *sync, ui
 	return m && page->place[m->index] ? page->place[m->index] - 1 : NO_OWNER;
 }
 
-static size_t fill_table(const struct page *page, const struct hf_sync *sync,
-			 const struct hf_owners *owners, uint8_t *out)
+static ProtobufCBinaryData fill_table(const struct page *page, const struct hf_sync *sync,
+				      const struct hf_owners *owners, uint16_t *out)
 {
-	size_t used = 0;
+	size_t count = 0;
 
-	for (uint32_t shard = 0; shard < HF_SHARDS; shard++) {
-		for (uint32_t rank = 0; rank < owners->replicas; rank++, used += 2) {
-			uint16_t index = index_of(page, sync, owners->owner[shard][rank]);
-
-			memcpy(out + used, &index, sizeof(index));
-		}
-	}
-	return used;
-}
-
-#define TABLE_BYTES (HF_SHARDS * HF_REPLICAS_MAX * 2)
-
-static bool is_ready(const struct hf_sync *sync)
-{
-	enum hf_readiness readiness = hf_sync_readiness(sync);
-
-	return readiness == HF_READY_FIRST || readiness == HF_READY_SNAPSHOT ||
-	       readiness == HF_READY_TIMEOUT;
+	for (uint32_t shard = 0; owners && shard < HF_SHARDS; shard++)
+		for (uint32_t rank = 0; rank < owners->replicas; rank++)
+			out[count++] = index_of(page, sync, owners->owner[shard][rank]);
+	return (ProtobufCBinaryData){ count * sizeof(*out), (uint8_t *)out };
 }
 
 int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, struct hf_us now)
 {
-	const struct hf_owners *owners = hf_sync_owners(sync);
-	const struct hf_owners *previous = hf_sync_previous_owners(sync);
+	const struct hf_owners *owners = &sync->view.now;
 	const struct hf_common common = hf_members_common(&sync->members);
 	Holdfast__Owners body = HOLDFAST__OWNERS__INIT;
-	struct page *page = calloc(1, sizeof(*page));
-	uint8_t *tables = malloc(2 * TABLE_BYTES);
-	int err = -ENOMEM;
+	struct page *page = begin_page();
 
-	if (!page || !tables)
-		goto out;
 	fill_owners(page, sync, now);
 	body.epoch = sync->view.epoch;
 	body.view = owners->view;
@@ -171,23 +149,16 @@ int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, st
 	body.n_members = page->count;
 	body.replicas = owners->replicas;
 	body.self = sync->self->party.id;
-	body.now.data = tables;
-	body.now.len = fill_table(page, sync, owners, tables);
+	body.now = fill_table(page, sync, owners, page->now);
+	body.previous = fill_table(page, sync, sync->view.previous, page->previous);
 	body.gave_up = sync->view.gave_up;
 	body.clock = hf_sync_clock(sync, now).tenths;
-	body.ready = is_ready(sync);
+	body.ready = sync->joiner.readiness >= HF_READY_FIRST &&
+		     sync->joiner.readiness <= HF_READY_TIMEOUT;
 	body.tables = common.tables;
 	body.homes = common.homes;
 	body.settles = common.settles;
-	if (previous) {
-		body.previous.data = tables + TABLE_BYTES;
-		body.previous.len = fill_table(page, sync, previous, tables + TABLE_BYTES);
-	}
-	err = hf_connection_send_body(to, &body.base);
-out:
-	free(tables);
-	free(page);
-	return err;
+	return hf_connection_send_body(to, &body.base);
 }
 
 __attribute__((format(printf, 3, 4))) static void problem(struct page *page, Holdfast__Problem code,
@@ -208,12 +179,11 @@ static void find_member_problems(struct page *page, const struct hf_sync *sync,
 				 const struct hf_member *m, struct hf_us now)
 {
 	const struct hf_member *self = sync->self;
-	char text[HF_ADDRESS_TEXT];
 
 	if (has_rival(m, now))
 		problem(page, HOLDFAST__PROBLEM__NODE_NAME_SHARED,
 			"%s's name is also claimed from %s: give one of the two another node.name",
-			m->facts.name, hf_endpoint_format(&m->rival.address, m->rival.port, text));
+			m->facts.name, HF_ENDPOINT(&m->rival.address, m->rival.port));
 	if (m->state == HF_MEMBER_DEAD)
 		problem(page, HOLDFAST__PROBLEM__NODE_DEAD,
 			"%s is dead, as far as %s knows: check it, and the network in between",
@@ -246,7 +216,7 @@ static void find_problems(struct page *page, const struct hf_host *host, bool ha
 	const struct hf_sync *sync = host->sync;
 	const struct hf_members *members = &sync->members;
 	const struct hf_sync_counters *c = &sync->counters;
-	enum hf_readiness readiness = hf_sync_readiness(sync);
+	enum hf_readiness readiness = sync->joiner.readiness;
 	const struct hf_refusal *foreign = &sync->refused[HF_SEAL_CLUSTER];
 	char text[HF_ADDRESS_TEXT];
 	const char *other_key = find_other_key(sync, now, text);
@@ -274,7 +244,7 @@ static void find_problems(struct page *page, const struct hf_host *host, bool ha
 		problem(page, HOLDFAST__PROBLEM__CLUSTER_NAME_DIFFERS,
 			"%s, or a node behind it, belongs to a cluster with another name than %s: "
 			"give both the same cluster.name, or remove it from the seeds",
-			hf_endpoint_format(&foreign->from.address, foreign->from.port, text),
+			HF_ENDPOINT(&foreign->from.address, foreign->from.port),
 			host->config->cluster.name);
 	if (host->refused[0])
 		problem(page, HOLDFAST__PROBLEM__RELOAD_REFUSED, "the last reload was refused: %s",
@@ -284,21 +254,14 @@ static void find_problems(struct page *page, const struct hf_host *host, bool ha
 		find_member_problems(page, sync, members->all[i], now);
 }
 
-#define COUNTERS (sizeof(struct hf_sync_counters) / sizeof(uint64_t))
-
 static void fill_sync_counters(const struct hf_sync *sync, Holdfast__NamedCount *counts,
 			       Holdfast__NamedCount **list)
 {
-	static const char *const names[] = {
-#define HF_SYNC_COUNTER(name, help) #name,
-		HF_SYNC_COUNTERS(HF_SYNC_COUNTER)
-#undef HF_SYNC_COUNTER
-	};
 	const uint64_t *values = (const uint64_t *)&sync->counters;
 
-	for (size_t i = 0; i < COUNTERS; i++) {
+	for (size_t i = 0; i < HF_SYNC_COUNT; i++) {
 		holdfast__named_count__init(&counts[i]);
-		counts[i].name = (char *)names[i];
+		counts[i].name = (char *)hf_sync_counter_list[i].name;
 		counts[i].count = values[i];
 		list[i] = &counts[i];
 	}
@@ -310,15 +273,13 @@ int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bo
 	const struct hf_sync *sync = host->sync;
 	const char *key = host->config->cluster.key_file;
 	Holdfast__Status body = HOLDFAST__STATUS__INIT;
-	Holdfast__NamedCount counts[COUNTERS], *list[COUNTERS];
+	Holdfast__NamedCount counts[HF_SYNC_COUNT], *list[HF_SYNC_COUNT];
 	uint8_t key_ids[HF_KEYS_MAX];
 	char other_key[HF_ADDRESS_TEXT];
-	struct page *page = calloc(1, sizeof(*page));
-	int err;
+	struct page *page = begin_page();
 
-	if (!page)
-		return -ENOMEM;
-	fill_members(page, sync, now);
+	for (uint32_t i = 0; i < sync->members.count && i < SHOWN_MOST; i++)
+		fill_member(page, sync->members.all[i], sync, now);
 	find_problems(page, host, has_lbnode, now);
 	fill_sync_counters(sync, counts, list);
 	body.name = (char *)sync->self->facts.name;
@@ -326,17 +287,17 @@ int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bo
 	body.version = (char *)HF_VERSION;
 	body.insecure = host->config->cluster.insecure;
 	body.ready = sync->self->facts.ready;
-	body.readiness = (char *)hf_readiness_name(hf_sync_readiness(sync));
+	body.readiness = (char *)hf_readiness_name(sync->joiner.readiness);
 	body.epoch = sync->view.epoch;
-	body.view = hf_sync_owners(sync)->view;
-	body.settled = !hf_sync_previous_owners(sync);
-	body.records = hf_sync_record_count(sync);
+	body.view = sync->view.now.view;
+	body.settled = !sync->view.previous;
+	body.records = sync->store->count;
 	/* Rounded up, because 0 means that no record waits. */
 	body.behind_ms = (uint32_t)((hf_sync_behind(sync, now).us + 999) / 1000);
 	body.members = page->list;
 	body.n_members = page->count;
 	body.counters = list;
-	body.n_counters = COUNTERS;
+	body.n_counters = HF_SYNC_COUNT;
 	body.problems = page->problems;
 	body.problem_codes = page->problem_codes;
 	body.n_problems = body.n_problem_codes = page->problem_count;
@@ -349,7 +310,5 @@ int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bo
 	body.key_ids.data = key_ids;
 	for (uint32_t i = 0; i < sync->keys.count; i++)
 		key_ids[body.key_ids.len++] = sync->keys.key[i].id;
-	err = hf_connection_send_body(to, &body.base);
-	free(page);
-	return err;
+	return hf_connection_send_body(to, &body.base);
 }

@@ -124,7 +124,7 @@ static bool take_export(struct hf_node_client *c, const Holdfast__Export *messag
 static void send_told(struct hf_node_client *c, uint32_t ticket, const struct hf_record *records,
 		      uint32_t count, bool all)
 {
-	struct hf_stamp now = hf_sync_stamp(c->host->sync, hf_precise_now());
+	struct hf_stamp now = hf_stamp_at(c->host->sync, hf_precise_now());
 	Holdfast__Told body = HOLDFAST__TOLD__INIT;
 	uint8_t packed[HF_PACKED_SIZE(HF_SYNC_LOOKUP_MAX)];
 

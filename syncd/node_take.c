@@ -22,7 +22,7 @@ int hf_node_take_export(struct hf_sync *sync, const Holdfast__Export *message, s
 	struct hf_record records[EXPORT_MOST];
 	/* lbnode does not know the cluster's clock, so its records have ages instead of stamps. */
 	int count = hf_records_unpack_at(message->packed.data, message->packed.len,
-					 hf_sync_stamp(sync, now), records, EXPORT_MOST);
+					 hf_stamp_at(sync, now), records, EXPORT_MOST);
 
 	if (count < 0)
 		return -EBADMSG;

@@ -32,23 +32,21 @@ int hf_call_new(struct hf_sync *s, uint64_t id, uint32_t program, const uint8_t 
 	return 0;
 }
 
+static bool add_to_answer(void *call, const uint8_t *plain, size_t length, bool last)
+{
+	struct hf_call *c = call;
+
+	c->result = c->length + length > sizeof(c->answer) ? -EBADMSG : last;
+	if (c->result < 0)
+		return false;
+	memcpy(c->answer + c->length, plain, length);
+	c->length += length;
+	return !last;
+}
+
 int hf_call_take(struct hf_call *c, const uint8_t *bytes, size_t length)
 {
-	uint8_t plain[HF_FRAME_PLAIN];
-	enum hf_frame frame;
-	const char *why;
-	size_t part;
-
-	while ((frame = hf_frames_read(&c->reader, &bytes, &length, plain, &part, &why)) !=
-	       HF_FRAME_MORE) {
-		if (frame == HF_FRAME_FAULT || c->length + part > sizeof(c->answer))
-			return -EBADMSG;
-		memcpy(c->answer + c->length, plain, part);
-		c->length += part;
-		if (frame == HF_FRAME_LAST)
-			return 1;
-	}
-	return 0;
+	return hf_frames_read(&c->reader, bytes, length, add_to_answer, c) ? -EBADMSG : c->result;
 }
 
 size_t hf_call_reply(const struct hf_request *r, const uint8_t *answer, size_t length, uint8_t *out)

@@ -19,6 +19,7 @@ struct hf_call {
 	struct hf_frame_reader reader;
 	uint8_t answer[HF_CALL_ANSWER];
 	size_t length; /* of the answer so far */
+	int result;    /* of hf_call_take() */
 };
 
 /* The request to send over TCP, and its destination. */

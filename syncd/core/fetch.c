@@ -92,26 +92,17 @@ static void fetch_next(struct hf_sync *s)
 
 int hf_fetch_start(struct hf_sync *s)
 {
-	struct hf_owners *future;
-
 	/* Apply pending changes first, so that members that have just become ready count, too. */
 	s->view.dirty = s->now;
 	hf_view_turn(s);
 	if (!s->view.now.count)
 		return -ENOENT;
-	future = malloc(sizeof(*future));
 	s->fetch = calloc(1, sizeof(*s->fetch));
-	if (!future || !s->fetch) {
-		free(future);
-		hf_fetch_delete(s);
+	if (!s->fetch)
 		return -ENOMEM;
-	}
-	*future = s->view.now;
-	hf_owners_add(future, s->self->party.id);
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++)
-		if (hf_owners_owns(future, shard, s->self->party.id))
+		if (hf_owners_would_own(&s->view.now, shard, s->self->party.id))
 			hf_shard_add(&s->fetch->wanted, shard);
-	free(future);
 	s->fetch->until = hf_after(s->now, s->settings.snapshot_timeout);
 	s->fetch->retry = s->now;
 	hf_wake(s, s->now);
@@ -160,10 +151,10 @@ void hf_fetch_turn(struct hf_sync *s)
 	if (!f->open && s->now.us >= f->retry.us)
 		fetch_next(s);
 	f = s->fetch;
-	if (f)
-		hf_wake(s, f->open ? hf_after(f->heard, SILENCE) : f->retry);
-	if (f)
-		hf_wake(s, f->until);
+	if (!f)
+		return;
+	hf_wake(s, f->open ? hf_after(f->heard, SILENCE) : f->retry);
+	hf_wake(s, f->until);
 }
 
 static void source_done(struct hf_sync *s)
@@ -179,8 +170,9 @@ static void source_done(struct hf_sync *s)
 }
 
 /* False: the stream has ended, successfully or not. */
-static bool take_frame(struct hf_sync *s, const uint8_t *plain, size_t length, bool last)
+static bool take_frame(void *sync, const uint8_t *plain, size_t length, bool last)
 {
+	struct hf_sync *s = sync;
 	struct hf_record records[HF_SNAPSHOT_RECORDS];
 	int count = hf_records_unpack(plain, length, records, HF_SNAPSHOT_RECORDS);
 
@@ -198,27 +190,15 @@ static bool take_frame(struct hf_sync *s, const uint8_t *plain, size_t length, b
 bool hf_sync_fetched(struct hf_sync *s, const uint8_t *bytes, size_t length, struct hf_us now)
 {
 	struct hf_fetch *f = s->fetch;
-	uint8_t plain[HF_FRAME_PLAIN];
-	enum hf_frame frame;
-	const char *why;
-	size_t part;
+	const char *why = "the stream broke off";
 
 	s->now = now;
 	if (!f || !f->open)
 		return false;
-	if (!bytes) {
-		fail_snapshot(s, "the stream broke off");
-		return false;
-	}
 	f->heard = s->now;
-	while ((frame = hf_frames_read(&f->reader, &bytes, &length, plain, &part, &why)) !=
-	       HF_FRAME_MORE) {
-		if (frame == HF_FRAME_FAULT) {
-			fail_snapshot(s, why);
-			return false;
-		}
-		if (!take_frame(s, plain, part, frame == HF_FRAME_LAST))
-			return false;
-	}
-	return true;
+	if (bytes)
+		why = hf_frames_read(&f->reader, bytes, length, take_frame, s);
+	if (why)
+		fail_snapshot(s, why);
+	return f->open;
 }

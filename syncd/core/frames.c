@@ -2,6 +2,7 @@
 #include "syncd/core/frames.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #define LAST crypto_secretstream_xchacha20poly1305_TAG_FINAL
 
@@ -55,53 +56,34 @@ static size_t count_needed(const struct hf_frame_reader *r)
 	return length >= HF_CIPHER_FRAME && length <= HF_FRAME_MOST ? 2 + length : 0;
 }
 
-/* Reads the buffer, which holds as many bytes as were needed. */
-static enum hf_frame take_part(struct hf_frame_reader *r, uint8_t *plain, size_t *plain_length,
-			       const char **why)
+const char *hf_frames_read(struct hf_frame_reader *r, const uint8_t *bytes, size_t length,
+			   hf_frame_take take, void *context)
 {
-	size_t filled = r->filled;
-	unsigned char tag;
+	uint8_t plain[HF_FRAME_PLAIN], tag;
 
-	if (!r->begun) {
-		r->begun = true;
-		r->filled = 0;
-		*why = "its header is invalid";
-		if (crypto_secretstream_xchacha20poly1305_init_pull(&r->stream, r->buffer, r->key))
-			return HF_FRAME_FAULT;
-		return HF_FRAME_MORE;
-	}
-	if (filled == 2)
-		return HF_FRAME_MORE;
-	r->filled = 0;
-	*why = "a frame was not authentic";
-	if (crypto_secretstream_xchacha20poly1305_pull(&r->stream, plain, NULL, &tag, r->buffer + 2,
-						       filled - 2, NULL, 0))
-		return HF_FRAME_FAULT;
-	*plain_length = filled - 2 - HF_CIPHER_FRAME;
-	return tag == LAST ? HF_FRAME_LAST : HF_FRAME_NEXT;
-}
+	for (const uint8_t *end = bytes + length; bytes < end;) {
+		size_t need = count_needed(r), part = MIN(need - r->filled, (size_t)(end - bytes));
 
-enum hf_frame hf_frames_read(struct hf_frame_reader *r, const uint8_t **bytes, size_t *length,
-			     uint8_t *plain, size_t *plain_length, const char **why)
-{
-	while (*length) {
-		size_t need = count_needed(r), part;
-		enum hf_frame frame;
-
-		if (!need) {
-			*why = "a frame's length is invalid";
-			return HF_FRAME_FAULT;
-		}
-		part = need - r->filled < *length ? need - r->filled : *length;
-		memcpy(r->buffer + r->filled, *bytes, part);
+		if (!need)
+			return "a frame's length is invalid";
+		memcpy(r->buffer + r->filled, bytes, part);
 		r->filled += part;
-		*bytes += part;
-		*length -= part;
-		if (r->filled < need)
+		bytes += part;
+		if (r->filled < need || need == 2)
 			continue;
-		frame = take_part(r, plain, plain_length, why);
-		if (frame != HF_FRAME_MORE)
-			return frame;
+		r->filled = 0;
+		if (!r->begun) {
+			r->begun = true;
+			if (crypto_secretstream_xchacha20poly1305_init_pull(&r->stream, r->buffer,
+									    r->key))
+				return "its header is invalid";
+			continue;
+		}
+		if (crypto_secretstream_xchacha20poly1305_pull(&r->stream, plain, NULL, &tag,
+							       r->buffer + 2, need - 2, NULL, 0))
+			return "a frame was not authentic";
+		if (!take(context, plain, need - 2 - HF_CIPHER_FRAME, tag == LAST))
+			break;
 	}
-	return HF_FRAME_MORE;
+	return NULL;
 }

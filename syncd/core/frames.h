@@ -55,16 +55,12 @@ struct hf_frame_reader {
 	size_t filled;
 };
 
-enum hf_frame {
-	HF_FRAME_MORE, /* all bytes are read, and more are needed */
-	HF_FRAME_NEXT, /* a frame is in `plain` */
-	HF_FRAME_LAST,
-	HF_FRAME_FAULT,
-};
+/* Takes the contents of a frame. Returns false to stop reading. */
+typedef bool (*hf_frame_take)(void *context, const uint8_t *plain, size_t length, bool last);
 
-/* Reads up to the end of a frame, and advances *bytes and *length past it. `plain` has room for
- * HF_FRAME_PLAIN bytes. After HF_FRAME_FAULT *why is a constant text. */
-enum hf_frame hf_frames_read(struct hf_frame_reader *reader, const uint8_t **bytes, size_t *length,
-			     uint8_t *plain, size_t *plain_length, const char **why);
+/* Calls `take` for each frame that the bytes complete. Returns what is wrong with the stream, as a
+ * constant text, or NULL. */
+const char *hf_frames_read(struct hf_frame_reader *reader, const uint8_t *bytes, size_t length,
+			   hf_frame_take take, void *context);
 
 #endif

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "syncd/core/member.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -86,14 +85,6 @@ void hf_members_count(struct hf_members *members, const struct hf_member *member
 	members->group[hf_member_group(member)] += share;
 }
 
-int hf_members_init(struct hf_members *members)
-{
-	memset(members, 0, sizeof(*members));
-	members->cells = CELLS_FIRST;
-	members->by_id = calloc(CELLS_FIRST, sizeof(*members->by_id));
-	return members->by_id ? 0 : -ENOMEM;
-}
-
 static void free_member(struct hf_member *member)
 {
 	for (int i = 0; i < HF_MEMBER_LIVES; i++)
@@ -106,8 +97,7 @@ void hf_members_clear(struct hf_members *members)
 	for (uint32_t i = 0; i < members->count; i++)
 		free_member(members->all[i]);
 	free(members->by_id);
-	members->by_id = NULL;
-	members->count = members->live_count = 0;
+	memset(members, 0, sizeof(*members));
 }
 
 /* The id's cell, or the free one where it would be. */
@@ -122,7 +112,7 @@ static struct hf_member_cell *cell_of(const struct hf_members *members, uint64_t
 
 struct hf_member *hf_members_find(const struct hf_members *members, uint64_t id)
 {
-	return cell_of(members, id)->member;
+	return members->cells ? cell_of(members, id)->member : NULL;
 }
 
 static void fill_cells(struct hf_members *members)
@@ -137,16 +127,17 @@ static void fill_cells(struct hf_members *members)
 /* Keeps half of the cells free. */
 static bool grow_cells(struct hf_members *members)
 {
+	uint32_t count = members->cells ? 2 * members->cells : CELLS_FIRST;
 	struct hf_member_cell *cells;
 
 	if (2 * members->count < members->cells)
 		return true;
-	cells = calloc(2 * members->cells, sizeof(*cells));
+	cells = calloc(count, sizeof(*cells));
 	if (!cells)
 		return false;
 	free(members->by_id);
 	members->by_id = cells;
-	members->cells *= 2;
+	members->cells = count;
 	fill_cells(members);
 	return true;
 }

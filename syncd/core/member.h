@@ -144,6 +144,7 @@ struct hf_member_cell {
 /* Members are divided into groups by id, so that nodes can find out which ones they disagree on. */
 #define HF_MEMBER_GROUPS 64
 
+/* All zero at first. */
 struct hf_members {
 	struct hf_member *all[HF_MEMBERS_MAX];
 	uint32_t count;
@@ -155,8 +156,6 @@ struct hf_members {
 	uint64_t group[HF_MEMBER_GROUPS];
 };
 
-/* 0 or -ENOMEM. */
-int hf_members_init(struct hf_members *members);
 void hf_members_clear(struct hf_members *members);
 
 struct hf_member *hf_members_find(const struct hf_members *members, uint64_t id);

@@ -24,7 +24,7 @@ enum hf_event_kind {
 	HF_EVENT_RESTART,   /* the member has restarted */
 	HF_EVENT_CONFLICT,  /* `rival` claims the member's name, which may be this node's */
 	HF_EVENT_REFUTED,   /* this node has refuted `accuser`, which called it `before` */
-	HF_EVENT_READINESS, /* hf_sync_readiness() has changed */
+	HF_EVENT_READINESS, /* its readiness has changed */
 	HF_EVENT_VIEW,	    /* the set of owners has changed */
 	HF_EVENT_SETTLED,   /* the previous owners' records are handed over, or time is up: `why` */
 	HF_EVENT_FETCH,	    /* a snapshot's stream failed: `why` */
@@ -76,8 +76,7 @@ struct hf_sync_output {
 	void (*record)(void *node, const struct hf_record *record);
 	/* A new notice has arrived from another node. May be NULL. */
 	void (*notice)(void *node, const struct hf_notice *notice);
-	/* hf_sync_owners() or hf_sync_previous_owners() has changed, or which VIPs a member can
-	 * announce. */
+	/* The owners or the previous owners have changed, or which VIPs a member can announce. */
 	void (*owners)(void *node);
 	/* Members that held records of these shards are gone: export their flows again. */
 	void (*export_again)(void *node, const struct hf_shard_set *shards);
@@ -135,5 +134,11 @@ struct hf_sync_counters {
 	HF_SYNC_COUNTERS(HF_SYNC_COUNTER)
 #undef HF_SYNC_COUNTER
 };
+
+/* In the order of the struct's members. */
+#define HF_SYNC_COUNT (sizeof(struct hf_sync_counters) / sizeof(uint64_t))
+extern const struct hf_sync_counter {
+	const char *name, *help;
+} hf_sync_counter_list[HF_SYNC_COUNT];
 
 #endif

@@ -1,37 +1,21 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "syncd/core/owners.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "syncd/core/random.h"
 
-void hf_owners_init(struct hf_owners *owners, uint32_t replicas)
+static int compare_ids(const void *a, const void *b)
 {
-	memset(owners, 0, sizeof(*owners));
-	owners->replicas = replicas;
-}
+	uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
 
-/* The index of the first member whose id is not less than `id`. */
-static uint32_t place_of(const struct hf_owners *owners, uint64_t id)
-{
-	uint32_t least = 0, most = owners->count;
-
-	while (least < most) {
-		uint32_t middle = (least + most) / 2;
-
-		if (owners->members[middle] < id)
-			least = middle + 1;
-		else
-			most = middle;
-	}
-	return least;
+	return (x > y) - (x < y);
 }
 
 bool hf_owners_has(const struct hf_owners *owners, uint64_t id)
 {
-	uint32_t place = place_of(owners, id);
-
-	return place < owners->count && owners->members[place] == id;
+	return bsearch(&id, owners->members, owners->count, sizeof(id), compare_ids) != NULL;
 }
 
 /* Makes those of `ids` owners of the shard whose scores are high enough. None of them may be an
@@ -71,12 +55,13 @@ uint64_t hf_owners_share(uint64_t id)
 	return hf_mix(id);
 }
 
-void hf_owners_set(struct hf_owners *owners, const uint64_t *ids, uint32_t count)
+void hf_owners_set(struct hf_owners *owners, uint64_t *ids, uint32_t count)
 {
 	uint64_t added[HF_MEMBERS_MAX];
 	uint32_t added_count = 0;
 	bool has_removed;
 
+	qsort(ids, count, sizeof(*ids), compare_ids);
 	for (uint32_t i = 0; i < count; i++)
 		if (!hf_owners_has(owners, ids[i]))
 			added[added_count++] = ids[i];
@@ -96,18 +81,11 @@ void hf_owners_set(struct hf_owners *owners, const uint64_t *ids, uint32_t count
 	}
 }
 
-void hf_owners_add(struct hf_owners *owners, uint64_t id)
+bool hf_owners_would_own(const struct hf_owners *owners, uint32_t shard, uint64_t id)
 {
-	uint32_t place = place_of(owners, id);
+	const uint64_t salt = hf_mix(shard + 1), last = owners->owner[shard][owners->replicas - 1];
 
-	if (owners->count == HF_MEMBERS_MAX || hf_owners_has(owners, id))
-		return;
-	memmove(owners->members + place + 1, owners->members + place,
-		(owners->count++ - place) * sizeof(id));
-	owners->members[place] = id;
-	owners->view += hf_owners_share(id);
-	for (uint32_t shard = 0; shard < HF_SHARDS; shard++)
-		rank_members(owners, shard, &id, 1);
+	return !last || hf_mix(id ^ salt) >= hf_mix(last ^ salt);
 }
 
 bool hf_owners_owns(const struct hf_owners *owners, uint32_t shard, uint64_t id)

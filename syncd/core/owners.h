@@ -14,7 +14,8 @@
 
 #define HF_REPLICAS_MAX 3
 
-/* Owners are sorted by score; 0: there are fewer members than replicas. */
+/* Owners are sorted by score; 0: there are fewer members than replicas. An empty set is all
+ * zero but for `replicas`. */
 struct hf_owners {
 	uint32_t replicas;
 	uint32_t count;
@@ -23,18 +24,16 @@ struct hf_owners {
 	uint64_t owner[HF_SHARDS][HF_REPLICAS_MAX];
 };
 
-void hf_owners_init(struct hf_owners *owners, uint32_t replicas);
-
 bool hf_owners_has(const struct hf_owners *owners, uint64_t id);
 
-/* Replaces the set by these ids, which must be ascending. */
-void hf_owners_set(struct hf_owners *owners, const uint64_t *ids, uint32_t count);
-/* Adds a member, if it is not in the set yet. */
-void hf_owners_add(struct hf_owners *owners, uint64_t id);
+/* Replaces the set by these ids, which it sorts. */
+void hf_owners_set(struct hf_owners *owners, uint64_t *ids, uint32_t count);
 /* What a member adds to the digest of the set, which is the sum over its members. */
 uint64_t hf_owners_share(uint64_t id);
 
 /* Whether id is an owner of the shard. */
 bool hf_owners_owns(const struct hf_owners *owners, uint32_t shard, uint64_t id);
+/* Whether it would be one if it were in the set. */
+bool hf_owners_would_own(const struct hf_owners *owners, uint32_t shard, uint64_t id);
 
 #endif

@@ -31,42 +31,28 @@ static const Holdfast__Datagram *open_request(struct hf_sync *s, const uint8_t *
 	return hf_decode(s, s->plain, plain);
 }
 
-static bool take_fetch(const Holdfast__Fetch *fetch, struct hf_request *r)
-{
-	if (fetch->shards.len != sizeof(r->shards))
-		return false;
-	memcpy(&r->shards, fetch->shards.data, sizeof(r->shards));
-	r->kind = HF_REQUEST_SNAPSHOT;
-	return true;
-}
-
-static bool take_call(const Holdfast__Call *call, struct hf_request *r)
-{
-	r->program = call->program;
-	r->message = call->message.data;
-	r->length = call->message.len;
-	r->kind = HF_REQUEST_CALL;
-	return r->length > 0;
-}
-
 bool hf_request_open(struct hf_sync *s, const uint8_t *bytes, size_t length, struct hf_us now,
 		     struct hf_request *r)
 {
 	const Holdfast__Datagram *d;
-	const ProtobufCBinaryData *nonce;
+	const ProtobufCBinaryData *nonce = NULL;
 	struct hf_sealed sealed;
-	bool good = false;
 
 	s->now = now;
 	d = open_request(s, bytes, length, &sealed);
-	if (d && d->body_case == HOLDFAST__DATAGRAM__BODY_FETCH) {
+	if (d && d->body_case == HOLDFAST__DATAGRAM__BODY_FETCH &&
+	    d->fetch->shards.len == sizeof(r->shards)) {
 		nonce = &d->fetch->nonce;
-		good = take_fetch(d->fetch, r);
-	} else if (d && d->body_case == HOLDFAST__DATAGRAM__BODY_CALL) {
+		r->kind = HF_REQUEST_SNAPSHOT;
+		memcpy(&r->shards, d->fetch->shards.data, sizeof(r->shards));
+	} else if (d && d->body_case == HOLDFAST__DATAGRAM__BODY_CALL && d->call->message.len) {
 		nonce = &d->call->nonce;
-		good = take_call(d->call, r);
+		r->kind = HF_REQUEST_CALL;
+		r->program = d->call->program;
+		r->message = d->call->message.data;
+		r->length = d->call->message.len;
 	}
-	if (!good || nonce->len != HF_FRAME_NONCE) {
+	if (!nonce || nonce->len != HF_FRAME_NONCE) {
 		s->counters.requests_refused++;
 		return false;
 	}

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The core's state. Each part of the core changes its own struct here, and reads the others'. The
- * daemon only reads it. While a part runs, s->now is the time that was passed to the current entry
- * (sync.h).
+ * daemon only reads it, and replaces the keys. While a part runs, s->now is the time that was
+ * passed to the current entry (sync.h).
  */
 #ifndef HF_SYNC_STATE_H
 #define HF_SYNC_STATE_H

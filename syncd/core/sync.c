@@ -18,6 +18,9 @@
 #include "syncd/core/store.h"
 #include "syncd/core/view.h"
 
+#define DESCRIBE(name, help) { #name, help },
+const struct hf_sync_counter hf_sync_counter_list[] = { HF_SYNC_COUNTERS(DESCRIBE) };
+
 uint64_t hf_sync_cluster_id(const char *name)
 {
 	return hf_mix(hf_member_id(name));
@@ -76,12 +79,11 @@ struct hf_sync *hf_sync_new(const struct hf_sync_settings *settings,
 	TAILQ_INIT(&s->rumours.urgent);
 	TAILQ_INIT(&s->rumours.others);
 	hf_health_init(&s->health);
-	hf_owners_init(&s->view.now, settings->replicas);
+	s->view.now.replicas = settings->replicas;
 	s->view.settled = true;
 	s->store = hf_store_new(settings->records);
 	s->notices.board = hf_board_new(hf_random_next(&s->random));
-	if (!s->store || !s->notices.board || hf_members_init(&s->members) < 0 ||
-	    make_self(s, settings) < 0) {
+	if (!s->store || !s->notices.board || make_self(s, settings) < 0) {
 		hf_sync_delete(s);
 		return NULL;
 	}
@@ -137,16 +139,6 @@ void hf_sync_turn(struct hf_sync *s, struct hf_us now)
 	hf_lookups_turn(s);
 	hf_notices_turn(s);
 	hf_rumours_turn(s);
-}
-
-struct hf_us hf_sync_deadline(const struct hf_sync *s)
-{
-	return s->deadline;
-}
-
-void hf_sync_set_keys(struct hf_sync *s, const struct hf_seal_keys *keys)
-{
-	s->keys = *keys;
 }
 
 void hf_sync_set_self(struct hf_sync *s, uint64_t config, uint64_t tables, uint32_t weight,
@@ -215,21 +207,6 @@ uint32_t hf_sync_room(const struct hf_sync *s)
 	return room;
 }
 
-const struct hf_owners *hf_sync_owners(const struct hf_sync *s)
-{
-	return &s->view.now;
-}
-
-const struct hf_owners *hf_sync_previous_owners(const struct hf_sync *s)
-{
-	return s->view.previous;
-}
-
-enum hf_readiness hf_sync_readiness(const struct hf_sync *s)
-{
-	return s->joiner.readiness;
-}
-
 const char *hf_readiness_name(enum hf_readiness readiness)
 {
 	static const char *const names[] = {
@@ -253,19 +230,9 @@ void hf_sync_begin_new_life(struct hf_sync *s, struct hf_us now)
 	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_NEW_LIFE });
 }
 
-struct hf_stamp hf_sync_stamp(const struct hf_sync *s, struct hf_us now)
-{
-	return hf_stamp_at(s, now);
-}
-
 struct hf_stamp hf_sync_clock(const struct hf_sync *s, struct hf_us now)
 {
 	return s->clock.known ? hf_stamp_at(s, now) : HF_STAMP(0);
-}
-
-uint64_t hf_sync_record_count(const struct hf_sync *s)
-{
-	return s->store->count;
 }
 
 struct hf_us hf_sync_behind(const struct hf_sync *s, struct hf_us now)

@@ -11,17 +11,14 @@
  * become equal), fetch.h (how a new one is filled). docs/syncd.md gives an overview.
  *
  * A function that takes `now` is an entry: it sets the time that all parts see until it returns.
- * `now` is a monotonic clock's. After each call of an entry the caller asks hf_sync_deadline() when
- * to call hf_sync_turn() at the latest.
+ * `now` is a monotonic clock's. After each call of an entry the caller reads sync->deadline, which
+ * says when to call hf_sync_turn() at the latest.
  */
 #ifndef HF_SYNC_SYNC_H
 #define HF_SYNC_SYNC_H
 
-#include "syncd/core/output.h"
-#include "syncd/core/owners.h"
-#include "syncd/core/settings.h"
-
-struct hf_sync;
+#include "syncd/core/state.h"
+#include "syncd/core/store.h"
 
 /* Derives a cluster's id from its name. */
 uint64_t hf_sync_cluster_id(const char *name);
@@ -38,10 +35,6 @@ void hf_sync_receive(struct hf_sync *sync, const struct hf_endpoint *from, const
 
 /* Does what is due. */
 void hf_sync_turn(struct hf_sync *sync, struct hf_us now);
-struct hf_us hf_sync_deadline(const struct hf_sync *sync);
-
-/* From now on seals by keys->key[0] and opens by all of them. */
-void hf_sync_set_keys(struct hf_sync *sync, const struct hf_seal_keys *keys);
 
 /* Sets the seeds: endpoints through which this node finds the cluster. Its own endpoint is left
  * out, and so are seeds beyond HF_SYNC_SEEDS_MAX. A node without seeds may start a cluster
@@ -83,8 +76,6 @@ uint32_t hf_sync_room(const struct hf_sync *sync);
 int hf_sync_lookup(struct hf_sync *sync, const uint64_t *digests, uint32_t count, uint32_t ticket,
 		   struct hf_us now);
 
-uint64_t hf_sync_record_count(const struct hf_sync *sync);
-
 /* Puts notices on the board, and sends new ones to all members. `count` is HF_SYNC_POST_MAX at
  * most. A notice that has expired or does not fit is counted, and left out. */
 void hf_sync_post(struct hf_sync *sync, const struct hf_notice *notices, uint32_t count,
@@ -98,18 +89,12 @@ bool hf_sync_fetched(struct hf_sync *sync, const uint8_t *bytes, size_t length, 
  * that from the highest protocol that it names, since older versions pass on no unknown fields. */
 void hf_sync_set_homes(struct hf_sync *sync, uint64_t homes, struct hf_us now);
 
-/* For the data plane's tables, which belong to the core. Displays read state.h. */
-const struct hf_owners *hf_sync_owners(const struct hf_sync *sync);
-const struct hf_owners *hf_sync_previous_owners(const struct hf_sync *sync); /* NULL: handed over */
 /* False: this node has just started, and does not know the other nodes yet. */
 bool hf_sync_knows_owners(const struct hf_sync *sync);
 
-enum hf_readiness hf_sync_readiness(const struct hf_sync *sync);
 const char *hf_readiness_name(enum hf_readiness readiness);
 
-/* The cluster's clock. */
-struct hf_stamp hf_sync_stamp(const struct hf_sync *sync, struct hf_us now);
-/* The same for other programs; 0: this node does not know it yet. */
+/* The cluster's clock, for other programs; 0: this node does not know it yet. */
 struct hf_stamp hf_sync_clock(const struct hf_sync *sync, struct hf_us now);
 
 /* At most how long the oldest record has waited for its acknowledgement; 0: none waits. */

@@ -106,13 +106,6 @@ static uint64_t next_view(const struct hf_sync *s)
 	return view;
 }
 
-static int compare_ids(const void *a, const void *b)
-{
-	uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
-
-	return (x > y) - (x < y);
-}
-
 static void follow_members(struct hf_sync *s)
 {
 	uint64_t ids[HF_MEMBERS_MAX];
@@ -121,7 +114,6 @@ static void follow_members(struct hf_sync *s)
 	for (uint32_t i = 0; i < s->members.count; i++)
 		if (hf_member_may_own(s->members.all[i]))
 			ids[count++] = s->members.all[i]->party.id;
-	qsort(ids, count, sizeof(ids[0]), compare_ids);
 	hf_owners_set(&s->view.now, ids, count);
 }
 

@@ -31,7 +31,7 @@ static void as_answer(struct sim *sim, const uint8_t *bytes, size_t length)
 		bytes += part;
 		length -= part;
 	}
-	must(hf_sync_record_count(joiner->sync) == 0);
+	must(joiner->sync->store->count == 0);
 }
 
 static void as_request(struct sim *sim, const uint8_t *bytes, size_t length)
@@ -65,7 +65,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	sim_start(sim, 0);
 	sim_run(sim, HF_SECONDS(6));
 	sim_start(sim, 1);
-	while (hf_sync_readiness(sim->nodes[1].sync) != HF_FETCHING)
+	while (sim->nodes[1].sync->joiner.readiness != HF_FETCHING)
 		sim_run_for(sim, HF_US(10));
 	as_request(sim, bytes, length);
 	as_reply(sim, bytes, length);

@@ -103,7 +103,7 @@ static void start_all(struct sim *sim)
 		struct sim_node *n = &sim->nodes[i];
 
 		sim_resume(sim, i);
-		if (n->condition == SIM_UP && hf_sync_readiness(n->sync) >= HF_LEAVING)
+		if (n->condition == SIM_UP && n->sync->joiner.readiness >= HF_LEAVING)
 			sim_crash(sim, i, false);
 		if (n->condition != SIM_OFF)
 			continue;

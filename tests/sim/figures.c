@@ -332,14 +332,13 @@ static void snapshot_row(uint32_t count)
 	began = sim->now;
 	sim_start(sim, 2);
 	while (sim->now.us - began.us < HF_SECONDS(30).us &&
-	       hf_sync_readiness(sim->nodes[2].sync) < HF_READY_FIRST)
+	       sim->nodes[2].sync->joiner.readiness < HF_READY_FIRST)
 		sim_run_for(sim, HF_MILLISECONDS(1));
 	snprintf(setting, sizeof(setting), "third node, %u records in the cluster", count);
 	snprintf(figure, sizeof(figure), "%.2f s, %s", hf_since(began, sim->now).us / 1e6,
-		 hf_sync_readiness(sim->nodes[2].sync) == HF_READY_SNAPSHOT ? "whole"
-									    : "not whole");
+		 sim->nodes[2].sync->joiner.readiness == HF_READY_SNAPSHOT ? "whole" : "not whole");
 	row("a joiner has its snapshot (1.6 Gbit/s)", setting, figure, "5 s",
-	    hf_sync_readiness(sim->nodes[2].sync) == HF_READY_SNAPSHOT &&
+	    sim->nodes[2].sync->joiner.readiness == HF_READY_SNAPSHOT &&
 		    sim->now.us - began.us <= HF_SECONDS(5).us);
 	sim_delete(sim);
 }

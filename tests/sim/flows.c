@@ -45,9 +45,9 @@ static void export_one(struct sim *sim, struct sim_flow *flow)
 	struct hf_us local = sim_local(node, sim->now);
 
 	/* Who has left gets no packets any more, and so has no news of its flows. */
-	if (hf_sync_readiness(node->sync) == HF_GONE)
+	if (node->sync->joiner.readiness == HF_GONE)
 		return;
-	flow->record.stamp = hf_sync_stamp(node->sync, local);
+	flow->record.stamp = hf_stamp_at(node->sync, local);
 	flow->exported = sim->now;
 	hf_sync_export(node->sync, &flow->record, 1, local);
 }
@@ -116,7 +116,7 @@ void sim_move_flow(struct sim *sim, uint32_t index, uint32_t node)
 	 * differ for less. */
 	if (sim->nodes[node].condition != SIM_UP ||
 	    sim->now.us - flow->exported.us < HF_SECONDS(20).us ||
-	    hf_sync_readiness(sim->nodes[node].sync) == HF_GONE)
+	    sim->nodes[node].sync->joiner.readiness == HF_GONE)
 		return;
 	flow->holder = node;
 	flow->record.backend = 1 + hf_random_below(&sim->random, 1000);

@@ -208,7 +208,7 @@ static void tick(struct checker *c)
 		return;
 	if (!c->health || c->life != c->node->life)
 		begin(c);
-	if (hf_sync_readiness(c->node->sync) == HF_JOINING)
+	if (c->node->sync->joiner.readiness == HF_JOINING)
 		world.joining = world.sim->now;
 	follow_members(c);
 	follow_board(c);

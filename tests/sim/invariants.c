@@ -29,7 +29,7 @@ static uint64_t table_digest(const struct hf_owners *owners)
 
 static void check_table(struct sim_node *node)
 {
-	const struct hf_owners *owners = hf_sync_owners(node->sync);
+	const struct hf_owners *owners = &node->sync->view.now;
 	uint64_t digest = table_digest(owners);
 	uint32_t i = hf_mix(owners->view ^ node->sim->seed) % 4096;
 
@@ -79,7 +79,7 @@ static void check_next_queues(struct sim *sim)
 
 static bool is_in(const struct sim_node *node)
 {
-	return node->condition == SIM_UP && hf_sync_readiness(node->sync) < HF_LEAVING;
+	return node->condition == SIM_UP && node->sync->joiner.readiness < HF_LEAVING;
 }
 
 static bool knows_truth(const struct sim_node *node, char *why, size_t size)
@@ -105,9 +105,9 @@ static bool knows_truth(const struct sim_node *node, char *why, size_t size)
 			return false;
 		}
 	}
-	if (hf_sync_owners(node->sync)->count != up) {
+	if (node->sync->view.now.count != up) {
 		snprintf(why, size, "%s has %u owners of %u nodes", node->name,
-			 hf_sync_owners(node->sync)->count, up);
+			 node->sync->view.now.count, up);
 		return false;
 	}
 	return true;
@@ -117,7 +117,7 @@ static bool knows_truth(const struct sim_node *node, char *why, size_t size)
 static bool knows_the_same(const struct sim_node *a, const struct sim_node *b)
 {
 	return hf_sync_members(a->sync)->digest == hf_sync_members(b->sync)->digest &&
-	       hf_sync_owners(a->sync)->view == hf_sync_owners(b->sync)->view;
+	       a->sync->view.now.view == b->sync->view.now.view;
 }
 
 static bool all_agree(struct sim *sim, char *why, size_t size)
@@ -193,7 +193,7 @@ uint32_t sim_missing_records(struct sim *sim, struct hf_us before)
 
 	for (uint32_t i = 0; reference && i < sim->flow_count; i++) {
 		const struct sim_flow *flow = &sim->flows[i];
-		const struct hf_owners *owners = hf_sync_owners(reference->sync);
+		const struct hf_owners *owners = &reference->sync->view.now;
 
 		/* What a dead machine exported its owners may all have taken with them. */
 		if (flow->exported.us > before.us || flow->holder == SIM_NODES_MAX ||
@@ -220,7 +220,7 @@ static bool holder_lives(const struct sim *sim, const struct sim_flow *flow)
 	const struct sim_node *n = &sim->nodes[flow->seen_at];
 
 	return flow->seen_at < sim->count && n->condition != SIM_OFF &&
-	       n->life == flow->seen_life && hf_sync_readiness(n->sync) != HF_GONE;
+	       n->life == flow->seen_life && n->sync->joiner.readiness != HF_GONE;
 }
 
 static void note_seen(struct sim *sim, struct sim_flow *flow, uint32_t node)
@@ -228,7 +228,7 @@ static void note_seen(struct sim *sim, struct sim_flow *flow, uint32_t node)
 	const struct sim_node *n = &sim->nodes[node];
 	const struct hf_record *held = sim_held(n->sync, hf_record_digest(&flow->record));
 	int64_t left = (int64_t)held->stamp.tenths + HF_RECORD_LIFE.tenths -
-		       hf_sync_stamp(n->sync, sim_local(n, sim->now)).tenths;
+		       hf_stamp_at(n->sync, sim_local(n, sim->now)).tenths;
 
 	flow->seen_at = node;
 	flow->seen_life = n->life;

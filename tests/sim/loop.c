@@ -20,7 +20,7 @@ static struct hf_us to_global(const struct sim_node *node, struct hf_us local)
 void sim_schedule(struct sim_node *node)
 {
 	struct sim *sim = node->sim;
-	struct hf_us at = to_global(node, hf_sync_deadline(node->sync));
+	struct hf_us at = to_global(node, node->sync->deadline);
 
 	if (at.us < sim->now.us)
 		at = sim->now;
@@ -57,11 +57,11 @@ static void take_event(void *context, const struct hf_event *event)
 		break;
 	case HF_EVENT_READINESS:
 		sim_note(node->sim, "%s: %s", node->name,
-			 hf_readiness_name(hf_sync_readiness(node->sync)));
+			 hf_readiness_name(node->sync->joiner.readiness));
 		break;
 	case HF_EVENT_VIEW:
 		sim_note(node->sim, "%s: epoch %u, %u owners", node->name,
-			 hf_sync_epoch(node->sync), hf_sync_owners(node->sync)->count);
+			 hf_sync_epoch(node->sync), node->sync->view.now.count);
 		break;
 	case HF_EVENT_SETTLED:
 		sim_note(node->sim, "%s: handed over%s%s", node->name, event->why ? ", " : "",
@@ -156,7 +156,7 @@ static void on_timer(struct sim *sim, struct sim_node *node)
 	if (node->condition != SIM_UP || node->scheduled.us > sim->now.us)
 		return;
 	node->scheduled.us = HF_NEVER;
-	if (sim_local(node, sim->now).us >= hf_sync_deadline(node->sync).us) {
+	if (sim_local(node, sim->now).us >= node->sync->deadline.us) {
 		hf_sync_turn(node->sync, sim_local(node, sim->now));
 		sim_stepped(node);
 	} else {

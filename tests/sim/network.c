@@ -109,8 +109,8 @@ static uint64_t drops(const struct hf_sync *sync)
 /* What no copy, forgery or recording may change. */
 static uint64_t state_of(const struct hf_sync *sync)
 {
-	return hf_sync_members(sync)->digest ^ hf_mix(hf_sync_record_count(sync)) ^
-	       hf_mix(hf_sync_owners(sync)->view) ^
+	return hf_sync_members(sync)->digest ^ hf_mix(sync->store->count) ^
+	       hf_mix(sync->view.now.view) ^
 	       hf_mix(hf_sync_counts(sync)->records_received << 1 ^
 		      hf_sync_counts(sync)->lookups_answered);
 }

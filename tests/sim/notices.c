@@ -17,7 +17,7 @@ void sim_post(struct sim *sim, uint32_t node)
 		.author = hf_member_id(n->name),
 	};
 
-	if (n->condition != SIM_UP || hf_sync_readiness(n->sync) == HF_GONE)
+	if (n->condition != SIM_UP || n->sync->joiner.readiness == HF_GONE)
 		return;
 	if (notice.version >= last->version)
 		*last = (struct sim_notice){ notice.version, node, n->life };

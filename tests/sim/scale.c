@@ -72,7 +72,7 @@ static void export_flow(struct load *l, struct sim_node *node, uint64_t digest)
 	const struct hf_record record = {
 		.key = digest | 1,
 		.backend = 1 + digest % 1000,
-		.stamp = hf_sync_stamp(node->sync, local),
+		.stamp = hf_stamp_at(node->sync, local),
 	};
 
 	hf_sync_export(node->sync, &record, 1, local);
@@ -145,8 +145,7 @@ static void run_slice(struct load *l)
 /* How many other nodes a packet passes that comes to a node which does not know its flow. */
 static uint32_t count_hops(const struct sim_node *node, uint64_t digest)
 {
-	const struct hf_owners *tables[2] = { hf_sync_owners(node->sync),
-					      hf_sync_previous_owners(node->sync) };
+	const struct hf_owners *tables[2] = { &node->sync->view.now, node->sync->view.previous };
 	uint32_t hops = 0;
 
 	if (sim_held(node->sync, digest))

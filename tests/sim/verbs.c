@@ -37,7 +37,7 @@ void sim_load_ring(struct sim *sim, uint32_t index, bool prepare)
 	sim_note(sim, "%s: keys %u to %u", sim->nodes[index].name, sim->key_oldest,
 		 sim->key_newest);
 	if (sim->nodes[index].condition != SIM_OFF)
-		hf_sync_set_keys(sim->nodes[index].sync, &keys);
+		sim->nodes[index].sync->keys = keys;
 }
 
 void sim_stop(struct sim_node *node)
@@ -141,7 +141,7 @@ void sim_resume(struct sim *sim, uint32_t index)
 	node->condition = SIM_UP;
 	node->waiting = NULL;
 	node->waiting_end = &node->waiting;
-	if (sim_local(node, sim->now).us >= hf_sync_deadline(node->sync).us) {
+	if (sim_local(node, sim->now).us >= node->sync->deadline.us) {
 		hf_sync_turn(node->sync, sim_local(node, sim->now));
 		sim_stepped(node);
 	}

@@ -78,7 +78,7 @@ static void table(void **state)
 	char name[16];
 
 	(void)state;
-	assert_int_equal(hf_members_init(&members), 0);
+	memset(&members, 0, sizeof(members));
 	for (int i = 0; i < HF_MEMBERS_MAX; i++) {
 		snprintf(name, sizeof(name), "n%d", i);
 		assert_non_null(hf_members_add(&members, hf_member_id(name)));
@@ -111,7 +111,7 @@ static void a_life_that_returns_has_not_forgotten(void **state)
 	struct hf_member *m;
 
 	(void)state;
-	hf_members_init(&members);
+	memset(&members, 0, sizeof(members));
 	m = hf_members_add(&members, 1);
 	m->party.boot = 10;
 	assert_true(hf_member_accept(m, 5));

@@ -2,7 +2,6 @@
 /* Who owns what: a function of the set, and little of it changes when the set does. */
 #include "syncd/core/owners.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "syncd/core/random.h"
@@ -10,18 +9,33 @@
 
 static struct hf_owners a, b;
 
-static void build(struct hf_owners *owners, uint32_t replicas, uint32_t members)
+static void empty(struct hf_owners *owners, uint32_t replicas)
 {
-	hf_owners_init(owners, replicas);
-	for (uint32_t i = 1; i <= members; i++)
-		hf_owners_add(owners, hf_mix(i));
+	*owners = (struct hf_owners){ .replicas = replicas };
 }
 
-static int by_id(const void *one, const void *other)
+/* Also checks that the new member gets the shards that it was told it would. */
+static void add(struct hf_owners *owners, uint64_t id)
 {
-	uint64_t x = *(const uint64_t *)one, y = *(const uint64_t *)other;
+	uint64_t ids[HF_MEMBERS_MAX];
+	bool would[HF_SHARDS];
 
-	return (x > y) - (x < y);
+	for (uint32_t shard = 0; shard < HF_SHARDS; shard++)
+		would[shard] = hf_owners_would_own(owners, shard, id);
+	memcpy(ids, owners->members, sizeof(ids));
+	ids[owners->count] = id;
+	hf_owners_set(owners, ids, owners->count + 1);
+	for (uint32_t shard = 0; shard < HF_SHARDS; shard++) {
+		assert_int_equal(hf_owners_owns(owners, shard, id), would[shard]);
+		assert_int_equal(hf_owners_would_own(owners, shard, id), would[shard]);
+	}
+}
+
+static void build(struct hf_owners *owners, uint32_t replicas, uint32_t members)
+{
+	empty(owners, replicas);
+	for (uint32_t i = 1; i <= members; i++)
+		add(owners, hf_mix(i));
 }
 
 /* Random additions and removals end in the table of the set. */
@@ -33,7 +47,7 @@ static void history_does_not_matter(void **state)
 
 	(void)state;
 	hf_random_seed(&random, 7);
-	hf_owners_init(&a, 2);
+	empty(&a, 2);
 	for (int step = 0; step < 60; step++) {
 		uint32_t count = 0;
 
@@ -42,12 +56,11 @@ static void history_does_not_matter(void **state)
 		for (uint32_t i = 0; i < 12; i++)
 			if (in[i])
 				ids[count++] = hf_mix(i + 1);
-		qsort(ids, count, sizeof(ids[0]), by_id);
 		hf_owners_set(&a, ids, count);
-		hf_owners_init(&b, 2);
+		empty(&b, 2);
 		for (uint32_t j = 12; j-- > 0;)
 			if (in[j])
-				hf_owners_add(&b, hf_mix(j + 1));
+				add(&b, hf_mix(j + 1));
 		assert_int_equal(a.view, b.view);
 		assert_memory_equal(a.owner, b.owner, sizeof(a.owner));
 	}
@@ -77,7 +90,7 @@ static void few_shards_move(void **state)
 
 		build(&a, 2, n);
 		b = a;
-		hf_owners_add(&b, new_one);
+		add(&b, new_one);
 		for (uint32_t shard = 0; shard < HF_SHARDS; shard++) {
 			if (hf_owners_owns(&b, shard, new_one)) {
 				moved += b.owner[shard][0] == new_one;

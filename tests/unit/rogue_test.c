@@ -48,7 +48,7 @@ static struct hf_us local(uint32_t node)
 
 static uint32_t clock_of(uint32_t node)
 {
-	return hf_sync_stamp(core(node), local(node)).tenths;
+	return hf_stamp_at(core(node), local(node)).tenths;
 }
 
 static void seconds(uint32_t n)
@@ -75,14 +75,14 @@ static void a_newcomer_does_not_set_the_clock(void **state)
 	(void)state;
 	sim_add_flows(sim, 0, 3000, HF_SECONDS(300));
 	seconds(5);
-	records = hf_sync_record_count(core(1));
+	records = core(1)->store->count;
 	before = clock_of(0);
 	sim_crash(sim, ROGUE, true);
 	sim->nodes[ROGUE].wall_error = HOURS_3;
 	sim_start(sim, ROGUE);
 	seconds(10);
 	all_agree_with(before + 100);
-	assert_in_range(hf_sync_record_count(core(1)), records / 2, 3000);
+	assert_in_range(core(1)->store->count, records / 2, 3000);
 	assert_int_equal(hf_sync_counts(core(1))->records_expired, 0);
 }
 

@@ -76,7 +76,7 @@ static const struct hf_member *member(uint32_t of, uint32_t node)
 
 static bool is_ready(struct sim *s, void *node)
 {
-	return hf_sync_readiness(s->nodes[*(uint32_t *)node].sync) >= HF_READY_FIRST;
+	return s->nodes[*(uint32_t *)node].sync->joiner.readiness >= HF_READY_FIRST;
 }
 
 static void look_up(uint32_t node, uint64_t digest)
@@ -162,10 +162,10 @@ static void no_guess_when_owners_were_only_late(void **state)
 	sim_pause(sim, 1);
 	sim_pause(sim, 2);
 	sim_run_for(sim, HF_SECONDS(1));
-	assert_int_equal(hf_sync_owners(core(0))->count, 1);
+	assert_int_equal(core(0)->view.now.count, 1);
 	assert_false(may_guess(0));
 	/* Their data planes are still asked. */
-	assert_int_equal(hf_sync_previous_owners(core(0))->count, 3);
+	assert_int_equal(core(0)->view.previous->count, 3);
 	assert_true(hf_member_is_lost(member(0, 1), sim_local(&sim->nodes[0], sim->now)));
 	sim_resume(sim, 1);
 	sim_resume(sim, 2);
@@ -183,9 +183,9 @@ static void the_dead_are_not_asked_for_long(void **state)
 	sim_crash(sim, 1, true);
 	sim_crash(sim, 2, true);
 	sim_run_for(sim, HF_SECONDS(1));
-	assert_non_null(hf_sync_previous_owners(core(0)));
+	assert_non_null(core(0)->view.previous);
 	sim_run_for(sim, HF_MILLISECONDS(2000));
-	assert_null(hf_sync_previous_owners(core(0)));
+	assert_null(core(0)->view.previous);
 	assert_false(hf_member_is_lost(member(0, 1), sim_local(&sim->nodes[0], sim->now)));
 }
 
@@ -222,15 +222,14 @@ static void a_joiner_that_was_stopped_joins(void **state)
 	sim_run_for(sim, HF_SECONDS(6));
 	sim_resume(sim, who);
 	assert_true(sim_wait(sim, HF_SECONDS(2), is_ready, &who));
-	assert_int_equal(hf_sync_readiness(core(who)), HF_READY_SNAPSHOT);
+	assert_int_equal(core(who)->joiner.readiness, HF_READY_SNAPSHOT);
 }
 
 static void export(uint32_t node, uint64_t digest, uint32_t backend, uint32_t age)
 {
 	struct hf_us local = sim_local(&sim->nodes[node], sim->now);
-	const struct hf_record r = {
-		digest | 3, backend, hf_stamp_before(hf_sync_stamp(core(node), local), HF_AGE(age))
-	};
+	const struct hf_record r = { digest | 3, backend,
+				     hf_stamp_before(hf_stamp_at(core(node), local), HF_AGE(age)) };
 
 	hf_sync_export(core(node), &r, 1, local);
 	sim_schedule(&sim->nodes[node]);
@@ -247,7 +246,7 @@ static void a_port_that_is_used_again(void **state)
 
 	(void)state;
 	begin(4);
-	owners = hf_sync_owners(core(0));
+	owners = &core(0)->view.now;
 	while (hf_owners_owns(owners, hf_shard(digest), hf_sync_self(core(former))->party.id))
 		former++;
 	export(former, digest, 7, 0);
@@ -293,7 +292,7 @@ static void many_changes_are_taken_up_together(void **state)
 	for (uint32_t i = 0; i < 100; i++)
 		sim->nodes[i].group = i % 2;
 	sim_run_for(sim, HF_SECONDS(3));
-	assert_int_equal(hf_sync_owners(core(0))->count, 50);
+	assert_int_equal(core(0)->view.now.count, 50);
 	assert_in_range(seen.views, 100, 850);
 }
 

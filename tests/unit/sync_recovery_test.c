@@ -151,8 +151,7 @@ static void records_keep_their_ages_between_clocks_that_differ(void **state)
 			sim_held(core(i % 2), hf_record_digest(&sim->flows[i / 2].record));
 
 		assert_non_null(held);
-		assert_in_range(hf_sync_stamp(core(i % 2), local(i % 2)).tenths -
-					held->stamp.tenths,
+		assert_in_range(hf_stamp_at(core(i % 2), local(i % 2)).tenths - held->stamp.tenths,
 				95, 105);
 	}
 }
@@ -175,8 +174,7 @@ static void records_in_flight_follow_a_clock_that_jumps(void **state)
 	assert_int_not_equal(core(2)->self->party.boot, boot);
 	sim_heal(sim);
 	sim_run_for(sim, HF_SECONDS(15));
-	assert_int_equal(hf_sync_record_count(core(0)) + hf_sync_record_count(core(1)) +
-				 hf_sync_record_count(core(2)),
+	assert_int_equal(core(0)->store->count + core(1)->store->count + core(2)->store->count,
 			 2 * FLOWS);
 }
 
@@ -213,14 +211,14 @@ static void records_of_interim_owners_are_exported_again(void **state)
 	for (uint32_t i = 1; i <= 4; i++)
 		sim->nodes[i].group = 1;
 	sim_run_for(sim, HF_MILLISECONDS(1500));
-	assert_int_equal(hf_sync_owners(core(0))->count, 4);
+	assert_int_equal(core(0)->view.now.count, 4);
 	sim_add_flows(sim, 0, FLOWS, HF_SECONDS(300));
 	sim_run_for(sim, HF_MILLISECONDS(50));
 	sim_heal(sim);
 	cut_paths(5, 1, 4, true);
 	cut_paths(6, 1, 4, true);
 	sim_run_for(sim, HF_SECONDS(2));
-	assert_int_equal(hf_sync_owners(core(0))->count, 8);
+	assert_int_equal(core(0)->view.now.count, 8);
 	sim_crash(sim, 5, true);
 	sim_crash(sim, 6, true);
 	sim_run_for(sim, HF_SECONDS(15));
@@ -246,11 +244,11 @@ static void records_are_kept_if_their_new_owners_are_silent(void **state)
 	sim_start(sim, 3);
 	sim_start(sim, 4);
 	sim_run_for(sim, HF_US(HF_MEMBER_LOST.us - HF_MILLISECONDS(600).us));
-	assert_int_equal(hf_sync_owners(core(0))->count, 4);
+	assert_int_equal(core(0)->view.now.count, 4);
 	sim_crash(sim, 3, true);
 	sim_crash(sim, 4, true);
 	sim_run_for(sim, HF_SECONDS(5));
-	assert_int_equal(hf_sync_record_count(core(0)), FLOWS);
+	assert_int_equal(core(0)->store->count, FLOWS);
 }
 
 int main(void)

@@ -72,7 +72,7 @@ static const struct hf_member *member(uint32_t of, uint32_t node)
 
 static bool is_ready(struct sim *s, void *node)
 {
-	return hf_sync_readiness(s->nodes[*(uint32_t *)node].sync) >= HF_READY_FIRST;
+	return s->nodes[*(uint32_t *)node].sync->joiner.readiness >= HF_READY_FIRST;
 }
 
 static void a_node_alone_is_ready_and_keeps_its_own_records(void **state)
@@ -81,9 +81,9 @@ static void a_node_alone_is_ready_and_keeps_its_own_records(void **state)
 	sim = sim_new(1, 1);
 	sim_start(sim, 0);
 	sim_run(sim, HF_SECONDS(1));
-	assert_int_equal(hf_sync_readiness(core(0)), HF_READY_FIRST);
+	assert_int_equal(core(0)->joiner.readiness, HF_READY_FIRST);
 	sim_add_flows(sim, 0, 100, HF_SECONDS(100));
-	assert_int_equal(hf_sync_record_count(core(0)), 100);
+	assert_int_equal(core(0)->store->count, 100);
 }
 
 static void a_node_without_its_seeds_goes_on_after_a_while(void **state)
@@ -94,7 +94,7 @@ static void a_node_without_its_seeds_goes_on_after_a_while(void **state)
 	sim = sim_new(1, 5);
 	sim_start(sim, who);
 	sim_run(sim, HF_SECONDS(4));
-	assert_int_equal(hf_sync_readiness(core(who)), HF_JOINING);
+	assert_int_equal(core(who)->joiner.readiness, HF_JOINING);
 	assert_true(sim_wait(sim, HF_SECONDS(2), is_ready, &who));
 }
 
@@ -113,10 +113,10 @@ static void a_joiner_is_ready_with_its_snapshot(void **state)
 	sim_run_for(sim, HF_SECONDS(3));
 	sim_start(sim, who);
 	assert_true(sim_wait(sim, HF_SECONDS(2), is_ready, &who));
-	assert_int_equal(hf_sync_readiness(core(who)), HF_READY_SNAPSHOT);
+	assert_int_equal(core(who)->joiner.readiness, HF_READY_SNAPSHOT);
 	/* All that it will own is there before it owns it. */
 	sim_run_for(sim, HF_MILLISECONDS(300));
-	owners = hf_sync_owners(core(0));
+	owners = &core(0)->view.now;
 	for (uint32_t i = 0; i < sim->flow_count; i++) {
 		uint64_t digest = hf_record_digest(&sim->flows[i].record);
 
@@ -138,16 +138,16 @@ static void a_joiner_that_cant_fetch_says_so(void **state)
 	sim_crash(sim, who, true);
 	sim_run_for(sim, HF_SECONDS(2));
 	sim_start(sim, who);
-	while (hf_sync_readiness(core(who)) == HF_JOINING)
+	while (core(who)->joiner.readiness == HF_JOINING)
 		sim_run_for(sim, HF_US(20));
-	assert_int_equal(hf_sync_readiness(core(who)), HF_FETCHING);
+	assert_int_equal(core(who)->joiner.readiness, HF_FETCHING);
 	sim_pause(sim, 0);
 	sim_pause(sim, 1);
 	sim_run_for(sim, HF_MILLISECONDS(200));
-	assert_int_equal(hf_sync_readiness(core(who)), HF_FETCHING);
+	assert_int_equal(core(who)->joiner.readiness, HF_FETCHING);
 	/* They are found dead, and there is nobody left to ask. */
 	assert_true(sim_wait(sim, HF_SECONDS(5), is_ready, &who));
-	assert_int_equal(hf_sync_readiness(core(who)), HF_READY_FIRST);
+	assert_int_equal(core(who)->joiner.readiness, HF_READY_FIRST);
 }
 
 static void a_restart_is_told_from_a_resurrection(void **state)
@@ -191,13 +191,13 @@ static void a_second_node_of_a_name_is_refused_and_both_show_it(void **state)
 	assert_true(hf_sync_self(core(3))->rival.address.family == 4);
 	assert_true(hf_sync_self(core(2))->rival.address.family == 4 ||
 		    member(0, 2)->rival.address.family == 4);
-	assert_int_equal(hf_sync_readiness(core(3)), HF_JOINING);
-	assert_int_equal(hf_sync_owners(core(0))->count, 3);
+	assert_int_equal(core(3)->joiner.readiness, HF_JOINING);
+	assert_int_equal(core(0)->view.now.count, 3);
 	/* Where the first one dies the second may have the name. */
 	sim_crash(sim, 2, true);
 	sim_run_for(sim, HF_SECONDS(8));
-	assert_true(hf_sync_readiness(core(3)) >= HF_READY_FIRST);
-	assert_int_equal(hf_sync_owners(core(0))->count, 3);
+	assert_true(core(3)->joiner.readiness >= HF_READY_FIRST);
+	assert_int_equal(core(0)->view.now.count, 3);
 }
 
 static void a_leaver_hands_all_on(void **state)
@@ -208,10 +208,10 @@ static void a_leaver_hands_all_on(void **state)
 	sim_run_for(sim, HF_SECONDS(1));
 	sim_leave(sim, 0);
 	sim_run_for(sim, HF_SECONDS(2));
-	assert_int_equal(hf_sync_readiness(core(0)), HF_GONE);
+	assert_int_equal(core(0)->joiner.readiness, HF_GONE);
 	assert_int_equal(member(1, 0)->state, HF_MEMBER_LEFT);
-	assert_int_equal(hf_sync_record_count(core(1)), 3000);
-	assert_int_equal(hf_sync_record_count(core(2)), 3000);
+	assert_int_equal(core(1)->store->count, 3000);
+	assert_int_equal(core(2)->store->count, 3000);
 }
 
 /* One that was about to hand its records on, and could not: all who exported them do so again. */
@@ -274,7 +274,7 @@ static void look_ups_go_to_the_second_owner(void **state)
 	begin(4);
 	sim_add_flows(sim, 0, 50, HF_SECONDS(300));
 	sim_run_for(sim, HF_SECONDS(1));
-	owners = hf_sync_owners(core(0));
+	owners = &core(0)->view.now;
 	for (uint32_t i = 0; i < sim->flow_count; i++) {
 		digest = hf_record_digest(&sim->flows[i].record);
 		if (!hf_owners_owns(owners, hf_shard(digest), hf_sync_self(core(3))->party.id))
@@ -316,7 +316,7 @@ static void a_large_look_up_finds_all(void **state)
 	begin(4);
 	sim_add_flows(sim, 0, 5000, HF_SECONDS(300));
 	sim_run_for(sim, HF_SECONDS(2));
-	owners = hf_sync_owners(core(3));
+	owners = &core(3)->view.now;
 	for (uint32_t i = 0; i < sim->flow_count && count < HF_SYNC_LOOKUP_MAX; i++) {
 		uint64_t digest = hf_record_digest(&sim->flows[i].record);
 		const uint64_t *owner = owners->owner[hf_shard(digest)];
@@ -433,10 +433,10 @@ static void what_overflows_a_queue_comes_by_exchange(void **state)
 	sim_run_for(sim, HF_SECONDS(2));
 	/* 65,536 wait at most, and none of those is lost; the rest is counted. */
 	assert_true(hf_sync_counts(core(0))->records_overflowed > 0);
-	assert_true(hf_sync_record_count(core(0)) == 70000);
+	assert_true(core(0)->store->count == 70000);
 	/* And the exchange brings them after all. */
 	sim_run_for(sim, HF_SECONDS(10));
-	assert_int_equal(hf_sync_record_count(core(1)), 70000);
+	assert_int_equal(core(1)->store->count, 70000);
 }
 
 static void exceptions_come_first(void **state)
@@ -450,7 +450,7 @@ static void exceptions_come_first(void **state)
 	/* A queue of some seconds, and then one exception. */
 	for (uint32_t i = 1; i <= 20000; i++) {
 		r.key = hf_mix(i) & HF_DIGEST_MASK;
-		r.stamp = hf_sync_stamp(core(0), sim_local(&sim->nodes[0], sim->now));
+		r.stamp = hf_stamp_at(core(0), sim_local(&sim->nodes[0], sim->now));
 		hf_sync_export(core(0), &r, 1, sim_local(&sim->nodes[0], sim->now));
 	}
 	digest = r.key = hf_mix(999999) & HF_DIGEST_MASK;
@@ -460,7 +460,7 @@ static void exceptions_come_first(void **state)
 	while (!sim_held(core(1), digest) && sim->now.us < HF_SECONDS(30).us)
 		sim_run_for(sim, HF_MILLISECONDS(1));
 	assert_non_null(sim_held(core(1), digest));
-	assert_in_range(hf_sync_record_count(core(1)), 1, 10000);
+	assert_in_range(core(1)->store->count, 1, 10000);
 }
 
 /* While more and more are sent, of which some get lost at first: all that is older than
@@ -480,7 +480,7 @@ static void what_is_confirmed_has_arrived(void **state)
 		for (; arrived + waiting < i; arrived++)
 			assert_non_null(sim_held(core(1), hf_mix(arrived + 1) & HF_DIGEST_MASK));
 		r.key = (hf_mix(i + 1) & HF_DIGEST_MASK) | (i % 3 ? HF_RECORD_EXCEPTION : 0);
-		r.stamp = hf_sync_stamp(core(0), now);
+		r.stamp = hf_stamp_at(core(0), now);
 		hf_sync_export(core(0), &r, 1, now);
 		sim_schedule(&sim->nodes[0]);
 		sim_run_for(sim, HF_MILLISECONDS(1));
