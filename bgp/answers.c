@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "bgp/host.h"
@@ -171,17 +172,9 @@ static bool is_elsewhere(const struct hf_vip *vip)
 	return vip->state == HF_VIP_WITHDRAWN && vip->why == HF_WHY_ELSEWHERE;
 }
 
-static void fill_set(const struct hf_vip_set *set, Holdfast__VipState *to, struct hf_ms now)
+static void fill_vip(const struct hf_bgp *b, const struct hf_vip *vip, uint32_t i, struct hf_ms now)
 {
-	if (!set)
-		return;
-	to->nodes = (uint64_t *)set->node;
-	to->n_nodes = set->count;
-	to->chosen_ms = now.ms - set->since.ms;
-}
-
-static void fill_vip(const struct hf_vip *vip, uint32_t i, struct hf_ms now)
-{
+	const struct hf_vip_set *set = hf_vip_sets_find(&b->sets, &vip->facts.prefix);
 	Holdfast__VipState *to = &page.vips[i];
 
 	holdfast__vip_state__init(to);
@@ -199,6 +192,11 @@ static void fill_vip(const struct hf_vip *vip, uint32_t i, struct hf_ms now)
 	to->drained = vip->drained;
 	to->wanted = vip->facts.nodes;
 	to->elsewhere = is_elsewhere(vip);
+	if (!set)
+		return;
+	to->nodes = (uint64_t *)set->node;
+	to->n_nodes = set->count;
+	to->chosen_ms = now.ms - set->since.ms;
 }
 
 static bool is_in_network(const struct ifaddrs *a, const struct hf_address *neighbour)
@@ -285,19 +283,6 @@ static void fill_session(const struct hf_bgp *b, const struct hf_session *s, uin
 	to->n_told = to->n_families = to->n_exported = to->n_announced = to->n_missing = count;
 }
 
-static void fill_session_states(const struct hf_bgp *b, Holdfast__BgpState *to)
-{
-	const struct hf_sessions *s = &b->driver.look.sessions;
-	uint32_t count = s->count < SESSIONS_MAX ? s->count : SESSIONS_MAX;
-
-	if (!b->driver.look.is_known)
-		return;
-	for (uint32_t i = 0; i < count; i++)
-		fill_session(b, &s->session[i], i);
-	to->sessions = page.session_list;
-	to->n_sessions = count;
-}
-
 static void fill_bgp_counters(const struct hf_bgp *b, Holdfast__BgpState *to)
 {
 	const struct hf_driver_counters *c = &b->driver.talk.counters;
@@ -343,14 +328,12 @@ static bool answer_state(const struct hf_bgp *b, uint32_t from, struct hf_connec
 {
 	Holdfast__BgpState body = HOLDFAST__BGP_STATE__INIT;
 	const struct hf_announcer *a = &b->announcer;
+	const struct hf_look *look = &b->driver.look;
 	struct hf_ms now = hf_now();
 	uint32_t count = 0;
 
-	for (uint32_t i = from; i < a->count && count < PAGE; i++) {
-		fill_vip(&a->vips[i], count, now);
-		fill_set(hf_vip_sets_find(&b->sets, &a->vips[i].facts.prefix), &page.vips[count++],
-			 now);
-	}
+	for (uint32_t i = from; i < a->count && count < PAGE; i++)
+		fill_vip(b, &a->vips[i], count++, now);
 	body.vips = page.vip_list;
 	body.n_vips = count;
 	body.next = from + count < a->count ? from + count : 0;
@@ -373,7 +356,10 @@ static bool answer_state(const struct hf_bgp *b, uint32_t from, struct hf_connec
 	body.device = (char *)b->config->bgp.device;
 	body.settled = hf_driver_is_settled(&b->driver);
 	fill_problems(b, &body, now);
-	fill_session_states(b, &body);
+	body.sessions = page.session_list;
+	body.n_sessions = look->is_known ? MIN(look->sessions.count, SESSIONS_MAX) : 0;
+	for (uint32_t i = 0; i < body.n_sessions; i++)
+		fill_session(b, &look->sessions.session[i], i);
 	fill_bgp_counters(b, &body);
 	return hf_connection_send_body(to, &body.base) == 0;
 }
@@ -423,9 +409,8 @@ bool hf_bgp_answer(void *context, struct hf_connection *from, const ProtobufCMes
 	case HOLDFAST__TO_BGP__BODY_LOG:
 		return hf_log_answer(m->log->after, from);
 	case HOLDFAST__TO_BGP__BODY_RELOAD:
-		return answer_reload(b, false, from);
 	case HOLDFAST__TO_BGP__BODY_TRIAL:
-		return answer_reload(b, true, from);
+		return answer_reload(b, m->body_case == HOLDFAST__TO_BGP__BODY_TRIAL, from);
 	case HOLDFAST__TO_BGP__BODY__NOT_SET:
 	default: /* of a later version */
 		return false;

@@ -15,15 +15,9 @@ struct hf_bird_connection {
 	struct hf_bgp *bgp; /* NULL: the driver has dropped it */
 	uv_pipe_t pipe;
 	uv_connect_t connecting;
-	char bytes[16384];
 };
 
-struct command {
-	uv_write_t request;
-	char text[];
-};
-
-void hf_bird_disconnect(void *bgp)
+static void disconnect_bird(void *bgp)
 {
 	struct hf_bgp *b = bgp;
 	struct hf_bird_connection *c = b->bird;
@@ -35,19 +29,11 @@ void hf_bird_disconnect(void *bgp)
 	uv_close((uv_handle_t *)&c->pipe, hf_handle_free_data);
 }
 
-static void lose(struct hf_bgp *b, const char *why)
+static void lose(struct hf_bgp *b, enum hf_trouble trouble, const char *why)
 {
-	hf_bird_disconnect(b);
-	hf_driver_lost(&b->driver, why, hf_now());
+	disconnect_bird(b);
+	hf_driver_part(&b->driver, trouble, why, hf_now());
 	hf_bgp_settle(b);
-}
-
-static void give_room(uv_handle_t *handle, size_t suggested, uv_buf_t *room)
-{
-	struct hf_bird_connection *c = handle->data;
-
-	(void)suggested;
-	*room = uv_buf_init(c->bytes, sizeof(c->bytes));
 }
 
 static void on_bird_bytes(uv_stream_t *stream, ssize_t count, const uv_buf_t *room)
@@ -58,7 +44,8 @@ static void on_bird_bytes(uv_stream_t *stream, ssize_t count, const uv_buf_t *ro
 	if (!b || !count)
 		return;
 	if (count < 0) {
-		lose(b, count == UV_EOF ? "it has closed the connection" : uv_strerror((int)count));
+		lose(b, HF_TROUBLE_APART,
+		     count == UV_EOF ? "it has closed the connection" : uv_strerror((int)count));
 		return;
 	}
 	hf_driver_bytes(&b->driver, room->base, count, hf_now());
@@ -73,17 +60,15 @@ static void on_bird_connected(uv_connect_t *request, int status)
 	if (!b)
 		return;
 	if (status == UV_EAGAIN) {
-		hf_bird_disconnect(b);
-		hf_driver_hangs(&b->driver, hf_now());
-		hf_bgp_settle(b);
+		lose(b, HF_TROUBLE_SILENT, ""); /* BIRD accepts no connections: it hangs */
 		return;
 	}
 	if (status < 0) {
-		lose(b, uv_strerror(status));
+		lose(b, HF_TROUBLE_APART, uv_strerror(status));
 		return;
 	}
 	hf_driver_connected(&b->driver, hf_now());
-	uv_read_start((uv_stream_t *)&c->pipe, give_room, on_bird_bytes);
+	uv_read_start((uv_stream_t *)&c->pipe, hf_handle_give_room, on_bird_bytes);
 	hf_bgp_settle(b);
 }
 
@@ -92,7 +77,7 @@ static void connect_bird(void *bgp)
 	struct hf_bgp *b = bgp;
 	struct hf_bird_connection *c;
 
-	hf_bird_disconnect(b);
+	disconnect_bird(b);
 	c = calloc(1, sizeof(*c));
 	if (!c)
 		return;
@@ -103,29 +88,16 @@ static void connect_bird(void *bgp)
 	uv_pipe_connect(&c->connecting, &c->pipe, b->config->bgp.bird_socket, on_bird_connected);
 }
 
-/* Errors are noticed when reading from the connection. */
-static void on_sent(uv_write_t *request, int status)
-{
-	(void)status;
-	free(request);
-}
-
+/* A command always fits the socket, because BIRD has read the previous one. Errors are noticed when
+ * reading from the connection. */
 static void send_command(void *bgp, const char *text)
 {
 	struct hf_bgp *b = bgp;
-	size_t length = strlen(text);
-	struct command *command = malloc(sizeof(*command) + length);
-	uv_buf_t bytes;
+	const uv_buf_t bytes = uv_buf_init((char *)text, strlen(text));
 
 	hf_debug("to BIRD: %.*s", (int)strcspn(text, "\n"), text);
-	if (!command || !b->bird) {
-		free(command);
-		return;
-	}
-	memcpy(command->text, text, length);
-	bytes = uv_buf_init(command->text, length);
-	if (uv_write(&command->request, (uv_stream_t *)&b->bird->pipe, &bytes, 1, on_sent) < 0)
-		free(command);
+	if (b->bird)
+		uv_try_write((uv_stream_t *)&b->bird->pipe, &bytes, 1);
 }
 
 static int write_include(void *context, const char *text)
@@ -187,7 +159,7 @@ static void report(void *context)
 
 const struct hf_driver_output hf_bgp_driver_output = {
 	.connect = connect_bird,
-	.disconnect = hf_bird_disconnect,
+	.disconnect = disconnect_bird,
 	.send = send_command,
 	.write = write_include,
 	.watch = watch_include,

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/format.h"
 #include "lib/subnet.h"
 
 bool hf_neighbour_read(const char *text, uint32_t number, struct hf_neighbour_word *n)
@@ -61,7 +62,6 @@ static struct hf_address own_address(const struct hf_config *config, uint32_t fa
 static void print_head(FILE *out, const struct hf_config *config)
 {
 	struct hf_address own = own_address(config, 4);
-	char text[HF_ADDRESS_TEXT];
 
 	fprintf(out,
 		"# BIRD 2 on node %s, by `lbbgp --print-bird-conf`. Save it as "
@@ -69,7 +69,7 @@ static void print_head(FILE *out, const struct hf_config *config)
 		"come from the file that lbbgp writes.\n\n",
 		config->node.name);
 	if (own.family)
-		fprintf(out, "router id %s;\n", hf_address_format(&own, text));
+		fprintf(out, "router id %s;\n", HF_ADDRESS(&own));
 	else
 		fprintf(out,
 			"# router id 192.0.2.1;  # TODO if no interface has an IPv4 address\n");
@@ -87,8 +87,6 @@ static void print_head(FILE *out, const struct hf_config *config)
 
 static void print_kernel(FILE *out, const struct hf_config *config)
 {
-	char text[HF_ADDRESS_TEXT];
-
 	for (uint32_t family = 4; family <= 6; family += 2) {
 		struct hf_address own = own_address(config, family);
 
@@ -97,7 +95,7 @@ static void print_kernel(FILE *out, const struct hf_config *config)
 			"export filter {\n        if source != RTS_BGP then reject;\n",
 			family);
 		if (own.family)
-			fprintf(out, "        krt_prefsrc = %s;\n", hf_address_format(&own, text));
+			fprintf(out, "        krt_prefsrc = %s;\n", HF_ADDRESS(&own));
 		fprintf(out, "        accept;\n    }; };\n}\n");
 	}
 	fprintf(out, "\n");
@@ -119,7 +117,7 @@ static void print_own(FILE *out, const struct hf_config *config)
 			fprintf(out, "    route %s blackhole;\n",
 				hf_prefix_format(sources[i], text));
 		if (own.family && !hf_prefix_contains(sources[i], &own))
-			fprintf(out, "    route %s/%u blackhole;\n", hf_address_format(&own, text),
+			fprintf(out, "    route %s/%u blackhole;\n", HF_ADDRESS(&own),
 				8 * hf_address_length(family));
 		fprintf(out, "}\n");
 	}
@@ -163,14 +161,12 @@ static const char *next_hop_options(const struct hf_config *config, uint32_t fam
 static void print_neighbour(FILE *out, const struct hf_config *config,
 			    const struct hf_neighbour_word *n)
 {
-	char text[HF_ADDRESS_TEXT];
-
 	/* With `export table on` lbbgp sees which routes BIRD has sent, without it only which ones
 	 * the filter accepts. */
 	fprintf(out,
 		"protocol bgp %s from holdfast_peer {\n    neighbor %s as %u;\n    ipv%u { import "
 		"all; export filter holdfast_out; %s; export table on; };\n}\n",
-		n->name, hf_address_format(&n->address, text), n->as, n->address.family,
+		n->name, HF_ADDRESS(&n->address), n->as, n->address.family,
 		next_hop_options(config, n->address.family));
 }
 

@@ -14,6 +14,7 @@
 #include "bgp/device.h"
 #include "bgp/files.h"
 #include "lib/daemon/fixed_keys.h"
+#include "lib/handle.h"
 #include "lib/interface_up.h"
 #include "lib/log.h"
 #include "lib/daemon/user.h"
@@ -31,37 +32,11 @@ static int load_config(const char *path, const struct hf_config **config)
 	return -EINVAL;
 }
 
-static struct hf_announce_rules rules_of(const struct hf_config_bgp *c)
-{
-	return (struct hf_announce_rules){
-		.lease_time = HF_MS(c->lease_time_ms),
-		.hold_down = HF_MS(c->hold_down_ms),
-		.drain_time = HF_MS(c->drain_time_ms),
-		.withdraw_all_down = c->on_all_down == HF_CONFIG_ON_ALL_DOWN_WITHDRAW,
-	};
-}
-
-static char *make_include(const struct hf_bgp *b, uint32_t *count)
-{
-	const struct hf_config_bgp *c = &b->config->bgp;
-	const struct hf_include_style style = {
-		.node = b->config->node.name,
-		.device = c->device,
-		.local_as = c->local_as,
-		.weight = c->ucmp ? b->config->node.weight : 0,
-		.drain_prepend = c->drain_prepend,
-		.drain_med = c->drain_med,
-		.steady = c->steady,
-	};
-
-	return hf_include_write(&style, &b->announcer, count);
-}
-
 /* Makes BIRD's announcements follow the states of the VIPs. */
 static void plan(struct hf_bgp *b, struct hf_ms now)
 {
 	uint32_t count;
-	char *text = make_include(b, &count);
+	char *text = hf_include_write(b->config, &b->announcer, &count);
 
 	if (!text) {
 		hf_error("out of memory: announcements stay as they are for now");
@@ -149,23 +124,18 @@ void hf_bgp_settle(struct hf_bgp *b)
 	uv_timer_start(&b->timer, on_driver_timer, next.ms > now.ms ? next.ms - now.ms : 0, 0);
 }
 
-static void adopt(void *context, const struct hf_prefix *vip, bool draining)
-{
-	struct hf_bgp *b = context;
-
-	hf_announcer_adopt(&b->announcer, vip, draining, hf_now());
-}
-
 /* The former lbbgp's VIPs are still announced, since its device is still there. */
 static void take_over(struct hf_bgp *b)
 {
 	char *text = hf_file_read(b->config->bgp.include);
 	struct hf_ms noted = hf_lease_noted(b->options.instance);
+	struct hf_prefix vip;
+	bool draining;
 
 	if (noted.ms < b->announcer.lease_until.ms)
 		b->announcer.lease_until = noted;
-	if (text)
-		hf_include_read(text, adopt, b);
+	for (const char *rest = text; rest && hf_include_next(&rest, &vip, &draining);)
+		hf_announcer_adopt(&b->announcer, &vip, draining, hf_now());
 	free(text);
 	b->carrier = true;
 	hf_notice("took over %s with %u VIPs", b->config->bgp.device, b->announcer.count);
@@ -181,12 +151,10 @@ static const struct hf_fixed_key fixed_keys[] = {
 
 static void put_in_force(struct hf_bgp *b, const struct hf_config *next)
 {
-	struct hf_announce_rules rules = rules_of(&next->bgp);
-
 	b->driver.apply.include = next->bgp.include;
 	hf_config_free(b->config);
 	b->config = next;
-	hf_announcer_set_rules(&b->announcer, &rules, hf_now());
+	hf_announcer_set_rules(&b->announcer, &b->config->bgp, hf_now());
 	hf_notice("reloaded");
 }
 
@@ -239,13 +207,7 @@ static void run_loop(struct hf_bgp *b)
 	uv_run(&b->loop, UV_RUN_DEFAULT);
 
 	hf_server_close(b->server);
-	b->server = NULL;
-	hf_metrics_stop(&b->metrics);
-	hf_bird_disconnect(b);
-	uv_close((uv_handle_t *)&b->timer, NULL);
-	hf_signals_end(&b->signals);
-	uv_run(&b->loop, UV_RUN_DEFAULT);
-	uv_loop_close(&b->loop);
+	hf_loop_end(&b->loop);
 }
 
 /* Takes over the device of a former lbbgp, or makes a new one. */
@@ -279,7 +241,6 @@ static int open_all(struct hf_bgp *b, const struct hf_bgp_settings *settings)
 {
 	static const struct hf_server_calls calls = { .take = hf_bgp_answer };
 	const struct passwd *user = NULL;
-	const struct hf_announce_rules rules = rules_of(&b->config->bgp);
 	int err;
 
 	if (geteuid() == 0) {
@@ -297,7 +258,7 @@ static int open_all(struct hf_bgp *b, const struct hf_bgp_settings *settings)
 	b->lock = hf_user_lock(user, HF_BGP_DIRECTORY, "lbbgp", b->options.instance);
 	if (b->lock < 0)
 		return b->lock;
-	hf_announcer_init(&b->announcer, &rules, hf_now());
+	hf_announcer_init(&b->announcer, &b->config->bgp, hf_now());
 	hf_vip_sets_init(&b->sets, hf_now());
 	err = get_device(b);
 	if (!err)
@@ -309,39 +270,18 @@ static int open_all(struct hf_bgp *b, const struct hf_bgp_settings *settings)
 			      &calls, b);
 }
 
-static void close_all(struct hf_bgp *b)
-{
-	hf_server_close(b->server);
-	hf_driver_free(&b->driver);
-	hf_announcer_free(&b->announcer);
-	hf_speakers_free(&b->speakers);
-	hf_vip_sets_free(&b->sets);
-	hf_config_free(b->config);
-	free(b->draft);
-	if (b->readers >= 0)
-		close(b->readers);
-	if (b->device >= 0)
-		close(b->device);
-	if (b->lock >= 0)
-		close(b->lock);
-	free(b);
-}
-
 int hf_bgp_run(const struct hf_daemon_options *options, const struct hf_bgp_settings *settings)
 {
-	struct hf_bgp *b = calloc(1, sizeof(*b));
+	static struct hf_bgp the_daemon; /* lasts until the process exits */
+	struct hf_bgp *b = &the_daemon;
 	int err;
 
-	if (!b)
-		return -ENOMEM;
 	b->options = *options;
 	b->lock = b->device = b->readers = -1;
 	b->due.ms = HF_NEVER;
 	err = load_config(options->config_path, &b->config);
-	if (err) {
-		free(b);
+	if (err)
 		return err;
-	}
 	hf_driver_init(&b->driver, b->config->bgp.include, &hf_bgp_driver_output, b);
 	err = open_all(b, settings);
 	if (!err) {
@@ -355,7 +295,6 @@ int hf_bgp_run(const struct hf_daemon_options *options, const struct hf_bgp_sett
 		hf_notice("stopped; the VIPs are withdrawn, unless somebody still holds the device "
 			  "%s",
 			  b->config->bgp.device);
-	close_all(b);
 	/* -EINVAL is reserved for an invalid configuration. */
 	return err == -EINVAL ? -EIO : err;
 }

@@ -10,11 +10,15 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/format.h"
 #include "lib/socket/program.h"
 #include "lib/log.h"
 
 #define FILE_MAX (8 << 20) /* the largest include has a tenth of it */
 #define NODE	 "node"	   /* in the place of an address: all VIPs */
+
+#define DRAINS_PATH(instance) HF_FORMAT(HF_BGP_STATE_DIRECTORY "/%s.drained", instance)
+#define LEASE_PATH(instance)  HF_FORMAT(HF_BGP_DIRECTORY "/%s.lease", instance)
 
 static char *read_all(int fd)
 {
@@ -86,15 +90,9 @@ int hf_file_write(const char *path, const char *text)
 	return replace_text(path, text, false);
 }
 
-static const char *drains_path(const char *instance, char *path, size_t size)
-{
-	snprintf(path, size, HF_BGP_STATE_DIRECTORY "/%s.drained", instance);
-	return path;
-}
-
 void hf_drains_load(const char *instance, struct hf_announcer *a, struct hf_ms now)
 {
-	char path[PATH_MAX], *text = hf_file_read(drains_path(instance, path, sizeof(path)));
+	char *text = hf_file_read(DRAINS_PATH(instance));
 	char *rest = text, *line;
 	struct hf_prefix vip;
 
@@ -109,7 +107,7 @@ void hf_drains_load(const char *instance, struct hf_announcer *a, struct hf_ms n
 
 int hf_drains_save(const char *instance, const struct hf_announcer *a)
 {
-	char path[PATH_MAX], *list = NULL, text[HF_ADDRESS_TEXT];
+	char *list = NULL, text[HF_ADDRESS_TEXT];
 	size_t size;
 	FILE *out = open_memstream(&list, &size);
 	int err = -ENOMEM;
@@ -122,25 +120,19 @@ int hf_drains_save(const char *instance, const struct hf_announcer *a)
 				fprintf(out, "%s\n",
 					hf_vips_format(&a->vips[i].facts.prefix, text));
 		if (fclose(out) == 0)
-			err = replace_text(drains_path(instance, path, sizeof(path)), list, true);
+			err = replace_text(DRAINS_PATH(instance), list, true);
 	}
 	if (err)
 		hf_error("can't write %s: %s; a restart of lbbgp will announce the drained VIPs "
 			 "again",
-			 drains_path(instance, path, sizeof(path)), strerror(-err));
+			 DRAINS_PATH(instance), strerror(-err));
 	free(list);
 	return err;
 }
 
-static const char *lease_path(const char *instance, char *path, size_t size)
-{
-	snprintf(path, size, HF_BGP_DIRECTORY "/%s.lease", instance);
-	return path;
-}
-
 struct hf_ms hf_lease_noted(const char *instance)
 {
-	char path[PATH_MAX], *text = hf_file_read(lease_path(instance, path, sizeof(path)));
+	char *text = hf_file_read(LEASE_PATH(instance));
 	struct hf_ms until = HF_MS(text ? strtoll(text, NULL, 10) : HF_NEVER);
 
 	free(text);
@@ -149,8 +141,5 @@ struct hf_ms hf_lease_noted(const char *instance)
 
 void hf_lease_note(const char *instance, struct hf_ms until)
 {
-	char path[PATH_MAX], text[32];
-
-	snprintf(text, sizeof(text), "%lld\n", (long long)until.ms);
-	hf_file_write(lease_path(instance, path, sizeof(path)), text);
+	hf_file_write(LEASE_PATH(instance), HF_FORMAT("%lld\n", (long long)until.ms));
 }

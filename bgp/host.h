@@ -62,7 +62,6 @@ const char *hf_bgp_reload(struct hf_bgp *bgp, bool is_trial);
 
 /* bird.c. The context is a struct hf_bgp. */
 extern const struct hf_driver_output hf_bgp_driver_output;
-void hf_bird_disconnect(void *bgp);
 
 /* metrics.c. Writes the metrics of a struct hf_bgp (lib/daemon/metrics_server.h). */
 void hf_bgp_metrics(void *bgp, FILE *out);

@@ -37,21 +37,19 @@ static void check_arguments(void *context, struct argp_state *state)
 		argp_error(state, "only --print-bird-conf takes neighbours");
 }
 
-static bool announces(const char *path, const struct hf_config *config)
+static int refuse_config(const char *path)
 {
-	if (config->bgp.local_as)
-		return true;
 	fprintf(stderr, "%s: no `bgp` section, so lbbgp announces nothing; add one with local_as\n",
 		path);
-	return false;
+	return -EINVAL;
 }
 
 static int check_config(const char *path, const struct hf_config *config)
 {
 	const struct hf_config_bgp *c = &config->bgp;
 
-	if (!announces(path, config))
-		return -EINVAL;
+	if (!c->local_as)
+		return refuse_config(path);
 	printf("%s: good\n", path);
 	printf("node %s, AS %u: BIRD at %s includes %s\n", config->node.name, c->local_as,
 	       c->bird_socket, c->include);
@@ -80,10 +78,10 @@ static int print_bird_conf(void *context, const struct hf_daemon_options *option
 
 	if (err)
 		return err;
-	if (announces(options->config_path, config))
+	if (config->bgp.local_as)
 		hf_print_bird_conf(stdout, config, s->neighbours, s->neighbour_count);
 	else
-		err = -EINVAL;
+		err = refuse_config(options->config_path);
 	hf_config_free(config);
 	return err;
 }

@@ -9,19 +9,18 @@
 #include "lib/lateness.h"
 #include "lib/mix.h"
 
-void hf_announcer_init(struct hf_announcer *a, const struct hf_announce_rules *rules,
-		       struct hf_ms now)
+void hf_announcer_init(struct hf_announcer *a, const struct hf_config_bgp *rules, struct hf_ms now)
 {
 	*a = (struct hf_announcer){ .rules = *rules,
-				    .lease_until = HF_MS(now.ms + rules->lease_time.ms) };
+				    .lease_until = HF_MS(now.ms + rules->lease_time_ms) };
 }
 
-void hf_announcer_set_rules(struct hf_announcer *a, const struct hf_announce_rules *rules,
+void hf_announcer_set_rules(struct hf_announcer *a, const struct hf_config_bgp *rules,
 			    struct hf_ms now)
 {
 	a->rules = *rules;
-	if (a->lease_until.ms > now.ms + rules->lease_time.ms)
-		a->lease_until.ms = now.ms + rules->lease_time.ms;
+	if (a->lease_until.ms > now.ms + rules->lease_time_ms)
+		a->lease_until.ms = now.ms + rules->lease_time_ms;
 }
 
 void hf_announcer_free(struct hf_announcer *a)
@@ -77,12 +76,6 @@ static int make_room(struct hf_announcer *a, uint32_t more)
 	return 0;
 }
 
-static void sort(struct hf_announcer *a)
-{
-	if (a->count)
-		qsort(a->vips, a->count, sizeof(*a->vips), order_vips);
-}
-
 static int add_vip(struct hf_announcer *a, struct hf_vip vip)
 {
 	int err = make_room(a, 1);
@@ -91,7 +84,7 @@ static int add_vip(struct hf_announcer *a, struct hf_vip vip)
 		return err;
 	vip.empty.ms = vip.moved.ms = HF_NEVER;
 	a->vips[a->count++] = vip;
-	sort(a);
+	qsort(a->vips, a->count, sizeof(*a->vips), order_vips);
 	return 0;
 }
 
@@ -103,7 +96,7 @@ int hf_announcer_adopt(struct hf_announcer *a, const struct hf_prefix *prefix, b
 	return add_vip(a, (struct hf_vip){ .facts.prefix = *prefix,
 					   .state = draining ? HF_VIP_DRAINING : HF_VIP_ANNOUNCED,
 					   .since = now,
-					   .until = HF_MS(now.ms + a->rules.drain_time.ms) });
+					   .until = HF_MS(now.ms + a->rules.drain_time_ms) });
 }
 
 int hf_announcer_lease(struct hf_announcer *a, bool ready, bool draining,
@@ -137,8 +130,9 @@ int hf_announcer_lease(struct hf_announcer *a, bool ready, bool draining,
 		else if (vip->empty.ms == HF_NEVER)
 			vip->empty = sent;
 	}
-	sort(a);
-	a->lease_until.ms = sent.ms + a->rules.lease_time.ms;
+	if (a->count)
+		qsort(a->vips, a->count, sizeof(*a->vips), order_vips);
+	a->lease_until.ms = sent.ms + a->rules.lease_time_ms;
 	a->leased = true;
 	a->ready = ready;
 	a->draining = draining;
@@ -180,7 +174,7 @@ static enum hf_vip_why fault_of(const struct hf_announcer *a, const struct hf_vi
 			       : HF_WHY_NO_BACKENDS;
 	/* Checks that fail everywhere are more likely to be wrong than all backends are to be dead,
 	 * and the data plane spreads flows over all of them then. */
-	if (!f->usable && !a->rules.withdraw_all_down)
+	if (!f->usable && a->rules.on_all_down != HF_CONFIG_ON_ALL_DOWN_WITHDRAW)
 		return f->ways ? HF_WHY_NOT_AT_ALL : HF_WHY_UNREACHABLE;
 	if (f->usable < f->needed)
 		return HF_WHY_FEW_BACKENDS;
@@ -218,7 +212,7 @@ static void punish(struct hf_vip *vip, struct hf_ms now)
 static struct hf_ms hold_until(const struct hf_announcer *a, struct hf_vip *vip, struct hf_ms now)
 {
 	uint32_t penalty = penalty_now(vip, now);
-	int64_t until = vip->fault ? now.ms + a->rules.hold_down.ms : now.ms;
+	int64_t until = vip->fault ? now.ms + a->rules.hold_down_ms : now.ms;
 
 	vip->why = HF_WHY_HOLD_DOWN;
 	vip->damped = penalty > HF_DAMP_SUPPRESS || (vip->damped && penalty > HF_DAMP_REUSE);
@@ -279,7 +273,7 @@ static void step(const struct hf_announcer *a, struct hf_vip *vip, struct hf_ms 
 			withdraw(vip, fault, now);
 		} else if (drain) {
 			enter(vip, HF_VIP_DRAINING, now);
-			vip->until.ms = now.ms + a->rules.drain_time.ms;
+			vip->until.ms = now.ms + a->rules.drain_time_ms;
 			step(a, vip, now);
 		}
 		return;

@@ -36,6 +36,7 @@
 #include <stdint.h>
 
 #include "lib/address.h"
+#include "lib/config/config.h"
 #include "lib/time.h"
 #include "proto/state.h"
 
@@ -109,14 +110,9 @@ struct hf_vip {
 	struct hf_ms penalty_at;
 };
 
-struct hf_announce_rules {
-	struct hf_ms lease_time, hold_down, drain_time;
-	bool withdraw_all_down; /* on_all_down: withdraw */
-};
-
 struct hf_announcer {
-	struct hf_announce_rules rules;
-	struct hf_vip *vips; /* in the order of their prefixes */
+	struct hf_config_bgp rules; /* a copy: only its times and on_all_down are valid */
+	struct hf_vip *vips;	    /* in the order of their prefixes */
 	uint32_t count;
 	struct hf_ms lease_until;
 	bool leased;   /* a lease was taken since the start */
@@ -126,10 +122,10 @@ struct hf_announcer {
 };
 
 /* Until the first lease comes, for lease_time at most, adopted VIPs stay as they are. */
-void hf_announcer_init(struct hf_announcer *announcer, const struct hf_announce_rules *rules,
+void hf_announcer_init(struct hf_announcer *announcer, const struct hf_config_bgp *rules,
 		       struct hf_ms now);
 /* If the current lease lasts longer than the new rules allow, it is shortened. */
-void hf_announcer_set_rules(struct hf_announcer *announcer, const struct hf_announce_rules *rules,
+void hf_announcer_set_rules(struct hf_announcer *announcer, const struct hf_config_bgp *rules,
 			    struct hf_ms now);
 void hf_announcer_free(struct hf_announcer *announcer);
 

@@ -2,10 +2,10 @@
 #include "bgp/core/apply.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/format.h"
 #include "lib/log.h"
 
 #define BUSY	HF_MS(10000) /* for reading all of its configuration */
@@ -14,23 +14,6 @@
 #define AGAIN	HF_MS(50)   /* between two questions during a reconfiguration */
 #define REFUSED HF_MS(1000) /* between two tries */
 #define QUEUED	HF_MS(2000) /* for somebody else's reconfiguration */
-
-void hf_apply_init(struct hf_apply *a, const char *include, struct hf_talk *talk)
-{
-	*a = (struct hf_apply){
-		.include = include,
-		.talk = talk,
-		.noted = HF_BIRD_TIMES_UNKNOWN,
-		.queued_at = HF_MS(HF_NEVER),
-	};
-}
-
-void hf_apply_free(struct hf_apply *a)
-{
-	free(a->wanted);
-	free(a->applying);
-	free(a->in_force);
-}
 
 int hf_apply_want(struct hf_apply *a, const char *text, struct hf_ms now)
 {
@@ -152,8 +135,6 @@ static void end_refused(struct hf_apply *a, struct hf_ms now)
 
 static void end_check(struct hf_apply *a, struct hf_ms now)
 {
-	char command[40];
-
 	if (a->talk->code != HF_REPLY_CHECKED) {
 		end_refused(a, now);
 		return;
@@ -164,8 +145,7 @@ static void end_check(struct hf_apply *a, struct hf_ms now)
 		put_off(a, HF_TROUBLE_NOT_INCLUDED, "", now);
 		return;
 	}
-	snprintf(command, sizeof(command), "configure timeout %d\n", UNDO_S);
-	ask(a, HF_APPLY_CONFIGURE, command, now);
+	ask(a, HF_APPLY_CONFIGURE, HF_FORMAT("configure timeout %d\n", UNDO_S), now);
 }
 
 /* BIRD is still busy with an earlier reconfiguration. */

@@ -56,10 +56,6 @@ struct hf_apply {
 	struct hf_sessions proof;
 };
 
-/* Both arguments must outlive `apply`. */
-void hf_apply_init(struct hf_apply *apply, const char *include, struct hf_talk *talk);
-void hf_apply_free(struct hf_apply *apply);
-
 /* Sets the text that must be in force, and copies it. Returns 0 or -ENOMEM. */
 int hf_apply_want(struct hf_apply *apply, const char *text, struct hf_ms now);
 

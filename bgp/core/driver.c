@@ -1,19 +1,33 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "bgp/core/driver.h"
 
+#include <stdlib.h>
+
 #include "lib/lateness.h"
 
 void hf_driver_init(struct hf_driver *d, const char *include, const struct hf_driver_output *output,
 		    void *context)
 {
-	hf_talk_init(&d->talk, output, context);
-	hf_apply_init(&d->apply, include, &d->talk);
-	hf_look_init(&d->look, &d->talk);
+	d->talk = (struct hf_talk){ .output = output,
+				    .context = context,
+				    .trouble = HF_TROUBLE_APART,
+				    .why = "not connected yet" };
+	d->apply = (struct hf_apply){ .include = include,
+				      .talk = &d->talk,
+				      .noted = HF_BIRD_TIMES_UNKNOWN,
+				      .queued_at = HF_MS(HF_NEVER) };
+	d->look = (struct hf_look){ .talk = &d->talk,
+				    .times = HF_BIRD_TIMES_UNKNOWN,
+				    .seen_at = -1,
+				    .own_at = -1,
+				    .in_force_at = HF_MS(HF_NEVER) };
 }
 
 void hf_driver_free(struct hf_driver *d)
 {
-	hf_apply_free(&d->apply);
+	free(d->apply.wanted);
+	free(d->apply.applying);
+	free(d->apply.in_force);
 	hf_exports_free(&d->look.exports);
 }
 
@@ -22,7 +36,7 @@ bool hf_driver_is_settled(const struct hf_driver *d)
 	return !d->apply.is_due && d->apply.in_force;
 }
 
-static void part(struct hf_driver *d, enum hf_trouble trouble, const char *why, struct hf_ms now)
+void hf_driver_part(struct hf_driver *d, enum hf_trouble trouble, const char *why, struct hf_ms now)
 {
 	hf_talk_part(&d->talk, now);
 	hf_apply_reset(&d->apply, now);
@@ -99,7 +113,7 @@ static bool on_reply_line(void *context, const struct hf_reply_line *line)
 	else
 		hf_look_take(&d->look, line);
 	if (!hf_talk_take(&d->talk, line)) {
-		part(d, HF_TROUBLE_STRANGE, d->talk.detail, t->now);
+		hf_driver_part(d, HF_TROUBLE_STRANGE, d->talk.detail, t->now);
 		return false;
 	}
 	if (!line->last)
@@ -119,22 +133,13 @@ void hf_driver_connected(struct hf_driver *d, struct hf_ms now)
 	d->look.at = now;
 }
 
-void hf_driver_lost(struct hf_driver *d, const char *why, struct hf_ms now)
-{
-	part(d, HF_TROUBLE_APART, why, now);
-}
-
-void hf_driver_hangs(struct hf_driver *d, struct hf_ms now)
-{
-	part(d, HF_TROUBLE_SILENT, "", now);
-}
-
 void hf_driver_bytes(struct hf_driver *d, const char *bytes, size_t count, struct hf_ms now)
 {
 	struct taking t = { d, now };
 
 	if (hf_reply_read(&d->talk.reader, bytes, count, on_reply_line, &t) < 0)
-		part(d, HF_TROUBLE_STRANGE, "its answer does not follow BIRD's protocol", now);
+		hf_driver_part(d, HF_TROUBLE_STRANGE, "its answer does not follow BIRD's protocol",
+			       now);
 }
 
 void hf_driver_excuse(struct hf_driver *d, struct hf_ms due, struct hf_ms now)
@@ -148,7 +153,7 @@ struct hf_ms hf_driver_turn(struct hf_driver *d, struct hf_ms now)
 {
 	if (d->talk.state != HF_TALK_IDLE) {
 		if (now.ms >= d->talk.deadline.ms && !hf_talk_wait_on(&d->talk, now))
-			part(d, HF_TROUBLE_SILENT, "", now);
+			hf_driver_part(d, HF_TROUBLE_SILENT, "", now);
 	} else if (d->apply.step == HF_APPLY_REST) {
 		begin(d, now);
 	} else if (now.ms >= d->apply.at.ms) { /* WAIT is over */

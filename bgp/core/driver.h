@@ -31,10 +31,9 @@ void hf_driver_init(struct hf_driver *driver, const char *include,
 void hf_driver_free(struct hf_driver *driver);
 
 void hf_driver_connected(struct hf_driver *driver, struct hf_ms now);
-/* The connection has ended, or could not be made. */
-void hf_driver_lost(struct hf_driver *driver, const char *why, struct hf_ms now);
-/* BIRD accepts no connections: it hangs. */
-void hf_driver_hangs(struct hf_driver *driver, struct hf_ms now);
+/* The connection has ended, or could not be made (APART); or BIRD accepts none (SILENT). */
+void hf_driver_part(struct hf_driver *driver, enum hf_trouble trouble, const char *why,
+		    struct hf_ms now);
 void hf_driver_bytes(struct hf_driver *driver, const char *bytes, size_t count, struct hf_ms now);
 
 /* To be called before a turn at `now` that was due at `due`. If the turn is late, BIRD's answer may

@@ -11,25 +11,7 @@
 void hf_exports_free(struct hf_exports *e)
 {
 	free(e->vips);
-	free(e->routes);
 	*e = (struct hf_exports){ 0 };
-}
-
-static void add_export(void *context, const struct hf_prefix *vip, bool draining)
-{
-	struct hf_exports *e = context;
-
-	(void)draining;
-	if (e->count == e->room) {
-		uint32_t room = e->room ? 2 * e->room : 64;
-		struct hf_prefix *vips = realloc(e->vips, room * sizeof(*vips));
-
-		if (!vips)
-			return;
-		e->vips = vips;
-		e->room = room;
-	}
-	e->vips[e->count++] = *vip;
 }
 
 static int order_exports(const void *a, const void *b)
@@ -37,33 +19,28 @@ static int order_exports(const void *a, const void *b)
 	return memcmp(a, b, sizeof(struct hf_prefix));
 }
 
-/* Merges the routes of each VIP into one entry with their number. */
-static void merge_exports(struct hf_exports *e)
-{
-	uint32_t count = 0;
-
-	for (uint32_t i = 0; i < e->count; i++) {
-		if (!count || order_exports(&e->vips[i], &e->vips[count - 1]) != 0)
-			e->vips[count++] = e->vips[i];
-		e->routes[count - 1].expected++;
-	}
-	e->count = count;
-}
-
 int hf_exports_expect(struct hf_exports *e, const char *include)
 {
+	struct hf_prefix vip;
+	uint32_t routes = 0;
+	bool draining;
+
 	hf_exports_free(e);
-	hf_include_read(include, add_export, e);
-	if (!e->count)
-		return 0;
-	qsort(e->vips, e->count, sizeof(*e->vips), order_exports);
-	e->routes = calloc(e->count, sizeof(*e->routes));
-	if (e->routes) {
-		merge_exports(e);
-		return 0;
+	for (const char *text = include; hf_include_next(&text, &vip, &draining);)
+		routes++;
+	e->vips = calloc(routes + 1, sizeof(*e->vips));
+	if (!e->vips)
+		return -ENOMEM;
+	for (uint32_t i = 0; hf_include_next(&include, &vip, &draining); i++)
+		e->vips[i].vip = vip;
+	qsort(e->vips, routes, sizeof(*e->vips), order_exports);
+	/* Merges the routes of each VIP into one entry with their number. */
+	for (uint32_t i = 0; i < routes; i++) {
+		if (!e->count || order_exports(&e->vips[i], &e->vips[e->count - 1]) != 0)
+			e->vips[e->count++].vip = e->vips[i].vip;
+		e->vips[e->count - 1].expected++;
 	}
-	hf_exports_free(e);
-	return -ENOMEM;
+	return 0;
 }
 
 void hf_exports_begin(struct hf_exports *e)
@@ -71,20 +48,19 @@ void hf_exports_begin(struct hf_exports *e)
 	e->surplus = 0;
 	e->at = NULL;
 	for (uint32_t i = 0; i < e->count; i++)
-		e->routes[i].seen = 0;
+		e->vips[i].seen = 0;
 }
 
 /* Finds the VIP that a line begins with. Further routes to it have blanks in its place. */
 static void find_export(struct hf_exports *e, const char *line, size_t length)
 {
-	struct hf_prefix *found = NULL;
 	struct hf_prefix prefix;
 	char text[HF_ADDRESS_TEXT];
 
 	snprintf(text, sizeof(text), "%.*s", (int)length, line);
+	e->at = NULL;
 	if (e->count && hf_prefix_parse(text, &prefix) == 0)
-		found = bsearch(&prefix, e->vips, e->count, sizeof(*e->vips), order_exports);
-	e->at = found ? &e->routes[found - e->vips] : NULL;
+		e->at = bsearch(&prefix, e->vips, e->count, sizeof(*e->vips), order_exports);
 }
 
 /* "203.0.113.10/32      unicast [holdfast4 19:46:45.846] * (200)". */
@@ -120,15 +96,14 @@ void hf_exports_tell(const struct hf_exports *e, enum hf_family_index family,
 	channel->missing[0] = '\0';
 	channel->lacks_paths = false;
 	for (uint32_t i = 0; i < e->count; i++) {
-		if (e->vips[i].address.family != number_of(family))
+		if (e->vips[i].vip.address.family != number_of(family))
 			continue;
-		channel->lacks_paths |=
-			e->routes[i].seen && e->routes[i].seen < e->routes[i].expected;
-		if (e->routes[i].seen == e->routes[i].expected)
+		channel->lacks_paths |= e->vips[i].seen && e->vips[i].seen < e->vips[i].expected;
+		if (e->vips[i].seen == e->vips[i].expected)
 			channel->exported++;
 		else if (!channel->missing[0])
 			snprintf(channel->missing, sizeof(channel->missing), "%.43s",
-				 hf_vips_format(&e->vips[i], text));
+				 hf_vips_format(&e->vips[i].vip, text));
 	}
 }
 
@@ -137,7 +112,7 @@ uint32_t hf_exports_expected(const struct hf_exports *e, enum hf_family_index fa
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < e->count; i++)
-		count += e->vips[i].address.family == number_of(family);
+		count += e->vips[i].vip.address.family == number_of(family);
 	return count;
 }
 
@@ -146,7 +121,7 @@ bool hf_may_carry(const struct hf_announcer *a, const struct hf_exports *in_forc
 	bool all = true, any = false;
 
 	for (uint32_t i = 0; i < in_force->count; i++) {
-		const struct hf_vip *vip = hf_announcer_find(a, &in_force->vips[i]);
+		const struct hf_vip *vip = hf_announcer_find(a, &in_force->vips[i].vip);
 		bool out = vip && hf_vip_is_out(vip);
 
 		all &= out;

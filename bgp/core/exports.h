@@ -10,16 +10,16 @@
 #include "lib/address.h"
 
 /* A VIP has a route for each virtual next hop, or a single one. */
-struct hf_export_routes {
+struct hf_export {
+	struct hf_prefix vip;
 	uint32_t expected, seen;
 };
 
 struct hf_exports {
-	struct hf_prefix *vips; /* in the order of order_exports() */
-	struct hf_export_routes *routes;
-	uint32_t count, room;
-	struct hf_export_routes *at; /* the VIP that the next lines are about; NULL: none of ours */
-	uint32_t surplus;	     /* routes of our protocols that are not expected */
+	struct hf_export *vips; /* in the order of order_exports() */
+	uint32_t count;
+	struct hf_export *at; /* the VIP that the next lines are about; NULL: none of ours */
+	uint32_t surplus;     /* routes of our protocols that are not expected */
 };
 
 /* Expects the VIPs of an include's text. Returns 0, or -ENOMEM: then none are expected. */

@@ -28,24 +28,13 @@
 #define HF_BIRD_STATIC	  "holdfast" /* the name of the protocols, before 4 or 6 */
 #define HF_BANDWIDTH_UNIT 10000
 
-struct hf_include_style {
-	const char *node;   /* its name, for people who read the file */
-	const char *device; /* that the routes lead to */
-	uint32_t local_as;
-	uint32_t weight; /* 0: the routes have none */
-	uint32_t drain_prepend;
-	int64_t drain_med; /* -1: none */
-	struct hf_config_steady steady;
-};
-
 /* Returns the whole text, the caller's to free, or NULL if there is no memory. *count becomes the
  * number of VIPs in it. */
-char *hf_include_write(const struct hf_include_style *style, const struct hf_announcer *announcer,
+char *hf_include_write(const struct hf_config *config, const struct hf_announcer *announcer,
 		       uint32_t *count);
 
-/* Calls `take` for each route to a VIP that such a text has, and ignores all other lines. */
-void hf_include_read(const char *text,
-		     void (*take)(void *context, const struct hf_prefix *vip, bool draining),
-		     void *context);
+/* Finds the next route to a VIP in such a text, and moves *text past it. Ignores all other lines.
+ * Returns false at the end. */
+bool hf_include_next(const char **text, struct hf_prefix *vip, bool *draining);
 
 #endif

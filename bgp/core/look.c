@@ -11,17 +11,6 @@
 #define FRESH	    HF_MS(900) /* after which exports must be complete */
 #define TIME_JITTER 2	       /* ms by which BIRD's times may differ from look to look */
 
-void hf_look_init(struct hf_look *l, struct hf_talk *talk)
-{
-	*l = (struct hf_look){
-		.talk = talk,
-		.times = HF_BIRD_TIMES_UNKNOWN,
-		.seen_at = -1,
-		.own_at = -1,
-		.in_force_at = HF_MS(HF_NEVER),
-	};
-}
-
 static void enter_look(struct hf_look *l, enum hf_look_step step)
 {
 	static const char *const names[] = { "rest", "status", "trial", "sessions", "exports" };

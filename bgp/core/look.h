@@ -52,8 +52,6 @@ struct hf_look {
 	bool is_plain; /* EXPORTS: BIRD runs the export filter, since there is no export table */
 };
 
-void hf_look_init(struct hf_look *look, struct hf_talk *talk);
-
 /* Sets the text whose VIPs are expected from now on. It has just come into force, `configured` ms
  * after BIRD's start (reply.h). */
 void hf_look_expect(struct hf_look *look, const char *in_force, int64_t configured,

@@ -231,16 +231,6 @@ static int choose_anew(struct hf_vip_sets *sets, const struct hf_speakers *speak
 	return err;
 }
 
-/* Keeps the former sets without syncd, which may be back in a moment. */
-static void keep_sets(const struct hf_vip_sets *sets, struct hf_vip_facts *vips, uint32_t count)
-{
-	for (uint32_t i = 0; i < count; i++) {
-		const struct hf_vip_set *set = hf_vip_sets_find(sets, &vips[i].prefix);
-
-		vips[i].elsewhere = set ? !set->is_mine : vips[i].nodes > 0;
-	}
-}
-
 int hf_vip_sets_choose(struct hf_vip_sets *sets, const struct hf_speakers *speakers,
 		       struct hf_vip_facts *vips, uint32_t count, struct hf_ms now)
 {
@@ -248,7 +238,12 @@ int hf_vip_sets_choose(struct hf_vip_sets *sets, const struct hf_speakers *speak
 		sets->known_until = now;
 	if (speakers->self || is_over(sets->known_until, now))
 		return choose_anew(sets, speakers, vips, count, now);
-	keep_sets(sets, vips, count);
+	/* Keeps the former sets without syncd, which may be back in a moment. */
+	for (uint32_t i = 0; i < count; i++) {
+		const struct hf_vip_set *set = hf_vip_sets_find(sets, &vips[i].prefix);
+
+		vips[i].elsewhere = set ? !set->is_mine : vips[i].nodes > 0;
+	}
 	return 0;
 }
 

@@ -8,16 +8,6 @@
 #define RETRY  HF_MS(200)  /* between attempts to connect */
 #define ANSWER HF_MS(2000) /* time for BIRD to answer most commands */
 
-void hf_talk_init(struct hf_talk *t, const struct hf_driver_output *output, void *context)
-{
-	*t = (struct hf_talk){
-		.output = output,
-		.context = context,
-		.trouble = HF_TROUBLE_APART,
-		.why = "not connected yet",
-	};
-}
-
 void hf_talk_set_trouble(struct hf_talk *t, enum hf_trouble trouble, const char *why)
 {
 	t->trouble = trouble;

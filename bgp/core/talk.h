@@ -32,7 +32,7 @@ enum hf_trouble {
 
 /* The callbacks that the driver needs from the daemon. */
 struct hf_driver_output {
-	/* The daemon answers with hf_driver_connected() or hf_driver_lost(), at once or later. */
+	/* The daemon answers with hf_driver_connected() or hf_driver_part(), at once or later. */
 	void (*connect)(void *context);
 	void (*disconnect)(void *context);
 	void (*send)(void *context, const char *command); /* with its newline */
@@ -72,9 +72,6 @@ struct hf_talk {
 	char why[256];
 	struct hf_driver_counters counters;
 };
-
-/* `output` and `context` must outlive `talk`. */
-void hf_talk_init(struct hf_talk *talk, const struct hf_driver_output *output, void *context);
 
 /* Sends a command, which ends with a newline. BIRD may take as long as `busy` to answer, and at
  * least two seconds. After two seconds its silence is reported as trouble. */

@@ -111,7 +111,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 			turn(1000);
 		else if (data[i] == 0xfe && connected) {
 			connected = false;
-			hf_driver_lost(&d, "ended", now);
+			hf_driver_part(&d, HF_TROUBLE_APART, "ended", now);
 		} else if (connected) {
 			hf_driver_bytes(&d, (const char *)&data[i], 1, now);
 		}

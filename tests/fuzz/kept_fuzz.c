@@ -106,7 +106,7 @@ static void read_notices(void)
 
 static void read_drains(void)
 {
-	const struct hf_announce_rules rules = { .lease_time = HF_MS(1000) };
+	const struct hf_config_bgp rules = { .lease_time_ms = 1000 };
 	struct hf_announcer announcer;
 
 	hf_announcer_init(&announcer, &rules, HF_MS(1000));

@@ -101,9 +101,9 @@ static void end(struct speaker *s)
 
 static void begin(struct speaker *s)
 {
-	const struct hf_announce_rules rules = { .lease_time = HF_MS(10000),
-						 .hold_down = HF_MS(500),
-						 .drain_time = HF_MS(DRAIN) };
+	const struct hf_config_bgp rules = { .lease_time_ms = 10000,
+					     .hold_down_ms = 500,
+					     .drain_time_ms = DRAIN };
 
 	end(s);
 	hf_announcer_init(&s->announcer, &rules, now_ms());

@@ -36,8 +36,13 @@ static struct hf_vip_facts facts(const char *vip, uint32_t usable, uint32_t reac
 
 static void begin(bool withdraw_all_down)
 {
-	const struct hf_announce_rules rules = { HF_MS(LEASE), HF_MS(HOLD), HF_MS(DRAIN),
-						 withdraw_all_down };
+	const struct hf_config_bgp rules = { .lease_time_ms = LEASE,
+					     .hold_down_ms = HOLD,
+					     .drain_time_ms = DRAIN,
+					     .on_all_down =
+						     withdraw_all_down
+							     ? HF_CONFIG_ON_ALL_DOWN_WITHDRAW
+							     : HF_CONFIG_ON_ALL_DOWN_ANNOUNCE };
 
 	hf_announcer_free(&a);
 	now = HF_MS(1000);
@@ -114,8 +119,9 @@ static void a_lease_and_its_end(void **state)
 
 static void a_shorter_lease(void **state)
 {
-	const struct hf_announce_rules rules = { HF_MS(LEASE / 5), HF_MS(HOLD), HF_MS(DRAIN),
-						 false };
+	const struct hf_config_bgp rules = { .lease_time_ms = LEASE / 5,
+					     .hold_down_ms = HOLD,
+					     .drain_time_ms = DRAIN };
 
 	(void)state;
 	begin(false);
@@ -441,13 +447,21 @@ static void many_vips(void **state)
 
 static char read_back[200];
 
-static void note(void *context, const struct hf_prefix *vip, bool draining)
+static void note(const struct hf_prefix *vip, bool draining)
 {
 	char text[HF_ADDRESS_TEXT];
 
-	(void)context;
 	strcat(read_back, hf_vips_format(vip, text));
 	strcat(read_back, draining ? "! " : " ");
+}
+
+static void read_include(const char *text)
+{
+	struct hf_prefix prefix;
+	bool draining;
+
+	while (hf_include_next(&text, &prefix, &draining))
+		note(&prefix, draining);
 }
 
 /* A route for each next hop, without weights; the other family is announced as ever. */
@@ -455,21 +469,22 @@ static void virtual_next_hops(void **state)
 {
 	const struct hf_vip_facts vips[] = { facts("203.0.113.10", 4, 4),
 					     facts("2001:db8::10", 4, 4) };
-	struct hf_include_style style = { .node = "lb1",
-					  .device = "holdfast0",
-					  .local_as = 65001,
-					  .weight = 100,
-					  .drain_med = -1,
-					  .steady.next_hops = 2 };
+	struct hf_config config = { .bgp.ucmp = true,
+				    .node.name = "lb1",
+				    .bgp.device = "holdfast0",
+				    .bgp.local_as = 65001,
+				    .node.weight = 100,
+				    .bgp.drain_med = -1,
+				    .bgp.steady.next_hops = 2 };
 	uint32_t count;
 	char *text;
 
 	(void)state;
 	begin(false);
-	hf_prefix_parse("192.0.2.64/30", &style.steady.prefix_ipv4);
+	hf_prefix_parse("192.0.2.64/30", &config.bgp.steady.prefix_ipv4);
 	hf_announcer_lease(&a, true, false, vips, 2, now);
 	hf_announcer_turn(&a, now);
-	text = hf_include_write(&style, &a, &count);
+	text = hf_include_write(&config, &a, &count);
 	assert_int_equal(count, 2);
 	assert_non_null(strstr(text, "{\n    ipv4;\n    check link yes;\n"
 				     "    route 203.0.113.10/32 via \"holdfast0\" { bgp_next_hop = "
@@ -486,12 +501,13 @@ static void the_include(void **state)
 					     facts("203.0.113.11", 4, 4),
 					     facts("203.0.113.12", 1, 1),
 					     facts("2001:db8::10", 4, 4) };
-	struct hf_include_style style = { .node = "lb1",
-					  .device = "holdfast0",
-					  .local_as = 65001,
-					  .weight = 100,
-					  .drain_prepend = 2,
-					  .drain_med = 50 };
+	struct hf_config config = { .bgp.ucmp = true,
+				    .node.name = "lb1",
+				    .bgp.device = "holdfast0",
+				    .bgp.local_as = 65001,
+				    .node.weight = 100,
+				    .bgp.drain_prepend = 2,
+				    .bgp.drain_med = 50 };
 	uint32_t count;
 	char *text;
 
@@ -505,7 +521,7 @@ static void the_include(void **state)
 	hf_announcer_turn(&a, now);
 	hf_announcer_drain(&a, &vips[1].prefix, true, now);
 	hf_announcer_turn(&a, now);
-	text = hf_include_write(&style, &a, &count);
+	text = hf_include_write(&config, &a, &count);
 	assert_int_equal(count, 3);
 	/* 100 x 10,000 bytes a second are 1e6: 0x49742400. */
 	assert_string_equal(
@@ -525,7 +541,7 @@ static void the_include(void **state)
 		"0x0004fde9, 0x49742400)); bgp_large_community.add((65001, 1, 100)); };\n"
 		"}\n");
 	read_back[0] = '\0';
-	hf_include_read(text, note, NULL);
+	read_include(text);
 	assert_string_equal(read_back, "203.0.113.10 203.0.113.11! 2001:db8::10 ");
 	free(text);
 	hf_announcer_free(&a);
@@ -535,9 +551,10 @@ static void the_include(void **state)
 static void an_include_of_a_long_as(void **state)
 {
 	const struct hf_vip_facts vip = facts("203.0.113.11", 4, 4);
-	struct hf_include_style style = { .node = "lb1",
-					  .device = "holdfast0",
-					  .local_as = 4200000000 };
+	struct hf_config config = { .bgp.ucmp = true,
+				    .node.name = "lb1",
+				    .bgp.device = "holdfast0",
+				    .bgp.local_as = 4200000000 };
 	uint32_t count;
 	char *text;
 
@@ -545,11 +562,11 @@ static void an_include_of_a_long_as(void **state)
 	begin(false);
 	hf_announcer_lease(&a, true, false, &vip, 1, now);
 	hf_announcer_turn(&a, now);
-	text = hf_include_write(&style, &a, &count);
+	text = hf_include_write(&config, &a, &count);
 	assert_non_null(strstr(text, "    route 203.0.113.11/32 via \"holdfast0\";\n"));
 	free(text);
-	style.weight = 1;
-	text = hf_include_write(&style, &a, &count);
+	config.node.weight = 1;
+	text = hf_include_write(&config, &a, &count);
 	assert_non_null(strstr(text, "(generic, 0x00045ba0, 0x461c4000)"));
 	assert_non_null(strstr(text, "(4200000000, 1, 1)"));
 	free(text);
@@ -560,9 +577,8 @@ static void an_include_of_others(void **state)
 {
 	(void)state;
 	read_back[0] = '\0';
-	hf_include_read("    route 203.0.113.0/24 via x\n    route nonsense\nroute 192.0.2.1/32;\n"
-			"    route 192.0.2.2/32",
-			note, NULL);
+	read_include("    route 203.0.113.0/24 via x\n    route nonsense\nroute 192.0.2.1/32;\n"
+		     "    route 192.0.2.2/32");
 	assert_string_equal(read_back, "203.0.113.0/24 192.0.2.2 ");
 }
 

@@ -299,7 +299,7 @@ static void a_trial_is_let_alone_by_all_but_vips(void **state)
 {
 	(void)state;
 	begin_with_two();
-	hf_driver_lost(&d, "gone", now);
+	hf_driver_part(&d, HF_TROUBLE_APART, "gone", now);
 	now.ms += 200;
 	hf_driver_turn(&d, now);
 	hf_driver_connected(&d, now);
@@ -378,7 +378,7 @@ static void silence(void **state)
 	hf_driver_connected(&d, now);
 	say(GREETING);
 	expect("configure status\n");
-	hf_driver_lost(&d, "gone", now);
+	hf_driver_part(&d, HF_TROUBLE_APART, "gone", now);
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_APART);
 }
 

@@ -12,7 +12,7 @@ static struct hf_exports in_force;
 /* What is to be out, and what BIRD has in force: by the last number of 203.0.113.x. */
 static void begin(const char *out, const char *bird)
 {
-	const struct hf_announce_rules rules = { .lease_time = HF_MS(10000) };
+	const struct hf_config_bgp rules = { .lease_time_ms = 10000 };
 	char include[512] = "";
 	size_t used = 0;
 
@@ -68,7 +68,7 @@ static void what_is_withdrawn_is_not_out(void **state)
 	(void)state;
 	begin("12", "12");
 	hf_announcer_turn(&a, HF_MS(10000 + HF_LAPSE_GRACE.ms));
-	assert_non_null(hf_announcer_find(&a, &in_force.vips[0]));
+	assert_non_null(hf_announcer_find(&a, &in_force.vips[0].vip));
 	assert_false(hf_may_carry(&a, &in_force, true));
 	hf_announcer_free(&a);
 	hf_exports_free(&in_force);

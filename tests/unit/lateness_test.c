@@ -143,7 +143,9 @@ static enum hf_vip_state turn(struct hf_ms due)
 /* lbbgp was stopped for longer than a lease; lbnode has renewed its own all the time. */
 static void leases_that_lie_unread(void **state)
 {
-	const struct hf_announce_rules rules = { HF_MS(LEASE), HF_MS(1000), HF_MS(5000), false };
+	const struct hf_config_bgp rules = { .lease_time_ms = LEASE,
+					     .hold_down_ms = 1000,
+					     .drain_time_ms = 5000 };
 
 	(void)state;
 	now = HF_MS(1000);
