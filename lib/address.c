@@ -155,16 +155,11 @@ bool hf_address_is_loopback(const struct hf_address *address)
 
 bool hf_prefix_contains(const struct hf_prefix *prefix, const struct hf_address *address)
 {
-	if (prefix->address.family != address->family)
-		return false;
-	for (uint32_t i = 0; i < 4; i++) {
-		uint32_t bits = prefix->length > i * 32 ? prefix->length - i * 32 : 0;
-		uint32_t mask = bits >= 32 ? UINT32_MAX : htonl(~(UINT32_MAX >> bits));
+	const struct hf_prefix a = hf_prefix_of(&prefix->address, prefix->length);
+	const struct hf_prefix b = hf_prefix_of(address, prefix->length);
 
-		if ((prefix->address.word[i] ^ address->word[i]) & mask)
-			return false;
-	}
-	return true;
+	return a.address.family == b.address.family &&
+	       !memcmp(a.address.word, b.address.word, hf_address_length(a.address.family));
 }
 
 const char *hf_address_format(const struct hf_address *address, char *text)

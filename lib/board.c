@@ -135,11 +135,6 @@ static struct entry **find_entry(struct hf_board *b, const uint8_t *key, size_t 
 	return at;
 }
 
-static uint64_t *group_digest(struct hf_board *b, const struct hf_notice *n)
-{
-	return &b->digest[hash_key(n->key, n->key_length) % HF_BOARD_GROUPS];
-}
-
 static int compare_numbers(uint64_t a, uint64_t b)
 {
 	return a < b ? -1 : a > b;
@@ -183,7 +178,7 @@ static void take_out(struct hf_board *b, struct entry **at)
 
 	uint32_t *by_author = count_of(b, e->notice.author);
 
-	*group_digest(b, &e->notice) -= e->digest;
+	b->digest[hf_board_group(e->bytes, e->notice.key_length)] -= e->digest;
 	b->count--;
 	if (by_author && *by_author)
 		--*by_author;
@@ -213,7 +208,7 @@ enum hf_posted hf_board_post(struct hf_board *b, const struct hf_notice *notice)
 	by_author = count_of(b, notice->author);
 	if (by_author)
 		++*by_author;
-	*group_digest(b, &e->notice) += e->digest;
+	b->digest[hf_board_group(e->bytes, e->notice.key_length)] += e->digest;
 	return HF_POSTED;
 }
 

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "lib/ethtool.h"
+#include "lib/format.h"
 
 #define MLX5_PAGE_MTU 3498 /* what fits in a page with XDP's headroom and the kernel's own data */
 
@@ -72,12 +73,12 @@ static void read_driver(const char *interface, char driver[HF_CARD_DRIVER])
 /* Whether there are VLANs on the interface, or on the bond or bridge that it is in. */
 static bool has_vlans(const char *interface)
 {
-	char pattern[80], driver[HF_CARD_DRIVER];
+	char driver[HF_CARD_DRIVER];
 	glob_t above;
 	bool found = false;
 
-	snprintf(pattern, sizeof(pattern), "/sys/class/net/%s/{.,master}/upper_*", interface);
-	if (glob(pattern, GLOB_BRACE, NULL, &above) == 0)
+	if (glob(HF_FORMAT("/sys/class/net/%s/{.,master}/upper_*", interface), GLOB_BRACE, NULL,
+		 &above) == 0)
 		for (size_t i = 0; i < above.gl_pathc; i++) {
 			read_driver(strstr(above.gl_pathv[i], "upper_") + strlen("upper_"), driver);
 			found |= strcmp(driver, HF_VLAN_DRIVER) == 0;
@@ -88,11 +89,11 @@ static bool has_vlans(const char *interface)
 
 static void read_mtu_of(const char *interface, char name[IF_NAMESIZE])
 {
-	char path[80], bond[128];
+	char bond[128];
 	ssize_t length;
 
-	snprintf(path, sizeof(path), "/sys/class/net/%s/bonding_slave/../master", interface);
-	length = readlink(path, bond, sizeof(bond) - 1);
+	length = readlink(HF_FORMAT("/sys/class/net/%s/bonding_slave/../master", interface), bond,
+			  sizeof(bond) - 1);
 	bond[length > 0 ? length : 0] = '\0';
 	snprintf(name, IF_NAMESIZE, "%s", length > 0 ? basename(bond) : interface);
 }
@@ -108,11 +109,10 @@ static bool takes_tags(const char *interface)
 void hf_card_each(const char *interface, void (*take)(void *context, const char *card),
 		  void *context)
 {
-	char pattern[80];
 	glob_t members;
 
-	snprintf(pattern, sizeof(pattern), "/sys/class/net/%s/bonding/../lower_*", interface);
-	if (glob(pattern, 0, NULL, &members) == 0)
+	if (glob(HF_FORMAT("/sys/class/net/%s/bonding/../lower_*", interface), 0, NULL, &members) ==
+	    0)
 		for (size_t i = 0; i < members.gl_pathc; i++)
 			take(context, strstr(members.gl_pathv[i], "lower_") + strlen("lower_"));
 	else

@@ -3,6 +3,8 @@
 
 #include <stdio.h>
 
+#include "lib/format.h"
+
 int hf_sysctl_read(const char *path, int otherwise)
 {
 	FILE *file = fopen(path, "re");
@@ -16,17 +18,10 @@ int hf_sysctl_read(const char *path, int otherwise)
 	return value;
 }
 
-static int read_ipv4_sysctl(const char *interface, const char *name)
-{
-	char path[128];
-
-	snprintf(path, sizeof(path), "/proc/sys/net/ipv4/conf/%s/%s", interface, name);
-	return hf_sysctl_read(path, 0);
-}
-
 int hf_ipv4_setting(const char *interface, const char *name)
 {
-	int own = read_ipv4_sysctl(interface, name), all = read_ipv4_sysctl("all", name);
+	int own = hf_sysctl_read(HF_FORMAT("/proc/sys/net/ipv4/conf/%s/%s", interface, name), 0);
+	int all = hf_sysctl_read(HF_FORMAT("/proc/sys/net/ipv4/conf/all/%s", name), 0);
 
 	return own > all ? own : all;
 }

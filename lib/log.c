@@ -9,6 +9,7 @@
 #include <time.h>
 
 #include "lib/text.h"
+#include "lib/time.h"
 
 #define KEPT 512 /* lines */
 
@@ -25,19 +26,11 @@ static struct hf_log_line kept[KEPT];
 static uint64_t last, started;
 static _Thread_local char own_error[HF_LOG_TEXT];
 
-static uint64_t now_ms(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_REALTIME, &now);
-	return now.tv_sec * 1000ULL + now.tv_nsec / 1000000;
-}
-
 void hf_log_open(const char *program, enum hf_log_level level)
 {
 	log_to.program = program;
 	log_to.level = level;
-	started = now_ms();
+	started = hf_wall_clock();
 	log_to.journal = getenv("JOURNAL_STREAM") != NULL;
 	log_to.times = getenv("HF_LOG_TIMES") != NULL;
 }
@@ -49,7 +42,7 @@ static void keep_line(enum hf_log_level level, const char *text)
 	pthread_mutex_lock(&lock);
 	line = &kept[++last % KEPT];
 	line->number = last;
-	line->at_ms = now_ms();
+	line->at_ms = hf_wall_clock();
 	line->level = level;
 	snprintf(line->text, sizeof(line->text), "%.*s", HF_LOG_TEXT - 1, text);
 	pthread_mutex_unlock(&lock);
@@ -89,22 +82,10 @@ char *hf_log_own_error(void)
 	return own_error;
 }
 
-static const char *level_word(enum hf_log_level level)
-{
-	switch (level) {
-	case HF_LOG_ERROR:
-		return "error: ";
-	case HF_LOG_WARNING:
-		return "warning: ";
-	default:
-		return "";
-	}
-}
-
 /* The present time in UTC, as the journal would have noted it: "2026-12-01T12:00:01.250Z ". */
 static const char *time_text(char text[32])
 {
-	uint64_t now = now_ms();
+	uint64_t now = hf_wall_clock();
 	time_t seconds = now / 1000;
 	struct tm tm;
 	size_t used;
@@ -119,6 +100,9 @@ static const char *time_text(char text[32])
 
 void hf_log(enum hf_log_level level, const char *format, ...)
 {
+	const char *word = level == HF_LOG_ERROR     ? "error: "
+			   : level == HF_LOG_WARNING ? "warning: "
+						     : "";
 	char line[1024], when[32];
 	va_list arguments;
 
@@ -135,8 +119,7 @@ void hf_log(enum hf_log_level level, const char *format, ...)
 	if (level <= HF_LOG_ERROR)
 		snprintf(own_error, sizeof(own_error), "%.*s", HF_LOG_TEXT - 1, line);
 	if (log_to.journal)
-		fprintf(stderr, "<%d>%s%s\n", level, level_word(level), line);
+		fprintf(stderr, "<%d>%s%s\n", level, word, line);
 	else
-		fprintf(stderr, "%s%s: %s%s\n", time_text(when), log_to.program, level_word(level),
-			line);
+		fprintf(stderr, "%s%s: %s%s\n", time_text(when), log_to.program, word, line);
 }

@@ -366,7 +366,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     hf_fuzz(bird ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/talk.bird ${bgp}/core/announce.c ${bgp}/core/apply.c
             ${bgp}/core/driver.c ${bgp}/core/exports.c ${bgp}/core/include.c ${bgp}/core/look.c ${bgp}/core/reply.c
             ${bgp}/core/sessions.c ${bgp}/core/talk.c
-            ${bgp}/problems.c ${lib}/address.c ${lib}/lateness.c ${lib}/log.c ${lib}/text.c)
+            ${bgp}/problems.c ${lib}/address.c ${lib}/lateness.c ${lib}/log.c ${lib}/text.c ${lib}/time.c)
     file(GLOB feed ${PROJECT_SOURCE_DIR}/feed/core/*.c)
     hf_fuzz(feed ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/service.json ${feed}
             ${PROJECT_SOURCE_DIR}/lbnode/discovery/found.c ${lib}/address.c ${lib}/text.c)

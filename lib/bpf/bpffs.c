@@ -6,11 +6,13 @@
 #include <errno.h>
 #include <linux/magic.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "lib/format.h"
 #include "lib/log.h"
 
 const char *hf_bpffs_path(const char *instance, const char *pin, char path[HF_BPFFS_PATH_SIZE])
@@ -67,32 +69,22 @@ int hf_bpffs_pin(const char *instance, const char *pin, int fd)
  * anything. */
 #define STAGED "new-"
 
-static const char *staged_name(const char *pin, char name[128])
-{
-	snprintf(name, 128, STAGED "%s", pin);
-	return name;
-}
-
 int hf_bpffs_stage(const char *instance, const char *pin, int fd)
 {
-	char name[128];
-
-	return hf_bpffs_pin(instance, staged_name(pin, name), fd);
+	return hf_bpffs_pin(instance, HF_FORMAT(STAGED "%s", pin), fd);
 }
 
 int hf_bpffs_open_staged(const char *instance, const char *pin)
 {
-	char name[128];
-
-	return hf_bpffs_open(instance, staged_name(pin, name));
+	return hf_bpffs_open(instance, HF_FORMAT(STAGED "%s", pin));
 }
 
 static int commit_pin(const char *instance, const char *pin)
 {
-	char from[HF_BPFFS_PATH_SIZE], to[HF_BPFFS_PATH_SIZE], name[128];
+	char from[HF_BPFFS_PATH_SIZE], to[HF_BPFFS_PATH_SIZE];
 	int err;
 
-	hf_bpffs_path(instance, staged_name(pin, name), from);
+	hf_bpffs_path(instance, HF_FORMAT(STAGED "%s", pin), from);
 	if (rename(from, hf_bpffs_path(instance, pin, to)) == 0)
 		return 0;
 	err = -errno;
@@ -106,35 +98,22 @@ static bool is_staged(void *context, const char *pin)
 	return strncmp(pin, STAGED, strlen(STAGED)) == 0;
 }
 
-/* Finds a staged pin other than `but`. It reads the directory from the beginning after each change,
- * because a directory that changes meanwhile may be listed incompletely. */
-static bool next_staged(const char *instance, const char *but, char pin[100])
-{
-	char path[HF_BPFFS_PATH_SIZE];
-	DIR *directory = opendir(hf_bpffs_path(instance, NULL, path));
-	struct dirent *entry;
-	bool found = false;
-
-	while (directory && !found && (entry = readdir(directory))) {
-		const char *name = entry->d_name + strlen(STAGED);
-
-		if (!is_staged(NULL, entry->d_name) || strcmp(name, but) == 0)
-			continue;
-		snprintf(pin, 100, "%s", name);
-		found = true;
-	}
-	if (directory)
-		closedir(directory);
-	return found;
-}
-
+/* Lists the pins first, because a directory that changes meanwhile may be listed incompletely. */
 int hf_bpffs_commit(const char *instance, const char *last)
 {
-	char pin[100];
-	int err = 0;
+	char path[HF_BPFFS_PATH_SIZE];
+	struct dirent **pins = NULL;
+	int count = scandir(hf_bpffs_path(instance, NULL, path), &pins, NULL, NULL);
+	int err = count < 0 && errno == ENOMEM ? -ENOMEM : 0;
 
-	while (!err && next_staged(instance, last, pin))
-		err = commit_pin(instance, pin);
+	for (int i = 0; i < count; i++) {
+		const char *name = pins[i]->d_name;
+
+		if (!err && is_staged(NULL, name) && strcmp(name + strlen(STAGED), last) != 0)
+			err = commit_pin(instance, name + strlen(STAGED));
+		free(pins[i]);
+	}
+	free(pins);
 	return err ? err : commit_pin(instance, last);
 }
 

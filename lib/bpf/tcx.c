@@ -9,6 +9,7 @@
 
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/xdp_link.h"
+#include "lib/format.h"
 
 /* Debian 12's headers lack these. */
 #define TCX_INGRESS  46
@@ -16,14 +17,9 @@
 #define TCX_FIRST    (1U << 3) /* BPF_F_BEFORE, without a program to be before */
 #define PROGRAMS_MAX 64
 
-#define PIN_SIZE 48
-
-static const char *name_pin(const struct hf_tc_hook *hook, char pin[PIN_SIZE])
-{
-	snprintf(pin, PIN_SIZE, HF_TCX_LINK "%x-%s-%u", hook->filter->handle,
-		 hook->filter->outward ? "out" : "in", hook->ifindex);
-	return pin;
-}
+#define PIN_OF(hook)                                              \
+	HF_FORMAT(HF_TCX_LINK "%x-%s-%u", (hook)->filter->handle, \
+		  (hook)->filter->outward ? "out" : "in", (hook)->ifindex)
 
 static enum bpf_attach_type attach_type(const struct hf_tc_hook *hook)
 {
@@ -67,8 +63,7 @@ enum hf_tc_place hf_tcx_find(const struct hf_tc_hook *hook)
 {
 	uint32_t ids[PROGRAMS_MAX];
 	LIBBPF_OPTS(bpf_prog_query_opts, query, .prog_ids = ids, .prog_cnt = PROGRAMS_MAX);
-	char pin[PIN_SIZE];
-	const uint32_t own = read_link(hf_bpffs_open(hook->instance, name_pin(hook, pin)));
+	const uint32_t own = read_link(hf_bpffs_open(hook->instance, PIN_OF(hook)));
 	enum hf_tc_place place = HF_TC_FIRST;
 
 	if (!own || bpf_prog_query_opts((int)hook->ifindex, attach_type(hook), &query))
@@ -109,8 +104,8 @@ static int replace_link(const struct hf_tc_hook *hook, const char *pin, int form
 
 int hf_tcx_attach(const struct hf_tc_hook *hook, int program)
 {
-	char pin[PIN_SIZE];
-	const int former = hf_bpffs_open(hook->instance, name_pin(hook, pin));
+	const char *pin = PIN_OF(hook);
+	const int former = hf_bpffs_open(hook->instance, pin);
 	const int err = hf_tcx_find(hook) == HF_TC_FIRST ? bpf_link_update(former, program, NULL)
 							 : replace_link(hook, pin, former, program);
 
@@ -121,8 +116,9 @@ int hf_tcx_attach(const struct hf_tc_hook *hook, int program)
 
 void hf_tcx_detach(const struct hf_tc_hook *hook)
 {
-	char pin[PIN_SIZE], path[HF_BPFFS_PATH_SIZE];
-	const int link = hf_bpffs_open(hook->instance, name_pin(hook, pin));
+	const char *pin = PIN_OF(hook);
+	char path[HF_BPFFS_PATH_SIZE];
+	const int link = hf_bpffs_open(hook->instance, pin);
 
 	if (link < 0)
 		return;

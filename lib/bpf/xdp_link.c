@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include "lib/bpf/bpffs.h"
-#include "lib/bpf/xdp_reason.h"
 #include "lib/card.h"
 #include "lib/log.h"
 

@@ -44,4 +44,11 @@ bool hf_xdp_is_generic(uint32_t ifindex);
  * false if that failed for one of them. */
 bool hf_xdp_update_all(const char *instance, int program);
 
+#define HF_XDP_REASON 160
+
+/* xdp_reason.c. Attaches the program once more, by netlink, for the driver to refuse it. Returns
+ * `reason`: the driver's message, or else what `err` means. The interface stays without a program.
+ */
+const char *hf_xdp_reason(uint32_t ifindex, int program, int err, char reason[HF_XDP_REASON]);
+
 #endif

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lib/bpf/xdp_reason.h"
+/* Finds out why a driver refuses a native XDP program. BPF links, by which the agents attach
+ * theirs, report only an errno. Netlink also has the driver's own message. */
+#include "lib/bpf/xdp_link.h"
 
 #include <libmnl/libmnl.h>
 #include <linux/if_link.h>

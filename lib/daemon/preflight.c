@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/format.h"
 #include "lib/log.h"
 
 static const struct {
@@ -107,13 +108,10 @@ int hf_preflight_lock(const char *directory, const char *program, const char *in
 
 bool hf_preflight_is_locked(const char *program, const char *instance)
 {
-	char path[256];
-	bool is_locked;
-	int fd;
+	int fd = open(HF_FORMAT(HF_RUN_DIRECTORY "/%s-%s.lock", program, instance),
+		      O_RDONLY | O_CLOEXEC);
+	bool is_locked = fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0;
 
-	snprintf(path, sizeof(path), HF_RUN_DIRECTORY "/%s-%s.lock", program, instance);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	is_locked = fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0;
 	if (fd >= 0)
 		close(fd);
 	return is_locked;

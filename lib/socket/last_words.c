@@ -1,27 +1,22 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lib/socket/last_words.h"
 
-#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/format.h"
 #include "lib/socket/program.h"
 #include "lib/text.h"
 
 /* The file is next to the program's socket, where its user may write. */
-static const char *path_of_words(const struct hf_program *program, const char *instance,
-				 char path[PATH_MAX])
-{
-	snprintf(path, PATH_MAX, "%s/%s.%s.died", program->directory, instance, program->name);
-	return path;
-}
+#define PATH_OF_WORDS(program, instance) \
+	HF_FORMAT("%s/%s.%s.died", (program)->directory, instance, (program)->name)
 
 void hf_last_words_keep(const char *name, const char *instance, const char *text)
 {
 	const struct hf_program *program = NULL;
-	char path[PATH_MAX];
 	FILE *file;
 
 	for (uint32_t i = HOLDFAST__PROGRAM__PROGRAM_SYNCD; (program = hf_program_find(i)); i++)
@@ -29,8 +24,8 @@ void hf_last_words_keep(const char *name, const char *instance, const char *text
 			break;
 	if (!program)
 		return;
-	unlink(path_of_words(program, instance, path));
-	file = fopen(path, "we");
+	unlink(PATH_OF_WORDS(program, instance));
+	file = fopen(PATH_OF_WORDS(program, instance), "we");
 	if (!file)
 		return;
 	if (text[0])
@@ -41,8 +36,7 @@ void hf_last_words_keep(const char *name, const char *instance, const char *text
 const char *hf_last_words_find(uint32_t program, const char *instance,
 			       char text[HF_LAST_WORDS_SIZE])
 {
-	char path[PATH_MAX];
-	FILE *file = fopen(path_of_words(hf_program_find(program), instance, path), "re");
+	FILE *file = fopen(PATH_OF_WORDS(hf_program_find(program), instance), "re");
 
 	text[0] = '\0';
 	if (!file)
@@ -64,9 +58,9 @@ int64_t hf_last_words_restart_at(uint32_t program, const char *instance)
 {
 	const struct hf_program *p = hf_program_find(program);
 	struct stat words = { 0 }, bound = { 0 };
-	char path[PATH_MAX];
+	char path[HF_SOCKET_PATH];
 
-	stat(path_of_words(p, instance, path), &words);
+	stat(PATH_OF_WORDS(p, instance), &words);
 	stat(hf_program_socket(p, instance, path), &bound);
 	if (words.st_size)
 		return 0;

@@ -9,6 +9,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "lib/handle.h"
 #include "lib/log.h"
 #include "lib/socket/seqpacket.h"
 
@@ -169,26 +170,17 @@ void hf_server_start(struct hf_server *s, uv_loop_t *loop)
 	uv_poll_start(&s->poll, UV_READABLE, on_server_connection);
 }
 
-static void on_server_closed(uv_handle_t *handle)
-{
-	struct hf_server *s = handle->data;
-
-	close(s->fd);
-	free(s);
-}
-
 void hf_server_close(struct hf_server *s)
 {
 	if (!s)
 		return;
 	while (s->connections)
 		hf_connection_end(s->connections, "this program is stopping");
-	if (s->poll.data) {
-		uv_close((uv_handle_t *)&s->poll, on_server_closed);
-		return;
-	}
+	if (s->poll.data)
+		uv_close((uv_handle_t *)&s->poll, hf_handle_free_data);
 	close(s->fd);
-	free(s);
+	if (!s->poll.data)
+		free(s);
 }
 
 int hf_connection_send(struct hf_connection *to, const ProtobufCMessage *message)

@@ -109,16 +109,6 @@ void hf_sync_delete(struct hf_sync *s)
 	free(s);
 }
 
-/* Extends all deadlines when a turn runs late: answers may have arrived, but not been read yet. */
-static void excuse_turn(struct hf_sync *s, struct hf_us due)
-{
-	hf_clock_excuse(s, due);
-	hf_prober_excuse(s, due);
-	hf_join_excuse(s, due);
-	hf_lookups_excuse(s, due);
-	hf_fetch_excuse(s, due);
-}
-
 void hf_sync_turn(struct hf_sync *s, struct hf_us now)
 {
 	struct hf_us due = s->deadline;
@@ -127,8 +117,15 @@ void hf_sync_turn(struct hf_sync *s, struct hf_us now)
 	s->deadline.us = HF_NEVER;
 	if (s->joiner.readiness == HF_GONE)
 		return;
-	if (hf_is_late(hf_ms_of_us(due), hf_ms_of_us(now)))
-		excuse_turn(s, due);
+	/* Extends all deadlines when a turn runs late: answers may have arrived, but not been read
+	 * yet. */
+	if (hf_is_late(hf_ms_of_us(due), hf_ms_of_us(now))) {
+		hf_clock_excuse(s, due);
+		hf_prober_excuse(s, due);
+		hf_join_excuse(s, due);
+		hf_lookups_excuse(s, due);
+		hf_fetch_excuse(s, due);
+	}
 	hf_join_turn(s);
 	hf_prober_turn(s);
 	hf_membership_turn(s);

@@ -95,28 +95,6 @@ static void ask_for_lost(struct hf_sync *s)
 	memset(&s->view.lost, 0, sizeof(s->view.lost));
 }
 
-/* The digest of the set of members that may own records now. */
-static uint64_t next_view(const struct hf_sync *s)
-{
-	uint64_t view = 0;
-
-	for (uint32_t i = 0; i < s->members.count; i++)
-		if (hf_member_may_own(s->members.all[i]))
-			view += hf_owners_share(s->members.all[i]->party.id);
-	return view;
-}
-
-static void follow_members(struct hf_sync *s)
-{
-	uint64_t ids[HF_MEMBERS_MAX];
-	uint32_t count = 0;
-
-	for (uint32_t i = 0; i < s->members.count; i++)
-		if (hf_member_may_own(s->members.all[i]))
-			ids[count++] = s->members.all[i]->party.id;
-	hf_owners_set(&s->view.now, ids, count);
-}
-
 /* An interim owner got a shard during this hand-over, and loses it again before the end. It is in
  * neither table then, so hf_view_loses() would miss the records that it takes with it if it dies.
  * Their flows are exported again at once. `former` is the table before the last change. */
@@ -135,7 +113,7 @@ static void lose_interim_owners(struct hf_view *v, const struct hf_owners *forme
 
 /* Computes the new table. The current one becomes `previous`, unless an older one is still needed.
  * False: no memory, and nothing has changed. */
-static bool replace_table(struct hf_sync *s)
+static bool replace_table(struct hf_sync *s, uint64_t *ids, uint32_t count)
 {
 	struct hf_view *v = &s->view;
 	struct hf_owners *former = malloc(sizeof(*former));
@@ -143,7 +121,7 @@ static bool replace_table(struct hf_sync *s)
 	if (!former)
 		return false;
 	*former = v->now;
-	follow_members(s);
+	hf_owners_set(&v->now, ids, count);
 	if (former->count && !v->previous) {
 		v->previous = former;
 		return true;
@@ -159,14 +137,23 @@ static bool replace_table(struct hf_sync *s)
 static void change_view(struct hf_sync *s)
 {
 	struct hf_view *v = &s->view;
+	uint64_t ids[HF_MEMBERS_MAX],
+		next = 0; /* those that may own records now, and their digest */
+	uint32_t count = 0;
 
+	for (uint32_t i = 0; i < s->members.count; i++) {
+		if (!hf_member_may_own(s->members.all[i]))
+			continue;
+		ids[count] = s->members.all[i]->party.id;
+		next += hf_owners_share(ids[count++]);
+	}
 	v->dirty.us = HF_NEVER;
-	if (next_view(s) == v->now.view) {
+	if (next == v->now.view) {
 		hf_exchanges_begin(s); /* with members that have restarted */
 		ask_for_lost(s);
 		return;
 	}
-	if (!replace_table(s)) {
+	if (!replace_table(s, ids, count)) {
 		hf_view_changes(s); /* tries again, when there may be memory */
 		return;
 	}

@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "lib/bpf/xdp_link.h"
-#include "lib/bpf/xdp_reason.h"
 #include "pass.skel.h"
 #include "tests/unit/unit.h"
 
