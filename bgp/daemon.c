@@ -149,15 +149,6 @@ static const struct hf_fixed_key fixed_keys[] = {
 	{ .name = NULL },
 };
 
-static void put_in_force(struct hf_bgp *b, const struct hf_config *next)
-{
-	b->driver.apply.include = next->bgp.include;
-	hf_config_free(b->config);
-	b->config = next;
-	hf_announcer_set_rules(&b->announcer, &b->config->bgp, hf_now());
-	hf_notice("reloaded");
-}
-
 static int take_config(void *context, bool is_trial)
 {
 	struct hf_bgp *b = context;
@@ -166,11 +157,16 @@ static int take_config(void *context, bool is_trial)
 	bool is_good =
 		load_config(path, &next) == 0 && hf_may_reload(path, fixed_keys, b->config, next);
 
-	if (is_good && !is_trial)
-		put_in_force(b, next);
-	else
+	if (!is_good || is_trial) {
 		hf_config_free(next);
-	return is_good ? 0 : -EINVAL;
+		return is_good ? 0 : -EINVAL;
+	}
+	b->driver.apply.include = next->bgp.include;
+	hf_config_free(b->config);
+	b->config = next;
+	hf_announcer_set_rules(&b->announcer, &next->bgp, hf_now());
+	hf_notice("reloaded");
+	return 0;
 }
 
 const char *hf_bgp_reload(struct hf_bgp *b, bool is_trial)

@@ -20,37 +20,25 @@
 #define DRAINS_PATH(instance) HF_FORMAT(HF_BGP_STATE_DIRECTORY "/%s.drained", instance)
 #define LEASE_PATH(instance)  HF_FORMAT(HF_BGP_DIRECTORY "/%s.lease", instance)
 
-static char *read_all(int fd)
-{
-	struct stat about;
-	size_t length = 0;
-	ssize_t got = 0;
-	char *text;
-
-	if (fstat(fd, &about) < 0 || !S_ISREG(about.st_mode) || about.st_size > FILE_MAX) {
-		errno = EINVAL;
-		return NULL;
-	}
-	text = malloc(about.st_size + 1);
-	while (text && length < (size_t)about.st_size &&
-	       (got = read(fd, text + length, about.st_size - length)) > 0)
-		length += got;
-	if (text && got >= 0) {
-		text[length] = '\0';
-		return text;
-	}
-	free(text);
-	return NULL;
-}
-
 char *hf_file_read(const char *path)
 {
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	char *text = fd < 0 ? NULL : read_all(fd);
+	struct stat about;
+	size_t length = 0;
+	ssize_t got = 0;
+	char *text = NULL;
 
-	if (fd >= 0)
-		close(fd);
-	return text;
+	if (fd < 0)
+		return NULL;
+	if (fstat(fd, &about) == 0 && S_ISREG(about.st_mode) && about.st_size <= FILE_MAX)
+		text = calloc(1, about.st_size + 1);
+	while (text && (got = read(fd, text + length, about.st_size - length)) > 0)
+		length += got;
+	close(fd);
+	if (got >= 0)
+		return text;
+	free(text);
+	return NULL;
 }
 
 bool hf_file_holds(const char *path, const char *text)

@@ -11,7 +11,7 @@
 #define HF_BGP_STATE_PARENT    "/var/lib/holdfast"
 #define HF_BGP_STATE_DIRECTORY HF_BGP_STATE_PARENT "/bgp"
 
-/* Returns the content of a file, the caller's to free, or NULL with errno set. */
+/* Returns the content of a file, the caller's to free, or NULL. */
 char *hf_file_read(const char *path);
 /* Returns whether the file has this content. */
 bool hf_file_holds(const char *path, const char *text);

@@ -90,25 +90,21 @@ static int show_status(void *context, const struct hf_daemon_options *options)
 {
 	const struct settings *s = context;
 
-	return hf_become_lbctl(options,
-			       (const char *[HF_LBCTL_WORDS]){ "bgp", "--as-daemon",
-							       s->is_json ? "--json" : NULL });
+	return hf_become_lbctl(options, "bgp", "--as-daemon", s->is_json ? "--json" : NULL);
 }
 
 static int drain_service(void *context, const struct hf_daemon_options *options)
 {
 	const struct settings *s = context;
 
-	return hf_become_lbctl(options, (const char *[HF_LBCTL_WORDS]){ "drain", "service",
-									s->vip ? s->vip : "all" });
+	return hf_become_lbctl(options, "drain", "service", s->vip ? s->vip : "all");
 }
 
 static int undrain_service(void *context, const struct hf_daemon_options *options)
 {
 	const struct settings *s = context;
 
-	return hf_become_lbctl(options, (const char *[HF_LBCTL_WORDS]){ "undrain", "service",
-									s->vip ? s->vip : "all" });
+	return hf_become_lbctl(options, "undrain", "service", s->vip ? s->vip : "all");
 }
 
 static int run_lbbgp(void *context, const struct hf_daemon_options *options)

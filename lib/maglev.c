@@ -81,50 +81,32 @@ static uint32_t take_slot(struct turn *turn, uint32_t skip, uint64_t *taken, uin
 	return slot;
 }
 
-static void take_turns(const struct hf_maglev_member *members,
-		       const struct hf_maglev_permutation *permutations, uint32_t count,
-		       struct turn *turns, uint64_t *taken, uint16_t *table, uint32_t size)
-{
-	uint32_t whole = heaviest(members, count), filled = 0;
-
-	for (;;) {
-		for (uint32_t i = 0; i < count; i++) {
-			uint32_t slot;
-
-			turns[i].credit += members[i].weight;
-			if (turns[i].credit < whole)
-				continue;
-			turns[i].credit -= whole;
-			slot = take_slot(&turns[i], permutations[i].skip, taken, size);
-			table[slot] = members[i].value;
-			if (++filled == size)
-				return;
-		}
-	}
-}
-
 int hf_maglev_fill_permuted(const struct hf_maglev_member *members,
 			    const struct hf_maglev_permutation *permutations, uint32_t count,
 			    uint16_t *table, uint32_t size)
 {
 	struct turn *turns;
 	uint64_t *taken;
-	int err = -ENOMEM;
+	const uint32_t whole = heaviest(members, count);
+	uint32_t filled = 0;
 
-	if (!count || count > size || !hf_maglev_size_is_valid(size) || !heaviest(members, count))
+	if (!whole || count > size || !hf_maglev_size_is_valid(size))
 		return -EINVAL;
 	turns = calloc(count, sizeof(*turns));
 	taken = calloc(size / 64 + 1, sizeof(*taken));
-	if (!turns || !taken)
-		goto out;
-	for (uint32_t i = 0; i < count; i++)
+	for (uint32_t i = 0; turns && i < count; i++)
 		turns[i].next = permutations[i].offset;
-	take_turns(members, permutations, count, turns, taken, table, size);
-	err = 0;
-out:
+	for (uint32_t i = 0; turns && taken && filled < size; i = next_slot(i, 1, count)) {
+		turns[i].credit += members[i].weight;
+		if (turns[i].credit < whole)
+			continue;
+		turns[i].credit -= whole;
+		table[take_slot(&turns[i], permutations[i].skip, taken, size)] = members[i].value;
+		filled++;
+	}
 	free(taken);
 	free(turns);
-	return err;
+	return filled ? 0 : -ENOMEM;
 }
 
 int hf_maglev_fill(struct hf_maglev_member *members, uint32_t count, uint16_t *table, uint32_t size)

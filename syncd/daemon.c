@@ -60,15 +60,6 @@ struct daemon {
 	int64_t wall_ahead;
 };
 
-static void warn_of_readers(const char *path)
-{
-	if (hf_key_is_for(path, HF_GROUP_READERS))
-		hf_warning("members of the group " HF_GROUP_READERS
-			   " can read the cluster key, and "
-			   "so join the cluster as a node; `chown root:" HF_GROUP_KEY " %s`",
-			   path);
-}
-
 static int read_keys(const struct hf_config *config, struct hf_seal_keys *keys)
 {
 	struct hf_key_ring ring;
@@ -84,7 +75,11 @@ static int read_keys(const struct hf_config *config, struct hf_seal_keys *keys)
 			hf_error("%s", why);
 			return err;
 		}
-		warn_of_readers(config->cluster.key_file);
+		if (hf_key_is_for(config->cluster.key_file, HF_GROUP_READERS))
+			hf_warning("members of the group " HF_GROUP_READERS
+				   " can read the cluster key, and so join the cluster as a node; "
+				   "`chown root:" HF_GROUP_KEY " %s`",
+				   config->cluster.key_file);
 	}
 	keys->count = ring.count;
 	for (uint32_t i = 0; i < ring.count; i++) {
@@ -193,27 +188,22 @@ static void on_core_timer(uv_timer_t *timer)
 	hf_sync_turn(d->host.sync, hf_precise_now());
 }
 
-static void set_core_timer(struct daemon *d)
-{
-	struct hf_us deadline = d->host.sync->deadline;
-	int64_t wait = deadline.us - hf_precise_now().us;
-
-	if (deadline.us == HF_NEVER)
-		uv_timer_stop(&d->timer);
-	else
-		uv_timer_start(&d->timer, on_core_timer, wait > 0 ? (wait + 999) / 1000 : 0, 0);
-}
-
 /* Completes what the calls of the core since the last wait have left to do. */
 static void before_waiting(uv_prepare_t *prepare)
 {
 	struct daemon *d = prepare->data;
+	const struct hf_sync *sync = d->host.sync;
+	int64_t wait;
 
 	hf_node_socket_settle(&d->nodes);
-	if (d->stopping && d->host.sync->joiner.readiness == HF_GONE)
+	if (d->stopping && sync->joiner.readiness == HF_GONE)
 		uv_stop(&d->host.loop);
 	uv_update_time(&d->host.loop);
-	set_core_timer(d);
+	wait = sync->deadline.us - hf_precise_now().us;
+	if (sync->deadline.us == HF_NEVER)
+		uv_timer_stop(&d->timer);
+	else
+		uv_timer_start(&d->timer, on_core_timer, wait > 0 ? (wait + 999) / 1000 : 0, 0);
 }
 
 static const struct hf_fixed_key fixed_keys[] = {

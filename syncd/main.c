@@ -114,9 +114,7 @@ static int show_status(void *context, const struct hf_daemon_options *options)
 {
 	const struct settings *s = context;
 
-	return hf_become_lbctl(options,
-			       (const char *[HF_LBCTL_WORDS]){ "sync", "--as-daemon",
-							       s->is_json ? "--json" : NULL });
+	return hf_become_lbctl(options, "sync", "--as-daemon", s->is_json ? "--json" : NULL);
 }
 
 static struct settings settings;

@@ -167,18 +167,17 @@ static void tell_done(struct hf_node_client *c, const char *error)
 	hf_connection_send_body(c->connection, &body.base);
 }
 
-static void forget_node(struct hf_node_client *c, const Holdfast__Forget *forget)
+/* Returns why the node can't be forgotten, or "". */
+static const char *forget_node(struct hf_sync *sync, const Holdfast__Forget *forget)
 {
-	switch (hf_sync_forget(c->host->sync, forget->name, hf_precise_now())) {
-	case -EBUSY:
-		tell_done(c, "it is alive: only a node that is gone can be forgotten");
-		return;
-	case -EAGAIN:
-		tell_done(c, "its flows are still being handed over: try again in half a minute");
-		return;
-	}
+	int err = hf_sync_forget(sync, forget->name, hf_precise_now());
+
+	if (err == -EBUSY)
+		return "it is alive: only a node that is gone can be forgotten";
+	if (err == -EAGAIN)
+		return "its flows are still being handed over: try again in half a minute";
 	hf_notice("forgot %s, by %s", forget->name, forget->author);
-	tell_done(c, "");
+	return "";
 }
 
 static bool take_from_program(void *context, struct hf_connection *from,
@@ -217,7 +216,7 @@ static bool take_from_program(void *context, struct hf_connection *from,
 			  n->host->reload(n->host, m->body_case == HOLDFAST__TO_SYNC__BODY_TRIAL));
 		return true;
 	case HOLDFAST__TO_SYNC__BODY_FORGET:
-		forget_node(c, m->forget);
+		tell_done(c, forget_node(n->host->sync, m->forget));
 		return true;
 	case HOLDFAST__TO_SYNC__BODY__NOT_SET:
 	default: /* of a later version */

@@ -148,31 +148,22 @@ static void end_check(struct hf_apply *a, struct hf_ms now)
 	ask(a, HF_APPLY_CONFIGURE, HF_FORMAT("configure timeout %d\n", UNDO_S), now);
 }
 
-/* BIRD is still busy with an earlier reconfiguration. */
-static void end_queued(struct hf_apply *a, struct hf_ms now)
-{
-	if (a->queued_at.ms == HF_NEVER)
-		a->queued_at = now;
-	else if (now.ms >= a->queued_at.ms + QUEUED.ms)
-		hf_talk_set_trouble(a->talk, HF_TROUBLE_DENIED,
-				    "an earlier reconfiguration does not end");
-	enter_apply(a, HF_APPLY_REST);
-	hf_apply_again(a, HF_MS(now.ms + AGAIN.ms));
-}
-
 static void end_configure(struct hf_apply *a, struct hf_ms now)
 {
-	switch (a->talk->code) {
-	case HF_REPLY_RECONFIGURED:
-	case HF_REPLY_IN_PROGRESS:
+	if (a->talk->code == HF_REPLY_RECONFIGURED || a->talk->code == HF_REPLY_IN_PROGRESS) {
 		a->queued_at.ms = HF_NEVER;
 		a->noted = HF_BIRD_TIMES_UNKNOWN;
 		ask(a, HF_APPLY_NOTE, "show status\n", now);
-		return;
-	case HF_REPLY_QUEUED:
-		end_queued(a, now);
-		return;
-	default:
+	} else if (a->talk->code == HF_REPLY_QUEUED) {
+		/* BIRD is still busy with an earlier reconfiguration. */
+		if (a->queued_at.ms == HF_NEVER)
+			a->queued_at = now;
+		else if (now.ms >= a->queued_at.ms + QUEUED.ms)
+			hf_talk_set_trouble(a->talk, HF_TROUBLE_DENIED,
+					    "an earlier reconfiguration does not end");
+		enter_apply(a, HF_APPLY_REST);
+		hf_apply_again(a, HF_MS(now.ms + AGAIN.ms));
+	} else {
 		end_refused(a, now);
 	}
 }

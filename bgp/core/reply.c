@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "bgp/core/reply.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -15,19 +15,6 @@ void hf_reply_begin(struct hf_reply_reader *r)
 	r->code = -1;
 }
 
-/* Returns the number of four digits, or -1. */
-static int read_code(const char *text)
-{
-	int code = 0;
-
-	for (int i = 0; i < CODE_DIGITS; i++) {
-		if (!isdigit((unsigned char)text[i]))
-			return -1;
-		code = code * 10 + text[i] - '0';
-	}
-	return code;
-}
-
 /* Parses the line that is complete in the reader. Returns false if it is invalid. */
 static bool parse_reply_line(struct hf_reply_reader *r, struct hf_reply_line *line)
 {
@@ -35,9 +22,10 @@ static bool parse_reply_line(struct hf_reply_reader *r, struct hf_reply_line *li
 		*line = (struct hf_reply_line){ .code = r->code, .text = r->line + 1 };
 		return r->code >= 0;
 	}
-	line->code = read_code(r->line);
-	if (line->code < 0 || (r->line[CODE_DIGITS] != ' ' && r->line[CODE_DIGITS] != '-'))
+	if (strspn(r->line, "0123456789") != CODE_DIGITS ||
+	    (r->line[CODE_DIGITS] != ' ' && r->line[CODE_DIGITS] != '-'))
 		return false;
+	line->code = (int)strtol(r->line, NULL, 10);
 	line->last = r->line[CODE_DIGITS] == ' ';
 	line->text = r->line + CODE_DIGITS + 1;
 	r->code = line->last ? -1 : line->code;

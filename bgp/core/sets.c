@@ -15,11 +15,11 @@ struct ranked {
 
 /* The state of a choice. */
 struct choice {
-	struct ranked *speaker; /* all that may announce VIPs */
 	uint32_t speaker_count;
 	struct ranked *rank;	    /* those that can announce the current VIP; */
 	uint32_t count, in_rank;    /* the first `in_rank` are sorted by score */
 	uint64_t taken[TAKEN_ROOM]; /* digests of sets; 0: free */
+	struct ranked speaker[];    /* all that may announce VIPs; `rank` follows */
 };
 
 static uint64_t digest_inputs(const struct choice *c, uint64_t self,
@@ -214,20 +214,18 @@ static int choose_all(struct hf_vip_sets *sets, struct choice *c, uint64_t self,
 static int choose_anew(struct hf_vip_sets *sets, const struct hf_speakers *speakers,
 		       struct hf_vip_facts *vips, uint32_t count, struct hf_ms now)
 {
-	struct ranked *room = calloc(2 * (speakers->count + 1), sizeof(*room));
-	struct choice *c = calloc(1, sizeof(*c));
+	struct choice *c =
+		calloc(1, sizeof(*c) + 2 * (speakers->count + 1) * sizeof(c->speaker[0]));
 	int err = -ENOMEM;
 
-	if (room && c) {
-		c->speaker = room;
-		c->rank = room + speakers->count + 1;
+	if (c) {
+		c->rank = c->speaker + speakers->count + 1;
 		list_speakers(c, sets, speakers, now);
 		err = choose_all(sets, c, speakers->self, vips, count, now);
 	}
 	for (uint32_t i = 0; i < count; i++)
 		vips[i].elsewhere = !err && !sets->set[i].is_mine;
 	free(c);
-	free(room);
 	return err;
 }
 

@@ -234,15 +234,13 @@ int hf_daemon_main(const struct hf_daemon_program *program, void *settings, int 
 	return exit_status(run_daemon(&l));
 }
 
-int hf_become_lbctl(const struct hf_daemon_options *options,
-		    const char *const words[HF_LBCTL_WORDS])
+int hf_become_lbctl(const struct hf_daemon_options *options, const char *verb, const char *second,
+		    const char *third)
 {
-	const char *arguments[HF_LBCTL_WORDS + 5] = { "lbctl", "--here", "--instance",
-						      options->instance };
+	const char *arguments[] = { "lbctl", "--here", "--instance", options->instance,
+				    verb,    second,   third,	     NULL };
 	int err;
 
-	for (int i = 0; i < HF_LBCTL_WORDS && words[i]; i++)
-		arguments[4 + i] = words[i];
 	execvp("lbctl", (char *const *)arguments);
 	execv("/usr/sbin/lbctl", (char *const *)arguments); /* which cron's PATH leaves out */
 	err = -errno;

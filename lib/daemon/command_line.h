@@ -68,12 +68,10 @@ struct hf_daemon_program {
 /* Reads the command line, and does what it says. Returns the exit status. */
 int hf_daemon_main(const struct hf_daemon_program *program, void *settings, int argc, char **argv);
 
-/* Options of daemons that are now commands of lbctl stay for scripts, and run lbctl. */
-#define HF_LBCTL_WORDS 4
-
-/* Replaces this process by `lbctl WORD... --here`, for the daemon's instance; `words` end with
- * NULL. Returns only if lbctl can't be run: -errno, logged. */
-int hf_become_lbctl(const struct hf_daemon_options *options,
-		    const char *const words[HF_LBCTL_WORDS]);
+/* Replaces this process by `lbctl --here` with these words, for the daemon's instance; the last may
+ * be NULL. It serves options that are now commands of lbctl, and stay for scripts. Returns only if
+ * lbctl can't be run: -errno, logged. */
+int hf_become_lbctl(const struct hf_daemon_options *options, const char *verb, const char *second,
+		    const char *third);
 
 #endif

@@ -40,19 +40,14 @@ static uint64_t read_watchdog(void)
 	return time && (!pid || strtol(pid, NULL, 10) == getpid()) ? strtoull(time, NULL, 10) : 0;
 }
 
-static void on_reload_signal(uv_signal_t *handle, int signum)
+static void on_daemon_signal(uv_signal_t *handle, int signum)
 {
 	const struct hf_signals *signals = handle->data;
 
-	(void)signum;
-	signals->reload(signals->context);
-}
-
-static void on_stop_signal(uv_signal_t *handle, int signum)
-{
-	const struct hf_signals *signals = handle->data;
-
-	(void)signum;
+	if (signum == SIGHUP) {
+		signals->reload(signals->context);
+		return;
+	}
 	notify_systemd("STOPPING=1");
 	signals->stop(signals->context);
 }
@@ -63,22 +58,16 @@ static void on_watchdog(uv_timer_t *timer)
 	notify_systemd("WATCHDOG=1");
 }
 
-static void follow_signal(struct hf_signals *signals, uv_loop_t *loop, uv_signal_t *handle,
-			  uv_signal_cb callback, int signum)
-{
-	uv_signal_init(loop, handle);
-	handle->data = signals;
-	uv_signal_start(handle, callback, signum);
-}
-
 void hf_signals_follow(struct hf_signals *signals, uv_loop_t *loop)
 {
+	static const int numbers[] = { SIGTERM, SIGINT, SIGHUP };
 	const uint64_t watchdog_us = read_watchdog();
 
-	if (signals->reload)
-		follow_signal(signals, loop, &signals->hangup, on_reload_signal, SIGHUP);
-	follow_signal(signals, loop, &signals->terminate, on_stop_signal, SIGTERM);
-	follow_signal(signals, loop, &signals->interrupt, on_stop_signal, SIGINT);
+	for (int i = 0; i < (signals->reload ? 3 : 2); i++) {
+		uv_signal_init(loop, &signals->handle[i]);
+		signals->handle[i].data = signals;
+		uv_signal_start(&signals->handle[i], on_daemon_signal, numbers[i]);
+	}
 	if (!watchdog_us)
 		return;
 	uv_timer_init(loop, &signals->watchdog);
@@ -89,9 +78,8 @@ void hf_signals_follow(struct hf_signals *signals, uv_loop_t *loop)
 
 void hf_signals_end(struct hf_signals *signals)
 {
-	hf_handle_close_started((uv_handle_t *)&signals->hangup);
-	hf_handle_close_started((uv_handle_t *)&signals->terminate);
-	hf_handle_close_started((uv_handle_t *)&signals->interrupt);
+	for (int i = 0; i < 3; i++)
+		hf_handle_close_started((uv_handle_t *)&signals->handle[i]);
 	hf_handle_close_started((uv_handle_t *)&signals->watchdog);
 }
 

@@ -16,7 +16,7 @@ struct hf_signals {
 	void (*reload)(void *context); /* NULL: SIGHUP ends the program */
 	void (*stop)(void *context);   /* called at each signal: a second one may mean "at once" */
 	void *context;
-	uv_signal_t hangup, terminate, interrupt;
+	uv_signal_t handle[3]; /* for SIGTERM, SIGINT, SIGHUP */
 	uv_timer_t watchdog;
 };
 

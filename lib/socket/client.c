@@ -53,19 +53,6 @@ void hf_client_hang_up(struct hf_client *c, int err)
 	c->calls->gone(c->context, err);
 }
 
-/* syncd greets each client. Other programs are ready as soon as they are connected. */
-static void hand_on(struct hf_client *c, const ProtobufCMessage *message)
-{
-	const Holdfast__FromSync *m = (const Holdfast__FromSync *)message;
-
-	if (c->is_greeted)
-		c->calls->take(c->context, message);
-	else if (m->body_case == HOLDFAST__FROM_SYNC__BODY_HELLO) {
-		c->is_greeted = true;
-		c->calls->connected(c->context, m->hello);
-	}
-}
-
 static int take_next(struct hf_client *c)
 {
 	ProtobufCMessage *message = NULL;
@@ -74,7 +61,13 @@ static int take_next(struct hf_client *c)
 	if (err)
 		return err;
 	c->is_kept = false;
-	hand_on(c, message);
+	/* syncd greets each client. Other programs are ready as soon as they are connected. */
+	if (c->is_greeted) {
+		c->calls->take(c->context, message);
+	} else if (((Holdfast__FromSync *)message)->body_case == HOLDFAST__FROM_SYNC__BODY_HELLO) {
+		c->is_greeted = true;
+		c->calls->connected(c->context, ((Holdfast__FromSync *)message)->hello);
+	}
 	if (!c->is_kept)
 		protobuf_c_message_free_unpacked(message, NULL);
 	return 0;

@@ -87,25 +87,20 @@ void hf_connection_end(struct hf_connection *c, const char *why)
 	uv_close((uv_handle_t *)&c->poll, on_connection_closed);
 }
 
-static void judge_message(struct hf_connection *c, const ProtobufCMessage *message)
+static int serve_message(struct hf_connection *c)
 {
 	const struct hf_server *s = c->server;
-	bool may_say = c->caller >= hf_caller_needed(message);
+	ProtobufCMessage *message = NULL;
+	int err = hf_seqpacket_receive(c->fd, s->program->to, &message, NULL);
+	bool may_say;
 
+	if (err)
+		return err;
+	may_say = c->caller >= hf_caller_needed(message);
 	if (!may_say && s->calls->refuse)
 		s->calls->refuse(s->context, c, message);
 	else if (!may_say || !s->calls->take(s->context, c, message))
 		hf_connection_end(c, hf_seqpacket_why(-EBADMSG));
-}
-
-static int serve_message(struct hf_connection *c)
-{
-	ProtobufCMessage *message = NULL;
-	int err = hf_seqpacket_receive(c->fd, c->server->program->to, &message, NULL);
-
-	if (err)
-		return err;
-	judge_message(c, message);
 	protobuf_c_message_free_unpacked(message, NULL);
 	return 0;
 }

@@ -332,16 +332,6 @@ static void push_shards(struct hf_sync *s, struct hf_member *m)
 		hf_channel_flush(s, m);
 }
 
-static void pushing_turn(struct hf_sync *s, struct hf_member *m)
-{
-	struct hf_exchange *x = m->exchange;
-
-	if (!x->is_pushed)
-		push_shards(s, m);
-	if (x->is_pushed && m->channel && hf_channel_is_past(m->channel, &x->mark))
-		confirm_exchange(s, x);
-}
-
 void hf_exchange_turn(struct hf_sync *s, struct hf_member *m)
 {
 	struct hf_exchange *x = m->exchange;
@@ -353,8 +343,11 @@ void hf_exchange_turn(struct hf_sync *s, struct hf_member *m)
 		begin_exchange(s, m);
 	if (x->state == HF_EXCHANGE_COMPARING)
 		comparing_turn(s, m);
-	if (x->state == HF_EXCHANGE_PUSHING)
-		pushing_turn(s, m);
+	if (x->state == HF_EXCHANGE_PUSHING && !x->is_pushed)
+		push_shards(s, m);
+	if (x->state == HF_EXCHANGE_PUSHING && x->is_pushed && m->channel &&
+	    hf_channel_is_past(m->channel, &x->mark))
+		confirm_exchange(s, x);
 	/* While records are being pushed, acknowledgements schedule the next turn. The timer is for
 	 * the case that there was no memory to send any. */
 	hf_agenda_add(s, m,

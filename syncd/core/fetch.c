@@ -157,22 +157,11 @@ void hf_fetch_turn(struct hf_sync *s)
 	hf_wake(s, f->until);
 }
 
-static void source_done(struct hf_sync *s)
-{
-	struct hf_fetch *f = s->fetch;
-
-	for (uint32_t i = 0; i < HF_SHARDS / 64; i++)
-		f->wanted.word[i] &= ~f->asked.word[i];
-	f->open = false;
-	f->failures = 0;
-	f->retry = s->now;
-	hf_wake(s, s->now);
-}
-
 /* False: the stream has ended, successfully or not. */
 static bool take_frame(void *sync, const uint8_t *plain, size_t length, bool last)
 {
 	struct hf_sync *s = sync;
+	struct hf_fetch *f = s->fetch;
 	struct hf_record records[HF_SNAPSHOT_RECORDS];
 	int count = hf_records_unpack(plain, length, records, HF_SNAPSHOT_RECORDS);
 
@@ -182,9 +171,15 @@ static bool take_frame(void *sync, const uint8_t *plain, size_t length, bool las
 	}
 	s->counters.snapshot_records += count;
 	hf_records_apply(s, records, count);
-	if (last)
-		source_done(s);
-	return !last;
+	if (!last)
+		return true;
+	for (uint32_t i = 0; i < HF_SHARDS / 64; i++)
+		f->wanted.word[i] &= ~f->asked.word[i];
+	f->open = false;
+	f->failures = 0;
+	f->retry = s->now;
+	hf_wake(s, s->now);
+	return false;
 }
 
 bool hf_sync_fetched(struct hf_sync *s, const uint8_t *bytes, size_t length, struct hf_us now)

@@ -61,26 +61,20 @@ void hf_probe_end(struct hf_sync *s, struct hf_member *m)
 	s->prober.active[i] = s->prober.active[--s->prober.active_count];
 }
 
-static void ask_relay(struct hf_sync *s, struct hf_member *relay, const struct hf_member *m)
-{
-	Holdfast__Relay ask = HOLDFAST__RELAY__INIT;
-
-	ask.sequence = m->probe.last;
-	ask.member = m->party.id;
-	hf_send(s, relay, &ask.base);
-}
-
 /* Asks three random members, or all if there are fewer. */
 static void ask_relays(struct hf_sync *s, struct hf_member *m)
 {
 	uint32_t n = s->members.live_count, start = hf_random_below(&s->random, n);
+	Holdfast__Relay ask = HOLDFAST__RELAY__INIT;
 
+	ask.sequence = m->probe.last;
+	ask.member = m->party.id;
 	for (uint32_t i = 0; i < n && m->probe.relays < RELAYS_ASKED; i++) {
 		struct hf_member *relay = s->members.live[(start + i) % n];
 
 		if (relay == m || (relay->probe.active && relay->probe.rounds))
 			continue;
-		ask_relay(s, relay, m);
+		hf_send(s, relay, &ask.base);
 		m->probe.relays++;
 	}
 }
@@ -291,20 +285,15 @@ void hf_prober_turn(struct hf_sync *s)
 	relays_turn(s);
 }
 
-static void end_all_probes(struct hf_sync *s)
-{
-	for (uint32_t i = s->prober.active_count; i-- > 0;)
-		hf_probe_end(s, s->prober.active[i]);
-	memset(s->prober.relayed, 0, sizeof(s->prober.relayed));
-	hf_health_bad(&s->health, 1);
-}
-
 void hf_prober_excuse(struct hf_sync *s, struct hf_us due)
 {
 	struct hf_prober *p = &s->prober;
 
 	if (due.us < s->now.us - LATE.us) {
-		end_all_probes(s);
+		while (p->active_count)
+			hf_probe_end(s, p->active[0]);
+		memset(p->relayed, 0, sizeof(p->relayed));
+		hf_health_bad(&s->health, 1);
 		return;
 	}
 	for (uint32_t i = 0; i < p->active_count; i++)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "syncd/core/random.h"
 
+#include "lib/packet/siphash.h"
+
 void hf_random_seed(struct hf_random *random, uint64_t seed)
 {
 	/* The two words are never both 0, whatever the seed. */
@@ -8,18 +10,13 @@ void hf_random_seed(struct hf_random *random, uint64_t seed)
 	random->state[1] = hf_mix(seed + 2 * 0x9e3779b97f4a7c15ULL) | 1;
 }
 
-static uint64_t rotate_left(uint64_t x, int n)
-{
-	return x << n | x >> (64 - n);
-}
-
 uint64_t hf_random_next(struct hf_random *random)
 {
 	uint64_t a = random->state[0], b = random->state[1], sum = a + b;
 
 	b ^= a;
-	random->state[0] = rotate_left(a, 24) ^ b ^ b << 16;
-	random->state[1] = rotate_left(b, 37);
+	random->state[0] = HF_ROTL64(a, 24) ^ b ^ b << 16;
+	random->state[1] = HF_ROTL64(b, 37);
 	return sum;
 }
 

@@ -13,6 +13,8 @@ _Static_assert(HF_CIPHER_KEY == crypto_aead_xchacha20poly1305_ietf_KEYBYTES, "ke
 _Static_assert(HF_SEAL_HEADER - NONCE_AT == crypto_aead_xchacha20poly1305_ietf_NPUBBYTES, "nonce");
 _Static_assert(HF_CIPHER_TAG == crypto_aead_xchacha20poly1305_ietf_ABYTES, "tag");
 
+_Static_assert(sizeof(struct hf_party) == 16, "id and boot id, as on the wire");
+
 static uint16_t tag_of(uint64_t cluster)
 {
 	return cluster >> 48;
@@ -23,15 +25,13 @@ static void fill_beside(uint8_t beside[BESIDE], const uint8_t *header, uint64_t 
 {
 	memcpy(beside, header, 4);
 	memcpy(beside + 4, &cluster, 8);
-	memcpy(beside + 12, &recipient->id, 8);
-	memcpy(beside + 20, &recipient->boot, 8);
+	memcpy(beside + 12, recipient ? recipient : &(struct hf_party){ 0 }, 16);
 }
 
 size_t hf_seal(const struct hf_seal_keys *keys, uint64_t cluster, const struct hf_party *sender,
 	       uint64_t counter, const struct hf_party *recipient, const uint8_t *plain,
 	       size_t length, uint8_t *out)
 {
-	static const struct hf_party anyone;
 	const struct hf_seal_key *key = &keys->key[0];
 	uint16_t tag = tag_of(cluster);
 	uint8_t beside[BESIDE];
@@ -39,10 +39,9 @@ size_t hf_seal(const struct hf_seal_keys *keys, uint64_t cluster, const struct h
 	out[0] = HF_SEAL_VERSION | (recipient ? 0 : OPEN);
 	out[1] = key->id;
 	memcpy(out + 2, &tag, 2);
-	memcpy(out + 4, &sender->id, 8);
-	memcpy(out + 12, &sender->boot, 8);
+	memcpy(out + 4, sender, 16);
 	memcpy(out + 20, &counter, 8);
-	fill_beside(beside, out, cluster, recipient ? recipient : &anyone);
+	fill_beside(beside, out, cluster, recipient);
 	crypto_aead_xchacha20poly1305_ietf_encrypt(out + HF_SEAL_HEADER, NULL, plain, length,
 						   beside, sizeof(beside), NULL, out + NONCE_AT,
 						   key->bytes);
@@ -73,7 +72,6 @@ enum hf_seal_fault hf_seal_open(const struct hf_seal_keys *keys, uint64_t cluste
 				const struct hf_party *self, const uint8_t *bytes, size_t length,
 				struct hf_sealed *sealed, uint8_t *plain, size_t *plain_length)
 {
-	static const struct hf_party anyone;
 	uint8_t beside[BESIDE];
 	uint16_t tag;
 
@@ -84,10 +82,9 @@ enum hf_seal_fault hf_seal_open(const struct hf_seal_keys *keys, uint64_t cluste
 	if (tag != tag_of(cluster))
 		return HF_SEAL_CLUSTER;
 	sealed->open = bytes[0] & OPEN;
-	memcpy(&sealed->sender.id, bytes + 4, 8);
-	memcpy(&sealed->sender.boot, bytes + 12, 8);
+	memcpy(&sealed->sender, bytes + 4, 16);
 	memcpy(&sealed->counter, bytes + 20, 8);
-	fill_beside(beside, bytes, cluster, sealed->open ? &anyone : self);
+	fill_beside(beside, bytes, cluster, sealed->open ? NULL : self);
 	*plain_length = length - HF_SEAL_OVERHEAD;
 	return open_with_any(keys, bytes, length, beside, plain, sealed);
 }
