@@ -58,24 +58,36 @@ static bool is_vip(const struct hf_import *import, const struct hf_address *addr
 	return false;
 }
 
-/* Adds a note unless IPVS already uses the pool's kind of tunnel for the real server. */
-static void fit_method(struct fit *fit, const struct hf_real_server *real, enum hf_forwarding pool)
+/* Says whether the real server must be changed for the encapsulation that it gets. */
+static void fit_method(struct fit *fit, const struct hf_forwarding_method *m,
+		       const struct hf_forwarding_method *pool)
 {
 	static const char *const names[] = { "NAT", "DR", "TUN", "TUN type gue", "TUN type gre" };
-	const struct hf_forwarding_method *m = &real->method;
+	const char *tunnel = pool->kind == HF_FORWARD_GUE ? "gue" : "ipip";
 
 	if (m->kind == HF_FORWARD_NAT)
 		LOSE(fit, m->place,
-		     "NAT: backends answer clients directly; give them a route to clients, and "
-		     "run `lbhost enable` there");
+		     "NAT: Holdfast has none, so backends answer clients directly; give them a "
+		     "route "
+		     "to clients, and run `lbhost enable` there, with --port if their port "
+		     "differs");
 	else if (m->kind == HF_FORWARD_DIRECT)
-		LOSE(fit, m->place,
-		     "DR: packets come through a tunnel; run lbhost on the backends, which have "
-		     "the VIP on lo already");
-	else if (m->kind != pool)
+		hf_import_note(
+			fit->import, m->place, HF_IMPORT_KEPT,
+			"DR: `encapsulation: none`; these backends need no change, but must be "
+			"on a link of each node");
+	else if (m->kind != pool->kind)
 		LOSE(fit, m->place,
 		     "%s: the pool has %s; run lbhost on the backends, which takes both",
-		     names[m->kind], pool == HF_FORWARD_GUE ? "gue" : "ipip");
+		     names[m->kind], tunnel);
+	else if (m->port != pool->port)
+		LOSE(fit, m->place,
+		     "TUN port %u: a pool has one port; let these backends take GUE at %u", m->port,
+		     pool->port);
+	else
+		hf_import_note(fit->import, m->place, HF_IMPORT_KEPT,
+			       "%s: `encapsulation: %s`; these backends need no change",
+			       names[m->kind], tunnel);
 }
 
 /* Returns an address of the service whose port differs from the real server's, so that lbhost must
@@ -266,33 +278,26 @@ static void fit_quorum(struct fit *fit, struct hf_virtual_server *server)
 	       has_backup(server) ? "the backup serves beside them" : "the VIP is withdrawn");
 }
 
-static enum hf_forwarding choose_encapsulation(const struct hf_virtual_server *server)
-{
-	for (uint32_t i = 0; i < server->real_count; i++)
-		if (!server->reals[i].is_left_out)
-			return server->reals[i].method.kind == HF_FORWARD_GUE ? HF_FORWARD_GUE
-									      : HF_FORWARD_IPIP;
-	return HF_FORWARD_IPIP;
-}
-
-/* Real servers without a method of their own have that of the virtual server, at the same line.
- * They get only one note. */
+/* A pool has one kind of tunnel: the first that a real server takes already, or else IPIP for those
+ * that need lbhost. Real servers of DR keep their method in any pool. */
 static void fit_methods(struct fit *fit, struct hf_virtual_server *server)
 {
-	enum hf_forwarding pool = choose_encapsulation(server);
-	uint32_t line = 0;
+	struct hf_forwarding_method *pool = &server->method;
 
-	for (uint32_t i = 0; i < server->real_count; i++) {
+	*pool = (struct hf_forwarding_method){ .kind = HF_FORWARD_DIRECT };
+	for (uint32_t i = 0; i < server->real_count && !pool->place.line; i++) {
 		const struct hf_real_server *real = &server->reals[i];
 
-		if (!real->is_left_out && real->method.place.line != line)
-			fit_method(fit, real, pool);
-		if (!real->is_left_out)
-			line = real->method.place.line;
-		if (!real->is_left_out && real->method.kind == pool)
-			server->method = real->method;
+		if (real->is_left_out && !real->is_drained)
+			continue;
+		if (real->method.kind == HF_FORWARD_IPIP || real->method.kind == HF_FORWARD_GUE)
+			*pool = real->method;
+		else if (real->method.kind != HF_FORWARD_DIRECT)
+			pool->kind = HF_FORWARD_IPIP;
 	}
-	server->method.kind = pool;
+	for (uint32_t i = 0; i < server->real_count; i++)
+		if (!server->reals[i].is_left_out)
+			fit_method(fit, &server->reals[i].method, pool);
 }
 
 static bool hashes_clients(const struct hf_virtual_server *server)

@@ -204,8 +204,8 @@ static const struct hf_virtual_address *first_address(const struct hf_virtual_se
 	return a;
 }
 
-/* Sets the port to 0 if it is that of the service, so that checks use the tunnel to the VIP. SCTP
- * services have no port, so their checks need one. Returns false if there is none. */
+/* Sets the port to 0 if it is that of the service, so that checks go to the VIP. SCTP services have
+ * no port, so their checks need one. Returns false if there is none. */
 static bool fit_check_port(struct hf_import *import, const struct hf_virtual_server *server,
 			   const struct hf_real_server *real, struct hf_checker *c)
 {
@@ -223,8 +223,8 @@ static bool fit_check_port(struct hf_import *import, const struct hf_virtual_ser
 	return true;
 }
 
-/* Adds a note if the checker connects to another address than Holdfast: that is the VIP, through
- * the backend's tunnel, or if the check has a port of its own, the backend's address. */
+/* Adds a note if the checker connects to another address than Holdfast: that is the VIP, on the
+ * path of clients' packets, or if the check has a port of its own, the backend's address. */
 static void compare_address(struct hf_import *import, const struct hf_virtual_server *server,
 			    const struct hf_real_server *real, const struct hf_checker *c)
 {
@@ -235,7 +235,9 @@ static void compare_address(struct hf_import *import, const struct hf_virtual_se
 	    (!c->port && hf_address_equal(&address, &first_address(server)->vips.address)))
 		return;
 	LOSE(import, c->place, "connect_ip %s: checks connect to %s", c->address,
-	     c->port ? "the backend's own address" : "the VIP, through the backend's tunnel");
+	     c->port				      ? "the backend's own address"
+	     : real->method.kind == HF_FORWARD_DIRECT ? "the VIP, at the backend's MAC address"
+						      : "the VIP, through the backend's tunnel");
 }
 
 static bool fit_checker(struct hf_import *import, const struct hf_virtual_server *server,

@@ -366,4 +366,9 @@ void hf_import_ipvsadm(struct hf_import *import, const char *name, const char *t
 		take_ipvs_line(import, place, text, length - (length && text[length - 1] == '\r'));
 		text += length + (text[length] == '\n');
 	}
+	if (!import->server_count && !import->count_of[HF_IMPORT_REFUSED])
+		hf_import_note(import, (struct hf_place){ name, 0 }, HF_IMPORT_LOST,
+			       "no virtual servers: no line adds one (-A) that stays; run `ipvsadm "
+			       "-Sn` as root on the "
+			       "active director");
 }

@@ -392,6 +392,42 @@ static void take_root(struct hf_import *import, const struct hf_statement *s)
 			       hf_import_value(s));
 }
 
+/* Finds a statement by its keyword, at any depth. */
+static const struct hf_statement *find_statement(const struct hf_statement *s, const char *keyword)
+{
+	while (s && strcmp(s->words[0], keyword) != 0) {
+		const struct hf_statement *inner = s->first;
+
+		while (!inner && !s->next && s->parent)
+			s = s->parent;
+		s = inner ? inner : s->next;
+	}
+	return s;
+}
+
+static void explain_no_servers(struct hf_import *import, const char *name,
+			       const struct hf_statement *root)
+{
+	const struct hf_statement *inner = find_statement(root->first, "virtual_server");
+	const char *why = "name the file that has them, or that includes them";
+
+	if (inner) {
+		hf_import_note(
+			import, inner->place, HF_IMPORT_LOST,
+			"no virtual servers: this one is inside %s of line %u; is a '}' missing?",
+			inner->parent->words[0], inner->parent->place.line);
+		return;
+	}
+	if (import->count_of[HF_IMPORT_LOST])
+		why = "they may be in the included files that are missing";
+	else if (find_statement(root->first, "vrrp_instance"))
+		why = "keepalived only moves addresses here (VRRP); if a proxy such as HAProxy has "
+		      "the "
+		      "services, write them by hand, or use `lbctl init --vip`";
+	hf_import_note(import, (struct hf_place){ name, 0 }, HF_IMPORT_LOST,
+		       "no virtual servers: %s", why);
+}
+
 void hf_import_keepalived(struct hf_import *import, const char *name, const char *text,
 			  const char *id)
 {
@@ -402,4 +438,6 @@ void hf_import_keepalived(struct hf_import *import, const char *name, const char
 	for (uint32_t i = 0; i < import->server_count; i++)
 		if (import->servers[i].group)
 			hf_import_group_use(import, &import->servers[i], root);
+	if (!import->server_count && !import->count_of[HF_IMPORT_REFUSED])
+		explain_no_servers(import, name, root);
 }

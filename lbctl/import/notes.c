@@ -45,9 +45,8 @@ void hf_import_note(struct hf_import *import, struct hf_place place, enum hf_imp
 const char *hf_import_verdict_name(enum hf_import_verdict verdict)
 {
 	static const char *const names[] = {
-		[HF_IMPORT_SKIPPED] = "skipped",
-		[HF_IMPORT_CHANGED] = "changed",
-		[HF_IMPORT_LOST] = "lost",
+		[HF_IMPORT_SKIPPED] = "skipped", [HF_IMPORT_KEPT] = "kept",
+		[HF_IMPORT_CHANGED] = "changed", [HF_IMPORT_LOST] = "lost",
 		[HF_IMPORT_REFUSED] = "refused",
 	};
 

@@ -15,6 +15,7 @@ struct hf_place {
 
 enum hf_import_verdict {
 	HF_IMPORT_SKIPPED, /* keepalived skips the line, too */
+	HF_IMPORT_KEPT,	   /* backends get their packets as before */
 	HF_IMPORT_CHANGED, /* Holdfast does it in another way */
 	HF_IMPORT_LOST,	   /* Holdfast does not do it; the note says what to do instead */
 	HF_IMPORT_REFUSED, /* the file is wrong: nothing is written */

@@ -139,7 +139,7 @@ static void write_check(const struct hf_checker *c, FILE *out)
 	}
 }
 
-static void write_backend(const struct hf_real_server *real, FILE *out)
+static void write_backend(const struct hf_real_server *real, enum hf_forwarding pool, FILE *out)
 {
 	char text[HF_ADDRESS_TEXT], name[HF_ADDRESS_TEXT];
 
@@ -152,6 +152,8 @@ static void write_backend(const struct hf_real_server *real, FILE *out)
 		fprintf(out, ", port: %u", real->port);
 	if (real->weight != HF_CONFIG_WEIGHT_DEFAULT && !real->is_drained)
 		fprintf(out, ", weight: %u", real->weight);
+	if (real->method.kind == HF_FORWARD_DIRECT && pool != HF_FORWARD_DIRECT)
+		fprintf(out, ", encapsulation: none");
 	if (real->is_sorry)
 		fprintf(out, ", backup: true, check: false");
 	fprintf(out, "}%s\n", real->is_drained ? " # it had weight 0" : "");
@@ -169,10 +171,14 @@ static void write_affinity(const struct hf_virtual_server *server, FILE *out)
 static void write_pool(const struct hf_virtual_server *server, FILE *out)
 {
 	fprintf(out, "    - name: \"%s\"\n", server->name);
+	/* Only lbhost understands last chances. */
 	if (server->method.kind == HF_FORWARD_GUE)
-		fprintf(out, "      encapsulation: gue\n      gue_port: %u\n", server->method.port);
+		fprintf(out,
+			"      encapsulation: gue\n      gue_port: %u\n      last_chance: false\n",
+			server->method.port);
 	else
-		fprintf(out, "      encapsulation: ipip\n");
+		fprintf(out, "      encapsulation: %s\n",
+			server->method.kind == HF_FORWARD_DIRECT ? "none" : "ipip");
 	if (server->min_backends)
 		fprintf(out, "      min_backends: %u\n", server->min_backends);
 	if (server->has_affinity)
@@ -185,7 +191,7 @@ static void write_pool(const struct hf_virtual_server *server, FILE *out)
 	}
 	fprintf(out, "      backends:\n");
 	for (uint32_t i = 0; i < server->real_count; i++)
-		write_backend(&server->reals[i], out);
+		write_backend(&server->reals[i], server->method.kind, out);
 }
 
 static void write_timeouts(const struct hf_lvs_timeouts *t, FILE *out)

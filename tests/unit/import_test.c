@@ -61,10 +61,11 @@ static char *convert(const char *name, bool is_keepalived, const char *id)
 }
 
 static const char *const names[] = {
-	"tunnels.conf", "lexer.conf",	 "losses.conf",	  "groups.conf",
-	"checks.conf",	"wrong.conf",	 "services.conf", "affinity.conf",
-	"globals.conf", "saved.rules",	 "by_hand.rules", "wrong.rules",
-	"skipped.conf", "commands.conf", "binary.conf",	  "failures.conf",
+	"tunnels.conf",	 "lexer.conf",	  "losses.conf",    "groups.conf",   "checks.conf",
+	"wrong.conf",	 "services.conf", "affinity.conf",  "globals.conf",  "saved.rules",
+	"by_hand.rules", "wrong.rules",	  "skipped.conf",   "commands.conf", "binary.conf",
+	"failures.conf", "methods.conf",  "only_vrrp.conf", "unclosed.conf", "only_include.conf",
+	"cleared.rules",
 };
 
 #define NAMES (sizeof(names) / sizeof(names[0]))
