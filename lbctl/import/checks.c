@@ -7,38 +7,22 @@
 #define CHECKER(member) HF_FIELD(hf_checker, member)
 #define NO_SOURCE	"checks leave by the route to the backend; let that choose the address"
 
-static const struct hf_keyword common_rows[] = {
-	{ .name = "retry", .kind = HF_TAKES_NUMBER, .at = CHECKER(times.retry) },
-	{ .name = "alpha", .kind = HF_TAKES_BOOLEAN },
-	{ .name = "log_all_failures", .kind = HF_TAKES_BOOLEAN },
-};
-
-static const struct hf_keywords common_keywords = {
-	HF_ROWS(common_rows),
-	&hf_import_time_keywords,
-	offsetof(struct hf_checker, times),
+static const struct hf_keyword common_keywords[] = {
+	{ HF_KEYWORD("retry", NUMBER), CHECKER(times.retry) },
+	{ HF_KEYWORD("alpha log_all_failures", BOOLEAN) },
+	{ .also = hf_import_time_keywords, HF_FIELD(hf_checker, times) },
 };
 
 /* Keywords of all checkers that open a connection. */
-static const struct hf_keyword connection_rows[] = {
-	{ .name = "connect_ip", .kind = HF_TAKES_ADDRESS, .at = CHECKER(address) },
-	{ .name = "connect_port",
-	  .kind = HF_TAKES_NUMBER,
-	  .at = CHECKER(port),
-	  .least = 1,
-	  .most = 65535 },
-	{ .name = "bindto", .kind = HF_TAKES_ADDRESS, .lost = NO_SOURCE },
-	{ .name = "bind_if", .kind = HF_TAKES_TEXT, .lost = NO_SOURCE },
-	{ .name = "bind_port",
-	  .kind = HF_TAKES_NUMBER,
-	  .least = 1,
-	  .most = 65535,
-	  .lost = NO_SOURCE },
-	{ .name = "fwmark", .kind = HF_TAKES_NUMBER, .lost = NO_SOURCE },
+static const struct hf_keyword connection_keywords[] = {
+	{ HF_KEYWORD("connect_ip", ADDRESS), CHECKER(address) },
+	{ HF_KEYWORD("connect_port", NUMBER), CHECKER(port), .least = 1, .most = 65535 },
+	{ HF_KEYWORD("bindto", ADDRESS), .lost = NO_SOURCE },
+	{ HF_KEYWORD("bind_if", TEXT), .lost = NO_SOURCE },
+	{ HF_KEYWORD("bind_port", NUMBER), .least = 1, .most = 65535, .lost = NO_SOURCE },
+	{ HF_KEYWORD("fwmark", NUMBER), .lost = NO_SOURCE },
+	{ .also = common_keywords },
 };
-
-static const struct hf_keywords connection_keywords = { HF_ROWS(connection_rows), &common_keywords,
-							0 };
 
 static void take_status_code(struct hf_import *import, void *target, const struct hf_statement *s)
 {
@@ -56,10 +40,10 @@ static void take_status_code(struct hf_import *import, void *target, const struc
 			return;
 		}
 		if (i > 1) {
-			hf_import_note(import, s->place, HF_IMPORT_LOST,
-				       "status_code %s: a check has one range; %s counts as a "
-				       "failure",
-				       text, text);
+			HF_LOSE(import, s->place,
+				"status_code %s: a check has one range; %s counts as a "
+				"failure",
+				text, text);
 			continue;
 		}
 		c->status_least = least;
@@ -76,26 +60,20 @@ static void take_digest(struct hf_import *import, void *target, const struct hf_
 		hf_import_skip_value(import, s, "32 hex digits");
 }
 
-static const struct hf_keyword url_rows[] = {
-	{ .name = "path", .kind = HF_TAKES_TEXT, .at = CHECKER(path) },
-	{ .name = "digest",
-	  .kind = HF_TAKES_TEXT,
-	  .take = take_digest,
+static const struct hf_keyword url_keywords[] = {
+	{ HF_KEYWORD("path", TEXT), CHECKER(path) },
+	{ HF_KEYWORD("digest", TEXT), .take = take_digest,
 	  .lost = "checks don't compare digests; set `body` to a text of the page" },
-	{ .name = "status_code", .kind = HF_TAKES_ANY, .take = take_status_code },
-	{ .name = "virtualhost", .kind = HF_TAKES_TEXT, .at = CHECKER(host) },
-	{ .name = "regex", .kind = HF_TAKES_TEXT, .at = CHECKER(regex) },
-	{ .name = "regex_no_match",
-	  .kind = HF_TAKES_NOTHING,
-	  .at = CHECKER(is_regex_reversed),
+	{ HF_KEYWORD("status_code", ANY), .take = take_status_code },
+	{ HF_KEYWORD("virtualhost", TEXT), CHECKER(host) },
+	{ HF_KEYWORD("regex", TEXT), CHECKER(regex) },
+	{ HF_KEYWORD("regex_no_match", NOTHING), CHECKER(is_regex_reversed),
 	  .lost = "a check can't require that a text is missing; have the page report its health" },
-	{ .name = "regex_options", .kind = HF_TAKES_TEXT, .at = CHECKER(regex_options) },
-	{ .name = "regex_stack", .kind = HF_TAKES_TEXT },
-	{ .name = "regex_min_offset", .kind = HF_TAKES_NUMBER },
-	{ .name = "regex_max_offset", .kind = HF_TAKES_NUMBER },
+	{ HF_KEYWORD("regex_options", TEXT), CHECKER(regex_options) },
+	{ HF_KEYWORD("regex_stack", TEXT) },
+	{ HF_KEYWORD("regex_min_offset regex_max_offset", NUMBER) },
+	{ 0 },
 };
-
-static const struct hf_keywords url_keywords = { HF_ROWS(url_rows), NULL, 0 };
 
 /* Only the first URL is used. Others are parsed to find errors. */
 static void take_url(struct hf_import *import, void *target, const struct hf_statement *s)
@@ -103,46 +81,44 @@ static void take_url(struct hf_import *import, void *target, const struct hf_sta
 	struct hf_checker *c = target, other = { .place = s->place }, *url = c->urls ? &other : c;
 
 	if (c->urls++)
-		hf_import_note(import, s->place, HF_IMPORT_LOST,
-			       "a check requests one URL; this one is not checked");
-	hf_import_walk(import, &url_keywords, url, s);
+		HF_LOSE(import, s->place, "a check requests one URL; this one is not checked");
+	hf_import_walk(import, url_keywords, url, s);
 	if (!url->path)
 		hf_import_refuse(import, s, "a path");
 }
 
-static const struct hf_keyword http_rows[] = {
-	{ .name = "nb_get_retry", .kind = HF_TAKES_NUMBER, .at = CHECKER(times.retry) },
-	{ .name = "http_protocol", .kind = HF_TAKES_CHOICE, .choices = "1.0 1.0C 1.0c 1.1" },
-	{ .name = "fast_recovery", .kind = HF_TAKES_BOOLEAN },
-	{ .name = "enable_sni", .kind = HF_TAKES_NOTHING },
-	{ .name = "virtualhost", .kind = HF_TAKES_TEXT, .at = CHECKER(host) },
-	{ .name = "url", .kind = HF_TAKES_BLOCK, .take = take_url },
+static const struct hf_keyword http_keywords[] = {
+	{ HF_KEYWORD("nb_get_retry", NUMBER), CHECKER(times.retry) },
+	{ HF_KEYWORD("http_protocol", CHOICE), .choices = "1.0 1.0C 1.0c 1.1" },
+	{ HF_KEYWORD("fast_recovery", BOOLEAN) },
+	{ HF_KEYWORD("enable_sni", NOTHING) },
+	{ HF_KEYWORD("virtualhost", TEXT), CHECKER(host) },
+	{ HF_KEYWORD("url", BLOCK), .take = take_url },
+	{ .also = connection_keywords },
 };
-
-static const struct hf_keywords http_keywords = { HF_ROWS(http_rows), &connection_keywords, 0 };
-
-static const struct hf_keywords host_keywords = { HF_ROWS(connection_rows), NULL, 0 };
 
 static void take_host(struct hf_import *import, void *target, const struct hf_statement *s)
 {
-	hf_import_walk(import, &host_keywords, target, s);
+	struct hf_keyword rows[sizeof(connection_keywords) / sizeof(struct hf_keyword)];
+
+	/* The same keywords, but without those of all checkers. */
+	memcpy(rows, connection_keywords, sizeof(rows));
+	rows[sizeof(rows) / sizeof(rows[0]) - 1].also = NULL;
+	hf_import_walk(import, rows, target, s);
 }
 
-static const struct hf_keyword smtp_rows[] = {
-	{ .name = "helo_name", .kind = HF_TAKES_TEXT },
-	{ .name = "host", .kind = HF_TAKES_BLOCK, .take = take_host },
+static const struct hf_keyword smtp_keywords[] = {
+	{ HF_KEYWORD("helo_name", TEXT) },
+	{ HF_KEYWORD("host", BLOCK), .take = take_host },
+	{ .also = connection_keywords },
 };
 
-static const struct hf_keywords smtp_keywords = { HF_ROWS(smtp_rows), &connection_keywords, 0 };
-
-static const struct hf_keyword dns_rows[] = {
-	{ .name = "type",
-	  .kind = HF_TAKES_CHOICE,
+static const struct hf_keyword dns_keywords[] = {
+	{ HF_KEYWORD("type", CHOICE),
 	  .choices = "A NS CNAME SOA MX TXT AAAA a ns cname soa mx txt aaaa" },
-	{ .name = "name", .kind = HF_TAKES_TEXT, .at = CHECKER(query) },
+	{ HF_KEYWORD("name", TEXT), CHECKER(query) },
+	{ .also = connection_keywords },
 };
-
-static const struct hf_keywords dns_keywords = { HF_ROWS(dns_rows), &connection_keywords, 0 };
 
 /* If there is only one word, it is a whole command line, which may have arguments in 'quotes'. */
 static void take_command(struct hf_import *import, void *target, const struct hf_statement *s)
@@ -173,18 +149,15 @@ static void take_command(struct hf_import *import, void *target, const struct hf
 		hf_import_refuse(import, s, "a second ' for each one");
 }
 
-static const struct hf_keyword misc_rows[] = {
-	{ .name = "misc_path", .kind = HF_TAKES_TEXT, .take = take_command },
-	{ .name = "misc_timeout", .kind = HF_TAKES_NUMBER, .at = CHECKER(command_timeout) },
-	{ .name = "misc_dynamic",
-	  .kind = HF_TAKES_NOTHING,
+static const struct hf_keyword misc_keywords[] = {
+	{ HF_KEYWORD("misc_path", TEXT), .take = take_command },
+	{ HF_KEYWORD("misc_timeout", NUMBER), CHECKER(command_timeout) },
+	{ HF_KEYWORD("misc_dynamic", NOTHING),
 	  .lost = "a check's exit status sets no weight; `lbctl weight` does" },
-	{ .name = "user",
-	  .kind = HF_TAKES_TEXT,
+	{ HF_KEYWORD("user", TEXT),
 	  .lost = "commands run as lbnode does; have the command change its user" },
+	{ .also = common_keywords },
 };
-
-static const struct hf_keywords misc_keywords = { HF_ROWS(misc_rows), &common_keywords, 0 };
 
 /* Refuses a value with other characters than `digits`. */
 static void check_hex(struct hf_import *import, const struct hf_statement *s, const char *digits)
@@ -210,41 +183,38 @@ static void take_reply(struct hf_import *import, void *target, const struct hf_s
 		c->expected = s->words[1];
 }
 
-static const struct hf_keyword udp_rows[] = {
-	{ .name = "payload", .kind = HF_TAKES_TEXT, .at = CHECKER(payload), .take = take_payload },
-	{ .name = "require_reply", .kind = HF_TAKES_ANY, .take = take_reply },
-	{ .name = "min_reply_length", .kind = HF_TAKES_NUMBER },
-	{ .name = "max_reply_length", .kind = HF_TAKES_NUMBER },
+static const struct hf_keyword udp_keywords[] = {
+	{ HF_KEYWORD("payload", TEXT), CHECKER(payload), .take = take_payload },
+	{ HF_KEYWORD("require_reply", ANY), .take = take_reply },
+	{ HF_KEYWORD("min_reply_length max_reply_length", NUMBER) },
+	{ .also = connection_keywords },
 };
 
-static const struct hf_keywords udp_keywords = { HF_ROWS(udp_rows), &connection_keywords, 0 };
-
-static const struct hf_keyword bfd_rows[] = { { .name = "name", .kind = HF_TAKES_TEXT } };
-
-static const struct hf_keyword file_rows[] = {
-	{ .name = "track_file", .kind = HF_TAKES_TEXT },
-	{ .name = "weight", .kind = HF_TAKES_TEXT },
+static const struct hf_keyword bfd_keywords[] = {
+	{ HF_KEYWORD("name", TEXT) },
+	{ 0 },
 };
 
-static const struct hf_keywords file_keywords = { HF_ROWS(file_rows), NULL, 0 };
-
-static const struct hf_keywords bfd_keywords = { HF_ROWS(bfd_rows), NULL, 0 };
+static const struct hf_keyword file_keywords[] = {
+	{ HF_KEYWORD("track_file weight", TEXT) },
+	{ 0 },
+};
 
 static const struct {
 	const char *name;
 	enum hf_checker_type type;
-	const struct hf_keywords *keywords;
+	const struct hf_keyword *keywords;
 } checkers[] = {
-	{ "HTTP_GET", HF_CHECKER_HTTP, &http_keywords },
-	{ "SSL_GET", HF_CHECKER_HTTPS, &http_keywords },
-	{ "TCP_CHECK", HF_CHECKER_TCP, &connection_keywords },
-	{ "SMTP_CHECK", HF_CHECKER_SMTP, &smtp_keywords },
-	{ "DNS_CHECK", HF_CHECKER_DNS, &dns_keywords },
-	{ "MISC_CHECK", HF_CHECKER_MISC, &misc_keywords },
-	{ "UDP_CHECK", HF_CHECKER_UDP, &udp_keywords },
-	{ "PING_CHECK", HF_CHECKER_OTHER, &connection_keywords },
-	{ "BFD_CHECK", HF_CHECKER_OTHER, &bfd_keywords },
-	{ "FILE_CHECK", HF_CHECKER_OTHER, &file_keywords },
+	{ "HTTP_GET", HF_CHECKER_HTTP, http_keywords },
+	{ "SSL_GET", HF_CHECKER_HTTPS, http_keywords },
+	{ "TCP_CHECK", HF_CHECKER_TCP, connection_keywords },
+	{ "SMTP_CHECK", HF_CHECKER_SMTP, smtp_keywords },
+	{ "DNS_CHECK", HF_CHECKER_DNS, dns_keywords },
+	{ "MISC_CHECK", HF_CHECKER_MISC, misc_keywords },
+	{ "UDP_CHECK", HF_CHECKER_UDP, udp_keywords },
+	{ "PING_CHECK", HF_CHECKER_OTHER, connection_keywords },
+	{ "BFD_CHECK", HF_CHECKER_OTHER, bfd_keywords },
+	{ "FILE_CHECK", HF_CHECKER_OTHER, file_keywords },
 };
 
 void hf_import_checker(struct hf_import *import, void *target, const struct hf_statement *s)

@@ -5,87 +5,78 @@
 #include <search.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lbctl/import/import.h"
+#include "lbctl/import/keywords.h"
 #include "lbctl/memory.h"
 #include "lib/config/config.h"
 #include "lib/config/sorting.h"
+#include "lib/format.h"
 #include "lib/maglev.h"
 
 #define IPV4_BITS_LEAST 8
 #define IPV6_BITS_LEAST 16
 #define FTP_PORT	21
 
-struct fit {
-	struct hf_import *import;
-	uint32_t backend_count;
-};
-
-#define LOSE(fit, place, ...)	hf_import_note((fit)->import, place, HF_IMPORT_LOST, __VA_ARGS__)
-#define CHANGE(fit, place, ...) hf_import_note((fit)->import, place, HF_IMPORT_CHANGED, __VA_ARGS__)
-
 /* Holdfast distributes connections by a hash and weights. sh and mh do the same, and the shares of
  * wrr are equal in the long run, so they need no note. */
-static void fit_scheduler(struct fit *fit, const struct hf_virtual_server *server)
+static void fit_scheduler(struct hf_import *import, const struct hf_virtual_server *server)
 {
 	const char *name = server->scheduler;
 
 	if (!name)
-		CHANGE(fit, server->place,
-		       "no scheduler, which means wlc to IPVS; Holdfast spreads connections by a "
-		       "hash and weights");
+		HF_CHANGE(
+			import, server->place,
+			"no scheduler, which means wlc to IPVS; Holdfast spreads connections by a "
+			"hash and weights");
 	else if (strstr(" lc wlc lblc lblcr sed nq fo ovf twos ", name))
-		LOSE(fit, server->place,
-		     "scheduler %s: Holdfast spreads connections by a hash and weights, whatever "
-		     "the load; `lbctl weight` takes load off a backend",
-		     name);
-}
-
-static bool is_vip_of(const struct hf_virtual_server *server, const struct hf_address *address)
-{
-	for (uint32_t i = 0; i < server->address_count && !server->is_left_out; i++)
-		if (!server->addresses[i].is_left_out &&
-		    hf_prefix_contains(&server->addresses[i].vips, address))
-			return true;
-	return false;
+		HF_LOSE(import, server->place,
+			"scheduler %s: Holdfast spreads connections by a hash and weights, "
+			"whatever "
+			"the load; `lbctl weight` takes load off a backend",
+			name);
 }
 
 static bool is_vip(const struct hf_import *import, const struct hf_address *address)
 {
-	for (uint32_t i = 0; i < import->server_count; i++)
-		if (is_vip_of(&import->servers[i], address))
-			return true;
+	for (const struct hf_virtual_server *s = import->servers;
+	     s < import->servers + import->server_count; s++)
+		for (uint32_t i = 0; i < s->address_count && !s->is_left_out; i++)
+			if (!s->addresses[i].is_left_out &&
+			    hf_prefix_contains(&s->addresses[i].vips, address))
+				return true;
 	return false;
 }
 
 /* Says whether the real server must be changed for the encapsulation that it gets. */
-static void fit_method(struct fit *fit, const struct hf_forwarding_method *m,
+static void fit_method(struct hf_import *import, const struct hf_forwarding_method *m,
 		       const struct hf_forwarding_method *pool)
 {
 	static const char *const names[] = { "NAT", "DR", "TUN", "TUN type gue", "TUN type gre" };
 	const char *tunnel = pool->kind == HF_FORWARD_GUE ? "gue" : "ipip";
 
 	if (m->kind == HF_FORWARD_NAT)
-		LOSE(fit, m->place,
-		     "NAT: Holdfast has none, so backends answer clients directly; give them a "
-		     "route "
-		     "to clients, and run `lbhost enable` there, with --port if their port "
-		     "differs");
+		HF_LOSE(import, m->place,
+			"NAT: Holdfast has none, so backends answer clients directly; give them a "
+			"route "
+			"to clients, and run `lbhost enable` there, with --port if their port "
+			"differs");
 	else if (m->kind == HF_FORWARD_DIRECT)
 		hf_import_note(
-			fit->import, m->place, HF_IMPORT_KEPT,
+			import, m->place, HF_IMPORT_KEPT,
 			"DR: `encapsulation: none`; these backends need no change, but must be "
 			"on a link of each node");
 	else if (m->kind != pool->kind)
-		LOSE(fit, m->place,
-		     "%s: the pool has %s; run lbhost on the backends, which takes both",
-		     names[m->kind], tunnel);
+		HF_LOSE(import, m->place,
+			"%s: the pool has %s; run lbhost on the backends, which takes both",
+			names[m->kind], tunnel);
 	else if (m->port != pool->port)
-		LOSE(fit, m->place,
-		     "TUN port %u: a pool has one port; let these backends take GUE at %u", m->port,
-		     pool->port);
+		HF_LOSE(import, m->place,
+			"TUN port %u: a pool has one port; let these backends take GUE at %u",
+			m->port, pool->port);
 	else
-		hf_import_note(fit->import, m->place, HF_IMPORT_KEPT,
+		hf_import_note(import, m->place, HF_IMPORT_KEPT,
 			       "%s: `encapsulation: %s`; these backends need no change",
 			       names[m->kind], tunnel);
 }
@@ -118,35 +109,34 @@ static bool has_more_ports(const struct hf_virtual_server *server,
 	return false;
 }
 
-static void fit_port(struct fit *fit, const struct hf_virtual_server *server,
+static void fit_port(struct hf_import *import, const struct hf_virtual_server *server,
 		     struct hf_real_server *real)
 {
 	const struct hf_virtual_address *a =
 		real->port ? find_other_port(server, real->port) : NULL;
-	char vip[HF_ADDRESS_TEXT], backend[HF_ADDRESS_TEXT];
 
 	if (!a)
 		return;
 	if (real->method.kind != HF_FORWARD_NAT) {
-		CHANGE(fit, real->place,
-		       "real port %u: without NAT, keepalived uses the service's port, %u",
-		       real->port, a->port);
+		HF_CHANGE(import, real->place,
+			  "real port %u: without NAT, keepalived uses the service's port, %u",
+			  real->port, a->port);
 		return;
 	}
 	if (server->protocol == HF_VIRTUAL_SCTP || has_more_ports(server, a)) {
-		LOSE(fit, real->place,
-		     "real port %u: packets keep the service's port %u; let the server listen "
-		     "there, too",
-		     real->port, a->port);
+		HF_LOSE(import, real->place,
+			"real port %u: packets keep the service's port %u; let the server listen "
+			"there, too",
+			real->port, a->port);
 		return;
 	}
 	real->has_own_port = true;
-	CHANGE(fit, real->place,
-	       "real port %u: on %s, `lbhost enable` needs --port %s=%u/%s, and the same for other "
-	       "VIPs",
-	       real->port, hf_address_format(&real->address, backend),
-	       hf_endpoint_format(&a->vips.address, a->port, vip), real->port,
-	       server->protocol == HF_VIRTUAL_UDP ? "udp" : "tcp");
+	HF_CHANGE(import, real->place,
+		  "real port %u: on %s, `lbhost enable` needs --port %s=%u/%s, and the same for "
+		  "other "
+		  "VIPs",
+		  real->port, HF_ADDRESS(&real->address), HF_ENDPOINT(&a->vips.address, a->port),
+		  real->port, server->protocol == HF_VIRTUAL_UDP ? "udp" : "tcp");
 }
 
 static int order_reals(const void *left, const void *right)
@@ -156,43 +146,45 @@ static int order_reals(const void *left, const void *right)
 	return hf_config_order_addresses(&l->address, &r->address);
 }
 
-static const char *find_fault(const struct fit *fit, struct hf_real_server *real, void **seen)
+static const char *find_fault(const struct hf_import *import, struct hf_real_server *real,
+			      void **seen)
 {
 	if (!hf_address_is_routable(&real->address))
 		return "is not a single host's address";
-	if (is_vip(fit->import, &real->address))
+	if (is_vip(import, &real->address))
 		return "is a VIP, too: give the backend an address of its own";
 	if (*(struct hf_real_server **)tsearch(real, seen, order_reals) != real)
 		return "is in this pool already; run one server there, with their weights together";
-	return fit->backend_count == HF_CONFIG_BACKENDS_MAX ? "is one backend too many" : NULL;
+	return import->backend_count == HF_CONFIG_BACKENDS_MAX ? "is one backend too many" : NULL;
 }
 
-static void fit_real(struct fit *fit, const struct hf_virtual_server *server,
+static void fit_real(struct hf_import *import, const struct hf_virtual_server *server,
 		     struct hf_real_server *real, void **seen)
 {
-	const char *fault = find_fault(fit, real, seen);
+	const char *fault = find_fault(import, real, seen);
 	char text[HF_ADDRESS_TEXT], name[HF_ADDRESS_TEXT];
 
 	hf_address_format(&real->address, text);
 	real->is_left_out = fault;
 	if (fault) {
-		LOSE(fit, real->place, "%s %s: it %s",
-		     real->is_sorry ? "sorry_server" : "real server", text, fault);
+		HF_LOSE(import, real->place, "%s %s: it %s",
+			real->is_sorry ? "sorry_server" : "real server", text, fault);
 	} else if (!real->weight) {
 		real->is_left_out = real->is_drained = true;
-		LOSE(fit, real->place,
-		     "weight 0: %s is written as a comment; once that is a backend, "
-		     "`lbctl drain backend %s/%s` does the same",
-		     text, server->name, hf_import_name_backend(&real->address, name));
+		HF_LOSE(import, real->place,
+			"weight 0: %s is written as a comment; once that is a backend, "
+			"`lbctl drain backend %s/%s` does the same",
+			text, server->name, hf_import_name_backend(&real->address, name));
 	} else {
-		fit->backend_count++;
-		fit_port(fit, server, real);
+		import->backend_count++;
+		fit_port(import, server, real);
 	}
 	if (real->is_sorry && !fault)
-		CHANGE(fit, real->place,
-		       "sorry_server %s: a backup, which keeps its connections when other backends "
-		       "are back",
-		       text);
+		HF_CHANGE(import, real->place,
+			  "sorry_server %s: a backup, which keeps its connections when other "
+			  "backends "
+			  "are back",
+			  text);
 }
 
 /* Whether its weight counts. */
@@ -208,11 +200,10 @@ static bool has_backup(const struct hf_virtual_server *server)
 	return last->is_sorry && !last->is_left_out;
 }
 
-/* These schedulers ignore weights, except for 0. */
-static bool ignores_weights(const char *scheduler)
+/* Whether the server has one of these schedulers, which are separated by blanks. */
+static bool is_scheduled_by(const struct hf_virtual_server *server, const char *names)
 {
-	return scheduler && (strcmp(scheduler, "rr") == 0 || strcmp(scheduler, "lc") == 0 ||
-			     strcmp(scheduler, "dh") == 0);
+	return server->scheduler && hf_import_is_choice(names, server->scheduler);
 }
 
 /* Small weights are multiplied by 100, so that operators can choose values between them. Weights
@@ -226,7 +217,7 @@ static uint32_t scale_weight(uint64_t weight, uint32_t most)
 	return weight ? (uint32_t)weight : 1;
 }
 
-static void fit_weights(struct fit *fit, struct hf_virtual_server *server)
+static void fit_weights(struct hf_import *import, struct hf_virtual_server *server)
 {
 	uint32_t least = UINT32_MAX, most = 0;
 
@@ -235,16 +226,17 @@ static void fit_weights(struct fit *fit, struct hf_virtual_server *server)
 			least = server->reals[i].weight < least ? server->reals[i].weight : least;
 			most = server->reals[i].weight > most ? server->reals[i].weight : most;
 		}
-	if (!most || ignores_weights(server->scheduler))
+	if (!most || is_scheduled_by(server, "rr lc dh")) /* these ignore weights, except for 0 */
 		least = most;
 	for (uint32_t i = 0; i < server->real_count; i++)
 		server->reals[i].weight = least == most || server->reals[i].is_sorry
 						  ? HF_CONFIG_WEIGHT_DEFAULT
 						  : scale_weight(server->reals[i].weight, most);
 	if (least != most && scale_weight(most, most) != most)
-		CHANGE(fit, server->place,
-		       "weights %u to %u: scaled, since 100 is the usual one; shares stay the same",
-		       least, most);
+		HF_CHANGE(import, server->place,
+			  "weights %u to %u: scaled, since 100 is the usual one; shares stay the "
+			  "same",
+			  least, most);
 }
 
 static int order_weights(const void *left, const void *right)
@@ -256,10 +248,9 @@ static int order_weights(const void *left, const void *right)
 
 /* keepalived's quorum is a sum of weights, and Holdfast's min_backends a number of backends: the
  * fewest that can have this sum. So a VIP stays where keepalived would keep it. */
-static void fit_quorum(struct fit *fit, struct hf_virtual_server *server)
+static void fit_quorum(struct hf_import *import, struct hf_virtual_server *server)
 {
-	uint32_t *weights =
-		hf_import_allocate(fit->import, (server->real_count + 1) * sizeof(*weights));
+	uint32_t *weights = hf_import_allocate(import, (server->real_count + 1) * sizeof(*weights));
 	uint32_t count = 0;
 	uint64_t sum = 0;
 
@@ -271,16 +262,16 @@ static void fit_quorum(struct fit *fit, struct hf_virtual_server *server)
 		return;
 	while (server->min_backends < count && sum < server->quorum)
 		sum += weights[server->min_backends++];
-	CHANGE(fit, server->quorum_place,
-	       "quorum %u: min_backends %u; with fewer usable backends%s %s", server->quorum,
-	       server->min_backends,
-	       weights[0] == weights[count - 1] ? "" : ", whatever their weights,",
-	       has_backup(server) ? "the backup serves beside them" : "the VIP is withdrawn");
+	HF_CHANGE(import, server->quorum_place,
+		  "quorum %u: min_backends %u; with fewer usable backends%s %s", server->quorum,
+		  server->min_backends,
+		  weights[0] == weights[count - 1] ? "" : ", whatever their weights,",
+		  has_backup(server) ? "the backup serves beside them" : "the VIP is withdrawn");
 }
 
 /* A pool has one kind of tunnel: the first that a real server takes already, or else IPIP for those
  * that need lbhost. Real servers of DR keep their method in any pool. */
-static void fit_methods(struct fit *fit, struct hf_virtual_server *server)
+static void fit_methods(struct hf_import *import, struct hf_virtual_server *server)
 {
 	struct hf_forwarding_method *pool = &server->method;
 
@@ -297,15 +288,7 @@ static void fit_methods(struct fit *fit, struct hf_virtual_server *server)
 	}
 	for (uint32_t i = 0; i < server->real_count; i++)
 		if (!server->reals[i].is_left_out)
-			fit_method(fit, &server->reals[i].method, pool);
-}
-
-static bool hashes_clients(const struct hf_virtual_server *server)
-{
-	const char *name = server->scheduler;
-
-	return name && (strcmp(name, "sh") == 0 || strcmp(name, "mh") == 0) &&
-	       !server->hashes_ports;
+			fit_method(import, &server->reals[i].method, pool);
 }
 
 static bool has_port(const struct hf_virtual_server *server, uint32_t port)
@@ -316,26 +299,28 @@ static bool has_port(const struct hf_virtual_server *server, uint32_t port)
 	return false;
 }
 
-static uint32_t fit_bits(struct fit *fit, struct hf_place place, uint32_t bits, uint32_t least)
+static uint32_t fit_bits(struct hf_import *import, struct hf_place place, uint32_t bits,
+			 uint32_t least)
 {
 	if (bits >= least)
 		return bits;
-	CHANGE(fit, place, "persistence for networks of /%u: /%u is the largest", bits, least);
+	HF_CHANGE(import, place, "persistence for networks of /%u: /%u is the largest", bits,
+		  least);
 	return least;
 }
 
-static uint32_t fit_mask(struct fit *fit, const struct hf_persistence *p)
+static uint32_t fit_mask(struct hf_import *import, const struct hf_persistence *p)
 {
 	uint32_t bits = p->ipv4_mask == UINT32_MAX ? 32 : (uint32_t)__builtin_clz(~p->ipv4_mask);
 	struct hf_address mask = { { htonl(p->ipv4_mask) }, 4 };
 	char text[HF_ADDRESS_TEXT];
 
 	if (bits == 32 || !(p->ipv4_mask << bits))
-		return fit_bits(fit, p->mask_place, bits, IPV4_BITS_LEAST);
-	LOSE(fit, p->mask_place,
-	     "mask %s is not that of a prefix, so each address is a client of its own; set "
-	     "affinity_ipv4 instead",
-	     hf_address_format(&mask, text));
+		return fit_bits(import, p->mask_place, bits, IPV4_BITS_LEAST);
+	HF_LOSE(import, p->mask_place,
+		"mask %s is not that of a prefix, so each address is a client of its own; set "
+		"affinity_ipv4 instead",
+		hf_address_format(&mask, text));
 	return 32;
 }
 
@@ -344,50 +329,51 @@ static uint32_t fit_mask(struct fit *fit, const struct hf_persistence *p)
  * (persistence), or hashes their addresses (schedulers sh and mh). With affinity, Holdfast hashes
  * them, too. The limits are those of check_affinity() in lib/config/check_pools.c.
  */
-static void fit_affinity(struct fit *fit, struct hf_virtual_server *server)
+static void fit_affinity(struct hf_import *import, struct hf_virtual_server *server)
 {
 	const struct hf_persistence *p = &server->persistence;
 	bool is_persistent = p->place.line || has_port(server, 0);
 
-	server->has_affinity = is_persistent || hashes_clients(server);
+	server->has_affinity =
+		is_persistent || (is_scheduled_by(server, "sh mh") && !server->hashes_ports);
 	server->client_ipv4_bits = 32;
 	server->client_ipv6_bits = 128;
 	if (!is_persistent)
 		return;
-	CHANGE(fit, p->place.line ? p->place : server->place,
-	       "%s: a client's connections stay together without a timeout; when the pool "
-	       "changes, new ones may go to another backend, and open ones stay",
-	       p->place.line ? "persistence" : "no port, which means persistence to IPVS");
-	server->client_ipv4_bits = fit_mask(fit, p);
-	server->client_ipv6_bits = fit_bits(fit, p->mask_place, p->ipv6_bits, IPV6_BITS_LEAST);
+	HF_CHANGE(import, p->place.line ? p->place : server->place,
+		  "%s: a client's connections stay together without a timeout; when the pool "
+		  "changes, new ones may go to another backend, and open ones stay",
+		  p->place.line ? "persistence" : "no port, which means persistence to IPVS");
+	server->client_ipv4_bits = fit_mask(import, p);
+	server->client_ipv6_bits = fit_bits(import, p->mask_place, p->ipv6_bits, IPV6_BITS_LEAST);
 	if (server->protocol == HF_VIRTUAL_TCP && has_port(server, FTP_PORT))
-		LOSE(fit, server->place,
-		     "FTP: IPVS takes data connections to the same server; add services "
-		     "with this pool for port 20 and for 1024-65535");
+		HF_LOSE(import, server->place,
+			"FTP: IPVS takes data connections to the same server; add services "
+			"with this pool for port 20 and for 1024-65535");
 }
 
-static void fit_server(struct fit *fit, struct hf_virtual_server *server)
+static void fit_server(struct hf_import *import, struct hf_virtual_server *server)
 {
 	void *seen = NULL;
-	uint32_t before = fit->backend_count;
+	uint32_t before = import->backend_count;
 
-	fit_scheduler(fit, server);
+	fit_scheduler(import, server);
 	for (uint32_t i = 0; i < server->real_count; i++)
-		fit_real(fit, server, &server->reals[i], &seen);
+		fit_real(import, server, &server->reals[i], &seen);
 	tdestroy(seen, hf_keep_entry);
-	if (before == fit->backend_count) {
-		LOSE(fit, server->place, "no backend is left, so it is not written");
+	if (before == import->backend_count) {
+		HF_LOSE(import, server->place, "no backend is left, so it is not written");
 		server->is_left_out = true;
 		return;
 	}
-	fit_methods(fit, server);
-	fit_quorum(fit, server);
-	fit_weights(fit, server);
-	fit_affinity(fit, server);
-	hf_import_choose_check(fit->import, server);
+	fit_methods(import, server);
+	fit_quorum(import, server);
+	fit_weights(import, server);
+	fit_affinity(import, server);
+	hf_import_choose_check(import, server);
 	if (server->is_one_packet && server->protocol == HF_VIRTUAL_UDP)
-		CHANGE(fit, server->place,
-		       "one-packet scheduling: stateless, so each packet goes by its hash");
+		HF_CHANGE(import, server->place,
+			  "one-packet scheduling: stateless, so each packet goes by its hash");
 }
 
 static bool is_name_taken(const struct hf_import *import, const struct hf_virtual_server *server)
@@ -423,7 +409,6 @@ static void name_pool(const struct hf_import *import, struct hf_virtual_server *
 
 uint32_t hf_import_fit(struct hf_import *import)
 {
-	struct fit fit = { import, 0 };
 	uint32_t services = 0;
 
 	hf_import_fit_services(import);
@@ -432,7 +417,7 @@ uint32_t hf_import_fit(struct hf_import *import)
 
 		name_pool(import, server);
 		if (!server->is_left_out)
-			fit_server(&fit, server);
+			fit_server(import, server);
 		for (uint32_t a = 0; a < server->address_count && !server->is_left_out; a++)
 			services += !server->addresses[a].is_left_out;
 	}

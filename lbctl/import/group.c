@@ -176,10 +176,10 @@ static void add_range(struct hf_import *import, struct hf_virtual_server *server
 		return;
 	}
 	if (server->address_count + range.count > HF_CONFIG_SERVICES_MAX) {
-		hf_import_note(import, s->place, HF_IMPORT_LOST,
-			       "%s: a service has one address, or a prefix of /16 (IPv6: /32) or "
-			       "longer, with 8 lengths at most; write this as such prefixes",
-			       s->words[0]);
+		HF_LOSE(import, s->place,
+			"%s: a service has one address, or a prefix of /16 (IPv6: /32) or "
+			"longer, with 8 lengths at most; write this as such prefixes",
+			s->words[0]);
 		return;
 	}
 	for (uint64_t i = 0; i < range.count; i++) {
@@ -197,17 +197,16 @@ void hf_import_group_use(struct hf_import *import, struct hf_virtual_server *ser
 			 strcmp(hf_import_value(group), server->group) != 0))
 		group = group->next;
 	if (!group) {
-		hf_import_note(import, server->place, HF_IMPORT_LOST,
-			       "there is no virtual_server_group %s, so this is not used",
-			       server->group);
+		HF_LOSE(import, server->place,
+			"there is no virtual_server_group %s, so this is not used", server->group);
 		return;
 	}
 	for (const struct hf_statement *s = group->first; s; s = s->next)
 		if (is_mark(s))
-			hf_import_note(import, s->place, HF_IMPORT_LOST,
-				       "fwmark %s: Holdfast does not support firewall marks; write "
-				       "a service for each address and port that gets the mark",
-				       hf_import_value(s));
+			HF_LOSE(import, s->place,
+				"fwmark %s: Holdfast does not support firewall marks; write "
+				"a service for each address and port that gets the mark",
+				hf_import_value(s));
 		else
 			add_range(import, server, s);
 }

@@ -8,15 +8,14 @@
 #include "lbctl/import/import.h"
 
 /* Milliseconds. keepalived's defaults, and the limits of lib/config/check_health.c. */
-#define DELAY_LOOP		 60000
-#define CONNECT_TIMEOUT		 5000
-#define INTERVAL_LEAST		 100
-#define INTERVAL_MOST		 3600000
-#define FALL_MOST		 100
-#define SLOW			 10000 /* a note says if it takes longer to find a dead backend */
-#define COMMAND_MOST		 64
-#define HOST_MOST		 253
-#define LOSE(import, place, ...) hf_import_note(import, place, HF_IMPORT_LOST, __VA_ARGS__)
+#define DELAY_LOOP	60000
+#define CONNECT_TIMEOUT 5000
+#define INTERVAL_LEAST	100
+#define INTERVAL_MOST	3600000
+#define FALL_MOST	100
+#define SLOW		10000 /* a note says if it takes longer to find a dead backend */
+#define COMMAND_MOST	64
+#define HOST_MOST	253
 
 #define VARIABLE "$HOLDFAST_ADDRESS"
 #define PLAIN	 "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-:=,@%+"
@@ -51,33 +50,34 @@ static bool fit_udp(struct hf_import *import, const struct hf_checker *c)
 	if (c->payload && c->payload[strspn(c->payload, " ")] && c->needs_reply &&
 	    !(c->expected && strpbrk(c->expected, "xX")))
 		return true;
-	LOSE(import, c->place,
-	     "%s: UDP checks need something to send, and an answer; add a check with `send` and "
-	     "`expect`, or of type command",
-	     c->name);
+	HF_LOSE(import, c->place,
+		"%s: UDP checks need something to send, and an answer; add a check with `send` and "
+		"`expect`, or of type command",
+		c->name);
 	return false;
 }
 
 static void fit_http(struct hf_import *import, struct hf_checker *c)
 {
 	if (c->path && (c->path[0] != '/' || strpbrk(c->path, " \t\"") || strlen(c->path) > 1024)) {
-		LOSE(import, c->place, "path %s: begin with /, and write blanks as %%20", c->path);
+		HF_LOSE(import, c->place, "path %s: begin with /, and write blanks as %%20",
+			c->path);
 		c->path = NULL;
 	}
 	if (c->host && (strspn(c->host, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 					"0123456789._-") != strlen(c->host) ||
 			!c->host[0] || strlen(c->host) > HOST_MOST)) {
-		LOSE(import, c->place, "virtualhost %s is not a host's name", c->host);
+		HF_LOSE(import, c->place, "virtualhost %s is not a host's name", c->host);
 		c->host = NULL;
 	}
 	if (c->is_regex_reversed)
 		c->regex = NULL;
 	if (c->regex &&
 	    (c->regex_options || !c->regex[0] || strpbrk(c->regex, "\\^$.|?*+()[]{}"))) {
-		LOSE(import, c->place,
-		     "regex %s: checks don't support regular expressions; set `body` to a plain "
-		     "text",
-		     c->regex);
+		HF_LOSE(import, c->place,
+			"regex %s: checks don't support regular expressions; set `body` to a plain "
+			"text",
+			c->regex);
 		c->regex = NULL;
 	}
 	if (!c->status_least) {
@@ -104,17 +104,17 @@ static bool fit_command(struct hf_import *import, const struct hf_virtual_server
 			const struct hf_checker *c)
 {
 	if (!is_only_command(server, c)) {
-		LOSE(import, c->place,
-		     "misc_path %s: a pool has one command, and these differ; write one that "
-		     "checks $HOLDFAST_ADDRESS",
-		     c->command[0]);
+		HF_LOSE(import, c->place,
+			"misc_path %s: a pool has one command, and these differ; write one that "
+			"checks $HOLDFAST_ADDRESS",
+			c->command[0]);
 		return false;
 	}
 	if (c->command[0][0] == '/' && c->command_count <= COMMAND_MOST)
 		return true;
-	LOSE(import, c->place,
-	     "misc_path %s: a command needs its full path, and 63 arguments at most",
-	     c->command[0]);
+	HF_LOSE(import, c->place,
+		"misc_path %s: a command needs its full path, and 63 arguments at most",
+		c->command[0]);
 	return false;
 }
 
@@ -127,16 +127,17 @@ static bool fit_kind(struct hf_import *import, const struct hf_virtual_server *s
 		fit_http(import, c);
 		return true;
 	case HF_CHECKER_SMTP:
-		LOSE(import, c->place,
-		     "SMTP_CHECK: only the TCP connection is checked; a check of type command can "
-		     "test SMTP");
+		HF_LOSE(import, c->place,
+			"SMTP_CHECK: only the TCP connection is checked; a check of type command "
+			"can "
+			"test SMTP");
 		c->type = HF_CHECKER_TCP;
 		return true;
 	case HF_CHECKER_DNS:
 		if (c->query && c->query[0])
 			return true;
-		LOSE(import, c->place,
-		     "DNS_CHECK of the root: set `query` to a host that the servers know");
+		HF_LOSE(import, c->place,
+			"DNS_CHECK of the root: set `query` to a host that the servers know");
 		return false;
 	case HF_CHECKER_UDP:
 		return fit_udp(import, c);
@@ -147,8 +148,8 @@ static bool fit_kind(struct hf_import *import, const struct hf_virtual_server *s
 	case HF_CHECKER_OTHER:
 		break;
 	}
-	LOSE(import, c->place, "%s: Holdfast has no such check; one of type command can do it",
-	     c->name);
+	HF_LOSE(import, c->place, "%s: Holdfast has no such check; one of type command can do it",
+		c->name);
 	return false;
 }
 
@@ -189,10 +190,10 @@ static void fit_times(struct hf_import *import, const struct hf_virtual_server *
 	t->connect_timeout = MIN(MAX(t->connect_timeout, INTERVAL_LEAST), t->delay_loop);
 	t->retry = retries < FALL_MOST ? retries + 1 : FALL_MOST;
 	if ((uint64_t)t->delay_loop * t->retry > SLOW)
-		hf_import_note(import, c->place, HF_IMPORT_CHANGED,
-			       "%s: `fall` failures, each an interval apart, take %u s to find a "
-			       "dead backend; a shorter interval finds it sooner",
-			       c->name, (uint32_t)((uint64_t)t->delay_loop * t->retry / 1000));
+		HF_CHANGE(import, c->place,
+			  "%s: `fall` failures, each an interval apart, take %u s to find a "
+			  "dead backend; a shorter interval finds it sooner",
+			  c->name, (uint32_t)((uint64_t)t->delay_loop * t->retry / 1000));
 }
 
 static const struct hf_virtual_address *first_address(const struct hf_virtual_server *server)
@@ -215,7 +216,7 @@ static bool fit_check_port(struct hf_import *import, const struct hf_virtual_ser
 	if (!c->port && !service)
 		c->port = real->port ? real->port : port;
 	if (!c->port && !service && c->type != HF_CHECKER_MISC) {
-		LOSE(import, c->place, "%s: no port to check; add a check with `port`", c->name);
+		HF_LOSE(import, c->place, "%s: no port to check; add a check with `port`", c->name);
 		return false;
 	}
 	if (c->port == service)
@@ -234,10 +235,10 @@ static void compare_address(struct hf_import *import, const struct hf_virtual_se
 	    hf_address_equal(&address, &real->address) ||
 	    (!c->port && hf_address_equal(&address, &first_address(server)->vips.address)))
 		return;
-	LOSE(import, c->place, "connect_ip %s: checks connect to %s", c->address,
-	     c->port				      ? "the backend's own address"
-	     : real->method.kind == HF_FORWARD_DIRECT ? "the VIP, at the backend's MAC address"
-						      : "the VIP, through the backend's tunnel");
+	HF_LOSE(import, c->place, "connect_ip %s: checks connect to %s", c->address,
+		c->port					 ? "the backend's own address"
+		: real->method.kind == HF_FORWARD_DIRECT ? "the VIP, at the backend's MAC address"
+							 : "the VIP, through the backend's tunnel");
 }
 
 static bool fit_checker(struct hf_import *import, const struct hf_virtual_server *server,
@@ -264,15 +265,16 @@ static void compare_checkers(struct hf_import *import, const struct hf_virtual_s
 		for (const struct hf_checker *c = real->checkers; c && !real->is_left_out;
 		     c = c->next)
 			if (!c->is_tried && !is_same_checker(c, first))
-				LOSE(import, c->place,
-				     "%s: a pool has one check, and this one has that of line %u; "
-				     "one of type command can do more",
-				     c->name, first->place.line);
+				HF_LOSE(import, c->place,
+					"%s: a pool has one check, and this one has that of line "
+					"%u; "
+					"one of type command can do more",
+					c->name, first->place.line);
 		if (!real->checkers && !real->is_left_out && !real->is_sorry)
-			hf_import_note(import, real->place, HF_IMPORT_CHANGED,
-				       "a real server without a check gets that of its pool, in "
-				       "line %u",
-				       first->place.line);
+			HF_CHANGE(import, real->place,
+				  "a real server without a check gets that of its pool, in "
+				  "line %u",
+				  first->place.line);
 	}
 }
 
@@ -372,11 +374,10 @@ static void choose_on_down(struct hf_import *import, struct hf_virtual_server *s
 	}
 	server->resets = ends && !keeps;
 	if (ends && keeps)
-		hf_import_note(
-			import, ends->place, HF_IMPORT_CHANGED,
-			"a real server without inhibit_on_failure keeps its connections when it "
-			"fails, like that of line %u; `on_down: reset` ends those of all",
-			keeps->place.line);
+		HF_CHANGE(import, ends->place,
+			  "a real server without inhibit_on_failure keeps its connections when it "
+			  "fails, like that of line %u; `on_down: reset` ends those of all",
+			  keeps->place.line);
 }
 
 void hf_import_choose_check(struct hf_import *import, struct hf_virtual_server *server)

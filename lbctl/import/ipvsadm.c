@@ -192,20 +192,13 @@ static void take_ipvs_option(struct line *l, char letter, const char *value)
 	}
 }
 
-static const struct option_name *find_letter(char letter)
+/* Finds an option by its letter or, if that is 0, by its name. */
+static const struct option_name *find_ipvs_option(char letter, const char *name, size_t length)
 {
-	for (size_t i = 0; i < OPTIONS; i++)
-		if (option_names[i].letter == letter && !strchr(WITHOUT_SHORT, letter))
-			return &option_names[i];
-	return NULL;
-}
-
-static const struct option_name *find_long(const char *word, size_t length)
-{
-	for (size_t i = 0; i < OPTIONS; i++)
-		if (strlen(option_names[i].name) == length &&
-		    memcmp(option_names[i].name, word, length) == 0)
-			return &option_names[i];
+	for (const struct option_name *o = option_names; o < option_names + OPTIONS; o++)
+		if (letter ? o->letter == letter && !strchr(WITHOUT_SHORT, letter)
+			   : strlen(o->name) == length && memcmp(o->name, name, length) == 0)
+			return o;
 	return NULL;
 }
 
@@ -222,8 +215,8 @@ static uint32_t take_found(struct line *l, const struct option_name *o, const ch
 		return 0;
 	}
 	if (o->lost)
-		hf_import_note(l->import, l->place, HF_IMPORT_LOST, "%s%s%s: %s", o->name,
-			       *value ? " " : "", value, o->lost);
+		HF_LOSE(l->import, l->place, "%s%s%s: %s", o->name, *value ? " " : "", value,
+			o->lost);
 	take_ipvs_option(l, o->letter, value);
 	return takes_next;
 }
@@ -237,12 +230,12 @@ static uint32_t take_word_of_line(struct line *l, const char *word, const char *
 	if (strncmp(word, "--", 2) == 0) {
 		size_t length = strcspn(word + 2, "=");
 
-		o = find_long(word + 2, length);
+		o = find_ipvs_option(0, word + 2, length);
 		if (o)
 			return take_found(l, o, word[2 + length] ? word + 3 + length : NULL, next);
 	}
 	for (const char *c = word + 1; word[0] == '-' && word[1] != '-' && *c; c++) {
-		o = find_letter(*c);
+		o = find_ipvs_option(*c, "", 0);
 		if (!o)
 			break;
 		if (o->kind != ALONE || !c[1])
@@ -367,8 +360,8 @@ void hf_import_ipvsadm(struct hf_import *import, const char *name, const char *t
 		text += length + (text[length] == '\n');
 	}
 	if (!import->server_count && !import->count_of[HF_IMPORT_REFUSED])
-		hf_import_note(import, (struct hf_place){ name, 0 }, HF_IMPORT_LOST,
-			       "no virtual servers: no line adds one (-A) that stays; run `ipvsadm "
-			       "-Sn` as root on the "
-			       "active director");
+		HF_LOSE(import, ((struct hf_place){ name, 0 }),
+			"no virtual servers: no line adds one (-A) that stays; run `ipvsadm "
+			"-Sn` as root on the "
+			"active director");
 }

@@ -19,6 +19,9 @@
 #define ALPHA                                                                                      \
 	"a backend that is added serves after its first passed check, as with alpha; when a node " \
 	"starts, backends serve until checks fail"
+#define CHECKERS                                                                           \
+	"HTTP_GET SSL_GET TCP_CHECK SMTP_CHECK DNS_CHECK MISC_CHECK UDP_CHECK PING_CHECK " \
+	"BFD_CHECK FILE_CHECK"
 #define BY_LEASE "Holdfast announces a VIP exactly while it can serve it (docs/bgp.md)"
 
 static const char *read_tunnel(const struct hf_statement *s, struct hf_forwarding_method *method)
@@ -76,12 +79,9 @@ static void take_method(struct hf_import *import, void *target, const struct hf_
 
 static void take_protocol(struct hf_import *import, void *target, const struct hf_statement *s)
 {
-	static const char *const names[] = { "", "TCP", "UDP", "SCTP" };
-	struct hf_virtual_server *server = target;
-
-	for (uint32_t i = 1; i < sizeof(names) / sizeof(names[0]); i++)
-		if (strcasecmp(names[i], hf_import_value(s)) == 0) {
-			server->protocol = i;
+	for (uint32_t i = HF_VIRTUAL_TCP; i <= HF_VIRTUAL_SCTP; i++)
+		if (strcasecmp(hf_import_name_protocol(i), hf_import_value(s)) == 0) {
+			((struct hf_virtual_server *)target)->protocol = i;
 			return;
 		}
 	hf_import_skip_value(import, s, "TCP, UDP or SCTP");
@@ -170,35 +170,19 @@ static void take_inhibit(struct hf_import *import, void *real, const struct hf_s
 									: HF_INHIBIT_KEEPS;
 }
 
-static const struct hf_keyword real_rows[] = {
-	{ .name = "retry", .kind = HF_TAKES_NUMBER, .at = REAL(times.retry), .least = 1 },
-	{ .name = "virtualhost", .kind = HF_TAKES_TEXT, .at = REAL(host) },
-	{ .name = "snmp_name", .kind = HF_TAKES_TEXT },
-	{ .name = "smtp_alert", .kind = HF_TAKES_BOOLEAN, .lost = NO_MAIL },
-	{ .name = "weight", .kind = HF_TAKES_NUMBER, .at = REAL(weight), .most = WEIGHT_MOST },
-	{ .name = "lvs_method", .kind = HF_TAKES_ANY, .at = REAL(method), .take = take_method },
-	{ .name = "uthreshold", .kind = HF_TAKES_NUMBER, .lost = HF_NO_THRESHOLD },
-	{ .name = "lthreshold", .kind = HF_TAKES_NUMBER, .lost = HF_NO_THRESHOLD },
-	{ .name = "inhibit_on_failure", .kind = HF_TAKES_BOOLEAN, .take = take_inhibit },
-	{ .name = "notify_up", .kind = HF_TAKES_TEXT, .lost = NO_SCRIPTS },
-	{ .name = "notify_down", .kind = HF_TAKES_TEXT, .lost = NO_SCRIPTS },
-	{ .name = "alpha", .kind = HF_TAKES_BOOLEAN, .changed = ALPHA },
-	{ .name = "HTTP_GET", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
-	{ .name = "SSL_GET", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
-	{ .name = "TCP_CHECK", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
-	{ .name = "SMTP_CHECK", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
-	{ .name = "DNS_CHECK", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
-	{ .name = "MISC_CHECK", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
-	{ .name = "UDP_CHECK", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
-	{ .name = "PING_CHECK", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
-	{ .name = "BFD_CHECK", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
-	{ .name = "FILE_CHECK", .kind = HF_TAKES_BLOCK, .take = hf_import_checker },
-};
-
-static const struct hf_keywords real_keywords = {
-	HF_ROWS(real_rows),
-	&hf_import_time_keywords,
-	offsetof(struct hf_real_server, times),
+static const struct hf_keyword real_keywords[] = {
+	{ HF_KEYWORD("retry", NUMBER), REAL(times.retry), .least = 1 },
+	{ HF_KEYWORD("virtualhost", TEXT), REAL(host) },
+	{ HF_KEYWORD("snmp_name", TEXT) },
+	{ HF_KEYWORD("smtp_alert", BOOLEAN), .lost = NO_MAIL },
+	{ HF_KEYWORD("weight", NUMBER), REAL(weight), .most = WEIGHT_MOST },
+	{ HF_KEYWORD("lvs_method", ANY), REAL(method), .take = take_method },
+	{ HF_KEYWORD("uthreshold lthreshold", NUMBER), .lost = HF_NO_THRESHOLD },
+	{ HF_KEYWORD("inhibit_on_failure", BOOLEAN), .take = take_inhibit },
+	{ HF_KEYWORD("notify_up notify_down", TEXT), .lost = NO_SCRIPTS },
+	{ HF_KEYWORD("alpha", BOOLEAN), .changed = ALPHA },
+	{ HF_KEYWORD(CHECKERS, BLOCK), .take = hf_import_checker },
+	{ .also = hf_import_time_keywords, HF_FIELD(hf_real_server, times) },
 };
 
 static void take_real_server(struct hf_import *import, void *target, const struct hf_statement *s)
@@ -206,67 +190,44 @@ static void take_real_server(struct hf_import *import, void *target, const struc
 	struct hf_real_server *real = hf_import_real(target, s->place);
 
 	if (read_endpoint(import, s, &real->address, &real->port))
-		hf_import_walk(import, &real_keywords, real, s);
+		hf_import_walk(import, real_keywords, real, s);
 }
 
-static const struct hf_keyword virtual_rows[] = {
-	{ .name = "retry", .kind = HF_TAKES_NUMBER, .at = VIRTUAL(times.retry), .least = 1 },
-	{ .name = "virtualhost", .kind = HF_TAKES_TEXT, .at = VIRTUAL(host) },
-	{ .name = "snmp_name", .kind = HF_TAKES_TEXT },
-	{ .name = "smtp_alert", .kind = HF_TAKES_BOOLEAN, .lost = NO_MAIL },
-	{ .name = "ip_family", .kind = HF_TAKES_CHOICE, .choices = "inet inet6" },
-	{ .name = "lb_algo",
-	  .kind = HF_TAKES_CHOICE,
-	  .at = VIRTUAL(scheduler),
-	  .choices = SCHEDULERS },
-	{ .name = "lvs_sched",
-	  .kind = HF_TAKES_CHOICE,
-	  .at = VIRTUAL(scheduler),
-	  .choices = SCHEDULERS },
-	{ .name = "hashed", .kind = HF_TAKES_NOTHING },
-	{ .name = "ops", .kind = HF_TAKES_NOTHING, .at = VIRTUAL(is_one_packet) },
-	{ .name = "flag-1", .kind = HF_TAKES_NOTHING },
-	{ .name = "flag-2", .kind = HF_TAKES_NOTHING, .at = VIRTUAL(hashes_ports) },
-	{ .name = "flag-3", .kind = HF_TAKES_NOTHING },
-	{ .name = "sh-port", .kind = HF_TAKES_NOTHING, .take = take_port_flag },
-	{ .name = "sh-fallback", .kind = HF_TAKES_NOTHING },
-	{ .name = "mh-port", .kind = HF_TAKES_NOTHING, .take = take_port_flag },
-	{ .name = "mh-fallback", .kind = HF_TAKES_NOTHING },
-	{ .name = "lb_kind", .kind = HF_TAKES_ANY, .at = VIRTUAL(method), .take = take_method },
-	{ .name = "lvs_method", .kind = HF_TAKES_ANY, .at = VIRTUAL(method), .take = take_method },
-	{ .name = "persistence_engine", .kind = HF_TAKES_TEXT, .lost = HF_NO_ENGINE },
-	{ .name = "persistence_timeout", .kind = HF_TAKES_ANY, .take = take_persistence },
-	{ .name = "persistence_granularity", .kind = HF_TAKES_ANY, .take = take_granularity },
-	{ .name = "protocol", .kind = HF_TAKES_ANY, .take = take_protocol },
-	{ .name = "ha_suspend", .kind = HF_TAKES_NOTHING, .changed = BY_LEASE },
-	{ .name = "inhibit_on_failure", .kind = HF_TAKES_NOTHING, .at = VIRTUAL(inhibits) },
-	{ .name = "alpha", .kind = HF_TAKES_NOTHING, .changed = ALPHA },
-	{ .name = "omega", .kind = HF_TAKES_NOTHING, .changed = BY_LEASE },
-	{ .name = "quorum_up", .kind = HF_TAKES_TEXT, .lost = NO_SCRIPTS },
-	{ .name = "quorum_down", .kind = HF_TAKES_TEXT, .lost = NO_SCRIPTS },
-	{ .name = "quorum",
-	  .kind = HF_TAKES_NUMBER,
-	  .at = VIRTUAL(quorum),
-	  .least = 1,
-	  .take = take_quorum },
-	{ .name = "hysteresis",
-	  .kind = HF_TAKES_NUMBER,
+static const struct hf_keyword virtual_keywords[] = {
+	{ HF_KEYWORD("retry", NUMBER), VIRTUAL(times.retry), .least = 1 },
+	{ HF_KEYWORD("virtualhost", TEXT), VIRTUAL(host) },
+	{ HF_KEYWORD("snmp_name", TEXT) },
+	{ HF_KEYWORD("smtp_alert", BOOLEAN), .lost = NO_MAIL },
+	{ HF_KEYWORD("ip_family", CHOICE), .choices = "inet inet6" },
+	{ HF_KEYWORD("lb_algo lvs_sched", CHOICE), VIRTUAL(scheduler), .choices = SCHEDULERS },
+	{ HF_KEYWORD("hashed", NOTHING) },
+	{ HF_KEYWORD("ops", NOTHING), VIRTUAL(is_one_packet) },
+	{ HF_KEYWORD("flag-1", NOTHING) },
+	{ HF_KEYWORD("flag-2", NOTHING), VIRTUAL(hashes_ports) },
+	{ HF_KEYWORD("flag-3", NOTHING) },
+	{ HF_KEYWORD("sh-port", NOTHING), .take = take_port_flag },
+	{ HF_KEYWORD("sh-fallback", NOTHING) },
+	{ HF_KEYWORD("mh-port", NOTHING), .take = take_port_flag },
+	{ HF_KEYWORD("mh-fallback", NOTHING) },
+	{ HF_KEYWORD("lb_kind lvs_method", ANY), VIRTUAL(method), .take = take_method },
+	{ HF_KEYWORD("persistence_engine", TEXT), .lost = HF_NO_ENGINE },
+	{ HF_KEYWORD("persistence_timeout", ANY), .take = take_persistence },
+	{ HF_KEYWORD("persistence_granularity", ANY), .take = take_granularity },
+	{ HF_KEYWORD("protocol", ANY), .take = take_protocol },
+	{ HF_KEYWORD("ha_suspend", NOTHING), .changed = BY_LEASE },
+	{ HF_KEYWORD("inhibit_on_failure", NOTHING), VIRTUAL(inhibits) },
+	{ HF_KEYWORD("alpha", NOTHING), .changed = ALPHA },
+	{ HF_KEYWORD("omega", NOTHING), .changed = BY_LEASE },
+	{ HF_KEYWORD("quorum_up quorum_down", TEXT), .lost = NO_SCRIPTS },
+	{ HF_KEYWORD("quorum", NUMBER), VIRTUAL(quorum), .least = 1, .take = take_quorum },
+	{ HF_KEYWORD("hysteresis", NUMBER),
 	  .lost = "min_backends has none; `rise` of the check and bgp.hold_down damp changes" },
-	{ .name = "weight",
-	  .kind = HF_TAKES_NUMBER,
-	  .at = VIRTUAL(weight),
-	  .least = 1,
-	  .most = WEIGHT_MOST },
-	{ .name = "sorry_server", .kind = HF_TAKES_ANY, .take = take_sorry_server },
-	{ .name = "sorry_server_inhibit", .kind = HF_TAKES_NOTHING },
-	{ .name = "sorry_server_lvs_method", .kind = HF_TAKES_ANY, .take = take_sorry_method },
-	{ .name = "real_server", .kind = HF_TAKES_BLOCK, .take = take_real_server },
-};
-
-static const struct hf_keywords virtual_keywords = {
-	HF_ROWS(virtual_rows),
-	&hf_import_time_keywords,
-	offsetof(struct hf_virtual_server, times),
+	{ HF_KEYWORD("weight", NUMBER), VIRTUAL(weight), .least = 1, .most = WEIGHT_MOST },
+	{ HF_KEYWORD("sorry_server", ANY), .take = take_sorry_server },
+	{ HF_KEYWORD("sorry_server_inhibit", NOTHING) },
+	{ HF_KEYWORD("sorry_server_lvs_method", ANY), .take = take_sorry_method },
+	{ HF_KEYWORD("real_server", BLOCK), .take = take_real_server },
+	{ .also = hf_import_time_keywords, HF_FIELD(hf_virtual_server, times) },
 };
 
 /* Parses what follows virtual_server: ADDRESS [PORT], "fwmark" NUMBER or "group" NAME. */
@@ -308,7 +269,7 @@ static void take_virtual_server(struct hf_import *import, const struct hf_statem
 	struct hf_virtual_server *server = hf_import_server(import, s->place);
 
 	name_virtual_server(import, server, s);
-	hf_import_walk(import, &virtual_keywords, server, s);
+	hf_import_walk(import, virtual_keywords, server, s);
 	if (server->sorry.is_sorry)
 		*hf_import_real(server, s->place) = server->sorry;
 	complete_reals(server);
@@ -324,9 +285,9 @@ static uint32_t fit_timeout(struct hf_import *import, const struct hf_statement 
 	uint32_t fit = MIN(MAX(seconds, TIMEOUT_LEAST), TIMEOUT_MOST);
 
 	if (fit != seconds)
-		hf_import_note(import, s->place, HF_IMPORT_CHANGED,
-			       "lvs_timeouts %s %u: %u seconds, since Holdfast takes %u to %u",
-			       name, seconds, fit, TIMEOUT_LEAST, TIMEOUT_MOST);
+		HF_CHANGE(import, s->place,
+			  "lvs_timeouts %s %u: %u seconds, since Holdfast takes %u to %u", name,
+			  seconds, fit, TIMEOUT_LEAST, TIMEOUT_MOST);
 	return fit;
 }
 
@@ -386,10 +347,10 @@ static void take_root(struct hf_import *import, const struct hf_statement *s)
 	else if (!is_known_root(word))
 		hf_import_unknown(import, s);
 	else if (strcmp(word, "vrrp_instance") == 0)
-		hf_import_note(import, s->place, HF_IMPORT_CHANGED,
-			       "vrrp_instance %s: nodes announce the VIPs by ARP or BGP instead "
-			       "(docs/steady.md)",
-			       hf_import_value(s));
+		HF_CHANGE(import, s->place,
+			  "vrrp_instance %s: nodes announce the VIPs by ARP or BGP instead "
+			  "(docs/steady.md)",
+			  hf_import_value(s));
 }
 
 /* Finds a statement by its keyword, at any depth. */
@@ -412,8 +373,7 @@ static void explain_no_servers(struct hf_import *import, const char *name,
 	const char *why = "name the file that has them, or that includes them";
 
 	if (inner) {
-		hf_import_note(
-			import, inner->place, HF_IMPORT_LOST,
+		HF_LOSE(import, inner->place,
 			"no virtual servers: this one is inside %s of line %u; is a '}' missing?",
 			inner->parent->words[0], inner->parent->place.line);
 		return;
@@ -424,8 +384,7 @@ static void explain_no_servers(struct hf_import *import, const char *name,
 		why = "keepalived only moves addresses here (VRRP); if a proxy such as HAProxy has "
 		      "the "
 		      "services, write them by hand, or use `lbctl init --vip`";
-	hf_import_note(import, (struct hf_place){ name, 0 }, HF_IMPORT_LOST,
-		       "no virtual servers: %s", why);
+	HF_LOSE(import, ((struct hf_place){ name, 0 }), "no virtual servers: %s", why);
 }
 
 void hf_import_keepalived(struct hf_import *import, const char *name, const char *text,

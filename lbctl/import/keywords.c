@@ -169,19 +169,18 @@ void hf_import_unknown(struct hf_import *import, const struct hf_statement *s)
 }
 
 /* Finds a keyword by its name. Moves *target to the part that has its field. */
-static const struct hf_keyword *find_keyword(const struct hf_keywords *keywords, const char *name,
+static const struct hf_keyword *find_keyword(const struct hf_keyword *k, const char *name,
 					     void **target)
 {
-	for (; keywords; keywords = keywords->also) {
-		for (size_t i = 0; i < keywords->count; i++)
-			if (strcmp(keywords->rows[i].name, name) == 0)
-				return &keywords->rows[i];
-		*target = (char *)*target + keywords->also_at;
-	}
-	return NULL;
+	while (k->name && (strchr(name, ' ') || !hf_import_is_choice(k->name, name)))
+		k++;
+	if (k->name)
+		return k;
+	*target = (char *)*target + (k->at ? k->at - 1 : 0);
+	return k->also ? find_keyword(k->also, name, target) : NULL;
 }
 
-void hf_import_walk(struct hf_import *import, const struct hf_keywords *keywords, void *target,
+void hf_import_walk(struct hf_import *import, const struct hf_keyword *keywords, void *target,
 		    const struct hf_statement *block)
 {
 	for (const struct hf_statement *s = block->first; s; s = s->next) {
@@ -195,17 +194,10 @@ void hf_import_walk(struct hf_import *import, const struct hf_keywords *keywords
 	}
 }
 
-static const struct hf_keyword time_rows[] = {
-	{ .name = "delay_loop",
-	  .kind = HF_TAKES_TIME,
-	  .at = HF_FIELD(hf_check_times, delay_loop),
+const struct hf_keyword hf_import_time_keywords[] = {
+	{ HF_KEYWORD("delay_loop", TIME), HF_FIELD(hf_check_times, delay_loop), .least = 1 },
+	{ HF_KEYWORD("connect_timeout", TIME), HF_FIELD(hf_check_times, connect_timeout),
 	  .least = 1 },
-	{ .name = "connect_timeout",
-	  .kind = HF_TAKES_TIME,
-	  .at = HF_FIELD(hf_check_times, connect_timeout),
-	  .least = 1 },
-	{ .name = "delay_before_retry", .kind = HF_TAKES_TIME },
-	{ .name = "warmup", .kind = HF_TAKES_TIME },
+	{ HF_KEYWORD("delay_before_retry warmup", TIME) },
+	{ 0 },
 };
-
-const struct hf_keywords hf_import_time_keywords = { HF_ROWS(time_rows), NULL, 0 };

@@ -19,25 +19,21 @@ enum hf_keyword_kind {
 	HF_TAKES_BLOCK,	  /* take() parses the block */
 };
 
-#define HF_FIELD(type, member) (offsetof(struct type, member) + 1) /* 0: no field */
+/* These begin a row. */
+#define HF_KEYWORD(word, takes) .name = word, .kind = HF_TAKES_##takes
+#define HF_FIELD(type, member)	.at = offsetof(struct type, member) + 1
 
+/* The last row of a table has no name. Its `also` may have further keywords, which the block shares
+ * with others. They set fields of the target, or of the part at that row's `at`. */
 struct hf_keyword {
-	const char *name;
+	const char *name; /* or several, separated by blanks */
 	enum hf_keyword_kind kind;
-	size_t at;	      /* HF_FIELD() in the target */
+	size_t at;	      /* HF_FIELD() in the target; 0: no field */
 	uint32_t least, most; /* most 0: no limit */
 	const char *choices;
 	const char *lost, *changed; /* a note to add; NULL: none */
 	void (*take)(struct hf_import *import, void *target, const struct hf_statement *s);
-};
-
-/* The keywords of a block. `also` has further ones, which it shares with other blocks: they set
- * fields of a part of the target, which begins at `also_at`. */
-struct hf_keywords {
-	const struct hf_keyword *rows;
-	size_t count;
-	const struct hf_keywords *also;
-	size_t also_at;
+	const struct hf_keyword *also;
 };
 
 #define HF_TIMEOUT_MOST 2678400 /* seconds, of IPVS */
@@ -48,14 +44,12 @@ struct hf_keywords {
 	"know all calls"
 #define HF_NO_THRESHOLD "Holdfast does not limit connections to backends; limit them on the server"
 
-#define HF_ROWS(table) (table), sizeof(table) / sizeof((table)[0])
-
 /* delay_loop and other times that virtual servers, real servers and checkers can have. The target
  * is a struct hf_check_times. */
-extern const struct hf_keywords hf_import_time_keywords;
+extern const struct hf_keyword hf_import_time_keywords[];
 
 /* Reads a block into the target. Unknown keywords go to hf_import_unknown(). */
-void hf_import_walk(struct hf_import *import, const struct hf_keywords *keywords, void *target,
+void hf_import_walk(struct hf_import *import, const struct hf_keyword *keywords, void *target,
 		    const struct hf_statement *block);
 
 /* Adds a note that refuses the statement, and says what was expected. */

@@ -349,10 +349,10 @@ static bool take_include(struct lexer *l, const char *line)
 	file = l->includes < INCLUDES_MOST ? hf_import_find_files(l->import, words[1], place.file)
 					   : NULL;
 	if (!file)
-		hf_import_note(l->import, place, HF_IMPORT_LOST,
-			       "include %s: there is no such file, it includes itself, or its "
-			       "braces stand for over 1,000 names",
-			       words[1]);
+		HF_LOSE(l->import, place,
+			"include %s: there is no such file, it includes itself, or its "
+			"braces stand for over 1,000 names",
+			words[1]);
 	l->includes++;
 	for (; file && !l->is_over; file = file->next) {
 		if (++l->files > FILES_MOST) {
@@ -395,9 +395,9 @@ static void replace_odd_blanks(struct lexer *l, char *line)
 		while ((at = strstr(at, odd[i]))) {
 			memset(at, ' ', strlen(odd[i]));
 			if (!l->has_odd_blanks)
-				hf_import_note(l->import, l->place, HF_IMPORT_CHANGED,
-					       "no-break spaces, here and maybe below: taken for "
-					       "blanks, and by keepalived for letters");
+				HF_CHANGE(l->import, l->place,
+					  "no-break spaces, here and maybe below: taken for "
+					  "blanks, and by keepalived for letters");
 			l->has_odd_blanks = true;
 		}
 	}
@@ -455,13 +455,12 @@ const struct hf_statement *hf_import_read(struct hf_import *import, const char *
 		define(&l, "_INSTANCE", strlen("_INSTANCE"), id, strlen(id));
 	take_file(&l, name, text);
 	if (l.block != root && !l.is_over)
-		hf_import_note(import, l.block->place, HF_IMPORT_CHANGED,
-			       "the block of %s has no '}', and ends with the file",
-			       l.block->words[0]);
+		HF_CHANGE(import, l.block->place,
+			  "the block of %s has no '}', and ends with the file", l.block->words[0]);
 	if (l.condition.line && !id)
-		hf_import_note(import, l.condition, HF_IMPORT_CHANGED,
-			       "lines for an ID (@ID) are left out; name it as `keepalived -i` "
-			       "does: lbctl import keepalived %s ID",
-			       name);
+		HF_CHANGE(import, l.condition,
+			  "lines for an ID (@ID) are left out; name it as `keepalived -i` "
+			  "does: lbctl import keepalived %s ID",
+			  name);
 	return root;
 }

@@ -39,6 +39,7 @@ struct hf_import {
 	uint32_t count_of[HF_IMPORT_REFUSED + 1]; /* notes, by verdict */
 	struct hf_virtual_server *servers;	  /* model.h */
 	uint32_t server_count;
+	uint32_t backend_count; /* that are written (fit.c) */
 	struct hf_lvs_timeouts timeouts;
 	uint32_t vip_lengths[8]; /* lengths of the VIPs' prefixes (group.c); 0: unused */
 	void **memory;
@@ -57,6 +58,9 @@ char *hf_import_copy(struct hf_import *import, const char *text, size_t length);
 
 void hf_import_note(struct hf_import *import, struct hf_place place, enum hf_import_verdict verdict,
 		    const char *format, ...) __attribute__((format(printf, 4, 5)));
+
+#define HF_LOSE(import, place, ...)   hf_import_note(import, place, HF_IMPORT_LOST, __VA_ARGS__)
+#define HF_CHANGE(import, place, ...) hf_import_note(import, place, HF_IMPORT_CHANGED, __VA_ARGS__)
 
 /* Sorts notes by line, and removes duplicates. */
 void hf_import_sort(struct hf_import *import);

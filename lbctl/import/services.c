@@ -21,8 +21,7 @@ struct services {
 	void *tree; /* of tsearch(3): the list, sorted by compare_services() */
 };
 
-#define LOSE(import, place, ...) hf_import_note(import, place, HF_IMPORT_LOST, __VA_ARGS__)
-#define SERVICE_TEXT		 (HF_ADDRESS_TEXT + HF_PORTS_TEXT + 6)
+#define SERVICE_TEXT (HF_ADDRESS_TEXT + HF_PORTS_TEXT + 6)
 
 static const char *name_service(const struct hf_virtual_address *a, char text[SERVICE_TEXT])
 {
@@ -36,15 +35,16 @@ static const char *name_service(const struct hf_virtual_address *a, char text[SE
 static bool has_protocol(struct hf_import *import, struct hf_virtual_server *server)
 {
 	if (server->is_marked) {
-		LOSE(import, server->place,
-		     "fwmark: Holdfast does not support firewall marks; write a service for each "
-		     "address and port that gets the mark");
+		HF_LOSE(import, server->place,
+			"fwmark: Holdfast does not support firewall marks; write a service for "
+			"each "
+			"address and port that gets the mark");
 		return false;
 	}
 	if (server->protocol == HF_VIRTUAL_NONE) {
-		hf_import_note(import, server->place, HF_IMPORT_CHANGED,
-			       "no protocol, which means UDP to keepalived; write `protocol TCP` "
-			       "if it is not");
+		HF_CHANGE(import, server->place,
+			  "no protocol, which means UDP to keepalived; write `protocol TCP` "
+			  "if it is not");
 		server->protocol = HF_VIRTUAL_UDP;
 	}
 	return true;
@@ -89,10 +89,10 @@ static void compare_ports(struct hf_import *import, const struct service *narrow
 	if (narrow->server != wide->server && narrow->server->protocol == wide->server->protocol &&
 	    narrow->server->protocol != HF_VIRTUAL_SCTP && !n->port && w->port &&
 	    n->vips.length > w->vips.length && hf_prefix_contains(&w->vips, &n->vips.address))
-		LOSE(import, n->place,
-		     "%s: port %u leads here, too, and not to the service in line %u; add a "
-		     "service for this port",
-		     name_service(n, text), w->port, w->place.line);
+		HF_LOSE(import, n->place,
+			"%s: port %u leads here, too, and not to the service in line %u; add a "
+			"service for this port",
+			name_service(n, text), w->port, w->place.line);
 }
 
 static void lose_twin(struct hf_import *import, const struct service *now,
@@ -102,13 +102,13 @@ static void lose_twin(struct hf_import *import, const struct service *now,
 	char text[SERVICE_TEXT];
 
 	if (now->server->protocol != HF_VIRTUAL_SCTP)
-		LOSE(import, a->place, "%s: line %u has the same service; keep one of them",
-		     name_service(a, text), twin->address->place.line);
+		HF_LOSE(import, a->place, "%s: line %u has the same service; keep one of them",
+			name_service(a, text), twin->address->place.line);
 	else if (now->server != twin->server)
-		LOSE(import, a->place,
-		     "%s: the service in line %u has this address, and services of SCTP have no "
-		     "ports; use another address",
-		     name_service(a, text), twin->address->place.line);
+		HF_LOSE(import, a->place,
+			"%s: the service in line %u has this address, and services of SCTP have no "
+			"ports; use another address",
+			name_service(a, text), twin->address->place.line);
 }
 
 /* Whether the address can be a service. Services may overlap, because the most specific one counts,
@@ -121,16 +121,16 @@ static bool fit_address(struct services *s, const struct service *now)
 
 	name_service(a, text);
 	if (!hf_address_is_routable(&a->vips.address))
-		LOSE(s->import, a->place, "%s can't be a VIP: it is not a single host's address",
-		     text);
+		HF_LOSE(s->import, a->place, "%s can't be a VIP: it is not a single host's address",
+			text);
 	else if (now->server->protocol == HF_VIRTUAL_UDP && is_tunnel_port(s->import, a->port))
-		LOSE(s->import, a->place, "%s: UDP port %u is that of GUE tunnels; use another",
-		     text, a->port);
+		HF_LOSE(s->import, a->place, "%s: UDP port %u is that of GUE tunnels; use another",
+			text, a->port);
 	else if (twin)
 		lose_twin(s->import, now, *twin);
 	else if (s->count == HF_CONFIG_SERVICES_MAX)
-		LOSE(s->import, a->place, "%s: Holdfast has at most %d services", text,
-		     HF_CONFIG_SERVICES_MAX);
+		HF_LOSE(s->import, a->place, "%s: Holdfast has at most %d services", text,
+			HF_CONFIG_SERVICES_MAX);
 	else
 		return true;
 	return false;
@@ -139,10 +139,10 @@ static bool fit_address(struct services *s, const struct service *now)
 static void add_service(struct services *s, const struct service *now)
 {
 	if (now->server->protocol == HF_VIRTUAL_SCTP && now->address->port)
-		hf_import_note(s->import, now->address->place, HF_IMPORT_CHANGED,
-			       "SCTP port %u: services of SCTP have no ports, so all those of the "
-			       "address lead here",
-			       now->address->port);
+		HF_CHANGE(s->import, now->address->place,
+			  "SCTP port %u: services of SCTP have no ports, so all those of the "
+			  "address lead here",
+			  now->address->port);
 	for (uint32_t i = 0; i < s->count; i++) {
 		compare_ports(s->import, now, &s->list[i]);
 		compare_ports(s->import, &s->list[i], now);

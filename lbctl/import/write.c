@@ -159,15 +159,6 @@ static void write_backend(const struct hf_real_server *real, enum hf_forwarding 
 	fprintf(out, "}%s\n", real->is_drained ? " # it had weight 0" : "");
 }
 
-static void write_affinity(const struct hf_virtual_server *server, FILE *out)
-{
-	fprintf(out, "      affinity: client\n");
-	if (server->client_ipv4_bits < 32)
-		fprintf(out, "      affinity_ipv4: %u\n", server->client_ipv4_bits);
-	if (server->client_ipv6_bits < 128)
-		fprintf(out, "      affinity_ipv6: %u\n", server->client_ipv6_bits);
-}
-
 static void write_pool(const struct hf_virtual_server *server, FILE *out)
 {
 	fprintf(out, "    - name: \"%s\"\n", server->name);
@@ -182,7 +173,11 @@ static void write_pool(const struct hf_virtual_server *server, FILE *out)
 	if (server->min_backends)
 		fprintf(out, "      min_backends: %u\n", server->min_backends);
 	if (server->has_affinity)
-		write_affinity(server, out);
+		fprintf(out, "      affinity: client\n");
+	if (server->has_affinity && server->client_ipv4_bits < 32)
+		fprintf(out, "      affinity_ipv4: %u\n", server->client_ipv4_bits);
+	if (server->has_affinity && server->client_ipv6_bits < 128)
+		fprintf(out, "      affinity_ipv6: %u\n", server->client_ipv6_bits);
 	if (server->resets)
 		fprintf(out, "      on_down: reset\n");
 	if (server->check) {
