@@ -7,100 +7,6 @@
 
 #include "lbctl/asking/cluster.h"
 
-enum {
-	KEY_JSON = 0x100,
-	KEY_POOL,
-	KEY_BACKEND,
-	KEY_STATE,
-	KEY_BY,
-	KEY_REASON,
-	KEY_FOR,
-	KEY_TIMEOUT,
-	KEY_SYN,
-	KEY_ALL,
-	KEY_HERE,
-	KEY_DROPS,
-	KEY_CONFIRM,
-	KEY_CANARY,
-	KEY_FORCE,
-	KEY_OFFLINE,
-	KEY_ID,
-	KEY_ECHO,
-	KEY_STRICT,
-	KEY_LISTEN,
-	KEY_TOKEN,
-	KEY_CERTIFICATE,
-	KEY_PRIVATE,
-	KEY_VIP,
-};
-
-const struct argp_option hf_option_table[] = {
-	{ "instance", 'i', "NAME", 0,
-	  "The daemons' instance (default: $HOLDFAST_INSTANCE, or " HF_DEFAULT_INSTANCE ")", 1 },
-	{ "pid", HF_KEY_PID, "PID", 0,
-	  "The instance of the daemon with this process id, such as $MAINPID of a unit", 1 },
-	{ "json", KEY_JSON, NULL, 0, "Print JSON, with every detail", 1 },
-	{ "node", 'n', "NAME", 0,
-	  "Only node NAME: with drain service, reload, and commands that show something", 1 },
-	{ "here", KEY_HERE, NULL, 0, "Only this node; works even if some of its daemons do not run",
-	  1 },
-	{ "all", KEY_ALL, NULL, 0,
-	  "With counters, flows: include those that are 0; with check: list all values", 2 },
-	{ "backend", KEY_BACKEND, "NAME", 0,
-	  "With backends, flows: only this backend; with init: ADDRESS[:PORT] of a server, "
-	  "repeatable",
-	  2 },
-	{ "vip", KEY_VIP, "ADDRESS:PORT", 0, "With init: a TCP service, repeatable", 2 },
-	{ "pool", KEY_POOL, "NAME", 0, "With services, backends, flows: only this pool", 2 },
-	{ "state", KEY_STATE, "NAME", 0, "With backends, flows: only this state", 2 },
-	{ "count", 'c', "NUMBER", 0,
-	  "With events, describe: the last NUMBER (default: 30, 10); with flows: the NUMBER "
-	  "backends with most "
-	  "flows; with trace: end after NUMBER packets",
-	  2 },
-	{ "follow", 'f', NULL, 0, "With events: keep printing new ones", 2 },
-	{ "syn", KEY_SYN, NULL, 0, "With explain: the packet opens a connection", 2 },
-	{ "id", KEY_ID, "HEX", 0,
-	  "With explain: a QUIC packet with this connection ID in its short header", 2 },
-	{ "echo", KEY_ECHO, "NUMBER", 0,
-	  "With explain: a TCP packet with this `ecr` in its timestamps, as tcpdump prints it", 2 },
-	{ "drops", KEY_DROPS, NULL, 0, "With trace: only packets that are dropped", 2 },
-	{ "write", 'w', "FILE", 0, "With trace: also write the packets to FILE, for Wireshark", 2 },
-	{ "by", KEY_BY, "NAME", 0, "Author recorded with the change (default: you)", 3 },
-	{ "reason", KEY_REASON, "TEXT", 0, "Reason recorded with the change", 3 },
-	{ "for", KEY_FOR, "SECONDS", 0,
-	  "With drain backend, disable, weight, trace, invite: end after SECONDS (default: never; "
-	  "invite: 3600)",
-	  3 },
-	{ "timeout", KEY_TIMEOUT, "SECONDS", 0,
-	  "With drain node, wait: wait at most SECONDS (default: 300; 0: do not wait)", 3 },
-	{ "confirm", KEY_CONFIRM, "SECONDS", 0,
-	  "With reload, apply: roll back after SECONDS unless you run `lbctl confirm`", 3 },
-	{ "canary", KEY_CANARY, "NAME", 0,
-	  "With reload, apply: reload node NAME first, and the others only if it causes no problem",
-	  3 },
-	{ "force", KEY_FORCE, NULL, 0,
-	  "With reload, apply: also if some nodes can't load their file", 3 },
-	{ "offline", KEY_OFFLINE, NULL, 0,
-	  "With check: ignore the key file, for machines that are not nodes", 3 },
-	{ "config", 'C', "FILE", 0, "With doctor: configuration file (default: lbnode's)", 3 },
-	{ "strict", KEY_STRICT, NULL, 0, "With import: write nothing if something is lost", 3 },
-	{ "listen", KEY_LISTEN, "ADDRESS:PORT|PATH", 0,
-	  "With serve: listen at this address, or on a Unix socket (default: " HF_DEFAULT_LISTEN
-	  ")",
-	  3 },
-	{ "token-file", KEY_TOKEN, "FILE", 0,
-	  "With serve: require the token in FILE; needed for access from other machines", 3 },
-	{ "tls-cert", KEY_CERTIFICATE, "FILE", 0,
-	  "With serve: certificate (PEM); needed for access from other machines", 3 },
-	{ "tls-key", KEY_PRIVATE, "FILE", 0, "With serve: key of the certificate (PEM)", 3 },
-	/* Abbreviations that releases have accepted. */
-	{ "a", KEY_ALL, NULL, OPTION_HIDDEN, NULL, 3 },
-	{ "v", HF_KEY_VERSION, NULL, OPTION_HIDDEN, NULL, 3 },
-	{ "as-daemon", HF_KEY_AS_DAEMON, NULL, OPTION_HIDDEN, NULL, 3 },
-	{ 0 },
-};
-
 const struct hf_command hf_commands[] = {
 	{ "status", "", "Show whether anything is wrong, and what to do", hf_command_status, 0, 0,
 	  HF_SHOWS, NULL, "" },
@@ -204,43 +110,72 @@ const struct hf_command hf_commands[] = {
 
 const size_t hf_command_count = sizeof(hf_commands) / sizeof(hf_commands[0]);
 
+#define SETS(kind, field) HF_SETTING_##kind, offsetof(struct hf_context, field)
+
 const struct hf_setting hf_settings[] = {
-#define AT(field) offsetof(struct hf_context, field), #field
-	{ 'n', HF_TAKES_NODE, HF_SETTING_TEXT, AT(node) },
-	{ KEY_HERE, HF_TAKES_NODE, HF_SETTING_HERE, offsetof(struct hf_context, node), "here" },
-	{ 'c', HF_TAKES_COUNT, HF_SETTING_NUMBER, AT(count) },
-	{ 'f', HF_TAKES_FOLLOW, HF_SETTING_FLAG, AT(follow) },
-	{ 'C', HF_TAKES_CONFIG, HF_SETTING_TEXT, AT(config) },
-	{ KEY_JSON, HF_TAKES_JSON, HF_SETTING_FLAG, AT(json) },
-	{ KEY_ALL, HF_TAKES_ALL, HF_SETTING_FLAG, AT(all) },
-	{ KEY_POOL, HF_TAKES_POOL, HF_SETTING_TEXT, AT(pool) },
-	{ KEY_BACKEND, HF_TAKES_BACKEND, HF_SETTING_TEXT, AT(backend) },
-	{ KEY_VIP, HF_TAKES_VIP, HF_SETTING_WORDS, offsetof(struct hf_context, vips), "vip" },
-	{ KEY_STATE, HF_TAKES_STATE, HF_SETTING_TEXT, AT(state) },
-	{ KEY_SYN, HF_TAKES_SYN, HF_SETTING_FLAG, AT(syn) },
-	{ KEY_ID, HF_TAKES_SYN, HF_SETTING_TEXT, AT(id) },
-	{ KEY_ECHO, HF_TAKES_SYN, HF_SETTING_TEXT, AT(echo) },
-	{ KEY_DROPS, HF_TAKES_DROPS, HF_SETTING_FLAG, AT(drops) },
-	{ 'w', HF_TAKES_DROPS, HF_SETTING_TEXT, offsetof(struct hf_context, file), "write" },
-	{ KEY_BY, HF_TAKES_BY, HF_SETTING_SAID, AT(by) },
-	{ KEY_REASON, HF_TAKES_BY, HF_SETTING_SAID, AT(reason) },
-	{ KEY_FOR, HF_TAKES_FOR, HF_SETTING_NUMBER, offsetof(struct hf_context, for_s), "for" },
-	{ KEY_CONFIRM, HF_TAKES_ROLLOUT, HF_SETTING_NUMBER, offsetof(struct hf_context, confirm_s),
-	  "confirm" },
-	{ KEY_CANARY, HF_TAKES_ROLLOUT, HF_SETTING_TEXT, AT(canary) },
-	{ KEY_FORCE, HF_TAKES_ROLLOUT, HF_SETTING_FLAG, AT(force) },
-	{ KEY_OFFLINE, HF_TAKES_OFFLINE, HF_SETTING_FLAG, AT(offline) },
-	{ KEY_STRICT, HF_TAKES_STRICT, HF_SETTING_FLAG, AT(strict) },
-	{ KEY_TIMEOUT, HF_TAKES_TIMEOUT, HF_SETTING_NUMBER, offsetof(struct hf_context, timeout_s),
-	  "timeout" },
-	{ KEY_LISTEN, HF_TAKES_LISTEN, HF_SETTING_TEXT, AT(listen) },
-	{ KEY_TOKEN, HF_TAKES_LISTEN, HF_SETTING_TEXT, offsetof(struct hf_context, token_file),
-	  "token-file" },
-	{ KEY_CERTIFICATE, HF_TAKES_LISTEN, HF_SETTING_TEXT, offsetof(struct hf_context, tls_cert),
-	  "tls-cert" },
-	{ KEY_PRIVATE, HF_TAKES_LISTEN, HF_SETTING_TEXT, offsetof(struct hf_context, tls_key),
-	  "tls-key" },
-#undef AT
+	{ "node", 'n', "NAME", HF_TAKES_NODE, SETS(TEXT, node), 1,
+	  "Only node NAME: with drain service, reload, and commands that show something" },
+	{ "here", 0, NULL, HF_TAKES_NODE, SETS(HERE, node), 1,
+	  "Only this node; works even if some of its daemons do not run" },
+	{ "count", 'c', "NUMBER", HF_TAKES_COUNT, SETS(NUMBER, count), 2,
+	  "With events, describe: the last NUMBER (default: 30, 10); with flows: the NUMBER "
+	  "backends with most "
+	  "flows; with trace: end after NUMBER packets" },
+	{ "follow", 'f', NULL, HF_TAKES_FOLLOW, SETS(FLAG, follow), 2,
+	  "With events: keep printing new ones" },
+	{ "config", 'C', "FILE", HF_TAKES_CONFIG, SETS(TEXT, config), 3,
+	  "With doctor: configuration file (default: lbnode's)" },
+	{ "json", 0, NULL, HF_TAKES_JSON, SETS(FLAG, json), 1, "Print JSON, with every detail" },
+	{ "all", 0, NULL, HF_TAKES_ALL, SETS(FLAG, all), 2,
+	  "With counters, flows: include those that are 0; with check: list all values" },
+	{ "pool", 0, "NAME", HF_TAKES_POOL, SETS(TEXT, pool), 2,
+	  "With services, backends, flows: only this pool" },
+	{ "backend", 0, "NAME", HF_TAKES_BACKEND, SETS(TEXT, backend), 2,
+	  "With backends, flows: only this backend; with init: ADDRESS[:PORT] of a server, "
+	  "repeatable" },
+	{ "vip", 0, "ADDRESS:PORT", HF_TAKES_VIP, SETS(WORDS, vips), 2,
+	  "With init: a TCP service, repeatable" },
+	{ "state", 0, "NAME", HF_TAKES_STATE, SETS(TEXT, state), 2,
+	  "With backends, flows: only this state" },
+	{ "syn", 0, NULL, HF_TAKES_SYN, SETS(FLAG, syn), 2,
+	  "With explain: the packet opens a connection" },
+	{ "id", 0, "HEX", HF_TAKES_SYN, SETS(TEXT, id), 2,
+	  "With explain: a QUIC packet with this connection ID in its short header" },
+	{ "echo", 0, "NUMBER", HF_TAKES_SYN, SETS(TEXT, echo), 2,
+	  "With explain: a TCP packet with this `ecr` in its timestamps, as tcpdump prints it" },
+	{ "drops", 0, NULL, HF_TAKES_DROPS, SETS(FLAG, drops), 2,
+	  "With trace: only packets that are dropped" },
+	{ "write", 'w', "FILE", HF_TAKES_DROPS, SETS(TEXT, file), 2,
+	  "With trace: also write the packets to FILE, for Wireshark" },
+	{ "by", 0, "NAME", HF_TAKES_BY, SETS(SAID, by), 3,
+	  "Author recorded with the change (default: you)" },
+	{ "reason", 0, "TEXT", HF_TAKES_BY, SETS(SAID, reason), 3,
+	  "Reason recorded with the change" },
+	{ "for", 0, "SECONDS", HF_TAKES_FOR, SETS(NUMBER, for_s), 3,
+	  "With drain backend, disable, weight, trace, invite: end after SECONDS (default: never; "
+	  "invite: 3600)" },
+	{ "confirm", 0, "SECONDS", HF_TAKES_ROLLOUT, SETS(NUMBER, confirm_s), 3,
+	  "With reload, apply: roll back after SECONDS unless you run `lbctl confirm`" },
+	{ "canary", 0, "NAME", HF_TAKES_ROLLOUT, SETS(TEXT, canary), 3,
+	  "With reload, apply: reload node NAME first, and the others only if it causes no "
+	  "problem" },
+	{ "force", 0, NULL, HF_TAKES_ROLLOUT, SETS(FLAG, force), 3,
+	  "With reload, apply: also if some nodes can't load their file" },
+	{ "offline", 0, NULL, HF_TAKES_OFFLINE, SETS(FLAG, offline), 3,
+	  "With check: ignore the key file, for machines that are not nodes" },
+	{ "strict", 0, NULL, HF_TAKES_STRICT, SETS(FLAG, strict), 3,
+	  "With import: write nothing if something is lost" },
+	{ "timeout", 0, "SECONDS", HF_TAKES_TIMEOUT, SETS(NUMBER, timeout_s), 3,
+	  "With drain node, wait: wait at most SECONDS (default: 300; 0: do not wait)" },
+	{ "listen", 0, "ADDRESS:PORT|PATH", HF_TAKES_LISTEN, SETS(TEXT, listen), 3,
+	  "With serve: listen at this address, or on a Unix socket (default: " HF_DEFAULT_LISTEN
+	  ")" },
+	{ "token-file", 0, "FILE", HF_TAKES_LISTEN, SETS(TEXT, token_file), 3,
+	  "With serve: require the token in FILE; needed for access from other machines" },
+	{ "tls-cert", 0, "FILE", HF_TAKES_LISTEN, SETS(TEXT, tls_cert), 3,
+	  "With serve: certificate (PEM); needed for access from other machines" },
+	{ "tls-key", 0, "FILE", HF_TAKES_LISTEN, SETS(TEXT, tls_key), 3,
+	  "With serve: key of the certificate (PEM)" },
 };
 
 const size_t hf_setting_count = sizeof(hf_settings) / sizeof(hf_settings[0]);
@@ -251,15 +186,6 @@ const struct hf_command *hf_command_find(const char *name)
 		if (strcmp(hf_commands[i].name, name) == 0)
 			return &hf_commands[i];
 	return NULL;
-}
-
-const struct argp_option *hf_option_find(int key)
-{
-	const struct argp_option *option = hf_option_table;
-
-	while (option->name && option->key != key)
-		option++;
-	return option;
 }
 
 static bool read_number(const char *text, uint32_t *number)
@@ -287,7 +213,7 @@ bool hf_setting_take(struct hf_context *context, const struct hf_setting *s, con
 	void *field = (char *)context + s->at;
 
 	why[0] = '\0';
-	if (s->key == KEY_BACKEND && !add_word(&context->backends, text, s->name, why))
+	if (field == &context->backend && !add_word(&context->backends, text, s->name, why))
 		return false;
 	switch (s->kind) {
 	case HF_SETTING_WORDS:

@@ -4,17 +4,15 @@
 #ifndef HF_LBCTL_COMMANDS_H
 #define HF_LBCTL_COMMANDS_H
 
-#include <argp.h>
+#include <limits.h>
 #include <stddef.h>
+#include <sys/types.h>
 
 #include "lbctl/command.h"
 
 #define HF_DEFAULT_INSTANCE "default"
 #define HF_DEFAULT_LISTEN   "127.0.0.1:9180"
-#define HF_KEY_AS_DAEMON    0x80 /* --as-daemon, which --help does not show */
-#define HF_KEY_PID	    0x81 /* --pid, which all commands accept */
-#define HF_KEY_VERSION	    0x82 /* --v, which releases without --vip took for --version */
-#define HF_SAID_MOST	    120	 /* length limit of an author or a reason */
+#define HF_SAID_MOST	    120 /* length limit of an author or a reason */
 
 /* The options that a command accepts, in addition to --instance. */
 enum {
@@ -53,7 +51,9 @@ struct hf_command {
 
 /* Maps an option to the field that it sets. --instance is not in the table. */
 struct hf_setting {
-	int key;
+	const char *name;
+	char letter;	      /* 0: none */
+	const char *argument; /* NULL: none */
 	unsigned int takes;
 	enum {
 		HF_SETTING_FLAG,
@@ -64,10 +64,10 @@ struct hf_setting {
 		HF_SETTING_HERE
 	} kind;
 	size_t at; /* in struct hf_context */
-	const char *name;
+	int group; /* in --help */
+	const char *help;
 };
 
-extern const struct argp_option hf_option_table[];
 extern const struct hf_command hf_commands[];
 extern const size_t hf_command_count;
 extern const struct hf_setting hf_settings[];
@@ -75,13 +75,14 @@ extern const size_t hf_setting_count;
 
 /* Returns NULL if there is no such command. */
 const struct hf_command *hf_command_find(const char *name);
-/* Returns the option with this key, or the table's last row, which has no name. */
-const struct argp_option *hf_option_find(int key);
 
 #define HF_SETTING_WHY 160
 /* Sets the field of the context, which keeps a pointer to `text`. Returns false if the value is
  * invalid, with the reason in `why`. */
 bool hf_setting_take(struct hf_context *context, const struct hf_setting *setting, const char *text,
 		     char why[HF_SETTING_WHY]);
+
+/* Looks for the daemon's socket on which the process listens. Returns false if there is none. */
+bool hf_process_instance(pid_t pid, char instance[NAME_MAX + 1]);
 
 #endif

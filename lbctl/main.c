@@ -10,8 +10,8 @@
 
 #include "lbctl/commands.h"
 #include "lbctl/config/file.h"
-#include "lbctl/process.h"
 #include "lbctl/views/table.h"
+#include "lib/format.h"
 #include "lib/instance.h"
 #include "lib/log.h"
 #include "lib/version.h"
@@ -23,6 +23,40 @@
 	"Exit status:\n  0  fine, or done\n  1  not fine, or not done, or a node or daemon did "   \
 	"not answer\n  2  wrong usage\n  3  unknown, because no daemon that knows has answered\n " \
 	" 4  from status: nothing is wrong except what operators asked for"
+
+enum { KEY_AS_DAEMON = 0x80, KEY_PID, KEY_VERSION, KEY_FIRST_SETTING = 0x100 };
+
+/* The options that set no field. add_settings() appends the others. */
+static struct argp_option option_table[64] = {
+	{ "instance", 'i', "NAME", 0,
+	  "The daemons' instance (default: $HOLDFAST_INSTANCE, or " HF_DEFAULT_INSTANCE ")", 1 },
+	{ "pid", KEY_PID, "PID", 0,
+	  "The instance of the daemon with this process id, such as $MAINPID of a unit", 1 },
+	/* Abbreviations that releases have accepted. */
+	{ "v", KEY_VERSION, NULL, OPTION_HIDDEN, NULL, 3 },
+	{ "as-daemon", KEY_AS_DAEMON, NULL, OPTION_HIDDEN, NULL, 3 },
+};
+
+static int key_of(size_t setting)
+{
+	return hf_settings[setting].letter ? hf_settings[setting].letter
+					   : KEY_FIRST_SETTING + (int)setting;
+}
+
+static void add_settings(struct argp_option *o)
+{
+	while (o->name)
+		o++;
+	for (size_t i = 0; i < hf_setting_count; i++) {
+		const struct hf_setting *s = &hf_settings[i];
+
+		*o++ = (struct argp_option){
+			s->name, key_of(i), s->argument, 0, s->help, s->group
+		};
+		if (s->takes == HF_TAKES_ALL) /* releases have accepted --a, too */
+			*o++ = (struct argp_option){ "a", key_of(i), .flags = OPTION_HIDDEN };
+	}
+}
 
 struct options {
 	struct hf_context context;
@@ -65,7 +99,7 @@ static error_t take_option(int key, char *argument, struct argp_state *state)
 	char why[HF_SETTING_WHY];
 
 	for (size_t i = 0; i < hf_setting_count; i++)
-		if (hf_settings[i].key == key) {
+		if (key_of(i) == key) {
 			o->given |= 1U << i;
 			if (!hf_setting_take(&o->context, &hf_settings[i], argument, why))
 				argp_error(state, "--%s", why);
@@ -75,7 +109,7 @@ static error_t take_option(int key, char *argument, struct argp_state *state)
 	case 'i':
 		o->context.instance = argument;
 		return 0;
-	case HF_KEY_PID:
+	case KEY_PID:
 		if (!hf_process_instance((pid_t)strtol(argument, NULL, 10), o->instance))
 			argp_failure(state, HF_EXIT_FAILED, 0,
 				     "--pid: the process id %s is not that of a running lbnode, "
@@ -83,10 +117,10 @@ static error_t take_option(int key, char *argument, struct argp_state *state)
 				     argument);
 		o->context.instance = o->instance;
 		return 0;
-	case HF_KEY_VERSION:
+	case KEY_VERSION:
 		puts(argp_program_version);
 		exit(HF_EXIT_FINE);
-	case HF_KEY_AS_DAEMON:
+	case KEY_AS_DAEMON:
 		o->context.as_daemon = true;
 		return 0;
 	case ARGP_KEY_ARG:
@@ -139,16 +173,12 @@ static void show_command(const struct hf_command *c)
 {
 	printf("Usage: lbctl %s%s%s [OPTION...]\n%s\n\nOptions:\n", c->name, c->words[0] ? " " : "",
 	       c->words, c->text);
-	for (size_t i = 0; i < hf_setting_count; i++) {
-		const struct argp_option *o = hf_option_find(hf_settings[i].key);
-		char form[48];
-
-		if (!(c->takes & hf_settings[i].takes) || !o->name)
-			continue;
-		snprintf(form, sizeof(form), "--%s%s%s", o->name, o->arg ? "=" : "",
-			 o->arg ? o->arg : "");
-		printf("  %-20s %s\n", form, o->doc);
-	}
+	for (const struct hf_setting *s = hf_settings; s < hf_settings + hf_setting_count; s++)
+		if (c->takes & s->takes)
+			printf("  %-20s %s\n",
+			       s->argument ? HF_FORMAT("--%s=%s", s->name, s->argument)
+					   : HF_FORMAT("--%s", s->name),
+			       s->help);
 	if (c->example)
 		printf("\nExample:\n  %s\n", c->example);
 	printf("\n`lbctl --help` lists all commands.\n");
@@ -175,7 +205,7 @@ const char *argp_program_version = "lbctl (Holdfast) " HF_VERSION;
 int main(int argc, char **argv)
 {
 	static const struct argp parser = {
-		hf_option_table,
+		option_table,
 		take_option,
 		"COMMAND [ARGUMENT...]",
 		"Shows the state of a Holdfast cluster, explains what happens to packets, and "
@@ -191,6 +221,7 @@ int main(int argc, char **argv)
 
 	if (is_help_of_command(argc, argv))
 		return HF_EXIT_FINE;
+	add_settings(option_table);
 	argp_err_exit_status = HF_EXIT_WRONG;
 	argp_parse(&parser, argc, argv, 0, NULL, &o);
 	hf_log_open("lbctl", HF_LOG_NOTICE);

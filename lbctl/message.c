@@ -8,16 +8,15 @@
 #include <string.h>
 
 #include "lbctl/memory.h"
+#include "lib/format.h"
 #include "lib/text.h"
 
 json_t *hf_json_clean(const char *text)
 {
-	char *copy = strdup(text);
+	char *copy = NULL;
 	json_t *json;
 
-	if (!copy)
-		return NULL;
-	hf_text_calm(copy);
+	hf_append_text(&copy, "%s", text);
 	json = json_string(copy);
 	free(copy);
 	return json;
@@ -41,11 +40,11 @@ struct hf_address hf_address_of_bytes(const ProtobufCBinaryData *bytes)
 
 static json_t *of_bytes(const ProtobufCBinaryData *bytes)
 {
-	char text[2 * 64 + 1] = "", address_text[HF_ADDRESS_TEXT];
+	char text[2 * 64 + 1] = "";
 	const struct hf_address address = hf_address_of_bytes(bytes);
 
 	if (address.family)
-		return json_string(hf_address_format(&address, address_text));
+		return json_string(HF_ADDRESS(&address));
 	for (size_t i = 0; i < bytes->len && i < 64; i++)
 		snprintf(text + 2 * i, 3, "%02x", bytes->data[i]);
 	return json_string(text);
@@ -53,13 +52,11 @@ static json_t *of_bytes(const ProtobufCBinaryData *bytes)
 
 static json_t *of_value(const ProtobufCFieldDescriptor *field, const void *at)
 {
-	char text[24];
 	const ProtobufCEnumValue *value;
 
 	switch (field->type) {
 	case PROTOBUF_C_TYPE_FIXED64:
-		snprintf(text, sizeof(text), "0x%016" PRIx64, *(const uint64_t *)at);
-		return json_string(text);
+		return json_sprintf("0x%016" PRIx64, *(const uint64_t *)at);
 	case PROTOBUF_C_TYPE_UINT64:
 	case PROTOBUF_C_TYPE_INT64:
 		return json_integer(*(const int64_t *)at);
@@ -139,6 +136,21 @@ json_t *hf_json_of_message(const ProtobufCMessage *message)
 				: of_value(field, (const char *)message + field->offset));
 	}
 	return object;
+}
+
+json_t *hf_json_pick(const ProtobufCMessage *message, const char *fields)
+{
+	json_t *all = hf_json_of_message(message), *picked = json_object();
+
+	for (const char *at = fields; *at; at += strspn(at, " ")) {
+		char name[32] = "", field[32] = "";
+
+		sscanf(at, "%31[^= ]=%31s", name, field);
+		json_object_set(picked, name, json_object_get(all, field[0] ? field : name));
+		at += strcspn(at, " ");
+	}
+	json_decref(all);
+	return picked;
 }
 
 void hf_message_calm(ProtobufCMessage *message)

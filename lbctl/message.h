@@ -32,6 +32,9 @@ void hf_message_calm(ProtobufCMessage *message);
  */
 json_t *hf_json_of_message(const ProtobufCMessage *message);
 
+/* The same with only these fields, separated by blanks, in this order. NAME=FIELD renames one. */
+json_t *hf_json_pick(const ProtobufCMessage *message, const char *fields);
+
 /* Returns a new string from untrusted text, with "?" for what JSON and terminals can't take. */
 json_t *hf_json_clean(const char *text);
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbctl/process.h"
+/* Finds a daemon's instance by its process ID, because a unit's ExecReload= knows nothing else. */
+#include "lbctl/commands.h"
 
 #include <dirent.h>
 #include <stdio.h>

@@ -117,14 +117,10 @@ const struct hf_node *hf_cluster_first(const struct hf_cluster *c, enum hf_part 
 
 Holdfast__Program hf_part_program(enum hf_part part)
 {
-	switch (part) {
-	case HF_PART_SYNCD:
+	if (part == HF_PART_SYNCD)
 		return HOLDFAST__PROGRAM__PROGRAM_SYNCD;
-	case HF_PART_BGP:
-		return HOLDFAST__PROGRAM__PROGRAM_LBBGP;
-	default:
-		return HOLDFAST__PROGRAM__PROGRAM_LBNODE;
-	}
+	return part == HF_PART_BGP ? HOLDFAST__PROGRAM__PROGRAM_LBBGP
+				   : HOLDFAST__PROGRAM__PROGRAM_LBNODE;
 }
 
 bool hf_member_is_heard(const Holdfast__Status *syncd, const Holdfast__NodeMember *m)

@@ -18,4 +18,9 @@ json_t *hf_json_of_versions(const struct hf_cluster *cluster);
 /* Returns a string, or null for "". */
 json_t *hf_json_or_null(const char *text);
 
+#define HF_DAEMON_UNKNOWN 2 /* exit status: the daemon did not answer */
+
+/* Returns a new object: lbbgp's if `parts` has HF_PART_BGP, or else syncd's. NULL: no answer. */
+json_t *hf_json_of_daemon(const struct hf_cluster *cluster, unsigned int parts);
+
 #endif

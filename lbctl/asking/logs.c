@@ -62,14 +62,6 @@ static int by_time(const void *a, const void *b)
 	return order ? order : x->entry->number < y->entry->number ? -1 : 1;
 }
 
-static bool is_known(const struct hf_log_sources *sources, uint64_t id)
-{
-	for (uint32_t i = 0; i < sources->count; i++)
-		if (sources->list[i].node.id == id)
-			return true;
-	return false;
-}
-
 static void add_source(struct hf_log_sources *sources, const struct hf_node *n, int program,
 		       bool is_quiet)
 {
@@ -85,9 +77,10 @@ static void add_source(struct hf_log_sources *sources, const struct hf_node *n, 
 
 void hf_logs_add_node(struct hf_log_sources *sources, const struct hf_node *n)
 {
-	if (!hf_node_can_ask(n) || is_known(sources, n->id))
-		return;
-	for (int p = HOLDFAST__PROGRAM__PROGRAM_SYNCD; p < HF_PROGRAMS; p++)
+	for (uint32_t i = 0; i < sources->count; i++)
+		if (sources->list[i].node.id == n->id)
+			return;
+	for (int p = HOLDFAST__PROGRAM__PROGRAM_SYNCD; p < HF_PROGRAMS && hf_node_can_ask(n); p++)
 		add_source(sources, n, p, false);
 }
 

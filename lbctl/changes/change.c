@@ -82,15 +82,23 @@ void hf_change_tell(const struct hf_context *c, bool done, const char *about, co
 	free(text);
 }
 
-bool hf_change_at(const struct hf_context *c, const struct hf_node *node, struct hf_question_to *q,
-		  const char *prefix, const char *done)
+bool hf_change_at(const struct hf_context *c, const struct hf_node *node, Holdfast__Program program,
+		  const char *name, const ProtobufCMessage *body, const char *done)
 {
+	static struct hf_question_to q;
 	const char *error;
 
-	hf_address_question(node, q);
-	error = hf_change_ask(c, q);
-	hf_change_tell(c, !error, node->name, "%s%s", error ? prefix : "", error ? error : done);
-	hf_ask_free(q, 1);
+	if (!hf_change_can(c, node))
+		return false;
+	hf_address_question(node, &q);
+	hf_ask_program(&q, program, name, body);
+	error = hf_change_ask(c, &q);
+	if (error && program != HOLDFAST__PROGRAM__PROGRAM_LBNODE)
+		hf_change_tell(c, false, node->name, "%s: %s", hf_program_find(program)->name,
+			       error);
+	else
+		hf_change_tell(c, !error, node->name, "%s", error ? error : done);
+	hf_ask_free(&q, 1);
 	return !error;
 }
 

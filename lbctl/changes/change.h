@@ -16,16 +16,19 @@ const char *hf_change_error(struct hf_question_to *question);
 /* Makes it the question for the progress of a node's drain: a NodeState. */
 void hf_ask_drain_state(struct hf_question_to *question);
 
+#define HF_NO_SUCH_NODE "there is no such node; `lbctl nodes` lists them"
+
 /* Prints the result of a change: a line, or with --json an object on a line. If the change failed,
  * also logs an error. */
 __attribute__((format(printf, 4, 5))) void hf_change_tell(const struct hf_context *context,
 							  bool done, const char *about,
 							  const char *format, ...);
 
-/* Sends the question to the node, and prints `done`, or the error after `prefix`. Frees the answer,
- * and returns whether the change is done. */
+/* Sends `body`, in the field `name`, to a program of the node, if that can be asked. Prints `done`,
+ * or the error, after the program's name unless that is lbnode. Returns whether it is done. */
 bool hf_change_at(const struct hf_context *context, const struct hf_node *node,
-		  struct hf_question_to *question, const char *prefix, const char *done);
+		  Holdfast__Program program, const char *name, const ProtobufCMessage *body,
+		  const char *done);
 
 /* Returns whether the node can be asked. If not, prints an error. */
 bool hf_change_can(const struct hf_context *context, const struct hf_node *node);

@@ -115,7 +115,6 @@ static int drain_node(const struct hf_context *c, const char *name, bool drain)
 static bool drain_vip_at(const struct hf_context *c, const struct hf_node *node,
 			 const struct hf_prefix *vips, bool drain)
 {
-	static struct hf_question_to q;
 	Holdfast__DrainVip body = HOLDFAST__DRAIN_VIP__INIT;
 
 	if (node->lbnode && !node->lbnode->bgp) {
@@ -133,9 +132,8 @@ static bool drain_vip_at(const struct hf_context *c, const struct hf_node *node,
 	body.drained = drain;
 	body.author = (char *)c->by;
 	body.reason = (char *)c->reason;
-	hf_ask_program(&q, HOLDFAST__PROGRAM__PROGRAM_LBBGP, "drain", &body.base);
 	return hf_change_at(
-		c, node, &q, "lbbgp: ",
+		c, node, HOLDFAST__PROGRAM__PROGRAM_LBBGP, "drain", &body.base,
 		drain ? "drained: routers move to other paths, and then it is withdrawn (lbctl bgp)"
 		      : "not drained any more (lbctl bgp)");
 }
@@ -180,12 +178,10 @@ static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 		return HF_EXIT_FAILED;
 	}
 	for (uint32_t i = 0; i < cluster->count; i++)
-		if (!hf_change_can(c, &cluster->nodes[i]) ||
-		    !drain_vip_at(c, &cluster->nodes[i], &vips, drain))
+		if (!drain_vip_at(c, &cluster->nodes[i], &vips, drain))
 			code = HF_EXIT_FAILED;
 	if (!cluster->count) {
-		hf_change_tell(c, false, c->node,
-			       "there is no such node; `lbctl nodes` lists them");
+		hf_change_tell(c, false, c->node, HF_NO_SUCH_NODE);
 		code = HF_EXIT_FAILED;
 	}
 	hf_cluster_free(cluster);

@@ -6,22 +6,12 @@
 #include "lib/format.h"
 #include "lib/log.h"
 
-static bool forget_at(const struct hf_context *c, const struct hf_node *at, const char *name)
-{
-	static struct hf_question_to q;
-	Holdfast__Forget body = HOLDFAST__FORGET__INIT;
-
-	body.name = (char *)name;
-	body.author = (char *)c->by;
-	hf_ask_program(&q, HOLDFAST__PROGRAM__PROGRAM_SYNCD, "forget", &body.base);
-	return hf_change_at(c, at, &q, "syncd: ", HF_FORMAT("%s is forgotten", name));
-}
-
 /* All nodes must forget it: one that does not would report it to the others again. */
 static bool forget_everywhere(const struct hf_context *c, const struct hf_cluster *cluster,
 			      const char *name)
 {
 	const struct hf_node *gone = hf_cluster_node(cluster, name);
+	Holdfast__Forget body = HOLDFAST__FORGET__INIT;
 	bool is_done = true;
 
 	if (!hf_change_sees_all(c, cluster))
@@ -32,9 +22,13 @@ static bool forget_everywhere(const struct hf_context *c, const struct hf_cluste
 				    : "there is no such node");
 		return false;
 	}
+	body.name = (char *)name;
+	body.author = (char *)c->by;
 	for (uint32_t i = 0; i < cluster->count; i++)
 		if (hf_node_can_ask(&cluster->nodes[i]))
-			is_done &= forget_at(c, &cluster->nodes[i], name);
+			is_done &= hf_change_at(c, &cluster->nodes[i],
+						HOLDFAST__PROGRAM__PROGRAM_SYNCD, "forget",
+						&body.base, HF_FORMAT("%s is forgotten", name));
 	return is_done;
 }
 

@@ -5,7 +5,6 @@
  * and the others only if this causes no new problem. `lbctl apply` takes the same steps, with
  * sections that it sends to the nodes.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
@@ -19,108 +18,89 @@
 #define CANARY_S 10    /* how long the cluster is watched after the canary has reloaded */
 #define PROGRAMS 3
 
-/* A daemon that reads the configuration. */
-struct reader {
-	const struct hf_node *node;
-	Holdfast__Program program;
-};
-
-/* lbnode comes first: if it refuses the file, the node's other daemons do not reload. */
-static uint32_t list_readers(const struct hf_node *n, struct reader *readers)
+/* Prepares a question for each daemon that reads the configuration, and returns their number.
+ * lbnode comes first: if it refuses the file, the node's other daemons do not reload. */
+static uint32_t ask_readers(const struct hf_context *c, const struct hf_node *n, bool is_trial,
+			    struct hf_question_to *questions)
 {
-	uint32_t count = 0;
-
-	readers[count++] = (struct reader){ n, HOLDFAST__PROGRAM__PROGRAM_LBNODE };
-	if (!n->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD][0])
-		readers[count++] = (struct reader){ n, HOLDFAST__PROGRAM__PROGRAM_SYNCD };
-	if (n->lbnode && n->lbnode->bgp)
-		readers[count++] = (struct reader){ n, HOLDFAST__PROGRAM__PROGRAM_LBBGP };
-	return count;
-}
-
-static void ask_reader(const struct hf_context *c, const struct reader *r, bool is_trial,
-		       struct hf_question_to *q)
-{
+	const char *name = is_trial ? "trial" : "reload";
 	Holdfast__Reload body = HOLDFAST__RELOAD__INIT;
+	uint32_t count = 0;
 
 	body.confirm_s = is_trial ? 0 : c->confirm_s;
 	if (c->applied)
 		body.staged = (ProtobufCBinaryData){ sizeof(c->applied->hash),
 						     (uint8_t *)c->applied->hash };
-	hf_address_question(r->node, q);
-	hf_ask_program(q, r->program, is_trial ? "trial" : "reload", &body.base);
+	hf_ask_lbnode(&questions[count++], name, &body.base);
+	if (!n->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD][0])
+		hf_ask_program(&questions[count++], HOLDFAST__PROGRAM__PROGRAM_SYNCD, name,
+			       &body.base);
+	if (n->lbnode && n->lbnode->bgp)
+		hf_ask_program(&questions[count++], HOLDFAST__PROGRAM__PROGRAM_LBBGP, name,
+			       &body.base);
+	for (uint32_t i = 0; i < count; i++)
+		hf_address_question(n, &questions[i]);
+	return count;
 }
 
-static void tell_reader(const struct hf_context *c, const struct reader *r, const char *error,
-			const char *done)
+/* Prints the daemon's error, or else `done` unless that is NULL. Returns whether it has no error.
+ */
+static bool tell_reader(const struct hf_context *c, struct hf_question_to *q, const char *done)
 {
-	char about[128];
+	const char *error = hf_change_error(q);
 
-	snprintf(about, sizeof(about), "%s: %s", r->node->name, hf_program_find(r->program)->name);
-	hf_change_tell(c, !error, about, "%s", error ? error : done);
+	if (error || done)
+		hf_change_tell(
+			c, !error,
+			HF_FORMAT("%s: %s", q->about->name, hf_program_find(q->program)->name),
+			"%s", error ? error : done);
+	return !error;
 }
 
 /* Returns whether all daemons of these nodes can load their files. Prints only errors. */
 static bool try_nodes(const struct hf_context *c, const struct hf_cluster *cluster)
 {
-	struct reader *readers = hf_allocate((size_t)cluster->count * PROGRAMS, sizeof(*readers));
-	struct hf_question_to *questions;
+	struct hf_question_to *questions =
+		hf_allocate((size_t)cluster->count * PROGRAMS, sizeof(*questions));
 	uint32_t count = 0;
 	bool all_can = true;
 
 	for (uint32_t i = 0; i < cluster->count; i++)
 		if (hf_change_can(c, &cluster->nodes[i]) &&
 		    (!c->applied || hf_apply_send(c, &cluster->nodes[i])))
-			count += list_readers(&cluster->nodes[i], readers + count);
+			count += ask_readers(c, &cluster->nodes[i], true, questions + count);
 		else
 			all_can = false;
-	questions = hf_allocate(count, sizeof(*questions));
-	for (uint32_t i = 0; i < count; i++)
-		ask_reader(c, &readers[i], true, &questions[i]);
 	hf_ask(c->instance, questions, count, TRIAL_MS);
-	for (uint32_t i = 0; i < count; i++) {
-		const char *error = hf_change_error(&questions[i]);
-
-		all_can &= !error;
-		if (error)
-			tell_reader(c, &readers[i], error, "");
-	}
+	for (uint32_t i = 0; i < count; i++)
+		all_can &= tell_reader(c, &questions[i], NULL);
 	hf_ask_free(questions, count);
 	free(questions);
-	free(readers);
 	return all_can;
 }
 
 static bool reload_node(const struct hf_context *c, const struct hf_node *n)
 {
-	struct reader readers[PROGRAMS];
-	uint32_t count = list_readers(n, readers);
+	struct hf_question_to questions[PROGRAMS];
+	const uint32_t count = ask_readers(c, n, false, questions);
 	bool done = hf_change_can(c, n);
 
 	for (uint32_t i = 0; i < count && done; i++) {
-		static struct hf_question_to q;
-		const char *error;
-
-		ask_reader(c, &readers[i], false, &q);
-		error = hf_change_ask(c, &q);
-		tell_reader(c, &readers[i], error, "reloaded");
-		done = !error;
-		hf_ask_free(&q, 1);
+		hf_change_ask(c, &questions[i]);
+		done = tell_reader(c, &questions[i], "reloaded");
+		hf_ask_free(&questions[i], 1);
 	}
 	return done;
 }
 
 static bool roll_back_node(const struct hf_context *c, const struct hf_node *n, const char *reason)
 {
-	static struct hf_question_to q;
 	Holdfast__Rollback body = HOLDFAST__ROLLBACK__INIT;
 
-	if (!hf_change_can(c, n))
-		return false;
 	body.author = (char *)c->by;
 	body.reason = (char *)reason;
-	hf_ask_lbnode(&q, "rollback", &body.base);
-	return hf_change_at(c, n, &q, "", "rolled back to the previous configuration");
+	return hf_change_at(c, n, HOLDFAST__PROGRAM__PROGRAM_LBNODE, "rollback", &body.base,
+			    "rolled back to the previous configuration");
 }
 
 static bool is_told_before(const struct hf_problems *before, const struct hf_problem *p)
@@ -185,16 +165,6 @@ static bool try_canary(const struct hf_context *c, const struct hf_node *n)
 	return false;
 }
 
-static const struct hf_node *find_canary(const struct hf_context *c, const struct hf_cluster *all)
-{
-	const struct hf_node *n = hf_cluster_node(all, c->canary);
-
-	if (!n)
-		hf_change_tell(c, false, c->canary,
-			       "there is no such node; `lbctl nodes` lists them");
-	return n;
-}
-
 /* A file is applied on all nodes or on none. Node `failed` has refused it despite its trial. */
 static void undo_applied(const struct hf_context *c, const struct hf_cluster *all,
 			 const struct hf_node *canary, const struct hf_node *failed)
@@ -206,11 +176,13 @@ static void undo_applied(const struct hf_context *c, const struct hf_cluster *al
 
 static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *all)
 {
-	const struct hf_node *canary = c->canary ? find_canary(c, all) : NULL;
+	const struct hf_node *canary = c->canary ? hf_cluster_node(all, c->canary) : NULL;
 	bool done;
 
-	if (c->canary && !canary)
+	if (c->canary && !canary) {
+		hf_change_tell(c, false, c->canary, HF_NO_SUCH_NODE);
 		return false;
+	}
 	done = (c->force && !c->applied) || try_nodes(c, all);
 	if (!done && !c->force) {
 		hf_error("nothing was changed; with --force, nodes that can reload do so");
@@ -240,8 +212,7 @@ static int change_nodes(const struct hf_context *c,
 	bool done = hf_change_sees_all(c, all);
 
 	if (done && !all->count) {
-		hf_change_tell(c, false, c->node,
-			       "there is no such node; `lbctl nodes` lists them");
+		hf_change_tell(c, false, c->node, HF_NO_SUCH_NODE);
 		done = false;
 	} else if (done) {
 		done = change(c, all);
@@ -269,24 +240,15 @@ int hf_command_rollback(const struct hf_context *c)
 	return change_nodes(c, roll_back_nodes);
 }
 
-static bool confirm_node(const struct hf_context *c, const struct hf_node *n)
-{
-	static struct hf_question_to q;
-	Holdfast__Confirm body = HOLDFAST__CONFIRM__INIT;
-
-	if (!hf_change_can(c, n))
-		return false;
-	body.author = (char *)c->by;
-	hf_ask_lbnode(&q, "confirm", &body.base);
-	return hf_change_at(c, n, &q, "", "confirmed");
-}
-
 static bool confirm_nodes(const struct hf_context *c, const struct hf_cluster *all)
 {
+	Holdfast__Confirm body = HOLDFAST__CONFIRM__INIT;
 	bool done = true;
 
+	body.author = (char *)c->by;
 	for (uint32_t i = 0; i < all->count; i++)
-		done &= confirm_node(c, &all->nodes[i]);
+		done &= hf_change_at(c, &all->nodes[i], HOLDFAST__PROGRAM__PROGRAM_LBNODE,
+				     "confirm", &body.base, "confirmed");
 	return done;
 }
 

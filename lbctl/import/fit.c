@@ -5,7 +5,6 @@
 #include <search.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "lbctl/import/import.h"
 #include "lbctl/import/keywords.h"

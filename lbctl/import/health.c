@@ -291,14 +291,6 @@ static const char *find_address(const char *text, const char *address)
 	return NULL;
 }
 
-static bool names_address(const struct hf_checker *c, const char *address)
-{
-	for (uint32_t i = 0; i < c->command_count; i++)
-		if (find_address(c->command[i], address))
-			return true;
-	return false;
-}
-
 /* Quotes the text for the shell if it has special characters. */
 static void write_literal(FILE *out, const char *text, size_t length)
 {
@@ -333,10 +325,13 @@ static void share_command(struct hf_import *import, const struct hf_address *ser
 {
 	char address[HF_ADDRESS_TEXT], *script;
 	size_t length;
+	bool is_named = false;
 	FILE *out;
 
 	hf_address_format(server, address);
-	if (!names_address(c, address))
+	for (uint32_t i = 0; i < c->command_count; i++)
+		is_named |= find_address(c->command[i], address) != NULL;
+	if (!is_named)
 		return;
 	out = open_memstream(&script, &length);
 	for (uint32_t i = 0; i < c->command_count; i++) {
@@ -350,14 +345,6 @@ static void share_command(struct hf_import *import, const struct hf_address *ser
 	c->command[2] = hf_import_copy(import, script, length);
 	c->command_count = 3;
 	free(script);
-}
-
-static void share_commands(struct hf_import *import, struct hf_virtual_server *server)
-{
-	for (uint32_t i = 0; i < server->real_count; i++)
-		for (struct hf_checker *c = server->reals[i].checkers; c; c = c->next)
-			if (c->type == HF_CHECKER_MISC)
-				share_command(import, &server->reals[i].address, c);
 }
 
 /* keepalived removes a real server that fails, which ends its connections, unless it has
@@ -382,7 +369,9 @@ static void choose_on_down(struct hf_import *import, struct hf_virtual_server *s
 
 void hf_import_choose_check(struct hf_import *import, struct hf_virtual_server *server)
 {
-	share_commands(import, server);
+	for (uint32_t i = 0; i < server->real_count; i++)
+		for (struct hf_checker *c = server->reals[i].checkers; c; c = c->next)
+			share_command(import, &server->reals[i].address, c);
 	for (uint32_t i = 0; i < server->real_count; i++) {
 		const struct hf_real_server *real = &server->reals[i];
 

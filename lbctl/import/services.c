@@ -7,6 +7,7 @@
 #include "lbctl/memory.h"
 #include "lib/config/config.h"
 #include "lib/config/sorting.h"
+#include "lib/format.h"
 #include "lib/packet/base.h"
 
 struct service {
@@ -21,16 +22,9 @@ struct services {
 	void *tree; /* of tsearch(3): the list, sorted by compare_services() */
 };
 
-#define SERVICE_TEXT (HF_ADDRESS_TEXT + HF_PORTS_TEXT + 6)
-
-static const char *name_service(const struct hf_virtual_address *a, char text[SERVICE_TEXT])
-{
-	char vips[HF_ADDRESS_TEXT], ports[HF_PORTS_TEXT];
-
-	snprintf(text, SERVICE_TEXT, "%s port %s", hf_vips_format(&a->vips, vips),
-		 hf_import_format_port(a->port, ports));
-	return text;
-}
+#define NAME(a)                                                                            \
+	HF_FORMAT("%s port %s", hf_vips_format(&(a)->vips, (char[HF_ADDRESS_TEXT]){ "" }), \
+		  hf_import_format_port((a)->port, (char[HF_PORTS_TEXT]){ "" }))
 
 static bool has_protocol(struct hf_import *import, struct hf_virtual_server *server)
 {
@@ -84,7 +78,6 @@ static void compare_ports(struct hf_import *import, const struct service *narrow
 			  const struct service *wide)
 {
 	const struct hf_virtual_address *n = narrow->address, *w = wide->address;
-	char text[SERVICE_TEXT];
 
 	if (narrow->server != wide->server && narrow->server->protocol == wide->server->protocol &&
 	    narrow->server->protocol != HF_VIRTUAL_SCTP && !n->port && w->port &&
@@ -92,23 +85,22 @@ static void compare_ports(struct hf_import *import, const struct service *narrow
 		HF_LOSE(import, n->place,
 			"%s: port %u leads here, too, and not to the service in line %u; add a "
 			"service for this port",
-			name_service(n, text), w->port, w->place.line);
+			NAME(n), w->port, w->place.line);
 }
 
 static void lose_twin(struct hf_import *import, const struct service *now,
 		      const struct service *twin)
 {
 	const struct hf_virtual_address *a = now->address;
-	char text[SERVICE_TEXT];
 
 	if (now->server->protocol != HF_VIRTUAL_SCTP)
 		HF_LOSE(import, a->place, "%s: line %u has the same service; keep one of them",
-			name_service(a, text), twin->address->place.line);
+			NAME(a), twin->address->place.line);
 	else if (now->server != twin->server)
 		HF_LOSE(import, a->place,
 			"%s: the service in line %u has this address, and services of SCTP have no "
 			"ports; use another address",
-			name_service(a, text), twin->address->place.line);
+			NAME(a), twin->address->place.line);
 }
 
 /* Whether the address can be a service. Services may overlap, because the most specific one counts,
@@ -117,9 +109,8 @@ static bool fit_address(struct services *s, const struct service *now)
 {
 	const struct hf_virtual_address *a = now->address;
 	struct service *const *twin = tfind(now, &s->tree, compare_services);
-	char text[SERVICE_TEXT];
+	const char *text = NAME(a);
 
-	name_service(a, text);
 	if (!hf_address_is_routable(&a->vips.address))
 		HF_LOSE(s->import, a->place, "%s can't be a VIP: it is not a single host's address",
 			text);

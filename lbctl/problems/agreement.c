@@ -12,52 +12,36 @@
 #define CLOCKS_APART_S 5
 #define MOMENT_S       5
 
-/* These functions write the value to compare, or nothing if it is unknown. Drained nodes may have
- * another configuration and other tables. */
-static void say_config(const struct hf_node *n, char said[SAID_SIZE])
+/* Writes the value that is compared for this problem, or nothing if it is unknown. Drained nodes
+ * may have another configuration and other tables. */
+static void write_compared(const struct hf_node *n, Holdfast__Problem code, char said[SAID_SIZE])
 {
-	if (n->lbnode && !n->lbnode->draining)
-		snprintf(said, SAID_SIZE, "%" PRIx64, n->lbnode->config);
-}
+	const Holdfast__NodeFacts *f = n->lbnode && !n->lbnode->draining ? n->lbnode : NULL;
 
-static void say_shared(const struct hf_node *n, char said[SAID_SIZE])
-{
-	if (n->lbnode && !n->lbnode->draining && n->lbnode->shared)
-		snprintf(said, SAID_SIZE, "%" PRIx64, n->lbnode->shared);
-}
-
-static void say_tables(const struct hf_node *n, char said[SAID_SIZE])
-{
-	if (n->lbnode && !n->lbnode->draining)
-		snprintf(said, SAID_SIZE, "%" PRIx64, n->lbnode->tables);
-}
-
-static void say_owners(const struct hf_node *n, char said[SAID_SIZE])
-{
-	if (n->syncd)
+	if (code == HOLDFAST__PROBLEM__CONFIGS_DIFFER && f)
+		snprintf(said, SAID_SIZE, "%" PRIx64, f->config);
+	if (code == HOLDFAST__PROBLEM__SETTINGS_DIFFER && f && f->shared)
+		snprintf(said, SAID_SIZE, "%" PRIx64, f->shared);
+	if (code == HOLDFAST__PROBLEM__TABLES_DIFFER && f)
+		snprintf(said, SAID_SIZE, "%" PRIx64, f->tables);
+	if (code == HOLDFAST__PROBLEM__OWNERS_DIFFER && n->syncd)
 		snprintf(said, SAID_SIZE, "%" PRIx64, n->syncd->view);
-}
-
-static void say_keys(const struct hf_node *n, char said[SAID_SIZE])
-{
-	if (!n->syncd)
+	if (code != HOLDFAST__PROBLEM__KEYS_DIFFER || !n->syncd)
 		return;
 	snprintf(said, SAID_SIZE, "-");
 	for (size_t i = 0; i < n->syncd->key_ids.len && i < SAID_SIZE / 2 - 1; i++)
 		snprintf(said + 2 * i, 3, "%02x", n->syncd->key_ids.data[i]);
 }
 
-typedef void (*say_f)(const struct hf_node *node, char said[SAID_SIZE]);
-
 /* Returns whether all nodes agree. If not, adds a problem that ends like "a, b against c". */
-static bool compare_nodes(struct hf_problems *problems, const struct hf_cluster *c, say_f say,
+static bool compare_nodes(struct hf_problems *problems, const struct hf_cluster *c,
 			  Holdfast__Problem code, const char *what, const char *remedy)
 {
 	char(*said)[SAID_SIZE] = hf_allocate(c->count, sizeof(*said)), *text = NULL;
 	uint32_t groups = 0;
 
 	for (uint32_t i = 0; i < c->count; i++)
-		say(&c->nodes[i], said[i]);
+		write_compared(&c->nodes[i], code, said[i]);
 	for (uint32_t i = 0; i < c->count; i++) {
 		if (!said[i][0])
 			continue;
@@ -69,8 +53,9 @@ static bool compare_nodes(struct hf_problems *problems, const struct hf_cluster 
 			}
 	}
 	if (groups > 1)
-		hf_problem_add(problems, code, say == say_shared ? HF_DOUBT : HF_FAULT, NULL,
-			       remedy, "%s: %s", what, text);
+		hf_problem_add(problems, code,
+			       code == HOLDFAST__PROBLEM__SETTINGS_DIFFER ? HF_DOUBT : HF_FAULT,
+			       NULL, remedy, "%s: %s", what, text);
 	free(said);
 	free(text);
 	return groups <= 1;
@@ -117,23 +102,23 @@ static void compare_clocks(struct hf_problems *problems, const struct hf_cluster
 void hf_problems_of_agreement(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	const bool are_equal = compare_nodes(
-		problems, c, say_config, HOLDFAST__PROBLEM__CONFIGS_DIFFER,
+		problems, c, HOLDFAST__PROBLEM__CONFIGS_DIFFER,
 		"nodes have different configurations (of services, pools or backends)",
 		"lbctl diff");
 
 	if (are_equal)
-		compare_nodes(problems, c, say_shared, HOLDFAST__PROBLEM__SETTINGS_DIFFER,
+		compare_nodes(problems, c, HOLDFAST__PROBLEM__SETTINGS_DIFFER,
 			      "nodes have different settings; one may have missed a change",
 			      "lbctl diff");
 	if (are_equal && !is_settling(c))
 		compare_nodes(
-			problems, c, say_tables, HOLDFAST__PROBLEM__TABLES_DIFFER,
+			problems, c, HOLDFAST__PROBLEM__TABLES_DIFFER,
 			"nodes send new flows to different backends, though their configurations "
 			"are equal",
 			"lbctl sync");
-	compare_nodes(problems, c, say_owners, HOLDFAST__PROBLEM__OWNERS_DIFFER,
+	compare_nodes(problems, c, HOLDFAST__PROBLEM__OWNERS_DIFFER,
 		      "nodes do not agree on the owners of flows", "lbctl sync");
-	compare_nodes(problems, c, say_keys, HOLDFAST__PROBLEM__KEYS_DIFFER,
+	compare_nodes(problems, c, HOLDFAST__PROBLEM__KEYS_DIFFER,
 		      "nodes have different keys; expected during a change of keys",
 		      "Copy the key file of one node to the others, then run `lbctl reload`.");
 	compare_clocks(problems, c);

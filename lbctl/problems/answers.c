@@ -35,11 +35,8 @@ static bool is_checked_like_clients(const Holdfast__BackendState *b)
 	return b->tunnelled && b->verdict_up;
 }
 
-static const char *where_to_look(const Holdfast__BackendState *b, char remedy[HF_BACKEND_REMEDY])
-{
-	return is_checked_like_clients(b) && !b->remedy[0] ? LOOK_AT_THE_WAY_BACK
-							   : hf_problem_on_backend(b, remedy);
-}
+#define WHERE_TO_LOOK(b) \
+	(is_checked_like_clients(b) && !(b)->remedy[0] ? LOOK_AT_THE_WAY_BACK : HF_ON_BACKEND(b))
 
 static const char *what_checks_say(const Holdfast__BackendState *b)
 {
@@ -93,12 +90,11 @@ static void tell_common_cause(struct hf_problems *problems, const struct judged_
 	const Holdfast__BackendState *b = pool->example;
 	const enum hf_severity severity = b->mute ? HF_OUTAGE : HF_DOUBT;
 	const char *why = HF_FORMAT("; for example %.100s: %.450s", b->name, b->finding);
-	char remedy[HF_BACKEND_REMEDY];
 
 	if (pool->silent && pool->sum->answered)
-		tell_silent_service(problems, pool, severity, where_to_look(b, remedy), why);
+		tell_silent_service(problems, pool, severity, WHERE_TO_LOOK(b), why);
 	else
-		tell_mute_pool(problems, pool, severity, where_to_look(b, remedy), why);
+		tell_mute_pool(problems, pool, severity, WHERE_TO_LOOK(b), why);
 }
 
 /* Without reports, silence is an outage only where there have been answers. Returns whether the
@@ -106,11 +102,10 @@ static void tell_common_cause(struct hf_problems *problems, const struct judged_
 static bool find_silence(struct hf_problems *problems, const struct judged_pool *pool)
 {
 	const Holdfast__BackendState *b = pool->backends[0].first;
-	char remedy[HF_BACKEND_REMEDY];
 
 	if (is_mute_pool(pool->sum))
 		tell_mute_pool(problems, pool, pool->had_answers ? HF_OUTAGE : HF_DOUBT,
-			       where_to_look(b, remedy),
+			       WHERE_TO_LOOK(b),
 			       HF_FORMAT("%s (if nobody uses the pool yet, it may be a SYN flood)",
 					 what_checks_say(b)));
 	else if (pool->silent)
@@ -148,13 +143,12 @@ static bool is_mute(const struct hf_backend_sum *b, const struct hf_pool_sum *po
 static void tell_mute(struct hf_problems *problems, const struct hf_node *node,
 		      const Holdfast__BackendState *b)
 {
-	char remedy[HF_BACKEND_REMEDY];
-	struct hf_problem *problem = hf_problem_add(
-		problems, HOLDFAST__PROBLEM__BACKEND_NOT_ANSWERING,
-		b->finding[0] && !b->mute ? HF_DOUBT : HF_OUTAGE, node, where_to_look(b, remedy),
-		"backend %s does not answer new connections%s%s", b->name,
-		b->finding[0] ? ": " : ", but others do",
-		b->finding[0] ? b->finding : what_checks_say(b));
+	struct hf_problem *problem =
+		hf_problem_add(problems, HOLDFAST__PROBLEM__BACKEND_NOT_ANSWERING,
+			       b->finding[0] && !b->mute ? HF_DOUBT : HF_OUTAGE, node,
+			       WHERE_TO_LOOK(b), "backend %s does not answer new connections%s%s",
+			       b->name, b->finding[0] ? ": " : ", but others do",
+			       b->finding[0] ? b->finding : what_checks_say(b));
 
 	problem->lasted_ms = b->finding_s * 1000ULL;
 	hf_problem_about_backend(problem, b);

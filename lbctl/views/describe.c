@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "lbctl/message.h"
-#include "lbctl/views/description.h"
+#include "lbctl/views/status.h"
 #include "lbctl/views/view.h"
 #include "lib/format.h"
 #include "lib/log.h"

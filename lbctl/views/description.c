@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbctl/views/description.h"
+/* What `lbctl describe` says about a subject, as JSON. The text is printed from this. No I/O. */
+#include "lbctl/views/status.h"
 
 #include <string.h>
 

@@ -9,6 +9,7 @@
 
 #include "lbctl/asking/gather.h"
 #include "lbctl/memory.h"
+#include "lbctl/message.h"
 #include "lbctl/views/view.h"
 #include "lib/log.h"
 #include "lib/packet/quic_lb.h"
@@ -104,15 +105,13 @@ static void ask_node(struct hf_question_to *q, const struct hf_node *n, struct p
 	hf_ask_lbnode(q, "explain", &body.base);
 }
 
-const struct hf_node *hf_node_at(const struct hf_cluster *c, const ProtobufCBinaryData *address)
+const struct hf_node *hf_node_at(const struct hf_cluster *c, const ProtobufCBinaryData *bytes)
 {
-	for (uint32_t i = 0; i < c->count; i++) {
-		const struct hf_address *own = &c->nodes[i].address;
+	const struct hf_address address = hf_address_of_bytes(bytes);
 
-		if (own->family && address->len == hf_address_length(own->family) &&
-		    memcmp(address->data, own->word, address->len) == 0)
+	for (uint32_t i = 0; i < c->count && address.family; i++)
+		if (hf_address_equal(&c->nodes[i].address, &address))
 			return &c->nodes[i];
-	}
 	return NULL;
 }
 

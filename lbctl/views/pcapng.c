@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbctl/views/pcapng.h"
+/* Writes packets with comments to a file for Wireshark (draft-ietf-opsawg-pcapng). */
+#include "lbctl/views/trace.h"
 
 #include <string.h>
 
 #define SECTION	    0x0a0d0d0a
-#define BYTE_ORDER  0x1a2b3c4d
+#define ORDER_MARK  0x1a2b3c4d
 #define INTERFACE   1
 #define PACKET	    6
 #define LINK_ETHER  1
@@ -50,7 +51,7 @@ static void write_block(FILE *out, uint32_t kind, const void *fields, uint32_t f
 void hf_pcapng_begin(FILE *out)
 {
 	/* Type, length, byte order, version 1.0, an unknown length of the section, and length. */
-	const uint32_t block[7] = { SECTION,	sizeof(block), BYTE_ORDER,   1,
+	const uint32_t block[7] = { SECTION,	sizeof(block), ORDER_MARK,   1,
 				    UINT32_MAX, UINT32_MAX,    sizeof(block) };
 
 	fwrite(block, sizeof(block), 1, out);

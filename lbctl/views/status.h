@@ -5,9 +5,11 @@
 
 #include <stdio.h>
 
+#include "lbctl/asking/logs.h"
 #include "lbctl/command.h"
 #include "lbctl/problems/problems.h"
 #include "lbctl/asking/sums.h"
+#include "lbctl/views/subject.h"
 
 /* The exit status depends on it. In JSON it appears by name. */
 enum hf_state {
@@ -40,5 +42,10 @@ void hf_status_show(FILE *out, const struct hf_status *status);
 /* Opens the status again while its only problems may come from a program that went away within the
  * last seconds. Returns at once if a program has been stopped for longer, or hangs. */
 void hf_status_await_restarts(struct hf_status *status, const struct hf_context *context);
+
+/* Returns an object without the fields that are empty or unknown (docs/lbctl.md). It has the last
+ * `changes` lines of the logs that are about the subject. `now` is in ms since 1970. */
+json_t *hf_describe(const struct hf_subject *subject, const struct hf_status *status,
+		    const struct hf_events *logs, uint32_t changes, int64_t now);
 
 #endif

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbctl/views/totals.h"
+/* Data for the status page: sums of services and backends over all nodes, and BGP sessions. */
 
 #include <stdlib.h>
 
@@ -11,14 +11,12 @@
 
 static json_t *json_of_service_total(const struct hf_service_sum *sum)
 {
-	const Holdfast__ServiceState *s = sum->first;
+	json_t *total = hf_json_pick(
+		&sum->first->base, "address port last_port protocol pool pool_state usable total");
 
-	return json_pack("{s:s, s:I, s:I, s:s, s:s, s:s, s:I, s:I, s:I, s:I}", "address",
-			 s->address, "port", (json_int_t)s->port, "last_port",
-			 (json_int_t)s->last_port, "protocol", s->protocol, "pool", s->pool,
-			 "pool_state", s->pool_state, "usable", (json_int_t)s->usable, "total",
-			 (json_int_t)s->total, "new_flows", (json_int_t)sum->before.flows,
-			 "packets", (json_int_t)sum->before.packets);
+	json_object_set_new(total, "new_flows", json_integer((json_int_t)sum->before.flows));
+	json_object_set_new(total, "packets", json_integer((json_int_t)sum->before.packets));
+	return total;
 }
 
 static json_t *json_of_backend_total(const struct hf_backend_sum *sum)

@@ -11,7 +11,6 @@
 
 #include "lbctl/asking/gather.h"
 #include "lbctl/memory.h"
-#include "lbctl/views/pcapng.h"
 #include "lbctl/views/view.h"
 #include "lib/log.h"
 #include "lib/time.h"
@@ -257,50 +256,52 @@ static int close_file(struct watching *w)
 	return -1;
 }
 
-static void open_watching(struct watching *w)
-{
-	randombytes_buf(&w->session, sizeof(w->session));
-	w->cluster = hf_gather(w->context->instance, 0, w->context->node);
-	keep_asked(w->cluster);
-	w->questions = hf_allocate(w->cluster->count, sizeof(*w->questions));
-	w->silent = hf_allocate(w->cluster->count, sizeof(*w->silent));
-	w->missed = hf_allocate(w->cluster->count, sizeof(*w->missed));
-}
-
-static void close_watching(struct watching *w)
-{
-	free(w->questions);
-	free(w->silent);
-	free(w->missed);
-	hf_cluster_free(w->cluster);
-}
-
-int hf_command_trace(const struct hf_context *context)
-{
-	struct watching w = { .context = context };
-	int code = HF_EXIT_FAILED;
-
-	if (!read_ends(&w))
-		return HF_EXIT_WRONG;
-	signal(SIGINT, on_interrupt);
-	signal(SIGTERM, on_interrupt);
-	open_watching(&w);
-	if (open_file(&w) == 0) {
-		code = watch_packets(&w);
-		if (close_file(&w) < 0)
-			code = HF_EXIT_FAILED;
-	}
-	close_watching(&w);
-	return code;
-}
-
 void *hf_trace_feed_open(const struct hf_context *context)
 {
 	struct watching *w = hf_allocate(1, sizeof(*w));
 
 	*w = (struct watching){ .context = context, .is_fed = true };
-	open_watching(w);
+	randombytes_buf(&w->session, sizeof(w->session));
+	w->cluster = hf_gather(context->instance, 0, context->node);
+	keep_asked(w->cluster);
+	w->questions = hf_allocate(w->cluster->count, sizeof(*w->questions));
+	w->silent = hf_allocate(w->cluster->count, sizeof(*w->silent));
+	w->missed = hf_allocate(w->cluster->count, sizeof(*w->missed));
 	return w;
+}
+
+/* The nodes stop by themselves when they are not asked any more. */
+void hf_trace_feed_close(void *feed)
+{
+	struct watching *w = feed;
+
+	free(w->questions);
+	free(w->silent);
+	free(w->missed);
+	hf_cluster_free(w->cluster);
+	free(w);
+}
+
+int hf_command_trace(const struct hf_context *context)
+{
+	struct watching ends = { .context = context }, *w;
+	int code = HF_EXIT_FAILED;
+
+	if (!read_ends(&ends))
+		return HF_EXIT_WRONG;
+	signal(SIGINT, on_interrupt);
+	signal(SIGTERM, on_interrupt);
+	w = hf_trace_feed_open(context);
+	w->client = ends.client;
+	w->vip = ends.vip;
+	w->is_fed = false;
+	if (open_file(w) == 0) {
+		code = watch_packets(w);
+		if (close_file(w) < 0)
+			code = HF_EXIT_FAILED;
+	}
+	hf_trace_feed_close(w);
+	return code;
 }
 
 void hf_trace_feed_print(void *feed)
@@ -310,13 +311,6 @@ void hf_trace_feed_print(void *feed)
 
 	look(w, w->is_begun ? GO_ON : BEGIN, &answers);
 	w->is_begun = true;
-}
-
-/* The nodes stop by themselves when they are not asked any more. */
-void hf_trace_feed_close(void *feed)
-{
-	close_watching(feed);
-	free(feed);
 }
 
 int hf_drops_print(const struct hf_context *context)

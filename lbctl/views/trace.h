@@ -16,7 +16,7 @@ char *hf_trace_line(const struct hf_cluster *cluster, const struct hf_node *node
 json_t *hf_json_of_traced(const struct hf_cluster *cluster, const struct hf_node *node,
 			  const Holdfast__TracedPacket *packet);
 
-/* Prepares a trace on all nodes for a stream (event_stream.h). The context must outlive it. */
+/* Prepares a trace on all nodes for a stream (web/event_stream.c). The context must outlive it. */
 void *hf_trace_feed_open(const struct hf_context *context);
 /* Prints the packets since the last call, each as an object on a line. If a node can't trace,
  * prints the reason once. */
@@ -25,5 +25,13 @@ void hf_trace_feed_close(void *feed);
 
 /* Prints the packets that are dropped within a second. Returns an exit status, like commands. */
 int hf_drops_print(const struct hf_context *context);
+
+/* A file for Wireshark (pcapng.c). This writes its header. */
+void hf_pcapng_begin(FILE *out);
+/* Adds an interface. The first one is number 0. */
+void hf_pcapng_add_interface(FILE *out, const char *name);
+/* Adds the packet's Ethernet frame, as far as the node has kept it. */
+void hf_pcapng_add_packet(FILE *out, uint32_t interface, const Holdfast__TracedPacket *packet,
+			  const char *comment);
 
 #endif

@@ -5,7 +5,6 @@
 #include <time.h>
 
 #include "lbctl/asking/cluster_json.h"
-#include "lbctl/asking/daemon_status.h"
 #include "lbctl/asking/gather.h"
 #include "lib/format.h"
 #include "lib/socket/program.h"

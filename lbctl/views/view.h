@@ -55,4 +55,9 @@ struct hf_cluster *hf_view_gather(const struct hf_context *context, unsigned int
 struct hf_cluster *hf_view_gather_or_print(const struct hf_context *context, unsigned int parts,
 					   int *status);
 
+/* For the status page (totals.c): prints sums over all nodes as JSON. Returns an exit status. */
+int hf_totals_print(const struct hf_context *context);
+/* The same for the rates of each node in the last ten minutes. */
+int hf_past_print(const struct hf_context *context);
+
 #endif

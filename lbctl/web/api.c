@@ -9,7 +9,7 @@
 
 #include "lbctl/memory.h"
 #include "lbctl/message.h"
-#include "lbctl/views/totals.h"
+#include "lbctl/views/view.h"
 #include "lbctl/views/trace.h"
 #include "lib/log.h"
 #include "lib/time.h"
@@ -182,24 +182,6 @@ static char *write_question(const struct hf_parameter *parameters, size_t count)
 	return text;
 }
 
-static void copy_answer(const struct hf_api_answer *from, struct hf_api_answer *to)
-{
-	*to = *from;
-	to->text = hf_allocate(from->size + 1, 1);
-	memcpy(to->text, from->text, from->size);
-}
-
-/* Runs the command, and stores the question and the answer. */
-static void refresh_view(struct view *v, struct hf_context *c, const struct hf_command *command,
-			 char *question)
-{
-	free(v->question);
-	free(v->answer.text);
-	v->question = question;
-	run_command(c, command, &v->answer);
-	v->at = hf_now();
-}
-
 static struct view *find_view(const struct hf_command *command)
 {
 	for (size_t i = 0; i < OWN; i++)
@@ -222,10 +204,16 @@ void hf_api_ask(const char *instance, const struct hf_command *command,
 	question = write_question(parameters, count);
 	pthread_mutex_lock(&v->busy);
 	if (v->question && question && strcmp(v->question, question) == 0 &&
-	    hf_now().ms - v->at.ms < FRESH_MS)
+	    hf_now().ms - v->at.ms < FRESH_MS) {
 		free(question);
-	else
-		refresh_view(v, &c, command, question);
-	copy_answer(&v->answer, answer);
+	} else {
+		free(v->question);
+		free(v->answer.text);
+		v->question = question;
+		run_command(&c, command, &v->answer);
+		v->at = hf_now();
+	}
+	*answer = v->answer;
+	answer->text = memcpy(hf_allocate(answer->size + 1, 1), answer->text, answer->size);
 	pthread_mutex_unlock(&v->busy);
 }

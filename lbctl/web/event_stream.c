@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbctl/web/event_stream.h"
+/* Streams events to a browser (server-sent events, text/event-stream). */
+#include "lbctl/web/web.h"
 
 #include <stdatomic.h>
 #include <stdlib.h>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <string.h>
 
-#include "lbctl/web/embed.h"
 #include "lbctl/web/web.h"
 
 HF_EMBED(hf_web_index, "web/index.html");

@@ -5,8 +5,6 @@
 
 #include "lbctl/commands.h"
 #include "lbctl/web/api.h"
-#include "lbctl/web/embed.h"
-#include "lbctl/web/event_stream.h"
 #include "lbctl/web/web.h"
 #include "lib/version.h"
 #include "proto/bgp.pb-c.h"
@@ -102,7 +100,7 @@ static json_t *describe_setting(const struct hf_setting *s)
 	};
 
 	return json_pack("{s:s, s:s, s:s, s:{s:s}}", "name", s->name, "in", "query", "description",
-			 hf_option_find(s->key)->doc, "schema", "type", types[s->kind]);
+			 s->help, "schema", "type", types[s->kind]);
 }
 
 /* Describes the command's words, which are parameters in the API. */

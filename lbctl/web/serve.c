@@ -151,47 +151,34 @@ static char *read_pem(const char *path)
 }
 
 /* `tls` has further options, and may be empty. */
-static struct MHD_Daemon *start_http(struct hf_web *web, int fd, const struct MHD_OptionItem *tls)
+static bool start_server(const struct hf_context *c, struct hf_web *web, int fd)
 {
-	unsigned int flags = MHD_USE_THREAD_PER_CONNECTION | MHD_USE_INTERNAL_POLLING_THREAD |
-			     MHD_USE_POLL | (tls->option == MHD_OPTION_END ? 0U : MHD_USE_TLS);
-
-	return MHD_start_daemon(flags, 0, NULL, NULL, hf_web_answer, web, MHD_OPTION_LISTEN_SOCKET,
-				fd, MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MOST,
-				MHD_OPTION_PER_IP_CONNECTION_LIMIT, ADDRESS_MOST,
-				MHD_OPTION_CONNECTION_TIMEOUT, PATIENCE_S,
-				MHD_OPTION_NOTIFY_CONNECTION, hf_web_follow_connection, NULL,
-				MHD_OPTION_NOTIFY_COMPLETED, hf_web_end_request, NULL,
-				MHD_OPTION_ARRAY, tls, MHD_OPTION_END);
-}
-
-static bool start_https(const struct hf_context *c, struct hf_web *web, int fd)
-{
-	char *certificate = read_pem(c->tls_cert);
+	char *certificate = c->tls_cert ? read_pem(c->tls_cert) : NULL;
 	char *key = certificate ? read_pem(c->tls_key) : NULL;
-	const struct MHD_OptionItem tls[] = { { MHD_OPTION_HTTPS_MEM_CERT, 0, certificate },
+	const struct MHD_OptionItem tls[] = { { key ? MHD_OPTION_HTTPS_MEM_CERT : MHD_OPTION_END, 0,
+						certificate },
 					      { MHD_OPTION_HTTPS_MEM_KEY, 0, key },
 					      { MHD_OPTION_END, 0, NULL } };
-	bool is_started = key && start_http(web, fd, tls);
+	const unsigned int flags = MHD_USE_THREAD_PER_CONNECTION | MHD_USE_INTERNAL_POLLING_THREAD |
+				   MHD_USE_POLL | (key ? MHD_USE_TLS : 0U);
+	const bool is_started =
+		(key || !c->tls_cert) &&
+		MHD_start_daemon(flags, 0, NULL, NULL, hf_web_answer, web, MHD_OPTION_LISTEN_SOCKET,
+				 fd, MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MOST,
+				 MHD_OPTION_PER_IP_CONNECTION_LIMIT, ADDRESS_MOST,
+				 MHD_OPTION_CONNECTION_TIMEOUT, PATIENCE_S,
+				 MHD_OPTION_NOTIFY_CONNECTION, hf_web_follow_connection, NULL,
+				 MHD_OPTION_NOTIFY_COMPLETED, hf_web_end_request, NULL,
+				 MHD_OPTION_ARRAY, tls, MHD_OPTION_END);
 
-	if (key && !is_started)
+	if (!is_started && key)
 		hf_error("can't serve HTTPS: are %s and %s a matching certificate and key in PEM?",
 			 c->tls_cert, c->tls_key);
+	else if (!is_started && !c->tls_cert)
+		hf_error("can't serve HTTP: %s", strerror(errno));
 	free(certificate);
 	free(key);
 	return is_started;
-}
-
-static bool start_server(const struct hf_context *c, struct hf_web *web, int fd)
-{
-	static const struct MHD_OptionItem none = { MHD_OPTION_END, 0, NULL };
-
-	if (c->tls_cert)
-		return start_https(c, web, fd);
-	if (start_http(web, fd, &none))
-		return true;
-	hf_error("can't serve HTTP: %s", strerror(errno));
-	return false;
 }
 
 static int serve_until_killed(const struct hf_context *c, struct hf_web *web, int fd)

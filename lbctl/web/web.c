@@ -4,12 +4,10 @@
 #include <pthread.h>
 #include <sodium.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
 #include "lbctl/web/api.h"
-#include "lbctl/web/event_stream.h"
 
 #define PARAMETERS_MOST 16
 #define IDLE_MOST	32
@@ -52,16 +50,21 @@ static enum MHD_Result send_response(struct MHD_Connection *connection, unsigned
 	return result;
 }
 
+/* Sends and frees an answer that is an error. */
+static enum MHD_Result send_error(struct MHD_Connection *connection, const struct hf_api_answer *a)
+{
+	return send_response(
+		connection, a->status,
+		MHD_create_response_from_buffer(a->size, a->text, MHD_RESPMEM_MUST_FREE), JSON);
+}
+
 static enum MHD_Result refuse(struct MHD_Connection *connection, unsigned int status,
 			      const char *why)
 {
 	struct hf_api_answer answer;
 
 	hf_api_fail(&answer, status, why);
-	return send_response(
-		connection, status,
-		MHD_create_response_from_buffer(answer.size, answer.text, MHD_RESPMEM_MUST_FREE),
-		JSON);
+	return send_error(connection, &answer);
 }
 
 static void write_etag(const void *text, size_t size, char etag[ETAG_SIZE])
@@ -139,10 +142,7 @@ static enum MHD_Result answer_command(const struct hf_web *w, struct MHD_Connect
 	if (answer.status == MHD_HTTP_OK)
 		return send_text(connection, answer.text, answer.size, MHD_RESPMEM_MUST_FREE,
 				 is_stream ? "application/x-ndjson" : JSON);
-	return send_response(
-		connection, answer.status,
-		MHD_create_response_from_buffer(answer.size, answer.text, MHD_RESPMEM_MUST_FREE),
-		JSON);
+	return send_error(connection, &answer);
 }
 
 static enum MHD_Result answer_api(const struct hf_web *w, struct MHD_Connection *connection,
@@ -181,37 +181,23 @@ static void remove_idle(int i)
 	memmove(&idle[i], &idle[i + 1], (size_t)(idle_count - i) * sizeof(idle[0]));
 }
 
-static void forget_idle(int fd)
+/* Notes whether the connection waits for a request from now on. */
+static void set_idle(struct MHD_Connection *connection, bool is_idle)
 {
+	const int fd =
+		MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+
+	pthread_mutex_lock(&idle_lock);
 	for (int i = idle_count - 1; i >= 0; i--)
 		if (idle[i] == fd)
 			remove_idle(i);
-}
-
-/* The connection begins to wait for a request. */
-static void begin_idle(int fd)
-{
-	pthread_mutex_lock(&idle_lock);
-	forget_idle(fd);
-	if (idle_count == IDLE_MOST) {
+	if (is_idle && idle_count == IDLE_MOST) {
 		shutdown(idle[0], SHUT_RDWR); /* its thread notices, and closes it */
 		remove_idle(0);
 	}
-	idle[idle_count++] = fd;
+	if (is_idle)
+		idle[idle_count++] = fd;
 	pthread_mutex_unlock(&idle_lock);
-}
-
-/* The connection has a complete request, or will be closed. Does nothing if it is not idle. */
-static void end_idle(int fd)
-{
-	pthread_mutex_lock(&idle_lock);
-	forget_idle(fd);
-	pthread_mutex_unlock(&idle_lock);
-}
-
-static int socket_of(struct MHD_Connection *connection)
-{
-	return MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
 }
 
 void hf_web_follow_connection(void *context, struct MHD_Connection *connection, void **state,
@@ -219,10 +205,7 @@ void hf_web_follow_connection(void *context, struct MHD_Connection *connection, 
 {
 	(void)context;
 	(void)state;
-	if (what == MHD_CONNECTION_NOTIFY_STARTED)
-		begin_idle(socket_of(connection));
-	else
-		end_idle(socket_of(connection));
+	set_idle(connection, what == MHD_CONNECTION_NOTIFY_STARTED);
 }
 
 void hf_web_end_request(void *context, struct MHD_Connection *connection, void **state,
@@ -231,7 +214,7 @@ void hf_web_end_request(void *context, struct MHD_Connection *connection, void *
 	(void)context;
 	(void)state;
 	(void)how;
-	begin_idle(socket_of(connection));
+	set_idle(connection, true);
 }
 
 enum MHD_Result hf_web_answer(void *context, struct MHD_Connection *connection, const char *url,
@@ -255,7 +238,7 @@ enum MHD_Result hf_web_answer(void *context, struct MHD_Connection *connection, 
 		*state = context;
 		return MHD_YES;
 	}
-	end_idle(socket_of(connection));
+	set_idle(connection, false);
 	if (why)
 		return refuse(connection, MHD_HTTP_FORBIDDEN, why);
 	if (file)

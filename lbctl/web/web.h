@@ -5,6 +5,7 @@
 
 #include <microhttpd.h>
 
+#include "lbctl/commands.h"
 #include "lbctl/web/guard.h"
 
 #define HF_API_PATH "/api/v1/"
@@ -36,5 +37,18 @@ void hf_web_follow_connection(void *context, struct MHD_Connection *connection, 
 			      enum MHD_ConnectionNotificationCode what);
 void hf_web_end_request(void *context, struct MHD_Connection *connection, void **state,
 			enum MHD_RequestTerminationCode how);
+
+/* Whether the command's answer can be a stream. */
+bool hf_event_stream_is_of(const struct hf_command *command);
+/* Returns an endless response, which asks the daemons each second for new entries. Keeps a pointer
+ * to `instance`. NULL: there are already too many streams. */
+struct MHD_Response *hf_event_stream_open(const char *instance, const struct hf_command *command);
+
+/* Embeds a file, whose path begins at the top folder, as name_begin to name_end. The assembler
+ * reads it. The symbols are global, since arm64's linker confuses local ones in the GOT. */
+#define HF_EMBED(name, file)                                                                   \
+	__asm__(".section .rodata\n.globl " #name "_begin, " #name "_end\n" #name              \
+		"_begin: .incbin \"" HF_SOURCE_DIR "/" file "\"\n" #name "_end: .previous\n"); \
+	extern const char name##_begin[], name##_end[]
 
 #endif
