@@ -2,12 +2,13 @@
 /* Finds a daemon's instance by its process ID, because a unit's ExecReload= knows nothing else. */
 #include "lbctl/commands.h"
 
-#include <dirent.h>
+#include <glob.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "lib/format.h"
 #include "lib/socket/program.h"
 #include "lib/socket/seqpacket.h"
 
@@ -26,38 +27,22 @@ static bool listens(pid_t pid, const char *path)
 	return listener.pid == pid;
 }
 
-/* Extracts the instance from the name of a program's socket. */
-static bool read_instance(const struct hf_program *program, const char *name,
-			  char instance[NAME_MAX + 1])
-{
-	const char *dot = strchr(name, '.');
-
-	if (!dot || dot == name || strcmp(dot + 1, program->suffix) != 0)
-		return false;
-	snprintf(instance, NAME_MAX + 1, "%.*s", (int)(dot - name), name);
-	return true;
-}
-
-static bool find_among(const struct hf_program *program, pid_t pid, char instance[NAME_MAX + 1])
-{
-	DIR *directory = opendir(program->directory);
-	char path[HF_SOCKET_PATH];
-	struct dirent *entry;
-	bool found = false;
-
-	while (directory && !found && (entry = readdir(directory)))
-		found = read_instance(program, entry->d_name, instance) &&
-			listens(pid, hf_program_socket(program, instance, path));
-	if (directory)
-		closedir(directory);
-	return found;
-}
-
 bool hf_process_instance(pid_t pid, char instance[NAME_MAX + 1])
 {
+	const struct hf_program *program;
 	bool found = false;
+	glob_t sockets;
 
-	for (int i = HOLDFAST__PROGRAM__PROGRAM_SYNCD; !found && hf_program_find(i); i++)
-		found = find_among(hf_program_find(i), pid, instance);
+	for (int p = HOLDFAST__PROGRAM__PROGRAM_SYNCD; !found && (program = hf_program_find(p));
+	     p++) {
+		glob(HF_FORMAT("%s/*.%s", program->directory, program->suffix), 0, NULL, &sockets);
+		for (size_t i = 0; i < sockets.gl_pathc && !found; i++) {
+			const char *name = strrchr(sockets.gl_pathv[i], '/') + 1;
+
+			snprintf(instance, NAME_MAX + 1, "%.*s", (int)strcspn(name, "."), name);
+			found = listens(pid, sockets.gl_pathv[i]);
+		}
+		globfree(&sockets);
+	}
 	return found;
 }

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "lbctl/command.h"
+#include "lib/format.h"
 #include "lib/instance.h"
 #include "lib/log.h"
 
@@ -45,15 +46,12 @@ static const struct {
 
 static bool run(const char *self, const char *folder, size_t i)
 {
-	char line[1024], command[600];
+	const char *command = parts[i].command;
 
-	if (parts[i].command[0] == '@')
-		snprintf(command, sizeof(command), "'%s'%s", self, parts[i].command + 1);
-	else
-		snprintf(command, sizeof(command), "%s", parts[i].command);
-	snprintf(line, sizeof(line), "timeout 20 sh -c \"%s\" >%s/%s 2>&1 </dev/null", command,
-		 folder, parts[i].file);
-	return system(line) >= 0;
+	return system(HF_FORMAT("timeout 20 sh -c \"%s\" >%s/%s 2>&1 </dev/null",
+				command[0] == '@' ? HF_FORMAT("'%s'%s", self, command + 1)
+						  : command,
+				folder, parts[i].file)) >= 0;
 }
 
 static int pack_bundle(const char *folder, const char *name, const char *file)
@@ -69,7 +67,7 @@ static int pack_bundle(const char *folder, const char *name, const char *file)
 
 int hf_command_support_bundle(const struct hf_context *c)
 {
-	char folder[] = "/tmp/lbctl-XXXXXX", name[64], inner[128], file[1024], self[512], line[600];
+	char folder[] = "/tmp/lbctl-XXXXXX", name[64], inner[128], file[1024], self[512];
 	ssize_t length = readlink("/proc/self/exe", self, sizeof(self) - 1);
 	time_t now = time(NULL);
 	struct tm tm;
@@ -77,9 +75,8 @@ int hf_command_support_bundle(const struct hf_context *c)
 
 	localtime_r(&now, &tm);
 	strftime(name, sizeof(name), "holdfast-%Y%m%d-%H%M%S", &tm);
-	snprintf(file, sizeof(file), "%s", c->word_count ? c->words[0] : name);
-	if (!c->word_count)
-		snprintf(file, sizeof(file), "%s.tar.gz", name);
+	snprintf(file, sizeof(file), "%s",
+		 c->word_count ? c->words[0] : HF_FORMAT("%s.tar.gz", name));
 	self[length < 0 ? 0 : length] = '\0';
 	if (strchr(file, '\'') || length < 0 || strpbrk(self, "'\"$`\\") || !mkdtemp(folder)) {
 		hf_error("can't create a directory in /tmp, or the file's name is not usable");
@@ -95,8 +92,7 @@ int hf_command_support_bundle(const struct hf_context *c)
 	}
 	if (!err)
 		err = pack_bundle(folder, name, file);
-	snprintf(line, sizeof(line), "rm -rf %s", folder);
-	if (system(line) < 0 || err) {
+	if (system(HF_FORMAT("rm -rf %s", folder)) < 0 || err) {
 		hf_error("can't write %s; is tar installed, and is there space on the disk?", file);
 		return HF_EXIT_FAILED;
 	}

@@ -53,17 +53,15 @@ void *hf_answer_body(const struct hf_question_to *q, const char *name)
 	return body ? *body : NULL;
 }
 
-static void end_question(struct hf_question_to *q)
+/* `why` is "" if the question has got its answer. */
+static void end_question(struct hf_question_to *q, const char *why)
 {
+	if (q->answer)
+		hf_message_calm(q->answer);
+	snprintf(q->why, sizeof(q->why), "%s", why);
 	q->over = true;
 	if (--q->asking->open == 0)
 		uv_stop(&q->asking->loop);
-}
-
-static void fail_question(struct hf_question_to *q, const char *why)
-{
-	snprintf(q->why, sizeof(q->why), "%s", why);
-	end_question(q);
 }
 
 /* Daemons hang up on users who may not ask. Root always may, so its daemon has just ended. */
@@ -110,8 +108,7 @@ static void take_local_answer(void *context, const ProtobufCMessage *answer)
 		return;
 	hf_client_keep(q->client);
 	q->answer = (ProtobufCMessage *)answer;
-	hf_message_calm(q->answer);
-	end_question(q);
+	end_question(q, "");
 }
 
 static void lose_program(void *context, int err)
@@ -124,8 +121,8 @@ static void lose_program(void *context, int err)
 	q->silence = silence_of(err);
 	if (q->silence == HF_SILENCE_STOPPED)
 		hf_last_words_find(q->program, q->asking->instance, words);
-	fail_question(q, HF_FORMAT("%s%s%.120s", why_not(err), words[0] ? "; its last error: " : "",
-				   words));
+	end_question(q, HF_FORMAT("%s%s%.120s", why_not(err), words[0] ? "; its last error: " : "",
+				  words));
 }
 
 static void ask_there(struct hf_question_round *a, struct hf_question_to *q)
@@ -143,7 +140,7 @@ static void ask_there(struct hf_question_round *a, struct hf_question_to *q)
 	message.call = &call;
 	err = hf_client_send(a->syncd, &message.base);
 	if (err)
-		fail_question(q, why_not(err));
+		end_question(q, why_not(err));
 }
 
 static void ask_all_there(void *context, const Holdfast__NodeHello *hello)
@@ -169,18 +166,10 @@ static void take_call(void *context, const ProtobufCMessage *any)
 	q = &a->questions[call->ticket];
 	if (q->local || q->over)
 		return;
-	if (call->error[0]) {
-		fail_question(q, call->error);
-		return;
-	}
-	q->answer = protobuf_c_message_unpack(hf_program_find(q->program)->from, NULL,
-					      call->message.len, call->message.data);
-	if (!q->answer) {
-		fail_question(q, why_not(-EBADMSG));
-		return;
-	}
-	hf_message_calm(q->answer);
-	end_question(q);
+	if (!call->error[0])
+		q->answer = protobuf_c_message_unpack(hf_program_find(q->program)->from, NULL,
+						      call->message.len, call->message.data);
+	end_question(q, q->answer || call->error[0] ? call->error : why_not(-EBADMSG));
 }
 
 static void lose_syncd(void *context, int err)
@@ -190,10 +179,10 @@ static void lose_syncd(void *context, int err)
 	(void)err;
 	for (uint32_t i = 0; i < a->count; i++)
 		if (!a->questions[i].local && !a->questions[i].over)
-			fail_question(&a->questions[i],
-				      a->is_syncd_there ? "this node's syncd has stopped meanwhile"
-							: "can't reach this node's syncd, which "
-							  "forwards requests to other nodes");
+			end_question(&a->questions[i],
+				     a->is_syncd_there ? "this node's syncd has stopped meanwhile"
+						       : "can't reach this node's syncd, which "
+							 "forwards requests to other nodes");
 }
 
 /* libuv runs timers before it reads sockets. If this process was delayed, answers may be waiting,
@@ -223,10 +212,9 @@ static void begin_question(struct hf_question_round *a, struct hf_question_to *q
 	q->answer = NULL;
 	q->client = NULL;
 	q->over = false;
-	q->why[0] = '\0';
 	q->silence = HF_SILENCE_OTHER;
 	if (!q->length)
-		fail_question(q, "the question is too long");
+		end_question(q, "the question is too long");
 	else if (q->local)
 		q->client = hf_client_new(&a->loop, q->program, a->instance, &here, q);
 	else if (!a->syncd)
@@ -251,8 +239,8 @@ static void ask_some(const char *instance, struct hf_question_to *questions, uin
 	for (uint32_t i = 0; i < count; i++) {
 		if (!questions[i].over) {
 			questions[i].silence = HF_SILENCE_LATE;
-			fail_question(&questions[i], HF_FORMAT("it has not answered within %.3g s",
-							       patience_ms / 1000.0));
+			end_question(&questions[i], HF_FORMAT("it has not answered within %.3g s",
+							      patience_ms / 1000.0));
 		}
 		hf_client_delete(questions[i].client);
 	}

@@ -184,17 +184,6 @@ static uint32_t find_pool(struct pool_sums *p, const char *name)
 	return p->last;
 }
 
-static struct hf_pool_sum *get_pool(struct pool_sums *p, const Holdfast__BackendState *b)
-{
-	uint32_t i = find_pool(p, b->pool);
-
-	if (i < p->count)
-		return &p->list[i];
-	p->list = hf_grow(p->list, p->count + 1, sizeof(*p->list));
-	p->list[p->count++] = (struct hf_pool_sum){ .name = b->pool, .state = b->pool_state };
-	return &p->list[i];
-}
-
 static void add_packets(struct pool_sums *p, const Holdfast__Backends *list, int sign)
 {
 	for (size_t i = 0; i < list->n_backends; i++) {
@@ -224,8 +213,14 @@ static void add_backends(struct pool_sums *p, const Holdfast__Backends *list, bo
 {
 	for (size_t i = 0; i < list->n_backends; i++) {
 		const Holdfast__BackendState *b = list->backends[i];
-		struct hf_pool_sum *pool = get_pool(p, b);
+		struct hf_pool_sum *pool;
 
+		if (find_pool(p, b->pool) == p->count) {
+			p->list = hf_grow(p->list, p->count + 1, sizeof(*p->list));
+			p->list[p->count++] =
+				(struct hf_pool_sum){ .name = b->pool, .state = b->pool_state };
+		}
+		pool = &p->list[p->last];
 		pool->pins += b->pins;
 		pool->unanswered += b->unanswered;
 		pool->begun += b->begun;

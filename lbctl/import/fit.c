@@ -42,8 +42,7 @@ static bool is_vip(const struct hf_import *import, const struct hf_address *addr
 	for (const struct hf_virtual_server *s = import->servers;
 	     s < import->servers + import->server_count; s++)
 		for (uint32_t i = 0; i < s->address_count && !s->is_left_out; i++)
-			if (!s->addresses[i].is_left_out &&
-			    hf_prefix_contains(&s->addresses[i].vips, address))
+			if (hf_prefix_contains(&s->addresses[i].vips, address))
 				return true;
 	return false;
 }
@@ -85,12 +84,9 @@ static void fit_method(struct hf_import *import, const struct hf_forwarding_meth
 static const struct hf_virtual_address *find_other_port(const struct hf_virtual_server *server,
 							uint32_t port)
 {
-	for (uint32_t i = 0; i < server->address_count; i++) {
-		const struct hf_virtual_address *a = &server->addresses[i];
-
-		if (!a->is_left_out && a->port && a->port != port)
-			return a;
-	}
+	for (uint32_t i = 0; i < server->address_count; i++)
+		if (server->addresses[i].port && server->addresses[i].port != port)
+			return &server->addresses[i];
 	return NULL;
 }
 
@@ -98,13 +94,10 @@ static const struct hf_virtual_address *find_other_port(const struct hf_virtual_
 static bool has_more_ports(const struct hf_virtual_server *server,
 			   const struct hf_virtual_address *than)
 {
-	for (uint32_t i = 0; i < server->address_count; i++) {
-		const struct hf_virtual_address *a = &server->addresses[i];
-
-		if (!a->is_left_out && a->port != than->port &&
-		    hf_prefix_equal(&a->vips, &than->vips))
+	for (uint32_t i = 0; i < server->address_count; i++)
+		if (server->addresses[i].port != than->port &&
+		    hf_prefix_equal(&server->addresses[i].vips, &than->vips))
 			return true;
-	}
 	return false;
 }
 
@@ -192,13 +185,6 @@ static bool is_weighed(const struct hf_real_server *real)
 	return !real->is_left_out && !real->is_sorry;
 }
 
-static bool has_backup(const struct hf_virtual_server *server)
-{
-	const struct hf_real_server *last = &server->reals[server->real_count - 1];
-
-	return last->is_sorry && !last->is_left_out;
-}
-
 /* Whether the server has one of these schedulers, which are separated by blanks. */
 static bool is_scheduled_by(const struct hf_virtual_server *server, const char *names)
 {
@@ -250,6 +236,7 @@ static int order_weights(const void *left, const void *right)
 static void fit_quorum(struct hf_import *import, struct hf_virtual_server *server)
 {
 	uint32_t *weights = hf_import_allocate(import, (server->real_count + 1) * sizeof(*weights));
+	const struct hf_real_server *last = &server->reals[server->real_count - 1];
 	uint32_t count = 0;
 	uint64_t sum = 0;
 
@@ -265,7 +252,8 @@ static void fit_quorum(struct hf_import *import, struct hf_virtual_server *serve
 		  "quorum %u: min_backends %u; with fewer usable backends%s %s", server->quorum,
 		  server->min_backends,
 		  weights[0] == weights[count - 1] ? "" : ", whatever their weights,",
-		  has_backup(server) ? "the backup serves beside them" : "the VIP is withdrawn");
+		  last->is_sorry && !last->is_left_out ? "the backup serves beside them"
+						       : "the VIP is withdrawn");
 }
 
 /* A pool has one kind of tunnel: the first that a real server takes already, or else IPIP for those
@@ -293,7 +281,7 @@ static void fit_methods(struct hf_import *import, struct hf_virtual_server *serv
 static bool has_port(const struct hf_virtual_server *server, uint32_t port)
 {
 	for (uint32_t i = 0; i < server->address_count; i++)
-		if (!server->addresses[i].is_left_out && server->addresses[i].port == port)
+		if (server->addresses[i].port == port)
 			return true;
 	return false;
 }
@@ -375,37 +363,6 @@ static void fit_server(struct hf_import *import, struct hf_virtual_server *serve
 			  "one-packet scheduling: stateless, so each packet goes by its hash");
 }
 
-static bool is_name_taken(const struct hf_import *import, const struct hf_virtual_server *server)
-{
-	for (const struct hf_virtual_server *s = import->servers; s < server; s++)
-		if (strcmp(s->name, server->name) == 0)
-			return true;
-	return false;
-}
-
-/* Names the pool by its group or first address, and the protocol. */
-static void name_pool(const struct hf_import *import, struct hf_virtual_server *server)
-{
-	const char *protocol = hf_import_name_protocol(server->protocol);
-	char text[HF_ADDRESS_TEXT] = "none";
-	uint32_t port = server->address_count ? server->addresses[0].port : 0;
-
-	if (server->address_count && !server->is_marked)
-		hf_address_format(&server->addresses[0].vips.address, text);
-	if (server->group)
-		snprintf(server->name, sizeof(server->name), "%.40s-%s", server->group, protocol);
-	else if (port)
-		snprintf(server->name, sizeof(server->name), "%s-%s-%u", protocol, text, port);
-	else
-		snprintf(server->name, sizeof(server->name), "%s-%s", protocol, text);
-	for (char *c = server->name; *c; c++)
-		if (!strchr("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-",
-			    *c))
-			*c = '-';
-	for (uint32_t i = 2; is_name_taken(import, server); i++)
-		snprintf(server->name, sizeof(server->name), "%s-%u", protocol, i);
-}
-
 uint32_t hf_import_fit(struct hf_import *import)
 {
 	uint32_t services = 0;
@@ -414,11 +371,9 @@ uint32_t hf_import_fit(struct hf_import *import)
 	for (uint32_t i = 0; i < import->server_count; i++) {
 		struct hf_virtual_server *server = &import->servers[i];
 
-		name_pool(import, server);
 		if (!server->is_left_out)
 			fit_server(import, server);
-		for (uint32_t a = 0; a < server->address_count && !server->is_left_out; a++)
-			services += !server->addresses[a].is_left_out;
+		services += server->is_left_out ? 0 : server->address_count;
 	}
 	return services;
 }

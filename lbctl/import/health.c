@@ -196,21 +196,12 @@ static void fit_times(struct hf_import *import, const struct hf_virtual_server *
 			  c->name, (uint32_t)((uint64_t)t->delay_loop * t->retry / 1000));
 }
 
-static const struct hf_virtual_address *first_address(const struct hf_virtual_server *server)
-{
-	const struct hf_virtual_address *a = server->addresses;
-
-	while (a->is_left_out)
-		a++;
-	return a;
-}
-
 /* Sets the port to 0 if it is that of the service, so that checks go to the VIP. SCTP services have
  * no port, so their checks need one. Returns false if there is none. */
 static bool fit_check_port(struct hf_import *import, const struct hf_virtual_server *server,
 			   const struct hf_real_server *real, struct hf_checker *c)
 {
-	uint32_t port = first_address(server)->port;
+	uint32_t port = server->addresses[0].port;
 	uint32_t service = server->protocol == HF_VIRTUAL_SCTP ? 0 : port;
 
 	if (!c->port && !service)
@@ -233,7 +224,7 @@ static void compare_address(struct hf_import *import, const struct hf_virtual_se
 
 	if (!c->address || hf_address_parse(c->address, &address) < 0 ||
 	    hf_address_equal(&address, &real->address) ||
-	    (!c->port && hf_address_equal(&address, &first_address(server)->vips.address)))
+	    (!c->port && hf_address_equal(&address, &server->addresses[0].vips.address)))
 		return;
 	HF_LOSE(import, c->place, "connect_ip %s: checks connect to %s", c->address,
 		c->port					 ? "the backend's own address"

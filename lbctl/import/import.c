@@ -7,32 +7,27 @@
 #include "lbctl/import/files.h"
 #include "lbctl/message.h"
 
-static json_t *json_of_notes(const struct hf_import *import)
+static void print_json_notes(const struct hf_import *import)
 {
 	json_t *list = json_array();
 
-	for (uint32_t i = 0; i < import->note_count; i++) {
-		const struct hf_import_note *n = &import->notes[i];
-
+	for (const struct hf_import_note *n = import->notes; n < import->notes + import->note_count;
+	     n++)
 		json_array_append_new(list, json_pack("{s:o, s:i, s:s, s:o}", "file",
 						      hf_json_clean(n->place.file), "line",
 						      (int)n->place.line, "verdict",
 						      hf_import_verdict_name(n->verdict), "text",
 						      hf_json_clean(n->text)));
-	}
-	return list;
+	json_dumpf(list, stderr, JSON_INDENT(2));
+	fputc('\n', stderr);
+	json_decref(list);
 }
 
 static void report(const struct hf_context *context, struct hf_import *import, uint32_t services)
 {
-	json_t *list;
-
 	hf_import_sort(import);
 	if (context->json) {
-		list = json_of_notes(import);
-		json_dumpf(list, stderr, JSON_INDENT(2));
-		fputc('\n', stderr);
-		json_decref(list);
+		print_json_notes(import);
 		return;
 	}
 	hf_import_show(import, stderr);

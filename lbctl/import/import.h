@@ -25,7 +25,7 @@ void hf_import_ipvsadm(struct hf_import *import, const char *name, const char *t
 /* Removes what Holdfast does not support, and adds notes. Returns how many services remain. */
 uint32_t hf_import_fit(struct hf_import *import);
 
-/* Removes addresses that can't be a service, and virtual servers without any service. */
+/* Names the pools. Removes addresses that can't be a service, and virtual servers without any. */
 void hf_import_fit_services(struct hf_import *import);
 
 /* Chooses the check of a pool, and fills in its times. */

@@ -87,7 +87,6 @@ struct hf_virtual_address {
 	struct hf_place place;
 	struct hf_prefix vips;
 	uint32_t port; /* 0: all */
-	bool is_left_out;
 };
 
 /* Persistence: IPVS sends all connections of a client to one real server. */

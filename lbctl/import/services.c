@@ -2,6 +2,7 @@
 /* Converts virtual servers to services. The limits are those of lib/config/check_services.c. */
 #include <search.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "lbctl/import/import.h"
 #include "lbctl/memory.h"
@@ -144,16 +145,50 @@ static void add_service(struct services *s, const struct service *now)
 
 static void fit_addresses(struct services *s, struct hf_virtual_server *server)
 {
-	uint32_t before = s->count;
+	uint32_t kept = 0;
 
 	for (uint32_t i = 0; i < server->address_count; i++) {
-		struct service now = { server, &server->addresses[i] };
+		const struct service now = { server, &server->addresses[kept] };
 
-		server->addresses[i].is_left_out = !fit_address(s, &now);
-		if (!server->addresses[i].is_left_out)
+		server->addresses[kept] = server->addresses[i];
+		if (fit_address(s, &now)) {
 			add_service(s, &now);
+			kept++;
+		}
 	}
-	server->is_left_out = s->count == before;
+	server->address_count = kept;
+	server->is_left_out = !kept;
+}
+
+static bool is_name_taken(const struct hf_import *import, const struct hf_virtual_server *server)
+{
+	for (const struct hf_virtual_server *s = import->servers; s < server; s++)
+		if (strcmp(s->name, server->name) == 0)
+			return true;
+	return false;
+}
+
+/* Names the pool by its group or first address, and the protocol. */
+static void name_pool(const struct hf_import *import, struct hf_virtual_server *server)
+{
+	const char *protocol = hf_import_name_protocol(server->protocol);
+	char text[HF_ADDRESS_TEXT] = "none";
+	uint32_t port = server->address_count ? server->addresses[0].port : 0;
+
+	if (server->address_count && !server->is_marked)
+		hf_address_format(&server->addresses[0].vips.address, text);
+	if (server->group)
+		snprintf(server->name, sizeof(server->name), "%.40s-%s", server->group, protocol);
+	else if (port)
+		snprintf(server->name, sizeof(server->name), "%s-%s-%u", protocol, text, port);
+	else
+		snprintf(server->name, sizeof(server->name), "%s-%s", protocol, text);
+	for (char *c = server->name; *c; c++)
+		if (!strchr("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-",
+			    *c))
+			*c = '-';
+	for (uint32_t i = 2; is_name_taken(import, server); i++)
+		snprintf(server->name, sizeof(server->name), "%s-%u", protocol, i);
 }
 
 void hf_import_fit_services(struct hf_import *import)
@@ -165,6 +200,7 @@ void hf_import_fit_services(struct hf_import *import)
 		struct hf_virtual_server *server = &import->servers[i];
 
 		server->is_left_out = !has_protocol(import, server);
+		name_pool(import, server);
 		if (!server->is_left_out)
 			fit_addresses(s, server);
 	}

@@ -89,8 +89,6 @@ static void write_services(const struct hf_virtual_server *server, FILE *out)
 	for (uint32_t i = 0; i < server->address_count; i++) {
 		const struct hf_virtual_address *a = &server->addresses[i];
 
-		if (a->is_left_out)
-			continue;
 		fprintf(out, "    - {address: \"%s\", ", hf_vips_format(&a->vips, vips));
 		if (server->protocol != HF_VIRTUAL_SCTP)
 			fprintf(out, "port: %s, ", hf_import_format_port(a->port, ports));

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* lbctl events: prints what the daemons of all nodes have logged, sorted by time. */
-#include "lbctl/views/events.h"
 
 #include <stdlib.h>
 #include <unistd.h>

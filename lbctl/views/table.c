@@ -87,11 +87,6 @@ void hf_table_end_silent(struct hf_table *t, const char *why)
 	hf_table_add(t, hf_cell_text(HF_BAD, "%s", why));
 }
 
-static bool has_shape(const struct hf_table *t, uint32_t column, unsigned int shape)
-{
-	return t->columns[column].shape & shape;
-}
-
 static void measure(const struct hf_table *t, uint32_t *widths)
 {
 	for (uint32_t c = 0; c < t->column_count; c++) {
@@ -108,12 +103,12 @@ static void fit(const struct hf_table *t, uint32_t *widths, uint32_t screen)
 	uint32_t total = 0;
 
 	for (uint32_t c = 0; c < t->column_count; c++) {
-		bool breaks = c + 1 == t->column_count && !has_shape(t, c, HF_RIGHT);
+		bool breaks = c + 1 == t->column_count && !(t->columns[c].shape & HF_RIGHT);
 
 		total += GAP + (breaks && widths[c] > NARROW ? NARROW : widths[c]);
 	}
 	for (uint32_t c = t->column_count; c-- > 0 && screen && total - GAP > screen;) {
-		if (!has_shape(t, c, HF_OPTIONAL))
+		if (!(t->columns[c].shape & HF_OPTIONAL))
 			continue;
 		total -= widths[c] + GAP;
 		widths[c] = 0;
@@ -173,18 +168,18 @@ static void put_row(FILE *out, const struct hf_table *t, const struct hf_cell *c
 	uint32_t indent = 0;
 
 	for (uint32_t c = 0; c < t->column_count; c++) {
-		if (has_shape(t, c, HF_OPTIONAL) && !widths[c])
+		if ((t->columns[c].shape & HF_OPTIONAL) && !widths[c])
 			continue;
 		if (c + 1 == t->column_count && !cells[c].text[0])
 			break;
 		if (c)
 			fprintf(out, "%*s", GAP, "");
 		indent += c ? GAP : 0;
-		if (c + 1 == t->column_count && !has_shape(t, c, HF_RIGHT))
+		if (c + 1 == t->column_count && !(t->columns[c].shape & HF_RIGHT))
 			put_last(out, &cells[c], indent, screen);
 		else
 			put_cell(out, cells[c].text, cells[c].colour, widths[c],
-				 has_shape(t, c, HF_RIGHT));
+				 (t->columns[c].shape & HF_RIGHT));
 		indent += widths[c];
 	}
 	fputc('\n', out);

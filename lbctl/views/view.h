@@ -6,6 +6,7 @@
 #include <jansson.h>
 
 #include "lbctl/asking/cluster.h"
+#include "lbctl/asking/logs.h"
 #include "lbctl/command.h"
 #include "lbctl/views/table.h"
 
@@ -59,5 +60,16 @@ struct hf_cluster *hf_view_gather_or_print(const struct hf_context *context, uns
 int hf_totals_print(const struct hf_context *context);
 /* The same for the rates of each node in the last ten minutes. */
 int hf_past_print(const struct hf_context *context);
+
+/* Remembers how far each daemon's log has been read. Starts as zeros; the owner frees
+ * `sources.list`. */
+struct hf_event_feed {
+	struct hf_log_sources sources;
+	uint32_t looks;
+};
+
+/* Prints the messages since the last call, sorted by time, but only the last `most`. */
+void hf_event_feed_print(struct hf_event_feed *feed, const struct hf_context *context,
+			 uint32_t most);
 
 #endif

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbctl/views/events.h"
+#include "lbctl/views/view.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/trace.h"
 
