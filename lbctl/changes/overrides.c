@@ -10,11 +10,8 @@
 
 #define TARGET_MOST 160
 
-/* Writes "POOL/NAME", or "+/NAME" for the backend in all pools. */
-static void write_target(const char *name, char out[TARGET_MOST])
-{
-	snprintf(out, TARGET_MOST, "%s%s", strchr(name, '/') ? "" : "+/", name);
-}
+/* Returns "POOL/NAME", or "+/NAME" for the backend in all pools. */
+#define TARGET_OF(name) HF_FORMAT("%.159s", strchr(name, '/') ? (name) : HF_FORMAT("+/%s", name))
 
 /* Returns which nodes get an override that this node has accepted. */
 static const char *find_reach(const struct hf_context *c)
@@ -32,16 +29,14 @@ static const char *find_reach(const struct hf_context *c)
 }
 
 /* `what`: how to call it. */
-static int post_override(const struct hf_context *c, const char *name, const char *action,
+static int post_override(const struct hf_context *c, const char *target, const char *action,
 			 uint32_t weight, const char *what)
 {
 	static struct hf_question_to q;
 	Holdfast__OverrideSet body = HOLDFAST__OVERRIDE_SET__INIT;
-	char target[TARGET_MOST];
 	const char *error;
 
-	write_target(name, target);
-	body.target = target;
+	body.target = (char *)target;
 	body.action = (char *)action;
 	body.weight = weight;
 	body.author = (char *)c->by;
@@ -61,7 +56,7 @@ static int post_override(const struct hf_context *c, const char *name, const cha
 int hf_override_set(const struct hf_context *c, const char *name, const char *action,
 		    uint32_t weight)
 {
-	return post_override(c, name, action, weight,
+	return post_override(c, TARGET_OF(name), action, weight,
 			     strcmp(action, "weight") == 0 ? HF_FORMAT("weight %u", weight)
 							   : action);
 }
@@ -123,17 +118,16 @@ int hf_override_end(const struct hf_context *c, const char *name)
 	struct hf_cluster *cluster = hf_gather(c->instance, HF_PART_OVERRIDES, HF_HERE);
 	const struct hf_node *here = hf_cluster_local(cluster);
 	const Holdfast__Overrides *known = here ? here->overrides : NULL;
-	char target[TARGET_MOST];
+	const char *target = TARGET_OF(name);
 	int code = HF_EXIT_FAILED;
 
-	write_target(name, target);
 	if (!known)
 		hf_change_tell(c, false, target, "lbnode: %s",
 			       here ? here->why[HOLDFAST__PROGRAM__PROGRAM_LBNODE] : "?");
 	else if (is_overridden(known, target))
-		code = post_override(c, name, "none", 0, "override ended");
+		code = post_override(c, target, "none", 0, "override ended");
 	else if (has_penalty(c, target))
-		code = post_override(c, name, "none", 0, "penalty ended");
+		code = post_override(c, target, "none", 0, "penalty ended");
 	else
 		hf_change_tell(c, false, target,
 			       "it has no override to end; `lbctl overrides` lists them");

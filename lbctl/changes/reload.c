@@ -103,35 +103,30 @@ static bool roll_back_node(const struct hf_context *c, const struct hf_node *n, 
 			    "rolled back to the previous configuration");
 }
 
-static bool is_told_before(const struct hf_problems *before, const struct hf_problem *p)
+/* Whether the cluster had the problem before, or it is expected while the canary's configuration
+ * differs from the others'. */
+static bool is_expected(const struct hf_problems *before, const struct hf_problem *p)
 {
 	for (uint32_t i = 0; i < before->count; i++)
 		if (hf_problem_is_same(&before->list[i], p))
 			return true;
-	return false;
-}
-
-/* Problems that are expected while the canary's configuration differs from the others'. */
-static bool is_meant(Holdfast__Problem code)
-{
-	return code == HOLDFAST__PROBLEM__CONFIGS_DIFFER ||
-	       code == HOLDFAST__PROBLEM__TABLES_DIFFER ||
-	       code == HOLDFAST__PROBLEM__OWNERS_DIFFER || code == HOLDFAST__PROBLEM__KEYS_DIFFER;
+	return p->code == HOLDFAST__PROBLEM__CONFIGS_DIFFER ||
+	       p->code == HOLDFAST__PROBLEM__TABLES_DIFFER ||
+	       p->code == HOLDFAST__PROBLEM__OWNERS_DIFFER ||
+	       p->code == HOLDFAST__PROBLEM__KEYS_DIFFER;
 }
 
 /* Returns a fault that the cluster did not have before, or NULL. The caller frees it. */
-static char *find_new_fault(const struct hf_context *c, const struct hf_problems *before)
+static char *find_new_fault(const struct hf_context *all, const struct hf_problems *before)
 {
-	struct hf_context all = *c;
 	struct hf_status now;
 	char *found = NULL;
 
-	all.node = NULL;
-	hf_status_open(&now, &all);
+	hf_status_open(&now, all);
 	for (uint32_t i = 0; i < now.problems.count && !found; i++) {
 		const struct hf_problem *p = &now.problems.list[i];
 
-		if (p->severity <= HF_FAULT && !is_told_before(before, p) && !is_meant(p->code))
+		if (p->severity <= HF_FAULT && !is_expected(before, p))
 			hf_append_text(&found, "%s", p->text);
 	}
 	hf_status_close(&now);
@@ -154,7 +149,7 @@ static bool try_canary(const struct hf_context *c, const struct hf_node *n)
 		hf_notice("%s has reloaded; watching the cluster for %d s", n->name, CANARY_S);
 	for (int i = 0; i < CANARY_S && done && !fault; i++) {
 		nanosleep(&second, NULL);
-		fault = find_new_fault(c, &before.problems);
+		fault = find_new_fault(&all, &before.problems);
 	}
 	hf_status_close(&before);
 	if (!fault)

@@ -190,7 +190,7 @@ static void look_at_subjects(struct waiting *w)
 	free(subjects);
 	if (count)
 		return;
-	w->is_final = hf_subjects_are_known(w->status.cluster, w->kind);
+	w->is_final = hf_subjects_known_by(w->status.cluster, w->kind);
 	w->code = w->is_final ? HF_EXIT_WRONG : HF_EXIT_UNKNOWN;
 	if (w->is_final)
 		hf_append_text(&w->left, "there is no such %s; `lbctl %ss` lists them", kind, kind);

@@ -17,10 +17,10 @@
 #include "lbctl/memory.h"
 #include "lbctl/setup/handshake.h"
 #include "lbctl/setup/host.h"
+#include "lib/format.h"
 #include "lib/log.h"
 #include "lib/sections.h"
 #include "lib/sockaddr.h"
-#include "lib/text.h"
 
 #define VALID_S	   3600
 #define PATIENCE_S 10
@@ -137,7 +137,6 @@ static void serve_once(int listener, const char *instance, const struct hf_join_
 		socklen_t size = sizeof(from);
 		const int fd = accept(listener, (struct sockaddr *)&from, &size);
 		struct hf_join_request request;
-		char text[HF_ADDRESS_TEXT];
 		struct hf_address peer;
 		uint16_t port;
 
@@ -147,7 +146,7 @@ static void serve_once(int listener, const char *instance, const struct hf_join_
 			close(listener);
 			syslog(LOG_AUTH | LOG_NOTICE,
 			       "giving the cluster key to %s, which was invited",
-			       hf_address_format(&peer, text));
+			       HF_ADDRESS(&peer));
 			answer(fd, instance, token, &request);
 			return;
 		}
@@ -166,8 +165,7 @@ static void leave_terminal(void)
 
 int hf_command_invite(const struct hf_context *c)
 {
-	char hex[2 * sizeof(struct hf_join_token) + 1], text[HF_ADDRESS_TEXT],
-		time[HF_DURATION_TEXT];
+	char hex[2 * sizeof(struct hf_join_token) + 1];
 	const uint32_t seconds = c->for_s ? c->for_s : VALID_S;
 	struct hf_join_token token;
 	struct hf_address own;
@@ -198,7 +196,7 @@ int hf_command_invite(const struct hf_context *c)
 	}
 	printf("To add one node, run this on it within %s; `lbctl invite` makes a new token:\n"
 	       "    lbctl join %s %s\n",
-	       hf_duration_text(seconds, time), hf_address_format(&own, text),
+	       HF_DURATION(seconds), HF_ADDRESS(&own),
 	       sodium_bin2hex(hex, sizeof(hex), token.bytes, sizeof(token)));
 	return HF_EXIT_FINE;
 }

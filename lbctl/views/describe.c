@@ -181,7 +181,7 @@ int hf_command_describe(const struct hf_context *c)
 	} else if (c->node && !status.cluster->count) {
 		hf_error("there is no node %s; `lbctl nodes` lists them", c->node);
 		code = HF_EXIT_FAILED;
-	} else if (hf_subjects_are_known(status.cluster, kind)) {
+	} else if (hf_subjects_known_by(status.cluster, kind)) {
 		hf_error("there is no %s %s; `lbctl %ss` lists them", c->words[0], c->words[1],
 			 c->words[0]);
 		code = HF_EXIT_FAILED;

@@ -137,13 +137,6 @@ static json_t *json_of_lbnode(const struct hf_node *n)
 	return object;
 }
 
-static json_t *json_of_syncd(const Holdfast__Status *s)
-{
-	return json_pack("{s:I, s:b, s:I, s:I}", "epoch", (json_int_t)s->epoch, "settled",
-			 s->settled, "records", (json_int_t)s->records, "records_waiting",
-			 (json_int_t)hf_records_waiting(s));
-}
-
 /* Leaves out announcements if BIRD has not applied what lbbgp wants. */
 static json_t *json_of_lbbgp(const Holdfast__BgpState *b)
 {
@@ -166,8 +159,12 @@ static json_t *json_of_summary(const struct hf_status *s, const struct hf_node *
 
 	if (n->lbnode)
 		json_object_update_new(object, json_of_lbnode(n));
-	if (n->syncd)
-		json_object_update_new(object, json_of_syncd(n->syncd));
+	if (n->syncd) {
+		json_object_update_new(object,
+				       hf_json_pick(&n->syncd->base, "epoch settled records"));
+		json_object_set_new(object, "records_waiting",
+				    json_integer((json_int_t)hf_records_waiting(n->syncd)));
+	}
 	if (n->lbbgp)
 		json_object_update_new(object, json_of_lbbgp(n->lbbgp));
 	json_object_set_new(object, "packets_per_second",

@@ -71,23 +71,18 @@ static void add_subject(struct hf_subject **list, uint32_t *count, const struct 
 	(*list)[(*count)++] = *subject;
 }
 
-static const struct hf_node *find_teller(const struct hf_cluster *c, enum hf_kind kind)
+const struct hf_node *hf_subjects_known_by(const struct hf_cluster *c, enum hf_kind kind)
 {
-	return hf_cluster_first(c, kind == HF_KIND_BACKEND   ? HF_PART_BACKENDS
-				   : kind == HF_KIND_SERVICE ? HF_PART_SERVICES
-							     : HF_PART_SYNCD);
-}
+	static const enum hf_part parts[] = { HF_PART_BACKENDS, HF_PART_SERVICES, HF_PART_SYNCD };
 
-bool hf_subjects_are_known(const struct hf_cluster *c, enum hf_kind kind)
-{
-	return find_teller(c, kind);
+	return hf_cluster_first(c, parts[kind]);
 }
 
 struct hf_subject *hf_subjects_find(const struct hf_cluster *c, enum hf_kind kind, const char *name,
 				    uint32_t *count)
 {
 	const struct hf_node *n =
-		kind == HF_KIND_NODE ? hf_cluster_node(c, name) : find_teller(c, kind);
+		kind == HF_KIND_NODE ? hf_cluster_node(c, name) : hf_subjects_known_by(c, kind);
 	struct hf_subject *list = NULL, s = { .kind = kind };
 
 	*count = 0;

@@ -29,8 +29,8 @@ enum hf_kind hf_kind_parse(const char *word);
  */
 struct hf_subject *hf_subjects_find(const struct hf_cluster *cluster, enum hf_kind kind,
 				    const char *name, uint32_t *count);
-/* Whether a daemon has answered that knows all subjects of the kind. */
-bool hf_subjects_are_known(const struct hf_cluster *cluster, enum hf_kind kind);
+/* Returns a node that has answered and knows all subjects of the kind, or NULL. */
+const struct hf_node *hf_subjects_known_by(const struct hf_cluster *cluster, enum hf_kind kind);
 
 /* Whether routers get a route to the service from the node. */
 bool hf_service_is_announced_at(const struct hf_node *node, const Holdfast__ServiceState *service);
