@@ -35,7 +35,7 @@ struct hf_context {
 	uint32_t for_s, timeout_s, confirm_s;
 	const char *canary;
 	uint32_t count; /* 0: the command's own default */
-	bool as_daemon; /* for `syncd --status` and `lbbgp --status` (daemon_status.h) */
+	bool as_daemon; /* for `syncd --status` and `lbbgp --status` (daemon_status.c) */
 	bool json, follow, all, syn, drops, force, offline, strict;
 	const char *file; /* --write */
 	const char *id;	  /* a connection ID, in hex */
