@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbctl/web/event_stream.h"
+/* Streams events to a browser (server-sent events, text/event-stream). */
+#include "lbctl/web/web.h"
 
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "lbctl/views/events.h"
+#include "lbctl/views/view.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/trace.h"
 
