@@ -39,6 +39,7 @@
 	"  - {address: 203.0.113.10, port: 53, protocol: udp, pool: ipip}\n"                 \
 	"  - {address: 203.0.113.10, port: 443, protocol: udp, pool: quic}\n"                \
 	"  - {address: 203.0.113.11, port: 80, protocol: tcp, pool: gue}\n"                  \
+	"  - {address: 203.0.113.13, port: 80, protocol: tcp, pool: direct}\n"               \
 	"  - {address: 203.0.113.12, port: all, protocol: tcp, pool: ipip}\n"                \
 	"  - {address: '2001:db8:cafe::10', port: 80, protocol: tcp, pool: ipip}\n" more     \
 	"pools:\n"                                                                           \
@@ -51,6 +52,9 @@
 	"    backends: [{name: be1, address: 192.0.2.1, server_id: ed793a51d49b8f5fab65}]\n" \
 	"  - name: ipip\n"                                                                   \
 	"    backends: [{name: be1, address: 192.0.2.1}, {name: be2, address: 192.0.2.2}]\n" \
+	"  - name: direct\n"                                                                 \
+	"    encapsulation: none\n"                                                          \
+	"    backends: [{name: be3, address: 192.0.2.3}, {name: be4, address: 192.0.2.4}]\n" \
 	"  - name: gue\n"                                                                    \
 	"    encapsulation: gue\n"                                                           \
 	"    backends: [{name: be1, address: 192.0.2.1}, {name: be2, address: 192.0.2.2}]\n"
@@ -64,6 +68,7 @@ static const char with_prefix[] =
 #define V6	   "2001:db8:c1::1"
 #define VIP4	   "203.0.113.10"
 #define GUE4	   "203.0.113.11"
+#define DIRECT4	   "203.0.113.13"
 #define VIP6	   "2001:db8:cafe::10"
 #define ALL_PORTS4 "203.0.113.12"
 #define IN_PREFIX4 "203.0.113.70"
@@ -81,6 +86,8 @@ const struct bench_case bench_cases[] = {
 	{ "prefix_hit_1", HIT, V4, IN_PREFIX4, TCP, 80, 1, 0, NULL, 0, 0 },
 	{ "tcp6_hit_1", HIT, V6, VIP6, TCP, 80, 1, 0, NULL, 0, 0 },
 	{ "udp4_hit_1", HIT, V4, VIP4, UDP, 53, 1, 0, NULL, 0, 0 },
+	{ "direct4_hit_1", HIT, V4, DIRECT4, TCP, 80, 1, 0, NULL, 0, 0 },
+	{ "direct4_hit_512k", HIT, V4, DIRECT4, TCP, 80, 1 << 19, 0, NULL, 0, 0 },
 	{ "gue4_hit_1", HIT, V4, GUE4, TCP, 80, 1, 0, NULL, 0, 0 },
 	{ "tcp4_hit_256", HIT, V4, VIP4, TCP, 80, 1 << 8, 0, NULL, 0, 0 },
 	{ "tcp4_hit_1k", HIT, V4, VIP4, TCP, 80, 1 << 10, 0, NULL, 0, 0 },
@@ -195,6 +202,8 @@ static uint32_t outer_length(const struct bench_case *c)
 	case STRANGE:
 		return 52;
 	default:
+		if (strcmp(c->destination, DIRECT4) == 0)
+			return 0;
 		return strcmp(c->destination, GUE4) == 0 ? 32 : 20;
 	}
 }

@@ -57,7 +57,8 @@ endforeach()
 
 add_test(NAME lab.small_cluster COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/small-cluster)
 add_test(NAME lab.small_chaos COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/small-chaos 2 arp 4)
-set_tests_properties(lab.small_cluster lab.small_chaos PROPERTIES LABELS lab TIMEOUT 1200 RESOURCE_GROUPS labs:1)
+add_test(NAME lab.direct COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/direct)
+set_tests_properties(lab.small_cluster lab.small_chaos lab.direct PROPERTIES LABELS lab TIMEOUT 1200 RESOURCE_GROUPS labs:1)
 
 # It builds the last release first. Without history there is none.
 set_tests_properties(lab.upgrade PROPERTIES LABELS "lab;long" SKIP_RETURN_CODE 77)

@@ -143,6 +143,7 @@ static void set_backend(struct harness *h, uint16_t id, uint32_t nexthop)
 		nexthop);
 
 	h->bpf->bss->backends_return |= entry.returns;
+	h->bpf->bss->has_direct_backends |= hf_is_direct(entry.encapsulation);
 	set(h, h->bpf->maps.backends, id, &entry, sizeof(entry));
 }
 
@@ -374,7 +375,7 @@ static struct lb_bpf *load(uint32_t buckets, uint32_t backends)
 		memset(bpf->bss->senders, 0, sizeof(bpf->bss->senders));
 		memset(bpf->bss->tunnel_sources, 0, sizeof(bpf->bss->tunnel_sources));
 		memset(bpf->bss->was_visible, 0, sizeof(bpf->bss->was_visible));
-		bpf->bss->backends_return = false;
+		bpf->bss->backends_return = bpf->bss->has_direct_backends = false;
 		bpf->bss->backend_interface = 0;
 		return bpf;
 	}

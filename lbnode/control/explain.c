@@ -133,6 +133,9 @@ static void explain_destination(struct explaining *e)
 	e->to.to.data = e->destination;
 	to.family = e->to.to.len == 4 ? 4 : 6;
 	memcpy(to.word, e->destination, e->to.to.len);
+	hf_find_direct_receiver(e->parts->forwarding, e->run.frame, &to);
+	memcpy(e->destination, to.word, sizeof(to.word));
+	e->to.to.len = e->to.to.len ? hf_address_length(to.family) : 0;
 	e->to.to_backend = (char *)hf_name_backend_at(hf_planner_plan(e->parts->planner), &to,
 						      e->to.pool, e->backend);
 	explain_next_hop(e);

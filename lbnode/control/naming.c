@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "lbnode/bpf/service_table.h"
-#include "lbnode/forwarding/pools.h"
+#include "lbnode/forwarding/forwarding.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/plan/plan.h"
 
@@ -48,6 +48,17 @@ const char *hf_name_backend_at(const struct hf_plan *plan, const struct hf_addre
 				write_name(&plan->pools[i], b, text);
 	}
 	return text;
+}
+
+void hf_find_direct_receiver(const struct hf_forwarding *f, const uint8_t *frame,
+			     struct hf_address *to)
+{
+	const struct hf_nexthop *hops = f->dataplane->resender.nexthops;
+
+	for (uint32_t id = 1; id < hf_backends_end(f->backends); id++)
+		if (hf_is_direct(f->written[id].encapsulation) &&
+		    memcmp(hops[f->written[id].nexthop].macs, frame, sizeof(hops->macs)) == 0)
+			*to = hf_backends_record(f->backends, id)->address;
 }
 
 const struct hf_service *hf_find_service(const struct hf_pools *pools, const struct hf_address *vip,

@@ -28,4 +28,9 @@ const struct hf_service *hf_find_service(const struct hf_pools *pools, const str
 /* Returns the name of the service's pool; "": for NULL. */
 const char *hf_name_pool(const struct hf_pools *pools, const struct hf_service *service);
 
+/* If the frame goes to a backend without a tunnel, stores that backend's address in *to. */
+struct hf_forwarding;
+void hf_find_direct_receiver(const struct hf_forwarding *forwarding, const uint8_t *frame,
+			     struct hf_address *to);
+
 #endif

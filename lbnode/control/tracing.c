@@ -137,8 +137,7 @@ static enum hf_packet_fate find_fate(enum hf_counter counted)
 	}
 }
 
-static void fill_way(const struct hf_plan *plan, const struct hf_pools *pools,
-		     const struct hf_traced *t, Holdfast__TracedPacket *to)
+static void fill_way(const struct hf_forwarding *f, struct hf_traced *t, Holdfast__TracedPacket *to)
 {
 	const struct hf_packet *packet = &t->packet;
 	enum hf_counter counted = hf_counted_as((struct hf_outcome){ t->outcome });
@@ -146,7 +145,8 @@ static void fill_way(const struct hf_plan *plan, const struct hf_pools *pools,
 	const struct hf_service *service;
 
 	memcpy(vip.word, packet->destination, sizeof(vip.word));
-	service = hf_find_service(pools, &vip, ntohs(packet->destination_port), packet->protocol);
+	service =
+		hf_find_service(f->pools, &vip, ntohs(packet->destination_port), packet->protocol);
 	to->verdict = (char *)hf_packet_fate_name(find_fate(counted));
 	to->reason = (char *)find_reason(t, service);
 	if (counted != HF_COUNT_FORWARDED)
@@ -154,14 +154,15 @@ static void fill_way(const struct hf_plan *plan, const struct hf_pools *pools,
 	memcpy(end.word, t->to, sizeof(end.word));
 	if (end.word[1] || end.word[2] || end.word[3])
 		end.family = 6;
-	to->to.data = (uint8_t *)t->to;
+	hf_find_direct_receiver(f, t->head, &end);
+	to->to.data = memcpy(t->to, end.word, sizeof(end.word));
 	to->to.len = hf_address_length(end.family);
-	to->to_backend = (char *)hf_name_backend_at(plan, &end, hf_name_pool(pools, service),
+	to->to_backend = (char *)hf_name_backend_at(f->plan, &end, hf_name_pool(f->pools, service),
 						    hf_scratch(HF_BACKEND_NAME));
 }
 
-static void fill_packet(const struct hf_plan *plan, const struct hf_pools *pools,
-			struct hf_traced *t, int64_t to_wall_ns, Holdfast__TracedPacket *to)
+static void fill_packet(const struct hf_forwarding *f, struct hf_traced *t, int64_t to_wall_ns,
+			Holdfast__TracedPacket *to)
 {
 	to->at_us = ((int64_t)t->time + to_wall_ns) / 1000;
 	to->interface = if_indextoname(t->ifindex, hf_scratch(IF_NAMESIZE)) ?: "";
@@ -186,7 +187,7 @@ static void fill_packet(const struct hf_plan *plan, const struct hf_pools *pools
 			HF_APPEND(to, counters,
 				  (char *)hf_counter_name(hf_counter_info[c].name,
 							  hf_scratch(HF_COUNTER_NAME)));
-	fill_way(plan, pools, t, to);
+	fill_way(f, t, to);
 }
 
 static int64_t clocks_apart(void)
@@ -268,8 +269,7 @@ bool hf_tracing_answer(struct hf_tracing *tracing, const Holdfast__TraceAsk *ask
 			end_tracing(tracing);
 	}
 	for (uint32_t i = 0; i < page.count; i++)
-		fill_packet(hf_planner_plan(tracing->parts->planner),
-			    tracing->parts->forwarding->pools, &page.traced[i], to_wall_ns,
+		fill_packet(tracing->parts->forwarding, &page.traced[i], to_wall_ns,
 			    HF_APPEND(&body, packets, HF_NEW(traced_packet)));
 	body.more = page.count == PAGE;
 	return hf_connection_send(to, HF_ANSWER(TRACE, trace, &body)) == 0;

@@ -255,8 +255,13 @@ static bool explain_check(struct hf_cause *out, const char *cause,
 }
 
 /* For a backend that has not told. */
-static const char *where_to_look(const char *cause, bool is_tunnelled, bool is_heard)
+static const char *where_to_look(const char *cause, bool is_tunnelled, const struct hf_evidence *e)
 {
+	if (e->is_direct && is_tunnelled && e->is_heard && is_cause_like(cause, HF_CAUSE_SILENT))
+		return "; its own address answers pings: look at the VIP on its loopback device, "
+		       "and at its firewall";
+	if (e->is_direct)
+		return "";
 	if (strcmp(cause, HF_CAUSE_CLIENTS) == 0)
 		return is_tunnelled
 			       ? ", though its checks through the tunnel are good: look at its "
@@ -264,7 +269,7 @@ static const char *where_to_look(const char *cause, bool is_tunnelled, bool is_h
 			       : ", though its own address answers checks: look at lbhost, its "
 				 "--allow, and the VIP on the loopback device";
 	/* Any other failure shows that packets get through the tunnel. */
-	if (!is_tunnelled || !is_heard || !is_cause_like(cause, HF_CAUSE_SILENT))
+	if (!is_tunnelled || !e->is_heard || !is_cause_like(cause, HF_CAUSE_SILENT))
 		return "";
 	return "; its own address answers pings: look at lbhost, its --allow, and firewalls in the "
 	       "tunnel's way";
@@ -287,6 +292,6 @@ void hf_cause_explain(struct hf_cause *out, const char *cause, const struct hf_f
 				  ? ""
 				  : where_to_look(cause,
 						  pool->check.through == HF_CONFIG_THROUGH_TUNNEL,
-						  e->is_heard));
+						  e));
 	memcpy(out->remedy, why.remedy, sizeof(out->remedy));
 }

@@ -22,6 +22,7 @@ struct hf_evidence {
 	uint32_t peer_count;
 	uint32_t seconds; /* for so long nothing has changed, so that connections count */
 
+	bool is_direct;	 /* it has no tunnel */
 	bool had_lbhost; /* that could report */
 	bool had_lists;	 /* so its port was open for this node */
 	bool returns;	 /* its lbhost returns this node's probes */
