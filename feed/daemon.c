@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "feed/core/consul.h"
-#include "feed/core/watch.h"
+#include "feed/core/slices.h"
 #include "lib/daemon/metrics_server.h"
 #include "lib/daemon/preflight.h"
 #include "lib/daemon/signals.h"
@@ -260,9 +260,9 @@ int hf_feed_run(const struct hf_feed_settings *settings, const char *name)
 	err = hf_user_become(user);
 	if (err)
 		return err;
-	f.source = settings->is_consul
-			   ? hf_consul_new(settings->service)
-			   : hf_watch_new(settings->name_space, settings->service, settings->port);
+	f.source = settings->is_consul ? hf_consul_new(settings->service)
+				       : hf_slices_follow(settings->name_space, settings->service,
+							  settings->port);
 	if (!f.source) {
 		hf_error("out of memory");
 		return -ENOMEM;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "feed/core/consul.h"
 
-#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -114,8 +113,7 @@ static int add_entry(struct hf_feed_list *list, const json_t *entry)
 
 static bool take_health(struct consul *c)
 {
-	json_t *entries =
-		json_loadb(c->source.body ? c->source.body : "", c->source.length, 0, NULL);
+	json_t *entries = hf_feed_parse(c->source.body, c->source.length);
 	struct hf_feed_list list = { .member = NULL };
 	bool good = json_is_array(entries);
 	const json_t *entry;

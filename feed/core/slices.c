@@ -6,13 +6,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "feed/core/watch.h"
+#include "lib/format.h"
+
 struct hf_feed_slice {
 	struct hf_feed_slice *next;
 	char *name;
 	struct hf_feed_list members;
 };
-
-enum condition { NO_MEMBER, SERVES, DRAINED };
 
 /* Reads a condition. `unknown` is what the API defines for one that is missing or null. */
 static bool read_condition(const json_t *endpoint, const char *name, bool unknown)
@@ -22,14 +23,14 @@ static bool read_condition(const json_t *endpoint, const char *name, bool unknow
 	return json_is_boolean(value) ? json_is_true(value) : unknown;
 }
 
-static enum condition condition_of(const json_t *endpoint)
+enum hf_condition hf_condition_of(const json_t *endpoint)
 {
 	if (read_condition(endpoint, "ready", true))
-		return SERVES;
+		return HF_READY;
 	if (read_condition(endpoint, "serving", true) &&
 	    read_condition(endpoint, "terminating", false))
-		return DRAINED;
-	return NO_MEMBER;
+		return HF_TERMINATING;
+	return HF_NOT_READY;
 }
 
 /* A dual-stack pod is in slices of both families, so "-v6" is added to its name for IPv6. An
@@ -53,13 +54,13 @@ static int add_endpoint(struct hf_feed_list *list, const json_t *endpoint)
 {
 	const json_t *addresses = json_object_get(endpoint, "addresses");
 	const char *address = json_string_value(json_array_get(addresses, 0));
-	enum condition condition = condition_of(endpoint);
+	enum hf_condition condition = hf_condition_of(endpoint);
 	char name[HF_CONFIG_NAME_MAX + 8];
 
-	if (!address || condition == NO_MEMBER)
+	if (!address || condition == HF_NOT_READY)
 		return 0;
 	return hf_feed_list_add(list, write_member_name(endpoint, address, name), address,
-				HF_CONFIG_WEIGHT_DEFAULT, condition == DRAINED);
+				HF_CONFIG_WEIGHT_DEFAULT, condition == HF_TERMINATING);
 }
 
 static bool has_port(const json_t *object, const char *wanted)
@@ -184,4 +185,71 @@ int hf_slices_members(const struct hf_feed_slices *slices, struct hf_feed_list *
 		for (uint32_t i = 0; i < list->count; i++)
 			list->member[i].is_drained = false;
 	return err;
+}
+
+struct followed {
+	struct hf_watch watch;
+	struct hf_feed_slices slices; /* of WATCHING */
+	struct hf_feed_slices listed; /* from the pages of LISTING so far */
+};
+
+static int put_slice(struct hf_watch *watch, const json_t *object)
+{
+	struct followed *f = (struct followed *)watch;
+
+	return hf_slices_put(watch->version ? &f->slices : &f->listed, object);
+}
+
+static void remove_slice(struct hf_watch *watch, const json_t *object)
+{
+	hf_slices_remove(&((struct followed *)watch)->slices, object);
+}
+
+static void end_slices(struct hf_watch *watch, bool is_complete)
+{
+	struct followed *f = (struct followed *)watch;
+
+	hf_slices_clear(is_complete ? &f->slices : &f->listed);
+	if (is_complete)
+		f->slices = f->listed;
+	f->listed = (struct hf_feed_slices){ .port = f->slices.port };
+}
+
+static void report_slices(struct hf_watch *watch)
+{
+	struct hf_feed_list list = { .member = NULL };
+
+	if (hf_slices_members(&((struct followed *)watch)->slices, &list) < 0)
+		hf_feed_fail(&watch->source, "out of memory");
+	else
+		hf_feed_report(&watch->source, &list);
+	hf_feed_list_clear(&list);
+}
+
+static void free_followed(struct hf_watch *watch)
+{
+	hf_slices_clear(&((struct followed *)watch)->slices);
+	free(watch);
+}
+
+struct hf_feed_source *hf_slices_follow(const char *name_space, const char *service,
+					const char *port)
+{
+	/* Pages are as long as kubectl's. Full ones are 9, but the server may send shorter ones. */
+	static const struct hf_watch_kind kind = {
+		"EndpointSlices", "labelSelector", "500",	  100,		put_slice,
+		remove_slice,	  end_slices,	   report_slices, free_followed
+	};
+	struct followed *f = calloc(1, sizeof(*f));
+
+	if (!f)
+		return NULL;
+	f->slices.port = f->listed.port = port;
+	if (hf_watch_begin(
+		    &f->watch, &kind,
+		    HF_FORMAT("/apis/discovery.k8s.io/v1/namespaces/%s/endpointslices", name_space),
+		    HF_FORMAT("kubernetes.io/service-name=%s", service)) == 0)
+		return &f->watch.source;
+	f->watch.source.kind->free(&f->watch.source);
+	return NULL;
 }

@@ -12,12 +12,15 @@
 #ifndef HF_FEED_CORE_SLICES_H
 #define HF_FEED_CORE_SLICES_H
 
-#include <jansson.h>
-
-#include "feed/core/members_file.h"
+#include "feed/core/source.h"
 
 /* Of one service. Kubernetes fills each slice with up to 100 endpoints, and may leave gaps. */
 #define HF_SLICES_MOST 4096
+
+/* Of an endpoint, the worst first. One that is terminating still serves. */
+enum hf_condition { HF_NOT_READY = 1, HF_TERMINATING, HF_READY };
+
+enum hf_condition hf_condition_of(const json_t *endpoint);
 
 struct hf_feed_slice;
 
@@ -38,5 +41,10 @@ void hf_slices_clear(struct hf_feed_slices *slices);
 
 /* Adds the members of all slices to the list. Returns 0 or -ENOMEM. */
 int hf_slices_members(const struct hf_feed_slices *slices, struct hf_feed_list *list);
+
+/* Returns a source that follows a service's slices, or NULL if there is no memory. `port` must
+ * outlive it; NULL: any. */
+struct hf_feed_source *hf_slices_follow(const char *name_space, const char *service,
+					const char *port);
 
 #endif

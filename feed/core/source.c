@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "feed/core/source.h"
 
-#include <jansson.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,7 +24,7 @@ bool hf_feed_keep(struct hf_feed_source *s, const char *bytes, size_t length)
 	char *body = s->body;
 
 	if (length > BODY_MAX - s->length) {
-		snprintf(s->why, sizeof(s->why), "it answers with more than 64 MB");
+		hf_feed_drop(s, "it answers with more than 64 MB");
 		return false;
 	}
 	while (room < s->length + length)
@@ -38,6 +38,21 @@ bool hf_feed_keep(struct hf_feed_source *s, const char *bytes, size_t length)
 	memcpy(s->body + s->length, bytes, length);
 	s->length += length;
 	return true;
+}
+
+/* Anybody can put \u0000 into an annotation, which must not spoil the list. */
+json_t *hf_feed_parse(const char *bytes, size_t length)
+{
+	return json_loadb(bytes ? bytes : "", length, JSON_ALLOW_NUL, NULL);
+}
+
+void hf_feed_drop(struct hf_feed_source *s, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(s->why, sizeof(s->why), format, arguments);
+	va_end(arguments);
 }
 
 void hf_feed_report(struct hf_feed_source *s, struct hf_feed_list *list)
@@ -76,7 +91,7 @@ void hf_feed_fail(struct hf_feed_source *s, const char *why)
 /* Kubernetes explains an error in a Status object, Consul in a line of text. */
 static void write_explanation(const struct hf_feed_source *s, char *out, size_t size)
 {
-	json_t *status = json_loadb(s->body ? s->body : "", s->length, 0, NULL);
+	json_t *status = hf_feed_parse(s->body, s->length);
 	const char *message = json_string_value(json_object_get(status, "message"));
 
 	if (message)

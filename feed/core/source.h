@@ -9,6 +9,8 @@
 #ifndef HF_FEED_CORE_SOURCE_H
 #define HF_FEED_CORE_SOURCE_H
 
+#include <jansson.h>
+
 #include "feed/core/members_file.h"
 #include "lib/time.h"
 
@@ -67,6 +69,13 @@ void hf_feed_parameter(struct hf_feed_question *question, const char *name, cons
 
 /* Appends bytes to the body. Returns false if there are too many, or there is no memory. */
 bool hf_feed_keep(struct hf_feed_source *source, const char *bytes, size_t length);
+
+/* Parses JSON. Returns NULL if it is invalid. */
+json_t *hf_feed_parse(const char *bytes, size_t length);
+
+/* Notes why the rest of this answer is not needed. */
+__attribute__((format(printf, 2, 3))) void hf_feed_drop(struct hf_feed_source *source,
+							const char *format, ...);
 
 /* Takes a report, and tidies the list. If it is empty, or has more members than a configuration can
  * have backends, that is reported as trouble, and the last good report stays. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Follows a service of Kubernetes, as its API requires (Kubernetes' documentation, "API Concepts"):
+ * Follows objects of Kubernetes, as its API requires (Kubernetes' documentation, "API Concepts"):
  *
  *	          list: page after page          from the list's resourceVersion on
  *	LISTING ---------------------------> WATCHING -----.  an answer that ended as it should:
@@ -16,8 +16,44 @@
 
 #include "feed/core/source.h"
 
-/* `port` NULL: any. The texts must outlive the source. Returns NULL if there is no memory.
- * kind->free() frees it. */
-struct hf_feed_source *hf_watch_new(const char *name_space, const char *service, const char *port);
+struct hf_watch;
+
+/* What is followed, and how it is kept. */
+struct hf_watch_kind {
+	const char *objects; /* their name in messages */
+	const char *selects; /* the parameter that has the selector */
+	const char *page;    /* how many objects an answer may have */
+	uint32_t pages_most;
+	/* Adds or replaces an object, of a list if the watch has no version. Returns 0, -EINVAL,
+	 * -E2BIG or -ENOMEM. */
+	int (*put)(struct hf_watch *watch, const json_t *object);
+	void (*remove)(struct hf_watch *watch, const json_t *object);
+	/* A complete list replaces all objects. */
+	void (*end_list)(struct hf_watch *watch, bool is_complete);
+	/* The objects have changed. Sets or clears the source's trouble. */
+	void (*report)(struct hf_watch *watch);
+	void (*free)(struct hf_watch *watch);
+};
+
+/* The first member of the struct that keeps the objects. It starts zeroed. */
+struct hf_watch {
+	struct hf_feed_source source;
+	const struct hf_watch_kind *kind;
+	char *path, *selector;
+	char *version;	  /* that the next watch begins after; NULL: LISTING */
+	char *page;	  /* the token of the list's next page; NULL: the first one */
+	uint32_t pages;	  /* number of pages so far */
+	bool has_heard;	  /* this watch has brought an event */
+	bool is_gone;	  /* the watch has said that its version is too old */
+	bool has_changed; /* the objects have changed since the last report */
+	char fault[200];  /* of the last watch; reported until one succeeds; "": none */
+	struct hf_ms asked;
+};
+
+/* `selector` NULL: all objects. Returns 0 or -ENOMEM; the source must be freed in both cases. */
+int hf_watch_begin(struct hf_watch *watch, const struct hf_watch_kind *kind, const char *path,
+		   const char *selector);
+/* Starts to list everything again. The last report stays valid. */
+void hf_watch_list_again(struct hf_watch *watch);
 
 #endif

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Listing and watching EndpointSlices: what is asked, and what follows from each answer. */
-#include "feed/core/watch.h"
-
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "feed/core/slices.h"
 #include "tests/unit/unit.h"
 
 #define SLICE(name, version, address)                                             \
@@ -25,7 +24,7 @@ static int begin(void **state)
 {
 	(void)state;
 	now = HF_MS(1000);
-	source = hf_watch_new("shop", "web", NULL);
+	source = hf_slices_follow("shop", "web", NULL);
 	return source ? 0 : -1;
 }
 
