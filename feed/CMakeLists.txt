@@ -1,10 +1,15 @@
 # What is asked of a source, and what its answers mean. Without I/O.
 add_library(feed_core STATIC
+    core/allocate.c
     core/consul.c
     core/members_file.c
+    core/objects.c
+    core/ranges.c
+    core/services_file.c
     core/slices.c
     core/source.c
-    core/watch.c)
+    core/watch.c
+    core/writer.c)
 target_link_libraries(feed_core PUBLIC holdfast PkgConfig::JANSSON)
 
 add_executable(holdfast-feed

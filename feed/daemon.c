@@ -5,12 +5,15 @@
 #include <limits.h>
 #include <sodium.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "feed/core/consul.h"
+#include "feed/core/services_file.h"
 #include "feed/core/slices.h"
+#include "feed/core/writer.h"
 #include "lib/daemon/metrics_server.h"
 #include "lib/daemon/preflight.h"
 #include "lib/daemon/signals.h"
@@ -20,36 +23,52 @@
 #include "lib/version.h"
 
 #define LOOK_EVERY_MS 5000 /* checks the file, which others may change, or can't be written */
+/* The controller collects changes for so long, because each new file makes lbnode plan again. */
+#define COLLECT_MS 200
+
+/* A source, and the requests that it makes. */
+struct line {
+	struct feed *feed;
+	const char *objects; /* that it follows; NULL: it is the controller's writer */
+	struct hf_feed_http http;
+	uv_timer_t asking;
+	char complaint[200]; /* the source's trouble, as logged */
+};
 
 struct feed {
 	const struct hf_feed_settings *settings;
-	struct hf_feed_source *source;
+	struct hf_feed_source *source; /* that of the first line, which has the file's text */
+	struct line line[1 + HF_TABLES];
+	uint32_t lines;
+	struct hf_view view;
+	struct hf_writer writer;
+	uint64_t changes;		      /* of the view, which the text has */
+	bool leads;			      /* as logged */
 	uint64_t requests, failures, written; /* counters for the metrics */
-	struct hf_feed_http http;
-	char complaint[200]; /* the source's trouble, as logged */
-	int write_error;     /* as logged; 0: none */
+	int write_error;		      /* as logged; 0: none */
 	uv_loop_t loop;
-	uv_timer_t asking, writing;
+	uv_timer_t writing;
 	struct hf_signals signals;
 	struct hf_metrics_server metrics;
 };
 
-static void log_trouble(struct feed *f)
+static void log_trouble(struct line *l)
 {
-	const char *trouble = f->source->trouble;
+	const struct hf_feed_settings *s = l->feed->settings;
+	const char *trouble = l->http.source->trouble;
 
-	if (strcmp(trouble, f->complaint) == 0)
+	if (strcmp(trouble, l->complaint) == 0)
 		return;
-	if (trouble[0]) {
-		f->failures++;
-		hf_warning("%s does not report changes of %s: %s; %s keeps the last good members",
-			   f->settings->server.url, f->settings->service, trouble,
-			   f->settings->file);
-	} else {
-		hf_notice("%s reports changes of %s again", f->settings->server.url,
-			  f->settings->service);
-	}
-	snprintf(f->complaint, sizeof(f->complaint), "%s", trouble);
+	l->feed->failures += trouble[0] != '\0';
+	if (trouble[0] && !l->objects)
+		hf_warning("can't write to %s%s: %s", s->server.url, l->feed->writer.path, trouble);
+	else if (trouble[0])
+		hf_warning("%s does not report changes of %s: %s; %s keeps the last good %s",
+			   s->server.url, l->objects, trouble, s->file,
+			   s->service ? "members" : "services");
+	else if (l->objects)
+		hf_notice("%s reports changes of %s again", s->server.url, l->objects);
+	snprintf(l->complaint, sizeof(l->complaint), "%s", trouble);
 }
 
 static bool file_has_text(const char *path, const char *text)
@@ -92,11 +111,14 @@ static int write_members(struct feed *f)
 	const struct hf_feed_source *s = f->source;
 	int err;
 
-	if (file_has_text(f->settings->file, s->text))
+	if (!s->text || file_has_text(f->settings->file, s->text))
 		return 0;
 	err = replace_file(f->settings->file, s->text);
-	if (!err) {
-		f->written++;
+	f->written += !err;
+	if (!err && !f->settings->service) {
+		hf_notice("%s: %u Services, and %u pending", f->settings->file, f->view.served,
+			  f->view.pending);
+	} else if (!err) {
 		hf_notice("%s: %u members of %s, %u of them drained", f->settings->file, s->members,
 			  f->settings->service, s->drained);
 		if (s->left_out)
@@ -113,47 +135,94 @@ static int write_members(struct feed *f)
 static void on_write(uv_timer_t *timer)
 {
 	struct feed *f = timer->data;
+	uint64_t changes = hf_view_changes(&f->view);
+	char *text = changes && changes != f->changes ? hf_services_text(&f->view) : NULL;
 
+	if (text) {
+		free(f->source->text);
+		f->source->text = text;
+		f->changes = changes;
+	}
 	f->write_error = write_members(f);
 	f->source->is_new = false;
 	uv_timer_start(&f->writing, on_write, LOOK_EVERY_MS, 0);
 }
 
+static void on_ask(uv_timer_t *timer);
+
+static void follow_controller(struct feed *f)
+{
+	if (f->leads != f->writer.leads)
+		hf_notice("%s the Lease %s/%s", f->leads ? "no longer holding" : "holding",
+			  f->settings->name_space, f->settings->controller.lease);
+	f->leads = f->writer.leads;
+	if (f->writer.is_leaving && !f->leads)
+		uv_stop(&f->loop);
+	for (struct line *l = f->line; l < f->line + f->lines; l++) {
+		if (l->http.source->is_void)
+			hf_feed_http_cancel(&l->http);
+		if (l->http.source->is_void || (!l->objects && !l->http.easy))
+			uv_timer_start(&l->asking, on_ask, 0, 0);
+		l->http.source->is_void = false;
+	}
+	if (!f->source->is_new && hf_view_changes(&f->view) > f->changes) {
+		f->source->is_new = true;
+		uv_timer_start(&f->writing, on_write, COLLECT_MS, 0);
+	}
+}
+
 static void on_taken(void *context)
 {
-	struct feed *f = context;
+	struct line *l = context;
+	struct feed *f = l->feed;
 
-	log_trouble(f);
-	if (f->source->is_new)
+	log_trouble(l);
+	if (!f->settings->service)
+		follow_controller(f);
+	else if (f->source->is_new)
 		uv_timer_start(&f->writing, on_write, 0, 0);
 }
 
-static void on_ask(uv_timer_t *timer);
-
 static void on_ended(void *context, const struct hf_feed_answer *answer)
 {
-	struct feed *f = context;
+	struct line *l = context;
 	struct hf_ms now = hf_now(), next;
 
-	next = f->source->kind->end(f->source, answer, now, randombytes_random());
-	on_taken(f);
-	uv_timer_start(&f->asking, on_ask, next.ms - now.ms, 0);
+	next = l->http.source->kind->end(l->http.source, answer, now, randombytes_random());
+	on_taken(l);
+	uv_timer_start(&l->asking, on_ask, next.ms - now.ms, 0);
 }
 
 static void on_ask(uv_timer_t *timer)
 {
-	struct feed *f = timer->data;
+	struct line *l = timer->data;
 	struct hf_feed_question question;
 	struct hf_feed_answer none = { .status = 0 };
 	char why[256];
 
-	f->source->kind->ask(f->source, &question, hf_now());
-	f->requests++;
-	hf_debug("asking %s%s", f->settings->server.url, question.path);
-	if (hf_feed_http_ask(&f->http, &question, why, sizeof(why)) == 0)
+	l->http.source->kind->ask(l->http.source, &question, hf_now());
+	if (!question.path) {
+		uv_timer_start(timer, on_ask, question.patience.ms, 0);
+		return;
+	}
+	l->feed->requests++;
+	hf_debug("asking %s%s", l->http.server->url, question.path);
+	if (hf_feed_http_ask(&l->http, &question, why, sizeof(why)) == 0)
 		return;
 	none.error = why;
-	on_ended(f, &none);
+	on_ended(l, &none);
+}
+
+static void write_controller_metrics(const struct feed *f, FILE *out)
+{
+	hf_metric(out, "holdfast_feed_leader", HF_METRIC_GAUGE,
+		  "1: this controller holds the Lease", f->leads);
+	hf_metric_head(out, "holdfast_feed_services", HF_METRIC_GAUGE,
+		       "Services of this controller's class, by state");
+	hf_metric_value(out, "holdfast_feed_services", f->view.served, "state", "served",
+			(char *)NULL);
+	hf_metric_value(out, "holdfast_feed_services", f->view.pending, "state", "pending",
+			(char *)NULL);
 }
 
 static void write_metrics(void *context, FILE *out)
@@ -161,16 +230,21 @@ static void write_metrics(void *context, FILE *out)
 	const struct feed *f = context;
 	const struct hf_feed_settings *settings = f->settings;
 	const struct hf_feed_source *source = f->source;
+	bool reports = source->text;
 
+	for (const struct line *l = f->line; l < f->line + f->lines; l++)
+		reports &= !l->objects || !l->complaint[0];
+	if (!settings->service)
+		write_controller_metrics(f, out);
 	hf_metric_head(out, "holdfast_feed_info", HF_METRIC_GAUGE,
 		       "always 1; the labels name feed, service, file and version");
 	hf_metric_value(out, "holdfast_feed_info", 1, "name", settings->instance, "service",
-			settings->service, "file", settings->file, "version", HF_VERSION,
-			(char *)NULL);
+			settings->service ? settings->service : "", "file", settings->file,
+			"version", HF_VERSION, (char *)NULL);
 	hf_metric(out, "holdfast_feed_reports", HF_METRIC_GAUGE,
 		  "1: the source reports members; 0: it fails, and the file keeps the last valid "
 		  "ones",
-		  source->text && !source->trouble[0]);
+		  reports);
 	hf_metric_head(out, "holdfast_feed_members", HF_METRIC_GAUGE,
 		       "members of the last valid report, by state");
 	hf_metric_value(out, "holdfast_feed_members", source->members - source->drained, "state",
@@ -189,26 +263,21 @@ static void stop_feed(void *context)
 {
 	struct feed *f = context;
 
-	uv_stop(&f->loop);
-}
-
-static void begin_timer(struct feed *f, uv_timer_t *timer)
-{
-	uv_timer_init(&f->loop, timer);
-	timer->data = f;
+	f->writer.is_leaving = true;
+	follow_controller(f);
 }
 
 static void run_loop(struct feed *f)
 {
-	begin_timer(f, &f->asking);
-	begin_timer(f, &f->writing);
+	uv_timer_init(&f->loop, &f->writing);
+	f->writing.data = f;
 	f->signals = (struct hf_signals){ .stop = stop_feed, .context = f };
 	hf_signals_follow(&f->signals, &f->loop);
 	hf_metrics_start(&f->metrics, &f->loop, &f->settings->metrics, HF_METRICS_FEED,
 			 write_metrics, f);
-	uv_timer_start(&f->asking, on_ask, 0, 0);
 
-	hf_notice("following %s at %s for %s", f->settings->service, f->settings->server.url,
+	hf_notice("following %s at %s for %s",
+		  f->settings->service ? f->settings->service : "Services", f->settings->server.url,
 		  f->settings->file);
 	if (f->settings->server.token_file && hf_feed_http_is_readable(f->settings->server.url))
 		hf_warning("the token is sent to %s unencrypted, so others can read it; use an "
@@ -220,32 +289,70 @@ static void run_loop(struct feed *f)
 
 	hf_signals_end(&f->signals);
 	hf_metrics_stop(&f->metrics);
-	uv_close((uv_handle_t *)&f->asking, NULL);
 	uv_close((uv_handle_t *)&f->writing, NULL);
 }
 
 static int serve_feed(struct feed *f)
 {
 	int err = uv_loop_init(&f->loop);
+	struct line *l = f->line;
 
 	if (err) {
 		hf_error("can't create an event loop: %s", uv_strerror(err));
 		return err;
 	}
-	f->http = (struct hf_feed_http){
-		.server = &f->settings->server,
-		.source = f->source,
-		.ended = on_ended,
-		.taken = on_taken,
-		.context = f,
-	};
-	err = hf_feed_http_begin(&f->http, &f->loop);
-	if (!err) {
+	for (; l < f->line + f->lines; l++) {
+		err = hf_feed_http_begin(&l->http, &f->loop);
+		if (err)
+			break;
+		uv_timer_init(&f->loop, &l->asking);
+		l->asking.data = l;
+		uv_timer_start(&l->asking, on_ask, 0, 0);
+	}
+	if (!err)
 		run_loop(f);
-		hf_feed_http_stop(&f->http);
+	while (l > f->line) {
+		hf_feed_http_stop(&(--l)->http);
+		uv_close((uv_handle_t *)&l->asking, NULL);
 	}
 	uv_run(&f->loop, UV_RUN_DEFAULT);
 	uv_loop_close(&f->loop);
+	return err;
+}
+
+static int add_line(struct feed *f, struct hf_feed_source *source, const char *objects)
+{
+	struct line *l = &f->line[f->lines];
+
+	if (!source)
+		return -ENOMEM;
+	*l = (struct line){ .feed = f,
+			    .objects = objects,
+			    .http = { .server = &f->settings->server,
+				      .source = source,
+				      .ended = on_ended,
+				      .taken = on_taken,
+				      .context = l } };
+	f->lines++;
+	f->source = f->line[0].http.source;
+	return 0;
+}
+
+static int add_lines(struct feed *f)
+{
+	const struct hf_feed_settings *s = f->settings;
+	int err;
+
+	if (s->is_consul)
+		return add_line(f, hf_consul_new(s->service), s->service);
+	if (s->service)
+		return add_line(f, hf_slices_follow(s->name_space, s->service, s->port),
+				s->service);
+	err = hf_view_begin(&f->view, &s->controller);
+	hf_writer_begin(&f->writer, &f->view);
+	add_line(f, &f->writer.source, NULL);
+	for (struct hf_objects *t = f->view.table; t < f->view.table + HF_TABLES; t++)
+		add_line(f, &t->watch.source, t->watch.kind->objects);
 	return err;
 }
 
@@ -260,14 +367,12 @@ int hf_feed_run(const struct hf_feed_settings *settings, const char *name)
 	err = hf_user_become(user);
 	if (err)
 		return err;
-	f.source = settings->is_consul ? hf_consul_new(settings->service)
-				       : hf_slices_follow(settings->name_space, settings->service,
-							  settings->port);
-	if (!f.source) {
+	err = add_lines(&f);
+	if (err)
 		hf_error("out of memory");
-		return -ENOMEM;
-	}
-	err = serve_feed(&f);
-	f.source->kind->free(f.source);
+	else
+		err = serve_feed(&f);
+	for (uint32_t i = 0; i < f.lines; i++)
+		f.line[i].http.source->kind->free(f.line[i].http.source);
 	return err;
 }

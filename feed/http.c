@@ -17,7 +17,7 @@
 #define KEEPALIVE_SECONDS 15L
 #define LOST_MS		  30000U
 
-static void end_request(struct hf_feed_http *h)
+void hf_feed_http_cancel(struct hf_feed_http *h)
 {
 	if (!h->easy)
 		return;
@@ -53,7 +53,7 @@ static void end_answer(CURL *easy, CURLcode result)
 			 h->error[0] ? h->error : curl_easy_strerror(result));
 		answer.error = error;
 	}
-	end_request(h);
+	hf_feed_http_cancel(h);
 	h->ended(h->context, &answer);
 }
 
@@ -174,7 +174,7 @@ static int limit_silence(void *context, curl_socket_t fd, curlsocktype purpose)
 	return CURL_SOCKOPT_OK;
 }
 
-/* Each request makes a new connection, so that it uses the current CA file. */
+/* Each GET makes a new connection, so that it uses the current CA file. */
 static void set_request_options(struct hf_feed_http *h, struct hf_ms patience)
 {
 	CURL *easy = h->easy;
@@ -204,6 +204,25 @@ static void set_request_options(struct hf_feed_http *h, struct hf_ms patience)
 #endif
 }
 
+/* Writes come in bursts, so they share a connection. By HTTP/1.1 a timeout closes it. */
+static bool set_body(struct hf_feed_http *h, const struct hf_feed_question *q)
+{
+	const char *type = strcmp(q->method, "PATCH") == 0
+				   ? "Content-Type: application/merge-patch+json"
+				   : "Content-Type: application/json";
+	struct curl_slist *headers = curl_slist_append(h->headers, type);
+
+	if (!headers)
+		return false;
+	h->headers = headers;
+	curl_easy_setopt(h->easy, CURLOPT_HTTPHEADER, headers);
+	curl_easy_setopt(h->easy, CURLOPT_CUSTOMREQUEST, q->method);
+	curl_easy_setopt(h->easy, CURLOPT_POSTFIELDS, q->body);
+	curl_easy_setopt(h->easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
+	curl_easy_setopt(h->easy, CURLOPT_FORBID_REUSE, 0L);
+	return true;
+}
+
 int hf_feed_http_ask(struct hf_feed_http *h, const struct hf_feed_question *q, char *why,
 		     size_t size)
 {
@@ -215,10 +234,10 @@ int hf_feed_http_ask(struct hf_feed_http *h, const struct hf_feed_question *q, c
 	h->easy = curl_easy_init();
 	if (h->easy && set_url(h, q)) {
 		set_request_options(h, q->patience);
-		if (hf_curl_loop_add(h->curl, h->easy) == 0)
+		if (hf_curl_loop_add(h->curl, h->easy) == 0 && (!q->method || set_body(h, q)))
 			return 0;
 	}
-	end_request(h);
+	hf_feed_http_cancel(h);
 	return -ENOMEM;
 }
 
@@ -230,6 +249,6 @@ int hf_feed_http_begin(struct hf_feed_http *h, uv_loop_t *loop)
 
 void hf_feed_http_stop(struct hf_feed_http *h)
 {
-	end_request(h);
+	hf_feed_http_cancel(h);
 	hf_curl_loop_delete(h->curl);
 }

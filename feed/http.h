@@ -37,6 +37,8 @@ int hf_feed_http_begin(struct hf_feed_http *http, uv_loop_t *loop);
 /* Cancels the current request. The loop must run once more. */
 void hf_feed_http_stop(struct hf_feed_http *http);
 
+/* Ends the current request, if there is one, without a call of ended(). */
+void hf_feed_http_cancel(struct hf_feed_http *http);
 /* Starts a request. Returns 0, or a negative errno with `why` set. */
 int hf_feed_http_ask(struct hf_feed_http *http, const struct hf_feed_question *question, char *why,
 		     size_t size);

@@ -1,8 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include <sodium.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "feed/daemon.h"
 #include "lib/daemon/command_line.h"
+#include "lib/format.h"
+
+#define ACCOUNT "/var/run/secrets/kubernetes.io/serviceaccount/"
 
 /* Names are not encoded in URLs, so only these characters are allowed. */
 static const char *read_name(const char *text, const char *what, struct argp_state *state)
@@ -57,11 +63,71 @@ static void take_metrics(void *context, const char *text, struct argp_state *sta
 	metrics->port = port;
 }
 
+static void add_ranges(struct hf_feed_settings *s, const char *text, bool is_reserved,
+		       struct argp_state *state)
+{
+	if (!hf_ranges_add(&s->controller.ranges, text, is_reserved))
+		argp_error(
+			state,
+			"\"%s\" is not a list of up to %d prefixes, ranges and addresses, such as "
+			"192.0.2.64/28,192.0.2.100-192.0.2.120",
+			text, HF_RANGES_MOST);
+}
+
+static void take_addresses(void *context, const char *text, struct argp_state *state)
+{
+	add_ranges(context, text, false, state);
+}
+
+static void take_reserved(void *context, const char *text, struct argp_state *state)
+{
+	add_ranges(context, text, true, state);
+}
+
+static void take_each_pool(void *context, const char *text, struct argp_state *state)
+{
+	json_t **keys = &((struct hf_feed_settings *)context)->controller.each_pool;
+
+	json_decref(*keys);
+	*keys = json_loads(text, 0, NULL);
+	if (!json_is_object(*keys))
+		argp_error(state, "--each-pool: \"%s\" is not a JSON object", text);
+}
+
+/* In a pod, the server and the service account are known. Its token goes to no other server. */
+static void take_pod_defaults(struct hf_feed_settings *s)
+{
+	static char url[HF_FORMAT_SIZE], name_space[64];
+	const char *host = getenv("KUBERNETES_SERVICE_HOST"),
+		   *port = getenv("KUBERNETES_SERVICE_PORT");
+	FILE *file;
+
+	if (s->server.url || !host || !port)
+		return;
+	s->server.url =
+		hf_format(url, strchr(host, ':') ? "https://[%s]:%s" : "https://%s:%s", host, port);
+	if (!s->server.token_file)
+		s->server.token_file = ACCOUNT "token";
+	if (!s->server.ca_file)
+		s->server.ca_file = ACCOUNT "ca.crt";
+	file = s->name_space ? NULL : fopen(ACCOUNT "namespace", "re");
+	if (file && fscanf(file, "%63s", name_space) == 1)
+		s->name_space = name_space;
+	if (file)
+		fclose(file);
+}
+
 static void check_settings(void *context, struct argp_state *state)
 {
-	const struct hf_feed_settings *s = context;
+	struct hf_feed_settings *s = context;
+	bool is_controller = s->controller.ranges.count;
 
-	if (!s->server.url || !s->service || !s->file)
+	take_pod_defaults(s);
+	read_name(s->controller.lease, "lease", state);
+	if (is_controller && (!s->server.url || !s->file || s->service || s->port || s->is_consul))
+		argp_error(state, "--addresses needs --kubernetes and --file, and contradicts "
+				  "--service and --port");
+	if (!is_controller && (!s->server.url || !s->service || !s->file))
 		argp_error(state, "--kubernetes or --consul, --service and --file are needed");
 	if (s->is_consul && (s->name_space || s->port))
 		argp_error(state, "--namespace and --port need --kubernetes");
@@ -70,19 +136,29 @@ static void check_settings(void *context, struct argp_state *state)
 static int run_feed(void *context, const struct hf_daemon_options *options)
 {
 	struct hf_feed_settings *s = context;
+	struct hf_controller_settings *c = &s->controller;
+	char host[65] = "";
 
 	if (!s->name_space)
 		s->name_space = "default";
 	s->instance = options->instance;
+	c->name_space = s->name_space;
+	c->prefix = strcmp(s->instance, "default") != 0 ? s->instance : NULL;
+	gethostname(host, sizeof(host) - 1);
+	snprintf(c->identity, sizeof(c->identity), "%s_%08x", host, randombytes_random());
 	return hf_feed_run(s, options->user);
 }
 
-static struct hf_feed_settings settings;
+static struct hf_feed_settings settings = {
+	.controller = { .class_name = "holdfast",
+			.lease = "holdfast",
+			.wall_clock = hf_wall_clock },
+};
 
 static const struct hf_own_option own_options[] = {
 	{ .name = "kubernetes",
 	  .argument = "URL",
-	  .help = "URL of the API server, such as https://192.0.2.5:6443",
+	  .help = "URL of the API server, such as https://192.0.2.5:6443 (default: the pod's)",
 	  .take = take_kubernetes_url },
 	{ .name = "consul",
 	  .argument = "URL",
@@ -96,7 +172,8 @@ static const struct hf_own_option own_options[] = {
 	{ .name = "namespace",
 	  .letter = 'n',
 	  .argument = "NAME",
-	  .help = "Namespace of the service in Kubernetes (default: default)",
+	  .help = "Namespace of the service in Kubernetes, or of the Lease (default: the pod's, or "
+		  "default)",
 	  .take = take_namespace },
 	{ .name = "port",
 	  .letter = 'p',
@@ -106,7 +183,8 @@ static const struct hf_own_option own_options[] = {
 	{ .name = "file",
 	  .letter = 'f',
 	  .argument = "FILE",
-	  .help = "Member file to write, for `discover: {file: FILE}` in the pool",
+	  .help = "Member file to write, for `discover: {file: FILE}` in the pool; with "
+		  "--addresses, a file for `service_files`",
 	  .text = &settings.file },
 	{ .name = "token-file",
 	  .argument = "FILE",
@@ -121,6 +199,33 @@ static const struct hf_own_option own_options[] = {
 	  .argument = "ADDRESS:PORT",
 	  .help = "Serve metrics for Prometheus at this address (default: none)",
 	  .take = take_metrics },
+	{ .name = "addresses",
+	  .argument = "[POOL=]LIST",
+	  .help = "Be the controller of Services of type LoadBalancer, with these prefixes, ranges "
+		  "and addresses; may be repeated",
+	  .take = take_addresses },
+	{ .name = "reserved",
+	  .argument = "POOL=LIST",
+	  .help = "The same, but only for Services that ask for the pool or the address",
+	  .take = take_reserved },
+	{ .name = "class",
+	  .argument = "NAME",
+	  .help = "The controller's loadBalancerClass (default: holdfast)",
+	  .text = &settings.controller.class_name },
+	{ .name = "without-class",
+	  .help = "Also take Services that have no class",
+	  .flag = &settings.controller.takes_classless },
+	{ .name = "all-workers",
+	  .help = "Also use workers that a label excludes from load balancers",
+	  .flag = &settings.controller.takes_all_workers },
+	{ .name = "each-pool",
+	  .argument = "JSON",
+	  .help = "Keys to add to each pool of the file, such as {\"encapsulation\": \"gue\"}",
+	  .take = take_each_pool },
+	{ .name = "lease",
+	  .argument = "NAME",
+	  .help = "Lease whose holder gives out addresses (default: holdfast)",
+	  .text = &settings.controller.lease },
 	{ .name = NULL },
 };
 
@@ -130,7 +235,8 @@ int main(int argc, char **argv)
 		.name = "holdfast-feed",
 		.about = "Writes the members of a service in Kubernetes or Consul to the member "
 			 "file of a Holdfast pool. Members that are shutting down are drained. If "
-			 "the source fails or reports no members, the file stays as it is.",
+			 "the source fails or reports no members, the file stays as it is. With "
+			 "--addresses it serves Kubernetes' Services of type LoadBalancer instead.",
 		.more = "Each feed writes one file.",
 		.instance = "default",
 		.names = "Name of this feed in its metrics",

@@ -11,6 +11,7 @@
 #define BODY_MAX       (64 << 20) /* a service of 65,535 members has less than half of it */
 #define BACK_OFF_MS    500
 #define BACK_OFF_STEPS 6
+#define URGENT_STEPS   2
 
 void hf_feed_parameter(struct hf_feed_question *q, const char *name, const char *value)
 {
@@ -123,7 +124,7 @@ struct hf_ms hf_feed_back_off(struct hf_feed_source *s, struct hf_ms now, uint32
 {
 	uint32_t most = BACK_OFF_MS << s->failures;
 
-	if (s->failures < BACK_OFF_STEPS)
+	if (s->failures < (s->is_urgent ? URGENT_STEPS : BACK_OFF_STEPS))
 		s->failures++;
 	return HF_MS(now.ms + (int64_t)(((uint64_t)most * chance) >> 32));
 }

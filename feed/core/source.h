@@ -17,10 +17,11 @@
 #define HF_FEED_PARAMETERS_MAX 6
 #define HF_FEED_TOO_MANY       "it reports more than 65535 members; split the service"
 
-/* A request by GET. Its texts are not URL-encoded. They belong to the source, and are valid until
+/* A request. Its texts are not URL-encoded. They belong to the source, and are valid until
  * the next call. */
 struct hf_feed_question {
-	const char *path;
+	const char *path;	   /* NULL: there is nothing to ask for as long as `patience` */
+	const char *method, *body; /* POST or PATCH, with JSON; NULL: GET */
 	struct {
 		const char *name, *value;
 	} parameter[HF_FEED_PARAMETERS_MAX];
@@ -60,6 +61,8 @@ struct hf_feed_source {
 	char trouble[200];	   /* why there is no good report now; "": there is */
 	char why[150];		   /* the rest of this answer is not needed; "": it is */
 	uint32_t failures;	   /* since the last success, for the back-off */
+	bool is_urgent;		   /* the back-off ends at 2 s */
+	bool is_void;		   /* the request in progress is to be cancelled, without end() */
 	char *body;		   /* what was received, but not parsed yet */
 	size_t length, room;
 };

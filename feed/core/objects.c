@@ -1,0 +1,393 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "feed/core/objects.h"
+
+#include <errno.h>
+#include <netinet/in.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "feed/core/slices.h"
+#include "lib/format.h"
+#include "lib/mix.h"
+
+/* A member of a member, and so on. One that is missing is NULL, or as a text "". */
+#define AT(json, ...)	    follow_path(json, (const char *[]){ __VA_ARGS__, NULL })
+#define TEXT(...)	    text_or_empty(AT(__VA_ARGS__))
+#define IS(json, what, ...) (strcmp(TEXT(json, __VA_ARGS__), what) == 0)
+#define COPY(to, text)	    snprintf(to, sizeof(to), "%s", text)
+
+static const json_t *follow_path(const json_t *json, const char *const *path)
+{
+	while (*path)
+		json = json_object_get(json, *path++);
+	return json;
+}
+
+static const char *text_or_empty(const json_t *json)
+{
+	return json_is_string(json) ? json_string_value(json) : "";
+}
+
+uint64_t hf_text_hash(const char *text)
+{
+	uint64_t hash = 0;
+
+	while (*text)
+		hash = hf_mix(hash + (uint8_t)*text++);
+	return hash;
+}
+
+/* Takes an address unless the pair has one of its family. */
+static bool add_to_pair(const char *text, struct hf_address pair[2])
+{
+	struct hf_address address;
+
+	if (hf_address_parse(text, &address) < 0 || pair[address.family == 6].family)
+		return false;
+	pair[address.family == 6] = address;
+	return true;
+}
+
+bool hf_pair_parse(const char *text, struct hf_address pair[2])
+{
+	for (size_t length; *(text += strspn(text, ", \n")); text += length) {
+		length = strcspn(text, ", \n");
+		if (!add_to_pair(HF_FORMAT("%.*s", (int)length, text), pair))
+			return false;
+	}
+	return true;
+}
+
+static const char *read_annotation(const json_t *json, const char *name)
+{
+	static const char *const prefixes[] = { "holdfast", "metallb.io", "metallb.universe.tf" };
+	const char *text = "";
+
+	for (size_t i = 0; !*text && i < sizeof(prefixes) / sizeof(prefixes[0]); i++)
+		text = TEXT(json, "metadata", "annotations", HF_FORMAT("%s/%s", prefixes[i], name));
+	return text;
+}
+
+static void read_request(struct hf_balanced *s, const json_t *json)
+{
+	const char *annotated = read_annotation(json, "loadBalancerIPs");
+	const char *specified = TEXT(json, "spec", "loadBalancerIP");
+	const json_t *families = AT(json, "spec", "ipFamilies");
+
+	s->is_ipv6_first = strcmp(text_or_empty(json_array_get(families, 0)), "IPv6") == 0;
+	s->wants[s->is_ipv6_first] = true;
+	s->wants[!s->is_ipv6_first] = json_array_size(families) > 1;
+	s->needs_both = IS(json, "RequireDualStack", "spec", "ipFamilyPolicy");
+	COPY(s->pool, read_annotation(json, "address-pool"));
+	s->sharing = hf_text_hash(read_annotation(json, "allow-shared-ip"));
+	if (*annotated && *specified && strcmp(annotated, specified) != 0)
+		s->mistake =
+			"spec.loadBalancerIP and the annotation loadBalancerIPs differ; remove one";
+	else if (!hf_pair_parse(*annotated ? annotated : specified, s->asked))
+		s->mistake = "the requested address is invalid; give at most one of each family";
+	else if ((s->asked[0].family && !s->wants[0]) || (s->asked[1].family && !s->wants[1]))
+		s->mistake = "the family of the requested address is not in spec.ipFamilies";
+}
+
+bool hf_balanced_has_port(const struct hf_balanced *s, uint32_t port)
+{
+	for (uint32_t i = 0; i < s->port_count; i++)
+		if (s->port[i] == port)
+			return true;
+	return false;
+}
+
+static void add_port(struct hf_balanced *s, const json_t *json)
+{
+	uint32_t port = (uint16_t)json_integer_value(AT(json, "port"));
+
+	if (port && IS(json, "TCP", "protocol"))
+		port |= IPPROTO_TCP << 16;
+	if (port && IS(json, "UDP", "protocol"))
+		port |= IPPROTO_UDP << 16;
+	if (!hf_balanced_has_port(s, port))
+		s->port[s->port_count++] = port;
+}
+
+static int read_balanced(const struct hf_controller_settings *settings, const json_t *json,
+			 void **record)
+{
+	const json_t *ports = AT(json, "spec", "ports"), *entry;
+	const char *class_name = TEXT(json, "spec", "loadBalancerClass");
+	struct hf_address has[2] = { 0 };
+	struct hf_balanced *s;
+	size_t i;
+
+	if (!IS(json, "LoadBalancer", "spec", "type"))
+		return 0;
+	*record = s = calloc(1, sizeof(*s) + json_array_size(ports) * sizeof(s->port[0]));
+	if (!s)
+		return -ENOMEM;
+	COPY(s->name_space, TEXT(json, "metadata", "namespace"));
+	COPY(s->name, TEXT(json, "metadata", "name"));
+	s->is_ours = *class_name ? strcmp(class_name, settings->class_name) == 0
+				 : settings->takes_classless;
+	s->is_deleted = *TEXT(json, "metadata", "deletionTimestamp");
+	s->has_affinity = IS(json, "ClientIP", "spec", "sessionAffinity");
+	if (IS(json, "Local", "spec", "externalTrafficPolicy"))
+		s->health_port =
+			(uint16_t)json_integer_value(AT(json, "spec", "healthCheckNodePort"));
+	read_request(s, json);
+	json_array_foreach (ports, i, entry)
+		add_port(s, entry);
+	json_array_foreach (AT(json, "status", "loadBalancer", "ingress"), i, entry) {
+		add_to_pair(TEXT(entry, "ip"), has);
+		s->is_proxied |= IS(entry, "Proxy", "ipMode");
+	}
+	for (i = 0; i < 2; i++)
+		s->has[i].address = has[i];
+	return 0;
+}
+
+static int read_placement(const struct hf_controller_settings *settings, const json_t *json,
+			  void **record)
+{
+	const json_t *endpoints = AT(json, "endpoints"), *entry;
+	size_t i, size = sizeof(struct hf_placement);
+	char *at;
+
+	(void)settings;
+	json_array_foreach (endpoints, i, entry)
+		size += strlen(TEXT(entry, "nodeName")) + 2;
+	*record = calloc(1, size);
+	if (!*record)
+		return -ENOMEM;
+	at = (char *)*record + offsetof(struct hf_placement, endpoints);
+	json_array_foreach (endpoints, i, entry) {
+		*at++ = (char)hf_condition_of(entry);
+		at = stpcpy(at, TEXT(entry, "nodeName")) + 1;
+	}
+	return 0;
+}
+
+/* Cordons and conditions are not read: the health checks know better whether a worker serves. */
+static int read_worker(const struct hf_controller_settings *settings, const json_t *json,
+		       void **record)
+{
+	struct hf_worker *w = *record = calloc(1, sizeof(*w));
+	struct hf_address has[2] = { 0 };
+	const json_t *entry;
+	size_t i;
+
+	if (!w)
+		return -ENOMEM;
+	w->is_excluded = !settings->takes_all_workers &&
+			 AT(json, "metadata", "labels",
+			    "node.kubernetes.io/exclude-from-external-load-balancers");
+	w->is_leaving = *TEXT(json, "metadata", "deletionTimestamp");
+	json_array_foreach (AT(json, "spec", "taints"), i, entry)
+		w->is_leaving |= IS(entry, "ToBeDeletedByClusterAutoscaler", "key");
+	for (int round = 0; round < 2 && !has[0].family && !has[1].family; round++)
+		json_array_foreach (AT(json, "status", "addresses"), i, entry)
+			if (IS(entry, round ? "ExternalIP" : "InternalIP", "type"))
+				add_to_pair(TEXT(entry, "address"), has);
+	for (i = 0; i < 2; i++)
+		w->has[i].address = has[i];
+	return 0;
+}
+
+static int read_election(const struct hf_controller_settings *settings, const json_t *json,
+			 void **record)
+{
+	const char *promises = TEXT(json, "metadata", "annotations", HF_PROMISES);
+	struct hf_election *e = *record = calloc(1, sizeof(*e) + strlen(promises) + 1);
+
+	(void)settings;
+	if (!e)
+		return -ENOMEM;
+	COPY(e->holder, TEXT(json, "spec", "holderIdentity"));
+	memcpy(e->promises, promises, strlen(promises));
+	return 0;
+}
+
+static const char *write_key(const struct hf_objects *t, const json_t *json,
+			     char key[HF_FORMAT_SIZE])
+{
+	const char *name = TEXT(json, "metadata", "name");
+	const char *name_space = TEXT(json, "metadata", "namespace");
+
+	if (t->read == read_balanced)
+		return hf_format(key, "%s/%s/%s", TEXT(json, "metadata", "creationTimestamp"),
+				 name_space, name);
+	if (t->read == read_placement)
+		return hf_format(key, "%s/%s/%s/%s", name_space,
+				 TEXT(json, "metadata", "labels", "kubernetes.io/service-name"),
+				 TEXT(json, "addressType"), name);
+	return hf_format(key, "%s", name);
+}
+
+static struct hf_object *object_at(const struct hf_objects *t, uint32_t place)
+{
+	return t->record[place];
+}
+
+uint32_t hf_objects_place(const struct hf_objects *t, const char *key)
+{
+	uint32_t low = 0;
+
+	for (uint32_t high = t->count; low < high;) {
+		uint32_t middle = (low + high) / 2;
+
+		if (strcmp(object_at(t, middle)->key, key) < 0)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
+void *hf_objects_find(const struct hf_objects *t, const char *key)
+{
+	uint32_t at = hf_objects_place(t, key);
+
+	return at < t->count && strcmp(object_at(t, at)->key, key) == 0 ? t->record[at] : NULL;
+}
+
+static void remove_record(struct hf_objects *t, uint32_t at)
+{
+	free(object_at(t, at)->key);
+	free(t->record[at]);
+	memmove(&t->record[at], &t->record[at + 1], (--t->count - at) * sizeof(*t->record));
+}
+
+/* Goes by the UID, because a label in the key may have changed. */
+static void remove_object(struct hf_watch *watch, const json_t *json)
+{
+	struct hf_objects *t = (struct hf_objects *)watch;
+	const char *uid = TEXT(json, "metadata", "uid");
+
+	for (uint32_t at = t->count; at--;)
+		if (strcmp(object_at(t, at)->uid, uid) == 0)
+			remove_record(t, at);
+}
+
+static int insert_record(struct hf_objects *t, struct hf_object *o, const char *key)
+{
+	void **all = realloc(t->record, (t->count + 1) * sizeof(*all));
+	uint32_t at;
+
+	t->record = all ? all : t->record;
+	o->key = all ? strdup(key) : NULL;
+	if (!o->key) {
+		free(o);
+		return -ENOMEM;
+	}
+	at = hf_objects_place(t, key);
+	if (hf_objects_find(t, key))
+		remove_record(t, at);
+	memmove(&all[at + 1], &all[at], (t->count++ - at) * sizeof(*all));
+	all[at] = o;
+	return 0;
+}
+
+static int put_object(struct hf_watch *watch, const json_t *json)
+{
+	struct hf_objects *t = (struct hf_objects *)watch;
+	const char *version = TEXT(json, "metadata", "resourceVersion");
+	char key[HF_FORMAT_SIZE];
+	struct hf_object *o = hf_objects_find(t, write_key(t, json, key));
+	void *record = NULL;
+
+	if (!*version || strlen(version) >= sizeof(o->version))
+		return -EINVAL;
+	t->is_whole &= watch->version != NULL;
+	if (o && strcmp(o->version, version) == 0) { /* it keeps the leader's notes */
+		o->is_listed = !watch->version;
+		return 0;
+	}
+	if (t->read(t->settings, json, &record) < 0)
+		return -ENOMEM;
+	if (watch->version && (!o || !record))
+		remove_object(watch, json);
+	o = record;
+	if (!o)
+		return 0;
+	COPY(o->version, version);
+	COPY(o->uid, TEXT(json, "metadata", "uid"));
+	o->is_listed = !watch->version;
+	return insert_record(t, o, key);
+}
+
+static void end_objects(struct hf_watch *watch, bool is_complete)
+{
+	struct hf_objects *t = (struct hf_objects *)watch;
+
+	for (uint32_t at = t->count; at--;)
+		if (is_complete && !object_at(t, at)->is_listed)
+			remove_record(t, at);
+		else
+			object_at(t, at)->is_listed = false;
+	t->is_whole |= is_complete;
+}
+
+static void count_change(struct hf_watch *watch)
+{
+	((struct hf_objects *)watch)->changes++;
+	watch->source.trouble[0] = '\0';
+}
+
+static void free_objects(struct hf_watch *watch)
+{
+	struct hf_objects *t = (struct hf_objects *)watch;
+
+	while (t->count)
+		remove_record(t, t->count - 1);
+	free(t->record);
+}
+
+/* Pages are short, because a parsed one takes ten times its size. */
+#define KIND(objects, selects)                                                         \
+	{                                                                              \
+		objects, selects, "100", 5000, put_object, remove_object, end_objects, \
+			count_change, free_objects                                     \
+	}
+
+int hf_view_begin(struct hf_view *v, const struct hf_controller_settings *settings)
+{
+	static const struct hf_watch_kind kinds[] = {
+		KIND("Services", NULL),
+		KIND("EndpointSlices", "labelSelector"),
+		KIND("Nodes", NULL),
+		KIND("Leases", "fieldSelector"),
+	};
+	const struct {
+		const char *path, *selector;
+		int (*read)(const struct hf_controller_settings *, const json_t *, void **);
+	} sources[] = {
+		{ "/api/v1/services", NULL, read_balanced },
+		{ "/apis/discovery.k8s.io/v1/endpointslices", "!service.kubernetes.io/headless",
+		  read_placement },
+		{ "/api/v1/nodes", NULL, read_worker },
+		{ HF_FORMAT("/apis/coordination.k8s.io/v1/namespaces/%s/leases",
+			    settings->name_space),
+		  HF_FORMAT("metadata.name=%s", settings->lease), read_election },
+	};
+	int err = 0;
+
+	v->settings = settings;
+	for (int i = 0; i < HF_TABLES; i++) {
+		v->table[i] = (struct hf_objects){ .settings = settings, .read = sources[i].read };
+		v->table[i].watch.source.is_urgent = true;
+		if (hf_watch_begin(&v->table[i].watch, &kinds[i], sources[i].path,
+				   sources[i].selector) < 0)
+			err = -ENOMEM;
+	}
+	return err;
+}
+
+uint64_t hf_view_changes(const struct hf_view *v)
+{
+	uint64_t changes = 0;
+
+	for (int i = 0; i < HF_ELECTIONS; i++) {
+		if (!v->table[i].is_whole)
+			return 0;
+		changes += v->table[i].changes;
+	}
+	return changes;
+}

@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* What the controller keeps of Kubernetes' objects: small records, in tables that watches keep
+ * current. Pairs of addresses have IPv4 first, and the family 0 for none. No I/O. */
+#ifndef HF_FEED_CORE_OBJECTS_H
+#define HF_FEED_CORE_OBJECTS_H
+
+#include "feed/core/ranges.h"
+#include "feed/core/watch.h"
+
+#define HF_PROMISES	   "holdfast/promises" /* the Lease's annotation (writer.h) */
+#define HF_HOLDING_BUCKETS 4096
+
+struct hf_controller_settings {
+	struct hf_ranges ranges;
+	const char *class_name;
+	bool takes_classless, takes_all_workers;
+	json_t *each_pool;  /* keys to add to each pool of the file; may be NULL */
+	const char *prefix; /* of the names of the file's pools; NULL: none */
+	const char *name_space, *lease;
+	char identity[100];	     /* HOST_RANDOM, as the Lease's holder */
+	int64_t (*wall_clock)(void); /* ms since 1970 */
+};
+
+/* The first member of each record. */
+struct hf_object {
+	char *key; /* orders the table */
+	char version[40], uid[40];
+	bool is_listed; /* by the list that is in progress */
+};
+
+/* An address that a Service or a worker has, in the index of allocate.h. */
+struct hf_holding {
+	struct hf_address address;
+	const struct hf_balanced *service; /* NULL: a worker */
+	struct hf_holding *next;
+};
+
+/* A Service of type LoadBalancer. The oldest is the first of the table. */
+struct hf_balanced {
+	struct hf_object object;
+	char name_space[64], name[64];
+	bool is_ours, is_deleted, has_affinity;
+	bool wants[2], is_ipv6_first, needs_both; /* families */
+	bool is_proxied;			  /* its status has an ipMode other than VIP */
+	const char *mistake;			  /* in what it asks for; NULL: none */
+	struct hf_address asked[2];
+	char pool[HF_CONFIG_NAME_MAX + 1]; /* that it asks for; "": any */
+	uint64_t sharing;		   /* hash of its sharing key; 0: none */
+	uint16_t health_port;		   /* 0: its policy is Cluster */
+	struct hf_holding has[2];	   /* by its status */
+	const char *unserved;		   /* why the file lacks some of it; NULL: it does not */
+	/* The leader's notes, which end with this version of the Service. */
+	bool has_promise;
+	struct hf_holding promised[2];
+	struct hf_ms write_at, warn_at;
+	uint32_t failures;
+	uint64_t warning; /* hash of the last one */
+	uint32_t port_count;
+	uint32_t port[]; /* protocol << 16 | port; the protocol is 0 unless it is TCP or UDP */
+};
+
+/* An EndpointSlice. Its key begins with NAMESPACE/SERVICE/FAMILY/. */
+struct hf_placement {
+	struct hf_object object;
+	char endpoints[1]; /* each a byte of enum hf_condition, its worker's name and NUL; then NUL
+			    */
+};
+
+/* A Node. Its key is its name. */
+struct hf_worker {
+	struct hf_object object;
+	struct hf_holding has[2];
+	bool is_excluded, is_leaving;
+};
+
+struct hf_election {
+	struct hf_object object;
+	char holder[100];
+	char promises[];
+};
+
+struct hf_objects {
+	struct hf_watch watch;
+	const struct hf_controller_settings *settings;
+	/* Returns 0, with NULL if the object is of no interest, or -ENOMEM. */
+	int (*read)(const struct hf_controller_settings *settings, const json_t *json,
+		    void **record);
+	void **record; /* sorted by key */
+	uint32_t count;
+	bool is_whole;	  /* a list was completed, and no other has changed the records since */
+	uint64_t changes; /* a counter */
+};
+
+enum { HF_SERVICES, HF_PLACEMENTS, HF_WORKERS, HF_ELECTIONS, HF_TABLES };
+
+/* The controller's picture of the cluster. It starts zeroed. */
+struct hf_view {
+	const struct hf_controller_settings *settings;
+	struct hf_objects table[HF_TABLES];
+	struct hf_holding *holdings[HF_HOLDING_BUCKETS];
+	uint32_t served, pending; /* Services, by the last file */
+};
+
+/* Returns 0 or -ENOMEM. In both cases the source of each table must be freed. */
+int hf_view_begin(struct hf_view *view, const struct hf_controller_settings *settings);
+/* Returns a number that grows with each change of what the file is made of; 0: a list is missing.
+ */
+uint64_t hf_view_changes(const struct hf_view *view);
+
+/* Returns the place of the first record whose key is not less than `key`. */
+uint32_t hf_objects_place(const struct hf_objects *table, const char *key);
+/* Returns the record with this key, or NULL. */
+void *hf_objects_find(const struct hf_objects *table, const char *key);
+
+/* Reads up to one address of each family, separated by commas. Returns whether that was all. */
+bool hf_pair_parse(const char *text, struct hf_address pair[2]);
+bool hf_balanced_has_port(const struct hf_balanced *service, uint32_t port);
+/* Returns a hash that is the same on all machines, and 0 for "". */
+uint64_t hf_text_hash(const char *text);
+
+#endif

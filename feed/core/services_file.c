@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "feed/core/services_file.h"
+
+#include <netinet/in.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "feed/core/allocate.h"
+#include "feed/core/slices.h"
+#include "lib/packet/base.h"
+
+#define KUBE_PROXY_PORT 10256
+/* There may be thousands of Local pools. It is a prime above Kubernetes' limit of 5,000 workers. */
+#define LOCAL_SLOTS 5003
+#define TOO_LARGE   "Holdfast's limit of services, pools or backends is reached"
+
+struct draft {
+	struct hf_view *view;
+	FILE *pools, *services;
+	uint32_t pool_count, service_count, backend_count;
+	bool has_shared[2][2]; /* the pools of the policy Cluster, by family and affinity */
+	bool has_failed;
+};
+
+/* Collects a pool's workers in one list for each condition. */
+static void add_worker(struct draft *d, struct hf_feed_list lists[], const struct hf_worker *w,
+		       int f, enum hf_condition condition)
+{
+	if (!w || w->is_excluded)
+		return;
+	if (w->is_leaving && condition == HF_READY)
+		condition = HF_TERMINATING;
+	d->has_failed |=
+		hf_feed_list_add(&lists[condition], w->object.key,
+				 HF_ADDRESS(&w->has[w->has[f].address.family ? f : !f].address),
+				 HF_CONFIG_WEIGHT_DEFAULT, false) < 0;
+}
+
+static void add_placed(struct draft *d, struct hf_feed_list lists[], const struct hf_balanced *s,
+		       int f)
+{
+	const struct hf_objects *t = &d->view->table[HF_PLACEMENTS];
+	const char *key = HF_FORMAT("%s/%s/IPv%d/", s->name_space, s->name, f ? 6 : 4);
+
+	for (uint32_t i = hf_objects_place(t, key); i < t->count; i++) {
+		const char *at = (char *)t->record[i] + offsetof(struct hf_placement, endpoints);
+
+		if (strncmp(((struct hf_object *)t->record[i])->key, key, strlen(key)) != 0)
+			break;
+		for (; *at; at += strlen(at) + 1)
+			add_worker(d, lists, hf_objects_find(&d->view->table[HF_WORKERS], at + 1),
+				   f, *at);
+	}
+}
+
+/* The workers in the best condition serve. The others are drained, and so keep their flows. */
+static void list_backends(struct draft *d, struct hf_feed_list *all, const struct hf_balanced *s,
+			  int f)
+{
+	const struct hf_objects *workers = &d->view->table[HF_WORKERS];
+	struct hf_feed_list lists[HF_READY + 1] = { 0 };
+
+	if (s->health_port)
+		add_placed(d, lists, s, f);
+	for (uint32_t i = 0; !s->health_port && i < workers->count; i++)
+		add_worker(d, lists, workers->record[i], f, HF_READY);
+	for (int condition = HF_READY; condition; condition--) {
+		for (uint32_t i = 0; i < lists[condition].count; i++)
+			lists[condition].member[i].is_drained = all->count;
+		d->has_failed |= hf_feed_list_join(all, &lists[condition]) < 0;
+		hf_feed_list_clear(&lists[condition]);
+	}
+	hf_feed_list_tidy(all);
+}
+
+/* Passive checks are off: a Service without pods, or with loadBalancerSourceRanges, leaves clients
+ * unanswered on healthy workers. */
+static void write_pool(struct draft *d, const struct hf_balanced *s, const char *name,
+		       const struct hf_feed_list *list)
+{
+	json_t *backends = json_array(), *each = json_deep_copy(d->view->settings->each_pool);
+	json_t *pool =
+		json_pack("{ss so* ss* ss s{ss ss si ss sb si} so}", "name", name, "table_size",
+			  s->health_port ? json_integer(LOCAL_SLOTS) : NULL, "affinity",
+			  s->has_affinity ? "client" : NULL, "passive", "off", "check", "type",
+			  "http", "through", "address", "port",
+			  s->health_port ? s->health_port : KUBE_PROXY_PORT, "path", "/healthz",
+			  "reported_weight", s->health_port, "rise", 1, "backends", backends);
+
+	for (uint32_t i = 0; pool && i < list->count; i++) {
+		const struct hf_feed_member *m = &list->member[i];
+
+		d->has_failed |=
+			json_array_append_new(backends,
+					      json_pack("{ss ss so*}", "name", m->name, "address",
+							HF_ADDRESS(&m->address), "drained",
+							m->is_drained ? json_true() : NULL)) < 0;
+	}
+	json_object_update_recursive(pool, each);
+	fputs(d->pool_count++ ? ",\n" : "\n", d->pools);
+	d->has_failed |= json_dumpf(pool, d->pools, 0) < 0;
+	d->backend_count += list->count;
+	json_decref(pool);
+	json_decref(each);
+}
+
+/* Names of namespaces and Services have no dots, so no two pools get the same name. */
+static void name_pool(const struct draft *d, const struct hf_balanced *s, int f,
+		      char name[HF_FORMAT_SIZE])
+{
+	const char *prefix = d->view->settings->prefix;
+
+	hf_format(name, "%s%s%s", prefix ? prefix : "", prefix ? "." : "",
+		  s->health_port ? HF_FORMAT("%s.%s%s", s->name_space, s->name, f ? ".v6" : "")
+				 : HF_FORMAT("workers%s%s", s->has_affinity ? "-client" : "",
+					     f ? "-v6" : ""));
+	if (strlen(name) > HF_CONFIG_NAME_MAX)
+		snprintf(name + HF_CONFIG_NAME_MAX - 17, 18, "_%016llx",
+			 (unsigned long long)hf_text_hash(name));
+}
+
+/* Returns whether there is room for the pool. */
+static bool add_pool(struct draft *d, const struct hf_balanced *s, int f, const char *name)
+{
+	struct hf_feed_list list = { .member = NULL };
+	bool fits;
+
+	if (!s->health_port && d->has_shared[f][s->has_affinity])
+		return true;
+	list_backends(d, &list, s, f);
+	fits = d->pool_count < HF_CONFIG_POOLS_MAX &&
+	       d->backend_count + list.count <= HF_CONFIG_BACKENDS_MAX;
+	if (fits)
+		write_pool(d, s, name, &list);
+	d->has_shared[f][s->has_affinity] |= fits && !s->health_port;
+	hf_feed_list_clear(&list);
+	return fits;
+}
+
+/* Returns why a port of the Service's address can't be served, or NULL. */
+static const char *refuse_port(const struct draft *d, const struct hf_balanced *s, int f,
+			       uint32_t port)
+{
+	const json_t *gue = json_object_get(d->view->settings->each_pool, "gue_port");
+
+	if (!(port >> 16))
+		return "only ports of TCP and UDP are served";
+	if (port >> 16 == IPPROTO_UDP &&
+	    ((uint16_t)port == HF_GUE_PORT || (uint16_t)port == json_integer_value(gue)))
+		return "the UDP port of GUE tunnels is not served; use another";
+	for (const struct hf_holding *c = NULL;
+	     (c = hf_holdings_next(d->view, &s->has[f].address, c));) {
+		const struct hf_balanced *other = c->service;
+
+		if (!other)
+			return "its address is a worker's; ask for another";
+		if (c == &other->has[f] && other->is_ours && hf_balanced_has_port(other, port) &&
+		    strcmp(other->object.key, s->object.key) < 0)
+			return "an older Service has the same address and port";
+	}
+	return NULL;
+}
+
+static void add_address(struct draft *d, struct hf_balanced *s, int f)
+{
+	char pool[HF_FORMAT_SIZE];
+
+	name_pool(d, s, f, pool);
+	if (!hf_ranges_have(&d->view->settings->ranges, "", &s->has[f].address)) {
+		s->unserved = "its address is not in any address pool; add it, or ask for another";
+		return;
+	}
+	if (d->service_count + s->port_count > HF_CONFIG_SERVICES_MAX || !add_pool(d, s, f, pool)) {
+		s->unserved = TOO_LARGE;
+		return;
+	}
+	for (uint32_t i = 0; i < s->port_count; i++) {
+		const char *why = refuse_port(d, s, f, s->port[i]);
+
+		if (why)
+			s->unserved = why;
+		else
+			fprintf(d->services,
+				"%s\n{\"address\": \"%s\", \"port\": %u, \"protocol\": \"%s\", "
+				"\"pool\": \"%s\"}",
+				d->service_count++ ? "," : "", HF_ADDRESS(&s->has[f].address),
+				(uint16_t)s->port[i],
+				s->port[i] >> 16 == IPPROTO_TCP ? "tcp" : "udp", pool);
+	}
+}
+
+static void add_services(struct draft *d)
+{
+	struct hf_view *v = d->view;
+
+	hf_holdings_index(v);
+	v->served = v->pending = 0;
+	for (uint32_t i = 0; i < v->table[HF_SERVICES].count; i++) {
+		struct hf_balanced *s = v->table[HF_SERVICES].record[i];
+		uint32_t before = d->service_count;
+
+		if (!s->is_ours)
+			continue;
+		s->unserved = NULL;
+		for (int f = 0; f < 2; f++)
+			if (s->has[f].address.family)
+				add_address(d, s, f);
+		v->served += d->service_count > before;
+		v->pending += d->service_count == before;
+	}
+}
+
+char *hf_services_text(struct hf_view *v)
+{
+	char *pools = NULL, *services = NULL, *text = NULL;
+	size_t sizes[2];
+	struct draft d = { .view = v,
+			   .pools = open_memstream(&pools, &sizes[0]),
+			   .services = open_memstream(&services, &sizes[1]) };
+
+	if (d.pools && d.services)
+		add_services(&d);
+	d.has_failed |= !d.pools || (ferror(d.pools) | fclose(d.pools));
+	d.has_failed |= !d.services || (ferror(d.services) | fclose(d.services));
+	if (!d.has_failed &&
+	    asprintf(&text, "{\"pools\": [%s\n], \"services\": [%s\n]}\n", pools, services) < 0)
+		text = NULL;
+	free(pools);
+	free(services);
+	return text;
+}

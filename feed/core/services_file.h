@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Writes the file of services that lbnode reads. It depends only on the cluster's present objects,
+ * so all nodes have the same. Whatever would make it invalid is left out. No I/O. */
+#ifndef HF_FEED_CORE_SERVICES_FILE_H
+#define HF_FEED_CORE_SERVICES_FILE_H
+
+#include "feed/core/objects.h"
+
+/* Also sets the view's counts, and each Service's `unserved`. The caller frees the text. NULL: no
+ * memory. */
+char *hf_services_text(struct hf_view *view);
+
+#endif

@@ -1,0 +1,342 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "feed/core/writer.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "feed/core/allocate.h"
+
+#define LEASE_SECONDS 5
+#define RENEW_MS      2000
+#define RETRY_MS      500
+#define IDLE	      HF_MS(250)
+#define PATIENCE      HF_MS(5000)
+#define WARN_AGAIN_MS 1800000 /* the server forgets Events after an hour */
+#define PROMISES_MOST 64      /* new ones at a time: all nodes read the Lease */
+#define EVENTS_MOST   4096
+#define CONFLICT      409
+#define NOT_FOUND     404
+
+#define NOW(w)	    format_now(w, (char[HF_FORMAT_SIZE]){ "" })
+#define PROMISED(s) format_promise(s, (char[HF_FORMAT_SIZE]){ "" })
+
+static const char *format_now(const struct hf_writer *w, char *text)
+{
+	int64_t ms = w->view->settings->wall_clock();
+	time_t seconds = ms / 1000;
+	struct tm parts;
+	char date[32];
+
+	strftime(date, sizeof(date), "%Y-%m-%dT%H:%M:%S", gmtime_r(&seconds, &parts));
+	return hf_format(text, "%s.%03d000Z", date, (int)(ms % 1000));
+}
+
+static const char *format_promise(const struct hf_balanced *s, char *text)
+{
+	const struct hf_address *v4 = &s->promised[0].address, *v6 = &s->promised[1].address;
+
+	return hf_format(text, "%s%s%s", v4->family ? HF_ADDRESS(v4) : "",
+			 v4->family && v6->family ? "," : "", v6->family ? HF_ADDRESS(v6) : "");
+}
+
+/* Takes over the body. Without memory it is empty, and the server refuses it. */
+static void set_request(struct hf_writer *w, struct hf_feed_question *q, const char *method,
+			json_t *body)
+{
+	free(w->body);
+	w->body = json_dumps(body, JSON_COMPACT);
+	json_decref(body);
+	w->source.length = 0;
+	*q = (struct hf_feed_question){ .path = w->path,
+					.method = method,
+					.body = w->body ? w->body : "",
+					.patience = PATIENCE };
+}
+
+static json_t *begin_event(const struct hf_writer *w, const struct hf_balanced *s)
+{
+	return json_pack("{s{ss+} s{ss ss ss ss ss} s{ss} ss ss si}", "metadata", "generateName",
+			 s->name, ".", "involvedObject", "apiVersion", "v1", "kind", "Service",
+			 "namespace", s->name_space, "name", s->name, "uid", s->object.uid,
+			 "source", "component", "holdfast-feed", "firstTimestamp", NOW(w),
+			 "lastTimestamp", NOW(w), "count", 1);
+}
+
+/* Takes over the event. */
+static void queue_event(struct hf_writer *w, json_t *event, const char *type, const char *reason,
+			const char *text)
+{
+	char message[HF_FORMAT_SIZE];
+
+	hf_format(message, "%s", text);
+	hf_text_calm(message);
+	json_object_update_new(
+		event, json_pack("{ss ss ss}", "type", type, "reason", reason, "message", message));
+	if (json_array_size(w->events) < EVENTS_MOST)
+		json_array_append(w->events, event);
+	json_decref(event);
+}
+
+static void ask_event(struct hf_writer *w, struct hf_feed_question *q)
+{
+	json_t *event = json_incref(json_array_get(w->events, 0));
+	const char *name_space = "";
+
+	json_array_remove(w->events, 0);
+	json_unpack(event, "{s{ss}}", "involvedObject", "namespace", &name_space);
+	hf_format(w->path, "/api/v1/namespaces/%s/events", name_space);
+	w->writes = HF_WRITES_EVENT;
+	set_request(w, q, "POST", event);
+}
+
+/* Returns the text of the Lease's annotation, which the caller frees, or NULL. */
+static char *write_promises(const struct hf_writer *w)
+{
+	const struct hf_objects *services = &w->view->table[HF_SERVICES];
+	json_t *all = w->inherited ? json_incref(w->inherited) : json_object();
+	char *text;
+	int err = 0;
+
+	for (uint32_t i = 0; !w->inherited && i < services->count; i++) {
+		const struct hf_balanced *s = services->record[i];
+
+		if (s->has_promise)
+			err |= json_object_set_new(all, s->object.version,
+						   json_string(PROMISED(s)));
+	}
+	text = err ? NULL : json_dumps(all, JSON_COMPACT);
+	json_decref(all);
+	return text;
+}
+
+static void ask_lease(struct hf_writer *w, struct hf_feed_question *q)
+{
+	const struct hf_controller_settings *settings = w->view->settings;
+	const char *version = w->version[0] ? w->version : NULL;
+	char *promises = write_promises(w);
+
+	hf_format(w->path, "%s%s%s", w->view->table[HF_ELECTIONS].watch.path, version ? "/" : "",
+		  version ? settings->lease : "");
+	w->writes = w->is_leaving ? HF_WRITES_RELEASE : HF_WRITES_LEASE;
+	set_request(w, q, version ? "PATCH" : "POST",
+		    json_pack("{s{ss ss* s{ss}} s{ss si ss ss*}}", "metadata", "name",
+			      settings->lease, "resourceVersion", version, "annotations",
+			      HF_PROMISES, promises, "spec", "holderIdentity",
+			      w->is_leaving ? "" : settings->identity, "leaseDurationSeconds",
+			      LEASE_SECONDS, "renewTime", NOW(w), "acquireTime",
+			      w->leads ? NULL : NOW(w)));
+	free(promises);
+}
+
+static void ask_status(struct hf_writer *w, struct hf_feed_question *q, struct hf_balanced *s,
+		       struct hf_ms now)
+{
+	json_t *ingress = json_array();
+
+	for (int i = 0; i < 2; i++) {
+		const struct hf_address *address = &s->promised[i ^ s->is_ipv6_first].address;
+
+		if (address->family)
+			json_array_append_new(
+				ingress,
+				json_pack("{ss ss}", "ip", HF_ADDRESS(address), "ipMode", "VIP"));
+	}
+	/* The promise ends when the watch brings the next version. Until then it is repeated. */
+	s->write_at.ms = now.ms + (PATIENCE.ms << s->failures) / 2;
+	s->failures += s->failures < 6;
+	json_decref(w->event);
+	w->event = begin_event(w, s);
+	format_promise(s, w->addresses);
+	hf_format(w->path, "/api/v1/namespaces/%s/services/%s/status", s->name_space, s->name);
+	w->writes = HF_WRITES_STATUS;
+	set_request(w, q, "PATCH",
+		    json_pack("{s{ss} s{s{so}}}", "metadata", "resourceVersion", s->object.version,
+			      "status", "loadBalancer", "ingress", ingress));
+}
+
+/* Whether to try for the Lease. One that this host held before a restart is taken at once. */
+static bool may_lead(struct hf_writer *w, struct hf_ms now)
+{
+	const struct hf_objects *elections = &w->view->table[HF_ELECTIONS];
+	const struct hf_election *e = hf_objects_find(elections, w->view->settings->lease);
+	const char *identity = w->view->settings->identity;
+
+	if (!elections->is_whole || w->is_leaving)
+		return false;
+	if (e && strcmp(e->object.version, w->version) != 0) {
+		size_t compared = w->inherited ? sizeof(e->holder) : strcspn(identity, "_") + 1;
+		bool is_free = !e->holder[0] || strncmp(e->holder, identity, compared) == 0;
+
+		w->expires.ms = now.ms + (is_free ? 0 : LEASE_SECONDS * 1000);
+		json_decref(w->inherited);
+		w->inherited = json_loads(e->promises, 0, NULL);
+	}
+	if (!w->inherited)
+		w->inherited = json_object();
+	snprintf(w->version, sizeof(w->version), "%s", e ? e->object.version : "");
+	return now.ms >= w->expires.ms && now.ms >= w->lease_at.ms;
+}
+
+static void inherit_promises(struct hf_writer *w)
+{
+	const struct hf_objects *services = &w->view->table[HF_SERVICES];
+
+	for (uint32_t i = 0; i < services->count; i++) {
+		struct hf_balanced *s = services->record[i];
+		const char *text =
+			json_string_value(json_object_get(w->inherited, s->object.version));
+		struct hf_address pair[2] = { 0 };
+
+		s->has_promise = text && hf_pair_parse(text, pair);
+		s->promised[0].address = pair[0];
+		s->promised[1].address = pair[1];
+		s->write_at = s->warn_at = HF_MS(0);
+	}
+	json_decref(w->inherited);
+	w->inherited = NULL;
+}
+
+/* Returns whether there are new promises. */
+static bool review_services(struct hf_writer *w, struct hf_ms now)
+{
+	const struct hf_objects *services = &w->view->table[HF_SERVICES];
+	struct hf_allocation a;
+	uint32_t promises = 0;
+
+	hf_allocation_begin(&a, w->view);
+	for (uint32_t i = 0; i < services->count && promises < PROMISES_MOST; i++) {
+		struct hf_balanced *s = services->record[i];
+		const char *why;
+
+		if (!s->is_ours || s->has_promise)
+			continue;
+		hf_allocate(&a, s);
+		promises += s->has_promise;
+		why = a.why[0] ? a.why : s->unserved;
+		if (!why || s->has_promise ||
+		    (hf_text_hash(why) == s->warning && now.ms < s->warn_at.ms))
+			continue;
+		s->warning = hf_text_hash(why);
+		s->warn_at.ms = now.ms + WARN_AGAIN_MS;
+		queue_event(w, begin_event(w, s), "Warning",
+			    a.why[0] ? "AllocationFailed" : "NotServed", why);
+	}
+	w->reviewed = promises ? 0 : hf_view_changes(w->view);
+	return promises;
+}
+
+/* Returns the Service whose status has waited longest, so that one that fails delays no new one. */
+static struct hf_balanced *find_due(const struct hf_writer *w, struct hf_ms now)
+{
+	const struct hf_objects *services = &w->view->table[HF_SERVICES];
+	struct hf_balanced *due = NULL;
+
+	for (uint32_t i = 0; i < services->count; i++) {
+		struct hf_balanced *s = services->record[i];
+
+		if (s->has_promise && s->write_at.ms <= now.ms &&
+		    (!due || s->write_at.ms < due->write_at.ms))
+			due = s;
+	}
+	return due;
+}
+
+static void ask_writer(struct hf_feed_source *source, struct hf_feed_question *q, struct hf_ms now)
+{
+	struct hf_writer *w = (struct hf_writer *)source;
+	uint64_t changes = hf_view_changes(w->view);
+	struct hf_balanced *due;
+
+	*q = (struct hf_feed_question){ .patience = IDLE };
+	if (w->leads ? w->is_leaving || now.ms >= w->lease_at.ms : may_lead(w, now)) {
+		ask_lease(w, q);
+		return;
+	}
+	if (!w->leads || !changes)
+		return;
+	if (w->inherited)
+		inherit_promises(w);
+	due = find_due(w, now);
+	if ((!due || due->write_at.ms) && changes != w->reviewed && review_services(w, now))
+		ask_lease(w, q);
+	else if (due)
+		ask_status(w, q, due, now);
+	else if (json_array_size(w->events))
+		ask_event(w, q);
+}
+
+static bool take_writer(struct hf_feed_source *source, long status, const char *bytes,
+			size_t length)
+{
+	(void)status;
+	return hf_feed_keep(source, bytes, length);
+}
+
+/* After any failure it no longer leads, so it keeps no promise that the Lease may lack. */
+static void end_lease(struct hf_writer *w, bool is_written, struct hf_ms now)
+{
+	json_t *lease = is_written ? hf_feed_parse(w->source.body, w->source.length) : NULL;
+	const char *version = "";
+	bool led = w->leads;
+
+	json_unpack(lease, "{s{ss}}", "metadata", "resourceVersion", &version);
+	snprintf(w->version, sizeof(w->version), "%s", version);
+	json_decref(lease);
+	w->leads = w->version[0] && w->writes != HF_WRITES_RELEASE;
+	w->lease_at.ms = now.ms + (w->leads ? RENEW_MS : RETRY_MS);
+	if (w->leads && !led) {
+		struct hf_objects *services = &w->view->table[HF_SERVICES];
+
+		hf_watch_list_again(&services->watch);
+		services->watch.source.is_void = true;
+		services->is_whole = false;
+	}
+	if (!w->leads && !w->inherited)
+		w->inherited = json_object();
+	w->reviewed = 0; /* warnings fall due, even if nothing changes */
+}
+
+static struct hf_ms end_writer(struct hf_feed_source *source, const struct hf_feed_answer *answer,
+			       struct hf_ms now, uint32_t chance)
+{
+	struct hf_writer *w = (struct hf_writer *)source;
+	bool is_written = answer->status / 100 == 2 && !answer->error;
+
+	(void)chance;
+	source->trouble[0] = '\0';
+	if (!is_written && answer->status != CONFLICT &&
+	    (answer->status != NOT_FOUND || w->writes == HF_WRITES_LEASE))
+		hf_feed_refuse(source, answer);
+	if (w->writes == HF_WRITES_LEASE || w->writes == HF_WRITES_RELEASE)
+		end_lease(w, is_written, now);
+	else if (w->writes == HF_WRITES_STATUS && is_written)
+		queue_event(w, json_incref(w->event), "Normal", "IPAllocated",
+			    HF_FORMAT("assigned %s", w->addresses));
+	else if (w->writes == HF_WRITES_STATUS && source->trouble[0])
+		queue_event(
+			w, json_incref(w->event), "Warning", "AllocationFailed",
+			HF_FORMAT("can't write the status to the API server: %s", source->trouble));
+	return now;
+}
+
+static void free_writer(struct hf_feed_source *source)
+{
+	struct hf_writer *w = (struct hf_writer *)source;
+
+	hf_feed_source_clear(source);
+	json_decref(w->inherited);
+	json_decref(w->events);
+	json_decref(w->event);
+	free(w->body);
+}
+
+void hf_writer_begin(struct hf_writer *w, struct hf_view *view)
+{
+	static const struct hf_feed_kind kind = { ask_writer, take_writer, end_writer,
+						  free_writer };
+
+	w->source.kind = &kind;
+	w->view = view;
+	w->events = json_array();
+}
