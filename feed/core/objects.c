@@ -109,8 +109,7 @@ static void add_port(struct hf_balanced *s, const json_t *json)
 		s->port[s->port_count++] = port;
 }
 
-static int read_balanced(const struct hf_controller_settings *settings, const json_t *json,
-			 void **record)
+static int read_balanced(const struct hf_objects *t, const json_t *json, void **record)
 {
 	const json_t *ports = AT(json, "spec", "ports"), *entry;
 	const char *class_name = TEXT(json, "spec", "loadBalancerClass");
@@ -125,8 +124,8 @@ static int read_balanced(const struct hf_controller_settings *settings, const js
 		return -ENOMEM;
 	COPY(s->name_space, TEXT(json, "metadata", "namespace"));
 	COPY(s->name, TEXT(json, "metadata", "name"));
-	s->is_ours = *class_name ? strcmp(class_name, settings->class_name) == 0
-				 : settings->takes_classless;
+	s->is_ours = *class_name ? strcmp(class_name, t->settings->class_name) == 0
+				 : t->settings->takes_classless;
 	s->is_deleted = *TEXT(json, "metadata", "deletionTimestamp");
 	s->has_affinity = IS(json, "ClientIP", "spec", "sessionAffinity");
 	if (IS(json, "Local", "spec", "externalTrafficPolicy"))
@@ -144,14 +143,13 @@ static int read_balanced(const struct hf_controller_settings *settings, const js
 	return 0;
 }
 
-static int read_placement(const struct hf_controller_settings *settings, const json_t *json,
-			  void **record)
+static int read_placement(const struct hf_objects *t, const json_t *json, void **record)
 {
 	const json_t *endpoints = AT(json, "endpoints"), *entry;
 	size_t i, size = sizeof(struct hf_placement);
 	char *at;
 
-	(void)settings;
+	(void)t;
 	json_array_foreach (endpoints, i, entry)
 		size += strlen(TEXT(entry, "nodeName")) + 2;
 	*record = calloc(1, size);
@@ -166,8 +164,7 @@ static int read_placement(const struct hf_controller_settings *settings, const j
 }
 
 /* Cordons and conditions are not read: the health checks know better whether a worker serves. */
-static int read_worker(const struct hf_controller_settings *settings, const json_t *json,
-		       void **record)
+static int read_worker(const struct hf_objects *t, const json_t *json, void **record)
 {
 	struct hf_worker *w = *record = calloc(1, sizeof(*w));
 	struct hf_address has[2] = { 0 };
@@ -176,7 +173,7 @@ static int read_worker(const struct hf_controller_settings *settings, const json
 
 	if (!w)
 		return -ENOMEM;
-	w->is_excluded = !settings->takes_all_workers &&
+	w->is_excluded = !t->settings->takes_all_workers &&
 			 AT(json, "metadata", "labels",
 			    "node.kubernetes.io/exclude-from-external-load-balancers");
 	w->is_leaving = *TEXT(json, "metadata", "deletionTimestamp");
@@ -191,13 +188,12 @@ static int read_worker(const struct hf_controller_settings *settings, const json
 	return 0;
 }
 
-static int read_election(const struct hf_controller_settings *settings, const json_t *json,
-			 void **record)
+static int read_election(const struct hf_objects *t, const json_t *json, void **record)
 {
 	const char *promises = TEXT(json, "metadata", "annotations", HF_PROMISES);
 	struct hf_election *e = *record = calloc(1, sizeof(*e) + strlen(promises) + 1);
 
-	(void)settings;
+	(void)t;
 	if (!e)
 		return -ENOMEM;
 	COPY(e->holder, TEXT(json, "spec", "holderIdentity"));
@@ -300,7 +296,7 @@ static int put_object(struct hf_watch *watch, const json_t *json)
 		o->is_listed = !watch->version;
 		return 0;
 	}
-	if (t->read(t->settings, json, &record) < 0)
+	if (t->read(t, json, &record) < 0)
 		return -ENOMEM;
 	if (watch->version && (!o || !record))
 		remove_object(watch, json);
@@ -349,32 +345,27 @@ static void free_objects(struct hf_watch *watch)
 
 int hf_view_begin(struct hf_view *v, const struct hf_controller_settings *settings)
 {
-	static const struct hf_watch_kind kinds[] = {
-		KIND("Services", NULL),
-		KIND("EndpointSlices", "labelSelector"),
-		KIND("Nodes", NULL),
-		KIND("Leases", "fieldSelector"),
+	static const struct hf_watch_kind kinds[] = { KIND("Services", NULL),
+						      KIND("EndpointSlices", "labelSelector"),
+						      KIND("Nodes", NULL),
+						      KIND("Leases", "fieldSelector") };
+	const char *paths[] = {
+		"/api/v1/services", "/apis/discovery.k8s.io/v1/endpointslices", "/api/v1/nodes",
+		HF_FORMAT("/apis/coordination.k8s.io/v1/namespaces/%s/leases", settings->name_space)
 	};
-	const struct {
-		const char *path, *selector;
-		int (*read)(const struct hf_controller_settings *, const json_t *, void **);
-	} sources[] = {
-		{ "/api/v1/services", NULL, read_balanced },
-		{ "/apis/discovery.k8s.io/v1/endpointslices", "!service.kubernetes.io/headless",
-		  read_placement },
-		{ "/api/v1/nodes", NULL, read_worker },
-		{ HF_FORMAT("/apis/coordination.k8s.io/v1/namespaces/%s/leases",
-			    settings->name_space),
-		  HF_FORMAT("metadata.name=%s", settings->lease), read_election },
-	};
+	const char *selectors[] = { NULL, "!service.kubernetes.io/headless", NULL,
+				    HF_FORMAT("metadata.name=%s", settings->lease) };
 	int err = 0;
 
 	v->settings = settings;
+	v->table[HF_SERVICES].read = read_balanced;
+	v->table[HF_PLACEMENTS].read = read_placement;
+	v->table[HF_WORKERS].read = read_worker;
+	v->table[HF_ELECTIONS].read = read_election;
 	for (int i = 0; i < HF_TABLES; i++) {
-		v->table[i] = (struct hf_objects){ .settings = settings, .read = sources[i].read };
+		v->table[i].settings = settings;
 		v->table[i].watch.source.is_urgent = true;
-		if (hf_watch_begin(&v->table[i].watch, &kinds[i], sources[i].path,
-				   sources[i].selector) < 0)
+		if (hf_watch_begin(&v->table[i].watch, &kinds[i], paths[i], selectors[i]) < 0)
 			err = -ENOMEM;
 	}
 	return err;

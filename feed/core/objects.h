@@ -83,8 +83,7 @@ struct hf_objects {
 	struct hf_watch watch;
 	const struct hf_controller_settings *settings;
 	/* Returns 0, with NULL if the object is of no interest, or -ENOMEM. */
-	int (*read)(const struct hf_controller_settings *settings, const json_t *json,
-		    void **record);
+	int (*read)(const struct hf_objects *table, const json_t *json, void **record);
 	void **record; /* sorted by key */
 	uint32_t count;
 	bool is_whole;	  /* a list was completed, and no other has changed the records since */

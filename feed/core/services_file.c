@@ -13,11 +13,13 @@
 /* There may be thousands of Local pools. It is a prime above Kubernetes' limit of 5,000 workers. */
 #define LOCAL_SLOTS 5003
 #define TOO_LARGE   "Holdfast's limit of services, pools or backends is reached"
+#define NO_BACKEND  "no worker has one of its pods, or all are excluded from load balancers"
 
 struct draft {
 	struct hf_view *view;
-	FILE *pools, *services;
-	uint32_t pool_count, service_count, backend_count;
+	FILE *file;
+	json_t *services; /* which follow the pools */
+	uint32_t pool_count, backend_count;
 	bool has_shared[2][2]; /* the pools of the policy Cluster, by family and affinity */
 	bool has_failed;
 };
@@ -97,8 +99,8 @@ static void write_pool(struct draft *d, const struct hf_balanced *s, const char 
 							m->is_drained ? json_true() : NULL)) < 0;
 	}
 	json_object_update_recursive(pool, each);
-	fputs(d->pool_count++ ? ",\n" : "\n", d->pools);
-	d->has_failed |= json_dumpf(pool, d->pools, 0) < 0;
+	fputs(d->pool_count++ ? ",\n" : "\n", d->file);
+	d->has_failed |= json_dumpf(pool, d->file, 0) < 0;
 	d->backend_count += list->count;
 	json_decref(pool);
 	json_decref(each);
@@ -119,22 +121,26 @@ static void name_pool(const struct draft *d, const struct hf_balanced *s, int f,
 			 (unsigned long long)hf_text_hash(name));
 }
 
-/* Returns whether there is room for the pool. */
-static bool add_pool(struct draft *d, const struct hf_balanced *s, int f, const char *name)
+/* Returns why the pool is left out, or NULL. An empty one would make the nodes withdraw the
+ * address, which others may share. */
+static const char *add_pool(struct draft *d, const struct hf_balanced *s, int f, const char *name)
 {
 	struct hf_feed_list list = { .member = NULL };
-	bool fits;
+	const char *why = NULL;
 
 	if (!s->health_port && d->has_shared[f][s->has_affinity])
-		return true;
+		return NULL;
 	list_backends(d, &list, s, f);
-	fits = d->pool_count < HF_CONFIG_POOLS_MAX &&
-	       d->backend_count + list.count <= HF_CONFIG_BACKENDS_MAX;
-	if (fits)
+	if (!list.count && (s->sharing || !s->health_port))
+		why = NO_BACKEND;
+	else if (d->pool_count == HF_CONFIG_POOLS_MAX ||
+		 d->backend_count + list.count > HF_CONFIG_BACKENDS_MAX)
+		why = TOO_LARGE;
+	else
 		write_pool(d, s, name, &list);
-	d->has_shared[f][s->has_affinity] |= fits && !s->health_port;
+	d->has_shared[f][s->has_affinity] |= !why && !s->health_port;
 	hf_feed_list_clear(&list);
-	return fits;
+	return why;
 }
 
 /* Returns why a port of the Service's address can't be served, or NULL. */
@@ -164,28 +170,31 @@ static const char *refuse_port(const struct draft *d, const struct hf_balanced *
 static void add_address(struct draft *d, struct hf_balanced *s, int f)
 {
 	char pool[HF_FORMAT_SIZE];
+	const char *why;
 
 	name_pool(d, s, f, pool);
-	if (!hf_ranges_have(&d->view->settings->ranges, "", &s->has[f].address)) {
-		s->unserved = "its address is not in any address pool; add it, or ask for another";
-		return;
-	}
-	if (d->service_count + s->port_count > HF_CONFIG_SERVICES_MAX || !add_pool(d, s, f, pool)) {
-		s->unserved = TOO_LARGE;
+	if (!hf_ranges_have(&d->view->settings->ranges, "", &s->has[f].address))
+		why = "its address is not in any address pool; add it, or ask for another";
+	else if (json_array_size(d->services) + s->port_count > HF_CONFIG_SERVICES_MAX)
+		why = TOO_LARGE;
+	else
+		why = add_pool(d, s, f, pool);
+	if (why) {
+		s->unserved = why;
 		return;
 	}
 	for (uint32_t i = 0; i < s->port_count; i++) {
-		const char *why = refuse_port(d, s, f, s->port[i]);
+		json_t *service;
 
-		if (why)
+		why = refuse_port(d, s, f, s->port[i]);
+		if (why) {
 			s->unserved = why;
-		else
-			fprintf(d->services,
-				"%s\n{\"address\": \"%s\", \"port\": %u, \"protocol\": \"%s\", "
-				"\"pool\": \"%s\"}",
-				d->service_count++ ? "," : "", HF_ADDRESS(&s->has[f].address),
-				(uint16_t)s->port[i],
-				s->port[i] >> 16 == IPPROTO_TCP ? "tcp" : "udp", pool);
+			continue;
+		}
+		service = json_pack("{ss si ss ss}", "address", HF_ADDRESS(&s->has[f].address),
+				    "port", (uint16_t)s->port[i], "protocol",
+				    s->port[i] >> 16 == IPPROTO_TCP ? "tcp" : "udp", "pool", pool);
+		d->has_failed |= json_array_append_new(d->services, service) < 0;
 	}
 }
 
@@ -197,7 +206,7 @@ static void add_services(struct draft *d)
 	v->served = v->pending = 0;
 	for (uint32_t i = 0; i < v->table[HF_SERVICES].count; i++) {
 		struct hf_balanced *s = v->table[HF_SERVICES].record[i];
-		uint32_t before = d->service_count;
+		size_t before = json_array_size(d->services);
 
 		if (!s->is_ours)
 			continue;
@@ -205,27 +214,32 @@ static void add_services(struct draft *d)
 		for (int f = 0; f < 2; f++)
 			if (s->has[f].address.family)
 				add_address(d, s, f);
-		v->served += d->service_count > before;
-		v->pending += d->service_count == before;
+		v->served += json_array_size(d->services) > before;
+		v->pending += json_array_size(d->services) == before;
 	}
 }
 
 char *hf_services_text(struct hf_view *v)
 {
-	char *pools = NULL, *services = NULL, *text = NULL;
-	size_t sizes[2];
-	struct draft d = { .view = v,
-			   .pools = open_memstream(&pools, &sizes[0]),
-			   .services = open_memstream(&services, &sizes[1]) };
+	char *text = NULL;
+	size_t size;
+	struct draft d = { .view = v, .file = open_memstream(&text, &size) };
 
-	if (d.pools && d.services)
-		add_services(&d);
-	d.has_failed |= !d.pools || (ferror(d.pools) | fclose(d.pools));
-	d.has_failed |= !d.services || (ferror(d.services) | fclose(d.services));
-	if (!d.has_failed &&
-	    asprintf(&text, "{\"pools\": [%s\n], \"services\": [%s\n]}\n", pools, services) < 0)
-		text = NULL;
-	free(pools);
-	free(services);
-	return text;
+	if (!d.file)
+		return NULL;
+	d.services = json_array();
+	fputs("{\"pools\": [", d.file);
+	add_services(&d);
+	fputs("\n], \"services\": [", d.file);
+	for (size_t i = 0; i < json_array_size(d.services); i++) {
+		fputs(i ? ",\n" : "\n", d.file);
+		d.has_failed |= json_dumpf(json_array_get(d.services, i), d.file, 0) < 0;
+	}
+	fputs("\n]}\n", d.file);
+	json_decref(d.services);
+	d.has_failed |= ferror(d.file) != 0;
+	if (fclose(d.file) == 0 && !d.has_failed)
+		return text;
+	free(text);
+	return NULL;
 }
