@@ -197,7 +197,7 @@ static int read_election(const struct hf_objects *t, const json_t *json, void **
 	if (!e)
 		return -ENOMEM;
 	COPY(e->holder, TEXT(json, "spec", "holderIdentity"));
-	memcpy(e->promises, promises, strlen(promises));
+	memcpy(e->promises, promises, strlen(promises) + 1);
 	return 0;
 }
 
