@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Any JSON as the lists of Services, EndpointSlices, Nodes and Leases: the controller's file is
+ * JSON. */
+#include "feed/core/services_file.h"
+#include "tests/unit/feed_controller.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
+
+static void must_be_json(const char *text)
+{
+	json_t *json = json_loads(text, 0, NULL);
+
+	if (!json)
+		abort();
+	json_decref(json);
+}
+
+/* The server accepts each write. */
+static void let_write(struct controller *c, struct hf_ms now)
+{
+	static const char body[] = "{\"metadata\": {\"resourceVersion\": \"9\"}}";
+	struct hf_feed_source *s = &c->writer.source;
+	struct hf_feed_question question;
+
+	s->kind->ask(s, &question, now);
+	if (!question.path)
+		return;
+	s->kind->take(s, 200, body, strlen(body));
+	s->kind->end(s, &(struct hf_feed_answer){ .status = 200 }, now, 0);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
+{
+	json_t *lists = hf_feed_parse((const char *)bytes, length);
+	struct controller *c;
+	char *text;
+
+	if (!lists)
+		return 0;
+	c = controller_new("host_1", "192.0.2.0/30,2001:db8::/126");
+	for (int round = 0; round < 12; round++) {
+		for (int i = 0; i < HF_TABLES; i++)
+			if (json_array_get(lists, i) && !c->view.table[i].is_whole)
+				controller_list(c, i, json_incref(json_array_get(lists, i)));
+		let_write(c, HF_MS(round * 900LL));
+	}
+	text = hf_services_text(&c->view);
+	if (text)
+		must_be_json(text);
+	free(text);
+	controller_delete(c);
+	json_decref(lists);
+	return 0;
+}

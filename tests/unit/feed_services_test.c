@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* The controller's decisions: address pools, which address a Service gets, and what the file has.
+ */
+#include "feed/core/allocate.h"
+#include "feed/core/services_file.h"
+#include "tests/unit/feed_controller.h"
+#include "tests/unit/unit.h"
+
+#define HAS(address)	"'status': {'loadBalancer': {'ingress': [{'ip': '" address "'}]}}"
+#define NOTE(key, text) "'metadata': {'annotations': {'holdfast/" key "': '" text "'}}"
+#define DUAL(policy)	"'spec': {'ipFamilies': ['IPv4', 'IPv6'], 'ipFamilyPolicy': '" policy "'}"
+#define WORKER(address) \
+	"'status': {'addresses': [{'type': 'InternalIP', 'address': '" address "'}]}"
+#define PORT(protocol, port) "'spec': {'ports': [{'protocol': '" protocol "', 'port': " #port "}]}"
+#define LOCAL		     "'spec': {'externalTrafficPolicy': 'Local', 'healthCheckNodePort': 30001}"
+
+static struct controller *c;
+static struct hf_allocation allocation;
+
+static int begin(void **state)
+{
+	(void)state;
+	c = controller_new("host_1", "192.0.2.255-192.0.3.1");
+	hf_ranges_add(&c->settings.ranges, "dear=198.51.100.1", true);
+	for (int i = 0; i < HF_TABLES; i++)
+		controller_list(c, i, json_array());
+	return 0;
+}
+
+static int end(void **state)
+{
+	(void)state;
+	controller_delete(c);
+	return 0;
+}
+
+/* `more` is JSON's members with ' for ", which replace the usual ones. */
+static void put(int table, const char *name, const char *more)
+{
+	static int version;
+	char text[HF_FORMAT_SIZE];
+	json_t *patch,
+		*object = json_pack("{s{ss ss ss ss} s{ss s[{ss si}]}}", "metadata", "namespace",
+				    "n", "name", name, "uid", name, "resourceVersion",
+				    HF_FORMAT("%d", ++version), "spec", "type", "LoadBalancer",
+				    "ports", "protocol", "TCP", "port", 80);
+
+	hf_format(text, "{%s}", more);
+	for (char *quote; (quote = strchr(text, '\''));)
+		*quote = '"';
+	patch = json_loads(text, 0, NULL);
+	assert_int_equal(json_object_update_recursive(object, patch), 0);
+	controller_hear(c, table, "MODIFIED", object);
+	json_decref(patch);
+	json_decref(object);
+}
+
+/* Returns the IPv4 address that the Service is promised, or why there is none. */
+static const char *outcome(const char *name, const char *more)
+{
+	static char address[HF_ADDRESS_TEXT];
+	struct hf_balanced *s;
+
+	put(HF_SERVICES, name, more);
+	s = hf_objects_find(&c->view.table[HF_SERVICES], HF_FORMAT("/n/%s", name));
+	hf_allocation_begin(&allocation, &c->view);
+	hf_allocate(&allocation, s);
+	return s->has_promise ? hf_address_format(&s->promised[0].address, address)
+			      : allocation.why;
+}
+
+static bool file_has(const char *part)
+{
+	char *text = hf_services_text(&c->view);
+	bool has = strstr(text, part);
+
+	free(text);
+	return has;
+}
+
+static void wrong_pools_are_refused(void **state)
+{
+	static const char *const wrong[] = { "",
+					     "192.0.2.1,",
+					     "192.0.2.9-192.0.2.1",
+					     "192.0.2.1/24",
+					     "192.0.2.1-2001:db8::1",
+					     "127.0.0.1",
+					     "0.0.0.0/0",
+					     "a=" };
+	struct hf_address last;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++)
+		assert_false(hf_ranges_add(&c->settings.ranges, wrong[i], false));
+	assert_true(hf_ranges_add(&c->settings.ranges, "six=2001:db8::/119", false));
+	hf_address_parse("2001:db8::1ff", &last);
+	assert_true(hf_ranges_have(&c->settings.ranges, "six", &last));
+	assert_false(hf_ranges_have(&c->settings.ranges, "default", &last));
+}
+
+static void addresses_are_given_in_order_until_none_is_left(void **state)
+{
+	(void)state;
+	put(HF_WORKERS, "w", WORKER("192.0.3.0"));
+	assert_string_equal(outcome("a", ""), "192.0.2.255");
+	assert_string_equal(outcome("b", ""), "192.0.3.1");
+	assert_non_null(strstr(outcome("c", ""), "no address pool has a free IPv4 address"));
+	assert_string_equal(outcome("c", NOTE("address-pool", "dear")), "198.51.100.1");
+}
+
+static void an_address_changes_only_by_a_request_that_can_be_met(void **state)
+{
+	(void)state;
+	put(HF_WORKERS, "w", WORKER("10.0.0.1"));
+	assert_string_equal(outcome("a", HAS("203.0.113.1")), "");
+	assert_false(file_has("203.0.113.1"));
+	assert_string_equal(outcome("b", HAS("192.0.3.1")), "");
+	assert_non_null(
+		strstr(outcome("a", HAS("192.0.3.0") "," NOTE("loadBalancerIPs", "192.0.3.1")),
+		       "in use by n/b"));
+	assert_true(file_has("192.0.3.0"));
+	assert_string_equal(outcome("a", HAS("192.0.3.0") "," NOTE("address-pool", "dear")),
+			    "198.51.100.1");
+}
+
+static void only_a_preference_takes_one_of_two_families(void **state)
+{
+	(void)state;
+	assert_non_null(strstr(outcome("a", DUAL("RequireDualStack")), "has an IPv6 address"));
+	assert_string_equal(outcome("b", DUAL("PreferDualStack")), "192.0.2.255");
+}
+
+static void sharing_needs_one_key_and_other_ports(void **state)
+{
+	(void)state;
+	assert_string_equal(outcome("a", NOTE("allow-shared-ip", "k")), "192.0.2.255");
+	assert_string_equal(outcome("b", NOTE("allow-shared-ip", "k") "," PORT("UDP", 80)),
+			    "192.0.2.255");
+	assert_string_equal(outcome("c", NOTE("allow-shared-ip", "k")), "192.0.3.0");
+	assert_string_equal(outcome("d", NOTE("allow-shared-ip", "x") "," PORT("TCP", 81)),
+			    "192.0.3.1");
+}
+
+static void the_file_leaves_out_what_lbnode_would_refuse(void **state)
+{
+	(void)state;
+	put(HF_WORKERS, "w", WORKER("192.0.3.0"));
+	put(HF_SERVICES, "a", HAS("192.0.3.1"));
+	put(HF_SERVICES, "b", HAS("192.0.3.1"));
+	put(HF_SERVICES, "c", HAS("192.0.3.0"));
+	put(HF_SERVICES, "d", HAS("192.0.2.255") "," PORT("UDP", 6080));
+	assert_true(file_has("\"services\": [\n{\"address\": \"192.0.3.1\", \"port\": 80, "
+			     "\"protocol\": \"tcp\", \"pool\": \"workers\"}\n]"));
+	assert_int_equal(c->view.pending, 3);
+}
+
+static void the_file_keeps_to_the_limit_of_services(void **state)
+{
+	(void)state;
+	put(HF_WORKERS, "w", WORKER("10.0.0.1"));
+	hf_ranges_add(&c->settings.ranges, "198.18.0.0/16", false);
+	for (int i = 0; i <= HF_CONFIG_SERVICES_MAX; i++)
+		put(HF_SERVICES, HF_FORMAT("s%04d", i),
+		    HF_FORMAT(HAS("198.18.%d.%d"), i / 256, i % 256));
+	assert_false(file_has("198.18.16.0"));
+	assert_int_equal(c->view.served, HF_CONFIG_SERVICES_MAX);
+}
+
+static void a_worker_that_the_autoscaler_removes_is_drained(void **state)
+{
+	(void)state;
+	put(HF_SERVICES, "a", HAS("192.0.3.1"));
+	put(HF_WORKERS, "v", WORKER("10.0.0.1"));
+	put(HF_WORKERS, "w",
+	    WORKER("10.0.0.2") ", 'spec': {'taints': [{'key': 'ToBeDeletedByClusterAutoscaler'}]}");
+	assert_true(file_has(
+		"\"10.0.0.1\"}, {\"name\": \"w\", \"address\": \"10.0.0.2\", \"drained\": true}"));
+}
+
+static void a_service_without_pods_does_not_withdraw_a_shared_address(void **state)
+{
+	(void)state;
+	put(HF_SERVICES, "a", HAS("192.0.3.1") "," LOCAL);
+	assert_true(file_has("\"backends\": []"));
+	put(HF_SERVICES, "a", HAS("192.0.3.1") "," LOCAL "," NOTE("allow-shared-ip", "k"));
+	assert_false(file_has("n.a"));
+}
+
+static void a_new_leader_lists_again_before_it_allocates(void **state)
+{
+	static const char lease[] = "{\"metadata\": {\"resourceVersion\": \"9\"}}";
+	struct hf_feed_source *s = &c->writer.source;
+	struct hf_feed_question q;
+
+	(void)state;
+	put(HF_SERVICES, "a", "");
+	s->kind->ask(s, &q, HF_MS(1));
+	s->kind->take(s, 201, lease, strlen(lease));
+	s->kind->end(s, &(struct hf_feed_answer){ .status = 201 }, HF_MS(2), 0);
+	s->kind->ask(s, &q, HF_MS(3));
+	assert_true(c->writer.leads);
+	assert_null(q.path);
+	assert_null(c->view.table[HF_SERVICES].watch.version);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(wrong_pools_are_refused, begin, end),
+		cmocka_unit_test_setup_teardown(addresses_are_given_in_order_until_none_is_left,
+						begin, end),
+		cmocka_unit_test_setup_teardown(
+			an_address_changes_only_by_a_request_that_can_be_met, begin, end),
+		cmocka_unit_test_setup_teardown(only_a_preference_takes_one_of_two_families, begin,
+						end),
+		cmocka_unit_test_setup_teardown(sharing_needs_one_key_and_other_ports, begin, end),
+		cmocka_unit_test_setup_teardown(the_file_leaves_out_what_lbnode_would_refuse, begin,
+						end),
+		cmocka_unit_test_setup_teardown(the_file_keeps_to_the_limit_of_services, begin,
+						end),
+		cmocka_unit_test_setup_teardown(a_worker_that_the_autoscaler_removes_is_drained,
+						begin, end),
+		cmocka_unit_test_setup_teardown(
+			a_service_without_pods_does_not_withdraw_a_shared_address, begin, end),
+		cmocka_unit_test_setup_teardown(a_new_leader_lists_again_before_it_allocates, begin,
+						end),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
