@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Plays an API server of Kubernetes, or a Consul agent, by a script of answers.
 
 The server knows nothing of either API: it sends what it is given, and checks what it was asked. A
@@ -10,13 +9,10 @@ script is a list of steps, one for each request:
     "status", "headers", "send"    the answer; "send" lists objects, a line each, and texts
     "cut"      the connection ends in the middle of the answer
     "stay"     the answer goes on until the client leaves
-    "then"     a function that is called when the answer was sent (tests only)
-
-server.py SCRIPT.json serves it on a free port of the loopback, and prints the URL.
+    "then"     a function that is called when the answer was sent
 """
 import http.server
 import json
-import sys
 import threading
 import urllib.parse
 
@@ -102,15 +98,3 @@ class Server(http.server.ThreadingHTTPServer):
 
     def handle_error(self, *_):
         """A client that left, or that trusts another certificate, is no fault."""
-
-
-if __name__ == "__main__":
-    if len(sys.argv) != 2:
-        sys.exit(__doc__)
-    with open(sys.argv[1]) as text:
-        server = Server(Script(json.load(text)))
-    print(server.url, flush=True)
-    try:
-        server.serve_forever()
-    except KeyboardInterrupt:
-        pass
