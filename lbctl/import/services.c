@@ -2,11 +2,13 @@
 /* Converts virtual servers to services. The limits are those of lib/config/check_services.c. */
 #include <search.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "lbctl/import/import.h"
 #include "lbctl/memory.h"
 #include "lib/config/config.h"
 #include "lib/config/sorting.h"
+#include "lib/format.h"
 #include "lib/packet/base.h"
 
 struct service {
@@ -21,30 +23,23 @@ struct services {
 	void *tree; /* of tsearch(3): the list, sorted by compare_services() */
 };
 
-#define LOSE(import, place, ...) hf_import_note(import, place, HF_IMPORT_LOST, __VA_ARGS__)
-#define SERVICE_TEXT		 (HF_ADDRESS_TEXT + HF_PORTS_TEXT + 6)
-
-static const char *name_service(const struct hf_virtual_address *a, char text[SERVICE_TEXT])
-{
-	char vips[HF_ADDRESS_TEXT], ports[HF_PORTS_TEXT];
-
-	snprintf(text, SERVICE_TEXT, "%s port %s", hf_vips_format(&a->vips, vips),
-		 hf_import_format_port(a->port, ports));
-	return text;
-}
+#define NAME(a)                                                                            \
+	HF_FORMAT("%s port %s", hf_vips_format(&(a)->vips, (char[HF_ADDRESS_TEXT]){ "" }), \
+		  hf_import_format_port((a)->port, (char[HF_PORTS_TEXT]){ "" }))
 
 static bool has_protocol(struct hf_import *import, struct hf_virtual_server *server)
 {
 	if (server->is_marked) {
-		LOSE(import, server->place,
-		     "fwmark: Holdfast does not support firewall marks; write a service for each "
-		     "address and port that gets the mark");
+		HF_LOSE(import, server->place,
+			"fwmark: Holdfast does not support firewall marks; write a service for "
+			"each "
+			"address and port that gets the mark");
 		return false;
 	}
 	if (server->protocol == HF_VIRTUAL_NONE) {
-		hf_import_note(import, server->place, HF_IMPORT_CHANGED,
-			       "no protocol, which means UDP to keepalived; write `protocol TCP` "
-			       "if it is not");
+		HF_CHANGE(import, server->place,
+			  "no protocol, which means UDP to keepalived; write `protocol TCP` "
+			  "if it is not");
 		server->protocol = HF_VIRTUAL_UDP;
 	}
 	return true;
@@ -84,31 +79,29 @@ static void compare_ports(struct hf_import *import, const struct service *narrow
 			  const struct service *wide)
 {
 	const struct hf_virtual_address *n = narrow->address, *w = wide->address;
-	char text[SERVICE_TEXT];
 
 	if (narrow->server != wide->server && narrow->server->protocol == wide->server->protocol &&
 	    narrow->server->protocol != HF_VIRTUAL_SCTP && !n->port && w->port &&
 	    n->vips.length > w->vips.length && hf_prefix_contains(&w->vips, &n->vips.address))
-		LOSE(import, n->place,
-		     "%s: port %u leads here, too, and not to the service in line %u; add a "
-		     "service for this port",
-		     name_service(n, text), w->port, w->place.line);
+		HF_LOSE(import, n->place,
+			"%s: port %u leads here, too, and not to the service in line %u; add a "
+			"service for this port",
+			NAME(n), w->port, w->place.line);
 }
 
 static void lose_twin(struct hf_import *import, const struct service *now,
 		      const struct service *twin)
 {
 	const struct hf_virtual_address *a = now->address;
-	char text[SERVICE_TEXT];
 
 	if (now->server->protocol != HF_VIRTUAL_SCTP)
-		LOSE(import, a->place, "%s: line %u has the same service; keep one of them",
-		     name_service(a, text), twin->address->place.line);
+		HF_LOSE(import, a->place, "%s: line %u has the same service; keep one of them",
+			NAME(a), twin->address->place.line);
 	else if (now->server != twin->server)
-		LOSE(import, a->place,
-		     "%s: the service in line %u has this address, and services of SCTP have no "
-		     "ports; use another address",
-		     name_service(a, text), twin->address->place.line);
+		HF_LOSE(import, a->place,
+			"%s: the service in line %u has this address, and services of SCTP have no "
+			"ports; use another address",
+			NAME(a), twin->address->place.line);
 }
 
 /* Whether the address can be a service. Services may overlap, because the most specific one counts,
@@ -117,20 +110,19 @@ static bool fit_address(struct services *s, const struct service *now)
 {
 	const struct hf_virtual_address *a = now->address;
 	struct service *const *twin = tfind(now, &s->tree, compare_services);
-	char text[SERVICE_TEXT];
+	const char *text = NAME(a);
 
-	name_service(a, text);
 	if (!hf_address_is_routable(&a->vips.address))
-		LOSE(s->import, a->place, "%s can't be a VIP: it is not a single host's address",
-		     text);
+		HF_LOSE(s->import, a->place, "%s can't be a VIP: it is not a single host's address",
+			text);
 	else if (now->server->protocol == HF_VIRTUAL_UDP && is_tunnel_port(s->import, a->port))
-		LOSE(s->import, a->place, "%s: UDP port %u is that of GUE tunnels; use another",
-		     text, a->port);
+		HF_LOSE(s->import, a->place, "%s: UDP port %u is that of GUE tunnels; use another",
+			text, a->port);
 	else if (twin)
 		lose_twin(s->import, now, *twin);
 	else if (s->count == HF_CONFIG_SERVICES_MAX)
-		LOSE(s->import, a->place, "%s: Holdfast has at most %d services", text,
-		     HF_CONFIG_SERVICES_MAX);
+		HF_LOSE(s->import, a->place, "%s: Holdfast has at most %d services", text,
+			HF_CONFIG_SERVICES_MAX);
 	else
 		return true;
 	return false;
@@ -139,10 +131,10 @@ static bool fit_address(struct services *s, const struct service *now)
 static void add_service(struct services *s, const struct service *now)
 {
 	if (now->server->protocol == HF_VIRTUAL_SCTP && now->address->port)
-		hf_import_note(s->import, now->address->place, HF_IMPORT_CHANGED,
-			       "SCTP port %u: services of SCTP have no ports, so all those of the "
-			       "address lead here",
-			       now->address->port);
+		HF_CHANGE(s->import, now->address->place,
+			  "SCTP port %u: services of SCTP have no ports, so all those of the "
+			  "address lead here",
+			  now->address->port);
 	for (uint32_t i = 0; i < s->count; i++) {
 		compare_ports(s->import, now, &s->list[i]);
 		compare_ports(s->import, &s->list[i], now);
@@ -153,16 +145,50 @@ static void add_service(struct services *s, const struct service *now)
 
 static void fit_addresses(struct services *s, struct hf_virtual_server *server)
 {
-	uint32_t before = s->count;
+	uint32_t kept = 0;
 
 	for (uint32_t i = 0; i < server->address_count; i++) {
-		struct service now = { server, &server->addresses[i] };
+		const struct service now = { server, &server->addresses[kept] };
 
-		server->addresses[i].is_left_out = !fit_address(s, &now);
-		if (!server->addresses[i].is_left_out)
+		server->addresses[kept] = server->addresses[i];
+		if (fit_address(s, &now)) {
 			add_service(s, &now);
+			kept++;
+		}
 	}
-	server->is_left_out = s->count == before;
+	server->address_count = kept;
+	server->is_left_out = !kept;
+}
+
+static bool is_name_taken(const struct hf_import *import, const struct hf_virtual_server *server)
+{
+	for (const struct hf_virtual_server *s = import->servers; s < server; s++)
+		if (strcmp(s->name, server->name) == 0)
+			return true;
+	return false;
+}
+
+/* Names the pool by its group or first address, and the protocol. */
+static void name_pool(const struct hf_import *import, struct hf_virtual_server *server)
+{
+	const char *protocol = hf_import_name_protocol(server->protocol);
+	char text[HF_ADDRESS_TEXT] = "none";
+	uint32_t port = server->address_count ? server->addresses[0].port : 0;
+
+	if (server->address_count && !server->is_marked)
+		hf_address_format(&server->addresses[0].vips.address, text);
+	if (server->group)
+		snprintf(server->name, sizeof(server->name), "%.40s-%s", server->group, protocol);
+	else if (port)
+		snprintf(server->name, sizeof(server->name), "%s-%s-%u", protocol, text, port);
+	else
+		snprintf(server->name, sizeof(server->name), "%s-%s", protocol, text);
+	for (char *c = server->name; *c; c++)
+		if (!strchr("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-",
+			    *c))
+			*c = '-';
+	for (uint32_t i = 2; is_name_taken(import, server); i++)
+		snprintf(server->name, sizeof(server->name), "%s-%u", protocol, i);
 }
 
 void hf_import_fit_services(struct hf_import *import)
@@ -174,6 +200,7 @@ void hf_import_fit_services(struct hf_import *import)
 		struct hf_virtual_server *server = &import->servers[i];
 
 		server->is_left_out = !has_protocol(import, server);
+		name_pool(import, server);
 		if (!server->is_left_out)
 			fit_addresses(s, server);
 	}

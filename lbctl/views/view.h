@@ -6,6 +6,7 @@
 #include <jansson.h>
 
 #include "lbctl/asking/cluster.h"
+#include "lbctl/asking/logs.h"
 #include "lbctl/command.h"
 #include "lbctl/views/table.h"
 
@@ -54,5 +55,21 @@ struct hf_cluster *hf_view_gather(const struct hf_context *context, unsigned int
  * and returns NULL. */
 struct hf_cluster *hf_view_gather_or_print(const struct hf_context *context, unsigned int parts,
 					   int *status);
+
+/* For the status page (totals.c): prints sums over all nodes as JSON. Returns an exit status. */
+int hf_totals_print(const struct hf_context *context);
+/* The same for the rates of each node in the last ten minutes. */
+int hf_past_print(const struct hf_context *context);
+
+/* Remembers how far each daemon's log has been read. Starts as zeros; the owner frees
+ * `sources.list`. */
+struct hf_event_feed {
+	struct hf_log_sources sources;
+	uint32_t looks;
+};
+
+/* Prints the messages since the last call, sorted by time, but only the last `most`. */
+void hf_event_feed_print(struct hf_event_feed *feed, const struct hf_context *context,
+			 uint32_t most);
 
 #endif

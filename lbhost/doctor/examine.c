@@ -14,6 +14,7 @@
 
 #include "lbhost/agent.h"
 #include "lbhost/bpf/types.h"
+#include "lbhost/cleanup.h"
 #include "lbhost/cookie.h"
 #include "lbhost/doctor/examination.h"
 #include "lbhost/filters.h"
@@ -62,13 +63,10 @@ void say(struct examination *e, enum health health, const char *about, const cha
 /* Whether --vip names the address. */
 static bool is_named(const struct examination *e, const struct hf_address *address)
 {
-	struct hf_host_prefix key = {
-		.length = HF_HOST_FAMILY_BITS + 128,
-		.address = { .family = hf_host_family(address->family, HF_HOST_VIP) },
-	};
+	const struct hf_host_prefix key =
+		hf_key_of_prefix(&(struct hf_prefix){ *address, 128 }, HF_HOST_VIP);
 	uint8_t value;
 
-	memcpy(key.address.word, address->word, sizeof(key.address.word));
 	return bpf_map_lookup_elem(e->allowed, &key, &value) == 0;
 }
 
@@ -121,7 +119,7 @@ static void look_at_vip(struct examination *e, const struct hf_prefix *vips, con
 static void look_at_vips(struct examination *e)
 {
 	uint32_t others[2] = { 0 }; /* of IPv4 and IPv6 */
-	struct ifaddrs *list = NULL;
+	HF_FREED_IFADDRS struct ifaddrs *list = NULL;
 	struct hf_address address;
 
 	if (getifaddrs(&list) < 0)
@@ -134,7 +132,6 @@ static void look_at_vips(struct examination *e)
 				    a->ifa_name);
 		else if (address.family && hf_address_is_routable(&address))
 			others[address.family == 6]++;
-	freeifaddrs(list);
 	if (e->vips || e->lacks_vip)
 		return;
 	if (!e->has_named && (others[0] > 1 || others[1] > 1))
@@ -192,21 +189,19 @@ static void look_at_named(struct examination *e, const struct hf_prefix *vip)
 /* Writes the prefixes of a role, with commas, as many as fit. */
 static void list_allowed(struct examination *e, enum hf_host_role role, char *text, size_t size)
 {
-	struct hf_host_prefix key, next;
+	struct hf_host_prefix key;
 	size_t used = 0;
-	int err = bpf_map_get_next_key(e->allowed, NULL, &next);
 
 	text[0] = '\0';
-	while (!err) {
-		struct hf_prefix prefix = { .length = next.length - HF_HOST_FAMILY_BITS };
+	for (int err = bpf_map_get_next_key(e->allowed, NULL, &key); !err;
+	     err = bpf_map_get_next_key(e->allowed, &key, &key)) {
+		struct hf_prefix prefix = { hf_address_of_key(&key.address),
+					    key.length - HF_HOST_FAMILY_BITS };
 		char written[HF_ADDRESS_TEXT];
 
-		key = next;
-		err = bpf_map_get_next_key(e->allowed, &key, &next);
 		if (key.address.family >> 8 != role)
 			continue;
 		prefix.address.family = key.address.family & 255;
-		memcpy(prefix.address.word, key.address.word, sizeof(prefix.address.word));
 		hf_prefix_format(&prefix, written);
 		if (role == HF_HOST_NODE)
 			e->node[prefix.address.family == 6] = hf_vips_sample(&prefix);
@@ -250,7 +245,7 @@ static const char *const counter_texts[] = {
 /* Whether this network namespace has MPTCP sockets. */
 static bool has_mptcp(void)
 {
-	FILE *file = fopen("/proc/net/protocols", "re");
+	HF_CLOSED_FILE FILE *file = fopen("/proc/net/protocols", "re");
 	char line[256];
 	long sockets, all = 0;
 
@@ -258,8 +253,6 @@ static bool has_mptcp(void)
 		if (sscanf(line, "MPTCP %*d %ld", &sockets) == 1 ||
 		    sscanf(line, "MPTCPv6 %*d %ld", &sockets) == 1)
 			all += sockets;
-	if (file)
-		fclose(file);
 	return all > 0;
 }
 
@@ -335,7 +328,7 @@ static void look_at_cookie(struct examination *e)
 /* Whatever was dropped since lbhost started, with the reason. */
 static void look_at_drops(struct examination *e)
 {
-	int map = hf_bpffs_open_map(e->instance, "counters", sizeof(uint64_t));
+	HF_CLOSED int map = hf_bpffs_open_map(e->instance, "counters", sizeof(uint64_t));
 
 	for (uint32_t i = HF_HOST_DROP_SOURCE; map >= 0 && i < HF_HOST_COUNTER_END; i++) {
 		uint64_t count = 0;
@@ -354,8 +347,6 @@ static void look_at_drops(struct examination *e)
 				    : "lbhost --stats",
 			    "%lu %s", (unsigned long)count, counter_texts[i]);
 	}
-	if (map >= 0)
-		close(map);
 }
 
 static void look_at_repairs(struct examination *e)
