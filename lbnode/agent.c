@@ -299,6 +299,7 @@ static const struct step {
 	{ "reports", hf_passive_start, hf_passive_stop },
 	{ "questions and fragments", hf_flows_start, hf_flows_stop },
 	{ "plans", hf_planner_start, hf_planner_stop },
+	{ "service files", hf_reload_start, hf_reload_stop },
 	{ "rollouts", hf_rollout_start, hf_rollout_stop },
 	{ "virtual next hops", hf_steadying_start, hf_steadying_stop },
 	{ "syncd", hf_syncd_news_start, hf_syncd_news_stop },
@@ -391,6 +392,8 @@ int hf_agent_run(const char *config_path, const char *instance)
 		return -ENOMEM;
 	hf_history_undo_unconfirmed(instance, config_path);
 	err = hf_load_config(config_path, &a->parts.config);
+	if (!err)
+		err = hf_history_learn(instance, a->parts.config, NULL);
 	if (!err) {
 		err = start_parts(&a->parts, &count);
 		/* Only an invalid configuration returns -EINVAL. */

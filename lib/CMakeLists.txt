@@ -13,6 +13,7 @@ add_library(holdfast STATIC
     config/check_quic.c
     config/check_services.c
     config/check_steady.c
+    config/learn.c
     config/config.c
     config/digest.c
     config/fault.c

@@ -101,6 +101,16 @@ static void find_config(const struct hf_context *context, char *path, size_t siz
 	hf_cluster_free(c);
 }
 
+/* Without them, a comparison with what is in force would have all learned services removed. */
+static const struct hf_config *learn_files(const struct hf_config *config)
+{
+	for (uint32_t i = 0; i < config->service_file_count; i++)
+		hf_config_learn(config, i, NULL, 0);
+	for (uint32_t i = 0; i < config->learned.fault_count && i < HF_CONFIG_FAULTS_MAX; i++)
+		hf_warning("left out: %s", config->learned.faults[i].text);
+	return config;
+}
+
 const struct hf_config *hf_load_meant(const struct hf_context *context, bool is_offline, char *path,
 				      size_t size, struct hf_config_error *error)
 {
@@ -155,6 +165,8 @@ int hf_command_check(const struct hf_context *context)
 	const struct hf_config *config =
 		hf_load_meant(context, context->offline, path, sizeof(path), &error);
 
+	if (config && !context->offline)
+		learn_files(config);
 	if (context->json)
 		hf_print_json(context,
 			      json_pack("{s:o, s:b, s:o}", "file", hf_json_clean(path), "good",
@@ -302,7 +314,7 @@ int hf_command_diff(const struct hf_context *context)
 		fprintf(stderr, "%s\n", error.text);
 		return HF_EXIT_WRONG;
 	}
-	code = compare_with_running(context, config);
+	code = compare_with_running(context, learn_files(config));
 	hf_config_free(config);
 	return code;
 }

@@ -20,12 +20,24 @@ int hf_readiness_open(struct hf_parts *p)
 	return 0;
 }
 
+/* A node that serves already stays ready if it gets one more file, which is not there yet. */
+static bool has_files(const struct hf_parts *p)
+{
+	for (uint32_t i = 0; i < p->config->service_file_count; i++)
+		if (!p->config->learned.texts[i])
+			return p->dataplane->took_over && p->config->service_count;
+	return true;
+}
+
 const char *hf_readiness_why_not(struct hf_readiness *r)
 {
 	const char *trouble = hf_interfaces_trouble(r->parts->interfaces);
 
+	r->has_files |= has_files(r->parts);
 	if (trouble)
 		return trouble;
+	if (!r->has_files)
+		return "a service file has not been read yet";
 	r->synced |= r->parts->dataplane->took_over ||
 		     hf_now().ms - r->started.ms >= r->parts->config->bgp.sync_timeout_ms;
 	if (r->synced)

@@ -21,6 +21,7 @@ struct hf_readiness {
 	const struct hf_parts *parts;
 	struct hf_ms started; /* this agent */
 	bool synced; /* this node knows the other nodes' records, or has waited for long enough */
+	bool has_files; /* it has known all its service files, at some time */
 	bool draining;
 	struct hf_node_drain drain; /* while it is draining */
 	uint64_t forwarded;	    /* packets, at the last look */

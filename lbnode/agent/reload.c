@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "lbnode/agent/ahead.h"
 #include "lbnode/agent/steps.h"
@@ -21,6 +22,12 @@
 #include "lib/daemon/fixed_keys.h"
 #include "lib/daemon/signals.h"
 #include "lib/log.h"
+
+#define LOOK_MS 100
+/* Each change gives up the probes that are under way. With this much time between two changes, a
+ * probe of a dead backend still reaches its usual timeout. */
+#define APART_MS 1100
+#define PRIME	 0x100000001b3ULL /* of the hash FNV */
 
 int hf_reload_open(struct hf_parts *p)
 {
@@ -108,7 +115,6 @@ static int take_files(struct hf_reload *r)
 	if (!err)
 		err = take_config(p, r->next);
 	if (!err) {
-		r->next = NULL;
 		*p->keys = keys;
 		hf_forwarding_set_keys(p->forwarding, p->keys);
 	}
@@ -121,8 +127,6 @@ static void end_reload(struct hf_reload *r, int err)
 	struct hf_parts *p = r->parts;
 	const char *why = hf_log_error_since(r->log);
 
-	hf_config_free(r->next);
-	r->next = NULL;
 	r->error[0] = '\0';
 	if (err) {
 		snprintf(r->error, sizeof(r->error), "%s", why[0] ? why : strerror(-err));
@@ -136,55 +140,156 @@ static void end_reload(struct hf_reload *r, int err)
 	if (r->ended)
 		r->ended(r->context, r->number, r->error);
 	hf_notify_ready();
+}
+
+static void log_faults(const struct hf_config *config)
+{
+	for (uint32_t i = 0; i < config->learned.fault_count && i < HF_CONFIG_FAULTS_MAX; i++)
+		hf_warning("not in force: %s", config->learned.faults[i].text);
+}
+
+static void end_change(struct hf_reload *r, int err)
+{
+	struct hf_parts *p = r->parts;
+
+	r->learned = hf_now();
+	if (!err)
+		log_faults(p->config);
+	if (r->is_on) {
+		end_reload(r, err);
+	} else if (err) {
+		hf_error("can't put the service files in force: %s", strerror(-err));
+		r->seen = 0; /* to try again */
+	} else {
+		hf_history_save_learned(p->instance, p->config);
+		hf_planner_log(p->planner, "service files read");
+	}
+	if (err)
+		hf_config_free(r->next);
+	r->next = NULL;
 	hf_ahead_end(p->ahead);
 }
 
 static void on_reload_chosen(void *context)
 {
 	struct hf_reload *r = context;
-	int err = take_files(r);
+	int err = r->is_on ? take_files(r) : take_config(r->parts, r->next);
 
 	hf_plan_delete(r->plan);
 	r->plan = NULL;
-	end_reload(r, err);
+	end_change(r, err);
+}
+
+static void read_service_files(uv_work_t *work)
+{
+	struct hf_reload *r = work->data;
+	const struct hf_parts *p = r->parts;
+
+	r->work_err = r->next ? 0 : hf_config_load_again(p->config, &r->next);
+	if (!r->work_err)
+		r->work_err = hf_history_learn(p->instance, r->next, p->config);
+}
+
+static void on_service_files_read(uv_work_t *work, int status)
+{
+	struct hf_reload *r = work->data;
+
+	(void)status;
+	if (!r->parts->is_running)
+		return;
+	r->plan = r->work_err ? NULL : hf_plan_of_config(r->next, r->parts->health, hf_now());
+	if (r->plan)
+		hf_ahead_choose(r->parts->ahead, r->plan, on_reload_chosen, r);
+	else
+		end_change(r, r->work_err ? r->work_err : -ENOMEM);
+}
+
+/* Files are polled, so they may be replaced, be missing for a while, or lie on any file system. */
+static uint64_t look_at_files(const struct hf_config *config)
+{
+	uint64_t seen = 1;
+
+	for (uint32_t i = 0; i < config->service_file_count; i++) {
+		struct stat s = { .st_ino = 0 };
+
+		stat(config->service_files[i], &s);
+		seen = (((seen * PRIME + s.st_ino) * PRIME + s.st_size) * PRIME +
+			s.st_ctim.tv_sec) *
+			       PRIME +
+		       s.st_ctim.tv_nsec;
+	}
+	return seen;
+}
+
+/* `next` NULL: for the configuration in force. */
+static void learn_files(struct hf_reload *r, const struct hf_config *next)
+{
+	r->next = next;
+	r->seen = look_at_files(next ? next : r->parts->config);
+	uv_queue_work(r->parts->loop, &r->work, read_service_files, on_service_files_read);
 }
 
 static void on_file_read(void *context, const struct hf_config *config,
 			 const struct hf_config_error *error)
 {
-	struct hf_reload *r = context;
-
-	if (!config) {
-		hf_error("%s", error->text);
-		end_reload(r, -EINVAL);
+	if (config) {
+		learn_files(context, config);
 		return;
 	}
-	r->next = config;
-	r->plan = hf_plan_of_config(config, r->parts->health, hf_now());
-	if (r->plan)
-		hf_ahead_choose(r->parts->ahead, r->plan, on_reload_chosen, r);
-	else
-		end_reload(r, -ENOMEM);
+	hf_error("%s", error->text);
+	end_change(context, -EINVAL);
 }
 
-static void retry_reload(void *context)
+/* Begins the change that is due, if there is one. */
+static void begin_change(void *context)
 {
-	hf_reload_begin(context);
-}
+	struct hf_reload *r = context;
+	const struct hf_parts *p = r->parts;
+	const bool is_due = r->is_wanted || (p->config->service_file_count &&
+					     hf_now().ms - r->learned.ms >= APART_MS &&
+					     look_at_files(p->config) != r->seen);
 
-uint64_t hf_reload_begin(struct hf_reload *r)
-{
-	struct hf_ahead *ahead = r->parts->ahead;
-
-	if (hf_ahead_must_wait(ahead, retry_reload, r))
-		return r->number + 1;
-	hf_ahead_begin(ahead);
+	if (!is_due || hf_ahead_must_wait(p->ahead, begin_change, r))
+		return;
+	hf_ahead_begin(p->ahead);
+	if (!r->is_wanted) {
+		learn_files(r, NULL);
+		return;
+	}
+	r->is_wanted = false;
 	r->is_on = true;
 	r->number++;
 	r->log = hf_log_last();
 	hf_notify_reloading();
-	hf_ahead_read(ahead, r->parts->config_path, on_file_read, r);
-	return r->number;
+	hf_ahead_read(p->ahead, p->config_path, on_file_read, r);
+}
+
+uint64_t hf_reload_begin(struct hf_reload *r)
+{
+	const uint64_t number = r->number + 1;
+
+	r->is_wanted = true;
+	begin_change(r);
+	return number;
+}
+
+static void on_look(uv_timer_t *timer)
+{
+	begin_change(timer->data);
+}
+
+int hf_reload_start(struct hf_parts *p)
+{
+	struct hf_reload *r = p->reload;
+
+	uv_timer_init(p->loop, &r->timer);
+	r->timer.data = r->work.data = r;
+	return uv_timer_start(&r->timer, on_look, LOOK_MS, LOOK_MS);
+}
+
+void hf_reload_stop(struct hf_parts *p)
+{
+	uv_close((uv_handle_t *)&p->reload->timer, NULL);
 }
 
 bool hf_reload_is_over(const struct hf_reload *r, uint64_t number)

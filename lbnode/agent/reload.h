@@ -5,12 +5,16 @@
  *
  * Reloads are numbered from 1 on. If another change is being made, the next reload begins when that
  * is over. All requests until then share this reload.
+ *
+ * A change of a service file takes the same steps, but with the text and the keys in force. It has
+ * no number, and is no reload for operators.
  */
 #ifndef HF_LBNODE_RELOAD_H
 #define HF_LBNODE_RELOAD_H
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <uv.h>
 
 #include "lib/time.h"
 
@@ -32,10 +36,20 @@ struct hf_reload {
 	 * over then, too. */
 	void (*ended)(void *context, uint64_t number, const char *error);
 	void *context;
+	/* Service files: */
+	uv_timer_t timer;
+	uv_work_t work;
+	int work_err;
+	bool is_wanted;	      /* a reload waits for another change */
+	uint64_t seen;	      /* a digest of their times and sizes, before they were last read */
+	struct hf_ms learned; /* when they were last put in force */
 };
 
 int hf_reload_open(struct hf_parts *parts);
 void hf_reload_close(struct hf_parts *parts);
+/* Between these two, it follows the service files. */
+int hf_reload_start(struct hf_parts *parts);
+void hf_reload_stop(struct hf_parts *parts);
 
 /* Begins a reload, now or soon. Returns its number. */
 uint64_t hf_reload_begin(struct hf_reload *reload);

@@ -115,6 +115,12 @@ const char *hf_staging_judge(const struct hf_config *now, const struct hf_config
 	if (!is_known(next->bgp.include, now->bgp.include) ||
 	    !is_known(next->bgp.bird_socket, now->bgp.bird_socket))
 		return "the section bgp names a new file; run `lbctl reload` first";
+	for (uint32_t i = 0; i < next->service_file_count; i++)
+		if (i >= now->service_file_count ||
+		    !is_known(next->service_files[i], now->service_files[i]))
+			return "service_files names a new file, which only root on this node may "
+			       "do; "
+			       "edit the file on each node, and run `lbctl reload`";
 	for (const struct hf_config_pool *p = next->pools; p < next->pools + next->pool_count;
 	     p++) {
 		bool is_harmless = names_no_more(p, &none);

@@ -78,6 +78,7 @@ static bool begin_pool(struct hf_pool_members *pool, const struct hf_config_pool
 		m->port = b->port;
 		m->is_backup = b->is_backup;
 		m->is_unchecked = b->is_unchecked;
+		m->is_drained = b->is_drained;
 	}
 	return pool->member;
 }

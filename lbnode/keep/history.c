@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -28,6 +29,58 @@ static bool is_unconfirmed(const char *instance)
 	return waits;
 }
 
+static const char *name_learned(const char *path, char name[NAME_MAX])
+{
+	unsigned char hash[crypto_generichash_BYTES_MIN];
+	char hex[2 * sizeof(hash) + 1];
+
+	crypto_generichash(hash, sizeof(hash), (const uint8_t *)path, strlen(path), NULL, 0);
+	snprintf(name, NAME_MAX, "services-%s",
+		 sodium_bin2hex(hex, sizeof(hex), hash, sizeof(hash)));
+	return name;
+}
+
+void hf_history_save_learned(const char *instance, const struct hf_config *config)
+{
+	char name[NAME_MAX];
+
+	for (uint32_t i = 0; i < config->service_file_count; i++)
+		if (config->learned.texts[i])
+			hf_state_save(instance, name_learned(config->service_files[i], name),
+				      config->learned.texts[i], config->learned.lengths[i]);
+}
+
+static int learn_last_good(const char *instance, const struct hf_config *config, uint32_t file,
+			   const struct hf_config *now)
+{
+	const char *path = config->service_files[file];
+	char name[NAME_MAX], *text;
+	size_t length;
+	int err;
+
+	for (uint32_t i = 0; now && i < now->service_file_count; i++)
+		if (now->learned.texts[i] && strcmp(now->service_files[i], path) == 0)
+			return hf_config_learn(config, file, now->learned.texts[i],
+					       now->learned.lengths[i]);
+	text = hf_state_load(instance, name_learned(path, name), &length);
+	err = text ? hf_config_learn(config, file, text, length) : -ENOENT;
+	free(text);
+	return err;
+}
+
+int hf_history_learn(const char *instance, const struct hf_config *config,
+		     const struct hf_config *now)
+{
+	int err = 0;
+
+	for (uint32_t i = 0; i < config->service_file_count && err != -ENOMEM; i++) {
+		err = hf_config_learn(config, i, NULL, 0);
+		if (err && err != -ENOMEM)
+			err = learn_last_good(instance, config, i, now);
+	}
+	return err == -ENOMEM ? err : 0;
+}
+
 /* If the configuration has not changed, the file keeps its time, which tells when it was put in
  * force. The former one is written first, so that it is not lost if this host dies in between. */
 void hf_history_save(const char *instance, const struct hf_config *config)
@@ -42,6 +95,7 @@ void hf_history_save(const char *instance, const struct hf_config *config)
 		hf_state_save(instance, IN_FORCE, config->text, config->text_length);
 	}
 	free(former);
+	hf_history_save_learned(instance, config);
 }
 
 uint8_t *hf_history_text(const char *instance, size_t *length)
@@ -56,7 +110,11 @@ static const struct hf_config *load_kept(const char *instance, const char *what)
 	char path[PATH_MAX];
 
 	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s.%s", instance, what);
-	return hf_config_load(path, &config, &error) == 0 ? config : NULL;
+	if (hf_config_load(path, &config, &error) < 0)
+		return NULL;
+	for (uint32_t i = 0; i < config->service_file_count; i++)
+		learn_last_good(instance, config, i, NULL);
+	return config;
 }
 
 const struct hf_config *hf_history_load(const char *instance)

@@ -17,6 +17,15 @@
  * file is not read again, since somebody may be writing it. */
 void hf_history_save(const char *instance, const struct hf_config *config);
 
+/* Keeps the texts of its service files alone. */
+void hf_history_save_learned(const char *instance, const struct hf_config *config);
+
+/* Lets a new configuration learn its service files. For one that is missing or invalid, the last
+ * good text stands in: that of `now`, which may be NULL, or the one that was kept. It may run in
+ * any thread. Returns 0 or -ENOMEM. */
+int hf_history_learn(const char *instance, const struct hf_config *config,
+		     const struct hf_config *now);
+
 /* Loads the copy that this instance's former agent kept. The caller frees it with hf_config_free().
  * Returns NULL if there is none, or if it is not valid any more. */
 const struct hf_config *hf_history_load(const char *instance);

@@ -69,7 +69,10 @@ int hf_config_check(const struct hf_written *root, struct hf_config *config)
 		return -EINVAL;
 	for (uint32_t i = 0; (w = hf_written_entry(root, "pools", i)); i++)
 		if (hf_config_check_discover(w, &config->pools[i]) < 0 ||
-		    hf_config_check_health(w, config) < 0)
+		    hf_config_check_health(w, config, i) < 0)
 			return -EINVAL;
+	for (uint32_t i = 0; (w = hf_written_entry(root, "service_files", i)); i++)
+		if (w->text[0] != '/')
+			return hf_config_fault(w, "", "\"%.80s\" is not a full path", w->text);
 	return hf_config_check_bgp(root, config);
 }

@@ -186,10 +186,10 @@ static enum hf_config_passive choose_passive(const struct hf_config_pool *pool)
 		       : HF_CONFIG_PASSIVE_HALF;
 }
 
-int hf_config_check_health(const struct hf_written *w, struct hf_config *config)
+int hf_config_check_health(const struct hf_written *w, struct hf_config *config, uint32_t index)
 {
 	const struct hf_written *section = hf_written_get(w, "check");
-	struct hf_config_pool *pool = &config->pools[w->index];
+	struct hf_config_pool *pool = &config->pools[index];
 	struct hf_config_check *check = &pool->check;
 
 	if (pool->fails_closed && pool->panic_threshold != 100)
@@ -207,7 +207,7 @@ int hf_config_check_health(const struct hf_written *w, struct hf_config *config)
 	if (check_keys(section, check) < 0 || check_timeout(section, check) < 0 ||
 	    check_status(section, check) < 0)
 		return -EINVAL;
-	return check_target(section, check, service_of(config, w->index));
+	return check_target(section, check, service_of(config, index));
 }
 
 int hf_config_check_discover(const struct hf_written *w, const struct hf_config_pool *pool)

@@ -61,11 +61,11 @@ static int check_ports(const struct hf_written *w, struct hf_config_service *s)
 }
 
 static int find_service_pool(const struct hf_written *w, const struct hf_config *config,
-			     uint32_t *pool)
+			     uint32_t first, uint32_t *pool)
 {
 	const char *name = hf_written_text(w, "pool");
 
-	for (*pool = 0; *pool < config->pool_count; ++*pool)
+	for (*pool = first; *pool < config->pool_count; ++*pool)
 		if (strcmp(config->pools[*pool].name, name) == 0)
 			return 0;
 	return hf_config_fault(w, "pool", "there is no pool \"%.63s\"; define it under pools",
@@ -120,12 +120,12 @@ static int check_vips(const struct hf_written *w, struct hf_prefix *vips)
 	return 0;
 }
 
-static int check_service(const struct hf_written *w, struct hf_config *config)
+int hf_config_check_service(const struct hf_written *w, const struct hf_config *config,
+			    uint32_t first_pool, struct hf_config_service *service)
 {
-	struct hf_config_service *service = &config->services[w->index];
-
 	if (check_vips(w, &service->vips) < 0 || check_protocol(w, &service->protocol) < 0 ||
-	    check_ports(w, service) < 0 || find_service_pool(w, config, &service->pool) < 0)
+	    check_ports(w, service) < 0 ||
+	    find_service_pool(w, config, first_pool, &service->pool) < 0)
 		return -EINVAL;
 	if (service->mptcp && (service->protocol != IPPROTO_TCP || service->stateless))
 		return hf_config_fault(w, "mptcp",
@@ -304,8 +304,10 @@ int hf_config_check_services(const struct hf_written *root, struct hf_config *co
 	struct hf_sortable *s;
 	int err;
 
+	if (!list)
+		return 0;
 	for (uint32_t i = 0; i < config->service_count; i++)
-		if (check_service(list->entries[i], config) < 0)
+		if (hf_config_check_service(list->entries[i], config, 0, &config->services[i]) < 0)
 			return -EINVAL;
 	s = hf_config_sort(config->services, config->service_count, sizeof(*config->services),
 			   order_services);

@@ -2,9 +2,11 @@
 #include "lib/config/config.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "lib/config/internal.h"
 #include "lib/text.h"
@@ -41,6 +43,8 @@ static void free_loaded(struct loaded *loaded)
 		loaded->blocks = block->next;
 		free(block);
 	}
+	for (uint32_t i = 0; i < HF_CONFIG_FILES_MAX; i++)
+		free(loaded->config.learned.texts[i]);
 	free(loaded->config.text);
 	free(loaded);
 }
@@ -148,6 +152,25 @@ static int fill_section(struct loaded *loaded, const struct hf_config_key *keys,
 	return err;
 }
 
+int hf_config_fill(struct hf_config *config, const struct hf_config_key *keys,
+		   const struct hf_written *w, void *section)
+{
+	return fill_section((struct loaded *)config, keys, w, section);
+}
+
+int hf_config_make_room(struct hf_config *c, uint32_t services, uint32_t pools)
+{
+	struct loaded *loaded = (struct loaded *)c;
+	void *s = allocate_block(loaded, (c->service_count + services) * sizeof(*c->services));
+	void *p = allocate_block(loaded, (c->pool_count + pools) * sizeof(*c->pools));
+
+	if (!s || !p)
+		return -ENOMEM;
+	c->services = memcpy(s, c->services, c->service_count * sizeof(*c->services));
+	c->pools = memcpy(p, c->pools, c->pool_count * sizeof(*c->pools));
+	return 0;
+}
+
 /* If the text is valid, the configuration takes over its bytes. */
 static int load_text(struct hf_config_text *text, const struct hf_config **config)
 {
@@ -173,15 +196,28 @@ static int load_text(struct hf_config_text *text, const struct hf_config **confi
 	return 0;
 }
 
-static int read_file(struct hf_config_text *text)
+int hf_config_copy_text(struct hf_config_text *text, const char *bytes)
 {
-	FILE *file = fopen(text->path, "re");
+	text->bytes = malloc(text->length + 1);
+	if (text->bytes)
+		memcpy(text->bytes, bytes, text->length);
+	return text->bytes ? 0 : -ENOMEM;
+}
+
+/* A pipe in the place of a service file must not block lbnode. */
+int hf_config_read_file(struct hf_config_text *text)
+{
+	const int fd = open(text->path, O_RDONLY | O_CLOEXEC | (text->is_learned ? O_NONBLOCK : 0));
+	FILE *file = fd < 0 ? NULL : fdopen(fd, "r");
 	int err = file ? hf_config_read_bytes(file, text) : -errno;
 
 	if (file)
 		fclose(file);
+	else if (fd >= 0)
+		close(fd);
 	if (err) {
 		free(text->bytes);
+		text->bytes = NULL;
 		snprintf(text->error->text, sizeof(text->error->text), "%s: can't read it: %s",
 			 text->path, strerror(-err));
 	}
@@ -191,7 +227,7 @@ static int read_file(struct hf_config_text *text)
 int hf_config_load(const char *path, const struct hf_config **config, struct hf_config_error *error)
 {
 	struct hf_config_text text = { .path = path, .error = error };
-	int err = read_file(&text);
+	int err = hf_config_read_file(&text);
 
 	if (err)
 		return err;
@@ -204,6 +240,20 @@ int hf_config_load(const char *path, const struct hf_config **config, struct hf_
 		hf_config_show_unseen(&text, error);
 	hf_text_calm(error->text);
 	free(text.bytes);
+	return err;
+}
+
+int hf_config_load_again(const struct hf_config *from, const struct hf_config **config)
+{
+	struct hf_config_error error;
+	struct hf_config_text text = { .path = "", .length = from->text_length, .error = &error };
+	int err = hf_config_copy_text(&text, from->text);
+
+	err = err ? err : load_text(&text, config);
+	if (err)
+		free(text.bytes);
+	else /* the host may have another name by now */
+		memcpy((char *)(*config)->node.name, from->node.name, sizeof(from->node.name));
 	return err;
 }
 

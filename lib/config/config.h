@@ -39,6 +39,8 @@
 #define HF_CONFIG_PEERS_MAX	  64
 #define HF_CONFIG_VIP_NODES_MAX	  32
 #define HF_CONFIG_ARP_VIPS_MAX	  256
+#define HF_CONFIG_FILES_MAX	  16
+#define HF_CONFIG_FAULTS_MAX	  8
 #define HF_CONFIG_SOURCES_MAX	  16
 #define HF_CONFIG_BIRD_SOCKET	  "/run/bird/bird.ctl"
 #define HF_CONFIG_BIRD_INCLUDE	  "/var/lib/holdfast/bgp/vips.conf"
@@ -125,6 +127,7 @@ struct hf_config_backend {
 	uint32_t cookie_id; /* its name in cookies */
 	bool is_backup;	    /* it serves only while fewer than min_backends others do */
 	bool is_unchecked;  /* it counts as up, whatever check its pool has */
+	bool is_drained;    /* it keeps its flows, and gets no new ones */
 };
 
 struct hf_config_pool {
@@ -231,6 +234,20 @@ struct hf_config_timeouts {
 	uint32_t drain_ms;
 };
 
+/* One line: "FILE:LINE: KEY: what is wrong, and what is allowed". */
+struct hf_config_error {
+	char text[512];
+};
+
+/* What hf_config_learn() has added. */
+struct hf_config_learned {
+	uint32_t service_count, pool_count; /* the last ones of the configuration */
+	char *texts[HF_CONFIG_FILES_MAX];   /* by service file; NULL: it is not known */
+	size_t lengths[HF_CONFIG_FILES_MAX];
+	uint32_t fault_count; /* of files and entries that were left out, */
+	struct hf_config_error faults[HF_CONFIG_FAULTS_MAX]; /* and the first reasons */
+};
+
 struct hf_config {
 	struct hf_config_cluster cluster;
 	struct hf_config_node node;
@@ -244,13 +261,11 @@ struct hf_config {
 	uint32_t service_count;
 	struct hf_config_pool *pools;
 	uint32_t pool_count;
+	char *const *service_files;
+	uint32_t service_file_count;
+	struct hf_config_learned learned;
 	char *text; /* of the file that it was loaded from: `text_length` bytes */
 	size_t text_length;
-};
-
-/* One line: "FILE:LINE: KEY: what is wrong, and what is allowed". */
-struct hf_config_error {
-	char text[512];
 };
 
 /*
@@ -261,6 +276,18 @@ struct hf_config_error {
 int hf_config_load(const char *path, const struct hf_config **config,
 		   struct hf_config_error *error);
 
+/* Loads the text of `from` again, without what it has learned. Returns 0 or a negative errno. */
+int hf_config_load_again(const struct hf_config *from, const struct hf_config **config);
+
+/*
+ * Adds the services and pools of service_files[file] to a configuration that is not in use yet.
+ * `bytes` stand in for the file, unless they are NULL. Wrong entries, and those that conflict with
+ * earlier ones, are left out. Returns 0; -ENOMEM, after which the configuration must not be used;
+ * or another negative errno if the whole file is left out. All reasons are in `learned`.
+ */
+int hf_config_learn(const struct hf_config *config, uint32_t file, const char *bytes,
+		    size_t length);
+
 /* Frees what hf_config_load() returned, or nothing if `config` is NULL. */
 void hf_config_free(const struct hf_config *config);
 
@@ -269,7 +296,8 @@ void hf_config_free(const struct hf_config *config);
 bool hf_config_parse_seed(const char *text, uint16_t port, struct hf_config_seed *seed);
 
 /* Returns a digest, which is the same for two configurations if flows get the same backends by
- * them: it covers services, pools, and listed backends with their weights. Never 0. */
+ * them: it covers services, pools, and listed backends with their weights, but nothing that
+ * was learned. Never 0. */
 uint64_t hf_config_digest(const struct hf_config *config);
 
 /* Whether both services are for the same packets. */

@@ -167,12 +167,15 @@ static void hash_announce(struct hf_config_hash *hash, const struct hf_config *c
 	hash_address(hash, &steady->prefix_ipv6.address);
 }
 
+/* Nodes learn a moment apart, so what they have learned counts only in their plans' digests. */
 uint64_t hf_config_digest(const struct hf_config *config)
 {
+	struct hf_config own = *config;
 	struct hf_config_hash hash;
 
-	hf_config_hash_begin(&hash, config);
-	for (uint32_t i = 0; i < config->pool_count; i++) {
+	own.service_count -= config->learned.service_count;
+	hf_config_hash_begin(&hash, &own);
+	for (uint32_t i = 0; i < config->pool_count - config->learned.pool_count; i++) {
 		const struct hf_config_pool *pool = &config->pools[i];
 
 		hf_config_hash_pool(&hash, pool, pool->backend_count);

@@ -13,6 +13,14 @@
 #include "lib/config/schema.h"
 #include "lib/config/written.h"
 
+/* config.c: these set text->bytes, which the caller frees in any case. 0 or a negative errno. */
+int hf_config_read_file(struct hf_config_text *text);
+int hf_config_copy_text(struct hf_config_text *text, const char *bytes);
+/* Fills a section, and makes room for more services and pools. 0, -EINVAL or -ENOMEM. */
+int hf_config_fill(struct hf_config *config, const struct hf_config_key *keys,
+		   const struct hf_written *w, void *section);
+int hf_config_make_room(struct hf_config *config, uint32_t services, uint32_t pools);
+
 /* unseen.c: adds to an error that its line has a character like a no-break space, or a tab in its
  * indentation. If such a character in another line is the cause, the error is about that line. */
 void hf_config_show_unseen(const struct hf_config_text *text, struct hf_config_error *error);
@@ -57,10 +65,13 @@ int hf_config_check_quic(const struct hf_written *w, struct hf_config_pool *pool
 
 /* check_services.c: all services. Pools must be checked. */
 int hf_config_check_services(const struct hf_written *root, struct hf_config *config);
+/* One service by itself, whose pool must be `first_pool` or a later one. */
+int hf_config_check_service(const struct hf_written *w, const struct hf_config *config,
+			    uint32_t first_pool, struct hf_config_service *service);
 
 /* check_health.c: how a pool's backends are checked, and where its other members come from.
  * Services must be checked. */
-int hf_config_check_health(const struct hf_written *w, struct hf_config *config);
+int hf_config_check_health(const struct hf_written *w, struct hf_config *config, uint32_t index);
 int hf_config_check_discover(const struct hf_written *w, const struct hf_config_pool *pool);
 
 /* check_cluster.c: the cluster, where other nodes find this one, and metrics. */

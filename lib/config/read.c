@@ -267,15 +267,13 @@ static int read_word(struct hf_written *w, const struct hf_config_key *key)
 	return fault(w->file, w->line, "%s: \"%.40s\" is unknown; use %s", key->name, w->text, all);
 }
 
-static int read_section(struct hf_written *w, const char *name, const struct hf_config_key *keys);
-
 static int read_entries(struct hf_written *w, const struct hf_config_key *key)
 {
 	int err = 0;
 
 	if (w->type != HF_WRITTEN_LIST)
 		return refuse_type(w, key->name, "a list");
-	if (!w->count)
+	if (!w->count && !w->file->is_learned)
 		return fault(w->file, w->line, "%s: empty; give it an entry, or remove it",
 			     key->name);
 	for (uint32_t i = 0; i < w->count && !err; i++) {
@@ -286,7 +284,7 @@ static int read_entries(struct hf_written *w, const struct hf_config_key *key)
 				     i);
 		if (entry->is_null)
 			return refuse_null(entry, key->name);
-		err = key->keys ? read_section(entry, key->name, key->keys)
+		err = key->keys ? hf_written_check(entry, key->name, key->keys)
 				: read_single_value(entry, key);
 	}
 	return err;
@@ -300,7 +298,7 @@ static int read_value(struct hf_written *w, const struct hf_config_key *key)
 	case HF_KEY_WORD:
 		return read_word(w, key);
 	case HF_KEY_SECTION:
-		return read_section(w, key->name, key->keys);
+		return hf_written_check(w, key->name, key->keys);
 	case HF_KEY_TEXTS:
 	case HF_KEY_LIST:
 		return read_entries(w, key);
@@ -321,7 +319,7 @@ static int refuse_key(const struct hf_written *w)
 	return fault(w->file, w->line, "%.63s: unknown key; perhaps you mean %s", w->text, like);
 }
 
-static int read_section(struct hf_written *w, const char *name, const struct hf_config_key *keys)
+int hf_written_check(struct hf_written *w, const char *name, const struct hf_config_key *keys)
 {
 	const struct hf_config_key *key;
 	uint64_t seen = 0;
@@ -344,7 +342,8 @@ static int read_section(struct hf_written *w, const char *name, const struct hf_
 			return -EINVAL;
 	}
 	for (key = keys; key->name; key++)
-		if (key->is_required && !(seen >> (key - keys) & 1))
+		if (key->is_required && !(seen >> (key - keys) & 1) &&
+		    (key->kind != HF_KEY_LIST || !hf_written_get(w, "service_files")))
 			return fault(w->file, w->last_line, "%s: missing, and required", key->name);
 	return 0;
 }
@@ -359,5 +358,5 @@ int hf_written_read(const struct hf_config_text *text, struct hf_written **root)
 		return err;
 	if (!*root)
 		return fault(text, 1, "services: missing, and required: the file is empty");
-	return read_section(*root, "the file", hf_config_keys);
+	return hf_written_check(*root, "the file", hf_config_keys);
 }

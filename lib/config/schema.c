@@ -123,6 +123,7 @@ const struct hf_config_key hf_config_backend_keys[] = {
 	{ "cookie_id", PARSED, IN(backend, cookie_id), UNHASHED },
 	{ "backup", WORD(booleans), IN(backend, is_backup), FIXED },
 	{ "check", WORD(negations), IN(backend, is_unchecked) },
+	{ "drained", WORD(booleans), IN(backend, is_drained) },
 	{ .name = NULL },
 };
 
@@ -273,6 +274,8 @@ const struct hf_config_key hf_config_keys[] = {
 	  .count_at = offsetof(struct hf_config, service_count), REQUIRED, FIXED },
 	{ "pools", LIST(pool, HF_CONFIG_POOLS_MAX), TOP(pools),
 	  .count_at = offsetof(struct hf_config, pool_count), REQUIRED, FIXED },
+	{ "service_files", TEXTS(HF_CONFIG_FILES_MAX), TOP(service_files),
+	  .count_at = offsetof(struct hf_config, service_file_count), UNHASHED },
 	{ .name = NULL },
 };
 

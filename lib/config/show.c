@@ -71,9 +71,10 @@ static void show_listed(FILE *out, const struct hf_config_backend *backend)
 {
 	char text[HF_ADDRESS_TEXT];
 
-	fprintf(out, "  %-20s %-39s weight %u%s%s", backend->name,
+	fprintf(out, "  %-20s %-39s weight %u%s%s%s", backend->name,
 		hf_address_format(&backend->address, text), backend->weight,
-		backend->is_backup ? ", backup" : "", backend->is_unchecked ? ", not checked" : "");
+		backend->is_backup ? ", backup" : "", backend->is_unchecked ? ", not checked" : "",
+		backend->is_drained ? ", drained" : "");
 	if (backend->encapsulation != HF_CONFIG_AS_POOL)
 		fprintf(out, ", encapsulation %s",
 			hf_config_encapsulation_name(backend->encapsulation));

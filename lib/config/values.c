@@ -138,7 +138,7 @@ static void list_written(FILE *out, const struct hf_written *w)
 int hf_config_values_list(FILE *out, const char *yaml, size_t length)
 {
 	struct hf_config_error error;
-	const struct hf_config_text text = { "", (char *)yaml, length, &error };
+	const struct hf_config_text text = { "", (char *)yaml, length, &error, false };
 	struct hf_written *root;
 	const int err = hf_written_parse(&text, &root);
 

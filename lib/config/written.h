@@ -9,12 +9,14 @@
 #include <stdio.h>
 
 #include "lib/config/config.h"
+#include "lib/config/schema.h"
 
 struct hf_config_text {
 	const char *path;
 	char *bytes;
 	size_t length;
 	struct hf_config_error *error; /* gets its first fault */
+	bool is_learned;	       /* a service file: its lists may be empty */
 };
 
 enum hf_written_type { HF_WRITTEN_TEXT, HF_WRITTEN_LIST, HF_WRITTEN_SECTION };
@@ -44,6 +46,8 @@ int hf_config_read_bytes(FILE *file, struct hf_config_text *text);
 int hf_written_parse(const struct hf_config_text *text, struct hf_written **root);
 /* The same, but the keys, words and nesting must be those of the schema. */
 int hf_written_read(const struct hf_config_text *text, struct hf_written **root);
+/* Checks one section by these keys. Returns 0 or -EINVAL. */
+int hf_written_check(struct hf_written *w, const char *name, const struct hf_config_key *keys);
 void hf_written_free(struct hf_written *w);
 
 /* locate.c: these find the value of a key below `w`, such as "port" or "check.port". They return

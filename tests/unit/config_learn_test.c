@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* What a configuration takes from its service files, and what it leaves out. */
+#include <errno.h>
+#include <string.h>
+
+#include "tests/unit/config_file.h"
+#include "tests/unit/unit.h"
+
+#define FILES	     "service_files: [/nonexistent/a, /nonexistent/b]\n"
+#define GOOD_POOL    "{name: shop, backends: [{name: w1, address: 192.0.2.7, drained: true}]}"
+#define GOOD_SERVICE "{address: 203.0.113.20, port: 80, protocol: tcp, pool: shop}"
+#define GOOD	     "{pools: [" GOOD_POOL "], services: [" GOOD_SERVICE "]}"
+#define WITH_POOL(keys)                                                      \
+	"{pools: [{" keys "}, " GOOD_POOL "], services: [" GOOD_SERVICE ", " \
+	"{address: 203.0.113.21, port: 80, protocol: tcp, pool: other}]}"
+#define WITH_SERVICE(keys) \
+	"{pools: [" GOOD_POOL "], services: [{protocol: tcp, " keys "}, " GOOD_SERVICE "]}"
+
+static void begin(const char *text)
+{
+	assert_int_equal(config_read(text, strlen(text)), 0);
+}
+
+static int learn(uint32_t file, const char *text)
+{
+	return hf_config_learn(config, file, text, strlen(text));
+}
+
+static void expect_fault(const char *words)
+{
+	if (!strstr(config->learned.faults[0].text, words))
+		fail_msg("expected \"%s\" in: %s", words, config->learned.faults[0].text);
+}
+
+static void all_services_may_be_learned(void **state)
+{
+	uint64_t digest;
+
+	(void)state;
+	config_refuse(HEAD "service_files: [a]\n", 5, "service_files[0]", "not a full path");
+	begin(HEAD FILES);
+	digest = hf_config_digest(config);
+	assert_int_equal(learn(0, "{pools: [{name: none, backends: []}], services: []}"), 0);
+	assert_int_equal(learn(1, GOOD), 0);
+	assert_int_equal(config->learned.fault_count, 0);
+	assert_int_equal(config->service_count, 1);
+	assert_true(config->pools[config->services[0].pool].backends[0].is_drained);
+	assert_int_equal(hf_config_digest(config), digest);
+	hf_config_free(config);
+}
+
+static void a_wrong_entry_harms_no_other(void **state)
+{
+	static const char *const cases[][2] = {
+		{ WITH_POOL("name: web"), "is already a pool" },
+		{ WITH_POOL("name: other, colour: red"), "unknown key" },
+		{ WITH_POOL("name: other, table_size: 100"), "pools[0].table_size" },
+		{ WITH_POOL("name: other, check: {type: command, command: [/x]}"), "not allowed" },
+		{ WITH_POOL("name: other, check: {type: command}"), "needs the key command" },
+		{ WITH_POOL("name: other, check: {type: http, path: x}"), "must begin with /" },
+		{ WITH_POOL("name: other, discover: {file: /x}"), "not allowed" },
+		{ WITH_POOL("name: other, quic_lb: [{key_file: /x}]"), "not allowed" },
+		{ WITH_POOL("name: other, backends: [{name: b, address: 203.0.113.10}]"), "loop" },
+		{ WITH_SERVICE("address: 203.0.113.10, port: 80, pool: shop"), "by pool web" },
+		{ WITH_SERVICE("address: 203.0.113.10, port: 81, pool: web"), "there is no pool" },
+		{ WITH_SERVICE("address: 203.0.113.0/24, port: 81, pool: shop"), "one address" },
+		{ WITH_SERVICE("address: 192.0.2.1, port: 80, pool: shop"), "to a backend" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		begin(HEAD SERVICES POOL FILES);
+		assert_int_equal(learn(0, cases[i][0]), 0);
+		expect_fault(cases[i][1]);
+		assert_int_equal(config->service_count, 2);
+		assert_int_equal(config->pool_count, 2);
+		assert_string_equal(config->pools[config->services[1].pool].name, "shop");
+		hf_config_free(config);
+	}
+}
+
+static void the_earlier_file_wins(void **state)
+{
+	(void)state;
+	begin(HEAD FILES);
+	assert_int_equal(learn(0, GOOD), 0);
+	assert_int_equal(learn(1, "{pools: [{name: b}], services: [{address: 203.0.113.20, "
+				  "port: 80, protocol: tcp, pool: b}]}"),
+			 0);
+	expect_fault("/nonexistent/b:1: services[0]: port 80 of 203.0.113.20 is already served");
+	assert_int_equal(config->service_count, 1);
+	hf_config_free(config);
+}
+
+static void an_invalid_file_adds_nothing(void **state)
+{
+	(void)state;
+	begin(HEAD FILES);
+	assert_int_equal(hf_config_learn(config, 0, NULL, 0), -ENOENT);
+	for (size_t length = 0; length < strlen(GOOD); length++)
+		assert_int_equal(hf_config_learn(config, 0, GOOD, length), -EINVAL);
+	assert_int_equal(learn(0, "{pools: [], services: [], node: {name: x}}"), -EINVAL);
+	assert_int_equal(config->pool_count, 0);
+	assert_null(config->learned.texts[0]);
+	hf_config_free(config);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(all_services_may_be_learned),
+		cmocka_unit_test(a_wrong_entry_harms_no_other),
+		cmocka_unit_test(the_earlier_file_wins),
+		cmocka_unit_test(an_invalid_file_adds_nothing),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
