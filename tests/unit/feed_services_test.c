@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* The controller's decisions: address pools, which address a Service gets, and what the file has.
  */
+#include <unistd.h>
+
 #include "feed/core/allocate.h"
 #include "feed/core/services_file.h"
 #include "tests/unit/feed_controller.h"
@@ -12,7 +14,9 @@
 #define WORKER(address) \
 	"'status': {'addresses': [{'type': 'InternalIP', 'address': '" address "'}]}"
 #define PORT(protocol, port) "'spec': {'ports': [{'protocol': '" protocol "', 'port': " #port "}]}"
-#define LOCAL		     "'spec': {'externalTrafficPolicy': 'Local', 'healthCheckNodePort': 30001}"
+#define LOCAL                                                                       \
+	"'spec': {'externalTrafficPolicy': 'Local', 'healthCheckNodePort': 30001, " \
+	"'sessionAffinity': 'ClientIP'}"
 
 static struct controller *c;
 static struct hf_allocation allocation;
@@ -69,11 +73,28 @@ static const char *outcome(const char *name, const char *more)
 			      : allocation.why;
 }
 
+static void assert_lbnode_takes(const char *text)
+{
+	char path[] = "/tmp/feed_services.XXXXXX";
+	int fd = mkstemp(path);
+	const struct hf_config *config;
+	struct hf_config_error error;
+
+	dprintf(fd, "cluster: {insecure: true}\nservice_files: [/services]\n");
+	close(fd);
+	assert_int_equal(hf_config_load(path, &config, &error), 0);
+	unlink(path);
+	assert_int_equal(hf_config_learn(config, 0, text, strlen(text)), 0);
+	assert_string_equal(config->learned.faults[0].text, "");
+	hf_config_free(config);
+}
+
 static bool file_has(const char *part)
 {
 	char *text = hf_services_text(&c->view);
 	bool has = strstr(text, part);
 
+	assert_lbnode_takes(text);
 	free(text);
 	return has;
 }
