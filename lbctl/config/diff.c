@@ -182,7 +182,7 @@ static uint32_t list_listed(const struct members *m, const struct hf_config_pool
 		const struct hf_config_backend *backend = &pool->backends[b];
 		uint32_t i, weight = backend->weight;
 
-		if (backend->is_backup != are_backups)
+		if (backend->is_backup != are_backups || backend->is_drained)
 			continue;
 		i = find_member(m, backend->name);
 		/* Backends that are down, or whose weight was overridden or reported, keep their

@@ -17,7 +17,8 @@ static bool is_told(const char *path)
 	if (strncmp(path, "services[", 9) == 0)
 		return key && strcmp(key, ".stateless") != 0 && strcmp(key, ".mptcp") != 0 &&
 		       strcmp(key, ".vip_nodes") != 0;
-	if (key && (strcmp(key, ".backup") == 0 || strcmp(key, ".check") == 0))
+	if (key && (strcmp(key, ".backup") == 0 || strcmp(key, ".check") == 0 ||
+		    strcmp(key, ".drained") == 0))
 		return false;
 	return strncmp(path, "pools[", 6) == 0 &&
 	       (strstr(path, "].backends[") || (key && strcmp(key, ".name") == 0));
