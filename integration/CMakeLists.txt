@@ -48,7 +48,7 @@ set(scenarios
     jumbo devices silent_backend causes silent_vip outages fragments backend_agent enabled_backend bound_services containers guest agent kernel_state resources
     restarts all_start_anew moved_vips vip_nodes gossip rehash node_death drain announcements enough_backends draining weights database steady metrics
     lbctl_shows lbctl_explains lbctl_traces lbctl_reports lbctl_changes lbctl_rolls_out health
-    overrides discovery memory silent_path recorder many_reloads many_connections settled upgrade image)
+    overrides discovery service_files memory silent_path recorder many_reloads many_connections settled upgrade image)
 foreach(scenario ${scenarios})
     add_test(NAME lab.${scenario} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/in-lab
              ${CMAKE_CURRENT_SOURCE_DIR}/scenarios/${scenario}.sh)
