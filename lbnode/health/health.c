@@ -320,6 +320,9 @@ static void inherit(struct hf_health *h, struct hf_health_target *t, struct hf_m
 	hf_check_begin(&t->check, &t->rules, hf_check_is_up(&former->check), now, chance(h));
 	t->check.failed = former->check.failed;
 	t->check.failing = former->check.failing;
+	/* Else frequent changes of other pools would keep a backend from ever reaching `fall`. */
+	if (memcmp(&t->rules, &former->rules, sizeof(t->rules)) == 0)
+		t->check = former->check;
 }
 
 static bool is_checked(const struct hf_pool_members *pool, uint32_t i)
