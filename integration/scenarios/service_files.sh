@@ -38,6 +38,7 @@ a_round
 
 write_file "2s/$VIP/${VIPS_GUE[0]}/; 2a\\    - {address: $VIP, port: 80, protocol: tcp, pool: ipip}"
 expect_within 3 "a conflict is reported" has_said lb2 lbnode "already served by pool gue"
+expect_within 3 "lbctl status has it" has lb1 status 'any(.problems[]; .code | test("left.out"; "i"))'
 expect_within 3 "the rest of the file is in force" all_are be1 up
 
 echo 'services: [{address' >"$FILE"

@@ -76,9 +76,12 @@ static bool compare_nodes(struct hf_problems *problems, const struct hf_cluster 
 	return groups <= 1;
 }
 
-/* Whether a verdict is so recent that some nodes may not have applied it yet. */
+/* Whether a verdict or a service file is so recent that some nodes may not have it yet. */
 static bool is_settling(const struct hf_cluster *c)
 {
+	for (uint32_t i = 0; i < c->count; i++)
+		if (c->nodes[i].lbnode && c->nodes[i].lbnode->has_just_learned)
+			return true;
 	for (uint32_t i = 0; i < c->count; i++)
 		for (size_t k = 0; c->nodes[i].backends && k < c->nodes[i].backends->n_backends;
 		     k++) {

@@ -67,6 +67,11 @@ static void find_complaints(struct hf_problems *problems, const struct hf_node *
 		hf_problem_add(problems, HOLDFAST__PROBLEM__RELOAD_REFUSED, HF_FAULT, n,
 			       HF_ON_NODE(n, "lbctl check"), "the last reload was refused: %s",
 			       f->reload_error);
+	if (f->service_faults)
+		hf_problem_add(problems, HOLDFAST__PROBLEM__SERVICES_LEFT_OUT, HF_DOUBT, n,
+			       HF_ON_NODE(n, "lbctl check"),
+			       "service files have errors (%u); not in force: %s",
+			       f->service_faults, f->service_fault);
 	if (f->confirm_ms)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__CONFIG_ON_TRIAL, HF_MAINTENANCE, n,
 			       "lbctl confirm",

@@ -156,6 +156,10 @@ static void fill_settings(const struct hf_parts *p, Holdfast__NodeFacts *to)
 	to->services = plan->config->service_count;
 	to->reloaded_ms = hf_now().ms - p->reload->taken.ms;
 	to->reload_error = (char *)p->reload->error;
+	to->service_faults = p->config->learned.fault_count;
+	to->service_fault = (char *)p->config->learned.faults[0].text;
+	to->has_just_learned =
+		p->config->service_file_count && hf_now().ms - p->reload->learned.ms < 5000;
 	to->confirm_ms = hf_rollout_left_ms(p->rollout);
 	to->bgp = p->config->bgp.local_as != 0;
 	add_tunnel_source(&p->config->node.source_ipv4, to);
