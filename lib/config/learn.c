@@ -30,8 +30,8 @@ static void note_fault(struct hf_config *config, struct hf_config_error *error)
 
 /* The writer of a service file may have fewer rights than lbnode, so it can't name programs or
  * files. How VIPs are announced is not its business either. */
-static int read_entry(struct hf_config *config, struct hf_written *w,
-		      const struct hf_config_key *keys, void *to)
+static int read_learned(struct hf_config *config, struct hf_written *w,
+			const struct hf_config_key *keys, void *to)
 {
 	static const char *const forbidden[] = { "check.command", "discover",	     "quic_lb",
 						 "cookie",	  "cookie_key_file", "vip_nodes" };
@@ -71,7 +71,7 @@ static int learn_pool(struct learner *l, struct hf_written *w)
 {
 	struct hf_config *c = l->config;
 	struct hf_config_pool pool = { .name = NULL };
-	int err = read_entry(c, w, hf_config_pool_keys, &pool);
+	int err = read_learned(c, w, hf_config_pool_keys, &pool);
 
 	if (err || check_alone(c, w, &pool) < 0)
 		return err ? err : -EINVAL;
@@ -99,7 +99,7 @@ static bool is_new_vip(const struct hf_config *c, uint32_t count, const struct h
 	return hf_prefix_is_host(vips);
 }
 
-static bool is_taken(const struct learner *l, const struct hf_address *vip)
+static bool has_owner(const struct learner *l, const struct hf_address *vip)
 {
 	const struct hf_config *c = l->config;
 
@@ -119,7 +119,7 @@ static int check_conflicts(const struct learner *l, const struct hf_written *w,
 
 	if (!hf_prefix_is_host(&s->vips) || s->port != s->last_port)
 		return hf_config_fault(w, "", "needs one address and one port in a service file");
-	if (is_taken(l, &s->vips.address))
+	if (has_owner(l, &s->vips.address))
 		return hf_config_fault(w, "address", "%s belongs to a backend, node or next hop",
 				       hf_written_text(w, "address"));
 	for (const struct hf_config_service *o = c->services; o < c->services + c->service_count;
@@ -139,7 +139,7 @@ static int learn_service(struct learner *l, struct hf_written *w)
 	struct hf_config_service s = { .vip_nodes = c->bgp.vip_nodes };
 	bool is_new;
 
-	if (read_entry(c, w, hf_config_service_keys, &s) < 0 ||
+	if (read_learned(c, w, hf_config_service_keys, &s) < 0 ||
 	    hf_config_check_service(w, c, l->first_pool, &s) < 0 || check_conflicts(l, w, &s) < 0)
 		return -EINVAL;
 	if (c->service_count == HF_CONFIG_SERVICES_MAX)
