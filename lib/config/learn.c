@@ -99,7 +99,7 @@ static bool is_new_vip(const struct hf_config *c, uint32_t count, const struct h
 	return hf_prefix_is_host(vips);
 }
 
-static bool has_owner(const struct learner *l, const struct hf_address *vip)
+static bool is_host_or_hop(const struct learner *l, const struct hf_address *vip)
 {
 	const struct hf_config *c = l->config;
 
@@ -119,7 +119,7 @@ static int check_conflicts(const struct learner *l, const struct hf_written *w,
 
 	if (!hf_prefix_is_host(&s->vips) || s->port != s->last_port)
 		return hf_config_fault(w, "", "needs one address and one port in a service file");
-	if (has_owner(l, &s->vips.address))
+	if (is_host_or_hop(l, &s->vips.address))
 		return hf_config_fault(w, "address", "%s belongs to a backend, node or next hop",
 				       hf_written_text(w, "address"));
 	for (const struct hf_config_service *o = c->services; o < c->services + c->service_count;
