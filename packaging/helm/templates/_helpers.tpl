@@ -1,0 +1,114 @@
+{{/* The labels that select one kind of pod. Takes a list: the root, and the component. */}}
+{{- define "holdfast.labels" -}}
+app.kubernetes.io/name: holdfast
+app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
+app.kubernetes.io/component: {{ last . }}
+{{- end }}
+
+{{/* The addresses of all pools, with commas. It fails in plainer words than a schema's pattern would. */}}
+{{- define "holdfast.addresses" -}}
+{{- $all := .Values.addresses }}
+{{- range .Values.pools }}{{ $all = concat $all .addresses }}{{ end }}
+{{- if not $all }}
+{{- fail "no addresses for Services; add for example --set 'addresses={192.0.2.100-192.0.2.120}'" }}
+{{- end }}
+{{- $byte := "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])" }}
+{{- $four := printf "(%s\\.){3}%s" $byte $byte }}
+{{- $six := "([0-9a-fA-F]{0,4}:){2,7}[0-9a-fA-F]{0,4}" }}
+{{- $item := printf "^(%s(-%s|/(3[0-2]|[12]?[0-9]))?|%s(-%s|/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$" $four $four $six $six }}
+{{- range concat $all .Values.tunnelSources }}
+{{- if not (regexMatch $item .) }}
+{{- fail (printf "%q is not an address, a prefix such as 192.0.2.96/28, or a range such as 192.0.2.100-192.0.2.120" .) }}
+{{- end }}
+{{- if and (contains "-" .) (contains "." .) }}
+{{- $ends := list }}
+{{- range splitList "-" . }}
+{{- $number := 0 }}
+{{- range splitList "." . }}{{ $number = add (mul $number 256) (atoi .) }}{{ end }}
+{{- $ends = append $ends $number }}
+{{- end }}
+{{- if gt (first $ends) (last $ends) }}{{ fail (printf "the range %s ends before it begins" .) }}{{ end }}
+{{- end }}
+{{- end }}
+{{- join "," $all }}
+{{- end }}
+
+{{/* The controller's options, as a JSON list. */}}
+{{- define "holdfast.feedOptions" -}}
+{{- $options := list (print "--class=" .Values.loadBalancerClass) (print "--namespace=" .Release.Namespace) (print "--lease=" .Release.Name) }}
+{{- with .Values.addresses }}{{ $options = append $options (print "--addresses=" (join "," .)) }}{{ end }}
+{{- range $name, $pool := .Values.pools }}
+{{- $option := dig "autoAssign" true $pool | ternary "addresses" "reserved" }}
+{{- $options = append $options (printf "--%s=%s=%s" $option $name (join "," $pool.addresses)) }}
+{{- end }}
+{{- if .Values.withoutClass }}{{ $options = append $options "--without-class" }}{{ end }}
+{{- if .Values.allWorkers }}{{ $options = append $options "--all-workers" }}{{ end }}
+{{- with .Values.nodes.eachPool }}{{ $options = append $options (print "--each-pool=" (toJson .)) }}{{ end }}
+{{- toJson $options }}
+{{- end }}
+
+{{/* holdfast.yaml, as JSON. holdfast-pod adds what differs from worker to worker. */}}
+{{- define "holdfast.config" -}}
+{{- $seed := printf "%s-nodes.%s.svc.%s" .Release.Name .Release.Namespace .Values.clusterDomain }}
+{{- $config := dict
+    "cluster" (dict "key_file" "/etc/holdfast-key/cluster.key" "seeds" (list $seed))
+    "node" (dict "set_up" true)
+    "service_files" (list "/var/lib/holdfast/feed/kubernetes.services") }}
+{{- if .Values.bgp.peers }}
+{{- $_ := set $config "bgp" (dict "local_as" (int64 .Values.bgp.localAS)) }}
+{{- else }}
+{{- $_ := set $config "announce" (dict "arp" true) }}
+{{- end }}
+{{- mergeOverwrite $config .Values.nodes.config | toPrettyJson }}
+{{- end }}
+
+{{/* What both kinds of pod have. Takes a list: the root, and the values of that kind. */}}
+{{- define "holdfast.pod" -}}
+hostNetwork: true
+automountServiceAccountToken: false
+enableServiceLinks: false
+priorityClassName: {{ (first .).Values.priorityClassName | quote }}
+imagePullSecrets: {{ toJson (first .).Values.image.pullSecrets }}
+nodeSelector: {{ merge (dict "kubernetes.io/os" "linux") (last .).nodeSelector | toJson }}
+tolerations: {{ toJson (last .).tolerations }}
+{{- end }}
+
+{{- define "holdfast.image" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+{{- end }}
+
+{{- define "holdfast.environment" -}}
+- {name: HOST_IPS, valueFrom: {fieldRef: {fieldPath: status.hostIPs}}}
+- {name: INTERFACES, value: {{ join "," .Values.interfaces | quote }}}
+{{- if .Values.serviceMonitor.enabled }}
+- {name: METRICS_IP, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
+{{- end }}
+{{- end }}
+
+{{/* Takes the capabilities. The runtimes' own profiles forbid bpf(2), or writing to /sys/fs/bpf. */}}
+{{- define "holdfast.bpfSecurity" -}}
+capabilities: {drop: [ALL], add: [BPF, NET_ADMIN, PERFMON, {{ . }}]}
+readOnlyRootFilesystem: true
+seccompProfile: {type: Unconfined}
+appArmorProfile: {type: Unconfined}
+seLinuxOptions: {type: spc_t}
+{{- end }}
+
+{{- define "holdfast.sharedVolumes" -}}
+- {name: bpf, hostPath: {path: /sys/fs/bpf, type: Directory}}
+- {name: run, hostPath: {path: /run/holdfast, type: DirectoryOrCreate}}
+- {name: tmp, emptyDir: {}}
+{{- end }}
+
+{{- define "holdfast.sharedMounts" -}}
+- {name: bpf, mountPath: /sys/fs/bpf}
+- {name: run, mountPath: /run/holdfast}
+- {name: tmp, mountPath: /tmp}
+{{- end }}
+
+{{/* In place of a container's command and probes. Takes the program. */}}
+{{- define "holdfast.detach" -}}
+command: [holdfast-pod, detach, {{ . }}]
+readinessProbe: {exec: {command: [test, -e, /tmp/detached]}, periodSeconds: 2}
+{{- end }}

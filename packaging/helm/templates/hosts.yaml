@@ -1,0 +1,38 @@
+{{- if not (or .Values.nodes.enabled .Values.tunnelSources) }}
+{{- fail "workers must know the nodes outside; add for example --set 'tunnelSources={198.51.100.0/24}'" }}
+{{- end }}
+{{- $metrics := .Values.serviceMonitor.enabled | ternary "" "127.0.0.1" }}
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: {{ .Release.Name }}-host
+  labels: {{- include "holdfast.labels" (list . "host") | nindent 4 }}
+spec:
+  selector:
+    matchLabels: {{- include "holdfast.labels" (list . "host") | nindent 6 }}
+  updateStrategy: {rollingUpdate: {maxUnavailable: {{ .Values.detach | ternary "100%" "1" }}}}
+  template:
+    metadata:
+      labels: {{- include "holdfast.labels" (list . "host") | nindent 8 }}
+      annotations: {{ toJson .Values.podAnnotations }}
+    spec:
+      {{- include "holdfast.pod" (list . .Values.hosts) | nindent 6 }}
+      containers:
+        - name: lbhost
+          {{- include "holdfast.image" . | nindent 10 }}
+          {{- if .Values.detach }}
+          {{- include "holdfast.detach" "lbhost" | nindent 10 }}
+          {{- else }}
+          command: [holdfast-pod, host{{ with .Values.nodes.eachPool.gue_port }}, --gue-port={{ . }}{{ end }}]
+          readinessProbe: {httpGet: {host: "{{ $metrics }}", port: 9163, path: /metrics}, periodSeconds: 2, timeoutSeconds: 5}
+          livenessProbe: {httpGet: {host: "{{ $metrics }}", port: 9163, path: /metrics}, timeoutSeconds: 5, failureThreshold: 6}
+          {{- end }}
+          env:
+            {{- include "holdfast.environment" . | nindent 12 }}
+            - {name: ADDRESSES, value: {{ include "holdfast.addresses" . | quote }}}
+            - {name: TUNNEL_SOURCES, value: {{ join " " .Values.tunnelSources | quote }}}
+          resources: {{ toJson .Values.hosts.resources }}
+          # SYS_ADMIN: to reach sysctls and connection tracking. lbhost drops it when it has started.
+          securityContext: {{- include "holdfast.bpfSecurity" "SYS_ADMIN" | nindent 12 }}
+          volumeMounts: {{- include "holdfast.sharedMounts" . | nindent 12 }}
+      volumes: {{- include "holdfast.sharedVolumes" . | nindent 8 }}

@@ -1,0 +1,125 @@
+{{- if .Values.nodes.enabled }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}
+data:
+  holdfast.json: | {{- include "holdfast.config" . | nindent 4 }}
+---
+# Its name is the nodes' seed. A node becomes ready only after it has found the others.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-nodes
+  labels: {{- include "holdfast.labels" (list . "node") | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{- include "holdfast.labels" (list . "node") | nindent 4 }}
+  ports:
+    - {name: lbnode, port: 9160}
+    - {name: syncd, port: 9161}
+    {{- if .Values.bgp.peers }}
+    - {name: lbbgp, port: 9162}
+    {{- end }}
+    - {name: feed, port: 9164}
+---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- include "holdfast.labels" (list . "node") | nindent 4 }}
+spec:
+  selector:
+    matchLabels: {{- include "holdfast.labels" (list . "node") | nindent 6 }}
+  updateStrategy: {rollingUpdate: {maxUnavailable: {{ .Values.detach | ternary "100%" "1" }}}}
+  template:
+    metadata:
+      labels: {{- include "holdfast.labels" (list . "node") | nindent 8 }}
+      annotations: {{ merge (dict "holdfast/config" (include "holdfast.config" . | sha256sum)) .Values.podAnnotations | toJson }}
+    spec:
+      {{- include "holdfast.pod" (list . .Values.nodes) | nindent 6 }}
+      dnsPolicy: ClusterFirstWithHostNet
+      serviceAccountName: {{ .Release.Name }}
+      securityContext: {fsGroup: 60950} # holdfast-key in the image
+      initContainers:
+        - name: prepare
+          {{- include "holdfast.image" . | nindent 10 }}
+          command: [holdfast-pod, prepare]
+          securityContext:
+            capabilities: {drop: [ALL], add: [CHOWN]}
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            seLinuxOptions: {type: spc_t}
+          volumeMounts: [{name: state, mountPath: /var/lib/holdfast}]
+      containers:
+        - name: node
+          {{- include "holdfast.image" . | nindent 10 }}
+          {{- if .Values.detach }}
+          {{- include "holdfast.detach" "lbnode" | nindent 10 }}
+          {{- else }}
+          command: [holdfast-pod, node]
+          readinessProbe: {exec: {command: [holdfast-pod, ready]}, periodSeconds: 2, timeoutSeconds: 10, failureThreshold: 5}
+          livenessProbe: {exec: {command: [lbctl, counters, --here]}, periodSeconds: 20, timeoutSeconds: 10, initialDelaySeconds: 60}
+          {{- end }}
+          env:
+            {{- include "holdfast.environment" . | nindent 12 }}
+            - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+            - {name: BGP_PEERS, value: "{{ range $i, $peer := .Values.bgp.peers }}peer{{ add1 $i }}={{ .address }}@{{ int64 .as }} {{ end }}"}
+            - {name: BGP_BFD, value: {{ .Values.bgp.bfd | ternary "on" "off" | quote }}}
+          resources: {{ toJson .Values.nodes.resources }}
+          # Most are needed to start each program as a user of its own.
+          {{- $more := "CHOWN, DAC_OVERRIDE, FOWNER, KILL, NET_RAW, SETGID, SETPCAP, SETUID" }}
+          {{- if .Values.bgp.peers }}{{ $more = print $more ", NET_BIND_SERVICE, NET_BROADCAST" }}{{ end }}
+          securityContext: {{- include "holdfast.bpfSecurity" $more | nindent 12 }}
+            allowPrivilegeEscalation: false
+          volumeMounts:
+            {{- include "holdfast.sharedMounts" . | nindent 12 }}
+            - {name: state, mountPath: /var/lib/holdfast}
+            - {name: chart, mountPath: /etc/holdfast-chart}
+            - {name: key, mountPath: /etc/holdfast-key}
+            - {name: config, mountPath: /etc/holdfast}
+            - {name: defaults, mountPath: /etc/default}
+            {{- if .Values.bgp.peers }}
+            - {name: bird, mountPath: /run/bird}
+            - {name: tun, mountPath: /dev/net/tun}
+            {{- end }}
+        - name: feed
+          {{- include "holdfast.image" . | nindent 10 }}
+          command:
+            - holdfast-feed
+            - --file=/var/lib/holdfast/feed/kubernetes.services
+            - --metrics={{ .Values.serviceMonitor.enabled | ternary "0.0.0.0" "127.0.0.1" }}:9164
+          args: {{ include "holdfast.feedOptions" . }}
+          livenessProbe: {httpGet: {host: 127.0.0.1, port: 9164, path: /metrics}, timeoutSeconds: 5, failureThreshold: 6}
+          resources: {requests: {cpu: 10m, memory: 32Mi}}
+          securityContext:
+            runAsUser: 60904 # holdfast-feed
+            runAsGroup: 60904
+            capabilities: {drop: [ALL]}
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            seccompProfile: {type: RuntimeDefault}
+            seLinuxOptions: {type: spc_t}
+          volumeMounts:
+            - {name: state, mountPath: /var/lib/holdfast/feed, subPath: feed}
+            - {name: account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
+      volumes:
+        {{- include "holdfast.sharedVolumes" . | nindent 8 }}
+        # On the worker, so that a new pod serves even while the API server is away.
+        - {name: state, hostPath: {path: /var/lib/holdfast, type: DirectoryOrCreate}}
+        - {name: chart, configMap: {name: {{ .Release.Name }}}}
+        - {name: key, secret: {secretName: {{ .Values.nodes.keySecret | default (print .Release.Name "-key") }}, defaultMode: 0440}}
+        - {name: config, emptyDir: {}}
+        - {name: defaults, emptyDir: {}}
+        {{- if .Values.bgp.peers }}
+        - {name: bird, emptyDir: {}}
+        - {name: tun, hostPath: {path: /dev/net/tun, type: CharDevice}}
+        {{- end }}
+        # Only the feed gets the token.
+        - name: account
+          projected:
+            sources:
+              - serviceAccountToken: {path: token}
+              - configMap: {name: kube-root-ca.crt}
+{{- end }}
