@@ -30,8 +30,7 @@ add_library(lbnode_probes STATIC
     health/probe.c
     health/probe_command.c
     health/probe_http.c
-    health/probe_tcp.c
-    health/probe_udp.c
+    health/probe_socket.c
     health/prober_main.c
     health/prober_process.c)
 target_link_libraries(lbnode_probes PUBLIC lbnode_health holdfast_curl holdfast_daemon resolv)
@@ -172,6 +171,7 @@ add_library(lbnode_agent STATIC
     agent/rollout.c
     agent/settling.c
     agent/steadying.c
+    agent/direct.c
     agent/syncd_news.c
     agent/upkeep.c
     agent/vip_probes.c)
@@ -192,6 +192,7 @@ add_library(lbnode_control STATIC
     control/past.c
     control/probing.c
     control/reload_answers.c
+    control/scratch.c
     control/staging.c
     control/test_run.c
     control/tracing.c)

@@ -9,16 +9,19 @@
 #ifndef HF_FEED_CORE_SOURCE_H
 #define HF_FEED_CORE_SOURCE_H
 
+#include <jansson.h>
+
 #include "feed/core/members_file.h"
 #include "lib/time.h"
 
 #define HF_FEED_PARAMETERS_MAX 6
 #define HF_FEED_TOO_MANY       "it reports more than 65535 members; split the service"
 
-/* A request by GET. Its texts are not URL-encoded. They belong to the source, and are valid until
+/* A request. Its texts are not URL-encoded. They belong to the source, and are valid until
  * the next call. */
 struct hf_feed_question {
-	const char *path;
+	const char *path;	   /* NULL: there is nothing to ask for as long as `patience` */
+	const char *method, *body; /* POST or PATCH, with JSON; NULL: GET */
 	struct {
 		const char *name, *value;
 	} parameter[HF_FEED_PARAMETERS_MAX];
@@ -58,6 +61,8 @@ struct hf_feed_source {
 	char trouble[200];	   /* why there is no good report now; "": there is */
 	char why[150];		   /* the rest of this answer is not needed; "": it is */
 	uint32_t failures;	   /* since the last success, for the back-off */
+	bool is_urgent;		   /* the back-off ends at 2 s */
+	bool is_void;		   /* the request in progress is to be cancelled, without end() */
 	char *body;		   /* what was received, but not parsed yet */
 	size_t length, room;
 };
@@ -67,6 +72,13 @@ void hf_feed_parameter(struct hf_feed_question *question, const char *name, cons
 
 /* Appends bytes to the body. Returns false if there are too many, or there is no memory. */
 bool hf_feed_keep(struct hf_feed_source *source, const char *bytes, size_t length);
+
+/* Parses JSON. Returns NULL if it is invalid. */
+json_t *hf_feed_parse(const char *bytes, size_t length);
+
+/* Notes why the rest of this answer is not needed. */
+__attribute__((format(printf, 2, 3))) void hf_feed_drop(struct hf_feed_source *source,
+							const char *format, ...);
 
 /* Takes a report, and tidies the list. If it is empty, or has more members than a configuration can
  * have backends, that is reported as trouble, and the last good report stays. */

@@ -89,8 +89,6 @@ static void write_services(const struct hf_virtual_server *server, FILE *out)
 	for (uint32_t i = 0; i < server->address_count; i++) {
 		const struct hf_virtual_address *a = &server->addresses[i];
 
-		if (a->is_left_out)
-			continue;
 		fprintf(out, "    - {address: \"%s\", ", hf_vips_format(&a->vips, vips));
 		if (server->protocol != HF_VIRTUAL_SCTP)
 			fprintf(out, "port: %s, ", hf_import_format_port(a->port, ports));
@@ -139,7 +137,7 @@ static void write_check(const struct hf_checker *c, FILE *out)
 	}
 }
 
-static void write_backend(const struct hf_real_server *real, FILE *out)
+static void write_backend(const struct hf_real_server *real, enum hf_forwarding pool, FILE *out)
 {
 	char text[HF_ADDRESS_TEXT], name[HF_ADDRESS_TEXT];
 
@@ -152,31 +150,32 @@ static void write_backend(const struct hf_real_server *real, FILE *out)
 		fprintf(out, ", port: %u", real->port);
 	if (real->weight != HF_CONFIG_WEIGHT_DEFAULT && !real->is_drained)
 		fprintf(out, ", weight: %u", real->weight);
+	if (real->method.kind == HF_FORWARD_DIRECT && pool != HF_FORWARD_DIRECT)
+		fprintf(out, ", encapsulation: none");
 	if (real->is_sorry)
 		fprintf(out, ", backup: true, check: false");
 	fprintf(out, "}%s\n", real->is_drained ? " # it had weight 0" : "");
 }
 
-static void write_affinity(const struct hf_virtual_server *server, FILE *out)
-{
-	fprintf(out, "      affinity: client\n");
-	if (server->client_ipv4_bits < 32)
-		fprintf(out, "      affinity_ipv4: %u\n", server->client_ipv4_bits);
-	if (server->client_ipv6_bits < 128)
-		fprintf(out, "      affinity_ipv6: %u\n", server->client_ipv6_bits);
-}
-
 static void write_pool(const struct hf_virtual_server *server, FILE *out)
 {
 	fprintf(out, "    - name: \"%s\"\n", server->name);
+	/* Only lbhost understands last chances. */
 	if (server->method.kind == HF_FORWARD_GUE)
-		fprintf(out, "      encapsulation: gue\n      gue_port: %u\n", server->method.port);
+		fprintf(out,
+			"      encapsulation: gue\n      gue_port: %u\n      last_chance: false\n",
+			server->method.port);
 	else
-		fprintf(out, "      encapsulation: ipip\n");
+		fprintf(out, "      encapsulation: %s\n",
+			server->method.kind == HF_FORWARD_DIRECT ? "none" : "ipip");
 	if (server->min_backends)
 		fprintf(out, "      min_backends: %u\n", server->min_backends);
 	if (server->has_affinity)
-		write_affinity(server, out);
+		fprintf(out, "      affinity: client\n");
+	if (server->has_affinity && server->client_ipv4_bits < 32)
+		fprintf(out, "      affinity_ipv4: %u\n", server->client_ipv4_bits);
+	if (server->has_affinity && server->client_ipv6_bits < 128)
+		fprintf(out, "      affinity_ipv6: %u\n", server->client_ipv6_bits);
 	if (server->resets)
 		fprintf(out, "      on_down: reset\n");
 	if (server->check) {
@@ -185,7 +184,7 @@ static void write_pool(const struct hf_virtual_server *server, FILE *out)
 	}
 	fprintf(out, "      backends:\n");
 	for (uint32_t i = 0; i < server->real_count; i++)
-		write_backend(&server->reals[i], out);
+		write_backend(&server->reals[i], server->method.kind, out);
 }
 
 static void write_timeouts(const struct hf_lvs_timeouts *t, FILE *out)
