@@ -41,9 +41,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.send_header("Sec-WebSocket-Protocol", "v5.channel.k8s.io")
         self.end_headers()
         result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True)
+        cause = {"reason": "ExitCode", "message": str(result.returncode)}
         status = {"status": "Failure" if result.returncode else "Success",
-                  "reason": "NonZeroExitCode",
-                  "details": {"causes": [{"reason": "ExitCode", "message": f"{result.returncode}"}]}}
+                  "reason": "NonZeroExitCode", "details": {"causes": [cause]}}
         for message in (STDOUT + result.stdout, STDERR + result.stderr,
                         STATUS + json.dumps(status).encode()):
             self.wfile.write(struct.pack("!BBQ", 0x82, 127, len(message)) + message)
