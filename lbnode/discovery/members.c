@@ -34,7 +34,8 @@ static struct hf_pool_member *add_member(struct hf_pool_members *pool, const cha
 	m->address = *address;
 	m->weight = weight;
 	m->encapsulation = kind;
-	m->identity = hf_identity(address, kind, pool->config->gue_port);
+	/* By the pool's encapsulation, so that a backend keeps its health if its own changes. */
+	m->identity = hf_identity(address, pool->config->encapsulation, pool->config->gue_port);
 	return m;
 }
 

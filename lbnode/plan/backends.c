@@ -108,16 +108,17 @@ static uint16_t next_free(struct hf_backends *b)
 	return HF_NO_BACKEND;
 }
 
-/* A backend that takes up or gives up GUE gets another identity. If it has no tunnel before or
- * after, it keeps its id, and so its pins. Returns that id, or HF_NO_BACKEND. */
+/* If a pool takes up or gives up GUE, its backends get other identities. One keeps its id, and so
+ * its pins, unless it changes from one tunnel to the other. Returns that id, or HF_NO_BACKEND. */
 static uint16_t rename_backend(struct hf_backends *b, const struct hf_config_pool *pool,
 			       const struct hf_pool_member *m)
 {
-	const uint16_t id = hf_backends_at(b, &m->address, m->encapsulation, pool->gue_port);
+	const uint16_t id = hf_backends_at(b, &m->address, pool->encapsulation, pool->gue_port);
 	struct hf_backend_record *record = &b->record[id];
 
 	if (record->state != HF_BACKEND_DRAINING ||
-	    (record->encapsulation != HF_CONFIG_DIRECT && m->encapsulation != HF_CONFIG_DIRECT))
+	    (record->encapsulation != m->encapsulation &&
+	     record->encapsulation != HF_CONFIG_DIRECT && m->encapsulation != HF_CONFIG_DIRECT))
 		return HF_NO_BACKEND;
 	record->identity = m->identity;
 	record->gue_port = pool->gue_port;
