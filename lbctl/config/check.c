@@ -11,7 +11,7 @@
 #include "lbctl/asking/gather.h"
 #include "lbctl/asking/light_backends.h"
 #include "lbctl/message.h"
-#include "lbctl/problems/problems.h"
+#include "lbctl/problems/find.h"
 #include "lbctl/views/view.h"
 #include "lib/config/show.h"
 #include "lib/keys.h"
@@ -157,6 +157,14 @@ static void warn_of_light_backends(const struct hf_config_pool *pool)
 	free(is_light);
 }
 
+static void warn_of_far_backends(const struct hf_config_pool *pool)
+{
+	for (uint32_t i = 0; i < pool->backend_count; i++)
+		if (hf_is_off_link(pool, &pool->backends[i]))
+			hf_warning("pool %s: %s " HF_OFF_LINK ". " HF_OFF_LINK_REMEDY, pool->name,
+				   pool->backends[i].name);
+}
+
 int hf_command_check(const struct hf_context *context)
 {
 	struct hf_config_error error = { 0 };
@@ -181,8 +189,11 @@ int hf_command_check(const struct hf_context *context)
 	}
 	if (!context->offline)
 		warn_of_lacks(config);
-	for (uint32_t i = 0; i < config->pool_count; i++)
+	for (uint32_t i = 0; i < config->pool_count; i++) {
 		warn_of_light_backends(&config->pools[i]);
+		if (!context->offline)
+			warn_of_far_backends(&config->pools[i]);
+	}
 	hf_config_free(config);
 	return code;
 }

@@ -243,7 +243,7 @@ static void diff_backend(struct hf_changes *changes, const struct hf_cluster *c,
 			 const struct hf_config_pool *pool, const struct hf_config_backend *next,
 			 const Holdfast__BackendState *now)
 {
-	const char *tunnel = hf_config_encapsulation_name(pool->encapsulation);
+	const char *tunnel = hf_config_encapsulation_name(hf_config_kind(pool, next));
 	char address[HF_ADDRESS_TEXT];
 
 	hf_address_format(&next->address, address);
@@ -254,6 +254,9 @@ static void diff_backend(struct hf_changes *changes, const struct hf_cluster *c,
 		hf_change_add(changes, "backend", count_flows(c, pool->name, next->name),
 			      "~ %s/%s at %s instead of %s, whose flows drain", pool->name,
 			      next->name, address, now->address);
+	else if ((strcmp(now->encapsulation, "none") == 0) != (strcmp(tunnel, "none") == 0))
+		hf_change_add(changes, "backend", 0, "~ %s/%s encapsulation %s instead of %s",
+			      pool->name, next->name, tunnel, now->encapsulation);
 	else if (strcmp(now->encapsulation, tunnel) != 0)
 		hf_change_add(changes, "backend", count_flows(c, pool->name, next->name),
 			      "~ %s/%s by %s instead of %s: the flows of the former tunnel drain",

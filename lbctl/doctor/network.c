@@ -48,7 +48,7 @@ static void look_at_path(struct hf_findings *findings, const struct hf_config_po
 		hf_finding_add(findings, HF_HEALTH_BAD, about,
 			       HF_FORMAT("ip route get %s", HF_ADDRESS(&backend->address)),
 			       "there is no route to it");
-	else if (is_direct && (hop.gateway.family || hop.is_local))
+	else if (hf_is_off_link(pool, backend))
 		hf_finding_add(findings, HF_HEALTH_BAD, about, HF_OFF_LINK_REMEDY,
 			       "it " HF_OFF_LINK);
 	else if (is_direct)

@@ -184,7 +184,7 @@ static void structure(void **state)
 			   "web}\n" POOL,
 		      6, "protocol", "use tcp, udp");
 	config_refuse(HEAD SERVICES "pools:\n  - {name: web, encapsulation: vxlan, backends: []}\n",
-		      8, "encapsulation", "use ipip or gue");
+		      8, "encapsulation", "use ipip, gue or none");
 	config_refuse(HEAD "services: &x\n  - {address: *x}\n" POOL, 6, "", "an alias");
 	config_refuse(HEAD SERVICES POOL "---\n" SERVICES, 9, "", "second document");
 	config_refuse("a: [[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]\n", 1, "", "too deep");
