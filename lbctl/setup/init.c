@@ -97,7 +97,7 @@ static bool write_from_file(FILE *out, const char *path)
 	hf_host_write_head(out, &c->cluster);
 	if (!(hf_sections_write(out, c->text, c->text_length, HF_SECTIONS_NODE) & HF_SECTIONS_NODE))
 		fputs(HF_NODE_SECTION, out);
-	if (!c->announces && !c->bgp.local_as)
+	if (!c->has_announce && !c->bgp.local_as)
 		fputs(ANNOUNCE, out);
 	hf_sections_write(out, c->text, c->text_length, HF_SECTIONS_HOST | HF_SECTIONS_SHARED);
 	hf_config_free(c);

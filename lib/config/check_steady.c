@@ -99,6 +99,7 @@ int hf_config_check_steady(const struct hf_written *root, struct hf_config *conf
 	const struct hf_written *own = hf_written_get(root, "announce.steady");
 	const struct hf_written *of_bgp = hf_written_get(root, "bgp.steady");
 
+	config->has_announce = hf_written_get(root, "announce");
 	config->announces = config->by_arp || own;
 	config->bgp.steady.key = own ? "announce.steady" : "bgp.steady";
 	if (config->by_arp && check_arp(root, config) < 0)

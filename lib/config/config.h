@@ -261,8 +261,9 @@ struct hf_config {
 	uint32_t flows;
 	struct hf_config_timeouts timeouts;
 	struct hf_config_bgp bgp;
-	bool announces; /* the section `announce` asks for something: */
-	bool by_arp;	/* nodes hold the VIPs that are on their subnets */
+	bool has_announce; /* even if it asks for nothing */
+	bool announces;	   /* the section `announce` asks for something: */
+	bool by_arp;	   /* nodes hold the VIPs that are on their subnets */
 	struct hf_config_metrics metrics;
 	struct hf_config_service *services;
 	uint32_t service_count;
