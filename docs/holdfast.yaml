@@ -128,6 +128,9 @@ metrics:
     address: 127.0.0.1
     port: 9160
 
+# Files with more services and pools, which nodes follow without a reload (health.md).
+# service_files: [/var/lib/holdfast/feed/kubernetes.services]
+
 # What clients connect to. Packets for other addresses, ports and protocols are left to the kernel.
 services:
     - {address: 203.0.113.10, port: 80, protocol: tcp, pool: web}
@@ -157,6 +160,7 @@ services:
 pools:
     - name: web
       # ipip or gue. Either carries IPv4 and IPv6, over the family of the backend's address.
+      # none: direct routing, to backends on the node's link that need no lbhost (direct.md).
       encapsulation: ipip
       # Number of slots in the Maglev table, a prime. About a hundred for each backend spread the
       # flows evenly. Default: 65,537.
@@ -245,6 +249,9 @@ pools:
           # backup: serves only while fewer than min_backends others do. check: false exempts a
           # backend from the pool's check, so that it always counts as up.
           - {name: sorry, address: 192.0.2.109, backup: true, check: false}
+          # encapsulation: in place of the pool's. drained: it keeps its flows, whatever its check
+          # says, and gets no new ones.
+          - {name: old, address: 192.0.2.108, encapsulation: ipip, drained: true}
 
     - name: games
       encapsulation: gue
