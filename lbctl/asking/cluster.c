@@ -51,17 +51,17 @@ bool hf_node_is_meant(const struct hf_node *n, const char *name)
 
 const struct hf_node *hf_cluster_node(const struct hf_cluster *c, const char *name)
 {
-	for (uint32_t i = 0; i < c->count; i++)
-		if (strcmp(c->nodes[i].name, name) == 0)
-			return &c->nodes[i];
+	HF_EACH_NODE (n, c)
+		if (strcmp(n->name, name) == 0)
+			return n;
 	return NULL;
 }
 
 const struct hf_node *hf_cluster_local(const struct hf_cluster *c)
 {
-	for (uint32_t i = 0; i < c->count; i++)
-		if (c->nodes[i].local)
-			return &c->nodes[i];
+	HF_EACH_NODE (n, c)
+		if (n->local)
+			return n;
 	return NULL;
 }
 
@@ -90,28 +90,25 @@ bool hf_cluster_is_told(const struct hf_cluster *c, enum hf_part part)
 {
 	if (c->blind[0] && !c->only[0])
 		return false;
-	for (uint32_t i = 0; i < c->count; i++)
-		if (hf_node_can_ask(&c->nodes[i]) && !hf_node_has(&c->nodes[i], part))
+	HF_EACH_NODE (n, c)
+		if (hf_node_can_ask(n) && !hf_node_has(n, part))
 			return false;
 	return true;
 }
 
 bool hf_cluster_is_whole(const struct hf_cluster *c, enum hf_part part)
 {
-	for (uint32_t i = 0; i < c->count; i++) {
-		const struct hf_node *n = &c->nodes[i];
-
+	HF_EACH_NODE (n, c)
 		if (hf_node_can_ask(n) && n->later && !hf_node_has(n->later, part))
 			return false;
-	}
 	return hf_cluster_is_told(c, part);
 }
 
 const struct hf_node *hf_cluster_first(const struct hf_cluster *c, enum hf_part part)
 {
-	for (uint32_t i = 0; i < c->count; i++)
-		if (hf_node_has(&c->nodes[i], part))
-			return &c->nodes[i];
+	HF_EACH_NODE (n, c)
+		if (hf_node_has(n, part))
+			return n;
 	return NULL;
 }
 
@@ -136,28 +133,25 @@ bool hf_member_is_heard(const Holdfast__Status *syncd, const Holdfast__NodeMembe
 const Holdfast__BackendState *hf_backend_at(const struct hf_node *n,
 					    const Holdfast__BackendState *b)
 {
-	for (size_t i = 0; n->backends && i < n->backends->n_backends; i++) {
-		const Holdfast__BackendState *own = n->backends->backends[i];
-
+	HF_EACH (own, n->backends, backends)
 		if (strcmp(own->name, b->name) == 0 && strcmp(own->pool, b->pool) == 0)
 			return own;
-	}
 	return NULL;
 }
 
 const Holdfast__VipState *hf_vip_at(const struct hf_node *n, const Holdfast__ServiceState *s)
 {
-	for (size_t i = 0; n->lbbgp && i < n->lbbgp->n_vips; i++)
-		if (strcmp(n->lbbgp->vips[i]->address, s->address) == 0)
-			return n->lbbgp->vips[i];
+	HF_EACH (v, n->lbbgp, vips)
+		if (strcmp(v->address, s->address) == 0)
+			return v;
 	return NULL;
 }
 
 const Holdfast__NodeMember *hf_member_at(const struct hf_node *n, uint64_t id)
 {
-	for (size_t i = 0; n->syncd && i < n->syncd->n_members; i++)
-		if (n->syncd->members[i]->id == id)
-			return n->syncd->members[i];
+	HF_EACH (m, n->syncd, members)
+		if (m->id == id)
+			return m;
 	return NULL;
 }
 
@@ -196,8 +190,8 @@ uint64_t hf_records_waiting(const Holdfast__Status *syncd)
 {
 	uint64_t sum = 0;
 
-	for (size_t i = 0; i < syncd->n_members; i++)
-		sum += syncd->members[i]->queue;
+	HF_EACH (m, syncd, members)
+		sum += m->queue;
 	return sum;
 }
 
@@ -269,8 +263,8 @@ uint32_t hf_bgp_established(const Holdfast__BgpState *b)
 {
 	uint32_t count = 0;
 
-	for (size_t i = 0; i < b->n_sessions; i++)
-		count += hf_session_is_established(b->sessions[i]);
+	HF_EACH (s, b, sessions)
+		count += hf_session_is_established(s);
 	return count;
 }
 

@@ -9,6 +9,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lbctl/each.h"
 #include "lib/address.h"
 #include "proto/bgp.pb-c.h"
 #include "proto/control.pb-c.h"

@@ -42,7 +42,7 @@ json_t *hf_json_of_versions(const struct hf_cluster *c)
 {
 	json_t *versions = json_array();
 
-	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++)
+	HF_EACH_NODE (n, c)
 		if (n->lbnode)
 			json_array_append_new(find_version(versions, hf_node_version(n)),
 					      json_string(n->name));
@@ -93,8 +93,8 @@ json_t *hf_json_of_cluster(const struct hf_cluster *c)
 {
 	json_t *nodes = json_array();
 
-	for (uint32_t i = 0; i < c->count; i++)
-		json_array_append_new(nodes, json_of_node(&c->nodes[i]));
+	HF_EACH_NODE (n, c)
+		json_array_append_new(nodes, json_of_node(n));
 	return json_pack("{s:s, s:s, s:o, s:o, s:s*}", "cluster", c->name, "asked", c->asked,
 			 "blind", hf_json_or_null(c->blind), "nodes", nodes, "only",
 			 c->only[0] ? c->only : NULL);

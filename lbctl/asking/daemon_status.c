@@ -55,11 +55,11 @@ static json_t *of_syncd(const Holdfast__Status *s)
 				       "settled records lbnode keys=key_ids problems");
 	json_t *members = json_array(), *counters = json_object();
 
-	for (size_t i = 0; i < s->n_members; i++)
-		json_array_append_new(members, of_member(s->members[i]));
-	for (size_t i = 0; i < s->n_counters; i++)
-		json_object_set_new(counters, s->counters[i]->name,
-				    json_integer((json_int_t)s->counters[i]->count));
+	HF_EACH (m, s, members)
+		json_array_append_new(members, of_member(m));
+	HF_EACH (counter, s, counters)
+		json_object_set_new(counters, counter->name,
+				    json_integer((json_int_t)counter->count));
 	put_digest(status, "view", s->view);
 	json_object_update_new(status,
 			       json_pack("{s:o, s:o, s:o, s:o}", "keys", of_keys(&s->key_ids),
@@ -94,16 +94,16 @@ static json_t *of_lbbgp(const Holdfast__BgpState *b)
 		"lease=ready drained bird settled include device problems");
 	json_t *sessions = json_array(), *vips = json_array(), *counters = json_object();
 
-	for (size_t i = 0; i < b->n_sessions; i++)
-		json_array_append_new(sessions, of_session(b->sessions[i]));
+	HF_EACH (s, b, sessions)
+		json_array_append_new(sessions, of_session(s));
 	for (size_t i = 0; i < b->n_vips; i++)
 		json_array_append_new(vips,
 				      hf_json_pick(&b->vips[i]->base,
 						   "address state why since_ms ms_left=left_ms "
 						   "usable reachable needed drained service"));
-	for (size_t i = 0; i < b->n_counters; i++)
-		json_object_set_new(counters, b->counters[i]->name,
-				    json_integer((json_int_t)b->counters[i]->count));
+	HF_EACH (counter, b, counters)
+		json_object_set_new(counters, counter->name,
+				    json_integer((json_int_t)counter->count));
 	if (!hf_bgp_is_known(b))
 		json_object_set_new(status, "announced", json_null());
 	json_object_set_new(

@@ -135,10 +135,10 @@ static void fetch_parts(const char *instance, struct hf_cluster *c, unsigned int
 	struct job *jobs = hf_allocate((size_t)c->count * HF_PARTS, sizeof(*jobs));
 	uint32_t count = 0;
 
-	for (struct hf_node *n = c->nodes; n < c->nodes + c->count; n++) {
+	HF_EACH_NODE (n, c) {
 		struct hf_node *to = n->later ? n->later : n;
 
-		for (const struct part *p = part_table; p < part_table + HF_PARTS; p++)
+		HF_EACH_IN (p, part_table, HF_PARTS)
 			if (parts & p->part && hf_node_can_ask(n) && !hf_node_has(to, p->part) &&
 			    !n->why[hf_part_program(p->part)][0])
 				jobs[count++] = (struct job){ .node = to, .part = p };
@@ -164,8 +164,7 @@ static int by_name(const void *a, const void *b)
 static void add_members(struct hf_cluster *c, Holdfast__Status *status)
 {
 	c->nodes = hf_allocate(status->n_members, sizeof(*c->nodes));
-	for (size_t i = 0; i < status->n_members; i++) {
-		const Holdfast__NodeMember *m = status->members[i];
+	HF_EACH (m, status, members) {
 		struct hf_node *n = &c->nodes[c->count++];
 
 		snprintf(n->name, sizeof(n->name), "%s", m->name);
@@ -210,10 +209,10 @@ static struct hf_cluster *find_nodes(const char *instance)
 	snprintf(c->name, sizeof(c->name), "%s", self.syncd->cluster);
 	snprintf(c->asked, sizeof(c->asked), "%s", self.syncd->name);
 	add_members(c, self.syncd);
-	for (uint32_t i = 0; i < c->count; i++) {
-		if (!c->nodes[i].local)
+	HF_EACH_NODE (n, c) {
+		if (!n->local)
 			continue;
-		c->nodes[i].syncd = self.syncd;
+		n->syncd = self.syncd;
 		return c;
 	}
 	hf_node_drop(&self, HF_PART_SYNCD);
@@ -263,7 +262,7 @@ struct hf_cluster *hf_gather(const char *instance, unsigned int parts, const cha
 void hf_gather_later(const char *instance, struct hf_cluster *c, unsigned int parts)
 {
 	usleep(SAMPLE_MS * 1000);
-	for (struct hf_node *n = c->nodes; n < c->nodes + c->count; n++) {
+	HF_EACH_NODE (n, c) {
 		n->later = hf_allocate(1, sizeof(*n->later));
 		*n->later = (struct hf_node){ .local = n->local, .id = n->id, .life = n->life };
 	}

@@ -124,10 +124,10 @@ struct hf_events hf_logs_of_cluster(const char *instance, const struct hf_cluste
 	struct hf_log_sources sources = { .count = 0 };
 	struct hf_events lines;
 
-	for (uint32_t i = 0; i < c->count; i++)
+	HF_EACH_NODE (n, c)
 		for (int p = HOLDFAST__PROGRAM__PROGRAM_SYNCD; p < HF_PROGRAMS; p++)
-			if (hf_node_can_ask(&c->nodes[i]) && !c->nodes[i].why[p][0])
-				add_source(&sources, &c->nodes[i], p, true);
+			if (hf_node_can_ask(n) && !n->why[p][0])
+				add_source(&sources, n, p, true);
 	lines = hf_logs_read(instance, &sources);
 	free(sources.list);
 	return lines;

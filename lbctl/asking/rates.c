@@ -8,9 +8,9 @@
 
 const Holdfast__Counter *hf_counter_find(const Holdfast__NodeFacts *lbnode, const char *name)
 {
-	for (size_t i = 0; i < lbnode->n_counters; i++)
-		if (strcmp(lbnode->counters[i]->name, name) == 0)
-			return lbnode->counters[i];
+	HF_EACH (counter, lbnode, counters)
+		if (strcmp(counter->name, name) == 0)
+			return counter;
 	return NULL;
 }
 
@@ -53,8 +53,7 @@ bool hf_node_rates(const struct hf_node *n, struct hf_node_rates *rates)
 	*rates = (struct hf_node_rates){ .forwarded = 0 };
 	if (!hf_node_seconds(n))
 		return false;
-	for (size_t i = 0; i < n->later->lbnode->n_counters; i++) {
-		const Holdfast__Counter *c = n->later->lbnode->counters[i];
+	HF_EACH (c, n->later->lbnode, counters) {
 		double rate = grow_rate(n, c);
 
 		if (strcmp(c->name, "forwarded") == 0)

@@ -38,8 +38,7 @@ const char *hf_service_ports(const Holdfast__ServiceState *s, char *text)
 
 static void add_traffic(void **tree, const Holdfast__Services *list, bool later)
 {
-	for (size_t i = 0; list && i < list->n_services; i++) {
-		const Holdfast__ServiceState *s = list->services[i];
+	HF_EACH (s, list, services) {
 		struct hf_service_sum like = { .first = s },
 				      *sum = find_sum(&like, tree, by_service);
 		struct hf_traffic_sum *to;
@@ -69,10 +68,10 @@ struct hf_service_sum *hf_sum_services(const struct hf_cluster *c, uint32_t *cou
 		sums[i].first = first->services->services[i];
 		tsearch(&sums[i], &tree, by_service);
 	}
-	for (uint32_t i = 0; i < c->count; i++) {
-		add_traffic(&tree, c->nodes[i].services, false);
-		if (c->nodes[i].later)
-			add_traffic(&tree, c->nodes[i].later->services, true);
+	HF_EACH_NODE (n, c) {
+		add_traffic(&tree, n->services, false);
+		if (n->later)
+			add_traffic(&tree, n->later->services, true);
 	}
 	tdestroy(tree, hf_keep_entry);
 	return sums;
@@ -134,15 +133,15 @@ struct hf_backend_sum *hf_sum_backends(const struct hf_cluster *c, uint32_t *cou
 		sums[i].first = sums[i].explained = first->backends->backends[i];
 		tsearch(&sums[i], &tree, by_backend);
 	}
-	for (uint32_t i = 0; i < c->count; i++) {
-		const Holdfast__Backends *list = c->nodes[i].backends;
+	HF_EACH_NODE (n, c) {
+		const Holdfast__Backends *list = n->backends;
 
-		for (size_t k = 0; list && k < list->n_backends; k++) {
-			struct hf_backend_sum like = { .first = list->backends[k] };
+		HF_EACH (b, list, backends) {
+			struct hf_backend_sum like = { .first = b };
 
 			sum = find_sum(&like, &tree, by_backend);
 			if (sum)
-				add_backend(sum, &c->nodes[i], list->backends[k]);
+				add_backend(sum, n, b);
 		}
 	}
 	tdestroy(tree, hf_keep_entry);
@@ -186,11 +185,11 @@ static uint32_t find_pool(struct pool_sums *p, const char *name)
 
 static void add_packets(struct pool_sums *p, const Holdfast__Backends *list, int sign)
 {
-	for (size_t i = 0; i < list->n_backends; i++) {
-		uint32_t pool = find_pool(p, list->backends[i]->pool);
+	HF_EACH (b, list, backends) {
+		uint32_t pool = find_pool(p, b->pool);
 
 		if (pool < p->count)
-			p->packets[pool] += sign * (int64_t)list->backends[i]->packets;
+			p->packets[pool] += sign * (int64_t)b->packets;
 	}
 }
 
@@ -211,8 +210,7 @@ static void add_rates(struct pool_sums *p, const struct hf_node *n)
 
 static void add_backends(struct pool_sums *p, const Holdfast__Backends *list, bool first)
 {
-	for (size_t i = 0; i < list->n_backends; i++) {
-		const Holdfast__BackendState *b = list->backends[i];
+	HF_EACH (b, list, backends) {
 		struct hf_pool_sum *pool;
 
 		if (find_pool(p, b->pool) == p->count) {
@@ -240,12 +238,12 @@ struct hf_pool_sum *hf_sum_pools(const struct hf_cluster *c, uint32_t *count)
 	const struct hf_node *first = hf_cluster_first(c, HF_PART_BACKENDS);
 	struct pool_sums p = { .count = 0 };
 
-	for (uint32_t i = 0; i < c->count; i++)
-		if (c->nodes[i].backends)
-			add_backends(&p, c->nodes[i].backends, &c->nodes[i] == first);
+	HF_EACH_NODE (n, c)
+		if (n->backends)
+			add_backends(&p, n->backends, n == first);
 	p.packets = hf_allocate(p.count, sizeof(*p.packets));
-	for (uint32_t i = 0; i < c->count; i++)
-		add_rates(&p, &c->nodes[i]);
+	HF_EACH_NODE (n, c)
+		add_rates(&p, n);
 	/* Negative: lbnode was restarted on a node, and its counters began at 0 again. */
 	for (uint32_t i = 0; i < p.count; i++)
 		if (!p.rates || p.list[i].packets_per_second < 0)

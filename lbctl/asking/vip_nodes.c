@@ -12,9 +12,9 @@ static bool announces(const Holdfast__BgpState *b)
 {
 	bool exports = false;
 
-	for (size_t i = 0; i < b->n_sessions; i++)
-		for (size_t k = 0; k < b->sessions[i]->n_exported; k++)
-			exports |= b->sessions[i]->exported[k] > 0;
+	HF_EACH (s, b, sessions)
+		for (size_t k = 0; k < s->n_exported; k++)
+			exports |= s->exported[k] > 0;
 	return b->bird[0] && (!b->n_sessions || hf_bgp_established(b)) && (b->settled || exports);
 }
 
@@ -36,18 +36,18 @@ struct hf_vip_nodes *hf_vip_nodes_list(const struct hf_cluster *c, uint32_t *cou
 	void *tree = NULL;
 	uint32_t most = 0;
 
-	for (uint32_t i = 0; i < c->count; i++)
-		most += c->nodes[i].lbbgp ? c->nodes[i].lbbgp->n_vips : 0;
+	HF_EACH_NODE (n, c)
+		most += n->lbbgp ? n->lbbgp->n_vips : 0;
 	vips = hf_allocate(most, sizeof(*vips));
 	*count = 0;
 	for (uint32_t i = 0; i < c->count; i++) {
 		const Holdfast__BgpState *b = c->nodes[i].lbbgp;
 		bool heard = b && announces(b);
 
-		for (size_t k = 0; b && k < b->n_vips; k++) {
+		HF_EACH (v, b, vips) {
 			struct hf_vip_nodes *new = &vips[*count], **known;
 
-			new->address = b->vips[k]->address;
+			new->address = v->address;
 			known = tsearch(new, &tree, hf_compare_keys);
 			if (!known)
 				continue;
@@ -55,7 +55,7 @@ struct hf_vip_nodes *hf_vip_nodes_list(const struct hf_cluster *c, uint32_t *cou
 				new->announces = hf_allocate(c->count, sizeof(*new->announces));
 				++*count;
 			}
-			add_state(*known, i, heard, b->vips[k]);
+			add_state(*known, i, heard, v);
 		}
 	}
 	tdestroy(tree, hf_keep_entry);

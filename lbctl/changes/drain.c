@@ -177,8 +177,8 @@ static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 		hf_cluster_free(cluster);
 		return HF_EXIT_FAILED;
 	}
-	for (uint32_t i = 0; i < cluster->count; i++)
-		if (!drain_vip_at(c, &cluster->nodes[i], &vips, drain))
+	HF_EACH_NODE (n, cluster)
+		if (!drain_vip_at(c, n, &vips, drain))
 			code = HF_EXIT_FAILED;
 	if (!cluster->count) {
 		hf_change_tell(c, false, c->node, HF_NO_SUCH_NODE);

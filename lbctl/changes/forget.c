@@ -24,10 +24,9 @@ static bool forget_everywhere(const struct hf_context *c, const struct hf_cluste
 	}
 	body.name = (char *)name;
 	body.author = (char *)c->by;
-	for (uint32_t i = 0; i < cluster->count; i++)
-		if (hf_node_can_ask(&cluster->nodes[i]))
-			is_done &= hf_change_at(c, &cluster->nodes[i],
-						HOLDFAST__PROGRAM__PROGRAM_SYNCD, "forget",
+	HF_EACH_NODE (n, cluster)
+		if (hf_node_can_ask(n))
+			is_done &= hf_change_at(c, n, HOLDFAST__PROGRAM__PROGRAM_SYNCD, "forget",
 						&body.base, HF_FORMAT("%s is forgotten", name));
 	return is_done;
 }

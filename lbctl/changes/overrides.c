@@ -73,21 +73,18 @@ static bool is_of_the_same(const char *a, const char *b)
 static void tell_others(const struct hf_context *c, const Holdfast__Overrides *overrides,
 			const char *target)
 {
-	for (size_t i = 0; i < overrides->n_overrides; i++) {
-		const Holdfast__OverrideState *o = overrides->overrides[i];
-
+	HF_EACH (o, overrides, overrides)
 		if (is_of_the_same(target, o->target))
 			hf_change_tell(
 				c, true, o->target,
 				"still in force: %s by %s; `lbctl undrain backend %s` ends it, too",
 				o->action, o->author, o->target);
-	}
 }
 
 static bool is_overridden(const Holdfast__Overrides *overrides, const char *target)
 {
-	for (size_t i = 0; i < overrides->n_overrides; i++)
-		if (strcmp(overrides->overrides[i]->target, target) == 0)
+	HF_EACH (o, overrides, overrides)
+		if (strcmp(o->target, target) == 0)
 			return true;
 	return false;
 }
@@ -99,10 +96,8 @@ static bool has_penalty(const struct hf_context *c, const char *target)
 	char name[TARGET_MOST];
 	bool found = false;
 
-	for (const struct hf_node *n = cluster->nodes; n < cluster->nodes + cluster->count; n++) {
-		for (size_t i = 0; n->backends && i < n->backends->n_backends; i++) {
-			const Holdfast__BackendState *b = n->backends->backends[i];
-
+	HF_EACH_NODE (n, cluster) {
+		HF_EACH (b, n->backends, backends) {
 			snprintf(name, sizeof(name), "%s/%s", target[0] == '+' ? "+" : b->pool,
 				 b->name);
 			found |= strcmp(name, target) == 0 && hf_backend_is(b, HF_USABLE_DOWN) &&
@@ -180,8 +175,8 @@ static void show_overrides(const Holdfast__Overrides *overrides)
 {
 	struct hf_table *t = HF_TABLE(columns);
 
-	for (size_t i = 0; i < overrides->n_overrides; i++)
-		add_override_row(t, overrides->overrides[i]);
+	HF_EACH (o, overrides, overrides)
+		add_override_row(t, o);
 	hf_table_print(t, stdout);
 }
 

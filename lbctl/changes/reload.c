@@ -65,10 +65,9 @@ static bool try_nodes(const struct hf_context *c, const struct hf_cluster *clust
 	uint32_t count = 0;
 	bool all_can = true;
 
-	for (uint32_t i = 0; i < cluster->count; i++)
-		if (hf_change_can(c, &cluster->nodes[i]) &&
-		    (!c->applied || hf_apply_send(c, &cluster->nodes[i])))
-			count += ask_readers(c, &cluster->nodes[i], true, questions + count);
+	HF_EACH_NODE (n, cluster)
+		if (hf_change_can(c, n) && (!c->applied || hf_apply_send(c, n)))
+			count += ask_readers(c, n, true, questions + count);
 		else
 			all_can = false;
 	hf_ask(c->instance, questions, count, TRIAL_MS);
@@ -164,7 +163,7 @@ static bool try_canary(const struct hf_context *c, const struct hf_node *n)
 static void undo_applied(const struct hf_context *c, const struct hf_cluster *all,
 			 const struct hf_node *canary, const struct hf_node *failed)
 {
-	for (const struct hf_node *n = all->nodes; n < all->nodes + all->count; n++)
+	HF_EACH_NODE (n, all)
 		if ((n < failed || n == canary) && hf_apply_changes(c->applied, n))
 			roll_back_node(c, n, "another node has refused it");
 }
@@ -185,7 +184,7 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 	}
 	if (canary && !try_canary(c, canary))
 		return false;
-	for (const struct hf_node *n = all->nodes; n < all->nodes + all->count; n++) {
+	HF_EACH_NODE (n, all) {
 		done &= n == canary || reload_node(c, n);
 		if (!done && c->applied && !c->force) {
 			undo_applied(c, all, canary, n);
@@ -225,8 +224,8 @@ static bool roll_back_nodes(const struct hf_context *c, const struct hf_cluster 
 {
 	bool done = true;
 
-	for (uint32_t i = 0; i < all->count; i++)
-		done &= roll_back_node(c, &all->nodes[i], c->reason);
+	HF_EACH_NODE (n, all)
+		done &= roll_back_node(c, n, c->reason);
 	return done;
 }
 
@@ -241,9 +240,9 @@ static bool confirm_nodes(const struct hf_context *c, const struct hf_cluster *a
 	bool done = true;
 
 	body.author = (char *)c->by;
-	for (uint32_t i = 0; i < all->count; i++)
-		done &= hf_change_at(c, &all->nodes[i], HOLDFAST__PROGRAM__PROGRAM_LBNODE,
-				     "confirm", &body.base, "confirmed");
+	HF_EACH_NODE (n, all)
+		done &= hf_change_at(c, n, HOLDFAST__PROGRAM__PROGRAM_LBNODE, "confirm", &body.base,
+				     "confirmed");
 	return done;
 }
 

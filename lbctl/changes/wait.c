@@ -55,8 +55,8 @@ static bool is_backend_in(struct waiting *w, const struct hf_subject *s, enum hf
 {
 	const struct hf_cluster *c = w->status.cluster;
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		const Holdfast__BackendState *b = hf_backend_at(&c->nodes[i], s->backend);
+	HF_EACH_NODE (n, c) {
+		const Holdfast__BackendState *b = hf_backend_at(n, s->backend);
 
 		if (!b || hf_backend_is(b, state) ||
 		    (state == HF_USABLE_DRAINED && hf_backend_is(b, HF_USABLE_DISABLED)))
@@ -74,10 +74,8 @@ static bool is_backend_in(struct waiting *w, const struct hf_subject *s, enum hf
 /* Whether the pool has got packets of no other protocol. */
 static bool has_only_tcp(const struct hf_node *n, const char *pool)
 {
-	for (size_t i = 0; n->services && i < n->services->n_services; i++)
-		if (strcmp(n->services->services[i]->pool, pool) == 0 &&
-		    strcmp(n->services->services[i]->protocol, "tcp") != 0 &&
-		    n->services->services[i]->packets)
+	HF_EACH (s, n->services, services)
+		if (strcmp(s->pool, pool) == 0 && strcmp(s->protocol, "tcp") != 0 && s->packets)
 			return false;
 	return n->services;
 }
@@ -89,14 +87,14 @@ static uint64_t count_open_flows(const struct hf_cluster *c, const Holdfast__Bac
 	uint64_t pins = 0, listed = 0;
 	bool is_listed = true;
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		const Holdfast__BackendState *b = hf_backend_at(&c->nodes[i], backend);
+	HF_EACH_NODE (n, c) {
+		const Holdfast__BackendState *b = hf_backend_at(n, backend);
 
 		if (!b)
 			continue;
 		pins += b->pins;
 		listed = MAX(listed, b->connections);
-		is_listed &= b->lists && !b->why_pins[0] && has_only_tcp(&c->nodes[i], b->pool);
+		is_listed &= b->lists && !b->why_pins[0] && has_only_tcp(n, b->pool);
 	}
 	return is_listed ? listed : pins;
 }

@@ -160,8 +160,7 @@ static void look_at_cloud(struct hf_findings *findings, const struct hf_config *
 void hf_doctor_cards(struct hf_findings *findings, const struct hf_config *config,
 		     const Holdfast__NodeFacts *facts)
 {
-	for (size_t i = 0; facts && i < facts->n_interfaces; i++) {
-		const Holdfast__InterfaceState *state = facts->interfaces[i];
+	HF_EACH (state, facts, interfaces) {
 		struct look look = { findings, state->name, facts->n_interfaces == 1, state->mode };
 
 		hf_card_each(state->name, look_at_card, &look);

@@ -102,9 +102,7 @@ static void look_at_measured_paths(struct hf_findings *findings, const Holdfast_
 {
 	uint32_t limited = 0;
 
-	for (size_t i = 0; i < list->n_backends; i++) {
-		const Holdfast__BackendState *b = list->backends[i];
-
+	HF_EACH (b, list, backends) {
 		if (!b->learnt_mtu)
 			continue;
 		limited++;
@@ -125,8 +123,8 @@ static void look_at_keys(struct hf_findings *findings, const struct hf_cluster *
 	if (ours->other_key[0])
 		hf_finding_add(findings, HF_HEALTH_BAD, "keys", hf_problem_of_key(ours),
 			       "%s uses a key that is not in this node's file", ours->other_key);
-	for (uint32_t i = 0; i < cluster->count; i++) {
-		const Holdfast__Status *s = cluster->nodes[i].syncd;
+	HF_EACH_NODE (n, cluster) {
+		const Holdfast__Status *s = n->syncd;
 
 		if (s && (s->key_ids.len != ours->key_ids.len ||
 			  (s->key_ids.len &&
@@ -135,7 +133,7 @@ static void look_at_keys(struct hf_findings *findings, const struct hf_cluster *
 				       "Copy this node's key file to it, then run `lbctl reload`.",
 				       "%s has other keys than this node; expected during a change "
 				       "of keys",
-				       cluster->nodes[i].name);
+				       n->name);
 	}
 }
 
@@ -153,10 +151,10 @@ static void look_at_bgp(struct hf_findings *findings, const Holdfast__BgpState *
 		hf_finding_add(findings, HF_HEALTH_BAD, "BGP", command, "%.*s", length,
 			       b->problems[i]);
 	}
-	for (size_t i = 0; i < b->n_sessions; i++)
-		if (hf_session_is_established(b->sessions[i]))
-			hf_finding_add(findings, HF_HEALTH_GOOD, b->sessions[i]->name, "",
-				       "BGP is up with %s", b->sessions[i]->neighbour);
+	HF_EACH (s, b, sessions)
+		if (hf_session_is_established(s))
+			hf_finding_add(findings, HF_HEALTH_GOOD, s->name, "", "BGP is up with %s",
+				       s->neighbour);
 }
 
 /* Asks BIRD for its BFD sessions. Without BFD, routers notice a dead node only after BGP's hold
@@ -204,15 +202,13 @@ static void look_at_held(struct hf_findings *findings, const struct hf_cluster *
 {
 	struct hf_problems problems = { .count = 0 };
 
-	for (size_t i = 0; i < f->n_setup_problems; i++)
-		if (f->setup_problems[i]->code == HOLDFAST__PROBLEM__SETUP_NOT_RESTORED)
-			hf_finding_add(findings, HF_HEALTH_BAD, "lbnode",
-				       f->setup_problems[i]->remedy, "%s",
-				       f->setup_problems[i]->text);
+	HF_EACH (setup, f, setup_problems)
+		if (setup->code == HOLDFAST__PROBLEM__SETUP_NOT_RESTORED)
+			hf_finding_add(findings, HF_HEALTH_BAD, "lbnode", setup->remedy, "%s",
+				       setup->text);
 	hf_problems_of_next_hops(&problems, cluster);
-	for (uint32_t i = 0; i < problems.count; i++)
-		hf_finding_add(findings, HF_HEALTH_BAD, "ARP", problems.list[i].remedy, "%s",
-			       problems.list[i].text);
+	HF_EACH_IN (p, problems.list, problems.count)
+		hf_finding_add(findings, HF_HEALTH_BAD, "ARP", p->remedy, "%s", p->text);
 	if (!problems.count && f->n_arp_vips + f->n_next_hops)
 		hf_finding_add(findings, HF_HEALTH_GOOD, "ARP", "",
 			       "no VIP or next hop lacks a holder, or has two");
@@ -231,9 +227,9 @@ void hf_doctor_cluster(struct hf_findings *findings, const struct hf_config *con
 	if (local->lbbgp || (local->lbnode && local->lbnode->bgp) ||
 	    (config && config->bgp.local_as))
 		look_at_daemon(findings, local, HF_PART_BGP);
-	for (size_t i = 0; local->syncd && i < local->syncd->n_members; i++)
-		if (local->syncd->members[i]->id != local->id)
-			look_at_member(findings, cluster, local->syncd, local->syncd->members[i]);
+	HF_EACH (m, local->syncd, members)
+		if (m->id != local->id)
+			look_at_member(findings, cluster, local->syncd, m);
 	if (local->syncd)
 		look_at_keys(findings, cluster, local->syncd);
 	if (local->lbnode)

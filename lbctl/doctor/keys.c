@@ -66,9 +66,7 @@ void hf_doctor_keys(struct hf_findings *findings, const struct hf_config *config
 		hf_finding_add(findings, HF_HEALTH_BAD, "keys",
 			       "Create a key with `syncd keygen FILE`, and set cluster.key_file.",
 			       "cluster.insecure: anyone can read and forge gossip");
-	for (uint32_t i = 0; i < config->pool_count; i++) {
-		const struct hf_config_pool *pool = &config->pools[i];
-
+	HF_EACH_IN (pool, config->pools, config->pool_count) {
 		for (uint32_t k = 0; k < pool->quic_count; k++)
 			if (pool->quic[k].key_file)
 				look_at_readers(findings, pool->quic[k].key_file, "root");

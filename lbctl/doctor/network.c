@@ -153,8 +153,8 @@ void hf_doctor_network(struct hf_findings *findings, const struct hf_config *con
 	uint32_t paths = 0;
 
 	/* All interfaces that lbnode is attached to, even if none is configured. */
-	for (size_t i = 0; facts && i < facts->n_interfaces; i++)
-		look_at_interface(findings, facts->interfaces[i]);
+	HF_EACH (interface, facts, interfaces)
+		look_at_interface(findings, interface);
 	if (config)
 		look_at_addresses(findings, config, cluster);
 	for (uint32_t p = 0; config && p < config->pool_count; p++)

@@ -39,8 +39,7 @@ static void fit_scheduler(struct hf_import *import, const struct hf_virtual_serv
 
 static bool is_vip(const struct hf_import *import, const struct hf_address *address)
 {
-	for (const struct hf_virtual_server *s = import->servers;
-	     s < import->servers + import->server_count; s++)
+	HF_EACH_IN (s, import->servers, import->server_count)
 		for (uint32_t i = 0; i < s->address_count && !s->is_left_out; i++)
 			if (hf_prefix_contains(&s->addresses[i].vips, address))
 				return true;
@@ -84,9 +83,9 @@ static void fit_method(struct hf_import *import, const struct hf_forwarding_meth
 static const struct hf_virtual_address *find_other_port(const struct hf_virtual_server *server,
 							uint32_t port)
 {
-	for (uint32_t i = 0; i < server->address_count; i++)
-		if (server->addresses[i].port && server->addresses[i].port != port)
-			return &server->addresses[i];
+	HF_EACH_IN (a, server->addresses, server->address_count)
+		if (a->port && a->port != port)
+			return a;
 	return NULL;
 }
 
@@ -94,9 +93,8 @@ static const struct hf_virtual_address *find_other_port(const struct hf_virtual_
 static bool has_more_ports(const struct hf_virtual_server *server,
 			   const struct hf_virtual_address *than)
 {
-	for (uint32_t i = 0; i < server->address_count; i++)
-		if (server->addresses[i].port != than->port &&
-		    hf_prefix_equal(&server->addresses[i].vips, &than->vips))
+	HF_EACH_IN (a, server->addresses, server->address_count)
+		if (a->port != than->port && hf_prefix_equal(&a->vips, &than->vips))
 			return true;
 	return false;
 }
@@ -206,10 +204,10 @@ static void fit_weights(struct hf_import *import, struct hf_virtual_server *serv
 {
 	uint32_t least = UINT32_MAX, most = 0;
 
-	for (uint32_t i = 0; i < server->real_count; i++)
-		if (is_weighed(&server->reals[i])) {
-			least = server->reals[i].weight < least ? server->reals[i].weight : least;
-			most = server->reals[i].weight > most ? server->reals[i].weight : most;
+	HF_EACH_IN (real, server->reals, server->real_count)
+		if (is_weighed(real)) {
+			least = real->weight < least ? real->weight : least;
+			most = real->weight > most ? real->weight : most;
 		}
 	if (!most || is_scheduled_by(server, "rr lc dh")) /* these ignore weights, except for 0 */
 		least = most;
@@ -240,9 +238,9 @@ static void fit_quorum(struct hf_import *import, struct hf_virtual_server *serve
 	uint32_t count = 0;
 	uint64_t sum = 0;
 
-	for (uint32_t i = 0; i < server->real_count; i++)
-		if (is_weighed(&server->reals[i]))
-			weights[count++] = server->reals[i].weight;
+	HF_EACH_IN (real, server->reals, server->real_count)
+		if (is_weighed(real))
+			weights[count++] = real->weight;
 	qsort(weights, count, sizeof(*weights), order_weights);
 	if (server->quorum < 2 || !count || !weights[0])
 		return;
@@ -280,8 +278,8 @@ static void fit_methods(struct hf_import *import, struct hf_virtual_server *serv
 
 static bool has_port(const struct hf_virtual_server *server, uint32_t port)
 {
-	for (uint32_t i = 0; i < server->address_count; i++)
-		if (server->addresses[i].port == port)
+	HF_EACH_IN (a, server->addresses, server->address_count)
+		if (a->port == port)
 			return true;
 	return false;
 }
@@ -345,8 +343,8 @@ static void fit_server(struct hf_import *import, struct hf_virtual_server *serve
 	uint32_t before = import->backend_count;
 
 	fit_scheduler(import, server);
-	for (uint32_t i = 0; i < server->real_count; i++)
-		fit_real(import, server, &server->reals[i], &seen);
+	HF_EACH_IN (real, server->reals, server->real_count)
+		fit_real(import, server, real, &seen);
 	tdestroy(seen, hf_keep_entry);
 	if (before == import->backend_count) {
 		HF_LOSE(import, server->place, "no backend is left, so it is not written");
@@ -368,9 +366,7 @@ uint32_t hf_import_fit(struct hf_import *import)
 	uint32_t services = 0;
 
 	hf_import_fit_services(import);
-	for (uint32_t i = 0; i < import->server_count; i++) {
-		struct hf_virtual_server *server = &import->servers[i];
-
+	HF_EACH_IN (server, import->servers, import->server_count) {
 		if (!server->is_left_out)
 			fit_server(import, server);
 		services += server->is_left_out ? 0 : server->address_count;

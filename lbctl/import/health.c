@@ -89,14 +89,11 @@ static void fit_http(struct hf_import *import, struct hf_checker *c)
 /* Whether all check commands of the pool are the same. */
 static bool is_only_command(const struct hf_virtual_server *server, const struct hf_checker *c)
 {
-	for (uint32_t i = 0; i < server->real_count; i++) {
-		const struct hf_real_server *real = &server->reals[i];
-
+	HF_EACH_IN (real, server->reals, server->real_count)
 		for (const struct hf_checker *other = real->checkers; other && !real->is_left_out;
 		     other = other->next)
 			if (other->type == HF_CHECKER_MISC && !is_same_command(other, c))
 				return false;
-	}
 	return true;
 }
 
@@ -250,9 +247,7 @@ static bool fit_checker(struct hf_import *import, const struct hf_virtual_server
 static void compare_checkers(struct hf_import *import, const struct hf_virtual_server *server,
 			     const struct hf_checker *first)
 {
-	for (uint32_t i = 0; i < server->real_count; i++) {
-		const struct hf_real_server *real = &server->reals[i];
-
+	HF_EACH_IN (real, server->reals, server->real_count) {
 		for (const struct hf_checker *c = real->checkers; c && !real->is_left_out;
 		     c = c->next)
 			if (!c->is_tried && !is_same_checker(c, first))
@@ -344,12 +339,9 @@ static void choose_on_down(struct hf_import *import, struct hf_virtual_server *s
 {
 	const struct hf_real_server *ends = NULL, *keeps = NULL;
 
-	for (uint32_t i = 0; i < server->real_count; i++) {
-		const struct hf_real_server *real = &server->reals[i];
-
+	HF_EACH_IN (real, server->reals, server->real_count)
 		if (real->checkers && !real->is_left_out)
 			*(real->inhibit == HF_INHIBIT_ENDS ? &ends : &keeps) = real;
-	}
 	server->resets = ends && !keeps;
 	if (ends && keeps)
 		HF_CHANGE(import, ends->place,
@@ -363,9 +355,7 @@ void hf_import_choose_check(struct hf_import *import, struct hf_virtual_server *
 	for (uint32_t i = 0; i < server->real_count; i++)
 		for (struct hf_checker *c = server->reals[i].checkers; c; c = c->next)
 			share_command(import, &server->reals[i].address, c);
-	for (uint32_t i = 0; i < server->real_count; i++) {
-		const struct hf_real_server *real = &server->reals[i];
-
+	HF_EACH_IN (real, server->reals, server->real_count) {
 		for (struct hf_checker *c = real->checkers; c && !real->is_left_out; c = c->next) {
 			struct hf_checker first = *c;
 

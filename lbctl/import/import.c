@@ -11,8 +11,7 @@ static void print_json_notes(const struct hf_import *import)
 {
 	json_t *list = json_array();
 
-	for (const struct hf_import_note *n = import->notes; n < import->notes + import->note_count;
-	     n++)
+	HF_EACH_IN (n, import->notes, import->note_count)
 		json_array_append_new(list, json_pack("{s:o, s:i, s:s, s:o}", "file",
 						      hf_json_clean(n->place.file), "line",
 						      (int)n->place.line, "verdict",

@@ -195,7 +195,7 @@ static void take_ipvs_option(struct line *l, char letter, const char *value)
 /* Finds an option by its letter or, if that is 0, by its name. */
 static const struct option_name *find_ipvs_option(char letter, const char *name, size_t length)
 {
-	for (const struct option_name *o = option_names; o < option_names + OPTIONS; o++)
+	HF_EACH_IN (o, option_names, OPTIONS)
 		if (letter ? o->letter == letter && !strchr(WITHOUT_SHORT, letter)
 			   : strlen(o->name) == length && memcmp(o->name, name, length) == 0)
 			return o;
@@ -248,14 +248,11 @@ static uint32_t take_word_of_line(struct line *l, const char *word, const char *
 
 static struct hf_virtual_server *find_service(const struct line *l)
 {
-	for (uint32_t i = 0; i < l->import->server_count; i++) {
-		struct hf_virtual_server *s = &l->import->servers[i];
-
+	HF_EACH_IN (s, l->import->servers, l->import->server_count)
 		if (s->protocol == l->protocol && s->is_marked == l->is_marked &&
 		    s->addresses[0].port == l->port &&
 		    hf_address_equal(&s->addresses[0].vips.address, &l->address))
 			return s;
-	}
 	return NULL;
 }
 
@@ -275,10 +272,9 @@ static void set_service(const struct line *l, struct hf_virtual_server *s)
 
 static struct hf_real_server *find_server(const struct line *l, const struct hf_virtual_server *s)
 {
-	for (uint32_t i = 0; i < s->real_count; i++)
-		if (s->reals[i].port == l->real_port &&
-		    hf_address_equal(&s->reals[i].address, &l->real))
-			return &s->reals[i];
+	HF_EACH_IN (real, s->reals, s->real_count)
+		if (real->port == l->real_port && hf_address_equal(&real->address, &l->real))
+			return real;
 	return NULL;
 }
 

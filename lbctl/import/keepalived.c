@@ -252,9 +252,7 @@ static void name_virtual_server(struct hf_import *import, struct hf_virtual_serv
 /* Real servers inherit settings of the virtual server, even if these follow later in the block. */
 static void complete_reals(struct hf_virtual_server *server)
 {
-	for (uint32_t i = 0; i < server->real_count; i++) {
-		struct hf_real_server *real = &server->reals[i];
-
+	HF_EACH_IN (real, server->reals, server->real_count) {
 		if (real->weight == UINT32_MAX)
 			real->weight = server->weight;
 		if (!real->method.place.line)
@@ -394,9 +392,9 @@ void hf_import_keepalived(struct hf_import *import, const char *name, const char
 
 	for (const struct hf_statement *s = root->first; s; s = s->next)
 		take_root(import, s);
-	for (uint32_t i = 0; i < import->server_count; i++)
-		if (import->servers[i].group)
-			hf_import_group_use(import, &import->servers[i], root);
+	HF_EACH_IN (server, import->servers, import->server_count)
+		if (server->group)
+			hf_import_group_use(import, server, root);
 	if (!import->server_count && !import->count_of[HF_IMPORT_REFUSED])
 		explain_no_servers(import, name, root);
 }

@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 
+#include "lbctl/each.h"
 #include "lbctl/import/notes.h"
 #include "lib/address.h"
 #include "lib/protocol.h"

@@ -84,12 +84,9 @@ void hf_import_sort(struct hf_import *import)
 
 void hf_import_show(const struct hf_import *import, FILE *out)
 {
-	for (uint32_t i = 0; i < import->note_count; i++) {
-		const struct hf_import_note *n = &import->notes[i];
-
+	HF_EACH_IN (n, import->notes, import->note_count)
 		fprintf(out, "%s:%u: %s: %s\n", n->place.file, n->place.line,
 			hf_import_verdict_name(n->verdict), n->text);
-	}
 }
 
 void hf_import_free(struct hf_import *import)

@@ -196,9 +196,7 @@ void hf_import_fit_services(struct hf_import *import)
 	struct services *s = hf_allocate(1, sizeof(*s));
 
 	s->import = import;
-	for (uint32_t i = 0; i < import->server_count; i++) {
-		struct hf_virtual_server *server = &import->servers[i];
-
+	HF_EACH_IN (server, import->servers, import->server_count) {
 		server->is_left_out = !has_protocol(import, server);
 		name_pool(import, server);
 		if (!server->is_left_out)

@@ -86,9 +86,7 @@ static void write_services(const struct hf_virtual_server *server, FILE *out)
 	const bool is_stateless = server->is_one_packet && server->protocol == HF_VIRTUAL_UDP;
 	char vips[HF_ADDRESS_TEXT], ports[HF_PORTS_TEXT];
 
-	for (uint32_t i = 0; i < server->address_count; i++) {
-		const struct hf_virtual_address *a = &server->addresses[i];
-
+	HF_EACH_IN (a, server->addresses, server->address_count) {
 		fprintf(out, "    - {address: \"%s\", ", hf_vips_format(&a->vips, vips));
 		if (server->protocol != HF_VIRTUAL_SCTP)
 			fprintf(out, "port: %s, ", hf_import_format_port(a->port, ports));
@@ -183,8 +181,8 @@ static void write_pool(const struct hf_virtual_server *server, FILE *out)
 		write_check(server->check, out);
 	}
 	fprintf(out, "      backends:\n");
-	for (uint32_t i = 0; i < server->real_count; i++)
-		write_backend(&server->reals[i], server->method.kind, out);
+	HF_EACH_IN (real, server->reals, server->real_count)
+		write_backend(real, server->method.kind, out);
 }
 
 static void write_timeouts(const struct hf_lvs_timeouts *t, FILE *out)
@@ -206,11 +204,11 @@ void hf_import_write(const struct hf_import *import, const char *source, FILE *o
 	write_head(source, out);
 	write_timeouts(&import->timeouts, out);
 	fprintf(out, "services:\n");
-	for (uint32_t i = 0; i < import->server_count; i++)
-		if (!import->servers[i].is_left_out)
-			write_services(&import->servers[i], out);
+	HF_EACH_IN (server, import->servers, import->server_count)
+		if (!server->is_left_out)
+			write_services(server, out);
 	fprintf(out, "\npools:\n");
-	for (uint32_t i = 0; i < import->server_count; i++)
-		if (!import->servers[i].is_left_out)
-			write_pool(&import->servers[i], out);
+	HF_EACH_IN (s, import->servers, import->server_count)
+		if (!s->is_left_out)
+			write_pool(s, out);
 }

@@ -32,21 +32,17 @@ static bool is_shared(const char *a, const char *b)
 const struct hf_node *hf_problem_rival(const struct hf_cluster *c, const struct hf_node *self,
 				       const char *address)
 {
-	for (uint32_t i = 0; i < c->count; i++) {
-		const struct hf_node *n = &c->nodes[i];
-
+	HF_EACH_NODE (n, c)
 		for (size_t k = 0; n != self && n->lbnode && k < n->lbnode->n_tunnel_sources; k++)
 			if (is_shared(n->lbnode->tunnel_sources[k], address))
 				return n;
-	}
 	return NULL;
 }
 
 static void find_lacks(struct hf_problems *problems, const struct hf_cluster *c,
 		       const struct hf_node *n)
 {
-	for (size_t i = 0; i < n->lbnode->n_lacks; i++) {
-		const Holdfast__Lack *lack = n->lbnode->lacks[i];
+	HF_EACH (lack, n->lbnode, lacks) {
 		char command[80];
 		const char *consequence = hf_problem_of_lack(lack->address, lack->is_vip, command);
 
@@ -61,22 +57,22 @@ static void find_lacks(struct hf_problems *problems, const struct hf_cluster *c,
 static void compare_sources(struct hf_problems *problems, const struct hf_node *a,
 			    const struct hf_node *b)
 {
-	for (size_t i = 0; i < a->lbnode->n_tunnel_sources; i++)
-		for (size_t k = 0; k < b->lbnode->n_tunnel_sources; k++)
-			if (is_shared(a->lbnode->tunnel_sources[i], b->lbnode->tunnel_sources[k]))
+	HF_EACH (source, a->lbnode, tunnel_sources)
+		HF_EACH (other, b->lbnode, tunnel_sources)
+			if (is_shared(source, other))
 				hf_problem_add(
 					problems, HOLDFAST__PROBLEM__TUNNEL_SOURCE_SHARED, HF_FAULT,
 					NULL, "Give each node its own node.addresses, and reload.",
 					"%s and %s both send tunnels from %s: ICMP errors and "
 					"claims reach only one of them",
-					a->name, b->name, a->lbnode->tunnel_sources[i]);
+					a->name, b->name, source);
 }
 
 void hf_problems_of_addresses(struct hf_problems *problems, const struct hf_cluster *c)
 {
-	for (uint32_t i = 0; i < c->count; i++)
-		if (c->nodes[i].lbnode)
-			find_lacks(problems, c, &c->nodes[i]);
+	HF_EACH_NODE (n, c)
+		if (n->lbnode)
+			find_lacks(problems, c, n);
 	for (uint32_t i = 0; i < c->count; i++)
 		for (uint32_t k = i + 1; k < c->count; k++)
 			if (c->nodes[i].lbnode && c->nodes[k].lbnode)

@@ -64,14 +64,10 @@ static bool compare_nodes(struct hf_problems *problems, const struct hf_cluster 
 /* Whether a verdict is so recent that some nodes may not have applied it yet. */
 static bool is_settling(const struct hf_cluster *c)
 {
-	for (uint32_t i = 0; i < c->count; i++)
-		for (size_t k = 0; c->nodes[i].backends && k < c->nodes[i].backends->n_backends;
-		     k++) {
-			const Holdfast__BackendState *b = c->nodes[i].backends->backends[k];
-
+	HF_EACH_NODE (n, c)
+		HF_EACH (b, n->backends, backends)
 			if (b->verdict_passed && b->verdict_s < MOMENT_S)
 				return true;
-		}
 	return false;
 }
 
@@ -81,9 +77,7 @@ static void compare_clocks(struct hf_problems *problems, const struct hf_cluster
 	const struct hf_node *first = NULL, *last = NULL;
 	uint64_t apart_s;
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		const struct hf_node *n = &c->nodes[i];
-
+	HF_EACH_NODE (n, c) {
 		if (!n->lbnode || !n->lbnode->clock_s)
 			continue;
 		if (!first || n->lbnode->clock_s < first->lbnode->clock_s)

@@ -193,12 +193,12 @@ static struct by_node sum_node(const struct hf_node *n)
 {
 	struct by_node sum = { 0 };
 
-	for (size_t i = 0; n->backends && i < n->backends->n_backends; i++) {
-		sum.begun += n->backends->backends[i]->begun;
-		sum.answered += n->backends->backends[i]->answered;
-		sum.unanswered += n->backends->backends[i]->unanswered;
-		sum.returns |= n->backends->backends[i]->returns;
-		sum.dissents |= n->backends->backends[i]->dissents;
+	HF_EACH (b, n->backends, backends) {
+		sum.begun += b->begun;
+		sum.answered += b->answered;
+		sum.unanswered += b->unanswered;
+		sum.returns |= b->returns;
+		sum.dissents |= b->dissents;
 	}
 	return sum;
 }
@@ -207,20 +207,19 @@ static void find_mute_nodes(struct hf_problems *problems, const struct hf_cluste
 {
 	uint64_t answered = 0, begun = 0;
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		const struct by_node sum = sum_node(&c->nodes[i]);
+	HF_EACH_NODE (n, c) {
+		const struct by_node sum = sum_node(n);
 
 		answered += sum.answered;
 		begun += sum.answered ? sum.begun : 0;
 	}
-	for (uint32_t i = 0; i < c->count; i++) {
-		const struct by_node sum = sum_node(&c->nodes[i]);
+	HF_EACH_NODE (node, c) {
+		const struct by_node sum = sum_node(node);
 
 		if (sum.answered || sum.begun < LEAST || sum.unanswered < LEAST ||
 		    answered < LEAST || answered * 10 < begun * 9 || sum.returns || sum.dissents)
 			continue;
-		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_NOT_ANSWERED, HF_OUTAGE,
-			       &c->nodes[i],
+		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_NOT_ANSWERED, HF_OUTAGE, node,
 			       "Check that `--allow` of lbhost on the backends has this node's "
 			       "node.addresses.",
 			       "no backend answers connections through this node: none of %lu "
@@ -264,7 +263,7 @@ static void add_judged_backend(struct judged_pool *pool, const struct hf_backend
 static void add_judged_services(struct judged_pool *pool, const struct hf_service_sum *services,
 				uint32_t count)
 {
-	for (const struct hf_service_sum *s = services; s < services + count; s++) {
+	HF_EACH_IN (s, services, count) {
 		if (strcmp(s->first->pool, pool->sum->name) != 0)
 			continue;
 		pool->had_answers |= s->first->has_answered;

@@ -57,8 +57,7 @@ static bool is_in_the_way(const struct hf_node *n)
 
 static void add_announcements(void **tree, const struct hf_node *n, uint32_t node)
 {
-	for (size_t i = 0; n->lbbgp && i < n->lbbgp->n_vips; i++) {
-		const Holdfast__VipState *v = n->lbbgp->vips[i];
+	HF_EACH (v, n->lbbgp, vips) {
 		struct arrival *a = arrival_at(tree, v->address, node);
 
 		if (a && hf_vip_is(v, HF_VIP_ANNOUNCED))
@@ -68,8 +67,7 @@ static void add_announcements(void **tree, const struct hf_node *n, uint32_t nod
 
 static void add_services(void **tree, const struct hf_node *n, uint32_t node)
 {
-	for (size_t i = 0; n->services && i < n->services->n_services; i++) {
-		const Holdfast__ServiceState *s = n->services->services[i];
+	HF_EACH (s, n->services, services) {
 		struct arrival *a = arrival_at(tree, s->address, node);
 
 		if (!a)

@@ -9,8 +9,8 @@
 
 static bool lacks_backends(const struct hf_node *n)
 {
-	for (size_t i = 0; n->backends && i < n->backends->n_backends; i++)
-		if (n->backends->backends[i]->dissents)
+	HF_EACH (b, n->backends, backends)
+		if (b->dissents)
 			return true;
 	return false;
 }
@@ -56,9 +56,9 @@ static void find_meant_vip(struct hf_problems *problems, const struct hf_node *n
 /* Whether lbnode is attached to one of the session's interfaces. */
 static bool is_looked_after(const Holdfast__NodeFacts *f, const Holdfast__SessionState *s)
 {
-	for (size_t i = 0; i < f->n_interfaces; i++)
-		for (size_t k = 0; k < s->n_interfaces; k++)
-			if (strcmp(f->interfaces[i]->name, s->interfaces[k]) == 0)
+	HF_EACH (interface, f, interfaces)
+		HF_EACH (name, s, interfaces)
+			if (strcmp(interface->name, name) == 0)
 				return true;
 	return false;
 }
@@ -67,9 +67,7 @@ static bool is_looked_after(const Holdfast__NodeFacts *f, const Holdfast__Sessio
  * packets for VIPs there. */
 static void find_open_interfaces(struct hf_problems *problems, const struct hf_node *n)
 {
-	for (size_t i = 0; i < n->lbbgp->n_sessions; i++) {
-		const Holdfast__SessionState *s = n->lbbgp->sessions[i];
-
+	HF_EACH (s, n->lbbgp, sessions) {
 		if (!s->expected || !s->n_interfaces || is_looked_after(n->lbnode, s))
 			continue;
 		hf_problem_add(problems, HOLDFAST__PROBLEM__SESSION_ON_FOREIGN_INTERFACE, HF_FAULT,
@@ -93,8 +91,8 @@ void hf_problems_of_bgp(struct hf_problems *problems, const struct hf_node *n)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_DRAINED, HF_MAINTENANCE, n,
 			       HF_FORMAT("lbctl undrain service all --node %s", n->name),
 			       "all of its VIPs are drained by an operator");
-	for (size_t i = 0; i < n->lbbgp->n_vips; i++)
-		find_meant_vip(problems, n, n->lbbgp->vips[i]);
+	HF_EACH (v, n->lbbgp, vips)
+		find_meant_vip(problems, n, v);
 }
 
 /* Nodes need a moment to adapt their announcements after one has joined or left. */
@@ -106,7 +104,7 @@ static void find_vips_on_few(struct hf_problems *problems, const struct hf_vip_n
 	const struct hf_vip_nodes *first = NULL;
 	uint32_t few = 0;
 
-	for (const struct hf_vip_nodes *v = vips; v < vips + count; v++)
+	HF_EACH_IN (v, vips, count)
 		if (v->count && v->count < v->chosen->wanted && v->chosen->chosen_ms > MOMENT_MS)
 			first = few++ ? first : v;
 	if (first)
@@ -123,13 +121,10 @@ static uint64_t withdrawn_ms(const struct hf_cluster *c, const char *address)
 {
 	int64_t least = 0;
 
-	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++)
-		for (size_t i = 0; n->lbbgp && i < n->lbbgp->n_vips; i++) {
-			const Holdfast__VipState *v = n->lbbgp->vips[i];
-
+	HF_EACH_NODE (n, c)
+		HF_EACH (v, n->lbbgp, vips)
 			if ((!least || v->since_ms < least) && strcmp(v->address, address) == 0)
 				least = v->since_ms;
-		}
 	return least;
 }
 

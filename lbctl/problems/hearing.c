@@ -7,8 +7,7 @@
 void hf_problems_of_hearing(struct hf_problems *problems, const struct hf_cluster *c,
 			    const struct hf_node *n)
 {
-	for (size_t i = 0; i < n->syncd->n_members; i++) {
-		const Holdfast__NodeMember *m = n->syncd->members[i];
+	HF_EACH (m, n->syncd, members) {
 		const struct hf_node *other = hf_cluster_node(c, m->name);
 		const Holdfast__NodeMember *back = other ? hf_member_at(other, n->id) : NULL;
 

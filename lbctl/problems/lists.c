@@ -28,7 +28,7 @@ static void find_in_backend(struct hf_problems *problems, const struct hf_node *
 
 void hf_problems_of_lists(struct hf_problems *problems, const struct hf_cluster *c)
 {
-	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++)
-		for (size_t i = 0; n->backends && i < n->backends->n_backends; i++)
-			find_in_backend(problems, n, n->backends->backends[i]);
+	HF_EACH_NODE (n, c)
+		HF_EACH (b, n->backends, backends)
+			find_in_backend(problems, n, b);
 }

@@ -14,7 +14,7 @@
 
 static bool is_a_node(const struct hf_cluster *c, const char *address, const char *mac)
 {
-	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++) {
+	HF_EACH_NODE (n, c) {
 		const Holdfast__NextHop *hop = hf_hop_at(n, address);
 
 		if (n->lbnode && (strcmp(n->lbnode->segment_mac, mac) == 0 ||
@@ -44,8 +44,8 @@ static struct holders find_holders(const struct hf_cluster *c, const char *addre
 {
 	struct holders h = { .is_steady = true };
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		const Holdfast__NextHop *hop = hf_hop_at(&c->nodes[i], address);
+	HF_EACH_NODE (n, c) {
+		const Holdfast__NextHop *hop = hf_hop_at(n, address);
 
 		if (!hop)
 			continue;
@@ -53,9 +53,9 @@ static struct holders find_holders(const struct hf_cluster *c, const char *addre
 		if (has_rival(hop) && !is_a_node(c, address, hop->rival))
 			h.rival = hop->rival;
 		if (hop->held && !h.first)
-			h.first = &c->nodes[i];
+			h.first = n;
 		else if (hop->held)
-			h.second = &c->nodes[i];
+			h.second = n;
 	}
 	return h;
 }
@@ -97,8 +97,8 @@ static bool is_ipv6(const char *address)
 
 static bool has_next_hops_for(const Holdfast__NodeFacts *f, const char *vip)
 {
-	for (size_t i = 0; i < f->n_next_hops; i++)
-		if (is_ipv6(f->next_hops[i]->address) == is_ipv6(vip))
+	HF_EACH (hop, f, next_hops)
+		if (is_ipv6(hop->address) == is_ipv6(vip))
 			return true;
 	return false;
 }
@@ -107,13 +107,10 @@ static bool has_next_hops_for(const Holdfast__NodeFacts *f, const char *vip)
  * address. */
 static bool gets_packets(const struct hf_node *n)
 {
-	for (size_t i = 0; n->services && i < n->services->n_services; i++) {
-		const Holdfast__ServiceState *s = n->services->services[i];
-
+	HF_EACH (s, n->services, services)
 		if (s->packets_before && s->quiet_ms < PACKETS_MS &&
 		    has_next_hops_for(n->lbnode, s->address))
 			return true;
-	}
 	return false;
 }
 
@@ -122,8 +119,8 @@ static void find_deaf_routers(struct hf_problems *problems, const struct hf_node
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
 
-	for (size_t i = 0; i < f->n_next_hops; i++)
-		if (f->next_hops[i]->held || f->next_hops[i]->since_ms < ROUTER_MS)
+	HF_EACH (hop, f, next_hops)
+		if (hop->held || hop->since_ms < ROUTER_MS)
 			return;
 	if (f->n_next_hops && gets_packets(n))
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_OUTDATED, HF_FAULT, n,
@@ -136,14 +133,14 @@ void hf_problems_of_next_hops(struct hf_problems *problems, const struct hf_clus
 {
 	const struct hf_node *first = hf_cluster_first(c, HF_PART_FACTS);
 
-	for (uint32_t i = 0; i < c->count; i++)
-		if (c->nodes[i].lbnode)
-			find_deaf_routers(problems, &c->nodes[i]);
+	HF_EACH_NODE (n, c)
+		if (n->lbnode)
+			find_deaf_routers(problems, n);
 	/* Nodes that were not asked may hold them. */
 	if (!first || c->only[0])
 		return;
-	for (size_t i = 0; i < first->lbnode->n_next_hops; i++)
-		judge_next_hop(problems, c, first->lbnode->next_hops[i]->address, false);
-	for (size_t i = 0; i < first->lbnode->n_arp_vips; i++)
-		judge_next_hop(problems, c, first->lbnode->arp_vips[i]->address, true);
+	HF_EACH (hop, first->lbnode, next_hops)
+		judge_next_hop(problems, c, hop->address, false);
+	HF_EACH (vip, first->lbnode, arp_vips)
+		judge_next_hop(problems, c, vip->address, true);
 }

@@ -36,9 +36,7 @@ static void find_losses(struct hf_problems *problems, const struct hf_node *n,
 
 static void find_interfaces(struct hf_problems *problems, const struct hf_node *n)
 {
-	for (size_t i = 0; i < n->lbnode->n_interfaces; i++) {
-		const Holdfast__InterfaceState *interface = n->lbnode->interfaces[i];
-
+	HF_EACH (interface, n->lbnode, interfaces) {
 		find_losses(problems, n, interface);
 		if (interface->mode[0])
 			continue;
@@ -116,16 +114,13 @@ static void find_full_table(struct hf_problems *problems, const struct hf_node *
 /* Reports settings in the kernel that other programs have changed. */
 static void find_setup_problems(struct hf_problems *problems, const struct hf_node *n)
 {
-	for (size_t i = 0; i < n->lbnode->n_setup_problems; i++) {
-		const Holdfast__SetupProblem *setup = n->lbnode->setup_problems[i];
-
+	HF_EACH (setup, n->lbnode, setup_problems)
 		hf_problem_add(
 			problems, setup->code,
 			setup->code == HOLDFAST__PROBLEM__SETUP_MISSING ? HF_DOUBT : HF_FAULT, n,
 			hf_text_is_sentence(setup->remedy) ? setup->remedy
 							   : HF_ON_NODE(n, "%s", setup->remedy),
 			"%s", setup->text);
-	}
 }
 
 static void find_of_lbnode(struct hf_problems *problems, const struct hf_node *n)
@@ -150,12 +145,11 @@ static void find_of_lbnode(struct hf_problems *problems, const struct hf_node *n
 /* Reports node names that are used twice. */
 static void find_conflicts(struct hf_problems *problems, const Holdfast__Status *s)
 {
-	for (size_t i = 0; i < s->n_members; i++)
-		if (s->members[i]->conflict[0])
+	HF_EACH (m, s, members)
+		if (m->conflict[0])
 			hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_NAME_SHARED, HF_FAULT,
 				       NULL, "Give one of the two another node.name.",
-				       "the name %s is also claimed from %s", s->members[i]->name,
-				       s->members[i]->conflict);
+				       "the name %s is also claimed from %s", m->name, m->conflict);
 }
 
 /* This is only a doubt, because the group may have no members. */
@@ -171,8 +165,8 @@ static void find_shared_key(struct hf_problems *problems, const struct hf_node *
 
 const char *hf_problem_of_key(const Holdfast__Status *s)
 {
-	for (size_t i = 0; i < s->n_members; i++)
-		if (s->members[i]->id != s->self && strcmp(s->members[i]->state, "alive") == 0)
+	HF_EACH (m, s, members)
+		if (m->id != s->self && strcmp(m->state, "alive") == 0)
 			return "Copy this node's key file there, and restart syncd there.";
 	return "This node knows no other one, so its key may be the wrong one: copy the others' "
 	       "key file to this node, and restart syncd here.";
@@ -215,9 +209,7 @@ static void find_dissent(struct hf_problems *problems, const struct hf_node *n)
 	uint32_t count = 0;
 	bool is_up;
 
-	for (size_t i = 0; i < n->backends->n_backends; i++) {
-		const Holdfast__BackendState *b = n->backends->backends[i];
-
+	HF_EACH (b, n->backends, backends) {
 		/* Missing answers and missing routes are reported separately. */
 		if (!b->dissents || b->mute || b->unreached)
 			continue;
@@ -240,9 +232,8 @@ static void find_dissent(struct hf_problems *problems, const struct hf_node *n)
 /* Whether the node's own link loses large packets, which limits all of its paths. */
 static bool has_narrow_link(const struct hf_problems *problems, const struct hf_node *n)
 {
-	for (uint32_t i = 0; i < problems->count; i++)
-		if (problems->list[i].code == HOLDFAST__PROBLEM__NODE_PATH_MTU &&
-		    problems->list[i].nodes[0] == n)
+	HF_EACH_IN (p, problems->list, problems->count)
+		if (p->code == HOLDFAST__PROBLEM__NODE_PATH_MTU && p->nodes[0] == n)
 			return true;
 	return false;
 }
@@ -252,12 +243,9 @@ static void find_narrow_paths(struct hf_problems *problems, const struct hf_node
 {
 	const Holdfast__BackendState *narrowest = NULL;
 
-	for (size_t i = 0; i < n->backends->n_backends; i++) {
-		const Holdfast__BackendState *b = n->backends->backends[i];
-
+	HF_EACH (b, n->backends, backends)
 		if (b->learnt_mtu && (!narrowest || b->learnt_mtu < narrowest->learnt_mtu))
 			narrowest = b;
-	}
 	if (!narrowest || has_narrow_link(problems, n))
 		return;
 	hf_problem_add(
@@ -272,8 +260,7 @@ static void find_narrow_paths(struct hf_problems *problems, const struct hf_node
 /* Without a route to a backend, a node still announces the VIP if it reaches enough others. */
 static void find_unreached(struct hf_problems *problems, const struct hf_node *n)
 {
-	for (size_t i = 0; i < n->backends->n_backends; i++) {
-		const Holdfast__BackendState *b = n->backends->backends[i];
+	HF_EACH (b, n->backends, backends) {
 		struct hf_problem *problem;
 
 		/* Without slots and flows, an operator has taken it out of service. */
@@ -300,8 +287,8 @@ static bool is_explained(const struct hf_node *n, const char *counter)
 {
 	if (n->syncd && n->syncd->other_key[0] && strcmp(counter, "drop_envelope_tag") == 0)
 		return true;
-	for (size_t i = 0; n->backends && i < n->backends->n_backends; i++)
-		if (n->backends->backends[i]->unreached)
+	HF_EACH (b, n->backends, backends)
+		if (b->unreached)
 			return strcmp(counter, "drop_no_nexthop") == 0;
 	return false;
 }

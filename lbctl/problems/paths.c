@@ -15,8 +15,8 @@ static uint32_t find_limit(const struct hf_node *n)
 {
 	uint32_t limit = 0;
 
-	for (size_t i = 0; i < n->backends->n_backends; i++) {
-		uint32_t mtu = n->backends->backends[i]->learnt_mtu;
+	HF_EACH (b, n->backends, backends) {
+		uint32_t mtu = b->learnt_mtu;
 
 		if (!mtu || mtu >= CLIENT_MTU)
 			return 0;
@@ -30,15 +30,15 @@ void hf_problems_of_paths(struct hf_problems *problems, const struct hf_cluster 
 	const struct hf_node *narrow = NULL;
 	uint32_t asked = 0, limit = 0;
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		uint32_t own = c->nodes[i].backends ? find_limit(&c->nodes[i]) : 0;
+	HF_EACH_NODE (n, c) {
+		uint32_t own = n->backends ? find_limit(n) : 0;
 
-		asked += c->nodes[i].backends != NULL;
+		asked += n->backends != NULL;
 		if (!own)
 			continue;
 		if (narrow)
 			return;
-		narrow = &c->nodes[i];
+		narrow = n;
 		limit = own;
 	}
 	if (narrow && asked > 1)

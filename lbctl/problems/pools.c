@@ -26,8 +26,8 @@ static void find_empty_pools(struct hf_problems *problems, const struct hf_node 
 {
 	const Holdfast__Services *services = first->services;
 
-	for (size_t i = 0; services && i < services->n_services; i++) {
-		const char *pool = services->services[i]->pool;
+	HF_EACH (s, services, services) {
+		const char *pool = s->pool;
 		struct hf_problem *problem;
 
 		if (hf_find_pool_sum(pools, count, pool))

@@ -11,9 +11,9 @@
 
 static struct hf_problem *find_alike(const struct hf_problems *problems, const char *text)
 {
-	for (uint32_t i = 0; i < problems->count; i++)
-		if (strcmp(problems->list[i].text, text) == 0)
-			return &problems->list[i];
+	HF_EACH_IN (p, problems->list, problems->count)
+		if (strcmp(p->text, text) == 0)
+			return p;
 	return NULL;
 }
 
@@ -122,7 +122,7 @@ static bool costs_packets(const struct hf_problem *p)
 
 bool hf_problems_blame(const struct hf_problems *problems, const struct hf_node *node)
 {
-	for (const struct hf_problem *p = problems->list; p < problems->list + problems->count; p++)
+	HF_EACH_IN (p, problems->list, problems->count)
 		for (uint32_t i = 0; i < p->node_count; i++)
 			if (p->nodes[i] == node && costs_packets(p))
 				return true;
@@ -208,8 +208,8 @@ void hf_problems_sort(struct hf_problems *problems)
 	struct hf_problem *sorted = hf_allocate(problems->count, sizeof(*sorted));
 	uint32_t count = 0;
 
-	for (uint32_t i = 0; i < problems->count; i++)
-		begin_with_pools(&problems->list[i]);
+	HF_EACH_IN (p, problems->list, problems->count)
+		begin_with_pools(p);
 	for (int severity = HF_OUTAGE; severity <= HF_DOUBT; severity++)
 		for (uint32_t i = 0; i < problems->count; i++)
 			if ((int)problems->list[i].severity == severity)

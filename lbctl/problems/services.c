@@ -40,13 +40,13 @@ static const Holdfast__ServiceState *find_missing(const struct hf_cluster *c)
 	const Holdfast__ServiceState **all = hf_allocate(1, sizeof(void *)), *missing = NULL;
 	size_t count = 0, nodes = 0;
 
-	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++) {
+	HF_EACH_NODE (n, c) {
 		if (!counts(n))
 			continue;
 		nodes++;
 		all = hf_grow(all, count + n->services->n_services, sizeof(void *));
-		for (size_t i = 0; i < n->services->n_services; i++)
-			all[count++] = n->services->services[i];
+		HF_EACH (s, n->services, services)
+			all[count++] = s;
 	}
 	qsort(all, count, sizeof(void *), order_served);
 	for (size_t i = 0, same; i < count; i += same) {
@@ -63,8 +63,8 @@ void hf_problems_of_services(struct hf_problems *problems, const struct hf_clust
 {
 	const Holdfast__ServiceState *s = find_missing(c);
 
-	for (uint32_t i = 0; i < c->count; i++)
-		if (counts(&c->nodes[i]) && c->nodes[i].lbnode->reloaded_ms < SETTLE_MS)
+	HF_EACH_NODE (n, c)
+		if (counts(n) && n->lbnode->reloaded_ms < SETTLE_MS)
 			return;
 	for (uint32_t i = 0; s && i < c->count; i++) {
 		const struct hf_node *n = &c->nodes[i];

@@ -46,8 +46,7 @@ static void add_to_vip(struct silent_vip *vip, const Holdfast__ServiceState *s)
 
 static void take_node(void **tree, struct silent_vip *vips, size_t *count, const struct hf_node *n)
 {
-	for (size_t i = 0; n->services && i < n->services->n_services; i++) {
-		const Holdfast__ServiceState *s = n->services->services[i];
+	HF_EACH (s, n->services, services) {
 		struct silent_vip **vip;
 
 		vips[*count] = (struct silent_vip){ .address = s->address, .quiet_ms = UINT64_MAX };
@@ -60,8 +59,7 @@ static void take_node(void **tree, struct silent_vip *vips, size_t *count, const
 		if (n->lbnode && !n->lbnode->bgp && n->lbnode->up_ms > (*vip)->announced_ms)
 			(*vip)->announced_ms = n->lbnode->up_ms;
 	}
-	for (size_t i = 0; n->lbbgp && i < n->lbbgp->n_vips; i++) {
-		const Holdfast__VipState *v = n->lbbgp->vips[i];
+	HF_EACH (v, n->lbbgp, vips) {
 		struct silent_vip **vip =
 			tfind(&(struct silent_vip){ .address = v->address }, tree, hf_compare_keys);
 
@@ -200,15 +198,12 @@ static void tell_silence(struct hf_problems *problems, enum silence silence,
 static const Holdfast__ServiceState *find_witness(const struct hf_node *n,
 						  const Holdfast__ServiceState *like)
 {
-	for (size_t i = 0; n->services && i < n->services->n_services; i++) {
-		const Holdfast__ServiceState *s = n->services->services[i];
-
+	HF_EACH (s, n->services, services)
 		if (is_same_port(s, like) && strcmp(s->address, like->address) == 0)
 			return s->worst_router[0] && s->passed_over < MISSED &&
 					       strcmp(s->probes, "arrive") == 0
 				       ? s
 				       : NULL;
-	}
 	return NULL;
 }
 
@@ -234,10 +229,8 @@ static void find_dropping_router(struct hf_problems *problems, const struct hf_c
 	char command[HF_VIPS_TEXT];
 	struct hf_problem *problem;
 
-	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++)
-		for (size_t i = 0; n->services && i < n->services->n_services; i++) {
-			const Holdfast__ServiceState *s = n->services->services[i];
-
+	HF_EACH_NODE (n, c)
+		HF_EACH (s, n->services, services) {
 			if (s->router_missed < MISSED || s->passed_over >= MISSED ||
 			    !is_dropped_by_router(c, s))
 				continue;
@@ -261,11 +254,11 @@ void hf_problems_of_silent_vips(struct hf_problems *problems, const struct hf_cl
 	size_t room = 1, count = 0;
 	void *tree = NULL;
 
-	for (uint32_t i = 0; i < c->count; i++)
-		room += c->nodes[i].services ? c->nodes[i].services->n_services : 0;
+	HF_EACH_NODE (n, c)
+		room += n->services ? n->services->n_services : 0;
 	vips = hf_allocate(room, sizeof(*vips));
-	for (uint32_t i = 0; i < c->count; i++)
-		take_node(&tree, vips, &count, &c->nodes[i]);
+	HF_EACH_NODE (n, c)
+		take_node(&tree, vips, &count, n);
 	tdestroy(tree, hf_keep_entry);
 	for (size_t i = 0; i < count; i++) {
 		const enum silence silence = judge_silence(&vips[i], is_whole);

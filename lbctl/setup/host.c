@@ -94,7 +94,7 @@ static bool lacks_lbhost(const struct hf_config *c)
 {
 	bool is_backend = false;
 
-	for (const struct hf_config_pool *p = c->pools; p < c->pools + c->pool_count; p++)
+	HF_EACH_IN (p, c->pools, c->pool_count)
 		for (uint32_t i = 0; i < p->backend_count && !is_backend; i++)
 			is_backend = hf_next_hop_is_local(&p->backends[i].address);
 	if (!is_backend || system("command -v lbhost >/dev/null") == 0)

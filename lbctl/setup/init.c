@@ -50,7 +50,7 @@ static void write_port_pool(FILE *out, uint16_t port, const struct endpoint *bac
 		"    - name: port-%u\n      check: {type: tcp, interval: 1, timeout: 1}\n"
 		"      backends:\n",
 		port);
-	for (const struct endpoint *b = backends; b < backends + count; b++) {
+	HF_EACH_IN (b, backends, count) {
 		fprintf(out, "          - {name: \"%s\", address: \"%s\"",
 			hf_import_name_backend(&b->address, name), b->text);
 		fprintf(out, b->port ? ", port: %u}\n" : "}\n", b->port);
@@ -75,11 +75,11 @@ static bool write_from_options(FILE *out, const struct hf_context *c,
 		hf_address_format(&own, cluster->seeds[cluster->seed_count++].host);
 	hf_host_write_head(out, cluster);
 	fputs(HF_NODE_SECTION ANNOUNCE "services:\n", out);
-	for (const struct endpoint *v = vips; v < vips + c->vips.count; v++)
+	HF_EACH_IN (v, vips, c->vips.count)
 		fprintf(out, "    - {address: \"%s\", port: %u, protocol: tcp, pool: port-%u}\n",
 			v->text, v->port, v->port);
 	fputs("pools:\n", out);
-	for (const struct endpoint *v = vips; v < vips + c->vips.count; v++) {
+	HF_EACH_IN (v, vips, c->vips.count) {
 		if (!has_pool[v->port])
 			write_port_pool(out, v->port, backends, c->backends.count);
 		has_pool[v->port] = true;

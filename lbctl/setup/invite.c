@@ -31,7 +31,7 @@ static void write_seeded_head(FILE *out, const struct hf_cluster *all,
 {
 	hf_address_format(&hf_cluster_local(all)->address, cluster.seeds[0].host);
 	cluster.seed_count = 1;
-	for (const struct hf_node *n = all->nodes; n < all->nodes + all->count; n++)
+	HF_EACH_NODE (n, all)
 		if (!n->local && n->life != HF_NODE_LEFT &&
 		    cluster.seed_count < HF_CONFIG_SEEDS_MAX)
 			hf_address_format(&n->address, cluster.seeds[cluster.seed_count++].host);

@@ -175,7 +175,7 @@ static void show_holders(const struct hf_cluster *c, const char *heading,
 	for (size_t i = 0; i < count; i++) {
 		bool is_held = false;
 
-		for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++) {
+		HF_EACH_NODE (n, c) {
 			const Holdfast__NextHop *hop = hf_hop_at(n, hops[i]->address);
 
 			if (hop && hop->held)
@@ -218,11 +218,11 @@ static void add_node(struct hf_table *nodes, struct hf_table *sessions, struct h
 	add_speaker_row(nodes, n);
 	if (!b)
 		return;
-	for (size_t i = 0; i < b->n_sessions; i++)
-		add_session_row(sessions, n, b->sessions[i]);
-	for (size_t i = 0; i < b->n_vips; i++)
-		if (is_alone || !b->vips[i]->elsewhere)
-			add_vip_row(vips, n, b->vips[i]);
+	HF_EACH (s, b, sessions)
+		add_session_row(sessions, n, s);
+	HF_EACH (v, b, vips)
+		if (is_alone || !v->elsewhere)
+			add_vip_row(vips, n, v);
 }
 
 /* lbnode knows who holds virtual next hops, and is asked only if there are any. */
@@ -231,8 +231,8 @@ static unsigned int find_parts(const struct hf_context *context)
 	struct hf_cluster *c = hf_gather(context->instance, HF_PART_BGP, context->node);
 	unsigned int parts = HF_PART_BGP;
 
-	for (uint32_t i = 0; i < c->count; i++)
-		if (c->nodes[i].lbbgp && c->nodes[i].lbbgp->next_hops)
+	HF_EACH_NODE (n, c)
+		if (n->lbbgp && n->lbbgp->next_hops)
 			parts |= HF_PART_FACTS;
 	hf_cluster_free(c);
 	return parts;
@@ -250,9 +250,7 @@ int hf_command_bgp(const struct hf_context *context)
 	nodes = HF_TABLE(node_columns);
 	sessions = HF_TABLE(session_columns);
 	vips = HF_TABLE(vip_columns);
-	for (uint32_t i = 0; i < c->count; i++) {
-		const struct hf_node *n = &c->nodes[i];
-
+	HF_EACH_NODE (n, c) {
 		if (n->lbbgp)
 			hf_show_complaints(n, n->lbbgp->problems, n->lbbgp->n_problems);
 		add_node(nodes, sessions, vips, n, c->only[0]);

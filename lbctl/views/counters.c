@@ -51,10 +51,10 @@ int hf_command_counters(const struct hf_context *context)
 
 	if (!c)
 		return status;
-	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++)
+	HF_EACH_NODE (n, c)
 		if (n->lbnode)
 			add_counters(&sums, n->lbnode->counters, n->lbnode->n_counters);
-	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++)
+	HF_EACH_NODE (n, c)
 		if (n->lbnode)
 			add_counters(&sums, n->lbnode->sharing_counters,
 				     n->lbnode->n_sharing_counters);

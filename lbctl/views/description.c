@@ -103,8 +103,8 @@ static void put_backend_views(struct description *d)
 	json_t *checks = json_array();
 	uint64_t flows = 0, next_try = 0;
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		const Holdfast__BackendState *b = hf_backend_at(&c->nodes[i], d->subject->backend);
+	HF_EACH_NODE (n, c) {
+		const Holdfast__BackendState *b = hf_backend_at(n, d->subject->backend);
 
 		if (!b)
 			continue;
@@ -116,12 +116,12 @@ static void put_backend_views(struct description *d)
 		put_flag(d, "reports", b->reports);
 		put_flag(d, "on_trial", b->on_trial);
 		if (b->check[0])
-			json_array_append_new(
-				checks,
-				json_pack("{s:s, s:s, s:s*}", "node", c->nodes[i].name, "state",
-					  b->check, "cause",
-					  b->failed_checks && b->check_cause[0] ? b->check_cause
-										: NULL));
+			json_array_append_new(checks,
+					      json_pack("{s:s, s:s, s:s*}", "node", n->name,
+							"state", b->check, "cause",
+							b->failed_checks && b->check_cause[0]
+								? b->check_cause
+								: NULL));
 	}
 	put_nonzero(d, "next_try_s", next_try);
 	put_field(d, "flows", json_integer((json_int_t)flows));
@@ -190,11 +190,11 @@ static int64_t put_service_nodes(struct description *d)
 	int64_t age = NO_AGE;
 	bool is_drained = true;
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		const Holdfast__VipState *v = hf_vip_at(&c->nodes[i], d->subject->service);
+	HF_EACH_NODE (n, c) {
+		const Holdfast__VipState *v = hf_vip_at(n, d->subject->service);
 
-		if (hf_service_is_announced_at(&c->nodes[i], d->subject->service))
-			json_array_append_new(list, json_string(c->nodes[i].name));
+		if (hf_service_is_announced_at(n, d->subject->service))
+			json_array_append_new(list, json_string(n->name));
 		if (!v)
 			continue;
 		age = younger_of(age, v->since_ms);
@@ -234,10 +234,9 @@ static int64_t age_of_readiness(const struct hf_node *n)
 {
 	int64_t announced = -1;
 
-	for (size_t i = 0; n->lbbgp && i < n->lbbgp->n_vips; i++)
-		if (hf_vip_is(n->lbbgp->vips[i], HF_VIP_ANNOUNCED) &&
-		    n->lbbgp->vips[i]->since_ms > announced)
-			announced = n->lbbgp->vips[i]->since_ms;
+	HF_EACH (v, n->lbbgp, vips)
+		if (hf_vip_is(v, HF_VIP_ANNOUNCED) && v->since_ms > announced)
+			announced = v->since_ms;
 	return younger_of((int64_t)n->lbnode->up_ms, announced < 0 ? NO_AGE : announced);
 }
 
@@ -294,9 +293,7 @@ static void put_problems(struct description *d)
 	json_t *list = json_array();
 	char nodes[200];
 
-	for (uint32_t i = 0; i < d->status->problems.count; i++) {
-		const struct hf_problem *p = &d->status->problems.list[i];
-
+	HF_EACH_IN (p, d->status->problems.list, d->status->problems.count) {
 		if (!hf_subject_has_problem(d->subject, p))
 			continue;
 		hf_problem_nodes(p, nodes, sizeof(nodes));
@@ -336,8 +333,7 @@ static void put_changes(struct description *d, uint32_t most)
 {
 	json_t *changes = json_array();
 
-	for (uint32_t i = 0; i < d->logs->count; i++) {
-		const struct hf_event *line = &d->logs->list[i];
+	HF_EACH_IN (line, d->logs->list, d->logs->count) {
 		json_t *same;
 
 		if (!hf_subject_is_in_log(d->subject, line->node, line->entry->text))

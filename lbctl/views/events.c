@@ -42,8 +42,8 @@ static void find_sources(const struct hf_context *c, struct hf_event_feed *feed)
 {
 	struct hf_cluster *cluster = hf_gather(c->instance, 0, c->node);
 
-	for (uint32_t i = 0; i < cluster->count; i++)
-		hf_logs_add_node(&feed->sources, &cluster->nodes[i]);
+	HF_EACH_NODE (n, cluster)
+		hf_logs_add_node(&feed->sources, n);
 	hf_cluster_free(cluster);
 }
 

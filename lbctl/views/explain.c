@@ -156,9 +156,9 @@ static void find_ways(struct hf_ways *ways, const struct hf_context *context, st
 	const struct hf_cluster *c = ways->cluster;
 	struct hf_question_to *questions = hf_allocate(c->count, sizeof(*questions));
 
-	for (uint32_t i = 0; i < c->count; i++)
-		if (hf_node_is_meant(&c->nodes[i], context->node) && hf_view_can_ask(&c->nodes[i]))
-			ask_node(&questions[ways->count++], &c->nodes[i], p, NULL);
+	HF_EACH_NODE (n, c)
+		if (hf_node_is_meant(n, context->node) && hf_view_can_ask(n))
+			ask_node(&questions[ways->count++], n, p, NULL);
 	hf_ask(context->instance, questions, ways->count, PATIENCE_MS);
 	ways->list = hf_allocate(ways->count, sizeof(*ways->list));
 	for (uint32_t i = 0; i < ways->count; i++) {

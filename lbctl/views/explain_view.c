@@ -49,8 +49,7 @@ json_t *hf_json_of_ways(const struct hf_ways *ways)
 {
 	json_t *list = json_array();
 
-	for (uint32_t i = 0; i < ways->count; i++) {
-		const struct hf_way *way = &ways->list[i];
+	HF_EACH_IN (way, ways->list, ways->count) {
 		json_t *steps = json_array();
 
 		for (uint32_t k = 0; k < way->count; k++)
@@ -72,9 +71,9 @@ static void print_end(const struct hf_step *step)
 	const char *why = "";
 	char to[HF_ADDRESS_TEXT];
 
-	for (size_t i = 0; e && i < e->n_counters; i++)
-		if (hf_counter_is_drop(e->counters[i]) || !why[0])
-			why = e->counters[i]->name;
+	HF_EACH (counter, e, counters)
+		if (hf_counter_is_drop(counter) || !why[0])
+			why = counter->name;
 	if (!e)
 		printf("? (%s)", step->error);
 	else if (is_verdict(e, XDP_ABORTED))
@@ -166,10 +165,10 @@ static void show_step(const struct hf_ways *ways, const struct hf_step *step, bo
 		printf("%s %s", i ? "," : "", name_address(c, &e->may_know[i], text));
 	if (e->n_may_know)
 		printf("\n");
-	for (size_t i = 0; i < e->n_counters; i++)
-		if (strcmp(e->counters[i]->name, "forwarded") != 0)
-			printf("  %s%s: %s%s\n", hf_colour(HF_FAINT), e->counters[i]->name,
-			       e->counters[i]->text, hf_colour(HF_PLAIN));
+	HF_EACH (counter, e, counters)
+		if (strcmp(counter->name, "forwarded") != 0)
+			printf("  %s%s: %s%s\n", hf_colour(HF_FAINT), counter->name, counter->text,
+			       hf_colour(HF_PLAIN));
 	show_verdict(step);
 }
 

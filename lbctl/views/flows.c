@@ -17,16 +17,14 @@ static void show_states(const struct hf_context *context, const struct hf_cluste
 {
 	struct hf_table *t = HF_TABLE(state_columns);
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		const Holdfast__NodeFacts *f = c->nodes[i].lbnode;
+	HF_EACH_NODE (n, c) {
+		const Holdfast__NodeFacts *f = n->lbnode;
 
-		for (size_t k = 0; f && k < f->n_pin_states; k++) {
-			const Holdfast__Counter *state = f->pin_states[k];
-
+		HF_EACH (state, f, pin_states) {
 			if ((!state->count && !context->all) ||
 			    (context->state && strcmp(context->state, state->name) != 0))
 				continue;
-			hf_table_add(t, hf_cell_node(&c->nodes[i]));
+			hf_table_add(t, hf_cell_node(n));
 			hf_table_add(t, hf_cell_plain(state->name));
 			hf_table_add(t, hf_cell_count(state->count));
 		}

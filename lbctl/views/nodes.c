@@ -56,8 +56,8 @@ int hf_command_nodes(const struct hf_context *context)
 	if (!c)
 		return status;
 	t = HF_TABLE(columns);
-	for (uint32_t i = 0; i < c->count; i++)
-		add_node_row(t, &c->nodes[i]);
+	HF_EACH_NODE (n, c)
+		add_node_row(t, n);
 	hf_table_print(t, stdout);
 	hf_cluster_free(c);
 	return status;

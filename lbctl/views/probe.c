@@ -78,11 +78,11 @@ static bool is_all_back(const struct probe_run *r)
 	for (uint32_t i = 0; i < r->cluster->count; i++) {
 		const Holdfast__Probed *p = r->answers[i];
 
-		for (size_t k = 0; p && k < p->n_backends; k++)
-			if (strcmp(p->backends[k]->result, "silent") == 0)
+		HF_EACH (b, p, backends)
+			if (strcmp(b->result, "silent") == 0)
 				return false;
-		for (size_t k = 0; p && k < p->n_routers; k++)
-			sent += p->routers[k]->sent;
+		HF_EACH (router, p, routers)
+			sent += router->sent;
 		arrived += p ? p->n_arrivals : 0;
 	}
 	return arrived >= sent;
@@ -123,8 +123,7 @@ static void probe_service(struct probe_run *r, json_t *report)
 	json_object_update_new(
 		report, json_pack("{s:s, s:[], s:o}", "pool", "", "backends", "errors", r->errors));
 	/* The data plane of a node that has left may still get probes. */
-	for (const struct hf_node *n = r->cluster->nodes; n < r->cluster->nodes + r->cluster->count;
-	     n++)
+	HF_EACH_NODE (n, r->cluster)
 		if (!hf_node_can_ask(n))
 			json_object_set_new(r->errors, n->name,
 					    json_sprintf("not asked, because it is %s",
@@ -157,8 +156,7 @@ static uint32_t choose_port(const Holdfast__ServiceState *s, const struct hf_add
 static void add_reports(json_t *reports, const Holdfast__Services *all,
 			const struct hf_address *vip, uint16_t port)
 {
-	for (size_t i = 0; all && i < all->n_services; i++) {
-		const Holdfast__ServiceState *s = all->services[i];
+	HF_EACH (s, all, services) {
 		const char *protocol = strcmp(s->protocol, "all") == 0 ? "tcp" : s->protocol;
 		const uint32_t chosen = choose_port(s, vip, port);
 		bool is_new =
@@ -222,8 +220,8 @@ int hf_command_probe(const struct hf_context *context)
 	}
 	run.cluster = c = hf_gather(context->instance, HF_PART_SERVICES, NULL);
 	reports = json_array();
-	for (uint32_t i = 0; i < c->count; i++)
-		add_reports(reports, c->nodes[i].services, &run.vip, port);
+	HF_EACH_NODE (n, c)
+		add_reports(reports, n->services, &run.vip, port);
 	if (json_array_size(reports)) {
 		status = probe_services(&run, reports);
 	} else if (hf_cluster_first(c, HF_PART_SERVICES)) {

@@ -92,9 +92,7 @@ static bool is_restarting(const struct hf_node *n, const struct hf_events *logs,
 
 static bool has_problem(const struct hf_status *s, const struct hf_node *n)
 {
-	for (uint32_t i = 0; i < s->problems.count; i++) {
-		const struct hf_problem *p = &s->problems.list[i];
-
+	HF_EACH_IN (p, s->problems.list, s->problems.count) {
 		if (p->severity == HF_DOUBT)
 			continue;
 		for (uint32_t k = 0; k < p->node_count; k++)
@@ -143,9 +141,7 @@ static bool is_worth_waiting(const struct hf_status *s, const char *instance, st
 	struct hf_events logs = hf_logs_of_cluster(instance, s->cluster);
 	bool is_cause = false, is_any = a->count || logs.is_partial;
 
-	for (uint32_t i = 0; i < s->cluster->count; i++) {
-		const struct hf_node *n = &s->cluster->nodes[i];
-
+	HF_EACH_NODE (n, s->cluster) {
 		is_any |= is_lbnode_ending(n);
 		if (!is_restarting(n, &logs, instance))
 			continue;

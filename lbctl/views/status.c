@@ -32,8 +32,8 @@ static enum hf_state find_state(const struct hf_status *s)
 						HF_STATE_MAINTENANCE, HF_STATE_DOUBTFUL };
 	bool known = false;
 
-	for (uint32_t i = 0; i < s->cluster->count; i++)
-		known |= hf_node_has(&s->cluster->nodes[i], HF_PROBLEMS_PARTS);
+	HF_EACH_NODE (n, s->cluster)
+		known |= hf_node_has(n, HF_PROBLEMS_PARTS);
 	if (!known || s->cluster->blind[0])
 		return HF_STATE_UNKNOWN;
 	if (!s->problems.count)
@@ -178,7 +178,7 @@ static json_t *json_of_arp_vip(const struct hf_cluster *c, const char *address)
 {
 	json_t *holding = json_array(), *chosen = json_array();
 
-	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++) {
+	HF_EACH_NODE (n, c) {
 		const Holdfast__NextHop *hop = hf_hop_at(n, address);
 
 		if (hop && hop->held)
@@ -228,10 +228,10 @@ static json_t *json_of_status(const struct hf_status *s)
 	json_t *problems = json_array(), *nodes = json_array(), *pools = json_array();
 	bool whole = hf_cluster_is_whole(s->cluster, HF_PART_BACKENDS);
 
-	for (uint32_t i = 0; i < s->problems.count; i++)
-		json_array_append_new(problems, json_of_problem(&s->problems.list[i]));
-	for (uint32_t i = 0; i < s->cluster->count; i++)
-		json_array_append_new(nodes, json_of_summary(s, &s->cluster->nodes[i]));
+	HF_EACH_IN (p, s->problems.list, s->problems.count)
+		json_array_append_new(problems, json_of_problem(p));
+	HF_EACH_NODE (n, s->cluster)
+		json_array_append_new(nodes, json_of_summary(s, n));
 	for (uint32_t i = 0; i < s->pool_count; i++)
 		json_array_append_new(pools, json_of_pool(&s->pools[i], whole));
 	return json_pack("{s:s, s:s, s:o, s:s, s:b, s:o?, s:o, s:o, s:o, s:o, s:o}", "cluster",

@@ -175,12 +175,12 @@ void hf_status_show(FILE *out, const struct hf_status *s)
 	const bool whole = hf_cluster_is_whole(s->cluster, HF_PART_BACKENDS);
 
 	show_heading(out, s);
-	for (uint32_t i = 0; i < s->problems.count; i++)
-		show_problem(out, &s->problems.list[i]);
+	HF_EACH_IN (p, s->problems.list, s->problems.count)
+		show_problem(out, p);
 	show_versions(out, s->cluster);
 	fputc('\n', out);
-	for (uint32_t i = 0; i < s->cluster->count; i++)
-		add_summary_row(t, s, &s->cluster->nodes[i]);
+	HF_EACH_NODE (node, s->cluster)
+		add_summary_row(t, s, node);
 	hf_table_print(t, out);
 	if (!s->pool_count)
 		return;

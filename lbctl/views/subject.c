@@ -173,10 +173,9 @@ bool hf_subject_has_problem(const struct hf_subject *s, const struct hf_problem 
 const struct hf_problem *hf_subject_trouble(const struct hf_subject *s,
 					    const struct hf_problems *problems)
 {
-	for (uint32_t i = 0; i < problems->count; i++)
-		if (problems->list[i].severity != HF_DOUBT &&
-		    hf_subject_has_problem(s, &problems->list[i]))
-			return &problems->list[i];
+	HF_EACH_IN (p, problems->list, problems->count)
+		if (p->severity != HF_DOUBT && hf_subject_has_problem(s, p))
+			return p;
 	return NULL;
 }
 

@@ -22,8 +22,7 @@ static struct hf_cell list_unheard(const Holdfast__Status *s)
 {
 	char *text = NULL;
 
-	for (size_t i = 0; i < s->n_members; i++) {
-		const Holdfast__NodeMember *m = s->members[i];
+	HF_EACH (m, s, members) {
 		bool alive = strcmp(m->state, hf_member_state_name(HF_MEMBER_ALIVE)) == 0;
 
 		if (!alive || !hf_member_is_heard(s, m))
@@ -93,13 +92,13 @@ static void show_details(const Holdfast__Status *s)
 {
 	struct hf_table *members = HF_TABLE(member_columns), *counts = HF_TABLE(count_columns);
 
-	for (size_t i = 0; i < s->n_members; i++)
-		add_member_row(members, s->members[i]);
-	for (size_t i = 0; i < s->n_counters; i++) {
-		if (!s->counters[i]->count)
+	HF_EACH (m, s, members)
+		add_member_row(members, m);
+	HF_EACH (counter, s, counters) {
+		if (!counter->count)
 			continue;
-		hf_table_add(counts, hf_cell_plain(s->counters[i]->name));
-		hf_table_add(counts, hf_cell_count(s->counters[i]->count));
+		hf_table_add(counts, hf_cell_plain(counter->name));
+		hf_table_add(counts, hf_cell_count(counter->count));
 	}
 	printf("\n");
 	hf_table_print(members, stdout);
@@ -116,9 +115,7 @@ int hf_command_sync(const struct hf_context *context)
 	if (!c)
 		return status;
 	t = HF_TABLE(node_columns);
-	for (uint32_t i = 0; i < c->count; i++) {
-		const struct hf_node *n = &c->nodes[i];
-
+	HF_EACH_NODE (n, c) {
 		add_syncd_row(t, n);
 		if (!n->syncd)
 			continue;

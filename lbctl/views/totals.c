@@ -63,15 +63,13 @@ static json_t *list_sessions(const struct hf_cluster *c)
 {
 	json_t *list = json_array();
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		const Holdfast__BgpState *b = c->nodes[i].lbbgp;
+	HF_EACH_NODE (n, c) {
+		const Holdfast__BgpState *b = n->lbbgp;
 
-		for (size_t k = 0; b && k < b->n_sessions; k++)
+		HF_EACH (s, b, sessions)
 			json_array_append_new(list, json_pack("{s:s, s:s, s:s, s:s}", "node",
-							      c->nodes[i].name, "name",
-							      b->sessions[k]->name, "neighbour",
-							      b->sessions[k]->neighbour, "state",
-							      b->sessions[k]->state));
+							      n->name, "name", s->name, "neighbour",
+							      s->neighbour, "state", s->state));
 	}
 	return list;
 }
@@ -80,15 +78,15 @@ static json_t *list_drops(const struct hf_cluster *c)
 {
 	json_t *list = json_array();
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		const Holdfast__NodeFacts *f = c->nodes[i].lbnode;
+	HF_EACH_NODE (n, c) {
+		const Holdfast__NodeFacts *f = n->lbnode;
 
-		for (size_t k = 0; f && k < f->n_counters; k++)
-			if (f->counters[k]->count && hf_counter_is_drop(f->counters[k]))
-				json_array_append_new(
-					list, json_pack("{s:s, s:s, s:I}", "node", c->nodes[i].name,
-							"reason", f->counters[k]->text, "packets",
-							(json_int_t)f->counters[k]->count));
+		HF_EACH (counter, f, counters)
+			if (counter->count && hf_counter_is_drop(counter))
+				json_array_append_new(list,
+						      json_pack("{s:s, s:s, s:I}", "node", n->name,
+								"reason", counter->text, "packets",
+								(json_int_t)counter->count));
 	}
 	return list;
 }
@@ -99,9 +97,8 @@ static uint32_t count_answers(const struct hf_cluster *c)
 {
 	uint32_t count = 0;
 
-	for (uint32_t i = 0; i < c->count; i++)
-		count += hf_node_has(&c->nodes[i], HF_PART_SERVICES) &&
-			 hf_node_has(&c->nodes[i], HF_PART_BACKENDS);
+	HF_EACH_NODE (n, c)
+		count += hf_node_has(n, HF_PART_SERVICES) && hf_node_has(n, HF_PART_BACKENDS);
 	return count;
 }
 

@@ -178,9 +178,8 @@ static bool look(struct watching *w, enum question question, uint32_t *answers)
 		*answers += !trace->error[0];
 		more |= trace->more;
 		list = hf_grow(list, count + trace->n_packets, sizeof(*list));
-		for (size_t k = 0; k < trace->n_packets; k++)
-			list[count++] =
-				(struct seen_packet){ &w->cluster->nodes[i], trace->packets[k] };
+		HF_EACH (packet, trace, packets)
+			list[count++] = (struct seen_packet){ &w->cluster->nodes[i], packet };
 	}
 	if (count)
 		qsort(list, count, sizeof(*list), by_age);
@@ -243,8 +242,8 @@ static int open_file(struct watching *w)
 		return -1;
 	}
 	hf_pcapng_begin(w->file);
-	for (uint32_t i = 0; i < w->cluster->count; i++)
-		hf_pcapng_add_interface(w->file, w->cluster->nodes[i].name);
+	HF_EACH_NODE (n, w->cluster)
+		hf_pcapng_add_interface(w->file, n->name);
 	return 0;
 }
 

@@ -176,9 +176,7 @@ struct hf_cluster *hf_view_gather(const struct hf_context *context, unsigned int
 
 	if (context->node && !c->count)
 		hf_error("there is no node %s; `lbctl nodes` lists them", context->node);
-	for (uint32_t i = 0; i < c->count; i++) {
-		const struct hf_node *n = &c->nodes[i];
-
+	HF_EACH_NODE (n, c) {
 		good &= say_of_node(n, parts);
 		if (parts & HF_PART_SYNCD && n->syncd)
 			good &= say_problems(n, n->syncd->problems, n->syncd->n_problems);
@@ -229,11 +227,11 @@ struct hf_cluster *hf_view_gather_or_print(const struct hf_context *context, uns
 	size_t count = 0;
 	json_t *json;
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		if (c->nodes[i].services)
-			count += filter_services(context, c->nodes[i].services);
-		if (c->nodes[i].backends)
-			count += filter_backends(context, c->nodes[i].backends);
+	HF_EACH_NODE (n, c) {
+		if (n->services)
+			count += filter_services(context, n->services);
+		if (n->backends)
+			count += filter_backends(context, n->backends);
 	}
 	if (!count && (context->pool || context->backend || context->state)) {
 		hf_warning("nothing matches that pool, name and state");

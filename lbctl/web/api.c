@@ -105,9 +105,7 @@ static bool take_parameter(struct hf_context *c, const struct hf_command *comman
 		c->words[word] = (char *)p->value;
 		return true;
 	}
-	for (size_t i = 0; i < hf_setting_count; i++) {
-		const struct hf_setting *s = &hf_settings[i];
-
+	HF_EACH_IN (s, hf_settings, hf_setting_count) {
 		if (!hf_api_takes(command, s) || strcmp(s->name, p->name) != 0)
 			continue;
 		if (s->kind != HF_SETTING_FLAG || is_yes(p->value))
