@@ -5,6 +5,14 @@
 
 #include <stdarg.h>
 #include <stddef.h>
+#include <stdlib.h>
+
+/* Marks a pointer that is freed when its block ends. It must be initialised. */
+#define HF_SCOPED __attribute__((cleanup(hf_free_at)))
+static inline void hf_free_at(void *pointer)
+{
+	free(*(void **)pointer);
+}
 
 /* Returns zeroed memory, like calloc(3). */
 void *hf_allocate(size_t count, size_t size);

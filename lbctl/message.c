@@ -4,7 +4,6 @@
 #include <inttypes.h>
 #include <stdbool.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "lbctl/memory.h"
@@ -13,13 +12,10 @@
 
 json_t *hf_json_clean(const char *text)
 {
-	char *copy = NULL;
-	json_t *json;
+	HF_SCOPED char *copy = NULL;
 
 	hf_append_text(&copy, "%s", text);
-	json = json_string(copy);
-	free(copy);
-	return json;
+	return json_string(copy);
 }
 
 const char *hf_json_text(const json_t *object, const char *key)
@@ -140,7 +136,8 @@ json_t *hf_json_of_message(const ProtobufCMessage *message)
 
 json_t *hf_json_pick(const ProtobufCMessage *message, const char *fields)
 {
-	json_t *all = hf_json_of_message(message), *picked = json_object();
+	json_auto_t *all = hf_json_of_message(message);
+	json_t *picked = json_object();
 
 	for (const char *at = fields; *at; at += strspn(at, " ")) {
 		char name[32] = "", field[32] = "";
@@ -149,7 +146,6 @@ json_t *hf_json_pick(const ProtobufCMessage *message, const char *fields)
 		json_object_set(picked, name, json_object_get(all, field[0] ? field : name));
 		at += strcspn(at, " ");
 	}
-	json_decref(all);
 	return picked;
 }
 

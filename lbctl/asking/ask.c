@@ -3,11 +3,11 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "lbctl/message.h"
+#include "lbctl/memory.h"
 #include "lib/format.h"
 #include "lib/socket/client.h"
 #include "lib/socket/last_words.h"
@@ -29,7 +29,7 @@ struct hf_question_round {
 void hf_ask_program(struct hf_question_to *q, Holdfast__Program program, const char *name,
 		    const ProtobufCMessage *body)
 {
-	ProtobufCMessage *message = hf_message_new(hf_program_find(program)->to);
+	HF_SCOPED ProtobufCMessage *message = hf_message_new(hf_program_find(program)->to);
 
 	hf_message_set_body(message, name, body);
 	q->program = program;
@@ -38,7 +38,6 @@ void hf_ask_program(struct hf_question_to *q, Holdfast__Program program, const c
 		protobuf_c_message_pack(message, q->message);
 	else
 		q->length = 0;
-	free(message);
 }
 
 void hf_ask_lbnode(struct hf_question_to *q, const char *name, const ProtobufCMessage *body)

@@ -83,6 +83,13 @@ struct hf_cluster {
 /* Accepts NULL. */
 void hf_cluster_free(struct hf_cluster *cluster);
 
+/* The type of a cluster that is freed when its block ends, like jansson's json_auto_t. */
+#define HF_SCOPED_CLUSTER __attribute__((cleanup(hf_cluster_free_at))) struct hf_cluster
+static inline void hf_cluster_free_at(struct hf_cluster **cluster)
+{
+	hf_cluster_free(*cluster);
+}
+
 /* Means this node, in place of a node's name. It works even if some of its daemons do not run. */
 #define HF_HERE ""
 

@@ -52,11 +52,9 @@ json_t *hf_json_of_versions(const struct hf_cluster *c)
 /* Converts the message, or only its list with this name. Returns NULL for no message. */
 static json_t *convert_answer(const void *message, const char *list)
 {
-	json_t *whole = message ? hf_json_of_message(message) : NULL;
-	json_t *part = json_incref(list ? json_object_get(whole, list) : whole);
+	json_auto_t *whole = message ? hf_json_of_message(message) : NULL;
 
-	json_decref(whole);
-	return part;
+	return json_incref(list ? json_object_get(whole, list) : whole);
 }
 
 json_t *hf_json_of_overrides(const Holdfast__Overrides *overrides)

@@ -37,12 +37,11 @@ static const struct part {
 
 static void ask_page(struct hf_question_to *q, const struct part *part, uint32_t from)
 {
-	ProtobufCMessage *body = hf_message_new(part->type);
+	HF_SCOPED ProtobufCMessage *body = hf_message_new(part->type);
 
 	if (part->list)
 		*(uint32_t *)hf_message_field(body, "from") = from;
 	hf_ask_program(q, hf_part_program(part->part), part->question, body);
-	free(body);
 }
 
 /*
@@ -106,8 +105,8 @@ static void take_answer(struct job *job, const struct hf_question_to *q, struct 
 /* Fetches all pages of all jobs: in each round, the next page of every job. */
 static void do_jobs(const char *instance, struct job *jobs, uint32_t count)
 {
-	struct hf_question_to *questions = hf_allocate(count, sizeof(*questions));
-	struct job **asked = hf_allocate(count, sizeof(struct job *));
+	HF_SCOPED struct hf_question_to *questions = hf_allocate(count, sizeof(*questions));
+	HF_SCOPED struct job **asked = hf_allocate(count, sizeof(struct job *));
 	struct hf_ms until = HF_MS(hf_now().ms + ALL_PAGES_MS);
 
 	for (uint32_t open = 1; open;) {
@@ -124,15 +123,13 @@ static void do_jobs(const char *instance, struct job *jobs, uint32_t count)
 			take_answer(asked[i], &questions[i], until);
 		hf_ask_free(questions, open);
 	}
-	free(asked);
-	free(questions);
 }
 
 /* Asks for a node's `later` if it has one. Skips parts that are there already, and daemons that did
  * not answer the first time. */
 static void fetch_parts(const char *instance, struct hf_cluster *c, unsigned int parts)
 {
-	struct job *jobs = hf_allocate((size_t)c->count * HF_PARTS, sizeof(*jobs));
+	HF_SCOPED struct job *jobs = hf_allocate((size_t)c->count * HF_PARTS, sizeof(*jobs));
 	uint32_t count = 0;
 
 	HF_EACH_NODE (n, c) {
@@ -144,7 +141,6 @@ static void fetch_parts(const char *instance, struct hf_cluster *c, unsigned int
 				jobs[count++] = (struct job){ .node = to, .part = p };
 	}
 	do_jobs(instance, jobs, count);
-	free(jobs);
 }
 
 static enum hf_node_life read_life(const char *state)

@@ -8,6 +8,7 @@
 #include "lbctl/changes/change.h"
 #include "lbctl/config/check.h"
 #include "lbctl/config/file.h"
+#include "lbctl/memory.h"
 #include "lib/log.h"
 #include "lib/sections.h"
 
@@ -54,22 +55,21 @@ bool hf_apply_send(const struct hf_context *c, const struct hf_node *n)
 /* The file is checked here first, so that errors name its lines. */
 static const struct hf_config *load_applied(const char *path, const struct hf_node *here)
 {
-	char *own = hf_pick_sections(here->written->text.data, here->written->text.len,
-				     HF_SECTIONS_OWN);
+	HF_SCOPED char *own = hf_pick_sections(here->written->text.data, here->written->text.len,
+					       HF_SECTIONS_OWN);
 	const struct hf_config *config = hf_load_file_sections(path, own);
-	char *given = config ? hf_pick_sections(config->text, config->text_length, HF_SECTIONS_OWN)
-			     : NULL;
+	HF_SCOPED char *given =
+		config ? hf_pick_sections(config->text, config->text_length, HF_SECTIONS_OWN)
+		       : NULL;
 
 	if (given && strcmp(given, own) != 0)
 		hf_notice("nodes keep their own sections cluster, node, bgp, metrics and tables");
-	free(given);
-	free(own);
 	return config;
 }
 
 int hf_command_apply(const struct hf_context *context)
 {
-	struct hf_cluster *all =
+	HF_SCOPED_CLUSTER *all =
 		hf_gather(context->instance, HF_PART_WRITTEN | HF_PART_SERVICES, NULL);
 	const struct hf_node *here = hf_cluster_local(all);
 	const struct hf_config *config = NULL;
@@ -88,6 +88,5 @@ int hf_command_apply(const struct hf_context *context)
 	}
 	free(applied.text);
 	hf_config_free(config);
-	hf_cluster_free(all);
 	return status;
 }

@@ -3,7 +3,6 @@
 
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "lbctl/memory.h"
@@ -61,25 +60,23 @@ void hf_change_tell(const struct hf_context *c, bool done, const char *about, co
 	/* "+/" means all pools. Users write the backend's name without it. */
 	const char *name = strncmp(about, "+/", 2) == 0 ? about + 2 : about;
 	va_list arguments;
-	char *text;
+	HF_SCOPED char *text = NULL;
 
 	va_start(arguments, format);
 	text = hf_write_text(format, arguments);
 	va_end(arguments);
 	if (c->json) {
-		json_t *line = json_pack("{s:o, s:b, s:s}", "about", hf_json_clean(about), "done",
-					 done, "text", text);
+		json_auto_t *line = json_pack("{s:o, s:b, s:s}", "about", hf_json_clean(about),
+					      "done", done, "text", text);
 
 		json_dumpf(line, stdout, JSON_PRESERVE_ORDER);
 		putchar('\n');
-		json_decref(line);
 	} else if (done) {
 		printf("%s: %s\n", name, text);
 	}
 	fflush(stdout);
 	if (!done)
 		hf_error("%s: %s", name, text);
-	free(text);
 }
 
 bool hf_change_at(const struct hf_context *c, const struct hf_node *node, Holdfast__Program program,

@@ -86,7 +86,7 @@ static bool wait_until_drained(const struct hf_context *c, const char *name,
 static int drain_node(const struct hf_context *c, const char *name, bool drain)
 {
 	static struct hf_question_to q;
-	struct hf_cluster *cluster = hf_gather(c->instance, 0, NULL);
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, 0, NULL);
 	const struct hf_node *node = hf_cluster_node(cluster, name);
 	bool is_done = false;
 
@@ -107,7 +107,6 @@ static int drain_node(const struct hf_context *c, const char *name, bool drain)
 	else if (is_done)
 		is_done = wait_until_drained(c, name, &q);
 	hf_ask_free(&q, 1);
-	hf_cluster_free(cluster);
 	return is_done ? HF_EXIT_FINE : HF_EXIT_FAILED;
 }
 
@@ -158,7 +157,7 @@ static bool read_vips(const char *text, struct hf_prefix *vips)
 
 static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 {
-	struct hf_cluster *cluster;
+	HF_SCOPED_CLUSTER *cluster = NULL;
 	int code = HF_EXIT_FINE;
 	struct hf_prefix vips;
 
@@ -173,10 +172,8 @@ static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 		return HF_EXIT_WRONG;
 	}
 	cluster = hf_gather(c->instance, HF_PART_FACTS, c->node);
-	if (!hf_change_sees_all(c, cluster)) {
-		hf_cluster_free(cluster);
+	if (!hf_change_sees_all(c, cluster))
 		return HF_EXIT_FAILED;
-	}
 	HF_EACH_NODE (n, cluster)
 		if (!drain_vip_at(c, n, &vips, drain))
 			code = HF_EXIT_FAILED;
@@ -184,7 +181,6 @@ static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 		hf_change_tell(c, false, c->node, HF_NO_SUCH_NODE);
 		code = HF_EXIT_FAILED;
 	}
-	hf_cluster_free(cluster);
 	return code;
 }
 

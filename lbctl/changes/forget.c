@@ -7,9 +7,9 @@
 #include "lib/log.h"
 
 /* All nodes must forget it: one that does not would report it to the others again. */
-static bool forget_everywhere(const struct hf_context *c, const struct hf_cluster *cluster,
-			      const char *name)
+static bool forget_everywhere(const struct hf_context *c, const char *name)
 {
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, 0, NULL);
 	const struct hf_node *gone = hf_cluster_node(cluster, name);
 	Holdfast__Forget body = HOLDFAST__FORGET__INIT;
 	bool is_done = true;
@@ -33,15 +33,9 @@ static bool forget_everywhere(const struct hf_context *c, const struct hf_cluste
 
 int hf_command_forget(const struct hf_context *c)
 {
-	struct hf_cluster *cluster;
-	bool is_done;
-
 	if (strcmp(c->words[0], "node") != 0) {
 		hf_error("can't forget a \"%s\"; use node", c->words[0]);
 		return HF_EXIT_WRONG;
 	}
-	cluster = hf_gather(c->instance, 0, NULL);
-	is_done = forget_everywhere(c, cluster, c->words[1]);
-	hf_cluster_free(cluster);
-	return is_done ? HF_EXIT_FINE : HF_EXIT_FAILED;
+	return forget_everywhere(c, c->words[1]) ? HF_EXIT_FINE : HF_EXIT_FAILED;
 }

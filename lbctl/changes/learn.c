@@ -102,12 +102,10 @@ static void tell(struct lesson *l, uint32_t total)
 /* Whether other nodes have confirmed all records that this node's syncd got before `since`. */
 static bool is_confirmed(const struct lesson *l, struct hf_ms since)
 {
-	struct hf_cluster *c = hf_gather(l->context->instance, HF_PART_SYNCD, HF_HERE);
+	HF_SCOPED_CLUSTER *c = hf_gather(l->context->instance, HF_PART_SYNCD, HF_HERE);
 	const struct hf_node *here = hf_cluster_local(c);
-	bool is = here && here->syncd && here->syncd->behind_ms < hf_now().ms - since.ms;
 
-	hf_cluster_free(c);
-	return is;
+	return here && here->syncd && here->syncd->behind_ms < hf_now().ms - since.ms;
 }
 
 /* Waits until the owners have all records sent so far. The first is_confirmed() only makes sure

@@ -16,16 +16,14 @@
 /* Returns which nodes get an override that this node has accepted. */
 static const char *find_reach(const struct hf_context *c)
 {
-	struct hf_cluster *cluster = hf_gather(c->instance, HF_PART_FACTS, HF_HERE);
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_FACTS, HF_HERE);
 	const struct hf_node *here = hf_cluster_local(cluster);
-	const char *where = "but it is not known whether other nodes hear of it: lbctl status";
 
 	if (here && here->lbnode && !here->lbnode->sharing)
-		where = "on this node only, until its lbnode is connected to syncd again";
-	else if (here && here->lbnode && here->syncd)
-		where = "on all nodes (lbctl overrides)";
-	hf_cluster_free(cluster);
-	return where;
+		return "on this node only, until its lbnode is connected to syncd again";
+	if (here && here->lbnode && here->syncd)
+		return "on all nodes (lbctl overrides)";
+	return "but it is not known whether other nodes hear of it: lbctl status";
 }
 
 /* `what`: how to call it. */
@@ -92,7 +90,7 @@ static bool is_overridden(const Holdfast__Overrides *overrides, const char *targ
 /* Whether the target is down although a node's checks pass, which its clients are the cause of. */
 static bool has_penalty(const struct hf_context *c, const char *target)
 {
-	struct hf_cluster *cluster = hf_gather(c->instance, HF_PART_BACKENDS, NULL);
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_BACKENDS, NULL);
 	char name[TARGET_MOST];
 	bool found = false;
 
@@ -104,13 +102,12 @@ static bool has_penalty(const struct hf_context *c, const char *target)
 				 strcmp(b->check, "up") == 0 && !b->failed_checks;
 		}
 	}
-	hf_cluster_free(cluster);
 	return found;
 }
 
 int hf_override_end(const struct hf_context *c, const char *name)
 {
-	struct hf_cluster *cluster = hf_gather(c->instance, HF_PART_OVERRIDES, HF_HERE);
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_OVERRIDES, HF_HERE);
 	const struct hf_node *here = hf_cluster_local(cluster);
 	const Holdfast__Overrides *known = here ? here->overrides : NULL;
 	const char *target = TARGET_OF(name);
@@ -128,7 +125,6 @@ int hf_override_end(const struct hf_context *c, const char *name)
 			       "it has no override to end; `lbctl overrides` lists them");
 	if (code == HF_EXIT_FINE)
 		tell_others(c, known, target);
-	hf_cluster_free(cluster);
 	return code;
 }
 
@@ -199,7 +195,7 @@ static struct hf_cluster *gather_overrides(const struct hf_context *c, int *stat
 int hf_command_overrides(const struct hf_context *c)
 {
 	int status;
-	struct hf_cluster *cluster = gather_overrides(c, &status);
+	HF_SCOPED_CLUSTER *cluster = gather_overrides(c, &status);
 	const struct hf_node *first = hf_cluster_first(cluster, HF_PART_OVERRIDES);
 	const struct hf_node *here = hf_cluster_local(cluster);
 	const Holdfast__Overrides *known = first ? first->overrides : NULL;
@@ -213,6 +209,5 @@ int hf_command_overrides(const struct hf_context *c)
 		hf_print_json(c, known ? hf_json_of_overrides(known) : json_null());
 	else if (known)
 		show_overrides(known);
-	hf_cluster_free(cluster);
 	return status;
 }

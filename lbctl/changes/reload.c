@@ -5,7 +5,6 @@
  * and the others only if this causes no new problem. `lbctl apply` takes the same steps, with
  * sections that it sends to the nodes.
  */
-#include <stdlib.h>
 #include <time.h>
 
 #include "lbctl/changes/change.h"
@@ -60,7 +59,7 @@ static bool tell_reader(const struct hf_context *c, struct hf_question_to *q, co
 /* Returns whether all daemons of these nodes can load their files. Prints only errors. */
 static bool try_nodes(const struct hf_context *c, const struct hf_cluster *cluster)
 {
-	struct hf_question_to *questions =
+	HF_SCOPED struct hf_question_to *questions =
 		hf_allocate((size_t)cluster->count * PROGRAMS, sizeof(*questions));
 	uint32_t count = 0;
 	bool all_can = true;
@@ -74,7 +73,6 @@ static bool try_nodes(const struct hf_context *c, const struct hf_cluster *clust
 	for (uint32_t i = 0; i < count; i++)
 		all_can &= tell_reader(c, &questions[i], NULL);
 	hf_ask_free(questions, count);
-	free(questions);
 	return all_can;
 }
 
@@ -138,7 +136,7 @@ static bool try_canary(const struct hf_context *c, const struct hf_node *n)
 	const struct timespec second = { .tv_sec = 1 };
 	struct hf_context all = *c;
 	struct hf_status before;
-	char *fault = NULL;
+	HF_SCOPED char *fault = NULL;
 	bool done;
 
 	all.node = NULL;
@@ -155,7 +153,6 @@ static bool try_canary(const struct hf_context *c, const struct hf_node *n)
 		return done;
 	hf_change_tell(c, false, n->name, "new problem: %s", fault);
 	roll_back_node(c, n, "canary failed");
-	free(fault);
 	return false;
 }
 
@@ -201,18 +198,14 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 static int change_nodes(const struct hf_context *c,
 			bool (*change)(const struct hf_context *c, const struct hf_cluster *all))
 {
-	struct hf_cluster *all =
+	HF_SCOPED_CLUSTER *all =
 		hf_gather(c->instance, HF_PART_FACTS | (c->applied ? HF_PART_WRITTEN : 0), c->node);
-	bool done = hf_change_sees_all(c, all);
 
-	if (done && !all->count) {
+	if (!hf_change_sees_all(c, all))
+		return HF_EXIT_FAILED;
+	if (!all->count)
 		hf_change_tell(c, false, c->node, HF_NO_SUCH_NODE);
-		done = false;
-	} else if (done) {
-		done = change(c, all);
-	}
-	hf_cluster_free(all);
-	return done ? HF_EXIT_FINE : HF_EXIT_FAILED;
+	return all->count && change(c, all) ? HF_EXIT_FINE : HF_EXIT_FAILED;
 }
 
 int hf_command_reload(const struct hf_context *c)

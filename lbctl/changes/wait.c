@@ -180,12 +180,12 @@ static void look_at_subject(struct waiting *w, const struct hf_subject *s)
 static void look_at_subjects(struct waiting *w)
 {
 	uint32_t count;
-	struct hf_subject *subjects = hf_subjects_find(w->status.cluster, w->kind, w->name, &count);
+	HF_SCOPED struct hf_subject *subjects =
+		hf_subjects_find(w->status.cluster, w->kind, w->name, &count);
 	const char *kind = hf_kind_name(w->kind);
 
 	for (uint32_t i = 0; i < count && !w->left; i++)
 		look_at_subject(w, &subjects[i]);
-	free(subjects);
 	if (count)
 		return;
 	w->is_final = hf_subjects_known_by(w->status.cluster, w->kind);

@@ -4,7 +4,6 @@
 
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -35,7 +34,7 @@ void hf_finding_add(struct hf_findings *findings, enum hf_health health, const c
 	/* If many backends (POOL/NAME) have the same problem, only the first one is reported. */
 	bool is_told_once = health != HF_HEALTH_GOOD && strchr(about, '/');
 	va_list arguments;
-	char *text;
+	HF_SCOPED char *text = NULL;
 
 	va_start(arguments, format);
 	text = hf_write_text(format, arguments);
@@ -47,7 +46,6 @@ void hf_finding_add(struct hf_findings *findings, enum hf_health health, const c
 						"text", text, "remedy", hf_json_clean(remedy)));
 		findings->is_bad |= health == HF_HEALTH_BAD;
 	}
-	free(text);
 }
 
 static const struct hf_config *load_running(struct hf_findings *findings,
@@ -110,7 +108,7 @@ static void show_good(const json_t *list)
 
 int hf_command_doctor(const struct hf_context *context)
 {
-	struct hf_cluster *c =
+	HF_SCOPED_CLUSTER *c =
 		hf_gather(context->instance,
 			  HF_PART_SYNCD | HF_PART_FACTS | HF_PART_BACKENDS | HF_PART_BGP, NULL);
 	const struct hf_node *local = hf_cluster_local(c);
@@ -133,6 +131,5 @@ int hf_command_doctor(const struct hf_context *context)
 	if (config)
 		hf_config_free(config);
 	json_decref(findings.list);
-	hf_cluster_free(c);
 	return findings.is_bad ? HF_EXIT_DEGRADED : HF_EXIT_FINE;
 }

@@ -6,7 +6,6 @@
 #include <iconv.h>
 #include <netdb.h>
 #include <stdbool.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -42,7 +41,7 @@ static const char *convert_to_utf8(struct hf_import *import, char *bytes, size_t
 static bool read_to_end(struct hf_import *import, FILE *file, const char **text)
 {
 	size_t used = 0, got;
-	char *bytes = NULL;
+	HF_SCOPED char *bytes = NULL;
 
 	do {
 		bytes = hf_grow(bytes, used + 65536, 1);
@@ -50,7 +49,6 @@ static bool read_to_end(struct hf_import *import, FILE *file, const char **text)
 		used += got;
 	} while (got && used <= FILE_MOST);
 	*text = convert_to_utf8(import, bytes, used);
-	free(bytes);
 	return *text && !ferror(file) && used <= FILE_MOST;
 }
 

@@ -9,7 +9,7 @@
 
 static void print_json_notes(const struct hf_import *import)
 {
-	json_t *list = json_array();
+	json_auto_t *list = json_array();
 
 	HF_EACH_IN (n, import->notes, import->note_count)
 		json_array_append_new(list, json_pack("{s:o, s:i, s:s, s:o}", "file",
@@ -19,7 +19,6 @@ static void print_json_notes(const struct hf_import *import)
 						      hf_json_clean(n->text)));
 	json_dumpf(list, stderr, JSON_INDENT(2));
 	fputc('\n', stderr);
-	json_decref(list);
 }
 
 static void report(const struct hf_context *context, struct hf_import *import, uint32_t services)

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Converts virtual servers to services. The limits are those of lib/config/check_services.c. */
 #include <search.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "lbctl/import/import.h"
@@ -193,7 +192,7 @@ static void name_pool(const struct hf_import *import, struct hf_virtual_server *
 
 void hf_import_fit_services(struct hf_import *import)
 {
-	struct services *s = hf_allocate(1, sizeof(*s));
+	HF_SCOPED struct services *s = hf_allocate(1, sizeof(*s));
 
 	s->import = import;
 	HF_EACH_IN (server, import->servers, import->server_count) {
@@ -203,5 +202,4 @@ void hf_import_fit_services(struct hf_import *import)
 			fit_addresses(s, server);
 	}
 	tdestroy(s->tree, hf_keep_entry);
-	free(s);
 }

@@ -67,7 +67,7 @@ static void write_bytes(FILE *out, const char *key, const char *hex)
 {
 	const int variant = sodium_base64_VARIANT_ORIGINAL;
 	size_t length = 0, room = hex ? strlen(hex) : 0;
-	char *bytes = hf_allocate(room + 1, 1), *base64 = hf_allocate(2 * room + 8, 1);
+	HF_SCOPED char *bytes = hf_allocate(room + 1, 1), *base64 = hf_allocate(2 * room + 8, 1);
 
 	if (hex)
 		sodium_hex2bin((unsigned char *)bytes, room, hex, room, " ", &length, NULL);
@@ -77,8 +77,6 @@ static void write_bytes(FILE *out, const char *key, const char *hex)
 		fprintf(out, "          %s: !!binary %s\n", key,
 			sodium_bin2base64(base64, 2 * room + 8, (unsigned char *)bytes, length,
 					  variant));
-	free(bytes);
-	free(base64);
 }
 
 static void write_services(const struct hf_virtual_server *server, FILE *out)

@@ -37,7 +37,8 @@ static void write_compared(const struct hf_node *n, Holdfast__Problem code, char
 static bool compare_nodes(struct hf_problems *problems, const struct hf_cluster *c,
 			  Holdfast__Problem code, const char *what, const char *remedy)
 {
-	char(*said)[SAID_SIZE] = hf_allocate(c->count, sizeof(*said)), *text = NULL;
+	HF_SCOPED char(*said)[SAID_SIZE] = hf_allocate(c->count, sizeof(*said));
+	HF_SCOPED char *text = NULL;
 	uint32_t groups = 0;
 
 	for (uint32_t i = 0; i < c->count; i++)
@@ -56,8 +57,6 @@ static bool compare_nodes(struct hf_problems *problems, const struct hf_cluster 
 		hf_problem_add(problems, code,
 			       code == HOLDFAST__PROBLEM__SETTINGS_DIFFER ? HF_DOUBT : HF_FAULT,
 			       NULL, remedy, "%s: %s", what, text);
-	free(said);
-	free(text);
 	return groups <= 1;
 }
 

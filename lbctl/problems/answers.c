@@ -7,11 +7,11 @@
  * silent, got no answer. SYN floods look the same, but affect all backends and all nodes alike. So
  * each backend is compared with the others of its pool, and each node with the other nodes.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "lbctl/problems/find.h"
 #include "lbctl/asking/sums.h"
+#include "lbctl/memory.h"
 #include "lib/format.h"
 
 #define LEAST 10 /* fewer connections prove nothing */
@@ -291,7 +291,7 @@ void hf_problems_of_answers(struct hf_problems *problems, const struct hf_cluste
 			    const struct hf_pool_sum *pools, uint32_t pool_count)
 {
 	uint32_t service_count;
-	struct hf_service_sum *services = hf_sum_services(c, &service_count);
+	HF_SCOPED struct hf_service_sum *services = hf_sum_services(c, &service_count);
 
 	find_mute_nodes(problems, c);
 	for (uint32_t i = 0; i < backend_count;) {
@@ -306,5 +306,4 @@ void hf_problems_of_answers(struct hf_problems *problems, const struct hf_cluste
 		add_judged_services(&pool, services, service_count);
 		judge_answers(problems, c, &pool);
 	}
-	free(services);
 }

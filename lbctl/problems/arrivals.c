@@ -281,7 +281,7 @@ static struct vip_arrivals *list_arrivals(const struct hf_cluster *c, const Hold
 void hf_problems_of_arrivals(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	const struct hf_node *first = hf_cluster_first(c, HF_PART_BGP);
-	struct vip_arrivals *vips;
+	HF_SCOPED struct vip_arrivals *vips = NULL;
 	size_t count;
 
 	if (!first || !first->lbbgp->n_vips)
@@ -293,5 +293,4 @@ void hf_problems_of_arrivals(struct hf_problems *problems, const struct hf_clust
 		find_overloaded(problems, c, vips, count, n);
 	}
 	free(vips[0].at);
-	free(vips);
 }

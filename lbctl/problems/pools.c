@@ -2,12 +2,12 @@
 /* Problems of pools and backends. Verdicts are the same on all nodes, so they are taken from the
  * first one that has answered. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
 #include "lbctl/problems/find.h"
 #include "lbctl/asking/sums.h"
+#include "lbctl/memory.h"
 #include "lib/format.h"
 #include "lib/text.h"
 
@@ -108,7 +108,7 @@ void hf_problems_of_pools(struct hf_problems *problems, const struct hf_cluster 
 {
 	const struct hf_node *first = hf_cluster_first(c, HF_PART_BACKENDS);
 	struct hf_backend_sum *backends;
-	struct hf_pool_sum *pools;
+	HF_SCOPED struct hf_pool_sum *pools = NULL;
 	uint32_t count, pool_count;
 
 	if (!first)
@@ -128,5 +128,4 @@ void hf_problems_of_pools(struct hf_problems *problems, const struct hf_cluster 
 			tell_down(problems, backends[i].explained);
 	hf_problems_of_answers(problems, c, backends, count, pools, pool_count);
 	hf_free_backend_sums(backends, count);
-	free(pools);
 }

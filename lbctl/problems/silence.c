@@ -2,7 +2,6 @@
 /* Reports VIPs for which no node gets packets. That is an outage only if the nodes' probes are
  * lost, too (docs/outages.md). Otherwise clients may just have left. */
 #include <search.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -250,7 +249,7 @@ void hf_problems_of_silent_vips(struct hf_problems *problems, const struct hf_cl
 	const bool is_whole = hf_cluster_is_told(c, HF_PART_SERVICES) && !c->only[0];
 	const struct silent_vip *first[SILENCES] = { NULL };
 	uint32_t alike[SILENCES] = { 0 };
-	struct silent_vip *vips;
+	HF_SCOPED struct silent_vip *vips = NULL;
 	size_t room = 1, count = 0;
 	void *tree = NULL;
 
@@ -270,7 +269,6 @@ void hf_problems_of_silent_vips(struct hf_problems *problems, const struct hf_cl
 		if (first[silence])
 			tell_silence(problems, (enum silence)silence, first[silence],
 				     alike[silence]);
-	free(vips);
 	if (is_whole)
 		find_dropping_router(problems, c);
 }

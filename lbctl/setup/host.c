@@ -15,6 +15,7 @@
 
 #include "lbctl/config/check.h"
 #include "lbctl/config/file.h"
+#include "lbctl/memory.h"
 #include "lib/groups.h"
 #include "lib/log.h"
 #include "lib/next_hop.h"
@@ -57,7 +58,7 @@ static bool is_root(void)
 
 bool hf_host_is_free(const char *config)
 {
-	char *present = hf_read_file(HF_DEFAULT_CONFIG, NULL);
+	HF_SCOPED char *present = hf_read_file(HF_DEFAULT_CONFIG, NULL);
 	char *added = present ? strstr(present, GENERIC) : NULL;
 	bool is_free;
 
@@ -68,7 +69,6 @@ bool hf_host_is_free(const char *config)
 		hf_error("this host is a node already, by " HF_DEFAULT_CONFIG
 			 "; to change it, edit "
 			 "that file and run `lbctl apply`, or start again with `lbctl reset`");
-	free(present);
 	return is_free && is_root();
 }
 
@@ -170,21 +170,19 @@ static bool start_node(const char *config, bool is_new)
 static int create_keys(const char *keys)
 {
 	const struct group *group = getgrnam(HF_GROUP_KEY);
-	char *present = hf_read_file(KEY_FILE, NULL);
-	int result = -1;
+	HF_SCOPED char *present = hf_read_file(KEY_FILE, NULL);
 
 	if (!group)
 		hf_error("there is no group " HF_GROUP_KEY "; run `systemd-sysusers`");
 	else if (present && keys && strcmp(present, keys) != 0)
 		hf_error(KEY_FILE " has the key of another cluster; remove it first");
 	else if (present)
-		result = 0;
+		return 0;
 	else if (keys)
-		result = create_file(KEY_FILE, keys, 0640, group->gr_gid);
+		return create_file(KEY_FILE, keys, 0640, group->gr_gid);
 	else if (run_in_shell("said=$(syncd keygen " KEY_FILE " 2>&1) || ! echo \"$said\" >&2"))
-		result = 1;
-	free(present);
-	return result;
+		return 1;
+	return -1;
 }
 
 bool hf_host_set_up(const struct hf_context *context, const char *config, const char *keys)
@@ -227,12 +225,11 @@ int hf_invitation_cancel(void)
 
 int hf_command_reset(const struct hf_context *context)
 {
-	char *present = hf_read_file(HF_DEFAULT_CONFIG, NULL);
-	const bool is_node = present, is_ours = present && strstr(present, MARK);
+	HF_SCOPED char *present = hf_read_file(HF_DEFAULT_CONFIG, NULL);
+	const bool is_ours = present && strstr(present, MARK);
 
 	(void)context;
-	free(present);
-	if (!is_node) {
+	if (!present) {
 		printf("This host is not a node.\n");
 		return HF_EXIT_FINE;
 	}

@@ -78,7 +78,7 @@ static void add_backend_row(struct hf_table *t, const struct hf_backend_sum *sum
 int hf_command_backends(const struct hf_context *context)
 {
 	int status;
-	struct hf_cluster *c = hf_view_gather_or_print(context, HF_PART_BACKENDS, &status);
+	HF_SCOPED_CLUSTER *c = hf_view_gather_or_print(context, HF_PART_BACKENDS, &status);
 	struct hf_backend_sum *sums;
 	struct hf_table *t;
 	uint32_t count;
@@ -93,6 +93,5 @@ int hf_command_backends(const struct hf_context *context)
 		add_backend_row(t, &sums[i], whole);
 	hf_table_print(t, stdout);
 	hf_free_backend_sums(sums, count);
-	hf_cluster_free(c);
 	return status;
 }

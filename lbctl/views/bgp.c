@@ -191,7 +191,7 @@ static void show_holders(const struct hf_cluster *c, const char *heading,
 int hf_command_vips(const struct hf_context *context)
 {
 	int status;
-	struct hf_cluster *c = hf_view_gather_or_print(context, HF_PART_FACTS, &status);
+	HF_SCOPED_CLUSTER *c = hf_view_gather_or_print(context, HF_PART_FACTS, &status);
 	const struct hf_node *first = c ? hf_cluster_first(c, HF_PART_FACTS) : NULL;
 	const Holdfast__NodeFacts *f = first ? first->lbnode : NULL;
 
@@ -205,7 +205,6 @@ int hf_command_vips(const struct hf_context *context)
 		printf("VIPs are announced by BGP: see `lbctl bgp`\n");
 	else if (f && !f->n_arp_vips && !f->n_next_hops)
 		printf("no VIP is announced: routers need routes to the nodes' own addresses\n");
-	hf_cluster_free(c);
 	return status;
 }
 
@@ -228,20 +227,18 @@ static void add_node(struct hf_table *nodes, struct hf_table *sessions, struct h
 /* lbnode knows who holds virtual next hops, and is asked only if there are any. */
 static unsigned int find_parts(const struct hf_context *context)
 {
-	struct hf_cluster *c = hf_gather(context->instance, HF_PART_BGP, context->node);
-	unsigned int parts = HF_PART_BGP;
+	HF_SCOPED_CLUSTER *c = hf_gather(context->instance, HF_PART_BGP, context->node);
 
 	HF_EACH_NODE (n, c)
 		if (n->lbbgp && n->lbbgp->next_hops)
-			parts |= HF_PART_FACTS;
-	hf_cluster_free(c);
-	return parts;
+			return HF_PART_BGP | HF_PART_FACTS;
+	return HF_PART_BGP;
 }
 
 int hf_command_bgp(const struct hf_context *context)
 {
 	int status;
-	struct hf_cluster *c = hf_view_gather_or_print(context, find_parts(context), &status);
+	HF_SCOPED_CLUSTER *c = hf_view_gather_or_print(context, find_parts(context), &status);
 	struct hf_table *nodes, *sessions, *vips;
 	const struct hf_node *first;
 
@@ -267,6 +264,5 @@ int hf_command_bgp(const struct hf_context *context)
 		printf("\n");
 		show_holders(c, "next hop", first->lbnode->next_hops, first->lbnode->n_next_hops);
 	}
-	hf_cluster_free(c);
 	return status;
 }

@@ -45,7 +45,7 @@ int hf_command_counters(const struct hf_context *context)
 		{ "meaning", 0 },
 	};
 	int status;
-	struct hf_cluster *c = hf_view_gather_or_print(context, HF_PART_FACTS, &status);
+	HF_SCOPED_CLUSTER *c = hf_view_gather_or_print(context, HF_PART_FACTS, &status);
 	struct sums sums = { .count = 0 };
 	struct hf_table *t;
 
@@ -64,6 +64,5 @@ int hf_command_counters(const struct hf_context *context)
 			add_counter_row(t, &sums.list[i], hf_cluster_is_whole(c, HF_PART_FACTS));
 	hf_table_print(t, stdout);
 	free(sums.list);
-	hf_cluster_free(c);
 	return status;
 }

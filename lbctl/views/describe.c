@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* lbctl describe: all that is known about one backend, service or node. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "lbctl/message.h"
 #include "lbctl/views/status.h"
 #include "lbctl/views/view.h"
+#include "lbctl/memory.h"
 #include "lib/format.h"
 #include "lib/log.h"
 #include "lib/text.h"
@@ -143,7 +143,7 @@ static void show_subjects(const struct hf_context *c, const struct hf_status *st
 			  const struct hf_subject *subjects, uint32_t count)
 {
 	struct hf_events logs = hf_logs_of_cluster(c->instance, status->cluster);
-	json_t *list = json_array();
+	json_auto_t *list = json_array();
 
 	for (uint32_t i = 0; i < count; i++) {
 		json_t *d = hf_describe(&subjects[i], status, &logs,
@@ -157,14 +157,13 @@ static void show_subjects(const struct hf_context *c, const struct hf_status *st
 	}
 	if (c->json)
 		hf_print_json(c, json_incref(list));
-	json_decref(list);
 	hf_events_free(&logs);
 }
 
 int hf_command_describe(const struct hf_context *c)
 {
 	const enum hf_kind kind = hf_kind_parse(c->words[0]);
-	struct hf_subject *subjects;
+	HF_SCOPED struct hf_subject *subjects = NULL;
 	struct hf_status status;
 	int code = HF_EXIT_FINE;
 	uint32_t count;
@@ -190,7 +189,6 @@ int hf_command_describe(const struct hf_context *c)
 			 c->words[0]);
 		code = HF_EXIT_UNKNOWN;
 	}
-	free(subjects);
 	hf_status_close(&status);
 	return code;
 }

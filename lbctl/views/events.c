@@ -40,11 +40,10 @@ static void show_events(const struct hf_context *c, struct hf_events *events, ui
 /* Adds the daemons of nodes that have joined or returned. */
 static void find_sources(const struct hf_context *c, struct hf_event_feed *feed)
 {
-	struct hf_cluster *cluster = hf_gather(c->instance, 0, c->node);
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, 0, c->node);
 
 	HF_EACH_NODE (n, cluster)
 		hf_logs_add_node(&feed->sources, n);
-	hf_cluster_free(cluster);
 }
 
 void hf_event_feed_print(struct hf_event_feed *feed, const struct hf_context *c, uint32_t most)

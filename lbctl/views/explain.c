@@ -154,7 +154,7 @@ static void follow_packet(const struct hf_context *context, const struct hf_clus
 static void find_ways(struct hf_ways *ways, const struct hf_context *context, struct packet *p)
 {
 	const struct hf_cluster *c = ways->cluster;
-	struct hf_question_to *questions = hf_allocate(c->count, sizeof(*questions));
+	HF_SCOPED struct hf_question_to *questions = hf_allocate(c->count, sizeof(*questions));
 
 	HF_EACH_NODE (n, c)
 		if (hf_node_is_meant(n, context->node) && hf_view_can_ask(n))
@@ -165,7 +165,6 @@ static void find_ways(struct hf_ways *ways, const struct hf_context *context, st
 		add_step(&ways->list[i], c, &questions[i]);
 		follow_packet(context, c, p, &ways->list[i]);
 	}
-	free(questions);
 }
 
 static void free_ways(struct hf_ways *ways)
@@ -189,7 +188,7 @@ static int find_code(const struct hf_ways *ways)
 
 int hf_command_explain(const struct hf_context *context)
 {
-	struct hf_cluster *c;
+	HF_SCOPED_CLUSTER *c = NULL;
 	char protocol[HF_PROTOCOL_TEXT];
 	struct hf_ways ways;
 	struct packet p;
@@ -220,6 +219,5 @@ int hf_command_explain(const struct hf_context *context)
 		hf_ways_show(&ways);
 	}
 	free_ways(&ways);
-	hf_cluster_free(c);
 	return code;
 }

@@ -174,12 +174,9 @@ static void show_step(const struct hf_ways *ways, const struct hf_step *step, bo
 
 static bool is_alike(const struct hf_cluster *c, const struct hf_step *a, const struct hf_step *b)
 {
-	json_t *x = json_of_step(c, a), *y = json_of_step(c, b);
-	const bool alike = json_equal(x, y);
+	json_auto_t *x = json_of_step(c, a), *y = json_of_step(c, b);
 
-	json_decref(x);
-	json_decref(y);
-	return alike;
+	return json_equal(x, y);
 }
 
 /* Whether the step was already shown as part of an earlier path. */

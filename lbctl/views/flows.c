@@ -75,7 +75,7 @@ int hf_command_flows(const struct hf_context *context)
 {
 	bool by_backend = context->pool || context->backend;
 	struct hf_context asked = *context;
-	struct hf_cluster *c;
+	HF_SCOPED_CLUSTER *c = NULL;
 	int status;
 
 	if (context->state && by_backend) {
@@ -92,6 +92,5 @@ int hf_command_flows(const struct hf_context *context)
 		printf("\n");
 	if (!context->state)
 		show_backend_flows(context, c);
-	hf_cluster_free(c);
 	return status;
 }

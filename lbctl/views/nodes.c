@@ -50,7 +50,7 @@ static void add_node_row(struct hf_table *t, const struct hf_node *n)
 int hf_command_nodes(const struct hf_context *context)
 {
 	int status;
-	struct hf_cluster *c = hf_view_gather_or_print(context, HF_PART_FACTS, &status);
+	HF_SCOPED_CLUSTER *c = hf_view_gather_or_print(context, HF_PART_FACTS, &status);
 	struct hf_table *t;
 
 	if (!c)
@@ -59,6 +59,5 @@ int hf_command_nodes(const struct hf_context *context)
 	HF_EACH_NODE (n, c)
 		add_node_row(t, n);
 	hf_table_print(t, stdout);
-	hf_cluster_free(c);
 	return status;
 }

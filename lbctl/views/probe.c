@@ -207,9 +207,8 @@ static int probe_services(struct probe_run *r, json_t *reports)
 int hf_command_probe(const struct hf_context *context)
 {
 	struct probe_run run = { .context = context, .ask = HOLDFAST__PROBE_ASK__INIT };
-	struct hf_cluster *c;
-	int status = HF_EXIT_WRONG;
-	json_t *reports;
+	HF_SCOPED_CLUSTER *c = NULL;
+	json_auto_t *reports = NULL;
 	uint16_t port;
 
 	if (hf_endpoint_parse(context->words[0], &run.vip, &port) < 0) {
@@ -222,16 +221,13 @@ int hf_command_probe(const struct hf_context *context)
 	reports = json_array();
 	HF_EACH_NODE (n, c)
 		add_reports(reports, n->services, &run.vip, port);
-	if (json_array_size(reports)) {
-		status = probe_services(&run, reports);
-	} else if (hf_cluster_first(c, HF_PART_SERVICES)) {
-		hf_error("there is no TCP or UDP service at %s; `lbctl services` lists them",
-			 context->words[0]);
-	} else {
+	if (json_array_size(reports))
+		return probe_services(&run, reports);
+	if (!hf_cluster_first(c, HF_PART_SERVICES)) {
 		hf_error("no lbnode answers, so nothing was sent; `lbctl status`");
-		status = HF_EXIT_UNKNOWN;
+		return HF_EXIT_UNKNOWN;
 	}
-	json_decref(reports);
-	hf_cluster_free(c);
-	return status;
+	hf_error("there is no TCP or UDP service at %s; `lbctl services` lists them",
+		 context->words[0]);
+	return HF_EXIT_WRONG;
 }

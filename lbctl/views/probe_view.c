@@ -40,7 +40,8 @@ static const char *describe_result(const json_t *b, bool is_udp)
 /* Prints one line for all nodes that have the same result from a backend. */
 static void show_probed_backends(const json_t *backends, bool is_udp)
 {
-	json_t *lines = json_object(), *nodes;
+	json_auto_t *lines = json_object();
+	json_t *nodes;
 	const char *line;
 	const json_t *b;
 	size_t i;
@@ -57,7 +58,6 @@ static void show_probed_backends(const json_t *backends, bool is_udp)
 	}
 	json_object_foreach (lines, line, nodes)
 		printf("  %s -> %s\n", json_string_value(nodes), line);
-	json_decref(lines);
 }
 
 void hf_probe_show(const json_t *report)

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include <stdlib.h>
 #include <string.h>
 
 #include "lbctl/asking/gather.h"
 #include "lbctl/asking/rates.h"
 #include "lbctl/asking/sums.h"
 #include "lbctl/views/view.h"
+#include "lbctl/memory.h"
 
 /* The number decreases if lbnode was restarted on a node, because its counters begin at 0 again. */
 static struct hf_cell make_rate(uint64_t before, uint64_t later, double seconds, bool whole)
@@ -61,10 +61,10 @@ static void add_service_row(struct hf_table *t, const struct hf_service_sum *sum
 int hf_command_services(const struct hf_context *context)
 {
 	int status;
-	struct hf_cluster *c =
+	HF_SCOPED_CLUSTER *c =
 		hf_view_gather_or_print(context, HF_PART_FACTS | HF_PART_SERVICES, &status);
 	double seconds = 0;
-	struct hf_service_sum *sums;
+	HF_SCOPED struct hf_service_sum *sums = NULL;
 	struct hf_table *t;
 	uint32_t count;
 
@@ -78,7 +78,5 @@ int hf_command_services(const struct hf_context *context)
 	for (uint32_t i = 0; i < count; i++)
 		add_service_row(t, &sums[i], seconds, hf_cluster_is_whole(c, HF_PART_SERVICES));
 	hf_table_print(t, stdout);
-	free(sums);
-	hf_cluster_free(c);
 	return status;
 }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Prints the status as tables. */
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -135,7 +134,7 @@ static void show_versions(FILE *out, const struct hf_cluster *c)
 {
 	json_t *versions = hf_json_of_versions(c), *nodes, *name;
 	const char *version;
-	char *text = NULL;
+	HF_SCOPED char *text = NULL;
 	size_t i, k;
 
 	for (i = 0; i < json_array_size(versions); i++) {
@@ -148,7 +147,6 @@ static void show_versions(FILE *out, const struct hf_cluster *c)
 	if (i > 1)
 		show_line(out, "nodes run different versions; expected during an upgrade: ", text,
 			  HF_PLAIN);
-	free(text);
 	json_decref(versions);
 }
 

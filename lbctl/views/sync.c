@@ -109,7 +109,7 @@ static void show_details(const Holdfast__Status *s)
 int hf_command_sync(const struct hf_context *context)
 {
 	int status;
-	struct hf_cluster *c = hf_view_gather_or_print(context, HF_PART_SYNCD, &status);
+	HF_SCOPED_CLUSTER *c = hf_view_gather_or_print(context, HF_PART_SYNCD, &status);
 	struct hf_table *t;
 
 	if (!c)
@@ -128,6 +128,5 @@ int hf_command_sync(const struct hf_context *context)
 	hf_table_print(t, stdout);
 	if (context->node && c->count && c->nodes[0].syncd)
 		show_details(c->nodes[0].syncd);
-	hf_cluster_free(c);
 	return status;
 }

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Data for the status page: sums of services and backends over all nodes, and BGP sessions. */
 
-#include <stdlib.h>
-
 #include "lbctl/message.h"
 #include "lbctl/asking/rates.h"
 #include "lbctl/asking/sums.h"
 #include "lbctl/views/view.h"
+#include "lbctl/memory.h"
 #include "lib/time.h"
 
 static json_t *json_of_service_total(const struct hf_service_sum *sum)
@@ -39,11 +38,10 @@ static json_t *list_service_totals(const struct hf_cluster *c)
 {
 	json_t *list = json_array();
 	uint32_t count;
-	struct hf_service_sum *sums = hf_sum_services(c, &count);
+	HF_SCOPED struct hf_service_sum *sums = hf_sum_services(c, &count);
 
 	for (uint32_t i = 0; i < count; i++)
 		json_array_append_new(list, json_of_service_total(&sums[i]));
-	free(sums);
 	return list;
 }
 
@@ -105,7 +103,7 @@ static uint32_t count_answers(const struct hf_cluster *c)
 int hf_totals_print(const struct hf_context *context)
 {
 	int status;
-	struct hf_cluster *c = hf_view_gather(
+	HF_SCOPED_CLUSTER *c = hf_view_gather(
 		context, HF_PART_FACTS | HF_PART_SERVICES | HF_PART_BACKENDS | HF_PART_BGP,
 		&status);
 
@@ -115,7 +113,6 @@ int hf_totals_print(const struct hf_context *context)
 				"whole", hf_cluster_is_whole(c, HF_PART_BACKENDS), "services",
 				list_service_totals(c), "backends", list_backend_totals(c),
 				"sessions", list_sessions(c), "drops", list_drops(c)));
-	hf_cluster_free(c);
 	return status;
 }
 

@@ -144,7 +144,7 @@ static int by_age(const void *a, const void *b)
 
 static void show_packet(struct watching *w, const struct seen_packet *s)
 {
-	char *line = hf_trace_line(w->cluster, s->node, s->packet);
+	HF_SCOPED char *line = hf_trace_line(w->cluster, s->node, s->packet);
 
 	if (w->file)
 		hf_pcapng_add_packet(w->file, (uint32_t)(s->node - w->cluster->nodes), s->packet,
@@ -155,14 +155,13 @@ static void show_packet(struct watching *w, const struct seen_packet *s)
 		printf("%s%s%s\n", hf_colour(HF_BAD), line, hf_colour(HF_PLAIN));
 	else
 		puts(line);
-	free(line);
 	w->shown++;
 }
 
 /* Asks all nodes once, and prints their packets, sorted by time. Returns whether any has more. */
 static bool look(struct watching *w, enum question question, uint32_t *answers)
 {
-	struct seen_packet *list = NULL;
+	HF_SCOPED struct seen_packet *list = NULL;
 	uint32_t count = 0, nodes = w->cluster->count;
 	bool more = false;
 
@@ -186,7 +185,6 @@ static bool look(struct watching *w, enum question question, uint32_t *answers)
 	for (uint32_t i = 0; i < count && (!w->context->count || w->shown < w->context->count); i++)
 		show_packet(w, &list[i]);
 	fflush(w->context->out);
-	free(list);
 	hf_ask_free(w->questions, nodes);
 	return more;
 }

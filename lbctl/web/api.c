@@ -135,12 +135,11 @@ static bool take_parameters(struct hf_context *c, const struct hf_command *comma
 
 void hf_api_fail(struct hf_api_answer *answer, unsigned int status, const char *error)
 {
-	json_t *object = json_pack("{s:o}", "error", hf_json_clean(error));
+	json_auto_t *object = json_pack("{s:o}", "error", hf_json_clean(error));
 
 	answer->status = status;
 	answer->text = json_dumps(object, 0);
 	answer->size = answer->text ? strlen(answer->text) : 0;
-	json_decref(object);
 }
 
 /* Runs the command, and stores its output in the answer. */

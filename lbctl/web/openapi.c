@@ -6,6 +6,7 @@
 #include "lbctl/commands.h"
 #include "lbctl/web/api.h"
 #include "lbctl/web/web.h"
+#include "lib/format.h"
 #include "lib/version.h"
 #include "proto/bgp.pb-c.h"
 #include "proto/control.pb-c.h"
@@ -156,19 +157,16 @@ static json_t *describe_command(const struct hf_command *command, const json_t *
 
 char *hf_openapi_write(void)
 {
-	json_t *paths = json_object(), *schemas = make_schemas(), *whole;
+	json_t *paths = json_object(), *schemas = make_schemas();
+	json_auto_t *whole = NULL;
 	const struct hf_command *command;
-	char path[64], *text;
 
-	for (size_t i = 0; (command = hf_api_command(i)); i++) {
-		snprintf(path, sizeof(path), HF_API_PATH "%s", command->name);
-		json_object_set_new(paths, path, describe_command(command, schemas));
-	}
+	for (size_t i = 0; (command = hf_api_command(i)); i++)
+		json_object_set_new(paths, HF_FORMAT(HF_API_PATH "%s", command->name),
+				    describe_command(command, schemas));
 	whole = json_pack("{s:s, s:{s:s, s:s, s:s}, s:o, s:{s:o}}", "openapi", "3.1.0", "info",
 			  "title", "Holdfast", "version", HF_VERSION, "description",
 			  "The state of a Holdfast cluster, read-only", "paths", paths,
 			  "components", "schemas", schemas);
-	text = json_dumps(whole, JSON_INDENT(1) | JSON_PRESERVE_ORDER);
-	json_decref(whole);
-	return text;
+	return json_dumps(whole, JSON_INDENT(1) | JSON_PRESERVE_ORDER);
 }

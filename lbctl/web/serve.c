@@ -12,6 +12,7 @@
 
 #include "lbctl/commands.h"
 #include "lbctl/web/web.h"
+#include "lbctl/memory.h"
 #include "lib/log.h"
 #include "lib/sockaddr.h"
 
@@ -153,8 +154,8 @@ static char *read_pem(const char *path)
 /* `tls` has further options, and may be empty. */
 static bool start_server(const struct hf_context *c, struct hf_web *web, int fd)
 {
-	char *certificate = c->tls_cert ? read_pem(c->tls_cert) : NULL;
-	char *key = certificate ? read_pem(c->tls_key) : NULL;
+	HF_SCOPED char *certificate = c->tls_cert ? read_pem(c->tls_cert) : NULL;
+	HF_SCOPED char *key = certificate ? read_pem(c->tls_key) : NULL;
 	const struct MHD_OptionItem tls[] = { { key ? MHD_OPTION_HTTPS_MEM_CERT : MHD_OPTION_END, 0,
 						certificate },
 					      { MHD_OPTION_HTTPS_MEM_KEY, 0, key },
@@ -176,8 +177,6 @@ static bool start_server(const struct hf_context *c, struct hf_web *web, int fd)
 			 c->tls_cert, c->tls_key);
 	else if (!is_started && !c->tls_cert)
 		hf_error("can't serve HTTP: %s", strerror(errno));
-	free(certificate);
-	free(key);
 	return is_started;
 }
 
