@@ -35,6 +35,10 @@ json_t *hf_json_of_message(const ProtobufCMessage *message);
 /* The same with only these fields, separated by blanks, in this order. NAME=FIELD renames one. */
 json_t *hf_json_pick(const ProtobufCMessage *message, const char *fields);
 
+/* Append to a list, and add members to an object, with the arguments of json_pack(). */
+#define HF_JSON_APPEND(list, ...) json_array_append_new(list, json_pack(__VA_ARGS__))
+#define HF_JSON_ADD(object, ...)  json_object_update_new(object, json_pack(__VA_ARGS__))
+
 /* Returns a new string from untrusted text, with "?" for what JSON and terminals can't take. */
 json_t *hf_json_clean(const char *text);
 

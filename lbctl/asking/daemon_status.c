@@ -61,10 +61,9 @@ static json_t *of_syncd(const Holdfast__Status *s)
 		json_object_set_new(counters, counter->name,
 				    json_integer((json_int_t)counter->count));
 	put_digest(status, "view", s->view);
-	json_object_update_new(status,
-			       json_pack("{s:o, s:o, s:o, s:o}", "keys", of_keys(&s->key_ids),
-					 "members", members, "counters", counters, "problem_codes",
-					 of_codes(s->problem_codes, s->n_problem_codes)));
+	HF_JSON_ADD(status, "{s:o, s:o, s:o, s:o}", "keys", of_keys(&s->key_ids), "members",
+		    members, "counters", counters, "problem_codes",
+		    of_codes(s->problem_codes, s->n_problem_codes));
 	return status;
 }
 
@@ -109,10 +108,8 @@ static json_t *of_lbbgp(const Holdfast__BgpState *b)
 	json_object_set_new(
 		status, "lease",
 		hf_json_pick(&b->base, "ms_left=lease_ms by=lbnode ready why_not draining"));
-	json_object_update_new(status,
-			       json_pack("{s:o, s:o, s:o, s:o}", "counters", counters, "sessions",
-					 sessions, "vips", vips, "problem_codes",
-					 of_codes(b->problem_codes, b->n_problem_codes)));
+	HF_JSON_ADD(status, "{s:o, s:o, s:o, s:o}", "counters", counters, "sessions", sessions,
+		    "vips", vips, "problem_codes", of_codes(b->problem_codes, b->n_problem_codes));
 	return status;
 }
 

@@ -133,17 +133,14 @@ struct hf_backend_sum *hf_sum_backends(const struct hf_cluster *c, uint32_t *cou
 		sums[i].first = sums[i].explained = first->backends->backends[i];
 		tsearch(&sums[i], &tree, by_backend);
 	}
-	HF_EACH_NODE (n, c) {
-		const Holdfast__Backends *list = n->backends;
-
-		HF_EACH (b, list, backends) {
+	HF_EACH_NODE (n, c)
+		HF_EACH (b, n->backends, backends) {
 			struct hf_backend_sum like = { .first = b };
 
 			sum = find_sum(&like, &tree, by_backend);
 			if (sum)
 				add_backend(sum, n, b);
 		}
-	}
 	tdestroy(tree, hf_keep_entry);
 	return sums;
 }

@@ -116,12 +116,10 @@ static void put_backend_views(struct description *d)
 		put_flag(d, "reports", b->reports);
 		put_flag(d, "on_trial", b->on_trial);
 		if (b->check[0])
-			json_array_append_new(checks,
-					      json_pack("{s:s, s:s, s:s*}", "node", n->name,
-							"state", b->check, "cause",
-							b->failed_checks && b->check_cause[0]
-								? b->check_cause
-								: NULL));
+			HF_JSON_APPEND(checks, "{s:s, s:s, s:s*}", "node", n->name, "state",
+				       b->check, "cause",
+				       b->failed_checks && b->check_cause[0] ? b->check_cause
+									     : NULL);
 	}
 	put_nonzero(d, "next_try_s", next_try);
 	put_field(d, "flows", json_integer((json_int_t)flows));
@@ -171,8 +169,7 @@ static int64_t put_service_backends(struct description *d)
 
 		if (strcmp(b->pool, d->subject->service->pool) != 0)
 			continue;
-		json_array_append_new(list,
-				      json_pack("{s:s, s:s}", "name", b->name, "state", b->state));
+		HF_JSON_APPEND(list, "{s:s, s:s}", "name", b->name, "state", b->state);
 		age = younger_of(age, age_of_backend(b, d->now));
 		if (b->next_try_s && (!next_try || b->next_try_s < next_try))
 			next_try = b->next_try_s;
@@ -297,11 +294,10 @@ static void put_problems(struct description *d)
 		if (!hf_subject_has_problem(d->subject, p))
 			continue;
 		hf_problem_nodes(p, nodes, sizeof(nodes));
-		json_array_append_new(list, json_pack("{s:s, s:s, s:s++, s:s}", "code",
-						      hf_problem_code_name(p->code), "severity",
-						      hf_severity_name(p->severity), "text", nodes,
-						      nodes[0] ? ": " : "", p->text, "remedy",
-						      p->remedy));
+		HF_JSON_APPEND(list, "{s:s, s:s, s:s++, s:s}", "code",
+			       hf_problem_code_name(p->code), "severity",
+			       hf_severity_name(p->severity), "text", nodes, nodes[0] ? ": " : "",
+			       p->text, "remedy", p->remedy);
 	}
 	put_field(d, "problems", list);
 }
@@ -343,10 +339,9 @@ static void put_changes(struct description *d, uint32_t most)
 			json_array_append_new(json_object_get(same, "nodes"),
 					      json_string(line->node));
 		else
-			json_array_append_new(changes,
-					      json_pack("{s:I, s:[s], s:s}", "at_ms",
-							(json_int_t)line->entry->at_ms, "nodes",
-							line->node, "text", line->entry->text));
+			HF_JSON_APPEND(changes, "{s:I, s:[s], s:s}", "at_ms",
+				       (json_int_t)line->entry->at_ms, "nodes", line->node, "text",
+				       line->entry->text);
 	}
 	while (json_array_size(changes) > most)
 		json_array_remove(changes, 0);

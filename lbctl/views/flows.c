@@ -17,10 +17,8 @@ static void show_states(const struct hf_context *context, const struct hf_cluste
 {
 	struct hf_table *t = HF_TABLE(state_columns);
 
-	HF_EACH_NODE (n, c) {
-		const Holdfast__NodeFacts *f = n->lbnode;
-
-		HF_EACH (state, f, pin_states) {
+	HF_EACH_NODE (n, c)
+		HF_EACH (state, n->lbnode, pin_states) {
 			if ((!state->count && !context->all) ||
 			    (context->state && strcmp(context->state, state->name) != 0))
 				continue;
@@ -28,7 +26,6 @@ static void show_states(const struct hf_context *context, const struct hf_cluste
 			hf_table_add(t, hf_cell_plain(state->name));
 			hf_table_add(t, hf_cell_count(state->count));
 		}
-	}
 	hf_table_print(t, stdout);
 }
 

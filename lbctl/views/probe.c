@@ -109,10 +109,8 @@ static uint32_t probe_part(struct probe_run *r, json_t *report)
 		next = next ? next : r->answers[i]->next;
 	}
 	if (!r->ask.from)
-		json_object_update_new(report,
-				       json_pack("{s:o, s:b}", "routers",
-						 hf_probe_list_routers(r->cluster, r->answers),
-						 "filtered", is_filtered));
+		HF_JSON_ADD(report, "{s:o, s:b}", "routers",
+			    hf_probe_list_routers(r->cluster, r->answers), "filtered", is_filtered);
 	return next > r->ask.from ? next : 0;
 }
 
@@ -120,8 +118,7 @@ static uint32_t probe_part(struct probe_run *r, json_t *report)
 static void probe_service(struct probe_run *r, json_t *report)
 {
 	r->errors = json_object();
-	json_object_update_new(
-		report, json_pack("{s:s, s:[], s:o}", "pool", "", "backends", "errors", r->errors));
+	HF_JSON_ADD(report, "{s:s, s:[], s:o}", "pool", "", "backends", "errors", r->errors);
 	/* The data plane of a node that has left may still get probes. */
 	HF_EACH_NODE (n, r->cluster)
 		if (!hf_node_can_ask(n))
@@ -168,9 +165,8 @@ static void add_reports(json_t *reports, const Holdfast__Services *all,
 			is_new &= hf_probe_number(report, "port") != (int)chosen ||
 				  strcmp(hf_json_text(report, "protocol"), protocol) != 0;
 		if (is_new)
-			json_array_append_new(reports, json_pack("{s:s, s:s, s:i}", "address",
-								 HF_ADDRESS(vip), "protocol",
-								 protocol, "port", (int)chosen));
+			HF_JSON_APPEND(reports, "{s:s, s:s, s:i}", "address", HF_ADDRESS(vip),
+				       "protocol", protocol, "port", (int)chosen);
 	}
 }
 

@@ -44,11 +44,9 @@ void hf_probe_add_backends(json_t *backends, const struct hf_cluster *c,
 		for (size_t k = 0; answers[i] && k < answers[i]->n_backends; k++) {
 			const Holdfast__ProbedBackend *b = answers[i]->backends[k];
 
-			json_array_append_new(backends,
-					      json_pack("{s:s, s:s, s:s, s:s, s:s, s:s}", "node",
-							c->nodes[i].name, "name", b->name,
-							"address", b->address, "state", b->state,
-							"result", b->result, "error", b->error));
+			HF_JSON_APPEND(backends, "{s:s, s:s, s:s, s:s, s:s, s:s}", "node",
+				       c->nodes[i].name, "name", b->name, "address", b->address,
+				       "state", b->state, "result", b->result, "error", b->error);
 		}
 }
 
@@ -60,8 +58,7 @@ static bool has_text(const json_t *object, const char *key, const char *text)
 /* Returns the exit status. */
 static int end_at(json_t *report, const char *where, const char *text, const char *remedy)
 {
-	json_object_update_new(report, json_pack("{s:s, s:s, s:s}", "ends", where, "text", text,
-						 "remedy", remedy));
+	HF_JSON_ADD(report, "{s:s, s:s, s:s}", "ends", where, "text", text, "remedy", remedy);
 	if (strcmp(where, "unknown") == 0)
 		return HF_EXIT_UNKNOWN;
 	return strcmp(where, "service") == 0 ? HF_EXIT_FINE : HF_EXIT_DEGRADED;

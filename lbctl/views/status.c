@@ -96,10 +96,8 @@ static json_t *json_of_problem(const struct hf_problem *p)
 			   json_of_start(p->lasted_ms), "pool", p->pool, "pools", pools, "backend",
 			   p->backend);
 	if (p->service)
-		json_object_update_new(object,
-				       json_pack("{s:s, s:s, s:I}", "address", p->service->address,
-						 "protocol", p->service->protocol, "port",
-						 (json_int_t)p->service->port));
+		HF_JSON_ADD(object, "{s:s, s:s, s:I}", "address", p->service->address, "protocol",
+			    p->service->protocol, "port", (json_int_t)p->service->port);
 	return object;
 }
 
@@ -123,15 +121,11 @@ static json_t *json_of_lbnode(const struct hf_node *n)
 		HF_FORMAT("0x%016" PRIx64, f->tables));
 
 	if (f->n_arp_vips && !f->bgp)
-		json_object_update_new(object,
-				       json_pack("{s:i, s:i}", "vips", (int)f->n_arp_vips,
-						 "vips_announced",
-						 (int)hf_hops_held(f->arp_vips, f->n_arp_vips)));
+		HF_JSON_ADD(object, "{s:i, s:i}", "vips", (int)f->n_arp_vips, "vips_announced",
+			    (int)hf_hops_held(f->arp_vips, f->n_arp_vips));
 	if (f->n_next_hops)
-		json_object_update_new(object,
-				       json_pack("{s:i, s:i}", "next_hops", (int)f->n_next_hops,
-						 "next_hops_held",
-						 (int)hf_hops_held(f->next_hops, f->n_next_hops)));
+		HF_JSON_ADD(object, "{s:i, s:i}", "next_hops", (int)f->n_next_hops,
+			    "next_hops_held", (int)hf_hops_held(f->next_hops, f->n_next_hops));
 	if (f->drain)
 		json_object_set_new(object, "drain", hf_json_of_message(&f->drain->base));
 	return object;

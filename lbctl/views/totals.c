@@ -61,14 +61,10 @@ static json_t *list_sessions(const struct hf_cluster *c)
 {
 	json_t *list = json_array();
 
-	HF_EACH_NODE (n, c) {
-		const Holdfast__BgpState *b = n->lbbgp;
-
-		HF_EACH (s, b, sessions)
-			json_array_append_new(list, json_pack("{s:s, s:s, s:s, s:s}", "node",
-							      n->name, "name", s->name, "neighbour",
-							      s->neighbour, "state", s->state));
-	}
+	HF_EACH_NODE (n, c)
+		HF_EACH (s, n->lbbgp, sessions)
+			HF_JSON_APPEND(list, "{s:s, s:s, s:s, s:s}", "node", n->name, "name",
+				       s->name, "neighbour", s->neighbour, "state", s->state);
 	return list;
 }
 
@@ -76,16 +72,12 @@ static json_t *list_drops(const struct hf_cluster *c)
 {
 	json_t *list = json_array();
 
-	HF_EACH_NODE (n, c) {
-		const Holdfast__NodeFacts *f = n->lbnode;
-
-		HF_EACH (counter, f, counters)
+	HF_EACH_NODE (n, c)
+		HF_EACH (counter, n->lbnode, counters)
 			if (counter->count && hf_counter_is_drop(counter))
-				json_array_append_new(list,
-						      json_pack("{s:s, s:s, s:I}", "node", n->name,
-								"reason", counter->text, "packets",
-								(json_int_t)counter->count));
-	}
+				HF_JSON_APPEND(list, "{s:s, s:s, s:I}", "node", n->name, "reason",
+					       counter->text, "packets",
+					       (json_int_t)counter->count);
 	return list;
 }
 

@@ -6,6 +6,7 @@
 #include "lbctl/commands.h"
 #include "lbctl/web/api.h"
 #include "lbctl/web/web.h"
+#include "lbctl/message.h"
 #include "lib/format.h"
 #include "lib/version.h"
 #include "proto/bgp.pb-c.h"
@@ -112,10 +113,9 @@ static void describe_words(json_t *list, const struct hf_command *command)
 	for (int i = 0; *at; i++) {
 		int length = (int)strcspn(at, " ");
 
-		json_array_append_new(list, json_pack("{s:s%, s:s, s:b, s:s, s:{s:s}}", "name", at,
-						      (size_t)length, "in", "query", "required",
-						      i < command->least, "description",
-						      command->words, "schema", "type", "string"));
+		HF_JSON_APPEND(list, "{s:s%, s:s, s:b, s:s, s:{s:s}}", "name", at, (size_t)length,
+			       "in", "query", "required", i < command->least, "description",
+			       command->words, "schema", "type", "string");
 		at += length + (at[length] == ' ');
 	}
 }
