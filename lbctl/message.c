@@ -34,6 +34,23 @@ struct hf_address hf_address_of_bytes(const ProtobufCBinaryData *bytes)
 	return address;
 }
 
+ProtobufCBinaryData hf_bytes_of_address(const struct hf_address *a)
+{
+	return (ProtobufCBinaryData){ a->family ? hf_address_length(a->family) : 0,
+				      (uint8_t *)a->word };
+}
+
+const char *hf_bytes_text(const ProtobufCBinaryData *bytes, uint32_t port, const char *none,
+			  char text[HF_ADDRESS_TEXT])
+{
+	const struct hf_address address = hf_address_of_bytes(bytes);
+
+	if (!address.family)
+		return none;
+	return port ? hf_endpoint_format(&address, (uint16_t)port, text)
+		    : hf_address_format(&address, text);
+}
+
 static json_t *of_bytes(const ProtobufCBinaryData *bytes)
 {
 	char text[2 * 64 + 1] = "";

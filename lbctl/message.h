@@ -21,6 +21,14 @@ void hf_message_join(ProtobufCMessage *message, ProtobufCMessage *more, const ch
 /* Returns the address in 4 or 16 bytes. For other lengths, its family is 0. */
 struct hf_address hf_address_of_bytes(const ProtobufCBinaryData *bytes);
 
+/* The reverse. The bytes point into the address; for family 0 there are none. */
+ProtobufCBinaryData hf_bytes_of_address(const struct hf_address *address);
+/* Returns the address as text, with the port unless that is 0; or `none` for other lengths. */
+const char *hf_bytes_text(const ProtobufCBinaryData *bytes, uint32_t port, const char *none,
+			  char text[HF_ADDRESS_TEXT]);
+#define HF_BYTES_TEXT(bytes, port, none) \
+	hf_bytes_text(bytes, port, none, (char[HF_ADDRESS_TEXT]){ "" })
+
 /* Makes all strings in a message and its submessages safe for terminals and JSON (lib/text.h). */
 void hf_message_calm(ProtobufCMessage *message);
 

@@ -7,6 +7,7 @@
 
 #include "lbctl/changes/change.h"
 #include "lbctl/asking/drain_state.h"
+#include "lbctl/message.h"
 #include "lib/address.h"
 #include "lib/log.h"
 
@@ -123,11 +124,8 @@ static bool drain_vip_at(const struct hf_context *c, const struct hf_node *node,
 			       node->name);
 		return false;
 	}
-	if (vips->address.family) {
-		body.address.data = (uint8_t *)vips->address.word;
-		body.address.len = hf_address_length(vips->address.family);
-		body.length = vips->length;
-	}
+	body.address = hf_bytes_of_address(&vips->address);
+	body.length = vips->length;
 	body.drained = drain;
 	body.author = (char *)c->by;
 	body.reason = (char *)c->reason;

@@ -10,6 +10,7 @@
 
 #include "lbctl/changes/change.h"
 #include "lbctl/changes/connections.h"
+#include "lbctl/message.h"
 #include "lib/log.h"
 #include "lib/time.h"
 
@@ -34,11 +35,9 @@ struct lesson {
 static void fill_flow(const struct hf_ipvs_connection *c, Holdfast__OpenFlow *f)
 {
 	holdfast__open_flow__init(f);
-	f->client.data = (uint8_t *)c->client.word;
-	f->vip.data = (uint8_t *)c->vip.word;
-	f->backend.data = (uint8_t *)c->backend.word;
-	f->client.len = f->vip.len = hf_address_length(c->client.family);
-	f->backend.len = hf_address_length(c->backend.family);
+	f->client = hf_bytes_of_address(&c->client);
+	f->vip = hf_bytes_of_address(&c->vip);
+	f->backend = hf_bytes_of_address(&c->backend);
 	f->client_port = c->client_port;
 	f->vip_port = c->vip_port;
 	f->protocol = c->protocol;

@@ -89,9 +89,8 @@ static void ask_node(struct hf_question_to *q, const struct hf_node *n, struct p
 {
 	Holdfast__ExplainAsk body = HOLDFAST__EXPLAIN_ASK__INIT;
 
-	body.source.data = (uint8_t *)p->source.word;
-	body.destination.data = (uint8_t *)p->destination.word;
-	body.source.len = body.destination.len = hf_address_length(p->source.family);
+	body.source = hf_bytes_of_address(&p->source);
+	body.destination = hf_bytes_of_address(&p->destination);
 	body.source_port = p->source_port;
 	body.destination_port = p->destination_port;
 	body.protocol = p->protocol;

@@ -10,21 +10,13 @@
 #include "lbctl/message.h"
 #include "lbctl/views/table.h"
 
-static const char *write_address(const ProtobufCBinaryData *bytes, char text[HF_ADDRESS_TEXT])
-{
-	const struct hf_address address = hf_address_of_bytes(bytes);
-
-	text[0] = '\0';
-	return address.family ? hf_address_format(&address, text) : text;
-}
-
 /* Returns the name of the node with this address, or if there is none, the address. */
 static const char *name_address(const struct hf_cluster *c, const ProtobufCBinaryData *bytes,
 				char text[HF_ADDRESS_TEXT])
 {
 	const struct hf_node *n = hf_node_at(c, bytes);
 
-	return n ? n->name : write_address(bytes, text);
+	return n ? n->name : hf_bytes_text(bytes, 0, "", text);
 }
 
 /* Converts a step, with names of nodes in place of addresses, and without the packet itself. */
@@ -69,7 +61,6 @@ static void print_end(const struct hf_step *step)
 {
 	const Holdfast__Explanation *e = step->explained;
 	const char *why = "";
-	char to[HF_ADDRESS_TEXT];
 
 	HF_EACH (counter, e, counters)
 		if (hf_counter_is_drop(counter) || !why[0])
@@ -83,9 +74,9 @@ static void print_end(const struct hf_step *step)
 	else if (is_verdict(e, XDP_PASS))
 		printf("the node's own kernel");
 	else if (e->to_backend[0])
-		printf("%s (%s)", e->to_backend, write_address(&e->to, to));
+		printf("%s (%s)", e->to_backend, HF_BYTES_TEXT(&e->to, 0, ""));
 	else
-		printf("%s", write_address(&e->to, to));
+		printf("%s", HF_BYTES_TEXT(&e->to, 0, ""));
 }
 
 static void show_way(const struct hf_way *way)

@@ -177,8 +177,7 @@ static int probe_services(struct probe_run *r, json_t *reports)
 	json_t *report;
 	size_t i;
 
-	r->ask.vip =
-		(ProtobufCBinaryData){ hf_address_length(r->vip.family), (uint8_t *)r->vip.word };
+	r->ask.vip = hf_bytes_of_address(&r->vip);
 	r->questions = hf_allocate(r->cluster->count, sizeof(*r->questions));
 	r->answers = hf_allocate(r->cluster->count, sizeof(Holdfast__Probed *));
 	json_array_foreach (reports, i, report) {

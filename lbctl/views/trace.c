@@ -12,6 +12,7 @@
 #include "lbctl/asking/gather.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/view.h"
+#include "lbctl/message.h"
 #include "lib/log.h"
 #include "lib/time.h"
 
@@ -81,19 +82,13 @@ static bool read_ends(struct watching *w)
 	return true;
 }
 
-static void set_address(ProtobufCBinaryData *to, const struct hf_address *address)
-{
-	to->data = (uint8_t *)address->word;
-	to->len = address->family ? hf_address_length(address->family) : 0;
-}
-
 static void ask_traced(const struct watching *w, uint32_t node, enum question question)
 {
 	Holdfast__TraceAsk body = HOLDFAST__TRACE_ASK__INIT;
 
 	body.session = w->session;
-	set_address(&body.client, &w->client.address);
-	set_address(&body.vip, &w->vip.address);
+	body.client = hf_bytes_of_address(&w->client.address);
+	body.vip = hf_bytes_of_address(&w->vip.address);
 	body.client_port = w->client.port;
 	body.vip_port = w->vip.port;
 	body.drops = w->context->drops;

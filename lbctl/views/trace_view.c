@@ -8,17 +8,6 @@
 #include "lbctl/message.h"
 #include "lbctl/views/trace.h"
 
-static const char *write_end_of(const ProtobufCBinaryData *bytes, uint32_t port,
-				char text[HF_ADDRESS_TEXT])
-{
-	const struct hf_address address = hf_address_of_bytes(bytes);
-
-	if (!address.family)
-		return "?";
-	return port ? hf_endpoint_format(&address, (uint16_t)port, text)
-		    : hf_address_format(&address, text);
-}
-
 static const char *write_time(uint64_t at_us, char text[32])
 {
 	time_t seconds = (time_t)(at_us / 1000000);
@@ -35,21 +24,21 @@ char *hf_trace_line(const struct hf_cluster *c, const struct hf_node *n,
 		    const Holdfast__TracedPacket *p)
 {
 	const struct hf_node *next = hf_node_at(c, &p->to);
-	char from[HF_ADDRESS_TEXT], to[HF_ADDRESS_TEXT], when[32], *line = NULL;
+	const char *to = HF_BYTES_TEXT(&p->to, 0, "?");
+	char when[32], *line = NULL;
 
 	hf_append_text(&line, "%s %s: %s > %s %s, %u bytes ", write_time(p->at_us, when), n->name,
-		       write_end_of(&p->source, p->source_port, from),
-		       write_end_of(&p->destination, p->destination_port, to), p->kind, p->length);
+		       HF_BYTES_TEXT(&p->source, p->source_port, "?"),
+		       HF_BYTES_TEXT(&p->destination, p->destination_port, "?"), p->kind,
+		       p->length);
 	if (hf_packet_is(p, HF_PACKET_DROPPED))
 		hf_append_text(&line, "DROPPED: %s", p->reason);
 	else if (!hf_packet_is(p, HF_PACKET_FORWARDED))
 		hf_append_text(&line, "%s: %s", p->verdict, p->reason);
 	else if (p->to_backend[0])
-		hf_append_text(&line, "--> %s (%s), %s", p->to_backend, write_end_of(&p->to, 0, to),
-			       p->reason);
+		hf_append_text(&line, "--> %s (%s), %s", p->to_backend, to, p->reason);
 	else /* a node, or an address that is neither a node nor a backend any more */
-		hf_append_text(&line, "--> %s, %s", next ? next->name : write_end_of(&p->to, 0, to),
-			       p->reason);
+		hf_append_text(&line, "--> %s, %s", next ? next->name : to, p->reason);
 	for (size_t i = 0; i < p->connection_id.len; i++)
 		hf_append_text(&line, "%s%02x", i ? "" : ", QUIC ID ", p->connection_id.data[i]);
 	return line;
