@@ -9,6 +9,7 @@
 
 /* Returns `text`, such as "drained by alice 5 min ago: new kernel". The node must be draining. */
 const char *hf_drain_text(const Holdfast__NodeFacts *facts, char text[HF_DRAIN_TEXT]);
+#define HF_DRAINED_BY(facts) hf_drain_text(facts, (char[HF_DRAIN_TEXT]){ "" })
 
 /* Returns what the drain still waits for, or NULL if it is done. The texts are constants, so their
  * pointers can be compared. */

@@ -71,8 +71,7 @@ static void compare_sources(struct hf_problems *problems, const struct hf_node *
 void hf_problems_of_addresses(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	HF_EACH_NODE (n, c)
-		if (n->lbnode)
-			find_lacks(problems, c, n);
+		find_lacks(problems, c, n);
 	for (uint32_t i = 0; i < c->count; i++)
 		for (uint32_t k = i + 1; k < c->count; k++)
 			if (c->nodes[i].lbnode && c->nodes[k].lbnode)

@@ -190,7 +190,6 @@ static void find_passed_over(struct hf_problems *problems, const struct hf_clust
 	const bool starves = is_starved(c, vips, count, node);
 	const struct vip_arrivals *first = NULL;
 	uint32_t alike = 0;
-	char names[HF_VIPS_TEXT];
 
 	for (size_t i = 0; i < count; i++)
 		if (is_passed_over(c, vips[i].at, node) ||
@@ -211,7 +210,7 @@ static void find_passed_over(struct hf_problems *problems, const struct hf_clust
 		       "and ports, and drop nothing on the way; until then, drain this node.",
 		       "no packet for %s has reached this node for %s, although it announces it "
 		       "and other nodes get some",
-		       hf_problem_name_vips(first->address, alike, names),
+		       HF_VIP_NAMES(first->address, alike),
 		       HF_DURATION(first->at[node].quiet_ms / 1000));
 }
 
@@ -241,19 +240,17 @@ static void find_overloaded(struct hf_problems *problems, const struct hf_cluste
 {
 	const struct vip_arrivals *first = NULL;
 	uint32_t alike = 0;
-	char names[HF_VIPS_TEXT];
 
 	for (size_t i = 0; i < count; i++)
 		if (count_shares(c, vips[i].at, node) >= 1.5)
 			first = alike++ ? first : &vips[i];
 	if (first)
-		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_SHARE_UNFAIR, HF_DOUBT,
-			       &c->nodes[node],
-			       "Check that routers hash flows by addresses and ports, and which "
-			       "weights they give the nodes.",
-			       "this node gets %.1f times its share of the new flows to %s",
-			       count_shares(c, first->at, node),
-			       hf_problem_name_vips(first->address, alike, names));
+		hf_problem_add(
+			problems, HOLDFAST__PROBLEM__VIP_SHARE_UNFAIR, HF_DOUBT, &c->nodes[node],
+			"Check that routers hash flows by addresses and ports, and which "
+			"weights they give the nodes.",
+			"this node gets %.1f times its share of the new flows to %s",
+			count_shares(c, first->at, node), HF_VIP_NAMES(first->address, alike));
 }
 
 /* Lists the VIPs that the first node reports, and their packets at each node. The caller frees the

@@ -51,7 +51,6 @@ static void find_interfaces(struct hf_problems *problems, const struct hf_node *
 static void find_complaints(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
-	char drain[HF_DRAIN_TEXT];
 
 	if (!f->ready)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_NOT_READY, HF_FAULT, n,
@@ -60,7 +59,7 @@ static void find_complaints(struct hf_problems *problems, const struct hf_node *
 	if (f->draining)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_DRAINED, HF_MAINTENANCE, n,
 			       HF_FORMAT("lbctl undrain node %s", n->name), "the node is %s",
-			       hf_drain_text(f, drain));
+			       HF_DRAINED_BY(f));
 	if (f->reload_error[0])
 		hf_problem_add(problems, HOLDFAST__PROBLEM__RELOAD_REFUSED, HF_FAULT, n,
 			       HF_ON_NODE(n, "lbctl check"), "the last reload was refused: %s",

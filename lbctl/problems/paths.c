@@ -16,11 +16,9 @@ static uint32_t find_limit(const struct hf_node *n)
 	uint32_t limit = 0;
 
 	HF_EACH (b, n->backends, backends) {
-		uint32_t mtu = b->learnt_mtu;
-
-		if (!mtu || mtu >= CLIENT_MTU)
+		if (!b->learnt_mtu || b->learnt_mtu >= CLIENT_MTU)
 			return 0;
-		limit = MAX(limit, mtu);
+		limit = MAX(limit, b->learnt_mtu);
 	}
 	return n->backends->n_backends < LEAST ? 0 : limit;
 }

@@ -24,18 +24,16 @@ const char *hf_problem_on_backend(const Holdfast__BackendState *b, char out[HF_B
 static void find_empty_pools(struct hf_problems *problems, const struct hf_node *first,
 			     const struct hf_pool_sum *pools, uint32_t count)
 {
-	const Holdfast__Services *services = first->services;
-
-	HF_EACH (s, services, services) {
-		const char *pool = s->pool;
+	HF_EACH (s, first->services, services) {
 		struct hf_problem *problem;
 
-		if (hf_find_pool_sum(pools, count, pool))
+		if (hf_find_pool_sum(pools, count, s->pool))
 			continue;
-		problem = hf_problem_add(problems, HOLDFAST__PROBLEM__POOL_WITHOUT_BACKENDS,
-					 HF_OUTAGE, NULL, "lbctl services",
-					 "pool %s has no backends, so none takes new flows", pool);
-		problem->pool = pool;
+		problem =
+			hf_problem_add(problems, HOLDFAST__PROBLEM__POOL_WITHOUT_BACKENDS,
+				       HF_OUTAGE, NULL, "lbctl services",
+				       "pool %s has no backends, so none takes new flows", s->pool);
+		problem->pool = s->pool;
 	}
 }
 

@@ -60,6 +60,7 @@ const char *hf_problem_nodes(const struct hf_problem *problem, char *out, size_t
 /* Writes "VIP" or "VIP and 2 others" for `count` VIPs. Returns `out`. */
 #define HF_VIPS_TEXT (HF_ADDRESS_TEXT + 32)
 const char *hf_problem_name_vips(const char *first, uint32_t count, char out[HF_VIPS_TEXT]);
+#define HF_VIP_NAMES(first, count) hf_problem_name_vips(first, count, (char[HF_VIPS_TEXT]){ "" })
 /* Writes the command that helps if a program did not answer for this reason. Returns `out`. */
 const char *hf_problem_of_silence(const char *program, enum hf_silence silence, char out[64]);
 /* Returns what happens if a VIP, or one of node.addresses, is not local on its node. Writes the

@@ -113,15 +113,16 @@ static const char *write_probe(const char *vip, const Holdfast__ServiceState *s,
 	return command;
 }
 
+#define PROBE(vip, s) write_probe(vip, s, (char[HF_VIPS_TEXT]){ "" })
+
 static void tell_lost(struct hf_problems *problems, enum silence silence,
 		      const struct silent_vip *vip, const char *names)
 {
 	const Holdfast__ServiceState *s = vip->lost;
 	const char *since = HF_DURATION(s->lost_ms / 1000);
-	char command[HF_VIPS_TEXT];
+	const char *command = PROBE(vip->address, silence == PORT_LOST ? s : NULL);
 	struct hf_problem *problem;
 
-	write_probe(vip->address, silence == PORT_LOST ? s : NULL, command);
 	if (silence == VIP_LOST)
 		problem = hf_problem_add(
 			problems, HOLDFAST__PROBLEM__VIP_WITHOUT_PACKETS, HF_OUTAGE, NULL, command,
@@ -142,13 +143,11 @@ static void tell_closed(struct hf_problems *problems, const struct silent_vip *v
 			const char *names)
 {
 	const Holdfast__ServiceState *s = vip->never;
-	char command[HF_VIPS_TEXT];
-	struct hf_problem *problem =
-		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL,
-			       write_probe(vip->address, s, command),
-			       "no probe for %s port %s of %s has ever arrived: the routers drop "
-			       "it, or let only some sources pass",
-			       s->protocol, HF_PORTS(s), names);
+	struct hf_problem *problem = hf_problem_add(
+		problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL, PROBE(vip->address, s),
+		"no probe for %s port %s of %s has ever arrived: the routers drop "
+		"it, or let only some sources pass",
+		s->protocol, HF_PORTS(s), names);
 
 	problem->service = s;
 }
@@ -163,9 +162,8 @@ static void tell_quiet(struct hf_problems *problems, const struct silent_vip *vi
 		vip->open ? "the routers deliver probes, so it has no clients, or their packets "
 			    "are lost before these routers"
 			  : HF_FORMAT("it is unknown whether the routers deliver any: %s", why);
-	char command[HF_VIPS_TEXT];
+	const char *command = PROBE(vip->address, NULL);
 
-	write_probe(vip->address, NULL, command);
 	if (vip->before)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_WITHOUT_PACKETS, HF_DOUBT, NULL,
 			       command,
@@ -182,9 +180,8 @@ static void tell_quiet(struct hf_problems *problems, const struct silent_vip *vi
 static void tell_silence(struct hf_problems *problems, enum silence silence,
 			 const struct silent_vip *first, uint32_t count)
 {
-	char names[HF_VIPS_TEXT];
+	const char *names = HF_VIP_NAMES(first->address, count);
 
-	hf_problem_name_vips(first->address, count, names);
 	if (silence == VIP_LOST || silence == PORT_LOST)
 		tell_lost(problems, silence, first, names);
 	else if (silence == PORT_CLOSED)
@@ -225,7 +222,6 @@ static bool is_dropped_by_router(const struct hf_cluster *c, const Holdfast__Ser
 /* Reports the first service that one of several routers drops. */
 static void find_dropping_router(struct hf_problems *problems, const struct hf_cluster *c)
 {
-	char command[HF_VIPS_TEXT];
 	struct hf_problem *problem;
 
 	HF_EACH_NODE (n, c)
@@ -235,7 +231,7 @@ static void find_dropping_router(struct hf_problems *problems, const struct hf_c
 				continue;
 			problem = hf_problem_add(
 				problems, HOLDFAST__PROBLEM__ROUTER_DROPS_SERVICE, HF_FAULT, NULL,
-				write_probe(s->address, s, command),
+				PROBE(s->address, s),
 				"router %s of %s drops %s port %s of %s, so clients that come "
 				"through it fail: probes arrive only through other routers",
 				s->worst_router, n->name, s->protocol, HF_PORTS(s), s->address);

@@ -212,14 +212,10 @@ int hf_command_vips(const struct hf_context *context)
 static void add_node(struct hf_table *nodes, struct hf_table *sessions, struct hf_table *vips,
 		     const struct hf_node *n, bool is_alone)
 {
-	const Holdfast__BgpState *b = n->lbbgp;
-
 	add_speaker_row(nodes, n);
-	if (!b)
-		return;
-	HF_EACH (s, b, sessions)
+	HF_EACH (s, n->lbbgp, sessions)
 		add_session_row(sessions, n, s);
-	HF_EACH (v, b, vips)
+	HF_EACH (v, n->lbbgp, vips)
 		if (is_alone || !v->elsewhere)
 			add_vip_row(vips, n, v);
 }

@@ -240,7 +240,6 @@ static int64_t age_of_readiness(const struct hf_node *n)
 static void put_node_state(struct description *d, const struct hf_node *n)
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
-	char drain[HF_DRAIN_TEXT];
 
 	if (!hf_node_can_ask(n)) {
 		put_text(d, "state", hf_node_life_name(n->life));
@@ -249,7 +248,7 @@ static void put_node_state(struct description *d, const struct hf_node *n)
 		put_text(d, "state", "silent");
 	} else if (f->draining) {
 		put_text(d, "state", "drained");
-		put_text(d, "reason", hf_drain_text(f, drain));
+		put_text(d, "reason", HF_DRAINED_BY(f));
 		put_age(d, f->drain ? d->now - (int64_t)f->drain->set_at : NO_AGE);
 	} else if (!f->ready) {
 		put_text(d, "state", "not ready");

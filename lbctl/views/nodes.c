@@ -5,10 +5,8 @@
 
 static struct hf_cell tell_readiness(const Holdfast__NodeFacts *f)
 {
-	char drain[HF_DRAIN_TEXT];
-
 	return hf_cell_text(f->ready ? HF_GOOD : HF_BAD, "%s%s%s", f->ready ? "ready" : f->why_not,
-			    f->draining ? "; " : "", f->draining ? hf_drain_text(f, drain) : "");
+			    f->draining ? "; " : "", f->draining ? HF_DRAINED_BY(f) : "");
 }
 
 static const struct hf_column columns[] = {
