@@ -120,12 +120,9 @@ static char *find_new_fault(const struct hf_context *all, const struct hf_proble
 	char *found = NULL;
 
 	hf_status_open(&now, all);
-	for (uint32_t i = 0; i < now.problems.count && !found; i++) {
-		const struct hf_problem *p = &now.problems.list[i];
-
-		if (p->severity <= HF_FAULT && !is_expected(before, p))
+	HF_EACH_IN (p, now.problems.list, now.problems.count)
+		if (!found && p->severity <= HF_FAULT && !is_expected(before, p))
 			hf_append_text(&found, "%s", p->text);
-	}
 	hf_status_close(&now);
 	return found;
 }

@@ -298,14 +298,13 @@ static uint32_t fit_mask(struct hf_import *import, const struct hf_persistence *
 {
 	uint32_t bits = p->ipv4_mask == UINT32_MAX ? 32 : (uint32_t)__builtin_clz(~p->ipv4_mask);
 	struct hf_address mask = { { htonl(p->ipv4_mask) }, 4 };
-	char text[HF_ADDRESS_TEXT];
 
 	if (bits == 32 || !(p->ipv4_mask << bits))
 		return fit_bits(import, p->mask_place, bits, IPV4_BITS_LEAST);
 	HF_LOSE(import, p->mask_place,
 		"mask %s is not that of a prefix, so each address is a client of its own; set "
 		"affinity_ipv4 instead",
-		hf_address_format(&mask, text));
+		HF_ADDRESS(&mask));
 	return 32;
 }
 

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/format.h"
+
 void hf_import_refuse(struct hf_import *import, const struct hf_statement *s, const char *expected)
 {
 	hf_import_note(import, s->place, HF_IMPORT_REFUSED, "%s%s%s: expected %s", s->words[0],
@@ -20,14 +22,10 @@ void hf_import_skip(struct hf_import *import, const struct hf_statement *s, cons
 void hf_import_skip_value(struct hf_import *import, const struct hf_statement *s,
 			  const char *expected)
 {
-	char reason[160];
-
-	if (s->word_count < 2) {
+	if (s->word_count < 2)
 		hf_import_refuse(import, s, expected);
-		return;
-	}
-	snprintf(reason, sizeof(reason), "this is not %s", expected);
-	hf_import_skip(import, s, reason);
+	else
+		hf_import_skip(import, s, HF_FORMAT("this is not %s", expected));
 }
 
 const char *hf_import_value(const struct hf_statement *s)

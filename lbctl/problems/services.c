@@ -66,11 +66,10 @@ void hf_problems_of_services(struct hf_problems *problems, const struct hf_clust
 	HF_EACH_NODE (n, c)
 		if (counts(n) && n->lbnode->reloaded_ms < SETTLE_MS)
 			return;
-	for (uint32_t i = 0; s && i < c->count; i++) {
-		const struct hf_node *n = &c->nodes[i];
-		const Holdfast__VipState *v = hf_vip_at(n, s);
+	HF_EACH_NODE (n, c) {
+		const Holdfast__VipState *v = s ? hf_vip_at(n, s) : NULL;
 
-		if (counts(n) && !has_service(n, s) && v && hf_vip_is(v, HF_VIP_ANNOUNCED))
+		if (v && counts(n) && !has_service(n, s) && hf_vip_is(v, HF_VIP_ANNOUNCED))
 			hf_problem_add(
 				problems, HOLDFAST__PROBLEM__CONFIGS_DIFFER, HF_OUTAGE, n,
 				"lbctl diff",

@@ -164,9 +164,7 @@ static int64_t put_service_backends(struct description *d)
 	int64_t age = NO_AGE;
 	uint32_t next_try = 0;
 
-	for (size_t i = 0; first && i < first->backends->n_backends; i++) {
-		const Holdfast__BackendState *b = first->backends->backends[i];
-
+	HF_EACH (b, first ? first->backends : NULL, backends) {
 		if (strcmp(b->pool, d->subject->service->pool) != 0)
 			continue;
 		HF_JSON_APPEND(list, "{s:s, s:s}", "name", b->name, "state", b->state);
