@@ -60,9 +60,12 @@ static bool compare_nodes(struct hf_problems *problems, const struct hf_cluster 
 	return groups <= 1;
 }
 
-/* Whether a verdict is so recent that some nodes may not have applied it yet. */
+/* Whether a verdict or a service file is so recent that some nodes may not have it yet. */
 static bool is_settling(const struct hf_cluster *c)
 {
+	HF_EACH_NODE (n, c)
+		if (n->lbnode && n->lbnode->has_just_learned)
+			return true;
 	HF_EACH_NODE (n, c)
 		HF_EACH (b, n->backends, backends)
 			if (b->verdict_passed && b->verdict_s < MOMENT_S)
