@@ -20,7 +20,7 @@ enum hf_keyword_kind {
 };
 
 /* These begin a row. */
-#define HF_KEYWORD(word, takes) .name = word, .kind = HF_TAKES_##takes
+#define HF_KEYWORD(word, takes) .name = (word), .kind = HF_TAKES_##takes
 #define HF_FIELD(type, member)	.at = offsetof(struct type, member) + 1
 
 /* The last row of a table has no name. Its `also` may have further keywords, which the block shares
