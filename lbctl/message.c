@@ -4,7 +4,6 @@
 #include <inttypes.h>
 #include <stdbool.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "lbctl/memory.h"
@@ -13,13 +12,10 @@
 
 json_t *hf_json_clean(const char *text)
 {
-	char *copy = NULL;
-	json_t *json;
+	HF_SCOPED char *copy = NULL;
 
 	hf_append_text(&copy, "%s", text);
-	json = json_string(copy);
-	free(copy);
-	return json;
+	return json_string(copy);
 }
 
 const char *hf_json_text(const json_t *object, const char *key)
@@ -36,6 +32,23 @@ struct hf_address hf_address_of_bytes(const ProtobufCBinaryData *bytes)
 	if (address.family)
 		memcpy(address.word, bytes->data, bytes->len);
 	return address;
+}
+
+ProtobufCBinaryData hf_bytes_of_address(const struct hf_address *a)
+{
+	return (ProtobufCBinaryData){ a->family ? hf_address_length(a->family) : 0,
+				      (uint8_t *)a->word };
+}
+
+const char *hf_bytes_text(const ProtobufCBinaryData *bytes, uint32_t port, const char *none,
+			  char text[HF_ADDRESS_TEXT])
+{
+	const struct hf_address address = hf_address_of_bytes(bytes);
+
+	if (!address.family)
+		return none;
+	return port ? hf_endpoint_format(&address, (uint16_t)port, text)
+		    : hf_address_format(&address, text);
 }
 
 static json_t *of_bytes(const ProtobufCBinaryData *bytes)
@@ -140,7 +153,8 @@ json_t *hf_json_of_message(const ProtobufCMessage *message)
 
 json_t *hf_json_pick(const ProtobufCMessage *message, const char *fields)
 {
-	json_t *all = hf_json_of_message(message), *picked = json_object();
+	json_auto_t *all = hf_json_of_message(message);
+	json_t *picked = json_object();
 
 	for (const char *at = fields; *at; at += strspn(at, " ")) {
 		char name[32] = "", field[32] = "";
@@ -149,7 +163,6 @@ json_t *hf_json_pick(const ProtobufCMessage *message, const char *fields)
 		json_object_set(picked, name, json_object_get(all, field[0] ? field : name));
 		at += strcspn(at, " ");
 	}
-	json_decref(all);
 	return picked;
 }
 

@@ -21,6 +21,14 @@ void hf_message_join(ProtobufCMessage *message, ProtobufCMessage *more, const ch
 /* Returns the address in 4 or 16 bytes. For other lengths, its family is 0. */
 struct hf_address hf_address_of_bytes(const ProtobufCBinaryData *bytes);
 
+/* The reverse. The bytes point into the address; for family 0 there are none. */
+ProtobufCBinaryData hf_bytes_of_address(const struct hf_address *address);
+/* Returns the address as text, with the port unless that is 0; or `none` for other lengths. */
+const char *hf_bytes_text(const ProtobufCBinaryData *bytes, uint32_t port, const char *none,
+			  char text[HF_ADDRESS_TEXT]);
+#define HF_BYTES_TEXT(bytes, port, none) \
+	hf_bytes_text(bytes, port, none, (char[HF_ADDRESS_TEXT]){ "" })
+
 /* Makes all strings in a message and its submessages safe for terminals and JSON (lib/text.h). */
 void hf_message_calm(ProtobufCMessage *message);
 
@@ -34,6 +42,10 @@ json_t *hf_json_of_message(const ProtobufCMessage *message);
 
 /* The same with only these fields, separated by blanks, in this order. NAME=FIELD renames one. */
 json_t *hf_json_pick(const ProtobufCMessage *message, const char *fields);
+
+/* Append to a list, and add members to an object, with the arguments of json_pack(). */
+#define HF_JSON_APPEND(list, ...) json_array_append_new(list, json_pack(__VA_ARGS__))
+#define HF_JSON_ADD(object, ...)  json_object_update_new(object, json_pack(__VA_ARGS__))
 
 /* Returns a new string from untrusted text, with "?" for what JSON and terminals can't take. */
 json_t *hf_json_clean(const char *text);

@@ -7,6 +7,7 @@
 
 #include "lbctl/changes/change.h"
 #include "lbctl/asking/drain_state.h"
+#include "lbctl/message.h"
 #include "lib/address.h"
 #include "lib/log.h"
 
@@ -86,7 +87,7 @@ static bool wait_until_drained(const struct hf_context *c, const char *name,
 static int drain_node(const struct hf_context *c, const char *name, bool drain)
 {
 	static struct hf_question_to q;
-	struct hf_cluster *cluster = hf_gather(c->instance, 0, NULL);
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, 0, NULL);
 	const struct hf_node *node = hf_cluster_node(cluster, name);
 	bool is_done = false;
 
@@ -107,7 +108,6 @@ static int drain_node(const struct hf_context *c, const char *name, bool drain)
 	else if (is_done)
 		is_done = wait_until_drained(c, name, &q);
 	hf_ask_free(&q, 1);
-	hf_cluster_free(cluster);
 	return is_done ? HF_EXIT_FINE : HF_EXIT_FAILED;
 }
 
@@ -124,11 +124,8 @@ static bool drain_vip_at(const struct hf_context *c, const struct hf_node *node,
 			       node->name);
 		return false;
 	}
-	if (vips->address.family) {
-		body.address.data = (uint8_t *)vips->address.word;
-		body.address.len = hf_address_length(vips->address.family);
-		body.length = vips->length;
-	}
+	body.address = hf_bytes_of_address(&vips->address);
+	body.length = vips->length;
 	body.drained = drain;
 	body.author = (char *)c->by;
 	body.reason = (char *)c->reason;
@@ -158,7 +155,7 @@ static bool read_vips(const char *text, struct hf_prefix *vips)
 
 static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 {
-	struct hf_cluster *cluster;
+	HF_SCOPED_CLUSTER *cluster = NULL;
 	int code = HF_EXIT_FINE;
 	struct hf_prefix vips;
 
@@ -173,18 +170,15 @@ static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 		return HF_EXIT_WRONG;
 	}
 	cluster = hf_gather(c->instance, HF_PART_FACTS, c->node);
-	if (!hf_change_sees_all(c, cluster)) {
-		hf_cluster_free(cluster);
+	if (!hf_change_sees_all(c, cluster))
 		return HF_EXIT_FAILED;
-	}
-	for (uint32_t i = 0; i < cluster->count; i++)
-		if (!drain_vip_at(c, &cluster->nodes[i], &vips, drain))
+	HF_EACH_NODE (n, cluster)
+		if (!drain_vip_at(c, n, &vips, drain))
 			code = HF_EXIT_FAILED;
 	if (!cluster->count) {
 		hf_change_tell(c, false, c->node, HF_NO_SUCH_NODE);
 		code = HF_EXIT_FAILED;
 	}
-	hf_cluster_free(cluster);
 	return code;
 }
 

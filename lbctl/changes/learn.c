@@ -10,6 +10,7 @@
 
 #include "lbctl/changes/change.h"
 #include "lbctl/changes/connections.h"
+#include "lbctl/message.h"
 #include "lib/log.h"
 #include "lib/time.h"
 
@@ -34,11 +35,9 @@ struct lesson {
 static void fill_flow(const struct hf_ipvs_connection *c, Holdfast__OpenFlow *f)
 {
 	holdfast__open_flow__init(f);
-	f->client.data = (uint8_t *)c->client.word;
-	f->vip.data = (uint8_t *)c->vip.word;
-	f->backend.data = (uint8_t *)c->backend.word;
-	f->client.len = f->vip.len = hf_address_length(c->client.family);
-	f->backend.len = hf_address_length(c->backend.family);
+	f->client = hf_bytes_of_address(&c->client);
+	f->vip = hf_bytes_of_address(&c->vip);
+	f->backend = hf_bytes_of_address(&c->backend);
 	f->client_port = c->client_port;
 	f->vip_port = c->vip_port;
 	f->protocol = c->protocol;
@@ -102,12 +101,10 @@ static void tell(struct lesson *l, uint32_t total)
 /* Whether other nodes have confirmed all records that this node's syncd got before `since`. */
 static bool is_confirmed(const struct lesson *l, struct hf_ms since)
 {
-	struct hf_cluster *c = hf_gather(l->context->instance, HF_PART_SYNCD, HF_HERE);
+	HF_SCOPED_CLUSTER *c = hf_gather(l->context->instance, HF_PART_SYNCD, HF_HERE);
 	const struct hf_node *here = hf_cluster_local(c);
-	bool is = here && here->syncd && here->syncd->behind_ms < hf_now().ms - since.ms;
 
-	hf_cluster_free(c);
-	return is;
+	return here && here->syncd && here->syncd->behind_ms < hf_now().ms - since.ms;
 }
 
 /* Waits until the owners have all records sent so far. The first is_confirmed() only makes sure

@@ -5,7 +5,6 @@
  * and the others only if this causes no new problem. `lbctl apply` takes the same steps, with
  * sections that it sends to the nodes.
  */
-#include <stdlib.h>
 #include <time.h>
 
 #include "lbctl/changes/change.h"
@@ -60,22 +59,20 @@ static bool tell_reader(const struct hf_context *c, struct hf_question_to *q, co
 /* Returns whether all daemons of these nodes can load their files. Prints only errors. */
 static bool try_nodes(const struct hf_context *c, const struct hf_cluster *cluster)
 {
-	struct hf_question_to *questions =
+	HF_SCOPED struct hf_question_to *questions =
 		hf_allocate((size_t)cluster->count * PROGRAMS, sizeof(*questions));
 	uint32_t count = 0;
 	bool all_can = true;
 
-	for (uint32_t i = 0; i < cluster->count; i++)
-		if (hf_change_can(c, &cluster->nodes[i]) &&
-		    (!c->applied || hf_apply_send(c, &cluster->nodes[i])))
-			count += ask_readers(c, &cluster->nodes[i], true, questions + count);
+	HF_EACH_NODE (n, cluster)
+		if (hf_change_can(c, n) && (!c->applied || hf_apply_send(c, n)))
+			count += ask_readers(c, n, true, questions + count);
 		else
 			all_can = false;
 	hf_ask(c->instance, questions, count, TRIAL_MS);
 	for (uint32_t i = 0; i < count; i++)
 		all_can &= tell_reader(c, &questions[i], NULL);
 	hf_ask_free(questions, count);
-	free(questions);
 	return all_can;
 }
 
@@ -123,12 +120,9 @@ static char *find_new_fault(const struct hf_context *all, const struct hf_proble
 	char *found = NULL;
 
 	hf_status_open(&now, all);
-	for (uint32_t i = 0; i < now.problems.count && !found; i++) {
-		const struct hf_problem *p = &now.problems.list[i];
-
-		if (p->severity <= HF_FAULT && !is_expected(before, p))
+	HF_EACH_IN (p, now.problems.list, now.problems.count)
+		if (!found && p->severity <= HF_FAULT && !is_expected(before, p))
 			hf_append_text(&found, "%s", p->text);
-	}
 	hf_status_close(&now);
 	return found;
 }
@@ -139,7 +133,7 @@ static bool try_canary(const struct hf_context *c, const struct hf_node *n)
 	const struct timespec second = { .tv_sec = 1 };
 	struct hf_context all = *c;
 	struct hf_status before;
-	char *fault = NULL;
+	HF_SCOPED char *fault = NULL;
 	bool done;
 
 	all.node = NULL;
@@ -156,7 +150,6 @@ static bool try_canary(const struct hf_context *c, const struct hf_node *n)
 		return done;
 	hf_change_tell(c, false, n->name, "new problem: %s", fault);
 	roll_back_node(c, n, "canary failed");
-	free(fault);
 	return false;
 }
 
@@ -164,7 +157,7 @@ static bool try_canary(const struct hf_context *c, const struct hf_node *n)
 static void undo_applied(const struct hf_context *c, const struct hf_cluster *all,
 			 const struct hf_node *canary, const struct hf_node *failed)
 {
-	for (const struct hf_node *n = all->nodes; n < all->nodes + all->count; n++)
+	HF_EACH_NODE (n, all)
 		if ((n < failed || n == canary) && hf_apply_changes(c->applied, n))
 			roll_back_node(c, n, "another node has refused it");
 }
@@ -185,7 +178,7 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 	}
 	if (canary && !try_canary(c, canary))
 		return false;
-	for (const struct hf_node *n = all->nodes; n < all->nodes + all->count; n++) {
+	HF_EACH_NODE (n, all) {
 		done &= n == canary || reload_node(c, n);
 		if (!done && c->applied && !c->force) {
 			undo_applied(c, all, canary, n);
@@ -202,18 +195,14 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 static int change_nodes(const struct hf_context *c,
 			bool (*change)(const struct hf_context *c, const struct hf_cluster *all))
 {
-	struct hf_cluster *all =
+	HF_SCOPED_CLUSTER *all =
 		hf_gather(c->instance, HF_PART_FACTS | (c->applied ? HF_PART_WRITTEN : 0), c->node);
-	bool done = hf_change_sees_all(c, all);
 
-	if (done && !all->count) {
+	if (!hf_change_sees_all(c, all))
+		return HF_EXIT_FAILED;
+	if (!all->count)
 		hf_change_tell(c, false, c->node, HF_NO_SUCH_NODE);
-		done = false;
-	} else if (done) {
-		done = change(c, all);
-	}
-	hf_cluster_free(all);
-	return done ? HF_EXIT_FINE : HF_EXIT_FAILED;
+	return all->count && change(c, all) ? HF_EXIT_FINE : HF_EXIT_FAILED;
 }
 
 int hf_command_reload(const struct hf_context *c)
@@ -225,8 +214,8 @@ static bool roll_back_nodes(const struct hf_context *c, const struct hf_cluster 
 {
 	bool done = true;
 
-	for (uint32_t i = 0; i < all->count; i++)
-		done &= roll_back_node(c, &all->nodes[i], c->reason);
+	HF_EACH_NODE (n, all)
+		done &= roll_back_node(c, n, c->reason);
 	return done;
 }
 
@@ -241,9 +230,9 @@ static bool confirm_nodes(const struct hf_context *c, const struct hf_cluster *a
 	bool done = true;
 
 	body.author = (char *)c->by;
-	for (uint32_t i = 0; i < all->count; i++)
-		done &= hf_change_at(c, &all->nodes[i], HOLDFAST__PROGRAM__PROGRAM_LBNODE,
-				     "confirm", &body.base, "confirmed");
+	HF_EACH_NODE (n, all)
+		done &= hf_change_at(c, n, HOLDFAST__PROGRAM__PROGRAM_LBNODE, "confirm", &body.base,
+				     "confirmed");
 	return done;
 }
 

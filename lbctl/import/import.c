@@ -9,18 +9,14 @@
 
 static void print_json_notes(const struct hf_import *import)
 {
-	json_t *list = json_array();
+	json_auto_t *list = json_array();
 
-	for (const struct hf_import_note *n = import->notes; n < import->notes + import->note_count;
-	     n++)
-		json_array_append_new(list, json_pack("{s:o, s:i, s:s, s:o}", "file",
-						      hf_json_clean(n->place.file), "line",
-						      (int)n->place.line, "verdict",
-						      hf_import_verdict_name(n->verdict), "text",
-						      hf_json_clean(n->text)));
+	HF_EACH_IN (n, import->notes, import->note_count)
+		HF_JSON_APPEND(list, "{s:o, s:i, s:s, s:o}", "file", hf_json_clean(n->place.file),
+			       "line", (int)n->place.line, "verdict",
+			       hf_import_verdict_name(n->verdict), "text", hf_json_clean(n->text));
 	json_dumpf(list, stderr, JSON_INDENT(2));
 	fputc('\n', stderr);
-	json_decref(list);
 }
 
 static void report(const struct hf_context *context, struct hf_import *import, uint32_t services)

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Converts virtual servers to services. The limits are those of lib/config/check_services.c. */
 #include <search.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "lbctl/import/import.h"
@@ -193,17 +192,14 @@ static void name_pool(const struct hf_import *import, struct hf_virtual_server *
 
 void hf_import_fit_services(struct hf_import *import)
 {
-	struct services *s = hf_allocate(1, sizeof(*s));
+	HF_SCOPED struct services *s = hf_allocate(1, sizeof(*s));
 
 	s->import = import;
-	for (uint32_t i = 0; i < import->server_count; i++) {
-		struct hf_virtual_server *server = &import->servers[i];
-
+	HF_EACH_IN (server, import->servers, import->server_count) {
 		server->is_left_out = !has_protocol(import, server);
 		name_pool(import, server);
 		if (!server->is_left_out)
 			fit_addresses(s, server);
 	}
 	tdestroy(s->tree, hf_keep_entry);
-	free(s);
 }

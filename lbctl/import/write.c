@@ -67,7 +67,7 @@ static void write_bytes(FILE *out, const char *key, const char *hex)
 {
 	const int variant = sodium_base64_VARIANT_ORIGINAL;
 	size_t length = 0, room = hex ? strlen(hex) : 0;
-	char *bytes = hf_allocate(room + 1, 1), *base64 = hf_allocate(2 * room + 8, 1);
+	HF_SCOPED char *bytes = hf_allocate(room + 1, 1), *base64 = hf_allocate(2 * room + 8, 1);
 
 	if (hex)
 		sodium_hex2bin((unsigned char *)bytes, room, hex, room, " ", &length, NULL);
@@ -77,8 +77,6 @@ static void write_bytes(FILE *out, const char *key, const char *hex)
 		fprintf(out, "          %s: !!binary %s\n", key,
 			sodium_bin2base64(base64, 2 * room + 8, (unsigned char *)bytes, length,
 					  variant));
-	free(bytes);
-	free(base64);
 }
 
 static void write_services(const struct hf_virtual_server *server, FILE *out)
@@ -86,9 +84,7 @@ static void write_services(const struct hf_virtual_server *server, FILE *out)
 	const bool is_stateless = server->is_one_packet && server->protocol == HF_VIRTUAL_UDP;
 	char vips[HF_ADDRESS_TEXT], ports[HF_PORTS_TEXT];
 
-	for (uint32_t i = 0; i < server->address_count; i++) {
-		const struct hf_virtual_address *a = &server->addresses[i];
-
+	HF_EACH_IN (a, server->addresses, server->address_count) {
 		fprintf(out, "    - {address: \"%s\", ", hf_vips_format(&a->vips, vips));
 		if (server->protocol != HF_VIRTUAL_SCTP)
 			fprintf(out, "port: %s, ", hf_import_format_port(a->port, ports));
@@ -183,8 +179,8 @@ static void write_pool(const struct hf_virtual_server *server, FILE *out)
 		write_check(server->check, out);
 	}
 	fprintf(out, "      backends:\n");
-	for (uint32_t i = 0; i < server->real_count; i++)
-		write_backend(&server->reals[i], server->method.kind, out);
+	HF_EACH_IN (real, server->reals, server->real_count)
+		write_backend(real, server->method.kind, out);
 }
 
 static void write_timeouts(const struct hf_lvs_timeouts *t, FILE *out)
@@ -206,11 +202,11 @@ void hf_import_write(const struct hf_import *import, const char *source, FILE *o
 	write_head(source, out);
 	write_timeouts(&import->timeouts, out);
 	fprintf(out, "services:\n");
-	for (uint32_t i = 0; i < import->server_count; i++)
-		if (!import->servers[i].is_left_out)
-			write_services(&import->servers[i], out);
+	HF_EACH_IN (server, import->servers, import->server_count)
+		if (!server->is_left_out)
+			write_services(server, out);
 	fprintf(out, "\npools:\n");
-	for (uint32_t i = 0; i < import->server_count; i++)
-		if (!import->servers[i].is_left_out)
-			write_pool(&import->servers[i], out);
+	HF_EACH_IN (s, import->servers, import->server_count)
+		if (!s->is_left_out)
+			write_pool(s, out);
 }

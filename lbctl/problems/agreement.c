@@ -37,7 +37,8 @@ static void write_compared(const struct hf_node *n, Holdfast__Problem code, char
 static bool compare_nodes(struct hf_problems *problems, const struct hf_cluster *c,
 			  Holdfast__Problem code, const char *what, const char *remedy)
 {
-	char(*said)[SAID_SIZE] = hf_allocate(c->count, sizeof(*said)), *text = NULL;
+	HF_SCOPED char(*said)[SAID_SIZE] = hf_allocate(c->count, sizeof(*said));
+	HF_SCOPED char *text = NULL;
 	uint32_t groups = 0;
 
 	for (uint32_t i = 0; i < c->count; i++)
@@ -56,25 +57,19 @@ static bool compare_nodes(struct hf_problems *problems, const struct hf_cluster 
 		hf_problem_add(problems, code,
 			       code == HOLDFAST__PROBLEM__SETTINGS_DIFFER ? HF_DOUBT : HF_FAULT,
 			       NULL, remedy, "%s: %s", what, text);
-	free(said);
-	free(text);
 	return groups <= 1;
 }
 
 /* Whether a verdict or a service file is so recent that some nodes may not have it yet. */
 static bool is_settling(const struct hf_cluster *c)
 {
-	for (uint32_t i = 0; i < c->count; i++)
-		if (c->nodes[i].lbnode && c->nodes[i].lbnode->has_just_learned)
+	HF_EACH_NODE (n, c)
+		if (n->lbnode && n->lbnode->has_just_learned)
 			return true;
-	for (uint32_t i = 0; i < c->count; i++)
-		for (size_t k = 0; c->nodes[i].backends && k < c->nodes[i].backends->n_backends;
-		     k++) {
-			const Holdfast__BackendState *b = c->nodes[i].backends->backends[k];
-
+	HF_EACH_NODE (n, c)
+		HF_EACH (b, n->backends, backends)
 			if (b->verdict_passed && b->verdict_s < MOMENT_S)
 				return true;
-		}
 	return false;
 }
 
@@ -84,9 +79,7 @@ static void compare_clocks(struct hf_problems *problems, const struct hf_cluster
 	const struct hf_node *first = NULL, *last = NULL;
 	uint64_t apart_s;
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		const struct hf_node *n = &c->nodes[i];
-
+	HF_EACH_NODE (n, c) {
 		if (!n->lbnode || !n->lbnode->clock_s)
 			continue;
 		if (!first || n->lbnode->clock_s < first->lbnode->clock_s)

@@ -57,8 +57,7 @@ static bool is_in_the_way(const struct hf_node *n)
 
 static void add_announcements(void **tree, const struct hf_node *n, uint32_t node)
 {
-	for (size_t i = 0; n->lbbgp && i < n->lbbgp->n_vips; i++) {
-		const Holdfast__VipState *v = n->lbbgp->vips[i];
+	HF_EACH (v, n->lbbgp, vips) {
 		struct arrival *a = arrival_at(tree, v->address, node);
 
 		if (a && hf_vip_is(v, HF_VIP_ANNOUNCED))
@@ -68,8 +67,7 @@ static void add_announcements(void **tree, const struct hf_node *n, uint32_t nod
 
 static void add_services(void **tree, const struct hf_node *n, uint32_t node)
 {
-	for (size_t i = 0; n->services && i < n->services->n_services; i++) {
-		const Holdfast__ServiceState *s = n->services->services[i];
+	HF_EACH (s, n->services, services) {
 		struct arrival *a = arrival_at(tree, s->address, node);
 
 		if (!a)
@@ -192,7 +190,6 @@ static void find_passed_over(struct hf_problems *problems, const struct hf_clust
 	const bool starves = is_starved(c, vips, count, node);
 	const struct vip_arrivals *first = NULL;
 	uint32_t alike = 0;
-	char names[HF_VIPS_TEXT];
 
 	for (size_t i = 0; i < count; i++)
 		if (is_passed_over(c, vips[i].at, node) ||
@@ -213,7 +210,7 @@ static void find_passed_over(struct hf_problems *problems, const struct hf_clust
 		       "and ports, and drop nothing on the way; until then, drain this node.",
 		       "no packet for %s has reached this node for %s, although it announces it "
 		       "and other nodes get some",
-		       hf_problem_name_vips(first->address, alike, names),
+		       HF_VIP_NAMES(first->address, alike),
 		       HF_DURATION(first->at[node].quiet_ms / 1000));
 }
 
@@ -243,19 +240,17 @@ static void find_overloaded(struct hf_problems *problems, const struct hf_cluste
 {
 	const struct vip_arrivals *first = NULL;
 	uint32_t alike = 0;
-	char names[HF_VIPS_TEXT];
 
 	for (size_t i = 0; i < count; i++)
 		if (count_shares(c, vips[i].at, node) >= 1.5)
 			first = alike++ ? first : &vips[i];
 	if (first)
-		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_SHARE_UNFAIR, HF_DOUBT,
-			       &c->nodes[node],
-			       "Check that routers hash flows by addresses and ports, and which "
-			       "weights they give the nodes.",
-			       "this node gets %.1f times its share of the new flows to %s",
-			       count_shares(c, first->at, node),
-			       hf_problem_name_vips(first->address, alike, names));
+		hf_problem_add(
+			problems, HOLDFAST__PROBLEM__VIP_SHARE_UNFAIR, HF_DOUBT, &c->nodes[node],
+			"Check that routers hash flows by addresses and ports, and which "
+			"weights they give the nodes.",
+			"this node gets %.1f times its share of the new flows to %s",
+			count_shares(c, first->at, node), HF_VIP_NAMES(first->address, alike));
 }
 
 /* Lists the VIPs that the first node reports, and their packets at each node. The caller frees the
@@ -283,7 +278,7 @@ static struct vip_arrivals *list_arrivals(const struct hf_cluster *c, const Hold
 void hf_problems_of_arrivals(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	const struct hf_node *first = hf_cluster_first(c, HF_PART_BGP);
-	struct vip_arrivals *vips;
+	HF_SCOPED struct vip_arrivals *vips = NULL;
 	size_t count;
 
 	if (!first || !first->lbbgp->n_vips)
@@ -295,5 +290,4 @@ void hf_problems_of_arrivals(struct hf_problems *problems, const struct hf_clust
 		find_overloaded(problems, c, vips, count, n);
 	}
 	free(vips[0].at);
-	free(vips);
 }

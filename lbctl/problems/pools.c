@@ -2,12 +2,12 @@
 /* Problems of pools and backends. Verdicts are the same on all nodes, so they are taken from the
  * first one that has answered. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
 #include "lbctl/problems/find.h"
 #include "lbctl/asking/sums.h"
+#include "lbctl/memory.h"
 #include "lib/format.h"
 #include "lib/text.h"
 
@@ -24,18 +24,16 @@ const char *hf_problem_on_backend(const Holdfast__BackendState *b, char out[HF_B
 static void find_empty_pools(struct hf_problems *problems, const struct hf_node *first,
 			     const struct hf_pool_sum *pools, uint32_t count)
 {
-	const Holdfast__Services *services = first->services;
-
-	for (size_t i = 0; services && i < services->n_services; i++) {
-		const char *pool = services->services[i]->pool;
+	HF_EACH (s, first->services, services) {
 		struct hf_problem *problem;
 
-		if (hf_find_pool_sum(pools, count, pool))
+		if (hf_find_pool_sum(pools, count, s->pool))
 			continue;
-		problem = hf_problem_add(problems, HOLDFAST__PROBLEM__POOL_WITHOUT_BACKENDS,
-					 HF_OUTAGE, NULL, "lbctl services",
-					 "pool %s has no backends, so none takes new flows", pool);
-		problem->pool = pool;
+		problem =
+			hf_problem_add(problems, HOLDFAST__PROBLEM__POOL_WITHOUT_BACKENDS,
+				       HF_OUTAGE, NULL, "lbctl services",
+				       "pool %s has no backends, so none takes new flows", s->pool);
+		problem->pool = s->pool;
 	}
 }
 
@@ -108,7 +106,7 @@ void hf_problems_of_pools(struct hf_problems *problems, const struct hf_cluster 
 {
 	const struct hf_node *first = hf_cluster_first(c, HF_PART_BACKENDS);
 	struct hf_backend_sum *backends;
-	struct hf_pool_sum *pools;
+	HF_SCOPED struct hf_pool_sum *pools = NULL;
 	uint32_t count, pool_count;
 
 	if (!first)
@@ -128,5 +126,4 @@ void hf_problems_of_pools(struct hf_problems *problems, const struct hf_cluster 
 			tell_down(problems, backends[i].explained);
 	hf_problems_of_answers(problems, c, backends, count, pools, pool_count);
 	hf_free_backend_sums(backends, count);
-	free(pools);
 }

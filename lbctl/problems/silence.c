@@ -2,7 +2,6 @@
 /* Reports VIPs for which no node gets packets. That is an outage only if the nodes' probes are
  * lost, too (docs/outages.md). Otherwise clients may just have left. */
 #include <search.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -46,8 +45,7 @@ static void add_to_vip(struct silent_vip *vip, const Holdfast__ServiceState *s)
 
 static void take_node(void **tree, struct silent_vip *vips, size_t *count, const struct hf_node *n)
 {
-	for (size_t i = 0; n->services && i < n->services->n_services; i++) {
-		const Holdfast__ServiceState *s = n->services->services[i];
+	HF_EACH (s, n->services, services) {
 		struct silent_vip **vip;
 
 		vips[*count] = (struct silent_vip){ .address = s->address, .quiet_ms = UINT64_MAX };
@@ -60,8 +58,7 @@ static void take_node(void **tree, struct silent_vip *vips, size_t *count, const
 		if (n->lbnode && !n->lbnode->bgp && n->lbnode->up_ms > (*vip)->announced_ms)
 			(*vip)->announced_ms = n->lbnode->up_ms;
 	}
-	for (size_t i = 0; n->lbbgp && i < n->lbbgp->n_vips; i++) {
-		const Holdfast__VipState *v = n->lbbgp->vips[i];
+	HF_EACH (v, n->lbbgp, vips) {
 		struct silent_vip **vip =
 			tfind(&(struct silent_vip){ .address = v->address }, tree, hf_compare_keys);
 
@@ -116,15 +113,16 @@ static const char *write_probe(const char *vip, const Holdfast__ServiceState *s,
 	return command;
 }
 
+#define PROBE(vip, s) write_probe(vip, s, (char[HF_VIPS_TEXT]){ "" })
+
 static void tell_lost(struct hf_problems *problems, enum silence silence,
 		      const struct silent_vip *vip, const char *names)
 {
 	const Holdfast__ServiceState *s = vip->lost;
 	const char *since = HF_DURATION(s->lost_ms / 1000);
-	char command[HF_VIPS_TEXT];
+	const char *command = PROBE(vip->address, silence == PORT_LOST ? s : NULL);
 	struct hf_problem *problem;
 
-	write_probe(vip->address, silence == PORT_LOST ? s : NULL, command);
 	if (silence == VIP_LOST)
 		problem = hf_problem_add(
 			problems, HOLDFAST__PROBLEM__VIP_WITHOUT_PACKETS, HF_OUTAGE, NULL, command,
@@ -145,13 +143,11 @@ static void tell_closed(struct hf_problems *problems, const struct silent_vip *v
 			const char *names)
 {
 	const Holdfast__ServiceState *s = vip->never;
-	char command[HF_VIPS_TEXT];
-	struct hf_problem *problem =
-		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL,
-			       write_probe(vip->address, s, command),
-			       "no probe for %s port %s of %s has ever arrived: the routers drop "
-			       "it, or let only some sources pass",
-			       s->protocol, HF_PORTS(s), names);
+	struct hf_problem *problem = hf_problem_add(
+		problems, HOLDFAST__PROBLEM__VIP_UNUSED, HF_DOUBT, NULL, PROBE(vip->address, s),
+		"no probe for %s port %s of %s has ever arrived: the routers drop "
+		"it, or let only some sources pass",
+		s->protocol, HF_PORTS(s), names);
 
 	problem->service = s;
 }
@@ -166,9 +162,8 @@ static void tell_quiet(struct hf_problems *problems, const struct silent_vip *vi
 		vip->open ? "the routers deliver probes, so it has no clients, or their packets "
 			    "are lost before these routers"
 			  : HF_FORMAT("it is unknown whether the routers deliver any: %s", why);
-	char command[HF_VIPS_TEXT];
+	const char *command = PROBE(vip->address, NULL);
 
-	write_probe(vip->address, NULL, command);
 	if (vip->before)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_WITHOUT_PACKETS, HF_DOUBT, NULL,
 			       command,
@@ -185,9 +180,8 @@ static void tell_quiet(struct hf_problems *problems, const struct silent_vip *vi
 static void tell_silence(struct hf_problems *problems, enum silence silence,
 			 const struct silent_vip *first, uint32_t count)
 {
-	char names[HF_VIPS_TEXT];
+	const char *names = HF_VIP_NAMES(first->address, count);
 
-	hf_problem_name_vips(first->address, count, names);
 	if (silence == VIP_LOST || silence == PORT_LOST)
 		tell_lost(problems, silence, first, names);
 	else if (silence == PORT_CLOSED)
@@ -200,15 +194,12 @@ static void tell_silence(struct hf_problems *problems, enum silence silence,
 static const Holdfast__ServiceState *find_witness(const struct hf_node *n,
 						  const Holdfast__ServiceState *like)
 {
-	for (size_t i = 0; n->services && i < n->services->n_services; i++) {
-		const Holdfast__ServiceState *s = n->services->services[i];
-
+	HF_EACH (s, n->services, services)
 		if (is_same_port(s, like) && strcmp(s->address, like->address) == 0)
 			return s->worst_router[0] && s->passed_over < MISSED &&
 					       strcmp(s->probes, "arrive") == 0
 				       ? s
 				       : NULL;
-	}
 	return NULL;
 }
 
@@ -231,19 +222,16 @@ static bool is_dropped_by_router(const struct hf_cluster *c, const Holdfast__Ser
 /* Reports the first service that one of several routers drops. */
 static void find_dropping_router(struct hf_problems *problems, const struct hf_cluster *c)
 {
-	char command[HF_VIPS_TEXT];
 	struct hf_problem *problem;
 
-	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++)
-		for (size_t i = 0; n->services && i < n->services->n_services; i++) {
-			const Holdfast__ServiceState *s = n->services->services[i];
-
+	HF_EACH_NODE (n, c)
+		HF_EACH (s, n->services, services) {
 			if (s->router_missed < MISSED || s->passed_over >= MISSED ||
 			    !is_dropped_by_router(c, s))
 				continue;
 			problem = hf_problem_add(
 				problems, HOLDFAST__PROBLEM__ROUTER_DROPS_SERVICE, HF_FAULT, NULL,
-				write_probe(s->address, s, command),
+				PROBE(s->address, s),
 				"router %s of %s drops %s port %s of %s, so clients that come "
 				"through it fail: probes arrive only through other routers",
 				s->worst_router, n->name, s->protocol, HF_PORTS(s), s->address);
@@ -257,15 +245,15 @@ void hf_problems_of_silent_vips(struct hf_problems *problems, const struct hf_cl
 	const bool is_whole = hf_cluster_is_told(c, HF_PART_SERVICES) && !c->only[0];
 	const struct silent_vip *first[SILENCES] = { NULL };
 	uint32_t alike[SILENCES] = { 0 };
-	struct silent_vip *vips;
+	HF_SCOPED struct silent_vip *vips = NULL;
 	size_t room = 1, count = 0;
 	void *tree = NULL;
 
-	for (uint32_t i = 0; i < c->count; i++)
-		room += c->nodes[i].services ? c->nodes[i].services->n_services : 0;
+	HF_EACH_NODE (n, c)
+		room += n->services ? n->services->n_services : 0;
 	vips = hf_allocate(room, sizeof(*vips));
-	for (uint32_t i = 0; i < c->count; i++)
-		take_node(&tree, vips, &count, &c->nodes[i]);
+	HF_EACH_NODE (n, c)
+		take_node(&tree, vips, &count, n);
 	tdestroy(tree, hf_keep_entry);
 	for (size_t i = 0; i < count; i++) {
 		const enum silence silence = judge_silence(&vips[i], is_whole);
@@ -277,7 +265,6 @@ void hf_problems_of_silent_vips(struct hf_problems *problems, const struct hf_cl
 		if (first[silence])
 			tell_silence(problems, (enum silence)silence, first[silence],
 				     alike[silence]);
-	free(vips);
 	if (is_whole)
 		find_dropping_router(problems, c);
 }

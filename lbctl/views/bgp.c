@@ -175,7 +175,7 @@ static void show_holders(const struct hf_cluster *c, const char *heading,
 	for (size_t i = 0; i < count; i++) {
 		bool is_held = false;
 
-		for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++) {
+		HF_EACH_NODE (n, c) {
 			const Holdfast__NextHop *hop = hf_hop_at(n, hops[i]->address);
 
 			if (hop && hop->held)
@@ -191,7 +191,7 @@ static void show_holders(const struct hf_cluster *c, const char *heading,
 int hf_command_vips(const struct hf_context *context)
 {
 	int status;
-	struct hf_cluster *c = hf_view_gather_or_print(context, HF_PART_FACTS, &status);
+	HF_SCOPED_CLUSTER *c = hf_view_gather_or_print(context, HF_PART_FACTS, &status);
 	const struct hf_node *first = c ? hf_cluster_first(c, HF_PART_FACTS) : NULL;
 	const Holdfast__NodeFacts *f = first ? first->lbnode : NULL;
 
@@ -205,7 +205,6 @@ int hf_command_vips(const struct hf_context *context)
 		printf("VIPs are announced by BGP: see `lbctl bgp`\n");
 	else if (f && !f->n_arp_vips && !f->n_next_hops)
 		printf("no VIP is announced: routers need routes to the nodes' own addresses\n");
-	hf_cluster_free(c);
 	return status;
 }
 
@@ -213,35 +212,29 @@ int hf_command_vips(const struct hf_context *context)
 static void add_node(struct hf_table *nodes, struct hf_table *sessions, struct hf_table *vips,
 		     const struct hf_node *n, bool is_alone)
 {
-	const Holdfast__BgpState *b = n->lbbgp;
-
 	add_speaker_row(nodes, n);
-	if (!b)
-		return;
-	for (size_t i = 0; i < b->n_sessions; i++)
-		add_session_row(sessions, n, b->sessions[i]);
-	for (size_t i = 0; i < b->n_vips; i++)
-		if (is_alone || !b->vips[i]->elsewhere)
-			add_vip_row(vips, n, b->vips[i]);
+	HF_EACH (s, n->lbbgp, sessions)
+		add_session_row(sessions, n, s);
+	HF_EACH (v, n->lbbgp, vips)
+		if (is_alone || !v->elsewhere)
+			add_vip_row(vips, n, v);
 }
 
 /* lbnode knows who holds virtual next hops, and is asked only if there are any. */
 static unsigned int find_parts(const struct hf_context *context)
 {
-	struct hf_cluster *c = hf_gather(context->instance, HF_PART_BGP, context->node);
-	unsigned int parts = HF_PART_BGP;
+	HF_SCOPED_CLUSTER *c = hf_gather(context->instance, HF_PART_BGP, context->node);
 
-	for (uint32_t i = 0; i < c->count; i++)
-		if (c->nodes[i].lbbgp && c->nodes[i].lbbgp->next_hops)
-			parts |= HF_PART_FACTS;
-	hf_cluster_free(c);
-	return parts;
+	HF_EACH_NODE (n, c)
+		if (n->lbbgp && n->lbbgp->next_hops)
+			return HF_PART_BGP | HF_PART_FACTS;
+	return HF_PART_BGP;
 }
 
 int hf_command_bgp(const struct hf_context *context)
 {
 	int status;
-	struct hf_cluster *c = hf_view_gather_or_print(context, find_parts(context), &status);
+	HF_SCOPED_CLUSTER *c = hf_view_gather_or_print(context, find_parts(context), &status);
 	struct hf_table *nodes, *sessions, *vips;
 	const struct hf_node *first;
 
@@ -250,9 +243,7 @@ int hf_command_bgp(const struct hf_context *context)
 	nodes = HF_TABLE(node_columns);
 	sessions = HF_TABLE(session_columns);
 	vips = HF_TABLE(vip_columns);
-	for (uint32_t i = 0; i < c->count; i++) {
-		const struct hf_node *n = &c->nodes[i];
-
+	HF_EACH_NODE (n, c) {
 		if (n->lbbgp)
 			hf_show_complaints(n, n->lbbgp->problems, n->lbbgp->n_problems);
 		add_node(nodes, sessions, vips, n, c->only[0]);
@@ -269,6 +260,5 @@ int hf_command_bgp(const struct hf_context *context)
 		printf("\n");
 		show_holders(c, "next hop", first->lbnode->next_hops, first->lbnode->n_next_hops);
 	}
-	hf_cluster_free(c);
 	return status;
 }

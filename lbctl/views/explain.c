@@ -89,9 +89,8 @@ static void ask_node(struct hf_question_to *q, const struct hf_node *n, struct p
 {
 	Holdfast__ExplainAsk body = HOLDFAST__EXPLAIN_ASK__INIT;
 
-	body.source.data = (uint8_t *)p->source.word;
-	body.destination.data = (uint8_t *)p->destination.word;
-	body.source.len = body.destination.len = hf_address_length(p->source.family);
+	body.source = hf_bytes_of_address(&p->source);
+	body.destination = hf_bytes_of_address(&p->destination);
 	body.source_port = p->source_port;
 	body.destination_port = p->destination_port;
 	body.protocol = p->protocol;
@@ -154,18 +153,17 @@ static void follow_packet(const struct hf_context *context, const struct hf_clus
 static void find_ways(struct hf_ways *ways, const struct hf_context *context, struct packet *p)
 {
 	const struct hf_cluster *c = ways->cluster;
-	struct hf_question_to *questions = hf_allocate(c->count, sizeof(*questions));
+	HF_SCOPED struct hf_question_to *questions = hf_allocate(c->count, sizeof(*questions));
 
-	for (uint32_t i = 0; i < c->count; i++)
-		if (hf_node_is_meant(&c->nodes[i], context->node) && hf_view_can_ask(&c->nodes[i]))
-			ask_node(&questions[ways->count++], &c->nodes[i], p, NULL);
+	HF_EACH_NODE (n, c)
+		if (hf_node_is_meant(n, context->node) && hf_view_can_ask(n))
+			ask_node(&questions[ways->count++], n, p, NULL);
 	hf_ask(context->instance, questions, ways->count, PATIENCE_MS);
 	ways->list = hf_allocate(ways->count, sizeof(*ways->list));
 	for (uint32_t i = 0; i < ways->count; i++) {
 		add_step(&ways->list[i], c, &questions[i]);
 		follow_packet(context, c, p, &ways->list[i]);
 	}
-	free(questions);
 }
 
 static void free_ways(struct hf_ways *ways)
@@ -189,7 +187,7 @@ static int find_code(const struct hf_ways *ways)
 
 int hf_command_explain(const struct hf_context *context)
 {
-	struct hf_cluster *c;
+	HF_SCOPED_CLUSTER *c = NULL;
 	char protocol[HF_PROTOCOL_TEXT];
 	struct hf_ways ways;
 	struct packet p;
@@ -220,6 +218,5 @@ int hf_command_explain(const struct hf_context *context)
 		hf_ways_show(&ways);
 	}
 	free_ways(&ways);
-	hf_cluster_free(c);
 	return code;
 }

@@ -10,21 +10,13 @@
 #include "lbctl/message.h"
 #include "lbctl/views/table.h"
 
-static const char *write_address(const ProtobufCBinaryData *bytes, char text[HF_ADDRESS_TEXT])
-{
-	const struct hf_address address = hf_address_of_bytes(bytes);
-
-	text[0] = '\0';
-	return address.family ? hf_address_format(&address, text) : text;
-}
-
 /* Returns the name of the node with this address, or if there is none, the address. */
 static const char *name_address(const struct hf_cluster *c, const ProtobufCBinaryData *bytes,
 				char text[HF_ADDRESS_TEXT])
 {
 	const struct hf_node *n = hf_node_at(c, bytes);
 
-	return n ? n->name : write_address(bytes, text);
+	return n ? n->name : hf_bytes_text(bytes, 0, "", text);
 }
 
 /* Converts a step, with names of nodes in place of addresses, and without the packet itself. */
@@ -49,8 +41,7 @@ json_t *hf_json_of_ways(const struct hf_ways *ways)
 {
 	json_t *list = json_array();
 
-	for (uint32_t i = 0; i < ways->count; i++) {
-		const struct hf_way *way = &ways->list[i];
+	HF_EACH_IN (way, ways->list, ways->count) {
 		json_t *steps = json_array();
 
 		for (uint32_t k = 0; k < way->count; k++)
@@ -70,11 +61,10 @@ static void print_end(const struct hf_step *step)
 {
 	const Holdfast__Explanation *e = step->explained;
 	const char *why = "";
-	char to[HF_ADDRESS_TEXT];
 
-	for (size_t i = 0; e && i < e->n_counters; i++)
-		if (hf_counter_is_drop(e->counters[i]) || !why[0])
-			why = e->counters[i]->name;
+	HF_EACH (counter, e, counters)
+		if (hf_counter_is_drop(counter) || !why[0])
+			why = counter->name;
 	if (!e)
 		printf("? (%s)", step->error);
 	else if (is_verdict(e, XDP_ABORTED))
@@ -84,9 +74,9 @@ static void print_end(const struct hf_step *step)
 	else if (is_verdict(e, XDP_PASS))
 		printf("the node's own kernel");
 	else if (e->to_backend[0])
-		printf("%s (%s)", e->to_backend, write_address(&e->to, to));
+		printf("%s (%s)", e->to_backend, HF_BYTES_TEXT(&e->to, 0, ""));
 	else
-		printf("%s", write_address(&e->to, to));
+		printf("%s", HF_BYTES_TEXT(&e->to, 0, ""));
 }
 
 static void show_way(const struct hf_way *way)
@@ -166,21 +156,18 @@ static void show_step(const struct hf_ways *ways, const struct hf_step *step, bo
 		printf("%s %s", i ? "," : "", name_address(c, &e->may_know[i], text));
 	if (e->n_may_know)
 		printf("\n");
-	for (size_t i = 0; i < e->n_counters; i++)
-		if (strcmp(e->counters[i]->name, "forwarded") != 0)
-			printf("  %s%s: %s%s\n", hf_colour(HF_FAINT), e->counters[i]->name,
-			       e->counters[i]->text, hf_colour(HF_PLAIN));
+	HF_EACH (counter, e, counters)
+		if (strcmp(counter->name, "forwarded") != 0)
+			printf("  %s%s: %s%s\n", hf_colour(HF_FAINT), counter->name, counter->text,
+			       hf_colour(HF_PLAIN));
 	show_verdict(step);
 }
 
 static bool is_alike(const struct hf_cluster *c, const struct hf_step *a, const struct hf_step *b)
 {
-	json_t *x = json_of_step(c, a), *y = json_of_step(c, b);
-	const bool alike = json_equal(x, y);
+	json_auto_t *x = json_of_step(c, a), *y = json_of_step(c, b);
 
-	json_decref(x);
-	json_decref(y);
-	return alike;
+	return json_equal(x, y);
 }
 
 /* Whether the step was already shown as part of an earlier path. */

@@ -17,20 +17,15 @@ static void show_states(const struct hf_context *context, const struct hf_cluste
 {
 	struct hf_table *t = HF_TABLE(state_columns);
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		const Holdfast__NodeFacts *f = c->nodes[i].lbnode;
-
-		for (size_t k = 0; f && k < f->n_pin_states; k++) {
-			const Holdfast__Counter *state = f->pin_states[k];
-
+	HF_EACH_NODE (n, c)
+		HF_EACH (state, n->lbnode, pin_states) {
 			if ((!state->count && !context->all) ||
 			    (context->state && strcmp(context->state, state->name) != 0))
 				continue;
-			hf_table_add(t, hf_cell_node(&c->nodes[i]));
+			hf_table_add(t, hf_cell_node(n));
 			hf_table_add(t, hf_cell_plain(state->name));
 			hf_table_add(t, hf_cell_count(state->count));
 		}
-	}
 	hf_table_print(t, stdout);
 }
 
@@ -77,7 +72,7 @@ int hf_command_flows(const struct hf_context *context)
 {
 	bool by_backend = context->pool || context->backend;
 	struct hf_context asked = *context;
-	struct hf_cluster *c;
+	HF_SCOPED_CLUSTER *c = NULL;
 	int status;
 
 	if (context->state && by_backend) {
@@ -94,6 +89,5 @@ int hf_command_flows(const struct hf_context *context)
 		printf("\n");
 	if (!context->state)
 		show_backend_flows(context, c);
-	hf_cluster_free(c);
 	return status;
 }

@@ -5,10 +5,8 @@
 
 static struct hf_cell tell_readiness(const Holdfast__NodeFacts *f)
 {
-	char drain[HF_DRAIN_TEXT];
-
 	return hf_cell_text(f->ready ? HF_GOOD : HF_BAD, "%s%s%s", f->ready ? "ready" : f->why_not,
-			    f->draining ? "; " : "", f->draining ? hf_drain_text(f, drain) : "");
+			    f->draining ? "; " : "", f->draining ? HF_DRAINED_BY(f) : "");
 }
 
 static const struct hf_column columns[] = {
@@ -50,15 +48,14 @@ static void add_node_row(struct hf_table *t, const struct hf_node *n)
 int hf_command_nodes(const struct hf_context *context)
 {
 	int status;
-	struct hf_cluster *c = hf_view_gather_or_print(context, HF_PART_FACTS, &status);
+	HF_SCOPED_CLUSTER *c = hf_view_gather_or_print(context, HF_PART_FACTS, &status);
 	struct hf_table *t;
 
 	if (!c)
 		return status;
 	t = HF_TABLE(columns);
-	for (uint32_t i = 0; i < c->count; i++)
-		add_node_row(t, &c->nodes[i]);
+	HF_EACH_NODE (n, c)
+		add_node_row(t, n);
 	hf_table_print(t, stdout);
-	hf_cluster_free(c);
 	return status;
 }

@@ -78,11 +78,11 @@ static bool is_all_back(const struct probe_run *r)
 	for (uint32_t i = 0; i < r->cluster->count; i++) {
 		const Holdfast__Probed *p = r->answers[i];
 
-		for (size_t k = 0; p && k < p->n_backends; k++)
-			if (strcmp(p->backends[k]->result, "silent") == 0)
+		HF_EACH (b, p, backends)
+			if (strcmp(b->result, "silent") == 0)
 				return false;
-		for (size_t k = 0; p && k < p->n_routers; k++)
-			sent += p->routers[k]->sent;
+		HF_EACH (router, p, routers)
+			sent += router->sent;
 		arrived += p ? p->n_arrivals : 0;
 	}
 	return arrived >= sent;
@@ -109,10 +109,8 @@ static uint32_t probe_part(struct probe_run *r, json_t *report)
 		next = next ? next : r->answers[i]->next;
 	}
 	if (!r->ask.from)
-		json_object_update_new(report,
-				       json_pack("{s:o, s:b}", "routers",
-						 hf_probe_list_routers(r->cluster, r->answers),
-						 "filtered", is_filtered));
+		HF_JSON_ADD(report, "{s:o, s:b}", "routers",
+			    hf_probe_list_routers(r->cluster, r->answers), "filtered", is_filtered);
 	return next > r->ask.from ? next : 0;
 }
 
@@ -120,11 +118,9 @@ static uint32_t probe_part(struct probe_run *r, json_t *report)
 static void probe_service(struct probe_run *r, json_t *report)
 {
 	r->errors = json_object();
-	json_object_update_new(
-		report, json_pack("{s:s, s:[], s:o}", "pool", "", "backends", "errors", r->errors));
+	HF_JSON_ADD(report, "{s:s, s:[], s:o}", "pool", "", "backends", "errors", r->errors);
 	/* The data plane of a node that has left may still get probes. */
-	for (const struct hf_node *n = r->cluster->nodes; n < r->cluster->nodes + r->cluster->count;
-	     n++)
+	HF_EACH_NODE (n, r->cluster)
 		if (!hf_node_can_ask(n))
 			json_object_set_new(r->errors, n->name,
 					    json_sprintf("not asked, because it is %s",
@@ -157,8 +153,7 @@ static uint32_t choose_port(const Holdfast__ServiceState *s, const struct hf_add
 static void add_reports(json_t *reports, const Holdfast__Services *all,
 			const struct hf_address *vip, uint16_t port)
 {
-	for (size_t i = 0; all && i < all->n_services; i++) {
-		const Holdfast__ServiceState *s = all->services[i];
+	HF_EACH (s, all, services) {
 		const char *protocol = strcmp(s->protocol, "all") == 0 ? "tcp" : s->protocol;
 		const uint32_t chosen = choose_port(s, vip, port);
 		bool is_new =
@@ -170,9 +165,8 @@ static void add_reports(json_t *reports, const Holdfast__Services *all,
 			is_new &= hf_probe_number(report, "port") != (int)chosen ||
 				  strcmp(hf_json_text(report, "protocol"), protocol) != 0;
 		if (is_new)
-			json_array_append_new(reports, json_pack("{s:s, s:s, s:i}", "address",
-								 HF_ADDRESS(vip), "protocol",
-								 protocol, "port", (int)chosen));
+			HF_JSON_APPEND(reports, "{s:s, s:s, s:i}", "address", HF_ADDRESS(vip),
+				       "protocol", protocol, "port", (int)chosen);
 	}
 }
 
@@ -183,8 +177,7 @@ static int probe_services(struct probe_run *r, json_t *reports)
 	json_t *report;
 	size_t i;
 
-	r->ask.vip =
-		(ProtobufCBinaryData){ hf_address_length(r->vip.family), (uint8_t *)r->vip.word };
+	r->ask.vip = hf_bytes_of_address(&r->vip);
 	r->questions = hf_allocate(r->cluster->count, sizeof(*r->questions));
 	r->answers = hf_allocate(r->cluster->count, sizeof(Holdfast__Probed *));
 	json_array_foreach (reports, i, report) {
@@ -209,9 +202,8 @@ static int probe_services(struct probe_run *r, json_t *reports)
 int hf_command_probe(const struct hf_context *context)
 {
 	struct probe_run run = { .context = context, .ask = HOLDFAST__PROBE_ASK__INIT };
-	struct hf_cluster *c;
-	int status = HF_EXIT_WRONG;
-	json_t *reports;
+	HF_SCOPED_CLUSTER *c = NULL;
+	json_auto_t *reports = NULL;
 	uint16_t port;
 
 	if (hf_endpoint_parse(context->words[0], &run.vip, &port) < 0) {
@@ -222,18 +214,15 @@ int hf_command_probe(const struct hf_context *context)
 	}
 	run.cluster = c = hf_gather(context->instance, HF_PART_SERVICES, NULL);
 	reports = json_array();
-	for (uint32_t i = 0; i < c->count; i++)
-		add_reports(reports, c->nodes[i].services, &run.vip, port);
-	if (json_array_size(reports)) {
-		status = probe_services(&run, reports);
-	} else if (hf_cluster_first(c, HF_PART_SERVICES)) {
-		hf_error("there is no TCP or UDP service at %s; `lbctl services` lists them",
-			 context->words[0]);
-	} else {
+	HF_EACH_NODE (n, c)
+		add_reports(reports, n->services, &run.vip, port);
+	if (json_array_size(reports))
+		return probe_services(&run, reports);
+	if (!hf_cluster_first(c, HF_PART_SERVICES)) {
 		hf_error("no lbnode answers, so nothing was sent; `lbctl status`");
-		status = HF_EXIT_UNKNOWN;
+		return HF_EXIT_UNKNOWN;
 	}
-	json_decref(reports);
-	hf_cluster_free(c);
-	return status;
+	hf_error("there is no TCP or UDP service at %s; `lbctl services` lists them",
+		 context->words[0]);
+	return HF_EXIT_WRONG;
 }

@@ -32,8 +32,8 @@ static enum hf_state find_state(const struct hf_status *s)
 						HF_STATE_MAINTENANCE, HF_STATE_DOUBTFUL };
 	bool known = false;
 
-	for (uint32_t i = 0; i < s->cluster->count; i++)
-		known |= hf_node_has(&s->cluster->nodes[i], HF_PROBLEMS_PARTS);
+	HF_EACH_NODE (n, s->cluster)
+		known |= hf_node_has(n, HF_PROBLEMS_PARTS);
 	if (!known || s->cluster->blind[0])
 		return HF_STATE_UNKNOWN;
 	if (!s->problems.count)
@@ -96,10 +96,8 @@ static json_t *json_of_problem(const struct hf_problem *p)
 			   json_of_start(p->lasted_ms), "pool", p->pool, "pools", pools, "backend",
 			   p->backend);
 	if (p->service)
-		json_object_update_new(object,
-				       json_pack("{s:s, s:s, s:I}", "address", p->service->address,
-						 "protocol", p->service->protocol, "port",
-						 (json_int_t)p->service->port));
+		HF_JSON_ADD(object, "{s:s, s:s, s:I}", "address", p->service->address, "protocol",
+			    p->service->protocol, "port", (json_int_t)p->service->port);
 	return object;
 }
 
@@ -123,15 +121,11 @@ static json_t *json_of_lbnode(const struct hf_node *n)
 		HF_FORMAT("0x%016" PRIx64, f->tables));
 
 	if (f->n_arp_vips && !f->bgp)
-		json_object_update_new(object,
-				       json_pack("{s:i, s:i}", "vips", (int)f->n_arp_vips,
-						 "vips_announced",
-						 (int)hf_hops_held(f->arp_vips, f->n_arp_vips)));
+		HF_JSON_ADD(object, "{s:i, s:i}", "vips", (int)f->n_arp_vips, "vips_announced",
+			    (int)hf_hops_held(f->arp_vips, f->n_arp_vips));
 	if (f->n_next_hops)
-		json_object_update_new(object,
-				       json_pack("{s:i, s:i}", "next_hops", (int)f->n_next_hops,
-						 "next_hops_held",
-						 (int)hf_hops_held(f->next_hops, f->n_next_hops)));
+		HF_JSON_ADD(object, "{s:i, s:i}", "next_hops", (int)f->n_next_hops,
+			    "next_hops_held", (int)hf_hops_held(f->next_hops, f->n_next_hops));
 	if (f->drain)
 		json_object_set_new(object, "drain", hf_json_of_message(&f->drain->base));
 	return object;
@@ -178,7 +172,7 @@ static json_t *json_of_arp_vip(const struct hf_cluster *c, const char *address)
 {
 	json_t *holding = json_array(), *chosen = json_array();
 
-	for (const struct hf_node *n = c->nodes; n < c->nodes + c->count; n++) {
+	HF_EACH_NODE (n, c) {
 		const Holdfast__NextHop *hop = hf_hop_at(n, address);
 
 		if (hop && hop->held)
@@ -228,10 +222,10 @@ static json_t *json_of_status(const struct hf_status *s)
 	json_t *problems = json_array(), *nodes = json_array(), *pools = json_array();
 	bool whole = hf_cluster_is_whole(s->cluster, HF_PART_BACKENDS);
 
-	for (uint32_t i = 0; i < s->problems.count; i++)
-		json_array_append_new(problems, json_of_problem(&s->problems.list[i]));
-	for (uint32_t i = 0; i < s->cluster->count; i++)
-		json_array_append_new(nodes, json_of_summary(s, &s->cluster->nodes[i]));
+	HF_EACH_IN (p, s->problems.list, s->problems.count)
+		json_array_append_new(problems, json_of_problem(p));
+	HF_EACH_NODE (n, s->cluster)
+		json_array_append_new(nodes, json_of_summary(s, n));
 	for (uint32_t i = 0; i < s->pool_count; i++)
 		json_array_append_new(pools, json_of_pool(&s->pools[i], whole));
 	return json_pack("{s:s, s:s, s:o, s:s, s:b, s:o?, s:o, s:o, s:o, s:o, s:o}", "cluster",

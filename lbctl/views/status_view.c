@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Prints the status as tables. */
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -135,7 +134,7 @@ static void show_versions(FILE *out, const struct hf_cluster *c)
 {
 	json_t *versions = hf_json_of_versions(c), *nodes, *name;
 	const char *version;
-	char *text = NULL;
+	HF_SCOPED char *text = NULL;
 	size_t i, k;
 
 	for (i = 0; i < json_array_size(versions); i++) {
@@ -148,7 +147,6 @@ static void show_versions(FILE *out, const struct hf_cluster *c)
 	if (i > 1)
 		show_line(out, "nodes run different versions; expected during an upgrade: ", text,
 			  HF_PLAIN);
-	free(text);
 	json_decref(versions);
 }
 
@@ -175,12 +173,12 @@ void hf_status_show(FILE *out, const struct hf_status *s)
 	const bool whole = hf_cluster_is_whole(s->cluster, HF_PART_BACKENDS);
 
 	show_heading(out, s);
-	for (uint32_t i = 0; i < s->problems.count; i++)
-		show_problem(out, &s->problems.list[i]);
+	HF_EACH_IN (p, s->problems.list, s->problems.count)
+		show_problem(out, p);
 	show_versions(out, s->cluster);
 	fputc('\n', out);
-	for (uint32_t i = 0; i < s->cluster->count; i++)
-		add_summary_row(t, s, &s->cluster->nodes[i]);
+	HF_EACH_NODE (node, s->cluster)
+		add_summary_row(t, s, node);
 	hf_table_print(t, out);
 	if (!s->pool_count)
 		return;

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Data for the status page: sums of services and backends over all nodes, and BGP sessions. */
 
-#include <stdlib.h>
-
 #include "lbctl/message.h"
 #include "lbctl/asking/rates.h"
 #include "lbctl/asking/sums.h"
 #include "lbctl/views/view.h"
+#include "lbctl/memory.h"
 #include "lib/time.h"
 
 static json_t *json_of_service_total(const struct hf_service_sum *sum)
@@ -39,11 +38,10 @@ static json_t *list_service_totals(const struct hf_cluster *c)
 {
 	json_t *list = json_array();
 	uint32_t count;
-	struct hf_service_sum *sums = hf_sum_services(c, &count);
+	HF_SCOPED struct hf_service_sum *sums = hf_sum_services(c, &count);
 
 	for (uint32_t i = 0; i < count; i++)
 		json_array_append_new(list, json_of_service_total(&sums[i]));
-	free(sums);
 	return list;
 }
 
@@ -63,16 +61,10 @@ static json_t *list_sessions(const struct hf_cluster *c)
 {
 	json_t *list = json_array();
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		const Holdfast__BgpState *b = c->nodes[i].lbbgp;
-
-		for (size_t k = 0; b && k < b->n_sessions; k++)
-			json_array_append_new(list, json_pack("{s:s, s:s, s:s, s:s}", "node",
-							      c->nodes[i].name, "name",
-							      b->sessions[k]->name, "neighbour",
-							      b->sessions[k]->neighbour, "state",
-							      b->sessions[k]->state));
-	}
+	HF_EACH_NODE (n, c)
+		HF_EACH (s, n->lbbgp, sessions)
+			HF_JSON_APPEND(list, "{s:s, s:s, s:s, s:s}", "node", n->name, "name",
+				       s->name, "neighbour", s->neighbour, "state", s->state);
 	return list;
 }
 
@@ -80,16 +72,12 @@ static json_t *list_drops(const struct hf_cluster *c)
 {
 	json_t *list = json_array();
 
-	for (uint32_t i = 0; i < c->count; i++) {
-		const Holdfast__NodeFacts *f = c->nodes[i].lbnode;
-
-		for (size_t k = 0; f && k < f->n_counters; k++)
-			if (f->counters[k]->count && hf_counter_is_drop(f->counters[k]))
-				json_array_append_new(
-					list, json_pack("{s:s, s:s, s:I}", "node", c->nodes[i].name,
-							"reason", f->counters[k]->text, "packets",
-							(json_int_t)f->counters[k]->count));
-	}
+	HF_EACH_NODE (n, c)
+		HF_EACH (counter, n->lbnode, counters)
+			if (counter->count && hf_counter_is_drop(counter))
+				HF_JSON_APPEND(list, "{s:s, s:s, s:I}", "node", n->name, "reason",
+					       counter->text, "packets",
+					       (json_int_t)counter->count);
 	return list;
 }
 
@@ -99,16 +87,15 @@ static uint32_t count_answers(const struct hf_cluster *c)
 {
 	uint32_t count = 0;
 
-	for (uint32_t i = 0; i < c->count; i++)
-		count += hf_node_has(&c->nodes[i], HF_PART_SERVICES) &&
-			 hf_node_has(&c->nodes[i], HF_PART_BACKENDS);
+	HF_EACH_NODE (n, c)
+		count += hf_node_has(n, HF_PART_SERVICES) && hf_node_has(n, HF_PART_BACKENDS);
 	return count;
 }
 
 int hf_totals_print(const struct hf_context *context)
 {
 	int status;
-	struct hf_cluster *c = hf_view_gather(
+	HF_SCOPED_CLUSTER *c = hf_view_gather(
 		context, HF_PART_FACTS | HF_PART_SERVICES | HF_PART_BACKENDS | HF_PART_BGP,
 		&status);
 
@@ -118,7 +105,6 @@ int hf_totals_print(const struct hf_context *context)
 				"whole", hf_cluster_is_whole(c, HF_PART_BACKENDS), "services",
 				list_service_totals(c), "backends", list_backend_totals(c),
 				"sessions", list_sessions(c), "drops", list_drops(c)));
-	hf_cluster_free(c);
 	return status;
 }
 

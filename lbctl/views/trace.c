@@ -12,6 +12,7 @@
 #include "lbctl/asking/gather.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/view.h"
+#include "lbctl/message.h"
 #include "lib/log.h"
 #include "lib/time.h"
 
@@ -81,19 +82,13 @@ static bool read_ends(struct watching *w)
 	return true;
 }
 
-static void set_address(ProtobufCBinaryData *to, const struct hf_address *address)
-{
-	to->data = (uint8_t *)address->word;
-	to->len = address->family ? hf_address_length(address->family) : 0;
-}
-
 static void ask_traced(const struct watching *w, uint32_t node, enum question question)
 {
 	Holdfast__TraceAsk body = HOLDFAST__TRACE_ASK__INIT;
 
 	body.session = w->session;
-	set_address(&body.client, &w->client.address);
-	set_address(&body.vip, &w->vip.address);
+	body.client = hf_bytes_of_address(&w->client.address);
+	body.vip = hf_bytes_of_address(&w->vip.address);
 	body.client_port = w->client.port;
 	body.vip_port = w->vip.port;
 	body.drops = w->context->drops;
@@ -144,7 +139,7 @@ static int by_age(const void *a, const void *b)
 
 static void show_packet(struct watching *w, const struct seen_packet *s)
 {
-	char *line = hf_trace_line(w->cluster, s->node, s->packet);
+	HF_SCOPED char *line = hf_trace_line(w->cluster, s->node, s->packet);
 
 	if (w->file)
 		hf_pcapng_add_packet(w->file, (uint32_t)(s->node - w->cluster->nodes), s->packet,
@@ -155,14 +150,13 @@ static void show_packet(struct watching *w, const struct seen_packet *s)
 		printf("%s%s%s\n", hf_colour(HF_BAD), line, hf_colour(HF_PLAIN));
 	else
 		puts(line);
-	free(line);
 	w->shown++;
 }
 
 /* Asks all nodes once, and prints their packets, sorted by time. Returns whether any has more. */
 static bool look(struct watching *w, enum question question, uint32_t *answers)
 {
-	struct seen_packet *list = NULL;
+	HF_SCOPED struct seen_packet *list = NULL;
 	uint32_t count = 0, nodes = w->cluster->count;
 	bool more = false;
 
@@ -178,16 +172,14 @@ static bool look(struct watching *w, enum question question, uint32_t *answers)
 		*answers += !trace->error[0];
 		more |= trace->more;
 		list = hf_grow(list, count + trace->n_packets, sizeof(*list));
-		for (size_t k = 0; k < trace->n_packets; k++)
-			list[count++] =
-				(struct seen_packet){ &w->cluster->nodes[i], trace->packets[k] };
+		HF_EACH (packet, trace, packets)
+			list[count++] = (struct seen_packet){ &w->cluster->nodes[i], packet };
 	}
 	if (count)
 		qsort(list, count, sizeof(*list), by_age);
 	for (uint32_t i = 0; i < count && (!w->context->count || w->shown < w->context->count); i++)
 		show_packet(w, &list[i]);
 	fflush(w->context->out);
-	free(list);
 	hf_ask_free(w->questions, nodes);
 	return more;
 }
@@ -243,8 +235,8 @@ static int open_file(struct watching *w)
 		return -1;
 	}
 	hf_pcapng_begin(w->file);
-	for (uint32_t i = 0; i < w->cluster->count; i++)
-		hf_pcapng_add_interface(w->file, w->cluster->nodes[i].name);
+	HF_EACH_NODE (n, w->cluster)
+		hf_pcapng_add_interface(w->file, n->name);
 	return 0;
 }
 
