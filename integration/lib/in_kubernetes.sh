@@ -18,7 +18,6 @@ is_rolled_out() { kubectl -n holdfast rollout status daemonset --timeout 180s; }
 in_node() { kubectl exec -n holdfast daemonset/holdfast -c node -- "$@"; } # COMMAND...
 address_of() { kubectl get service "$1" -o jsonpath="{.status.loadBalancer.ingress[${2:-0}].ip}" | grep .; } # SERVICE [INDEX]
 answers() { in_ns client1 curl -sgf -m 1 "http://$1/"; } # HOST
-is_refused_by() { ! answers "$1"; } # HOST
 
 # A pod goes on serving after its deletion, as one does that waits for its clients.
 add_pod() { # NAME WORKER

@@ -38,7 +38,8 @@ spec:
       labels: {{- include "holdfast.labels" (list . "node") | nindent 8 }}
       annotations: {{ merge (dict "holdfast/config" (include "holdfast.config" . | sha256sum)) .Values.podAnnotations | toJson }}
     spec:
-      {{- include "holdfast.pod" (list . .Values.nodes) | nindent 6 }}
+      {{- /* Any worker may once have been a node. */}}
+      {{- include "holdfast.pod" (list . (.Values.detach | ternary .Values.hosts .Values.nodes)) | nindent 6 }}
       dnsPolicy: ClusterFirstWithHostNet
       serviceAccountName: {{ .Release.Name }}
       securityContext: {fsGroup: 60950} # holdfast-key in the image
