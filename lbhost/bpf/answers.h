@@ -17,12 +17,8 @@ struct hf_asked {
 	__u16 is_bound; /* the service listens on another address only */
 };
 
-struct {
-	__uint(type, BPF_MAP_TYPE_LRU_HASH);
-	__uint(max_entries, HF_HOST_ASKERS_MAX);
-	__type(key, struct hf_host_asker);
-	__type(value, struct hf_asked);
-} askers SEC(".maps");
+HF_KEYED_MAP(LRU_HASH, struct hf_host_asker, struct hf_asked, HF_HOST_ASKERS_MAX)
+askers SEC(".maps");
 
 /* `place`: where the service listens, or NULL. Most datagrams change nothing, and take no lock. */
 HF_INLINE void hf_note_asker(const struct hf_packet *p, bool is_for_vip,

@@ -22,20 +22,11 @@
 const volatile bool services_are_bound;
 const volatile bool tc_keeps_sockets;
 
-struct {
-	__uint(type, BPF_MAP_TYPE_HASH);
-	__uint(max_entries, 2 * HF_HOST_PORTS_MAX);
-	__type(key, struct hf_host_bound);
-	__type(value, struct hf_host_place);
-} bound SEC(".maps");
+HF_KEYED_MAP(HASH, struct hf_host_bound, struct hf_host_place, 2 * HF_HOST_PORTS_MAX)
+bound SEC(".maps");
 
 /* Each one's socket, until it is closed. */
-struct {
-	__uint(type, BPF_MAP_TYPE_SOCKHASH);
-	__uint(max_entries, 2 * HF_HOST_PORTS_MAX);
-	__type(key, struct hf_host_bound);
-	__type(value, __u64);
-} sockets SEC(".maps");
+HF_KEYED_MAP(SOCKHASH, struct hf_host_bound, __u64, 2 * HF_HOST_PORTS_MAX) sockets SEC(".maps");
 
 HF_INLINE struct bpf_sock *hf_find_listener(struct __sk_buff *skb, const struct hf_host_place *at,
 					    __u8 protocol)

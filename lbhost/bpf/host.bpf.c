@@ -114,12 +114,7 @@ int holdfast_socket(struct bpf_sk_lookup *ctx)
 
 /* The agent's socket for lists. It listens elsewhere, and leaves the port to the host's services.
  */
-struct {
-	__uint(type, BPF_MAP_TYPE_SOCKMAP);
-	__uint(max_entries, 1);
-	__type(key, __u32);
-	__type(value, __u64);
-} list_socket SEC(".maps");
+HF_MAP(SOCKMAP, __u64, 1) list_socket SEC(".maps");
 
 SEC("sk_lookup")
 int holdfast_list(struct bpf_sk_lookup *ctx)

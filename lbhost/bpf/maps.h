@@ -28,23 +28,14 @@ struct {
 
 /* The host's own addresses, each with an enum hf_host_device. Tunnel packets to other addresses
  * pass through. */
-struct {
-	__uint(type, BPF_MAP_TYPE_HASH);
-	__uint(max_entries, HF_HOST_ADDRESSES_MAX);
-	__type(key, struct hf_host_address);
-	__type(value, __u8);
-} local_addresses SEC(".maps");
+HF_KEYED_MAP(HASH, struct hf_host_address, __u8, HF_HOST_ADDRESSES_MAX)
+local_addresses SEC(".maps");
 
 /* Network namespaces in which connections are looked for, besides the host's own. */
 HF_MAP(ARRAY, struct hf_host_namespace, HF_HOST_NAMESPACES_MAX) namespaces SEC(".maps");
 
 /* VIPs for which SYNs have arrived in tunnels, with the bytes that the tunnel adds to a packet. */
-struct {
-	__uint(type, BPF_MAP_TYPE_LRU_HASH);
-	__uint(max_entries, HF_HOST_VIPS_MAX);
-	__type(key, struct hf_host_address);
-	__type(value, __u32);
-} vips SEC(".maps");
+HF_KEYED_MAP(LRU_HASH, struct hf_host_address, __u32, HF_HOST_VIPS_MAX) vips SEC(".maps");
 
 /* Claims for the agent to send. */
 struct {

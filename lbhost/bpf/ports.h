@@ -17,12 +17,7 @@
 
 const volatile bool ports_are_mapped;
 
-struct {
-	__uint(type, BPF_MAP_TYPE_HASH);
-	__uint(max_entries, 4 * HF_HOST_PORTS_MAX);
-	__type(key, struct hf_host_port);
-	__type(value, __be16);
-} ports SEC(".maps");
+HF_KEYED_MAP(HASH, struct hf_host_port, __be16, 4 * HF_HOST_PORTS_MAX) ports SEC(".maps");
 
 /* Returns the port that replaces this one, or NULL if it stays. */
 HF_INLINE const __be16 *hf_find_port(const __u32 *vip, const struct hf_packet *p, __be16 port,

@@ -20,12 +20,7 @@ __u8 report_bits; /* enum hf_report_bits */
 __u64 old_node_probed_at;
 
 /* By VIP and port: what the service's SYN-ACKs have shown, as bits of enum hf_sockets. */
-struct {
-	__uint(type, BPF_MAP_TYPE_HASH);
-	__uint(max_entries, HF_HOST_SERVICES_MAX);
-	__type(key, struct hf_host_port);
-	__type(value, __u32);
-} services SEC(".maps");
+HF_KEYED_MAP(HASH, struct hf_host_port, __u32, HF_HOST_SERVICES_MAX) services SEC(".maps");
 
 __u32 sockets_of_any; /* the same bits for all services together */
 __u8 service_changes;

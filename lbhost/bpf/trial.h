@@ -7,20 +7,10 @@
 #include "lbhost/bpf/maps.h"
 
 /* The doctor's connections, with the TCP flags of their answers. */
-struct {
-	__uint(type, BPF_MAP_TYPE_LRU_HASH);
-	__uint(max_entries, HF_HOST_TRIALS_MAX);
-	__type(key, struct hf_host_asker);
-	__type(value, __u32);
-} trials SEC(".maps");
+HF_KEYED_MAP(LRU_HASH, struct hf_host_asker, __u32, HF_HOST_TRIALS_MAX) trials SEC(".maps");
 
 /* By VIP and port: when a client's last SYN came, in ns of CLOCK_MONOTONIC. */
-struct {
-	__uint(type, BPF_MAP_TYPE_LRU_HASH);
-	__uint(max_entries, HF_HOST_SERVICES_MAX);
-	__type(key, struct hf_host_port);
-	__type(value, __u64);
-} last_syns SEC(".maps");
+HF_KEYED_MAP(LRU_HASH, struct hf_host_port, __u64, HF_HOST_SERVICES_MAX) last_syns SEC(".maps");
 
 #define HF_LAST_SYN_STEP_NS 1000000000 /* so that CPUs seldom write to the same line */
 

@@ -22,14 +22,17 @@
 /* Makes the compiler forget what it knows about the number's value. */
 #define HF_OPAQUE(number) asm volatile("" : "+r"(number))
 
-/* The type of a BPF map whose `kind` is ARRAY or PERCPU_ARRAY, without flags. */
-#define HF_MAP(kind, element, count)               \
+/* The type of a BPF map without flags. `kind` is HASH, LRU_HASH and so on. */
+#define HF_KEYED_MAP(kind, index, element, count)  \
 	struct {                                   \
 		__uint(type, BPF_MAP_TYPE_##kind); \
 		__uint(max_entries, count);        \
-		__type(key, __u32);                \
+		__type(key, index);                \
 		__type(value, element);            \
 	}
+
+/* The same for maps whose keys are numbers from 0, such as ARRAY or PERCPU_ARRAY. */
+#define HF_MAP(kind, element, count) HF_KEYED_MAP(kind, __u32, element, count)
 
 #define HF_ROTL64(x, n) (((x) << (n)) | ((x) >> (64 - (n))))
 
