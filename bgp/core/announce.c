@@ -23,13 +23,6 @@ void hf_announcer_set_rules(struct hf_announcer *a, const struct hf_config_bgp *
 		a->lease_until.ms = now.ms + rules->lease_time_ms;
 }
 
-void hf_announcer_free(struct hf_announcer *a)
-{
-	free(a->vips);
-	a->vips = NULL;
-	a->count = 0;
-}
-
 static int order_vips(const void *first, const void *second)
 {
 	const struct hf_prefix *a = &((const struct hf_vip *)first)->facts.prefix;

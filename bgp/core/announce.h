@@ -127,7 +127,6 @@ void hf_announcer_init(struct hf_announcer *announcer, const struct hf_config_bg
 /* If the current lease lasts longer than the new rules allow, it is shortened. */
 void hf_announcer_set_rules(struct hf_announcer *announcer, const struct hf_config_bgp *rules,
 			    struct hf_ms now);
-void hf_announcer_free(struct hf_announcer *announcer);
 
 /* Takes over a VIP that a former lbbgp announces, marked as draining or not. Returns 0, -ENOMEM or
  * -ENOSPC. */

@@ -23,14 +23,6 @@ void hf_driver_init(struct hf_driver *d, const char *include, const struct hf_dr
 				    .in_force_at = HF_MS(HF_NEVER) };
 }
 
-void hf_driver_free(struct hf_driver *d)
-{
-	free(d->apply.wanted);
-	free(d->apply.applying);
-	free(d->apply.in_force);
-	hf_exports_free(&d->look.exports);
-}
-
 bool hf_driver_is_settled(const struct hf_driver *d)
 {
 	return !d->apply.is_due && d->apply.in_force;

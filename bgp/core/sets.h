@@ -51,7 +51,6 @@ void hf_vip_sets_init(struct hf_vip_sets *sets, struct hf_ms now);
  * former sets stay, and this node is to announce all VIPs. */
 int hf_vip_sets_choose(struct hf_vip_sets *sets, const struct hf_speakers *speakers,
 		       struct hf_vip_facts *vips, uint32_t count, struct hf_ms now);
-void hf_vip_sets_free(struct hf_vip_sets *sets);
 
 /* Returns NULL if the VIP is not known. */
 const struct hf_vip_set *hf_vip_sets_find(const struct hf_vip_sets *sets,

@@ -10,6 +10,7 @@
 #include <linux/pkt_cls.h>
 #include <bpf/bpf_helpers.h>
 
+#include "integration/recorder/flow.h"
 #include "lib/packet/glance_read.h"
 
 /* Routers' own packets are left out: a host that no longer answers would seem to have traffic. */

@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "lib/packet/glance.h"
+#include "integration/recorder/flow.h"
 
 #define REC_LINK_MAX 32 /* bytes of a link's name */
 #define REC_LINE_MAX 512

@@ -9,7 +9,6 @@
 #ifndef HF_PACKET_GLANCE_H
 #define HF_PACKET_GLANCE_H
 
-#include "lib/packet/digest.h"
 #include "lib/packet/envelope.h"
 #include "lib/packet/icmp.h"
 
@@ -30,7 +29,7 @@ enum hf_glance_tunnel {
 
 struct hf_glance {
 	__u64 time; /* ns of CLOCK_MONOTONIC; 0: the recorder's cell is empty */
-	__u32 flow; /* hf_glance_flow() */
+	__u32 flow; /* set by the recorder */
 	__u32 seq;
 	__u32 ack;
 	__u32 outer_source; /* hf_glance_short(), as `outer_destination` and `other` */
@@ -56,30 +55,6 @@ HF_INLINE __u32 hf_glance_short(const __u32 address[4], __u8 family)
 	HF_OPAQUE(first); /* or the compiler computes an address, which the verifier refuses */
 	HF_OPAQUE(second);
 	return family == 4 ? first : second;
-}
-
-/* Makes the lesser end of the flow its source. Returns whether the two were swapped. */
-HF_INLINE bool hf_glance_normalise(struct hf_packet *p)
-{
-	int difference = 0;
-
-	for (int i = 0; i < 4; i++)
-		if (!difference && p->source[i] != p->destination[i])
-			difference = p->source[i] < p->destination[i] ? -1 : 1;
-	if (!difference)
-		difference = p->source_port <= p->destination_port ? -1 : 1;
-	if (difference < 0)
-		return false;
-	hf_turn_round(p);
-	return true;
-}
-
-/* Hashes a normalised flow. The hash only tells flows apart, so the key is not a secret. */
-HF_INLINE __u32 hf_glance_flow(const struct hf_packet *p)
-{
-	const struct hf_key key = { 0x686f6c6466617374ULL, 0x7265636f72646572ULL };
-
-	return hf_digest(p, key);
 }
 
 #endif

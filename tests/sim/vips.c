@@ -14,6 +14,7 @@
 #include <string.h>
 
 #include "bgp/core/sets.h"
+#include "tests/bgp_free.h"
 #include "tests/sim/seeds.h"
 #include "tests/sim/sim.h"
 

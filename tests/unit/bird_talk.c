@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "tests/bgp_free.h"
+
 struct hf_driver d;
 struct hf_ms now;
 char file[2048];

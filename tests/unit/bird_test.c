@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "bgp/problems.h"
+#include "tests/bgp_free.h"
 #include "tests/unit/bird_talk.h"
 
 static void lines_wherever_they_are_cut(void **state)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "bgp/problems.h"
+#include "tests/bgp_free.h"
 #include "tests/unit/bird_talk.h"
 
 static void a_fault_of_the_configuration(void **state)

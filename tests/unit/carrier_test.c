@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "bgp/core/exports.h"
+#include "tests/bgp_free.h"
 #include "tests/unit/unit.h"
 
 static struct hf_announcer a;

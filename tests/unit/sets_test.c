@@ -6,6 +6,7 @@
 
 #include "bgp/core/sets.h"
 #include "lib/mix.h"
+#include "tests/bgp_free.h"
 #include "tests/unit/unit.h"
 
 #define NODES 8
