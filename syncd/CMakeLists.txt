@@ -41,7 +41,6 @@ add_executable(syncd
     node_message.c
     node_socket.c
     node_take.c
-    relay.c
     seeds.c
     streams.c
     tcp.c

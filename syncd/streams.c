@@ -5,12 +5,14 @@
 #include "syncd/core/snapshot.h"
 #include "syncd/streams.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
 #include "lib/log.h"
-#include "syncd/relay.h"
+#include "lib/socket/caller.h"
+#include "lib/socket/client.h"
 #include "syncd/tcp.h"
 
 #define BACKLOG	    128
@@ -25,8 +27,9 @@ struct served {
 	struct hf_streams *streams;
 	LIST_ENTRY(served) link;
 	struct hf_request wants;
-	struct hf_snapshot *snapshot; /* for HF_REQUEST_SNAPSHOT; else `relay` */
-	struct hf_relay relay;
+	struct hf_snapshot *snapshot; /* for HF_REQUEST_SNAPSHOT */
+	ProtobufCMessage *question;   /* for HF_REQUEST_CALL */
+	struct hf_client *program;    /* that is asked; NULL: it has answered */
 	uint8_t request[2 + HF_SYNC_DATAGRAM_MAX];
 	size_t filled;
 	bool asked;		      /* the request is complete */
@@ -45,7 +48,8 @@ static void end_served(struct served *s)
 	LIST_REMOVE(s, link);
 	s->streams->served_count--;
 	hf_snapshot_delete(s->snapshot);
-	hf_relay_end(&s->relay);
+	hf_client_delete(s->program);
+	protobuf_c_message_free_unpacked(s->question, NULL);
 	hf_tcp_end(&s->tcp);
 }
 
@@ -71,11 +75,26 @@ static void on_written(void *served, int err)
 		end_served(s);
 }
 
-static void on_stream_answer(void *served, const uint8_t *answer, size_t length)
+static void ask_program(void *served, const Holdfast__NodeHello *hello)
 {
 	struct served *s = served;
 
-	if (!length || !send_chunk(s, hf_call_reply(&s->wants, answer, length, s->chunk)))
+	(void)hello;
+	if (hf_client_send(s->program, s->question) < 0)
+		hf_client_hang_up(s->program, -EAGAIN);
+}
+
+static void relay_answer(void *served, const ProtobufCMessage *answer)
+{
+	struct served *s = served;
+	uint8_t packed[HF_CALL_ANSWER];
+	size_t length = 0;
+
+	if (protobuf_c_message_get_packed_size(answer) <= sizeof(packed))
+		length = protobuf_c_message_pack(answer, packed);
+	hf_client_delete(s->program);
+	s->program = NULL;
+	if (!length || !send_chunk(s, hf_call_reply(&s->wants, packed, length, s->chunk)))
 		end_served(s);
 }
 
@@ -84,8 +103,27 @@ static uint32_t count_relays(const struct hf_streams *streams)
 	uint32_t count = 0;
 
 	for (const struct served *s = LIST_FIRST(&streams->served); s; s = LIST_NEXT(s, link))
-		count += s->relay.question != NULL;
+		count += s->question != NULL;
 	return count;
+}
+
+/* Passes a call's question to a program of this node. False: it can't be asked. */
+static bool start_relay(struct served *s, struct hf_host *host)
+{
+	static const struct hf_client_calls calls = {
+		.once = true,
+		.connected = ask_program,
+		.take = relay_answer,
+		.gone = fail_served,
+	};
+
+	s->question = hf_caller_unpack(s->wants.program, s->wants.message, s->wants.length);
+	/* Only passes questions that operators ask. Other nodes must not send this node's programs
+	 * anything else, such as a lease, a hand-over or lbnode's hello. */
+	if (s->question && hf_caller_needed(s->question) <= HF_CALLER_SYNCD)
+		s->program =
+			hf_client_new(&host->loop, s->wants.program, host->instance, &calls, s);
+	return s->program != NULL;
 }
 
 /* False: it is refused. */
@@ -98,8 +136,7 @@ static bool take_request(struct served *s, size_t length)
 		return false;
 	if (s->wants.kind == HF_REQUEST_CALL) {
 		hf_tcp_limit(&s->tcp, ANSWER_MS);
-		return count_relays(s->streams) < CALLS_MOST &&
-		       hf_relay_start(&s->relay, host, &s->wants);
+		return count_relays(s->streams) < CALLS_MOST && start_relay(s, host);
 	}
 	s->snapshot = hf_snapshot_new(host->sync, &s->wants);
 	return s->snapshot && send_chunk(s, hf_snapshot_next(s->snapshot, s->chunk));
@@ -129,7 +166,7 @@ static bool make_room(const struct served *newest)
 	if (newest->streams->served_count <= SERVED_MOST)
 		return true;
 	for (struct served *s = LIST_NEXT(newest, link); s; s = LIST_NEXT(s, link))
-		if (!s->snapshot && !s->relay.question)
+		if (!s->snapshot && !s->question)
 			oldest = s;
 	if (oldest)
 		end_served(oldest);
@@ -144,7 +181,6 @@ static void on_stream_connection(uv_stream_t *listener, int status)
 	if (!s)
 		return;
 	s->streams = streams;
-	s->relay = (struct hf_relay){ .done = on_stream_answer, .context = s };
 	s->tcp = (struct hf_tcp){ .take = on_request, .fail = fail_served, .sent = on_written };
 	hf_tcp_init(&s->tcp, &streams->host->loop);
 	hf_tcp_limit(&s->tcp, REQUEST_MS);
