@@ -13,7 +13,9 @@
 #include "bgp/host.h"
 #include "bgp/device.h"
 #include "bgp/files.h"
+#include "lib/cleanup.h"
 #include "lib/daemon/log_message.h"
+#include "lib/format.h"
 #include "lib/socket/seqpacket.h"
 #include "lib/subnet.h"
 #include "lib/version.h"
@@ -211,18 +213,13 @@ static bool is_in_network(const struct ifaddrs *a, const struct hf_address *neig
 /* Adds the lower interfaces of the last one. */
 static size_t add_lower(char names[INTERFACES_MAX][IF_NAMESIZE], size_t count)
 {
-	char path[64];
+	HF_CLOSED_DIR DIR *folder = opendir(HF_FORMAT("/sys/class/net/%s", names[count - 1]));
 	struct dirent *entry;
-	DIR *folder;
 
-	snprintf(path, sizeof(path), "/sys/class/net/%s", names[count - 1]);
-	folder = opendir(path);
 	while (folder && count < INTERFACES_MAX && (entry = readdir(folder)))
 		if (strncmp(entry->d_name, LOWER, strlen(LOWER)) == 0)
 			snprintf(names[count++], IF_NAMESIZE, "%.15s",
 				 entry->d_name + strlen(LOWER));
-	if (folder)
-		closedir(folder);
 	return count;
 }
 
@@ -232,7 +229,7 @@ static size_t add_lower(char names[INTERFACES_MAX][IF_NAMESIZE], size_t count)
 static size_t find_interfaces(const char *neighbour, char names[INTERFACES_MAX][IF_NAMESIZE])
 {
 	const char *scope = strchr(neighbour, '%');
-	struct ifaddrs *all = NULL;
+	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
 	struct hf_address address;
 	size_t count = 0;
 
@@ -245,7 +242,6 @@ static size_t find_interfaces(const char *neighbour, char names[INTERFACES_MAX][
 	for (const struct ifaddrs *a = all; a && !count; a = a->ifa_next)
 		if (is_in_network(a, &address))
 			snprintf(names[count++], IF_NAMESIZE, "%s", a->ifa_name);
-	freeifaddrs(all);
 	return count ? add_lower(names, count) : 0;
 }
 

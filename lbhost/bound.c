@@ -10,8 +10,8 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#include "lbhost/cleanup.h"
 #include "lib/bpf/bpffs.h"
+#include "lib/cleanup.h"
 #include "lib/log.h"
 
 #ifndef SO_NETNS_COOKIE /* glibc 2.36 lacks it */

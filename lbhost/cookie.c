@@ -7,9 +7,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbhost/cleanup.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/bpffs.h"
+#include "lib/cleanup.h"
 #include "lib/ipv4_setting.h"
 #include "lib/keys.h"
 #include "lib/log.h"

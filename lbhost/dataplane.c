@@ -12,12 +12,12 @@
 #include <unistd.h>
 
 #include "lbhost/bound.h"
-#include "lbhost/cleanup.h"
 #include "lbhost/conntrack.h"
 #include "lbhost/hooks.h"
 #include "lbhost/service_sockets.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/bpffs.h"
+#include "lib/cleanup.h"
 #include "lib/log.h"
 #include "lib/bpf/percpu.h"
 #include "lib/repairs.h"

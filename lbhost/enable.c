@@ -10,8 +10,8 @@
 #include <unistd.h>
 
 #include "lbhost/agent.h"
-#include "lbhost/cleanup.h"
 #include "lbhost/install.sh.h"
+#include "lib/cleanup.h"
 #include "lib/format.h"
 #include "lib/options_file.h"
 #include "lbhost/setup.h"

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
-#include "lbhost/cleanup.h"
+#include "lib/cleanup.h"
 
 #define NOT_FOUND 127 /* as the shell says of a command that is not installed */
 

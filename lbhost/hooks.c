@@ -5,10 +5,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbhost/cleanup.h"
 #include "lbhost/programs.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/xdp_link.h"
+#include "lib/cleanup.h"
 #include "lib/log.h"
 #include "lib/repairs.h"
 

@@ -6,10 +6,10 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "lbhost/cleanup.h"
 #include "lbhost/dataplane.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/percpu.h"
+#include "lib/cleanup.h"
 #include "lib/format.h"
 #include "lib/log.h"
 #include "lib/metrics.h"

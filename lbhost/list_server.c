@@ -5,9 +5,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbhost/cleanup.h"
 #include "lbhost/programs.h"
 #include "lbhost/sockets.h"
+#include "lib/cleanup.h"
 #include "lib/connection_list.h"
 #include "lib/log.h"
 #include "lib/sockaddr.h"

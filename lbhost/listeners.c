@@ -3,8 +3,8 @@
 
 #include <netinet/tcp.h>
 
-#include "lbhost/cleanup.h"
 #include "lbhost/vips.h"
+#include "lib/cleanup.h"
 
 #define PORTS_MOST 64
 #define QUIC	   443

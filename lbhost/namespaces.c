@@ -11,8 +11,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbhost/cleanup.h"
 #include "lib/ask_kernel.h"
+#include "lib/cleanup.h"
 #include "lib/log.h"
 
 static int open_namespace(const char *name)

@@ -11,9 +11,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "lbhost/cleanup.h"
 #include "lbhost/sockets.h"
 #include "lbhost/vips.h"
+#include "lib/cleanup.h"
 #include "lib/format.h"
 #include "lib/log.h"
 

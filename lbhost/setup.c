@@ -9,12 +9,12 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbhost/cleanup.h"
 #include "lbhost/local_route.h"
 #include "lbhost/uppers.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/cls_bpf.h"
 #include "lib/bpf/tc_filter.h"
+#include "lib/cleanup.h"
 #include "lib/daemon/preflight.h"
 #include "lib/format.h"
 #include "lib/ipv4_setting.h"

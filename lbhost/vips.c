@@ -5,7 +5,7 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 
-#include "lbhost/cleanup.h"
+#include "lib/cleanup.h"
 #include "lib/next_hop.h"
 #include "lib/sockaddr.h"
 #include "lib/subnet.h"

@@ -8,16 +8,14 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "lib/cleanup.h"
+
 int hf_interface_call(const char *name, unsigned long call, struct ifreq *request)
 {
-	int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0), err = 0;
+	HF_CLOSED int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 
 	snprintf(request->ifr_name, sizeof(request->ifr_name), "%s", name);
-	if (fd < 0 || ioctl(fd, call, request) < 0)
-		err = -errno;
-	if (fd >= 0)
-		close(fd);
-	return err;
+	return fd < 0 || ioctl(fd, call, request) < 0 ? -errno : 0;
 }
 
 int hf_interface_is_up(const char *name)

@@ -3,19 +3,15 @@
 
 #include <stdio.h>
 
+#include "lib/cleanup.h"
 #include "lib/format.h"
 
 int hf_sysctl_read(const char *path, int otherwise)
 {
-	FILE *file = fopen(path, "re");
+	HF_CLOSED_FILE FILE *file = fopen(path, "re");
 	int value;
 
-	if (!file)
-		return otherwise;
-	if (fscanf(file, "%d", &value) != 1)
-		value = otherwise;
-	fclose(file);
-	return value;
+	return file && fscanf(file, "%d", &value) == 1 ? value : otherwise;
 }
 
 int hf_ipv4_setting(const char *interface, const char *name)

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/cleanup.h"
 #include "lib/log.h"
 
 #define VARIABLE "LBHOST_OPTIONS="
@@ -19,7 +20,7 @@ static bool is_options(const char *line)
 void hf_options_read(const char *path, char options[HF_OPTIONS_SIZE])
 {
 	char line[HF_OPTIONS_SIZE];
-	FILE *file = fopen(path, "re");
+	HF_CLOSED_FILE FILE *file = fopen(path, "re");
 
 	options[0] = '\0';
 	while (file && fgets(line, sizeof(line), file)) {
@@ -30,8 +31,6 @@ void hf_options_read(const char *path, char options[HF_OPTIONS_SIZE])
 		value += strspn(value, "\"'");
 		snprintf(options, HF_OPTIONS_SIZE, "%.*s", (int)strcspn(value, "\"'\n"), value);
 	}
-	if (file)
-		fclose(file);
 }
 
 const char *hf_options_instance(char options[HF_OPTIONS_SIZE])
@@ -87,13 +86,11 @@ void hf_options_show_removed(FILE *out, const char *former, const char *options)
 static void copy_other_lines(const char *path, FILE *to)
 {
 	char line[HF_OPTIONS_SIZE];
-	FILE *from = fopen(path, "re");
+	HF_CLOSED_FILE FILE *from = fopen(path, "re");
 
 	while (from && fgets(line, sizeof(line), from))
 		if (!is_options(line))
 			fputs(line, to);
-	if (from)
-		fclose(from);
 }
 
 int hf_options_write(const char *path, const char *options)

@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/cleanup.h"
+
 #define REPAIRS_MAX 64
 
 #define LOG_EVERY  HF_MS(60 * 1000)
@@ -106,7 +108,7 @@ void hf_repairs_keep(const char *path)
 
 void hf_repairs_load(const char *path)
 {
-	FILE *file = fopen(path, "re");
+	HF_CLOSED_FILE FILE *file = fopen(path, "re");
 	struct hf_repair r = { .count = 0 };
 
 	repair_count = 0;
@@ -114,6 +116,4 @@ void hf_repairs_load(const char *path)
 	       fscanf(file, "%u %" SCNd64 " %" SCNd64 " %95[^\n]", &r.count, &r.last.ms, &r.gap.ms,
 		      r.name) == 4)
 		repairs[repair_count++] = r;
-	if (file)
-		fclose(file);
 }

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "lib/cleanup.h"
 #include "lib/sockaddr.h"
 
 bool hf_subnet_address(const struct sockaddr *from, struct hf_address *address)
@@ -58,14 +59,9 @@ int hf_subnet_search(const struct ifaddrs *all, const struct hf_prefix *prefix,
 int hf_subnet_find(const struct hf_prefix *prefix, char interface[IF_NAMESIZE],
 		   struct hf_address *own)
 {
-	struct ifaddrs *all;
-	int err;
+	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
 
-	if (getifaddrs(&all) < 0)
-		return -errno;
-	err = hf_subnet_search(all, prefix, interface, own);
-	freeifaddrs(all);
-	return err;
+	return getifaddrs(&all) < 0 ? -errno : hf_subnet_search(all, prefix, interface, own);
 }
 
 const struct ifaddrs *hf_subnet_entry(const struct ifaddrs *all, const struct hf_address *address)

@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/cleanup.h"
 #include "lib/groups.h"
 #include "lib/keys.h"
 #include "lib/log.h"
@@ -21,15 +22,13 @@
 
 static bool has_added(const char *path)
 {
-	FILE *file = fopen(path, "re");
+	HF_CLOSED_FILE FILE *file = fopen(path, "re");
 	char line[256];
-	bool found = false;
 
-	while (file && !found && fgets(line, sizeof(line), file))
-		found = strcmp(line, ADDED) == 0;
-	if (file)
-		fclose(file);
-	return found;
+	while (file && fgets(line, sizeof(line), file))
+		if (strcmp(line, ADDED) == 0)
+			return true;
+	return false;
 }
 
 static void write_key_line(FILE *file, const char *before, const struct hf_cluster_key *key)

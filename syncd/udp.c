@@ -7,6 +7,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "lib/cleanup.h"
 #include "lib/format.h"
 #include "lib/log.h"
 #include "lib/sockaddr.h"
@@ -106,22 +107,18 @@ int hf_udp_find_route(const struct hf_endpoint *to, struct hf_address *source, u
 {
 	struct sockaddr_storage address;
 	socklen_t length = hf_sockaddr_set(&address, &to->address, to->port);
-	int fd = socket(address.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0), err = 0, mtu = 0;
+	HF_CLOSED int fd = socket(address.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	int mtu = 0;
 	bool v4 = to->address.family == 4;
 	struct hf_endpoint own;
 
-	if (fd < 0)
+	if (fd < 0 || connect(fd, (struct sockaddr *)&address, length) < 0 ||
+	    getsockname(fd, (struct sockaddr *)&address, &length) < 0 ||
+	    getsockopt(fd, v4 ? IPPROTO_IP : IPPROTO_IPV6, v4 ? IP_MTU : IPV6_MTU, &mtu,
+		       &(socklen_t){ sizeof(mtu) }) < 0)
 		return -errno;
-	if (connect(fd, (struct sockaddr *)&address, length) < 0 ||
-	    getsockname(fd, (struct sockaddr *)&address, &length) < 0)
-		err = -errno;
-	length = sizeof(mtu);
-	if (!err && getsockopt(fd, v4 ? IPPROTO_IP : IPPROTO_IPV6, v4 ? IP_MTU : IPV6_MTU, &mtu,
-			       &length) < 0)
-		err = -errno;
-	close(fd);
-	if (err || !hf_sockaddr_get((struct sockaddr *)&address, &own.address, &own.port))
-		return err ? err : -EAFNOSUPPORT;
+	if (!hf_sockaddr_get((struct sockaddr *)&address, &own.address, &own.port))
+		return -EAFNOSUPPORT;
 	*source = own.address;
 	mtu -= v4 ? IPV4_HEADERS : IPV6_HEADERS;
 	*datagram = MIN(MAX(mtu, HF_SYNC_DATAGRAM_MIN), HF_SYNC_DATAGRAM_MAX);

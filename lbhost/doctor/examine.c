@@ -14,7 +14,6 @@
 
 #include "lbhost/agent.h"
 #include "lbhost/bpf/types.h"
-#include "lbhost/cleanup.h"
 #include "lbhost/cookie.h"
 #include "lbhost/doctor/examination.h"
 #include "lbhost/filters.h"
@@ -25,6 +24,7 @@
 #include "lib/address.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/percpu.h"
+#include "lib/cleanup.h"
 #include "lib/config/server_id.h"
 #include "lib/format.h"
 #include "lib/ipv4_setting.h"

@@ -3,11 +3,11 @@
 #include <bpf/bpf.h>
 #include <netinet/in.h>
 
-#include "lbhost/cleanup.h"
 #include "lbhost/doctor/examination.h"
 #include "lbhost/listeners.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/bpffs.h"
+#include "lib/cleanup.h"
 #include "lib/format.h"
 
 struct port_maps {

@@ -5,13 +5,13 @@
 #include <netinet/in.h>
 #include <string.h>
 
-#include "lbhost/cleanup.h"
 #include "lbhost/doctor/examination.h"
 #include "lbhost/doctor/trial.h"
 #include "lbhost/listeners.h"
 #include "lbhost/uppers.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/bpffs.h"
+#include "lib/cleanup.h"
 #include "lib/format.h"
 #include "lib/ipv4_setting.h"
 #include "lib/next_hop.h"

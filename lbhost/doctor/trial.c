@@ -14,10 +14,10 @@
 #include <unistd.h>
 
 #include "lbhost/bpf/types.h"
-#include "lbhost/cleanup.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/xdp_link.h"
+#include "lib/cleanup.h"
 #include "lib/packet/tunnel.h"
 #include "lib/time.h"
 

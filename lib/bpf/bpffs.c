@@ -12,6 +12,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "lib/cleanup.h"
 #include "lib/format.h"
 #include "lib/log.h"
 
@@ -148,7 +149,7 @@ int hf_bpffs_each(const char *instance, void (*visit)(void *context, const char 
 		  void *context)
 {
 	char path[HF_BPFFS_PATH_SIZE];
-	DIR *directory = opendir(hf_bpffs_path(instance, NULL, path));
+	HF_CLOSED_DIR DIR *directory = opendir(hf_bpffs_path(instance, NULL, path));
 	struct dirent *entry;
 
 	if (!directory)
@@ -156,7 +157,6 @@ int hf_bpffs_each(const char *instance, void (*visit)(void *context, const char 
 	while ((entry = readdir(directory)))
 		if (entry->d_name[0] != '.')
 			visit(context, entry->d_name);
-	closedir(directory);
 	return 0;
 }
 
@@ -165,7 +165,7 @@ int hf_bpffs_unpin(const char *instance, bool (*remove)(void *context, const cha
 {
 	char path[HF_BPFFS_PATH_SIZE];
 	struct dirent *entry;
-	DIR *directory = opendir(hf_bpffs_path(instance, NULL, path));
+	HF_CLOSED_DIR DIR *directory = opendir(hf_bpffs_path(instance, NULL, path));
 	int err = 0;
 
 	if (!directory)
@@ -179,7 +179,6 @@ int hf_bpffs_unpin(const char *instance, bool (*remove)(void *context, const cha
 			hf_error("can't remove %s: %s", path, strerror(errno));
 		}
 	}
-	closedir(directory);
 	return err;
 }
 
@@ -193,9 +192,7 @@ void hf_bpffs_remove(const char *instance)
 
 bool hf_bpf_take_info(int fd, void *info, uint32_t size)
 {
-	const bool is_read = fd >= 0 && bpf_obj_get_info_by_fd(fd, info, &size) == 0;
+	HF_CLOSED int object = fd;
 
-	if (fd >= 0)
-		close(fd);
-	return is_read;
+	return object >= 0 && bpf_obj_get_info_by_fd(object, info, &size) == 0;
 }

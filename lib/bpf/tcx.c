@@ -9,6 +9,7 @@
 
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/xdp_link.h"
+#include "lib/cleanup.h"
 #include "lib/format.h"
 
 /* Debian 12's headers lack these. */
@@ -105,24 +106,20 @@ static int replace_link(const struct hf_tc_hook *hook, const char *pin, int form
 int hf_tcx_attach(const struct hf_tc_hook *hook, int program)
 {
 	const char *pin = PIN_OF(hook);
-	const int former = hf_bpffs_open(hook->instance, pin);
-	const int err = hf_tcx_find(hook) == HF_TC_FIRST ? bpf_link_update(former, program, NULL)
-							 : replace_link(hook, pin, former, program);
+	HF_CLOSED int former = hf_bpffs_open(hook->instance, pin);
 
-	if (former >= 0)
-		close(former);
-	return err;
+	return hf_tcx_find(hook) == HF_TC_FIRST ? bpf_link_update(former, program, NULL)
+						: replace_link(hook, pin, former, program);
 }
 
 void hf_tcx_detach(const struct hf_tc_hook *hook)
 {
 	const char *pin = PIN_OF(hook);
 	char path[HF_BPFFS_PATH_SIZE];
-	const int link = hf_bpffs_open(hook->instance, pin);
+	HF_CLOSED int link = hf_bpffs_open(hook->instance, pin);
 
 	if (link < 0)
 		return;
 	bpf_link_detach(link);
-	close(link);
 	unlink(hf_bpffs_path(hook->instance, pin, path));
 }

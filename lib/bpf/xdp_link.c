@@ -12,6 +12,7 @@
 
 #include "lib/bpf/bpffs.h"
 #include "lib/card.h"
+#include "lib/cleanup.h"
 #include "lib/log.h"
 
 static void exchange(char *text, char from, char to)
@@ -59,21 +60,18 @@ bool hf_xdp_is_generic(uint32_t ifindex)
 static int take_over_link(const char *instance, const char *pin, uint32_t ifindex, int program,
 			  bool generic, int *former)
 {
-	int link = hf_bpffs_open(instance, pin), err = -ENOENT;
+	HF_CLOSED int link = hf_bpffs_open(instance, pin);
 
 	if (link < 0)
 		return -ENOENT;
 	/* A link outlives its interface, but is not attached to anything then. It can't change its
 	 * mode. */
-	if (hf_xdp_link_holds(link, ifindex) && hf_xdp_is_generic(ifindex) == generic) {
-		err = bpf_link_update(link, program, NULL);
-	} else {
-		if (hf_xdp_link_holds(link, ifindex))
-			*former = hf_bpffs_open(instance, HF_PROGRAM_PIN);
-		bpf_link_detach(link);
-	}
-	close(link);
-	return err;
+	if (hf_xdp_link_holds(link, ifindex) && hf_xdp_is_generic(ifindex) == generic)
+		return bpf_link_update(link, program, NULL);
+	if (hf_xdp_link_holds(link, ifindex))
+		*former = hf_bpffs_open(instance, HF_PROGRAM_PIN);
+	bpf_link_detach(link);
+	return -ENOENT;
 }
 
 static void explain_occupied(const char *interface, uint32_t ifindex)
@@ -185,17 +183,14 @@ static void visit_link(void *context, const char *pin)
 	struct bpf_link_info info = { 0 };
 	__u32 length = sizeof(info);
 	char interface[16];
-	const int link =
+	HF_CLOSED int link =
 		hf_xdp_link_interface(pin, interface) ? hf_bpffs_open(visit->instance, pin) : -1;
 
-	if (link < 0)
+	if (link < 0 || bpf_obj_get_info_by_fd(link, &info, &length) || !info.xdp.ifindex)
 		return;
-	if (bpf_obj_get_info_by_fd(link, &info, &length) == 0 && info.xdp.ifindex) {
-		visit->is_found |= info.prog_id == visit->id;
-		if (visit->program)
-			visit->has_failed |= bpf_link_update(link, *visit->program, NULL) != 0;
-	}
-	close(link);
+	visit->is_found |= info.prog_id == visit->id;
+	if (visit->program)
+		visit->has_failed |= bpf_link_update(link, *visit->program, NULL) != 0;
 }
 
 bool hf_xdp_runs(const char *instance, uint32_t id)
@@ -225,20 +220,17 @@ static int make_link(const char *instance, const char *pin, uint32_t ifindex, in
 {
 	LIBBPF_OPTS(bpf_link_create_opts, options,
 		    .flags = generic ? XDP_FLAGS_SKB_MODE : XDP_FLAGS_DRV_MODE);
-	int link = bpf_link_create(program, ifindex, BPF_XDP, &options), err;
+	HF_CLOSED int link = bpf_link_create(program, ifindex, BPF_XDP, &options);
 
-	if (link < 0)
-		return link;
-	err = hf_bpffs_pin(instance, pin, link);
-	close(link);
-	return err;
+	return link < 0 ? link : hf_bpffs_pin(instance, pin, link);
 }
 
 int hf_xdp_attach(const char *instance, const char *interface, int program, bool generic)
 {
 	uint32_t ifindex = if_nametoindex(interface);
 	char pin[HF_XDP_LINK_SIZE];
-	int err, former = -1;
+	HF_CLOSED int former = -1;
+	int err;
 
 	if (!ifindex) {
 		hf_error("there is no interface %s; `ip link` lists them", interface);
@@ -251,8 +243,6 @@ int hf_xdp_attach(const char *instance, const char *interface, int program, bool
 	/* Restores the program in the former mode if the new mode has failed. */
 	if (err && former >= 0)
 		make_link(instance, pin, ifindex, former, !generic);
-	if (former >= 0)
-		close(former);
 	if (err)
 		explain_refusal(interface, ifindex, program, generic, err);
 	else if (!generic)

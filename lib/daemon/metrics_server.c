@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "lib/cleanup.h"
 #include "lib/handle.h"
 #include "lib/log.h"
 #include "lib/metrics.h"
@@ -35,26 +36,21 @@ struct hf_scrape {
 
 static uint64_t count_descriptors(void)
 {
-	DIR *all = opendir("/proc/self/fd");
+	HF_CLOSED_DIR DIR *all = opendir("/proc/self/fd");
 	uint64_t count = 0;
 
 	while (all && readdir(all))
 		count++;
-	if (all)
-		closedir(all);
 	return count > 3 ? count - 3 : 0; /* ".", "..", and the directory itself */
 }
 
 static uint64_t resident_bytes(void)
 {
-	FILE *file = fopen("/proc/self/statm", "re");
+	HF_CLOSED_FILE FILE *file = fopen("/proc/self/statm", "re");
 	unsigned long all = 0, resident = 0;
 
-	if (!file)
+	if (!file || fscanf(file, "%lu %lu", &all, &resident) != 2)
 		return 0;
-	if (fscanf(file, "%lu %lu", &all, &resident) != 2)
-		resident = 0;
-	fclose(file);
 	return (uint64_t)resident * (uint64_t)sysconf(_SC_PAGESIZE);
 }
 

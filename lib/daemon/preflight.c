@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/cleanup.h"
 #include "lib/format.h"
 #include "lib/log.h"
 
@@ -108,13 +109,10 @@ int hf_preflight_lock(const char *directory, const char *program, const char *in
 
 bool hf_preflight_is_locked(const char *program, const char *instance)
 {
-	int fd = open(HF_FORMAT(HF_RUN_DIRECTORY "/%s-%s.lock", program, instance),
-		      O_RDONLY | O_CLOEXEC);
-	bool is_locked = fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0;
+	HF_CLOSED int fd = open(HF_FORMAT(HF_RUN_DIRECTORY "/%s-%s.lock", program, instance),
+				O_RDONLY | O_CLOEXEC);
 
-	if (fd >= 0)
-		close(fd);
-	return is_locked;
+	return fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0;
 }
 
 static void mask_signals(int how)

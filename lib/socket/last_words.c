@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/cleanup.h"
 #include "lib/format.h"
 #include "lib/socket/program.h"
 #include "lib/text.h"
@@ -17,7 +18,7 @@
 void hf_last_words_keep(const char *name, const char *instance, const char *text)
 {
 	const struct hf_program *program = NULL;
-	FILE *file;
+	HF_CLOSED_FILE FILE *file = NULL;
 
 	for (uint32_t i = HOLDFAST__PROGRAM__PROGRAM_SYNCD; (program = hf_program_find(i)); i++)
 		if (strcmp(program->name, name) == 0)
@@ -26,24 +27,17 @@ void hf_last_words_keep(const char *name, const char *instance, const char *text
 		return;
 	unlink(PATH_OF_WORDS(program, instance));
 	file = fopen(PATH_OF_WORDS(program, instance), "we");
-	if (!file)
-		return;
-	if (text[0])
+	if (file && text[0])
 		fprintf(file, "%s\n", text);
-	fclose(file);
 }
 
 const char *hf_last_words_find(uint32_t program, const char *instance,
 			       char text[HF_LAST_WORDS_SIZE])
 {
-	FILE *file = fopen(PATH_OF_WORDS(hf_program_find(program), instance), "re");
+	HF_CLOSED_FILE FILE *file = fopen(PATH_OF_WORDS(hf_program_find(program), instance), "re");
 
-	text[0] = '\0';
-	if (!file)
-		return text;
-	if (!fgets(text, HF_LAST_WORDS_SIZE, file))
+	if (!file || !fgets(text, HF_LAST_WORDS_SIZE, file))
 		text[0] = '\0';
-	fclose(file);
 	text[strcspn(text, "\n")] = '\0';
 	hf_text_calm(text);
 	return text;

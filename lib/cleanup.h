@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Local variables that are released at the end of their block: `HF_CLOSED int fd = open(...)`. Each
  * must be initialised, and may be negative or NULL. */
-#ifndef HF_LBHOST_CLEANUP_H
-#define HF_LBHOST_CLEANUP_H
+#ifndef HF_CLEANUP_H
+#define HF_CLEANUP_H
 
 #include <dirent.h>
 #include <ifaddrs.h>
