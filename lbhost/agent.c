@@ -19,9 +19,11 @@
 #include "lbhost/host_metrics.h"
 #include "lbhost/list_server.h"
 #include "lbhost/local_route.h"
+#include "lbhost/service_sockets.h"
 #include "lbhost/setup.h"
 #include "lib/bpf/bpf_log.h"
 #include "lib/cleanup.h"
+#include "lib/handle.h"
 #include "lib/log.h"
 #include "lib/repairs.h"
 #include "lib/daemon/metrics_server.h"
@@ -176,15 +178,10 @@ static int run_loop(struct agent *a, const struct hf_host_settings *settings)
 	hf_notify_ready();
 	uv_run(&a->loop, UV_RUN_DEFAULT);
 
-	hf_signals_end(&a->signals);
 	hf_metrics_stop(&a->metrics);
 	hf_host_offer_lists(&a->host, 0);
 	hf_list_server_stop(&a->lists);
-	hf_reporter_stop(a->lists.reporter);
-	uv_close((uv_handle_t *)&a->news, NULL);
-	uv_close((uv_handle_t *)&a->claims, NULL);
-	uv_close((uv_handle_t *)&a->second, NULL);
-	uv_close((uv_handle_t *)&a->settings_timer, NULL);
+	uv_walk(&a->loop, hf_handle_close_open, NULL);
 	uv_run(&a->loop, UV_RUN_DEFAULT);
 	uv_loop_close(&a->loop);
 	free(a->lists.reporter);
@@ -217,9 +214,11 @@ static int serve(struct agent *a, const struct hf_host_settings *settings)
 		err = hf_setup_keep(settings, true);
 	if (!err)
 		err = hf_host_attach(&a->host);
+	/* It may have to open namespaces or sockets of other processes. */
 	if (!err)
-		err = hf_host_reads_processes(&a->host) ? hf_preflight_drop_admin()
-							: hf_preflight_drop_rights(false);
+		err = settings->namespace_count || hf_service_sockets_are_needed(a->host.bpf)
+			      ? hf_preflight_drop_admin()
+			      : hf_preflight_drop_rights(false);
 	if (!err) {
 		hf_notice("decapsulating on %u interface%s, from %u allowed source%s",
 			  settings->interface_count, settings->interface_count == 1 ? "" : "s",

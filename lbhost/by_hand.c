@@ -6,6 +6,7 @@
 #include "lib/format.h"
 #include "lib/ipv4_setting.h"
 #include "lib/log.h"
+#include "lib/next_hop.h"
 #include "lib/repairs.h"
 
 #define STRICT 1 /* rp_filter */
@@ -31,7 +32,8 @@ static bool is_newly_missing(const char *what, bool is_missing)
  * it. */
 static void watch_vips(const struct hf_prefix *vips, bool *was_here)
 {
-	const bool is_here = hf_vips_are_here(vips), is_host = hf_prefix_is_host(vips);
+	const struct hf_address one = hf_vips_sample(vips);
+	const bool is_here = hf_next_hop_is_local(&one), is_host = hf_prefix_is_host(vips);
 	char text[HF_ADDRESS_TEXT];
 
 	*was_here |= is_here;

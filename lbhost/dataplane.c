@@ -159,11 +159,6 @@ static int load_host(struct hf_host *host)
 	return err ? err : hf_cookie_keep(host->settings->instance, &cookie);
 }
 
-bool hf_host_reads_processes(const struct hf_host *host)
-{
-	return host->settings->namespace_count || hf_service_sockets_are_needed(host->bpf);
-}
-
 int hf_host_take_list_socket(struct hf_host *host, int socket)
 {
 	const uint64_t value = socket;

@@ -120,9 +120,6 @@ bool hf_host_admits(const struct hf_host *host, const struct hf_list_request *re
  */
 void hf_host_list_services(const struct hf_host *host, FILE *out);
 
-/* Whether the agent must keep the right to open namespaces or sockets of other processes. */
-bool hf_host_reads_processes(const struct hf_host *host);
-
 /* Leads nodes that connect to the port of hf_host_offer_lists() to this listening socket, as long
  * as the agent runs. */
 int hf_host_take_list_socket(struct hf_host *host, int socket);

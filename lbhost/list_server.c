@@ -347,7 +347,5 @@ void hf_list_server_stop(struct hf_list_server *s)
 	s->port = 0;
 	for (struct list_request *r = LIST_FIRST(&s->requests); r; r = LIST_NEXT(r, link))
 		close_request(r);
-	uv_close((uv_handle_t *)&s->listener, NULL);
-	uv_close((uv_handle_t *)&s->pause, NULL);
 	release_list(s->latest);
 }

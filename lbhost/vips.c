@@ -47,13 +47,6 @@ struct hf_address hf_vips_sample(const struct hf_prefix *vips)
 	return hf_prefix_address(vips, hf_prefix_is_host(vips) ? 0 : 1);
 }
 
-bool hf_vips_are_here(const struct hf_prefix *vips)
-{
-	const struct hf_address one = hf_vips_sample(vips);
-
-	return hf_next_hop_is_local(&one);
-}
-
 /* Reads 8 or 32 hexadecimal digits. IPv4-mapped IPv6 addresses become IPv4 addresses. */
 static bool read_hex_address(const char *text, struct hf_address *address)
 {

@@ -53,10 +53,6 @@ bool hf_address_is_here(const struct hf_address *address);
 /* The first usable address of a prefix. */
 struct hf_address hf_vips_sample(const struct hf_prefix *vips);
 
-/* Whether VIPs that --vip names are local, by an address or only by a route. Of a prefix, only the
- * first usable address is looked up. */
-bool hf_vips_are_here(const struct hf_prefix *vips);
-
 /* A line of /proc/net/tcp, tcp6, udp or udp6. */
 struct hf_proc_socket {
 	struct hf_address own, peer;

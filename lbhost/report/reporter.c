@@ -164,9 +164,3 @@ struct hf_reporter *hf_reporter_start(uv_loop_t *loop, struct hf_host *host)
 	uv_timer_start(&r->turn, on_report_turn, 0, TURN_MS);
 	return r;
 }
-
-void hf_reporter_stop(struct hf_reporter *r)
-{
-	if (r)
-		uv_close((uv_handle_t *)&r->turn, NULL);
-}

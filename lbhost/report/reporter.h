@@ -10,10 +10,8 @@
 
 struct hf_reporter;
 
-/* Returns NULL without memory. */
+/* Returns NULL without memory. The caller frees it when all handles of the loop are closed. */
 struct hf_reporter *hf_reporter_start(uv_loop_t *loop, struct hf_host *host);
-/* The caller frees the reporter when the loop has run once more. */
-void hf_reporter_stop(struct hf_reporter *reporter);
 
 /* Writes a report on these services, and on those in trouble. Returns its length. */
 size_t hf_reporter_write(struct hf_reporter *reporter, const struct hf_report_key *asked,
