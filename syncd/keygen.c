@@ -97,11 +97,6 @@ static int replace_keys(const char *path, const struct hf_key_ring *ring, bool a
 	return err;
 }
 
-static void make_key(struct hf_cluster_key *key)
-{
-	randombytes_buf(key->bytes, sizeof(key->bytes));
-}
-
 static int make_file(const char *path)
 {
 	struct hf_key_ring ring = { .count = 1 };
@@ -113,8 +108,8 @@ static int make_file(const char *path)
 			 path, path);
 		return -EEXIST;
 	}
-	make_key(&ring.key[0]);
-	make_key(&ring.flow);
+	randombytes_buf(&ring.key[0], sizeof(ring.key[0]));
+	randombytes_buf(&ring.flow, sizeof(ring.flow));
 	err = replace_keys(path, &ring, false, NULL);
 	sodium_memzero(&ring, sizeof(ring));
 	if (!err)
@@ -133,7 +128,7 @@ static int change_ring(const char *path, struct hf_key_ring *ring, enum hf_keyge
 				 HF_KEY_RING_MAX);
 			return -ENOSPC;
 		}
-		make_key(&ring->key[ring->count++]);
+		randombytes_buf(&ring->key[ring->count++], sizeof(ring->key[0]));
 		return 0;
 	case HF_KEYGEN_PROMOTE:
 		if (ring->count < 2 || !has_added(path)) {

@@ -119,11 +119,6 @@ uint32_t hf_channel_waiting(const struct hf_channel *c)
 	return count;
 }
 
-struct hf_us hf_channel_behind(const struct hf_channel *c, struct hf_us now)
-{
-	return hf_channel_waiting(c) ? hf_since(c->confirmed, now) : HF_US(0);
-}
-
 void hf_channel_mark(const struct hf_channel *c, struct hf_queue_mark *mark)
 {
 	*mark = (struct hf_queue_mark){ .exceptions = c->exceptions.in, .others = c->others.in };

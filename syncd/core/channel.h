@@ -84,10 +84,6 @@ bool hf_channel_put(struct hf_channel *channel, const struct hf_record *record);
 uint32_t hf_channel_room(const struct hf_channel *channel);    /* for non-exceptions */
 uint32_t hf_channel_waiting(const struct hf_channel *channel); /* not yet acknowledged; NULL: 0 */
 
-/* At most how long the oldest record has waited for its acknowledgement. 0 if none waits, or
- * `channel` is NULL. */
-struct hf_us hf_channel_behind(const struct hf_channel *channel, struct hf_us now);
-
 /* Marks the end of what is queued now. hf_channel_is_past() returns whether everything before the
  * mark has been acknowledged. */
 void hf_channel_mark(const struct hf_channel *channel, struct hf_queue_mark *mark);

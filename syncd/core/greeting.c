@@ -53,25 +53,19 @@ static bool may_answer(struct hf_sync *s, const struct hf_party *party)
 	return true;
 }
 
-struct greeting {
-	uint64_t token, echo;
-	const struct hf_member *receiver;
-	bool conflict;
-};
-
+/* `hello` has the token, the echo and the conflict. `about`: the receiver as it is known; or NULL.
+ */
 static void send_greeting(struct hf_sync *s, const struct hf_endpoint *to,
-			  const struct hf_party *party, const struct greeting *g)
+			  const struct hf_party *party, Holdfast__Hello hello,
+			  const struct hf_member *about)
 {
-	Holdfast__Hello hello = HOLDFAST__HELLO__INIT;
 	Holdfast__Member self, receiver;
 
+	hello.base = (ProtobufCMessage)PROTOBUF_C_MESSAGE_INIT(&holdfast__hello__descriptor);
 	hf_claim_write(s->self, &self, true);
 	hello.self = &self;
-	hello.token = g->token;
-	hello.echo = g->echo;
-	hello.conflict = g->conflict;
-	if (g->receiver) {
-		hf_claim_write(g->receiver, &receiver, true);
+	if (about) {
+		hf_claim_write(about, &receiver, true);
 		hello.receiver = &receiver;
 	}
 	hf_send_hello(s, to, party, &hello);
@@ -80,8 +74,7 @@ static void send_greeting(struct hf_sync *s, const struct hf_endpoint *to,
 void hf_greeting_send(struct hf_sync *s, const struct hf_endpoint *to,
 		      const struct hf_member *about)
 {
-	send_greeting(s, to, NULL,
-		      &(struct greeting){ .token = token_at(s, s->now), .receiver = about });
+	send_greeting(s, to, NULL, (Holdfast__Hello){ .token = token_at(s, s->now) }, about);
 }
 
 /* Whether a member, of any state, is known to be at that endpoint. */
@@ -102,7 +95,8 @@ void hf_greeting_challenge(struct hf_sync *s, const struct hf_endpoint *from,
 	if (!is_known_place(s, from))
 		s->counters.drop_limited++;
 	else if (may_answer(s, party))
-		send_greeting(s, from, party, &(struct greeting){ .token = token_at(s, s->now) });
+		send_greeting(s, from, party, (Holdfast__Hello){ .token = token_at(s, s->now) },
+			      NULL);
 }
 
 static void note_rival(struct hf_sync *s, struct hf_member *m, const struct hf_endpoint *rival)
@@ -210,7 +204,7 @@ static void hear_conflict(struct hf_sync *s, const struct visit *v)
 		note_rival(s, s->self, &holder.facts.endpoint);
 	if (v->hello->token)
 		send_greeting(s, v->from, &v->sealed->sender,
-			      &(struct greeting){ .echo = v->hello->token });
+			      (Holdfast__Hello){ .echo = v->hello->token }, NULL);
 }
 
 /* Refuses a sender whose name is taken: first tells it about the conflict, and reports that when
@@ -221,10 +215,10 @@ static void refuse_rival(struct hf_sync *s, const struct visit *v)
 		note_rival(s, v->m, &v->claim.facts.endpoint);
 	else if (may_answer(s, &v->sealed->sender))
 		send_greeting(s, v->from, &v->sealed->sender,
-			      &(struct greeting){ .token = token_at(s, s->now),
-						  .echo = v->hello->token,
-						  .receiver = v->m,
-						  .conflict = true });
+			      (Holdfast__Hello){ .token = token_at(s, s->now),
+						 .echo = v->hello->token,
+						 .conflict = true },
+			      v->m);
 }
 
 /* Applies the sender's claim about this node, if the hello has one (worth_telling()). An open hello
@@ -243,16 +237,14 @@ static void hear_of_self(struct hf_sync *s, const struct visit *v)
 /* Sends no answer when both sides know everything, or the handshake would never end. */
 static void answer_greeting(struct hf_sync *s, const struct visit *v, bool refuted)
 {
-	struct greeting g = {
-		.token = v->known ? 0 : token_at(s, s->now),
-		.echo = v->hello->token,
-		.receiver = worth_telling(v->m, &v->sealed->sender),
-	};
+	const Holdfast__Hello hello = { .token = v->known ? 0 : token_at(s, s->now),
+					.echo = v->hello->token };
+	const struct hf_member *about = worth_telling(v->m, &v->sealed->sender);
 
-	if (!g.echo && !g.receiver && (v->fresh || v->known) && !refuted)
+	if (!hello.echo && !about && (v->fresh || v->known) && !refuted)
 		return;
 	if (v->fresh || may_answer(s, &v->sealed->sender))
-		send_greeting(s, v->from, &v->sealed->sender, &g);
+		send_greeting(s, v->from, &v->sealed->sender, hello, about);
 }
 
 bool hf_greeting_take(struct hf_sync *s, const struct hf_endpoint *from,

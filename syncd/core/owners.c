@@ -50,11 +50,6 @@ static bool has_lost_owner(const struct hf_owners *owners, uint32_t shard)
 	return false;
 }
 
-uint64_t hf_owners_share(uint64_t id)
-{
-	return hf_mix(id);
-}
-
 void hf_owners_set(struct hf_owners *owners, uint64_t *ids, uint32_t count)
 {
 	uint64_t added[HF_MEMBERS_MAX];
@@ -70,7 +65,7 @@ void hf_owners_set(struct hf_owners *owners, uint64_t *ids, uint32_t count)
 	owners->count = count;
 	owners->view = 0;
 	for (uint32_t i = 0; i < count; i++)
-		owners->view += hf_owners_share(ids[i]);
+		owners->view += hf_mix(ids[i]);
 	for (uint32_t shard = 0; shard < HF_SHARDS; shard++) {
 		if (has_removed && has_lost_owner(owners, shard)) {
 			memset(owners->owner[shard], 0, sizeof(owners->owner[shard]));

@@ -20,7 +20,7 @@ struct hf_owners {
 	uint32_t replicas;
 	uint32_t count;
 	uint64_t members[HF_MEMBERS_MAX]; /* ids, ascending */
-	uint64_t view;			  /* a digest of the set; 0: it is empty */
+	uint64_t view;			  /* a digest: the sum of hf_mix() of the ids */
 	uint64_t owner[HF_SHARDS][HF_REPLICAS_MAX];
 };
 
@@ -28,8 +28,6 @@ bool hf_owners_has(const struct hf_owners *owners, uint64_t id);
 
 /* Replaces the set by these ids, which it sorts. */
 void hf_owners_set(struct hf_owners *owners, uint64_t *ids, uint32_t count);
-/* What a member adds to the digest of the set, which is the sum over its members. */
-uint64_t hf_owners_share(uint64_t id);
 
 /* Whether id is an owner of the shard. */
 bool hf_owners_owns(const struct hf_owners *owners, uint32_t shard, uint64_t id);

@@ -79,24 +79,18 @@ static void ask_relays(struct hf_sync *s, struct hf_member *m)
 	}
 }
 
-static void judge_round(struct hf_sync *s, struct hf_member *m)
+static void round_failed(struct hf_sync *s, struct hf_member *m)
 {
-	double each = hf_health_evidence(&s->health);
+	int64_t patience = SILENCE_DEAD.us * (1 + s->health.awareness);
 
-	m->probe.evidence += each * (1 + m->probe.nacks);
+	m->probe.evidence += hf_health_evidence(&s->health) * (1 + m->probe.nacks);
 	if (m->probe.relays && !m->probe.nacks)
 		hf_health_bad(&s->health, 1);
 	if (m->probe.rounds++ == 0) {
 		hf_health_ping(&s->health, false);
 		s->counters.probes_failed++;
 	}
-}
 
-static void round_failed(struct hf_sync *s, struct hf_member *m)
-{
-	int64_t patience = SILENCE_DEAD.us * (1 + s->health.awareness);
-
-	judge_round(s, m);
 	if (m->probe.evidence >= EVIDENCE_DEAD && s->now.us - m->probe.began.us >= patience) {
 		hf_accuse(s, m, HF_MEMBER_DEAD, "it answered neither direct nor relayed pings");
 		return;

@@ -183,28 +183,18 @@ static void take_sealed(struct hf_sync *s, const struct hf_endpoint *from,
 	struct hf_member *m = hf_members_find(&s->members, sealed->sender.id);
 	const Holdfast__Datagram *d = hf_decode(s, s->plain, length);
 
-	if (!d) {
-		s->counters.drop_undecodable++;
-		return;
-	}
-	if (sealed->sender.boot == s->self->party.boot) {
+	if (d && sealed->sender.boot == s->self->party.boot) {
 		s->counters.drop_replayed++; /* this node's own, sent back */
-		return;
-	}
-	if (d->body_case == HOLDFAST__DATAGRAM__BODY_HELLO) {
+	} else if (d && d->body_case == HOLDFAST__DATAGRAM__BODY_HELLO) {
 		take_hello(s, from, sealed, d);
-		return;
-	}
-	if (sealed->open) {
+	} else if (!d || sealed->open) {
 		s->counters.drop_undecodable++;
-		return;
-	}
-	if (!m || m == s->self || m->party.boot != sealed->sender.boot) {
+	} else if (!m || m == s->self || m->party.boot != sealed->sender.boot) {
 		s->counters.drop_unknown_boot++;
 		hf_greeting_challenge(s, from, &sealed->sender);
-		return;
+	} else {
+		take_datagram(s, m, sealed, d);
 	}
-	take_datagram(s, m, sealed, d);
 }
 
 void hf_sync_receive(struct hf_sync *s, const struct hf_endpoint *from, const uint8_t *bytes,

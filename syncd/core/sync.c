@@ -234,13 +234,13 @@ struct hf_stamp hf_sync_clock(const struct hf_sync *s, struct hf_us now)
 
 struct hf_us hf_sync_behind(const struct hf_sync *s, struct hf_us now)
 {
-	struct hf_us most = HF_US(0);
+	struct hf_us oldest = now;
 
 	for (uint32_t i = 0; i < s->members.live_count; i++) {
-		struct hf_us behind = hf_channel_behind(s->members.live[i]->channel, now);
+		const struct hf_channel *c = s->members.live[i]->channel;
 
-		if (behind.us > most.us)
-			most = behind;
+		if (hf_channel_waiting(c) && c->confirmed.us < oldest.us)
+			oldest = c->confirmed;
 	}
-	return most;
+	return hf_since(oldest, now);
 }
