@@ -102,7 +102,7 @@ static void send_command(void *bgp, const char *text)
 
 static int write_include(void *context, const char *text)
 {
-	return hf_file_write(((struct hf_bgp *)context)->config->bgp.include, text);
+	return hf_file_write(((struct hf_bgp *)context)->config->bgp.include, text, false);
 }
 
 /* BIRD opens all files that its configuration includes. */

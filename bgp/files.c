@@ -50,7 +50,7 @@ bool hf_file_holds(const char *path, const char *text)
 	return same;
 }
 
-static int replace_text(const char *path, const char *text, bool durable)
+int hf_file_write(const char *path, const char *text, bool durable)
 {
 	const char *name = strrchr(path, '/') + 1;
 	char draft[PATH_MAX];
@@ -71,11 +71,6 @@ static int replace_text(const char *path, const char *text, bool durable)
 	if (!err && rename(draft, path) < 0)
 		err = -errno;
 	return err;
-}
-
-int hf_file_write(const char *path, const char *text)
-{
-	return replace_text(path, text, false);
 }
 
 void hf_drains_load(const char *instance, struct hf_announcer *a, struct hf_ms now)
@@ -108,7 +103,7 @@ int hf_drains_save(const char *instance, const struct hf_announcer *a)
 				fprintf(out, "%s\n",
 					hf_vips_format(&a->vips[i].facts.prefix, text));
 		if (fclose(out) == 0)
-			err = replace_text(DRAINS_PATH(instance), list, true);
+			err = hf_file_write(DRAINS_PATH(instance), list, true);
 	}
 	if (err)
 		hf_error("can't write %s: %s; a restart of lbbgp will announce the drained VIPs "
@@ -129,5 +124,5 @@ struct hf_ms hf_lease_noted(const char *instance)
 
 void hf_lease_note(const char *instance, struct hf_ms until)
 {
-	hf_file_write(LEASE_PATH(instance), HF_FORMAT("%lld\n", (long long)until.ms));
+	hf_file_write(LEASE_PATH(instance), HF_FORMAT("%lld\n", (long long)until.ms), false);
 }

@@ -15,9 +15,9 @@
 char *hf_file_read(const char *path);
 /* Returns whether the file has this content. */
 bool hf_file_holds(const char *path, const char *text);
-/* Replaces the file, unless it has this content. `path` must be absolute. Returns 0 or a negative
- * errno. */
-int hf_file_write(const char *path, const char *text);
+/* Replaces the file, unless it has this content. `path` must be absolute. `durable`: it is synced
+ * to the disk. Returns 0 or a negative errno. */
+int hf_file_write(const char *path, const char *text, bool durable);
 
 /* Drains the VIPs that the former lbbgp had saved as drained. */
 void hf_drains_load(const char *instance, struct hf_announcer *announcer, struct hf_ms now);
