@@ -6,7 +6,6 @@
 #include <netinet/tcp.h>
 
 #include "lib/cleanup.h"
-#include "lib/next_hop.h"
 #include "lib/sockaddr.h"
 #include "lib/subnet.h"
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "bgp/core/driver.h"
 
-#include <stdlib.h>
-
 #include "lib/lateness.h"
 
 void hf_driver_init(struct hf_driver *d, const char *include, const struct hf_driver_output *output,

@@ -11,7 +11,6 @@
 #include <arpa/nameser.h>
 #include <errno.h>
 #include <resolv.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>

@@ -8,7 +8,6 @@
 #include <net/if.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "lib/bpf/bpffs.h"
 #include "lib/card.h"

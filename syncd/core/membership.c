@@ -2,7 +2,6 @@
 #include "syncd/core/membership.h"
 
 #include <errno.h>
-#include <stdlib.h>
 
 #include "syncd/core/channel.h"
 #include "syncd/core/exchange.h"
