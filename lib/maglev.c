@@ -27,14 +27,6 @@ static uint64_t name_hash(const char *name, unsigned char purpose)
 	return hash;
 }
 
-struct hf_maglev_permutation hf_maglev_permutation(const char *name, uint32_t size)
-{
-	return (struct hf_maglev_permutation){
-		.offset = name_hash(name, 'o') % size,
-		.skip = name_hash(name, 's') % (size - 1) + 1,
-	};
-}
-
 static int by_member_name(const void *a, const void *b)
 {
 	const struct hf_maglev_member *left = a, *right = b;
@@ -42,10 +34,10 @@ static int by_member_name(const void *a, const void *b)
 	return strcmp(left->name, right->name);
 }
 
-/* A member's position in its permutation, and its credit, less than a turn. */
+/* Each member has its own order of the slots: next, next + skip, next + 2 skip, ... modulo size. */
 struct turn {
-	uint32_t next;
-	uint32_t credit;
+	uint32_t next, skip;
+	uint32_t credit; /* less than a turn */
 };
 
 static uint32_t heaviest(const struct hf_maglev_member *members, uint32_t count)
@@ -70,20 +62,18 @@ static uint32_t next_slot(uint32_t slot, uint32_t skip, uint32_t size)
 
 /* `taken` has one bit per slot, so that it fits in the CPU's nearest cache: filling a table takes
  * about size * ln(size) lookups. */
-static uint32_t take_slot(struct turn *turn, uint32_t skip, uint64_t *taken, uint32_t size)
+static uint32_t take_slot(struct turn *turn, uint64_t *taken, uint32_t size)
 {
 	uint32_t slot = turn->next;
 
 	while (taken[slot / 64] >> slot % 64 & 1)
-		slot = next_slot(slot, skip, size);
+		slot = next_slot(slot, turn->skip, size);
 	taken[slot / 64] |= 1ULL << slot % 64;
-	turn->next = next_slot(slot, skip, size);
+	turn->next = next_slot(slot, turn->skip, size);
 	return slot;
 }
 
-int hf_maglev_fill_permuted(const struct hf_maglev_member *members,
-			    const struct hf_maglev_permutation *permutations, uint32_t count,
-			    uint16_t *table, uint32_t size)
+int hf_maglev_fill(struct hf_maglev_member *members, uint32_t count, uint16_t *table, uint32_t size)
 {
 	struct turn *turns;
 	uint64_t *taken;
@@ -92,37 +82,22 @@ int hf_maglev_fill_permuted(const struct hf_maglev_member *members,
 
 	if (!whole || count > size || !hf_maglev_size_is_valid(size))
 		return -EINVAL;
+	qsort(members, count, sizeof(*members), by_member_name);
 	turns = calloc(count, sizeof(*turns));
 	taken = calloc(size / 64 + 1, sizeof(*taken));
-	for (uint32_t i = 0; turns && i < count; i++)
-		turns[i].next = permutations[i].offset;
+	for (uint32_t i = 0; turns && i < count; i++) {
+		turns[i].next = name_hash(members[i].name, 'o') % size;
+		turns[i].skip = name_hash(members[i].name, 's') % (size - 1) + 1;
+	}
 	for (uint32_t i = 0; turns && taken && filled < size; i = next_slot(i, 1, count)) {
 		turns[i].credit += members[i].weight;
 		if (turns[i].credit < whole)
 			continue;
 		turns[i].credit -= whole;
-		table[take_slot(&turns[i], permutations[i].skip, taken, size)] = members[i].value;
+		table[take_slot(&turns[i], taken, size)] = members[i].value;
 		filled++;
 	}
 	free(taken);
 	free(turns);
 	return filled ? 0 : -ENOMEM;
-}
-
-int hf_maglev_fill(struct hf_maglev_member *members, uint32_t count, uint16_t *table, uint32_t size)
-{
-	struct hf_maglev_permutation *permutations;
-	int err;
-
-	if (!hf_maglev_size_is_valid(size))
-		return -EINVAL;
-	permutations = calloc(count ? count : 1, sizeof(*permutations));
-	if (!permutations)
-		return -ENOMEM;
-	qsort(members, count, sizeof(*members), by_member_name);
-	for (uint32_t i = 0; i < count; i++)
-		permutations[i] = hf_maglev_permutation(members[i].name, size);
-	err = hf_maglev_fill_permuted(members, permutations, count, table, size);
-	free(permutations);
-	return err;
 }

@@ -24,25 +24,12 @@ struct hf_maglev_member {
 	uint16_t value;	  /* what its slots are filled with */
 };
 
-/* A member's own order of the slots: offset, offset + skip, offset + 2 skip, ... modulo size. */
-struct hf_maglev_permutation {
-	uint32_t offset; /* 0 to size - 1 */
-	uint32_t skip;	 /* 1 to size - 1 */
-};
-
 /* Only a prime size lets every skip visit every slot. */
 bool hf_maglev_size_is_valid(uint32_t size);
-
-struct hf_maglev_permutation hf_maglev_permutation(const char *name, uint32_t size);
 
 /* Fills table[0..size-1] with the members' values; sorts `members` by name.
  * 0, -EINVAL (no member, a weight of 0, more members than slots, size not prime) or -ENOMEM. */
 int hf_maglev_fill(struct hf_maglev_member *members, uint32_t count, uint16_t *table,
 		   uint32_t size);
-
-/* The same with permutations that the caller has chosen. Members take turns in the order given. */
-int hf_maglev_fill_permuted(const struct hf_maglev_member *members,
-			    const struct hf_maglev_permutation *permutations, uint32_t count,
-			    uint16_t *table, uint32_t size);
 
 #endif

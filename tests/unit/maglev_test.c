@@ -43,18 +43,17 @@ static void count_slots(const uint16_t *slots, uint32_t size)
 /* The paper's table 1, before and after the loss of B1. */
 static void the_papers_table(void **state)
 {
-	const struct hf_maglev_permutation p[] = { { 3, 4 }, { 0, 2 }, { 3, 1 } };
-	const struct hf_maglev_permutation without[] = { { 3, 4 }, { 3, 1 } };
-	const struct hf_maglev_member m[] = { { "0", 1, 0 }, { "1", 1, 1 }, { "2", 1, 2 } };
-	const struct hf_maglev_member left[] = { { "0", 1, 0 }, { "2", 1, 2 } };
+	/* With 7 slots these names have the offsets 3, 0, 3, and the skips 4, 2, 1. */
+	struct hf_maglev_member m[] = { { "B0-39", 1, 0 }, { "B1-1", 1, 1 }, { "B2-18", 1, 2 } };
+	struct hf_maglev_member left[] = { m[0], m[2] };
 	const uint16_t expected[] = { 1, 0, 1, 0, 2, 2, 0 };
 	const uint16_t after[] = { 0, 0, 0, 0, 2, 2, 2 };
 	uint16_t slots[7];
 
 	(void)state;
-	assert_int_equal(hf_maglev_fill_permuted(m, p, 3, slots, 7), 0);
+	assert_int_equal(hf_maglev_fill(m, 3, slots, 7), 0);
 	assert_memory_equal(slots, expected, sizeof(expected));
-	assert_int_equal(hf_maglev_fill_permuted(left, without, 2, slots, 7), 0);
+	assert_int_equal(hf_maglev_fill(left, 2, slots, 7), 0);
 	assert_memory_equal(slots, after, sizeof(after));
 }
 
