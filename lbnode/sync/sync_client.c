@@ -286,21 +286,11 @@ static bool read_owners(const Holdfast__Owners *owners, struct hf_cluster_news *
 	return good;
 }
 
-/* Fills in the nodes that check backends. Returns their number. */
-static uint32_t list_checking(const Holdfast__Owners *owners, uint64_t nodes[HF_MAX_PEERS])
-{
-	uint32_t count = 0;
-
-	for (size_t i = 0; i < owners->n_members && count < HF_MAX_PEERS; i++)
-		if (owners->members[i]->serves)
-			nodes[count++] = owners->members[i]->id;
-	return count;
-}
-
 static void take_owners(struct hf_sync_client *c, const Holdfast__Owners *owners)
 {
 	struct hf_cluster_news news;
-	uint64_t nodes[HF_MAX_PEERS];
+	uint64_t nodes[HF_MAX_PEERS]; /* that check backends */
+	uint32_t count = 0;
 
 	if (!read_owners(owners, &news))
 		return;
@@ -312,8 +302,10 @@ static void take_owners(struct hf_sync_client *c, const Holdfast__Owners *owners
 	c->status.common_tables = owners->ready ? owners->tables : 0;
 	c->status.common_homes = owners->homes;
 	c->status.all_settle = owners->settles;
-	c->calls.nodes(c->calls.context, HF_STAMP(owners->clock), owners->self, nodes,
-		       list_checking(owners, nodes));
+	for (size_t i = 0; i < owners->n_members; i++)
+		if (owners->members[i]->serves)
+			nodes[count++] = owners->members[i]->id;
+	c->calls.nodes(c->calls.context, HF_STAMP(owners->clock), owners->self, nodes, count);
 }
 
 static void on_syncd_gone(void *context, int err)
