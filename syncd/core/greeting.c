@@ -53,8 +53,7 @@ static bool may_answer(struct hf_sync *s, const struct hf_party *party)
 	return true;
 }
 
-/* `hello` has the token, the echo and the conflict. `about`: the receiver as it is known; or NULL.
- */
+/* `hello` has the token, the echo and the conflict. `about`: the receiver, or NULL. */
 static void send_greeting(struct hf_sync *s, const struct hf_endpoint *to,
 			  const struct hf_party *party, Holdfast__Hello hello,
 			  const struct hf_member *about)

@@ -7,8 +7,6 @@
 #include "lib/packet/siphash.h"
 #include "syncd/core/random.h"
 
-#define CELLS_FIRST 16
-
 uint64_t hf_member_id(const char *name)
 {
 	/* The key is public, because ids are not secret. The hash only prevents accidental
@@ -85,68 +83,25 @@ void hf_members_count(struct hf_members *members, const struct hf_member *member
 	members->group[hf_member_group(member)] += share;
 }
 
-static void free_member(struct hf_member *member)
+static uint32_t chain_of(uint64_t id)
 {
-	for (int i = 0; i < HF_MEMBER_LIVES; i++)
-		free(member->lives[i]);
-	free(member);
-}
-
-void hf_members_clear(struct hf_members *members)
-{
-	for (uint32_t i = 0; i < members->count; i++)
-		free_member(members->all[i]);
-	free(members->by_id);
-	memset(members, 0, sizeof(*members));
-}
-
-/* The id's cell, or the free one where it would be. */
-static struct hf_member_cell *cell_of(const struct hf_members *members, uint64_t id)
-{
-	uint32_t i = hf_mix(id) % members->cells;
-
-	while (members->by_id[i].member && members->by_id[i].id != id)
-		i = (i + 1) % members->cells;
-	return &members->by_id[i];
+	return hf_mix(id) % HF_MEMBERS_MAX;
 }
 
 struct hf_member *hf_members_find(const struct hf_members *members, uint64_t id)
 {
-	return members->cells ? cell_of(members, id)->member : NULL;
-}
+	struct hf_member *member = members->by_id[chain_of(id)];
 
-static void fill_cells(struct hf_members *members)
-{
-	for (uint32_t i = 0; i < members->count; i++) {
-		uint64_t id = members->all[i]->party.id;
-
-		*cell_of(members, id) = (struct hf_member_cell){ id, members->all[i] };
-	}
-}
-
-/* Keeps half of the cells free. */
-static bool grow_cells(struct hf_members *members)
-{
-	uint32_t count = members->cells ? 2 * members->cells : CELLS_FIRST;
-	struct hf_member_cell *cells;
-
-	if (2 * members->count < members->cells)
-		return true;
-	cells = calloc(count, sizeof(*cells));
-	if (!cells)
-		return false;
-	free(members->by_id);
-	members->by_id = cells;
-	members->cells = count;
-	fill_cells(members);
-	return true;
+	while (member && member->party.id != id)
+		member = member->next_by_id;
+	return member;
 }
 
 struct hf_member *hf_members_add(struct hf_members *members, uint64_t id)
 {
-	struct hf_member *member = members->count < HF_MEMBERS_MAX && grow_cells(members)
-					   ? calloc(1, sizeof(*member))
-					   : NULL;
+	struct hf_member **chain = &members->by_id[chain_of(id)];
+	struct hf_member *member =
+		members->count < HF_MEMBERS_MAX ? calloc(1, sizeof(*member)) : NULL;
 
 	if (!member)
 		return NULL;
@@ -155,19 +110,24 @@ struct hf_member *hf_members_add(struct hf_members *members, uint64_t id)
 	member->live_index = UINT32_MAX;
 	member->index = members->count;
 	members->all[members->count++] = member;
-	*cell_of(members, id) = (struct hf_member_cell){ id, member };
+	member->next_by_id = *chain;
+	*chain = member;
 	return member;
 }
 
 void hf_members_remove(struct hf_members *members, struct hf_member *member)
 {
+	struct hf_member **at = &members->by_id[chain_of(member->party.id)];
+
+	while (*at != member)
+		at = &(*at)->next_by_id;
+	*at = member->next_by_id;
 	hf_members_set_live(members, member, false);
 	members->all[member->index] = members->all[--members->count];
 	members->all[member->index]->index = member->index;
-	/* Rebuild the table: removals are rare, and this is simpler than moving entries up. */
-	memset(members->by_id, 0, members->cells * sizeof(*members->by_id));
-	fill_cells(members);
-	free_member(member);
+	for (int i = 0; i < HF_MEMBER_LIVES; i++)
+		free(member->lives[i]);
+	free(member);
 }
 
 void hf_members_set_live(struct hf_members *members, struct hf_member *member, bool live)

@@ -94,6 +94,7 @@ struct hf_life {
 
 struct hf_member {
 	struct hf_party party;
+	struct hf_member *next_by_id; /* in its chain of hf_members.by_id */
 	uint32_t incarnation;
 	enum hf_member_state state;
 	uint64_t accuser;
@@ -135,12 +136,6 @@ struct hf_member {
 	TAILQ_ENTRY(hf_member) rumour;
 };
 
-/* An entry of the hash table. It has the id, too, so that a search need not read members. */
-struct hf_member_cell {
-	uint64_t id;
-	struct hf_member *member; /* NULL: free */
-};
-
 /* Members are divided into groups by id, so that nodes can find out which ones they disagree on. */
 #define HF_MEMBER_GROUPS 64
 
@@ -150,13 +145,10 @@ struct hf_members {
 	uint32_t count;
 	struct hf_member *live[HF_MEMBERS_MAX]; /* all others that are alive or suspect */
 	uint32_t live_count;
-	struct hf_member_cell *by_id; /* of `cells`, a power of two */
-	uint32_t cells;
+	struct hf_member *by_id[HF_MEMBERS_MAX]; /* chains, by a hash of the id */
 	uint64_t digest; /* of all live members, this node included: the sum of the groups' */
 	uint64_t group[HF_MEMBER_GROUPS];
 };
-
-void hf_members_clear(struct hf_members *members);
 
 struct hf_member *hf_members_find(const struct hf_members *members, uint64_t id);
 

@@ -27,15 +27,6 @@ struct hf_store *hf_store_new(uint64_t most)
 	return store;
 }
 
-void hf_store_delete(struct hf_store *store)
-{
-	if (!store)
-		return;
-	for (uint32_t i = 0; i < HF_SHARDS; i++)
-		free(store->shards[i].slots);
-	free(store);
-}
-
 /* Digests are SipHashes under a secret key, so any bits will do, except those that choose the
  * shard. */
 static uint32_t home_of(const struct hf_store_shard *shard, uint64_t digest)

@@ -37,7 +37,6 @@ enum hf_merge {
 
 /* `most`: how many records it may hold. NULL: no memory. */
 struct hf_store *hf_store_new(uint64_t most);
-void hf_store_delete(struct hf_store *store);
 
 enum hf_merge hf_store_merge(struct hf_store *store, const struct hf_record *record);
 

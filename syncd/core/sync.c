@@ -84,29 +84,13 @@ struct hf_sync *hf_sync_new(const struct hf_sync_settings *settings,
 	s->store = hf_store_new(settings->records);
 	s->notices.board = hf_board_new(hf_random_next(&s->random));
 	if (!s->store || !s->notices.board || make_self(s, settings) < 0) {
-		hf_sync_delete(s);
+		hf_board_delete(s->notices.board);
+		free(s->store);
+		free(s);
 		return NULL;
 	}
 	start_timers(s);
 	return s;
-}
-
-void hf_sync_delete(struct hf_sync *s)
-{
-	if (!s)
-		return;
-	for (uint32_t i = 0; i < s->members.count; i++) {
-		hf_channel_delete(s->members.all[i]->channel);
-		free(s->members.all[i]->exchange);
-	}
-	for (uint32_t i = 0; i < HF_LOOKUPS; i++)
-		free(s->lookups[i]);
-	hf_members_clear(&s->members);
-	hf_fetch_delete(s);
-	hf_store_delete(s->store);
-	hf_board_delete(s->notices.board);
-	free(s->view.previous);
-	free(s);
 }
 
 void hf_sync_turn(struct hf_sync *s, struct hf_us now)

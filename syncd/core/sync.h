@@ -27,7 +27,6 @@ uint64_t hf_sync_cluster_id(const char *name);
 struct hf_sync *hf_sync_new(const struct hf_sync_settings *settings,
 			    const struct hf_seal_keys *keys, const struct hf_sync_output *output,
 			    struct hf_us now);
-void hf_sync_delete(struct hf_sync *sync);
 
 /* Takes a received datagram. An invalid one is counted, and has no other effect. */
 void hf_sync_receive(struct hf_sync *sync, const struct hf_endpoint *from, const uint8_t *bytes,
