@@ -28,14 +28,17 @@ int hf_address_parse(const char *text, struct hf_address *address)
 	return 0;
 }
 
-static void clear_host_bits(struct hf_prefix *prefix)
+struct hf_prefix hf_prefix_of(const struct hf_address *address, uint32_t length)
 {
-	for (uint32_t i = 0; i < hf_address_length(prefix->address.family) / 4; i++) {
-		uint32_t kept = prefix->length > i * 32 ? prefix->length - i * 32 : 0;
+	struct hf_prefix prefix = { *address, length };
+
+	for (uint32_t i = 0; i < hf_address_length(address->family) / 4; i++) {
+		uint32_t kept = length > i * 32 ? length - i * 32 : 0;
 
 		if (kept < 32)
-			prefix->address.word[i] &= kept ? htonl(~0U << (32 - kept)) : 0;
+			prefix.address.word[i] &= kept ? htonl(~0U << (32 - kept)) : 0;
 	}
+	return prefix;
 }
 
 int hf_prefix_parse(const char *text, struct hf_prefix *prefix)
@@ -59,8 +62,7 @@ int hf_prefix_parse(const char *text, struct hf_prefix *prefix)
 			return -EINVAL;
 		p.length = bits;
 	}
-	clear_host_bits(&p);
-	*prefix = p;
+	*prefix = hf_prefix_of(&p.address, p.length);
 	return 0;
 }
 
@@ -114,14 +116,6 @@ bool hf_prefix_is_exact(const char *text, const struct hf_prefix *prefix)
 bool hf_prefix_is_host(const struct hf_prefix *prefix)
 {
 	return prefix->length == 8 * hf_address_length(prefix->address.family);
-}
-
-struct hf_prefix hf_prefix_of(const struct hf_address *address, uint32_t length)
-{
-	struct hf_prefix prefix = { *address, length };
-
-	clear_host_bits(&prefix);
-	return prefix;
 }
 
 struct hf_address hf_prefix_address(const struct hf_prefix *prefix, uint32_t n)
