@@ -15,12 +15,12 @@ static inline void hf_announcer_free(struct hf_announcer *a)
 	a->count = 0;
 }
 
-static inline void hf_driver_free(struct hf_driver *d)
+static inline void hf_driver_free(struct hf_driver *driver)
 {
-	free(d->apply.wanted);
-	free(d->apply.applying);
-	free(d->apply.in_force);
-	hf_exports_free(&d->look.exports);
+	free(driver->apply.wanted);
+	free(driver->apply.applying);
+	free(driver->apply.in_force);
+	hf_exports_free(&driver->look.exports);
 }
 
 static inline void hf_vip_sets_free(struct hf_vip_sets *sets)
