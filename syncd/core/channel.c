@@ -11,7 +11,6 @@
 
 #define QUEUE_FIRST  16 /* records; doubles up to HF_CHANNEL_QUEUE */
 #define QUEUE_KEPT   64 /* a larger one is freed when it is empty */
-#define FLIGHT_FIRST 4	/* batches; doubles up to HF_CHANNEL_WINDOW */
 #define WINDOW_FIRST 32.0
 #define WINDOW_LEAST 4.0
 /* How long a batch waits to fill up. In a large cluster few records go to each owner, and a
@@ -43,6 +42,7 @@ struct hf_channel *hf_channel_of(struct hf_sync *s, struct hf_member *member)
 		return NULL;
 	/* Random, so that late acknowledgements for a former channel don't match these batches. */
 	c->oldest = c->next = (uint32_t)hf_random_next(&s->random);
+	TAILQ_INIT(&c->flight);
 	c->threshold = HF_CHANNEL_WINDOW;
 	c->window = WINDOW_FIRST;
 	c->variation.us = RESEND_LEAST.us / 4;
@@ -56,18 +56,13 @@ void hf_channel_delete(struct hf_channel *c)
 {
 	if (!c)
 		return;
-	for (uint32_t i = 0; i < c->flight_size; i++)
-		free(c->flight[i]);
-	free(c->flight);
+	for (struct hf_batch *b = TAILQ_FIRST(&c->flight), *next; b; b = next) {
+		next = TAILQ_NEXT(b, link);
+		free(b);
+	}
 	free(c->exceptions.records);
 	free(c->others.records);
 	free(c);
-}
-
-/* The slot of the batch with this sequence, which is in flight or about to be. */
-static struct hf_batch **batch_at(const struct hf_channel *c, uint32_t sequence)
-{
-	return &c->flight[sequence & (c->flight_size - 1)];
 }
 
 static uint32_t count_queued(const struct hf_queue *q)
@@ -113,9 +108,8 @@ uint32_t hf_channel_waiting(const struct hf_channel *c)
 	if (!c)
 		return 0;
 	count = count_queued(&c->exceptions) + count_queued(&c->others);
-	for (uint32_t i = c->oldest; i != c->next; i++)
-		if (*batch_at(c, i))
-			count += (*batch_at(c, i))->count;
+	for (const struct hf_batch *b = TAILQ_FIRST(&c->flight); b; b = TAILQ_NEXT(b, link))
+		count += b->count;
 	return count;
 }
 
@@ -153,12 +147,9 @@ bool hf_channel_shards(const struct hf_channel *c, struct hf_shard_set *shards)
 {
 	add_shards(&c->exceptions, shards);
 	add_shards(&c->others, shards);
-	for (uint32_t i = c->oldest; i != c->next; i++) {
-		const struct hf_batch *batch = *batch_at(c, i);
-
-		for (uint32_t j = 0; batch && j < batch->count; j++)
-			hf_shard_add(shards, hf_shard(batch->records[j].key));
-	}
+	for (const struct hf_batch *b = TAILQ_FIRST(&c->flight); b; b = TAILQ_NEXT(b, link))
+		for (uint32_t i = 0; i < b->count; i++)
+			hf_shard_add(shards, hf_shard(b->records[i].key));
 	return hf_shard_next(shards, 0) < HF_SHARDS;
 }
 
@@ -174,12 +165,8 @@ void hf_channel_shift(struct hf_channel *c, int64_t tenths)
 		return;
 	shift_queue(&c->exceptions, tenths);
 	shift_queue(&c->others, tenths);
-	for (uint32_t i = c->oldest; i != c->next; i++) {
-		struct hf_batch *batch = *batch_at(c, i);
-
-		if (batch)
-			hf_records_shift(batch->records, batch->count, tenths);
-	}
+	for (struct hf_batch *b = TAILQ_FIRST(&c->flight); b; b = TAILQ_NEXT(b, link))
+		hf_records_shift(b->records, b->count, tenths);
 }
 
 static uint32_t batch_size(const struct hf_sync *s)
@@ -234,38 +221,17 @@ static bool has_window(const struct hf_channel *c)
 	return c->in_flight < c->window && c->next - c->oldest < HF_CHANNEL_WINDOW;
 }
 
-/* Makes room for one more batch in flight. */
-static bool grow_flight(struct hf_channel *c)
-{
-	struct hf_channel larger = { .flight_size =
-					     c->flight_size ? 2 * c->flight_size : FLIGHT_FIRST };
-
-	if (c->next - c->oldest < c->flight_size)
-		return true;
-	larger.flight = calloc(larger.flight_size, sizeof(void *));
-	if (!larger.flight)
-		return false;
-	for (uint32_t i = c->oldest; i != c->next; i++)
-		*batch_at(&larger, i) = *batch_at(c, i);
-	free(c->flight);
-	c->flight = larger.flight;
-	c->flight_size = larger.flight_size;
-	return true;
-}
-
 static bool cut_batch(struct hf_sync *s, struct hf_member *member, uint32_t size)
 {
 	struct hf_channel *c = member->channel;
-	struct hf_batch *batch = NULL;
+	struct hf_batch *batch = malloc(sizeof(*batch) + size * sizeof(batch->records[0]));
 
-	if (grow_flight(c))
-		batch = malloc(sizeof(*batch) + size * sizeof(batch->records[0]));
 	if (!batch)
 		return false;
-	*batch = (struct hf_batch){ .sequence = c->next };
+	*batch = (struct hf_batch){ .sequence = c->next++ };
 	take_batch(&c->exceptions, batch, size);
 	take_batch(&c->others, batch, size);
-	*batch_at(c, c->next++) = batch;
+	TAILQ_INSERT_TAIL(&c->flight, batch, link);
 	c->in_flight++;
 	s->counters.records_sent += batch->count;
 	send_batch(s, member, batch);
@@ -382,21 +348,23 @@ static void count_losses(struct hf_sync *s, struct hf_channel *c)
 
 static void end_batch(struct hf_sync *s, struct hf_channel *c, uint32_t sequence)
 {
-	struct hf_batch **slot = c->flight_size ? batch_at(c, sequence) : NULL;
+	struct hf_batch *batch = TAILQ_FIRST(&c->flight);
 
-	if (!slot || !*slot || (*slot)->sequence != sequence)
+	/* Acknowledgements mostly come in order, so this passes only batches that were lost. */
+	while (batch && (int32_t)(batch->sequence - sequence) < 0)
+		batch = TAILQ_NEXT(batch, link);
+	if (!batch || batch->sequence != sequence)
 		return;
-	if ((*slot)->tries == 1)
-		measure_path(c, hf_since((*slot)->sent, s->now));
+	if (batch->tries == 1)
+		measure_path(c, hf_since(batch->sent, s->now));
 	else
-		measure_resent(c, hf_since((*slot)->first_sent, s->now));
-	free(*slot);
-	*slot = NULL;
+		measure_resent(c, hf_since(batch->first_sent, s->now));
+	TAILQ_REMOVE(&c->flight, batch, link);
+	c->oldest = TAILQ_EMPTY(&c->flight) ? c->next : TAILQ_FIRST(&c->flight)->sequence;
+	free(batch);
 	c->in_flight--;
 	if (c->window < HF_CHANNEL_WINDOW)
 		c->window += c->window < c->threshold ? 1 : 1 / c->window;
-	while (c->oldest != c->next && !*batch_at(c, c->oldest))
-		c->oldest++;
 }
 
 void hf_channel_take_acks(struct hf_sync *s, struct hf_member *member,
@@ -452,13 +420,10 @@ static void resend_late(struct hf_sync *s, struct hf_member *member)
 	struct hf_channel *c = member->channel;
 
 	c->next_resend.us = HF_NEVER;
-	for (uint32_t i = c->oldest; i != c->next; i++) {
-		struct hf_batch *batch = *batch_at(c, i);
-		struct hf_us due;
+	for (struct hf_batch *batch = TAILQ_FIRST(&c->flight); batch;
+	     batch = TAILQ_NEXT(batch, link)) {
+		const struct hf_us due = hf_after(batch->sent, resend_after(c, batch));
 
-		if (!batch)
-			continue;
-		due = hf_after(batch->sent, resend_after(c, batch));
 		if (s->now.us >= due.us) {
 			c->round_lost++;
 			s->counters.records_resent += batch->count;

@@ -11,6 +11,8 @@
 #ifndef HF_SYNC_CHANNEL_H
 #define HF_SYNC_CHANNEL_H
 
+#include <sys/queue.h>
+
 #include "proto/gossip.pb-c.h"
 #include "syncd/core/clock.h"
 #include "lib/record.h"
@@ -30,6 +32,7 @@ struct hf_queue {
 };
 
 struct hf_batch {
+	TAILQ_ENTRY(hf_batch) link;
 	uint32_t sequence;
 	uint32_t count;
 	uint32_t tries;
@@ -47,8 +50,7 @@ struct hf_queue_mark {
 struct hf_channel {
 	struct hf_queue exceptions, others;
 	struct hf_us flush; /* when to send a batch that is not full; HF_NEVER: nothing waits */
-	struct hf_batch **flight; /* by sequence: a ring of `flight_size`, a power of two */
-	uint32_t flight_size;
+	TAILQ_HEAD(, hf_batch) flight; /* not acknowledged yet, by sequence */
 	uint32_t oldest, next; /* sequences: the first that is not acknowledged, the first unused */
 	uint32_t in_flight;
 	double window, threshold; /* grows fast up to the threshold */
