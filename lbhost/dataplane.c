@@ -12,12 +12,12 @@
 #include <unistd.h>
 
 #include "lbhost/bound.h"
-#include "lbhost/cleanup.h"
 #include "lbhost/conntrack.h"
 #include "lbhost/hooks.h"
 #include "lbhost/service_sockets.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/bpffs.h"
+#include "lib/cleanup.h"
 #include "lib/log.h"
 #include "lib/bpf/percpu.h"
 #include "lib/repairs.h"
@@ -157,11 +157,6 @@ static int load_host(struct hf_host *host)
 		hf_error("the kernel refuses the BPF programs: %s; --debug shows the reasons",
 			 strerror(-err));
 	return err ? err : hf_cookie_keep(host->settings->instance, &cookie);
-}
-
-bool hf_host_reads_processes(const struct hf_host *host)
-{
-	return host->settings->namespace_count || hf_service_sockets_are_needed(host->bpf);
 }
 
 int hf_host_take_list_socket(struct hf_host *host, int socket)

@@ -5,9 +5,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbhost/cleanup.h"
 #include "lbhost/programs.h"
 #include "lbhost/sockets.h"
+#include "lib/cleanup.h"
 #include "lib/connection_list.h"
 #include "lib/log.h"
 #include "lib/sockaddr.h"
@@ -347,7 +347,5 @@ void hf_list_server_stop(struct hf_list_server *s)
 	s->port = 0;
 	for (struct list_request *r = LIST_FIRST(&s->requests); r; r = LIST_NEXT(r, link))
 		close_request(r);
-	uv_close((uv_handle_t *)&s->listener, NULL);
-	uv_close((uv_handle_t *)&s->pause, NULL);
 	release_list(s->latest);
 }

@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/cleanup.h"
 #include "lib/groups.h"
 #include "lib/keys.h"
 #include "lib/log.h"
@@ -21,15 +22,13 @@
 
 static bool has_added(const char *path)
 {
-	FILE *file = fopen(path, "re");
+	HF_CLOSED_FILE FILE *file = fopen(path, "re");
 	char line[256];
-	bool found = false;
 
-	while (file && !found && fgets(line, sizeof(line), file))
-		found = strcmp(line, ADDED) == 0;
-	if (file)
-		fclose(file);
-	return found;
+	while (file && fgets(line, sizeof(line), file))
+		if (strcmp(line, ADDED) == 0)
+			return true;
+	return false;
 }
 
 static void write_key_line(FILE *file, const char *before, const struct hf_cluster_key *key)
@@ -98,11 +97,6 @@ static int replace_keys(const char *path, const struct hf_key_ring *ring, bool a
 	return err;
 }
 
-static void make_key(struct hf_cluster_key *key)
-{
-	randombytes_buf(key->bytes, sizeof(key->bytes));
-}
-
 static int make_file(const char *path)
 {
 	struct hf_key_ring ring = { .count = 1 };
@@ -114,8 +108,8 @@ static int make_file(const char *path)
 			 path, path);
 		return -EEXIST;
 	}
-	make_key(&ring.key[0]);
-	make_key(&ring.flow);
+	randombytes_buf(&ring.key[0], sizeof(ring.key[0]));
+	randombytes_buf(&ring.flow, sizeof(ring.flow));
 	err = replace_keys(path, &ring, false, NULL);
 	sodium_memzero(&ring, sizeof(ring));
 	if (!err)
@@ -134,7 +128,7 @@ static int change_ring(const char *path, struct hf_key_ring *ring, enum hf_keyge
 				 HF_KEY_RING_MAX);
 			return -ENOSPC;
 		}
-		make_key(&ring->key[ring->count++]);
+		randombytes_buf(&ring->key[ring->count++], sizeof(ring->key[0]));
 		return 0;
 	case HF_KEYGEN_PROMOTE:
 		if (ring->count < 2 || !has_added(path)) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "bgp/core/driver.h"
 
-#include <stdlib.h>
-
 #include "lib/lateness.h"
 
 void hf_driver_init(struct hf_driver *d, const char *include, const struct hf_driver_output *output,
@@ -21,14 +19,6 @@ void hf_driver_init(struct hf_driver *d, const char *include, const struct hf_dr
 				    .seen_at = -1,
 				    .own_at = -1,
 				    .in_force_at = HF_MS(HF_NEVER) };
-}
-
-void hf_driver_free(struct hf_driver *d)
-{
-	free(d->apply.wanted);
-	free(d->apply.applying);
-	free(d->apply.in_force);
-	hf_exports_free(&d->look.exports);
 }
 
 bool hf_driver_is_settled(const struct hf_driver *d)

@@ -11,6 +11,8 @@
 #ifndef HF_SYNC_CHANNEL_H
 #define HF_SYNC_CHANNEL_H
 
+#include <sys/queue.h>
+
 #include "proto/gossip.pb-c.h"
 #include "syncd/core/clock.h"
 #include "lib/record.h"
@@ -30,6 +32,7 @@ struct hf_queue {
 };
 
 struct hf_batch {
+	TAILQ_ENTRY(hf_batch) link;
 	uint32_t sequence;
 	uint32_t count;
 	uint32_t tries;
@@ -47,8 +50,7 @@ struct hf_queue_mark {
 struct hf_channel {
 	struct hf_queue exceptions, others;
 	struct hf_us flush; /* when to send a batch that is not full; HF_NEVER: nothing waits */
-	struct hf_batch **flight; /* by sequence: a ring of `flight_size`, a power of two */
-	uint32_t flight_size;
+	TAILQ_HEAD(, hf_batch) flight; /* not acknowledged yet, by sequence */
 	uint32_t oldest, next; /* sequences: the first that is not acknowledged, the first unused */
 	uint32_t in_flight;
 	double window, threshold; /* grows fast up to the threshold */
@@ -83,10 +85,6 @@ void hf_channels_hurry(struct hf_sync *s);
 bool hf_channel_put(struct hf_channel *channel, const struct hf_record *record);
 uint32_t hf_channel_room(const struct hf_channel *channel);    /* for non-exceptions */
 uint32_t hf_channel_waiting(const struct hf_channel *channel); /* not yet acknowledged; NULL: 0 */
-
-/* At most how long the oldest record has waited for its acknowledgement. 0 if none waits, or
- * `channel` is NULL. */
-struct hf_us hf_channel_behind(const struct hf_channel *channel, struct hf_us now);
 
 /* Marks the end of what is queued now. hf_channel_is_past() returns whether everything before the
  * mark has been acknowledged. */

@@ -84,29 +84,13 @@ struct hf_sync *hf_sync_new(const struct hf_sync_settings *settings,
 	s->store = hf_store_new(settings->records);
 	s->notices.board = hf_board_new(hf_random_next(&s->random));
 	if (!s->store || !s->notices.board || make_self(s, settings) < 0) {
-		hf_sync_delete(s);
+		hf_board_delete(s->notices.board);
+		free(s->store);
+		free(s);
 		return NULL;
 	}
 	start_timers(s);
 	return s;
-}
-
-void hf_sync_delete(struct hf_sync *s)
-{
-	if (!s)
-		return;
-	for (uint32_t i = 0; i < s->members.count; i++) {
-		hf_channel_delete(s->members.all[i]->channel);
-		free(s->members.all[i]->exchange);
-	}
-	for (uint32_t i = 0; i < HF_LOOKUPS; i++)
-		free(s->lookups[i]);
-	hf_members_clear(&s->members);
-	hf_fetch_delete(s);
-	hf_store_delete(s->store);
-	hf_board_delete(s->notices.board);
-	free(s->view.previous);
-	free(s);
 }
 
 void hf_sync_turn(struct hf_sync *s, struct hf_us now)
@@ -234,13 +218,13 @@ struct hf_stamp hf_sync_clock(const struct hf_sync *s, struct hf_us now)
 
 struct hf_us hf_sync_behind(const struct hf_sync *s, struct hf_us now)
 {
-	struct hf_us most = HF_US(0);
+	struct hf_us oldest = now;
 
 	for (uint32_t i = 0; i < s->members.live_count; i++) {
-		struct hf_us behind = hf_channel_behind(s->members.live[i]->channel, now);
+		const struct hf_channel *c = s->members.live[i]->channel;
 
-		if (behind.us > most.us)
-			most = behind;
+		if (hf_channel_waiting(c) && c->confirmed.us < oldest.us)
+			oldest = c->confirmed;
 	}
-	return most;
+	return hf_since(oldest, now);
 }
