@@ -163,9 +163,8 @@ static void set_standings(struct harness *h, int64_t now)
 		const struct hf_backend_record *record = hf_backends_record(h->backends, id);
 		const struct hf_membership *of = hf_memberships_first(h->memberships, id);
 
-		hf_backends_set_divided(
-			h->backends, id,
-			hf_memberships_differ(h->memberships, id, hf_backend_standing(record)));
+		h->backends->record[id].is_divided =
+			hf_memberships_differ(h->memberships, id, hf_backend_standing(record));
 		for (; of; of = hf_memberships_next(h->memberships, of)) {
 			uint32_t standing = of->standing;
 
@@ -402,11 +401,11 @@ void harness_open(struct harness *h, const char *yaml, uint32_t buckets)
 	h->buckets = buckets;
 	load_text(h, yaml);
 	h->backends = hf_backends_new();
-	h->memberships = hf_memberships_new();
+	h->memberships = calloc(1, sizeof(struct hf_memberships));
 	MUST(h->backends && h->memberships &&
 		     hf_backends_apply(h->backends, h->plan, HF_MS(0)) == 0,
 	     "backends");
-	h->bpf = load(buckets, hf_backends_end(h->backends));
+	h->bpf = load(buckets, h->backends->end);
 	h->flows = mmap(NULL, sizeof(*h->flows) * buckets, PROT_READ | PROT_WRITE, MAP_SHARED,
 			bpf_map__fd(h->bpf->maps.flows), 0);
 	MUST(h->flows != MAP_FAILED, "map the flow table");
@@ -441,7 +440,8 @@ void harness_close(struct harness *h)
 	kept.bpf = h->bpf;
 	kept.buckets = h->buckets;
 	hf_backends_delete(h->backends);
-	hf_memberships_delete(h->memberships);
+	free(h->memberships->all);
+	free(h->memberships);
 	hf_plan_delete(h->plan);
 	hf_config_free(h->config);
 }
@@ -551,7 +551,7 @@ void harness_settle(struct harness *h)
 		munmap(slots, size * sizeof(*slots));
 		h->bpf->bss->pool_modes[pool] = HF_POOL_SETTLES;
 	}
-	for (uint32_t id = 1; id < hf_backends_end(h->backends); id++)
+	for (uint32_t id = 1; id < h->backends->end; id++)
 		harness_set_host(h, id, true, true);
 }
 

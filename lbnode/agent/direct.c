@@ -15,7 +15,7 @@
 static const uint8_t *find_mac(const struct hf_forwarding *f, uint16_t id)
 {
 	const struct hf_neighbour *n =
-		hf_network_neighbour(f->network, f->route[id].ifindex, &f->route[id].via);
+		hf_network_neighbour(&f->network, f->route[id].ifindex, &f->route[id].via);
 
 	return n && n->usable ? n->mac : NULL;
 }
@@ -42,7 +42,7 @@ static void ask_backend(const struct hf_parts *p, uint16_t id, uint32_t vip,
 {
 	struct hf_direct_backend *b = &p->steadying->direct.backend[id];
 	const struct hf_route *route = &p->forwarding->route[id];
-	const struct hf_link *link = hf_network_link(p->forwarding->network, route->ifindex);
+	const struct hf_link *link = hf_network_link(&p->forwarding->network, route->ifindex);
 	const struct hf_address target = { .family = 4, .word = { vip } };
 	const uint8_t *mac = find_mac(p->forwarding, id);
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
@@ -99,7 +99,7 @@ void hf_direct_hear(const struct hf_parts *p, const struct hf_address *address,
 		hf_backends_id(p->backends, hf_identity(address, HF_CONFIG_DIRECT, 0));
 
 	d->backend[sender].unanswered = false;
-	for (uint32_t id = 1; d->count && !sender && id < hf_backends_end(p->backends); id++) {
+	for (uint32_t id = 1; d->count && !sender && id < p->backends->end; id++) {
 		const bool is_asked =
 			address->family == 4 && d->backend[id].vip == address->word[0];
 		const uint8_t *known = is_asked ? find_mac(p->forwarding, id) : NULL;

@@ -83,7 +83,7 @@ static int wait_for_neighbours(const struct hf_netlink *netlink, struct hf_forwa
 	struct hf_netlink_news news;
 	int err = 0;
 
-	while (!err && hf_nexthops_unresolved(forwarding->nexthops) &&
+	while (!err && hf_nexthops_unresolved(&forwarding->nexthops) &&
 	       (left = deadline - hf_now().ms) > 0)
 		if (poll(&fd, 1, (int)left) > 0)
 			err = hf_forwarding_follow(forwarding, &news);

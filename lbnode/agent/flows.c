@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/agent/flows.h"
 
+#include <string.h>
+
 #include "lbnode/agent/parts.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/forwarding/forwarding.h"
@@ -178,7 +180,7 @@ void hf_flows_set_timeouts(struct hf_flows *f, const struct hf_config *c)
 						   : HF_CROWDED_MS),
 	};
 
-	hf_sweeper_set_timeouts(&f->sweeper, timeouts);
+	memcpy(f->sweeper.timeout, timeouts, sizeof(timeouts));
 }
 
 static bool is_gone(void *context, uint16_t id)
@@ -283,7 +285,7 @@ static void sample_flood(struct hf_flows *f)
 
 static void look_for_flood(struct hf_flows *f)
 {
-	hf_flood_note(&f->flood, hf_sweeper_counts(&f->sweeper), hf_sweeper_room(&f->sweeper),
+	hf_flood_note(&f->flood, &f->sweeper.last, hf_sweeper_room(&f->sweeper),
 		      hf_dataplane_count(f->dataplane, HF_COUNT_FLOWS_NEW), hf_now());
 	if (f->flood.connections)
 		sample_flood(f);
@@ -292,19 +294,18 @@ static void look_for_flood(struct hf_flows *f)
 bool hf_flows_turn(struct hf_flows *f)
 {
 	const struct hf_sweep_view view = { is_gone, is_slot_doubtful, is_pin_kept, visit_pin, f };
-	const struct hf_sweep_counts *counts = hf_sweeper_counts(&f->sweeper);
+	const struct hf_sweep_counts *counts = &f->sweeper.last;
 	bool is_over;
 
 	ask_owners_again(f);
 	note_some(f);
 	hf_flows_share(f);
-	hf_backends_set_shared(f->backends, f->sync->status.connected ||
-						    f->forwarding->pools->settled.have_homes);
+	f->backends->shared = f->sync->status.connected || f->forwarding->pools->settled.have_homes;
 	f->turn_began = hf_now();
 	is_over = hf_sweeper_turn(&f->sweeper, f->turn_began, &view);
 	hf_dataplane_tell_time(f->dataplane);
 	if (is_over) {
-		count_down_ranges(hf_dataplane_may_have_pin(f->dataplane));
+		count_down_ranges(f->dataplane->may_have_pin);
 		f->sharing.is_crowded = hf_sweeper_is_crowded(&f->sweeper);
 		look_for_flood(f);
 		hf_forwarding_swept(f->forwarding, counts->backend, counts->began, hf_now());
@@ -342,8 +343,8 @@ int hf_flows_start(struct hf_parts *p)
 	rings->publish = publish_pin;
 	rings->young = note_young;
 	rings->context = f;
-	uv_poll_init(p->loop, &f->questions, hf_rings_questions_fd(rings));
-	uv_poll_init(p->loop, &f->fragments, hf_rings_held_fd(rings));
+	uv_poll_init(p->loop, &f->questions, rings->questions_fd);
+	uv_poll_init(p->loop, &f->fragments, rings->held_fd);
 	uv_timer_init(p->loop, &f->held_turn);
 	f->questions.data = f->fragments.data = f->held_turn.data = f;
 	err = uv_poll_start(&f->questions, UV_READABLE, on_questions);

@@ -154,7 +154,7 @@ static int attach_one(struct hf_interfaces *all, uint32_t i)
 	int err;
 
 	all->mode[i] = choose_mode(all, i);
-	err = hf_attachment_attach(all->dataplane->attachment, all->names[i], all->mode[i]);
+	err = hf_attachment_attach(&all->dataplane->attachment, all->names[i], all->mode[i]);
 	hf_card_each(all->names[i], warn_of_tags, &all->mode[i]);
 	close_link(all, i);
 	all->attached[i] = err ? 0 : if_nametoindex(all->names[i]);
@@ -169,14 +169,14 @@ int hf_interfaces_attach(struct hf_parts *p)
 	int err;
 
 	all->dataplane = p->dataplane;
-	err = hf_attachment_stage(all->dataplane->attachment);
+	err = hf_attachment_stage(&all->dataplane->attachment);
 	if (all->wanted == HF_CONFIG_XDP_GENERIC)
 		hf_warning("node.xdp_mode is generic: packets are copied and go through most of "
 			   "the kernel before they are forwarded; for trials only");
 	for (uint32_t i = 0; i < all->count && !err; i++)
 		err = attach_one(all, i);
 	if (!err)
-		err = hf_attachment_commit(all->dataplane->attachment, all->names, all->count);
+		err = hf_attachment_commit(&all->dataplane->attachment, all->names, all->count);
 	if (!err)
 		hf_dataplane_end_takeover(p->dataplane);
 	return err ? err : hf_forwarding_attached(p->forwarding);
@@ -217,8 +217,9 @@ static int restore_pins(struct hf_interfaces *all)
 	int err = hf_bpffs_prepare(all->instance);
 
 	if (!err)
-		err = hf_attachment_stage(all->dataplane->attachment);
-	return err ? err : hf_attachment_commit(all->dataplane->attachment, all->names, all->count);
+		err = hf_attachment_stage(&all->dataplane->attachment);
+	return err ? err
+		   : hf_attachment_commit(&all->dataplane->attachment, all->names, all->count);
 }
 
 static int restore_program(struct hf_interfaces *all, uint32_t i)
@@ -276,7 +277,7 @@ void hf_interfaces_restore_filters(struct hf_interfaces *all)
 {
 	for (uint32_t i = 0; i < all->count; i++)
 		if (all->attached[i])
-			hf_attachment_restore(all->dataplane->attachment, all->names[i],
+			hf_attachment_restore(&all->dataplane->attachment, all->names[i],
 					      all->mode[i]);
 }
 

@@ -70,7 +70,7 @@ static void put_counters(struct hf_dataplane *d, FILE *out)
 
 static void put_flows(const struct hf_flows *f, FILE *out)
 {
-	const struct hf_sweep_counts *counts = hf_sweeper_counts(&f->sweeper);
+	const struct hf_sweep_counts *counts = &f->sweeper.last;
 
 	hf_metric_head(out, "holdfast_flows", HF_METRIC_GAUGE, "pins in the flow table, by state");
 	for (int i = HF_PIN_NONE + 1; i < HF_PIN_STATES; i++)
@@ -119,7 +119,7 @@ static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 {
 	const struct hf_parts *p = s->parts;
 	const struct hf_backend_host *host = hf_settling_host(p->settling, s->id);
-	const struct hf_heard_of *heard = hf_answers_of(&p->flows->answers, s->id);
+	const struct hf_heard_of *heard = &p->flows->answers.heard[s->id];
 	const struct hf_health_target *t;
 
 	switch (quantity) {
@@ -135,7 +135,7 @@ static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 	case LISTED:
 		return host->lists ? (int64_t)host->connections : -1;
 	case UNANSWERED:
-		return hf_sweeper_counts(&p->flows->sweeper)->unanswered[s->id];
+		return p->flows->sweeper.last.unanswered[s->id];
 	case BEGUN:
 		return hf_dataplane_connections(p->dataplane, s->id).begun + heard->unwatched;
 	case ANSWERED:
@@ -356,7 +356,7 @@ static void put_all(void *context, FILE *out)
 		  !hf_readiness_why_not(p->readiness));
 	hf_metric(out, "holdfast_unresolved_next_hops", HF_METRIC_GAUGE,
 		  "next hops in use whose neighbour does not answer",
-		  hf_nexthops_unresolved(p->forwarding->nexthops));
+		  hf_nexthops_unresolved(&p->forwarding->nexthops));
 	put_held(&p->steadying->steady, out);
 	put_interfaces(p->interfaces, out);
 	put_flows(p->flows, out);

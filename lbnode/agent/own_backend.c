@@ -101,7 +101,7 @@ static void write_sources(FILE *out, const struct hf_parts *p)
 		if (own[i]->address.family)
 			fprintf(out, " --allow=%s", hf_prefix_format(own[i], text));
 	getifaddrs(&all);
-	for (uint32_t id = 1; id < hf_backends_end(p->backends); id++) {
+	for (uint32_t id = 1; id < p->backends->end; id++) {
 		const struct ifaddrs *entry =
 			hf_forwarding_is_own(p->forwarding, id)
 				? hf_subnet_entry(all,
@@ -261,7 +261,7 @@ void hf_own_backend_stop(struct hf_parts *p)
 
 bool hf_own_backend_is_busy(const struct hf_parts *p)
 {
-	for (uint32_t id = 1; id < hf_backends_end(p->backends); id++) {
+	for (uint32_t id = 1; id < p->backends->end; id++) {
 		const struct hf_backend_host *host = hf_settling_host(p->settling, id);
 
 		if (hf_forwarding_is_own(p->forwarding, id) &&

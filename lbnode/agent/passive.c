@@ -75,7 +75,7 @@ void hf_passive_enter(const struct hf_parts *p, const struct hf_plan_pool *pool)
 			s->service[s->service_count++] = &config->services[i];
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
 		const struct hf_heard_of *one =
-			hf_answers_of(&p->flows->answers, id_of_member(p, &pool->backends[i]));
+			&p->flows->answers.heard[id_of_member(p, &pool->backends[i])];
 
 		s->heard.last = hf_connections_add(&s->heard.last, &one->last);
 		s->heard.lately = hf_connections_add(&s->heard.lately, &one->lately);
@@ -89,7 +89,7 @@ struct hf_evidence hf_passive_evidence(const struct hf_parts *p, const struct hf
 	const struct hf_passive *s = p->passive;
 	const uint16_t id = id_of_member(p, u);
 	const struct hf_backend_host *host = hf_settling_host(p->settling, id);
-	const struct hf_heard_of *heard = hf_answers_of(&p->flows->answers, id);
+	const struct hf_heard_of *heard = &p->flows->answers.heard[id];
 	struct hf_evidence e = {
 		.services = s->service,
 		.service_count = s->service_count,
@@ -125,7 +125,7 @@ static bool is_suspect(const struct hf_parts *p, const struct hf_plan_pool *pool
 {
 	const uint16_t id = id_of_member(p, u);
 	const struct hf_backend_host *host = hf_settling_host(p->settling, id);
-	const struct hf_connections *last = &hf_answers_of(&p->flows->answers, id)->last;
+	const struct hf_connections *last = &p->flows->answers.heard[id].last;
 	const struct hf_health_target *t = hf_health_find(p->health, key_of_member(pool, u));
 
 	if (u->state == HF_USABLE_DOWN ||

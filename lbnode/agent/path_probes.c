@@ -100,7 +100,7 @@ static void probe_backend(struct hf_path_probes *all, uint16_t id)
 
 	if (!hf_backend_exists(record))
 		return;
-	if (!hf_forwarding_learnt(all->parts->forwarding, id))
+	if (!all->parts->forwarding->path[id].mtu)
 		all->full[id] = MIN(hf_forwarding_mtu(all->parts->forwarding, id), PACKET_MAX);
 	all->count++;
 	hf_path_search_after(&all->search[id], all->rest_ms, hf_now());
@@ -114,7 +114,7 @@ static void probe_backend(struct hf_path_probes *all, uint16_t id)
 static void on_probe_turn(uv_timer_t *timer)
 {
 	struct hf_path_probes *all = timer->data;
-	uint32_t end = hf_backends_end(all->parts->backends);
+	uint32_t end = all->parts->backends->end;
 
 	for (uint32_t id = 1 + all->turn; id < end; id += TURNS)
 		probe_backend(all, id);
@@ -135,7 +135,7 @@ static void take_reply(struct hf_path_probes *all, const struct hf_path_echo *ec
 	if (!hf_path_search_answered(search, echo->size, hf_now(), &limit))
 		return;
 	/* What the last search found is better than what this one begins with. */
-	if (!search->size || !hf_forwarding_learnt(forwarding, echo->backend))
+	if (!search->size || !forwarding->path[echo->backend].mtu)
 		hf_forwarding_measured(forwarding, echo->backend, limit, false, hf_now());
 }
 

@@ -289,10 +289,11 @@ static void on_members_changed(void *context)
 static void set_config(struct hf_planner *planner, const struct hf_config *config,
 		       struct hf_discovery *discovery, struct hf_pool_keys *keys)
 {
-	planner->config = config;
+	struct hf_naming *naming = &planner->parts->forwarding->pools->naming;
+
+	planner->config = naming->config = config;
 	planner->discovery = discovery;
-	planner->pool_keys = keys;
-	hf_pools_set_keys(planner->parts->forwarding->pools, config, keys);
+	naming->keys = planner->pool_keys = keys;
 }
 
 int hf_planner_configure(struct hf_planner *planner, const struct hf_config *config)

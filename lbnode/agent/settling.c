@@ -108,7 +108,7 @@ static void write_host(struct hf_settling *s, uint16_t id)
 {
 	const struct hf_backend_host *h = &s->hosts->host[id];
 
-	hf_dataplane_was_visible(s->parts->dataplane)[id] = hf_hosts_was_visible(h);
+	s->parts->dataplane->was_visible[id] = hf_hosts_was_visible(h);
 	if (hf_backends_set_host(s->backends, id,
 				 (struct hf_host_facts){ h->visible, h->returns, h->lists, h->hides,
 							 h->report_port }))
@@ -282,7 +282,7 @@ static void look_whether_informed(struct hf_settling *s, uint32_t end)
 
 void hf_settling_turn(struct hf_settling *s)
 {
-	const uint32_t end = hf_backends_end(s->backends);
+	const uint32_t end = s->backends->end;
 
 	follow_tables(s);
 	for (int i = 0; i < LISTS_AT_ONCE; i++)
@@ -311,7 +311,7 @@ void hf_settling_set_nodes(struct hf_settling *s, uint64_t self, const uint64_t 
 
 uint64_t hf_settling_flows_of(const struct hf_settling *s, uint16_t id)
 {
-	return hf_sweeper_counts(&s->parts->flows->sweeper)->backend[id] +
+	return s->parts->flows->sweeper.last.backend[id] +
 	       (s->rank < s->nodes ? (s->hosts->host[id].unpinned + s->rank) / s->nodes : 0);
 }
 
@@ -350,7 +350,7 @@ int hf_settling_open(struct hf_parts *p)
 			.listing = { s->settled, &p->flows->sharing,
 				     .sweeper = &p->flows->sweeper },
 		};
-	for (uint32_t id = 1; id < hf_backends_end(s->backends); id++)
+	for (uint32_t id = 1; id < s->backends->end; id++)
 		follow_id(s, id, hf_now());
 	return 0;
 }

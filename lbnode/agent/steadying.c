@@ -31,7 +31,7 @@ static void let_address_go(void *context, const struct hf_hop *hop)
 static void say_on_segment(void *context, enum hf_neighbour_kind kind, const struct hf_hop *hop)
 {
 	const struct hf_steadying *s = context;
-	const struct hf_link *link = hf_network_link(s->parts->forwarding->network, hop->ifindex);
+	const struct hf_link *link = hf_network_link(&s->parts->forwarding->network, hop->ifindex);
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
 
 	if (link)
@@ -98,7 +98,7 @@ static uint32_t find_segment(struct hf_steadying *s, const struct ifaddrs *all,
 			 hf_prefix_format(&prefix, text));
 	if (!hop->is_vip)
 		s->is_lost = err;
-	link = err ? NULL : hf_network_link(forwarding->network, if_nametoindex(interface));
+	link = err ? NULL : hf_network_link(&forwarding->network, if_nametoindex(interface));
 	return link && link->up && (!hop->is_vip || hf_forwarding_accepts(forwarding, link->mac))
 		       ? link->ifindex
 		       : 0;

@@ -35,7 +35,7 @@ static void find_routers(struct hf_vip_probes *v, uint32_t family)
 	const struct hf_parts *p = v->parts;
 	struct hf_probed_routers *known = &v->routers[family == 6], found = { .count = 0 };
 
-	found.count = hf_routers_find(p->netlink, p->forwarding->network, p->interfaces->names,
+	found.count = hf_routers_find(p->netlink, &p->forwarding->network, p->interfaces->names,
 				      p->interfaces->count, family, found.route);
 	if (memcmp(found.route, known->route, sizeof(found.route)) == 0)
 		return;
@@ -58,7 +58,7 @@ bool hf_vip_probes_send(struct hf_vip_probes *v, const struct hf_probe_goal *goa
 			const struct hf_vip_probe *payload)
 {
 	const struct hf_parts *p = v->parts;
-	const struct hf_network *network = p->forwarding->network;
+	const struct hf_network *network = &p->forwarding->network;
 	const struct hf_route *route =
 		&hf_vip_probes_routers(v, goal->address.family)->route[payload->router];
 	const struct hf_nexthop router = hf_network_nexthop(network, route);

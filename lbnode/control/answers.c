@@ -34,7 +34,7 @@ static bool is_at_risk(const struct hf_parts *p, uint16_t id)
 /* "": there is none. */
 static const char *name_backend_at_risk(const struct hf_parts *p, char name[HF_BACKEND_NAME])
 {
-	for (uint32_t id = 1; id < hf_backends_end(p->backends); id++)
+	for (uint32_t id = 1; id < p->backends->end; id++)
 		if (is_at_risk(p, id))
 			return hf_name_backend(hf_planner_plan(p->planner), p->backends, id, name);
 	return "";
@@ -134,13 +134,13 @@ static void fill_answers(const struct hf_flows *f, const struct hf_config_pool *
 			 const struct hf_evidence *evidence, uint32_t at)
 {
 	Holdfast__BackendState *to = &page.states[at];
-	const struct hf_heard_of *heard = hf_answers_of(&f->answers, id);
+	const struct hf_heard_of *heard = &f->answers.heard[id];
 	const struct hf_finding finding = hf_finding_make(evidence);
 	const struct hf_service_report *service = hf_report_find(evidence->report, &finding.key);
 
 	to->begun = heard->lately.begun + heard->lately.unwatched;
 	to->answered = heard->lately.answered + hf_answers_estimate(heard, &heard->lately);
-	to->unanswered = hf_sweeper_counts(&f->sweeper)->unanswered[id];
+	to->unanswered = f->sweeper.last.unanswered[id];
 	if (!finding.harm || !to->weight)
 		return;
 	hf_cause_of_finding(&page.findings[at], &finding, pool, evidence);
@@ -163,7 +163,7 @@ static void fill_traffic(const struct hf_parts *p, uint16_t id, Holdfast__Backen
 	to->packets = sum.packets;
 	to->bytes = sum.bytes;
 	to->flows = sum.flows;
-	to->learnt_mtu = hf_forwarding_learnt(p->forwarding, id);
+	to->learnt_mtu = p->forwarding->path[id].mtu;
 	/* Without slots and flows nothing is sent to it, so no next hop is kept. */
 	to->unreached = (to->weight || to->pins) && !hf_forwarding_reaches(p->forwarding, id);
 	to->answers_pings = hf_path_probes_heard(p->path_probes, id);

@@ -55,17 +55,16 @@ static void explain_home(struct explaining *e, const struct hf_service *s,
 					[HF_SLOT_WITH_EXCEPTIONS] = "with exceptions",
 					[HF_SLOT_CHANGING] = "changing" };
 
-	e->run.mode = hf_dataplane_modes(e->parts->dataplane)[s->pool];
-	e->run.unlisted = hf_dataplane_unlisted(e->parts->dataplane)[s->pool];
-	e->run.may_have_pin =
-		hf_dataplane_may_have_pin(e->parts->dataplane)[hf_pin_range(e->run.digest)];
+	e->run.mode = e->parts->dataplane->modes[s->pool];
+	e->run.unlisted = e->parts->dataplane->unlisted[s->pool];
+	e->run.may_have_pin = e->parts->dataplane->may_have_pin[hf_pin_range(e->run.digest)];
 	e->to.slot_state = states[hf_state_of_slot(slot, e->run.mode, e->run.may_have_pin)];
 	e->to.home = name_of_id(e, slot->home, e->home);
 }
 
 static void explain_slot(struct explaining *e, const struct hf_service *s, uint32_t chooser)
 {
-	const struct hf_slot *slot = hf_pools_slot(e->parts->forwarding->pools, s, chooser);
+	const struct hf_slot *slot = hf_pools_slot(e->parts->forwarding->pools, s->pool, chooser);
 
 	e->to.slots = s->table_size;
 	e->to.slot = hf_slot(chooser, s->table_size);

@@ -144,7 +144,7 @@ static char *format_mac(const uint8_t mac[6])
 
 static void fill_hop(const struct hf_parts *p, const struct hf_hop *hop, Holdfast__NextHop *out)
 {
-	const struct hf_link *link = hf_network_link(p->forwarding->network, hop->ifindex);
+	const struct hf_link *link = hf_network_link(&p->forwarding->network, hop->ifindex);
 
 	out->address = HF_TEXT_BY(hf_address_format, &hop->address);
 	out->held = hop->is_held;
@@ -284,7 +284,7 @@ static void fill_state(const struct hf_parts *p, Holdfast__NodeFacts *to)
 	fill_drain(p->readiness, to);
 	to->sharing = p->sync->status.connected;
 	to->pins_room = hf_sweeper_room(&p->flows->sweeper);
-	to->unresolved = hf_nexthops_unresolved(p->forwarding->nexthops);
+	to->unresolved = hf_nexthops_unresolved(&p->forwarding->nexthops);
 }
 
 bool hf_facts_answer(struct hf_parts *p, struct hf_connection *to)
@@ -299,7 +299,7 @@ bool hf_facts_answer(struct hf_parts *p, struct hf_connection *to)
 	fill_settings(p, &body);
 	fill_state(p, &body);
 	fill_interfaces(p->interfaces, &body);
-	fill_counters(p->dataplane, hf_sweeper_counts(&p->flows->sweeper), &body);
+	fill_counters(p->dataplane, &p->flows->sweeper.last, &body);
 	fill_next_hops(p, &body);
 	fill_flood(&p->flows->flood, &body);
 	fill_lacks(p->forwarding, &body);

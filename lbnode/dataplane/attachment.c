@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <net/if.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -17,35 +16,14 @@
 #include "lib/packet/siphash.h"
 #include "lb.skel.h"
 
-struct hf_attachment {
-	char instance[64];
-	int former;		  /* program of the agent before this one; -ENOENT: none */
-	const struct lb_bpf *bpf; /* NULL: not loaded */
-	bool is_in_force;	  /* all interfaces run the program */
-};
-
-int hf_attachment_open(struct hf_attachment **attachment, const char *instance)
+int hf_attachment_open(struct hf_attachment *a, const char *instance)
 {
-	struct hf_attachment *a = calloc(1, sizeof(*a));
-	int err;
-
-	if (!a)
-		return -ENOMEM;
 	snprintf(a->instance, sizeof(a->instance), "%s", instance);
 	a->former = hf_bpffs_open(instance, HF_PROGRAM_PIN);
-	if (a->former >= 0 || a->former == -ENOENT) {
-		*attachment = a;
+	if (a->former >= 0 || a->former == -ENOENT)
 		return 0;
-	}
-	err = a->former;
-	hf_error("can't open the program of the agent before this one: %s", strerror(-err));
-	free(a);
-	return err;
-}
-
-void hf_attachment_set_program(struct hf_attachment *a, const struct lb_bpf *bpf)
-{
-	a->bpf = bpf;
+	hf_error("can't open the program of the agent before this one: %s", strerror(-a->former));
+	return a->former;
 }
 
 static const struct hf_tc_filter sender = { "holdfast_send", "the program that has the kernel send",
@@ -159,13 +137,10 @@ static void give_up(struct hf_attachment *a)
 
 void hf_attachment_close(struct hf_attachment *a)
 {
-	if (!a)
-		return;
 	if (a->bpf && !a->is_in_force)
 		give_up(a);
-	else if (!a->bpf && a->former < 0)
+	else if (!a->bpf && a->former == -ENOENT)
 		hf_bpffs_remove(a->instance);
 	if (a->former >= 0)
 		close(a->former);
-	free(a);
 }

@@ -13,16 +13,20 @@
 #include "lib/config/config.h"
 
 struct lb_bpf;
-struct hf_attachment;
+
+struct hf_attachment {
+	char instance[64];
+	int former;		  /* program of the agent before this one; -ENOENT: none */
+	const struct lb_bpf *bpf; /* set by the caller once it is loaded */
+	bool is_in_force;	  /* all interfaces run the program */
+};
 
 /* Finds the program of the agent before this one, if there is one. Copies `instance`. */
-int hf_attachment_open(struct hf_attachment **attachment, const char *instance);
-/* Sets the loaded program, which must outlive the attachment. To be called once. */
-void hf_attachment_set_program(struct hf_attachment *attachment, const struct lb_bpf *bpf);
+int hf_attachment_open(struct hf_attachment *attachment, const char *instance);
 
 /* If hf_attachment_commit() has put the pinned program in force, it stays and keeps forwarding. If
  * not, interfaces get the previous agent's program back. If there was none, they get none, and all
- * pins are removed. NULL is fine. */
+ * pins are removed.  */
 void hf_attachment_close(struct hf_attachment *attachment);
 
 /* Pins program and maps beside a former agent's, before the program is attached. So an attached

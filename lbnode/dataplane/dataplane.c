@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -84,6 +85,10 @@ static int map_flows(struct hf_dataplane *dp)
 	dp->flows = map_whole(dp->bpf->maps.flows, sizeof(*dp->flows) * dp->buckets);
 	dp->marks = map_whole(dp->bpf->maps.marks, sizeof(*dp->marks) * dp->buckets);
 	dp->counters = map_whole(dp->bpf->maps.sharing, sizeof(uint64_t) * HF_SHARING_COUNTER_END);
+	dp->modes = dp->bpf->bss->pool_modes;
+	dp->may_have_pin = dp->bpf->bss->may_have_pin;
+	dp->unlisted = dp->bpf->bss->unlisted;
+	dp->was_visible = dp->bpf->bss->was_visible;
 	return dp->flows && dp->marks && dp->counters ? 0 : -ENOMEM;
 }
 
@@ -177,12 +182,13 @@ void hf_dataplane_close(struct hf_dataplane *dp)
 		return;
 	if (dp->bpf)
 		hf_dataplane_end_turn(dp); /* a program in force keeps forwarding */
-	hf_attachment_close(dp->attachment);
+	hf_attachment_close(&dp->attachment);
 	hf_old_table_close(&dp->old);
 	hf_kernel_table_unmap(dp->flows, sizeof(*dp->flows) * dp->buckets);
 	hf_kernel_table_unmap(dp->marks, sizeof(*dp->marks) * dp->buckets);
 	hf_kernel_table_unmap(dp->counters, sizeof(uint64_t) * HF_SHARING_COUNTER_END);
-	hf_resender_close(&dp->resender);
+	if (dp->resender.fd >= 0)
+		close(dp->resender.fd);
 	for (size_t i = 0; i < sizeof(dp->lost) / sizeof(dp->lost[0]); i++)
 		bpf_link__destroy(dp->lost[i]);
 	hf_rings_close(&dp->rings);
@@ -220,29 +226,9 @@ int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane
 		hf_dataplane_close(dp);
 		return err;
 	}
-	hf_attachment_set_program(dp->attachment, dp->bpf);
+	dp->attachment.bpf = dp->bpf;
 	*dataplane = dp;
 	return 0;
-}
-
-uint8_t *hf_dataplane_modes(struct hf_dataplane *dp)
-{
-	return dp->bpf->bss->pool_modes;
-}
-
-struct hf_unlisted *hf_dataplane_unlisted(struct hf_dataplane *dp)
-{
-	return dp->bpf->bss->unlisted;
-}
-
-uint32_t *hf_dataplane_was_visible(struct hf_dataplane *dp)
-{
-	return dp->bpf->bss->was_visible;
-}
-
-uint8_t *hf_dataplane_may_have_pin(struct hf_dataplane *dp)
-{
-	return dp->bpf->bss->may_have_pin;
 }
 
 uint64_t hf_dataplane_count(const struct hf_dataplane *dp, uint32_t counter)
@@ -362,7 +348,8 @@ int hf_dataplane_set_quic_formats(struct hf_dataplane *dp, uint16_t pool,
 {
 	if (formats)
 		return set_map(dp->bpf->maps.quic_formats, pool, formats, sizeof(*formats));
-	return remove_entry(dp->bpf->maps.quic_formats, pool);
+	remove_entry(dp->bpf->maps.quic_formats, pool);
+	return 0;
 }
 
 int hf_dataplane_set_cookie_format(struct hf_dataplane *dp, uint16_t pool,
@@ -383,25 +370,25 @@ void hf_dataplane_tell_time(struct hf_dataplane *dp)
 	*(volatile __u32 *)&dp->bpf->bss->time_of_day = hf_time_of_day();
 }
 
-int hf_dataplane_set_server_id(struct hf_dataplane *dp, const struct hf_server_id *id,
-			       uint32_t backend)
+int hf_dataplane_set_server_id(void *dataplane, const struct hf_server_id *id, const __u32 *backend)
 {
-	int err = bpf_map__update_elem(dp->bpf->maps.server_ids, id, sizeof(*id), &backend,
-				       sizeof(backend), BPF_ANY);
+	const struct bpf_map *map = ((struct hf_dataplane *)dataplane)->bpf->maps.server_ids;
+	int err = 0;
 
+	if (backend)
+		err = bpf_map__update_elem(map, id, sizeof(*id), backend, sizeof(*backend),
+					   BPF_ANY);
+	else
+		bpf_map__delete_elem(map, id, sizeof(*id), 0);
 	if (err)
 		hf_error("can't write the map server_ids: %s", strerror(-err));
 	return err;
 }
 
-void hf_dataplane_remove_server_id(struct hf_dataplane *dp, const struct hf_server_id *id)
-{
-	bpf_map__delete_elem(dp->bpf->maps.server_ids, id, sizeof(*id), 0);
-}
-
 int hf_dataplane_set_nexthop(struct hf_dataplane *dp, uint32_t id, const struct hf_nexthop *nexthop)
 {
-	hf_resender_set_nexthop(&dp->resender, id, nexthop);
+	dp->resender.nexthops[id] = *nexthop;
+	dp->resender.nexthop_count = MAX(dp->resender.nexthop_count, id + 1);
 	return set_map(dp->bpf->maps.nexthops, id, nexthop, sizeof(*nexthop));
 }
 

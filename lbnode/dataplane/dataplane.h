@@ -28,8 +28,8 @@
 /* Others may use its fields, but only dataplane.c sets them, except for the rings' callbacks. */
 struct hf_dataplane {
 	struct lb_bpf *bpf;
-	struct hf_attachment *attachment; /* its pins in bpffs and its links to interfaces */
-	struct hf_rings rings;		  /* with fragments that must wait, questions and claims */
+	struct hf_attachment attachment; /* its pins in bpffs and its links to interfaces */
+	struct hf_rings rings;		 /* with fragments that must wait, questions and claims */
 	struct hf_resender resender;
 	bool took_over; /* a former agent's pins, and so the ids of its backends */
 	/* Mapped: */
@@ -39,6 +39,10 @@ struct hf_dataplane {
 	uint32_t buckets;	  /* of the flow table */
 	struct hf_old_table old;  /* until this agent's program is in force */
 	struct bpf_link *lost[3]; /* count what devices did not send */
+	/* The program's own arrays (bpf/maps.h): */
+	uint8_t *modes, *may_have_pin;
+	struct hf_unlisted *unlisted;
+	uint32_t *was_visible;
 	uint8_t secret[16];
 	uint32_t node_count;
 };
@@ -68,12 +72,6 @@ void hf_dataplane_end_takeover(struct hf_dataplane *dataplane);
 
 /* Opens the program for this kernel, without loading it. Returns NULL and sets errno on failure. */
 struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets);
-
-/* The program's own arrays `pool_modes` and `may_have_pin` (bpf/maps.h). */
-uint8_t *hf_dataplane_modes(struct hf_dataplane *dataplane);
-struct hf_unlisted *hf_dataplane_unlisted(struct hf_dataplane *dataplane);
-uint32_t *hf_dataplane_was_visible(struct hf_dataplane *dataplane);
-uint8_t *hf_dataplane_may_have_pin(struct hf_dataplane *dataplane);
 
 /* Sums over all CPUs since this agent started: of a counter (bpf/counters.h), and what was sent to
  * a backend, or for a service, by their ids. */
@@ -105,7 +103,7 @@ void hf_dataplane_clean_standings(struct hf_dataplane *dataplane,
 				  bool (*no_more)(void *context, uint16_t pool, uint16_t backend),
 				  void *context);
 /* Sets how the connection IDs of a pool are read; NULL: not at all. hf_dataplane_set_server_id()
- * sets which backend a name in them means. */
+ * sets which backend a name in them means; NULL: none. */
 int hf_dataplane_set_quic_formats(struct hf_dataplane *dataplane, uint16_t pool,
 				  const struct hf_quic_formats *formats);
 /* Sets how the pool's cookies are read. If format->bits is 0, they are not. */
@@ -113,9 +111,8 @@ int hf_dataplane_set_cookie_format(struct hf_dataplane *dataplane, uint16_t pool
 				   const struct hf_cookie_format *format);
 /* Tells the data plane the time of day, which cookies contain. Call it every few minutes. */
 void hf_dataplane_tell_time(struct hf_dataplane *dataplane);
-int hf_dataplane_set_server_id(struct hf_dataplane *dataplane, const struct hf_server_id *id,
-			       uint32_t backend);
-void hf_dataplane_remove_server_id(struct hf_dataplane *dataplane, const struct hf_server_id *id);
+int hf_dataplane_set_server_id(void *dataplane, const struct hf_server_id *id,
+			       const __u32 *backend);
 int hf_dataplane_set_nexthop(struct hf_dataplane *dataplane, uint32_t id,
 			     const struct hf_nexthop *nexthop);
 

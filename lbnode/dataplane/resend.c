@@ -5,7 +5,6 @@
 #include <linux/if_packet.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <unistd.h>
 #include <bpf/bpf.h>
 
 #include "lib/log.h"
@@ -20,21 +19,6 @@ void hf_resender_open(struct hf_resender *r)
 		hf_warning("can't open a packet socket: %s; fragments that arrive before their "
 			   "datagram's first one are lost; grant CAP_NET_RAW",
 			   strerror(errno));
-}
-
-void hf_resender_close(struct hf_resender *r)
-{
-	if (r->fd >= 0)
-		close(r->fd);
-}
-
-void hf_resender_set_nexthop(struct hf_resender *r, uint32_t id, const struct hf_nexthop *nexthop)
-{
-	if (id >= HF_MAX_BACKENDS)
-		return;
-	r->nexthops[id] = *nexthop;
-	if (id >= r->nexthop_count)
-		r->nexthop_count = id + 1;
 }
 
 const struct hf_nexthop *hf_resender_find(const struct hf_resender *r, const uint8_t *frame)

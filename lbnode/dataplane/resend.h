@@ -19,12 +19,9 @@ struct hf_resender {
 	uint32_t nexthop_count;
 };
 
-/* Needs CAP_NET_RAW; without it a warning is logged, and nothing can be sent. */
+/* Needs CAP_NET_RAW; without it a warning is logged, and nothing can be sent. The caller closes
+ * `fd`. */
 void hf_resender_open(struct hf_resender *resender);
-void hf_resender_close(struct hf_resender *resender);
-
-void hf_resender_set_nexthop(struct hf_resender *resender, uint32_t id,
-			     const struct hf_nexthop *nexthop);
 
 /* `program`: the descriptor of the one that decides about held fragments, and counts them. */
 void hf_resend(const struct hf_resender *resender, int program, const struct hf_held *fragment);

@@ -46,10 +46,13 @@ int hf_rings_open(struct hf_rings *r, int held, int questions, int claims)
 {
 	r->held = ring_buffer__new(held, on_held_record, r, NULL);
 	r->questions = ring_buffer__new(questions, on_question, r, NULL);
-	if (r->held && r->questions && ring_buffer__add(r->questions, claims, on_claim, r) == 0)
-		return 0;
-	hf_error("can't map the data plane's rings: %s", strerror(errno));
-	return -ENOMEM;
+	if (!r->held || !r->questions || ring_buffer__add(r->questions, claims, on_claim, r)) {
+		hf_error("can't map the data plane's rings: %s", strerror(errno));
+		return -ENOMEM;
+	}
+	r->held_fd = ring_buffer__epoll_fd(r->held);
+	r->questions_fd = ring_buffer__epoll_fd(r->questions);
+	return 0;
 }
 
 void hf_rings_close(struct hf_rings *r)
@@ -58,19 +61,9 @@ void hf_rings_close(struct hf_rings *r)
 	ring_buffer__free(r->questions);
 }
 
-int hf_rings_questions_fd(const struct hf_rings *r)
-{
-	return ring_buffer__epoll_fd(r->questions);
-}
-
 void hf_rings_take_questions(struct hf_rings *r)
 {
 	ring_buffer__consume(r->questions);
-}
-
-int hf_rings_held_fd(const struct hf_rings *r)
-{
-	return ring_buffer__epoll_fd(r->held);
 }
 
 uint32_t hf_rings_take_held(struct hf_rings *r, uint32_t most)

@@ -14,6 +14,7 @@
 
 struct hf_rings {
 	struct ring_buffer *held, *questions; /* claims are read with `questions` */
+	int held_fd, questions_fd;	      /* readable while there is something to take */
 	/* Set by the caller before it takes anything. Pointers are valid during the call. publish()
 	 * means that other nodes need the pin of this digest at once. */
 	void (*hold)(void *context, const struct hf_held *fragment);
@@ -35,14 +36,9 @@ int hf_rings_open(struct hf_rings *rings, int held, int questions, int claims);
 /* Also if that has failed. */
 void hf_rings_close(struct hf_rings *rings);
 
-/* Returns a descriptor that is readable while there are questions or claims. It belongs to the
- * rings. */
-int hf_rings_questions_fd(const struct hf_rings *rings);
-/* Calls a function for each of them, and for each probe. */
+/* Calls a function for each question, claim and probe. */
 void hf_rings_take_questions(struct hf_rings *rings);
 
-/* The same for held fragments. */
-int hf_rings_held_fd(const struct hf_rings *rings);
 /* Calls hold() for at most `most` fragments, and returns their number. */
 uint32_t hf_rings_take_held(struct hf_rings *rings, uint32_t most);
 

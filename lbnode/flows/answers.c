@@ -27,11 +27,6 @@ void hf_answers_note(struct hf_answers *a, uint16_t backend, const struct hf_con
 	a->then[backend] = *count;
 }
 
-const struct hf_heard_of *hf_answers_of(const struct hf_answers *a, uint16_t backend)
-{
-	return &a->heard[backend];
-}
-
 static bool leaves_unanswered(const struct hf_connections *backend,
 			      const struct hf_connections *pool)
 {

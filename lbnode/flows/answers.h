@@ -31,7 +31,6 @@ struct hf_answers {
 /* Takes the backend's counts up to now. */
 void hf_answers_note(struct hf_answers *answers, uint16_t backend,
 		     const struct hf_connections *count);
-const struct hf_heard_of *hf_answers_of(const struct hf_answers *answers, uint16_t backend);
 
 /* How many of the unwatched connections got an answer, if they fared like the others. */
 uint64_t hf_answers_estimate(const struct hf_heard_of *heard, const struct hf_connections *count);

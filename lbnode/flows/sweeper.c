@@ -24,16 +24,6 @@ void hf_sweeper_init(struct hf_sweeper *s, struct hf_bucket *buckets, uint32_t c
 	s->pass_began = HF_MS(now.ms - HF_SWEEP_PASS_MS);
 }
 
-void hf_sweeper_set_timeouts(struct hf_sweeper *s, const struct hf_ms timeouts[HF_SWEEP_AGES])
-{
-	memcpy(s->timeout, timeouts, sizeof(s->timeout));
-}
-
-const struct hf_sweep_counts *hf_sweeper_counts(const struct hf_sweeper *s)
-{
-	return &s->last;
-}
-
 uint64_t hf_sweeper_room(const struct hf_sweeper *s)
 {
 	return (uint64_t)s->count * HF_BUCKET_PINS;
@@ -186,12 +176,6 @@ static void sweep_pin(struct hf_sweeper *s, struct pin_place at, const struct hf
 		view->visit(view->context, at.bucket, at.cell);
 }
 
-static void sweep_bucket(struct hf_sweeper *s, uint32_t bucket, const struct hf_sweep_view *view)
-{
-	for (uint32_t i = 0; i < HF_BUCKET_PINS; i++)
-		sweep_pin(s, (struct pin_place){ bucket, i }, view);
-}
-
 /* Most buckets are empty, in most tables. */
 static bool is_empty(const struct hf_bucket *bucket)
 {
@@ -226,9 +210,12 @@ bool hf_sweeper_slice(struct hf_sweeper *s, struct hf_ms now, const struct hf_sw
 
 	if (s->next == 0)
 		begin_pass(s, now);
-	for (uint32_t i = s->next; i < end; i++)
-		if (!is_empty(&s->buckets[i]))
-			sweep_bucket(s, i, view);
+	for (uint32_t i = s->next; i < end; i++) {
+		if (is_empty(&s->buckets[i]))
+			continue;
+		for (uint32_t cell = 0; cell < HF_BUCKET_PINS; cell++)
+			sweep_pin(s, (struct pin_place){ i, cell }, view);
+	}
 	s->next = end == s->count ? 0 : end;
 	if (s->next == 0)
 		memcpy(&s->last, &s->running, sizeof(s->last));

@@ -67,6 +67,7 @@ struct hf_sweeper {
 	struct hf_bucket *buckets;
 	uint32_t count;
 	uint32_t next; /* where the next slice starts */
+	/* Set by the caller, by pin state, HF_SWEEP_KEPT and HF_SWEEP_CROWDED; 0: never. */
 	struct hf_ms timeout[HF_SWEEP_AGES];
 	uint32_t steps[HF_SWEEP_AGES]; /* what this pass adds to each state's idle counts */
 	bool is_crowded;	       /* in this pass */
@@ -77,17 +78,11 @@ struct hf_sweeper {
 };
 
 /* Begins with a sweeper that is all zero. `buckets`: the flow table, `count` of them, the caller's,
- * which must outlive the sweeper. No pin times out until hf_sweeper_set_timeouts(). */
+ * which must outlive the sweeper.  */
 void hf_sweeper_init(struct hf_sweeper *sweeper, struct hf_bucket *buckets, uint32_t count,
 		     struct hf_ms now);
 
-/* Sets the timeouts by pin state, HF_SWEEP_KEPT and HF_SWEEP_CROWDED; 0: never. They apply from the
- * next pass on. */
-void hf_sweeper_set_timeouts(struct hf_sweeper *sweeper,
-			     const struct hf_ms timeouts[HF_SWEEP_AGES]);
-
-/* Sweeps the slices that are due. True: a pass has ended, and hf_sweeper_counts() returns its
- * counts. */
+/* Sweeps the slices that are due. True: a pass has ended, and `last` has its counts. */
 bool hf_sweeper_turn(struct hf_sweeper *sweeper, struct hf_ms now,
 		     const struct hf_sweep_view *view);
 
@@ -98,8 +93,6 @@ bool hf_sweeper_slice(struct hf_sweeper *sweeper, struct hf_ms now,
 /* Whether the pin is half-open, or established and weak. */
 bool hf_sweeper_is_unproven(uint64_t pin);
 
-/* What the last whole pass has counted. */
-const struct hf_sweep_counts *hf_sweeper_counts(const struct hf_sweeper *sweeper);
 /* How many pins the flow table has room for. */
 uint64_t hf_sweeper_room(const struct hf_sweeper *sweeper);
 /* Whether it has more pins than it was made for, which is two thirds of its room. */

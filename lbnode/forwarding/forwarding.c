@@ -21,15 +21,12 @@ struct hf_forwarding *hf_forwarding_new(struct hf_dataplane *dataplane, struct h
 
 	if (!f)
 		return NULL;
-	f->dataplane = dataplane;
-	f->netlink = netlink;
+	f->dataplane = f->nexthops.dataplane = f->peers.dataplane = dataplane;
+	f->netlink = f->nexthops.netlink = f->peers.netlink = netlink;
 	f->backends = backends;
-	f->network = hf_network_new();
-	f->nexthops = hf_nexthops_new(dataplane, netlink, f->network);
-	f->peers.dataplane = dataplane;
-	f->peers.netlink = netlink;
+	f->nexthops.network = &f->network;
 	f->pools = hf_pools_new(dataplane, backends);
-	if (f->network && f->nexthops && f->pools && hf_netlink_dump(netlink, f->network) == 0)
+	if (f->pools && hf_netlink_dump(netlink, &f->network) == 0)
 		return f;
 	hf_forwarding_delete(f);
 	return NULL;
@@ -49,8 +46,7 @@ void hf_forwarding_delete(struct hf_forwarding *f)
 		return;
 	hf_pools_delete(f->pools);
 	sodium_memzero(&f->peers, sizeof(f->peers));
-	free(f->nexthops);
-	hf_network_delete(f->network);
+	hf_network_clear(&f->network);
 	free(f);
 }
 
@@ -68,7 +64,7 @@ static struct hf_prefix tunnel_source(const struct hf_forwarding *f, uint32_t fa
 /* The interface of this node that packets for a local address arrive on. */
 static uint32_t find_arrival(const struct hf_forwarding *f, const struct hf_route *route)
 {
-	const uint32_t device = hf_network_device(f->network, route->ifindex);
+	const uint32_t device = hf_network_device(&f->network, route->ifindex);
 
 	for (uint32_t i = 0; i < f->interface_count; i++)
 		if (f->ifindex[i] == device)
@@ -102,7 +98,7 @@ static struct hf_backend plan_backend(struct hf_forwarding *f, uint16_t id)
 	if (f->path[id].mtu && (!route.mtu || f->path[id].mtu < route.mtu))
 		route.mtu = f->path[id].mtu;
 	return hf_backend_entry(record, &source,
-				has_way ? hf_nexthops_claim(f->nexthops, &route) : HF_NO_NEXTHOP);
+				has_way ? hf_nexthops_claim(&f->nexthops, &route) : HF_NO_NEXTHOP);
 }
 
 static int write_backend(struct hf_forwarding *f, uint16_t id)
@@ -152,7 +148,7 @@ int hf_forwarding_update(struct hf_forwarding *f, uint16_t id)
 /* Asks the kernel for the routes to all backends, or, unless `all`, to those that have none yet. */
 static int query_routes(struct hf_forwarding *f, bool all)
 {
-	for (uint32_t id = 1; id < hf_backends_end(f->backends); id++) {
+	for (uint32_t id = 1; id < f->backends->end; id++) {
 		const struct hf_backend_record *record = hf_backends_record(f->backends, id);
 		int err;
 
@@ -174,7 +170,7 @@ static int visit_backends(struct hf_forwarding *f,
 {
 	int err = 0;
 
-	for (uint32_t id = 1; id < hf_backends_end(f->backends) && !err; id++)
+	for (uint32_t id = 1; id < f->backends->end && !err; id++)
 		if (hf_backend_exists(hf_backends_record(f->backends, id)))
 			err = visit(f, id);
 	return err;
@@ -197,7 +193,7 @@ static void write_macs(struct hf_forwarding *f)
 
 		if (ifindex)
 			f->ifindex[i] = ifindex;
-		if (!hf_network_macs(f->network, f->ifindex[i], own))
+		if (!hf_network_macs(&f->network, f->ifindex[i], own))
 			continue;
 		for (int j = 0; j < 2; j++) {
 			uint32_t at = 0;
@@ -226,7 +222,7 @@ static int write_bond_members(struct hf_forwarding *f)
 	int err = 0;
 
 	for (uint32_t i = 0; i < f->interface_count; i++) {
-		count = hf_network_members(f->network, f->ifindex[i], member, HF_MAX_BOND_MEMBERS);
+		count = hf_network_members(&f->network, f->ifindex[i], member, HF_MAX_BOND_MEMBERS);
 		for (uint32_t j = 0; j < count && !err; j++)
 			err = hf_dataplane_add_bond_member(f->dataplane, member[j], f->ifindex[i]);
 	}
@@ -243,40 +239,41 @@ static int write_maps(struct hf_forwarding *f)
 	err = visit_backends(f, claim);
 	hf_dataplane_set_own_backend(f->dataplane, f->backend_interface,
 				     if_nametoindex(HF_NODE_LINK));
-	hf_peers_claim(&f->peers, f->nexthops);
+	hf_peers_claim(&f->peers, &f->nexthops);
 	if (!err)
 		err = write_bond_members(f);
 	if (!err)
-		err = hf_nexthops_write(f->nexthops, f->is_generic);
+		err = hf_nexthops_write(&f->nexthops, f->is_generic);
 	if (!err)
 		err = visit_backends(f, write_backend);
 	if (!err)
 		err = hf_peers_write(&f->peers);
-	return err ? err : hf_nexthops_release(f->nexthops);
+	return err ? err : hf_nexthops_release(&f->nexthops);
 }
 
 /* If a backend's state differs between its pools, the states are written before its entry refers to
  * them. */
 static int write_standing(struct hf_forwarding *f, uint16_t id)
 {
-	const struct hf_memberships *all = f->pools->memberships;
+	const struct hf_memberships *all = &f->pools->memberships;
 	const struct hf_membership *of = hf_memberships_first(all, id);
-	enum hf_standing best = hf_backend_standing(hf_backends_record(f->backends, id));
-	bool differs = hf_memberships_differ(all, id, best);
+	struct hf_backend_record *record = &f->backends->record[id];
+	bool differs = hf_memberships_differ(all, id, hf_backend_standing(record));
 	int err = 0;
 
 	for (; differs && of && !err; of = hf_memberships_next(all, of))
 		err = hf_dataplane_set_standing(f->dataplane, of->pool, id, of->standing);
-	if (!err && hf_backends_set_divided(f->backends, id, differs))
-		err = hf_forwarding_update(f, id);
-	return err;
+	if (err || record->is_divided == differs)
+		return err;
+	record->is_divided = differs;
+	return hf_forwarding_update(f, id);
 }
 
 static bool has_no_standing(void *context, uint16_t pool, uint16_t backend)
 {
 	const struct hf_forwarding *f = context;
 
-	return !hf_memberships_find(f->pools->memberships, pool, backend) ||
+	return !hf_memberships_find(&f->pools->memberships, pool, backend) ||
 	       !hf_backends_record(f->backends, backend)->is_divided;
 }
 
@@ -322,7 +319,7 @@ int hf_forwarding_apply(struct hf_forwarding *f, const struct hf_plan *plan,
 
 int hf_forwarding_follow(struct hf_forwarding *f, struct hf_netlink_news *news)
 {
-	int err = hf_netlink_read(f->netlink, f->network, news);
+	int err = hf_netlink_read(f->netlink, &f->network, news);
 
 	if (err) {
 		hf_error("can't read the kernel's network changes: %s", strerror(-err));
@@ -357,7 +354,7 @@ bool hf_forwarding_is_doubted(const struct hf_forwarding *f, const struct hf_pat
 
 uint32_t hf_forwarding_mtu(const struct hf_forwarding *f, uint16_t backend)
 {
-	return hf_nexthops_mtu(f->nexthops, f->written[backend].nexthop);
+	return f->nexthops.entry[f->written[backend].nexthop].written.mtu;
 }
 
 void hf_forwarding_measured(struct hf_forwarding *f, uint16_t id, uint16_t mtu, bool is_told,
@@ -384,14 +381,9 @@ void hf_forwarding_measured(struct hf_forwarding *f, uint16_t id, uint16_t mtu, 
 		hf_notice("the path to backend %s carries all packets again", text);
 }
 
-uint16_t hf_forwarding_learnt(const struct hf_forwarding *f, uint16_t backend)
-{
-	return f->path[backend].mtu;
-}
-
 int hf_forwarding_attached(struct hf_forwarding *f)
 {
-	f->learnt |= hf_nexthops_look(f->nexthops);
+	f->learnt |= hf_nexthops_look(&f->nexthops);
 	return hf_forwarding_refresh(f);
 }
 
@@ -406,7 +398,7 @@ int hf_forwarding_refresh(struct hf_forwarding *f)
 
 static void forget_paths(struct hf_forwarding *f, struct hf_ms now)
 {
-	for (uint32_t id = 1; id < hf_backends_end(f->backends); id++) {
+	for (uint32_t id = 1; id < f->backends->end; id++) {
 		if (!f->path[id].mtu || now.ms < f->path[id].until.ms)
 			continue;
 		f->path[id].mtu = 0;
@@ -455,12 +447,12 @@ void hf_forwarding_swept(struct hf_forwarding *f, const uint32_t *pins, struct h
 		; /* otherwise ids that slots remember would be freed */
 	hf_backends_swept(f->backends, pins, began, now, forget_backend, f);
 	forget_paths(f, now);
-	f->learnt |= hf_nexthops_look(f->nexthops);
+	f->learnt |= hf_nexthops_look(&f->nexthops);
 	hf_pools_end_freshness(f->pools, now);
 	/* A service that left the configuration has drained. */
 	if (hf_leaving_is_over(&f->pools->leaving, now))
 		hf_pools_apply(f->pools, f->plan, now);
-	if (hf_memberships_end_drains(f->pools->memberships, now))
+	if (hf_memberships_end_drains(&f->pools->memberships, now))
 		write_standings(f);
 }
 

@@ -27,8 +27,8 @@ struct hf_forwarding {
 	struct hf_dataplane *dataplane;
 	struct hf_netlink *netlink;
 	struct hf_backends *backends;
-	struct hf_network *network; /* the kernel's links and neighbours */
-	struct hf_nexthops *nexthops;
+	struct hf_network network; /* the kernel's links and neighbours */
+	struct hf_nexthops nexthops;
 	struct hf_peers peers;
 	const struct hf_plan *plan;	   /* in force */
 	char *const *interfaces;	   /* on which packets arrive */
@@ -41,7 +41,7 @@ struct hf_forwarding {
 	bool is_asked[HF_MAX_BACKENDS]; /* whether the kernel was asked for the route */
 	struct {
 		struct hf_ms until;
-		uint16_t mtu; /* 0: what the route says */
+		uint16_t mtu; /* in bytes, as measured; 0: what the route says */
 	} path[HF_MAX_BACKENDS];
 	bool learnt; /* a path has changed, and the maps must be written again */
 	struct hf_backend written[HF_MAX_BACKENDS]; /* as the data plane has them */
@@ -78,8 +78,6 @@ int hf_forwarding_follow(struct hf_forwarding *forwarding, struct hf_netlink_new
  * only a reason to measure the path. */
 bool hf_forwarding_is_doubted(const struct hf_forwarding *forwarding,
 			      const struct hf_path_news *news, uint16_t backend);
-/* The largest packet that gets through, in bytes, as measured; 0: all do, as far as is known. */
-uint16_t hf_forwarding_learnt(const struct hf_forwarding *forwarding, uint16_t backend);
 /* The largest packet that the backend's next hop takes, with what was learnt; 0: none. */
 uint32_t hf_forwarding_mtu(const struct hf_forwarding *forwarding, uint16_t backend);
 /* Takes what pings have measured of the path to a backend; 0: it takes all that its next hop does.

@@ -10,9 +10,9 @@
 struct hf_naming {
 	struct hf_dataplane *dataplane;
 	const struct hf_config *config;	 /* to which the keys belong; NULL: there are none yet */
-	const struct hf_pool_keys *keys; /* one for each pool */
+	const struct hf_pool_keys *keys; /* one for each pool; they must outlive its plans */
 	struct hf_server_ids in_force;
-	struct hf_quic_formats *formats[HF_MAX_POOLS]; /* in force; NULL: the pool has none */
+	struct hf_quic_formats formats[HF_MAX_POOLS];  /* in force; all 0: the pool has none */
 	struct hf_cookie_format cookies[HF_MAX_POOLS]; /* the same */
 };
 
@@ -24,6 +24,5 @@ int hf_naming_apply(struct hf_naming *naming, const struct hf_plan *plan, const 
 /* Reads a connection ID as the data plane does. HF_NO_BACKEND: it names none of the pool's. */
 uint16_t hf_naming_find(const struct hf_naming *naming, uint16_t pool, const uint8_t *id,
 			size_t length);
-void hf_naming_clear(struct hf_naming *naming);
 
 #endif

@@ -3,65 +3,20 @@
 
 #include <errno.h>
 #include <net/if.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "lbnode/routes/netlink.h"
 #include "lib/log.h"
 #include "lib/packet/own_backend.h"
 
-#define DEVICES	  256
 #define FRAME_MAX 3498 /* what fits into a page beside XDP's headroom and the kernel's own data */
-
-struct hop_entry {
-	struct hf_route route; /* its source does not matter */
-	bool used;	       /* a backend's entry may name it */
-	bool claimed;	       /* in the current round */
-	bool missed;	       /* it was not resolved when it was last written */
-	bool by_kernel;
-	struct hf_nexthop written;
-};
-
-/* A device that next hops use. */
-struct device {
-	uint32_t ifindex;
-	bool jumbo;
-	bool sends;   /* XDP can redirect frames to it */
-	bool is_told; /* the log says that XDP can't */
-};
-
-struct hf_nexthops {
-	struct hf_dataplane *dataplane;
-	struct hf_netlink *netlink;
-	const struct hf_network *network;
-	bool is_generic; /* in generic mode the kernel sends what is redirected, by any device */
-	bool is_full;	 /* the kernel's neighbour table is full, which was logged */
-	struct device device[DEVICES];
-	uint32_t device_count;
-	uint32_t count; /* one more than the highest entry ever used */
-	struct hop_entry entry[HF_MAX_BACKENDS];
-};
-
-struct hf_nexthops *hf_nexthops_new(struct hf_dataplane *dataplane, struct hf_netlink *netlink,
-				    const struct hf_network *network)
-{
-	struct hf_nexthops *hops = calloc(1, sizeof(*hops));
-
-	if (!hops)
-		return NULL;
-	hops->dataplane = dataplane;
-	hops->netlink = netlink;
-	hops->network = network;
-	hops->count = HF_NO_NEXTHOP + 1;
-	return hops;
-}
 
 uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *route)
 {
 	uint32_t vacant = 0;
 
-	for (uint32_t i = 1; i < hops->count; i++) {
-		struct hop_entry *hop = &hops->entry[i];
+	for (uint32_t i = 1; i <= hops->last; i++) {
+		struct hf_hop_entry *hop = &hops->entry[i];
 
 		if (hop->route.ifindex == route->ifindex && hop->route.mtu == route->mtu &&
 		    hop->route.is_local == route->is_local &&
@@ -73,11 +28,11 @@ uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *rout
 			vacant = i;
 	}
 	if (!vacant) {
-		if (hops->count == HF_MAX_BACKENDS)
+		if (hops->last == HF_MAX_BACKENDS - 1)
 			return 0;
-		vacant = hops->count++;
+		vacant = ++hops->last;
 	}
-	hops->entry[vacant] = (struct hop_entry){
+	hops->entry[vacant] = (struct hf_hop_entry){
 		.route = *route,
 		.claimed = true,
 		.written = hops->entry[vacant].written,
@@ -85,7 +40,7 @@ uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *rout
 	return vacant;
 }
 
-static void log_hop(const struct hop_entry *hop, bool resolved)
+static void log_hop(const struct hf_hop_entry *hop, bool resolved)
 {
 	char text[HF_ADDRESS_TEXT];
 
@@ -100,17 +55,17 @@ static void log_hop(const struct hop_entry *hop, bool resolved)
 
 static bool sends(struct hf_nexthops *hops, uint32_t ifindex, bool jumbo)
 {
-	struct device *device = hops->device;
+	struct hf_hop_device *device = hops->device;
 
 	if (hops->is_generic)
 		return true;
 	for (uint32_t i = 0; i < hops->device_count; i++, device++)
 		if (device->ifindex == ifindex && device->jumbo == jumbo)
 			return device->sends;
-	if (hops->device_count == DEVICES)
+	if (hops->device_count == HF_HOP_DEVICES)
 		return hf_xdp_sends(ifindex, jumbo);
 	hops->device_count++;
-	*device = (struct device){ ifindex, jumbo, hf_xdp_sends(ifindex, jumbo), false };
+	*device = (struct hf_hop_device){ ifindex, jumbo, hf_xdp_sends(ifindex, jumbo), false };
 	return device->sends;
 }
 
@@ -121,7 +76,7 @@ bool hf_nexthops_look(struct hf_nexthops *hops)
 	bool changed = false;
 
 	for (uint32_t i = 0; i < hops->device_count; i++) {
-		struct device *d = &hops->device[i];
+		struct hf_hop_device *d = &hops->device[i];
 		bool sends = hf_xdp_sends(d->ifindex, d->jumbo);
 
 		changed |= sends != d->sends;
@@ -142,7 +97,8 @@ bool hf_nexthops_look(struct hf_nexthops *hops)
 
 /* Decides whether the XDP program sends a next hop's frames, or the kernel, on the device that the
  * route names. */
-static struct hf_nexthop plan_nexthop(struct hf_nexthops *hops, struct hop_entry *hop, uint32_t id)
+static struct hf_nexthop plan_nexthop(struct hf_nexthops *hops, struct hf_hop_entry *hop,
+				      uint32_t id)
 {
 	struct hf_nexthop nexthop = hf_network_nexthop(hops->network, &hop->route);
 
@@ -157,7 +113,7 @@ static struct hf_nexthop plan_nexthop(struct hf_nexthops *hops, struct hop_entry
 }
 
 /* Makes the kernel keep a neighbour resolved. */
-static void manage(struct hf_nexthops *hops, const struct hop_entry *hop, bool is_known)
+static void manage(struct hf_nexthops *hops, const struct hf_hop_entry *hop, bool is_known)
 {
 	int err = hf_netlink_manage(hops->netlink, hop->route.ifindex, &hop->route.via, is_known);
 
@@ -171,7 +127,7 @@ static void manage(struct hf_nexthops *hops, const struct hop_entry *hop, bool i
 
 static int write_hop(struct hf_nexthops *hops, uint32_t id)
 {
-	struct hop_entry *hop = &hops->entry[id];
+	struct hf_hop_entry *hop = &hops->entry[id];
 	const struct hf_neighbour *neighbour =
 		hf_network_neighbour(hops->network, hop->route.ifindex, &hop->route.via);
 	struct hf_nexthop nexthop = plan_nexthop(hops, hop, id);
@@ -198,7 +154,7 @@ int hf_nexthops_write(struct hf_nexthops *hops, bool is_generic)
 	int err = 0;
 
 	hops->is_generic = is_generic;
-	for (uint32_t id = 1; id < hops->count && !err; id++)
+	for (uint32_t id = 1; id <= hops->last && !err; id++)
 		if (hops->entry[id].claimed)
 			err = write_hop(hops, id);
 	return err;
@@ -209,12 +165,12 @@ int hf_nexthops_release(struct hf_nexthops *hops)
 	const struct hf_nexthop none = { 0 };
 	int err = 0;
 
-	for (uint32_t id = 1; id < hops->count; id++) {
-		struct hop_entry *hop = &hops->entry[id];
+	for (uint32_t id = 1; id <= hops->last; id++) {
+		struct hf_hop_entry *hop = &hops->entry[id];
 
 		if (hop->used && !hop->claimed && !err) {
 			err = hf_dataplane_set_nexthop(hops->dataplane, id, &none);
-			*hop = (struct hop_entry){ 0 };
+			*hop = (struct hf_hop_entry){ 0 };
 		}
 		hop->used = hop->claimed;
 		hop->claimed = false;
@@ -222,16 +178,11 @@ int hf_nexthops_release(struct hf_nexthops *hops)
 	return err;
 }
 
-uint32_t hf_nexthops_mtu(const struct hf_nexthops *hops, uint32_t id)
-{
-	return hops->entry[id].written.mtu;
-}
-
 uint32_t hf_nexthops_unresolved(const struct hf_nexthops *hops)
 {
 	uint32_t count = 0;
 
-	for (uint32_t id = 1; id < hops->count; id++)
+	for (uint32_t id = 1; id <= hops->last; id++)
 		count += hops->entry[id].used && !hops->entry[id].written.ifindex;
 	return count;
 }

@@ -16,13 +16,38 @@
 #include "lbnode/routes/netlink.h"
 #include "lbnode/routes/network.h"
 
-#define HF_NO_NEXTHOP 0 /* its entry is always empty */
+#define HF_NO_NEXTHOP  0 /* its entry is always empty */
+#define HF_HOP_DEVICES 256
 
-struct hf_nexthops;
+struct hf_hop_entry {
+	struct hf_route route; /* its source does not matter */
+	bool used;	       /* a backend's entry may name it */
+	bool claimed;	       /* in the current round */
+	bool missed;	       /* it was not resolved when it was last written */
+	bool by_kernel;
+	struct hf_nexthop written;
+};
 
-/* All three stay the caller's, and must outlive it. To be freed; NULL: no memory. */
-struct hf_nexthops *hf_nexthops_new(struct hf_dataplane *dataplane, struct hf_netlink *netlink,
-				    const struct hf_network *network);
+/* A device that next hops use. */
+struct hf_hop_device {
+	uint32_t ifindex;
+	bool jumbo;
+	bool sends;   /* XDP can redirect frames to it */
+	bool is_told; /* the log says that XDP can't */
+};
+
+/* The caller sets the first three fields; the others start as 0. */
+struct hf_nexthops {
+	struct hf_dataplane *dataplane;
+	struct hf_netlink *netlink;
+	const struct hf_network *network;
+	bool is_generic; /* in generic mode the kernel sends what is redirected, by any device */
+	bool is_full;	 /* the kernel's neighbour table is full, which was logged */
+	struct hf_hop_device device[HF_HOP_DEVICES];
+	uint32_t device_count;
+	uint32_t last; /* the highest entry ever used */
+	struct hf_hop_entry entry[HF_MAX_BACKENDS];
+};
 
 /* Returns the entry of a route's next hop. HF_NO_NEXTHOP: the route leads nowhere, or there are no
  * more entries. */
@@ -39,9 +64,6 @@ int hf_nexthops_release(struct hf_nexthops *hops);
 /* Checks which devices can send what XDP redirects to them. True: that has changed, which is
  * logged, and a round is due. */
 bool hf_nexthops_look(struct hf_nexthops *hops);
-
-/* The largest packet that an entry takes, in bytes; 0: its neighbour is not resolved. */
-uint32_t hf_nexthops_mtu(const struct hf_nexthops *hops, uint32_t id);
 
 /* How many entries are in use, but not resolved. */
 uint32_t hf_nexthops_unresolved(const struct hf_nexthops *hops);

@@ -29,14 +29,11 @@ struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_ba
 		return NULL;
 	p->dataplane = p->naming.dataplane = dataplane;
 	p->backends = backends;
-	p->settled.memberships = p->memberships = hf_memberships_new();
-	p->settled.modes = hf_dataplane_modes(dataplane);
-	p->settled.unlisted = hf_dataplane_unlisted(dataplane);
-	p->settled.may_have_pin = hf_dataplane_may_have_pin(dataplane);
-	if (p->memberships)
-		return p;
-	free(p);
-	return NULL;
+	p->settled.memberships = &p->memberships;
+	p->settled.modes = dataplane->modes;
+	p->settled.unlisted = dataplane->unlisted;
+	p->settled.may_have_pin = dataplane->may_have_pin;
+	return p;
 }
 
 void hf_pools_delete(struct hf_pools *p)
@@ -47,22 +44,15 @@ void hf_pools_delete(struct hf_pools *p)
 		hf_kernel_table_unmap(p->pool[i].slots, p->pool[i].size * sizeof(struct hf_slot));
 		hf_kernel_table_unmap(p->settled.pool[i].summary, sizeof(struct hf_summary));
 	}
-	hf_memberships_delete(p->memberships);
+	free(p->memberships.all);
 	free(p->services);
 	for (uint32_t id = 1; id < p->settled.backend_end; id++)
 		hf_list_clear(&p->settled.hosts.host[id].list);
 	free(p->settled.former);
 	free(p->adopted);
 	hf_leaving_clear(&p->leaving);
-	hf_naming_clear(&p->naming);
+	free(p->naming.in_force.entry);
 	free(p);
-}
-
-void hf_pools_set_keys(struct hf_pools *p, const struct hf_config *config,
-		       const struct hf_pool_keys *keys)
-{
-	p->naming.config = config;
-	p->naming.keys = keys;
 }
 
 uint16_t hf_pools_find(const struct hf_pools *p, const struct hf_config_pool *pool)
@@ -105,7 +95,7 @@ void hf_pools_end_freshness(struct hf_pools *p, struct hf_ms now)
 
 void hf_pools_forget_backend(struct hf_pools *p, uint16_t id)
 {
-	hf_memberships_forget(p->memberships, id);
+	hf_memberships_forget(&p->memberships, id);
 	p->forgotten[id] = true;
 	p->to_forget = HF_MAX_POOLS;
 }
@@ -140,7 +130,7 @@ bool hf_pools_forget_some(struct hf_pools *p)
 	return p->to_forget;
 }
 
-static const struct hf_slot *slot_of(const struct hf_pools *p, uint16_t pool, uint32_t chooser)
+const struct hf_slot *hf_pools_slot(const struct hf_pools *p, uint16_t pool, uint32_t chooser)
 {
 	if (pool >= HF_MAX_POOLS || !p->pool[pool].slots)
 		return NULL;
@@ -152,10 +142,10 @@ static const struct hf_slot *slot_of(const struct hf_pools *p, uint16_t pool, ui
 static const struct hf_slot *slot_of_pin(const struct hf_pools *p, uint64_t digest,
 					 uint16_t backend)
 {
-	const struct hf_membership *of = hf_memberships_first(p->memberships, backend);
+	const struct hf_membership *of = hf_memberships_first(&p->memberships, backend);
 
-	for (; of; of = hf_memberships_next(p->memberships, of)) {
-		const struct hf_slot *slot = slot_of(p, of->pool, hf_chooser(digest));
+	for (; of; of = hf_memberships_next(&p->memberships, of)) {
+		const struct hf_slot *slot = hf_pools_slot(p, of->pool, hf_chooser(digest));
 
 		if (slot && !p->settled.pool[of->pool].is_by_client && slot->backend == backend)
 			return slot;
@@ -177,14 +167,14 @@ bool hf_pools_is_doubtful(const struct hf_pools *p, uint64_t digest, uint16_t ba
 
 uint16_t hf_pools_choice(const struct hf_pools *p, uint16_t pool, uint32_t chooser)
 {
-	const struct hf_slot *slot = slot_of(p, pool, chooser);
+	const struct hf_slot *slot = hf_pools_slot(p, pool, chooser);
 
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
 uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_question *q, struct hf_ms now)
 {
-	const struct hf_slot *slot = slot_of(p, q->pool, q->chooser);
+	const struct hf_slot *slot = hf_pools_slot(p, q->pool, q->chooser);
 
 	if (slot && q->state == HF_PIN_ADOPTED) {
 		const struct hf_backend_host *h =
@@ -227,10 +217,4 @@ const struct hf_service *hf_pools_service_of(const struct hf_pools *p,
 	const struct hf_service key = hf_service_key(service);
 
 	return p->services ? hf_service_same(p->services, &key) : NULL;
-}
-
-const struct hf_slot *hf_pools_slot(const struct hf_pools *p, const struct hf_service *service,
-				    uint32_t chooser)
-{
-	return slot_of(p, service->pool, chooser);
 }

@@ -33,7 +33,7 @@ struct pool_slot {
 	struct hf_address vip; /* of one of its TCP services, if it has any */
 };
 
-/* Only forwarding/ changes its fields, except for `ahead` and `settled`. */
+/* Only forwarding/ changes its fields, except for `ahead`, `settled` and the keys of `naming`. */
 struct hf_pools {
 	struct hf_ms began; /* when the first tables were made */
 	bool has_history;
@@ -42,10 +42,10 @@ struct hf_pools {
 	const struct hf_backends *backends;
 	const struct hf_choices *ahead; /* made in advance for the next plan; NULL: none */
 	struct pool_slot pool[HF_MAX_POOLS];
-	uint32_t end;			    /* all pools from here on are free */
-	struct hf_memberships *memberships; /* which pools each backend is in */
-	bool forgotten[HF_MAX_BACKENDS];    /* to be removed from the slots */
-	uint32_t to_forget;		    /* of how many pools they still must be removed */
+	uint32_t end;			   /* all pools from here on are free */
+	struct hf_memberships memberships; /* which pools each backend is in */
+	bool forgotten[HF_MAX_BACKENDS];   /* to be removed from the slots */
+	uint32_t to_forget;		   /* of how many pools they still must be removed */
 	struct hf_service_ids service_ids;
 	struct hf_service_table *services; /* in force; NULL: none are yet */
 	struct hf_leaving leaving;	   /* removed services that drain; in `services`, too */
@@ -58,11 +58,6 @@ struct hf_pools {
  * applied here. NULL: out of memory. */
 struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_backends *backends);
 void hf_pools_delete(struct hf_pools *pools);
-
-/* Sets the keys of connection IDs and cookies, one entry for each of the configuration's pools.
- * They belong to that configuration's plans alone, and must outlive them. */
-void hf_pools_set_keys(struct hf_pools *pools, const struct hf_config *config,
-		       const struct hf_pool_keys *keys);
 
 /* How many of the plan's pools need new choices, and which: missing[0..pool_count-1]. */
 uint32_t hf_pools_missing(const struct hf_pools *pools, const struct hf_plan *plan, bool *missing);
@@ -108,9 +103,8 @@ bool hf_pools_has_service(const struct hf_pools *pools, uint16_t id);
 /* A service of the configuration, as the table has it; NULL: it is not in force. */
 const struct hf_service *hf_pools_service_of(const struct hf_pools *pools,
 					     const struct hf_config_service *service);
-/* The chooser's slot in the service's pool; NULL: there is none. */
-const struct hf_slot *hf_pools_slot(const struct hf_pools *pools, const struct hf_service *service,
-				    uint32_t chooser);
+/* The chooser's slot in the pool with this id; NULL: there is none. */
+const struct hf_slot *hf_pools_slot(const struct hf_pools *pools, uint16_t pool, uint32_t chooser);
 
 /* As hf_settled_move(), and removes the former service table when it can go. */
 uint64_t hf_pools_move_homes(struct hf_pools *pools, uint64_t common);

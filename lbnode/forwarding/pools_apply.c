@@ -299,7 +299,7 @@ int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms 
 	if (!err)
 		err = hf_naming_apply(&p->naming, plan, made.pool_ids, p->backends);
 	if (!err)
-		err = hf_memberships_apply(p->memberships, plan, made.pool_ids, p->backends, heirs,
+		err = hf_memberships_apply(&p->memberships, plan, made.pool_ids, p->backends, heirs,
 					   count, now);
 	unmake(&made);
 	return err;

@@ -74,7 +74,7 @@ static void add_summary(struct hf_pools *p)
 
 uint64_t hf_pools_move_homes(struct hf_pools *p, uint64_t common)
 {
-	p->settled.backend_end = hf_backends_end(p->backends);
+	p->settled.backend_end = p->backends->end;
 	if (hf_settled_ends_former(&p->settled) &&
 	    !hf_dataplane_set_services(p->dataplane, HF_SERVICES_FORMER, -1)) {
 		free(p->settled.former);
@@ -86,10 +86,10 @@ uint64_t hf_pools_move_homes(struct hf_pools *p, uint64_t common)
 
 const struct hf_address *hf_pools_vip_to_probe(const struct hf_pools *p, uint16_t backend)
 {
-	const struct hf_membership *of = hf_memberships_first(p->memberships, backend);
+	const struct hf_membership *of = hf_memberships_first(&p->memberships, backend);
 
 	while (of && !p->settled.pool[of->pool].has_tcp)
-		of = hf_memberships_next(p->memberships, of);
+		of = hf_memberships_next(&p->memberships, of);
 	return of ? &p->pool[of->pool].vip : NULL;
 }
 

@@ -16,25 +16,6 @@ struct adoption {
 	uint16_t heirs[HF_MAX_POOLS]; /* by a former pool: its number here, plus 1; 0: none */
 };
 
-/* A backend that has a slot serves the pool, or did. */
-static void adopt_members(struct hf_pools *p, uint16_t pool)
-{
-	const struct pool_slot *slot = &p->pool[pool];
-	uint8_t *seen = calloc(HF_MAX_BACKENDS, 1);
-
-	for (uint32_t i = 0; seen && i < slot->size; i++) {
-		const struct hf_membership membership = { .pool = pool,
-							  .backend = slot->slots[i].backend,
-							  .standing = HF_SERVES };
-
-		if (membership.backend == HF_NO_BACKEND || seen[membership.backend])
-			continue;
-		seen[membership.backend] = 1;
-		hf_memberships_adopt(p->memberships, &membership);
-	}
-	free(seen);
-}
-
 /* `slots` are mapped, and belong to the pools from now on. */
 static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, uint16_t former,
 			struct hf_slot *slots)
@@ -52,7 +33,12 @@ static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, u
 	for (uint32_t i = 0; i < slot->size && !homes->exist; i++)
 		homes->exist = slots[i].home != HF_NO_BACKEND;
 	p->settled.have_homes |= homes->exist;
-	adopt_members(p, a->id);
+	/* A backend that has a slot serves the pool, or did. */
+	for (uint32_t i = 0; i < slot->size; i++)
+		if (slots[i].backend != HF_NO_BACKEND)
+			hf_memberships_adopt(&p->memberships,
+					     &(struct hf_membership){ a->id, slots[i].backend,
+								      .standing = HF_SERVES });
 }
 
 static void adopt_standing(void *context, uint16_t backend, enum hf_standing standing)
@@ -62,7 +48,7 @@ static void adopt_standing(void *context, uint16_t backend, enum hf_standing sta
 		.pool = a->id, .backend = backend, .standing = standing, .until = a->until
 	};
 
-	hf_memberships_adopt(a->pools->memberships, &membership);
+	hf_memberships_adopt(&a->pools->memberships, &membership);
 }
 
 /* Adopts a pool of the configuration. False: the former agent had no table of the same size. */

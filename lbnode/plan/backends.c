@@ -10,15 +10,6 @@
 
 #define INDEX_CELLS (2 * HF_MAX_BACKENDS)
 
-struct hf_backends {
-	struct hf_backend_record record[HF_MAX_BACKENDS];
-	/* Open addressing by identity. Rebuilt when a backend is gone. */
-	uint16_t index[INDEX_CELLS];
-	uint16_t last_given;
-	uint32_t end;
-	bool shared, has_cookies;
-};
-
 struct hf_backends *hf_backends_new(void)
 {
 	return calloc(1, sizeof(struct hf_backends));
@@ -71,11 +62,6 @@ uint16_t hf_backends_named(const struct hf_backends *b, uint32_t name)
 	       hf_backend_name(b->record[b->index[at]].identity) != name)
 		at = (at + 1) % INDEX_CELLS;
 	return b->index[at];
-}
-
-void hf_backends_set_shared(struct hf_backends *b, bool shared)
-{
-	b->shared = shared;
 }
 
 void hf_backends_adopt(struct hf_backends *b, uint16_t id, const struct hf_backend *entry,
@@ -272,24 +258,11 @@ bool hf_backends_set_host(struct hf_backends *b, uint16_t id, struct hf_host_fac
 	       before.reports != host.reports;
 }
 
-bool hf_backends_set_divided(struct hf_backends *b, uint16_t id, bool is_divided)
-{
-	bool is_new = b->record[id].is_divided != is_divided;
-
-	b->record[id].is_divided = is_divided;
-	return is_new;
-}
-
 enum hf_standing hf_backend_standing(const struct hf_backend_record *record)
 {
 	if (record->state != HF_BACKEND_SERVING)
 		return HF_LEAVES;
 	return record->idle ? HF_IS_DOWN : HF_SERVES;
-}
-
-uint32_t hf_backends_end(const struct hf_backends *b)
-{
-	return b->end;
 }
 
 const struct hf_backend_record *hf_backends_record(const struct hf_backends *b, uint16_t id)

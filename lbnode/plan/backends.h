@@ -57,7 +57,16 @@ struct hf_backend_record {
 	struct hf_host_facts host;
 };
 
-struct hf_backends;
+struct hf_backends {
+	struct hf_backend_record record[HF_MAX_BACKENDS];
+	/* Open addressing by identity. Rebuilt when a backend is gone. */
+	uint16_t index[2 * HF_MAX_BACKENDS];
+	uint16_t last_given;
+	uint32_t end; /* one more than the highest id given so far */
+	/* The caller sets whether flows may have no pin here. If so, or if their cookies name
+	 * backends, a drain lasts its whole time, even if this node has no pins of the backend. */
+	bool shared, has_cookies;
+};
 
 /* Returns NULL without memory. The caller frees it with hf_backends_delete(). */
 struct hf_backends *hf_backends_new(void);
@@ -92,22 +101,11 @@ bool hf_backends_set_answers(struct hf_backends *backends, uint16_t id);
 /* Sets what the backend's lbhost does. Returns false if that was known. */
 bool hf_backends_set_host(struct hf_backends *backends, uint16_t id, struct hf_host_facts host);
 
-/* Sets whether the backend's standing differs between its pools. Returns false if that was known.
- */
-bool hf_backends_set_divided(struct hf_backends *backends, uint16_t id, bool is_divided);
-
 /* Whether the id stands for a backend: it is SERVING or DRAINING. */
 bool hf_backend_exists(const struct hf_backend_record *record);
 
 /* Returns the backend's standing in the pool where it is best (memberships.h). */
 enum hf_standing hf_backend_standing(const struct hf_backend_record *record);
-
-/* Sets whether flows may have no pin here. If so, or if their cookies name backends, a drain
- * lasts its whole time, even if this node has no pins of the backend. */
-void hf_backends_set_shared(struct hf_backends *backends, bool shared);
-
-/* Returns one more than the highest id given so far, where loops over all backends end. */
-uint32_t hf_backends_end(const struct hf_backends *backends);
 
 const struct hf_backend_record *hf_backends_record(const struct hf_backends *backends, uint16_t id);
 

@@ -7,25 +7,6 @@
 
 #include "lbnode/plan/plan.h"
 
-struct hf_memberships {
-	struct hf_membership *all; /* from index 1 on */
-	uint32_t count, room;
-	uint32_t first[HF_MAX_BACKENDS]; /* 0: none */
-};
-
-struct hf_memberships *hf_memberships_new(void)
-{
-	return calloc(1, sizeof(struct hf_memberships));
-}
-
-void hf_memberships_delete(struct hf_memberships *m)
-{
-	if (!m)
-		return;
-	free(m->all);
-	free(m);
-}
-
 const struct hf_membership *hf_memberships_first(const struct hf_memberships *m, uint16_t backend)
 {
 	return m->first[backend] ? &m->all[m->first[backend]] : NULL;
@@ -122,13 +103,13 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 			 const uint16_t *pool_ids, const struct hf_backends *backends,
 			 const struct hf_heir *heirs, uint32_t heir_count, struct hf_ms now)
 {
-	struct hf_memberships *fresh = hf_memberships_new();
+	struct hf_memberships fresh = { .all = NULL };
 	int64_t until = now.ms + plan->config->timeouts.drain_ms;
 	uint32_t of[HF_MAX_POOLS]; /* where each pool's heirs begin */
-	int err = fresh ? 0 : -ENOMEM;
+	int err = 0;
 
 	for (uint32_t i = 0; i < plan->config->pool_count && !err; i++)
-		err = add_pool(fresh, &plan->pools[i], pool_ids[i], backends, now);
+		err = add_pool(&fresh, &plan->pools[i], pool_ids[i], backends, now);
 	for (uint32_t i = 0; i < HF_MAX_POOLS; i++)
 		of[i] = heir_count;
 	for (uint32_t h = heir_count; h-- > 0;)
@@ -137,14 +118,11 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 		if (hf_backend_exists(hf_backends_record(backends, m->all[i].backend)))
 			for (uint32_t h = of[m->all[i].pool];
 			     h < heir_count && heirs[h].pool == m->all[i].pool && !err; h++)
-				err = add_former_membership(fresh, &m->all[i], heirs[h].heir,
+				err = add_former_membership(&fresh, &m->all[i], heirs[h].heir,
 							    HF_MS(until));
-	if (!err) {
-		free(m->all);
-		*m = *fresh;
-		fresh->all = NULL;
-	}
-	hf_memberships_delete(fresh);
+	free(err ? fresh.all : m->all);
+	if (!err)
+		*m = fresh;
 	return err;
 }
 

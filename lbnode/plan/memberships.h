@@ -26,11 +26,12 @@ struct hf_membership {
 	uint32_t next;	    /* index of the backend's next membership; 0: it has no more */
 };
 
-struct hf_memberships;
-
-/* Returns NULL without memory. The caller frees it with hf_memberships_delete(). */
-struct hf_memberships *hf_memberships_new(void);
-void hf_memberships_delete(struct hf_memberships *memberships);
+/* All zero at first. The owner frees `all`. */
+struct hf_memberships {
+	struct hf_membership *all; /* from index 1 on */
+	uint32_t count, room;
+	uint32_t first[HF_MAX_BACKENDS]; /* 0: none */
+};
 
 /* The flows of `pool` now belong to its successor `heir`, which may be the same pool. */
 struct hf_heir {

@@ -128,7 +128,9 @@ const struct hf_named_backend *hf_server_ids_find(const struct hf_server_ids *id
 }
 
 int hf_server_ids_change(const struct hf_server_ids *now, const struct hf_server_ids *next,
-			 const struct hf_server_ids_calls *calls, void *context)
+			 int (*set)(void *context, const struct hf_server_id *id,
+				    const __u32 *backend),
+			 void *context)
 {
 	uint32_t i = 0, j = 0;
 	int err = 0;
@@ -138,14 +140,12 @@ int hf_server_ids_change(const struct hf_server_ids *now, const struct hf_server
 			    : j == next->count ? -1
 					       : compare(&now->entry[i], &next->entry[j]);
 
-		if (order < 0) {
-			calls->remove(context, &now->entry[i++].id);
-			continue;
-		}
-		if (order > 0 || now->entry[i].backend != next->entry[j].backend)
-			err = calls->put(context, &next->entry[j].id, next->entry[j].backend);
-		i += order == 0;
-		j++;
+		if (order < 0)
+			set(context, &now->entry[i].id, NULL);
+		else if (order > 0 || now->entry[i].backend != next->entry[j].backend)
+			err = set(context, &next->entry[j].id, &next->entry[j].backend);
+		i += order <= 0;
+		j += order >= 0;
 	}
 	return err;
 }

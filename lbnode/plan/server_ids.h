@@ -41,12 +41,11 @@ int hf_server_ids_list(struct hf_server_ids *ids, const struct hf_plan *plan,
 const struct hf_named_backend *hf_server_ids_find(const struct hf_server_ids *ids,
 						  const struct hf_server_id *id);
 
-/* Called for each change that turns the map's entries from `now` into `next`. */
-struct hf_server_ids_calls {
-	int (*put)(void *context, const struct hf_server_id *id, __u32 backend);
-	void (*remove)(void *context, const struct hf_server_id *id);
-};
+/* Calls set() for each change that turns the map's entries from `now` into `next`. An entry that is
+ * to be removed has no `backend`. */
 int hf_server_ids_change(const struct hf_server_ids *now, const struct hf_server_ids *next,
-			 const struct hf_server_ids_calls *calls, void *context);
+			 int (*set)(void *context, const struct hf_server_id *id,
+				    const __u32 *backend),
+			 void *context);
 
 #endif

@@ -485,14 +485,14 @@ int hf_netlink_let_go(struct hf_netlink *nl)
 }
 
 struct interface_list {
-	const struct hf_network *network;
+	struct hf_network network;
 	char (*names)[IF_NAMESIZE];
 	uint32_t room, count;
 };
 
 static void add_interface(struct interface_list *in, uint32_t ifindex)
 {
-	uint32_t device = hf_network_device(in->network, ifindex);
+	uint32_t device = hf_network_device(&in->network, ifindex);
 	char name[IF_NAMESIZE];
 
 	if (!ifindex || in->count == in->room || !if_indextoname(device, name))
@@ -525,9 +525,8 @@ static int take_default_route(const struct nlmsghdr *message, void *data)
 int hf_netlink_default_interfaces(struct hf_netlink *nl, const uint32_t *more, uint32_t count,
 				  char (*names)[IF_NAMESIZE], uint32_t room)
 {
-	struct hf_network *network = hf_network_new();
-	struct interface_list in = { network, names, room, 0 };
-	int err = network ? hf_netlink_dump(nl, network) : -ENOMEM;
+	struct interface_list in = { .names = names, .room = room };
+	int err = hf_netlink_dump(nl, &in.network);
 
 	if (!err)
 		err = dump(nl, RTM_GETROUTE, sizeof(struct rtmsg), AF_INET, take_default_route,
@@ -537,6 +536,6 @@ int hf_netlink_default_interfaces(struct hf_netlink *nl, const uint32_t *more, u
 			   &in);
 	for (uint32_t i = 0; i < count && !err; i++)
 		add_interface(&in, more[i]);
-	hf_network_delete(network);
+	hf_network_clear(&in.network);
 	return err ? err : (int)in.count;
 }

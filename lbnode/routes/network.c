@@ -8,27 +8,6 @@
 
 #include "lib/packet/own_backend.h"
 
-struct hf_network {
-	struct hf_link *links;
-	uint32_t link_count;
-	struct hf_neighbour *neighbours;
-	uint32_t neighbour_count;
-};
-
-struct hf_network *hf_network_new(void)
-{
-	return calloc(1, sizeof(struct hf_network));
-}
-
-void hf_network_delete(struct hf_network *network)
-{
-	if (!network)
-		return;
-	free(network->links);
-	free(network->neighbours);
-	free(network);
-}
-
 struct hf_link *hf_network_link(const struct hf_network *network, uint32_t ifindex)
 {
 	for (uint32_t i = 0; i < network->link_count; i++)
@@ -98,8 +77,9 @@ void hf_network_remove_neighbour(struct hf_network *network, uint32_t ifindex,
 
 void hf_network_clear(struct hf_network *network)
 {
-	network->link_count = 0;
-	network->neighbour_count = 0;
+	free(network->links);
+	free(network->neighbours);
+	*network = (struct hf_network){ .links = NULL };
 }
 
 bool hf_network_macs(const struct hf_network *network, uint32_t ifindex, uint64_t macs[2])

@@ -49,11 +49,13 @@ static inline bool hf_route_is_on_link(const struct hf_route *route, const struc
 	return route->ifindex && !route->is_local && hf_address_equal(&route->via, to);
 }
 
-struct hf_network;
-
-/* NULL: no memory. */
-struct hf_network *hf_network_new(void);
-void hf_network_delete(struct hf_network *network);
+/* All zero at first. */
+struct hf_network {
+	struct hf_link *links;
+	uint32_t link_count;
+	struct hf_neighbour *neighbours;
+	uint32_t neighbour_count;
+};
 
 /* Each replaces what was known of the same link or neighbour. Returns 0 or -ENOMEM. */
 int hf_network_set_link(struct hf_network *network, const struct hf_link *link);
@@ -62,7 +64,7 @@ int hf_network_set_neighbour(struct hf_network *network, const struct hf_neighbo
 void hf_network_remove_neighbour(struct hf_network *network, uint32_t ifindex,
 				 const struct hf_address *address);
 
-/* Forgets everything, before a full dump. */
+/* Forgets everything, and frees the memory. */
 void hf_network_clear(struct hf_network *network);
 
 /* The MAC addresses to which frames for this host are sent on the device: its own, and that of its

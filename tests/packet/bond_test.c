@@ -45,7 +45,7 @@ static int attach(const char *interface, const struct bpf_program *program)
 /* As the agent does. */
 static void learn_members(uint32_t bond)
 {
-	struct hf_network *links = hf_network_new();
+	struct hf_network *links = calloc(1, sizeof(struct hf_network));
 	struct hf_netlink *netlink;
 	uint32_t member[4];
 
@@ -57,7 +57,8 @@ static void learn_members(uint32_t bond)
 						     &member[i], &bond, 0),
 				 0);
 	hf_netlink_close(netlink);
-	hf_network_delete(links);
+	hf_network_clear(links);
+	free(links);
 }
 
 static void lead_to(uint32_t bond)

@@ -8,13 +8,13 @@ static struct hf_connections all;
 /* Returns how many of the interval's 100 connections without a pin count as answered. */
 static uint64_t note(uint64_t begun, uint64_t answered)
 {
-	const uint64_t before = hf_answers_of(&answers, 1)->unwatched_answered;
+	const uint64_t before = answers.heard[1].unwatched_answered;
 
 	all.begun += begun;
 	all.answered += answered;
 	all.unwatched += 100;
 	hf_answers_note(&answers, 1, &all);
-	return hf_answers_of(&answers, 1)->unwatched_answered - before;
+	return answers.heard[1].unwatched_answered - before;
 }
 
 static void the_last_sample_stands_for_intervals_without_one(void **state)

@@ -108,15 +108,15 @@ static void connections_are_told_by_their_last_rounds(void **state)
 
 	(void)state;
 	hf_answers_note(&answers, 7, &first);
-	assert_int_equal(hf_answers_of(&answers, 7)->last.answered, 90);
+	assert_int_equal(answers.heard[7].last.answered, 90);
 	hf_answers_note(&answers, 7, &second);
-	assert_int_equal(hf_answers_of(&answers, 7)->last.begun, 37);
-	assert_int_equal(hf_answers_of(&answers, 7)->last.answered, 0);
-	assert_int_equal(hf_answers_of(&answers, 7)->lately.begun, 137);
-	assert_int_equal(hf_answers_of(&answers, 7)->lately.answered, 90);
+	assert_int_equal(answers.heard[7].last.begun, 37);
+	assert_int_equal(answers.heard[7].last.answered, 0);
+	assert_int_equal(answers.heard[7].lately.begun, 137);
+	assert_int_equal(answers.heard[7].lately.answered, 90);
 	hf_answers_note(&answers, 7, &second);
-	assert_int_equal(hf_answers_of(&answers, 7)->lately.begun, 37);
-	assert_int_equal(hf_answers_of(&answers, 8)->last.begun, 0);
+	assert_int_equal(answers.heard[7].lately.begun, 37);
+	assert_int_equal(answers.heard[8].last.begun, 0);
 }
 
 int main(void)

@@ -119,7 +119,7 @@ static int set_up(void **state)
 	(void)state;
 	memset(&n, 0, sizeof(n));
 	n.now = HF_MS(100000);
-	n.memberships = hf_memberships_new();
+	n.memberships = calloc(1, sizeof(struct hf_memberships));
 	n.listing = (struct hf_listing){ &n.settled, &n.sharing, .sweeper = &n.sweeper };
 	hf_service_table_add(&n.services, &service);
 	for (int i = 0; i < SLOTS; i++)
@@ -139,7 +139,8 @@ static int tear_down(void **state)
 	(void)state;
 	for (int b = HOME; b < BACKEND_END; b++)
 		hf_list_clear(&n.settled.hosts.host[b].list);
-	hf_memberships_delete(n.memberships);
+	free(n.memberships->all);
+	free(n.memberships);
 	return 0;
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* How backends stand in the pools that they are, or were, in. */
 #include "lbnode/plan/memberships.h"
+#include <stdlib.h>
+
 #include "lbnode/plan/plan.h"
 #include "tests/unit/unit.h"
 
@@ -29,7 +31,7 @@ static int begin(void **state)
 	}
 	config.pool_count = 2;
 	backends = hf_backends_new();
-	m = hf_memberships_new();
+	m = calloc(1, sizeof(struct hf_memberships));
 	return backends && m ? 0 : -1;
 }
 
@@ -37,7 +39,8 @@ static int end(void **state)
 {
 	(void)state;
 	hf_backends_delete(backends);
-	hf_memberships_delete(m);
+	free(m->all);
+	free(m);
 	return 0;
 }
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include <stdlib.h>
 #include <arpa/inet.h>
 #include <linux/if_ether.h>
 #include <string.h>
@@ -25,7 +26,7 @@ static struct hf_neighbour router = {
 static int begin(void **state)
 {
 	(void)state;
-	network = hf_network_new();
+	network = calloc(1, sizeof(struct hf_network));
 	hf_address_parse("192.0.2.254", &router.address);
 	route = (struct hf_route){ .ifindex = 2, .via = router.address };
 	hf_network_set_link(network, &eth);
@@ -36,7 +37,8 @@ static int begin(void **state)
 static int end(void **state)
 {
 	(void)state;
-	hf_network_delete(network);
+	hf_network_clear(network);
+	free(network);
 	return 0;
 }
 

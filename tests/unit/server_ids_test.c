@@ -129,26 +129,19 @@ struct told {
 	int removed[5], calls, refused;
 };
 
-static int put(void *context, const struct hf_server_id *id, __u32 backend)
+static int put(void *context, const struct hf_server_id *id, const __u32 *backend)
 {
 	struct told *told = context;
 
 	told->calls++;
 	if (told->refused)
 		return told->refused;
-	told->put[*(const uint8_t *)id->id] = backend;
+	if (backend)
+		told->put[*(const uint8_t *)id->id] = *backend;
+	else
+		told->removed[*(const uint8_t *)id->id]++;
 	return 0;
 }
-
-static void remove_name(void *context, const struct hf_server_id *id)
-{
-	struct told *told = context;
-
-	told->calls++;
-	told->removed[*(const uint8_t *)id->id]++;
-}
-
-static const struct hf_server_ids_calls calls = { put, remove_name };
 
 static void only_what_differs_is_changed(void **state)
 {
@@ -156,16 +149,16 @@ static void only_what_differs_is_changed(void **state)
 	struct told told = { 0 };
 
 	(void)state;
-	assert_int_equal(hf_server_ids_change(&now, &now, &calls, &told), 0);
+	assert_int_equal(hf_server_ids_change(&now, &now, put, &told), 0);
 	assert_int_equal(told.calls, 0);
-	assert_int_equal(hf_server_ids_change(&now, &next, &calls, &told), 0);
+	assert_int_equal(hf_server_ids_change(&now, &next, put, &told), 0);
 	assert_int_equal(told.calls, 1);
 	assert_int_equal(told.put[3], id_of(2));
-	assert_int_equal(hf_server_ids_change(&next, &now, &calls, &told), 0);
+	assert_int_equal(hf_server_ids_change(&next, &now, put, &told), 0);
 	assert_int_equal(told.calls, 2);
 	assert_int_equal(told.removed[3], 1);
 	next.entry[0].backend = 9;
-	assert_int_equal(hf_server_ids_change(&now, &next, &calls, &told), 0);
+	assert_int_equal(hf_server_ids_change(&now, &next, put, &told), 0);
 	assert_int_equal(told.put[1], 9);
 	assert_int_equal(told.calls, 4);
 	free(now.entry);
@@ -178,7 +171,7 @@ static void a_full_map_is_told(void **state)
 	struct told told = { .refused = -E2BIG };
 
 	(void)state;
-	assert_int_equal(hf_server_ids_change(&none, &next, &calls, &told), -E2BIG);
+	assert_int_equal(hf_server_ids_change(&none, &next, put, &told), -E2BIG);
 	assert_int_equal(told.calls, 1);
 	free(next.entry);
 }

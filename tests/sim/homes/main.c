@@ -161,11 +161,10 @@ static void start_agent(struct node *n)
 	hf_sharing_init(&n->sharing, n->buckets, n->marks, BUCKETS, n->counters, &output, n);
 	n->sharing.open = true;
 	hf_sweeper_init(&n->sweeper, n->buckets, BUCKETS, NOW);
-	hf_sweeper_set_timeouts(&n->sweeper, (const struct hf_ms[HF_SWEEP_AGES]){
-						     [HF_PIN_ADOPTED] = HF_MS(PATIENCE_MS),
-						     [HF_PIN_ESTABLISHED] = HF_MS(PATIENCE_MS),
-						     [HF_PIN_CLOSING] = HF_MS(10000),
-						     [HF_SWEEP_KEPT] = HF_MS(HF_KEPT_MS) });
+	n->sweeper.timeout[HF_PIN_ADOPTED] = HF_MS(PATIENCE_MS);
+	n->sweeper.timeout[HF_PIN_ESTABLISHED] = HF_MS(PATIENCE_MS);
+	n->sweeper.timeout[HF_PIN_CLOSING] = HF_MS(10000);
+	n->sweeper.timeout[HF_SWEEP_KEPT] = HF_MS(HF_KEPT_MS);
 	take_table(n);
 }
 
@@ -377,7 +376,7 @@ static void run_seed(const struct sim_seeds *options, unsigned long seed)
 
 static void make_tables(void)
 {
-	memberships = hf_memberships_new();
+	memberships = calloc(1, sizeof(struct hf_memberships));
 	must(memberships, "there is memory");
 	for (uint16_t b = 1; b < BACKENDS; b++)
 		hf_memberships_adopt(memberships, &(struct hf_membership){ .backend = b });
@@ -412,7 +411,8 @@ int main(int argc, char **argv)
 	make_tables();
 	for (unsigned long seed = options.first; seed <= options.last; seed++)
 		run_seed(&options, seed);
-	hf_memberships_delete(memberships);
+	free(memberships->all);
+	free(memberships);
 	hf_list_clear(&tuples);
 	return 0;
 }
