@@ -10,46 +10,52 @@
 #include "lib/ask_kernel.h"
 #include "lib/ethtool.h"
 
-static int take_route_attribute(const struct nlattr *attribute, void *data)
-{
-	struct hf_next_hop *hop = data;
-	const struct nlattr *metric;
+struct route_answer {
+	struct hf_route route;
+	bool expires; /* the kernel has learnt some of it, and will forget that */
+};
 
-	if (mnl_attr_get_type(attribute) == RTA_OIF)
-		if_indextoname(mnl_attr_get_u32(attribute), hop->interface);
-	if (mnl_attr_get_type(attribute) == RTA_GATEWAY) {
-		hop->gateway.family = mnl_attr_get_payload_len(attribute) == 4 ? 4 : 6;
-		memcpy(hop->gateway.word, mnl_attr_get_payload(attribute),
-		       hf_address_length(hop->gateway.family));
+static int take_route(const struct nlmsghdr *message, void *data)
+{
+	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
+	const struct nlattr *a[RTA_MAX + 1] = { 0 }, *metrics[RTAX_MAX + 1] = { 0 };
+	struct route_answer *answer = data;
+	struct hf_route *route = &answer->route;
+	const struct rta_cacheinfo *cache;
+
+	route->is_local = rt->rtm_type == RTN_LOCAL;
+	if (rt->rtm_type != RTN_UNICAST && !route->is_local)
+		return MNL_CB_OK;
+	hf_attributes(message, sizeof(*rt), a, RTA_MAX);
+	if (a[RTA_OIF]) /* a multipath route in the table has none */
+		route->ifindex = hf_attribute_u32(a[RTA_OIF]);
+	hf_attribute_address(a[RTA_GATEWAY], rt->rtm_family, &route->via);
+	hf_attribute_address(a[RTA_PREFSRC], rt->rtm_family, &route->source);
+	if (a[RTA_VIA] && mnl_attr_get_payload_len(a[RTA_VIA]) >= 2 + sizeof(route->via.word)) {
+		const struct rtvia *via = mnl_attr_get_payload(a[RTA_VIA]);
+
+		route->via = (struct hf_address){ .family = 6 };
+		memcpy(route->via.word, via->rtvia_addr, sizeof(route->via.word));
 	}
-	if (mnl_attr_get_type(attribute) == RTA_METRICS)
-		mnl_attr_for_each_nested (metric, attribute)
-			if (mnl_attr_get_type(metric) == RTAX_MTU)
-				hop->mtu = mnl_attr_get_u32(metric);
+	if (a[RTA_METRICS])
+		hf_attributes_in(a[RTA_METRICS], metrics, RTAX_MAX);
+	route->mtu = hf_attribute_u32(metrics[RTAX_MTU]);
+	cache = a[RTA_CACHEINFO] ? mnl_attr_get_payload(a[RTA_CACHEINFO]) : NULL;
+	answer->expires = cache && cache->rta_expires;
 	return MNL_CB_OK;
 }
 
-static int take_route_found(const struct nlmsghdr *message, void *data)
-{
-	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
-	struct hf_next_hop *hop = data;
-
-	hop->is_local = rt->rtm_type == RTN_LOCAL;
-	if (!hop->is_local && rt->rtm_type != RTN_UNICAST) {
-		errno = ENETUNREACH;
-		return MNL_CB_ERROR;
-	}
-	return mnl_attr_parse(message, sizeof(*rt), take_route_attribute, hop);
-}
-
-/* Asks the kernel, and passes its answer to `read`. Returns 0 or a negative errno. */
-static int ask_for_next_hop(const struct hf_address *to, const struct hf_address *from,
-			    uint32_t flags, mnl_cb_t read, void *context)
+/* Passes the kernel's answer to `read`. `kernel` may be NULL. `flags`: RTM_F_FIB_MATCH for the
+ * route as the table has it; 0: as a packet takes it now. */
+static int ask_for_next_hop(struct mnl_socket *kernel, const struct hf_address *to,
+			    const struct hf_address *from, uint32_t flags, mnl_cb_t read,
+			    void *context)
 {
 	char room[256] __attribute__((aligned(8)));
 	struct nlmsghdr *question = mnl_nlmsg_put_header(room);
 	struct rtmsg *rt = mnl_nlmsg_put_extra_header(question, sizeof(*rt));
 	const uint32_t length = hf_address_length(to->family);
+	int err;
 
 	question->nlmsg_type = RTM_GETROUTE;
 	question->nlmsg_flags = NLM_F_REQUEST;
@@ -61,21 +67,45 @@ static int ask_for_next_hop(const struct hf_address *to, const struct hf_address
 		rt->rtm_src_len = (uint8_t)(8 * length);
 		mnl_attr_put(question, RTA_SRC, length, from->word);
 	}
-	return hf_ask_kernel(NETLINK_ROUTE, question, read, context);
+	err = kernel ? hf_ask_socket(kernel, question, read, context)
+		     : hf_ask_kernel(NETLINK_ROUTE, question, read, context);
+	/* By these errors the kernel says that there is no route. */
+	return err == -ENETUNREACH || err == -EHOSTUNREACH || err == -EACCES || err == -EINVAL
+		       ? 0
+		       : err;
+}
+
+int hf_route_find(struct mnl_socket *kernel, const struct hf_address *to, struct hf_route *route)
+{
+	struct route_answer answer = { .route.via = *to };
+	int err = ask_for_next_hop(kernel, to, NULL, 0, take_route, &answer);
+
+	/* A path MTU that was learnt from a router's report hides the route's own, and the
+	 * loopback device hides the interface of a local address. */
+	if (!err && (answer.expires || answer.route.is_local))
+		err = ask_for_next_hop(kernel, to, NULL, RTM_F_FIB_MATCH, take_route, &answer);
+	if (answer.route.is_local)
+		answer.route.source = *to;
+	*route = answer.route;
+	return err;
 }
 
 int hf_next_hop_find(const struct hf_address *to, const struct hf_address *from,
 		     struct hf_next_hop *hop)
 {
-	int err;
+	struct route_answer answer = { .expires = false };
+	const int err = ask_for_next_hop(NULL, to, from, 0, take_route, &answer);
 
-	*hop = (struct hf_next_hop){ .mtu = 0 };
-	err = ask_for_next_hop(to, from, 0, take_route_found, hop);
-	if (err == -EHOSTUNREACH || err == -EACCES || err == -EINVAL)
-		return -ENETUNREACH;
-	if (!err && !hop->mtu)
+	*hop = (struct hf_next_hop){ .is_local = answer.route.is_local };
+	if (err || !answer.route.ifindex)
+		return err ? err : -ENETUNREACH;
+	if_indextoname(answer.route.ifindex, hop->interface);
+	if (answer.route.via.family == to->family)
+		hop->gateway = answer.route.via;
+	hop->mtu = answer.route.mtu;
+	if (!hop->mtu)
 		hop->mtu = hf_interface_mtu(hop->interface);
-	return err;
+	return 0;
 }
 
 bool hf_next_hop_is_local(const struct hf_address *address)
@@ -90,37 +120,41 @@ struct interfaces {
 	void *context;
 };
 
-static void report_interface(const struct interfaces *to, unsigned int index)
+static void report_interface(void *context, uint32_t index)
 {
+	const struct interfaces *to = context;
 	char name[IF_NAMESIZE];
 
 	if (if_indextoname(index, name))
 		to->take(to->context, name);
 }
 
-static int take_route_interfaces(const struct nlattr *attribute, void *data)
+void hf_route_interfaces(const struct nlmsghdr *route,
+			 void (*take)(void *context, uint32_t ifindex), void *context)
 {
-	const struct rtnexthop *hop = mnl_attr_get_payload(attribute);
-	int left = mnl_attr_get_payload_len(attribute);
+	const struct rtmsg *rt = mnl_nlmsg_get_payload(route);
+	const struct nlattr *a[RTA_MAX + 1] = { 0 };
 
-	if (mnl_attr_get_type(attribute) == RTA_OIF)
-		report_interface(data, mnl_attr_get_u32(attribute));
-	if (mnl_attr_get_type(attribute) != RTA_MULTIPATH)
-		return MNL_CB_OK;
-	for (; left >= (int)sizeof(*hop) && RTNH_OK(hop, left); hop = RTNH_NEXT(hop)) {
-		report_interface(data, hop->rtnh_ifindex);
-		left -= RTNH_ALIGN(hop->rtnh_len);
+	if (rt->rtm_type != RTN_UNICAST)
+		return;
+	hf_attributes(route, sizeof(*rt), a, RTA_MAX);
+	if (a[RTA_OIF])
+		take(context, hf_attribute_u32(a[RTA_OIF]));
+	if (a[RTA_MULTIPATH]) {
+		const struct rtnexthop *hop = mnl_attr_get_payload(a[RTA_MULTIPATH]);
+		int left = mnl_attr_get_payload_len(a[RTA_MULTIPATH]);
+
+		for (; left >= (int)sizeof(*hop) && RTNH_OK(hop, left); hop = RTNH_NEXT(hop)) {
+			take(context, hop->rtnh_ifindex);
+			left -= RTNH_ALIGN(hop->rtnh_len);
+		}
 	}
-	return MNL_CB_OK;
 }
 
 static int take_route_match(const struct nlmsghdr *message, void *data)
 {
-	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
-
-	return rt->rtm_type == RTN_UNICAST
-		       ? mnl_attr_parse(message, sizeof(*rt), take_route_interfaces, data)
-		       : MNL_CB_OK;
+	hf_route_interfaces(message, report_interface, data);
+	return MNL_CB_OK;
 }
 
 void hf_next_hop_interfaces(const struct hf_address *to,
@@ -128,5 +162,5 @@ void hf_next_hop_interfaces(const struct hf_address *to,
 {
 	struct interfaces interfaces = { take, context };
 
-	ask_for_next_hop(to, NULL, RTM_F_FIB_MATCH, take_route_match, &interfaces);
+	ask_for_next_hop(NULL, to, NULL, RTM_F_FIB_MATCH, take_route_match, &interfaces);
 }

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Asks the kernel where it sends packets for an address, for programs that need this now and then;
- * lbnode follows all changes (lbnode/routes). */
+/* Asks the kernel where it sends packets for an address. */
 #ifndef HF_NEXT_HOP_H
 #define HF_NEXT_HOP_H
 
@@ -8,6 +7,26 @@
 #include <stdbool.h>
 
 #include "lib/address.h"
+
+struct mnl_socket;
+struct nlmsghdr;
+
+/* The kernel's route to an address. ifindex 0: there is none. It has no padding, so routes can be
+ * compared as bytes. */
+struct hf_route {
+	uint32_t ifindex;
+	struct hf_address via;	  /* the router, or the address itself when it is on the link */
+	struct hf_address source; /* the address that the kernel would send from */
+	uint32_t mtu;		  /* the route's own; 0: the link's */
+	uint32_t is_local;	  /* the address is this machine's own, on that interface */
+};
+
+/* Asks on a socket of NETLINK_ROUTE. Returns 0, even if there is no route, or a negative errno. */
+int hf_route_find(struct mnl_socket *kernel, const struct hf_address *to, struct hf_route *route);
+
+/* Calls `take` for each interface of a unicast route that the kernel has sent. */
+void hf_route_interfaces(const struct nlmsghdr *route,
+			 void (*take)(void *context, uint32_t ifindex), void *context);
 
 struct hf_next_hop {
 	bool is_local; /* the address is this machine's own */

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/ask_kernel.h"
 #include "lib/log.h"
 
 #define BUFFER	       32768 /* the kernel's own dumps use as much */
@@ -21,7 +22,6 @@
 struct hf_netlink {
 	struct mnl_socket *events;
 	struct mnl_socket *queries;
-	uint32_t sequence;
 	struct nlmsghdr request[16]; /* the header, and room for the rest */
 	char buffer[BUFFER];
 };
@@ -79,54 +79,17 @@ int hf_netlink_fd(const struct hf_netlink *nl)
 	return mnl_socket_get_fd(nl->events);
 }
 
-/* These sort attributes by type, and skip types above `max`. */
-static void parse(const struct nlmsghdr *message, size_t header, const struct nlattr **table,
-		  uint16_t max)
-{
-	const struct nlattr *a;
-
-	mnl_attr_for_each (a, message, header)
-		if (mnl_attr_get_type(a) <= max)
-			table[mnl_attr_get_type(a)] = a;
-}
-
-static void parse_nested(const struct nlattr *nest, const struct nlattr **table, uint16_t max)
-{
-	const struct nlattr *a;
-
-	mnl_attr_for_each_nested (a, nest)
-		if (mnl_attr_get_type(a) <= max)
-			table[mnl_attr_get_type(a)] = a;
-}
-
-/* 0 if the attribute is missing. */
-static uint32_t get_u32(const struct nlattr *attribute)
-{
-	return attribute ? mnl_attr_get_u32(attribute) : 0;
-}
-
-static bool get_address(const struct nlattr *attribute, uint8_t af, struct hf_address *address)
-{
-	struct hf_address a = { .family = af == AF_INET ? 4 : 6 };
-
-	if (!attribute || mnl_attr_get_payload_len(attribute) != hf_address_length(a.family))
-		return false;
-	memcpy(a.word, mnl_attr_get_payload(attribute), hf_address_length(a.family));
-	*address = a;
-	return true;
-}
-
 static void get_kind(const struct nlattr *info, struct hf_link *link)
 {
 	const struct nlattr *kind[IFLA_INFO_MAX + 1] = { 0 }, *data[IFLA_VLAN_MAX + 1] = { 0 };
 
-	parse_nested(info, kind, IFLA_INFO_MAX);
+	hf_attributes_in(info, kind, IFLA_INFO_MAX);
 	if (!kind[IFLA_INFO_KIND] || !kind[IFLA_INFO_DATA])
 		return;
 	link->is_bond = strcmp(mnl_attr_get_str(kind[IFLA_INFO_KIND]), "bond") == 0;
 	if (strcmp(mnl_attr_get_str(kind[IFLA_INFO_KIND]), "vlan") != 0)
 		return;
-	parse_nested(kind[IFLA_INFO_DATA], data, IFLA_VLAN_MAX);
+	hf_attributes_in(kind[IFLA_INFO_DATA], data, IFLA_VLAN_MAX);
 	if (data[IFLA_VLAN_ID])
 		link->vlan_id = mnl_attr_get_u16(data[IFLA_VLAN_ID]);
 	if (data[IFLA_VLAN_PROTOCOL])
@@ -149,10 +112,10 @@ static int take_link(const struct nlmsghdr *message, struct hf_network *network)
 		hf_network_remove_link(network, info->ifi_index);
 		return 0;
 	}
-	parse(message, sizeof(*info), a, IFLA_MAX);
-	link.mtu = get_u32(a[IFLA_MTU]);
-	link.parent = get_u32(a[IFLA_LINK]);
-	link.master = get_u32(a[IFLA_MASTER]);
+	hf_attributes(message, sizeof(*info), a, IFLA_MAX);
+	link.mtu = hf_attribute_u32(a[IFLA_MTU]);
+	link.parent = hf_attribute_u32(a[IFLA_LINK]);
+	link.master = hf_attribute_u32(a[IFLA_MASTER]);
 	if (a[IFLA_ADDRESS] && mnl_attr_get_payload_len(a[IFLA_ADDRESS]) == sizeof(link.mac))
 		memcpy(link.mac, mnl_attr_get_payload(a[IFLA_ADDRESS]), sizeof(link.mac));
 	if (a[IFLA_LINKINFO])
@@ -174,8 +137,8 @@ static int take_neighbour(const struct nlmsghdr *message, struct hf_network *net
 
 	if (nd->ndm_family != AF_INET && nd->ndm_family != AF_INET6)
 		return 0;
-	parse(message, sizeof(*nd), a, NDA_MAX);
-	if (!get_address(a[NDA_DST], nd->ndm_family, &neighbour.address))
+	hf_attributes(message, sizeof(*nd), a, NDA_MAX);
+	if (!hf_attribute_address(a[NDA_DST], nd->ndm_family, &neighbour.address))
 		return 0;
 	if (message->nlmsg_type == RTM_DELNEIGH) {
 		hf_network_remove_neighbour(network, neighbour.ifindex, &neighbour.address);
@@ -185,7 +148,7 @@ static int take_neighbour(const struct nlmsghdr *message, struct hf_network *net
 		memcpy(neighbour.mac, mnl_attr_get_payload(a[NDA_LLADDR]), sizeof(neighbour.mac));
 	else
 		neighbour.usable = false;
-	neighbour.managed = get_u32(a[NDA_FLAGS_EXT]) & NTF_EXT_MANAGED;
+	neighbour.managed = hf_attribute_u32(a[NDA_FLAGS_EXT]) & NTF_EXT_MANAGED;
 	return hf_network_set_neighbour(network, &neighbour);
 }
 
@@ -194,7 +157,7 @@ static bool is_held(const struct nlmsghdr *message)
 {
 	const struct nlattr *a[IFA_MAX + 1] = { 0 };
 
-	parse(message, sizeof(struct ifaddrmsg), a, IFA_MAX);
+	hf_attributes(message, sizeof(struct ifaddrmsg), a, IFA_MAX);
 	return a[IFA_PROTO] && mnl_attr_get_u8(a[IFA_PROTO]) == HELD;
 }
 
@@ -267,40 +230,17 @@ static void *begin_request(struct hf_netlink *nl, uint16_t type, uint16_t flags,
 	return mnl_nlmsg_put_extra_header(request, length);
 }
 
-/* Sends it, and passes every answer to `take`. -EINTR: what is dumped has changed meanwhile. */
-static int ask_kernel(struct hf_netlink *nl, mnl_cb_t take, void *data)
-{
-	struct nlmsghdr *request = nl->request;
-	unsigned int port = mnl_socket_get_portid(nl->queries);
-	ssize_t got;
-	int more = 1;
-
-	drop_rest(nl->queries, nl->buffer);
-	request->nlmsg_seq = ++nl->sequence;
-	if (mnl_socket_sendto(nl->queries, request, request->nlmsg_len) < 0)
-		return -errno;
-	while (more > 0) {
-		got = mnl_socket_recvfrom(nl->queries, nl->buffer, sizeof(nl->buffer));
-		if (got < 0)
-			return -errno;
-		more = mnl_cb_run(nl->buffer, got, nl->sequence, port, take, data);
-		if (more < 0)
-			return -errno;
-		/* A single answer to a request without NLM_F_ACK ends without a closing message. */
-		if (!(request->nlmsg_flags & (NLM_F_DUMP | NLM_F_ACK)))
-			break;
-	}
-	return 0;
-}
-
 /* The kernel complains in its log about a header whose `length` exceeds that of the type's own. */
 static int dump(struct hf_netlink *nl, uint16_t type, size_t length, uint8_t family, mnl_cb_t take,
 		void *data)
 {
 	uint8_t *header = begin_request(nl, type, NLM_F_DUMP, length);
+	int err;
 
 	*header = family; /* the first byte of each */
-	return ask_kernel(nl, take, data);
+	err = hf_ask_socket(nl->queries, nl->request, take, data);
+	drop_rest(nl->queries, nl->buffer);
+	return err;
 }
 
 /* If links or neighbours change during a dump, it begins again. */
@@ -347,72 +287,10 @@ int hf_netlink_read(struct hf_netlink *nl, struct hf_network *network, struct hf
 	return in.err;
 }
 
-struct route_answer {
-	struct hf_route route;
-	bool expires; /* the kernel has learnt some of it, and will forget that */
-};
-
-static int take_route(const struct nlmsghdr *message, void *data)
-{
-	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
-	const struct nlattr *a[RTA_MAX + 1] = { 0 }, *metrics[RTAX_MAX + 1] = { 0 };
-	struct route_answer *answer = data;
-	struct hf_route *route = &answer->route;
-	const struct rta_cacheinfo *cache;
-
-	route->is_local = rt->rtm_type == RTN_LOCAL;
-	if (rt->rtm_type != RTN_UNICAST && !route->is_local)
-		return MNL_CB_OK;
-	parse(message, sizeof(*rt), a, RTA_MAX);
-	if (a[RTA_OIF])
-		route->ifindex = mnl_attr_get_u32(a[RTA_OIF]);
-	get_address(a[RTA_GATEWAY], rt->rtm_family, &route->via);
-	get_address(a[RTA_PREFSRC], rt->rtm_family, &route->source);
-	if (a[RTA_VIA] && mnl_attr_get_payload_len(a[RTA_VIA]) >= 2 + sizeof(struct in6_addr)) {
-		const struct rtvia *via = mnl_attr_get_payload(a[RTA_VIA]);
-
-		route->via = (struct hf_address){ .family = 6 };
-		memcpy(route->via.word, via->rtvia_addr, sizeof(route->via.word));
-	}
-	if (a[RTA_METRICS])
-		parse_nested(a[RTA_METRICS], metrics, RTAX_MAX);
-	route->mtu = get_u32(metrics[RTAX_MTU]);
-	cache = a[RTA_CACHEINFO] ? mnl_attr_get_payload(a[RTA_CACHEINFO]) : NULL;
-	answer->expires = cache && cache->rta_expires;
-	return MNL_CB_OK;
-}
-
-/* `flags`: RTM_F_FIB_MATCH for the route as the table has it; 0: as a packet takes it now. */
-static int ask_route(struct hf_netlink *nl, const struct hf_address *destination, uint32_t flags,
-		     struct route_answer *answer)
-{
-	struct rtmsg *rt = begin_request(nl, RTM_GETROUTE, 0, sizeof(*rt));
-	uint32_t length = hf_address_length(destination->family);
-
-	rt->rtm_family = destination->family == 4 ? AF_INET : AF_INET6;
-	rt->rtm_dst_len = length * 8;
-	rt->rtm_flags = flags;
-	mnl_attr_put(nl->request, RTA_DST, length, destination->word);
-	return ask_kernel(nl, take_route, answer);
-}
-
 int hf_netlink_route(struct hf_netlink *nl, const struct hf_address *destination,
 		     struct hf_route *route)
 {
-	struct route_answer answer = { .route.via = *destination };
-	int err = ask_route(nl, destination, 0, &answer);
-
-	/* A path MTU that was learnt from a router's report hides the route's own, and the
-	 * loopback device hides the interface of a local address. */
-	if (!err && (answer.expires || answer.route.is_local))
-		err = ask_route(nl, destination, RTM_F_FIB_MATCH, &answer);
-	if (answer.route.is_local)
-		answer.route.source = *destination;
-	*route = answer.route;
-	/* By these errors the kernel says that there is no route. */
-	if (err == -ENETUNREACH || err == -EHOSTUNREACH || err == -EACCES || err == -EINVAL)
-		return 0;
-	return err;
+	return hf_route_find(nl->queries, destination, route);
 }
 
 int hf_netlink_manage(struct hf_netlink *nl, uint32_t ifindex, const struct hf_address *address,
@@ -427,7 +305,7 @@ int hf_netlink_manage(struct hf_netlink *nl, uint32_t ifindex, const struct hf_a
 	nd->ndm_state = NUD_NONE;
 	mnl_attr_put(nl->request, NDA_DST, hf_address_length(address->family), address->word);
 	mnl_attr_put_u32(nl->request, NDA_FLAGS_EXT, NTF_EXT_MANAGED);
-	err = ask_kernel(nl, NULL, NULL);
+	err = hf_ask_socket(nl->queries, nl->request, NULL, NULL);
 	return err == -EEXIST ? 0 : err;
 }
 
@@ -453,7 +331,7 @@ int hf_netlink_hold(struct hf_netlink *nl, uint32_t ifindex, const struct hf_add
 		mnl_attr_put(nl->request, IFA_CACHEINFO, sizeof(life), &life);
 		mnl_attr_put_u8(nl->request, IFA_PROTO, HELD);
 	}
-	return ask_kernel(nl, NULL, NULL);
+	return hf_ask_socket(nl->queries, nl->request, NULL, NULL);
 }
 
 struct held {
@@ -467,9 +345,9 @@ static int take_held(const struct nlmsghdr *message, void *data)
 	const struct nlattr *a[IFA_MAX + 1] = { 0 };
 	struct held *held = data;
 
-	parse(message, sizeof(*ifa), a, IFA_MAX);
+	hf_attributes(message, sizeof(*ifa), a, IFA_MAX);
 	if (is_held(message) && held->count < HELD_MOST &&
-	    get_address(a[IFA_ADDRESS], ifa->ifa_family, &held->address[held->count]))
+	    hf_attribute_address(a[IFA_ADDRESS], ifa->ifa_family, &held->address[held->count]))
 		held->ifindex[held->count++] = ifa->ifa_index;
 	return MNL_CB_OK;
 }
@@ -490,8 +368,9 @@ struct interface_list {
 	uint32_t room, count;
 };
 
-static void add_interface(struct interface_list *in, uint32_t ifindex)
+static void add_interface(void *context, uint32_t ifindex)
 {
+	struct interface_list *in = context;
 	uint32_t device = hf_network_device(&in->network, ifindex);
 	char name[IF_NAMESIZE];
 
@@ -506,19 +385,9 @@ static void add_interface(struct interface_list *in, uint32_t ifindex)
 static int take_default_route(const struct nlmsghdr *message, void *data)
 {
 	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
-	const struct nlattr *a[RTA_MAX + 1] = { 0 };
 
-	if (rt->rtm_dst_len != 0 || rt->rtm_type != RTN_UNICAST)
-		return MNL_CB_OK;
-	parse(message, sizeof(*rt), a, RTA_MAX);
-	add_interface(data, get_u32(a[RTA_OIF]));
-	if (a[RTA_MULTIPATH]) {
-		const struct rtnexthop *hop = mnl_attr_get_payload(a[RTA_MULTIPATH]);
-		int left = mnl_attr_get_payload_len(a[RTA_MULTIPATH]);
-
-		for (; RTNH_OK(hop, left); left -= RTNH_ALIGN(hop->rtnh_len), hop = RTNH_NEXT(hop))
-			add_interface(data, hop->rtnh_ifindex);
-	}
+	if (rt->rtm_dst_len == 0)
+		hf_route_interfaces(message, add_interface, data);
 	return MNL_CB_OK;
 }
 

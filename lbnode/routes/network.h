@@ -10,7 +10,7 @@
 #include <stdint.h>
 
 #include "lbnode/bpf/types.h"
-#include "lib/address.h"
+#include "lib/next_hop.h"
 
 struct hf_link {
 	uint32_t ifindex;
@@ -32,16 +32,6 @@ struct hf_neighbour {
 	bool usable;	/* the kernel itself would send to this MAC now */
 	bool permanent; /* an operator's entry, not to be touched */
 	bool managed;	/* the kernel keeps it resolved by itself */
-};
-
-/* The kernel's route to an address. ifindex 0: there is none. It has no padding, so routes can be
- * compared as bytes. */
-struct hf_route {
-	uint32_t ifindex;
-	struct hf_address via;	  /* the router, or the address itself when it is on the link */
-	struct hf_address source; /* the address that the kernel would send from */
-	uint32_t mtu;		  /* the route's own; 0: the link's */
-	uint32_t is_local;	  /* the address is this machine's own, on that interface */
 };
 
 static inline bool hf_route_is_on_link(const struct hf_route *route, const struct hf_address *to)
