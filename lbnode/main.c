@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "lbnode/agent.h"
-#include "lbnode/dataplane/statistics.h"
+#include "lbnode/dataplane/counter_info.h"
 #include "lbnode/discovery/resolver.h"
 #include "lbnode/health/prober_process.h"
 #include "lib/config/show.h"

@@ -525,7 +525,7 @@ void harness_set_slots(struct harness *h, uint16_t choice, uint16_t previous)
 
 void harness_set_host_facts(struct harness *h, uint16_t id, struct hf_host_facts facts)
 {
-	hf_backends_set_host(h->backends, id, facts);
+	h->backends->record[id].host = facts;
 	set_backend(h, id, HARNESS_NEXTHOP_BACK);
 }
 

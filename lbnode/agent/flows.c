@@ -53,11 +53,18 @@ static bool export_record(void *context, const struct hf_record *record, struct 
 
 /* Flows that the data plane does not know. */
 
-static void ask_owners(void *context, const struct hf_question *question)
+static void take_question(void *context, const void *record, size_t size)
 {
-	const struct hf_flows *f = context;
+	struct hf_flows *f = context;
 
-	hf_sync_client_ask(f->sync, question);
+	if (size == sizeof(struct hf_question))
+		hf_sync_client_ask(f->sync, record);
+	else if (size == sizeof(struct hf_urgent)) /* other nodes need its pin at once */
+		hf_sharing_publish(&f->sharing, ((const struct hf_urgent *)record)->digest,
+				   hf_now());
+	else if (size == sizeof(struct hf_young_flow))
+		hf_sharing_note_young(&f->sharing, ((const struct hf_young_flow *)record)->digest,
+				      hf_now());
 }
 
 static void ask_owners_again(struct hf_flows *f)
@@ -85,18 +92,6 @@ void hf_flows_unanswered(struct hf_flows *f, const struct hf_question *q, bool a
 		choice = hf_pools_choice(pools, q->pool, q->chooser);
 	if (choice != HF_NO_BACKEND)
 		hf_sharing_guess(&f->sharing, q->digest, choice, q->state);
-}
-
-static void publish_pin(void *context, uint64_t digest)
-{
-	struct hf_flows *f = context;
-
-	hf_sharing_publish(&f->sharing, digest, hf_now());
-}
-
-static void note_young(void *context, uint64_t digest)
-{
-	hf_sharing_note_young(&((struct hf_flows *)context)->sharing, digest, hf_now());
 }
 
 static void on_questions(uv_poll_t *poll, int status, int events)
@@ -213,13 +208,6 @@ static void visit_pin(void *context, uint32_t bucket, uint32_t place)
 	hf_settled_visit(&f->forwarding->pools->settled, &f->sharing, bucket, place, f->turn_began);
 }
 
-static void count_down_ranges(uint8_t may_have_pin[HF_PIN_RANGES])
-{
-	for (uint32_t i = 0; i < HF_PIN_RANGES; i++)
-		if (may_have_pin[i])
-			may_have_pin[i]--;
-}
-
 void hf_flows_share(struct hf_flows *f)
 {
 	hf_sharing_find_exceptions(&f->sharing, hf_now());
@@ -243,7 +231,7 @@ static bool note_service(struct hf_flows *f, uint16_t id)
 	struct hf_traffic traffic;
 	struct hf_connections answers;
 
-	if (!hf_pools_has_service(f->forwarding->pools, id))
+	if (!f->forwarding->pools->service_ids.id[id].used)
 		return false;
 	traffic = hf_dataplane_service_traffic(f->dataplane, id);
 	answers = hf_dataplane_service_answers(f->dataplane, id);
@@ -283,14 +271,6 @@ static void sample_flood(struct hf_flows *f)
 	hf_flood_sample(&f->flood, flows, taken);
 }
 
-static void look_for_flood(struct hf_flows *f)
-{
-	hf_flood_note(&f->flood, &f->sweeper.last, hf_sweeper_room(&f->sweeper),
-		      hf_dataplane_count(f->dataplane, HF_COUNT_FLOWS_NEW), hf_now());
-	if (f->flood.connections)
-		sample_flood(f);
-}
-
 bool hf_flows_turn(struct hf_flows *f)
 {
 	const struct hf_sweep_view view = { is_gone, is_slot_doubtful, is_pin_kept, visit_pin, f };
@@ -305,9 +285,14 @@ bool hf_flows_turn(struct hf_flows *f)
 	is_over = hf_sweeper_turn(&f->sweeper, f->turn_began, &view);
 	hf_dataplane_tell_time(f->dataplane);
 	if (is_over) {
-		count_down_ranges(f->dataplane->may_have_pin);
+		for (uint32_t i = 0; i < HF_PIN_RANGES; i++)
+			if (f->dataplane->may_have_pin[i])
+				f->dataplane->may_have_pin[i]--;
 		f->sharing.is_crowded = hf_sweeper_is_crowded(&f->sweeper);
-		look_for_flood(f);
+		hf_flood_note(&f->flood, counts, hf_sweeper_room(&f->sweeper),
+			      hf_dataplane_count(f->dataplane, HF_COUNT_FLOWS_NEW), hf_now());
+		if (f->flood.connections)
+			sample_flood(f);
 		hf_forwarding_swept(f->forwarding, counts->backend, counts->began, hf_now());
 	}
 	hf_sync_client_flush(f->sync);
@@ -325,8 +310,12 @@ int hf_flows_open(struct hf_parts *p)
 	f->backends = p->backends;
 	f->sync = p->sync;
 	hf_sweeper_init(&f->sweeper, f->dataplane->flows, f->dataplane->buckets, hf_now());
-	hf_sharing_init(&f->sharing, f->dataplane->flows, f->dataplane->marks,
-			f->dataplane->buckets, f->dataplane->counters, &output, f);
+	f->sharing = (struct hf_sharing){ f->dataplane->flows,
+					  f->dataplane->marks,
+					  f->dataplane->counters,
+					  f->dataplane->buckets,
+					  &output,
+					  .context = f };
 	hf_flows_set_timeouts(f, p->config);
 	return 0;
 }
@@ -338,10 +327,8 @@ int hf_flows_start(struct hf_parts *p)
 	int err;
 
 	rings->hold = hold_fragment;
-	rings->ask = ask_owners;
+	rings->ask = take_question;
 	rings->claim = hf_take_claim_of_host;
-	rings->publish = publish_pin;
-	rings->young = note_young;
 	rings->context = f;
 	uv_poll_init(p->loop, &f->questions, rings->questions_fd);
 	uv_poll_init(p->loop, &f->fragments, rings->held_fd);

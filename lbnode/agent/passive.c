@@ -10,7 +10,7 @@
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/reports.h"
 #include "lbnode/agent/settling.h"
-#include "lbnode/flows/connections.h"
+#include "lbnode/flows/answers.h"
 #include "lbnode/health/cause.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/plan/plan.h"

@@ -21,7 +21,7 @@ void hf_past_rates_turn(struct hf_past_rates *past, const struct hf_dataplane *d
 		if (hf_backends_record(backends, id)->state != HF_BACKEND_FREE)
 			hf_past_note(&past->backends[id],
 				     hf_dataplane_backend_traffic(dataplane, id).packets, now);
-		if (id % a_service == 0 && hf_pools_has_service(pools, service))
+		if (id % a_service == 0 && pools->service_ids.id[service].used)
 			hf_past_note(&past->services[service],
 				     hf_dataplane_service_traffic(dataplane, service).packets, now);
 	}

@@ -109,10 +109,9 @@ static void write_host(struct hf_settling *s, uint16_t id)
 	const struct hf_backend_host *h = &s->hosts->host[id];
 
 	s->parts->dataplane->was_visible[id] = hf_hosts_was_visible(h);
-	if (hf_backends_set_host(s->backends, id,
-				 (struct hf_host_facts){ h->visible, h->returns, h->lists, h->hides,
-							 h->report_port }))
-		hf_forwarding_update(s->parts->forwarding, id);
+	s->backends->record[id].host = (struct hf_host_facts){ h->visible, h->returns, h->lists,
+							       h->hides, h->report_port };
+	hf_forwarding_update(s->parts->forwarding, id);
 }
 
 /* Probes. */

@@ -5,7 +5,7 @@
 #define HF_LBNODE_VIP_PROBES_H
 
 #include "lbnode/flows/silence.h"
-#include "lbnode/routes/routers.h"
+#include "lbnode/routes/netlink.h"
 #include "lbnode/routes/vip_probe_frame.h"
 
 struct hf_cluster_news;

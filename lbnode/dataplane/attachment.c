@@ -53,15 +53,16 @@ struct wanted {
 	const char *instance;
 	char *const *interfaces;
 	uint32_t count;
+	bool removes_all; /* maps and the program, too */
 };
 
-static bool is_stale_link(void *context, const char *pin)
+static bool is_unwanted(void *context, const char *pin)
 {
 	const struct wanted *wanted = context;
 	char interface[16];
 
 	if (!hf_xdp_link_interface(pin, interface))
-		return false;
+		return wanted->removes_all;
 	for (uint32_t i = 0; i < wanted->count; i++)
 		if (strcmp(interface, wanted->interfaces[i]) == 0)
 			return false;
@@ -86,22 +87,13 @@ int hf_attachment_stage(struct hf_attachment *a)
 
 int hf_attachment_commit(struct hf_attachment *a, char *const *interfaces, uint32_t count)
 {
-	struct wanted wanted = { a->instance, interfaces, count };
-	int err = hf_bpffs_unpin(a->instance, is_stale_link, &wanted);
+	struct wanted wanted = { a->instance, interfaces, count, false };
+	int err = hf_bpffs_unpin(a->instance, is_unwanted, &wanted);
 
 	if (!err)
 		err = hf_bpffs_commit(a->instance, HF_PROGRAM_PIN);
 	a->is_in_force |= !err;
 	return err;
-}
-
-static bool is_any(void *instance, const char *pin)
-{
-	char interface[16];
-
-	if (hf_xdp_link_interface(pin, interface))
-		hf_tc_filter_detach(&sender, instance, interface);
-	return true;
 }
 
 int hf_attachment_remove(const char *instance)
@@ -111,7 +103,8 @@ int hf_attachment_remove(const char *instance)
 
 	if (access(hf_bpffs_path(instance, NULL, path), F_OK) < 0)
 		return -errno;
-	err = hf_bpffs_unpin(instance, is_any, (void *)instance);
+	err = hf_bpffs_unpin(instance, is_unwanted,
+			     &(struct wanted){ .instance = instance, .removes_all = true });
 	if (!err)
 		hf_bpffs_remove(instance);
 	return err;

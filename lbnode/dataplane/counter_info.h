@@ -4,6 +4,9 @@
 #ifndef HF_LBNODE_COUNTER_INFO_H
 #define HF_LBNODE_COUNTER_INFO_H
 
+#include <stdbool.h>
+#include <stdio.h>
+
 #include "lbnode/bpf/counters.h"
 #include "lbnode/bpf/pin.h"
 
@@ -29,5 +32,14 @@ extern const char *const hf_pin_state_names[HF_PIN_STATES];
 
 /* Writes the name in small letters, as operators see it, to `text`, and returns that. */
 const char *hf_counter_name(const char *name, char text[HF_COUNTER_NAME]);
+
+/*
+ * `lbnode --stats`: an instance's counters, read from its pinned maps, even if no agent runs.
+ * Prints a text for people, or one JSON object: {"instance", "flows": {state: n},
+ * "counters": {name: n}, "services": [{"protocol", "address", "port", "packets", "bytes",
+ * "flows"}], "backends": [{"address", "encapsulation", "packets", "bytes", "flows"}]}; a service on
+ * all ports has port 0. 0 or a negative errno, logged.
+ */
+int hf_show_statistics(FILE *out, const char *instance, bool json);
 
 #endif

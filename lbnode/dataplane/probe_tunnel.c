@@ -37,14 +37,6 @@ static bool is_attached(const struct hf_probe_tunnel *t, uint32_t interface)
 	return false;
 }
 
-static void attach_both(struct hf_probe_tunnel *t, const char *interface)
-{
-	if (hf_tc_filter_attach(&out, t->instance, interface,
-				bpf_program__fd(t->bpf->progs.holdfast_probe_out)) == 0)
-		hf_tc_filter_attach(&in, t->instance, interface,
-				    bpf_program__fd(t->bpf->progs.holdfast_probe_in));
-}
-
 void hf_probe_tunnel_follow(struct hf_probe_tunnel *t)
 {
 	struct if_nameindex *all = if_nameindex();
@@ -54,7 +46,10 @@ void hf_probe_tunnel_follow(struct hf_probe_tunnel *t)
 		    t->count == INTERFACES)
 			continue;
 		t->attached[t->count++] = all[i].if_index;
-		attach_both(t, all[i].if_name);
+		if (hf_tc_filter_attach(&out, t->instance, all[i].if_name,
+					bpf_program__fd(t->bpf->progs.holdfast_probe_out)) == 0)
+			hf_tc_filter_attach(&in, t->instance, all[i].if_name,
+					    bpf_program__fd(t->bpf->progs.holdfast_probe_in));
 	}
 	if_freenameindex(all);
 }

@@ -20,12 +20,7 @@ static int on_question(void *context, void *data, size_t size)
 {
 	struct hf_rings *r = context;
 
-	if (size == sizeof(struct hf_question))
-		r->ask(r->context, data);
-	else if (size == sizeof(struct hf_urgent))
-		r->publish(r->context, ((const struct hf_urgent *)data)->digest);
-	else if (size == sizeof(struct hf_young_flow))
-		r->young(r->context, ((const struct hf_young_flow *)data)->digest);
+	r->ask(r->context, data, size);
 	return 0;
 }
 

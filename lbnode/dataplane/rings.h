@@ -6,6 +6,7 @@
 #ifndef HF_LBNODE_RINGS_H
 #define HF_LBNODE_RINGS_H
 
+#include <stddef.h>
 #include <stdint.h>
 
 #include "lbnode/bpf/types.h"
@@ -15,13 +16,11 @@
 struct hf_rings {
 	struct ring_buffer *held, *questions; /* claims are read with `questions` */
 	int held_fd, questions_fd;	      /* readable while there is something to take */
-	/* Set by the caller before it takes anything. Pointers are valid during the call. publish()
-	 * means that other nodes need the pin of this digest at once. */
+	/* Set by the caller before it takes anything. Pointers are valid during the call.  ask()
+	 * gets a struct hf_question, hf_urgent or hf_young_flow, which differ in size. */
 	void (*hold)(void *context, const struct hf_held *fragment);
-	void (*ask)(void *context, const struct hf_question *question);
+	void (*ask)(void *context, const void *record, size_t size);
 	void (*claim)(void *context, const struct hf_claimed *claim);
-	void (*publish)(void *context, uint64_t digest);
-	void (*young)(void *context, uint64_t digest); /* see struct hf_young_flow */
 	void *context;
 	/* The same for probes that have come back, and for probes for VIPs that have arrived. */
 	void (*probe)(void *context, const struct hf_return_probe *probe);

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/bpf/entry.h"
-#include "lbnode/dataplane/statistics.h"
 
 #include <arpa/inet.h>
 #include <bpf/bpf.h>

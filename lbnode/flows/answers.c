@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/flows/answers.h"
 
-#include "lbnode/flows/connections.h"
-
 #define FEW 5 /* connections without an answer: so many are not there by chance */
 
 uint64_t hf_answers_estimate(const struct hf_heard_of *heard, const struct hf_connections *c)

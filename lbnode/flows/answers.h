@@ -39,4 +39,26 @@ uint64_t hf_answers_estimate(const struct hf_heard_of *heard, const struct hf_co
  * others do. `pool`: the sum of all its backends, including this one. */
 bool hf_answers_are_missing(const struct hf_heard_of *backend, const struct hf_heard_of *pool);
 
+static inline struct hf_connections hf_connections_add(const struct hf_connections *a,
+						       const struct hf_connections *b)
+{
+	return (struct hf_connections){
+		.begun = a->begun + b->begun,
+		.answered = a->answered + b->answered,
+		.ended = a->ended + b->ended,
+		.unwatched = a->unwatched + b->unwatched,
+	};
+}
+
+static inline struct hf_connections hf_connections_subtract(const struct hf_connections *a,
+							    const struct hf_connections *b)
+{
+	return (struct hf_connections){
+		.begun = a->begun - b->begun,
+		.answered = a->answered - b->answered,
+		.ended = a->ended - b->ended,
+		.unwatched = a->unwatched - b->unwatched,
+	};
+}
+
 #endif

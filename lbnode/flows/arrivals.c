@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/flows/arrivals.h"
 
-#include "lbnode/flows/connections.h"
+#include "lbnode/flows/answers.h"
 
 #define SILENT_MS 300000 /* without new connections for so long, a scan may have ended */
 
@@ -33,30 +33,24 @@ static void note_packets(struct hf_arrival *a, bool were_any, struct hf_ms now)
 	a->last = now;
 }
 
-static void note_look(struct hf_arrival *a, const struct hf_arrived *look, struct hf_ms now)
-{
-	bool were_any = a->look.packets;
-
-	a->lately = (struct hf_arrived){
-		.packets = a->look.packets + look->packets,
-		.flows = a->look.flows + look->flows,
-		.connections = hf_connections_add(&a->look.connections, &look->connections),
-	};
-	a->look = *look;
-	if (look->packets)
-		note_packets(a, were_any, now);
-	note_answers(a, now);
-}
-
 void hf_arrivals_note(struct hf_arrival *a, const struct hf_traffic *traffic,
 		      const struct hf_connections *connections, struct hf_ms now)
 {
+	struct hf_arrived former;
+
 	if (!a->last.ms || traffic->packets < a->counted.packets)
 		*a = (struct hf_arrival){ .last = now, .counted.connections = *connections };
-	note_look(a,
-		  &(struct hf_arrived){
-			  traffic->packets - a->counted.packets, traffic->flows - a->counted.flows,
-			  hf_connections_subtract(connections, &a->counted.connections) },
-		  now);
+	former = a->look;
+	a->look = (struct hf_arrived){
+		traffic->packets - a->counted.packets, traffic->flows - a->counted.flows,
+		hf_connections_subtract(connections, &a->counted.connections)
+	};
+	a->lately =
+		(struct hf_arrived){ former.packets + a->look.packets, former.flows + a->look.flows,
+				     hf_connections_add(&former.connections,
+							&a->look.connections) };
 	a->counted = (struct hf_arrived){ traffic->packets, traffic->flows, *connections };
+	if (a->look.packets)
+		note_packets(a, former.packets, now);
+	note_answers(a, now);
 }

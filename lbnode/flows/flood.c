@@ -43,18 +43,6 @@ static struct hf_prefix network_of(const struct hf_recent_flow *f)
 	return hf_prefix_of(&source, source.family == 4 ? PREFIX4 : PREFIX6);
 }
 
-static void add_flow(struct share *shares, uint32_t *count, const struct hf_recent_flow *flow)
-{
-	struct hf_prefix prefix = network_of(flow);
-	uint32_t i = 0;
-
-	while (i < *count && !hf_prefix_equal(&shares[i].prefix, &prefix))
-		i++;
-	if (i == *count)
-		shares[(*count)++] = (struct share){ prefix, 0 };
-	shares[i].count++;
-}
-
 static struct share *find_largest(struct share *shares, uint32_t count)
 {
 	struct share *largest = &shares[0];
@@ -74,8 +62,16 @@ void hf_flood_sample(struct hf_flood *f, const struct hf_recent_flow *flows, uin
 	f->source_count = 0;
 	if (count < LEAST_SAMPLE)
 		return;
-	for (uint32_t i = 0; i < count; i++)
-		add_flow(shares, &share_count, &flows[i]);
+	for (uint32_t i = 0; i < count; i++) {
+		const struct hf_prefix prefix = network_of(&flows[i]);
+		uint32_t at = 0;
+
+		while (at < share_count && !hf_prefix_equal(&shares[at].prefix, &prefix))
+			at++;
+		if (at == share_count)
+			shares[share_count++] = (struct share){ prefix, 0 };
+		shares[at].count++;
+	}
 	while (f->source_count < HF_FLOOD_SOURCES && named < count * 9 / 10) {
 		struct share *largest = find_largest(shares, share_count);
 

@@ -27,20 +27,6 @@ static struct hf_flow_table table_of(const struct hf_sharing *s)
 	return (struct hf_flow_table){ s->buckets, s->count };
 }
 
-void hf_sharing_init(struct hf_sharing *s, struct hf_bucket *buckets, struct hf_marks *marks,
-		     uint32_t count, uint64_t *counters, const struct hf_sharing_output *output,
-		     void *context)
-{
-	*s = (struct hf_sharing){
-		.buckets = buckets,
-		.marks = marks,
-		.counters = counters,
-		.count = count,
-		.output = output,
-		.context = context,
-	};
-}
-
 static struct hf_mark *mark_of(const struct hf_sharing *s, uint32_t bucket, uint32_t place)
 {
 	return &s->marks[bucket].mark[place];

@@ -51,6 +51,7 @@ struct hf_sharing_output {
 	bool (*export)(void *context, const struct hf_record *record, struct hf_age age);
 };
 
+/* The caller sets the fields up to `context`, and owns what they point to. The rest starts as 0. */
 struct hf_sharing {
 	struct hf_bucket *buckets;
 	struct hf_marks *marks;
@@ -69,11 +70,6 @@ struct hf_sharing {
 	} young[HF_YOUNG_MOST]; /* a queue */
 	uint32_t young_in, young_out;
 };
-
-/* There are `count` buckets, and as many marks. They and the counters stay the caller's. */
-void hf_sharing_init(struct hf_sharing *sharing, struct hf_bucket *buckets, struct hf_marks *marks,
-		     uint32_t count, uint64_t *counters, const struct hf_sharing_output *output,
-		     void *context);
 
 /* Exports the pin in the cell if that is due. The sweeper calls this for each pin. */
 void hf_sharing_visit(struct hf_sharing *sharing, uint32_t bucket, uint32_t place,

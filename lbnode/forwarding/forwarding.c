@@ -101,12 +101,22 @@ static struct hf_backend plan_backend(struct hf_forwarding *f, uint16_t id)
 				has_way ? hf_nexthops_claim(&f->nexthops, &route) : HF_NO_NEXTHOP);
 }
 
+static int write_entry(struct hf_forwarding *f, uint16_t id, const struct hf_backend *entry)
+{
+	int err = 0;
+
+	if (memcmp(entry, &f->written[id], sizeof(*entry)) != 0)
+		err = hf_dataplane_set_backend(f->dataplane, id, entry);
+	if (!err)
+		f->written[id] = *entry;
+	return err;
+}
+
 static int write_backend(struct hf_forwarding *f, uint16_t id)
 {
 	const struct hf_backend_record *record = hf_backends_record(f->backends, id);
 	struct hf_backend entry = plan_backend(f, id), *written = &f->written[id];
 	char text[HF_ADDRESS_TEXT];
-	int err;
 
 	if (memcmp(&entry, written, sizeof(entry)) == 0)
 		return 0;
@@ -118,31 +128,17 @@ static int write_backend(struct hf_forwarding *f, uint16_t id)
 			text);
 	else if (entry.nexthop && written->encapsulation && !written->nexthop)
 		hf_notice("backend %s can be reached again", text);
-	err = hf_dataplane_set_backend(f->dataplane, id, &entry);
-	if (!err)
-		*written = entry;
-	return err;
+	return write_entry(f, id, &entry);
 }
 
 int hf_forwarding_update(struct hf_forwarding *f, uint16_t id)
 {
-	const struct hf_backend_record *record = hf_backends_record(f->backends, id);
 	struct hf_backend entry = f->written[id];
-	int err;
 
 	if (entry.encapsulation == HF_ENCAP_NONE)
 		return 0;
-	entry.answers = record->answers;
-	entry.returns = hf_is_direct(entry.encapsulation) ? 0 : record->host.returns;
-	entry.lists = record->host.lists;
-	entry.hides = record->host.hides;
-	entry.reports = record->host.reports;
-	entry.visible = record->host.visible;
-	entry.is_divided = record->is_divided;
-	err = hf_dataplane_set_backend(f->dataplane, id, &entry);
-	if (!err)
-		f->written[id] = entry;
-	return err;
+	hf_backend_entry_update(&entry, hf_backends_record(f->backends, id));
+	return write_entry(f, id, &entry);
 }
 
 /* Asks the kernel for the routes to all backends, or, unless `all`, to those that have none yet. */
@@ -263,7 +259,7 @@ static int write_standing(struct hf_forwarding *f, uint16_t id)
 
 	for (; differs && of && !err; of = hf_memberships_next(all, of))
 		err = hf_dataplane_set_standing(f->dataplane, of->pool, id, of->standing);
-	if (err || record->is_divided == differs)
+	if (err)
 		return err;
 	record->is_divided = differs;
 	return hf_forwarding_update(f, id);

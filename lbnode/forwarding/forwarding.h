@@ -85,7 +85,7 @@ uint32_t hf_forwarding_mtu(const struct hf_forwarding *forwarding, uint16_t back
 void hf_forwarding_measured(struct hf_forwarding *forwarding, uint16_t backend, uint16_t mtu,
 			    bool is_told, struct hf_ms now);
 
-/* Writes the backend's entry again, after its record has changed (plan/backends.h). */
+/* Writes the backend's entry again, if its record has changed (plan/backends.h). */
 int hf_forwarding_update(struct hf_forwarding *forwarding, uint16_t id);
 
 /* To be called when interfaces have got their programs. Most drivers can send redirected frames

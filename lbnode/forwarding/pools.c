@@ -57,9 +57,9 @@ void hf_pools_delete(struct hf_pools *p)
 
 uint16_t hf_pools_find(const struct hf_pools *p, const struct hf_config_pool *pool)
 {
-	uint16_t vacant = p->end;
+	uint16_t vacant = p->settled.pool_end;
 
-	for (uint16_t i = p->end; i-- > 0;) {
+	for (uint16_t i = p->settled.pool_end; i-- > 0;) {
 		if (strcmp(p->pool[i].name, pool->name) == 0 && p->pool[i].size == pool->table_size)
 			return i;
 		if (!p->pool[i].name[0])
@@ -72,25 +72,21 @@ void hf_pools_name(struct hf_pools *p, uint16_t id, const struct hf_config_pool 
 {
 	struct pool_slot *slot = &p->pool[id];
 
-	p->end += id == p->end && id < HF_MAX_POOLS - 1;
-	p->settled.pool_end = p->end;
+	p->settled.pool_end += id == p->settled.pool_end && id < HF_MAX_POOLS - 1;
 	snprintf(slot->name, sizeof(slot->name), "%s", pool->name);
 	slot->size = pool->table_size;
 }
 
 /* The table stays in force meanwhile, since all readers and writers access a slot as one word. */
-static void end_freshness(struct pool_slot *pool)
-{
-	pool->changed.ms = 0;
-	for (uint32_t i = 0; i < pool->size; i++)
-		pool->slots[i].doubt &= ~HF_DOUBT_FRESH;
-}
-
 void hf_pools_end_freshness(struct hf_pools *p, struct hf_ms now)
 {
-	for (uint32_t i = 0; i < HF_MAX_POOLS; i++)
-		if (p->pool[i].changed.ms && now.ms - p->pool[i].changed.ms > FRESH_MS)
-			end_freshness(&p->pool[i]);
+	for (struct pool_slot *pool = p->pool; pool < p->pool + HF_MAX_POOLS; pool++) {
+		if (!pool->changed.ms || now.ms - pool->changed.ms <= FRESH_MS)
+			continue;
+		pool->changed.ms = 0;
+		for (uint32_t i = 0; i < pool->size; i++)
+			pool->slots[i].doubt &= ~HF_DOUBT_FRESH;
+	}
 }
 
 void hf_pools_forget_backend(struct hf_pools *p, uint16_t id)
@@ -200,15 +196,6 @@ uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_question *q, s
 const char *hf_pools_name_of(const struct hf_pools *p, uint16_t pool)
 {
 	return pool < HF_MAX_POOLS ? p->pool[pool].name : "";
-}
-
-bool hf_pools_has_service(const struct hf_pools *p, uint16_t id)
-{
-	bool has = p->service_ids.id[id].used;
-
-	for (uint32_t i = 0; i < p->leaving.count && !has; i++)
-		has = p->leaving.all[i].service.id == id;
-	return has;
 }
 
 const struct hf_service *hf_pools_service_of(const struct hf_pools *p,

@@ -42,7 +42,6 @@ struct hf_pools {
 	const struct hf_backends *backends;
 	const struct hf_choices *ahead; /* made in advance for the next plan; NULL: none */
 	struct pool_slot pool[HF_MAX_POOLS];
-	uint32_t end;			   /* all pools from here on are free */
 	struct hf_memberships memberships; /* which pools each backend is in */
 	bool forgotten[HF_MAX_BACKENDS];   /* to be removed from the slots */
 	uint32_t to_forget;		   /* of how many pools they still must be removed */
@@ -98,8 +97,6 @@ uint16_t hf_pools_guess(const struct hf_pools *pools, const struct hf_question *
 /* The name of the pool with this id; "": there is none. */
 const char *hf_pools_name_of(const struct hf_pools *pools, uint16_t pool);
 
-/* Whether a service has this id, even if it has left the configuration and only drains. */
-bool hf_pools_has_service(const struct hf_pools *pools, uint16_t id);
 /* A service of the configuration, as the table has it; NULL: it is not in force. */
 const struct hf_service *hf_pools_service_of(const struct hf_pools *pools,
 					     const struct hf_config_service *service);

@@ -15,14 +15,14 @@
 struct made_pool {
 	int table;	       /* -1: the one in force stays */
 	struct hf_slot *slots; /* mapped, and not yet in force; NULL: none */
-	uint32_t size;
+	const struct hf_config_pool *config;
 	uint64_t key;
-	bool is_named, is_by_client;
 };
 
 struct made {
 	uint16_t pool_ids[HF_CONFIG_POOLS_MAX];
 	struct made_pool pool[HF_CONFIG_POOLS_MAX];
+	bool has[HF_MAX_POOLS]; /* by id */
 	int services;
 	struct hf_service_table *service_table; /* what is in it */
 	uint32_t pools;				/* how many are made */
@@ -34,7 +34,7 @@ static void unmake(struct made *made)
 		if (made->pool[i].table >= 0)
 			close(made->pool[i].table);
 		hf_kernel_table_unmap(made->pool[i].slots,
-				      made->pool[i].size * sizeof(struct hf_slot));
+				      made->pool[i].config->table_size * sizeof(struct hf_slot));
 	}
 	if (made->services >= 0)
 		close(made->services);
@@ -85,7 +85,7 @@ static int make_choices(const struct hf_pools *p, const struct pool_slot *slot,
 		err = to->table = hf_kernel_table_of_slots(size, &to->slots);
 	if (to->slots) {
 		hf_slots_remember(to->slots, choices, slot->slots, size);
-		mark_named(to->slots, size, to->is_named);
+		mark_named(to->slots, size, pool->config->quic_count);
 	}
 	free(choices);
 	return err < 0 ? err : 0;
@@ -98,11 +98,7 @@ static int make_pool(struct hf_pools *p, const struct hf_plan_pool *pool, struct
 	struct made_pool *to = &made->pool[made->pools];
 	int err = 0;
 
-	*to = (struct made_pool){ .table = -1,
-				  .size = pool->config->table_size,
-				  .key = hf_choices_key(pool),
-				  .is_named = pool->config->quic_count,
-				  .is_by_client = pool->config->client_ipv4_bits };
+	*to = (struct made_pool){ -1, NULL, pool->config, hf_choices_key(pool) };
 	if (!is_as_before(slot, to->key))
 		err = make_choices(p, slot, pool, to);
 	if (err)
@@ -110,6 +106,7 @@ static int make_pool(struct hf_pools *p, const struct hf_plan_pool *pool, struct
 	if (!slot->name[0])
 		hf_pools_name(p, id, pool->config);
 	made->pool_ids[made->pools++] = id;
+	made->has[id] = true;
 	return 0;
 }
 
@@ -127,33 +124,26 @@ uint32_t hf_pools_missing(const struct hf_pools *p, const struct hf_plan *plan, 
 	return count;
 }
 
-static int make_service_table(struct hf_pools *p, const struct hf_config *config,
-			      const uint16_t *ids, struct made *made, struct hf_ms now)
-{
-	struct hf_service_table *table = calloc(1, sizeof(*table));
-	int err = table ? hf_service_table_build(table, config, ids, made->pool_ids) : -ENOMEM;
-
-	if (!err)
-		err = hf_leaving_update(&p->leaving, p->services, table, now,
-					HF_MS(config->timeouts.drain_ms));
-	if (err)
-		hf_error("can't build the service table: %s", strerror(-err));
-	else
-		made->services = hf_kernel_table_of_one("service_table", table, sizeof(*table));
-	made->service_table = table;
-	return err ? err : made->services < 0 ? made->services : 0;
-}
-
 static int make_services(struct hf_pools *p, const struct hf_config *config, struct made *made,
 			 struct hf_ms now)
 {
 	uint16_t ids[HF_MAX_SERVICES];
 	bool is_new[HF_MAX_SERVICES];
 	uint32_t new_bits = 0;
+	struct hf_service_table *table = made->service_table = calloc(1, sizeof(*table));
 	int err;
 
 	hf_service_ids_assign(&p->service_ids, config, ids, is_new);
-	err = make_service_table(p, config, ids, made, now);
+	err = table ? hf_service_table_build(table, config, ids, made->pool_ids) : -ENOMEM;
+	if (!err)
+		err = hf_leaving_update(&p->leaving, p->services, table, now,
+					HF_MS(config->timeouts.drain_ms));
+	if (err) {
+		hf_error("can't build the service table: %s", strerror(-err));
+		return err;
+	}
+	made->services = hf_kernel_table_of_one("service_table", table, sizeof(*table));
+	err = made->services < 0 ? made->services : 0;
 	for (uint32_t i = 0; i < config->service_count && !err; i++)
 		if (is_new[i]) {
 			err = hf_dataplane_clear_service(p->dataplane, ids[i]);
@@ -164,25 +154,18 @@ static int make_services(struct hf_pools *p, const struct hf_config *config, str
 	return err;
 }
 
-static bool made_has(const struct made *made, uint16_t id)
-{
-	for (uint32_t i = 0; i < made->pools; i++)
-		if (made->pool_ids[i] == id)
-			return true;
-	return false;
-}
-
 static void pool_is_in_force(struct hf_pools *p, struct made *made, uint32_t i, struct hf_ms now)
 {
 	struct pool_slot *slot = &p->pool[made->pool_ids[i]];
 	struct hf_homes *homes = &p->settled.pool[made->pool_ids[i]];
 	struct made_pool *pool = &made->pool[i];
+	const bool is_named = pool->config->quic_count;
 
 	slot->key = pool->key;
-	if (pool->table < 0 && slot->is_named != pool->is_named)
-		mark_named(slot->slots, slot->size, pool->is_named);
-	slot->is_named = pool->is_named;
-	homes->is_by_client = pool->is_by_client;
+	if (pool->table < 0 && slot->is_named != is_named)
+		mark_named(slot->slots, slot->size, is_named);
+	slot->is_named = is_named;
+	homes->is_by_client = pool->config->client_ipv4_bits;
 	if (pool->table < 0)
 		return;
 	slot->changed = slot->slots ? now : HF_MS(0);
@@ -242,8 +225,8 @@ static int put_in_force(struct hf_pools *p, struct made *made, struct hf_ms now)
 		made->service_table = NULL;
 	}
 	for (uint16_t id = 0; id < HF_MAX_POOLS && !err; id++)
-		if (p->pool[id].name[0] && !made_has(made, id) &&
-		    !p->settled.pool[id].is_in_former && !hf_leaving_has_pool(&p->leaving, id))
+		if (p->pool[id].name[0] && !made->has[id] && !p->settled.pool[id].is_in_former &&
+		    !hf_leaving_has_pool(&p->leaving, id))
 			forget_pool(p, id);
 	return err;
 }

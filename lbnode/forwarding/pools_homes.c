@@ -55,9 +55,9 @@ static void add_summary(struct hf_pools *p)
 	struct hf_summary *summary = NULL;
 	int table;
 
-	while (pool < p->settled.pool + p->end && (!pool->exist || pool->summary))
+	while (pool < p->settled.pool + p->settled.pool_end && (!pool->exist || pool->summary))
 		pool++;
-	if (pool == p->settled.pool + p->end || p->lacks_memory)
+	if (pool == p->settled.pool + p->settled.pool_end || p->lacks_memory)
 		return;
 	table = hf_kernel_table_of_summary(&summary);
 	hf_summary_set_members(summary, pool->slots, pool->size);

@@ -248,16 +248,6 @@ bool hf_backends_set_answers(struct hf_backends *b, uint16_t id)
 	return is_new;
 }
 
-bool hf_backends_set_host(struct hf_backends *b, uint16_t id, struct hf_host_facts host)
-{
-	const struct hf_host_facts before = b->record[id].host;
-
-	b->record[id].host = host;
-	return before.returns != host.returns || before.lists != host.lists ||
-	       before.hides != host.hides || before.visible != host.visible ||
-	       before.reports != host.reports;
-}
-
 enum hf_standing hf_backend_standing(const struct hf_backend_record *record)
 {
 	if (record->state != HF_BACKEND_SERVING)

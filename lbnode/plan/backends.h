@@ -98,9 +98,6 @@ uint16_t hf_backends_named(const struct hf_backends *backends, uint32_t name);
 /* Notes that the backend's lbhost understands questions. Returns false if that was known. */
 bool hf_backends_set_answers(struct hf_backends *backends, uint16_t id);
 
-/* Sets what the backend's lbhost does. Returns false if that was known. */
-bool hf_backends_set_host(struct hf_backends *backends, uint16_t id, struct hf_host_facts host);
-
 /* Whether the id stands for a backend: it is SERVING or DRAINING. */
 bool hf_backend_exists(const struct hf_backend_record *record);
 

@@ -52,9 +52,7 @@ static void fill_peer(struct hf_backend *peer, const struct hf_cluster_member *m
 /* A shard's list of nodes to ask, while it is made. */
 struct list {
 	const struct hf_cluster_news *news;
-	const struct hf_cluster *former;
-	const uint16_t
-		*member_of; /* by index of the former table's peers; NO_MEMBER: it has left */
+	const uint16_t *member_of; /* by the former table's peers; NO_MEMBER: it has left */
 	struct hf_shard *shard;
 	uint32_t count;
 	uint32_t self;
@@ -109,7 +107,7 @@ static void add_former_candidates(struct list *l, const struct hf_shard *former)
 	}
 }
 
-static void fill_shard(struct list l, uint32_t number)
+static void fill_shard(struct list l, uint32_t number, const struct hf_shard *former)
 {
 	const struct hf_cluster_news *news = l.news;
 	const uint16_t *now = news->now + number * news->replicas;
@@ -121,7 +119,7 @@ static void fill_shard(struct list l, uint32_t number)
 		add_owners(&l, owns ? now : previous, ready);
 	}
 	add_lost(&l, previous ? previous : now);
-	add_former_candidates(&l, &l.former->shard[number]);
+	add_former_candidates(&l, former);
 }
 
 static uint16_t find_member(const struct hf_cluster_news *news, const struct hf_backend *peer)
@@ -132,24 +130,11 @@ static uint16_t find_member(const struct hf_cluster_news *news, const struct hf_
 	return NO_MEMBER;
 }
 
-static void fill_shards(struct hf_cluster *c, const struct hf_cluster_news *news, uint32_t self,
-			const struct hf_cluster *former)
-{
-	uint16_t member_of[HF_MAX_PEERS];
-	struct list l = { .news = news, .former = former, .member_of = member_of, .self = self };
-
-	for (uint32_t i = 0; i < HF_MAX_PEERS; i++)
-		member_of[i] = find_member(news, &former->peer[i]);
-	for (uint32_t shard = 0; shard < HF_SHARDS; shard++) {
-		l.shard = &c->shard[shard];
-		fill_shard(l, shard);
-	}
-}
-
 int hf_cluster_build(struct hf_cluster *c, const struct hf_cluster_news *news,
 		     const struct hf_cluster *former)
 {
 	int self = find_self(news);
+	uint16_t member_of[HF_MAX_PEERS];
 	const struct hf_address *own;
 
 	memset(c, 0, sizeof(*c));
@@ -169,7 +154,11 @@ int hf_cluster_build(struct hf_cluster *c, const struct hf_cluster_news *news,
 		if (!index_address(c, i + 1))
 			return -ENOSPC;
 	}
-	fill_shards(c, news, self, former);
+	for (uint32_t i = 0; i < HF_MAX_PEERS; i++)
+		member_of[i] = find_member(news, &former->peer[i]);
+	for (uint32_t i = 0; i < HF_SHARDS; i++)
+		fill_shard((struct list){ news, member_of, &c->shard[i], .self = self }, i,
+			   &former->shard[i]);
 	return 0;
 }
 

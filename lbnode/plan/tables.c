@@ -259,6 +259,17 @@ static uint32_t sum_tunnel(uint32_t address)
 	       (address & 0xffff) + (address >> 16);
 }
 
+void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_record *record)
+{
+	entry->is_divided = record->is_divided;
+	entry->answers = record->answers;
+	entry->returns = hf_is_direct(entry->encapsulation) ? 0 : record->host.returns;
+	entry->lists = record->host.lists;
+	entry->hides = record->host.hides;
+	entry->reports = record->host.reports;
+	entry->visible = record->host.visible;
+}
+
 struct hf_backend hf_backend_entry(const struct hf_backend_record *record,
 				   const struct hf_prefix *source, uint32_t nexthop)
 {
@@ -268,16 +279,10 @@ struct hf_backend hf_backend_entry(const struct hf_backend_record *record,
 		.gue_port = htons(record->gue_port),
 		.encapsulation = encapsulation_of(record),
 		.standing = hf_backend_standing(record),
-		.is_divided = record->is_divided,
-		.answers = record->answers,
-		.returns = record->encapsulation == HF_CONFIG_DIRECT ? 0 : record->host.returns,
-		.lists = record->host.lists,
-		.hides = record->host.hides,
-		.reports = record->host.reports,
-		.visible = record->host.visible,
 		.identity = record->identity,
 	};
 
+	hf_backend_entry_update(&entry, record);
 	memcpy(entry.address, record->address.word, sizeof(entry.address));
 	memcpy(entry.source, source->address.word, sizeof(entry.source));
 	if (record->address.family == 4)

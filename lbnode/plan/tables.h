@@ -54,6 +54,8 @@ void hf_slots_remember(struct hf_slot *slots, const uint16_t *choices, const str
  */
 struct hf_backend hf_backend_entry(const struct hf_backend_record *record,
 				   const struct hf_prefix *source, uint32_t nexthop);
+/* Sets the fields that change between plans. */
+void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_record *record);
 
 /* Returns the number of buckets of a flow table for `flows` flows. */
 uint32_t hf_flow_buckets(uint32_t flows);

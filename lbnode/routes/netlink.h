@@ -13,6 +13,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lbnode/bpf/vip_probe_types.h"
 #include "lbnode/routes/network.h"
 
 struct hf_netlink;
@@ -78,5 +79,11 @@ void hf_node_link_remove(void);
 /* Whether the device sends frames that XDP redirects to it. This is also needed for XDP_TX on a
  * veth, by its peer. `jumbo`: frames may be larger than a buffer of the driver. */
 bool hf_xdp_sends(uint32_t ifindex, bool jumbo);
+
+/* Fills in the routes to this node's routers of a family: the gateways behind one of the
+ * `interfaces` by which its kernel would send to the Internet. Returns their number. */
+uint32_t hf_routers_find(struct hf_netlink *netlink, const struct hf_network *network,
+			 char *const *interfaces, uint32_t interface_count, uint32_t family,
+			 struct hf_route routers[HF_ROUTERS_MAX]);
 
 #endif

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/routes/routers.h"
+#include "lbnode/routes/netlink.h"
 
 #include <arpa/inet.h>
 

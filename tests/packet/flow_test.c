@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbnode/flows/connections.h"
+#include "lbnode/flows/answers.h"
 #include "lbnode/flows/sweeper.h"
 #include "lib/bpf/percpu.h"
 #include "lib/packet/digest.h"

@@ -129,7 +129,9 @@ static int begin(void **state)
 	set_cluster(false);
 	marks = calloc(h.buckets, sizeof(*marks));
 	memset(counters, 0, sizeof(counters));
-	hf_sharing_init(&sharing, h.flows, marks, h.buckets, counters, &output, NULL);
+	sharing = (struct hf_sharing){
+		h.flows, marks, counters, h.buckets, &output, .context = NULL
+	};
 	memset(&sweeper, 0, sizeof(sweeper));
 	now = 1000000;
 	hf_sweeper_init(&sweeper, h.flows, h.buckets, HF_MS(now));

@@ -117,8 +117,8 @@ int talk_begin_unasked(void **state)
 	set_cluster();
 	marks = calloc(talk.node.buckets, sizeof(*marks));
 	memset(talk.counters, 0, sizeof(talk.counters));
-	hf_sharing_init(&talk.sharing, talk.node.flows, marks, talk.node.buckets, talk.counters,
-			&output, NULL);
+	talk.sharing = (struct hf_sharing){ talk.node.flows,   marks,	talk.counters,
+					    talk.node.buckets, &output, .context = NULL };
 	talk.sharing.open = true;
 	host_add_local(B, HF_HOST_ON_OTHER);
 	host_add_local(C, HF_HOST_ON_OTHER);

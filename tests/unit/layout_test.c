@@ -157,7 +157,8 @@ static void describe_marks(void)
 
 	FIELD(hf_marks, mark[1].print);
 	FIELD(hf_marks, mark[1].when);
-	hf_sharing_init(&sharing, buckets, marks, HF_PAGE_BUCKETS, counters, NULL, NULL);
+	sharing = (struct hf_sharing){ buckets,		marks, counters,
+				       HF_PAGE_BUCKETS, NULL,  .context = NULL };
 	for (uint64_t i = 0; i < 3; i++) {
 		const uint64_t digest = i << 58;
 		const struct hf_marks *m = &marks[hf_home_bucket(digest, HF_PAGE_BUCKETS)];

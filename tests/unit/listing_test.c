@@ -128,7 +128,8 @@ static int set_up(void **state)
 		hf_memberships_adopt(n.memberships, &(struct hf_membership){ .backend = b });
 		answer_probe(b, 1, HF_LIST_PORT);
 	}
-	hf_sharing_init(&n.sharing, n.buckets, n.marks, BUCKETS, n.counters, NULL, NULL);
+	n.sharing = (struct hf_sharing){ n.buckets, n.marks, n.counters,
+					 BUCKETS,   NULL,    .context = NULL };
 	hf_sweeper_init(&n.sweeper, n.buckets, BUCKETS, n.now);
 	start_settled();
 	return n.mode != HF_POOL_SETTLES;

@@ -87,7 +87,8 @@ static int begin(void **state)
 	assert_true(buckets && marks);
 	memset(buckets, 0, sizeof(*buckets) * BUCKETS);
 	memset(counters, 0, sizeof(counters));
-	hf_sharing_init(&sharing, buckets, marks, BUCKETS, counters, &output, NULL);
+	sharing =
+		(struct hf_sharing){ buckets, marks, counters, BUCKETS, &output, .context = NULL };
 	sharing.open = true;
 	memset(&sweeper, 0, sizeof(sweeper));
 	now = 1000000;

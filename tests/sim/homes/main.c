@@ -158,7 +158,8 @@ static void start_agent(struct node *n)
 	n->settled = s;
 	n->agent_started = w.turn;
 	hf_settled_configure(s, &services, (const bool[]){ true });
-	hf_sharing_init(&n->sharing, n->buckets, n->marks, BUCKETS, n->counters, &output, n);
+	n->sharing = (struct hf_sharing){ n->buckets, n->marks, n->counters,
+					  BUCKETS,    &output,	.context = n };
 	n->sharing.open = true;
 	hf_sweeper_init(&n->sweeper, n->buckets, BUCKETS, NOW);
 	n->sweeper.timeout[HF_PIN_ADOPTED] = HF_MS(PATIENCE_MS);
