@@ -220,9 +220,14 @@ static void fill(struct harness *h, int64_t now)
 
 void harness_let_answer(struct harness *h)
 {
-	for (uint32_t id = 1; id < HF_MAX_BACKENDS; id++)
-		if (hf_backends_set_answers(h->backends, id))
-			set_backend(h, id, HARNESS_NEXTHOP_BACK);
+	for (uint32_t id = 1; id < HF_MAX_BACKENDS; id++) {
+		struct hf_backend_record *record = &h->backends->record[id];
+
+		if (!hf_backend_exists(record) || record->answers)
+			continue;
+		record->answers = true;
+		set_backend(h, id, HARNESS_NEXTHOP_BACK);
+	}
 }
 
 static void set_nexthops(struct harness *h)

@@ -64,7 +64,7 @@ int hf_filling_learn(struct hf_parts *p)
 	hf_forwarding_set_keys(p->forwarding, p->keys);
 	/* Only then do backends' ids, digests' slots and the maps' values mean the same. */
 	if (p->dataplane->took_over) {
-		hf_peers_take_over(&p->forwarding->peers, p->instance);
+		hf_peers_take_over(p->forwarding, p->instance);
 		hf_pools_take_over(p->forwarding->pools, p->instance, p->config, hf_now());
 	}
 	return 0;

@@ -35,8 +35,10 @@ static void take_greeting(const struct hf_flows *f, const struct hf_claimed *cla
 		uint16_t id = hf_backends_at(f->backends, &address, kinds[i],
 					     __builtin_bswap16(claim->port));
 
-		if (id != HF_NO_BACKEND && hf_backends_set_answers(f->backends, id))
-			hf_forwarding_update(f->forwarding, id);
+		if (id == HF_NO_BACKEND)
+			continue;
+		f->backends->record[id].answers = true;
+		hf_forwarding_update(f->forwarding, id);
 	}
 }
 

@@ -105,7 +105,7 @@ static void probe_backend(struct hf_path_probes *all, uint16_t id)
 	all->count++;
 	hf_path_search_after(&all->search[id], all->rest_ms, hf_now());
 	if (record->idle)
-		hf_path_search_hurry(&all->search[id], hf_now());
+		hf_path_search_after(&all->search[id], HF_PATH_HURRY_MS, hf_now());
 	size = hf_path_search_turn(&all->search[id], all->full[id], hf_now());
 	if (size)
 		send_ping(all, id, &record->address, size);
@@ -182,7 +182,7 @@ static void doubt_path(void *context, const struct hf_address *receiver, const v
 		return;
 	backend = find_backend_of(all->parts, &news.flow);
 	if (hf_forwarding_is_doubted(all->parts->forwarding, &news, backend))
-		hf_path_search_hurry(&all->search[backend], now);
+		hf_path_search_after(&all->search[backend], HF_PATH_HURRY_MS, now);
 }
 
 int hf_path_probes_start(struct hf_parts *p)

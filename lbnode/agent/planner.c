@@ -190,17 +190,6 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 	return 0;
 }
 
-static void log_left_out(const struct hf_config *config, const uint32_t *left_out)
-{
-	for (uint32_t i = 0; i < config->pool_count; i++)
-		if (left_out[i])
-			hf_warning(
-				"pool %s: %u discovered members can't be backends here: their "
-				"address is a VIP, or node.addresses has none of their family, or "
-				"table_size is too small",
-				config->pools[i].name, left_out[i]);
-}
-
 /* Applies planner->config with the members that discovery has found. */
 static int apply_discovery(struct hf_planner *planner)
 {
@@ -214,9 +203,14 @@ static int apply_discovery(struct hf_planner *planner)
 		if (planner->members)
 			hf_checking_configure(planner->parts->checking, planner->members);
 		hf_all_members_delete(members);
-	} else {
-		log_left_out(config, left_out);
 	}
+	for (uint32_t i = 0; i < config->pool_count && !err; i++)
+		if (left_out[i])
+			hf_warning(
+				"pool %s: %u discovered members can't be backends here: their "
+				"address is a VIP, or node.addresses has none of their family, or "
+				"table_size is too small",
+				config->pools[i].name, left_out[i]);
 	return err;
 }
 

@@ -12,7 +12,7 @@
 #include "lbnode/agent/readiness.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/settle/listing.h"
-#include "lbnode/settle/probe_frame.h"
+#include "lbnode/settle/hosts.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/log.h"
 
@@ -38,7 +38,6 @@ struct hf_settling {
 	const struct hf_sync_status *sync;
 	struct hf_pools *pools;
 	struct hf_backends *backends;
-	struct hf_settled *settled;
 	struct hf_hosts *hosts;
 
 	uint32_t secret[HF_MAX_BACKENDS]; /* of a backend's probes; 0: the id is not in use */
@@ -230,18 +229,6 @@ static struct list_fetch *find_free_fetch(struct hf_settling *s)
 	return NULL;
 }
 
-static bool list_if_due(struct hf_settling *s, struct list_fetch *f, uint16_t id, struct hf_ms now)
-{
-	if (!hf_listing_begin(&f->listing, id, now))
-		return false;
-	f->backend = id;
-	f->reader = (struct hf_list_reader){ .count = 0 };
-	hf_list_write_request(f->client.request, &f->listing.request);
-	f->client.request_size = HF_LIST_REQUEST_SIZE;
-	hf_settling_connect(s, &f->client, id, s->hosts->host[id].port);
-	return true;
-}
-
 /* Turns. Each goes on where the last one had to stop, so that all backends get their share. */
 
 static void probe_some(struct hf_settling *s, uint32_t end, struct hf_ms now)
@@ -260,8 +247,13 @@ static void list_some(struct hf_settling *s, uint32_t end, struct hf_ms now)
 
 	for (uint32_t i = 0, id = s->next_list; f && i < end; i++) {
 		id = id + 1 < end ? id + 1 : 0;
-		if (!s->hosts->host[id].port || !list_if_due(s, f, id, now))
+		if (!s->hosts->host[id].port || !hf_listing_begin(&f->listing, id, now))
 			continue;
+		f->backend = id;
+		f->reader = (struct hf_list_reader){ .count = 0 };
+		hf_list_write_request(f->client.request, &f->listing.request);
+		f->client.request_size = HF_LIST_REQUEST_SIZE;
+		hf_settling_connect(s, &f->client, id, s->hosts->host[id].port);
 		s->next_list = id;
 		f = find_free_fetch(s);
 	}
@@ -339,14 +331,14 @@ int hf_settling_open(struct hf_parts *p)
 	s->nodes = 1;
 	p->dataplane->rings.probe = take_return_probe;
 	p->dataplane->rings.probe_context = s;
-	s->settled = &s->pools->settled;
-	s->hosts = &s->settled->hosts;
-	hf_key_derive(&p->keys->flow, HF_KEY_FLOW, &s->settled->key, sizeof(s->settled->key));
+	s->hosts = &s->pools->settled.hosts;
+	hf_key_derive(&p->keys->flow, HF_KEY_FLOW, &s->pools->settled.key,
+		      sizeof(s->pools->settled.key));
 	for (struct list_fetch *f = s->fetch; f < s->fetch + LISTS_AT_ONCE; f++)
 		*f = (struct list_fetch){
 			.client = { .take = take_list_bytes, .ended = on_list_ended, .context = f },
 			.settling = s,
-			.listing = { s->settled, &p->flows->sharing,
+			.listing = { &s->pools->settled, &p->flows->sharing,
 				     .sweeper = &p->flows->sweeper },
 		};
 	for (uint32_t id = 1; id < s->backends->end; id++)
@@ -364,7 +356,7 @@ void hf_settling_stop(struct hf_parts *p)
 void hf_settling_close(struct hf_parts *p)
 {
 	if (p->settling)
-		sodium_memzero(&p->settling->settled->key, sizeof(struct hf_key));
+		sodium_memzero(&p->settling->pools->settled.key, sizeof(struct hf_key));
 	free(p->settling);
 	p->settling = NULL;
 }

@@ -90,7 +90,7 @@ static void explain_pin(struct explaining *e, const struct hf_sharing *sharing, 
 
 static void explain_owners(struct explaining *e, uint64_t digest)
 {
-	const struct hf_cluster *c = &e->parts->forwarding->peers.written;
+	const struct hf_cluster *c = &e->parts->forwarding->written_cluster;
 	const uint16_t *candidate = c->shard[hf_shard(digest)].candidate;
 
 	e->to.shard = hf_shard(digest);

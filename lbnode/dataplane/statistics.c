@@ -127,34 +127,16 @@ static void show_service(struct source *s, const struct hf_service *service, boo
 static void show_services(struct source *s)
 {
 	struct hf_service_table *table = calloc(1, sizeof(*table));
-	bool first = true;
+	uint32_t shown = 0;
 
 	fprintf(s->out, s->json ? "\n \"services\": [" : "Services\n");
 	if (table && hf_takeover_services(s->instance, HF_SERVICES_NOW, table) == 0) {
-		for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++) {
-			if (!table->cell[i].family || !table->cell[i].protocol)
-				continue;
-			show_service(s, &table->cell[i], first);
-			first = false;
-		}
+		for (uint32_t i = 0; i < HF_SERVICE_CELLS; i++)
+			if (table->cell[i].family && table->cell[i].protocol)
+				show_service(s, &table->cell[i], shown++ == 0);
 	}
 	fprintf(s->out, s->json ? "]," : "");
 	free(table);
-}
-
-static void show_backend(struct source *s, uint32_t id, const struct hf_backend *entry, bool first)
-{
-	const char *kind = hf_config_encapsulation_name(hf_entry_kind(entry));
-	const struct hf_address address = hf_entry_address(entry);
-	char text[HF_ADDRESS_TEXT];
-
-	hf_address_format(&address, text);
-	if (s->json)
-		fprintf(s->out, "%s\n  {\"address\": \"%s\", \"encapsulation\": \"%s\", ",
-			first ? "" : ",", text, kind);
-	else
-		fprintf(s->out, "  %-4s %-45s", kind, text);
-	show_traffic(s, s->backend_traffic, id);
 }
 
 static void show_backends(struct source *s)
@@ -164,9 +146,19 @@ static void show_backends(struct source *s)
 
 	fprintf(s->out, s->json ? "\n \"backends\": [" : "Backends\n");
 	for (uint32_t id = 1; all && id < HF_MAX_BACKENDS; id++) {
+		const char *kind = hf_config_encapsulation_name(hf_entry_kind(&all[id]));
+		const struct hf_address address = hf_entry_address(&all[id]);
+		char text[HF_ADDRESS_TEXT];
+
 		if (all[id].encapsulation == HF_ENCAP_NONE)
 			continue;
-		show_backend(s, id, &all[id], first);
+		hf_address_format(&address, text);
+		if (s->json)
+			fprintf(s->out, "%s\n  {\"address\": \"%s\", \"encapsulation\": \"%s\", ",
+				first ? "" : ",", text, kind);
+		else
+			fprintf(s->out, "  %-4s %-45s", kind, text);
+		show_traffic(s, s->backend_traffic, id);
 		first = false;
 	}
 	free(all);

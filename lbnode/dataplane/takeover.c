@@ -184,24 +184,18 @@ void hf_takeover_standings(const char *instance, uint16_t pool,
 		close(standings);
 }
 
-static uint32_t program_id(int fd)
-{
-	struct bpf_prog_info info = { 0 };
-	__u32 length = sizeof(info);
-
-	return fd >= 0 && bpf_obj_get_info_by_fd(fd, &info, &length) == 0 ? info.id : 0;
-}
-
 /* An agent that died during its takeover has left it incomplete. If its program already runs on an
  * interface, the takeover is completed, otherwise it is undone. Either way, all links run one
  * program before any pin is removed. */
 int hf_takeover_recover(const char *instance)
 {
 	int staged = hf_bpffs_open_staged(instance, HF_PROGRAM_PIN);
-	uint32_t id = program_id(staged);
+	struct bpf_prog_info info = { 0 };
+	__u32 length = sizeof(info);
 	int err;
 
-	if (id && hf_xdp_runs(instance, id)) {
+	if (staged >= 0 && bpf_obj_get_info_by_fd(staged, &info, &length) == 0 &&
+	    hf_xdp_runs(instance, info.id)) {
 		hf_xdp_update_all(instance, staged);
 		err = hf_bpffs_commit(instance, HF_PROGRAM_PIN);
 	} else {

@@ -39,11 +39,11 @@ static void stay_awake(struct hf_tracer *t)
 	*(volatile __u64 *)&t->bpf->bss->until = (hf_now().ms + PATIENCE_MS) * 1000000;
 }
 
-static int load_tracer(struct hf_tracer *t, const struct hf_trace_filter *filter)
+static int load_tracer(struct hf_tracer *t, struct lb_bpf *lb, const struct hf_trace_filter *filter)
 {
-	struct lb_bpf *lb = t->data_plane;
 	int err;
 
+	t->data_plane = lb;
 	t->bpf = trace_bpf__open();
 	if (!t->bpf)
 		return -errno;
@@ -81,41 +81,31 @@ static int copy_counters(const struct hf_tracer *t)
 	return err;
 }
 
-static int begin_tracing(struct hf_tracer *t)
-{
-	const uint32_t place = HF_IS_TRACED;
-	int program = bpf_program__fd(t->bpf->progs.holdfast_trace), err;
-
-	stay_awake(t);
-	err = bpf_map_update_elem(bpf_map__fd(t->data_plane->maps.uncommon), &place, &program,
-				  BPF_ANY);
-	if (!err)
-		err = copy_counters(t);
-	if (!err)
-		*(volatile __u32 *)&t->data_plane->data_trace->is_tracing = 1;
-	return err;
-}
-
 int hf_tracer_open(struct hf_tracer **tracer, struct lb_bpf *data_plane,
 		   const struct hf_trace_filter *filter)
 {
+	const uint32_t place = HF_IS_TRACED;
 	struct hf_tracer *t = calloc(1, sizeof(*t));
-	int err = -ENOMEM;
+	int err = t ? load_tracer(t, data_plane, filter) : -ENOMEM;
 
-	if (t) {
-		t->data_plane = data_plane;
-		err = load_tracer(t, filter);
+	if (!err) {
+		const int program = bpf_program__fd(t->bpf->progs.holdfast_trace);
+
+		stay_awake(t);
+		err = bpf_map_update_elem(bpf_map__fd(data_plane->maps.uncommon), &place, &program,
+					  BPF_ANY);
 	}
 	if (!err)
-		err = begin_tracing(t);
-	if (!err) {
-		*tracer = t;
-		return 0;
+		err = copy_counters(t);
+	if (err) {
+		hf_error("the kernel refuses to trace packets: %s; --debug shows the reasons",
+			 strerror(-err));
+		hf_tracer_close(t);
+		return err;
 	}
-	hf_error("the kernel refuses to trace packets: %s; --debug shows the reasons",
-		 strerror(-err));
-	hf_tracer_close(t);
-	return err;
+	*(volatile __u32 *)&data_plane->data_trace->is_tracing = 1;
+	*tracer = t;
+	return 0;
 }
 
 void hf_tracer_close(struct hf_tracer *t)

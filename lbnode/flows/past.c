@@ -1,22 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/flows/past.h"
 
-static void add_rate(struct hf_past *p, uint64_t rate)
-{
-	p->rates[p->next] = rate < UINT32_MAX ? (uint32_t)rate : UINT32_MAX;
-	p->next = (p->next + 1) % HF_PAST_RATES;
-	if (p->count < HF_PAST_RATES)
-		p->count++;
-}
+#include <sys/param.h>
 
 void hf_past_note(struct hf_past *p, uint64_t packets, struct hf_ms now)
 {
 	int64_t ms = now.ms - p->at.ms;
 
-	if (!p->at.ms || packets < p->packets || ms > 2 * HF_PAST_MS)
+	if (!p->at.ms || packets < p->packets || ms > 2 * HF_PAST_MS) {
 		p->count = 0;
-	else if (ms > 0)
-		add_rate(p, (packets - p->packets) * 1000 / (uint64_t)ms);
+	} else if (ms > 0) {
+		p->rates[p->next] = MIN((packets - p->packets) * 1000 / (uint64_t)ms, UINT32_MAX);
+		p->next = (p->next + 1) % HF_PAST_RATES;
+		p->count += p->count < HF_PAST_RATES;
+	}
 	p->packets = packets;
 	p->at = now;
 }

@@ -8,7 +8,6 @@
 
 #include "lbnode/routes/network.h"
 #include "lbnode/plan/tables.h"
-#include "lbnode/forwarding/nexthops.h"
 #include "lib/log.h"
 #include "lib/packet/own_backend.h"
 
@@ -21,8 +20,8 @@ struct hf_forwarding *hf_forwarding_new(struct hf_dataplane *dataplane, struct h
 
 	if (!f)
 		return NULL;
-	f->dataplane = f->nexthops.dataplane = f->peers.dataplane = dataplane;
-	f->netlink = f->nexthops.netlink = f->peers.netlink = netlink;
+	f->dataplane = f->nexthops.dataplane = dataplane;
+	f->netlink = f->nexthops.netlink = netlink;
 	f->backends = backends;
 	f->nexthops.network = &f->network;
 	f->pools = hf_pools_new(dataplane, backends);
@@ -45,7 +44,8 @@ void hf_forwarding_delete(struct hf_forwarding *f)
 	if (!f)
 		return;
 	hf_pools_delete(f->pools);
-	sodium_memzero(&f->peers, sizeof(f->peers));
+	sodium_memzero(&f->cluster, sizeof(f->cluster));
+	sodium_memzero(&f->written_cluster, sizeof(f->written_cluster));
 	hf_network_clear(&f->network);
 	free(f);
 }
@@ -141,6 +141,16 @@ int hf_forwarding_update(struct hf_forwarding *f, uint16_t id)
 	return write_entry(f, id, &entry);
 }
 
+int hf_forwarding_route(struct hf_forwarding *f, const struct hf_address *to,
+			struct hf_route *route)
+{
+	int err = hf_netlink_route(f->netlink, to, route);
+
+	if (err)
+		hf_error("can't ask the kernel for routes: %s", strerror(-err));
+	return err;
+}
+
 /* Asks the kernel for the routes to all backends, or, unless `all`, to those that have none yet. */
 static int query_routes(struct hf_forwarding *f, bool all)
 {
@@ -150,15 +160,13 @@ static int query_routes(struct hf_forwarding *f, bool all)
 
 		if (!hf_backend_exists(record) || (!all && f->is_asked[id]))
 			continue;
-		err = hf_netlink_route(f->netlink, &record->address, &f->route[id]);
-		if (err) {
-			hf_error("can't ask the kernel for routes: %s", strerror(-err));
+		err = hf_forwarding_route(f, &record->address, &f->route[id]);
+		if (err)
 			return err;
-		}
 		f->is_asked[id] = true;
 	}
 	f->is_looked = false;
-	return hf_peers_query(&f->peers);
+	return hf_peers_query(f);
 }
 
 static int visit_backends(struct hf_forwarding *f,
@@ -226,7 +234,7 @@ static int write_bond_members(struct hf_forwarding *f)
 }
 
 /* Next hops are written before the backends that name them, and emptied after those. */
-static int write_maps(struct hf_forwarding *f)
+int hf_forwarding_write(struct hf_forwarding *f)
 {
 	int err;
 
@@ -235,7 +243,7 @@ static int write_maps(struct hf_forwarding *f)
 	err = visit_backends(f, claim);
 	hf_dataplane_set_own_backend(f->dataplane, f->backend_interface,
 				     if_nametoindex(HF_NODE_LINK));
-	hf_peers_claim(&f->peers, &f->nexthops);
+	hf_peers_claim(f);
 	if (!err)
 		err = write_bond_members(f);
 	if (!err)
@@ -243,7 +251,7 @@ static int write_maps(struct hf_forwarding *f)
 	if (!err)
 		err = visit_backends(f, write_backend);
 	if (!err)
-		err = hf_peers_write(&f->peers);
+		err = hf_peers_write(f);
 	return err ? err : hf_nexthops_release(&f->nexthops);
 }
 
@@ -295,7 +303,7 @@ static int apply(struct hf_forwarding *f, const struct hf_plan *plan, struct hf_
 	f->plan = plan;
 	err = query_routes(f, false);
 	if (!err)
-		err = write_maps(f);
+		err = hf_forwarding_write(f);
 	if (!err)
 		err = hf_pools_apply(f->pools, plan, now);
 	return err ? err : write_standings(f);
@@ -324,7 +332,7 @@ int hf_forwarding_follow(struct hf_forwarding *f, struct hf_netlink_news *news)
 	if (news->routes)
 		err = query_routes(f, true);
 	if (!err && (news->routes || news->links_or_neighbours))
-		err = write_maps(f);
+		err = hf_forwarding_write(f);
 	return err;
 }
 
@@ -389,17 +397,7 @@ int hf_forwarding_refresh(struct hf_forwarding *f)
 	if (!f->learnt)
 		return 0;
 	f->learnt = false;
-	return write_maps(f);
-}
-
-static void forget_paths(struct hf_forwarding *f, struct hf_ms now)
-{
-	for (uint32_t id = 1; id < f->backends->end; id++) {
-		if (!f->path[id].mtu || now.ms < f->path[id].until.ms)
-			continue;
-		f->path[id].mtu = 0;
-		f->learnt = true;
-	}
+	return hf_forwarding_write(f);
 }
 
 bool hf_forwarding_is_own(const struct hf_forwarding *f, uint16_t backend)
@@ -442,7 +440,12 @@ void hf_forwarding_swept(struct hf_forwarding *f, const uint32_t *pins, struct h
 	while (hf_pools_forget_some(f->pools))
 		; /* otherwise ids that slots remember would be freed */
 	hf_backends_swept(f->backends, pins, began, now, forget_backend, f);
-	forget_paths(f, now);
+	for (uint32_t id = 1; id < f->backends->end; id++) {
+		if (!f->path[id].mtu || now.ms < f->path[id].until.ms)
+			continue;
+		f->path[id].mtu = 0;
+		f->learnt = true;
+	}
 	f->learnt |= hf_nexthops_look(&f->nexthops);
 	hf_pools_end_freshness(f->pools, now);
 	/* A service that left the configuration has drained. */
@@ -450,17 +453,4 @@ void hf_forwarding_swept(struct hf_forwarding *f, const uint32_t *pins, struct h
 		hf_pools_apply(f->pools, f->plan, now);
 	if (hf_memberships_end_drains(&f->pools->memberships, now))
 		write_standings(f);
-}
-
-int hf_forwarding_set_cluster(struct hf_forwarding *f, const struct hf_cluster_news *news)
-{
-	int err = hf_peers_set(&f->peers, news);
-
-	return err ? err : write_maps(f);
-}
-
-void hf_forwarding_set_keys(struct hf_forwarding *f, const struct hf_key_ring *keys)
-{
-	hf_peers_set_keys(&f->peers, keys);
-	hf_peers_write(&f->peers);
 }

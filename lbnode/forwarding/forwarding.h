@@ -11,7 +11,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "lbnode/forwarding/peers.h"
+#include "lbnode/forwarding/nexthops.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/plan/cluster.h"
 #include "lbnode/dataplane/dataplane.h"
@@ -29,7 +29,8 @@ struct hf_forwarding {
 	struct hf_backends *backends;
 	struct hf_network network; /* the kernel's links and neighbours */
 	struct hf_nexthops nexthops;
-	struct hf_peers peers;
+	struct hf_cluster cluster, written_cluster; /* as it should be, and as it was written */
+	struct hf_route peer_route[HF_MAX_PEERS];
 	const struct hf_plan *plan;	   /* in force */
 	char *const *interfaces;	   /* on which packets arrive */
 	uint32_t ifindex[HF_MACS_MAX / 2]; /* theirs: a renamed one keeps its program */
@@ -120,5 +121,21 @@ void hf_forwarding_swept(struct hf_forwarding *forwarding, const uint32_t *pins,
 /* Takes syncd's report of the other nodes, and the keys that envelopes to them are tagged with. */
 int hf_forwarding_set_cluster(struct hf_forwarding *forwarding, const struct hf_cluster_news *news);
 void hf_forwarding_set_keys(struct hf_forwarding *forwarding, const struct hf_key_ring *keys);
+
+/* Takes what the agent before this one had in its table of nodes. It holds until syncd reports, so
+ * a restart makes no node believe that it is alone. */
+void hf_peers_take_over(struct hf_forwarding *forwarding, const char *instance);
+
+/* For forwarding.c and peers.c only. */
+
+int hf_forwarding_route(struct hf_forwarding *forwarding, const struct hf_address *to,
+			struct hf_route *route);
+/* Runs a round of next hops (nexthops.h), and writes all that has changed. */
+int hf_forwarding_write(struct hf_forwarding *forwarding);
+/* Asks the kernel for the routes to the other nodes. */
+int hf_peers_query(struct hf_forwarding *forwarding);
+/* Their part in a round. The second is called when the next hops are written. */
+void hf_peers_claim(struct hf_forwarding *forwarding);
+int hf_peers_write(struct hf_forwarding *forwarding);
 
 #endif

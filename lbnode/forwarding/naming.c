@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/forwarding/naming.h"
+#include "lbnode/forwarding/pools.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -7,8 +7,9 @@
 #include "lib/quic_lb.h"
 
 /* `pool` is NULL if none has this id. */
-static int put_pool(struct hf_naming *n, uint16_t id, const struct hf_config_pool *pool)
+static int put_pool(struct hf_pools *p, uint16_t id, const struct hf_config_pool *pool)
 {
+	struct hf_naming *n = &p->naming;
 	struct hf_quic_formats formats = { 0 };
 	struct hf_cookie_format cookie = { 0 };
 	int err = 0;
@@ -19,39 +20,36 @@ static int put_pool(struct hf_naming *n, uint16_t id, const struct hf_config_poo
 	}
 	if (memcmp(&n->formats[id], &formats, sizeof(formats)) != 0) {
 		n->formats[id] = formats;
-		err = hf_dataplane_set_quic_formats(n->dataplane, id,
+		err = hf_dataplane_set_quic_formats(p->dataplane, id,
 						    pool && pool->quic_count ? &formats : NULL);
 	}
 	if (err || memcmp(&n->cookies[id], &cookie, sizeof(cookie)) == 0)
 		return err;
 	n->cookies[id] = cookie;
-	return hf_dataplane_set_cookie_format(n->dataplane, id, &cookie);
+	return hf_dataplane_set_cookie_format(p->dataplane, id, &cookie);
 }
 
-int hf_naming_apply(struct hf_naming *n, const struct hf_plan *plan, const uint16_t *pool_ids,
-		    const struct hf_backends *backends)
+int hf_naming_apply(struct hf_pools *p, const struct hf_plan *plan, const uint16_t *pool_ids)
 {
+	struct hf_naming *n = &p->naming;
 	const struct hf_config_pool *pools[HF_MAX_POOLS] = { NULL };
 	struct hf_server_ids next;
 	int err = 0;
 
 	if (!n->keys || n->config != plan->config)
 		return 0;
-	err = hf_server_ids_list(&next, plan, pool_ids, backends, &n->in_force);
+	err = hf_server_ids_list(&next, plan, pool_ids, p->backends, &n->in_force);
 	if (!err)
 		err = hf_server_ids_change(&n->in_force, &next, hf_dataplane_set_server_id,
-					   n->dataplane);
+					   p->dataplane);
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
 		pools[pool_ids[i]] = &plan->config->pools[i];
 	for (uint32_t id = 0; id < HF_MAX_POOLS && !err; id++)
-		err = put_pool(n, id, pools[id]);
-	if (err) {
-		free(next.entry);
-		return err;
-	}
-	free(n->in_force.entry);
-	n->in_force = next;
-	return 0;
+		err = put_pool(p, id, pools[id]);
+	free(err ? next.entry : n->in_force.entry);
+	if (!err)
+		n->in_force = next;
+	return err;
 }
 
 uint16_t hf_naming_find(const struct hf_naming *n, uint16_t pool, const uint8_t *bytes,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/forwarding/peers.h"
+/* The data plane's table of the other nodes, with the next hops to them. */
+#include "lbnode/forwarding/forwarding.h"
 
 #include <errno.h>
 #include <string.h>
@@ -8,28 +9,29 @@
 #include "lib/log.h"
 
 /* Replaces the table, but for its keys. */
-static void set_wanted(struct hf_peers *p, struct hf_cluster *next)
+static void set_wanted(struct hf_forwarding *f, struct hf_cluster *next)
 {
-	memcpy(next->hop_key, p->wanted.hop_key, sizeof(next->hop_key));
-	next->hop_key_count = p->wanted.hop_key_count;
-	p->wanted = *next;
+	memcpy(next->hop_key, f->cluster.hop_key, sizeof(next->hop_key));
+	next->hop_key_count = f->cluster.hop_key_count;
+	f->cluster = *next;
 }
 
-void hf_peers_set_keys(struct hf_peers *p, const struct hf_key_ring *keys)
+void hf_forwarding_set_keys(struct hf_forwarding *f, const struct hf_key_ring *keys)
 {
 	_Static_assert(HF_KEY_RING_MAX == HF_HOP_KEYS_MAX, "as many hop keys as cluster keys");
 
-	memset(p->wanted.hop_key, 0, sizeof(p->wanted.hop_key));
-	p->wanted.hop_key_count = keys->count;
+	memset(f->cluster.hop_key, 0, sizeof(f->cluster.hop_key));
+	f->cluster.hop_key_count = keys->count;
 	for (uint32_t i = 0; i < keys->count; i++)
-		hf_key_derive(&keys->key[i], HF_KEY_HOP, &p->wanted.hop_key[i],
-			      sizeof(p->wanted.hop_key[i]));
+		hf_key_derive(&keys->key[i], HF_KEY_HOP, &f->cluster.hop_key[i],
+			      sizeof(f->cluster.hop_key[i]));
+	hf_peers_write(f);
 }
 
-int hf_peers_set(struct hf_peers *p, const struct hf_cluster_news *news)
+int hf_forwarding_set_cluster(struct hf_forwarding *f, const struct hf_cluster_news *news)
 {
 	struct hf_cluster next;
-	int err = hf_cluster_build(&next, news, &p->wanted);
+	int err = hf_cluster_build(&next, news, &f->cluster);
 
 	if (err) {
 		hf_error("can't use syncd's view of the cluster: %s; the previous one stays in "
@@ -37,59 +39,58 @@ int hf_peers_set(struct hf_peers *p, const struct hf_cluster_news *news)
 			 err == -ENOENT ? "it does not name this node" : strerror(-err));
 		return err;
 	}
-	set_wanted(p, &next);
-	return hf_peers_query(p);
+	set_wanted(f, &next);
+	err = hf_peers_query(f);
+	return err ? err : hf_forwarding_write(f);
 }
 
-void hf_peers_take_over(struct hf_peers *p, const char *instance)
+void hf_peers_take_over(struct hf_forwarding *f, const char *instance)
 {
 	struct hf_cluster former;
 
 	if (hf_takeover_cluster(instance, &former) == 0)
-		set_wanted(p, &former);
+		set_wanted(f, &former);
 }
 
-static bool is_peer(const struct hf_peers *p, uint32_t i)
+static bool is_peer(const struct hf_forwarding *f, uint32_t i)
 {
-	return p->wanted.peer[i].encapsulation != HF_ENCAP_NONE;
+	return f->cluster.peer[i].encapsulation != HF_ENCAP_NONE;
 }
 
-int hf_peers_query(struct hf_peers *p)
+int hf_peers_query(struct hf_forwarding *f)
 {
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++) {
-		const struct hf_address address = hf_entry_address(&p->wanted.peer[i]);
+		const struct hf_address address = hf_entry_address(&f->cluster.peer[i]);
 		int err;
 
-		if (!is_peer(p, i))
+		if (!is_peer(f, i))
 			continue;
-		err = hf_netlink_route(p->netlink, &address, &p->route[i]);
-		if (err) {
-			hf_error("can't ask the kernel for routes: %s", strerror(-err));
+		err = hf_forwarding_route(f, &address, &f->peer_route[i]);
+		if (err)
 			return err;
-		}
-		p->wanted.peer[i].is_on_link = hf_route_is_on_link(&p->route[i], &address);
+		f->cluster.peer[i].is_on_link = hf_route_is_on_link(&f->peer_route[i], &address);
 	}
 	return 0;
 }
 
-void hf_peers_claim(struct hf_peers *p, struct hf_nexthops *nexthops)
+void hf_peers_claim(struct hf_forwarding *f)
 {
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++)
-		if (is_peer(p, i))
-			p->wanted.peer[i].nexthop =
-				p->route[i].ifindex && !p->route[i].is_local
-					? hf_nexthops_claim(nexthops, &p->route[i])
+		if (is_peer(f, i))
+			f->cluster.peer[i].nexthop =
+				f->peer_route[i].ifindex && !f->peer_route[i].is_local
+					? hf_nexthops_claim(&f->nexthops, &f->peer_route[i])
 					: HF_NO_NEXTHOP;
 }
 
-int hf_peers_write(struct hf_peers *p)
+int hf_peers_write(struct hf_forwarding *f)
 {
 	int err;
 
-	if (!p->wanted.self || memcmp(&p->wanted, &p->written, sizeof(p->wanted)) == 0)
+	if (!f->cluster.self || memcmp(&f->cluster, &f->written_cluster, sizeof(f->cluster)) == 0)
 		return 0;
-	err = hf_dataplane_set_cluster(p->dataplane, &p->wanted);
+	err = hf_dataplane_set_cluster(f->dataplane, &f->cluster);
 	if (!err)
-		p->written = p->wanted;
+		f->written_cluster = f->cluster;
 	return err;
 }

@@ -27,7 +27,7 @@ struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_ba
 
 	if (!p)
 		return NULL;
-	p->dataplane = p->naming.dataplane = dataplane;
+	p->dataplane = dataplane;
 	p->backends = backends;
 	p->settled.memberships = &p->memberships;
 	p->settled.modes = dataplane->modes;
@@ -96,19 +96,6 @@ void hf_pools_forget_backend(struct hf_pools *p, uint16_t id)
 	p->to_forget = HF_MAX_POOLS;
 }
 
-static void forget_in(struct hf_pools *p, struct pool_slot *pool)
-{
-	for (uint32_t i = 0; i < pool->size; i++) {
-		if (p->forgotten[pool->slots[i].previous])
-			pool->slots[i].previous = HF_NO_BACKEND;
-		if (p->forgotten[pool->slots[i].home]) {
-			pool->slots[i].home = HF_NO_BACKEND;
-			hf_homes_changed(&p->settled.pool[pool - p->pool]);
-			p->settled.hosts.progress++;
-		}
-	}
-}
-
 bool hf_pools_forget_some(struct hf_pools *p)
 {
 	uint32_t done = 0;
@@ -118,7 +105,15 @@ bool hf_pools_forget_some(struct hf_pools *p)
 
 		if (!pool->slots)
 			continue;
-		forget_in(p, pool);
+		for (struct hf_slot *slot = pool->slots; slot < pool->slots + pool->size; slot++) {
+			if (p->forgotten[slot->previous])
+				slot->previous = HF_NO_BACKEND;
+			if (p->forgotten[slot->home]) {
+				slot->home = HF_NO_BACKEND;
+				p->settled.pool[p->to_forget].is_looked = false;
+				p->settled.hosts.progress++;
+			}
+		}
 		done += pool->size;
 	}
 	if (!p->to_forget)

@@ -10,7 +10,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "lbnode/forwarding/naming.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/plan/choices.h"
 #include "lbnode/dataplane/dataplane.h"
@@ -21,6 +20,15 @@
 #include "lbnode/settle/settled.h"
 #include "lib/config/config.h"
 #include "lib/time.h"
+
+/* How the data plane reads connection IDs and cookies that name backends (plan/server_ids.h). */
+struct hf_naming {
+	const struct hf_config *config;	 /* to which the keys belong; NULL: there are none yet */
+	const struct hf_pool_keys *keys; /* one for each pool; they must outlive its plans */
+	struct hf_server_ids in_force;
+	struct hf_quic_formats formats[HF_MAX_POOLS];  /* in force; all 0: the pool has none */
+	struct hf_cookie_format cookies[HF_MAX_POOLS]; /* the same */
+};
 
 struct pool_slot {
 	char name[HF_CONFIG_NAME_MAX + 1]; /* "": free */
@@ -116,7 +124,11 @@ uint16_t hf_pools_home_of(const struct hf_pools *pools, const struct hf_packet *
 const char *hf_pools_why_pins(const struct hf_pools *pools, const struct hf_config_pool *pool,
 			      uint16_t backend);
 
-/* For pools*.c only. */
+/* Reads a connection ID as the data plane does. HF_NO_BACKEND: it names none of the pool's. */
+uint16_t hf_naming_find(const struct hf_naming *naming, uint16_t pool, const uint8_t *id,
+			size_t length);
+
+/* For pools*.c and naming.c only. */
 
 /* Returns the pool's place, or a free one: there are twice as many places as pools. */
 uint16_t hf_pools_find(const struct hf_pools *pools, const struct hf_config_pool *pool);
@@ -127,5 +139,8 @@ int hf_pools_keep_former(struct hf_pools *pools, const struct hf_service_table *
 /* After that: notes which pools want homes. ids[i] is that of the configuration's i-th pool. */
 void hf_pools_configure_homes(struct hf_pools *pools, const struct hf_config *config,
 			      const uint16_t *ids);
+/* After that, too: puts the plan's names in force, or none if the keys belong to another
+ * configuration. */
+int hf_naming_apply(struct hf_pools *pools, const struct hf_plan *plan, const uint16_t *pool_ids);
 
 #endif

@@ -175,7 +175,7 @@ static void pool_is_in_force(struct hf_pools *p, struct made *made, uint32_t i, 
 	homes->slots = slot->slots;
 	homes->size = slot->size;
 	hf_summary_set_members(homes->summary, homes->slots, homes->size);
-	hf_homes_changed(homes);
+	homes->is_looked = false;
 	pool->slots = NULL;
 }
 
@@ -280,7 +280,7 @@ int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms 
 	if (!err)
 		hf_pools_configure_homes(p, plan->config, made.pool_ids);
 	if (!err)
-		err = hf_naming_apply(&p->naming, plan, made.pool_ids, p->backends);
+		err = hf_naming_apply(p, plan, made.pool_ids);
 	if (!err)
 		err = hf_memberships_apply(&p->memberships, plan, made.pool_ids, p->backends, heirs,
 					   count, now);

@@ -240,14 +240,6 @@ uint16_t hf_backends_at(const struct hf_backends *b, const struct hf_address *ad
 	return hf_backends_id(b, hf_identity(address, encapsulation, gue_port));
 }
 
-bool hf_backends_set_answers(struct hf_backends *b, uint16_t id)
-{
-	bool is_new = hf_backend_exists(&b->record[id]) && !b->record[id].answers;
-
-	b->record[id].answers |= is_new;
-	return is_new;
-}
-
 enum hf_standing hf_backend_standing(const struct hf_backend_record *record)
 {
 	if (record->state != HF_BACKEND_SERVING)

@@ -58,6 +58,7 @@ struct hf_backend_record {
 };
 
 struct hf_backends {
+	/* The caller sets their `answers`, `is_divided` and `host`. */
 	struct hf_backend_record record[HF_MAX_BACKENDS];
 	/* Open addressing by identity. Rebuilt when a backend is gone. */
 	uint16_t index[2 * HF_MAX_BACKENDS];
@@ -94,9 +95,6 @@ uint16_t hf_backends_at(const struct hf_backends *backends, const struct hf_addr
 
 /* Returns the id of a backend by its name in records, or HF_NO_BACKEND. */
 uint16_t hf_backends_named(const struct hf_backends *backends, uint32_t name);
-
-/* Notes that the backend's lbhost understands questions. Returns false if that was known. */
-bool hf_backends_set_answers(struct hf_backends *backends, uint16_t id);
 
 /* Whether the id stands for a backend: it is SERVING or DRAINING. */
 bool hf_backend_exists(const struct hf_backend_record *record);

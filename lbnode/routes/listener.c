@@ -46,18 +46,6 @@ void hf_listener_close(struct hf_listener *l)
 			close(l->ear[i].fd);
 }
 
-/* The address that an IPv6 message was sent to. */
-static struct hf_address receiver_of(struct msghdr *m, uint32_t family)
-{
-	struct hf_address receiver = { .family = family };
-
-	for (struct cmsghdr *c = CMSG_FIRSTHDR(m); c; c = CMSG_NXTHDR(m, c))
-		if (c->cmsg_level == IPPROTO_IPV6 && c->cmsg_type == IPV6_PKTINFO)
-			memcpy(receiver.word, &((struct in6_pktinfo *)CMSG_DATA(c))->ipi6_addr,
-			       sizeof(receiver.word));
-	return receiver;
-}
-
 static void hear(struct hf_listener *l, uint32_t family)
 {
 	for (int i = 0; i < MESSAGES; i++) {
@@ -69,11 +57,15 @@ static void hear(struct hf_listener *l, uint32_t family)
 				    .msg_control = control,
 				    .msg_controllen = sizeof(control) };
 		ssize_t length = recvmsg(l->ear[family == 6].fd, &m, 0);
-		struct hf_address receiver;
+		struct hf_address receiver = { .family = family };
 
 		if (length < 0)
 			return;
-		receiver = receiver_of(&m, family);
+		for (struct cmsghdr *c = CMSG_FIRSTHDR(&m); c; c = CMSG_NXTHDR(&m, c))
+			if (c->cmsg_level == IPPROTO_IPV6 && c->cmsg_type == IPV6_PKTINFO)
+				memcpy(receiver.word,
+				       &((struct in6_pktinfo *)CMSG_DATA(c))->ipi6_addr,
+				       sizeof(receiver.word));
 		l->take(l->context, &receiver, message, length);
 	}
 }

@@ -170,18 +170,17 @@ struct intake {
 static int take_event(const struct nlmsghdr *message, void *data)
 {
 	struct intake *in = data;
-	int err = 0;
 
 	switch (message->nlmsg_type) {
 	case RTM_NEWLINK:
 	case RTM_DELLINK:
 		in->news.links_or_neighbours = in->news.routes = true;
-		err = take_link(message, in->network);
+		in->err = take_link(message, in->network) ?: in->err;
 		break;
 	case RTM_NEWNEIGH:
 	case RTM_DELNEIGH:
 		in->news.links_or_neighbours = true;
-		err = take_neighbour(message, in->network);
+		in->err = take_neighbour(message, in->network) ?: in->err;
 		break;
 	case RTM_NEWADDR:
 	case RTM_DELADDR:
@@ -208,8 +207,6 @@ static int take_event(const struct nlmsghdr *message, void *data)
 		in->news.routes = true;
 		break;
 	}
-	if (err)
-		in->err = err;
 	return MNL_CB_OK;
 }
 

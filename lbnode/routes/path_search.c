@@ -5,8 +5,7 @@
 
 #define ANSWER_MS 500
 #define TRIES	  3
-#define SMALL	  100 /* bytes, which every path takes */
-#define REST_MS	  1000
+#define SMALL	  100  /* bytes, which every path takes */
 #define LEAST	  1332 /* bytes, which every path must take (path_mtu.h) */
 
 /* The MTUs that are known from real networks, which may use tunnels and encryption of their own
@@ -95,9 +94,4 @@ void hf_path_search_after(struct hf_path_search *s, uint32_t rest_ms, struct hf_
 {
 	if (!s->size && s->next.ms - now.ms <= HF_PATH_SEARCH_MS - (int64_t)rest_ms)
 		s->next = now;
-}
-
-void hf_path_search_hurry(struct hf_path_search *s, struct hf_ms now)
-{
-	hf_path_search_after(s, REST_MS, now);
 }

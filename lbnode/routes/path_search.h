@@ -22,6 +22,7 @@
 #include "lib/time.h"
 
 #define HF_PATH_SEARCH_MS 60000 /* between two looks at a path */
+#define HF_PATH_HURRY_MS  1000	/* the same if there is a reason to search */
 
 struct hf_path_search {
 	enum { HF_PATH_FULL, HF_PATH_SMALL, HF_PATH_SMALLER, HF_PATH_TOLD } phase;
@@ -49,7 +50,5 @@ bool hf_path_search_told(struct hf_path_search *search, uint16_t size, uint16_t 
 
 /* Begins a search now if the last one ended at least `rest_ms` ago. */
 void hf_path_search_after(struct hf_path_search *search, uint32_t rest_ms, struct hf_ms now);
-/* The same if there is a reason to search: a second after the last one is enough. */
-void hf_path_search_hurry(struct hf_path_search *search, struct hf_ms now);
 
 #endif

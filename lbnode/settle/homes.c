@@ -6,11 +6,6 @@
 #include "lbnode/settle/summary.h"
 #include "lib/mix.h"
 
-void hf_homes_changed(struct hf_homes *homes)
-{
-	homes->is_looked = false;
-}
-
 bool hf_homes_are_kept(const struct hf_homes *homes, const struct hf_hosts *hosts)
 {
 	return homes->are_wanted && hosts->accord != HF_NODES_OUTDATED;

@@ -27,14 +27,12 @@ struct hf_homes {
 	bool may_lag;		    /* that was so, and not all backends have been cleared since */
 	bool is_in_former, has_moved; /* see settled.h */
 	uint32_t unlisted;	      /* how many backends are tried besides those of slots */
+	bool is_looked; /* the caller clears it when the slots or the configuration change */
 
 	/* The rest is homes.c's own. */
-	bool is_looked, is_settled;
+	bool is_settled;
 	uint32_t progress, losses;
 };
-
-/* Call it when the pool has other slots than before, or another configuration. */
-void hf_homes_changed(struct hf_homes *homes);
 
 /* Whether the pool's connections are to be kept by homes, and not by a pin each. */
 bool hf_homes_are_kept(const struct hf_homes *homes, const struct hf_hosts *hosts);

@@ -18,6 +18,7 @@
 
 #include "lbnode/bpf/types.h"
 #include "lbnode/settle/list.h"
+#include "lib/address.h"
 #include "lib/connection_list.h"
 #include "lib/packet/returns.h"
 
@@ -124,5 +125,20 @@ bool hf_hosts_is_stuck(const struct hf_hosts *hosts, uint16_t id);
 
 /* For the data plane. None if the backend is there, but has no lbhost with returns any more. */
 uint32_t hf_hosts_was_visible(const struct hf_backend_host *h);
+
+#define HF_PROBE_FRAME_MAX 136
+
+struct hf_probe_of_returns {
+	const struct hf_backend *backend;
+	const struct hf_nexthop *nexthop;
+	struct hf_address vip;
+	uint16_t id; /* the backend's */
+	uint32_t secret;
+	uint32_t entropy; /* selects the path */
+};
+
+/* Writes a probe (lib/packet/returns.h) in a backend's tunnel, as the data plane would. Returns the
+ * frame's length. */
+size_t hf_probe_frame(uint8_t frame[HF_PROBE_FRAME_MAX], const struct hf_probe_of_returns *probe);
 
 #endif

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/settle/probe_frame.h"
+#include "lbnode/settle/hosts.h"
 
 #include <string.h>
 

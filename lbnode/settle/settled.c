@@ -28,15 +28,6 @@ static bool may_overlap(const struct hf_service *a, const struct hf_service *b)
 	       (hf_prefix_contains(&x, &y.address) || hf_prefix_contains(&y, &x.address));
 }
 
-/* The one service of the other table that matters for `s`. NULL: there is none, or `s` has several
- * addresses or ports, which may belong to several services there. */
-static const struct hf_service *find_counterpart(const struct hf_service *s, bool is_single,
-						 const struct hf_service_table *other)
-{
-	return is_single ? hf_service_anyhow(other, s->address, s->family, s->port, s->protocol)
-			 : hf_service_same(other, s);
-}
-
 /* Marks the pools whose flows may get other slots because of the service `s`, which is in the new
  * table if `is_new`, and else in the old one. Returns whether there are any. */
 static bool mark_moved(struct hf_settled *p, const struct hf_service *s, bool is_new,
@@ -44,7 +35,10 @@ static bool mark_moved(struct hf_settled *p, const struct hf_service *s, bool is
 {
 	const struct hf_prefix vips = hf_service_vips(s);
 	const bool is_single = s->port == s->last_port && hf_prefix_is_host(&vips);
-	const struct hf_service *same = find_counterpart(s, is_single, other);
+	/* Several addresses or ports may belong to several services of the other table. */
+	const struct hf_service *same =
+		is_single ? hf_service_anyhow(other, s->address, s->family, s->port, s->protocol)
+			  : hf_service_same(other, s);
 	const struct hf_service *end = same ? same + 1 : other->cell + HF_SERVICE_CELLS;
 	bool any = false;
 
@@ -122,7 +116,7 @@ void hf_settled_configure(struct hf_settled *p, const struct hf_service_table *s
 		const bool are_wanted = may_settle[id] && has_tcp[id] && !has_names[id];
 
 		if (pool->are_wanted != are_wanted)
-			hf_homes_changed(pool);
+			pool->is_looked = false;
 		pool->are_wanted = are_wanted;
 		pool->has_tcp = has_tcp[id];
 		write_mode(p, id, pool->exist ? HF_POOL_HAS_HOMES : HF_POOL_PINS);

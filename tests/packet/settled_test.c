@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "lbnode/bpf/flow_table.h"
-#include "lbnode/settle/probe_frame.h"
+#include "lbnode/settle/hosts.h"
 #include "lib/packet/returns.h"
 #include "tests/packet/host.h"
 #include "tests/packet/verdict.h"

@@ -248,7 +248,7 @@ static void a_silent_backend_keeps_its_homes_and_costs_the_others_nothing(void *
 	for (int i = 0; i < 6; i++, n.now.ms += 1000)
 		hf_hosts_take_probe(&n.settled.hosts, HOME, n.now);
 	n.slots[0].backend = OTHER;
-	hf_homes_changed(&n.settled.pool[0]);
+	n.settled.pool[0].is_looked = false;
 	hf_hosts_change(&n.settled.hosts, HF_TABLES_AGREE, n.now);
 	hf_settled_move(&n.settled, 0);
 	assert_int_equal(n.slots[0].home, HOME);

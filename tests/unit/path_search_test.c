@@ -140,13 +140,13 @@ static void a_report_has_the_path_measured_at_once(void **state)
 
 	(void)state;
 	assert_int_equal(search(&s, &now, 1500, 1500, 1), 0);
-	hf_path_search_hurry(&s, HF_MS(now));
+	hf_path_search_after(&s, HF_PATH_HURRY_MS, HF_MS(now));
 	assert_int_equal(hf_path_search_turn(&s, 1500, HF_MS(now)), 0);
 	now += 1100;
-	hf_path_search_hurry(&s, HF_MS(now));
+	hf_path_search_after(&s, HF_PATH_HURRY_MS, HF_MS(now));
 	assert_int_equal(hf_path_search_turn(&s, 1500, HF_MS(now)), 1500);
 	/* Others change nothing while it is measured. */
-	hf_path_search_hurry(&s, HF_MS(now + 10));
+	hf_path_search_after(&s, HF_PATH_HURRY_MS, HF_MS(now + 10));
 	assert_int_equal(hf_path_search_turn(&s, 1500, HF_MS(now + 10)), 0);
 }
 

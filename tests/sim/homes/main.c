@@ -120,7 +120,7 @@ static void take_table(struct node *n)
 		n->slots[i].backend = best;
 	}
 	n->serving[AGO(0)] = w.serving;
-	hf_homes_changed(&n->settled->pool[0]);
+	n->settled->pool[0].is_looked = false;
 	hf_hosts_change(&n->settled->hosts, HF_TABLES_DIFFER, NOW);
 	hf_sharing_tables_changed(&n->sharing);
 }
