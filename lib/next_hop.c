@@ -15,7 +15,7 @@ struct route_answer {
 	bool expires; /* the kernel has learnt some of it, and will forget that */
 };
 
-static int take_route(const struct nlmsghdr *message, void *data)
+static int read_route_answer(const struct nlmsghdr *message, void *data)
 {
 	const struct rtmsg *rt = mnl_nlmsg_get_payload(message);
 	const struct nlattr *a[RTA_MAX + 1] = { 0 }, *metrics[RTAX_MAX + 1] = { 0 };
@@ -78,12 +78,13 @@ static int ask_for_next_hop(struct mnl_socket *kernel, const struct hf_address *
 int hf_route_find(struct mnl_socket *kernel, const struct hf_address *to, struct hf_route *route)
 {
 	struct route_answer answer = { .route.via = *to };
-	int err = ask_for_next_hop(kernel, to, NULL, 0, take_route, &answer);
+	int err = ask_for_next_hop(kernel, to, NULL, 0, read_route_answer, &answer);
 
 	/* A path MTU that was learnt from a router's report hides the route's own, and the
 	 * loopback device hides the interface of a local address. */
 	if (!err && (answer.expires || answer.route.is_local))
-		err = ask_for_next_hop(kernel, to, NULL, RTM_F_FIB_MATCH, take_route, &answer);
+		err = ask_for_next_hop(kernel, to, NULL, RTM_F_FIB_MATCH, read_route_answer,
+				       &answer);
 	if (answer.route.is_local)
 		answer.route.source = *to;
 	*route = answer.route;
@@ -94,7 +95,7 @@ int hf_next_hop_find(const struct hf_address *to, const struct hf_address *from,
 		     struct hf_next_hop *hop)
 {
 	struct route_answer answer = { .expires = false };
-	const int err = ask_for_next_hop(NULL, to, from, 0, take_route, &answer);
+	const int err = ask_for_next_hop(NULL, to, from, 0, read_route_answer, &answer);
 
 	*hop = (struct hf_next_hop){ .is_local = answer.route.is_local };
 	if (err || !answer.route.ifindex)

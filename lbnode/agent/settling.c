@@ -12,7 +12,6 @@
 #include "lbnode/agent/readiness.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/settle/listing.h"
-#include "lbnode/settle/hosts.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/log.h"
 

@@ -26,7 +26,7 @@ int hf_attachment_open(struct hf_attachment *attachment, const char *instance);
 
 /* If hf_attachment_commit() has put the pinned program in force, it stays and keeps forwarding. If
  * not, interfaces get the previous agent's program back. If there was none, they get none, and all
- * pins are removed.  */
+ * pins are removed. */
 void hf_attachment_close(struct hf_attachment *attachment);
 
 /* Pins program and maps beside a former agent's, before the program is attached. So an attached

@@ -16,7 +16,7 @@
 struct hf_rings {
 	struct ring_buffer *held, *questions; /* claims are read with `questions` */
 	int held_fd, questions_fd;	      /* readable while there is something to take */
-	/* Set by the caller before it takes anything. Pointers are valid during the call.  ask()
+	/* Set by the caller before it takes anything. Pointers are valid during the call. ask()
 	 * gets a struct hf_question, hf_urgent or hf_young_flow, which differ in size. */
 	void (*hold)(void *context, const struct hf_held *fragment);
 	void (*ask)(void *context, const void *record, size_t size);

@@ -78,7 +78,7 @@ struct hf_sweeper {
 };
 
 /* Begins with a sweeper that is all zero. `buckets`: the flow table, `count` of them, the caller's,
- * which must outlive the sweeper.  */
+ * which must outlive the sweeper. */
 void hf_sweeper_init(struct hf_sweeper *sweeper, struct hf_bucket *buckets, uint32_t count,
 		     struct hf_ms now);
 
