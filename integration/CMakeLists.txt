@@ -48,7 +48,7 @@ set(scenarios
     jumbo devices silent_backend causes silent_vip outages fragments backend_agent enabled_backend bound_services containers guest agent kernel_state resources
     restarts all_start_anew moved_vips vip_nodes gossip rehash node_death drain announcements enough_backends draining weights database steady metrics
     lbctl_shows lbctl_explains lbctl_traces lbctl_reports lbctl_changes lbctl_rolls_out health
-    overrides discovery memory silent_path recorder many_reloads many_connections settled upgrade image)
+    overrides discovery service_files memory silent_path recorder many_reloads many_connections settled upgrade image)
 foreach(scenario ${scenarios})
     add_test(NAME lab.${scenario} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/in-lab
              ${CMAKE_CURRENT_SOURCE_DIR}/scenarios/${scenario}.sh)
@@ -57,7 +57,8 @@ endforeach()
 
 add_test(NAME lab.small_cluster COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/small-cluster)
 add_test(NAME lab.small_chaos COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/small-chaos 2 arp 4)
-set_tests_properties(lab.small_cluster lab.small_chaos PROPERTIES LABELS lab TIMEOUT 1200 RESOURCE_GROUPS labs:1)
+add_test(NAME lab.direct COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/direct)
+set_tests_properties(lab.small_cluster lab.small_chaos lab.direct PROPERTIES LABELS lab TIMEOUT 1200 RESOURCE_GROUPS labs:1)
 
 # It builds the last release first. Without history there is none.
 set_tests_properties(lab.upgrade PROPERTIES LABELS "lab;long" SKIP_RETURN_CODE 77)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "feed/core/source.h"
 
-#include <jansson.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,6 +11,7 @@
 #define BODY_MAX       (64 << 20) /* a service of 65,535 members has less than half of it */
 #define BACK_OFF_MS    500
 #define BACK_OFF_STEPS 6
+#define URGENT_STEPS   2
 
 void hf_feed_parameter(struct hf_feed_question *q, const char *name, const char *value)
 {
@@ -24,7 +25,7 @@ bool hf_feed_keep(struct hf_feed_source *s, const char *bytes, size_t length)
 	char *body = s->body;
 
 	if (length > BODY_MAX - s->length) {
-		snprintf(s->why, sizeof(s->why), "it answers with more than 64 MB");
+		hf_feed_drop(s, "it answers with more than 64 MB");
 		return false;
 	}
 	while (room < s->length + length)
@@ -38,6 +39,21 @@ bool hf_feed_keep(struct hf_feed_source *s, const char *bytes, size_t length)
 	memcpy(s->body + s->length, bytes, length);
 	s->length += length;
 	return true;
+}
+
+/* Anybody can put \u0000 into an annotation, which must not spoil the list. */
+json_t *hf_feed_parse(const char *bytes, size_t length)
+{
+	return json_loadb(bytes ? bytes : "", length, JSON_ALLOW_NUL, NULL);
+}
+
+void hf_feed_drop(struct hf_feed_source *s, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(s->why, sizeof(s->why), format, arguments);
+	va_end(arguments);
 }
 
 void hf_feed_report(struct hf_feed_source *s, struct hf_feed_list *list)
@@ -76,7 +92,7 @@ void hf_feed_fail(struct hf_feed_source *s, const char *why)
 /* Kubernetes explains an error in a Status object, Consul in a line of text. */
 static void write_explanation(const struct hf_feed_source *s, char *out, size_t size)
 {
-	json_t *status = json_loadb(s->body ? s->body : "", s->length, 0, NULL);
+	json_t *status = hf_feed_parse(s->body, s->length);
 	const char *message = json_string_value(json_object_get(status, "message"));
 
 	if (message)
@@ -108,7 +124,7 @@ struct hf_ms hf_feed_back_off(struct hf_feed_source *s, struct hf_ms now, uint32
 {
 	uint32_t most = BACK_OFF_MS << s->failures;
 
-	if (s->failures < BACK_OFF_STEPS)
+	if (s->failures < (s->is_urgent ? URGENT_STEPS : BACK_OFF_STEPS))
 		s->failures++;
 	return HF_MS(now.ms + (int64_t)(((uint64_t)most * chance) >> 32));
 }
