@@ -64,7 +64,7 @@ int hf_filling_learn(struct hf_parts *p)
 	hf_forwarding_set_keys(p->forwarding, p->keys);
 	/* Only then do backends' ids, digests' slots and the maps' values mean the same. */
 	if (p->dataplane->took_over) {
-		hf_peers_take_over(&p->forwarding->peers, p->instance);
+		hf_peers_take_over(p->forwarding, p->instance);
 		hf_pools_take_over(p->forwarding->pools, p->instance, p->config, hf_now());
 	}
 	return 0;
@@ -83,7 +83,7 @@ static int wait_for_neighbours(const struct hf_netlink *netlink, struct hf_forwa
 	struct hf_netlink_news news;
 	int err = 0;
 
-	while (!err && hf_nexthops_unresolved(forwarding->nexthops) &&
+	while (!err && hf_nexthops_unresolved(&forwarding->nexthops) &&
 	       (left = deadline - hf_now().ms) > 0)
 		if (poll(&fd, 1, (int)left) > 0)
 			err = hf_forwarding_follow(forwarding, &news);

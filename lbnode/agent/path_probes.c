@@ -100,12 +100,12 @@ static void probe_backend(struct hf_path_probes *all, uint16_t id)
 
 	if (!hf_backend_exists(record))
 		return;
-	if (!hf_forwarding_learnt(all->parts->forwarding, id))
+	if (!all->parts->forwarding->path[id].mtu)
 		all->full[id] = MIN(hf_forwarding_mtu(all->parts->forwarding, id), PACKET_MAX);
 	all->count++;
 	hf_path_search_after(&all->search[id], all->rest_ms, hf_now());
 	if (record->idle)
-		hf_path_search_hurry(&all->search[id], hf_now());
+		hf_path_search_after(&all->search[id], HF_PATH_HURRY_MS, hf_now());
 	size = hf_path_search_turn(&all->search[id], all->full[id], hf_now());
 	if (size)
 		send_ping(all, id, &record->address, size);
@@ -114,7 +114,7 @@ static void probe_backend(struct hf_path_probes *all, uint16_t id)
 static void on_probe_turn(uv_timer_t *timer)
 {
 	struct hf_path_probes *all = timer->data;
-	uint32_t end = hf_backends_end(all->parts->backends);
+	uint32_t end = all->parts->backends->end;
 
 	for (uint32_t id = 1 + all->turn; id < end; id += TURNS)
 		probe_backend(all, id);
@@ -135,7 +135,7 @@ static void take_reply(struct hf_path_probes *all, const struct hf_path_echo *ec
 	if (!hf_path_search_answered(search, echo->size, hf_now(), &limit))
 		return;
 	/* What the last search found is better than what this one begins with. */
-	if (!search->size || !hf_forwarding_learnt(forwarding, echo->backend))
+	if (!search->size || !forwarding->path[echo->backend].mtu)
 		hf_forwarding_measured(forwarding, echo->backend, limit, false, hf_now());
 }
 
@@ -182,7 +182,7 @@ static void doubt_path(void *context, const struct hf_address *receiver, const v
 		return;
 	backend = find_backend_of(all->parts, &news.flow);
 	if (hf_forwarding_is_doubted(all->parts->forwarding, &news, backend))
-		hf_path_search_hurry(&all->search[backend], now);
+		hf_path_search_after(&all->search[backend], HF_PATH_HURRY_MS, now);
 }
 
 int hf_path_probes_start(struct hf_parts *p)

@@ -12,7 +12,6 @@
 #include "lbnode/agent/readiness.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/settle/listing.h"
-#include "lbnode/settle/probe_frame.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/log.h"
 
@@ -38,7 +37,6 @@ struct hf_settling {
 	const struct hf_sync_status *sync;
 	struct hf_pools *pools;
 	struct hf_backends *backends;
-	struct hf_settled *settled;
 	struct hf_hosts *hosts;
 
 	uint32_t secret[HF_MAX_BACKENDS]; /* of a backend's probes; 0: the id is not in use */
@@ -108,11 +106,10 @@ static void write_host(struct hf_settling *s, uint16_t id)
 {
 	const struct hf_backend_host *h = &s->hosts->host[id];
 
-	hf_dataplane_was_visible(s->parts->dataplane)[id] = hf_hosts_was_visible(h);
-	if (hf_backends_set_host(s->backends, id,
-				 (struct hf_host_facts){ h->visible, h->returns, h->lists, h->hides,
-							 h->report_port }))
-		hf_forwarding_update(s->parts->forwarding, id);
+	s->parts->dataplane->was_visible[id] = hf_hosts_was_visible(h);
+	s->backends->record[id].host = (struct hf_host_facts){ h->visible, h->returns, h->lists,
+							       h->hides, h->report_port };
+	hf_forwarding_update(s->parts->forwarding, id);
 }
 
 /* Probes. */
@@ -231,18 +228,6 @@ static struct list_fetch *find_free_fetch(struct hf_settling *s)
 	return NULL;
 }
 
-static bool list_if_due(struct hf_settling *s, struct list_fetch *f, uint16_t id, struct hf_ms now)
-{
-	if (!hf_listing_begin(&f->listing, id, now))
-		return false;
-	f->backend = id;
-	f->reader = (struct hf_list_reader){ .count = 0 };
-	hf_list_write_request(f->client.request, &f->listing.request);
-	f->client.request_size = HF_LIST_REQUEST_SIZE;
-	hf_settling_connect(s, &f->client, id, s->hosts->host[id].port);
-	return true;
-}
-
 /* Turns. Each goes on where the last one had to stop, so that all backends get their share. */
 
 static void probe_some(struct hf_settling *s, uint32_t end, struct hf_ms now)
@@ -261,8 +246,13 @@ static void list_some(struct hf_settling *s, uint32_t end, struct hf_ms now)
 
 	for (uint32_t i = 0, id = s->next_list; f && i < end; i++) {
 		id = id + 1 < end ? id + 1 : 0;
-		if (!s->hosts->host[id].port || !list_if_due(s, f, id, now))
+		if (!s->hosts->host[id].port || !hf_listing_begin(&f->listing, id, now))
 			continue;
+		f->backend = id;
+		f->reader = (struct hf_list_reader){ .count = 0 };
+		hf_list_write_request(f->client.request, &f->listing.request);
+		f->client.request_size = HF_LIST_REQUEST_SIZE;
+		hf_settling_connect(s, &f->client, id, s->hosts->host[id].port);
 		s->next_list = id;
 		f = find_free_fetch(s);
 	}
@@ -282,7 +272,7 @@ static void look_whether_informed(struct hf_settling *s, uint32_t end)
 
 void hf_settling_turn(struct hf_settling *s)
 {
-	const uint32_t end = hf_backends_end(s->backends);
+	const uint32_t end = s->backends->end;
 
 	follow_tables(s);
 	for (int i = 0; i < LISTS_AT_ONCE; i++)
@@ -311,7 +301,7 @@ void hf_settling_set_nodes(struct hf_settling *s, uint64_t self, const uint64_t 
 
 uint64_t hf_settling_flows_of(const struct hf_settling *s, uint16_t id)
 {
-	return hf_sweeper_counts(&s->parts->flows->sweeper)->backend[id] +
+	return s->parts->flows->sweeper.last.backend[id] +
 	       (s->rank < s->nodes ? (s->hosts->host[id].unpinned + s->rank) / s->nodes : 0);
 }
 
@@ -340,17 +330,17 @@ int hf_settling_open(struct hf_parts *p)
 	s->nodes = 1;
 	p->dataplane->rings.probe = take_return_probe;
 	p->dataplane->rings.probe_context = s;
-	s->settled = &s->pools->settled;
-	s->hosts = &s->settled->hosts;
-	hf_key_derive(&p->keys->flow, HF_KEY_FLOW, &s->settled->key, sizeof(s->settled->key));
+	s->hosts = &s->pools->settled.hosts;
+	hf_key_derive(&p->keys->flow, HF_KEY_FLOW, &s->pools->settled.key,
+		      sizeof(s->pools->settled.key));
 	for (struct list_fetch *f = s->fetch; f < s->fetch + LISTS_AT_ONCE; f++)
 		*f = (struct list_fetch){
 			.client = { .take = take_list_bytes, .ended = on_list_ended, .context = f },
 			.settling = s,
-			.listing = { s->settled, &p->flows->sharing,
+			.listing = { &s->pools->settled, &p->flows->sharing,
 				     .sweeper = &p->flows->sweeper },
 		};
-	for (uint32_t id = 1; id < hf_backends_end(s->backends); id++)
+	for (uint32_t id = 1; id < s->backends->end; id++)
 		follow_id(s, id, hf_now());
 	return 0;
 }
@@ -365,7 +355,7 @@ void hf_settling_stop(struct hf_parts *p)
 void hf_settling_close(struct hf_parts *p)
 {
 	if (p->settling)
-		sodium_memzero(&p->settling->settled->key, sizeof(struct hf_key));
+		sodium_memzero(&p->settling->pools->settled.key, sizeof(struct hf_key));
 	free(p->settling);
 	p->settling = NULL;
 }

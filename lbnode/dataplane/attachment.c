@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <net/if.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -17,35 +16,14 @@
 #include "lib/packet/siphash.h"
 #include "lb.skel.h"
 
-struct hf_attachment {
-	char instance[64];
-	int former;		  /* program of the agent before this one; -ENOENT: none */
-	const struct lb_bpf *bpf; /* NULL: not loaded */
-	bool is_in_force;	  /* all interfaces run the program */
-};
-
-int hf_attachment_open(struct hf_attachment **attachment, const char *instance)
+int hf_attachment_open(struct hf_attachment *a, const char *instance)
 {
-	struct hf_attachment *a = calloc(1, sizeof(*a));
-	int err;
-
-	if (!a)
-		return -ENOMEM;
 	snprintf(a->instance, sizeof(a->instance), "%s", instance);
 	a->former = hf_bpffs_open(instance, HF_PROGRAM_PIN);
-	if (a->former >= 0 || a->former == -ENOENT) {
-		*attachment = a;
+	if (a->former >= 0 || a->former == -ENOENT)
 		return 0;
-	}
-	err = a->former;
-	hf_error("can't open the program of the agent before this one: %s", strerror(-err));
-	free(a);
-	return err;
-}
-
-void hf_attachment_set_program(struct hf_attachment *a, const struct lb_bpf *bpf)
-{
-	a->bpf = bpf;
+	hf_error("can't open the program of the agent before this one: %s", strerror(-a->former));
+	return a->former;
 }
 
 static const struct hf_tc_filter sender = { "holdfast_send", "the program that has the kernel send",
@@ -75,15 +53,16 @@ struct wanted {
 	const char *instance;
 	char *const *interfaces;
 	uint32_t count;
+	bool removes_all; /* maps and the program, too */
 };
 
-static bool is_stale_link(void *context, const char *pin)
+static bool is_unwanted(void *context, const char *pin)
 {
 	const struct wanted *wanted = context;
 	char interface[16];
 
 	if (!hf_xdp_link_interface(pin, interface))
-		return false;
+		return wanted->removes_all;
 	for (uint32_t i = 0; i < wanted->count; i++)
 		if (strcmp(interface, wanted->interfaces[i]) == 0)
 			return false;
@@ -108,22 +87,13 @@ int hf_attachment_stage(struct hf_attachment *a)
 
 int hf_attachment_commit(struct hf_attachment *a, char *const *interfaces, uint32_t count)
 {
-	struct wanted wanted = { a->instance, interfaces, count };
-	int err = hf_bpffs_unpin(a->instance, is_stale_link, &wanted);
+	struct wanted wanted = { a->instance, interfaces, count, false };
+	int err = hf_bpffs_unpin(a->instance, is_unwanted, &wanted);
 
 	if (!err)
 		err = hf_bpffs_commit(a->instance, HF_PROGRAM_PIN);
 	a->is_in_force |= !err;
 	return err;
-}
-
-static bool is_any(void *instance, const char *pin)
-{
-	char interface[16];
-
-	if (hf_xdp_link_interface(pin, interface))
-		hf_tc_filter_detach(&sender, instance, interface);
-	return true;
 }
 
 int hf_attachment_remove(const char *instance)
@@ -133,7 +103,8 @@ int hf_attachment_remove(const char *instance)
 
 	if (access(hf_bpffs_path(instance, NULL, path), F_OK) < 0)
 		return -errno;
-	err = hf_bpffs_unpin(instance, is_any, (void *)instance);
+	err = hf_bpffs_unpin(instance, is_unwanted,
+			     &(struct wanted){ .instance = instance, .removes_all = true });
 	if (!err)
 		hf_bpffs_remove(instance);
 	return err;
@@ -159,13 +130,10 @@ static void give_up(struct hf_attachment *a)
 
 void hf_attachment_close(struct hf_attachment *a)
 {
-	if (!a)
-		return;
 	if (a->bpf && !a->is_in_force)
 		give_up(a);
-	else if (!a->bpf && a->former < 0)
+	else if (!a->bpf && a->former == -ENOENT)
 		hf_bpffs_remove(a->instance);
 	if (a->former >= 0)
 		close(a->former);
-	free(a);
 }

@@ -6,6 +6,7 @@
 #ifndef HF_LBNODE_RINGS_H
 #define HF_LBNODE_RINGS_H
 
+#include <stddef.h>
 #include <stdint.h>
 
 #include "lbnode/bpf/types.h"
@@ -14,13 +15,12 @@
 
 struct hf_rings {
 	struct ring_buffer *held, *questions; /* claims are read with `questions` */
-	/* Set by the caller before it takes anything. Pointers are valid during the call. publish()
-	 * means that other nodes need the pin of this digest at once. */
+	int held_fd, questions_fd;	      /* readable while there is something to take */
+	/* Set by the caller before it takes anything. Pointers are valid during the call. ask()
+	 * gets a struct hf_question, hf_urgent or hf_young_flow, which differ in size. */
 	void (*hold)(void *context, const struct hf_held *fragment);
-	void (*ask)(void *context, const struct hf_question *question);
+	void (*ask)(void *context, const void *record, size_t size);
 	void (*claim)(void *context, const struct hf_claimed *claim);
-	void (*publish)(void *context, uint64_t digest);
-	void (*young)(void *context, uint64_t digest); /* see struct hf_young_flow */
 	void *context;
 	/* The same for probes that have come back, and for probes for VIPs that have arrived. */
 	void (*probe)(void *context, const struct hf_return_probe *probe);
@@ -35,14 +35,9 @@ int hf_rings_open(struct hf_rings *rings, int held, int questions, int claims);
 /* Also if that has failed. */
 void hf_rings_close(struct hf_rings *rings);
 
-/* Returns a descriptor that is readable while there are questions or claims. It belongs to the
- * rings. */
-int hf_rings_questions_fd(const struct hf_rings *rings);
-/* Calls a function for each of them, and for each probe. */
+/* Calls a function for each question, claim and probe. */
 void hf_rings_take_questions(struct hf_rings *rings);
 
-/* The same for held fragments. */
-int hf_rings_held_fd(const struct hf_rings *rings);
 /* Calls hold() for at most `most` fragments, and returns their number. */
 uint32_t hf_rings_take_held(struct hf_rings *rings, uint32_t most);
 

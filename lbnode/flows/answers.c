@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/flows/answers.h"
 
-#include "lbnode/flows/connections.h"
-
 #define FEW 5 /* connections without an answer: so many are not there by chance */
 
 uint64_t hf_answers_estimate(const struct hf_heard_of *heard, const struct hf_connections *c)
@@ -25,11 +23,6 @@ void hf_answers_note(struct hf_answers *a, uint16_t backend, const struct hf_con
 	heard->unwatched += last.unwatched;
 	heard->unwatched_answered += hf_answers_estimate(heard, &last);
 	a->then[backend] = *count;
-}
-
-const struct hf_heard_of *hf_answers_of(const struct hf_answers *a, uint16_t backend)
-{
-	return &a->heard[backend];
 }
 
 static bool leaves_unanswered(const struct hf_connections *backend,

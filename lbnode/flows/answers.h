@@ -31,7 +31,6 @@ struct hf_answers {
 /* Takes the backend's counts up to now. */
 void hf_answers_note(struct hf_answers *answers, uint16_t backend,
 		     const struct hf_connections *count);
-const struct hf_heard_of *hf_answers_of(const struct hf_answers *answers, uint16_t backend);
 
 /* How many of the unwatched connections got an answer, if they fared like the others. */
 uint64_t hf_answers_estimate(const struct hf_heard_of *heard, const struct hf_connections *count);
@@ -39,5 +38,27 @@ uint64_t hf_answers_estimate(const struct hf_heard_of *heard, const struct hf_co
 /* Whether no client of any of the backend's services gets an answer, while nearly all of the pool's
  * others do. `pool`: the sum of all its backends, including this one. */
 bool hf_answers_are_missing(const struct hf_heard_of *backend, const struct hf_heard_of *pool);
+
+static inline struct hf_connections hf_connections_add(const struct hf_connections *a,
+						       const struct hf_connections *b)
+{
+	return (struct hf_connections){
+		.begun = a->begun + b->begun,
+		.answered = a->answered + b->answered,
+		.ended = a->ended + b->ended,
+		.unwatched = a->unwatched + b->unwatched,
+	};
+}
+
+static inline struct hf_connections hf_connections_subtract(const struct hf_connections *a,
+							    const struct hf_connections *b)
+{
+	return (struct hf_connections){
+		.begun = a->begun - b->begun,
+		.answered = a->answered - b->answered,
+		.ended = a->ended - b->ended,
+		.unwatched = a->unwatched - b->unwatched,
+	};
+}
 
 #endif

@@ -11,7 +11,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "lbnode/forwarding/peers.h"
+#include "lbnode/forwarding/nexthops.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/plan/cluster.h"
 #include "lbnode/dataplane/dataplane.h"
@@ -27,9 +27,10 @@ struct hf_forwarding {
 	struct hf_dataplane *dataplane;
 	struct hf_netlink *netlink;
 	struct hf_backends *backends;
-	struct hf_network *network; /* the kernel's links and neighbours */
-	struct hf_nexthops *nexthops;
-	struct hf_peers peers;
+	struct hf_network network; /* the kernel's links and neighbours */
+	struct hf_nexthops nexthops;
+	struct hf_cluster cluster, written_cluster; /* as it should be, and as it was written */
+	struct hf_route peer_route[HF_MAX_PEERS];
 	const struct hf_plan *plan;	   /* in force */
 	char *const *interfaces;	   /* on which packets arrive */
 	uint32_t ifindex[HF_MACS_MAX / 2]; /* theirs: a renamed one keeps its program */
@@ -41,7 +42,7 @@ struct hf_forwarding {
 	bool is_asked[HF_MAX_BACKENDS]; /* whether the kernel was asked for the route */
 	struct {
 		struct hf_ms until;
-		uint16_t mtu; /* 0: what the route says */
+		uint16_t mtu; /* in bytes, as measured; 0: what the route says */
 	} path[HF_MAX_BACKENDS];
 	bool learnt; /* a path has changed, and the maps must be written again */
 	struct hf_backend written[HF_MAX_BACKENDS]; /* as the data plane has them */
@@ -78,8 +79,6 @@ int hf_forwarding_follow(struct hf_forwarding *forwarding, struct hf_netlink_new
  * only a reason to measure the path. */
 bool hf_forwarding_is_doubted(const struct hf_forwarding *forwarding,
 			      const struct hf_path_news *news, uint16_t backend);
-/* The largest packet that gets through, in bytes, as measured; 0: all do, as far as is known. */
-uint16_t hf_forwarding_learnt(const struct hf_forwarding *forwarding, uint16_t backend);
 /* The largest packet that the backend's next hop takes, with what was learnt; 0: none. */
 uint32_t hf_forwarding_mtu(const struct hf_forwarding *forwarding, uint16_t backend);
 /* Takes what pings have measured of the path to a backend; 0: it takes all that its next hop does.
@@ -87,7 +86,7 @@ uint32_t hf_forwarding_mtu(const struct hf_forwarding *forwarding, uint16_t back
 void hf_forwarding_measured(struct hf_forwarding *forwarding, uint16_t backend, uint16_t mtu,
 			    bool is_told, struct hf_ms now);
 
-/* Writes the backend's entry again, after its record has changed (plan/backends.h). */
+/* Writes the backend's entry again, if its record has changed (plan/backends.h). */
 int hf_forwarding_update(struct hf_forwarding *forwarding, uint16_t id);
 
 /* To be called when interfaces have got their programs. Most drivers can send redirected frames
@@ -122,5 +121,21 @@ void hf_forwarding_swept(struct hf_forwarding *forwarding, const uint32_t *pins,
 /* Takes syncd's report of the other nodes, and the keys that envelopes to them are tagged with. */
 int hf_forwarding_set_cluster(struct hf_forwarding *forwarding, const struct hf_cluster_news *news);
 void hf_forwarding_set_keys(struct hf_forwarding *forwarding, const struct hf_key_ring *keys);
+
+/* Takes what the agent before this one had in its table of nodes. It holds until syncd reports, so
+ * a restart makes no node believe that it is alone. */
+void hf_peers_take_over(struct hf_forwarding *forwarding, const char *instance);
+
+/* For forwarding.c and peers.c only. */
+
+int hf_forwarding_route(struct hf_forwarding *forwarding, const struct hf_address *to,
+			struct hf_route *route);
+/* Runs a round of next hops (nexthops.h), and writes all that has changed. */
+int hf_forwarding_write(struct hf_forwarding *forwarding);
+/* Asks the kernel for the routes to the other nodes. */
+int hf_peers_query(struct hf_forwarding *forwarding);
+/* Their part in a round. The second is called when the next hops are written. */
+void hf_peers_claim(struct hf_forwarding *forwarding);
+int hf_peers_write(struct hf_forwarding *forwarding);
 
 #endif

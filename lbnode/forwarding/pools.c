@@ -27,16 +27,13 @@ struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_ba
 
 	if (!p)
 		return NULL;
-	p->dataplane = p->naming.dataplane = dataplane;
+	p->dataplane = dataplane;
 	p->backends = backends;
-	p->settled.memberships = p->memberships = hf_memberships_new();
-	p->settled.modes = hf_dataplane_modes(dataplane);
-	p->settled.unlisted = hf_dataplane_unlisted(dataplane);
-	p->settled.may_have_pin = hf_dataplane_may_have_pin(dataplane);
-	if (p->memberships)
-		return p;
-	free(p);
-	return NULL;
+	p->settled.memberships = &p->memberships;
+	p->settled.modes = dataplane->modes;
+	p->settled.unlisted = dataplane->unlisted;
+	p->settled.may_have_pin = dataplane->may_have_pin;
+	return p;
 }
 
 void hf_pools_delete(struct hf_pools *p)
@@ -47,29 +44,22 @@ void hf_pools_delete(struct hf_pools *p)
 		hf_kernel_table_unmap(p->pool[i].slots, p->pool[i].size * sizeof(struct hf_slot));
 		hf_kernel_table_unmap(p->settled.pool[i].summary, sizeof(struct hf_summary));
 	}
-	hf_memberships_delete(p->memberships);
+	free(p->memberships.all);
 	free(p->services);
 	for (uint32_t id = 1; id < p->settled.backend_end; id++)
 		hf_list_clear(&p->settled.hosts.host[id].list);
 	free(p->settled.former);
 	free(p->adopted);
 	hf_leaving_clear(&p->leaving);
-	hf_naming_clear(&p->naming);
+	free(p->naming.in_force.entry);
 	free(p);
-}
-
-void hf_pools_set_keys(struct hf_pools *p, const struct hf_config *config,
-		       const struct hf_pool_keys *keys)
-{
-	p->naming.config = config;
-	p->naming.keys = keys;
 }
 
 uint16_t hf_pools_find(const struct hf_pools *p, const struct hf_config_pool *pool)
 {
-	uint16_t vacant = p->end;
+	uint16_t vacant = p->settled.pool_end;
 
-	for (uint16_t i = p->end; i-- > 0;) {
+	for (uint16_t i = p->settled.pool_end; i-- > 0;) {
 		if (strcmp(p->pool[i].name, pool->name) == 0 && p->pool[i].size == pool->table_size)
 			return i;
 		if (!p->pool[i].name[0])
@@ -82,45 +72,28 @@ void hf_pools_name(struct hf_pools *p, uint16_t id, const struct hf_config_pool 
 {
 	struct pool_slot *slot = &p->pool[id];
 
-	p->end += id == p->end && id < HF_MAX_POOLS - 1;
-	p->settled.pool_end = p->end;
+	p->settled.pool_end += id == p->settled.pool_end && id < HF_MAX_POOLS - 1;
 	snprintf(slot->name, sizeof(slot->name), "%s", pool->name);
 	slot->size = pool->table_size;
 }
 
 /* The table stays in force meanwhile, since all readers and writers access a slot as one word. */
-static void end_freshness(struct pool_slot *pool)
-{
-	pool->changed.ms = 0;
-	for (uint32_t i = 0; i < pool->size; i++)
-		pool->slots[i].doubt &= ~HF_DOUBT_FRESH;
-}
-
 void hf_pools_end_freshness(struct hf_pools *p, struct hf_ms now)
 {
-	for (uint32_t i = 0; i < HF_MAX_POOLS; i++)
-		if (p->pool[i].changed.ms && now.ms - p->pool[i].changed.ms > FRESH_MS)
-			end_freshness(&p->pool[i]);
+	for (struct pool_slot *pool = p->pool; pool < p->pool + HF_MAX_POOLS; pool++) {
+		if (!pool->changed.ms || now.ms - pool->changed.ms <= FRESH_MS)
+			continue;
+		pool->changed.ms = 0;
+		for (uint32_t i = 0; i < pool->size; i++)
+			pool->slots[i].doubt &= ~HF_DOUBT_FRESH;
+	}
 }
 
 void hf_pools_forget_backend(struct hf_pools *p, uint16_t id)
 {
-	hf_memberships_forget(p->memberships, id);
+	hf_memberships_forget(&p->memberships, id);
 	p->forgotten[id] = true;
 	p->to_forget = HF_MAX_POOLS;
-}
-
-static void forget_in(struct hf_pools *p, struct pool_slot *pool)
-{
-	for (uint32_t i = 0; i < pool->size; i++) {
-		if (p->forgotten[pool->slots[i].previous])
-			pool->slots[i].previous = HF_NO_BACKEND;
-		if (p->forgotten[pool->slots[i].home]) {
-			pool->slots[i].home = HF_NO_BACKEND;
-			hf_homes_changed(&p->settled.pool[pool - p->pool]);
-			p->settled.hosts.progress++;
-		}
-	}
 }
 
 bool hf_pools_forget_some(struct hf_pools *p)
@@ -132,7 +105,15 @@ bool hf_pools_forget_some(struct hf_pools *p)
 
 		if (!pool->slots)
 			continue;
-		forget_in(p, pool);
+		for (struct hf_slot *slot = pool->slots; slot < pool->slots + pool->size; slot++) {
+			if (p->forgotten[slot->previous])
+				slot->previous = HF_NO_BACKEND;
+			if (p->forgotten[slot->home]) {
+				slot->home = HF_NO_BACKEND;
+				p->settled.pool[p->to_forget].is_looked = false;
+				p->settled.hosts.progress++;
+			}
+		}
 		done += pool->size;
 	}
 	if (!p->to_forget)
@@ -140,7 +121,7 @@ bool hf_pools_forget_some(struct hf_pools *p)
 	return p->to_forget;
 }
 
-static const struct hf_slot *slot_of(const struct hf_pools *p, uint16_t pool, uint32_t chooser)
+const struct hf_slot *hf_pools_slot(const struct hf_pools *p, uint16_t pool, uint32_t chooser)
 {
 	if (pool >= HF_MAX_POOLS || !p->pool[pool].slots)
 		return NULL;
@@ -152,10 +133,10 @@ static const struct hf_slot *slot_of(const struct hf_pools *p, uint16_t pool, ui
 static const struct hf_slot *slot_of_pin(const struct hf_pools *p, uint64_t digest,
 					 uint16_t backend)
 {
-	const struct hf_membership *of = hf_memberships_first(p->memberships, backend);
+	const struct hf_membership *of = hf_memberships_first(&p->memberships, backend);
 
-	for (; of; of = hf_memberships_next(p->memberships, of)) {
-		const struct hf_slot *slot = slot_of(p, of->pool, hf_chooser(digest));
+	for (; of; of = hf_memberships_next(&p->memberships, of)) {
+		const struct hf_slot *slot = hf_pools_slot(p, of->pool, hf_chooser(digest));
 
 		if (slot && !p->settled.pool[of->pool].is_by_client && slot->backend == backend)
 			return slot;
@@ -177,14 +158,14 @@ bool hf_pools_is_doubtful(const struct hf_pools *p, uint64_t digest, uint16_t ba
 
 uint16_t hf_pools_choice(const struct hf_pools *p, uint16_t pool, uint32_t chooser)
 {
-	const struct hf_slot *slot = slot_of(p, pool, chooser);
+	const struct hf_slot *slot = hf_pools_slot(p, pool, chooser);
 
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
 uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_question *q, struct hf_ms now)
 {
-	const struct hf_slot *slot = slot_of(p, q->pool, q->chooser);
+	const struct hf_slot *slot = hf_pools_slot(p, q->pool, q->chooser);
 
 	if (slot && q->state == HF_PIN_ADOPTED) {
 		const struct hf_backend_host *h =
@@ -212,25 +193,10 @@ const char *hf_pools_name_of(const struct hf_pools *p, uint16_t pool)
 	return pool < HF_MAX_POOLS ? p->pool[pool].name : "";
 }
 
-bool hf_pools_has_service(const struct hf_pools *p, uint16_t id)
-{
-	bool has = p->service_ids.id[id].used;
-
-	for (uint32_t i = 0; i < p->leaving.count && !has; i++)
-		has = p->leaving.all[i].service.id == id;
-	return has;
-}
-
 const struct hf_service *hf_pools_service_of(const struct hf_pools *p,
 					     const struct hf_config_service *service)
 {
 	const struct hf_service key = hf_service_key(service);
 
 	return p->services ? hf_service_same(p->services, &key) : NULL;
-}
-
-const struct hf_slot *hf_pools_slot(const struct hf_pools *p, const struct hf_service *service,
-				    uint32_t chooser)
-{
-	return slot_of(p, service->pool, chooser);
 }

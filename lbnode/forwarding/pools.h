@@ -10,7 +10,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "lbnode/forwarding/naming.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/plan/choices.h"
 #include "lbnode/dataplane/dataplane.h"
@@ -21,6 +20,15 @@
 #include "lbnode/settle/settled.h"
 #include "lib/config/config.h"
 #include "lib/time.h"
+
+/* How the data plane reads connection IDs and cookies that name backends (plan/server_ids.h). */
+struct hf_naming {
+	const struct hf_config *config;	 /* to which the keys belong; NULL: there are none yet */
+	const struct hf_pool_keys *keys; /* one for each pool; they must outlive its plans */
+	struct hf_server_ids in_force;
+	struct hf_quic_formats formats[HF_MAX_POOLS];  /* in force; all 0: the pool has none */
+	struct hf_cookie_format cookies[HF_MAX_POOLS]; /* the same */
+};
 
 struct pool_slot {
 	char name[HF_CONFIG_NAME_MAX + 1]; /* "": free */
@@ -33,7 +41,7 @@ struct pool_slot {
 	struct hf_address vip; /* of one of its TCP services, if it has any */
 };
 
-/* Only forwarding/ changes its fields, except for `ahead` and `settled`. */
+/* Only forwarding/ changes its fields, except for `ahead`, `settled` and the keys of `naming`. */
 struct hf_pools {
 	struct hf_ms began; /* when the first tables were made */
 	bool has_history;
@@ -42,10 +50,9 @@ struct hf_pools {
 	const struct hf_backends *backends;
 	const struct hf_choices *ahead; /* made in advance for the next plan; NULL: none */
 	struct pool_slot pool[HF_MAX_POOLS];
-	uint32_t end;			    /* all pools from here on are free */
-	struct hf_memberships *memberships; /* which pools each backend is in */
-	bool forgotten[HF_MAX_BACKENDS];    /* to be removed from the slots */
-	uint32_t to_forget;		    /* of how many pools they still must be removed */
+	struct hf_memberships memberships; /* which pools each backend is in */
+	bool forgotten[HF_MAX_BACKENDS];   /* to be removed from the slots */
+	uint32_t to_forget;		   /* of how many pools they still must be removed */
 	struct hf_service_ids service_ids;
 	struct hf_service_table *services; /* in force; NULL: none are yet */
 	struct hf_leaving leaving;	   /* removed services that drain; in `services`, too */
@@ -58,11 +65,6 @@ struct hf_pools {
  * applied here. NULL: out of memory. */
 struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_backends *backends);
 void hf_pools_delete(struct hf_pools *pools);
-
-/* Sets the keys of connection IDs and cookies, one entry for each of the configuration's pools.
- * They belong to that configuration's plans alone, and must outlive them. */
-void hf_pools_set_keys(struct hf_pools *pools, const struct hf_config *config,
-		       const struct hf_pool_keys *keys);
 
 /* How many of the plan's pools need new choices, and which: missing[0..pool_count-1]. */
 uint32_t hf_pools_missing(const struct hf_pools *pools, const struct hf_plan *plan, bool *missing);
@@ -103,14 +105,11 @@ uint16_t hf_pools_guess(const struct hf_pools *pools, const struct hf_question *
 /* The name of the pool with this id; "": there is none. */
 const char *hf_pools_name_of(const struct hf_pools *pools, uint16_t pool);
 
-/* Whether a service has this id, even if it has left the configuration and only drains. */
-bool hf_pools_has_service(const struct hf_pools *pools, uint16_t id);
 /* A service of the configuration, as the table has it; NULL: it is not in force. */
 const struct hf_service *hf_pools_service_of(const struct hf_pools *pools,
 					     const struct hf_config_service *service);
-/* The chooser's slot in the service's pool; NULL: there is none. */
-const struct hf_slot *hf_pools_slot(const struct hf_pools *pools, const struct hf_service *service,
-				    uint32_t chooser);
+/* The chooser's slot in the pool with this id; NULL: there is none. */
+const struct hf_slot *hf_pools_slot(const struct hf_pools *pools, uint16_t pool, uint32_t chooser);
 
 /* As hf_settled_move(), and removes the former service table when it can go. */
 uint64_t hf_pools_move_homes(struct hf_pools *pools, uint64_t common);
@@ -125,7 +124,11 @@ uint16_t hf_pools_home_of(const struct hf_pools *pools, const struct hf_packet *
 const char *hf_pools_why_pins(const struct hf_pools *pools, const struct hf_config_pool *pool,
 			      uint16_t backend);
 
-/* For pools*.c only. */
+/* Reads a connection ID as the data plane does. HF_NO_BACKEND: it names none of the pool's. */
+uint16_t hf_naming_find(const struct hf_naming *naming, uint16_t pool, const uint8_t *id,
+			size_t length);
+
+/* For pools*.c and naming.c only. */
 
 /* Returns the pool's place, or a free one: there are twice as many places as pools. */
 uint16_t hf_pools_find(const struct hf_pools *pools, const struct hf_config_pool *pool);
@@ -136,5 +139,8 @@ int hf_pools_keep_former(struct hf_pools *pools, const struct hf_service_table *
 /* After that: notes which pools want homes. ids[i] is that of the configuration's i-th pool. */
 void hf_pools_configure_homes(struct hf_pools *pools, const struct hf_config *config,
 			      const uint16_t *ids);
+/* After that, too: puts the plan's names in force, or none if the keys belong to another
+ * configuration. */
+int hf_naming_apply(struct hf_pools *pools, const struct hf_plan *plan, const uint16_t *pool_ids);
 
 #endif

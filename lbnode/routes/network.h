@@ -10,7 +10,7 @@
 #include <stdint.h>
 
 #include "lbnode/bpf/types.h"
-#include "lib/address.h"
+#include "lib/next_hop.h"
 
 struct hf_link {
 	uint32_t ifindex;
@@ -34,26 +34,18 @@ struct hf_neighbour {
 	bool managed;	/* the kernel keeps it resolved by itself */
 };
 
-/* The kernel's route to an address. ifindex 0: there is none. It has no padding, so routes can be
- * compared as bytes. */
-struct hf_route {
-	uint32_t ifindex;
-	struct hf_address via;	  /* the router, or the address itself when it is on the link */
-	struct hf_address source; /* the address that the kernel would send from */
-	uint32_t mtu;		  /* the route's own; 0: the link's */
-	uint32_t is_local;	  /* the address is this machine's own, on that interface */
-};
-
 static inline bool hf_route_is_on_link(const struct hf_route *route, const struct hf_address *to)
 {
 	return route->ifindex && !route->is_local && hf_address_equal(&route->via, to);
 }
 
-struct hf_network;
-
-/* NULL: no memory. */
-struct hf_network *hf_network_new(void);
-void hf_network_delete(struct hf_network *network);
+/* All zero at first. */
+struct hf_network {
+	struct hf_link *links;
+	uint32_t link_count;
+	struct hf_neighbour *neighbours;
+	uint32_t neighbour_count;
+};
 
 /* Each replaces what was known of the same link or neighbour. Returns 0 or -ENOMEM. */
 int hf_network_set_link(struct hf_network *network, const struct hf_link *link);
@@ -62,7 +54,7 @@ int hf_network_set_neighbour(struct hf_network *network, const struct hf_neighbo
 void hf_network_remove_neighbour(struct hf_network *network, uint32_t ifindex,
 				 const struct hf_address *address);
 
-/* Forgets everything, before a full dump. */
+/* Forgets everything, and frees the memory. */
 void hf_network_clear(struct hf_network *network);
 
 /* The MAC addresses to which frames for this host are sent on the device: its own, and that of its

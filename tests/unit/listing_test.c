@@ -119,7 +119,7 @@ static int set_up(void **state)
 	(void)state;
 	memset(&n, 0, sizeof(n));
 	n.now = HF_MS(100000);
-	n.memberships = hf_memberships_new();
+	n.memberships = calloc(1, sizeof(struct hf_memberships));
 	n.listing = (struct hf_listing){ &n.settled, &n.sharing, .sweeper = &n.sweeper };
 	hf_service_table_add(&n.services, &service);
 	for (int i = 0; i < SLOTS; i++)
@@ -128,7 +128,8 @@ static int set_up(void **state)
 		hf_memberships_adopt(n.memberships, &(struct hf_membership){ .backend = b });
 		answer_probe(b, 1, HF_LIST_PORT);
 	}
-	hf_sharing_init(&n.sharing, n.buckets, n.marks, BUCKETS, n.counters, NULL, NULL);
+	n.sharing = (struct hf_sharing){ n.buckets, n.marks, n.counters,
+					 BUCKETS,   NULL,    .context = NULL };
 	hf_sweeper_init(&n.sweeper, n.buckets, BUCKETS, n.now);
 	start_settled();
 	return n.mode != HF_POOL_SETTLES;
@@ -139,7 +140,8 @@ static int tear_down(void **state)
 	(void)state;
 	for (int b = HOME; b < BACKEND_END; b++)
 		hf_list_clear(&n.settled.hosts.host[b].list);
-	hf_memberships_delete(n.memberships);
+	free(n.memberships->all);
+	free(n.memberships);
 	return 0;
 }
 
@@ -246,7 +248,7 @@ static void a_silent_backend_keeps_its_homes_and_costs_the_others_nothing(void *
 	for (int i = 0; i < 6; i++, n.now.ms += 1000)
 		hf_hosts_take_probe(&n.settled.hosts, HOME, n.now);
 	n.slots[0].backend = OTHER;
-	hf_homes_changed(&n.settled.pool[0]);
+	n.settled.pool[0].is_looked = false;
 	hf_hosts_change(&n.settled.hosts, HF_TABLES_AGREE, n.now);
 	hf_settled_move(&n.settled, 0);
 	assert_int_equal(n.slots[0].home, HOME);
