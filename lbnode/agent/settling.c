@@ -106,7 +106,11 @@ static void write_host(struct hf_settling *s, uint16_t id)
 {
 	const struct hf_backend_host *h = &s->hosts->host[id];
 
-	s->parts->dataplane->was_visible[id] = hf_hosts_was_visible(h);
+	/* A backend that has given up its tunnel returns nothing, but is not absent. */
+	s->parts->dataplane->was_visible[id] =
+		hf_is_direct(s->parts->forwarding->written[id].encapsulation)
+			? 0
+			: hf_hosts_was_visible(h);
 	s->backends->record[id].host = (struct hf_host_facts){ h->visible, h->returns, h->lists,
 							       h->hides, h->report_port };
 	hf_forwarding_update(s->parts->forwarding, id);
