@@ -16,6 +16,7 @@
 #include "lib/config/show.h"
 #include "lib/keys.h"
 #include "lib/log.h"
+#include "lib/next_hop.h"
 #include "lib/own_addresses.h"
 #include "lib/subnet.h"
 
@@ -155,6 +156,15 @@ static void warn_of_light_backends(const struct hf_config_pool *pool)
 				   pool->name, pool->backends[i].name, pool->backends[i].weight,
 				   pool->table_size);
 	free(is_light);
+}
+
+bool hf_is_off_link(const struct hf_config_pool *pool, const struct hf_config_backend *backend)
+{
+	struct hf_next_hop hop;
+
+	return hf_config_kind(pool, backend) == HF_CONFIG_DIRECT &&
+	       (hf_next_hop_find(&backend->address, NULL, &hop) < 0 || hop.gateway.family ||
+		hop.is_local);
 }
 
 static void warn_of_far_backends(const struct hf_config_pool *pool)

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lbctl/config/check.h"
 #include "lbctl/doctor/doctor.h"
 #include "lbctl/problems/find.h"
 #include "lib/card.h"

@@ -2,16 +2,6 @@
 /* Backends without a tunnel that are not set up for direct routing. */
 #include "lbctl/problems/find.h"
 #include "lib/format.h"
-#include "lib/next_hop.h"
-
-bool hf_is_off_link(const struct hf_config_pool *pool, const struct hf_config_backend *backend)
-{
-	struct hf_next_hop hop;
-
-	return hf_config_kind(pool, backend) == HF_CONFIG_DIRECT &&
-	       (hf_next_hop_find(&backend->address, NULL, &hop) < 0 || hop.gateway.family ||
-		hop.is_local);
-}
 
 void hf_problems_of_direct(struct hf_problems *problems, const struct hf_node *n,
 			   const Holdfast__BackendState *b)

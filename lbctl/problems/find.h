@@ -4,7 +4,6 @@
 #define HF_LBCTL_PROBLEMS_FIND_H
 
 #include "lbctl/problems/problems.h"
-#include "lib/config/config.h"
 
 /* The answers that this needs of each node. */
 #define HF_PROBLEMS_PARTS \
@@ -33,7 +32,6 @@ void hf_problems_of_lists(struct hf_problems *problems, const struct hf_cluster 
 	"gets no packets: encapsulation none needs another host on one of this node's links"
 #define HF_OFF_LINK_REMEDY \
 	"Put the node on its segment; or run lbhost there, with encapsulation: ipip."
-bool hf_is_off_link(const struct hf_config_pool *pool, const struct hf_config_backend *backend);
 void hf_problems_of_direct(struct hf_problems *problems, const struct hf_node *node,
 			   const Holdfast__BackendState *backend);
 /* hearing.c: members from which the node's syncd, which must have answered, gets no packets. */
