@@ -109,6 +109,13 @@ int hf_next_hop_find(const struct hf_address *to, const struct hf_address *from,
 	return 0;
 }
 
+bool hf_next_hop_is_neighbour(const struct hf_address *address)
+{
+	struct hf_next_hop hop;
+
+	return hf_next_hop_find(address, NULL, &hop) == 0 && !hop.is_local && !hop.gateway.family;
+}
+
 bool hf_next_hop_is_local(const struct hf_address *address)
 {
 	struct hf_next_hop hop;

@@ -42,6 +42,8 @@ int hf_next_hop_find(const struct hf_address *to, const struct hf_address *from,
 
 /* Whether the address is this machine's own, be it only by a route. */
 bool hf_next_hop_is_local(const struct hf_address *address);
+/* Whether it is another host's, on one of this machine's links. */
+bool hf_next_hop_is_neighbour(const struct hf_address *address);
 
 /* Calls `take` for each interface of the route to an address: several for a multipath route, none
  * if there is no route. */

@@ -158,19 +158,11 @@ static void warn_of_light_backends(const struct hf_config_pool *pool)
 	free(is_light);
 }
 
-bool hf_is_off_link(const struct hf_config_pool *pool, const struct hf_config_backend *backend)
-{
-	struct hf_next_hop hop;
-
-	return hf_config_kind(pool, backend) == HF_CONFIG_DIRECT &&
-	       (hf_next_hop_find(&backend->address, NULL, &hop) < 0 || hop.gateway.family ||
-		hop.is_local);
-}
-
 static void warn_of_far_backends(const struct hf_config_pool *pool)
 {
 	for (uint32_t i = 0; i < pool->backend_count; i++)
-		if (hf_is_off_link(pool, &pool->backends[i]))
+		if (hf_config_kind(pool, &pool->backends[i]) == HF_CONFIG_DIRECT &&
+		    !hf_next_hop_is_neighbour(&pool->backends[i].address))
 			hf_warning("pool %s: %s " HF_OFF_LINK ". " HF_OFF_LINK_REMEDY, pool->name,
 				   pool->backends[i].name);
 }

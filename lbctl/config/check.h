@@ -18,7 +18,4 @@ const struct hf_config *hf_load_meant(const struct hf_context *context, bool is_
  * serve already (HF_PART_SERVICES) are not tried; it may be NULL. Errors are logged. */
 bool hf_vips_are_free(const struct hf_config *config, const struct hf_cluster *all);
 
-/* Whether the backend has no tunnel, but is not a neighbour of this machine. */
-bool hf_is_off_link(const struct hf_config_pool *pool, const struct hf_config_backend *backend);
-
 #endif
