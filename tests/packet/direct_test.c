@@ -191,6 +191,31 @@ static void a_backend_keeps_its_id_when_its_kind_changes(void **state)
 	}
 }
 
+static int take_young(void *digest, void *data, size_t size)
+{
+	assert_int_equal(size, sizeof(struct hf_young_flow));
+	memcpy(digest, data, sizeof(uint64_t));
+	return 0;
+}
+
+static void the_agent_hears_of_each_handshake_once(void **state)
+{
+	static const uint8_t flags[] = { HF_TCP_SYN, HF_TCP_ACK, HF_TCP_ACK };
+	uint64_t digest = 0;
+	struct ring_buffer *ring =
+		ring_buffer__new(bpf_map__fd(h.bpf->maps.questions), take_young, &digest, NULL);
+	struct frame f;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(flags); i++) {
+		frame_flow(&f, IPPROTO_TCP, CLIENT4, 1000, VIP4, 80, flags[i], 0);
+		expect_unchanged(&f, ETH_HLEN, ETH_P_IP);
+		assert_int_equal(ring_buffer__consume(ring), i == 1);
+	}
+	assert_int_equal(digest, harness_digest(&f));
+	ring_buffer__free(ring);
+}
+
 int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, begin, end)
@@ -200,6 +225,7 @@ int main(void)
 		T(fragments_go_the_same_way),
 		T(a_full_packet_goes_to_its_owner_without_an_envelope),
 		T(it_is_passed_on_once_and_never_back),
+		T(the_agent_hears_of_each_handshake_once),
 		T(other_frames_of_that_ethertype_pass),
 		T(a_backend_keeps_its_id_when_its_kind_changes),
 	};

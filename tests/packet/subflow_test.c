@@ -36,6 +36,7 @@ static struct ring_buffer *held_ring, *questions;
 static struct hf_held held;
 static struct hf_question question;
 static struct hf_urgent urgent;
+static int taken;
 
 static int take_held(void *context, void *data, size_t size)
 {
@@ -48,11 +49,23 @@ static int take_held(void *context, void *data, size_t size)
 static int take_question(void *context, void *data, size_t size)
 {
 	(void)context;
-	if (size == sizeof(urgent))
+	if (size == sizeof(struct hf_young_flow)) /* no backend here has lbhost */
+		return 0;
+	taken++;
+	if (size == sizeof(question))
+		memcpy(&question, data, size);
+	else if (size == sizeof(urgent))
 		memcpy(&urgent, data, size);
 	else
-		memcpy(&question, data, sizeof(question));
+		fail();
 	return 0;
+}
+
+static int take_questions(void)
+{
+	taken = 0;
+	ring_buffer__consume(questions);
+	return taken;
 }
 
 static int begin(void **state)
@@ -307,7 +320,7 @@ static void unknown_connections_are_asked_for(void **state)
 		join(&f, 2000 + n, 80, n);
 		expect_dropped(&h, &f, HF_COUNT_JOINS_HELD);
 		assert_int_equal(ring_buffer__consume(held_ring), 1);
-		assert_int_equal(ring_buffer__consume(questions), 1);
+		assert_int_equal(take_questions(), 1);
 		assert_true(question.is_join);
 		assert_int_equal(question.digest, held.datagram);
 		/* Nobody knows it. The client tries again, and now they do. */
@@ -331,9 +344,9 @@ static void connections_are_told_at_once(void **state)
 
 	(void)state;
 	connect_to(80, 5);
-	assert_int_equal(ring_buffer__consume(questions), 1);
+	assert_int_equal(take_questions(), 1);
 	connect_to(81, 6);
-	assert_int_equal(ring_buffer__consume(questions), 0);
+	assert_int_equal(take_questions(), 0);
 	join(&f, 2000, 80, 5);
 	backend_of(&f);
 	assert_int_not_equal(urgent.digest, 0);
