@@ -331,14 +331,15 @@ HF_INLINE void hf_choose(struct hf_flow *f, __u64 *cell, __u64 old)
 		hf_pin_begun(f, cell, old);
 }
 
-/* Tells the agent about a connection that only its pin can lead to. Not static, as above. */
+/* Tells the agent about a connection that only its pin may lead to: its backend can't be asked,
+ * or its slot may go to one that can't. Not static, as above. */
 __attribute__((noinline)) int hf_report_young(__u64 digest, __u32 id)
 {
 	const struct hf_backend *backend = hf_find_backend(id);
 	struct hf_young_flow young = { .digest = digest };
 	__u32 key = HF_CPU_YOUNG;
 
-	return backend && !backend->returns &&
+	return backend && (!backend->returns || has_direct_backends) &&
 	       !hf_limit_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_YOUNG_US,
 			      HF_LIMIT_YOUNG_BURST) &&
 	       !bpf_ringbuf_output(&questions, &young, sizeof(young), 0);
