@@ -351,6 +351,7 @@ static void end_batch(struct hf_sync *s, struct hf_channel *c, uint32_t sequence
 	struct hf_batch *batch = TAILQ_FIRST(&c->flight);
 
 	/* Acknowledgements mostly come in order, so this passes only batches that were lost. */
+	/* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): it can't follow TAILQ_REMOVE() to the head */
 	while (batch && (int32_t)(batch->sequence - sequence) < 0)
 		batch = TAILQ_NEXT(batch, link);
 	if (!batch || batch->sequence != sequence)
