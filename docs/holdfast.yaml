@@ -4,7 +4,14 @@
 # `lbnode --check FILE` checks a file. `lbctl reload` loads it on all nodes, and `systemctl reload
 # lbnode` on this one; no flow is lost. A file with an error is refused as a whole, and the current
 # configuration stays in force. Times are in seconds, and numbers are plain, such as 2000000 or 0.5.
-# `null` or `~` means that a key is not set. The addresses below are examples.
+# `timeouts` and `slow_start` take whole seconds. `null` or `~` means that a key is not set. The
+# addresses below are examples.
+#
+# A reload refuses changes of these keys; restart the daemons instead:
+#   cluster: key_file, insecure, name, port, owners
+#   node: name, interfaces, xdp_mode, gossip_address
+#   bgp: bird_socket, include, device
+#   tables.flows, and all of metrics
 
 cluster:
     # The keys that all nodes share. Create the file with `syncd keygen /etc/holdfast/cluster.key`
@@ -24,8 +31,8 @@ cluster:
     # How many nodes store each flow's record: 1 to 3, the same on all nodes. With 2, no record is
     # lost when a node dies.
     owners: 2
-    # Where all nodes' tunnels come from, for the lbhost of a node that is a backend, too. Default:
-    # the subnet of that backend's address.
+    # Where all nodes' tunnels come from, for the lbhost of a node that is a backend, too. It always
+    # accepts the subnet of that backend's address, and this node's own node.addresses.
     # tunnel_sources: [198.51.100.0/24]
 
 # This node. Defaults: the host's name, the interfaces of the default routes, and for tunnels the
@@ -43,9 +50,9 @@ node:
     # must route it to this node. With a prefix the source differs from flow to flow, so that ECMP
     # and the backends' receive queues can spread IPIP; GUE has its UDP source port for that.
     # Backends must accept these addresses (lbhost --nodes). They must be local on this node (see
-    # set_up), because routers send ICMP errors to them, and
-    # lists of connections are fetched from them. Tunnels to them are dropped, except for those in
-    # which backends answer. Returns also work without this key (docs/connections.md).
+    # set_up), because routers send ICMP errors to them, and lists of connections are fetched from
+    # them. Tunnels to them are dropped, except for those in which backends answer. Returns also
+    # work without this key (docs/connections.md).
     addresses: [198.51.100.16/28, "2001:db8:1b:1::/64"]
     # true: lbnode makes these addresses and the VIPs local, except for VIPs on its own subnets.
     set_up: false
@@ -111,8 +118,8 @@ bgp:
     # wrong, or withdraw it, for example if another site has the same VIP.
     on_all_down: announce
     # How many nodes announce each VIP: 2 to 32, or all. Different VIPs have different nodes, so a
-    # flood on one VIP affects only some of them. A VIP has no more capacity than its nodes. A service can have
-    # its own vip_nodes.
+    # flood on one VIP affects only some of them. A VIP has no more capacity than its nodes. A
+    # service can have its own vip_nodes.
     vip_nodes: all
     # Announce node.weight to routers: as link bandwidth (RFC 10005), and as the large community
     # LOCAL_AS:1:WEIGHT.
@@ -128,7 +135,7 @@ metrics:
     address: 127.0.0.1
     port: 9160
 
-# Files with more services and pools, which nodes follow without a reload (health.md).
+# Files with more services and pools, which nodes follow without a reload (docs/health.md).
 # service_files: [/var/lib/holdfast/feed/kubernetes.services]
 
 # What clients connect to. Packets for other addresses, ports and protocols are left to the kernel.
@@ -160,14 +167,14 @@ services:
 pools:
     - name: web
       # ipip or gue. Either carries IPv4 and IPv6, over the family of the backend's address.
-      # none: direct routing, to backends on the node's link that need no lbhost (direct.md).
+      # none: direct routing, to backends on the node's link that need no lbhost (docs/direct.md).
       encapsulation: ipip
       # Number of slots in the Maglev table, a prime. About a hundred for each backend spread the
       # flows evenly. Default: 65,537.
       table_size: 65537
       # Whether a packet that no node knows may name a second backend, by GUE, if that one's lbhost
       # is too old to return packets. All backends must run lbhost, and hide no sockets from it.
-      # Default: true for gue, false for ipip.
+      # Default: true with gue or cookies, otherwise false.
       last_chance: true
       # Whether TCP connections go without pins while their backend's lbhost lists them. Backends
       # return packets either way (docs/connections.md). Default: true.
@@ -184,7 +191,7 @@ pools:
           timeout: 1  # at most the interval; default: half of it, at most 1
           fall: 3     # failures in a row until the backend is down; default: 3
           rise: 2     # successes in a row until it is up; default: 2
-          # port: 8080  # default: that of the pool's first service
+          # port: 8080  # default: that of the pool's first service with one port that suits type
           # For http and https. Certificates are not verified.
           path: /healthz
           host: www.example.net # Host header; default: the VIP or the backend's address
@@ -226,16 +233,16 @@ pools:
       on_down: keep
       # What to do with a backend that passes its check but does not answer clients
       # (docs/health.md): down, report (by `lbctl status`) or off. Default: down until half of the
-      # pool is down; report if the pool has no check, affinity, or `on_down: reset`.
+      # pool is down; report with affinity, with `on_down: reset`, or without a check.
       passive: down
       # What clients get when no backend serves: reject (a reset or "port unreachable") or drop
       # (nothing). Default: reject.
       no_backend: reject
-      # With fewer usable backends, the pool's backups serve. If none is up, all nodes withdraw the
-      # addresses of the pool's services. A node that can reach fewer of the usable ones withdraws
-      # them, too. Default: 1.
+      # With fewer usable backends, the pool's backups serve. If no backup is up, all nodes withdraw
+      # the pool's VIPs; if all backends are down, bgp.on_all_down decides. A node that can reach
+      # fewer of the usable ones withdraws the VIPs, too. Default: 1.
       min_backends: 1
-      # Each runs lbhost (`lbhost enable`).
+      # Each runs lbhost (`lbhost enable`), or is set up as in docs/direct.md.
       backends:
           - {name: web1, address: 192.0.2.101}
           - {name: web2, address: 192.0.2.102, weight: 50} # 1 to 65,535; default: 100
@@ -250,7 +257,7 @@ pools:
           # backend from the pool's check, so that it always counts as up.
           - {name: sorry, address: 192.0.2.109, backup: true, check: false}
           # encapsulation: in place of the pool's. drained: it keeps its flows, whatever its check
-          # says, and gets no new ones.
+          # and timeouts.drain say, and gets no new ones.
           - {name: old, address: 192.0.2.108, encapsulation: ipip, drained: true}
 
     - name: games
