@@ -89,7 +89,8 @@ __attribute__((noinline)) int hf_has_tried_home(void)
 	const struct hf_service *service = s && s->returned ? hf_service_of(s) : NULL;
 	const struct hf_slot *slot = service ? hf_find_slot(service, s->chooser) : NULL;
 
-	return slot && (s->hops || !slot->home || hf_returning_host(service->pool, slot->home));
+	return slot && (s->hops || hf_mode_of(service) == HF_POOL_PINS ||
+			hf_returning_host(service->pool, slot->home));
 }
 
 /* Where the packet goes for good if nobody knows its flow: to its slot's choice, unless its home

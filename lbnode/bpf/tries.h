@@ -42,11 +42,13 @@ HF_INLINE void hf_tries_order(struct hf_tries *t, __u64 pin, const struct hf_slo
 }
 
 /* Whether nobody is tried: the flow is most likely at a settled home that has stopped returning.
- * Other backends may be about to stop, too, and would then reset the connection. */
+ * Other backends may be about to stop, too, and would then reset the connection. But in a slot that
+ * has just changed, a flow without a pin may be too young for any list or record. */
 HF_INLINE bool hf_tries_are_risky(const struct hf_tries *t, __u64 pin, const struct hf_slot *slot)
 {
-	return (!pin || hf_pin_backend(pin) == slot->home) && slot->home &&
-	       slot->home == slot->backend && !t->host[2] && !t->host[1] && !t->host[4];
+	return (pin ? hf_pin_backend(pin) == slot->home : !(slot->doubt & HF_DOUBT_FRESH)) &&
+	       slot->home && slot->home == slot->backend && !t->host[2] && !t->host[1] &&
+	       !t->host[4];
 }
 
 /* Where the host first stands in the order; HF_TRIES: nowhere. */

@@ -211,7 +211,7 @@ bool hf_hosts_take_last_list(struct hf_hosts *hosts, uint16_t id, struct hf_ms n
 		h->listing_at = now;
 		h->is_on_records = false;
 	}
-	if (h->is_on_records || now.ms - h->listing_at.ms < RESTART_MS)
+	if (h->is_on_records || (h->returns && now.ms - h->listing_at.ms < RESTART_MS))
 		return false;
 	h->is_on_records = true;
 	return true;

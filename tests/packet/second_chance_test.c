@@ -230,6 +230,20 @@ static void an_owners_pin_from_an_earlier_connection_resets_nothing(void **state
 	assert_int_equal(o.ttl, 255);
 }
 
+/* After a start, a node may not know yet that the owners' home returns packets. */
+static void a_node_without_the_home_does_not_say_that_it_has_tried_it(void **state)
+{
+	struct frame f, outer;
+
+	(void)state;
+	flow(&f, 1000, HF_TCP_ACK);
+	pin_beside_silent_home(&f);
+	harness_fill_slots(&h, (struct hf_slot){ .backend = HOME });
+	return_from_stale(&outer, &f);
+	expect_sent(&outer, &f, NODE2, 0, 1);
+	assert_int_not_equal(o.ttl, 255);
+}
+
 static void a_node_that_is_a_backend_resets_nothing_while_nodes_change(void **state)
 {
 	struct frame f, unknown, outer;
@@ -576,6 +590,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		T(unknown_flows_go_to_the_owner),
 		T(an_owners_pin_from_an_earlier_connection_resets_nothing),
+		T(a_node_without_the_home_does_not_say_that_it_has_tried_it),
 		T(a_node_that_is_a_backend_resets_nothing_while_nodes_change),
 		T(new_and_known_flows_do_not),
 		T(envelopes_of_known_flows_go_to_their_backends),

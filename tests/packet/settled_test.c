@@ -294,6 +294,14 @@ static void nobody_is_tried_before_a_settled_home_that_returns_nothing(void **st
 	assert_string_equal(path_of(&ack), "a");
 }
 
+static void the_previous_backend_is_tried_while_its_slot_is_fresh(void **state)
+{
+	(void)state;
+	harness_fill_slots(&h, (struct hf_slot){ A, .previous = B, .doubt = HF_DOUBT_FRESH, A });
+	harness_set_host(&h, A, false, false);
+	assert_string_equal(path_from(1, HF_TCP_ACK), "Ba");
+}
+
 static void floods_of_strays_end_at_the_node(void **state)
 {
 	struct frame other;
@@ -517,6 +525,7 @@ int main(void)
 		BY(a_pin_to_an_absent_backend_comes_last, "ipip"),
 		BY(floods_of_strays_end_at_the_node, "ipip"),
 		BY(nobody_is_tried_before_a_settled_home_that_returns_nothing, "ipip"),
+		BY(the_previous_backend_is_tried_while_its_slot_is_fresh, "ipip"),
 		BY(backends_without_a_list_are_tried_too, "ipip"),
 		BY(a_pool_without_homes_learns_from_returns, "gue"),
 		BY(a_new_connection_does_not_follow_an_old_pin, "ipip"),

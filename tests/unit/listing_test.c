@@ -240,6 +240,32 @@ static void the_last_list_of_a_stopped_lbhost_becomes_pins(void **state)
 	assert_int_equal(pinned_to(1), HOME);
 }
 
+static void the_last_list_becomes_pins_at_once_when_returns_end(void **state)
+{
+	(void)state;
+	give_list(HOME, 1, 0);
+	for (; n.settled.hosts.host[HOME].returns; n.now.ms += 1000) {
+		assert_int_equal(pinned_to(1), HF_NO_BACKEND);
+		hf_hosts_take_probe(&n.settled.hosts, HOME, n.now);
+		hf_listing_fall_back(&n.listing, HOME, n.now);
+	}
+	assert_int_equal(pinned_to(1), HOME);
+}
+
+/* The home may list a dead socket, while the connection is younger than the other's list. */
+static void a_list_from_before_a_change_removes_no_pin(void **state)
+{
+	(void)state;
+	give_list(OTHER, 0, 0);
+	hf_hosts_change(&n.settled.hosts, HF_TABLES_AGREE, n.now);
+	pin_silent_flow(1, OTHER);
+	give_list(HOME, 1, 60000);
+	assert_int_equal(pinned_to(1), OTHER);
+	give_list(OTHER, 0, 0);
+	give_list(HOME, 1, 0);
+	assert_int_equal(pinned_to(1), HF_NO_BACKEND);
+}
+
 static void a_silent_backend_keeps_its_homes_and_costs_the_others_nothing(void **state)
 {
 	(void)state;
@@ -357,6 +383,8 @@ int main(void)
 		TEST(a_list_that_fails_leaves_nothing),
 		TEST(a_list_is_refused_beyond_its_quota),
 		TEST(the_last_list_of_a_stopped_lbhost_becomes_pins),
+		TEST(the_last_list_becomes_pins_at_once_when_returns_end),
+		TEST(a_list_from_before_a_change_removes_no_pin),
 		TEST(a_silent_backend_keeps_its_homes_and_costs_the_others_nothing),
 		TEST(only_a_backend_that_cannot_be_reached_is_absent),
 		TEST(lists_can_be_hurried_while_tables_differ),

@@ -21,6 +21,7 @@
 
 #define VIP	    0x0a7100cb
 #define PATIENCE_MS 7200000
+#define FRESH_MS    30000 /* as in lbnode/forwarding/pools.c */
 
 struct world w;
 static struct hf_service_table services;
@@ -115,10 +116,13 @@ static void take_table(struct node *n)
 			if (w.serving >> b & 1 &&
 			    (!best || hf_mix(i << 8 | b) > hf_mix(i << 8 | best)))
 				best = b;
-		if (n->slots[i].backend != best)
+		if (n->slots[i].backend && n->slots[i].backend != best) {
 			n->slots[i].previous = n->slots[i].backend;
+			n->slots[i].doubt = HF_DOUBT_FRESH;
+		}
 		n->slots[i].backend = best;
 	}
+	n->table_changed = w.turn;
 	n->serving[AGO(0)] = w.serving;
 	n->settled->pool[0].is_looked = false;
 	hf_hosts_change(&n->settled->hosts, HF_TABLES_DIFFER, NOW);
@@ -261,6 +265,8 @@ static void run_agent(struct node *n)
 		reboot_node(n);
 	if (n->serving[AGO(0)] != w.serving && !below(15))
 		take_table(n);
+	for (uint32_t i = 0; w.turn - n->table_changed == FRESH_MS / TURN_MS && i < SLOTS; i++)
+		n->slots[i].doubt = 0;
 	hear_gossip(n);
 	for (uint16_t b = 1; b < BACKENDS; b++)
 		ask_backend(n, b);

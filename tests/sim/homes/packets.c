@@ -166,7 +166,7 @@ static uint16_t give_second_chance(struct node *n, uint32_t flow, uint8_t tcp_fl
 	const uint64_t pin = pin_of(n, flow);
 	const struct hf_slot *slot = slot_of(n, flow);
 
-	is_tried &= !slot->home || host_of(n, slot->home)->returns;
+	is_tried &= n->mode == HF_POOL_PINS || host_of(n, slot->home)->returns;
 	pinned_at = NULL;
 	if (pin && (w.node_count == 1 || !sees_sockets(n, hf_pin_backend(pin), flow)))
 		return follow_pin(n, flow, tcp_flags);

@@ -54,7 +54,7 @@ struct node {
 	struct hf_sweeper sweeper;
 	struct hf_settled *settled;
 	struct fetch fetch[BACKENDS];
-	int64_t started, agent_started;
+	int64_t started, agent_started, table_changed;
 	uint32_t serving[HISTORY]; /* by turn: a bit for each backend in its table */
 	uint64_t told[HISTORY];	   /* by turn: the digest of its homes */
 };
