@@ -30,6 +30,7 @@
 #define HF_CONFIG_FLOWS_MAX	  64000000
 #define HF_CONFIG_PINS_MIN	  (1ULL << 19)
 #define HF_CONFIG_PINS_A_PAGE	  512
+#define HF_CONFIG_PIN_BYTES	  12 /* with its mark */
 #define HF_CONFIG_CLUSTER_DEFAULT "holdfast"
 #define HF_CONFIG_GOSSIP_PORT	  6090
 #define HF_CONFIG_OWNERS	  2

@@ -32,7 +32,7 @@ static void show_limits(FILE *out, const struct hf_config *config)
 	uint64_t pins = hf_config_pins(config->flows);
 
 	fprintf(out, "flow table: %u flows in %lu pins, %lu MB\n", config->flows,
-		(unsigned long)pins, (unsigned long)(pins * sizeof(uint64_t) >> 20));
+		(unsigned long)pins, (unsigned long)(pins * HF_CONFIG_PIN_BYTES >> 20));
 	fprintf(out,
 		"timeouts: embryonic %u s, established %u s, closing %u s, new UDP %u s, UDP %u s, "
 		"drain %u s\n",
