@@ -17,8 +17,8 @@
 #include "lib/version.h"
 
 #define HELP_INDENT 29
+#define HELP_WIDTH  78 /* argp breaks longer lines */
 
-/* The same as the table in docs/lbctl.md. */
 #define EXIT_CODES                                                                                 \
 	"Exit status:\n  0  fine, or done\n  1  not fine, or not done, or a node or daemon did "   \
 	"not answer\n  2  wrong usage\n  3  unknown, because no daemon that knows has answered\n " \
@@ -153,13 +153,13 @@ static char *fill_help(int key, const char *text, void *input)
 		return (char *)text;
 	fprintf(out, "%s\n\nCommands:\n", text);
 	for (size_t i = 0; i < hf_command_count; i++) {
-		int width = fprintf(out, "  %s %s", hf_commands[i].name, hf_commands[i].words);
+		const struct hf_command *c = &hf_commands[i];
+		const int width = fprintf(out, "  %s %s", c->name, c->words);
 
-		if (width > HELP_INDENT - 2)
-			fprintf(out, "\n%*s", HELP_INDENT, "");
+		if (width > HELP_INDENT - 2 || strlen(c->text) > HELP_WIDTH - HELP_INDENT)
+			fprintf(out, "\n      %s\n", c->text);
 		else
-			fprintf(out, "%*s", HELP_INDENT - width, "");
-		fprintf(out, "%s\n", hf_commands[i].text);
+			fprintf(out, "%*s%s\n", HELP_INDENT - width, "", c->text);
 	}
 	fprintf(out, "\nExamples:\n");
 	for (size_t i = 0; i < hf_command_count; i++)
