@@ -17,5 +17,9 @@ metadata:
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: holdfast, app.kubernetes.io/instance: {{ .Release.Name | quote }}}
-  endpoints: [{port: lbnode}, {port: syncd}, {port: lbbgp}, {port: feed}, {port: lbhost}]
+  endpoints:
+    {{- range list "lbnode" "syncd" "lbbgp" "feed" "lbhost" }}
+    - port: {{ . }}
+      relabelings: [{targetLabel: job, replacement: holdfast}] # as the alert rules expect
+    {{- end }}
 {{- end }}
