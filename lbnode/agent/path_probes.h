@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Measures the path to each backend, by pings as large as a tunnel's packets may be
  * (routes/path_search.h). Packets that are too large for the path are not sent, and clients are
- * told what fits. Each path is measured once a minute, and at once when a router reports that it is
+ * told what fits. Each path is measured regularly, and at once when a router reports that it is
  * narrower (routes/listener.h). */
 #ifndef HF_LBNODE_PATH_PROBES_H
 #define HF_LBNODE_PATH_PROBES_H
