@@ -54,24 +54,26 @@ enum hf_seen {
 	(1U << BPF_TCP_ESTABLISHED | 1U << BPF_TCP_FIN_WAIT1 | 1U << BPF_TCP_FIN_WAIT2 | \
 	 1U << BPF_TCP_CLOSE_WAIT | 1U << BPF_TCP_LAST_ACK | 1U << BPF_TCP_CLOSING)
 
-HF_INLINE __u32 hf_read_sequence(hf_context *ctx, const struct hf_packet *p)
+HF_INLINE struct hf_tcp_numbers hf_read_numbers(hf_context *ctx, const struct hf_packet *p)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	const struct tcphdr *tcp = hf_bytes_at(hf_l4(p, data), sizeof(*tcp), end);
 
-	return tcp ? bpf_ntohl(tcp->seq) : 0;
+	return tcp ? (struct hf_tcp_numbers){ bpf_ntohl(tcp->seq), bpf_ntohl(tcp->ack_seq),
+					      tcp->ack }
+		   : (struct hf_tcp_numbers){};
 }
 
 /* `p` has no l4_offset if only its ports are known. */
 HF_INLINE enum hf_seen hf_see(hf_context *ctx, const struct hf_packet *p, __u64 netns)
 {
-	const __u32 sequence = hf_read_sequence(ctx, p);
+	const struct hf_tcp_numbers segment = hf_read_numbers(ctx, p);
 	struct bpf_sock *sk = hf_find_socket(ctx, p, netns);
 	enum hf_seen seen = HF_SEEN_NOTHING;
 
 	if (!sk)
 		return seen;
-	if (sk->state != BPF_TCP_LISTEN && (!p->l4_offset || hf_fits_socket(sk, sequence)))
+	if (sk->state != BPF_TCP_LISTEN && (!p->l4_offset || hf_fits_socket(sk, segment)))
 		seen = HF_LIVING_STATES >> (sk->state & 31) & 1 ? HF_SEEN_CONNECTION
 								: HF_SEEN_BEGINNING;
 	bpf_sk_release(sk);
@@ -82,18 +84,18 @@ HF_INLINE enum hf_seen hf_see(hf_context *ctx, const struct hf_packet *p, __u64 
 __attribute__((noinline)) int hf_see_translated(hf_context *ctx, const struct hf_packet *p)
 {
 	enum hf_seen seen = HF_SEEN_NOTHING;
+	struct hf_tcp_numbers segment;
 	struct nf_conn *ct;
-	__u32 sequence;
 	__u8 state;
 
 	if (!p)
 		return seen;
-	sequence = hf_read_sequence(ctx, p);
+	segment = hf_read_numbers(ctx, p);
 	ct = hf_find_translation(ctx, HF_HOOK_IS_TC, p);
 	if (!ct)
 		return seen;
 	state = hf_tracked_state(ct);
-	if (!p->l4_offset || hf_fits_translation(ct, state, sequence))
+	if (!p->l4_offset || hf_fits_translation(ct, state, segment))
 		seen = hf_is_tracked_as_open(state) ? HF_SEEN_CONNECTION : HF_SEEN_BEGINNING;
 	bpf_ct_release(ct);
 	return seen;

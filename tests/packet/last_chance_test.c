@@ -232,34 +232,80 @@ static void a_socket_keeps_only_what_fits_its_window(void **state)
 	close(fd);
 }
 
-/* Leaves a socket in TIME_WAIT on the VIP's port 80, for the client's port 1234. Returns the
- * sequence number of the client's FIN. */
-static uint32_t close_at_server(void)
+/* Connects from the client's port 1234 to the VIP's port 80. With `defers`, the server's socket
+ * stays half-open. */
+static int connect_to_vip(int *listener, int defers)
 {
 	struct sockaddr_in vip = { .sin_family = AF_INET, .sin_port = htons(80) };
 	struct sockaddr_in from = { .sin_family = AF_INET, .sin_port = htons(1234) };
-	const int listener = socket(AF_INET, SOCK_STREAM, 0);
-	const int client = socket(AF_INET, SOCK_STREAM, 0);
-	const int on = 1, off = 0, queue = TCP_SEND_QUEUE;
-	uint32_t fin;
-	socklen_t length = sizeof(fin);
+	const int client = socket(AF_INET, SOCK_STREAM, 0), seconds = 100 * defers;
 
+	*listener = socket(AF_INET, SOCK_STREAM, 0);
 	assert_int_equal(system("ip addr add " CLIENT4 "/32 dev lo"), 0);
 	inet_pton(AF_INET, VIP4, &vip.sin_addr);
 	inet_pton(AF_INET, CLIENT4, &from.sin_addr);
-	assert_int_equal(bind(listener, (struct sockaddr *)&vip, sizeof(vip)), 0);
-	assert_int_equal(listen(listener, 1), 0);
+	setsockopt(*listener, IPPROTO_TCP, TCP_DEFER_ACCEPT, &seconds, sizeof(seconds));
+	assert_int_equal(bind(*listener, (struct sockaddr *)&vip, sizeof(vip)), 0);
+	assert_int_equal(listen(*listener, 1), 0);
 	assert_int_equal(bind(client, (struct sockaddr *)&from, sizeof(from)), 0);
 	assert_int_equal(connect(client, (struct sockaddr *)&vip, sizeof(vip)), 0);
+	return client;
+}
+
+static uint32_t next_byte_of(int client, int queue)
+{
+	const int on = 1, off = TCP_REPAIR_OFF_NO_WP;
+	uint32_t next;
+	socklen_t length = sizeof(next);
+
 	setsockopt(client, IPPROTO_TCP, TCP_REPAIR, &on, sizeof(on));
 	setsockopt(client, IPPROTO_TCP, TCP_REPAIR_QUEUE, &queue, sizeof(queue));
-	assert_int_equal(getsockopt(client, IPPROTO_TCP, TCP_QUEUE_SEQ, &fin, &length), 0);
+	assert_int_equal(getsockopt(client, IPPROTO_TCP, TCP_QUEUE_SEQ, &next, &length), 0);
 	setsockopt(client, IPPROTO_TCP, TCP_REPAIR, &off, sizeof(off));
+	return next;
+}
+
+/* Leaves a socket in TIME_WAIT. Returns the sequence number of the client's FIN. */
+static uint32_t close_at_server(void)
+{
+	int listener;
+	const int client = connect_to_vip(&listener, false);
+	const uint32_t fin = next_byte_of(client, TCP_SEND_QUEUE);
+	char byte;
+
 	close(accept(listener, NULL, NULL));
-	assert_int_equal(read(client, &length, 1), 0);
+	assert_int_equal(read(client, &byte, 1), 0);
 	close(client);
 	close(listener);
 	return fin;
+}
+
+/* A repeated SYN has reached two backends, and the client has taken the other one's answer. */
+static void a_half_open_socket_keeps_only_the_ack_of_its_own_answer(void **state)
+{
+	const int here = open("/proc/self/ns/net", O_RDONLY);
+	struct frame inner, f;
+	int listener, client;
+
+	(void)state;
+	host_make_namespace();
+	client = connect_to_vip(&listener, true);
+	host_client_packet(&inner, 4, HF_TCP_ACK);
+	for (uint32_t off_by = 0; off_by <= 1; off_by++) {
+		const uint32_t ack = htonl(next_byte_of(client, TCP_RECV_QUEUE) + off_by);
+
+		memcpy(inner.bytes + inner.l4 + 8, &ack, sizeof(ack));
+		set_sequence(&inner, next_byte_of(client, TCP_SEND_QUEUE));
+		named(&f, &inner, 4, 4);
+		if (off_by)
+			sent_on(&f, &inner, 4);
+		else
+			host_unwraps(&f, &inner, HF_HOST_DECAPSULATED_GUE);
+	}
+	close(client);
+	close(listener);
+	assert_int_equal(setns(here, CLONE_NEWNET), 0);
+	close(here);
 }
 
 static void time_wait_keeps_only_its_own_fin(void **state)
@@ -364,6 +410,7 @@ int main(void)
 		cmocka_unit_test(sources_that_are_not_allowed),
 		cmocka_unit_test(known_connections_stay),
 		cmocka_unit_test(a_socket_keeps_only_what_fits_its_window),
+		cmocka_unit_test(a_half_open_socket_keeps_only_the_ack_of_its_own_answer),
 		cmocka_unit_test(time_wait_keeps_only_its_own_fin),
 		cmocka_unit_test(connections_elsewhere_stay),
 	};
