@@ -131,14 +131,13 @@ static uint16_t offer_listed(const struct hf_listing *l, uint16_t backend,
 			      HF_RIVAL_UNKNOWN };
 	const uint16_t held = hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest));
 	const struct hf_backend_host *rival = &l->settled->hosts.host[held];
-	/* To remove a pin, the rival's list must be newer than its last connection in that slot. */
-	const bool is_recent_enough =
-		kind < HF_OFFER_AT_HOME || hf_hosts_is_cleared(&l->settled->hosts, held);
 
 	if (held && held != backend)
 		o.rival = hf_list_compare(list, entry, &rival->list);
+	/* A list from before the last change may be older than the connection. */
 	if (o.rival == HF_RIVAL_LACKS &&
-	    !(rival->lists && rival->was_visible >> entry->service & 1 && is_recent_enough))
+	    !(rival->lists && rival->was_visible >> entry->service & 1 &&
+	      hf_hosts_is_cleared(&l->settled->hosts, held)))
 		o.rival = HF_RIVAL_UNKNOWN;
 	if (!hf_sharing_offer(l->sharing, &o))
 		return held ? hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest)) : held;

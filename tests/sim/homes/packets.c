@@ -208,7 +208,8 @@ static bool is_tried_for(struct node *n, uint32_t flow, uint16_t b)
 {
 	const struct hf_slot *slot = slot_of(n, flow);
 
-	return b == slot->backend || b == slot->home || b == slot->previous;
+	return b == slot->backend || b == slot->home ||
+	       (b == slot->previous && (slot->doubt || next_try(n, flow, 0)));
 }
 
 static bool is_known_to_return(uint16_t b)
