@@ -110,8 +110,8 @@ rounds_are_over() { [ "$(grep -c ' is over$' "${2:-$SCRATCH/load.log}")" -ge "$1
 only_faults() { grep --line-buffered -v -e ' is over$' -e ' are open$' "$@" || true; } # [-e LEFT-OUT]
 show_faults() { # [LEFT-OUT]: a regular expression
     only_faults ${1:+-e "$1"} <"$SCRATCH/load.log" >"$SCRATCH/faults"
-    # Either may be missing.
-    { grep -v ' gap of ' "$SCRATCH/faults"; grep ' gap of ' "$SCRATCH/faults" | sort -k5,5nr; } |
+    # Any of them may be missing.
+    { grep -v -e ' gap of ' -e ' no answer for ' "$SCRATCH/faults"; grep ' no answer for ' "$SCRATCH/faults"; grep ' gap of ' "$SCRATCH/faults" | sort -k5,5nr; } |
         sed -n 1,20p || true
 }
 
