@@ -575,7 +575,7 @@ static void sum_up(struct load *l)
 			c->state == OPEN && c->asked_at && now_ms(l) - c->asked_at >= LOAD_STALL_MS;
 
 		if (c->state == OPENING)
-			c->fault = LOAD_NOT_OPENED;
+			end_connection(c, LOAD_NOT_OPENED);
 		if (c->state == OPEN) {
 			note_gap(l, c);
 			count_retransmits(c);
