@@ -85,15 +85,29 @@ static uint64_t now_ms(const struct load *l)
 	return uv_now(&l->loop);
 }
 
-static void count_retransmits(struct connection *c)
+/* All zero if there is no socket. */
+static struct tcp_info ask_kernel(const struct connection *c)
 {
-	struct tcp_info info;
+	struct tcp_info info = { 0 };
 	socklen_t length = sizeof(info);
 	uv_os_fd_t fd;
 
-	if (uv_fileno((uv_handle_t *)&c->tcp, &fd) == 0 &&
-	    getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &length) == 0)
-		c->retransmits += info.tcpi_total_retrans;
+	if (uv_fileno((const uv_handle_t *)&c->tcp, &fd) == 0)
+		getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &length);
+	return info;
+}
+
+static void count_retransmits(struct connection *c)
+{
+	c->retransmits += ask_kernel(c).tcpi_total_retrans;
+}
+
+/* On an overloaded machine, one turn of the loop can take longer than the wait. The kernel has then
+ * opened connections that the load has not looked at yet. */
+static bool fails_to_open(const struct connection *c, uint64_t wait_ms)
+{
+	return c->state == OPENING && now_ms(c->load) - c->began >= wait_ms &&
+	       ask_kernel(c).tcpi_state != TCP_ESTABLISHED;
 }
 
 static const char *text_of(const struct sockaddr_storage *address, char text[64])
@@ -351,6 +365,7 @@ static void open_connection(struct connection *c)
 		setsockopt(fd, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &yes, sizeof(yes));
 	uv_tcp_bind(&c->tcp, (const struct sockaddr *)&c->source, 0);
 	c->state = OPENING;
+	uv_update_time(&l->loop);
 	c->began = now_ms(l);
 	l->opening++;
 	try_connect(c);
@@ -431,7 +446,7 @@ static uint32_t ask_where_due(struct load *l, bool may_ask)
 	for (uint32_t i = 0; i < l->started; i++) {
 		struct connection *c = &l->connection[i];
 
-		if (c->state == OPENING && now - c->began > OPEN_WAIT_MS)
+		if (fails_to_open(c, OPEN_WAIT_MS))
 			end_connection(c, LOAD_NOT_OPENED);
 		if (c->state == OPENING && c->is_port_busy)
 			try_connect(c);
@@ -574,7 +589,7 @@ static void sum_up(struct load *l)
 		bool stalled =
 			c->state == OPEN && c->asked_at && now_ms(l) - c->asked_at >= LOAD_STALL_MS;
 
-		if (c->state == OPENING)
+		if (fails_to_open(c, 0))
 			end_connection(c, LOAD_NOT_OPENED);
 		if (c->state == OPEN) {
 			note_gap(l, c);
