@@ -104,18 +104,18 @@ static void run_case(const struct bench_case *c, const struct floor_bpf *floor, 
 	print_case(c, &r, json, comma);
 }
 
-static void run_steps(const struct floor_bpf *floor, bool json)
+static void run_steps(const struct profile *profile, const struct floor_bpf *floor, bool json)
 {
-	double ns[STEPS], sum = 0;
+	double ns[STEPS_MOST], sum = 0;
 
-	steps_time(ns, floor);
-	for (int i = 0; i < STEPS; i++) {
+	steps_time(profile, ns, floor);
+	for (int i = 0; i < profile->steps; i++) {
 		sum += ns[i];
 		if (json)
 			printf("%s\n    {\"name\": \"%s\", \"ns\": %.1f}", i ? "," : "",
-			       step_names[i], ns[i]);
+			       profile->step[i], ns[i]);
 		else
-			printf("  %-18s %+5.1f ns, %4.1f in all\n", step_names[i], ns[i], sum);
+			printf("  %-18s %+5.1f ns, %4.1f in all\n", profile->step[i], ns[i], sum);
 	}
 }
 
@@ -210,7 +210,11 @@ static void run_all(const char *only, const struct floor_bpf *floor, bool json)
 	if (json)
 		printf(", \"steps\": [");
 	if (!only || strcmp(only, "steps") == 0)
-		run_steps(floor, json);
+		run_steps(&recent_profile, floor, json);
+	if (json)
+		printf("\n], \"busy_steps\": [");
+	if (!only || strcmp(only, "busy_steps") == 0)
+		run_steps(&busy_profile, floor, json);
 	if (json)
 		printf("\n], \"live\": [");
 	if (!only || strcmp(only, "live") == 0)

@@ -12,7 +12,14 @@
 #include "bench/rounds.h"
 #include "steps.skel.h"
 
-const char *const step_names[STEPS] = { "flow", "pin", "counters", "headers" };
+const struct profile recent_profile = {
+	"steps", "tcp4_hit_1", 4, { "flow", "pin", "counters", "headers" }
+};
+const struct profile busy_profile = { "busy_steps",
+				      "busy_8_pools",
+				      5,
+				      { "digest", "service", "slot, backend", "counters",
+					"rest" } };
 
 /* Every map of its own that the harness has filled is that one's. */
 static int share_maps(struct steps_bpf *s, const struct harness *h)
@@ -29,12 +36,14 @@ static int share_maps(struct steps_bpf *s, const struct harness *h)
 }
 
 /* The floor's work behind so many steps. */
-static struct steps_bpf *open_walk(const struct harness *h, uint32_t steps)
+static struct steps_bpf *open_walk(const struct bench *b, uint32_t steps)
 {
+	const struct harness *h = &b->harness;
 	struct steps_bpf *s = steps_bpf__open();
 
 	if (s) {
 		s->rodata->steps = steps;
+		s->rodata->is_settled = b->of->kind == SETTLED;
 		s->rodata->flow_key.k0 = HARNESS_KEY0;
 		s->rodata->flow_key.k1 = HARNESS_KEY1;
 		s->rodata->bucket_count = h->buckets;
@@ -48,12 +57,12 @@ static struct steps_bpf *open_walk(const struct harness *h, uint32_t steps)
 }
 
 /* No step gives time back: what looks so is noise, and the next step's. */
-static void divide(double ns[STEPS], const struct contender *c)
+static void divide(double *ns, int steps, const struct contender *c)
 {
-	double total = cost_above(&c[STEPS], &c[0]).middle, before = 0;
+	double total = cost_above(&c[steps], &c[0]).middle, before = 0;
 
-	for (int i = 0; i < STEPS; i++) {
-		double all = i < STEPS - 1 ? cost_above(&c[i + 1], &c[0]).middle : total;
+	for (int i = 0; i < steps; i++) {
+		double all = i < steps - 1 ? cost_above(&c[i + 1], &c[0]).middle : total;
 
 		all = all < total ? all : total;
 		ns[i] = all > before ? all - before : 0;
@@ -61,11 +70,12 @@ static void divide(double ns[STEPS], const struct contender *c)
 	}
 }
 
-void steps_time(double ns[STEPS], const struct floor_bpf *floor)
+void steps_time(const struct profile *profile, double ns[STEPS_MOST], const struct floor_bpf *floor)
 {
-	static struct contender contenders[STEPS + 1];
-	struct steps_bpf *walk[STEPS];
-	struct wrapped wrapped[STEPS];
+	static struct contender contenders[STEPS_MOST + 1];
+	const int steps = profile->steps;
+	struct steps_bpf *walk[STEPS_MOST];
+	struct wrapped wrapped[STEPS_MOST];
 	cpu_set_t all, one;
 	struct bench b;
 
@@ -73,17 +83,17 @@ void steps_time(double ns[STEPS], const struct floor_bpf *floor)
 	CPU_ZERO(&one);
 	CPU_SET(sched_getcpu(), &one);
 	sched_setaffinity(0, sizeof(one), &one);
-	bench_open(&b, bench_find("tcp4_hit_1"), floor);
-	for (uint32_t i = 0; i < STEPS; i++) {
-		walk[i] = open_walk(&b.harness, i);
+	bench_open(&b, bench_find(profile->of_case), floor);
+	for (int i = 0; i < steps; i++) {
+		walk[i] = open_walk(&b, i);
 		wrapped[i] = bench_wrap(&b, bpf_program__fd(walk[i]->progs.walk), 20, XDP_TX);
 		contenders[i] = (struct contender){ .run = run_wrapped, .context = &wrapped[i] };
 	}
-	contenders[STEPS] = (struct contender){ .run = bench_run, .context = &b };
+	contenders[steps] = (struct contender){ .run = bench_run, .context = &b };
 	bench_run(&b); /* this CPU knows the flow from now on */
-	take_turns(contenders, STEPS + 1, 0, 1);
-	divide(ns, contenders);
-	for (uint32_t i = 0; i < STEPS; i++) {
+	take_turns(contenders, steps + 1, 0, 1);
+	divide(ns, steps, contenders);
+	for (int i = 0; i < steps; i++) {
 		bench_unwrap(&wrapped[i]);
 		steps_bpf__destroy(walk[i]);
 	}

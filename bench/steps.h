@@ -5,12 +5,20 @@
 
 #include "bench/cases.h"
 
-#define STEPS 4
+#define STEPS_MOST 5
 
-extern const char *const step_names[STEPS];
+/* The last step is the rest of the program. */
+struct profile {
+	const char *name, *of_case;
+	int steps;
+	const char *step[STEPS_MOST];
+};
 
-/* Nanoseconds of each step for a packet of one known flow. Their sum is what all of the program
- * costs above the floor. */
-void steps_time(double ns[STEPS], const struct floor_bpf *floor);
+/* For a packet of one known flow, and for those of a busy node. */
+extern const struct profile recent_profile, busy_profile;
+
+/* Nanoseconds of each step. Their sum is what all of the program costs above the floor. */
+void steps_time(const struct profile *profile, double ns[STEPS_MOST],
+		const struct floor_bpf *floor);
 
 #endif

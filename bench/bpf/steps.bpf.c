@@ -7,6 +7,7 @@
 #include "lbnode/bpf/balance.h"
 
 const volatile __u32 steps; /* a constant to the verifier, which takes the rest away */
+const volatile bool is_settled;
 
 HF_INLINE bool take_steps(const struct hf_packet *p)
 {
@@ -29,6 +30,33 @@ HF_INLINE bool take_steps(const struct hf_packet *p)
 	return true;
 }
 
+/* The least that a packet of a settled slot needs: no rule is checked, and no pin looked for. */
+HF_INLINE bool take_settled_steps(const struct hf_packet *p)
+{
+	const struct hf_flow f = { .packet = p };
+	const __u64 digest = hf_flow_digest(p);
+	const struct hf_service_table *table;
+	const struct hf_service *service;
+	const struct hf_backend *backend;
+	__u16 id;
+
+	sink = digest;
+	if (steps == 1)
+		return true;
+	if (!(table = hf_services()) || !(service = hf_service_find_fast(table, p)))
+		return false;
+	if (steps == 2)
+		return true;
+	id = hf_settled_home(service, hf_chooser(digest));
+	backend = hf_find_backend(id);
+	sink = backend ? backend->address[0] : 0;
+	if (steps == 3)
+		return true;
+	hf_account_to(&service_traffic, service->id, &f);
+	hf_account_to(&backend_traffic, id, &f);
+	return true;
+}
+
 SEC("xdp.frags")
 int walk(struct xdp_md *ctx)
 {
@@ -37,7 +65,7 @@ int walk(struct xdp_md *ctx)
 	if (hf_parse((void *)(long)ctx->data, (void *)(long)ctx->data_end, &p) != HF_PARSED_FLOW)
 		return XDP_DROP;
 	use_packet(&p);
-	if (steps && !take_steps(&p))
+	if (steps && !(is_settled ? take_settled_steps(&p) : take_steps(&p)))
 		return XDP_DROP;
 	return push_header(ctx, 0);
 }
