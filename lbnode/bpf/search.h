@@ -52,6 +52,12 @@ __attribute__((noinline)) int hf_next_of(const struct hf_tries *t, __u32 returne
 	return t ? hf_tries_next(t, returned) : HF_NO_BACKEND;
 }
 
+/* The host that has just returned the packet to this node, or 0. */
+HF_INLINE __u32 hf_returned_by(const struct hf_seen *s)
+{
+	return s->hops ? 0 : s->returned;
+}
+
 /* The backend to try next, as hf_tries_next() returns it. */
 __attribute__((noinline)) int hf_next_try(__u64 pin, __u16 former)
 {
@@ -68,9 +74,9 @@ __attribute__((noinline)) int hf_next_try(__u64 pin, __u16 former)
 	hf_tries_order(&t, pin, slot, &others, hf_standing_of(service, slot->home) == HF_IS_DOWN);
 	for (int i = 0; i < HF_TRIES; i++)
 		t.host[i] = hf_returning_host(service->pool, t.backend[i]);
-	if (!s->returned && hf_tries_are_risky(&t, pin, slot))
+	if (!hf_returned_by(s) && hf_tries_are_risky(&t, pin, slot))
 		return HF_NO_BACKEND;
-	return hf_next_of(&t, s->returned);
+	return hf_next_of(&t, hf_returned_by(s));
 }
 
 /* Whether the backend has returned the packet, and can tell that it lacks the connection. */

@@ -291,10 +291,10 @@ HF_INLINE bool hf_doubts_pin(const struct hf_cluster *c, const struct hf_seen *s
 
 /*
  * Whether backends are tried for a TCP packet whose flow has this pin, or none. A pin may be left
- * from an earlier connection with the same ports. So the receiver of an envelope searches, too, if
- * the sender could not try the slot's home. After a return it goes on as if the spine had chosen
- * it. If it then asks other nodes, and they send the packet back, it does not search again. Not
- * static: the verifier looks at it once.
+ * from an earlier connection with the same ports. So the receiver of an envelope searches, too: the
+ * sender may have other tables, or may not reach the slot's home. After a return it goes on as if
+ * the spine had chosen it. If it then asks other nodes, and they send the packet back, it does not
+ * search again. Not static: the verifier looks at it once.
  */
 __attribute__((noinline)) int hf_searches(__u64 pin)
 {
@@ -308,8 +308,8 @@ __attribute__((noinline)) int hf_searches(__u64 pin)
 		return false;
 	if (!s->hops)
 		return s->returned || !backend || hf_needs_search(service, backend, pin);
-	return backend && !s->returned && s->met == HF_MET_FLOW &&
-	       !(s->packet.tcp_flags & HF_TCP_RST) && hf_not_asked(s, &now) &&
+	return backend && s->met == HF_MET_FLOW && !(s->packet.tcp_flags & HF_TCP_RST) &&
+	       hf_not_asked(s, &now) &&
 	       (hf_sees_sockets(backend, service) ||
 		hf_is_absent(service, backend, hf_pin_backend(pin)));
 }
@@ -343,12 +343,13 @@ HF_INLINE struct hf_outcome hf_try_backend(const struct hf_seen *s,
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	if (!hf_goes_on(checked))
 		return checked;
-	if (s->returned)
+	if (hf_returned_by(s)) {
 		hf_count(HF_COUNT_RETURNS);
-	if (s->returned && s->returned == hf_returning_host(service->pool, s->named))
-		hf_count(HF_COUNT_COOKIES_RETURNED);
-	if (s->returned && cell && *pin)
-		hf_note_return(s, service, cell, pin);
+		if (s->returned == hf_returning_host(service->pool, s->named))
+			hf_count(HF_COUNT_COOKIES_RETURNED);
+		if (cell && *pin)
+			hf_note_return(s, service, cell, pin);
+	}
 	if (next == HF_NO_BACKEND)
 		return !*pin && hf_is_stray_over_limit(s, service) ? hf_drop(HF_COUNT_DROP_STRAY)
 								   : hf_go_on();

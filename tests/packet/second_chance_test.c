@@ -214,6 +214,11 @@ static void an_owners_pin_from_an_earlier_connection_resets_nothing(void **state
 	envelop(&outer, &f, 0, 2);
 	assert_int_equal(to_backend(&outer, &f), STALE);
 	assert_int_equal(o.ttl, 255);
+	/* The sender has tried the backends of its own tables, which may be outdated. */
+	outer.bytes[outer.l3 + 8] = 255;
+	frame_finish(&outer);
+	assert_int_equal(to_backend(&outer, &f), STALE);
+	assert_int_equal(o.ttl, 255);
 	harness_set_host(&h, HOME, true, true);
 	return_from_stale(&outer, &f);
 	assert_int_equal(to_backend(&outer, &f), HOME);
