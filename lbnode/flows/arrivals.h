@@ -7,8 +7,6 @@
 #include "lbnode/bpf/types.h"
 #include "lib/time.h"
 
-#define HF_ARRIVALS_MS 5000 /* how often each service is looked at */
-
 /* What was counted in an interval. */
 struct hf_arrived {
 	uint64_t packets, flows; /* new flows */
