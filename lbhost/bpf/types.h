@@ -143,7 +143,7 @@ struct hf_watch {
 };
 
 /* Frames that the doctor sends with this mark enter the interface instead of leaving it. */
-#define HF_HOST_TRIAL_MARK 0x48465452
+#define HF_HOST_TRIAL_MARK 0x48545249 /* not among lbnode's marks, 0x4846xxxx */
 
 #define HF_HOST_FAMILY_BITS 32
 
