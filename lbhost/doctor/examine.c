@@ -232,8 +232,8 @@ static void look_at_allowed(struct examination *e)
 		say(e, GOOD, "--backend", "", "last chances may go to %s", text);
 	else
 		say(e, DOUBTFUL, "--backend",
-		    "Name the other backends by --backend in /etc/default/lbhost, and restart "
-		    "lbhost.",
+		    "If /etc/default/lbhost has options, add --backend for the other backends, and "
+		    "restart lbhost.",
 		    "last chances go to whatever host a packet from a node names");
 }
 
