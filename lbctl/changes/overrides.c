@@ -75,7 +75,7 @@ static void tell_others(const struct hf_context *c, const Holdfast__Overrides *o
 		if (is_of_the_same(target, o->target))
 			hf_change_tell(
 				c, true, o->target,
-				"still in force: %s by %s; `lbctl undrain backend %s` ends it, too",
+				"still in force: %s by %s; `lbctl undrain backend %s` ends it",
 				o->action, o->author, o->target);
 }
 
@@ -123,7 +123,7 @@ int hf_override_end(const struct hf_context *c, const char *name)
 	else
 		hf_change_tell(c, false, target,
 			       "it has no override to end; `lbctl overrides` lists them");
-	if (code == HF_EXIT_FINE)
+	if (known)
 		tell_others(c, known, target);
 	return code;
 }
