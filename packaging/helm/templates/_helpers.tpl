@@ -16,6 +16,9 @@ app.kubernetes.io/component: {{ last . }}
 {{- $four := printf "(%s\\.){3}%s" $byte $byte }}
 {{- $six := "([0-9a-fA-F]{0,4}:){2,7}[0-9a-fA-F]{0,4}" }}
 {{- $item := printf "^(%s(-%s|/(3[0-2]|[12]?[0-9]))?|%s(-%s|/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))?)$" $four $four $six $six }}
+{{- range .Values.tunnelSources }}
+{{- if contains "-" . }}{{ fail (printf "tunnelSources takes prefixes such as 192.0.2.0/24, not the range %s" .) }}{{ end }}
+{{- end }}
 {{- range concat $all .Values.tunnelSources }}
 {{- if not (regexMatch $item .) }}
 {{- fail (printf "%q is not an address, a prefix such as 192.0.2.96/28, or a range such as 192.0.2.100-192.0.2.120" .) }}
