@@ -77,22 +77,23 @@ HF_INLINE bool hf_is_tracked_as_open(__u8 state)
 
 /* As hf_fits_socket(). Windows are not followed while a flow table forwards the connection, and are
  * not known for a while afterwards. */
-HF_INLINE bool hf_fits_translation(const struct nf_conn *ct, __u8 state, struct hf_tcp_numbers s)
+HF_INLINE bool hf_fits_translation(const struct nf_conn *ct, __u8 state, const struct tcphdr *tcp)
 {
 	const __u32 next = BPF_CORE_READ(ct, proto.tcp.seen[0].td_end);
 	__u32 window;
 
 	if (!hf_is_tracked_as_open(state) && state != TCP_CONNTRACK_SYN_RECV)
-		return next - s.sequence <= 1;
+		return next - bpf_ntohl(tcp->seq) <= 1;
 	/* With TCP Fast Open, the server may have sent data already. */
-	if (state == TCP_CONNTRACK_SYN_RECV && s.has_ack &&
-	    BPF_CORE_READ(ct, proto.tcp.seen[1].td_end) - s.ack > HF_WINDOW_UNSCALED)
+	if (state == TCP_CONNTRACK_SYN_RECV && tcp->ack &&
+	    BPF_CORE_READ(ct, proto.tcp.seen[1].td_end) - bpf_ntohl(tcp->ack_seq) >
+		    HF_WINDOW_UNSCALED)
 		return false;
-	if (hf_is_in_window(s.sequence, next, 0) || ct->status & IPS_OFFLOAD)
+	if (hf_is_in_window(bpf_ntohl(tcp->seq), next, 0) || ct->status & IPS_OFFLOAD)
 		return true;
 	window = BPF_CORE_READ(ct, proto.tcp.seen[1].td_maxwin);
 	return !window || !BPF_CORE_READ(ct, proto.tcp.seen[0].td_maxwin) ||
-	       hf_is_in_window(s.sequence, next, window);
+	       hf_is_in_window(bpf_ntohl(tcp->seq), next, window);
 }
 
 #endif

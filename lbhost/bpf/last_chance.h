@@ -54,26 +54,24 @@ enum hf_seen {
 	(1U << BPF_TCP_ESTABLISHED | 1U << BPF_TCP_FIN_WAIT1 | 1U << BPF_TCP_FIN_WAIT2 | \
 	 1U << BPF_TCP_CLOSE_WAIT | 1U << BPF_TCP_LAST_ACK | 1U << BPF_TCP_CLOSING)
 
-HF_INLINE struct hf_tcp_numbers hf_read_numbers(hf_context *ctx, const struct hf_packet *p)
+/* NULL: `p` has no l4_offset, because only its ports are known. */
+HF_INLINE const struct tcphdr *hf_find_tcp_header(hf_context *ctx, const struct hf_packet *p)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
-	const struct tcphdr *tcp = hf_bytes_at(hf_l4(p, data), sizeof(*tcp), end);
 
-	return tcp ? (struct hf_tcp_numbers){ bpf_ntohl(tcp->seq), bpf_ntohl(tcp->ack_seq),
-					      tcp->ack }
-		   : (struct hf_tcp_numbers){};
+	return p->l4_offset ? hf_bytes_at(hf_l4(p, data), sizeof(struct tcphdr), end) : NULL;
 }
 
-/* `p` has no l4_offset if only its ports are known. */
 HF_INLINE enum hf_seen hf_see(hf_context *ctx, const struct hf_packet *p, __u64 netns)
 {
-	const struct hf_tcp_numbers segment = hf_read_numbers(ctx, p);
 	struct bpf_sock *sk = hf_find_socket(ctx, p, netns);
 	enum hf_seen seen = HF_SEEN_NOTHING;
+	const struct tcphdr *tcp;
 
 	if (!sk)
 		return seen;
-	if (sk->state != BPF_TCP_LISTEN && (!p->l4_offset || hf_fits_socket(sk, segment)))
+	tcp = hf_find_tcp_header(ctx, p);
+	if (sk->state != BPF_TCP_LISTEN && (!tcp || hf_fits_socket(sk, tcp)))
 		seen = HF_LIVING_STATES >> (sk->state & 31) & 1 ? HF_SEEN_CONNECTION
 								: HF_SEEN_BEGINNING;
 	bpf_sk_release(sk);
@@ -84,18 +82,18 @@ HF_INLINE enum hf_seen hf_see(hf_context *ctx, const struct hf_packet *p, __u64 
 __attribute__((noinline)) int hf_see_translated(hf_context *ctx, const struct hf_packet *p)
 {
 	enum hf_seen seen = HF_SEEN_NOTHING;
-	struct hf_tcp_numbers segment;
+	const struct tcphdr *tcp;
 	struct nf_conn *ct;
 	__u8 state;
 
 	if (!p)
 		return seen;
-	segment = hf_read_numbers(ctx, p);
 	ct = hf_find_translation(ctx, HF_HOOK_IS_TC, p);
 	if (!ct)
 		return seen;
 	state = hf_tracked_state(ct);
-	if (!p->l4_offset || hf_fits_translation(ct, state, segment))
+	tcp = hf_find_tcp_header(ctx, p);
+	if (!tcp || hf_fits_translation(ct, state, tcp))
 		seen = hf_is_tracked_as_open(state) ? HF_SEEN_CONNECTION : HF_SEEN_BEGINNING;
 	bpf_ct_release(ct);
 	return seen;

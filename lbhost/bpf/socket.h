@@ -72,11 +72,6 @@ HF_INLINE bool hf_is_in_window(__u32 sequence, __u32 next, __u32 window)
 	return sequence - next <= window || next - sequence <= window;
 }
 
-struct hf_tcp_numbers {
-	__u32 sequence, ack;
-	bool has_ack;
-};
-
 /*
  * Whether a segment belongs to the socket's connection. The client may have given that one up, and
  * opened another one from the same port. Or it has repeated its SYN, which then reached two
@@ -84,7 +79,7 @@ struct hf_tcp_numbers {
  *
  * A socket in TIME_WAIT only waits for the client's FIN, or for its retransmission.
  */
-HF_INLINE bool hf_fits_socket(struct bpf_sock *sk, struct hf_tcp_numbers s)
+HF_INLINE bool hf_fits_socket(struct bpf_sock *sk, const struct tcphdr *segment)
 {
 	__u32 next, window = 0;
 	struct tcp_request_sock *beginning;
@@ -95,16 +90,16 @@ HF_INLINE bool hf_fits_socket(struct bpf_sock *sk, struct hf_tcp_numbers s)
 		next = tcp->rcv_nxt;
 		window = tcp->rcv_wnd > tcp->window_clamp ? tcp->rcv_wnd : tcp->window_clamp;
 	} else if ((beginning = bpf_skc_to_tcp_request_sock(sk))) {
-		if (s.has_ack && s.ack != beginning->snt_isn + 1)
+		if (segment->ack && bpf_ntohl(segment->ack_seq) != beginning->snt_isn + 1)
 			return false;
 		next = beginning->rcv_nxt;
 	} else if (sk->state != BPF_TCP_TIME_WAIT) {
 		return true; /* the handshake of an MPTCP subflow, which the kernel does not show */
 	} else {
 		ending = (struct sock_common *)bpf_skc_to_tcp_timewait_sock(sk);
-		return ending && ending->skc_tw_rcv_nxt - s.sequence <= 1;
+		return ending && ending->skc_tw_rcv_nxt - bpf_ntohl(segment->seq) <= 1;
 	}
-	return hf_is_in_window(s.sequence, next, window);
+	return hf_is_in_window(bpf_ntohl(segment->seq), next, window);
 }
 
 #define HF_OFFSET_UNKNOWN (-1)
