@@ -18,6 +18,7 @@ import surface
 HERE = os.path.dirname(os.path.realpath(__file__))
 TOP = os.path.dirname(os.path.dirname(HERE))
 RELEASES = sorted(os.path.basename(os.path.dirname(path)) for path in glob.glob(f"{HERE}/*/stored"))
+BEFORE_0_2 = ("d90eb36", "89bdddcd")
 EXAMPLES = [f"{TOP}/docs/holdfast.yaml", *sorted(glob.glob(f"{TOP}/tests/golden/configs/*.yaml")),
             *sorted(glob.glob(f"{HERE}/next/files/*.yaml"))]
 TRIAL, OPTIONS = "/run/trial.yaml", "/run/lbhost.options"
@@ -143,15 +144,16 @@ class Configuration(unittest.TestCase):
 
     def test_null_is_misread(self) -> None:
         values = read_values(f"{HERE}/next/files/minimal.yaml") | {("node", "name"): "null"}
-        for release, former in FORMER.items():
+        for release in BEFORE_0_2:
             self.assertEqual(find_culprits(release, values), [("node", "name")])
-            self.assertIn("node null", run(f"{former}/syncd/syncd", "--check", TRIAL).stdout)
+            self.assertIn("node null",
+                          run(f"{FORMER[release]}/syncd/syncd", "--check", TRIAL).stdout)
 
     def test_a_node_may_not_be_its_own_backend(self) -> None:
         path = ("pools", 0, "backends", 0, "address")
         values = read_values(f"{HERE}/next/files/minimal.yaml") | {path: OWN_ADDRESS}
         for release in FORMER:
-            self.assertEqual(find_culprits(release, values), [path])
+            self.assertEqual(find_culprits(release, values), [path] * (release in BEFORE_0_2))
 
 
 class Options(unittest.TestCase):
@@ -247,7 +249,7 @@ class KeptFiles(unittest.TestCase):
     def test_a_new_key_in_force_needs_a_reload(self) -> None:
         self.run_with_key("89bdddcd", "fail_open: false")
         for release in FORMER:
-            self.assertIn("`lbctl reload`", self.advise(release))
+            self.assertEqual("`lbctl reload`" in self.advise(release), release in BEFORE_0_2)
 
     def test_it_objects_to_the_copy_before_if_a_rollback_would_spoil_the_file(self) -> None:
         for release in FORMER:
