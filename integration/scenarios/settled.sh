@@ -9,6 +9,10 @@ expect_reason() { # CLAIM BACKEND TEXT
     expect_json "$1" lb1 backends "each_backend(.name == \"$2\" and .pool == \"ipip\"; .why_pins | contains(\"$3\"))"
 }
 explains() { lbctl lb1 explain 192.0.2.7:4242 "$vip:80" | grep "$1"; } # PATTERN
+passes_over() { # CLIENT BACKEND
+    lbctl lb1 explain --json "$1" "$vip:80" |
+        select_json "any(.ways[][]; .pin == \"$2\" and (.to_backend | . != \"\" and . != \"$2\"))" -e
+}
 is_refused_list() { # HOST SOURCE VERSION
     [ "$(printf "\\$3\\0\\0\\0\\0\\0\\0\\0" | in_ns "$1" ncat -w 5 -s "$2" "${ADDRESS4[be1]}" 6091 | wc -c)" = 0 ]
 }
@@ -44,6 +48,10 @@ drain_and_settle be2
 drain_and_settle be3
 expect_within 10 "summaries follow the slots" is_cheap lb1
 expect "exceptions are pinned on all nodes" on_all_nodes has_exceptions
+flow=$(in_ns be3 ss -Htn state established "src $vip:80" | awk 'NR == 1 { print $4 }' | sed 's/\[::ffff:\(.*\)\]/\1/')
+for x in $SPINE_NAMES; do hinder "$x" 'oifname "be3*" drop' forward; done
+expect_within 30 "lbctl explain shows that a pin to a backend that is cut off is not followed first" passes_over "$flow" ipip/be3
+for x in $SPINE_NAMES; do mend "$x"; done
 start_afresh
 pkill -CONT -P "$LOAD"
 a_round

@@ -84,6 +84,7 @@ static void explain_pin(struct explaining *e, const struct hf_sharing *sharing, 
 	if (!pin)
 		return;
 	e->run.pin = pin;
+	e->run.was_visible = e->parts->dataplane->was_visible[hf_pin_backend(pin)];
 	e->to.pin = name_of_id(e, hf_pin_backend(pin), e->pin);
 	e->to.pin_state = (char *)hf_pin_state_names[hf_pin_state(pin)];
 }

@@ -23,7 +23,8 @@ struct hf_test_run {
 	uint64_t digest;	     /* of its flow */
 	struct hf_unlisted unlisted; /* of its pool */
 	uint64_t pin;		     /* the flow's, as the data plane has it; 0: none */
-	uint8_t mode, may_have_pin;  /* the same for its pool, and its range of digests */
+	uint32_t was_visible;	     /* the same for the pin's backend */
+	uint8_t mode, may_have_pin;  /* for its pool, and for its range of digests */
 	/* Out: */
 	int err; /* 0, or a negative errno: it could not be run, and the rest means nothing */
 	uint32_t verdict; /* XDP_PASS and so on */

@@ -86,6 +86,7 @@ static void run_once(struct lb_bpf *bpf, struct hf_test_run *run)
 	bpf->bss->may_have_pin[hf_pin_range(run->digest)] = run->may_have_pin;
 	for (uint32_t i = 0; i < HF_MAX_POOLS; i++)
 		bpf->bss->unlisted[i] = run->unlisted;
+	bpf->bss->was_visible[hf_pin_backend(run->pin)] = run->was_visible;
 	bpf->bss->backends_return = true;
 	bpf->data->epoch++;
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
