@@ -30,7 +30,9 @@ expect_within 10 "a node that has lost its memory learns of the drain" all_have 
 rehash
 a_round
 
-say_on lb2 +/be2=weight:10
+# Meanwhile `lbctl status` does not report that the nodes' tables differ.
+is_news() { say_on lb2 +/be2=weight:10 && has lb1 nodes 'all(.nodes[].lbnode; .has_just_learned)'; }
+expect_within 10 "all nodes say that an override is new" is_news
 expect_within 2 "the newest word counts" all_have be2 up 10
 share=$(share_of be2)
 expect "with a tenth of its weight it gets few new connections: $share %" [ "$share" -le 6 ]

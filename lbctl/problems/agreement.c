@@ -60,7 +60,7 @@ static bool compare_nodes(struct hf_problems *problems, const struct hf_cluster 
 	return groups <= 1;
 }
 
-/* Whether a verdict or a service file is so recent that some nodes may not have it yet. */
+/* Whether a verdict, override or service file is so recent that a node may not have it yet. */
 static bool is_settling(const struct hf_cluster *c)
 {
 	HF_EACH_NODE (n, c)

@@ -40,6 +40,7 @@
 #define PAGE	   100
 #define TEXT_MOST  (HF_PACKET_MAX - 4096) /* bytes; the rest is for the message's other fields */
 #define SETUP_MOST 24
+#define RECENT_MS  5000 /* by then, all nodes have a change */
 
 static Holdfast__Counter *make_counter(const char *name, const char *text, uint64_t count)
 {
@@ -105,6 +106,11 @@ static uint64_t find_shared_digest(const struct hf_parts *p)
 	return digest;
 }
 
+static bool is_recent(struct hf_ms time)
+{
+	return hf_now().ms - time.ms < RECENT_MS;
+}
+
 static void fill_settings(const struct hf_parts *p, Holdfast__NodeFacts *to)
 {
 	const struct hf_plan *plan = hf_planner_plan(p->planner);
@@ -121,8 +127,8 @@ static void fill_settings(const struct hf_parts *p, Holdfast__NodeFacts *to)
 	to->reload_error = (char *)p->reload->error;
 	to->service_faults = p->config->learned.fault_count;
 	to->service_fault = (char *)p->config->learned.faults[0].text;
-	to->has_just_learned =
-		p->config->service_file_count && hf_now().ms - p->reload->learned.ms < 5000;
+	to->has_just_learned = (p->config->service_file_count && is_recent(p->reload->learned)) ||
+			       is_recent(hf_health_last_override(p->health));
 	to->confirm_ms = hf_rollout_left_ms(p->rollout);
 	to->bgp = p->config->bgp.local_as != 0;
 	add_tunnel_source(&p->config->node.source_ipv4, to);

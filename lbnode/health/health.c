@@ -44,7 +44,7 @@ struct hf_health {
 	struct hf_stamp stamp_base; /* the cluster's clock at stamp_at */
 	struct hf_ms stamp_at;
 	struct hf_stamp again; /* when time alone changes weights; UINT32_MAX: never */
-	struct hf_ms deadline, tidied;
+	struct hf_ms deadline, tidied, overridden;
 	uint64_t chance;
 	struct hf_health_counters counters;
 };
@@ -502,9 +502,11 @@ void hf_health_take(struct hf_health *h, const struct hf_notice *notices, uint32
 		    !hf_notice_is_credible(&notices[i], stamp) ||
 		    hf_board_post(h->board, &notices[i]) != HF_POSTED)
 			continue;
-		if (hf_is_weight_notice(&notices[i]) || hf_notice_is_trial(&notices[i]) ||
-		    hf_override_read(&notices[i], &override)) {
+		if (hf_is_weight_notice(&notices[i]) || hf_notice_is_trial(&notices[i])) {
 			changed = true;
+		} else if (hf_override_read(&notices[i], &override)) {
+			changed = true;
+			h->overridden = now;
 		} else if (hf_health_notice_key(&notices[i], &key)) {
 			changed = true;
 			t = find_target(h, key);
@@ -527,8 +529,14 @@ int hf_health_override(struct hf_health *h, const struct hf_override *override, 
 		return -EINVAL;
 	if (emit(h, &notice.notice) == HF_POSTED_FULL)
 		return -ENOSPC;
+	h->overridden = now;
 	h->output.changed(h->context);
 	return 0;
+}
+
+struct hf_ms hf_health_last_override(const struct hf_health *h)
+{
+	return h->overridden;
 }
 
 static bool is_one_success_enough(const struct hf_health *h, const struct hf_health_target *t)

@@ -124,6 +124,8 @@ bool hf_health_dissents(const struct hf_health_target *target, const struct hf_v
  * -ENOSPC if the board has no room for it. */
 int hf_health_override(struct hf_health *health, const struct hf_override *override,
 		       struct hf_ms now);
+/* When an override was last set or ended, on this node or by another's notice; 0: never. */
+struct hf_ms hf_health_last_override(const struct hf_health *health);
 
 /* Does what is due: begins probes, ends those that were not answered, repeats notices. */
 void hf_health_turn(struct hf_health *health, struct hf_ms now);
