@@ -254,15 +254,16 @@ HF_INLINE void hf_note_return(const struct hf_seen *s, const struct hf_service *
 		hf_may_ask(s, service);
 }
 
-/* Pins the flow to the backend that is tried, as a guess, unless a list will name it. A return
- * removes the guess again. Owners are asked all the same, since the backend may be dead. */
+/* Pins the flow to the backend that is tried, as a guess, unless a list will name it. If the return
+ * is lost or late, the guess stays, so the backend must be able to deny it. Owners are asked all
+ * the same, since the backend may be dead. */
 HF_INLINE void hf_note_try(const struct hf_seen *s, const struct hf_service *service, __u16 id)
 {
 	const struct hf_backend *backend = hf_find_backend(id);
 
 	if (!backend || (backend->lists && hf_mode_of(service) != HF_POOL_PINS) ||
 	    s->met != HF_MET_FLOW || s->packet.tcp_flags & HF_TCP_RST ||
-	    (id != s->named && !hf_may_ask(s, service)))
+	    (id != s->named && !(hf_may_ask(s, service) && hf_sees_sockets(backend, service))))
 		return;
 	hf_expect_pin(may_have_pin, s->digest);
 	hf_put_pin(s->digest, hf_pin(s->digest, id, HF_PIN_ADOPTED));

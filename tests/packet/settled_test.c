@@ -261,6 +261,21 @@ static void a_pin_to_an_absent_backend_comes_last(void **state)
 	assert_string_equal(path_of(&ack), "d");
 }
 
+/* Such a guess would be followed for good, although other nodes may know the flow. */
+static void a_lost_return_leaves_no_guess_that_cannot_be_denied(void **state)
+{
+	(void)state;
+	set_slots(A, 0, 0);
+	harness_set_host(&h, A, true, false);
+	assert_int_equal(verdict_run(&h, &ack), XDP_TX);
+	assert_int_equal(harness_counter(&h, HF_COUNT_TRIES), 1);
+	assert_int_equal(count_pins(), 0);
+	harness_set_host_facts(
+		&h, A, (struct hf_host_facts){ .visible = UINT32_MAX, .returns = HF_RETURNS_TCP });
+	assert_int_equal(verdict_run(&h, &ack), XDP_TX);
+	assert_int_equal(count_pins(), 1);
+}
+
 /* Uses up a service's rate of strays on all CPUs, for nearly 4 s from the last one. */
 static void use_up_strays(uint16_t service)
 {
@@ -523,6 +538,7 @@ int main(void)
 		BY(wrong_and_overlooked_pins_cost_a_detour, "gue"),
 		BY(a_restarted_lbhost_still_returns_what_a_wrong_pin_sends, "ipip"),
 		BY(a_pin_to_an_absent_backend_comes_last, "ipip"),
+		BY(a_lost_return_leaves_no_guess_that_cannot_be_denied, "ipip"),
 		BY(floods_of_strays_end_at_the_node, "ipip"),
 		BY(nobody_is_tried_before_a_settled_home_that_returns_nothing, "ipip"),
 		BY(the_previous_backend_is_tried_while_its_slot_is_fresh, "ipip"),

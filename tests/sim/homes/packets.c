@@ -151,7 +151,8 @@ static uint16_t try_backends(struct node *n, uint32_t flow, uint8_t tcp_flags, u
 			return 0;
 		if (pin_of(n, flow) && next == hf_pin_backend(pin))
 			follow_pin(n, flow, tcp_flags);
-		else if (!pin_of(n, flow) && !(host_of(n, next)->lists && n->mode != HF_POOL_PINS))
+		else if (!pin_of(n, flow) && sees_sockets(n, next, flow) &&
+			 !(host_of(n, next)->lists && n->mode != HF_POOL_PINS))
 			make_pin(n, flow, next, HF_PIN_ADOPTED);
 		if (keeps_packet(next, flow))
 			return next;
