@@ -107,6 +107,7 @@ struct hf_member {
 	uint32_t epoch;
 	uint64_t view;
 	bool settled;
+	bool has_missed_records; /* while it was taken for dead (view.c) */
 
 	struct hf_life *
 		lives[HF_MEMBER_LIVES]; /* the lives in which it was heard, the present one first */

@@ -173,6 +173,7 @@ static void take_claim(struct hf_sync *s, struct hf_member *m, const struct hf_m
 		hf_view_loses(s, m);
 	if (restarted)
 		forget_life(s, m);
+	m->has_missed_records |= returned && !is_new && !restarted;
 	set_state(s, m, claim);
 
 	/* Only a refuted suspicion ends the probe: other news don't prove that the member is alive

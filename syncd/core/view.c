@@ -111,6 +111,18 @@ static void lose_interim_owners(struct hf_view *v, const struct hf_owners *forme
 	}
 }
 
+/* A member that was taken for dead has missed refreshes. A hand-over does not compare stamps, so
+ * its old copies would expire before the next refresh. */
+static void refresh_returned_owner(struct hf_view *v, struct hf_member *m)
+{
+	if (!m->has_missed_records || !hf_owners_has(&v->now, m->party.id))
+		return;
+	m->has_missed_records = false;
+	for (uint32_t shard = 0; shard < HF_SHARDS; shard++)
+		if (hf_owners_owns(&v->now, shard, m->party.id))
+			hf_shard_add(&v->lost, shard);
+}
+
 /* Computes the new table. The current one becomes `previous`, unless an older one is still needed.
  * False: no memory, and nothing has changed. */
 static bool replace_table(struct hf_sync *s, uint64_t *ids, uint32_t count)
@@ -157,6 +169,8 @@ static void change_view(struct hf_sync *s)
 		hf_view_changes(s); /* tries again, when there may be memory */
 		return;
 	}
+	for (uint32_t i = 0; i < s->members.live_count; i++)
+		refresh_returned_owner(v, s->members.live[i]);
 	ask_for_lost(s);
 	v->epoch = v->highest = MAX(v->highest, v->epoch) + 1;
 	v->since = s->now;

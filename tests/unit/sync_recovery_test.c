@@ -225,6 +225,28 @@ static void records_of_interim_owners_are_exported_again(void **state)
 	assert_int_equal(sim_missing_records(sim, sim->now), 0);
 }
 
+static void run_with_refreshes(uint32_t seconds)
+{
+	while (seconds--) {
+		sim_run_for(sim, HF_SECONDS(1));
+		sim_refresh(sim);
+	}
+}
+
+/* Nodes 3 and 4 are cut off until their copies almost expire, which is before the next refresh. */
+static void an_owner_that_returns_gets_fresh_records(void **state)
+{
+	(void)state;
+	begin(5, 5);
+	sim_add_flows(sim, 0, FLOWS, HF_SECONDS(600));
+	run_with_refreshes(55);
+	sim->nodes[3].group = sim->nodes[4].group = 1;
+	run_with_refreshes(130);
+	sim_heal(sim);
+	run_with_refreshes(40);
+	assert_int_equal(sim_missing_records(sim, sim->now), 0);
+}
+
 static bool is_declared_dead(struct sim *unused, void *m)
 {
 	(void)unused;
@@ -263,6 +285,7 @@ int main(void)
 		cmocka_unit_test_teardown(records_keep_their_ages_between_clocks_that_differ, end),
 		cmocka_unit_test_teardown(records_in_flight_follow_a_clock_that_jumps, end),
 		cmocka_unit_test_teardown(records_of_interim_owners_are_exported_again, end),
+		cmocka_unit_test_teardown(an_owner_that_returns_gets_fresh_records, end),
 		cmocka_unit_test_teardown(records_are_kept_if_their_new_owners_are_silent, end),
 	};
 
