@@ -7,6 +7,10 @@
 
 #include "lbnode/plan/plan.h"
 
+/* In ms: how long a pool remembers a backend after its drain. If it did so for ever, pods that move
+ * would in time make every worker a former member of every pool. */
+#define LEFT_KEPT 3600000
+
 const struct hf_membership *hf_memberships_first(const struct hf_memberships *m, uint16_t backend)
 {
 	return m->first[backend] ? &m->all[m->first[backend]] : NULL;
@@ -54,6 +58,7 @@ static struct hf_membership membership_of(const struct hf_usable *usable, struct
 
 	if (usable->is_reset) {
 		m.standing = HF_HAS_LEFT;
+		m.until = now;
 	} else if (hf_usable_is_out(usable)) {
 		m.standing = usable->drain_left.ms > 0 ? HF_LEAVES : HF_HAS_LEFT;
 		m.until.ms = now.ms + usable->drain_left.ms;
@@ -99,6 +104,13 @@ static int add_former_membership(struct hf_memberships *m, const struct hf_membe
 	return hf_memberships_adopt(m, &fresh);
 }
 
+static bool is_remembered(const struct hf_membership *of, const struct hf_backends *backends,
+			  struct hf_ms now)
+{
+	return hf_backend_exists(hf_backends_record(backends, of->backend)) &&
+	       (of->standing != HF_HAS_LEFT || now.ms < of->until.ms + LEFT_KEPT);
+}
+
 int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 			 const uint16_t *pool_ids, const struct hf_backends *backends,
 			 const struct hf_heir *heirs, uint32_t heir_count, struct hf_ms now)
@@ -115,7 +127,7 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 	for (uint32_t h = heir_count; h-- > 0;)
 		of[heirs[h].pool] = h;
 	for (uint32_t i = 1; i <= m->count && !err; i++)
-		if (hf_backend_exists(hf_backends_record(backends, m->all[i].backend)))
+		if (is_remembered(&m->all[i], backends, now))
 			for (uint32_t h = of[m->all[i].pool];
 			     h < heir_count && heirs[h].pool == m->all[i].pool && !err; h++)
 				err = add_former_membership(&fresh, &m->all[i], heirs[h].heir,

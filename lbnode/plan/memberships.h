@@ -22,7 +22,7 @@
 struct hf_membership {
 	uint16_t pool, backend; /* their ids */
 	enum hf_standing standing;
-	struct hf_ms until; /* HF_LEAVES: when its drain ends */
+	struct hf_ms until; /* HF_LEAVES, HF_HAS_LEFT: when its drain ends */
 	uint32_t next;	    /* index of the backend's next membership; 0: it has no more */
 };
 

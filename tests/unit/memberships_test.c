@@ -109,6 +109,20 @@ static void who_is_taken_out_leaves(void **state)
 	assert_int_equal(standing(DNS, 2), HF_SERVES);
 }
 
+static void a_pool_forgets_a_backend_an_hour_after_its_drain(void **state)
+{
+	(void)state;
+	apply(selves, 2, 0);
+	pools[DNS].backend_count = 2;
+	apply(selves, 2, 1000);
+	assert_true(hf_memberships_end_drains(m, HF_MS(11000)));
+	apply(selves, 2, 3610999);
+	assert_int_equal(standing(DNS, 2), HF_HAS_LEFT);
+	apply(selves, 2, 3611000);
+	assert_int_equal(standing(DNS, 2), -1);
+	assert_int_equal(standing(WEB, 2), HF_SERVES);
+}
+
 /* One that a file drains keeps its flows as long as the file lists it, and the drain timeout
  * longer. */
 static void who_is_drained_by_a_file_leaves_when_it_is_gone(void **state)
@@ -183,6 +197,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(who_is_taken_out_leaves, begin, end),
+		cmocka_unit_test_setup_teardown(a_pool_forgets_a_backend_an_hour_after_its_drain,
+						begin, end),
 		cmocka_unit_test_setup_teardown(who_is_drained_by_a_file_leaves_when_it_is_gone,
 						begin, end),
 		cmocka_unit_test_setup_teardown(what_a_service_had_leaves_its_next_pool, begin,
