@@ -110,8 +110,9 @@ start_syncd() { # NODE
         --config "$RUN/$1/holdfast.yaml"
 }
 
+# Its unit and its container don't give it CAP_SYS_ADMIN either.
 start_lbnode() { # NODE
-    start_daemon "$1" lbnode "$BIN/lbnode/lbnode" --instance "$PREFIX$1" \
+    start_daemon "$1" lbnode setpriv --bounding-set -sys_admin "$BIN/lbnode/lbnode" --instance "$PREFIX$1" \
         --config "$RUN/$1/holdfast.yaml"
 }
 

@@ -21,5 +21,7 @@ for round in {1..10}; do
     signal=$([ $((round % 2)) = 0 ] && echo KILL || echo TERM)
     expect "all nodes run new programs after SIG$signal, in round $round" get_new_programs $signal
 done
+count_tables() { [ "$(compgen -G "/sys/fs/bpf/holdfast/${PREFIX}lb1/table-*" | wc -l)" = "$1" ]; } # COUNT
+expect_within 10 "only the tables in force are pinned: two pools', the services' and the cluster's" count_tables 4
 stop_load
 expect "hardly a packet was sent twice" load_report_is '.retransmits < 20'

@@ -12,6 +12,7 @@
 
 #include "lbnode/bpf/counters.h"
 #include "lbnode/dataplane/kernel_table.h"
+#include "lbnode/dataplane/table_pins.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/features.h"
 #include "lib/aes.h"
@@ -209,6 +210,7 @@ int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane
 		err = hf_takeover_recover(settings->instance);
 	if (err)
 		return err;
+	hf_table_pins_prune(settings->instance); /* those of an agent that has failed to start */
 	dp = calloc(1, sizeof(*dp));
 	if (!dp)
 		return -ENOMEM;
@@ -363,6 +365,10 @@ void hf_dataplane_end_turn(struct hf_dataplane *dp)
 	__u32 next = dp->bpf->data->epoch + 1;
 
 	__atomic_store_n(&dp->bpf->data->epoch, next ? next : 1, __ATOMIC_RELEASE);
+	if (dp->has_new_tables && dp->attachment.is_in_force) {
+		hf_table_pins_prune(dp->attachment.instance);
+		dp->has_new_tables = false;
+	}
 }
 
 void hf_dataplane_tell_time(struct hf_dataplane *dp)
@@ -435,13 +441,21 @@ int hf_dataplane_add_bond_member(struct hf_dataplane *dp, uint32_t ifindex, uint
 	return set_map(dp->bpf->maps.bond_members, ifindex, &bond, sizeof(bond));
 }
 
+static int pin_table(struct hf_dataplane *dp, int table)
+{
+	dp->has_new_tables = true;
+	return hf_table_pin(dp->attachment.instance, table);
+}
+
 int hf_dataplane_set_cluster(struct hf_dataplane *dp, const struct hf_cluster *cluster)
 {
 	int table = hf_kernel_table_of_one("cluster_table", cluster, sizeof(*cluster)), err;
 
 	if (table < 0)
 		return table;
-	err = set_map(dp->bpf->maps.cluster, 0, &table, sizeof(table));
+	err = pin_table(dp, table);
+	if (!err)
+		err = set_map(dp->bpf->maps.cluster, 0, &table, sizeof(table));
 	close(table);
 	return err;
 }
@@ -452,7 +466,9 @@ int hf_dataplane_set_pools(struct hf_dataplane *dp, const uint32_t *ids, const i
 	uint32_t done = count;
 	int err = 0;
 
-	if (count > 1 &&
+	for (uint32_t i = 0; i < count && !err; i++)
+		err = pin_table(dp, tables[i]);
+	if (!err && count > 1 &&
 	    bpf_map_update_batch(bpf_map__fd(dp->bpf->maps.pools), ids, tables, &done, NULL) == 0)
 		return 0;
 	/* There is only one, or the kernel has no batches for this kind of map, or there is an
@@ -469,8 +485,10 @@ int hf_dataplane_set_summary(struct hf_dataplane *dp, uint16_t pool, int table)
 
 int hf_dataplane_set_services(struct hf_dataplane *dp, uint32_t which, int table)
 {
-	return table < 0 ? remove_entry(dp->bpf->maps.services, which)
-			 : set_map(dp->bpf->maps.services, which, &table, sizeof(table));
+	int err = table < 0 ? remove_entry(dp->bpf->maps.services, which) : pin_table(dp, table);
+
+	return err || table < 0 ? err
+				: set_map(dp->bpf->maps.services, which, &table, sizeof(table));
 }
 
 int hf_dataplane_remove_pool(struct hf_dataplane *dp, uint16_t id)

@@ -31,7 +31,8 @@ struct hf_dataplane {
 	struct hf_attachment attachment; /* its pins in bpffs and its links to interfaces */
 	struct hf_rings rings;		 /* with fragments that must wait, questions and claims */
 	struct hf_resender resender;
-	bool took_over; /* a former agent's pins, and so the ids of its backends */
+	bool took_over;	     /* a former agent's pins, and so the ids of its backends */
+	bool has_new_tables; /* so former ones are still pinned (table_pins.h) */
 	/* Mapped: */
 	struct hf_bucket *flows;  /* the flow table */
 	struct hf_marks *marks;	  /* the agent's marks, one for each bucket, */

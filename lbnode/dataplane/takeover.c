@@ -8,6 +8,7 @@
 
 #include "lbnode/bpf/pin.h"
 #include "lbnode/dataplane/kernel_table.h"
+#include "lbnode/dataplane/table_pins.h"
 #include "lib/bpf/array.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/log.h"
@@ -119,7 +120,7 @@ static int open_inner(const char *instance, const char *outer_name, __u32 key, u
 		return outer;
 	err = bpf_map_lookup_elem(outer, &key, &id);
 	close(outer);
-	inner = err ? err : bpf_map_get_fd_by_id(id);
+	inner = err ? err : hf_table_open(instance, id);
 	if (inner < 0)
 		return inner;
 	err = bpf_obj_get_info_by_fd(inner, &info, &length);
