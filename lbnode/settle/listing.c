@@ -117,7 +117,8 @@ bool hf_listing_take(struct hf_listing *l, const struct hf_list_entry *e)
 		return true;
 	if (e->kind != HF_ENTRY_SERVICE)
 		return take_connection(l, s, e);
-	if (hf_settled_is_member(l->settled, s->pool, l->backend))
+	/* A record may name a host by its address in another pool. It can deny that flow, too. */
+	if (e->value == HF_SOCKETS_VISIBLE || hf_settled_is_member(l->settled, s->pool, l->backend))
 		take_service(l, s, e->value);
 	return true;
 }

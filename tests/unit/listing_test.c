@@ -283,6 +283,16 @@ static void a_silent_backend_keeps_its_homes_and_costs_the_others_nothing(void *
 	assert_false(hf_settled_is_at_risk(&n.settled, OTHER));
 }
 
+static void a_backend_of_another_pool_can_deny_a_flow(void **state)
+{
+	(void)state;
+	hf_memberships_forget(n.memberships, THIRD);
+	hf_memberships_adopt(n.memberships, &(struct hf_membership){ .pool = 1, .backend = THIRD });
+	n.settled.pool[1].are_wanted = true;
+	give_list(THIRD, 0, 0);
+	assert_int_equal(n.settled.hosts.host[THIRD].visible, hf_service_bit(0));
+}
+
 static void lists_can_be_hurried_while_tables_differ(void **state)
 {
 	struct hf_hosts *hosts = &n.settled.hosts;
@@ -387,6 +397,7 @@ int main(void)
 		TEST(a_list_from_before_a_change_removes_no_pin),
 		TEST(a_silent_backend_keeps_its_homes_and_costs_the_others_nothing),
 		TEST(only_a_backend_that_cannot_be_reached_is_absent),
+		TEST(a_backend_of_another_pool_can_deny_a_flow),
 		TEST(lists_can_be_hurried_while_tables_differ),
 		TEST(probes_that_were_not_sent_are_not_missed),
 		TEST(a_leaving_service_is_never_visible_but_gets_its_pins),
