@@ -33,12 +33,10 @@ bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts)
 	if (!homes->slots || (homes->is_looked && homes->losses == hosts->losses &&
 			      (homes->is_settled || homes->progress == hosts->progress)))
 		return false;
-	homes->may_lag |= !homes->progress; /* a new agent can't know */
 	homes->is_looked = true;
 	homes->progress = hosts->progress;
 	homes->losses = hosts->losses;
 	homes->is_settled = is_kept;
-	homes->has_stuck = false;
 	homes->waiting = 0;
 	if (!homes->exist && !is_kept)
 		return false;
@@ -51,12 +49,9 @@ bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts)
 			slot->home = home;
 		homes->exist |= home != HF_NO_BACKEND;
 		homes->is_settled &= home == slot->backend;
-		if (home != slot->backend && (!home || hf_hosts_is_stuck(hosts, home)))
-			homes->has_stuck = true;
-		else if (home != slot->backend)
+		if (home && home != slot->backend && !hf_hosts_is_stuck(hosts, home))
 			homes->waiting += hf_mix(i + 1);
 	}
-	homes->may_lag |= homes->has_stuck;
 	hf_summary_update(homes->summary, homes->slots, homes->size);
 	return true;
 }

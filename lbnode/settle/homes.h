@@ -21,10 +21,8 @@ struct hf_homes {
 	bool has_tcp;	   /* the pool has a TCP service that keeps flows */
 	bool are_wanted;   /* by its configuration */
 	bool exist;
-	struct hf_summary *summary; /* in force; NULL: there is none */
-	uint64_t waiting;	    /* digest of the slots that wait for a list */
-	bool has_stuck;		    /* a slot has no home, or one that is stuck */
-	bool may_lag;		    /* that was so, and not all backends have been cleared since */
+	struct hf_summary *summary;   /* in force; NULL: there is none */
+	uint64_t waiting;	      /* digest of the slots that wait for a list */
 	bool is_in_former, has_moved; /* see settled.h */
 	uint32_t unlisted;	      /* how many backends are tried besides those of slots */
 	bool is_looked; /* the caller clears it when the slots or the configuration change */

@@ -131,15 +131,14 @@ bool hf_settled_is_member(const struct hf_settled *p, uint16_t pool, uint16_t ba
 	return of ? of->standing != HF_HAS_LEFT : !hf_memberships_first(p->memberships, backend);
 }
 
-/* Adds the backend to those that are tried in its pools. `lists`: only where homes may lag. */
+/* Adds the backend to those that are tried in its pools. One that `lists` takes only spare room. */
 static void add_unlisted(struct hf_settled *p, struct hf_unlisted *all, uint16_t id, bool lists)
 {
 	for (const struct hf_membership *of = hf_memberships_first(p->memberships, id); of;
 	     of = hf_memberships_next(p->memberships, of)) {
 		struct hf_homes *pool = &p->pool[of->pool];
 
-		if (of->standing == HF_HAS_LEFT ||
-		    !(lists ? pool->may_lag : pool->are_wanted || pool->exist))
+		if (of->standing == HF_HAS_LEFT || !(pool->are_wanted || pool->exist))
 			continue;
 		if (pool->unlisted < HF_UNLISTED_MAX)
 			all[of->pool].backend[pool->unlisted] = id;
@@ -147,6 +146,8 @@ static void add_unlisted(struct hf_settled *p, struct hf_unlisted *all, uint16_t
 	}
 }
 
+/* Until it is cleared, any backend may have connections without a pin in slots that no longer name
+ * it: it may have been their choice for a moment, and got a SYN that passed an old pin. */
 static void write_unlisted(struct hf_settled *p)
 {
 	struct hf_unlisted all[HF_MAX_POOLS];
@@ -159,8 +160,6 @@ static void write_unlisted(struct hf_settled *p)
 			if (p->hosts.host[id].returns && p->hosts.host[id].lists == lists &&
 			    !(lists && hf_hosts_is_cleared(&p->hosts, id)))
 				add_unlisted(p, all, id, lists);
-	for (uint32_t id = 0; id < p->pool_end; id++)
-		p->pool[id].may_lag &= p->pool[id].has_stuck || p->pool[id].unlisted;
 	memcpy(p->unlisted, all, p->pool_end * sizeof(*all));
 }
 

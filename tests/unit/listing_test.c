@@ -283,6 +283,27 @@ static void a_silent_backend_keeps_its_homes_and_costs_the_others_nothing(void *
 	assert_false(hf_settled_is_at_risk(&n.settled, OTHER));
 }
 
+static bool is_tried(uint16_t backend)
+{
+	hf_settled_move(&n.settled, 0);
+	for (int i = 0; i < HF_UNLISTED_MAX; i++)
+		if (n.unlisted.backend[i] == backend)
+			return true;
+	return false;
+}
+
+static void a_backend_is_tried_from_a_change_until_its_next_list(void **state)
+{
+	(void)state;
+	for (int b = HOME; b < BACKEND_END; b++)
+		give_list(b, 0, 0);
+	assert_false(is_tried(THIRD));
+	hf_hosts_change(&n.settled.hosts, HF_TABLES_AGREE, n.now);
+	assert_true(is_tried(THIRD));
+	give_list(THIRD, 0, 0);
+	assert_false(is_tried(THIRD));
+}
+
 static void a_backend_of_another_pool_can_deny_a_flow(void **state)
 {
 	(void)state;
@@ -397,6 +418,7 @@ int main(void)
 		TEST(a_list_from_before_a_change_removes_no_pin),
 		TEST(a_silent_backend_keeps_its_homes_and_costs_the_others_nothing),
 		TEST(only_a_backend_that_cannot_be_reached_is_absent),
+		TEST(a_backend_is_tried_from_a_change_until_its_next_list),
 		TEST(a_backend_of_another_pool_can_deny_a_flow),
 		TEST(lists_can_be_hurried_while_tables_differ),
 		TEST(probes_that_were_not_sent_are_not_missed),
