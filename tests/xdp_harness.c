@@ -380,6 +380,7 @@ static struct lb_bpf *load(uint32_t buckets, uint32_t backends)
 		memset(bpf->bss->tunnel_sources, 0, sizeof(bpf->bss->tunnel_sources));
 		memset(bpf->bss->was_visible, 0, sizeof(bpf->bss->was_visible));
 		bpf->bss->backends_return = bpf->bss->has_direct_backends = false;
+		bpf->bss->has_backends_on_link = false;
 		bpf->bss->backend_interface = 0;
 		return bpf;
 	}

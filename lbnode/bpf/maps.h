@@ -48,10 +48,10 @@ __u32 was_visible[HF_MAX_BACKENDS];
 
 __u8 may_have_pin[HF_PIN_RANGES];
 
-/* From the entries in `backends`: whether any has ever returned packets, or had no tunnel; and
- * hf_address_hash() of their tunnels' sources, each at its remainder. */
+/* From the entries in `backends`: whether any has ever returned packets, had no tunnel, or been on
+ * a link of this node; and hf_address_hash() of their tunnels' sources, each at its remainder. */
 bool backends_return;
-bool has_direct_backends;
+bool has_direct_backends, has_backends_on_link;
 __u32 tunnel_sources[HF_SOURCE_CELLS];
 
 /* The interface on which this machine's lbhost takes tunnels; 0: it is not a backend. */

@@ -34,11 +34,12 @@ HF_INLINE __u8 hf_envelope_flags(const struct hf_seen *s)
 	}
 }
 
-/* Backends without a tunnel have no lbhost that would make clients send smaller packets. */
+/* Backends without a tunnel have no lbhost that would make clients send smaller packets. And an
+ * ICMP error goes back to the frame's sender, which must be a router, not a backend or a node. */
 HF_INLINE bool hf_goes_bare(const struct hf_backend *node, const struct hf_seen *s)
 {
-	return has_direct_backends && node->is_on_link &&
-	       hf_room_for_option(node, s->packet.length) < HF_ENVELOPE_WORDS;
+	return (has_direct_backends || (has_backends_on_link && (s->returned || s->hops))) &&
+	       node->is_on_link && hf_room_for_option(node, s->packet.length) < HF_ENVELOPE_WORDS;
 }
 
 HF_INLINE struct hf_outcome hf_send_to_peer(struct xdp_md *ctx, const struct hf_cluster *c,

@@ -94,7 +94,7 @@ struct hf_backend {
 	__u8 lists : 1;	     /* its lbhost lists its connections */
 	__u8 hides : 1;	     /* it has had sockets that its lbhost can't see */
 	__u8 reports : 1;    /* its lbhost watches its new connections itself */
-	__u8 is_on_link : 1; /* of a node: no router is in between */
+	__u8 is_on_link : 1; /* no router is in between */
 	__u8 unused : 4;
 	__u32 visible; /* hf_service_bit() of services whose sockets its lbhost can see */
 };

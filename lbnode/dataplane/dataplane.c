@@ -315,6 +315,7 @@ int hf_dataplane_set_backend(struct hf_dataplane *dp, uint16_t id, const struct 
 
 	dp->bpf->bss->backends_return |= backend->returns;
 	dp->bpf->bss->has_direct_backends |= hf_is_direct(backend->encapsulation);
+	dp->bpf->bss->has_backends_on_link |= backend->is_on_link;
 	if (backend->nexthop)
 		dp->bpf->bss->tunnel_sources[source % HF_SOURCE_CELLS] = source;
 	return set_map(dp->bpf->maps.backends, id, backend, sizeof(*backend));

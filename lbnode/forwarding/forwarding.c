@@ -118,6 +118,8 @@ static int write_backend(struct hf_forwarding *f, uint16_t id)
 	struct hf_backend entry = plan_backend(f, id), *written = &f->written[id];
 	char text[HF_ADDRESS_TEXT];
 
+	entry.is_on_link =
+		f->route[id].is_local || hf_route_is_on_link(&f->route[id], &record->address);
 	if (memcmp(&entry, written, sizeof(entry)) == 0)
 		return 0;
 	hf_address_format(&record->address, text);

@@ -7,6 +7,7 @@
 #include "lbnode/bpf/flow_table.h"
 #include "lbnode/plan/cluster.h"
 #include "lib/packet/envelope.h"
+#include "lib/packet/returns.h"
 #include "tests/packet/verdict.h"
 #include "tests/unit/unit.h"
 
@@ -158,6 +159,43 @@ static void it_is_passed_on_once_and_never_back(void **state)
 	expect_unchanged(&f, ETH_HLEN, ETH_P_IPV6);
 }
 
+/* As the backend would send back what the node makes of `f`. */
+static void make_return(const struct frame *f, struct frame *returned)
+{
+	struct iphdr sent, ip;
+
+	assert_int_equal(verdict_run(&h, f), XDP_TX);
+	*returned = (struct frame){ .length = verdict_length, .l3 = ETH_HLEN + sizeof(ip) };
+	memcpy(returned->bytes, verdict_out, verdict_length);
+	memcpy(returned->bytes, f->bytes, ETH_HLEN);
+	memcpy(&sent, verdict_out + ETH_HLEN, sizeof(sent));
+	ip = sent;
+	ip.saddr = sent.daddr;
+	ip.daddr = sent.saddr;
+	ip.ttl = HF_RETURNED_TTL;
+	ip.check = hf_checksum_replace(ip.check, htons(sent.ttl << 8), htons(ip.ttl << 8));
+	memcpy(returned->bytes + ETH_HLEN, &ip, sizeof(ip));
+}
+
+/* An ICMP error would go to that backend, and not to a router. */
+static void a_full_packet_that_a_backend_on_the_link_returns_needs_no_envelope(void **state)
+{
+	struct frame f, returned;
+
+	(void)state;
+	harness_open(&h, CONFIG("ipip"), HF_BUCKETS_MIN);
+	harness_settle(&h);
+	add_peer(true);
+	frame_flow(&f, IPPROTO_TCP, CLIENT4, 1000, VIP4, 80, HF_TCP_ACK, FULL - 20);
+	make_return(&f, &returned);
+	assert_int_equal(verdict_run(&h, &returned), XDP_TX);
+	assert_int_equal(verdict_out[ETH_HLEN + 9], IPPROTO_ICMP);
+	h.bpf->bss->has_backends_on_link = true;
+	expect_unchanged(&returned, ETH_HLEN, HF_BARE_ETHERTYPE);
+	set_ethertype(&f, HF_BARE_ETHERTYPE);
+	expect_unchanged(&f, ETH_HLEN, HF_BARE_ETHERTYPE + 1);
+}
+
 static void other_frames_of_that_ethertype_pass(void **state)
 {
 	struct frame f;
@@ -225,6 +263,8 @@ int main(void)
 		T(fragments_go_the_same_way),
 		T(a_full_packet_goes_to_its_owner_without_an_envelope),
 		T(it_is_passed_on_once_and_never_back),
+		cmocka_unit_test_teardown(
+			a_full_packet_that_a_backend_on_the_link_returns_needs_no_envelope, end),
 		T(the_agent_hears_of_each_handshake_once),
 		T(other_frames_of_that_ethertype_pass),
 		T(a_backend_keeps_its_id_when_its_kind_changes),
