@@ -3,6 +3,7 @@ import contextlib
 import http.client
 import itertools
 import json
+import os
 import subprocess
 import threading
 import time
@@ -76,7 +77,9 @@ def supervise(pod: pods.Pod, path: str) -> None:
     while True:
         for container in pod.spec["containers"]:
             name, probe = container["name"], container.get("readinessProbe")
-            if name not in pod.processes or pod.processes[name].poll() is not None:
+            if os.path.exists(f"{os.environ['RUN']}/{WORKER}/{name}.held"):  # by `chaos`
+                ready[name] = False
+            elif name not in pod.processes or pod.processes[name].poll() is not None:
                 pod.start(container)
                 ready[name] = not probe
                 restarts[name] += 1
@@ -122,8 +125,9 @@ def run_pod(manifest: Json) -> None:
 
 
 def follow_pods() -> None:
-    for line in api.send("GET", f"/api/v1/pods?watch=1&fieldSelector=spec.nodeName={WORKER}",
-                         timeout=3600):
+    # Without a version, the server waits for a change of some pod before it answers.
+    query = f"watch=1&resourceVersion=0&fieldSelector=spec.nodeName={WORKER}"
+    for line in api.send("GET", "/api/v1/pods?" + query, timeout=3600):
         event = json.loads(line)
         about = event["object"]["metadata"]
         if event["type"] == "ERROR":

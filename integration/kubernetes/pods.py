@@ -149,7 +149,8 @@ class Containers(Pod):
     def command(self, container: Json) -> list[str]:
         fields = {"spec.nodeName": WORKER, "status.hostIP": ADDRESSES[0],
                   "status.hostIPs": ",".join(ADDRESSES)}
-        settings = {"KUBERNETES_SERVICE_HOST": "10.96.0.1", "KUBERNETES_SERVICE_PORT": "443"}
+        settings = {"KUBERNETES_SERVICE_HOST": "10.96.0.1", "KUBERNETES_SERVICE_PORT": "443",
+                    "HF_LOG_TIMES": "yes"}
         for e in container.get("env", []):
             settings[e["name"]] = (fields[e["valueFrom"]["fieldRef"]["fieldPath"]]
                                    if "valueFrom" in e else e.get("value", ""))

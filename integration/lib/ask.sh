@@ -69,7 +69,7 @@ is_settled() {
     has lb1 backends 'each_backend(.weight > 0 and (.why_pins | contains("settle: false") | not); .lists and .why_pins == "")'
 }
 # In all pools, on all nodes.
-backend_is() { has lb1 backends "each_backend(.name == \"$1\"; .state == \"$2\")"; } # BACKEND STATE
+backend_is() { has lb1 backends "each_backend(.name == \"$(host_of "$1")\"; .state == \"$2\")"; } # BACKEND STATE
 new_flows_of() { # BACKEND: that all nodes have sent there
     local x total=0 flows
     flows="flows_to(\"${ADDRESS4[$1]}\"; \"${ADDRESS6[$1]}\")"

@@ -1,10 +1,11 @@
 # The report of a run of events, from those of its loads: the long-lived one first, then the young
 # ones and the groups of clients. $happened: [{at, name}]; $doomed: the backend that an event may have killed.
+def lost_with_backend($happened; $doomed):
+    if $happened | any(.name == "backend_killed") then .lost[$doomed] // 0 else 0 end;
 def report($happened; $doomed):
     def sum(f): map(f) | add;
     max_by(.longest_gap_ms) as $worst |
-    ($happened | any(.name == "backend_killed")) as $killed |
-    (if $killed then .[0].lost[$doomed] // 0 else 0 end) as $dead |
+    (.[0] | lost_with_backend($happened; $doomed)) as $dead |
     {
         events: ($happened | length),
         connections: sum(.connections),
@@ -21,6 +22,12 @@ def report($happened; $doomed):
             map({(.[0].key): (map(.value) | add)}) | add)
     };
 
+# $load: the report of connections that did not go through Holdfast, or null.
+def by_hash($load; $happened; $doomed):
+    $load | if . then
+        {by_hash: {connections, broken: (.broken + .stalled - lost_with_backend($happened; $doomed))}}
+    else {} end;
+
 def in_words:
     "\(.events) events; of \(.connections) connections \(.broken) broke" +
     (.broken_by_group | to_entries | map("\(.key): \(.value)") |
@@ -28,8 +35,9 @@ def in_words:
     (if .to_dead_backends > 0
         then ", and \(.to_dead_backends) to the backend that was killed" else "" end) +
     "; longest gap \(.longest_gap_ms) ms (\(.longest_gap_in)); " +
-    "\(.extra_hops) extra hops a packet; " +
-    "\(.records) records, \(.gossip_bytes) bytes of gossip";
+    if .by_hash then "by hash alone \(.by_hash.broken) of \(.by_hash.connections) broke" else
+        "\(.extra_hops) extra hops a packet; \(.records) records, \(.gossip_bytes) bytes of gossip"
+    end;
 
 # The table of integration/compare, from such reports with their mode and event.
 def comparison:

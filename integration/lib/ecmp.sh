@@ -32,7 +32,7 @@ resilient_group() { # SPINE FAMILY NODE...
     shift 2
     for x in "$@"; do
         via="LINK${i}[$s,$x]"
-        in_ns "$s" ip nexthop replace id "$i${x#lb}" via "${!via}" dev "$x"
+        in_ns "$s" ip nexthop replace id "$i${x#lb}" via "${!via}" dev "${NEXT_HOP_DEVICE:-$x}"
         group+=("$i${x#lb}")
     done
     in_ns "$s" ip nexthop replace id "${i}00" group "$(IFS=/; echo "${group[*]}")" \

@@ -33,6 +33,7 @@ event_names() { local e; for e in "${EVENTS[@]}"; do echo "${e%% *}"; done; }
 
 # Not printed: a subshell has another RANDOM than the seed's.
 pick_backend() { PICKED=be$((RANDOM % BACKENDS + 1)); }
+pick_node() { PICKED_NODE=lb$((RANDOM % NODES + 1)); } # EVENT
 some_other() { echo "lb$((${1#lb} % NODES + 1))"; }
 
 # A pool's change that outlives the rehash after it: flows of changed slots come to other nodes.
@@ -195,16 +196,16 @@ event_all_restarted() {
     remove_backend "$PICKED"
     on_all_nodes kill_programs
     on_all_nodes start_programs
-    for x in $NODE_NAMES; do wait_for 30 "lbnode on $x" says "$x" lbnode forwarding; done
+    for x in $NODE_NAMES; do wait_for 30 "lbnode on $x" is_forwarding "$x"; done
     rehash_and_restore
 }
 event_lists_delayed() {
     local x
     settle
-    for x in $BACKEND_NAMES; do hinder "$x" "tcp sport 6091 tcp flags & psh != 0 drop" output; done
+    for x in $BACKEND_NAMES; do hinder "$(host_of "$x")" "tcp sport 6091 tcp flags & psh != 0 drop" output; done
     pick_backend
     remove_two a_round
-    for x in $BACKEND_NAMES; do mend "$x"; done
+    for x in $BACKEND_NAMES; do mend "$(host_of "$x")"; done
     rehash_and_restore
 }
 event_slots_renumbered() {

@@ -20,6 +20,8 @@ on_all_nodes() { # COMMAND...: with a node's name after it
 
 pid_of() { if [ -e "$RUN/$1/$2.pid" ]; then echo "$(<"$RUN/$1/$2.pid")"; fi; } # HOST PROGRAM
 programs() { if has_syncd; then echo lbnode syncd; else echo lbnode; fi; }
+host_of() { echo "$1"; } # BACKEND: where its lbhost runs
+is_forwarding() { says "$1" lbnode forwarding; } # NODE
 is_dead() { ! kill -0 "$1" 2>/dev/null; } # PROCESS
 hang() { kill -STOP "$(pid_of "$1" "$2")"; } # HOST PROGRAM
 wake() { kill -CONT "$(pid_of "$1" "$2")" 2>/dev/null || true; }
@@ -43,7 +45,7 @@ start_program() { # NODE PROGRAM: unless it runs
 # Another lbnode takes over what the last one left.
 return_lbnode() { # NODE
     start_lbnode "$1"
-    wait_for 30 "lbnode on $1" says "$1" lbnode forwarding
+    wait_for 30 "lbnode on $1" is_forwarding "$1"
 }
 restart_lbnode() { stop_program "$1" lbnode "${2:-TERM}"; return_lbnode "$1"; } # NODE [SIGNAL]
 restart_lbnodes() { # [SIGNAL]: one after the other

@@ -13,27 +13,6 @@ keep_logs() {
 }
 trap '[ $? = 0 ] || keep_logs' EXIT
 
-chart() { helm upgrade --install holdfast packaging/helm -n holdfast --create-namespace --reuse-values "$@"; } # OPTION...
-is_rolled_out() { kubectl -n holdfast rollout status daemonset --timeout 180s; }
-in_node() { kubectl exec -n holdfast daemonset/holdfast -c node -- "$@"; } # COMMAND...
-address_of() { kubectl get service "$1" -o jsonpath="{.status.loadBalancer.ingress[${2:-0}].ip}" | grep .; } # SERVICE [INDEX]
-answers() { in_ns client1 curl -sgf -m 1 "http://$1/"; } # HOST
-
-# A pod goes on serving after its deletion, as one does that waits for its clients.
-add_pod() { # NAME WORKER
-    kubectl create -f - >/dev/null <<END
-{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "$1", "labels": {"app": "web"}},
- "spec": {"nodeName": "$2", "terminationGracePeriodSeconds": 3600,
-          "containers": [{"name": "web", "image": "responder", "lifecycle": {"preStop": {"sleep": {"seconds": 3600}}}}]}}
-END
-}
-add_service() { # NAME POLICY [MORE-OF-SPEC]
-    kubectl create -f - >/dev/null <<END
----
-{apiVersion: v1, kind: Service, metadata: {name: $1}, spec: {type: LoadBalancer, externalTrafficPolicy: $2, selector: {app: web},
- ports: [{port: 80}], ${3:-}}}
-END
-}
 # New connections reach these pods, and no others.
 is_served_by() { # HOST POD...
     in_ns client1 "$BIN/integration/flowload" --json -c 100 -s 1 -r 2 "$1:80" | gojq -ec --arg pods "${*:2}" \

@@ -9,6 +9,7 @@
 WORKERS=3
 API=https://192.0.2.5:6443
 PARTS=$TOP/integration/kubernetes
+EXCLUDED=node.kubernetes.io/exclude-from-external-load-balancers
 
 # From outside: a lab has no route to Debian.
 find_kubernetes() {
@@ -25,6 +26,35 @@ use_kubernetes() {
 }
 kubectl() { in_ns control kubectl "$@"; }
 helm() { in_ns control helm "$@"; }
+
+chart() { helm upgrade --install holdfast packaging/helm -n holdfast --create-namespace --reuse-values "$@"; } # OPTION...
+is_rolled_out() { kubectl -n holdfast rollout status daemonset --timeout 180s; }
+in_node() { kubectl exec -n holdfast daemonset/holdfast -c node -- "$@"; } # COMMAND...
+address_of() { kubectl get service "$1" -o jsonpath="{.status.loadBalancer.ingress[${2:-0}].ip}" | grep .; } # SERVICE [INDEX]
+answers() { in_ns client1 curl -sgf -m 1 "http://$1/"; } # HOST
+
+# A pod goes on serving after its deletion, as one does that waits for its clients.
+add_pod() { # NAME WORKER
+    kubectl create -f - >/dev/null <<END
+{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "$1", "labels": {"app": "web"}},
+ "spec": {"nodeName": "$2", "terminationGracePeriodSeconds": 3600,
+          "containers": [{"name": "web", "image": "responder", "lifecycle": {"preStop": {"sleep": {"seconds": 3600}}}}]}}
+END
+}
+add_service() { # NAME POLICY [MORE-OF-SPEC]
+    kubectl create -f - >/dev/null <<END
+---
+{apiVersion: v1, kind: Service, metadata: {name: $1}, spec: {type: LoadBalancer, externalTrafficPolicy: $2, selector: {app: web},
+ ports: [{port: 80}], ${3:-}}}
+END
+}
+# Holdfast leaves it alone. kube-proxy serves the address, which route_by_hash leads to the workers.
+add_service_by_hash() { # NAME ADDRESS
+    add_service "$1" Local 'loadBalancerClass: by-hash'
+    kubectl patch service "$1" --subresource status -p "{\"status\": {\"loadBalancer\": {\"ingress\": [{\"ip\": \"$2\"}]}}}" >/dev/null
+}
+# shellcheck disable=SC2046  # several words
+route_by_hash() { in_ns edge ip route replace "$1" $(printf 'nexthop via 192.0.2.2%d ' "${@:2}"); } # ADDRESS NUMBER...: of workers
 
 plug_in() { # HOST NUMBER
     mkdir -p "$RUN/$1"
@@ -87,8 +117,7 @@ END
 }
 
 boot_worker() { # WORKER
-    local n=${1#worker} mode=nftables root=/var/lib/workers/$1
-    ((n % 2)) || mode=iptables
+    local n=${1#worker} root=/var/lib/workers/$1
     plug_in "$1" $((20 + n))
     in_ns "$1" sysctl -qw net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1 net.ipv4.conf.all.rp_filter=1
     mkdir -p "$root/sys/fs/bpf"
@@ -96,6 +125,11 @@ boot_worker() { # WORKER
     start_daemon "$1" plugin python3 "$PARTS/plugin.py" "$n"
     start_daemon "$1" kubelet env WORKER="$1" RESPONDER="$BIN/integration/responder" python3 "$PARTS/kubelet.py"
     wait_for 30 "$1 to register" kubectl get node "$1"
+    start_proxy "$1"
+}
+start_proxy() { # WORKER
+    local mode=nftables
+    ((${1#worker} % 2)) || mode=iptables
     # The options with 0 keep it from changing settings of the whole machine.
     start_daemon "$1" proxy kube-proxy --kubeconfig "$KUBECONFIG" --proxy-mode $mode --hostname-override "$1" \
         --cluster-cidr 10.244.0.0/16,fd00:244::/48 --oom-score-adj 0 --conntrack-max-per-core 0 \

@@ -89,11 +89,12 @@ start_load_with_records() { # CONNECTIONS
     start_load "$1"
     wait_for 20 "records of $1 flows" records_are_out "$1" "$before"
 }
+count_pools_with_pins() { grep -c 'settle: false' "$RUN/lb1/holdfast.yaml"; }
 records_are_out() { # CONNECTIONS EXPORTED-BEFORE
     local exported; exported=$(($(count nodes records_exported) - $2))
     local percent=98
     has_syncd || return 0
-    if is_settled >/dev/null; then percent=$((49 * $(grep -c 'settle: false' "$RUN/lb1/holdfast.yaml"))); fi
+    if is_settled >/dev/null; then percent=$((49 * $(count_pools_with_pins))); fi
     [ $((exported * 100)) -ge $(($1 * percent)) ]
 }
 

@@ -45,6 +45,8 @@ extra_hops() {
         . * 10000 | round / 10000"
 }
 
+measured_traffic() { echo "{\"extra_hops\": $(extra_hops), \"gossip_bytes\": $(measured gossip bytes)}"; }
+
 # Records that the nodes' syncds have sent each other. A restarted one begins at 0 again, so this is
 # called now and then; what one sent between the last call and its end is missed.
 declare -A RECORDS_SEEN=()

@@ -4,7 +4,7 @@
 #   integration/scenarios/X.sh [--name LAB] [--starve]
 source "$(dirname "${BASH_SOURCE[0]}")/../../scripts/common.sh"
 for part in lab topology network bird frr holdfast ask logs expect load announce config faults \
-    ecmp repair starve measure recorder fresh; do source "integration/lib/$part.sh"; done
+    ecmp repair starve measure recorder fresh kubernetes; do source "integration/lib/$part.sh"; done
 take_lab_name "$@"
 go_inside_lab "$(cd "$CALLED_FROM" && readlink -f "$0")" "${REST[@]}"
 set -- "${REST[@]}"
@@ -12,7 +12,7 @@ case ${1:-} in
 '' | --starve) ;;
 *) sed -n '/^#  /s/^# *//p' "integration/lib/scenario.sh" >&2; exit 2 ;;
 esac
-load_sizes
+if [ -n "${ALSO_ON_KUBERNETES:-}" ] && has_kubernetes; then source integration/lib/kubernetes_faults.sh; else load_sizes; fi
 
 SCRATCH=$(mktemp -d)
 CLEANUPS=()
@@ -64,6 +64,7 @@ explain_failure() {
     rm -rf "$kept"
     mkdir -p "$kept"
     cp -r "$RUN/log" "$kept/"
+    cp "$SCRATCH/load.log" "$kept/log" 2>/dev/null
     [ -z "$CLAIM" ] || note_failure "error: failed: $CLAIM"
     note_failure "error: this command failed:
 $(tail -n 2 "$SCRATCH/commands" 2>/dev/null | sed 's/^/   /')"
@@ -81,5 +82,6 @@ set -E
 trap 'echo "${BASH_SOURCE[0]##*/}:$LINENO: $BASH_COMMAND" >>"$SCRATCH/commands"' ERR
 trap clean_up EXIT
 trap 'exit 130' INT TERM
+! has_kubernetes || prepare_lab
 wait_for 60 "the lab to be whole" lab_is_whole
 [ "${1:-}" != --starve ] || starve "$RANDOM"

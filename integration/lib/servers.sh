@@ -38,10 +38,17 @@ on_all_backends() { # COMMAND ARGUMENT...: with a backend's name before the argu
     local x; for x in $BACKEND_NAMES; do "$1" "$x" "${@:2}"; done
 }
 
-# The services go into lab.yaml, so that restore_pools keeps them.
 start_servers() {
-    local x port vip services=
+    local port
     at_exit stop_servers
+    on_all_backends start_nginx
+    for port in $REDIS $SPARE_REDIS; do on_all_backends start_redis "$port"; done
+    for port in $NGINX $REDIS $SPARE_REDIS; do on_all_backends wait_for_server "$port"; done
+    add_server_ports
+}
+# The services go into lab.yaml, so that restore_pools keeps them.
+add_server_ports() {
+    local x port vip services=
     for port in $NGINX $REDIS $PROXIED_NGINX $SPARE_REDIS $NAT_PORT; do
         for vip in "${VIPS[@]}"; do
             services+="\\n    - {address: \"$vip\", port: $port, protocol: tcp, pool: $(pool_of "$vip")"
@@ -52,20 +59,21 @@ start_servers() {
         cp "$RUN/$x/lab.yaml" "$SCRATCH/$x.yaml"
         sed -i "s|^services:|&$services|" "$RUN/$x/lab.yaml"
     done
-    on_all_backends start_nginx
-    for port in $REDIS $SPARE_REDIS; do on_all_backends start_redis "$port"; done
-    for port in $NGINX $REDIS $SPARE_REDIS; do on_all_backends wait_for_server "$port"; done
     restore_config
 }
 pool_of() { if [[ " ${VIPS_GUE[*]} " = *" $1 "* ]]; then echo gue; else echo ipip; fi; } # VIP
 
-# Removed services would drain for an hour, and the next scenario would find them.
 stop_servers() {
     local x p
     for p in "${CLIENT_PIDS[@]}"; do kill "$p" 2>/dev/null; done
     for x in $BACKEND_NAMES; do
         for p in nginx redis$REDIS redis$SPARE_REDIS; do ! is_alive "$x" "$p" || kill "$(pid_of "$x" "$p")"; done
     done
+    remove_server_ports
+}
+# Removed services would drain for an hour, and the next scenario would find them.
+remove_server_ports() {
+    local x
     for x in $NODE_NAMES; do
         cp "$SCRATCH/$x.yaml" "$RUN/$x/lab.yaml"
         put_back_config "$x"

@@ -72,7 +72,7 @@ has_counted() { # HOST COUNT
 
 # Nodes drop pins and move homes by what lists say, so time is counted in lists.
 wait_for_lists() { # BACKEND COUNT: for each node and each of the two pools
-    ! may_settle || wait_for_packets "$1" prerouting "tcp dport 6091 tcp flags syn" $(($2 * NODES * 2)) "$2 lists of $1"
+    ! may_settle || wait_for_packets "$(host_of "$1")" prerouting "tcp dport 6091 tcp flags syn" $(($2 * NODES * 2)) "$2 lists of $1"
 }
 # Until nodes can do without the pins of the last connections, or have exported them.
 wait_for_new_connections() { # BACKEND
@@ -80,12 +80,12 @@ wait_for_new_connections() { # BACKEND
     ! has_syncd || wait_for 10 "records to be sent" has lb1 status 'all(.nodes[]; .records_waiting == 0)'
 }
 drain_backend() { # BACKEND
-    override lb1 "+/$1=drain" >/dev/null
+    override lb1 "+/$(host_of "$1")=drain" >/dev/null
     wait_for 10 "$1 to drain" backend_is "$1" drained
 }
 undrain_backend() { # BACKEND
-    override lb1 "+/$1=none" >/dev/null
-    wait_for 10 "$1 to be in service" has lb1 backends "each_backend(.name == \"$1\"; .state != \"drained\")"
+    override lb1 "+/$(host_of "$1")=none" >/dev/null
+    wait_for 10 "$1 to be in service" has lb1 backends "each_backend(.name == \"$(host_of "$1")\"; .state != \"drained\")"
 }
 restart_lbhost() { stop_program "$1" lbhost; return_lbhost "$1"; } # BACKEND
 # As the operator's guide asks for where sockets are hidden, or lbhost is old.
@@ -117,14 +117,14 @@ die_and_return() { kill_node "$1"; return_node "$1"; }         # NODE
 event_without_list() { reboot_beside_missing_list without_list drain_and_return; }
 event_without_list_crash() { reboot_beside_missing_list without_list_crash die_and_return; }
 reboot_beside_missing_list() { # GROUP COMMAND: that reboots a node
-    local x other
+    local x other host
     settle
     pick_backend
-    other=$PICKED
+    other=$PICKED host=$(host_of "$PICKED")
     start_own_clients "$1"
     wait_for_new_connections "$PICKED"
-    if ((RANDOM % 2)); then stop_program "$PICKED" lbhost; else hinder "$PICKED" "tcp dport 6091 reject with tcp reset"; fi
-    wait_for 20 "nodes to miss the list of $PICKED" has lb1 backends "each_backend(.name == \"$PICKED\"; .lists | not)"
+    if ((RANDOM % 2)); then stop_program "$PICKED" lbhost; else hinder "$host" "tcp dport 6091 reject with tcp reset"; fi
+    wait_for 20 "nodes to miss the list of $PICKED" has lb1 backends "each_backend(.name == \"$host\"; .lists | not)"
     for x in 1 2; do
         other=$(next_backend "$other")
         weigh_backend "$other" 10
@@ -132,7 +132,7 @@ reboot_beside_missing_list() { # GROUP COMMAND: that reboots a node
     done
     for x in $NODE_NAMES; do "$2" "$x"; wait_for 90 "the lab to be whole" lab_is_whole; done
     end_clients "$1"
-    mend "$PICKED"
+    mend "$host"
     is_alive "$PICKED" lbhost || return_lbhost "$PICKED"
     restore_pools
 }
