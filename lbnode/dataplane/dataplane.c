@@ -366,10 +366,9 @@ void hf_dataplane_end_turn(struct hf_dataplane *dp)
 	__u32 next = dp->bpf->data->epoch + 1;
 
 	__atomic_store_n(&dp->bpf->data->epoch, next ? next : 1, __ATOMIC_RELEASE);
-	if (dp->has_new_tables && dp->attachment.is_in_force) {
+	if (dp->has_new_tables && dp->attachment.is_in_force)
 		hf_table_pins_prune(dp->attachment.instance);
-		dp->has_new_tables = false;
-	}
+	dp->has_new_tables &= !dp->attachment.is_in_force;
 }
 
 void hf_dataplane_tell_time(struct hf_dataplane *dp)

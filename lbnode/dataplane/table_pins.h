@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/*
- * Pins the tables that are elements of other maps, as table-ID. Those maps tell only a table's id,
- * and opening it by that takes CAP_SYS_ADMIN, which the next agent does not have.
- */
+/* Pins the tables that are elements of other maps, as table-ID. Those maps tell only a table's id,
+ * and opening it by that takes CAP_SYS_ADMIN, which the next agent does not have. */
 #ifndef HF_LBNODE_TABLE_PINS_H
 #define HF_LBNODE_TABLE_PINS_H
 
