@@ -76,6 +76,13 @@ nodeSelector: {{ merge (dict "kubernetes.io/os" "linux") (last .).nodeSelector |
 tolerations: {{ toJson (last .).tolerations }}
 {{- end }}
 
+{{/* As JSON. Kubernetes takes only strings, and --set makes numbers and booleans. */}}
+{{- define "holdfast.annotations" -}}
+{{- $all := dict }}
+{{- range $name, $value := .Values.podAnnotations }}{{ $_ := set $all $name (toString $value) }}{{ end }}
+{{- toJson $all }}
+{{- end }}
+
 {{- define "holdfast.image" -}}
 image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}

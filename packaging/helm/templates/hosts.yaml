@@ -14,7 +14,7 @@ spec:
   template:
     metadata:
       labels: {{- include "holdfast.labels" (list . "host") | nindent 8 }}
-      annotations: {{ toJson .Values.podAnnotations }}
+      annotations: {{ include "holdfast.annotations" . }}
     spec:
       {{- include "holdfast.pod" (list . .Values.hosts) | nindent 6 }}
       containers:

@@ -1,4 +1,4 @@
-{{- if and .Values.nodes.enabled (not .Values.nodes.keySecret) }}
+{{- if and (or .Values.nodes.enabled .Values.detach) (not .Values.nodes.keySecret) }}
 {{- $name := print .Release.Name "-key" }}
 {{- $new := printf "%s\nflow %s\n" (randBytes 32 | sha256sum) (randBytes 32 | sha256sum) | b64enc }}
 # Pins and records depend on the key, so upgrades and later installations keep it.

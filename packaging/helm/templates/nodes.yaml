@@ -1,4 +1,4 @@
-{{- if .Values.nodes.enabled }}
+{{- if or .Values.nodes.enabled .Values.detach }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -36,7 +36,7 @@ spec:
   template:
     metadata:
       labels: {{- include "holdfast.labels" (list . "node") | nindent 8 }}
-      annotations: {{ merge (dict "holdfast/config" (include "holdfast.config" . | sha256sum)) .Values.podAnnotations | toJson }}
+      annotations: {{ include "holdfast.annotations" . | fromJson | merge (dict "holdfast/config" (include "holdfast.config" . | sha256sum)) | toJson }}
     spec:
       {{- /* Any worker may once have been a node. */}}
       {{- include "holdfast.pod" (list . (.Values.detach | ternary .Values.hosts .Values.nodes)) | nindent 6 }}
