@@ -21,7 +21,14 @@ for round in {1..10}; do
     signal=$([ $((round % 2)) = 0 ] && echo KILL || echo TERM)
     expect "all nodes run new programs after SIG$signal, in round $round" get_new_programs $signal
 done
-count_tables() { [ "$(compgen -G "/sys/fs/bpf/holdfast/${PREFIX}lb1/table-*" | wc -l)" = "$1" ]; } # COUNT
-expect_within 10 "only the tables in force are pinned: two pools', the services' and the cluster's" count_tables 4
+pins_its_tables() { # NODE
+    local at=/sys/fs/bpf/holdfast/$PREFIX$1 map used pinned
+    used=$(for map in pools services cluster; do bpftool -j map dump pinned "$at/$map"; done |
+        gojq -s '[.[][] | select(has("inner_map_id") or (.value | type == "array"))] | length')
+    pinned=$(compgen -G "$at/table-*" | wc -l)
+    echo "$used tables are in force, and $pinned are pinned"
+    [ "$used" = "$pinned" ]
+}
+expect_within 10 "only the tables in force are pinned" pins_its_tables lb1
 stop_load
 expect "hardly a packet was sent twice" load_report_is '.retransmits < 20'
