@@ -23,12 +23,9 @@
 #include "lib/daemon/signals.h"
 #include "lib/log.h"
 
-#define LOOK_MS 100
-/* Each change gives up the probes that are under way. So while one is slow, changes are far enough
- * apart for it to reach its usual timeout. */
-#define APART_MS     400
-#define FAR_APART_MS 1100
-#define PRIME	     0x100000001b3ULL /* of the hash FNV */
+#define LOOK_MS	 100
+#define APART_MS 400 /* between changes, which take much time with thousands of services */
+#define PRIME	 0x100000001b3ULL /* of the hash FNV */
 
 int hf_reload_open(struct hf_parts *p)
 {
@@ -241,17 +238,6 @@ static void on_file_read(void *context, const struct hf_config *config,
 	end_change(context, -EINVAL);
 }
 
-static bool may_read_files(const struct hf_reload *r, struct hf_ms now)
-{
-	for (uint32_t i = 0; i < hf_health_target_count(r->parts->health); i++) {
-		const struct hf_health_target *t = hf_health_target(r->parts->health, i);
-
-		if (t->probing && now.ms - t->check.started.ms > APART_MS / 2)
-			return now.ms - r->learned.ms >= FAR_APART_MS;
-	}
-	return now.ms - r->learned.ms >= APART_MS;
-}
-
 /* Begins the change that is due, if there is one. */
 static void begin_change(void *context)
 {
@@ -259,7 +245,7 @@ static void begin_change(void *context)
 	const struct hf_parts *p = r->parts;
 	const bool is_due = r->is_wanted ||
 			    (p->config->service_file_count && look_at_files(p->config) != r->seen &&
-			     may_read_files(r, hf_now()));
+			     hf_now().ms - r->learned.ms >= APART_MS);
 
 	if (!is_due || hf_ahead_must_wait(p->ahead, begin_change, r))
 		return;

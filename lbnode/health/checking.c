@@ -10,6 +10,7 @@
 
 /* The least time between two turns, in ms, so that many targets don't cause many turns. */
 #define TURN_EVERY 5
+#define SLOTS	   32768
 
 static void on_probe_answer(void *context, bool good, const char *cause,
 			    struct hf_reported_weight weight)
@@ -42,9 +43,9 @@ static struct hf_address stand_in(const struct hf_address *backend, const struct
 
 /* This machine's own packets can't take a tunnel to itself. So its probes go straight to the VIP,
  * but without lbhost they go nowhere.  */
-static bool fill_target(const struct hf_checking *c, uint32_t number, struct hf_probe_target *to)
+static bool fill_target(const struct hf_checking *c, const struct hf_health_target *t,
+			struct hf_probe_target *to)
 {
-	const struct hf_health_target *t = hf_health_target(c->health, number);
 	const struct hf_config_check *check = &t->pool->check;
 	const enum hf_checked_host host = c->calls.locate(c->calls.context, t->member);
 
@@ -65,29 +66,37 @@ static bool fill_target(const struct hf_checking *c, uint32_t number, struct hf_
 		return true;
 	}
 	to->address = stand_in(host == HF_HOST_OTHER ? &t->member->address : NULL, &check->vip);
-	to->mark = c->calls.mark(c->calls.context, number, t->pool, t->member);
+	to->mark = c->calls.mark(c->calls.context, c->last, t->pool, t->member);
 	return to->mark;
 }
 
-static bool probe(void *context, uint32_t target)
+/* Numbers are given in turn, since a closed socket may still send with the mark of its number. */
+static uint32_t probe(void *context, uint32_t target)
 {
 	struct hf_checking *c = context;
-	struct hf_checking_slot *slot = &c->slots[target];
+	const struct hf_health_target *t = hf_health_target(c->health, target);
+	struct hf_checking_slot *slot;
+	struct hf_probe_target to;
+	uint32_t tries = 0;
 
-	slot->checking = c;
-	slot->target = target;
-	if (!fill_target(c, target, &slot->to))
-		return false;
-	slot->probe = hf_probe_start(c->prober, &slot->to, on_probe_answer, slot);
-	return slot->probe;
+	do {
+		c->last = c->last % (SLOTS - 1) + 1;
+		slot = &c->slots[c->last];
+	} while (slot->probe && ++tries < SLOTS);
+	if (slot->probe || !fill_target(c, t, &to))
+		return 0;
+	*slot = (struct hf_checking_slot){ c, target,
+					   hf_probe_start(c->prober, &to, on_probe_answer, slot) };
+	return slot->probe ? c->last : 0;
 }
 
 static bool cancel_probe(void *context, uint32_t target)
 {
 	struct hf_checking *c = context;
-	bool is_accepted = hf_probe_give_up(c->slots[target].probe);
+	struct hf_checking_slot *slot = &c->slots[hf_health_target(c->health, target)->probe];
+	bool is_accepted = hf_probe_give_up(slot->probe);
 
-	c->slots[target].probe = NULL;
+	slot->probe = NULL;
 	return is_accepted;
 }
 
@@ -115,7 +124,8 @@ int hf_checking_open(struct hf_checking *c, uv_loop_t *loop, const struct hf_che
 	c->loop = loop;
 	c->prober = hf_prober_new(loop, "/proc/self/exe");
 	c->health = hf_health_new(&output, c, seed, hf_stamp_of_wall(), hf_now());
-	return c->prober && c->health ? 0 : -ENOMEM;
+	c->slots = calloc(SLOTS, sizeof(*c->slots));
+	return c->prober && c->health && c->slots ? 0 : -ENOMEM;
 }
 
 void hf_checking_close(struct hf_checking *c)
@@ -166,7 +176,7 @@ void hf_checking_stop(struct hf_checking *c)
 		return;
 	c->running = false;
 	uv_close((uv_handle_t *)&c->timer, NULL);
-	for (uint32_t i = 0; i < hf_health_target_count(c->health); i++)
+	for (uint32_t i = 0; i < SLOTS; i++)
 		if (c->slots[i].probe)
 			hf_probe_give_up(c->slots[i].probe);
 	hf_prober_delete(c->prober);
@@ -175,19 +185,10 @@ void hf_checking_stop(struct hf_checking *c)
 
 int hf_checking_configure(struct hf_checking *c, const struct hf_all_members *members)
 {
-	static const struct hf_config no_pools;
-	static const struct hf_all_members nobody = { .config = &no_pools };
-	struct hf_checking_slot *slots;
-	uint32_t count = 1;
-	int err;
+	int err = hf_health_configure(c->health, members, hf_now());
 
-	for (uint32_t i = 0; i < members->config->pool_count; i++)
-		count += members->pools[i].count;
-	slots = calloc(count, sizeof(*slots));
-	err = hf_health_configure(c->health, slots ? members : &nobody, hf_now());
-	/* All probes that were under way have been given up. */
-	free(c->slots);
-	c->slots = slots;
+	for (uint32_t i = 0; i < hf_health_target_count(c->health); i++)
+		c->slots[hf_health_target(c->health, i)->probe].target = i; /* slot 0 is not used */
 	hf_checking_settle(c);
-	return slots ? err : -ENOMEM;
+	return err;
 }

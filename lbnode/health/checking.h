@@ -15,7 +15,6 @@ struct hf_checking_slot {
 	struct hf_checking *checking;
 	uint32_t target;
 	struct hf_probe *probe; /* NULL: none is under way */
-	struct hf_probe_target to;
 };
 
 enum hf_checked_host {
@@ -28,7 +27,7 @@ struct hf_checking_calls {
 	void (*post)(void *context, const struct hf_notice *notice);
 	void (*changed)(void *context);
 	/* Returns the mark that sends packets into the backend's tunnel; 0: this is not possible
-	 * now. `number` is the target's. */
+	 * now. `number` is the probe's. */
 	uint32_t (*mark)(void *context, uint32_t number, const struct hf_config_pool *pool,
 			 const struct hf_pool_member *member);
 	enum hf_checked_host (*locate)(void *context, const struct hf_pool_member *member);
@@ -41,7 +40,8 @@ struct hf_checking {
 	struct hf_prober *prober;
 	uv_loop_t *loop;
 	uv_timer_t timer;
-	struct hf_checking_slot *slots;
+	struct hf_checking_slot *slots; /* by the number of a probe */
+	uint32_t last;			/* the number that was given last */
 	bool running;
 	bool is_settling; /* a turn is due, and waits for the prober */
 };

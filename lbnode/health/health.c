@@ -130,9 +130,9 @@ static enum hf_posted emit(struct hf_health *h, const struct hf_notice *notice)
 /* Returns what output.give_up() returns. */
 static bool forget_target(struct hf_health *h, struct hf_health_target *t)
 {
-	bool is_accepted = t->probing && h->output.give_up(h->context, t - h->targets);
+	bool is_accepted = t->probe && h->output.give_up(h->context, t - h->targets);
 
-	t->probing = false;
+	t->probe = 0;
 	return is_accepted;
 }
 
@@ -307,7 +307,7 @@ static struct hf_health_target *find_target(const struct hf_health *h, uint64_t 
 /* Takes over what was known of the target before the members were set again. */
 static void inherit(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	const struct hf_health_target *former = find_target(h, t->key);
+	struct hf_health_target *former = find_target(h, t->key);
 
 	if (!former || !former->mine)
 		return;
@@ -321,8 +321,15 @@ static void inherit(struct hf_health *h, struct hf_health_target *t, struct hf_m
 	t->check.failed = former->check.failed;
 	t->check.failing = former->check.failing;
 	/* Else frequent changes of other pools would keep a backend from ever reaching `fall`. */
-	if (memcmp(&t->rules, &former->rules, sizeof(t->rules)) == 0)
-		t->check = former->check;
+	if (memcmp(&t->rules, &former->rules, sizeof(t->rules)) != 0)
+		return;
+	t->check = former->check;
+	t->took = former->took;
+	if (t->pool->check.through != former->pool->check.through)
+		return; /* its tunnel may be gone */
+	t->probe = former->probe;
+	t->until = former->until;
+	former->probe = 0;
 }
 
 static bool is_checked(const struct hf_pool_members *pool, uint32_t i)
@@ -426,10 +433,10 @@ int hf_health_configure(struct hf_health *h, const struct hf_all_members *member
 
 	for (uint32_t p = 0; p < members->config->pool_count; p++)
 		most += members->pools[p].count;
-	for (uint32_t i = 0; i < h->count; i++)
-		forget_target(h, &h->targets[i]);
 	targets = calloc(most, sizeof(*targets));
 	count = targets ? fill_targets(h, members, targets, now) : 0;
+	for (uint32_t i = 0; i < h->count; i++)
+		forget_target(h, &h->targets[i]);
 	if (count)
 		qsort(targets, count, sizeof(*targets), order_targets);
 	note_left(h, targets, count, hf_health_stamp(h, now));
@@ -567,7 +574,7 @@ static void conclude(struct hf_health *h, struct hf_health_target *t, bool good,
 {
 	const struct hf_ms answered = h->sight.answered;
 
-	t->probing = false;
+	t->probe = 0;
 	t->took.ms = now.ms - (t->until.ms - t->rules.timeout);
 	if (!good) {
 		h->counters.failures++;
@@ -591,7 +598,7 @@ static void conclude(struct hf_health *h, struct hf_health_target *t, bool good,
 void hf_health_ended(struct hf_health *h, uint32_t target, bool good, const char *cause,
 		     struct hf_ms now)
 {
-	if (target < h->count && h->targets[target].probing)
+	if (target < h->count && h->targets[target].probe)
 		conclude(h, &h->targets[target], good, cause, now);
 }
 
@@ -603,7 +610,7 @@ void hf_health_take_weight(struct hf_health *h, uint32_t target, struct hf_repor
 	struct hf_health_notice notice;
 	uint32_t count;
 
-	if (!t || !t->probing || !t->pool->check.reads_weight)
+	if (!t || !t->probe || !t->pool->check.reads_weight)
 		return;
 	count = hf_checkers(h->nodes, h->node_count, t->key, checkers);
 	if (hf_weight_poster(h->board, t->key, checkers, count) == h->self &&
@@ -616,7 +623,7 @@ void hf_health_take_weight(struct hf_health *h, uint32_t target, struct hf_repor
 /* The next probes are spread, since too many at once may have been the reason. */
 static void try_again(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	t->probing = false;
+	t->probe = 0;
 	h->counters.unable++;
 	t->check.next.ms = now.ms + RETRY + chance(h) % RETRY;
 	wake(h, t->check.next);
@@ -624,7 +631,7 @@ static void try_again(struct hf_health *h, struct hf_health_target *t, struct hf
 
 void hf_health_lost(struct hf_health *h, uint32_t target, struct hf_ms now)
 {
-	if (target < h->count && h->targets[target].probing)
+	if (target < h->count && h->targets[target].probe)
 		try_again(h, &h->targets[target], now);
 }
 
@@ -711,7 +718,7 @@ static void judge_target(struct hf_health *h, struct hf_health_target *t, struct
 {
 	char cause[HF_CAUSE_MAX];
 
-	if (t->probing && now.ms >= t->until.ms) {
+	if (t->probe && now.ms >= t->until.ms) {
 		snprintf(cause, sizeof(cause),
 			 forget_target(h, t)
 				 ? "accepts connections, but does not answer within %u ms"
@@ -719,15 +726,15 @@ static void judge_target(struct hf_health *h, struct hf_health_target *t, struct
 			 t->rules.timeout);
 		conclude(h, t, false, cause, now);
 	}
-	if (!t->probing && now.ms >= t->check.next.ms) {
+	if (!t->probe && now.ms >= t->check.next.ms) {
 		h->counters.probes++;
 		t->check.started = now;
 		t->until.ms = now.ms + t->rules.timeout;
-		t->probing = h->output.probe(h->context, t - h->targets);
-		if (!t->probing)
+		t->probe = h->output.probe(h->context, t - h->targets);
+		if (!t->probe)
 			miss_probe(h, t, now);
 	}
-	wake(h, t->probing ? t->until : t->check.next);
+	wake(h, t->probe ? t->until : t->check.next);
 }
 
 /* Repeats opinions and verdicts, and removes notices that have expired. */
@@ -760,7 +767,7 @@ static void excuse(struct hf_health *h, struct hf_ms now)
 		return;
 	h->alone_at = hf_lateness_move(h->alone_at, due, now);
 	for (uint32_t i = 0; i < h->count; i++)
-		if (h->targets[i].probing)
+		if (h->targets[i].probe)
 			h->targets[i].until = hf_lateness_move(h->targets[i].until, due, now);
 }
 

@@ -32,8 +32,8 @@ struct hf_health_target {
 	struct hf_check_rules rules;
 	bool mine;	    /* this node checks it */
 	bool has_joined;    /* it has just joined a pool that has other live backends */
-	bool probing;	    /* a probe is under way */
-	struct hf_ms until; /* probing: when no answer counts as a failure */
+	uint32_t probe;	    /* the number of the one that is under way; 0: none is */
+	struct hf_ms until; /* when it fails for lack of an answer */
 	struct hf_ms took;  /* the last probe, until its answer or its end */
 	struct hf_check check;
 	uint32_t incarnation; /* of the last verdict that this node has followed */
@@ -45,9 +45,9 @@ struct hf_health_target {
 
 /* Health calls these. They must not call health back. */
 struct hf_health_output {
-	/* Begins a probe of the target; its answer goes to hf_health_ended(). Returns false if this
-	 * node can't begin one, which is not the backend's fault. */
-	bool (*probe)(void *context, uint32_t target);
+	/* Begins a probe of the target; its answer goes to hf_health_ended(). Returns a number for
+	 * it, or 0 if this node can't begin one, which is not the backend's fault. */
+	uint32_t (*probe)(void *context, uint32_t target);
 	/* Ends a probe that is under way. Returns whether the backend has accepted its
 	 * connection, and not answered the request. */
 	bool (*give_up)(void *context, uint32_t target);
@@ -69,8 +69,8 @@ void hf_health_delete(struct hf_health *health);
 
 /*
  * Sets the members to check, which must stay valid until the next call of this function has
- * returned. What is known of members that stay is kept. Probes under way are given up, and all
- * targets get new numbers. Returns 0, or -ENOMEM: then nothing is checked.
+ * returned. What is known of members that stay is kept, and their probes go on. All targets get
+ * new numbers. Returns 0, or -ENOMEM: then nothing is checked.
  */
 int hf_health_configure(struct hf_health *health, const struct hf_all_members *members,
 			struct hf_ms now);

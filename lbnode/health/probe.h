@@ -12,7 +12,7 @@
 #include "lib/config/config.h"
 
 /* Where a probe goes. The target, and all that it points to, must last until the probe has its
- * result or is given up. */
+ * result or is given up. A prober with a `program` needs them only to begin. */
 struct hf_probe_target {
 	const struct hf_config_check *check;
 	const char *pool, *backend; /* names, for commands */

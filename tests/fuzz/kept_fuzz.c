@@ -64,7 +64,7 @@ FILE *__wrap_fopen(const char *path, const char *mode)
 	return __real_fopen(find_file(path, own), mode);
 }
 
-static bool begin_no_probe(void *context, uint32_t target)
+static uint32_t begin_no_probe(void *context, uint32_t target)
 {
 	(void)context;
 	(void)target;

@@ -88,7 +88,7 @@ static uint32_t backend_of(const struct checker *c, uint32_t target)
 	return hf_health_target(c->health, target)->member - backends;
 }
 
-static bool start_probe(void *context, uint32_t target)
+static uint32_t start_probe(void *context, uint32_t target)
 {
 	struct checker *c = context;
 	uint32_t backend = backend_of(c, target);

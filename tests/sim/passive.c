@@ -258,7 +258,7 @@ static void judge_backends(void)
 	}
 }
 
-static bool begin_probe(void *context, uint32_t target)
+static uint32_t begin_probe(void *context, uint32_t target)
 {
 	(void)context;
 	run.probing |= 1 << target;

@@ -299,7 +299,7 @@ static void verdicts_end_with_the_check(void **state)
 	hf_health_delete(h);
 }
 
-static bool probe(void *context, uint32_t target)
+static uint32_t probe(void *context, uint32_t target)
 {
 	(void)context;
 	(void)target;
@@ -362,6 +362,25 @@ static void checks_are_timed(void **state)
 	run_for(h, &now, 1100);
 	run_for(h, &now, 500);
 	assert_int_equal(hf_health_target(h, 0)->took.ms, 500);
+	hf_health_delete(h);
+}
+
+/* In a busy cluster, the members change more often than a probe times out. */
+static void probes_outlast_changes(void **state)
+{
+	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	struct hf_ms now = HF_MS(0);
+	int posted = 0;
+	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
+
+	(void)state;
+	for (int i = 0; i < 50; i++) {
+		assert_int_equal(hf_health_configure(h, &all, now), 0);
+		run_for(h, &now, 0);
+		run_for(h, &now, 100);
+	}
+	assert_false(hf_health_finds_up(hf_health_target(h, 0)));
+	assert_in_range(hf_health_counters(h)->probes, 4, 7);
 	hf_health_delete(h);
 }
 
@@ -485,7 +504,7 @@ static void undrain_ends_a_penalty(void **state)
 	{                                        \
 		begun, answered, ended, brief, 0 \
 	}
-static bool can_not_probe(void *context, uint32_t target)
+static uint32_t can_not_probe(void *context, uint32_t target)
 {
 	(void)context;
 	(void)target;
@@ -592,7 +611,7 @@ static void a_node_that_is_cut_off_keeps_its_findings(void **state)
 	hf_health_delete(h);
 }
 
-static bool count_probe(void *context, uint32_t target)
+static uint32_t count_probe(void *context, uint32_t target)
 {
 	(void)target;
 	return ++*(int *)context;
@@ -927,6 +946,7 @@ int main(void)
 		cmocka_unit_test(verdicts_merge),
 		cmocka_unit_test(verdicts_end_with_the_check),
 		cmocka_unit_test(checks_are_timed),
+		cmocka_unit_test(probes_outlast_changes),
 		cmocka_unit_test(a_node_dissents_once_others_had_their_time),
 		cmocka_unit_test(lost_probes_say_nothing),
 		cmocka_unit_test(a_backend_without_reports_is_tried_until_it_answers),

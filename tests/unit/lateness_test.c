@@ -45,7 +45,7 @@ static struct hf_pool_members in_pool = { &pool, &backend, 1 };
 static const struct hf_all_members members = { &config, &in_pool };
 static bool probing;
 
-static bool probe(void *context, uint32_t target)
+static uint32_t probe(void *context, uint32_t target)
 {
 	(void)context;
 	(void)target;
