@@ -17,6 +17,9 @@
 /* In ms: how soon a backend that has joined is checked. */
 #define FIRST_WITHIN 1000
 
+/* Thousands may be due at once, and libcurl's cost grows with the square of those under way. */
+#define PROBES_A_TURN 128
+
 #define LEFT_MOST 1024
 #define WITNESSES 16
 
@@ -39,6 +42,7 @@ struct hf_health {
 	struct hf_ms alone_at; /* when it counts as alone if syncd stays away; HF_NEVER: not due */
 	struct hf_health_target *targets; /* sorted by key */
 	uint32_t count;
+	uint32_t next_target;	     /* where the next turn begins */
 	struct left left[LEFT_MOST]; /* the last ones, in a ring */
 	uint32_t next_left;
 	struct hf_stamp stamp_base; /* the cluster's clock at stamp_at */
@@ -714,7 +718,8 @@ static void miss_probe(struct hf_health *h, struct hf_health_target *t, struct h
 	conclude(h, t, false, cause, now);
 }
 
-static void judge_target(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+static void judge_target(struct hf_health *h, struct hf_health_target *t, bool may_begin,
+			 struct hf_ms now)
 {
 	char cause[HF_CAUSE_MAX];
 
@@ -726,7 +731,7 @@ static void judge_target(struct hf_health *h, struct hf_health_target *t, struct
 			 t->rules.timeout);
 		conclude(h, t, false, cause, now);
 	}
-	if (!t->probe && now.ms >= t->check.next.ms) {
+	if (may_begin && !t->probe && now.ms >= t->check.next.ms) {
 		h->counters.probes++;
 		t->check.started = now;
 		t->until.ms = now.ms + t->rules.timeout;
@@ -734,7 +739,7 @@ static void judge_target(struct hf_health *h, struct hf_health_target *t, struct
 		if (!t->probe)
 			miss_probe(h, t, now);
 	}
-	wake(h, t->probe ? t->until : t->check.next);
+	wake(h, t->probe ? t->until : HF_MS(MAX(t->check.next.ms, now.ms)));
 }
 
 /* Repeats opinions and verdicts, and removes notices that have expired. */
@@ -773,14 +778,22 @@ static void excuse(struct hf_health *h, struct hf_ms now)
 
 void hf_health_turn(struct hf_health *h, struct hf_ms now)
 {
+	const uint64_t most = h->counters.probes + PROBES_A_TURN;
+	const uint32_t first = h->next_target;
+
 	excuse(h, now);
 	h->deadline.ms = HF_NEVER;
 	if (now.ms >= h->alone_at.ms)
 		be_alone(h, now);
 	wake(h, h->alone_at);
 	for (uint32_t i = 0; i < h->count; i++) {
-		if (h->targets[i].mine)
-			judge_target(h, &h->targets[i], now);
+		const uint32_t at = (first + i) % h->count;
+		const bool may_begin = h->counters.probes < most;
+
+		if (h->targets[at].mine)
+			judge_target(h, &h->targets[at], may_begin, now);
+		if (may_begin)
+			h->next_target = at + 1;
 	}
 	tidy(h, now);
 }

@@ -623,6 +623,33 @@ static void ignore_notice(void *context, const struct hf_notice *notice)
 	(void)notice;
 }
 
+/* Turns come so seldom that the first backends are due again before the last ones had theirs. */
+static void an_overloaded_node_checks_backends_in_turn(void **state)
+{
+	static const struct hf_health_output calls = { count_probe, give_up, ignore_notice,
+						       changed };
+	static struct hf_pool_member many[1000];
+	struct hf_pool_members pool = { &checked, many, 1000 };
+	const struct hf_all_members members = { &one_pool, &pool };
+	struct hf_ms now = HF_MS(0);
+	int probes = 0;
+	struct hf_health *h = hf_health_new(&calls, &probes, 1, HF_STAMP(100), now);
+
+	(void)state;
+	for (int i = 0; i < 1000; i++)
+		many[i] = (struct hf_pool_member){ .name = "be", .identity = i + 1 };
+	assert_int_equal(hf_health_configure(h, &members, now), 0);
+	for (int turn = 1; turn <= 8; turn++) {
+		run_for(h, &now, 2000);
+		assert_int_equal(probes, 128 * turn);
+		for (int i = 0; i < 1000; i++)
+			hf_health_ended(h, i, true, NULL, now);
+	}
+	for (int i = 0; i < 1000; i++)
+		assert_true(hf_health_target(h, i)->check.started.ms);
+	hf_health_delete(h);
+}
+
 static void a_node_that_has_lost_others_looks_for_a_witness(void **state)
 {
 	static const struct hf_health_output calls = { count_probe, give_up, ignore_notice,
@@ -946,6 +973,7 @@ int main(void)
 		cmocka_unit_test(verdicts_merge),
 		cmocka_unit_test(verdicts_end_with_the_check),
 		cmocka_unit_test(checks_are_timed),
+		cmocka_unit_test(an_overloaded_node_checks_backends_in_turn),
 		cmocka_unit_test(probes_outlast_changes),
 		cmocka_unit_test(a_node_dissents_once_others_had_their_time),
 		cmocka_unit_test(lost_probes_say_nothing),
