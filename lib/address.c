@@ -28,16 +28,19 @@ int hf_address_parse(const char *text, struct hf_address *address)
 	return 0;
 }
 
+static uint32_t mask_of(uint32_t length, uint32_t word)
+{
+	const uint32_t kept = length > word * 32 ? length - word * 32 : 0;
+
+	return kept < 32 ? htonl(~(~0U >> kept)) : ~0U;
+}
+
 struct hf_prefix hf_prefix_of(const struct hf_address *address, uint32_t length)
 {
 	struct hf_prefix prefix = { *address, length };
 
-	for (uint32_t i = 0; i < hf_address_length(address->family) / 4; i++) {
-		uint32_t kept = length > i * 32 ? length - i * 32 : 0;
-
-		if (kept < 32)
-			prefix.address.word[i] &= kept ? htonl(~0U << (32 - kept)) : 0;
-	}
+	for (uint32_t i = 0; i < hf_address_length(address->family) / 4; i++)
+		prefix.address.word[i] &= mask_of(length, i);
 	return prefix;
 }
 
@@ -149,11 +152,10 @@ bool hf_address_is_loopback(const struct hf_address *address)
 
 bool hf_prefix_contains(const struct hf_prefix *prefix, const struct hf_address *address)
 {
-	const struct hf_prefix a = hf_prefix_of(&prefix->address, prefix->length);
-	const struct hf_prefix b = hf_prefix_of(address, prefix->length);
-
-	return a.address.family == b.address.family &&
-	       !memcmp(a.address.word, b.address.word, hf_address_length(a.address.family));
+	for (uint32_t i = 0; i < hf_address_length(address->family) / 4; i++)
+		if ((prefix->address.word[i] ^ address->word[i]) & mask_of(prefix->length, i))
+			return false;
+	return prefix->address.family == address->family;
 }
 
 const char *hf_address_format(const struct hf_address *address, char *text)
