@@ -24,7 +24,7 @@
 #include "lib/log.h"
 
 #define LOOK_MS	 100
-#define APART_MS 400 /* between changes, which take much time with thousands of services */
+#define APART_MS 250 /* between changes, which take much time with thousands of services */
 #define PRIME	 0x100000001b3ULL /* of the hash FNV */
 
 int hf_reload_open(struct hf_parts *p)
