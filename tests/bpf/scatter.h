@@ -31,7 +31,7 @@ HF_INLINE bool choose_flow(struct xdp_md *ctx, __u32 number)
 	/* An odd multiplier visits every flow once, neighbours far apart. */
 	const __u32 scattered = number * 2654435761U;
 	const __u32 flow = is_syn ? scattered >> 4 | flows : scattered & (flows - 1);
-	const __u32 vip = (__u64)(flow * 0x85ebca6bU) * vips >> 32, sum = (flow & 0xffff) + vip;
+	__u32 sum = flow & 0xffff;
 	__u32 at = source_offset, id = id_offset, second = (port_offset - ETH_HLEN) & 2;
 	__u32 ports = port_offset - second;
 
@@ -39,9 +39,13 @@ HF_INLINE bool choose_flow(struct xdp_md *ctx, __u32 number)
 	    data + id + 4 > end)
 		return false;
 	*(__be32 *)(data + at) = bpf_htonl(0xc0000000 | (flow & 0xffff));
-	if (vips > 1)
+	if (vips > 1) { /* other cases must not pay for this: builds are compared by them */
+		const __u32 vip = (__u64)(flow * 0x85ebca6bU) * vips >> 32;
+
 		write_half(data + at + 4, true, bpf_htons(vip));
-	write_half(data + id, false, bpf_htons(~(sum + (sum >> 16))));
+		sum += vip + ((sum + vip) >> 16);
+	}
+	write_half(data + id, false, bpf_htons(~sum));
 	write_half(data + ports, second, bpf_htons(1024 + ((flow >> 16 ^ flow) & 0xfff)));
 	if (syn_each && data + ports + 16 <= end)
 		write_half(data + ports + 12, false,
