@@ -92,7 +92,7 @@ HF_INLINE bool hf_has_denied(const struct hf_seen *s, const struct hf_service *s
 __attribute__((noinline)) int hf_has_tried_home(void)
 {
 	const struct hf_seen *s = hf_recall();
-	const struct hf_service *service = s && s->returned ? hf_service_of(s) : NULL;
+	const struct hf_service *service = s ? hf_service_of(s) : NULL;
 	const struct hf_slot *slot = service ? hf_find_slot(service, s->chooser) : NULL;
 
 	return slot && (s->hops || hf_mode_of(service) == HF_POOL_PINS ||

@@ -63,7 +63,7 @@ HF_INLINE struct hf_outcome hf_send_to_peer(struct xdp_md *ctx, const struct hf_
 	envelope.tag[1] = tag >> 32;
 	__builtin_memcpy(&option, &envelope, sizeof(envelope));
 	inner.option_words = HF_ENVELOPE_WORDS;
-	inner.ttl = hf_has_tried_home() ? HF_RETURN_TTL : 0;
+	inner.ttl = s->returned && hf_has_tried_home() ? HF_RETURN_TTL : 0;
 	hf_count(s->hops ? HF_COUNT_ENVELOPES_SENT_ON : HF_COUNT_SECOND_CHANCES);
 	if (hf_goes_bare(node, s)) {
 		inner.option_words = 0;

@@ -304,8 +304,7 @@ __attribute__((noinline)) int hf_searches(__u64 pin)
 	const struct hf_backend *backend = hf_find_backend(hf_pin_backend(pin));
 	__u64 now;
 
-	if (!service || !backends_return || s->met == HF_MET_FIRST_FRAGMENT ||
-	    !hf_continues_tcp(s, service))
+	if (!service || s->met == HF_MET_FIRST_FRAGMENT || !hf_continues_tcp(s, service))
 		return false;
 	if (!s->hops)
 		return s->returned || !backend || hf_needs_search(service, backend, pin);
@@ -378,7 +377,7 @@ HF_INLINE struct hf_outcome hf_place(struct xdp_md *ctx, const struct hf_cluster
 	if (s->may_have_pin && !service->is_stateless)
 		cell = hf_flow_find(hf_flows(), s->digest, &pin);
 	pin = cell && hf_find_backend_for(service, hf_pin_backend(pin)) ? pin : 0;
-	if (hf_searches(pin)) {
+	if (backends_return && hf_searches(pin)) {
 		const struct hf_outcome o = hf_try_backend(s, service, cell, &pin, to);
 
 		if (!hf_goes_on(o) || to->backend)

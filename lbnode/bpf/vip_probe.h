@@ -6,8 +6,7 @@
 #include "lbnode/bpf/meet.h"
 #include "lbnode/bpf/vip_probe_types.h"
 
-/* Returns whether the current packet, of TCP or UDP, is a probe. Not static: the verifier looks at
- * it once. */
+/* Whether the current packet, from a port of probes, is one. Not static: it is verified once. */
 __attribute__((noinline)) int hf_take_vip_probe(struct xdp_md *ctx)
 {
 	const struct hf_seen *s = hf_recall();
@@ -16,7 +15,7 @@ __attribute__((noinline)) int hf_take_vip_probe(struct xdp_md *ctx)
 	const void *payload;
 	__u32 offset;
 
-	if (!s || !hf_is_vip_probe_port(s->packet.source_port))
+	if (!s)
 		return false;
 	p = &s->packet;
 	offset = p->l4_offset +
