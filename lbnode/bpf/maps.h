@@ -97,6 +97,14 @@ struct {
 /* Used only by the agent. It is pinned beside `flows` and says what they mean. */
 HF_MAP(ARRAY, struct hf_layout, 2) layout SEC(".maps");
 
+#define HF_MAP_OF_MAPS(inner, count)                      \
+	struct {                                          \
+		__uint(type, BPF_MAP_TYPE_ARRAY_OF_MAPS); \
+		__uint(max_entries, count);               \
+		__type(key, __u32);                       \
+		__array(values, inner);                   \
+	}
+
 struct service_table {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
 	__uint(max_entries, 1);
@@ -105,12 +113,7 @@ struct service_table {
 };
 
 /* The service table in force, and sometimes the former one. */
-struct {
-	__uint(type, BPF_MAP_TYPE_ARRAY_OF_MAPS);
-	__uint(max_entries, HF_SERVICE_TABLES);
-	__type(key, __u32);
-	__array(values, struct service_table);
-} services SEC(".maps");
+HF_MAP_OF_MAPS(struct service_table, HF_SERVICE_TABLES) services SEC(".maps");
 
 struct pool_table {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
@@ -121,12 +124,7 @@ struct pool_table {
 };
 
 /* By pool id: its Maglev table. */
-struct {
-	__uint(type, BPF_MAP_TYPE_ARRAY_OF_MAPS);
-	__uint(max_entries, HF_MAX_POOLS);
-	__type(key, __u32);
-	__array(values, struct pool_table);
-} pools SEC(".maps");
+HF_MAP_OF_MAPS(struct pool_table, HF_MAX_POOLS) pools SEC(".maps");
 
 struct pool_summary {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
@@ -137,12 +135,7 @@ struct pool_summary {
 };
 
 /* By pool id, for pools that may settle. */
-struct {
-	__uint(type, BPF_MAP_TYPE_ARRAY_OF_MAPS);
-	__uint(max_entries, HF_MAX_POOLS);
-	__type(key, __u32);
-	__array(values, struct pool_summary);
-} summaries SEC(".maps");
+HF_MAP_OF_MAPS(struct pool_summary, HF_MAX_POOLS) summaries SEC(".maps");
 
 struct {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
@@ -199,12 +192,7 @@ struct cluster_table {
 };
 
 /* One element: the cluster as the agent last reported it, or none. */
-struct {
-	__uint(type, BPF_MAP_TYPE_ARRAY_OF_MAPS);
-	__uint(max_entries, 1);
-	__type(key, __u32);
-	__array(values, struct cluster_table);
-} cluster SEC(".maps");
+HF_MAP_OF_MAPS(struct cluster_table, 1) cluster SEC(".maps");
 
 /* One element: what is known of the current packet, for the program that takes it over. */
 HF_MAP(PERCPU_ARRAY, struct hf_seen, 1) seen SEC(".maps");
