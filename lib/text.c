@@ -2,6 +2,7 @@
 #include "lib/text.h"
 
 #include <ctype.h>
+#include <string.h>
 
 const char *hf_duration_text(uint32_t seconds, char text[HF_DURATION_TEXT])
 {
@@ -65,4 +66,12 @@ void hf_text_calm(char *text)
 bool hf_text_is_sentence(const char *text)
 {
 	return isupper((unsigned char)text[0]);
+}
+
+bool hf_text_is_name(const char *text, size_t length)
+{
+	for (size_t i = 0; i < length; i++)
+		if (!isalnum((unsigned char)text[i]) && !strchr("._-", text[i]))
+			return false;
+	return length > 0;
 }

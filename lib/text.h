@@ -17,6 +17,9 @@ const char *hf_duration_text(uint32_t seconds, char text[HF_DURATION_TEXT]);
  * one for each byte. */
 void hf_text_calm(char *text);
 
+/* Whether the text has only letters, digits and "._-", and at least one of them. */
+bool hf_text_is_name(const char *text, size_t length);
+
 /* A remedy is a command to type, or a sentence. Returns whether it is a sentence: it begins with a
  * capital letter. */
 bool hf_text_is_sentence(const char *text);

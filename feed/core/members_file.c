@@ -1,25 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "feed/core/members_file.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/text.h"
+
 #define LINE_MOST (HF_CONFIG_NAME_MAX + HF_ADDRESS_TEXT + 24)
 
 static const char head[] = "# Written by holdfast-feed, which overwrites changes.\n";
-
-static bool is_file_name(const char *text)
-{
-	size_t length = strlen(text);
-
-	for (size_t i = 0; i < length; i++)
-		if (!isalnum((unsigned char)text[i]) && !strchr("._-", text[i]))
-			return false;
-	return length && length <= HF_CONFIG_NAME_MAX;
-}
 
 static void name_by_address(struct hf_feed_member *m)
 {
@@ -55,7 +46,7 @@ int hf_feed_list_add(struct hf_feed_list *list, const char *name, const char *ad
 		list->left_out++;
 		return 0;
 	}
-	if (name && is_file_name(name))
+	if (name && strlen(name) <= HF_CONFIG_NAME_MAX && hf_text_is_name(name, strlen(name)))
 		snprintf(m.name, sizeof(m.name), "%s", name);
 	else
 		name_by_address(&m);

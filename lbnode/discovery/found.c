@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "lib/maglev.h"
+#include "lib/text.h"
 
 #define LINE_MAX_LENGTH 256
 #define DRAINED		"drained"
@@ -20,16 +21,6 @@ void hf_found_name(const struct hf_address *address, char name[HF_CONFIG_NAME_MA
 	for (char *c = name; *c; c++)
 		if (*c == ':')
 			*c = '-';
-}
-
-static bool is_name(const char *text)
-{
-	size_t length = strlen(text);
-
-	for (size_t i = 0; i < length; i++)
-		if (!isalnum((unsigned char)text[i]) && !strchr("._-", text[i]))
-			return false;
-	return length && length <= HF_CONFIG_NAME_MAX;
 }
 
 /* Returns what is wrong with the line; NULL: nothing. */
@@ -54,7 +45,7 @@ static const char *parse_line(char *line, struct hf_found *m)
 		hf_found_name(&m->address, m->name);
 		return NULL;
 	}
-	if (!is_name(words[0]))
+	if (strlen(words[0]) > HF_CONFIG_NAME_MAX || !hf_text_is_name(words[0], strlen(words[0])))
 		return "the name is not 1 to 63 letters, digits, '.', '_' or '-'";
 	snprintf(m->name, sizeof(m->name), "%s", words[0]);
 	if (count < 3)

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/maglev.h"
+#include "lib/text.h"
 #include "proto/override.pb-c.h"
 
 #define KIND	  'w'
@@ -18,22 +19,14 @@ const char *hf_override_action_name(enum hf_override_action action)
 	return names[action];
 }
 
-static bool is_target_name(const char *text, size_t length)
-{
-	for (size_t i = 0; i < length; i++)
-		if (!isalnum((unsigned char)text[i]) && !strchr("._-", text[i]))
-			return false;
-	return length > 0;
-}
-
 bool hf_override_target_is_good(const char *target)
 {
 	size_t pool = strcspn(target, "/");
 
 	if (strlen(target) > HF_OVERRIDE_TARGET_MAX || !target[pool])
 		return false;
-	return (strncmp(target, ALL_POOLS "/", 2) == 0 || is_target_name(target, pool)) &&
-	       is_target_name(target + pool + 1, strlen(target + pool + 1));
+	return (strncmp(target, ALL_POOLS "/", 2) == 0 || hf_text_is_name(target, pool)) &&
+	       hf_text_is_name(target + pool + 1, strlen(target + pool + 1));
 }
 
 static bool is_text(const char *text)
