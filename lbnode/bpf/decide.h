@@ -25,23 +25,28 @@ enum hf_decision {
 	HF_ASK,		/* the packet's options, backends or other nodes */
 };
 
-HF_INLINE bool hf_may_begin_again(bool is_tcp, __u8 tcp_flags, __u64 pin, enum hf_standing standing)
+/* Whether a SYN gets a new backend although its flow has this pin. */
+HF_INLINE bool hf_may_begin_again(__u64 pin, enum hf_standing standing)
 {
-	if (standing == HF_HAS_LEFT)
-		return true;
-	if (!is_tcp)
-		return standing == HF_IS_DOWN;
-	return hf_is_syn(tcp_flags) &&
-	       (hf_pin_is_over(pin) || standing == HF_IS_DOWN ||
-		(hf_pin_state(pin) == HF_PIN_EMBRYONIC && standing != HF_SERVES));
+	return standing >= HF_IS_DOWN || hf_pin_is_over(pin) ||
+	       (hf_pin_state(pin) == HF_PIN_EMBRYONIC && standing != HF_SERVES);
 }
 
-/* Whether the packet begins a connection, which a leaving service refuses. `pin` then belongs to an
+/* Whether a SYN begins a connection, which a leaving service refuses. `pin` then belongs to an
  * earlier connection from the same port, whose end was not seen here. It stays, since anyone can
  * forge a SYN. */
-HF_INLINE bool hf_comes_too_late(const struct hf_service *service, __u8 tcp_flags, __u64 pin)
+HF_INLINE bool hf_comes_too_late(const struct hf_service *service, __u64 pin)
 {
-	return hf_is_syn(tcp_flags) && service->is_leaving && hf_pin_state(pin) != HF_PIN_EMBRYONIC;
+	return service->is_leaving && hf_pin_state(pin) != HF_PIN_EMBRYONIC;
+}
+
+/* A pin whose backend is gone may be left from an earlier connection. */
+HF_INLINE enum hf_decision hf_decide_without_backend(const struct hf_recent_flow *r,
+						     const struct hf_service *service,
+						     __u8 tcp_flags)
+{
+	return (hf_is_syn(tcp_flags) ? service->has_names : r->protocol == IPPROTO_TCP) ? HF_ASK
+											: HF_CHOOSE;
 }
 
 /* Notes the backend in `r`, and returns it. NULL: there is no such backend. */
@@ -89,25 +94,29 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_recent_flow *r,
 					    __u8 family)
 {
 	const struct hf_backend *backend = hf_note_backend(r, hf_pin_backend(r->pin));
-	const enum hf_standing standing =
-		backend ? hf_find_standing(service, backend, r->backend) : HF_HAS_LEFT;
+	enum hf_standing standing;
 
-	if (hf_is_syn(tcp_flags) ? service->has_names
-				 : backend && hf_needs_search(service, backend, r->pin))
-		return HF_ASK;
-	/* A pin whose backend is gone may be left from an earlier connection. */
-	if (!backend || hf_may_begin_again(r->protocol == IPPROTO_TCP, tcp_flags, r->pin, standing))
-		return r->protocol == IPPROTO_TCP && !hf_is_syn(tcp_flags) ? HF_ASK : HF_CHOOSE;
-	if (hf_comes_too_late(service, tcp_flags, r->pin))
-		return HF_CHOOSE;
-	/* An MPTCP connection's first packets have its keys. For QUIC, the connection ID is
-	 * compared with the pin now and then. */
-	if (service->has_names && hf_pin_after(r->pin, tcp_flags) != r->pin)
-		return HF_ASK;
+	if (!HF_LIKELY(backend))
+		return hf_decide_without_backend(r, service, tcp_flags);
+	standing = hf_find_standing(service, backend, r->backend);
 	r->ttl = hf_ttl_for(service, backend, r->backend);
-	if (hf_is_syn(tcp_flags) && r->ttl && r->slot && hf_pin_state(r->pin) != HF_PIN_EMBRYONIC &&
-	    hf_passes_pin(r, service, family))
-		return HF_FOLLOW_SLOT;
+	if (!HF_LIKELY(!hf_is_syn(tcp_flags))) {
+		if (service->has_names)
+			return HF_ASK;
+		if (hf_may_begin_again(r->pin, standing) || hf_comes_too_late(service, r->pin))
+			return HF_CHOOSE;
+		if (r->ttl && r->slot && hf_pin_state(r->pin) != HF_PIN_EMBRYONIC &&
+		    hf_passes_pin(r, service, family))
+			return HF_FOLLOW_SLOT;
+	} else if (!HF_LIKELY(!hf_needs_search(service, backend, r->pin))) {
+		return HF_ASK;
+	} else if (!HF_LIKELY(standing < (r->protocol == IPPROTO_TCP ? HF_HAS_LEFT : HF_IS_DOWN))) {
+		return hf_decide_without_backend(r, service, tcp_flags);
+	} else if (!HF_LIKELY(!service->has_names) && hf_pin_after(r->pin, tcp_flags) != r->pin) {
+		/* An MPTCP connection's first packets have its keys. For QUIC, the connection ID is
+		 * compared with the pin now and then. */
+		return HF_ASK;
+	}
 	r->slot = HF_SLOT_HAS_NO_HOME;
 	return HF_FOLLOW_PIN;
 }

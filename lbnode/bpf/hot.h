@@ -55,24 +55,23 @@ HF_INLINE struct hf_outcome hf_leave_unpinned(const struct hf_recent_flow *r, st
 	return hf_leave_unknown(s, f);
 }
 
-/* Returns HF_GOES_ON if the packet goes to r->backend, and changes no pin. */
+/* Returns HF_GOES_ON if the packet goes to r->backend, and changes no pin. `tcp_flags` is 0 without
+ * SYN, FIN or RST: a constant, so that these packets get shorter code of their own. */
 HF_INLINE struct hf_outcome hf_follow_hot(struct hf_recent_flow *r, struct hf_hot h,
-					  struct hf_flow *f, __u8 family)
+					  struct hf_flow *f, __u8 tcp_flags, __u8 family)
 {
-	if (hf_begins_or_ends(h) && hf_mode_of(f->service) == HF_POOL_PINS &&
-	    !f->service->is_stateless)
+	if (tcp_flags && hf_mode_of(f->service) == HF_POOL_PINS && !f->service->is_stateless)
 		return hf_leave_hot_path(); /* it will change a pin */
-	switch (hf_decide(r, f, h.word >> 24, family)) {
+	switch (hf_decide(r, f, tcp_flags, family)) {
 	case HF_FOLLOW_PIN:
-		return hf_begins_or_ends(h) || hf_pin_after(r->pin, 0) != r->pin
-			       ? hf_leave_hot_path()
-			       : hf_go_on();
+		return HF_LIKELY(!tcp_flags && hf_pin_after(r->pin, 0) == r->pin)
+			       ? hf_go_on()
+			       : hf_leave_hot_path();
 	case HF_FOLLOW_SLOT:
 		if (r->bucket != HF_NO_BUCKET)
-			return hf_leave_hot_path(); /* the flow's next packet is decided otherwise
-						     */
-		if (hf_begins_or_ends(h) && r->slot)
-			hf_count_unpinned(r, h.word >> 24);
+			return hf_leave_hot_path(); /* its next packet is decided otherwise */
+		if (tcp_flags && r->slot)
+			hf_count_unpinned(r, tcp_flags);
 		return hf_go_on();
 	case HF_ASK:
 		return r->bucket == HF_NO_BUCKET ? hf_leave_unpinned(r, h, f, family)
@@ -103,7 +102,8 @@ HF_INLINE struct hf_outcome hf_decide_hot(struct hf_recent_flow *r, struct hf_ho
 								    : hf_leave_hot_path();
 	}
 	r->digest = hf_flow_digest(&p);
-	o = hf_follow_hot(r, h, &f, family);
+	o = HF_LIKELY(!hf_begins_or_ends(h)) ? hf_follow_hot(r, h, &f, 0, family)
+					     : hf_follow_hot(r, h, &f, h.word >> 24, family);
 	r->epoch = hf_goes_on(o) ? epoch : 0;
 	return o;
 }

@@ -209,7 +209,7 @@ HF_INLINE __u64 hf_pin_after(__u64 pin, __u8 tcp_flags)
 		pin = hf_pin_with_state(pin, HF_PIN_CLOSING);
 	else if ((state == HF_PIN_EMBRYONIC || state == HF_PIN_RESET) && !(tcp_flags & HF_TCP_SYN))
 		pin = hf_pin_with_state(pin, HF_PIN_ESTABLISHED);
-	if ((pin & HF_PIN_IDLE_MASK) <= HF_PIN_IDLE_NEW)
+	if (HF_LIKELY((pin & HF_PIN_IDLE_MASK) <= HF_PIN_IDLE_NEW))
 		return pin;
 	return (pin & ~HF_PIN_IDLE_MASK) | (hf_pin_state(pin) == state ? 0 : HF_PIN_IDLE_NEW);
 }

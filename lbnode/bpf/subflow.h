@@ -144,8 +144,7 @@ HF_INLINE bool hf_pin_holds(const struct hf_flow *f, const __u64 *cell, __u64 pi
 	__u16 id = hf_pin_backend(pin);
 	const struct hf_backend *backend = cell ? hf_find_backend(id) : NULL;
 
-	return backend && !hf_may_begin_again(true, HF_TCP_SYN, pin,
-					      hf_find_standing(f->service, backend, id));
+	return backend && !hf_may_begin_again(pin, hf_find_standing(f->service, backend, id));
 }
 
 /* Begins a subflow of a known connection, whose backend is f->backend_id. */
@@ -177,7 +176,7 @@ HF_INLINE struct hf_outcome hf_begin_subflow(struct xdp_md *ctx, struct hf_seen 
 		    !(holds && f->backend_id == hf_pin_backend(old)))
 			return hf_join(f, cell, old);
 	}
-	if (holds && !hf_comes_too_late(f->service, HF_TCP_SYN, old)) {
+	if (holds && !hf_comes_too_late(f->service, old)) {
 		f->backend_id = hf_pin_backend(old);
 		/* The flow's next packet must come here as well, since it may have the keys. */
 		hf_pin_swap(cell, old, hf_pin_watched(old));
