@@ -213,9 +213,8 @@ HF_INLINE void hf_count_unpinned(const struct hf_recent_flow *r, __u8 tcp_flags)
 		hf_count_in(c, HF_CONTINUES | HF_CLOSES);
 	if (!hf_is_syn(tcp_flags))
 		return;
-	if (hf_drops_strays())
-		hf_note_sender(
-			r->digest); /* its ACK may be for a SYN proxy that lbhost can't see */
+	if (hf_drops_strays()) /* its ACK may be for a SYN proxy that lbhost can't see */
+		hf_note_sender(r->digest, HF_NO_BACKEND);
 	hf_count_in(c, HF_BEGINS);
 	hf_count(HF_COUNT_FLOWS_NEW);
 	if ((c = bpf_map_lookup_elem(&connections, &r->backend)))

@@ -143,14 +143,15 @@ HF_INLINE bool hf_limit_unknown(const __u32 *source, __u8 family)
 
 #define HF_STRAY_EPOCHS 4096 /* some minutes, or seconds if the agent is busy */
 
-/* Notes that the flow has sent a packet, and returns whether it had before. */
-HF_INLINE bool hf_note_sender(__u64 digest)
+/* Notes that the flow has sent a packet, or that the backend `by` has returned one. */
+HF_INLINE void hf_note_sender(__u64 digest, __u16 by)
 {
-	__u16 *cell = &senders[digest >> 8 & (HF_SENDER_CELLS - 1)];
-	const bool is_known = *cell == (__u16)(digest >> 32);
+	senders[((digest >> 8) + by) & (HF_SENDER_CELLS - 1)] = digest >> 32;
+}
 
-	*cell = digest >> 32;
-	return is_known;
+HF_INLINE bool hf_was_noted(__u64 digest, __u16 by)
+{
+	return senders[((digest >> 8) + by) & (HF_SENDER_CELLS - 1)] == (__u16)(digest >> 32);
 }
 
 HF_INLINE bool hf_drops_strays(void)
@@ -162,10 +163,12 @@ HF_INLINE bool hf_drops_strays(void)
  * real client sends again, so only a flow's first packet counts. */
 HF_INLINE bool hf_limit_strays(__u64 digest, __u16 service)
 {
+	const bool is_known = hf_was_noted(digest, HF_NO_BACKEND);
 	__u32 key = HF_CPU_STRAYS + service;
 
-	if (hf_note_sender(digest) || !hf_limit_rate(bpf_map_lookup_elem(&second_chances, &key),
-						     HF_LIMIT_STRAYS_US, HF_LIMIT_STRAYS_BURST))
+	hf_note_sender(digest, HF_NO_BACKEND);
+	if (is_known || !hf_limit_rate(bpf_map_lookup_elem(&second_chances, &key),
+				       HF_LIMIT_STRAYS_US, HF_LIMIT_STRAYS_BURST))
 		return false;
 	if (strays_until != epoch + HF_STRAY_EPOCHS)
 		strays_until = epoch + HF_STRAY_EPOCHS;

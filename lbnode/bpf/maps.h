@@ -59,7 +59,7 @@ __u32 backend_interface;
 /* When a node last came or went, by CLOCK_MONOTONIC. */
 __u64 nodes_changed_ns;
 
-/* By a part of the digest: another part, of a flow that has sent a packet before (limit.h). */
+/* By a part of the digest: another part, of a flow that has been seen before (limit.h). */
 #define HF_SENDER_CELLS (1 << 18)
 __u16 senders[HF_SENDER_CELLS];
 __u32 strays_until; /* an epoch: strays have been dropped shortly before it */

@@ -245,6 +245,7 @@ HF_INLINE void hf_note_return(const struct hf_seen *s, const struct hf_service *
 		hf_expect_pin(may_have_pin, s->digest); /* the hot path has passed over it */
 		return;
 	}
+	hf_note_sender(s->digest, hf_pin_backend(*pin));
 	if (s->met != HF_MET_FLOW)
 		return;
 	/* If the agent has just replaced it, the packet must not follow the former pin either. */
@@ -337,7 +338,7 @@ HF_INLINE struct hf_outcome hf_try_backend(const struct hf_seen *s,
 					   __u64 *pin, struct hf_target *to)
 {
 	const struct hf_outcome checked = hf_check_unknown(s);
-	const int next = hf_next_try(*pin, hf_former_home());
+	int next = hf_next_try(*pin, hf_former_home());
 
 	if (next == HF_NEVER_TRIED)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
@@ -350,6 +351,10 @@ HF_INLINE struct hf_outcome hf_try_backend(const struct hf_seen *s,
 		if (cell && *pin)
 			hf_note_return(s, service, cell, pin);
 	}
+	/* The pin's backend was not tried if the pin came after the packet had left. */
+	if (!next && *pin && hf_returned_by(s) && !hf_was_noted(s->digest, hf_pin_backend(*pin)) &&
+	    hf_returning_host(service->pool, hf_pin_backend(*pin)))
+		next = hf_pin_backend(*pin);
 	if (next == HF_NO_BACKEND)
 		return !*pin && hf_is_stray_over_limit(s, service) ? hf_drop(HF_COUNT_DROP_STRAY)
 								   : hf_go_on();

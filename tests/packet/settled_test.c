@@ -216,7 +216,7 @@ static void wrong_and_overlooked_pins_cost_a_detour(void **state)
 	(void)state;
 	set_slots(A, 0, A);
 	pin_as(D, HF_PIN_ESTABLISHED);
-	assert_string_equal(path_of(&ack), "Ad");
+	assert_string_equal(path_of(&ack), "ADAd");
 	harness_end_turn(&h);
 	connection = host_connect(4);
 	assert_string_equal(path_of(&ack), "D");
@@ -226,6 +226,26 @@ static void wrong_and_overlooked_pins_cost_a_detour(void **state)
 	connection = host_connect(4);
 	assert_string_equal(path_of(&ack), "D");
 	close(connection);
+}
+
+/* A list pins the flow while its packet is at the slot's home. If D counted as tried, other nodes
+ * would be asked, and one without that list would have the connection reset. */
+static void a_pin_that_comes_during_the_search_is_tried(void **state)
+{
+	struct frame f;
+	struct outer o;
+
+	(void)state;
+	set_slots(A, D, A);
+	assert_int_equal(verdict_run(&h, &ack), XDP_TX);
+	f = frame_of(verdict_out, verdict_length);
+	assert_int_equal(host_inward(&f), XDP_TX);
+	f = frame_of(host_out, host_out_length);
+	pin_as(D, HF_PIN_ESTABLISHED);
+	assert_int_equal(verdict_run(&h, &f), XDP_TX);
+	assert_null(outer_decode(verdict_out, verdict_length, &o));
+	assert_int_equal(o.destination[15], D);
+	assert_int_equal(o.ttl, HF_RETURN_TTL);
 }
 
 /* Its other services may be hidden, and its new lbhost has not seen a socket of this one yet. */
@@ -536,6 +556,7 @@ int main(void)
 		BY(backends_are_tried_in_turn, "gue"),
 		BY(a_silent_home_comes_last, "ipip"),
 		BY(wrong_and_overlooked_pins_cost_a_detour, "gue"),
+		BY(a_pin_that_comes_during_the_search_is_tried, "ipip"),
 		BY(a_restarted_lbhost_still_returns_what_a_wrong_pin_sends, "ipip"),
 		BY(a_pin_to_an_absent_backend_comes_last, "ipip"),
 		BY(a_lost_return_leaves_no_guess_that_cannot_be_denied, "ipip"),
