@@ -58,6 +58,8 @@ __u32 tunnel_sources[HF_SOURCE_CELLS];
 __u32 backend_interface;
 /* When a node last came or went, by CLOCK_MONOTONIC. */
 __u64 nodes_changed_ns;
+/* When the agent last ended a turn, as hf_clock_ms(); 0: never. */
+__u32 agent_seen_ms;
 
 /* By a part of the digest: another part, of a flow that has been seen before (limit.h). */
 #define HF_SENDER_CELLS (1 << 18)

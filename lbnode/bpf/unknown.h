@@ -281,13 +281,20 @@ HF_INLINE bool hf_is_stray_over_limit(const struct hf_seen *s, const struct hf_s
 	       hf_limit_strays(s->digest, service->id);
 }
 
-/* Whether other nodes are asked although the flow has a pin, since its backend has denied it. */
+#define HF_AGENT_AWAY_MS 1000
+
+/* Whether other nodes are asked although the flow has a pin, since its backend has denied it.
+ * Without an agent, no list corrects the pin, and the tables may be outdated. Then a return is
+ * enough if the pin is firm: should the socket only be hidden, the owners have a record. */
 HF_INLINE bool hf_doubts_pin(const struct hf_cluster *c, const struct hf_seen *s,
 			     const struct hf_service *service, __u64 pin)
 {
 	bool hidden = false;
 
-	return c && !s->hops && hf_has_denied(s, service, hf_pin_backend(pin)) &&
+	return c && !s->hops && s->returned &&
+	       (hf_has_denied(s, service, hf_pin_backend(pin)) ||
+		(hf_pin_is_firm(pin) && hf_was_noted(s->digest, hf_pin_backend(pin)) &&
+		 agent_seen_ms && (__s32)(hf_clock_ms() - agent_seen_ms) > HF_AGENT_AWAY_MS)) &&
 	       hf_candidate(c, s, &hidden);
 }
 

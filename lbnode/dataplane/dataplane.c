@@ -366,6 +366,7 @@ void hf_dataplane_end_turn(struct hf_dataplane *dp)
 	__u32 next = dp->bpf->data->epoch + 1;
 
 	__atomic_store_n(&dp->bpf->data->epoch, next ? next : 1, __ATOMIC_RELEASE);
+	dp->bpf->bss->agent_seen_ms = hf_now().ms;
 	if (dp->has_new_tables && dp->attachment.is_in_force)
 		hf_table_pins_prune(dp->attachment.instance);
 	dp->has_new_tables &= !dp->attachment.is_in_force;

@@ -14,6 +14,7 @@
 #include "lbnode/plan/cluster.h"
 #include "lib/packet/base.h"
 #include "lib/packet/digest.h"
+#include "lib/packet/returns.h"
 #include "tests/packet/verdict.h"
 #include "tests/unit/unit.h"
 
@@ -233,6 +234,27 @@ static void an_owners_pin_from_an_earlier_connection_resets_nothing(void **state
 	envelop(&outer, &f, 0, 2);
 	assert_int_equal(to_backend(&outer, &f), HOME);
 	assert_int_equal(o.ttl, 255);
+}
+
+/* The pin's backend has a new lbhost, which has seen no socket of the service yet. */
+static void a_node_without_its_agent_asks_about_a_pin_that_was_returned(void **state)
+{
+	const uint32_t now = verdict_us() / 1000;
+	struct frame f, outer;
+	__u64 *cell, pin;
+
+	(void)state;
+	flow(&f, 1000, HF_TCP_ACK);
+	pin_beside_silent_home(&f);
+	harness_set_host_facts(&h, STALE, (struct hf_host_facts){ .returns = HF_RETURNS_TCP });
+	return_from_stale(&outer, &f);
+	h.bpf->bss->agent_seen_ms = now - 2000;
+	assert_int_equal(to_backend(&outer, &f), STALE); /* too young for a record */
+	cell = hf_flow_find((struct hf_flow_table){ h.flows, h.buckets }, harness_digest(&f), &pin);
+	*cell = pin & ~HF_PIN_IDLE_MASK;
+	expect_sent(&outer, &f, NODE2, 0, 1);
+	h.bpf->bss->agent_seen_ms = now + 60000;
+	assert_int_equal(to_backend(&outer, &f), STALE);
 }
 
 /* After a start, a node may not know yet that the owners' home returns packets. */
@@ -595,6 +617,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		T(unknown_flows_go_to_the_owner),
 		T(an_owners_pin_from_an_earlier_connection_resets_nothing),
+		T(a_node_without_its_agent_asks_about_a_pin_that_was_returned),
 		T(a_node_without_the_home_does_not_say_that_it_has_tried_it),
 		T(a_node_that_is_a_backend_resets_nothing_while_nodes_change),
 		T(new_and_known_flows_do_not),
