@@ -99,6 +99,15 @@ struct {
 /* Used only by the agent. It is pinned beside `flows` and says what they mean. */
 HF_MAP(ARRAY, struct hf_layout, 2) layout SEC(".maps");
 
+#define HF_SPARSE_MAP(index, element, count)          \
+	struct {                                      \
+		__uint(type, BPF_MAP_TYPE_HASH);      \
+		__uint(map_flags, BPF_F_NO_PREALLOC); \
+		__uint(max_entries, count);           \
+		__type(key, index);                   \
+		__type(value, element);               \
+	}
+
 #define HF_MAP_OF_MAPS(inner, count)                      \
 	struct {                                          \
 		__uint(type, BPF_MAP_TYPE_ARRAY_OF_MAPS); \
@@ -149,24 +158,12 @@ struct {
 
 /* By pool and backend, hf_standing_key(): an enum hf_standing. It has entries only for backends
  * that are `is_divided`, whose pools share a tunnel endpoint but not its state. */
-struct {
-	__uint(type, BPF_MAP_TYPE_HASH);
-	__uint(map_flags, BPF_F_NO_PREALLOC);
-	__uint(max_entries, HF_MAX_STANDINGS);
-	__type(key, __u32);
-	__type(value, __u32);
-} standings SEC(".maps");
+HF_SPARSE_MAP(__u32, __u32, HF_MAX_STANDINGS) standings SEC(".maps");
 
 HF_MAP(ARRAY, struct hf_nexthop, HF_MAX_BACKENDS) nexthops SEC(".maps");
 
 /* By pool id: of pools whose connection IDs name backends. */
-struct {
-	__uint(type, BPF_MAP_TYPE_HASH);
-	__uint(map_flags, BPF_F_NO_PREALLOC);
-	__uint(max_entries, HF_MAX_POOLS);
-	__type(key, __u32);
-	__type(value, struct hf_quic_formats);
-} quic_formats SEC(".maps");
+HF_SPARSE_MAP(__u32, struct hf_quic_formats, HF_MAX_POOLS) quic_formats SEC(".maps");
 
 /* By pool id: how its cookies are read. */
 HF_MAP(ARRAY, struct hf_cookie_format, HF_MAX_POOLS) cookie_formats SEC(".maps");
@@ -175,13 +172,7 @@ HF_MAP(ARRAY, struct hf_cookie_format, HF_MAX_POOLS) cookie_formats SEC(".maps")
 HF_MAP(ARRAY, __u64, HF_TRIED_CELLS) tried SEC(".maps");
 
 /* The ids of the backends that connection IDs and cookies name. */
-struct {
-	__uint(type, BPF_MAP_TYPE_HASH);
-	__uint(map_flags, BPF_F_NO_PREALLOC);
-	__uint(max_entries, HF_MAX_SERVER_IDS);
-	__type(key, struct hf_server_id);
-	__type(value, __u32);
-} server_ids SEC(".maps");
+HF_SPARSE_MAP(struct hf_server_id, __u32, HF_MAX_SERVER_IDS) server_ids SEC(".maps");
 
 /* One element: the connection ID of the current packet. */
 HF_MAP(PERCPU_ARRAY, struct hf_quic_id, 1) quic_id SEC(".maps");
@@ -225,12 +216,7 @@ HF_MAP(ARRAY, __u64, HF_ASKED_CELLS) asked SEC(".maps");
 HF_MAP(ARRAY, __u64, HF_HANDSHAKE_CELLS) handshakes SEC(".maps");
 
 /* By the ifindex of a bond's member: the ifindex of the bond. */
-struct {
-	__uint(type, BPF_MAP_TYPE_HASH);
-	__uint(max_entries, HF_MAX_BOND_MEMBERS);
-	__type(key, __u32);
-	__type(value, __u32);
-} bond_members SEC(".maps");
+HF_KEYED_MAP(HASH, __u32, __u32, HF_MAX_BOND_MEMBERS) bond_members SEC(".maps");
 
 /* By ifindex: the devices of the next hops. */
 struct {
