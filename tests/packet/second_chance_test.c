@@ -241,7 +241,7 @@ static void a_node_without_its_agent_asks_about_a_pin_that_was_returned(void **s
 {
 	const uint32_t now = verdict_us() / 1000;
 	struct frame f, outer;
-	__u64 *cell, pin;
+	__u64 *cell, pin = 0;
 
 	(void)state;
 	flow(&f, 1000, HF_TCP_ACK);
