@@ -283,9 +283,19 @@ HF_INLINE bool hf_is_stray_over_limit(const struct hf_seen *s, const struct hf_s
 
 #define HF_AGENT_AWAY_MS 1000
 
-/* Whether other nodes are asked although the flow has a pin, since its backend has denied it.
- * Without an agent, no list corrects the pin, and the tables may be outdated. Then a return is
- * enough if the pin is firm: should the socket only be hidden, the owners have a record. */
+/* Whether a return is enough to doubt the pin. Without an agent, no list corrects it, and tables
+ * may be outdated. If the socket is only hidden, owners find it by a record, or at its home. */
+HF_INLINE bool hf_may_be_outdated(const struct hf_seen *s, const struct hf_service *service,
+				  __u64 pin)
+{
+	const struct hf_slot *slot = hf_find_slot(service, s->chooser);
+
+	return slot && (hf_pin_is_firm(pin) || hf_pin_backend(pin) == slot->home) &&
+	       hf_was_noted(s->digest, hf_pin_backend(pin)) && agent_seen_ms &&
+	       (__s32)(hf_clock_ms() - agent_seen_ms) > HF_AGENT_AWAY_MS;
+}
+
+/* Whether other nodes are asked although the flow has a pin, since its backend has denied it. */
 HF_INLINE bool hf_doubts_pin(const struct hf_cluster *c, const struct hf_seen *s,
 			     const struct hf_service *service, __u64 pin)
 {
@@ -293,8 +303,7 @@ HF_INLINE bool hf_doubts_pin(const struct hf_cluster *c, const struct hf_seen *s
 
 	return c && !s->hops && s->returned &&
 	       (hf_has_denied(s, service, hf_pin_backend(pin)) ||
-		(hf_pin_is_firm(pin) && hf_was_noted(s->digest, hf_pin_backend(pin)) &&
-		 agent_seen_ms && (__s32)(hf_clock_ms() - agent_seen_ms) > HF_AGENT_AWAY_MS)) &&
+		hf_may_be_outdated(s, service, pin)) &&
 	       hf_candidate(c, s, &hidden);
 }
 

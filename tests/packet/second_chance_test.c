@@ -250,6 +250,9 @@ static void a_node_without_its_agent_asks_about_a_pin_that_was_returned(void **s
 	return_from_stale(&outer, &f);
 	h.bpf->bss->agent_seen_ms = now - 2000;
 	assert_int_equal(to_backend(&outer, &f), STALE); /* too young for a record */
+	harness_fill_slots(&h, (struct hf_slot){ .backend = STALE, .home = STALE });
+	expect_sent(&outer, &f, NODE2, 0, 1);
+	harness_fill_slots(&h, (struct hf_slot){ .backend = HOME, .home = HOME });
 	cell = hf_flow_find((struct hf_flow_table){ h.flows, h.buckets }, harness_digest(&f), &pin);
 	*cell = pin & ~HF_PIN_IDLE_MASK;
 	expect_sent(&outer, &f, NODE2, 0, 1);
