@@ -38,10 +38,7 @@ HF_MAP(ARRAY, struct hf_host_namespace, HF_HOST_NAMESPACES_MAX) namespaces SEC("
 HF_KEYED_MAP(LRU_HASH, struct hf_host_address, __u32, HF_HOST_VIPS_MAX) vips SEC(".maps");
 
 /* Claims for the agent to send. */
-struct {
-	__uint(type, BPF_MAP_TYPE_RINGBUF);
-	__uint(max_entries, 1 << 17);
-} claims SEC(".maps");
+HF_RING(1 << 17) claims SEC(".maps");
 
 /* The claim that the current packet may need. It is too large for the stack. */
 HF_MAP(PERCPU_ARRAY, struct hf_host_claim, 1) in_hand SEC(".maps");

@@ -194,17 +194,11 @@ HF_MAP(PERCPU_ARRAY, struct hf_seen, 1) seen SEC(".maps");
 HF_MAP(PERCPU_ARRAY, struct hf_recent_flows, 1) recent SEC(".maps");
 
 /* To the agent: struct hf_question, struct hf_urgent and struct hf_young_flow. */
-struct {
-	__uint(type, BPF_MAP_TYPE_RINGBUF);
-	__uint(max_entries, 1 << 18);
-} questions SEC(".maps");
+HF_RING(1 << 18) questions SEC(".maps");
 
 /* To the agent: struct hf_claimed, and probes. This ring is separate so that backends that send too
  * many claims leave room for questions. */
-struct {
-	__uint(type, BPF_MAP_TYPE_RINGBUF);
-	__uint(max_entries, 1 << 16);
-} claims SEC(".maps");
+HF_RING(1 << 16) claims SEC(".maps");
 
 /* By a part of the digest: the last flow that the agent was asked about, and when (unknown.h). */
 #define HF_ASKED_CELLS 16384
@@ -246,10 +240,7 @@ struct {
 } fragments SEC(".maps");
 
 /* To the agent: packets for it to hold. */
-struct {
-	__uint(type, BPF_MAP_TYPE_RINGBUF);
-	__uint(max_entries, 1 << 20);
-} held SEC(".maps");
+HF_RING(1 << 20) held SEC(".maps");
 
 HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) counters SEC(".maps");
 

@@ -39,10 +39,7 @@ HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) before SEC(".maps");
 /* The current packet. */
 HF_MAP(PERCPU_ARRAY, struct hf_traced, 1) in_hand SEC(".maps");
 
-struct {
-	__uint(type, BPF_MAP_TYPE_RINGBUF);
-	__uint(max_entries, 1 << 19);
-} traced SEC(".maps");
+HF_RING(1 << 19) traced SEC(".maps");
 
 HF_INLINE bool hf_glance_load(const void *ctx, __u32 at, void *to, __u32 length)
 {

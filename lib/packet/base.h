@@ -34,6 +34,12 @@
 /* The same for maps whose keys are numbers from 0, such as ARRAY or PERCPU_ARRAY. */
 #define HF_MAP(kind, element, count) HF_KEYED_MAP(kind, __u32, element, count)
 
+#define HF_RING(bytes)                              \
+	struct {                                    \
+		__uint(type, BPF_MAP_TYPE_RINGBUF); \
+		__uint(max_entries, bytes);         \
+	}
+
 #define HF_ROTL64(x, n) (((x) << (n)) | ((x) >> (64 - (n))))
 
 #define HF_GUE_PORT 6080 /* IANA's for GUE */
