@@ -127,6 +127,8 @@ void hf_sharing_visit(struct hf_sharing *s, uint32_t bucket, uint32_t place, str
 	uint64_t pin = hf_pin_read(cell), digest;
 	bool is_known;
 
+	if (hf_pin_is_over(pin) && mark->when < WHEN_KEPT_AGAIN)
+		mark->print = 0; /* the next connection from its port may get the same pin */
 	if (!s->open || !is_shared(s, pin))
 		return;
 	s->now = now;

@@ -171,6 +171,22 @@ static void a_flow_is_shared_when_it_is_older_than_a_second(void **state)
 	assert_int_equal(exported_count, 1);
 }
 
+/* In between, its ports may have led through another node to another backend. */
+static void a_connection_with_the_pin_of_an_ended_one_is_shared_as_soon(void **state)
+{
+	static const uint8_t ends[] = { HF_TCP_FIN, HF_TCP_RST };
+
+	(void)state;
+	for (uint32_t i = 0; i < 3; i++) {
+		__u64 *cell = put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
+
+		sweep_for(2000);
+		assert_int_equal(exported_count, i + 1);
+		*cell = hf_pin_after(*cell, ends[i % 2]);
+		sweep_for(1000);
+	}
+}
+
 /* Nor much later where the agent is run late: each 200 ms, or not for half a second now and then.
  */
 static void a_starved_node_shares_in_time(void **state)
@@ -553,6 +569,7 @@ int main(void)
 #define T(name) cmocka_unit_test_setup_teardown(name, begin, end)
 	const struct CMUnitTest tests[] = {
 		T(a_flow_is_shared_when_it_is_older_than_a_second),
+		T(a_connection_with_the_pin_of_an_ended_one_is_shared_as_soon),
 		T(a_starved_node_shares_in_time),
 		T(what_is_not_established_is_not_shared),
 		T(weak_pins_are_not_shared_in_a_crowd),
