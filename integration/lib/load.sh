@@ -48,16 +48,19 @@ is_answered_by() { # VIP BACKEND...: by these, and by no others
     [ "$backends" = "${*:2}" ]
 }
 
-# The first of a load's source ports. They lie below those that the kernel chooses, and follow those of the lab's last load:
-# nodes still have pins of that one, and whether a claim holds must not depend on the scenario before it.
-# Loads that share no service with the others may have a RANGE of their own, which begins again by itself.
+# The first of a load's source ports. They lie below those that the kernel chooses, and follow those of the scenario's last
+# load. Each scenario begins with the same ones, so it meets the pins and records of earlier scenarios.
+# Loads that share no service with the others may have a RANGE of their own, which goes on from one scenario to the next.
 take_ports() { # CONNECTIONS [RANGE]
-    local next=$RUN/next_port${2:+-$2} port=4000 count=$(($1 / (SOURCES_PER_CLIENT * ${#VIPS[@]}) + 1))
+    local next=$SCRATCH/next_port port=4000 count=$(($1 / (SOURCES_PER_CLIENT * ${#VIPS[@]}) + 1))
+    [ -z "${2:-}" ] || next=$RUN/next_port-$2
     [ ! -e "$next" ] || port=$(<"$next")
     [ $((port + count)) -le "$FIRST_EPHEMERAL_PORT" ] || port=4000
     echo $((port + count)) >"$next"
+    [ -n "${2:-}" ] || [ $((port + count)) -le "$(first_unused_port)" ] || cp "$next" "$RUN/unused_port"
     echo "$port"
 }
+first_unused_port() { cat "$RUN/unused_port" 2>/dev/null || echo 4000; }
 
 # Long-lived connections in the background, until stop_load; the report goes to $SCRATCH/load.json. Each asks for something
 # in each round, and otherwise every two seconds, but all together no more than $MOST_REQUESTS times a second. Claims about
@@ -83,9 +86,11 @@ load_is_open() { # LOG CONNECTIONS
     [ "$(awk '/^flowload: .* are open$/ { n += $(NF - 2) } END { print n + 0 }' "$1")" = "$2" ]
 }
 
-# The same, until nearly each flow has a record, if it needs one.
+# The same, until nearly each flow has a record, if it needs one. Only new records can be counted, so its ports are unused.
 start_load_with_records() { # CONNECTIONS
     local before; before=$(count nodes records_exported)
+    first_unused_port >"$SCRATCH/next_port"
+    rm -f "$RUN/unused_port" # it follows this load, also back to the beginning
     start_load "$1"
     wait_for 20 "records of $1 flows" records_are_out "$1" "$before"
 }
