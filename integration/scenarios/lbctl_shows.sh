@@ -22,7 +22,10 @@ show_on_terminal() { # 80 columns wide
 fits_terminal() { # without its colours
     ! sed 's/\x1b\[[0-9;]*m//g; s/\r//' "$SCRATCH/screen" | grep '.\{81\}'
 }
-has_node_lines() { [ "$(lbctl lb1 status | grep -c '^lb[0-9]* .* alive  *ready ')" = "$NODES" ]; }
+has_node_lines() {
+    lbctl lb1 status | tee "$SCRATCH/text"
+    [ "$(grep -c '^lb[0-9]* .* alive  *ready ' "$SCRATCH/text")" = "$NODES" ]
+}
 
 http_before=$(new_flows 80) echo_before=$(new_flows 7)
 start_load 1000
