@@ -237,8 +237,15 @@ static void run_comparison(const char *other, char **names, int count)
 		count = sizeof(usual) / sizeof(usual[0]);
 	}
 	for (int i = 0; i < count; i++) {
-		struct comparison c = compare_builds(other, names[i]);
+		struct comparison c;
 
+		/* A build that serves no case at all is an error. */
+		if (names == usual && !serves_case(other, names[i]) &&
+		    serves_case(other, "not_ours")) {
+			printf("%-29s the other build lacks this case\n", names[i]);
+			continue;
+		}
+		c = compare_builds(other, names[i]);
 		printf("%-29s %+6.1f ns, the other %+6.1f ns: %3.0f %% (%.0f to %.0f)%s\n",
 		       names[i], c.this, c.other, 100 * c.ratio.middle, 100 * c.ratio.low,
 		       100 * c.ratio.high, doubt(&c.ratio));

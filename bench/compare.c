@@ -53,10 +53,20 @@ static struct build start(const char *bench, const char *name)
 	return b;
 }
 
-static void stop(const struct build *b)
+/* Whether it has ended without an error. */
+static bool stop(const struct build *b)
 {
+	int status;
+
 	close(b->socket);
-	waitpid(b->process, NULL, 0);
+	return waitpid(b->process, &status, 0) == b->process && status == 0;
+}
+
+bool serves_case(const char *bench, const char *name)
+{
+	const struct build b = start(bench, name);
+
+	return stop(&b);
 }
 
 static double ask(void *question)

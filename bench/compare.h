@@ -6,6 +6,8 @@
 #ifndef HF_BENCH_COMPARE_H
 #define HF_BENCH_COMPARE_H
 
+#include <stdbool.h>
+
 #include "bench/rounds.h"
 
 struct floor_bpf;
@@ -16,6 +18,7 @@ struct comparison {
 };
 
 /* `bench`: the program of the other build. */
+bool serves_case(const char *bench, const char *name);
 struct comparison compare_builds(const char *bench, const char *name);
 
 /* The other end: answers on standard output to what comes by standard input, until that ends. */
