@@ -126,6 +126,7 @@ add_library(lbnode_dataplane STATIC
     dataplane/rings.c
     dataplane/statistics.c
     dataplane/old_table.c
+    dataplane/outer_map.c
     dataplane/table_pins.c
     dataplane/takeover.c
     dataplane/tracer.c)

@@ -16,6 +16,7 @@
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/features.h"
 #include "lib/aes.h"
+#include "lib/cleanup.h"
 #include "lib/log.h"
 #include "lib/time.h"
 #include "lib/packet/siphash.h"
@@ -197,6 +198,20 @@ void hf_dataplane_close(struct hf_dataplane *dp)
 	free(dp);
 }
 
+/* Other tables that are pinned are those of an agent that has failed to start. */
+static void find_former_tables(struct hf_dataplane *dp, const char *instance)
+{
+	const int err = hf_takeover_find_tables(instance, &dp->former_tables);
+
+	if (err)
+		hf_warning("can't read the previous agent's tables: %s; removed services stop "
+			   "draining; "
+			   "change no pool until `lbctl status` says fine",
+			   strerror(-err));
+	else
+		hf_table_pins_prune(instance, &dp->former_tables);
+}
+
 int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane_settings *settings,
 		      hf_takeover_adopt adopt, void *context)
 {
@@ -210,10 +225,10 @@ int hf_dataplane_open(struct hf_dataplane **dataplane, const struct hf_dataplane
 		err = hf_takeover_recover(settings->instance);
 	if (err)
 		return err;
-	hf_table_pins_prune(settings->instance); /* those of an agent that has failed to start */
 	dp = calloc(1, sizeof(*dp));
 	if (!dp)
 		return -ENOMEM;
+	find_former_tables(dp, settings->instance);
 	dp->buckets = settings->buckets;
 	memcpy(dp->secret, settings->secret, sizeof(dp->secret));
 	hf_resender_open(&dp->resender);
@@ -368,7 +383,7 @@ void hf_dataplane_end_turn(struct hf_dataplane *dp)
 	__atomic_store_n(&dp->bpf->data->epoch, next ? next : 1, __ATOMIC_RELEASE);
 	dp->bpf->bss->agent_seen_ms = hf_now().ms;
 	if (dp->has_new_tables && dp->attachment.is_in_force)
-		hf_table_pins_prune(dp->attachment.instance);
+		hf_table_pins_prune(dp->attachment.instance, &dp->tables);
 	dp->has_new_tables &= !dp->attachment.is_in_force;
 }
 
@@ -442,59 +457,62 @@ int hf_dataplane_add_bond_member(struct hf_dataplane *dp, uint32_t ifindex, uint
 	return set_map(dp->bpf->maps.bond_members, ifindex, &bond, sizeof(bond));
 }
 
-static int pin_table(struct hf_dataplane *dp, int table)
+static int write_tables(const struct bpf_map *map, struct hf_outer_entry *entries, uint32_t count)
 {
-	dp->has_new_tables = true;
-	return hf_table_pin(dp->attachment.instance, table);
+	const int err = hf_outer_map_write(bpf_map__fd(map), entries, count);
+
+	if (err)
+		hf_error("can't write the map %s: %s", bpf_map__name(map), strerror(-err));
+	return err;
+}
+
+/* For tables that the next agent takes over. `ids` is the map's part of dp->tables. */
+static int write_pinned_tables(struct hf_dataplane *dp, const struct bpf_map *map, uint32_t *ids,
+			       struct hf_outer_entry *entries, uint32_t count)
+{
+	int err = 0;
+
+	for (struct hf_outer_entry *e = entries; e < entries + count && !err; e++) {
+		dp->has_new_tables = true;
+		e->id = 0;
+		if (e->table >= 0)
+			err = hf_table_pin(dp->attachment.instance, e->table, &e->id);
+	}
+	if (err)
+		return err;
+	err = write_tables(map, entries, count);
+	for (const struct hf_outer_entry *e = entries; e < entries + count; e++)
+		if (!e->err)
+			ids[e->key] = e->id;
+	return err;
 }
 
 int hf_dataplane_set_cluster(struct hf_dataplane *dp, const struct hf_cluster *cluster)
 {
-	int table = hf_kernel_table_of_one("cluster_table", cluster, sizeof(*cluster)), err;
+	HF_CLOSED int table = hf_kernel_table_of_one("cluster_table", cluster, sizeof(*cluster));
+	struct hf_outer_entry entry = { .table = table };
 
 	if (table < 0)
 		return table;
-	err = pin_table(dp, table);
-	if (!err)
-		err = set_map(dp->bpf->maps.cluster, 0, &table, sizeof(table));
-	close(table);
-	return err;
+	return write_pinned_tables(dp, dp->bpf->maps.cluster, &dp->tables.cluster, &entry, 1);
 }
 
-int hf_dataplane_set_pools(struct hf_dataplane *dp, const uint32_t *ids, const int *tables,
-			   uint32_t count)
+int hf_dataplane_set_pools(struct hf_dataplane *dp, struct hf_outer_entry *entries, uint32_t count)
 {
-	uint32_t done = count;
-	int err = 0;
-
-	for (uint32_t i = 0; i < count && !err; i++)
-		err = pin_table(dp, tables[i]);
-	if (!err && count > 1 &&
-	    bpf_map_update_batch(bpf_map__fd(dp->bpf->maps.pools), ids, tables, &done, NULL) == 0)
-		return 0;
-	/* There is only one, or the kernel has no batches for this kind of map, or there is an
-	 * error to be reported. */
-	for (uint32_t i = 0; i < count && !err; i++)
-		err = set_map(dp->bpf->maps.pools, ids[i], &tables[i], sizeof(tables[i]));
-	return err;
+	return write_pinned_tables(dp, dp->bpf->maps.pools, dp->tables.pools, entries, count);
 }
 
-int hf_dataplane_set_summary(struct hf_dataplane *dp, uint16_t pool, int table)
+int hf_dataplane_set_summaries(struct hf_dataplane *dp, struct hf_outer_entry *entries,
+			       uint32_t count)
 {
-	return set_map(dp->bpf->maps.summaries, pool, &table, sizeof(table));
+	return write_tables(dp->bpf->maps.summaries, entries, count);
 }
 
 int hf_dataplane_set_services(struct hf_dataplane *dp, uint32_t which, int table)
 {
-	int err = table < 0 ? remove_entry(dp->bpf->maps.services, which) : pin_table(dp, table);
+	struct hf_outer_entry entry = { .key = which, .table = table };
 
-	return err || table < 0 ? err
-				: set_map(dp->bpf->maps.services, which, &table, sizeof(table));
-}
-
-int hf_dataplane_remove_pool(struct hf_dataplane *dp, uint16_t id)
-{
-	return remove_entry(dp->bpf->maps.pools, id);
+	return write_pinned_tables(dp, dp->bpf->maps.services, dp->tables.services, &entry, 1);
 }
 
 int hf_dataplane_clear_service(struct hf_dataplane *dp, uint16_t id)

@@ -20,6 +20,7 @@
 #include "lbnode/bpf/types.h"
 #include "lbnode/dataplane/attachment.h"
 #include "lbnode/dataplane/old_table.h"
+#include "lbnode/dataplane/outer_map.h"
 #include "lbnode/dataplane/resend.h"
 #include "lbnode/dataplane/rings.h"
 #include "lbnode/dataplane/takeover.h"
@@ -33,6 +34,7 @@ struct hf_dataplane {
 	struct hf_resender resender;
 	bool took_over;	     /* a former agent's pins, and so the ids of its backends */
 	bool has_new_tables; /* so former ones are still pinned (table_pins.h) */
+	struct hf_table_ids tables, former_tables; /* this agent's, and the former agent's */
 	/* Mapped: */
 	struct hf_bucket *flows;  /* the flow table */
 	struct hf_marks *marks;	  /* the agent's marks, one for each bucket, */
@@ -132,17 +134,17 @@ void hf_dataplane_set_macs(struct hf_dataplane *dataplane, const uint64_t macs[H
 /* Lets next hops leave by the device. */
 int hf_dataplane_add_device(struct hf_dataplane *dataplane, uint32_t ifindex);
 
-/* Puts tables (kernel_table.h) in force, each in one step. On return, no packet uses a former table
- * any more. From Linux 6.8 on, all tables together take only one of the kernel's grace periods,
- * some 13 ms. */
-int hf_dataplane_set_pools(struct hf_dataplane *dataplane, const uint32_t *ids, const int *tables,
+/* Puts tables (kernel_table.h) in force, each in one step, or removes them. The keys are pools'
+ * ids. On return, no packet uses a former table any more. Each call waits in the kernel
+ * (outer_map.h), so pass all tables at once. */
+int hf_dataplane_set_pools(struct hf_dataplane *dataplane, struct hf_outer_entry *entries,
 			   uint32_t count);
-int hf_dataplane_set_summary(struct hf_dataplane *dataplane, uint16_t pool, int table);
+int hf_dataplane_set_summaries(struct hf_dataplane *dataplane, struct hf_outer_entry *entries,
+			       uint32_t count);
 /* `which`: HF_SERVICES_NOW or HF_SERVICES_FORMER. `table` -1: there is none any more. */
 int hf_dataplane_set_services(struct hf_dataplane *dataplane, uint32_t which, int table);
 /* Sets a service's traffic to 0, before another one gets its id. */
 int hf_dataplane_clear_service(struct hf_dataplane *dataplane, uint16_t id);
-int hf_dataplane_remove_pool(struct hf_dataplane *dataplane, uint16_t id);
 
 /* Puts the cluster's table in force, as above. */
 int hf_dataplane_set_cluster(struct hf_dataplane *dataplane, const struct hf_cluster *cluster);

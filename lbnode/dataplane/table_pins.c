@@ -6,22 +6,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/bpf/types.h"
 #include "lib/bpf/bpffs.h"
-#include "lib/cleanup.h"
 #include "lib/format.h"
 
 #define PREFIX "table-"
 
-struct table_ids {
-	uint32_t id[HF_MAX_POOLS + HF_SERVICE_TABLES + 1], count;
-};
+#define TABLES_MAX (sizeof(struct hf_table_ids) / sizeof(uint32_t))
 
-int hf_table_pin(const char *instance, int table)
+int hf_table_pin(const char *instance, int table, uint32_t *id)
 {
 	struct bpf_map_info info = { 0 };
 	int err = bpf_obj_get_info_by_fd(table, &info, &(__u32){ sizeof(info) });
 
+	*id = info.id;
 	return err ? err : hf_bpffs_pin(instance, HF_FORMAT(PREFIX "%u", info.id), table);
 }
 
@@ -38,30 +35,18 @@ static int compare_table_ids(const void *a, const void *b)
 	return memcmp(a, b, sizeof(uint32_t));
 }
 
-static bool is_unused_table(void *context, const char *pin)
+static bool is_unused_table(void *sorted_ids, const char *pin)
 {
-	const struct table_ids *used = context;
-
 	return strncmp(pin, PREFIX, strlen(PREFIX)) == 0 &&
-	       !bsearch(&(uint32_t){ strtoul(pin + strlen(PREFIX), NULL, 10) }, used->id,
-			used->count, sizeof(uint32_t), compare_table_ids);
+	       !bsearch(&(uint32_t){ strtoul(pin + strlen(PREFIX), NULL, 10) }, sorted_ids,
+			TABLES_MAX, sizeof(uint32_t), compare_table_ids);
 }
 
-static void add_tables(struct table_ids *used, const char *instance, const char *map, __u32 keys)
+void hf_table_pins_prune(const char *instance, const struct hf_table_ids *used)
 {
-	HF_CLOSED int outer = hf_bpffs_open(instance, map);
+	uint32_t ids[TABLES_MAX];
 
-	for (__u32 key = 0; outer >= 0 && key < keys; key++)
-		used->count += bpf_map_lookup_elem(outer, &key, &used->id[used->count]) == 0;
-}
-
-void hf_table_pins_prune(const char *instance)
-{
-	struct table_ids used = { .count = 0 };
-
-	add_tables(&used, instance, "pools", HF_MAX_POOLS);
-	add_tables(&used, instance, "services", HF_SERVICE_TABLES);
-	add_tables(&used, instance, "cluster", 1);
-	qsort(used.id, used.count, sizeof(uint32_t), compare_table_ids);
-	hf_bpffs_unpin(instance, is_unused_table, &used);
+	memcpy(ids, used, sizeof(ids));
+	qsort(ids, TABLES_MAX, sizeof(*ids), compare_table_ids);
+	hf_bpffs_unpin(instance, is_unused_table, ids);
 }

@@ -6,11 +6,21 @@
 
 #include <stdint.h>
 
-/* Call it before the table is put into its map. Returns 0 or a negative errno, logged. */
-int hf_table_pin(const char *instance, int table);
+#include "lbnode/bpf/types.h"
+
+/* The kernel's ids of a data plane's tables, by their keys; 0: there is none. The agent remembers
+ * them, because asking the maps is slow (outer_map.h). */
+struct hf_table_ids {
+	uint32_t pools[HF_MAX_POOLS];
+	uint32_t services[HF_SERVICE_TABLES];
+	uint32_t cluster;
+};
+
+/* Call it before the table is put into its map. Sets *id. Returns 0 or a negative errno, logged. */
+int hf_table_pin(const char *instance, int table, uint32_t *id);
 /* Returns a descriptor, or a negative errno. */
 int hf_table_open(const char *instance, uint32_t id);
-/* Removes the pins of tables that are not in the instance's pinned maps. */
-void hf_table_pins_prune(const char *instance);
+/* Removes the pins of all other tables. */
+void hf_table_pins_prune(const char *instance, const struct hf_table_ids *used);
 
 #endif

@@ -4,13 +4,16 @@
 #include <bpf/bpf.h>
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "lbnode/bpf/pin.h"
 #include "lbnode/dataplane/kernel_table.h"
+#include "lbnode/dataplane/outer_map.h"
 #include "lbnode/dataplane/table_pins.h"
 #include "lib/bpf/array.h"
 #include "lib/bpf/bpffs.h"
+#include "lib/cleanup.h"
 #include "lib/log.h"
 #include "lib/packet/siphash.h"
 #include "lib/bpf/xdp_link.h"
@@ -106,21 +109,16 @@ bool hf_takeover_open(const char *instance, const struct hf_layout *wanted,
 	return backends > 0;
 }
 
-/* Opens the table at `key` of an outer map, if its elements have this `size`. A table of another
- * layout would not fit. Returns a descriptor, and stores the number of elements in *count; or
- * returns a negative errno. */
-static int open_inner(const char *instance, const char *outer_name, __u32 key, uint32_t size,
-		      uint32_t *count)
+/* Opens the table with this id, if its elements have this `size`. A table of another layout would
+ * not fit. Returns a descriptor, and stores the number of elements in *count; or returns a negative
+ * errno. */
+static int open_inner(const char *instance, uint32_t id, uint32_t size, uint32_t *count)
 {
-	int outer = hf_bpffs_open(instance, outer_name), inner, err;
+	const int inner = id ? hf_table_open(instance, id) : -ENOENT;
 	struct bpf_map_info info = { 0 };
-	__u32 id = 0, length = sizeof(info);
+	__u32 length = sizeof(info);
+	int err;
 
-	if (outer < 0)
-		return outer;
-	err = bpf_map_lookup_elem(outer, &key, &id);
-	close(outer);
-	inner = err ? err : hf_table_open(instance, id);
 	if (inner < 0)
 		return inner;
 	err = bpf_obj_get_info_by_fd(inner, &info, &length);
@@ -132,33 +130,77 @@ static int open_inner(const char *instance, const char *outer_name, __u32 key, u
 	return inner;
 }
 
-static int read_inner(const char *instance, const char *outer_name, __u32 key, void *value,
-		      uint32_t size)
+/* Stores the ids of the entries' tables in ids[key]. A map that is not there has no tables. */
+static int find_ids(const char *instance, const char *outer_name, struct hf_outer_entry *entries,
+		    uint32_t count, uint32_t *ids)
 {
-	uint32_t count = 0;
-	int inner = open_inner(instance, outer_name, key, size, &count), err;
-	__u32 zero = 0;
+	HF_CLOSED int outer = hf_bpffs_open(instance, outer_name);
+	const int err = outer < 0 ? outer : hf_outer_map_read(outer, entries, count);
 
-	if (inner < 0)
-		return inner;
-	err = bpf_map_lookup_elem(inner, &zero, value);
-	close(inner);
+	for (uint32_t i = 0; i < count && !err; i++)
+		ids[entries[i].key] = entries[i].id;
+	return err == -ENOENT ? 0 : err;
+}
+
+static int read_inner(const char *instance, uint32_t id, void *value, uint32_t size)
+{
+	HF_CLOSED int inner = open_inner(instance, id, size, &(uint32_t){ 0 });
+
+	return inner < 0 ? inner : bpf_map_lookup_elem(inner, &(__u32){ 0 }, value);
+}
+
+/* Marks the pools to which the service table with this id refers. */
+static int mark_used_pools(const char *instance, uint32_t id, bool is_used[HF_MAX_POOLS])
+{
+	struct hf_service_table *table = malloc(sizeof(*table));
+	const int err = table ? read_inner(instance, id, table, sizeof(*table)) : -ENOMEM;
+
+	for (uint32_t i = 0; i < HF_SERVICE_CELLS && !err; i++)
+		if (table->cell[i].protocol && table->cell[i].pool < HF_MAX_POOLS)
+			is_used[table->cell[i].pool] = true;
+	free(table);
 	return err;
 }
 
-int hf_takeover_cluster(const char *instance, struct hf_cluster *cluster)
+int hf_takeover_find_tables(const char *instance, struct hf_table_ids *ids)
 {
-	return read_inner(instance, "cluster", 0, cluster, sizeof(*cluster));
+	struct hf_outer_entry services[] = { { .key = HF_SERVICES_NOW },
+					     { .key = HF_SERVICES_FORMER } };
+	struct hf_outer_entry cluster = { .key = 0 }, pools[HF_MAX_POOLS];
+	bool is_used[HF_MAX_POOLS] = { false };
+	uint32_t count = 0;
+	int err;
+
+	memset(ids, 0, sizeof(*ids));
+	err = find_ids(instance, "cluster", &cluster, 1, &ids->cluster);
+	if (!err)
+		err = find_ids(instance, "services", services, HF_SERVICE_TABLES, ids->services);
+	for (uint32_t i = 0; i < HF_SERVICE_TABLES && !err; i++)
+		if (ids->services[i])
+			err = mark_used_pools(instance, ids->services[i], is_used);
+	for (uint32_t pool = 0; pool < HF_MAX_POOLS; pool++)
+		if (is_used[pool])
+			pools[count++] = (struct hf_outer_entry){ .key = pool };
+	return err ? err : find_ids(instance, "pools", pools, count, ids->pools);
+}
+
+int hf_takeover_cluster(const char *instance, uint32_t id, struct hf_cluster *cluster)
+{
+	return read_inner(instance, id, cluster, sizeof(*cluster));
 }
 
 int hf_takeover_services(const char *instance, uint32_t which, struct hf_service_table *table)
 {
-	return read_inner(instance, "services", which, table, sizeof(*table));
+	struct hf_outer_entry entry = { .key = which };
+	uint32_t ids[HF_SERVICE_TABLES] = { 0 };
+	const int err = find_ids(instance, "services", &entry, 1, ids);
+
+	return err ? err : read_inner(instance, ids[which], table, sizeof(*table));
 }
 
-int hf_takeover_slots(const char *instance, uint16_t pool, struct hf_slot **slots, uint32_t *size)
+int hf_takeover_slots(const char *instance, uint32_t id, struct hf_slot **slots, uint32_t *size)
 {
-	int table = open_inner(instance, "pools", pool, sizeof(**slots), size);
+	int table = open_inner(instance, id, sizeof(**slots), size);
 
 	if (table < 0)
 		return table;
@@ -169,8 +211,9 @@ int hf_takeover_slots(const char *instance, uint16_t pool, struct hf_slot **slot
 	return -ENOMEM;
 }
 
-void hf_takeover_standings(const char *instance, uint16_t pool,
-			   void (*take)(void *context, uint16_t backend, enum hf_standing standing),
+void hf_takeover_standings(const char *instance,
+			   void (*take)(void *context, uint16_t pool, uint16_t backend,
+					enum hf_standing standing),
 			   void *context)
 {
 	int standings = hf_bpffs_open_map(instance, "standings", sizeof(__u32));
@@ -178,9 +221,9 @@ void hf_takeover_standings(const char *instance, uint16_t pool,
 	int err = standings < 0 ? standings : bpf_map_get_next_key(standings, NULL, &key);
 
 	for (; !err; err = bpf_map_get_next_key(standings, &key, &key))
-		if (key >> 16 == pool && (__u16)key != HF_NO_BACKEND &&
+		if ((__u16)key != HF_NO_BACKEND &&
 		    bpf_map_lookup_elem(standings, &key, &standing) == 0)
-			take(context, key, standing);
+			take(context, key >> 16, key, standing);
 	if (standings >= 0)
 		close(standings);
 }

@@ -8,6 +8,7 @@
 #include <stdint.h>
 
 #include "lbnode/bpf/types.h"
+#include "lbnode/dataplane/table_pins.h"
 
 /* Describes what the pins of this agent's flow table mean. */
 struct hf_layout hf_takeover_layout(const uint64_t flow_key[2], uint32_t buckets);
@@ -27,19 +28,24 @@ bool hf_takeover_open(const char *instance, const struct hf_layout *wanted,
 		      struct hf_former *former, hf_takeover_adopt adopt, void *context);
 void hf_takeover_close(struct hf_former *former);
 
-/* Copies what the former agent's data plane knows of the cluster. 0 or a negative errno. */
-int hf_takeover_cluster(const char *instance, struct hf_cluster *cluster);
+/* Finds the former agent's tables, but not those of pools that no service uses. If there was no
+ * agent, all ids are 0. Returns 0 or a negative errno. */
+int hf_takeover_find_tables(const char *instance, struct hf_table_ids *ids);
 
-/* The same for a service table. `which`: HF_SERVICES_NOW or HF_SERVICES_FORMER. */
+/* Copies the former agent's table of the cluster, by its id. 0 or a negative errno. */
+int hf_takeover_cluster(const char *instance, uint32_t id, struct hf_cluster *cluster);
+
+/* Copies a service table. `which`: HF_SERVICES_NOW or HF_SERVICES_FORMER. */
 int hf_takeover_services(const char *instance, uint32_t which, struct hf_service_table *table);
 
-/* Maps the *size slots of a pool, by its number there. Returns the table's descriptor, or a
+/* Maps the *size slots of a pool, by its table's id. Returns the table's descriptor, or a
  * negative errno. The caller closes the one, and unmaps the others. */
-int hf_takeover_slots(const char *instance, uint16_t pool, struct hf_slot **slots, uint32_t *size);
+int hf_takeover_slots(const char *instance, uint32_t id, struct hf_slot **slots, uint32_t *size);
 
-/* Calls take() for the pool's backends whose state was not the same in all of their pools. */
-void hf_takeover_standings(const char *instance, uint16_t pool,
-			   void (*take)(void *context, uint16_t backend, enum hf_standing standing),
+/* Calls take() for each pool of the backends whose state was not the same in all of their pools. */
+void hf_takeover_standings(const char *instance,
+			   void (*take)(void *context, uint16_t pool, uint16_t backend,
+					enum hf_standing standing),
 			   void *context);
 
 /* Completes or undoes a takeover that was broken off. 0 or a negative errno, logged. */

@@ -181,17 +181,18 @@ static void pool_is_in_force(struct hf_pools *p, struct made *made, uint32_t i, 
 
 static int put_pools_in_force(struct hf_pools *p, struct made *made, struct hf_ms now)
 {
-	uint32_t ids[HF_CONFIG_POOLS_MAX], count = 0;
-	int tables[HF_CONFIG_POOLS_MAX], err;
+	struct hf_outer_entry entries[HF_CONFIG_POOLS_MAX];
+	uint32_t count = 0;
+	int err;
 
 	for (uint32_t i = 0; i < made->pools; i++) {
 		if (made->pool[i].table < 0)
 			continue;
-		ids[count] = made->pool_ids[i];
-		hf_summary_empty(p->settled.pool[ids[count]].summary);
-		tables[count++] = made->pool[i].table;
+		hf_summary_empty(p->settled.pool[made->pool_ids[i]].summary);
+		entries[count++] = (struct hf_outer_entry){ .key = made->pool_ids[i],
+							    .table = made->pool[i].table };
 	}
-	err = hf_dataplane_set_pools(p->dataplane, ids, tables, count);
+	err = hf_dataplane_set_pools(p->dataplane, entries, count);
 	for (uint32_t i = 0; i < made->pools && !err; i++)
 		pool_is_in_force(p, made, i, now);
 	return err;
@@ -201,10 +202,24 @@ static int put_pools_in_force(struct hf_pools *p, struct made *made, struct hf_m
 static void forget_pool(struct hf_pools *p, uint16_t id)
 {
 	hf_summary_empty(p->settled.pool[id].summary);
-	hf_dataplane_remove_pool(p->dataplane, id);
 	hf_kernel_table_unmap(p->pool[id].slots, p->pool[id].size * sizeof(struct hf_slot));
 	p->pool[id] = (struct pool_slot){ .slots = NULL };
 	p->settled.pool[id] = (struct hf_homes){ .summary = p->settled.pool[id].summary };
+}
+
+static void remove_unused_pools(struct hf_pools *p, const struct made *made)
+{
+	struct hf_outer_entry entries[HF_MAX_POOLS];
+	uint32_t count = 0;
+
+	for (uint16_t id = 0; id < HF_MAX_POOLS; id++) {
+		if (!p->pool[id].name[0] || made->has[id] || p->settled.pool[id].is_in_former ||
+		    hf_leaving_has_pool(&p->leaving, id))
+			continue;
+		forget_pool(p, id);
+		entries[count++] = (struct hf_outer_entry){ .key = id, .table = -1 };
+	}
+	hf_dataplane_set_pools(p->dataplane, entries, count);
 }
 
 /* Pools come first, then the services that use them. Finally, pools that no service uses are
@@ -223,11 +238,8 @@ static int put_in_force(struct hf_pools *p, struct made *made, struct hf_ms now)
 		p->adopted = NULL;
 		p->services = made->service_table;
 		made->service_table = NULL;
+		remove_unused_pools(p, made);
 	}
-	for (uint16_t id = 0; id < HF_MAX_POOLS && !err; id++)
-		if (p->pool[id].name[0] && !made->has[id] && !p->settled.pool[id].is_in_former &&
-		    !hf_leaving_has_pool(&p->leaving, id))
-			forget_pool(p, id);
 	return err;
 }
 

@@ -11,6 +11,9 @@
 #include "lbnode/settle/summary.h"
 #include "lib/packet/digest.h"
 
+/* They share one wait in the kernel, and filling them takes about as long as that. */
+#define SUMMARIES_AT_ONCE 64
+
 int hf_pools_keep_former(struct hf_pools *p, const struct hf_service_table *next)
 {
 	struct hf_settled *s = &p->settled;
@@ -48,28 +51,36 @@ void hf_pools_configure_homes(struct hf_pools *p, const struct hf_config *config
 	hf_settled_configure(&p->settled, p->services, may_settle);
 }
 
-/* One at a time, since each costs a grace period of the kernel. */
-static void add_summary(struct hf_pools *p)
+static void add_summaries(struct hf_pools *p)
 {
-	struct hf_homes *pool = p->settled.pool;
-	struct hf_summary *summary = NULL;
-	int table;
+	struct hf_outer_entry entries[SUMMARIES_AT_ONCE];
+	uint32_t count = 0;
 
-	while (pool < p->settled.pool + p->settled.pool_end && (!pool->exist || pool->summary))
-		pool++;
-	if (pool == p->settled.pool + p->settled.pool_end || p->lacks_memory)
-		return;
-	table = hf_kernel_table_of_summary(&summary);
-	hf_summary_set_members(summary, pool->slots, pool->size);
-	hf_summary_update(summary, pool->slots, pool->size);
-	p->lacks_memory =
-		table < 0 || hf_dataplane_set_summary(p->dataplane, pool - p->settled.pool, table);
-	if (p->lacks_memory)
-		hf_kernel_table_unmap(summary, sizeof(*summary));
-	else
-		pool->summary = summary;
-	if (table >= 0)
-		close(table);
+	for (uint32_t id = 0; id < p->settled.pool_end && count < SUMMARIES_AT_ONCE; id++) {
+		struct hf_homes *pool = &p->settled.pool[id];
+		int table;
+
+		if (!pool->exist || pool->summary || p->lacks_memory)
+			continue;
+		table = hf_kernel_table_of_summary(&pool->summary);
+		p->lacks_memory = table < 0;
+		if (table < 0)
+			break;
+		hf_summary_set_members(pool->summary, pool->slots, pool->size);
+		hf_summary_update(pool->summary, pool->slots, pool->size);
+		entries[count++] = (struct hf_outer_entry){ .key = id, .table = table };
+	}
+	if (count && hf_dataplane_set_summaries(p->dataplane, entries, count))
+		p->lacks_memory = true;
+	for (uint32_t i = 0; i < count; i++) {
+		struct hf_homes *pool = &p->settled.pool[entries[i].key];
+
+		close(entries[i].table);
+		if (entries[i].err) {
+			hf_kernel_table_unmap(pool->summary, sizeof(*pool->summary));
+			pool->summary = NULL;
+		}
+	}
 }
 
 uint64_t hf_pools_move_homes(struct hf_pools *p, uint64_t common)
@@ -80,7 +91,7 @@ uint64_t hf_pools_move_homes(struct hf_pools *p, uint64_t common)
 		free(p->settled.former);
 		p->settled.former = NULL;
 	}
-	add_summary(p);
+	add_summaries(p);
 	return hf_settled_move(&p->settled, common);
 }
 

@@ -12,9 +12,20 @@ struct adoption {
 	struct hf_pools *pools;
 	const char *instance;
 	struct hf_ms until;
-	uint16_t id;		      /* of the pool that is being adopted */
+	uint16_t id;			 /* of the pool that is being adopted */
+	struct hf_membership *standings; /* the former agent's, with its numbers of pools */
+	uint32_t standing_count;
 	uint16_t heirs[HF_MAX_POOLS]; /* by a former pool: its number here, plus 1; 0: none */
 };
+
+/* As hf_takeover_slots(), by the former agent's number of the pool. */
+static int open_former_slots(const struct adoption *a, uint16_t former, struct hf_slot **slots,
+			     uint32_t *size)
+{
+	const uint32_t *ids = a->pools->dataplane->former_tables.pools;
+
+	return hf_takeover_slots(a->instance, former < HF_MAX_POOLS ? ids[former] : 0, slots, size);
+}
 
 /* `slots` are mapped, and belong to the pools from now on. */
 static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, uint16_t former,
@@ -41,14 +52,26 @@ static void adopt_slots(struct adoption *a, const struct hf_config_pool *pool, u
 								      .standing = HF_SERVES });
 }
 
-static void adopt_standing(void *context, uint16_t backend, enum hf_standing standing)
+static void note_standing(void *context, uint16_t pool, uint16_t backend, enum hf_standing standing)
 {
-	const struct adoption *a = context;
-	const struct hf_membership membership = {
-		.pool = a->id, .backend = backend, .standing = standing, .until = a->until
-	};
+	struct adoption *a = context;
 
-	hf_memberships_adopt(&a->pools->memberships, &membership);
+	if (a->standing_count < HF_MAX_STANDINGS)
+		a->standings[a->standing_count++] = (struct hf_membership){
+			.pool = pool, .backend = backend, .standing = standing, .until = a->until
+		};
+}
+
+static void adopt_standings(const struct adoption *a, uint16_t former)
+{
+	for (uint32_t i = 0; i < a->standing_count; i++) {
+		struct hf_membership membership = a->standings[i];
+
+		if (membership.pool != former)
+			continue;
+		membership.pool = a->id;
+		hf_memberships_adopt(&a->pools->memberships, &membership);
+	}
 }
 
 /* Adopts a pool of the configuration. False: the former agent had no table of the same size. */
@@ -56,7 +79,7 @@ static bool adopt_pool(struct adoption *a, const struct hf_config_pool *pool, ui
 {
 	struct hf_slot *slots;
 	uint32_t size;
-	int table = hf_takeover_slots(a->instance, former, &slots, &size);
+	int table = open_former_slots(a, former, &slots, &size);
 
 	if (table < 0)
 		return false;
@@ -66,7 +89,7 @@ static bool adopt_pool(struct adoption *a, const struct hf_config_pool *pool, ui
 		return false;
 	}
 	a->id = hf_pools_find(a->pools, pool);
-	hf_takeover_standings(a->instance, former, adopt_standing, a);
+	adopt_standings(a, former);
 	adopt_slots(a, pool, former, slots);
 	return true;
 }
@@ -74,6 +97,9 @@ static bool adopt_pool(struct adoption *a, const struct hf_config_pool *pool, ui
 /* Adopts the remaining pools of these services, by names that no configuration can have. */
 static void adopt_other_pools(struct adoption *a, const struct hf_service_table *services)
 {
+	struct hf_outer_entry entries[HF_MAX_POOLS];
+	uint32_t count = 0;
+
 	for (const struct hf_service *s = services->cell; s < services->cell + HF_SERVICE_CELLS;
 	     s++) {
 		char name[16];
@@ -83,15 +109,17 @@ static void adopt_other_pools(struct adoption *a, const struct hf_service_table 
 
 		if (!s->protocol || s->pool >= HF_MAX_POOLS || a->heirs[s->pool])
 			continue;
-		table = hf_takeover_slots(a->instance, s->pool, &slots, &pool.table_size);
+		table = open_former_slots(a, s->pool, &slots, &pool.table_size);
 		if (table < 0)
 			continue;
 		snprintf(name, sizeof(name), "?%u", s->pool);
 		a->id = hf_pools_find(a->pools, &pool);
 		adopt_slots(a, &pool, s->pool, slots);
-		hf_dataplane_set_pools(a->pools->dataplane, &(uint32_t){ a->id }, &table, 1);
-		close(table);
+		entries[count++] = (struct hf_outer_entry){ .key = a->id, .table = table };
 	}
+	hf_dataplane_set_pools(a->pools->dataplane, entries, count);
+	while (count)
+		close(entries[--count].table);
 }
 
 /* Gives a former agent's service its pool's number here. False: there is no such pool. */
@@ -146,10 +174,13 @@ void hf_pools_take_over(struct hf_pools *p, const char *instance, const struct h
 	struct hf_service_table *table = malloc(sizeof(*table));
 	bool done[HF_CONFIG_POOLS_MAX] = { false };
 
-	if (!table || hf_takeover_services(instance, HF_SERVICES_NOW, table)) {
+	a.standings = calloc(HF_MAX_STANDINGS, sizeof(*a.standings));
+	if (!table || !a.standings || hf_takeover_services(instance, HF_SERVICES_NOW, table)) {
+		free(a.standings);
 		free(table);
 		return;
 	}
+	hf_takeover_standings(instance, note_standing, &a);
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		const struct hf_config_service *s = &config->services[i];
 		const struct hf_service key = hf_service_key(s),
@@ -159,4 +190,5 @@ void hf_pools_take_over(struct hf_pools *p, const char *instance, const struct h
 			done[s->pool] = adopt_pool(&a, &config->pools[s->pool], former->pool);
 	}
 	adopt_services(&a, config, table);
+	free(a.standings);
 }

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Reads and writes maps of maps, many entries at a time. All access to such maps belongs here.
+ *
+ * Linux waits for an RCU grace period, some 10 to 30 ms, after each write to a map of maps. Linux
+ * 6.1 also waits after each look-up, even of an empty entry, and after each entry of a batch.
+ * Threads that wait at the same time share a grace period. So these functions give each entry a
+ * thread, and wait about once for every HF_OUTER_MAP_THREADS entries.
+ *
+ * They try all entries, and return 0 or the negative errno of one that failed. They don't log.
+ */
+#ifndef HF_LBNODE_OUTER_MAP_H
+#define HF_LBNODE_OUTER_MAP_H
+
+#include <stdint.h>
+
+#define HF_OUTER_MAP_THREADS 256
+
+struct hf_outer_entry {
+	uint32_t key;
+	int table;   /* to be written: a descriptor, or -1 to empty the entry */
+	uint32_t id; /* the kernel's id of the table that was read; 0: the entry is empty */
+	int err;
+};
+
+int hf_outer_map_read(int map, struct hf_outer_entry *entries, uint32_t count);
+/* On return, no packet uses a table that was replaced. */
+int hf_outer_map_write(int map, struct hf_outer_entry *entries, uint32_t count);
+
+#endif
