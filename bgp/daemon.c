@@ -18,6 +18,7 @@
 #include "lib/interface_up.h"
 #include "lib/log.h"
 #include "lib/daemon/user.h"
+#include "lib/step.h"
 
 static int load_config(const char *path, const struct hf_config **config)
 {
@@ -98,6 +99,8 @@ static void log_news(struct hf_announcer *a)
 
 static void on_driver_timer(uv_timer_t *timer)
 {
+	HF_STEP("updating BIRD's configuration");
+
 	hf_bgp_settle(timer->data);
 }
 

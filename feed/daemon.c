@@ -20,6 +20,7 @@
 #include "lib/daemon/user.h"
 #include "lib/log.h"
 #include "lib/metrics.h"
+#include "lib/step.h"
 #include "lib/version.h"
 
 #define LOOK_EVERY_MS 5000 /* checks the file, which others may change, or can't be written */
@@ -134,6 +135,7 @@ static int write_members(struct feed *f)
 
 static void on_write(uv_timer_t *timer)
 {
+	HF_STEP("writing its file");
 	struct feed *f = timer->data;
 	uint64_t changes = hf_view_changes(&f->view);
 	char *text = changes && changes != f->changes ? hf_services_text(&f->view) : NULL;

@@ -30,6 +30,7 @@
 #include "lib/daemon/signals.h"
 #include "lib/bpf/features.h"
 #include "lib/daemon/preflight.h"
+#include "lib/step.h"
 
 struct agent {
 	struct hf_host host;
@@ -86,6 +87,7 @@ static bool take_changes(struct agent *a, const struct nlmsghdr *message, int le
  * is in error and libuv has stopped polling it. */
 static void on_network(uv_poll_t *handle, int status, int events)
 {
+	HF_STEP("following changes of the network");
 	char report[8192] __attribute__((aligned(8)));
 	struct agent *a = handle->data;
 	bool is_stale = status < 0;
@@ -114,6 +116,7 @@ static void keep_settings(const struct hf_host_settings *settings, bool has_new_
  * program that undoes it at once. */
 static void on_second(uv_timer_t *handle)
 {
+	HF_STEP("doing periodic work");
 	struct agent *a = handle->data;
 	const bool has_changed = a->has_changed;
 
@@ -128,6 +131,8 @@ static void on_second(uv_timer_t *handle)
 
 static void on_settings(uv_timer_t *handle)
 {
+	HF_STEP("checking the host's settings");
+
 	keep_settings(((struct agent *)handle->data)->host.settings, false);
 }
 

@@ -50,6 +50,7 @@
 #include "lib/daemon/preflight.h"
 #include "lib/daemon/signals.h"
 #include "lib/log.h"
+#include "lib/step.h"
 
 /* What the pointers of `parts` point to, unless the parts allocate it themselves. */
 struct agent {
@@ -191,6 +192,7 @@ static void stop_loop(void *context)
 
 static void on_network(uv_poll_t *handle, int status, int events)
 {
+	HF_STEP("following changes of the network");
 	struct hf_parts *p = handle->data;
 	struct hf_netlink_news news;
 
@@ -212,6 +214,7 @@ static void on_network(uv_poll_t *handle, int status, int events)
 
 static void on_turn(uv_timer_t *timer)
 {
+	HF_STEP("doing periodic work");
 	struct hf_parts *p = timer->data;
 
 	hf_forwarding_refresh(p->forwarding);

@@ -47,6 +47,7 @@ add_library(holdfast STATIC
     sockaddr.c
     speakers.c
     stamp.c
+    step.c
     subnet.c
     text.c
     time.c)
@@ -76,13 +77,14 @@ add_library(holdfast_daemon STATIC
     daemon/log_message.c
     daemon/metrics_server.c
     daemon/preflight.c
+    daemon/stalls.c
     daemon/user.c)
 target_link_libraries(holdfast_daemon PUBLIC holdfast_socket PRIVATE PkgConfig::CAPNG)
 
 # HTTP and TLS by libcurl, on libuv's loop.
 if(NOT HF_LBHOST_ALONE)
     add_library(holdfast_curl STATIC curl_loop.c)
-    target_link_libraries(holdfast_curl PUBLIC PkgConfig::UV PkgConfig::CURL)
+    target_link_libraries(holdfast_curl PUBLIC holdfast PkgConfig::UV PkgConfig::CURL)
 endif()
 
 # What a program that loads BPF programs needs besides.

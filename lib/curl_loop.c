@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "lib/handle.h"
+#include "lib/step.h"
 
 struct hf_curl_loop {
 	CURLM *multi;
@@ -56,6 +57,7 @@ static int set_curl_timer(CURLM *multi, long ms, void *context)
 
 static void on_curl_socket(uv_poll_t *poll, int status, int events)
 {
+	HF_STEP("reading an HTTP answer");
 	struct watch *watch = poll->data;
 	struct hf_curl_loop *curl = watch->curl;
 	int running, flags = status < 0 ? CURL_CSELECT_ERR : 0;

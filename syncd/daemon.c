@@ -24,6 +24,7 @@
 #include "lib/stamp.h"
 #include "lib/daemon/user.h"
 #include "lib/socket/program.h"
+#include "lib/step.h"
 #include "lib/version.h"
 #include "syncd/host.h"
 #include "syncd/node_socket.h"
@@ -182,6 +183,7 @@ static void look_at_wall(struct daemon *d)
 
 static void on_core_timer(uv_timer_t *timer)
 {
+	HF_STEP("doing periodic work");
 	struct daemon *d = timer->data;
 
 	look_at_wall(d);

@@ -10,6 +10,7 @@
 #include "lib/format.h"
 #include "lib/log.h"
 #include "lib/sockaddr.h"
+#include "lib/step.h"
 
 /* Up to BATCHES * HF_UDP_BATCH datagrams are read before the loop handles other events. */
 #define BATCHES 8
@@ -58,6 +59,7 @@ static int receive_datagrams(struct hf_udp *u)
 
 static void on_datagrams(uv_poll_t *handle, int status, int events)
 {
+	HF_STEP("reading gossip");
 	struct hf_udp *u = handle->data;
 
 	(void)events;

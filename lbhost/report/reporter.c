@@ -10,6 +10,7 @@
 #include "lbhost/report/queues.h"
 #include "lib/next_hop.h"
 #include "lib/packet/returns.h"
+#include "lib/step.h"
 
 #define TURN_MS	      500
 #define DOCTOR_MS     3000
@@ -68,6 +69,7 @@ static void note_other_vips(struct hf_reporter *r, struct hf_ms now)
 
 static void on_report_turn(uv_timer_t *timer)
 {
+	HF_STEP("preparing the report for nodes");
 	struct hf_reporter *r = timer->data;
 	const struct hf_ms now = hf_now();
 	bool has_services = false, is_troubled;

@@ -9,6 +9,7 @@
 #include "lbnode/plan/backends.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/config/config.h"
+#include "lib/step.h"
 #include "lib/time.h"
 
 /* While fragments wait, there is a turn every TURN_MS, which takes at most TURN_MOST new ones. A
@@ -96,6 +97,7 @@ void hf_flows_unanswered(struct hf_flows *f, const struct hf_question *q, bool a
 
 static void on_questions(uv_poll_t *poll, int status, int events)
 {
+	HF_STEP("looking up unknown flows");
 	struct hf_flows *f = poll->data;
 
 	(void)status;
@@ -273,6 +275,7 @@ static void sample_flood(struct hf_flows *f)
 
 bool hf_flows_turn(struct hf_flows *f)
 {
+	HF_STEP("sweeping the flow table");
 	const struct hf_sweep_view view = { is_gone, is_slot_doubtful, is_pin_kept, visit_pin, f };
 	const struct hf_sweep_counts *counts = &f->sweeper.last;
 	bool is_over;

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "lib/sockaddr.h"
+#include "lib/step.h"
 
 #define SILENT_S 3     /* for the backend's kernel to answer anything */
 #define PIECE	 65536 /* bytes at a time: some 5,000 entries, which take a millisecond or two */
@@ -32,6 +33,7 @@ void hf_host_client_expire(struct hf_host_client *c, struct hf_ms most)
 
 static void on_host_readable(uv_poll_t *poll, int status, int events)
 {
+	HF_STEP("reading a backend's list or report");
 	static uint8_t piece[PIECE];
 	struct hf_host_client *c = poll->data;
 	ssize_t got = recv(c->fd, piece, sizeof(piece), 0);

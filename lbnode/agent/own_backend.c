@@ -21,6 +21,7 @@
 #include "lib/daemon/preflight.h"
 #include "lib/log.h"
 #include "lib/options_file.h"
+#include "lib/step.h"
 #include "lib/subnet.h"
 
 #define KEPT	   "lbhost" /* the state file with hf_own_backend.kept */
@@ -226,6 +227,7 @@ static void follow_drain(struct hf_parts *p, const struct hf_plan_pool *pool,
 
 void hf_own_backend_turn(struct hf_parts *p)
 {
+	HF_STEP("setting up this node as a backend");
 	const struct hf_plan *plan = hf_planner_plan(p->planner);
 	struct hf_own_backend *o = p->own_backend;
 	size_t length;

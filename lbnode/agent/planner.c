@@ -17,6 +17,7 @@
 #include "lbnode/plan/plan.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/log.h"
+#include "lib/step.h"
 #include "lib/time.h"
 
 /* How long the first change waits for others like it, and the least time between two changes of the
@@ -248,6 +249,7 @@ static void plan_again(struct hf_planner *planner)
 
 static void on_gathered(uv_timer_t *timer)
 {
+	HF_STEP("planning a change of backends");
 	struct hf_planner *planner = timer->data;
 
 	if (hf_ahead_must_wait(planner->parts->ahead, hf_planner_plan_soon, planner))
@@ -292,6 +294,7 @@ static void set_config(struct hf_planner *planner, const struct hf_config *confi
 
 int hf_planner_configure(struct hf_planner *planner, const struct hf_config *config)
 {
+	HF_STEP("applying the configuration");
 	const struct hf_config *former = planner->config;
 	struct hf_discovery *former_discovery = planner->discovery;
 	struct hf_pool_keys *former_keys = planner->pool_keys;

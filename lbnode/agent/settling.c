@@ -14,6 +14,7 @@
 #include "lbnode/settle/listing.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/log.h"
+#include "lib/step.h"
 
 #define LISTS_AT_ONCE	16
 #define LIST_MS		30000
@@ -276,6 +277,7 @@ static void look_whether_informed(struct hf_settling *s, uint32_t end)
 
 void hf_settling_turn(struct hf_settling *s)
 {
+	HF_STEP("updating the homes of slots");
 	const uint32_t end = s->backends->end;
 
 	follow_tables(s);

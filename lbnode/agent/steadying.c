@@ -12,6 +12,7 @@
 #include "lbnode/routes/netlink.h"
 #include "lib/log.h"
 #include "lib/repairs.h"
+#include "lib/step.h"
 #include "lib/subnet.h"
 
 static int hold_address(void *context, const struct hf_hop *hop, struct hf_ms life)
@@ -64,6 +65,8 @@ static void turn(void *context)
 
 static void on_steady_timer(uv_timer_t *timer)
 {
+	HF_STEP("announcing addresses on the segment");
+
 	turn(timer->data);
 }
 

@@ -13,6 +13,7 @@
 #include "lib/log.h"
 #include "lib/own_addresses.h"
 #include "lib/repairs.h"
+#include "lib/step.h"
 
 #define STRICT 1 /* rp_filter */
 
@@ -70,6 +71,7 @@ static void look_at_filters(struct hf_upkeep *u, const struct hf_interfaces *int
 
 void hf_upkeep_turn(struct hf_parts *p)
 {
+	HF_STEP("restoring filters and addresses");
 	struct hf_upkeep *u = p->upkeep;
 	const struct hf_netlink_news news = u->news;
 

@@ -6,6 +6,8 @@
 #include <pthread.h>
 #include <stdatomic.h>
 
+#include "lib/step.h"
+
 #define STACK_BYTES (256 << 10)
 
 struct outer_job {
@@ -48,6 +50,7 @@ static void *work_on_entries(void *context)
  * even if none can be started. */
 static int run_outer_job(struct outer_job *job)
 {
+	HF_STEP("waiting for the kernel to access tables");
 	pthread_t threads[HF_OUTER_MAP_THREADS - 1];
 	pthread_attr_t attributes;
 	uint32_t started = 0;

@@ -11,6 +11,7 @@
 #include "lib/log.h"
 #include "lib/bpf/tc_filter.h"
 #include "lib/packet/siphash.h"
+#include "lib/step.h"
 #include "lb.skel.h"
 #include "probe.skel.h"
 
@@ -87,6 +88,7 @@ void hf_probe_tunnel_close(struct hf_probe_tunnel *t)
 int hf_probe_tunnel_open(struct hf_probe_tunnel **tunnel, const char *instance,
 			 struct hf_dataplane *dataplane)
 {
+	HF_STEP("loading the program for checks through tunnels");
 	struct hf_probe_tunnel *t = calloc(1, sizeof(*t));
 	int err = -ENOMEM;
 

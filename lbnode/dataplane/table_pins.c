@@ -8,6 +8,7 @@
 
 #include "lib/bpf/bpffs.h"
 #include "lib/format.h"
+#include "lib/step.h"
 
 #define PREFIX "table-"
 
@@ -44,6 +45,7 @@ static bool is_unused_table(void *sorted_ids, const char *pin)
 
 void hf_table_pins_prune(const char *instance, const struct hf_table_ids *used)
 {
+	HF_STEP("removing the pins of old tables");
 	uint32_t ids[TABLES_MAX];
 
 	memcpy(ids, used, sizeof(ids));

@@ -10,6 +10,7 @@
 #include "lbnode/bpf/outcome.h"
 #include "lbnode/bpf/types.h"
 #include "lib/log.h"
+#include "lib/step.h"
 #include "lib/time.h"
 #include "lb.skel.h"
 #include "trace.skel.h"
@@ -84,6 +85,7 @@ static int copy_counters(const struct hf_tracer *t)
 int hf_tracer_open(struct hf_tracer **tracer, struct lb_bpf *data_plane,
 		   const struct hf_trace_filter *filter)
 {
+	HF_STEP("loading the tracing program");
 	const uint32_t place = HF_IS_TRACED;
 	struct hf_tracer *t = calloc(1, sizeof(*t));
 	int err = t ? load_tracer(t, data_plane, filter) : -ENOMEM;

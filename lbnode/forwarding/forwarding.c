@@ -10,6 +10,7 @@
 #include "lbnode/plan/tables.h"
 #include "lib/log.h"
 #include "lib/packet/own_backend.h"
+#include "lib/step.h"
 
 #define LOOPBACK 1 /* ifindex */
 
@@ -314,6 +315,7 @@ static int apply(struct hf_forwarding *f, const struct hf_plan *plan, struct hf_
 int hf_forwarding_apply(struct hf_forwarding *f, const struct hf_plan *plan,
 			const struct hf_plan *former, struct hf_ms now)
 {
+	HF_STEP("applying pools and services");
 	int err = apply(f, plan, now);
 
 	if (err && former) {

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "lib/stamp.h"
+#include "lib/step.h"
 #include "lib/time.h"
 
 /* The least time between two turns, in ms, so that many targets don't cause many turns. */
@@ -148,6 +149,7 @@ static void take_check_turn(void *context)
  * time. */
 static void on_check_turn(uv_timer_t *timer)
 {
+	HF_STEP("starting health checks");
 	struct hf_checking *c = timer->data;
 
 	c->is_settling = true;

@@ -10,6 +10,7 @@
 #include "lib/bpf/tcx.h"
 #include "lib/log.h"
 #include "lib/repairs.h"
+#include "lib/step.h"
 
 static void explain_failure(const struct hf_tc_filter *filter, const char *interface, int err)
 {
@@ -47,6 +48,7 @@ static int attach_first(const struct hf_tc_hook *hook, int program)
 int hf_tc_filter_attach(const struct hf_tc_filter *filter, const char *instance,
 			const char *interface, int program)
 {
+	HF_STEP("attaching a tc program");
 	const struct hf_tc_hook hook = { filter, instance, if_nametoindex(interface) };
 	const int err = attach_first(&hook, program);
 

@@ -13,6 +13,7 @@
 #include "lib/card.h"
 #include "lib/cleanup.h"
 #include "lib/log.h"
+#include "lib/step.h"
 
 static void exchange(char *text, char from, char to)
 {
@@ -226,6 +227,7 @@ static int make_link(const char *instance, const char *pin, uint32_t ifindex, in
 
 int hf_xdp_attach(const char *instance, const char *interface, int program, bool generic)
 {
+	HF_STEP("attaching an XDP program");
 	uint32_t ifindex = if_nametoindex(interface);
 	char pin[HF_XDP_LINK_SIZE];
 	HF_CLOSED int former = -1;

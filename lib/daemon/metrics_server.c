@@ -8,10 +8,12 @@
 #include <unistd.h>
 
 #include "lib/cleanup.h"
+#include "lib/daemon/stalls.h"
 #include "lib/handle.h"
 #include "lib/log.h"
 #include "lib/metrics.h"
 #include "lib/sockaddr.h"
+#include "lib/step.h"
 
 #define CONNECTIONS_MOST 16U
 #define PATIENCE_S	 5U
@@ -83,6 +85,7 @@ static struct hf_metrics_text *release_metrics(struct hf_metrics_text *m)
 /* Reuses the metrics of the last second, so that many scrapers cost as much as one. */
 static struct hf_metrics_text *get_metrics(struct hf_metrics_server *s)
 {
+	HF_STEP("collecting metrics");
 	struct hf_metrics_text *m;
 	FILE *out;
 
@@ -96,6 +99,7 @@ static struct hf_metrics_text *get_metrics(struct hf_metrics_server *s)
 	out = open_memstream(&m->text.base, &m->text.len);
 	if (out) {
 		s->fill(s->context, out);
+		hf_stalls_write_metrics(out);
 		put_process(out);
 	}
 	s->metrics = out && fclose(out) == 0 ? m : release_metrics(m);

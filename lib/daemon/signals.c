@@ -8,7 +8,9 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "lib/daemon/stalls.h"
 #include "lib/handle.h"
+#include "lib/step.h"
 #include "lib/time.h"
 
 /* As sd_notify(3), without libsystemd. "@" begins an abstract address. */
@@ -68,8 +70,10 @@ void hf_signals_follow(struct hf_signals *signals, uv_loop_t *loop)
 		signals->handle[i].data = signals;
 		uv_signal_start(&signals->handle[i], on_daemon_signal, numbers[i]);
 	}
+	hf_stalls_watch(&signals->stalls, loop);
 	if (!watchdog_us)
 		return;
+	hf_stalls_explain_abort();
 	uv_timer_init(loop, &signals->watchdog);
 	signals->watchdog.data = signals;
 	uv_timer_start(&signals->watchdog, on_watchdog, 0,
@@ -81,6 +85,7 @@ void hf_signals_end(struct hf_signals *signals)
 	for (int i = 0; i < 3; i++)
 		hf_handle_close_started((uv_handle_t *)&signals->handle[i]);
 	hf_handle_close_started((uv_handle_t *)&signals->watchdog);
+	hf_handle_close_started((uv_handle_t *)&signals->stalls);
 }
 
 void hf_notify_reloading(void)
@@ -102,6 +107,7 @@ void hf_notify_ready(void)
 const char *hf_run_reload(int (*take)(void *context, bool is_trial), void *context, bool is_trial,
 			  char refused[HF_LOG_TEXT])
 {
+	HF_STEP("reloading the configuration");
 	uint64_t before = hf_log_last();
 	int err;
 

@@ -17,10 +17,11 @@ struct hf_signals {
 	void (*stop)(void *context);   /* called at each signal: a second one may mean "at once" */
 	void *context;
 	uv_signal_t handle[3]; /* for SIGTERM, SIGINT, SIGHUP */
-	uv_timer_t watchdog;
+	uv_timer_t watchdog, stalls;
 };
 
-/* From now on the loop calls `reload` and `stop`, which the caller has set. */
+/* From now on the loop calls `reload` and `stop`, which the caller has set, and reports its
+ * stalls (stalls.h). */
 void hf_signals_follow(struct hf_signals *signals, uv_loop_t *loop);
 /* Closes the handles, for which the loop must run once more. Does nothing if the signals were not
  * followed. */

@@ -7,6 +7,7 @@
 
 #include "lib/handle.h"
 #include "lib/socket/seqpacket.h"
+#include "lib/step.h"
 
 #define RETRY_MS	100
 #define MESSAGES_A_TURN 64 /* then other handles of the loop get their turn */
@@ -75,6 +76,7 @@ static int take_next(struct hf_client *c)
 
 static void on_client_message(uv_poll_t *poll, int status, int events)
 {
+	HF_STEP("reading another daemon's messages");
 	struct hf_client *c = poll->data;
 	int err = 0;
 

@@ -12,6 +12,7 @@
 #include "lib/handle.h"
 #include "lib/log.h"
 #include "lib/socket/seqpacket.h"
+#include "lib/step.h"
 
 #define CONNECTIONS_MOST 160 /* all calls that syncd serves at once, and some more of this node */
 #define BACKLOG		 64
@@ -107,6 +108,7 @@ static int serve_message(struct hf_connection *c)
 
 static void on_server_message(uv_poll_t *poll, int status, int events)
 {
+	HF_STEP("answering lbctl or another daemon");
 	struct hf_connection *c = poll->data;
 	int err = events & UV_READABLE ? 0 : -EAGAIN;
 

@@ -156,6 +156,13 @@ groups:
             annotations:
                 summary: "{{ $labels.instance }} has refused its configuration file: the previous configuration is in force, and a restart would fail"
                 action: "on that node: lbctl check, or lbctl rollback"
+          - alert: HoldfastLoopStalls
+            expr: increase(holdfast_loop_stalled_seconds_total[10m]) > 10
+            for: 1m
+            labels: {severity: ticket}
+            annotations:
+                summary: "a daemon on {{ $labels.instance }} stood still for over 10 s in 10 minutes"
+                action: "on that machine: journalctl --grep 'stood still' names the step"
           - alert: HoldfastFlood
             expr: holdfast_flood_connections > 0
             for: 1m

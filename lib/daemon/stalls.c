@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lib/daemon/stalls.h"
+
+#include <signal.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+#include "lib/log.h"
+#include "lib/metrics.h"
+#include "lib/step.h"
+
+#define STALL_MS 1000
+/* Outside of steps, a stall seems shorter by up to this much. More ticks would wake idle daemons
+ * more often. */
+#define TICK_MS 250
+
+static struct {
+	struct hf_ms last_tick; /* 0: the loop has not run yet */
+	struct hf_ms total;
+	uint64_t count;
+} stalls;
+
+static void log_stall(struct hf_ms length, struct hf_slow_step step)
+{
+	const double seconds = (double)length.ms / 1000;
+
+	if (step.took.ms >= length.ms / 4)
+		hf_warning("the event loop stood still for %.1f s, %.1f s of it while %s; "
+			   "`vmstat 1` shows whether this machine is overloaded",
+			   seconds, (double)step.took.ms / 1000, step.name);
+	else
+		hf_warning(
+			"the event loop stood still for %.1f s, in no single step; the process may "
+			"have been paused; `vmstat 1` shows whether this machine is overloaded",
+			seconds);
+}
+
+static void on_stall_tick(uv_timer_t *timer)
+{
+	const struct hf_slow_step step = hf_step_take_slowest();
+	const struct hf_ms now = hf_now(), last = stalls.last_tick;
+	const struct hf_ms length = { MAX(now.ms - last.ms - TICK_MS, step.took.ms) };
+
+	(void)timer;
+	stalls.last_tick = now;
+	if (!last.ms || length.ms <= STALL_MS)
+		return;
+	stalls.count++;
+	stalls.total.ms += length.ms;
+	log_stall(length, step);
+}
+
+void hf_stalls_watch(uv_timer_t *timer, uv_loop_t *loop)
+{
+	stalls.last_tick = HF_MS(0);
+	uv_timer_init(loop, timer);
+	timer->data = &stalls;
+	uv_timer_start(timer, on_stall_tick, 0, TICK_MS);
+}
+
+static void on_abort(int number)
+{
+	static char head[] = "aborted while ", end[] = "\n";
+	const char *step = hf_step_current();
+
+	if (step) {
+		const struct iovec line[] = { { head, strlen(head) },
+					      { (char *)step, strlen(step) },
+					      { end, strlen(end) } };
+
+		(void)!writev(STDERR_FILENO, line, sizeof(line) / sizeof(line[0]));
+	}
+	raise(number);
+}
+
+void hf_stalls_explain_abort(void)
+{
+	const struct sigaction once = { .sa_handler = on_abort, .sa_flags = SA_RESETHAND };
+
+	sigaction(SIGABRT, &once, NULL);
+}
+
+void hf_stalls_write_metrics(FILE *out)
+{
+	hf_metric(out, "holdfast_loop_stalls_total", HF_METRIC_COUNTER,
+		  "times that the event loop stood still for over a second", stalls.count);
+	hf_metric_head(out, "holdfast_loop_stalled_seconds_total", HF_METRIC_COUNTER,
+		       "how long the event loop stood still, in stalls of over a second");
+	hf_metric_seconds(out, "holdfast_loop_stalled_seconds_total",
+			  (double)stalls.total.ms / 1000, (char *)NULL);
+}

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Reports when a daemon's event loop has stood still for over a second: in the log, with the step
+ * that held it up (lib/step.h), and in metrics. A process watches one loop. */
+#ifndef HF_STALLS_H
+#define HF_STALLS_H
+
+#include <stdio.h>
+#include <uv.h>
+
+/* Initialises and starts `timer`, which the caller closes. */
+void hf_stalls_watch(uv_timer_t *timer, uv_loop_t *loop);
+
+/* A loop that hangs for good reports nothing. So this has the step logged on SIGABRT, by which
+ * systemd's watchdog ends a daemon. */
+void hf_stalls_explain_abort(void);
+
+void hf_stalls_write_metrics(FILE *out);
+
+#endif
