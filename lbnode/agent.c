@@ -85,6 +85,7 @@ static struct agent *agent_of(struct hf_parts *p)
 static int check_machine(struct hf_parts *p)
 {
 	(void)p;
+	hf_preflight_raise_file_limit();
 	return hf_kernel_check(true);
 }
 

@@ -8,12 +8,16 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "lib/cleanup.h"
 #include "lib/format.h"
 #include "lib/log.h"
+
+/* Not the hard limit, which may be a billion: some checks' commands close each possible file. */
+#define FILES_WANTED 65536
 
 static const struct {
 	int capability;
@@ -66,6 +70,16 @@ int hf_preflight_drop_admin(void)
 		return 0;
 	hf_error("can't drop CAP_SYS_ADMIN");
 	return -EPERM;
+}
+
+void hf_preflight_raise_file_limit(void)
+{
+	struct rlimit limit;
+
+	if (getrlimit(RLIMIT_NOFILE, &limit) < 0 || limit.rlim_cur >= FILES_WANTED)
+		return;
+	limit.rlim_cur = limit.rlim_max < FILES_WANTED ? limit.rlim_max : FILES_WANTED;
+	setrlimit(RLIMIT_NOFILE, &limit);
 }
 
 static void explain_locked(const char *program, const char *instance, const char *path, int fd)

@@ -31,4 +31,8 @@ int hf_preflight_drop_admin(void);
 void hf_preflight_hold_signals(void);
 void hf_preflight_release_signals(void);
 
+/* Raises the soft limit on open files, as far as the hard limit allows. Under systemd it is 1,024,
+ * and a node needs a descriptor for each pool that changes, and for each check that runs. */
+void hf_preflight_raise_file_limit(void);
+
 #endif
