@@ -78,6 +78,7 @@ struct hf_cluster {
 	char only[HF_NAME_SIZE]; /* the only node that was asked; "": all were */
 	struct hf_node *nodes;	 /* sorted by name */
 	uint32_t count;
+	uint32_t patience_ms; /* time-out for each answer */
 };
 
 /* Accepts NULL. */

@@ -103,7 +103,7 @@ static void take_answer(struct job *job, const struct hf_question_to *q, struct 
 }
 
 /* Fetches all pages of all jobs: in each round, the next page of every job. */
-static void do_jobs(const char *instance, struct job *jobs, uint32_t count)
+static void do_jobs(const char *instance, struct job *jobs, uint32_t count, uint32_t patience_ms)
 {
 	HF_SCOPED struct hf_question_to *questions = hf_allocate(count, sizeof(*questions));
 	HF_SCOPED struct job **asked = hf_allocate(count, sizeof(struct job *));
@@ -118,7 +118,7 @@ static void do_jobs(const char *instance, struct job *jobs, uint32_t count)
 			ask_page(&questions[open], jobs[i].part, jobs[i].from);
 			asked[open++] = &jobs[i];
 		}
-		hf_ask(instance, questions, open, HF_PATIENCE_MS);
+		hf_ask(instance, questions, open, patience_ms);
 		for (uint32_t i = 0; i < open; i++)
 			take_answer(asked[i], &questions[i], until);
 		hf_ask_free(questions, open);
@@ -140,7 +140,7 @@ static void fetch_parts(const char *instance, struct hf_cluster *c, unsigned int
 			    !n->why[hf_part_program(p->part)][0])
 				jobs[count++] = (struct job){ .node = to, .part = p };
 	}
-	do_jobs(instance, jobs, count);
+	do_jobs(instance, jobs, count, c->patience_ms);
 }
 
 static enum hf_node_life read_life(const char *state)
@@ -191,13 +191,14 @@ static void add_self(const char *instance, struct hf_cluster *c, const struct hf
 }
 
 /* Asks this node's syncd for the members of the cluster. */
-static struct hf_cluster *find_nodes(const char *instance)
+static struct hf_cluster *find_nodes(const char *instance, uint32_t patience_ms)
 {
 	struct hf_cluster *c = hf_allocate(1, sizeof(*c));
 	struct hf_node self = { .name = "?", .local = true };
 	struct job job = { .node = &self, .part = &part_table[0] };
 
-	do_jobs(instance, &job, 1);
+	c->patience_ms = patience_ms;
+	do_jobs(instance, &job, 1, patience_ms);
 	if (!self.syncd) {
 		add_self(instance, c, &self);
 		return c;
@@ -243,9 +244,10 @@ static void name_here(struct hf_cluster *c)
 	memcpy(c->only, n->name, sizeof(c->only));
 }
 
-struct hf_cluster *hf_gather(const char *instance, unsigned int parts, const char *only)
+static struct hf_cluster *gather_within(uint32_t patience_ms, const char *instance,
+					unsigned int parts, const char *only)
 {
-	struct hf_cluster *c = find_nodes(instance);
+	struct hf_cluster *c = find_nodes(instance, patience_ms);
 
 	if (only)
 		keep_only(c, only);
@@ -253,6 +255,16 @@ struct hf_cluster *hf_gather(const char *instance, unsigned int parts, const cha
 	if (only && !only[0] && c->count)
 		name_here(c);
 	return c;
+}
+
+struct hf_cluster *hf_gather(const char *instance, unsigned int parts, const char *only)
+{
+	return gather_within(HF_PATIENCE_MS, instance, parts, only);
+}
+
+struct hf_cluster *hf_gather_patiently(const char *instance, unsigned int parts, const char *only)
+{
+	return gather_within(HF_CHANGE_PATIENCE_MS, instance, parts, only);
 }
 
 void hf_gather_later(const char *instance, struct hf_cluster *c, unsigned int parts)

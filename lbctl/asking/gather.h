@@ -6,11 +6,15 @@
 #include "lbctl/asking/ask.h"
 #include "lbctl/asking/cluster.h"
 
-#define HF_PATIENCE_MS 700 /* time-out for an answer */
+#define HF_PATIENCE_MS	      700  /* time-out for an answer */
+#define HF_CHANGE_PATIENCE_MS 5000 /* the same, for a change */
 
 /* Asks for these parts (enum hf_part) of each node's state. `only` is the name of the only node to
  * ask, or HF_HERE; NULL: all nodes. The caller frees the result with hf_cluster_free(). */
 struct hf_cluster *hf_gather(const char *instance, unsigned int parts, const char *only);
+/* The same for a change that fails if an answer is missing. It also waits for a daemon that is
+ * busy, for instance because it has just started. */
+struct hf_cluster *hf_gather_patiently(const char *instance, unsigned int parts, const char *only);
 
 /* Asks the same nodes again after 200 ms, and stores the answers in each node's `later`. Daemons
  * that did not answer the first time are not asked again. */

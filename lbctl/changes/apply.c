@@ -70,7 +70,7 @@ static const struct hf_config *load_applied(const char *path, const struct hf_no
 int hf_command_apply(const struct hf_context *context)
 {
 	HF_SCOPED_CLUSTER *all =
-		hf_gather(context->instance, HF_PART_WRITTEN | HF_PART_SERVICES, NULL);
+		hf_gather_patiently(context->instance, HF_PART_WRITTEN | HF_PART_SERVICES, NULL);
 	const struct hf_node *here = hf_cluster_local(all);
 	const struct hf_config *config = NULL;
 	struct hf_applied applied = { .text = NULL };

@@ -5,17 +5,16 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lbctl/asking/gather.h"
 #include "lbctl/memory.h"
 #include "lbctl/message.h"
 #include "lib/log.h"
 #include "lib/socket/program.h"
 #include "lib/version.h"
 
-#define PATIENCE_MS 5000 /* a change may take a while */
-
 const char *hf_change_ask(const struct hf_context *c, struct hf_question_to *q)
 {
-	hf_ask(c->instance, q, 1, PATIENCE_MS);
+	hf_ask(c->instance, q, 1, HF_CHANGE_PATIENCE_MS);
 	return hf_change_error(q);
 }
 

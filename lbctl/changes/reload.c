@@ -195,8 +195,8 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 static int change_nodes(const struct hf_context *c,
 			bool (*change)(const struct hf_context *c, const struct hf_cluster *all))
 {
-	HF_SCOPED_CLUSTER *all =
-		hf_gather(c->instance, HF_PART_FACTS | (c->applied ? HF_PART_WRITTEN : 0), c->node);
+	HF_SCOPED_CLUSTER *all = hf_gather_patiently(
+		c->instance, HF_PART_FACTS | (c->applied ? HF_PART_WRITTEN : 0), c->node);
 
 	if (!hf_change_sees_all(c, all))
 		return HF_EXIT_FAILED;
