@@ -161,10 +161,11 @@ static bool follow_id(struct hf_settling *s, uint16_t id, struct hf_ms now)
 
 static void probe_if_due(struct hf_settling *s, uint16_t id, struct hf_ms now)
 {
-	const struct hf_backend_host *h = &s->hosts->host[id];
+	struct hf_backend_host *h = &s->hosts->host[id];
 	const struct hf_backend_record *record = hf_backends_record(s->backends, id);
 	const struct hf_address *vip = hf_pools_vip_to_probe(s->pools, id);
 
+	h->is_own = hf_forwarding_is_own(s->parts->forwarding, id);
 	/* One that has left its pools may still have connections. lbhost takes any VIP. */
 	if (!vip && (h->is_awaited || (h->returns && record->state == HF_BACKEND_DRAINING)))
 		vip = &record->address;

@@ -102,6 +102,11 @@ static void end_patience(struct hf_hosts *hosts, struct hf_backend_host *h, stru
 	}
 }
 
+static bool is_lbhost_expected(const struct hf_backend_host *h)
+{
+	return h->missed < PROBES_MISSED || h->returns || h->has_listed || h->is_own;
+}
+
 bool hf_hosts_take_probe(struct hf_hosts *hosts, uint16_t id, struct hf_ms now)
 {
 	struct hf_backend_host *h = &hosts->host[id];
@@ -121,9 +126,7 @@ bool hf_hosts_take_probe(struct hf_hosts *hosts, uint16_t id, struct hf_ms now)
 	else
 		distrust(hosts, h);
 	end_patience(hosts, h, now);
-	h->probe_at.ms =
-		now.ms +
-		(h->missed < PROBES_MISSED || h->returns || h->has_listed ? PROBE_MS : SELDOM_MS);
+	h->probe_at.ms = now.ms + (is_lbhost_expected(h) ? PROBE_MS : SELDOM_MS);
 	return true;
 }
 

@@ -38,8 +38,9 @@ struct hf_backend_host {
 	bool has_listed;    /* at any time, so it can be a home */
 	bool is_lost;	/* it has not returned anything for longer than a silent flow's pin lives */
 	bool is_absent; /* it answers no probe, and does not even refuse a request for its list */
-	bool is_awaited;	  /* set by the caller: slots wait until it is cleared */
-	bool hides;		  /* its lbhost has said at any time that sockets are hidden */
+	bool is_awaited; /* set by the caller: slots wait until it is cleared */
+	bool is_own; /* set by the caller: this machine, whose lbhost may take a while to start */
+	bool hides;  /* its lbhost has said at any time that sockets are hidden */
 	uint32_t visible, hidden; /* hf_service_bit() of services, by their sockets */
 	uint32_t was_visible;	  /* to this lbhost or a former one, and not hidden since */
 	/* A service has become hidden, and had connections without a pin before nodes knew. */

@@ -368,6 +368,25 @@ static void probes_that_were_not_sent_are_not_missed(void **state)
 	assert_false(hf_hosts_awaits_probe(hosts, HOME));
 }
 
+static int count_unanswered_probes(bool is_own, int seconds)
+{
+	struct hf_hosts *hosts = &n.settled.hosts;
+	int probes = 0;
+
+	hf_hosts_reset(hosts, HOME, HF_RETURNS_NOTHING, n.now);
+	hosts->host[HOME].is_own = is_own;
+	for (int i = 0; i < seconds; i++)
+		probes += hf_hosts_take_probe(hosts, HOME, HF_MS(n.now.ms + 1000 * i));
+	return probes;
+}
+
+static void a_node_keeps_probing_its_own_lbhost_while_that_starts(void **state)
+{
+	(void)state;
+	assert_int_equal(count_unanswered_probes(true, 10), 10);
+	assert_int_equal(count_unanswered_probes(false, 10), 4);
+}
+
 static void a_leaving_service_is_never_visible_but_gets_its_pins(void **state)
 {
 	(void)state;
@@ -422,6 +441,7 @@ int main(void)
 		TEST(a_backend_of_another_pool_can_deny_a_flow),
 		TEST(lists_can_be_hurried_while_tables_differ),
 		TEST(probes_that_were_not_sent_are_not_missed),
+		TEST(a_node_keeps_probing_its_own_lbhost_while_that_starts),
 		TEST(a_leaving_service_is_never_visible_but_gets_its_pins),
 		TEST(a_connection_whose_service_has_moved_gets_a_pin_even_at_home),
 	};
