@@ -20,9 +20,9 @@
 /* At a boot, lbnode may start after lbhost. */
 #define LBNODE_ENABLED "/etc/systemd/system/multi-user.target.wants/lbnode.service"
 
-static const struct hf_tc_filter clamp = { "holdfast_out", "the MSS clamp", 0x4846, true };
+static const struct hf_tc_filter clamp = { "holdfast_out", "the MSS clamp", HF_TC_LBHOST, true };
 static const struct hf_tc_filter entry = { "holdfast_ports", "the program for incoming packets",
-					   0x4846, false };
+					   HF_TC_LBHOST, false };
 
 static bool uses_tc(const struct host_bpf *bpf)
 {

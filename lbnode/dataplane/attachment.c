@@ -27,7 +27,7 @@ int hf_attachment_open(struct hf_attachment *a, const char *instance)
 }
 
 static const struct hf_tc_filter sender = { "holdfast_send", "the program that has the kernel send",
-					    0x4847, false };
+					    HF_TC_SENDER, false };
 
 int hf_attachment_attach(struct hf_attachment *a, const char *interface,
 			 enum hf_config_xdp_mode mode)

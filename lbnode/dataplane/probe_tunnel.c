@@ -26,9 +26,9 @@ struct hf_probe_tunnel {
 
 /* The kernel cuts programs' names at 15 letters. */
 static const struct hf_tc_filter out = { "holdfast_probe_", "the program of checks through tunnels",
-					 0x4846, true };
+					 HF_TC_CHECKS, true };
 static const struct hf_tc_filter in = { "holdfast_probe_", "the program of checks through tunnels",
-					0x4846, false };
+					HF_TC_CHECKS, false };
 
 static bool is_attached(const struct hf_probe_tunnel *t, uint32_t interface)
 {

@@ -9,12 +9,19 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define HF_TC_HANDLES 0x4840 /* and the next 15 */
+/* Before Linux 6.6, a daemon knows its filters by their handles alone. lbnode and lbhost may share
+ * an interface, so each purpose has its own. */
+enum hf_tc_handle {
+	HF_TC_HANDLES = 0x4840, /* Holdfast has this one and the next 15 */
+	HF_TC_LBHOST = 0x4846,
+	HF_TC_SENDER = 0x4847,
+	HF_TC_CHECKS = 0x4848,
+};
 
 struct hf_tc_filter {
 	const char *program; /* its name, of 15 letters at most */
 	const char *purpose; /* for messages: "the MSS clamp" */
-	uint32_t handle;     /* unique among an instance's filters on one side of an interface */
+	enum hf_tc_handle handle;
 	bool outward;
 };
 
