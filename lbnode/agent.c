@@ -44,6 +44,7 @@
 #include "lbnode/sync/sync_client.h"
 #include "lib/bpf/bpf_log.h"
 #include "lib/bpf/bpffs.h"
+#include "lib/bpf/cls_bpf.h"
 #include "lib/daemon/metrics_server.h"
 #include "lib/daemon/fixed_keys.h"
 #include "lib/bpf/features.h"
@@ -427,6 +428,8 @@ int hf_agent_detach(const char *instance)
 	if (!err) {
 		set_addresses(instance, NULL);
 		hf_own_backend_end(instance, has_link);
+		hf_probe_tunnel_detach(instance);
+		hf_clsact_remove_added(instance);
 	}
 	close(lock);
 	if (err == -ENOENT)

@@ -69,18 +69,24 @@ void hf_probe_tunnel_restore(struct hf_probe_tunnel *t)
 	}
 }
 
+void hf_probe_tunnel_detach(const char *instance)
+{
+	struct if_nameindex *all = if_nameindex();
+
+	if (!all)
+		return;
+	for (const struct if_nameindex *i = all; i->if_index; i++) {
+		hf_tc_filter_detach(&out, instance, i->if_name);
+		hf_tc_filter_detach(&in, instance, i->if_name);
+	}
+	if_freenameindex(all);
+}
+
 void hf_probe_tunnel_close(struct hf_probe_tunnel *t)
 {
-	char name[IF_NAMESIZE];
-
 	if (!t)
 		return;
-	for (uint32_t i = 0; i < t->count; i++) {
-		if (!if_indextoname(t->attached[i], name))
-			continue;
-		hf_tc_filter_detach(&out, t->instance, name);
-		hf_tc_filter_detach(&in, t->instance, name);
-	}
+	hf_probe_tunnel_detach(t->instance);
 	probe_bpf__destroy(t->bpf);
 	free(t);
 }

@@ -30,4 +30,7 @@ void hf_probe_tunnel_close(struct hf_probe_tunnel *tunnel);
 uint32_t hf_probe_tunnel_mark(struct hf_probe_tunnel *tunnel, uint32_t target, uint16_t backend,
 			      const struct hf_address *vip);
 
+/* Removes the programs from all interfaces, also those that a killed agent has left. */
+void hf_probe_tunnel_detach(const char *instance);
+
 #endif

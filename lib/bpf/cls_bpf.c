@@ -10,12 +10,20 @@
 #include <net/if.h>
 #include <netinet/in.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "lib/ask_kernel.h"
 #include "lib/bpf/bpffs.h"
+#include "lib/daemon/preflight.h"
+#include "lib/format.h"
 
 /* The handle that most programs use, such as Cilium, and Holdfast 0.1.0 did. */
 #define COMMON_HANDLE 1
+
+/* An empty file that says that the instance has added clsact to the interface. */
+#define ADDED_QDISC(instance, ifindex) \
+	HF_FORMAT(HF_RUN_DIRECTORY "/%s.clsact-%u", instance, ifindex)
 
 /* A daemon that has dropped its rights can't look at programs, which needs CAP_SYS_ADMIN. Then it
  * goes by the handle, which nobody else uses. */
@@ -205,6 +213,8 @@ int hf_cls_bpf_attach(const struct hf_tc_hook *h, int program)
 
 	if (err && err != -EEXIST)
 		return err;
+	if (!err)
+		mknod(ADDED_QDISC(h->instance, h->ifindex), S_IFREG | 0600, 0);
 	if (is_misplaced(h))
 		return -EXDEV;
 	/* Within a priority the newest filter runs first. */
@@ -220,4 +230,16 @@ void hf_cls_bpf_detach(const struct hf_tc_hook *h)
 
 	if (dump_filters(h->filter->outward, &dump) || dump.has_any)
 		remove_ours(h->filter, &hook, 0);
+}
+
+void hf_clsact_remove_added(const char *instance)
+{
+	struct if_nameindex *all = if_nameindex();
+
+	if (!all)
+		return;
+	for (const struct if_nameindex *i = all; i->if_index; i++)
+		if (unlink(ADDED_QDISC(instance, i->if_index)) == 0)
+			remove_unused((int)i->if_index);
+	if_freenameindex(all);
 }
