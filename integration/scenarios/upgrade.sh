@@ -3,7 +3,7 @@
 # change and nodes of either version die. Once a node has settled, neither version's `lbctl status` reports a problem.
 # Each downgrade of a node follows the advice of packaging/downgrade/check. HF_RELEASE=d90eb36 tries an older release.
 # lab up --frr
-COMMIT=${HF_RELEASE:-89bdddcd}
+COMMIT=${HF_RELEASE:-$("$(dirname "$0")/../../scripts/last-release")} || exit
 RELEASE=$("$(dirname "$0")/../../scripts/build-release" "$COMMIT") || exit # 77: there is no history to build it from
 source "$(dirname "$0")/../lib/scenario.sh"
 source integration/lib/events.sh

@@ -12,6 +12,7 @@ import subprocess
 import sys
 import time
 
+import chart
 import surface
 
 HERE = os.path.dirname(os.path.realpath(__file__))
@@ -33,7 +34,7 @@ def store(build: str, release: str) -> None:
     """Has the release's programs store all that they do, and keeps it."""
     os.mkdir(surface.WORK)
     write_config(release, 100)
-    for name in ("by_hand.members", "kept.members"):
+    for name in ("by_hand.members", "kept.members", "by_hand.services", "kept.services"):
         shutil.copy(f"{release}/files/{name}", surface.WORK)
     for step in ("", "add", "promote", "add"):
         subprocess.run([os.path.join(build, surface.PROGRAMS["syncd"]), "keygen", surface.KEY,
@@ -42,7 +43,7 @@ def store(build: str, release: str) -> None:
     surface.wait_for("the feed", lambda: os.path.exists(f"{surface.WORK}/feed/members"))
     shutil.copy(f"{surface.WORK}/feed/members", surface.FED)
     surface.wait_for("all members", lambda: "backend fed/n22.web" in node.look_at_state(""))
-    surface.wait_for("all VIPs", lambda: "VIP 203.0.113.13" in node.look_at_state(""))
+    surface.wait_for("all VIPs", lambda: "VIP 203.0.113.15" in node.look_at_state(""))
     for command in OPERATOR:
         node.order(command)
     surface.wait_for("overrides on disk", lambda: all(
@@ -89,7 +90,14 @@ def find_untried(build: str) -> list[str]:
     return untried
 
 
-def record(build: str, commit: str) -> None:
+def record_chart(helm: str, build: str, release: str) -> surface.Facts:
+    source = f"{build}/../packaging/helm"
+    shutil.copytree(f"{HERE}/next/chart", f"{release}/chart")
+    shutil.copy(f"{source}/values.yaml", f"{release}/chart")
+    return chart.look(helm, source, release)
+
+
+def record(helm: str, build: str, commit: str) -> None:
     release = os.path.join(HERE, commit)
     untried = find_untried(build)
     if untried:
@@ -108,7 +116,9 @@ def record(build: str, commit: str) -> None:
             last[:] = [(time.monotonic(), now)]
         return time.monotonic() - last[0][0] > 5
 
-    for kind, facts in surface.look(build, release, read_lines(), is_settled).items():
+    found = surface.look(build, release, read_lines(), is_settled)
+    found["chart"] = record_chart(helm, build, release)
+    for kind, facts in found.items():
         with open(f"{release}/{kind}.txt", "w", encoding="utf-8") as file:
             file.writelines(f"{subject}: {value}\n" for subject, value in facts.items())
 
@@ -118,8 +128,9 @@ def main() -> None:
         sys.exit(__doc__)
     build = subprocess.run([f"{TOP}/scripts/build-release", sys.argv[1]], stdout=subprocess.PIPE,
                            text=True, check=True).stdout.strip()
+    helm = chart.find_helm()
     surface.enter_namespaces()
-    record(build, sys.argv[1])
+    record(helm, build, sys.argv[1])
 
 
 if __name__ == "__main__":

@@ -11,6 +11,7 @@ of one node and one backend that find what a release's programs had stored. All 
 namespaces of its own: it needs root, and reaches neither this machine's daemons nor its network.
 """
 import concurrent.futures
+import glob
 import http.client
 import http.server
 import json
@@ -318,7 +319,8 @@ def restore(release: str) -> str:
     os.mkdir(WORK)
     for path in (KEY, FED):
         shutil.copy(os.path.join(stored, os.path.basename(path)), path)
-    shutil.copy(os.path.join(release, "files/by_hand.members"), WORK)
+    for path in glob.glob(f"{release}/files/by_hand.*"):
+        shutil.copy(path, WORK)
     shutil.copy(f"{STORED}/default.yaml", CONFIG)
     with open(f"{STORED}/default.before.yaml", encoding="utf-8") as file:
         return file.read()

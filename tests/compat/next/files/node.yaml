@@ -3,6 +3,7 @@ cluster: {name: compat, key_file: /run/compat/cluster.key}
 node: {name: a, interfaces: [eth0], addresses: [198.51.100.16/28], gossip_address: 192.0.2.11}
 bgp: {local_as: 64602, peers: [spine1], bird_socket: /run/compat/bird.ctl, sync_timeout: 0}
 tables: {flows: 1000}
+service_files: [/run/compat/by_hand.services, /run/compat/kept.services]
 services:
     - {address: 203.0.113.10, port: 80, protocol: tcp, pool: web}
     - {address: 203.0.113.11, port: 80, protocol: tcp, pool: by_hand}
