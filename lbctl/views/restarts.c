@@ -71,6 +71,14 @@ static bool is_lbnode_ending(const struct hf_node *n)
 	       n->silence[HOLDFAST__PROGRAM__PROGRAM_LBNODE] != HF_SILENCE_LATE;
 }
 
+/* The list of members is older than the questions to them, so a syncd may have left in between. */
+static bool may_syncd_be_ending(const struct hf_node *n)
+{
+	return !n->local && n->life == HF_NODE_ALIVE &&
+	       n->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD][0] &&
+	       n->silence[HOLDFAST__PROGRAM__PROGRAM_SYNCD] != HF_SILENCE_LATE;
+}
+
 /* Whether a program of the node has ended or started within the last seconds. */
 static bool is_restarting(const struct hf_node *n, const struct hf_events *logs,
 			  const char *instance)
@@ -142,7 +150,7 @@ static bool is_worth_waiting(const struct hf_status *s, const char *instance, st
 	bool is_cause = false, is_any = a->count || logs.is_partial;
 
 	HF_EACH_NODE (n, s->cluster) {
-		is_any |= is_lbnode_ending(n);
+		is_any |= is_lbnode_ending(n) || may_syncd_be_ending(n);
 		if (!is_restarting(n, &logs, instance))
 			continue;
 		is_any = true;
