@@ -11,7 +11,7 @@ run_lbhost() { on_server "$BIN/lbhost/lbhost" --instance "${PREFIX}be1" "$@"; } 
 start_enabled() {
     local options; options=$(sed -n 's/^LBHOST_OPTIONS="\(.*\)"$/\1/p' "$SCRATCH/default/lbhost")
     # shellcheck disable=SC2086  # as systemd splits them
-    start_daemon be1 lbhost "$BIN/lbhost/lbhost" $options
+    start_unit be1 lbhost "$BIN/lbhost/lbhost" $options
     wait_for 10 "lbhost on be1" says be1 lbhost decapsulating
 }
 enable_be1() { # OPTION...: besides those that each backend needs

@@ -85,6 +85,8 @@ start_daemon() { # NAMESPACE PROGRAM COMMAND...
     disown # it may well be killed, and nobody wants to read of it
 }
 
+start_unit() { start_daemon "$1" "$2" "$TOP/integration/as-unit" "$2" "${@:3}"; } # NAMESPACE PROGRAM COMMAND...
+
 start_node() { # NODE
     start_lbnode "$1"
     start_syncd "$1"
@@ -92,10 +94,10 @@ start_node() { # NODE
 }
 
 # syncd's user reads the keys, too, when they change.
-SYNCD_USER=nobody
+SYNCD_USER=holdfast
 keygen() { # [STEP]
     "$BIN/syncd/syncd" keygen "$RUN/cluster.key" "$@"
-    chgrp "$(id -gn "$SYNCD_USER")" "$RUN/cluster.key"
+    chgrp holdfast-key "$RUN/cluster.key"
     chmod 640 "$RUN/cluster.key"
 }
 
@@ -106,21 +108,17 @@ make_keys() {
 
 start_syncd() { # NODE
     has_syncd || return 0
-    start_daemon "$1" syncd "$BIN/syncd/syncd" --instance "$PREFIX$1" --user "$SYNCD_USER" \
-        --config "$RUN/$1/holdfast.yaml"
+    start_unit "$1" syncd "$BIN/syncd/syncd" --instance "$PREFIX$1" --config "$RUN/$1/holdfast.yaml"
 }
 
-# Its unit and its container don't give it CAP_SYS_ADMIN either.
 start_lbnode() { # NODE
-    start_daemon "$1" lbnode setpriv --bounding-set -sys_admin "$BIN/lbnode/lbnode" --instance "$PREFIX$1" \
-        --config "$RUN/$1/holdfast.yaml"
+    start_unit "$1" lbnode "$BIN/lbnode/lbnode" --instance "$PREFIX$1" --config "$RUN/$1/holdfast.yaml"
 }
 
 # Takes the place of one that runs.
-BGP_USER=nobody
+BGP_USER=holdfast-bgp
 start_lbbgp() { # NODE
-    start_daemon "$1" lbbgp "$BIN/bgp/lbbgp" --instance "$PREFIX$1" --user "$BGP_USER" --replace \
-        --config "$RUN/$1/holdfast.yaml"
+    start_unit "$1" lbbgp "$BIN/bgp/lbbgp" --instance "$PREFIX$1" --replace --config "$RUN/$1/holdfast.yaml"
 }
 
 start_lbhost() { # BACKEND
@@ -134,7 +132,7 @@ start_lbhost() { # BACKEND
     done
     for s in $SPINE_NAMES; do interfaces+=(--interface "$s"); done
     ! has_cookies || allow+=(--cookie "${1#be}/10" --cookie-key "$RUN/cookie.key")
-    start_daemon "$1" lbhost "$BIN/lbhost/lbhost" --instance "$PREFIX$1" "${interfaces[@]}" \
+    start_unit "$1" lbhost "$BIN/lbhost/lbhost" --instance "$PREFIX$1" "${interfaces[@]}" \
         "${allow[@]}"
 }
 # Not before lbhost runs: it refuses to give cookies to connections that began without.

@@ -11,9 +11,11 @@ for x in /var/lib /run /etc/default; do mount -t tmpfs -o mode=755 tmpfs $x; don
 mount -t proc proc /proc
 mount -t bpf bpf /sys/fs/bpf
 mkdir -p $RUN/log /run/netns /var/lib/holdfast
+integration/lib/prepare_units
 
 for part in topology network ask logs expect holdfast; do source "integration/lib/$part.sh"; done
-PATH=$BIN/lbhost:$PATH PREFIX=
+install -D "$BIN/lbhost/lbhost" $RUN/bin/lbhost # lbnode may not enter the home that has this checkout
+PATH=$RUN/bin:$PATH PREFIX=
 note_failure() { printf '%s\n' "$1" >&2; }
 trap '[ $? = 0 ] || { tail -n 15 $RUN/log/*; lbctl s1 status; lbctl s1 backends; lbctl s1 vips; } >&2' EXIT
 
@@ -50,8 +52,8 @@ $(for k in $(seq "$SERVERS"); do echo "          - {name: s$k, address: 192.0.2.
 END
     done
 }
-start_gossip() { start_daemon "$1" syncd "$BIN/syncd/syncd" --instance "$1" --user "$SYNCD_USER" --config "$RUN/$1.yaml"; } # SERVER
-start_agent() { start_daemon "$1" lbnode "$BIN/lbnode/lbnode" --instance "$1" --config "$RUN/$1.yaml"; } # SERVER
+start_gossip() { start_unit "$1" syncd "$BIN/syncd/syncd" --instance "$1" --config "$RUN/$1.yaml"; } # SERVER
+start_agent() { start_unit "$1" lbnode "$BIN/lbnode/lbnode" --instance "$1" --config "$RUN/$1.yaml"; } # SERVER
 declare -A PORTS_ABOVE_OF
 boot() { # SERVER
     mkdir -p "$RUN/$1"

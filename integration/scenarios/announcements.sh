@@ -64,7 +64,7 @@ wait_for_lb1
 # As under systemd, which keeps the device while it starts lbbgp again.
 kill_program lb1 lbbgp
 start_daemon lb1 keeper /usr/bin/python3 "$TOP/integration/keeper.py" "$RUN/lb1/lbbgp.pid" \
-    "$BIN/bgp/lbbgp" --instance "${PREFIX}lb1" --user "$BGP_USER" --config "$RUN/lb1/holdfast.yaml"
+    "$TOP/integration/as-unit" lbbgp "$BIN/bgp/lbbgp" --instance "${PREFIX}lb1" --config "$RUN/lb1/holdfast.yaml"
 at_exit 'kill_program lb1 keeper'
 wait_for_lb1
 before=$(pid_of lb1 lbbgp)

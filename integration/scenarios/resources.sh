@@ -9,7 +9,7 @@ state=/var/lib/holdfast
 
 restart_as() { # COMMAND...: lb1's agent, run by it
     stop_program lb1 lbnode
-    start_daemon lb1 lbnode "$@" "$lbnode" --instance "${PREFIX}lb1" --config "$config"
+    start_daemon lb1 lbnode "$@" integration/as-unit lbnode "$lbnode" --instance "${PREFIX}lb1" --config "$config"
     wait_for 30 "lbnode on lb1" says lb1 lbnode forwarding
 }
 has_flows() { has lb1 lbnode ".flows.established >= $flows"; }

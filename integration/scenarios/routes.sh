@@ -57,7 +57,7 @@ has_logged() { grep -- "$1" "$SCRATCH/log"; }
 
 ip netns add "$PREFIX$here"
 make_device
-start_in $here "$BIN/lbnode/lbnode" -c "$SCRATCH/holdfast.yaml" -i "$PREFIX$here" \
+start_in $here integration/as-unit lbnode "$BIN/lbnode/lbnode" -c "$SCRATCH/holdfast.yaml" -i "$PREFIX$here" \
     2>"$SCRATCH/log" 3>&-
 agent=$!
 wait_for 20 "lbnode to forward" has_logged forwarding
