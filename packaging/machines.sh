@@ -1,6 +1,7 @@
-# Machines with systemd in the network of the operator's guide: nodes lb1 and lb2, backends web1 and web2, a client, and the
+# Containers with systemd in the network of the operator's guide: nodes lb1 and lb2, backends web1 and web2, a client, and the
 # switch, which is the script's own namespace. Source it after common.sh, in a script whose argument is a folder with both
-# packages for Debian 12. Networks, mounts and machines end with the script.
+# packages for Debian 12. Networks, mounts and machines end with the script. They share this machine's kernel: only tests
+# that would take too long on stock machines (tests/stock/) use them.
 packages=$(cd "$CALLED_FROM" && readlink -f "${1:-}") && ls "$packages"/holdfast_*.deb >/dev/null 2>&1 ||
     { sed -n '2,/^source/{/^#/s/^# \{0,1\}//p}' "$0" >&2; exit 2; }
 need_root
@@ -53,20 +54,7 @@ mkdir -p /run/netns
 mount -t tmpfs tmpfs /run/netns
 trap 'status=$?; [ $status = 0 ] || { tail -n 25 $work/out; tell_of_machines; } >&2' EXIT
 
-check() { # WHAT COMMAND...
-    "${@:2}" >$work/out 2>&1 </dev/null || die "$1"
-    printf 'PASS: %s\n' "$1"
-}
-check_soon() { check "$1" comes_true 60 "${@:2}"; } # WHAT COMMAND...
-
-# The N-th block of code of that language, or of none, in a chapter of a document.
-code() { # DOCUMENT CHAPTER LANGUAGE N
-    awk -v chapter="$2" -v fence="\`\`\`$3" -v n="$4" '
-        $0 == "```" && taking { exit }
-        taking { print }
-        /^#/ && !taking { inside = index($0, chapter) > 0 }
-        inside && $0 == fence && --n == 0 { taking = 1 }' "$1" | grep . || die "$1: no code in \"$2\""
-}
+source packaging/guide.sh
 
 # The network of the guide: one switch, which is this namespace.
 link_machine() { # NAME ADDRESS
@@ -99,12 +87,6 @@ make_network() {
     ip -n client route add default via 198.18.0.1
     ip netns exec client ethtool -K eth0 tx off tso off gso off >/dev/null
     sysctl -qw net.ipv4.ip_forward=1 net.ipv4.fib_multipath_hash_policy=1 net.ipv4.conf.all.rp_filter=0
-    ip route add 198.51.100.16/28 via 192.0.2.11
-    ip route add 198.51.100.32/28 via 192.0.2.12
-}
-start_switch() {
-    code docs/bgp.md "Spines by BIRD" "" 1 >$work/switch.conf
-    bird -c $work/switch.conf -s $work/switch.ctl
 }
 
 install_machine() { # NAME
@@ -150,7 +132,6 @@ on() { # NAME COMMAND...
 is_booted() { [[ $(on "$1" systemctl is-system-running) =~ running|degraded ]]; }
 
 gets_page() { ip netns exec client curl -sf -m 5 http://203.0.113.10/; }
-is_served_by_both() { [ "$(ip route show 203.0.113.10 | grep -c 'nexthop via 192.0.2.1[12] ')" = 2 ]; }
 
 start_machines() {
     local x
