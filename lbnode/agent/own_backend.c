@@ -188,13 +188,15 @@ static void keep_lbhost(struct hf_parts *p)
 
 	if (!is_others && !ends)
 		keep_options(p, hf_host_options_keep(o->wanted, drains ? o->kept : ""));
-	if ((replace_text(&o->command, write_command(p)) || is_others || ends) && o->child)
+	if ((replace_text(&o->command, write_command(p)) || is_others || ends) && o->child &&
+	    !o->is_detaching)
 		kill(o->child, SIGTERM);
 	if (is_others || ends || (o->child && hf_now().ms > o->again.ms + AGAIN_MS))
 		o->trouble = NULL;
 	if (o->child || hf_now().ms < o->again.ms)
 		return;
-	if (is_others || ends) {
+	o->is_detaching = is_others || ends;
+	if (o->is_detaching) {
 		o->child = is_others || !o->kept[0] ? 0 : detach_lbhost(p->instance);
 		keep_options(p, strdup(""));
 	} else if (o->command) {
@@ -225,6 +227,28 @@ static void follow_drain(struct hf_parts *p, const struct hf_plan_pool *pool,
 	hf_checking_settle(p->checking);
 }
 
+/* Whether this machine has lost the address of its backend, as it does while its network restarts.
+ * That does not end the backend's connections, so lbhost stays for as long as they could drain. */
+static bool lacks_own_address(const struct hf_parts *p)
+{
+	struct hf_own_backend *o = p->own_backend;
+	bool is_backend = false;
+
+	for (uint32_t id = 1; id < p->backends->end; id++) {
+		const struct hf_backend_record *record = hf_backends_record(p->backends, id);
+
+		if (!hf_backend_exists(record))
+			continue;
+		if (hf_forwarding_is_own(p->forwarding, id)) {
+			o->address = record->address;
+			o->had_address = hf_now();
+			return false;
+		}
+		is_backend |= hf_address_equal(&record->address, &o->address);
+	}
+	return is_backend && hf_now().ms < o->had_address.ms + p->config->timeouts.drain_ms;
+}
+
 void hf_own_backend_turn(struct hf_parts *p)
 {
 	HF_STEP("setting up this node as a backend");
@@ -240,7 +264,7 @@ void hf_own_backend_turn(struct hf_parts *p)
 			follow_drain(p, pool, find_own(p, pool));
 	o->was_draining = p->readiness->draining;
 	reap_lbhost(o);
-	if (!o->kept || (!p->forwarding->backend_interface && !o->kept[0]))
+	if (!o->kept || (!p->forwarding->backend_interface && !o->kept[0]) || lacks_own_address(p))
 		return;
 	if (replace_text(&o->wanted, hf_host_options_make(plan, find_own, p)))
 		o->changed = hf_now();

@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
+#include "lib/address.h"
 #include "lib/time.h"
 
 struct hf_parts;
@@ -24,6 +25,9 @@ struct hf_own_backend {
 	struct hf_ms again;	      /* when it may be started */
 	const char *trouble, *remedy; /* static; NULL: lbhost works, or is not needed */
 	bool was_draining;
+	bool is_detaching;	   /* `child` is `lbhost --detach`, which must not be interrupted */
+	struct hf_address address; /* of this machine's backend, */
+	struct hf_ms had_address;  /* and when it was last found to be local */
 };
 
 /* To be called every second or so, and when the node's drain begins or ends. */
