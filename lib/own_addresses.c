@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/ask_kernel.h"
+#include "lib/cleanup.h"
 #include "lib/log.h"
 #include "lib/next_hop.h"
 #include "lib/subnet.h"
@@ -37,14 +38,23 @@ int hf_local_route_set(const struct hf_prefix *prefix, uint8_t protocol, bool wa
 	return err ? err : !wanted;
 }
 
-/* A VIP on one of its subnets must not be local, or the machine would answer ARP requests. */
-static bool is_left_to_arp(const struct hf_config *config, const struct hf_prefix *vips)
+/* A VIP on one of its subnets must not be local, or the machine would answer ARP requests.
+ * *all is NULL at first, and keeps the machine's addresses, since fetching them dumps all links. */
+static bool is_left_to_arp(const struct hf_config *config, const struct hf_prefix *vips,
+			   struct ifaddrs **all)
 {
 	char interface[IF_NAMESIZE];
 	struct hf_address own;
 
-	return (config->by_arp || config->node.sets_up) &&
-	       hf_subnet_find(vips, interface, &own) == 0;
+	return (config->by_arp || config->node.sets_up) && (*all || getifaddrs(all) == 0) &&
+	       hf_subnet_search(*all, vips, interface, &own) == 0;
+}
+
+/* Whether the service has the VIPs of the one before it, about which the kernel was just asked. */
+static bool repeats_vips(const struct hf_config *config, uint32_t service)
+{
+	return service && hf_prefix_equal(&config->services[service].vips,
+					  &config->services[service - 1].vips);
 }
 
 /* Of a prefix, only the first address is looked up. */
@@ -52,14 +62,16 @@ uint32_t hf_own_addresses_look(const struct hf_config *config, struct hf_lack la
 {
 	const struct hf_prefix *sources[] = { &config->node.source_ipv4,
 					      &config->node.source_ipv6 };
+	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
 	uint32_t count = 0;
 
 	for (int i = 0; i < 2; i++)
 		if (sources[i]->address.family && !hf_next_hop_is_local(&sources[i]->address))
 			lacks[count++] = (struct hf_lack){ .address = *sources[i] };
 	for (uint32_t i = 0; i < config->service_count; i++) {
-		if (hf_next_hop_is_local(&config->services[i].vips.address) ||
-		    is_left_to_arp(config, &config->services[i].vips))
+		if (repeats_vips(config, i) ||
+		    hf_next_hop_is_local(&config->services[i].vips.address) ||
+		    is_left_to_arp(config, &config->services[i].vips, &all))
 			continue;
 		lacks[count++] = (struct hf_lack){ config->services[i].vips, .is_vip = true };
 		break;
@@ -80,6 +92,7 @@ static const struct hf_prefix *prefix_at(const struct hf_config *c, uint32_t i)
 void hf_own_addresses_set(const struct hf_config *former, const struct hf_config *next)
 {
 	const struct hf_prefix *prefix, *kept;
+	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
 	char text[HF_ADDRESS_TEXT];
 
 	for (uint32_t i = 0, k; (prefix = prefix_at(former, i)); i++) {
@@ -91,7 +104,9 @@ void hf_own_addresses_set(const struct hf_config *former, const struct hf_config
 	for (uint32_t i = 0; (prefix = prefix_at(next, i)); i++) {
 		int had = 1;
 
-		if (i >= 2 && is_left_to_arp(next, prefix))
+		if (i >= 2 && repeats_vips(next, i - 2))
+			continue;
+		if (i >= 2 && is_left_to_arp(next, prefix, &all))
 			hf_local_route_set(prefix, OF_NODE, false); /* its subnet may be new */
 		else if (prefix->address.family && !hf_next_hop_is_local(&prefix->address))
 			had = hf_local_route_set(prefix, OF_NODE, true);
