@@ -81,6 +81,8 @@ void hf_upkeep_turn(struct hf_parts *p)
 		if (p->tunnel)
 			hf_probe_tunnel_restore(p->tunnel);
 	}
+	if (p->tunnel)
+		hf_probe_tunnel_catch_up(p->tunnel);
 	hf_steadying_restore(p->steadying);
 	hf_direct_turn(p);
 	if (news.routes)

@@ -16,12 +16,16 @@
 #include "probe.skel.h"
 
 #define INTERFACES 256
+/* Attaching waits in the kernel. So when many interfaces appear at once, the rest wait for the next
+ * turn after this long. */
+#define ATTACHING_MS 100
 
 struct hf_probe_tunnel {
 	const char *instance;
 	struct probe_bpf *bpf;
 	uint32_t attached[INTERFACES]; /* ifindexes */
 	uint32_t count;
+	bool is_behind; /* some interfaces wait for the next turn */
 };
 
 /* The kernel cuts programs' names at 15 letters. */
@@ -38,11 +42,12 @@ static bool is_attached(const struct hf_probe_tunnel *t, uint32_t interface)
 	return false;
 }
 
-void hf_probe_tunnel_follow(struct hf_probe_tunnel *t)
+static void attach_to_new_interfaces(struct hf_probe_tunnel *t, struct hf_ms until)
 {
 	struct if_nameindex *all = if_nameindex();
 
-	for (uint32_t i = 0; all && all[i].if_index; i++) {
+	t->is_behind = false;
+	for (uint32_t i = 0; all && all[i].if_index && !t->is_behind; i++) {
 		if (strcmp(all[i].if_name, "lo") == 0 || is_attached(t, all[i].if_index) ||
 		    t->count == INTERFACES)
 			continue;
@@ -51,8 +56,20 @@ void hf_probe_tunnel_follow(struct hf_probe_tunnel *t)
 					bpf_program__fd(t->bpf->progs.holdfast_probe_out)) == 0)
 			hf_tc_filter_attach(&in, t->instance, all[i].if_name,
 					    bpf_program__fd(t->bpf->progs.holdfast_probe_in));
+		t->is_behind = hf_now().ms > until.ms;
 	}
 	if_freenameindex(all);
+}
+
+void hf_probe_tunnel_follow(struct hf_probe_tunnel *t)
+{
+	attach_to_new_interfaces(t, HF_MS(hf_now().ms + ATTACHING_MS));
+}
+
+void hf_probe_tunnel_catch_up(struct hf_probe_tunnel *t)
+{
+	if (t->is_behind)
+		hf_probe_tunnel_follow(t);
 }
 
 void hf_probe_tunnel_restore(struct hf_probe_tunnel *t)
@@ -117,7 +134,7 @@ int hf_probe_tunnel_open(struct hf_probe_tunnel **tunnel, const char *instance,
 		hf_probe_tunnel_close(t);
 		return err;
 	}
-	hf_probe_tunnel_follow(t);
+	attach_to_new_interfaces(t, HF_MS(HF_NEVER));
 	*tunnel = t;
 	return 0;
 }
