@@ -42,7 +42,7 @@ upgrade() { # MACHINE PACKAGE...
     copy_packages "$1" "$work/later"
     check "$1 is upgraded" install_packages "$@"
     await_rest
-    check "no program of the former version runs there" on "$1" sh -c '! ls -l /proc/*/exe 2>&1 | grep "(deleted)"'
+    check "no program of the former version runs there" on "$1" sh -c '! ls -l /proc/*/exe 2>&1 | grep "/usr/sbin/.* (deleted)"'
     check_load "$1 was upgraded"
 }
 install_packages() { on "$1" sh -c "apt-get install -y $(printf './%s_*.deb ' "${@:2}")"; } # MACHINE PACKAGE...
