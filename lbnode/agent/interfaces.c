@@ -294,6 +294,7 @@ void hf_interfaces_repair(struct hf_interfaces *all)
 		missing = true;
 		err = restore_pins(all);
 	}
+	hf_interfaces_follow(all); /* the kernel's notification may not have been read yet */
 	for (uint32_t i = 0; i < all->count && !err; i++)
 		missing |= repair_one(all, i, &err);
 	if (err)
