@@ -16,6 +16,7 @@
 #include "lbhost/hooks.h"
 #include "lbhost/service_sockets.h"
 #include "lbhost/vips.h"
+#include "lib/ask_kernel.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/cleanup.h"
 #include "lib/log.h"
@@ -132,7 +133,7 @@ static int load_programs(struct hf_host *host, const struct hf_host_cookie *cook
 	bpf->rodata->ports_are_mapped = s->mapping_count;
 	/* Listing those of other namespaces would take CAP_SYS_ADMIN. */
 	bpf->bss->all_are_hidden = s->namespace_count;
-	bpf->bss->host_link = if_nametoindex(HF_HOST_LINK);
+	bpf->bss->host_link = hf_ask_ifindex(HF_HOST_LINK);
 	bpf->bss->ticket = randombytes_random();
 	hf_bound_prepare(bpf, has_bound_services(s));
 	return host_bpf__load(bpf);
@@ -362,7 +363,7 @@ void hf_host_restore(struct hf_host *host, bool filters_changed)
 	int err;
 
 	refresh_namespaces(host); /* a container may have a new one */
-	host->bpf->bss->host_link = if_nametoindex(HF_HOST_LINK);
+	host->bpf->bss->host_link = hf_ask_ifindex(HF_HOST_LINK);
 	if (filters_changed || hf_tc_has_tcx())
 		hf_hooks_restore_filters(s, host->bpf);
 	hf_service_sockets_keep(host->bpf);

@@ -2,6 +2,7 @@
 #include "lib/ask_kernel.h"
 
 #include <errno.h>
+#include <linux/rtnetlink.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -45,6 +46,28 @@ int hf_ask_kernel(int bus, const struct nlmsghdr *request, mnl_cb_t take, void *
 	err = hf_ask_socket(kernel, request, take, context);
 	mnl_socket_close(kernel);
 	return err;
+}
+
+static int take_ifindex(const struct nlmsghdr *answer, void *ifindex)
+{
+	const struct ifinfomsg *link = mnl_nlmsg_get_payload(answer);
+
+	*(uint32_t *)ifindex = link->ifi_index;
+	return MNL_CB_OK;
+}
+
+uint32_t hf_ask_ifindex(const char *name)
+{
+	char room[64] __attribute__((aligned(8))) = { 0 };
+	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
+	uint32_t ifindex = 0;
+
+	request->nlmsg_type = RTM_GETLINK;
+	request->nlmsg_flags = NLM_F_REQUEST;
+	mnl_nlmsg_put_extra_header(request, sizeof(struct ifinfomsg));
+	if (mnl_attr_put_strz_check(request, sizeof(room), IFLA_IFNAME, name))
+		hf_ask_kernel(NETLINK_ROUTE, request, take_ifindex, &ifindex);
+	return ifindex;
 }
 
 void hf_attributes(const struct nlmsghdr *message, size_t header, const struct nlattr **table,

@@ -23,4 +23,8 @@ void hf_attributes_in(const struct nlattr *nest, const struct nlattr **table, ui
 uint32_t hf_attribute_u32(const struct nlattr *attribute);
 bool hf_attribute_address(const struct nlattr *attribute, uint8_t af, struct hf_address *address);
 
+/* As if_nametoindex(), for an interface that may well be missing. That function would then make the
+ * kernel run modprobe, and wait for it. */
+uint32_t hf_ask_ifindex(const char *name);
+
 #endif

@@ -10,6 +10,7 @@
 #include "lbnode/dataplane/takeover.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/routes/netlink.h"
+#include "lib/ask_kernel.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/xdp_link.h"
 #include "lib/card.h"
@@ -64,7 +65,7 @@ bool hf_interfaces_had_node_link(const char *instance)
 {
 	char pin[HF_XDP_LINK_SIZE], path[HF_BPFFS_PATH_SIZE];
 
-	return if_nametoindex(HF_NODE_LINK) &&
+	return hf_ask_ifindex(HF_NODE_LINK) &&
 	       access(hf_bpffs_path(instance, hf_xdp_link_pin(HF_NODE_LINK, pin), path), F_OK) == 0;
 }
 

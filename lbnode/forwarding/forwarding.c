@@ -8,6 +8,7 @@
 
 #include "lbnode/routes/network.h"
 #include "lbnode/plan/tables.h"
+#include "lib/ask_kernel.h"
 #include "lib/log.h"
 #include "lib/packet/own_backend.h"
 #include "lib/step.h"
@@ -245,7 +246,7 @@ int hf_forwarding_write(struct hf_forwarding *f)
 	f->backend_interface = 0;
 	err = visit_backends(f, claim);
 	hf_dataplane_set_own_backend(f->dataplane, f->backend_interface,
-				     if_nametoindex(HF_NODE_LINK));
+				     hf_ask_ifindex(HF_NODE_LINK));
 	hf_peers_claim(f);
 	if (!err)
 		err = write_bond_members(f);

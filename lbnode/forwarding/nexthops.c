@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lbnode/routes/netlink.h"
+#include "lib/ask_kernel.h"
 #include "lib/log.h"
 #include "lib/packet/own_backend.h"
 
@@ -103,7 +104,7 @@ static struct hf_nexthop plan_nexthop(struct hf_nexthops *hops, struct hf_hop_en
 	struct hf_nexthop nexthop = hf_network_nexthop(hops->network, &hop->route);
 
 	if (nexthop.ifindex && hop->route.is_local)
-		nexthop.ifindex = HF_OWN_BACKEND | if_nametoindex(HF_HOST_LINK);
+		nexthop.ifindex = HF_OWN_BACKEND | hf_ask_ifindex(HF_HOST_LINK);
 	if (!nexthop.ifindex || hop->route.is_local)
 		return nexthop;
 	hop->by_kernel = !sends(hops, nexthop.ifindex, nexthop.mtu > FRAME_MAX);

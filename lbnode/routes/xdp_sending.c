@@ -61,12 +61,22 @@ static bool has_native_program(uint32_t ifindex)
 	return bpf_xdp_query(ifindex, 0, &query) == 0 && query.attach_mode == XDP_ATTACHED_DRV;
 }
 
+/* Asks only once: a kernel that lacks the family runs modprobe for it, and waits for that. */
+static uint16_t find_netdev_family(void)
+{
+	static int family = -1;
+
+	if (family < 0)
+		family = (int)ask_genetlink(GENL_ID_CTRL, CTRL_CMD_GETFAMILY, CTRL_ATTR_FAMILY_NAME,
+					    NETDEV_FAMILY, sizeof(NETDEV_FAMILY),
+					    CTRL_ATTR_FAMILY_ID);
+	return family;
+}
+
 bool hf_xdp_sends(uint32_t ifindex, bool jumbo)
 {
 	const uint64_t needed = NETDEV_XDP_ACT_NDO_XMIT | (jumbo ? NETDEV_XDP_NDO_XMIT_SG : 0);
-	const uint16_t netdev =
-		ask_genetlink(GENL_ID_CTRL, CTRL_CMD_GETFAMILY, CTRL_ATTR_FAMILY_NAME,
-			      NETDEV_FAMILY, sizeof(NETDEV_FAMILY), CTRL_ATTR_FAMILY_ID);
+	const uint16_t netdev = find_netdev_family();
 
 	if (!netdev) /* the kernel is older than Linux 6.3, and does not tell */
 		return has_native_program(ifindex);
