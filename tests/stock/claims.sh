@@ -42,9 +42,10 @@ is_settled() {                      # NODE: new connections get no pins, so only
 watch_lbctl() { # NODE
     on "$1" install /dev/stdin /usr/local/bin/watch-lbctl <<'END'
 #!/bin/bash
-while sleep 2; do
+while :; do
     if lbctl services --here &>/dev/null || ! systemctl is-active -q lbnode; then
         silent_since=
+        sleep 2
     elif [ $((SECONDS - ${silent_since:=$SECONDS})) -ge 5 ]; then
         echo "lbctl gets no answer"
     fi
