@@ -12,7 +12,7 @@ put_into() { # ROOT FOLDER PROGRAM...
 
 # The lines of standard input run after the file systems are there, and the machine ends with them.
 make_initrd() { # ROOT FILE
-    mkdir -p "$1"/{bin,proc,sys,dev,tmp,run,etc}
+    mkdir -p "$1"/{bin,proc,sys,dev,tmp,run,etc,usr/lib/systemd}
     cp "${BUSYBOX:-/bin/busybox}" "$1/bin/"
     {
         cat <<'END'
