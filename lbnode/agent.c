@@ -418,12 +418,15 @@ int hf_agent_detach(const char *instance)
 {
 	int lock = hf_preflight_lock(HF_RUN_DIRECTORY, "lbnode", instance), err;
 	const bool has_link = hf_interfaces_had_node_link(instance);
+	const struct hf_config *config;
 
 	if (lock < 0)
 		return lock;
 	hf_bpf_log_open();
 	hf_lease_end(instance);
-	hf_steadying_end();
+	config = hf_history_load(instance);
+	hf_steadying_end(config);
+	hf_config_free(config);
 	err = hf_attachment_remove(instance);
 	if (!err) {
 		set_addresses(instance, NULL);

@@ -244,7 +244,7 @@ void hf_steadying_stop(struct hf_parts *p)
 	uv_close((uv_handle_t *)&s->timer, NULL);
 }
 
-void hf_steadying_end(void)
+void hf_steadying_end(const struct hf_config *config)
 {
 	struct hf_netlink *netlink = NULL;
 	int held = hf_netlink_open(&netlink);
@@ -259,5 +259,9 @@ void hf_steadying_end(void)
 	if (held > 0) {
 		hf_notice("released %d next hops and VIPs; other nodes take them over", held);
 		sleep(HF_STEADY_HANDOVER_S);
+	} else if (config && config->by_arp) {
+		/* A VIP may just have expired. Its packets then still arrive, and the kernel of a
+		 * node that is a backend would reset the connections of all other backends. */
+		sleep(HF_STEADY_VIP_HANDOVER_S);
 	}
 }

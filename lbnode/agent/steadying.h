@@ -50,7 +50,7 @@ void hf_steadying_restore(struct hf_steadying *steadying);
 void hf_steadying_share(struct hf_steadying *steadying);
 
 /* For removing a data plane while no agent runs: gives up all addresses, and waits until other
- * nodes have taken them. */
-void hf_steadying_end(void);
+ * nodes have taken them. `config` is the last one in force, or NULL. */
+void hf_steadying_end(const struct hf_config *config);
 
 #endif

@@ -32,6 +32,8 @@
 #define HF_STEADY_HOPS_MAX   (128 + HF_CONFIG_ARP_VIPS_MAX) /* next hops of both families, VIPs */
 #define HF_STEADY_HANDOVER_S 8 /* time for others to take what a node without an agent gives up */
 
+#define HF_STEADY_VIP_HANDOVER_S 3 /* the same for a VIP, which another node asks for often */
+
 enum hf_hop_role {
 	HF_HOP_FOREIGN, /* another node should have it */
 	HF_HOP_SPARE,	/* the same, but this node is the next in line */
