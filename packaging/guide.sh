@@ -1,7 +1,8 @@
 # For tests that follow the operator's guide with the packages, in containers or on stock machines. They set `work`, a folder.
 
 check() { # WHAT COMMAND...
-    keep_output "${@:2}" || die "failed: $1"
+    last_claim=$1
+    keep_output "${@:2}" || die "failed: $last_claim"
     printf 'PASS: %s (at %d s)\n' "$1" $SECONDS
 }
 check_soon() { check "$1" comes_true 36 keep_output "${@:2}"; } # WHAT COMMAND...

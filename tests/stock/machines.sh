@@ -68,6 +68,7 @@ explain_failure() {
         grep -aE ' (lbnode|lbhost|syncd|lbbgp)\[' "$logs/$x.journal" | tail -n 10 || true
     done
     tail -n 30 $work/out | cut -c 1-1000
+    say "last claim: ${last_claim:-none}"
     say "the machines' journals and packets are in $logs"
     eval "${HF_ON_FAILURE:-}"
 }
