@@ -22,6 +22,7 @@ serve() { # BACKEND...: on all nodes, and no others do
     has lb1 backends "each_backend(true; .name as \$name | (.weight > 0) == (\"$*\" | contains(\$name)))"
 }
 expect_reset() { # CLAIM: of the whole load
+    a_round # a node may show its new plan a moment before its cached decisions end
     end_load
     expect "$1" load_report_is '.broken == .connections and .faults.reset == .connections'
 }

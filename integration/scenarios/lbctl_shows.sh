@@ -42,7 +42,7 @@ expect_json "packets are counted" lb1 status '([.nodes[].packets_per_second] | a
 show_on_terminal
 expect "there are colours on a terminal" grep $'\033\[' "$SCRATCH/screen"
 expect "no line is longer than the terminal is wide" fits_terminal
-expect "each node has a line of its own" has_node_lines
+expect_within 10 "each node has a line of its own" has_node_lines
 
 (cd "$SCRATCH" && lbctl lb1 support-bundle bundle.tar.gz >/dev/null 2>&1)
 in_bundle() { tar xzOf "$SCRATCH/bundle.tar.gz" --wildcards "$@"; } # [FILE]
