@@ -9,6 +9,9 @@ target_link_libraries(bench PRIVATE xdp_harness lbnode_dataplane wrapper floor_b
                       mirror_bpf steps_bpf)
 add_dependencies(bench relay_bpf_skeleton) # for bench/tcp
 
+add_executable(bench_pinned pinned.c cases.c lru.c rounds.c)
+target_link_libraries(bench_pinned PRIVATE xdp_harness lbnode_dataplane wrapper floor_bpf lru_bpf)
+
 add_executable(bench_records records.c)
 target_link_libraries(bench_records PRIVATE sync_core)
 
@@ -21,5 +24,5 @@ target_link_libraries(bench_fill PRIVATE holdfast_bpf)
 add_executable(bench_cookie cookie.c rounds.c)
 target_link_libraries(bench_cookie PRIVATE host PkgConfig::CMOCKA)
 
-add_executable(bench_backend backend.c rounds.c ${PROJECT_SOURCE_DIR}/lbhost/sockets.c)
+add_executable(bench_backend backend.c rounds.c ${PROJECT_SOURCE_DIR}/lbhost/sockets.c ${PROJECT_SOURCE_DIR}/lbhost/translations.c)
 target_link_libraries(bench_backend PRIVATE host PkgConfig::CMOCKA PkgConfig::MNL)

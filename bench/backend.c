@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* What settled slots cost a backend (docs/connections.md): for each packet, and for each list. As
- * root; a million connections take 4 GB. */
+/* What settled slots cost a backend (docs/internals/connections.md): for each packet, and for each
+ * list. As root; a million connections take 4 GB. */
 #include <arpa/inet.h>
 #include <bpf/bpf.h>
 #include <err.h>
@@ -107,7 +107,7 @@ int main(void)
 		for (; open < count; open += A_PROCESS)
 			start_holder(open);
 		began = hf_now();
-		if (hf_sockets_list(&settings, false, &list, &length))
+		if (hf_sockets_list(&settings, NULL, &list, &length))
 			errx(1, "can't list connections");
 		printf("a list of %7u connections: %4ld ms, %8zu bytes\n", count,
 		       (long)(hf_now().ms - began.ms), length);

@@ -264,10 +264,15 @@ static void stay_on_one_cpu(void)
 
 int main(int argc, char **argv)
 {
-	const char *option = argc > 1 ? argv[1] : "";
-	bool json = strcmp(option, "--json") == 0;
 	struct floor_bpf *floor;
+	const char *option;
+	bool json;
 
+	bench_is_random = argc > 1 && strcmp(argv[1], "--random") == 0;
+	argc -= bench_is_random;
+	argv += bench_is_random;
+	option = argc > 1 ? argv[1] : "";
+	json = strcmp(option, "--json") == 0;
 	stay_on_one_cpu();
 	if (strcmp(option, "--compare") == 0 && argc > 2) {
 		run_comparison(argv[2], argv + 3, argc - 3);

@@ -15,6 +15,7 @@
 #include "lbnode/dataplane/tracer.h"
 #include "lbnode/plan/cluster.h"
 #include "lbnode/plan/tables.h"
+#include "lib/maglev.h"
 #include "lib/packet/parse.h"
 #include "lib/time.h"
 
@@ -72,6 +73,7 @@ static const char with_prefix[] =
 #define VIP6	   "2001:db8:cafe::10"
 #define ALL_PORTS4 "203.0.113.12"
 #define IN_PREFIX4 "203.0.113.70"
+#define WITH_LIST4 "203.0.113.14"
 #define MANY4	   "198.18.0.0"
 #define TCP	   IPPROTO_TCP
 #define UDP	   IPPROTO_UDP
@@ -80,10 +82,12 @@ const struct bench_case bench_cases[] = {
 	{ "busy_8_pools", SETTLED, V4, MANY4, TCP, 80, 1 << 19, 0, NULL, 8, 100 },
 	{ "busy_8_large_pools", SETTLED, V4, MANY4, TCP, 80, 1 << 19, 0, NULL, 8, 500 },
 	{ "busy_500_pools", SETTLED, V4, MANY4, TCP, 80, 1 << 19, 0, NULL, 500, 12 },
+	{ "busy_500_small_tables", SMALL, V4, MANY4, TCP, 80, 1 << 19, 0, NULL, 500, 12 },
 	{ "tcp4_hit_1", HIT, V4, VIP4, TCP, 80, 1, 0, NULL, 0, 0 },
 	{ "tcp4_hit_1_traced", TRACED, V4, VIP4, TCP, 80, 1, 0, NULL, 0, 0 },
 	{ "all_ports_hit_1", HIT, V4, ALL_PORTS4, TCP, 80, 1, 0, NULL, 0, 0 },
 	{ "prefix_hit_1", HIT, V4, IN_PREFIX4, TCP, 80, 1, 0, NULL, 0, 0 },
+	{ "long_list_hit_1", HIT, V4, WITH_LIST4, TCP, 80, 1, 0, NULL, 0, 0 },
 	{ "tcp6_hit_1", HIT, V6, VIP6, TCP, 80, 1, 0, NULL, 0, 0 },
 	{ "udp4_hit_1", HIT, V4, VIP4, UDP, 53, 1, 0, NULL, 0, 0 },
 	{ "direct4_hit_1", HIT, V4, DIRECT4, TCP, 80, 1, 0, NULL, 0, 0 },
@@ -124,6 +128,8 @@ const struct bench_case bench_cases[] = {
 	{ "lru_syn_insert_8m", LRU_NEW, V4, VIP4, TCP, 80, 1 << 23, 0, NULL, 0, 0 },
 	{ NULL, HIT, NULL, NULL, 0, 0, 0, 0, NULL, 0, 0 },
 };
+
+bool bench_is_random;
 
 const struct bench_case *bench_find(const char *name)
 {
@@ -295,6 +301,8 @@ static void join_cluster(struct harness *h)
 /* The caller frees it. */
 static char *configure_pools(const struct bench_case *c)
 {
+	const uint32_t slots = c->kind == SMALL ? hf_maglev_size_for(c->backends_a_pool, 1)
+						: HF_MAGLEV_SIZE_DEFAULT;
 	size_t length;
 	char *text;
 	FILE *out = open_memstream(&text, &length);
@@ -310,10 +318,34 @@ static char *configure_pools(const struct bench_case *c)
 	fputs("pools:\n", out);
 	for (uint32_t i = 0; i < c->pools * c->backends_a_pool; i++) {
 		if (i % c->backends_a_pool == 0)
-			fprintf(out, "  - name: p%u\n    backends:\n", i / c->backends_a_pool);
+			fprintf(out, "  - name: p%u\n    table_size: %u\n    backends:\n",
+				i / c->backends_a_pool, slots);
 		fprintf(out, "      - {name: b%u, address: 198.19.%u.%u}\n", i, i / 250,
 			i % 250 + 1);
 	}
+	if (fclose(out))
+		die("write a configuration");
+	return text;
+}
+
+/* A service that denies as many clients as a list can have. The caller frees the text. */
+static char *configure_list(void)
+{
+	size_t length;
+	char *text;
+	FILE *out = open_memstream(&text, &length);
+
+	if (!out)
+		die("write a configuration");
+	fputs("cluster: {insecure: true}\n"
+	      "node: {name: bench, addresses: [198.51.100.16/28]}\n"
+	      "pools: [{name: p, backends: [{name: be1, address: 192.0.2.1}]}]\n"
+	      "services:\n"
+	      "  - {address: " WITH_LIST4 ", port: 80, protocol: tcp, pool: p, deny: [\n",
+	      out);
+	for (uint32_t i = 0; i < HF_CLIENT_LIST_MAX; i++)
+		fprintf(out, "     %u.%u.%u.0/24,\n", 1 + i / 512, i / 2 % 256, 1 + i % 2 * 2);
+	fputs("    ]}\n", out);
 	if (fclose(out))
 		die("write a configuration");
 	return text;
@@ -335,10 +367,12 @@ static int open_holdfast(struct bench *b)
 	const char *usual = strcmp(c->destination, IN_PREFIX4) ? bench_configuration : with_prefix;
 	char *large = c->pools ? configure_pools(c) : NULL;
 
+	if (strcmp(c->destination, WITH_LIST4) == 0)
+		large = configure_list();
 	harness_open(&b->harness, large ?: usual, hf_flow_buckets(c->flows));
 	free(large);
 	b->harness.bpf->bss->macs[0] = hf_mac(b->frame.bytes); /* as on a real node */
-	if (c->kind == SETTLED || c->kind == SETTLED_NEW)
+	if (c->kind == SETTLED || c->kind == SETTLED_NEW || c->kind == SMALL)
 		harness_settle(&b->harness);
 	if (c->kind == STRANGE)
 		join_cluster(&b->harness);
@@ -374,6 +408,9 @@ bool bench_open(struct bench *b, const struct bench_case *c, const struct floor_
 		harness_establish(&b->harness);
 	if (c->flood)
 		flood(program, c->flood);
+	/* New flows must not repeat. */
+	b->program.wrap->bss->is_random = b->baseline.wrap->bss->is_random =
+		bench_is_random && c->kind != NEW && c->kind != SETTLED_NEW && c->kind != LRU_NEW;
 	if (c->pools)
 		take_samples(b);
 	return true;

@@ -16,6 +16,7 @@ struct bench_case {
 		NEW,	 /* each packet begins a flow */
 		SETTLED, /* of flows in settled slots, which have no pin */
 		SETTLED_NEW,
+		SMALL,	 /* as SETTLED, with the table_size that `lbctl import` chooses */
 		STRANGE, /* the flow is not known here: in an envelope to another node */
 		QUOTED,	 /* an ICMP error about a known flow */
 		PASSED,	 /* it is for no service */
@@ -41,6 +42,9 @@ extern const struct bench_case bench_cases[]; /* ends with a case without a name
 
 /* What the node of nearly all of them is told. */
 extern const char bench_configuration[];
+
+/* Whether the flows of cases that are opened later come in random order, once all are known. */
+extern bool bench_is_random;
 
 /* For bpf/scatter.h. */
 uint32_t bench_vips(const struct bench_case *c);

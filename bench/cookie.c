@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * What cookies cost a backend (docs/named-connections.md): lbhost's programs with and without, for
- * a packet of a connection that is there. As root.
+ * What cookies cost a backend (docs/setup/named-connections.md): lbhost's programs with and
+ * without, for a packet of a connection that is there. As root.
  */
 #include <arpa/inet.h>
 #include <bpf/bpf.h>

@@ -22,5 +22,5 @@ add_executable(lbbgp
     files.c
     main.c
     metrics.c)
-target_link_libraries(lbbgp PRIVATE bgp_core messages holdfast_daemon PkgConfig::UV
+target_link_libraries(lbbgp PRIVATE bgp_core messages holdfast_daemon holdfast_next_hop PkgConfig::UV
                       PkgConfig::SYSTEMD)

@@ -1,14 +1,21 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "bgp/bird_conf.h"
 
+#include <errno.h>
 #include <ifaddrs.h>
+#include <libmnl/libmnl.h>
 #include <net/if.h>
 #include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/cleanup.h"
 #include "lib/format.h"
+#include "lib/log.h"
+#include "lib/next_hop.h"
 #include "lib/subnet.h"
+
+#define PASSWORD_MOST 80 /* bytes that Linux takes for TCP-MD5 */
 
 bool hf_neighbour_read(const char *text, uint32_t number, struct hf_neighbour_word *n)
 {
@@ -59,7 +66,7 @@ static struct hf_address own_address(const struct hf_config *config, uint32_t fa
 	return own;
 }
 
-static void print_head(FILE *out, const struct hf_config *config)
+static void print_head(FILE *out, const struct hf_config *config, bool only_announces)
 {
 	struct hf_address own = own_address(config, 4);
 
@@ -73,10 +80,15 @@ static void print_head(FILE *out, const struct hf_config *config)
 	else
 		fprintf(out,
 			"# router id 192.0.2.1;  # TODO if no interface has an IPv4 address\n");
+	if (!only_announces)
+		fprintf(out, "log syslog { info, remote, warning, error, auth, fatal, bug };\n\n");
+	fprintf(out, "# Looks for interfaces; hears of most changes at once all the same.\n"
+		     "protocol device { scan time 10; }\n\n");
+}
+
+static void print_bfd(FILE *out)
+{
 	fprintf(out,
-		"log syslog { info, remote, warning, error, auth, fatal, bug };\n\n"
-		"# Looks for interfaces; hears of most changes at once all the same.\n"
-		"protocol device { scan time 10; }\n\n"
 		"# A peer that dies, or hangs, is noticed after 3 x 100 ms. Routers must have BFD "
 		"on, too.\n"
 		"protocol bfd {\n"
@@ -158,16 +170,82 @@ static const char *next_hop_options(const struct hf_config *config, uint32_t fam
 	return hops->address.family ? "next hop keep; add paths tx" : "next hop self";
 }
 
-static void print_neighbour(FILE *out, const struct hf_config *config,
-			    const struct hf_neighbour_word *n)
+static int print_password(FILE *out, const char *path)
 {
+	HF_CLOSED_FILE FILE *file = fopen(path, "re");
+	char text[PASSWORD_MOST + 2] = "";
+
+	if (!file) {
+		hf_error("can't read the BGP password in %s: %s", path, strerror(errno));
+		return -EINVAL;
+	}
+	if (fgets(text, sizeof(text), file))
+		text[strcspn(text, "\r\n")] = '\0';
+	if (!text[0] || strlen(text) > PASSWORD_MOST || strchr(text, '"')) {
+		hf_error("%s: BIRD needs a password of 1 to %d characters, without double quotes",
+			 path, PASSWORD_MOST);
+		return -EINVAL;
+	}
+	fprintf(out, "    password \"%s\";\n", text);
+	return 0;
+}
+
+static struct hf_address find_source(const struct hf_config *config, const struct hf_address *to)
+{
+	struct mnl_socket *kernel = mnl_socket_open2(NETLINK_ROUTE, SOCK_CLOEXEC);
+	struct hf_route route = { .ifindex = 0 };
+
+	if (kernel) {
+		hf_route_find(kernel, to, &route);
+		mnl_socket_close(kernel);
+	}
+	return route.source.family ? route.source : own_address(config, to->family);
+}
+
+/* BIRD takes iBGP to be multihop, and BFD then needs a source address. A router on the link expects
+ * single-hop BFD, which has another port. */
+static void print_path(FILE *out, const struct hf_config *config, const struct hf_config_session *s)
+{
+	const bool is_internal = s->as == (s->local_as ?: config->bgp.local_as);
+	const struct hf_prefix router = hf_prefix_of_host(&s->address);
+	struct hf_address source = s->source, own;
+	char interface[IF_NAMESIZE];
+
+	if (s->multihop)
+		fprintf(out, "    multihop %u;\n", s->multihop);
+	if (s->has_bfd && is_internal && !s->multihop &&
+	    hf_subnet_find(&router, interface, &own) == 0)
+		fprintf(out, "    direct;\n");
+	else if (s->has_bfd && (is_internal || s->multihop) && !source.family)
+		source = find_source(config, &s->address);
+	if (source.family)
+		fprintf(out, "    source address %s;\n", HF_ADDRESS(&source));
+}
+
+static int print_session(FILE *out, const struct hf_config *config, bool only_announces,
+			 const struct hf_config_session *s)
+{
+	fprintf(out, "protocol bgp %s from holdfast_peer {\n    neighbor %s%s as %u;\n", s->name,
+		HF_ADDRESS(&s->address), s->port ? HF_FORMAT(" port %u", s->port) : "", s->as);
+	if (s->local_as)
+		fprintf(out, "    local as %u;\n", s->local_as);
+	if (config->bgp.listen_port)
+		fprintf(out, "    local port %u;\n", config->bgp.listen_port);
+	if (s->hold_time_ms)
+		fprintf(out, "    hold time %u; keepalive time %u;\n", s->hold_time_ms / 1000,
+			s->hold_time_ms / 3000);
+	if (!s->has_bfd)
+		fprintf(out, "    bfd off;\n");
+	print_path(out, config, s);
+	if (s->password_file && print_password(out, s->password_file) < 0)
+		return -EINVAL;
 	/* With `export table on` lbbgp sees which routes BIRD has sent, without it only which ones
 	 * the filter accepts. */
 	fprintf(out,
-		"protocol bgp %s from holdfast_peer {\n    neighbor %s as %u;\n    ipv%u { import "
-		"all; export filter holdfast_out; %s; export table on; };\n}\n",
-		n->name, HF_ADDRESS(&n->address), n->as, n->address.family,
-		next_hop_options(config, n->address.family));
+		"    ipv%u { import %s; export filter holdfast_out; %s; export table on; };\n}\n",
+		s->address.family, only_announces ? "none" : "all",
+		next_hop_options(config, s->address.family));
+	return 0;
 }
 
 static void print_examples(FILE *out, const struct hf_config *config)
@@ -211,12 +289,27 @@ static void print_more(FILE *out)
 	      out);
 }
 
-void hf_print_bird_conf(FILE *out, const struct hf_config *config,
-			const struct hf_neighbour_word *neighbours, uint32_t count)
+/* Otherwise BFD's ports are left to other programs. */
+static bool needs_bfd(const struct hf_config_bgp *bgp)
 {
-	print_head(out, config);
-	print_kernel(out, config);
-	print_own(out, config);
+	for (uint32_t i = 0; i < bgp->session_count; i++)
+		if (bgp->sessions[i].has_bfd)
+			return true;
+	return false;
+}
+
+int hf_print_bird_conf(FILE *out, const struct hf_config *config, bool only_announces,
+		       const struct hf_neighbour_word *neighbours, uint32_t count)
+{
+	int err = 0;
+
+	print_head(out, config, only_announces);
+	if (!only_announces || count || needs_bfd(&config->bgp))
+		print_bfd(out);
+	if (!only_announces) {
+		print_kernel(out, config);
+		print_own(out, config);
+	}
 	fprintf(out,
 		"# The folder must be there; the star lets BIRD start before lbbgp has written the "
 		"file.\ninclude "
@@ -224,9 +317,16 @@ void hf_print_bird_conf(FILE *out, const struct hf_config *config,
 		(int)(strrchr(config->bgp.include, '/') - config->bgp.include),
 		config->bgp.include);
 	print_template(out, config);
-	for (uint32_t i = 0; i < count; i++)
-		print_neighbour(out, config, &neighbours[i]);
-	if (!count)
+	for (uint32_t i = 0; i < config->bgp.session_count && !err; i++)
+		err = print_session(out, config, only_announces, &config->bgp.sessions[i]);
+	for (const struct hf_neighbour_word *n = neighbours; n < neighbours + count && !err; n++) {
+		const struct hf_config_session session = { n->name, .address = n->address,
+							   .as = n->as, .has_bfd = true };
+
+		err = print_session(out, config, only_announces, &session);
+	}
+	if (!count && !config->bgp.session_count)
 		print_examples(out, config);
 	print_more(out);
+	return err;
 }

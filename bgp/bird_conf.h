@@ -18,7 +18,9 @@ struct hf_neighbour_word {
  * invalid. */
 bool hf_neighbour_read(const char *text, uint32_t number, struct hf_neighbour_word *neighbour);
 
-void hf_print_bird_conf(FILE *out, const struct hf_config *config,
-			const struct hf_neighbour_word *neighbours, uint32_t count);
+/* Prints the configuration's sessions, and these. `only_announces`: BIRD learns no routes, and
+ * announces only VIPs. Returns 0 or -EINVAL, logged. */
+int hf_print_bird_conf(FILE *out, const struct hf_config *config, bool only_announces,
+		       const struct hf_neighbour_word *neighbours, uint32_t count);
 
 #endif

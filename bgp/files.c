@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "lib/format.h"
+#include "lib/replace_file.h"
 #include "lib/socket/program.h"
 #include "lib/log.h"
 
@@ -52,25 +53,10 @@ bool hf_file_holds(const char *path, const char *text)
 
 int hf_file_write(const char *path, const char *text, bool durable)
 {
-	const char *name = strrchr(path, '/') + 1;
-	char draft[PATH_MAX];
-	int fd, err;
+	const struct hf_new_file file = { text, strlen(text), .mode = 0644, .is_generated = true,
+					  .is_volatile = !durable };
 
-	if (hf_file_holds(path, text))
-		return 0;
-	/* The draft is not named *.conf, since BIRD includes those. */
-	snprintf(draft, sizeof(draft), "%.*s.%s.new", (int)(name - path), path, name);
-	fd = open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0644);
-	if (fd < 0)
-		return -errno;
-	err = dprintf(fd, "%s", text) < 0 ? -errno : 0;
-	if (!err && durable && fsync(fd) < 0)
-		err = -errno;
-	if (close(fd) < 0 && !err)
-		err = -errno;
-	if (!err && rename(draft, path) < 0)
-		err = -errno;
-	return err;
+	return hf_file_holds(path, text) ? 0 : hf_replace_file(path, &file);
 }
 
 void hf_drains_load(const char *instance, struct hf_announcer *a, struct hf_ms now)

@@ -14,7 +14,7 @@ struct settings {
 	struct hf_neighbour_word neighbours[HF_CONFIG_PEERS_MAX];
 	uint32_t neighbour_count;
 	const char *vip; /* to drain; NULL: all */
-	bool is_json;
+	bool is_json, only_announces;
 };
 
 static void take_neighbour(void *context, const char *text, struct argp_state *state)
@@ -79,7 +79,8 @@ static int print_bird_conf(void *context, const struct hf_daemon_options *option
 	if (err)
 		return err;
 	if (config->bgp.local_as)
-		hf_print_bird_conf(stdout, config, s->neighbours, s->neighbour_count);
+		err = hf_print_bird_conf(stdout, config, s->only_announces, s->neighbours,
+					 s->neighbour_count);
 	else
 		err = refuse_config(options->config_path);
 	hf_config_free(config);
@@ -124,8 +125,13 @@ static const struct hf_own_option own_options[] = {
 	  .help = "Replace a running lbbgp without withdrawing any VIP",
 	  .flag = &settings.daemon.replace },
 	{ .name = "print-bird-conf",
-	  .help = "Print a configuration for BIRD, with a session for each NAME=ADDRESS@AS",
+	  .help = "Print a configuration for BIRD, with bgp.sessions, and one for each "
+		  "NAME=ADDRESS@AS",
 	  .act = print_bird_conf },
+	{ .name = "announce-only",
+	  .help = "With --print-bird-conf: announce only VIPs, and leave the host's routes and "
+		  "syslog alone",
+	  .flag = &settings.only_announces },
 	{ .name = "status",
 	  .letter = 's',
 	  .help = "Alias of `lbctl bgp --here`; exit status: 0 no problem, 1 problems, 2 unknown",

@@ -10,7 +10,8 @@ function(bpf_object target source)
     set(skeleton ${CMAKE_CURRENT_BINARY_DIR}/${name}.skel.h)
     add_custom_command(
         OUTPUT ${object}
-        COMMAND ${HF_CLANG} -O2 -g -target bpf -mcpu=v3 -Wall -Wextra $<$<BOOL:${HF_WERROR}>:-Werror>
+        COMMAND ${CMAKE_C_COMPILER_LAUNCHER} ${HF_CLANG}
+                -O2 -g -target bpf -mcpu=v3 -Wall -Wextra $<$<BOOL:${HF_WERROR}>:-Werror>
                 -I${PROJECT_SOURCE_DIR} -I${CMAKE_SYSROOT}/usr/include/${CMAKE_LIBRARY_ARCHITECTURE}
                 $<$<BOOL:${CMAKE_SYSROOT}>:--sysroot=${CMAKE_SYSROOT}>
                 -MD -MT ${object} -MF ${object}.d

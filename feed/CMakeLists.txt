@@ -2,6 +2,7 @@
 add_library(feed_core STATIC
     core/allocate.c
     core/consul.c
+    core/managed_fields.c
     core/members_file.c
     core/objects.c
     core/ranges.c

@@ -2,6 +2,7 @@
 #include "feed/daemon.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -20,6 +21,7 @@
 #include "lib/daemon/user.h"
 #include "lib/log.h"
 #include "lib/metrics.h"
+#include "lib/replace_file.h"
 #include "lib/step.h"
 #include "lib/version.h"
 
@@ -85,28 +87,6 @@ static bool file_has_text(const char *path, const char *text)
 	return same && !*text;
 }
 
-/* Writes FILE.new, and renames it, so a reader finds either the old text or the new one. Returns 0
- * or a negative errno. */
-static int replace_file(const char *path, const char *text)
-{
-	char next[PATH_MAX];
-	FILE *file;
-	bool good;
-
-	snprintf(next, sizeof(next), "%s.new", path);
-	file = fopen(next, "we");
-	if (!file)
-		return -errno;
-	/* lbnode must be able to read it, and runs as another user. */
-	good = fputs(text, file) >= 0 && fflush(file) == 0 && fchmod(fileno(file), 0644) == 0 &&
-	       fsync(fileno(file)) == 0;
-	good &= fclose(file) == 0;
-	if (good && rename(next, path) == 0)
-		return 0;
-	unlink(next);
-	return errno ? -errno : -EIO;
-}
-
 static int write_members(struct feed *f)
 {
 	const struct hf_feed_source *s = f->source;
@@ -114,7 +94,10 @@ static int write_members(struct feed *f)
 
 	if (!s->text || file_has_text(f->settings->file, s->text))
 		return 0;
-	err = replace_file(f->settings->file, s->text);
+	/* lbnode must be able to read it, and runs as another user. */
+	err = hf_replace_file(f->settings->file,
+			      &(struct hf_new_file){ s->text, strlen(s->text), .mode = 0644,
+						     .is_generated = true });
 	f->written += !err;
 	if (!err && !f->settings->service) {
 		hf_notice("%s: %u Services, and %u pending", f->settings->file, f->view.served,
@@ -133,6 +116,39 @@ static int write_members(struct feed *f)
 	return err;
 }
 
+/* Keeps a file beside the service file. Its time shows that this program runs. write_members()
+ * reports a directory that can't be written. */
+static void write_beside(const struct feed *f, const char *suffix, const char *text)
+{
+	const char *path = HF_FORMAT("%s%s", f->settings->file, suffix);
+
+	if (!file_has_text(path, text) || utimensat(AT_FDCWD, path, NULL, 0) < 0)
+		hf_replace_file(path, &(struct hf_new_file){ text, strlen(text), .mode = 0644,
+							     .is_generated = true });
+}
+
+static void report_to_node(const struct feed *f)
+{
+	const char *name = f->settings->controller.worker;
+	const struct hf_worker *own =
+		name ? hf_objects_find(&f->view.table[HF_WORKERS], name) : NULL;
+	struct hf_feed_status status = { .unserved = 0 };
+	char text[HF_FORMAT_SIZE];
+
+	for (const struct line *l = f->line; l < f->line + f->lines; l++)
+		if (l->objects && l->complaint[0] && !status.trouble[0])
+			snprintf(status.trouble, sizeof(status.trouble),
+				 "the API server does not report %.20s: %s", l->objects,
+				 l->complaint);
+	if (f->write_error)
+		snprintf(status.trouble, sizeof(status.trouble), "it can't write its file: %s",
+			 strerror(-f->write_error));
+	hf_services_find_unserved(&f->view, &status);
+	write_beside(f, HF_FEED_STATUS_SUFFIX, hf_feed_status_write(&status, text));
+	if (own)
+		write_beside(f, ".labels", own->labels[0] ? own->labels : "{}");
+}
+
 static void on_write(uv_timer_t *timer)
 {
 	HF_STEP("writing its file");
@@ -146,6 +162,8 @@ static void on_write(uv_timer_t *timer)
 		f->changes = changes;
 	}
 	f->write_error = write_members(f);
+	if (!f->settings->service)
+		report_to_node(f);
 	f->source->is_new = false;
 	uv_timer_start(&f->writing, on_write, LOOK_EVERY_MS, 0);
 }
@@ -273,6 +291,7 @@ static void run_loop(struct feed *f)
 {
 	uv_timer_init(&f->loop, &f->writing);
 	f->writing.data = f;
+	uv_timer_start(&f->writing, on_write, LOOK_EVERY_MS, 0);
 	f->signals = (struct hf_signals){ .stop = stop_feed, .context = f };
 	hf_signals_follow(&f->signals, &f->loop);
 	hf_metrics_start(&f->metrics, &f->loop, &f->settings->metrics, HF_METRICS_FEED,
@@ -289,6 +308,8 @@ static void run_loop(struct feed *f)
 	hf_notify_ready();
 	uv_run(&f->loop, UV_RUN_DEFAULT);
 
+	if (!f->settings->service) /* an older release would leave it stale */
+		unlink(HF_FORMAT("%s" HF_FEED_STATUS_SUFFIX, f->settings->file));
 	hf_signals_end(&f->signals);
 	hf_metrics_stop(&f->metrics);
 	uv_close((uv_handle_t *)&f->writing, NULL);

@@ -42,9 +42,12 @@ static void end_answer(CURL *easy, CURLcode result)
 	struct hf_feed_http *h;
 	struct hf_feed_answer answer = { .error = NULL };
 	char index[32], error[CURL_ERROR_SIZE];
+	curl_off_t retry_after = 0;
 
 	curl_easy_getinfo(easy, CURLINFO_PRIVATE, (char **)&h);
 	curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &answer.status);
+	curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &retry_after);
+	answer.retry_after_s = retry_after;
 	snprintf(index, sizeof(index), "%.31s", h->index.value);
 	answer.index = index;
 	answer.is_filtered = strcasecmp(h->filtered.value, "true") == 0;

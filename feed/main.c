@@ -84,6 +84,20 @@ static void take_reserved(void *context, const char *text, struct argp_state *st
 	add_ranges(context, text, true, state);
 }
 
+static void take_limit(void *context, const char *text, struct argp_state *state)
+{
+	if (!hf_ranges_limit(&((struct hf_feed_settings *)context)->controller.ranges, text))
+		argp_error(state,
+			   "--only: \"%s\" is not POOL=NAMESPACES with a pool of an earlier option",
+			   text);
+}
+
+static void take_skipping(void *context, const char *text, struct argp_state *state)
+{
+	if (!hf_ranges_skip_edges(&((struct hf_feed_settings *)context)->controller.ranges, text))
+		argp_error(state, "--omit-edges: no earlier option names the pool \"%s\"", text);
+}
+
 static void take_each_pool(void *context, const char *text, struct argp_state *state)
 {
 	json_t **keys = &((struct hf_feed_settings *)context)->controller.each_pool;
@@ -208,6 +222,27 @@ static const struct hf_own_option own_options[] = {
 	  .argument = "POOL=LIST",
 	  .help = "The same, but only for Services that ask for the pool or the address",
 	  .take = take_reserved },
+	{ .name = "only",
+	  .argument = "POOL=NAMESPACES",
+	  .help = "Give the pool's addresses only to Services of these namespaces, with commas",
+	  .take = take_limit },
+	{ .name = "omit-edges",
+	  .argument = "POOL",
+	  .help = "Do not give out the pool's IPv4 addresses that end in .0 or .255",
+	  .take = take_skipping },
+	{ .name = "omit-proxy-check",
+	  .help = "Do not check kube-proxy's port 10256; for nodes with `kubernetes: true`",
+	  .flag = &settings.controller.omits_proxy_check },
+	{ .name = "apply-source-ranges",
+	  .help = "Let the nodes drop clients outside a Service's loadBalancerSourceRanges",
+	  .flag = &settings.controller.filters_sources },
+	{ .name = "by-arp",
+	  .help = "The nodes announce by ARP: report Services beyond their limit of addresses",
+	  .flag = &settings.controller.is_by_arp },
+	{ .name = "own-worker",
+	  .argument = "NAME",
+	  .help = "Write this worker's labels to FILE.labels",
+	  .text = &settings.controller.worker },
 	{ .name = "class",
 	  .argument = "NAME",
 	  .help = "The controller's loadBalancerClass (default: holdfast)",

@@ -31,6 +31,7 @@ add_library(lbctl_problems STATIC
     problems/next_hops.c
     problems/node.c
     problems/paths.c
+    problems/pod.c
     problems/pools.c
     problems/services.c
     problems/silence.c
@@ -74,7 +75,8 @@ add_library(lbctl_config STATIC
     config/diff.c
     config/diff_values.c
     config/free_vips.c
-    config/names.c)
+    config/names.c
+    config/neighbours.c)
 target_link_libraries(lbctl_config PUBLIC lbctl_views holdfast_next_hop)
 
 # The commands that change something, or wait for a change.
@@ -100,7 +102,7 @@ add_library(lbctl_doctor STATIC
     doctor/network.c)
 target_link_libraries(lbctl_doctor PUBLIC lbctl_views holdfast_next_hop)
 
-# Configurations of IPVS as Holdfast's. Only import.c and files.c do I/O: the fuzzer has another files.c.
+# Configurations of IPVS and MetalLB as Holdfast's. Only import.c, this_host.c and files.c do I/O: the fuzzer has another files.c.
 add_library(lbctl_import STATIC
     import/checks.c
     import/files.c
@@ -112,20 +114,30 @@ add_library(lbctl_import STATIC
     import/keepalived.c
     import/keywords.c
     import/lexer.c
+    import/metallb.c
     import/model.c
     import/notes.c
+    import/resources.c
     import/services.c
+    import/this_host.c
+    import/vrrp.c
+    import/vrrp_checks.c
     import/write.c)
-target_link_libraries(lbctl_import PUBLIC lbctl_asking)
+target_link_libraries(lbctl_import PUBLIC lbctl_asking PRIVATE holdfast_next_hop PkgConfig::YAML)
 
-# How a host becomes a node. handshake.c does no I/O.
+# How a host becomes a node. handshake.c and takeover_rules.c do no I/O.
 add_library(lbctl_setup STATIC
     setup/handshake.c
+    setup/hook.c
     setup/host.c
     setup/init.c
     setup/invite.c
-    setup/join.c)
-target_link_libraries(lbctl_setup PUBLIC lbctl_config lbctl_import)
+    setup/join.c
+    setup/replace.c
+    setup/takeover.c
+    setup/takeover_rules.c
+    setup/verify.c)
+target_link_libraries(lbctl_setup PUBLIC lbctl_changes lbctl_import)
 
 # The status page, and the API.
 add_library(lbctl_web STATIC

@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-/* Documented in --help and docs/lbctl.md. */
+/* Documented in --help and docs/reference/commands.md. */
 enum {
 	HF_EXIT_FINE = 0,
 	HF_EXIT_DEGRADED = 1,
@@ -70,14 +70,18 @@ int hf_command_drain(const struct hf_context *context);
 int hf_command_undrain(const struct hf_context *context);
 int hf_command_wait(const struct hf_context *context);
 int hf_command_disable(const struct hf_context *context);
+int hf_command_activate(const struct hf_context *context);
 int hf_command_weight(const struct hf_context *context);
 int hf_command_forget(const struct hf_context *context);
 int hf_command_overrides(const struct hf_context *context);
+int hf_command_leave(const struct hf_context *context);
 int hf_command_reload(const struct hf_context *context);
 int hf_command_apply(const struct hf_context *context);
+int hf_command_catch_up(const struct hf_context *context);
 int hf_command_init(const struct hf_context *context);
 int hf_command_invite(const struct hf_context *context);
 int hf_command_join(const struct hf_context *context);
+int hf_command_replace(const struct hf_context *context);
 int hf_command_reset(const struct hf_context *context);
 int hf_command_confirm(const struct hf_context *context);
 int hf_command_rollback(const struct hf_context *context);

@@ -30,11 +30,12 @@ enum {
 	HF_TAKES_TIMEOUT = 1 << 11,
 	HF_TAKES_CONFIG = 1 << 12,
 	HF_TAKES_DROPS = 1 << 13,   /* and --write */
-	HF_TAKES_ROLLOUT = 1 << 14, /* --confirm, --canary, --force */
+	HF_TAKES_ROLLOUT = 1 << 14, /* --confirm, --canary */
 	HF_TAKES_OFFLINE = 1 << 15,
 	HF_TAKES_LISTEN = 1 << 16, /* and the files of its token and TLS */
 	HF_TAKES_STRICT = 1 << 17,
 	HF_TAKES_VIP = 1 << 18,
+	HF_TAKES_FORCE = 1 << 19,
 	HF_SHOWS = HF_TAKES_JSON | HF_TAKES_NODE,
 };
 

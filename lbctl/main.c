@@ -10,6 +10,7 @@
 
 #include "lbctl/commands.h"
 #include "lbctl/config/file.h"
+#include "lbctl/problems/pod.h"
 #include "lbctl/views/table.h"
 #include "lib/format.h"
 #include "lib/instance.h"
@@ -228,6 +229,7 @@ int main(int argc, char **argv)
 	if (sodium_init() < 0)
 		return HF_EXIT_FAILED;
 	hf_colours_open(stdout);
+	hf_pod_set(getenv("HOLDFAST_NAMESPACE"), getenv("NODE_NAME"));
 	o.context.words = o.words;
 	if (!o.context.by)
 		o.context.by = getenv("SUDO_USER") ? getenv("SUDO_USER") : getenv("USER");

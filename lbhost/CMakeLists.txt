@@ -16,36 +16,39 @@ add_executable(lbhost
     doctor/services.c
     doctor/trial.c
     enable.c
-    filters.c
     hooks.c
     host_metrics.c
+    leave.c
     list_server.c
     listeners.c
     local_route.c
     main.c
     namespaces.c
     programs.c
-    published.c
+    report/baseline.c
     report/queues.c
     report/reporter.c
     report/results.c
+    ruleset.c
     service_sockets.c
     setup.c
     sockets.c
-    uppers.c
+    translations.c
     vips.c)
-target_link_libraries(lbhost PRIVATE holdfast_bpf holdfast_next_hop host_bpf host_tc_bpf PkgConfig::MNL PkgConfig::UV)
+target_link_libraries(lbhost PRIVATE holdfast_bpf holdfast_next_hop host_bpf host_tc_bpf PkgConfig::JANSSON
+                      PkgConfig::MNL PkgConfig::UV)
 
 # install.sh as a C string, after the units as its variables. A package does that work itself.
 set(script "")
 if(HF_LBHOST_ALONE)
     set(units ${PROJECT_SOURCE_DIR}/packaging)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
-                 install.sh ${units}/lbhost.service ${units}/lbhost-boot.service)
+                 install.sh ${units}/lbhost.service ${units}/lbhost-boot.service ${units}/lbhost-leave.service)
     file(READ ${units}/lbhost.service service)
     file(READ ${units}/lbhost-boot.service boot_service)
+    file(READ ${units}/lbhost-leave.service leave_service)
     file(READ install.sh script)
-    foreach(name service boot_service)
+    foreach(name service boot_service leave_service)
         string(REPLACE "'" "'\\''" text "${${name}}")
         string(PREPEND script "${name}='${text}'\n")
     endforeach()
@@ -57,4 +60,5 @@ file(CONFIGURE OUTPUT install.sh.h CONTENT "#define HF_INSTALL_SH \"@script@\"\n
 if(HF_STATIC)
     # Unused functions go, and with them all calls of NSS. lib/bpf/module_btf.c replaces a function of libbpf.
     target_link_options(lbhost PRIVATE -static-pie -Wl,--gc-sections,--allow-multiple-definition,-z,now)
+    target_link_options(lbhost PRIVATE -Wl,-Map=${CMAKE_CURRENT_BINARY_DIR}/lbhost.map) # for packaging/static-licenses
 endif()

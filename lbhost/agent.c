@@ -17,11 +17,13 @@
 #include "lbhost/bpf/types.h"
 #include "lbhost/hooks.h"
 #include "lbhost/host_metrics.h"
+#include "lbhost/leave.h"
 #include "lbhost/list_server.h"
 #include "lbhost/local_route.h"
 #include "lbhost/service_sockets.h"
 #include "lbhost/setup.h"
 #include "lib/bpf/bpf_log.h"
+#include "lib/bpf/cls_bpf.h"
 #include "lib/cleanup.h"
 #include "lib/handle.h"
 #include "lib/log.h"
@@ -214,8 +216,6 @@ static int serve(struct agent *a, const struct hf_host_settings *settings)
 	a->network = network;
 	err = hf_host_open(&a->host, settings);
 	if (!err && settings->sets_up)
-		err = hf_setup_check(settings);
-	if (!err && settings->sets_up)
 		err = hf_setup_keep(settings, true);
 	if (!err)
 		err = hf_host_attach(&a->host);
@@ -250,7 +250,9 @@ static int take_back_host(const char *instance)
 {
 	int err = hf_hooks_detach(instance), restored = hf_setup_undo(instance);
 
+	hf_clsact_remove_added();
 	unlink(hf_host_repairs_path(instance));
+	hf_host_stay(instance);
 	return err ? err : restored;
 }
 
@@ -264,6 +266,7 @@ int hf_host_run(const struct hf_host_settings *settings)
 
 	if (lock < 0)
 		return lock;
+	hf_host_stay(settings->instance);
 	was_there = hf_host_is_pinned(settings->instance);
 	err = serve(&a, settings);
 	if (!err)

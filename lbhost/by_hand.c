@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbhost/by_hand.h"
 
-#include "lbhost/uppers.h"
+#include "lib/uppers.h"
 #include "lbhost/vips.h"
 #include "lib/format.h"
 #include "lib/ipv4_setting.h"
@@ -81,7 +81,7 @@ void hf_by_hand_look(const struct hf_host_settings *s)
 		watch_cookies();
 	if (s->sets_up)
 		return;
-	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP]; i++)
+	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP] && !s->translates; i++)
 		watch_vips(&s->allowed[HF_HOST_VIP][i], &was_here[i]);
 	for (uint32_t i = 0; i < s->interface_count; i++) {
 		struct hf_uppers uppers;

@@ -77,6 +77,16 @@ static uint32_t guess_idle_ms(const struct conntrack_dump *dump, uint8_t state, 
 	return whole_s - left_s < INT32_MAX / 1000 ? (whole_s - left_s - 1) * 1000 : INT32_MAX;
 }
 
+/* As hf_is_translated() in bpf/conntrack.h. */
+static bool leads_elsewhere(const struct nlmsghdr *message, const struct hf_address *vip)
+{
+	const struct nlattr *reply = find_nested(find_top(message, CTA_TUPLE_REPLY), CTA_TUPLE_IP);
+	const struct hf_address server = read_tuple_address(reply, CTA_IP_V4_SRC, CTA_IP_V6_SRC);
+
+	return read_big_endian(find_top(message, CTA_STATUS)) & IPS_DST_NAT ||
+	       !hf_address_equal(&server, vip);
+}
+
 static int take_tracked(const struct nlmsghdr *message, void *context)
 {
 	const struct conntrack_dump *dump = context;
@@ -84,7 +94,6 @@ static int take_tracked(const struct nlmsghdr *message, void *context)
 	const struct nlattr *addresses = find_nested(tuple, CTA_TUPLE_IP);
 	const struct nlattr *ports = find_nested(tuple, CTA_TUPLE_PROTO);
 	const struct nlattr *tcp = find_nested(find_top(message, CTA_PROTOINFO), CTA_PROTOINFO_TCP);
-	const uint32_t status = read_big_endian(find_top(message, CTA_STATUS));
 	/* A connection in a flow table is reported without its state and timeout. */
 	const uint8_t state = tcp ? read_big_endian(find_nested(tcp, CTA_PROTOINFO_TCP_STATE))
 				  : TCP_CONNTRACK_ESTABLISHED;
@@ -93,14 +102,15 @@ static int take_tracked(const struct nlmsghdr *message, void *context)
 		.own = read_tuple_address(addresses, CTA_IP_V4_DST, CTA_IP_V6_DST),
 		.peer_port = read_big_endian(find_nested(ports, CTA_PROTO_SRC_PORT)),
 		.port = read_big_endian(find_nested(ports, CTA_PROTO_DST_PORT)),
+		.is_established = state == TCP_CONNTRACK_ESTABLISHED,
+		.is_closed = state < TCP_CONNTRACK_SYN_RECV || state > TCP_CONNTRACK_LAST_ACK,
 		.idle_ms = tcp ? guess_idle_ms(dump, state,
 					       read_big_endian(find_top(message, CTA_TIMEOUT)))
 			       : 0,
 	};
 
 	if (read_big_endian(find_nested(ports, CTA_PROTO_NUM)) != IPPROTO_TCP ||
-	    !(status & IPS_DST_NAT) || state < TCP_CONNTRACK_SYN_RECV ||
-	    state > TCP_CONNTRACK_LAST_ACK || !dump->take)
+	    !leads_elsewhere(message, &c.own) || !dump->take)
 		return MNL_CB_OK;
 	return dump->take(dump->context, &c) ? MNL_CB_OK : MNL_CB_ERROR;
 }
@@ -115,7 +125,8 @@ int hf_conntrack_list(hf_socket_take take, void *context)
 	request->nlmsg_type = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET;
 	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
 	mnl_nlmsg_put_extra_header(request, sizeof(struct nfgenmsg));
-	mnl_attr_put_u32(request, CTA_STATUS, htonl(IPS_DST_NAT));
+	if (!hf_sysctl_read("/proc/sys/net/ipv4/vs/conntrack", 0))
+		mnl_attr_put_u32(request, CTA_STATUS, htonl(IPS_DST_NAT));
 	return hf_ask_kernel(NETLINK_NETFILTER, request, take_tracked, &dump);
 }
 

@@ -27,9 +27,8 @@
 #include "lib/packet/returns.h"
 #include "lib/subnet.h"
 
-#define AGAIN_MS    60000  /* until the next attempt after a failure, which is logged each time */
-#define RUNS_MS	    3000   /* how long the agent counts as running after it has said so */
-#define OLD_NODE_MS 150000 /* the longest time between two probes of a node */
+#define AGAIN_MS 60000 /* until the next attempt after a failure, which is logged each time */
+#define RUNS_MS	 3000  /* how long the agent counts as running after it has said so */
 
 static int allow_all(struct hf_host *host)
 {
@@ -41,8 +40,9 @@ static int allow_all(struct hf_host *host)
 			const struct hf_host_prefix key =
 				hf_key_of_prefix(&s->allowed[role][i], role);
 
-			err = bpf_map_update_elem(bpf_map__fd(host->bpf->maps.allowed), &key,
-						  &(uint8_t){ 1 }, BPF_ANY);
+			err = bpf_map_update_elem(
+				bpf_map__fd(host->bpf->maps.allowed), &key,
+				&(uint8_t){ s->translates ? HF_HOST_TRANSLATES : 1 }, BPF_ANY);
 		}
 	if (err)
 		hf_error("can't note the addresses of nodes, VIPs and backends: %s",
@@ -141,12 +141,15 @@ static int load_programs(struct hf_host *host, const struct hf_host_cookie *cook
 
 static int load_host(struct hf_host *host)
 {
-	const bool is_in_tc = hf_hooks_need_tc(host->settings);
+	const char *why_tc = hf_hooks_why_tc(host->settings, &host->trial);
+	const bool is_in_tc = why_tc;
 	struct hf_host_cookie cookie;
 	int err = hf_cookie_open(host->settings->instance, &host->settings->cookie, &cookie);
 
 	if (err)
 		return err;
+	if (why_tc && !host->settings->avoids_xdp)
+		hf_notice("%s, so lbhost works from tc alone", why_tc);
 	if (!hf_conntrack_is_there() || load_programs(host, &cookie, is_in_tc, true)) {
 		err = load_programs(host, &cookie, is_in_tc, false);
 		if (!err)
@@ -206,10 +209,6 @@ void hf_host_offer_lists(struct hf_host *host, uint16_t port)
 
 bool hf_host_admits(const struct hf_host *host, const struct hf_list_request *request)
 {
-	const int64_t probed = (int64_t)(host->bpf->bss->old_node_probed_at / 1000000);
-
-	if (request->version == 1)
-		return probed && hf_now().ms - probed < OLD_NODE_MS;
 	return request->ticket == host->bpf->bss->ticket;
 }
 
@@ -265,6 +264,7 @@ int hf_host_open(struct hf_host *h, const struct hf_host_settings *settings)
 
 void hf_host_close(struct hf_host *host)
 {
+	hf_xdp_trial_close(&host->trial);
 	hf_claim_sender_close(&host->sender);
 	if (host->list_link >= 0)
 		close(host->list_link);
@@ -337,6 +337,7 @@ int hf_host_attach(struct hf_host *host)
 	int err;
 
 	hf_service_sockets_keep(host->bpf);
+	hf_xdp_trial_keep(&host->trial, instance);
 	err = hf_hooks_attach(host->settings, host->bpf);
 	if (!err)
 		err = hf_bound_attach(instance, host->bpf);

@@ -14,6 +14,7 @@
 #include "lbhost/namespaces.h"
 #include "lib/address.h"
 #include "lib/bpf/features.h"
+#include "lib/bpf/xdp_trial.h"
 #include "lib/connection_list.h"
 #include "lib/config/config.h"
 
@@ -40,7 +41,8 @@ struct hf_host_settings {
 	uint16_t gue_port;
 	uint16_t mtu; /* of the path from the nodes; 0: the interface's */
 	bool generic, avoids_xdp;
-	bool sets_up; /* --set-up (lbhost/setup.h) */
+	bool sets_up;	 /* --set-up (lbhost/setup.h) */
+	bool translates; /* the host's NAT leads clients on, so VIPs are not local */
 	struct hf_cookie_settings cookie;
 	struct hf_config_metrics metrics; /* where metrics are served */
 };
@@ -93,6 +95,7 @@ struct hf_host {
 	struct hf_ms again;	  /* nothing is attached again before this time */
 	bool has_socket_programs; /* they could be attached */
 	int list_link;		  /* negative: none */
+	struct hf_xdp_trial trial;
 };
 
 /* Loads the programs and fills their maps. Attaches nothing yet. The host must be closed even if
@@ -113,8 +116,7 @@ void hf_host_restore(struct hf_host *host, bool filters_changed);
  * Call it about once a second. */
 void hf_host_offer_lists(struct hf_host *host, uint16_t port);
 
-/* Whether the request comes from an lbnode: it has the ticket, or an lbnode that knows no tickets
- * has probed this host lately. */
+/* Whether the request has the ticket that answers to probes carry. */
 bool hf_host_admits(const struct hf_host *host, const struct hf_list_request *request);
 /* Writes a list's entries for the services that have opened connections since this agent started.
  */

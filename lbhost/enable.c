@@ -10,7 +10,9 @@
 #include <unistd.h>
 
 #include "lbhost/agent.h"
+#include "lbhost/hooks.h"
 #include "lbhost/install.sh.h"
+#include "lib/bpf/xdp_link.h"
 #include "lib/cleanup.h"
 #include "lib/format.h"
 #include "lib/options_file.h"
@@ -210,6 +212,38 @@ static void warn_of_prefixes(const struct hf_host_settings *s)
 				   hf_prefix_format(&s->allowed[HF_HOST_VIP][i], text));
 }
 
+/* Adds --tc where native XDP has a drawback, unless it is in use already. Where it does not work at
+ * all, the service finds that out at each start. */
+static bool avoid_drawbacks(char options[HF_OPTIONS_SIZE], struct hf_host_settings *s)
+{
+	char drawback[HF_CARD_TEXT];
+
+	for (uint32_t i = 0; i < s->interface_count && !s->avoids_xdp && !s->generic; i++) {
+		if (hf_xdp_is_on(if_nametoindex(s->interface[i])))
+			continue;
+		if (hf_card_find_drawback(s->interface[i], drawback)) {
+			printf("adding --tc, because %s\n", drawback);
+			s->avoids_xdp = true;
+			return add_word(options, "--tc");
+		}
+		hf_card_warn_of_reset(s->interface[i]);
+	}
+	return true;
+}
+
+/* A driver that has refused the service does so again, and gives its reason. */
+static void show_hook(const struct hf_host_settings *s)
+{
+	struct hf_xdp_trial trial = { .count = 0 };
+	const char *why_tc = hf_hooks_why_tc(s, &trial);
+
+	if (why_tc)
+		printf("lbhost works from tc, because %s\n", why_tc);
+	else
+		printf("lbhost works by %s XDP\n", s->generic ? "generic" : "native");
+	hf_xdp_trial_close(&trial);
+}
+
 int hf_host_enable(struct hf_host_settings *s, char *const *arguments)
 {
 	char options[HF_OPTIONS_SIZE] = "", former[HF_OPTIONS_SIZE];
@@ -223,7 +257,8 @@ int hf_host_enable(struct hf_host_settings *s, char *const *arguments)
 		err = names_interfaces ? find_missing(s) : find_interfaces(s);
 	if (!err)
 		err = hf_setup_check(s);
-	if (!err && !write_options(options, s, arguments, names_interfaces))
+	if (!err && (!write_options(options, s, arguments, names_interfaces) ||
+		     !avoid_drawbacks(options, s)))
 		err = -EINVAL;
 	if (!err)
 		err = install("add");
@@ -232,6 +267,7 @@ int hf_host_enable(struct hf_host_settings *s, char *const *arguments)
 	if (err)
 		return err;
 	hf_options_show_removed(stdout, former, options);
+	show_hook(s);
 	hf_setup_show(stdout, s->instance);
 	warn_of_prefixes(s);
 	printf("This host is now a backend, also after a reboot. Options: " HF_OPTIONS_FILE

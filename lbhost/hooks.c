@@ -52,29 +52,26 @@ static bool is_held(const char *instance, const char *interface, bool is_in_tc)
 	return fd >= 0 && (is_in_tc || hf_xdp_link_holds(fd, if_nametoindex(interface)));
 }
 
-bool hf_hooks_need_tc(const struct hf_host_settings *s)
+const char *hf_hooks_why_tc(const struct hf_host_settings *s, struct hf_xdp_trial *trial)
 {
 	if (s->avoids_xdp)
-		return true;
-	if (access(LBNODE_ENABLED, F_OK) == 0) {
-		hf_notice("this host is a node, too, so lbhost works from tc alone");
-		return true;
-	}
-	if (!hf_kernel_has("multi_buffer")) {
-		hf_notice("the kernel lacks multi-buffer XDP, so lbhost works from tc alone");
-		return true;
-	}
+		return "--tc is given";
+	if (access(LBNODE_ENABLED, F_OK) == 0)
+		return "this host is a node, too";
+	if (!hf_kernel_has("multi_buffer"))
+		return "the kernel lacks multi-buffer XDP";
 	for (uint32_t i = 0; i < s->interface_count; i++) {
 		const uint32_t ifindex = if_nametoindex(s->interface[i]);
 
-		if (!ifindex || !hf_xdp_is_on(ifindex) ||
-		    is_held(s->instance, s->interface[i], false))
-			continue;
-		hf_notice("interface %s has another XDP program, so lbhost works from tc alone",
-			  s->interface[i]);
-		return true;
+		if (ifindex && hf_tc_find_node(s->interface[i]))
+			return "this host is a node, too";
+		if (ifindex && hf_xdp_is_on(ifindex) &&
+		    !is_held(s->instance, s->interface[i], false))
+			return "an interface has another XDP program";
 	}
-	return false;
+	for (uint32_t i = 0; i < s->interface_count && !s->generic; i++)
+		hf_xdp_trial_add(trial, s->instance, s->interface[i]);
+	return trial->obstacle[0] ? trial->obstacle : NULL;
 }
 
 static void detach_filters(const char *instance, const char *interface)
@@ -109,8 +106,7 @@ static int take_tunnels(const struct hf_host_settings *s, const struct host_bpf 
 		return hf_bpffs_pin(s->instance, name_interface_pin(interface, true, pin), program);
 	err = hf_xdp_attach(s->instance, interface, program, s->generic);
 	if (err)
-		hf_notice("for a bridge, give --interface its uplink; otherwise --tc lets lbhost "
-			  "do without XDP");
+		hf_notice("--tc lets lbhost do without XDP");
 	return err;
 }
 

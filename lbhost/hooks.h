@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Attaches the backend's programs to its interfaces, where they outlive the agent. If another
- * program has the XDP hook of one of them, tc takes the tunnels on all. Functions return 0 or a
+ * Attaches the backend's programs to its interfaces, where they outlive the agent. If one of
+ * them can't run native XDP, tc takes the tunnels on all. Functions return 0 or a
  * negative errno, logged with its remedy.
  */
 #ifndef HF_LBHOST_HOOKS_H
@@ -11,11 +11,12 @@
 
 #include "lbhost/dataplane.h"
 #include "lib/bpf/tc_filter.h"
+#include "lib/bpf/xdp_trial.h"
 
 struct host_bpf;
 
-/* Whether the programs must be those for tc alone. The reason is logged. */
-bool hf_hooks_need_tc(const struct hf_host_settings *settings);
+/* Why the programs must be those for tc alone, or NULL. The caller keeps or closes the trial. */
+const char *hf_hooks_why_tc(const struct hf_host_settings *settings, struct hf_xdp_trial *trial);
 
 /* Replaces the programs of a former agent, and detaches them from other interfaces. */
 int hf_hooks_attach(const struct hf_host_settings *settings, const struct host_bpf *bpf);

@@ -1,6 +1,6 @@
 #!/bin/sh
 # What a package would do, for an lbhost that is built alone. `enable` and `disable` run this text, which is part of the
-# program, with the units of packaging/ in $service and $boot_service. Its argument:
+# program, with the units of packaging/ in $service, $boot_service and $leave_service. Its argument:
 #
 #   add         installs the calling program and the units, and keeps the files that they replace
 #   commit      drops the replaced files
@@ -8,7 +8,7 @@
 #   is-there    fails if there is no service
 #   remove      removes all that `add` has installed
 program=/usr/sbin/lbhost units=/etc/systemd/system options=/etc/default/lbhost
-files="$program $units/lbhost-boot.service $units/lbhost.service"
+files="$program $units/lbhost-boot.service $units/lbhost-leave.service $units/lbhost.service"
 
 has_other_owner() {
     for folder in /lib /usr/lib /usr/local/lib; do
@@ -26,12 +26,15 @@ add() {
     for file in $files; do [ ! -e "$file" ] || ln "$file" "$file.old" || { commit; return 1; }; done
     put $program 755 </proc/$PPID/exe &&
         printf %s "${boot_service:?}" | put $units/lbhost-boot.service 644 &&
+        printf %s "${leave_service:?}" | put $units/lbhost-leave.service 644 &&
         printf %s "${service:?}" | put $units/lbhost.service 644 &&
         systemctl daemon-reload || { undo; return 1; }
 }
 undo() {
-    # It stays active after it has run, even without its file.
-    [ -e $units/lbhost-boot.service.old ] || systemctl stop lbhost-boot 2>/dev/null
+    # They stay active after they have run, even without their files.
+    for unit in lbhost-boot lbhost-leave; do
+        [ -e $units/$unit.service.old ] || systemctl stop $unit 2>/dev/null
+    done
     for file in $files; do
         if [ -e "$file.old" ]; then
             ln -f "$file.old" "$file" && echo "restored $file"

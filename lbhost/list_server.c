@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "lbhost/programs.h"
@@ -13,13 +14,13 @@
 #include "lib/sockaddr.h"
 
 #define REQUESTS_MOST 256 /* 64 nodes, each by two kinds of tunnel over two families */
+#define PEER_MOST     16  /* of one address */
 #define REQUEST_MS    30000
 
 struct shared_list {
 	uv_buf_t connections;
-	uv_buf_t in_version_1; /* the same, once a node has asked for it */
 	struct hf_ms began;
-	uint32_t users;
+	uint32_t users, cost_ms;
 	int err;
 };
 
@@ -27,6 +28,8 @@ struct list_request {
 	uv_tcp_t tcp; /* first, since callbacks get it */
 	uv_write_t write;
 	struct hf_list_server *server;
+	struct hf_address peer;
+	bool has_ticket;
 	uint8_t bytes[HF_LIST_REQUEST_SIZE + HF_REPORT_ASKED_MAX * HF_REPORT_KEY_SIZE];
 	size_t used, size;
 	struct hf_list_request asks;
@@ -41,7 +44,6 @@ static void release_list(struct shared_list *list)
 	if (!list || --list->users)
 		return;
 	free(list->connections.base);
-	free(list->in_version_1.base);
 	free(list);
 }
 
@@ -50,7 +52,6 @@ static void free_request(uv_handle_t *handle)
 	struct list_request *r = (struct list_request *)handle;
 
 	LIST_REMOVE(r, link);
-	r->server->request_count--;
 	release_list(r->list);
 	free(r->head.base);
 	free(r);
@@ -68,32 +69,7 @@ static void on_list_sent(uv_write_t *write, int status)
 	close_request((struct list_request *)write->handle);
 }
 
-static bool write_in_version_1(void *out, const struct hf_list_entry *entry)
-{
-	const struct hf_list_entry old = { .kind = HF_ENTRY_OF_VERSION_1, .flow = entry->flow };
-	uint8_t bytes[HF_LIST_ENTRY_MAX];
-
-	return fwrite(bytes, hf_list_write_entry(bytes, &old), 1, out);
-}
-
 /* False: there is no memory. */
-static bool convert_list(struct shared_list *list)
-{
-	struct hf_list_reader reader = { .count = 0 };
-	uv_buf_t made = { NULL, 0 };
-	FILE *out = open_memstream(&made.base, &made.len);
-	bool is_whole = out && hf_list_read(&reader, (uint8_t *)list->connections.base,
-					    list->connections.len, write_in_version_1,
-					    out) == HF_LIST_GOES_ON;
-
-	if (out && fclose(out) == 0 && is_whole)
-		list->in_version_1 = made;
-	else
-		free(made.base);
-	return list->in_version_1.base;
-}
-
-/* The same. */
 static bool write_head(struct list_request *r)
 {
 	const struct hf_list_entry age = { .kind = HF_ENTRY_AGE,
@@ -105,6 +81,12 @@ static bool write_head(struct list_request *r)
 	if (!out)
 		return false;
 	fwrite(bytes, hf_list_write_entry(bytes, &age), 1, out);
+	if (r->list && r->asks.wants_cost) {
+		const struct hf_list_entry cost = { .kind = HF_ENTRY_COST,
+						    .value = r->list->cost_ms };
+
+		fwrite(bytes, hf_list_write_entry(bytes, &cost), 1, out);
+	}
 	hf_host_list_services(r->server->host, out);
 	has_failed = ferror(out);
 	return fclose(out) == 0 && !has_failed;
@@ -115,19 +97,14 @@ static void send_list(struct list_request *r, struct shared_list *list)
 {
 	static char end = HF_LIST_END;
 	uv_buf_t parts[] = { { NULL, 0 }, { NULL, 0 }, { &end, 1 } };
-	bool is_ready = !list || !list->err;
+	bool is_ready;
 
 	r->list = list;
 	if (list)
 		list->users++;
-	if (r->asks.version == 1 && list) {
-		is_ready = is_ready && (list->in_version_1.base || convert_list(list));
-		parts[1] = list->in_version_1;
-	} else {
-		is_ready = is_ready && write_head(r);
-		parts[0] = r->head;
-		parts[1] = list ? list->connections : parts[1];
-	}
+	is_ready = (!list || !list->err) && write_head(r);
+	parts[0] = r->head;
+	parts[1] = list ? list->connections : parts[1];
 	if (!is_ready || uv_write(&r->write, (uv_stream_t *)r, parts, 3, on_list_sent))
 		close_request(r);
 }
@@ -139,12 +116,23 @@ static void on_pause_over(uv_timer_t *timer)
 	serve_requests(timer->data);
 }
 
+static int64_t thread_time_ms(void)
+{
+	struct timespec time = { 0 };
+
+	clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
+	return time.tv_sec * 1000 + time.tv_nsec / 1000000;
+}
+
 static void make_list(uv_work_t *work)
 {
 	struct hf_list_server *s = work->data;
+	const int64_t before = thread_time_ms();
 
-	s->next->err = hf_sockets_list(s->host->settings, s->host->bpf->rodata->has_conntrack,
+	s->next->err = hf_sockets_list(s->host->settings,
+				       s->host->bpf->rodata->has_conntrack ? &s->nat : NULL,
 				       &s->next->connections.base, &s->next->connections.len);
+	s->next->cost_ms = thread_time_ms() - before;
 }
 
 static void on_list_made(uv_work_t *work, int status)
@@ -155,6 +143,7 @@ static void on_list_made(uv_work_t *work, int status)
 	(void)status;
 	s->next = NULL;
 	if (!s->port) {
+		hf_translations_clear(&s->nat);
 		release_list(list);
 		return;
 	}
@@ -213,7 +202,7 @@ static void send_report(struct list_request *r)
 		is_ready &= hf_report_key_read(
 			r->bytes + HF_LIST_REQUEST_SIZE + i * HF_REPORT_KEY_SIZE, &asked[i]);
 	if (is_ready)
-		report.len = hf_reporter_write(r->server->reporter, asked, r->asks.service_count,
+		report.len = hf_reporter_write(r->server->reporter, asked, &r->asks,
 					       (uint8_t *)report.base);
 	if (!is_ready || uv_write(&r->write, (uv_stream_t *)r, &report, 1, on_list_sent))
 		close_request(r);
@@ -232,6 +221,7 @@ static void on_request_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *ro
 		close_request(r);
 		return;
 	}
+	r->has_ticket = true;
 	r->size = HF_LIST_REQUEST_SIZE + (size_t)r->asks.service_count * HF_REPORT_KEY_SIZE;
 	if (r->used < r->size)
 		return;
@@ -243,18 +233,36 @@ static void on_request_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *ro
 		serve_requests(r->server);
 }
 
-static bool is_from_node(const struct list_request *r)
+/* Sets r->peer. */
+static bool is_from_node(struct list_request *r)
 {
 	struct sockaddr_storage from;
 	int length = sizeof(from);
-	struct hf_address address;
 	uint16_t port;
 
 	if (uv_tcp_getpeername(&r->tcp, (struct sockaddr *)&from, &length) ||
-	    !hf_sockaddr_get((struct sockaddr *)&from, &address, &port))
+	    !hf_sockaddr_get((struct sockaddr *)&from, &r->peer, &port))
 		return false;
-	hf_address_unmap(&address);
-	return hf_host_allows(r->server->host->settings, HF_HOST_NODE, &address);
+	hf_address_unmap(&r->peer);
+	return hf_host_allows(r->server->host->settings, HF_HOST_NODE, &r->peer);
+}
+
+/* If `peer`, or all peers if that is NULL, have more than `most` connections, ends the oldest one
+ * that has shown no ticket. That may be the newest. A node sends its ticket at once, so idle
+ * connections never keep it out, not even those from its own address. */
+static void limit_requests(struct hf_list_server *s, const struct hf_address *peer, uint32_t most)
+{
+	struct list_request *oldest = NULL;
+	uint32_t count = 0;
+
+	for (struct list_request *r = LIST_FIRST(&s->requests); r; r = LIST_NEXT(r, link)) {
+		if (uv_is_closing((uv_handle_t *)r) || (peer && !hf_address_equal(&r->peer, peer)))
+			continue;
+		count++;
+		oldest = r->has_ticket ? oldest : r;
+	}
+	if (count > most && oldest)
+		close_request(oldest);
 }
 
 static void on_node_came(uv_stream_t *listener, int status)
@@ -268,11 +276,14 @@ static void on_node_came(uv_stream_t *listener, int status)
 	r->came = hf_now();
 	r->size = HF_LIST_REQUEST_SIZE;
 	LIST_INSERT_HEAD(&s->requests, r, link);
-	s->request_count++;
 	uv_tcp_init(listener->loop, &r->tcp);
-	if (uv_accept(listener, (uv_stream_t *)r) || s->request_count > REQUESTS_MOST ||
-	    !is_from_node(r) || uv_read_start((uv_stream_t *)r, give_request_room, on_request_read))
+	if (uv_accept(listener, (uv_stream_t *)r) || !is_from_node(r) ||
+	    uv_read_start((uv_stream_t *)r, give_request_room, on_request_read)) {
 		close_request(r);
+		return;
+	}
+	limit_requests(s, &r->peer, PEER_MOST);
+	limit_requests(s, NULL, REQUESTS_MOST);
 }
 
 /* Binds a socket that takes both families, or IPv4 on a host without IPv6, and sets *port. Returns
@@ -316,6 +327,7 @@ void hf_list_server_start(struct hf_list_server *s, uv_loop_t *loop, struct hf_h
 	int err;
 
 	s->host = host;
+	uv_random(NULL, NULL, &s->nat.seed, sizeof(s->nat.seed), 0, NULL);
 	uv_tcp_init(loop, &s->listener);
 	uv_timer_init(loop, &s->pause);
 	s->listener.data = s->pause.data = s->work.data = s;
@@ -348,4 +360,6 @@ void hf_list_server_stop(struct hf_list_server *s)
 	for (struct list_request *r = LIST_FIRST(&s->requests); r; r = LIST_NEXT(r, link))
 		close_request(r);
 	release_list(s->latest);
+	if (!s->next)
+		hf_translations_clear(&s->nat);
 }

@@ -12,6 +12,7 @@
 
 #include "lbhost/dataplane.h"
 #include "lbhost/report/reporter.h"
+#include "lbhost/translations.h"
 #include "lib/time.h"
 
 struct hf_list_server {
@@ -23,9 +24,9 @@ struct hf_list_server {
 	uv_tcp_t listener;
 	uv_timer_t pause;
 	uv_work_t work;
-	struct shared_list *latest, *next; /* `next` is being made */
-	LIST_HEAD(, list_request) requests;
-	uint32_t request_count;
+	struct shared_list *latest, *next;  /* `next` is being made */
+	struct hf_translations nat;	    /* used by the thread that makes it */
+	LIST_HEAD(, list_request) requests; /* the newest first */
 	int last_error;
 };
 

@@ -9,6 +9,7 @@
 #include "lbhost/doctor/examine.h"
 #include "lbhost/enable.h"
 #include "lbhost/host_metrics.h"
+#include "lbhost/leave.h"
 #include "lbhost/setup.h"
 #include "lib/address.h"
 #include "lib/daemon/command_line.h"
@@ -57,12 +58,29 @@ static void take_node(void *context, const char *text, struct argp_state *state)
 	take_prefix(context, HF_HOST_NODE, text, state);
 }
 
+static void take_vip_range(void *context, const char *text, struct argp_state *state)
+{
+	struct hf_address_range range = { .first.family = 0 };
+	char written[HF_ADDRESS_TEXT];
+	struct hf_prefix prefix;
+
+	if (!hf_address_range_parse(text, &range))
+		argp_error(state, "--vip: \"%s\" is not a range; write FIRST-LAST, of one family",
+			   text);
+	while (hf_address_range_take_prefix(&range, &prefix))
+		take_prefix(context, HF_HOST_VIP, hf_prefix_format(&prefix, written), state);
+}
+
 static void take_vip(void *context, const char *text, struct argp_state *state)
 {
 	struct settings *s = context;
 	const struct hf_prefix *vips =
 		&s->host.allowed[HF_HOST_VIP][s->host.allowed_count[HF_HOST_VIP]];
 
+	if (strchr(text, '-')) {
+		take_vip_range(context, text, state);
+		return;
+	}
 	take_prefix(context, HF_HOST_VIP, text, state);
 	if (!hf_prefix_is_exact(text, vips))
 		s->with_host_bits = text;
@@ -220,12 +238,6 @@ static void check_settings(void *context, struct argp_state *state)
 		argp_error(state, "at least one --interface and one --allow are needed");
 	if ((settings->command == ENABLE || s->sets_up) && !s->allowed_count[HF_HOST_VIP])
 		argp_error(state, "--vip is needed to set up this host: each VIP that it serves");
-	if (settings->command == ENABLE && settings->with_host_bits)
-		argp_error(state,
-			   "--vip %s has host bits, and would make the whole prefix local; write "
-			   "`--vip %.*s`",
-			   settings->with_host_bits, (int)strcspn(settings->with_host_bits, "/"),
-			   settings->with_host_bits);
 	if (!s->cookie.bits != !s->cookie.key_file)
 		argp_error(state, "--cookie and --cookie-key go together");
 	check_mappings(s, state);
@@ -238,12 +250,23 @@ static int show_statistics(void *context, const struct hf_daemon_options *option
 	return hf_host_show_statistics(stdout, options->instance, s->json);
 }
 
+/* The one that is named, or else the one of the service. */
+static const char *find_instance(const struct hf_daemon_options *options)
+{
+	return strcmp(options->instance, HF_HOST_INSTANCE) != 0 ? options->instance
+								: hf_host_enabled_instance();
+}
+
 static int examine(void *context, const struct hf_daemon_options *options)
 {
-	bool is_named = strcmp(options->instance, HF_HOST_INSTANCE) != 0;
-
-	return hf_host_examine(stdout, is_named ? options->instance : hf_host_enabled_instance(),
+	return hf_host_examine(stdout, find_instance(options),
 			       &((struct settings *)context)->client);
+}
+
+static int leave(void *context, const struct hf_daemon_options *options)
+{
+	(void)context;
+	return hf_host_leave(find_instance(options));
 }
 
 static int detach(void *context, const struct hf_daemon_options *options)
@@ -269,8 +292,9 @@ static int run_host(void *context, const struct hf_daemon_options *options)
 	if (s->with_host_bits)
 		hf_warning("--vip %s has host bits, and stands for the whole prefix",
 			   s->with_host_bits);
-	return s->command == ENABLE ? hf_host_enable(&s->host, s->arguments)
-				    : hf_host_run(&s->host);
+	if (s->command == ENABLE)
+		return hf_host_enable(&s->host, s->arguments);
+	return (s->host.sets_up ? hf_setup_omit_bad_vips(&s->host) : 0) ?: hf_host_run(&s->host);
 }
 
 static struct settings given = { .host = { .gue_port = HF_GUE_PORT,
@@ -290,7 +314,8 @@ static const struct hf_own_option own_options[] = {
 	{ .name = "nodes", .argument = "PREFIX", .help = "Alias of --allow", .take = take_node },
 	{ .name = "vip",
 	  .argument = "PREFIX",
-	  .help = "Accept packets in tunnels for this prefix (default: all addresses of this host "
+	  .help = "Accept packets in tunnels for this prefix, or FIRST-LAST (default: all "
+		  "addresses of this host "
 		  "except the tunnels' own destination); may be repeated",
 	  .take = take_vip },
 	{ .name = "backend",
@@ -334,12 +359,16 @@ static const struct hf_own_option own_options[] = {
 	  .help = "Set up this host, too: make the addresses of --vip local, don't answer ARP "
 		  "requests for them, and loosen a strict rp_filter; --detach undoes this",
 	  .flag = &given.host.sets_up },
+	{ .name = "translated",
+	  .help = "This host's NAT leads clients on, as with kube-proxy, so VIPs need not be "
+		  "local, and --set-up does not make them so",
+	  .flag = &given.host.translates },
 	{ .name = "generic",
-	  .help = "Use generic XDP, for drivers without native XDP",
+	  .help = "Use generic XDP, which is slower than --tc",
 	  .flag = &given.host.generic },
 	{ .name = "tc",
-	  .help = "Leave the XDP hook to other programs, and work from tc alone (default: only if "
-		  "the hook is taken)",
+	  .help = "Leave the XDP hook to other programs, and work from tc alone (default: if "
+		  "native XDP is not available)",
 	  .flag = &given.host.avoids_xdp },
 	{ .name = "metrics",
 	  .argument = "ADDRESS:PORT",
@@ -363,6 +392,10 @@ static const struct hf_own_option own_options[] = {
 	  .letter = 'D',
 	  .help = "Remove the BPF programs, which keep running when lbhost is stopped",
 	  .act = detach },
+	{ .name = "leave",
+	  .help = "Have the nodes drain this backend for a minute, and wait up to 10 s for its "
+		  "connections to end, as before a shutdown",
+	  .act = leave },
 	{ .name = "early",
 	  .help = "With --set-up: let services bind VIPs before lbhost has made them local",
 	  .act = allow_early_bind },
@@ -381,7 +414,7 @@ int main(int argc, char **argv)
 			"`enable`, the VIPs must be addresses of this host, usually on its "
 			"loopback interface.",
 		.arguments = "\nenable --nodes=PREFIX --vip=PREFIX\ndisable",
-		.abbreviations = { { "n", "netns" }, { "s", "stats" } },
+		.abbreviations = { { "n", "netns" }, { "s", "stats" }, { "t", "tc" } },
 		.take_argument = take_command,
 		.instance = HF_HOST_INSTANCE,
 		.names = "Name under /sys/fs/bpf/holdfast",

@@ -46,7 +46,7 @@ static uint32_t find_listener(const struct hf_host_place *place, uint8_t protoco
 {
 	struct listener_search search = { .place = place };
 
-	hf_sockets_each(protocol, HF_LISTENING, take_listener, &search);
+	hf_sockets_each_listener(protocol, take_listener, &search);
 	return search.inode;
 }
 

@@ -10,7 +10,8 @@
 #include <unistd.h>
 
 #include "lbhost/local_route.h"
-#include "lbhost/uppers.h"
+#include "lib/other_cards.h"
+#include "lib/uppers.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/cls_bpf.h"
 #include "lib/bpf/tc_filter.h"
@@ -22,6 +23,7 @@
 #include "lib/next_hop.h"
 #include "lib/own_addresses.h"
 #include "lib/repairs.h"
+#include "lib/replace_file.h"
 #include "lib/subnet.h"
 
 /* IPv4 settings of each interface. The kernel uses the larger of the interface's value and that of
@@ -80,18 +82,19 @@ static struct record *load_record(const char *instance)
 	return r;
 }
 
-/* Replaces the file atomically, so that a crash can't leave half of it. */
+static void print_record(FILE *out, const void *record)
+{
+	const struct record *r = record;
+
+	for (const struct change *c = r->change; c < r->change + r->count; c++)
+		fprintf(out, "%s %d %d\n", c->name, c->former, c->now);
+}
+
 static int save_record(const struct record *r)
 {
-	const char *path = HF_FORMAT("%s.new", r->path);
-	FILE *file = fopen(path, "we");
-	int err = 0;
+	const struct hf_new_file file = { .mode = 0600, .is_volatile = true };
+	const int err = hf_replace_file_by(r->path, file, print_record, r);
 
-	for (uint32_t i = 0; file && i < r->count; i++)
-		fprintf(file, "%s %d %d\n", r->change[i].name, r->change[i].former,
-			r->change[i].now);
-	if (!file || fclose(file) != 0 || rename(path, r->path) < 0)
-		err = -errno;
 	if (err)
 		hf_error("can't note this host's former settings in %s: %s", r->path,
 			 strerror(-err));
@@ -302,7 +305,9 @@ int hf_setup_keep(const struct hf_host_settings *s, bool has_rivals)
 		if (!err)
 			err = keep_settings_above(r, s->interface[i]);
 	}
-	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP] && !err; i++) {
+	if (!err)
+		hf_other_cards_silence(s->instance, s->interface, s->interface_count);
+	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP] && !s->translates && !err; i++) {
 		err = let_services_use(r, &s->allowed[HF_HOST_VIP][i]);
 		if (!err)
 			err = keep_route(r, &s->allowed[HF_HOST_VIP][i]);
@@ -334,6 +339,7 @@ int hf_setup_undo(const char *instance)
 	struct record *r = load_record(instance);
 	int err = take_back_unwanted(r);
 
+	hf_other_cards_restore(instance);
 	unlink(r->path);
 	return err;
 }
@@ -388,21 +394,40 @@ static int check_others(const struct hf_host_settings *s, const struct hf_prefix
 	return err;
 }
 
+static int check_vips(const struct hf_host_settings *s, const struct hf_prefix *vips,
+		      bool may_be_own)
+{
+	char text[HF_ADDRESS_TEXT];
+
+	if (hf_address_is_routable(&vips->address))
+		return (may_be_own ? 0 : check_own_addresses(vips)) ?: check_others(s, vips);
+	hf_error("--vip %s: these are no addresses that clients could reach",
+		 hf_prefix_format(vips, text));
+	return -EINVAL;
+}
+
 int hf_setup_check(const struct hf_host_settings *s)
 {
 	int err = 0;
 
-	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP] && !err; i++) {
-		char text[HF_ADDRESS_TEXT];
-
-		if (!hf_address_is_routable(&s->allowed[HF_HOST_VIP][i].address)) {
-			hf_error("--vip %s: these are no addresses that clients could reach",
-				 hf_prefix_format(&s->allowed[HF_HOST_VIP][i], text));
-			return -EINVAL;
-		}
-		err = check_own_addresses(&s->allowed[HF_HOST_VIP][i]);
-		if (!err)
-			err = check_others(s, &s->allowed[HF_HOST_VIP][i]);
-	}
+	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP] && !err; i++)
+		err = check_vips(s, &s->allowed[HF_HOST_VIP][i], false);
 	return err;
+}
+
+/* keepalived may still have a VIP on an interface. Making it local then changes nothing. */
+int hf_setup_omit_bad_vips(struct hf_host_settings *s)
+{
+	struct hf_prefix *vips = s->allowed[HF_HOST_VIP];
+	uint32_t good = 0, mappings = 0;
+
+	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP]; i++)
+		if (check_vips(s, &vips[i], hf_prefix_is_host(&vips[i])) == 0)
+			vips[good++] = vips[i];
+	s->allowed_count[HF_HOST_VIP] = good;
+	for (uint32_t i = 0; i < s->mapping_count; i++)
+		if (hf_host_allows(s, HF_HOST_VIP, &s->mapping[i].vip))
+			s->mapping[mappings++] = s->mapping[i];
+	s->mapping_count = mappings;
+	return good ? 0 : -EINVAL;
 }

@@ -13,6 +13,8 @@
 
 /* Refuses VIPs that would cut this host off. Returns 0 or -EINVAL, logged. */
 int hf_setup_check(const struct hf_host_settings *settings);
+/* Logs those VIPs and removes them, so that the others are served. -EINVAL: none is left. */
+int hf_setup_omit_bad_vips(struct hf_host_settings *settings);
 
 /* Sets the host up, and undoes what an earlier call did for VIPs and interfaces that the settings
  * no longer have. Call it again when routes have changed, and every few seconds for sysctls: it

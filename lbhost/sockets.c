@@ -28,11 +28,22 @@ static const uint32_t states_of[] = {
 struct socket_dump {
 	const struct hf_host_settings *settings;
 	FILE *out;
+	struct hf_translations *nat; /* NULL: sockets are being read */
 };
 
 struct socket_taker {
 	hf_socket_take take;
 	void *context;
+};
+
+/* Two instructions of sock_diag's filters. The first has a struct inet_diag_hostcond. */
+struct filter_step {
+	struct inet_diag_bc_op test;
+	uint8_t family, prefix_length;
+	uint16_t padding;
+	int32_t port; /* -1: any */
+	uint32_t address[4];
+	struct inet_diag_bc_op accept;
 };
 
 static struct hf_address read_socket_address(uint8_t family, const uint32_t words[4])
@@ -87,13 +98,38 @@ static int read_socket(const struct nlmsghdr *message, void *context)
 	return taker->take(taker->context, &socket) ? MNL_CB_OK : MNL_CB_ERROR;
 }
 
-int hf_sockets_each(uint8_t protocol, enum hf_socket_states states, hf_socket_take take,
-		    void *context)
+/* Writes a program by which the kernel leaves out sockets whose address is in none of the prefixes.
+ * It accepts a socket by going to its own end, and rejects it by going one instruction further. */
+static void put_filter(struct nlmsghdr *request, const struct hf_prefix *prefixes, uint32_t count)
 {
-	char room[256] __attribute__((aligned(8)));
+	struct filter_step steps[HF_HOST_PREFIXES_MAX];
+	const uint32_t test_length = offsetof(struct filter_step, accept);
+
+	for (uint32_t i = 0; i < count; i++) {
+		const uint32_t rest = (count - i) * sizeof(*steps);
+		const bool is_last = i == count - 1;
+
+		steps[i] = (struct filter_step){
+			.test = { INET_DIAG_BC_S_COND, test_length,
+				  sizeof(*steps) + (is_last ? sizeof(steps->accept) : 0) },
+			.family = prefixes[i].address.family == 4 ? AF_INET : AF_INET6,
+			.prefix_length = prefixes[i].length,
+			.port = -1,
+			.accept = { INET_DIAG_BC_JMP, sizeof(steps->accept), rest - test_length },
+		};
+		memcpy(steps[i].address, prefixes[i].address.word, sizeof(steps->address));
+	}
+	mnl_attr_put(request, INET_DIAG_REQ_BYTECODE, count * sizeof(*steps), steps);
+}
+
+/* With a `count` of 0, it takes the sockets of all addresses. */
+static int dump_sockets(uint8_t protocol, enum hf_socket_states states,
+			const struct hf_prefix *prefixes, uint32_t count, struct socket_taker taker)
+{
+	char room[256 + HF_HOST_PREFIXES_MAX * sizeof(struct filter_step)]
+		__attribute__((aligned(8)));
 	struct nlmsghdr *request = mnl_nlmsg_put_header(room);
 	struct inet_diag_req_v2 *wanted = mnl_nlmsg_put_extra_header(request, sizeof(*wanted));
-	struct socket_taker taker = { take, context };
 	int err = 0;
 
 	request->nlmsg_type = SOCK_DIAG_BY_FAMILY;
@@ -101,11 +137,33 @@ int hf_sockets_each(uint8_t protocol, enum hf_socket_states states, hf_socket_ta
 	wanted->sdiag_protocol = protocol;
 	wanted->idiag_states = protocol == IPPROTO_UDP ? 1 << TCP_CLOSE : states_of[states];
 	wanted->idiag_ext = 1 << (INET_DIAG_INFO - 1);
+	if (count)
+		put_filter(request, prefixes, count);
 	for (int i = 0; i < 2 && !err; i++) {
 		wanted->sdiag_family = i ? AF_INET6 : AF_INET;
 		err = hf_ask_kernel(NETLINK_SOCK_DIAG, request, read_socket, &taker);
 	}
 	return err;
+}
+
+int hf_sockets_each_listener(uint8_t protocol, hf_socket_take take, void *context)
+{
+	return dump_sockets(protocol, HF_LISTENING, NULL, 0,
+			    (struct socket_taker){ take, context });
+}
+
+int hf_sockets_each_at_vips(const struct hf_host_settings *s, enum hf_socket_states states,
+			    hf_socket_take take, void *context)
+{
+	return dump_sockets(IPPROTO_TCP, states, s->allowed[HF_HOST_VIP],
+			    s->allowed_count[HF_HOST_VIP], (struct socket_taker){ take, context });
+}
+
+static bool write_list_entry(void *out, const struct hf_list_entry *entry)
+{
+	uint8_t bytes[HF_LIST_ENTRY_MAX];
+
+	return fwrite(bytes, hf_list_write_entry(bytes, entry), 1, out);
 }
 
 static bool write_connection(void *context, const struct hf_socket *c)
@@ -116,7 +174,6 @@ static bool write_connection(void *context, const struct hf_socket *c)
 				       { .family = c->own.family,
 					 .source_port = htons(c->peer_port) },
 				       c->idle_ms };
-	uint8_t bytes[HF_LIST_ENTRY_MAX];
 
 	if (s->allowed_count[HF_HOST_VIP] ? !hf_host_allows(s, HF_HOST_VIP, &c->own)
 					  : !hf_address_is_routable(&c->own))
@@ -124,19 +181,34 @@ static bool write_connection(void *context, const struct hf_socket *c)
 	entry.flow.destination_port = htons(hf_host_vip_port(s, &c->own, c->port));
 	memcpy(entry.flow.source, c->peer.word, sizeof(c->peer.word));
 	memcpy(entry.flow.destination, c->own.word, sizeof(c->own.word));
-	return fwrite(bytes, hf_list_write_entry(bytes, &entry), 1, dump->out);
+	if (dump->nat && !hf_translations_note(dump->nat, &entry, c->is_established))
+		return false;
+	return c->is_closed || write_list_entry(dump->out, &entry);
 }
 
-int hf_sockets_list(const struct hf_host_settings *settings, bool has_nat, char **list,
-		    size_t *length)
+static int write_translations(struct socket_dump *dump)
 {
-	struct socket_dump dump = { settings, open_memstream(list, length) };
+	int err;
+
+	if (!hf_translations_begin(dump->nat, hf_now()))
+		return -ENOMEM;
+	err = hf_conntrack_list(write_connection, dump);
+	if (err)
+		return err;
+	return hf_translations_end(dump->nat, write_list_entry, dump->out) ? 0 : -ENOMEM;
+}
+
+int hf_sockets_list(const struct hf_host_settings *settings, struct hf_translations *nat,
+		    char **list, size_t *length)
+{
+	struct socket_dump dump = { settings, open_memstream(list, length), NULL };
 	int err;
 
 	if (!dump.out)
 		return -ENOMEM;
-	err = hf_sockets_each(IPPROTO_TCP, HF_AWAITING, write_connection, &dump);
-	if (!err && has_nat)
-		err = hf_conntrack_list(write_connection, &dump);
+	err = hf_sockets_each_at_vips(settings, HF_AWAITING, write_connection, &dump);
+	dump.nat = nat;
+	if (!err && nat)
+		err = write_translations(&dump);
 	return fclose(dump.out) ? -ENOMEM : err;
 }

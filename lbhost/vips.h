@@ -29,6 +29,8 @@ static inline struct hf_host_address hf_key_of_address(const struct hf_address *
 					 .family = a->family };
 }
 
+#define HF_HOST_TRANSLATES 2 /* the values of the map `allowed` with --translated */
+
 /* The key of a prefix in the map `allowed`. */
 static inline struct hf_host_prefix hf_key_of_prefix(const struct hf_prefix *prefix,
 						     enum hf_host_role role)

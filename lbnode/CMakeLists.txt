@@ -1,8 +1,10 @@
 # A library a room. Its link line says which others it may use: a wrong arrow does not link
 # (scripts/rooms looks at what is included, too).
 bpf_object(lb_bpf bpf/lb.bpf.c)
+bpf_object(lb_tc_bpf bpf/lb_tc.bpf.c)
 bpf_object(probe_bpf bpf/probe.bpf.c)
 bpf_object(trace_bpf bpf/trace.bpf.c)
+bpf_object(trace_tc_bpf bpf/trace_tc.bpf.c)
 
 # Pools with their members. Without I/O.
 add_library(lbnode_members STATIC
@@ -12,9 +14,12 @@ target_link_libraries(lbnode_members PUBLIC holdfast)
 
 # How backends are: checks, opinions, verdicts, overrides. Without I/O.
 add_library(lbnode_health STATIC
+    health/active.c
     health/agreement.c
+    health/capacity.c
     health/cause.c
     health/check.c
+    health/evidence.c
     health/finding.c
     health/health.c
     health/override.c
@@ -30,6 +35,7 @@ add_library(lbnode_probes STATIC
     health/probe.c
     health/probe_command.c
     health/probe_http.c
+    health/probe_lbhost.c
     health/probe_socket.c
     health/prober_main.c
     health/prober_process.c)
@@ -37,9 +43,12 @@ target_link_libraries(lbnode_probes PUBLIC lbnode_health holdfast_curl holdfast_
 
 # What is to be in force: ids, weights, tables. Without I/O.
 add_library(lbnode_plan STATIC
+    plan/applied.c
     plan/backends.c
     plan/choices.c
     plan/cluster.c
+    plan/drain_notice.c
+    plan/filters.c
     plan/host_options.c
     plan/leaving.c
     plan/memberships.c
@@ -56,6 +65,8 @@ add_library(lbnode_flows STATIC
     flows/flood.c
     flows/guesses.c
     flows/held.c
+    flows/marks.c
+    flows/offers.c
     flows/past.c
     flows/sharing.c
     flows/silence.c
@@ -89,6 +100,7 @@ target_link_libraries(lbnode_routes PUBLIC holdfast_next_hop PkgConfig::UV PkgCo
 
 # Files that outlive the agent.
 add_library(lbnode_keep STATIC
+    keep/feed_file.c
     keep/history.c
     keep/notices_file.c
     keep/state_file.c)
@@ -110,7 +122,6 @@ target_link_libraries(lbnode_lease PUBLIC lbnode_plan holdfast_socket)
 
 # Which virtual next hops this node holds.
 add_library(lbnode_steady STATIC
-    steady/neighbour_frame.c
     steady/segment.c
     steady/steady.c)
 target_link_libraries(lbnode_steady PUBLIC holdfast PkgConfig::UV)
@@ -118,10 +129,15 @@ target_link_libraries(lbnode_steady PUBLIC holdfast PkgConfig::UV)
 # The XDP program and its maps, as an agent has them.
 add_library(lbnode_dataplane STATIC
     dataplane/attachment.c
+    dataplane/backend_counts.c
     dataplane/counter_info.c
     dataplane/dataplane.c
+    dataplane/hooks.c
     dataplane/kernel_table.c
+    dataplane/lro.c
+    dataplane/penalty_map.c
     dataplane/probe_tunnel.c
+    dataplane/program.c
     dataplane/resend.c
     dataplane/rings.c
     dataplane/statistics.c
@@ -130,18 +146,21 @@ add_library(lbnode_dataplane STATIC
     dataplane/table_pins.c
     dataplane/takeover.c
     dataplane/tracer.c)
-target_link_libraries(lbnode_dataplane PUBLIC holdfast_bpf lb_bpf probe_bpf trace_bpf)
+target_link_libraries(lbnode_dataplane PUBLIC holdfast_bpf lb_bpf lb_tc_bpf probe_bpf trace_bpf trace_tc_bpf)
 
 # Keeps the maps true to plan and network.
 add_library(lbnode_forwarding STATIC
+    forwarding/filters.c
     forwarding/forwarding.c
     forwarding/naming.c
     forwarding/nexthops.c
     forwarding/peers.c
     forwarding/pools.c
     forwarding/pools_apply.c
+    forwarding/pools_drains.c
     forwarding/pools_homes.c
-    forwarding/pools_takeover.c)
+    forwarding/pools_takeover.c
+    forwarding/pools_udp.c)
 target_link_libraries(lbnode_forwarding PUBLIC lbnode_routes lbnode_plan lbnode_settle lbnode_dataplane holdfast_next_hop)
 
 # The connection to syncd.
@@ -154,13 +173,18 @@ target_link_libraries(lbnode_sync PUBLIC lbnode_flows lbnode_plan holdfast_socke
 add_library(lbnode_agent STATIC
     agent/ahead.c
     agent/announcing.c
+    agent/auto_drain.c
+    agent/catch_up.c
     agent/checks.c
     agent/filling.c
     agent/flows.c
     agent/host_client.c
     agent/interfaces.c
     agent/key_files.c
+    agent/listed_vips.c
+    agent/node_addresses.c
     agent/node_metrics.c
+    agent/notice_turn.c
     agent/old_host.c
     agent/own_backend.c
     agent/passive.c
@@ -172,6 +196,7 @@ add_library(lbnode_agent STATIC
     agent/reports.c
     agent/rollout.c
     agent/settling.c
+    agent/start_grace.c
     agent/steadying.c
     agent/direct.c
     agent/syncd_news.c

@@ -7,12 +7,17 @@
 #include "lbnode/agent.h"
 
 #include <errno.h>
+#include <malloc.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "lbnode/agent/ahead.h"
+#include "lbnode/agent/auto_drain.h"
+#include "lbnode/agent/catch_up.h"
+#include "lbnode/agent/node_addresses.h"
+#include "lbnode/agent/notice_turn.h"
 #include "lbnode/agent/steps.h"
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/interfaces.h"
@@ -51,6 +56,7 @@
 #include "lib/daemon/preflight.h"
 #include "lib/daemon/signals.h"
 #include "lib/log.h"
+#include "lib/other_cards.h"
 #include "lib/step.h"
 
 /* What the pointers of `parts` point to, unless the parts allocate it themselves. */
@@ -64,8 +70,10 @@ struct agent {
 	struct hf_interfaces interfaces;
 	struct hf_readiness readiness;
 	struct hf_reload reload;
+	struct hf_catch_up catch_up;
 	struct hf_vip_probes vip_probes;
 	struct hf_upkeep upkeep;
+	struct hf_notice_turn notice_turn;
 	uv_timer_t turn;
 	uv_prepare_t sleep;
 	struct hf_flows flows;
@@ -219,16 +227,24 @@ static void on_turn(uv_timer_t *timer)
 	HF_STEP("doing periodic work");
 	struct hf_parts *p = timer->data;
 
+	hf_readiness_step_in(p->readiness);
 	hf_forwarding_refresh(p->forwarding);
+	hf_catch_up_turn(p);
+	hf_notices_learn(p);
 	hf_settling_turn(p->settling);
+	hf_auto_drain_turn(p);
 	hf_passive_turn(p);
+	hf_checks_hear_clients(p);
+	hf_checks_keep_successors(p);
 	if (p->readiness->draining)
 		hf_readiness_quiet(p->readiness);
 	hf_vip_probes_turn(p->vip_probes);
 	hf_past_rates_turn(p->past, p->dataplane, p->backends, p->forwarding->pools);
 	if (hf_flows_turn(p->flows)) {
+		hf_notices_share(p);
 		hf_interfaces_repair(p->interfaces);
 		hf_upkeep_turn(p);
+		hf_checks_find_own(p);
 		hf_own_backend_turn(p);
 	}
 }
@@ -277,6 +293,7 @@ static const struct step {
 	{ "keys", read_keys, wipe_keys },
 	{ "lock", take_lock, release_lock },
 	{ "netlink", open_netlink, close_netlink },
+	{ "former agent's addresses", hf_start_grace_begin, hf_start_grace_end },
 	{ "backends", make_backends, delete_backends },
 	{ "health", hf_checks_open, hf_checks_close },
 	{ "interfaces", hf_interfaces_open, hf_interfaces_close },
@@ -306,6 +323,7 @@ static const struct step {
 	{ "plans", hf_planner_start, hf_planner_stop },
 	{ "service files", hf_reload_start, hf_reload_stop },
 	{ "rollouts", hf_rollout_start, hf_rollout_stop },
+	{ "catching up", hf_catch_up_start, hf_catch_up_stop },
 	{ "virtual next hops", hf_steadying_start, hf_steadying_stop },
 	{ "syncd", hf_syncd_news_start, hf_syncd_news_stop },
 	{ "lbbgp", hf_announcing_start, hf_announcing_stop },
@@ -313,6 +331,7 @@ static const struct step {
 	{ "checks", hf_checks_start, hf_checks_stop },
 	{ "operators", hf_control_start, hf_control_stop },
 	{ "path probes", hf_path_probes_start, hf_path_probes_stop },
+	{ "end of the grace", hf_start_grace_succeed, NULL },
 	{ "own backend", NULL, hf_own_backend_stop },
 };
 
@@ -356,6 +375,7 @@ static void run_loop(struct hf_parts *p)
 	hf_preflight_release_signals();
 	hf_planner_log(p->planner, "forwarding");
 	hf_notify_ready();
+	malloc_trim(0); /* libbpf has freed megabytes since it loaded the programs */
 	uv_run(p->loop, UV_RUN_DEFAULT);
 }
 
@@ -374,8 +394,10 @@ static struct agent *make_agent(const char *config_path, const char *instance)
 		.interfaces = &a->interfaces,
 		.readiness = &a->readiness,
 		.reload = &a->reload,
+		.catch_up = &a->catch_up,
 		.vip_probes = &a->vip_probes,
 		.upkeep = &a->upkeep,
+		.notice_turn = &a->notice_turn,
 		.checking = &a->checking,
 		.sync = &a->sync,
 		.lease = &a->lease,
@@ -398,7 +420,11 @@ int hf_agent_run(const char *config_path, const char *instance)
 	hf_history_undo_unconfirmed(instance, config_path);
 	err = hf_load_config(config_path, &a->parts.config);
 	if (!err)
+		err = hf_node_addresses_reserve(a->parts.config, NULL);
+	if (!err)
 		err = hf_history_learn(instance, a->parts.config, NULL);
+	if (!err && !hf_reload_has_clients(a->parts.config))
+		err = -EINVAL;
 	if (!err) {
 		err = start_parts(&a->parts, &count);
 		/* Only an invalid configuration returns -EINVAL. */
@@ -426,13 +452,15 @@ int hf_agent_detach(const char *instance)
 	hf_lease_end(instance);
 	config = hf_history_load(instance);
 	hf_steadying_end(config);
+	hf_start_grace_forget(instance);
+	hf_other_cards_restore(instance);
 	hf_config_free(config);
 	err = hf_attachment_remove(instance);
 	if (!err) {
 		set_addresses(instance, NULL);
 		hf_own_backend_end(instance, has_link);
 		hf_probe_tunnel_detach(instance);
-		hf_clsact_remove_added(instance);
+		hf_clsact_remove_added();
 	}
 	close(lock);
 	if (err == -ENOENT)

@@ -1,18 +1,22 @@
 # Values, and the configuration that is made of them.
 add_library(holdfast STATIC
     address.c
+    address_range.c
     aes.c
     board.c
     card.c
     config/check.c
     config/check_bgp.c
     config/check_cluster.c
+    config/check_files.c
     config/check_health.c
     config/check_pools.c
     config/check_cookie.c
     config/check_quic.c
+    config/check_routes.c
     config/check_services.c
     config/check_steady.c
+    config/client_list.c
     config/learn.c
     config/config.c
     config/digest.c
@@ -27,9 +31,13 @@ add_library(holdfast STATIC
     config/unseen.c
     config/values.c
     connection_list.c
+    environment_file.c
     ethtool.c
+    feed_status.c
+    host_fault.c
     identity.c
     instance.c
+    interface_changes.c
     interface_up.c
     ipv4_setting.c
     keys.c
@@ -37,11 +45,13 @@ add_library(holdfast STATIC
     log.c
     maglev.c
     metrics.c
+    neighbour_frame.c
     options_file.c
     protocol.c
     quic_lb.c
     record.c
     repairs.c
+    replace_file.c
     sections.c
     service_report.c
     sockaddr.c
@@ -55,7 +65,7 @@ target_link_libraries(holdfast PUBLIC PkgConfig::SODIUM PRIVATE PkgConfig::YAML)
 add_dependencies(holdfast version)
 
 # What programs ask the kernel now and then.
-add_library(holdfast_next_hop STATIC ask_kernel.c next_hop.c own_addresses.c)
+add_library(holdfast_next_hop STATIC ask_kernel.c next_hop.c other_cards.c own_addresses.c uppers.c)
 target_link_libraries(holdfast_next_hop PUBLIC holdfast PkgConfig::MNL)
 
 # How programs of a node talk to each other: both ends.
@@ -77,9 +87,10 @@ add_library(holdfast_daemon STATIC
     daemon/log_message.c
     daemon/metrics_server.c
     daemon/preflight.c
+    daemon/scrape_request.c
     daemon/stalls.c
     daemon/user.c)
-target_link_libraries(holdfast_daemon PUBLIC holdfast_socket PRIVATE PkgConfig::CAPNG)
+target_link_libraries(holdfast_daemon PUBLIC holdfast_socket PRIVATE PkgConfig::CAPNG ${HTTP_PARSER})
 
 # HTTP and TLS by libcurl, on libuv's loop.
 if(NOT HF_LBHOST_ALONE)
@@ -96,10 +107,13 @@ add_library(holdfast_bpf STATIC
     bpf/features.c
     bpf/module_btf.c
     bpf/percpu.c
+    bpf/skeleton.c
     bpf/tc_filter.c
+    bpf/tc_node.c
     bpf/tcx.c
     bpf/xdp_link.c
-    bpf/xdp_reason.c)
+    bpf/xdp_reason.c
+    bpf/xdp_trial.c)
 target_link_libraries(holdfast_bpf PUBLIC holdfast_daemon holdfast_next_hop PkgConfig::BPF)
 bpf_object(features_bpf bpf/features.bpf.c)
 target_link_libraries(holdfast_bpf PRIVATE features_bpf)

@@ -11,15 +11,18 @@
 
 #include "lib/ethtool.h"
 #include "lib/format.h"
+#include "lib/log.h"
 
 #define MLX5_PAGE_MTU 3498 /* what fits in a page with XDP's headroom and the kernel's own data */
 
 /* What drivers need before they accept a native program. */
 static const struct needs {
 	const char *driver;
+	uint32_t since; /* the first kernel in which it has XDP, if that is after 6.1 */
 	uint32_t mtu;	/* the largest; 0: any */
 	uint32_t until; /* the first kernel that accepts a larger one; 0: none does */
 	bool is_half;	/* XDP needs as many more queues for sending as there are for receiving */
+	bool keeps_running;   /* it takes a first program without a restart of the card */
 	const char *features; /* arguments of `ethtool -K` */
 	const char *rings;    /* and of `ethtool -G` */
 } drivers[] = {
@@ -29,12 +32,16 @@ static const struct needs {
 	{ .driver = "ixgbe", .mtu = 3046, .features = "lro off" },
 	{ .driver = "igb", .mtu = 3046 },
 	{ .driver = "igc", .mtu = 1500 },
-	{ .driver = "vmxnet3", .mtu = 3046 },
+	{ .driver = "vmxnet3", .since = 6006, .mtu = 3046 },
 	{ .driver = "ena", .mtu = 3498, .is_half = true },
 	{ .driver = "gve", .mtu = 2032, .is_half = true, .features = "lro off" },
 	{ .driver = "bnxt_en", .rings = "tcp-data-split off" },
-	{ .driver = "virtio_net", .mtu = 3506, .until = 6003, .features = "rx-gro-hw off" },
-	{ .driver = "hv_netvsc", .features = "lro off" },
+	{ .driver = "virtio_net",
+	  .keeps_running = true,
+	  .mtu = 3506,
+	  .until = 6003,
+	  .features = "rx-gro-hw off" },
+	{ .driver = "hv_netvsc", .keeps_running = true, .features = "lro off" },
 };
 
 static bool is_driver(const struct hf_card *card, const char *name)
@@ -163,14 +170,19 @@ static void add_queues(char command[HF_CARD_TEXT], const struct hf_card *card)
 		add(command, "ethtool -L %s combined %u", card->interface, half);
 }
 
-bool hf_card_remedy(const struct hf_card *card, bool is_refused, char command[HF_CARD_TEXT])
+static const struct needs *find_needs(const struct hf_card *card)
 {
-	const struct needs *needs = NULL;
-
-	command[0] = '\0';
 	for (size_t i = 0; i < sizeof(drivers) / sizeof(drivers[0]); i++)
 		if (is_driver(card, drivers[i].driver))
-			needs = &drivers[i];
+			return &drivers[i];
+	return NULL;
+}
+
+bool hf_card_remedy(const struct hf_card *card, bool is_refused, char command[HF_CARD_TEXT])
+{
+	const struct needs *needs = find_needs(card);
+
+	command[0] = '\0';
 	if (!needs)
 		return false;
 	if (needs->mtu && card->mtu > needs->mtu && (!needs->until || card->kernel < needs->until))
@@ -216,4 +228,73 @@ uint32_t hf_card_dropping_processors(const struct hf_card *card)
 		return 0;
 	return card->queues && card->queues < card->processors ? card->processors - card->queues
 							       : 0;
+}
+
+const char *hf_card_xdp_defect(const struct hf_card *card)
+{
+	char command[HF_CARD_TEXT];
+
+	if (card->has_no_room)
+		return "leaves native XDP no room for a tunnel's header";
+	return hf_card_hides_packets(card, command) ? "puts packets where XDP can't read them"
+						    : NULL;
+}
+
+const char *hf_card_xdp_drawback(const struct hf_card *card)
+{
+	if (is_driver(card, "vmxnet3") && card->kernel >= find_needs(card)->since)
+		return "would take its link down for native XDP";
+	return card->takes_tags ? "hides VLAN tags from XDP" : NULL;
+}
+
+static void describe_drawback(void *text, const char *name)
+{
+	struct hf_card card;
+	const char *drawback;
+
+	hf_card_read(&card, name);
+	drawback = hf_card_xdp_drawback(&card);
+	if (drawback)
+		snprintf(text, HF_CARD_TEXT, "interface %s %s", name, drawback);
+}
+
+bool hf_card_find_drawback(const char *interface, char text[HF_CARD_TEXT])
+{
+	text[0] = '\0';
+	hf_card_each(interface, describe_drawback, text);
+	return text[0];
+}
+
+static void warn_of_reset(void *context, const char *name)
+{
+	const struct needs *needs;
+	struct hf_card card;
+
+	(void)context;
+	hf_card_read(&card, name);
+	needs = find_needs(&card);
+	if (needs && !needs->keeps_running && card.kernel >= needs->since)
+		hf_warning("the driver of interface %s, %s, restarts the card for native XDP: its "
+			   "link may go down for a few seconds",
+			   name, card.driver);
+}
+
+void hf_card_warn_of_reset(const char *interface)
+{
+	hf_card_each(interface, warn_of_reset, NULL);
+}
+
+void hf_card_go_below_vlans(char interface[IF_NAMESIZE])
+{
+	struct hf_card card;
+	glob_t below;
+
+	hf_card_read(&card, interface);
+	if (strcmp(card.driver, HF_VLAN_DRIVER) != 0 ||
+	    glob(HF_FORMAT("/sys/class/net/%s/lower_*", interface), 0, NULL, &below) != 0)
+		return;
+	snprintf(interface, IF_NAMESIZE, "%s",
+		 strstr(below.gl_pathv[0], "lower_") + strlen("lower_"));
+	globfree(&below);
+	hf_card_go_below_vlans(interface);
 }

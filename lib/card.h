@@ -55,4 +55,21 @@ const char *hf_card_tag_trouble(const struct hf_card *card, bool is_generic,
  * another interface. */
 uint32_t hf_card_dropping_processors(const struct hf_card *card);
 
+/* Why a native program would not work although the driver takes it, or NULL. The text continues a
+ * sentence that begins with the interface. */
+const char *hf_card_xdp_defect(const struct hf_card *card);
+
+/* The same for a card on which it works, but with a drawback that tc does not have. Only new
+ * set-ups choose tc for this, since running ones may need XDP's speed. */
+const char *hf_card_xdp_drawback(const struct hf_card *card);
+
+/* Writes a drawback of one of the interface's cards as a sentence. Returns whether there is one. */
+bool hf_card_find_drawback(const char *interface, char text[HF_CARD_TEXT]);
+
+/* Logs a warning if a first native program interrupts the interface's traffic. */
+void hf_card_warn_of_reset(const char *interface);
+
+/* Replaces the name of a VLAN with that of the interface below it. */
+void hf_card_go_below_vlans(char interface[IF_NAMESIZE]);
+
 #endif

@@ -5,6 +5,7 @@
  *
  *	request		| 2 | flags | the list's greatest age (2) | ticket (4) |
  *	first entry	| 2 | the list's age (4) |
+ *	its cost	| 3 | the processor time that it took (4) |, only if a flag asks for it
  *	a service	| 0x20 + family | 0 (2) | port (2) | zeros | VIP | enum hf_sockets (4) |
  *	a connection	| 0x10 + family | client's port (2) | port (2) | client | VIP | idle (4) |
  *	end		| 0 |
@@ -32,19 +33,22 @@
 struct hf_list_request {
 	uint8_t version;
 	bool only_services;
+	bool wants_cost;	/* an older lbhost ignores this */
 	bool wants_report;	/* instead of a list (lib/service_report.h) */
+	bool wants_clients;	/* in the report, which then has format 2 */
 	uint16_t service_count; /* in the age's place; their keys follow the request */
 	struct hf_ms age;
 	uint32_t ticket; /* as a probe has it (packet/returns.h) */
 };
 
 void hf_list_write_request(uint8_t out[HF_LIST_REQUEST_SIZE], const struct hf_list_request *r);
-/* False: it is of an unknown version. */
+/* False: it is not of version 2. Version 1 has no ticket, so it is no longer served. */
 bool hf_list_read_request(const uint8_t in[HF_LIST_REQUEST_SIZE], struct hf_list_request *r);
 
 enum hf_entry_kind {
 	HF_ENTRY_OF_VERSION_1 = 0, /* a connection without a value */
 	HF_ENTRY_AGE = 2,
+	HF_ENTRY_COST = 3,
 	HF_ENTRY_CONNECTION = 0x10,
 	HF_ENTRY_SERVICE = 0x20,
 };

@@ -6,6 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define SLOTS_A_MEMBER 200 /* twice what keeps shares within 1 % (section 3.4 of the paper) */
+#define SIZE_SMALLEST  2003
+
 bool hf_maglev_size_is_valid(uint32_t size)
 {
 	if (size < 3 || size > HF_MAGLEV_SIZE_MAX || size % 2 == 0)
@@ -14,6 +17,19 @@ bool hf_maglev_size_is_valid(uint32_t size)
 		if (size % divisor == 0)
 			return false;
 	return true;
+}
+
+uint32_t hf_maglev_size_for(uint64_t weight, uint32_t least)
+{
+	uint64_t size = least ? weight * SLOTS_A_MEMBER / least : 0;
+
+	if (size >= HF_MAGLEV_SIZE_DEFAULT)
+		return HF_MAGLEV_SIZE_DEFAULT;
+	if (size < SIZE_SMALLEST)
+		size = SIZE_SMALLEST;
+	while (!hf_maglev_size_is_valid(size))
+		size++;
+	return size;
 }
 
 /* Any two independent hashes do, if every node has the same: SipHash-2-4 under public keys. */

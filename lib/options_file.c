@@ -1,35 +1,70 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lib/options_file.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "lib/cleanup.h"
+#include "lib/environment_file.h"
 #include "lib/log.h"
+#include "lib/replace_file.h"
 
-#define VARIABLE "LBHOST_OPTIONS="
+#define VARIABLE "LBHOST_OPTIONS"
+#define FILE_MAX 65536
 
-static bool is_options(const char *line)
+struct options_text {
+	char text[FILE_MAX + 1];
+	const char *options; /* that are to replace those in it */
+};
+
+/* A missing file is empty. Returns 0 or a negative errno. */
+static int read_text(const char *path, char text[FILE_MAX + 1])
 {
-	return strncmp(line, VARIABLE, strlen(VARIABLE)) == 0;
+	HF_CLOSED_FILE FILE *file = fopen(path, "re");
+	const size_t length = file ? fread(text, 1, FILE_MAX, file) : 0;
+
+	text[length] = '\0';
+	if (!file || ferror(file))
+		return errno == ENOENT ? 0 : -errno;
+	if (length == FILE_MAX)
+		return -EFBIG;
+	return strlen(text) == length ? 0 : -EILSEQ;
+}
+
+static bool find_options(const char *text, struct hf_assignment *a)
+{
+	for (; hf_assignment_next(text, a); text = a->end)
+		if (a->name_length == strlen(VARIABLE) &&
+		    !strncmp(a->name, VARIABLE, a->name_length))
+			return true;
+	return false;
+}
+
+/* systemd splits the value at any white space, so one space can stand for it. */
+static void copy_words(const char *value, char options[HF_OPTIONS_SIZE])
+{
+	size_t length = 0;
+
+	for (; *value && length < HF_OPTIONS_SIZE - 1; value++)
+		if (!isspace((unsigned char)*value))
+			options[length++] = *value;
+		else if (length && value[1] && !isspace((unsigned char)value[1]))
+			options[length++] = ' ';
+	options[length] = '\0';
 }
 
 void hf_options_read(const char *path, char options[HF_OPTIONS_SIZE])
 {
-	char line[HF_OPTIONS_SIZE];
-	HF_CLOSED_FILE FILE *file = fopen(path, "re");
+	char text[FILE_MAX + 1], value[FILE_MAX + 1];
+	struct hf_assignment a = { .end = text, .value = value };
 
 	options[0] = '\0';
-	while (file && fgets(line, sizeof(line), file)) {
-		const char *value = line + strlen(VARIABLE);
-
-		if (!is_options(line))
-			continue;
-		value += strspn(value, "\"'");
-		snprintf(options, HF_OPTIONS_SIZE, "%.*s", (int)strcspn(value, "\"'\n"), value);
-	}
+	read_text(path, text);
+	while (find_options(a.end, &a))
+		copy_words(value, options);
 }
 
 const char *hf_options_instance(char options[HF_OPTIONS_SIZE])
@@ -82,29 +117,35 @@ void hf_options_show_removed(FILE *out, const char *former, const char *options)
 	}
 }
 
-static void copy_other_lines(const char *path, FILE *to)
+/* The new line takes the place of the former ones. Otherwise it comes last, after an empty line if
+ * the text ends in a line that is continued. */
+static void print_with_options(FILE *out, const void *context)
 {
-	char line[HF_OPTIONS_SIZE];
-	HF_CLOSED_FILE FILE *from = fopen(path, "re");
+	const struct options_text *file = context;
+	const char *rest = file->text;
+	char value[FILE_MAX + 1];
+	struct hf_assignment a = { .value = value };
 
-	while (from && fgets(line, sizeof(line), from))
-		if (!is_options(line))
-			fputs(line, to);
+	for (; find_options(rest, &a); rest = a.end)
+		fwrite(rest, 1, a.begin - rest, out);
+	if (rest == file->text && *rest) {
+		const size_t length = strlen(rest) - (rest[strlen(rest) - 1] == '\n');
+
+		fprintf(out, "%.*s\n%s", (int)length, rest,
+			length && rest[length - 1] == '\\' ? "\n" : "");
+		rest = "";
+	}
+	fprintf(out, VARIABLE "=\"%s\"\n%s", file->options, rest);
 }
 
 int hf_options_write(const char *path, const char *options)
 {
-	char new[256];
-	FILE *file;
-	int err = 0;
+	struct options_text file = { .options = options };
+	int err = read_text(path, file.text);
 
-	snprintf(new, sizeof(new), "%s.new", path);
-	file = fopen(new, "we");
-	if (file)
-		copy_other_lines(path, file);
-	if (!file || fprintf(file, VARIABLE "\"%s\"\n", options) < 0 || fclose(file) != 0 ||
-	    rename(new, path) < 0)
-		err = -errno;
+	if (!err)
+		err = hf_replace_file_by(path, (struct hf_new_file){ .mode = 0644 },
+					 print_with_options, &file);
 	if (err)
 		hf_error("can't write %s: %s", path, strerror(-err));
 	return err;

@@ -46,6 +46,8 @@ static bool is_left_to_arp(const struct hf_config *config, const struct hf_prefi
 	char interface[IF_NAMESIZE];
 	struct hf_address own;
 
+	if (config->by_arp && hf_config_range_of(config, &vips->address)->interface_count)
+		return true;
 	return (config->by_arp || config->node.sets_up) && (*all || getifaddrs(all) == 0) &&
 	       hf_subnet_search(*all, vips, interface, &own) == 0;
 }
@@ -55,6 +57,12 @@ static bool repeats_vips(const struct hf_config *config, uint32_t service)
 {
 	return service && hf_prefix_equal(&config->services[service].vips,
 					  &config->services[service - 1].vips);
+}
+
+/* At a local VIP, a worker would also serve its NodePorts and hostPorts. */
+static uint32_t count_local_services(const struct hf_config *config)
+{
+	return config->is_for_kubernetes ? 0 : config->service_count;
 }
 
 /* Of a prefix, only the first address is looked up. */
@@ -68,7 +76,7 @@ uint32_t hf_own_addresses_look(const struct hf_config *config, struct hf_lack la
 	for (int i = 0; i < 2; i++)
 		if (sources[i]->address.family && !hf_next_hop_is_local(&sources[i]->address))
 			lacks[count++] = (struct hf_lack){ .address = *sources[i] };
-	for (uint32_t i = 0; i < config->service_count; i++) {
+	for (uint32_t i = 0; i < count_local_services(config); i++) {
 		if (repeats_vips(config, i) ||
 		    hf_next_hop_is_local(&config->services[i].vips.address) ||
 		    is_left_to_arp(config, &config->services[i].vips, &all))
@@ -82,7 +90,7 @@ uint32_t hf_own_addresses_look(const struct hf_config *config, struct hf_lack la
 /* The prefixes that node.set_up makes local: the sources of tunnels, and then the VIPs. */
 static const struct hf_prefix *prefix_at(const struct hf_config *c, uint32_t i)
 {
-	if (!c || !c->node.sets_up || i >= c->service_count + 2)
+	if (!c || !c->node.sets_up || i >= count_local_services(c) + 2)
 		return NULL;
 	return i == 0	? &c->node.source_ipv4
 	       : i == 1 ? &c->node.source_ipv6

@@ -20,6 +20,12 @@ bool hf_record_is_newer(const struct hf_record *a, const struct hf_record *b)
 	return a->backend > b->backend;
 }
 
+bool hf_record_corrects(const struct hf_record *held, const struct hf_record *sent)
+{
+	return hf_record_is_newer(held, sent) &&
+	       (held->backend != sent->backend || hf_record_is_end(held) != hf_record_is_end(sent));
+}
+
 /* Numbers are little-endian on the wire, and in memory (lib/packet/digest.h requires it). */
 static void put_number(uint8_t *out, uint64_t value, size_t bytes)
 {

@@ -68,6 +68,24 @@ static inline uint64_t hf_record_digest(const struct hf_record *record)
 	return record->key & HF_DIGEST_MASK;
 }
 
+/* A bit for each state which says that the client has closed or reset its connection. */
+#define HF_RECORD_ENDS 0x90
+
+static inline bool hf_record_is_end(const struct hf_record *record)
+{
+	return HF_RECORD_ENDS >> (record->key & HF_RECORD_STATE) & 1;
+}
+
+/* Whether the sender of `sent` has an outdated pin, and must be told of `held`. */
+bool hf_record_corrects(const struct hf_record *held, const struct hf_record *sent);
+
+/* Whether a record of this age only keeps a silent flow alive (lbnode/flows/sharing.h). It replaces
+ * no pin that another node has made. */
+static inline bool hf_record_is_silent(const struct hf_record *record, struct hf_age age)
+{
+	return !hf_record_is_end(record) && age.tenths >= 90 * HF_STAMPS_SECOND;
+}
+
 /* Whether `a` replaces `b`, which has the same digest. False if they are equal. */
 bool hf_record_is_newer(const struct hf_record *a, const struct hf_record *b);
 

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/cleanup.h"
+#include "lib/replace_file.h"
 
 #define REPAIRS_MAX 64
 
@@ -40,21 +41,20 @@ static struct hf_repair *add_repair(const char *name)
 	return r;
 }
 
-/* Replaces the file atomically, so that nobody reads half of it. */
+static void print_repairs(FILE *out, const void *context)
+{
+	(void)context;
+	for (uint32_t i = 0; i < repair_count; i++)
+		fprintf(out, "%u %" PRId64 " %" PRId64 " %s\n", repairs[i].count,
+			repairs[i].last.ms, repairs[i].gap.ms, repairs[i].name);
+}
+
 static void save_repairs(void)
 {
-	char path[256];
-	FILE *file;
-
-	if (!kept_in)
-		return;
-	snprintf(path, sizeof(path), "%s.new", kept_in);
-	file = fopen(path, "we");
-	for (uint32_t i = 0; file && i < repair_count; i++)
-		fprintf(file, "%u %" PRId64 " %" PRId64 " %s\n", repairs[i].count,
-			repairs[i].last.ms, repairs[i].gap.ms, repairs[i].name);
-	if (file && fclose(file) == 0)
-		rename(path, kept_in);
+	if (kept_in)
+		hf_replace_file_by(kept_in,
+				   (struct hf_new_file){ .mode = 0644, .is_volatile = true },
+				   print_repairs, NULL);
 }
 
 static bool note_put_back(struct hf_repair *r, struct hf_ms now)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Takes sections out of a configuration file's text, as they are written. A section begins at a
- * line that has its name in the first column, and the comments just above belong to it.
+ * Takes sections out of a configuration file's text, as they are written. The parser tells where
+ * each begins, and the comments just above belong to it. All are written in the first column, so
+ * sections of different files can follow each other.
  */
 #ifndef HF_SECTIONS_H
 #define HF_SECTIONS_H
@@ -15,6 +16,7 @@ enum hf_sections {
 	HF_SECTIONS_HOST = 1 << 2,   /* bgp, metrics, tables: they may depend on the host */
 	HF_SECTIONS_SHARED = 1 << 3, /* all others, also misspelt ones */
 	HF_SECTIONS_OWN = HF_SECTIONS_CLUSTER | HF_SECTIONS_NODE | HF_SECTIONS_HOST,
+	HF_SECTIONS_INDENTED = 1 << 4, /* no kind: the text's own are indented, or in braces */
 };
 
 /* The most that `lbctl apply` and `lbctl join` send: 65,535 backends take some 5 MB. */

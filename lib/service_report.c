@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lib/service_report.h"
 
+#include <endian.h>
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/mix.h"
 #include "lib/text.h"
-
-#define FORMAT 1
 
 #define STUCK_LEAST   3 /* connections */
 #define STUCK_AFTER_S 5
@@ -38,6 +39,30 @@ void hf_tally_add(struct hf_tally *tally, const struct hf_second *second, enum h
 	}
 }
 
+uint64_t hf_client_hash(const struct hf_address *client)
+{
+	uint64_t hash = 0;
+
+	for (int i = 0; i < 4; i++)
+		hash = hf_mix(hash ^ be32toh(client->word[i]));
+	return hash;
+}
+
+uint64_t hf_client_bit(const struct hf_address *client)
+{
+	return 1ULL << hf_client_hash(client) % 64;
+}
+
+bool hf_clients_are_evidence(uint64_t failing, uint64_t all)
+{
+	return __builtin_popcountll(failing) > 1 || !(all & ~failing);
+}
+
+bool hf_waiting_is_unusual(const struct hf_service_report *s)
+{
+	return s->facts & (HF_IS_PROMPT | HF_LOSES_CLIENTS);
+}
+
 bool hf_service_is_stuck(const struct hf_service_report *s)
 {
 	return s->unaccepted + s->unread >= STUCK_LEAST && s->silent_s >= STUCK_AFTER_S;
@@ -54,7 +79,7 @@ bool hf_service_is_troubled(const struct hf_service_report *s)
 				return true;
 		}
 	}
-	return hf_service_is_stuck(s);
+	return hf_service_is_stuck(s) || (s->facts & HF_TLS_STALLS && s->silent_s < TROUBLE_S);
 }
 
 bool hf_report_key_equal(const struct hf_report_key *a, const struct hf_report_key *b)
@@ -78,14 +103,19 @@ struct report_coder {
 	const uint8_t *in; /* NULL: it writes, and changes no field */
 	uint8_t *out;
 	size_t at;
+	bool has_clients;
 	bool is_invalid;
 };
 
-#define HEAD_SIZE (3 * 2 + 2 * HF_REPORT_TEXT)
+#define OLD_HEAD_SIZE (3 * 2 + 2 * HF_HOST_FAULT_TEXT)
+#define HEAD_SIZE     (4 * 2 + IF_NAMESIZE)
 #define SERVICE_SIZE \
 	(HF_REPORT_KEY_SIZE + 8 * 2 + 2 * 17 + HF_REPORT_UNIT + HF_REPORT_SECONDS * HF_RESULTS * 2)
+#define CLIENTS_SIZE (HF_REPORT_SECONDS * 4 * 8)
 
-_Static_assert(HEAD_SIZE + HF_REPORT_SERVICES_MAX * SERVICE_SIZE <= HF_REPORT_SIZE_MAX, "it fits");
+_Static_assert(OLD_HEAD_SIZE + HF_REPORT_SERVICES_MAX * (SERVICE_SIZE + CLIENTS_SIZE) <=
+		       HF_REPORT_SIZE_MAX,
+	       "it fits");
 
 static void code_bytes(struct report_coder *c, void *field, size_t size)
 {
@@ -103,6 +133,16 @@ static void code_number(struct report_coder *c, uint16_t *field)
 	code_bytes(c, bytes, sizeof(bytes));
 	if (c->in)
 		*field = bytes[0] << 8 | bytes[1];
+}
+
+static void code_clients(struct report_coder *c, uint64_t *field)
+{
+	uint64_t bytes = htobe64(*field);
+
+	if (c->has_clients)
+		code_bytes(c, &bytes, sizeof(bytes));
+	if (c->in)
+		*field = be64toh(bytes);
 }
 
 static void code_text(struct report_coder *c, char *field, size_t size)
@@ -153,20 +193,46 @@ static void code_service(struct report_coder *c, struct hf_service_report *s)
 		code_number(c, &second->repeated);
 		for (enum hf_result r = HF_RESULT_OPENING; r < HF_RESULTS; r++)
 			code_number(c, &second->count[r]);
+		code_clients(c, &second->unconnected);
+		code_clients(c, &second->connected);
+		code_clients(c, &second->unanswered);
+		code_clients(c, &second->served);
 	}
+	if (c->in && !c->has_clients && s->facts & HF_HAS_ANSWERED)
+		s->facts |= HF_IS_PROMPT; /* an older lbhost does not tell */
 	c->is_invalid |= s->check >= HF_RESULTS;
+}
+
+/* Older nodes print the fault and its remedy as they come. The remedy is never read here. */
+static void code_fault_in_words(struct report_coder *c, struct hf_host_report *report)
+{
+	char text[HF_HOST_FAULT_TEXT] = "", remedy[HF_HOST_FAULT_TEXT] = "";
+
+	if (!c->in && hf_host_fault_is_known(&report->fault)) {
+		snprintf(text, sizeof(text), "%s: %s", report->fault.interface,
+			 hf_host_fault_text(&report->fault));
+		hf_host_fault_remedy(&report->fault, remedy);
+	}
+	code_text(c, c->in ? report->quotation : text, sizeof(text));
+	code_text(c, remedy, sizeof(remedy));
+	for (char *mark = report->quotation; c->in && (mark = strpbrk(mark, "\"`"));)
+		*mark = '\'';
 }
 
 static void code_head(struct report_coder *c, struct hf_host_report *report)
 {
-	uint16_t format = FORMAT;
-
-	code_number(c, &format);
+	code_number(c, &report->format);
+	c->has_clients = report->format > 1;
 	code_number(c, &report->count);
 	code_number(c, &report->gets_other_vips);
-	code_text(c, report->fault, sizeof(report->fault));
-	code_text(c, report->remedy, sizeof(report->remedy));
-	c->is_invalid |= format != FORMAT || report->count > HF_REPORT_SERVICES_MAX;
+	if (c->has_clients) {
+		code_number(c, &report->fault.code);
+		code_text(c, report->fault.interface, sizeof(report->fault.interface));
+	} else {
+		code_fault_in_words(c, report);
+	}
+	c->is_invalid |= !report->format || report->format > HF_REPORT_FORMAT ||
+			 report->count > HF_REPORT_SERVICES_MAX;
 }
 
 void hf_report_key_write(uint8_t out[HF_REPORT_KEY_SIZE], const struct hf_report_key *key)
@@ -198,12 +264,12 @@ int hf_report_read(const uint8_t *in, size_t length, struct hf_host_report **rep
 	struct report_coder c = { .in = in };
 	struct hf_host_report head = { .count = 0 }, *whole;
 
-	if (length < HEAD_SIZE)
+	if (length < HEAD_SIZE || (!in[0] && in[1] < 2 && length < OLD_HEAD_SIZE))
 		return -EAGAIN;
 	code_head(&c, &head);
 	if (c.is_invalid)
 		return -EPROTO;
-	if (length < HEAD_SIZE + (size_t)head.count * SERVICE_SIZE)
+	if (length < c.at + (size_t)head.count * (SERVICE_SIZE + c.has_clients * CLIENTS_SIZE))
 		return -EAGAIN;
 	whole = calloc(1, sizeof(*whole) + head.count * sizeof(whole->service[0]));
 	if (!whole)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * A backend's report on its services: what became of clients' new connections, and what its kernel
- * knows that explains a failure (docs/health.md). A node fetches it like a list of connections
- * (lib/connection_list.h), and names the services that it wants to know about. The report also has
- * others that are in trouble. No I/O.
+ * knows that explains a failure (docs/setup/passive-health.md). A node fetches it like a list of
+ * connections (lib/connection_list.h), and names the services that it wants to know about. The
+ * report also has others that are in trouble. No I/O.
  */
 #ifndef HF_SERVICE_REPORT_H
 #define HF_SERVICE_REPORT_H
@@ -11,14 +11,15 @@
 #include <stddef.h>
 
 #include "lib/address.h"
+#include "lib/host_fault.h"
 
 #define HF_REPORT_ASKED_MAX    32
 #define HF_REPORT_SERVICES_MAX 64
 #define HF_REPORT_SECONDS      32
 #define HF_REPORT_KEY_SIZE     20
-#define HF_REPORT_TEXT	       200
 #define HF_REPORT_UNIT	       64
-#define HF_REPORT_SIZE_MAX     65536
+#define HF_REPORT_SIZE_MAX     131072
+#define HF_REPORT_FORMAT       2 /* 1 lacks the sets of clients, and has words for a fault */
 
 /* What has become of a connection so far. */
 enum hf_result {
@@ -42,6 +43,9 @@ enum hf_result {
 struct hf_second {
 	uint16_t count[HF_RESULTS];
 	uint16_t repeated; /* failed handshakes whose SYN came again, unlike that of a flood */
+	/* Sets of clients, by hf_client_bit(). Served ones got data in this second, on any
+	 * connection. */
+	uint64_t unconnected, connected, unanswered, served;
 };
 
 struct hf_report_key {
@@ -56,9 +60,15 @@ enum hf_service_fact {
 	HF_NO_LISTENER = 1 << 2,   /* in the host's own namespace; NAT may lead elsewhere */
 	HF_NO_ROUTE = 1 << 3,	   /* to `client` */
 	HF_QUEUE_FULL = 1 << 4,
-	HF_HAS_OPENED = 1 << 5,	  /* a client's connection, at any time since lbhost started */
-	HF_HAS_ANSWERED = 1 << 6, /* the same for an answer */
-	HF_HAD_LISTENER = 1 << 7, /* and no connection was accepted without one since */
+	HF_HAS_OPENED = 1 << 5,	   /* a client's connection, at any time since lbhost started */
+	HF_HAS_ANSWERED = 1 << 6,  /* the same for an answer */
+	HF_HAD_LISTENER = 1 << 7,  /* and no connection was accepted without one since */
+	HF_IS_SLOW = 1 << 8,	   /* its answers take much longer than usual */
+	HF_LOSES_CLIENTS = 1 << 9, /* far more requests in a row than usual have got no answer */
+	HF_TLS_STALLS = 1 << 10,   /* the same for the usual amount of data after a TLS handshake */
+	HF_TLS_REPLIES = 1 << 11,  /* the last such client has got it */
+	HF_IS_PROMPT = 1 << 12,	   /* it usually answers within a second */
+	HF_HAS_MANY_CLIENTS = 1 << 13, /* it has answered more than one in the last minutes */
 };
 
 struct hf_service_report {
@@ -78,10 +88,12 @@ struct hf_service_report {
 };
 
 struct hf_host_report {
+	uint16_t format;
 	uint16_t count;
-	uint16_t gets_other_vips; /* lately, nodes have sent packets for VIPs that it lacks */
-	char fault[HF_REPORT_TEXT],
-		remedy[HF_REPORT_TEXT]; /* the first that its doctor finds; may be empty */
+	uint16_t gets_other_vips;   /* lately, nodes have sent packets for VIPs that it lacks */
+	struct hf_host_fault fault; /* the first that its doctor finds */
+	/* The fault as an older lbhost has put it; may be empty. Show it only as a quotation. */
+	char quotation[HF_HOST_FAULT_TEXT];
 	struct hf_service_report service[];
 };
 
@@ -96,6 +108,14 @@ struct hf_tally {
 void hf_tally_add(struct hf_tally *tally, const struct hf_second *second, enum hf_step step);
 bool hf_result_fails(enum hf_result result, enum hf_step step);
 
+/* A client is an address. In a set, one of 64 bits stands for it. */
+uint64_t hf_client_hash(const struct hf_address *client);
+uint64_t hf_client_bit(const struct hf_address *client);
+/* One failing client is not evidence, unless the service has no other, as behind a proxy. */
+bool hf_clients_are_evidence(uint64_t failing, uint64_t all);
+
+/* Whether a request that waits in vain is a failure. A long poll is not. */
+bool hf_waiting_is_unusual(const struct hf_service_report *service);
 /* Whether connections wait for a service that has stopped sending. */
 bool hf_service_is_stuck(const struct hf_service_report *service);
 /* Whether nodes should look at the report. They need not act on it. */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The cluster's clock, on which all nodes agree to within seconds (docs/syncd.md). A stamp is a
- * point in time by this clock, an age is a duration. It counts tenths of a second since the
- * beginning of 2026, and lasts until 2039.
+ * The cluster's clock, on which all nodes agree to within seconds (docs/internals/syncd.md). A
+ * stamp is a point in time by this clock, an age is a duration. It counts tenths of a second since
+ * the beginning of 2026, and lasts until 2039.
  */
 #ifndef HF_STAMP_H
 #define HF_STAMP_H

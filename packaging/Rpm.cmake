@@ -38,6 +38,7 @@ hf_downgrade_scriptlet(HOST lbhost)
 set(CPACK_RPM_COMPONENT_INSTALL ON)
 set(CPACK_RPM_FILE_NAME RPM-DEFAULT)
 set(CPACK_RPM_PACKAGE_LICENSE BSD-2-Clause)
+set(CPACK_RPM_NODE_PACKAGE_LICENSE "BSD-2-Clause AND MIT") # uPlot
 set(CPACK_RPM_PACKAGE_GROUP "System Environment/Daemons")
 set(CPACK_RPM_PACKAGE_VENDOR "Holdfast maintainers")
 set(CPACK_PACKAGE_RELOCATABLE OFF) # the units name /usr/sbin
@@ -51,5 +52,6 @@ set(CPACK_RPM_FEED_PACKAGE_SUGGESTS ca-certificates)
 # Folders of other packages.
 set(CPACK_RPM_EXCLUDE_FROM_AUTO_FILELIST_ADDITION
     /usr/sbin /usr/lib/systemd /usr/lib/systemd/system /usr/lib/sysusers.d /usr/lib/tmpfiles.d
+    /usr/lib/firewalld /usr/lib/firewalld/services
     /usr/share/man /usr/share/man/man5 /usr/share/man/man8 /usr/share/bash-completion
     /usr/share/bash-completion/completions /usr/share/zsh)

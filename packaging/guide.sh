@@ -1,4 +1,4 @@
-# For tests that follow the operator's guide with the packages, in containers or on stock machines. They set `work`, a folder.
+# For tests that follow the manual with the packages, in containers or on stock machines. They set `work`, a folder.
 
 check() { # WHAT COMMAND...
     last_claim=$1
@@ -17,13 +17,13 @@ code() { # DOCUMENT CHAPTER LANGUAGE N
         inside && $0 == fence && --n == 0 { taking = 1 }' "$1" | grep . || die "$1: no code in \"$2\""
 }
 
-guide() { code docs/operator-guide.md "$@"; } # CHAPTER LANGUAGE N
+guide() { code docs/start/anycast.md "$@"; } # CHAPTER LANGUAGE N
 
 # Routes the tunnels' sources to their nodes, and runs BIRD.
 start_switch() {
     ip route add 198.51.100.16/28 via 192.0.2.11
     ip route add 198.51.100.32/28 via 192.0.2.12
-    code docs/bgp.md "Spines by BIRD" "" 1 >"$work/switch.conf"
+    code docs/setup/bgp.md "Spines by BIRD" "" 1 >"$work/switch.conf"
     bird -c "$work/switch.conf" -s "$work/switch.ctl"
 }
 is_served_by_both() { [ "$(ip route show 203.0.113.10 | grep -c 'nexthop via 192.0.2.1[12] ')" = 2 ]; }

@@ -352,6 +352,7 @@ int hf_daemon_run(const struct hf_daemon_options *options)
 	}
 	hf_server_close(d->nodes.server);
 	hf_loop_end(&d->host.loop);
+	hf_sync_delete(d->host.sync);
 	close(d->udp.fd);
 	close(lock);
 	/* -EINVAL is reserved for an invalid configuration. */

@@ -15,6 +15,7 @@
 #include "lib/groups.h"
 #include "lib/keys.h"
 #include "lib/log.h"
+#include "lib/replace_file.h"
 
 /* The line before a key that was added. `promote` needs it, and removes it, so a second `promote`
  * does not put the old key back in force. */
@@ -40,61 +41,41 @@ static void write_key_line(FILE *file, const char *before, const struct hf_clust
 	sodium_memzero(text, sizeof(text));
 }
 
-static bool write_ring(int fd, const struct hf_key_ring *ring, bool added)
-{
-	FILE *file = fdopen(fd, "w");
-	bool good;
+struct key_file {
+	const struct hf_key_ring *ring;
+	bool has_added; /* its last key */
+};
 
-	if (!file)
-		return false;
+static void print_keys(FILE *file, const void *context)
+{
+	const struct key_file *keys = context;
+	const struct hf_key_ring *ring = keys->ring;
+
 	fprintf(file, "# Holdfast's keys: the first is in force, the others are understood.\n");
 	for (uint32_t i = 0; i < ring->count; i++) {
-		if (added && i == ring->count - 1)
+		if (keys->has_added && i == ring->count - 1)
 			fprintf(file, ADDED);
 		write_key_line(file, "", &ring->key[i]);
 	}
 	fprintf(file, "# Flows are hashed under this one: it stays.\n");
 	write_key_line(file, "flow ", &ring->flow);
-	good = fflush(file) == 0 && fsync(fd) == 0;
-	return fclose(file) == 0 && good;
 }
 
-/* Makes the file readable for syncd's group, if this machine has it. If it doesn't, or the caller
+/* A new file is readable for syncd's group, if this machine has it. If it doesn't, or the caller
  * may not do that, only the owner can read the file. */
-static void admit_syncd(int fd)
+static int replace_keys(const char *path, const struct hf_key_ring *ring, bool added)
 {
 	const struct group *group = getgrnam(HF_GROUP_KEY);
+	const struct key_file keys = { ring, added };
+	int err = -EPERM;
 
-	if (group && fchown(fd, (uid_t)-1, group->gr_gid) == 0)
-		fchmod(fd, 0640);
-}
-
-/* Writes the ring to a new file and moves it into place. Owner and mode are those of the former
- * one, if there was any. */
-static int replace_keys(const char *path, const struct hf_key_ring *ring, bool added,
-			const struct stat *before)
-{
-	char other[4096];
-	int fd, err = 0;
-
-	if (snprintf(other, sizeof(other), "%s.new", path) >= (int)sizeof(other))
-		return -ENAMETOOLONG;
-	unlink(other);
-	fd = open(other, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-	if (fd < 0)
-		return -errno;
-	if (!before)
-		admit_syncd(fd);
-	else if (fchown(fd, before->st_uid, before->st_gid) < 0 ||
-		 fchmod(fd, before->st_mode & 0777) < 0)
-		err = -errno;
-	if (!write_ring(fd, ring, added))
-		err = err ? err : -EIO;
-	if (!err && rename(other, path) < 0)
-		err = -errno;
-	if (err)
-		unlink(other);
-	return err;
+	if (group)
+		err = hf_replace_file_by(
+			path, (struct hf_new_file){ .mode = 0640, .group = group->gr_gid },
+			print_keys, &keys);
+	return err ? hf_replace_file_by(path, (struct hf_new_file){ .mode = 0600 }, print_keys,
+					&keys)
+		   : 0;
 }
 
 static int make_file(const char *path)
@@ -110,7 +91,7 @@ static int make_file(const char *path)
 	}
 	randombytes_buf(&ring.key[0], sizeof(ring.key[0]));
 	randombytes_buf(&ring.flow, sizeof(ring.flow));
-	err = replace_keys(path, &ring, false, NULL);
+	err = replace_keys(path, &ring, false);
 	sodium_memzero(&ring, sizeof(ring));
 	if (!err)
 		hf_notice("created %s; copy it to all nodes, with its group and mode", path);
@@ -165,7 +146,6 @@ static const char *const done[] = {
 int hf_keygen(const char *path, enum hf_keygen_step step)
 {
 	struct hf_key_ring ring;
-	struct stat st;
 	char why[512];
 	int err;
 
@@ -179,8 +159,7 @@ int hf_keygen(const char *path, enum hf_keygen_step step)
 			err = change_ring(path, &ring, step);
 		if (err)
 			return err;
-		err = stat(path, &st) < 0 ? -errno
-					  : replace_keys(path, &ring, step == HF_KEYGEN_ADD, &st);
+		err = replace_keys(path, &ring, step == HF_KEYGEN_ADD);
 		sodium_memzero(&ring, sizeof(ring));
 		if (!err)
 			hf_notice("%s: %s", path, done[step]);

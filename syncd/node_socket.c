@@ -84,7 +84,7 @@ void hf_node_socket_settle(struct hf_node_socket *n)
 
 static void take_state(struct hf_node_socket *n, const Holdfast__NodeHello *hello)
 {
-	hf_sync_set_homes(n->host->sync, hello->homes, hf_precise_now());
+	hf_sync_set_homes(n->host->sync, hello->homes, hello->shares_ends, hf_precise_now());
 	set_serving(n, hello, hello->serving);
 	hf_sync_set_can_announce(n->host->sync, hello->can_announce, hello->lacks,
 				 hf_precise_now());

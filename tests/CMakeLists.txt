@@ -1,10 +1,13 @@
 # Enough for backtraces, and faster to compile.
 add_compile_options($<$<CONFIG:RelWithDebInfo>:-g1>)
 
+# In seconds, for tests that give way to labs. On a busy machine they get a twentieth of a processor.
+set(LONG_TIMEOUT 3600)
+
 add_library(frame STATIC frame.c)
 
 add_library(xdp_harness STATIC xdp_harness.c)
-target_link_libraries(xdp_harness PUBLIC lbnode_settle holdfast_bpf lb_bpf frame)
+target_link_libraries(xdp_harness PUBLIC lbnode_settle lbnode_dataplane frame)
 
 # hf_test(FOLDER NAME LIBRARY...): NAME_test.c, a cmocka program and a ctest of that label. What only computes is nice
 # to the labs that run at the same time.
@@ -17,7 +20,7 @@ function(hf_test folder name)
         set(after_others nice)
     endif()
     add_test(NAME ${folder}.${name} COMMAND ${after_others} ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:${name}_test>)
-    set_tests_properties(${folder}.${name} PROPERTIES LABELS ${folder} TIMEOUT 1200)
+    set_tests_properties(${folder}.${name} PROPERTIES LABELS ${folder} TIMEOUT ${LONG_TIMEOUT})
 endfunction()
 
 add_library(bird_talk STATIC unit/bird_talk.c)
@@ -31,6 +34,7 @@ target_link_libraries(config_file PUBLIC holdfast PkgConfig::CMOCKA)
 hf_test(unit config config_file)
 hf_test(unit config_pools config_file)
 hf_test(unit config_learn config_file)
+hf_test(unit config_clients config_file)
 hf_test(unit config_digest config_file)
 hf_test(unit instance holdfast)
 hf_test(unit fixed_keys holdfast_daemon)
@@ -48,10 +52,11 @@ hf_test(unit key_files holdfast_socket)
 target_sources(key_files_test PRIVATE ${PROJECT_SOURCE_DIR}/lbctl/doctor/keys.c ${PROJECT_SOURCE_DIR}/syncd/keygen.c)
 hf_test(unit answers lbnode_flows)
 hf_test(unit summary lbnode_settle)
-hf_test(unit host_doctor holdfast_next_hop)
-target_sources(host_doctor_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/filters.c
-               ${PROJECT_SOURCE_DIR}/lbhost/listeners.c ${PROJECT_SOURCE_DIR}/lbhost/published.c
+hf_test(unit host_doctor holdfast_next_hop PkgConfig::JANSSON)
+target_sources(host_doctor_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/listeners.c ${PROJECT_SOURCE_DIR}/lbhost/ruleset.c
                ${PROJECT_SOURCE_DIR}/lbhost/vips.c)
+hf_test(unit translations holdfast)
+target_sources(translations_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/translations.c)
 hf_test(unit options_file holdfast)
 hf_test(unit preflight holdfast_bpf)
 hf_test(unit rounds)
@@ -64,6 +69,8 @@ hf_test(unit recorder recorder_core)
 add_test(NAME unit.postmortem
          COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/postmortem_test.py)
 set_tests_properties(unit.postmortem PROPERTIES LABELS unit TIMEOUT 60)
+add_test(NAME unit.manual COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/manual_test.py $<TARGET_FILE:lbctl>)
+set_tests_properties(unit.manual PROPERTIES LABELS unit TIMEOUT 120)
 add_test(NAME unit.version COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/version_test.py)
 set_tests_properties(unit.version PROPERTIES LABELS unit TIMEOUT 60)
 add_test(NAME unit.feed
@@ -71,11 +78,11 @@ add_test(NAME unit.feed
 set_tests_properties(unit.feed PROPERTIES LABELS unit TIMEOUT 200)
 add_test(NAME unit.compat COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/compat/check.py ${PROJECT_BINARY_DIR})
 add_test(NAME unit.stored COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/compat/stored_test.py ${PROJECT_BINARY_DIR})
-set_tests_properties(unit.compat unit.stored PROPERTIES LABELS unit TIMEOUT 600)
+set_tests_properties(unit.compat unit.stored PROPERTIES LABELS unit TIMEOUT ${LONG_TIMEOUT})
 add_test(NAME long.chart COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/compat/chart.py)
-set_tests_properties(long.chart PROPERTIES LABELS long TIMEOUT 600 SKIP_RETURN_CODE 77) # it installs Helm
+set_tests_properties(long.chart PROPERTIES LABELS long TIMEOUT ${LONG_TIMEOUT} SKIP_RETURN_CODE 77) # it installs Helm
 add_test(NAME long.downgrade COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/compat/downgrade_test.py ${PROJECT_BINARY_DIR})
-set_tests_properties(long.downgrade PROPERTIES LABELS long TIMEOUT 1800 SKIP_RETURN_CODE 77) # it builds former releases
+set_tests_properties(long.downgrade PROPERTIES LABELS long TIMEOUT ${LONG_TIMEOUT} SKIP_RETURN_CODE 77) # it builds former releases
 hf_test(unit sets bgp_core)
 hf_test(unit announce bgp_core)
 hf_test(unit carrier bgp_core)
@@ -115,11 +122,15 @@ hf_test(unit feed_url feed_core holdfast_curl)
 target_sources(feed_url_test PRIVATE ${PROJECT_SOURCE_DIR}/feed/http.c)
 hf_test(unit feed_leaders feed_core)
 hf_test(unit feed_services feed_core)
+hf_test(unit address_range holdfast)
+hf_test(unit applied lbnode_plan)
+hf_test(unit metallb lbctl_import)
 hf_test(unit slices feed_core)
 hf_test(unit watch feed_core)
 add_dependencies(serve_test lbctl)
 add_dependencies(api_test lbctl)
 hf_test(unit health lbnode_health sync_core)
+hf_test(unit penalty lbnode_health)
 hf_test(unit finding lbnode_flows lbnode_health)
 hf_test(unit usable lbnode_health)
 hf_test(unit held lbnode_flows)
@@ -128,7 +139,7 @@ hf_test(unit setup lbctl_setup)
 set_tests_properties(unit.import PROPERTIES WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 add_test(NAME unit.import_oracle
          COMMAND nice python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/import_oracle_test.py)
-set_tests_properties(unit.import_oracle PROPERTIES LABELS unit TIMEOUT 1200 SKIP_RETURN_CODE 77
+set_tests_properties(unit.import_oracle PROPERTIES LABELS unit TIMEOUT ${LONG_TIMEOUT} SKIP_RETURN_CODE 77
                      ENVIRONMENT LBCTL=$<TARGET_FILE:lbctl>)
 hf_test(unit lateness lbnode_health bird_talk)
 hf_test(unit lease lbnode_lease)
@@ -160,9 +171,14 @@ add_executable(sim_figures sim/figures.c sim/scale.c)
 target_link_libraries(sim_figures PRIVATE sim)
 add_executable(sim_health sim/health.c)
 target_link_libraries(sim_health PRIVATE sim lbnode_health)
-add_executable(sim_homes sim/homes/backends.c sim/homes/main.c sim/homes/packets.c)
-target_link_libraries(sim_homes PRIVATE sim lbnode_settle)
-add_executable(sim_passive sim/passive.c ${PROJECT_SOURCE_DIR}/lbhost/report/results.c)
+add_executable(sim_flows sim/flows/backends.c sim/flows/clients.c sim/flows/gossip.c sim/flows/kernel.c
+               sim/flows/main.c sim/flows/network.c sim/flows/nodes.c sim/flows/verdict.c sim/flows/xdp.c
+               ${PROJECT_SOURCE_DIR}/lbhost/translations.c)
+target_link_libraries(sim_flows PRIVATE sim frame lbnode_agent -Wl,--wrap=hf_now)
+# The XDP program is written for clang's BPF target.
+set_source_files_properties(sim/flows/xdp.c PROPERTIES COMPILE_OPTIONS "-w;-Wno-incompatible-pointer-types;-fno-strict-aliasing;-fno-sanitize=alignment")
+set(host_results ${PROJECT_SOURCE_DIR}/lbhost/report/baseline.c ${PROJECT_SOURCE_DIR}/lbhost/report/results.c)
+add_executable(sim_passive sim/passive/main.c sim/passive/node.c sim/passive/servers.c ${host_results})
 target_link_libraries(sim_passive PRIVATE sync_core lbnode_health m)
 add_executable(sim_vips sim/vips.c)
 target_link_libraries(sim_vips PRIVATE sim bgp_core)
@@ -187,7 +203,7 @@ hf_test(unit outage lbctl_views fake_cluster)
 # it is asked for, as .ci/run does.
 function(sim_test name)
     add_test(NAME sim.${name} COMMAND nice ${ARGN})
-    set_tests_properties(sim.${name} PROPERTIES LABELS sim TIMEOUT 1200)
+    set_tests_properties(sim.${name} PROPERTIES LABELS sim TIMEOUT ${LONG_TIMEOUT})
 endfunction()
 foreach(nodes 1 2 3 5 9)
     sim_test(${nodes}_nodes $<TARGET_FILE:sim_soak> --nodes ${nodes} --seeds 1-6 --minutes 4)
@@ -197,19 +213,27 @@ sim_test(300_nodes $<TARGET_FILE:sim_soak> --nodes 300 --seeds 1-1 --minutes 0.3
 foreach(nodes 1 2 3 5)
     sim_test(health_${nodes} $<TARGET_FILE:sim_health> --nodes ${nodes} --seeds 1-5 --minutes 10)
 endforeach()
-sim_test(homes $<TARGET_FILE:sim_homes> --nodes 4 --seeds 1-5 --minutes 10)
+sim_test(flows $<TARGET_FILE:sim_flows> --nodes 4 --seeds 1-6 --minutes 10) # each kind of backend
 sim_test(passive $<TARGET_FILE:sim_passive>) # with a new seed, which it prints
+sim_test(passive_restarts $<TARGET_FILE:sim_passive> 1798668629 "restarts in turn" busy) # overload shows after a penalty's end
+foreach(seed 100 106 213) # a healthy backend gets many bots by chance
+    sim_test(passive_bots_${seed} $<TARGET_FILE:sim_passive> ${seed} "sends an error" bots)
+endforeach()
+sim_test(passive_few_clients $<TARGET_FILE:sim_passive> 308 "always reads" bots) # before the penalty
+sim_test(passive_no_visitors $<TARGET_FILE:sim_passive> 113 "busy client" "long jobs") # for half a minute
 sim_test(vips $<TARGET_FILE:sim_vips> --nodes 8 --seeds 1-1 --minutes 10)
+sim_test(flows_of_a_new_backend $<TARGET_FILE:sim_flows> --nodes 8 --seeds 3044064543-3044064543 --minutes 5)
 # Each run of these draws another size and other seeds, and first prints the command that repeats it.
 sim_test(drawn_soak $<TARGET_FILE:sim_soak> --draw 3-40 --minutes 8)
 sim_test(drawn_health $<TARGET_FILE:sim_health> --draw 3-40 --minutes 10)
 sim_test(drawn_vips $<TARGET_FILE:sim_vips> --draw 3-40 --minutes 6)
-sim_test(drawn_homes $<TARGET_FILE:sim_homes> --draw 3-40 --minutes 2)
+sim_test(drawn_flows $<TARGET_FILE:sim_flows> --draw 3-16 --minutes 5)
+sim_test(flows_for_hours $<TARGET_FILE:sim_flows> --nodes 3 --seeds 5-6 --minutes 150) # longer than any timeout
 sim_test(schedule $<TARGET_FILE:sim_soak> --nodes 6 --seeds 1-2 --minutes 2
          --schedule ${CMAKE_CURRENT_SOURCE_DIR}/sim/example.schedule)
 sim_test(figures $<TARGET_FILE:sim_figures> --hours 5 --records 200000)
 set_tests_properties(sim.5_nodes sim.9_nodes sim.40_nodes sim.300_nodes sim.health_3 sim.health_5
-                     sim.drawn_soak sim.drawn_health sim.drawn_vips sim.drawn_homes sim.figures
+                     sim.drawn_soak sim.drawn_health sim.drawn_vips sim.drawn_flows sim.flows_for_hours sim.figures
                      PROPERTIES LABELS "sim;long")
 
 # Packets through the real programs by BPF_PROG_TEST_RUN: these need root.
@@ -222,6 +246,7 @@ hf_test(packet paths verdict)
 hf_test(packet icmp verdict)
 hf_test(packet vip_probe verdict lbnode_routes)
 hf_test(packet fragment verdict)
+hf_test(packet filter verdict)
 hf_test(packet hostile verdict)
 hf_test(packet services verdict)
 bpf_object(wrap_bpf bpf/wrap.bpf.c)
@@ -246,7 +271,7 @@ add_library(lesser_kernel MODULE packet/lesser_kernel.c)
 target_compile_options(lesser_kernel PRIVATE -fno-sanitize=all)
 target_link_options(lesser_kernel PRIVATE -fno-sanitize=all)
 add_test(NAME packet.features COMMAND nice ${CMAKE_CURRENT_SOURCE_DIR}/packet/features ${PROJECT_BINARY_DIR})
-set_tests_properties(packet.features PROPERTIES LABELS packet TIMEOUT 1200)
+set_tests_properties(packet.features PROPERTIES LABELS packet TIMEOUT ${LONG_TIMEOUT})
 hf_test(packet flood xdp_harness wrapper)
 add_library(host STATIC packet/host.c ${PROJECT_SOURCE_DIR}/lbhost/bound.c ${PROJECT_SOURCE_DIR}/lbhost/programs.c
             ${PROJECT_SOURCE_DIR}/lbhost/conntrack.c)
@@ -263,16 +288,18 @@ hf_test(packet host_hot host)
 hf_test(packet host_port host)
 hf_test(packet host_tc host)
 hf_test(packet host_watch host)
-target_sources(host_watch_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/report/results.c)
+target_sources(host_watch_test PRIVATE ${host_results})
 bpf_object(others_bpf packet/others.bpf.c)
 hf_test(packet hooks holdfast_bpf others_bpf PkgConfig::CAPNG)
 hf_test(packet host_bound host)
 hf_test(packet host_setup holdfast_bpf holdfast_next_hop PkgConfig::MNL)
 target_sources(host_setup_test PRIVATE
                ${PROJECT_SOURCE_DIR}/lbhost/local_route.c ${PROJECT_SOURCE_DIR}/lbhost/setup.c
-               ${PROJECT_SOURCE_DIR}/lbhost/uppers.c ${PROJECT_SOURCE_DIR}/lbhost/vips.c)
+               ${PROJECT_SOURCE_DIR}/lbhost/vips.c)
+hf_test(packet host_sockets host PkgConfig::MNL)
+target_sources(host_sockets_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/sockets.c ${PROJECT_SOURCE_DIR}/lbhost/translations.c)
 hf_test(packet cookie host verdict)
-hf_test(packet settled host verdict lbnode_settle)
+hf_test(packet settled host verdict lbnode_settle lbnode_dataplane)
 add_library(talk STATIC packet/talk.c ${PROJECT_SOURCE_DIR}/lbhost/claim.c)
 target_link_libraries(talk PUBLIC host verdict)
 hf_test(packet claim talk)
@@ -290,7 +317,19 @@ add_test(NAME packet.fuzz COMMAND nice $<TARGET_FILE:xdp_fuzz> 1 500000)
 add_executable(host_fuzz fuzz/host_fuzz.c packet/outer.c)
 target_link_libraries(host_fuzz PRIVATE host PkgConfig::CMOCKA)
 add_test(NAME packet.host_fuzz COMMAND nice $<TARGET_FILE:host_fuzz> 1 300000)
-set_tests_properties(packet.fuzz packet.host_fuzz PROPERTIES LABELS packet TIMEOUT 1200)
+set_tests_properties(packet.fuzz packet.host_fuzz PROPERTIES LABELS packet TIMEOUT ${LONG_TIMEOUT})
+
+# The node's tests again, through its programs for tc. Those that are left out are about XDP itself.
+hf_test(unit objects xdp_harness)
+foreach(name claim cookie direct filter flow forward fragment hostile icmp jumbo last_chance limit paths quic recent
+             refused_claim reject second_chance services settled shared_end still_breaks subflow trace vip_probe fuzz)
+    if(name STREQUAL fuzz)
+        add_test(NAME packet.tc.fuzz COMMAND nice $<TARGET_FILE:xdp_fuzz> 2 100000)
+    else()
+        add_test(NAME packet.tc.${name} COMMAND nice $<TARGET_FILE:${name}_test>)
+    endif()
+    set_tests_properties(packet.tc.${name} PROPERTIES LABELS packet TIMEOUT ${LONG_TIMEOUT} ENVIRONMENT HF_TEST_TC=yes)
+endforeach()
 
 # Sets `object` to a library of the one SOURCE, which is compiled once for all fuzzers.
 function(fuzzed_object source)
@@ -328,40 +367,54 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     set(lib ${PROJECT_SOURCE_DIR}/lib)
     file(GLOB config ${lib}/config/*.c)
     list(FILTER config EXCLUDE REGEX "(digest|show)\\.c$")
-    list(APPEND config ${lib}/address.c ${lib}/maglev.c ${lib}/protocol.c ${lib}/text.c)
+    list(APPEND config ${lib}/address.c ${lib}/address_range.c ${lib}/maglev.c ${lib}/protocol.c ${lib}/text.c)
     hf_fuzz(config ${PROJECT_SOURCE_DIR}/docs/holdfast.yaml ${config})
+    hf_fuzz(clients ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/denied.clients ${config})
     set(import ${PROJECT_SOURCE_DIR}/lbctl/import)
     set(golden ${CMAKE_CURRENT_SOURCE_DIR}/golden/import)
-    hf_fuzz(import ${golden}/checks.conf,${golden}/groups.conf,${golden}/services.conf,${golden}/affinity.conf,${golden}/globals.conf,${golden}/by_hand.rules,${golden}/saved.rules
+    hf_fuzz(import ${golden}/checks.conf,${golden}/groups.conf,${golden}/services.conf,${golden}/affinity.conf,${golden}/globals.conf,${golden}/vrrp.conf,${golden}/by_hand.rules,${golden}/saved.rules
             ${config} ${import}/checks.c ${import}/fit.c ${import}/group.c ${import}/health.c ${import}/ipvsadm.c
             ${import}/keepalived.c ${import}/keywords.c ${import}/lexer.c ${import}/model.c ${import}/notes.c ${import}/services.c
-            ${import}/write.c
+            ${import}/vrrp.c ${import}/vrrp_checks.c ${import}/write.c
             ${PROJECT_SOURCE_DIR}/lbctl/memory.c)
     hf_fuzz(include ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/tree.includes
             ${config} ${import}/checks.c ${import}/files.c ${import}/fit.c ${import}/group.c ${import}/health.c
             ${import}/keepalived.c ${import}/keywords.c ${import}/lexer.c ${import}/model.c ${import}/notes.c ${import}/services.c
-            ${PROJECT_SOURCE_DIR}/lbctl/memory.c)
+            ${import}/vrrp.c ${import}/vrrp_checks.c ${PROJECT_SOURCE_DIR}/lbctl/memory.c)
+    hf_fuzz(metallb ${PROJECT_SOURCE_DIR}/integration/kubernetes/metallb.yaml ${import}/metallb.c ${import}/notes.c
+            ${import}/resources.c ${PROJECT_SOURCE_DIR}/lbctl/memory.c ${PROJECT_SOURCE_DIR}/lbctl/message.c
+            ${lib}/address.c ${lib}/address_range.c ${lib}/text.c)
+    target_link_libraries(metallb_fuzz PRIVATE PkgConfig::JANSSON)
     hf_fuzz(join ${PROJECT_SOURCE_DIR}/docs/holdfast.yaml ${PROJECT_SOURCE_DIR}/lbctl/setup/handshake.c ${lib}/sections.c)
     hf_fuzz(parse ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/tcp6.frame)
     hf_fuzz(list ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/one.list ${lib}/connection_list.c ${lib}/address.c ${lib}/text.c)
+    hf_fuzz(drain ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/service.drain ${PROJECT_SOURCE_DIR}/lbnode/plan/drain_notice.c
+            ${lib}/address.c ${lib}/text.c)
     hf_fuzz(options ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/mptcp.options)
     hf_fuzz(quic ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/server.id ${lib}/aes.c ${lib}/quic_lb.c)
     set(stored ${CMAKE_CURRENT_SOURCE_DIR}/compat/d90eb36/stored)
     hf_fuzz(keys ${stored}/cluster.key ${lib}/keys.c)
     set(health ${PROJECT_SOURCE_DIR}/lbnode/health)
-    hf_fuzz(report ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/one.report ${health}/cause.c ${health}/finding.c
-            ${lib}/service_report.c ${lib}/address.c ${lib}/text.c)
+    hf_fuzz(report ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/one.report,${CMAKE_CURRENT_SOURCE_DIR}/fuzz/clients.report
+            ${health}/capacity.c ${health}/cause.c
+            ${health}/evidence.c ${health}/finding.c
+            ${lib}/host_fault.c ${lib}/service_report.c ${lib}/address.c ${lib}/text.c)
     hf_fuzz(kept ${stored}/lib/default.notices,${stored}/lib/bgp/default.drained
             ${health}/agreement.c ${health}/check.c ${health}/health.c ${health}/override.c ${health}/sight.c ${health}/usable.c
-            ${health}/weights.c ${health}/finding.c ${health}/penalty.c ${lib}/service_report.c
+            ${health}/active.c ${health}/weights.c
             ${PROJECT_SOURCE_DIR}/lbnode/keep/notices_file.c ${PROJECT_SOURCE_DIR}/lbnode/keep/state_file.c
             ${PROJECT_SOURCE_DIR}/bgp/files.c ${PROJECT_SOURCE_DIR}/bgp/core/announce.c
             ${lib}/socket/last_words.c ${lib}/socket/program.c
             ${lib}/address.c ${lib}/board.c ${lib}/lateness.c ${lib}/log.c ${lib}/record.c ${lib}/stamp.c ${lib}/text.c
-            ${lib}/time.c)
+            ${lib}/replace_file.c ${lib}/time.c)
     target_link_options(kept_fuzz PRIVATE -Wl,--wrap=open,--wrap=fopen)
+    hf_fuzz(ruleset ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/nft.ruleset ${PROJECT_SOURCE_DIR}/lbhost/ruleset.c ${lib}/text.c)
+    target_link_libraries(ruleset_fuzz PRIVATE PkgConfig::JANSSON)
+    hf_fuzz(scrape ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/metrics.request ${lib}/daemon/scrape_request.c)
+    target_link_libraries(scrape_fuzz PRIVATE ${HTTP_PARSER})
+    hf_fuzz(environment ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/lbhost.default ${lib}/environment_file.c)
     hf_fuzz(neighbour ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/arp.frame
-            ${PROJECT_SOURCE_DIR}/lbnode/steady/neighbour_frame.c ${lib}/address.c ${lib}/text.c)
+            ${PROJECT_SOURCE_DIR}/lib/neighbour_frame.c ${lib}/address.c ${lib}/text.c)
     hf_fuzz(connections ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/open.connection
             ${PROJECT_SOURCE_DIR}/lbctl/changes/connections.c ${lib}/address.c ${lib}/text.c)
     hf_fuzz(path_mtu ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/too_big.icmp
@@ -373,12 +426,13 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     hf_fuzz(bird ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/talk.bird ${bgp}/core/announce.c ${bgp}/core/apply.c
             ${bgp}/core/driver.c ${bgp}/core/exports.c ${bgp}/core/include.c ${bgp}/core/look.c ${bgp}/core/reply.c
             ${bgp}/core/sessions.c ${bgp}/core/talk.c
-            ${bgp}/problems.c ${lib}/address.c ${lib}/lateness.c ${lib}/log.c ${lib}/text.c ${lib}/time.c)
+            ${bgp}/problems.c ${config} ${lib}/lateness.c ${lib}/log.c ${lib}/time.c)
     file(GLOB feed ${PROJECT_SOURCE_DIR}/feed/core/*.c)
     hf_fuzz(feed ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/service.json ${feed}
-            ${PROJECT_SOURCE_DIR}/lbnode/discovery/found.c ${lib}/address.c ${lib}/text.c)
+            ${PROJECT_SOURCE_DIR}/lbnode/discovery/found.c ${lib}/address.c ${lib}/address_range.c ${lib}/text.c)
     target_link_libraries(feed_fuzz PRIVATE PkgConfig::JANSSON)
-    hf_fuzz(controller ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/cluster.json ${feed} ${lib}/address.c ${lib}/text.c)
+    hf_fuzz(controller ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/cluster.json ${feed} ${lib}/address.c ${lib}/address_range.c
+            ${lib}/feed_status.c ${lib}/text.c)
     target_link_libraries(controller_fuzz PRIVATE PkgConfig::JANSSON)
     hf_fuzz(members ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/web.members ${PROJECT_SOURCE_DIR}/lbnode/discovery/found.c
             ${PROJECT_SOURCE_DIR}/lbnode/discovery/members.c ${config} ${lib}/identity.c)

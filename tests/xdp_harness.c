@@ -11,6 +11,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "lbnode/dataplane/backend_counts.h"
+#include "lbnode/plan/filters.h"
 #include "lbnode/plan/server_ids.h"
 #include "lbnode/plan/tables.h"
 #include "lbnode/settle/summary.h"
@@ -20,8 +22,6 @@
 #include "lib/packet/returns.h"
 #include "lib/time.h"
 #include "tests/frame.h"
-
-#define COUNTED_BACKENDS 1024
 
 #define MUST(condition, ...)                                                         \
 	do {                                                                         \
@@ -33,6 +33,20 @@
 		}                                                                    \
 	} while (0)
 
+bool harness_is_in_tc(void)
+{
+	return getenv("HF_TEST_TC");
+}
+
+size_t harness_shortest_frame(const uint8_t *frame)
+{
+	const uint16_t type = frame[12] << 8 | frame[13];
+
+	if (harness_is_in_tc() && type == ETH_P_IP)
+		return ETH_HLEN + sizeof(struct iphdr);
+	return ETH_HLEN + (harness_is_in_tc() && type == ETH_P_IPV6 ? sizeof(struct ipv6hdr) : 0);
+}
+
 static void load_text(struct harness *h, const char *yaml)
 {
 	char path[] = "/tmp/hf-harness-XXXXXX";
@@ -43,6 +57,9 @@ static void load_text(struct harness *h, const char *yaml)
 	close(fd);
 	MUST(hf_config_load(path, &h->config, &error) == 0, "%s", error.text);
 	unlink(path);
+	for (uint32_t i = 0; hf_config_followed(h->config, i); i++)
+		MUST(hf_config_learn(h->config, i, NULL, 0) == 0, "%s",
+		     h->config->learned.faults[0].text);
 	h->plan = hf_plan_of_config(h->config, NULL, HF_MS(0));
 	MUST(h->plan, "plan");
 }
@@ -117,6 +134,24 @@ static void set_pool(struct harness *h, uint32_t i)
 	close(fd);
 }
 
+static void set_filters(struct harness *h, const uint16_t *ids)
+{
+	const uint32_t count = hf_filters_count_cells(h->config);
+	union hf_filter_cell *cells;
+	int fd;
+
+	hf_filters_mark(h->bpf->bss->has_filter, h->config, ids);
+	if (!hf_filters_key(h->config, ids))
+		return;
+	fd = make_array(sizeof(*cells), count, BPF_F_INNER_MAP | BPF_F_MMAPABLE);
+	cells = mmap(NULL, count * sizeof(*cells), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+	MUST(cells != MAP_FAILED, "map the lists of clients");
+	hf_filters_build(cells, h->config, ids);
+	munmap(cells, count * sizeof(*cells));
+	set(h, h->bpf->maps.filters, 0, &fd, sizeof(fd));
+	close(fd);
+}
+
 static void set_services(struct harness *h)
 {
 	struct hf_service_table *table = calloc(1, sizeof(*table));
@@ -127,6 +162,7 @@ static void set_services(struct harness *h)
 	MUST(table, "memory");
 	for (uint32_t i = 0; i < HF_MAX_SERVICES; i++)
 		ids[i] = i;
+	set_filters(h, ids);
 	MUST(hf_service_table_build(table, h->config, ids, ids) == 0, "build services");
 	MUST(bpf_map_update_elem(fd, &zero, table, 0) == 0, "fill services");
 	set(h, h->bpf->maps.services, 0, &fd, sizeof(fd));
@@ -144,6 +180,7 @@ static void set_backend(struct harness *h, uint16_t id, uint32_t nexthop)
 
 	h->bpf->bss->backends_return |= entry.returns;
 	h->bpf->bss->has_direct_backends |= hf_is_direct(entry.encapsulation);
+	MUST(hf_backend_counts_add(h->bpf, id) == 0, "count a backend");
 	set(h, h->bpf->maps.backends, id, &entry, sizeof(entry));
 }
 
@@ -167,7 +204,7 @@ static void set_standings(struct harness *h, int64_t now)
 		h->backends->record[id].is_divided =
 			hf_memberships_differ(h->memberships, id, hf_backend_standing(record));
 		for (; of; of = hf_memberships_next(h->memberships, of)) {
-			uint32_t standing = of->standing;
+			uint32_t standing = hf_membership_standing(of);
 
 			set(h, h->bpf->maps.standings, hf_standing_key(of->pool, id), &standing,
 			    sizeof(standing));
@@ -334,6 +371,7 @@ static void empty_maps(struct lb_bpf *bpf)
 			empty_outer(map);
 			break;
 		case BPF_MAP_TYPE_HASH:
+		case BPF_MAP_TYPE_PERCPU_HASH:
 		case BPF_MAP_TYPE_LRU_HASH:
 			empty_hash(map);
 			break;
@@ -347,15 +385,13 @@ static void empty_maps(struct lb_bpf *bpf)
 }
 
 /* Most of a test's time would go into making and emptying maps, one entry after the other. */
-static void make_maps_handy(struct lb_bpf *bpf, uint32_t counted)
+static void make_maps_handy(struct lb_bpf *bpf)
 {
 	struct bpf_map *map;
 
 	bpf_object__for_each_map (map, bpf->obj)
 		if (bpf_map__type(map) == BPF_MAP_TYPE_ARRAY)
 			bpf_map__set_map_flags(map, bpf_map__map_flags(map) | BPF_F_MMAPABLE);
-	bpf_map__set_max_entries(bpf->maps.backend_traffic, counted);
-	bpf_map__set_max_entries(bpf->maps.connections, counted);
 }
 
 /* The verifier takes seconds: what it has passed is kept for the process's next harness. */
@@ -366,12 +402,11 @@ static struct {
 
 static struct lb_bpf *load(uint32_t buckets, uint32_t backends)
 {
-	const uint32_t counted = backends < COUNTED_BACKENDS ? COUNTED_BACKENDS : backends;
 	struct lb_bpf *bpf = kept.bpf;
 
 	kept.bpf = NULL;
 	if (bpf && kept.buckets == buckets &&
-	    bpf_map__max_entries(bpf->maps.connections) == counted) {
+	    bpf_map__max_entries(bpf->maps.connections) >= backends) {
 		empty_maps(bpf);
 		memset(bpf->bss->pool_modes, 0, sizeof(bpf->bss->pool_modes));
 		memset(bpf->bss->may_have_pin, 0, sizeof(bpf->bss->may_have_pin));
@@ -385,7 +420,7 @@ static struct lb_bpf *load(uint32_t buckets, uint32_t backends)
 		return bpf;
 	}
 	lb_bpf__destroy(bpf);
-	bpf = lb_bpf__open();
+	bpf = hf_program_open(harness_is_in_tc());
 	MUST(bpf, "open the BPF object");
 	bpf->rodata->flow_key.k0 = HARNESS_KEY0;
 	bpf->rodata->flow_key.k1 = HARNESS_KEY1;
@@ -396,7 +431,8 @@ static struct lb_bpf *load(uint32_t buckets, uint32_t backends)
 	hf_aes_fill(&bpf->rodata->aes_encrypt, &bpf->rodata->aes_decrypt);
 	bpf_map__set_max_entries(bpf->maps.flows, buckets);
 	bpf_map__set_max_entries(bpf->maps.marks, buckets);
-	make_maps_handy(bpf, counted);
+	hf_backend_counts_prepare(bpf, backends);
+	make_maps_handy(bpf);
 	MUST(lb_bpf__load(bpf) == 0, "load the BPF object (as root?)");
 	bpf->bss->time_of_day = hf_time_of_day();
 	return bpf;
@@ -584,13 +620,12 @@ void harness_set_nexthop(struct harness *h, const char *pool, const char *backen
 uint32_t harness_run(struct harness *h, const void *packet, size_t length, void *out,
 		     size_t *out_length)
 {
-	LIBBPF_OPTS(bpf_test_run_opts, run, .data_in = packet, .data_size_in = length,
-		    .data_out = out, .data_size_out = *out_length, .repeat = 1);
+	struct hf_frame_run run = { packet, length, 0, out, *out_length };
+	const int action = hf_program_run(h->bpf->progs.holdfast, &run);
 
-	MUST(bpf_prog_test_run_opts(bpf_program__fd(h->bpf->progs.holdfast), &run) == 0,
-	     "run a packet of %zu bytes", length);
-	*out_length = run.data_size_out;
-	return run.retval;
+	MUST(action >= 0, "run a packet of %zu bytes", length);
+	*out_length = run.out_length;
+	return action;
 }
 
 uint64_t harness_digest(const struct frame *f)
@@ -625,5 +660,6 @@ struct hf_traffic harness_service_traffic(const struct harness *h, uint32_t id)
 
 struct hf_traffic harness_backend_traffic(const struct harness *h, uint16_t id)
 {
-	return traffic(h->bpf->maps.backend_traffic, id);
+	return hf_backend_counts_traffic(bpf_map__fd(h->bpf->maps.backend_traffic),
+					 bpf_map__fd(h->bpf->maps.more_counts), id);
 }

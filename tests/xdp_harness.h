@@ -9,6 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "lbnode/dataplane/program.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/bpf/counters.h"
 #include "lbnode/bpf/pin.h"
@@ -38,6 +39,12 @@ struct harness {
 	struct hf_bucket *flows;
 	uint32_t buckets; /* of them */
 };
+
+/* Whether the programs are those for tc, as they are with HF_TEST_TC in the environment. */
+bool harness_is_in_tc(void);
+
+/* The least length at which the kernel runs a frame with this EtherType. */
+size_t harness_shortest_frame(const uint8_t *frame);
 
 /* Loads the YAML text, for a flow table of so many buckets; aborts with a message if anything
  * fails. */

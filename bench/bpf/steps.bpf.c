@@ -25,8 +25,8 @@ HF_INLINE bool take_steps(const struct hf_packet *p)
 	sink = r->pin;
 	if (steps == 2)
 		return true;
-	hf_account_to(&service_traffic, r->service, &f);
-	hf_account_to(&backend_traffic, r->backend, &f);
+	hf_account_to_service(r->service, &f);
+	hf_account_to_backend(r->backend, &f);
 	return true;
 }
 
@@ -52,8 +52,8 @@ HF_INLINE bool take_settled_steps(const struct hf_packet *p)
 	sink = backend ? backend->address[0] : 0;
 	if (steps == 3)
 		return true;
-	hf_account_to(&service_traffic, service->id, &f);
-	hf_account_to(&backend_traffic, id, &f);
+	hf_account_to_service(service->id, &f);
+	hf_account_to_backend(id, &f);
 	return true;
 }
 

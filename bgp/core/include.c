@@ -40,22 +40,35 @@ static void write_drain(FILE *out, const struct hf_config *c)
 		fprintf(out, " bgp_path.prepend(%u);", c->bgp.local_as);
 }
 
+static void write_community(FILE *out, const char *text)
+{
+	const bool is_large = strchr(text, ':') != strrchr(text, ':');
+
+	fprintf(out, " bgp_%scommunity.add((", is_large ? "large_" : "");
+	for (; *text; text++)
+		fputc(*text == ':' ? ',' : *text, out);
+	fprintf(out, "));");
+}
+
 /* `hop`: the virtual next hop; NULL: routers are to take this node's address. */
 static void write_route(FILE *out, const struct hf_config *c, const struct hf_vip *vip,
 			const struct hf_address *hop)
 {
+	const struct hf_config_vip_range *range = hf_config_range_of(c, &vip->facts.prefix.address);
 	bool draining = vip->state == HF_VIP_DRAINING,
 	     weighs = c->bgp.ucmp && c->node.weight && !hop;
 	char text[HF_ADDRESS_TEXT];
 
 	fprintf(out, ROUTE "%s via \"%s\"", hf_prefix_format(&vip->facts.prefix, text),
 		c->bgp.device);
-	if (hop || weighs || draining) {
+	if (hop || weighs || draining || range->community_count) {
 		fprintf(out, " {");
 		if (hop)
 			fprintf(out, " bgp_next_hop = %s;", hf_address_format(hop, text));
 		if (weighs)
 			write_weight(out, c);
+		for (uint32_t i = 0; i < range->community_count; i++)
+			write_community(out, range->communities[i]);
 		if (draining)
 			write_drain(out, c);
 		fprintf(out, " }");

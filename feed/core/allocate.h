@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Chooses the addresses of Services. A Service keeps its address until it asks for another one that
- * it can have. No I/O. */
+ * it can have, or an edit gives it another Service's port. No I/O. */
 #ifndef HF_FEED_CORE_ALLOCATE_H
 #define HF_FEED_CORE_ALLOCATE_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* The members of a pool, as a source reports them, and as the pool's member file lists them
- * (docs/health.md). No I/O. */
+ * (docs/setup/health-checks.md). No I/O. */
 #ifndef HF_FEED_CORE_MEMBERS_FILE_H
 #define HF_FEED_CORE_MEMBERS_FILE_H
 
@@ -11,6 +11,7 @@ struct hf_feed_member {
 	struct hf_address address;
 	uint32_t weight;
 	bool is_drained;
+	bool is_backup; /* only in a service file */
 };
 
 /* Starts as { NULL, 0 }; the owner frees it with hf_feed_list_clear(). */

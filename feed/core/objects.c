@@ -105,13 +105,30 @@ static void add_port(struct hf_balanced *s, const json_t *json)
 		port |= IPPROTO_TCP << 16;
 	if (port && IS(json, "UDP", "protocol"))
 		port |= IPPROTO_UDP << 16;
-	if (!hf_balanced_has_port(s, port))
+	/* One port beyond the limit is enough to refuse it. */
+	if (s->port_count <= HF_CONFIG_SERVICES_MAX && !hf_balanced_has_port(s, port))
 		s->port[s->port_count++] = port;
 }
 
-static int read_balanced(const struct hf_objects *t, const json_t *json, void **record)
+/* Kubernetes allows blanks around a range. Without all ranges, the nodes would shut out too much.
+ */
+static void read_sources(struct hf_balanced *s, const json_t *ranges)
+{
+	char text[HF_ADDRESS_TEXT + 8], more;
+	const json_t *range;
+	size_t i;
+
+	json_array_foreach (ranges, i, range)
+		if (sscanf(json_string_value(range) ?: "", " %49s %c", text, &more) != 1 ||
+		    hf_prefix_parse(text, &s->source[i]) < 0)
+			return;
+	s->source_count = json_array_size(ranges);
+}
+
+static int read_balanced(struct hf_objects *t, const json_t *json, void **record)
 {
 	const json_t *ports = AT(json, "spec", "ports"), *entry;
+	const json_t *ranges = AT(json, "spec", "loadBalancerSourceRanges");
 	const char *class_name = TEXT(json, "spec", "loadBalancerClass");
 	struct hf_address has[2] = { 0 };
 	struct hf_balanced *s;
@@ -119,9 +136,12 @@ static int read_balanced(const struct hf_objects *t, const json_t *json, void **
 
 	if (!IS(json, "LoadBalancer", "spec", "type"))
 		return 0;
-	*record = s = calloc(1, sizeof(*s) + json_array_size(ports) * sizeof(s->port[0]));
+	*record = s = calloc(1, sizeof(*s) + json_array_size(ports) * sizeof(s->port[0]) +
+					json_array_size(ranges) * sizeof(*s->source));
 	if (!s)
 		return -ENOMEM;
+	s->source = (struct hf_prefix *)(s->port + json_array_size(ports));
+	read_sources(s, ranges);
 	COPY(s->name_space, TEXT(json, "metadata", "namespace"));
 	COPY(s->name, TEXT(json, "metadata", "name"));
 	s->is_ours = *class_name ? strcmp(class_name, t->settings->class_name) == 0
@@ -143,13 +163,27 @@ static int read_balanced(const struct hf_objects *t, const json_t *json, void **
 	return 0;
 }
 
-static int read_placement(const struct hf_objects *t, const json_t *json, void **record)
+static void read_api_servers(struct hf_objects *t, const json_t *endpoints)
+{
+	memset(t->api_servers, 0, sizeof(t->api_servers));
+	for (size_t i = 0; i < json_array_size(endpoints) && i < HF_API_SERVERS_MOST; i++) {
+		const json_t *addresses = AT(json_array_get(endpoints, i), "addresses");
+		struct hf_address address;
+
+		if (hf_address_parse(text_or_empty(json_array_get(addresses, 0)), &address) == 0)
+			t->api_servers[i].address = address;
+	}
+}
+
+static int read_placement(struct hf_objects *t, const json_t *json, void **record)
 {
 	const json_t *endpoints = AT(json, "endpoints"), *entry;
 	size_t i, size = sizeof(struct hf_placement);
 	char *at;
 
-	(void)t;
+	if (IS(json, "default", "metadata", "namespace") &&
+	    IS(json, "kubernetes", "metadata", "name"))
+		read_api_servers(t, endpoints);
 	json_array_foreach (endpoints, i, entry)
 		size += strlen(TEXT(entry, "nodeName")) + 2;
 	*record = calloc(1, size);
@@ -163,10 +197,33 @@ static int read_placement(const struct hf_objects *t, const json_t *json, void *
 	return 0;
 }
 
-/* Cordons and conditions are not read: the health checks know better whether a worker serves. */
-static int read_worker(const struct hf_objects *t, const json_t *json, void **record)
+static bool has_condition(const json_t *node, const char *type, const char *status)
 {
-	struct hf_worker *w = *record = calloc(1, sizeof(*w));
+	const json_t *entry;
+	size_t i;
+
+	json_array_foreach (AT(node, "status", "conditions"), i, entry)
+		if (IS(entry, type, "type"))
+			return IS(entry, status, "status");
+	return false;
+}
+
+static struct hf_worker *new_worker(const struct hf_objects *t, const json_t *json)
+{
+	const bool is_own =
+		t->settings->worker && IS(json, t->settings->worker, "metadata", "name");
+	const json_t *labels = is_own ? AT(json, "metadata", "labels") : NULL;
+	const size_t size = json_dumpb(labels, NULL, 0, 0);
+	struct hf_worker *w = calloc(1, sizeof(*w) + size + 1);
+
+	if (w)
+		json_dumpb(labels, w->labels, size, 0);
+	return w;
+}
+
+static int read_worker(struct hf_objects *t, const json_t *json, void **record)
+{
+	struct hf_worker *w = *record = new_worker(t, json);
 	struct hf_address has[2] = { 0 };
 	const json_t *entry;
 	size_t i;
@@ -176,6 +233,10 @@ static int read_worker(const struct hf_objects *t, const json_t *json, void **re
 	w->is_excluded = !t->settings->takes_all_workers &&
 			 AT(json, "metadata", "labels",
 			    "node.kubernetes.io/exclude-from-external-load-balancers");
+	w->is_unready = has_condition(json, "Ready", "False") ||
+			has_condition(json, "NetworkUnavailable", "True");
+	w->is_avoided = json_is_true(AT(json, "spec", "unschedulable")) ||
+			has_condition(json, "Ready", "Unknown");
 	w->is_leaving = *TEXT(json, "metadata", "deletionTimestamp");
 	json_array_foreach (AT(json, "spec", "taints"), i, entry)
 		w->is_leaving |= IS(entry, "ToBeDeletedByClusterAutoscaler", "key");
@@ -188,7 +249,7 @@ static int read_worker(const struct hf_objects *t, const json_t *json, void **re
 	return 0;
 }
 
-static int read_election(const struct hf_objects *t, const json_t *json, void **record)
+static int read_election(struct hf_objects *t, const json_t *json, void **record)
 {
 	const char *promises = TEXT(json, "metadata", "annotations", HF_PROMISES);
 	struct hf_election *e = *record = calloc(1, sizeof(*e) + strlen(promises) + 1);
@@ -281,6 +342,15 @@ static int insert_record(struct hf_objects *t, struct hf_object *o, const char *
 	return 0;
 }
 
+static void compare_ports(const struct hf_objects *t, const struct hf_balanced *former,
+			  struct hf_balanced *s)
+{
+	const bool are_same = s->port_count == former->port_count &&
+			      !memcmp(s->port, former->port, s->port_count * sizeof(s->port[0]));
+
+	s->ports_changed = are_same ? former->ports_changed : t->changes;
+}
+
 static int put_object(struct hf_watch *watch, const json_t *json)
 {
 	struct hf_objects *t = (struct hf_objects *)watch;
@@ -298,6 +368,8 @@ static int put_object(struct hf_watch *watch, const json_t *json)
 	}
 	if (t->read(t, json, &record) < 0)
 		return -ENOMEM;
+	if (t->read == read_balanced && o && record)
+		compare_ports(t, (struct hf_balanced *)o, record);
 	if (watch->version && (!o || !record))
 		remove_object(watch, json);
 	o = record;

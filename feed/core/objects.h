@@ -7,15 +7,20 @@
 #include "feed/core/ranges.h"
 #include "feed/core/watch.h"
 
-#define HF_PROMISES	   "holdfast/promises" /* the Lease's annotation (writer.h) */
-#define HF_HOLDING_BUCKETS 4096
+#define HF_PROMISES	    "holdfast/promises" /* the Lease's annotation (writer.h) */
+#define HF_HOLDING_BUCKETS  4096
+#define HF_API_SERVERS_MOST 16
 
 struct hf_controller_settings {
 	struct hf_ranges ranges;
 	const char *class_name;
 	bool takes_classless, takes_all_workers;
-	json_t *each_pool;  /* keys to add to each pool of the file; may be NULL */
-	const char *prefix; /* of the names of the file's pools; NULL: none */
+	bool omits_proxy_check; /* the nodes judge workers by their tunnels */
+	bool filters_sources;	/* the nodes know the key `allow` */
+	bool is_by_arp;		/* so the nodes serve a limited number of addresses */
+	const char *worker;	/* whose labels are kept; NULL: none */
+	json_t *each_pool;	/* keys to add to each pool of the file; may be NULL */
+	const char *prefix;	/* of the names of the file's pools; NULL: none */
 	const char *name_space, *lease;
 	char identity[100];	     /* HOST_RANDOM, as the Lease's holder */
 	int64_t (*wall_clock)(void); /* ms since 1970 */
@@ -31,7 +36,7 @@ struct hf_object {
 /* An address that a Service or a worker has, in the index of allocate.h. */
 struct hf_holding {
 	struct hf_address address;
-	const struct hf_balanced *service; /* NULL: a worker */
+	const struct hf_balanced *service; /* NULL: a worker or an API server */
 	struct hf_holding *next;
 };
 
@@ -49,12 +54,15 @@ struct hf_balanced {
 	uint16_t health_port;		   /* 0: its policy is Cluster */
 	struct hf_holding has[2];	   /* by its status */
 	const char *unserved;		   /* why the file lacks some of it; NULL: it does not */
+	uint64_t ports_changed; /* its table's `changes` then; 0: not since it was first seen */
 	/* The leader's notes, which end with this version of the Service. */
 	bool has_promise;
 	struct hf_holding promised[2];
 	struct hf_ms write_at, warn_at;
 	uint32_t failures;
-	uint64_t warning; /* hash of the last one */
+	uint64_t warning;	  /* hash of the last one */
+	struct hf_prefix *source; /* loadBalancerSourceRanges; they follow the ports */
+	uint32_t source_count;
 	uint32_t port_count;
 	uint32_t port[]; /* protocol << 16 | port; the protocol is 0 unless it is TCP or UDP */
 };
@@ -71,6 +79,9 @@ struct hf_worker {
 	struct hf_object object;
 	struct hf_holding has[2];
 	bool is_excluded, is_leaving;
+	bool is_unready; /* by its own report, or that of its network */
+	bool is_avoided; /* it is cordoned, or its kubelet is silent */
+	char labels[];	 /* a JSON object for the settings' worker, and otherwise "" */
 };
 
 struct hf_election {
@@ -83,11 +94,12 @@ struct hf_objects {
 	struct hf_watch watch;
 	const struct hf_controller_settings *settings;
 	/* Returns 0, with NULL if the object is of no interest, or -ENOMEM. */
-	int (*read)(const struct hf_objects *table, const json_t *json, void **record);
+	int (*read)(struct hf_objects *table, const json_t *json, void **record);
 	void **record; /* sorted by key */
 	uint32_t count;
 	bool is_whole;	  /* a list was completed, and no other has changed the records since */
 	uint64_t changes; /* a counter */
+	struct hf_holding api_servers[HF_API_SERVERS_MOST]; /* in the table of EndpointSlices */
 };
 
 enum { HF_SERVICES, HF_PLACEMENTS, HF_WORKERS, HF_ELECTIONS, HF_TABLES };

@@ -4,29 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-static bool range_has(const struct hf_range *r, const struct hf_address *address)
-{
-	return address->family == r->first.family &&
-	       memcmp(&r->first, address, sizeof(*address)) <= 0 &&
-	       memcmp(address, &r->last, sizeof(*address)) <= 0;
-}
-
-static bool read_range(char *text, struct hf_range *r)
-{
-	const char *first = strsep(&text, "-");
-	struct hf_prefix prefix;
-
-	if (text)
-		return hf_address_parse(first, &r->first) == 0 &&
-		       hf_address_parse(text, &r->last) == 0 && range_has(r, &r->last);
-	if (hf_prefix_parse(first, &prefix) < 0 || !hf_prefix_is_exact(first, &prefix))
-		return false;
-	r->first = r->last = prefix.address;
-	for (uint32_t bit = prefix.length; bit < 8 * hf_address_length(r->last.family); bit++)
-		((uint8_t *)r->last.word)[bit / 8] |= 0x80 >> bit % 8;
-	return true;
-}
-
 bool hf_ranges_add(struct hf_ranges *ranges, const char *text, bool is_reserved)
 {
 	struct hf_range r = { .pool = "default", .is_reserved = is_reserved };
@@ -41,8 +18,10 @@ bool hf_ranges_add(struct hf_ranges *ranges, const char *text, bool is_reserved)
 		int length = (int)strcspn(text, ",");
 
 		snprintf(item, sizeof(item), "%.*s", length, text);
-		if (ranges->count == HF_RANGES_MOST || !read_range(item, &r) ||
-		    !hf_address_is_routable(&r.first) || !hf_address_is_routable(&r.last))
+		if (ranges->count == HF_RANGES_MOST ||
+		    !hf_address_range_parse(item, &r.addresses) ||
+		    !hf_address_is_routable(&r.addresses.first) ||
+		    !hf_address_is_routable(&r.addresses.last))
 			return false;
 		ranges->range[ranges->count++] = r;
 		text += length;
@@ -50,22 +29,71 @@ bool hf_ranges_add(struct hf_ranges *ranges, const char *text, bool is_reserved)
 	return true;
 }
 
+static bool pool_has(const struct hf_range *r, const char *pool, const struct hf_address *address)
+{
+	return (!*pool || strcmp(pool, r->pool) == 0) &&
+	       hf_address_range_has(&r->addresses, address);
+}
+
 bool hf_ranges_have(const struct hf_ranges *ranges, const char *pool,
 		    const struct hf_address *address)
 {
 	for (const struct hf_range *r = ranges->range; r < ranges->range + ranges->count; r++)
-		if ((!*pool || strcmp(pool, r->pool) == 0) && range_has(r, address))
+		if (pool_has(r, pool, address))
 			return hf_address_is_routable(address);
 	return false;
 }
 
-void hf_range_step(const struct hf_range *range, struct hf_address *address)
+bool hf_ranges_limit(struct hf_ranges *ranges, const char *text)
 {
-	uint8_t *byte = (uint8_t *)address->word + hf_address_length(address->family);
+	bool is_known = false;
 
-	if (hf_address_equal(address, &range->last))
-		address->family = 0;
-	else
-		while (++*--byte == 0)
+	for (struct hf_range *r = ranges->range; r < ranges->range + ranges->count; r++) {
+		const size_t length = strlen(r->pool);
+
+		if (strncmp(text, r->pool, length) != 0 || text[length] != '=')
 			continue;
+		r->name_spaces = text + length + 1;
+		is_known = true;
+	}
+	return is_known;
+}
+
+bool hf_ranges_skip_edges(struct hf_ranges *ranges, const char *pool)
+{
+	bool is_known = false;
+
+	for (struct hf_range *r = ranges->range; r < ranges->range + ranges->count; r++)
+		if (strcmp(pool, r->pool) == 0)
+			is_known = r->skips_edges = true;
+	return is_known;
+}
+
+bool hf_range_admits(const struct hf_range *r, const char *name_space)
+{
+	for (const char *at = r->name_spaces; at && *at; at += *at == ',') {
+		const size_t length = strcspn(at, ",");
+
+		if (length == strlen(name_space) && strncmp(at, name_space, length) == 0)
+			return true;
+		at += length;
+	}
+	return !r->name_spaces;
+}
+
+bool hf_range_skips(const struct hf_range *r, const struct hf_address *address)
+{
+	const uint8_t last = ((const uint8_t *)address->word)[3];
+
+	return r->skips_edges && address->family == 4 && (last == 0 || last == 255);
+}
+
+bool hf_ranges_offer(const struct hf_ranges *ranges, const char *pool, const char *name_space,
+		     const struct hf_address *address)
+{
+	for (const struct hf_range *r = ranges->range; r < ranges->range + ranges->count; r++)
+		if (pool_has(r, pool, address) && hf_range_admits(r, name_space) &&
+		    !hf_range_skips(r, address))
+			return hf_address_is_routable(address);
+	return false;
 }

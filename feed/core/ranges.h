@@ -3,13 +3,16 @@
 #ifndef HF_FEED_CORE_RANGES_H
 #define HF_FEED_CORE_RANGES_H
 
+#include "lib/address_range.h"
 #include "lib/config/config.h"
 
 #define HF_RANGES_MOST 256
 
 struct hf_range {
 	char pool[HF_CONFIG_NAME_MAX + 1];
-	struct hf_address first, last;
+	struct hf_address_range addresses;
+	const char *name_spaces; /* that may use it, with commas; NULL: all */
+	bool skips_edges;	 /* IPv4 addresses that end in .0 or .255 are not given out */
 	bool is_reserved; /* for Services that ask for this pool, or for one of its addresses */
 };
 
@@ -23,7 +26,16 @@ bool hf_ranges_add(struct hf_ranges *ranges, const char *text, bool is_reserved)
 /* Whether the pool of this name has the address. "": any pool. */
 bool hf_ranges_have(const struct hf_ranges *ranges, const char *pool,
 		    const struct hf_address *address);
-/* Steps to the range's next address. After the last one, the family is 0. */
-void hf_range_step(const struct hf_range *range, struct hf_address *address);
+
+/* These set a rule for a pool that was added before, and return false if there is none. The text,
+ * POOL=NAMESPACE[,NAMESPACE...], must outlive the ranges. */
+bool hf_ranges_limit(struct hf_ranges *ranges, const char *text);
+bool hf_ranges_skip_edges(struct hf_ranges *ranges, const char *pool);
+
+bool hf_range_admits(const struct hf_range *range, const char *name_space);
+bool hf_range_skips(const struct hf_range *range, const struct hf_address *address);
+/* As hf_ranges_have(), but only if a Service of this namespace may be given the address. */
+bool hf_ranges_offer(const struct hf_ranges *ranges, const char *pool, const char *name_space,
+		     const struct hf_address *address);
 
 #endif

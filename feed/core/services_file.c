@@ -12,15 +12,27 @@
 #define KUBE_PROXY_PORT 10256
 /* There may be thousands of Local pools. It is a prime above Kubernetes' limit of 5,000 workers. */
 #define LOCAL_SLOTS 5003
-#define TOO_LARGE   "Holdfast's limit of services, pools or backends is reached"
-#define NO_BACKEND  "no worker has one of its pods, or all are excluded from load balancers"
+/* Prefixes in `allow`, which each port repeats: of one Service's address, and of the whole file. */
+#define ALLOWED_EACH_MAX 4096
+#define ALLOWED_ALL_MAX	 100000
+#define TOO_LARGE	 "Holdfast's limit of services, pools or backends is reached"
+#define TOO_MANY_PORTS	 "Holdfast's limit of services is reached, and it has the most ports"
+#define TOO_MANY_FOR_ARP \
+	"Holdfast's limit of addresses by ARP is reached; share addresses, or use BGP"
+#define NOT_IN_POOL                                                                              \
+	"its address is not in any address pool; add it again, or move the Service by `kubectl " \
+	"annotate service NAME --overwrite holdfast/address-pool=POOL`"
+#define NO_BACKEND "no worker has one of its pods, or all are excluded from load balancers"
 
 struct draft {
 	struct hf_view *view;
 	FILE *file;
 	json_t *services; /* which follow the pools */
-	uint32_t pool_count, backend_count;
+	uint32_t pool_count, backend_count, allowed_count;
 	bool has_shared[2][2]; /* the pools of the policy Cluster, by family and affinity */
+	json_t *addresses;     /* that are served, as the keys of an object */
+	/* Services with fewer ports than `large` all fit. The others share `room_for_large`. */
+	uint32_t large, room_for_large;
 	bool has_failed;
 };
 
@@ -36,6 +48,14 @@ static void add_worker(struct draft *d, struct hf_feed_list lists[], const struc
 		hf_feed_list_add(&lists[condition], w->object.key,
 				 HF_ADDRESS(&w->has[w->has[f].address.family ? f : !f].address),
 				 HF_CONFIG_WEIGHT_DEFAULT, false) < 0;
+}
+
+static bool has_udp_port(const struct hf_balanced *s)
+{
+	for (uint32_t i = 0; i < s->port_count; i++)
+		if (s->port[i] >> 16 == IPPROTO_UDP)
+			return true;
+	return false;
 }
 
 static void add_placed(struct draft *d, struct hf_feed_list lists[], const struct hf_balanced *s,
@@ -55,17 +75,53 @@ static void add_placed(struct draft *d, struct hf_feed_list lists[], const struc
 	}
 }
 
+/* Whether a third of the workers is left without those that are to be avoided. */
+static bool can_avoid_workers(const struct hf_objects *workers)
+{
+	uint32_t usable = 0, preferred = 0;
+
+	for (uint32_t i = 0; i < workers->count; i++) {
+		const struct hf_worker *w = workers->record[i];
+
+		if (w->is_excluded || w->is_leaving || w->is_unready)
+			continue;
+		usable++;
+		preferred += !w->is_avoided;
+	}
+	return 3 * preferred >= usable;
+}
+
+/* Avoided workers are backups, so that they serve at once if all others fail. */
+static void add_all_workers(struct draft *d, struct hf_feed_list lists[], int f)
+{
+	const struct hf_objects *workers = &d->view->table[HF_WORKERS];
+	const bool can_avoid = can_avoid_workers(workers);
+	struct hf_feed_list *ready = &lists[HF_READY];
+
+	for (uint32_t i = 0; i < workers->count; i++) {
+		const struct hf_worker *w = workers->record[i];
+		const uint32_t at = ready->count;
+
+		add_worker(d, lists, w, f, w->is_unready ? HF_NOT_READY : HF_READY);
+		if (at < ready->count)
+			ready->member[at].is_backup = can_avoid && w->is_avoided;
+	}
+}
+
 /* The workers in the best condition serve. The others are drained, and so keep their flows. */
 static void list_backends(struct draft *d, struct hf_feed_list *all, const struct hf_balanced *s,
 			  int f)
 {
-	const struct hf_objects *workers = &d->view->table[HF_WORKERS];
 	struct hf_feed_list lists[HF_READY + 1] = { 0 };
 
 	if (s->health_port)
 		add_placed(d, lists, s, f);
-	for (uint32_t i = 0; !s->health_port && i < workers->count; i++)
-		add_worker(d, lists, workers->record[i], f, HF_READY);
+	else
+		add_all_workers(d, lists, f);
+	/* kube-proxy takes UDP flows from a pod that is not ready, so they must leave its worker.
+	 */
+	if (s->health_port && has_udp_port(s) && lists[HF_READY].count)
+		hf_feed_list_clear(&lists[HF_NOT_READY]);
 	for (int condition = HF_READY; condition; condition--) {
 		for (uint32_t i = 0; i < lists[condition].count; i++)
 			lists[condition].member[i].is_drained = all->count;
@@ -75,28 +131,37 @@ static void list_backends(struct draft *d, struct hf_feed_list *all, const struc
 	hf_feed_list_tidy(all);
 }
 
+/* Returns NULL if the pool has none. Keys of the operator's need a check to go into. */
+static json_t *make_check(const struct hf_controller_settings *settings,
+			  const struct hf_balanced *s)
+{
+	if (!s->health_port && settings->omits_proxy_check &&
+	    !json_object_get(settings->each_pool, "check"))
+		return NULL;
+	return json_pack("{ss ss si ss sb si}", "type", "http", "through", "address", "port",
+			 s->health_port ? s->health_port : KUBE_PROXY_PORT, "path", "/healthz",
+			 "reported_weight", s->health_port, "rise", 1);
+}
+
 /* Passive checks are off: a Service without pods, or with loadBalancerSourceRanges, leaves clients
  * unanswered on healthy workers. */
 static void write_pool(struct draft *d, const struct hf_balanced *s, const char *name,
 		       const struct hf_feed_list *list)
 {
 	json_t *backends = json_array(), *each = json_deep_copy(d->view->settings->each_pool);
-	json_t *pool =
-		json_pack("{ss so* ss* ss s{ss ss si ss sb si} so}", "name", name, "table_size",
-			  s->health_port ? json_integer(LOCAL_SLOTS) : NULL, "affinity",
-			  s->has_affinity ? "client" : NULL, "passive", "off", "check", "type",
-			  "http", "through", "address", "port",
-			  s->health_port ? s->health_port : KUBE_PROXY_PORT, "path", "/healthz",
-			  "reported_weight", s->health_port, "rise", 1, "backends", backends);
+	json_t *pool = json_pack("{ss so* ss* ss so* so}", "name", name, "table_size",
+				 s->health_port ? json_integer(LOCAL_SLOTS) : NULL, "affinity",
+				 s->has_affinity ? "client" : NULL, "passive", "off", "check",
+				 make_check(d->view->settings, s), "backends", backends);
 
 	for (uint32_t i = 0; pool && i < list->count; i++) {
 		const struct hf_feed_member *m = &list->member[i];
+		json_t *backend = json_pack("{ss ss so* so*}", "name", m->name, "address",
+					    HF_ADDRESS(&m->address), "drained",
+					    m->is_drained ? json_true() : NULL, "backup",
+					    m->is_backup ? json_true() : NULL);
 
-		d->has_failed |=
-			json_array_append_new(backends,
-					      json_pack("{ss ss so*}", "name", m->name, "address",
-							HF_ADDRESS(&m->address), "drained",
-							m->is_drained ? json_true() : NULL)) < 0;
+		d->has_failed |= json_array_append_new(backends, backend) < 0;
 	}
 	json_object_update_recursive(pool, each);
 	fputs(d->pool_count++ ? ",\n" : "\n", d->file);
@@ -123,7 +188,7 @@ static void name_pool(const struct draft *d, const struct hf_balanced *s, int f,
 
 /* Returns why the pool is left out, or NULL. An empty one would make the nodes withdraw the
  * address, which others may share. */
-static const char *add_pool(struct draft *d, const struct hf_balanced *s, int f, const char *name)
+static const char *add_pool(struct draft *d, struct hf_balanced *s, int f, const char *name)
 {
 	struct hf_feed_list list = { .member = NULL };
 	const char *why = NULL;
@@ -131,6 +196,8 @@ static const char *add_pool(struct draft *d, const struct hf_balanced *s, int f,
 	if (!s->health_port && d->has_shared[f][s->has_affinity])
 		return NULL;
 	list_backends(d, &list, s, f);
+	if (!list.count)
+		s->unserved = NO_BACKEND;
 	if (!list.count && (s->sharing || !s->health_port))
 		why = NO_BACKEND;
 	else if (d->pool_count == HF_CONFIG_POOLS_MAX ||
@@ -159,12 +226,72 @@ static const char *refuse_port(const struct draft *d, const struct hf_balanced *
 		const struct hf_balanced *other = c->service;
 
 		if (!other)
-			return "its address is a worker's; ask for another";
-		if (c == &other->has[f] && other->is_ours && hf_balanced_has_port(other, port) &&
+			return "its address is a worker's, or an API server's; ask for another";
+		if (other != s && c == &other->has[f] && other->is_ours &&
+		    hf_balanced_has_port(other, port) &&
 		    strcmp(other->object.key, s->object.key) < 0)
 			return "an older Service has the same address and port";
 	}
 	return NULL;
+}
+
+/* Returns why none of the address's ports can be served, or NULL. */
+static const char *refuse_address(const struct draft *d, const struct hf_balanced *s, int f)
+{
+	if (!hf_ranges_have(&d->view->settings->ranges, "", &s->has[f].address))
+		return NOT_IN_POOL;
+	if (s->port_count >= d->large && s->port_count > d->room_for_large)
+		return TOO_MANY_PORTS;
+	if (d->view->settings->is_by_arp &&
+	    json_object_size(d->addresses) == HF_CONFIG_ARP_VIPS_MAX &&
+	    !json_object_get(d->addresses, HF_ADDRESS(&s->has[f].address)))
+		return TOO_MANY_FOR_ARP;
+	return NULL;
+}
+
+/* Returns the list `allow` for each port of the address, or NULL. Like kube-proxy, it filters only
+ * a family that has ranges. Those for which there is no room are left to kube-proxy. */
+static json_t *list_allowed(struct draft *d, const struct hf_balanced *s, int f)
+{
+	const uint64_t most = (uint64_t)s->source_count * s->port_count;
+	char text[HF_ADDRESS_TEXT];
+	json_t *allowed;
+
+	if (!d->view->settings->filters_sources || !most || most > ALLOWED_EACH_MAX ||
+	    d->allowed_count + most > ALLOWED_ALL_MAX)
+		return NULL;
+	allowed = json_array();
+	for (uint32_t i = 0; i < s->source_count; i++)
+		if (s->source[i].address.family == s->has[f].address.family)
+			d->has_failed |=
+				json_array_append_new(allowed, json_string(hf_prefix_format(
+								       &s->source[i], text))) < 0;
+	d->allowed_count += json_array_size(allowed) * s->port_count;
+	if (json_array_size(allowed))
+		return allowed;
+	json_decref(allowed);
+	return NULL;
+}
+
+static void add_ports(struct draft *d, struct hf_balanced *s, int f, const char *pool)
+{
+	json_t *allowed = list_allowed(d, s, f);
+
+	for (uint32_t i = 0; i < s->port_count; i++) {
+		const char *why = refuse_port(d, s, f, s->port[i]);
+		json_t *service;
+
+		if (why) {
+			s->unserved = why;
+			continue;
+		}
+		service = json_pack("{ss si ss ss sO*}", "address", HF_ADDRESS(&s->has[f].address),
+				    "port", (uint16_t)s->port[i], "protocol",
+				    s->port[i] >> 16 == IPPROTO_TCP ? "tcp" : "udp", "pool", pool,
+				    "allow", allowed);
+		d->has_failed |= json_array_append_new(d->services, service) < 0;
+	}
+	json_decref(allowed);
 }
 
 static void add_address(struct draft *d, struct hf_balanced *s, int f)
@@ -173,29 +300,35 @@ static void add_address(struct draft *d, struct hf_balanced *s, int f)
 	const char *why;
 
 	name_pool(d, s, f, pool);
-	if (!hf_ranges_have(&d->view->settings->ranges, "", &s->has[f].address))
-		why = "its address is not in any address pool; add it, or ask for another";
-	else if (json_array_size(d->services) + s->port_count > HF_CONFIG_SERVICES_MAX)
-		why = TOO_LARGE;
-	else
-		why = add_pool(d, s, f, pool);
+	why = refuse_address(d, s, f) ?: add_pool(d, s, f, pool);
 	if (why) {
 		s->unserved = why;
 		return;
 	}
-	for (uint32_t i = 0; i < s->port_count; i++) {
-		json_t *service;
+	if (s->port_count >= d->large)
+		d->room_for_large -= s->port_count;
+	d->has_failed |=
+		json_object_set(d->addresses, HF_ADDRESS(&s->has[f].address), json_true()) < 0;
+	add_ports(d, s, f, pool);
+}
 
-		why = refuse_port(d, s, f, s->port[i]);
-		if (why) {
-			s->unserved = why;
-			continue;
-		}
-		service = json_pack("{ss si ss ss}", "address", HF_ADDRESS(&s->has[f].address),
-				    "port", (uint16_t)s->port[i], "protocol",
-				    s->port[i] >> 16 == IPPROTO_TCP ? "tcp" : "udp", "pool", pool);
-		d->has_failed |= json_array_append_new(d->services, service) < 0;
+/* If there are too many ports, the Services with the most go without, so that none can displace
+ * smaller ones. */
+static void share_room(struct draft *d)
+{
+	const struct hf_objects *services = &d->view->table[HF_SERVICES];
+	uint64_t wanted[HF_CONFIG_SERVICES_MAX + 2] = { 0 }; /* by the number of ports */
+
+	for (uint32_t i = 0; i < services->count; i++) {
+		const struct hf_balanced *s = services->record[i];
+
+		for (int f = 0; s->is_ours && f < 2; f++)
+			if (hf_ranges_have(&d->view->settings->ranges, "", &s->has[f].address))
+				wanted[s->port_count] += s->port_count;
 	}
+	d->room_for_large = HF_CONFIG_SERVICES_MAX;
+	while (d->large <= HF_CONFIG_SERVICES_MAX && wanted[d->large] <= d->room_for_large)
+		d->room_for_large -= wanted[d->large++];
 }
 
 static void add_services(struct draft *d)
@@ -203,6 +336,7 @@ static void add_services(struct draft *d)
 	struct hf_view *v = d->view;
 
 	hf_holdings_index(v);
+	share_room(d);
 	v->served = v->pending = 0;
 	for (uint32_t i = 0; i < v->table[HF_SERVICES].count; i++) {
 		struct hf_balanced *s = v->table[HF_SERVICES].record[i];
@@ -228,6 +362,7 @@ char *hf_services_text(struct hf_view *v)
 	if (!d.file)
 		return NULL;
 	d.services = json_array();
+	d.addresses = json_object();
 	fputs("{\"pools\": [", d.file);
 	add_services(&d);
 	fputs("\n], \"services\": [", d.file);
@@ -237,9 +372,26 @@ char *hf_services_text(struct hf_view *v)
 	}
 	fputs("\n]}\n", d.file);
 	json_decref(d.services);
+	json_decref(d.addresses);
 	d.has_failed |= ferror(d.file) != 0;
 	if (fclose(d.file) == 0 && !d.has_failed)
 		return text;
 	free(text);
 	return NULL;
+}
+
+void hf_services_find_unserved(const struct hf_view *v, struct hf_feed_status *status)
+{
+	for (uint32_t i = 0; i < v->table[HF_SERVICES].count; i++) {
+		const struct hf_balanced *s = v->table[HF_SERVICES].record[i];
+		const bool has_address = s->has[0].address.family || s->has[1].address.family;
+
+		if (!s->is_ours || s->is_deleted || (has_address && !s->unserved) ||
+		    status->unserved++)
+			continue;
+		snprintf(status->name_space, sizeof(status->name_space), "%s", s->name_space);
+		snprintf(status->name, sizeof(status->name), "%s", s->name);
+		snprintf(status->why, sizeof(status->why), "%s",
+			 has_address ? s->unserved : "it has no address");
+	}
 }

@@ -31,10 +31,11 @@ struct hf_feed_question {
 
 /* How an answer ended. */
 struct hf_feed_answer {
-	long status;	   /* HTTP's; 0: there was none */
-	const char *error; /* why the answer is not whole; NULL: it is */
-	const char *index; /* the header X-Consul-Index; NULL or "": there was none */
-	bool is_filtered;  /* X-Consul-Results-Filtered-By-ACLs: it is incomplete */
+	long status;	       /* HTTP's; 0: there was none */
+	const char *error;     /* why the answer is not whole; NULL: it is */
+	const char *index;     /* the header X-Consul-Index; NULL or "": there was none */
+	bool is_filtered;      /* X-Consul-Results-Filtered-By-ACLs: it is incomplete */
+	int64_t retry_after_s; /* the header Retry-After; 0: there was none */
 };
 
 struct hf_feed_source;
@@ -93,6 +94,9 @@ bool hf_feed_answer_is_good(const struct hf_feed_answer *answer);
 /* Returns when to ask again after something that may fail again: after a random time, of which the
  * longest doubles each time, from 0.5 to 32 s. So feeds don't all come back at once. */
 struct hf_ms hf_feed_back_off(struct hf_feed_source *source, struct hf_ms now, uint32_t chance);
+
+/* Returns when the server allows the next request, but in five minutes at the latest. */
+struct hf_ms hf_feed_retry_at(const struct hf_feed_answer *answer, struct hf_ms now);
 
 /* Frees the parts that all sources have. */
 void hf_feed_source_clear(struct hf_feed_source *source);

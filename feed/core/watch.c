@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "feed/core/managed_fields.h"
+
 #define ASK_ITSELF "; name the API server itself, not a proxy, by --kubernetes"
 
 #define LIST_PATIENCE HF_MS(30000)
@@ -13,9 +15,19 @@
 #define WATCH_SECONDS  "300"
 #define WATCH_PATIENCE HF_MS(330000)
 /* A watch that lasted this long was successful, even without events: proxies end idle ones. */
-#define WATCH_LEAST HF_MS(5000)
-#define GONE	    410
-#define EVENT_MOST  (4 << 20) /* bytes; a slice of 1,000 endpoints has less than one MB */
+#define WATCH_LEAST	  HF_MS(5000)
+#define GONE		  410
+#define TOO_MANY_REQUESTS 429
+/* Bytes of an event, or of a page of several objects. etcd takes objects of 1.5 MB, and JSON may
+ * need six bytes for one. */
+#define EVENT_MOST  (10 << 20)
+#define SHORT_PAGES 100
+
+static json_t *parse_objects(char *text, size_t length)
+{
+	hf_managed_fields_blank(text, length);
+	return hf_feed_parse(text, length);
+}
 
 static void ask_kubernetes(struct hf_feed_source *source, struct hf_feed_question *q,
 			   struct hf_ms now)
@@ -23,7 +35,7 @@ static void ask_kubernetes(struct hf_feed_source *source, struct hf_feed_questio
 	struct hf_watch *k = (struct hf_watch *)source;
 
 	source->length = 0;
-	k->has_heard = k->is_gone = false;
+	k->has_heard = k->is_gone = k->is_oversized = false;
 	source->why[0] = '\0';
 	k->asked = now;
 	*q = (struct hf_feed_question){
@@ -33,7 +45,7 @@ static void ask_kubernetes(struct hf_feed_source *source, struct hf_feed_questio
 	if (k->selector)
 		hf_feed_parameter(q, k->kind->selects, k->selector);
 	if (!k->version) {
-		hf_feed_parameter(q, "limit", k->kind->page);
+		hf_feed_parameter(q, "limit", k->short_pages ? "1" : k->kind->page);
 		if (k->page)
 			hf_feed_parameter(q, "continue", k->page);
 		return;
@@ -50,7 +62,7 @@ void hf_watch_list_again(struct hf_watch *k)
 	free(k->page);
 	free(k->version);
 	k->page = k->version = NULL;
-	k->pages = 0;
+	k->pages = k->short_pages = 0;
 }
 
 static void report_objects(struct hf_watch *k)
@@ -95,11 +107,12 @@ static void take_token(struct hf_watch *k, const json_t *list)
 {
 	char *last = k->page;
 
+	k->short_pages -= k->short_pages > 0; /* together they count as one page */
 	k->page = NULL;
 	take_metadata(&k->page, list, "continue");
 	if (k->page && last && strcmp(k->page, last) == 0)
 		hf_feed_drop(&k->source, "its list does not end, but repeats a page" ASK_ITSELF);
-	else if (k->page && ++k->pages == k->kind->pages_most)
+	else if (k->page && !k->short_pages && ++k->pages == k->kind->pages_most)
 		hf_feed_drop(&k->source, "its list has more than %u pages" ASK_ITSELF, k->pages);
 	free(last);
 }
@@ -107,7 +120,7 @@ static void take_token(struct hf_watch *k, const json_t *list)
 /* Sets the source's `why` if the page is wrong. */
 static void take_page(struct hf_watch *k)
 {
-	json_t *list = hf_feed_parse(k->source.body, k->source.length);
+	json_t *list = parse_objects(k->source.body, k->source.length);
 	const json_t *items = json_object_get(list, "items");
 	int err = json_is_array(items) || json_is_null(items) ? 0 : -EINVAL;
 
@@ -142,9 +155,9 @@ static void take_change(struct hf_watch *k, const char *type, const json_t *obje
 }
 
 /* Sets the source's `why` if the watch can't go on. */
-static void take_event(struct hf_watch *k, const char *line, size_t length)
+static void take_event(struct hf_watch *k, char *line, size_t length)
 {
-	json_t *event = hf_feed_parse(line, length);
+	json_t *event = parse_objects(line, length);
 	const char *type = json_string_value(json_object_get(event, "type"));
 	const json_t *object = json_object_get(event, "object");
 
@@ -166,7 +179,7 @@ static void take_event(struct hf_watch *k, const char *line, size_t length)
 static bool take_events(struct hf_watch *k)
 {
 	struct hf_feed_source *s = &k->source;
-	const char *line = s->body, *end;
+	char *line = s->body, *end;
 
 	while (k->version && !k->source.why[0] &&
 	       (end = memchr(line, '\n', s->body + s->length - line))) {
@@ -176,7 +189,7 @@ static bool take_events(struct hf_watch *k)
 	s->length -= line - s->body;
 	memmove(s->body, line, s->length);
 	if (s->length > EVENT_MOST)
-		hf_feed_drop(&k->source, "it sends an event of more than 4 MB" ASK_ITSELF);
+		hf_feed_drop(&k->source, "it sends an event of more than 10 MB" ASK_ITSELF);
 	if (k->has_changed)
 		report_objects(k);
 	return k->version && !k->source.why[0];
@@ -189,7 +202,13 @@ static bool take_kubernetes(struct hf_feed_source *source, long status, const ch
 
 	if (!hf_feed_keep(source, bytes, length))
 		return false;
-	return status != 200 || !k->version || take_events(k);
+	if (status != 200)
+		return true;
+	if (k->version)
+		return (source->length <= EVENT_MOST && !memchr(bytes, '\n', length)) ||
+		       take_events(k);
+	k->is_oversized = !k->short_pages && source->length > EVENT_MOST;
+	return !k->is_oversized;
 }
 
 /* Returns whether the list can go on, or is complete. */
@@ -244,13 +263,19 @@ static struct hf_ms end_kubernetes(struct hf_feed_source *source,
 {
 	struct hf_watch *k = (struct hf_watch *)source;
 	bool was_listing = !k->version;
-	bool good = was_listing ? end_list(k, answer) : end_watch(k, answer, now);
+	bool good;
 
+	if (k->is_oversized) {
+		k->short_pages = SHORT_PAGES;
+		return now;
+	}
+	good = was_listing ? end_list(k, answer) : end_watch(k, answer, now);
 	if (good && was_listing)
 		return now;
-	if (!good)
+	/* A busy server gets the same request again. A new list would only add to its load. */
+	if (!good && answer->status != TOO_MANY_REQUESTS)
 		hf_watch_list_again(k);
-	return hf_feed_back_off(source, now, chance);
+	return hf_feed_back_off(source, hf_feed_retry_at(answer, now), chance);
 }
 
 static void free_kubernetes(struct hf_feed_source *source)

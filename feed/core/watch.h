@@ -40,13 +40,15 @@ struct hf_watch {
 	struct hf_feed_source source;
 	const struct hf_watch_kind *kind;
 	char *path, *selector;
-	char *version;	  /* that the next watch begins after; NULL: LISTING */
-	char *page;	  /* the token of the list's next page; NULL: the first one */
-	uint32_t pages;	  /* number of pages so far */
-	bool has_heard;	  /* this watch has brought an event */
-	bool is_gone;	  /* the watch has said that its version is too old */
-	bool has_changed; /* the objects have changed since the last report */
-	char fault[200];  /* of the last watch; reported until one succeeds; "": none */
+	char *version;	      /* that the next watch begins after; NULL: LISTING */
+	char *page;	      /* the token of the list's next page; NULL: the first one */
+	uint32_t pages;	      /* number of pages so far */
+	uint32_t short_pages; /* so many more have a single object, after one that was too large */
+	bool is_oversized;    /* this page is too large */
+	bool has_heard;	      /* this watch has brought an event */
+	bool is_gone;	      /* the watch has said that its version is too old */
+	bool has_changed;     /* the objects have changed since the last report */
+	char fault[200];      /* of the last watch; reported until one succeeds; "": none */
 	struct hf_ms asked;
 };
 

@@ -18,6 +18,10 @@
 #define CONFLICT      409
 #define NOT_FOUND     404
 
+#define AFFINITY_LIMIT                                                                            \
+	"when the set of workers that serve this Service changes, some clients' new connections " \
+	"go to another pod; open connections stay"
+
 #define NOW(w)	    format_now(w, (char[HF_FORMAT_SIZE]){ "" })
 #define PROMISED(s) format_promise(s, (char[HF_FORMAT_SIZE]){ "" })
 
@@ -197,6 +201,16 @@ static void inherit_promises(struct hf_writer *w)
 	w->inherited = NULL;
 }
 
+static void warn_of(struct hf_writer *w, struct hf_balanced *s, const char *reason, const char *why,
+		    struct hf_ms now)
+{
+	if (hf_text_hash(why) == s->warning && now.ms < s->warn_at.ms)
+		return;
+	s->warning = hf_text_hash(why);
+	s->warn_at.ms = now.ms + WARN_AGAIN_MS;
+	queue_event(w, begin_event(w, s), "Warning", reason, why);
+}
+
 /* Returns whether there are new promises. */
 static bool review_services(struct hf_writer *w, struct hf_ms now)
 {
@@ -207,20 +221,18 @@ static bool review_services(struct hf_writer *w, struct hf_ms now)
 	hf_allocation_begin(&a, w->view);
 	for (uint32_t i = 0; i < services->count && promises < PROMISES_MOST; i++) {
 		struct hf_balanced *s = services->record[i];
-		const char *why;
 
 		if (!s->is_ours || s->has_promise)
 			continue;
 		hf_allocate(&a, s);
-		promises += s->has_promise;
-		why = a.why[0] ? a.why : s->unserved;
-		if (!why || s->has_promise ||
-		    (hf_text_hash(why) == s->warning && now.ms < s->warn_at.ms))
-			continue;
-		s->warning = hf_text_hash(why);
-		s->warn_at.ms = now.ms + WARN_AGAIN_MS;
-		queue_event(w, begin_event(w, s), "Warning",
-			    a.why[0] ? "AllocationFailed" : "NotServed", why);
+		if (s->has_promise)
+			promises++;
+		else if (a.why[0])
+			warn_of(w, s, "AllocationFailed", a.why, now);
+		else if (s->unserved)
+			warn_of(w, s, "NotServed", s->unserved, now);
+		else if (s->has_affinity)
+			warn_of(w, s, "AffinityLimited", AFFINITY_LIMIT, now);
 	}
 	w->reviewed = promises ? 0 : hf_view_changes(w->view);
 	return promises;
@@ -249,6 +261,8 @@ static void ask_writer(struct hf_feed_source *source, struct hf_feed_question *q
 	struct hf_balanced *due;
 
 	*q = (struct hf_feed_question){ .patience = IDLE };
+	if (now.ms < w->retry_at.ms && !w->is_leaving)
+		return;
 	if (w->leads ? w->is_leaving || now.ms >= w->lease_at.ms : may_lead(w, now)) {
 		ask_lease(w, q);
 		return;
@@ -304,12 +318,16 @@ static struct hf_ms end_writer(struct hf_feed_source *source, const struct hf_fe
 	bool is_written = answer->status / 100 == 2 && !answer->error;
 
 	(void)chance;
+	w->retry_at = hf_feed_retry_at(answer, now);
 	source->trouble[0] = '\0';
 	if (!is_written && answer->status != CONFLICT &&
 	    (answer->status != NOT_FOUND || w->writes == HF_WRITES_LEASE))
 		hf_feed_refuse(source, answer);
 	if (w->writes == HF_WRITES_LEASE || w->writes == HF_WRITES_RELEASE)
 		end_lease(w, is_written, now);
+	else if (w->writes == HF_WRITES_STATUS && is_written && !w->addresses[0])
+		queue_event(w, json_incref(w->event), "Normal", "IPReleased",
+			    "released its address, which another Service needs");
 	else if (w->writes == HF_WRITES_STATUS && is_written)
 		queue_event(w, json_incref(w->event), "Normal", "IPAllocated",
 			    HF_FORMAT("assigned %s", w->addresses));

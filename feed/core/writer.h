@@ -24,6 +24,7 @@ struct hf_writer {
 	bool is_leaving;  /* set by its user: it gives up the Lease */
 	char version[40]; /* of the Lease: as last seen, or as last written while it leads */
 	struct hf_ms expires, lease_at; /* when another's Lease ends; when to write it next */
+	struct hf_ms retry_at;		/* the server wants no request before */
 	json_t *inherited;		/* the Lease's promises, until the Services are listed */
 	json_t *events;			/* to send */
 	uint64_t reviewed;		/* the view's changes at the last allocation */

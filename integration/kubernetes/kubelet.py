@@ -95,6 +95,15 @@ def supervise(pod: pods.Pod, path: str) -> None:
             return
 
 
+def complete(pod: pods.Pod, path: str) -> None:
+    """Runs the pod of a Job, and waits until it is deleted."""
+    while pod.start(pod.spec["containers"][0]).wait():
+        if deletions[pod.uid].wait(1):
+            return
+    change("PATCH", path + "/status", {"status": {"phase": "Succeeded"}})
+    deletions[pod.uid].wait()
+
+
 def terminate(pod: pods.Pod) -> None:
     pause = max(c.get("lifecycle", {}).get("preStop", {}).get("sleep", {}).get("seconds", 0)
                 for c in pod.spec["containers"])
@@ -118,7 +127,10 @@ def run_pod(manifest: Json) -> None:
     for container in pod.spec.get("initContainers", []) if is_ours else []:
         while pod.start(container).wait() and not deletions[pod.uid].wait(1):
             pass
-    supervise(pod, path)
+    if pod.spec["restartPolicy"] == "OnFailure":
+        complete(pod, path)
+    else:
+        supervise(pod, path)
     terminate(pod)
     while not change("DELETE", path, {"gracePeriodSeconds": 0, "preconditions": {"uid": pod.uid}}):
         time.sleep(1)

@@ -108,7 +108,10 @@ class Containers(Pod):
             data = api.call("GET", f"{space}/configmaps/{source['configMap']['name']}")["data"]
             return {name: text.encode() for name, text in data.items()}
         if "secret" in source:
-            data = api.call("GET", f"{space}/secrets/{source['secret']['secretName']}")["data"]
+            secret = source["secret"]["secretName"]
+            data = api.call("GET", f"{space}/secrets/{secret}").get("data")
+            if not data:
+                raise OSError("the Secret has no entry yet")
             return {name: base64.b64decode(text) for name, text in data.items()}
         if "serviceAccountToken" in source:
             token = api.call("POST", f"{space}/serviceaccounts/{self.spec['serviceAccountName']}"
@@ -165,8 +168,8 @@ class Containers(Pod):
                 "--http-proxy=false", f"--name={self.uid}-{container['name']}",
                 f"--hostname={WORKER}", f"--label=worker={WORKER}", *options,
                 *self.security(container["securityContext"]),
-                "--entrypoint=" + json.dumps(container["command"]), container["image"],
-                *container.get("args", [])]
+                "--entrypoint=" + json.dumps(container["command"]).replace("$(NODE_NAME)", WORKER),
+                container["image"], *container.get("args", [])]
 
     def enter(self, container: str) -> list[str]:
         return ["podman", "exec", f"{self.uid}-{container}"]

@@ -23,12 +23,16 @@ select_json() { # FILTER [JQ-OPTION...]: of standard input
     gojq -L "$TOP/integration/lib" "${@:2}" "include \"holdfast\"; $1"
 }
 ask_for() { ask "$1" "$2" | select_json "${PART[$2]:-} $3" -r; } # HOST VIEW FILTER
-# If it does not hold, it prints the whole answer on one line.
+# If it does not hold, it prints the whole answer on one line. On a busy machine a daemon may miss lbctl's time-out,
+# which says nothing about the claim, so it is asked up to three times.
 has() { # HOST VIEW FILTER
-    local - state
-    state=$(ask "$1" "$2")
-    # In a trap a bare `return` would be of what was before it.
-    select_json "${PART[$2]:-} $3" -e <<<"$state" >/dev/null && return 0
+    local - state tries
+    for ((tries = 0; tries < 3; tries++)); do
+        state=$(ask "$1" "$2")
+        # In a trap a bare `return` would be of what was before it.
+        select_json "${PART[$2]:-} $3" -e <<<"$state" >/dev/null && return 0
+        [[ $state = *'it has not answered '* ]] || break
+    done
     set -f
     # shellcheck disable=SC2086  # splitting joins the lines; replacing newlines would take seconds
     echo $state

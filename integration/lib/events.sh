@@ -25,10 +25,15 @@ EVENTS=(
     "lbhost_killed        a backend leaves while its lbhost is killed, then another one, and a rehash"
     "down_but_alive       a backend fails its checks, but serves its clients, and a rehash"
     "all_restarted        the pool changes, and every lbnode and syncd is killed and started at once"
+    "rehash_while_down    the same, but a rehash comes first, and the nodes start in turn"
     "lists_delayed        the pool changes twice while backends' lists are held up, and a rehash"
     "slots_renumbered     the pools get another table size, then affinity, and a rehash"
     "settled_in_between   two backends leave and return, each after all slots have settled"
+    "nodes_replaced       a backend leaves the pools, and each node is replaced by a new machine"
+    "packets_lost         the spines lose 1 % of all packets while the pool changes, and a rehash"
 )
+# UDP flows leave a backend that is down, and former releases don't keep them.
+MOVES_UDP_FLOWS='down_but_alive|dead_sockets|hosts_downgraded|rolling_upgrade'
 event_names() { local e; for e in "${EVENTS[@]}"; do echo "${e%% *}"; done; }
 
 # Not printed: a subshell has another RANDOM than the seed's.
@@ -199,6 +204,23 @@ event_all_restarted() {
     for x in $NODE_NAMES; do wait_for 30 "lbnode on $x" is_forwarding "$x"; done
     rehash_and_restore
 }
+# The data planes' questions wait for the agents, which start when no owner has a record.
+event_rehash_while_down() {
+    local x
+    pick_backend
+    remove_backend "$PICKED"
+    reload_all lbnode
+    on_all_nodes kill_programs
+    rehash
+    on_all_nodes start_syncd
+    a_round
+    for x in $NODE_NAMES; do
+        start_programs "$x"
+        wait_for 30 "lbnode on $x" is_forwarding "$x"
+        a_round
+    done
+    restore_pools
+}
 event_lists_delayed() {
     local x
     settle
@@ -226,6 +248,20 @@ event_settled_in_between() {
     rehash
     a_round
     end_young_load
+}
+event_nodes_replaced() {
+    local x
+    pick_backend
+    remove_backend "$PICKED"
+    for x in $NODE_NAMES; do replace_node "$x"; done
+    rehash_and_restore
+}
+event_packets_lost() {
+    local x
+    for x in $SPINE_NAMES; do hinder "$x" "numgen random mod 100 0 drop" forward; done
+    change_under_rehash
+    for x in $SPINE_NAMES; do mend "$x"; done
+    restore_pools
 }
 
 run_event() { # EVENT NODE

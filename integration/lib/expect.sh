@@ -30,7 +30,7 @@ expect() { # CLAIM COMMAND...
 # It comes to hold; a busy machine has longer (`comes_true`).
 expect_within() { # SECONDS CLAIM COMMAND...
     CLAIM=$2
-    comes_true "$1" capture "${@:3}" || refute "${@:3}"
+    comes_true "$1" capture "${@:3}" || CLAIM="$CLAIM (waited in vain)" refute "${@:3}"
     pass "$CLAIM"
 }
 # It holds all the time. By polling, since there is nothing to wait for.

@@ -110,6 +110,12 @@ undrain_node() { # NODE
     wait_for 30 "$1's VIPs to be announced" is_announced "$1"
 }
 
+replace_node() { # NODE: by a new machine, which has only the configuration
+    drain_node "$1"
+    rm -f "/var/lib/holdfast/$PREFIX$1".*
+    undrain_node "$1"
+}
+
 restart_programs() { # NODE: as an upgrade does it
     local p
     for p in $(programs); do

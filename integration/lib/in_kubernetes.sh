@@ -19,6 +19,14 @@ is_served_by() { # HOST POD...
         'debug | .broken == 0 and (.backends | keys | join(" ")) == $pods'
 }
 
+# Neither the kubelet nor the Service's NodePort answers at its address.
+has_only_own_port() { # SERVICE
+    local port
+    for port in 10250 "$(kubectl get service "$1" -o jsonpath='{.spec.ports[0].nodePort}')"; do
+        ! in_ns client1 ncat -zvw 1 "$(address_of "$1")" "$port" || return 1
+    done
+}
+
 declare -A LOADS
 start_load() { # NAME HOST...
     local targets=("${@:2}")

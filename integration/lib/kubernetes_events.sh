@@ -2,7 +2,7 @@
 
 # The lab has one router. The others need NAT, a SYN proxy or another lbhost on a backend that is no pod.
 NOT_ON_KUBERNETES='spine_dies|behind_nat|without_list_crash|dead_sockets|syn_proxy|list_.*|former_lbhost|hosts_downgraded'
-mapfile -t EVENTS < <(printf '%s\n' "${EVENTS[@]}" | grep -Ev "^($NOT_ON_KUBERNETES|rolling_upgrade) ")
+mapfile -t EVENTS < <(printf '%s\n' "${EVENTS[@]}" | grep -Ev "^($NOT_ON_KUBERNETES|rolling_upgrade|nodes_replaced|packets_lost|conntrack_flushed) ")
 EVENTS+=(
     "helm_upgrade         Helm changes the nodes' configuration, and replaces all pods of Holdfast"
     "pods_rolled          a Deployment replaces all its pods, which finish their connections"

@@ -6,9 +6,13 @@ url_of() { case $1 in *:*) echo "http://[$1]/" ;; *) echo "http://$1/" ;; esac; 
 target_of() { case $1 in *:*) echo "[$1]:$2" ;; *) echo "$1:$2" ;; esac; }        # ADDRESS PORT
 all_targets() { local vip; for vip in "${VIPS[@]}"; do target_of "$vip" 80; done; }
 gets_page() { client curl -sgf -m 10 "$(url_of "$1")"; } # ADDRESS
-# So many new connections at once, which wait for two seconds at most, whatever becomes of them.
+# So many new connections at once, from five addresses. They wait for two seconds at most, whatever becomes of them.
 knock() { # IPV4-VIP COUNT
-    client curl -s -m 2 --parallel --parallel-immediate --parallel-max "$2" -o /dev/null "$(url_of "$1")[1-$2]" 2>/dev/null || true
+    local i first=${ADDRESS4[client1]} transfers=()
+    for i in 0 1 2 3 4; do
+        transfers+=(--next -m 2 --interface "${first%.*}.$((${first##*.} + i))" -o /dev/null "$(url_of "$1")[1-$(($2 / 5))]")
+    done
+    client curl -s --parallel --parallel-immediate --parallel-max "$2" "${transfers[@]:1}" 2>/dev/null || true
 }
 
 # Random bytes come back whole from a VIP's echo service.
@@ -61,6 +65,10 @@ take_ports() { # CONNECTIONS [RANGE]
     echo "$port"
 }
 first_unused_port() { cat "$RUN/unused_port" 2>/dev/null || echo 4000; }
+skip_used_ports() {
+    first_unused_port >"$SCRATCH/next_port"
+    rm -f "$RUN/unused_port" # it follows the next load, also back to the beginning
+}
 
 # Long-lived connections in the background, until stop_load; the report goes to $SCRATCH/load.json. Each asks for something
 # in each round, and otherwise every two seconds, but all together no more than $MOST_REQUESTS times a second. Claims about
@@ -89,8 +97,7 @@ load_is_open() { # LOG CONNECTIONS
 # The same, until nearly each flow has a record, if it needs one. Only new records can be counted, so its ports are unused.
 start_load_with_records() { # CONNECTIONS
     local before; before=$(count nodes records_exported)
-    first_unused_port >"$SCRATCH/next_port"
-    rm -f "$RUN/unused_port" # it follows this load, also back to the beginning
+    skip_used_ports
     start_load "$1"
     wait_for 20 "records of $1 flows" records_are_out "$1" "$before"
 }
@@ -154,6 +161,18 @@ start_young_load() { # CONNECTIONS [FIRST-PORT]
     wait_for 10 "$1 more connections" load_is_open "$at.log" "$1"
 }
 end_young_load() { kill -TERM "$YOUNG"; wait "$YOUNG" || true; YOUNG=; }
+
+# Busy UDP flows beside the load: $SCRATCH/clients-udp*.json.
+UDP_LOAD= UDP_LOADS=0
+start_udp_load() { # FLOWS
+    local at=$SCRATCH/clients-udp$((++UDP_LOADS))
+    start_in client1 python3 "$TOP/integration/udp_load.py" "$1" "${VIPS[@]}" \
+        >"$at.json" 2> >(tee "$at.log" | only_faults >>"$SCRATCH/load.log" 3>&-)
+    UDP_LOAD=$!
+    at_exit end_udp_load
+    wait_for 20 "$1 UDP flows" load_is_open "$at.log" "$1"
+}
+end_udp_load() { [ -z "$UDP_LOAD" ] || { kill -TERM "$UDP_LOAD"; wait "$UDP_LOAD"; }; UDP_LOAD=; }
 
 # Forged packets to the first VIP, from the first client.
 FLOOD=

@@ -1,4 +1,4 @@
-# The flight recorder: what went over the lab's links, and why a connection broke (docs/lab.md).
+# The flight recorder: what went over the lab's links, and why a connection broke (docs/internals/lab.md).
 
 # Outside Holdfast's own folder, whose files come and go with its instances.
 RINGS=/sys/fs/bpf/holdfast-recorder

@@ -46,7 +46,7 @@ clean_up() {
 }
 show_state() {
     show_logs
-    [ -z "$LOAD" ] || tail -n 3 "$SCRATCH/load.log" | sed 's/^/   load: /'
+    [ -z "$LOAD" ] || show_faults ${DOOMED:+"closed .* of $DOOMED\$"} | sed 's/^/   load: /'
     { lbctl lb1 status; lbctl lb1 backends; } 2>&1 | head -40 | sed 's/^/   lb1: /'
 }
 # What the daemons have said since the last claim that held.

@@ -15,9 +15,18 @@ integration/lib/prepare_units
 
 for part in topology network ask logs expect holdfast; do source "integration/lib/$part.sh"; done
 install -D "$BIN/lbhost/lbhost" $RUN/bin/lbhost # lbnode may not enter the home that has this checkout
+install -D "$BIN/lbctl/lbctl" $RUN/bin/lbctl
 PATH=$RUN/bin:$PATH PREFIX=
-note_failure() { printf '%s\n' "$1" >&2; }
-trap '[ $? = 0 ] || { tail -n 15 $RUN/log/*; lbctl s1 status; lbctl s1 backends; lbctl s1 vips; } >&2' EXIT
+note_failure() { printf '%s\n' "$1" | tee -a $RUN/failure >&2; }
+die() { note_failure "error: $*"; exit 1; }
+# The claim comes last, since only the end of the output may be kept.
+explain_failure() {
+    local view
+    tail -n 15 $RUN/log/* || true
+    for view in status backends vips; do lbctl s1 $view || true; done
+    [ ! -e $RUN/failure ] || cat $RUN/failure
+}
+trap '[ $? = 0 ] || explain_failure >&2' EXIT
 
 VIP4=192.0.2.100 VIP6=2001:db8::100 ROUTED=203.0.113.10
 STEADY='steady: {next_hops: 8, prefix: 192.0.2.64/29}'
@@ -26,7 +35,10 @@ plug_in() { # HOST NUMBER
     ip netns add "$1"
     ip link add "$1" type veth peer name eth0 address "02:00:00:00:00:$2" netns "$1"
     ip link set "$1" master switch xdpdrv obj "$BIN/integration/pass.bpf.o" sec xdp.frags up
-    in_ns "$1" ethtool -K eth0 tx off tso off gso off >/dev/null
+    in_ns "$1" ethtool -K eth0 tx off tso off gso off gro on >/dev/null
+    # As with a card: the wire carries single packets, and an interrupt waits 50 us, so that GRO can join them.
+    ethtool -K "$1" tx off tso off gso off >/dev/null
+    ip netns exec "$1" sh -c 'echo 50000 >/sys/class/net/eth0/gro_flush_timeout'
     plan "$1" link set lo up
     plan "$1" link set eth0 up
     plan_address "$1" "192.0.2.$2/24" eth0
@@ -54,6 +66,12 @@ END
 }
 start_gossip() { start_unit "$1" syncd "$BIN/syncd/syncd" --instance "$1" --config "$RUN/$1.yaml"; } # SERVER
 start_agent() { start_unit "$1" lbnode "$BIN/lbnode/lbnode" --instance "$1" --config "$RUN/$1.yaml"; } # SERVER
+stop_agent() { # SERVER
+    kill "$(<"$RUN/$1/lbnode.pid")"
+    wait_for 10 "lbnode to end" flock -n "/run/holdfast/lbnode-$1.lock" true
+}
+set_hook() { sed -i "/^node:/{s/, xdp_mode: [a-z]*//; s/}/, xdp_mode: $2}/}" "$RUN/$1.yaml"; } # SERVER MODE
+hook_of() { case $(ip -n "$1" link) in *xdpgeneric*) echo generic ;; *xdp*) echo native ;; *) echo tc ;; esac; } # SERVER
 declare -A PORTS_ABOVE_OF
 boot() { # SERVER
     mkdir -p "$RUN/$1"
@@ -65,6 +83,7 @@ boot() { # SERVER
 switch_off() { # SERVER
     ip link del "$1"
     ip netns pids "$1" | xargs kill -9 2>/dev/null || true # children may have ended with their parents
+    flock "/run/holdfast/lbnode-$1.lock" true 2>/dev/null || true # until a killed lbnode has ended
     ip netns del "$1"
     rm -rf /sys/fs/bpf/holdfast/"$1"{,-host} /run/holdfast/lbhost-"$1"-host.setup
 }

@@ -10,6 +10,7 @@ UNFRIENDLY_EVENTS=(
     "syn_proxy            backends have a SYN proxy, and clients connect after changes of the pool"
     "unknown_backend      a new node carries a removed backend's connections, beside stray ACKs"
     "sockets_lost         backends lose their sockets beside stray ACKs: clients must get resets"
+    "conntrack_flushed    backends lose track of connections behind NAT, then a drain and a rehash"
     "list_garbage         a backend's list is garbage while the pool changes, and a rehash"
     "list_lies            the same with a list that names the connections of all backends"
     "list_endless         the same with a list that does not end"
@@ -266,6 +267,30 @@ event_unknown_backend() {
     end_clients unknown_backend
     end_upload
     end_strays
+    restore_pools
+}
+
+# Linux picks a connection up again only if its client speaks first, and NAT has not changed the client's port. So these
+# clients are idle, have one VIP of each family, and meet no entries of earlier events.
+forget_own_clients() { # BACKEND
+    local vip
+    for vip in "${VIPS[@]}"; do
+        # It fails if there is no such entry.
+        { in_ns "$1" conntrack -D -p tcp -d "$vip" --dport $SPARE_REDIS 2>&1 || true; } | grep 'been deleted' >&2
+    done
+}
+event_conntrack_flushed() {
+    settle
+    pick_backend
+    on_all_backends forget_own_clients
+    PORTS=events start_clients conntrack_flushed $MANY --idle --reset $(redis_at $SPARE_REDIS "${VIPS_IPIP[@]}")
+    wait_for_lists "$PICKED" 2
+    on_all_backends forget_own_clients
+    wait_for_lists "$PICKED" 2
+    remove_backend "$PICKED"
+    reload_and_settle
+    rehash
+    end_clients conntrack_flushed
     restore_pools
 }
 

@@ -15,7 +15,7 @@ wait_for_lb1() { wait_for 20 "lb1 to be announced, and lbbgp to be content" lb1_
 expect_complaint() { # CLAIM TEXT: of lbbgp
     expect_within 10 "$1" bgp_has_problem lb1 "$2"
 }
-# BIRD 3.1.8 does not notice that a device is gone once it has been configured again (docs/bgp.md).
+# BIRD 3.1.8 does not notice that a device is gone once it has been configured again (docs/setup/bgp.md).
 # Without Holdfast: a static route via "tun0", `birdc configure`, `ip link del tun0`.
 device_gone() { if [ -z "${BIRD3:-}" ]; then gone "$@"; else "${@:2}"; fi; }
 

@@ -20,6 +20,8 @@ http {
     $(printf "%s_temp_path $at/nginx; " client_body proxy fastcgi uwsgi scgi)
     server {
         listen ${2:-$port};
+        ssl_certificate $SCRATCH/proxy.pem;
+        ssl_certificate_key $SCRATCH/proxy.pem;
         location /healthz { return 200; }
         location / { ${3:-proxy_pass http://$vip:80}; }
     }
@@ -33,15 +35,19 @@ remove_proxies() { # the lab's own drain would last an hour
     local x
     for x in $NODE_NAMES; do
         put_back_config "$x"
-        edit_config "$x" '$atimeouts: {drain: 1}'
+        edit_config "$x" '$atimeouts: {drain: 4}'
     done
     reload_all lbnode
 }
-ask_steadily() {
+ask_steadily() { # SCHEME
     while :; do
-        curl -s -m 2.5 --parallel --parallel-immediate -o /dev/null "http://$vip:$port/[1-5]" 2>/dev/null &
+        curl -sk -m 2.5 --parallel --parallel-immediate -o /dev/null "$1://$vip:$port/[1-5]" 2>/dev/null &
         sleep 0.25
     done
+}
+start_asking() { # SCHEME
+    start_in client1 bash -c "$(declare -p vip port; declare -f ask_steadily); ask_steadily $1"
+    asking=$!
 }
 says_only() { # PATTERN [REMEDY-PATTERN]: of all faults of the pool
     has lb1 status "each(.problems[] | select(.pool == \"proxies\" and .severity != \"doubt\");
@@ -49,12 +55,19 @@ says_only() { # PATTERN [REMEDY-PATTERN]: of all faults of the pool
 }
 expect_cause() { expect_within 25 "status says: $1" says_only "$@"; } # PATTERN [REMEDY-PATTERN]
 is_well() {
-    has lb1 status 'all(.problems[]; .pool != "proxies")' &&
-        has lb1 backends 'each_backend(.pool == "proxies"; .state == "up")'
+    local problems
+    problems=$(ask_for lb1 status '[.problems[] | select(.pool == "proxies").text] | tojson')
+    echo "$problems"
+    [ "$problems" = '[]' ] || return 1
+    has lb1 backends 'each_backend(.pool == "proxies"; .state == "up")' >"$SCRATCH/backends" && return 0
+    select_json '.nodes[] | [.name, .errors, (.backends[]? | select(.pool == "proxies") | .state, .cause)]' -c <"$SCRATCH/backends"
+    return 1
 }
 await_well() { wait_for 60 "the pool to be well" is_well; }
 be2_is() { has lb1 backends "each_backend(.pool == \"proxies\" and .name == \"be2\"; $1)"; } # JQ-CONDITION
 
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=proxy \
+    -keyout - >"$SCRATCH/proxy.pem" 2>/dev/null
 at_exit 'on_all_backends stop_proxy'
 on_all_backends start_proxy
 at_exit remove_proxies
@@ -62,9 +75,10 @@ members=$(for x in $BACKEND_NAMES; do printf '{name: %s, address: %s}, ' "$x" "$
 edit_configs "s|^services:|&\\n    - {address: $vip, port: $port, protocol: tcp, pool: proxies}|
     s|^pools:|&\\n    - {name: proxies, encapsulation: gue, backends: [$members], check: {type: http, path: /healthz, interval: 1, fall: 4}}|"
 wait_for 30 "lbhosts to report" has lb1 backends 'each_backend(.pool == "proxies"; .reports)'
-start_in client1 bash -c "$(declare -p vip port; declare -f ask_steadily); ask_steadily"
-at_exit "kill $!"
+start_asking http
+at_exit 'kill $asking'
 await_well
+expect_for 5 "a pool that serves is well, while lbhost learns what is usual" is_well
 
 stop_proxy be2
 expect_cause "be2.*nothing listens on its port $port"
@@ -80,8 +94,9 @@ await_well
 
 start_proxy be2 $port 'return 444'
 expect_cause "be2 is down.*closes without an answer"
-expect_within 20 "it is soon tried with a small share" be2_is '.on_trial and .weight == 10'
-expect_within 20 "and is out again, since it still fails" be2_is '.weight == 0'
+expect_within 20 "it is soon tried with a small share" has lb1 backends \
+    'any(backend("be2"); .pool == "proxies" and .on_trial and .weight == 10)'
+expect_within 20 "and is out again, since it still fails" be2_is '.weight == 0 and .next_try_s > 4'
 start_proxy be2
 expect "undrain releases it" lbctl lb1 undrain backend proxies/be2
 expect_within 5 "at once" be2_is '.state == "up"'
@@ -111,3 +126,22 @@ at_exit 'add_address be2 "$vip" lo 2>/dev/null'
 expect_cause "be2.*does not have the VIP $vip" "on be2: ip address add $vip/32 dev lo"
 add_address be2 "$vip" lo
 await_well
+
+kill "$asking"
+edit_configs 's|type: http, path: /healthz|type: https, path: /healthz|'
+# Otherwise a verdict from the time without TLS could arrive after the pool has seemed well.
+wait_for 30 "checks by TLS to fail" has lb1 backends 'each_backend(.pool == "proxies"; .state == "down")'
+on_all_backends start_proxy "$port ssl"
+await_well
+start_asking https
+# Each lbhost needs replies in four different seconds to learn their size, and a busy machine sends few requests.
+expect_for 20 "a pool with TLS is well" is_well
+hang be2 responder
+expect_within 25 "a hang behind TLS is named" has lb1 status 'has_problem(""; "be2.*completes TLS handshakes")'
+wake be2 responder
+await_well
+
+stop_program be2 lbhost
+at_exit 'start_lbhost be2'
+expect_within 15 "an lbhost that has stopped is named" has lb1 status \
+    'any(.problems[]; .remedy == "on be2: systemctl status lbhost")'

@@ -52,6 +52,8 @@ expect_reset "connections of the former primary are reset"
 answer_checks be2 200
 wait_for 10 "be2 to serve" serve be2
 expect "clients get the new primary" is_answered_by "$vip" be2
+# The new primary's kernel sends these resets, which it does not do for the ports of a dead socket.
+skip_used_ports
 start_load 100 be2
 a_round
 answer_checks be1 200

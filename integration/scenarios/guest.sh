@@ -12,8 +12,8 @@ fi
 in_ns be1 ip link set spine1 xdp obj "$BIN/integration/pass.bpf.o" sec xdp.frags
 at_exit 'in_ns be1 ip link set spine1 xdp off'
 
-expect_refusal "a prefix with host bits is refused" 2 "write .--vip $vip." \
-    run_lbhost enable --nodes 198.51.100.0/24 --vip "$vip/24"
+warns_of_host_bits() { run_lbhost enable --nodes 198.51.100.0/24 --vip "$vip/24" 2>&1 | grep 'warning.*has host bits'; }
+expect "a prefix with host bits is accepted, with a warning" warns_of_host_bits
 expect "lbhost enable" run_lbhost enable --nodes 198.51.100.0/24 --vip "$vip" --port "$vip:443=8443"
 enables_again() { run_lbhost enable --nodes 198.51.100.0/24 --vip "$vip" | grep "removed.*--port $vip:443=8443"; }
 expect "a second enable says what it removes" enables_again

@@ -1,5 +1,5 @@
 #!/bin/bash
-# A node and a backend run from the container image, by the commands of docs/systems.md, and 1,000 connections survive
+# A node and a backend run from the container image, by the commands of docs/start/install.md, and 1,000 connections survive
 # the replacement of both containers.
 [ -n "${HF_INSIDE_LAB+inside}" ] || # a lab has no route to Debian
     IMAGE=$("$(dirname "$0")/../../packaging/image" --from "$(dirname "$0")/../../${HF_BUILD:-build}") || exit
@@ -42,7 +42,7 @@ follow() { # HOST BLOCK
     options=$(printf -- '--interface %s ' $SPINE_NAMES; printf -- '--vip %s ' "${VIPS[@]}"
         for x in $NODE_NAMES; do printf -- '--nodes %s ' "${SOURCE4[$x]}" "${SOURCE6[$x]}"; done)
     on "$1" sh -ec "$(awk -v n="$2" '/^## / { inside = /Container/ } /^```$/ { taking = 0 } taking
-                                     inside && /^```sh$/ { taking = ++block == 1 || block == n }' docs/systems.md |
+                                     inside && /^```sh$/ { taking = ++block == 1 || block == n }' docs/start/install.md |
         sed "s|--interface eth0 .*|$options|; s|switch_v4=[^ ]*|$(node_neighbours $node | xargs)|")"
 }
 run_backend() { follow $backend 2; }

@@ -19,6 +19,11 @@ are_well_formed() {
         /usr/bin/python3 integration/lint_metrics.py \
             packaging/prometheus/holdfast.rules.yml packaging/grafana/holdfast.json
 }
+is_in_manual() { # PORT...: prints the metrics that are not
+    local port
+    ! for port; do scrape "$port"; done | awk '$2 == "HELP" { print $3 }' | sort -u |
+        grep -vxFf <(grep -o '^| `[a-z_0-9]*' docs/reference/metrics.md | cut -c 4-)
+}
 has_flows() { [ "$(value $lbnode 'holdfast_flows{state="established"}')" -gt 100 ]; }
 # Whatever exports a counter knows it by its former name, too.
 has_former_name() { # NAME FORMER-NAME
@@ -38,6 +43,7 @@ block_returns # for second chances
 start_load 1000
 expect_within 5 "a feed that learns no members says so" has_value $feed holdfast_feed_reports 0
 expect "metrics are well-formed, and have what alert rules and dashboard name" are_well_formed
+expect "the manual lists them all" is_in_manual $lbnode $syncd $lbbgp $feed
 expect_within 5 "flows are counted" has_flows
 expect_within 5 "counters are those of --stats" same_as_stats
 rehash

@@ -25,8 +25,9 @@ expect "nodes forward no probe" is_unchanged nodes forwarded
 expect_refusal "lbctl probe refuses a port without a service" 2 "no TCP or UDP service" lbctl lb1 probe "$vip:81"
 
 knock "$vip" 100
-expect_within 20 "a load that has ended is only a note" has lb1 status \
-    '(.outage | not) and .state == "doubtful" and has_problem(""; "the routers deliver probes")'
+wait_for 25 "the VIP to be quiet" has lb1 services "each(.nodes[].services[] | select(.address == \"$vip\"); .quiet_ms > 10000)"
+expect "a site without visitors is fine" has lb1 status \
+    "(.outage | not) and all(.problems[].text; contains(\"no packet for $vip\") | not)"
 
 began=${EPOCHREALTIME%.*}
 filter "ip daddr $vip tcp dport 80 drop"

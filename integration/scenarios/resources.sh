@@ -42,7 +42,11 @@ restart_as env
 mkdir -p $state
 mount -t tmpfs -o size=64k tmpfs $state
 at_exit "umount -l $state"
-head -c 65536 /dev/zero >$state/full
+fill_disk() { # lbnode may have a file there already, or be replacing one
+    cat /dev/zero >>$state/full 2>/dev/null || true
+    [ "$(stat -f -c %a $state)" = 0 ]
+}
+wait_for 5 "the disk to be full" fill_disk
 lbctl lb1 drain backend be1 >/dev/null
 full="can't keep its state on disk: No space left"
 expect_problem "" "$full"

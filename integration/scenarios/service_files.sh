@@ -41,6 +41,11 @@ expect_within 3 "a conflict is reported" has_said lb2 lbnode "already served by 
 expect_within 3 "lbctl status has it" has lb1 status 'any(.problems[]; .code | test("left.out"; "i"))'
 expect_within 3 "the rest of the file is in force" all_are be1 up
 
+write_file "2a\\    - {address: ${ADDRESS4[lb3]}, port: 22, protocol: tcp, pool: ipip}"
+for x in $NODE_NAMES; do
+    expect_within 3 "$x refuses a service at a node's address" has_said "$x" lbnode "${ADDRESS4[lb3]} belongs to a backend, node"
+done
+
 echo 'services: [{address' >"$FILE"
 expect_within 3 "a half-written file is reported" has_said lb2 lbnode "not in force: .*not YAML"
 rm "$FILE"

@@ -16,6 +16,7 @@ passes_over() { # CLIENT BACKEND
 is_refused_list() { # HOST SOURCE VERSION
     [ "$(printf "\\$3\\0\\0\\0\\0\\0\\0\\0" | in_ns "$1" ncat -w 5 -s "$2" "${ADDRESS4[be1]}" 6091 | wc -c)" = 0 ]
 }
+has_few_list_connections() { [ "$(in_ns lb1 ss -Htn state established dst "${ADDRESS4[be1]}:6091" | wc -l)" -le 16 ]; }
 has_no_pins() { has "$1" lbnode '.flows.established == 0'; } # NODE
 has_exceptions() { has "$1" lbnode ".flows.established >= 900"; } # NODE
 has_closed() { ! client ss -Htn exclude time-wait "sport >= :$1 and sport < :$FIRST_EPHEMERAL_PORT" | grep .; } # FIRST-PORT
@@ -28,7 +29,11 @@ is_cheap() { python3 "$TOP/integration/check_settled.py" "$PREFIX$1"; } # NODE
 start_afresh() { on_all_nodes kill_node; on_all_nodes power_on; wait_for 90 "the lab" lab_is_whole; }
 
 edit_configs '/settle: false/d'
-start_afresh
+# A pool that an earlier scenario has left draining has no homes, so connections to its backends would get records.
+on_all_nodes kill_node
+for x in $NODE_NAMES; do rm -f "/var/lib/holdfast/$PREFIX$x".*; done
+on_all_nodes power_on
+wait_for 90 "the lab" lab_is_whole
 expect_within 20 "all slots settle" is_settled
 expect_within 10 "the data plane has summaries, and takes few samples" is_cheap lb1
 expect "lbctl explain says so" explains "state: \(settled\|with exceptions\)"
@@ -36,6 +41,13 @@ for version in 1 2; do
     expect "a user of a node gets no list of version $version" is_refused_list lb1 "${SOURCE4[lb1]%/*}" $version
     expect "nor does another host" is_refused_list be2 "${ADDRESS4[be2]}" $version
 done
+start_in lb1 python3 -uc 'import signal, socket, sys
+held = [socket.create_connection((sys.argv[1], 6091), source_address=(sys.argv[2], 0)) for _ in range(300)]
+print("held")
+signal.pause()' "${ADDRESS4[be1]}" "${SOURCE4[lb1]%/*}" >"$SCRATCH/idle"
+at_exit "kill $!"
+wait_for 10 "idle connections to be1's list" grep -q held "$SCRATCH/idle"
+expect_within 5 "lbhost keeps few idle connections of one address" has_few_list_connections
 start_load 2000
 expect_json "each connection is counted" lb1 backends \
     '([backends.pins] | add) >= 2000 and all(.nodes[]; [.backends[].connections] | add >= 2000)'

@@ -47,17 +47,27 @@ be2_is() { # JQ-CONDITION: on all nodes
 }
 is_spared() {
     knock "$vip" 100
-    be2_is '.state == "down" and (.cause | startswith("clients get no answer"))'
+    be2_is '.penalties == 1 and (.cause | startswith("clients get no answer"))'
 }
-hinder be2 "ip saddr $vip ip daddr ${CLIENT4[client1]} drop" output
+udp_backends() { client python3 integration/udp_flows.py "$vip" 2500 100; }
+udp_before=$(udp_backends)
+hinder be2 "ip saddr $vip ip daddr ${CLIENT4[client1]} tcp sport 80 drop" output
 expect_within 15 "a backend whose answers get lost gets no new clients" is_spared
 all_are_answered() {
     client curl -sf --fail-early -m 2 -H 'Connection: close' -o /dev/null "$(url_of "$vip")[1-50]"
 }
 expect "and all new clients are answered" all_are_answered
+start_load 400
+expect "its UDP flows stay" test "$(udp_backends)" = "$udp_before"
+expect "it still serves the pool's other VIP" grep -qw be2 <<<"$(who_answers "${VIPS_IPIP[1]}" 60)"
+expect_problem "" "be2 is down for some services.*at $vip:80"
+rehash
+a_round
 mend be2
-expect_within 60 "it serves again when it answers" \
-    be2_is '.state == "up" or .state == "starting"'
+serves_again() { knock "$vip" 40 && be2_is '.penalties == 0'; }
+expect_within 60 "it serves again when it answers" serves_again
+rehash
+stop_load
 restore_config
 has_no_probes() { ! tc_programs lb1 spine1 | grep holdfast_probe; }
 expect_within 5 "the checks' programs have gone with them" has_no_probes

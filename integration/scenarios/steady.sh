@@ -1,5 +1,5 @@
 #!/bin/bash
-# Steady next hops (docs/steady.md): a node dies, returns, is given more weight and is drained. No
+# Steady next hops (docs/setup/static-routes.md): a node dies, returns, is given more weight and is drained. No
 # flow moves between nodes that stay, by 10,000 flows that each spine's kernel is asked about, and no
 # connection breaks.
 #
@@ -13,6 +13,17 @@ holds() { # NODE TEST...: of how many it holds
     all_held && test "$count" "${@:2}"
 }
 handovers() { grep -c ' next hops (was ' "$RUN/log/$1-lbnode.log"; } # NODE
+has_handovers() { [ "$(handovers "$1")" = "$2" ]; } # NODE COUNT
+lifetimes() { in_ns "$1" ip -j addr show dev segment | gojq '[.[].addr_info[] | select(.noprefixroute).valid_life_time]'; } # NODE
+is_within_lease() { lifetimes "$1" | gojq -e 'max <= 10'; } # NODE
+# Its lbnode runs for a moment, and is paused again long before it has loaded its programs.
+steps_into_grace() { # NODE
+    local pid; pid=$(pid_of "$1" lbnode)
+    kill -CONT "$pid"
+    rest_for 50
+    kill -STOP "$pid"
+    lifetimes "$1" | gojq -e 'min > 20'
+}
 save_drain() { lbctl "$@" >"$SCRATCH/drain" 2>&1 || { cat "$SCRATCH/drain"; return 1; }; }
 
 start_load 2000
@@ -36,6 +47,7 @@ expect "flows move to the node that is back, and to no other" moves_are to lb2
 
 note_flows
 before=$(held_count lb1)
+at_exit 'put_back_config lb1; reload lb1 "syncd lbnode lbbgp"'
 edit_config lb1 's/^    weight: .*/    weight: 300/'
 reload lb1 syncd
 expect_within 20 "a node that weighs more holds more of them" holds lb1 -gt "$before"
@@ -47,6 +59,15 @@ before=$(handovers lb2)
 restart_programs lb1
 expect "no next hop moves while a node's programs are restarted" test "$(handovers lb2)" = "$before"
 expect "nor does a flow" nothing_moves
+
+stop_program lb1 lbnode
+start_lbnode lb1
+expect_within 15 "an lbnode that starts keeps the next hops for longer than a lease" steps_into_grace lb1
+expect_for 12 "so none moves if its start takes that long" has_handovers lb2 "$before"
+wake lb1 lbnode
+wait_for 30 "lbnode on lb1" is_forwarding lb1
+expect "afterwards they last for a lease again" is_within_lease lb1
+wait_for 60 "the lab to be whole" lab_is_whole
 
 expect "a node is drained" save_drain lb1 drain node lb3 --timeout 300
 expect_within 20 "a drained node holds none" holds lb3 = 0

@@ -225,6 +225,14 @@ bool hf_session_is_established(const Holdfast__SessionState *s)
 	return strcmp(s->state, HF_BGP_ESTABLISHED) == 0;
 }
 
+bool hf_node_is_apart(const struct hf_node *n)
+{
+	for (size_t i = 0; n->syncd && i < n->syncd->n_problem_codes; i++)
+		if (n->syncd->problem_codes[i] == HOLDFAST__PROBLEM__SEEDS_SILENT)
+			return true;
+	return false;
+}
+
 /* Older daemons send no codes, so their problems are recognised by the text. */
 Holdfast__Problem hf_problem_of_syncd(const Holdfast__Status *s, size_t i)
 {

@@ -164,7 +164,17 @@ static inline const Holdfast__NextHop *hf_hop_of(const Holdfast__NodeFacts *f, s
 const Holdfast__NextHop *hf_hop_at(const struct hf_node *node, const char *address);
 uint32_t hf_hops_held(Holdfast__NextHop *const *hops, size_t count);
 
+/* Whether none of its seeds has answered. A host that it does not know may then be a node. */
+bool hf_node_is_apart(const struct hf_node *node);
+
 /* For tsearch(3): compares two structs whose first member is a `const char *`. */
 int hf_compare_keys(const void *a, const void *b);
+
+/* lbnode listens before it loads its data plane, and connects to syncd after that. */
+static inline bool hf_lbnode_is_starting(const struct hf_node *n)
+{
+	return n->syncd && !n->syncd->lbnode &&
+	       n->silence[HOLDFAST__PROGRAM__PROGRAM_LBNODE] == HF_SILENCE_LATE;
+}
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Converts the state of a cluster to JSON, as documented in docs/lbctl.md. */
+/* Converts the state of a cluster to JSON, as documented in docs/reference/commands.md. */
 #ifndef HF_LBCTL_CLUSTER_JSON_H
 #define HF_LBCTL_CLUSTER_JSON_H
 

@@ -61,6 +61,9 @@ bool hf_node_rates(const struct hf_node *n, struct hf_node_rates *rates)
 		if (!hf_counter_is_drop(c))
 			continue;
 		rates->dropped += rate;
+		if (strcmp(c->name, DROP "denied") == 0)
+			continue;
+		rates->lost += rate;
 		rates->worst = rate > most ? c : rates->worst;
 		most = MAX(most, rate);
 	}

@@ -11,7 +11,8 @@ double hf_node_seconds(const struct hf_node *node);
 
 struct hf_node_rates {
 	double forwarded, dropped;	/* packets a second */
-	const Holdfast__Counter *worst; /* the reason for most drops; NULL: there were none */
+	double lost;			/* dropped, but not because a list denies their clients */
+	const Holdfast__Counter *worst; /* the reason for most of those; NULL: there were none */
 };
 
 /* Returns false if the rates are unknown. */

@@ -104,6 +104,8 @@ static void add_backend(struct hf_backend_sum *sum, const struct hf_node *n,
 	if (strcmp(b->state, sum->first->state) == 0 &&
 	    rank_explanation(b) > rank_explanation(sum->explained))
 		sum->explained = b;
+	if (b->penalties && !sum->penalised)
+		sum->penalised = b;
 	if (b->lists && !sum->listed)
 		sum->listed = b;
 	if (b->why_pins[0] && !sum->why_pins)

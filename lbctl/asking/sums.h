@@ -36,7 +36,8 @@ struct hf_backend_sum {
 	const struct hf_node *mute_at;	      /* one of these nodes */
 	/* From the node that knows best why it fails; the first one's, if none knows. */
 	const Holdfast__BackendState *explained;
-	const Holdfast__BackendState *listed; /* by a node that has its list; NULL: none has */
+	const Holdfast__BackendState *penalised; /* at a node where it has a penalty, or NULL */
+	const Holdfast__BackendState *listed;	 /* by a node that has its list; NULL: none has */
 	const char *why_pins; /* of the first node that pins its flows; NULL: none does */
 	char *dissents; /* nodes whose checks disagree with the verdict, as text; NULL: none */
 };

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* lbctl apply: sends a file's shared sections to all nodes, which then reload with them. */
+/* lbctl apply: sends a file's shared sections to all nodes, which then reload with them.
+ * lbctl catch-up: does the same for this node, with another node's. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +10,7 @@
 #include "lbctl/config/check.h"
 #include "lbctl/config/file.h"
 #include "lbctl/memory.h"
+#include "lib/config/digest.h"
 #include "lib/log.h"
 #include "lib/sections.h"
 
@@ -88,5 +90,39 @@ int hf_command_apply(const struct hf_context *context)
 	}
 	free(applied.text);
 	hf_config_free(config);
+	return status;
+}
+
+/* Returns a node whose shared sections have this digest, or NULL. */
+static const struct hf_node *find_source(const struct hf_cluster *all, uint64_t digest)
+{
+	HF_EACH_NODE (n, all)
+		if (n->written && hf_config_shared_digest((const char *)n->written->text.data,
+							  n->written->text.len) == digest)
+			return n;
+	return NULL;
+}
+
+int hf_command_catch_up(const struct hf_context *context)
+{
+	HF_SCOPED_CLUSTER *all = hf_gather_patiently(context->instance, HF_PART_WRITTEN, NULL);
+	const struct hf_node *source =
+		hf_cluster_node(all, context->words[0])
+			?: find_source(all, strtoull(context->words[0], NULL, 16));
+	struct hf_applied applied;
+	struct hf_context c = *context;
+	int status;
+
+	if (!source || !source->written || !source->written->text.len) {
+		hf_error("no node that answers has the name or the configuration \"%.80s\"; see "
+			 "`lbctl nodes`",
+			 c.words[0]);
+		return HF_EXIT_FAILED;
+	}
+	pick_shared((const char *)source->written->text.data, source->written->text.len, &applied);
+	c.applied = &applied;
+	c.node = HF_HERE;
+	status = hf_command_reload(&c);
+	free(applied.text);
 	return status;
 }

@@ -3,6 +3,7 @@
 
 #include <netinet/in.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define WORD 64 /* longer than any address with its port */
@@ -10,7 +11,7 @@
 static bool is_heading(const char *line)
 {
 	return !line[0] || strncmp(line, "IPVS connection entries", 23) == 0 ||
-	       strncmp(line, "pro ", 4) == 0;
+	       strncasecmp(line, "pro ", 4) == 0;
 }
 
 /* For persistence, IPVS has a template for each client, with port 0. */
@@ -19,6 +20,34 @@ static bool is_template(const char *client)
 	size_t length = strlen(client);
 
 	return length > 2 && strcmp(client + length - 2, ":0") == 0;
+}
+
+/* Converts an address and port as the kernel writes them: IPv4 and ports are hexadecimal. */
+static bool convert_endpoint(const char *address, unsigned int port, char out[WORD])
+{
+	char *end;
+	const unsigned long number = strtoul(address, &end, 16);
+
+	if (strchr(address, ':'))
+		return snprintf(out, WORD, "[%.45s]:%u", address, port) < WORD;
+	snprintf(out, WORD, "%lu.%lu.%lu.%lu:%u", number >> 24 & 255, number >> 16 & 255,
+		 number >> 8 & 255, number & 255, port);
+	return end == address + 8 && !*end;
+}
+
+/* Pro FromIP   FPrt ToIP     TPrt DestIP   DPrt State       Expires
+ * TCP C6336407 CC78 CB00710A 0050 C0000265 0050 ESTABLISHED     897 */
+static bool split_kernel_line(const char *line, char *protocol, char *state, char *client,
+			      char *vip, char *backend)
+{
+	char address[3][WORD];
+	unsigned int port[3];
+
+	return sscanf(line, "%63s %63s %4x %63s %4x %63s %4x %63s", protocol, address[0], &port[0],
+		      address[1], &port[1], address[2], &port[2], state) == 8 &&
+	       convert_endpoint(address[0], port[0], client) &&
+	       convert_endpoint(address[1], port[1], vip) &&
+	       convert_endpoint(address[2], port[2], backend);
 }
 
 /* pro expire state       source             virtual            destination
@@ -31,8 +60,9 @@ enum hf_ipvs_line hf_ipvs_read(const char *line, struct hf_ipvs_connection *c)
 
 	if (is_heading(line))
 		return HF_IPVS_OTHER;
-	if (sscanf(line, "%63s %*63s %63s %63s %63s %63s", protocol, state, client, vip, backend) !=
-	    5)
+	if (!split_kernel_line(line, protocol, state, client, vip, backend) &&
+	    sscanf(line, "%63s %*63s %63s %63s %63s %63s", protocol, state, client, vip, backend) !=
+		    5)
 		return HF_IPVS_STRANGE;
 	is_tcp = strcmp(protocol, "TCP") == 0;
 	if (is_template(client) || (is_tcp && strcmp(state, "ESTABLISHED") != 0) ||

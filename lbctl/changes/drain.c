@@ -175,6 +175,11 @@ static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 	HF_EACH_NODE (n, cluster)
 		if (!drain_vip_at(c, n, &vips, drain))
 			code = HF_EXIT_FAILED;
+	if (drain && !c->node && code == HF_EXIT_FINE)
+		hf_warning(
+			"all nodes withdraw this VIP, so its clients lose it on all ports unless "
+			"another site announces it; `lbctl undrain service %s` brings it back",
+			name);
 	if (!cluster->count) {
 		hf_change_tell(c, false, c->node, HF_NO_SUCH_NODE);
 		code = HF_EXIT_FAILED;
@@ -214,4 +219,39 @@ int hf_command_drain(const struct hf_context *c)
 int hf_command_undrain(const struct hf_context *c)
 {
 	return set_drained(c, false);
+}
+
+/* Without another node, a drain would only turn clients away sooner. */
+static bool has_successor(const Holdfast__NodeState *state)
+{
+	return state && state->sharing && state->others;
+}
+
+int hf_command_leave(const struct hf_context *c)
+{
+	static struct hf_question_to q;
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, 0, HF_HERE);
+	const struct hf_node *node = hf_cluster_local(cluster);
+	Holdfast__Drain body = HOLDFAST__DRAIN__INIT;
+	bool has_answered, is_needed, is_done;
+
+	hf_address_question(node, &q);
+	hf_ask_drain_state(&q);
+	has_answered = ask_node_to(c, &q);
+	is_needed = has_answered && has_successor(hf_answer_body(&q, "state"));
+	hf_ask_free(&q, 1);
+	if (!has_answered)
+		return HF_EXIT_FAILED;
+	if (!is_needed) {
+		hf_change_tell(c, true, node->name,
+			       "not drained: it knows no other node that serves");
+		return HF_EXIT_FINE;
+	}
+	body.author = (char *)c->by;
+	body.reason = (char *)c->reason;
+	body.is_leaving = true;
+	hf_ask_lbnode(&q, "drain", &body.base);
+	is_done = ask_node_to(c, &q) && wait_until_drained(c, node->name, &q);
+	hf_ask_free(&q, 1);
+	return is_done ? HF_EXIT_FINE : HF_EXIT_FAILED;
 }

@@ -161,10 +161,7 @@ static int tell_result(const struct lesson *l)
 			l->strange ? ", but has other lines" : "");
 		return HF_EXIT_FAILED;
 	}
-	hf_change_tell(l->context, true, ABOUT,
-		       "%u are known %s; learn them again within 3 minutes, or silent ones are "
-		       "forgotten",
-		       l->taken,
+	hf_change_tell(l->context, true, ABOUT, "%u are known %s", l->taken,
 		       l->is_alone	   ? "to this node only, because its syncd does not answer"
 		       : l->is_unconfirmed ? "here, but some nodes have not confirmed them; `lbctl "
 					     "sync --here` shows which"

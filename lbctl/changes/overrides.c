@@ -14,7 +14,7 @@
 #define TARGET_OF(name) HF_FORMAT("%.159s", strchr(name, '/') ? (name) : HF_FORMAT("+/%s", name))
 
 /* Returns which nodes get an override that this node has accepted. */
-static const char *find_reach(const struct hf_context *c)
+static const char *find_reach(const struct hf_context *c, bool is_listed)
 {
 	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_FACTS, HF_HERE);
 	const struct hf_node *here = hf_cluster_local(cluster);
@@ -22,7 +22,7 @@ static const char *find_reach(const struct hf_context *c)
 	if (here && here->lbnode && !here->lbnode->sharing)
 		return "on this node only, until its lbnode is connected to syncd again";
 	if (here && here->lbnode && here->syncd)
-		return "on all nodes (lbctl overrides)";
+		return is_listed ? "on all nodes (lbctl overrides)" : "on all nodes";
 	return "but it is not known whether other nodes hear of it: lbctl status";
 }
 
@@ -46,7 +46,8 @@ static int post_override(const struct hf_context *c, const char *target, const c
 	if (error)
 		hf_change_tell(c, false, target, "%s", error);
 	else
-		hf_change_tell(c, true, target, "%s, %s", what, find_reach(c));
+		hf_change_tell(c, true, target, "%s, %s", what,
+			       find_reach(c, strcmp(action, "activate") != 0));
 	hf_ask_free(&q, 1);
 	return error ? HF_EXIT_FAILED : HF_EXIT_FINE;
 }
@@ -87,7 +88,14 @@ static bool is_overridden(const Holdfast__Overrides *overrides, const char *targ
 	return false;
 }
 
-/* Whether the target is down although a node's checks pass, which its clients are the cause of. */
+/* At an older node, a backend with a penalty is down although its checks pass. */
+static bool shows_penalty(const Holdfast__BackendState *b)
+{
+	return b->penalties || b->penalty_undone ||
+	       (hf_backend_is(b, HF_USABLE_DOWN) && strcmp(b->check, "up") == 0 &&
+		!b->failed_checks);
+}
+
 static bool has_penalty(const struct hf_context *c, const char *target)
 {
 	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_BACKENDS, NULL);
@@ -98,8 +106,7 @@ static bool has_penalty(const struct hf_context *c, const char *target)
 		HF_EACH (b, n->backends, backends) {
 			snprintf(name, sizeof(name), "%s/%s", target[0] == '+' ? "+" : b->pool,
 				 b->name);
-			found |= strcmp(name, target) == 0 && hf_backend_is(b, HF_USABLE_DOWN) &&
-				 strcmp(b->check, "up") == 0 && !b->failed_checks;
+			found |= strcmp(name, target) == 0 && shows_penalty(b);
 		}
 	}
 	return found;
@@ -131,6 +138,11 @@ int hf_override_end(const struct hf_context *c, const char *name)
 int hf_command_disable(const struct hf_context *c)
 {
 	return hf_override_set(c, c->words[0], "disable", 0);
+}
+
+int hf_command_activate(const struct hf_context *c)
+{
+	return post_override(c, TARGET_OF(c->words[0]), "activate", 0, "active");
 }
 
 int hf_command_weight(const struct hf_context *c)

@@ -17,16 +17,19 @@
 #define CANARY_S 10    /* how long the cluster is watched after the canary has reloaded */
 #define PROGRAMS 3
 
+enum reload_step { TRIAL, RELOAD, LAST_RELOAD /* of the whole cluster */ };
+
 /* Prepares a question for each daemon that reads the configuration, and returns their number.
  * lbnode comes first: if it refuses the file, the node's other daemons do not reload. */
-static uint32_t ask_readers(const struct hf_context *c, const struct hf_node *n, bool is_trial,
-			    struct hf_question_to *questions)
+static uint32_t ask_readers(const struct hf_context *c, const struct hf_node *n,
+			    enum reload_step step, struct hf_question_to *questions)
 {
-	const char *name = is_trial ? "trial" : "reload";
+	const char *name = step == TRIAL ? "trial" : "reload";
 	Holdfast__Reload body = HOLDFAST__RELOAD__INIT;
 	uint32_t count = 0;
 
-	body.confirm_s = is_trial ? 0 : c->confirm_s;
+	body.confirm_s = step == TRIAL ? 0 : c->confirm_s;
+	body.is_last = step == LAST_RELOAD;
 	if (c->applied)
 		body.staged = (ProtobufCBinaryData){ sizeof(c->applied->hash),
 						     (uint8_t *)c->applied->hash };
@@ -66,7 +69,7 @@ static bool try_nodes(const struct hf_context *c, const struct hf_cluster *clust
 
 	HF_EACH_NODE (n, cluster)
 		if (hf_change_can(c, n) && (!c->applied || hf_apply_send(c, n)))
-			count += ask_readers(c, n, true, questions + count);
+			count += ask_readers(c, n, TRIAL, questions + count);
 		else
 			all_can = false;
 	hf_ask(c->instance, questions, count, TRIAL_MS);
@@ -76,10 +79,10 @@ static bool try_nodes(const struct hf_context *c, const struct hf_cluster *clust
 	return all_can;
 }
 
-static bool reload_node(const struct hf_context *c, const struct hf_node *n)
+static bool reload_node(const struct hf_context *c, const struct hf_node *n, enum reload_step step)
 {
 	struct hf_question_to questions[PROGRAMS];
-	const uint32_t count = ask_readers(c, n, false, questions);
+	const uint32_t count = ask_readers(c, n, step, questions);
 	bool done = hf_change_can(c, n);
 
 	for (uint32_t i = 0; i < count && done; i++) {
@@ -138,7 +141,7 @@ static bool try_canary(const struct hf_context *c, const struct hf_node *n)
 
 	all.node = NULL;
 	hf_status_open(&before, &all);
-	done = reload_node(c, n);
+	done = reload_node(c, n, RELOAD);
 	if (done)
 		hf_notice("%s has reloaded; watching the cluster for %d s", n->name, CANARY_S);
 	for (int i = 0; i < CANARY_S && done && !fault; i++) {
@@ -162,9 +165,22 @@ static void undo_applied(const struct hf_context *c, const struct hf_cluster *al
 			roll_back_node(c, n, "another node has refused it");
 }
 
+/* Returns the node that reloads last, unless only one was asked for. */
+static const struct hf_node *find_last(const struct hf_context *c, const struct hf_cluster *all,
+				       const struct hf_node *canary)
+{
+	const struct hf_node *last = NULL;
+
+	HF_EACH_NODE (n, all)
+		if (n != canary && n->lbnode && !c->node)
+			last = n;
+	return last;
+}
+
 static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *all)
 {
 	const struct hf_node *canary = c->canary ? hf_cluster_node(all, c->canary) : NULL;
+	const struct hf_node *last = find_last(c, all, canary);
 	bool done;
 
 	if (c->canary && !canary) {
@@ -179,7 +195,11 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 	if (canary && !try_canary(c, canary))
 		return false;
 	HF_EACH_NODE (n, all) {
-		done &= n == canary || reload_node(c, n);
+		if (c->applied && !hf_node_can_ask(n)) /* its trial has said so */
+			hf_notice("%s catches up when it returns, unless its file was edited",
+				  n->name);
+		else if (n != canary)
+			done &= reload_node(c, n, n == last ? LAST_RELOAD : RELOAD);
 		if (!done && c->applied && !c->force) {
 			undo_applied(c, all, canary, n);
 			return false;

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "lbctl/config/check.h"
@@ -79,13 +80,20 @@ static bool is_on_subnet(const struct hf_prefix *prefix, const char *section, co
 	return !err;
 }
 
+static bool needs_subnet(const struct hf_config *c, const struct hf_address *vip)
+{
+	const struct hf_config_vip_range *range = hf_config_range_of(c, vip);
+
+	return range->by_arp && !range->interface_count && !c->is_for_kubernetes;
+}
+
 static bool fits_host(const struct hf_config *c, struct hf_config_error *error)
 {
 	const struct hf_config_steady *steady = &c->bgp.steady;
-	const bool has_only_arp = c->by_arp && !c->bgp.local_as && !steady->next_hops;
 
-	for (uint32_t i = 0; i < c->service_count && has_only_arp; i++)
-		if (!is_on_subnet(&c->services[i].vips, "announce", "arp", error))
+	for (uint32_t i = 0; i < c->service_count && hf_config_has_only_arp(c); i++)
+		if (needs_subnet(c, &c->services[i].vips.address) &&
+		    !is_on_subnet(&c->services[i].vips, "announce", "arp", error))
 			return false;
 	return is_on_subnet(&steady->prefix_ipv4, steady->key, "prefix", error) &&
 	       is_on_subnet(&steady->prefix_ipv6, steady->key, "prefix_ipv6", error);
@@ -105,10 +113,11 @@ static void find_config(const struct hf_context *context, char *path, size_t siz
 /* Without them, a comparison with what is in force would have all learned services removed. */
 static const struct hf_config *learn_files(const struct hf_config *config)
 {
-	for (uint32_t i = 0; i < config->service_file_count; i++)
+	for (uint32_t i = 0; hf_config_followed(config, i); i++)
 		hf_config_learn(config, i, NULL, 0);
 	for (uint32_t i = 0; i < config->learned.fault_count && i < HF_CONFIG_FAULTS_MAX; i++)
-		hf_warning("left out: %s", config->learned.faults[i].text);
+		if (strcmp(config->learned.faults[i].text, config->learned.client_fault.text) != 0)
+			hf_warning("left out: %s", config->learned.faults[i].text);
 	return config;
 }
 
@@ -175,8 +184,11 @@ int hf_command_check(const struct hf_context *context)
 	const struct hf_config *config =
 		hf_load_meant(context, context->offline, path, sizeof(path), &error);
 
-	if (config && !context->offline)
-		learn_files(config);
+	if (config && !context->offline && hf_config_lacks_clients(learn_files(config))) {
+		snprintf(error.text, sizeof(error.text), "%s", hf_config_lacks_clients(config));
+		hf_config_free(config);
+		config = NULL;
+	}
 	if (context->json)
 		hf_print_json(context,
 			      json_pack("{s:o, s:b, s:o}", "file", hf_json_clean(path), "good",

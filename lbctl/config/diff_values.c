@@ -16,7 +16,8 @@ static bool is_told(const char *path)
 
 	if (strncmp(path, "services[", 9) == 0)
 		return key && strcmp(key, ".stateless") != 0 && strcmp(key, ".mptcp") != 0 &&
-		       strcmp(key, ".vip_nodes") != 0;
+		       strcmp(key, ".vip_nodes") != 0 && !strstr(path, "].allow") &&
+		       !strstr(path, "].deny");
 	if (key && (strcmp(key, ".backup") == 0 || strcmp(key, ".check") == 0 ||
 		    strcmp(key, ".drained") == 0))
 		return false;
@@ -104,6 +105,8 @@ static bool is_nodes_own(const char *path)
 static void compare_path(struct hf_changes *changes, struct values_reader *readers, uint32_t count,
 			 const char *path)
 {
+	/* `lbctl join` writes this default out, although the first node's file may not. */
+	const char *usual = strcmp(path, "cluster.name") == 0 ? HF_CONFIG_CLUSTER_DEFAULT : NULL;
 	bool differs = false;
 	char *camps;
 
@@ -112,7 +115,7 @@ static void compare_path(struct hf_changes *changes, struct values_reader *reade
 		bool has = r->at < r->values.count && strcmp(r->values.list[r->at].path, path) == 0;
 
 		r->text = has ? r->values.list[r->at].text : NULL;
-		differs |= !is_equal(r->text, readers[0].text);
+		differs |= !is_equal(r->text ?: usual, readers[0].text ?: usual);
 	}
 	if (differs && !is_nodes_own(path)) {
 		camps = name_readers(readers, count);

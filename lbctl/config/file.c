@@ -62,16 +62,17 @@ const struct hf_config *hf_load_sections(const char *name, const char *text, siz
 	const struct hf_config *config = NULL;
 	struct hf_config_error error;
 
-	fwrite(text, 1, length, file);
+	if (kinds & HF_SECTIONS_INDENTED && !(kinds & HF_SECTIONS_CLUSTER))
+		hf_sections_write(file, text, length, kinds);
+	else
+		fwrite(text, 1, length, file);
 	fputc('\n', file);
 	if (!(kinds & HF_SECTIONS_CLUSTER))
 		hf_sections_write(file, own, strlen(own), ~kinds);
 	fflush(file);
 	if (!(kinds & HF_SECTIONS_SHARED))
-		hf_error("%s has no line that begins with `services:`; it must be YAML in UTF-8, "
-			 "with "
-			 "sections in the first column. `lbctl import` translates keepalived's "
-			 "files",
+		hf_error("%s has no section `services`; it must be YAML in UTF-8. `lbctl import` "
+			 "translates keepalived's files",
 			 name);
 	else if (hf_config_load(path, &config, &error) < 0)
 		log_renamed(error.text, path, name);

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Connects to each new VIP. Only a host that has it can accept or refuse that. An owner whose
- * firewall keeps the SYN from it is not found. */
+/* Asks the segment for each new VIP, and connects to it. The first finds hosts with a firewall. The
+ * second finds this host, and needs no capability. */
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "lbctl/config/check.h"
+#include "lbctl/config/neighbours.h"
 #include "lib/format.h"
 #include "lib/log.h"
 #include "lib/next_hop.h"
@@ -82,6 +83,7 @@ bool hf_vips_are_free(const struct hf_config *c, const struct hf_cluster *all)
 {
 	const struct hf_address *vips[HF_CONFIG_ARP_VIPS_MAX];
 	struct pollfd asked[HF_CONFIG_ARP_VIPS_MAX];
+	bool is_claimed[HF_CONFIG_ARP_VIPS_MAX] = { false };
 	uint32_t count = 0;
 	bool are_free = true;
 
@@ -92,9 +94,11 @@ bool hf_vips_are_free(const struct hf_config *c, const struct hf_cluster *all)
 			asked[count] = (struct pollfd){ ask_for_owner(vips[count]), POLLOUT, 0 };
 			count++;
 		}
-	poll(asked, count, count ? ANSWER_MS : 0);
+	if (!count)
+		return true;
+	poll(asked, count, hf_neighbours_ask(vips, count, ANSWER_MS, is_claimed) ? 0 : ANSWER_MS);
 	for (uint32_t i = 0; i < count; i++) {
-		const bool is_taken = has_owner(&asked[i]);
+		const bool is_taken = asked[i].fd >= 0 && (is_claimed[i] || has_owner(&asked[i]));
 
 		if (is_taken)
 			hf_error("%s is in use on this segment; choose a free address as the VIP, "

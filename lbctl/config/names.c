@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Prints the IDs by which connections name each backend (docs/named-connections.md). lbctl cookie:
- * lbhost's options for TCP cookies. lbctl quic: what QUIC servers need to put their ID into
+/* Prints the IDs by which connections name each backend (docs/setup/named-connections.md). lbctl
+ * cookie: lbhost's options for TCP cookies. lbctl quic: what QUIC servers need to put their ID into
  * connection IDs. */
 #include <sodium.h>
 #include <stdio.h>

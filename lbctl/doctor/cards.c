@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Checks the node's network cards, even if lbnode does not run: settings with which drivers refuse
  * XDP programs or drop packets that no counter of Holdfast shows, and limits of the cloud. */
-#include <glob.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -62,6 +61,8 @@ static void look_at_card(void *context, const char *name)
 	const char *trouble;
 	struct hf_card card;
 
+	if (strcmp(look->mode, "tc") == 0)
+		return;
 	hf_card_read(&card, name);
 	if (!is_generic && hf_card_hides_packets(&card, command))
 		hf_finding_add(look->findings, HF_HEALTH_BAD, name, command,
@@ -94,22 +95,6 @@ static void look_at_idle(struct hf_findings *findings, const char *interface, bo
 	hf_card_each(interface, look_at_card, &look);
 }
 
-/* Replaces a VLAN with the interface below it, to which lbnode attaches. */
-static void go_below_vlans(char interface[IF_NAMESIZE])
-{
-	struct hf_card card;
-	glob_t below;
-
-	hf_card_read(&card, interface);
-	if (strcmp(card.driver, HF_VLAN_DRIVER) != 0 ||
-	    glob(HF_FORMAT("/sys/class/net/%s/lower_*", interface), 0, NULL, &below) != 0)
-		return;
-	snprintf(interface, IF_NAMESIZE, "%s",
-		 strstr(below.gl_pathv[0], "lower_") + strlen("lower_"));
-	globfree(&below);
-	go_below_vlans(interface);
-}
-
 /* Checks the interface of the IPv4 default route, which lbnode uses if none is configured. */
 static void look_at_default_interface(struct hf_findings *findings)
 {
@@ -121,7 +106,7 @@ static void look_at_default_interface(struct hf_findings *findings)
 		if (sscanf(line, "%15s %x %*x %*x %*d %*d %*d %x", interface, &destination,
 			   &mask) == 3 &&
 		    !destination && !mask) {
-			go_below_vlans(interface);
+			hf_card_go_below_vlans(interface);
 			look_at_idle(findings, interface, true);
 		}
 	if (routes)

@@ -55,7 +55,9 @@ static void look_at_lost_member(struct hf_findings *findings, const Holdfast__No
 
 	if (!err)
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name,
-			       HF_FORMAT("Open UDP port %u between the nodes.", m->port),
+			       HF_FORMAT("Open UDP port %u between the nodes. If a node's address "
+					 "has changed, restart its syncd.",
+					 m->port),
 			       "takes connections by TCP, but is not heard by UDP");
 	else if (err == -ECONNREFUSED)
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name,
@@ -230,6 +232,12 @@ void hf_doctor_cluster(struct hf_findings *findings, const struct hf_config *con
 	HF_EACH (m, local->syncd, members)
 		if (m->id != local->id)
 			look_at_member(findings, cluster, local->syncd, m);
+	if (config && hf_node_is_apart(local))
+		hf_finding_add(findings, HF_HEALTH_BAD, "seeds",
+			       HF_FORMAT("Open UDP and TCP port %u between the nodes, and see "
+					 "cluster.seeds.",
+					 config->cluster.port),
+			       "none has answered");
 	if (local->syncd)
 		look_at_keys(findings, cluster, local->syncd);
 	if (local->lbnode)

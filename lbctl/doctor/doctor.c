@@ -10,6 +10,7 @@
 #include "lbctl/asking/gather.h"
 #include "lbctl/memory.h"
 #include "lbctl/message.h"
+#include "lbctl/problems/pod.h"
 #include "lbctl/views/view.h"
 #include "lib/text.h"
 
@@ -43,7 +44,8 @@ void hf_finding_add(struct hf_findings *findings, enum hf_health health, const c
 		json_array_append_new(findings->list,
 				      json_pack("{s:o, s:s, s:s, s:o}", "about",
 						hf_json_clean(about), "state", health_names[health],
-						"text", text, "remedy", hf_json_clean(remedy)));
+						"text", text, "remedy",
+						hf_json_clean(HF_POD_REMEDY(remedy))));
 		findings->is_bad |= health == HF_HEALTH_BAD;
 	}
 }

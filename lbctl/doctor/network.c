@@ -104,10 +104,12 @@ static void look_at_interface(struct hf_findings *findings, const Holdfast__Inte
 	if (!mode[0])
 		hf_finding_add(findings, HF_HEALTH_BAD, interface, "journalctl -u lbnode",
 			       "no XDP program is on it (driver %s)", driver.driver);
+	else if (strcmp(mode, "tc") == 0)
+		hf_finding_add(findings, HF_HEALTH_GOOD, interface, "", "driver %s, tc%s%s",
+			       driver.driver, state->why_tc[0] ? ", because " : "", state->why_tc);
 	else
 		hf_finding_add(findings, generic ? HF_HEALTH_DOUBTFUL : HF_HEALTH_GOOD, interface,
-			       generic ? "Set node.xdp_mode to native, if the driver can do it."
-				       : "",
+			       generic ? "Remove node.xdp_mode, and restart lbnode." : "",
 			       "driver %s, XDP %s", driver.driver,
 			       generic ? "generic, which is several times slower" : "native");
 	hf_card_each(interface, look_at_offloads, findings);

@@ -8,6 +8,7 @@
 
 #include "lbctl/import/import.h"
 #include "lbctl/import/keywords.h"
+#include "lbctl/import/vrrp.h"
 #include "lbctl/memory.h"
 #include "lib/config/config.h"
 #include "lib/config/sorting.h"
@@ -254,12 +255,61 @@ static void fit_quorum(struct hf_import *import, struct hf_virtual_server *serve
 						       : "the VIP is withdrawn");
 }
 
+/* Whether each real server is this host, or the one that `lbctl replace --backend` names. */
+static bool are_all_nodes(const struct hf_import *import, const struct hf_virtual_server *server)
+{
+	HF_EACH_IN (real, server->reals, server->real_count)
+		if (!import->is_own(&real->address) &&
+		    !(import->given_count && hf_address_equal(import->given, &real->address)))
+			return false;
+	return true;
+}
+
+/* A node can't reach itself by direct routing. Nothing says which other real servers are directors,
+ * too, so all get tunnels. Returns whether this host is such a director. */
+static bool fit_own_director(struct hf_import *import, struct hf_virtual_server *server)
+{
+	const struct hf_real_server *own = NULL;
+	char text[HF_ADDRESS_TEXT];
+
+	HF_EACH_IN (real, server->reals, server->real_count)
+		if (!real->is_left_out && real->method.kind == HF_FORWARD_DIRECT &&
+		    import->is_own && import->is_own(&real->address))
+			own = real;
+	if (!own)
+		return false;
+	hf_address_format(&own->address, text);
+	if (import->is_replacing && are_all_nodes(import, server))
+		HF_CHANGE(import, own->method.place,
+			  "DR: %s is this host, so the pool gets tunnels", text);
+	else if (import->is_replacing)
+		HF_LOSE(import, own->method.place,
+			"DR: %s is this host, so the pool gets tunnels; name the other director "
+			"by `--backend ADDRESS`, and run `lbhost enable` on any other real server",
+			text);
+	else
+		HF_LOSE(import, own->method.place,
+			"DR: %s is this host, so the pool gets tunnels; install holdfast-host on "
+			"all its "
+			"servers, take the VIP off their lo, and run `lbhost enable` on those that "
+			"are not "
+			"nodes",
+			text);
+	server->has_this_host = true;
+	server->method = (struct hf_forwarding_method){ .kind = HF_FORWARD_IPIP };
+	for (uint32_t i = 0; i < server->real_count; i++)
+		server->reals[i].method.kind = HF_FORWARD_IPIP;
+	return true;
+}
+
 /* A pool has one kind of tunnel: the first that a real server takes already, or else IPIP for those
  * that need lbhost. Real servers of DR keep their method in any pool. */
 static void fit_methods(struct hf_import *import, struct hf_virtual_server *server)
 {
 	struct hf_forwarding_method *pool = &server->method;
 
+	if (fit_own_director(import, server))
+		return;
 	*pool = (struct hf_forwarding_method){ .kind = HF_FORWARD_DIRECT };
 	for (uint32_t i = 0; i < server->real_count && !pool->place.line; i++) {
 		const struct hf_real_server *real = &server->reals[i];
@@ -355,6 +405,12 @@ static void fit_server(struct hf_import *import, struct hf_virtual_server *serve
 	fit_weights(import, server);
 	fit_affinity(import, server);
 	hf_import_choose_check(import, server);
+	if (import->is_replacing && server->has_this_host && server->resets) {
+		HF_CHANGE(import, server->place,
+			  "a server that fails its check keeps its connections, since IPVS "
+			  "disturbs checks during the takeover; then add `on_down: reset`");
+		server->resets = false;
+	}
 	if (server->is_one_packet && server->protocol == HF_VIRTUAL_UDP)
 		HF_CHANGE(import, server->place,
 			  "one-packet scheduling: stateless, so each packet goes by its hash");
@@ -370,5 +426,8 @@ uint32_t hf_import_fit(struct hf_import *import)
 			fit_server(import, server);
 		services += server->is_left_out ? 0 : server->address_count;
 	}
+	for (const struct hf_vrrp_group *g = import->groups; g; g = g->next)
+		for (const struct hf_vrrp_vip *v = g->vips; v; v = v->next)
+			services++;
 	return services;
 }

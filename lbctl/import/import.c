@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* lbctl import: writes holdfast.yaml to standard output, and notes to standard error. */
+/* lbctl import: writes holdfast.yaml, or the chart's values, to standard output, and notes to
+ * standard error. */
 #include <string.h>
 
 #include "lbctl/command.h"
 #include "lbctl/import/import.h"
 #include "lbctl/import/files.h"
+#include "lbctl/import/metallb.h"
+#include "lbctl/import/this_host.h"
 #include "lbctl/message.h"
 
 static void print_json_notes(const struct hf_import *import)
@@ -19,7 +22,8 @@ static void print_json_notes(const struct hf_import *import)
 	fputc('\n', stderr);
 }
 
-static void report(const struct hf_context *context, struct hf_import *import, uint32_t services)
+static void report(const struct hf_context *context, struct hf_import *import, const char *objects,
+		   uint32_t taken)
 {
 	hf_import_sort(import);
 	if (context->json) {
@@ -33,7 +37,7 @@ static void report(const struct hf_context *context, struct hf_import *import, u
 		fprintf(stderr, "nothing is written, because settings are lost: %u\n",
 			import->count_of[HF_IMPORT_LOST]);
 	else
-		fprintf(stderr, "services taken: %u; settings changed: %u, lost: %u\n", services,
+		fprintf(stderr, "%s taken: %u; settings changed: %u, lost: %u\n", objects, taken,
 			import->count_of[HF_IMPORT_CHANGED], import->count_of[HF_IMPORT_LOST]);
 }
 
@@ -53,29 +57,46 @@ static int run_import(const struct hf_context *context, struct hf_import *import
 	is_lossy = import->count_of[HF_IMPORT_LOST] || !services;
 	if (services && !(is_lossy && context->strict))
 		hf_import_write(import, file->name, stdout);
-	report(context, import, services);
+	report(context, import, "services", services);
 	if (import->count_of[HF_IMPORT_REFUSED])
 		return HF_EXIT_WRONG;
 	return is_lossy ? HF_EXIT_FAILED : HF_EXIT_FINE;
 }
 
+static int run_metallb_import(const struct hf_context *context, struct hf_import *import,
+			      const struct hf_import_file *file)
+{
+	json_auto_t *values = hf_import_metallb(import, file->name, file->text);
+	const bool is_lossy = import->count_of[HF_IMPORT_LOST];
+
+	report(context, import, "pools", json_object_size(json_object_get(values, "pools")));
+	if (import->count_of[HF_IMPORT_REFUSED])
+		return HF_EXIT_WRONG;
+	if (!is_lossy || !context->strict) {
+		json_dumpf(values, stdout, JSON_INDENT(2));
+		putchar('\n');
+	}
+	return is_lossy ? HF_EXIT_FAILED : HF_EXIT_FINE;
+}
+
 int hf_command_import(const struct hf_context *context)
 {
-	struct hf_import import = { 0 };
+	const bool is_metallb = strcmp(context->words[0], "metallb") == 0;
+	struct hf_import import = { .notes = NULL };
 	const struct hf_import_file *file;
 	int status = HF_EXIT_WRONG;
 
-	if (strcmp(context->words[0], "keepalived") != 0 &&
+	if (!is_metallb && strcmp(context->words[0], "keepalived") != 0 &&
 	    strcmp(context->words[0], "ipvsadm") != 0) {
-		fprintf(stderr, "lbctl: import takes keepalived or ipvsadm, not \"%s\"\n",
+		fprintf(stderr, "lbctl: import takes keepalived, ipvsadm or metallb, not \"%s\"\n",
 			context->words[0]);
 		return status;
 	}
 	file = hf_import_find_files(&import, context->words[1], NULL);
-	if (file)
-		status = run_import(context, &import, file);
-	else
+	if (!file)
 		fprintf(stderr, "lbctl: can't read %s\n", context->words[1]);
+	else if (hf_import_begin_here(&import, &context->backends))
+		status = (is_metallb ? run_metallb_import : run_import)(context, &import, file);
 	hf_import_free(&import);
 	return status;
 }

@@ -9,20 +9,21 @@
 
 #include "lbctl/import/import.h"
 #include "lbctl/import/keywords.h"
+#include "lbctl/import/vrrp.h"
 
 #define VIRTUAL(member) HF_FIELD(hf_virtual_server, member)
 #define REAL(member)	HF_FIELD(hf_real_server, member)
 #define WEIGHT_MOST	2147483647
 #define SCHEDULERS	"rr wrr lc wlc lblc sh mh dh fo ovf lblcr sed nq twos"
 #define NO_SCRIPTS	"Holdfast runs no scripts on changes; `lbctl events --follow` reports them"
-#define NO_MAIL		"Holdfast sends no mail; let Prometheus alert (docs/metrics.md)"
+#define NO_MAIL		"Holdfast sends no mail; let Prometheus alert (docs/operation/monitoring.md)"
 #define ALPHA                                                                                      \
 	"a backend that is added serves after its first passed check, as with alpha; when a node " \
 	"starts, backends serve until checks fail"
 #define CHECKERS                                                                           \
 	"HTTP_GET SSL_GET TCP_CHECK SMTP_CHECK DNS_CHECK MISC_CHECK UDP_CHECK PING_CHECK " \
 	"BFD_CHECK FILE_CHECK"
-#define BY_LEASE "Holdfast announces a VIP exactly while it can serve it (docs/bgp.md)"
+#define BY_LEASE "Holdfast announces a VIP exactly while it can serve it (docs/setup/bgp.md)"
 
 static const char *read_tunnel(const struct hf_statement *s, struct hf_forwarding_method *method)
 {
@@ -344,11 +345,6 @@ static void take_root(struct hf_import *import, const struct hf_statement *s)
 		take_globals(import, s);
 	else if (!is_known_root(word))
 		hf_import_unknown(import, s);
-	else if (strcmp(word, "vrrp_instance") == 0)
-		HF_CHANGE(import, s->place,
-			  "vrrp_instance %s: nodes announce the VIPs by ARP or BGP instead "
-			  "(docs/steady.md)",
-			  hf_import_value(s));
 }
 
 /* Finds a statement by its keyword, at any depth. */
@@ -364,8 +360,8 @@ static const struct hf_statement *find_statement(const struct hf_statement *s, c
 	return s;
 }
 
-static void explain_no_servers(struct hf_import *import, const char *name,
-			       const struct hf_statement *root)
+static void take_without_servers(struct hf_import *import, const char *name,
+				 const struct hf_statement *root)
 {
 	const struct hf_statement *inner = find_statement(root->first, "virtual_server");
 	const char *why = "name the file that has them, or that includes them";
@@ -378,11 +374,10 @@ static void explain_no_servers(struct hf_import *import, const char *name,
 	}
 	if (import->count_of[HF_IMPORT_LOST])
 		why = "they may be in the included files that are missing";
-	else if (find_statement(root->first, "vrrp_instance"))
-		why = "keepalived only moves addresses here (VRRP); if a proxy such as HAProxy has "
-		      "the "
-		      "services, write them by hand, or use `lbctl init --vip`";
-	HF_LOSE(import, ((struct hf_place){ name, 0 }), "no virtual servers: %s", why);
+	else
+		hf_import_vrrp(import, root);
+	if (!import->groups)
+		HF_LOSE(import, ((struct hf_place){ name, 0 }), "no virtual servers: %s", why);
 }
 
 void hf_import_keepalived(struct hf_import *import, const char *name, const char *text,
@@ -395,6 +390,8 @@ void hf_import_keepalived(struct hf_import *import, const char *name, const char
 	HF_EACH_IN (server, import->servers, import->server_count)
 		if (server->group)
 			hf_import_group_use(import, server, root);
-	if (!import->server_count && !import->count_of[HF_IMPORT_REFUSED])
-		explain_no_servers(import, name, root);
+	if (import->server_count)
+		hf_import_vrrp_beside_servers(import, root);
+	else if (!import->count_of[HF_IMPORT_REFUSED])
+		take_without_servers(import, name, root);
 }

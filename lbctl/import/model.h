@@ -127,6 +127,7 @@ struct hf_virtual_server {
 	uint32_t real_count;
 	struct hf_real_server sorry; /* while it is read; then it is the last of `reals` */
 	bool inhibits;		     /* inhibit_on_failure, for real servers that don't say */
+	bool has_this_host;	     /* among its real servers, by direct routing */
 	bool resets;		     /* the pool ends the connections of a backend that goes down */
 	struct hf_checker *check;    /* the pool's check; NULL: none */
 	bool is_left_out;

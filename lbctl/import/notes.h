@@ -3,9 +3,12 @@
 #ifndef HF_LBCTL_IMPORT_NOTES_H
 #define HF_LBCTL_IMPORT_NOTES_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+
+#include "lib/address.h"
 
 /* A place in a configuration. Line 0: the whole file. */
 struct hf_place {
@@ -32,6 +35,12 @@ struct hf_lvs_timeouts {
 	uint32_t tcp, tcp_closing, udp;
 };
 
+/* What the host that imports knows of an instance of VRRP. */
+struct hf_import_host {
+	struct hf_address address; /* its own on the instance's interface; family 0: it has none */
+	bool holds_vip, has_subnet_of_vip;
+};
+
 /* An import: notes, virtual servers, and all memory that they point to. */
 struct hf_import {
 	struct hf_import_note *notes;
@@ -42,6 +51,14 @@ struct hf_import {
 	uint32_t backend_count; /* that are written (fit.c) */
 	struct hf_lvs_timeouts timeouts;
 	uint32_t vip_lengths[8]; /* lengths of the VIPs' prefixes (group.c); 0: unused */
+	bool (*is_own)(const struct hf_address *address); /* of this host; NULL: none is */
+	/* NULL: nothing is known of this host. `interface` may be NULL, too. */
+	void (*look_at_host)(const char *interface, const struct hf_address *vip,
+			     struct hf_import_host *host);
+	struct hf_vrrp_group *groups;	/* vrrp.h; only if there is no virtual server */
+	const struct hf_address *given; /* the servers of VRRP that the operator has named */
+	uint32_t given_count;
+	bool is_replacing; /* the file is that of a keepalived that runs on this host */
 	void **memory;
 	size_t memory_count;
 };

@@ -6,8 +6,10 @@
 #include <sodium.h>
 
 #include "lbctl/import/import.h"
+#include "lbctl/import/vrrp.h"
 #include "lbctl/memory.h"
 #include "lib/config/config.h"
+#include "lib/maglev.h"
 
 static void write_head(const char *source, FILE *out)
 {
@@ -28,12 +30,20 @@ static void write_head(const char *source, FILE *out)
 		"# FILL IN, unless clients come in by the default route.\n"
 		"# node:\n"
 		"#     interfaces: [eth0]\n"
-		"\n"
-		"# FILL IN, and remove the marks: without this, Holdfast announces no VIP.\n"
-		"# bgp:\n"
-		"#     local_as: 64602\n"
 		"\n",
 		source);
+}
+
+static void write_ways_to_announce(FILE *out)
+{
+	fputs("# FILL IN: without one of these, Holdfast announces no VIP. On one segment, as with "
+	      "VRRP:\n"
+	      "# announce: {arp: true}\n"
+	      "# Or by BGP:\n"
+	      "# bgp:\n"
+	      "#     local_as: 64602\n"
+	      "\n",
+	      out);
 }
 
 /* Writes a text in YAML's double quotes. Control characters were removed when the file was read. */
@@ -153,9 +163,24 @@ static void write_backend(const struct hf_real_server *real, enum hf_forwarding 
 	fprintf(out, "}%s\n", real->is_drained ? " # it had weight 0" : "");
 }
 
+static uint32_t choose_table_size(const struct hf_virtual_server *server)
+{
+	uint32_t least = UINT32_MAX;
+	uint64_t sum = 0;
+
+	HF_EACH_IN (real, server->reals, server->real_count) {
+		if (real->is_drained || real->is_sorry)
+			continue;
+		sum += real->weight;
+		least = real->weight < least ? real->weight : least;
+	}
+	return hf_maglev_size_for(sum, least);
+}
+
 static void write_pool(const struct hf_virtual_server *server, FILE *out)
 {
-	fprintf(out, "    - name: \"%s\"\n", server->name);
+	fprintf(out, "    - name: \"%s\"\n      table_size: %u\n", server->name,
+		choose_table_size(server));
 	/* Only lbhost understands last chances. */
 	if (server->method.kind == HF_FORWARD_GUE)
 		fprintf(out,
@@ -197,9 +222,84 @@ static void write_timeouts(const struct hf_lvs_timeouts *t, FILE *out)
 	fputc('\n', out);
 }
 
+/* A command without anything for the shell runs without one. */
+static void write_vrrp_command(const char *command, FILE *out)
+{
+	static const char plain[] =
+		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-/:=, ";
+
+	fputs("          command: [", out);
+	if (command[0] != '/' || command[strspn(command, plain)] || strlen(command) > 120) {
+		fputs("/bin/bash, -c, ", out);
+		write_quoted(out, command);
+	} else {
+		for (const char *word = command; *word; word += strspn(word, " ")) {
+			const int length = (int)strcspn(word, " ");
+
+			fprintf(out, "%s\"%.*s\"", word == command ? "" : ", ", length, word);
+			word += length;
+		}
+	}
+	fputs("]\n", out);
+}
+
+static void write_vrrp_pool(const struct hf_vrrp_group *g, FILE *out)
+{
+	static const struct hf_vrrp_check of_host = { "/bin/true", 1000, 1000, 3, 1, false };
+	const struct hf_vrrp_check *c = g->check.command ? &g->check : &of_host;
+	char text[HF_ADDRESS_TEXT], name[HF_ADDRESS_TEXT];
+
+	fprintf(out, "    - name: \"%s\"\n      active: one\n%s      on_down: reset\n%s", g->name,
+		g->stays ? "      preempt: false\n" : "",
+		c->fails_closed ? "      fail_open: false\n" : "");
+	fprintf(out, "      table_size: %u\n", hf_maglev_size_for(g->server_count, 1));
+	fputs("      check:\n          type: command\n          through: local\n", out);
+	write_vrrp_command(c->command, out);
+	fprintf(out, "          interval: %.7g\n          timeout: %.7g\n", c->interval_ms / 1000.0,
+		c->timeout_ms / 1000.0);
+	fprintf(out, "          fall: %u\n          rise: %u\n      backends:\n", c->fall, c->rise);
+	for (uint32_t i = 0; i < g->server_count; i++)
+		fprintf(out, "          - {name: \"%s\", address: \"%s\"}%s\n",
+			hf_import_name_backend(&g->servers[i], name),
+			hf_address_format(&g->servers[i], text),
+			i + g->invented >= g->server_count ? " # FILL IN: this is an example" : "");
+}
+
+static void write_vrrp(const struct hf_vrrp_group *groups, FILE *out)
+{
+	static const char *const ports[] = { "port: all, protocol: tcp", "port: all, protocol: udp",
+					     "protocol: all" };
+	const char *heading = "\n# VIPs that may be outside the servers' subnets.\nvip_ranges:\n";
+	char text[HF_ADDRESS_TEXT];
+
+	fputs("announce: {arp: true}\n", out);
+	for (const struct hf_vrrp_group *g = groups; g; g = g->next)
+		for (const struct hf_vrrp_vip *v = g->vips; v; v = v->next)
+			if (v->interface) {
+				fprintf(out, "%s    - {addresses: \"%s\", interfaces: [\"%s\"]}\n",
+					heading, hf_address_format(&v->address, text),
+					v->interface);
+				heading = "";
+			}
+	fputs("\nservices:\n", out);
+	for (const struct hf_vrrp_group *g = groups; g; g = g->next)
+		for (const struct hf_vrrp_vip *v = g->vips; v; v = v->next)
+			for (size_t i = 0; i < sizeof(ports) / sizeof(ports[0]); i++)
+				fprintf(out, "    - {address: \"%s\", %s, pool: \"%s\"}\n",
+					hf_address_format(&v->address, text), ports[i], g->name);
+	fputs("\npools:\n", out);
+	for (const struct hf_vrrp_group *g = groups; g; g = g->next)
+		write_vrrp_pool(g, out);
+}
+
 void hf_import_write(const struct hf_import *import, const char *source, FILE *out)
 {
 	write_head(source, out);
+	if (import->groups) {
+		write_vrrp(import->groups, out);
+		return;
+	}
+	write_ways_to_announce(out);
 	write_timeouts(&import->timeouts, out);
 	fprintf(out, "services:\n");
 	HF_EACH_IN (server, import->servers, import->server_count)

@@ -143,12 +143,14 @@ static bool is_mute(const struct hf_backend_sum *b, const struct hf_pool_sum *po
 static void tell_mute(struct hf_problems *problems, const struct hf_node *node,
 		      const Holdfast__BackendState *b)
 {
-	struct hf_problem *problem =
-		hf_problem_add(problems, HOLDFAST__PROBLEM__BACKEND_NOT_ANSWERING,
-			       b->finding[0] && !b->mute ? HF_DOUBT : HF_OUTAGE, node,
-			       WHERE_TO_LOOK(b), "backend %s does not answer new connections%s%s",
-			       b->name, b->finding[0] ? ": " : ", but others do",
-			       b->finding[0] ? b->finding : what_checks_say(b));
+	struct hf_problem *problem = hf_problem_add(
+		problems, HOLDFAST__PROBLEM__BACKEND_NOT_ANSWERING,
+		b->finding[0] && !b->mute ? HF_DOUBT : HF_OUTAGE, node, WHERE_TO_LOOK(b),
+		"backend %s does not answer new connections%s%s%s", b->name,
+		b->finding[0] ? ": " : ", but others do",
+		b->finding[0] ? b->finding : what_checks_say(b),
+		b->penalty_undone ? "; it stays in use, because the pool did worse without it"
+				  : "");
 
 	problem->lasted_ms = b->finding_s * 1000ULL;
 	hf_problem_about_backend(problem, b);
@@ -234,7 +236,8 @@ static void judge_backend(struct hf_problems *problems, const struct hf_cluster 
 	/* If it is down, that is already reported. */
 	if (hf_backend_is(b->first, HF_USABLE_DOWN))
 		return;
-	if (!b->mute_nodes && !b->explained->finding[0] && (b->first->reports || !is_mute(b, pool)))
+	if (!b->mute_nodes && !b->explained->finding[0] &&
+	    (b->first->reports || b->penalised || !is_mute(b, pool)))
 		return;
 	if (c->count > 1 && find_cut_off(b))
 		tell_cut_off(problems, find_cut_off(b), b->first);

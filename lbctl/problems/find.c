@@ -78,6 +78,12 @@ static void find_silent(struct hf_problems *problems, const struct hf_cluster *c
 		if ((i == HOLDFAST__PROGRAM__PROGRAM_SYNCD && c->blind[0]) ||
 		    c->blindness == HF_SILENCE_DENIED)
 			continue;
+		if (i == HOLDFAST__PROGRAM__PROGRAM_LBNODE && hf_lbnode_is_starting(n)) {
+			hf_problem_add(problems, HOLDFAST__PROBLEM__PROGRAM_SILENT, HF_FAULT, n,
+				       HF_ON_NODE(n, "systemctl status lbnode"),
+				       "lbnode does not answer: it is still starting, or it hangs");
+			continue;
+		}
 		hf_problem_of_silence(program, n->silence[i], command);
 		hf_problem_add(problems, HOLDFAST__PROBLEM__PROGRAM_SILENT, HF_FAULT, n,
 			       HF_ON_NODE(n, "%s", command), "%s does not answer: %s", program,

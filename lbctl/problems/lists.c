@@ -2,6 +2,8 @@
 /* Backends whose connections nodes can't learn from their lists. Neither problem is a fault yet. */
 #include "lbctl/problems/find.h"
 
+#include "lib/format.h"
+
 static void find_in_backend(struct hf_problems *problems, const struct hf_node *node,
 			    const Holdfast__BackendState *b)
 {
@@ -9,7 +11,9 @@ static void find_in_backend(struct hf_problems *problems, const struct hf_node *
 		hf_problem_about_backend(
 			hf_problem_add(
 				problems, HOLDFAST__PROBLEM__BACKEND_LIST_FAILS, HF_DOUBT, node,
-				"lbctl flows",
+				b->reports
+					? "lbctl flows"
+					: HF_FORMAT("on %.100s: systemctl status lbhost", b->name),
 				"no list of connections comes from backend %s (usually TCP port "
 				"6091), so they get pins: %s",
 				b->name, b->list_error),

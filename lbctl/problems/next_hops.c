@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Finds virtual next hops and VIPs by ARP (docs/steady.md) that no node holds, or several hosts,
- * and routers that still send packets to a former holder. */
+/* Finds virtual next hops and VIPs by ARP (docs/setup/static-routes.md) that no node holds, or
+ * several hosts, and routers that still send packets to a former holder. */
 #include <string.h>
 
 #include "lbctl/problems/find.h"
@@ -37,6 +37,7 @@ static bool has_rival(const Holdfast__NextHop *hop)
 struct holders {
 	const struct hf_node *first, *second;
 	const char *rival; /* MAC address of a host that has it, but is not a node */
+	bool may_be_node;  /* that host */
 	bool is_steady;	   /* unchanged for so long that it is not being handed over */
 };
 
@@ -52,6 +53,7 @@ static struct holders find_holders(const struct hf_cluster *c, const char *addre
 		h.is_steady &= hop->since_ms >= CHANGE_MS;
 		if (has_rival(hop) && !is_a_node(c, address, hop->rival))
 			h.rival = hop->rival;
+		h.may_be_node |= hf_node_is_apart(n);
 		if (hop->held && !h.first)
 			h.first = n;
 		else if (hop->held)
@@ -70,14 +72,14 @@ static void judge_next_hop(struct hf_problems *problems, const struct hf_cluster
 	if (!h.is_steady || (!h.first && !hf_cluster_is_told(c, HF_PART_FACTS)))
 		return;
 	if (h.rival)
-		hf_problem_add(
-			problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN, h.first ? HF_FAULT : HF_OUTAGE,
-			NULL,
-			HF_FORMAT("Find that host, and remove %s from it; or use another address.",
-				  address),
-			"the host with MAC address %s has %s %s, but is not a node: "
-			"it gets packets for VIPs",
-			h.rival, noun, address);
+		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN,
+			       h.first || h.may_be_node ? HF_FAULT : HF_OUTAGE, NULL,
+			       HF_FORMAT("If that is a node, run `lbctl doctor` on it. Otherwise "
+					 "remove %s from it, or use another address.",
+					 address),
+			       "the host with MAC address %s has %s %s, but is not a node that "
+			       "answers: it gets packets for VIPs",
+			       h.rival, noun, address);
 	else if (h.second)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_SHARED, HF_FAULT, h.first,
 			       "Check that the segment carries ARP between the two.",

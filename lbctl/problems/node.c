@@ -26,6 +26,15 @@ static void find_losses(struct hf_problems *problems, const struct hf_node *n,
 			       "have a queue for each processor or, if it is a veth, an XDP "
 			       "program at its other end?",
 			       interface->name, interface->send_errors);
+	if (interface->drops_joined)
+		hf_problem_add(problems, HOLDFAST__PROBLEM__INTERFACE_DROPS_JOINED, HF_FAULT, n,
+			       HF_ON_NODE(n,
+					  "sed -i 's/xdp_mode: *generic/xdp_mode: tc/' %s && "
+					  "systemctl restart lbnode",
+					  n->lbnode->config_path),
+			       "uploads are slow, because generic XDP on %s drops segments that "
+			       "the kernel has joined",
+			       interface->name);
 	if (interface->missed >= MISSED_LEAST)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__INTERFACE_OVERRUN, HF_FAULT, n,
 			       HF_ON_NODE(n, "ethtool -S %s", interface->name),
@@ -65,10 +74,11 @@ static void find_complaints(struct hf_problems *problems, const struct hf_node *
 			       HF_ON_NODE(n, "lbctl check"), "the last reload was refused: %s",
 			       f->reload_error);
 	if (f->service_faults)
-		hf_problem_add(problems, HOLDFAST__PROBLEM__SERVICES_LEFT_OUT, HF_DOUBT, n,
-			       HF_ON_NODE(n, "lbctl check"),
-			       "service files have errors (%u); not in force: %s",
-			       f->service_faults, f->service_fault);
+		hf_problem_add(
+			problems, HOLDFAST__PROBLEM__SERVICES_LEFT_OUT, HF_DOUBT, n,
+			HF_ON_NODE(n, "lbctl check"),
+			"service files or lists of clients have errors (%u); not in force: %s",
+			f->service_faults, f->service_fault);
 	if (f->confirm_ms)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__CONFIG_ON_TRIAL, HF_MAINTENANCE, n,
 			       "lbctl confirm",
@@ -115,16 +125,25 @@ static void find_full_table(struct hf_problems *problems, const struct hf_node *
 			       100.0 * (double)f->pins / (double)f->pins_room);
 }
 
+/* A tenant's mistake, or an API server that is away, harms no Service that is served. */
+static enum hf_severity judge_setup_problem(Holdfast__Problem code)
+{
+	return code == HOLDFAST__PROBLEM__SETUP_MISSING ||
+			       code == HOLDFAST__PROBLEM__SERVICES_LEFT_OUT ||
+			       code == HOLDFAST__PROBLEM__FEED_STUCK
+		       ? HF_DOUBT
+		       : HF_FAULT;
+}
+
 /* Reports settings in the kernel that other programs have changed. */
 static void find_setup_problems(struct hf_problems *problems, const struct hf_node *n)
 {
 	HF_EACH (setup, n->lbnode, setup_problems)
-		hf_problem_add(
-			problems, setup->code,
-			setup->code == HOLDFAST__PROBLEM__SETUP_MISSING ? HF_DOUBT : HF_FAULT, n,
-			hf_text_is_sentence(setup->remedy) ? setup->remedy
-							   : HF_ON_NODE(n, "%s", setup->remedy),
-			"%s", setup->text);
+		hf_problem_add(problems, setup->code, judge_setup_problem(setup->code), n,
+			       hf_text_is_sentence(setup->remedy)
+				       ? setup->remedy
+				       : HF_ON_NODE(n, "%s", setup->remedy),
+			       "%s", setup->text);
 }
 
 static void find_of_lbnode(struct hf_problems *problems, const struct hf_node *n)
@@ -140,7 +159,9 @@ static void find_of_lbnode(struct hf_problems *problems, const struct hf_node *n
 	if (f->unresolved)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NEIGHBOURS_UNRESOLVED, HF_FAULT, n,
 			       HF_ON_NODE(n, "ip neighbour"),
-			       "%u next hops to backends do not answer", f->unresolved);
+			       "%u next hops to backends do not answer%s%s", f->unresolved,
+			       f->unresolved_backend[0] ? "; it can't reach " : "",
+			       f->unresolved_backend);
 	find_full_table(problems, n);
 	find_interfaces(problems, n);
 	find_setup_problems(problems, n);
@@ -252,13 +273,13 @@ static void find_narrow_paths(struct hf_problems *problems, const struct hf_node
 			narrowest = b;
 	if (!narrowest || has_narrow_link(problems, n))
 		return;
-	hf_problem_add(
-		problems, HOLDFAST__PROBLEM__BACKEND_PATH_MTU, HF_FAULT, n,
-		HF_FORMAT("Raise the path's MTU; or, on %s, add `--mtu %u` to /etc/default/lbhost "
-			  "and restart lbhost.",
-			  narrowest->name, narrowest->learnt_mtu),
-		"the path to %s/%s carries packets of %u bytes at most, tunnels' headers included",
-		narrowest->pool, narrowest->name, narrowest->learnt_mtu);
+	hf_problem_add(problems, HOLDFAST__PROBLEM__BACKEND_PATH_MTU, HF_FAULT, n,
+		       HF_FORMAT("If `ping %s` loses nothing, raise the path's MTU; or, on %s, add "
+				 "`--mtu %u` to /etc/default/lbhost and restart lbhost.",
+				 narrowest->address, narrowest->name, narrowest->learnt_mtu),
+		       "large pings get lost: either the path to %s/%s carries packets of %u bytes "
+		       "at most, tunnels' headers included, or it has heavy packet loss",
+		       narrowest->pool, narrowest->name, narrowest->learnt_mtu);
 }
 
 /* Without a route to a backend, a node still announces the VIP if it reaches enough others. */
@@ -308,11 +329,11 @@ static void find_drops(struct hf_problems *problems, const struct hf_node *n)
 			hf_problem_add(problems, HOLDFAST__PROBLEM__FAULT_COUNTED, HF_FAULT, n,
 				       "lbctl counters", "the counter %s grows: %s", own_faults[i],
 				       hf_counter_find(n->later->lbnode, own_faults[i])->text);
-	if (!rates.worst || rates.dropped < DROPPED_LEAST ||
-	    rates.dropped * 100 < (rates.dropped + rates.forwarded) * DROPPED_PERCENT)
+	if (!rates.worst || rates.lost < DROPPED_LEAST ||
+	    rates.lost * 100 < (rates.lost + rates.forwarded) * DROPPED_PERCENT)
 		return;
 	hf_problem_add(problems, HOLDFAST__PROBLEM__PACKETS_DROPPED, HF_FAULT, n, "lbctl counters",
-		       "%.0f packets a second are dropped, most of them as %s: %s", rates.dropped,
+		       "%.0f packets a second are dropped, most of them as %s: %s", rates.lost,
 		       rates.worst->name, rates.worst->text);
 }
 

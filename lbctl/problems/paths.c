@@ -41,8 +41,10 @@ void hf_problems_of_paths(struct hf_problems *problems, const struct hf_cluster 
 	}
 	if (narrow && asked > 1)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_PATH_MTU, HF_OUTAGE, narrow,
-			       "Raise the MTU of the links and switch ports that lead to it.",
+			       "Look at the MTU and the error counters of the links and switch "
+			       "ports that lead to it.",
 			       "packets of more than %u bytes get lost on the path to this node, "
-			       "clients' packets included",
+			       "clients' packets included: its MTU is too small, or it has heavy "
+			       "packet loss",
 			       limit);
 }

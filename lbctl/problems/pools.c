@@ -93,9 +93,10 @@ static void tell_all_used(struct hf_problems *problems, const struct hf_backend_
 
 static void tell_down(struct hf_problems *problems, const Holdfast__BackendState *b)
 {
-	struct hf_problem *problem =
-		hf_problem_add(problems, HOLDFAST__PROBLEM__BACKEND_DOWN, HF_FAULT, NULL,
-			       HF_ON_BACKEND(b), "backend %s is down: %s", b->name, b->cause);
+	struct hf_problem *problem = hf_problem_add(
+		problems, HOLDFAST__PROBLEM__BACKEND_DOWN, HF_FAULT, NULL, HF_ON_BACKEND(b),
+		"backend %s is down%s: %s", b->name,
+		hf_backend_is(b, HF_USABLE_DOWN) ? "" : " for some services", b->cause);
 
 	problem->lasted_ms = b->verdict_passed ? b->verdict_s * 1000ULL : 0;
 	hf_problem_about_backend(problem, b);
@@ -124,6 +125,8 @@ void hf_problems_of_pools(struct hf_problems *problems, const struct hf_cluster 
 		if (hf_backend_is(backends[i].explained, HF_USABLE_DOWN) &&
 		    hf_pool_is(backends[i].explained->pool_state, HF_POOL_NORMAL))
 			tell_down(problems, backends[i].explained);
+		else if (backends[i].penalised)
+			tell_down(problems, backends[i].penalised);
 	hf_problems_of_answers(problems, c, backends, count, pools, pool_count);
 	hf_free_backend_sums(backends, count);
 }

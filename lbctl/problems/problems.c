@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "lbctl/memory.h"
+#include "lbctl/problems/pod.h"
 
 static struct hf_problem *find_alike(const struct hf_problems *problems, const char *text)
 {
@@ -36,7 +37,7 @@ struct hf_problem *hf_problem_add(struct hf_problems *problems, Holdfast__Proble
 			hf_grow(problems->list, problems->count + 1, sizeof(*problems->list));
 		p = &problems->list[problems->count++];
 		*p = (struct hf_problem){ .code = code, .severity = severity, .text = text };
-		hf_append_text(&p->remedy, "%s", remedy);
+		hf_append_text(&p->remedy, "%s", HF_POD_REMEDY(remedy));
 	}
 	if (!node || (p->node_count && p->nodes[p->node_count - 1] == node))
 		return p; /* another program of the node has reported it */

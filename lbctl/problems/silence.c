@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Reports VIPs for which no node gets packets. That is an outage only if the nodes' probes are
- * lost, too (docs/outages.md). Otherwise clients may just have left. */
+ * lost, too (docs/operation/outages.md). Otherwise clients may just have left. */
 #include <search.h>
 #include <string.h>
 #include <sys/param.h>
@@ -10,20 +10,23 @@
 #include "lbctl/problems/find.h"
 #include "lib/format.h"
 
-#define FOLLOW_MS   7000    /* for routers to follow an announcement, and probes to show it */
-#define QUIET_MS    10000   /* nodes read their counters every 5 s */
-#define UNUSED_MS   60000   /* for the first client */
-#define NOTE_MS	    3600000 /* after this, silence is not reported any more */
-#define MISSED	    3	    /* rounds of probes that a node may miss by chance */
-#define MISSED_MORE 8	    /* and that all nodes together must miss beyond those */
-#define PACKETS	    100	    /* in 10 s; with fewer, pauses are usual */
+#define FOLLOW_MS    7000    /* for routers to follow an announcement, and probes to show it */
+#define QUIET_MS     10000   /* nodes read their counters every 5 s */
+#define UNUSED_MS    60000   /* for the first client */
+#define NOTE_MS	     3600000 /* after this, silence is not reported any more */
+#define MISSED	     3	     /* rounds of probes that a node may miss by chance */
+#define MISSED_MORE  8	     /* and that all nodes together must miss beyond those */
+#define PACKETS	     100     /* in 10 s; with fewer, pauses are usual */
+#define BUSY_PACKETS 100000
 
 /* A VIP, at all nodes together. */
 struct silent_vip {
 	const char *address;   /* the key of the tree */
 	uint64_t announced_ms; /* the longest announcement */
 	uint64_t quiet_ms;     /* the shortest silence */
-	uint64_t before;       /* packets in the last 10 s with any */
+	bool is_by_arp;
+	bool is_elsewhere; /* at a host that may be a node which this one has not met */
+	uint64_t before;   /* packets in the last 10 s with any */
 	/* One of its services whose probes arrive, are lost, have never arrived, or prove nothing.
 	 */
 	const Holdfast__ServiceState *open, *lost, *never, *unknown;
@@ -46,6 +49,7 @@ static void add_to_vip(struct silent_vip *vip, const Holdfast__ServiceState *s)
 static void take_node(void **tree, struct silent_vip *vips, size_t *count, const struct hf_node *n)
 {
 	HF_EACH (s, n->services, services) {
+		const Holdfast__NextHop *hop = hf_hop_at(n, s->address);
 		struct silent_vip **vip;
 
 		vips[*count] = (struct silent_vip){ .address = s->address, .quiet_ms = UINT64_MAX };
@@ -54,6 +58,8 @@ static void take_node(void **tree, struct silent_vip *vips, size_t *count, const
 			continue;
 		*count += *vip == &vips[*count];
 		add_to_vip(*vip, s);
+		(*vip)->is_by_arp |= n->lbnode && !n->lbnode->bgp && hop;
+		(*vip)->is_elsewhere |= hop && !hop->held && hop->rival[0] && hf_node_is_apart(n);
 		/* Without BGP, routers have static routes. */
 		if (n->lbnode && !n->lbnode->bgp && n->lbnode->up_ms > (*vip)->announced_ms)
 			(*vip)->announced_ms = n->lbnode->up_ms;
@@ -79,8 +85,8 @@ static bool is_same_port(const Holdfast__ServiceState *a, const Holdfast__Servic
 /* `is_whole`: all nodes have reported their packets. */
 static enum silence judge_silence(const struct silent_vip *vip, bool is_whole)
 {
-	/* A VIP that no node announces is reported as that. */
-	if (vip->announced_ms < FOLLOW_MS)
+	/* A VIP that no node announces, or that another host has, is reported as that. */
+	if (vip->announced_ms < FOLLOW_MS || vip->is_elsewhere)
 		return NOTHING;
 	/* One node may learn a moment before another that probes arrive again. */
 	if (vip->lost && !(vip->open && is_same_port(vip->open, vip->lost)))
@@ -90,6 +96,9 @@ static enum silence judge_silence(const struct silent_vip *vip, bool is_whole)
 		return PORT_CLOSED;
 	if (!is_whole || vip->quiet_ms < QUIET_MS || vip->quiet_ms >= NOTE_MS ||
 	    vip->announced_ms < QUIET_MS)
+		return NOTHING;
+	/* If probes arrive, it only lacks visitors, unless it was too busy for that. */
+	if (vip->open && vip->before < BUSY_PACKETS)
 		return NOTHING;
 	if (vip->before)
 		return vip->before >= PACKETS ? QUIET : NOTHING;
@@ -127,8 +136,13 @@ static void tell_lost(struct hf_problems *problems, enum silence silence,
 		problem = hf_problem_add(
 			problems, HOLDFAST__PROBLEM__VIP_WITHOUT_PACKETS, HF_OUTAGE, NULL, command,
 			"no packet for %s has reached any node for %s, not even the nodes' own "
-			"probes: the routers have no route from the nodes, or drop these packets",
-			names, since);
+			"probes: %s",
+			names, since,
+			vip->is_by_arp
+				? "the router ignores gratuitous ARP and has a former MAC address, "
+				  "reaches a node that this one does not, or drops these packets"
+				: "the routers have no route from the nodes, or drop these "
+				  "packets");
 	else
 		problem = hf_problem_add(
 			problems, HOLDFAST__PROBLEM__VIP_WITHOUT_PACKETS, HF_OUTAGE, NULL, command,

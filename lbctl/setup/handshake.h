@@ -4,6 +4,9 @@
  * exchange. The request proves that its sender has the token. The reply is encrypted with a key
  * that depends on both pairs and on the token, so it proves the same, and a token that becomes
  * known later does not open it.
+ *
+ * The reply has the key file, a 0 byte and the configuration. If other users may not read that,
+ * another 0 byte and the word "private" follow, which older releases ignore.
  */
 #ifndef HF_LBCTL_HANDSHAKE_H
 #define HF_LBCTL_HANDSHAKE_H

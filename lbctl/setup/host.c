@@ -16,15 +16,17 @@
 #include "lbctl/config/check.h"
 #include "lbctl/config/file.h"
 #include "lbctl/memory.h"
+#include "lbctl/setup/hook.h"
+#include "lib/aside.h"
 #include "lib/groups.h"
 #include "lib/log.h"
 #include "lib/next_hop.h"
+#include "lib/replace_file.h"
 
 #define KEY_FILE "/etc/holdfast/cluster.key"
 #define LOCK	 "/run/holdfast/invitation.lock"
 #define UNITS	 "lbnode syncd"
 #define START	 "systemctl enable --quiet --now " UNITS
-#define GENERIC	 "    xdp_mode: generic # the driver has refused the native mode\n"
 #define MARK	 "# Written by `lbctl init` or `lbctl join`; `lbctl reset` undoes that.\n"
 
 void hf_host_write_head(FILE *out, const struct hf_config_cluster *c)
@@ -33,7 +35,8 @@ void hf_host_write_head(FILE *out, const struct hf_config_cluster *c)
 
 	fprintf(out,
 		MARK "# `man holdfast.yaml` explains every key. After a change, `lbctl apply`\n"
-		     "# puts all sections below `node` on all nodes.\n"
+		     "# copies all sections to all nodes, except for cluster, node, bgp, metrics\n"
+		     "# and tables.\n"
 		     "cluster:\n    name: \"%s\"\n    key_file: " KEY_FILE "\n",
 		c->name);
 	if (c->port != HF_CONFIG_GOSSIP_PORT)
@@ -59,13 +62,18 @@ static bool is_root(void)
 bool hf_host_is_free(const char *config)
 {
 	HF_SCOPED char *present = hf_read_file(HF_DEFAULT_CONFIG, NULL);
-	char *added = present ? strstr(present, GENERIC) : NULL;
 	bool is_free;
 
-	if (added)
-		memmove(added, added + strlen(GENERIC), strlen(added + strlen(GENERIC)) + 1);
+	if (present && config && strcmp(present, config) != 0)
+		hf_hook_remove_choice(present);
 	is_free = !present || (config && strcmp(present, config) == 0);
-	if (!is_free)
+	if (!is_free && !strstr(present, MARK))
+		hf_error("%s exists already; to run a node with it, use `systemctl enable --now "
+			 "%s`; "
+			 "to start again, move it elsewhere, and `lbctl init FILE` can take it "
+			 "from there",
+			 HF_DEFAULT_CONFIG, UNITS);
+	else if (!is_free)
 		hf_error("this host is a node already, by " HF_DEFAULT_CONFIG
 			 "; to change it, edit "
 			 "that file and run `lbctl apply`, or start again with `lbctl reset`");
@@ -75,19 +83,15 @@ bool hf_host_is_free(const char *config)
 /* Leaves a file that exists as it is. Returns 1 if it has made one, 0, or -1. */
 static int create_file(const char *path, const char *text, mode_t mode, gid_t group)
 {
-	int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600), result = 1;
+	int err;
 
-	if (fd < 0 && errno == EEXIST)
+	if (access(path, F_OK) == 0)
 		return 0;
-	if (fd < 0 || fchown(fd, 0, group) < 0 || fchmod(fd, mode) < 0 ||
-	    write(fd, text, strlen(text)) != (ssize_t)strlen(text) || fsync(fd) < 0) {
-		hf_error("can't write %s: %s", path, strerror(errno));
-		unlink(path);
-		result = -1;
-	}
-	if (fd >= 0)
-		close(fd);
-	return result;
+	err = hf_replace_file(path,
+			      &(struct hf_new_file){ text, strlen(text), mode, .group = group });
+	if (err)
+		hf_error("can't write %s: %s", path, strerror(-err));
+	return err ? -1 : 1;
 }
 
 static bool lacks_lbhost(const struct hf_config *c)
@@ -122,7 +126,7 @@ static bool is_valid(const struct hf_context *context)
 	return is_good;
 }
 
-static bool run_in_shell(const char *command)
+bool hf_host_run(const char *command)
 {
 	if (system(command) == 0)
 		return true;
@@ -132,35 +136,18 @@ static bool run_in_shell(const char *command)
 
 static bool stop_node(void)
 {
-	return run_in_shell("systemctl disable --quiet --now " UNITS) &&
-	       run_in_shell("[ ! -d /sys/fs/bpf/holdfast/default ] || lbnode --detach") &&
-	       run_in_shell("rm -f /var/lib/holdfast/default.*");
+	return hf_host_run("systemctl disable --quiet --now " UNITS) &&
+	       hf_host_run("[ ! -d /sys/fs/bpf/holdfast/default ] || lbnode --detach") &&
+	       hf_host_run("rm -f /var/lib/holdfast/default.*");
 }
 
-/* Bridges, and the cards of many small servers, have no native XDP. So if lbnode does not start
- * with a new file, it is tried in generic mode. */
-static bool start_node(const char *config, bool is_new)
+static bool start_node(void)
 {
-	const char *rest = is_new ? strstr(config, HF_NODE_SECTION) : NULL;
-	int status = system(START " 2>/dev/null");
-	char *generic;
+	const int status = system(START " 2>/dev/null");
 
-	if (WIFEXITED(status) && status && rest && !strstr(config, "xdp_mode") && stop_node() &&
-	    asprintf(&generic, "%.*s" HF_NODE_SECTION GENERIC "%s", (int)(rest - config), config,
-		     rest + strlen(HF_NODE_SECTION)) > 0) {
-		unlink(HF_DEFAULT_CONFIG);
-		status = create_file(HF_DEFAULT_CONFIG, generic, 0644, 0) < 0
-				 ? -1
-				 : system(START " 2>/dev/null");
-		free(generic);
-		if (!status)
-			hf_warning(
-				"lbnode runs in XDP's generic mode, which is several times slower; "
-				"`journalctl -u lbnode` says why the native mode has failed");
-	}
 	if (WIFEXITED(status) && status) {
 		hf_error("`" START "` has failed:");
-		run_in_shell(
+		hf_host_run(
 			"journalctl -q -u lbnode -u syncd -p err -o cat -n 3 --since -1min >&2");
 	}
 	return !status;
@@ -180,20 +167,39 @@ static int create_keys(const char *keys)
 		return 0;
 	else if (keys)
 		return create_file(KEY_FILE, keys, 0640, group->gr_gid);
-	else if (run_in_shell("said=$(syncd keygen " KEY_FILE " 2>&1) || ! echo \"$said\" >&2"))
+	else if (hf_host_run("said=$(syncd keygen " KEY_FILE " 2>&1) || ! echo \"$said\" >&2"))
 		return 1;
 	return -1;
 }
 
-bool hf_host_set_up(const struct hf_context *context, const char *config, const char *keys)
+bool hf_file_is_private(const char *path)
+{
+	struct stat about;
+
+	return stat(path, &about) == 0 && S_ISREG(about.st_mode) && !(about.st_mode & S_IROTH);
+}
+
+/* The daemons read a private one through their group. */
+static int create_config(const char *text, bool is_private)
+{
+	const struct group *group = is_private ? getgrnam(HF_GROUP_READERS) : NULL;
+
+	return create_file(HF_DEFAULT_CONFIG, text, is_private ? 0640 : 0644,
+			   group ? group->gr_gid : 0);
+}
+
+bool hf_host_set_up(const struct hf_context *context, const char *config, bool is_private,
+		    const char *keys)
 {
 	const int new_key = create_keys(keys);
+	HF_SCOPED char *chosen = hf_hook_choose(config);
 	int new_config;
 	bool is_good;
 
-	new_config = new_key < 0 ? -1 : create_file(HF_DEFAULT_CONFIG, config, 0644, 0);
+	new_config = new_key < 0 ? -1 : create_config(chosen, is_private);
 	is_good = new_config >= 0 && is_valid(context);
-	if (is_good && start_node(config, new_config)) {
+	if (is_good && start_node()) {
+		hf_hook_show(context->instance);
 		printf("%s " KEY_FILE "\n%s " HF_DEFAULT_CONFIG "\nenabled and started: " UNITS
 		       "\nThis host is a node, also after a reboot. To undo this: `lbctl reset`\n",
 		       new_key ? "wrote" : "kept", new_config ? "wrote" : "kept");
@@ -223,6 +229,15 @@ int hf_invitation_cancel(void)
 	return -1;
 }
 
+bool hf_host_undo(void)
+{
+	if (access(LOCK, F_OK) == 0)
+		hf_invitation_cancel();
+	return stop_node() && hf_host_run(HF_FORMAT("mv " HF_DEFAULT_CONFIG " " HF_DEFAULT_CONFIG
+						    ".old && rm -f " KEY_FILE " %s",
+						    HF_ASIDE_FILE("default")));
+}
+
 int hf_command_reset(const struct hf_context *context)
 {
 	HF_SCOPED char *present = hf_read_file(HF_DEFAULT_CONFIG, NULL);
@@ -239,13 +254,11 @@ int hf_command_reset(const struct hf_context *context)
 			 "`lbnode --detach`");
 	if (!is_ours || !is_root())
 		return HF_EXIT_FAILED;
-	if (access(LOCK, F_OK) == 0)
-		hf_invitation_cancel();
-	if (!stop_node() ||
-	    !run_in_shell("mv " HF_DEFAULT_CONFIG " " HF_DEFAULT_CONFIG ".old && rm -f " KEY_FILE))
+	if (!hf_host_run("lbctl leave --timeout 10 --reason reset || true") || !hf_host_undo())
 		return HF_EXIT_FAILED;
 	printf("stopped and disabled: " UNITS "\nremoved " KEY_FILE
 	       "\nmoved the configuration to " HF_DEFAULT_CONFIG
-	       ".old\nIf other nodes remain, run `lbctl forget node NAME` there.\n");
+	       ".old\nIf other nodes remain, run `lbctl forget node NAME` there. If this "
+	       "host is in a pool, also remove it from their file, and run `lbctl apply`.\n");
 	return HF_EXIT_FINE;
 }

@@ -6,6 +6,8 @@
 #include "lbctl/command.h"
 #include "lib/config/config.h"
 
+#define HF_INVITATION_S 3600 /* how long a token is valid by default */
+
 /* The section `node` of a new node. More keys may follow. */
 #define HF_NODE_SECTION "node:\n    set_up: true\n"
 
@@ -15,9 +17,33 @@ void hf_host_write_head(FILE *out, const struct hf_config_cluster *cluster);
 /* Whether this is root, and the host has no configuration, or else just this one. */
 bool hf_host_is_free(const char *config);
 
+/* Follows the configuration in the reply to `lbctl join`, if its file is private. */
+#define HF_JOIN_PRIVATE "private"
+
+/* Follows that word, or an empty one, if the new node is to replace keepalived, too. */
+#define HF_JOIN_REPLACE "replace"
+/* Follows HF_NODE_SECTION then. Native XDP may take the link down, and VRRP would fail over. */
+#define HF_NODE_BESIDE_KEEPALIVED "    xdp_mode: tc\n"
+
+/* Whether other users can't read it. A configuration may have secrets, so its copies follow that.
+ */
+bool hf_file_is_private(const char *path);
+
 /* Writes the files that are missing, and starts the units. Without `keys` it makes new ones. If
  * that fails, nothing remains. */
-bool hf_host_set_up(const struct hf_context *context, const char *config, const char *keys);
+bool hf_host_set_up(const struct hf_context *context, const char *config, bool is_private,
+		    const char *keys);
+
+/* Undoes that, and keeps the configuration as FILE.old. */
+bool hf_host_undo(void);
+
+/* Runs a command, and logs if it fails. */
+bool hf_host_run(const char *command);
+
+/* Writes a first node's file from a configuration, whose key is replaced (init.c). `node` is its
+ * section of that name, unless it has one. */
+void hf_host_write_first(FILE *out, const struct hf_config *config,
+			 const struct hf_config_cluster *cluster, const char *node);
 
 /* Ends the process that waits for a node to join, if there is one. Returns the locked file in which
  * the next one notes its process ID, or -1. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* lbctl init: makes this host the first node of a cluster that announces its VIPs by ARP. */
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -8,9 +9,14 @@
 #include "lbctl/config/file.h"
 #include "lbctl/import/model.h"
 #include "lbctl/setup/host.h"
+#include "lbctl/setup/verify.h"
 #include "lib/log.h"
+#include "lib/maglev.h"
 #include "lib/sections.h"
 #include "lib/subnet.h"
+
+/* The most that the smallest table holds. Most TCP connections need no place in it. */
+#define SMALL_FLOW_TABLE "tables:\n    flows: 340000\n"
 
 #define ANNOUNCE \
 	"# One node holds each VIP; another takes over if it fails.\nannounce: {arp: true}\n"
@@ -47,13 +53,35 @@ static void write_port_pool(FILE *out, uint16_t port, const struct endpoint *bac
 	char name[HF_ADDRESS_TEXT];
 
 	fprintf(out,
-		"    - name: port-%u\n      check: {type: tcp, interval: 1, timeout: 1}\n"
-		"      backends:\n",
-		port);
+		"    - name: port-%u\n      table_size: %u\n"
+		"      check: {type: tcp, interval: 1, timeout: 1}\n      backends:\n",
+		port, hf_maglev_size_for(count, 1));
 	HF_EACH_IN (b, backends, count) {
 		fprintf(out, "          - {name: \"%s\", address: \"%s\"",
 			hf_import_name_backend(&b->address, name), b->text);
 		fprintf(out, b->port ? ", port: %u}\n" : "}\n", b->port);
+	}
+}
+
+/* VIPs outside this host's subnets are on the segment of the first backend. */
+static void write_outside_vips(FILE *out, const struct endpoint *vips, uint32_t count,
+			       const struct hf_address *backend)
+{
+	const struct hf_prefix server = hf_prefix_of_host(backend);
+	char interface[IF_NAMESIZE] = "", other[IF_NAMESIZE];
+	const char *heading = "vip_ranges:\n";
+	struct hf_address own;
+
+	if (hf_subnet_find(&server, interface, &own) == -ENOENT || !interface[0])
+		return;
+	HF_EACH_IN (v, vips, count) {
+		const struct hf_prefix vip = hf_prefix_of_host(&v->address);
+
+		if (hf_subnet_find(&vip, other, &own) != -ENOENT)
+			continue;
+		fprintf(out, "%s    - {addresses: \"%s\", interfaces: [\"%s\"]}\n", heading,
+			v->text, interface);
+		heading = "";
 	}
 }
 
@@ -74,7 +102,9 @@ static bool write_from_options(FILE *out, const struct hf_context *c,
 	    hf_subnet_find(&first, interface, &own) == 0)
 		hf_address_format(&own, cluster->seeds[cluster->seed_count++].host);
 	hf_host_write_head(out, cluster);
-	fputs(HF_NODE_SECTION ANNOUNCE "services:\n", out);
+	fputs(HF_NODE_SECTION SMALL_FLOW_TABLE ANNOUNCE, out);
+	write_outside_vips(out, vips, c->vips.count, &backends[0].address);
+	fputs("services:\n", out);
 	HF_EACH_IN (v, vips, c->vips.count)
 		fprintf(out, "    - {address: \"%s\", port: %u, protocol: tcp, pool: port-%u}\n",
 			v->text, v->port, v->port);
@@ -87,19 +117,24 @@ static bool write_from_options(FILE *out, const struct hf_context *c,
 	return true;
 }
 
-/* Of the file's section `cluster`, only the key is replaced. */
+void hf_host_write_first(FILE *out, const struct hf_config *c,
+			 const struct hf_config_cluster *cluster, const char *node)
+{
+	hf_host_write_head(out, cluster);
+	if (!(hf_sections_write(out, c->text, c->text_length, HF_SECTIONS_NODE) & HF_SECTIONS_NODE))
+		fputs(node, out);
+	if (!c->has_announce && !c->bgp.local_as)
+		fputs(ANNOUNCE, out);
+	hf_sections_write(out, c->text, c->text_length, HF_SECTIONS_HOST | HF_SECTIONS_SHARED);
+}
+
 static bool write_from_file(FILE *out, const char *path)
 {
 	const struct hf_config *c = hf_load_file_sections(path, "cluster: {insecure: true}");
 
 	if (!c)
 		return false;
-	hf_host_write_head(out, &c->cluster);
-	if (!(hf_sections_write(out, c->text, c->text_length, HF_SECTIONS_NODE) & HF_SECTIONS_NODE))
-		fputs(HF_NODE_SECTION, out);
-	if (!c->has_announce && !c->bgp.local_as)
-		fputs(ANNOUNCE, out);
-	hf_sections_write(out, c->text, c->text_length, HF_SECTIONS_HOST | HF_SECTIONS_SHARED);
+	hf_host_write_first(out, c, &c->cluster, HF_NODE_SECTION);
 	hf_config_free(c);
 	return true;
 }
@@ -137,7 +172,11 @@ int hf_command_init(const struct hf_context *c)
 	fclose(out);
 	if (is_written)
 		status = hf_host_is_free(config) && may_use_vips(config) &&
-					 hf_host_set_up(c, config, NULL)
+					 hf_host_set_up(c, config,
+							c->word_count &&
+								hf_file_is_private(c->words[0]),
+							NULL) &&
+					 hf_verify_vips(c->instance)
 				 ? hf_command_invite(c)
 				 : HF_EXIT_FAILED;
 	free(config);

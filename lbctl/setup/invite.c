@@ -22,7 +22,6 @@
 #include "lib/sections.h"
 #include "lib/sockaddr.h"
 
-#define VALID_S	   3600
 #define PATIENCE_S 10
 
 /* This node comes first: the route to the first seed determines the new node's address. */
@@ -60,6 +59,16 @@ static void write_name(FILE *out, const struct hf_cluster *all, const char *host
 	fprintf(out, "    name: \"%s\" # another node has this host's name\n", name);
 }
 
+static void write_flags(FILE *out, const Holdfast__NodeFacts *here)
+{
+	const bool is_private = hf_file_is_private(here->config_path);
+
+	if (is_private || here->stands_aside)
+		fprintf(out, "%c%s", 0, is_private ? HF_JOIN_PRIVATE : "");
+	if (here->stands_aside)
+		fprintf(out, "%c" HF_JOIN_REPLACE, 0);
+}
+
 /* Returns the key file, a 0 byte, and a configuration for a new node; or NULL, after an error. */
 static char *pack_files(const char *instance, const char *host_name, struct hf_address *own,
 			size_t *length)
@@ -83,9 +92,11 @@ static char *pack_files(const char *instance, const char *host_name, struct hf_a
 		*own = here->address;
 		fwrite(keys, 1, strlen(keys) + 1, out);
 		write_seeded_head(out, all, config->cluster);
+		fputs(here->lbnode->stands_aside ? HF_NODE_BESIDE_KEEPALIVED : "", out);
 		write_name(out, all, host_name);
 		hf_sections_write(out, config->text, config->text_length,
 				  HF_SECTIONS_HOST | HF_SECTIONS_SHARED);
+		write_flags(out, here->lbnode);
 		fclose(out);
 	} else {
 		hf_error("%s", error.text);
@@ -166,7 +177,7 @@ static void leave_terminal(void)
 int hf_command_invite(const struct hf_context *c)
 {
 	char hex[2 * sizeof(struct hf_join_token) + 1];
-	const uint32_t seconds = c->for_s ? c->for_s : VALID_S;
+	const uint32_t seconds = c->for_s ? c->for_s : HF_INVITATION_S;
 	struct hf_join_token token;
 	struct hf_address own;
 	size_t length;
@@ -194,6 +205,8 @@ int hf_command_invite(const struct hf_context *c)
 		hf_error("can't wait for a node to join: %s", strerror(errno));
 		return HF_EXIT_FAILED;
 	}
+	close(listener); /* `lbctl replace` goes on, and may have to cancel this invitation */
+	close(lock);
 	printf("To add one node, run this on it within %s; `lbctl invite` makes a new token:\n"
 	       "    lbctl join %s %s\n",
 	       HF_DURATION(seconds), HF_ADDRESS(&own),

@@ -6,16 +6,26 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lbctl/asking/gather.h"
 #include "lbctl/memory.h"
 #include "lbctl/setup/handshake.h"
 #include "lbctl/setup/host.h"
+#include "lbctl/setup/takeover.h"
+#include "lbctl/setup/verify.h"
 #include "lib/log.h"
 #include "lib/sections.h"
 #include "lib/time.h"
 
 #define PATIENCE_S 10
 #define TOTAL_MS   60000
-#define NEW_TOKEN  "`lbctl invite` on that node makes a new one"
+#define MEETING_MS 30000
+#define PARTS	   4 /* of a reply, each of which ends with a 0 byte */
+#define LOOK_MS	   200
+#define OPEN_PORTS                                                                                 \
+	"nodes need UDP port 6090 and TCP ports 6090 to 6092 of each other; on each, run `ufw "    \
+	"allow 6090:6092/tcp && ufw allow 6090/udp`, or with firewalld `firewall-cmd --permanent " \
+	"--add-service=holdfast && firewall-cmd --reload`"
+#define NEW_TOKEN "`lbctl invite` on that node makes a new one"
 
 static int connect_to_inviter(const char *host)
 {
@@ -47,8 +57,8 @@ static int connect_to_inviter(const char *host)
 		hf_error("%s expects no node: the token is used up, or has expired; " NEW_TOKEN,
 			 host);
 	else if (fd < 0)
-		hf_error("can't reach %s: %s; firewalls must allow TCP port %s", host,
-			 strerror(err), port);
+		hf_error("can't reach %s at TCP port %s: %s; " OPEN_PORTS, host, port,
+			 strerror(err));
 	return fd;
 }
 
@@ -56,7 +66,7 @@ static int connect_to_inviter(const char *host)
 static char *fetch_files(int fd, const char *host, const struct hf_join_token *token)
 {
 	uint8_t *reply = hf_allocate(HF_SECTIONS_MAX, 1);
-	char *files = hf_allocate(HF_SECTIONS_MAX, 1);
+	char *files = hf_allocate(HF_SECTIONS_MAX + PARTS, 1); /* missing parts are empty */
 	const int64_t until = hf_now().ms + TOTAL_MS;
 	struct hf_join_request request = { .host_name = "" };
 	struct hf_join_pair pair;
@@ -83,6 +93,50 @@ static char *fetch_files(int fd, const char *host, const struct hf_join_token *t
 	return files;
 }
 
+/* Returns what is still wrong, or NULL. Gossip goes by UDP, and questions by TCP. */
+static const char *look_for_others(const char *instance)
+{
+	HF_SCOPED_CLUSTER *cluster = hf_gather_patiently(instance, HF_PART_SYNCD, NULL);
+	const char *why = "it hears no other node";
+
+	HF_EACH_NODE (n, cluster) {
+		if (!n->local && n->syncd)
+			return NULL;
+		if (!n->local && hf_node_can_ask(n))
+			why = "it hears other nodes, but none answers by TCP";
+	}
+	return why;
+}
+
+/* The node keeps running, so opening the ports is all that is left to do. */
+static bool meet_others(const char *instance)
+{
+	const int64_t until = hf_now().ms + MEETING_MS;
+	const char *why;
+
+	fflush(stdout);
+	while ((why = look_for_others(instance)) && hf_now().ms < until)
+		usleep(LOOK_MS * 1000);
+	if (why)
+		hf_error("this node runs, but %s; " OPEN_PORTS "; then see `lbctl status`", why);
+	return !why;
+}
+
+static bool join_with(const struct hf_context *c, const char *keys)
+{
+	const char *config = keys + strlen(keys) + 1, *access = config + strlen(config) + 1;
+	const bool is_private = strcmp(access, HF_JOIN_PRIVATE) == 0;
+	const bool replaces = strcmp(access + strlen(access) + 1, HF_JOIN_REPLACE) == 0;
+
+	if (!(replaces ? hf_takeover_prepare : hf_host_set_up)(c, config, is_private, keys)) {
+		hf_notice("the token is used up; " NEW_TOKEN);
+		return false;
+	}
+	if (replaces)
+		return meet_others(c->instance) ? hf_takeover_finish(c, 0) : hf_takeover_give_up(c);
+	return meet_others(c->instance) && hf_verify_vips(c->instance);
+}
+
 int hf_command_join(const struct hf_context *c)
 {
 	struct hf_join_token token;
@@ -103,9 +157,7 @@ int hf_command_join(const struct hf_context *c)
 		files = fetch_files(fd, c->words[0], &token);
 		close(fd);
 	}
-	done = files && hf_host_set_up(c, files + strlen(files) + 1, files);
-	if (files && !done)
-		hf_notice("the token is used up; " NEW_TOKEN);
+	done = files && join_with(c, files);
 	free(files);
 	return done ? HF_EXIT_FINE : HF_EXIT_FAILED;
 }

@@ -9,12 +9,14 @@ static void append_role(char **text, const Holdfast__BackendState *b)
 {
 	if (b->backup)
 		hf_append_text(text, "%s", b->weight ? "backup, in use" : "backup, spare");
+	else if (b->one_active)
+		hf_append_text(text, "%s", b->weight ? "active" : "standby");
 	else if (!b->weight)
 		hf_append_text(text, "reports weight 0");
 	else if (!b->checked)
 		hf_append_text(text, "not checked");
 	if (b->reported_weight)
-		hf_append_text(text, "%sreports weight %u", b->backup ? "; " : "",
+		hf_append_text(text, "%sreports weight %u", b->backup || b->one_active ? "; " : "",
 			       b->reported_weight);
 }
 
@@ -30,6 +32,8 @@ static struct hf_cell explain_state(const struct hf_backend_sum *sum)
 	else if (hf_backend_is(b, HF_USABLE_DOWN))
 		hf_append_text(&cell.text, "%s%s", b->on_trial ? "on trial; " : "",
 			       sum->explained->cause);
+	else if (sum->penalised)
+		hf_append_text(&cell.text, "down for some services: %s", sum->penalised->cause);
 	else if (sum->explained->finding[0])
 		hf_append_text(&cell.text, "%s", sum->explained->finding);
 	else if (hf_backend_is(b, HF_USABLE_DRAINED))

@@ -79,7 +79,7 @@ static void put_backend_reason(struct description *d, const Holdfast__BackendSta
 {
 	const Holdfast__OverrideState *o = b->override;
 
-	if (hf_backend_is(b, HF_USABLE_DOWN))
+	if (hf_backend_is(b, HF_USABLE_DOWN) || b->penalties)
 		put_text(d, "reason", b->cause);
 	if (o) {
 		put_text(d, "reason",
@@ -90,6 +90,8 @@ static void put_backend_reason(struct description *d, const Holdfast__BackendSta
 	} else if (hf_backend_is(b, HF_USABLE_DRAINED)) {
 		put_text(d, "reason", "drained by the pool's member file");
 	}
+	if (b->one_active && !b->weight && hf_backend_is(b, HF_USABLE_UP))
+		put_text(d, "reason", "it stands by, while another backend is active");
 	if (b->backup && !b->weight && hf_backend_is(b, HF_USABLE_UP))
 		put_text(d, "reason", "a backup that is not needed now");
 	if (!b->checked)

@@ -114,6 +114,16 @@ const struct hf_node *hf_node_at(const struct hf_cluster *c, const ProtobufCBina
 	return NULL;
 }
 
+/* The address does not tell, since a node may be a backend, too. */
+static bool goes_to_backend(const Holdfast__Explanation *e)
+{
+	HF_EACH (counter, e, counters)
+		if (!strcmp(counter->name, "second_chances") ||
+		    !strcmp(counter->name, "envelopes_sent_on"))
+			return false;
+	return e->to_backend[0];
+}
+
 /* Adds a step, which takes the answer from the question. */
 static void add_step(struct hf_way *way, const struct hf_cluster *c, struct hf_question_to *q)
 {
@@ -126,7 +136,7 @@ static void add_step(struct hf_way *way, const struct hf_cluster *c, struct hf_q
 	q->answer = NULL;
 	if (e && !e->error[0]) {
 		step->explained = e;
-		step->to = hf_node_at(c, &e->to);
+		step->to = goes_to_backend(e) ? NULL : hf_node_at(c, &e->to);
 	} else {
 		snprintf(step->error, sizeof(step->error), "%s", e ? e->error : why);
 	}

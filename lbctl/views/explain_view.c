@@ -98,6 +98,8 @@ static void show_service(const Holdfast__Explanation *e, bool has_id)
 	}
 	printf("  service %s, pool %s; digest 0x%016" PRIx64 ", slot %u of %u, shard %u\n",
 	       e->service, e->pool, e->digest, e->slot, e->slots, e->shard);
+	if (e->filter[0])
+		printf("  the client is %s\n", e->filter);
 	printf("  the slot's choice, for new flows: %s",
 	       e->choice[0] ? e->choice : "none, since no backend may serve");
 	if (e->former_choice[0])

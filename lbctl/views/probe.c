@@ -170,6 +170,32 @@ static void add_reports(json_t *reports, const Holdfast__Services *all,
 	}
 }
 
+static void begin_run(struct probe_run *r)
+{
+	r->ask.vip = hf_bytes_of_address(&r->vip);
+	r->questions = hf_allocate(r->cluster->count, sizeof(*r->questions));
+	r->answers = hf_allocate(r->cluster->count, sizeof(Holdfast__Probed *));
+}
+
+static void end_run(struct probe_run *r)
+{
+	hf_ask_free(r->questions, r->cluster->count);
+	free(r->questions);
+	free(r->answers);
+}
+
+json_t *hf_probe_port(const struct hf_context *context, const struct hf_cluster *cluster,
+		      const struct hf_address *vip, uint16_t port)
+{
+	struct probe_run run = { context, cluster, *vip, .ask = HOLDFAST__PROBE_ASK__INIT };
+	json_t *report = json_pack("{s:s, s:i}", "protocol", "tcp", "port", (int)port);
+
+	begin_run(&run);
+	probe_service(&run, report);
+	end_run(&run);
+	return report;
+}
+
 /* Returns the exit status: a failure counts more than what is unknown. */
 static int probe_services(struct probe_run *r, json_t *reports)
 {
@@ -177,9 +203,7 @@ static int probe_services(struct probe_run *r, json_t *reports)
 	json_t *report;
 	size_t i;
 
-	r->ask.vip = hf_bytes_of_address(&r->vip);
-	r->questions = hf_allocate(r->cluster->count, sizeof(*r->questions));
-	r->answers = hf_allocate(r->cluster->count, sizeof(Holdfast__Probed *));
+	begin_run(r);
 	json_array_foreach (reports, i, report) {
 		int found;
 
@@ -191,9 +215,7 @@ static int probe_services(struct probe_run *r, json_t *reports)
 		fputs(i ? "\n" : "", stdout);
 		hf_probe_show(report);
 	}
-	hf_ask_free(r->questions, r->cluster->count);
-	free(r->questions);
-	free(r->answers);
+	end_run(r);
 	if (r->context->json)
 		hf_print_json(r->context, json_pack("{s:O}", "services", reports));
 	return status;

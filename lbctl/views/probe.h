@@ -5,16 +5,21 @@
 
 #include <jansson.h>
 
+#include "lbctl/command.h"
 #include "lbctl/asking/cluster.h"
 #include "lbctl/message.h"
 
-/* The report on a service is the JSON that docs/outages.md describes. `answers` has one for each of
- * the cluster's nodes, or NULL. No I/O (probe_report.c). */
+/* The report on a service is the JSON that docs/operation/outages.md describes. `answers` has one
+ * for each of the cluster's nodes, or NULL. No I/O (probe_report.c). */
 json_t *hf_probe_list_routers(const struct hf_cluster *cluster, Holdfast__Probed *const *answers);
 void hf_probe_add_backends(json_t *backends, const struct hf_cluster *cluster,
 			   Holdfast__Probed *const *answers);
 /* Adds "ends", "text" and "remedy" to the report. Returns the exit status. */
 int hf_probe_conclude(json_t *report);
+
+/* Probes one TCP port of a VIP. Returns the report, without a conclusion (probe.c). */
+json_t *hf_probe_port(const struct hf_context *context, const struct hf_cluster *cluster,
+		      const struct hf_address *vip, uint16_t port);
 
 /* Prints a report (probe_view.c). */
 void hf_probe_show(const json_t *report);

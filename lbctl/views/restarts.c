@@ -57,13 +57,6 @@ static bool tells_of_end(const char *text)
 	return false;
 }
 
-/* lbnode listens before it loads its data plane, and connects to syncd after that. */
-static bool is_lbnode_starting(const struct hf_node *n)
-{
-	return n->syncd && !n->syncd->lbnode &&
-	       n->silence[HOLDFAST__PROGRAM__PROGRAM_LBNODE] == HF_SILENCE_LATE;
-}
-
 /* lbnode stops listening before it leaves syncd. */
 static bool is_lbnode_ending(const struct hf_node *n)
 {
@@ -84,7 +77,7 @@ static bool is_restarting(const struct hf_node *n, const struct hf_events *logs,
 			  const char *instance)
 {
 	const int64_t since =
-		hf_wall_clock() - (is_lbnode_starting(n) ? AWAY_MS + START_MS : AWAY_MS);
+		hf_wall_clock() - (hf_lbnode_is_starting(n) ? AWAY_MS + START_MS : AWAY_MS);
 
 	if (n->life == HF_NODE_SUSPECT || (n->life == HF_NODE_LEFT && n->since_ms < AWAY_MS))
 		return true;

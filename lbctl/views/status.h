@@ -43,8 +43,9 @@ void hf_status_show(FILE *out, const struct hf_status *status);
  * last seconds. Returns at once if a program has been stopped for longer, or hangs. */
 void hf_status_await_restarts(struct hf_status *status, const struct hf_context *context);
 
-/* Returns an object without the fields that are empty or unknown (docs/lbctl.md). It has the last
- * `changes` lines of the logs that are about the subject. `now` is in ms since 1970. */
+/* Returns an object without the fields that are empty or unknown (docs/reference/commands.md). It
+ * has the last `changes` lines of the logs that are about the subject. `now` is in ms since 1970.
+ */
 json_t *hf_describe(const struct hf_subject *subject, const struct hf_status *status,
 		    const struct hf_events *logs, uint32_t changes, int64_t now);
 

@@ -20,7 +20,20 @@ struct ip_ct_tcp {
 union nf_conntrack_proto {
 	struct ip_ct_tcp tcp;
 } __attribute__((preserve_access_index));
+union nf_inet_addr {
+	__u32 all[4];
+} __attribute__((preserve_access_index));
+struct nf_conntrack_man {
+	union nf_inet_addr u3;
+} __attribute__((preserve_access_index));
+struct nf_conntrack_tuple {
+	struct nf_conntrack_man src;
+} __attribute__((preserve_access_index));
+struct nf_conntrack_tuple_hash {
+	struct nf_conntrack_tuple tuple;
+} __attribute__((preserve_access_index));
 struct nf_conn {
+	struct nf_conntrack_tuple_hash tuplehash[2]; /* of requests, and of answers */
 	unsigned long status;
 	union nf_conntrack_proto proto;
 } __attribute__((preserve_access_index));
@@ -37,6 +50,13 @@ extern struct nf_conn *bpf_skb_ct_lookup(struct __sk_buff *ctx, struct bpf_sock_
 					 __u32 size, struct bpf_ct_opts *options,
 					 __u32 options_size) __ksym __weak;
 extern void bpf_ct_release(struct nf_conn *ct) __ksym __weak;
+
+/* IPVS sets no status bit, but has answers come from another address. */
+HF_INLINE bool hf_is_translated(const struct nf_conn *ct, const struct hf_packet *p)
+{
+	return ct->status & IPS_DST_NAT ||
+	       !hf_is_same_address(ct->tuplehash[1].tuple.src.u3.all, p->destination);
+}
 
 /* Returns the entry for a client's packet, which the caller releases. `is_tc` is constant. */
 HF_INLINE struct nf_conn *hf_find_translation(void *ctx, bool is_tc, const struct hf_packet *p)
@@ -57,7 +77,7 @@ HF_INLINE struct nf_conn *hf_find_translation(void *ctx, bool is_tc, const struc
 	}
 	ct = is_tc ? bpf_skb_ct_lookup(ctx, &tuple, hf_tuple_size(p), &options, sizeof(options))
 		   : bpf_xdp_ct_lookup(ctx, &tuple, hf_tuple_size(p), &options, sizeof(options));
-	if (!ct || (ct->status & IPS_DST_NAT && !options.dir))
+	if (!ct || (!options.dir && hf_is_translated(ct, p)))
 		return ct;
 	bpf_ct_release(ct);
 	return NULL;
@@ -79,21 +99,23 @@ HF_INLINE bool hf_is_tracked_as_open(__u8 state)
  * not known for a while afterwards. */
 HF_INLINE bool hf_fits_translation(const struct nf_conn *ct, __u8 state, const struct tcphdr *tcp)
 {
-	const __u32 next = BPF_CORE_READ(ct, proto.tcp.seen[0].td_end);
-	__u32 window;
+	struct hf_tcp_end end = {
+		.phase = hf_is_tracked_as_open(state) ? HF_TCP_OPEN : HF_TCP_CLOSED,
+		.receive_next = BPF_CORE_READ(ct, proto.tcp.seen[0].td_end),
+		.sent_early = HF_WINDOW_UNSCALED, /* at most */
+	};
 
-	if (!hf_is_tracked_as_open(state) && state != TCP_CONNTRACK_SYN_RECV)
-		return next - bpf_ntohl(tcp->seq) <= 1;
-	/* With TCP Fast Open, the server may have sent data already. */
-	if (state == TCP_CONNTRACK_SYN_RECV && tcp->ack &&
-	    BPF_CORE_READ(ct, proto.tcp.seen[1].td_end) - bpf_ntohl(tcp->ack_seq) >
-		    HF_WINDOW_UNSCALED)
-		return false;
-	if (hf_is_in_window(bpf_ntohl(tcp->seq), next, 0) || ct->status & IPS_OFFLOAD)
+	/* Each read is a call, and most packets need only the first. */
+	if (end.phase == HF_TCP_OPEN && hf_is_in_window(&end, bpf_ntohl(tcp->seq)))
 		return true;
-	window = BPF_CORE_READ(ct, proto.tcp.seen[1].td_maxwin);
-	return !window || !BPF_CORE_READ(ct, proto.tcp.seen[0].td_maxwin) ||
-	       hf_is_in_window(bpf_ntohl(tcp->seq), next, window);
+	if (state == TCP_CONNTRACK_SYN_RECV)
+		end.phase = HF_TCP_HALF_OPEN;
+	end.send_next = BPF_CORE_READ(ct, proto.tcp.seen[1].td_end);
+	end.receive_window = BPF_CORE_READ(ct, proto.tcp.seen[1].td_maxwin);
+	if (ct->status & IPS_OFFLOAD || !end.receive_window ||
+	    !BPF_CORE_READ(ct, proto.tcp.seen[0].td_maxwin))
+		end.receive_window = HF_WINDOW_UNKNOWN;
+	return hf_segment_fits(&end, hf_numbers_of(tcp));
 }
 
 #endif

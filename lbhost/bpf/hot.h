@@ -30,7 +30,7 @@ HF_MAP(PERCPU_ARRAY, struct hf_train, HF_TRAINS) trains SEC(".maps");
 HF_INLINE bool hf_parse_plain_tunnel(void *data, void *end, struct hf_tunnel *t,
 				     struct hf_packet *inner)
 {
-	enum hf_parsed parsed = hf_parse_plain(data, end, &t->outer);
+	enum hf_parsed parsed = hf_parse_plain(data, end, 0, &t->outer);
 	void *l3;
 
 	if (parsed == HF_PARSED_MALFORMED ||
@@ -38,8 +38,8 @@ HF_INLINE bool hf_parse_plain_tunnel(void *data, void *end, struct hf_tunnel *t,
 		return false;
 	inner->l2_length = t->outer.l2_length + t->outer_length;
 	l3 = hf_l3(inner, data);
-	parsed = t->protocol == IPPROTO_IPIP ? hf_parse_plain_ipv4(inner, l3, end)
-					     : hf_parse_plain_ipv6(inner, l3, end);
+	parsed = t->protocol == IPPROTO_IPIP ? hf_parse_plain_ipv4(inner, l3, end, 0)
+					     : hf_parse_plain_ipv6(inner, l3, end, 0);
 	return parsed == HF_PARSED_FLOW && t->outer_length + inner->length <= t->outer.length &&
 	       !((t->outer.tos ^ inner->tos) & HF_ECN_MASK) &&
 	       !(inner->tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST));

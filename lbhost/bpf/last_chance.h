@@ -62,9 +62,11 @@ HF_INLINE const struct tcphdr *hf_find_tcp_header(hf_context *ctx, const struct 
 	return p->l4_offset ? hf_bytes_at(hf_l4(p, data), sizeof(struct tcphdr), end) : NULL;
 }
 
-HF_INLINE enum hf_seen hf_see(hf_context *ctx, const struct hf_packet *p, __u64 netns)
+/* Returns an enum hf_seen. Not static, so that its stack frame does not add to that of
+ * hf_see_translated(). */
+__attribute__((noinline)) int hf_see(hf_context *ctx, const struct hf_packet *p, __u64 netns)
 {
-	struct bpf_sock *sk = hf_find_socket(ctx, p, netns);
+	struct bpf_sock *sk = p ? hf_find_socket(ctx, p, netns) : NULL;
 	enum hf_seen seen = HF_SEEN_NOTHING;
 	const struct tcphdr *tcp;
 

@@ -16,9 +16,6 @@ __u32 ticket;
 __be16 list_port;
 __u8 report_bits; /* enum hf_report_bits */
 
-/* When the last probe of version 1 came. Its node will ask for a list without a ticket. */
-__u64 old_node_probed_at;
-
 /* By VIP and port: what the service's SYN-ACKs have shown, as bits of enum hf_sockets. */
 HF_KEYED_MAP(HASH, struct hf_host_port, __u32, HF_HOST_SERVICES_MAX) services SEC(".maps");
 
@@ -82,18 +79,16 @@ HF_INLINE bool hf_answer_probe(hf_context *ctx, const struct hf_tunnel_at *at)
 						    at->protocol, (void *)(long)ctx->data_end);
 	const __u32 header =
 		at->protocol == IPPROTO_IPIP ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
-	__u64 now;
 
 	if (!probe || at->end != at->inner + header + sizeof(*probe))
 		return false;
-	now = bpf_ktime_get_ns();
-	probe->list_port = now < agent_runs_until ? list_port : 0;
+	/* A node of version 1 knows no tickets. It is offered no list, so it keeps pins. */
+	probe->list_port =
+		probe->node_version && bpf_ktime_get_ns() < agent_runs_until ? list_port : 0;
 	probe->sockets = all_are_hidden || sockets_of_any & HF_SOCKETS_HIDDEN ? HF_SOCKETS_HIDDEN
 									      : sockets_of_any;
-	if (!probe->node_version) {
-		old_node_probed_at = now;
+	if (!probe->node_version)
 		return true;
-	}
 	probe->offset |= report_bits;
 	probe->changes = service_changes;
 	probe->host_version = HF_RETURNS_ERRORS_TOO;

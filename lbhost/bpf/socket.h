@@ -3,11 +3,13 @@
 #ifndef HF_LBHOST_BPF_SOCKET_H
 #define HF_LBHOST_BPF_SOCKET_H
 
+#include "lbhost/bpf/fit.h"
 #include "lbhost/bpf/maps.h"
 
 /* The kernel's own structs, reduced to the fields that are needed here (CO-RE). */
 struct tcp_sock {
-	__u32 tsoffset, rcv_nxt, rcv_wnd, window_clamp;
+	__u32 tsoffset, rcv_nxt, rcv_wnd, window_clamp, snd_nxt, snd_una;
+	struct request_sock *fastopen_rsk;
 } __attribute__((preserve_access_index));
 struct tcp_request_sock {
 	__u32 ts_off, rcv_nxt, snt_isn;
@@ -63,43 +65,45 @@ HF_INLINE __u32 hf_tuple_size(const struct hf_packet *p)
 	return p->family == 4 ? sizeof(tuple->ipv4) : sizeof(tuple->ipv6);
 }
 
-#define HF_WINDOW_UNSCALED 65535
-
-/* Retransmissions lie up to a window behind the next byte. */
-HF_INLINE bool hf_is_in_window(__u32 sequence, __u32 next, __u32 window)
+HF_INLINE struct hf_tcp_numbers hf_numbers_of(const struct tcphdr *segment)
 {
-	window += HF_WINDOW_UNSCALED;
-	return sequence - next <= window || next - sequence <= window;
+	return (struct hf_tcp_numbers){ bpf_ntohl(segment->seq), bpf_ntohl(segment->ack_seq),
+					segment->ack };
 }
 
-/*
- * Whether a segment belongs to the socket's connection. The client may have given that one up, and
- * opened another one from the same port. Or it has repeated its SYN, which then reached two
- * backends, and has taken the other one's answer.
- *
- * A socket in TIME_WAIT only waits for the client's FIN, or for its retransmission.
- */
+/* With Fast Open, a half-open connection has a full socket. */
+HF_INLINE struct hf_tcp_end hf_read_full_socket(const struct tcp_sock *tcp)
+{
+	return (struct hf_tcp_end){
+		.phase = tcp->fastopen_rsk ? HF_TCP_HALF_OPEN : HF_TCP_OPEN,
+		.receive_next = tcp->rcv_nxt,
+		.receive_window =
+			tcp->rcv_wnd > tcp->window_clamp ? tcp->rcv_wnd : tcp->window_clamp,
+		.send_next = tcp->snd_nxt,
+		.sent_early = tcp->snd_nxt - tcp->snd_una,
+	};
+}
+
+/* Whether a segment belongs to the socket's connection (fit.h). */
 HF_INLINE bool hf_fits_socket(struct bpf_sock *sk, const struct tcphdr *segment)
 {
-	__u32 next, window = 0;
 	struct tcp_request_sock *beginning;
 	struct sock_common *ending;
+	struct hf_tcp_end end;
 	struct tcp_sock *tcp;
 
-	if ((tcp = bpf_skc_to_tcp_sock(sk))) {
-		next = tcp->rcv_nxt;
-		window = tcp->rcv_wnd > tcp->window_clamp ? tcp->rcv_wnd : tcp->window_clamp;
-	} else if ((beginning = bpf_skc_to_tcp_request_sock(sk))) {
-		if (segment->ack && bpf_ntohl(segment->ack_seq) != beginning->snt_isn + 1)
-			return false;
-		next = beginning->rcv_nxt;
-	} else if (sk->state != BPF_TCP_TIME_WAIT) {
+	if ((tcp = bpf_skc_to_tcp_sock(sk)))
+		end = hf_read_full_socket(tcp);
+	else if ((beginning = bpf_skc_to_tcp_request_sock(sk)))
+		end = (struct hf_tcp_end){ HF_TCP_HALF_OPEN, .receive_next = beginning->rcv_nxt,
+					   .send_next = beginning->snt_isn + 1 };
+	else if (sk->state != BPF_TCP_TIME_WAIT)
 		return true; /* the handshake of an MPTCP subflow, which the kernel does not show */
-	} else {
-		ending = (struct sock_common *)bpf_skc_to_tcp_timewait_sock(sk);
-		return ending && ending->skc_tw_rcv_nxt - bpf_ntohl(segment->seq) <= 1;
-	}
-	return hf_is_in_window(bpf_ntohl(segment->seq), next, window);
+	else if ((ending = (struct sock_common *)bpf_skc_to_tcp_timewait_sock(sk)))
+		end = (struct hf_tcp_end){ HF_TCP_CLOSED, .receive_next = ending->skc_tw_rcv_nxt };
+	else
+		return false;
+	return hf_segment_fits(&end, hf_numbers_of(segment));
 }
 
 #define HF_OFFSET_UNKNOWN (-1)

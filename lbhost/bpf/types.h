@@ -125,14 +125,16 @@ _Static_assert(sizeof(struct hf_host_claim) == 92, "no padding");
 struct hf_watched {
 	struct hf_host_address client, vip;
 	__u32 began;
-	__u32 asked; /* the client's last data */
-	__u32 left;  /* its FIN or reset, if that came before the host's */
-	__be16 port; /* the VIP's */
+	__u32 asked;	/* the client's last data before the answer */
+	__u32 answered; /* the host's first data */
+	__u32 left;	/* its FIN or reset, if that came before the host's */
+	__be16 port;	/* the VIP's */
 	__u8 is_check, is_repeated,
-		is_confirmed; /* the client has sent more than SYNs and resets */
-	__u8 is_accepted, is_answered,
-		is_closed; /* the host has sent a SYN; data; a FIN or reset */
-	__u32 reserved;
+		is_confirmed;	     /* the client has sent more than SYNs and resets */
+	__u8 is_accepted, is_closed; /* the host has sent a SYN; a FIN or reset */
+	__u8 first_byte;	     /* of the answer */
+	__u32 asked_again;	     /* the client's first data after the answer */
+	__u32 reply;		     /* bytes that the host has sent since */
 };
 
 #define HF_WATCH_CELLS 4096

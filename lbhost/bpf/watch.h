@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Watches a sample of new connections in both directions, until their first answer. A SYN takes
+ * Watches a sample of new connections in both directions, until their first answer or, with TLS,
+ * a little longer. A SYN takes
  * the cell that its hash selects, if that is free; the agent reads the cells, and frees them
  * (lbhost/report/results.h). Any other packet costs a hash and one comparison.
  */
@@ -76,8 +77,12 @@ __attribute__((noinline)) int hf_note_client(hf_context *ctx, const struct hf_pa
 		w->is_repeated = true;
 	else if (!(p->tcp_flags & HF_TCP_RST))
 		w->is_confirmed = true;
-	if (hf_has_payload(p, (void *)(long)ctx->data, (void *)(long)ctx->data_end) && !w->left)
-		w->asked = hf_watch_time();
+	if (hf_has_payload(p, (void *)(long)ctx->data, (void *)(long)ctx->data_end) && !w->left) {
+		if (!w->answered)
+			w->asked = hf_watch_time();
+		else if (!w->asked_again)
+			w->asked_again = hf_watch_time();
+	}
 	if (p->tcp_flags & (HF_TCP_FIN | HF_TCP_RST) && !w->left && !w->is_closed)
 		w->left = hf_watch_time();
 	return 0;
@@ -92,6 +97,19 @@ HF_INLINE void hf_watch_inward(hf_context *ctx, const struct hf_packet *p)
 		hf_note_client(ctx, p, tag);
 	else if ((p->tcp_flags & (HF_TCP_SYN | HF_TCP_ACK)) == HF_TCP_SYN)
 		hf_begin_watch(ctx, p, tag);
+}
+
+/* `offset`: where the packet's data begin. */
+HF_INLINE void hf_note_data(struct __sk_buff *skb, struct hf_watched *w, __u32 offset)
+{
+	if (skb->len <= offset)
+		return;
+	if (!w->answered) {
+		bpf_skb_load_bytes(skb, offset, &w->first_byte, 1);
+		w->answered = hf_watch_time();
+	} else if (w->asked_again && !w->left) {
+		w->reply += skb->len - offset;
+	}
 }
 
 /* Takes any packet that leaves the host. Returns its flags if it is TCP, or else 0. Not static, as
@@ -116,8 +134,8 @@ __attribute__((noinline)) int hf_watch_outward(struct __sk_buff *skb)
 	w = &watch.cell[hf_watch_index(tag)];
 	if (tcp->syn)
 		w->is_accepted = true;
-	else if (!tcp->rst && skb->len > p.l2_length + p.l4_offset + tcp->doff * 4U)
-		w->is_answered = true;
+	else if (!tcp->rst)
+		hf_note_data(skb, w, p.l2_length + p.l4_offset + tcp->doff * 4U);
 	if (tcp->fin || tcp->rst)
 		w->is_closed = true;
 	return p.tcp_flags;

@@ -6,8 +6,8 @@
 #include <net/if.h>
 
 #include "lbhost/dataplane.h"
-#include "lbhost/published.h"
-#include "lib/service_report.h"
+#include "lbhost/ruleset.h"
+#include "lib/host_fault.h"
 
 enum health { GOOD, DOUBTFUL, BAD };
 
@@ -22,16 +22,16 @@ struct hf_examined_port {
 };
 
 struct examination {
-	FILE *out;		       /* NULL: nothing is printed, */
-	struct hf_host_report *report; /* and this gets the first fault */
+	FILE *out;		    /* NULL: nothing is printed */
+	struct hf_host_fault fault; /* the first one of an interface */
 	const char *instance;
 	struct hf_address client; /* as which it connects; family 0: it chooses */
 	char interface[HF_HOST_INTERFACES_MAX][IF_NAMESIZE];
-	uint32_t interfaces, vips, filters;
+	uint32_t interfaces, vips;
 	struct hf_address node[2]; /* one of IPv4 and one of IPv6; family 0: none */
 	struct hf_examined_port port[2 * HF_HOST_PORTS_MAX];
 	uint32_t port_count;
-	struct hf_published published;
+	struct hf_ruleset rules;
 	int allowed;	    /* the data plane's map; negative: there is none */
 	bool lacks_program; /* on an interface, so that no connection can be tried */
 	bool is_in_tc;	    /* and not in XDP */

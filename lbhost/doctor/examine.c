@@ -16,11 +16,10 @@
 #include "lbhost/bpf/types.h"
 #include "lbhost/cookie.h"
 #include "lbhost/doctor/examination.h"
-#include "lbhost/filters.h"
 #include "lbhost/listeners.h"
 #include "lbhost/local_route.h"
-#include "lbhost/published.h"
 #include "lbhost/vips.h"
+#include "lib/packet/own_backend.h"
 #include "lib/address.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/percpu.h"
@@ -47,10 +46,6 @@ void say(struct examination *e, enum health health, const char *about, const cha
 	va_start(arguments, format);
 	vsnprintf(text, sizeof(text), format, arguments);
 	va_end(arguments);
-	if (!e->out && health == BAD && !e->is_bad) {
-		snprintf(e->report->fault, sizeof(e->report->fault), "%.30s: %.160s", about, text);
-		snprintf(e->report->remedy, sizeof(e->report->remedy), "%s", remedy);
-	}
 	e->is_bad |= health == BAD;
 	if (!e->out)
 		return;
@@ -106,7 +101,7 @@ static void look_at_vip(struct examination *e, const struct hf_prefix *vips, con
 	e->vips++;
 	hf_vips_format(vips, text);
 	e->has_quic |= hf_listeners_list(vips, ports, sizeof(ports));
-	hf_published_list(&e->published, published, sizeof(published));
+	hf_published_list(&e->rules.published, published, sizeof(published));
 	if (ports[0])
 		say(e, GOOD, text, "", "is on %s; open ports: %s", device, ports);
 	if (published[0])
@@ -157,6 +152,14 @@ static void look_at_routes(struct examination *e, const struct hf_prefix *vips)
 	    "a route of this host leads elsewhere: clients of these VIPs get no answer");
 }
 
+static bool is_translated(const struct examination *e, const struct hf_prefix *vips)
+{
+	const struct hf_host_prefix key = hf_key_of_prefix(vips, HF_HOST_VIP);
+	uint8_t value;
+
+	return bpf_map_lookup_elem(e->allowed, &key, &value) == 0 && value == HF_HOST_TRANSLATES;
+}
+
 /* Checks a VIP that --vip names. It may be local by a route only, or missing. */
 static void look_at_named(struct examination *e, const struct hf_prefix *vip)
 {
@@ -164,6 +167,12 @@ static void look_at_named(struct examination *e, const struct hf_prefix *vip)
 	char text[HF_ADDRESS_TEXT];
 	struct hf_next_hop hop;
 
+	if (is_translated(e, vip)) {
+		e->vips++;
+		say(e, DOUBTFUL, hf_vips_format(vip, text), "Connect to a Service from a client.",
+		    "is left to this host's NAT, which was not tried");
+		return;
+	}
 	if (hf_address_is_here(&one))
 		return;
 	if (hf_next_hop_find(&one, NULL, &hop) == 0 && hop.is_local) {
@@ -230,6 +239,8 @@ static void look_at_allowed(struct examination *e)
 	list_allowed(e, HF_HOST_BACKEND, text, sizeof(text));
 	if (text[0])
 		say(e, GOOD, "--backend", "", "last chances may go to %s", text);
+	else if (if_nametoindex(HF_HOST_LINK))
+		say(e, GOOD, "--backend", "", "this host is a node, whose backends may change");
 	else
 		say(e, DOUBTFUL, "--backend",
 		    "If /etc/default/lbhost has options, add --backend for the other backends, and "
@@ -256,7 +267,7 @@ static bool has_mptcp(void)
 	return all > 0;
 }
 
-/* Says to which address clients open more subflows: docs/named-connections.md. */
+/* Says to which address clients open more subflows: docs/setup/named-connections.md. */
 static void look_at_mptcp(struct examination *e)
 {
 	const int by_vip = hf_sysctl_read("/proc/sys/net/mptcp/allow_join_initial_addr_port", -1);
@@ -269,28 +280,29 @@ static void look_at_mptcp(struct examination *e)
 		    by_vip ? "the VIP" : "other addresses of this host");
 }
 
-/* Only doubtful, because the rules may well be meant to drop these packets. */
-static void tell_filter(void *context, const char *chain)
+/* Only doubtful, because the rules may well be meant to drop these packets. A firewall such as ufw
+ * has many such chains, so they get one line. `next`: as hf_ruleset_find() returns it. */
+static void look_at_filters(struct examination *e, const char *next)
 {
-	struct examination *e = context;
+	const uint32_t count = e->rules.dropping_count;
 
-	e->filters++;
-	say(e, DOUBTFUL, "filters", HF_FORMAT("nft list chain %s", chain),
-	    "chain %s drops packets: does it let clients in, and answers out?", chain);
-}
-
-static void look_at_filters(struct examination *e)
-{
-	const char *next = hf_filters_look(tell_filter, e);
-
+	if (count == 1)
+		say(e, DOUBTFUL, "filters", HF_FORMAT("nft list chain %s", e->rules.dropping[0]),
+		    "chain %s drops packets: does it let clients in, and answers out?",
+		    e->rules.dropping[0]);
+	else if (count)
+		say(e, DOUBTFUL, "filters", "nft list ruleset",
+		    "chain %s drops packets, and so do %u more: do they let clients in, and "
+		    "answers out?",
+		    e->rules.dropping[0], count - 1);
 	if (next)
 		say(e, DOUBTFUL, "filters", next,
 		    "there may be rules that drop packets, and could not be read");
-	else if (!e->filters)
+	else if (!count)
 		say(e, GOOD, "filters", "", "no rule of this host drops packets");
 }
 
-/* For a server that names itself in its connection IDs: docs/named-connections.md. */
+/* For a server that names itself in its connection IDs: docs/setup/named-connections.md. */
 static void tell_server_id(struct examination *e)
 {
 	char name[HF_CONFIG_NAME_MAX + 1] = "", text[2 * HF_CONFIG_SERVER_ID_MAX + 1];
@@ -303,7 +315,7 @@ static void tell_server_id(struct examination *e)
 	    sodium_bin2hex(text, sizeof(text), id, sizeof(id)));
 }
 
-/* Whether connections name this backend: docs/named-connections.md. */
+/* Whether connections name this backend: docs/setup/named-connections.md. */
 static void look_at_cookie(struct examination *e)
 {
 	struct hf_host_cookie cookie;
@@ -360,25 +372,24 @@ static void look_at_repairs(struct examination *e)
 			    repair->name, "lbhost");
 }
 
-void hf_host_find_fault(const char *instance, struct hf_host_report *report)
+struct hf_host_fault hf_host_find_fault(const char *instance)
 {
-	struct examination e = { .report = report, .instance = instance };
+	struct examination e = { .instance = instance };
 
-	memset(report->fault, 0, sizeof(report->fault));
-	memset(report->remedy, 0, sizeof(report->remedy));
 	hf_examine_interfaces(&e);
+	return e.fault;
 }
 
 int hf_host_examine(FILE *out, const char *instance, const struct hf_address *client)
 {
 	struct examination e = { .out = out, .instance = instance, .client = *client };
+	const char *unread_rules = hf_ruleset_find(&e.rules);
 	char options[HF_OPTIONS_SIZE];
 
 	hf_options_read(HF_OPTIONS_FILE, options);
 	if (access(HF_KERNEL_BTF, F_OK) < 0)
 		say(&e, BAD, "kernel", "Boot a kernel that is built with CONFIG_DEBUG_INFO_BTF.",
 		    "it has no BTF, without which lbhost's programs don't load");
-	hf_published_find(&e.published);
 	hf_examine_interfaces(&e);
 	if (!e.interfaces)
 		say(&e, BAD, "lbhost",
@@ -391,7 +402,7 @@ int hf_host_examine(FILE *out, const char *instance, const struct hf_address *cl
 	if (e.has_idle_prefix && !e.has_service)
 		say(&e, BAD, "VIPs", "Start the service.",
 		    "none of them has a service: clients get no answer");
-	look_at_filters(&e);
+	look_at_filters(&e, unread_rules);
 	look_at_mptcp(&e);
 	tell_server_id(&e);
 	look_at_cookie(&e);

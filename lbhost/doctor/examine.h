@@ -6,15 +6,14 @@
 #include <stdio.h>
 
 #include "lib/address.h"
+#include "lib/host_fault.h"
 
 /* Prints the result of each check, with a remedy for each fault. What to check follows from what
  * the instance has attached. `client`: as which it connects; with family 0 it chooses one. Returns
  * 0 if nothing is bad, else -EIO. */
 int hf_host_examine(FILE *out, const char *instance, const struct hf_address *client);
 
-/* Makes only the checks of the interfaces, which send nothing, and puts the first fault into the
- * report. */
-struct hf_host_report;
-void hf_host_find_fault(const char *instance, struct hf_host_report *report);
+/* Makes only the checks of the interfaces, which send nothing. Returns the first fault. */
+struct hf_host_fault hf_host_find_fault(const char *instance);
 
 #endif

@@ -7,36 +7,34 @@
 #include "lbhost/by_hand.h"
 #include "lbhost/doctor/examination.h"
 #include "lbhost/hooks.h"
-#include "lbhost/uppers.h"
+#include "lib/uppers.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/xdp_link.h"
 #include "lib/card.h"
 #include "lib/ethtool.h"
-#include "lib/format.h"
 #include "lib/ipv4_setting.h"
 
 #define TUNNEL_MTU_LEAST (1280 + 40 + 12) /* IPv6's minimum MTU, plus IPv6, UDP and GUE */
 
-/* With a strict rp_filter the kernel drops packets whose answers would leave by another
- * interface. */
-static void look_at_filter(struct examination *e, const char *interface)
+static void tell_fault(struct examination *e, enum health health, enum hf_host_fault_code code,
+		       const char *interface)
 {
-	if (hf_ipv4_setting(interface, "rp_filter") != 1)
-		return;
-	say(e, BAD, interface,
-	    HF_FORMAT("sysctl -w net/ipv4/conf/all/rp_filter=0 net/ipv4/conf/%s/rp_filter=0",
-		      interface),
-	    "rp_filter is strict: clients whose answers leave by another interface get none");
+	struct hf_host_fault fault = { .code = code };
+	char remedy[HF_HOST_FAULT_TEXT];
+
+	snprintf(fault.interface, sizeof(fault.interface), "%.*s", IF_NAMESIZE - 1, interface);
+	if (health == BAD && !e->fault.code)
+		e->fault = fault;
+	say(e, health, interface, hf_host_fault_remedy(&fault, remedy), "%s",
+	    hf_host_fault_text(&fault));
 }
 
 static void look_at_receive_offload(struct examination *e, const char *interface)
 {
 	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };
 
-	if (!hf_ethtool(interface, &flags) || !(flags.data & ETH_FLAG_LRO))
-		return;
-	say(e, BAD, interface, HF_FORMAT("ethtool -K %s lro off", interface),
-	    "large receive offload (LRO) joins packets before lbhost sees them");
+	if (hf_ethtool(interface, &flags) && flags.data & ETH_FLAG_LRO)
+		tell_fault(e, BAD, HF_HOST_HAS_LRO, interface);
 }
 
 /* Checks the interface's MTU only: nodes measure that of the path themselves. */
@@ -45,10 +43,7 @@ static void look_at_mtu(struct examination *e, const char *interface)
 	const uint32_t mtu = hf_interface_mtu(interface);
 
 	if (mtu && mtu < TUNNEL_MTU_LEAST)
-		say(e, BAD, interface, HF_FORMAT("ip link set %s mtu 1500", interface),
-		    "MTU %u is less than %d: the smallest packets that clients may be asked for "
-		    "don't fit in a tunnel",
-		    mtu, TUNNEL_MTU_LEAST);
+		tell_fault(e, BAD, HF_HOST_MTU_TOO_SMALL, interface);
 	else if (mtu)
 		say(e, GOOD, interface, "", "TCP's segments fit its MTU of %u", mtu);
 }
@@ -59,9 +54,7 @@ static void look_at_tc(struct examination *e, const char *interface)
 
 	e->lacks_program |= place == HF_TC_MISSING;
 	if (place == HF_TC_MISSING)
-		say(e, BAD, interface, "systemctl restart lbhost",
-		    "lbhost's tc filters are gone: clients' large packets don't fit in tunnels, "
-		    "and --port has no effect");
+		tell_fault(e, BAD, HF_HOST_FILTERS_GONE, interface);
 	else if (place == HF_TC_BEHIND)
 		say(e, DOUBTFUL, interface, "systemctl restart lbhost",
 		    "another tc program runs before lbhost's, and may keep packets from them");
@@ -75,13 +68,9 @@ static void look_at_card(void *context, const char *name)
 
 	hf_card_read(&card, name);
 	if (hf_card_hides_packets(&card, command))
-		say(context, BAD, name, command,
-		    "with its MTU of %u the driver, %s, puts packets where lbhost can't read them",
-		    card.mtu, card.driver);
+		tell_fault(context, BAD, HF_HOST_CARD_HIDES_PACKETS, name);
 	if (hf_card_tag_trouble(&card, false, command))
-		say(context, BAD, name, command,
-		    "the driver takes VLAN tags off packets, so those that lbhost returns to nodes "
-		    "leave without one");
+		tell_fault(context, BAD, HF_HOST_CARD_STRIPS_TAGS, name);
 }
 
 /* With br_netfilter, a bridge applies NAT to the outer packet, and then no more to the inner one.
@@ -93,11 +82,8 @@ static void look_at_bridge(struct examination *e, const char *interface)
 	hf_card_read(&card, interface);
 	if (strcmp(card.driver, "bridge") != 0 || access("/proc/sys/net/bridge", F_OK) < 0)
 		return;
-	say(e, e->published.count ? BAD : DOUBTFUL, interface,
-	    HF_FORMAT("Give --interface the bridge's uplink instead; `ip link show master %s` "
-		      "lists its ports.",
-		      interface),
-	    "it is a bridge, where packets from tunnels may miss this host's NAT");
+	tell_fault(e, e->rules.published.count ? BAD : DOUBTFUL, HF_HOST_BRIDGE_MISSES_NAT,
+		   interface);
 }
 
 static void look_at_settings(struct examination *e, const char *interface)
@@ -106,13 +92,11 @@ static void look_at_settings(struct examination *e, const char *interface)
 
 	hf_uppers_find(&uppers, interface);
 	for (uint32_t i = 0; i < uppers.count; i++) {
-		look_at_filter(e, uppers.name[i]);
+		/* The kernel would drop packets whose answers leave by another interface. */
+		if (hf_ipv4_setting(uppers.name[i], "rp_filter") == 1)
+			tell_fault(e, BAD, HF_HOST_STRICT_RP_FILTER, uppers.name[i]);
 		if (!hf_arp_is_quiet(uppers.name[i]))
-			say(e, BAD, uppers.name[i],
-			    "sysctl -w net.ipv4.conf.all.arp_ignore=1 "
-			    "net.ipv4.conf.all.arp_announce=2",
-			    "it answers ARP requests for VIPs: neighbours send to this host, past "
-			    "the nodes");
+			tell_fault(e, BAD, HF_HOST_ANSWERS_ARP, uppers.name[i]);
 	}
 }
 
@@ -127,14 +111,11 @@ static void look_at_interface(void *context, const char *pin)
 	e->interfaces++;
 	e->is_in_tc = is_in_tc;
 	if (!if_nametoindex(name)) {
-		say(e, BAD, name,
-		    "Name another --interface in /etc/default/lbhost, and restart lbhost.",
-		    "there is no such interface any more");
+		tell_fault(e, BAD, HF_HOST_INTERFACE_GONE, name);
 		return;
 	}
 	if (!is_in_tc && !hf_xdp_is_on(if_nametoindex(name)))
-		say(e, BAD, name, "systemctl restart lbhost",
-		    "the program is gone: packets in tunnels are lost");
+		tell_fault(e, BAD, HF_HOST_PROGRAM_GONE, name);
 	else
 		say(e, GOOD, name, "", "packets in tunnels are taken out%s",
 		    is_in_tc ? " by tc, since the XDP hook is left to other programs" : "");

@@ -67,7 +67,7 @@ static void look_at_port(struct examination *e, const struct port_maps *maps,
 
 	if (!find_place(maps, key, &place) || e->port_count == 2 * HF_HOST_PORTS_MAX)
 		return;
-	is_published = hf_published_has(&e->published, ntohs(place.port));
+	is_published = hf_published_has(&e->rules.published, ntohs(place.port));
 	e->port[e->port_count++] = (struct hf_examined_port){
 		.vip = vip,
 		.port = ntohs(key.port),

@@ -8,7 +8,7 @@
 #include "lbhost/doctor/examination.h"
 #include "lbhost/doctor/trial.h"
 #include "lbhost/listeners.h"
-#include "lbhost/uppers.h"
+#include "lib/uppers.h"
 #include "lbhost/vips.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/cleanup.h"
@@ -96,9 +96,9 @@ static void find_candidates(const struct examination *e, struct candidates *c)
 			c->has_udp |= p->has_listener && hf_prefix_contains(c->vips, &p->vip);
 	}
 	hf_listeners_each(c->vips, add_listener, c);
-	for (uint32_t i = 0; i < e->published.count; i++)
-		if (!is_mapped_to(c, e->published.port[i]))
-			add_candidate(c, &one, e->published.port[i], false);
+	for (uint32_t i = 0; i < e->rules.published.count; i++)
+		if (!is_mapped_to(c, e->rules.published.port[i]))
+			add_candidate(c, &one, e->rules.published.port[i], false);
 	add_asked_ports(e, c, false);
 }
 
@@ -196,7 +196,7 @@ static void tell_failure(struct examination *e, enum health health, const struct
 		    "its service listens, but connections are refused: the firewall rejects them, "
 		    "or this host has NAT rules, "
 		    "and lbhost could not keep the socket, as `journalctl -u lbhost` says");
-	else if (t->answer == HF_NO_ANSWER && hf_published_has(&e->published, t->port) &&
+	else if (t->answer == HF_NO_ANSWER && hf_published_has(&e->rules.published, t->port) &&
 		 t->vip.family == 4 && !hf_ipv4_setting("all", "forwarding"))
 		say(e, health, about, "sysctl -w net.ipv4.ip_forward=1",
 		    "NAT leads it to another address, but this host forwards no packets");
@@ -240,7 +240,7 @@ static void tell_answers(struct examination *e, const struct candidates *c, cons
 		is_told |= is_bad;
 	}
 	/* A prefix may be named for later, and NAT may serve another of its addresses. */
-	e->has_service |= used || c->has_udp || e->published.count;
+	e->has_service |= used || c->has_udp || e->rules.published.count;
 	e->has_idle_prefix |= !used && !c->has_udp && !is_told && !hf_prefix_is_host(c->vips);
 	if (!used && !c->has_udp && !is_told)
 		say(e, e->has_named && hf_prefix_is_host(c->vips) ? BAD : DOUBTFUL, name,

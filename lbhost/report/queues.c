@@ -121,8 +121,7 @@ void hf_listeners_note(struct hf_results *results, const struct hf_host_settings
 		for (uint32_t i = 0; i < HF_RESULTS_SERVICES; i++)
 			if (results->key[i].protocol == dump.protocol)
 				add_wanted(&dump, &results->service[i], settings);
-		if (!dump.count ||
-		    hf_sockets_each(dump.protocol, HF_LISTENING, take_listening, &dump))
+		if (!dump.count || hf_sockets_each_listener(dump.protocol, take_listening, &dump))
 			continue;
 		for (uint32_t i = 0; i < dump.count; i++)
 			note_listening(dump.found[i].service, &dump.found[i], now);
@@ -141,7 +140,8 @@ static bool take_queue(void *context, const struct hf_socket *socket)
 	if (i < 0)
 		return true;
 	queues->service[i].half_open += socket->is_half_open;
-	queues->service[i].has_sent |= socket->sent_ms < SENT_MS;
+	if (socket->sent_ms < SENT_MS)
+		queues->service[i].served[socket->sent_ms / 1000] |= hf_client_bit(&socket->peer);
 	queues->service[i].unread +=
 		socket->queued && socket->inode && socket->received_ms >= UNREAD_MS;
 	return true;
@@ -150,7 +150,7 @@ static bool take_queue(void *context, const struct hf_socket *socket)
 void hf_queues_read(struct hf_queues *queues)
 {
 	memset(queues->service, 0, sizeof(queues->service));
-	hf_sockets_each(IPPROTO_TCP, HF_OPEN, take_queue, queues);
+	hf_sockets_each_at_vips(queues->settings, HF_OPEN, take_queue, queues);
 }
 
 void hf_queues_apply(const struct hf_queues *queues, struct hf_results *results, struct hf_ms now)
@@ -161,12 +161,11 @@ void hf_queues_apply(const struct hf_queues *queues, struct hf_results *results,
 		if (!queues->key[i].vip.family ||
 		    !hf_report_key_equal(&queues->key[i], &results->key[i]))
 			continue;
-		s->report.unread = MIN(queues->service[i].unread, UINT16_MAX);
+		hf_results_note_connections(s, queues->service[i].unread, queues->service[i].served,
+					    now);
 		if (queues->service[i].half_open)
 			s->half_opened = now;
 		if (queues->service[i].half_open || now.ms - s->half_opened.ms > HALF_OPEN_MS)
 			s->report.half_open = MIN(queues->service[i].half_open, UINT16_MAX);
-		if (queues->service[i].has_sent)
-			s->sent = now;
 	}
 }

@@ -15,7 +15,7 @@ struct hf_queues {
 	struct hf_report_key key[HF_RESULTS_SERVICES]; /* and so are these */
 	struct {
 		uint32_t unread, half_open;
-		bool has_sent; /* within the last seconds */
+		uint64_t served[HF_SENT_SECONDS];
 	} service[HF_RESULTS_SERVICES];
 };
 

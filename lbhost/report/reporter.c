@@ -7,6 +7,7 @@
 
 #include "lbhost/doctor/examine.h"
 #include "lbhost/programs.h"
+#include "lbhost/leave.h"
 #include "lbhost/report/queues.h"
 #include "lib/next_hop.h"
 #include "lib/packet/returns.h"
@@ -83,7 +84,9 @@ static void on_report_turn(uv_timer_t *timer)
 			       hf_service_is_troubled(&r->results.service[i].report);
 	}
 	/* The nodes' probes learn that there are reports, and whether to fetch one. */
-	r->host->bpf->bss->report_bits = HF_HOST_REPORTS | (is_troubled ? HF_HOST_IS_TROUBLED : 0);
+	r->host->bpf->bss->report_bits =
+		HF_HOST_REPORTS | (is_troubled ? HF_HOST_IS_TROUBLED : 0) |
+		(hf_host_is_leaving(r->host->settings->instance) ? HF_HOST_LEAVES : 0);
 	if (!has_services)
 		return;
 	hf_listeners_note(&r->results, r->host->settings, now);
@@ -99,6 +102,8 @@ static uint16_t find_obstacles(const struct hf_host_settings *settings,
 	const uint16_t found = is_named ? 0 : HF_VIP_NOT_NAMED;
 	struct hf_next_hop hop;
 
+	if (settings->translates)
+		return found;
 	if (!hf_next_hop_is_local(&s->key.vip))
 		return found | HF_VIP_NOT_LOCAL;
 	if (s->client.family && hf_next_hop_find(&s->client, &s->key.vip, &hop) != 0)
@@ -128,12 +133,15 @@ static void add_troubled(struct hf_reporter *r, bool has_opened)
 	}
 }
 
-size_t hf_reporter_write(struct hf_reporter *r, const struct hf_report_key *asked, uint32_t count,
-			 uint8_t out[HF_REPORT_SIZE_MAX])
+size_t hf_reporter_write(struct hf_reporter *r, const struct hf_report_key *asked,
+			 const struct hf_list_request *request, uint8_t out[HF_REPORT_SIZE_MAX])
 {
 	const struct hf_ms now = hf_now();
+	const uint32_t count = request->service_count;
 	bool has_new = false;
 
+	/* Nodes compare the reports of several backends, so all must be of the same moment. */
+	hf_results_take(&r->results, &r->host->bpf->bss->watch, now);
 	for (uint32_t i = 0; i < count; i++) {
 		has_new |= hf_results_find(r->results.key, &asked[i]) < 0;
 		hf_results_get(&r->results, &asked[i], now);
@@ -142,8 +150,9 @@ size_t hf_reporter_write(struct hf_reporter *r, const struct hf_report_key *aske
 		hf_listeners_note(&r->results, r->host->settings, now);
 	if (now.ms - r->examined.ms >= DOCTOR_MS) {
 		r->examined = now;
-		hf_host_find_fault(r->host->settings->instance, &r->report);
+		r->report.fault = hf_host_find_fault(r->host->settings->instance);
 	}
+	r->report.format = request->wants_clients ? HF_REPORT_FORMAT : 1;
 	r->report.count = 0;
 	for (uint32_t i = 0; i < count; i++)
 		add_service(r, hf_results_get(&r->results, &asked[i], now));

@@ -15,6 +15,10 @@
 #define WATCH_MS   20000  /* a later answer is not seen */
 #define CHECK_MS   60000  /* for which a check's result is reported */
 #define QUEUED_MS  3000
+#define STALLED_MS 900 /* after a TLS handshake; many clients give up after a second */
+
+#define TLS_HANDSHAKE 22   /* the type of a record (RFC 8446 section 5.1) */
+#define TLS_REPLY     2000 /* bytes: more than session tickets need */
 
 #define WAYS 8 /* places that a service can have */
 
@@ -80,13 +84,20 @@ static enum hf_result judge_handshake(const struct hf_watched *w, bool has_unsee
 	return w->is_accepted || has_unseen_answers ? HF_RESULT_UNCONFIRMED : HF_RESULT_DROPPED;
 }
 
+/* A client that closes its side along with its request still waits for the answer. */
+static bool is_answer_too_late(const struct hf_watched *w)
+{
+	return w->asked && w->left && (int32_t)(w->left - w->asked) >= WAITED_MS &&
+	       (int32_t)(w->answered - w->left) > 0;
+}
+
 static enum hf_result judge_answer(const struct hf_watched *w, struct hf_ms slowest,
 				   struct hf_ms now)
 {
 	const int64_t quiet = age_of(w->asked ? w->asked : w->began, now);
 
-	if (w->is_answered)
-		return HF_RESULT_ANSWERED;
+	if (w->answered)
+		return is_answer_too_late(w) ? HF_RESULT_ABANDONED : HF_RESULT_ANSWERED;
 	if (!w->is_accepted || (w->left && quiet - age_of(w->left, now) < WAITED_MS))
 		return HF_RESULT_OPENED;
 	if (w->left)
@@ -98,13 +109,28 @@ static enum hf_result judge_answer(const struct hf_watched *w, struct hf_ms slow
 	return age_of(w->began, now) < WATCH_MS ? HF_RESULT_PENDING : HF_RESULT_OPENED;
 }
 
+static bool has_waited_for_reply(const struct hf_watched *w, struct hf_ms now)
+{
+	if (!w->asked_again || (w->is_closed && !w->left))
+		return false;
+	return age_of(w->asked_again, now) - (w->left ? age_of(w->left, now) : 0) >= STALLED_MS;
+}
+
+static bool awaits_tls_reply(const struct hf_watched *w, struct hf_ms now)
+{
+	return w->first_byte == TLS_HANDSHAKE && w->reply < TLS_REPLY && !w->left &&
+	       !w->is_closed &&
+	       age_of(w->asked_again ? w->asked_again : w->answered, now) < STALLED_MS;
+}
+
 /* A client that repeats its SYN keeps its cell, or it would be counted several times. */
 static bool is_watched_enough(const struct hf_watched *w, enum hf_result result, struct hf_ms now)
 {
 	const bool is_patient = w->is_confirmed || w->is_repeated;
 
-	return w->is_answered || (w->is_closed && result != HF_RESULT_OPENING) ||
-	       result == HF_RESULT_OPENED ||
+	if (w->answered)
+		return !awaits_tls_reply(w, now);
+	return (w->is_closed && result != HF_RESULT_OPENING) || result == HF_RESULT_OPENED ||
 	       age_of(w->began, now) >= (is_patient ? WATCH_MS : FLOOD_MS);
 }
 
@@ -134,10 +160,8 @@ static void count_result(struct hf_service_history *s, const struct hf_counted *
 		change_count(&s->report.second[ago].repeated, by);
 }
 
-static void note_answer(struct hf_service_history *s, const struct hf_watched *w, struct hf_ms now)
+static void note_answer(struct hf_service_history *s, int64_t took, struct hf_ms now)
 {
-	const int64_t took = age_of(w->asked ? w->asked : w->began, now);
-
 	s->sent = now;
 	if (took < s->slowest.ms && now.ms - s->slowest_at.ms < SLOWEST_MS)
 		return;
@@ -154,11 +178,49 @@ static void note_history(struct hf_service_history *s, const struct hf_watched *
 		s->has_unseen_answers = !w->is_accepted;
 	if (w->is_accepted && now.ms - age_of(w->began, now) > s->listened.ms + OPENING_MS)
 		s->report.facts &= ~HF_HAD_LISTENER;
-	if (w->is_check || !w->is_confirmed)
+	if (!w->is_check && w->is_confirmed)
+		s->report.facts |= HF_HAS_OPENED | (w->answered ? HF_HAS_ANSWERED : 0);
+}
+
+static void add_client(struct hf_service_history *s, const struct hf_watched *w,
+		       const struct hf_counted *c)
+{
+	const struct hf_address client = hf_address_of_key(&w->client);
+	const int64_t ago = s->newest_s - c->second;
+
+	if (ago < 0 || ago >= HF_REPORT_SECONDS)
 		return;
-	s->report.facts |= HF_HAS_OPENED | (w->is_answered ? HF_HAS_ANSWERED : 0);
-	if (w->is_answered)
-		note_answer(s, w, now);
+	if (w->is_confirmed)
+		s->report.second[ago].connected |= hf_client_bit(&client);
+	if (c->result == HF_RESULT_ANSWERED)
+		s->report.second[0].served |= hf_client_bit(&client);
+	else if (hf_result_fails(c->result, HF_STEP_ANSWER))
+		s->report.second[ago].unanswered |= hf_client_bit(&client);
+	else if (!w->is_confirmed && c->result > HF_RESULT_OPENING)
+		s->report.second[ago].unconnected |= hf_client_bit(&client);
+}
+
+/* Servers close on unwanted clients, so that counts only for clients that they have served. */
+static void learn_from_result(struct hf_results *r, struct hf_service_history *s,
+			      const struct hf_watched *w, enum hf_result result, struct hf_ms now)
+{
+	const struct hf_address client = hf_address_of_key(&w->client);
+	const uint64_t hash = hf_client_hash(&client) + w->port;
+	uint16_t *known = &r->known[hash % HF_KNOWN_CLIENTS];
+	const uint16_t tag = hash >> 48 | 1;
+
+	if (result == HF_RESULT_ANSWERED) {
+		const int64_t took =
+			MAX((int32_t)(w->answered - (w->asked ? w->asked : w->began)), 0);
+
+		*known = tag;
+		note_answer(s, took, now);
+		hf_baseline_note_answer(&s->baseline, hf_client_bit(&client), took, now);
+	} else if (result == HF_RESULT_CUT && *known != tag) {
+		hf_baseline_note_failure(&s->baseline, 0);
+	} else if (result >= HF_RESULT_CUT) {
+		hf_baseline_note_failure(&s->baseline, hf_client_bit(&client));
+	}
 }
 
 static void take_cell(struct hf_results *r, struct hf_watch *watch, uint32_t i, struct hf_ms now)
@@ -184,9 +246,16 @@ static void take_cell(struct hf_results *r, struct hf_watch *watch, uint32_t i, 
 		count_result(s, &r->counted[i], -1);
 		count_result(s, &counted, 1);
 	}
+	if (!w.is_check && result != r->counted[i].result) {
+		add_client(s, &w, &counted);
+		learn_from_result(r, s, &w, result, now);
+	}
 	r->counted[i] = counted;
 	if (!is_watched_enough(&w, result, now))
 		return;
+	if (!w.is_check && w.first_byte == TLS_HANDSHAKE && w.asked_again)
+		hf_baseline_note_reply(&s->baseline, MIN(w.reply, TLS_REPLY),
+				       has_waited_for_reply(&w, now), now);
 	r->counted[i].result = HF_RESULT_NONE;
 	__atomic_store_n(&watch->tag[i], 0, __ATOMIC_RELEASE);
 }
@@ -199,6 +268,8 @@ static void advance_seconds(struct hf_service_history *s, struct hf_ms now)
 	memmove(second + by, second, (HF_REPORT_SECONDS - by) * sizeof(*second));
 	memset(second, 0, by * sizeof(*second));
 	s->newest_s = now.ms / 1000;
+	s->report.facts =
+		(s->report.facts & ~HF_BASELINE_FACTS) | hf_baseline_facts(&s->baseline, now);
 	s->report.silent_s = MIN((now.ms - s->sent.ms) / 1000, UINT16_MAX);
 	if (!hf_service_is_troubled(&s->report))
 		s->untroubled = now;
@@ -235,6 +306,25 @@ void hf_results_note_obstacles(struct hf_service_history *s, uint16_t looked_for
 	}
 }
 
+/* For how long a queue may stand still: a service with one worker reads nothing during a job. */
+static int64_t longest_job_ms(const struct hf_service_history *s)
+{
+	const int64_t slowest = s->report.facts & HF_HAS_ANSWERED ? 2 * s->slowest.ms : WAITING_MS;
+
+	return MAX(MIN(slowest, WAITING_MS), QUEUED_MS + 2 * (int64_t)s->baseline.usual_ms);
+}
+
+void hf_results_note_connections(struct hf_service_history *s, uint32_t unread,
+				 const uint64_t served[HF_SENT_SECONDS], struct hf_ms now)
+{
+	for (int i = 0; i < HF_SENT_SECONDS; i++) {
+		s->report.second[i].served |= served[i];
+		if (served[i])
+			s->sent = now;
+	}
+	s->report.unread = now.ms - s->sent.ms >= longest_job_ms(s) ? MIN(unread, UINT16_MAX) : 0;
+}
+
 void hf_results_note_listener(struct hf_service_history *s, bool is_there, uint32_t queued,
 			      struct hf_ms now)
 {
@@ -247,5 +337,5 @@ void hf_results_note_listener(struct hf_service_history *s, bool is_there, uint3
 		s->queued_since = now;
 	s->queued = queued;
 	s->report.unaccepted =
-		now.ms - s->queued_since.ms >= QUEUED_MS ? MIN(queued, UINT16_MAX) : 0;
+		now.ms - s->queued_since.ms >= longest_job_ms(s) ? MIN(queued, UINT16_MAX) : 0;
 }

@@ -5,15 +5,18 @@
 #define HF_LBHOST_REPORT_RESULTS_H
 
 #include "lbhost/bpf/types.h"
+#include "lbhost/report/baseline.h"
 #include "lib/service_report.h"
 #include "lib/time.h"
 
 /* If there are more, as in a port scan, those that never had a client give way. */
 #define HF_RESULTS_SERVICES 1024
+#define HF_KNOWN_CLIENTS    16384
 
 struct hf_service_history {
 	struct hf_service_report report; /* its first second is `newest_s` */
 	int64_t newest_s;
+	struct hf_baseline baseline;
 	struct hf_ms sent;		  /* when it last sent data, or became known */
 	struct hf_ms checked;		  /* when the check began whose result the report has */
 	struct hf_ms half_opened;	  /* when it last had such connections */
@@ -39,6 +42,7 @@ struct hf_results {
 	struct hf_report_key key[HF_RESULTS_SERVICES]; /* family 0: the place is free */
 	struct hf_service_history service[HF_RESULTS_SERVICES];
 	struct hf_counted counted[HF_WATCH_CELLS];
+	uint16_t known[HF_KNOWN_CLIENTS]; /* hashes of clients and ports that have had an answer */
 };
 
 /* Counts what has changed, and frees the cells of connections that will tell no more. Call it
@@ -58,5 +62,10 @@ void hf_results_note_obstacles(struct hf_service_history *service, uint16_t look
 /* Takes whether the service has a listener now, and the length of its accept queue. */
 void hf_results_note_listener(struct hf_service_history *service, bool is_there, uint32_t queued,
 			      struct hf_ms now);
+/* Takes how many of the service's connections have requests that nobody reads, and the clients that
+ * were sent data in each of the last seconds, the present one first. */
+#define HF_SENT_SECONDS 3
+void hf_results_note_connections(struct hf_service_history *service, uint32_t unread,
+				 const uint64_t served[HF_SENT_SECONDS], struct hf_ms now);
 
 #endif

@@ -17,9 +17,8 @@
  * fail within an interval, and there is a verdict soon. Until then the VIP stays announced. */
 static bool has_just_failed(const struct hf_health_target *t, struct hf_stamp stamp)
 {
-	return !hf_health_finding(t) &&
-	       hf_stamp_age(t->turned, stamp).tenths <=
-		       t->rules.interval * HF_STAMPS_SECOND / 1000 + HF_STAMPS_SECOND;
+	return hf_stamp_age(t->turned, stamp).tenths <=
+	       t->rules.interval * HF_STAMPS_SECOND / 1000 + HF_STAMPS_SECOND;
 }
 
 /* This node's own check counts only if its result differs from the verdict. */
@@ -58,7 +57,8 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 		.vips = vips,
 		.count = hf_lease_add_leaving(vips, count, leaving, plan->config->bgp.vip_nodes),
 	};
-	hf_steadying_set_vips(p->steadying, vips, lease->count);
+	hf_steadying_set_vips(p->steadying, vips,
+			      hf_readiness_stands_aside(p->readiness) ? 0 : lease->count);
 	return true;
 }
 

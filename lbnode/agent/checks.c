@@ -3,11 +3,14 @@
 
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
+#include "lbnode/agent/readiness.h"
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/health/active.h"
 #include "lbnode/health/checking.h"
 #include "lbnode/keep/notices_file.h"
 #include "lbnode/plan/backends.h"
+#include "lbnode/plan/plan.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/time.h"
 
@@ -49,6 +52,17 @@ static enum hf_checked_host locate_backend(void *context, const struct hf_pool_m
 									       : HF_HOST_OWN;
 }
 
+static enum hf_lbhost_state find_lbhost(void *context, const struct hf_pool_member *member)
+{
+	const struct hf_parts *p = context;
+	const struct hf_hosts *hosts = &p->forwarding->pools->settled.hosts;
+	const uint16_t id = hf_backends_id(p->backends, member->identity);
+
+	if (hosts->host[id].returns)
+		return HF_LBHOST_ANSWERS;
+	return !id || hf_hosts_is_new(hosts, id, hf_now()) ? HF_LBHOST_UNKNOWN : HF_LBHOST_SILENT;
+}
+
 static void take_kept(void *context, const struct hf_notice *notice)
 {
 	const struct hf_parts *p = context;
@@ -58,8 +72,8 @@ static void take_kept(void *context, const struct hf_notice *notice)
 
 int hf_checks_open(struct hf_parts *p)
 {
-	const struct hf_checking_calls calls = { post_notice, on_health_changed, mark_probe,
-						 locate_backend, p };
+	const struct hf_checking_calls calls = { post_notice,	 on_health_changed, mark_probe,
+						 locate_backend, find_lbhost,	    p };
 	int err = hf_checking_open(p->checking, p->loop, &calls);
 
 	if (err)
@@ -89,6 +103,48 @@ void hf_checks_set_tunnel(struct hf_parts *p)
 		return;
 	hf_probe_tunnel_close(p->tunnel);
 	p->tunnel = NULL;
+}
+
+void hf_checks_find_own(const struct hf_parts *p)
+{
+	for (uint32_t i = 0; i < hf_health_target_count(p->health); i++) {
+		const uint64_t identity = hf_health_target(p->health, i)->member->identity;
+
+		hf_health_set_own(
+			p->health, i,
+			p->forwarding->backend_interface &&
+				hf_forwarding_is_own(p->forwarding,
+						     hf_backends_id(p->backends, identity)),
+			hf_now());
+	}
+	hf_checking_settle(p->checking);
+}
+
+void hf_checks_hear_clients(const struct hf_parts *p)
+{
+	if (!p->forwarding->backend_interface || !hf_readiness_has_forwarded(p->readiness))
+		return;
+	hf_health_hear_clients(p->health, hf_now());
+	hf_checking_settle(p->checking);
+}
+
+void hf_checks_keep_successors(const struct hf_parts *p)
+{
+	const struct hf_plan *plan = hf_planner_plan(p->planner);
+
+	/* A node that has just started may have outdated verdicts. */
+	if (!p->readiness->synced)
+		return;
+	for (const struct hf_plan_pool *pool = plan->pools;
+	     pool < plan->pools + plan->config->pool_count; pool++) {
+		const struct hf_usable *successor =
+			hf_active_find_successor(hf_health_board(p->health), pool->config,
+						 pool->backends, pool->backend_count);
+
+		if (successor)
+			hf_health_prefer(p->health, pool->config->name, successor->member.identity,
+					 hf_now());
+	}
 }
 
 int hf_checks_start(struct hf_parts *p)

@@ -32,9 +32,13 @@ int hf_filling_load(struct hf_parts *p)
 	struct hf_dataplane_settings settings = {
 		.instance = p->instance,
 		.buckets = hf_flow_buckets(p->config->flows),
+		.is_in_tc = p->interfaces->wanted == HF_CONFIG_XDP_TC,
+		.closes_other_ports = p->config->is_for_kubernetes,
 	};
 	int err;
 
+	for (uint32_t i = 0; i < p->config->pool_count; i++)
+		settings.backends += p->config->pools[i].backend_count;
 	hf_key_derive(&p->keys->flow, HF_KEY_FLOW, settings.flow_key, sizeof(settings.flow_key));
 	randombytes_buf(settings.limit_key, sizeof(settings.limit_key));
 	hf_key_derive(&p->keys->flow, HF_KEY_MARK, settings.secret, sizeof(settings.secret));
@@ -59,8 +63,7 @@ int hf_filling_learn(struct hf_parts *p)
 		return -EIO;
 	}
 	hf_forwarding_set_interfaces(p->forwarding, p->interfaces->names, p->interfaces->count,
-				     p->config->node.xdp_mode == HF_CONFIG_XDP_GENERIC &&
-					     p->interfaces->count == p->interfaces->own_count);
+				     hf_interfaces_send_by_kernel(p->interfaces));
 	hf_forwarding_set_keys(p->forwarding, p->keys);
 	/* Only then do backends' ids, digests' slots and the maps' values mean the same. */
 	if (p->dataplane->took_over) {

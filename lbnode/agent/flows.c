@@ -6,7 +6,9 @@
 #include "lbnode/agent/parts.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/forwarding/pool_notices.h"
 #include "lbnode/plan/backends.h"
+#include "lbnode/settle/listing.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/config/config.h"
 #include "lib/step.h"
@@ -52,6 +54,16 @@ static bool export_record(void *context, const struct hf_record *record, struct 
 	return hf_sync_client_export(f->sync, record, age);
 }
 
+static bool is_record_refuted(void *context, uint64_t digest, uint16_t pinned, uint16_t named,
+			      struct hf_age age)
+{
+	const struct hf_flows *f = context;
+	const struct hf_backend_host *host = f->forwarding->pools->settled.hosts.host;
+
+	return hf_listing_refutes(&host[pinned], &host[named], digest,
+				  HF_MS(hf_now().ms - age.tenths * 1000LL / HF_STAMPS_SECOND));
+}
+
 /* Flows that the data plane does not know. */
 
 static void take_question(void *context, const void *record, size_t size)
@@ -76,20 +88,35 @@ static void ask_owners_again(struct hf_flows *f)
 		hf_sync_client_ask(f->sync, &question);
 }
 
+/* Nodes that share ends also send a datagram back if they don't know its flow, and the data plane
+ * then pins it. So if there is no pin, a node has served it, although its record may be missing. */
+static bool may_be_elsewhere(const struct hf_flows *f, const struct hf_question *q)
+{
+	return q->is_fragment || (q->state == HF_PIN_UDP_NEW && f->sharing.shares_ends &&
+				  !hf_sharing_pin_of(&f->sharing, q->digest));
+}
+
 /* A flow waits until all owners have answered and its slot has not just changed, unless it is UDP.
  * Meanwhile the data plane keeps asking. */
 void hf_flows_unanswered(struct hf_flows *f, const struct hf_question *q, bool all)
 {
 	const struct hf_pools *pools = f->forwarding->pools;
 	struct hf_ms now = hf_now();
+	const bool is_doubtful = may_be_elsewhere(f, q);
 	uint16_t choice = HF_NO_BACKEND;
 
-	if (q->is_join)
+	/* A service that drains has no id, and takes no new flow. */
+	if (q->is_join || (q->service == HF_MAX_SERVICES && q->state == HF_PIN_UDP_NEW))
 		return;
-	if (all && !q->is_fragment && !q->times)
+	/* A node without an agent has exported no record, and has not said whether it sends
+	 * datagrams back. The flow's next datagram asks again. */
+	if (q->state == HF_PIN_UDP_NEW && !f->do_peers_have_agents &&
+	    !hf_sharing_pin_of(&f->sharing, q->digest))
+		return;
+	if (all && !is_doubtful && !q->times)
 		choice = hf_pools_guess(pools, q, now);
 	if (choice == HF_NO_BACKEND && q->state == HF_PIN_UDP_NEW &&
-	    hf_guesses_unknown(&f->guesses, q, now))
+	    hf_guesses_unknown(&f->guesses, q, is_doubtful, all, now))
 		choice = hf_pools_choice(pools, q->pool, q->chooser);
 	if (choice != HF_NO_BACKEND)
 		hf_sharing_guess(&f->sharing, q->digest, choice, q->state);
@@ -180,6 +207,18 @@ void hf_flows_set_timeouts(struct hf_flows *f, const struct hf_config *c)
 	memcpy(f->sweeper.timeout, timeouts, sizeof(timeouts));
 }
 
+void hf_flows_set_cluster(struct hf_flows *f, const struct hf_cluster_news *news,
+			  const struct hf_cluster *table)
+{
+	const uint64_t digest = hf_cluster_digest(news);
+
+	if (digest != f->nodes_digest)
+		hf_sharing_nodes_changed(&f->sharing, hf_now());
+	f->nodes_digest = digest;
+	f->do_peers_have_agents = !hf_cluster_asks_node_without_agent(table, news);
+	hf_cluster_find_owned(news, &f->sharing.owned);
+}
+
 static bool is_gone(void *context, uint16_t id)
 {
 	const struct hf_flows *f = context;
@@ -203,10 +242,22 @@ static bool is_pin_kept(void *context, uint32_t bucket, uint32_t place, uint64_t
 	return hf_sharing_keeps(&f->sharing, bucket, place, pin);
 }
 
-static void visit_pin(void *context, uint32_t bucket, uint32_t place)
+static uint64_t expire_pin(void *context, uint32_t bucket, uint32_t place, uint64_t pin)
 {
 	struct hf_flows *f = context;
 
+	return f->sync->status.others ? hf_sharing_expire(&f->sharing, bucket, place, pin) : 0;
+}
+
+static void visit_pin(void *context, uint32_t bucket, uint32_t place)
+{
+	struct hf_flows *f = context;
+	const uint64_t pin = hf_pin_read(&f->sharing.buckets[bucket].pin[place]);
+
+	if (hf_pin_state(pin) == HF_PIN_UDP)
+		hf_pools_note_udp_pin(f->forwarding->pools,
+				      hf_pin_digest(pin, bucket, f->sharing.count),
+				      hf_pin_backend(pin));
 	hf_settled_visit(&f->forwarding->pools->settled, &f->sharing, bucket, place, f->turn_began);
 }
 
@@ -221,7 +272,7 @@ static bool note_backend(struct hf_flows *f, uint16_t id)
 {
 	struct hf_connections count;
 
-	if (hf_backends_record(f->backends, id)->state == HF_BACKEND_FREE)
+	if (id >= f->backends->end || hf_backends_record(f->backends, id)->state == HF_BACKEND_FREE)
 		return false;
 	count = hf_dataplane_connections(f->dataplane, id);
 	hf_answers_note(&f->answers, id, &count);
@@ -276,8 +327,10 @@ static void sample_flood(struct hf_flows *f)
 bool hf_flows_turn(struct hf_flows *f)
 {
 	HF_STEP("sweeping the flow table");
-	const struct hf_sweep_view view = { is_gone, is_slot_doubtful, is_pin_kept, visit_pin, f };
+	const struct hf_sweep_view view = { is_gone,   is_slot_doubtful, is_pin_kept,
+					    visit_pin, expire_pin,	 f };
 	const struct hf_sweep_counts *counts = &f->sweeper.last;
+	uint8_t *ranges = f->dataplane->may_have_pin;
 	bool is_over;
 
 	ask_owners_again(f);
@@ -289,8 +342,8 @@ bool hf_flows_turn(struct hf_flows *f)
 	hf_dataplane_tell_time(f->dataplane);
 	if (is_over) {
 		for (uint32_t i = 0; i < HF_PIN_RANGES; i++)
-			if (f->dataplane->may_have_pin[i])
-				f->dataplane->may_have_pin[i]--;
+			if (ranges[i])
+				ranges[i]--;
 		f->sharing.is_crowded = hf_sweeper_is_crowded(&f->sweeper);
 		hf_flood_note(&f->flood, counts, hf_sweeper_room(&f->sweeper),
 			      hf_dataplane_count(f->dataplane, HF_COUNT_FLOWS_NEW), hf_now());
@@ -305,9 +358,14 @@ bool hf_flows_turn(struct hf_flows *f)
 int hf_flows_open(struct hf_parts *p)
 {
 	static const struct hf_sharing_output output = { is_exception, name_backend, find_backend,
-							 export_record };
+							 export_record, is_record_refuted };
+	struct hf_rings *rings = &p->dataplane->rings;
 	struct hf_flows *f = p->flows;
 
+	rings->hold = hold_fragment;
+	rings->ask = take_question;
+	rings->claim = hf_take_claim_of_host;
+	rings->context = f;
 	f->dataplane = p->dataplane;
 	f->forwarding = p->forwarding;
 	f->backends = p->backends;
@@ -329,10 +387,6 @@ int hf_flows_start(struct hf_parts *p)
 	struct hf_rings *rings = &f->dataplane->rings;
 	int err;
 
-	rings->hold = hold_fragment;
-	rings->ask = take_question;
-	rings->claim = hf_take_claim_of_host;
-	rings->context = f;
 	uv_poll_init(p->loop, &f->questions, rings->questions_fd);
 	uv_poll_init(p->loop, &f->fragments, rings->held_fd);
 	uv_timer_init(p->loop, &f->held_turn);

@@ -3,8 +3,8 @@
  * The node's flows: connects flows/, which makes the decisions, to the other parts.
  *
  * - The sweeper ages pins, and syncd gets those that other nodes must know.
- * - For flows that the data plane does not know (docs/connections.md), syncd asks their owners.
- *   If nobody knows a flow, its slot's choice is the guess.
+ * - For flows that the data plane does not know (docs/internals/connections.md), syncd asks their
+ * owners. If nobody knows a flow, its slot's choice is the guess.
  * - Fragments that came before their datagram's first one, and subflows whose connection is not
  *   known yet, wait here, since the data plane can't keep them.
  * - Counts of connections show which backends leave clients without an answer, and where a flood
@@ -24,6 +24,8 @@
 #include "lbnode/flows/sharing.h"
 #include "lbnode/flows/sweeper.h"
 
+struct hf_cluster;
+struct hf_cluster_news;
 struct hf_config;
 struct hf_parts;
 
@@ -44,6 +46,8 @@ struct hf_flows {
 	uv_poll_t questions, fragments;
 	uv_timer_t held_turn;
 	struct hf_ms turn_began;
+	uint64_t nodes_digest;
+	bool do_peers_have_agents; /* all that the data plane asks; false until syncd has said so */
 };
 
 /* Needs the data plane and forwarding. Nothing has to be closed. */
@@ -55,6 +59,10 @@ void hf_flows_stop(struct hf_parts *parts);
 
 /* Takes the configuration's timeouts. */
 void hf_flows_set_timeouts(struct hf_flows *flows, const struct hf_config *config);
+
+/* Takes the other nodes, and the shards that this one owns. `table` was built from `news`. */
+void hf_flows_set_cluster(struct hf_flows *flows, const struct hf_cluster_news *news,
+			  const struct hf_cluster *table);
 
 /* Does what is due, and sweeps a part of the table. To be called 20 times a second.
  * True: a pass over the whole table has ended, as it does every second. */

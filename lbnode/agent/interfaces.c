@@ -3,15 +3,18 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "lbnode/agent/parts.h"
 #include "lbnode/dataplane/dataplane.h"
+#include "lbnode/dataplane/hooks.h"
 #include "lbnode/dataplane/takeover.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/routes/netlink.h"
 #include "lib/ask_kernel.h"
 #include "lib/bpf/bpffs.h"
+#include "lib/bpf/tc_node.h"
 #include "lib/bpf/xdp_link.h"
 #include "lib/card.h"
 #include "lib/ethtool.h"
@@ -22,6 +25,7 @@
 
 #define AGAIN_MS  60000 /* after a repair that failed, which is logged each time */
 #define LOSSES_MS 10000
+#define JOINED_MS 600000 /* uploads may be rare */
 
 /* Returns the number of ifindexes then. */
 static uint32_t add_subnet(const struct ifaddrs *list, const struct hf_address *address,
@@ -63,10 +67,14 @@ static int find_interfaces(struct hf_parts *p)
 
 bool hf_interfaces_had_node_link(const char *instance)
 {
-	char pin[HF_XDP_LINK_SIZE], path[HF_BPFFS_PATH_SIZE];
+	return hf_ask_ifindex(HF_NODE_LINK) && hf_node_hooks_have(instance, HF_NODE_LINK);
+}
 
-	return hf_ask_ifindex(HF_NODE_LINK) &&
-	       access(hf_bpffs_path(instance, hf_xdp_link_pin(HF_NODE_LINK, pin), path), F_OK) == 0;
+bool hf_interfaces_send_by_kernel(const struct hf_interfaces *all)
+{
+	/* HF_NODE_LINK's XDP program is native even in generic mode. */
+	return all->wanted == HF_CONFIG_XDP_TC ||
+	       (all->wanted == HF_CONFIG_XDP_GENERIC && all->count == all->own_count);
 }
 
 void hf_interfaces_add_node_link(struct hf_parts *p)
@@ -76,9 +84,21 @@ void hf_interfaces_add_node_link(struct hf_parts *p)
 	if (all->count > all->own_count || all->count == HF_INTERFACES_MAX)
 		return;
 	all->names[all->count++] = HF_NODE_LINK;
-	/* Its program is native, and can't redirect to every device. */
 	if (p->forwarding)
-		hf_forwarding_set_interfaces(p->forwarding, all->names, all->count, false);
+		hf_forwarding_set_interfaces(p->forwarding, all->names, all->count,
+					     hf_interfaces_send_by_kernel(all));
+}
+
+static enum hf_config_xdp_mode choose_hook(struct hf_interfaces *all)
+{
+	/* Another instance's program is no reason for tc, but an error, which attaching reports. */
+	for (uint32_t i = 0; i < all->own_count; i++)
+		if (!hf_xdp_is_held_by_other(all->instance, all->names[i]))
+			hf_xdp_trial_add(&all->trial, all->instance, all->names[i]);
+	if (!all->trial.obstacle[0])
+		return HF_CONFIG_XDP_NATIVE;
+	hf_notice("the data plane works from tc, because %s", all->trial.obstacle);
+	return HF_CONFIG_XDP_TC;
 }
 
 int hf_interfaces_open(struct hf_parts *p)
@@ -97,7 +117,9 @@ int hf_interfaces_open(struct hf_parts *p)
 	for (uint32_t i = 0; i < all->count; i++)
 		all->names[i] = all->text[i];
 	all->own_count = all->count;
-	if (hf_interfaces_had_node_link(p->instance))
+	if (all->wanted == HF_CONFIG_XDP_AUTO)
+		all->wanted = choose_hook(all);
+	if (all->wanted == HF_CONFIG_XDP_TC || hf_interfaces_had_node_link(p->instance))
 		hf_interfaces_add_node_link(p);
 	if (all->own_count)
 		return 0;
@@ -118,6 +140,7 @@ void hf_interfaces_close(struct hf_parts *p)
 {
 	for (uint32_t i = 0; i < p->interfaces->count; i++)
 		close_link(p->interfaces, i);
+	hf_xdp_trial_close(&p->interfaces->trial);
 }
 
 /* If the driver leaves no room in front of packets, a native program can't add headers. */
@@ -125,6 +148,8 @@ static enum hf_config_xdp_mode choose_mode(const struct hf_interfaces *all, uint
 {
 	struct hf_card card;
 
+	if (all->wanted == HF_CONFIG_XDP_TC)
+		return all->wanted;
 	if (i == all->own_count)
 		return HF_CONFIG_XDP_NATIVE;
 	hf_card_read(&card, all->names[i]);
@@ -155,12 +180,25 @@ static int attach_one(struct hf_interfaces *all, uint32_t i)
 	int err;
 
 	all->mode[i] = choose_mode(all, i);
-	err = hf_attachment_attach(&all->dataplane->attachment, all->names[i], all->mode[i]);
-	hf_card_each(all->names[i], warn_of_tags, &all->mode[i]);
+	err = hf_node_hooks_attach(all->instance, all->names[i], all->dataplane->bpf, all->mode[i]);
 	close_link(all, i);
 	all->attached[i] = err ? 0 : if_nametoindex(all->names[i]);
+	if (all->mode[i] == HF_CONFIG_XDP_TC)
+		return err;
+	hf_card_each(all->names[i], warn_of_tags, &all->mode[i]);
 	if (!err)
 		all->links[i] = hf_bpffs_open(all->instance, hf_xdp_link_pin(all->names[i], pin));
+	return err;
+}
+
+/* In tc, the data plane needs HF_NODE_LINK even without a backend of its own (bpf/hook/split.h). */
+static int keep_node_link(const struct hf_interfaces *all)
+{
+	const int err = all->wanted == HF_CONFIG_XDP_TC ? hf_node_link_keep() : 0;
+
+	if (err)
+		hf_error("can't set up the veth pair " HF_NODE_LINK ": %s; try `modprobe veth`",
+			 strerror(-err));
 	return err;
 }
 
@@ -173,9 +211,15 @@ int hf_interfaces_attach(struct hf_parts *p)
 	err = hf_attachment_stage(&all->dataplane->attachment);
 	if (all->wanted == HF_CONFIG_XDP_GENERIC)
 		hf_warning("node.xdp_mode is generic: packets are copied and go through most of "
-			   "the kernel before they are forwarded; for trials only");
-	for (uint32_t i = 0; i < all->count && !err; i++)
+			   "the kernel before they are forwarded; remove that key");
+	if (!err)
+		hf_xdp_trial_keep(&all->trial, all->instance);
+	for (uint32_t i = 0; i < all->own_count && !err; i++)
 		err = attach_one(all, i);
+	if (!err)
+		err = keep_node_link(all);
+	if (!err && all->count > all->own_count)
+		err = attach_one(all, all->own_count);
 	if (!err)
 		err = hf_attachment_commit(&all->dataplane->attachment, all->names, all->count);
 	if (!err)
@@ -241,7 +285,7 @@ static bool repair_one(struct hf_interfaces *all, uint32_t i, int *err)
 	const char *name = all->names[i];
 	char pin[HF_XDP_LINK_SIZE];
 
-	if (!if_nametoindex(name))
+	if (!if_nametoindex(name) || all->mode[i] == HF_CONFIG_XDP_TC)
 		return false;
 	if (!hf_interfaces_is_on(all, i)) {
 		*err = restore_program(all, i);
@@ -274,11 +318,22 @@ static void look_at_losses(struct hf_interfaces *all)
 	all->losses_next.ms = hf_now().ms + LOSSES_MS;
 }
 
+/* No wire has carried a packet that exceeds the MTU. */
+static void look_for_joined_segments(struct hf_interfaces *all)
+{
+	const uint32_t longest = hf_dataplane_take_longest_too_big(all->dataplane);
+
+	for (uint32_t i = 0; longest && i < all->own_count; i++)
+		if (all->mode[i] == HF_CONFIG_XDP_GENERIC &&
+		    longest > hf_interface_mtu(all->names[i]))
+			all->losses[i].joined_until.ms = hf_now().ms + JOINED_MS;
+}
+
 void hf_interfaces_restore_filters(struct hf_interfaces *all)
 {
 	for (uint32_t i = 0; i < all->count; i++)
 		if (all->attached[i])
-			hf_attachment_restore(&all->dataplane->attachment, all->names[i],
+			hf_node_hooks_restore(all->instance, all->names[i], all->dataplane->bpf,
 					      all->mode[i]);
 }
 
@@ -289,12 +344,15 @@ void hf_interfaces_repair(struct hf_interfaces *all)
 
 	if (hf_now().ms >= all->losses_next.ms)
 		look_at_losses(all);
+	look_for_joined_segments(all);
 	if (hf_now().ms < all->again.ms)
 		return;
 	if (!is_pinned(all, HF_PROGRAM_PIN) || !is_pinned(all, "flows")) {
 		missing = true;
 		err = restore_pins(all);
 	}
+	if (!err)
+		err = keep_node_link(all);
 	hf_interfaces_follow(all); /* the kernel's notification may not have been read yet */
 	for (uint32_t i = 0; i < all->count && !err; i++)
 		missing |= repair_one(all, i, &err);
@@ -309,6 +367,9 @@ void hf_interfaces_repair(struct hf_interfaces *all)
 
 bool hf_interfaces_is_on(const struct hf_interfaces *all, uint32_t i)
 {
+	if (all->mode[i] == HF_CONFIG_XDP_TC)
+		return all->attached[i] && hf_tc_filter_find(&hf_tc_node, all->instance,
+							     all->names[i]) != HF_TC_MISSING;
 	if (all->links[i] > 0)
 		return hf_xdp_link_holds(all->links[i], all->attached[i]);
 	return all->attached[i] && hf_xdp_is_on(all->attached[i]);

@@ -12,6 +12,7 @@
 #include <stdint.h>
 
 #include "lbnode/bpf/types.h"
+#include "lib/bpf/xdp_trial.h"
 #include "lib/config/config.h"
 #include "lib/time.h"
 
@@ -23,8 +24,9 @@ struct hf_loss {
 };
 
 struct hf_interface_losses {
-	struct hf_loss unsent; /* packets that the driver could not send for the program */
-	struct hf_loss missed; /* packets that arrived while the interface had no room */
+	struct hf_loss unsent;	   /* packets that the driver could not send for the program */
+	struct hf_loss missed;	   /* packets that arrived while the interface had no room */
+	struct hf_ms joined_until; /* until then, report that generic XDP drops joined segments */
 };
 
 struct hf_parts;
@@ -32,7 +34,8 @@ struct hf_parts;
 struct hf_interfaces {
 	const char *instance;
 	struct hf_dataplane *dataplane;
-	enum hf_config_xdp_mode wanted;
+	enum hf_config_xdp_mode wanted; /* HF_CONFIG_XDP_AUTO has been decided */
+	struct hf_xdp_trial trial;
 	char text[HF_INTERFACES_MAX][IF_NAMESIZE];
 	char *names[HF_INTERFACES_MAX]; /* in `text` */
 	uint32_t count;
@@ -48,7 +51,8 @@ struct hf_interfaces {
 	struct hf_ms losses_next; /* when to look again */
 };
 
-/* Finds their names, in the configuration or by the default routes. -ENODEV: there are none. */
+/* Finds their names, in the configuration or by the default routes, and chooses the hook. -ENODEV:
+ * there are none. */
 int hf_interfaces_open(struct hf_parts *parts);
 /* The program stays on the interfaces, and keeps forwarding. */
 void hf_interfaces_close(struct hf_parts *parts);
@@ -74,5 +78,8 @@ bool hf_interfaces_is_on(const struct hf_interfaces *interfaces, uint32_t index)
 uint32_t hf_interfaces_any(const struct hf_interfaces *interfaces);
 /* Why packets are not forwarded as they should be; NULL: they are. */
 const char *hf_interfaces_trouble(const struct hf_interfaces *interfaces);
+
+/* Whether the kernel sends all that the program redirects, which it can do by any device. */
+bool hf_interfaces_send_by_kernel(const struct hf_interfaces *interfaces);
 
 #endif

@@ -7,6 +7,7 @@
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/interfaces.h"
 #include "lbnode/agent/parts.h"
+#include "lbnode/agent/passive.h"
 #include "lbnode/agent/settling.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/readiness.h"
@@ -103,6 +104,7 @@ static const struct hf_health_target *own_check(const struct subject *s)
 enum quantity {
 	UP,
 	WEIGHT,
+	PENALTIES,
 	DISSENT,
 	FLOWS,
 	LISTED,
@@ -114,6 +116,14 @@ enum quantity {
 	CHECK_MS
 };
 
+static struct hf_penalty_summary penalties_of(const struct subject *s)
+{
+	const struct hf_plan *plan = hf_planner_plan(s->parts->planner);
+
+	return hf_passive_penalties(s->parts, &plan->pools[s->pool - plan->config->pools],
+				    s->backend);
+}
+
 /* A backend's value of a metric; -1: it has none. */
 static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 {
@@ -124,9 +134,11 @@ static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 
 	switch (quantity) {
 	case UP:
-		return s->backend->state != HF_USABLE_DOWN;
+		return s->backend->state != HF_USABLE_DOWN && !penalties_of(s).is_down;
 	case WEIGHT:
-		return s->backend->weight;
+		return penalties_of(s).weight;
+	case PENALTIES:
+		return penalties_of(s).count ? (int64_t)penalties_of(s).count : -1;
 	case DISSENT:
 		t = own_check(s);
 		return t ? hf_health_finds_up(t) != hf_verdict_is_up(&s->backend->verdict) : -1;
@@ -164,6 +176,9 @@ static const struct backend_metric {
 	  UP },
 	{ "holdfast_backend_weight", HF_METRIC_GAUGE,
 	  "current weight of the backend; 0: it gets no new flows", WEIGHT },
+	{ "holdfast_backend_penalties", HF_METRIC_GAUGE,
+	  "services whose new connections passive health keeps from the backend; absent if none",
+	  PENALTIES },
 	{ "holdfast_backend_dissent", HF_METRIC_GAUGE,
 	  "1: this node's own checks contradict the verdict", DISSENT },
 	{ "holdfast_backend_flows", HF_METRIC_GAUGE,

@@ -8,11 +8,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "lbnode/agent/auto_drain.h"
 #include "lbnode/agent/interfaces.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/readiness.h"
 #include "lbnode/agent/settling.h"
+#include "lbnode/agent/steadying.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/checking.h"
 #include "lbnode/keep/state_file.h"
@@ -178,6 +180,11 @@ static bool has_other_lbhost(const struct hf_parts *p)
 			      hf_preflight_is_locked("lbhost", name_instance(p->instance, name)));
 }
 
+static bool may_drain(void *steadying, const struct hf_address *vip)
+{
+	return !hf_steadying_has_given_up(steadying, vip);
+}
+
 /* New options end the child, and a later turn starts the next one. */
 static void keep_lbhost(struct hf_parts *p)
 {
@@ -187,7 +194,8 @@ static void keep_lbhost(struct hf_parts *p)
 	const bool ends = !o->wanted[0] && (!drains || !p->forwarding->backend_interface);
 
 	if (!is_others && !ends)
-		keep_options(p, hf_host_options_keep(o->wanted, drains ? o->kept : ""));
+		keep_options(p, hf_host_options_keep(o->wanted, drains ? o->kept : "", may_drain,
+						     p->steadying));
 	if ((replace_text(&o->command, write_command(p)) || is_others || ends) && o->child &&
 	    !o->is_detaching)
 		kill(o->child, SIGTERM);
@@ -204,27 +212,15 @@ static void keep_lbhost(struct hf_parts *p)
 	}
 }
 
-/* An operator's own drain of the backend stays. After a restart, the node is not drained. */
+/* After a restart, the node is not drained. */
 static void follow_drain(struct hf_parts *p, const struct hf_plan_pool *pool,
 			 const struct hf_usable *u)
 {
-	const bool draining = p->readiness->draining;
-	const struct hf_override now =
-		hf_override_find(hf_health_board(p->health), pool->config->name, u->member.name);
-	struct hf_override o = { .action = draining ? HF_OVERRIDE_DRAIN : HF_OVERRIDE_NONE,
-				 .reason = WITH_NODE };
-
-	if (draining ? p->own_backend->was_draining || hf_usable_is_out(u)
-		     : now.action != HF_OVERRIDE_DRAIN || strcmp(now.reason, WITH_NODE) != 0)
-		return;
-	if (!draining)
-		o.expires.tenths =
-			hf_health_stamp(p->health, hf_now()).tenths + HF_OVERRIDE_GONE_LIFE;
-	snprintf(o.target, sizeof(o.target), "%s/%s", pool->config->name, u->member.name);
-	snprintf(o.author, sizeof(o.author), "%s", p->config->node.name);
-	if (hf_health_override(p->health, &o, hf_now()) < 0)
-		hf_error("can't change the state of backend %s together with its node", o.target);
-	hf_checking_settle(p->checking);
+	if (!p->readiness->draining)
+		hf_auto_drain_end(p, pool, u, WITH_NODE);
+	else if (!p->own_backend->was_draining)
+		hf_auto_drain_begin(p, pool, u, WITH_NODE,
+				    p->readiness->drain.is_leaving ? HF_LEAVING_LIFE : 0);
 }
 
 /* Whether this machine has lost the address of its backend, as it does while its network restarts.
@@ -249,6 +245,17 @@ static bool lacks_own_address(const struct hf_parts *p)
 	return is_backend && hf_now().ms < o->had_address.ms + p->config->timeouts.drain_ms;
 }
 
+static bool is_own_lbhost_ready(const struct hf_parts *p)
+{
+	for (uint32_t id = 1; id < p->backends->end; id++)
+		if (hf_forwarding_is_own(p->forwarding, id) &&
+		    (hf_settling_host(p->settling, id)->port ||
+		     (p->own_backend->child && !hf_pools_vip_to_probe(p->forwarding->pools, id) &&
+		      hf_now().ms > p->own_backend->changed.ms + AGAIN_MS)))
+			return true;
+	return false;
+}
+
 void hf_own_backend_turn(struct hf_parts *p)
 {
 	HF_STEP("setting up this node as a backend");
@@ -270,8 +277,13 @@ void hf_own_backend_turn(struct hf_parts *p)
 		o->changed = hf_now();
 	if (p->forwarding->backend_interface && hf_node_link_keep() == 0)
 		hf_interfaces_add_node_link(p);
-	if (o->wanted)
-		keep_lbhost(p);
+	if (!o->wanted)
+		return;
+	keep_lbhost(p);
+	/* Until lbhost has set the host up, it would answer ARP requests for any of its addresses.
+	 */
+	if (is_own_lbhost_ready(p) || o->listed.count)
+		hf_listed_vips_keep(&o->listed, p->netlink, p->config, o->wanted);
 }
 
 void hf_own_backend_stop(struct hf_parts *p)

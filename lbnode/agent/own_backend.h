@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
+#include "lbnode/agent/listed_vips.h"
 #include "lib/address.h"
 #include "lib/time.h"
 
@@ -17,6 +18,7 @@ struct hf_parts;
 
 /* All zero at first. Texts are NULL or allocated. */
 struct hf_own_backend {
+	struct hf_listed_vips listed;
 	char *wanted;		      /* options for its VIPs (plan/host_options.h), */
 	char *kept;		      /* and with those that drain; "": lbhost is not attached */
 	struct hf_ms changed;	      /* when `wanted` last did */

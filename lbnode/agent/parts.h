@@ -43,10 +43,12 @@ struct hf_parts {
 	struct hf_planner *planner;
 	struct hf_reload *reload;
 	struct hf_rollout *rollout;
+	struct hf_catch_up *catch_up;
 	struct hf_steadying *steadying;
 	struct hf_own_backend *own_backend;
 	struct hf_flows *flows;
 	struct hf_settling *settling;
+	struct hf_notice_turn *notice_turn;
 	struct hf_passive *passive;
 	struct hf_past_rates *past;
 	struct hf_path_probes *path_probes;

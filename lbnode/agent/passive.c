@@ -10,7 +10,10 @@
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/reports.h"
 #include "lbnode/agent/settling.h"
+#include "lbnode/bpf/service_key.h"
+#include "lbnode/dataplane/penalty_map.h"
 #include "lbnode/flows/answers.h"
+#include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/cause.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/plan/plan.h"
@@ -28,6 +31,9 @@ struct hf_passive {
 	struct hf_ms asked;
 	bool has_judged;
 	struct hf_ms logged[LOGGED_MAX]; /* by a member's key; a few share a place */
+	struct hf_penalties penalties;
+	struct hf_penalty_entry entry[HF_PENALTY_ENTRIES]; /* of this round */
+	uint32_t entry_count;
 
 	/* The pool that was entered: */
 	const struct hf_plan_pool *pool;
@@ -47,7 +53,21 @@ static uint64_t key_of_member(const struct hf_plan_pool *pool, const struct hf_u
 	return hf_health_key(pool->config->name, u->member.identity);
 }
 
-static void add_peers(const struct hf_parts *p, bool is_troubled)
+static bool has_penalty(const struct hf_passive *s, const struct hf_usable *u)
+{
+	const struct hf_penalty *penalty;
+
+	for (uint32_t n = hf_penalties_of(&s->penalties, key_of_member(s->pool, u), &penalty); n;
+	     n--)
+		if (hf_penalty_holds(penalty++))
+			return true;
+	return false;
+}
+
+/* The order in which backends are taken for peers. */
+enum peer_rank { UNTROUBLED, TROUBLED, PENALISED, PEER_RANKS };
+
+static void add_peers(const struct hf_parts *p, enum peer_rank rank)
 {
 	struct hf_passive *s = p->passive;
 
@@ -57,7 +77,9 @@ static void add_peers(const struct hf_parts *p, bool is_troubled)
 		const struct hf_backend_host *host = hf_settling_host(p->settling, id);
 
 		if (u->weight && !u->is_on_trial && host->port && host->report_port &&
-		    host->is_troubled == is_troubled)
+		    rank == (has_penalty(s, u)	 ? PENALISED
+			     : host->is_troubled ? TROUBLED
+						 : UNTROUBLED))
 			s->peer[s->peer_count++] = id;
 	}
 }
@@ -80,8 +102,8 @@ void hf_passive_enter(const struct hf_parts *p, const struct hf_plan_pool *pool)
 		s->heard.last = hf_connections_add(&s->heard.last, &one->last);
 		s->heard.lately = hf_connections_add(&s->heard.lately, &one->lately);
 	}
-	add_peers(p, false);
-	add_peers(p, true);
+	for (enum peer_rank rank = 0; rank < PEER_RANKS; rank++)
+		add_peers(p, rank);
 }
 
 struct hf_evidence hf_passive_evidence(const struct hf_parts *p, const struct hf_usable *u)
@@ -90,10 +112,11 @@ struct hf_evidence hf_passive_evidence(const struct hf_parts *p, const struct hf
 	const uint16_t id = id_of_member(p, u);
 	const struct hf_backend_host *host = hf_settling_host(p->settling, id);
 	const struct hf_heard_of *heard = &p->flows->answers.heard[id];
+	const struct hf_stamp stamp = hf_health_stamp(p->health, hf_now());
 	struct hf_evidence e = {
 		.services = s->service,
 		.service_count = s->service_count,
-		.seconds = hf_health_calm_s(p->health, key_of_member(s->pool, u), hf_now()),
+		.seconds = hf_stamp_age(u->verdict.since, stamp).tenths / HF_STAMPS_SECOND,
 		.is_direct = u->member.encapsulation == HF_CONFIG_DIRECT,
 		.had_lbhost = host->report_port && u->member.encapsulation != HF_CONFIG_DIRECT,
 		.had_lists = host->has_listed,
@@ -109,15 +132,37 @@ struct hf_evidence hf_passive_evidence(const struct hf_parts *p, const struct hf
 	for (uint32_t i = 0; i < s->peer_count && e.peer_count < HF_PEERS_MAX; i++)
 		if (s->peer[i] != id)
 			e.peer[e.peer_count++] = hf_reports_of(s->reports, s->peer[i], &error);
+	hf_penalties_limit_evidence(&s->penalties, key_of_member(s->pool, u), &e, stamp);
 	return e;
 }
 
-static const struct hf_finding *
-find_penalty(const struct hf_parts *p, const struct hf_plan_pool *pool, const struct hf_usable *u)
+static struct hf_suspect describe_suspect(const struct hf_parts *p, const struct hf_usable *u)
 {
-	const struct hf_health_target *t = hf_health_find(p->health, key_of_member(pool, u));
+	const struct hf_plan_pool *pool = p->passive->pool;
 
-	return t && hf_penalty_holds(&t->penalty) ? &t->penalty.finding : NULL;
+	return (struct hf_suspect){
+		.pool = pool->config,
+		.members = pool->backends,
+		.member = u,
+		.member_count = pool->backend_count,
+		.evidence = hf_passive_evidence(p, u),
+		.released = hf_override_last_ended(hf_health_board(p->health), pool->config->name,
+						   u->member.name),
+	};
+}
+
+struct hf_penalty_summary hf_passive_penalties(const struct hf_parts *p,
+					       const struct hf_plan_pool *pool,
+					       const struct hf_usable *u)
+{
+	const struct hf_penalty *first;
+	struct hf_suspect suspect;
+
+	if (!hf_penalties_of(&p->passive->penalties, key_of_member(pool, u), &first))
+		return (struct hf_penalty_summary){ .weight = u->weight };
+	hf_passive_enter(p, pool);
+	suspect = describe_suspect(p, u);
+	return hf_penalties_sum_up(&p->passive->penalties, &suspect);
 }
 
 /* Whether there is a reason to look at the member at all. */
@@ -128,9 +173,10 @@ static bool is_suspect(const struct hf_parts *p, const struct hf_plan_pool *pool
 	const struct hf_backend_host *host = hf_settling_host(p->settling, id);
 	const struct hf_connections *last = &p->flows->answers.heard[id].last;
 	const struct hf_health_target *t = hf_health_find(p->health, key_of_member(pool, u));
+	const struct hf_penalty *first;
 
-	if (u->state == HF_USABLE_DOWN ||
-	    (t && t->mine && (t->check.failed || hf_penalty_holds(&t->penalty))))
+	if (u->state == HF_USABLE_DOWN || (t && t->mine && t->check.failed) ||
+	    hf_penalties_of(&p->passive->penalties, key_of_member(pool, u), &first))
 		return true;
 	return u->weight && pool->config->passive != HF_CONFIG_PASSIVE_OFF &&
 	       (host->is_troubled || (last->begun && !last->answered));
@@ -147,17 +193,21 @@ static void ask_about_member(const struct hf_parts *p, const struct hf_usable *u
 {
 	const struct hf_passive *s = p->passive;
 	const struct hf_evidence e = hf_passive_evidence(p, u);
-	const struct hf_finding *penalty = find_penalty(p, s->pool, u);
-	const bool is_compared = penalty || u->state != HF_USABLE_DOWN;
+	const struct hf_penalty *penalty;
+	const uint32_t penalties =
+		hf_penalties_of(&s->penalties, key_of_member(s->pool, u), &penalty);
+	const bool is_compared = u->state != HF_USABLE_DOWN;
 	const uint16_t id = id_of_member(p, u);
 	struct hf_report_key key;
 
 	if (!e.had_lbhost)
 		return;
 	hf_reports_want(s->reports, id, NULL);
-	if (penalty && penalty->key.vip.family) {
-		hf_reports_want(s->reports, id, &penalty->key);
-		want_of_peers(s, &penalty->key);
+	for (uint32_t i = 0; i < penalties; i++) {
+		if (!penalty[i].finding.key.vip.family)
+			continue;
+		hf_reports_want(s->reports, id, &penalty[i].finding.key);
+		want_of_peers(s, &penalty[i].finding.key);
 	}
 	if (hf_cause_checked_service(s->pool->config, &e, &key))
 		hf_reports_want(s->reports, id, &key);
@@ -176,32 +226,37 @@ static void ask_about_member(const struct hf_parts *p, const struct hf_usable *u
 	}
 }
 
-static void ask_about_pool(const struct hf_parts *p, const struct hf_plan_pool *pool)
+static void log_penalty(const struct hf_suspect *s, const struct hf_penalty *penalty,
+			enum hf_penalty_state before)
 {
-	bool is_entered = false;
+	const char *name = s->member->member.name, *pool = s->pool->name;
+	const struct hf_report_key *key = &penalty->finding.key;
+	char text[HF_ADDRESS_TEXT];
+	const char *service = penalty->is_wide ? "its TCP services"
+					       : hf_endpoint_format(&key->vip, key->port, text);
 
-	for (uint32_t i = 0; i < pool->backend_count; i++) {
-		if (!is_suspect(p, pool, &pool->backends[i]))
-			continue;
-		if (!is_entered)
-			hf_passive_enter(p, pool);
-		is_entered = true;
-		ask_about_member(p, &pool->backends[i]);
-	}
+	if (before == HF_PENALTY_OVER && penalty->state == HF_PENALTY_UNDONE)
+		hf_warning("pool %s was overloaded without backend %s; it may have too little "
+			   "capacity, and gets no penalties for now",
+			   pool, name);
+	else if (before == HF_PENALTY_OVER)
+		hf_warning("backend %s of pool %s is down: %s; it gets no new connections to %s",
+			   name, pool, hf_penalty_cause(penalty), service);
+	else if (penalty->state == HF_PENALTY_OUT)
+		hf_notice("backend %s of pool %s stays down after its trial for %s", name, pool,
+			  service);
+	else if (penalty->state == HF_PENALTY_ON_TRIAL)
+		hf_notice("backend %s of pool %s is tried with a small share of %s", name, pool,
+			  service);
+	else if (penalty->state == HF_PENALTY_UNDONE)
+		hf_warning("backend %s of pool %s is used for %s again, because the pool did worse "
+			   "without it; it may have too little capacity",
+			   name, pool, service);
+	else if (before != HF_PENALTY_UNDONE && s->member->weight)
+		hf_notice("backend %s of pool %s is up again for %s", name, pool, service);
 }
 
-/* The members that have a penalty, but are not down yet. */
-static uint32_t count_going(const struct hf_parts *p, const struct hf_plan_pool *pool)
-{
-	uint32_t count = 0;
-
-	for (uint32_t i = 0; i < pool->backend_count; i++)
-		count += pool->backends[i].state != HF_USABLE_DOWN &&
-			 find_penalty(p, pool, &pool->backends[i]);
-	return count;
-}
-
-/* A backend that gets a penalty is logged when it goes down. */
+/* Logs failures that have not led to a penalty. */
 static void log_failure(const struct hf_parts *p, const struct hf_usable *u,
 			const struct hf_evidence *evidence)
 {
@@ -218,49 +273,87 @@ static void log_failure(const struct hf_parts *p, const struct hf_usable *u,
 		   cause.text[0] ? cause.text : "they get no answer");
 }
 
-static void judge_pool(const struct hf_parts *p, const struct hf_plan_pool *pool)
+static void add_penalty_entry(struct hf_passive *s, uint64_t key, const struct hf_penalty *penalty)
 {
-	bool is_entered = false;
-	uint32_t going = 0;
+	if (s->entry_count < HF_PENALTY_ENTRIES)
+		s->entry[s->entry_count++] = (struct hf_penalty_entry){ key, penalty->share };
+}
 
-	for (uint32_t i = 0; i < pool->backend_count; i++) {
-		const struct hf_usable *u = &pool->backends[i];
-		struct hf_evidence evidence;
+static void add_penalty_entries(const struct hf_parts *p, const struct hf_penalty *penalty,
+				uint16_t backend)
+{
+	static const uint8_t protocols[] = { IPPROTO_TCP, IPPROTO_UDP, HF_OTHER_PROTOCOLS };
+	const struct hf_report_key *key = &penalty->finding.key;
+	const struct hf_pools *pools = p->forwarding->pools;
+	const uint16_t pool = hf_pools_find(pools, p->passive->pool->config);
+	const struct hf_service *service;
 
-		if (pool->config->passive == HF_CONFIG_PASSIVE_OFF || !is_suspect(p, pool, u))
-			continue;
-		if (!is_entered) {
-			hf_passive_enter(p, pool);
-			going = count_going(p, pool);
+	if (penalty->is_wide) {
+		for (size_t i = 0; i < (penalty->finding.lacks_tunnel ? sizeof(protocols) : 1); i++)
+			add_penalty_entry(p->passive,
+					  hf_pool_penalty_key(pool, protocols[i], backend),
+					  penalty);
+		return;
+	}
+	service = hf_service_anyhow(pools->services, key->vip.word, key->vip.family,
+				    htons(key->port), IPPROTO_TCP);
+	if (service && service->pool == pool)
+		add_penalty_entry(p->passive,
+				  hf_port_penalty_key(service->id, htons(key->port), backend),
+				  penalty);
+}
+
+static void judge_member(const struct hf_parts *p, const struct hf_usable *u)
+{
+	struct hf_passive *s = p->passive;
+	const struct hf_suspect suspect = describe_suspect(p, u);
+	const struct hf_penalty *penalty;
+
+	if (s->pool->config->passive == HF_CONFIG_PASSIVE_OFF)
+		return;
+	hf_penalties_judge(&s->penalties, &suspect, hf_health_stamp(p->health, hf_now()));
+	for (uint32_t n = hf_penalties_of(&s->penalties, key_of_member(s->pool, u), &penalty); n;
+	     n--)
+		add_penalty_entries(p, penalty++, id_of_member(p, u));
+	if (u->weight && u->state != HF_USABLE_DOWN && !has_penalty(s, u))
+		log_failure(p, u, &suspect.evidence);
+}
+
+static void visit_suspects(const struct hf_parts *p,
+			   void (*visit)(const struct hf_parts *p, const struct hf_usable *u))
+{
+	const struct hf_plan *plan = hf_planner_plan(p->planner);
+
+	for (uint32_t n = 0; n < plan->config->pool_count; n++) {
+		const struct hf_plan_pool *pool = &plan->pools[n];
+		bool is_entered = false;
+
+		for (uint32_t i = 0; i < pool->backend_count; i++) {
+			if (!is_suspect(p, pool, &pool->backends[i]))
+				continue;
+			if (!is_entered)
+				hf_passive_enter(p, pool);
 			is_entered = true;
+			visit(p, &pool->backends[i]);
 		}
-		evidence = hf_passive_evidence(p, u);
-		if (hf_health_hear(p->health, key_of_member(pool, u), &evidence,
-				   pool->config->passive == HF_CONFIG_PASSIVE_DOWN ||
-					   hf_usable_can_lose(pool->backends, pool->backend_count,
-							      going + 1),
-				   hf_now()))
-			going++;
-		else if (u->weight && u->state != HF_USABLE_DOWN)
-			log_failure(p, u, &evidence);
 	}
 }
 
 void hf_passive_turn(struct hf_parts *p)
 {
-	const struct hf_plan *plan = hf_planner_plan(p->planner);
 	struct hf_passive *s = p->passive;
 	const int64_t passed = hf_now().ms - s->asked.ms;
 
 	if (!s->has_judged && passed >= JUDGE_MS) {
 		s->has_judged = true;
-		for (uint32_t i = 0; i < plan->config->pool_count; i++)
-			judge_pool(p, &plan->pools[i]);
+		s->entry_count = 0;
+		visit_suspects(p, judge_member);
+		hf_penalties_end_round(&s->penalties);
+		hf_penalty_map_write(p->dataplane->bpf, s->entry, s->entry_count);
 	} else if (passed >= ROUND_MS) {
 		s->has_judged = false;
 		s->asked = hf_now();
-		for (uint32_t i = 0; i < plan->config->pool_count; i++)
-			ask_about_pool(p, &plan->pools[i]);
+		visit_suspects(p, ask_about_member);
 	}
 	hf_reports_turn(s->reports);
 }
@@ -273,6 +366,7 @@ int hf_passive_open(struct hf_parts *p)
 
 int hf_passive_start(struct hf_parts *p)
 {
+	p->passive->penalties.changed = log_penalty;
 	p->passive->reports = hf_reports_new(p->settling);
 	return p->passive->reports ? 0 : -ENOMEM;
 }

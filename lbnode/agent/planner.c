@@ -9,6 +9,7 @@
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/key_files.h"
+#include "lbnode/agent/steps.h"
 #include "lbnode/discovery/discovery.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/checking.h"
@@ -69,6 +70,8 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_usabl
 {
 	const char *name = now->member.name;
 
+	if (pool->has_one_active && now->weight && !before->weight)
+		hf_notice("backend %s of pool %s is active", name, pool->name);
 	if (now->is_on_trial && !before->is_on_trial)
 		hf_notice("backend %s of pool %s is tried with a small share", name, pool->name);
 	else if (before->is_on_trial && !now->is_on_trial && now->state == HF_USABLE_DOWN)
@@ -162,6 +165,7 @@ static void adopt_plan(struct hf_planner *planner, struct hf_plan *plan)
 	hf_plan_delete(planner->plan);
 	planner->plan = plan;
 	planner->count++;
+	hf_sharing_keep_early(&planner->parts->flows->sharing, hf_now());
 	hf_sharing_tables_changed(&planner->parts->flows->sharing);
 	hf_flows_share(planner->parts->flows);
 	hf_sync_client_set_digests(planner->parts->sync, hf_config_digest(planner->config),
@@ -188,6 +192,7 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 	hf_all_members_delete(planner->members);
 	planner->members = members;
 	planner->planned = hf_now();
+	hf_checks_find_own(planner->parts);
 	return 0;
 }
 

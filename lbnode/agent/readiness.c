@@ -3,21 +3,48 @@
 
 #include <stdio.h>
 #include <time.h>
+#include <unistd.h>
 
+#include "lbnode/agent/catch_up.h"
 #include "lbnode/agent/interfaces.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/bpf/counters.h"
 #include "lbnode/dataplane/dataplane.h"
+#include "lbnode/forwarding/forwarding.h"
 #include "lbnode/lease/lease_client.h"
 #include "lbnode/sync/sync_client.h"
+#include "lib/aside.h"
 #include "lib/config/config.h"
 #include "lib/log.h"
 #include "lib/time.h"
 
+#define CATCH_UP_MS 30000 /* after the start */
+
 int hf_readiness_open(struct hf_parts *p)
 {
 	*p->readiness = (struct hf_readiness){ .parts = p, .started = hf_now() };
+	p->forwarding->pools->stands_aside = access(HF_ASIDE_FILE(p->instance), F_OK) == 0;
 	return 0;
+}
+
+bool hf_readiness_stands_aside(const struct hf_readiness *r)
+{
+	return r->parts->forwarding->pools->stands_aside;
+}
+
+void hf_readiness_step_in(struct hf_readiness *r)
+{
+	struct hf_forwarding *f = r->parts->forwarding;
+
+	if (!f->pools->stands_aside || access(HF_ASIDE_FILE(r->parts->instance), F_OK) == 0)
+		return;
+	f->pools->stands_aside = false;
+	if (hf_forwarding_apply(f, f->plan, NULL, hf_now()) < 0) {
+		f->pools->stands_aside = true;
+		return;
+	}
+	hf_notice("no longer standing aside: this node forwards packets for VIPs");
+	hf_lease_client_changed(r->parts->lease);
 }
 
 /* A node that serves already stays ready if it gets one more file, which is not there yet. */
@@ -29,6 +56,13 @@ static bool has_files(const struct hf_parts *p)
 	return true;
 }
 
+/* A node that has been serving goes on meanwhile. */
+static bool is_catching_up(const struct hf_readiness *r)
+{
+	return r->parts->catch_up->is_behind && !r->parts->dataplane->took_over &&
+	       hf_now().ms - r->started.ms < CATCH_UP_MS;
+}
+
 const char *hf_readiness_why_not(struct hf_readiness *r)
 {
 	const char *trouble = hf_interfaces_trouble(r->parts->interfaces);
@@ -36,6 +70,10 @@ const char *hf_readiness_why_not(struct hf_readiness *r)
 	r->has_files |= has_files(r->parts);
 	if (trouble)
 		return trouble;
+	if (hf_readiness_stands_aside(r))
+		return "it stands aside until `lbctl replace` takes over from keepalived";
+	if (is_catching_up(r))
+		return "it catches up with a configuration that was applied while it was away";
 	if (!r->has_files)
 		return "a service file has not been read yet";
 	r->synced |= r->parts->dataplane->took_over ||
@@ -72,12 +110,18 @@ void hf_readiness_set_draining(struct hf_readiness *r, bool draining, const char
 		  author[0] ? "; by " : "", author, reason[0] ? ": " : "", reason);
 }
 
+bool hf_readiness_has_forwarded(struct hf_readiness *r)
+{
+	const uint64_t before = r->forwarded;
+
+	r->forwarded = hf_dataplane_count(r->parts->dataplane, HF_COUNT_FORWARDED);
+	if (r->forwarded != before)
+		r->quiet_since = hf_now();
+	return r->forwarded != before;
+}
+
 struct hf_ms hf_readiness_quiet(struct hf_readiness *r)
 {
-	uint64_t forwarded = hf_dataplane_count(r->parts->dataplane, HF_COUNT_FORWARDED);
-
-	if (forwarded != r->forwarded)
-		r->quiet_since = hf_now();
-	r->forwarded = forwarded;
+	hf_readiness_has_forwarded(r);
 	return HF_MS(hf_now().ms - r->quiet_since.ms);
 }

@@ -15,6 +15,7 @@ struct hf_node_drain {
 	uint64_t at_ms; /* since 1970 */
 	char author[HF_OVERRIDE_TEXT_MAX + 1];
 	char reason[HF_OVERRIDE_TEXT_MAX + 1];
+	bool is_leaving; /* by `lbctl leave` */
 };
 
 struct hf_readiness {
@@ -30,6 +31,11 @@ struct hf_readiness {
 
 int hf_readiness_open(struct hf_parts *parts);
 
+/* Whether it stands aside (lib/aside.h). The second function ends that when it is time, and is to
+ * be called 20 times a second. */
+bool hf_readiness_stands_aside(const struct hf_readiness *readiness);
+void hf_readiness_step_in(struct hf_readiness *readiness);
+
 /* Why this node is not ready; NULL: it is. Once a node knows the other nodes' records it stays
  * ready, since a restart of syncd does not change what the data plane knows. */
 const char *hf_readiness_why_not(struct hf_readiness *readiness);
@@ -39,6 +45,8 @@ const char *hf_readiness_why_not(struct hf_readiness *readiness);
 void hf_readiness_set_draining(struct hf_readiness *readiness, bool draining, const char *author,
 			       const char *reason);
 
+/* Whether a packet has been forwarded since this function or the next was last called. */
+bool hf_readiness_has_forwarded(struct hf_readiness *readiness);
 /* How long no packet has been forwarded. This is only as exact as the calls are frequent. */
 struct hf_ms hf_readiness_quiet(struct hf_readiness *readiness);
 

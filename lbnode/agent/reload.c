@@ -12,6 +12,7 @@
 #include "lbnode/agent/steps.h"
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/key_files.h"
+#include "lbnode/agent/node_addresses.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/steadying.h"
@@ -19,6 +20,7 @@
 #include "lbnode/keep/history.h"
 #include "lbnode/plan/plan.h"
 #include "lbnode/plan/tables.h"
+#include "lib/config/digest.h"
 #include "lib/daemon/fixed_keys.h"
 #include "lib/daemon/signals.h"
 #include "lib/log.h"
@@ -55,12 +57,26 @@ static bool has_other_interfaces(const struct hf_config *now, const struct hf_co
 	return a->interface_count != b->interface_count;
 }
 
+static bool prefers_native_xdp(const struct hf_config *config)
+{
+	return config->node.xdp_mode == HF_CONFIG_XDP_AUTO ||
+	       config->node.xdp_mode == HF_CONFIG_XDP_NATIVE;
+}
+
+/* `auto` and `native` differ only in what the next start does if a driver refuses. */
+static bool has_other_hook(const struct hf_config *now, const struct hf_config *next)
+{
+	return now->node.xdp_mode != next->node.xdp_mode &&
+	       !(prefers_native_xdp(now) && prefers_native_xdp(next));
+}
+
 static const struct hf_fixed_key fixed_keys[] = {
 	HF_FIXED_TEXT("cluster", cluster.key_file),
 	HF_FIXED_VALUE("cluster", cluster.insecure),
 	{ .name = "tables.flows", .has_changed = has_other_flow_table },
+	HF_FIXED_VALUE("kubernetes", is_for_kubernetes),
 	HF_FIXED_VALUE("metrics", metrics),
-	HF_FIXED_VALUE("node.xdp_mode", node.xdp_mode),
+	{ .name = "node.xdp_mode", .has_changed = has_other_hook },
 	{ .name = "node.interfaces", .has_changed = has_other_interfaces },
 	{ .name = NULL },
 };
@@ -73,12 +89,29 @@ static bool has_pool_keys(const struct hf_config *config)
 	return keys;
 }
 
+bool hf_reload_has_clients(const struct hf_config *config)
+{
+	const char *why = hf_config_lacks_clients(config);
+
+	if (why)
+		hf_error("%s", why);
+	return !why;
+}
+
+static bool can_read_clients(const struct hf_parts *p, const struct hf_config *next)
+{
+	for (uint32_t i = next->service_file_count; hf_config_followed(next, i); i++)
+		hf_history_learn_file(p->instance, next, i, p->config);
+	return hf_reload_has_clients(next);
+}
+
 bool hf_reload_could_take(const struct hf_reload *r, const struct hf_config *next)
 {
 	const struct hf_parts *p = r->parts;
 	struct hf_key_ring keys;
 	bool could = hf_may_reload(p->config_path, fixed_keys, p->config, next) &&
-		     hf_key_file_read_again(next, p->keys, &keys) == 0 && has_pool_keys(next);
+		     hf_key_file_read_again(next, p->keys, &keys) == 0 && has_pool_keys(next) &&
+		     can_read_clients(p, next);
 
 	sodium_memzero(&keys, sizeof(keys));
 	return could;
@@ -131,6 +164,7 @@ static void end_reload(struct hf_reload *r, int err)
 		hf_error("reload refused; the running configuration stays in force");
 	} else {
 		r->taken = hf_now();
+		r->shared = 0;
 		hf_history_save(p->instance, p->config);
 		hf_planner_log(p->planner, "reloaded");
 	}
@@ -160,7 +194,8 @@ static void end_change(struct hf_reload *r, int err)
 		r->seen = 0; /* to try again */
 	} else {
 		hf_history_save_learned(p->instance, p->config);
-		hf_planner_log(p->planner, "service files read");
+		hf_planner_log(p->planner, p->config->service_file_count ? "service files read"
+									 : "lists of clients read");
 	}
 	if (err)
 		hf_config_free(r->next);
@@ -185,6 +220,8 @@ static void read_service_files(uv_work_t *work)
 
 	r->work_err = r->next ? 0 : hf_config_load_again(p->config, &r->next);
 	if (!r->work_err)
+		r->work_err = hf_node_addresses_reserve(r->next, &r->cluster);
+	if (!r->work_err)
 		r->work_err = hf_history_learn(p->instance, r->next, p->config);
 }
 
@@ -195,6 +232,8 @@ static void on_service_files_read(uv_work_t *work, int status)
 	(void)status;
 	if (!r->parts->is_running)
 		return;
+	if (!r->work_err && !hf_reload_has_clients(r->next))
+		r->work_err = -EINVAL;
 	r->plan = r->work_err ? NULL : hf_plan_of_config(r->next, r->parts->health, hf_now());
 	if (r->plan)
 		hf_ahead_choose(r->parts->ahead, r->plan, on_reload_chosen, r);
@@ -207,10 +246,10 @@ static uint64_t look_at_files(const struct hf_config *config)
 {
 	uint64_t seen = 1;
 
-	for (uint32_t i = 0; i < config->service_file_count; i++) {
+	for (uint32_t i = 0; hf_config_followed(config, i); i++) {
 		struct stat s = { .st_ino = 0 };
 
-		stat(config->service_files[i], &s);
+		stat(hf_config_followed(config, i), &s);
 		seen = (((seen * PRIME + s.st_ino) * PRIME + s.st_size) * PRIME +
 			s.st_ctim.tv_sec) *
 			       PRIME +
@@ -223,6 +262,7 @@ static uint64_t look_at_files(const struct hf_config *config)
 static void learn_files(struct hf_reload *r, const struct hf_config *next)
 {
 	r->next = next;
+	r->cluster = r->parts->forwarding->cluster;
 	r->seen = look_at_files(next ? next : r->parts->config);
 	uv_queue_work(r->parts->loop, &r->work, read_service_files, on_service_files_read);
 }
@@ -243,9 +283,9 @@ static void begin_change(void *context)
 {
 	struct hf_reload *r = context;
 	const struct hf_parts *p = r->parts;
-	const bool is_due = r->is_wanted ||
-			    (p->config->service_file_count && look_at_files(p->config) != r->seen &&
-			     hf_now().ms - r->learned.ms >= APART_MS);
+	const bool is_due = r->is_wanted || (hf_config_followed(p->config, 0) &&
+					     look_at_files(p->config) != r->seen &&
+					     hf_now().ms - r->learned.ms >= APART_MS);
 
 	if (!is_due || hf_ahead_must_wait(p->ahead, begin_change, r))
 		return;
@@ -262,6 +302,15 @@ static void begin_change(void *context)
 	hf_ahead_read(p->ahead, p->config_path, on_file_read, r);
 }
 
+uint64_t hf_reload_shared_digest(struct hf_reload *r)
+{
+	const struct hf_config *config = r->parts->config;
+
+	if (!r->shared)
+		r->shared = hf_config_shared_digest(config->text, config->text_length);
+	return r->shared;
+}
+
 uint64_t hf_reload_begin(struct hf_reload *r)
 {
 	const uint64_t number = r->number + 1;
@@ -271,8 +320,22 @@ uint64_t hf_reload_begin(struct hf_reload *r)
 	return number;
 }
 
+/* A node that has joined since the files were read may have one of their addresses. */
+static void look_at_members(struct hf_reload *r)
+{
+	const struct hf_parts *p = r->parts;
+	const struct hf_cluster *now = &p->forwarding->cluster;
+
+	if (r->next || r->epoch == now->epoch)
+		return;
+	r->epoch = now->epoch;
+	if (hf_node_addresses_are_taken(p->config, now))
+		r->seen = 0;
+}
+
 static void on_look(uv_timer_t *timer)
 {
+	look_at_members(timer->data);
 	begin_change(timer->data);
 }
 

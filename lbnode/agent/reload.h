@@ -6,8 +6,8 @@
  * Reloads are numbered from 1 on. If another change is being made, the next reload begins when that
  * is over. All requests until then share this reload.
  *
- * A change of a service file takes the same steps, but with the text and the keys in force. It has
- * no number, and is no reload for operators.
+ * A change of a service file, or of a file of clients, takes the same steps, but with the text and
+ * the keys in force. It has no number, and is no reload for operators.
  */
 #ifndef HF_LBNODE_RELOAD_H
 #define HF_LBNODE_RELOAD_H
@@ -16,6 +16,7 @@
 #include <stdint.h>
 #include <uv.h>
 
+#include "lbnode/bpf/types.h"
 #include "lib/time.h"
 
 struct hf_config;
@@ -32,6 +33,7 @@ struct hf_reload {
 	/* Of the last one: */
 	char error[512];    /* why it was refused; "": it was not, or there was none */
 	struct hf_ms taken; /* when a configuration was put in force */
+	uint64_t shared;    /* the digest of its shared sections; 0: it is not known yet */
 	/* Called at the end of each reload, with its number and `error`. All earlier reloads are
 	 * over then, too. */
 	void (*ended)(void *context, uint64_t number, const char *error);
@@ -40,6 +42,8 @@ struct hf_reload {
 	uv_timer_t timer;
 	uv_work_t work;
 	int work_err;
+	struct hf_cluster cluster; /* a copy for that work */
+	uint32_t epoch;	      /* of the cluster, when its addresses were last compared with VIPs */
 	bool is_wanted;	      /* a reload waits for another change */
 	uint64_t seen;	      /* a digest of their times and sizes, before they were last read */
 	struct hf_ms learned; /* when they were last put in force */
@@ -51,6 +55,9 @@ void hf_reload_close(struct hf_parts *parts);
 int hf_reload_start(struct hf_parts *parts);
 void hf_reload_stop(struct hf_parts *parts);
 
+/* The digest of the sections in force that `lbctl apply` copies. */
+uint64_t hf_reload_shared_digest(struct hf_reload *reload);
+
 /* Begins a reload, now or soon. Returns its number. */
 uint64_t hf_reload_begin(struct hf_reload *reload);
 bool hf_reload_is_over(const struct hf_reload *reload, uint64_t number);
@@ -58,5 +65,8 @@ bool hf_reload_is_over(const struct hf_reload *reload, uint64_t number);
 /* Returns whether this configuration, and the keys that it names, could be taken. If not, it logs
  * why. */
 bool hf_reload_could_take(const struct hf_reload *reload, const struct hf_config *next);
+
+/* Returns whether the configuration has learned all its files of clients. If not, it logs why. */
+bool hf_reload_has_clients(const struct hf_config *config);
 
 #endif

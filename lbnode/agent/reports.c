@@ -129,6 +129,7 @@ static void begin_fetch(struct hf_reports *r, struct report_fetch *f, struct rep
 	const struct hf_backend_host *known = hf_settling_host(r->settling, h->backend);
 	const struct hf_list_request request = { .version = HF_RETURNS_ERRORS_TOO,
 						 .wants_report = true,
+						 .wants_clients = true,
 						 .service_count = h->asked_count,
 						 .ticket = known->ticket };
 	uint8_t *key = f->client.request + HF_LIST_REQUEST_SIZE;

@@ -112,8 +112,9 @@ static void write_host(struct hf_settling *s, uint16_t id)
 		hf_is_direct(s->parts->forwarding->written[id].encapsulation)
 			? 0
 			: hf_hosts_was_visible(h);
-	s->backends->record[id].host = (struct hf_host_facts){ h->visible, h->returns, h->lists,
-							       h->hides, h->report_port };
+	s->backends->record[id].host =
+		(struct hf_host_facts){ h->visible, h->returns,	    h->lists,
+					h->hides,   h->report_port, h->has_stopped };
 	hf_forwarding_update(s->parts->forwarding, id);
 }
 
@@ -166,8 +167,10 @@ static void probe_if_due(struct hf_settling *s, uint16_t id, struct hf_ms now)
 	const struct hf_address *vip = hf_pools_vip_to_probe(s->pools, id);
 
 	h->is_own = hf_forwarding_is_own(s->parts->forwarding, id);
-	/* One that has left its pools may still have connections. lbhost takes any VIP. */
-	if (!vip && (h->is_awaited || (h->returns && record->state == HF_BACKEND_DRAINING)))
+	/* One that has left its pools may still have connections, and workers are judged by their
+	 * probes. lbhost takes any VIP. */
+	if (!vip && (h->is_awaited || s->parts->config->is_for_kubernetes ||
+		     (h->returns && record->state == HF_BACKEND_DRAINING)))
 		vip = &record->address;
 	if (!vip)
 		hf_hosts_reset(s->hosts, id, HF_RETURNS_NOTHING, now);
@@ -321,6 +324,8 @@ const char *hf_settling_list_error(const struct hf_settling *s, uint16_t id)
 {
 	const struct hf_backend_host *h = &s->hosts->host[id];
 
+	if (h->has_stopped && h->returns && h->is_on_records && !h->port)
+		return "its lbhost has stopped";
 	return h->error && h->port && h->is_on_records ? explain_list_error(h) : "";
 }
 

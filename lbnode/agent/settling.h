@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Settled slots (docs/connections.md): connects settle/, which makes the decisions, to the other
- * parts. It probes backends, fetches their lists, and turns these into pins. */
+/* Settled slots (docs/internals/connections.md): connects settle/, which makes the decisions, to
+ * the other parts. It probes backends, fetches their lists, and turns these into pins. */
 #ifndef HF_LBNODE_SETTLING_H
 #define HF_LBNODE_SETTLING_H
 

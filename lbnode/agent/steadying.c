@@ -5,20 +5,43 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lbnode/agent/interfaces.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/readiness.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/lease/lease_client.h"
 #include "lbnode/routes/netlink.h"
+#include "lib/cleanup.h"
 #include "lib/log.h"
+#include "lib/other_cards.h"
 #include "lib/repairs.h"
 #include "lib/step.h"
 #include "lib/subnet.h"
+
+/* Whether this agent answers requests for the hop, which then is not an address of the host. */
+static bool is_answered_by_agent(const struct hf_steadying *s, const struct hf_hop *hop)
+{
+	return hop->is_vip && s->parts->config->is_for_kubernetes;
+}
+
+static const uint8_t *resolve_hop(void *context, uint32_t ifindex, const struct hf_address *address)
+{
+	struct hf_steadying *s = context;
+	const struct hf_hop *hop = hf_steady_find(&s->steady, address);
+	const struct hf_link *link = hf_network_link(&s->parts->forwarding->network, ifindex);
+
+	return link && hop && hop->is_held && hop->ifindex == ifindex &&
+			       is_answered_by_agent(s, hop)
+		       ? link->mac
+		       : NULL;
+}
 
 static int hold_address(void *context, const struct hf_hop *hop, struct hf_ms life)
 {
 	const struct hf_steadying *s = context;
 
+	if (is_answered_by_agent(s, hop))
+		return hf_segment_subscribe(&s->segment, hop->ifindex, &hop->address, life.ms);
 	return hf_netlink_hold(s->parts->netlink, hop->ifindex, &hop->address,
 			       (uint32_t)((life.ms + 999) / 1000));
 }
@@ -34,10 +57,16 @@ static void say_on_segment(void *context, enum hf_neighbour_kind kind, const str
 	const struct hf_steadying *s = context;
 	const struct hf_link *link = hf_network_link(&s->parts->forwarding->network, hop->ifindex);
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
+	size_t length;
 
-	if (link)
-		hf_segment_send(&s->segment, hop->ifindex, frame,
-				hf_neighbour_write(frame, kind, &hop->address, link->mac));
+	if (!link)
+		return;
+	length = hf_neighbour_write(frame, kind, &hop->address, link->mac);
+	/* Only the holder needs to hear these, and RFC 5227 forbids endless probes to all hosts. */
+	if (kind == HF_NEIGHBOUR_QUESTION && hop->is_watched && hop->silence == 1 &&
+	    hop->address.family == 4)
+		memcpy(frame, hop->rival, sizeof(hop->rival));
+	hf_segment_send(&s->segment, hop->ifindex, frame, length);
 }
 
 static const struct hf_steady_output output = {
@@ -70,41 +99,148 @@ static void on_steady_timer(uv_timer_t *timer)
 	turn(timer->data);
 }
 
-static void hear_neighbour(void *context, enum hf_neighbour_kind kind, uint32_t ifindex,
-			   const struct hf_address *address, const uint8_t mac[6])
+bool hf_steadying_has_given_up(struct hf_steadying *s, const struct hf_address *vip)
+{
+	const struct hf_hop *hop = hf_steady_find(&s->steady, vip);
+
+	return hop && hf_hop_is_given_up(hop);
+}
+
+/* A node stays one even if gossip loses it, so a host is judged only until it is found to be one.
+ */
+static void judge_claimant(const struct hf_steadying *s, struct hf_hop *hop, const uint8_t mac[6])
+{
+	const enum hf_claimant kind = hf_peers_identify(s->parts->forwarding, hop->ifindex, mac);
+
+	if (hop->rival_kind != HF_CLAIMANT_IS_NODE ||
+	    memcmp(hop->rival, mac, sizeof(hop->rival)) != 0)
+		hop->rival_kind = kind;
+}
+
+static bool is_of_lost_node(const struct hf_steadying *s, uint32_t ifindex, const uint8_t mac[6])
+{
+	for (uint32_t i = 0; i < s->lost_count; i++) {
+		const struct hf_neighbour *node =
+			hf_network_neighbour(&s->parts->forwarding->network, ifindex, &s->lost[i]);
+
+		if (node && memcmp(node->mac, mac, sizeof(node->mac)) == 0)
+			return true;
+	}
+	return false;
+}
+
+void hf_steadying_note_lost(struct hf_steadying *s, const struct hf_cluster_news *news)
+{
+	s->lost_count = 0;
+	for (uint32_t i = 0; i < news->member_count; i++)
+		if (news->member[i].lost)
+			s->lost[s->lost_count++] = news->member[i].address;
+}
+
+static void hear_neighbour(void *context, enum hf_neighbour_kind kind, bool is_unicast,
+			   uint32_t ifindex, const struct hf_address *address, const uint8_t mac[6])
 {
 	struct hf_steadying *s = context;
+	struct hf_hop *hop = hf_steady_find(&s->steady, address);
 
-	hf_steady_hear(&s->steady, kind, ifindex, address, mac, hf_now());
+	if (kind == HF_NEIGHBOUR_CLAIM && hop && hop->is_vip && hop->ifindex == ifindex)
+		judge_claimant(s, hop, mac);
+	if (kind == HF_NEIGHBOUR_CLAIM && is_unicast && is_of_lost_node(s, ifindex, mac))
+		hf_steady_hear_lost(&s->steady, ifindex, address, mac, hf_now());
+	else
+		hf_steady_hear(&s->steady, kind, ifindex, address, mac, hf_now());
 	if (kind == HF_NEIGHBOUR_CLAIM)
 		hf_direct_hear(s->parts, address, mac);
 }
 
+/* Returns the interface's index, or 0 if it can't have the hop. A VIP is held only where the data
+ * plane gets its packets. */
+static uint32_t try_interface(const struct hf_steadying *s, const struct hf_hop *hop,
+			      const char *name)
+{
+	const struct hf_forwarding *forwarding = s->parts->forwarding;
+	const struct hf_link *link = hf_network_link(&forwarding->network, if_nametoindex(name));
+
+	return link && link->up && (!hop->is_vip || hf_forwarding_accepts(forwarding, link->mac))
+		       ? link->ifindex
+		       : 0;
+}
+
+/* All nodes have the same ranges, but their cards may have other names. */
+static bool lacks_all_interfaces(const struct hf_config_vip_range *range)
+{
+	for (uint32_t i = 0; i < range->interface_count; i++)
+		if (if_nametoindex(range->interfaces[i]))
+			return false;
+	return true;
+}
+
+static uint32_t find_segment_of_vip(const struct hf_steadying *s, const struct ifaddrs *all,
+				    const struct hf_hop *hop)
+{
+	const struct hf_config_vip_range *range =
+		hf_config_range_of(s->parts->config, &hop->address);
+	const struct hf_prefix prefix = hf_prefix_of_host(&hop->address);
+	char interface[IF_NAMESIZE];
+	struct hf_address own;
+	const int err = hf_subnet_search(all, &prefix, interface, &own);
+	uint32_t found = 0;
+
+	if (!range->by_arp)
+		return 0;
+	if (err == -ENOENT && !range->interface_count && s->parts->config->is_for_kubernetes &&
+	    hf_config_has_only_arp(s->parts->config))
+		return try_interface(s, hop, s->parts->interfaces->names[0]);
+	if (!range->interface_count || err == -EADDRINUSE)
+		return err ? 0 : try_interface(s, hop, interface);
+	for (uint32_t i = 0; i < range->interface_count && !err; i++)
+		if (strcmp(range->interfaces[i], interface) == 0)
+			return try_interface(s, hop, interface);
+	for (uint32_t i = 0; i < range->interface_count && !found; i++)
+		found = try_interface(s, hop, range->interfaces[i]);
+	if (!found && !s->parts->config->is_for_kubernetes && lacks_all_interfaces(range))
+		return try_interface(s, hop, s->parts->interfaces->names[0]);
+	return found;
+}
+
 /* Returns the interface on the hop's segment, or 0. Both families' next hops are on the same one.
- * A VIP is held only where the data plane gets its packets. */
+ */
 static uint32_t find_segment(struct hf_steadying *s, const struct ifaddrs *all,
 			     const struct hf_hop *hop)
 {
 	const struct hf_config_steady *config = &s->parts->config->bgp.steady;
-	const struct hf_forwarding *forwarding = s->parts->forwarding;
-	const struct hf_prefix prefix = hop->is_vip ? hf_prefix_of_host(&hop->address)
-					: config->prefix_ipv4.address.family ? config->prefix_ipv4
-									     : config->prefix_ipv6;
+	const struct hf_prefix *prefix =
+		config->prefix_ipv4.address.family ? &config->prefix_ipv4 : &config->prefix_ipv6;
 	char interface[IF_NAMESIZE], text[HF_ADDRESS_TEXT];
-	const struct hf_link *link;
 	struct hf_address own;
-	const int err = hf_subnet_search(all, &prefix, interface, &own);
+	int err;
 
-	if (err && !hop->is_vip && !s->is_lost)
+	if (hop->is_vip)
+		return find_segment_of_vip(s, all, hop);
+	err = hf_subnet_search(all, prefix, interface, &own);
+	if (err && !s->is_lost)
 		hf_error("can't hold next hops, because no interface is on the subnet of %s; run "
 			 "`lbctl check`",
-			 hf_prefix_format(&prefix, text));
-	if (!hop->is_vip)
-		s->is_lost = err;
-	link = err ? NULL : hf_network_link(&forwarding->network, if_nametoindex(interface));
-	return link && link->up && (!hop->is_vip || hf_forwarding_accepts(forwarding, link->mac))
-		       ? link->ifindex
-		       : 0;
+			 hf_prefix_format(prefix, text));
+	s->is_lost = err;
+	return err ? 0 : try_interface(s, hop, interface);
+}
+
+/* Programs take an interface's first address for the host's own. A held IPv4 address comes before
+ * that if a former release has added it, or if the host has got its own address again. */
+static bool precedes_own_address(const struct ifaddrs *all, const struct ifaddrs *held)
+{
+	bool has_passed = false;
+	struct hf_address own;
+
+	for (const struct ifaddrs *a = all; a; a = a->ifa_next) {
+		has_passed |= a == held;
+		if (strcmp(a->ifa_name, held->ifa_name) == 0 &&
+		    hf_subnet_address(a->ifa_addr, &own) && own.family == 4 &&
+		    !hf_subnet_is_none(a))
+			return has_passed;
+	}
+	return false;
 }
 
 /* Finds the hops' interfaces, and compares their addresses with what is held. `is_gone`: an address
@@ -118,12 +254,20 @@ static void place_hops(struct hf_steadying *s, bool is_gone)
 	for (struct hf_hop *hop = s->steady.hop; hop < s->steady.hop + s->steady.count; hop++) {
 		const struct ifaddrs *entry = hf_subnet_entry(all, &hop->address);
 		const uint32_t former = hop->ifindex;
+		const struct hf_link *link;
 
 		hf_steady_place(&s->steady, hop, find_segment(s, all, hop), hf_now());
+		link = hf_network_link(&s->parts->forwarding->network, hop->ifindex);
+		if (link)
+			hf_steady_set_mac(hop, link->mac, hf_now());
 		while (entry && if_nametoindex(entry->ifa_name) != hop->ifindex)
 			entry = hf_subnet_entry(entry->ifa_next, &hop->address);
 		hop->is_held |= !former && entry && hf_subnet_is_none(entry);
-		s->is_robbed |= is_gone && hop->is_held && !entry;
+		s->is_robbed |= is_gone && hop->is_held && !entry && !is_answered_by_agent(s, hop);
+		if (hop->is_held && entry && precedes_own_address(all, entry)) {
+			let_address_go(s, hop);
+			hold_address(s, hop, s->steady.life);
+		}
 	}
 	freeifaddrs(all);
 }
@@ -132,12 +276,47 @@ void hf_steadying_follow(struct hf_steadying *s, const struct hf_netlink_news *n
 {
 	if (!news->routes && !news->held)
 		return;
+	s->knows_cards &= !news->routes;
 	place_hops(s, news->held);
 	turn(s);
 }
 
+/* Neighbours may have learnt another card's MAC address for this host. */
+static void announce_own_addresses(struct hf_steadying *s)
+{
+	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
+
+	if (getifaddrs(&all) < 0)
+		return;
+	for (const struct ifaddrs *a = all; a; a = a->ifa_next) {
+		struct hf_hop own = { .ifindex = if_nametoindex(a->ifa_name) };
+		bool has_hops = false;
+
+		for (uint32_t i = 0; i < s->steady.count; i++)
+			has_hops |= s->steady.hop[i].ifindex == own.ifindex;
+		if (has_hops && hf_subnet_address(a->ifa_addr, &own.address) &&
+		    own.address.family == 4)
+			say_on_segment(s, HF_NEIGHBOUR_CLAIM, &own);
+	}
+}
+
+static void silence_other_cards(struct hf_steadying *s)
+{
+	const struct hf_interfaces *own = s->parts->interfaces;
+	const uint32_t before = s->other_cards;
+
+	if (s->knows_cards || !s->steady.count || !s->parts->config->node.sets_up)
+		return;
+	s->knows_cards = true;
+	s->other_cards = hf_other_cards_silence(s->parts->instance, (const char *const *)own->names,
+						own->own_count);
+	if (s->other_cards > before)
+		announce_own_addresses(s);
+}
+
 void hf_steadying_restore(struct hf_steadying *s)
 {
+	silence_other_cards(s);
 	if (!s->is_robbed)
 		return;
 	s->is_robbed = false;
@@ -185,6 +364,7 @@ void hf_steadying_configure(struct hf_steadying *s)
 	if (s->steady.count)
 		hf_segment_listen(&s->segment, s->parts->loop);
 	place_hops(s, false);
+	silence_other_cards(s);
 	hf_steadying_share(s);
 }
 
@@ -203,6 +383,12 @@ void hf_steadying_set_vips(struct hf_steadying *s, const struct hf_lease_vip *vi
 	s->vip_count = taken;
 	if (differs)
 		hf_steadying_configure(s);
+	for (uint32_t i = 0; i < count && taken; i++) {
+		struct hf_hop *hop = hf_steady_find(&s->steady, &vips[i].vips.address);
+
+		if (hop)
+			hop->is_leaving = vips[i].leaving;
+	}
 }
 
 int hf_steadying_open(struct hf_parts *p)
@@ -227,6 +413,7 @@ int hf_steadying_start(struct hf_parts *p)
 
 	s->parts = p;
 	s->segment.hear = hear_neighbour;
+	s->segment.resolve = resolve_hop;
 	s->segment.heard = turn;
 	s->segment.context = s;
 	hf_steady_init(&s->steady, &output, s);
@@ -250,7 +437,7 @@ void hf_steadying_end(const struct hf_config *config)
 	int held = hf_netlink_open(&netlink);
 
 	if (!held)
-		held = hf_netlink_let_go(netlink);
+		held = hf_netlink_hold_all(netlink, 0);
 	if (held < 0)
 		hf_warning(
 			"can't release next hops and VIPs: %s; they expire within bgp.lease_time",

@@ -5,9 +5,11 @@
 #define HF_LBNODE_STEADYING_H
 
 #include "lbnode/agent/direct.h"
+#include "lbnode/bpf/types.h"
 #include "lbnode/steady/segment.h"
 #include "lbnode/steady/steady.h"
 
+struct hf_cluster_news;
 struct hf_lease_vip;
 struct hf_netlink_news;
 struct hf_parts;
@@ -18,9 +20,14 @@ struct hf_steadying {
 	struct hf_segment segment;
 	struct hf_address vips[HF_CONFIG_ARP_VIPS_MAX];
 	uint32_t vip_count;
-	bool is_cut_off; /* from backends that other nodes reach */
-	bool is_lost;	 /* no interface is on the next hops' subnet, which is logged once */
-	bool is_robbed;	 /* somebody has removed an address that this node holds */
+	bool is_cut_off;      /* from backends that other nodes reach */
+	bool is_lost;	      /* no interface is on the next hops' subnet, which is logged once */
+	bool is_robbed;	      /* somebody has removed an address that this node holds */
+	bool has_grace;	      /* addresses outlast the lease, for the start (start_grace.c) */
+	bool knows_cards;     /* no link has changed since they were counted */
+	uint32_t other_cards; /* lib/other_cards.h */
+	struct hf_address lost[HF_MAX_PEERS]; /* nodes that have just fallen silent */
+	uint32_t lost_count;
 	struct hf_steady steady;
 	struct hf_direct direct; /* it shares the segment's socket */
 };
@@ -28,6 +35,9 @@ struct hf_steadying {
 /* Whether this node does not serve VIPs, or serves them worse than others. Then it holds no
  * addresses. */
 bool hf_steadying_is_over(const struct hf_steadying *steadying);
+
+/* To be called with each report of syncd. */
+void hf_steadying_note_lost(struct hf_steadying *steadying, const struct hf_cluster_news *news);
 
 /* Opens sockets, before rights are dropped; without them no address is held. */
 int hf_steadying_open(struct hf_parts *parts);
@@ -52,5 +62,8 @@ void hf_steadying_share(struct hf_steadying *steadying);
 /* For removing a data plane while no agent runs: gives up all addresses, and waits until other
  * nodes have taken them. `config` is the last one in force, or NULL. */
 void hf_steadying_end(const struct hf_config *config);
+
+/* Whether the VIP was removed, and need not drain (hf_hop_is_given_up()). */
+bool hf_steadying_has_given_up(struct hf_steadying *steadying, const struct hf_address *vip);
 
 #endif

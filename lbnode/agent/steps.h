@@ -29,6 +29,13 @@ void hf_checks_stop(struct hf_parts *parts);
 /* To be called when the configuration has changed: probes through tunnels need programs on all
  * interfaces, which cost the kernel a look at each packet, and are there only while needed. */
 void hf_checks_set_tunnel(struct hf_parts *parts);
+/* Tells health which backends are this machine. To be called after each change of members, and each
+ * second. */
+void hf_checks_find_own(const struct hf_parts *parts);
+/* Tells health of clients' packets. To be called 20 times a second. */
+void hf_checks_hear_clients(const struct hf_parts *parts);
+/* Lets backends that have taken over stay active (health/active.h). The same holds. */
+void hf_checks_keep_successors(const struct hf_parts *parts);
 
 /* announcing.c finds which VIPs this node can serve, for lbbgp (lease/lease_client.h) and for ARP.
  */
@@ -41,9 +48,16 @@ void hf_announcing_configure(struct hf_parts *parts);
 int hf_syncd_news_start(struct hf_parts *parts);
 void hf_syncd_news_stop(struct hf_parts *parts);
 
-/* node_metrics.c serves metrics (docs/metrics.md) at the address in the configuration. If that
- * fails, a warning is logged. */
+/* node_metrics.c serves metrics (docs/operation/monitoring.md) at the address in the configuration.
+ * If that fails, a warning is logged. */
 int hf_node_metrics_start(struct hf_parts *parts);
 void hf_node_metrics_stop(struct hf_parts *parts);
+
+/* start_grace.c: held addresses outlast a slow start. It ends when the start fails or succeeds. */
+int hf_start_grace_begin(struct hf_parts *parts);
+void hf_start_grace_end(struct hf_parts *parts);
+int hf_start_grace_succeed(struct hf_parts *parts);
+/* For removing the data plane. */
+void hf_start_grace_forget(const char *instance);
 
 #endif

@@ -54,9 +54,15 @@ static void on_cluster(void *context, const struct hf_cluster_news *news)
 	const struct hf_parts *p = context;
 
 	hf_forwarding_set_cluster(p->forwarding, news);
+	hf_flows_set_cluster(p->flows, news, &p->forwarding->cluster);
 	hf_lease_client_set_speakers(p->lease, news);
 	hf_vip_probes_set_cluster(p->vip_probes, news);
+	hf_steadying_note_lost(p->steadying, news);
 	hf_steadying_share(p->steadying);
+	for (uint32_t i = 0; i < news->member_count; i++)
+		if (news->member[i].lost)
+			hf_health_suspect(p->health, &news->member[i].address, hf_now());
+	hf_checking_settle(p->checking);
 }
 
 static void on_unknown(void *context, const struct hf_question *question, bool all)

@@ -27,15 +27,15 @@ HF_INLINE __u16 hf_sum(void *from, __u32 bytes, __u64 sum)
 
 /* Cuts the packet down to the `quote` bytes that the answer quotes, and makes room for `headers`
  * bytes in front. Both must be constants. Returns where the answer begins, or NULL. */
-HF_INLINE void *hf_make_answer(struct xdp_md *ctx, const struct hf_packet *p, __u32 quote,
+HF_INLINE void *hf_make_answer(hf_context *ctx, const struct hf_packet *p, __u32 quote,
 			       __u32 headers)
 {
 	__be16 protocol = p->family == 4 ? bpf_htons(ETH_P_IP) : bpf_htons(ETH_P_IPV6);
 	__u32 l2 = p->l2_length;
 	__u64 kept = l2 + quote;
 
-	if (bpf_xdp_adjust_tail(ctx, kept - bpf_xdp_get_buff_len(ctx)) || !hf_swap_macs(ctx) ||
-	    !hf_move_l2(ctx, l2, -(int)headers, protocol))
+	if (hf_set_length(ctx, kept) || !hf_swap_macs(ctx) ||
+	    !hf_shift_l2(ctx, l2, -(int)headers, protocol))
 		return NULL;
 	return hf_bytes_at(hf_l3(p, (void *)(long)ctx->data), headers + quote,
 			   (void *)(long)ctx->data_end);

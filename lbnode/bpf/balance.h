@@ -36,6 +36,12 @@ HF_INLINE struct hf_outcome hf_refuse(const struct hf_service_table *table,
 	return hf_is_vip(table, p->destination, p->family) ? hf_drop(why) : hf_pass();
 }
 
+HF_INLINE struct hf_outcome hf_end_without_service(const struct hf_service_table *table,
+						   const struct hf_packet *p)
+{
+	return closes_other_ports ? hf_refuse(table, p, HF_COUNT_DROP_NO_SERVICE) : hf_pass();
+}
+
 HF_INLINE void hf_account(struct hf_traffic *t, __u16 length, bool is_new)
 {
 	if (!t)
@@ -45,9 +51,41 @@ HF_INLINE void hf_account(struct hf_traffic *t, __u16 length, bool is_new)
 	t->flows += is_new;
 }
 
-HF_INLINE void hf_account_to(void *map, __u32 id, const struct hf_flow *f)
+HF_INLINE void hf_account_to_service(__u32 id, const struct hf_flow *f)
 {
-	hf_account(bpf_map_lookup_elem(map, &id), f->packet->length, f->is_new);
+	hf_account(bpf_map_lookup_elem(&service_traffic, &id), f->packet->length, f->is_new);
+}
+
+/* Not static: the verifier looks at it once. */
+__attribute__((noinline)) int hf_count_for_backend(__u32 id, __u16 length, bool is_new)
+{
+	hf_account(hf_traffic_of_backend(&id), length, is_new);
+	return 0;
+}
+
+HF_INLINE void hf_account_to_backend(__u32 id, const struct hf_flow *f)
+{
+	hf_count_for_backend(id, f->packet->length, f->is_new);
+}
+
+/* A SYN follows the pin. Unless it is a repeated one, the pin is left from a former connection. */
+HF_INLINE void hf_begin_by_pin(struct hf_flow *f, __u64 pin)
+{
+	hf_expect_own_pin(f);
+	if (hf_pin_state(pin) == HF_PIN_EMBRYONIC)
+		return;
+	f->is_new = true;
+	hf_count(HF_COUNT_FLOWS_NEW);
+	/* Otherwise other nodes would apply the former connection's end to the new one. */
+	hf_report_young(f->digest);
+}
+
+/* A SYN goes past the pin. That becomes silent, as after a return, so a list can replace it. */
+HF_INLINE void hf_begin_past_pin(const struct hf_recent_flow *r, __u64 *cell)
+{
+	hf_forget_sender(r->digest, hf_pin_backend(r->pin));
+	hf_note_sender(r->digest, hf_past_pin(hf_pin_backend(r->pin)));
+	hf_pin_swap(cell, r->pin, hf_pin_silenced(r->pin));
 }
 
 /* Decides for a whole packet of the flow in `r`, and changes its pin. Stores the backend in
@@ -75,24 +113,26 @@ HF_INLINE void hf_balance(struct hf_flow *f, struct hf_recent_flow *r)
 			hf_count_sample(f->backend_id, r->service, f->digest);
 	} else if (decision == HF_FOLLOW_PIN && cell) {
 		if (hf_is_syn(tcp_flags))
-			hf_expect_own_pin(f);
+			hf_begin_by_pin(f, r->pin);
 		hf_renew_pin(f, cell, r->pin);
 	} else if (r->slot && tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST)) {
+		if (cell)
+			hf_begin_past_pin(r, cell);
 		hf_count_unpinned(r, tcp_flags);
 	}
 }
 
 /* Counts the packet and sends it to f->backend_id. If there is no such backend, returns what
  * happens to the packet instead. */
-HF_INLINE struct hf_outcome hf_forward_known(struct xdp_md *ctx, const struct hf_flow *f)
+HF_INLINE struct hf_outcome hf_forward_known(hf_context *ctx, const struct hf_flow *f)
 {
 	const struct hf_backend *backend = hf_find_backend(f->backend_id);
 	struct hf_inner in = hf_inner_of(f->packet, f->digest);
 
-	hf_account_to(&service_traffic, f->service->id, f);
+	hf_account_to_service(f->service->id, f);
 	if (!backend)
 		return hf_goes_on(f->instead) ? hf_refuse_flow(f->service) : f->instead;
-	hf_account_to(&backend_traffic, f->backend_id, f);
+	hf_account_to_backend(f->backend_id, f);
 	in.ttl = f->is_at_home ? HF_RETURN_TTL : hf_ttl_for(f->service, backend, f->backend_id);
 	return hf_transmit(ctx, &in, backend, backend->encapsulation, NULL);
 }

@@ -23,8 +23,6 @@ HF_INLINE bool hf_same_macs(const __u8 *a, const __u8 *b)
 	return same;
 }
 
-__u32 node_link; /* the ifindex of HF_NODE_LINK */
-
 /* Frames for this machine's own backend that come from there must still pass lbhost. */
 HF_INLINE int hf_send_to_own_backend(struct __sk_buff *skb)
 {

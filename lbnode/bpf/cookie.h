@@ -16,7 +16,7 @@
 
 /* The backend's ID in the packet's timestamps; 2^HF_COOKIE_BITS_MAX if there are no timestamps. Not
  * static: the verifier looks at it once. */
-__attribute__((noinline)) __u32 hf_read_cookie(struct xdp_md *ctx)
+__attribute__((noinline)) __u32 hf_read_cookie(hf_context *ctx)
 {
 	struct hf_tcp_options options = {};
 	struct hf_seen *s = hf_recall();
@@ -40,7 +40,7 @@ __attribute__((noinline)) __u32 hf_read_cookie(struct xdp_md *ctx)
 }
 
 /* The backend that the packet's timestamps name; HF_NO_BACKEND: none. */
-HF_INLINE __u16 hf_cookie_backend(struct xdp_md *ctx, const struct hf_service *service)
+HF_INLINE __u16 hf_cookie_backend(hf_context *ctx, const struct hf_service *service)
 {
 	const struct hf_server_id key = { .pool = service->pool, .id = { hf_read_cookie(ctx) } };
 	const __u32 *named = bpf_map_lookup_elem(&server_ids, &key);
@@ -49,7 +49,7 @@ HF_INLINE __u16 hf_cookie_backend(struct xdp_md *ctx, const struct hf_service *s
 }
 
 /* Handles a packet of an unknown flow, of a pool whose backends have cookies. */
-HF_INLINE struct hf_outcome hf_take_cookie(struct xdp_md *ctx)
+HF_INLINE struct hf_outcome hf_take_cookie(hf_context *ctx)
 {
 	struct hf_seen *s = hf_recall();
 	const struct hf_service *service = s ? hf_service_of(s) : NULL;

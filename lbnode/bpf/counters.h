@@ -70,7 +70,9 @@
 	X(TRIES, "packets without a reliable pin, sent to a backend that may have their flow")     \
 	X(RETURNS, "packets that a backend sent back, because it has no such connection")          \
 	X(DROP_STRAY, "packets that no backend knows: beyond their rate limit, or as nodes "       \
-		      "change")
+		      "change")                                                                    \
+	X(DROP_NO_SERVICE, "packets for a VIP's port without a service, with `kubernetes: true`")  \
+	X(DROP_DENIED, "packets of clients that a service's `allow` or `deny` shuts out")
 
 #define HF_COUNTER_ENUM(name, text) HF_COUNT_##name,
 

@@ -25,10 +25,12 @@ enum hf_decision {
 	HF_ASK,		/* the packet's options, backends or other nodes */
 };
 
-/* Whether a SYN gets a new backend although its flow has this pin. */
-HF_INLINE bool hf_may_begin_again(__u64 pin, enum hf_standing standing)
+/* Whether a SYN gets a new backend although its flow has this pin. A backend that has left this
+ * pool is not checked here any more, so the verdict of its other pools counts. */
+HF_INLINE bool hf_may_begin_again(__u64 pin, const struct hf_backend *backend,
+				  enum hf_standing standing)
 {
-	return standing >= HF_IS_DOWN || hf_pin_is_over(pin) ||
+	return standing >= HF_IS_DOWN || backend->standing == HF_IS_DOWN || hf_pin_is_over(pin) ||
 	       (hf_pin_state(pin) == HF_PIN_EMBRYONIC && standing != HF_SERVES);
 }
 
@@ -68,16 +70,31 @@ HF_INLINE const struct hf_slot *hf_slot_of_recent(const struct hf_recent_flow *r
 	return hf_find_slot(service, hf_chooser_of(service, &p, r->digest));
 }
 
+HF_INLINE bool hf_is_away_from_home(const struct hf_recent_flow *r,
+				    const struct hf_service *service, __u8 family)
+{
+	const struct hf_slot *slot = hf_slot_of_recent(r, service, family);
+
+	return slot && slot->home != r->backend;
+}
+
+HF_INLINE bool hf_must_avoid(const struct hf_recent_flow *r, const struct hf_service *service,
+			     __u16 id)
+{
+	return hf_is_penalised(service, hf_reread(r, 4).destination_port, id);
+}
+
 /* Whether a new connection can go to the backend without a pin, since its list will name it. */
-HF_INLINE bool hf_takes_unpinned(const struct hf_service *service, const struct hf_backend *backend,
-				 __u16 id)
+HF_INLINE bool hf_takes_unpinned(const struct hf_recent_flow *r, const struct hf_service *service,
+				 const struct hf_backend *backend, __u16 id)
 {
 	return backend->lists && hf_sees_sockets(backend, service) && backend->nexthop &&
-	       !service->is_leaving && hf_find_standing(service, backend, id) == HF_SERVES;
+	       !service->is_leaving && hf_find_standing(service, backend, id) == HF_SERVES &&
+	       !hf_must_avoid(r, service, id);
 }
 
 /* Whether a SYN goes to its slot's choice although its flow has a pin. That stays, and its backend
- * will return the new connection's packets. */
+ * returns any packet of the new connection that reaches it. */
 HF_INLINE bool hf_passes_pin(struct hf_recent_flow *r, const struct hf_service *service,
 			     __u8 family)
 {
@@ -85,7 +102,7 @@ HF_INLINE bool hf_passes_pin(struct hf_recent_flow *r, const struct hf_service *
 	const __u16 id = slot ? slot->backend : HF_NO_BACKEND;
 	const struct hf_backend *choice = hf_find_backend(id);
 
-	return choice && id != r->backend && hf_takes_unpinned(service, choice, id) &&
+	return choice && id != r->backend && hf_takes_unpinned(r, service, choice, id) &&
 	       hf_note_backend(r, id);
 }
 
@@ -103,12 +120,17 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_recent_flow *r,
 	if (!HF_LIKELY(!hf_is_syn(tcp_flags))) {
 		if (service->has_names)
 			return HF_ASK;
-		if (hf_may_begin_again(r->pin, standing) || hf_comes_too_late(service, r->pin))
+		if (standing == HF_SERVES && hf_must_avoid(r, service, r->backend))
+			standing = HF_CUT_OFF;
+		if (hf_may_begin_again(r->pin, backend, standing) ||
+		    hf_comes_too_late(service, r->pin))
 			return HF_CHOOSE;
 		if (r->ttl && r->slot && hf_pin_state(r->pin) != HF_PIN_EMBRYONIC &&
 		    hf_passes_pin(r, service, family))
 			return HF_FOLLOW_SLOT;
-	} else if (!HF_LIKELY(!hf_needs_search(service, backend, r->pin))) {
+	} else if (!HF_LIKELY(!hf_needs_search(service, backend, r->pin)) ||
+		   (r->slot && !r->ttl && hf_pin_may_be_stale(r->pin) &&
+		    hf_is_away_from_home(r, service, family))) {
 		return HF_ASK;
 	} else if (!HF_LIKELY(standing < (r->protocol == IPPROTO_TCP ? HF_HAS_LEFT : HF_IS_DOWN))) {
 		return hf_decide_without_backend(r, service, tcp_flags);
@@ -138,7 +160,7 @@ HF_INLINE bool hf_needs_no_pin(struct hf_recent_flow *r, const struct hf_flow *f
 		return false;
 	if (!hf_is_syn(tcp_flags))
 		return hf_find_standing(service, choice, id) != HF_HAS_LEFT;
-	return r->slot != HF_SLOT_CHANGING && hf_takes_unpinned(service, choice, id) &&
+	return r->slot != HF_SLOT_CHANGING && hf_takes_unpinned(r, service, choice, id) &&
 	       !hf_wants_sample(id, service->id, r->digest, choice->reports);
 }
 
@@ -184,10 +206,21 @@ HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_recent_flow *r,
 	if (r->protocol == IPPROTO_TCP)
 		return hf_is_syn(tcp_flags) && !service->has_names ? HF_CHOOSE : HF_ASK;
 	slot = hf_slot_of_recent(r, service, family);
-	return slot && slot->doubt ? HF_ASK : HF_CHOOSE;
+	return slot && (slot->doubt || service->is_leaving) ? HF_ASK : HF_CHOOSE;
 }
 
-/* `r` has the flow and its digest. Afterwards r->bucket says whether it has a pin. */
+/* Whether the packet follows a SYN that has gone past the flow's pin, to the slot's choice. The
+ * pin's backend may die at any time, and would then swallow the new connection's packets. If the
+ * SYN was forged, the choice returns the packet, and the pin counts again (unknown.h). */
+HF_INLINE bool hf_follows_syn(const struct hf_recent_flow *r, __u16 choice, __u8 tcp_flags)
+{
+	const __u16 pinned = hf_pin_backend(r->pin);
+
+	return pinned != choice && !hf_is_syn(tcp_flags) &&
+	       hf_was_noted(r->digest, hf_past_pin(pinned));
+}
+
+/* `r` has the flow and its digest. Afterwards r->bucket says whether it has a pin that counts. */
 HF_INLINE enum hf_decision hf_decide(struct hf_recent_flow *r, const struct hf_flow *f,
 				     __u8 tcp_flags, __u8 family)
 {
@@ -196,7 +229,8 @@ HF_INLINE enum hf_decision hf_decide(struct hf_recent_flow *r, const struct hf_f
 
 	r->service = f->service->id;
 	if ((needs_no_pin ? r->slot >= HF_SLOT_WITH_EXCEPTIONS : !f->service->is_stateless) &&
-	    hf_flow_locate(hf_flows(), r->digest, &r->pin, &r->bucket, &r->place))
+	    hf_flow_locate(hf_flows(), r->digest, &r->pin, &r->bucket, &r->place) &&
+	    !(needs_no_pin && hf_follows_syn(r, choice, tcp_flags)))
 		return hf_decide_by_pin(r, f->service, tcp_flags, family);
 	r->bucket = HF_NO_BUCKET;
 	return needs_no_pin ? HF_FOLLOW_SLOT : hf_decide_unpinned(r, f->service, tcp_flags, family);
@@ -217,9 +251,9 @@ HF_INLINE void hf_count_unpinned(const struct hf_recent_flow *r, __u8 tcp_flags)
 		hf_note_sender(r->digest, HF_NO_BACKEND);
 	hf_count_in(c, HF_BEGINS);
 	hf_count(HF_COUNT_FLOWS_NEW);
-	if ((c = bpf_map_lookup_elem(&connections, &r->backend)))
+	if ((c = hf_connections_of_backend(&r->backend)))
 		c->unwatched++;
-	if ((t = bpf_map_lookup_elem(&backend_traffic, &r->backend)))
+	if ((t = hf_traffic_of_backend(&r->backend)))
 		t->flows++;
 	if ((t = bpf_map_lookup_elem(&service_traffic, &r->service)))
 		t->flows++;

@@ -20,7 +20,7 @@ HF_INLINE __be16 hf_envelope_holds(const struct hf_gue_header *gue, const struct
 	__u16 words_protocol = bpf_ntohs(gue->version_length_protocol);
 
 	if (gue->flags || e->version != HF_ENVELOPE_VERSION ||
-	    e->kind != HF_ENVELOPE_SECOND_CHANCE || e->hops >= HF_HOPS_MAX)
+	    e->kind != HF_ENVELOPE_SECOND_CHANCE || e->hops > HF_HOPS_MAX)
 		return 0;
 	if (words_protocol == (HF_ENVELOPE_WORDS << 8 | IPPROTO_IPIP))
 		return bpf_htons(ETH_P_IP);
@@ -29,7 +29,7 @@ HF_INLINE __be16 hf_envelope_holds(const struct hf_gue_header *gue, const struct
 	return 0;
 }
 
-HF_INLINE bool hf_is_envelope(struct xdp_md *ctx, const struct hf_packet *p)
+HF_INLINE bool hf_is_envelope(hf_context *ctx, const struct hf_packet *p)
 {
 	const void *udp =
 		hf_bytes_at(hf_l4(p, (void *)(long)ctx->data),
@@ -40,7 +40,7 @@ HF_INLINE bool hf_is_envelope(struct xdp_md *ctx, const struct hf_packet *p)
 }
 
 /* Removes the envelope, and stores its header in *e. Returns HF_GOES_ON or a drop. */
-HF_INLINE struct hf_outcome hf_open_envelope(struct xdp_md *ctx, const struct hf_packet *p,
+HF_INLINE struct hf_outcome hf_open_envelope(hf_context *ctx, const struct hf_packet *p,
 					     struct hf_envelope *e)
 {
 	const __u32 bytes = HF_GUE_BYTES + sizeof(*e);
@@ -55,7 +55,7 @@ HF_INLINE struct hf_outcome hf_open_envelope(struct xdp_md *ctx, const struct hf
 	holds = hf_envelope_holds(udp + sizeof(struct udphdr), e);
 	if (!holds)
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
-	if (!hf_move_l2(ctx, p->l2_length, p->l4_offset + bytes, holds))
+	if (!hf_remove_tunnel(ctx, p->l2_length, p->l4_offset + bytes, holds))
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	return hf_go_on();
 }
@@ -78,7 +78,7 @@ HF_INLINE bool hf_tag_is_good(const struct hf_cluster *c, const struct hf_envelo
 
 /* Finds the flow of the current packet, whatever kind of packet it is. False: envelopes never hold
  * such packets. A packet for no service gets the digest 0, for which nodes make no tags. */
-HF_INLINE bool hf_meet(struct xdp_md *ctx, struct hf_seen *s)
+HF_INLINE bool hf_meet(hf_context *ctx, struct hf_seen *s)
 {
 	switch (hf_read_frame(ctx)) {
 	case HF_PARSED_FLOW:
@@ -104,7 +104,7 @@ HF_INLINE bool hf_meet(struct xdp_md *ctx, struct hf_seen *s)
 	}
 }
 
-HF_INLINE struct hf_outcome hf_take_envelope(struct xdp_md *ctx, struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_take_envelope(hf_context *ctx, struct hf_seen *s,
 					     const struct hf_cluster *c)
 {
 	struct hf_envelope e;
@@ -114,11 +114,13 @@ HF_INLINE struct hf_outcome hf_take_envelope(struct xdp_md *ctx, struct hf_seen 
 
 	if (!hf_goes_on(opened))
 		return opened;
-	if (!hf_meet(ctx, s) || hf_envelope_flags(s) != e.flags)
+	if (!hf_meet(ctx, s) || hf_envelope_flags(s) != e.flags ||
+	    (e.hops == HF_HOPS_MAX && bpf_ntohl(e.origin) != c->self))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
 	if (!hf_tag_is_good(c, &e, s->digest))
 		return hf_drop(HF_COUNT_DROP_ENVELOPE_TAG);
 	s->hops = e.hops + 1;
+	s->is_wanted_back = bpf_ntohl(e.epoch) & HF_ENVELOPE_SEND_BACK;
 	s->returned = was_returned;
 	s->origin = bpf_ntohl(e.origin);
 	return hf_hand_over(HF_IS_UNKNOWN);
@@ -144,7 +146,7 @@ __attribute__((noinline)) __u32 hf_candidate_at(__u64 mac, __u64 digest)
 
 /* Takes a packet that another node has passed on without an envelope. It has no tag, since whoever
  * is on the link can send to the backends anyway. Other frames of its EtherTypes pass. */
-HF_INLINE struct hf_outcome hf_take_bare(struct xdp_md *ctx)
+HF_INLINE struct hf_outcome hf_take_bare(hf_context *ctx)
 {
 	struct hf_seen *s = hf_recall();
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
@@ -166,7 +168,7 @@ HF_INLINE struct hf_outcome hf_take_bare(struct xdp_md *ctx)
 	return hf_hand_over(HF_IS_UNKNOWN);
 }
 
-HF_INLINE struct hf_outcome hf_take_tunnel(struct xdp_md *ctx)
+HF_INLINE struct hf_outcome hf_take_tunnel(hf_context *ctx)
 {
 	const struct hf_service_table *table = hf_services();
 	const struct hf_cluster *c = hf_members();

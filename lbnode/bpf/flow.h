@@ -8,6 +8,7 @@
 
 #include "lib/packet/digest.h"
 #include "lbnode/bpf/limit.h"
+#include "lbnode/bpf/penalties.h"
 #include "lbnode/bpf/source.h"
 #include "lib/packet/returns.h"
 
@@ -63,8 +64,7 @@ HF_INLINE bool hf_is_absent(const struct hf_service *service, const struct hf_ba
 HF_INLINE bool hf_needs_search(const struct hf_service *service, const struct hf_backend *backend,
 			       __u64 pin)
 {
-	return hf_pin_state(pin) == HF_PIN_ADOPTED ||
-	       hf_is_absent(service, backend, hf_pin_backend(pin));
+	return hf_pin_needs_search(pin, hf_is_absent(service, backend, hf_pin_backend(pin)));
 }
 
 /* The outer TTL for a packet that follows a pin. That may be left from an earlier connection with
@@ -158,7 +158,7 @@ HF_INLINE __u16 hf_choice(const struct hf_service *service, __u32 chooser)
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
-#define HF_OTHER_CHOICES 8
+#define HF_OTHER_CHOICES 64 /* enough to avoid a backend that has nine slots in ten */
 
 /* Whether this node has a next hop for the backend and can reach it. */
 HF_INLINE bool hf_is_reached(const struct hf_service *service, __u16 id)
@@ -168,35 +168,47 @@ HF_INLINE bool hf_is_reached(const struct hf_service *service, __u16 id)
 	return backend && backend->nexthop && hf_find_standing(service, backend, id) != HF_CUT_OFF;
 }
 
-/* Another backend for a flow whose choice this node can't reach; HF_NO_BACKEND: none was found. Not
- * static: the verifier looks at it once. */
-__attribute__((noinline)) __u32 hf_other_choice(__u32 chooser, __u16 pool, __u32 table_size)
+/* Not static: the verifier looks at it once. */
+__attribute__((noinline)) __u32 hf_usable_choice(const struct hf_service *service, __u32 chooser,
+						 __be16 port)
 {
-	const struct hf_service service = { .pool = pool, .table_size = table_size };
+	const __u16 id = service ? hf_choice(service, chooser) : HF_NO_BACKEND;
+
+	return id && hf_is_reached(service, id) && !hf_is_penalised(service, port, id)
+		       ? id
+		       : HF_NO_BACKEND;
+}
+
+/* The backend for a new flow that must avoid its slot's choice. Nodes that avoid the same backends
+ * find the same one. If there is none, the choice is as good as any. Not static, as above. */
+__attribute__((noinline)) __u32 hf_other_choice(const struct hf_service *service, __u32 chooser,
+						__be16 port, __u16 choice)
+{
 	__u64 next = chooser;
 
 	for (int i = 0; i < HF_OTHER_CHOICES; i++) {
 		__u16 id;
 
 		next = next * 0x9e3779b97f4a7c15ULL + 1;
-		id = hf_choice(&service, hf_chooser(next));
-		if (id != HF_NO_BACKEND && hf_is_reached(&service, id))
+		id = hf_usable_choice(service, hf_chooser(next), port);
+		if (id != HF_NO_BACKEND && id != choice)
 			return id;
 	}
-	return HF_NO_BACKEND;
+	return choice;
 }
 
-/* The backend of a new flow: its slot's choice or, if this node can't reach that backend, another
- * slot's. Such a flow is an exception, which all nodes are told about, as after a change of the
- * pool. If no backend can be reached, the choice is as good as any. */
-HF_INLINE __u16 hf_choice_from_here(const struct hf_service *service, __u32 chooser)
+/* The backend of a new flow: its slot's choice, unless this node can't reach that, or it has a
+ * penalty. Then the flow is an exception, which all nodes are told about, as after a change of the
+ * pool. */
+HF_INLINE __u16 hf_choice_from_here(const struct hf_service *service, __u32 chooser, __be16 port)
 {
-	__u16 choice = hf_choice(service, chooser), other;
+	const __u16 choice = hf_choice(service, chooser);
 
-	if (choice == HF_NO_BACKEND || service->is_stateless || hf_is_reached(service, choice))
+	if (choice == HF_NO_BACKEND || service->is_stateless ||
+	    (hf_is_reached(service, choice) &&
+	     chooser % HF_PENALTY_PARTS < hf_share_of(service, port, choice)))
 		return choice;
-	other = hf_other_choice(chooser, service->pool, service->table_size);
-	return other == HF_NO_BACKEND ? choice : other;
+	return hf_other_choice(service, chooser, port, choice);
 }
 
 HF_INLINE enum hf_pin_state hf_first_state(const struct hf_packet *p)
@@ -226,7 +238,7 @@ HF_INLINE void hf_count_connection(const struct hf_flow *f, __u16 backend, __u32
 {
 	__u32 key = backend;
 
-	hf_count_in(bpf_map_lookup_elem(&connections, &key), steps);
+	hf_count_in(hf_connections_of_backend(&key), steps);
 	if (!f->service)
 		return;
 	key = f->service->id;
@@ -323,24 +335,30 @@ HF_INLINE void hf_choose(struct hf_flow *f, __u64 *cell, __u64 old)
 	if (!hf_goes_on(f->instead) || (f->service->is_leaving && begins))
 		return;
 	chooser = hf_chooser_of(f->service, p, f->digest);
-	f->backend_id =
-		begins ? hf_choice_from_here(f->service, chooser) : hf_choice(f->service, chooser);
+	f->backend_id = begins ? hf_choice_from_here(f->service, chooser, p->destination_port)
+			       : hf_choice(f->service, chooser);
 	/* There is nothing to pin, or no packets follow because this one is a reset. */
 	if (f->backend_id != HF_NO_BACKEND && !f->service->is_stateless &&
 	    !(p->tcp_flags & HF_TCP_RST))
 		hf_pin_begun(f, cell, old);
 }
 
-/* Tells the agent about a connection that only its pin may lead to: its backend can't be asked,
- * or its slot may go to one that can't. Not static, as above. */
-__attribute__((noinline)) int hf_report_young(__u64 digest, __u32 id)
+/* Whether only its pin may lead to a connection: its backend can't be asked, or its slot may go to
+ * one that can't, or a penalty may have kept it from its slot's choice. */
+HF_INLINE bool hf_depends_on_pin(__u16 id)
 {
 	const struct hf_backend *backend = hf_find_backend(id);
+
+	return backend && (!backend->returns || has_direct_backends || has_penalties);
+}
+
+/* Tells the agent to share a new connection soon. Not static, as above. */
+__attribute__((noinline)) int hf_report_young(__u64 digest)
+{
 	struct hf_young_flow young = { .digest = digest };
 	__u32 key = HF_CPU_YOUNG;
 
-	return backend && (!backend->returns || has_direct_backends) &&
-	       !hf_limit_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_YOUNG_US,
+	return !hf_limit_rate(bpf_map_lookup_elem(&second_chances, &key), HF_LIMIT_YOUNG_US,
 			      HF_LIMIT_YOUNG_BURST) &&
 	       !bpf_ringbuf_output(&questions, &young, sizeof(young), 0);
 }
@@ -362,8 +380,8 @@ HF_INLINE void hf_renew_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
 	if (!hf_pin_swap(cell, pin, next) || !steps)
 		return;
 	hf_count_connection(f, hf_pin_backend(pin), steps);
-	if (steps == HF_CONTINUES)
-		hf_report_young(f->digest, hf_pin_backend(pin));
+	if (steps == HF_CONTINUES && hf_depends_on_pin(hf_pin_backend(pin)))
+		hf_report_young(f->digest);
 }
 
 /* A new flow needs its slot and both of its buckets. This fetches them at the same time. */

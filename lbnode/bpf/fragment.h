@@ -39,21 +39,21 @@ __attribute__((noinline)) __u64 hf_datagram(const struct hf_packet *p)
 
 /* Linux 6.1's verifier forgets the bounds of a length that was kept on the stack, and understands
  * only two separate comparisons. So the compiler must neither remove nor merge them. */
-HF_INLINE bool hf_copy_frame(struct xdp_md *ctx, struct hf_held *h, __u64 length)
+HF_INLINE bool hf_copy_frame(hf_context *ctx, struct hf_held *h, __u64 length)
 {
 	HF_OPAQUE(length);
 	if (length > HF_HELD_BYTES_MAX)
 		return false;
 	HF_OPAQUE(length);
-	return length >= ETH_HLEN && bpf_xdp_load_bytes(ctx, 0, h->frame, length) == 0;
+	return length >= ETH_HLEN && hf_load_bytes(ctx, 0, h->frame, length) == 0;
 }
 
 /* Gives a copy of the packet to the agent, which holds it. The packet is counted as `held_as`, or
  * as `lost_as` if it can't be held. */
-HF_INLINE struct hf_outcome hf_hold(struct xdp_md *ctx, const struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_hold(hf_context *ctx, const struct hf_seen *s,
 				    enum hf_counter held_as, enum hf_counter lost_as)
 {
-	__u64 length = bpf_xdp_get_buff_len(ctx);
+	__u64 length = hf_frame_length(ctx);
 	struct hf_held *h;
 
 	if (length < ETH_HLEN || length > HF_HELD_BYTES_MAX ||
@@ -63,7 +63,7 @@ HF_INLINE struct hf_outcome hf_hold(struct xdp_md *ctx, const struct hf_seen *s,
 	if (!h)
 		return hf_drop(lost_as);
 	h->datagram = s->datagram;
-	h->ifindex = ctx->ingress_ifindex;
+	h->ifindex = hf_arrived_on(ctx);
 	h->length = length;
 	if (!hf_copy_frame(ctx, h, length)) {
 		bpf_ringbuf_discard(h, 0);
@@ -80,7 +80,7 @@ HF_INLINE void hf_note_datagram(__u64 datagram, __u16 backend, __u16 peer)
 	bpf_map_update_elem(&fragments, &datagram, &note, BPF_ANY);
 }
 
-HF_INLINE struct hf_outcome hf_take_first_fragment(struct xdp_md *ctx, struct hf_seen *s)
+HF_INLINE struct hf_outcome hf_take_first_fragment(hf_context *ctx, struct hf_seen *s)
 {
 	enum hf_parsed parsed = hf_read_first_fragment(ctx);
 
@@ -91,12 +91,13 @@ HF_INLINE struct hf_outcome hf_take_first_fragment(struct xdp_md *ctx, struct hf
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	if (hf_find_flow(&s->packet, HF_MET_FIRST_FRAGMENT))
 		return hf_hand_over(HF_IS_UNKNOWN);
+	if (closes_other_ports)
+		return hf_drop(HF_COUNT_DROP_NO_SERVICE);
 	hf_note_datagram(s->datagram, HF_NO_BACKEND, 0); /* the kernel gets the rest, too */
 	return hf_pass();
 }
 
-HF_INLINE struct hf_outcome hf_take_other_fragment(struct xdp_md *ctx, struct hf_seen *s,
-						   bool is_held)
+HF_INLINE struct hf_outcome hf_take_other_fragment(hf_context *ctx, struct hf_seen *s, bool is_held)
 {
 	struct hf_fragment *note = bpf_map_lookup_elem(&fragments, &s->datagram);
 	struct hf_flow f = { .packet = &s->packet };
@@ -120,14 +121,14 @@ HF_INLINE struct hf_outcome hf_take_other_fragment(struct xdp_md *ctx, struct hf
 	backend = hf_find_backend(f.backend_id);
 	if (!backend)
 		return hf_drop(HF_COUNT_DROP_NO_BACKEND);
-	hf_account_to(&backend_traffic, f.backend_id, &f);
+	hf_account_to_backend(f.backend_id, &f);
 	hf_count(HF_COUNT_FRAGMENTS_PLACED);
 	return hf_tell_nobody(hf_forward(ctx, &s->packet, backend, s->datagram));
 }
 
 /* `is_held`: the agent has held the fragment, which is now either forwarded or dropped. The kernel
  * gets fragments to other addresses than VIPs, and fragments of ICMP, which are large pings. */
-HF_INLINE struct hf_outcome hf_take_fragment(struct xdp_md *ctx, bool is_held)
+HF_INLINE struct hf_outcome hf_take_fragment(hf_context *ctx, bool is_held)
 {
 	const struct hf_service_table *table = hf_services();
 	struct hf_seen *s = hf_recall();

@@ -98,8 +98,13 @@ HF_INLINE struct hf_outcome hf_decide_hot(struct hf_recent_flow *r, struct hf_ho
 	p = hf_reread(r, family);
 	if (!HF_LIKELY(f.service)) {
 		r->family = 0; /* it has no digest */
-		return f.table && !hf_is_tunnel(&p, HF_PARSED_FLOW) ? hf_pass()
-								    : hf_leave_hot_path();
+		return f.table && !hf_is_tunnel(&p, HF_PARSED_FLOW)
+			       ? hf_end_without_service(f.table, &p)
+			       : hf_leave_hot_path();
+	}
+	if (!HF_LIKELY(!hf_has_filter(f.service))) {
+		r->family = 0;
+		return hf_leave_hot_path();
 	}
 	r->digest = hf_flow_digest(&p);
 	o = HF_LIKELY(!hf_begins_or_ends(h)) ? hf_follow_hot(r, h, &f, 0, family)
@@ -124,15 +129,15 @@ HF_INLINE struct hf_outcome hf_read_hot(struct hf_recent_flows *all, const struc
 }
 
 /* `encapsulation` must be a constant, so that all lengths are constants. */
-HF_INLINE bool hf_encapsulate_hot(struct xdp_md *ctx, const struct hf_recent_flow *r,
-				  struct hf_hot h, const struct hf_backend *backend,
+HF_INLINE bool hf_encapsulate_hot(hf_context *ctx, const struct hf_recent_flow *r, struct hf_hot h,
+				  const struct hf_backend *backend,
 				  const struct hf_nexthop *nexthop, __u8 encapsulation)
 {
 	const __u32 outer = hf_outer_length(encapsulation);
 	struct hf_inner in;
 
-	if (!HF_LIKELY((__u16)h.word + outer <= nexthop->mtu) ||
-	    !hf_make_room(ctx, h.word >> 32, nexthop, outer))
+	if (!HF_LIKELY(hf_wire_length(ctx, (__u16)h.word) + outer <= nexthop->mtu) ||
+	    !hf_make_room(ctx, h.word >> 32, nexthop, encapsulation, outer))
 		return false;
 	HF_OPAQUE(h.word);
 	in = (struct hf_inner){ .entropy = r->digest >> 8,
@@ -144,7 +149,7 @@ HF_INLINE bool hf_encapsulate_hot(struct xdp_md *ctx, const struct hf_recent_flo
 }
 
 /* Puts the headers in front of the packet, and returns its next hop. NULL: it can't be sent. */
-HF_INLINE const struct hf_nexthop *hf_wrap_hot(struct xdp_md *ctx, const struct hf_recent_flow *r,
+HF_INLINE const struct hf_nexthop *hf_wrap_hot(hf_context *ctx, const struct hf_recent_flow *r,
 					       struct hf_hot h)
 {
 	const struct hf_backend *to = bpf_map_lookup_elem(&backends, &r->backend);
@@ -170,7 +175,7 @@ HF_INLINE const struct hf_nexthop *hf_wrap_hot(struct xdp_md *ctx, const struct 
 }
 
 /* Returns what the program must return. */
-HF_INLINE int hf_take_hot(struct xdp_md *ctx)
+HF_INLINE int hf_take_hot(hf_context *ctx)
 {
 	struct hf_recent_flows *all = hf_recent_flows();
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
@@ -185,10 +190,12 @@ HF_INLINE int hf_take_hot(struct xdp_md *ctx)
 	if (!l3 || !all)
 		return hf_finish(ctx, hf_pass());
 	if (HF_LIKELY(protocol == bpf_htons(ETH_P_IP))) {
-		if (HF_LIKELY(hf_parse_plain_ipv4(&p, l3, end) == HF_PARSED_FLOW))
+		if (HF_LIKELY(hf_parse_plain_ipv4(&p, l3, end, hf_bytes_beyond(ctx)) ==
+			      HF_PARSED_FLOW))
 			result = hf_read_hot(all, &p, &r, &h);
 	} else if (protocol == bpf_htons(ETH_P_IPV6)) {
-		if (HF_LIKELY(hf_parse_plain_ipv6(&p, l3, end) == HF_PARSED_FLOW))
+		if (HF_LIKELY(hf_parse_plain_ipv6(&p, l3, end, hf_bytes_beyond(ctx)) ==
+			      HF_PARSED_FLOW))
 			result = hf_read_hot(all, &p, &r, &h);
 	}
 	if (!HF_LIKELY(hf_goes_on(result)))
@@ -197,8 +204,8 @@ HF_INLINE int hf_take_hot(struct xdp_md *ctx)
 	if (!HF_LIKELY(nexthop))
 		return hf_end(ctx, hf_leave_hot_path());
 	hf_account(bpf_map_lookup_elem(&service_traffic, &r->service), h.word, false);
-	hf_account(bpf_map_lookup_elem(&backend_traffic, &r->backend), h.word, false);
-	result = hf_leave_by(ctx, nexthop->ifindex, nexthop->is_bond);
+	hf_account(hf_traffic_of_backend(&r->backend), h.word, false);
+	result = hf_leave_by(ctx, nexthop);
 	result.word |= r->slot << 16;
 	return hf_finish(ctx, result);
 }

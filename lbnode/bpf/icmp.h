@@ -42,7 +42,7 @@ HF_INLINE void hf_write_echo6(const struct hf_packet *p, struct ipv6hdr *ip, str
 		hf_checksum_replace_any(icmp->checksum, HF_ICMP6_ECHO, HF_ICMP6_ECHO_REPLY);
 }
 
-HF_INLINE struct hf_outcome hf_answer_echo(struct xdp_md *ctx, const struct hf_packet *p,
+HF_INLINE struct hf_outcome hf_answer_echo(hf_context *ctx, const struct hf_packet *p,
 					   const struct hf_service_table *table,
 					   struct hf_icmp *icmp)
 {
@@ -69,9 +69,9 @@ HF_INLINE bool hf_is_about_its_receiver(const struct hf_packet *p, const struct 
 
 /* Sends an error about the flow in `r` where the flow's next packet would go. `flow`: a packet of
  * that flow from the client. */
-HF_INLINE struct hf_outcome hf_forward_error(struct xdp_md *ctx, struct hf_seen *s,
-					     struct hf_flow *f, struct hf_recent_flow *r,
-					     const struct hf_packet *flow, __u8 family)
+HF_INLINE struct hf_outcome hf_forward_error(hf_context *ctx, struct hf_seen *s, struct hf_flow *f,
+					     struct hf_recent_flow *r, const struct hf_packet *flow,
+					     __u8 family)
 {
 	const enum hf_decision decision = hf_decide(r, f, 0, family);
 	const bool is_known = decision == HF_FOLLOW_PIN || decision == HF_FOLLOW_SLOT;
@@ -90,7 +90,7 @@ HF_INLINE struct hf_outcome hf_forward_error(struct xdp_md *ctx, struct hf_seen 
 }
 
 /* `family`: the packet's, as a constant, so that IPv4 addresses take one register. */
-HF_INLINE struct hf_outcome hf_take_error(struct xdp_md *ctx, struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_take_error(hf_context *ctx, struct hf_seen *s,
 					  const struct hf_service_table *table, __u8 family)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
@@ -112,6 +112,8 @@ HF_INLINE struct hf_outcome hf_take_error(struct xdp_md *ctx, struct hf_seen *s,
 		return hf_refuse(table, f.packet, HF_COUNT_DROP_ICMP);
 	if (!hf_source_is_sound(table, f.packet->source, family))
 		return hf_drop(HF_COUNT_DROP_SOURCE);
+	if (hf_is_denied(f.service, &flow))
+		return hf_drop(HF_COUNT_DROP_DENIED);
 	r = hf_recent_of(&flow); /* each packet of a window causes an error */
 	if (!r)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
@@ -124,7 +126,7 @@ HF_INLINE struct hf_outcome hf_take_error(struct xdp_md *ctx, struct hf_seen *s,
 }
 
 /* Handles ICMP to any address. The kernel gets what is not for a VIP. */
-HF_INLINE struct hf_outcome hf_take_icmp(struct xdp_md *ctx, struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_take_icmp(hf_context *ctx, struct hf_seen *s,
 					 const struct hf_service_table *table)
 {
 	const struct hf_packet *p = &s->packet;

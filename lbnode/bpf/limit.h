@@ -143,15 +143,32 @@ HF_INLINE bool hf_limit_unknown(const __u32 *source, __u8 family)
 
 #define HF_STRAY_EPOCHS 4096 /* some minutes, or seconds if the agent is busy */
 
+HF_INLINE __u16 *hf_sender_cell(__u64 digest, __u16 by)
+{
+	return &senders[((digest >> 8) + by) & (HF_SENDER_CELLS - 1)];
+}
+
 /* Notes that the flow has sent a packet, or that the backend `by` has returned one. */
 HF_INLINE void hf_note_sender(__u64 digest, __u16 by)
 {
-	senders[((digest >> 8) + by) & (HF_SENDER_CELLS - 1)] = digest >> 32;
+	*hf_sender_cell(digest, by) = digest >> 32;
 }
 
 HF_INLINE bool hf_was_noted(__u64 digest, __u16 by)
 {
-	return senders[((digest >> 8) + by) & (HF_SENDER_CELLS - 1)] == (__u16)(digest >> 32);
+	return *hf_sender_cell(digest, by) == (__u16)(digest >> 32);
+}
+
+HF_INLINE void hf_forget_sender(__u64 digest, __u16 by)
+{
+	if (hf_was_noted(digest, by))
+		*hf_sender_cell(digest, by) = ~(digest >> 32);
+}
+
+/* In place of `by`: a SYN has gone past the flow's pin to this backend. */
+HF_INLINE __u16 hf_past_pin(__u16 backend)
+{
+	return ~backend;
 }
 
 HF_INLINE bool hf_drops_strays(void)

@@ -10,61 +10,76 @@
 #include <linux/bpf.h>
 #include <bpf/bpf_helpers.h>
 #include "lbnode/bpf/counters.h"
+#include "lbnode/bpf/filter_types.h"
 #include "lbnode/bpf/flow_table.h"
 #include "lbnode/bpf/outcome.h"
 #include "lbnode/bpf/seen.h"
 #include "lbnode/bpf/types.h"
 #include "lib/packet/envelope.h"
+#include "lib/packet/hook.h"
+
+/* Each variable has an initialiser, so that it has the same place in the objects for XDP and for tc
+ * (lib/bpf/skeleton.h). */
 
 /* Constants that the agent sets before it loads the program, so that the verifier knows their
  * values. */
-const volatile struct hf_key flow_key;
-const volatile struct hf_key limit_key; /* hashes sources to their cells in `limits` */
+const volatile struct hf_key flow_key = {};
+const volatile struct hf_key limit_key = {}; /* hashes sources to their cells in `limits` */
 const volatile __u32 bucket_count = HF_BUCKETS_MIN;
 const volatile __u32 tick_us = 1000; /* length of a jiffy, which BPF can't find out */
-const volatile struct hf_aes_box aes_encrypt, aes_decrypt;
+const volatile struct hf_aes_box aes_encrypt = {};
+const volatile struct hf_aes_box aes_decrypt = {};
+/* VIPs are not local, so the kernel would route packets for their other ports back to the router.
+ */
+const volatile bool closes_other_ports = false;
 
 /* This node's MAC addresses, written by the agent; 0 ends the list. */
-__u64 macs[HF_MACS_MAX];
+__u64 macs[HF_MACS_MAX] = {};
 
 /* Also written by the agent: the kernel's id of the map `devices`, and the inode number of the
  * network namespace. */
-__u32 devices_id;
-__u32 own_namespace;
+__u32 devices_id = 0;
+__u32 own_namespace = 0;
 
 /* The time of day minus CLOCK_MONOTONIC, in milliseconds. */
-__u32 time_of_day;
+__u32 time_of_day = 0;
 
 /* The agent raises it after each change that it makes (recent.h). Never 0. */
 __u32 epoch = 1;
 
 /* By pool id, written by the agent. */
-__u8 pool_modes[HF_MAX_POOLS]; /* enum hf_pool_mode */
-struct hf_unlisted unlisted[HF_MAX_POOLS];
+__u8 pool_modes[HF_MAX_POOLS] = {}; /* enum hf_pool_mode */
+struct hf_unlisted unlisted[HF_MAX_POOLS] = {};
 
 /* By backend id, written by the agent: as `visible` in struct hf_backend, but not reset when lbhost
  * restarts. */
-__u32 was_visible[HF_MAX_BACKENDS];
+__u32 was_visible[HF_MAX_BACKENDS] = {};
 
-__u8 may_have_pin[HF_PIN_RANGES];
+__u8 may_have_pin[HF_PIN_RANGES] = {};
 
 /* From the entries in `backends`: whether any has ever returned packets, had no tunnel, or been on
  * a link of this node; and hf_address_hash() of their tunnels' sources, each at its remainder. */
-bool backends_return;
-bool has_direct_backends, has_backends_on_link;
-__u32 tunnel_sources[HF_SOURCE_CELLS];
+bool backends_return = false;
+bool has_direct_backends = false;
+bool has_backends_on_link = false;
+__u32 tunnel_sources[HF_SOURCE_CELLS] = {};
 
 /* The interface on which this machine's lbhost takes tunnels; 0: it is not a backend. */
-__u32 backend_interface;
+__u32 backend_interface = 0;
+/* The ifindexes of HF_NODE_LINK and HF_HOST_LINK. */
+__u32 node_link = 0;
+__u32 host_link = 0;
+/* The length of the longest packet that was too big, until the agent has read it. */
+__u32 longest_too_big = 0;
 /* When a node last came or went, by CLOCK_MONOTONIC. */
-__u64 nodes_changed_ns;
+__u64 nodes_changed_ns = 0;
 /* When the agent last ended a turn, as hf_clock_ms(); 0: never. */
-__u32 agent_seen_ms;
+__u32 agent_seen_ms = 0;
 
 /* By a part of the digest: another part, of a flow that has been seen before (limit.h). */
 #define HF_SENDER_CELLS (1 << 18)
-__u16 senders[HF_SENDER_CELLS];
-__u32 strays_until; /* an epoch: strays have been dropped shortly before it */
+__u16 senders[HF_SENDER_CELLS] = {};
+__u32 strays_until = 0; /* an epoch: strays have been dropped shortly before it */
 
 /* Packets are being traced. trace.bpf.c shares this variable, which has a map of its own. */
 __u32 is_tracing SEC(".data.trace");
@@ -126,6 +141,18 @@ struct service_table {
 /* The service table in force, and sometimes the former one. */
 HF_MAP_OF_MAPS(struct service_table, HF_SERVICE_TABLES) services SEC(".maps");
 
+struct filter_table {
+	__uint(type, BPF_MAP_TYPE_ARRAY);
+	__uint(map_flags, BPF_F_INNER_MAP | BPF_F_MMAPABLE);
+	__uint(max_entries, 1);
+	__uint(key_size, sizeof(__u32));
+	__uint(value_size, sizeof(union hf_filter_cell));
+};
+
+/* One element, or none: the lists of clients. And by service id, whether it has any. */
+HF_MAP_OF_MAPS(struct filter_table, 1) filters SEC(".maps");
+bool has_filter[HF_MAX_SERVICES] = {};
+
 struct pool_table {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
 	__uint(map_flags, BPF_F_INNER_MAP | BPF_F_MMAPABLE); /* tables differ in size */
@@ -159,6 +186,10 @@ struct {
 /* By pool and backend, hf_standing_key(): an enum hf_standing. It has entries only for backends
  * that are `is_divided`, whose pools share a tunnel endpoint but not its state. */
 HF_SPARSE_MAP(__u32, __u32, HF_MAX_STANDINGS) standings SEC(".maps");
+
+/* The shares of backends that have a penalty, or have just had one (penalties.h). */
+HF_SPARSE_MAP(__u64, __u32, HF_PENALTY_ENTRIES) penalties SEC(".maps");
+bool has_penalties = false;
 
 HF_MAP(ARRAY, struct hf_nexthop, HF_MAX_BACKENDS) nexthops SEC(".maps");
 
@@ -246,12 +277,47 @@ HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) counters SEC(".maps");
 
 HF_MAP(PERCPU_ARRAY, struct hf_traffic, HF_MAX_SERVICES) service_traffic SEC(".maps");
 
-HF_MAP(PERCPU_ARRAY, struct hf_traffic, HF_MAX_BACKENDS) backend_traffic SEC(".maps");
-
-HF_MAP(PERCPU_ARRAY, struct hf_connections, HF_MAX_BACKENDS) connections SEC(".maps");
-
-/* The same by service. */
 HF_MAP(PERCPU_ARRAY, struct hf_connections, HF_MAX_SERVICES) service_answers SEC(".maps");
+
+/* The same by backend. The agent enlarges the arrays for a large configuration, and adds an entry
+ * to `more_counts` for each id beyond them. */
+HF_MAP(PERCPU_ARRAY, struct hf_traffic, HF_COUNTED_BACKENDS_MIN) backend_traffic SEC(".maps");
+
+HF_MAP(PERCPU_ARRAY, struct hf_connections, HF_COUNTED_BACKENDS_MIN) connections SEC(".maps");
+
+struct {
+	__uint(type, BPF_MAP_TYPE_PERCPU_HASH);
+	__uint(map_flags, BPF_F_NO_PREALLOC);
+	__uint(max_entries, HF_MAX_BACKENDS);
+	__type(key, __u32);
+	__type(value, struct hf_backend_counts);
+} more_counts SEC(".maps");
+
+/* This CPU's counts of the backend whose id is *id. NULL: there is no such backend. */
+HF_INLINE struct hf_traffic *hf_traffic_of_backend(const __u32 *id)
+{
+	struct hf_traffic *traffic = bpf_map_lookup_elem(&backend_traffic, id);
+	struct hf_backend_counts *more;
+
+	if (HF_LIKELY(traffic))
+		return traffic;
+	more = bpf_map_lookup_elem(&more_counts, id);
+	return more ? &more->traffic : NULL;
+}
+
+HF_INLINE struct hf_connections *hf_connections_of_backend(const __u32 *id)
+{
+	struct hf_connections *counts = bpf_map_lookup_elem(&connections, id);
+	struct hf_backend_counts *more;
+
+	if (HF_LIKELY(counts))
+		return counts;
+	more = bpf_map_lookup_elem(&more_counts, id);
+	if (!more)
+		return NULL;
+	HF_OPAQUE(more); /* or the compiler adds the offset before the check */
+	return &more->connections;
+}
 
 /* A coarse clock, used only off the hot path. */
 HF_INLINE __u64 hf_coarse_us(void)

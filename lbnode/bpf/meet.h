@@ -4,12 +4,13 @@
 #define HF_LBNODE_BPF_MEET_H
 
 #include "lbnode/bpf/balance.h"
+#include "lbnode/bpf/filter.h"
 #include "lib/packet/icmp.h"
 #include "lib/packet/l2.h"
 
 /* Parses the whole frame, even if it is in several buffers. Returns an enum hf_parsed. Not static,
  * so the verifier looks at it once per program, and not in every state that leads here. */
-__attribute__((noinline)) int hf_read_frame(struct xdp_md *ctx)
+__attribute__((noinline)) int hf_read_frame(hf_context *ctx)
 {
 	struct hf_seen *s = hf_recall();
 
@@ -20,7 +21,7 @@ __attribute__((noinline)) int hf_read_frame(struct xdp_md *ctx)
 }
 
 /* Reads the ports of a datagram's first fragment as well, in the same way. */
-__attribute__((noinline)) int hf_read_first_fragment(struct xdp_md *ctx)
+__attribute__((noinline)) int hf_read_first_fragment(hf_context *ctx)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_seen *s = hf_recall();
@@ -30,7 +31,7 @@ __attribute__((noinline)) int hf_read_first_fragment(struct xdp_md *ctx)
 }
 
 /* Reads the packet that an ICMP error quotes, in the same way. */
-__attribute__((noinline)) int hf_read_quoted(struct xdp_md *ctx, struct hf_packet *quoted)
+__attribute__((noinline)) int hf_read_quoted(hf_context *ctx, struct hf_packet *quoted)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	const struct hf_seen *s = hf_recall();
@@ -62,6 +63,8 @@ HF_INLINE void hf_note_flow(struct hf_seen *s, const struct hf_flow *f,
 	s->hops = 0;
 	s->has_waited = false;
 	s->returned = 0;
+	s->is_wanted_back = false;
+	s->is_denied = false;
 	s->named = HF_NO_BACKEND;
 }
 
@@ -107,11 +110,12 @@ __attribute__((noinline)) int hf_find_flow(const struct hf_packet *flow, __u32 m
 		return false;
 	f.digest = hf_flow_digest(flow);
 	hf_note_flow(s, &f, flow, met);
+	s->is_denied = hf_is_denied(f.service, flow);
 	return true;
 }
 
 /* Finds the flow that an ICMP error is about. False: it quotes none. */
-HF_INLINE bool hf_find_quoted_flow(struct xdp_md *ctx)
+HF_INLINE bool hf_find_quoted_flow(hf_context *ctx)
 {
 	struct hf_packet flow = { .family = 0 };
 

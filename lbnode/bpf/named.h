@@ -31,7 +31,7 @@ HF_INLINE bool hf_is_handshake(const __u8 *quic)
 /* Copies the ID and some bytes after it. Every packet has these, since header protection needs 20
  * bytes after the ID (RFC 9001 section 5.4.2). Returns the maximum length of the ID; 0: the server
  * has not chosen it. */
-HF_INLINE __u8 hf_copy_id(struct xdp_md *ctx, const struct hf_packet *p, struct hf_quic_id *id)
+HF_INLINE __u8 hf_copy_id(hf_context *ctx, const struct hf_packet *p, struct hf_quic_id *id)
 {
 	void *end = (void *)(long)ctx->data_end;
 	void *at = hf_l4(p, (void *)(long)ctx->data) + sizeof(struct udphdr);
@@ -78,7 +78,7 @@ HF_INLINE __u16 hf_named_backend(const struct hf_service *service, struct hf_qui
 }
 
 /* Forwards a packet of a flow with a pin. The pin decides, whatever the ID says. */
-HF_INLINE struct hf_outcome hf_follow_named(struct xdp_md *ctx, struct hf_flow *f, __u64 *cell,
+HF_INLINE struct hf_outcome hf_follow_named(hf_context *ctx, struct hf_flow *f, __u64 *cell,
 					    __u64 pin, __u16 named)
 {
 	f->backend_id = hf_pin_backend(pin);
@@ -90,7 +90,7 @@ HF_INLINE struct hf_outcome hf_follow_named(struct xdp_md *ctx, struct hf_flow *
 
 /* Handles a packet of a pool whose connection IDs name backends. Its flow has no pin, or the packet
  * renews the pin. */
-HF_INLINE struct hf_outcome hf_take_named(struct xdp_md *ctx)
+HF_INLINE struct hf_outcome hf_take_named(hf_context *ctx)
 {
 	__u32 zero = 0;
 	struct hf_quic_id *id = bpf_map_lookup_elem(&quic_id, &zero);

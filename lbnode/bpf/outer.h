@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * What a node puts in front of a packet: the tunnel's headers (lib/packet/tunnel.h) and the next
- * hop's Ethernet header. XDP writes them for clients' packets, and tc for this node's own probes.
+ * hop's Ethernet header. They are written for clients' packets, and for this node's own probes.
  */
 #ifndef HF_LBNODE_BPF_OUTER_H
 #define HF_LBNODE_BPF_OUTER_H
@@ -152,18 +152,26 @@ HF_INLINE bool hf_write_outer(void *out, void *end, const struct hf_backend *bac
 	}
 }
 
-/* Writes the Ethernet header and the next hop's VLAN tags at `data`, and returns the address after
- * them. It writes whole words, because packed structs would be written byte by byte. */
-HF_INLINE void *hf_write_ethernet(void *data, const struct hf_nexthop *nexthop, __be16 protocol)
+/* Writes the Ethernet header at `data`, and returns the address after it. It writes whole words,
+ * because packed structs would be written byte by byte. */
+HF_INLINE void *hf_write_untagged(void *data, const struct hf_nexthop *nexthop, __be16 protocol)
 {
 	const __u32 *from = (const __u32 *)nexthop->macs;
-	struct hf_vlan_header *vlan = data + ETH_HLEN;
 	__be16 *type = data + 2 * ETH_ALEN;
 	__u32 *macs = data;
 
 	for (int i = 0; i < 3; i++)
 		macs[i] = from[i];
 	*type = protocol;
+	return data + ETH_HLEN;
+}
+
+/* The same with the next hop's VLAN tags. */
+HF_INLINE void *hf_write_ethernet(void *data, const struct hf_nexthop *nexthop, __be16 protocol)
+{
+	struct hf_vlan_header *vlan = hf_write_untagged(data, nexthop, protocol);
+	__be16 *type = data + 2 * ETH_ALEN;
+
 	if (HF_LIKELY(!nexthop->vlan_tags))
 		return vlan;
 	*type = nexthop->vlan[0].protocol;

@@ -162,6 +162,19 @@ HF_INLINE bool hf_pin_is_over(__u64 pin)
 	return hf_pin_state(pin) == HF_PIN_CLOSING || hf_pin_state(pin) == HF_PIN_RESET;
 }
 
+/* Whether backends are tried although the flow has this pin. */
+HF_INLINE bool hf_pin_needs_search(__u64 pin, bool is_backend_absent)
+{
+	return hf_pin_state(pin) == HF_PIN_ADOPTED || is_backend_absent;
+}
+
+/* Whether a newer connection from the same port may have begun at another node. */
+HF_INLINE bool hf_pin_may_be_stale(__u64 pin)
+{
+	return hf_pin_is_over(pin) ||
+	       (hf_pin_is_silent(pin) && hf_pin_state(pin) != HF_PIN_EMBRYONIC);
+}
+
 /* The digest's home bucket in a table of `buckets` buckets. */
 HF_INLINE __u32 hf_home_bucket(__u64 digest, __u32 buckets)
 {

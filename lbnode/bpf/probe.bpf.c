@@ -10,6 +10,7 @@
 #include <linux/pkt_cls.h>
 #include <bpf/bpf_helpers.h>
 #include "lib/packet/parse.h"
+#include "lbnode/bpf/hook/offloads.h"
 #include "lbnode/bpf/outer.h"
 #include "lbnode/bpf/probe_types.h"
 
@@ -106,20 +107,6 @@ static __always_inline int rewrite(struct __sk_buff *skb, const struct packet_pl
 			   : bpf_skb_store_bytes(skb, at, new, 16, 0);
 }
 
-static __always_inline __u64 room_flags(__u8 encapsulation)
-{
-	switch (encapsulation) {
-	case HF_ENCAP_IPIP_OVER_IPV4:
-		return BPF_F_ADJ_ROOM_ENCAP_L3_IPV4;
-	case HF_ENCAP_IPIP_OVER_IPV6:
-		return BPF_F_ADJ_ROOM_ENCAP_L3_IPV6;
-	case HF_ENCAP_GUE_OVER_IPV4:
-		return BPF_F_ADJ_ROOM_ENCAP_L3_IPV4 | BPF_F_ADJ_ROOM_ENCAP_L4_UDP;
-	default:
-		return BPF_F_ADJ_ROOM_ENCAP_L3_IPV6 | BPF_F_ADJ_ROOM_ENCAP_L4_UDP;
-	}
-}
-
 static __always_inline int encapsulate(struct __sk_buff *skb, const struct packet_place *p,
 				       const struct hf_backend *backend,
 				       const struct hf_nexthop *nexthop)
@@ -135,7 +122,8 @@ static __always_inline int encapsulate(struct __sk_buff *skb, const struct packe
 	struct ethhdr *eth;
 	void *data, *end;
 
-	if (outer && bpf_skb_adjust_room(skb, outer, BPF_ADJ_ROOM_MAC, room_flags(encapsulation)))
+	if (outer &&
+	    bpf_skb_adjust_room(skb, outer, BPF_ADJ_ROOM_MAC, hf_room_flags(encapsulation)))
 		return TC_ACT_SHOT;
 	data = (void *)(long)skb->data;
 	end = (void *)(long)skb->data_end;
@@ -149,12 +137,7 @@ static __always_inline int encapsulate(struct __sk_buff *skb, const struct packe
 	}
 	__builtin_memcpy(eth, nexthop->macs, sizeof(nexthop->macs));
 	eth->h_proto = hf_ethertype_of(encapsulation, &in);
-	/* The inner tag first. */
-	if (nexthop->vlan_tags > 1 &&
-	    bpf_skb_vlan_push(skb, nexthop->vlan[1].protocol, bpf_ntohs(nexthop->vlan[1].tci)))
-		return TC_ACT_SHOT;
-	if (nexthop->vlan_tags &&
-	    bpf_skb_vlan_push(skb, nexthop->vlan[0].protocol, bpf_ntohs(nexthop->vlan[0].tci)))
+	if (!hf_push_tags(skb, nexthop))
 		return TC_ACT_SHOT;
 	skb->mark = 0; /* otherwise the packet would come here again */
 	return bpf_redirect(nexthop->ifindex, 0);

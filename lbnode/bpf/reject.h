@@ -57,7 +57,7 @@ HF_INLINE struct tcphdr hf_reset_to(const struct hf_packet *p, const struct tcph
 }
 
 /* Turns the segment's frame into the reset, which is never longer. */
-HF_INLINE bool hf_reset(struct xdp_md *ctx, const struct hf_packet *p)
+HF_INLINE bool hf_reset(hf_context *ctx, const struct hf_packet *p)
 {
 	const struct tcphdr *tcp = hf_bytes_at(hf_l4(p, (void *)(long)ctx->data), sizeof(*tcp),
 					       (void *)(long)ctx->data_end);
@@ -71,8 +71,7 @@ HF_INLINE bool hf_reset(struct xdp_md *ctx, const struct hf_packet *p)
 	if (!tcp || tcp->rst)
 		return false;
 	reset = hf_reset_to(p, tcp);
-	if (bpf_xdp_adjust_tail(ctx, l2 + ip + sizeof(reset) - bpf_xdp_get_buff_len(ctx)) ||
-	    !hf_swap_macs(ctx))
+	if (hf_set_length(ctx, l2 + ip + sizeof(reset)) || !hf_swap_macs(ctx))
 		return false;
 	end = (void *)(long)ctx->data_end;
 	if (p->family == 4) {
@@ -96,7 +95,7 @@ HF_INLINE bool hf_reset(struct xdp_md *ctx, const struct hf_packet *p)
 	return true;
 }
 
-HF_INLINE bool hf_tell_unreachable(struct xdp_md *ctx, const struct hf_packet *p)
+HF_INLINE bool hf_tell_unreachable(hf_context *ctx, const struct hf_packet *p)
 {
 	struct hf_unreachable4 *answer4;
 	struct hf_unreachable6 *answer6;
@@ -126,7 +125,7 @@ HF_INLINE bool hf_tell_unreachable(struct xdp_md *ctx, const struct hf_packet *p
 }
 
 /* Answers a whole packet of a flow. */
-HF_INLINE struct hf_outcome hf_reject(struct xdp_md *ctx)
+HF_INLINE struct hf_outcome hf_reject(hf_context *ctx)
 {
 	const struct hf_seen *s = hf_recall();
 	const struct hf_packet *p;

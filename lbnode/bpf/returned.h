@@ -12,7 +12,7 @@
 #include "lib/packet/returns.h"
 
 /* The protocol of the packet in a tunnel without private data; anything else if there is some. */
-HF_INLINE __u16 hf_tunnel_holds(struct xdp_md *ctx, const struct hf_packet *p)
+HF_INLINE __u16 hf_tunnel_holds(hf_context *ctx, const struct hf_packet *p)
 {
 	const struct hf_gue_header *gue =
 		hf_bytes_at(hf_l4(p, (void *)(long)ctx->data) + sizeof(struct udphdr), sizeof(*gue),
@@ -29,7 +29,7 @@ HF_INLINE __u32 hf_tunnel_length(const struct hf_packet *p)
 
 /* Whether a tunnel holds a probe, or a packet to a VIP. Not static: the verifier looks at it
  * once. */
-__attribute__((noinline)) int hf_holds_ours(struct xdp_md *ctx, __u32 holds)
+__attribute__((noinline)) int hf_holds_ours(hf_context *ctx, __u32 holds)
 {
 	const struct hf_service_table *table = hf_services();
 	const struct hf_seen *s = hf_recall();
@@ -51,7 +51,7 @@ __attribute__((noinline)) int hf_holds_ours(struct xdp_md *ctx, __u32 holds)
 }
 
 /* Whether a tunnel may be for this machine's own backend, as far as its TTL tells. */
-HF_INLINE bool hf_is_for_own_backend(struct xdp_md *ctx, const struct hf_packet *p)
+HF_INLINE bool hf_is_for_own_backend(hf_context *ctx, const struct hf_packet *p)
 {
 	const __u8 ttl = hf_outer_ttl(hf_l3(p, (void *)(long)ctx->data), p->family,
 				      (void *)(long)ctx->data_end);
@@ -60,7 +60,7 @@ HF_INLINE bool hf_is_for_own_backend(struct xdp_md *ctx, const struct hf_packet 
 }
 
 /* Without node.addresses, tunnels come from the node's own address, which may have others, too. */
-HF_INLINE bool hf_is_returned(struct xdp_md *ctx, const struct hf_service_table *table,
+HF_INLINE bool hf_is_returned(hf_context *ctx, const struct hf_service_table *table,
 			      const struct hf_packet *p)
 {
 	const __u16 holds = hf_tunnel_holds(ctx, p);
@@ -86,7 +86,7 @@ HF_INLINE bool hf_report_probe(const struct hf_return_probe *at, __u32 host)
 }
 
 /* Returns HF_GOES_ON for a probe: it is this node's own, so it is neither counted nor traced. */
-HF_INLINE struct hf_outcome hf_take_returned(struct xdp_md *ctx)
+HF_INLINE struct hf_outcome hf_take_returned(hf_context *ctx)
 {
 	struct hf_seen *s = hf_recall();
 	const struct hf_return_probe *probe;
@@ -99,8 +99,8 @@ HF_INLINE struct hf_outcome hf_take_returned(struct xdp_md *ctx)
 	p = &s->packet;
 	host = hf_address_hash(p->source);
 	holds = hf_tunnel_holds(ctx, p);
-	if (!hf_move_l2(ctx, p->l2_length, hf_tunnel_length(p),
-			bpf_htons(holds == IPPROTO_IPIP ? ETH_P_IP : ETH_P_IPV6)))
+	if (!hf_remove_tunnel(ctx, p->l2_length, hf_tunnel_length(p),
+			      bpf_htons(holds == IPPROTO_IPIP ? ETH_P_IP : ETH_P_IPV6)))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	parsed = hf_read_frame(ctx);
 	probe = hf_probe_in(hf_l3(p, (void *)(long)ctx->data), holds, (void *)(long)ctx->data_end);

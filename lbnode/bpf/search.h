@@ -1,132 +1,279 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Searches the backends for the connection of a TCP packet that has no reliable pin, in the order
- * of tries.h (docs/connections.md). The functions that are not static are checked by the verifier
- * once. They are about the current packet.
+ * The search for a flow that has no reliable pin (docs/internals/connections.md). Facts go in; the
+ * packet's next step and a change of its pin come out. No maps and no I/O: search_facts.h gathers
+ * the facts, and unknown.h carries the step out. hf_search() at the end is the whole rule:
+ *
+ *  1. A TCP packet goes to the backends that may have its connection, in turn (tries.h). Each
+ *     returns the packet unless it has.
+ *  2. It follows its pin, unless the pin's backend has denied having the connection.
+ *  3. It goes to a node that may know the flow, and from there to one more.
+ *  4. If nobody knows the flow, it goes to the most likely backend for good. Where the first
+ *     node knows better which one that is, the packet goes back there.
  */
 #ifndef HF_LBNODE_BPF_SEARCH_H
 #define HF_LBNODE_BPF_SEARCH_H
 
-#include "lbnode/bpf/meet.h"
+#include "lbnode/bpf/seen.h"
 #include "lbnode/bpf/tries.h"
 
-/* The flow's home before its service got another table; HF_NO_BACKEND: there was no such change. */
-__attribute__((noinline)) __u32 hf_former_home(void)
-{
-	const struct hf_service_table *table = hf_service_table_at(HF_SERVICES_FORMER);
-	const struct hf_seen *s = hf_recall();
-	const struct hf_service *service;
-	const struct hf_slot *slot;
+/* A backend, as the packet's service sees it. */
+struct hf_backend_facts {
+	__u32 host; /* as in struct hf_tries */
+	__u16 id;
+	__u8 standing; /* enum hf_standing; HF_HAS_LEFT also if there is no such backend */
+	bool has_next_hop;
+	bool sees_sockets; /* its lbhost can tell whether it has a connection of the service */
+	bool is_absent;	   /* dead or cut off, so it can't return a packet */
+	bool lists;
+	bool has_stopped; /* its lbhost has ended */
+	bool hides;	  /* it has had sockets that its lbhost can't see */
+};
 
-	if (!table || !s || s->met == HF_MET_ICMP)
-		return HF_NO_BACKEND;
-	service = hf_service_anyhow(table, s->packet.destination, s->packet.family,
-				    s->packet.destination_port, IPPROTO_TCP);
-	slot = service ? hf_find_slot(service, hf_chooser_of(service, &s->packet, s->digest))
-		       : NULL;
-	return slot ? slot->home : HF_NO_BACKEND;
-}
+struct hf_search_facts {
+	/* The packet. */
+	__u8 met;  /* enum hf_met */
+	__u8 hops; /* 0: it comes from a router or a backend, not from another node */
+	bool is_reset;
+	bool continues_tcp; /* it may be from the middle of a TCP flow that nodes keep */
+	bool begins_flow;
+	bool fits_tunnel; /* to the slot's home; a backend without lbhost may accept larger packets
+			   */
+	bool is_wanted_back; /* by its origin, the node that the router chose */
+	bool has_come_back;  /* to this node, its origin */
+	__u16 named;	     /* the backend that its cookie names */
+	__u32 returned;	     /* the host that has returned it; after a hop, whether any has */
 
-/* The backend's host, as struct hf_tries has it. */
-__attribute__((noinline)) __u32 hf_returning_host(__u16 pool, __u16 id)
-{
-	const struct hf_service service = { .pool = pool };
-	const struct hf_backend *backend = id ? hf_find_backend_for(&service, id) : NULL;
-	const struct hf_seen *s = hf_recall();
+	/* Its service and flow. */
+	bool is_stateless;
+	bool has_homes;
+	bool refuses_unknown;  /* it drains, and an unknown flow would be a new one */
+	bool was_asked_about;  /* by this node, a moment ago */
+	bool pin_was_returned; /* the pin's backend has returned an earlier packet */
+	__u64 pin;	       /* 0: none */
+	struct hf_slot slot;
 
-	if (!s || !backend || !backend->nexthop ||
-	    backend->returns < (s->met == HF_MET_ICMP ? HF_RETURNS_ERRORS_TOO : HF_RETURNS_TCP))
-		return 0;
-	return hf_address_hash(backend->address);
-}
+	/* Backends, only if the packet continues TCP. `former` is the flow's home before its
+	 * service got another table. `tries` is needed only if hf_tries_backends(). */
+	struct hf_backend_facts pinned, home, choice, former;
+	struct hf_tries tries;
 
-HF_INLINE enum hf_standing hf_standing_of(const struct hf_service *service, __u16 id)
-{
-	const struct hf_backend *backend = hf_find_backend(id);
+	/* This node. */
+	bool backends_return;
+	bool is_agent_away;
+	bool has_backend_node_changed; /* nodes are backends, and one has just come or gone */
+	bool has_unreachable_peer;     /* that may know the flow */
+	__u16 peer;		       /* the next node to ask; 0: none */
+	__u16 origin;		       /* if it wants the packet back, and no other node is left */
+};
 
-	return backend ? hf_find_standing(service, backend, id) : HF_HAS_LEFT;
-}
+enum hf_search_action {
+	HF_SEARCH_REFUSE, /* a return that this node has not asked for */
+	HF_SEARCH_TRY,	  /* the backend is to return the packet unless it has the connection */
+	HF_SEARCH_FOLLOW_PIN,
+	HF_SEARCH_ASK_PEER,  /* or, beyond a rate limit, give up */
+	HF_SEARCH_SEND_BACK, /* to its origin */
+	HF_SEARCH_GIVE_UP,   /* the backend gets the packet for good */
+};
 
-__attribute__((noinline)) int hf_next_of(const struct hf_tries *t, __u32 returned)
-{
-	return t ? hf_tries_next(t, returned) : HF_NO_BACKEND;
-}
+struct hf_search_step {
+	enum hf_search_action action;
+	__u16 backend;
+	bool must_wait;	  /* the backend must not get the packet yet, so it is dropped */
+	bool makes_pin;	  /* for the backend, when the search gives up */
+	bool is_stray;	  /* the slot's backends have denied it; it may be part of a flood */
+	bool asks_owners; /* for the flow's record, although it has a pin */
+	__u64 pin;	  /* what is left of the flow's pin */
+};
 
 /* The host that has just returned the packet to this node, or 0. */
-HF_INLINE __u32 hf_returned_by(const struct hf_seen *s)
+HF_INLINE __u32 hf_returned_by(const struct hf_search_facts *f)
 {
-	return s->hops ? 0 : s->returned;
+	return f->hops ? 0 : f->returned;
 }
 
-/* The backend to try next, as hf_tries_next() returns it. */
-__attribute__((noinline)) int hf_next_try(__u64 pin, __u16 former)
+HF_INLINE bool hf_is_returned_by_pin(const struct hf_search_facts *f)
 {
-	const struct hf_seen *s = hf_recall();
-	const struct hf_service *service = s ? hf_service_of(s) : NULL;
-	const struct hf_slot *slot = service ? hf_find_slot(service, s->chooser) : NULL;
-	struct hf_suspects others = { .former = former };
-	struct hf_tries t;
-
-	if (!slot)
-		return HF_NO_BACKEND;
-	others.named = s->named;
-	others.unlisted = unlisted[service->pool & (HF_MAX_POOLS - 1)];
-	hf_tries_order(&t, pin, slot, &others, hf_standing_of(service, slot->home) == HF_IS_DOWN);
-	for (int i = 0; i < HF_TRIES; i++)
-		t.host[i] = hf_returning_host(service->pool, t.backend[i]);
-	if (!hf_returned_by(s) && hf_tries_are_risky(&t, pin, slot))
-		return HF_NO_BACKEND;
-	return hf_next_of(&t, hf_returned_by(s));
+	return hf_returned_by(f) && f->returned == f->pinned.host;
 }
 
 /* Whether the backend has returned the packet, and can tell that it lacks the connection. */
-HF_INLINE bool hf_has_denied(const struct hf_seen *s, const struct hf_service *service, __u16 id)
+HF_INLINE bool hf_has_denied(const struct hf_search_facts *f,
+			     const struct hf_backend_facts *backend)
 {
-	const struct hf_backend *backend = hf_find_backend(id);
+	return f->returned && backend->has_next_hop && backend->sees_sockets;
+}
 
-	return s->returned && backend && backend->nexthop && hf_sees_sockets(backend, service);
+HF_INLINE bool hf_has_slot_denied(const struct hf_search_facts *f)
+{
+	return hf_has_denied(f, &f->choice) && (!f->slot.home || hf_has_denied(f, &f->home));
+}
+
+/* A newer connection at the slot's home has no record that would replace the pin. If the pin's
+ * backend returns nothing, or hides its sockets, it would reset that connection. But if lbhost was
+ * removed there, it may just have been removed from the home, too, which would keep the packet. */
+HF_INLINE bool hf_may_hide_newer_connection(const struct hf_search_facts *f)
+{
+	if (f->pinned.has_stopped && !f->pinned.host)
+		return false;
+	return !(f->pinned.host && f->pinned.sees_sockets) && hf_pin_may_be_stale(f->pin) &&
+	       f->home.host && f->home.standing != HF_IS_DOWN && f->fits_tunnel;
+}
+
+/*
+ * A pin may be left from an earlier connection with the same ports. So a node with a pin also tries
+ * backends for another node, which may have other tables, or may not reach the slot's home. After a
+ * return it goes on as if the router had chosen it. If it then asks other nodes, and they send the
+ * packet back, it does not try again.
+ */
+HF_INLINE bool hf_tries_backends(const struct hf_search_facts *f)
+{
+	if (!f->backends_return || !f->continues_tcp || f->met == HF_MET_FIRST_FRAGMENT ||
+	    f->has_come_back)
+		return false;
+	if (!f->hops)
+		return f->returned || !f->pin || hf_pin_needs_search(f->pin, f->pinned.is_absent) ||
+		       hf_may_hide_newer_connection(f);
+	return f->pin && f->met == HF_MET_FLOW && !f->is_reset && !f->was_asked_about &&
+	       (f->pinned.sees_sockets || f->pinned.is_absent);
+}
+
+/* Returns whether that has decided the step. */
+HF_INLINE bool hf_search_backends(const struct hf_search_facts *f, struct hf_search_step *step)
+{
+	int next = HF_NO_BACKEND;
+
+	if (hf_returned_by(f) || !hf_tries_are_risky(&f->tries, f->pin, &f->slot))
+		next = hf_tries_next(&f->tries, hf_returned_by(f));
+	if (next == HF_NEVER_TRIED) {
+		step->action = HF_SEARCH_REFUSE;
+		return true;
+	}
+	if (hf_is_returned_by_pin(f) && f->met == HF_MET_FLOW) {
+		step->pin = hf_pin_after_return(f->pin);
+		step->asks_owners = step->pin && !f->has_homes;
+	}
+	/* The pin's backend was not tried if the pin came after the packet had left. */
+	if (!next && hf_returned_by(f) && f->pinned.host && !hf_is_returned_by_pin(f) &&
+	    !f->pin_was_returned)
+		next = f->pinned.id;
+	step->action = HF_SEARCH_TRY;
+	step->backend = next;
+	step->is_stray = !next && !step->pin && hf_has_slot_denied(f);
+	return next;
+}
+
+enum hf_guess { HF_GUESS_NOTHING, HF_GUESS_NOW, HF_GUESS_AND_ASK, HF_ONLY_ASK };
+
+/* Whether a flow without a pin is pinned to the backend that is tried, and its owners are asked. A
+ * list makes both unnecessary. If the return is lost or late, the guess stays, so the backend must
+ * be able to deny it. Owners are asked all the same, because the backend may be dead. */
+HF_INLINE enum hf_guess hf_guess_for_try(const struct hf_search_facts *f,
+					 const struct hf_backend_facts *tried)
+{
+	if ((tried->lists && f->has_homes) || f->met != HF_MET_FLOW || f->is_reset)
+		return HF_GUESS_NOTHING;
+	if (tried->id == f->named)
+		return HF_GUESS_NOW;
+	return tried->sees_sockets ? HF_GUESS_AND_ASK : HF_ONLY_ASK;
+}
+
+/* Whether other nodes are asked although the flow has a pin. */
+HF_INLINE bool hf_doubts_pin(const struct hf_search_facts *f)
+{
+	if (!hf_returned_by(f) || !f->peer)
+		return false;
+	if (hf_has_denied(f, &f->pinned))
+		return true;
+	/* Without an agent, no list corrects the pin, and tables may be outdated. If the socket is
+	 * only hidden, owners find it by a record, or at its home. */
+	return f->is_agent_away && (hf_is_returned_by_pin(f) || f->pin_was_returned) &&
+	       (hf_pin_is_firm(f->pin) || f->pinned.id == f->slot.home);
+}
+
+/* Where nodes are backends, a node that is cut off takes its backend and its knowledge with it.
+ * Until checks and gossip agree again, no backend may reset a connection that another one has. */
+HF_INLINE bool hf_is_too_early_to_give_up(const struct hf_search_facts *f)
+{
+	return f->has_backend_node_changed && f->met == HF_MET_FLOW && f->continues_tcp &&
+	       f->has_homes;
+}
+
+/* Whether the pin's backend has denied having the connection, or can't be asked. */
+HF_INLINE bool hf_is_pin_unconfirmed(const struct hf_search_facts *f)
+{
+	return f->pinned.is_absent ||
+	       (f->pinned.sees_sockets && (f->hops ? f->was_asked_about : f->returned));
+}
+
+/* The slot's choice, unless its home may still have the connection. */
+HF_INLINE __u16 hf_last_resort(const struct hf_search_facts *f, const struct hf_backend_facts *home)
+{
+	/* A home that still returns probes is alive, whatever its checks say. */
+	if (home->standing == HF_IS_DOWN && !f->choice.host && !home->host)
+		return f->slot.backend;
+	/* If both have denied it, the packet is odd, or NAT has lost track of its connection. A new
+	 * backend has no socket yet by which to show that it sees them. */
+	if (hf_has_denied(f, &f->choice) || (f->choice.host && f->choice.lists && !f->choice.hides))
+		return home->id;
+	return hf_has_denied(f, home) ? f->slot.backend : home->id;
+}
+
+/* Other nodes are asked even if the slot has not changed for hours: the flow may be older than its
+ * last change. */
+HF_INLINE void hf_search_nodes(const struct hf_search_facts *f, struct hf_search_step *step)
+{
+	const struct hf_backend_facts *home = f->former.id ? &f->former : &f->home;
+	const bool has_home = f->continues_tcp && f->has_homes && home->standing != HF_HAS_LEFT;
+
+	step->action = f->origin ? HF_SEARCH_SEND_BACK : HF_SEARCH_GIVE_UP;
+	if (f->peer && !f->is_stateless && !f->begins_flow)
+		step->action = HF_SEARCH_ASK_PEER;
+	step->backend = has_home ? hf_last_resort(f, home) : f->slot.backend;
+	if (f->refuses_unknown)
+		step->backend = HF_NO_BACKEND;
+	step->must_wait = hf_is_too_early_to_give_up(f);
+	if (has_home || !step->backend || f->is_stateless || f->is_reset ||
+	    hf_has_denied(f, &f->choice))
+		return;
+	/* The flow is pinned only if nobody can be asked later either. */
+	step->makes_pin =
+		f->begins_flow || (f->has_come_back && !f->continues_tcp) ||
+		(!f->peer && !f->has_unreachable_peer && !f->hops && f->met != HF_MET_ICMP);
+}
+
+/*
+ * Whether the origin decides if no other node knows the flow. A new UDP flow must go where the
+ * origin will pin it, although other nodes may have other tables. A denied TCP pin is still the
+ * best evidence if it names the slot's choice, or the slot's backends have denied the packet, too.
+ */
+HF_INLINE bool hf_is_wanted_back(const struct hf_search_facts *f, const struct hf_search_step *step)
+{
+	if (f->hops || f->met != HF_MET_FLOW)
+		return f->is_wanted_back;
+	return !f->continues_tcp || (step->pin && !hf_pin_is_over(step->pin) && !f->is_agent_away &&
+				     (f->pinned.id == f->slot.backend || hf_has_slot_denied(f)));
 }
 
 /* Whether an envelope may say that backends have returned the packet. Its receiver takes that for a
  * denial by the slot's home, which this node may not have asked. */
-__attribute__((noinline)) int hf_has_tried_home(void)
+HF_INLINE bool hf_has_tried_home(const struct hf_search_facts *f)
 {
-	const struct hf_seen *s = hf_recall();
-	const struct hf_service *service = s ? hf_service_of(s) : NULL;
-	const struct hf_slot *slot = service ? hf_find_slot(service, s->chooser) : NULL;
-
-	return slot && (s->hops || hf_mode_of(service) == HF_POOL_PINS ||
-			hf_returning_host(service->pool, slot->home));
+	return f->returned && (f->hops || !f->has_homes || f->home.host);
 }
 
-/* Where the packet goes for good if nobody knows its flow: to its slot's choice, unless its home
- * may still have it. HF_NO_BACKEND: it has no home. */
-__attribute__((noinline)) __u32 hf_last_resort(void)
+HF_INLINE void hf_search(const struct hf_search_facts *f, struct hf_search_step *step)
 {
-	__u16 home = hf_former_home();
-	const struct hf_seen *s = hf_recall();
-	const struct hf_service *service = s ? hf_service_of(s) : NULL;
-	const struct hf_slot *slot = service ? hf_find_slot(service, s->chooser) : NULL;
-	enum hf_standing standing;
-
-	if (!slot)
-		return HF_NO_BACKEND;
-	home = home ? home : slot->home;
-	standing = hf_standing_of(service, home);
-	if (standing == HF_HAS_LEFT)
-		return HF_NO_BACKEND;
-	/* A home that still returns probes is alive, whatever its checks say. */
-	if (standing == HF_IS_DOWN && !hf_returning_host(service->pool, slot->backend) &&
-	    !hf_returning_host(service->pool, home))
-		return slot->backend;
-	return hf_has_denied(s, service, home) ? slot->backend : home;
-}
-
-/* Whether the packet may be from the middle of a TCP flow that nodes keep. */
-HF_INLINE bool hf_continues_tcp(const struct hf_seen *s, const struct hf_service *service)
-{
-	return s->flow_protocol == IPPROTO_TCP && !service->is_stateless &&
-	       !hf_starts_flow(&s->packet);
+	*step = (struct hf_search_step){ HF_SEARCH_REFUSE, .pin = f->pin };
+	if (hf_tries_backends(f) ? hf_search_backends(f, step) : hf_returned_by(f))
+		return;
+	if (!step->pin || hf_doubts_pin(f)) {
+		hf_search_nodes(f, step);
+		return;
+	}
+	step->action = HF_SEARCH_FOLLOW_PIN;
+	step->backend = hf_pin_backend(step->pin);
+	step->must_wait = hf_is_too_early_to_give_up(f) && hf_is_pin_unconfirmed(f);
 }
 
 #endif

@@ -23,18 +23,20 @@ struct hf_seen {
 	__u8 parsed; /* enum hf_parsed */
 	__u8 met;    /* enum hf_met */
 	__u8 flow_protocol;
-	bool may_have_pin; /* false: the flow table has no pin for its flow */
-	__u64 digest;	   /* of its flow; of a later fragment: of its datagram */
-	__u64 datagram;	   /* of a fragment: its key in `fragments` */
-	__u32 service;	   /* its flow's: a cell of the service table */
-	__u32 origin;	   /* id of the node that the spine chose */
-	__u16 fits;	   /* the largest packet that the tunnel takes, if this one is larger */
-	__u8 hops;	   /* how many nodes it has been sent to */
-	bool has_waited;   /* the agent has held it until the owners answered */
-	__u32 outcome;	   /* struct hf_outcome: what happened to it, for tracing */
-	__u32 chooser;	   /* selects its flow's slot */
-	__u32 returned;	   /* hf_address_hash() of the last backend that has returned it, or 0 */
-	__u64 named;	   /* the backend that its cookie names; HF_NO_BACKEND: none */
+	bool may_have_pin;   /* false: the flow table has no pin for its flow */
+	__u64 digest;	     /* of its flow; of a later fragment: of its datagram */
+	__u64 datagram;	     /* of a fragment: its key in `fragments` */
+	__u32 service;	     /* its flow's: a cell of the service table */
+	__u32 origin;	     /* id of the node that the spine chose */
+	__u16 fits;	     /* the largest packet that the tunnel takes, if this one is larger */
+	__u8 hops;	     /* how many nodes it has been sent to */
+	bool has_waited;     /* the agent has held it until the owners answered */
+	__u32 outcome;	     /* struct hf_outcome: what happened to it, for tracing */
+	__u32 chooser;	     /* selects its flow's slot */
+	__u32 returned;	     /* hf_address_hash() of the last backend that has returned it, or 0 */
+	__u32 named;	     /* the backend that its cookie names; HF_NO_BACKEND: none */
+	bool is_wanted_back; /* by its origin (HF_ENVELOPE_SEND_BACK) */
+	bool is_denied;	     /* by its service's lists of clients */
 };
 
 #define HF_NO_SERVICE 0xffffffff

@@ -215,12 +215,29 @@ HF_INLINE bool hf_may_be_vip(const struct hf_service_table *table, const struct 
 	return table->has_vip[at / 64] >> at % 64 & 1;
 }
 
+/* The same for VIPs that are prefixes, whose first addresses have such a bit. The cells that mark
+ * VIPs are never leaving. */
+HF_SERVICE_SEARCH __u32 hf_may_be_in_prefix(const struct hf_service_table *table, __u64 low,
+					    __u64 high)
+{
+	for (__u32 i = 0; table && i < HF_LOOKS_MAX && table->look[i].prefixes_follow; i++) {
+		const struct hf_look *look = &table->look[i];
+		const struct hf_wanted first = { .low = low & hf_pair(look->mask),
+						 .high = high & hf_pair(look->mask + 2) };
+
+		if (!look->is_leaving && hf_may_be_vip(table, &first))
+			return true;
+	}
+	return false;
+}
+
 HF_INLINE bool hf_is_vip(const struct hf_service_table *table, const __u32 address[4], __u8 family)
 {
 	const struct hf_wanted w = { hf_pair(address), family == 4 ? 0 : hf_pair(address + 2), 0, 0,
 				     family };
 
-	return (hf_may_be_vip(table, &w) || table->look[0].family) &&
+	return (hf_may_be_vip(table, &w) ||
+		(table->look[0].prefixes_follow && hf_may_be_in_prefix(table, w.low, w.high))) &&
 	       hf_service_anyhow(table, address, family, 0, 0);
 }
 

@@ -6,20 +6,20 @@
 #ifndef HF_LBNODE_BPF_SOURCE_H
 #define HF_LBNODE_BPF_SOURCE_H
 
-#include "lbnode/bpf/maps.h"
+#include "lbnode/bpf/hook/frame.h"
 #include "lbnode/bpf/service_table.h"
 #include "lib/packet/source.h"
 
 /* Whether the frame is addressed to this node. A switch may flood frames for others, and a
  * promiscuous device sees them. If they are for another node, that one forwards them as well. As
  * long as this node's addresses are not known, it accepts all unicast frames. */
-HF_INLINE bool hf_is_for_this_node(const struct xdp_md *ctx)
+HF_INLINE bool hf_is_for_this_node(const hf_context *ctx)
 {
 	const void *frame =
 		hf_bytes_at((void *)(long)ctx->data, ETH_ALEN, (void *)(long)ctx->data_end);
 	__u64 mac = frame ? hf_mac(frame) : 1;
 
-	if (HF_LIKELY(mac == macs[0]))
+	if (HF_LIKELY(mac == macs[0]) || hf_kernel_accepts(ctx))
 		return true;
 	if (mac & 1) /* the group bit of the first byte: multicast or broadcast */
 		return false;

@@ -24,7 +24,7 @@
 
 /* Reads the TCP options of the current packet. Returns an enum hf_mptcp, and from bit 32 on the
  * token. Not static: the verifier looks at it once. */
-__attribute__((noinline)) __u64 hf_read_options(struct xdp_md *ctx)
+__attribute__((noinline)) __u64 hf_read_options(hf_context *ctx)
 {
 	struct hf_tcp_options options = {};
 	struct hf_seen *s = hf_recall();
@@ -129,7 +129,7 @@ HF_INLINE void hf_begin_connection(const struct hf_seen *s, __u64 connection, __
 
 /* Asks the owners about the connection, and holds the packet until they have answered, but only
  * once. */
-HF_INLINE struct hf_outcome hf_wait_for_owners(struct xdp_md *ctx, struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_wait_for_owners(hf_context *ctx, struct hf_seen *s,
 					       const struct hf_service *service, __u64 connection)
 {
 	s->digest = s->datagram = connection;
@@ -144,7 +144,8 @@ HF_INLINE bool hf_pin_holds(const struct hf_flow *f, const __u64 *cell, __u64 pi
 	__u16 id = hf_pin_backend(pin);
 	const struct hf_backend *backend = cell ? hf_find_backend(id) : NULL;
 
-	return backend && !hf_may_begin_again(pin, hf_find_standing(f->service, backend, id));
+	return backend &&
+	       !hf_may_begin_again(pin, backend, hf_find_standing(f->service, backend, id));
 }
 
 /* Begins a subflow of a known connection, whose backend is f->backend_id. */
@@ -161,8 +162,8 @@ HF_INLINE struct hf_outcome hf_join(struct hf_flow *f, __u64 *cell, __u64 old)
 /* Handles a SYN, and stores its backend in f->backend_id. If `cell` is not NULL, it holds the
  * flow's pin `old`. A node that is alone can't ask about a connection, and uses the slot's
  * choice. */
-HF_INLINE struct hf_outcome hf_begin_subflow(struct xdp_md *ctx, struct hf_seen *s,
-					     struct hf_flow *f, __u64 *cell, __u64 old)
+HF_INLINE struct hf_outcome hf_begin_subflow(hf_context *ctx, struct hf_seen *s, struct hf_flow *f,
+					     __u64 *cell, __u64 old)
 {
 	bool holds = hf_pin_holds(f, cell, old);
 	__u64 read = hf_read_options(ctx), connection;
@@ -188,7 +189,7 @@ HF_INLINE struct hf_outcome hf_begin_subflow(struct xdp_md *ctx, struct hf_seen 
 }
 
 /* Handles a packet that does not begin a flow. */
-HF_INLINE struct hf_outcome hf_continue_subflow(struct xdp_md *ctx, struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_continue_subflow(hf_context *ctx, struct hf_seen *s,
 						struct hf_flow *f, __u64 *cell, __u64 pin)
 {
 	__u64 read;
@@ -204,7 +205,7 @@ HF_INLINE struct hf_outcome hf_continue_subflow(struct xdp_md *ctx, struct hf_se
 }
 
 /* Handles a packet of a service with MPTCP that begins a flow, or is the first one for a while. */
-HF_INLINE struct hf_outcome hf_take_subflow(struct xdp_md *ctx)
+HF_INLINE struct hf_outcome hf_take_subflow(hf_context *ctx)
 {
 	struct hf_seen *s = hf_recall();
 	const struct hf_service *service = s ? hf_service_of(s) : NULL;

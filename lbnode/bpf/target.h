@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * Sends a packet of an unknown flow where unknown.h has decided: in an envelope to a node that may
+ * Sends a packet of an unknown flow where search.h has decided: in an envelope to a node that may
  * know the flow, or to a backend.
  */
 #ifndef HF_LBNODE_BPF_TARGET_H
@@ -9,15 +9,15 @@
 #include "lbnode/bpf/balance.h"
 #include "lbnode/bpf/fragment.h"
 #include "lbnode/bpf/old_host/last_chance.h"
-#include "lbnode/bpf/search.h"
 #include "lib/packet/envelope.h"
 
 /* Where a packet goes. */
 struct hf_target {
-	__u16 peer;    /* the node's index in the cluster's table; 0: to a backend */
-	__u16 backend; /* its id */
-	bool is_guess; /* nobody knows whether the flow is that backend's */
-	__u8 ttl;      /* as in struct hf_outer */
+	__u16 peer;	     /* the node's index in the cluster's table; 0: to a backend */
+	__u16 backend;	     /* its id */
+	bool is_guess;	     /* nobody knows whether the flow is that backend's */
+	bool is_wanted_back; /* by its origin, if no node knows the flow */
+	__u8 ttl;	     /* as in struct hf_outer */
 };
 
 /* The envelope's flags for the packet in it. */
@@ -42,10 +42,10 @@ HF_INLINE bool hf_goes_bare(const struct hf_backend *node, const struct hf_seen 
 	       node->is_on_link && hf_room_for_option(node, s->packet.length) < HF_ENVELOPE_WORDS;
 }
 
-HF_INLINE struct hf_outcome hf_send_to_peer(struct xdp_md *ctx, const struct hf_cluster *c,
-					    const struct hf_seen *s, __u16 peer)
+HF_INLINE struct hf_outcome hf_send_to_peer(hf_context *ctx, const struct hf_cluster *c,
+					    const struct hf_seen *s, const struct hf_target *to)
 {
-	const struct hf_backend *node = &c->peer[peer & (HF_MAX_PEERS - 1)];
+	const struct hf_backend *node = &c->peer[to->peer & (HF_MAX_PEERS - 1)];
 	struct hf_inner inner = hf_inner_of(&s->packet, s->digest);
 	struct hf_option option = {};
 	struct hf_envelope envelope = {
@@ -54,7 +54,8 @@ HF_INLINE struct hf_outcome hf_send_to_peer(struct xdp_md *ctx, const struct hf_
 		.hops = s->hops,
 		.flags = hf_envelope_flags(s),
 		.origin = bpf_htonl(s->origin),
-		.epoch = bpf_htonl(c->epoch),
+		.epoch = bpf_htonl((c->epoch & ~HF_ENVELOPE_SEND_BACK) |
+				   (to->is_wanted_back ? HF_ENVELOPE_SEND_BACK : 0)),
 	};
 	struct hf_key key = { c->hop_key[0].k0, c->hop_key[0].k1 };
 	__u64 tag = hf_envelope_tag(&envelope, s->digest, key);
@@ -63,7 +64,7 @@ HF_INLINE struct hf_outcome hf_send_to_peer(struct xdp_md *ctx, const struct hf_
 	envelope.tag[1] = tag >> 32;
 	__builtin_memcpy(&option, &envelope, sizeof(envelope));
 	inner.option_words = HF_ENVELOPE_WORDS;
-	inner.ttl = s->returned && hf_has_tried_home() ? HF_RETURN_TTL : 0;
+	inner.ttl = to->ttl;
 	hf_count(s->hops ? HF_COUNT_ENVELOPES_SENT_ON : HF_COUNT_SECOND_CHANCES);
 	if (hf_goes_bare(node, s)) {
 		inner.option_words = 0;
@@ -81,15 +82,15 @@ HF_INLINE void hf_account_unknown(const struct hf_seen *s, const struct hf_servi
 	const struct hf_flow f = { .packet = &s->packet };
 
 	if (!s->returned)
-		hf_account_to(&service_traffic, service->id, &f);
-	hf_account_to(&backend_traffic, backend, &f);
+		hf_account_to_service(service->id, &f);
+	hf_account_to_backend(backend, &f);
 	if (s->met == HF_MET_FIRST_FRAGMENT)
 		hf_note_datagram(s->datagram, backend, 0);
 	if (s->met == HF_MET_ICMP)
 		hf_count(HF_COUNT_ICMP_ERRORS);
 }
 
-HF_INLINE struct hf_outcome hf_send_to_backend(struct xdp_md *ctx, const struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_send_to_backend(hf_context *ctx, const struct hf_seen *s,
 					       const struct hf_target *to)
 {
 	struct hf_inner inner = hf_inner_of(&s->packet, s->digest);
@@ -113,11 +114,10 @@ HF_INLINE struct hf_outcome hf_send_to_backend(struct xdp_md *ctx, const struct 
 }
 
 /* If this returns HF_IS_TOO_BIG, the packet is unchanged. */
-HF_INLINE struct hf_outcome hf_send_to_target(struct xdp_md *ctx, const struct hf_cluster *c,
+HF_INLINE struct hf_outcome hf_send_to_target(hf_context *ctx, const struct hf_cluster *c,
 					      const struct hf_seen *s, const struct hf_target *to)
 {
-	return to->peer && c ? hf_send_to_peer(ctx, c, s, to->peer)
-			     : hf_send_to_backend(ctx, s, to);
+	return to->peer && c ? hf_send_to_peer(ctx, c, s, to) : hf_send_to_backend(ctx, s, to);
 }
 
 #endif

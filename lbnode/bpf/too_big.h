@@ -48,7 +48,7 @@ HF_INLINE void hf_write_too_big6(struct hf_too_big6 *answer, const struct hf_pac
 	answer->icmp.checksum = hf_sum(&answer->icmp, length, sum);
 }
 
-HF_INLINE bool hf_write_too_big(struct xdp_md *ctx, const struct hf_packet *p, __u16 mtu)
+HF_INLINE bool hf_write_too_big(hf_context *ctx, const struct hf_packet *p, __u16 mtu)
 {
 	void *answer;
 
@@ -73,12 +73,14 @@ HF_INLINE bool hf_is_worth_an_answer(const struct hf_packet *p, __u16 mtu)
 }
 
 /* Answers a packet that is larger than s->fits. */
-HF_INLINE struct hf_outcome hf_answer_too_big(struct xdp_md *ctx)
+HF_INLINE struct hf_outcome hf_answer_too_big(hf_context *ctx)
 {
 	const struct hf_seen *s = hf_recall();
 
 	if (!s)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
+	if (s->packet.length > longest_too_big)
+		longest_too_big = s->packet.length;
 	if (!hf_is_worth_an_answer(&s->packet, s->fits) ||
 	    hf_limit(s->packet.source, s->packet.family, HF_LIMITED_ANSWERS))
 		return hf_drop(HF_COUNT_DROP_TOO_BIG);

@@ -8,6 +8,7 @@
  * CPU that have changed since the previous packet.
  */
 #include "lbnode/bpf/counters.h"
+#include "lbnode/bpf/hook/verdict.h"
 #include "lbnode/bpf/outcome.h"
 #include "lbnode/bpf/seen.h"
 #include "lbnode/bpf/trace_types.h"
@@ -43,7 +44,7 @@ HF_RING(1 << 19) traced SEC(".maps");
 
 HF_INLINE bool hf_glance_load(const void *ctx, __u32 at, void *to, __u32 length)
 {
-	return bpf_xdp_load_bytes((struct xdp_md *)ctx, at, to, length) == 0;
+	return hf_load_bytes((hf_context *)ctx, at, to, length) == 0;
 }
 
 HF_INLINE __u64 find_raised(void)
@@ -65,7 +66,7 @@ HF_INLINE __u64 find_raised(void)
 }
 
 /* The EtherType after the VLAN tags. Stores in *at where the packet begins. */
-HF_INLINE __be16 find_l3(const struct xdp_md *ctx, __u32 *at)
+HF_INLINE __be16 find_l3(const hf_context *ctx, __u32 *at)
 {
 	__be16 type = 0;
 
@@ -103,7 +104,7 @@ HF_INLINE bool is_wanted(const struct hf_packet *p, bool has_ports)
 }
 
 /* Reads the frame. False: the filter excludes it. */
-HF_INLINE bool read_traced(struct xdp_md *ctx, struct hf_traced *t, struct hf_outcome o)
+HF_INLINE bool read_traced(hf_context *ctx, struct hf_traced *t, struct hf_outcome o)
 {
 	struct hf_reading inner = { .is_tunnel = hf_counted_as(o) == HF_COUNT_FORWARDED },
 			  outer = {};
@@ -124,7 +125,7 @@ HF_INLINE bool read_traced(struct xdp_md *ctx, struct hf_traced *t, struct hf_ou
 }
 
 /* Linux 6.1's verifier understands only two separate comparisons (bpf/fragment.h). */
-HF_INLINE void copy_head(struct xdp_md *ctx, struct hf_traced *t)
+HF_INLINE void copy_head(hf_context *ctx, struct hf_traced *t)
 {
 	__u64 length = t->length;
 
@@ -135,7 +136,7 @@ HF_INLINE void copy_head(struct xdp_md *ctx, struct hf_traced *t)
 	if (length > HF_TRACE_HEAD)
 		return;
 	HF_OPAQUE(length);
-	if (length >= ETH_HLEN && bpf_xdp_load_bytes(ctx, 0, t->head, length) == 0)
+	if (length >= ETH_HLEN && hf_load_bytes(ctx, 0, t->head, length) == 0)
 		t->has_head = length;
 }
 
@@ -147,10 +148,11 @@ HF_INLINE bool is_left_out(struct hf_outcome o)
 
 	if (filter.is_drops)
 		return action != XDP_DROP && action != XDP_ABORTED;
-	return action == XDP_PASS && !filter.client.family && !filter.vip.family;
+	return action == XDP_PASS && hf_counted_as(o) != HF_COUNT_FORWARDED &&
+	       !filter.client.family && !filter.vip.family;
 }
 
-HF_INLINE void trace(struct xdp_md *ctx, struct hf_outcome o)
+HF_INLINE void trace(hf_context *ctx, struct hf_outcome o)
 {
 	__u64 raised = find_raised();
 	__u64 now = bpf_ktime_get_ns();
@@ -169,8 +171,8 @@ HF_INLINE void trace(struct xdp_md *ctx, struct hf_outcome o)
 	t->time = now;
 	t->counters = raised;
 	t->outcome = o.word;
-	t->ifindex = ctx->ingress_ifindex;
-	t->length = bpf_xdp_get_buff_len(ctx);
+	t->ifindex = hf_arrived_on(ctx);
+	t->length = hf_frame_length(ctx);
 	copy_head(ctx, t);
 	id = bpf_map_lookup_elem(&quic_id, &zero);
 	if (id)
@@ -179,8 +181,8 @@ HF_INLINE void trace(struct xdp_md *ctx, struct hf_outcome o)
 		__sync_fetch_and_add(&missed, 1);
 }
 
-SEC("xdp.frags")
-int holdfast_trace(struct xdp_md *ctx)
+HF_PROGRAM
+int holdfast_trace(hf_context *ctx)
 {
 	const struct hf_seen *s;
 	struct hf_outcome o;
@@ -188,8 +190,8 @@ int holdfast_trace(struct xdp_md *ctx)
 
 	s = bpf_map_lookup_elem(&seen, &zero);
 	if (!s)
-		return XDP_ABORTED;
+		return hf_verdict(ctx, XDP_ABORTED);
 	o.word = s->outcome;
 	trace(ctx, o);
-	return hf_action(o);
+	return hf_verdict(ctx, hf_action(o));
 }

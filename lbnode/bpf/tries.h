@@ -3,7 +3,7 @@
  * The order in which backends are tried for a TCP packet, each of which sends it back if it has no
  * socket for it (lib/packet/returns.h). The node remembers nothing in between: the sender of a
  * returned packet tells how far it has come. So nothing that the data plane does to a pin may
- * change the order. For BPF and C alike.
+ * change the order.
  */
 #ifndef HF_LBNODE_BPF_TRIES_H
 #define HF_LBNODE_BPF_TRIES_H
@@ -21,7 +21,7 @@ struct hf_tries {
 /* Backends that may have a flow, besides those of its pin and slot; HF_NO_BACKEND: none. */
 struct hf_suspects {
 	__u16 named;  /* by its cookie */
-	__u16 former; /* its home in the former service table */
+	__u16 former; /* its home in the former service table, or where a penalty has sent it */
 	struct hf_unlisted unlisted;
 };
 
@@ -51,24 +51,31 @@ HF_INLINE bool hf_tries_are_risky(const struct hf_tries *t, __u64 pin, const str
 	       !t->host[4];
 }
 
-/* Where the host first stands in the order; HF_TRIES: nowhere. */
-HF_INLINE __u32 hf_tries_find(const struct hf_tries *t, __u32 host)
+/* Whether no earlier place in the order has the host. Not static: if clang 14 inlines it, the
+ * verifier of Linux 6.12 exceeds its limit of instructions. */
+__attribute__((noinline)) int hf_tries_is_first(const struct hf_tries *t, __u32 place, __u32 host)
 {
-	__u32 i = 0;
-
-	while (i < HF_TRIES && t->host[i] != host)
-		i++;
-	return i;
+	if (!t)
+		return false;
+	HF_UNROLL
+	for (__u32 i = 0; i < HF_TRIES; i++)
+		if (i < place && t->host[i] == host)
+			return false;
+	return true;
 }
 
 #define HF_NEVER_TRIED (-1)
 
 /* Returns the backend to try after the host `returned` or, if that is 0, the first one. No host is
- * tried twice. HF_NO_BACKEND: none is left. HF_NEVER_TRIED: `returned` is not among them. */
-HF_INLINE int hf_tries_next(const struct hf_tries *t, __u32 returned)
+ * tried twice. HF_NO_BACKEND: none is left. HF_NEVER_TRIED: `returned` is not among them. Not
+ * static: the verifier looks at it once. */
+__attribute__((noinline)) int hf_tries_next(const struct hf_tries *t, __u32 returned)
 {
+	if (!t)
+		return HF_NO_BACKEND;
+	HF_UNROLL
 	for (__u32 i = 0; i < HF_TRIES; i++) {
-		if (!returned && t->host[i] && hf_tries_find(t, t->host[i]) == i)
+		if (!returned && t->host[i] && hf_tries_is_first(t, i, t->host[i]))
 			return t->backend[i];
 		if (t->host[i] == returned)
 			returned = 0;

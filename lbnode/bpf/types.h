@@ -62,6 +62,22 @@ HF_INLINE __u32 hf_standing_key(__u16 pool, __u16 backend)
 	return (__u32)pool << 16 | backend;
 }
 
+#define HF_MAX_PENALTIES   1024
+#define HF_PENALTY_ENTRIES (3 * HF_MAX_PENALTIES) /* one for each kind of protocol */
+#define HF_PENALTY_PARTS   10 /* a backend on trial gets one of so many parts of its new flows */
+
+/* The keys of the map `penalties`: for one TCP port of a service, and for all services of a pool.
+ */
+HF_INLINE __u64 hf_port_penalty_key(__u16 service, __be16 port, __u16 backend)
+{
+	return (__u64)service << 32 | (__u32)port << 16 | backend;
+}
+
+HF_INLINE __u64 hf_pool_penalty_key(__u16 pool, __u8 protocol, __u16 backend)
+{
+	return (__u64)protocol << 48 | hf_standing_key(pool, backend);
+}
+
 /* Services that share a bit are visible only if all of them are. A leaving one has none. */
 HF_INLINE __u32 hf_service_bit(__u16 id)
 {
@@ -85,17 +101,18 @@ struct hf_backend {
 	__u32 checksum;	  /* only read by an older lbnode that takes over (plan/tables.c) */
 	__u32 nexthop;	  /* index into `nexthops` */
 	__be16 gue_port;
-	__u8 encapsulation;  /* enum hf_encapsulation */
-	__u8 standing;	     /* enum hf_standing: in the best of its pools */
-	__u64 identity;	     /* names this backend to the next agent (lbnode/plan/backends.h) */
-	__u8 is_divided;     /* its state differs between pools: see the map `standings` */
-	__u8 answers;	     /* its lbhost understands tokens (old_host/claim.h) */
-	__u8 returns;	     /* enum hf_returns (lib/packet/returns.h) */
-	__u8 lists : 1;	     /* its lbhost lists its connections */
-	__u8 hides : 1;	     /* it has had sockets that its lbhost can't see */
-	__u8 reports : 1;    /* its lbhost watches its new connections itself */
-	__u8 is_on_link : 1; /* no router is in between */
-	__u8 unused : 4;
+	__u8 encapsulation;   /* enum hf_encapsulation */
+	__u8 standing;	      /* enum hf_standing: in the best of its pools */
+	__u64 identity;	      /* names this backend to the next agent (lbnode/plan/backends.h) */
+	__u8 is_divided;      /* its state differs between pools: see the map `standings` */
+	__u8 answers;	      /* its lbhost understands tokens (old_host/claim.h) */
+	__u8 returns;	      /* enum hf_returns (lib/packet/returns.h) */
+	__u8 lists : 1;	      /* its lbhost lists its connections */
+	__u8 hides : 1;	      /* it has had sockets that its lbhost can't see */
+	__u8 reports : 1;     /* its lbhost watches its new connections itself */
+	__u8 is_on_link : 1;  /* no router is in between */
+	__u8 has_stopped : 1; /* its lbhost has ended */
+	__u8 unused : 3;
 	__u32 visible; /* hf_service_bit() of services whose sockets its lbhost can see */
 };
 
@@ -163,8 +180,9 @@ HF_INLINE __u64 hf_mac(const void *at)
 
 /* Bits: why a UDP packet without a pin may belong to another backend than its slot's choice. */
 enum hf_doubt {
-	HF_DOUBT_FRESH = 1,    /* the choice has changed recently */
-	HF_DOUBT_IS_NAMED = 2, /* its connection ID may name the backend (named.h) */
+	HF_DOUBT_FRESH = 1,	     /* the choice has changed recently */
+	HF_DOUBT_IS_NAMED = 2,	     /* its connection ID may name the backend (named.h) */
+	HF_DOUBT_HAS_EXCEPTIONS = 4, /* some node has a flow of the slot on another backend */
 };
 
 /* One slot of a pool's table. */
@@ -197,7 +215,7 @@ HF_INLINE __u16 hf_summary_home(const struct hf_summary *summary, __u64 place)
 					    : summary->wide[place];
 }
 
-/* How a pool's TCP flows are kept (docs/connections.md). */
+/* How a pool's TCP flows are kept (docs/internals/connections.md). */
 enum hf_pool_mode {
 	HF_POOL_PINS,
 	HF_POOL_HAS_HOMES, /* some flows have no pin, but new ones get one */
@@ -328,7 +346,7 @@ struct hf_look {
 	__u8 family; /* 0: the end of the list */
 	__u8 vip_bits;
 	__u8 is_leaving;
-	__u8 reserved;
+	__u8 prefixes_follow; /* this search or a later one is not for leaving services */
 };
 
 /* The source addresses of this node's tunnels, in network order. An all-zero mask: there are
@@ -448,6 +466,14 @@ struct hf_connections {
 	__u64 answered;
 	__u64 ended;
 	__u64 unwatched;
+};
+
+/* Per-CPU arrays have the counts of the first backends, and take memory on each CPU whether or not
+ * an id is in use. Backends with higher ids have these in a hash map, which is a little slower. */
+#define HF_COUNTED_BACKENDS_MIN 1024
+struct hf_backend_counts {
+	struct hf_traffic traffic;
+	struct hf_connections connections;
 };
 
 /* What the pinned flow table means. The map's first element has HF_LAYOUT_OLDEST, since agents of

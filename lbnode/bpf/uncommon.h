@@ -8,21 +8,21 @@
 #ifndef HF_LBNODE_BPF_UNCOMMON_H
 #define HF_LBNODE_BPF_UNCOMMON_H
 
-#include "lbnode/bpf/maps.h"
+#include "lbnode/bpf/hook/frame.h"
 
-int holdfast(struct xdp_md *ctx);
-int holdfast_general(struct xdp_md *ctx);
-int holdfast_fragment(struct xdp_md *ctx);
-int holdfast_tunnel(struct xdp_md *ctx);
-int holdfast_bare(struct xdp_md *ctx);
-int holdfast_claim(struct xdp_md *ctx);
-int holdfast_returned(struct xdp_md *ctx);
-int holdfast_unknown(struct xdp_md *ctx);
-int holdfast_named(struct xdp_md *ctx);
-int holdfast_subflow(struct xdp_md *ctx);
-int holdfast_cookie(struct xdp_md *ctx);
-int holdfast_reject(struct xdp_md *ctx);
-int holdfast_too_big(struct xdp_md *ctx);
+int holdfast(hf_context *ctx);
+int holdfast_general(hf_context *ctx);
+int holdfast_fragment(hf_context *ctx);
+int holdfast_tunnel(hf_context *ctx);
+int holdfast_bare(hf_context *ctx);
+int holdfast_claim(hf_context *ctx);
+int holdfast_returned(hf_context *ctx);
+int holdfast_unknown(hf_context *ctx);
+int holdfast_named(hf_context *ctx);
+int holdfast_subflow(hf_context *ctx);
+int holdfast_cookie(hf_context *ctx);
+int holdfast_reject(hf_context *ctx);
+int holdfast_too_big(hf_context *ctx);
 
 struct {
 	__uint(type, BPF_MAP_TYPE_PROG_ARRAY);
@@ -54,7 +54,7 @@ struct {
 		break
 
 /* Counts a packet that no other program takes over. Returns what this program must return. */
-HF_INLINE int hf_finish(struct xdp_md *ctx, struct hf_outcome o)
+HF_INLINE int hf_finish(hf_context *ctx, struct hf_outcome o)
 {
 	struct hf_seen *s;
 
@@ -63,14 +63,29 @@ HF_INLINE int hf_finish(struct xdp_md *ctx, struct hf_outcome o)
 		s->outcome = o.word;
 		bpf_tail_call_static(ctx, &uncommon, HF_IS_TRACED);
 	}
-	return hf_action(o);
+	return hf_verdict(ctx, hf_action(o));
+}
+
+/* Whether the outcome holds only for a packet as a wire carries it (hook/split.h). Joined segments
+ * look malformed if they are longer than an IP header can say. */
+HF_INLINE bool hf_needs_wire_form(struct hf_outcome o)
+{
+	if (hf_fate(o) == HF_ENDS)
+		return hf_counted_as(o) == HF_COUNT_DROP_MALFORMED;
+	return hf_fate(o) != HF_IS_NOT_HOT && hf_fate(o) != HF_IS_BARE;
 }
 
 /* Ends a program: another one takes the packet over, or it is counted. */
-HF_INLINE int hf_end(struct xdp_md *ctx, struct hf_outcome o)
+HF_INLINE int hf_end(hf_context *ctx, struct hf_outcome o)
 {
 	struct hf_seen *s;
 
+	if (hf_fate(o) != HF_ENDS || hf_needs_wire_form(o)) {
+		const int verdict = hf_prepare_hand_over(ctx, hf_needs_wire_form(o));
+
+		if (verdict)
+			return verdict;
+	}
 	if (HF_LIKELY(hf_fate(o) == HF_ENDS))
 		return hf_finish(ctx, o);
 	if (hf_fate(o) == HF_IS_TOO_BIG && (s = hf_recall()))

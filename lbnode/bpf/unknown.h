@@ -1,13 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The second chance: packets from the middle of flows that this node does not know. First fragments
- * are handled here as well, since they can't be told from such packets.
- *
- * The node that the spine chose first tries the backends that may have a TCP flow (search.h). Then
- * it sends the packet in an envelope to a node that may know its flow: an owner of its shard. If
- * that node knows the flow, it sends the packet to the flow's backend. If not, it sends the packet
- * to one more node, but only once. If nobody knows the flow, or there is nobody to ask, the packet
- * goes to its slot's choice for good. docs/connections.md draws each case.
+ * Handles packets from the middle of flows that this node does not know, and first fragments, which
+ * can't be told from them. search.h decides; this file writes pins, counts, and limits rates.
  *
  * An envelope leaves no pin on the nodes that it passes. The node that the spine chose asks for the
  * flow's record (hf_ask) and pins the flow to the backend in the answer, so that later packets go
@@ -16,46 +10,8 @@
 #ifndef HF_LBNODE_BPF_UNKNOWN_H
 #define HF_LBNODE_BPF_UNKNOWN_H
 
+#include "lbnode/bpf/search_facts.h"
 #include "lbnode/bpf/target.h"
-
-/* Other nodes are asked about a flow at most once every 2^17 us, 131 ms. */
-#define HF_ASKED_SHIFT 17
-#define HF_UNSURE_NS   10000000000ULL
-
-/* The index of the next node that may know the flow; 0: there is none. It is never the node that
- * the spine chose. Nodes that can't be reached are left out, and then *hidden is set. */
-HF_INLINE __u16 hf_candidate(const struct hf_cluster *c, const struct hf_seen *s, bool *hidden)
-{
-	const struct hf_shard *shard = &c->shard[hf_shard(s->digest)];
-
-	for (int i = 0; i < HF_CANDIDATES_MAX; i++) {
-		__u32 index = shard->candidate[i] & (HF_MAX_PEERS - 1), key;
-		const struct hf_backend *peer = &c->peer[index];
-		const struct hf_nexthop *nexthop;
-
-		if (!index)
-			return 0;
-		if (peer->encapsulation == HF_ENCAP_NONE || (__u32)peer->identity == s->origin)
-			continue;
-		key = peer->nexthop;
-		nexthop = bpf_map_lookup_elem(&nexthops, &key);
-		if (nexthop && nexthop->ifindex)
-			return index;
-		*hidden = true;
-	}
-	return 0;
-}
-
-/* The cell that says when the flow was last asked about, whose new value goes to *now. NULL: that
- * was a moment ago. */
-HF_INLINE __u64 *hf_not_asked(const struct hf_seen *s, __u64 *now)
-{
-	__u32 cell = s->digest >> 8 & (HF_ASKED_CELLS - 1);
-	__u64 *last = bpf_map_lookup_elem(&asked, &cell);
-
-	*now = (s->digest & ~0xffULL) | (hf_coarse_us() >> HF_ASKED_SHIFT & 0xff);
-	return last && *(volatile __u64 *)last != *now ? last : NULL;
-}
 
 /* Asks the agent for the flow's record. */
 HF_INLINE void hf_ask(const struct hf_seen *s, const struct hf_service *service)
@@ -85,42 +41,6 @@ HF_INLINE struct hf_outcome hf_check_unknown(const struct hf_seen *s)
 	if (s->met == HF_MET_ICMP)
 		return hf_go_on();
 	return hf_check_flow(table, &s->packet);
-}
-
-/* Where nodes are backends, a node that is cut off takes its backend and its knowledge with it.
- * Until checks and gossip agree again, no backend may reset a connection that another one has. */
-HF_INLINE bool hf_is_too_early_to_give_up(const struct hf_seen *s, const struct hf_service *service)
-{
-	return backend_interface && s->met == HF_MET_FLOW && hf_continues_tcp(s, service) &&
-	       hf_mode_of(service) != HF_POOL_PINS &&
-	       bpf_ktime_get_ns() - nodes_changed_ns < HF_UNSURE_NS;
-}
-
-/* The packet goes to its slot's choice, because nobody knows the flow, or nobody can be asked.
- * `pinned`: the flow is pinned there, since nobody will be asked later either. */
-HF_INLINE struct hf_outcome hf_take_choice(const struct hf_seen *s,
-					   const struct hf_service *service, bool pinned,
-					   struct hf_target *to)
-{
-	struct hf_flow f = { .packet = &s->packet, .digest = s->digest };
-
-	f.instead = hf_check_unknown(s);
-	if (!hf_goes_on(f.instead))
-		return f.instead;
-	if (hf_is_too_early_to_give_up(s, service))
-		return hf_drop(HF_COUNT_DROP_STRAY);
-	if (hf_mode_of(service) != HF_POOL_PINS && hf_continues_tcp(s, service))
-		f.backend_id = hf_last_resort();
-	if (f.backend_id)
-		pinned = false;
-	else
-		f.backend_id = hf_choice(service, s->chooser);
-	if (pinned && f.backend_id != HF_NO_BACKEND && !service->is_stateless &&
-	    !hf_has_denied(s, service, f.backend_id) && !(s->packet.tcp_flags & HF_TCP_RST))
-		hf_pin_flow(&f);
-	to->backend = f.backend_id;
-	to->is_guess = true;
-	return f.instead;
 }
 
 /* The packet goes where its datagram's first fragment went. */
@@ -174,253 +94,144 @@ HF_INLINE bool hf_may_ask(const struct hf_seen *s, const struct hf_service *serv
 	return true;
 }
 
-/* The packet goes to a node that may know the flow, or else to its slot's choice. Other nodes are
- * asked even if the slot has not changed for hours: the flow may be older than its last change. */
-HF_INLINE struct hf_outcome hf_ask_around(const struct hf_cluster *c, const struct hf_seen *s,
-					  const struct hf_service *service, struct hf_target *to)
+/* Not static: the verifier looks at it once. */
+__attribute__((noinline)) int hf_run_search(const struct hf_search_facts *f,
+					    struct hf_search_step *step)
 {
-	bool hidden = false;
-	__u16 peer = 0;
-
-	if (c && s->hops < HF_HOPS_MAX)
-		peer = hf_candidate(c, s, &hidden);
-	if (!peer && s->hops)
-		hf_count(HF_COUNT_ENVELOPES_UNKNOWN);
-	/* Don't pin the flow if a node that can't be reached at present may know it. */
-	if (!peer)
-		return hf_take_choice(s, service, !s->hops && !hidden && s->met != HF_MET_ICMP, to);
-	if (!s->hops && !hf_may_ask(s, service))
-		return hf_take_choice(s, service, false, to);
-	if (s->met == HF_MET_FIRST_FRAGMENT)
-		hf_note_datagram(s->datagram, HF_NO_BACKEND, peer);
-	to->peer = peer;
-	return hf_go_on();
-}
-
-/* QUIC's long headers are those of a handshake (RFC 9000 section 17.2): they begin a flow. */
-HF_INLINE bool hf_begins_quic(struct xdp_md *ctx, const struct hf_packet *p)
-{
-	const __u8 *first = hf_bytes_at(hf_l4(p, (void *)(long)ctx->data) + sizeof(struct udphdr),
-					1, (void *)(long)ctx->data_end);
-
-	return first && (*first & 0xc0) == 0xc0;
-}
-
-/* Whether the slot's choice is in doubt only because connection IDs may name backends, as for all
- * packets of such a pool. */
-HF_INLINE bool hf_doubts_name_alone(const struct hf_seen *s, const struct hf_service *service)
-{
-	const struct hf_slot *slot = hf_find_slot(service, s->chooser);
-
-	return slot && slot->doubt == HF_DOUBT_IS_NAMED;
-}
-
-/* Whether the packet begins its flow, although it looks like one from the middle. Routers hash
- * fragments by their addresses alone. So the first fragment of a flow that is pinned on another
- * node may arrive here at any time. Unless it is TCP, other nodes are asked about it if its slot
- * has ever had another backend. */
-HF_INLINE bool hf_begins_flow(struct xdp_md *ctx, const struct hf_seen *s,
-			      const struct hf_service *service)
-{
-	const struct hf_slot *slot;
-
-	if (s->met == HF_MET_FLOW)
-		return (s->flow_protocol == IPPROTO_UDP && hf_begins_quic(ctx, &s->packet)) ||
-		       (s->flow_protocol != IPPROTO_TCP && hf_doubts_name_alone(s, service));
-	if (s->met != HF_MET_FIRST_FRAGMENT)
+	if (!f || !step)
 		return false;
-	if (s->flow_protocol == IPPROTO_TCP)
-		return hf_starts_flow(&s->packet);
-	slot = hf_find_slot(service, s->chooser);
-	return !slot || (!(slot->doubt & HF_DOUBT_FRESH) && slot->previous == HF_NO_BACKEND);
+	hf_search(f, step);
+	return true;
 }
 
-/* Learns from a returned packet whose flow has the pin *pin, which is set to what is left of it. */
 HF_INLINE void hf_note_return(const struct hf_seen *s, const struct hf_service *service,
-			      __u64 *cell, __u64 *pin)
+			      const struct hf_search_facts *f)
 {
-	const __u64 next = hf_pin_after_return(*pin);
-
-	if (hf_returning_host(service->pool, hf_pin_backend(*pin)) != s->returned) {
-		hf_expect_pin(may_have_pin, s->digest); /* the hot path has passed over it */
-		return;
+	hf_count(HF_COUNT_RETURNS);
+	if (s->returned == hf_returning_host(service->pool, s->named))
+		hf_count(HF_COUNT_COOKIES_RETURNED);
+	if (hf_is_returned_by_pin(f)) {
+		hf_note_sender(s->digest, f->pinned.id);
+	} else if (f->pin) { /* the packet has gone past it */
+		hf_expect_pin(may_have_pin, s->digest);
+		hf_forget_sender(s->digest, hf_past_pin(f->pinned.id));
 	}
-	hf_note_sender(s->digest, hf_pin_backend(*pin));
-	if (s->met != HF_MET_FLOW)
-		return;
-	/* If the agent has just replaced it, the packet must not follow the former pin either. */
-	hf_pin_swap(cell, *pin, next);
-	*pin = next;
-	if (next && hf_mode_of(service) == HF_POOL_PINS)
-		hf_may_ask(s, service);
 }
 
-/* Pins the flow to the backend that is tried, as a guess, unless a list will name it. If the return
- * is lost or late, the guess stays, so the backend must be able to deny it. Owners are asked all
- * the same, since the backend may be dead. */
-HF_INLINE void hf_note_try(const struct hf_seen *s, const struct hf_service *service, __u16 id)
+HF_INLINE void hf_pin_guess(const struct hf_seen *s, const struct hf_service *service,
+			    const struct hf_search_facts *f, __u16 id)
 {
-	const struct hf_backend *backend = hf_find_backend(id);
+	struct hf_backend_facts tried;
+	enum hf_guess guess;
 
-	if (!backend || (backend->lists && hf_mode_of(service) != HF_POOL_PINS) ||
-	    s->met != HF_MET_FLOW || s->packet.tcp_flags & HF_TCP_RST ||
-	    (id != s->named && !(hf_may_ask(s, service) && hf_sees_sockets(backend, service))))
+	__builtin_memset(&tried, 0, sizeof(tried));
+	hf_read_backend_facts(&tried, service, id);
+	guess = hf_guess_for_try(f, &tried);
+	if (guess == HF_GUESS_NOTHING || (guess != HF_GUESS_NOW && !hf_may_ask(s, service)) ||
+	    guess == HF_ONLY_ASK)
 		return;
 	hf_expect_pin(may_have_pin, s->digest);
 	hf_put_pin(s->digest, hf_pin(s->digest, id, HF_PIN_ADOPTED));
 }
 
-/* Whether a packet that all backends have returned is dropped. It is a stray if those of its slot
- * could tell, and then nearly always part of a flood or of a dead connection. */
-HF_INLINE bool hf_is_stray_over_limit(const struct hf_seen *s, const struct hf_service *service)
+HF_INLINE struct hf_outcome hf_give_up(const struct hf_seen *s, const struct hf_search_step *step,
+				       struct hf_target *to)
 {
-	const struct hf_slot *slot = hf_find_slot(service, s->chooser);
-
-	return slot && hf_has_denied(s, service, slot->backend) &&
-	       (!slot->home || hf_has_denied(s, service, slot->home)) &&
-	       hf_limit_strays(s->digest, service->id);
-}
-
-#define HF_AGENT_AWAY_MS 1000
-
-/* Whether a return is enough to doubt the pin. Without an agent, no list corrects it, and tables
- * may be outdated. If the socket is only hidden, owners find it by a record, or at its home. */
-HF_INLINE bool hf_may_be_outdated(const struct hf_seen *s, const struct hf_service *service,
-				  __u64 pin)
-{
-	const struct hf_slot *slot = hf_find_slot(service, s->chooser);
-
-	return slot && (hf_pin_is_firm(pin) || hf_pin_backend(pin) == slot->home) &&
-	       hf_was_noted(s->digest, hf_pin_backend(pin)) && agent_seen_ms &&
-	       (__s32)(hf_clock_ms() - agent_seen_ms) > HF_AGENT_AWAY_MS;
-}
-
-/* Whether other nodes are asked although the flow has a pin, since its backend has denied it. */
-HF_INLINE bool hf_doubts_pin(const struct hf_cluster *c, const struct hf_seen *s,
-			     const struct hf_service *service, __u64 pin)
-{
-	bool hidden = false;
-
-	return c && !s->hops && s->returned &&
-	       (hf_has_denied(s, service, hf_pin_backend(pin)) ||
-		hf_may_be_outdated(s, service, pin)) &&
-	       hf_candidate(c, s, &hidden);
-}
-
-/*
- * Whether backends are tried for a TCP packet whose flow has this pin, or none. A pin may be left
- * from an earlier connection with the same ports. So the receiver of an envelope searches, too: the
- * sender may have other tables, or may not reach the slot's home. After a return it goes on as if
- * the spine had chosen it. If it then asks other nodes, and they send the packet back, it does not
- * search again. Not static: the verifier looks at it once.
- */
-__attribute__((noinline)) int hf_searches(__u64 pin)
-{
-	const struct hf_seen *s = hf_recall();
-	const struct hf_service *service = s ? hf_service_of(s) : NULL;
-	const struct hf_backend *backend = hf_find_backend(hf_pin_backend(pin));
-	__u64 now;
-
-	if (!service || s->met == HF_MET_FIRST_FRAGMENT || !hf_continues_tcp(s, service))
-		return false;
-	if (!s->hops)
-		return s->returned || !backend || hf_needs_search(service, backend, pin);
-	return backend && s->met == HF_MET_FLOW && !(s->packet.tcp_flags & HF_TCP_RST) &&
-	       hf_not_asked(s, &now) &&
-	       (hf_sees_sockets(backend, service) ||
-		hf_is_absent(service, backend, hf_pin_backend(pin)));
-}
-
-/* Whether it is too early for the pin's backend to get the packet for good, since it has denied it,
- * or can't be asked. Not static, as above. */
-__attribute__((noinline)) int hf_is_too_early_for(__u64 pin)
-{
-	const struct hf_seen *s = hf_recall();
-	const struct hf_service *service = s ? hf_service_of(s) : NULL;
-	const struct hf_backend *backend = hf_find_backend(hf_pin_backend(pin));
-	__u64 now;
-
-	if (!service || !backend || !hf_is_too_early_to_give_up(s, service))
-		return false;
-	return hf_is_absent(service, backend, hf_pin_backend(pin)) ||
-	       (hf_sees_sockets(backend, service) &&
-		(s->hops ? !hf_not_asked(s, &now) : s->returned));
-}
-
-/* Fills *to with the next backend to try, if one is left. *pin is the flow's, in `cell`, or 0.
- * Returns HF_GOES_ON or a drop. */
-HF_INLINE struct hf_outcome hf_try_backend(const struct hf_seen *s,
-					   const struct hf_service *service, __u64 *cell,
-					   __u64 *pin, struct hf_target *to)
-{
+	struct hf_flow flow = { .packet = &s->packet,
+				.digest = s->digest,
+				.backend_id = step->backend };
 	const struct hf_outcome checked = hf_check_unknown(s);
-	int next = hf_next_try(*pin, hf_former_home());
 
-	if (next == HF_NEVER_TRIED)
-		return hf_drop(HF_COUNT_DROP_TUNNEL);
+	if (s->hops)
+		hf_count(HF_COUNT_ENVELOPES_UNKNOWN);
 	if (!hf_goes_on(checked))
 		return checked;
-	if (hf_returned_by(s)) {
-		hf_count(HF_COUNT_RETURNS);
-		if (s->returned == hf_returning_host(service->pool, s->named))
-			hf_count(HF_COUNT_COOKIES_RETURNED);
-		if (cell && *pin)
-			hf_note_return(s, service, cell, pin);
-	}
-	/* The pin's backend was not tried if the pin came after the packet had left. */
-	if (!next && *pin && hf_returned_by(s) && !hf_was_noted(s->digest, hf_pin_backend(*pin)) &&
-	    hf_returning_host(service->pool, hf_pin_backend(*pin)))
-		next = hf_pin_backend(*pin);
-	if (next == HF_NO_BACKEND)
-		return !*pin && hf_is_stray_over_limit(s, service) ? hf_drop(HF_COUNT_DROP_STRAY)
-								   : hf_go_on();
-	if (!*pin)
-		hf_note_try(s, service, next);
-	else if (cell && next == hf_pin_backend(*pin))
-		hf_follow_pin(s, cell, *pin, to);
-	*to = (struct hf_target){ .backend = next, .ttl = HF_RETURN_TTL };
-	hf_count(next == (int)s->named ? HF_COUNT_COOKIES : HF_COUNT_TRIES);
+	if (step->must_wait)
+		return hf_drop(HF_COUNT_DROP_STRAY);
+	if (step->makes_pin)
+		hf_pin_flow(&flow);
+	*to = (struct hf_target){ .backend = step->backend, .is_guess = true };
 	return hf_go_on();
 }
 
-/* Decides where the packet goes. Returns HF_GOES_ON and fills *to, or returns what happens to the
- * packet instead. */
-HF_INLINE struct hf_outcome hf_place(struct xdp_md *ctx, const struct hf_cluster *c,
-				     const struct hf_seen *s, struct hf_target *to)
+/* `cell` holds the flow's pin, if it has one. */
+HF_INLINE struct hf_outcome hf_take_step(const struct hf_seen *s, const struct hf_service *service,
+					 const struct hf_search_facts *f,
+					 const struct hf_search_step *step, __u64 *cell,
+					 struct hf_target *to)
+{
+	switch (step->action) {
+	case HF_SEARCH_TRY:
+		if (!step->pin)
+			hf_pin_guess(s, service, f, step->backend);
+		else if (cell && step->backend == hf_pin_backend(step->pin))
+			hf_follow_pin(s, cell, step->pin, to);
+		*to = (struct hf_target){ .backend = step->backend, .ttl = HF_RETURN_TTL };
+		hf_count(step->backend == s->named ? HF_COUNT_COOKIES : HF_COUNT_TRIES);
+		return hf_go_on();
+	case HF_SEARCH_FOLLOW_PIN:
+		if (!cell || step->must_wait)
+			return hf_drop(HF_COUNT_DROP_STRAY);
+		hf_follow_pin(s, cell, step->pin, to);
+		return hf_go_on();
+	case HF_SEARCH_ASK_PEER:
+		if (!s->hops && !hf_may_ask(s, service))
+			break;
+		if (s->met == HF_MET_FIRST_FRAGMENT)
+			hf_note_datagram(s->datagram, HF_NO_BACKEND, f->peer);
+		*to = (struct hf_target){ .peer = f->peer,
+					  .is_wanted_back = hf_is_wanted_back(f, step),
+					  .ttl = hf_has_tried_home(f) ? HF_RETURN_TTL : 0 };
+		return hf_go_on();
+	case HF_SEARCH_SEND_BACK:
+		*to = (struct hf_target){ .peer = f->origin,
+					  .ttl = s->returned ? HF_RETURN_TTL : 0 };
+		return hf_go_on();
+	default:
+		break;
+	}
+	return hf_give_up(s, step, to);
+}
+
+/* Returns HF_GOES_ON and fills *to, or returns what happens to the packet instead. */
+HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_seen *s,
+					   struct hf_target *to)
 {
 	const struct hf_service *service = hf_service_of(s);
+	const struct hf_search_facts *f = hf_current_facts();
 	__u64 pin = 0, *cell = NULL;
+	struct hf_search_step step;
+	struct hf_outcome checked;
 
-	if (s->met == HF_MET_OTHER_FRAGMENT)
-		return hf_follow_first(s, to);
-	if (!service)
+	if (!service || !f)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
+	if (s->is_denied)
+		return hf_drop(HF_COUNT_DROP_DENIED);
 	if (s->may_have_pin && !service->is_stateless)
 		cell = hf_flow_find(hf_flows(), s->digest, &pin);
 	pin = cell && hf_find_backend_for(service, hf_pin_backend(pin)) ? pin : 0;
-	if (backends_return && hf_searches(pin)) {
-		const struct hf_outcome o = hf_try_backend(s, service, cell, &pin, to);
-
-		if (!hf_goes_on(o) || to->backend)
-			return o;
-	} else if (s->returned && !s->hops) {
+	__builtin_memset(&step, 0, sizeof(step));
+	if (!hf_read_search_facts(pin, !s->hops && hf_begins_flow(ctx, s, service)) ||
+	    !hf_run_search(f, &step))
+		return hf_drop(HF_COUNT_DROP_INTERNAL);
+	if (step.action == HF_SEARCH_REFUSE)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	}
-	if (cell && pin && !hf_doubts_pin(c, s, service, pin)) {
-		if (hf_is_too_early_for(pin))
-			return hf_drop(HF_COUNT_DROP_STRAY);
-		hf_follow_pin(s, cell, pin, to);
-		return hf_go_on();
-	}
-	if (service->is_stateless)
-		return hf_take_choice(s, service, false, to);
-	if (!s->hops && hf_begins_flow(ctx, s, service))
-		return hf_take_choice(s, service, true, to);
-	return hf_ask_around(c, s, service, to);
+	checked = hf_tries_backends(f) ? hf_check_unknown(s) : hf_go_on();
+	if (!hf_goes_on(checked))
+		return checked;
+	if (hf_returned_by(f))
+		hf_note_return(s, service, f);
+	if (cell && step.pin != f->pin)
+		hf_pin_swap(cell, f->pin, step.pin);
+	if (step.asks_owners)
+		hf_may_ask(s, service);
+	if (step.is_stray && hf_limit_strays(s->digest, service->id))
+		return hf_drop(HF_COUNT_DROP_STRAY);
+	return hf_take_step(s, service, f, &step, cell, to);
 }
 
 /* Handles a packet of an unknown flow that does not name its backend. */
-HF_INLINE struct hf_outcome hf_take_unknown(struct xdp_md *ctx)
+HF_INLINE struct hf_outcome hf_take_unknown(hf_context *ctx)
 {
 	const struct hf_cluster *c = hf_members();
 	struct hf_seen *s = hf_recall();
@@ -431,7 +242,7 @@ HF_INLINE struct hf_outcome hf_take_unknown(struct xdp_md *ctx)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	if (!s->hops)
 		s->origin = c ? c->self : 0;
-	o = hf_place(ctx, c, s, &to);
+	o = s->met == HF_MET_OTHER_FRAGMENT ? hf_follow_first(s, &to) : hf_find_target(ctx, s, &to);
 	if (hf_goes_on(o))
 		o = hf_send_to_target(ctx, c, s, &to);
 	return s->met == HF_MET_FLOW || s->met == HF_MET_FIRST_FRAGMENT ? o : hf_tell_nobody(o);

@@ -7,7 +7,7 @@
 #include "lbnode/bpf/vip_probe_types.h"
 
 /* Whether the current packet, from a port of probes, is one. Not static: it is verified once. */
-__attribute__((noinline)) int hf_take_vip_probe(struct xdp_md *ctx)
+__attribute__((noinline)) int hf_take_vip_probe(hf_context *ctx)
 {
 	const struct hf_seen *s = hf_recall();
 	const struct hf_packet *p;

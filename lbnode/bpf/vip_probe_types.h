@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * A probe for a VIP (docs/outages.md): a TCP reset or a UDP datagram that a node sends to a router,
- * and that ends in the data plane of the node that gets it. For BPF and C alike.
+ * A probe for a VIP (docs/operation/outages.md): a TCP reset or a UDP datagram that a node sends to
+ * a router, and that ends in the data plane of the node that gets it. For BPF and C alike.
  */
 #ifndef HF_LBNODE_BPF_VIP_PROBE_TYPES_H
 #define HF_LBNODE_BPF_VIP_PROBE_TYPES_H

@@ -68,18 +68,10 @@ static struct {
 	struct hf_cause causes[PAGE], own_causes[PAGE], findings[PAGE];
 } page;
 
-static uint32_t seconds_to_next_try(const struct hf_health *health,
-				    const struct hf_health_target *t, const struct hf_usable *u)
+static uint32_t seconds_to_next_try(const struct hf_health_target *t, const struct hf_usable *u)
 {
-	const struct hf_trial_state trial =
-		hf_trial_read(hf_health_board(health), t->key, &u->verdict);
-	const struct hf_age to_trial =
-		hf_stamp_age(hf_health_stamp(health, hf_now()), hf_trial_due(&trial, &u->verdict));
-
 	if (u->state != HF_USABLE_DOWN || u->is_on_trial)
 		return 0;
-	if (hf_check_is_up(&t->check) && hf_penalty_holds(&t->penalty))
-		return to_trial.tenths / HF_STAMPS_SECOND + 1;
 	return t->check.next.ms > hf_now().ms ? (t->check.next.ms - hf_now().ms) / 1000 + 1 : 1;
 }
 
@@ -91,13 +83,11 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 	const struct hf_health_target *t =
 		hf_health_find(health, hf_health_key(pool->name, u->member.identity));
 	struct hf_stamp stamp = hf_health_stamp(health, hf_now());
-	const struct hf_finding *finding;
 
 	to->checked = t != NULL;
 	to->tunnelled = t && pool->check.through == HF_CONFIG_THROUGH_TUNNEL;
 	if (!t)
 		return;
-	finding = hf_health_finding(t);
 	to->verdict_up = hf_verdict_is_up(&u->verdict);
 	to->verdict_passed = u->verdict.incarnation;
 	if (u->verdict.since.tenths)
@@ -105,9 +95,8 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 	to->cause = (char *)u->verdict.cause;
 	if (!to->verdict_up) {
 		hf_cause_explain(&page.causes[at],
-				 t->mine && !hf_health_finds_up(t) ? hf_health_objection(t)
-								   : to->cause,
-				 finding, pool, evidence);
+				 t->mine && !hf_health_finds_up(t) ? t->cause : to->cause, NULL,
+				 pool, evidence);
 		to->cause = page.causes[at].text;
 		to->remedy = t->mine && t->check.state == HF_CHECK_RISING
 				     ? "Wait: its checks pass again."
@@ -116,17 +105,17 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 	if (!t->mine)
 		return;
 	to->check = (char *)hf_check_state_name(t->check.state);
+	to->check_passed = t->has_passed && !hf_health_checks_only_host(t);
 	to->check_cause = (char *)t->cause;
-	if (finding || t->check.failed) {
-		hf_cause_explain(&page.own_causes[at], hf_health_objection(t), finding, pool,
-				 evidence);
+	if (t->check.failed) {
+		hf_cause_explain(&page.own_causes[at], t->cause, NULL, pool, evidence);
 		to->check_cause = page.own_causes[at].text;
 		if (!to->remedy[0] && !hf_health_finds_up(t))
 			to->remedy = page.own_causes[at].remedy;
 	}
 	to->failed_checks = t->check.failed;
 	to->dissents = hf_health_dissents(t, &u->verdict, stamp);
-	to->next_try_s = seconds_to_next_try(health, t, u);
+	to->next_try_s = seconds_to_next_try(t, u);
 }
 
 /* Fills in how the backend serves its clients. Not called for pools with `passive: off`. */
@@ -148,6 +137,37 @@ static void fill_answers(const struct hf_flows *f, const struct hf_config_pool *
 	to->finding = page.findings[at].text;
 	to->finding_s = service ? service->troubled_s : 0;
 	to->remedy = page.findings[at].remedy;
+}
+
+/* A backend is shown as down if its penalties cover all services of its pool. */
+static void fill_penalty(const struct hf_parts *p, const struct hf_plan_pool *pool,
+			 const struct hf_usable *u, const struct hf_evidence *evidence, uint32_t at)
+{
+	const struct hf_penalty_summary sum = hf_passive_penalties(p, pool, u);
+	const struct hf_stamp stamp = hf_health_stamp(p->health, hf_now());
+	const struct hf_penalty *penalty = sum.example;
+	Holdfast__BackendState *to = &page.states[at];
+
+	to->penalty_undone = sum.was_undone;
+	if (!penalty)
+		return;
+	hf_cause_explain(&page.causes[at], hf_penalty_cause(penalty), &penalty->finding,
+			 pool->config, evidence);
+	to->penalties = sum.count;
+	to->cause = page.causes[at].text;
+	to->remedy = page.causes[at].remedy;
+	to->weight = sum.weight;
+	to->on_trial = penalty->state == HF_PENALTY_ON_TRIAL;
+	to->verdict_passed = true;
+	to->verdict_s = hf_stamp_age(penalty->began, stamp).tenths / HF_STAMPS_SECOND;
+	if (!to->on_trial)
+		to->next_try_s = hf_stamp_age(stamp, hf_penalty_next_trial(penalty)).tenths /
+					 HF_STAMPS_SECOND +
+				 1;
+	if (!sum.is_down)
+		return;
+	to->state = (char *)hf_usable_state_name(HF_USABLE_DOWN);
+	to->verdict_up = false;
 }
 
 static void fill_traffic(const struct hf_parts *p, uint16_t id, Holdfast__BackendState *to)
@@ -184,6 +204,7 @@ static void fill_backend(const struct hf_parts *p, const struct hf_plan_pool *po
 	to->state = (char *)hf_usable_state_name(u->state);
 	to->weight = u->weight;
 	to->configured_weight = u->member.weight;
+	to->one_active = pool->config->has_one_active;
 	to->backup = u->member.is_backup;
 	to->reported_weight = u->reported.value;
 	to->on_trial = u->is_on_trial;
@@ -204,6 +225,7 @@ static void fill_backend(const struct hf_parts *p, const struct hf_plan_pool *po
 	if (pool->config->passive != HF_CONFIG_PASSIVE_OFF)
 		fill_answers(p->flows, pool->config, id, &evidence, at);
 	fill_check(p->health, pool->config, u, &evidence, at);
+	fill_penalty(p, pool, u, &evidence, at);
 	if (u->override.action == HF_OVERRIDE_NONE)
 		return;
 	holdfast__override_state__init(&page.overrides[at]);

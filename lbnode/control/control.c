@@ -62,6 +62,7 @@ static bool take_command(void *context, struct hf_connection *from, const Protob
 	hf_scratch_clear();
 	switch (message->body_case) {
 	case HOLDFAST__TO_NODE__BODY_DRAIN:
+		p->readiness->drain.is_leaving = message->drain->is_leaving;
 		return set_draining(p, true, message->drain->author, message->drain->reason, from);
 	case HOLDFAST__TO_NODE__BODY_UNDRAIN:
 		return set_draining(p, false, message->undrain->author, message->undrain->reason,

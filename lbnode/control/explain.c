@@ -20,6 +20,7 @@
 #include "lbnode/control/naming.h"
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lib/format.h"
 #include "lib/keys.h"
 #include "lib/packet/digest.h"
 #include "lib/packet/shard.h"
@@ -31,6 +32,7 @@ struct explaining {
 	Holdfast__Explanation to;
 	struct hf_test_run run;
 	char pool[HF_CONFIG_NAME_MAX + 1];
+	char filter[HF_FORMAT_SIZE];
 	char error[256], service[HF_ADDRESS_TEXT + 24], choice[HF_BACKEND_NAME],
 		former[HF_BACKEND_NAME], pin[HF_BACKEND_NAME], backend[HF_BACKEND_NAME],
 		named[HF_BACKEND_NAME], home[HF_BACKEND_NAME], device[IF_NAMESIZE], next_hop[18];
@@ -188,6 +190,45 @@ static void explain_service(struct explaining *e, const struct hf_service *s)
 	e->to.pool = e->pool;
 }
 
+static void explain_rules(struct explaining *e, const struct hf_config_service *s,
+			  const struct hf_address *client)
+{
+	const struct hf_client_list *list;
+	const struct hf_client_entry *denied = hf_client_rule_find(&s->deny, client, &list);
+	const struct hf_client_entry *entry =
+		denied ?: hf_client_rule_find(&s->allow, client, &list);
+	char prefix[HF_ADDRESS_TEXT];
+
+	if (entry)
+		hf_format(e->filter, "%s by %s in %s", denied ? "denied" : "allowed",
+			  hf_prefix_format(&entry->prefix, prefix),
+			  list->file ? HF_FORMAT("%s, line %u", list->file, entry->line)
+				     : (denied ? "the list `deny`" : "the list `allow`"));
+	else if (hf_client_rule_is_set(&s->allow))
+		hf_format(e->filter, "denied, because no entry of `allow` or `allow_file` has it");
+	else
+		hf_format(e->filter, "allowed, because no entry of `deny` or `deny_file` has it");
+	e->to.filter = e->filter;
+}
+
+static void explain_filter(struct explaining *e, const struct hf_service *service,
+			   const struct hf_packet *p)
+{
+	const struct hf_config *config = e->parts->config;
+	struct hf_address client = { .family = p->family };
+
+	e->run.has_filter =
+		service->id < HF_MAX_SERVICES && e->parts->dataplane->has_filter[service->id];
+	memcpy(client.word, p->source, sizeof(client.word));
+	for (uint32_t i = 0; e->run.has_filter && i < config->service_count; i++) {
+		const struct hf_service *other =
+			hf_pools_service_of(e->parts->forwarding->pools, &config->services[i]);
+
+		if (other && other->id == service->id)
+			explain_rules(e, &config->services[i], &client);
+	}
+}
+
 /* Fills in what is known before the program runs. */
 static void explain_flow(struct explaining *e, const struct hf_key_ring *keys,
 			 const struct hf_sharing *sharing, const Holdfast__ExplainAsk *ask)
@@ -208,6 +249,7 @@ static void explain_flow(struct explaining *e, const struct hf_key_ring *keys,
 	if (!service)
 		return;
 	explain_service(e, service);
+	explain_filter(e, service, &p);
 	explain_slot(e, service,
 		     service->client_bits ? hf_chooser(hf_client_digest(
 						    p.source, service->client_bits, flow_key))

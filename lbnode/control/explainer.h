@@ -25,6 +25,7 @@ struct hf_test_run {
 	uint64_t pin;		     /* the flow's, as the data plane has it; 0: none */
 	uint32_t was_visible;	     /* the same for the pin's backend */
 	uint8_t mode, may_have_pin;  /* for its pool, and for its range of digests */
+	bool has_filter;	     /* its service has lists of clients */
 	/* Out: */
 	int err; /* 0, or a negative errno: it could not be run, and the rest means nothing */
 	uint32_t verdict; /* XDP_PASS and so on */

@@ -23,6 +23,7 @@
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/keep/feed_file.h"
 #include "lbnode/keep/history.h"
 #include "lbnode/keep/state_file.h"
 #include "lbnode/plan/plan.h"
@@ -77,14 +78,20 @@ static void fill_counters(struct hf_dataplane *d, const struct hf_sweep_counts *
 
 static void fill_interfaces(const struct hf_interfaces *all, Holdfast__NodeFacts *to)
 {
+	static char *const modes[] = { [HF_CONFIG_XDP_NATIVE] = "native",
+				       [HF_CONFIG_XDP_GENERIC] = "generic",
+				       [HF_CONFIG_XDP_TC] = "tc" };
+
 	for (uint32_t i = 0; i < all->own_count; i++) {
 		Holdfast__InterfaceState *out = HF_APPEND(to, interfaces, HF_NEW(interface_state));
 
 		out->name = all->names[i];
+		out->why_tc = (char *)all->trial.obstacle;
+		out->drops_joined = hf_now().ms < all->losses[i].joined_until.ms;
 		out->send_errors = all->losses[i].unsent.lately;
 		out->missed = all->losses[i].missed.lately;
 		if (hf_interfaces_is_on(all, i))
-			out->mode = all->mode[i] == HF_CONFIG_XDP_GENERIC ? "generic" : "native";
+			out->mode = modes[all->mode[i]];
 	}
 }
 
@@ -92,18 +99,6 @@ static void add_tunnel_source(const struct hf_prefix *source, Holdfast__NodeFact
 {
 	if (source->address.family)
 		HF_APPEND(to, tunnel_sources, HF_TEXT_BY(hf_prefix_format, source));
-}
-
-/* The text is parsed once after each reload. */
-static uint64_t find_shared_digest(const struct hf_parts *p)
-{
-	static struct hf_ms taken = { -1 };
-	static uint64_t digest;
-
-	if (taken.ms != p->reload->taken.ms)
-		digest = hf_config_shared_digest(p->config->text, p->config->text_length);
-	taken = p->reload->taken;
-	return digest;
 }
 
 static bool is_recent(struct hf_ms time)
@@ -120,7 +115,9 @@ static void fill_settings(const struct hf_parts *p, Holdfast__NodeFacts *to)
 	to->clock_s = (uint64_t)time(NULL);
 	to->config = hf_config_digest(p->config);
 	/* Files for former releases may differ on purpose, and their status must stay "fine". */
-	to->shared = p->config->node.sets_up || p->config->announces ? find_shared_digest(p) : 0;
+	to->shared = p->config->node.sets_up || p->config->announces
+			     ? hf_reload_shared_digest(p->reload)
+			     : 0;
 	to->tables = plan->digest;
 	to->services = plan->config->service_count;
 	to->reloaded_ms = hf_now().ms - p->reload->taken.ms;
@@ -137,6 +134,7 @@ static void fill_settings(const struct hf_parts *p, Holdfast__NodeFacts *to)
 
 static void fill_drain(const struct hf_readiness *r, Holdfast__NodeFacts *to)
 {
+	to->stands_aside = hf_readiness_stands_aside(r);
 	to->draining = r->draining;
 	if (!r->draining)
 		return;
@@ -176,7 +174,7 @@ static void fill_next_hops(const struct hf_parts *p, Holdfast__NodeFacts *to)
 	for (uint32_t i = 0; i < s->count; i++)
 		if (!s->hop[i].is_vip)
 			fill_hop(p, &s->hop[i], HF_APPEND(to, next_hops, HF_NEW(next_hop)));
-		else if (s->hop[i].ifindex)
+		else if (s->hop[i].ifindex && !hf_hop_is_given_up(&s->hop[i]))
 			fill_hop(p, &s->hop[i], HF_APPEND(to, arp_vips, HF_NEW(next_hop)));
 	if (!to->n_next_hops || !if_indextoname(s->hop[0].ifindex, segment))
 		return;
@@ -243,13 +241,14 @@ static void fill_unheld(const struct hf_parts *p, Holdfast__NodeFacts *to)
 	const struct hf_config *c = p->config;
 	char text[HF_ADDRESS_TEXT];
 
-	if (!c->by_arp || c->bgp.local_as || c->bgp.steady.next_hops)
+	if (!hf_config_has_only_arp(c))
 		return;
 	for (uint32_t i = 0; i < c->service_count; i++) {
 		const struct hf_prefix *vips = &c->services[i].vips;
 		const struct hf_hop *hop = hf_steady_find(&p->steadying->steady, &vips->address);
 
-		if (hf_prefix_is_host(vips) && (!hop || hop->ifindex))
+		if (hf_prefix_is_host(vips) &&
+		    (!hop || hop->ifindex || !hf_config_range_of(c, &vips->address)->by_arp))
 			continue;
 		add_setup_problem(
 			to, HOLDFAST__PROBLEM__SETUP_NOT_RESTORED,
@@ -260,6 +259,24 @@ static void fill_unheld(const struct hf_parts *p, Holdfast__NodeFacts *to)
 			"interface, restart lbnode.");
 		return;
 	}
+}
+
+static void fill_feed_problems(const char *service_file, Holdfast__NodeFacts *to)
+{
+	struct hf_feed_status feed;
+
+	hf_feed_file_read(service_file, &feed);
+	if (feed.trouble[0])
+		add_setup_problem(to, HOLDFAST__PROBLEM__FEED_STUCK,
+				  HF_FORMAT("holdfast-feed does not follow changes of Services: %s",
+					    feed.trouble),
+				  "journalctl -u 'holdfast-feed@*'");
+	if (feed.unserved)
+		add_setup_problem(
+			to, HOLDFAST__PROBLEM__SERVICES_LEFT_OUT,
+			HF_FORMAT("Services are not served (%u); %s/%s: %s", feed.unserved,
+				  feed.name_space, feed.name, feed.why),
+			HF_FORMAT("kubectl describe -n %s service/%s", feed.name_space, feed.name));
 }
 
 static void fill_setup_problems(const struct hf_parts *p, Holdfast__NodeFacts *to)
@@ -273,12 +290,33 @@ static void fill_setup_problems(const struct hf_parts *p, Holdfast__NodeFacts *t
 			p->own_backend->remedy);
 	fill_unheld(p, to);
 	fill_repairs(to);
+	for (uint32_t i = 0; i < p->config->service_file_count; i++)
+		fill_feed_problems(p->config->service_files[i], to);
 	for (uint32_t i = 0; i < p->interfaces->count; i++) {
 		if (!p->upkeep->is_strict[i])
 			continue;
 		hf_upkeep_explain_strict(p->interfaces->names[i], text, remedy);
 		add_setup_problem(to, HOLDFAST__PROBLEM__SETUP_MISSING, text, remedy);
 	}
+}
+
+/* A backend that has left its pool keeps its next hop while it drains, but may be off for good. */
+static void fill_unresolved(const struct hf_parts *p, Holdfast__NodeFacts *to)
+{
+	const struct hf_plan *plan = hf_planner_plan(p->planner);
+	const uint32_t unresolved = hf_nexthops_unresolved(&p->forwarding->nexthops);
+
+	for (uint32_t i = 0; unresolved && i < plan->config->pool_count; i++)
+		for (uint32_t b = 0; b < plan->pools[i].backend_count; b++) {
+			const struct hf_pool_member *member = &plan->pools[i].backends[b].member;
+
+			if (hf_forwarding_reaches(p->forwarding,
+						  hf_backends_id(p->backends, member->identity)))
+				continue;
+			to->unresolved = unresolved;
+			to->unresolved_backend = HF_TEXT_BY(hf_address_format, &member->address);
+			return;
+		}
 }
 
 static void fill_state(const struct hf_parts *p, Holdfast__NodeFacts *to)
@@ -294,7 +332,8 @@ static void fill_state(const struct hf_parts *p, Holdfast__NodeFacts *to)
 	fill_drain(p->readiness, to);
 	to->sharing = p->sync->status.connected;
 	to->pins_room = hf_sweeper_room(&p->flows->sweeper);
-	to->unresolved = hf_nexthops_unresolved(&p->forwarding->nexthops);
+	to->removed_services_ms = hf_leaving_time_left(&p->forwarding->pools->leaving, hf_now()).ms;
+	fill_unresolved(p, to);
 }
 
 bool hf_facts_answer(struct hf_parts *p, struct hf_connection *to)

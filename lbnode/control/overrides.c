@@ -14,22 +14,26 @@
 
 #define PAGE 100 /* entries: far less than a packet */
 
-/* Whether the plan has the target. "+/web1" stands for web1 in any pool. */
-static bool is_target_known(const struct hf_plan *plan, const char *target)
+/* Returns the pool's backend that the target names, or NULL. "+/web1" stands for web1 in any pool.
+ */
+static const struct hf_usable *find_in_pool(const struct hf_plan_pool *pool, const char *target)
 {
-	const char *slash = strchr(target, '/');
+	const char *slash = strchr(target, '/'), *name = pool->config->name;
 	size_t length = slash - target;
 
-	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
-		const struct hf_plan_pool *pool = &plan->pools[i];
-		const char *name = pool->config->name;
+	if (target[0] != '+' && (strncmp(name, target, length) != 0 || name[length]))
+		return NULL;
+	for (uint32_t b = 0; b < pool->backend_count; b++)
+		if (strcmp(pool->backends[b].member.name, slash + 1) == 0)
+			return &pool->backends[b];
+	return NULL;
+}
 
-		if (target[0] != '+' && (strncmp(name, target, length) != 0 || name[length]))
-			continue;
-		for (uint32_t b = 0; b < pool->backend_count; b++)
-			if (strcmp(pool->backends[b].member.name, slash + 1) == 0)
-				return true;
-	}
+static bool is_target_known(const struct hf_plan *plan, const char *target)
+{
+	for (uint32_t i = 0; i < plan->config->pool_count; i++)
+		if (find_in_pool(&plan->pools[i], target))
+			return true;
 	return false;
 }
 
@@ -43,6 +47,29 @@ static bool find_action(const char *name, enum hf_override_action *action)
 	return false;
 }
 
+/* Returns why the backend can't become the active one of its pools; NULL: it does. */
+static const char *activate(const struct hf_plan *plan, struct hf_health *health,
+			    const Holdfast__OverrideSet *set)
+{
+	const char *error =
+		"no pool with `active: one` has this backend; `lbctl backends` lists them";
+
+	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
+		const struct hf_plan_pool *pool = &plan->pools[i];
+		const struct hf_usable *u = find_in_pool(pool, set->target);
+
+		if (!u || !pool->config->has_one_active)
+			continue;
+		if (!hf_usable_is_up(u))
+			return "it is not up; `lbctl backends` says why";
+		hf_health_prefer(health, pool->config->name, u->member.identity, hf_now());
+		hf_notice("backend %s of pool %s is preferred, by %.120s%s%.120s", u->member.name,
+			  pool->config->name, set->author, set->reason[0] ? ": " : "", set->reason);
+		error = NULL;
+	}
+	return error;
+}
+
 /* Returns why the override is refused; NULL: it is set. */
 static const char *set_override(const struct hf_plan *plan, struct hf_checking *checking,
 				const Holdfast__OverrideSet *set)
@@ -54,6 +81,8 @@ static const char *set_override(const struct hf_plan *plan, struct hf_checking *
 
 	if (!hf_override_target_is_good(set->target))
 		return "the backend must be named POOL/BACKEND, or +/BACKEND for all pools";
+	if (strcmp(set->action, "activate") == 0)
+		return activate(plan, checking->health, set);
 	if (!find_action(set->action, &o.action))
 		return "the action must be drain, disable, weight or none";
 	if (o.action != HF_OVERRIDE_NONE && !is_target_known(plan, set->target))

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbnode/agent/catch_up.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/reload.h"
 #include "lbnode/agent/rollout.h"
@@ -31,8 +32,10 @@ bool hf_reload_answers_ask(struct hf_reload_answers *a, const Holdfast__Reload *
 		error = hf_staging_commit(&a->staging, request->staged);
 	if (error[0])
 		return hf_reload_answers_send(to, error);
-	if (request->staged.len)
+	if (request->staged.len) {
 		a->staged = a->reload->number + 1;
+		a->replaced = request->is_last ? hf_reload_shared_digest(a->reload) : 0;
+	}
 	number = hf_reload_begin(a->reload);
 	if (hf_reload_is_over(a->reload, number))
 		return hf_reload_answers_send(to, a->reload->error);
@@ -52,6 +55,8 @@ void hf_reload_answers_give(void *answers, uint64_t number, const char *error)
 	if (a->staged && a->staged <= number) {
 		hf_staging_end(&a->staging, error[0]);
 		a->staged = 0;
+		if (a->replaced && !error[0])
+			hf_catch_up_announce(a->reload->parts, a->replaced);
 	}
 	for (uint32_t i = 0; i < a->count; i++)
 		if (a->waiting[i].number <= number && a->waiting[i].confirm_s)

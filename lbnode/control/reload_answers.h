@@ -20,7 +20,8 @@ struct hf_reload_answers {
 	} waiting[HF_RELOADS_ASKED];
 	uint32_t count;
 	struct hf_staging staging;
-	uint64_t staged; /* the reload that takes the staged file; 0: none */
+	uint64_t staged;   /* the reload that takes the staged file; 0: none */
+	uint64_t replaced; /* the digest before it, if this node is the last to take it; or 0 */
 };
 
 /* Begins a reload, and answers now or later. False: no answer can be sent. */

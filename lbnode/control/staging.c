@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "lbnode/keep/history.h"
+#include "lib/replace_file.h"
 #include "lib/sections.h"
 
 #define RIVAL "another `lbctl apply` has interfered; try again"
@@ -68,7 +69,10 @@ int hf_staging_load(const struct hf_staging *s, const struct hf_config **config,
 		hf_sections_write(out, own->text, own->text_length, HF_SECTIONS_OWN);
 		hf_sections_write(out, s->text, s->length, HF_SECTIONS_SHARED);
 	}
-	err = out && fclose(out) == 0 ? hf_write_like(s->path, s->next, text, length) : -ENOMEM;
+	err = out && fclose(out) == 0
+		      ? hf_write_draft(s->path, s->next,
+				       &(struct hf_new_file){ text, length, .mode = 0644 })
+		      : -ENOMEM;
 	free(text);
 	hf_config_free(own);
 	if (!err)
@@ -100,6 +104,20 @@ static bool names_no_more(const struct hf_config_pool *a, const struct hf_config
 	return is_same;
 }
 
+static bool names_new_client_file(const struct hf_config *now, const struct hf_config *next)
+{
+	for (uint32_t i = 0; i < next->client_file_count; i++) {
+		uint32_t k = 0;
+
+		while (k < now->client_file_count &&
+		       !is_known(next->client_files[i].file, now->client_files[k].file))
+			k++;
+		if (k == now->client_file_count)
+			return true;
+	}
+	return false;
+}
+
 const char *hf_staging_judge(const struct hf_config *now, const struct hf_config *next)
 {
 	static const struct hf_config_pool none;
@@ -121,6 +139,10 @@ const char *hf_staging_judge(const struct hf_config *now, const struct hf_config
 			return "service_files names a new file, which only root on this node may "
 			       "do; "
 			       "edit the file on each node, and run `lbctl reload`";
+	if (names_new_client_file(now, next))
+		return "a service names a new file of clients, which only root on this node may "
+		       "do; "
+		       "edit the file on each node, and run `lbctl reload`";
 	for (const struct hf_config_pool *p = next->pools; p < next->pools + next->pool_count;
 	     p++) {
 		bool is_harmless = names_no_more(p, &none);

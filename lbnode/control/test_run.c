@@ -28,11 +28,11 @@
 /* Shares the maps that the program only reads, unless the packet is a fragment. */
 static int share_maps(const char *instance, struct lb_bpf *bpf)
 {
-	struct bpf_map *const maps[] = { bpf->maps.services,	  bpf->maps.pools,
-					 bpf->maps.backends,	  bpf->maps.nexthops,
-					 bpf->maps.cluster,	  bpf->maps.devices,
-					 bpf->maps.quic_formats,  bpf->maps.server_ids,
-					 bpf->maps.cookie_formats };
+	struct bpf_map *const maps[] = { bpf->maps.services,	   bpf->maps.pools,
+					 bpf->maps.backends,	   bpf->maps.nexthops,
+					 bpf->maps.cluster,	   bpf->maps.devices,
+					 bpf->maps.quic_formats,   bpf->maps.server_ids,
+					 bpf->maps.cookie_formats, bpf->maps.filters };
 	int err = 0;
 
 	for (size_t i = 0; i < sizeof(maps) / sizeof(maps[0]) && !err; i++) {
@@ -88,6 +88,7 @@ static void run_once(struct lb_bpf *bpf, struct hf_test_run *run)
 		bpf->bss->unlisted[i] = run->unlisted;
 	bpf->bss->was_visible[hf_pin_backend(run->pin)] = run->was_visible;
 	bpf->bss->backends_return = true;
+	memset(bpf->bss->has_filter, run->has_filter, sizeof(bpf->bss->has_filter));
 	bpf->data->epoch++;
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
 		hf_percpu_read(counters, i, &before[i], 1);
@@ -106,7 +107,7 @@ void hf_test_run_serve(const char *instance, const uint64_t flow_key[2], int soc
 {
 	static struct hf_test_run run;
 	struct pollfd wait = { .fd = socket, .events = POLLIN };
-	struct lb_bpf *bpf = hf_dataplane_prepare(flow_key, BUCKETS);
+	struct lb_bpf *bpf = hf_dataplane_prepare(flow_key, BUCKETS, false);
 	int err = bpf ? share_maps(instance, bpf) ?: lb_bpf__load(bpf) : -ENOMEM;
 
 	while (poll(&wait, 1, IDLE_MS) > 0 &&

@@ -8,9 +8,10 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lbnode/dataplane/hooks.h"
+#include "lbnode/dataplane/lro.h"
 #include "lbnode/dataplane/takeover.h"
 #include "lib/bpf/bpffs.h"
-#include "lib/bpf/tc_filter.h"
 #include "lib/bpf/xdp_link.h"
 #include "lib/log.h"
 #include "lib/packet/siphash.h"
@@ -26,29 +27,6 @@ int hf_attachment_open(struct hf_attachment *a, const char *instance)
 	return a->former;
 }
 
-static const struct hf_tc_filter sender = { "holdfast_send", "the program that has the kernel send",
-					    HF_TC_SENDER, false };
-
-int hf_attachment_attach(struct hf_attachment *a, const char *interface,
-			 enum hf_config_xdp_mode mode)
-{
-	/* This comes first, since the XDP program relies on it. Without it the node still works,
-	 * unless a next hop needs it. */
-	if (if_nametoindex(interface))
-		hf_tc_filter_attach(&sender, a->instance, interface,
-				    bpf_program__fd(a->bpf->progs.holdfast_send));
-	return hf_xdp_attach(a->instance, interface, bpf_program__fd(a->bpf->progs.holdfast),
-			     mode == HF_CONFIG_XDP_GENERIC);
-}
-
-void hf_attachment_restore(struct hf_attachment *a, const char *interface,
-			   enum hf_config_xdp_mode mode)
-{
-	if (mode == HF_CONFIG_XDP_NATIVE || a->bpf->bss->node_link)
-		hf_tc_filter_restore(&sender, a->instance, interface,
-				     bpf_program__fd(a->bpf->progs.holdfast_send));
-}
-
 struct wanted {
 	const char *instance;
 	char *const *interfaces;
@@ -61,12 +39,12 @@ static bool is_unwanted(void *context, const char *pin)
 	const struct wanted *wanted = context;
 	char interface[16];
 
-	if (!hf_xdp_link_interface(pin, interface))
+	if (!hf_node_hooks_read_pin(pin, interface))
 		return wanted->removes_all;
 	for (uint32_t i = 0; i < wanted->count; i++)
 		if (strcmp(interface, wanted->interfaces[i]) == 0)
 			return false;
-	hf_tc_filter_detach(&sender, wanted->instance, interface);
+	hf_node_hooks_detach_filters(wanted->instance, interface);
 	return true;
 }
 
@@ -90,6 +68,8 @@ int hf_attachment_commit(struct hf_attachment *a, char *const *interfaces, uint3
 	struct wanted wanted = { a->instance, interfaces, count, false };
 	int err = hf_bpffs_unpin(a->instance, is_unwanted, &wanted);
 
+	if (!err && !hf_node_hooks_switch_to(a->instance, bpf_program__fd(a->bpf->progs.holdfast)))
+		err = -EIO;
 	if (!err)
 		err = hf_bpffs_commit(a->instance, HF_PROGRAM_PIN);
 	a->is_in_force |= !err;
@@ -107,6 +87,7 @@ int hf_attachment_remove(const char *instance)
 			     &(struct wanted){ .instance = instance, .removes_all = true });
 	if (!err)
 		hf_bpffs_remove(instance);
+	hf_lro_restore(instance);
 	return err;
 }
 
@@ -118,7 +99,7 @@ static void give_up(struct hf_attachment *a)
 		hf_attachment_remove(a->instance);
 		return;
 	}
-	if (hf_xdp_update_all(a->instance, a->former))
+	if (hf_node_hooks_switch_to(a->instance, a->former))
 		hf_warning(
 			"the data plane of the agent before this one keeps forwarding as it was");
 	else

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Pins the program in bpffs together with its maps, and attaches it to interfaces. A former agent's
+ * Pins the program in bpffs together with its maps, for hooks.h to attach. A former agent's
  * program forwards until this one has replaced it on every interface.
  *
  * Functions return 0 or a negative errno, logged.
@@ -33,15 +33,6 @@ void hf_attachment_close(struct hf_attachment *attachment);
  * program is always pinned, even if this agent dies at any moment. Otherwise the kernel would empty
  * the map of the tail calls, as it does when nothing pins or holds it any more. */
 int hf_attachment_stage(struct hf_attachment *attachment);
-
-/* Attaches the program to the interface, or replaces a former agent's program there. */
-int hf_attachment_attach(struct hf_attachment *attachment, const char *interface,
-			 enum hf_config_xdp_mode mode);
-
-/* Attaches the program that makes the kernel send frames (bpf/by_kernel.h) again, if another
- * program has removed it. */
-void hf_attachment_restore(struct hf_attachment *attachment, const char *interface,
-			   enum hf_config_xdp_mode mode);
 
 /* To be called once the program is on all interfaces. Replaces the former agent's pins with the
  * staged ones, and detaches from interfaces that are not among `interfaces`. */

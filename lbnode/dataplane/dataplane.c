@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "lbnode/bpf/counters.h"
+#include "lbnode/dataplane/backend_counts.h"
 #include "lbnode/dataplane/kernel_table.h"
 #include "lbnode/dataplane/table_pins.h"
 #include "lib/bpf/bpffs.h"
@@ -33,10 +34,10 @@ static int explain_load(int err)
 	return err;
 }
 
-struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets)
+struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets, bool is_in_tc)
 {
-	const bool may_trace = hf_kernel_has("tracing");
-	struct lb_bpf *bpf = lb_bpf__open();
+	const bool may_trace = !is_in_tc && hf_kernel_has("tracing");
+	struct lb_bpf *bpf = hf_program_open(is_in_tc);
 
 	if (!bpf)
 		return NULL;
@@ -57,11 +58,13 @@ static int load_program(struct hf_dataplane *dp, const struct hf_dataplane_setti
 	bool fits = former->flows >= 0 && former->buckets == settings->buckets;
 	int err;
 
-	dp->bpf = hf_dataplane_prepare(settings->flow_key, settings->buckets);
+	dp->bpf = hf_dataplane_prepare(settings->flow_key, settings->buckets, settings->is_in_tc);
 	if (!dp->bpf)
 		return explain_load(-errno);
+	dp->bpf->rodata->closes_other_ports = settings->closes_other_ports;
 	dp->bpf->rodata->limit_key =
 		(struct hf_key){ settings->limit_key[0], settings->limit_key[1] };
+	hf_backend_counts_prepare(dp->bpf, settings->backends);
 	err = bpf_map__set_max_entries(dp->bpf->maps.marks, settings->buckets);
 	if (!err && fits)
 		err = bpf_map__reuse_fd(dp->bpf->maps.flows, former->flows);
@@ -90,6 +93,7 @@ static int map_flows(struct hf_dataplane *dp)
 	dp->modes = dp->bpf->bss->pool_modes;
 	dp->may_have_pin = dp->bpf->bss->may_have_pin;
 	dp->unlisted = dp->bpf->bss->unlisted;
+	dp->has_filter = dp->bpf->bss->has_filter;
 	dp->was_visible = dp->bpf->bss->was_visible;
 	return dp->flows && dp->marks && dp->counters ? 0 : -ENOMEM;
 }
@@ -169,7 +173,7 @@ static int load(struct hf_dataplane *dp, const struct hf_dataplane_settings *set
 		take_old_table(dp, former);
 	if (bpf_program__autoload(dp->bpf->progs.holdfast_lost))
 		watch_lost(dp);
-	else
+	else if (!settings->is_in_tc)
 		hf_warning("can't count what devices refuse to send: the kernel forbids BPF "
 			   "tracing; boot without lockdown=confidentiality");
 	memset(dp->bpf->bss->may_have_pin, HF_RANGE_SWEEPS, HF_PIN_RANGES);
@@ -256,40 +260,34 @@ uint64_t hf_dataplane_count(const struct hf_dataplane *dp, uint32_t counter)
 	return sum;
 }
 
-static struct hf_traffic sum_traffic(const struct bpf_map *map, uint32_t id)
-{
-	struct hf_traffic sum = { 0 };
-
-	hf_percpu_read(bpf_map__fd(map), id, (uint64_t *)&sum, sizeof(sum) / sizeof(uint64_t));
-	return sum;
-}
-
 struct hf_traffic hf_dataplane_backend_traffic(const struct hf_dataplane *dp, uint16_t id)
 {
-	return sum_traffic(dp->bpf->maps.backend_traffic, id);
-}
-
-struct hf_traffic hf_dataplane_service_traffic(const struct hf_dataplane *dp, uint16_t id)
-{
-	return sum_traffic(dp->bpf->maps.service_traffic, id);
-}
-
-static struct hf_connections sum_connections(const struct bpf_map *map, uint32_t id)
-{
-	struct hf_connections sum = { 0 };
-
-	hf_percpu_read(bpf_map__fd(map), id, (uint64_t *)&sum, sizeof(sum) / sizeof(uint64_t));
-	return sum;
+	return hf_backend_counts_traffic(bpf_map__fd(dp->bpf->maps.backend_traffic),
+					 bpf_map__fd(dp->bpf->maps.more_counts), id);
 }
 
 struct hf_connections hf_dataplane_connections(const struct hf_dataplane *dp, uint16_t id)
 {
-	return sum_connections(dp->bpf->maps.connections, id);
+	return hf_backend_counts_connections(bpf_map__fd(dp->bpf->maps.connections),
+					     bpf_map__fd(dp->bpf->maps.more_counts), id);
+}
+
+struct hf_traffic hf_dataplane_service_traffic(const struct hf_dataplane *dp, uint16_t id)
+{
+	struct hf_traffic sum;
+
+	hf_percpu_read(bpf_map__fd(dp->bpf->maps.service_traffic), id, (uint64_t *)&sum,
+		       sizeof(sum) / sizeof(uint64_t));
+	return sum;
 }
 
 struct hf_connections hf_dataplane_service_answers(const struct hf_dataplane *dp, uint16_t id)
 {
-	return sum_connections(dp->bpf->maps.service_answers, id);
+	struct hf_connections sum;
+
+	hf_percpu_read(bpf_map__fd(dp->bpf->maps.service_answers), id, (uint64_t *)&sum,
+		       sizeof(sum) / sizeof(uint64_t));
+	return sum;
 }
 
 uint32_t hf_dataplane_recent(const struct hf_dataplane *dp, struct hf_recent_flow *flows,
@@ -321,13 +319,16 @@ bool hf_dataplane_knows_datagram(struct hf_dataplane *dp, uint64_t datagram)
 
 void hf_dataplane_run_held(struct hf_dataplane *dp, const struct hf_held *fragment)
 {
-	hf_resend(&dp->resender, bpf_program__fd(dp->bpf->progs.holdfast_held), fragment);
+	hf_resend(&dp->resender, dp->bpf->progs.holdfast_held, fragment);
 }
 
 int hf_dataplane_set_backend(struct hf_dataplane *dp, uint16_t id, const struct hf_backend *backend)
 {
 	const uint32_t source = hf_address_hash(backend->source);
+	const int err = hf_backend_counts_add(dp->bpf, id);
 
+	if (err)
+		hf_warning("can't count the packets of backend %u: %s", id, strerror(-err));
 	dp->bpf->bss->backends_return |= backend->returns;
 	dp->bpf->bss->has_direct_backends |= hf_is_direct(backend->encapsulation);
 	dp->bpf->bss->has_backends_on_link |= backend->is_on_link;
@@ -433,10 +434,17 @@ void hf_dataplane_set_node_count(struct hf_dataplane *dp, uint32_t count)
 	dp->node_count = count;
 }
 
-void hf_dataplane_set_own_backend(struct hf_dataplane *dp, uint32_t interface, uint32_t node_link)
+void hf_dataplane_set_own_backend(struct hf_dataplane *dp, uint32_t interface, uint32_t node_link,
+				  uint32_t host_link)
 {
 	dp->bpf->bss->backend_interface = interface;
 	dp->bpf->bss->node_link = node_link;
+	dp->bpf->bss->host_link = host_link;
+}
+
+uint32_t hf_dataplane_take_longest_too_big(struct hf_dataplane *dp)
+{
+	return __atomic_exchange_n(&dp->bpf->bss->longest_too_big, 0, __ATOMIC_RELAXED);
 }
 
 void hf_dataplane_set_macs(struct hf_dataplane *dp, const uint64_t macs[HF_MACS_MAX])
@@ -513,6 +521,11 @@ int hf_dataplane_set_services(struct hf_dataplane *dp, uint32_t which, int table
 	struct hf_outer_entry entry = { .key = which, .table = table };
 
 	return write_pinned_tables(dp, dp->bpf->maps.services, dp->tables.services, &entry, 1);
+}
+
+int hf_dataplane_set_filters(struct hf_dataplane *dp, int table)
+{
+	return write_tables(dp->bpf->maps.filters, &(struct hf_outer_entry){ .table = table }, 1);
 }
 
 int hf_dataplane_clear_service(struct hf_dataplane *dp, uint16_t id)

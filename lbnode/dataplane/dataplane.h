@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The XDP program, its maps and its links, in the kernel and in bpffs.
+ * The program, its maps and its links, in the kernel and in bpffs.
  *
  * The directory /sys/fs/bpf/holdfast/<instance>/ has `program`, one `link-<interface>` for each
  * interface, and the maps by their names. What is pinned forwards with or without an agent. A new
@@ -46,6 +46,7 @@ struct hf_dataplane {
 	uint8_t *modes, *may_have_pin;
 	struct hf_unlisted *unlisted;
 	uint32_t *was_visible;
+	bool *has_filter;
 	uint8_t secret[16];
 	uint32_t node_count;
 };
@@ -56,6 +57,9 @@ struct hf_dataplane_settings {
 	uint64_t limit_key[2]; /* random */
 	uint8_t secret[16];    /* of frames that the kernel is to send (bpf/by_kernel.h) */
 	uint32_t buckets;      /* of the flow table */
+	uint32_t backends;     /* in the configuration; more may come later */
+	bool is_in_tc;
+	bool closes_other_ports; /* of VIPs */
 };
 
 /*
@@ -74,7 +78,7 @@ void hf_dataplane_close(struct hf_dataplane *dataplane);
 void hf_dataplane_end_takeover(struct hf_dataplane *dataplane);
 
 /* Opens the program for this kernel, without loading it. Returns NULL and sets errno on failure. */
-struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets);
+struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets, bool is_in_tc);
 
 /* Sums over all CPUs since this agent started: of a counter (bpf/counters.h), and what was sent to
  * a backend, or for a service, by their ids. */
@@ -143,6 +147,8 @@ int hf_dataplane_set_summaries(struct hf_dataplane *dataplane, struct hf_outer_e
 			       uint32_t count);
 /* `which`: HF_SERVICES_NOW or HF_SERVICES_FORMER. `table` -1: there is none any more. */
 int hf_dataplane_set_services(struct hf_dataplane *dataplane, uint32_t which, int table);
+/* The lists of clients. `table` -1: there are none any more. */
+int hf_dataplane_set_filters(struct hf_dataplane *dataplane, int table);
 /* Sets a service's traffic to 0, before another one gets its id. */
 int hf_dataplane_clear_service(struct hf_dataplane *dataplane, uint16_t id);
 
@@ -159,8 +165,11 @@ void hf_dataplane_run_held(struct hf_dataplane *dataplane, const struct hf_held 
 void hf_dataplane_set_node_count(struct hf_dataplane *dataplane, uint32_t count);
 
 /* Sets the ifindexes of the interface on which this machine's lbhost takes tunnels, 0 if it is not
- * a backend, and of HF_NODE_LINK. */
+ * a backend, of HF_NODE_LINK and of HF_HOST_LINK. */
 void hf_dataplane_set_own_backend(struct hf_dataplane *dataplane, uint32_t interface,
-				  uint32_t node_link);
+				  uint32_t node_link, uint32_t host_link);
+
+/* The length of the longest packet that was too big since the last call; 0: none was. */
+uint32_t hf_dataplane_take_longest_too_big(struct hf_dataplane *dataplane);
 
 #endif

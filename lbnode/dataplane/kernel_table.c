@@ -38,7 +38,7 @@ static int map_array(int fd, size_t bytes, void **table)
 	*table = fd < 0 ? NULL : hf_kernel_table_map(fd, bytes);
 	if (fd < 0 || *table)
 		return fd;
-	hf_error("can't map a pool's table: %s", strerror(errno));
+	hf_error("can't map a table: %s", strerror(errno));
 	close(fd);
 	return -ENOMEM;
 }
@@ -54,6 +54,13 @@ int hf_kernel_table_of_summary(struct hf_summary **summary)
 {
 	return map_array(make_array("pool_summary", sizeof(**summary), 1, BPF_F_MMAPABLE),
 			 sizeof(**summary), (void **)summary);
+}
+
+int hf_kernel_table_of_filters(uint32_t count, union hf_filter_cell **cells)
+{
+	return map_array(make_array("filter_table", sizeof(**cells), count,
+				    BPF_F_INNER_MAP | BPF_F_MMAPABLE),
+			 count * sizeof(**cells), (void **)cells);
 }
 
 int hf_kernel_table_of_one(const char *name, const void *value, uint32_t bytes)

@@ -10,6 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "lbnode/bpf/filter_types.h"
 #include "lbnode/bpf/types.h"
 
 /* A pool's table with `size` slots, all 0. *slots is set to their mapping. They may be written
@@ -17,6 +18,8 @@
 int hf_kernel_table_of_slots(uint32_t size, struct hf_slot **slots);
 /* The same for a pool's summary. */
 int hf_kernel_table_of_summary(struct hf_summary **summary);
+/* The same for the lists of clients. */
+int hf_kernel_table_of_filters(uint32_t count, union hf_filter_cell **cells);
 
 /* Maps any array for reading and writing. NULL: that failed, which is not logged; see errno. */
 void *hf_kernel_table_map(int table, size_t bytes);

@@ -47,21 +47,18 @@ void hf_resender_send(const struct hf_resender *r, const struct hf_nexthop *hop,
 	send_frame(r, hop ? hop->ifindex & ~(HF_BY_KERNEL | HF_OWN_BACKEND) : 0, frame, length);
 }
 
-void hf_resend(const struct hf_resender *r, int program, const struct hf_held *fragment)
+void hf_resend(const struct hf_resender *r, const struct bpf_program *program,
+	       const struct hf_held *fragment)
 {
 	uint8_t frame[HF_HELD_BYTES_MAX + GROWTH_MAX];
-	struct xdp_md context = { .data_end = fragment->length,
-				  .ingress_ifindex = fragment->ifindex };
-	LIBBPF_OPTS(bpf_test_run_opts, run, .data_in = fragment->frame,
-		    .data_size_in = fragment->length, .data_out = frame,
-		    .data_size_out = sizeof(frame), .ctx_in = &context,
-		    .ctx_size_in = sizeof(context), .repeat = 1);
-	int err = bpf_prog_test_run_opts(program, &run);
+	struct hf_frame_run run = { fragment->frame, fragment->length, fragment->ifindex, frame,
+				    sizeof(frame) };
+	const int action = hf_program_run(program, &run);
 
-	if (err)
-		hf_debug("a held fragment is lost: %s", strerror(-err));
-	else if (run.retval == XDP_TX)
-		send_frame(r, fragment->ifindex, frame, run.data_size_out);
-	else if (run.retval == XDP_REDIRECT || run.retval == XDP_PASS)
-		hf_resender_send(r, hf_resender_find(r, frame), frame, run.data_size_out);
+	if (action < 0)
+		hf_debug("a held fragment is lost: %s", strerror(-action));
+	else if (action == XDP_TX)
+		send_frame(r, fragment->ifindex, frame, run.out_length);
+	else if (action == XDP_REDIRECT || action == XDP_PASS)
+		hf_resender_send(r, hf_resender_find(r, frame), frame, run.out_length);
 }

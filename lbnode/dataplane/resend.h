@@ -11,6 +11,7 @@
 #include <stdint.h>
 
 #include "lbnode/bpf/types.h"
+#include "lbnode/dataplane/program.h"
 
 /* All zero at first. */
 struct hf_resender {
@@ -23,8 +24,9 @@ struct hf_resender {
  * `fd`. */
 void hf_resender_open(struct hf_resender *resender);
 
-/* `program`: the descriptor of the one that decides about held fragments, and counts them. */
-void hf_resend(const struct hf_resender *resender, int program, const struct hf_held *fragment);
+/* `program`: the one that decides about held fragments, and counts them. */
+void hf_resend(const struct hf_resender *resender, const struct bpf_program *program,
+	       const struct hf_held *fragment);
 
 /* Sends a frame that was made for the next hop. It may be changed. */
 void hf_resender_send(const struct hf_resender *resender, const struct hf_nexthop *hop,

@@ -10,6 +10,7 @@
 
 #include "lbnode/bpf/pin.h"
 #include "lbnode/bpf/service_key.h"
+#include "lbnode/dataplane/backend_counts.h"
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/dataplane/takeover.h"
 #include "lib/address.h"
@@ -21,6 +22,7 @@
 struct source {
 	const char *instance;
 	int counters, service_traffic, backend_traffic, backends, services, flows, layout, sharing;
+	int more_counts; /* negative if the data plane is of an earlier release */
 	FILE *out;
 	bool json;
 };
@@ -94,11 +96,8 @@ static void show_sharing(struct source *s)
 	fprintf(s->out, s->json ? "}," : "");
 }
 
-static void show_traffic(struct source *s, int map, uint32_t id)
+static void show_traffic(struct source *s, struct hf_traffic t)
 {
-	struct hf_traffic t;
-
-	hf_percpu_read(map, id, (uint64_t *)&t, sizeof(t) / sizeof(uint64_t));
 	fprintf(s->out,
 		s->json ? "\"packets\": %lu, \"bytes\": %lu, \"flows\": %lu}"
 			: " %12lu packets %15lu bytes %10lu flows\n",
@@ -110,6 +109,7 @@ static void show_service(struct source *s, const struct hf_service *service, boo
 	const struct hf_prefix vips = hf_service_vips(service);
 	const uint16_t first_port = ntohs(service->port), last_port = ntohs(service->last_port);
 	char text[HF_ADDRESS_TEXT], protocol[HF_PROTOCOL_TEXT], ports[HF_PORTS_TEXT];
+	struct hf_traffic t;
 
 	hf_vips_format(&vips, text);
 	hf_protocol_format(service->protocol, protocol);
@@ -121,7 +121,9 @@ static void show_service(struct source *s, const struct hf_service *service, boo
 			first ? "" : ",", protocol, text, first_port, last_port);
 	else
 		fprintf(s->out, "  %-7s %-43s %-11s", protocol, text, ports);
-	show_traffic(s, s->service_traffic, service->id);
+	hf_percpu_read(s->service_traffic, service->id, (uint64_t *)&t,
+		       sizeof(t) / sizeof(uint64_t));
+	show_traffic(s, t);
 }
 
 static void show_services(struct source *s)
@@ -158,7 +160,7 @@ static void show_backends(struct source *s)
 				first ? "" : ",", text, kind);
 		else
 			fprintf(s->out, "  %-4s %-45s", kind, text);
-		show_traffic(s, s->backend_traffic, id);
+		show_traffic(s, hf_backend_counts_traffic(s->backend_traffic, s->more_counts, id));
 		first = false;
 	}
 	free(all);
@@ -193,6 +195,8 @@ static int open_source(struct source *s)
 						  : strerror(-*maps[i].fd));
 		return *maps[i].fd;
 	}
+	s->more_counts =
+		hf_bpffs_open_map(s->instance, "more_counts", sizeof(struct hf_backend_counts));
 	return 0;
 }
 

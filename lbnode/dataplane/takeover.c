@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "lbnode/bpf/pin.h"
+#include "lbnode/dataplane/hooks.h"
 #include "lbnode/dataplane/kernel_table.h"
 #include "lbnode/dataplane/outer_map.h"
 #include "lbnode/dataplane/table_pins.h"
@@ -234,13 +235,10 @@ void hf_takeover_standings(const char *instance,
 int hf_takeover_recover(const char *instance)
 {
 	int staged = hf_bpffs_open_staged(instance, HF_PROGRAM_PIN);
-	struct bpf_prog_info info = { 0 };
-	__u32 length = sizeof(info);
 	int err;
 
-	if (staged >= 0 && bpf_obj_get_info_by_fd(staged, &info, &length) == 0 &&
-	    hf_xdp_runs(instance, info.id)) {
-		hf_xdp_update_all(instance, staged);
+	if (staged >= 0 && hf_node_hooks_run(instance, staged)) {
+		hf_node_hooks_switch_to(instance, staged);
 		err = hf_bpffs_commit(instance, HF_PROGRAM_PIN);
 	} else {
 		err = hf_bpffs_rollback(instance);

@@ -9,11 +9,13 @@
 
 #include "lbnode/bpf/outcome.h"
 #include "lbnode/bpf/types.h"
+#include "lbnode/dataplane/program.h"
 #include "lib/log.h"
 #include "lib/step.h"
 #include "lib/time.h"
 #include "lb.skel.h"
 #include "trace.skel.h"
+#include "trace_tc.skel.h"
 
 #define PATIENCE_MS 5000 /* without this process the data plane stops tracing by then */
 
@@ -40,14 +42,25 @@ static void stay_awake(struct hf_tracer *t)
 	*(volatile __u64 *)&t->bpf->bss->until = (hf_now().ms + PATIENCE_MS) * 1000000;
 }
 
+/* A tail call leads only to a program of the same hook. */
+static int open_tracer(struct hf_tracer *t)
+{
+	t->bpf = calloc(1, sizeof(*t->bpf));
+	if (!t->bpf || trace_bpf__create_skeleton(t->bpf))
+		return -ENOMEM;
+	if (hf_program_is_in_tc(t->data_plane))
+		t->bpf->skeleton->data = trace_tc_bpf__elf_bytes(&t->bpf->skeleton->data_sz);
+	return bpf_object__open_skeleton(t->bpf->skeleton, NULL);
+}
+
 static int load_tracer(struct hf_tracer *t, struct lb_bpf *lb, const struct hf_trace_filter *filter)
 {
 	int err;
 
 	t->data_plane = lb;
-	t->bpf = trace_bpf__open();
-	if (!t->bpf)
-		return -errno;
+	err = open_tracer(t);
+	if (err)
+		return err;
 	memcpy((void *)&t->bpf->rodata->filter, filter, sizeof(*filter));
 	err = bpf_map__reuse_fd(t->bpf->maps.counters, bpf_map__fd(lb->maps.counters));
 	if (!err)

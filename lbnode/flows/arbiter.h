@@ -12,22 +12,26 @@
 enum hf_held_pin {
 	HF_HELD_NONE,
 	HF_HELD_GUESS,
-	HF_HELD_OVER,	/* the client has closed or reset its connection */
-	HF_HELD_NEW,	/* from a SYN that has just come here */
-	HF_HELD_ACTIVE, /* packets come here */
-	HF_HELD_SILENT, /* they did */
-	HF_HELD_RECORD, /* from another node's record; no packet has come since */
-	HF_HELD_LISTED, /* the same from a backend's list */
+	HF_HELD_OVER,	 /* the client has closed or reset its connection */
+	HF_HELD_OPENING, /* only SYNs have come. Its idle count tells whether they get an answer */
+	HF_HELD_NEW,	 /* its handshake has just passed here */
+	HF_HELD_ACTIVE,	 /* packets come here */
+	HF_HELD_SILENT,	 /* they did */
+	HF_HELD_RECORD,	 /* from another node's record; no packet has come since */
+	HF_HELD_LISTED,	 /* the same from a backend's list */
 	HF_HELD_KINDS,
 };
 
 /* What is offered, and by whom. */
 enum hf_offer_kind {
-	HF_OFFER_GUESS,	     /* by this node, since nobody knows the flow */
-	HF_OFFER_RECORD,     /* by another node, to the flow's owners */
-	HF_OFFER_ANSWER,     /* by an owner that was asked */
-	HF_OFFER_CORRECTION, /* the same, after this node has guessed a UDP flow's backend */
-	HF_OFFER_CLAIM,	     /* by a backend that was sent a packet (agent/old_host.h) */
+	HF_OFFER_GUESS,		/* by this node, since nobody knows the flow */
+	HF_OFFER_NEW_FLOW,	/* by another node, at which the flow has just begun */
+	HF_OFFER_RECORD,	/* by one that has had its packets lately, or by an older release */
+	HF_OFFER_SILENT_RECORD, /* by one that has had none */
+	HF_OFFER_CLOSED,	/* by one at which the client has closed or reset it */
+	HF_OFFER_ANSWER,	/* by an owner that was asked */
+	HF_OFFER_CORRECTION,	/* the same, after this node has guessed a UDP flow's backend */
+	HF_OFFER_CLAIM,		/* by a backend that was sent a packet (agent/old_host.h) */
 	/* By a backend's list, which names the connection: */
 	HF_OFFER_EXCEPTION,  /* in another backend's slot; all nodes make the pin themselves */
 	HF_OFFER_FOR_RECORD, /* and nodes can't rely on the backend's lists from now on */
@@ -48,11 +52,11 @@ enum hf_rival {
 };
 
 enum hf_ruling {
-	HF_KEEP = '.',
-	HF_TAKE = 'T',	/* the offer becomes the pin */
-	HF_RENEW = 'r', /* the pin's time-out begins again */
-	HF_WATCH = 'w', /* it is made silent: packets will show whether it is in use */
-	HF_REMOVE = 'X',
+	HF_KEEP,
+	HF_TAKE,  /* the offer becomes the pin */
+	HF_RENEW, /* the pin's time-out begins again */
+	HF_WATCH, /* it is made silent: packets will show whether it is in use */
+	HF_REMOVE,
 };
 
 enum hf_ruling hf_arbitrate(enum hf_held_pin held, enum hf_offer_kind offer, bool is_same_backend,

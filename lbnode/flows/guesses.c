@@ -15,13 +15,16 @@ static bool ask_again(struct hf_guesses *g, const struct hf_question *question, 
 	return true;
 }
 
-bool hf_guesses_unknown(struct hf_guesses *g, const struct hf_question *question, struct hf_ms now)
+bool hf_guesses_unknown(struct hf_guesses *g, const struct hf_question *question,
+			bool may_be_elsewhere, bool are_owners_sure, struct hf_ms now)
 {
-	if (question->is_fragment && question->times < HF_GUESS_FRAGMENTS) {
+	const uint32_t patience = are_owners_sure ? HF_GUESS_PATIENCE : HF_GUESS_PATIENCE_UNSURE;
+
+	if (may_be_elsewhere && question->times < patience) {
 		ask_again(g, question, now);
 		return false;
 	}
-	return question->is_fragment || (!question->times && ask_again(g, question, now));
+	return may_be_elsewhere || (!question->times && ask_again(g, question, now));
 }
 
 bool hf_guesses_next(struct hf_guesses *g, struct hf_ms now, struct hf_question *question)

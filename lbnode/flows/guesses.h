@@ -2,11 +2,12 @@
 /*
  * Asks the owners again about UDP flows that they did not know although the pool has changed.
  *
- * - A flow that comes in whole datagrams is pinned to its slot's choice at once. Almost all such
- *   flows have just begun, and would be lost if the pool changed again. If one is older, its record
- *   may still be on its way, so the owners are asked once more before they get this node's guess.
- * - A flow that comes in fragments may be on another node, since ECMP sends its small datagrams on
- *   another path. That node exports it when it has been seen twice. Only then is it pinned here.
+ * - Most flows are pinned to their slot's choice at once. Almost all of them have just begun, and
+ *   would be lost if the pool changed again. If one is older, its record may still be on its way,
+ *   so the owners are asked once more before they get this node's guess.
+ * - Some flows may be on another node: ECMP sends small datagrams on another path than fragments,
+ *   and records are missing for a moment after all syncds have restarted. That node exports the
+ *   flow within seconds. Only then is it pinned here.
  *
  * TCP can wait instead: its backends return what is not theirs, and new ones begin with a SYN.
  */
@@ -19,8 +20,11 @@
 #include "lbnode/bpf/types.h"
 #include "lib/time.h"
 
-#define HF_GUESSES	   4096
-#define HF_GUESS_FRAGMENTS 4 /* how often they are asked about a flow that comes in fragments */
+#define HF_GUESSES	  4096
+#define HF_GUESS_PATIENCE 4 /* how often they are asked about a flow that may be elsewhere */
+/* The same while the owners are not sure that they have all records, as after nodes have changed.
+ */
+#define HF_GUESS_PATIENCE_UNSURE 12
 
 /* How long to wait before the owners are asked again. A pin that is an exception is exported at
  * once, so its record has arrived by then. */
@@ -36,7 +40,7 @@ struct hf_guesses {
 
 /* Takes a flow that no owner knows. Returns whether it is to be pinned to its slot's choice now. */
 bool hf_guesses_unknown(struct hf_guesses *guesses, const struct hf_question *question,
-			struct hf_ms now);
+			bool may_be_elsewhere, bool are_owners_sure, struct hf_ms now);
 
 /* Takes the next question that is to be asked again. False: none is due. */
 bool hf_guesses_next(struct hf_guesses *guesses, struct hf_ms now, struct hf_question *question);

@@ -7,6 +7,7 @@
  *   its backend is not its slot's choice (an exception) -------> exported at once
  *   its backend has no lbhost, and it has lasted HF_YOUNG_MS --> exported at once
  *   every HF_REFRESH_MS ---------------------------------------> exported again
+ *   the client closes a connection that has a record ----------> its end is exported
  *   a record of another node's flow comes ---------------------> a pin, kept for others
  *
  * While the flow table is crowded weak pins are not exported (bpf/pin.h): a flood makes them, and
@@ -14,11 +15,15 @@
  *
  * A pin that is kept for others is not exported, or its holders would refresh each other's copies
  * for ever. It is removed HF_KEPT_MS after the last record. When a packet of its flow comes it
- * becomes this node's own.
+ * becomes this node's own. So it does if its refresh is overdue after nodes have changed.
  *
- * The pin of a flow that is silent, or has moved to another node, is refreshed with the age
- * HF_SILENT_AGE. This keeps a silent flow's record alive. But it is always older than the record of
- * a node at which the flow's packets now arrive.
+ * A record's age says how much it proves, and the newest record wins:
+ *
+ *   0              a flow has begun. Pins for another backend belong to an earlier one
+ *   HF_ACTIVE_AGE  packets have come here within that time
+ *   HF_SILENT_AGE  the flow is silent, or has moved to another node. This only keeps it alive
+ *
+ * Older releases give the first two the age 0, and export no ends. So does this one beside them.
  */
 #ifndef HF_LBNODE_SHARING_H
 #define HF_LBNODE_SHARING_H
@@ -34,9 +39,11 @@
 
 #define HF_YOUNG_MS   100 /* most short requests end sooner, and need no record */
 #define HF_YOUNG_MOST 4096
+#define HF_EARLY_MOST 8192
 #define HF_REFRESH_MS 60000
 #define HF_KEPT_MS    200000 /* as long as a record's life */
-/* More than HF_REFRESH_MS and all delays. */
+#define HF_ACTIVE_AGE HF_AGE(20 * HF_STAMPS_SECOND)
+/* More than that, HF_REFRESH_MS and all delays. See hf_record_is_silent(). */
 #define HF_SILENT_AGE HF_AGE(100 * HF_STAMPS_SECOND)
 
 struct hf_sharing_output {
@@ -49,6 +56,17 @@ struct hf_sharing_output {
 	/* Takes a record for syncd, which stamps it: syncd alone knows the cluster's clock. False:
 	 * not now. */
 	bool (*export)(void *context, const struct hf_record *record, struct hf_age age);
+	/* Whether lists show that the connection is at the backend `pinned`, and not at the one
+	 * that a record of this age names. May be NULL. */
+	bool (*is_refuted)(void *context, uint64_t digest, uint16_t pinned, uint16_t named,
+			   struct hf_age age);
+};
+
+/* A record that has arrived before this node has its backend, because another node has had the new
+ * pool first. */
+struct hf_early_record {
+	struct hf_record record; /* its backend is 0 once it has been offered again */
+	struct hf_ms made;
 };
 
 /* The caller sets the fields up to `context`, and owns what they point to. The rest starts as 0. */
@@ -59,9 +77,12 @@ struct hf_sharing {
 	uint32_t count;	    /* of buckets, and of marks */
 	const struct hf_sharing_output *output;
 	void *context;
-	struct hf_ms now; /* of the call that is under way */
-	bool open;	  /* set by the caller: there is somebody to export to */
-	bool is_crowded;  /* set by the caller: the flow table is (sweeper.h) */
+	struct hf_ms now;	   /* of the call that is under way */
+	bool open;		   /* set by the caller: there is somebody to export to */
+	bool is_crowded;	   /* set by the caller: the flow table is (sweeper.h) */
+	bool shares_ends;	   /* set by the caller: all nodes do, and use the ages above */
+	struct hf_shard_set owned; /* set by the caller */
+	struct hf_ms takes_over_until;
 	bool urgent;
 	uint32_t urgent_next; /* the next bucket in which exceptions are looked for */
 	struct {
@@ -69,6 +90,8 @@ struct hf_sharing {
 		struct hf_ms due;
 	} young[HF_YOUNG_MOST]; /* a queue */
 	uint32_t young_in, young_out;
+	struct hf_early_record early[HF_EARLY_MOST]; /* a ring; the oldest is overwritten */
+	uint32_t early_count;			     /* of all that have been put there */
 };
 
 /* Exports the pin in the cell if that is due. The sweeper calls this for each pin. */
@@ -82,6 +105,17 @@ bool hf_sharing_postpones(struct hf_sharing *sharing, uint32_t bucket, uint32_t 
 /* Call it before that if the pin's backend has stopped listing. A pin from its list is then
  * exported. */
 void hf_sharing_unlist(struct hf_sharing *sharing, uint32_t bucket, uint32_t place);
+
+/* Call it before that unless a list would name the flow. If a node has left, and nobody refreshes
+ * the record of a kept pin any more, this node does from now on. */
+void hf_sharing_take_over(struct hf_sharing *sharing, uint32_t bucket, uint32_t place);
+/* Call it when a node has come, gone or restarted. */
+void hf_sharing_nodes_changed(struct hf_sharing *sharing, struct hf_ms now);
+
+/* Takes a pin that has timed out, and returns what is left of it, or 0. Its flow may have moved to
+ * another node, so an owner keeps the pin until that node's next refresh is due. */
+uint64_t hf_sharing_expire(struct hf_sharing *sharing, uint32_t bucket, uint32_t place,
+			   uint64_t pin);
 
 /* Whether the cell's pin is kept for others. */
 bool hf_sharing_keeps(const struct hf_sharing *sharing, uint32_t bucket, uint32_t place,
@@ -97,7 +131,11 @@ bool hf_sharing_find_exceptions(struct hf_sharing *sharing, struct hf_ms now);
 void hf_sharing_again(struct hf_sharing *sharing, const struct hf_shard_set *shards);
 
 /* Takes a record of another node's flow. Its stamp does not matter. */
-void hf_sharing_keep(struct hf_sharing *sharing, const struct hf_record *record);
+void hf_sharing_keep(struct hf_sharing *sharing, const struct hf_record *record, struct hf_age age);
+
+/* Call it when this node may have got new backends. Records that have named them too early become
+ * pins now, and not only at their next refresh. */
+void hf_sharing_keep_early(struct hf_sharing *sharing, struct hf_ms now);
 
 /* Exports the digest's pin at once, whatever its age and backend. */
 void hf_sharing_publish(struct hf_sharing *sharing, uint64_t digest, struct hf_ms now);

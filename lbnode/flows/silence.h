@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Tells a service without clients from one whose packets routers do not deliver (docs/outages.md).
- * No I/O.
+ * Tells a service without clients from one whose packets routers do not deliver
+ * (docs/operation/outages.md). No I/O.
  *
  * In each round, a node sends probes for the services to its routers, and posts a notice with a bit
  * for each service whose probes have reached it. A service is lost if no node has had a probe or

@@ -134,6 +134,7 @@ static uint64_t age_pin(const struct hf_sweeper *s, const struct hf_sweep_view *
 	uint64_t idle = pin & HF_PIN_IDLE_MASK;
 	bool is_new = state == HF_PIN_ADOPTED || state == HF_PIN_UDP_NEW;
 	int age = age_of(s, view, at, pin);
+	uint64_t next;
 
 	/* The next packet must change the pin, however long the steps of its timeout are. */
 	if (idle == HF_PIN_IDLE_NEW && (is_new || is_divided(state)))
@@ -141,7 +142,8 @@ static uint64_t age_pin(const struct hf_sweeper *s, const struct hf_sweep_view *
 	if (idle == 0 && is_new && !is_pin_doubtful(s, view, at, pin))
 		pin = hf_pin_with_state(pin,
 					state == HF_PIN_UDP_NEW ? HF_PIN_UDP : HF_PIN_ESTABLISHED);
-	return raise_idle(s, pin, age);
+	next = raise_idle(s, pin, age);
+	return !next && view->expire ? view->expire(view->context, at.bucket, at.cell, pin) : next;
 }
 
 /* Whether the client has sent its SYN again, or nothing more. A new pin has the idle count 1, and a

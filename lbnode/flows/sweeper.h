@@ -6,7 +6,7 @@
  *
  * Established pins that are still weak live as long as firm ones while the table has room: a client
  * may log in within a moment, and say nothing for an hour. In a crowded table they live for
- * minutes, since there a flood is more likely (docs/connections.md, "Floods").
+ * minutes, since there a flood is more likely (docs/internals/connections.md, "Floods").
  *
  * A pass takes HF_SWEEP_PASS_MS even if the agent runs late, since records are exported by passes
  * (sharing.h). Slices that are overdue are done at once, within a limit.
@@ -47,6 +47,8 @@ struct hf_sweep_view {
 	bool (*is_kept)(void *context, uint32_t bucket, uint32_t place, uint64_t pin);
 	/* Called for each pin that stays. May be NULL. */
 	void (*visit)(void *context, uint32_t bucket, uint32_t place);
+	/* Returns what takes the place of a pin that has timed out; 0: nothing. May be NULL. */
+	uint64_t (*expire)(void *context, uint32_t bucket, uint32_t place, uint64_t pin);
 	void *context;
 };
 

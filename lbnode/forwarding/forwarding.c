@@ -34,9 +34,9 @@ struct hf_forwarding *hf_forwarding_new(struct hf_dataplane *dataplane, struct h
 }
 
 void hf_forwarding_set_interfaces(struct hf_forwarding *f, char *const *names, uint32_t count,
-				  bool is_generic)
+				  bool kernel_sends)
 {
-	f->is_generic = is_generic;
+	f->kernel_sends = kernel_sends;
 	f->interfaces = names;
 	f->interface_count = count;
 }
@@ -246,12 +246,12 @@ int hf_forwarding_write(struct hf_forwarding *f)
 	f->backend_interface = 0;
 	err = visit_backends(f, claim);
 	hf_dataplane_set_own_backend(f->dataplane, f->backend_interface,
-				     hf_ask_ifindex(HF_NODE_LINK));
+				     hf_ask_ifindex(HF_NODE_LINK), hf_ask_ifindex(HF_HOST_LINK));
 	hf_peers_claim(f);
 	if (!err)
 		err = write_bond_members(f);
 	if (!err)
-		err = hf_nexthops_write(&f->nexthops, f->is_generic);
+		err = hf_nexthops_write(&f->nexthops, f->kernel_sends);
 	if (!err)
 		err = visit_backends(f, write_backend);
 	if (!err)
@@ -270,7 +270,8 @@ static int write_standing(struct hf_forwarding *f, uint16_t id)
 	int err = 0;
 
 	for (; differs && of && !err; of = hf_memberships_next(all, of))
-		err = hf_dataplane_set_standing(f->dataplane, of->pool, id, of->standing);
+		err = hf_dataplane_set_standing(f->dataplane, of->pool, id,
+						hf_membership_standing(of));
 	if (err)
 		return err;
 	record->is_divided = differs;

@@ -19,6 +19,7 @@
 #include "lbnode/routes/path_mtu.h"
 #include "lbnode/forwarding/pools.h"
 #include "lib/keys.h"
+#include "lib/neighbour_frame.h"
 #include "lib/own_addresses.h"
 #include "lib/time.h"
 
@@ -35,7 +36,7 @@ struct hf_forwarding {
 	char *const *interfaces;	   /* on which packets arrive */
 	uint32_t ifindex[HF_MACS_MAX / 2]; /* theirs: a renamed one keeps its program */
 	uint32_t interface_count;
-	bool is_generic; /* the program runs on them in generic mode */
+	bool kernel_sends; /* the program runs on them in tc or in generic mode */
 	uint64_t macs[HF_MACS_MAX];
 	uint32_t backend_interface; /* ifindex; 0: this node is not a backend */
 	struct hf_route route[HF_MAX_BACKENDS];
@@ -58,10 +59,10 @@ struct hf_forwarding *hf_forwarding_new(struct hf_dataplane *dataplane, struct h
 					struct hf_backends *backends);
 void hf_forwarding_delete(struct hf_forwarding *forwarding);
 
-/* Sets the interfaces on which packets arrive, and whether the program runs on them in generic
- * mode. The names stay the caller's, and must remain valid. */
+/* Sets the interfaces on which packets arrive, and whether the program runs on them in tc or in
+ * generic mode. The names stay the caller's, and must remain valid. */
 void hf_forwarding_set_interfaces(struct hf_forwarding *forwarding, char *const *names,
-				  uint32_t count, bool is_generic);
+				  uint32_t count, bool kernel_sends);
 
 /*
  * Puts a plan in force; `former` is the one until now, or NULL. If this fails, the former one
@@ -137,5 +138,9 @@ int hf_peers_query(struct hf_forwarding *forwarding);
 /* Their part in a round. The second is called when the next hops are written. */
 void hf_peers_claim(struct hf_forwarding *forwarding);
 int hf_peers_write(struct hf_forwarding *forwarding);
+
+/* Whether the MAC address is that of another node on the interface's segment. */
+enum hf_claimant hf_peers_identify(const struct hf_forwarding *forwarding, uint32_t ifindex,
+				   const uint8_t mac[6]);
 
 #endif

@@ -58,7 +58,7 @@ static bool sends(struct hf_nexthops *hops, uint32_t ifindex, bool jumbo)
 {
 	struct hf_hop_device *device = hops->device;
 
-	if (hops->is_generic)
+	if (hops->kernel_sends)
 		return true;
 	for (uint32_t i = 0; i < hops->device_count; i++, device++)
 		if (device->ifindex == ifindex && device->jumbo == jumbo)
@@ -150,11 +150,11 @@ static int write_hop(struct hf_nexthops *hops, uint32_t id)
 	return err;
 }
 
-int hf_nexthops_write(struct hf_nexthops *hops, bool is_generic)
+int hf_nexthops_write(struct hf_nexthops *hops, bool kernel_sends)
 {
 	int err = 0;
 
-	hops->is_generic = is_generic;
+	hops->kernel_sends = kernel_sends;
 	for (uint32_t id = 1; id <= hops->last && !err; id++)
 		if (hops->entry[id].claimed)
 			err = write_hop(hops, id);

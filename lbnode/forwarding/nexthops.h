@@ -41,8 +41,8 @@ struct hf_nexthops {
 	struct hf_dataplane *dataplane;
 	struct hf_netlink *netlink;
 	const struct hf_network *network;
-	bool is_generic; /* in generic mode the kernel sends what is redirected, by any device */
-	bool is_full;	 /* the kernel's neighbour table is full, which was logged */
+	bool kernel_sends; /* what is redirected, by any device: in tc and in generic mode */
+	bool is_full;	   /* the kernel's neighbour table is full, which was logged */
 	struct hf_hop_device device[HF_HOP_DEVICES];
 	uint32_t device_count;
 	uint32_t last; /* the highest entry ever used */
@@ -54,9 +54,8 @@ struct hf_nexthops {
 uint32_t hf_nexthops_claim(struct hf_nexthops *hops, const struct hf_route *route);
 
 /* Writes what has changed of the claimed next hops, and makes the kernel keep their neighbours
- * resolved. In generic mode every device sends what XDP redirects to it, since the kernel does
- * that. 0 or a negative errno, logged. */
-int hf_nexthops_write(struct hf_nexthops *hops, bool is_generic);
+ * resolved. 0 or a negative errno, logged. */
+int hf_nexthops_write(struct hf_nexthops *hops, bool kernel_sends);
 
 /* Ends the round: empties entries that nobody claimed. 0 or a negative errno, logged. */
 int hf_nexthops_release(struct hf_nexthops *hops);

@@ -94,3 +94,23 @@ int hf_peers_write(struct hf_forwarding *f)
 		f->written_cluster = f->cluster;
 	return err;
 }
+
+enum hf_claimant hf_peers_identify(const struct hf_forwarding *f, uint32_t ifindex,
+				   const uint8_t mac[6])
+{
+	bool knows_all = f->cluster.self;
+
+	for (uint32_t i = 1; i < HF_MAX_PEERS; i++) {
+		const struct hf_address address = hf_entry_address(&f->cluster.peer[i]);
+		const struct hf_neighbour *peer;
+
+		if (!is_peer(f, i) || f->peer_route[i].is_local)
+			continue;
+		peer = hf_network_neighbour(&f->network, ifindex, &address);
+		if (!peer || !peer->usable)
+			knows_all = false;
+		else if (memcmp(peer->mac, mac, sizeof(peer->mac)) == 0)
+			return HF_CLAIMANT_IS_NODE;
+	}
+	return knows_all ? HF_CLAIMANT_IS_OTHER : HF_CLAIMANT_UNKNOWN;
+}

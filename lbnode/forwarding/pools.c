@@ -7,9 +7,10 @@
 
 #include "lbnode/bpf/service_key.h"
 #include "lbnode/dataplane/kernel_table.h"
+#include "lib/mix.h"
 #include "lib/packet/digest.h"
 
-/* How long after a slot's change UDP flows may be unknown. */
+/* How long after a slot's change UDP flows may be unknown, until pools_udp.c has marked it. */
 #define FRESH_MS 30000
 /* How long after a slot's change no flow is taken to belong to the new choice, since a record of it
  * may still arrive. */
@@ -75,12 +76,23 @@ void hf_pools_name(struct hf_pools *p, uint16_t id, const struct hf_config_pool 
 	p->settled.pool_end += id == p->settled.pool_end && id < HF_MAX_POOLS - 1;
 	snprintf(slot->name, sizeof(slot->name), "%s", pool->name);
 	slot->size = pool->table_size;
+	slot->label = pool->name[0] == '?' ? 0 : slot->size;
+	for (const char *c = slot->name; slot->label && *c; c++)
+		slot->label = hf_mix(slot->label ^ (uint8_t)*c);
+}
+
+int hf_pools_find_label(const struct hf_pools *p, uint64_t label)
+{
+	for (int id = 0; label && id < (int)p->settled.pool_end; id++)
+		if (p->pool[id].label == label && p->pool[id].slots)
+			return id;
+	return -1;
 }
 
 /* The table stays in force meanwhile, since all readers and writers access a slot as one word. */
 void hf_pools_end_freshness(struct hf_pools *p, struct hf_ms now)
 {
-	for (struct pool_slot *pool = p->pool; pool < p->pool + HF_MAX_POOLS; pool++) {
+	for (struct pool_slot *pool = p->pool; pool < p->pool + p->settled.pool_end; pool++) {
 		if (!pool->changed.ms || now.ms - pool->changed.ms <= FRESH_MS)
 			continue;
 		pool->changed.ms = 0;

@@ -30,6 +30,19 @@ struct hf_naming {
 	struct hf_cookie_format cookies[HF_MAX_POOLS]; /* the same */
 };
 
+/* A bit for each slot, by its number modulo 4,096. */
+struct hf_slot_set {
+	uint8_t byte[512];
+};
+
+/* Slots with UDP flows on another backend than their choice (pools_udp.c). */
+struct hf_udp_slots {
+	bool is_served; /* the pool has a service that keeps flows, and is not TCP */
+	bool has_pins_by_client, is_marked;
+	struct hf_slot_set found;	   /* in this pass of the sweeper */
+	struct hf_slot_set posted, marked; /* by all nodes; in the table */
+};
+
 struct pool_slot {
 	char name[HF_CONFIG_NAME_MAX + 1]; /* "": free */
 	uint32_t size;
@@ -39,6 +52,8 @@ struct pool_slot {
 	struct hf_slot *slots; /* mapped; NULL: none is in force yet */
 	struct hf_ms changed;  /* 0: not, or long ago */
 	struct hf_address vip; /* of one of its TCP services, if it has any */
+	uint64_t label;	       /* names it in notices; 0: its name is not known */
+	struct hf_udp_slots udp;
 };
 
 /* Only forwarding/ changes its fields, except for `ahead`, `settled` and the keys of `naming`. */
@@ -54,11 +69,14 @@ struct hf_pools {
 	bool forgotten[HF_MAX_BACKENDS];   /* to be removed from the slots */
 	uint32_t to_forget;		   /* of how many pools they still must be removed */
 	struct hf_service_ids service_ids;
+	bool stands_aside; /* the data plane gets no services (lib/aside.h); set by the caller */
 	struct hf_service_table *services; /* in force; NULL: none are yet */
 	struct hf_leaving leaving;	   /* removed services that drain; in `services`, too */
 	struct hf_naming naming;
 	struct hf_service_table *adopted; /* a former agent's, until the first plan */
 	struct hf_settled settled;
+	uint64_t filters_key; /* of the lists of clients in force */
+	uint64_t udp_board;   /* the digest of the board by which slots are marked, | 1 */
 };
 
 /* Both stay the caller's, and must outlive the pools. Backends must have their ids before they are
@@ -128,11 +146,22 @@ const char *hf_pools_why_pins(const struct hf_pools *pools, const struct hf_conf
 uint16_t hf_naming_find(const struct hf_naming *naming, uint16_t pool, const uint8_t *id,
 			size_t length);
 
-/* For pools*.c and naming.c only. */
-
 /* Returns the pool's place, or a free one: there are twice as many places as pools. */
 uint16_t hf_pools_find(const struct hf_pools *pools, const struct hf_config_pool *pool);
+
+/* For this folder only. */
+
 void hf_pools_name(struct hf_pools *pools, uint16_t id, const struct hf_config_pool *pool);
+/* Returns the id of the pool with this label, or -1. */
+int hf_pools_find_label(const struct hf_pools *pools, uint64_t label);
+/* Before `next` is put in force: notes which pools have UDP services. If one gets other slots, all
+ * of them count as changed. */
+void hf_pools_configure_udp(struct hf_pools *pools, const struct hf_service_table *next,
+			    struct hf_ms now);
+
+/* Before the services are put in force: replaces their lists of clients, if these have changed. */
+int hf_pools_apply_filters(struct hf_pools *pools, const struct hf_config *config,
+			   const uint16_t *service_ids);
 
 /* Before `next` is put in force: keeps the service table until now, if flows need it. */
 int hf_pools_keep_former(struct hf_pools *pools, const struct hf_service_table *next);

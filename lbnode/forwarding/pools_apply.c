@@ -23,6 +23,7 @@ struct made {
 	uint16_t pool_ids[HF_CONFIG_POOLS_MAX];
 	struct made_pool pool[HF_CONFIG_POOLS_MAX];
 	bool has[HF_MAX_POOLS]; /* by id */
+	uint16_t service_ids[HF_MAX_SERVICES];
 	int services;
 	struct hf_service_table *service_table; /* what is in it */
 	uint32_t pools;				/* how many are made */
@@ -124,10 +125,21 @@ uint32_t hf_pools_missing(const struct hf_pools *p, const struct hf_plan *plan, 
 	return count;
 }
 
+static int make_kernel_services(const struct hf_pools *p, const struct hf_service_table *table)
+{
+	struct hf_service_table *empty = p->stands_aside ? calloc(1, sizeof(*empty)) : NULL;
+	int fd = -ENOMEM;
+
+	if (empty || !p->stands_aside)
+		fd = hf_kernel_table_of_one("service_table", empty ? empty : table, sizeof(*table));
+	free(empty);
+	return fd;
+}
+
 static int make_services(struct hf_pools *p, const struct hf_config *config, struct made *made,
 			 struct hf_ms now)
 {
-	uint16_t ids[HF_MAX_SERVICES];
+	uint16_t *const ids = made->service_ids;
 	bool is_new[HF_MAX_SERVICES];
 	uint32_t new_bits = 0;
 	struct hf_service_table *table = made->service_table = calloc(1, sizeof(*table));
@@ -135,14 +147,15 @@ static int make_services(struct hf_pools *p, const struct hf_config *config, str
 
 	hf_service_ids_assign(&p->service_ids, config, ids, is_new);
 	err = table ? hf_service_table_build(table, config, ids, made->pool_ids) : -ENOMEM;
-	if (!err)
-		err = hf_leaving_update(&p->leaving, p->services, table, now,
-					HF_MS(config->timeouts.drain_ms));
+	if (!err) /* the address of a deleted Service may be another's at once */
+		err = hf_leaving_update(
+			&p->leaving, p->services, table, now,
+			HF_MS(config->is_for_kubernetes ? 0 : config->timeouts.drain_ms));
 	if (err) {
 		hf_error("can't build the service table: %s", strerror(-err));
 		return err;
 	}
-	made->services = hf_kernel_table_of_one("service_table", table, sizeof(*table));
+	made->services = make_kernel_services(p, table);
 	err = made->services < 0 ? made->services : 0;
 	for (uint32_t i = 0; i < config->service_count && !err; i++)
 		if (is_new[i]) {
@@ -229,6 +242,8 @@ static int put_in_force(struct hf_pools *p, struct made *made, struct hf_ms now)
 	int err = put_pools_in_force(p, made, now);
 
 	if (!err)
+		hf_pools_configure_udp(p, made->service_table, now);
+	if (!err)
 		err = hf_pools_keep_former(p, made->service_table);
 	if (!err)
 		err = hf_dataplane_set_services(p->dataplane, HF_SERVICES_NOW, made->services);
@@ -283,6 +298,8 @@ int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms 
 		err = make_pool(p, &plan->pools[i], &made);
 	if (!err)
 		err = make_services(p, plan->config, &made, now);
+	if (!err)
+		err = hf_pools_apply_filters(p, plan->config, made.service_ids);
 	if (!p->began.ms)
 		p->began = now;
 	if (!err) {

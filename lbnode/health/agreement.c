@@ -10,6 +10,8 @@
  * id. */
 #define KIND_VERDICT HF_NOTICE_COUNTED
 #define KIND_OPINION 'o'
+#define KIND_TRIAL   't'
+#define KIND_SELF    's' /* its author is the backend, and checks itself */
 #define VERDICT_KEY  9
 #define OPINION_KEY  17
 
@@ -66,7 +68,7 @@ static uint16_t write_opinion_key(uint8_t out[OPINION_KEY], char kind, uint64_t 
 {
 	out[0] = kind;
 	memcpy(out + 1, &key, 8);
-	if (kind == KIND_VERDICT)
+	if (kind != KIND_OPINION)
 		return VERDICT_KEY;
 	memcpy(out + 9, &checker, 8);
 	return OPINION_KEY;
@@ -78,6 +80,21 @@ static const struct hf_notice *find_opinion(const struct hf_board *board, char k
 	uint8_t bytes[OPINION_KEY];
 
 	return hf_board_find(board, bytes, write_opinion_key(bytes, kind, key, checker));
+}
+
+uint64_t hf_self_checker_read(const struct hf_board *board, uint64_t key)
+{
+	const struct hf_notice *n = find_opinion(board, KIND_SELF, key, 0);
+
+	return n ? n->author : 0;
+}
+
+void hf_self_checker_write(struct hf_health_notice *out, uint64_t key)
+{
+	memset(out, 0, sizeof(*out));
+	out->notice.key = out->key;
+	out->notice.key_length = write_opinion_key(out->key, KIND_SELF, key, 0);
+	out->notice.body = out->body;
 }
 
 /* The text comes from another node and is shown in terminals, so it must be printable. */
@@ -102,6 +119,25 @@ struct hf_verdict hf_verdict_read(const struct hf_board *board, uint64_t key)
 	memcpy(&verdict.since, n->body, 4);
 	read_cause(verdict.cause, n, 4);
 	return verdict;
+}
+
+/* Body: 1 while it lasts (1 byte), the stamp of its beginning or end (4 bytes). */
+bool hf_notice_is_trial(const struct hf_notice *n)
+{
+	return n->key_length == VERDICT_KEY && n->key[0] == KIND_TRIAL && n->body_length >= 5;
+}
+
+bool hf_verdict_is_on_trial(const struct hf_board *board, uint64_t key,
+			    const struct hf_verdict *verdict)
+{
+	const struct hf_notice *n =
+		hf_verdict_is_up(verdict) ? NULL : find_opinion(board, KIND_TRIAL, key, 0);
+	struct hf_stamp since;
+
+	if (!n || !hf_notice_is_trial(n))
+		return false;
+	memcpy(&since, n->body + 1, sizeof(since));
+	return n->body[0] && since.tenths > verdict->since.tenths;
 }
 
 bool hf_verdict_is_refusal(const struct hf_verdict *verdict)

@@ -87,12 +87,23 @@ uint32_t hf_checkers(const uint64_t *nodes, uint32_t count, uint64_t key,
 struct hf_verdict hf_verdict_read(const struct hf_board *board, uint64_t key);
 struct hf_opinion hf_opinion_read(const struct hf_board *board, uint64_t key, uint64_t checker);
 
+/* Nodes of release c0cc5437 pass a verdict for a penalty, and later post that the backend is on
+ * trial. This node follows them, so that all have the same tables. */
+bool hf_notice_is_trial(const struct hf_notice *notice);
+bool hf_verdict_is_on_trial(const struct hf_board *board, uint64_t key,
+			    const struct hf_verdict *verdict);
+
 /* A notice, and room for the key and body that it points to. */
 struct hf_health_notice {
 	struct hf_notice notice;
 	uint8_t key[17];
 	uint8_t body[5 + HF_CAUSE_MAX];
 };
+
+/* With `through: local`, a node says that it is the backend, and is then its only checker. Reading
+ * returns that node's id, or 0. The written notice still lacks its author and version. */
+uint64_t hf_self_checker_read(const struct hf_board *board, uint64_t key);
+void hf_self_checker_write(struct hf_health_notice *out, uint64_t key);
 
 /* Writes the opinion of the node `self`; `cause` tells why the backend is down. `version` is the
  * cluster's clock in ms, and is raised above the former opinion's. Returns false if nothing needs

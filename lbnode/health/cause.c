@@ -30,13 +30,22 @@ __attribute__((format(printf, 2, 3))) static void advise(struct hf_cause *out, c
 	va_end(arguments);
 }
 
+/* Starting another kind of unit, such as poweroff.target, would mend no service. */
+static bool is_service_unit(const char *unit)
+{
+	const char *kind = strrchr(unit, '.');
+
+	return kind && unit[0] != '-' && !unit[strspn(unit, UNIT_CHARACTERS)] &&
+	       (strcmp(kind, ".service") == 0 || strcmp(kind, ".socket") == 0);
+}
+
 /* `command`: for the service's unit. Without a unit, the remedy shows the process. */
 static void advise_service(struct hf_cause *out, const struct hf_service_report *s,
 			   const char *command)
 {
 	const char protocol = s->key.protocol == IPPROTO_UDP ? 'u' : 't';
 
-	if (s->unit[0] && s->unit[0] != '-' && !s->unit[strspn(s->unit, UNIT_CHARACTERS)])
+	if (is_service_unit(s->unit))
 		advise(out, "%s %s", command, s->unit);
 	else if (s->facts & HF_NO_LISTENER)
 		advise(out,
@@ -82,12 +91,28 @@ static void explain_refused(struct hf_cause *out, const struct hf_service_report
 	}
 }
 
+static bool has_doctors_fault(const struct hf_host_report *report)
+{
+	return report->fault.code || report->quotation[0];
+}
+
+/* A backend chooses no remedy, and no words but in a quotation. */
 static bool explain_by_doctor(struct hf_cause *out, const struct hf_host_report *report)
 {
-	if (!report->fault[0])
+	char remedy[HF_HOST_FAULT_TEXT] = "lbhost --doctor";
+
+	if (!has_doctors_fault(report))
 		return false;
-	add_words(out, "its lbhost finds: %s", report->fault);
-	advise(out, "%s", report->remedy);
+	if (hf_host_fault_is_known(&report->fault)) {
+		add_words(out, "its lbhost finds: %s: %s", report->fault.interface,
+			  hf_host_fault_text(&report->fault));
+		hf_host_fault_remedy(&report->fault, remedy);
+	} else if (report->quotation[0]) {
+		add_words(out, "its lbhost says \"%s\"", report->quotation);
+	} else {
+		add_words(out, "its lbhost finds a fault");
+	}
+	advise(out, "%s", remedy);
 	return true;
 }
 
@@ -111,7 +136,7 @@ static void explain_drop(struct hf_cause *out, const struct hf_service_report *s
 					 "them, or its gateway does not answer"
 				       : "SYNs arrive, but its firewall drops them");
 		advise(out, "nft list ruleset");
-		add_words(out, "%s", report->fault[0] ? "; or " : "");
+		add_words(out, "%s", has_doctors_fault(report) ? "; or " : "");
 		explain_by_doctor(out, report);
 	}
 }
@@ -195,7 +220,19 @@ static bool explain_finding(struct hf_cause *out, const struct hf_finding *f,
 	if (!s)
 		return explain_tunnel(out, pool, e);
 	add_words(out, "at %s, ", hf_endpoint_format(&s->key.vip, s->key.port, service));
-	explain_result(out, s, f->result, e->report);
+	if (f->obstacles & HF_TLS_STALLS) {
+		add_words(out, "its service may hang: it completes TLS handshakes, but then sends "
+			       "less than usual, and clients wait");
+		advise_service(out, s, "journalctl -n 30 -u");
+	} else if (f->lacks_capacity && s->facts & HF_IS_SLOW) {
+		add_words(out,
+			  "its answers come too late, and other backends are slow, too: the pool "
+			  "has too little capacity, or something that all backends need is slow");
+		advise(out, "Add backends to the pool, or reduce its load.");
+	} else {
+		explain_result(out, s, f->result, e->report);
+		add_words(out, "%s", f->lacks_capacity ? "; other backends are overloaded" : "");
+	}
 	return true;
 }
 
@@ -271,6 +308,10 @@ static const char *where_to_look(const char *cause, bool is_tunnelled, const str
 	/* Any other failure shows that packets get through the tunnel. */
 	if (!is_tunnelled || !e->is_heard || !is_cause_like(cause, HF_CAUSE_SILENT))
 		return "";
+	if (!e->had_lbhost && !e->returns)
+		return "; its own address answers pings, but no lbhost ever has: run "
+		       "`lbctl join` or `lbhost enable` there, or look at lbhost, its --allow, "
+		       "and firewalls in the tunnel's way";
 	return "; its own address answers pings: look at lbhost, its --allow, and firewalls in the "
 	       "tunnel's way";
 }

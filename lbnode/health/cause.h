@@ -15,7 +15,8 @@
 
 struct hf_cause {
 	char text[HF_CAUSE_TEXT];
-	char remedy[HF_REPORT_TEXT]; /* a command for the backend, or a sentence; may be empty */
+	char remedy[HF_HOST_FAULT_TEXT]; /* a command for the backend, or a sentence; may be empty
+					  */
 };
 
 /* Explains a finding. */

@@ -47,6 +47,7 @@ static struct hf_address stand_in(const struct hf_address *backend, const struct
 static bool fill_target(const struct hf_checking *c, const struct hf_health_target *t,
 			struct hf_probe_target *to)
 {
+	static const struct hf_config_check handshake = { .type = HF_CONFIG_CHECK_TCP };
 	const struct hf_config_check *check = &t->pool->check;
 	const enum hf_checked_host host = c->calls.locate(c->calls.context, t->member);
 
@@ -57,11 +58,24 @@ static bool fill_target(const struct hf_checking *c, const struct hf_health_targ
 		.address = t->member->address,
 		.port = check->port,
 	};
+	if (hf_health_checks_only_host(t)) {
+		to->check = &handshake;
+		to->port = check->node_port;
+		return true;
+	}
+	if (check->needs_lbhost) {
+		const enum hf_lbhost_state lbhost =
+			c->calls.find_lbhost(c->calls.context, t->member);
+
+		if (lbhost == HF_LBHOST_UNKNOWN)
+			return false;
+		to->lacks_lbhost = lbhost == HF_LBHOST_SILENT;
+	}
 	if (check->through == HF_CONFIG_THROUGH_TUNNEL) {
 		to->vip = &check->vip;
 		to->address = check->vip;
 	}
-	if (check->through == HF_CONFIG_THROUGH_ADDRESS || host == HF_HOST_OWN) {
+	if (check->through != HF_CONFIG_THROUGH_TUNNEL || host == HF_HOST_OWN) {
 		if (t->member->port && !check->names_port)
 			to->port = t->member->port;
 		return true;

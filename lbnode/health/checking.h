@@ -23,6 +23,8 @@ enum hf_checked_host {
 	HF_HOST_OWN_UNREADY, /* whose lbhost does not return probes */
 };
 
+enum hf_lbhost_state { HF_LBHOST_UNKNOWN, HF_LBHOST_ANSWERS, HF_LBHOST_SILENT };
+
 struct hf_checking_calls {
 	void (*post)(void *context, const struct hf_notice *notice);
 	void (*changed)(void *context);
@@ -31,6 +33,7 @@ struct hf_checking_calls {
 	uint32_t (*mark)(void *context, uint32_t number, const struct hf_config_pool *pool,
 			 const struct hf_pool_member *member);
 	enum hf_checked_host (*locate)(void *context, const struct hf_pool_member *member);
+	enum hf_lbhost_state (*find_lbhost)(void *context, const struct hf_pool_member *member);
 	void *context;
 };
 

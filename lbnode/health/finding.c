@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/health/finding.h"
 
-#include <netinet/in.h>
 #include <sys/param.h>
 
-#define LEAST 10 /* failures: so many are not there by chance */
-#define FEW   5	 /* the same, if nothing passes, and nearly all does elsewhere */
-#define SOME  3	 /* connections that show more than an accident */
+#include "lbnode/health/capacity.h"
+
+#define LEAST  10   /* failures: so many are not there by chance */
+#define FEW    5    /* the same, if nothing passes, and nearly all does elsewhere */
+#define SOME   3    /* connections that show more than an accident */
+#define CHANCE 1e-8 /* at most, that usual failures come together like this */
 
 #define LASTING_S 2  /* between the first and the last failure, unless a fact explains them */
 #define RECENT_S  15 /* a connection that began earlier says nothing about the present */
@@ -78,6 +80,11 @@ static bool is_worse(const struct hf_tally *own, const struct peer_tally *peers,
 	const uint64_t times = failure == HF_RESULT_IDLE || failure >= HF_RESULT_ABANDONED ? 20 : 2;
 	const uint64_t due = count_due(own, peers);
 
+	/* It closes on bots at once, while its answers take time. And a small site's bots may
+	 * outnumber its visitors for a while. */
+	if (failure == HF_RESULT_CUT &&
+	    (own->pending >= own->failed || (own->passed && own->failed < 2 * LEAST)))
+		return false;
 	if (!own->passed && peers->passed * 10 >= peers->all * 9)
 		return due >= FEW;
 	return due >= own->passed + LEAST && due > own->passed * times;
@@ -117,6 +124,101 @@ static bool has_unobstructed_peer(const struct hf_evidence *e, const struct hf_f
 	return false;
 }
 
+/* The share of connections that fail at the peers that have served in the last `seconds`. */
+static double rate_at_peers(const struct hf_evidence *e, const struct hf_finding *f,
+			    uint32_t seconds)
+{
+	double failed = 0, all = 1;
+
+	for (uint32_t i = 0; i < e->peer_count; i++) {
+		const struct hf_service_report *s = hf_report_find(e->peer[i], &f->key);
+		const struct hf_tally usual = tally_of(s, f->step, HF_REPORT_SECONDS);
+
+		if (!tally_of(s, f->step, seconds).passed)
+			continue;
+		failed += usual.failed;
+		all += usual.failed + usual.passed;
+	}
+	return failed / all;
+}
+
+/* The share of connections that the backend closed before the last `seconds`, while it served most.
+ * Its peers may not close on bots, for example because they send an error to every client. */
+static double own_former_rate(const struct hf_evidence *e, const struct hf_finding *f,
+			      uint32_t seconds)
+{
+	const struct hf_service_report *s = hf_report_find(e->report, &f->key);
+	const struct hf_tally all = tally_of(s, f->step, HF_REPORT_SECONDS),
+			      lately = tally_of(s, f->step, seconds);
+	const double failed = all.failed - lately.failed, passed = all.passed - lately.passed;
+
+	return f->result == HF_RESULT_CUT && passed > failed ? failed / (passed + failed) : 0;
+}
+
+/* Whether the backend may just have got more than its share of the clients that always fail. The
+ * failures of the last `seconds` are then binomial, at the usual rate. */
+static bool may_be_chance(const struct hf_evidence *e, const struct hf_finding *f,
+			  const struct hf_tally *own, uint32_t seconds)
+{
+	const double rate = MAX(rate_at_peers(e, f, seconds), own_former_rate(e, f, seconds + 1));
+	double chance = 1;
+
+	if (own->failed > LEAST * LEAST)
+		return false;
+	for (uint32_t i = 1; i <= own->failed; i++)
+		chance *= rate *
+			  (own->passed + (f->result == HF_RESULT_CUT ? own->pending : 0) + i) / i;
+	return chance > CHANCE;
+}
+
+/* Only its sets of clients are filled in. A report of format 1 has none. */
+static struct hf_second unite_clients(const struct hf_service_report *s, uint32_t seconds)
+{
+	struct hf_second all = { .served = 0 };
+
+	for (uint32_t i = 0; s && i < MIN(seconds, HF_REPORT_SECONDS); i++) {
+		all.unconnected |= s->second[i].unconnected;
+		all.unanswered |= s->second[i].unanswered;
+		all.connected |= s->second[i].connected;
+		all.served |= s->second[i].served;
+	}
+	return all;
+}
+
+/* The set of a service's clients. If there have lately been several, it has all bits. */
+static uint64_t find_known_clients(const struct hf_service_report *s)
+{
+	return s && s->facts & HF_HAS_MANY_CLIENTS ? UINT64_MAX
+						   : unite_clients(s, HF_REPORT_SECONDS).connected;
+}
+
+/* Counts clients instead of connections. Old connections show that requests are answered, but not
+ * that new connections are accepted. */
+static bool do_most_clients_fail(const struct hf_evidence *e, const struct hf_service_report *s,
+				 enum hf_step step, uint32_t seconds)
+{
+	const struct hf_second own = unite_clients(s, seconds);
+	const uint64_t failing = step == HF_STEP_ANSWER ? own.unanswered : own.unconnected;
+	const uint64_t content = step == HF_STEP_ANSWER ? own.served : own.connected;
+	uint64_t all = find_known_clients(s);
+
+	for (uint32_t i = 0; i < e->peer_count; i++)
+		all |= find_known_clients(hf_report_find(e->peer[i], &s->key));
+	return e->report->format < 2 ||
+	       (hf_clients_are_evidence(failing, all) &&
+		__builtin_popcountll(failing) >= __builtin_popcountll(content));
+}
+
+/* A missing listener or VIP fails all clients, whoever has met it. */
+static bool is_evidence(const struct hf_evidence *e, const struct hf_service_report *s,
+			const struct hf_finding *f, uint32_t seconds)
+{
+	if (f->result >= HF_RESULT_ABANDONED && s->facts & HF_HAS_ANSWERED &&
+	    !hf_waiting_is_unusual(s))
+		return false;
+	return f->obstacles & ~HF_NO_ROUTE || do_most_clients_fail(e, s, f->step, seconds);
+}
+
 /* Peers that served only before the failures, or after them, may have had the same. */
 static bool is_alone(const struct hf_evidence *e, const struct hf_finding *f,
 		     const struct hf_tally *own, const struct failure_sum *failures)
@@ -127,6 +229,7 @@ static bool is_alone(const struct hf_evidence *e, const struct hf_finding *f,
 	if (f->obstacles & ~HF_NO_ROUTE)
 		return has_unobstructed_peer(e, f);
 	return is_worse(own, &until_now, f->result) &&
+	       !may_be_chance(e, f, own, failures->oldest) &&
 	       tally_peers(e, &f->key, f->step, failures->oldest).passed >
 		       tally_peers(e, &f->key, f->step, failures->newest + 1).passed;
 }
@@ -136,8 +239,17 @@ static bool is_fine(const struct hf_tally *own)
 	return own->passed >= SOME && own->passed > own->failed + own->pending;
 }
 
+/* Whether clients used to get answers, and now none does, not even on an old connection. */
+static bool has_stopped_serving(const struct hf_evidence *e, const struct hf_service_report *s)
+{
+	if (e->report->format < 2)
+		return s->facts & HF_HAS_ANSWERED && s->silent_s >= SERVED_S;
+	return s->facts & HF_LOSES_CLIENTS && !unite_clients(s, SERVED_S).served;
+}
+
 /* No connection passes, here or elsewhere. Floods, scans and one-way protocols look like this. */
-static enum hf_harm weigh_total_failure(const struct hf_service_report *s,
+static enum hf_harm weigh_total_failure(const struct hf_evidence *e,
+					const struct hf_service_report *s,
 					const struct failure_sum *failures)
 {
 	const enum hf_harm harm = s->facts & HF_HAS_OPENED ? HF_HARM_CERTAIN : HF_HARM_POSSIBLE;
@@ -154,9 +266,9 @@ static enum hf_harm weigh_total_failure(const struct hf_service_report *s,
 		return failures->most == HF_RESULT_DROPPED ? HF_HARM_POSSIBLE : HF_HARM_NONE;
 	case HF_RESULT_CUT:
 	case HF_RESULT_ABANDONED:
-		return s->facts & HF_HAS_ANSWERED ? HF_HARM_CERTAIN : HF_HARM_NONE;
+		return has_stopped_serving(e, s) ? HF_HARM_CERTAIN : HF_HARM_NONE;
 	case HF_RESULT_WAITING:
-		return s->facts & HF_HAS_ANSWERED ? HF_HARM_POSSIBLE : HF_HARM_NONE;
+		return has_stopped_serving(e, s) ? HF_HARM_POSSIBLE : HF_HARM_NONE;
 	default:
 		return HF_HARM_NONE;
 	}
@@ -183,9 +295,10 @@ static struct hf_finding judge_step(const struct hf_evidence *e, const struct hf
 {
 	struct hf_finding worst = { .harm = HF_HARM_NONE }, f = { .key = s->key, .step = step };
 	struct failure_sum failures = { .repeated = 0 };
+	const uint32_t seconds = hf_evidence_seconds(e, &s->key);
 	struct hf_tally own = { 0 };
 
-	for (uint32_t ago = 0; ago < MIN(e->seconds, HF_REPORT_SECONDS) && !is_fine(&own); ago++) {
+	for (uint32_t ago = 0; ago < seconds && !is_fine(&own); ago++) {
 		const uint32_t failed = own.failed;
 		struct peer_tally peers;
 
@@ -196,12 +309,15 @@ static struct hf_finding judge_step(const struct hf_evidence *e, const struct hf
 		if (own.failed == failed || failures.newest > RECENT_S ||
 		    (!f.obstacles && failures.oldest - failures.newest < LASTING_S))
 			continue;
+		if (!is_evidence(e, s, &f, ago + 1))
+			continue;
+		f.passing = f.obstacles ? 0 : (double)own.passed / (own.passed + own.failed);
 		peers = tally_peers(e, &s->key, step, ago + 1);
 		if (is_alone(e, &f, &own, &failures))
 			f.harm = should_answer(s, f.result, &peers) ? HF_HARM_AVOIDABLE
 								    : HF_HARM_POSSIBLE;
 		else if (!own.passed && own.failed >= FEW && peers.passed * 10 < peers.all + 10)
-			f.harm = weigh_total_failure(s, &failures);
+			f.harm = weigh_total_failure(e, s, &failures);
 		keep_worse(&worst, f);
 	}
 	return worst;
@@ -219,6 +335,25 @@ static bool has_serving_peer(const struct hf_evidence *e, const struct hf_report
 	return false;
 }
 
+/* The nodes' checks wait in the accept queue, too. */
+static bool do_clients_wait(const struct hf_service_report *s)
+{
+	return s->unread || tally_of(s, HF_STEP_HANDSHAKE, HF_REPORT_SECONDS).passed >=
+				    tally_of(s, HF_STEP_ANSWER, HF_REPORT_SECONDS).passed + SOME;
+}
+
+/* If all backends send less than usual, clients may just be asking for something else. */
+static bool does_tls_stall_here(const struct hf_evidence *e, const struct hf_service_report *s)
+{
+	for (uint32_t i = 0; s->facts & HF_TLS_STALLS && i < e->peer_count; i++) {
+		const struct hf_service_report *peer = hf_report_find(e->peer[i], &s->key);
+
+		if (peer && peer->facts & HF_TLS_REPLIES)
+			return s->troubled_s >= LASTING_S;
+	}
+	return false;
+}
+
 /* Packets for a VIP that lbhost does not take are not watched, so the peers or the node must
  * show that there are clients. */
 static struct hf_finding judge_facts(const struct hf_evidence *e, const struct hf_service_report *s)
@@ -226,7 +361,7 @@ static struct hf_finding judge_facts(const struct hf_evidence *e, const struct h
 	const struct peer_tally peers = tally_peers(e, &s->key, HF_STEP_HANDSHAKE, SERVED_S);
 	struct hf_finding found = { .key = s->key };
 
-	if (hf_service_is_stuck(s)) {
+	if (hf_service_is_stuck(s) && do_clients_wait(s)) {
 		found.harm = has_serving_peer(e, &s->key) ? HF_HARM_AVOIDABLE : HF_HARM_CERTAIN;
 		found.step = HF_STEP_ANSWER;
 		found.result = HF_RESULT_WAITING;
@@ -238,43 +373,50 @@ static struct hf_finding judge_facts(const struct hf_evidence *e, const struct h
 							: HF_HARM_POSSIBLE;
 		found.result = HF_RESULT_DROPPED;
 		found.obstacles = s->facts & VIP_FACTS;
+	} else if (does_tls_stall_here(e, s)) {
+		found.harm = HF_HARM_POSSIBLE;
+		found.obstacles = HF_TLS_STALLS;
 	}
 	return found;
 }
 
-/* Of several ports or VIPs, many have no server, and only scanners ask for them. */
-static bool is_of_pool(const struct hf_evidence *e, const struct hf_service_report *s)
+/* Connections of a stateless service can't be sent elsewhere without moving those that exist. */
+static struct hf_finding judge_service(const struct hf_evidence *e,
+				       const struct hf_service_report *s, bool is_stateless)
 {
-	for (uint32_t i = 0; i < e->service_count; i++) {
-		const struct hf_config_service *c = e->services[i];
+	struct hf_finding worst = { .harm = HF_HARM_NONE };
 
-		if ((c->protocol == s->key.protocol || c->protocol == HF_PROTOCOL_ALL) &&
-		    s->key.port >= c->port && s->key.port <= c->last_port &&
-		    hf_prefix_contains(&c->vips, &s->key.vip) &&
-		    (s->facts & HF_HAS_OPENED ||
-		     (c->port == c->last_port && hf_prefix_is_host(&c->vips))))
-			return s->key.protocol == IPPROTO_TCP;
-	}
-	return false;
+	for (enum hf_step step = 0; step < HF_STEPS; step++)
+		keep_worse(&worst, judge_step(e, s, step));
+	keep_worse(&worst, judge_facts(e, s));
+	worst.lacks_capacity = hf_service_lacks_capacity(e, s);
+	if (worst.lacks_capacity || is_stateless)
+		worst.harm = MIN(worst.harm, HF_HARM_CERTAIN);
+	return worst;
 }
 
 struct hf_finding hf_finding_make(const struct hf_evidence *e)
 {
 	struct hf_finding worst = { .harm = HF_HARM_NONE };
 	const bool lacks_tunnel = e->had_lbhost && !e->returns;
-	bool opens = false;
+	bool sees_clients = false;
 
 	for (uint32_t i = 0; e->report && i < e->report->count; i++) {
 		const struct hf_service_report *s = &e->report->service[i];
+		const struct hf_config_service *service = hf_evidence_service(e, s);
 
-		if (!is_of_pool(e, s))
+		if (!service)
 			continue;
-		opens |= tally_of(s, HF_STEP_HANDSHAKE, SERVED_S).passed;
-		for (enum hf_step step = 0; step < HF_STEPS; step++)
-			keep_worse(&worst, judge_step(e, s, step));
-		keep_worse(&worst, judge_facts(e, s));
+		sees_clients |= tally_of(s, HF_STEP_ACCEPT, RECENT_S).passed ||
+				tally_of(s, HF_STEP_ACCEPT, RECENT_S).failed ||
+				s->facts & VIP_FACTS;
+		if (hf_evidence_seconds(e, &s->key))
+			keep_worse(&worst, judge_service(e, s, service->stateless));
 	}
-	if (e->seconds < COUNTS_S || (opens && e->returns))
+	/* The node's own counts tell neither services nor clients apart, so a report comes first.
+	 */
+	if (e->seconds < COUNTS_S ||
+	    (e->returns && (sees_clients || (e->had_lbhost && !e->report && !e->error))))
 		return worst;
 	if (e->is_mute || (lacks_tunnel && e->begun >= FEW && !e->answered))
 		keep_worse(&worst, (struct hf_finding){
@@ -311,15 +453,16 @@ static bool fails_again(const struct hf_evidence *e, const struct hf_service_rep
 		if (peers.passed * 2 > peers.all && own.failed > own.passed + slow + !is_rare)
 			return true;
 	}
-	return hf_service_is_stuck(s);
+	return false;
 }
 
-/* Then it is no better elsewhere, perhaps because the others have this backend's load. */
+/* Then it is no better elsewhere. Failures that load can cause are left to capacity.h. */
 static bool peers_fail_too(const struct hf_evidence *e, const struct hf_finding *f)
 {
 	const struct peer_tally peers = tally_peers(e, &f->key, f->step, SERVED_S);
 
-	return peers.failed >= LEAST && peers.failed > peers.passed;
+	return f->result == HF_RESULT_REFUSED && peers.failed >= LEAST &&
+	       peers.failed > peers.passed;
 }
 
 /* Whether the connections that were waiting when the penalty began have got their answers. */
@@ -337,12 +480,14 @@ enum hf_outlook hf_finding_review(const struct hf_finding *f, const struct hf_ev
 	struct hf_tally own = tally_of(s, f->step, e->seconds);
 
 	if (f->lacks_tunnel)
-		return e->returns ? HF_OUTLOOK_RECOVERED : HF_OUTLOOK_FAILS;
+		return e->returns ? HF_OUTLOOK_RECOVERED : HF_OUTLOOK_OBSTRUCTED;
 	if (s && (f->obstacles ? !(s->facts & f->obstacles) : peers_fail_too(e, f)))
 		return HF_OUTLOOK_RECOVERED;
 	if (s && f->result == HF_RESULT_WAITING && was_only_slow(e, s))
 		return HF_OUTLOOK_RECOVERED;
-	if (s && (fails_again(e, s, f) || s->facts & f->obstacles & HF_VIP_NOT_NAMED))
+	if (s && (hf_service_is_stuck(s) || s->facts & f->obstacles & HF_VIP_NOT_NAMED))
+		return HF_OUTLOOK_OBSTRUCTED;
+	if (s && fails_again(e, s, f))
 		return HF_OUTLOOK_FAILS;
 	if (own.passed > own.failed + own.pending &&
 	    e->seconds >= (own.passed > 1 ? SOME : COUNTS_S))

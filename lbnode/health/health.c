@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lbnode/health/active.h"
 #include "lib/lateness.h"
 
 #define STAMP_MS (1000 / HF_STAMPS_SECOND)
@@ -20,8 +21,13 @@
 /* Thousands may be due at once, and libcurl's cost grows with the square of those under way. */
 #define PROBES_A_TURN 128
 
-#define LEFT_MOST 1024
-#define WITNESSES 16
+#define LEFT_MOST	  1024
+#define WITNESSES	  16
+#define SUSPECT_INTERVALS 3
+/* In ms: the longest time-out of hf_health_checks_only_host(). */
+#define HOST_PATIENCE 1000
+/* In ms: how much longer than the last one a TCP handshake may take on the host of a dead node. */
+#define SUSPECT_PATIENCE 250
 
 /* When a member left its pool. */
 struct left {
@@ -142,18 +148,7 @@ static bool forget_target(struct hf_health *h, struct hf_health_target *t)
 
 bool hf_health_finds_up(const struct hf_health_target *t)
 {
-	return hf_check_is_up(&t->check) && !hf_penalty_holds(&t->penalty);
-}
-
-const struct hf_finding *hf_health_finding(const struct hf_health_target *t)
-{
-	return hf_check_is_up(&t->check) && hf_penalty_holds(&t->penalty) ? &t->penalty.finding
-									  : NULL;
-}
-
-const char *hf_health_objection(const struct hf_health_target *t)
-{
-	return hf_health_finding(t) ? hf_penalty_cause(&t->penalty) : t->cause;
+	return hf_check_is_up(&t->check);
 }
 
 bool hf_health_dissents(const struct hf_health_target *t, const struct hf_verdict *verdict,
@@ -167,6 +162,11 @@ bool hf_health_dissents(const struct hf_health_target *t, const struct hf_verdic
 	       hf_stamp_age(verdict->since, stamp).tenths > patience;
 }
 
+static bool checks_itself(const struct hf_health_target *t)
+{
+	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && t->is_own;
+}
+
 /* Begins to check a target, in the state that the cluster has agreed on. */
 static void begin_check(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
@@ -175,6 +175,9 @@ static void begin_check(struct hf_health *h, struct hf_health_target *t, struct 
 	hf_check_begin(&t->check, &t->rules, hf_verdict_is_up(&verdict), now, chance(h));
 	if (hf_verdict_is_awaited(&verdict))
 		t->check.next.ms = now.ms + chance(h) % FIRST_WITHIN;
+	if (now.ms < t->suspect_until.ms || checks_itself(t))
+		t->check.next = now;
+	t->has_passed = false;
 	wake(h, t->check.next);
 }
 
@@ -209,6 +212,10 @@ static void follow_verdict(struct hf_health *h, struct hf_health_target *t, stru
 		else if (t->incarnation != verdict.incarnation)
 			t->turned = hf_health_stamp(h, now);
 	}
+	/* Others have found this host dead. Only a passed check may say otherwise. */
+	if (checks_itself(t) && hf_check_is_up(&t->check) && !hf_verdict_is_up(&verdict) &&
+	    t->incarnation != verdict.incarnation)
+		begin_check(h, t, now);
 	t->incarnation = verdict.incarnation;
 }
 
@@ -228,15 +235,48 @@ static bool is_witness(const struct hf_health *h, const struct hf_health_target 
 	return h->sight.nodes_before && t - h->targets < WITNESSES;
 }
 
+static uint32_t find_checkers(const struct hf_health *h, const struct hf_health_target *t,
+			      uint64_t checkers[HF_CHECKERS])
+{
+	if (checks_itself(t)) {
+		checkers[0] = h->self;
+		return 1;
+	}
+	checkers[0] = hf_health_checks_only_host(t) ? hf_self_checker_read(h->board, t->key) : 0;
+	for (uint32_t i = 0; checkers[0] && i < h->node_count; i++)
+		if (h->nodes[i] == checkers[0])
+			return 1;
+	return hf_checkers(h->nodes, h->node_count, t->key, checkers);
+}
+
+static void claim_own_check(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now)
+{
+	struct hf_health_notice notice;
+
+	if (!checks_itself(t) || !h->connected || hf_self_checker_read(h->board, t->key) == h->self)
+		return;
+	hf_self_checker_write(&notice, t->key);
+	hf_health_post(h, notice.notice, now);
+}
+
+/* Whether the target's failure may be that of this node's network. */
+static bool lacks_witness(const struct hf_health *h, const struct hf_health_target *t,
+			  struct hf_ms now)
+{
+	return !hf_check_is_up(&t->check) && !checks_itself(t) &&
+	       hf_sight_must_wait(&h->sight, t->check.failing, now);
+}
+
 /* Decides whether this node checks the target, and posts its opinion and the verdict if needed. */
 static void consider(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	struct hf_stamp stamp = hf_health_stamp(h, now);
 	uint64_t checkers[HF_CHECKERS];
-	uint32_t count = hf_checkers(h->nodes, h->node_count, t->key, checkers);
+	uint32_t count = find_checkers(h, t, checkers);
 	struct hf_health_notice notice;
 	bool is_checker = false, mine;
 
+	claim_own_check(h, t, now);
 	for (uint32_t i = 0; i < count; i++)
 		is_checker |= checkers[i] == h->self;
 	mine = is_checker || is_witness(h, t);
@@ -245,20 +285,18 @@ static void consider(struct hf_health *h, struct hf_health_target *t, struct hf_
 		begin_check(h, t, now);
 	}
 	t->has_joined = false;
-	if (!mine) {
+	if (!mine)
 		forget_target(h, t);
-		t->penalty = (struct hf_penalty){ .repeats = 0 };
-	}
 	t->mine = mine;
 	if (!is_checker)
 		return;
 	follow_verdict(h, t, now);
-	if (!hf_check_is_up(&t->check) && hf_sight_must_wait(&h->sight, t->check.failing, now)) {
+	if (lacks_witness(h, t, now)) {
 		await_witness(h, t->check.failing, now);
 		return;
 	}
-	if (hf_opinion_write(&notice, h->board, t->key, h->self, hf_health_finds_up(t),
-			     hf_health_objection(t), stamp, version_now(h, now))) {
+	if (hf_opinion_write(&notice, h->board, t->key, h->self, hf_health_finds_up(t), t->cause,
+			     stamp, version_now(h, now))) {
 		h->counters.opinions++;
 		emit(h, &notice.notice);
 	}
@@ -313,13 +351,14 @@ static void inherit(struct hf_health *h, struct hf_health_target *t, struct hf_m
 {
 	struct hf_health_target *former = find_target(h, t->key);
 
+	t->is_own = former && former->is_own;
 	if (!former || !former->mine)
 		return;
 	t->mine = true;
-	if (hf_penalty_is_allowed(t->pool))
-		t->penalty = former->penalty;
 	memcpy(t->cause, former->cause, sizeof(t->cause));
 	t->turned = former->turned;
+	t->has_passed = former->has_passed;
+	t->suspect_until = former->suspect_until;
 	t->incarnation = former->incarnation;
 	hf_check_begin(&t->check, &t->rules, hf_check_is_up(&former->check), now, chance(h));
 	t->check.failed = former->check.failed;
@@ -333,6 +372,7 @@ static void inherit(struct hf_health *h, struct hf_health_target *t, struct hf_m
 		return; /* its tunnel may be gone */
 	t->probe = former->probe;
 	t->until = former->until;
+	t->patience = former->patience;
 	former->probe = 0;
 }
 
@@ -481,6 +521,73 @@ void hf_health_set_nodes(struct hf_health *h, uint64_t self, const uint64_t *nod
 		be_alone(h, now);
 }
 
+/* The time-out of the target's next probe. A kernel answers a SYN at once, but a busy service may
+ * take all of its time. */
+static uint32_t find_patience(const struct hf_health_target *t, struct hf_ms now)
+{
+	const bool is_of_host = hf_health_checks_only_host(t);
+	const uint32_t usual = is_of_host ? MIN(t->rules.timeout, HOST_PATIENCE) : t->rules.timeout;
+
+	if (now.ms >= t->suspect_until.ms ||
+	    (!is_of_host && t->pool->check.type != HF_CONFIG_CHECK_TCP))
+		return usual;
+	return MIN(usual, (t->check.failed ? 0 : t->took.ms) + SUSPECT_PATIENCE);
+}
+
+/* A few others are probed at once, too, since a failure needs a witness. */
+void hf_health_suspect(struct hf_health *h, const struct hf_address *host, struct hf_ms now)
+{
+	bool is_new = false;
+
+	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
+		if (!hf_address_equal(&t->member->address, host) || now.ms < t->suspect_until.ms)
+			continue;
+		t->suspect_until.ms = now.ms + SUSPECT_INTERVALS * (int64_t)t->rules.interval;
+		if (find_patience(t, now) < t->patience)
+			forget_target(h, t);
+		t->check.next = now;
+		is_new = true;
+	}
+	if (!is_new)
+		return;
+	for (uint32_t i = 0; i < MIN(h->count, WITNESSES); i++)
+		h->targets[i].check.next = now;
+	wake(h, now);
+}
+
+void hf_health_set_own(struct hf_health *h, uint32_t target, bool is_own, struct hf_ms now)
+{
+	struct hf_health_target *t = &h->targets[target];
+
+	if (t->is_own == is_own)
+		return;
+	t->is_own = is_own;
+	if (t->pool->check.through == HF_CONFIG_THROUGH_LOCAL) {
+		forget_target(h, t);
+		t->mine = false; /* so that it begins anew, with the other kind of probe */
+	}
+	consider(h, t, now);
+}
+
+/* This node's network works. */
+static void take_witness(struct hf_health *h, struct hf_ms now)
+{
+	const struct hf_ms answered = h->sight.answered;
+
+	if (!hf_sight_answered(&h->sight, now))
+		return;
+	begin_anew(h, answered, now);
+	consider_all(h, now);
+}
+
+/* Unlike after a backend's answer, failed checks still count: clients could not reach a node that
+ * has just lost its peer before it had taken the VIP. */
+void hf_health_hear_clients(struct hf_health *h, struct hf_ms now)
+{
+	if (hf_sight_answered(&h->sight, now) || h->clearer.ms != HF_NEVER)
+		consider_all(h, now);
+}
+
 void hf_health_set_connected(struct hf_health *h, bool connected, struct hf_ms now)
 {
 	if (connected == h->connected)
@@ -515,7 +622,8 @@ void hf_health_take(struct hf_health *h, const struct hf_notice *notices, uint32
 			continue;
 		if (hf_is_weight_notice(&notices[i]) || hf_notice_is_trial(&notices[i])) {
 			changed = true;
-		} else if (hf_override_read(&notices[i], &override)) {
+		} else if (hf_override_read(&notices[i], &override) ||
+			   hf_is_active_notice(&notices[i])) {
 			changed = true;
 			h->overridden = now;
 		} else if (hf_health_notice_key(&notices[i], &key)) {
@@ -527,6 +635,20 @@ void hf_health_take(struct hf_health *h, const struct hf_notice *notices, uint32
 	}
 	if (changed)
 		h->output.changed(h->context);
+}
+
+uint64_t hf_health_self(const struct hf_health *h)
+{
+	return h->self;
+}
+
+void hf_health_post(struct hf_health *h, struct hf_notice notice, struct hf_ms now)
+{
+	const struct hf_notice *before = hf_board_find(h->board, notice.key, notice.key_length);
+
+	notice.author = h->self;
+	notice.version = MAX(version_now(h, now), before ? before->version + 1 : 0);
+	emit(h, &notice);
 }
 
 int hf_health_override(struct hf_health *h, const struct hf_override *override, struct hf_ms now)
@@ -545,6 +667,16 @@ int hf_health_override(struct hf_health *h, const struct hf_override *override, 
 	return 0;
 }
 
+void hf_health_prefer(struct hf_health *h, const char *pool, uint64_t identity, struct hf_ms now)
+{
+	struct hf_health_notice notice;
+
+	hf_active_write(&notice, pool, identity);
+	hf_health_post(h, notice.notice, now);
+	h->overridden = now;
+	h->output.changed(h->context);
+}
+
 struct hf_ms hf_health_last_override(const struct hf_health *h)
 {
 	return h->overridden;
@@ -561,8 +693,7 @@ static bool is_one_success_enough(const struct hf_health *h, const struct hf_hea
 static struct hf_stamp counts_from(const struct hf_health *h, const struct hf_health_target *t,
 				   struct hf_ms now)
 {
-	if (!hf_check_is_up(&t->check) && !hf_sight_is_in_doubt(&h->sight, t->check.failing) &&
-	    hf_sight_must_wait(&h->sight, t->check.failing, now))
+	if (lacks_witness(h, t, now) && !hf_sight_is_in_doubt(&h->sight, t->check.failing))
 		now.ms = t->check.failing.ms + HF_SIGHT_NODES_LOST_AFTER;
 	return hf_health_stamp(h, now);
 }
@@ -576,34 +707,52 @@ static bool has_answered(bool good, const char *cause)
 static void conclude(struct hf_health *h, struct hf_health_target *t, bool good, const char *cause,
 		     struct hf_ms now)
 {
-	const struct hf_ms answered = h->sight.answered;
+	struct hf_check_rules rules = t->rules;
 
 	t->probe = 0;
-	t->took.ms = now.ms - (t->until.ms - t->rules.timeout);
+	t->took.ms = now.ms - (t->until.ms - t->patience);
+	t->has_passed |= good;
 	if (!good) {
 		h->counters.failures++;
 		snprintf(t->cause, sizeof(t->cause), "%s", cause);
 	}
 	if (good && !hf_check_is_up(&t->check) && is_one_success_enough(h, t))
 		hf_check_await(&t->check, &t->rules);
-	if (hf_check_ended(&t->check, &t->rules, good, now, chance(h))) {
+	if (now.ms < t->suspect_until.ms)
+		rules.fall = 1;
+	if (hf_check_ended(&t->check, &rules, good, now, chance(h))) {
 		t->turned = counts_from(h, t, now);
 		consider(h, t, now);
 		h->output.changed(h->context);
 	}
-	hf_penalty_checked(&t->penalty, &t->check);
-	if (has_answered(good, cause) && hf_sight_answered(&h->sight, now)) {
-		begin_anew(h, answered, now);
-		consider_all(h, now);
-	}
+	if (has_answered(good, cause) && !t->is_own)
+		take_witness(h, now);
 	wake(h, t->check.next);
+}
+
+/* That a host answers says nothing about a service that its node has checked, so it stays as it
+ * is. Before any node has, that is all that can be known. */
+static void conclude_by_host(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+{
+	if (hf_check_is_up(&t->check) || !hf_self_checker_read(h->board, t->key)) {
+		conclude(h, t, true, NULL, now);
+		return;
+	}
+	conclude(h, t, false, "its host answers, but its node, which checks it, is away", now);
+	take_witness(h, now);
 }
 
 void hf_health_ended(struct hf_health *h, uint32_t target, bool good, const char *cause,
 		     struct hf_ms now)
 {
-	if (target < h->count && h->targets[target].probe)
-		conclude(h, &h->targets[target], good, cause, now);
+	struct hf_health_target *t = target < h->count ? &h->targets[target] : NULL;
+
+	if (!t || !t->probe)
+		return;
+	if (hf_health_checks_only_host(t) && (good || strcmp(cause, HF_CAUSE_REFUSED) == 0))
+		conclude_by_host(h, t, now);
+	else
+		conclude(h, t, good, cause, now);
 }
 
 void hf_health_take_weight(struct hf_health *h, uint32_t target, struct hf_reported_weight weight,
@@ -616,7 +765,7 @@ void hf_health_take_weight(struct hf_health *h, uint32_t target, struct hf_repor
 
 	if (!t || !t->probe || !t->pool->check.reads_weight)
 		return;
-	count = hf_checkers(h->nodes, h->node_count, t->key, checkers);
+	count = find_checkers(h, t, checkers);
 	if (hf_weight_poster(h->board, t->key, checkers, count) == h->self &&
 	    hf_weight_write(&notice, h->board, t->key, h->self, weight, hf_health_stamp(h, now),
 			    version_now(h, now)) &&
@@ -639,77 +788,13 @@ void hf_health_lost(struct hf_health *h, uint32_t target, struct hf_ms now)
 		try_again(h, &h->targets[target], now);
 }
 
-uint32_t hf_health_calm_s(const struct hf_health *h, uint64_t key, struct hf_ms now)
-{
-	const struct hf_health_target *t = find_target(h, key);
-	const struct hf_verdict verdict = hf_verdict_read(h->board, key);
-	const struct hf_stamp since = hf_trial_read(h->board, key, &verdict).since;
-
-	return hf_stamp_age(HF_STAMP(MAX(since.tenths, t ? t->penalty.since.tenths : 0)),
-			    hf_health_stamp(h, now))
-		       .tenths /
-	       HF_STAMPS_SECOND;
-}
-
-static void review_penalty(struct hf_health *h, struct hf_health_target *t,
-			   const struct hf_evidence *evidence, struct hf_stamp stamp)
-{
-	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
-	const struct hf_penalty_view view = {
-		.outlook = hf_penalty_holds(&t->penalty)
-				   ? hf_finding_review(&t->penalty.finding, evidence)
-				   : HF_OUTLOOK_UNKNOWN,
-		.check = &t->check,
-		.rules = &t->rules,
-		.verdict = &verdict,
-		.trial = hf_trial_read(h->board, t->key, &verdict),
-		.released = hf_override_last_ended(h->board, t->pool->name, t->member->name),
-	};
-	const enum hf_penalty_step step = hf_penalty_next(&t->penalty, &view, stamp);
-	struct hf_health_notice notice;
-
-	if (step == HF_PENALTY_ENDS) {
-		hf_penalty_end(&t->penalty, stamp);
-	} else if (step != HF_PENALTY_STAYS) {
-		hf_trial_write(&notice, h->board, t->key, h->self, step == HF_TRIAL_BEGINS, stamp);
-		emit(h, &notice.notice);
-		h->output.changed(h->context);
-	}
-}
-
-bool hf_health_hear(struct hf_health *h, uint64_t key, const struct hf_evidence *evidence,
-		    bool may_go, struct hf_ms now)
-{
-	struct hf_health_target *t = find_target(h, key);
-	const struct hf_verdict verdict = hf_verdict_read(h->board, key);
-	const struct hf_stamp stamp = hf_health_stamp(h, now);
-	struct hf_finding finding;
-	bool held;
-
-	if (!t || !t->mine || !hf_penalty_is_allowed(t->pool))
-		return false;
-	held = hf_penalty_holds(&t->penalty);
-	review_penalty(h, t, evidence, stamp);
-	if (!held && may_go && hf_verdict_is_up(&verdict)) {
-		finding = hf_finding_make(evidence);
-		if (finding.harm == HF_HARM_AVOIDABLE)
-			hf_penalty_begin(&t->penalty, &finding, stamp);
-	}
-	if (held == hf_penalty_holds(&t->penalty))
-		return false;
-	t->turned = stamp;
-	consider(h, t, now);
-	h->output.changed(h->context);
-	return !held;
-}
-
 /* A command that can't be run counts as a failed check. If this node lacks something else, such as
  * sockets, that says nothing about the backend. */
 static void miss_probe(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	char cause[HF_CAUSE_MAX];
 
-	if (t->pool->check.type != HF_CONFIG_CHECK_COMMAND) {
+	if (t->pool->check.type != HF_CONFIG_CHECK_COMMAND || hf_health_checks_only_host(t)) {
 		try_again(h, t, now);
 		return;
 	}
@@ -728,13 +813,14 @@ static void judge_target(struct hf_health *h, struct hf_health_target *t, bool m
 			 forget_target(h, t)
 				 ? "accepts connections, but does not answer within %u ms"
 				 : HF_CAUSE_SILENT " within %u ms",
-			 t->rules.timeout);
+			 t->patience);
 		conclude(h, t, false, cause, now);
 	}
 	if (may_begin && !t->probe && now.ms >= t->check.next.ms) {
 		h->counters.probes++;
 		t->check.started = now;
-		t->until.ms = now.ms + t->rules.timeout;
+		t->patience = find_patience(t, now);
+		t->until.ms = now.ms + t->patience;
 		t->probe = h->output.probe(h->context, t - h->targets);
 		if (!t->probe)
 			miss_probe(h, t, now);
@@ -826,8 +912,7 @@ static bool is_cut_off(const struct hf_health *h, uint64_t key, const struct hf_
 {
 	const struct hf_health_target *t = find_target(h, key);
 
-	return (u->state == HF_USABLE_UP || u->state == HF_USABLE_STARTING) && t && t->mine &&
-	       !hf_health_finds_up(t);
+	return hf_usable_is_up(u) && t && t->mine && !hf_health_finds_up(t);
 }
 
 enum hf_pool_state hf_health_weigh(struct hf_health *h, const struct hf_all_members *members,
@@ -835,6 +920,8 @@ enum hf_pool_state hf_health_weigh(struct hf_health *h, const struct hf_all_memb
 {
 	const struct hf_pool_members *pool = &members->pools[p];
 	const char *name = pool->config->name;
+	const uint64_t preferred =
+		pool->config->has_one_active ? hf_active_read(h->board, name) : 0;
 	enum hf_pool_state state;
 
 	memset(usable, 0, pool->count * sizeof(*usable));
@@ -843,10 +930,11 @@ enum hf_pool_state hf_health_weigh(struct hf_health *h, const struct hf_all_memb
 
 		if (is_checked(pool, i))
 			usable[i].verdict = current_verdict(h, key, &usable[i].is_doubted);
-		usable[i].is_on_trial = hf_trial_read(h->board, key, &usable[i].verdict).is_on;
+		usable[i].is_on_trial = hf_verdict_is_on_trial(h->board, key, &usable[i].verdict);
 		if (is_checked(pool, i) && pool->config->check.reads_weight)
 			usable[i].reported = hf_weight_read(h->board, key);
 		usable[i].override = hf_override_find(h->board, name, pool->member[i].name);
+		usable[i].is_preferred = preferred && pool->member[i].identity == preferred;
 	}
 	state = hf_usable_weigh(usable, pool, members->config->timeouts.drain_ms,
 				hf_health_stamp(h, now), &h->again);

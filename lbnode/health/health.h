@@ -12,7 +12,6 @@
 
 #include "lbnode/health/agreement.h"
 #include "lbnode/health/check.h"
-#include "lbnode/health/penalty.h"
 #include "lbnode/health/sight.h"
 #include "lbnode/health/usable.h"
 #include "lib/board.h"
@@ -31,17 +30,27 @@ struct hf_health_target {
 	const struct hf_pool_member *member;
 	struct hf_check_rules rules;
 	bool mine;	    /* this node checks it */
+	bool is_own;	    /* it is this machine */
+	bool has_passed;    /* a probe since this node has begun to check it */
 	bool has_joined;    /* it has just joined a pool that has other live backends */
 	uint32_t probe;	    /* the number of the one that is under way; 0: none is */
-	struct hf_ms until; /* when it fails for lack of an answer */
+	struct hf_ms until; /* when it fails for lack of an answer, */
+	uint32_t patience;  /* so many ms after it began */
 	struct hf_ms took;  /* the last probe, until its answer or its end */
 	struct hf_check check;
 	uint32_t incarnation; /* of the last verdict that this node has followed */
 	/* Since when other checkers have had the time to find the same as this node. */
 	struct hf_stamp turned;
 	char cause[HF_CAUSE_MAX + 1]; /* of the last failure */
-	struct hf_penalty penalty;    /* for failing its clients */
+	struct hf_ms suspect_until;   /* a node on its host has died, so one failure is enough */
 };
+
+/* Whether only the backend itself can run its check, and is another machine. If that is not among
+ * the nodes, a probe only finds out whether its kernel answers. */
+static inline bool hf_health_checks_only_host(const struct hf_health_target *t)
+{
+	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && !t->is_own;
+}
 
 /* Health calls these. They must not call health back. */
 struct hf_health_output {
@@ -78,6 +87,14 @@ int hf_health_configure(struct hf_health *health, const struct hf_all_members *m
 /* Sets the ids of the nodes that check, this one (`self`) among them, as syncd reports them. */
 void hf_health_set_nodes(struct hf_health *health, uint64_t self, const uint64_t *nodes,
 			 uint32_t count, struct hf_ms now);
+/* Notes that the node with this address has died. That is no proof against backends on its host,
+ * since only its syncd may have ended. But for a while, one failed probe is enough for them. */
+void hf_health_suspect(struct hf_health *health, const struct hf_address *host, struct hf_ms now);
+/* Sets whether a target is this machine. Its answers do not show that the network works. */
+void hf_health_set_own(struct hf_health *health, uint32_t target, bool is_own, struct hf_ms now);
+/* Notes that clients' packets have just arrived. On a node that is a backend they show that, and
+ * there may be no other backend left that could. */
+void hf_health_hear_clients(struct hf_health *health, struct hf_ms now);
 /* Sets whether syncd is connected. */
 void hf_health_set_connected(struct hf_health *health, bool connected, struct hf_ms now);
 
@@ -102,19 +119,8 @@ void hf_health_take_weight(struct hf_health *health, uint32_t target,
  * and another probe follows. */
 void hf_health_lost(struct hf_health *health, uint32_t target, struct hf_ms now);
 
-/* For how many seconds the backend's share has not changed by a verdict or a trial. Only so much
- * evidence counts. */
-uint32_t hf_health_calm_s(const struct hf_health *health, uint64_t key, struct hf_ms now);
-/* Takes the evidence about a backend, once a second while it is suspect or has a penalty. `may_go`:
- * its pool can do without it. Returns true if a penalty begins. */
-bool hf_health_hear(struct hf_health *health, uint64_t key, const struct hf_evidence *evidence,
-		    bool may_go, struct hf_ms now);
 /* Whether this node, which checks it, finds the backend up. */
 bool hf_health_finds_up(const struct hf_health_target *target);
-/* The finding for which it does not; NULL if there is none, or a failing check, which says more. */
-const struct hf_finding *hf_health_finding(const struct hf_health_target *target);
-/* Why it does not, or last did not. */
-const char *hf_health_objection(const struct hf_health_target *target);
 /* Whether this node's result has differed from the verdict for so long that other checkers would
  * have found the same. */
 bool hf_health_dissents(const struct hf_health_target *target, const struct hf_verdict *verdict,
@@ -124,12 +130,20 @@ bool hf_health_dissents(const struct hf_health_target *target, const struct hf_v
  * -ENOSPC if the board has no room for it. */
 int hf_health_override(struct hf_health *health, const struct hf_override *override,
 		       struct hf_ms now);
+/* Tells all nodes to prefer this backend as the pool's active one (active.h). */
+void hf_health_prefer(struct hf_health *health, const char *pool, uint64_t identity,
+		      struct hf_ms now);
 /* When an override was last set or ended, on this node or by another's notice; 0: never. */
 struct hf_ms hf_health_last_override(const struct hf_health *health);
 
 /* Does what is due: begins probes, ends those that were not answered, repeats notices. */
 void hf_health_turn(struct hf_health *health, struct hf_ms now);
 struct hf_ms hf_health_deadline(const struct hf_health *health);
+
+/* Puts another part's notice on the board, as the newest of its key, with this node as its author.
+ */
+void hf_health_post(struct hf_health *health, struct hf_notice notice, struct hf_ms now);
+uint64_t hf_health_self(const struct hf_health *health);
 
 /* For the plan, displays and tests. Targets are numbered from 0. */
 const struct hf_board *hf_health_board(const struct hf_health *health);

@@ -1,92 +1,78 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/health/penalty.h"
 
+#include <netinet/in.h>
 #include <string.h>
 #include <sys/param.h>
 
+#include "lbnode/health/capacity.h"
 #include "lbnode/health/cause.h"
 
-#define KIND_TRIAL 't'
-#define TRIAL_KEY  9
-#define TRIAL_BODY 5
+/* In seconds. */
+#define RESTART_S     4
+#define PAUSE_LEAST_S 10
+#define PAUSE_MOST_S  60
+#define TRIAL_MOST_S  120 /* without a failure, even if no client has come */
+#define UNDONE_MOST_S 600
+#define CALM_S	      60
+#define AFTERMATH_S   5
 
-/* In stamps. */
-#define PAUSE_LEAST 100
-#define PAUSE_MOST  600
-#define TRIAL_MOST                                                                                \
-	1200		/* a trial without a failure ends the penalty, even if no client has come \
-			 */
-#define ALONE_LEAST 300 /* a penalty that other checkers don't share; it doubles */
-#define REPEAT_IN   600
-#define DOUBLINGS   4
-
-static const struct hf_notice *find_trial(const struct hf_board *board, uint64_t key,
-					  uint8_t bytes[TRIAL_KEY])
+static uint32_t seconds_since(struct hf_stamp then, struct hf_stamp now)
 {
-	bytes[0] = KIND_TRIAL;
-	memcpy(bytes + 1, &key, sizeof(key));
-	return hf_board_find(board, bytes, TRIAL_KEY);
+	return hf_stamp_age(then, now).tenths / HF_STAMPS_SECOND;
 }
 
-bool hf_notice_is_trial(const struct hf_notice *n)
+static uint64_t key_of_suspect(const struct hf_suspect *s)
 {
-	return n->key_length == TRIAL_KEY && n->key[0] == KIND_TRIAL &&
-	       n->body_length >= TRIAL_BODY;
+	return hf_health_key(s->pool->name, s->member->member.identity);
 }
 
-struct hf_trial_state hf_trial_read(const struct hf_board *board, uint64_t key,
-				    const struct hf_verdict *verdict)
+static uint32_t find_first_penalty(const struct hf_penalties *p, uint64_t member)
 {
-	const struct hf_trial_state none = { .since = verdict->since };
-	uint8_t bytes[TRIAL_KEY];
-	const struct hf_notice *n =
-		hf_verdict_is_up(verdict) ? NULL : find_trial(board, key, bytes);
-	struct hf_trial_state trial;
+	uint32_t low = 0, high = p->count;
 
-	if (!n || !hf_notice_is_trial(n))
-		return none;
-	trial.is_on = n->body[0];
-	memcpy(&trial.since, n->body + 1, sizeof(trial.since));
-	return trial.since.tenths > verdict->since.tenths ? trial : none;
+	while (low < high) {
+		const uint32_t middle = (low + high) / 2;
+
+		if (p->all[middle].member < member)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
 }
 
-void hf_trial_write(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
-		    uint64_t self, bool is_on, struct hf_stamp stamp)
+uint32_t hf_penalties_of(const struct hf_penalties *p, uint64_t member,
+			 const struct hf_penalty **first)
 {
-	const struct hf_notice *former = find_trial(board, key, out->key);
-	const uint64_t version = (uint64_t)HF_STAMP_EPOCH * 1000 +
-				 (uint64_t)stamp.tenths * (1000 / HF_STAMPS_SECOND);
+	const struct hf_penalty *end = *first = p->all + find_first_penalty(p, member);
 
-	out->body[0] = is_on;
-	memcpy(out->body + 1, &stamp, sizeof(stamp));
-	out->notice = (struct hf_notice){
-		.key = out->key,
-		.key_length = TRIAL_KEY,
-		.body = out->body,
-		.body_length = TRIAL_BODY,
-		.version = former ? MAX(version, former->version + 1) : version,
-		.author = self,
-		.expires = HF_STAMP(stamp.tenths + 2 * (is_on ? TRIAL_MOST : PAUSE_MOST)),
-	};
+	while (end < p->all + p->count && end->member == member)
+		end++;
+	return end - *first;
 }
 
-struct hf_stamp hf_trial_due(const struct hf_trial_state *trial, const struct hf_verdict *verdict)
+void hf_penalties_limit_evidence(const struct hf_penalties *penalties, uint64_t member,
+				 struct hf_evidence *e, struct hf_stamp stamp)
 {
-	const uint32_t so_far = hf_stamp_age(verdict->since, trial->since).tenths;
+	const struct hf_penalty *p;
 
-	return HF_STAMP(trial->since.tenths + MIN(MAX(so_far, PAUSE_LEAST), PAUSE_MOST));
+	e->limit_count = 0;
+	for (uint32_t n = hf_penalties_of(penalties, member, &p); n; n--, p++) {
+		const uint32_t seconds = hf_penalty_holds(p) ? 0 : seconds_since(p->changed, stamp);
+
+		if (p->is_wide)
+			e->seconds = MIN(e->seconds, seconds);
+		else
+			hf_evidence_limit(e, &p->finding.key, seconds);
+	}
 }
 
-void hf_penalty_begin(struct hf_penalty *p, const struct hf_finding *finding, struct hf_stamp stamp)
+struct hf_stamp hf_penalty_next_trial(const struct hf_penalty *p)
 {
-	const bool is_repeat = p->since.tenths && hf_stamp_age(p->since, stamp).tenths < REPEAT_IN;
+	const uint32_t pause = MAX(seconds_since(p->began, p->changed), PAUSE_LEAST_S);
 
-	*p = (struct hf_penalty){ *finding, stamp, .repeats = is_repeat ? p->repeats + 1 : 0 };
-}
-
-void hf_penalty_end(struct hf_penalty *p, struct hf_stamp stamp)
-{
-	*p = (struct hf_penalty){ .since = stamp, .repeats = p->repeats };
+	return HF_STAMP(p->changed.tenths + MIN(pause, PAUSE_MOST_S) * HF_STAMPS_SECOND);
 }
 
 const char *hf_penalty_cause(const struct hf_penalty *p)
@@ -98,45 +84,253 @@ const char *hf_penalty_cause(const struct hf_penalty *p)
 	return p->finding.step == HF_STEP_ANSWER ? HF_CAUSE_HANGING : HF_CAUSE_CLIENTS;
 }
 
-void hf_penalty_checked(struct hf_penalty *p, const struct hf_check *check)
+/* Checks and operators come first. */
+static bool may_have_penalty(const struct hf_suspect *s)
 {
-	p->passed_checks = check->failed ? 0 : p->passed_checks + 1;
-	p->check_has_failed |= check->failed > 0;
-	p->check_was_down |= !hf_check_is_up(check);
+	return s->member->weight && s->member->state != HF_USABLE_DOWN &&
+	       !s->member->member.is_unchecked &&
+	       (s->pool->passive == HF_CONFIG_PASSIVE_HALF ||
+		s->pool->passive == HF_CONFIG_PASSIVE_DOWN);
 }
 
-/* Checks tell that a fault has ended only if they can see it. They can see a refusal, unless a fact
- * or an earlier penalty says otherwise. */
-static bool have_checks_recovered(const struct hf_penalty *p, const struct hf_check_rules *rules)
+/* No report tells when a server behind NAT listens again. */
+static bool may_be_restart(const struct hf_penalty *p)
 {
-	const bool is_refusal = p->finding.result == HF_RESULT_REFUSED &&
-				(p->check_has_failed || (!p->repeats && !p->finding.obstacles));
-
-	return (p->check_was_down || is_refusal) && p->passed_checks >= rules->rise;
+	return p->finding.result == HF_RESULT_REFUSED && !p->finding.obstacles && !p->is_repeat;
 }
 
-enum hf_penalty_step hf_penalty_next(const struct hf_penalty *p, const struct hf_penalty_view *v,
-				     struct hf_stamp stamp)
+/* A penalty that helps, but costs other clients, must not outlast the fault by a long pause. */
+static bool is_trial_due(const struct hf_penalty *p, const struct hf_evidence *e,
+			 struct hf_stamp stamp)
 {
-	const bool holds = hf_penalty_holds(p);
+	return stamp.tenths >= hf_penalty_next_trial(p).tenths ||
+	       (e->seconds >= PAUSE_LEAST_S &&
+		hf_pool_fails_more(e, p->failing_before / 4, e->seconds));
+}
 
-	if (holds && (v->outlook == HF_OUTLOOK_RECOVERED || have_checks_recovered(p, v->rules) ||
-		      v->released.tenths > p->since.tenths))
-		return HF_PENALTY_ENDS;
-	if (v->trial.is_on && (v->outlook == HF_OUTLOOK_FAILS || !hf_check_is_up(v->check)))
-		return HF_TRIAL_FAILS;
-	if (!holds)
-		return HF_PENALTY_STAYS;
-	if (hf_verdict_is_up(v->verdict))
-		return hf_stamp_age(p->since, stamp).tenths >= (uint32_t)ALONE_LEAST
-								       << MIN(p->repeats, DOUBLINGS)
-			       ? HF_PENALTY_ENDS
-			       : HF_PENALTY_STAYS;
-	if (v->trial.is_on)
-		return hf_stamp_age(v->trial.since, stamp).tenths >= TRIAL_MOST ? HF_PENALTY_ENDS
-										: HF_PENALTY_STAYS;
-	return v->outlook != HF_OUTLOOK_FAILS && v->check->state == HF_CHECK_UP &&
-			       stamp.tenths >= hf_trial_due(&v->trial, v->verdict).tenths
-		       ? HF_TRIAL_BEGINS
-		       : HF_PENALTY_STAYS;
+static enum hf_penalty_state review_held(const struct hf_penalty *p, struct hf_evidence e,
+					 struct hf_stamp stamp)
+{
+	enum hf_outlook outlook;
+
+	/* Queues that grow take long to shrink, so this does not wait for time-outs. */
+	if (hf_peers_are_overloaded(&e, &p->finding.key) ||
+	    hf_pool_fails_more(&e, p->failing_before, seconds_since(p->began, stamp)))
+		return HF_PENALTY_UNDONE;
+	e.seconds = seconds_since(p->changed, stamp);
+	outlook = hf_finding_review(&p->finding, &e);
+	if (outlook == HF_OUTLOOK_RECOVERED || (may_be_restart(p) && e.seconds >= RESTART_S))
+		return HF_PENALTY_OVER;
+	if (outlook == HF_OUTLOOK_OBSTRUCTED)
+		return HF_PENALTY_OUT;
+	if (p->state == HF_PENALTY_OUT)
+		return is_trial_due(p, &e, stamp) ? HF_PENALTY_ON_TRIAL : HF_PENALTY_OUT;
+	if (outlook == HF_OUTLOOK_FAILS)
+		return HF_PENALTY_OUT;
+	return e.seconds >= TRIAL_MOST_S ? HF_PENALTY_OVER : HF_PENALTY_ON_TRIAL;
+}
+
+/* Overload shows only after some seconds, by which time a short penalty has ended. */
+static bool has_left_overload(const struct hf_penalty *p, const struct hf_suspect *s,
+			      struct hf_stamp stamp)
+{
+	return seconds_since(p->held, stamp) <= AFTERMATH_S &&
+	       hf_peers_are_overloaded(&s->evidence, &p->finding.key);
+}
+
+static enum hf_penalty_state next_penalty_state(const struct hf_penalty *p,
+						const struct hf_suspect *s, struct hf_stamp stamp)
+{
+	if (s->released.tenths > p->began.tenths)
+		return HF_PENALTY_OVER;
+	if (p->state == HF_PENALTY_OVER)
+		return has_left_overload(p, s, stamp) ? HF_PENALTY_UNDONE : HF_PENALTY_OVER;
+	if (hf_penalty_holds(p))
+		return may_have_penalty(s) ? review_held(p, s->evidence, stamp) : HF_PENALTY_OVER;
+	if (seconds_since(p->troubled, stamp) >= CALM_S ||
+	    seconds_since(p->changed, stamp) >= UNDONE_MOST_S)
+		return HF_PENALTY_OVER;
+	return HF_PENALTY_UNDONE;
+}
+
+static uint32_t find_penalty_share(const struct hf_penalty *p, const struct hf_suspect *s,
+				   struct hf_stamp stamp)
+{
+	const uint64_t passed_ms = seconds_since(p->changed, stamp) * 1000ULL;
+
+	if (hf_penalty_holds(p))
+		return p->state == HF_PENALTY_ON_TRIAL;
+	if (p->state == HF_PENALTY_UNDONE || !may_have_penalty(s) ||
+	    passed_ms >= s->pool->slow_start_ms)
+		return HF_PENALTY_PARTS;
+	return MAX(p->share, 1 + passed_ms * HF_PENALTY_PARTS / s->pool->slow_start_ms);
+}
+
+static void review_penalty(const struct hf_penalties *all, struct hf_penalty *p,
+			   const struct hf_suspect *s, struct hf_stamp stamp)
+{
+	const struct hf_service_report *report =
+		hf_report_find(s->evidence.report, &p->finding.key);
+	const enum hf_penalty_state before = p->state;
+
+	if (hf_penalty_holds(p) || !report || hf_service_is_troubled(report))
+		p->troubled = stamp;
+	if (hf_penalty_holds(p))
+		p->held = stamp;
+	p->state = next_penalty_state(p, s, stamp);
+	if (p->state != before) {
+		p->changed = stamp;
+		all->changed(s, p, before);
+	}
+	p->share = find_penalty_share(p, s, stamp);
+	p->is_renewed = p->state != HF_PENALTY_OVER || p->share < HF_PENALTY_PARTS ||
+			seconds_since(p->changed, stamp) < CALM_S;
+}
+
+static bool is_overlapping(const struct hf_penalty *a, const struct hf_penalty *b)
+{
+	return a->is_wide || b->is_wide || hf_report_key_equal(&a->finding.key, &b->finding.key);
+}
+
+static bool can_pool_afford(const struct hf_penalties *all, const struct hf_suspect *s,
+			    const struct hf_penalty *fresh)
+{
+	uint64_t counted = fresh->member;
+	uint32_t out = 1;
+
+	for (const struct hf_penalty *p = all->all; p < all->all + all->count; p++) {
+		if (p->pool != fresh->pool)
+			continue;
+		if (p->state == HF_PENALTY_UNDONE)
+			return false;
+		if (hf_penalty_holds(p) && is_overlapping(p, fresh) && p->member != counted &&
+		    p->member != fresh->member) {
+			counted = p->member;
+			out++;
+		}
+	}
+	return s->pool->passive == HF_CONFIG_PASSIVE_DOWN ||
+	       hf_usable_can_lose(s->members, s->member_count, out);
+}
+
+static double share_of_pool(const struct hf_suspect *s)
+{
+	double weights = 0;
+
+	for (uint32_t i = 0; i < s->member_count; i++)
+		weights += s->members[i].weight;
+	return s->member->weight / weights;
+}
+
+/* It replaces the member's last penalty of the same width. Returns false if there is no room. */
+static bool insert_penalty(struct hf_penalties *all, const struct hf_penalty *fresh)
+{
+	struct hf_penalty *p = all->all + find_first_penalty(all, fresh->member);
+	const struct hf_penalty *end = all->all + all->count;
+
+	for (; p < end && p->member == fresh->member; p++)
+		if (p->is_wide == fresh->is_wide && is_overlapping(p, fresh)) {
+			*p = *fresh;
+			p->is_repeat = true;
+			return true;
+		}
+	if (all->count == HF_MAX_PENALTIES)
+		return false;
+	memmove(p + 1, p, (end - p) * sizeof(*p));
+	*p = *fresh;
+	all->count++;
+	return true;
+}
+
+/* Returns whether the member's other services are still to be judged. A backend that fails very
+ * many services is taken to fail all. */
+static bool begin_penalty(struct hf_penalties *all, const struct hf_suspect *s,
+			  const struct hf_finding *f, struct hf_stamp stamp)
+{
+	const struct hf_penalty *first;
+	const uint32_t count = hf_penalties_of(all, key_of_suspect(s), &first);
+	const struct hf_penalty fresh = {
+		.member = key_of_suspect(s),
+		.pool = hf_health_key(s->pool->name, 0),
+		.finding = *f,
+		.is_wide = !f->key.vip.family || count >= HF_LIMITS_MAX / 2,
+		.began = stamp,
+		.changed = stamp,
+		.failing_before = hf_pool_failing_share(&s->evidence, f, share_of_pool(s)),
+		.is_renewed = true,
+	};
+
+	if (can_pool_afford(all, s, &fresh) && insert_penalty(all, &fresh))
+		all->changed(s, &fresh, HF_PENALTY_OVER);
+	return !fresh.is_wide;
+}
+
+void hf_penalties_judge(struct hf_penalties *all, const struct hf_suspect *s, struct hf_stamp stamp)
+{
+	const uint64_t member = key_of_suspect(s);
+	struct hf_evidence e = s->evidence;
+	struct hf_finding finding;
+
+	for (uint32_t i = find_first_penalty(all, member);
+	     i < all->count && all->all[i].member == member; i++)
+		review_penalty(all, &all->all[i], s, stamp);
+	if (!may_have_penalty(s))
+		return;
+	hf_penalties_limit_evidence(all, member, &e, stamp);
+	do
+		finding = hf_finding_make(&e);
+	while (finding.harm == HF_HARM_AVOIDABLE && begin_penalty(all, s, &finding, stamp) &&
+	       hf_evidence_limit(&e, &finding.key, 0));
+}
+
+void hf_penalties_end_round(struct hf_penalties *p)
+{
+	uint32_t kept = 0;
+
+	for (uint32_t i = 0; i < p->count; i++) {
+		if (!p->all[i].is_renewed)
+			continue;
+		p->all[kept] = p->all[i];
+		p->all[kept++].is_renewed = false;
+	}
+	p->count = kept;
+}
+
+static bool covers_service(const struct hf_penalty *p, const struct hf_config_service *service)
+{
+	if (!hf_penalty_holds(p) || service->stateless)
+		return false;
+	if (p->is_wide)
+		return service->protocol == IPPROTO_TCP || p->finding.lacks_tunnel;
+	return service->port == service->last_port && hf_service_has_key(service, &p->finding.key);
+}
+
+struct hf_penalty_summary hf_penalties_sum_up(const struct hf_penalties *all,
+					      const struct hf_suspect *s)
+{
+	struct hf_penalty_summary sum = { .weight = s->member->weight };
+	const struct hf_penalty *first;
+	const uint32_t count = hf_penalties_of(all, key_of_suspect(s), &first);
+
+	if (!may_have_penalty(s))
+		return sum;
+	for (const struct hf_penalty *p = first; p < first + count; p++) {
+		sum.was_undone |= p->state == HF_PENALTY_UNDONE;
+		sum.count += hf_penalty_holds(p);
+		if (hf_penalty_holds(p) && (!sum.example || p->is_wide))
+			sum.example = p;
+	}
+	if (!sum.example)
+		return sum;
+	for (uint32_t i = 0; i < s->evidence.service_count; i++) {
+		const struct hf_penalty *p = first;
+
+		while (p < first + count && !covers_service(p, s->evidence.services[i]))
+			p++;
+		if (p == first + count)
+			return sum;
+	}
+	sum.is_down = true;
+	sum.weight = howmany(sum.weight * sum.example->share, HF_PENALTY_PARTS);
+	return sum;
 }

@@ -1,77 +1,96 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * A checker's opinion that a backend is down because it fails its clients, and how that ends. No
- * I/O.
+ * A penalty keeps the new connections of one service from a backend that fails its clients
+ * (docs/setup/passive-health.md). It changes no table, so nodes need not agree on it: each decides
+ *for itself, from the same reports. No I/O.
  *
- *	       a finding        after a pause        clients are served
- *	(none) --------> OUT -----------------> ON TRIAL ---------------> (none)
- *	   ^             | ^                       |
- *	   '-------------' '---- clients fail -----'
- *	  its cause has gone, its checks have recovered, or an operator says so
+ *	       a finding       after a pause          clients are served
+ *	(none) --------> OUT ----------------> ON TRIAL ---------------> OVER ----> (none)
+ *	                 | ^                      |                       ^
+ *	                 | '---- clients fail ----'                       |
+ *	                 |-- its cause has gone, or an operator ends it --|
+ *	                 '-- the pool does worse ----------> UNDONE ------'
  *
- * On trial the backend has a small share. All nodes must give it the same, so a trial is a notice
- * on the board, which any checker may begin or end. Its key is 't' and the member's key; its body
- * is one byte, 1 while it lasts, and the stamp of its beginning or end.
+ * While a penalty is UNDONE, its pool gets no new one. One that is OVER stays for a while: for the
+ * slow start, and so that the data plane finds the connections that it has sent elsewhere. It still
+ * becomes UNDONE if the other backends turn out to be overloaded just after its end.
  */
 #ifndef HF_LBNODE_HEALTH_PENALTY_H
 #define HF_LBNODE_HEALTH_PENALTY_H
 
-#include "lbnode/health/agreement.h"
-#include "lbnode/health/check.h"
+#include "lbnode/bpf/types.h"
 #include "lbnode/health/finding.h"
+#include "lbnode/health/usable.h"
+
+enum hf_penalty_state { HF_PENALTY_OUT, HF_PENALTY_ON_TRIAL, HF_PENALTY_UNDONE, HF_PENALTY_OVER };
 
 struct hf_penalty {
-	struct hf_finding finding; /* its harm is HF_HARM_NONE if there is no penalty */
-	struct hf_stamp since;	   /* it has begun, or the last one has ended */
-	uint32_t repeats;	   /* penalties that soon followed another */
-	uint32_t passed_checks;	   /* in a row, since it has begun */
-	bool check_has_failed, check_was_down;
+	uint64_t member, pool; /* by hf_health_key() */
+	struct hf_finding finding;
+	bool is_wide; /* it holds for all TCP services of the pool */
+	enum hf_penalty_state state;
+	uint32_t share; /* of its new connections that the backend gets, in HF_PENALTY_PARTS */
+	struct hf_stamp began, changed;
+	struct hf_stamp held;	  /* when it last kept connections from the backend */
+	struct hf_stamp troubled; /* when the report last showed failures */
+	double failing_before;	  /* the share of the pool's connections, without the penalty */
+	bool is_repeat;
+	bool is_renewed; /* since the last hf_penalties_end_round() */
 };
 
-struct hf_trial_state {
-	bool is_on;
-	struct hf_stamp since; /* or since the last one has ended, or the verdict was passed */
+/* A member of a pool, and what is known about it. */
+struct hf_suspect {
+	const struct hf_config_pool *pool;
+	const struct hf_usable *members, *member;
+	uint32_t member_count;
+	struct hf_evidence evidence;
+	struct hf_stamp released; /* when an operator has last undrained it */
 };
 
-struct hf_trial_state hf_trial_read(const struct hf_board *board, uint64_t key,
-				    const struct hf_verdict *verdict);
-void hf_trial_write(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
-		    uint64_t self, bool is_on, struct hf_stamp stamp);
-bool hf_notice_is_trial(const struct hf_notice *notice);
-/* When the next trial is due. The pauses double. */
-struct hf_stamp hf_trial_due(const struct hf_trial_state *trial, const struct hf_verdict *verdict);
-
-static inline bool hf_penalty_is_allowed(const struct hf_config_pool *pool)
-{
-	return pool->passive == HF_CONFIG_PASSIVE_HALF || pool->passive == HF_CONFIG_PASSIVE_DOWN;
-}
+/* All zero at first, but for changed(). */
+struct hf_penalties {
+	/* Called when a penalty has got another state. A new one is OUT, and was OVER. */
+	void (*changed)(const struct hf_suspect *suspect, const struct hf_penalty *penalty,
+			enum hf_penalty_state before);
+	uint32_t count;
+	struct hf_penalty all[HF_MAX_PENALTIES]; /* sorted by member */
+};
 
 static inline bool hf_penalty_holds(const struct hf_penalty *penalty)
 {
-	return penalty->finding.harm != HF_HARM_NONE;
+	return penalty->state <= HF_PENALTY_ON_TRIAL;
 }
 
-void hf_penalty_begin(struct hf_penalty *penalty, const struct hf_finding *finding,
-		      struct hf_stamp stamp);
-void hf_penalty_end(struct hf_penalty *penalty, struct hf_stamp stamp);
-/* The cause in opinions and verdicts. */
-const char *hf_penalty_cause(const struct hf_penalty *penalty);
+/* Returns how many penalties the member has, in any state. They begin at *first. */
+uint32_t hf_penalties_of(const struct hf_penalties *penalties, uint64_t member,
+			 const struct hf_penalty **first);
 
-/* To be called after each of the backend's checks. */
-void hf_penalty_checked(struct hf_penalty *penalty, const struct hf_check *check);
+/* Limits the evidence about each service to the time since its penalty has last changed. */
+void hf_penalties_limit_evidence(const struct hf_penalties *penalties, uint64_t member,
+				 struct hf_evidence *evidence, struct hf_stamp stamp);
 
-enum hf_penalty_step { HF_PENALTY_STAYS, HF_PENALTY_ENDS, HF_TRIAL_BEGINS, HF_TRIAL_FAILS };
+/* Reviews the member's penalties, and begins new ones. Call it once a second while the member is
+ * suspect, or has any. */
+void hf_penalties_judge(struct hf_penalties *penalties, const struct hf_suspect *suspect,
+			struct hf_stamp stamp);
+/* Forgets penalties that have long been over, and those of members that were not judged. */
+void hf_penalties_end_round(struct hf_penalties *penalties);
 
-struct hf_penalty_view {
-	enum hf_outlook outlook;
-	const struct hf_check *check;
-	const struct hf_check_rules *rules;
-	const struct hf_verdict *verdict;
-	struct hf_trial_state trial;
-	struct hf_stamp released; /* when an operator has last undrained the backend */
+/* What a member's penalties amount to, for displays. */
+struct hf_penalty_summary {
+	const struct hf_penalty *example; /* one that holds, or NULL */
+	uint32_t count;			  /* of those that hold */
+	bool is_down;			  /* they cover all services of its pool */
+	bool was_undone;
+	uint32_t weight; /* what is left of the member's */
 };
 
-enum hf_penalty_step hf_penalty_next(const struct hf_penalty *penalty,
-				     const struct hf_penalty_view *view, struct hf_stamp stamp);
+struct hf_penalty_summary hf_penalties_sum_up(const struct hf_penalties *penalties,
+					      const struct hf_suspect *suspect);
+
+/* When the next trial is due. The pauses double. */
+struct hf_stamp hf_penalty_next_trial(const struct hf_penalty *penalty);
+/* The cause, in a few words. */
+const char *hf_penalty_cause(const struct hf_penalty *penalty);
 
 #endif

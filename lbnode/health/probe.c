@@ -45,6 +45,8 @@ static const struct hf_probe_kind *kind_of(enum hf_config_check_type type)
 		return &hf_probe_udp;
 	case HF_CONFIG_CHECK_COMMAND:
 		return &hf_probe_command;
+	case HF_CONFIG_CHECK_LBHOST:
+		return &hf_probe_lbhost;
 	case HF_CONFIG_CHECK_TCP:
 	case HF_CONFIG_CHECK_NONE:
 		break;
@@ -104,7 +106,8 @@ struct hf_probe *hf_probe_start_here(struct hf_prober *prober, const struct hf_p
 struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_target *target,
 				hf_probe_done done, void *context)
 {
-	const struct hf_probe_kind *kind = kind_of(target->check->type);
+	const struct hf_probe_kind *kind =
+		target->lacks_lbhost ? &hf_probe_lbhost : kind_of(target->check->type);
 	int fd = kind->socket ? open_probe_socket(target, kind->socket) : -1, connection = -1;
 	struct hf_probe *probe;
 

@@ -44,7 +44,8 @@ struct hf_probe {
 	void *context;
 };
 
-extern const struct hf_probe_kind hf_probe_tcp, hf_probe_udp, hf_probe_http, hf_probe_command;
+extern const struct hf_probe_kind hf_probe_tcp, hf_probe_udp, hf_probe_http, hf_probe_command,
+	hf_probe_lbhost;
 /* Any kind that reads answers, run in the unprivileged process. */
 extern const struct hf_probe_kind hf_probe_elsewhere;
 

@@ -16,6 +16,11 @@ bool hf_usable_is_out(const struct hf_usable *u)
 	return u->state == HF_USABLE_DRAINED || u->state == HF_USABLE_DISABLED;
 }
 
+bool hf_usable_is_up(const struct hf_usable *u)
+{
+	return u->state == HF_USABLE_UP || u->state == HF_USABLE_STARTING;
+}
+
 bool hf_usable_is_idle(const struct hf_usable *u)
 {
 	return !u->weight && !u->is_spare;
@@ -60,7 +65,9 @@ bool hf_usable_equal(const struct hf_usable *a, const struct hf_usable *b)
 {
 	return a->state == b->state && a->full == b->full && a->weight == b->weight &&
 	       a->cut_off == b->cut_off && a->is_reset == b->is_reset &&
-	       a->is_on_trial == b->is_on_trial && a->reported.is_known == b->reported.is_known &&
+	       a->has_stopped == b->has_stopped && a->is_preferred == b->is_preferred &&
+	       a->is_doubted == b->is_doubted && a->is_on_trial == b->is_on_trial &&
+	       a->reported.is_known == b->reported.is_known &&
 	       a->reported.value == b->reported.value &&
 	       is_same_verdict(&a->verdict, &b->verdict) &&
 	       is_same_override(&a->override, &b->override);
@@ -268,14 +275,49 @@ static void use_anyway(struct hf_usable *usable, uint32_t count, enum hf_pool_st
 	}
 }
 
-/* A reset can't be taken back, so it needs a check that has really failed. A drain is no reason to
- * keep connections on a backend that is down. */
-static bool must_reset(const struct hf_usable *u, const struct hf_config_pool *pool)
+static void keep_one_active(struct hf_usable *usable, uint32_t count)
+{
+	const struct hf_usable *active = NULL;
+
+	for (const struct hf_usable *u = usable; u < usable + count; u++)
+		if (u->weight && (!active || u->is_preferred))
+			active = u;
+	for (struct hf_usable *u = usable; u < usable + count; u++)
+		if (u != active)
+			u->weight = 0;
+}
+
+static bool has_really_failed(const struct hf_usable *u)
 {
 	const enum evidence evidence = evidence_against(u);
 
-	return pool->on_down == HF_CONFIG_ON_DOWN_RESET && !u->weight &&
-	       (evidence == FAILED || evidence == REFUSED) && !hf_verdict_is_awaited(&u->verdict);
+	return (evidence == FAILED || evidence == REFUSED) && !hf_verdict_is_awaited(&u->verdict);
+}
+
+/* A reset can't be taken back, so it needs a check that has really failed. A drain is no reason to
+ * keep connections on a backend that is down. A standby must have none either, or two servers
+ * would be in use. */
+static bool must_reset(const struct hf_usable *u, const struct hf_config_pool *pool)
+{
+	if (pool->on_down != HF_CONFIG_ON_DOWN_RESET || u->weight)
+		return false;
+	if (u->is_spare)
+		return pool->has_one_active;
+	return has_really_failed(u);
+}
+
+/* A server that shuts down gracefully may fail its check by an HTTP status, and still serve its
+ * flows. If no other backend passes the check, the check itself may be wrong. */
+static void find_stopped(struct hf_usable *usable, uint32_t count)
+{
+	bool is_any_up = false;
+
+	for (const struct hf_usable *u = usable; u < usable + count; u++)
+		is_any_up |= u->weight && hf_usable_is_up(u);
+	for (struct hf_usable *u = usable; u < usable + count; u++)
+		u->has_stopped =
+			is_any_up && u->state == HF_USABLE_DRAINED && has_really_failed(u) &&
+			strncmp(u->verdict.cause, HF_CAUSE_STATUS, strlen(HF_CAUSE_STATUS)) != 0;
 }
 
 enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_pool_members *pool,
@@ -293,15 +335,17 @@ enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_poo
 	state = judge(usable, pool);
 	if (state != HF_POOL_NORMAL)
 		use_anyway(usable, pool->count, state);
+	if (pool->config->has_one_active)
+		keep_one_active(usable, pool->count);
 	are_spare = !needs_backups(usable, pool);
 	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
 		if (u->is_on_trial)
 			u->weight = (u->full + HF_TRIAL_PARTS - 1) / HF_TRIAL_PARTS;
 		if (u->member.is_backup && are_spare)
 			u->weight = 0;
-		u->is_spare =
-			!u->weight && (u->state == HF_USABLE_UP || u->state == HF_USABLE_STARTING);
+		u->is_spare = !u->weight && hf_usable_is_up(u);
 		u->is_reset = must_reset(u, pool->config);
 	}
+	find_stopped(usable, pool->count);
 	return state;
 }

@@ -16,6 +16,9 @@
  * A **backup** is spare, and has no weight, while `min_backends` others serve. One that is up is
  * preferred to both exceptions.
  *
+ * With **one active** backend, only the preferred one of those that could serve has a weight, or
+ * else the first (active.h). The others are spare.
+ *
  * A backend's weight is an operator's, or else the one that it reports (weights.h), or else the
  * configured one. A backend that has come back begins with a tenth of its weight, and has all of it
  * after `slow_start`.
@@ -39,21 +42,23 @@ struct hf_usable {
 	struct hf_verdict verdict;
 	struct hf_override override;
 	struct hf_reported_weight reported;
-	bool is_doubted;  /* the verdict is this node's own, without a witness (sight.h) */
-	bool is_on_trial; /* it is down, but has a small share (penalty.h) */
+	bool is_doubted;   /* the verdict is this node's own, without a witness (sight.h) */
+	bool is_on_trial;  /* it is down, but has a small share (agreement.h) */
+	bool is_preferred; /* as the pool's one active backend */
 	enum hf_usable_state state;
-	uint32_t full;	 /* the weight that it has when it is up */
-	uint32_t weight; /* the weight that it has now; 0: it gets no new flows */
-	bool cut_off;	 /* all nodes agree that it is up, but this node's own check fails */
-	bool is_spare;	 /* it is up without a weight: a backup, or it reports 0 */
-	bool is_reset;	 /* it is down, and its pool ends the connections of such backends */
+	uint32_t full;	  /* the weight that it has when it is up */
+	uint32_t weight;  /* the weight that it has now; 0: it gets no new flows */
+	bool cut_off;	  /* all nodes agree that it is up, but this node's own check fails */
+	bool is_spare;	  /* it is up without a weight: a backup, a standby, or it reports 0 */
+	bool is_reset;	  /* its pool ends its connections, since it is down or stands by */
+	bool has_stopped; /* it is drained, and its check gets no answer, so UDP flows leave it */
 	struct hf_ms drain_left; /* DRAINED: how much time its flows have left */
 };
 
 /*
  * Sets member, state and weights of usable[0..pool->count-1], whose verdicts, is_doubted, trials,
- * overrides and reported weights the caller has filled in. `stamp` is the cluster's clock,
- * `drain_ms` how long a drain lasts.
+ * overrides, reported weights and is_preferred the caller has filled in. `stamp` is the cluster's
+ * clock, `drain_ms` how long a drain lasts.
  *
  * Weights may change by time alone. If so, and if that is before *again, *again becomes the stamp
  * at which to call this again.
@@ -71,6 +76,9 @@ bool hf_usable_is_out(const struct hf_usable *usable);
 
 /* Whether its pool has no use for it. A spare one has no weight either, but keeps all its flows. */
 bool hf_usable_is_idle(const struct hf_usable *usable);
+
+/* Whether it is up, or starting. */
+bool hf_usable_is_up(const struct hf_usable *usable);
 
 /* Returns how many backups have a weight or, with `are_backups` false, how many other backends. */
 uint32_t hf_usable_count_serving(const struct hf_usable *usable, uint32_t count, bool are_backups);

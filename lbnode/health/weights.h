@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Weights that backends report in the answers to their HTTP checks (docs/pools.md). No I/O.
+ * Weights that backends report in the answers to their HTTP checks (docs/setup/pools.md). No I/O.
  *
  * Each checker gets answers of its own, and a busy backend gives each another number. So one
  * checker posts the weight on the notice board, and all nodes use what is there. Each change moves

@@ -14,6 +14,7 @@
 
 #include "lbnode/keep/state_file.h"
 #include "lib/log.h"
+#include "lib/replace_file.h"
 
 #define IN_FORCE    "yaml"
 #define BEFORE	    "before.yaml"
@@ -44,22 +45,22 @@ void hf_history_save_learned(const char *instance, const struct hf_config *confi
 {
 	char name[NAME_MAX];
 
-	for (uint32_t i = 0; i < config->service_file_count; i++)
+	for (uint32_t i = 0; hf_config_followed(config, i); i++)
 		if (config->learned.texts[i])
-			hf_state_save(instance, name_learned(config->service_files[i], name),
+			hf_state_save(instance, name_learned(hf_config_followed(config, i), name),
 				      config->learned.texts[i], config->learned.lengths[i]);
 }
 
 static int learn_last_good(const char *instance, const struct hf_config *config, uint32_t file,
 			   const struct hf_config *now)
 {
-	const char *path = config->service_files[file];
+	const char *path = hf_config_followed(config, file);
 	char name[NAME_MAX], *text;
 	size_t length;
 	int err;
 
-	for (uint32_t i = 0; now && i < now->service_file_count; i++)
-		if (now->learned.texts[i] && strcmp(now->service_files[i], path) == 0)
+	for (uint32_t i = 0; now && hf_config_followed(now, i); i++)
+		if (now->learned.texts[i] && strcmp(hf_config_followed(now, i), path) == 0)
 			return hf_config_learn(config, file, now->learned.texts[i],
 					       now->learned.lengths[i]);
 	text = hf_state_load(instance, name_learned(path, name), &length);
@@ -68,17 +69,24 @@ static int learn_last_good(const char *instance, const struct hf_config *config,
 	return err;
 }
 
+int hf_history_learn_file(const char *instance, const struct hf_config *config, uint32_t file,
+			  const struct hf_config *now)
+{
+	int err = hf_config_learn(config, file, NULL, 0);
+
+	if (err && err != -ENOMEM)
+		err = learn_last_good(instance, config, file, now);
+	return err == -ENOMEM ? err : 0;
+}
+
 int hf_history_learn(const char *instance, const struct hf_config *config,
 		     const struct hf_config *now)
 {
 	int err = 0;
 
-	for (uint32_t i = 0; i < config->service_file_count && err != -ENOMEM; i++) {
-		err = hf_config_learn(config, i, NULL, 0);
-		if (err && err != -ENOMEM)
-			err = learn_last_good(instance, config, i, now);
-	}
-	return err == -ENOMEM ? err : 0;
+	for (uint32_t i = 0; hf_config_followed(config, i) && !err; i++)
+		err = hf_history_learn_file(instance, config, i, now);
+	return err;
 }
 
 /* If the configuration has not changed, the file keeps its time, which tells when it was put in
@@ -112,7 +120,7 @@ static const struct hf_config *load_kept(const char *instance, const char *what)
 	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s.%s", instance, what);
 	if (hf_config_load(path, &config, &error) < 0)
 		return NULL;
-	for (uint32_t i = 0; i < config->service_file_count; i++)
+	for (uint32_t i = 0; hf_config_followed(config, i); i++)
 		learn_last_good(instance, config, i, NULL);
 	return config;
 }
@@ -141,39 +149,6 @@ void hf_history_set_unconfirmed(const char *instance, uint32_t seconds)
 		return;
 	snprintf(text, sizeof(text), "%u\n", seconds);
 	hf_state_save(instance, UNCONFIRMED, text, strlen(text));
-}
-
-int hf_write_like(const char *model, const char *path, const void *text, size_t length)
-{
-	struct stat about;
-	int fd, err = 0;
-
-	if (stat(model, &about) < 0)
-		return -errno;
-	fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, about.st_mode & 0777);
-	if (fd < 0)
-		return -errno;
-	/* open() leaves out what the umask has. */
-	if (fchmod(fd, about.st_mode & 0777) < 0 || write(fd, text, length) != (ssize_t)length ||
-	    fsync(fd) < 0 || (about.st_gid != getegid() && fchown(fd, (uid_t)-1, about.st_gid) < 0))
-		err = -errno;
-	close(fd);
-	return err;
-}
-
-/* Replaces the file in one step. */
-static int replace_file(const char *path, const uint8_t *text, size_t length)
-{
-	char next[PATH_MAX + 8];
-	int err;
-
-	snprintf(next, sizeof(next), "%s.new", path);
-	err = hf_write_like(path, next, text, length);
-	if (!err && rename(next, path) < 0)
-		err = -errno;
-	if (err)
-		unlink(next);
-	return err;
 }
 
 /* Checks the text that was kept, since a later version may have written one that this version
@@ -211,7 +186,9 @@ int hf_history_go_back(const char *instance, const char *config_path)
 		free(text);
 		return err;
 	}
-	err = realpath(config_path, path) ? replace_file(path, text, length) : -errno;
+	err = realpath(config_path, path)
+		      ? hf_replace_file(path, &(struct hf_new_file){ text, length, .mode = 0644 })
+		      : -errno;
 	free(text);
 	if (err)
 		hf_error("%s can't be replaced: %s; the former one is " HF_STATE_DIRECTORY

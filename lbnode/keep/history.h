@@ -17,14 +17,17 @@
  * file is not read again, since somebody may be writing it. */
 void hf_history_save(const char *instance, const struct hf_config *config);
 
-/* Keeps the texts of its service files alone. */
+/* Keeps only the texts of the files that it follows. */
 void hf_history_save_learned(const char *instance, const struct hf_config *config);
 
-/* Lets a new configuration learn its service files. For one that is missing or invalid, the last
+/* Lets a new configuration learn the files it follows. For one that is missing or invalid, the last
  * good text stands in: that of `now`, which may be NULL, or the one that was kept. It may run in
  * any thread. Returns 0 or -ENOMEM. */
 int hf_history_learn(const char *instance, const struct hf_config *config,
 		     const struct hf_config *now);
+/* The same for one of them. */
+int hf_history_learn_file(const char *instance, const struct hf_config *config, uint32_t file,
+			  const struct hf_config *now);
 
 /* Loads the copy that this instance's former agent kept. The caller frees it with hf_config_free().
  * Returns NULL if there is none, or if it is not valid any more. */
@@ -40,9 +43,6 @@ uint8_t *hf_history_text(const char *instance, size_t *length);
 /* Notes how many seconds there are to confirm the configuration in force; 0: it need not be
  * confirmed. */
 void hf_history_set_unconfirmed(const char *instance, uint32_t seconds);
-
-/* Writes a file that gets the mode and the group of `model`. Returns 0 or a negative errno. */
-int hf_write_like(const char *model, const char *path, const void *text, size_t length);
 
 /* Replaces the file with the configuration before. Returns 0 or a negative errno, logged. */
 int hf_history_go_back(const char *instance, const char *config_path);

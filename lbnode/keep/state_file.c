@@ -15,7 +15,9 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "lib/format.h"
 #include "lib/log.h"
+#include "lib/replace_file.h"
 
 #define FILE_MAX (64 << 20)
 #define AGAIN_S	 10
@@ -36,50 +38,11 @@ static struct contents *waiting;
 static bool busy, runs;
 static int trouble;
 
-static int write_and_sync(int fd, const uint8_t *bytes, size_t length)
-{
-	while (length) {
-		ssize_t written = write(fd, bytes, length);
-
-		if (written < 0)
-			return -errno;
-		bytes += written;
-		length -= written;
-	}
-	return fsync(fd) < 0 ? -errno : 0;
-}
-
-/* A rename is on disk when its directory is. */
-static int sync_directory(void)
-{
-	int fd = open(HF_STATE_DIRECTORY, O_RDONLY | O_DIRECTORY | O_CLOEXEC), err = 0;
-
-	if (fd < 0)
-		return -errno;
-	if (fsync(fd) < 0)
-		err = -errno;
-	close(fd);
-	return err;
-}
-
 static int put_on_disk(const struct contents *c)
 {
-	char path[PATH_MAX], next[PATH_MAX];
-	int fd, err;
-
-	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s", c->name);
-	snprintf(next, sizeof(next), HF_STATE_DIRECTORY "/%s.new", c->name);
 	mkdir(HF_STATE_DIRECTORY, 0755);
-	fd = open(next, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-	if (fd < 0)
-		return -errno;
-	err = write_and_sync(fd, c->bytes, c->length);
-	close(fd);
-	if (!err && rename(next, path) < 0)
-		err = -errno;
-	if (err)
-		unlink(next); /* the disk may be full */
-	return err ? err : sync_directory();
+	return hf_replace_file(HF_FORMAT(HF_STATE_DIRECTORY "/%s", c->name),
+			       &(struct hf_new_file){ c->bytes, c->length, .mode = 0600 });
 }
 
 static void log_trouble(const char *name, int err)

@@ -94,6 +94,16 @@ static uint16_t next_free(struct hf_backends *b)
 	return HF_NO_BACKEND;
 }
 
+uint16_t hf_backends_add_draining(struct hf_backends *b, const struct hf_backend *entry,
+				  struct hf_ms now, struct hf_ms until)
+{
+	uint16_t id = hf_backends_id(b, entry->identity);
+
+	if (id == HF_NO_BACKEND && (id = next_free(b)) != HF_NO_BACKEND)
+		hf_backends_adopt(b, id, entry, now, HF_MS(until.ms - now.ms));
+	return id;
+}
+
 /* If a pool takes up or gives up GUE, its backends get other identities. One keeps its id, and so
  * its pins, unless it changes from one tunnel to the other. Returns that id, or HF_NO_BACKEND. */
 static uint16_t rename_backend(struct hf_backends *b, const struct hf_config_pool *pool,

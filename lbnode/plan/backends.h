@@ -41,7 +41,7 @@ enum hf_backend_state {
 struct hf_host_facts {
 	uint32_t visible;
 	uint8_t returns;
-	bool lists, hides, reports;
+	bool lists, hides, reports, has_stopped;
 };
 
 struct hf_backend_record {
@@ -77,6 +77,11 @@ void hf_backends_delete(struct hf_backends *backends);
  * next plan has it. */
 void hf_backends_adopt(struct hf_backends *backends, uint16_t id, const struct hf_backend *entry,
 		       struct hf_ms now, struct hf_ms drain);
+
+/* Returns the id of a backend that drains on other nodes, and adds it if it is unknown here.
+ * HF_NO_BACKEND: no id is free. */
+uint16_t hf_backends_add_draining(struct hf_backends *backends, const struct hf_backend *entry,
+				  struct hf_ms now, struct hf_ms until);
 
 /*
  * Gives each backend of the plan its id. Those that are not in the plan drain for the

@@ -6,6 +6,7 @@
 
 #include "lbnode/bpf/cluster.h"
 #include "lbnode/plan/tables.h"
+#include "lib/mix.h"
 #include "lib/packet/base.h"
 
 static int find_self(const struct hf_cluster_news *news)
@@ -162,6 +163,16 @@ int hf_cluster_build(struct hf_cluster *c, const struct hf_cluster_news *news,
 	return 0;
 }
 
+bool hf_cluster_asks_node_without_agent(const struct hf_cluster *c,
+					const struct hf_cluster_news *news)
+{
+	for (const struct hf_shard *shard = c->shard; shard < c->shard + HF_SHARDS; shard++)
+		for (uint32_t i = 0; i < HF_CANDIDATES_MAX && shard->candidate[i]; i++)
+			if (!news->member[shard->candidate[i] - 1].config)
+				return true;
+	return false;
+}
+
 bool hf_cluster_owns(const struct hf_cluster_news *news)
 {
 	const uint32_t count = HF_SHARDS * news->replicas;
@@ -169,6 +180,26 @@ bool hf_cluster_owns(const struct hf_cluster_news *news)
 
 	return self >= 0 && (is_among(news->now, count, self) ||
 			     (news->previous && is_among(news->previous, count, self)));
+}
+
+void hf_cluster_find_owned(const struct hf_cluster_news *news, struct hf_shard_set *owned)
+{
+	const int self = find_self(news);
+
+	memset(owned, 0, sizeof(*owned));
+	for (uint32_t i = 0; i < HF_SHARDS * news->replicas; i++)
+		if (news->now[i] == self)
+			hf_shard_add(owned, i / news->replicas);
+}
+
+uint64_t hf_cluster_digest(const struct hf_cluster_news *news)
+{
+	uint64_t digest = news->epoch;
+
+	for (uint32_t i = 0; i < news->member_count; i++)
+		if (!news->member[i].gone)
+			digest += hf_mix(news->member[i].id);
+	return digest;
 }
 
 bool hf_cluster_has_others(const struct hf_cluster_news *news)

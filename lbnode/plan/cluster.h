@@ -19,6 +19,7 @@
 
 #include "lbnode/bpf/types.h"
 #include "lib/address.h"
+#include "lib/record.h"
 
 struct hf_cluster_member {
 	uint64_t id;
@@ -28,7 +29,7 @@ struct hf_cluster_member {
 	bool lost;	   /* gone a moment ago, without having said that it leaves */
 	bool can_announce; /* it serves, and a router hears of VIPs from it */
 	uint32_t weight;
-	uint64_t config; /* digest of its configuration */
+	uint64_t config; /* digest of its configuration; 0: no lbnode has told its syncd yet */
 	uint64_t lacks;	 /* VIPs that it can't announce (lib/speakers.h) */
 };
 
@@ -49,8 +50,18 @@ struct hf_cluster_news {
 int hf_cluster_build(struct hf_cluster *cluster, const struct hf_cluster_news *news,
 		     const struct hf_cluster *former);
 
+/* Whether the table that was built from `news` asks a node whose syncd has not heard from an lbnode
+ * since it started. Its data plane may know flows that have no record. */
+bool hf_cluster_asks_node_without_agent(const struct hf_cluster *cluster,
+					const struct hf_cluster_news *news);
+
 /* Whether this node owns a shard, or is a previous owner that has not handed over yet. */
 bool hf_cluster_owns(const struct hf_cluster_news *news);
+
+void hf_cluster_find_owned(const struct hf_cluster_news *news, struct hf_shard_set *owned);
+
+/* Changes when a node comes or goes, or the owners change. */
+uint64_t hf_cluster_digest(const struct hf_cluster_news *news);
 
 /* Whether another node owns a shard. */
 bool hf_cluster_has_others(const struct hf_cluster_news *news);

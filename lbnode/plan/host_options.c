@@ -51,7 +51,18 @@ char *hf_host_options_make(const struct hf_plan *plan, hf_own_member find, const
 	return options;
 }
 
-char *hf_host_options_keep(const char *wanted, const char *former)
+/* The line of a prefix always passes. */
+static bool passes(const char *line, hf_vip_test test, void *context)
+{
+	struct hf_address vip;
+	char text[64];
+
+	return sscanf(line, "--vip=%63s", text) != 1 || hf_address_parse(text, &vip) < 0 ||
+	       test(context, &vip);
+}
+
+char *hf_host_options_keep(const char *wanted, const char *former, hf_vip_test may_drain,
+			   void *context)
 {
 	char *options = malloc(strlen(wanted) + strlen(former) + 1), *end;
 
@@ -59,7 +70,8 @@ char *hf_host_options_keep(const char *wanted, const char *former)
 		return NULL;
 	end = stpcpy(options, wanted);
 	for (const char *next; (next = strchr(former, '\n')); former = next + 1)
-		if (!memmem(wanted, strlen(wanted), former, strcspn(former, " \n") + 1))
+		if (!memmem(wanted, strlen(wanted), former, strcspn(former, " \n") + 1) &&
+		    passes(former, may_drain, context))
 			end = mempcpy(end, former, next + 1 - former);
 	*end = '\0';
 	return options;

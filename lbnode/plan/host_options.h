@@ -12,9 +12,12 @@
 typedef const struct hf_usable *(*hf_own_member)(const void *context,
 						 const struct hf_plan_pool *pool);
 
+typedef bool (*hf_vip_test)(void *context, const struct hf_address *vip);
+
 /* Both return a text that the caller frees, or NULL without memory. */
 char *hf_host_options_make(const struct hf_plan *plan, hf_own_member find, const void *context);
 /* Adds the former lines of VIPs that `wanted` lacks, whose connections may still drain. */
-char *hf_host_options_keep(const char *wanted, const char *former);
+char *hf_host_options_keep(const char *wanted, const char *former, hf_vip_test may_drain,
+			   void *context);
 
 #endif

@@ -3,12 +3,12 @@
 
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "lbnode/bpf/service_table.h"
 #include "lbnode/plan/tables.h"
 
-/* Whether one service of the table receives everything that `s` received. */
-static bool is_served(const struct hf_service_table *table, const struct hf_service *s)
+bool hf_leaving_is_served(const struct hf_service_table *table, const struct hf_service *s)
 {
 	const struct hf_service *next =
 		hf_service_anyhow(table, s->address, s->family, s->port, s->protocol);
@@ -42,13 +42,13 @@ int hf_leaving_update(struct hf_leaving *l, const struct hf_service_table *forme
 	for (uint32_t i = 0; i < l->count && !err; i++) {
 		const struct hf_ms until = l->all[i].until.ms < end.ms ? l->all[i].until : end;
 
-		if (now.ms < until.ms && !is_served(next, &l->all[i].service))
+		if (now.ms < until.ms && !hf_leaving_is_served(next, &l->all[i].service))
 			err = hf_leaving_add(&still, &l->all[i].service, until);
 	}
 	for (uint32_t i = 0; former && i < HF_SERVICE_CELLS && !err; i++) {
 		const struct hf_service *s = &former->cell[i];
 
-		if (s->protocol && !s->is_leaving && !is_served(next, s) && drain.ms)
+		if (s->protocol && !s->is_leaving && !hf_leaving_is_served(next, s) && drain.ms)
 			err = hf_leaving_add(&still, s, end);
 	}
 	if (err) {
@@ -68,6 +68,19 @@ void hf_leaving_clear(struct hf_leaving *l)
 	*l = (struct hf_leaving){ .count = 0 };
 }
 
+bool hf_leaving_has(const struct hf_leaving *l, const struct hf_service *s)
+{
+	for (uint32_t i = 0; i < l->count; i++) {
+		const struct hf_service *left = &l->all[i].service;
+
+		if (left->ports == s->ports && left->protocol == s->protocol &&
+		    left->vip_bits == s->vip_bits &&
+		    !memcmp(left->address, s->address, sizeof(s->address)))
+			return true;
+	}
+	return false;
+}
+
 bool hf_leaving_has_pool(const struct hf_leaving *l, uint16_t pool)
 {
 	for (uint32_t i = 0; i < l->count; i++)
@@ -82,4 +95,14 @@ bool hf_leaving_is_over(const struct hf_leaving *l, struct hf_ms now)
 		if (now.ms >= l->all[i].until.ms)
 			return true;
 	return false;
+}
+
+struct hf_ms hf_leaving_time_left(const struct hf_leaving *l, struct hf_ms now)
+{
+	struct hf_ms most = { 0 };
+
+	for (uint32_t i = 0; i < l->count; i++)
+		if (l->all[i].until.ms - now.ms > most.ms)
+			most.ms = l->all[i].until.ms - now.ms;
+	return most;
 }

@@ -32,9 +32,15 @@ int hf_leaving_add(struct hf_leaving *leaving, const struct hf_service *service,
 		   struct hf_ms until);
 void hf_leaving_clear(struct hf_leaving *leaving);
 
+/* Whether one service of the table receives everything that `service` received. */
+bool hf_leaving_is_served(const struct hf_service_table *table, const struct hf_service *service);
+/* Whether one with the same addresses, protocol and ports drains. */
+bool hf_leaving_has(const struct hf_leaving *leaving, const struct hf_service *service);
 /* Whether one of the services needs the pool with this id. */
 bool hf_leaving_has_pool(const struct hf_leaving *leaving, uint16_t pool);
 /* Whether one of them has drained, so that tables must be built again. */
 bool hf_leaving_is_over(const struct hf_leaving *leaving, struct hf_ms now);
+/* Returns the time until all have drained. */
+struct hf_ms hf_leaving_time_left(const struct hf_leaving *leaving, struct hf_ms now);
 
 #endif

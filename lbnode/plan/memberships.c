@@ -62,6 +62,7 @@ static struct hf_membership membership_of(const struct hf_usable *usable, struct
 	} else if (hf_usable_is_out(usable)) {
 		m.standing = usable->drain_left.ms > 0 ? HF_LEAVES : HF_HAS_LEFT;
 		m.until.ms = now.ms + usable->drain_left.ms;
+		m.lacks_server = usable->has_stopped;
 	} else if (hf_usable_is_idle(usable)) {
 		m.standing = HF_IS_DOWN;
 	} else if (usable->cut_off) {
@@ -90,11 +91,12 @@ static int add_pool(struct hf_memberships *m, const struct hf_plan_pool *pool, u
 /* Makes a backend that is not in the pool's successor `heir` leave that pool, or go on leaving
  * it. */
 static int add_former_membership(struct hf_memberships *m, const struct hf_membership *former,
-				 uint16_t heir, struct hf_ms until)
+				 uint16_t heir, struct hf_ms until, bool is_worker)
 {
 	struct hf_membership fresh = *former;
 
 	fresh.pool = heir;
+	fresh.lacks_server |= is_worker;
 	if (fresh.standing != HF_LEAVES && fresh.standing != HF_HAS_LEFT) {
 		fresh.standing = HF_LEAVES;
 		fresh.until = until;
@@ -131,7 +133,8 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 			for (uint32_t h = of[m->all[i].pool];
 			     h < heir_count && heirs[h].pool == m->all[i].pool && !err; h++)
 				err = add_former_membership(&fresh, &m->all[i], heirs[h].heir,
-							    HF_MS(until));
+							    HF_MS(until),
+							    plan->config->is_for_kubernetes);
 	free(err ? fresh.all : m->all);
 	if (!err)
 		*m = fresh;
@@ -162,7 +165,7 @@ bool hf_memberships_differ(const struct hf_memberships *m, uint16_t backend, enu
 {
 	const struct hf_membership *of = hf_memberships_first(m, backend);
 
-	while (of && of->standing == best)
+	while (of && hf_membership_standing(of) == best)
 		of = hf_memberships_next(m, of);
 	return of;
 }

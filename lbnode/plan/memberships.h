@@ -24,7 +24,16 @@ struct hf_membership {
 	enum hf_standing standing;
 	struct hf_ms until; /* HF_LEAVES, HF_HAS_LEFT: when its drain ends */
 	uint32_t next;	    /* index of the backend's next membership; 0: it has no more */
+	/* HF_LEAVES: nothing answers datagrams there. Its server has stopped, or it is a worker
+	 * that has left the pool. */
+	bool lacks_server;
 };
+
+/* The state for the data plane. At a backend that is down, only TCP connections stay. */
+static inline enum hf_standing hf_membership_standing(const struct hf_membership *of)
+{
+	return of->standing == HF_LEAVES && of->lacks_server ? HF_IS_DOWN : of->standing;
+}
 
 /* All zero at first. The owner frees `all`. */
 struct hf_memberships {

@@ -46,6 +46,8 @@ static bool add_look(struct hf_service_table *table, const struct hf_service *se
 	for (uint32_t word = 0; word < 4; word++)
 		look.mask[word] = hf_prefix_mask(look.vip_bits, word);
 	table->look[i] = look;
+	for (uint32_t before = 0; before <= i && !look.is_leaving; before++)
+		table->look[before].prefixes_follow = true;
 	return true;
 }
 
@@ -266,6 +268,7 @@ void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_r
 	entry->returns = hf_is_direct(entry->encapsulation) ? 0 : record->host.returns;
 	entry->lists = record->host.lists;
 	entry->hides = record->host.hides;
+	entry->has_stopped = record->host.has_stopped;
 	entry->reports = record->host.reports;
 	entry->visible = record->host.visible;
 }

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/packet/own_backend.h"
 #include "lib/ask_kernel.h"
 #include "lib/log.h"
 
@@ -306,8 +307,8 @@ int hf_netlink_manage(struct hf_netlink *nl, uint32_t ifindex, const struct hf_a
 	return err == -EEXIST ? 0 : err;
 }
 
-/* The kernel must not choose the address as a source. So it is deprecated, and an IPv4 address has
- * the scope "host". */
+/* The kernel must not choose the address as a source. So it is deprecated, and has no subnet. A
+ * narrower scope would put it in front of the host's own addresses. */
 int hf_netlink_hold(struct hf_netlink *nl, uint32_t ifindex, const struct hf_address *address,
 		    uint32_t seconds)
 {
@@ -319,7 +320,7 @@ int hf_netlink_hold(struct hf_netlink *nl, uint32_t ifindex, const struct hf_add
 
 	ifa->ifa_family = address->family == 4 ? AF_INET : AF_INET6;
 	ifa->ifa_prefixlen = (uint8_t)(8 * length);
-	ifa->ifa_scope = address->family == 4 ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE;
+	ifa->ifa_scope = RT_SCOPE_UNIVERSE;
 	ifa->ifa_index = ifindex;
 	mnl_attr_put(nl->request, IFA_LOCAL, length, address->word);
 	mnl_attr_put(nl->request, IFA_ADDRESS, length, address->word);
@@ -343,19 +344,20 @@ static int take_held(const struct nlmsghdr *message, void *data)
 	struct held *held = data;
 
 	hf_attributes(message, sizeof(*ifa), a, IFA_MAX);
-	if (is_held(message) && held->count < HELD_MOST &&
+	if (is_held(message) && ifa->ifa_index != if_nametoindex(HF_HOST_LINK) &&
+	    held->count < HELD_MOST &&
 	    hf_attribute_address(a[IFA_ADDRESS], ifa->ifa_family, &held->address[held->count]))
 		held->ifindex[held->count++] = ifa->ifa_index;
 	return MNL_CB_OK;
 }
 
-int hf_netlink_let_go(struct hf_netlink *nl)
+int hf_netlink_hold_all(struct hf_netlink *nl, uint32_t seconds)
 {
 	struct held held = { .count = 0 };
 	int err = dump(nl, RTM_GETADDR, sizeof(struct ifaddrmsg), AF_UNSPEC, take_held, &held);
 
 	for (uint32_t i = 0; i < held.count && !err; i++)
-		err = hf_netlink_hold(nl, held.ifindex[i], &held.address[i], 0);
+		err = hf_netlink_hold(nl, held.ifindex[i], &held.address[i], seconds);
 	return err ? err : (int)held.count;
 }
 

@@ -63,8 +63,9 @@ int hf_netlink_manage(struct hf_netlink *netlink, uint32_t ifindex,
 int hf_netlink_hold(struct hf_netlink *netlink, uint32_t ifindex, const struct hf_address *address,
 		    uint32_t seconds);
 
-/* Removes all such addresses from the machine. Returns how many there were, or a negative errno. */
-int hf_netlink_let_go(struct hf_netlink *netlink);
+/* Does the same for all such addresses of the machine, except those that go with the veth pair.
+ * Returns how many there were, or a negative errno. */
+int hf_netlink_hold_all(struct hf_netlink *netlink, uint32_t seconds);
 
 /* Fills in the names of the interfaces that default routes use, and of `count` more, `room` at
  * most. For a VLAN device this is the device below it, since only that one runs XDP programs.

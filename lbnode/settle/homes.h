@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The homes of one pool's slots (docs/connections.md). No I/O.
+ * The homes of one pool's slots (docs/internals/connections.md). No I/O.
  *
  * Invariant: a TCP connection is at its slot's home, or it has a pin. So new connections need no
  * pin while the home is the slot's choice, and a home moves only when it is cleared (hosts.h).

@@ -23,6 +23,10 @@
 #define USUAL_ENTRIES_A_MS  10
 #define URGENT_ENTRIES_A_MS 200
 
+/* A backend with many other sockets needs longer, and says how long. */
+#define MS_A_COST_MS 100
+#define COST_MS_MOST 600
+
 static void spend(struct hf_ms *free_at, int64_t ms, struct hf_ms now)
 {
 	free_at->ms = MAX(free_at->ms, now.ms - BURST_MS) + ms;
@@ -92,7 +96,7 @@ static void end_patience(struct hf_hosts *hosts, struct hf_backend_host *h, stru
 		h->heard = now;
 	} else if (!h->is_lost && now.ms - h->heard.ms > hosts->patience.ms) {
 		h->is_lost = true;
-		h->has_listed = false;
+		h->has_listed = h->has_stopped = false;
 		hf_list_clear(&h->list);
 		hosts->losses++;
 	}
@@ -145,6 +149,15 @@ bool hf_hosts_awaits_probe(const struct hf_hosts *hosts, uint16_t id)
 	return !hosts->host[id].returns && hosts->host[id].missed < 2;
 }
 
+/* Probes that can't be sent are not counted as missed, so time counts as well. */
+bool hf_hosts_is_new(const struct hf_hosts *hosts, uint16_t id, struct hf_ms now)
+{
+	const struct hf_backend_host *h = &hosts->host[id];
+
+	return h->missed < PROBES_MISSED &&
+	       (!h->heard.ms || now.ms - h->heard.ms < (int64_t)PROBES_MISSED * PROBE_MS);
+}
+
 void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe, struct hf_ms now)
 {
 	struct hf_backend_host *h = &hosts->host[probe->backend];
@@ -164,10 +177,16 @@ void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe
 	/* If it can, a list says this, together with the services that are not hidden. */
 	h->hides |= probe->sockets == HF_SOCKETS_HIDDEN && (h->error || !probe->list_port);
 	h->is_lost = h->is_absent = false;
+	if (!probe->list_port)
+		h->has_stopped = !has_started && (h->port || h->has_stopped);
 	h->ticket = ticket;
 	h->changes = changes;
 	h->port = ntohs(probe->list_port);
 	h->is_troubled = h->port && probe->offset & HF_HOST_IS_TROUBLED;
+	if (h->port && h->leaves != !!(probe->offset & HF_HOST_LEAVES)) {
+		h->leaves = !h->leaves;
+		h->has_turned = hosts->has_turned = true;
+	}
 	if (h->port)
 		h->report_port = probe->offset & HF_HOST_REPORTS ? h->port : 0;
 	set_lists(hosts, h, h->lists && h->port);
@@ -180,6 +199,15 @@ bool hf_hosts_is_hurried(const struct hf_hosts *hosts, uint16_t id)
 	return h->port && (!h->list_at.ms || h->is_listing);
 }
 
+/* Whoever waits for a drain takes a count of 0 for its end, so that must be from after the change.
+ */
+static int64_t next_list_at(const struct hf_hosts *hosts, const struct hf_backend_host *h)
+{
+	if (h->lists && !h->connections && h->asked != hosts->period)
+		return MIN(h->list_at.ms, h->rested_at.ms + LIST_MS);
+	return h->list_at.ms;
+}
+
 bool hf_hosts_take_list(struct hf_hosts *hosts, uint16_t id, struct hf_list_request *r,
 			struct hf_ms now)
 {
@@ -189,9 +217,11 @@ bool hf_hosts_take_list(struct hf_hosts *hosts, uint16_t id, struct hf_list_requ
 		!h->list_at.ms || (h->is_awaited && is_calm && h->asked != hosts->period);
 
 	if (!h->port || h->is_listing || now.ms < h->rested_at.ms ||
-	    (!is_urgent && now.ms < MAX(h->list_at.ms, hosts->lists_free_at.ms)))
+	    (!is_urgent && now.ms < MAX(next_list_at(hosts, h), hosts->lists_free_at.ms)))
 		return false;
-	*r = (struct hf_list_request){ .version = h->returns, .ticket = h->ticket };
+	*r = (struct hf_list_request){ .version = h->returns,
+				       .wants_cost = true,
+				       .ticket = h->ticket };
 	/* Old enough to be shared with other nodes, but not the same as last time. */
 	r->age.ms = (now.ms - h->rested_at.ms) / 2;
 	if (!h->list_at.ms && r->age.ms > HF_CALM_MS)
@@ -245,6 +275,14 @@ static void note_services(struct hf_hosts *hosts, struct hf_backend_host *h,
 	h->was_visible = (h->was_visible | h->visible) & ~hidden;
 }
 
+static int64_t time_to_next_list(const struct hf_list_result *r)
+{
+	const int64_t for_entries = r->entries / USUAL_ENTRIES_A_MS;
+	const int64_t for_cost = (int64_t)MIN(r->cost_ms, COST_MS_MOST) * MS_A_COST_MS;
+
+	return MAX(LIST_MS, MAX(for_entries, for_cost));
+}
+
 void hf_hosts_listed(struct hf_hosts *hosts, uint16_t id, const struct hf_list_request *request,
 		     const struct hf_list_result *r, struct hf_ms now)
 {
@@ -252,11 +290,13 @@ void hf_hosts_listed(struct hf_hosts *hosts, uint16_t id, const struct hf_list_r
 
 	h->is_listing = false;
 	h->error = r->error;
+	h->has_stopped =
+		r->error && (h->has_stopped || (h->has_listed && r->error == -ECONNREFUSED));
 	h->rested_at.ms = now.ms + MIN(r->entries / URGENT_ENTRIES_A_MS, RETRY_MS_MOST);
 	if (h->list_at.ms && r->error)
 		h->list_at.ms = h->rested_at.ms + (h->has_listed ? PROBE_MS : SELDOM_MS);
 	else if (h->list_at.ms)
-		h->list_at.ms = now.ms + MAX(LIST_MS, r->entries / USUAL_ENTRIES_A_MS);
+		h->list_at.ms = now.ms + time_to_next_list(r);
 	set_lists(hosts, h, !r->error && !request->only_services);
 	if (!r->error)
 		note_services(hosts, h, r, now);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * What this node knows of each backend's lbhost, and when it probes it or fetches its list of
- * connections (docs/connections.md). No I/O.
+ * connections (docs/internals/connections.md). No I/O.
  *
  *	          a probe returns          its list is complete
  *	(nothing) ---------------> RETURNS --------------------> RETURNS and LISTS
@@ -36,6 +36,7 @@ struct hf_backend_host {
 	bool lists;
 	bool is_on_records; /* it has not listed for a while */
 	bool has_listed;    /* at any time, so it can be a home */
+	bool has_stopped;   /* its lbhost has ended, and no other one has listed since */
 	bool is_lost;	/* it has not returned anything for longer than a silent flow's pin lives */
 	bool is_absent; /* it answers no probe, and does not even refuse a request for its list */
 	bool is_awaited; /* set by the caller: slots wait until it is cleared */
@@ -49,6 +50,8 @@ struct hf_backend_host {
 	uint16_t report_port; /* the last one at which it had reports; 0: it never had */
 	uint32_t ticket;
 	bool is_troubled;		/* it asks nodes to fetch a report */
+	bool leaves;			/* it asks nodes to drain it */
+	bool has_turned;		/* that has changed; the caller clears this */
 	int error;			/* why its last list failed, a negative errno; or 0 */
 	uint32_t connections, unpinned; /* in its last list */
 	struct hf_list list;		/* its last complete one */
@@ -68,6 +71,7 @@ struct hf_hosts {
 	bool homes_agree;      /* set by the caller: the same slots wait on all nodes */
 	struct hf_ms patience; /* set by the caller: how long a silent flow's pin lives */
 	uint32_t progress;     /* rises when slots that have not settled must be looked at */
+	bool has_turned;       /* as that of any backend; the caller clears it */
 	uint32_t losses;       /* rises when all slots must */
 
 	uint32_t period; /* rises with each change */
@@ -94,6 +98,8 @@ bool hf_hosts_take_probe(struct hf_hosts *hosts, uint16_t id, struct hf_ms now);
 void hf_hosts_repeat_probe(struct hf_hosts *hosts, uint16_t id);
 /* Whether its first probe may still come back. */
 bool hf_hosts_awaits_probe(const struct hf_hosts *hosts, uint16_t id);
+/* Whether it is too early to say that a backend without returns has no lbhost. */
+bool hf_hosts_is_new(const struct hf_hosts *hosts, uint16_t id, struct hf_ms now);
 /* Takes a probe that has come back. */
 void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe, struct hf_ms now);
 
@@ -110,6 +116,7 @@ struct hf_list_result {
 	bool lacks_pin;	  /* a connection needs one, but could not get it */
 	bool is_disputed; /* or its pin names another backend; the next list decides */
 	uint32_t entries;
+	uint32_t cost_ms;		 /* the backend's processor time; 0: it does not say */
 	uint32_t connections, unpinned;	 /* of this node's services */
 	uint32_t visible, hidden, mixed; /* bits of services; mixed ones are hidden, too */
 };

@@ -112,7 +112,11 @@ bool hf_listing_take(struct hf_listing *l, const struct hf_list_entry *e)
 
 	if (l->result.entries++ == 0 && e->kind == HF_ENTRY_AGE)
 		l->list.taken.ms -= e->value < l->request.age.ms ? e->value : l->request.age.ms;
-	s = e->kind == HF_ENTRY_AGE ? NULL : hf_service_find(l->settled->services, &e->flow);
+	if (e->kind == HF_ENTRY_COST)
+		l->result.cost_ms = e->value;
+	if (e->kind == HF_ENTRY_AGE || e->kind == HF_ENTRY_COST)
+		return true;
+	s = hf_service_find(l->settled->services, &e->flow);
 	if (!s || !hf_keeps_tcp(s))
 		return true;
 	if (e->kind != HF_ENTRY_SERVICE)
@@ -121,6 +125,19 @@ bool hf_listing_take(struct hf_listing *l, const struct hf_list_entry *e)
 	if (e->value == HF_SOCKETS_VISIBLE || hf_settled_is_member(l->settled, s->pool, l->backend))
 		take_service(l, s, e->value);
 	return true;
+}
+
+bool hf_listing_refutes(const struct hf_backend_host *own, const struct hf_backend_host *other,
+			uint64_t digest, struct hf_ms then)
+{
+	const struct hf_listed *entry = hf_list_find(&own->list, digest >> 8);
+	enum hf_rival rival;
+
+	if (!entry || entry->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION || !other->lists ||
+	    other->hides || other->list.taken.ms <= then.ms)
+		return false;
+	rival = hf_list_compare(&own->list, entry, &other->list);
+	return rival == HF_RIVAL_LACKS || rival == HF_RIVAL_OLDER;
 }
 
 /* Offers an entry of `list`, the backend's. Returns the backend that the flow is pinned to then. */

@@ -35,4 +35,9 @@ void hf_listing_end(struct hf_listing *listing, int error, struct hf_ms now);
  * It uses only what the caller sets in `listing`. */
 void hf_listing_fall_back(const struct hf_listing *listing, uint16_t backend, struct hf_ms now);
 
+/* Whether their last lists show that `own` has the connection, and that `other` has not, although
+ * it had one with the same ports at the time `then`. */
+bool hf_listing_refutes(const struct hf_backend_host *own, const struct hf_backend_host *other,
+			uint64_t digest, struct hf_ms then);
+
 #endif

@@ -229,11 +229,22 @@ static enum pin_use use_of_pin(const struct hf_settled *p, uint64_t digest, uint
 	return !has_homes ? PIN_IS_USUAL : is_spare ? PIN_IS_SPARE : PIN_IS_EXCEPTION;
 }
 
+static bool has_only_homes(const struct hf_settled *p, uint16_t backend)
+{
+	const struct hf_membership *of = hf_memberships_first(p->memberships, backend);
+
+	while (of && (!p->pool[of->pool].has_tcp || p->pool[of->pool].exist))
+		of = hf_memberships_next(p->memberships, of);
+	return !of;
+}
+
 void hf_settled_visit(struct hf_settled *p, struct hf_sharing *sharing, uint32_t bucket,
 		      uint32_t place, struct hf_ms now)
 {
 	const uint64_t pin = hf_pin_read(&sharing->buckets[bucket].pin[place]);
 	const enum hf_pin_state state = hf_pin_state(pin);
+	const struct hf_backend_host *h = &p->hosts.host[hf_pin_backend(pin)];
+	bool is_listed = false; /* if it lives */
 
 	if (p->have_homes && pin && state != HF_PIN_UDP && state != HF_PIN_UDP_NEW) {
 		const uint64_t digest = hf_pin_digest(pin, bucket, sharing->count);
@@ -243,8 +254,11 @@ void hf_settled_visit(struct hf_settled *p, struct hf_sharing *sharing, uint32_t
 			hf_expect_pin(p->may_have_pin, digest);
 		if (use == PIN_IS_SPARE && hf_sharing_postpones(sharing, bucket, place))
 			return;
+		is_listed = h->lists && !h->hidden && has_only_homes(p, hf_pin_backend(pin));
 	}
-	if (p->hosts.host[hf_pin_backend(pin)].is_on_records)
+	if (!is_listed)
+		hf_sharing_take_over(sharing, bucket, place);
+	if (h->is_on_records)
 		hf_sharing_unlist(sharing, bucket, place);
 	hf_sharing_visit(sharing, bucket, place, now);
 }

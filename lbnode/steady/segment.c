@@ -40,6 +40,19 @@ static int filter_frames(int fd)
 	return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)) ? -errno : 0;
 }
 
+static void answer_request(struct hf_segment *s, uint32_t ifindex, const uint8_t *request,
+			   size_t length)
+{
+	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
+	struct hf_address address;
+	const uint8_t *mac;
+
+	if (hf_neighbour_is_request(request, length, &address) &&
+	    (mac = s->resolve(s->context, ifindex, &address)))
+		hf_segment_send(s, ifindex, frame,
+				hf_neighbour_write_answer(frame, request, &address, mac));
+}
+
 static void read_frames(struct hf_segment *s, int fd)
 {
 	uint8_t frame[2 * HF_NEIGHBOUR_FRAME_MAX], mac[6];
@@ -56,7 +69,9 @@ static void read_frames(struct hf_segment *s, int fd)
 			return;
 		kind = hf_neighbour_read(frame, (size_t)length, &address, mac);
 		if (kind != HF_NEIGHBOUR_NOTHING && from.sll_pkttype != PACKET_LOOPBACK)
-			s->hear(s->context, kind, (uint32_t)from.sll_ifindex, &address, mac);
+			s->hear(s->context, kind, from.sll_pkttype == PACKET_HOST,
+				(uint32_t)from.sll_ifindex, &address, mac);
+		answer_request(s, (uint32_t)from.sll_ifindex, frame, (size_t)length);
 	}
 }
 
@@ -83,6 +98,7 @@ int hf_segment_open(struct hf_segment *s)
 	int err = 0;
 
 	*s = (struct hf_segment){ .fd = { -1, -1 } };
+	s->groups = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	for (int i = 0; i < 2 && !err; i++) {
 		s->fd[i] = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 		err = s->fd[i] < 0 ? -errno : filter_frames(s->fd[i]);
@@ -99,6 +115,9 @@ void hf_segment_close(struct hf_segment *s)
 			close(s->fd[i]);
 		s->fd[i] = -1;
 	}
+	if (s->groups >= 0)
+		close(s->groups);
+	s->groups = -1;
 }
 
 /* A socket for all protocols would get a copy of each packet that the host sends. */
@@ -134,4 +153,19 @@ void hf_segment_send(const struct hf_segment *s, uint32_t ifindex, const uint8_t
 	memcpy(&to.sll_protocol, frame + offsetof(struct ether_header, ether_type), 2);
 	if (sendto(s->fd[0], frame, length, 0, (const struct sockaddr *)&to, sizeof(to)) < 0)
 		hf_debug("a frame of ARP or neighbour discovery is lost: %s", strerror(errno));
+}
+
+/* Two addresses may have one group. If one leaves it, the other joins again when it is renewed. */
+int hf_segment_subscribe(const struct hf_segment *s, uint32_t ifindex,
+			 const struct hf_address *address, bool is_wanted)
+{
+	struct ipv6_mreq group = { .ipv6mr_interface = ifindex };
+
+	if (address->family == 4)
+		return 0;
+	hf_neighbour_group(address, group.ipv6mr_multiaddr.s6_addr);
+	if (setsockopt(s->groups, IPPROTO_IPV6, is_wanted ? IPV6_JOIN_GROUP : IPV6_LEAVE_GROUP,
+		       &group, sizeof(group)) == 0)
+		return 0;
+	return errno == EADDRINUSE ? 0 : -errno;
 }

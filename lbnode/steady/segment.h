@@ -7,15 +7,19 @@
 #include <stdbool.h>
 #include <uv.h>
 
-#include "lbnode/steady/neighbour_frame.h"
+#include "lib/neighbour_frame.h"
 
 struct hf_segment {
-	int fd[2]; /* for ARP and for IPv6; -1: there is none */
+	int fd[2];  /* for ARP and for IPv6; -1: there is none */
+	int groups; /* a socket that is a member of multicast groups; -1: there is none */
 	uv_poll_t poll[2];
 	bool listens;
 	/* The caller sets these. `heard` follows each series of frames that the loop has read. */
-	void (*hear)(void *context, enum hf_neighbour_kind kind, uint32_t ifindex,
+	void (*hear)(void *context, enum hf_neighbour_kind kind, bool is_unicast, uint32_t ifindex,
 		     const struct hf_address *address, const uint8_t mac[6]);
+	/* Returns the MAC address with which to answer a request for the address, or NULL. */
+	const uint8_t *(*resolve)(void *context, uint32_t ifindex,
+				  const struct hf_address *address);
 	void (*heard)(void *context);
 	void *context;
 };
@@ -34,5 +38,10 @@ void hf_segment_send(const struct hf_segment *segment, uint32_t ifindex, const u
 
 /* Reads all frames that have arrived, and calls hear() for each. */
 void hf_segment_read(struct hf_segment *segment);
+
+/* Begins or ends to receive solicitations for an address that the kernel does not have. Returns 0
+ * or a negative errno. */
+int hf_segment_subscribe(const struct hf_segment *segment, uint32_t ifindex,
+			 const struct hf_address *address, bool is_wanted);
 
 #endif

@@ -16,9 +16,18 @@
 /* The time from an answer to the next question. The holder may not know yet that the next hop is
  * another node's, or it may not be one of the nodes. */
 #define ANSWERED HF_MS(300)
-/* The node that is next in line for a VIP asks just as often, so that it need not wait for gossip
- * to notice a death. But all VIPs together cause no more than one question in this time. */
-#define VIP_GAP HF_MS(10)
+/* The node that should have a VIP asks just as often, at first. But all VIPs together cause no more
+ * than one question in this time. */
+#define VIP_GAP		HF_MS(10)
+#define HURRIED_ANSWERS 10
+/* The node that is next in line for VIPs does not wait for gossip to notice a death. It watches one
+ * VIP of each holder, and asks for the others only if that one is silent. Switches that inspect ARP
+ * usually shut a port at 15 frames a second, so these are the least times between its questions,
+ * and between those of the nodes further back. */
+#define WATCH_GAP   HF_MS(150)
+#define FOREIGN_GAP HF_MS(250)
+/* The time that the node at a dead one's MAC address has to announce a VIP. */
+#define PROOF HF_MS(600)
 /* The time between two announcements. A router may miss one, or ignore it within a second of the
  * last (Linux: locktime). */
 #define ANNOUNCE      HF_MS(1100)
@@ -66,6 +75,17 @@ void hf_steady_place(struct hf_steady *s, struct hf_hop *hop, uint32_t ifindex, 
 	hop->ifindex = ifindex;
 	hop->due = now;
 	hop->silence = 0;
+}
+
+void hf_steady_set_mac(struct hf_hop *hop, const uint8_t mac[6], struct hf_ms now)
+{
+	static const uint8_t unknown[6];
+
+	if (hop->is_held && memcmp(hop->mac, mac, 6) != 0 && memcmp(hop->mac, unknown, 6) != 0) {
+		hop->announced = 0;
+		hop->due = now;
+	}
+	memcpy(hop->mac, mac, 6);
 }
 
 static void add_hop(struct hf_steady *s, struct hf_steady *former, struct hf_address address,
@@ -163,6 +183,8 @@ void hf_steady_share(struct hf_steady *s, const struct hf_speakers *speakers, bo
 		if (role == s->hop[i].role)
 			continue;
 		s->hop[i].role = role;
+		s->hop[i].answers = 0;
+		s->hop[i].is_watched = false;
 		if (!s->hop[i].is_held)
 			s->hop[i].due = now;
 	}
@@ -180,6 +202,28 @@ static bool is_eager(const struct hf_steady *s, const struct hf_hop *hop)
 	       (hop->is_vip && s->can_serve && hop->role != HF_HOP_FOREIGN);
 }
 
+static bool has_same_holder(const struct hf_hop *a, const struct hf_hop *b)
+{
+	return a != b && a->is_vip && !a->is_held && a->rival_at.ms && a->ifindex == b->ifindex &&
+	       memcmp(a->rival, b->rival, sizeof(a->rival)) == 0;
+}
+
+/* Decides whether the VIP is the watched one of its holder. Returns the time until the next
+ * question for it. */
+static int64_t watch(const struct hf_steady *s, struct hf_hop *hop)
+{
+	int64_t holders = 1;
+
+	hop->is_watched = false;
+	for (const struct hf_hop *other = s->hop; other < s->hop + s->count; other++) {
+		if (other->is_watched && has_same_holder(other, hop))
+			return MAX(CHECK.ms, s->vip_count * 2 * FOREIGN_GAP.ms);
+		holders += other->is_watched && !other->is_held;
+	}
+	hop->is_watched = true;
+	return MAX(ANSWERED.ms, holders * WATCH_GAP.ms);
+}
+
 /* Another host has the address, or is about to take it. */
 static void hear_claim(const struct hf_steady *s, struct hf_hop *hop, const uint8_t mac[6],
 		       struct hf_ms now)
@@ -187,8 +231,13 @@ static void hear_claim(const struct hf_steady *s, struct hf_hop *hop, const uint
 	hop->silence = 0;
 	hop->rival_at = now;
 	memcpy(hop->rival, mac, 6);
-	if (!hop->is_held && is_eager(s, hop)) {
+	if (!hop->is_held && hop->role == HF_HOP_OWN &&
+	    (!hop->is_vip || hop->doubted.ms || hop->answers++ < HURRIED_ANSWERS)) {
 		hop->due = HF_MS(now.ms + MAX(ANSWERED.ms, s->vip_count * VIP_GAP.ms));
+	} else if (!hop->is_held && hop->is_vip) {
+		hop->due.ms = now.ms + (is_eager(s, hop)
+						? watch(s, hop)
+						: MAX(SPARE_ASK.ms, s->vip_count * FOREIGN_GAP.ms));
 	} else if (hop->is_held && hop->announced >= ANNOUNCEMENTS) {
 		/* Announce it once more, after a moment in which the other host may give it up. */
 		hop->announced = ANNOUNCEMENTS - 1;
@@ -216,16 +265,43 @@ void hf_steady_hear(struct hf_steady *s, enum hf_neighbour_kind kind, uint32_t i
 		if (kind == HF_NEIGHBOUR_WISH)
 			s->output->say(s->context, HF_NEIGHBOUR_RELEASE, hop);
 	}
-	if (kind == HF_NEIGHBOUR_CLAIM)
+	/* The other node may take this one for dead, and distrust its kernel's answer. */
+	if (kind == HF_NEIGHBOUR_WISH && hop->is_held && hop->is_vip)
+		s->output->say(s->context, HF_NEIGHBOUR_CLAIM, hop);
+	/* A switch that answers from its cache also tells a holder its own MAC address. */
+	if (kind != HF_NEIGHBOUR_CLAIM || memcmp(mac, hop->mac, sizeof(hop->mac)) == 0)
+		return;
+	hop->doubted.ms = 0;
+	hear_claim(s, hop, mac, now);
+}
+
+void hf_steady_hear_lost(struct hf_steady *s, uint32_t ifindex, const struct hf_address *address,
+			 const uint8_t mac[6], struct hf_ms now)
+{
+	struct hf_hop *hop = hf_steady_find(s, address);
+
+	if (!hop || !hop->is_vip || hop->is_held || hop->role != HF_HOP_OWN) {
+		hf_steady_hear(s, HF_NEIGHBOUR_CLAIM, ifindex, address, mac, now);
+		return;
+	}
+	if (!hop->doubted.ms)
+		hop->doubted = now;
+	if (hop->ifindex == ifindex && now.ms - hop->doubted.ms < PROOF.ms)
 		hear_claim(s, hop, mac, now);
 }
 
 static void take(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
 {
-	int err = s->output->hold(s->context, hop, s->life);
+	int err;
 
 	hop->due = HF_MS(now.ms + ANNOUNCE.ms);
 	hop->silence = 0;
+	if (hf_hop_is_given_up(hop))
+		return;
+	hop->rival_kind = HF_CLAIMANT_UNKNOWN;
+	hop->doubted.ms = 0;
+	hop->is_watched = false;
+	err = s->output->hold(s->context, hop, s->life);
 	if (err) {
 		hf_warning("can't hold %s %s: %s", hop->is_vip ? "VIP" : "next hop",
 			   HF_ADDRESS(&hop->address), strerror(-err));
@@ -237,6 +313,16 @@ static void take(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
 	hop->since = now;
 	hop->announced = 1;
 	s->output->say(s->context, HF_NEIGHBOUR_CLAIM, hop);
+}
+
+/* The watched VIP has not answered, which counts for its holder's others, too. */
+static void ask_for_others(struct hf_steady *s, const struct hf_hop *watched, struct hf_ms now)
+{
+	for (struct hf_hop *hop = s->hop; hop < s->hop + s->count; hop++)
+		if (has_same_holder(hop, watched) && is_eager(s, hop) && !hop->silence) {
+			hop->silence = 1;
+			hop->due = now;
+		}
 }
 
 static void ask(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
@@ -316,6 +402,9 @@ struct hf_ms hf_steady_turn(struct hf_steady *s, struct hf_ms now)
 
 	if (!s->count)
 		return HF_MS(HF_NEVER);
+	for (const struct hf_hop *hop = s->hop; hop < s->hop + s->count; hop++)
+		if (hop->is_watched && hop->silence == 1 && now.ms >= hop->due.ms)
+			ask_for_others(s, hop, now);
 	if (now.ms >= s->renewed.ms + s->life.ms / RENEWALS)
 		renew_held(s, now);
 	next.ms = s->renewed.ms + s->life.ms / RENEWALS;

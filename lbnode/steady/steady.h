@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Decides which addresses of its segments this node holds: virtual next hops, and VIPs by ARP
- * (docs/steady.md). Both are called hops here. The caller passes in the time and the frames that
- * were received. Addresses to hold and frames to send go out through callbacks. No I/O.
+ * (docs/setup/static-routes.md). Both are called hops here. The caller passes in the time and the
+ *frames that were received. Addresses to hold and frames to send go out through callbacks. No I/O.
  *
  * The speakers (lib/speakers.h) determine which node should have a next hop. The current holder is
  * the host that answers for its address on the segment. So a node takes nothing from a live one,
@@ -24,7 +24,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "lbnode/steady/neighbour_frame.h"
+#include "lib/neighbour_frame.h"
 #include "lib/config/config.h"
 #include "lib/speakers.h"
 #include "lib/time.h"
@@ -44,15 +44,30 @@ enum hf_hop_role {
 struct hf_hop {
 	struct hf_address address;
 	uint32_t ifindex; /* of its segment; 0: this node can't reach that */
+	uint8_t mac[6];	  /* of that interface; all 0: not known yet */
 	enum hf_hop_role role;
 	bool is_vip, is_held;
-	struct hf_ms since;    /* when is_held last changed */
-	uint32_t silence;      /* questions in a row that nobody has answered */
-	uint32_t announced;    /* how often, since this node took it */
-	struct hf_ms due;      /* of the next question or announcement */
-	uint8_t rival[6];      /* the last other host that claimed it, */
+	struct hf_ms since; /* when is_held last changed */
+	uint32_t silence;   /* questions in a row that nobody has answered */
+	uint32_t announced; /* how often, since this node took it */
+	struct hf_ms due;   /* of the next question or announcement */
+	uint32_t answers;   /* of other hosts, since its role has changed */
+	bool is_watched;    /* for all VIPs that have the same holder */
+	struct hf_ms
+		doubted;  /* since when only a dead node's MAC address has answered; 0: not so */
+	uint8_t rival[6]; /* the last other host that claimed it, */
 	struct hf_ms rival_at; /* and when; 0: none did */
+	/* The caller sets these: */
+	bool is_leaving; /* a VIP whose services only drain */
+	enum hf_claimant rival_kind;
 };
+
+/* A removed VIP that belongs to another host has no connections to drain. It was a mistake, or has
+ * moved to another load balancer. */
+static inline bool hf_hop_is_given_up(const struct hf_hop *hop)
+{
+	return hop->is_leaving && hop->rival_kind == HF_CLAIMANT_IS_OTHER && !hop->is_held;
+}
 
 struct hf_steady_output {
 	/* Holds the address for `life` from now, or extends its time. Returns 0 or a negative
@@ -92,6 +107,9 @@ struct hf_hop *hf_steady_find(struct hf_steady *steady, const struct hf_address 
 void hf_steady_place(struct hf_steady *steady, struct hf_hop *hop, uint32_t ifindex,
 		     struct hf_ms now);
 
+/* Sets the MAC address of the hop's interface. If it has changed, a held hop is announced again. */
+void hf_steady_set_mac(struct hf_hop *hop, const uint8_t mac[6], struct hf_ms now);
+
 /* Shares the hops among the speakers. If this node's id is 0, nothing is known of others. It then
  * takes VIPs that nobody holds at once if it `can_serve`, and otherwise after some seconds. */
 void hf_steady_share(struct hf_steady *steady, const struct hf_speakers *speakers, bool can_serve,
@@ -100,6 +118,11 @@ void hf_steady_share(struct hf_steady *steady, const struct hf_speakers *speaker
 /* Takes a frame that another host, with this MAC address, has sent to the interface. */
 void hf_steady_hear(struct hf_steady *steady, enum hf_neighbour_kind kind, uint32_t ifindex,
 		    const struct hf_address *address, const uint8_t mac[6], struct hf_ms now);
+
+/* Takes an answer with the MAC address of a node that gossip has lost. A switch may have sent it
+ * from its cache. So for a VIP it counts only until a living holder could have announced that. */
+void hf_steady_hear_lost(struct hf_steady *steady, uint32_t ifindex,
+			 const struct hf_address *address, const uint8_t mac[6], struct hf_ms now);
 
 /* To be called when another program has removed an address. The next turn renews all that are
  * held. */

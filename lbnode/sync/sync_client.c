@@ -32,6 +32,7 @@ static bool send_hello(struct hf_sync_client *c, bool first)
 	hello.can_announce = c->can_announce;
 	hello.lacks = c->lacks;
 	hello.homes = c->homes ? c->homes : 1;
+	hello.shares_ends = true;
 	return first ? SEND(c, HELLO, hello, &hello) : SEND(c, STATE, state, &hello);
 }
 
@@ -132,6 +133,11 @@ static void post_all(struct hf_sync_client *c)
 
 bool hf_sync_client_flush(struct hf_sync_client *c)
 {
+	/* syncd answers a hello with all that it has, and with new credit. */
+	if (c->hello_due && c->status.connected && send_hello(c, true)) {
+		c->hello_due = false;
+		c->credit = 0;
+	}
 	if (c->state_due && c->status.connected && send_hello(c, false))
 		c->state_due = false;
 	if (c->board_due && c->status.connected)
@@ -139,6 +145,12 @@ bool hf_sync_client_flush(struct hf_sync_client *c)
 	flush_batch(c);
 	flush_questions(c);
 	return !c->batch_count;
+}
+
+void hf_sync_client_fetch_again(struct hf_sync_client *c)
+{
+	c->hello_due = c->sharing->counters[HF_SHARING_RECORDS_STRANGE];
+	hf_sync_client_flush(c);
 }
 
 void hf_sync_client_set_digests(struct hf_sync_client *c, uint64_t config, uint64_t tables)
@@ -196,11 +208,12 @@ static void take_board(struct hf_sync_client *c, const Holdfast__Board *board)
 static void take_keep(struct hf_sync_client *c, const Holdfast__Keep *keep)
 {
 	static struct hf_record records[HF_PACKET_MAX / HF_PACKED_RECORD];
-	int count = hf_records_unpack(keep->packed.data, keep->packed.len, records,
-				      sizeof(records) / sizeof(records[0]));
+	const struct hf_stamp now = HF_STAMP(HF_RECORD_AGE_MAX); /* only ages matter */
+	int count = hf_records_unpack_at(keep->packed.data, keep->packed.len, now, records,
+					 sizeof(records) / sizeof(records[0]));
 
 	for (int i = 0; i < count; i++)
-		hf_sharing_keep(c->sharing, &records[i]);
+		hf_sharing_keep(c->sharing, &records[i], hf_stamp_age(records[i].stamp, now));
 }
 
 static const struct hf_record *find_told(const struct hf_record *records, int count,
@@ -240,6 +253,7 @@ static void take_again(struct hf_sync_client *c, const Holdfast__ExportAgain *ag
 		return;
 	memcpy(&shards, again->shards.data, sizeof(shards));
 	hf_sharing_again(c->sharing, &shards);
+	hf_sharing_nodes_changed(c->sharing, hf_now());
 	/* Exceptions among them are exported before the sweeper reaches them. */
 	hf_sharing_tables_changed(c->sharing);
 }
@@ -302,6 +316,7 @@ static void take_owners(struct hf_sync_client *c, const Holdfast__Owners *owners
 	c->status.common_tables = owners->ready ? owners->tables : 0;
 	c->status.common_homes = owners->homes;
 	c->status.all_settle = owners->settles;
+	c->sharing->shares_ends = owners->share_ends;
 	for (size_t i = 0; i < owners->n_members; i++)
 		if (owners->members[i]->serves)
 			nodes[count++] = owners->members[i]->id;

@@ -58,6 +58,7 @@ struct hf_sync_client {
 	bool complained; /* it has logged that syncd uses another protocol */
 	bool state_due;	 /* must be sent again, since the socket was full */
 	bool board_due;	 /* the same */
+	bool hello_due;
 	uint32_t credit; /* records that syncd has room for */
 	struct hf_aged_record batch[HF_CLIENT_BATCH];
 	uint32_t batch_count;
@@ -80,6 +81,9 @@ void hf_sync_client_set_can_announce(struct hf_sync_client *client, bool can_ann
 
 /* Tells the other nodes the digest of this one's homes (settle/homes.h). */
 void hf_sync_client_set_homes(struct hf_sync_client *client, uint64_t homes);
+
+/* Has syncd send all its records again, if any has named an unknown backend. */
+void hf_sync_client_fetch_again(struct hf_sync_client *client);
 
 /* Posts a notice for all nodes. While syncd is away it is dropped, and comes with all others later.
  */

@@ -196,3 +196,11 @@ bool hf_bpf_take_info(int fd, void *info, uint32_t size)
 
 	return object >= 0 && bpf_obj_get_info_by_fd(object, info, &size) == 0;
 }
+
+uint32_t hf_bpf_program_id(int program)
+{
+	struct bpf_prog_info info = { 0 };
+
+	hf_bpf_take_info(dup(program), &info, sizeof(info));
+	return info.id;
+}

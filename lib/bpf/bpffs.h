@@ -57,4 +57,7 @@ void hf_bpffs_remove(const char *instance);
 /* Reads the kernel's struct bpf_*_info about `fd`, which may be a negative errno, and closes it. */
 bool hf_bpf_take_info(int fd, void *info, uint32_t size);
 
+/* Returns 0 if `program` is not the descriptor of one. */
+uint32_t hf_bpf_program_id(int program);
+
 #endif

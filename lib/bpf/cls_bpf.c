@@ -15,15 +15,13 @@
 
 #include "lib/ask_kernel.h"
 #include "lib/bpf/bpffs.h"
-#include "lib/daemon/preflight.h"
+#include "lib/bpf/tc_node.h"
+#include "lib/cleanup.h"
 #include "lib/format.h"
+#include "lib/interface_changes.h"
 
 /* The handle that most programs use, such as Cilium, and Holdfast 0.1.0 did. */
 #define COMMON_HANDLE 1
-
-/* An empty file that says that the instance has added clsact to the interface. */
-#define ADDED_QDISC(instance, ifindex) \
-	HF_FORMAT(HF_RUN_DIRECTORY "/%s.clsact-%u", instance, ifindex)
 
 /* A daemon that has dropped its rights can't look at programs, which needs CAP_SYS_ADMIN. Then it
  * goes by the handle, which nobody else uses. */
@@ -35,7 +33,8 @@ static bool is_our_program(const struct hf_tc_filter *filter, uint32_t id, uint3
 	if (program == -EPERM)
 		return handle == filter->handle;
 	return hf_bpf_take_info(program, &info, sizeof(info)) &&
-	       !strcmp(info.name, filter->program);
+	       (!strcmp(info.name, filter->program) ||
+		(handle == filter->handle && !strcmp(info.name, hf_tc_node.program)));
 }
 
 enum place { VACANT, OURS, TAKEN };
@@ -98,7 +97,8 @@ static int take_place(const struct hf_tc_filter *filter, const struct bpf_tc_hoo
 /* What a dump of an interface's filters or qdiscs shows. */
 struct tc_dump {
 	uint32_t ifindex;
-	bool has_any, has_ingress;
+	uint32_t handle; /* of the filter that is looked for */
+	bool has_any, has_any_of_holdfast, has_ingress;
 	bool has_ours, has_other_first;
 };
 
@@ -137,15 +137,17 @@ static int take_qdisc(const struct nlmsghdr *message, void *context)
 static int take_filter(const struct nlmsghdr *message, void *context)
 {
 	const struct tcmsg *tc = mnl_nlmsg_get_payload(message);
+	const bool is_of_holdfast = (tc->tcm_handle & ~0xfU) == HF_TC_HANDLES;
 	struct tc_dump *dump = context;
 
 	dump->has_any = true;
 	if (!tc->tcm_handle || !is_of_kind(message, "bpf") ||
 	    TC_H_MIN(tc->tcm_info) != htons(ETH_P_ALL))
 		return MNL_CB_OK;
-	if ((tc->tcm_handle & ~0xfU) == HF_TC_HANDLES)
+	dump->has_any_of_holdfast |= is_of_holdfast;
+	if (tc->tcm_handle == dump->handle)
 		dump->has_ours = true;
-	else if (!dump->has_ours)
+	else if (!dump->has_ours && (dump->handle == HF_TC_NODE || !is_of_holdfast))
 		dump->has_other_first = true;
 	return MNL_CB_OK;
 }
@@ -157,16 +159,31 @@ static int dump_filters(bool outward, struct tc_dump *dump)
 		       take_filter, dump);
 }
 
-/* If the filters can't be listed, the qdisc counts as used. */
+/* lbnode and lbhost share the qdisc, and the last one to leave removes it. So the note that
+ * Holdfast has added it belongs to the network namespace, and not to an instance. */
+static const char *name_of_namespace(void)
+{
+	static char name[32];
+	struct stat namespace = { 0 };
+
+	stat("/proc/self/ns/net", &namespace);
+	snprintf(name, sizeof(name), "net-%lu", (unsigned long)namespace.st_ino);
+	return name;
+}
+
+/* If the filters can't be listed, the qdisc counts as used. The note is written first, so that a
+ * program that leaves at the same time either finds it, or has already removed its filters. */
 static int remove_unused(int interface)
 {
 	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = interface,
 		    .attach_point = BPF_TC_INGRESS | BPF_TC_EGRESS);
 	struct tc_dump dump = { .ifindex = interface };
 
-	if (dump_filters(false, &dump) || dump_filters(true, &dump) || dump.has_any)
+	hf_interface_change_note(name_of_namespace(), "clsact", interface);
+	if (dump_filters(false, &dump) || dump_filters(true, &dump) || dump.has_any_of_holdfast)
 		return -EBUSY;
-	return bpf_tc_hook_destroy(&hook);
+	hf_interface_change_forget(name_of_namespace(), "clsact", interface);
+	return dump.has_any ? -EBUSY : bpf_tc_hook_destroy(&hook);
 }
 
 int hf_clsact_set(const char *interface, bool wanted)
@@ -195,7 +212,7 @@ static bool is_misplaced(const struct hf_tc_hook *h)
 enum hf_tc_place hf_cls_bpf_find(const struct hf_tc_hook *h)
 {
 	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)h->ifindex, .attach_point = side(h->filter));
-	struct tc_dump dump = { .ifindex = h->ifindex };
+	struct tc_dump dump = { .ifindex = h->ifindex, .handle = h->filter->handle };
 
 	dump_filters(h->filter->outward, &dump);
 	if (!dump.has_ours || is_misplaced(h))
@@ -206,21 +223,55 @@ enum hf_tc_place hf_cls_bpf_find(const struct hf_tc_hook *h)
 	return HF_TC_MISSING;
 }
 
+int hf_cls_bpf_open_node(uint32_t interface)
+{
+	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)interface, .attach_point = BPF_TC_INGRESS);
+	struct tc_dump dump = { .ifindex = interface, .handle = HF_TC_NODE };
+
+	dump_filters(false, &dump);
+	for (uint32_t priority = 1; dump.has_ours && priority <= HF_CLS_BPF_PRIORITIES;
+	     priority++) {
+		LIBBPF_OPTS(bpf_tc_opts, found, .handle = HF_TC_NODE, .priority = priority);
+
+		if (bpf_tc_query(&hook, &found) == 0)
+			return hf_tc_node_open(found.prog_id);
+	}
+	return -ENOENT;
+}
+
+/* Within a priority the newest filter runs first, and one that gets another program keeps its
+ * place. So the new filter runs the node's program until the node's own is in front of it again. */
+static int take_new_place(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
+			  int program)
+{
+	HF_CLOSED int node = filter->outward ? -ENOENT : hf_cls_bpf_open_node(hook->ifindex);
+	int err = 0;
+
+	if (node >= 0 && take_place(filter, hook, node) == 0) {
+		remove_ours(&hf_tc_node, hook, 0);
+		err = take_place(&hf_tc_node, hook, node);
+	}
+	return err ? err : take_place(filter, hook, program);
+}
+
 int hf_cls_bpf_attach(const struct hf_tc_hook *h, int program)
 {
 	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)h->ifindex, .attach_point = side(h->filter));
 	const int err = bpf_tc_hook_create(&hook);
+	enum hf_tc_place place;
 
 	if (err && err != -EEXIST)
 		return err;
 	if (!err)
-		mknod(ADDED_QDISC(h->instance, h->ifindex), S_IFREG | 0600, 0);
+		hf_interface_change_note(name_of_namespace(), "clsact", h->ifindex);
 	if (is_misplaced(h))
 		return -EXDEV;
-	/* Within a priority the newest filter runs first. */
-	if (hf_cls_bpf_find(h) == HF_TC_BEHIND)
+	place = hf_cls_bpf_find(h);
+	if (place == HF_TC_FIRST)
+		return take_place(h->filter, &hook, program);
+	if (place == HF_TC_BEHIND)
 		remove_ours(h->filter, &hook, 0);
-	return take_place(h->filter, &hook, program);
+	return take_new_place(h->filter, &hook, program);
 }
 
 void hf_cls_bpf_detach(const struct hf_tc_hook *h)
@@ -232,14 +283,12 @@ void hf_cls_bpf_detach(const struct hf_tc_hook *h)
 		remove_ours(h->filter, &hook, 0);
 }
 
-void hf_clsact_remove_added(const char *instance)
+static void remove_clsact(const char *interface)
 {
-	struct if_nameindex *all = if_nameindex();
+	hf_clsact_set(interface, false);
+}
 
-	if (!all)
-		return;
-	for (const struct if_nameindex *i = all; i->if_index; i++)
-		if (unlink(ADDED_QDISC(instance, i->if_index)) == 0)
-			remove_unused((int)i->if_index);
-	if_freenameindex(all);
+void hf_clsact_remove_added(void)
+{
+	hf_interface_changes_undo(name_of_namespace(), "clsact", remove_clsact);
 }

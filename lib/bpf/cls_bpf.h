@@ -23,8 +23,10 @@ void hf_cls_bpf_detach(const struct hf_tc_hook *hook);
  * before, or a negative errno; -EBUSY: it has filters, and was not removed. */
 int hf_clsact_set(const char *interface, bool wanted);
 
-/* Removes the qdiscs that hf_cls_bpf_attach() has added for the instance, unless they have filters.
- */
-void hf_clsact_remove_added(const char *instance);
+/* Removes the qdiscs that any of Holdfast's programs has added, unless they have filters. */
+void hf_clsact_remove_added(void);
+
+/* Opens a node's program on the interface (tc_node.h). Returns its descriptor, or -ENOENT. */
+int hf_cls_bpf_open_node(uint32_t ifindex);
 
 #endif

@@ -6,8 +6,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/bpf/bpffs.h"
 #include "lib/bpf/cls_bpf.h"
 #include "lib/bpf/tcx.h"
+#include "lib/cleanup.h"
 #include "lib/log.h"
 #include "lib/repairs.h"
 #include "lib/step.h"
@@ -99,4 +101,13 @@ void hf_tc_filter_detach(const struct hf_tc_filter *filter, const char *instance
 		return;
 	hf_tcx_detach(&hook);
 	hf_cls_bpf_detach(&hook);
+}
+
+uint32_t hf_tc_find_node(const char *interface)
+{
+	const uint32_t ifindex = if_nametoindex(interface);
+	HF_CLOSED int node =
+		hf_tc_has_tcx() ? hf_tcx_open_node(ifindex) : hf_cls_bpf_open_node(ifindex);
+
+	return hf_bpf_program_id(node);
 }

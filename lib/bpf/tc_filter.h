@@ -16,6 +16,7 @@ enum hf_tc_handle {
 	HF_TC_LBHOST = 0x4846,
 	HF_TC_SENDER = 0x4847,
 	HF_TC_CHECKS = 0x4848,
+	HF_TC_NODE = 0x4849, /* runs before the others (tc_node.h) */
 };
 
 struct hf_tc_filter {
@@ -53,5 +54,8 @@ void hf_tc_filter_restore(const struct hf_tc_filter *filter, const char *instanc
 
 void hf_tc_filter_detach(const struct hf_tc_filter *filter, const char *instance,
 			 const char *interface);
+
+/* The id of the program by which a node, of any instance, works from tc here; 0: none does. */
+uint32_t hf_tc_find_node(const char *interface);
 
 #endif

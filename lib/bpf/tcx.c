@@ -2,12 +2,14 @@
 #include "lib/bpf/tcx.h"
 
 #include <bpf/bpf.h>
+#include <errno.h>
 #include <glob.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "lib/bpf/bpffs.h"
+#include "lib/bpf/tc_node.h"
 #include "lib/bpf/xdp_link.h"
 #include "lib/cleanup.h"
 #include "lib/format.h"
@@ -16,6 +18,7 @@
 #define TCX_INGRESS  46
 #define TCX_EGRESS   47
 #define TCX_FIRST    (1U << 3) /* BPF_F_BEFORE, without a program to be before */
+#define TCX_AFTER    (1U << 4)
 #define PROGRAMS_MAX 64
 
 #define PIN_OF(hook)                                              \
@@ -72,7 +75,8 @@ enum hf_tc_place hf_tcx_find(const struct hf_tc_hook *hook)
 	for (uint32_t i = 0; i < query.prog_cnt; i++) {
 		if (ids[i] == own)
 			return place;
-		if (place == HF_TC_FIRST && !is_holdfasts(ids[i], hook->ifindex))
+		if (place == HF_TC_FIRST &&
+		    (hook->filter == &hf_tc_node || !is_holdfasts(ids[i], hook->ifindex)))
 			place = HF_TC_BEHIND;
 	}
 	return HF_TC_MISSING;
@@ -84,15 +88,36 @@ static bool has_lost_interface(void *instance, const char *pin)
 	       !read_link(hf_bpffs_open(instance, pin));
 }
 
+int hf_tcx_open_node(uint32_t ifindex)
+{
+	uint32_t ids[PROGRAMS_MAX];
+	LIBBPF_OPTS(bpf_prog_query_opts, query, .prog_ids = ids, .prog_cnt = PROGRAMS_MAX);
+	int node = -ENOENT;
+
+	if (bpf_prog_query_opts((int)ifindex, TCX_INGRESS, &query) == 0)
+		for (uint32_t i = 0; i < query.prog_cnt && node < 0; i++)
+			node = hf_tc_node_open(ids[i]);
+	return node;
+}
+
+static int create_link(const struct hf_tc_hook *hook, int program)
+{
+	HF_CLOSED int node = hook->filter->outward ? -ENOENT : hf_tcx_open_node(hook->ifindex);
+	LIBBPF_OPTS(bpf_link_create_opts, options, .flags = node < 0 ? TCX_FIRST : TCX_AFTER);
+
+	/* Debian 12's libbpf lacks tcx.relative_fd, which the kernel reads from the same place. */
+	options.target_btf_id = node < 0 ? 0 : node;
+	return bpf_link_create(program, (int)hook->ifindex, attach_type(hook), &options);
+}
+
 /* A link can't move, and a program can't be attached twice. So the former link goes first. */
 static int replace_link(const struct hf_tc_hook *hook, const char *pin, int former, int program)
 {
-	LIBBPF_OPTS(bpf_link_create_opts, options, .flags = TCX_FIRST);
 	int link, err;
 
 	if (former >= 0)
 		bpf_link_detach(former);
-	link = bpf_link_create(program, (int)hook->ifindex, attach_type(hook), &options);
+	link = create_link(hook, program);
 	if (link < 0)
 		return link;
 	err = hf_bpffs_prepare(hook->instance);

@@ -4,6 +4,7 @@
 #include <bpf/bpf.h>
 #include <bpf/libbpf.h>
 #include <errno.h>
+#include <glob.h>
 #include <linux/if_link.h>
 #include <net/if.h>
 #include <stdio.h>
@@ -128,12 +129,12 @@ static void explain_native(const char *interface, uint32_t ifindex, int program,
 			 interface, interface);
 	else if (card.mtu > 1500)
 		hf_error("the driver of interface %s refuses a native XDP program at an MTU of %u: "
-			 "%s; try `ip link set dev %s mtu 1500` (many take some 3,000), and if it "
-			 "can't run any, ask for generic mode, which is much slower",
+			 "%s; try `ip link set dev %s mtu 1500` (many take some 3,000), or use tc "
+			 "instead",
 			 interface, card.mtu, reason, interface);
 	else
-		hf_error("the driver of interface %s refuses a native XDP program: %s; if it can't "
-			 "run any, ask for generic mode, which is much slower",
+		hf_error("the driver of interface %s refuses a native XDP program: %s; use tc "
+			 "instead",
 			 interface, reason);
 }
 
@@ -215,12 +216,58 @@ bool hf_xdp_update_all(const char *instance, int program)
 	return hf_bpffs_each(instance, visit_link, &visit) == 0 && !visit.has_failed;
 }
 
-static int make_link(const char *instance, const char *pin, uint32_t ifindex, int program,
-		     bool generic)
+bool hf_xdp_is_held(const char *instance, const char *interface)
+{
+	char pin[HF_XDP_LINK_SIZE], pattern[HF_BPFFS_PATH_SIZE];
+	const uint32_t ifindex = if_nametoindex(interface);
+	bool is_held = false;
+	uint32_t id = 0;
+	glob_t pins;
+
+	hf_bpffs_path(instance, hf_xdp_link_pin(interface, pin), pattern);
+	if (bpf_xdp_query_id((int)ifindex, 0, &id) < 0 || glob(pattern, 0, NULL, &pins) != 0)
+		return false;
+	for (size_t i = 0; i < pins.gl_pathc; i++) {
+		struct bpf_link_info info = { 0 };
+
+		is_held |= hf_bpf_take_info(bpf_obj_get(pins.gl_pathv[i]), &info, sizeof(info)) &&
+			   info.xdp.ifindex == ifindex && info.prog_id == id;
+	}
+	globfree(&pins);
+	return is_held;
+}
+
+bool hf_xdp_is_held_by_other(const char *instance, const char *interface)
+{
+	return hf_xdp_is_held("*", interface) && !hf_xdp_is_held(instance, interface);
+}
+
+void hf_xdp_detach(const char *instance, const char *interface)
+{
+	char pin[HF_XDP_LINK_SIZE], path[HF_BPFFS_PATH_SIZE];
+	HF_CLOSED int link = hf_bpffs_open(instance, hf_xdp_link_pin(interface, pin));
+
+	if (link < 0)
+		return;
+	bpf_link_detach(link);
+	unlink(hf_bpffs_path(instance, pin, path));
+}
+
+int hf_xdp_link_create(uint32_t ifindex, int program, bool generic)
 {
 	LIBBPF_OPTS(bpf_link_create_opts, options,
 		    .flags = generic ? XDP_FLAGS_SKB_MODE : XDP_FLAGS_DRV_MODE);
-	HF_CLOSED int link = bpf_link_create(program, ifindex, BPF_XDP, &options);
+	char interface[IF_NAMESIZE];
+
+	if (!generic && if_indextoname(ifindex, interface))
+		hf_card_warn_of_reset(interface);
+	return bpf_link_create(program, (int)ifindex, BPF_XDP, &options);
+}
+
+static int make_link(const char *instance, const char *pin, uint32_t ifindex, int program,
+		     bool generic)
+{
+	HF_CLOSED int link = hf_xdp_link_create(ifindex, program, generic);
 
 	return link < 0 ? link : hf_bpffs_pin(instance, pin, link);
 }

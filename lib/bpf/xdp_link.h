@@ -29,6 +29,16 @@ bool hf_xdp_link_interface(const char *pin, char interface[16]);
  */
 int hf_xdp_attach(const char *instance, const char *interface, int program, bool generic);
 
+/* Removes the instance's link from the interface, if it has one. */
+void hf_xdp_detach(const char *instance, const char *interface);
+
+/* Returns the descriptor of a link that is not pinned, or a negative errno. */
+int hf_xdp_link_create(uint32_t ifindex, int program, bool generic);
+
+/* Whether the interface's XDP program is that of the instance, or that of another instance. */
+bool hf_xdp_is_held(const char *instance, const char *interface);
+bool hf_xdp_is_held_by_other(const char *instance, const char *interface);
+
 /* Whether one of the instance's links runs the program with this id on an interface. */
 bool hf_xdp_runs(const char *instance, uint32_t id);
 

@@ -74,5 +74,7 @@ int hf_config_check(const struct hf_written *root, struct hf_config *config)
 	for (uint32_t i = 0; (w = hf_written_entry(root, "service_files", i)); i++)
 		if (w->text[0] != '/')
 			return hf_config_fault(w, "", "\"%.80s\" is not a full path", w->text);
-	return hf_config_check_bgp(root, config);
+	if (hf_config_check_files(root, config) < 0)
+		return -EINVAL;
+	return hf_config_check_bgp(root, config) ?: hf_config_check_routes(root, config);
 }

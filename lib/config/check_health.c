@@ -177,11 +177,11 @@ static int check_target(const struct hf_written *w, struct hf_config_check *chec
 }
 
 /* With affinity, a single client that gets no answers would be enough to blame its backend. And
- * connections that are reset can't be given back. */
+ * connections that are reset can't be given back. A standby must get no share. */
 static enum hf_config_passive choose_passive(const struct hf_config_pool *pool)
 {
 	return pool->check.type == HF_CONFIG_CHECK_NONE || pool->client_ipv4_bits ||
-			       pool->on_down == HF_CONFIG_ON_DOWN_RESET
+			       pool->has_one_active || pool->on_down == HF_CONFIG_ON_DOWN_RESET
 		       ? HF_CONFIG_PASSIVE_REPORT
 		       : HF_CONFIG_PASSIVE_HALF;
 }
@@ -207,6 +207,7 @@ int hf_config_check_health(const struct hf_written *w, struct hf_config *config,
 	if (check_keys(section, check) < 0 || check_timeout(section, check) < 0 ||
 	    check_status(section, check) < 0)
 		return -EINVAL;
+	check->node_port = config->cluster.port;
 	return check_target(section, check, service_of(config, index));
 }
 

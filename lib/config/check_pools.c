@@ -90,6 +90,24 @@ static int check_affinity(const struct hf_written *w, struct hf_config_pool *poo
 			       "affinity_ipv4 and affinity_ipv6 need affinity: client; add it");
 }
 
+static int check_active(const struct hf_written *w, const struct hf_config_pool *pool)
+{
+	if (!pool->has_one_active)
+		return hf_written_get(w, "preempt")
+			       ? hf_config_fault(w, "preempt", "needs active: one; add it")
+			       : 0;
+	if (pool->min_backends > 1)
+		return hf_config_fault(w, "min_backends",
+				       "contradicts active: one; keep one of them");
+	for (uint32_t b = 0; b < pool->backend_count; b++)
+		if (pool->backends[b].is_backup)
+			return hf_config_fault(
+				hf_written_entry(w, "backends", b), "backup",
+				"with active: one, backends stand by in their order; "
+				"remove this key, and list the backend last");
+	return 0;
+}
+
 static bool has_direct_backends(const struct hf_config_pool *pool)
 {
 	for (uint32_t b = 0; b < pool->backend_count; b++)
@@ -117,7 +135,8 @@ static int check_pool(const struct hf_written *w, const struct hf_config_node *n
 		return hf_config_fault(
 			w, "cookie",
 			"cookies need lbhost on all backends, but one has encapsulation: none");
-	if (check_affinity(w, pool) < 0 || check_backends(w, node, pool) < 0 ||
+	if (check_affinity(w, pool) < 0 || check_active(w, pool) < 0 ||
+	    check_backends(w, node, pool) < 0 ||
 	    hf_config_check_cookie(w, pool, has_sources(node)) < 0)
 		return -EINVAL;
 	return hf_config_check_quic(w, pool);

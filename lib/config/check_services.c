@@ -120,7 +120,7 @@ static int check_vips(const struct hf_written *w, struct hf_prefix *vips)
 	return 0;
 }
 
-int hf_config_check_service(const struct hf_written *w, const struct hf_config *config,
+int hf_config_check_service(const struct hf_written *w, struct hf_config *config,
 			    uint32_t first_pool, struct hf_config_service *service)
 {
 	if (check_vips(w, &service->vips) < 0 || check_protocol(w, &service->protocol) < 0 ||
@@ -130,7 +130,7 @@ int hf_config_check_service(const struct hf_written *w, const struct hf_config *
 	if (service->mptcp && (service->protocol != IPPROTO_TCP || service->stateless))
 		return hf_config_fault(w, "mptcp",
 				       "needs protocol tcp, and contradicts stateless; remove it");
-	return check_tunnel_port(w, config, service);
+	return check_tunnel_port(w, config, service) ?: hf_config_check_clients(w, config, service);
 }
 
 static bool same_but_ports(const struct hf_config_service *a, const struct hf_config_service *b)

@@ -43,7 +43,7 @@ static void free_loaded(struct loaded *loaded)
 		loaded->blocks = block->next;
 		free(block);
 	}
-	for (uint32_t i = 0; i < HF_CONFIG_FILES_MAX; i++)
+	for (uint32_t i = 0; i < HF_CONFIG_FOLLOWED_MAX; i++)
 		free(loaded->config.learned.texts[i]);
 	free(loaded->config.text);
 	free(loaded);
@@ -156,6 +156,11 @@ int hf_config_fill(struct hf_config *config, const struct hf_config_key *keys,
 		   const struct hf_written *w, void *section)
 {
 	return fill_section((struct loaded *)config, keys, w, section);
+}
+
+void *hf_config_allocate(struct hf_config *config, size_t size)
+{
+	return allocate_block((struct loaded *)config, size);
 }
 
 int hf_config_make_room(struct hf_config *c, uint32_t services, uint32_t pools)
@@ -275,6 +280,17 @@ bool hf_config_is_vip(const struct hf_config *config, const struct hf_address *a
 		if (hf_prefix_contains(&config->services[i].vips, address))
 			return true;
 	return false;
+}
+
+const struct hf_config_vip_range *hf_config_range_of(const struct hf_config *config,
+						     const struct hf_address *vip)
+{
+	static const struct hf_config_vip_range usual = { .by_arp = true };
+
+	for (uint32_t i = 0; i < config->vip_range_count; i++)
+		if (hf_address_range_has(&config->vip_ranges[i].addresses, vip))
+			return &config->vip_ranges[i];
+	return &usual;
 }
 
 uint64_t hf_config_pins(uint32_t flows)

@@ -17,6 +17,8 @@
 #include <stdint.h>
 
 #include "lib/address.h"
+#include "lib/address_range.h"
+#include "lib/config/client_list.h"
 #include "lib/protocol.h"
 
 #define HF_CONFIG_SERVICES_MAX	  4096
@@ -41,6 +43,7 @@
 #define HF_CONFIG_VIP_NODES_MAX	  32
 #define HF_CONFIG_ARP_VIPS_MAX	  256
 #define HF_CONFIG_FILES_MAX	  16
+#define HF_CONFIG_FOLLOWED_MAX	  (HF_CONFIG_FILES_MAX + HF_CLIENT_FILES_MAX)
 #define HF_CONFIG_FAULTS_MAX	  8
 #define HF_CONFIG_SOURCES_MAX	  16
 #define HF_CONFIG_BIRD_SOCKET	  "/run/bird/bird.ctl"
@@ -53,8 +56,17 @@ enum hf_config_encapsulation {
 	HF_CONFIG_DIRECT, /* "none": packets go to the backend's MAC address */
 	HF_CONFIG_AS_POOL,
 };
-enum hf_config_xdp_mode { HF_CONFIG_XDP_NATIVE, HF_CONFIG_XDP_GENERIC };
-enum hf_config_through { HF_CONFIG_THROUGH_ADDRESS, HF_CONFIG_THROUGH_TUNNEL };
+enum hf_config_xdp_mode {
+	HF_CONFIG_XDP_AUTO, /* native if all interfaces take it, otherwise tc */
+	HF_CONFIG_XDP_NATIVE,
+	HF_CONFIG_XDP_GENERIC,
+	HF_CONFIG_XDP_TC,
+};
+enum hf_config_through {
+	HF_CONFIG_THROUGH_ADDRESS,
+	HF_CONFIG_THROUGH_TUNNEL,
+	HF_CONFIG_THROUGH_LOCAL, /* each backend is a node, and checks itself */
+};
 enum hf_config_dns_type { HF_CONFIG_DNS_ADDRESS, HF_CONFIG_DNS_SRV };
 /* What new clients get from a pool that has no usable backend. */
 enum hf_config_no_backend { HF_CONFIG_REJECT, HF_CONFIG_DROP };
@@ -77,6 +89,7 @@ enum hf_config_check_type {
 	HF_CONFIG_CHECK_UDP,
 	HF_CONFIG_CHECK_DNS,
 	HF_CONFIG_CHECK_COMMAND,
+	HF_CONFIG_CHECK_LBHOST, /* only `needs_lbhost` counts; no file names this type */
 };
 
 /* How a pool's backends are checked. */
@@ -95,7 +108,9 @@ struct hf_config_check {
 	bool names_port; /* `port` is the check's own, not the services' */
 	uint16_t status_least, status_most;
 	bool reads_weight;     /* HTTP: the answer may report the backend's weight */
+	bool needs_lbhost;     /* it fails unless the backend's lbhost returns this node's probes */
 	struct hf_address vip; /* THROUGH_TUNNEL: the destination of probes */
+	uint16_t node_port;    /* THROUGH_LOCAL: a TCP port that nodes can reach on each other */
 };
 
 /* Where a pool's members come from, besides the backends that the file lists. */
@@ -136,7 +151,8 @@ struct hf_config_pool {
 	enum hf_config_encapsulation encapsulation;
 	uint16_t gue_port; /* host order */
 	bool last_chance;  /* its backends run lbhost, which understands last chances */
-	bool settles; /* its TCP flows need no pins if lbhost lists them (docs/connections.md) */
+	bool settles;	   /* its TCP flows need no pins if lbhost lists them
+			      (docs/internals/connections.md) */
 	enum hf_config_no_backend no_backend;
 	uint32_t table_size; /* slots */
 	/* Affinity: how many bits of a client's address select its backend. Both 0: flows do. */
@@ -144,6 +160,8 @@ struct hf_config_pool {
 	uint32_t slow_start_ms;	  /* 0: none */
 	uint32_t panic_threshold; /* percent of the backends; 100: none */
 	bool fails_closed;	  /* backends that are down never serve, even if none is up */
+	bool has_one_active;	  /* only one backend takes new flows; the others stand by */
+	bool preempts;		  /* the preferred one becomes active again when it is back */
 	enum hf_config_on_down on_down;
 	enum hf_config_passive passive;
 	uint32_t min_backends; /* with fewer usable ones, backups serve, or VIPs are withdrawn */
@@ -172,6 +190,7 @@ struct hf_config_service {
 	bool mptcp;	    /* subflows go to the backend of their connection */
 	uint32_t pool;	    /* index into pools */
 	uint32_t vip_nodes; /* how many nodes announce its VIP; 0: all */
+	struct hf_client_rule allow, deny;
 };
 
 struct hf_config_node {
@@ -206,12 +225,31 @@ struct hf_config_cluster {
 	uint32_t source_count;
 };
 
-/* Virtual next hops, on a segment that nodes share with routers (docs/steady.md). */
+/* Virtual next hops, on a segment that nodes share with routers (docs/setup/static-routes.md). */
 struct hf_config_steady {
 	const char *key;    /* where the file has them: announce.steady or bgp.steady */
 	uint32_t next_hops; /* of each family; 0: nodes announce their own addresses */
 	struct hf_prefix prefix_ipv4,
 		prefix_ipv6; /* begin with the next hops; family 0: none of that family */
+};
+
+/* A BGP session, for `lbbgp --print-bird-conf`. Numbers that are 0 have their defaults. */
+struct hf_config_session {
+	const char *name, *password_file;
+	struct hf_address address, source;
+	uint32_t as, local_as, port, multihop, hold_time_ms;
+	bool has_bfd;
+};
+
+/* How this node announces the VIPs in a range of addresses. */
+#define HF_CONFIG_VIP_RANGES_MAX 256
+struct hf_config_vip_range {
+	struct hf_address_range addresses;
+	bool by_arp;
+	char *const *interfaces; /* ARP uses the one on the VIP's subnet, or else the first */
+	uint32_t interface_count;
+	char *const *communities; /* two or three numbers with colons */
+	uint32_t community_count;
 };
 
 /* How VIPs are announced through BIRD (bgp/). */
@@ -220,6 +258,8 @@ struct hf_config_bgp {
 	uint32_t local_as;
 	char *const *peers;  /* BIRD's names of the sessions that VIPs must be exported to */
 	uint32_t peer_count; /* 0: all BGP sessions */
+	struct hf_config_session *sessions;
+	uint32_t session_count, listen_port;
 	const char *bird_socket, *include, *device;
 	enum hf_config_on_all_down on_all_down;
 	bool ucmp;
@@ -247,11 +287,28 @@ struct hf_config_error {
 	char text[512];
 };
 
+/* What one service file may contain. */
+struct hf_config_file_limit {
+	const char *file;
+	char *const *addresses;		 /* as written, */
+	struct hf_address_range *ranges; /* and as read: its VIPs must be in one */
+	uint32_t range_count;		 /* 0: they can be anywhere */
+	uint32_t slots;			 /* of all its pools' tables; 0: the default */
+};
+
+/* An address that no service file may have as a VIP. */
+struct hf_config_reserved {
+	struct hf_address address;
+	struct hf_config_reserved *next;
+};
+
 /* What hf_config_learn() has added. */
 struct hf_config_learned {
-	uint32_t service_count, pool_count; /* the last ones of the configuration */
-	char *texts[HF_CONFIG_FILES_MAX];   /* by service file; NULL: it is not known */
-	size_t lengths[HF_CONFIG_FILES_MAX];
+	uint32_t service_count, pool_count;  /* the last ones of the configuration */
+	char *texts[HF_CONFIG_FOLLOWED_MAX]; /* by followed file; NULL: it is not known */
+	size_t lengths[HF_CONFIG_FOLLOWED_MAX];
+	struct hf_config_error client_fault; /* the last of a file of clients */
+	struct hf_config_reserved *reserved;
 	uint32_t fault_count; /* of files and entries that were left out, */
 	struct hf_config_error faults[HF_CONFIG_FAULTS_MAX]; /* and the first reasons */
 };
@@ -262,9 +319,12 @@ struct hf_config {
 	uint32_t flows;
 	struct hf_config_timeouts timeouts;
 	struct hf_config_bgp bgp;
-	bool has_announce; /* even if it asks for nothing */
-	bool announces;	   /* the section `announce` asks for something: */
-	bool by_arp;	   /* nodes hold the VIPs that are on their subnets */
+	bool has_announce;	/* even if it asks for nothing */
+	bool announces;		/* the section `announce` asks for something: */
+	bool by_arp;		/* nodes hold the VIPs that are on their subnets */
+	bool is_for_kubernetes; /* its backends are workers, whose NAT leads to pods */
+	struct hf_config_vip_range *vip_ranges;
+	uint32_t vip_range_count;
 	struct hf_config_metrics metrics;
 	struct hf_config_service *services;
 	uint32_t service_count;
@@ -272,6 +332,11 @@ struct hf_config {
 	uint32_t pool_count;
 	char *const *service_files;
 	uint32_t service_file_count;
+	struct hf_config_file_limit *file_limits;
+	uint32_t file_limit_count;
+	struct hf_client_list client_files[HF_CLIENT_FILES_MAX];
+	uint32_t client_file_count;
+	uint32_t inline_client_count; /* prefixes as services list them */
 	struct hf_config_learned learned;
 	char *text; /* of the file that it was loaded from: `text_length` bytes */
 	size_t text_length;
@@ -288,14 +353,25 @@ int hf_config_load(const char *path, const struct hf_config **config,
 /* Loads the text of `from` again, without what it has learned. Returns 0 or a negative errno. */
 int hf_config_load_again(const struct hf_config *from, const struct hf_config **config);
 
+/* Returns the path of a file that nodes follow without a reload, or NULL after the last one. The
+ * service files come first, and then the files of clients. */
+const char *hf_config_followed(const struct hf_config *config, uint32_t file);
+
 /*
- * Adds the services and pools of service_files[file] to a configuration that is not in use yet.
- * `bytes` stand in for the file, unless they are NULL. Wrong entries, and those that conflict with
- * earlier ones, are left out. Returns 0; -ENOMEM, after which the configuration must not be used;
+ * Adds what a followed file has to a configuration that is not in use yet. `bytes` stand in for the
+ * file, unless they are NULL. Wrong entries of a service file, and those that conflict with earlier
+ * ones, are left out. Returns 0; -ENOMEM, after which the configuration must not be used;
  * or another negative errno if the whole file is left out. All reasons are in `learned`.
  */
 int hf_config_learn(const struct hf_config *config, uint32_t file, const char *bytes,
 		    size_t length);
+
+/* Returns why a file of clients has not been learned, or NULL if all have. Without its lists, a
+ * service would be open to all or to none, so the configuration must not be put in force. */
+const char *hf_config_lacks_clients(const struct hf_config *config);
+
+/* Keeps service files that are learned later from having this VIP. Returns 0 or -ENOMEM. */
+int hf_config_reserve(const struct hf_config *config, const struct hf_address *address);
 
 /* Frees what hf_config_load() returned, or nothing if `config` is NULL. */
 void hf_config_free(const struct hf_config *config);
@@ -315,6 +391,16 @@ bool hf_config_is_same_service(const struct hf_config_service *a,
 
 /* Whether the address is a VIP of a service. */
 bool hf_config_is_vip(const struct hf_config *config, const struct hf_address *address);
+
+/* Returns the first of vip_ranges that has the address, or else the defaults. */
+const struct hf_config_vip_range *hf_config_range_of(const struct hf_config *config,
+						     const struct hf_address *vip);
+
+/* Whether ARP is all that announces VIPs. */
+static inline bool hf_config_has_only_arp(const struct hf_config *c)
+{
+	return c->by_arp && !c->bgp.local_as && !c->bgp.steady.next_hops;
+}
 
 /* Names of checks and encapsulations, as the file has them. */
 const char *hf_config_check_name(enum hf_config_check_type type);

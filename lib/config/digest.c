@@ -81,6 +81,18 @@ static void hash_keys(struct hf_config_hash *hash, const struct hf_config_key *k
 	}
 }
 
+/* Files of clients change on each node in its own time, so only their names count. */
+static void hash_clients(struct hf_config_hash *hash, const char *key,
+			 const struct hf_client_rule *rule)
+{
+	const uint64_t numbers[] = { rule->text_count, rule->list[0] ? rule->list[0]->hash : 0 };
+
+	if (!rule->text_count)
+		return;
+	hash_text(hash, key);
+	hash_bytes(hash, numbers, sizeof(numbers));
+}
+
 static void hash_service(struct hf_config_hash *hash, const struct hf_config_service *s,
 			 const char *pool)
 {
@@ -91,6 +103,8 @@ static void hash_service(struct hf_config_hash *hash, const struct hf_config_ser
 	hash_bytes(hash, numbers, sizeof(numbers));
 	hash_text(hash, pool);
 	hash_keys(hash, hf_config_service_keys, s);
+	hash_clients(hash, "allow", &s->allow);
+	hash_clients(hash, "deny", &s->deny);
 }
 
 void hf_config_hash_begin(struct hf_config_hash *hash, const struct hf_config *config)

@@ -20,6 +20,8 @@ int hf_config_copy_text(struct hf_config_text *text, const char *bytes);
 int hf_config_fill(struct hf_config *config, const struct hf_config_key *keys,
 		   const struct hf_written *w, void *section);
 int hf_config_make_room(struct hf_config *config, uint32_t services, uint32_t pools);
+/* Returns zeroed memory that lasts as long as the configuration, or NULL. */
+void *hf_config_allocate(struct hf_config *config, size_t size);
 
 /* unseen.c: adds to an error that its line has a character like a no-break space, or a tab in its
  * indentation. If such a character in another line is the cause, the error is about that line. */
@@ -66,8 +68,15 @@ int hf_config_check_quic(const struct hf_written *w, struct hf_config_pool *pool
 /* check_services.c: all services. Pools must be checked. */
 int hf_config_check_services(const struct hf_written *root, struct hf_config *config);
 /* One service by itself, whose pool must be `first_pool` or a later one. */
-int hf_config_check_service(const struct hf_written *w, const struct hf_config *config,
+int hf_config_check_service(const struct hf_written *w, struct hf_config *config,
 			    uint32_t first_pool, struct hf_config_service *service);
+
+/* client_list.c: a service's lists of clients, and the text of one of their files. The latter may
+ * also return -ENOMEM. */
+int hf_config_check_clients(const struct hf_written *w, struct hf_config *config,
+			    struct hf_config_service *service);
+int hf_config_learn_clients(struct hf_config *config, struct hf_client_list *list,
+			    const struct hf_config_text *text);
 
 /* check_health.c: how a pool's backends are checked, and where its other members come from.
  * Services must be checked. */
@@ -82,5 +91,13 @@ int hf_config_check_bgp(const struct hf_written *root, struct hf_config *config)
 
 /* check_steady.c: VIPs by ARP, and virtual next hops. All else must be checked. */
 int hf_config_check_steady(const struct hf_written *root, struct hf_config *config);
+
+/* check_files.c: the limits of service files. The look-up returns NULL if a file has none. */
+int hf_config_check_files(const struct hf_written *root, struct hf_config *config);
+const struct hf_config_file_limit *hf_config_limit_of(const struct hf_config *config,
+						      const char *path);
+
+/* check_routes.c: BGP sessions and ranges of VIPs. */
+int hf_config_check_routes(const struct hf_written *root, struct hf_config *config);
 
 #endif

@@ -5,13 +5,22 @@
 #include <search.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/config/internal.h"
 #include "lib/config/sorting.h"
+#include "lib/maglev.h"
 #include "lib/text.h"
+
+/* A file's default budget of slots, which take 8 bytes each. It has room for a few of the largest
+ * tables, and for 500 of the usual size. */
+#define SPARE_SLOTS (4ULL * HF_MAGLEV_SIZE_MAX)
+#define SLOTS_MOST  33000000
 
 struct learner {
 	struct hf_config *config;
+	const struct hf_config_file_limit *limit; /* of this file; NULL: it has none */
+	uint64_t slots, slot_budget;
 	uint32_t first_pool; /* of this file */
 	uint32_t backend_count, vip_count;
 	void *backends; /* a tree of their addresses, for tsearch() */
@@ -34,7 +43,8 @@ static int read_learned(struct hf_config *config, struct hf_written *w,
 			const struct hf_config_key *keys, void *to)
 {
 	static const char *const forbidden[] = { "check.command", "discover",	     "quic_lb",
-						 "cookie",	  "cookie_key_file", "vip_nodes" };
+						 "cookie",	  "cookie_key_file", "vip_nodes",
+						 "allow_file",	  "deny_file" };
 
 	if (hf_written_check(w, "an entry", keys) < 0)
 		return -EINVAL;
@@ -86,6 +96,12 @@ static int learn_pool(struct learner *l, struct hf_written *w)
 		if (hf_config_is_vip(c, &pool.backends[b].address))
 			return hf_config_fault(hf_written_entry(w, "backends", b), "address",
 					       "it is a VIP, too: packets for it would loop");
+	if (l->slots + pool.table_size > l->slot_budget)
+		return hf_config_fault(w, "table_size",
+				       "the tables of this file would have more than %llu slots; "
+				       "make them smaller, or raise slots in service_file_limits",
+				       (unsigned long long)l->slot_budget);
+	l->slots += pool.table_size;
 	l->written[c->pool_count] = w;
 	c->pools[c->pool_count++] = pool;
 	return count_backends(l, &pool);
@@ -99,11 +115,27 @@ static bool is_new_vip(const struct hf_config *c, uint32_t count, const struct h
 	return hf_prefix_is_host(vips);
 }
 
+static bool is_reserved(const struct hf_config *c, const struct hf_address *vip)
+{
+	for (const struct hf_config_reserved *r = c->learned.reserved; r; r = r->next)
+		if (hf_address_equal(&r->address, vip))
+			return true;
+	return false;
+}
+
+static bool is_within_limit(const struct hf_config_file_limit *limit, const struct hf_address *vip)
+{
+	for (uint32_t i = 0; limit && i < limit->range_count; i++)
+		if (hf_address_range_has(&limit->ranges[i], vip))
+			return true;
+	return !limit || !limit->range_count;
+}
+
 static bool is_host_or_hop(const struct learner *l, const struct hf_address *vip)
 {
 	const struct hf_config *c = l->config;
 
-	return tfind(vip, &l->backends, hf_config_order_addresses) ||
+	return tfind(vip, &l->backends, hf_config_order_addresses) || is_reserved(c, vip) ||
 	       hf_address_equal(vip, &c->node.gossip_address) ||
 	       hf_prefix_contains(&c->node.source_ipv4, vip) ||
 	       hf_prefix_contains(&c->node.source_ipv6, vip) ||
@@ -122,6 +154,11 @@ static int check_conflicts(const struct learner *l, const struct hf_written *w,
 	if (is_host_or_hop(l, &s->vips.address))
 		return hf_config_fault(w, "address", "%s belongs to a backend, node or next hop",
 				       hf_written_text(w, "address"));
+	if (!is_within_limit(l->limit, &s->vips.address))
+		return hf_config_fault(
+			w, "address",
+			"%s is not among this file's addresses in service_file_limits",
+			hf_written_text(w, "address"));
 	for (const struct hf_config_service *o = c->services; o < c->services + c->service_count;
 	     o++)
 		if (o->port <= s->port && s->port <= o->last_port &&
@@ -171,10 +208,33 @@ static void drop_pool(struct hf_config *c, uint32_t pool)
 	c->service_count = kept;
 }
 
+/* A worker without lbhost drops clients' packets, whatever kube-proxy reports. Several probes must
+ * be lost before lbhost counts as missing, so one failure is enough. */
+static void require_lbhost(struct hf_config_pool *pool)
+{
+	static const struct hf_config_check alone = { HF_CONFIG_CHECK_LBHOST, .interval_ms = 500,
+						      .timeout_ms = 500, .fall = 1, .rise = 1 };
+
+	if (pool->encapsulation == HF_CONFIG_DIRECT)
+		return;
+	if (!pool->check.type)
+		pool->check = alone;
+	pool->check.needs_lbhost = true;
+}
+
+static uint64_t find_slot_budget(const struct hf_config_file_limit *limit, uint64_t pools)
+{
+	return limit && limit->slots
+		       ? limit->slots
+		       : MIN(SPARE_SLOTS + pools * HF_MAGLEV_SIZE_DEFAULT, SLOTS_MOST);
+}
+
 static int learn_entries(struct hf_config *c, const struct hf_written *pools,
 			 const struct hf_written *services)
 {
-	struct learner l = { .config = c, .first_pool = c->pool_count };
+	const struct hf_config_file_limit *limit = hf_config_limit_of(c, pools->file->path);
+	struct learner l = { c, limit, .slot_budget = find_slot_budget(limit, pools->count),
+			     .first_pool = c->pool_count };
 	struct hf_config_error *error = pools->file->error;
 	int err = 0;
 
@@ -193,6 +253,8 @@ static int learn_entries(struct hf_config *c, const struct hf_written *pools,
 		if (hf_config_check_health(l.written[i], c, i) < 0) {
 			note_fault(c, error);
 			drop_pool(c, i);
+		} else if (c->is_for_kubernetes) {
+			require_lbhost(&c->pools[i]);
 		}
 	while (l.backends)
 		tdelete(*(void **)l.backends, &l.backends, hf_config_order_addresses);
@@ -222,16 +284,65 @@ static int learn_text(struct hf_config *c, const struct hf_config_text *text)
 	return err;
 }
 
+int hf_config_reserve(const struct hf_config *config, const struct hf_address *address)
+{
+	struct hf_config *c = (struct hf_config *)config;
+	struct hf_config_reserved *r = hf_config_allocate(c, sizeof(*r));
+
+	if (!r)
+		return -ENOMEM;
+	*r = (struct hf_config_reserved){ *address, c->learned.reserved };
+	c->learned.reserved = r;
+	return 0;
+}
+
+/* Other nodes are known only once gossip works, and a VIP at a seed's address could prevent that.
+ */
+static int reserve_seeds(const struct hf_config *c)
+{
+	struct hf_address seed;
+	int err = 0;
+
+	for (uint32_t i = 0; i < c->cluster.seed_count && !err; i++)
+		if (hf_address_parse(c->cluster.seeds[i].host, &seed) == 0 &&
+		    !is_reserved(c, &seed))
+			err = hf_config_reserve(c, &seed);
+	return err;
+}
+
+const char *hf_config_followed(const struct hf_config *c, uint32_t file)
+{
+	if (file < c->service_file_count)
+		return c->service_files[file];
+	file -= c->service_file_count;
+	return file < c->client_file_count ? c->client_files[file].file : NULL;
+}
+
+const char *hf_config_lacks_clients(const struct hf_config *c)
+{
+	for (uint32_t i = 0; i < c->client_file_count; i++)
+		if (!c->client_files[i].is_read)
+			return c->learned.client_fault.text;
+	return NULL;
+}
+
 int hf_config_learn(const struct hf_config *config, uint32_t file, const char *bytes, size_t length)
 {
 	struct hf_config *c = (struct hf_config *)config;
 	struct hf_config_error error = { "" };
-	struct hf_config_text text = { c->service_files[file], NULL, length, &error, true };
+	const bool has_clients = file >= c->service_file_count;
+	struct hf_config_text text = { hf_config_followed(c, file), NULL, length, &error, true };
 	int err = bytes ? hf_config_copy_text(&text, bytes) : hf_config_read_file(&text);
 
-	err = err ? err : learn_text(c, &text);
+	if (!err && has_clients)
+		err = hf_config_learn_clients(c, &c->client_files[file - c->service_file_count],
+					      &text);
+	else if (!err)
+		err = reserve_seeds(c) ?: learn_text(c, &text);
 	if (err) {
 		note_fault(c, &error);
+		if (has_clients)
+			c->learned.client_fault = error;
 		free(text.bytes);
 		return err;
 	}

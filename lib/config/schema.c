@@ -83,7 +83,8 @@ static const struct hf_config_key discover_keys[] = {
 static const struct hf_config_key check_keys[] = {
 	{ "type", WORD(check_types), IN(check, type), REQUIRED, UNHASHED },
 	{ "through",
-	  WORDS({ "address", HF_CONFIG_THROUGH_ADDRESS }, { "tunnel", HF_CONFIG_THROUGH_TUNNEL }),
+	  WORDS({ "address", HF_CONFIG_THROUGH_ADDRESS }, { "tunnel", HF_CONFIG_THROUGH_TUNNEL },
+		{ "local", HF_CONFIG_THROUGH_LOCAL }),
 	  IN(check, through), UNHASHED },
 	{ "interval", TIME(2000, 100, HOUR), IN(check, interval_ms), UNHASHED },
 	{ "timeout", PARSED, IN(check, timeout_ms), UNHASHED },
@@ -144,6 +145,8 @@ const struct hf_config_key hf_config_pool_keys[] = {
 	{ "slow_start", SECONDS(0, 0, HOUR), IN(pool, slow_start_ms), UNHASHED },
 	/* By default never: most often the backends are dead, not the checks. */
 	{ "panic_threshold", NUMBER(100, 1, 100), IN(pool, panic_threshold), UNHASHED },
+	{ "active", WORDS({ "all", false }, { "one", true }), IN(pool, has_one_active) },
+	{ "preempt", WORD(booleans), .usual = true, IN(pool, preempts) },
 	{ "fail_open", WORD(negations), IN(pool, fails_closed) },
 	{ "on_down",
 	  WORDS({ "keep", HF_CONFIG_ON_DOWN_KEEP }, { "reset", HF_CONFIG_ON_DOWN_RESET }),
@@ -174,6 +177,12 @@ const struct hf_config_key hf_config_service_keys[] = {
 	{ "stateless", WORD(booleans), IN(service, stateless), FIXED },
 	{ "mptcp", WORD(booleans), IN(service, mptcp), FIXED },
 	{ "vip_nodes", PARSED, IN(service, vip_nodes), FIXED },
+	{ "allow", TEXTS(HF_CLIENT_LIST_MAX), IN(service, allow.texts),
+	  COUNT(service, allow.text_count), FIXED },
+	{ "allow_file", TEXT, IN(service, allow.file) },
+	{ "deny", TEXTS(HF_CLIENT_LIST_MAX), IN(service, deny.texts),
+	  COUNT(service, deny.text_count), FIXED },
+	{ "deny_file", TEXT, IN(service, deny.file) },
 	{ .name = NULL },
 };
 
@@ -181,7 +190,8 @@ static const struct hf_config_key node_keys[] = {
 	{ "name", NAME },
 	{ "interfaces", TEXTS(64), IN(node, interfaces), COUNT(node, interface_count) },
 	{ "xdp_mode",
-	  WORDS({ "native", HF_CONFIG_XDP_NATIVE }, { "generic", HF_CONFIG_XDP_GENERIC }),
+	  WORDS({ "auto", HF_CONFIG_XDP_AUTO }, { "native", HF_CONFIG_XDP_NATIVE },
+		{ "tc", HF_CONFIG_XDP_TC }, { "generic", HF_CONFIG_XDP_GENERIC }),
 	  IN(node, xdp_mode) },
 	{ "addresses", TEXTS(2) },
 	{ "gossip_address", PARSED, IN(node, gossip_address) },
@@ -231,9 +241,42 @@ static const struct hf_config_key announce_keys[] = {
 	{ .name = NULL },
 };
 
+static const struct hf_config_key hf_config_vip_range_keys[] = {
+	{ "addresses", PARSED, IN(vip_range, addresses), REQUIRED },
+	{ "arp", WORD(booleans), .usual = true, IN(vip_range, by_arp) },
+	{ "interfaces", TEXTS(16), IN(vip_range, interfaces), COUNT(vip_range, interface_count) },
+	{ "communities", TEXTS(32), IN(vip_range, communities), COUNT(vip_range, community_count) },
+	{ .name = NULL },
+};
+
+static const struct hf_config_key hf_config_file_limit_keys[] = {
+	{ "file", TEXT, IN(file_limit, file), REQUIRED },
+	{ "addresses", TEXTS(HF_CONFIG_VIP_RANGES_MAX), IN(file_limit, addresses),
+	  COUNT(file_limit, range_count) },
+	{ "slots", NUMBER(0, 3, UINT32_MAX), IN(file_limit, slots) },
+	{ .name = NULL },
+};
+
+static const struct hf_config_key hf_config_session_keys[] = {
+	{ "name", NAME, IN(session, name), REQUIRED },
+	{ "address", PARSED, IN(session, address), REQUIRED },
+	{ "as", NUMBER(0, 1, UINT32_MAX), IN(session, as), REQUIRED },
+	{ "local_as", NUMBER(0, 1, UINT32_MAX), IN(session, local_as) },
+	{ "port", NUMBER(0, 1, 65535), IN(session, port) },
+	{ "source", PARSED, IN(session, source) },
+	{ "multihop", NUMBER(0, 1, 255), IN(session, multihop) },
+	{ "hold_time", SECONDS(0, 3000, 65535000), IN(session, hold_time_ms) },
+	{ "password_file", TEXT, IN(session, password_file) },
+	{ "bfd", WORD(booleans), .usual = true, IN(session, has_bfd) },
+	{ .name = NULL },
+};
+
 static const struct hf_config_key bgp_keys[] = {
 	{ "local_as", NUMBER(0, 1, UINT32_MAX), IN(bgp, local_as), REQUIRED, UNHASHED },
 	{ "peers", TEXTS(HF_CONFIG_PEERS_MAX), IN(bgp, peers), COUNT(bgp, peer_count), UNHASHED },
+	{ "sessions", LIST(session, HF_CONFIG_PEERS_MAX), IN(bgp, sessions),
+	  COUNT(bgp, session_count), UNHASHED },
+	{ "listen_port", NUMBER(0, 1, 65535), IN(bgp, listen_port), UNHASHED },
 	{ "bird_socket", TEXT, .usual_text = HF_CONFIG_BIRD_SOCKET, IN(bgp, bird_socket),
 	  UNHASHED },
 	{ "include", TEXT, .usual_text = HF_CONFIG_BIRD_INCLUDE, IN(bgp, include), UNHASHED },
@@ -276,6 +319,11 @@ const struct hf_config_key hf_config_keys[] = {
 	  .count_at = offsetof(struct hf_config, pool_count), REQUIRED, FIXED },
 	{ "service_files", TEXTS(HF_CONFIG_FILES_MAX), TOP(service_files),
 	  .count_at = offsetof(struct hf_config, service_file_count), UNHASHED },
+	{ "service_file_limits", LIST(file_limit, HF_CONFIG_FILES_MAX), TOP(file_limits),
+	  .count_at = offsetof(struct hf_config, file_limit_count), UNHASHED },
+	{ "kubernetes", WORD(booleans), TOP(is_for_kubernetes), UNHASHED },
+	{ "vip_ranges", LIST(vip_range, HF_CONFIG_VIP_RANGES_MAX), TOP(vip_ranges),
+	  .count_at = offsetof(struct hf_config, vip_range_count), UNHASHED },
 	{ .name = NULL },
 };
 

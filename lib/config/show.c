@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lib/config/show.h"
 
+#include "lib/format.h"
 #include <netinet/in.h>
 
 static const char *show_source(const struct hf_prefix *source, char *text)
@@ -20,8 +21,13 @@ static void show_node(FILE *out, const struct hf_config *config)
 		fprintf(out, " %s", node->interfaces[i]);
 	if (!node->interface_count)
 		fprintf(out, " of the default routes");
-	fprintf(out, ", XDP %s\n",
-		node->xdp_mode == HF_CONFIG_XDP_NATIVE ? "native" : "generic (slow)");
+	if (node->xdp_mode == HF_CONFIG_XDP_TC)
+		fprintf(out, ", tc\n");
+	else if (node->xdp_mode == HF_CONFIG_XDP_AUTO)
+		fprintf(out, ", XDP native, or else tc\n");
+	else
+		fprintf(out, ", XDP %s\n",
+			node->xdp_mode == HF_CONFIG_XDP_GENERIC ? "generic (slow)" : "native");
 	fprintf(out, "  tunnels from IPv4 %s,", show_source(&node->source_ipv4, text));
 	fprintf(out, " IPv6 %s\n", show_source(&node->source_ipv6, text));
 }
@@ -44,6 +50,10 @@ static void show_check(FILE *out, const struct hf_config_pool *pool)
 {
 	const struct hf_config_check *check = &pool->check;
 
+	if (check->needs_lbhost)
+		fprintf(out, "  a backend is down unless its lbhost answers through the tunnel\n");
+	if (check->type == HF_CONFIG_CHECK_LBHOST)
+		return;
 	if (check->type == HF_CONFIG_CHECK_NONE) {
 		fprintf(out, "  not checked: all backends count as up\n");
 		return;
@@ -53,8 +63,9 @@ static void show_check(FILE *out, const struct hf_config_pool *pool)
 		"after "
 		"%u successes\n",
 		hf_config_check_name(check->type), check->port,
-		check->through == HF_CONFIG_THROUGH_TUNNEL ? " of the VIP, through the tunnel,"
-							   : "",
+		check->through == HF_CONFIG_THROUGH_TUNNEL  ? " of the VIP, through the tunnel,"
+		: check->through == HF_CONFIG_THROUGH_LOCAL ? ", on each backend itself,"
+							    : "",
 		check->interval_ms / 1000.0, check->timeout_ms / 1000.0, check->fall, check->rise);
 	if (pool->passive == HF_CONFIG_PASSIVE_DOWN || pool->passive == HF_CONFIG_PASSIVE_HALF)
 		fprintf(out, "  also down while it does not answer clients%s\n",
@@ -114,6 +125,16 @@ static void show_pool(FILE *out, const struct hf_config_pool *pool)
 		show_listed(out, &pool->backends[i]);
 }
 
+static void print_client_rule(FILE *out, const char *verb, const struct hf_client_rule *rule)
+{
+	if (rule->text_count)
+		fprintf(out, "  %s clients in %s%s\n", verb, rule->texts[0],
+			rule->text_count > 1 ? HF_FORMAT(" and %u more", rule->text_count - 1)
+					     : "");
+	if (rule->file)
+		fprintf(out, "  %s clients listed in %s\n", verb, rule->file);
+}
+
 static void print_service(FILE *out, const struct hf_config *config,
 			  const struct hf_config_service *service)
 {
@@ -130,6 +151,8 @@ static void print_service(FILE *out, const struct hf_config *config,
 			: ", stateless");
 	if (service->vip_nodes)
 		fprintf(out, "  announced by %u nodes\n", service->vip_nodes);
+	print_client_rule(out, "allows", &service->allow);
+	print_client_rule(out, "denies", &service->deny);
 }
 
 void hf_show_config(FILE *out, const char *path, const struct hf_config *config)

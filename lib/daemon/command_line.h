@@ -37,7 +37,7 @@ struct hf_own_option {
 };
 
 /* An abbreviation that a release has accepted, and that a later option would make ambiguous. */
-#define HF_ABBREVIATIONS 2
+#define HF_ABBREVIATIONS 3
 struct hf_abbreviation {
 	const char *name, *of;
 };

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "lib/cleanup.h"
+#include "lib/daemon/scrape_request.h"
 #include "lib/daemon/stalls.h"
 #include "lib/handle.h"
 #include "lib/log.h"
@@ -15,7 +16,8 @@
 #include "lib/sockaddr.h"
 #include "lib/step.h"
 
-#define CONNECTIONS_MOST 16U
+#define CONNECTIONS_MOST 128U
+#define OLD_ANSWERS_MOST 16U /* each may keep its own copy of the metrics in memory */
 #define PATIENCE_S	 5U
 #define FRESH_MS	 1000
 #define TYPE		 "text/plain; version=0.0.4; charset=utf-8"
@@ -31,9 +33,10 @@ struct hf_scrape {
 	uv_write_t write;
 	LIST_ENTRY(hf_scrape) link;
 	struct hf_metrics_text *metrics; /* that are being sent */
-	size_t used, unsent;
+	struct hf_scrape_request request;
+	size_t unsent;
 	uint32_t idle_s;
-	char head[256], request[32768];
+	char head[256];
 };
 
 static uint64_t count_descriptors(void)
@@ -82,6 +85,18 @@ static struct hf_metrics_text *release_metrics(struct hf_metrics_text *m)
 	return NULL;
 }
 
+static void close_scrape(struct hf_scrape *c);
+
+/* The newest connections come first in the list. */
+static void end_oldest_answers(struct hf_metrics_server *s)
+{
+	uint32_t count = 0;
+
+	for (struct hf_scrape *c = LIST_FIRST(&s->scrapes); c; c = LIST_NEXT(c, link))
+		if (c->metrics && ++count > OLD_ANSWERS_MOST)
+			close_scrape(c);
+}
+
 /* Reuses the metrics of the last second, so that many scrapers cost as much as one. */
 static struct hf_metrics_text *get_metrics(struct hf_metrics_server *s)
 {
@@ -91,6 +106,7 @@ static struct hf_metrics_text *get_metrics(struct hf_metrics_server *s)
 
 	if (s->metrics && hf_now().ms - s->made.ms < FRESH_MS)
 		return s->metrics;
+	end_oldest_answers(s);
 	s->metrics = release_metrics(s->metrics);
 	m = calloc(1, sizeof(*m));
 	if (!m)
@@ -107,24 +123,23 @@ static struct hf_metrics_text *get_metrics(struct hf_metrics_server *s)
 	return s->metrics;
 }
 
-static void accept_scrape(struct hf_metrics_server *s);
-
 static void free_scrape(uv_handle_t *handle)
 {
 	struct hf_scrape *c = (struct hf_scrape *)handle;
-	struct hf_metrics_server *s = handle->data;
 
 	LIST_REMOVE(c, link);
-	s->scrape_count--;
 	release_metrics(c->metrics);
 	free(c);
-	accept_scrape(s);
 }
 
 static void close_scrape(struct hf_scrape *c)
 {
-	if (!uv_is_closing((uv_handle_t *)c))
-		uv_close((uv_handle_t *)c, free_scrape);
+	struct hf_metrics_server *s = c->tcp.data;
+
+	if (uv_is_closing((uv_handle_t *)c))
+		return;
+	s->scrape_count--;
+	uv_close((uv_handle_t *)c, free_scrape);
 }
 
 static void on_answer_sent(uv_write_t *write, int status)
@@ -141,25 +156,23 @@ static void send_answer(struct hf_scrape *c, const char *status, const char *tex
 				    "\r\nContent-Length: %zu\r\nConnection: close\r\n\r\n",
 				    status, size);
 	const uv_buf_t parts[] = { { c->head, length }, { (char *)text, size } };
-	const bool is_head = strncmp(c->request, "HEAD ", 5) == 0;
 
 	uv_read_stop((uv_stream_t *)c);
-	if (uv_write(&c->write, (uv_stream_t *)c, parts, is_head ? 1 : 2, on_answer_sent))
+	if (uv_write(&c->write, (uv_stream_t *)c, parts, c->request.wants_no_body ? 1 : 2,
+		     on_answer_sent))
 		close_scrape(c);
 }
 
-static void answer_scrape(struct hf_scrape *c)
+static void answer_scrape(struct hf_scrape *c, enum hf_scrape_verdict verdict)
 {
 	static const char not_allowed[] = "only GET and HEAD are allowed\n",
 			  not_found[] = "not found; metrics are at /metrics\n";
-	char method[8] = "", path[16] = "";
 
-	sscanf(c->request, "%7s %15[^? \r\n]", method, path);
-	if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0) {
+	if (verdict == HF_SCRAPE_WRONG_METHOD) {
 		send_answer(c, "405 Method Not Allowed", not_allowed, strlen(not_allowed));
-	} else if (strcmp(path, "/metrics") != 0) {
+	} else if (verdict == HF_SCRAPE_WRONG_PATH) {
 		send_answer(c, "404 Not Found", not_found, strlen(not_found));
-	} else if ((c->metrics = get_metrics(c->tcp.data))) {
+	} else if (verdict == HF_SCRAPE_WANTS_METRICS && (c->metrics = get_metrics(c->tcp.data))) {
 		c->metrics->users++;
 		send_answer(c, "200 OK", c->metrics->text.base, c->metrics->text.len);
 	} else {
@@ -167,37 +180,49 @@ static void answer_scrape(struct hf_scrape *c)
 	}
 }
 
-/* The last byte stays 0. A request that leaves no room ends with UV_ENOBUFS. */
+/* What is read is parsed at once, so all connections share one buffer. */
 static void give_scrape_room(uv_handle_t *handle, size_t suggested, uv_buf_t *room)
 {
-	struct hf_scrape *c = (struct hf_scrape *)handle;
+	static char bytes[4096];
 
+	(void)handle;
 	(void)suggested;
-	*room = uv_buf_init(c->request + c->used, sizeof(c->request) - 1 - c->used);
+	*room = uv_buf_init(bytes, sizeof(bytes));
 }
 
 static void on_scrape_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *room)
 {
 	struct hf_scrape *c = (struct hf_scrape *)stream;
+	const enum hf_scrape_verdict verdict =
+		got < 0 ? HF_SCRAPE_INVALID : hf_scrape_request_read(&c->request, room->base, got);
 
-	(void)room;
-	if (got < 0) {
-		close_scrape(c);
-		return;
-	}
-	c->used += got;
-	if (strstr(c->request, "\n\r\n") || strstr(c->request, "\n\n"))
-		answer_scrape(c);
+	if (verdict != HF_SCRAPE_INCOMPLETE)
+		answer_scrape(c, verdict);
 }
 
-/* libuv takes no other connection until this one is accepted, so they wait in the kernel. */
+/* Ends the oldest connection that still lacks its request, or else the oldest of all. A scraper
+ * sends its request at once, so idle connections never make it wait. */
+static void make_room_for_scrape(struct hf_metrics_server *s)
+{
+	struct hf_scrape *oldest = NULL;
+
+	for (struct hf_scrape *c = LIST_FIRST(&s->scrapes); c; c = LIST_NEXT(c, link))
+		if (!uv_is_closing((uv_handle_t *)c) &&
+		    (!oldest || oldest->request.is_complete || !c->request.is_complete))
+			oldest = c;
+	if (oldest)
+		close_scrape(oldest);
+}
+
+/* libuv takes no other connection until this one is accepted. */
 static void accept_scrape(struct hf_metrics_server *s)
 {
-	const bool is_due = s->has_waiting && s->scrape_count < CONNECTIONS_MOST;
-	struct hf_scrape *c = is_due ? calloc(1, sizeof(*c)) : NULL;
+	struct hf_scrape *c = s->has_waiting ? calloc(1, sizeof(*c)) : NULL;
 
 	if (!c)
 		return;
+	if (s->scrape_count == CONNECTIONS_MOST)
+		make_room_for_scrape(s);
 	s->has_waiting = false;
 	s->scrape_count++;
 	LIST_INSERT_HEAD(&s->scrapes, c, link);

@@ -74,6 +74,10 @@ struct hf_gue_header {
 	__be16 flags;
 };
 
+/* The highest bit of `epoch`: if nobody knows the flow, the packet is to go back to its origin,
+ * with one more hop. Older releases clear it. */
+#define HF_ENVELOPE_SEND_BACK 0x80000000U
+
 struct hf_envelope {
 	__u8 version;
 	__u8 kind;

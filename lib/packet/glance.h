@@ -47,7 +47,7 @@ _Static_assert(sizeof(struct hf_glance) == 40, "a cell of the recorder's rings")
 
 /* Returns the part of an address that tells hosts apart. Of an IPv4 address this is all of it, and
  * of an IPv6 address the second word, because the last word of a node's tunnel source holds the
- * digest (docs/formats.md). */
+ * digest (docs/internals/formats.md). */
 HF_INLINE __u32 hf_glance_short(const __u32 address[4], __u8 family)
 {
 	__u32 first = address[0], second = address[1];

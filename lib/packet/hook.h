@@ -10,15 +10,24 @@
 #ifdef HF_IN_TC
 typedef struct __sk_buff hf_context;
 #define HF_HOOK_IS_TC			      true
+#define HF_PROGRAM			      SEC("tc")
+#define hf_arrived_on(ctx)		      ((ctx)->ifindex)
 #define hf_frame_length(ctx)		      ((ctx)->len)
 #define hf_load_bytes			      bpf_skb_load_bytes
 #define hf_store_bytes(ctx, at, from, length) bpf_skb_store_bytes(ctx, at, from, length, 0)
+#define hf_set_length(ctx, length)	      bpf_skb_change_tail(ctx, length, 0)
+/* It can only make room, so `by` must be negative. */
+#define hf_adjust_head(ctx, by) bpf_skb_change_head(ctx, -(by), 0)
 #else
 typedef struct xdp_md hf_context;
-#define HF_HOOK_IS_TC	false
-#define hf_frame_length bpf_xdp_get_buff_len
-#define hf_load_bytes	bpf_xdp_load_bytes
-#define hf_store_bytes	bpf_xdp_store_bytes
+#define HF_HOOK_IS_TC		   false
+#define HF_PROGRAM		   SEC("xdp.frags")
+#define hf_arrived_on(ctx)	   ((ctx)->ingress_ifindex)
+#define hf_frame_length		   bpf_xdp_get_buff_len
+#define hf_load_bytes		   bpf_xdp_load_bytes
+#define hf_store_bytes		   bpf_xdp_store_bytes
+#define hf_set_length(ctx, length) bpf_xdp_adjust_tail(ctx, (length)-bpf_xdp_get_buff_len(ctx))
+#define hf_adjust_head		   bpf_xdp_adjust_head
 #endif
 
 #endif

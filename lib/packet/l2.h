@@ -10,6 +10,9 @@
 /* Ethernet, an envelope over IPv6, and in it IPv6 and TCP with all of their options. */
 #define HF_HEADERS_MAX 224
 
+#ifdef HF_IN_TC
+#define hf_pull_headers(ctx) false /* the Ethernet header can always be read */
+#else
 extern int LINUX_KERNEL_VERSION __kconfig;
 extern int bpf_xdp_pull_data(struct xdp_md *ctx, __u32 length) __ksym __weak;
 
@@ -30,6 +33,7 @@ HF_INLINE bool hf_pull_headers(struct xdp_md *ctx)
 	length = bpf_xdp_get_buff_len(ctx);
 	return bpf_xdp_pull_data(ctx, length < HF_HEADERS_MAX ? length : HF_HEADERS_MAX) == 0;
 }
+#endif
 
 /* Parses a frame in any number of buffers. The hot path calls hf_parse(), which does not need to
  * ask for the length. */
@@ -39,9 +43,53 @@ HF_INLINE enum hf_parsed hf_parse_frame(hf_context *ctx, struct hf_packet *p)
 			     hf_frame_length(ctx), p);
 }
 
+struct hf_l2 {
+	__be16 word[HF_L2_LENGTH_MAX / 2];
+};
+
+/* `length` is constant where this is inlined. */
+HF_INLINE bool hf_shift_l2_of(hf_context *ctx, __u32 length, int by, __be16 protocol)
+{
+	void *data = hf_bytes_at((void *)(long)ctx->data, length, (void *)(long)ctx->data_end);
+	struct hf_l2 l2;
+
+	if (!data)
+		return false;
+	__builtin_memcpy(&l2, data, length);
+	if (hf_adjust_head(ctx, by))
+		return false;
+	data = hf_bytes_at((void *)(long)ctx->data, length, (void *)(long)ctx->data_end);
+	if (!data)
+		return false;
+	l2.word[length / 2 - 1] = protocol;
+	__builtin_memcpy(data, &l2, length);
+	return true;
+}
+
+/*
+ * Moves the frame's start by `by` bytes, forwards, or backwards if that is negative, together with
+ * the Ethernet header and its tags, which have `length` bytes. Sets the EtherType of what follows
+ * them to `protocol`. All pointers into the packet are invalid after this. Returns false if the
+ * kernel refused. In tc it can only move backwards, for a frame that is sent at once.
+ */
+HF_INLINE bool hf_shift_l2(hf_context *ctx, __u32 length, int by, __be16 protocol)
+{
+	const __u32 tag = sizeof(struct hf_vlan_header);
+
+	switch (length) {
+	case ETH_HLEN:
+		return hf_shift_l2_of(ctx, ETH_HLEN, by, protocol);
+	case ETH_HLEN + tag:
+		return hf_shift_l2_of(ctx, ETH_HLEN + tag, by, protocol);
+	default:
+		return hf_shift_l2_of(ctx, ETH_HLEN + 2 * tag, by, protocol);
+	}
+}
+
 #ifdef HF_IN_TC
-/* As below. The kernel has taken the frame's VLAN tag off already. A change of the protocol adds or
- * removes 20 bytes behind the Ethernet header. */
+/* The same in both directions, for a frame that the kernel may go on to read. The kernel has taken
+ * the frame's VLAN tag off already. A change of the protocol adds or removes 20 bytes behind the
+ * Ethernet header. */
 HF_INLINE bool hf_move_l2(struct __sk_buff *skb, __u32 length, int by, __be16 protocol)
 {
 	const int growth = sizeof(struct ipv6hdr) - sizeof(struct iphdr);
@@ -59,48 +107,7 @@ HF_INLINE bool hf_move_l2(struct __sk_buff *skb, __u32 length, int by, __be16 pr
 				    0);
 }
 #else
-struct hf_l2 {
-	__be16 word[HF_L2_LENGTH_MAX / 2];
-};
-
-/* `length` is constant where this is inlined. */
-HF_INLINE bool hf_move_l2_of(struct xdp_md *ctx, __u32 length, int by, __be16 protocol)
-{
-	void *data = hf_bytes_at((void *)(long)ctx->data, length, (void *)(long)ctx->data_end);
-	struct hf_l2 l2;
-
-	if (!data)
-		return false;
-	__builtin_memcpy(&l2, data, length);
-	if (bpf_xdp_adjust_head(ctx, by))
-		return false;
-	data = hf_bytes_at((void *)(long)ctx->data, length, (void *)(long)ctx->data_end);
-	if (!data)
-		return false;
-	l2.word[length / 2 - 1] = protocol;
-	__builtin_memcpy(data, &l2, length);
-	return true;
-}
-
-/*
- * Moves the frame's start by `by` bytes, forwards, or backwards if that is negative, together with
- * the Ethernet header and its tags, which have `length` bytes. Sets the EtherType of what follows
- * them to `protocol`. All pointers into the packet are invalid after this. Returns false if the
- * kernel refused.
- */
-HF_INLINE bool hf_move_l2(struct xdp_md *ctx, __u32 length, int by, __be16 protocol)
-{
-	const __u32 tag = sizeof(struct hf_vlan_header);
-
-	switch (length) {
-	case ETH_HLEN:
-		return hf_move_l2_of(ctx, ETH_HLEN, by, protocol);
-	case ETH_HLEN + tag:
-		return hf_move_l2_of(ctx, ETH_HLEN + tag, by, protocol);
-	default:
-		return hf_move_l2_of(ctx, ETH_HLEN + 2 * tag, by, protocol);
-	}
-}
+#define hf_move_l2 hf_shift_l2
 #endif
 
 /* Swaps the MAC addresses, to send a frame back to where it came from. */

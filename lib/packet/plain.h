@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * A short cut through parse.h for plain packets: valid, whole, in one buffer, and without IPv4
+ * A short cut through parse.h for plain packets: valid, whole, and without IPv4
  * options or IPv6 extension headers. Nearly all packets are like that. For them, these functions
  * return the same as hf_parse(). For all others they return HF_PARSED_MALFORMED, and hf_parse() has
- * to tell what they are.
+ * to tell what they are. `beyond`: how many bytes of the frame are known to follow `end`.
  */
 #ifndef HF_PACKET_PLAIN_H
 #define HF_PACKET_PLAIN_H
@@ -12,7 +12,17 @@
 
 #define HF_IPV4_PLAIN 0x45 /* version and header length */
 
-HF_INLINE enum hf_parsed hf_parse_plain_ipv4(struct hf_packet *p, void *l3, void *end)
+HF_INLINE __u32 hf_plain_room(void *l3, void *end, __u32 beyond)
+{
+	__u64 readable = end - l3;
+
+	if (!__builtin_constant_p(beyond))
+		HF_OPAQUE(
+			readable); /* or clang adds 32 bits to a pointer, which Linux 6.1 refuses */
+	return readable + beyond;
+}
+
+HF_INLINE enum hf_parsed hf_parse_plain_ipv4(struct hf_packet *p, void *l3, void *end, __u32 beyond)
 {
 	const struct iphdr *ip = hf_bytes_at(l3, sizeof(*ip), end);
 
@@ -21,7 +31,7 @@ HF_INLINE enum hf_parsed hf_parse_plain_ipv4(struct hf_packet *p, void *l3, void
 		       !hf_checksum_fold(hf_sum_ipv4(ip))))
 		return HF_PARSED_MALFORMED;
 	p->length = bpf_ntohs(ip->tot_len);
-	if (!HF_LIKELY(p->length >= sizeof(*ip) && hf_is_whole(p, end - l3)))
+	if (!HF_LIKELY(p->length >= sizeof(*ip) && hf_is_whole(p, hf_plain_room(l3, end, beyond))))
 		return HF_PARSED_MALFORMED;
 	hf_take_ipv4_addresses(p, ip);
 	p->protocol = ip->protocol;
@@ -30,7 +40,7 @@ HF_INLINE enum hf_parsed hf_parse_plain_ipv4(struct hf_packet *p, void *l3, void
 	return hf_parse_l4(p, l3 + sizeof(*ip), end, true);
 }
 
-HF_INLINE enum hf_parsed hf_parse_plain_ipv6(struct hf_packet *p, void *l3, void *end)
+HF_INLINE enum hf_parsed hf_parse_plain_ipv6(struct hf_packet *p, void *l3, void *end, __u32 beyond)
 {
 	const struct ipv6hdr *ip = hf_bytes_at(l3, sizeof(*ip), end);
 	enum hf_parsed parsed;
@@ -38,7 +48,7 @@ HF_INLINE enum hf_parsed hf_parse_plain_ipv6(struct hf_packet *p, void *l3, void
 	if (!HF_LIKELY(ip && ip->version == 6))
 		return HF_PARSED_MALFORMED;
 	p->length = bpf_ntohs(ip->payload_len) + sizeof(*ip);
-	if (!HF_LIKELY(p->length > sizeof(*ip) && hf_is_whole(p, end - l3)))
+	if (!HF_LIKELY(p->length > sizeof(*ip) && hf_is_whole(p, hf_plain_room(l3, end, beyond))))
 		return HF_PARSED_MALFORMED;
 	hf_take_ipv6_addresses(p, ip);
 	p->protocol = ip->nexthdr;
@@ -49,15 +59,15 @@ HF_INLINE enum hf_parsed hf_parse_plain_ipv6(struct hf_packet *p, void *l3, void
 									      : parsed;
 }
 
-HF_INLINE enum hf_parsed hf_parse_plain(void *data, void *end, struct hf_packet *p)
+HF_INLINE enum hf_parsed hf_parse_plain(void *data, void *end, __u32 beyond, struct hf_packet *p)
 {
 	__be16 protocol = 0;
 	void *l3 = hf_parse_ethernet(p, data, end, &protocol);
 
 	if (l3 && protocol == bpf_htons(ETH_P_IP))
-		return hf_parse_plain_ipv4(p, l3, end);
+		return hf_parse_plain_ipv4(p, l3, end, beyond);
 	if (l3 && protocol == bpf_htons(ETH_P_IPV6))
-		return hf_parse_plain_ipv6(p, l3, end);
+		return hf_parse_plain_ipv6(p, l3, end, beyond);
 	return HF_PARSED_MALFORMED;
 }
 

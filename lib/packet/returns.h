@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * Returns: a backend that has no socket for a TCP packet, or for the one that an ICMP error quotes,
- * sends it back to the node, which tries another backend (docs/connections.md). For BPF and C
- * alike.
+ * sends it back to the node, which tries another backend (docs/internals/connections.md). For BPF
+ * and C alike.
  *
  * The node asks for this by the outer TTL or hop limit. That costs no byte, works with all tunnels,
  * and means nothing to other decapsulators. The packet comes back in the same tunnel, with the
@@ -30,8 +30,8 @@ enum hf_returns { HF_RETURNS_NOTHING, HF_RETURNS_TCP, HF_RETURNS_ERRORS_TOO };
 enum hf_sockets { HF_SOCKETS_UNKNOWN, HF_SOCKETS_VISIBLE, HF_SOCKETS_HIDDEN };
 
 /* In the reserved bits of a probe's `offset`: lbhost has reports (lib/service_report.h), and nodes
- * should fetch one. */
-enum hf_report_bits { HF_HOST_REPORTS = 1, HF_HOST_IS_TROUBLED = 2 };
+ * should fetch one; its host is shutting down, and should be drained. */
+enum hf_report_bits { HF_HOST_REPORTS = 1, HF_HOST_IS_TROUBLED = 2, HF_HOST_LEAVES = 4 };
 
 /* The TTL of checks inside the tunnel, by which lbhost tells them from clients. */
 #define HF_CHECK_TTL 255

@@ -1,4 +1,4 @@
-# The cluster of docs/operator-guide.md. Change it to yours; roles/holdfast/README.md has all variables.
+# The cluster of docs/start/anycast.md. Change it to yours; roles/holdfast/README.md has all variables.
 holdfast_nodes:
     hosts:
         lb1:

@@ -14,7 +14,7 @@ _lbctl() {
     case $before in
         --node | -n | --canary | node) complete_by "$(_lbctl_names node)"; return ;;
         --pool) complete_by "$(_lbctl_names pool)"; return ;;
-        backend | disable | weight) complete_by "$(_lbctl_names backend)"; return ;;
+        backend | disable | weight | activate) complete_by "$(_lbctl_names backend)"; return ;;
         service) complete_by "$(_lbctl_names service)"; return ;;
     esac
     case $word in
@@ -25,8 +25,8 @@ _lbctl() {
                 wait) complete_by "fine drained up down" ;;
                 up | down) complete_by backend ;;
                 forget) complete_by node ;;
-                import) complete_by "keepalived ipvsadm" ;;
-                check | diff | apply | init | quic | cookie | support-bundle | keepalived | ipvsadm | --write | -w | --token-file | --tls-cert | --tls-key) mapfile -t COMPREPLY < <(compgen -f -- "$word") ;;
+                import) complete_by "keepalived ipvsadm metallb" ;;
+                check | diff | apply | init | quic | cookie | support-bundle | keepalived | ipvsadm | metallb | --write | -w | --token-file | --tls-cert | --tls-key) mapfile -t COMPREPLY < <(compgen -f -- "$word") ;;
                 lbctl) complete_by "$(sed -n '/^Commands:/,/^$/s/^  \([a-z-]*\).*/\1/p' <<<"$help")" ;;
             esac
             ;;

@@ -2,7 +2,14 @@
 # both families. They are the pool `default`. No host may have one of them.
 addresses: []
 # More pools, which a Service names by the annotation holdfast/address-pool:
-#   public: {addresses: [203.0.113.0/28], autoAssign: false}
+#   public:
+#       addresses: [203.0.113.0/24]
+#       autoAssign: false            # only for Services that ask for it
+#       avoidBuggyIPs: true          # skip addresses that end in .0 or .255
+#       namespaces: [shop]           # only for these, which prefer it to other pools
+#       communities: ["64512:100"]   # BGP: standard or large ones
+#       interfaces: [eth0.20]        # ARP: where to answer. Default: on the address's subnet, or else the first interface
+#       nodeSelectors: [{matchLabels: {zone: dmz}}]   # ARP: the nodes that answer
 pools: {}
 
 loadBalancerClass: holdfast
@@ -14,7 +21,7 @@ allWorkers: false
 # packaging/image builds it. Load it on each worker, or push it to your registry.
 image:
     repository: localhost/holdfast
-    tag: latest
+    tag: "" # default: the chart's version
     pullPolicy: IfNotPresent
     pullSecrets: []
 
@@ -31,21 +38,34 @@ nodes:
     nodeSelector: {}
     tolerations: []
     resources: {requests: {cpu: 100m, memory: 128Mi}}
-    # Merged into holdfast.yaml, such as {node: {xdp_mode: generic}}.
+    # Merged into holdfast.yaml, such as {node: {xdp_mode: tc}}.
     config: {}
     # Merged into each pool, such as {encapsulation: gue}.
     eachPool: {}
     # A Secret with the entry cluster.key, as `syncd keygen` writes it. Default: the chart makes one,
-    # and keeps it. Name your own if you deploy by `helm template`, which would make a new key each time.
+    # and keeps it.
     keySecret: ""
 
 # With peers, nodes announce all addresses by BGP. Without, one node answers ARP for each address.
 bgp:
     localAS: 64512
-    peers: [] # {address: 192.0.2.1, as: 64601}
+    # - address: 192.0.2.1
+    #   as: 64601
+    #   # The rest is optional.
+    #   nodeSelectors: [{matchLabels: {rack: a}}]   # the nodes that have this session; matchExpressions work, too
+    #   localAS: 64513
+    #   passwordSecret: rack-a     # a Secret in this namespace, with the entry `password`; read when a pod starts
+    #   multihop: 2                # the most hops to the router
+    #   sourceAddress: 192.0.2.21
+    #   port: 179
+    #   holdTime: 9                # seconds
+    #   bfd: true
+    peers: []
     bfd: false
+    # Nodes connect to their peers, and leave port 179 to the network plugin. Set 179 if routers must connect to them.
+    listenPort: 6179
 
-# lbhost must run on each worker that can have a Service's pods.
+# Workers without lbhost get no clients, so it must run wherever a Local Service has pods.
 hosts:
     nodeSelector: {}
     tolerations: [{operator: Exists}]
@@ -60,5 +80,5 @@ clusterDomain: cluster.local
 priorityClassName: system-node-critical
 podAnnotations: {}
 
-# The BPF programs outlast their pods. true removes them from the workers: set it before `helm uninstall`.
+# true removes the BPF programs from the workers, and keeps the release. `helm uninstall` needs no such step.
 detach: false

@@ -130,6 +130,13 @@ void hf_members_remove(struct hf_members *members, struct hf_member *member)
 	free(member);
 }
 
+void hf_members_clear(struct hf_members *members)
+{
+	while (members->count)
+		hf_members_remove(members, members->all[0]);
+	*members = (struct hf_members){ .count = 0 };
+}
+
 void hf_members_set_live(struct hf_members *members, struct hf_member *member, bool live)
 {
 	if (live == (member->live_index != UINT32_MAX))
@@ -146,7 +153,7 @@ void hf_members_set_live(struct hf_members *members, struct hf_member *member, b
 
 struct hf_common hf_members_common(const struct hf_members *members)
 {
-	struct hf_common common = { .settles = true };
+	struct hf_common common = { .protocol = UINT32_MAX };
 	bool differ = false;
 
 	for (uint32_t i = 0; i < members->count; i++) {
@@ -158,7 +165,8 @@ struct hf_common hf_members_common(const struct hf_members *members)
 		common.homes =
 			!common.tables || common.homes == m->facts.homes ? m->facts.homes : 0;
 		common.tables = m->facts.tables;
-		common.settles &= m->facts.protocol_most >= HF_PROTOCOL_SETTLES;
+		if (m->facts.protocol_most < common.protocol)
+			common.protocol = m->facts.protocol_most;
 	}
-	return differ ? (struct hf_common){ .settles = common.settles } : common;
+	return differ ? (struct hf_common){ .protocol = common.protocol } : common;
 }

@@ -43,6 +43,8 @@
 
 /* The same gossip as in version 1, of a node whose lbnode knows settled slots. */
 #define HF_PROTOCOL_SETTLES 2
+/* The same, and it exports the ends of connections (lbnode/flows/sharing.h). */
+#define HF_PROTOCOL_SHARES_ENDS 3
 
 struct hf_endpoint {
 	struct hf_address address;
@@ -157,6 +159,7 @@ struct hf_member *hf_members_find(const struct hf_members *members, uint64_t id)
  * It belongs to `members`. NULL: no memory, or too many. */
 struct hf_member *hf_members_add(struct hf_members *members, uint64_t id);
 void hf_members_remove(struct hf_members *members, struct hf_member *member);
+void hf_members_clear(struct hf_members *members);
 
 /* Adds a member to the list of live members, or removes it. */
 void hf_members_set_live(struct hf_members *members, struct hf_member *member, bool live);
@@ -202,7 +205,7 @@ bool hf_endpoint_equal(const struct hf_endpoint *a, const struct hf_endpoint *b)
 /* What all living members have in common. */
 struct hf_common {
 	uint64_t tables, homes; /* 0: they differ */
-	bool settles;
+	uint32_t protocol;	/* the highest */
 };
 
 struct hf_common hf_members_common(const struct hf_members *members);

@@ -153,7 +153,7 @@ static bool has_in_common(const struct hf_sync *s, struct hf_common before)
 	const struct hf_common now = hf_members_common(&s->members);
 
 	return now.tables == before.tables && now.homes == before.homes &&
-	       now.settles == before.settles;
+	       now.protocol == before.protocol;
 }
 
 /* Applies a claim that counts. A member that was just added has no boot id yet. */
@@ -186,7 +186,8 @@ static void take_claim(struct hf_sync *s, struct hf_member *m, const struct hf_m
 	hf_rumour_start(s, m, !hf_member_lives(m) || returned || changes_view);
 	if (changes_view)
 		hf_view_changes(s);
-	if ((!changes_view && !announces_alike) || !has_in_common(s, common))
+	if ((!changes_view && (!announces_alike || !hf_member_lives(m))) ||
+	    !has_in_common(s, common))
 		s->output.owners(s->output.node);
 	report_claim(s, m, before, is_new, restarted, why);
 }

@@ -45,13 +45,25 @@ static void tell_others(struct hf_sync *s, const struct hf_record *r)
 			send_to(s, s->members.live[i]->party.id, r);
 }
 
-/* Sends `from` the newer record if its own is outdated and names another backend. */
+/* Sends `from` the newer record if its own is outdated. `from` may be this node. */
 static void correct_sender(struct hf_sync *s, struct hf_member *from, const struct hf_record *r)
 {
 	const struct hf_record *held = hf_store_find(s->store, r->key);
 
-	if (held && held->backend != r->backend && hf_record_is_newer(held, r))
+	if (!held || !hf_record_corrects(held, r))
+		return;
+	if (from != s->self)
 		send_to(s, from->party.id, held);
+	else if (s->output.record)
+		s->output.record(s->output.node, held);
+}
+
+/* A node keeps its pin if only a silent record contradicts it. So it must also get the first record
+ * that proves more, although that names the backend which the owners hold already. */
+static bool end_dispute(struct hf_sync *s, const struct hf_record *r)
+{
+	return !hf_record_is_silent(r, hf_stamp_age(r->stamp, hf_stamp_now(s))) &&
+	       hf_store_end_dispute(s->store, r->key);
 }
 
 static void apply_record(struct hf_sync *s, const struct hf_record *r)
@@ -63,9 +75,11 @@ static void apply_record(struct hf_sync *s, const struct hf_record *r)
 		return;
 	}
 	s->counters.records_applied++;
-	if (merged != HF_MERGE_KNOWN && s->output.record)
+	if (merged == HF_MERGE_KNOWN)
+		return;
+	if (s->output.record)
 		s->output.record(s->output.node, r);
-	if (merged == HF_MERGE_CHANGED)
+	if (end_dispute(s, r) || merged == HF_MERGE_CHANGED)
 		tell_others(s, r);
 }
 
@@ -108,6 +122,7 @@ void hf_sync_export(struct hf_sync *s, const struct hf_record *records, uint32_t
 			else
 				send_to(s, owner[rank], &records[i]);
 		}
+		correct_sender(s, s->self, &records[i]);
 	}
 }
 

@@ -14,6 +14,8 @@
  * while. */
 #define KNOWN	    0x80
 #define KNOWN_AFTER HF_AGE(3 * HF_STAMPS_SECOND)
+/* Another such bit: records have named different backends for the flow. */
+#define DISPUTED 0x40
 /* Records of idle flows are refreshed each minute, too, but with an age of 100 s. An older record
  * has missed a refresh, and expires within half a minute. */
 #define MISSED HF_AGE(HF_RECORD_LIFE.tenths - 30 * HF_STAMPS_SECOND)
@@ -25,6 +27,15 @@ struct hf_store *hf_store_new(uint64_t most)
 	if (store)
 		store->most = most;
 	return store;
+}
+
+void hf_store_delete(struct hf_store *store)
+{
+	if (!store)
+		return;
+	for (uint32_t i = 0; i < HF_SHARDS; i++)
+		free(store->shards[i].slots);
+	free(store);
 }
 
 /* Digests are SipHashes under a secret key, so any bits will do, except those that choose the
@@ -64,10 +75,14 @@ static bool grow_shard(struct hf_store_shard *shard)
 static enum hf_merge replace_record(struct hf_record *held, const struct hf_record *record)
 {
 	const struct hf_record former = *held;
+	const bool is_newer = hf_record_is_newer(record, held);
 
-	if (!hf_record_is_newer(record, held))
+	if (is_newer)
+		*held = *record;
+	if (former.key & DISPUTED || former.backend != record->backend)
+		held->key |= DISPUTED;
+	if (!is_newer)
 		return HF_MERGE_KNOWN;
-	*held = *record;
 	if (former.backend != record->backend)
 		return HF_MERGE_CHANGED;
 	if (former.key & KNOWN || held->stamp.tenths - former.stamp.tenths >= KNOWN_AFTER.tenths)
@@ -103,6 +118,16 @@ const struct hf_record *hf_store_find(const struct hf_store *store, uint64_t dig
 		return NULL;
 	slot = &shard->slots[slot_of(shard, digest & HF_DIGEST_MASK)];
 	return slot->backend ? slot : NULL;
+}
+
+bool hf_store_end_dispute(struct hf_store *store, uint64_t digest)
+{
+	struct hf_store_shard *shard = &store->shards[hf_shard(digest)];
+	struct hf_record *held = &shard->slots[slot_of(shard, digest & HF_DIGEST_MASK)];
+	const bool was_disputed = held->key & DISPUTED;
+
+	held->key &= ~(uint64_t)DISPUTED;
+	return was_disputed;
 }
 
 uint32_t hf_store_shard_digest(const struct hf_store *store, uint32_t shard, struct hf_stamp before)

@@ -37,11 +37,16 @@ enum hf_merge {
 
 /* `most`: how many records it may hold. NULL: no memory. */
 struct hf_store *hf_store_new(uint64_t most);
+void hf_store_delete(struct hf_store *store);
 
 enum hf_merge hf_store_merge(struct hf_store *store, const struct hf_record *record);
 
 /* NULL: not held. Valid until the store is changed. */
 const struct hf_record *hf_store_find(const struct hf_store *store, uint64_t digest);
+
+/* Returns whether the flow's records have named different backends since the last call. Its record
+ * must be held. */
+bool hf_store_end_dispute(struct hf_store *store, uint64_t digest);
 
 /* Returns a digest that is equal on all nodes that hold the same backends for the same flows; 0:
  * there are none. Owners learn of a flow, and of its refreshes, at different times. So flows that

@@ -93,6 +93,24 @@ struct hf_sync *hf_sync_new(const struct hf_sync_settings *settings,
 	return s;
 }
 
+void hf_sync_delete(struct hf_sync *s)
+{
+	if (!s)
+		return;
+	for (uint32_t i = 0; i < s->members.count; i++) {
+		hf_channel_delete(s->members.all[i]->channel);
+		free(s->members.all[i]->exchange);
+	}
+	for (uint32_t i = 0; i < HF_LOOKUPS; i++)
+		free(s->lookups[i]);
+	hf_members_clear(&s->members);
+	hf_fetch_delete(s);
+	hf_store_delete(s->store);
+	hf_board_delete(s->notices.board);
+	free(s->view.previous);
+	free(s);
+}
+
 void hf_sync_turn(struct hf_sync *s, struct hf_us now)
 {
 	struct hf_us due = s->deadline;
@@ -156,13 +174,17 @@ void hf_sync_set_can_announce(struct hf_sync *s, bool can_announce, uint64_t lac
 	s->output.owners(s->output.node);
 }
 
-void hf_sync_set_homes(struct hf_sync *s, uint64_t homes, struct hf_us now)
+void hf_sync_set_homes(struct hf_sync *s, uint64_t homes, bool shares_ends, struct hf_us now)
 {
+	uint32_t protocol = homes ? HF_PROTOCOL_SETTLES : HF_SYNC_PROTOCOL;
+
+	if (shares_ends)
+		protocol = HF_PROTOCOL_SHARES_ENDS;
 	s->now = now;
-	if (s->self->facts.homes == homes)
+	if (s->self->facts.homes == homes && s->self->facts.protocol_most == protocol)
 		return;
 	s->self->facts.homes = homes;
-	s->self->facts.protocol_most = homes ? HF_PROTOCOL_SETTLES : HF_SYNC_PROTOCOL;
+	s->self->facts.protocol_most = protocol;
 	hf_self_changed(s);
 	s->output.owners(s->output.node);
 }

@@ -8,7 +8,7 @@
  * Reading order: member.h (who counts as alive), probe.h (how that is found out), seal.h (what goes
  * on the wire), owners.h and view.h (who owns what), lib/record.h and store.h (what is owned),
  * channel.h (how records travel), notices.h (what all nodes are to know), exchange.h (how replicas
- * become equal), fetch.h (how a new one is filled). docs/syncd.md gives an overview.
+ * become equal), fetch.h (how a new one is filled). docs/internals/syncd.md gives an overview.
  *
  * A function that takes `now` is an entry: it sets the time that all parts see until it returns.
  * `now` is a monotonic clock's. After each call of an entry the caller reads sync->deadline, which
@@ -27,6 +27,8 @@ uint64_t hf_sync_cluster_id(const char *name);
 struct hf_sync *hf_sync_new(const struct hf_sync_settings *settings,
 			    const struct hf_seal_keys *keys, const struct hf_sync_output *output,
 			    struct hf_us now);
+/* NULL is fine. */
+void hf_sync_delete(struct hf_sync *s);
 
 /* Takes a received datagram. An invalid one is counted, and has no other effect. */
 void hf_sync_receive(struct hf_sync *sync, const struct hf_endpoint *from, const uint8_t *bytes,
@@ -85,8 +87,9 @@ void hf_sync_post(struct hf_sync *sync, const struct hf_notice *notices, uint32_
 bool hf_sync_fetched(struct hf_sync *sync, const uint8_t *bytes, size_t length, struct hf_us now);
 
 /* Sets the digest of this node's homes; 0: its lbnode is too old to have any. Other nodes learn
- * that from the highest protocol that it names, since older versions pass on no unknown fields. */
-void hf_sync_set_homes(struct hf_sync *sync, uint64_t homes, struct hf_us now);
+ * that, and `shares_ends`, from the highest protocol that it names, since older versions pass on no
+ * unknown fields. */
+void hf_sync_set_homes(struct hf_sync *sync, uint64_t homes, bool shares_ends, struct hf_us now);
 
 /* False: this node has just started, and does not know the other nodes yet. */
 bool hf_sync_knows_owners(const struct hf_sync *sync);

@@ -12,6 +12,16 @@ const volatile __u32 flows = 1;	    /* how many to cycle through, in a scattered
 const volatile __u32 vips;	    /* consecutive ones, from the frame's on, which ends in .0.0 */
 const volatile __u32 syn_each;	    /* one of so many packets begins a further flow; 0: none */
 
+bool is_random; /* else flows always come in the same order, which some tables like better */
+
+/* MurmurHash3's finalizer, which is in the public domain. */
+HF_INLINE __u32 shuffle(__u32 number)
+{
+	number = (number ^ number >> 16) * 0x85ebca6bU;
+	number = (number ^ number >> 13) * 0xc2b2ae35U;
+	return number ^ number >> 16;
+}
+
 /* Puts 16 bits into the word that has them, which is written whole, as its readers take it: a
  * processor waits where one read needs several writes, which a device's never do. */
 HF_INLINE void write_half(void *word, bool second, __be16 half)
@@ -29,7 +39,7 @@ HF_INLINE bool choose_flow(struct xdp_md *ctx, __u32 number)
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	const bool is_syn = syn_each && number % syn_each == 0;
 	/* An odd multiplier visits every flow once, neighbours far apart. */
-	const __u32 scattered = number * 2654435761U;
+	const __u32 scattered = is_random ? shuffle(number) : number * 2654435761U;
 	const __u32 flow = is_syn ? scattered >> 4 | flows : scattered & (flows - 1);
 	__u32 sum = flow & 0xffff;
 	__u32 at = source_offset, id = id_offset, second = (port_offset - ETH_HLEN) & 2;

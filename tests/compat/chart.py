@@ -4,7 +4,8 @@
     tests/compat/chart.py
 
 A release's chart.txt says which objects its chart made of each file in chart/, and which values
-reached them. Today's chart gets the release's defaults, as by `helm upgrade --reuse-values`.
+reached them, directly or in a ConfigMap that they mount. Today's chart gets the release's defaults,
+as by `helm upgrade --reuse-values`.
 Exit status 77: there is no Helm.
 """
 import glob
@@ -44,13 +45,15 @@ def describe(helm: str, chart: str, values_file: str) -> surface.Facts:
     made = subprocess.check_output([helm, "template", "lb", chart, "-f", values_file], text=True)
     with open(values_file, encoding="utf-8") as file:
         values = list(list_values("", json.load(file)))
+    objects = {f"{names[1]} {names[2]}": text for text in made.split("\n---\n")
+               if (names := re.search(r"^kind: (\w+).*?\bname: \"?([\w.-]+)", text, re.M | re.S))}
     facts = {}
-    for text in made.split("\n---\n"):
-        names = re.search(r"^kind: (\w+).*?\bname: \"?([\w.-]+)", text, re.M | re.S)
-        if names:
-            subject = f"{os.path.basename(values_file)}: {names[1]} {names[2]}"
-            facts[subject] = "made"
-            facts |= {f"{subject}: {path}": "used" for path, value in values if value in text}
+    for name, text in objects.items():
+        mounted = re.findall(r"configMap: \{name: ([\w.-]+)\}", text)
+        text += "".join(objects.get(f"ConfigMap {other}", "") for other in mounted)
+        subject = f"{os.path.basename(values_file)}: {name}"
+        facts[subject] = "made"
+        facts |= {f"{subject}: {path}": "used" for path, value in values if value in text}
     return facts
 
 

@@ -194,7 +194,14 @@ class Versions(unittest.TestCase):
     def test_a_release_is_known_by_the_version_of_its_programs(self) -> None:
         for release, former in FORMER.items():
             version = run(f"{former}/lbctl/lbctl", "--version").stdout.split()[-1]
-            self.assertEqual(check(version).stdout, f"A downgrade to {release} is safe.\n")
+            write(OPTIONS, 'LBHOST_OPTIONS="-I eth0"\n')
+            self.assertIn(f"A downgrade to {release} is safe.\n",
+                          check(version, f"--options={OPTIONS}").stdout)
+
+    def test_a_machine_without_files_gets_no_verdict(self) -> None:
+        subprocess.run(["rm", "-f", surface.CONFIG], check=True)
+        done = check("89bdddcd")
+        self.assertEqual((done.returncode, "safe" in done.stdout), (3, False))
 
     def test_another_version_gets_no_verdict(self) -> None:
         self.assertEqual(check("0.1.0+20261224.000000.12345678").returncode, 3)

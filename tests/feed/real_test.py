@@ -117,7 +117,7 @@ class Real(unittest.TestCase):
         api.call("PATCH", f"{NODES}/w3", {"metadata": {"labels": {
             "node.kubernetes.io/exclude-from-external-load-balancers": ""}}})
         api.call("DELETE", f"{NODES}/w4")
-        until(lambda: backends("workers") + backends("default.web") == ["w1", "w2", "w1", "w2-"])
+        until(lambda: backends("workers") + backends("default.web") == ["w1-", "w2", "w1", "w2-"])
         api.call("PATCH", f"{SLICES}/web", {"endpoints": [endpoint("w1", 5, "starting"),
                                                           endpoint("w2", 3, "terminating")]})
         until(lambda: backends("default.web") == ["w1-", "w2"])

@@ -33,8 +33,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
 	json_t *lists = hf_feed_parse((const char *)bytes, length);
 	struct controller *c;
-	char *text;
+	char *text = strndup((const char *)bytes, length);
+	struct hf_feed_status status;
 
+	hf_feed_status_read(&status, text);
+	free(text);
 	if (!lists)
 		return 0;
 	c = controller_new("host_1", "192.0.2.0/30,2001:db8::/126");

@@ -41,6 +41,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	free(text);
 	must(measure_sections(bytes, length, HF_SECTIONS_OWN) +
 		     measure_sections(bytes, length, HF_SECTIONS_SHARED) <=
-	     length + 1);
+	     4 * length + 1); /* in braces, a section may be one letter, and gets ": \n" */
 	return 0;
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Any bytes as what a daemon kept for its next start (docs/formats.md): notices, drained VIPs, the
- * end of a lease, a last error. The start goes on, with what can be understood. Kept members and
- * configurations have fuzzers of their own.
+ * Any bytes as what a daemon kept for its next start (docs/internals/formats.md): notices, drained
+ * VIPs, the end of a lease, a last error. The start goes on, with what can be understood. Kept
+ * members and configurations have fuzzers of their own.
  *
  * Each file that is opened below /var/lib/holdfast and /run/holdfast is these bytes.
  */

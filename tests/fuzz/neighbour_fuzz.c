@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/steady/neighbour_frame.h"
+#include "lib/neighbour_frame.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 
@@ -12,6 +12,15 @@ static void must(bool condition)
 {
 	if (!condition)
 		abort();
+}
+
+/* An answer must not draw another one. */
+static void check_answer(const uint8_t *request, struct hf_address *address)
+{
+	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX], mac[6] = { 2 };
+
+	must(!hf_neighbour_is_request(
+		frame, hf_neighbour_write_answer(frame, request, address, mac), address));
 }
 
 static void write_again(enum hf_neighbour_kind kind, const struct hf_address *address,
@@ -37,6 +46,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	kind = hf_neighbour_read(frame, length, &address, mac);
 	if (kind != HF_NEIGHBOUR_NOTHING)
 		write_again(kind, &address, mac);
+	if (hf_neighbour_is_request(frame, length, &address))
+		check_answer(frame, &address);
 	free(frame);
 	return 0;
 }

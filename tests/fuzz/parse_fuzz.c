@@ -36,7 +36,7 @@ static void check_flow(const struct hf_packet *p, void *frame, void *end)
 static void check_short_cut(void *frame, void *end)
 {
 	struct hf_packet plain = { .family = 0 }, full = { .family = 0 };
-	enum hf_parsed parsed = hf_parse_plain(frame, end, &plain);
+	enum hf_parsed parsed = hf_parse_plain(frame, end, 0, &plain);
 
 	must(parsed == HF_PARSED_MALFORMED ||
 	     (parsed == hf_parse(frame, end, &full) && memcmp(&plain, &full, sizeof(full)) == 0));

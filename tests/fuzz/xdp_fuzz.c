@@ -533,7 +533,9 @@ static void run(struct fuzz *f, uint64_t seed)
 	const char *fault;
 	uint32_t verdict;
 
-	make_frame(f);
+	do
+		make_frame(f);
+	while (f->length < harness_shortest_frame(f->frame));
 	oracle_ask(&world, f->frame, f->length, &f->answer);
 	f->out_length = sizeof(f->out);
 	verdict = harness_run(&f->h, f->frame, f->length, f->out, &f->out_length);

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""An independent model of a flow's digest, from the paper and from docs/formats.md alone.
+"""An independent model of a flow's digest, from the paper and from docs/internals/formats.md alone.
 
 Prints the golden vectors that tests/unit/digest_test.c checks:
 

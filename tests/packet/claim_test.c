@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Claims, through the real programs of both sides: a node guesses, the backend that has the
- * connection says so, and the node's pin is right from then on (docs/connections.md).
+ * connection says so, and the node's pin is right from then on (docs/internals/connections.md).
  */
 #include <netinet/in.h>
 #include <sodium.h>

@@ -105,6 +105,21 @@ static void new_flows_go_to_their_slots_backend(void **state)
 }
 
 /* With every other backend replaced, what is established stays, and what is new goes elsewhere. */
+static void a_new_connection_avoids_a_former_member_that_is_down(void **state)
+{
+	(void)state;
+	harness_apply(&h, HEAD BE(1));
+	assert_int_equal(syn(1900), 1);
+	assert_int_equal(ack(1900), 1);
+	harness_apply(&h, HEAD BE(2) "  - name: other\n    backends:\n" BE(1) BE(3));
+	assert_int_equal(syn(1900), 1);
+	h.plan->pools[1].backends[0].weight = 0;
+	harness_plan(&h, 0);
+	assert_int_equal(ack(1900), 1);
+	assert_int_equal(syn(1900), 2);
+	harness_apply(&h, HEAD BE(1) BE(2) BE(3) BE(4));
+}
+
 static void flows_stay_when_the_pool_changes(void **state)
 {
 	int before[200], moved = 0;
@@ -143,6 +158,19 @@ static void a_forged_syn_moves_nothing(void **state)
 		assert_int_equal(ack(4000 + i), before[i]);
 	}
 	harness_apply(&h, HEAD BE(1) BE(2) BE(3) BE(4));
+}
+
+static void a_connection_that_follows_an_old_pin_is_counted(void **state)
+{
+	const uint64_t before = harness_counter(&h, HF_COUNT_FLOWS_NEW);
+
+	(void)state;
+	syn(4500);
+	syn(4500);
+	ack(4500);
+	assert_int_equal(harness_counter(&h, HF_COUNT_FLOWS_NEW), before + 1);
+	syn(4500);
+	assert_int_equal(harness_counter(&h, HF_COUNT_FLOWS_NEW), before + 2);
 }
 
 static void a_reused_port_is_chosen_anew(void **state)
@@ -412,7 +440,9 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(new_flows_go_to_their_slots_backend),
 		cmocka_unit_test(flows_stay_when_the_pool_changes),
+		cmocka_unit_test(a_new_connection_avoids_a_former_member_that_is_down),
 		cmocka_unit_test(a_forged_syn_moves_nothing),
+		cmocka_unit_test(a_connection_that_follows_an_old_pin_is_counted),
 		cmocka_unit_test(a_reused_port_is_chosen_anew),
 		cmocka_unit_test(a_forged_reset_is_taken_back),
 		cmocka_unit_test(what_became_of_connections_is_counted),

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lbnode/dataplane/backend_counts.h"
 #include "lib/packet/base.h"
 #include "tests/frame.h"
 #include "tests/packet/verdict.h"
@@ -307,7 +308,10 @@ static void other_ways_out(void **state)
 	(void)state;
 	harness_set_nexthop(&h, "ipip4", "a", HARNESS_NEXTHOP_OTHER);
 	tcp(&f, "203.0.113.1", 7300, HF_TCP_SYN, 0);
-	dropped(&f, HF_COUNT_DROP_NO_NEXTHOP); /* the device is not in the map */
+	if (harness_is_in_tc())
+		assert_int_equal(run(&f), XDP_REDIRECT);
+	else
+		dropped(&f, HF_COUNT_DROP_NO_NEXTHOP); /* the device is not in the map */
 	harness_set_nexthop(&h, "ipip4", "a", 0);
 	dropped(&f, HF_COUNT_DROP_NO_NEXTHOP);
 	harness_set_nexthop(&h, "ipip4", "a", HARNESS_NEXTHOP_BACK);
@@ -322,6 +326,8 @@ static void a_bond_sends_back_what_came_by_it(void **state)
 	struct frame f;
 
 	(void)state;
+	if (harness_is_in_tc())
+		skip(); /* there it runs on the bond itself */
 	assert_int_equal(bpf_map_lookup_elem(bpf_map__fd(h.bpf->maps.nexthops), &id, &n), 0);
 	n.is_bond = true;
 	assert_int_equal(bpf_map_update_elem(bpf_map__fd(h.bpf->maps.nexthops), &id, &n, 0), 0);
@@ -453,7 +459,7 @@ static void cut_frames_do_no_harm(void **state)
 	for (int i = 0; i < 2; i++) {
 		tcp(&f, vips[i], 7700, HF_TCP_ACK, 20);
 		/* Shorter ones the kernel does not let in. */
-		for (size_t length = ETH_HLEN; length < f.length; length++) {
+		for (size_t length = harness_shortest_frame(f.bytes); length < f.length; length++) {
 			struct frame cut = f;
 
 			cut.length = length;
@@ -496,6 +502,33 @@ static void traffic_is_counted(void **state)
 	assert_int_equal(harness_service_traffic(&h, 4).flows - service.flows, 1);
 }
 
+/* As after many backends have come and gone. */
+static void traffic_is_counted_beyond_the_arrays(void **state)
+{
+	struct frame f;
+	uint16_t id;
+
+	(void)state;
+	h.backends->last_given = 50000;
+	harness_apply(&h,
+		      "cluster: {insecure: true}\n"
+		      "node: {name: test, addresses: [198.51.100.16/28]}\n"
+		      "services: [{address: 203.0.113.5, port: 80, protocol: tcp, pool: late}]\n"
+		      "pools: [{name: late, backends: [{name: a, address: 192.0.2.77}]}]\n");
+	id = harness_backend_id(&h, "late", "a");
+	assert_true(id >= bpf_map__max_entries(h.bpf->maps.backend_traffic));
+	for (int i = 0; i < 4; i++) {
+		tcp(&f, "203.0.113.5", 80, i ? HF_TCP_ACK : HF_TCP_SYN, 0);
+		forwarded(&f);
+	}
+	assert_int_equal(harness_backend_traffic(&h, id).packets, 4);
+	assert_int_equal(harness_backend_traffic(&h, id).flows, 1);
+	assert_int_equal(hf_backend_counts_connections(bpf_map__fd(h.bpf->maps.connections),
+						       bpf_map__fd(h.bpf->maps.more_counts), id)
+				 .answered,
+			 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -517,6 +550,7 @@ int main(void)
 		cmocka_unit_test(cut_frames_do_no_harm),
 		cmocka_unit_test(padding_is_not_counted),
 		cmocka_unit_test(traffic_is_counted),
+		cmocka_unit_test(traffic_is_counted_beyond_the_arrays),
 	};
 
 	return cmocka_run_group_tests_name("forward", tests, begin, end);

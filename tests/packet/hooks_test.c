@@ -11,12 +11,15 @@
 #include <sched.h>
 #include <stdlib.h>
 #include <sys/mount.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "lib/ask_kernel.h"
 #include "lib/bpf/bpffs.h"
-#include "lib/bpf/tc_filter.h"
+#include "lib/bpf/cls_bpf.h"
+#include "lib/bpf/tc_node.h"
 #include "lib/bpf/xdp_link.h"
+#include "lib/daemon/preflight.h"
 #include "others.skel.h"
 #include "tests/unit/unit.h"
 
@@ -30,10 +33,11 @@ static struct others_bpf *programs;
 static int begin(void **state)
 {
 	(void)state;
+	mkdir(HF_RUN_DIRECTORY, 0755); /* as daemons do with their locks */
 	if (unshare(CLONE_NEWNET | CLONE_NEWNS) ||
 	    mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL) ||
 	    mount("bpf", "/sys/fs/bpf", "bpf", 0, NULL) || hf_bpffs_prepare(INSTANCE) ||
-	    system("ip link add eth0 type veth peer name eth1"))
+	    system("ip link add eth0 type veth peer name eth1 && ip link add eth2 type veth"))
 		return -1;
 	capng_get_caps_process();
 	capng_update(CAPNG_DROP, CAPNG_EFFECTIVE | CAPNG_PERMITTED, CAP_SYS_ADMIN);
@@ -85,6 +89,23 @@ static void ours_gets_in_front_again(void **state)
 	assert_int_equal(hf_tc_filter_find(&filter, INSTANCE, "eth0"), HF_TC_MISSING);
 }
 
+static void a_node_stays_in_front_of_later_programs(void **state)
+{
+	const struct hf_tc_filter later = { "holdfast_test", "the test's program", HF_TC_LBHOST,
+					    false };
+	const int node = bpf_program__fd(programs->progs.accept_first);
+
+	(void)state;
+	assert_int_equal(hf_tc_filter_attach(&hf_tc_node, INSTANCE, "eth0", node), 0);
+	assert_int_equal(hf_bpffs_pin(INSTANCE, HF_TC_NODE_PIN_OF("eth0"), node), 0);
+	assert_int_equal(hf_tc_filter_attach(&later, INSTANCE, "eth0",
+					     bpf_program__fd(programs->progs.holdfast_test)),
+			 0);
+	assert_int_equal(hf_tc_find_node("eth0"), hf_bpf_program_id(node));
+	assert_int_equal(hf_tc_filter_find(&hf_tc_node, INSTANCE, "eth0"), HF_TC_FIRST);
+	assert_int_equal(hf_tc_filter_find(&later, INSTANCE, "eth0"), HF_TC_FIRST);
+}
+
 static void add_ingress_qdisc(const char *interface)
 {
 	char room[256] __attribute__((aligned(8)));
@@ -111,6 +132,32 @@ static void an_outgoing_program_never_lands_on_an_ingress_qdisc(void **state)
 			 hf_tc_has_tcx() ? HF_TC_FIRST : HF_TC_MISSING);
 }
 
+/* Uses filters on any kernel. Returns whether clsact was left, and adds it. */
+static bool leave_in_turn(const struct hf_tc_hook *first, const struct hf_tc_hook *second)
+{
+	const int program = bpf_program__fd(programs->progs.holdfast_test);
+
+	assert_int_equal(hf_cls_bpf_attach(first, program), 0);
+	assert_int_equal(hf_cls_bpf_attach(second, program), 0);
+	hf_cls_bpf_detach(first);
+	hf_clsact_remove_added();
+	assert_int_not_equal(hf_cls_bpf_find(second), HF_TC_MISSING);
+	hf_cls_bpf_detach(second);
+	hf_clsact_remove_added();
+	return hf_clsact_set("eth2", true);
+}
+
+static void the_last_program_to_leave_removes_clsact(void **state)
+{
+	const struct hf_tc_filter checks = { "holdfast_test", "checks", HF_TC_CHECKS, false };
+	const struct hf_tc_hook node = { &checks, "node", if_nametoindex("eth2") };
+	const struct hf_tc_hook host = { &filter, "host", if_nametoindex("eth2") };
+
+	(void)state;
+	assert_false(leave_in_turn(&node, &host));
+	assert_true(leave_in_turn(&host, &node)); /* now it was there before */
+}
+
 static void a_refused_change_of_mode_leaves_the_former_program(void **state)
 {
 	const int program = bpf_program__fd(programs->progs.accept_all);
@@ -127,7 +174,9 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_program_loads_although_an_optional_function_is_missing),
 		cmocka_unit_test(ours_gets_in_front_again),
+		cmocka_unit_test(a_node_stays_in_front_of_later_programs),
 		cmocka_unit_test(an_outgoing_program_never_lands_on_an_ingress_qdisc),
+		cmocka_unit_test(the_last_program_to_leave_removes_clsact),
 		cmocka_unit_test(a_refused_change_of_mode_leaves_the_former_program),
 	};
 

@@ -37,6 +37,7 @@ static void let_a_second_pass(void)
 		w->began -= 1000;
 		w->asked -= w->asked ? 1000 : 0;
 		w->left -= w->left ? 1000 : 0;
+		w->answered -= w->answered ? 1000 : 0;
 	}
 }
 
@@ -94,6 +95,7 @@ static struct hf_service_report report_after(uint32_t seconds, struct hf_second 
 	hf_address_parse(family == 4 ? VIP4 : VIP6, &key.vip);
 	assert_true(hf_results_find(results.key, &key) >= 0);
 	sent->service[sent->count++] = hf_results_get(&results, &key, now)->report;
+	sent->format = family == 4 ? HF_REPORT_FORMAT : 1;
 	length = hf_report_write(bytes, sent);
 	assert_int_equal(hf_report_read(bytes, length - 1, &got), -EAGAIN);
 	assert_int_equal(hf_report_read(bytes, length, &got), 0);
@@ -132,6 +134,8 @@ static void connections_get_their_result(void **state)
 		  false }, /* answers leave by another interface */
 		{ "SsADaf", HF_RESULT_CUT, false },
 		{ "SsADrF", HF_RESULT_CUT, false },
+		{ "SsADa..F.d", HF_RESULT_ABANDONED, false },
+		{ "SsAD..d.F", HF_RESULT_ANSWERED, false },
 		{ "SsADa..Ff", HF_RESULT_ABANDONED, false },
 		{ "SsADa............", HF_RESULT_WAITING, false },
 		{ "SsAD.......D.......", HF_RESULT_PENDING, false },

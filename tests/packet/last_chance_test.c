@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * The last chance: packets of connections that this host does not have go to the backend that they
- * name, by a tunnel of that one's family, and in the node's name (docs/connections.md).
+ * name, by a tunnel of that one's family, and in the node's name (docs/internals/connections.md).
  */
 #include <arpa/inet.h>
 #include <bpf/bpf.h>
 #include <fcntl.h>
+#include <linux/filter.h>
 #include <linux/bpf.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -224,6 +225,10 @@ static void a_socket_keeps_only_what_fits_its_window(void **state)
 		named(&f, &inner, 4, 4);
 		host_unwraps(&f, &inner, HF_HOST_DECAPSULATED_GUE);
 	}
+	set_sequence(&inner, -100000000); /* late, but it acknowledges this socket's data */
+	named(&f, &inner, 4, 4);
+	host_unwraps(&f, &inner, HF_HOST_DECAPSULATED_GUE);
+	inner.bytes[inner.l4 + 8] ^= 0x40; /* another backend's */
 	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
 		set_sequence(&inner, others[i]);
 		named(&f, &inner, 4, 4);
@@ -232,13 +237,29 @@ static void a_socket_keeps_only_what_fits_its_window(void **state)
 	close(fd);
 }
 
-/* Connects from the client's port 1234 to the VIP's port 80. With `defers`, the server's socket
- * stays half-open. */
-static int connect_to_vip(int *listener, int defers)
+/* Each SYN gets a full socket, as with Fast Open, which then drops all other packets. */
+static void accept_only_fast_syns(int listener)
+{
+	struct sock_filter code[] = { BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 13),
+				      BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, HF_TCP_SYN, 0, 1),
+				      BPF_STMT(BPF_RET | BPF_K, UINT16_MAX),
+				      BPF_STMT(BPF_RET | BPF_K, 0) };
+	const struct sock_fprog filter = { sizeof(code) / sizeof(*code), code };
+
+	assert_int_equal(system("echo 1543 >/proc/sys/net/ipv4/tcp_fastopen"), 0); /* no cookies */
+	assert_int_equal(
+		setsockopt(listener, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter)), 0);
+}
+
+enum handshake { COMPLETE, DEFERRED, FAST_OPEN };
+
+/* Connects from the client's port 1234 to the VIP's port 80. Unless the handshake is complete, the
+ * server's socket stays half-open. */
+static int connect_to_vip(int *listener, enum handshake how)
 {
 	struct sockaddr_in vip = { .sin_family = AF_INET, .sin_port = htons(80) };
 	struct sockaddr_in from = { .sin_family = AF_INET, .sin_port = htons(1234) };
-	const int client = socket(AF_INET, SOCK_STREAM, 0), seconds = 100 * defers;
+	const int client = socket(AF_INET, SOCK_STREAM, 0), seconds = how == DEFERRED ? 100 : 0;
 
 	*listener = socket(AF_INET, SOCK_STREAM, 0);
 	assert_int_equal(system("ip addr add " CLIENT4 "/32 dev lo"), 0);
@@ -246,9 +267,16 @@ static int connect_to_vip(int *listener, int defers)
 	inet_pton(AF_INET, CLIENT4, &from.sin_addr);
 	setsockopt(*listener, IPPROTO_TCP, TCP_DEFER_ACCEPT, &seconds, sizeof(seconds));
 	assert_int_equal(bind(*listener, (struct sockaddr *)&vip, sizeof(vip)), 0);
+	if (how == FAST_OPEN)
+		accept_only_fast_syns(*listener);
 	assert_int_equal(listen(*listener, 1), 0);
 	assert_int_equal(bind(client, (struct sockaddr *)&from, sizeof(from)), 0);
-	assert_int_equal(connect(client, (struct sockaddr *)&vip, sizeof(vip)), 0);
+	if (how == FAST_OPEN)
+		assert_int_equal(
+			sendto(client, "x", 1, MSG_FASTOPEN, (struct sockaddr *)&vip, sizeof(vip)),
+			1);
+	else
+		assert_int_equal(connect(client, (struct sockaddr *)&vip, sizeof(vip)), 0);
 	return client;
 }
 
@@ -269,7 +297,7 @@ static uint32_t next_byte_of(int client, int queue)
 static uint32_t close_at_server(void)
 {
 	int listener;
-	const int client = connect_to_vip(&listener, false);
+	const int client = connect_to_vip(&listener, COMPLETE);
 	const uint32_t fin = next_byte_of(client, TCP_SEND_QUEUE);
 	char byte;
 
@@ -281,15 +309,14 @@ static uint32_t close_at_server(void)
 }
 
 /* A repeated SYN has reached two backends, and the client has taken the other one's answer. */
-static void a_half_open_socket_keeps_only_the_ack_of_its_own_answer(void **state)
+static void check_half_open(enum handshake how)
 {
 	const int here = open("/proc/self/ns/net", O_RDONLY);
 	struct frame inner, f;
 	int listener, client;
 
-	(void)state;
 	host_make_namespace();
-	client = connect_to_vip(&listener, true);
+	client = connect_to_vip(&listener, how);
 	host_client_packet(&inner, 4, HF_TCP_ACK);
 	for (uint32_t off_by = 0; off_by <= 1; off_by++) {
 		const uint32_t ack = htonl(next_byte_of(client, TCP_RECV_QUEUE) + off_by);
@@ -306,6 +333,13 @@ static void a_half_open_socket_keeps_only_the_ack_of_its_own_answer(void **state
 	close(listener);
 	assert_int_equal(setns(here, CLONE_NEWNET), 0);
 	close(here);
+}
+
+static void a_half_open_socket_keeps_only_the_ack_of_its_own_answer(void **state)
+{
+	(void)state;
+	check_half_open(DEFERRED);
+	check_half_open(FAST_OPEN);
 }
 
 static void time_wait_keeps_only_its_own_fin(void **state)

@@ -185,13 +185,12 @@ static struct hf_bucket *restore(const struct state *s)
 
 static uint32_t run_general(const struct frame *f)
 {
-	LIBBPF_OPTS(bpf_test_run_opts, run, .data_in = f->bytes, .data_size_in = f->length,
-		    .data_out = verdict_out, .data_size_out = sizeof(verdict_out), .repeat = 1);
+	struct hf_frame_run run = { f->bytes, f->length, 0, verdict_out, sizeof(verdict_out) };
+	const int action = hf_program_run(h.bpf->progs.holdfast_general, &run);
 
-	assert_int_equal(
-		bpf_prog_test_run_opts(bpf_program__fd(h.bpf->progs.holdfast_general), &run), 0);
-	verdict_length = run.data_size_out;
-	return run.retval;
+	assert_true(action >= 0);
+	verdict_length = run.out_length;
+	return action;
 }
 
 static struct result send_by(const struct state *s, enum path path)

@@ -126,13 +126,11 @@ static void the_way_is_remembered_until_the_agents_turn_ends(void **state)
 static void expect_same_headers(const struct frame *f)
 {
 	static uint8_t general[sizeof(verdict_out)];
-	LIBBPF_OPTS(bpf_test_run_opts, run, .data_in = f->bytes, .data_size_in = f->length,
-		    .data_out = general, .data_size_out = sizeof(general));
+	struct hf_frame_run run = { f->bytes, f->length, 0, general, sizeof(general) };
 
 	assert_int_equal(verdict_run(&h, f), XDP_TX);
-	assert_int_equal(
-		bpf_prog_test_run_opts(bpf_program__fd(h.bpf->progs.holdfast_general), &run), 0);
-	assert_int_equal(run.data_size_out, verdict_length);
+	assert_int_equal(hf_program_run(h.bpf->progs.holdfast_general, &run), XDP_TX);
+	assert_int_equal(run.out_length, verdict_length);
 	assert_memory_equal(general, verdict_out, verdict_length);
 }
 
@@ -212,7 +210,8 @@ static void next_hops_services_and_backends_count(void **state)
 	(void)state;
 	to = begin_train(80, 5000);
 	harness_set_nexthop(&h, "p0", to == 1 ? "a" : "b", HARNESS_NEXTHOP_OTHER);
-	assert_int_equal(send_one(80, 5000, HF_TCP_ACK), XDP_DROP); /* no such device */
+	assert_int_equal(send_one(80, 5000, HF_TCP_ACK),
+			 harness_is_in_tc() ? XDP_REDIRECT : XDP_DROP); /* no such device */
 	harness_set_nexthop(&h, "p0", to == 1 ? "a" : "b", HARNESS_NEXTHOP_BACK);
 	to = begin_train(53, 5001);
 	harness_set_down(&h, to - 1, true);

@@ -9,7 +9,7 @@
 #include "tests/packet/verdict.h"
 #include "tests/unit/unit.h"
 
-/* As the token is described in docs/formats.md. */
+/* As the token is described in docs/internals/formats.md. */
 static void make_token(uint32_t token[2], uint32_t window, uint64_t digest)
 {
 	uint8_t text[20] = { 1, 5 };

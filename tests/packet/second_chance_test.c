@@ -98,12 +98,14 @@ static void flow(struct frame *f, uint16_t port, uint8_t flags)
 	frame_flow(f, IPPROTO_TCP, CLIENT4, port, VIP4, 80, flags, 100);
 }
 
-/* version, kind, hops, flags, origin, epoch, tag: docs/formats.md. */
+#define SEND_BACK 0x80 /* added to `hops` below, it sets the epoch's highest bit */
+
+/* version, kind, hops, flags, origin, epoch, tag: docs/internals/formats.md. */
 static void make_envelope(uint8_t bytes[20], uint8_t hops, uint8_t flags, uint32_t origin,
 			  uint64_t digest)
 {
-	const uint32_t epoch = htonl(77), id = htonl(origin);
-	uint8_t text[20] = { 1, 1, hops, flags };
+	const uint32_t epoch = htonl(77 | (uint32_t)(hops & SEND_BACK) << 24), id = htonl(origin);
+	uint8_t text[20] = { 1, 1, hops & ~SEND_BACK, flags };
 
 	memcpy(text + 4, &id, 4);
 	memcpy(text + 8, &epoch, 4);
@@ -293,6 +295,43 @@ static void a_node_that_is_a_backend_resets_nothing_while_nodes_change(void **st
 	h.bpf->bss->nodes_changed_ns -= 11000000000;
 	assert_int_equal(to_backend(&f, &f), STALE);
 	assert_int_equal(to_backend(&outer, &unknown), HOME);
+}
+
+static void a_new_udp_flow_is_pinned_where_it_came_in(void **state)
+{
+	struct frame f, outer;
+
+	(void)state;
+	harness_fill_slots(&h, (struct hf_slot){ .backend = 3, .doubt = HF_DOUBT_HAS_EXCEPTIONS });
+	frame_flow(&f, IPPROTO_UDP, CLIENT4, 1000, VIP4, 7, 0, 10);
+	/* As the last owner. */
+	envelop(&outer, &f, 1 | SEND_BACK, 3);
+	expect_sent(&outer, &f, NODE3, 2, 3);
+	/* As the origin. */
+	expect_sent(&f, &f, NODE2, SEND_BACK, 1);
+	envelop(&outer, &f, 2, 1);
+	assert_int_equal(to_backend(&outer, &f), 3);
+	harness_fill_slots(&h, (struct hf_slot){ .backend = 4, .doubt = HF_DOUBT_HAS_EXCEPTIONS });
+	assert_int_equal(to_backend(&f, &f), 3);
+}
+
+/* The pin's backend would reset a newer connection that is at home. */
+static void a_silent_pin_to_a_backend_without_returns_comes_after_the_home(void **state)
+{
+	struct frame f;
+	__u64 *cell, pin = 0;
+
+	(void)state;
+	flow(&f, 1000, HF_TCP_ACK);
+	pin_beside_silent_home(&f);
+	harness_set_host(&h, HOME, true, true);
+	harness_set_host(&h, STALE, false, false);
+	cell = hf_flow_find((struct hf_flow_table){ h.flows, h.buckets }, harness_digest(&f), &pin);
+	*cell = (pin & ~HF_PIN_IDLE_MASK) | HF_PIN_IDLE_SILENT;
+	assert_int_equal(to_backend(&f, &f), HOME);
+	assert_int_equal(o.ttl, 255);
+	*cell = pin & ~HF_PIN_IDLE_MASK;
+	assert_int_equal(to_backend(&f, &f), STALE);
 }
 
 static void unknown_flows_go_to_the_owner(void **state)
@@ -591,6 +630,22 @@ static void fragments_follow_their_first_one(void **state)
 	assert_int_equal(to_backend(&v, &first), 3);
 }
 
+/* The other node may not have the list yet. */
+static void denied_clients_get_no_second_chance(void **state)
+{
+	struct frame f, v;
+
+	(void)state;
+	flow(&f, 1000, HF_TCP_ACK);
+	keep(&f, 3);
+	envelop(&v, &f, 0, 2);
+	assert_int_equal(to_backend(&v, &f), 3);
+	harness_apply(&h, CONFIG_OF(", deny: [" CLIENT4 "]", GUE));
+	expect_dropped(&h, &v, HF_COUNT_DROP_DENIED);
+	flow(&f, 1001, HF_TCP_ACK);
+	expect_dropped(&h, &f, HF_COUNT_DROP_DENIED);
+}
+
 static void errors_take_a_second_chance(void **state)
 {
 	struct frame f, e;
@@ -623,6 +678,8 @@ int main(void)
 		T(a_node_without_its_agent_asks_about_a_pin_that_was_returned),
 		T(a_node_without_the_home_does_not_say_that_it_has_tried_it),
 		T(a_node_that_is_a_backend_resets_nothing_while_nodes_change),
+		T(a_new_udp_flow_is_pinned_where_it_came_in),
+		T(a_silent_pin_to_a_backend_without_returns_comes_after_the_home),
 		T(new_and_known_flows_do_not),
 		T(envelopes_of_known_flows_go_to_their_backends),
 		T(envelopes_of_unknown_flows_go_on_once),
@@ -631,6 +688,7 @@ int main(void)
 		T(the_last_chance_is_named),
 		T(udp_is_unknown_where_a_slot_is_fresh),
 		T(fragments_follow_their_first_one),
+		T(denied_clients_get_no_second_chance),
 		T(errors_take_a_second_chance),
 		T(guesses_name_the_other_one),
 		T(forged_sources_are_dropped),

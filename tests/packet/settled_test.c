@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Settled slots (docs/connections.md): packets between the real programs of a node and a backend.
- * The backend has the addresses of all of them, and no connection unless a test makes one. */
+/* Settled slots (docs/internals/connections.md): packets between the real programs of a node and a
+ * backend. The backend has the addresses of all of them, and no connection unless a test makes one.
+ */
 #include <arpa/inet.h>
 #include <bpf/bpf.h>
+#include <ctype.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "lbnode/bpf/flow_table.h"
+#include "lbnode/dataplane/penalty_map.h"
 #include "lbnode/settle/hosts.h"
 #include "lib/packet/returns.h"
 #include "tests/packet/host.h"
@@ -191,7 +194,7 @@ static void backends_are_tried_in_turn(void **state)
 		set_slots(B, C, A);
 		assert_string_equal(path_of(&ack), "A");
 		close(connection);
-		assert_string_equal(path_of(&ack), "ABCb");
+		assert_string_equal(path_of(&ack), "ABCa");
 		set_slots(B, A, B);
 		assert_string_equal(path_of(&ack), "BAb");
 	}
@@ -351,7 +354,7 @@ static void floods_of_strays_end_at_the_node(void **state)
 	assert_string_equal(path_from(3, HF_TCP_ACK), "AB");
 	assert_int_equal(harness_counter(&h, HF_COUNT_DROP_STRAY), 2);
 	/* Not a flow that sends again, has just begun, or belongs to another service. */
-	assert_string_equal(path_from(3, HF_TCP_ACK), "ABb");
+	assert_string_equal(path_from(3, HF_TCP_ACK), "ABa");
 	set_slots(A, 0, A);
 	assert_string_equal(path_from(4, HF_TCP_SYN), "A");
 	assert_string_equal(path_from(4, HF_TCP_ACK), "Aa");
@@ -405,6 +408,7 @@ static void a_pool_without_homes_learns_from_returns(void **state)
 static void a_new_connection_does_not_follow_an_old_pin(void **state)
 {
 	struct frame syn;
+	int connection;
 
 	(void)state;
 	set_slots(A, 0, A);
@@ -412,7 +416,13 @@ static void a_new_connection_does_not_follow_an_old_pin(void **state)
 	hf_expect_pin(h.bpf->bss->may_have_pin, harness_digest(&ack));
 	host_client_packet(&syn, 4, HF_TCP_SYN);
 	assert_string_equal(path_of(&syn), "A");
-	/* It may be forged, so the pin stays. */
+	/* Its packets do not depend on the pin's backend, which may just have died. */
+	connection = host_connect(4);
+	assert_string_equal(path_of(&ack), "A");
+	close(connection);
+	/* The SYN may be forged, so the pin stays, and counts again after one detour. */
+	assert_string_equal(path_of(&ack), "ADAd");
+	harness_end_turn(&h);
 	assert_string_equal(path_of(&ack), "DAd");
 	harness_set_host(&h, D, false, false);
 	assert_string_equal(path_of(&syn), "d");
@@ -456,7 +466,7 @@ static void other_packets_are_handled_as_always(void **state)
 	frame_finish(&f);
 	assert_string_equal(path_of(&f), "Aa");
 	set_slots(B, A, A);
-	assert_string_equal(path_of(&f), "ABb");
+	assert_string_equal(path_of(&f), "ABa");
 	frame_flow(&f, IPPROTO_UDP, CLIENT4, 1, VIP4, 80, 0, 20);
 	assert_string_equal(path_of(&f), "b");
 	assert_int_equal(count_pins(), 1);
@@ -508,7 +518,7 @@ static int take_probe(void *context, void *data, size_t size)
 	return 0;
 }
 
-static struct hf_return_probe probe(uint32_t id, const char *vip)
+static struct hf_return_probe probe(uint32_t id, const char *vip, bool is_of_version_1)
 {
 	const struct hf_nexthop hop = { .macs = { 2, [6] = 2 } };
 	struct hf_backend entry;
@@ -521,6 +531,9 @@ static struct hf_return_probe probe(uint32_t id, const char *vip)
 	hf_address_parse(vip, &p.vip);
 	assert_int_equal(bpf_map_lookup_elem(bpf_map__fd(h.bpf->maps.backends), &id, &entry), 0);
 	f.length = hf_probe_frame(f.bytes, &p);
+	if (is_of_version_1)
+		f.bytes[f.length - sizeof(answer) +
+			offsetof(struct hf_return_probe, node_version)] = 0;
 	assert_int_equal(host_inward(&f), XDP_TX);
 	f = frame_of(host_out, host_out_length);
 	assert_int_equal(verdict_run(&h, &f), XDP_DROP);
@@ -536,15 +549,69 @@ static void probes_tell_whether_lbhost_runs(void **state)
 	host_programs->bss->list_port = 77;
 	for (int i = 0; i < 8; i++) {
 		host_programs->bss->agent_runs_until = i & 4 ? UINT64_MAX : 1;
-		assert_int_equal(probe(i & 1 ? A : B, i & 2 ? VIP4 : VIP6).list_port,
+		assert_int_equal(probe(i & 1 ? A : B, i & 2 ? VIP4 : VIP6, false).list_port,
 				 i & 4 ? 77 : 0);
 	}
+	assert_int_equal(probe(A, VIP4, true).list_port, 0); /* its node would show no ticket */
 	for (int counter = 0; counter < HF_COUNTER_END; counter++)
 		assert_int_equal(harness_counter(&h, counter), 0);
 }
 
 #define BY(test, encapsulation) \
 	cmocka_unit_test_prestate_setup_teardown(test, begin, end, CONFIG(encapsulation))
+
+static void set_share(uint16_t port, uint32_t share)
+{
+	struct hf_penalty_entry entry = { hf_port_penalty_key(0, htons(port), A), share };
+
+	hf_penalty_map_write(h.bpf, &entry, 1);
+}
+
+static const char *path_of_flow(uint16_t port, uint8_t protocol, uint8_t flags)
+{
+	struct frame f;
+
+	frame_flow(&f, protocol, CLIENT4, port, VIP4, 80, flags, 0);
+	return path_of(&f);
+}
+
+/* Of 400 new flows. */
+static int count_at_a(uint16_t first, uint8_t protocol)
+{
+	int count = 0;
+
+	for (uint16_t port = first; port < first + 400; port++)
+		count += toupper(*path_of_flow(port, protocol, HF_TCP_SYN)) == 'A';
+	return count;
+}
+
+static void a_penalty_keeps_only_its_services_new_connections_away(void **state)
+{
+	(void)state;
+	set_share(81, 0);
+	assert_in_range(count_at_a(1000, IPPROTO_TCP), 60, 140);
+	set_share(80, 0);
+	assert_int_equal(count_at_a(1000, IPPROTO_TCP), 0); /* SYNs that are repeated */
+	assert_int_equal(count_at_a(2000, IPPROTO_TCP), 0);
+	assert_in_range(count_at_a(2000, IPPROTO_UDP), 60, 140);
+	set_share(80, 1);
+	assert_in_range(count_at_a(3000, IPPROTO_TCP), 1, 25);
+}
+
+static void a_diverted_connection_is_found_without_its_pin(void **state)
+{
+	uint16_t port = 1000;
+	char tries[] = "A?";
+
+	(void)state;
+	set_share(80, 0);
+	while (port < 2000 && *path_of_flow(port, IPPROTO_TCP, HF_TCP_ACK) != 'A')
+		port++;
+	tries[1] = toupper(*path_of_flow(port, IPPROTO_TCP, HF_TCP_SYN));
+	memset(h.flows, 0, h.buckets * sizeof(*h.flows));
+	set_share(80, HF_PENALTY_PARTS);
+	assert_memory_equal(path_of_flow(port, IPPROTO_TCP, HF_TCP_ACK), tries, 2);
+}
 
 int main(void)
 {
@@ -573,6 +640,8 @@ int main(void)
 		BY(only_a_backend_that_was_tried_can_return_a_packet, "ipip"),
 		BY(probes_tell_whether_lbhost_runs, "ipip"),
 		BY(probes_tell_whether_lbhost_runs, "gue"),
+		BY(a_penalty_keeps_only_its_services_new_connections_away, "ipip"),
+		BY(a_diverted_connection_is_found_without_its_pin, "ipip"),
 	};
 
 	return cmocka_run_group_tests(tests, host_begin, host_end);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * "What can still break" (docs/connections.md), at backends without returns: each test shows what
- * breaks, and that its neighbours don't. claim_test.c has that of guesses.
+ * "What can still break" (docs/concepts/promise.md), at backends without returns: each test shows
+ * what breaks, and that its neighbours don't. claim_test.c has that of guesses.
  *
  * A connection breaks when its packet comes to a backend that does not have it, without the name of
  * the one that does.
@@ -122,7 +122,7 @@ static void set_cluster(bool other)
 
 static int begin(void **state)
 {
-	static const struct hf_sharing_output output = { no_exception, name, named, export };
+	static const struct hf_sharing_output output = { no_exception, name, named, export, NULL };
 
 	(void)state;
 	harness_open(&h, CONFIG, HF_BUCKETS_MIN);
@@ -169,7 +169,7 @@ static void record(const struct frame *f, uint32_t backend)
 		.key = (harness_digest(f) & HF_DIGEST_MASK) | HF_PIN_ESTABLISHED, .backend = backend
 	};
 
-	hf_sharing_keep(&sharing, &r);
+	hf_sharing_keep(&sharing, &r, HF_AGE(0));
 }
 
 /* Which backend the packet goes to, and which it may go on to. */
@@ -198,7 +198,7 @@ static bool is_gone(void *context, uint16_t backend)
 /* With the fewest sweeps that keep the sweeper's clock right. */
 static void seconds_pass(int seconds)
 {
-	const struct hf_sweep_view view = { is_gone, NULL, is_kept, NULL, NULL };
+	const struct hf_sweep_view view = { is_gone, NULL, is_kept, NULL, NULL, NULL };
 
 	for (int64_t until = now + seconds * 1000LL; now < until; now += 2 * HF_SWEEP_PASS_MS)
 		for (int i = 0; i < HF_SWEEP_SLICES; i++)
@@ -227,7 +227,7 @@ static void young_flows_of_pools_without_a_last_chance(void **state)
 	expect(&f, BE1, NOBODY);
 }
 
-/* Its node died, so nobody refreshes its record. */
+/* Nobody refreshes its record, and no owner takes that over. */
 static void flows_that_are_silent_for_too_long(void **state)
 {
 	struct frame f;
@@ -329,16 +329,6 @@ static void silent_clients_in_a_crowded_table(void **state)
 	expect(&f, BE3, BE2); /* breaks */
 }
 
-static uint32_t run_held(void)
-{
-	LIBBPF_OPTS(bpf_test_run_opts, run, .data_in = held.frame, .data_size_in = held.length,
-		    .repeat = 1);
-
-	assert_int_equal(bpf_prog_test_run_opts(bpf_program__fd(h.bpf->progs.holdfast_held), &run),
-			 0);
-	return run.retval;
-}
-
 static void datagram(struct frame *first, struct frame *other, uint16_t port, uint16_t number)
 {
 	frame_flow(first, IPPROTO_UDP, CLIENT, port, VIP, 53, 0, 400);
@@ -362,7 +352,7 @@ static void parts_of_datagrams_that_come_to_two_nodes(void **state)
 	ring_buffer__consume(ring);
 	assert_int_equal(held_count, 1);
 	before = harness_counter(&h, HF_COUNT_DROP_FRAGMENT);
-	assert_int_equal(run_held(), XDP_DROP); /* breaks */
+	assert_int_equal(verdict_run_held(&h, &held), XDP_DROP); /* breaks */
 	assert_int_equal(harness_counter(&h, HF_COUNT_DROP_FRAGMENT), before + 1);
 	/* Of the same client: the next datagram, all of which comes here, and other flows. */
 	datagram(&first, &other, 2000, 2);

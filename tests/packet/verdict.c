@@ -18,14 +18,13 @@ uint32_t verdict_run(struct harness *h, const struct frame *f)
 
 uint32_t verdict_run_held(struct harness *h, const struct hf_held *held)
 {
-	LIBBPF_OPTS(bpf_test_run_opts, run, .data_in = (void *)held->frame,
-		    .data_size_in = held->length, .data_out = verdict_out,
-		    .data_size_out = sizeof(verdict_out), .repeat = 1);
+	struct hf_frame_run run = { held->frame, held->length, 0, verdict_out,
+				    sizeof(verdict_out) };
+	const int action = hf_program_run(h->bpf->progs.holdfast_held, &run);
 
-	assert_int_equal(bpf_prog_test_run_opts(bpf_program__fd(h->bpf->progs.holdfast_held), &run),
-			 0);
-	verdict_length = run.data_size_out;
-	return run.retval;
+	assert_true(action >= 0);
+	verdict_length = run.out_length;
+	return action;
 }
 
 void expect_forwarded(struct harness *h, const struct frame *f, struct outer *o)

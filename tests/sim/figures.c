@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * What the protocol does in numbers, as a table for docs/syncd.md. Virtual times, so the same on
- * any machine. Exits 1 when one misses its aim.
+ * What the protocol does in numbers, as a table for docs/internals/syncd.md. Virtual times, so the
+ * same on any machine. Exits 1 when one misses its aim.
  */
 #include <argp.h>
 #include <sodium.h>

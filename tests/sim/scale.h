@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What a node costs in clusters of 3 to 1,000, as a table for docs/syncd.md. */
+/* What a node costs in clusters of 3 to 1,000, as a table for docs/internals/syncd.md. */
 #ifndef HF_TESTS_SCALE_H
 #define HF_TESTS_SCALE_H
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* What may be done to nodes. */
 #include "tests/sim/internal.h"
-#include "tests/sync_free.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -33,6 +33,20 @@ check_load() { # EVENT [COMMAND]
     sed 's/^ok/  /' "$work/out"
 }
 
+# A node that mishandles joined segments still lets TCP through, at a crawl: most segments are then sent twice.
+uploads_at_full_size() {
+    head -c 900000 /dev/urandom >"$work/upload"
+    client env NSTAT_HISTORY="$work/nstat" nstat -n
+    for _ in {1..8}; do client curl -sSf -m 30 -T "$work/upload" "http://$VIP/uploads/large" || return; done
+    client env NSTAT_HISTORY="$work/nstat" nstat -z TcpOutSegs TcpRetransSegs | awk '{ n[$1] = $2 } END {
+        print "  ", n["TcpRetransSegs"], "of", n["TcpOutSegs"], "segments were sent again"
+        exit n["TcpRetransSegs"] * 4 > n["TcpOutSegs"] }'
+}
+check_uploads() {
+    check "large uploads arrive at full size" uploads_at_full_size
+    cat "$work/out"
+}
+
 is_fine() { on "$1" lbctl status; } # NODE
 is_settled() {                      # NODE: new connections get no pins, so only homes lead to them
     on "$1" lbctl backends --json | jq -e '[.nodes[].backends[] | .state == "up" and .lists and .why_pins == ""] | any and all'

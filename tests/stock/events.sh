@@ -47,11 +47,18 @@ upgrade() { # MACHINE PACKAGE...
 }
 install_packages() { on "$1" sh -c "apt-get install -y $(printf './%s_*.deb ' "${@:2}")"; } # MACHINE PACKAGE...
 
+was_drained_first() { # MACHINE
+    on "$1" journalctl --boot -1 -o cat >"$work/shutdown"
+    grep -q 'Started lbnode.service' "$work/shutdown" || return 0 # a backend that is no node
+    sed -n '/draining: this node.*: shutdown/,$p' "$work/shutdown" | tee "$work/drained" | grep 'Stopping lbnode.service' &&
+        { ! on "$1" systemctl is-active -q nginx || grep 'Stopping nginx.service' "$work/drained"; }
+}
 # New connections may fail until the cluster has noticed that a machine is gone.
 reboot_under_load() { # MACHINE
     check "$1 reboots" reboot_machine "$1"
     await_rest
     check_load "$1 has rebooted" "check $1"
+    check "it was drained before any service stopped" was_drained_first "$1"
     check "clients have connections to both servers again" tell_load open 80
 }
 has_noticed_loss() { # NODE LOST-NODE

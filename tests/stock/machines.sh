@@ -1,11 +1,12 @@
 # Stock machines: Debian as it is installed, with its own kernel, systemd and AppArmor, in QEMU without hardware help. Their
-# cards have the default offloads and an MTU of 1,500. Holdfast comes from its packages, and runs under its units.
+# cards have the default offloads. Holdfast comes from its packages, and runs under its units.
 #
 #   client (198.18.0.2) --- switch and router (192.0.2.1) === lb1 (.11), lb2 (.12), web1 (.21), web2 (.22)
 #
 # Source it after scripts/common.sh, with SELF set, in a script whose argument is Debian's release: 12 (default) or 13. The
 # switch is the script's own network namespace. Networks, mounts and machines end with the script.
 #
+# HF_CARD: the kind of network (cards.sh), or `any` to draw one; default: virtio.
 # HF_PACKAGES: a folder with packages for that release; default: they are built from this checkout.
 # HF_ON_FAILURE: a command that runs after a failure, while the machines are still there, such as `bash`.
 release=${1:-12}
@@ -13,13 +14,18 @@ release=${1:-12}
 need_root
 if [ -z "${HF_STOCK_DISK:-}" ]; then
     scripts/setup lab stock
-    HF_STOCK_DISK=$(tests/stock/disk "$release")
-    [ -n "${HF_PACKAGES:-}" ] || HF_PACKAGES=$(packaging/deb-for "$release")
-    HF_PACKAGES=$(cd "$CALLED_FROM" && readlink -f "$HF_PACKAGES")
+    if [ -n "${ARE_WORKERS:-}" ]; then
+        HF_STOCK_DISK=$(tests/stock/worker-disk "$release")
+    else
+        HF_STOCK_DISK=$(tests/stock/disk "$release")
+        [ -n "${HF_PACKAGES:-}" ] || HF_PACKAGES=$(packaging/deb-for "$release")
+        HF_PACKAGES=$(cd "$CALLED_FROM" && readlink -f "$HF_PACKAGES")
+    fi
     export HF_STOCK_DISK HF_PACKAGES
     exec unshare --mount --net --pid --fork --kill-child --mount-proc --propagation private "$SELF" "$release"
 fi
 source packaging/guide.sh
+source tests/stock/cards.sh
 
 mount -t tmpfs -o mode=755 tmpfs /run
 work=/run/stock
@@ -68,7 +74,7 @@ explain_failure() {
         grep -aE ' (lbnode|lbhost|syncd|lbbgp)\[' "$logs/$x.journal" | tail -n 10 || true
     done
     tail -n 30 $work/out | cut -c 1-1000
-    say "last claim: ${last_claim:-none}"
+    say "HF_CARD=$CARD; last claim: ${last_claim:-none}"
     say "the machines' journals and packets are in $logs"
     eval "${HF_ON_FAILURE:-}"
 }
@@ -81,7 +87,7 @@ make_network() {
 link set lo up
 link add switch address 02:00:00:00:00:01 up type bridge
 address add 192.0.2.1/24 dev switch
-link add client up type veth peer name eth0 netns client
+link add client mtu $MTU up type veth peer name eth0 mtu $MTU netns client
 address add 198.18.0.1/24 dev client
 END
     ip -n client -batch - <<END
@@ -101,20 +107,25 @@ switch_on() { # MACHINE
     qemu-img create -q -f qcow2 -F raw -b "$HF_STOCK_DISK/disk" "$work/$1.disk"
     mkfifo "$work/$1.monitor.in"
     : >"$work/$1.monitor.out"
-    ip tuntap add "$1" mode tap
-    ip link set "$1" master switch up
-    timeout 7200 qemu-system-x86_64 -accel tcg,thread=single -cpu qemu64 -m 1536 -nodefaults -display none \
+    # shellcheck disable=SC2046  # several words
+    timeout 7200 qemu-system-x86_64 -accel tcg,thread=single -cpu qemu64 -m "${MEMORY:-1536}" -nodefaults -display none \
         -serial "file:$work/$1.console" -monitor "pipe:$work/$1.monitor" \
         -drive "file=$work/$1.disk,if=virtio,cache=unsafe" -device virtio-rng-pci \
-        -netdev "tap,id=cable,ifname=$1,script=no,downscript=no" \
-        -device "virtio-net-pci,netdev=cable,romfile=,mac=02:00:00:00:00:${ADDRESS[$1]##*.}" \
+        $(add_cards "$1") \
         -kernel "$HF_STOCK_DISK/kernel" -initrd "$HF_STOCK_DISK/initrd" \
         -append "$options systemd.hostname=$1 address=${ADDRESS[$1]}" </dev/null 3>&- &
     disown
 }
 tell_qemu() { echo "$2" >"$work/$1.monitor.in"; } # MACHINE COMMAND
-pull_cable() { hang_up "$1"; tell_qemu "$1" 'set_link cable off'; ip link set "$1" down; } # MACHINE
-plug_cable_in() { ip link set "$1" up; tell_qemu "$1" 'set_link cable on'; }               # MACHINE
+set_cables() { # MACHINE on|off up|down
+    local cable
+    for cable in $(cables_of "$1"); do
+        ip link set "$cable" "$3"
+        tell_qemu "$1" "set_link $cable $2"
+    done
+}
+pull_cable() { hang_up "$1"; set_cables "$1" off down; } # MACHINE
+plug_cable_in() { set_cables "$1" on up; }               # MACHINE
 
 boot_id() { on "$1" cat /proc/sys/kernel/random/boot_id; } # MACHINE
 has_booted() { # MACHINE [FORMER-BOOT-ID]
@@ -140,6 +151,7 @@ start_machines() { # MACHINE...
     make_network
     for x; do switch_on "$x"; done
     for x; do check_soon "$x has booted" has_booted "$x"; done
-    for_each copy_packages "$@"
+    check "their network is of the kind $CARD" for_each set_up_network "$@"
+    [ -n "${ARE_WORKERS:-}" ] || for_each copy_packages "$@"
     say "Debian $release, Linux $(on "$1" uname -r)"
 }

@@ -9,7 +9,7 @@ start_servers() {
 }
 
 # The guide's two lines name their machines in their prompts.
-guide_line() { guide "Two servers" sh 1 | sed -n "s/^$1# //p"; } # MACHINE
+guide_line() { code docs/start/two-servers.md "Create the cluster" sh 1 | sed -n "s/^$1# //p"; } # MACHINE
 follow_init() { guide_line web1 | type_in web1; }
 follow_join() { guide_line web2 | sed "s/TOKEN/$token/" | type_in web2; }
 keep_token() { "$@" | tee "$work/invited" && token=$(awk '$2 == "join" { print $4 }' "$work/invited" | grep .); } # COMMAND...
@@ -17,6 +17,7 @@ has_two_nodes() { on web2 lbctl status --json | jq -e '.state == "fine" and (.no
 has_backends() { on web1 lbctl backends --json | jq -e "[.nodes[0].backends[].state] == $1"; } # STATES
 follow_guide() {
     check "lbctl init prints a token" keep_token follow_init
+    grep -E " forwards (from tc|by native)" "$work/invited"
     check_soon "checks find that only web1 takes tunnels yet" has_backends '["up", "down"]'
     check "lbctl join takes it" follow_join
     check_soon "the cluster has two nodes" has_two_nodes

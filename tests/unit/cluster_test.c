@@ -139,6 +139,16 @@ static void who_was_asked_before_may_still_know(void **state)
 	candidates_are(3, -1, -1);
 }
 
+static void only_a_node_that_is_asked_needs_an_agent(void **state)
+{
+	(void)state;
+	begin(0, 1);
+	candidates_are(1, -1, -1);
+	assert_true(hf_cluster_asks_node_without_agent(&c, &news));
+	news.member[1].config = 7;
+	assert_false(hf_cluster_asks_node_without_agent(&c, &news));
+}
+
 static void members_are_found_by_their_addresses(void **state)
 {
 	uint32_t address[4] = { htonl(0xc0000202) };
@@ -229,6 +239,7 @@ int main(void)
 		cmocka_unit_test(the_gone_are_known),
 		cmocka_unit_test(the_lost_are_asked_if_nobody_else_knows),
 		cmocka_unit_test(who_was_asked_before_may_still_know),
+		cmocka_unit_test(only_a_node_that_is_asked_needs_an_agent),
 		cmocka_unit_test(members_are_found_by_their_addresses),
 		cmocka_unit_test(so_many_that_there_is_room_for),
 		cmocka_unit_test(a_view_without_this_node_is_refused),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* What a configuration takes from its service files, and what it leaves out. */
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "tests/unit/config_file.h"
@@ -105,6 +106,71 @@ static void an_invalid_file_adds_nothing(void **state)
 	hf_config_free(config);
 }
 
+static void nodes_keep_their_addresses(void **state)
+{
+	struct hf_address node;
+
+	(void)state;
+	begin("cluster: {insecure: true, seeds: [lb1, '192.0.2.11:7000']}\n" FILES);
+	hf_address_parse("2001:db8::12", &node);
+	assert_int_equal(hf_config_reserve(config, &node), 0);
+	assert_int_equal(learn(0, WITH_SERVICE("address: 192.0.2.11, port: 22, pool: shop")), 0);
+	expect_fault("192.0.2.11 belongs to a backend, node");
+	assert_int_equal(learn(1, "{pools: [{name: b}], services: [{address: '2001:db8::12', "
+				  "port: 22, protocol: tcp, pool: b}]}"),
+			 0);
+	assert_int_equal(config->learned.fault_count, 2);
+	assert_int_equal(config->service_count, 1);
+	hf_config_free(config);
+}
+
+#define LIMITS(keys) "service_file_limits: [{file: /nonexistent/a, " keys "}]\n"
+
+static void a_file_stays_within_its_addresses(void **state)
+{
+	(void)state;
+	config_refuse(HEAD FILES "service_file_limits: [{file: /c}]\n", 6,
+		      "service_file_limits[0].file", "not in service_files");
+	config_refuse(HEAD FILES LIMITS("addresses: [203.0.113.1/24]"), 6,
+		      "service_file_limits[0].addresses[0]", "not a prefix");
+	begin(HEAD FILES LIMITS("addresses: ['2001:db8::/64', 203.0.113.16-203.0.113.20]"));
+	assert_int_equal(learn(0, WITH_SERVICE("address: 203.0.113.21, port: 80, pool: shop")), 0);
+	expect_fault("203.0.113.21 is not among this file's addresses");
+	assert_int_equal(learn(1, "{pools: [{name: b}], services: [{address: 203.0.113.21, "
+				  "port: 80, protocol: tcp, pool: b}]}"),
+			 0);
+	assert_int_equal(config->service_count, 2);
+	hf_config_free(config);
+}
+
+static uint32_t count_pools_taken(const char *head, int pools, int slots)
+{
+	static char text[65536];
+	size_t used = sprintf(text, "services: []\npools:\n");
+	uint32_t count;
+
+	for (int i = 0; i < pools; i++)
+		used += sprintf(text + used, "- {name: p%d, table_size: %d}\n", i, slots);
+	begin(head);
+	assert_int_equal(learn(0, text), 0);
+	count = config->pool_count;
+	if (count < (uint32_t)pools)
+		expect_fault("raise slots in service_file_limits");
+	hf_config_free(config);
+	return count;
+}
+
+static void tables_have_a_budget(void **state)
+{
+	(void)state;
+	assert_int_equal(count_pools_taken(HEAD FILES, 100, 1048573), 10);
+	assert_int_equal(count_pools_taken(HEAD FILES, 500, 65537), 500);
+	assert_int_equal(count_pools_taken(HEAD FILES, 1000, 65537), 503);
+	assert_int_equal(count_pools_taken(HEAD FILES LIMITS("slots: 100000000"), 1000, 65537),
+			 1000);
+	assert_int_equal(count_pools_taken(HEAD FILES LIMITS("slots: 1000"), 10, 251), 3);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -112,6 +178,9 @@ int main(void)
 		cmocka_unit_test(a_wrong_entry_harms_no_other),
 		cmocka_unit_test(the_earlier_file_wins),
 		cmocka_unit_test(an_invalid_file_adds_nothing),
+		cmocka_unit_test(nodes_keep_their_addresses),
+		cmocka_unit_test(a_file_stays_within_its_addresses),
+		cmocka_unit_test(tables_have_a_budget),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

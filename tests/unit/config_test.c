@@ -411,7 +411,7 @@ static void the_rest(void **state)
 	config_refuse("cluster: {insecure: true}\nnode:\n  name: 'no name'\n" SERVICES POOL, 3,
 		      "node.name", "");
 	config_refuse("cluster: {insecure: true}\nnode:\n  xdp_mode: fast\n" SERVICES POOL, 3,
-		      "xdp_mode", "use native or generic");
+		      "xdp_mode", "use auto, native, tc or generic");
 }
 
 int main(void)

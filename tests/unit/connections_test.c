@@ -36,6 +36,35 @@ static void open_ones_are_read(void **state)
 	assert_int_equal(c.protocol, IPPROTO_UDP);
 }
 
+static void the_kernels_own_list_is_read(void **state)
+{
+	char text[HF_ADDRESS_TEXT];
+
+	(void)state;
+	assert_int_equal(
+		hf_ipvs_read("Pro FromIP   FPrt ToIP     TPrt DestIP   DPrt State       Expires",
+			     &c),
+		HF_IPVS_OTHER);
+	assert_int_equal(
+		hf_ipvs_read("TCP C6336407 CC78 CB00710A 0050 C0000265 0050 ESTABLISHED     897",
+			     &c),
+		HF_IPVS_OPEN);
+	assert_string_equal(hf_endpoint_format(&c.client, c.client_port, text),
+			    "198.51.100.7:52344");
+	assert_string_equal(hf_address_format(&c.backend, text), "192.0.2.101");
+	assert_int_equal(
+		hf_ipvs_read("UDP 2001:0db8:00c1:0000:0000:0000:0000:0007 0001 "
+			     "2001:0db8:cafe:0000:0000:0000:0000:0010 01BB C0000265 01BB UDP 58",
+			     &c),
+		HF_IPVS_OPEN);
+	assert_string_equal(hf_endpoint_format(&c.vip, c.vip_port, text),
+			    "[2001:db8:cafe::10]:443");
+	assert_int_equal(
+		hf_ipvs_read("TCP C6336407 0000 CB00710A 0050 C0000265 0050 NONE             97",
+			     &c),
+		HF_IPVS_OTHER);
+}
+
 static void others_are_left_out(void **state)
 {
 	static const char *const others[] = {
@@ -69,6 +98,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(open_ones_are_read),
+		cmocka_unit_test(the_kernels_own_list_is_read),
 		cmocka_unit_test(others_are_left_out),
 	};
 

@@ -99,6 +99,22 @@ static bool file_has(const char *part)
 	return has;
 }
 
+#define SOURCES(ranges) HAS("192.0.2.255") ", 'spec': {'loadBalancerSourceRanges': [" ranges "]}"
+
+static void source_ranges_fill_the_list_of_their_family(void **state)
+{
+	(void)state;
+	put(HF_WORKERS, "w", WORKER("10.0.0.1"));
+	put(HF_SERVICES, "a", SOURCES("' 10.1.0.9/16 ', '2001:db8::/32', '10.2.0.1/32'"));
+	assert_true(file_has("192.0.2.255") && !file_has("allow"));
+	c->settings.filters_sources = true;
+	assert_true(file_has("\"allow\": [\"10.1.0.0/16\", \"10.2.0.1"));
+	put(HF_SERVICES, "a", SOURCES("'2001:db8::/32'"));
+	assert_true(file_has("192.0.2.255") && !file_has("allow"));
+	put(HF_SERVICES, "a", SOURCES("'10.1.0.0/16', '010.2.0.0/16'"));
+	assert_true(file_has("192.0.2.255") && !file_has("allow"));
+}
+
 static void wrong_pools_are_refused(void **state)
 {
 	static const char *const wrong[] = { "",
@@ -225,6 +241,104 @@ static void a_new_leader_lists_again_before_it_allocates(void **state)
 	assert_null(c->view.table[HF_SERVICES].watch.version);
 }
 
+static bool is_released(const char *name, const char *more)
+{
+	const struct hf_balanced *s;
+
+	outcome(name, more);
+	s = hf_objects_find(&c->view.table[HF_SERVICES], HF_FORMAT("/n/%s", name));
+	return s->has_promise && !s->promised[0].address.family;
+}
+
+static void services_swap_addresses(void **state)
+{
+	(void)state;
+	put(HF_SERVICES, "b", HAS("192.0.3.0") "," NOTE("loadBalancerIPs", "192.0.2.255"));
+	assert_true(is_released("a", HAS("192.0.2.255") "," NOTE("loadBalancerIPs", "192.0.3.0")));
+	put(HF_SERVICES, "a", NOTE("loadBalancerIPs", "192.0.3.0"));
+	assert_string_equal(outcome("c", ""), "192.0.3.1");
+	assert_string_equal(
+		outcome("b", HAS("192.0.3.0") "," NOTE("loadBalancerIPs", "192.0.2.255")),
+		"192.0.2.255");
+}
+
+static void an_edit_does_not_take_a_port_from_another_service(void **state)
+{
+	const char *shared = HAS("192.0.3.0") "," NOTE("allow-shared-ip", "k");
+
+	(void)state;
+	put(HF_SERVICES, "older", HF_FORMAT("%s," PORT("TCP", 81), shared));
+	put(HF_SERVICES, "younger", shared);
+	put(HF_SERVICES, "older", shared);
+	assert_false(is_released("younger", shared));
+	assert_true(is_released("older", shared));
+}
+
+static void pools_have_namespaces_and_skip_edges(void **state)
+{
+	struct hf_ranges *ranges = &c->settings.ranges;
+
+	(void)state;
+	assert_false(hf_ranges_limit(ranges, "dea=n"));
+	hf_ranges_add(ranges, "own=198.51.100.9", false);
+	hf_ranges_limit(ranges, "own=m,n");
+	hf_ranges_limit(ranges, "dear=nn,on");
+	hf_ranges_skip_edges(ranges, "default");
+	assert_string_equal(outcome("a", ""), "198.51.100.9");
+	assert_string_equal(outcome("b", ""), "192.0.3.1");
+	assert_non_null(strstr(outcome("c", NOTE("address-pool", "dear")), "for this namespace"));
+	assert_non_null(
+		strstr(outcome("c", NOTE("loadBalancerIPs", "198.51.100.1")), "other namespaces"));
+}
+
+static void the_api_server_keeps_its_address(void **state)
+{
+	(void)state;
+	put(HF_PLACEMENTS, "kubernetes",
+	    "'metadata': {'namespace': 'default'}, 'endpoints': [{'addresses': ['192.0.2.255']}]");
+	assert_string_equal(outcome("a", ""), "192.0.3.0");
+}
+
+static void cordoned_workers_are_backups_while_enough_are_left(void **state)
+{
+	(void)state;
+	put(HF_SERVICES, "a", HAS("192.0.3.1"));
+	put(HF_WORKERS, "w1", WORKER("10.0.0.1"));
+	for (int i = 2; i <= 4; i++) {
+		put(HF_WORKERS, HF_FORMAT("w%d", i),
+		    HF_FORMAT(WORKER("10.0.0.%d") ", 'spec': {'unschedulable': true}", i));
+		assert_int_equal(file_has("\"10.0.0.2\", \"backup\": true"), i < 4);
+	}
+	put(HF_WORKERS, "w1",
+	    "'status': {'addresses': [{'type': 'InternalIP', 'address': '10.0.0.1'}], "
+	    "'conditions': [{'type': 'NetworkUnavailable', 'status': 'True'}]}");
+	assert_true(file_has("\"10.0.0.1\", \"drained\": true"));
+}
+
+static void the_service_with_most_ports_goes_without_and_is_named(void **state)
+{
+	struct hf_feed_status found = { .unserved = 0 }, read;
+	char text[HF_FORMAT_SIZE];
+
+	(void)state;
+	put(HF_WORKERS, "w", WORKER("10.0.0.1"));
+	put(HF_SERVICES, "a",
+	    HAS("192.0.3.1") ", 'spec': {'ports': [{'protocol': 'TCP', 'port': 1}, {'protocol': "
+			     "'TCP', 'port': 2}]}");
+	hf_ranges_add(&c->settings.ranges, "198.18.0.0/16", false);
+	for (int i = 1; i < HF_CONFIG_SERVICES_MAX; i++)
+		put(HF_SERVICES, HF_FORMAT("s%04d", i),
+		    HF_FORMAT(HAS("198.18.%d.%d"), i / 256, i % 256));
+	assert_false(file_has("192.0.3.1"));
+	hf_services_find_unserved(&c->view, &found);
+	hf_feed_status_read(&read, hf_feed_status_write(&found, text));
+	assert_int_equal(read.unserved, 1);
+	assert_string_equal(read.name, "a");
+	c->settings.is_by_arp = true;
+	assert_false(file_has("198.18.1.1"));
+	assert_int_equal(c->view.served, HF_CONFIG_ARP_VIPS_MAX);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -246,6 +360,17 @@ int main(void)
 			a_service_without_pods_does_not_withdraw_a_shared_address, begin, end),
 		cmocka_unit_test_setup_teardown(a_new_leader_lists_again_before_it_allocates, begin,
 						end),
+		cmocka_unit_test_setup_teardown(source_ranges_fill_the_list_of_their_family, begin,
+						end),
+		cmocka_unit_test_setup_teardown(services_swap_addresses, begin, end),
+		cmocka_unit_test_setup_teardown(an_edit_does_not_take_a_port_from_another_service,
+						begin, end),
+		cmocka_unit_test_setup_teardown(pools_have_namespaces_and_skip_edges, begin, end),
+		cmocka_unit_test_setup_teardown(the_api_server_keeps_its_address, begin, end),
+		cmocka_unit_test_setup_teardown(cordoned_workers_are_backups_while_enough_are_left,
+						begin, end),
+		cmocka_unit_test_setup_teardown(
+			the_service_with_most_ports_goes_without_and_is_named, begin, end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* What nodes make of backends' reports and of their own counts, and the words for it. Faults over
- * time are in tests/sim/passive.c. */
+ * time are in tests/sim/passive/. */
 #include <errno.h>
 #include <netinet/in.h>
 #include <stdlib.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "lbnode/flows/answers.h"
@@ -20,6 +21,7 @@ static struct hf_host_report *make_report(void)
 {
 	struct hf_host_report *r = calloc(1, sizeof(*r) + sizeof(r->service[0]));
 
+	r->format = HF_REPORT_FORMAT;
 	r->count = 1;
 	r->service[0].key = (struct hf_report_key){ service.vips.address, 80, IPPROTO_TCP };
 	r->service[0].own_port = 80;
@@ -94,8 +96,7 @@ static void facts_name_the_cause(void **state)
 	fill(own, HF_RESULT_DROPPED, true);
 	must_find(HF_HARM_AVOIDABLE, "at 203.0.113.10:80, SYNs arrive, but its firewall",
 		  "nft list");
-	strcpy(own->fault, "eth0: rp_filter is strict");
-	strcpy(own->remedy, "sysctl -w");
+	own->fault = (struct hf_host_fault){ HF_HOST_STRICT_RP_FILTER, "eth0" };
 	must_find(HF_HARM_AVOIDABLE, "or its lbhost finds: eth0: rp_filter", "sysctl -w");
 	s->facts |= HF_NO_ROUTE;
 	hf_address_parse("198.51.100.7", &s->client);
@@ -125,7 +126,12 @@ static void a_failure_everywhere_needs_real_clients(void **state)
 	must_find(HF_HARM_POSSIBLE, "a router drops them", "");
 	fill(own, HF_RESULT_ABANDONED, false); /* it has never answered, and may not be meant to */
 	must_find(HF_HARM_NONE, "", "");
-	own->service[0].facts = HF_HAS_ANSWERED;
+	own->service[0].facts = HF_HAS_ANSWERED; /* long polls */
+	must_find(HF_HARM_NONE, "", "");
+	own->service[0].facts |= HF_LOSES_CLIENTS;
+	own->service[0].second[4].served = 1; /* on an old connection */
+	must_find(HF_HARM_NONE, "", "");
+	own->service[0].second[4].served = 0;
 	must_find(HF_HARM_CERTAIN, "its service hangs", "ss -ltnp sport = :80");
 }
 
@@ -142,6 +148,34 @@ static void idle_connections_are_no_hang(void **state)
 	for (int i = 0; i < 10; i++)
 		own->service[0].second[i].count[HF_RESULT_ANSWERED] = 1;
 	must_find(HF_HARM_NONE, "", "");
+}
+
+static void clients_count_more_than_connections(void **state)
+{
+	struct hf_second *now = own->service[0].second;
+
+	(void)state;
+	fill(peer, HF_RESULT_ANSWERED, false);
+	fill(own, HF_RESULT_CUT, false);
+	now->unanswered = peer->service[0].second[0].connected = 1; /* its only client */
+	must_find(HF_HARM_AVOIDABLE, "closes without an answer", "");
+	peer->service[0].second[0].connected = 3;
+	must_find(HF_HARM_NONE, "", "");
+	now->unanswered = 3;
+	must_find(HF_HARM_AVOIDABLE, "closes without an answer", "");
+	now->served = 0xf0;
+	must_find(HF_HARM_NONE, "", "");
+}
+
+static void overload_is_only_reported(void **state)
+{
+	(void)state;
+	fill(peer, HF_RESULT_ANSWERED, false);
+	fill(own, HF_RESULT_ABANDONED, false);
+	own->service[0].facts |= HF_IS_PROMPT | HF_IS_SLOW;
+	must_find(HF_HARM_AVOIDABLE, "hangs", "");
+	peer->service[0].facts |= HF_IS_SLOW;
+	must_find(HF_HARM_CERTAIN, "too little capacity", "Add backends");
 }
 
 static void other_services_do_not_count(void **state)
@@ -221,6 +255,61 @@ static void only_total_silence_counts_without_a_report(void **state)
 	}
 }
 
+/* Replaces the backend's report with what a node reads from these bytes. */
+static void receive_report(const uint8_t *bytes, size_t length)
+{
+	struct hf_host_report *got;
+
+	assert_int_equal(hf_report_read(bytes, length - 1, &got), -EAGAIN);
+	assert_int_equal(hf_report_read(bytes, length, &got), 0);
+	free(own);
+	e.report = own = got;
+}
+
+static void a_backend_chooses_no_remedy(void **state)
+{
+	static uint8_t bytes[HF_REPORT_SIZE_MAX];
+	static const char *const names[] = { "a;reboot", "$(id)", "-a", "a b", "..", "" };
+
+	(void)state;
+	fill(peer, HF_RESULT_ANSWERED, false);
+	fill(own, HF_RESULT_DROPPED, true);
+	own->fault = (struct hf_host_fault){ HF_HOST_HAS_LRO, "bond0.20" };
+	receive_report(bytes, hf_report_write(bytes, own));
+	must_find(HF_HARM_AVOIDABLE, "finds: bond0.20: large", "ethtool -K bond0.20 lro off");
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		snprintf(own->fault.interface, sizeof(own->fault.interface), "%s", names[i]);
+		receive_report(bytes, hf_report_write(bytes, own));
+		must_find(HF_HARM_AVOIDABLE, "its lbhost finds a fault", "lbhost --doctor");
+	}
+	own->fault = (struct hf_host_fault){ HF_HOST_FAULT_CODES, "eth0" };
+	must_find(HF_HARM_AVOIDABLE, "its lbhost finds a fault", "lbhost --doctor");
+
+	fill(own, HF_RESULT_REFUSED, false);
+	own->service[0].facts |= HF_NO_LISTENER;
+	strcpy(own->service[0].unit, "poweroff.target");
+	must_find(HF_HARM_AVOIDABLE, "nothing listens", "Start the service");
+}
+
+static void an_older_lbhost_is_quoted(void **state)
+{
+	static uint8_t bytes[HF_REPORT_SIZE_MAX];
+	char *const text = (char *)bytes + 6, *const remedy = text + HF_HOST_FAULT_TEXT;
+	size_t length;
+
+	(void)state;
+	fill(peer, HF_RESULT_ANSWERED, false);
+	fill(own, HF_RESULT_DROPPED, true);
+	own->format = 1;
+	own->fault = (struct hf_host_fault){ HF_HOST_HAS_LRO, "eth0" };
+	length = hf_report_write(bytes, own);
+	assert_string_equal(remedy, "ethtool -K eth0 lro off"); /* for older nodes */
+	sprintf(text, "\033[2J\"; try: `reboot`");
+	sprintf(remedy, "reboot");
+	receive_report(bytes, length);
+	must_find(HF_HARM_AVOIDABLE, "says \"?[2J'; try: 'reboot'\"", "lbhost --doctor");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -233,6 +322,10 @@ int main(void)
 						end),
 		cmocka_unit_test_setup_teardown(the_report_overrules_a_nodes_counts, begin, end),
 		cmocka_unit_test_setup_teardown(failed_checks_are_explained, begin, end),
+		cmocka_unit_test_setup_teardown(clients_count_more_than_connections, begin, end),
+		cmocka_unit_test_setup_teardown(overload_is_only_reported, begin, end),
+		cmocka_unit_test_setup_teardown(a_backend_chooses_no_remedy, begin, end),
+		cmocka_unit_test_setup_teardown(an_older_lbhost_is_quoted, begin, end),
 		cmocka_unit_test(only_total_silence_counts_without_a_report),
 	};
 

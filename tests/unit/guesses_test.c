@@ -10,27 +10,40 @@ static void one_that_begins_is_pinned_at_once(void **state)
 	struct hf_question q = { .digest = 7 }, again;
 
 	(void)state;
-	assert_true(hf_guesses_unknown(&g, &q, HF_MS(0)));
+	assert_true(hf_guesses_unknown(&g, &q, false, true, HF_MS(0)));
 	assert_false(hf_guesses_next(&g, HF_MS(HF_GUESS_HOLD_MS - 1), &again));
 	assert_true(hf_guesses_next(&g, HF_MS(HF_GUESS_HOLD_MS), &again));
 	assert_int_equal(again.digest, 7);
-	assert_false(hf_guesses_unknown(&g, &again, HF_MS(0)));
+	assert_false(hf_guesses_unknown(&g, &again, false, true, HF_MS(0)));
 	assert_false(hf_guesses_next(&g, HF_MS(HF_NEVER), &again));
 }
 
-static void fragments_wait_for_the_flows_own_node(void **state)
+static void one_that_may_be_elsewhere_waits_for_its_record(void **state)
 {
-	struct hf_question q = { .digest = 8, .is_fragment = 1 };
+	struct hf_question q = { .digest = 8 };
 	int64_t now = 0;
 
 	(void)state;
-	for (int i = 0; i < HF_GUESS_FRAGMENTS; i++) {
-		assert_false(hf_guesses_unknown(&g, &q, HF_MS(now)));
+	for (int i = 0; i < HF_GUESS_PATIENCE; i++) {
+		assert_false(hf_guesses_unknown(&g, &q, true, true, HF_MS(now)));
 		now += HF_GUESS_HOLD_MS;
 		assert_true(hf_guesses_next(&g, HF_MS(now), &q));
 	}
-	assert_true(hf_guesses_unknown(&g, &q, HF_MS(now)));
+	assert_true(hf_guesses_unknown(&g, &q, true, true, HF_MS(now)));
 	assert_false(hf_guesses_next(&g, HF_MS(HF_NEVER), &q));
+}
+
+static void it_waits_longer_for_owners_that_are_not_sure(void **state)
+{
+	struct hf_question q = { .digest = 8 };
+	int64_t now = 0;
+
+	(void)state;
+	while (!hf_guesses_unknown(&g, &q, true, false, HF_MS(now))) {
+		now += HF_GUESS_HOLD_MS;
+		assert_true(hf_guesses_next(&g, HF_MS(now), &q));
+	}
+	assert_in_range(now, 8000, 10000);
 }
 
 static void a_flood_has_no_guesses(void **state)
@@ -39,15 +52,16 @@ static void a_flood_has_no_guesses(void **state)
 
 	(void)state;
 	for (int i = 0; i < HF_GUESSES; i++)
-		assert_true(hf_guesses_unknown(&g, &q, HF_MS(0)));
-	assert_false(hf_guesses_unknown(&g, &q, HF_MS(0)));
+		assert_true(hf_guesses_unknown(&g, &q, false, true, HF_MS(0)));
+	assert_false(hf_guesses_unknown(&g, &q, false, true, HF_MS(0)));
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(one_that_begins_is_pinned_at_once),
-		cmocka_unit_test(fragments_wait_for_the_flows_own_node),
+		cmocka_unit_test(one_that_may_be_elsewhere_waits_for_its_record),
+		cmocka_unit_test(it_waits_longer_for_owners_that_are_not_sure),
 		cmocka_unit_test(a_flood_has_no_guesses),
 	};
 

@@ -365,6 +365,89 @@ static void checks_are_timed(void **state)
 	hf_health_delete(h);
 }
 
+static void one_failure_is_enough_where_a_node_has_died(void **state)
+{
+	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	const struct hf_address elsewhere = { { 1 }, 4 };
+	struct hf_ms now = HF_MS(0);
+	int posted = 0;
+	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
+
+	(void)state;
+	assert_int_equal(hf_health_configure(h, &all, now), 0);
+	hf_health_suspect(h, &one_member.address, now);
+	assert_true(is_up_after(h, &now, 4)); /* only its syncd has died */
+	hf_health_suspect(h, &elsewhere, now);
+	run_for(h, &now, 1000);
+	hf_health_ended(h, 0, false, "refused", now);
+	assert_true(hf_health_finds_up(hf_health_target(h, 0)));
+	assert_true(is_up_after(h, &now, 2));
+
+	hf_health_suspect(h, &one_member.address, now);
+	run_for(h, &now, 0);
+	hf_health_ended(h, 0, false, "refused", now);
+	assert_false(hf_health_finds_up(hf_health_target(h, 0)));
+	hf_health_delete(h);
+}
+
+static void pass_or_fail(struct hf_health *h, struct hf_ms *now, int times, const char *cause)
+{
+	for (int i = 0; i < times; i++) {
+		run_for(h, now, 1000);
+		hf_health_ended(h, 0, !cause, cause, *now);
+	}
+}
+
+static bool is_verdict_up(const struct hf_health *h)
+{
+	const struct hf_verdict verdict =
+		hf_verdict_read(hf_health_board(h), hf_health_target(h, 0)->key);
+
+	return hf_verdict_is_up(&verdict);
+}
+
+static void copy_board(const struct hf_health *from, struct hf_health *to, struct hf_ms now)
+{
+	const struct hf_notice *notice;
+	uint64_t cursor = 0;
+
+	while ((notice = hf_board_next(hf_health_board(from), &cursor)))
+		hf_health_take(to, notice, 1, now);
+}
+
+static void only_the_backend_itself_calls_a_local_check_passed(void **state)
+{
+	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	static const uint64_t nodes[] = { 10, 20 };
+	struct hf_ms now = HF_MS(0);
+	int posted = 0;
+	struct hf_health *own = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
+	struct hf_health *other = hf_health_new(&calls, &posted, 2, HF_STAMP(100), now);
+
+	(void)state;
+	checked.check.through = HF_CONFIG_THROUGH_LOCAL;
+	for (int i = 0; i < 2; i++) {
+		hf_health_set_connected(i ? other : own, true, now);
+		hf_health_set_nodes(i ? other : own, nodes[i], nodes, 2, now);
+		assert_int_equal(hf_health_configure(i ? other : own, &all, now), 0);
+	}
+	hf_health_set_own(own, 0, true, now);
+	pass_or_fail(own, &now, 3, "the command ended with 1");
+	assert_false(is_verdict_up(own)); /* although that is only one opinion of two */
+	copy_board(own, other, now);
+	run_for(other, &now, 1000);
+	assert_false(hf_health_target(other, 0)->mine);
+
+	hf_health_set_nodes(other, nodes[1], &nodes[1], 1, now);
+	pass_or_fail(other, &now, 5, HF_CAUSE_REFUSED); /* so its kernel answers */
+	assert_false(is_verdict_up(other));
+	pass_or_fail(own, &now, 2, NULL);
+	assert_true(is_verdict_up(own));
+	checked.check.through = HF_CONFIG_THROUGH_ADDRESS;
+	hf_health_delete(own);
+	hf_health_delete(other);
+}
+
 /* In a busy cluster, the members change more often than a probe times out. */
 static void probes_outlast_changes(void **state)
 {
@@ -432,71 +515,20 @@ static void lost_probes_say_nothing(void **state)
 	hf_health_delete(h);
 }
 
-/* Without a report: none of its clients gets an answer, unlike the others'. */
-static const struct hf_evidence mute = { .seconds = 60, .is_mute = true, .begun = 9 };
-
-static struct hf_usable weigh_after(struct hf_health *h, struct hf_ms *now, int seconds,
-				    struct hf_evidence evidence)
+static void an_older_nodes_trial_is_followed(void **state)
 {
-	const uint64_t key = hf_health_key("web", 5);
-	struct hf_usable u = { .weight = 0 };
-
-	for (int i = 0; i < seconds; i++) {
-		is_up_after(h, now, 1);
-		evidence.seconds = hf_health_calm_s(h, key, *now);
-		hf_health_hear(h, key, &evidence, true, *now);
-	}
-	u.verdict = hf_verdict_read(hf_health_board(h), key);
-	u.is_on_trial = hf_trial_read(hf_health_board(h), key, &u.verdict).is_on;
-	return u;
-}
-
-static void a_backend_without_reports_is_tried_until_it_answers(void **state)
-{
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
-	const struct hf_evidence idle = { .begun = 0 }, answers = { .begun = 2, .answered = 2 };
-	struct hf_ms now = HF_MS(0);
-	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(1000), now);
+	const struct hf_verdict down = { 1, .since.tenths = 100 },
+				later = { 3, .since.tenths = 300 };
+	const uint8_t key[9] = { 't', 5 }, body[5] = { 1, 200 };
+	struct hf_board *notices = hf_board_new(1);
 
 	(void)state;
-	assert_int_equal(hf_health_configure(h, &all, now), 0);
-	assert_true(is_up_after(h, &now, 10));
-	assert_false(hf_health_hear(h, hf_health_key("web", 5), &mute, false, now));
-	assert_true(hf_health_hear(h, hf_health_key("web", 5), &mute, true, now));
-	assert_int_equal(hf_health_configure(h, &all, now), 0);
-	assert_false(weigh_after(h, &now, 9, idle).is_on_trial);
-	assert_true(weigh_after(h, &now, 1, idle).is_on_trial);
-	assert_false(weigh_after(h, &now, 5, mute).is_on_trial);
-	assert_false(weigh_after(h, &now, 14, idle).is_on_trial); /* as long as it has been down */
-	assert_true(weigh_after(h, &now, 1, idle).is_on_trial);
-	assert_false(is_up_after(h, &now, 1));
-	weigh_after(h, &now, 5, answers);
-	assert_true(is_up_after(h, &now, 1));
-	hf_health_delete(h);
-}
-
-static void undrain_ends_a_penalty(void **state)
-{
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
-	struct hf_override none = { .action = HF_OVERRIDE_NONE };
-	const struct hf_evidence idle = { .begun = 0 };
-	struct hf_ms now = HF_MS(0);
-	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(1000), now);
-
-	(void)state;
-	assert_int_equal(hf_health_configure(h, &all, now), 0);
-	snprintf(none.target, sizeof(none.target), "+/%s", hf_health_target(h, 0)->member->name);
-	assert_int_equal(hf_health_override(h, &none, now), 0); /* an earlier one does not */
-	assert_true(is_up_after(h, &now, 10));
-	assert_true(hf_health_hear(h, hf_health_key("web", 5), &mute, true, now));
-	weigh_after(h, &now, 3, idle);
-	assert_false(is_up_after(h, &now, 1));
-	assert_int_equal(hf_health_override(h, &none, now), 0);
-	weigh_after(h, &now, 1, idle);
-	assert_true(is_up_after(h, &now, 1));
-	hf_health_delete(h);
+	assert_false(hf_verdict_is_on_trial(notices, 5, &down));
+	hf_board_post(notices,
+		      &(struct hf_notice){ key, body, sizeof(key), sizeof(body), .version = 1 });
+	assert_true(hf_verdict_is_on_trial(notices, 5, &down));
+	assert_false(hf_verdict_is_on_trial(notices, 5, &later));
+	hf_board_delete(notices);
 }
 
 /* Connections that began, were answered, ended, and were brief. */
@@ -973,12 +1005,13 @@ int main(void)
 		cmocka_unit_test(verdicts_merge),
 		cmocka_unit_test(verdicts_end_with_the_check),
 		cmocka_unit_test(checks_are_timed),
+		cmocka_unit_test(only_the_backend_itself_calls_a_local_check_passed),
+		cmocka_unit_test(one_failure_is_enough_where_a_node_has_died),
 		cmocka_unit_test(an_overloaded_node_checks_backends_in_turn),
 		cmocka_unit_test(probes_outlast_changes),
 		cmocka_unit_test(a_node_dissents_once_others_had_their_time),
 		cmocka_unit_test(lost_probes_say_nothing),
-		cmocka_unit_test(a_backend_without_reports_is_tried_until_it_answers),
-		cmocka_unit_test(undrain_ends_a_penalty),
+		cmocka_unit_test(an_older_nodes_trial_is_followed),
 		cmocka_unit_test(a_backend_that_joins_is_checked_first),
 		cmocka_unit_test(what_can_not_be_run_fails),
 		cmocka_unit_test(a_node_that_is_cut_off_keeps_its_findings),

@@ -6,82 +6,52 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "lbhost/filters.h"
 #include "lbhost/listeners.h"
-#include "lbhost/published.h"
+#include "lbhost/ruleset.h"
 #include "lib/ethtool.h"
 #include "lib/next_hop.h"
 #include "lib/own_addresses.h"
 #include "tests/unit/unit.h"
 
-/* One a line. */
-static char told[1000];
+static struct hf_ruleset ruleset;
 
-static void take_chain(void *context, const char *chain)
+/* As nft 1.0.6 prints them: rules as Docker writes them by iptables, and Podman by nftables. */
+static void read_sample_rules(void)
 {
-	(void)context;
-	strcat(strcat(told, chain), "\n");
+	FILE *json = fopen(HF_SOURCE_DIR "/tests/fuzz/nft.ruleset", "r");
+
+	assert_true(hf_ruleset_read(&ruleset, json));
+	fclose(json);
 }
 
 static void chains_that_drop_are_told_once(void **state)
 {
-	static char ruleset[] = "table inet filter {\n"
-				"\tset droppers {\n"
-				"\t\ttype ipv4_addr\n"
-				"\t}\n"
-				"\n"
-				"\tchain input {\n"
-				"\t\ttype filter hook input priority filter; policy drop;\n"
-				"\t\ttcp dport 22 accept\n"
-				"\t\tip saddr @droppers drop\n"
-				"\t}\n"
-				"\n"
-				"\tchain dropless {\n"
-				"\t\ttype filter hook output priority filter; policy accept;\n"
-				"\t\taccept comment \"drops nothing\"\n"
-				"\t}\n"
-				"}\n"
-				"table ip nat {\n"
-				"\tchain INPUT {\n"
-				"\t\tcounter packets 0 bytes 0 reject with tcp reset\n"
-				"\t}\n"
-				"}\n";
-	FILE *file = fmemopen(ruleset, strlen(ruleset), "r");
-
 	(void)state;
-	told[0] = '\0';
-	hf_filters_read(file, take_chain, NULL);
-	fclose(file);
-	assert_string_equal(told, "inet filter input\nip nat INPUT\n");
+	read_sample_rules();
+	assert_int_equal(ruleset.dropping_count, 3);
+	assert_string_equal(ruleset.dropping[0], "ip filter FORWARD");
+	assert_string_equal(ruleset.dropping[1], "ip filter INPUT");
+	assert_string_equal(ruleset.dropping[2], "inet t states");
 }
 
-/* As Docker writes them by iptables, in two versions of nft, and Podman by nftables. */
 static void published_ports_are_found(void **state)
 {
-	static char ruleset[] =
-		"table ip nat {\n"
-		"\tchain DOCKER {\n"
-		"\t\tiifname != \"docker0\" meta l4proto tcp tcp dport 8080 counter "
-		"packets 0 bytes 0 dnat to 172.17.0.2:80\n"
-		"\t\tiifname != \"docker0\" udp dport 53 counter packets 0 bytes 0 "
-		"xt target \"DNAT\"\n"
-		"\t\tip daddr 127.0.0.1 tcp dport 81 counter dnat to 172.17.0.2:80\n"
-		"\t\ttcp dport 22 accept\n"
-		"\t}\n"
-		"\tchain nv_dnat {\n"
-		"\t\tip daddr 203.0.113.10 tcp dport 8080 dnat ip to 10.88.0.5:80\n"
-		"\t}\n"
-		"}\n";
-	FILE *file = fmemopen(ruleset, strlen(ruleset), "r");
-	struct hf_published published;
 	char text[100];
 
 	(void)state;
-	hf_published_read(&published, file);
-	fclose(file);
-	hf_published_list(&published, text, sizeof(text));
-	assert_string_equal(text, "8080, 53");
-	assert_true(hf_published_has(&published, 53) && !hf_published_has(&published, 22));
+	read_sample_rules();
+	hf_published_list(&ruleset.published, text, sizeof(text));
+	assert_string_equal(text, "8080, 53, 443");
+}
+
+static void other_output_is_not_taken_for_an_empty_ruleset(void **state)
+{
+	static char text[] = "table ip filter {\n}\n";
+	FILE *json = fmemopen(text, strlen(text), "r");
+
+	(void)state;
+	assert_false(hf_ruleset_read(&ruleset, json));
+	fclose(json);
 }
 
 static void ports_are_told_if_something_listens(void **state)
@@ -178,6 +148,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(chains_that_drop_are_told_once),
 		cmocka_unit_test(published_ports_are_found),
+		cmocka_unit_test(other_output_is_not_taken_for_an_empty_ruleset),
 		cmocka_unit_test(ports_are_told_if_something_listens),
 		cmocka_unit_test(connections_that_wait_are_counted),
 		cmocka_unit_test(addresses_that_a_node_lacks_are_found),

@@ -422,6 +422,46 @@ static void a_connection_whose_service_has_moved_gets_a_pin_even_at_home(void **
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
+/* Returns after how many seconds the next list is due. */
+static int wait_after_list_that_cost(uint32_t ms)
+{
+	int seconds = 0;
+
+	n.now.ms += 100000;
+	begin_list(HOME);
+	assert_true(n.listing.request.wants_cost);
+	give_entry(HF_ENTRY_COST, 0, ms);
+	hf_listing_end(&n.listing, 0, n.now);
+	for (; !hf_listing_begin(&n.listing, HOME, n.now); seconds++)
+		n.now.ms += 1000;
+	hf_listing_end(&n.listing, 0, n.now);
+	return seconds;
+}
+
+static void a_costly_list_is_fetched_less_often(void **state)
+{
+	(void)state;
+	assert_int_equal(wait_after_list_that_cost(1), 5);
+	assert_int_equal(wait_after_list_that_cost(200), 20);
+	assert_int_equal(wait_after_list_that_cost(UINT32_MAX), 60);
+}
+
+/* Otherwise its drain would seem to be over, although connections have come since the last list. */
+static void an_idle_backend_is_counted_soon_after_a_change(void **state)
+{
+	struct hf_hosts *hosts = &n.settled.hosts;
+	struct hf_list_request request;
+
+	(void)state;
+	begin_list(HOME);
+	give_entry(HF_ENTRY_COST, 0, UINT32_MAX);
+	hf_listing_end(&n.listing, 0, n.now);
+	assert_false(hf_hosts_take_list(hosts, HOME, &request, HF_MS(n.now.ms + 5000)));
+	hf_hosts_change(hosts, HF_TABLES_AGREE, n.now);
+	assert_false(hf_hosts_take_list(hosts, HOME, &request, HF_MS(n.now.ms + 4000)));
+	assert_true(hf_hosts_take_list(hosts, HOME, &request, HF_MS(n.now.ms + 5000)));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -431,6 +471,8 @@ int main(void)
 		TEST(the_connection_that_was_active_last_wins),
 		TEST(a_list_corrects_a_pin_of_a_restarted_lbhost_without_new_connections),
 		TEST(a_list_that_fails_leaves_nothing),
+		TEST(a_costly_list_is_fetched_less_often),
+		TEST(an_idle_backend_is_counted_soon_after_a_change),
 		TEST(a_list_is_refused_beyond_its_quota),
 		TEST(the_last_list_of_a_stopped_lbhost_becomes_pins),
 		TEST(the_last_list_becomes_pins_at_once_when_returns_end),

@@ -165,6 +165,16 @@ static void bad_tables_are_refused(void **state)
 		     hf_maglev_size_is_valid(2));
 }
 
+static void a_new_pool_gets_a_table_for_its_size(void **state)
+{
+	(void)state;
+	assert_int_equal(hf_maglev_size_for(0, 0), 2003);
+	assert_int_equal(hf_maglev_size_for(200, 100), 2003);
+	assert_int_equal(hf_maglev_size_for(1200, 100), 2411);
+	assert_int_equal(hf_maglev_size_for(101, 1), 20201); /* the lighter one needs slots, too */
+	assert_int_equal(hf_maglev_size_for(60000, 1), HF_MAGLEV_SIZE_DEFAULT);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -175,6 +185,7 @@ int main(void)
 		cmocka_unit_test(little_moves_when_members_change),
 		cmocka_unit_test(re_weighting_moves_little_else),
 		cmocka_unit_test(bad_tables_are_refused),
+		cmocka_unit_test(a_new_pool_gets_a_table_for_its_size),
 	};
 
 	return cmocka_run_group_tests_name("maglev", tests, NULL, NULL);

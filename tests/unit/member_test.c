@@ -8,7 +8,6 @@
 
 #include "syncd/core/health.h"
 #include "syncd/core/random.h"
-#include "tests/sync_free.h"
 #include "tests/unit/unit.h"
 
 static struct hf_member_claim claim(uint32_t incarnation, enum hf_member_state state, uint64_t boot)

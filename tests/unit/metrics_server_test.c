@@ -122,6 +122,8 @@ static void requests_come_in_several_forms(void **state)
 	assert_non_null(strstr(head, " 200 "));
 	assert_string_equal(strstr(head, "\r\n\r\n"), "\r\n\r\n");
 	assert_non_null(strstr(ask("GET /metrics?name=x HTTP/1.0\n\n"), " 200 "));
+	assert_non_null(strstr(ask("GET http://lb1:9160/metrics HTTP/1.1\r\n\r\n"), " 200 "));
+	assert_non_null(strstr(ask("GET /metrics\r\n\r\n"), " 200 "));
 	dprintf(fd, "rics HTTP/1.1\r\n\r\n");
 	assert_non_null(strstr(read_answer(fd), " 200 "));
 }
@@ -156,17 +158,23 @@ static void a_slow_reader_keeps_its_metrics(void **state)
 	assert_int_equal(strlen(strstr(answer, "\r\n\r\n") + 4), length);
 }
 
+/* The timer is stopped, so no time-out makes room. */
 static void idle_connections_make_room_for_a_waiting_one(void **state)
 {
-	int idle[16];
+	int idle[300];
 
 	(void)state;
-	for (int i = 0; i < 16; i++)
-		idle[i] = send_request("GET /met");
-	uv_timer_set_repeat(&server.timer, 20); /* instead of a second */
+	uv_timer_stop(&server.timer);
+	for (int i = 0; i < 300; i++)
+		idle[i] = send_request(i % 2 ? "GET /met" : "");
 	assert_non_null(strstr(ask(GET), " 200 "));
-	assert_true(server.scrape_count < 16);
-	for (int i = 0; i < 16; i++)
+	assert_true(server.scrape_count <= 128);
+	assert_string_equal(read_answer(idle[0]), "");
+	dprintf(idle[299], "rics HTTP/1.1\r\n\r\n");
+	assert_non_null(strstr(read_answer(idle[299]), " 200 "));
+	uv_timer_again(&server.timer);
+	uv_timer_set_repeat(&server.timer, 20); /* instead of a second */
+	for (int i = 1; i < 299; i++)
 		assert_string_equal(read_answer(idle[i]), "");
 }
 

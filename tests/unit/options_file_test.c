@@ -3,11 +3,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "lib/options_file.h"
+#include "lib/replace_file.h"
 #include "tests/unit/unit.h"
 
+#define NEW	 "LBHOST_OPTIONS=\"--new\"\n"
 #define PACKAGED "# Options of lbhost, for instance:\n#LBHOST_OPTIONS=\"--vip 203.0.113.10\"\n"
 
 static char path[] = "/tmp/options.XXXXXX";
@@ -85,6 +88,67 @@ static void options_may_have_any_quotes(void **state)
 	unlink(path);
 }
 
+static void the_file_is_read_as_by_systemd(void **state)
+{
+	static const struct {
+		const char *text, *options, *rewritten;
+	} cases[] = {
+		{ "LBHOST_OPTIONS=\"-a \\\n   -b\"\n# end\n", "-a -b", NEW "# end\n" },
+		{ "LBHOST_OPTIONS='-a\n\t-b'\n", "-a -b", NEW },
+		{ "LBHOST_OPTIONS=-a \\\n-b  \n", "-a -b", NEW },
+		{ " \tLBHOST_OPTIONS = \"-a\" '-b'", "-a-b", NEW },
+		{ "A=1\r\nLBHOST_OPTIONS=-a\r\n", "-a", "A=1\r\n" NEW },
+		{ "LBHOST_OPTIONS=-a\nLBHOST_OPTIONS=\"\\\"\\b\"\n", "\"\\b", NEW },
+		{ "LBHOST_OPTIONS=\"-a", "-a", NEW },
+		{ "; LBHOST_OPTIONS=-a", "", "; LBHOST_OPTIONS=-a\n" NEW },
+		{ "A=1\\", "", "A=1\\\n\n" NEW },
+		{ "A='\nLBHOST_OPTIONS=-a\n'\n", "", "A='\nLBHOST_OPTIONS=-a\n'\n" NEW },
+	};
+	char options[HF_OPTIONS_SIZE];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		write_file(cases[i].text);
+		hf_options_read(path, options);
+		assert_string_equal(options, cases[i].options);
+		assert_int_equal(hf_options_write(path, "--new"), 0);
+		expect_file(cases[i].rewritten);
+	}
+	unlink(path);
+}
+
+static void its_mode_and_a_link_to_it_stay(void **state)
+{
+	char link[sizeof(path) + 8];
+	struct stat about;
+
+	(void)state;
+	snprintf(link, sizeof(link), "%s.link", path);
+	write_file("");
+	assert_int_equal(chmod(path, 0640), 0);
+	assert_int_equal(symlink(path, link), 0);
+	assert_int_equal(hf_options_write(link, "--new"), 0);
+	expect_file(NEW);
+	assert_int_equal(stat(path, &about), 0);
+	assert_int_equal(about.st_mode & 0777, 0640);
+	unlink(link);
+	unlink(path);
+}
+
+static void a_generated_file_gets_its_own_mode(void **state)
+{
+	const struct hf_new_file file = { "a", 1, .mode = 0644, .is_generated = true };
+	struct stat about;
+
+	(void)state;
+	write_file("");
+	assert_int_equal(chmod(path, 0600), 0);
+	assert_int_equal(hf_replace_file(path, &file), 0);
+	assert_int_equal(stat(path, &about), 0);
+	assert_int_equal(about.st_mode & 0777, 0644);
+	unlink(path);
+}
+
 static void options_name_the_instance(void **state)
 {
 	static const struct {
@@ -134,6 +198,9 @@ int main(void)
 		cmocka_unit_test(the_file_is_never_deleted),
 		cmocka_unit_test(options_may_have_any_quotes),
 		cmocka_unit_test(options_that_are_not_given_again_are_named),
+		cmocka_unit_test(the_file_is_read_as_by_systemd),
+		cmocka_unit_test(its_mode_and_a_link_to_it_stay),
+		cmocka_unit_test(a_generated_file_gets_its_own_mode),
 		cmocka_unit_test(options_name_the_instance),
 	};
 

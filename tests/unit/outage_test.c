@@ -56,6 +56,8 @@ static void silence_is_a_note_unless_probes_are_lost(void **state)
 	set_nodes(6000, "arrive");
 	expect_problem(HF_DOUBT, NULL);
 	set_nodes(12000, "arrive");
+	expect_problem(HF_DOUBT, NULL);
+	fakes[0].service.packets_before = 100000;
 	expect_problem(HF_DOUBT, "the routers deliver probes");
 	set_nodes(12000, "");
 	expect_problem(HF_DOUBT, "unknown whether the routers deliver any: a node is too old");

@@ -112,7 +112,20 @@ static void marks_of_editors_and_documents_are_left_out(void **state)
 	expect_sections("\xef\xbb\xbfnode:\r\n  name: a\r\npools: []\r\n", HF_SECTIONS_SHARED,
 			"pools: []\r\n");
 	expect_sections("%YAML 1.1\n---\npools: []\n...\n", HF_SECTIONS_SHARED, "pools: []\n");
-	expect_sections("{\n  \"pools\": []\n}\n", HF_SECTIONS_SHARED, "");
+}
+
+static void the_parser_finds_the_sections(void **state)
+{
+	static const char text[] =
+		"# caf\xc3\xa9\npools: [{name: \"a\nnode: b\"},\ntables: c]\nnode: {}\n";
+
+	(void)state;
+	expect_sections(text, HF_SECTIONS_OWN, "node: {}\n");
+	expect_sections("  node:\n    name: a\n  pools: []\n", HF_SECTIONS_NODE,
+			"node:\n  name: a\n");
+	expect_sections("{\"node\":{\"name\":\"\xc3\xa9\"},\n\"pools\":[\n]}", HF_SECTIONS_SHARED,
+			"\"pools\": [\n]\n");
+	expect_sections("node: {}\nbgp: [\npools: []\n", HF_SECTIONS_SHARED, "bgp: [\npools: []\n");
 }
 
 int main(void)
@@ -121,6 +134,7 @@ int main(void)
 		cmocka_unit_test(a_changed_or_short_message_is_refused),
 		cmocka_unit_test(both_ends_need_the_token),
 		cmocka_unit_test(the_token_does_not_open_a_recorded_reply),
+		cmocka_unit_test(the_parser_finds_the_sections),
 		cmocka_unit_test(sections_keep_their_comments),
 		cmocka_unit_test(marks_of_editors_and_documents_are_left_out),
 	};

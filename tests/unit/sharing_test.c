@@ -24,6 +24,7 @@ static uint32_t exported_count, room;
 static uint32_t ages[1000]; /* tenths of a second */
 static bool exceptions[1000];
 static uint16_t choice; /* of every slot */
+static uint16_t added;	/* a third backend; 0: there is none */
 static int64_t now;
 
 static bool is_exception(void *context, uint64_t digest, uint16_t backend)
@@ -42,7 +43,9 @@ static uint32_t name(void *context, uint16_t backend)
 static uint16_t backend(void *context, uint32_t which)
 {
 	(void)context;
-	return which == NAME(BACKEND) || which == NAME(OTHER) ? which - NAME(0) : 0;
+	return which == NAME(BACKEND) || which == NAME(OTHER) || which == NAME(added)
+		       ? which - NAME(0)
+		       : 0;
 }
 
 static bool export(void *context, const struct hf_record *record, struct hf_age age)
@@ -74,12 +77,20 @@ static bool is_kept(void *context, uint32_t bucket, uint32_t place, uint64_t pin
 static void visit(void *context, uint32_t bucket, uint32_t place)
 {
 	(void)context;
+	hf_sharing_take_over(&sharing, bucket, place);
 	hf_sharing_visit(&sharing, bucket, place, HF_MS(now));
+}
+
+static uint64_t expire(void *context, uint32_t bucket, uint32_t place, uint64_t pin)
+{
+	(void)context;
+	return hf_sharing_expire(&sharing, bucket, place, pin);
 }
 
 static int begin(void **state)
 {
-	static const struct hf_sharing_output output = { is_exception, name, backend, export };
+	static const struct hf_sharing_output output = { is_exception, name, backend, export,
+							 NULL };
 
 	(void)state;
 	buckets = aligned_alloc(64, sizeof(*buckets) * BUCKETS);
@@ -99,6 +110,7 @@ static int begin(void **state)
 	exported_count = 0;
 	room = 1000;
 	choice = BACKEND;
+	added = 0;
 	return 0;
 }
 
@@ -112,7 +124,7 @@ static int end(void **state)
 
 static void sweep_for(int64_t ms)
 {
-	const struct hf_sweep_view view = { none_is_gone, NULL, is_kept, visit, NULL };
+	const struct hf_sweep_view view = { none_is_gone, NULL, is_kept, visit, expire, NULL };
 
 	for (int64_t until = now + ms; now < until;) {
 		now += HF_SWEEP_PASS_MS / HF_SWEEP_SLICES;
@@ -191,7 +203,7 @@ static void a_connection_with_the_pin_of_an_ended_one_is_shared_as_soon(void **s
  */
 static void a_starved_node_shares_in_time(void **state)
 {
-	const struct hf_sweep_view view = { none_is_gone, NULL, is_kept, visit, NULL };
+	const struct hf_sweep_view view = { none_is_gone, NULL, is_kept, visit, expire, NULL };
 	static const int64_t late[] = { 200, 60, 500, 50, 50, 50, 250, 50 };
 	int64_t began = now;
 
@@ -298,6 +310,8 @@ static void what_is_learnt_is_kept_and_shared(void **state)
 	assert_int_equal(hf_pin_backend(hf_sharing_pin_of(&sharing, digest_of(1))), BACKEND);
 	assert_int_equal(exported_count, 1);
 	assert_int_equal(exported[0].backend, NAME(BACKEND));
+	sweep_for(200000);
+	assert_true(exported_count >= 4); /* it is silent, but its record is refreshed */
 	put(digest_of(2), HF_PIN_ESTABLISHED, OTHER);
 	hf_sharing_learn(&sharing, digest_of(2), BACKEND, HF_PIN_ESTABLISHED);
 	assert_int_equal(hf_pin_backend(hf_sharing_pin_of(&sharing, digest_of(2))), OTHER);
@@ -356,13 +370,13 @@ static void records_become_pins_and_go_with_them(void **state)
 	struct hf_record r = record(digest_of(1), BACKEND);
 
 	(void)state;
-	hf_sharing_keep(&sharing, &r);
+	hf_sharing_keep(&sharing, &r, HF_AGE(0));
 	assert_non_null(find(digest_of(1)));
 	assert_int_equal(hf_pin_backend(*find(digest_of(1))), BACKEND);
 	assert_int_equal(hf_pin_state(*find(digest_of(1))), HF_PIN_ESTABLISHED);
 	/* Kept for others: not theirs to export, and gone when nobody refreshes them. */
 	sweep_for(100000);
-	hf_sharing_keep(&sharing, &r);
+	hf_sharing_keep(&sharing, &r, HF_AGE(0));
 	sweep_for(150000);
 	assert_non_null(find(digest_of(1)));
 	sweep_for(HF_KEPT_MS);
@@ -384,7 +398,7 @@ static void records_leave_room_for_this_nodes_flows(void **state)
 			.backend = NAME(BACKEND),
 		};
 
-		hf_sharing_keep(&sharing, &r);
+		hf_sharing_keep(&sharing, &r, HF_AGE(0));
 	}
 	assert_in_range(counters[HF_SHARING_RECORDS_KEPT], pins / 2, pins * 4 / 5);
 	for (uint64_t i = 0; i < pins / 8; i++) {
@@ -402,7 +416,7 @@ static void a_kept_flow_that_comes_here_becomes_this_nodes(void **state)
 	struct hf_record r = record(digest_of(1), BACKEND);
 
 	(void)state;
-	hf_sharing_keep(&sharing, &r);
+	hf_sharing_keep(&sharing, &r, HF_AGE(0));
 	sweep_for(3000);
 	packet(digest_of(1));
 	sweep_for(3000);
@@ -417,16 +431,36 @@ static void records_say_nothing_about_flows_that_are_here(void **state)
 
 	(void)state;
 	put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
-	hf_sharing_keep(&sharing, &r);
+	hf_sharing_keep(&sharing, &r, HF_AGE(0));
 	assert_int_equal(hf_pin_backend(*find(digest_of(1))), BACKEND);
 	/* But about those that have been silent here, they do. */
 	sweep_for(3000);
-	hf_sharing_keep(&sharing, &r);
+	hf_sharing_keep(&sharing, &r, HF_AGE(0));
 	assert_int_equal(hf_pin_backend(*find(digest_of(1))), OTHER);
 	r = record(digest_of(2), BACKEND + 100);
-	hf_sharing_keep(&sharing, &r);
+	hf_sharing_keep(&sharing, &r, HF_AGE(0));
 	assert_null(find(digest_of(2)));
 	assert_int_equal(counters[HF_SHARING_RECORDS_STRANGE], 1);
+}
+
+static void records_wait_for_a_backend_that_is_added_here_later(void **state)
+{
+	const struct hf_record first = record(digest_of(1), OTHER + 1);
+	const struct hf_record replaced = record(digest_of(2), OTHER + 1);
+	const struct hf_record newer = record(digest_of(2), OTHER);
+
+	(void)state;
+	sharing.now = HF_MS(now);
+	hf_sharing_keep(&sharing, &first, HF_AGE(0));
+	hf_sharing_keep(&sharing, &replaced, HF_AGE(0));
+	hf_sharing_keep(&sharing, &newer, HF_AGE(0));
+	hf_sharing_keep_early(&sharing, HF_MS(now + 1000));
+	assert_null(find(digest_of(1)));
+	added = OTHER + 1;
+	hf_sharing_keep_early(&sharing, HF_MS(now + 2000));
+	assert_non_null(find(digest_of(1)));
+	assert_int_equal(hf_pin_backend(*find(digest_of(1))), added);
+	assert_int_equal(hf_pin_backend(*find(digest_of(2))), OTHER);
 }
 
 static void what_is_asked_for_is_pinned(void **state)
@@ -464,7 +498,7 @@ static void claims_put_right_what_is_not_sure(void **state)
 	assert_true(exceptions[0]);
 	assert_int_equal(exported[0].backend, NAME(OTHER));
 	assert_int_equal(ages[0], 0);
-	hf_sharing_keep(&sharing, &r);
+	hf_sharing_keep(&sharing, &r, HF_AGE(0));
 	hf_sharing_claimed(&sharing, digest_of(2), OTHER, HF_MS(now));
 	assert_int_equal(hf_pin_backend(*find(digest_of(2))), OTHER);
 	assert_int_equal(exported_count, 2);
@@ -517,7 +551,7 @@ static void claims_change_nothing_that_is_sure(void **state)
 	hf_sharing_claimed(&sharing, digest_of(1), 0, HF_MS(now)); /* of no backend */
 	assert_null(find(digest_of(1)));
 	/* Kept for others; and over, by a packet that came here. */
-	hf_sharing_keep(&sharing, &r);
+	hf_sharing_keep(&sharing, &r, HF_AGE(0));
 	cell = find(digest_of(1));
 	pin = *cell = hf_pin_after(*cell, HF_TCP_FIN);
 	hf_sharing_claimed(&sharing, digest_of(1), OTHER, HF_MS(now));
@@ -534,7 +568,7 @@ static void shards_are_exported_again(void **state)
 
 	(void)state;
 	put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
-	hf_sharing_keep(&sharing, &r);
+	hf_sharing_keep(&sharing, &r, HF_AGE(0));
 	sweep_for(2050);
 	assert_int_equal(exported_count, 1);
 	packet(digest_of(1));
@@ -564,12 +598,89 @@ static void without_syncd_nothing_is_marked(void **state)
 	assert_int_equal(exported_count, 1);
 }
 
+static void a_newer_connection_overrules_a_pin_that_was_just_in_use(void **state)
+{
+	const struct hf_record r = record(digest_of(1), OTHER);
+	const __u64 *cell = put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
+
+	(void)state;
+	sweep_for(3000);
+	packet(digest_of(1));
+	hf_sharing_keep(&sharing, &r, HF_AGE(0)); /* it may be an older release's refresh */
+	sharing.shares_ends = true;
+	hf_sharing_keep(&sharing, &r, HF_ACTIVE_AGE);
+	assert_int_equal(hf_pin_backend(*cell), BACKEND);
+	hf_sharing_keep(&sharing, &r, HF_AGE(0));
+	assert_int_equal(hf_pin_backend(*cell), OTHER);
+}
+
+static void an_end_is_shared_once_and_a_half_closed_connection_is_refreshed(void **state)
+{
+	__u64 *cell = put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
+
+	(void)state;
+	sharing.shares_ends = true;
+	put(digest_of(2), HF_PIN_CLOSING, BACKEND); /* no other node knows it */
+	sweep_for(5000);
+	*cell = hf_pin_after(*cell, HF_TCP_FIN);
+	sweep_for(2 * HF_REFRESH_MS);
+	assert_int_equal(exported_count, 2);
+	assert_true(hf_record_is_end(&exported[1]));
+	packet(digest_of(1));
+	sweep_for(3000);
+	assert_int_equal(exported_count, 3);
+	assert_false(hf_record_is_end(&exported[2]));
+}
+
+static void an_owner_takes_over_open_connections_until_their_timeout(void **state)
+{
+	struct hf_record open = record(digest_of(1), BACKEND),
+			 ended = record(digest_of(2), BACKEND);
+
+	(void)state;
+	sharing.shares_ends = true;
+	sharing.owned = hf_all_shards;
+	sweeper.timeout[HF_PIN_ESTABLISHED] = HF_MS(400000);
+	hf_sharing_keep(&sharing, &open, HF_SILENT_AGE);
+	hf_sharing_keep(&sharing, &ended, HF_SILENT_AGE);
+	ended.key = digest_of(2) | HF_PIN_CLOSING;
+	hf_sharing_keep(&sharing, &ended, HF_AGE(0));
+	hf_sharing_nodes_changed(&sharing, HF_MS(now));
+	sweep_for(90000);
+	assert_int_equal(exported_count, 1);
+	sweep_for(310000);
+	assert_non_null(find(digest_of(1)));
+	assert_null(find(digest_of(2)));
+	sweep_for(330000);
+	assert_null(find(digest_of(1)));
+}
+
+/* An agent that has just started may fetch all records twice. */
+static void the_end_of_an_earlier_connection_leaves_an_unshared_pin(void **state)
+{
+	const struct hf_record ended = { .key = digest_of(1) | HF_PIN_CLOSING,
+					 .backend = NAME(OTHER) };
+
+	(void)state;
+	sharing.shares_ends = true;
+	put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
+	sweep_for(1000);
+	packet(digest_of(1));
+	hf_sharing_keep(&sharing, &ended, HF_ACTIVE_AGE);
+	hf_sharing_keep(&sharing, &ended, HF_ACTIVE_AGE);
+	sweep_for(1000);
+	assert_int_equal(exported_count, 1);
+	assert_int_equal(exported[0].backend, NAME(BACKEND));
+	assert_int_equal(ages[0], 0);
+}
+
 int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, begin, end)
 	const struct CMUnitTest tests[] = {
 		T(a_flow_is_shared_when_it_is_older_than_a_second),
 		T(a_connection_with_the_pin_of_an_ended_one_is_shared_as_soon),
+		T(the_end_of_an_earlier_connection_leaves_an_unshared_pin),
 		T(a_starved_node_shares_in_time),
 		T(what_is_not_established_is_not_shared),
 		T(weak_pins_are_not_shared_in_a_crowd),
@@ -587,6 +698,10 @@ int main(void)
 		T(claims_put_right_what_is_not_sure),
 		T(claimed_flows_are_kept_for_others),
 		T(claims_change_nothing_that_is_sure),
+		T(a_newer_connection_overrules_a_pin_that_was_just_in_use),
+		T(an_end_is_shared_once_and_a_half_closed_connection_is_refreshed),
+		T(an_owner_takes_over_open_connections_until_their_timeout),
+		T(records_wait_for_a_backend_that_is_added_here_later),
 		T(shards_are_exported_again),
 		T(without_syncd_nothing_is_marked),
 	};

@@ -3,7 +3,7 @@
  * heard as long as its machine lives. */
 #include <string.h>
 
-#include "lbnode/steady/neighbour_frame.h"
+#include "lib/neighbour_frame.h"
 #include "lbnode/steady/steady.h"
 #include "tests/unit/unit.h"
 
@@ -19,7 +19,9 @@ static struct node {
 	bool is_cut_off;	/* from the others and from the router, behind its switch */
 	struct hf_ms until[HOPS];
 	uint32_t moves; /* next hops that it has taken, or let go */
+	uint32_t frames;
 } node[NODES];
+static const struct node *unheard; /* by gossip; the switch answers for it from its cache */
 static struct hf_config_steady config = { .next_hops = HOPS };
 static struct hf_ms now;
 static const struct node *known[HOPS]; /* to the router, as the holder of each next hop */
@@ -61,16 +63,22 @@ static void say(void *context, enum hf_neighbour_kind kind, const struct hf_hop 
 {
 	const struct hf_address *address = &hop->address;
 	struct node *n = context;
-	const uint8_t mac[6] = { 2 };
+	const uint8_t mac[6] = { 2, (uint8_t)(n - node) };
 
+	n->frames++;
 	if (kind == HF_NEIGHBOUR_CLAIM && !n->is_cut_off)
 		known[number_of(address)] = n;
 	for (struct node *other = node; other < node + NODES; other++) {
-		if (other == n || !other->is_alive || other->is_cut_off != n->is_cut_off)
+		const uint8_t its[6] = { 2, (uint8_t)(other - node) };
+
+		if (other == n || other->is_cut_off != n->is_cut_off)
 			continue;
-		if (kind != HF_NEIGHBOUR_CLAIM && answers(other, number_of(address)))
-			hf_steady_hear(&n->steady, HF_NEIGHBOUR_CLAIM, 1, address, mac, now);
-		if (!other->is_hung)
+		if (kind != HF_NEIGHBOUR_CLAIM && other == unheard &&
+		    known[number_of(address)] == other)
+			hf_steady_hear_lost(&n->steady, 1, address, its, now);
+		else if (kind != HF_NEIGHBOUR_CLAIM && answers(other, number_of(address)))
+			hf_steady_hear(&n->steady, HF_NEIGHBOUR_CLAIM, 1, address, its, now);
+		if (other->is_alive && !other->is_hung)
 			hf_steady_hear(&other->steady, kind, 1, address, mac, now);
 	}
 }
@@ -133,6 +141,7 @@ static int begin(void **state)
 
 	config.next_hops = *state ? 0 : HOPS; /* or as many VIPs */
 	now = HF_MS(1000000);
+	unheard = NULL;
 	hf_prefix_parse("192.0.2.64/28", &config.prefix_ipv4);
 	for (int i = 0; i < HOPS; i++)
 		vips[i] = hf_prefix_address(&config.prefix_ipv4, i);
@@ -169,6 +178,43 @@ static void vips_always_have_a_holder_during_a_drain(void **state)
 	share((bool[]){ false, true, true, false }, NULL);
 	run_for(2 * FREQUENCY);
 	assert_int_equal(held_by(0), 0);
+	assert_each_is_held_once();
+}
+
+static void many_vips_cause_few_frames(void **state)
+{
+	uint32_t before[NODES];
+
+	(void)state;
+	run_for(20000);
+	for (int i = 0; i < NODES; i++)
+		before[i] = node[i].frames;
+	run_for(60000);
+	for (int i = 0; i < NODES; i++)
+		assert_in_range(node[i].frames - before[i], 60, 9 * 60);
+}
+
+static void only_its_announcement_shows_that_a_lost_holder_lives(void **state)
+{
+	(void)state;
+	unheard = &node[0];
+	share((bool[]){ false, true, true, false }, &node[1]);
+	share((bool[]){ false, true, true, false }, &node[2]);
+	run_for(20000);
+	assert_each_is_held_once();
+	assert_int_equal(node[0].moves, 0);
+	node[0].is_alive = false;
+	run_for(12000);
+	assert_each_is_held_once();
+}
+
+static void a_switch_does_not_keep_a_dead_holder_alive(void **state)
+{
+	(void)state;
+	unheard = &node[0];
+	node[0].is_alive = false;
+	share((bool[]){ false, true, true, false }, NULL);
+	run_for(1200);
 	assert_each_is_held_once();
 }
 
@@ -319,6 +365,12 @@ int main(void)
 		cmocka_unit_test_prestate_setup_teardown(
 			vips_are_spread_and_outlive_a_holder_without_gossip, begin, NULL, &config),
 		cmocka_unit_test_prestate_setup_teardown(vips_always_have_a_holder_during_a_drain,
+							 begin, NULL, &config),
+		cmocka_unit_test_prestate_setup_teardown(many_vips_cause_few_frames, begin, NULL,
+							 &config),
+		cmocka_unit_test_prestate_setup_teardown(
+			only_its_announcement_shows_that_a_lost_holder_lives, begin, NULL, &config),
+		cmocka_unit_test_prestate_setup_teardown(a_switch_does_not_keep_a_dead_holder_alive,
 							 begin, NULL, &config),
 		cmocka_unit_test_setup(a_node_joins, begin),
 		cmocka_unit_test_setup(a_node_dies, begin),

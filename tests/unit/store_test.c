@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "syncd/core/random.h"
-#include "tests/sync_free.h"
 #include "tests/unit/unit.h"
 
 static struct hf_record record(uint64_t digest, uint32_t backend, uint32_t stamp)

@@ -261,6 +261,33 @@ static void a_port_that_is_used_again(void **state)
 		assert_true(i == former || !seen.backend[i]);
 }
 
+/* Two nodes have silent pins with different backends, and neither gives way to the other. A new
+ * connection then gets the backend that the owners hold already. */
+static void a_new_connection_ends_a_dispute(void **state)
+{
+	(void)state;
+	begin(4);
+	for (uint64_t digest = 0x123456789a00, order = 0; order < 2; order++, digest += 0x100) {
+		uint32_t loser = 0;
+
+		while (hf_owners_owns(&core(0)->view.now, hf_shard(digest), sim->nodes[loser].id))
+			loser++;
+		if (order == 0)
+			export(loser, digest, 7, 1100);
+		export((loser + 1) % 4, digest, 8, 1000);
+		if (order == 1)
+			export(loser, digest, 7, 1100);
+		seen.backend[loser] = 0;
+		export((loser + 1) % 4, digest, 8, 1000);
+		assert_int_equal(seen.backend[loser], 0);
+		export((loser + 1) % 4, digest, 8, 0);
+		assert_int_equal(seen.backend[loser], 8);
+		seen.backend[loser] = 0;
+		export((loser + 1) % 4, digest, 8, 0);
+		assert_int_equal(seen.backend[loser], 0);
+	}
+}
+
 /* A node lives by what others say of it, and they are late now and then. How long it has not been
  * heard must show all the same. */
 static void suspicions_begin_no_life(void **state)
@@ -307,6 +334,7 @@ int main(void)
 		cmocka_unit_test_teardown(no_guess_while_tables_differ, end),
 		cmocka_unit_test_teardown(a_joiner_that_was_stopped_joins, end),
 		cmocka_unit_test_teardown(a_port_that_is_used_again, end),
+		cmocka_unit_test_teardown(a_new_connection_ends_a_dispute, end),
 		cmocka_unit_test_teardown(suspicions_begin_no_life, end),
 		cmocka_unit_test_teardown(many_changes_are_taken_up_together, end),
 	};

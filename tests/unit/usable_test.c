@@ -54,6 +54,26 @@ static void the_dead_do_not_serve(void **state)
 	assert_int_equal(usable[3].state, HF_USABLE_DOWN);
 }
 
+static void a_drained_one_has_stopped_if_its_check_gets_no_answer(void **state)
+{
+	(void)state;
+	all_up();
+	usable[3].override.action = HF_OVERRIDE_DRAIN;
+	weigh(1000);
+	assert_false(usable[3].has_stopped);
+	down(3, 1000);
+	snprintf(usable[3].verdict.cause, sizeof(usable[3].verdict.cause), HF_CAUSE_STATUS " 503");
+	weigh(2000);
+	assert_false(usable[3].has_stopped);
+	snprintf(usable[3].verdict.cause, sizeof(usable[3].verdict.cause), HF_CAUSE_REFUSED);
+	weigh(2000);
+	assert_true(usable[3].has_stopped);
+	for (int i = 0; i < 10; i++)
+		down(i, 1000);
+	weigh(2000);
+	assert_false(usable[3].has_stopped);
+}
+
 static void all_dead_fail_open(void **state)
 {
 	(void)state;
@@ -298,6 +318,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_dead_do_not_serve),
+		cmocka_unit_test(a_drained_one_has_stopped_if_its_check_gets_no_answer),
 		cmocka_unit_test(all_dead_fail_open),
 		cmocka_unit_test(those_that_the_cluster_found_dead_stay_out),
 		cmocka_unit_test(half_of_those_that_may_serve_can_be_lost),

@@ -265,9 +265,9 @@ static void an_event_without_end_is_refused(void **state)
 	memset(part, ' ', sizeof(part));
 	while (source->kind->take(source, 200, part, sizeof(part)))
 		parts++;
-	assert_int_equal(parts, 5);
+	assert_int_equal(parts, 11);
 	finish(200, "the rest was not wanted");
-	assert_non_null(strstr(source->trouble, "an event of more than 4 MB"));
+	assert_non_null(strstr(source->trouble, "an event of more than 10 MB"));
 	assert_true(has("10.0.0.1"));
 }
 
@@ -298,6 +298,44 @@ static void nonsense_is_refused(void **state)
 	}
 }
 
+static void managed_fields_do_not_spoil_a_list(void **state)
+{
+	(void)state;
+	answer(LIST("7", "",
+		    "{\"metadata\": {\"name\": \"managedFields\", \"managedFields\": "
+		    "[{\"a\\u0000\\\"]\": [1e999]}]}, \"endpoints\": [{\"addresses\": "
+		    "[\"10.0.0.1\"]}]}"));
+	assert_true(has("10.0.0.1"));
+}
+
+static void a_large_page_is_fetched_in_parts(void **state)
+{
+	static char part[1 << 20];
+
+	(void)state;
+	answer(LIST("7", "next", SLICE("a", "1", "10.0.0.1")));
+	ask();
+	while (source->kind->take(source, 200, part, sizeof(part)))
+		continue;
+	assert_int_equal(finish(200, "the rest was not wanted"), 0);
+	ask();
+	assert_string_equal(parameter("limit"), "1");
+	assert_string_equal(parameter("continue"), "next");
+	assert_string_equal(source->trouble, "");
+}
+
+static void a_busy_server_gets_the_same_watch_later(void **state)
+{
+	const struct hf_feed_answer busy = { .status = 429, .retry_after_s = 20 };
+
+	(void)state;
+	answer(LIST("7", "", SLICE("a", "1", "10.0.0.1")));
+	ask();
+	assert_int_equal(source->kind->end(source, &busy, now, 0).ms, now.ms + 20000);
+	ask();
+	assert_string_equal(parameter("resourceVersion"), "7");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -313,6 +351,10 @@ int main(void)
 		cmocka_unit_test_setup_teardown(a_list_without_end_is_refused, begin, end),
 		cmocka_unit_test_setup_teardown(an_event_without_end_is_refused, begin, end),
 		cmocka_unit_test_setup_teardown(nonsense_is_refused, begin, end),
+		cmocka_unit_test_setup_teardown(managed_fields_do_not_spoil_a_list, begin, end),
+		cmocka_unit_test_setup_teardown(a_large_page_is_fetched_in_parts, begin, end),
+		cmocka_unit_test_setup_teardown(a_busy_server_gets_the_same_watch_later, begin,
+						end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

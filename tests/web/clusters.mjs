@@ -115,7 +115,7 @@ export function makeHostile(real) {
 	return { status, totals, overrides };
 }
 
-// What an ordinary night looks like: the picture of docs/web.md.
+// What an ordinary night looks like: the picture of docs/operation/status-page.md.
 export function makeUsual(real) {
 	const { status, totals } = makeFine(real);
 	const [node] = status.nodes, [backend] = totals.backends, [service] = totals.services;

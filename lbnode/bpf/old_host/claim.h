@@ -94,7 +94,7 @@ HF_INLINE struct hf_outcome hf_check_claim(const struct hf_service_table *table,
 	return hf_go_on();
 }
 
-HF_INLINE bool hf_is_claim(struct xdp_md *ctx, const struct hf_packet *p)
+HF_INLINE bool hf_is_claim(hf_context *ctx, const struct hf_packet *p)
 {
 	const void *udp =
 		hf_bytes_at(hf_l4(p, (void *)(long)ctx->data),
@@ -108,7 +108,7 @@ HF_INLINE bool hf_is_claim(struct xdp_md *ctx, const struct hf_packet *p)
 }
 
 /* Handles such a packet to this node. */
-HF_INLINE struct hf_outcome hf_take_claim(struct xdp_md *ctx)
+HF_INLINE struct hf_outcome hf_take_claim(hf_context *ctx)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	const struct hf_service_table *table = hf_services();

@@ -49,7 +49,7 @@ HF_INLINE void hf_try_no_more(const struct hf_seen *s)
 }
 
 /* Sends the packet to the backend that it names, and asks that backend to answer. */
-HF_INLINE struct hf_outcome hf_send_by_cookie(struct xdp_md *ctx, const struct hf_cluster *c,
+HF_INLINE struct hf_outcome hf_send_by_cookie(hf_context *ctx, const struct hf_cluster *c,
 					      const struct hf_seen *s,
 					      const struct hf_backend *backend)
 {
@@ -65,7 +65,7 @@ HF_INLINE struct hf_outcome hf_send_by_cookie(struct xdp_md *ctx, const struct h
 	return hf_transmit(ctx, &inner, backend, hf_as_gue(backend->encapsulation), &option);
 }
 
-HF_INLINE struct hf_outcome hf_ask_by_cookie(struct xdp_md *ctx, struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_ask_by_cookie(hf_context *ctx, struct hf_seen *s,
 					     const struct hf_service *service,
 					     const struct hf_backend *backend)
 {
@@ -85,7 +85,7 @@ HF_INLINE struct hf_outcome hf_ask_by_cookie(struct xdp_md *ctx, struct hf_seen 
 	return hf_hand_over(HF_IS_UNKNOWN);
 }
 
-HF_INLINE bool hf_is_cookie_return(struct xdp_md *ctx, const struct hf_packet *p)
+HF_INLINE bool hf_is_cookie_return(hf_context *ctx, const struct hf_packet *p)
 {
 	const void *udp = hf_bytes_at(hf_l4(p, (void *)(long)ctx->data),
 				      HF_GUE_BYTES + sizeof(struct hf_asking_option),
@@ -98,7 +98,7 @@ HF_INLINE bool hf_is_cookie_return(struct xdp_md *ctx, const struct hf_packet *p
 
 /* Removes the headers around a packet that a backend has sent back. Returns HF_GOES_ON or a
  * drop. */
-HF_INLINE struct hf_outcome hf_unwrap_cookie_return(struct xdp_md *ctx, const struct hf_packet *p,
+HF_INLINE struct hf_outcome hf_unwrap_cookie_return(hf_context *ctx, const struct hf_packet *p,
 						    struct hf_token *token)
 {
 	const __u32 bytes = HF_GUE_BYTES + sizeof(struct hf_asking_option);
@@ -116,14 +116,14 @@ HF_INLINE struct hf_outcome hf_unwrap_cookie_return(struct xdp_md *ctx, const st
 		holds = bpf_htons(ETH_P_IPV6);
 	else
 		return hf_drop(HF_COUNT_DROP_ENVELOPE);
-	return hf_move_l2(ctx, p->l2_length, p->l4_offset + bytes, holds)
+	return hf_remove_tunnel(ctx, p->l2_length, p->l4_offset + bytes, holds)
 		       ? hf_go_on()
 		       : hf_drop(HF_COUNT_DROP_INTERNAL);
 }
 
 /* Handles a packet that a backend has sent back because it does not know the flow. The token proves
  * that this node sent the packet to a backend. */
-HF_INLINE struct hf_outcome hf_take_cookie_return(struct xdp_md *ctx, struct hf_seen *s,
+HF_INLINE struct hf_outcome hf_take_cookie_return(hf_context *ctx, struct hf_seen *s,
 						  const struct hf_cluster *c)
 {
 	struct hf_token token = {};

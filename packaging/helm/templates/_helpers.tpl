@@ -43,11 +43,42 @@ app.kubernetes.io/component: {{ last . }}
 {{- range $name, $pool := .Values.pools }}
 {{- $option := dig "autoAssign" true $pool | ternary "addresses" "reserved" }}
 {{- $options = append $options (printf "--%s=%s=%s" $option $name (join "," $pool.addresses)) }}
+{{- with $pool.namespaces }}{{ $options = append $options (printf "--only=%s=%s" $name (join "," .)) }}{{ end }}
+{{- if $pool.avoidBuggyIPs }}{{ $options = append $options (print "--omit-edges=" $name) }}{{ end }}
 {{- end }}
 {{- if .Values.withoutClass }}{{ $options = append $options "--without-class" }}{{ end }}
 {{- if .Values.allWorkers }}{{ $options = append $options "--all-workers" }}{{ end }}
 {{- with .Values.nodes.eachPool }}{{ $options = append $options (print "--each-pool=" (toJson .)) }}{{ end }}
 {{- toJson $options }}
+{{- end }}
+
+{{/* bgp.sessions of holdfast.yaml, as JSON. */}}
+{{- define "holdfast.sessions" -}}
+{{- $all := list }}
+{{- $localAS := dig "bgp" "local_as" .Values.bgp.localAS .Values.nodes.config }}
+{{- range $i, $peer := .Values.bgp.peers }}
+{{- $name := print "peer" (add1 $i) }}
+{{- $session := dict "name" $name "address" .address "as" (int64 .as) "local_as" (.localAS | default $localAS | int64) "bfd" (dig "bfd" $.Values.bgp.bfd $peer) }}
+{{- range $value, $key := dict "port" "port" "multihop" "multihop" "holdTime" "hold_time" "sourceAddress" "source" "nodeSelectors" "nodeSelectors" }}
+{{- with get $peer $value }}{{ $_ := set $session $key . }}{{ end }}
+{{- end }}
+{{- if .passwordSecret }}{{ $_ := set $session "password_file" (printf "/etc/holdfast-bgp/%s/password" $name) }}{{ end }}
+{{- $all = append $all $session }}
+{{- end }}
+{{- toJson $all }}
+{{- end }}
+
+{{/* vip_ranges of holdfast.yaml, as JSON. */}}
+{{- define "holdfast.vipRanges" -}}
+{{- $all := list }}
+{{- range $pool := .Values.pools }}
+{{- $keys := dict }}
+{{- range $key := list "interfaces" "communities" "nodeSelectors" }}
+{{- with get $pool $key }}{{ $_ := set $keys $key . }}{{ end }}
+{{- end }}
+{{- if $keys }}{{ range .addresses }}{{ $all = append $all (merge (dict "addresses" .) $keys) }}{{ end }}{{ end }}
+{{- end }}
+{{- toJson $all }}
 {{- end }}
 
 {{/* holdfast.yaml, as JSON. holdfast-pod adds what differs from worker to worker. */}}
@@ -58,10 +89,12 @@ app.kubernetes.io/component: {{ last . }}
     "node" (dict "set_up" true)
     "service_files" (list "/var/lib/holdfast/feed/kubernetes.services") }}
 {{- if .Values.bgp.peers }}
-{{- $_ := set $config "bgp" (dict "local_as" (int64 .Values.bgp.localAS)) }}
+{{- $_ := set $config "bgp" (dict "local_as" (int64 .Values.bgp.localAS) "listen_port" (.Values.bgp.listenPort | default 6179)
+    "sessions" (include "holdfast.sessions" . | fromJsonArray)) }}
 {{- else }}
 {{- $_ := set $config "announce" (dict "arp" true) }}
 {{- end }}
+{{- with include "holdfast.vipRanges" . | fromJsonArray }}{{ $_ := set $config "vip_ranges" . }}{{ end }}
 {{- mergeOverwrite $config .Values.nodes.config | toPrettyJson }}
 {{- end }}
 
@@ -84,12 +117,13 @@ tolerations: {{ toJson (last .).tolerations }}
 {{- end }}
 
 {{- define "holdfast.image" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default (.Chart.Version | splitList "+" | first) }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 {{- end }}
 
 {{- define "holdfast.environment" -}}
 - {name: HOST_IPS, valueFrom: {fieldRef: {fieldPath: status.hostIPs}}}
+- {name: HOLDFAST_NAMESPACE, value: {{ .Release.Namespace | quote }}}
 - {name: INTERFACES, value: {{ join "," .Values.interfaces | quote }}}
 {{- if .Values.serviceMonitor.enabled }}
 - {name: METRICS_IP, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
@@ -108,12 +142,45 @@ seLinuxOptions: {type: spc_t}
 {{- define "holdfast.sharedVolumes" -}}
 - {name: bpf, hostPath: {path: /sys/fs/bpf, type: Directory}}
 - {name: run, hostPath: {path: /run/holdfast, type: DirectoryOrCreate}}
+# On the worker, so that a new pod serves even while the API server is away.
+- {name: state, hostPath: {path: /var/lib/holdfast, type: DirectoryOrCreate}}
 - {name: tmp, emptyDir: {}}
+- {{ include "holdfast.accountVolume" . }}
+{{- end }}
+
+{{- define "holdfast.accountVolume" -}}
+{name: account, projected: {sources: [{serviceAccountToken: {path: token}}, {configMap: {name: kube-root-ca.crt}}]}}
+{{- end }}
+
+{{- define "holdfast.accountMount" -}}
+{name: account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
+{{- end }}
+
+{{/* An account with one rule in the release's namespace. Takes a list: the root, the name, the rule, and annotations. */}}
+{{- define "holdfast.account" -}}
+{{- $name := index . 1 }}
+{{- $metadata := dict "name" $name "annotations" (last .) | toJson -}}
+apiVersion: v1
+kind: ServiceAccount
+metadata: {{ $metadata }}
+automountServiceAccountToken: false
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {{ $metadata }}
+rules: [{{ index . 2 }}]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {{ $metadata }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
+subjects: [{kind: ServiceAccount, name: {{ $name }}, namespace: {{ (first .).Release.Namespace | quote }}}]
 {{- end }}
 
 {{- define "holdfast.sharedMounts" -}}
 - {name: bpf, mountPath: /sys/fs/bpf}
 - {name: run, mountPath: /run/holdfast}
+- {name: state, mountPath: /var/lib/holdfast}
 - {name: tmp, mountPath: /tmp}
 {{- end }}
 

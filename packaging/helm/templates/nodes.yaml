@@ -60,14 +60,16 @@ spec:
           {{- include "holdfast.detach" "lbnode" | nindent 10 }}
           {{- else }}
           command: [holdfast-pod, node]
-          readinessProbe: {exec: {command: [holdfast-pod, ready]}, periodSeconds: 2, timeoutSeconds: 10, failureThreshold: 5}
-          livenessProbe: {exec: {command: [lbctl, counters, --here]}, periodSeconds: 20, timeoutSeconds: 10, initialDelaySeconds: 60}
+          {{- with dig "metrics" "port" 9160 .Values.nodes.config | int }}
+          {{- $host := $.Values.serviceMonitor.enabled | ternary "" "127.0.0.1" }}
+          startupProbe: {httpGet: {host: "{{ $host }}", port: {{ . }}, path: /metrics}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 300}
+          {{- end }}
+          readinessProbe: {exec: {command: [holdfast-pod, ready]}, periodSeconds: 10, timeoutSeconds: 10, failureThreshold: 5}
+          livenessProbe: {exec: {command: [lbctl, counters, --here]}, periodSeconds: 20, timeoutSeconds: 10, failureThreshold: 6}
           {{- end }}
           env:
             {{- include "holdfast.environment" . | nindent 12 }}
             - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
-            - {name: BGP_PEERS, value: "{{ range $i, $peer := .Values.bgp.peers }}peer{{ add1 $i }}={{ .address }}@{{ int64 .as }} {{ end }}"}
-            - {name: BGP_BFD, value: {{ .Values.bgp.bfd | ternary "on" "off" | quote }}}
           resources: {{ toJson .Values.nodes.resources }}
           # Most are needed to start each program as a user of its own.
           {{- $more := "CHOWN, DAC_OVERRIDE, FOWNER, KILL, NET_RAW, SETGID, SETPCAP, SETUID" }}
@@ -76,7 +78,6 @@ spec:
             allowPrivilegeEscalation: false
           volumeMounts:
             {{- include "holdfast.sharedMounts" . | nindent 12 }}
-            - {name: state, mountPath: /var/lib/holdfast}
             - {name: chart, mountPath: /etc/holdfast-chart}
             - {name: key, mountPath: /etc/holdfast-key}
             - {name: config, mountPath: /etc/holdfast}
@@ -85,12 +86,22 @@ spec:
             - {name: bird, mountPath: /run/bird}
             - {name: tun, mountPath: /dev/net/tun}
             {{- end }}
+            {{- range $i, $peer := .Values.bgp.peers }}{{ if .passwordSecret }}
+            - {name: peer{{ add1 $i }}, mountPath: /etc/holdfast-bgp/peer{{ add1 $i }}}
+            {{- end }}{{ end }}
         - name: feed
           {{- include "holdfast.image" . | nindent 10 }}
           command:
             - holdfast-feed
             - --file=/var/lib/holdfast/feed/kubernetes.services
             - --metrics={{ .Values.serviceMonitor.enabled | ternary "0.0.0.0" "127.0.0.1" }}:9164
+            - --own-worker=$(NODE_NAME)
+            - --omit-proxy-check
+            - --apply-source-ranges
+            {{- if include "holdfast.config" . | fromJson | dig "announce" "arp" false }}
+            - --by-arp
+            {{- end }}
+          env: [{name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]
           args: {{ include "holdfast.feedOptions" . }}
           livenessProbe: {httpGet: {host: 127.0.0.1, port: 9164, path: /metrics}, timeoutSeconds: 5, failureThreshold: 6}
           resources: {requests: {cpu: 10m, memory: 32Mi}}
@@ -104,23 +115,24 @@ spec:
             seLinuxOptions: {type: spc_t}
           volumeMounts:
             - {name: state, mountPath: /var/lib/holdfast/feed, subPath: feed}
-            - {name: account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
+            - {{ include "holdfast.accountMount" . }} # only the feed gets the token
       volumes:
         {{- include "holdfast.sharedVolumes" . | nindent 8 }}
-        # On the worker, so that a new pod serves even while the API server is away.
-        - {name: state, hostPath: {path: /var/lib/holdfast, type: DirectoryOrCreate}}
         - {name: chart, configMap: {name: {{ .Release.Name }}}}
-        - {name: key, secret: {secretName: {{ .Values.nodes.keySecret | default (print .Release.Name "-key") }}, defaultMode: 0440}}
+        - name: key
+          secret:
+            secretName: {{ .Values.nodes.keySecret | default (print .Release.Name "-key") }}
+            defaultMode: 0440
+            {{- if not .Values.nodes.keySecret }}
+            items: [{key: cluster.key, path: cluster.key}] # so the pod waits for it
+            {{- end }}
         - {name: config, emptyDir: {}}
         - {name: defaults, emptyDir: {}}
         {{- if .Values.bgp.peers }}
         - {name: bird, emptyDir: {}}
         - {name: tun, hostPath: {path: /dev/net/tun, type: CharDevice}}
         {{- end }}
-        # Only the feed gets the token.
-        - name: account
-          projected:
-            sources:
-              - serviceAccountToken: {path: token}
-              - configMap: {name: kube-root-ca.crt}
+        {{- range $i, $peer := .Values.bgp.peers }}{{ with .passwordSecret }}
+        - {name: peer{{ add1 $i }}, secret: {secretName: {{ quote . }}, defaultMode: 0400}}
+        {{- end }}{{ end }}
 {{- end }}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * Gives packets to the programs of real nodes, for bench/cliffs. No packet is sent.
+ *
+ *	bench_pinned compare PROGRAM CONTROL	prints the first one's rate, in % of the other's
+ *	bench_pinned tcp|udp PROGRAM		begins many flows to the other VIP
+ *
+ * Programs are given by their paths in bpffs. Each node has the interface IFINDEX.
+ */
+#include <bpf/bpf.h>
+#include <err.h>
+#include <netinet/in.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "bench/cases.h"
+#include "bench/rounds.h"
+#include "lib/packet/parse.h"
+
+#define IFINDEX	    100
+#define VIP	    "203.0.113.10"
+#define OTHER_VIP   "203.0.113.20"
+#define FLOWS	    (1 << 19)
+#define OTHER_FLOWS (1 << 17)
+#define RUNS	    10000
+
+struct sender {
+	struct bench bench;
+	struct bench_case of;
+	struct wrapped program;
+};
+
+static void open_sender(struct sender *s, const char *path, const char *vip, uint8_t protocol,
+			uint8_t tcp_flags)
+{
+	const int program = bpf_obj_get(path);
+
+	if (program < 0)
+		err(1, "can't open %s", path);
+	s->of.flows = strcmp(vip, VIP) == 0 ? FLOWS : OTHER_FLOWS;
+	s->bench.of = &s->of;
+	frame_flow(&s->bench.frame, protocol, "192.0.2.99", 1024, vip, 80, tcp_flags, 10);
+	wrapper_first_flow(&s->bench.frame);
+	s->program = bench_wrap(&s->bench, program, 20, XDP_TX);
+}
+
+static double send_packets(const struct sender *s, int count)
+{
+	const struct frame *f = &s->bench.frame;
+	struct xdp_md context = { .data_end = f->length, .ingress_ifindex = IFINDEX };
+	LIBBPF_OPTS(bpf_test_run_opts, run, .data_in = f->bytes, .data_size_in = f->length,
+		    .ctx_in = &context, .ctx_size_in = sizeof(context), .repeat = count);
+
+	if (bpf_prog_test_run_opts(bpf_program__fd(s->program.wrap->progs.wrap), &run))
+		err(1, "can't run the node's program");
+	if (run.retval != XDP_TX)
+		errx(1, "the node does not forward the packets: verdict %u", run.retval);
+	return run.duration;
+}
+
+static double run_round(void *sender)
+{
+	return send_packets(sender, RUNS);
+}
+
+static void compare_nodes(char *const paths[2])
+{
+	static struct contender turns[2];
+	static struct sender senders[2];
+	struct spread share;
+
+	for (int i = 0; i < 2; i++) {
+		open_sender(&senders[i], paths[i], VIP, IPPROTO_TCP, HF_TCP_ACK);
+		senders[i].program.wrap->bss->is_random = true;
+		turns[i] = (struct contender){ .run = run_round, .context = &senders[i] };
+	}
+	take_turns(turns, 2, 0, 1);
+	share = ratio_of(&turns[1], &turns[0]);
+	printf("%.0f %% (%.0f to %.0f)\n", 100 * share.middle, 100 * share.low, 100 * share.high);
+}
+
+static void begin_flows(const char *path, uint8_t protocol)
+{
+	static struct sender first, next;
+
+	open_sender(&first, path, OTHER_VIP, protocol, HF_TCP_SYN);
+	open_sender(&next, path, OTHER_VIP, protocol, HF_TCP_ACK);
+	send_packets(&first, OTHER_FLOWS);
+	send_packets(&next, OTHER_FLOWS);
+}
+
+int main(int argc, char **argv)
+{
+	if (argc == 4 && strcmp(argv[1], "compare") == 0)
+		compare_nodes(argv + 2);
+	else if (argc == 3)
+		begin_flows(argv[2], strcmp(argv[1], "udp") == 0 ? IPPROTO_UDP : IPPROTO_TCP);
+	else
+		errx(2, "bench/cliffs runs this program");
+	return 0;
+}

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Asks by ARP and neighbour discovery whether other hosts have addresses. */
+#ifndef HF_LBCTL_NEIGHBOURS_H
+#define HF_LBCTL_NEIGHBOURS_H
+
+#include "lib/address.h"
+
+/* Sets is_claimed[i] if a host answers for addresses[i] within `wait_ms`. Returns false at once if
+ * this process may not ask. */
+bool hf_neighbours_ask(const struct hf_address *const *addresses, uint32_t count, int wait_ms,
+		       bool *is_claimed);
+
+#endif

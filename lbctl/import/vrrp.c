@@ -1,0 +1,338 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/import/vrrp.h"
+
+#include <arpa/inet.h>
+#include <net/if.h>
+#include <string.h>
+
+#include "lbctl/import/keywords.h"
+#include "lib/config/config.h"
+#include "lib/format.h"
+
+#define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
+#define GROUPS_MAX	HF_CONFIG_ARP_VIPS_MAX /* of instances that are read, with or without VIPs */
+#define EXAMPLE_SERVER	0xc0000215U	       /* 192.0.2.21 */
+
+#define NOTIFY                                                                        \
+	"notify notify_master notify_backup notify_fault notify_stop notify_deleted " \
+	"notify_master_rx_lower_pri"
+#define NO_NOTIFY                                                                             \
+	"Holdfast runs no scripts on changes, so the service must be ready on both servers; " \
+	"`lbctl events --follow` reports a switch-over"
+
+/* A group while its instances are read. */
+struct reading {
+	struct hf_import *import;
+	const struct hf_statement *root;
+	struct hf_vrrp_group *group;
+	const char *interface; /* of the current instance */
+	struct hf_address own; /* this server; family 0: unknown */
+	struct hf_address peers[HF_VRRP_SERVERS_MAX];
+	uint32_t peer_count;
+	bool is_master; /* by the file */
+	bool holds_vip; /* at this moment */
+};
+
+const struct hf_statement *hf_import_find(const struct hf_statement *block, const char *keyword,
+					  const char *value)
+{
+	for (const struct hf_statement *s = block->first; s; s = s->next)
+		if (strcmp(s->words[0], keyword) == 0 &&
+		    (!value || strcmp(hf_import_value(s), value) == 0))
+			return s;
+	return NULL;
+}
+
+static bool is_keyword(const struct hf_statement *s, const char *keywords)
+{
+	return !strchr(s->words[0], ' ') && hf_import_is_choice(keywords, s->words[0]);
+}
+
+/* Parses ADDRESS or ADDRESS/LENGTH. */
+static bool read_address(const char *word, struct hf_address *address)
+{
+	return hf_address_parse(HF_FORMAT("%.*s", (int)strcspn(word, "/"), word), address) == 0;
+}
+
+/* Returns how many VIPs there are, or UINT32_MAX if the address is one of them. */
+static uint32_t count_other_vips(const struct hf_import *import, const struct hf_address *address)
+{
+	uint32_t count = 0;
+
+	for (const struct hf_vrrp_group *g = import->groups; g; g = g->next)
+		for (const struct hf_vrrp_vip *v = g->vips; v; v = v->next, count++)
+			if (hf_address_equal(&v->address, address))
+				return UINT32_MAX;
+	return count;
+}
+
+static const char *find_interface(const struct reading *r, const struct hf_statement *s)
+{
+	const char *name = r->interface;
+
+	for (uint32_t i = 1; i + 1 < s->word_count; i++)
+		if (strcmp(s->words[i], "dev") == 0)
+			name = s->words[i + 1];
+	return name && name[0] && name[0] != '.' && strlen(name) < IF_NAMESIZE &&
+			       !name[strspn(name, NAME_CHARACTERS)]
+		       ? name
+		       : NULL;
+}
+
+static void take_vip(struct reading *r, const struct hf_statement *s)
+{
+	struct hf_vrrp_vip vip = { .place = s->place }, **last = &r->group->vips;
+	struct hf_import_host here = { .holds_vip = false };
+
+	if (!read_address(s->words[0], &vip.address)) {
+		hf_import_skip(r->import, s, "this is not an address");
+		return;
+	}
+	if (!hf_address_is_routable(&vip.address) ||
+	    count_other_vips(r->import, &vip.address) >= HF_CONFIG_ARP_VIPS_MAX) {
+		HF_LOSE(r->import, s->place,
+			"%s can't be a VIP: it is link-local or listed twice, or there are more "
+			"than %d",
+			s->words[0], HF_CONFIG_ARP_VIPS_MAX);
+		return;
+	}
+	if (r->import->look_at_host)
+		r->import->look_at_host(r->interface, &vip.address, &here);
+	r->holds_vip |= here.holds_vip;
+	r->own = r->own.family ? r->own : here.address;
+	vip.interface = here.has_subnet_of_vip ? NULL : find_interface(r, s);
+	while (*last)
+		last = &(*last)->next;
+	*last = memcpy(hf_import_allocate(r->import, sizeof(vip)), &vip, sizeof(vip));
+}
+
+/* Other keywords only tune VRRP itself, which Holdfast does not speak. */
+static void take_setting(struct reading *r, const struct hf_statement *s)
+{
+	if (is_keyword(s, "virtual_ipaddress virtual_ipaddress_excluded")) {
+		for (const struct hf_statement *line = s->first; line; line = line->next)
+			take_vip(r, line);
+	} else if (is_keyword(s, "unicast_peer")) {
+		for (const struct hf_statement *line = s->first;
+		     line && r->peer_count < HF_VRRP_SERVERS_MAX; line = line->next)
+			r->peer_count += read_address(line->words[0], &r->peers[r->peer_count]);
+	} else if (is_keyword(s, "track_script track_process")) {
+		hf_import_track(r->import, r->root, s, &r->group->check);
+	} else if (is_keyword(s, "nopreempt")) {
+		r->group->stays = !r->is_master; /* keepalived ignores it then */
+	} else if (is_keyword(s, NOTIFY)) {
+		HF_LOSE(r->import, s->place, "%s: " NO_NOTIFY, s->words[0]);
+	} else if (is_keyword(s, "track_interface track_file track_bfd")) {
+		HF_LOSE(r->import, s->place,
+			"%s: only the VIP's own interface counts; add the rest to the pool's check",
+			s->words[0]);
+	} else if (is_keyword(s, "virtual_routes virtual_rules")) {
+		HF_LOSE(r->import, s->place, "%s: Holdfast moves none; add them on both servers",
+			s->words[0]);
+	} else if (is_keyword(s, "use_vmac use_ipvlan")) {
+		HF_CHANGE(r->import, s->place, "%s: a VIP has the MAC address of its holder",
+			  s->words[0]);
+	} else if (is_keyword(s, "preempt_delay")) {
+		HF_CHANGE(r->import, s->place,
+			  "preempt_delay: traffic goes back after `rise` passed checks");
+	}
+}
+
+static void take_instance(struct reading *r, const struct hf_statement *instance)
+{
+	const struct hf_statement *interface = hf_import_find(instance, "interface", NULL);
+	const struct hf_statement *source =
+		hf_import_find(instance, "unicast_src_ip", NULL)
+			?: hf_import_find(instance, "mcast_src_ip", NULL);
+	struct hf_address own;
+
+	r->interface = interface ? hf_import_value(interface) : NULL;
+	r->is_master |= hf_import_find(instance, "state", "MASTER") != NULL;
+	if (source && !r->group->vips && read_address(hf_import_value(source), &own))
+		r->own = own;
+	if (r->peer_count && hf_import_find(instance, "unicast_peer", NULL))
+		r->peer_count = 0; /* the same servers, on another network */
+	for (const struct hf_statement *s = instance->first; s; s = s->next)
+		take_setting(r, s);
+}
+
+static void add_server(const struct hf_import *import, struct hf_vrrp_group *g,
+		       const struct hf_address *address)
+{
+	for (uint32_t i = 0; i < g->server_count; i++)
+		if (hf_address_equal(&g->servers[i], address))
+			return;
+	if (address->family && hf_address_is_routable(address) &&
+	    g->server_count < HF_VRRP_SERVERS_MAX &&
+	    count_other_vips(import, address) != UINT32_MAX)
+		g->servers[g->server_count++] = *address;
+}
+
+/* The file has no other server's priority. A running keepalived shows who is active now. */
+static void list_servers(const struct reading *r)
+{
+	const struct hf_import *import = r->import;
+	const bool is_first = r->holds_vip || (r->is_master && !import->is_replacing);
+	const bool is_listed = import->given_count > 1 && !import->is_replacing;
+
+	if (is_first && !is_listed)
+		add_server(import, r->group, &r->own);
+	for (uint32_t i = 0; i < import->given_count; i++)
+		if (is_listed || !hf_address_equal(&import->given[i], &r->own))
+			add_server(import, r->group, &import->given[i]);
+	for (uint32_t i = 0; i < r->peer_count && !import->given_count; i++)
+		if (!hf_address_equal(&r->peers[i], &r->own))
+			add_server(import, r->group, &r->peers[i]);
+	if (!is_listed)
+		add_server(import, r->group, &r->own);
+}
+
+/* A server of one group may be a VIP of a later one, so this comes when all are read. */
+static void complete_servers(struct hf_import *import, struct hf_vrrp_group *g)
+{
+	const struct hf_vrrp_group listed = *g;
+	uint32_t known;
+
+	g->server_count = 0;
+	for (uint32_t i = 0; i < listed.server_count; i++)
+		add_server(import, g, &listed.servers[i]);
+	known = g->server_count;
+	for (uint32_t i = 0; g->server_count < 2; i++)
+		add_server(import, g, &(struct hf_address){ { htonl(EXAMPLE_SERVER + i) }, 4 });
+	g->invented = g->server_count - known;
+	if (g->invented)
+		HF_LOSE(import, g->place,
+			"%s: the file does not name %s; add `--backend ADDRESS` for %s", g->name,
+			known ? "the other server" : "the servers",
+			known ? "it" : "each, the preferred one first");
+}
+
+static void explain_group(struct hf_import *import, const struct hf_vrrp_group *g)
+{
+	char first[HF_ADDRESS_TEXT], second[HF_ADDRESS_TEXT];
+
+	hf_import_name_backend(&g->servers[0], first);
+	hf_import_name_backend(&g->servers[1], second);
+	HF_CHANGE(import, g->place,
+		  "%s: %s is active, for all ports, and %s stands by; `lbctl activate %s/%s` "
+		  "switches over%s",
+		  g->name, first, second, g->name, second,
+		  g->stays ? ", and traffic does not go back by itself" : "");
+	HF_CHANGE(import, g->place,
+		  "%s: to use both servers, as for a proxy or DNS, remove `active`%s and `on_down` "
+		  "from its pool",
+		  g->name, g->stays ? ", `preempt`" : "");
+	HF_CHANGE(import, g->place,
+		  "%s: in a partition each side uses its own server, as with VRRP, and nothing "
+		  "fences either; a program on the standby reaches the standby at the VIP",
+		  g->name);
+}
+
+static void name_group(const struct hf_import *import, struct hf_vrrp_group *g, const char *name)
+{
+	const struct hf_vrrp_group *other = import->groups;
+
+	snprintf(g->name, sizeof(g->name), "%.40s", name[0] ? name : "vrrp");
+	for (char *c = g->name; *c; c++)
+		if (!strchr(NAME_CHARACTERS, *c))
+			*c = '-';
+	for (uint32_t number = 2; other != g;)
+		if (strcmp(other->name, g->name) == 0) {
+			snprintf(g->name, sizeof(g->name), "vrrp-%u", number++);
+			other = import->groups;
+		} else {
+			other = other->next;
+		}
+}
+
+static bool is_member(const struct hf_statement *sync_group, const struct hf_statement *instance)
+{
+	const struct hf_statement *members = hf_import_find(sync_group, "group", NULL);
+
+	return members && hf_import_find(members, hf_import_value(instance), NULL);
+}
+
+static bool is_in_sync_group(const struct hf_statement *root, const struct hf_statement *instance)
+{
+	for (const struct hf_statement *s = root->first; s; s = s->next)
+		if (is_keyword(s, "vrrp_sync_group") && is_member(s, instance))
+			return true;
+	return false;
+}
+
+/* `block` is an instance or a sync group. */
+static void take_group(struct hf_import *import, const struct hf_statement *root,
+		       const struct hf_statement *block)
+{
+	struct reading r = { import, root, .group = hf_import_allocate(import, sizeof(*r.group)) };
+	struct hf_vrrp_group **last = &import->groups;
+
+	while (*last)
+		last = &(*last)->next;
+	*last = r.group;
+	r.group->place = block->place;
+	name_group(import, r.group, hf_import_value(block));
+	take_instance(&r, block);
+	for (const struct hf_statement *s = root->first; s && is_keyword(block, "vrrp_sync_group");
+	     s = s->next)
+		if (is_keyword(s, "vrrp_instance") && is_member(block, s))
+			take_instance(&r, s);
+	list_servers(&r);
+	if (r.group->vips)
+		return;
+	HF_LOSE(import, block->place, "%s has no address, so it is not written", r.group->name);
+	*last = NULL;
+}
+
+void hf_import_vrrp(struct hf_import *import, const struct hf_statement *root)
+{
+	uint32_t count = 0;
+
+	for (const struct hf_statement *s = root->first; s; s = s->next)
+		if (is_keyword(s, "vrrp_sync_group vrrp_instance") && ++count > GROUPS_MAX) {
+			hf_import_note(import, s->place, HF_IMPORT_REFUSED,
+				       "more than %d instances and groups of VRRP", GROUPS_MAX);
+			return;
+		}
+	for (const struct hf_statement *s = root->first; s; s = s->next)
+		if (is_keyword(s, "vrrp_sync_group") ||
+		    (is_keyword(s, "vrrp_instance") && !is_in_sync_group(root, s)))
+			take_group(import, root, s);
+	for (struct hf_vrrp_group *g = import->groups; g; g = g->next) {
+		complete_servers(import, g);
+		explain_group(import, g);
+	}
+}
+
+static bool has_virtual_server(const struct hf_import *import, const struct hf_address *vip)
+{
+	HF_EACH_IN (s, import->servers, import->server_count)
+		HF_EACH_IN (a, s->addresses, s->address_count)
+			if (hf_prefix_contains(&a->vips, vip))
+				return true;
+	return false;
+}
+
+void hf_import_vrrp_beside_servers(struct hf_import *import, const struct hf_statement *root)
+{
+	struct hf_address vip;
+
+	for (const struct hf_statement *s = root->first; s; s = s->next) {
+		const struct hf_statement *list =
+			is_keyword(s, "vrrp_instance")
+				? hf_import_find(s, "virtual_ipaddress", NULL)
+				: NULL;
+
+		if (is_keyword(s, "vrrp_instance"))
+			HF_CHANGE(import, s->place,
+				  "vrrp_instance %s: nodes announce the VIPs by ARP or BGP instead "
+				  "(docs/setup/arp.md)",
+				  hf_import_value(s));
+		for (const struct hf_statement *line = list ? list->first : NULL;
+		     line && import->is_replacing; line = line->next)
+			if (read_address(line->words[0], &vip) && !has_virtual_server(import, &vip))
+				HF_LOSE(import, line->place,
+					"%s has no virtual server, so no node will answer for it",
+					line->words[0]);
+	}
+}

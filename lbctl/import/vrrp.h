@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* keepalived's VRRP without virtual servers: each instance or sync group becomes a pool with one
+ * active server, and its track scripts a check that each server runs for itself. */
+#ifndef HF_LBCTL_IMPORT_VRRP_H
+#define HF_LBCTL_IMPORT_VRRP_H
+
+#include "lbctl/import/lexer.h"
+#include "lbctl/import/model.h"
+
+#define HF_VRRP_SERVERS_MAX 16
+
+struct hf_vrrp_vip {
+	struct hf_place place;
+	struct hf_address address;
+	const char *interface; /* NULL: it is not named, or the VIP is on its subnet */
+	struct hf_vrrp_vip *next;
+};
+
+/* All scripts and processes that a group tracks, as one command of the shell. */
+struct hf_vrrp_check {
+	const char *command; /* NULL: it tracks nothing */
+	uint32_t interval_ms, timeout_ms, fall, rise;
+	bool fails_closed; /* a server that fails gives the VIPs up, even if no other takes them */
+};
+
+/* Addresses that move together. */
+struct hf_vrrp_group {
+	struct hf_place place;
+	char name[64]; /* of its pool */
+	struct hf_vrrp_vip *vips;
+	struct hf_address servers[HF_VRRP_SERVERS_MAX]; /* the preferred one first */
+	uint32_t server_count;
+	uint32_t invented; /* so many of the last servers are examples, for the operator to replace
+			    */
+	bool stays;	   /* nopreempt */
+	struct hf_vrrp_check check;
+	struct hf_vrrp_group *next;
+};
+
+/* Reads the instances of a file without virtual servers into import->groups. */
+void hf_import_vrrp(struct hf_import *import, const struct hf_statement *root);
+
+/* For a file with virtual servers: adds a note for each address of VRRP that none of them has. */
+void hf_import_vrrp_beside_servers(struct hf_import *import, const struct hf_statement *root);
+
+/* Adds the scripts or processes of a block such as track_script to the check (vrrp_checks.c). */
+void hf_import_track(struct hf_import *import, const struct hf_statement *root,
+		     const struct hf_statement *block, struct hf_vrrp_check *check);
+
+/* Returns the first statement of the block with this keyword and, unless that is NULL, this value.
+ */
+const struct hf_statement *hf_import_find(const struct hf_statement *block, const char *keyword,
+					  const char *value);
+
+#endif

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/problems/pod.h"
+
+#include <string.h>
+
+static const char *pod_name_space, *own_worker;
+
+void hf_pod_set(const char *name_space, const char *worker)
+{
+	pod_name_space = name_space;
+	own_worker = worker;
+}
+
+static bool is_command(const char *command, const char *start)
+{
+	return strncmp(command, start, strlen(start)) == 0;
+}
+
+static const char *rewrite_command(const char *command, const char *worker, char *out)
+{
+	const bool is_host = strstr(command, "lbhost");
+	const char *container = is_host				   ? "lbhost"
+				: strstr(command, "holdfast-feed") ? "feed"
+								   : "node";
+	const char *kubectl = HF_FORMAT("kubectl -n %s", pod_name_space);
+	const char *pod =
+		HF_FORMAT("pod -l app.kubernetes.io/name=holdfast,app.kubernetes.io/component=%s "
+			  "--field-selector spec.nodeName=%s",
+			  is_host ? "host" : "node", worker);
+
+	if (is_command(command, "journalctl ") || is_command(command, "systemctl status "))
+		return hf_format(out, "%s logs -c %s $(%s get -o name %s)", kubectl, container,
+				 kubectl, pod);
+	if (is_command(command, "systemctl "))
+		return hf_format(out, "%s delete %s", kubectl, pod);
+	return hf_format(out, "%s exec -c %s $(%s get -o name %s) -- %s", kubectl, container,
+			 kubectl, pod, command);
+}
+
+const char *hf_pod_remedy(const char *remedy, char out[HF_FORMAT_SIZE])
+{
+	char worker[64];
+	int at = 0;
+
+	if (!pod_name_space || !own_worker)
+		return remedy;
+	sscanf(remedy, "on %63[a-z0-9.-]: %n", worker, &at);
+	if (is_command(remedy + at, "kubectl "))
+		return remedy + at;
+	if (is_command(remedy + at, "systemctl ") || is_command(remedy + at, "journalctl ") ||
+	    is_command(remedy + at, "lbhost --") || (at && is_command(remedy + at, "lbctl ")))
+		return rewrite_command(remedy + at, at ? worker : own_worker, out);
+	return remedy;
+}

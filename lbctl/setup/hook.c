@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/setup/hook.h"
+
+#include <string.h>
+
+#include "lbctl/asking/gather.h"
+#include "lbctl/config/file.h"
+#include "lbctl/memory.h"
+#include "lbctl/setup/host.h"
+#include "lib/card.h"
+#include "lib/log.h"
+#include "lib/next_hop.h"
+
+#define CHOICE "    xdp_mode: "
+
+struct hook_choice {
+	char interface[IF_NAMESIZE]; /* the last one that was looked at */
+	char drawback[HF_CARD_TEXT];
+};
+
+static void look_for_drawback(void *context, const char *interface)
+{
+	struct hook_choice *choice = context;
+	char below[IF_NAMESIZE];
+
+	snprintf(below, sizeof(below), "%s", interface);
+	hf_card_go_below_vlans(below);
+	if (choice->drawback[0] || strcmp(below, choice->interface) == 0)
+		return;
+	memcpy(choice->interface, below, sizeof(below));
+	if (!hf_card_find_drawback(below, choice->drawback))
+		hf_card_warn_of_reset(below);
+}
+
+/* The route to a VIP leads to its segment, or else to the routers. */
+static void look_at_interfaces(const char *text, struct hook_choice *choice)
+{
+	const struct hf_config *c = hf_load_sections(HF_DEFAULT_CONFIG, text, strlen(text), "");
+
+	if (c && c->node.xdp_mode == HF_CONFIG_XDP_AUTO) {
+		for (uint32_t i = 0; i < c->node.interface_count; i++)
+			look_for_drawback(choice, c->node.interfaces[i]);
+		for (uint32_t i = 0; i < c->service_count && !c->node.interface_count; i++)
+			hf_next_hop_interfaces(&c->services[i].vips.address, look_for_drawback,
+					       choice);
+	}
+	hf_config_free(c);
+}
+
+char *hf_hook_choose(const char *config)
+{
+	const char *section = strstr(config, HF_NODE_SECTION);
+	struct hook_choice choice = { "", "" };
+	const size_t size = strlen(config) + sizeof(CHOICE "tc # \n") + HF_CARD_TEXT;
+	char *chosen = hf_allocate(size, 1);
+	int head = 0;
+
+	look_at_interfaces(config, &choice);
+	if (choice.drawback[0] && section && !strstr(config, "xdp_mode")) {
+		printf("choosing tc, because %s\n", choice.drawback);
+		head = snprintf(chosen, size, "%.*s" HF_NODE_SECTION CHOICE "tc # %s\n",
+				(int)(section - config), config, choice.drawback);
+		config = section + strlen(HF_NODE_SECTION);
+	} else if (choice.drawback[0]) {
+		printf("%s; `xdp_mode: tc` in the section `node` avoids that\n", choice.drawback);
+	}
+	snprintf(chosen + head, size - head, "%s", config);
+	return chosen;
+}
+
+void hf_hook_remove_choice(char *config)
+{
+	char *line = strstr(config, HF_NODE_SECTION CHOICE);
+	const char *end;
+
+	if (!line)
+		return;
+	line += strlen(HF_NODE_SECTION);
+	end = strchr(line, '\n');
+	if (end)
+		memmove(line, end + 1, strlen(end + 1) + 1);
+}
+
+void hf_hook_show(const char *instance)
+{
+	struct hf_cluster *all = hf_gather_patiently(instance, HF_PART_FACTS, NULL);
+	const struct hf_node *here = hf_cluster_local(all);
+	const Holdfast__NodeFacts *facts = here ? here->lbnode : NULL;
+
+	if (!facts)
+		hf_warning("lbnode has not said yet how it forwards; see `lbctl doctor`");
+	HF_EACH (i, facts, interfaces) {
+		if (strcmp(i->mode, "tc") == 0)
+			printf("%s forwards from tc%s%s\n", i->name,
+			       i->why_tc[0] ? ", because " : "", i->why_tc);
+		else if (i->mode[0])
+			printf("%s forwards by %s XDP\n", i->name, i->mode);
+	}
+	hf_cluster_free(all);
+}

@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/setup/takeover.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "lbctl/asking/gather.h"
+#include "lbctl/changes/connections.h"
+#include "lbctl/config/file.h"
+#include "lbctl/memory.h"
+#include "lbctl/setup/host.h"
+#include "lbctl/setup/takeover_rules.h"
+#include "lbctl/views/probe.h"
+#include "lib/aside.h"
+#include "lib/cleanup.h"
+#include "lib/log.h"
+#include "lib/packet/returns.h"
+#include "lib/replace_file.h"
+#include "lib/time.h"
+
+#define STEP_S	     60
+#define STEADY_MS    3000 /* for which the result must hold, since keepalived's end may harm it */
+#define PROBES	     4
+#define LOOK_MS	     100
+#define HANDSHAKE_MS 200 /* for those that are under way */
+
+#define IPVS_CONNECTIONS "/proc/net/ip_vs_conn"
+#define NFT_TABLE	 "inet holdfast-replace"
+
+static volatile sig_atomic_t is_interrupted;
+
+static void note_interrupt(int signal)
+{
+	(void)signal;
+	is_interrupted = true;
+}
+
+bool hf_takeover_prepare(const struct hf_context *c, const char *config, bool is_private,
+			 const char *keys)
+{
+	const char *marker = HF_ASIDE_FILE(c->instance);
+	int err;
+
+	if (system("systemctl is-active --quiet keepalived") != 0) {
+		hf_error(
+			"keepalived does not run on this host; start it, or use `lbctl import` and "
+			"`lbctl init`");
+		return false;
+	}
+	mkdir(HF_RUN_DIRECTORY, 0755); /* no unit has made it yet */
+	err = hf_replace_file(marker, &(struct hf_new_file){ "", 0, .mode = 0644 });
+	if (err) {
+		hf_error("can't write %s: %s; see `df /run`", marker, strerror(-err));
+		return false;
+	}
+	signal(SIGINT, note_interrupt);
+	signal(SIGTERM, note_interrupt);
+	signal(SIGHUP, note_interrupt);
+	signal(SIGPIPE, note_interrupt);
+	if (hf_host_set_up(c, config, is_private, keys))
+		return true;
+	unlink(marker);
+	return false;
+}
+
+/* Waits until nothing has been missing for `steady_ms`. */
+static bool await_step(const struct hf_context *c, char *(*lacks)(const struct hf_cluster *),
+		       uint32_t seconds, int64_t steady_ms)
+{
+	const int64_t until = hf_now().ms + seconds * 1000LL;
+	int64_t last_lack = hf_now().ms;
+
+	fflush(stdout);
+	for (; !is_interrupted; usleep(LOOK_MS * 1000)) {
+		HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_TAKEOVER_PARTS, NULL);
+		HF_SCOPED char *why = lacks(cluster);
+
+		if (!why && hf_now().ms - last_lack >= steady_ms)
+			return true;
+		if (why)
+			last_lack = hf_now().ms;
+		if (why && (last_lack >= until || hf_takeover_is_abandoned(cluster))) {
+			hf_error("%s", why);
+			return false;
+		}
+	}
+	hf_error("interrupted");
+	return false;
+}
+
+/* A service on all ports is tried at the port that firewalls must open between nodes anyway. */
+static bool does_answer(const struct hf_context *c, const struct hf_cluster *cluster,
+			const Holdfast__ServiceState *s)
+{
+	const uint16_t port = s->port ? s->port : HF_CONFIG_GOSSIP_PORT;
+	struct hf_prefix vips;
+
+	if (strcmp(s->protocol, "tcp") != 0 || hf_prefix_parse(s->address, &vips) < 0)
+		return true;
+	for (int i = 0; i < PROBES && !is_interrupted; i++) {
+		json_auto_t *report = hf_probe_port(c, cluster, &vips.address, port);
+
+		if (hf_takeover_is_answered(report, hf_cluster_local(cluster), !s->port))
+			return true;
+	}
+	hf_error("no backend that serves answers at %s; see the firewalls of both servers",
+		 HF_ENDPOINT(&vips.address, port));
+	return false;
+}
+
+/* Each server probes for itself, since a node has only one run of probes at a time. */
+static bool do_vips_answer(const struct hf_context *c)
+{
+	HF_SCOPED_CLUSTER *cluster = hf_gather_patiently(c->instance, HF_TAKEOVER_PARTS, HF_HERE);
+	const struct hf_node *here = hf_cluster_local(cluster);
+	const Holdfast__Services *services = here ? here->services : NULL;
+
+	HF_EACH (s, services, services)
+		if (!does_answer(c, cluster, s))
+			return false;
+	return services;
+}
+
+static bool has_ipvs_connections(void)
+{
+	HF_CLOSED_FILE FILE *file = fopen(IPVS_CONNECTIONS, "re");
+	struct hf_ipvs_connection connection;
+	char line[512];
+
+	while (file && fgets(line, sizeof(line), file))
+		if (hf_ipvs_read(line, &connection) == HF_IPVS_OPEN)
+			return true;
+	return false;
+}
+
+static void write_syn_rule(FILE *nft, const char *vip)
+{
+	const bool is_ipv6 = strchr(vip, ':');
+
+	fprintf(nft, "%s daddr %s %s != %d tcp flags & (syn | ack) == syn drop\n",
+		is_ipv6 ? "ip6" : "ip", vip, is_ipv6 ? "ip6 hoplimit" : "ip ttl", HF_CHECK_TTL);
+}
+
+/* Drops SYNs, which clients repeat after a second, so that the list of IPVS is complete. The nodes'
+ * checks pass. */
+static void delay_new_connections(const struct hf_context *c)
+{
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_SERVICES, HF_HERE);
+	FILE *nft = popen("nft -f -", "w");
+
+	if (nft) {
+		fputs("table " NFT_TABLE " {\nchain syns {\ntype filter hook input priority -400\n",
+		      nft);
+		HF_EACH_NODE (n, cluster)
+			HF_EACH (s, n->services, services)
+				write_syn_rule(nft, s->address);
+		fputs("}\n}\n", nft);
+	}
+	if (!nft || pclose(nft) != 0)
+		hf_warning("without nft, connections that begin at this moment may break");
+	usleep(HANDSHAKE_MS * 1000);
+}
+
+/* Connections that can't be learnt are reported, and are no reason to go back. */
+static void learn_from_ipvs(const struct hf_context *c)
+{
+	struct hf_context learning = *c;
+
+	delay_new_connections(c);
+	learning.words = (char *[]){ (char[]){ IPVS_CONNECTIONS } };
+	learning.word_count = 1;
+	hf_command_learn(&learning);
+}
+
+/* New connections wait until IPVS has gone, since it would balance again what the nodes send to
+ * this host's own backend. */
+static bool switch_over(const struct hf_context *c)
+{
+	const bool has_ipvs = has_ipvs_connections();
+	bool is_done;
+
+	if (has_ipvs)
+		learn_from_ipvs(c);
+	unlink(HF_ASIDE_FILE(c->instance));
+	is_done = await_step(c, hf_takeover_lacks_forwarding, STEP_S, 0) &&
+		  hf_host_run("systemctl stop keepalived");
+	if (has_ipvs)
+		hf_host_run("nft delete table " NFT_TABLE " 2>/dev/null || true");
+	return is_done;
+}
+
+/* A node that has forwarded may have taken an address from keepalived, or removes one now. */
+bool hf_takeover_give_up(const struct hf_context *c)
+{
+	const bool has_forwarded = access(HF_ASIDE_FILE(c->instance), F_OK) != 0;
+	bool is_back = hf_host_run("systemctl start keepalived") && hf_host_undo();
+
+	if (has_forwarded)
+		is_back &= hf_host_run("systemctl restart keepalived");
+	if (is_back)
+		hf_notice(
+			"keepalived is in charge, and this host is no node; the configuration that "
+			"was tried is " HF_DEFAULT_CONFIG
+			".old. If the other server has not gone back, too, run `lbctl reset` and "
+			"`systemctl enable --now keepalived` there");
+	return false;
+}
+
+bool hf_takeover_finish(const struct hf_context *c, uint32_t seconds)
+{
+	if (!await_step(c, hf_takeover_lacks_node, seconds + STEP_S, 0) ||
+	    !await_step(c, hf_takeover_lacks_backend, STEP_S, 0) || !do_vips_answer(c) ||
+	    !switch_over(c) || !await_step(c, hf_takeover_lacks_holder, STEP_S, STEADY_MS) ||
+	    !do_vips_answer(c))
+		return hf_takeover_give_up(c);
+	if (!hf_host_run("systemctl disable --quiet keepalived"))
+		return false;
+	printf("stopped and disabled: keepalived\nHoldfast has the VIPs. To go back, run `lbctl "
+	       "reset` and `systemctl enable --now keepalived` on both servers.\n");
+	return true;
+}

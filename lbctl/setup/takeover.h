@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Takes the VIPs over from a running keepalived. Both servers take these steps, and wait for each
+ * other in between:
+ *
+ *  1. The node starts, but stands aside (lib/aside.h), until the checks have passed, and
+ *     the VIPs answer through the tunnels.
+ *  2. It learns the connections of IPVS, and begins to forward. From now on it does not matter
+ *     which server has a VIP.
+ *  3. keepalived is stopped, and nodes take the VIPs, which must still answer.
+ *  4. keepalived is disabled.
+ *
+ * If a step fails or is interrupted, keepalived runs again, and the host is no node.
+ */
+#ifndef HF_LBCTL_TAKEOVER_H
+#define HF_LBCTL_TAKEOVER_H
+
+#include "lbctl/command.h"
+
+/* Like hf_host_set_up(), but the node stands aside. */
+bool hf_takeover_prepare(const struct hf_context *context, const char *config, bool is_private,
+			 const char *keys);
+
+/* Takes the other steps, after waiting so long for the other server to join. */
+bool hf_takeover_finish(const struct hf_context *context, uint32_t seconds);
+
+/* Undoes hf_takeover_prepare(). Returns false. */
+bool hf_takeover_give_up(const struct hf_context *context);
+
+#endif

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* When each step of a takeover (takeover.h) is over. No I/O. */
+#ifndef HF_LBCTL_TAKEOVER_RULES_H
+#define HF_LBCTL_TAKEOVER_RULES_H
+
+#include <jansson.h>
+
+#include "lbctl/asking/cluster.h"
+
+#define HF_TAKEOVER_PARTS (HF_PART_FACTS | HF_PART_BACKENDS | HF_PART_SERVICES)
+
+/* Each returns what is still missing, which the caller frees; or NULL. Each includes the ones
+ * before it. */
+char *hf_takeover_lacks_node(const struct hf_cluster *cluster);
+char *hf_takeover_lacks_backend(const struct hf_cluster *cluster);
+char *hf_takeover_lacks_forwarding(const struct hf_cluster *cluster);
+char *hf_takeover_lacks_holder(const struct hf_cluster *cluster);
+
+/* Whether the other server has gone back to keepalived. */
+bool hf_takeover_is_abandoned(const struct hf_cluster *cluster);
+
+/* Whether a backend that serves has answered the node's probe in this report (views/probe.h). For
+ * a service on all ports, a refusal will do. */
+bool hf_takeover_is_answered(const json_t *report, const struct hf_node *node, bool may_refuse);
+
+#endif

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbhost/leave.h"
+
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "lbhost/vips.h"
+#include "lib/daemon/preflight.h"
+#include "lib/format.h"
+#include "lib/log.h"
+#include "lib/replace_file.h"
+
+#define LEAVING_FILE(instance) HF_FORMAT(HF_RUN_DIRECTORY "/lbhost-%s.leaving", instance)
+
+#define NEWS_S	   3 /* until the report has it, a probe has come, and the nodes' tables follow */
+#define PATIENCE_S 10
+#define LIFE_S	   60
+
+int hf_host_leave(const char *instance)
+{
+	const struct hf_new_file empty = { "", 0, .mode = 0644, .is_volatile = true };
+	struct hf_address client;
+	int err, seconds = 0;
+
+	if (!hf_preflight_is_locked("lbhost", instance)) {
+		hf_notice("lbhost does not run, so nobody can tell the nodes");
+		return 0;
+	}
+	err = hf_replace_file(LEAVING_FILE(instance), &empty);
+	if (err) {
+		hf_error("can't write %s: %s; try it with sudo", LEAVING_FILE(instance),
+			 strerror(-err));
+		return err;
+	}
+	hf_preflight_release_signals();
+	for (; seconds < PATIENCE_S && (seconds < NEWS_S || hf_vips_find_client(NULL, &client));
+	     seconds++)
+		sleep(1);
+	hf_notice("asked the nodes to drain this backend for a minute%s",
+		  seconds < PATIENCE_S ? "" : "; it still has connections");
+	return 0;
+}
+
+bool hf_host_is_leaving(const char *instance)
+{
+	struct stat about;
+
+	return stat(LEAVING_FILE(instance), &about) == 0 && time(NULL) - about.st_mtime < LIFE_S;
+}
+
+void hf_host_stay(const char *instance)
+{
+	unlink(LEAVING_FILE(instance));
+}

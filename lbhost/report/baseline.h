@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Learns what is usual for a service: how soon it answers, and how many requests go unanswered
+ * between two answers. That tells an outage from bots and long polls, and overload from a service
+ * that is slow by nature. No I/O.
+ */
+#ifndef HF_LBHOST_REPORT_BASELINE_H
+#define HF_LBHOST_REPORT_BASELINE_H
+
+#include "lib/service_report.h"
+#include "lib/time.h"
+
+/* Failures since the last success. Each second with a success ends a run. */
+struct hf_failure_run {
+	uint32_t length, ended;
+	float usual_length;
+	int64_t last_s;
+};
+
+/* All zero at first. */
+struct hf_baseline {
+	struct hf_failure_run unanswered, stalled;
+	uint64_t served, lost; /* sets of clients: ever; since the last answer */
+	uint64_t answers;
+	uint64_t last_client;
+	struct hf_ms client_changed; /* when it last answered another one than before */
+	float usual_ms, recent_ms;
+	float usual_reply; /* bytes after a TLS handshake */
+};
+
+#define HF_BASELINE_FACTS                                                                \
+	(HF_IS_PROMPT | HF_IS_SLOW | HF_LOSES_CLIENTS | HF_TLS_STALLS | HF_TLS_REPLIES | \
+	 HF_HAS_MANY_CLIENTS)
+
+/* `client`: by hf_client_bit(). */
+void hf_baseline_note_answer(struct hf_baseline *baseline, uint64_t client, int64_t took_ms,
+			     struct hf_ms now);
+/* `client`: 0 if the service may have turned it away on purpose. */
+void hf_baseline_note_failure(struct hf_baseline *baseline, uint64_t client);
+/* Takes how much the service has sent after a TLS handshake, and whether the client still waits. */
+void hf_baseline_note_reply(struct hf_baseline *baseline, uint32_t bytes, bool is_waiting,
+			    struct hf_ms now);
+
+/* Returns those of HF_BASELINE_FACTS that hold. */
+uint16_t hf_baseline_facts(const struct hf_baseline *baseline, struct hf_ms now);
+
+#endif

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/agent/auto_drain.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "lbnode/agent/parts.h"
+#include "lbnode/agent/planner.h"
+#include "lbnode/forwarding/forwarding.h"
+#include "lbnode/health/checking.h"
+#include "lib/log.h"
+
+#define SHUTTING_DOWN "it is shutting down"
+
+static struct hf_override find_override(const struct hf_parts *p, const struct hf_plan_pool *pool,
+					const struct hf_usable *u)
+{
+	return hf_override_find(hf_health_board(p->health), pool->config->name, u->member.name);
+}
+
+static void post_drain(const struct hf_parts *p, const struct hf_plan_pool *pool,
+		       const struct hf_usable *u, struct hf_override o, uint32_t life)
+{
+	if (life)
+		o.expires.tenths = hf_health_stamp(p->health, hf_now()).tenths + life;
+	snprintf(o.target, sizeof(o.target), "%s/%s", pool->config->name, u->member.name);
+	snprintf(o.author, sizeof(o.author), "%s", p->config->node.name);
+	if (hf_health_override(p->health, &o, hf_now()) < 0)
+		hf_error("can't drain or undrain backend %s; see `lbctl overrides`", o.target);
+	hf_checking_settle(p->checking);
+}
+
+void hf_auto_drain_begin(const struct hf_parts *p, const struct hf_plan_pool *pool,
+			 const struct hf_usable *u, const char *reason, uint32_t life)
+{
+	struct hf_override o = { .action = HF_OVERRIDE_DRAIN };
+
+	snprintf(o.reason, sizeof(o.reason), "%s", reason);
+	if (!hf_usable_is_out(u))
+		post_drain(p, pool, u, o, life);
+}
+
+void hf_auto_drain_end(const struct hf_parts *p, const struct hf_plan_pool *pool,
+		       const struct hf_usable *u, const char *reason)
+{
+	struct hf_override o = find_override(p, pool, u);
+
+	if (o.action != HF_OVERRIDE_DRAIN || strcmp(o.reason, reason) != 0)
+		return;
+	o.action = HF_OVERRIDE_NONE;
+	o.version = 0;
+	post_drain(p, pool, u, o, HF_OVERRIDE_GONE_LIFE);
+}
+
+/* The last backend serves for as long as it can. */
+static bool has_other_backend(const struct hf_plan_pool *pool, const struct hf_usable *leaving)
+{
+	for (const struct hf_usable *u = pool->backends; u < pool->backends + pool->backend_count;
+	     u++)
+		if (u != leaving && hf_usable_is_up(u))
+			return true;
+	return false;
+}
+
+/* A drain would replace an operator's weight, which would then be lost. */
+static void follow_backend(const struct hf_parts *p, const struct hf_plan_pool *pool,
+			   const struct hf_usable *u, const struct hf_backend_host *host)
+{
+	if (!host->leaves)
+		hf_auto_drain_end(p, pool, u, SHUTTING_DOWN);
+	else if (find_override(p, pool, u).action == HF_OVERRIDE_NONE && has_other_backend(pool, u))
+		hf_auto_drain_begin(p, pool, u, SHUTTING_DOWN, HF_LEAVING_LIFE);
+}
+
+void hf_auto_drain_turn(const struct hf_parts *p)
+{
+	struct hf_hosts *hosts = &p->forwarding->pools->settled.hosts;
+	const struct hf_plan *plan = hf_planner_plan(p->planner);
+
+	if (!hosts->has_turned)
+		return;
+	for (const struct hf_plan_pool *pool = plan->pools;
+	     pool < plan->pools + plan->config->pool_count; pool++)
+		for (uint32_t i = 0; i < pool->backend_count; i++) {
+			const struct hf_usable *u = &pool->backends[i];
+			const uint16_t id = hf_backends_id(p->backends, u->member.identity);
+
+			if (hosts->host[id].has_turned)
+				follow_backend(p, pool, u, &hosts->host[id]);
+		}
+	for (uint32_t id = 0; id < p->backends->end; id++)
+		hosts->host[id].has_turned = false;
+	hosts->has_turned = false;
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/agent/listed_vips.h"
+
+#include <net/if.h>
+#include <string.h>
+
+#include "lbnode/routes/netlink.h"
+#include "lib/format.h"
+#include "lib/packet/own_backend.h"
+
+#define DNS_PORT 53
+#define NTP_PORT 123
+#define LIFE_S	 3600 /* for which they outlast a stopped agent */
+#define RENEW_MS 60000
+
+static bool has_port(const struct hf_config_service *s, uint16_t port)
+{
+	return s->port <= port && port <= s->last_port;
+}
+
+static bool is_listed(const struct hf_listed_vips *listed, const struct hf_address *vip)
+{
+	for (uint32_t i = 0; i < listed->count; i++)
+		if (hf_address_equal(&listed->list[i], vip))
+			return true;
+	return false;
+}
+
+static void find_wanted(struct hf_listed_vips *wanted, const struct hf_config *c,
+			const char *options)
+{
+	for (const struct hf_config_service *s = c->services;
+	     s < c->services + c->service_count && wanted->count < HF_CONFIG_ARP_VIPS_MAX; s++)
+		if ((has_port(s, DNS_PORT) || has_port(s, NTP_PORT)) &&
+		    hf_prefix_is_host(&s->vips) &&
+		    strstr(options, HF_FORMAT("--vip=%s ", HF_ADDRESS(&s->vips.address))) &&
+		    !is_listed(wanted, &s->vips.address))
+			wanted->list[wanted->count++] = s->vips.address;
+}
+
+void hf_listed_vips_keep(struct hf_listed_vips *listed, struct hf_netlink *netlink,
+			 const struct hf_config *config, const char *options)
+{
+	struct hf_listed_vips wanted = { .renewed = listed->renewed };
+
+	find_wanted(&wanted, config, options);
+	if (!wanted.count && !listed->count)
+		return;
+	wanted.ifindex = if_nametoindex(HF_HOST_LINK);
+	if (wanted.ifindex != listed->ifindex || hf_now().ms - listed->renewed.ms >= RENEW_MS)
+		wanted.renewed = hf_now();
+	for (uint32_t i = 0; i < listed->count; i++)
+		if (!is_listed(&wanted, &listed->list[i]))
+			hf_netlink_hold(netlink, wanted.ifindex, &listed->list[i], 0);
+	for (uint32_t i = 0; i < wanted.count; i++)
+		if (wanted.renewed.ms != listed->renewed.ms || !is_listed(listed, &wanted.list[i]))
+			hf_netlink_hold(netlink, wanted.ifindex, &wanted.list[i], LIFE_S);
+	*listed = wanted;
+}

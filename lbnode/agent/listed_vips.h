@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Servers for DNS and NTP, such as BIND, bind each address that an interface has. A node's own
+ * backend has its VIPs only as local routes, unless it holds them. So VIPs with those ports are
+ * also addresses of HF_HOST_LINK. Others are not, since scripts take a listed VIP for a held one.
+ */
+#ifndef HF_LBNODE_LISTED_VIPS_H
+#define HF_LBNODE_LISTED_VIPS_H
+
+#include "lib/config/config.h"
+#include "lib/time.h"
+
+struct hf_netlink;
+
+struct hf_listed_vips {
+	struct hf_address list[HF_CONFIG_ARP_VIPS_MAX];
+	uint32_t count;
+	uint32_t ifindex;
+	struct hf_ms renewed;
+};
+
+/* To be called each second. `options` are those of the node's lbhost, which name its VIPs. */
+void hf_listed_vips_keep(struct hf_listed_vips *listed, struct hf_netlink *netlink,
+			 const struct hf_config *config, const char *options);
+
+#endif

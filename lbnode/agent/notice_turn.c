@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Connects the pools to the board (forwarding/pool_notices.h). */
+#include "lbnode/agent/notice_turn.h"
+
+#include "lbnode/agent/parts.h"
+#include "lbnode/forwarding/forwarding.h"
+#include "lbnode/forwarding/pool_notices.h"
+#include "lbnode/lease/lease_client.h"
+#include "lbnode/sync/sync_client.h"
+#include "lib/log.h"
+#include "lib/step.h"
+
+/* How long a node learns drains after its syncd is ready. From then on it sees them begin. */
+#define LEARNING_MS 15000
+
+static void post_notice(void *health, struct hf_notice notice)
+{
+	hf_health_post(health, notice, hf_now());
+}
+
+static void learn_drains(struct hf_parts *p, const struct hf_board_access *access)
+{
+	struct hf_forwarding *f = p->forwarding;
+	const uint32_t services =
+		p->config->is_for_kubernetes ? 0 : hf_pools_learn_services(f->pools, access);
+	uint32_t backends;
+
+	if (services)
+		hf_forwarding_apply(f, f->plan, NULL, access->now);
+	backends = hf_pools_learn_backends(f->pools, p->backends, access);
+	if (backends) {
+		hf_forwarding_apply(f, f->plan, NULL, access->now);
+		hf_sync_client_fetch_again(p->sync); /* their records have been ignored */
+	}
+	if (!services && !backends)
+		return;
+	hf_lease_client_changed(p->lease);
+	hf_notice("learned from the cluster that %u services and %u backends still drain", services,
+		  backends);
+}
+
+static struct hf_board_access access_board(struct hf_health *health)
+{
+	return (struct hf_board_access){ .board = hf_health_board(health),
+					 .self = hf_health_self(health),
+					 .stamp = hf_health_stamp(health, hf_now()),
+					 .now = hf_now(),
+					 .post = post_notice,
+					 .context = health };
+}
+
+void hf_notices_learn(struct hf_parts *p)
+{
+	HF_STEP("learning drains from other nodes");
+	const struct hf_board_access access = access_board(p->health);
+	struct hf_notice_turn *n = p->notice_turn;
+
+	if (!p->sync->status.ready)
+		return;
+	if (!n->ready_at.ms)
+		n->ready_at = access.now;
+	if (access.now.ms - n->ready_at.ms > LEARNING_MS ||
+	    n->learned == hf_board_digest(access.board))
+		return;
+	n->learned = hf_board_digest(access.board);
+	learn_drains(p, &access);
+	hf_pools_read_udp_slots(p->forwarding->pools, &access);
+}
+
+void hf_notices_share(struct hf_parts *p)
+{
+	HF_STEP("sharing drains and exceptions");
+	const struct hf_board_access access = access_board(p->health);
+	struct hf_pools *pools = p->forwarding->pools;
+
+	if (!p->notice_turn->ready_at.ms)
+		return;
+	hf_pools_post_udp_slots(pools, &access);
+	hf_pools_read_udp_slots(pools, &access);
+	hf_pools_post_drains(pools, &access);
+	hf_pools_withdraw_drains(pools, &access);
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Shares drains and the slots of UDP exceptions with other nodes. */
+#ifndef HF_LBNODE_NOTICE_TURN_H
+#define HF_LBNODE_NOTICE_TURN_H
+
+#include <stdbool.h>
+
+#include "lib/time.h"
+
+struct hf_parts;
+
+/* All zero at first. */
+struct hf_notice_turn {
+	struct hf_ms ready_at; /* syncd, for the first time */
+	uint64_t learned;      /* the digest of the board that was last read */
+};
+
+/* Call it in each turn, before the node can become ready. */
+void hf_notices_learn(struct hf_parts *parts);
+/* Call it after each pass of the sweeper. */
+void hf_notices_share(struct hf_parts *parts);
+
+#endif

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
+/* The data plane decides in XDP's terms. This turns an action into what a program returns. */
+#ifndef HF_LBNODE_BPF_HOOK_VERDICT_H
+#define HF_LBNODE_BPF_HOOK_VERDICT_H
+
+#include <linux/pkt_cls.h>
+#include "lbnode/bpf/hook/notes.h"
+#include "lib/packet/base.h"
+#include "lib/packet/hook.h"
+
+#ifdef HF_IN_TC
+HF_INLINE int hf_verdict(struct __sk_buff *skb, enum xdp_action action)
+{
+	if (action == XDP_PASS)
+		return TC_ACT_UNSPEC; /* other programs run, too */
+	if (action != XDP_TX && action != XDP_REDIRECT)
+		return TC_ACT_SHOT;
+	skb->cb[HF_NOTE_ACTION] = action;
+	return action == XDP_TX ? bpf_redirect(skb->ifindex, 0) : TC_ACT_REDIRECT;
+}
+#else
+#define hf_verdict(ctx, action) (action)
+#endif
+
+#endif

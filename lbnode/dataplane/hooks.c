@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/dataplane/hooks.h"
+
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lbnode/bpf/types.h"
+#include "lbnode/dataplane/lro.h"
+#include "lib/bpf/bpffs.h"
+#include "lib/bpf/tc_node.h"
+#include "lib/cleanup.h"
+#include "lib/log.h"
+#include "lb.skel.h"
+
+static const struct hf_tc_filter sender = { "holdfast_send", "the program that has the kernel send",
+					    HF_TC_SENDER, false };
+
+static bool has_pin(const char *instance, const char *pin)
+{
+	char path[HF_BPFFS_PATH_SIZE];
+
+	return access(hf_bpffs_path(instance, pin, path), F_OK) == 0;
+}
+
+static uint32_t find_pinned_in_tc(const char *instance, const char *interface)
+{
+	HF_CLOSED int program = hf_bpffs_open(instance, HF_TC_NODE_PIN_OF(interface));
+
+	return hf_bpf_program_id(program);
+}
+
+static int put_in_tc(const char *instance, const char *interface, int program)
+{
+	const int err = hf_tc_filter_attach(&hf_tc_node, instance, interface, program);
+
+	return err ? err : hf_bpffs_pin(instance, HF_TC_NODE_PIN_OF(interface), program);
+}
+
+/* A program can only move to the front by being removed first, so another one stands in for it. */
+static int attach_in_tc(const char *instance, const char *interface, const struct lb_bpf *bpf)
+{
+	const bool moves = hf_tc_filter_find(&hf_tc_node, instance, interface) == HF_TC_BEHIND;
+	int err;
+
+	hf_lro_turn_off(instance, interface);
+	if (moves)
+		hf_tc_filter_attach(&sender, instance, interface,
+				    bpf_program__fd(bpf->progs.holdfast_send));
+	err = put_in_tc(instance, interface, bpf_program__fd(bpf->progs.holdfast));
+	if (moves && !err)
+		hf_tc_filter_detach(&sender, instance, interface);
+	return err;
+}
+
+/* A second node would take the first one's envelopes and returns. And behind lbhost's XDP program,
+ * a node would balance the packets that come out of tunnels. */
+static bool is_taken_by_other_instance(const char *instance, const char *interface, bool is_in_tc)
+{
+	const uint32_t node = hf_tc_find_node(interface);
+
+	return (node && node != find_pinned_in_tc(instance, interface)) ||
+	       (is_in_tc && hf_xdp_is_held_by_other(instance, interface));
+}
+
+int hf_node_hooks_attach(const char *instance, const char *interface, const struct lb_bpf *bpf,
+			 enum hf_config_xdp_mode mode)
+{
+	if (!if_nametoindex(interface)) {
+		hf_error("there is no interface %s; `ip link` lists them", interface);
+		return -ENODEV;
+	}
+	if (is_taken_by_other_instance(instance, interface, mode == HF_CONFIG_XDP_TC)) {
+		hf_error("interface %s already has a program of another instance; stop that, and "
+			 "end it by --detach --instance NAME (`ls %s`)",
+			 interface, HF_BPFFS_ROOT);
+		return -EBUSY;
+	}
+	if (mode == HF_CONFIG_XDP_TC)
+		return attach_in_tc(instance, interface, bpf);
+	/* This comes first, since the XDP program relies on it. Without it the node still works,
+	 * unless a next hop needs it. */
+	hf_tc_filter_attach(&sender, instance, interface,
+			    bpf_program__fd(bpf->progs.holdfast_send));
+	return hf_xdp_attach(instance, interface, bpf_program__fd(bpf->progs.holdfast),
+			     mode == HF_CONFIG_XDP_GENERIC);
+}
+
+void hf_node_hooks_restore(const char *instance, const char *interface, const struct lb_bpf *bpf,
+			   enum hf_config_xdp_mode mode)
+{
+	if (mode != HF_CONFIG_XDP_TC) {
+		if (mode == HF_CONFIG_XDP_NATIVE || bpf->bss->node_link)
+			hf_tc_filter_restore(&sender, instance, interface,
+					     bpf_program__fd(bpf->progs.holdfast_send));
+		return;
+	}
+	if (hf_tc_filter_find(&hf_tc_node, instance, interface) == HF_TC_BEHIND &&
+	    attach_in_tc(instance, interface, bpf) == 0)
+		hf_notice("another tc program had got in front of the data plane on interface %s",
+			  interface);
+	hf_tc_filter_restore(&hf_tc_node, instance, interface,
+			     bpf_program__fd(bpf->progs.holdfast));
+	if (!has_pin(instance, HF_TC_NODE_PIN_OF(interface)) && has_pin(instance, NULL))
+		hf_bpffs_pin(instance, HF_TC_NODE_PIN_OF(interface),
+			     bpf_program__fd(bpf->progs.holdfast));
+}
+
+void hf_node_hooks_detach_filters(const char *instance, const char *interface)
+{
+	hf_tc_filter_detach(&sender, instance, interface);
+	hf_tc_filter_detach(&hf_tc_node, instance, interface);
+}
+
+static bool read_tc_pin(const char *pin, char interface[IF_NAMESIZE])
+{
+	return strncmp(pin, HF_TC_NODE_PIN, strlen(HF_TC_NODE_PIN)) == 0 &&
+	       hf_xdp_link_interface(pin + strlen(HF_TC_NODE_PIN), interface);
+}
+
+bool hf_node_hooks_read_pin(const char *pin, char interface[IF_NAMESIZE])
+{
+	return hf_xdp_link_interface(pin, interface) || read_tc_pin(pin, interface);
+}
+
+bool hf_node_hooks_have(const char *instance, const char *interface)
+{
+	char pin[HF_XDP_LINK_SIZE];
+
+	return has_pin(instance, hf_xdp_link_pin(interface, pin)) ||
+	       has_pin(instance, HF_TC_NODE_PIN_OF(interface));
+}
+
+/* The interfaces on which an instance works from tc. */
+struct tc_interfaces {
+	char name[HF_MACS_MAX][IF_NAMESIZE];
+	uint32_t count;
+};
+
+static void collect_tc_interface(void *context, const char *pin)
+{
+	struct tc_interfaces *all = context;
+
+	if (all->count < HF_MACS_MAX && read_tc_pin(pin, all->name[all->count]) &&
+	    if_nametoindex(all->name[all->count]))
+		all->count++;
+}
+
+bool hf_node_hooks_run(const char *instance, int program)
+{
+	const uint32_t id = hf_bpf_program_id(program);
+	struct tc_interfaces in_tc = { .count = 0 };
+
+	hf_bpffs_each(instance, collect_tc_interface, &in_tc);
+	/* An agent that dies between attaching and pinning leaves a program that is not found. */
+	for (uint32_t i = 0; i < in_tc.count; i++)
+		if (find_pinned_in_tc(instance, in_tc.name[i]) == id ||
+		    !hf_tc_find_node(in_tc.name[i]))
+			return true;
+	return hf_xdp_runs(instance, id);
+}
+
+static bool switch_to_tc(const char *instance, const char *interface, int program)
+{
+	if (find_pinned_in_tc(instance, interface) != hf_bpf_program_id(program) &&
+	    put_in_tc(instance, interface, program))
+		return false;
+	hf_xdp_detach(instance, interface);
+	hf_tc_filter_detach(&sender, instance, interface);
+	return true;
+}
+
+static void leave_tc(const char *instance, const char *interface)
+{
+	char path[HF_BPFFS_PATH_SIZE];
+
+	hf_tc_filter_detach(&hf_tc_node, instance, interface);
+	unlink(hf_bpffs_path(instance, HF_TC_NODE_PIN_OF(interface), path));
+}
+
+bool hf_node_hooks_switch_to(const char *instance, int program)
+{
+	struct tc_interfaces in_tc = { .count = 0 };
+	struct bpf_prog_info info = { 0 };
+	bool is_done = hf_bpf_take_info(dup(program), &info, sizeof(info));
+
+	hf_bpffs_each(instance, collect_tc_interface, &in_tc);
+	if (info.type == BPF_PROG_TYPE_XDP)
+		is_done = hf_xdp_update_all(instance, program);
+	for (uint32_t i = 0; i < in_tc.count; i++)
+		if (info.type != BPF_PROG_TYPE_XDP)
+			is_done &= switch_to_tc(instance, in_tc.name[i], program);
+		else if (hf_xdp_is_held(instance, in_tc.name[i]))
+			leave_tc(instance, in_tc.name[i]);
+	return is_done;
+}

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Puts the data plane on interfaces, in XDP or in tc. To change the hook, the new program is
+ * attached first and the old one is removed afterwards, so no packet for a VIP reaches the kernel.
+ */
+#ifndef HF_LBNODE_HOOKS_H
+#define HF_LBNODE_HOOKS_H
+
+#include <net/if.h>
+
+#include "lib/config/config.h"
+
+struct lb_bpf;
+
+/* Attaches the programs, in place of those that the instance has in the same hook. `mode` must suit
+ * them. Returns 0 or a negative errno, logged. */
+int hf_node_hooks_attach(const char *instance, const char *interface, const struct lb_bpf *bpf,
+			 enum hf_config_xdp_mode mode);
+
+/* Attaches the tc program again if another one has removed it, or has got in front of it. */
+void hf_node_hooks_restore(const char *instance, const char *interface, const struct lb_bpf *bpf,
+			   enum hf_config_xdp_mode mode);
+
+/* Removes the tc programs. An XDP program goes with its pin. */
+void hf_node_hooks_detach_filters(const char *instance, const char *interface);
+
+/* Each interface has a pin for each of its hooks. Returns false for other pins. */
+bool hf_node_hooks_read_pin(const char *pin, char interface[IF_NAMESIZE]);
+bool hf_node_hooks_have(const char *instance, const char *interface);
+
+/* Whether an interface runs the program, an open descriptor. */
+bool hf_node_hooks_run(const char *instance, int program);
+
+/* Gives the program to all interfaces that use its hook, and frees their other hook. Returns false
+ * if that failed for one of them. */
+bool hf_node_hooks_switch_to(const char *instance, int program);
+
+#endif

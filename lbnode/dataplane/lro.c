@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/dataplane/lro.h"
+
+#include <linux/ethtool.h>
+
+#include "lib/card.h"
+#include "lib/ethtool.h"
+#include "lib/interface_changes.h"
+#include "lib/log.h"
+
+/* Returns whether it has changed. */
+static bool set_lro(const char *card, bool on)
+{
+	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };
+
+	if (!hf_ethtool(card, &flags) || !!(flags.data & ETH_FLAG_LRO) == on)
+		return false;
+	flags = (struct ethtool_value){ ETHTOOL_SFLAGS, flags.data ^ ETH_FLAG_LRO };
+	if (hf_ethtool(card, &flags))
+		return true;
+	hf_warning("can't change LRO on interface %s; try `ethtool -K %s lro %s`", card, card,
+		   on ? "on" : "off");
+	return false;
+}
+
+static void turn_off(void *instance, const char *card)
+{
+	if (!set_lro(card, false))
+		return;
+	hf_interface_change_note(instance, "lro", if_nametoindex(card));
+	hf_notice("LRO is now off on interface %s, because its packets can't be forwarded", card);
+}
+
+void hf_lro_turn_off(const char *instance, const char *interface)
+{
+	hf_card_each(interface, turn_off, (void *)instance);
+}
+
+static void turn_on(const char *card)
+{
+	set_lro(card, true);
+}
+
+void hf_lro_restore(const char *instance)
+{
+	hf_interface_changes_undo(instance, "lro", turn_on);
+}

@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* What the agent notes about a pin, and how that is packed into its mark (bpf/pin.h). Marks outlive
+ * the agent, so neighbouring releases must be able to read them. No I/O. */
+#ifndef HF_LBNODE_FLOWS_MARKS_H
+#define HF_LBNODE_FLOWS_MARKS_H
+
+#include <stdint.h>
+
+#include "lbnode/bpf/pin.h"
+#include "lib/time.h"
+
+enum hf_pin_origin {
+	HF_ORIGIN_UNSEEN, /* the data plane has made the pin, and the agent has not seen it yet */
+	HF_ORIGIN_LOCAL,  /* this node keeps the flow's record alive */
+	HF_ORIGIN_RECORD, /* another node's; no packet has come here since */
+	HF_ORIGIN_LIST,	  /* a backend's; no packet has come here since */
+};
+
+enum hf_export_due {
+	HF_DUE_NOTHING, /* but the regular refresh of a local pin */
+	HF_DUE_FIRST,	/* the flow began here, and other nodes don't know it yet */
+	HF_DUE_AGAIN,
+};
+
+struct hf_pin_note {
+	enum hf_pin_origin origin;
+	enum hf_export_due due;
+	uint32_t postponed;  /* HF_DUE_FIRST: for so many more passes of the sweeper */
+	uint32_t exported_s; /* a local pin with nothing due: so many seconds ago */
+	bool has_expired;    /* HF_ORIGIN_RECORD: it was local, and only waits for a record */
+};
+
+/* A mark is valid for one flow and one backend, and either before or after the flow's end. */
+struct hf_pin_note hf_mark_read(struct hf_mark mark, uint64_t pin, struct hf_ms now);
+struct hf_mark hf_mark_make(struct hf_pin_note note, uint64_t pin, struct hf_ms now);
+
+#endif

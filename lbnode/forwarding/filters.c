@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Puts the services' lists of clients in force. */
+#include "lbnode/dataplane/kernel_table.h"
+#include "lbnode/forwarding/pools.h"
+#include "lbnode/plan/filters.h"
+#include "lib/cleanup.h"
+
+/* Returns a descriptor, or a negative errno. */
+static int make_filter_table(const struct hf_config *config, const uint16_t *ids)
+{
+	const uint32_t count = hf_filters_count_cells(config);
+	union hf_filter_cell *cells;
+	const int table = hf_kernel_table_of_filters(count, &cells);
+
+	if (table < 0)
+		return table;
+	hf_filters_build(cells, config, ids);
+	hf_kernel_table_unmap(cells, count * sizeof(*cells));
+	return table;
+}
+
+int hf_pools_apply_filters(struct hf_pools *p, const struct hf_config *config, const uint16_t *ids)
+{
+	const uint64_t key = hf_filters_key(config, ids);
+	HF_CLOSED int table = -1;
+	int err;
+
+	if (key == p->filters_key)
+		return 0;
+	if (key && (table = make_filter_table(config, ids)) < 0)
+		return table;
+	err = hf_dataplane_set_filters(p->dataplane, table);
+	if (err)
+		return err;
+	hf_filters_mark(p->dataplane->has_filter, config, ids);
+	p->filters_key = key;
+	return 0;
+}

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* What nodes tell each other about their pools on the board, so that it outlives each of them. */
+#ifndef HF_LBNODE_POOL_NOTICES_H
+#define HF_LBNODE_POOL_NOTICES_H
+
+#include "lbnode/forwarding/pools.h"
+#include "lib/board.h"
+
+/* The rest of the board is left to verdicts and overrides. */
+#define HF_POOL_NOTICES_MOST (HF_BOARD_MAX / 4)
+
+struct hf_board_access {
+	const struct hf_board *board;
+	uint64_t self;
+	struct hf_stamp stamp; /* the cluster's clock, */
+	struct hf_ms now;      /* and this node's */
+	/* Sets the notice's version and author, and puts it on the board. */
+	void (*post)(void *context, struct hf_notice notice);
+	void *context;
+};
+
+/* pools_drains.c */
+
+/* Posts the drains that the board lacks. */
+void hf_pools_post_drains(const struct hf_pools *pools, const struct hf_board_access *access);
+/* Empties this node's notices of drains that have ended early. */
+void hf_pools_withdraw_drains(const struct hf_pools *pools, const struct hf_board_access *access);
+/* Each adds the board's drains of one kind that this node lacks, and returns their number. The
+ * caller then applies its plan again. Services come first, because they bring their pools. */
+uint32_t hf_pools_learn_services(struct hf_pools *pools, const struct hf_board_access *access);
+uint32_t hf_pools_learn_backends(struct hf_pools *pools, struct hf_backends *backends,
+				 const struct hf_board_access *access);
+
+/* pools_udp.c */
+
+/* Call it for each pin of a UDP flow, in each pass of the sweeper. */
+void hf_pools_note_udp_pin(struct hf_pools *pools, uint64_t digest, uint16_t backend);
+/* Call it after each pass. Posts which slots have exceptions here. */
+void hf_pools_post_udp_slots(struct hf_pools *pools, const struct hf_board_access *access);
+/* Marks the slots that have exceptions on any node. */
+void hf_pools_read_udp_slots(struct hf_pools *pools, const struct hf_board_access *access);
+
+#endif

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Posts which backends and services drain, and learns those of other nodes (plan/drain_notice.h).
+ */
+#include <stdio.h>
+#include <unistd.h>
+
+#include "lbnode/bpf/service_key.h"
+#include "lbnode/dataplane/kernel_table.h"
+#include "lbnode/forwarding/pool_notices.h"
+#include "lbnode/plan/drain_notice.h"
+
+#define MS_A_STAMP (1000 / HF_STAMPS_SECOND)
+/* Nodes begin a drain at slightly different times, which needs no new notice. */
+#define SAME_END     (60 * HF_STAMPS_SECOND)
+#define POSTS_A_CALL 256
+
+/* Returns whether it was necessary. */
+static bool post_drain(const struct hf_drain *drain, struct hf_ms until,
+		       const struct hf_board_access *a)
+{
+	uint8_t key[HF_DRAIN_KEY_SIZE], body[HF_NOTICE_BODY_MAX];
+	const int64_t left = (until.ms - a->now.ms) / MS_A_STAMP;
+	struct hf_notice notice = { key, body, sizeof(key),
+				    .expires = HF_STAMP(a->stamp.tenths + left) };
+	const struct hf_notice *posted;
+
+	hf_drain_key(drain, key);
+	posted = hf_board_find(a->board, key, sizeof(key));
+	if (!drain->pool || left <= 0 || hf_board_count(a->board) >= HF_POOL_NOTICES_MOST ||
+	    (posted && posted->body_length &&
+	     posted->expires.tenths + SAME_END >= notice.expires.tenths))
+		return false;
+	notice.body_length = hf_drain_write(drain, body);
+	a->post(a->context, notice);
+	return true;
+}
+
+void hf_pools_post_drains(const struct hf_pools *p, const struct hf_board_access *a)
+{
+	uint32_t posts = 0;
+
+	for (uint32_t i = 0; i < p->leaving.count && posts < POSTS_A_CALL; i++) {
+		const struct hf_left_service *left = &p->leaving.all[i];
+		const struct hf_drain drain = { p->pool[left->service.pool].label, true,
+						.service = left->service };
+
+		posts += post_drain(&drain, left->until, a);
+	}
+	for (uint32_t i = 1; i <= p->memberships.count && posts < POSTS_A_CALL; i++) {
+		const struct hf_membership *of = &p->memberships.all[i];
+		const struct hf_backend_record *record =
+			hf_backends_record(p->backends, of->backend);
+		struct hf_prefix any_source;
+		struct hf_drain drain;
+
+		if (of->standing != HF_LEAVES || !hf_backend_exists(record))
+			continue;
+		any_source = hf_prefix_of_host(&record->address);
+		drain = (struct hf_drain){ p->pool[of->pool].label,
+					   .backend = hf_backend_entry(record, &any_source, 0) };
+		posts += post_drain(&drain, of->until, a);
+	}
+}
+
+/* Returns the next notice that has a drain, or NULL. */
+static const struct hf_notice *next_drain(const struct hf_board_access *a, uint64_t *cursor,
+					  struct hf_drain *drain)
+{
+	const struct hf_notice *notice;
+
+	while ((notice = hf_board_next(a->board, cursor)))
+		if (notice->expires.tenths > a->stamp.tenths && hf_drain_read(notice, drain))
+			break;
+	return notice;
+}
+
+static bool has_drain_ended(const struct hf_pools *p, const struct hf_drain *drain)
+{
+	const struct hf_membership *of = NULL;
+	uint16_t id;
+	int pool;
+
+	if (drain->is_service)
+		return !hf_leaving_has(&p->leaving, &drain->service);
+	id = hf_backends_id(p->backends, drain->backend.identity);
+	pool = hf_pools_find_label(p, drain->pool);
+	if (pool >= 0)
+		of = hf_memberships_find(&p->memberships, pool, id);
+	return !id || (of && of->standing != HF_LEAVES);
+}
+
+/* A post may make the walk skip a notice, which the next call then finds. */
+void hf_pools_withdraw_drains(const struct hf_pools *p, const struct hf_board_access *a)
+{
+	const struct hf_notice *notice;
+	uint8_t key[HF_DRAIN_KEY_SIZE];
+	struct hf_drain drain;
+	uint64_t cursor = 0;
+
+	while ((notice = hf_board_next(a->board, &cursor))) {
+		if (notice->author != a->self || !hf_drain_read(notice, &drain) ||
+		    !has_drain_ended(p, &drain))
+			continue;
+		memcpy(key, notice->key, sizeof(key));
+		a->post(a->context,
+			(struct hf_notice){ key, key, sizeof(key), .expires = notice->expires });
+	}
+}
+
+static struct hf_ms end_of_drain(const struct hf_notice *notice, const struct hf_board_access *a)
+{
+	return HF_MS(a->now.ms + (int64_t)(notice->expires.tenths - a->stamp.tenths) * MS_A_STAMP);
+}
+
+/* Adds a pool that has left the configuration. Its flows all have records, so one empty slot will
+ * do. Appends its table to `entries`. Returns its id, or -1. */
+static int add_removed_pool(struct hf_pools *p, uint64_t label, struct hf_outer_entry *entries,
+			    uint32_t *count)
+{
+	char name[24];
+	const struct hf_config_pool pool = { .name = name, .table_size = 1 };
+	struct hf_slot *slots = NULL;
+	uint16_t id;
+	int table;
+
+	snprintf(name, sizeof(name), "?%llx", (unsigned long long)label);
+	id = hf_pools_find(p, &pool);
+	table = id < HF_CONFIG_POOLS_MAX ? hf_kernel_table_of_slots(1, &slots) : -1;
+	if (table < 0)
+		return -1;
+	entries[(*count)++] = (struct hf_outer_entry){ .key = id, .table = table };
+	hf_pools_name(p, id, &pool);
+	p->pool[id].label = label;
+	p->pool[id].slots = p->settled.pool[id].slots = slots;
+	p->settled.pool[id].size = 1;
+	return id;
+}
+
+uint32_t hf_pools_learn_services(struct hf_pools *p, const struct hf_board_access *a)
+{
+	const struct hf_notice *notice;
+	struct hf_drain drain;
+	uint64_t cursor = 0;
+	struct hf_outer_entry tables[HF_CONFIG_POOLS_MAX];
+	uint32_t count = 0, added = 0;
+
+	while ((notice = next_drain(a, &cursor, &drain)) && p->leaving.count < HF_MAX_SERVICES) {
+		int pool;
+
+		if (!drain.is_service || hf_leaving_has(&p->leaving, &drain.service) ||
+		    hf_leaving_is_served(p->services, &drain.service))
+			continue;
+		pool = hf_pools_find_label(p, drain.pool);
+		if (pool < 0 && (pool = add_removed_pool(p, drain.pool, tables, &added)) < 0)
+			continue;
+		drain.service.pool = pool;
+		drain.service.table_size = p->pool[pool].size;
+		count += !hf_leaving_add(&p->leaving, &drain.service, end_of_drain(notice, a));
+	}
+	hf_dataplane_set_pools(p->dataplane, tables, added);
+	while (added)
+		close(tables[--added].table);
+	return count;
+}
+
+uint32_t hf_pools_learn_backends(struct hf_pools *p, struct hf_backends *backends,
+				 const struct hf_board_access *a)
+{
+	const struct hf_notice *notice;
+	struct hf_drain drain;
+	uint64_t cursor = 0;
+	uint32_t count = 0;
+
+	while ((notice = next_drain(a, &cursor, &drain))) {
+		const int pool = drain.is_service ? -1 : hf_pools_find_label(p, drain.pool);
+		struct hf_membership of = { pool, .standing = HF_LEAVES,
+					    .until = end_of_drain(notice, a) };
+
+		if (pool < 0)
+			continue;
+		of.backend = hf_backends_add_draining(backends, &drain.backend, a->now, of.until);
+		if (of.backend && !hf_memberships_find(&p->memberships, pool, of.backend))
+			count += !hf_memberships_adopt(&p->memberships, &of);
+	}
+	return count;
+}

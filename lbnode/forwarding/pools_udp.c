@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * A datagram does not tell whether it begins a flow. So it takes the second chance for as long as
+ * its slot may have a UDP flow on another backend than its choice.
+ *
+ * Each node with such flows posts a notice. Its key is KIND_UDP_SLOTS, the pool's label and the
+ * node's id. Its body is a struct hf_slot_set.
+ */
+#include <string.h>
+
+#include "lbnode/bpf/service_table.h"
+#include "lbnode/forwarding/pool_notices.h"
+#include "lib/packet/digest.h"
+
+#define KIND_UDP_SLOTS 'u'
+#define NOTICE_LIFE    (120 * HF_STAMPS_SECOND) /* it is renewed after half of that */
+
+struct udp_slots_key {
+	uint8_t kind;
+	uint64_t pool, node;
+} __attribute__((packed));
+
+_Static_assert(sizeof(struct hf_slot_set) <= HF_NOTICE_BODY_MAX, "it fits a notice");
+
+static void add_slot(struct hf_slot_set *set, uint32_t slot)
+{
+	set->byte[slot / 8 % sizeof(set->byte)] |= 1 << slot % 8;
+}
+
+static bool has_slot(const struct hf_slot_set *set, uint32_t slot)
+{
+	return set->byte[slot / 8 % sizeof(set->byte)] >> slot % 8 & 1;
+}
+
+/* As far as this node has seen, or heard. */
+static bool has_ever_changed(const struct hf_slot *slot)
+{
+	return slot->previous || slot->doubt & (HF_DOUBT_FRESH | HF_DOUBT_HAS_EXCEPTIONS);
+}
+
+static bool may_be_at_choice(const struct hf_pools *p, uint64_t digest, uint16_t backend)
+{
+	for (const struct hf_membership *of = hf_memberships_first(&p->memberships, backend); of;
+	     of = hf_memberships_next(&p->memberships, of))
+		if (p->pool[of->pool].udp.is_served &&
+		    (p->settled.pool[of->pool].is_by_client
+			     ? of->standing == HF_SERVES
+			     : hf_pools_choice(p, of->pool, hf_chooser(digest)) == backend))
+			return true;
+	return false;
+}
+
+/* A pin does not tell its pool. If one of its backend's pools explains it, it counts in the others
+ * only where slots have changed. Any pin counts in a slot that has just changed, because other
+ * nodes may still have the former table. */
+void hf_pools_note_udp_pin(struct hf_pools *p, uint64_t digest, uint16_t backend)
+{
+	const bool is_explained = may_be_at_choice(p, digest, backend);
+
+	for (const struct hf_membership *of = hf_memberships_first(&p->memberships, backend); of;
+	     of = hf_memberships_next(&p->memberships, of)) {
+		struct pool_slot *pool = &p->pool[of->pool];
+		const uint32_t slot = hf_slot(hf_chooser(digest), pool->size);
+
+		if (!pool->udp.is_served || !pool->slots)
+			continue;
+		if (p->settled.pool[of->pool].is_by_client)
+			pool->udp.has_pins_by_client = true;
+		else if (pool->slots[slot].doubt & HF_DOUBT_FRESH ||
+			 (pool->slots[slot].backend != backend &&
+			  (!is_explained || has_ever_changed(&pool->slots[slot]))))
+			add_slot(&pool->udp.found, slot);
+	}
+}
+
+static bool needs_notice(const struct hf_slot_set *found, const struct hf_notice *posted,
+			 struct hf_stamp now)
+{
+	const bool lasts = posted && posted->body_length == sizeof(*found) &&
+			   posted->expires.tenths > now.tenths + NOTICE_LIFE / 2;
+	uint8_t missing = 0;
+
+	for (size_t i = 0; i < sizeof(*found); i++)
+		missing |= found->byte[i] & ~(lasts ? posted->body[i] : 0);
+	return missing;
+}
+
+static void post_udp_slots(struct pool_slot *pool, const struct hf_board_access *a)
+{
+	const struct udp_slots_key key = { KIND_UDP_SLOTS, pool->label, a->self };
+	const struct hf_notice notice = { (const uint8_t *)&key, pool->udp.found.byte, sizeof(key),
+					  sizeof(pool->udp.found),
+					  .expires = HF_STAMP(a->stamp.tenths + NOTICE_LIFE) };
+	const struct hf_notice *posted = hf_board_find(a->board, notice.key, notice.key_length);
+
+	/* If clients' addresses select the slots, a pin may belong to any of them. */
+	for (uint32_t i = 0; pool->udp.has_pins_by_client && i < pool->size; i++)
+		if (has_ever_changed(&pool->slots[i]))
+			add_slot(&pool->udp.found, i);
+	if (needs_notice(&pool->udp.found, posted, a->stamp) &&
+	    (posted || hf_board_count(a->board) < 2 * HF_POOL_NOTICES_MOST))
+		a->post(a->context, notice);
+}
+
+static void add_posted_slots(struct hf_pools *p, const struct hf_notice *notice)
+{
+	struct udp_slots_key key;
+	int id;
+
+	if (notice->key_length != sizeof(key) || notice->key[0] != KIND_UDP_SLOTS ||
+	    notice->body_length != sizeof(struct hf_slot_set))
+		return;
+	memcpy(&key, notice->key, sizeof(key));
+	id = hf_pools_find_label(p, key.pool);
+	for (size_t i = 0; id >= 0 && i < notice->body_length; i++)
+		p->pool[id].udp.posted.byte[i] |= notice->body[i];
+}
+
+static void mark_udp_slots(struct pool_slot *pool)
+{
+	if (pool->udp.is_marked &&
+	    !memcmp(&pool->udp.posted, &pool->udp.marked, sizeof(pool->udp.posted)))
+		return;
+	pool->udp.is_marked = true;
+	pool->udp.marked = pool->udp.posted;
+	for (uint32_t i = 0; i < pool->size; i++)
+		if (has_slot(&pool->udp.marked, i) !=
+		    !!(pool->slots[i].doubt & HF_DOUBT_HAS_EXCEPTIONS))
+			pool->slots[i].doubt ^= HF_DOUBT_HAS_EXCEPTIONS;
+}
+
+static bool serves_udp(const struct pool_slot *pool)
+{
+	return pool->udp.is_served && pool->slots;
+}
+
+void hf_pools_read_udp_slots(struct hf_pools *p, const struct hf_board_access *a)
+{
+	struct pool_slot *const end = p->pool + p->settled.pool_end;
+	const struct hf_notice *notice;
+	uint64_t cursor = 0;
+
+	if (p->udp_board == (hf_board_digest(a->board) | 1))
+		return;
+	p->udp_board = hf_board_digest(a->board) | 1;
+	for (struct pool_slot *pool = p->pool; pool < end; pool++)
+		memset(&pool->udp.posted, 0, sizeof(pool->udp.posted));
+	while ((notice = hf_board_next(a->board, &cursor)))
+		add_posted_slots(p, notice);
+	for (struct pool_slot *pool = p->pool; pool < end; pool++)
+		if (serves_udp(pool))
+			mark_udp_slots(pool);
+}
+
+void hf_pools_post_udp_slots(struct hf_pools *p, const struct hf_board_access *a)
+{
+	for (struct pool_slot *pool = p->pool; pool < p->pool + p->settled.pool_end; pool++)
+		if (serves_udp(pool)) {
+			post_udp_slots(pool, a);
+			memset(&pool->udp.found, 0, sizeof(pool->udp.found));
+			pool->udp.has_pins_by_client = false;
+		}
+}
+
+/* Whether the service's flows had other slots in the table `before`, which may be NULL. */
+static bool has_other_slots(const struct hf_service_table *before, const struct hf_service *s)
+{
+	const struct hf_service *was =
+		before ? hf_service_anyhow(before, s->address, s->family, s->port, s->protocol)
+		       : NULL;
+
+	return was && (was->pool != s->pool || was->client_bits != s->client_bits);
+}
+
+void hf_pools_configure_udp(struct hf_pools *p, const struct hf_service_table *next,
+			    struct hf_ms now)
+{
+	bool is_renumbered[HF_MAX_POOLS] = { false };
+
+	p->udp_board = 0;
+	for (uint32_t id = 0; id < p->settled.pool_end; id++)
+		p->pool[id].udp.is_served = false;
+	for (const struct hf_service *s = next->cell; s < next->cell + HF_SERVICE_CELLS; s++)
+		if (s->protocol && s->protocol != IPPROTO_TCP && !s->is_stateless) {
+			p->pool[s->pool].udp.is_served = true;
+			is_renumbered[s->pool] |= has_other_slots(p->adopted ?: p->services, s);
+		}
+	for (uint32_t id = 0; id < p->settled.pool_end; id++) {
+		struct pool_slot *pool = &p->pool[id];
+
+		if (!is_renumbered[id] || !pool->slots)
+			continue;
+		pool->changed = now;
+		for (uint32_t i = 0; i < pool->size; i++)
+			pool->slots[i].doubt |= HF_DOUBT_FRESH;
+	}
+}

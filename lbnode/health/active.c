@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/health/active.h"
+
+#include <string.h>
+
+#define KIND_ACTIVE 'a'
+#define KEY_LENGTH  9
+
+void hf_active_write(struct hf_health_notice *out, const char *pool, uint64_t identity)
+{
+	const uint64_t key = hf_health_key(pool, 0);
+
+	*out = (struct hf_health_notice){ .key = { KIND_ACTIVE } };
+	memcpy(out->key + 1, &key, sizeof(key));
+	memcpy(out->body, &identity, sizeof(identity));
+	out->notice = (struct hf_notice){ .key = out->key,
+					  .key_length = KEY_LENGTH,
+					  .body = out->body,
+					  .body_length = sizeof(identity) };
+}
+
+bool hf_is_active_notice(const struct hf_notice *n)
+{
+	return n->key_length == KEY_LENGTH && n->key[0] == KIND_ACTIVE &&
+	       n->body_length >= sizeof(uint64_t);
+}
+
+uint64_t hf_active_read(const struct hf_board *board, const char *pool)
+{
+	struct hf_health_notice wanted;
+	const struct hf_notice *found;
+	uint64_t identity = 0;
+
+	hf_active_write(&wanted, pool, 0);
+	found = hf_board_find(board, wanted.key, KEY_LENGTH);
+	if (found && hf_is_active_notice(found))
+		memcpy(&identity, found->body, sizeof(identity));
+	return identity;
+}
+
+/* The board is read again, because it may be newer than the backends' states. */
+const struct hf_usable *hf_active_find_successor(const struct hf_board *board,
+						 const struct hf_config_pool *pool,
+						 const struct hf_usable *usable, uint32_t count)
+{
+	const struct hf_usable *preferred = usable, *active = NULL;
+	uint64_t identity;
+
+	if (!pool->has_one_active || pool->preempts)
+		return NULL;
+	identity = hf_active_read(board, pool->name);
+	for (const struct hf_usable *u = usable; u < usable + count; u++) {
+		if (u->member.identity == identity)
+			preferred = u;
+		if (u->weight && hf_usable_is_up(u))
+			active = u;
+	}
+	if (!active || hf_usable_is_up(preferred) || preferred->is_doubted)
+		return NULL;
+	return hf_verdict_is_awaited(&preferred->verdict) ? NULL : active;
+}

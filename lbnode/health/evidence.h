@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The evidence by which passive health judges a backend, and which parts of it count. No I/O. */
+#ifndef HF_LBNODE_HEALTH_EVIDENCE_H
+#define HF_LBNODE_HEALTH_EVIDENCE_H
+
+#include "lib/config/config.h"
+#include "lib/service_report.h"
+
+#define HF_PEERS_MAX  4
+#define HF_LIMITS_MAX HF_REPORT_ASKED_MAX
+
+/* What a node knows of a pool's member. */
+struct hf_evidence {
+	const struct hf_config_service *const *services; /* of the pool */
+	uint32_t service_count;
+	const struct hf_host_report *report; /* NULL: there is no recent one */
+	const struct hf_host_report *peer[HF_PEERS_MAX];
+	uint32_t peer_count;
+	uint32_t seconds; /* for so long nothing has changed, so that connections count */
+
+	bool is_direct;	 /* it has no tunnel */
+	bool had_lbhost; /* that could report */
+	bool had_lists;	 /* so its port was open for this node */
+	bool returns;	 /* its lbhost returns this node's probes */
+	bool is_heard;	 /* its own address answers pings */
+	int error;	 /* why there is no report: a negative errno, or 0 */
+
+	/* By the packets of this node's clients, to all of the backend's services: */
+	bool is_mute; /* none gets an answer, and nearly all of the other backends' do */
+	uint64_t begun, answered; /* in the last 10 s */
+
+	/* Services for which fewer seconds count. */
+	uint32_t limit_count;
+	struct {
+		struct hf_report_key key;
+		uint32_t seconds;
+	} limit[HF_LIMITS_MAX];
+};
+
+/* Returns false if there is no room for another limit. */
+bool hf_evidence_limit(struct hf_evidence *evidence, const struct hf_report_key *key,
+		       uint32_t seconds);
+/* How many of the last seconds count for a service. */
+uint32_t hf_evidence_seconds(const struct hf_evidence *evidence, const struct hf_report_key *key);
+
+bool hf_service_has_key(const struct hf_config_service *service, const struct hf_report_key *key);
+/* Returns the pool's TCP service that a part of a report is about, or NULL. */
+const struct hf_config_service *hf_evidence_service(const struct hf_evidence *evidence,
+						    const struct hf_service_report *report);
+
+#endif

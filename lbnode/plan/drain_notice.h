@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Notices about backends and services that drain. They may have left the configuration, so a node
+ * that joins can learn of them only from its peers. No I/O.
+ *
+ * The key is HF_NOTICE_DRAIN and a hash of what drains. The body is a DrainNotice of
+ * proto/drain.proto, or empty if the drain has ended early. The notice expires with the drain.
+ */
+#ifndef HF_LBNODE_DRAIN_NOTICE_H
+#define HF_LBNODE_DRAIN_NOTICE_H
+
+#include "lbnode/bpf/types.h"
+#include "lib/board.h"
+
+#define HF_NOTICE_DRAIN	  'd'
+#define HF_DRAIN_KEY_SIZE 9
+
+struct hf_drain {
+	uint64_t pool; /* its label */
+	bool is_service;
+	struct hf_service service; /* without its id, pool and table size */
+	struct hf_backend backend; /* only address, encapsulation, port and identity */
+};
+
+void hf_drain_key(const struct hf_drain *drain, uint8_t key[HF_DRAIN_KEY_SIZE]);
+/* Returns the body's length. */
+size_t hf_drain_write(const struct hf_drain *drain, uint8_t body[HF_NOTICE_BODY_MAX]);
+/* False: the notice is of another kind, empty or invalid. */
+bool hf_drain_read(const struct hf_notice *notice, struct hf_drain *drain);
+
+#endif

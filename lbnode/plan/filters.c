@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/plan/filters.h"
+
+#include <string.h>
+
+#include "lib/mix.h"
+
+_Static_assert(HF_CLIENT_LIST_MAX < 1 << HF_FILTER_STEPS, "the search reaches each range");
+
+struct filter_builder {
+	union hf_filter_cell *cells;
+	uint32_t used;
+	const struct hf_config *config;
+	uint32_t file_at[HF_CLIENT_FILES_MAX];
+};
+
+static bool has_lists(const struct hf_config_service *s)
+{
+	return hf_client_rule_is_set(&s->allow) || hf_client_rule_is_set(&s->deny);
+}
+
+static uint64_t mix_rule(uint64_t key, const struct hf_client_rule *rule)
+{
+	for (int i = 0; i < 2; i++)
+		key = hf_mix(key + 1 + (rule->list[i] ? rule->list[i]->hash | 1 : 0));
+	return key;
+}
+
+uint64_t hf_filters_key(const struct hf_config *config, const uint16_t *ids)
+{
+	uint64_t key = 0;
+
+	for (uint32_t i = 0; i < config->service_count; i++) {
+		const struct hf_config_service *s = &config->services[i];
+
+		if (!has_lists(s))
+			continue;
+		key = hf_mix(key + (ids[i] << 8 | s->vips.address.family));
+		key = mix_rule(mix_rule(key, &s->allow), &s->deny) | 1;
+	}
+	return key;
+}
+
+uint32_t hf_filters_count_cells(const struct hf_config *config)
+{
+	uint32_t count = HF_MAX_SERVICES + config->inline_client_count;
+
+	for (uint32_t i = 0; i < config->client_file_count; i++)
+		count += config->client_files[i].count;
+	return count;
+}
+
+/* Returns the index of its first cell. */
+static uint32_t add_client_list(struct filter_builder *b, const struct hf_client_list *list)
+{
+	for (const struct hf_client_entry *e = list->entry; e < list->entry + list->count; e++) {
+		union hf_filter_cell *cell = &b->cells[b->used++];
+		const uint32_t length = e->prefix.length;
+
+		cell->first = cell->last = hf_filter_key_of(e->prefix.address.word);
+		if (length < 64)
+			cell->last.high |= UINT64_MAX >> length;
+		if (length < 128)
+			cell->last.low |= length < 64 ? UINT64_MAX : UINT64_MAX >> (length - 64);
+	}
+	return b->used - list->count;
+}
+
+static struct hf_filter_run make_run(struct filter_builder *b, const struct hf_client_list *list,
+				     uint32_t family)
+{
+	uint32_t first;
+
+	if (!list)
+		return (struct hf_filter_run){ 0, 0 };
+	first = list->file ? b->file_at[list - b->config->client_files] : add_client_list(b, list);
+	if (family == 4)
+		return (struct hf_filter_run){ first, list->ipv4_count };
+	return (struct hf_filter_run){ first + list->ipv4_count, list->count - list->ipv4_count };
+}
+
+void hf_filters_build(union hf_filter_cell *cells, const struct hf_config *config,
+		      const uint16_t *ids)
+{
+	struct filter_builder b = { cells, HF_MAX_SERVICES, config, { 0 } };
+
+	for (uint32_t i = 0; i < config->client_file_count; i++)
+		b.file_at[i] = add_client_list(&b, &config->client_files[i]);
+	for (uint32_t i = 0; i < config->service_count; i++) {
+		const struct hf_config_service *s = &config->services[i];
+
+		for (int k = 0; k < 2; k++) {
+			cells[ids[i]].allow[k] =
+				make_run(&b, s->allow.list[k], s->vips.address.family);
+			cells[ids[i]].deny[k] =
+				make_run(&b, s->deny.list[k], s->vips.address.family);
+		}
+	}
+}
+
+/* Packets read the marks meanwhile, so none that stays is cleared in between. */
+void hf_filters_mark(bool has_filter[HF_MAX_SERVICES], const struct hf_config *config,
+		     const uint16_t *ids)
+{
+	bool next[HF_MAX_SERVICES] = { false };
+
+	for (uint32_t i = 0; i < config->service_count; i++)
+		next[ids[i]] = has_lists(&config->services[i]);
+	memcpy(has_filter, next, sizeof(next));
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* BGP sessions, and how ranges of VIPs are announced. Their texts go into BIRD's configuration. */
+#include <ctype.h>
+#include <errno.h>
+#include <string.h>
+
+#include "lib/config/internal.h"
+#include "lib/format.h"
+
+/* RFC 1997 has two numbers of 16 bits, and RFC 8092 three of 32 bits. */
+static bool is_community(const char *text)
+{
+	uint32_t parts = 0, bits = 0, number;
+
+	do {
+		const int length = (int)strcspn(text, ":");
+
+		if (!hf_config_parse_number(HF_FORMAT("%.*s", length, text), &number))
+			return false;
+		bits |= number;
+		parts++;
+		text += length;
+	} while (*text++);
+	return parts == 3 || (parts == 2 && bits <= UINT16_MAX);
+}
+
+static int check_vip_range(const struct hf_written *w, struct hf_config_vip_range *r)
+{
+	const char *text = hf_written_text(w, "addresses");
+
+	if (!hf_address_range_parse(text, &r->addresses))
+		return hf_config_fault(w, "addresses",
+				       "\"%.100s\" is not an address, a prefix or FIRST-LAST",
+				       text);
+	for (uint32_t i = 0; i < r->community_count; i++)
+		if (!is_community(r->communities[i]))
+			return hf_config_fault(
+				hf_written_entry(w, "communities", i), "",
+				"\"%.40s\" is not a community, such as 64512:100 or 64512:1:100",
+				r->communities[i]);
+	return 0;
+}
+
+static int check_session(const struct hf_written *w, const struct hf_config_session *first,
+			 struct hf_config_session *s)
+{
+	const char *address = hf_written_text(w, "address"), *source = hf_written_text(w, "source");
+
+	if (strlen(s->name) < 3 || strpbrk(s->name, ".-") || isdigit((unsigned char)s->name[0]))
+		return hf_config_fault(
+			w, "name",
+			"BIRD needs three or more letters, digits and _, beginning with a letter");
+	for (const struct hf_config_session *other = first; other < s; other++)
+		if (strcmp(other->name, s->name) == 0)
+			return hf_config_fault(w, "name", "\"%s\" is already a session", s->name);
+	if (hf_address_parse(address, &s->address) < 0)
+		return hf_config_fault(w, "address", "\"%.80s\" is not an address", address);
+	if (source &&
+	    (hf_address_parse(source, &s->source) < 0 || s->source.family != s->address.family))
+		return hf_config_fault(w, "source", "\"%.80s\" is not an IPv%u address", source,
+				       s->address.family);
+	return 0;
+}
+
+int hf_config_check_routes(const struct hf_written *root, struct hf_config *c)
+{
+	for (uint32_t i = 0; i < c->vip_range_count; i++)
+		if (check_vip_range(hf_written_entry(root, "vip_ranges", i), &c->vip_ranges[i]) < 0)
+			return -EINVAL;
+	for (uint32_t i = 0; i < c->bgp.session_count; i++)
+		if (check_session(hf_written_entry(root, "bgp.sessions", i), c->bgp.sessions,
+				  &c->bgp.sessions[i]) < 0)
+			return -EINVAL;
+	return 0;
+}

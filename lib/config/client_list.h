@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The lists of prefixes by which a service allows or denies clients (docs/setup/clients.md). */
+#ifndef HF_CONFIG_CLIENT_LIST_H
+#define HF_CONFIG_CLIENT_LIST_H
+
+#include "lib/address.h"
+
+#define HF_CLIENT_LIST_MAX   100000 /* prefixes */
+#define HF_CLIENT_INLINE_MAX 400000 /* in all lists together that are not files */
+#define HF_CLIENT_FILES_MAX  16
+
+struct hf_client_entry {
+	struct hf_prefix prefix;
+	uint32_t line;
+};
+
+/* Entries are sorted, IPv4 first, and none contains another. */
+struct hf_client_list {
+	const char *file; /* NULL: it stands in the service itself */
+	struct hf_client_entry *entry;
+	uint32_t count, ipv4_count;
+	bool is_read;  /* false: its file has not been learned, and it has no entries */
+	bool allows;   /* a service uses it to allow clients, so it must not be empty */
+	uint64_t hash; /* of its prefixes */
+};
+
+/* A service's keys `allow` and `allow_file`, or `deny` and `deny_file`. */
+struct hf_client_rule {
+	char *const *texts;
+	uint32_t text_count;
+	const char *file;
+	const struct hf_client_list *list[2]; /* of the texts, and of the file; NULL: not set */
+};
+
+static inline bool hf_client_rule_is_set(const struct hf_client_rule *rule)
+{
+	return rule->list[0] || rule->list[1];
+}
+
+/* Returns the entry that has the address, and sets *list; or returns NULL. */
+const struct hf_client_entry *hf_client_rule_find(const struct hf_client_rule *rule,
+						  const struct hf_address *client,
+						  const struct hf_client_list **list);
+
+#endif

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Reads text as systemd reads an EnvironmentFile= (systemd.exec(5)). No I/O. */
+#ifndef HF_ENVIRONMENT_FILE_H
+#define HF_ENVIRONMENT_FILE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct hf_assignment {
+	const char *begin, *end; /* of its lines, the last newline included */
+	const char *name;
+	size_t name_length;
+	char *value; /* the caller sets it to room for as many bytes as the text has, and a 0 */
+};
+
+/* Finds the next assignment in `text`. Returns false if there is none. */
+bool hf_assignment_next(const char *text, struct hf_assignment *assignment);
+
+#endif

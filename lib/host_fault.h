@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Faults of a backend's interfaces. lbhost finds them, and its report has their codes. Whoever
+ * prints one takes the words from here, so a backend can't choose what an operator is told to type.
+ */
+#ifndef HF_HOST_FAULT_H
+#define HF_HOST_FAULT_H
+
+#include <net/if.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#define HF_HOST_FAULT_TEXT 200
+
+/* The numbers are in reports, so new ones are added at the end. */
+enum hf_host_fault_code {
+	HF_HOST_HAS_NO_FAULT,
+	HF_HOST_INTERFACE_GONE,
+	HF_HOST_PROGRAM_GONE,
+	HF_HOST_FILTERS_GONE,
+	HF_HOST_CARD_HIDES_PACKETS,
+	HF_HOST_CARD_STRIPS_TAGS,
+	HF_HOST_BRIDGE_MISSES_NAT,
+	HF_HOST_HAS_LRO,
+	HF_HOST_STRICT_RP_FILTER,
+	HF_HOST_ANSWERS_ARP,
+	HF_HOST_MTU_TOO_SMALL,
+	HF_HOST_FAULT_CODES,
+};
+
+struct hf_host_fault {
+	uint16_t code;
+	char interface[IF_NAMESIZE];
+};
+
+/* Whether this release knows the code, and a shell would take the interface as one plain word. */
+bool hf_host_fault_is_known(const struct hf_host_fault *fault);
+
+/* These need a code that is known. The text does not name the interface. The remedy is a command or
+ * a sentence; it is written to `out`, which is returned. */
+const char *hf_host_fault_text(const struct hf_host_fault *fault);
+const char *hf_host_fault_remedy(const struct hf_host_fault *fault, char out[HF_HOST_FAULT_TEXT]);
+
+#endif

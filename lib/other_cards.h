@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Linux answers ARP requests for any of its addresses on any card. If a card without Holdfast's
+ * programs is on the same switch, it draws the packets for VIPs and the tunnels. So such cards get
+ * arp_ignore=1, and answer only for their own addresses. Devices of containers are left alone.
+ */
+#ifndef HF_OTHER_CARDS_H
+#define HF_OTHER_CARDS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Sets it where it is 0, except on the instance's own interfaces and those above them. Returns how
+ * many other devices there are. */
+uint32_t hf_other_cards_silence(const char *instance, const char *const *interfaces,
+				uint32_t count);
+
+/* Undoes what the instance has changed. */
+void hf_other_cards_restore(const char *instance);
+
+#endif

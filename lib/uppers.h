@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Finds the devices that get an interface's packets, such as its VLANs, its bond or its bridge. */
+#ifndef HF_UPPERS_H
+#define HF_UPPERS_H
+
+#include <net/if.h>
+#include <stdint.h>
+
+#define HF_UPPERS_MAX 128
+
+struct hf_uppers {
+	char name[HF_UPPERS_MAX][IF_NAMESIZE]; /* the interface itself is the first */
+	int index[HF_UPPERS_MAX];
+	uint32_t count;
+};
+
+void hf_uppers_find(struct hf_uppers *uppers, const char *interface);
+
+#endif

@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Backends as unfriendly as the world's, and their probes and lists. */
+#include <errno.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lib/mix.h"
+#include "tests/sim/flows/world.h"
+
+#define ENDLESS 40000 /* in place of HF_LIST_MOST */
+
+void start_lbhost(uint16_t b, enum hf_returns version)
+{
+	struct backend *h = &w.backend[b];
+
+	h->version = version;
+	h->started = w.turn;
+	h->is_stopped = false;
+	h->ticket = 1 + below(1000000);
+	h->changes = 0;
+	memset(h->sockets_of, 0, sizeof(h->sockets_of));
+}
+
+static enum hf_returns choose_version(void)
+{
+	if (below(2))
+		return HF_RETURNS_ERRORS_TOO;
+	return below(3) ? HF_RETURNS_TCP : HF_RETURNS_NOTHING;
+}
+
+static void misbehave(uint16_t b)
+{
+	struct backend *h = &w.backend[b];
+	const bool is_well = h->version == HF_RETURNS_ERRORS_TOO && !h->is_stopped;
+
+	if (is_well ? happens(300) : !below(SECONDS(30)))
+		start_lbhost(b, is_well ? choose_version() : HF_RETURNS_ERRORS_TOO);
+	if (happens(400))
+		h->is_stopped = true;
+	if (h->lists ? !below(SECONDS(20)) : happens(250))
+		h->lists = h->lists ? LISTS_TRUE : 1 + below(LISTS_ENDLESS);
+	if (h->lists == LISTS_OTHERS_TOO)
+		w.last_lie = w.turn;
+	if (happens(h->hides[1] ? 150 : 1000))
+		h->hides[1] = !h->hides[1];
+	if (!h->version)
+		h->last_without_returns = w.turn;
+	if (!is_well || h->lists || h->started == w.turn || h->hides[1] ||
+	    h->sockets_of[1] & HF_SOCKETS_HIDDEN)
+		h->last_trouble = w.turn;
+}
+
+void run_backend(uint16_t b)
+{
+	struct backend *h = &w.backend[b];
+
+	if (h->kind == UNRELIABLE)
+		misbehave(b);
+	if (h->kind == BEHIND_NAT && happens(300))
+		for (struct socket *s = h->socket; s < h->socket + CLIENTS; s++)
+			s->is_untracked |= s->end.phase == HF_TCP_OPEN;
+	if (happens(100)) /* dead sockets time out */
+		for (uint32_t i = 0; i < CLIENTS; i++)
+			if (w.client[i].at != b && !h->socket[i].closed)
+				h->socket[i].closed = w.turn;
+}
+
+uint32_t accept_syn(uint16_t b, const struct packet *syn)
+{
+	const struct client *c = &w.client[syn->client];
+	const uint32_t service = syn->client % SERVICES, first = hf_mix(c->connection << 8 | b);
+	const uint32_t early = c->has_fast_open ? 1000 : 0;
+	struct backend *h = &w.backend[b];
+	const uint32_t before = h->sockets_of[service];
+
+	h->socket[syn->client] = (struct socket){
+		.connection = c->connection,
+		.tuple = c->tuple,
+		.opened = w.turn,
+		.active = w.turn,
+		.end = { HF_TCP_HALF_OPEN, syn->numbers.sequence, 65535, first + early, early },
+		.is_hidden = h->hides[service],
+	};
+	h->sockets_of[service] |= h->hides[service] ? HF_SOCKETS_HIDDEN : HF_SOCKETS_VISIBLE;
+	h->changes += h->sockets_of[service] != before;
+	return first;
+}
+
+void take_packet(uint16_t b, const struct packet *packet)
+{
+	struct socket *s = &w.backend[b].socket[packet->client];
+
+	s->active = w.turn;
+	s->is_untracked = false;
+	s->end.phase = HF_TCP_OPEN;
+	s->end.receive_next = w.client[packet->client].sequence;
+	if (packet->tcp_flags & (HF_TCP_FIN | HF_TCP_RST)) {
+		s->closed = w.turn;
+		s->end.phase = HF_TCP_CLOSED;
+	}
+}
+
+/* Whether it keeps a packet that it is asked to return. */
+bool keeps_packet(uint16_t b, const struct packet *packet)
+{
+	const struct socket *s = &w.backend[b].socket[packet->client];
+
+	if (w.backend[b].version == HF_RETURNS_NOTHING || packet->tcp_flags & HF_TCP_SYN)
+		return true;
+	return s->connection && s->tuple == w.client[packet->client].tuple && !s->closed &&
+	       !s->is_hidden && !s->is_untracked && hf_segment_fits(&s->end, packet->numbers);
+}
+
+static void answer_probe(struct node *n, uint16_t id)
+{
+	const struct backend *h = &w.backend[backend_of_id(n, id)];
+	const uint32_t sockets = h->sockets_of[0] | h->sockets_of[1];
+	struct hf_return_probe probe = {
+		.backend = id,
+		.list_port = !h->is_stopped,
+		.sockets = sockets & HF_SOCKETS_HIDDEN ? HF_SOCKETS_HIDDEN : sockets,
+	};
+
+	if (h->version == HF_RETURNS_ERRORS_TOO) {
+		probe.host_version = h->version;
+		probe.changes = h->changes;
+		probe.ticket = h->ticket;
+	}
+	if (h->version && h->kind != RETURNS_FILTERED)
+		hf_hosts_probed(&n->pools->settled.hosts, &probe, NOW);
+}
+
+static bool give_entry(struct fetch *f, enum hf_entry_kind kind, uint32_t tuple, uint32_t value)
+{
+	const struct hf_list_entry entry = { kind, flow_of(tuple), value };
+
+	return hf_listing_take(&f->listing, &entry);
+}
+
+static bool fails_by_chance(const struct backend *h, uint32_t once_in)
+{
+	return h->kind == UNRELIABLE && !w.is_calm && !hf_random_below(&w.chance, once_in);
+}
+
+static void give_sockets(struct fetch *f, struct backend *h, enum hf_entry_kind kind)
+{
+	for (uint32_t i = 0; i < CLIENTS; i++) {
+		struct socket *s = &h->socket[i];
+
+		if (s->connection && s->opened <= f->taken &&
+		    (!s->closed || s->closed > f->taken) && !s->is_hidden && !s->is_untracked) {
+			give_entry(f, kind, s->tuple, MAX(f->taken - s->active, 0) * TURN_MS);
+		} else if (h->lists && i % SERVICES == 0) {
+			give_entry(f, HF_ENTRY_OF_VERSION_1, w.client[i].tuple, 0);
+		}
+	}
+}
+
+static bool give_untracked(void *listing, const struct hf_list_entry *entry)
+{
+	hf_listing_take(listing, entry);
+	return true;
+}
+
+static void give_translations(struct fetch *f, struct backend *h)
+{
+	hf_translations_begin(&h->nat, NOW);
+	for (struct socket *s = h->socket; s < h->socket + CLIENTS; s++) {
+		const struct hf_list_entry entry = { HF_ENTRY_CONNECTION, flow_of(s->tuple),
+						     (w.turn - s->active) * TURN_MS };
+		const bool is_open = s->end.phase == HF_TCP_OPEN && !s->closed;
+
+		if (!s->connection || s->is_untracked)
+			continue;
+		hf_translations_note(&h->nat, &entry, is_open);
+		s->was_listed |= is_open;
+	}
+	hf_translations_end(&h->nat, give_untracked, &f->listing);
+}
+
+/* Returns 0 or a negative errno. A list that lies is of version 1. */
+static int give_list(struct fetch *f, struct backend *h)
+{
+	const bool is_new = f->listing.request.version == 2 && h->lists == LISTS_TRUE;
+
+	if (h->is_stopped || !h->version)
+		return -ECONNREFUSED;
+	if (h->lists == LISTS_BLOCKED || (is_new && f->listing.request.ticket != h->ticket))
+		return -ECONNRESET;
+	if (is_new)
+		give_entry(f, HF_ENTRY_AGE, 0, f->listing.request.age.ms / TURN_MS * TURN_MS);
+	for (uint32_t i = 0; is_new && i < TCP_SERVICES; i++)
+		give_entry(f, HF_ENTRY_SERVICE, i, h->sockets_of[i]);
+	give_sockets(f, h, is_new ? HF_ENTRY_CONNECTION : HF_ENTRY_OF_VERSION_1);
+	if (h->kind == BEHIND_NAT)
+		give_translations(f, h);
+	for (uint32_t tuple = TUPLES; h->lists == LISTS_ENDLESS; tuple += SERVICES)
+		if (!give_entry(f, HF_ENTRY_OF_VERSION_1, tuple, 0) || tuple > TUPLES + ENDLESS)
+			return -EDQUOT;
+	return fails_by_chance(h, 20) ? -ETIMEDOUT : 0;
+}
+
+void ask_backend(struct node *n, uint16_t id)
+{
+	struct backend *h = &w.backend[backend_of_id(n, id)];
+	struct fetch *f = &n->fetch[id];
+
+	if (hf_hosts_take_probe(&n->pools->settled.hosts, id, NOW))
+		answer_probe(n, id);
+	if (f->ends == w.turn) {
+		hf_listing_end(&f->listing, give_list(f, h), NOW);
+		f->ends = 0;
+	}
+	hf_listing_fall_back(&f->listing, id, NOW);
+	if (f->ends || !hf_listing_begin(&f->listing, id, NOW))
+		return;
+	f->ends = w.turn + 1 + (fails_by_chance(h, 5) ? hf_random_below(&w.chance, 40) : 0);
+	f->listing.request.age.ms = MIN(f->listing.request.age.ms, 3000);
+	f->taken = w.turn - f->listing.request.age.ms / TURN_MS;
+}

@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Clients of every kind. They keep to their schedule even if their connection has broken, so that
+ * all ways see the same connections. */
+#include "lib/packet/digest.h"
+#include "tests/sim/flows/world.h"
+
+#define LATE_BYTES 500000 /* by which a late packet has been overtaken */
+
+/* The longest pause between packets, and the longest life, in seconds. Pauses stay below the
+ * timeouts tcp_established and udp_new. */
+static const struct habit {
+	uint32_t pause, life;
+} tcp_habits[] = { { 2, 20 }, { 5, 120 }, { 10, 1800 }, { 600, 3600 }, { 7000, 20000 } },
+  udp_habits[] = { { 1, 60 }, { 2, 900 }, { 5, 9000 }, { 25, 3600 }, { 29, 20000 } };
+
+static uint64_t digests[TUPLES];
+static uint32_t sources[TUPLES];
+static struct hf_list tuples; /* by digest: a tuple's number, in place of the idle time */
+
+bool is_udp(uint32_t client_or_tuple)
+{
+	return client_or_tuple % SERVICES == TCP_SERVICES;
+}
+
+struct hf_packet flow_of(uint32_t tuple)
+{
+	return (struct hf_packet){ .source = { tuple < TUPLES ? sources[tuple] : ~tuple },
+				   .destination = { VIP },
+				   .source_port = htons(40000),
+				   .destination_port = htons(1 + tuple % SERVICES),
+				   .protocol = is_udp(tuple) ? IPPROTO_UDP : IPPROTO_TCP,
+				   .family = 4 };
+}
+
+uint64_t digest_of(uint32_t tuple)
+{
+	return digests[tuple];
+}
+
+uint32_t tuple_of(uint64_t digest)
+{
+	const struct hf_listed *tuple = hf_list_find(&tuples, digest >> 8);
+
+	must(tuple, "an endless list leaves no pin");
+	return tuple->idle;
+}
+
+/* Flow tables are smaller than real ones, so only some pins tell their whole digest. */
+void make_tuples(void)
+{
+	for (uint32_t i = 0, source = 0x64400000; i < TUPLES; source++) {
+		struct hf_packet p;
+		uint64_t digest;
+
+		sources[i] = htonl(source);
+		p = flow_of(i);
+		digest = digests[i] = hf_digest(&p, (struct hf_key){ 0, 0 });
+		if (hf_pin_digest(hf_pin(digest, 1, HF_PIN_ESTABLISHED),
+				  hf_home_bucket(digest, BUCKETS),
+				  BUCKETS) == (digest & HF_DIGEST_MASK))
+			hf_list_add(&tuples, (struct hf_listed){ digest >> 8, .idle = i++ });
+	}
+}
+
+void free_tuples(void)
+{
+	hf_list_clear(&tuples);
+}
+
+static const struct habit *habit_of(uint32_t client)
+{
+	const uint32_t i = client / SERVICES % (sizeof(tcp_habits) / sizeof(*tcp_habits));
+
+	return is_udp(client) ? &udp_habits[i] : &tcp_habits[i];
+}
+
+static struct packet next_packet(uint32_t client, uint8_t tcp_flags)
+{
+	const struct client *c = &w.client[client];
+
+	return (struct packet){ client,
+				is_udp(client) ? 0 : tcp_flags,
+				{ c->sequence, c->acknowledgement, tcp_flags & HF_TCP_ACK },
+				0 };
+}
+
+static bool has_node_just_left(void)
+{
+	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
+		if (n->state == NODE_OFF && w.turn - n->since <= GOSSIP)
+			return true;
+	return false;
+}
+
+static void send_packet(struct packet packet)
+{
+	struct client *c = &w.client[packet.client];
+	const uint16_t to = c->at ? carry_packet(route_tuple(c->tuple), &packet) : 0;
+
+	must(to || !c->at || packet.lost_after || has_node_just_left(),
+	     "packets are lost only with a node");
+	if (to && to == c->at) {
+		take_packet(to, &packet);
+	} else if (to) {
+		note_broken(packet.client, to);
+		c->at = 0;
+	}
+}
+
+static void send_first_packet(uint32_t client)
+{
+	const struct packet packet = next_packet(client, HF_TCP_SYN);
+	struct client *c = &w.client[client];
+
+	c->began = w.turn;
+	c->via = route_tuple(c->tuple);
+	c->at = carry_packet(route_tuple(c->tuple), &packet);
+	must(c->at || is_udp(client), "each SYN reaches a backend");
+	if (c->at && !is_udp(client))
+		c->acknowledgement = accept_syn(c->at, &packet);
+	c->state = !is_udp(client) && !below(10) ? SYN_LOST : SYN_SENT;
+	c->next = w.turn + (c->state == SYN_LOST ? SECONDS(1) : 1);
+}
+
+static void connect_again(uint32_t client)
+{
+	struct client *c = &w.client[client];
+	const bool is_reused = c->connection && !is_udp(client) && !below(3);
+	const uint32_t next = c->connection ? (c->tuple + CLIENTS) % TUPLES : client;
+
+	*c = (struct client){ .connection = ++w.connections,
+			      .tuple = is_reused ? c->tuple : next,
+			      .is_reused = is_reused,
+			      .follows_unshared =
+				      is_reused && (c->was_never_shared || c->follows_unshared) };
+	c->has_fast_open = below(2);
+	c->sequence = below(UINT32_MAX);
+	c->ends = w.turn + below(SECONDS(habit_of(client)->life));
+	send_first_packet(client);
+}
+
+static void send_data(uint32_t client)
+{
+	struct client *c = &w.client[client];
+	struct packet packet = next_packet(client, HF_TCP_ACK);
+	/* A UDP flow counts once datagrams have arrived more than a second apart. */
+	const bool is_starting = is_udp(client) && w.turn - c->began <= SECONDS(1);
+
+	/* One in 20 is lost somewhere on its way, and is sent again. */
+	if (!below(20)) {
+		packet.lost_after = 1 + below(4);
+		send_packet(packet);
+		packet.lost_after = 0;
+	}
+	send_packet(packet);
+	packet.numbers.sequence -= LATE_BYTES;
+	if (c->state == OPEN && !below(50))
+		send_packet(packet);
+	if (!c->shared_by && !is_starting)
+		c->shared_by = w.turn + SECONDS(3);
+	c->sequence += 1000;
+	c->state = OPEN;
+	c->next = w.turn + 1 + below(SECONDS(is_starting ? 1 : habit_of(client)->pause));
+}
+
+/* By a FIN, by a reset, or without a packet that arrives. */
+static void close_connection(uint32_t client)
+{
+	struct client *c = &w.client[client];
+	const uint32_t how = below(20);
+
+	if (how)
+		send_packet(next_packet(client, HF_TCP_ACK | (how < 5 ? HF_TCP_RST : HF_TCP_FIN)));
+	c->at = 0;
+	c->state = CLOSED;
+	c->next = w.turn + 1 + below(SECONDS(below(2) ? 2 : 90));
+}
+
+void run_clients(void)
+{
+	for (uint32_t i = 0; i < CLIENTS; i++) {
+		struct client *c = &w.client[i];
+
+		if (c->at && (!c->shared_by || w.turn < c->shared_by))
+			c->was_never_shared |=
+				c->via->state == NODE_OFF || ((c->state != OPEN || !c->shared_by) &&
+							      route_tuple(c->tuple) != c->via);
+		if (w.turn < c->next)
+			continue;
+		if (c->state == CLOSED)
+			connect_again(i);
+		else if (c->state == SYN_LOST)
+			send_first_packet(i);
+		else if (c->state == SYN_SENT || w.turn < c->ends)
+			send_data(i);
+		else
+			close_connection(i);
+	}
+}

@@ -1,0 +1,250 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * Replaces syncd, which has a simulator of its own, and lbnode's connection to it. All owners share
+ * one store, and messages take a turn.
+ */
+#include <string.h>
+
+#include "lib/mix.h"
+#include "tests/sim/flows/world.h"
+
+#define OWNERS	      2
+#define MESSAGES_MOST 65536
+#define STAMP_NOW     HF_STAMP(NOW.ms / 100)
+
+static struct hf_record store[TUPLES];
+static bool disputed[TUPLES];
+static uint16_t owners[HF_SHARDS][OWNERS];
+static struct hf_cluster_news news;
+static struct hf_board *board;
+static int64_t owners_changed;
+
+/* A record or, if that has no backend, a question. */
+static struct message {
+	struct node *from;
+	struct hf_record record;
+	struct hf_question question;
+} messages[MESSAGES_MOST];
+static uint32_t message_count;
+
+static bool owns(const struct node *n, uint64_t digest)
+{
+	const uint16_t *owner = owners[hf_shard(digest)];
+
+	return owner[0] == n - w.nodes || owner[1] == n - w.nodes;
+}
+
+static bool is_alive(const struct hf_record *r)
+{
+	return r->backend && hf_stamp_age(r->stamp, STAMP_NOW).tenths < HF_RECORD_LIFE.tenths;
+}
+
+static void deliver_record(struct node *n, const struct hf_record *r)
+{
+	if (n->state != NODE_OFF)
+		hf_sharing_keep(&n->parts.flows->sharing, r, hf_stamp_age(r->stamp, STAMP_NOW));
+}
+
+static struct message *add_message(struct hf_sync_client *client)
+{
+	must(message_count < MESSAGES_MOST, "nodes send a bounded number of messages");
+	messages[message_count] = (struct message){ .from = client->calls.context };
+	return &messages[message_count++];
+}
+
+bool hf_sync_client_export(struct hf_sync_client *client, const struct hf_record *record,
+			   struct hf_age age)
+{
+	add_message(client)->record =
+		(struct hf_record){ record->key, record->backend, hf_stamp_before(STAMP_NOW, age) };
+	return true;
+}
+
+void hf_sync_client_ask(struct hf_sync_client *client, const struct hf_question *question)
+{
+	add_message(client)->question = *question;
+}
+
+bool hf_sync_client_flush(struct hf_sync_client *client)
+{
+	return client->status.connected;
+}
+
+static void take_record(struct node *from, const struct hf_record *r)
+{
+	struct hf_record *held = &store[tuple_of(r->key)];
+	bool *is_disputed = &disputed[tuple_of(r->key)];
+	bool tells_all = is_alive(held) && held->backend != r->backend;
+
+	*is_disputed = tells_all || (*is_disputed && is_alive(held));
+	if (!hf_record_is_newer(r, held)) {
+		if (hf_record_corrects(held, r))
+			deliver_record(from, held);
+		return;
+	}
+	*held = *r;
+	if (*is_disputed && !hf_record_is_silent(r, hf_stamp_age(r->stamp, STAMP_NOW))) {
+		*is_disputed = false;
+		tells_all = true;
+	}
+	for (struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
+		if (tells_all || owns(n, r->key))
+			deliver_record(n, r);
+}
+
+static bool is_sure(void)
+{
+	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
+		if (n->state != NODE_OFF && n->serving[AGO(GOSSIP)] != w.serving)
+			return false;
+	return w.turn - owners_changed > SECONDS(5);
+}
+
+static void answer_question(struct node *from, const struct hf_question *q)
+{
+	const struct hf_record *held = &store[tuple_of(q->digest)];
+
+	if (is_alive(held))
+		hf_sharing_told(&from->parts.flows->sharing, held, q->times);
+	else
+		hf_flows_unanswered(from->parts.flows, q, is_sure());
+}
+
+static void send_owners(struct node *n)
+{
+	static struct hf_cluster next;
+
+	news.self = host_of_node(n);
+	must(!hf_cluster_build(&next, &news, &n->maps.cluster), "the table of nodes is valid");
+	next.hop_key_count = 1;
+	for (uint32_t i = 1; i < HF_MAX_PEERS; i++)
+		next.peer[i].nexthop = next.peer[i].identity;
+	n->maps.cluster = next;
+	hf_flows_set_cluster(n->parts.flows, &news, &next);
+}
+
+/* By rendezvous hashing. Returns UINT16_MAX if no node is left. */
+static uint16_t choose_owner(uint32_t shard, uint16_t except)
+{
+	uint16_t best = UINT16_MAX;
+
+	for (uint32_t i = 0; i < w.node_count; i++)
+		if (w.nodes[i].is_owner && i != except &&
+		    (best == UINT16_MAX || hf_mix(shard << 16 | i) > hf_mix(shard << 16 | best)))
+			best = i;
+	return best;
+}
+
+static void hand_over(uint16_t before[HF_SHARDS][OWNERS])
+{
+	for (const struct hf_record *r = store; r < store + TUPLES; r++)
+		for (int rank = 0; is_alive(r) && rank < OWNERS; rank++) {
+			const uint32_t shard = hf_shard(r->key), owner = owners[shard][rank];
+
+			if (owner != UINT16_MAX && owner != before[shard][0] &&
+			    owner != before[shard][1])
+				deliver_record(&w.nodes[owner], r);
+		}
+}
+
+static void change_owners(void)
+{
+	uint16_t before[HF_SHARDS][OWNERS];
+	struct hf_shard_set lost = { { 0 } };
+
+	memcpy(before, owners, sizeof(before));
+	news.epoch++;
+	for (uint32_t shard = 0; shard < HF_SHARDS; shard++) {
+		owners[shard][0] = choose_owner(shard, UINT16_MAX);
+		owners[shard][1] = choose_owner(shard, owners[shard][0]);
+		for (int rank = 0; rank < OWNERS; rank++)
+			if (before[shard][rank] != UINT16_MAX &&
+			    news.member[before[shard][rank]].gone)
+				hf_shard_add(&lost, shard);
+	}
+	for (struct node *n = w.nodes; n < w.nodes + w.node_count; n++) {
+		if (n->state == NODE_OFF)
+			continue;
+		send_owners(n);
+		hf_sharing_again(&n->parts.flows->sharing, &lost);
+		hf_sharing_tables_changed(&n->parts.flows->sharing);
+	}
+	hand_over(before);
+	owners_changed = w.turn;
+}
+
+static void post_notice(void *node, struct hf_notice notice)
+{
+	static uint64_t version;
+
+	notice.author = host_of_node(node);
+	notice.version = ++version;
+	hf_board_post(board, &notice);
+}
+
+struct hf_board_access access_board(struct node *n)
+{
+	return (struct hf_board_access){ board, host_of_node(n), STAMP_NOW, NOW, post_notice, n };
+}
+
+void stop_gossip(void)
+{
+	hf_board_delete(board);
+}
+
+void start_gossip(void)
+{
+	board = hf_board_new(1);
+	must(board, "there is memory");
+	memset(store, 0, sizeof(store));
+	memset(owners, 0xff, sizeof(owners));
+	message_count = 0;
+	news = (struct hf_cluster_news){ .member_count = w.node_count,
+					 .replicas = OWNERS,
+					 .now = owners[0] };
+	for (uint32_t i = 0; i < w.node_count; i++)
+		news.member[i] = (struct hf_cluster_member){
+			.id = BACKENDS + i,
+			.config = 1,
+			.address = { .family = 4, .word = { ADDRESS_OF(BACKENDS + i) } },
+		};
+}
+
+void connect_to_syncd(struct node *n)
+{
+	n->sync.calls.context = n;
+	n->sync.status.others = w.node_count > 1;
+	n->sync.status.connected = n->parts.flows->sharing.open = true;
+	n->parts.flows->sharing.shares_ends = true;
+	send_owners(n);
+	hf_sharing_again(&n->parts.flows->sharing, &hf_all_shards);
+	for (const struct hf_record *r = store; r < store + TUPLES; r++)
+		if (is_alive(r) && owns(n, r->key))
+			deliver_record(n, r);
+}
+
+void run_gossip(void)
+{
+	bool has_changed = false;
+
+	for (uint32_t i = 0; i < w.node_count; i++) {
+		struct node *n = &w.nodes[i];
+
+		if (w.turn - n->since != GOSSIP)
+			continue;
+		n->is_owner = n->state == NODE_UP;
+		news.member[i].gone = n->state == NODE_OFF;
+		news.member[i].ready = n->state != NODE_OFF;
+		has_changed = true;
+	}
+	if (has_changed)
+		change_owners();
+	if (w.turn % SECONDS(10) == 0)
+		hf_board_expire(board, STAMP_NOW);
+	for (const struct message *m = messages; m < messages + message_count; m++)
+		if (m->record.backend)
+			take_record(m->from, &m->record);
+		else if (m->from->state != NODE_OFF)
+			answer_question(m->from, &m->question);
+	message_count = 0;
+}

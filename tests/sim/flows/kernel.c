@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Replaces lbnode/dataplane/ at link time. The agent's tables are plain memory, which the XDP
+ * program reads in place. Statistics, fragments, claims and names are not simulated. */
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "lbnode/dataplane/kernel_table.h"
+#include "tests/sim/flows/world.h"
+
+#pragma GCC diagnostic ignored "-Wunused-parameter"
+
+struct hf_ms __wrap_hf_now(void);
+struct hf_ms __wrap_hf_now(void)
+{
+	return NOW;
+}
+
+/* The caller closes a table's descriptor. */
+static int open_table(const void *memory)
+{
+	must(memory, "there is memory");
+	return dup(STDERR_FILENO);
+}
+
+int hf_kernel_table_of_slots(uint32_t size, struct hf_slot **slots)
+{
+	*slots = calloc(size, sizeof(**slots));
+	return open_table(*slots);
+}
+
+int hf_kernel_table_of_summary(struct hf_summary **summary)
+{
+	*summary = calloc(1, sizeof(**summary));
+	return open_table(*summary);
+}
+
+int hf_kernel_table_of_one(const char *name, const void *value, uint32_t bytes)
+{
+	return open_table(value);
+}
+
+void hf_kernel_table_unmap(void *mapped, size_t bytes)
+{
+	free(mapped);
+}
+
+int hf_dataplane_set_pools(struct hf_dataplane *dataplane, struct hf_outer_entry *entries,
+			   uint32_t count)
+{
+	return 0;
+}
+
+int hf_dataplane_set_summaries(struct hf_dataplane *dataplane, struct hf_outer_entry *entries,
+			       uint32_t count)
+{
+	return 0;
+}
+
+int hf_dataplane_set_services(struct hf_dataplane *dataplane, uint32_t which, int table)
+{
+	return 0;
+}
+
+int hf_dataplane_clear_service(struct hf_dataplane *dataplane, uint16_t id)
+{
+	return 0;
+}
+
+int hf_pools_apply_filters(struct hf_pools *pools, const struct hf_config *config,
+			   const uint16_t *service_ids)
+{
+	return 0;
+}
+
+int hf_naming_apply(struct hf_pools *pools, const struct hf_plan *plan, const uint16_t *pool_ids)
+{
+	return 0;
+}
+
+uint64_t hf_dataplane_count(const struct hf_dataplane *dataplane, uint32_t counter)
+{
+	return 0;
+}
+
+struct hf_traffic hf_dataplane_service_traffic(const struct hf_dataplane *dataplane, uint16_t id)
+{
+	return (struct hf_traffic){ 0 };
+}
+
+struct hf_connections hf_dataplane_connections(const struct hf_dataplane *dataplane, uint16_t id)
+{
+	return (struct hf_connections){ 0 };
+}
+
+struct hf_connections hf_dataplane_service_answers(const struct hf_dataplane *dataplane,
+						   uint16_t id)
+{
+	return (struct hf_connections){ 0 };
+}
+
+uint32_t hf_dataplane_recent(const struct hf_dataplane *dataplane, struct hf_recent_flow *flows,
+			     uint32_t max)
+{
+	return 0;
+}
+
+bool hf_dataplane_knows_datagram(struct hf_dataplane *dataplane, uint64_t datagram)
+{
+	return false;
+}
+
+void hf_dataplane_run_held(struct hf_dataplane *dataplane, const struct hf_held *fragment)
+{
+}
+
+void hf_dataplane_tell_time(struct hf_dataplane *dataplane)
+{
+}
+
+void hf_take_claim_of_host(void *flows, const struct hf_claimed *claim)
+{
+}

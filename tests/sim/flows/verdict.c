@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Judges the connections that broke. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tests/sim/flows/world.h"
+
+#define CONNECTIONS_MOST (1 << 22)
+#define BURST_MOST	 40 /* flows that one fault may break beyond a ceiling, for short runs */
+#define DESCRIBED_MOST	 5
+
+/* The rows of "What can still break" in docs/concepts/promise.md. */
+enum excuse { NO_EXCUSE, NOT_SHARED_YET, NOT_LISTED, PORT_REUSED, LBHOST_MISLEADS, EXCUSES };
+
+static const struct {
+	const char *row;
+	uint32_t ceiling; /* of 10,000 connections */
+} excuses[EXCUSES] = {
+	[NO_EXCUSE] = { "without an excuse", 0 },
+	[NOT_SHARED_YET] = { "not shared yet", 25 },
+	[NOT_LISTED] = { "not listed", 15 },
+	[PORT_REUSED] = { "port reused", 10 },
+	[LBHOST_MISLEADS] = { "misled by lbhost", 15 },
+};
+
+static struct {
+	uint8_t ways[CONNECTIONS_MOST]; /* by connection: a bit for each way that broke it */
+	uint32_t count[WAYS];
+	uint32_t excused[EXCUSES], kept_by_hash[EXCUSES], kept_by_pins[EXCUSES];
+} broken;
+
+static bool has_returns(const struct backend *h)
+{
+	return h->version && h->kind != RETURNS_FILTERED;
+}
+
+/* Whether nodes could learn from it, all through the connection's life, what it has and lacks. */
+static bool was_reliable(const struct backend *h, const struct client *c)
+{
+	return has_returns(h) && h->last_trouble + SECONDS(10) < c->began;
+}
+
+static enum excuse find_excuse(uint32_t client, uint16_t to)
+{
+	const struct client *c = &w.client[client];
+	const struct backend *own = &w.backend[c->at], *other = &w.backend[to];
+	const struct socket *s = &own->socket[client];
+	const bool is_unseen = s->is_hidden || own->last_without_returns + SECONDS(10) > c->began;
+
+	if (c->was_never_shared || (w.turn < c->shared_by && route_tuple(c->tuple) != c->via))
+		return NOT_SHARED_YET;
+	if (is_udp(client))
+		return w.turn - route_tuple(c->tuple)->since < SECONDS(10) &&
+				       w.turn - w.pool_changed < SECONDS(10)
+			       ? NOT_SHARED_YET
+			       : NO_EXCUSE;
+	if (c->follows_unshared && !has_returns(other))
+		return PORT_REUSED;
+	if (other->kind == UNRELIABLE && !other->version && w.turn - other->started < SECONDS(10))
+		return LBHOST_MISLEADS;
+	if (w.last_lie >= c->began && client % SERVICES == 0)
+		return LBHOST_MISLEADS;
+	if (is_unseen ||
+	    (s->is_untracked && (!s->was_listed || c->is_reused || !has_returns(other))))
+		return NOT_LISTED;
+	if (c->is_reused && (has_returns(own) || has_returns(other)) &&
+	    !(was_reliable(own, c) && was_reliable(other, c)))
+		return PORT_REUSED;
+	return NO_EXCUSE;
+}
+
+static void describe_backend(const char *role, uint16_t b)
+{
+	const struct backend *h = &w.backend[b];
+
+	printf("  %s backend %u of kind %d: lbhost %d since %ld%s%s\n", role, b, h->kind,
+	       h->version, (long)h->started, h->hides[1] ? ", hides sockets" : "",
+	       h->is_stopped || h->lists ? ", has no true list" : "");
+}
+
+static void describe_flow(uint32_t client, uint16_t to)
+{
+	const struct client *c = &w.client[client];
+	const struct socket *s = &w.backend[c->at].socket[client];
+
+	printf("turn %ld: %s flow %u%s%s, begun in turn %ld and last heard in %ld\n", (long)w.turn,
+	       is_udp(client) ? "UDP" : "TCP", c->tuple, c->is_reused ? ", reused" : "",
+	       s->is_untracked ? ", untracked" : "", (long)c->began, (long)s->active);
+	describe_backend("is at", c->at);
+	describe_backend("went to", to);
+	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++) {
+		const struct hf_slot *slot = n->state == NODE_OFF ? NULL : slot_of(n, c->tuple);
+
+		if (slot)
+			printf("  %c node since %ld: pin %u in state %d; choice %u, home %u, "
+			       "previous %u\n",
+			       n == route_tuple(c->tuple) ? '>' : ' ', (long)n->since,
+			       backend_of_id(n, hf_pin_backend(pin_of(n, c->tuple))),
+			       hf_pin_state(pin_of(n, c->tuple)), backend_of_id(n, slot->backend),
+			       backend_of_id(n, slot->home), backend_of_id(n, slot->previous));
+	}
+}
+
+void start_verdict(void)
+{
+	memset(&broken, 0, sizeof(broken));
+}
+
+void note_broken(uint32_t client, uint16_t to)
+{
+	const uint32_t connection = w.client[client].connection;
+	const enum excuse excuse = find_excuse(client, to);
+
+	must(connection < CONNECTIONS_MOST, "the run is not too long");
+	broken.ways[connection] |= 1 << w.way;
+	broken.count[w.way]++;
+	if (w.way != BY_DEFAULT)
+		return;
+	broken.excused[excuse]++;
+	broken.kept_by_hash[excuse] += !(broken.ways[connection] >> BY_HASH & 1);
+	broken.kept_by_pins[excuse] += !(broken.ways[connection] >> BY_PINS & 1);
+	if (excuse == NO_EXCUSE && broken.excused[excuse] <= DESCRIBED_MOST)
+		describe_flow(client, to);
+}
+
+void give_verdict(void)
+{
+	printf("seed %lu: of %u flows, %u broke by hash alone, %u with pins, %u by default\n",
+	       w.seed, w.connections, broken.count[BY_HASH], broken.count[BY_PINS],
+	       broken.count[BY_DEFAULT]);
+	for (int i = 0; i < EXCUSES; i++)
+		if (broken.excused[i])
+			printf("  %u %s; hash alone kept %u of them, and pins %u\n",
+			       broken.excused[i], excuses[i].row, broken.kept_by_hash[i],
+			       broken.kept_by_pins[i]);
+	must(!broken.excused[NO_EXCUSE], "each broken flow has an excuse");
+	for (int i = 0; i < EXCUSES; i++)
+		must(broken.excused[i] <= BURST_MOST + excuses[i].ceiling * w.connections / 10000,
+		     "no excuse exceeds its ceiling");
+}

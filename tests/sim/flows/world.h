@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* What the parts of sim_flows share. main.c says what it tests. */
+#ifndef HF_TESTS_SIM_FLOWS_WORLD_H
+#define HF_TESTS_SIM_FLOWS_WORLD_H
+
+#include "lbhost/bpf/fit.h"
+#include "lbhost/translations.h"
+#include "lbnode/agent/flows.h"
+#include "lbnode/agent/parts.h"
+#include "lbnode/forwarding/forwarding.h"
+#include "lbnode/forwarding/pool_notices.h"
+#include "lbnode/settle/listing.h"
+#include "lbnode/sync/sync_client.h"
+#include "syncd/core/random.h"
+#include "tests/sim/flows/xdp.h"
+
+#define TCP_SERVICES 2 /* on ports 1 and 2; UDP is on port 3 */
+#define SERVICES     3 /* clients take turns */
+#define CLIENTS	     420
+/* Each client has those that leave its number as their remainder. */
+#define TUPLES	(CLIENTS * 100)
+#define TURN_MS 50
+#define GOSSIP	6 /* turns until a node knows of the others' tables, or of a crash */
+#define HISTORY 8
+
+#define SECONDS(n) ((int64_t)(n)*1000 / TURN_MS) /* in turns */
+#define NOW	   HF_MS(TURN_MS *w.turn)
+#define AGO(n)	   ((w.turn - (n)) % HISTORY)
+
+#define VIP		 htonl(0xcb00710a)
+#define ADDRESS_OF(host) htonl(0x0a000000 + (host))
+
+/* How nodes are configured, from the simplest on. */
+enum way { BY_HASH, BY_PINS, BY_DEFAULT, WAYS };
+
+/* A backend's socket. It is dead if its client has given the connection up. */
+struct socket {
+	uint32_t connection; /* 0: there is none */
+	uint32_t tuple;
+	int64_t opened, active, closed; /* turns; 0: not yet */
+	struct hf_tcp_end end;
+	bool is_hidden;
+	bool is_untracked; /* behind NAT, whose entry is lost */
+	bool was_listed;
+};
+
+enum backend_kind {
+	WITH_LBHOST,
+	BEHIND_NAT,
+	RETURNS_FILTERED,
+	WITHOUT_AGENT,
+	UNRELIABLE, /* hides sockets, restarts, fails to list, lies, and runs former releases */
+	BACKEND_KINDS,
+};
+
+enum lists { LISTS_TRUE, LISTS_BLOCKED, LISTS_OTHERS_TOO, LISTS_ENDLESS };
+
+struct backend {
+	enum backend_kind kind;
+	enum hf_returns version; /* of its lbhost */
+	int64_t started;
+	int64_t last_without_returns;
+	int64_t last_trouble; /* when it last hid sockets, or gave no true list of version 2 */
+	bool is_stopped;
+	enum lists lists;
+	bool hides[TCP_SERVICES];
+	uint32_t ticket, sockets_of[TCP_SERVICES];
+	uint8_t changes;
+	struct hf_translations nat;
+	struct socket socket[CLIENTS];
+};
+
+struct fetch {
+	int64_t ends; /* 0: there is none */
+	struct hf_listing listing;
+	int64_t taken;
+};
+
+enum node_state { NODE_OFF, NODE_UP, NODE_DRAINING };
+
+struct node {
+	struct xdp_maps maps;
+	struct hf_marks marks[BUCKETS];
+	uint64_t counters[HF_SHARING_COUNTER_END];
+	struct hf_parts parts;
+	struct hf_dataplane dataplane;
+	struct hf_sync_client sync;
+	struct hf_pools *pools;
+	struct fetch fetch[BACKENDS]; /* by this node's id of the backend */
+	enum node_state state;
+	bool is_owner;
+	int64_t since; /* it has been in this state */
+	int64_t agent_started;
+	uint32_t serving[HISTORY]; /* by turn: a bit for each backend in its table */
+	uint64_t told[HISTORY];	   /* by turn: the digest of its homes */
+};
+
+struct client {
+	uint32_t connection; /* counts those of all clients, from 1 on */
+	uint32_t tuple;	     /* its addresses and ports */
+	enum { CLOSED, SYN_LOST, SYN_SENT, OPEN } state;
+	int64_t began, next, ends; /* turns */
+	int64_t shared_by;	   /* when nodes must have shared it; 0: it is too early to say */
+	uint32_t sequence, acknowledgement;
+	uint16_t at;	       /* its backend; 0: it is not open, or has broken */
+	bool is_reused;	       /* the connection before had the same ports */
+	bool follows_unshared; /* and was never shared */
+	bool has_fast_open;
+	/* It moved during its handshake, or its node died before `shared_by`. */
+	bool was_never_shared;
+	const struct node *via;
+};
+
+/* A packet of a client. */
+struct packet {
+	uint32_t client;
+	uint8_t tcp_flags;
+	struct hf_tcp_numbers numbers;
+	uint8_t lost_after; /* so many passes through nodes; 0: never */
+};
+
+extern struct world {
+	/* Each way draws the same numbers from `schedule`. Draws that depend on what nodes do come
+	 * from `chance`. */
+	struct hf_random schedule, chance;
+	unsigned long seed;
+	enum way way;
+	int64_t turn, last_lie, pool_changed;
+	bool is_calm;
+	uint32_t serving, node_count, connections;
+	uint64_t router_seed;
+	struct backend backend[BACKENDS];
+	struct client client[CLIENTS];
+	struct node *nodes;
+} w;
+
+/* main.c */
+uint32_t below(uint32_t n);
+bool happens(uint32_t seconds); /* a fault that comes once in so many seconds */
+void must(bool holds, const char *claim);
+
+/* clients.c */
+void make_tuples(void);
+void free_tuples(void);
+struct hf_packet flow_of(uint32_t tuple);
+uint64_t digest_of(uint32_t tuple);
+uint32_t tuple_of(uint64_t digest);
+bool is_udp(uint32_t client_or_tuple);
+void run_clients(void);
+
+/* network.c */
+struct node *route_tuple(uint32_t tuple);
+/* Returns the backend whose kernel gets the packet; 0: it is dropped. */
+uint16_t carry_packet(struct node *n, const struct packet *packet);
+
+/* backends.c */
+void start_lbhost(uint16_t b, enum hf_returns version);
+void run_backend(uint16_t b);
+uint32_t accept_syn(uint16_t b, const struct packet *syn); /* returns the number to acknowledge */
+void take_packet(uint16_t b, const struct packet *packet);
+bool keeps_packet(uint16_t b, const struct packet *packet);
+void ask_backend(struct node *n, uint16_t id);
+
+/* nodes.c */
+void boot_node(struct node *n);
+void power_off(struct node *n);
+void run_node(struct node *n);
+uint32_t host_of_node(const struct node *n);
+uint16_t backend_of_id(const struct node *n, uint16_t id); /* 0: none */
+uint64_t pin_of(const struct node *n, uint32_t tuple);
+const struct hf_slot *slot_of(const struct node *n, uint32_t tuple);
+
+/* gossip.c */
+void start_gossip(void);
+void connect_to_syncd(struct node *n);
+struct hf_board_access access_board(struct node *n);
+void stop_gossip(void);
+void run_gossip(void);
+
+/* verdict.c */
+void start_verdict(void);
+void note_broken(uint32_t client, uint16_t to);
+void give_verdict(void);
+
+#endif

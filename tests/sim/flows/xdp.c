@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Compiles the XDP program's own source for this machine. Macros replace the kernel's helpers. */
+#include "tests/sim/flows/xdp.h"
+
+#include <linux/bpf.h>
+#include <string.h>
+#include <bpf/bpf_helpers.h>
+#include <bpf/bpf_core_read.h>
+
+#define IFINDEX 1
+
+static struct xdp_maps *current;
+static uint64_t now_ms;
+static struct hf_question reserved;
+
+static void *look_up(void *map, const void *key);
+
+static long tell_agent(const void *record, size_t size)
+{
+	current->rings->ask(current->rings->context, record, size);
+	return 0;
+}
+
+#undef SEC
+#undef __kconfig
+#undef __ksym
+#undef BPF_CORE_READ
+#undef bpf_core_type_exists
+#undef HF_BUCKETS_MIN
+#define SEC(name)
+#define __kconfig __weak
+#define __ksym
+#define BPF_CORE_READ(...)		      0
+#define bpf_core_type_exists(type)	      true
+#define HF_BUCKETS_MIN			      BUCKETS
+#define xdp_md				      xdp_frame
+#define bpf_map_lookup_elem		      look_up
+#define bpf_jiffies64()			      now_ms
+#define bpf_ktime_get_ns()		      (now_ms * 1000000)
+#define bpf_xdp_adjust_head(ctx, by)	      ((ctx)->data += (int)(by), 0)
+#define bpf_xdp_get_buff_len(ctx)	      ((ctx)->data_end - (ctx)->data)
+#define bpf_tail_call_static(ctx, map, index) return (map)->values[index](ctx)
+#define bpf_ringbuf_reserve(ring, size, flags) \
+	((void *)(ring) == &questions ? (void *)&reserved : NULL)
+#define bpf_ringbuf_submit(record, flags)	      tell_agent(record, sizeof(*(record)))
+#define bpf_ringbuf_output(ring, record, size, flags) tell_agent(record, size)
+
+#define hf_flows flows_in_kernel
+#include "lbnode/bpf/maps.h"
+#undef hf_flows
+
+_Static_assert(sizeof(current->noted) == sizeof(senders) &&
+		       sizeof(current->asked) == HF_ASKED_CELLS * sizeof(__u64),
+	       "each node has its own copy");
+
+#define hf_flows() ((struct hf_flow_table){ current->buckets, BUCKETS })
+#define senders	   current->noted
+#include "lbnode/bpf/lb.bpf.c" // NOLINT(bugprone-suspicious-include)
+
+static struct hf_nexthop *find_next_hop(uint16_t host)
+{
+	static struct hf_nexthop all[BACKENDS + HF_MAX_PEERS];
+
+	all[host] = (struct hf_nexthop){ .ifindex = host ? IFINDEX : 0, .mtu = 9000 };
+	memcpy(all[host].macs, &host, sizeof(host));
+	return &all[host];
+}
+
+/* Maps that keep nothing from one packet to the next. No rate is ever exceeded, except that of
+ * samples, so that only some connections in settled slots get a pin. */
+static void *look_up_scratch(void *map)
+{
+	static struct hf_recent_flows recent_flows;
+	static struct hf_seen packet;
+	static struct hf_search_facts facts;
+	static __u64 used_until;
+
+	if (map == &seen)
+		return &packet;
+	if (map == &search_facts)
+		return &facts;
+	if (map == &recent)
+		return &recent_flows;
+	used_until = 0;
+	if (map == &limits || map == &second_chances || (map == &watched && now_ms % 1000 == 0))
+		return &used_until;
+	return NULL;
+}
+
+/* A table in a map of maps is its own handle. */
+static void *look_up(void *map, const void *key)
+{
+	const __u32 index = *(const __u32 *)key;
+
+	if (map == &services)
+		return index == HF_SERVICES_NOW ? current->services : NULL;
+	if (map == &pools)
+		return current->slots;
+	if (map == &summaries)
+		return current->summary;
+	if (map == &cluster)
+		return current->cluster.self ? &current->cluster : NULL;
+	if (map == current->services || map == current->summary || map == &current->cluster)
+		return map;
+	if (map == current->slots)
+		return &current->slots[index];
+	if (map == &backends)
+		return &current->backends[index];
+	if (map == &flows)
+		return index < BUCKETS ? &current->buckets[index] : NULL;
+	if (map == &nexthops)
+		return find_next_hop(index);
+	return map == &asked ? &current->asked[index] : look_up_scratch(map);
+}
+
+static void load_variables(const struct xdp_maps *maps)
+{
+	epoch++;
+	pool_modes[0] = maps->mode;
+	unlisted[0] = maps->unlisted;
+	tunnel_sources[maps->address % HF_SOURCE_CELLS] = maps->address;
+	memcpy(was_visible, maps->visible_before, sizeof(maps->visible_before));
+	backends_return = true;
+	has_direct_backends = false;
+	for (int id = 1; id < BACKENDS; id++)
+		has_direct_backends |= hf_is_direct(maps->backends[id].encapsulation);
+}
+
+uint16_t run_xdp(struct xdp_maps *maps, struct xdp_frame *frame, uint64_t digest, struct hf_ms now)
+{
+	const __u32 range = hf_pin_range(digest);
+	uint16_t host = 0;
+
+	current = maps;
+	now_ms = now.ms;
+	load_variables(maps);
+	macs[0] = hf_mac(frame->data);
+	may_have_pin[range] = maps->may_have_pin[range];
+	frame->ingress_ifindex = IFINDEX;
+	if (holdfast(frame) == XDP_TX)
+		memcpy(&host, frame->data, sizeof(host));
+	maps->may_have_pin[range] = may_have_pin[range];
+	return host;
+}

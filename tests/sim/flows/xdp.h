@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Runs a node's XDP program in this process, on maps in memory and a virtual clock. */
+#ifndef HF_TESTS_SIM_FLOWS_XDP_H
+#define HF_TESTS_SIM_FLOWS_XDP_H
+
+#include "lbnode/bpf/pin.h"
+#include "lbnode/bpf/types.h"
+#include "lbnode/dataplane/rings.h"
+#include "lib/time.h"
+
+/* Hosts have numbers: backends from 1 on, and then nodes. A host's number is also the index of its
+ * next hop, and the first two bytes of its MAC address. */
+#define BACKENDS 7
+#define BUCKETS	 1280
+
+struct xdp_maps {
+	struct hf_bucket buckets[BUCKETS];
+	struct hf_backend backends[BACKENDS];
+	struct hf_cluster cluster;
+	struct hf_service_table *services;
+	struct hf_slot *slots; /* of the only pool */
+	struct hf_summary *summary;
+	struct hf_unlisted unlisted;
+	struct hf_rings *rings;
+	uint32_t address;
+	uint32_t visible_before[BACKENDS];
+	uint8_t mode, may_have_pin[HF_PIN_RANGES];
+	uint16_t noted[1 << 18];
+	uint64_t asked[1 << 14];
+};
+
+struct xdp_frame {
+	uint8_t *data, *data_end; /* in `room` */
+	uint32_t ingress_ifindex;
+	uint8_t room[512] __attribute__((aligned(8)));
+};
+
+/* `digest` is that of the frame's flow. Returns the host that the frame goes to; 0: none. */
+uint16_t run_xdp(struct xdp_maps *maps, struct xdp_frame *frame, uint64_t digest, struct hf_ms now);
+
+#endif

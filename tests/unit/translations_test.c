@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Which connections behind NAT stay in lbhost's list after their entries have vanished. */
+#include "lbhost/translations.h"
+#include "tests/unit/unit.h"
+
+static struct hf_translations nat;
+static uint32_t last_idle_ms;
+
+static bool count_entry(void *count, const struct hf_list_entry *entry)
+{
+	last_idle_ms = entry->value;
+	return ++*(uint32_t *)count;
+}
+
+/* A dump with the clients from `first` up to `end`. Returns the number of untracked connections. */
+static uint32_t dump(int64_t now, uint32_t first, uint32_t end, bool are_established)
+{
+	uint32_t untracked = 0;
+
+	assert_true(hf_translations_begin(&nat, HF_MS(now)));
+	for (uint32_t i = first; i < end; i++) {
+		const struct hf_list_entry entry = { HF_ENTRY_CONNECTION,
+						     { .source = { i }, .family = 4 },
+						     100 };
+
+		assert_true(hf_translations_note(&nat, &entry, are_established));
+	}
+	assert_true(hf_translations_end(&nat, count_entry, &untracked));
+	return untracked;
+}
+
+static void a_connection_stays_until_it_closes_or_its_time_is_up(void **state)
+{
+	(void)state;
+	assert_int_equal(dump(0, 0, 100, true), 0);
+	assert_int_equal(dump(5000, 0, 10, true), 90);
+	assert_int_equal(last_idle_ms, 5100);
+	assert_int_equal(dump(10000, 0, 20, false), 80);
+	assert_int_equal(dump(HF_UNTRACKED_MS, 0, 0, false), 80);
+	assert_int_equal(dump(HF_UNTRACKED_MS + 1, 0, 0, false), 0);
+	hf_translations_clear(&nat);
+}
+
+static void unseen_ends_do_not_pile_up(void **state)
+{
+	(void)state;
+	for (uint32_t i = 0; i < 50; i++)
+		assert_in_range(dump(i, i * 1000, (i + 1) * 1000, true), 0, 1000 + 4096);
+	hf_translations_clear(&nat);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_connection_stays_until_it_closes_or_its_time_is_up),
+		cmocka_unit_test(unseen_ends_do_not_pile_up),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
