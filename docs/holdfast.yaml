@@ -11,12 +11,12 @@
 #   cluster: key_file, insecure, name, port, owners
 #   node: name, interfaces, xdp_mode, gossip_address
 #   bgp: bird_socket, include, device
-#   tables.flows, and all of metrics
+#   tables.flows, kubernetes, and all of metrics
 
 cluster:
     # The keys that all nodes share. Create the file with `syncd keygen /etc/holdfast/cluster.key`
     # on one node, and copy it to the others with its group (holdfast-key) and mode (0640).
-    # docs/syncd.md explains how to change keys on running nodes.
+    # docs/operation/security.md explains how to change keys on running nodes.
     key_file: /etc/holdfast/cluster.key
     # To try Holdfast without a key, write `insecure: true` instead of `key_file`.
     #
@@ -40,19 +40,20 @@ cluster:
 # VIPs, next hops and each pool's first backend count, too.
 node:
     name: lb1
-    # Interfaces on which clients' packets arrive. The XDP program is attached to each.
+    # Interfaces on which clients' packets arrive. The data plane is attached to each.
     interfaces: [eth0, eth1]
-    # native, or generic for drivers without native XDP, which is much slower. Packets may leave by
-    # any device. If XDP can't redirect to it (a bridge, a macvlan), the kernel sends them, which
-    # costs more; lbnode logs this, and the counter by_kernel counts them.
-    xdp_mode: native
+    # auto: native XDP if all interfaces take it, otherwise tc. Or native, tc or generic
+    # (docs/setup/cards.md).
+    # Packets may leave by any device. If XDP can't redirect to it (a bridge, a macvlan), the kernel
+    # sends them, which costs more; lbnode logs this, and the counter by_kernel counts them.
+    xdp_mode: auto
     # Source addresses of tunnels to the backends, at most one prefix for each family. The network
     # must route it to this node. With a prefix the source differs from flow to flow, so that ECMP
     # and the backends' receive queues can spread IPIP; GUE has its UDP source port for that.
     # Backends must accept these addresses (lbhost --nodes). They must be local on this node (see
     # set_up), because routers send ICMP errors to them, and lists of connections are fetched from
     # them. Tunnels to them are dropped, except for those in which backends answer. Returns also
-    # work without this key (docs/connections.md).
+    # work without this key (docs/internals/connections.md).
     addresses: [198.51.100.16/28, "2001:db8:1b:1::/64"]
     # true: lbnode makes these addresses and the VIPs local, except for VIPs on its own subnets.
     set_up: false
@@ -79,20 +80,26 @@ timeouts:
     udp: 120
     drain: 3600             # how long a drained or removed backend keeps its flows
 
-# How VIPs reach the nodes without BGP, or beside it (docs/steady.md). The same on all nodes.
+# How VIPs reach the nodes without BGP, or beside it (docs/setup/arp.md). The same on all nodes.
 # announce:
 #     # One node answers ARP and neighbour discovery for each VIP that is on the nodes' subnet.
 #     arp: true
 #     # Next hops for the routers' static routes. The same as bgp.steady.
 #     steady: {next_hops: 16, prefix: 192.0.2.64/28}
 
-# How lbbgp announces the services' addresses through BIRD (docs/bgp.md). Without this section and
-# `announce`, that is up to you. The same on all nodes, except for local_as if each has its own.
+# How lbbgp announces the services' addresses through BIRD (docs/setup/bgp.md). Without this section
+# and `announce`, that is up to you. The same on all nodes, except for local_as if each has its own.
 bgp:
     local_as: 64602
     # BIRD's names of the sessions that must export the VIPs: lbbgp reports if one is down or lacks
     # VIPs. Default: all BGP sessions.
     peers: [spine1_v4, spine1_v6, spine2_v4, spine2_v6]
+    # Sessions for `lbbgp --print-bird-conf`, which is all that reads them. Only name, address and
+    # `as` are required. multihop is the most hops to the router.
+    # sessions:
+    #     - {name: spine1_v4, address: 192.0.2.1, as: 64601, local_as: 64602, port: 179, bfd: true,
+    #        source: 192.0.2.11, multihop: 2, hold_time: 9, password_file: /etc/holdfast/spine1}
+    # listen_port: 179 # another one lets BIRD run beside a second BGP daemon
     # BIRD's control socket, and the file that lbbgp writes for BIRD's configuration to include
     # (`include "/var/lib/holdfast/bgp/*.conf";`).
     bird_socket: /run/bird/bird.ctl
@@ -100,8 +107,9 @@ bgp:
     # The network device to which the VIPs' routes in BIRD lead. It disappears with lbbgp, which
     # withdraws the VIPs.
     device: holdfast0
-    # How long VIPs stay announced after lbnode has last renewed its lease. It must be longer than a
-    # restart of lbnode, or each upgrade withdraws the node's VIPs.
+    # How long lbnode's lease lasts without a renewal. Then the node's VIPs are marked as drained,
+    # and 60 s later they are withdrawn. It must be longer than a restart of lbnode, or each upgrade
+    # moves the node's traffic.
     lease_time: 10
     # How long a node that starts without a flow table waits for the other nodes' records before it
     # is announced.
@@ -126,7 +134,7 @@ bgp:
     ucmp: true
     # Virtual next hops, for nodes that share a segment with their routers: the first addresses of a
     # prefix there that no host uses. Nodes take them over from each other, so routers never hash
-    # flows again (docs/steady.md).
+    # flows again (docs/setup/static-routes.md).
     # steady: {next_hops: 16, prefix: 192.0.2.64/28, prefix_ipv6: "2001:db8::40/124"}
 
 # Metrics for Prometheus, by HTTP at /metrics: lbnode at this port, syncd at the next one, lbbgp at
@@ -135,8 +143,28 @@ metrics:
     address: 127.0.0.1
     port: 9160
 
-# Files with more services and pools, which nodes follow without a reload (docs/health.md).
+# Files with more services and pools, which nodes follow without a reload
+# (docs/setup/discovery.md).
 # service_files: [/var/lib/holdfast/feed/kubernetes.services]
+# What each of these files may contain. Entries beyond a limit are left out, and reported.
+# service_file_limits:
+#     - file: /var/lib/holdfast/feed/kubernetes.services
+#       # Its VIPs: prefixes, addresses or FIRST-LAST. Default: any but those of nodes and backends.
+#       addresses: [203.0.113.128/25, "2001:db8:cafe::/64"]
+#       # The sum of its pools' table_size; a slot takes 8 bytes. Default: 65,537 for each pool and
+#       # 4.2 million more, but 33 million at most.
+#       slots: 33000000
+# true: the backends are Kubernetes workers (docs/setup/kubernetes.md). VIPs are not local, and
+# their other ports are closed. Removed services do not drain, and UDP flows leave removed backends.
+# A backend of a service file is down unless its lbhost answers.
+kubernetes: false
+
+# How this node announces some VIPs. The first entry that has a VIP counts.
+# vip_ranges:
+#     - addresses: 203.0.113.10-203.0.113.20 # or a prefix
+#       communities: ["64602:100", "64602:2:100"] # added to their BGP routes
+#       arp: true             # false: with announce.arp, only other nodes answer for them
+#       interfaces: [eth0.20] # answer on the one with their subnet, or else on the first that is up
 
 # What clients connect to. Packets for other addresses, ports and protocols are left to the kernel.
 services:
@@ -148,10 +176,15 @@ services:
     # its addresses and ports, and to another backend if the pool has changed. This breaks TCP
     # connections.
     - {address: 203.0.113.10, port: 53, protocol: udp, pool: web, stateless: true}
-    # mptcp: all subflows of an MPTCP connection go to one backend (docs/named-connections.md).
+    # mptcp: all subflows of an MPTCP connection go to one backend
+    # (docs/setup/named-connections.md).
     - {address: 203.0.113.10, port: 8443, protocol: tcp, pool: web, mptcp: true}
     # vip_nodes: instead of bgp.vip_nodes. The largest number of a VIP's services counts.
     - {address: 203.0.113.12, port: 443, protocol: tcp, pool: web, vip_nodes: 4}
+    # allow, deny: addresses and prefixes of clients. Those in deny are dropped. With allow, so are
+    # all that it lacks. allow_file and deny_file name files of them (docs/setup/clients.md).
+    # - {address: 203.0.113.10, port: 22, protocol: tcp, pool: web, allow: [198.51.100.0/24]}
+    # - {address: 203.0.113.10, port: 25, protocol: tcp, pool: web, deny_file: /etc/holdfast/denied}
     # A range of ports, or all ports. Where services overlap, the most specific one counts: an
     # address before a prefix, then fewer ports before more, then one protocol before all.
     - {address: 203.0.113.11, port: 27000-27999, protocol: udp, pool: games}
@@ -167,25 +200,26 @@ services:
 pools:
     - name: web
       # ipip or gue. Either carries IPv4 and IPv6, over the family of the backend's address.
-      # none: direct routing, to backends on the node's link that need no lbhost (docs/direct.md).
+      # none: direct routing, to backends on the node's link that need no lbhost
+      # (docs/setup/direct-routing.md).
       encapsulation: ipip
       # Number of slots in the Maglev table, a prime. About a hundred for each backend spread the
-      # flows evenly. Default: 65,537.
+      # flows evenly. A smaller table is faster. Default: 65,537.
       table_size: 65537
       # Whether a packet that no node knows may name a second backend, by GUE, if that one's lbhost
       # is too old to return packets. All backends must run lbhost, and hide no sockets from it.
       # Default: true with gue or cookies, otherwise false.
       last_chance: true
       # Whether TCP connections go without pins while their backend's lbhost lists them. Backends
-      # return packets either way (docs/connections.md). Default: true.
+      # return packets either way (docs/internals/connections.md). Default: true.
       settle: true
-      # Health check (docs/health.md). Without it, backends count as up.
+      # Health check (docs/setup/health-checks.md). Without it, backends count as up.
       check:
           # tcp, http, https, udp, dns or command.
           type: http
           # tunnel: through the tunnel to the VIP, like clients' packets. address: to the backend's
-          # own address, which proves less. Default: tunnel, but address for commands, and if `port`
-          # is not the service's.
+          # own address, which proves less. local: each backend is a node, and checks itself.
+          # Default: tunnel, but address for commands, and if `port` is not the service's.
           through: tunnel
           interval: 2 # 0.1 to 3600; default: 2
           timeout: 1  # at most the interval; default: half of it, at most 1
@@ -198,7 +232,7 @@ pools:
           status: 200-399       # default
           body: fine            # must occur in the first 64 KiB of the answer; default: any body
           # Whether the header X-Load-Balancing-Endpoint-Weight of the answer, 0 to 1,000, replaces
-          # the backend's weight (docs/pools.md). Default: false.
+          # the backend's weight (docs/setup/pools.md). Default: false.
           reported_weight: false
           # For udp: `send: ping`, and `expect: pong` unless any answer will do. Both may contain
           # any bytes: `"\x1b\0\0"`, or base64 for bytes from \x80 on: `!!binary gAE=`.
@@ -207,8 +241,8 @@ pools:
           # environment has HOLDFAST_POOL, HOLDFAST_BACKEND, HOLDFAST_ADDRESS and HOLDFAST_PORT.
       # How QUIC servers encode their server ID in connection IDs (draft-ietf-quic-load-balancers),
       # so that a connection keeps its backend when its client's address changes
-      # (docs/named-connections.md). Up to seven entries, told apart by the first three bits of the
-      # IDs.
+      # (docs/setup/named-connections.md). Up to seven entries, told apart by the first three bits
+      # of the IDs.
       quic_lb:
           - rotation: 0         # 0 to 6; default: 0
             server_id_length: 8 # bytes, 1 to 15; default: 8
@@ -216,7 +250,7 @@ pools:
             # key_file: /etc/holdfast/quic.key # 32 hex digits; default: IDs are not encrypted
       # timestamps: TCP connections name their backend in their timestamps, so that any node finds
       # it without asking others. All backends must run lbhost with the options that `lbctl cookie`
-      # prints. docs/named-connections.md also mentions patents. Default: none.
+      # prints. docs/setup/named-connections.md also mentions patents. Default: none.
       # cookie: timestamps
       # cookie_key_file: /etc/holdfast/cookie.key # 32 hex digits, on all nodes and backends
       # cookie_bits: 10 # of an ID, 1 to 16; each more halves the longest silence, an hour with 10
@@ -225,15 +259,21 @@ pools:
       # If more than this percentage of the backends go down within ten seconds, all get traffic,
       # except those that refuse connections. Default: 100, which means never.
       panic_threshold: 50
+      # one: only one backend gets new flows, and the others stand by in their order
+      # (docs/setup/pools.md). Default: all.
+      active: all
+      # With `active: one`, whether traffic goes back to the preferred backend when that is up
+      # again. Default: true.
+      # preempt: false
       # Whether all backends serve while none passes its check. With false, clients get what
-      # no_backend says, and there can be no panic_threshold (docs/pools.md). Default: true.
+      # no_backend says, and there can be no panic_threshold (docs/setup/pools.md). Default: true.
       fail_open: true
       # What happens to the TCP connections of a backend that goes down: keep or reset. Default:
       # keep.
       on_down: keep
       # What to do with a backend that passes its check but does not answer clients
-      # (docs/health.md): down, report (by `lbctl status`) or off. Default: down until half of the
-      # pool is down; report with affinity, with `on_down: reset`, or without a check.
+      # (docs/setup/passive-health.md): down, report (by `lbctl status`) or off. Default: down until
+      # half of the pool is down; report with affinity, with `on_down: reset`, or without a check.
       passive: down
       # What clients get when no backend serves: reject (a reset or "port unreachable") or drop
       # (nothing). Default: reject.
@@ -242,7 +282,7 @@ pools:
       # the pool's VIPs; if all backends are down, bgp.on_all_down decides. A node that can reach
       # fewer of the usable ones withdraws the VIPs, too. Default: 1.
       min_backends: 1
-      # Each runs lbhost (`lbhost enable`), or is set up as in docs/direct.md.
+      # Each runs lbhost (`lbhost enable`), or is set up as in docs/setup/direct-routing.md.
       backends:
           - {name: web1, address: 192.0.2.101}
           - {name: web2, address: 192.0.2.102, weight: 50} # 1 to 65,535; default: 100

@@ -1,0 +1,71 @@
+# The manual as a web site: scripts/manual builds it.
+site_name: Holdfast
+site_dir: build/manual
+use_directory_urls: false
+theme: {name: readthedocs, highlightjs: false, navigation_depth: 2}
+extra_css: [manual.css]
+hooks: [scripts/manual_hooks.py]
+nav:
+    - Contents: README.md
+    - Start:
+          - start/install.md
+          - start/two-servers.md
+          - start/anycast.md
+          - start/kubernetes.md
+    - Concepts:
+          - concepts/connection.md
+          - concepts/promise.md
+          - concepts/choosing.md
+          - concepts/comparison.md
+          - concepts/terms.md
+    - Recipes:
+          - recipes/https.md
+          - recipes/database.md
+          - recipes/dns.md
+          - recipes/vpn.md
+          - recipes/standby-site.md
+          - recipes/from-keepalived.md
+          - recipes/from-metallb.md
+    - Setting up:
+          - setup/arp.md
+          - setup/static-routes.md
+          - setup/bgp.md
+          - setup/cards.md
+          - setup/backends.md
+          - setup/direct-routing.md
+          - setup/nodes-as-backends.md
+          - setup/health-checks.md
+          - setup/passive-health.md
+          - setup/pools.md
+          - setup/discovery.md
+          - setup/clients.md
+          - setup/named-connections.md
+          - setup/kubernetes.md
+    - Operation:
+          - operation/troubleshooting.md
+          - operation/monitoring.md
+          - operation/alerts.md
+          - operation/status-page.md
+          - operation/outages.md
+          - operation/changes.md
+          - operation/maintenance.md
+          - operation/upgrades.md
+          - operation/security.md
+    - Reference:
+          - reference/keys.md
+          - reference/commands.md
+          - reference/exit-statuses.md
+          - reference/metrics.md
+          - reference/ports.md
+          - reference/limits.md
+          - reference/performance.md
+    - Internals:
+          - internals/architecture.md
+          - internals/connections.md
+          - internals/syncd.md
+          - internals/formats.md
+          - internals/lab.md
+          - internals/stock-machines.md
+          - internals/contributing.md
+          - internals/dependencies.md
+          - internals/releases.md
