@@ -28,8 +28,8 @@ cluster:
     # Port of gossip (UDP), and of snapshots and commands (TCP). A seed may have its own
     # (HOST:PORT).
     port: 6090
-    # How many nodes store each flow's record: 1 to 3, the same on all nodes. With 2, no record is
-    # lost when a node dies.
+    # How many nodes keep a copy (a record) of each shared flow table entry: 1 to 3, the same on all
+    # nodes. With 2, no record is lost when a node dies.
     owners: 2
     # Where all nodes' tunnels come from, for the lbhost of a node that is a backend, too. It always
     # accepts the subnet of that backend's address, and this node's own node.addresses.
@@ -52,8 +52,8 @@ node:
     # and the backends' receive queues can spread IPIP; GUE has its UDP source port for that.
     # Backends must accept these addresses (lbhost --nodes). They must be local on this node (see
     # set_up), because routers send ICMP errors to them, and lists of connections are fetched from
-    # them. Tunnels to them are dropped, except for those in which backends answer. Returns also
-    # work without this key (docs/internals/connections.md).
+    # them. Tunnels to them are dropped, except for those in which backends answer. Backends can
+    # send packets back to a node without this key, too (docs/concepts/connection.md).
     addresses: [198.51.100.16/28, "2001:db8:1b:1::/64"]
     # true: lbnode makes these addresses and the VIPs local, except for VIPs on its own subnets.
     set_up: false
@@ -206,12 +206,15 @@ pools:
       # Number of slots in the Maglev table, a prime. About a hundred for each backend spread the
       # flows evenly. A smaller table is faster. Default: 65,537.
       table_size: 65537
-      # Whether a packet that no node knows may name a second backend, by GUE, if that one's lbhost
-      # is too old to return packets. All backends must run lbhost, and hide no sockets from it.
-      # Default: true with gue or cookies, otherwise false.
+      # Whether a backend may pass a packet of a connection that it lacks on to a second backend,
+      # which the node names in a GUE header. Nodes use this only if that second backend can't send
+      # packets back to them: its lbhost is too old, or a firewall drops those packets. All backends
+      # must run lbhost, and hide no sockets from it. Default: true with gue or cookies, otherwise
+      # false.
       last_chance: true
-      # Whether TCP connections go without pins while their backend's lbhost lists them. Backends
-      # return packets either way (docs/internals/connections.md). Default: true.
+      # true: nodes keep no flow table entry for most TCP connections, and rely on the lists that
+      # the backends' lbhost gives them. false: they keep an entry for each connection. Either way,
+      # backends send back packets that are not theirs (docs/concepts/connection.md). Default: true.
       settle: true
       # Health check (docs/setup/health-checks.md). Without it, backends count as up.
       check:
