@@ -48,8 +48,17 @@ def find_lost_abbreviations(build: str, release: str) -> list[str]:
     return lost
 
 
+def read_with_additions(release: str, kind: str) -> surface.Facts:
+    """A release that only added facts to this one links to its stored files."""
+    facts: surface.Facts = {}
+    for folder in map(os.path.dirname, sorted(glob.glob(f"{HERE}/*/{kind}.txt"))):
+        if os.path.realpath(f"{folder}/stored") == f"{release}/stored":
+            facts |= surface.read_facts(folder, kind)
+    return facts
+
+
 def check(build: str, release: str) -> list[str]:
-    recorded = {kind: surface.read_facts(release, kind) for kind in surface.KINDS}
+    recorded = {kind: read_with_additions(release, kind) for kind in surface.KINDS}
     of_node = {kind: recorded[kind] for kind in surface.OF_NODE}
     found = surface.look(build, release, list(recorded["commands"]),
                          lambda facts: not find_faults(of_node, facts))

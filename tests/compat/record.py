@@ -1,7 +1,10 @@
 #!/usr/bin/env python3
 """Records what users of a release rely on, for check.py, by the release's own build.
 
-    tests/compat/record.py COMMIT       makes tests/compat/COMMIT, once
+    tests/compat/record.py COMMIT [EARLIER]      makes tests/compat/COMMIT, once
+
+With EARLIER, a recorded release that has the same options, keys and stored files, the folder gets
+only the facts that COMMIT has added, and links to the files of EARLIER.
 
 `next` has the command lines and files that go into it; new options and keys are to be added there.
 """
@@ -107,6 +110,24 @@ def record(helm: str, build: str, commit: str) -> None:
         subprocess.run(["git", "-C", TOP, "show", f"{commit}:docs/holdfast.yaml"], stdout=full,
                        check=True)
     store(build, release)
+    found = look_until_settled(build, release, read_lines())
+    found["chart"] = record_chart(helm, build, release)
+    write_facts(release, found)
+
+
+def record_additions(build: str, commit: str, earlier: str) -> None:
+    release, base = os.path.join(HERE, commit), os.path.join(HERE, earlier)
+    found = look_until_settled(build, base, list(surface.read_facts(base, "commands")))
+    os.mkdir(release)
+    for folder in ("files", "stored"):
+        os.symlink(f"../{earlier}/{folder}", f"{release}/{folder}")
+    for kind, facts in found.items():
+        known = surface.read_facts(base, kind)
+        if added := {subject: value for subject, value in facts.items() if subject not in known}:
+            write_facts(release, {kind: added})
+
+
+def look_until_settled(build: str, release: str, lines: list[str]) -> dict[str, surface.Facts]:
     last: list[tuple[float, dict[str, surface.Facts]]] = []
 
     def is_settled(facts: dict[str, surface.Facts]) -> bool:
@@ -116,21 +137,27 @@ def record(helm: str, build: str, commit: str) -> None:
             last[:] = [(time.monotonic(), now)]
         return time.monotonic() - last[0][0] > 5
 
-    found = surface.look(build, release, read_lines(), is_settled)
-    found["chart"] = record_chart(helm, build, release)
+    return surface.look(build, release, lines, is_settled)
+
+
+def write_facts(release: str, found: dict[str, surface.Facts]) -> None:
     for kind, facts in found.items():
         with open(f"{release}/{kind}.txt", "w", encoding="utf-8") as file:
             file.writelines(f"{subject}: {value}\n" for subject, value in facts.items())
 
 
 def main() -> None:
-    if len(sys.argv) != 2:
+    if len(sys.argv) not in (2, 3):
         sys.exit(__doc__)
     build = subprocess.run([f"{TOP}/scripts/build-release", sys.argv[1]], stdout=subprocess.PIPE,
                            text=True, check=True).stdout.strip()
-    helm = chart.find_helm()
-    surface.enter_namespaces()
-    record(helm, build, sys.argv[1])
+    if len(sys.argv) == 3:
+        surface.enter_namespaces()
+        record_additions(build, sys.argv[1], sys.argv[2])
+    else:
+        helm = chart.find_helm()
+        surface.enter_namespaces()
+        record(helm, build, sys.argv[1])
 
 
 if __name__ == "__main__":
