@@ -161,6 +161,9 @@ static void reap_lbhost(struct hf_own_backend *o)
 	o->child = 0;
 	if (!status)
 		return;
+	if (WIFSIGNALED(status) && WTERMSIG(status) != SIGTERM) /* it has had no time to say why */
+		hf_warning("process lbhost ended with signal %d, and is restarted",
+			   WTERMSIG(status));
 	o->again = HF_MS(hf_now().ms + AGAIN_MS);
 	o->trouble = "its lbhost has failed";
 	o->remedy = "journalctl -n 30 -u lbnode";
