@@ -201,7 +201,7 @@ int hf_command_check(const struct hf_context *context)
 		fprintf(stderr, "%s\n", error.text);
 		return HF_EXIT_FAILED;
 	}
-	if (!context->offline)
+	if (!context->offline && !config->node.sets_up)
 		warn_of_lacks(config);
 	for (uint32_t i = 0; i < config->pool_count; i++) {
 		warn_of_light_backends(&config->pools[i]);
