@@ -34,7 +34,7 @@
 #include "lib/stamp.h"
 
 /* An owner forgets a record that is not refreshed for this long. Nodes refresh each minute, so
- * three refreshes may get lost. */
+ * two refreshes may get lost. */
 #define HF_RECORD_LIFE	  HF_AGE(200 * HF_STAMPS_SECOND)
 #define HF_RECORD_AGE_MAX 4095 /* tenths of a second, as packed */
 
