@@ -148,5 +148,6 @@ end_load() {
     kill -INT $(pgrep -f 'flowload --json')
     wait_for 30 "the load to end" test -s $work/load
     cat $work/load
-    check "no connection broke" jq -e '.broken + .stalled == 0 and .connections == 500' $work/load
+    check "no connection broke" has_kept_all
 }
+has_kept_all() { json_holds '.broken + .stalled == 0 and .connections == 500' <$work/load; }

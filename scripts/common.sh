@@ -14,6 +14,15 @@ die() { printf 'error: %s\n' "$*" >&3; exit 1; }
 
 need_root() { [ "$(id -u)" = 0 ] || die "run as root: namespaces and BPF need it"; }
 
+# For claims that must fail if their evidence is missing. `! COMMAND | grep` holds whenever the command fails, and jq 1.6
+# with -e succeeds on empty input.
+does_not_print() { # EXTENDED-PATTERN COMMAND...
+    local printed
+    printed=$("${@:2}") || { printf '%s\n' "$printed" "this has failed: ${*:2}"; return 1; }
+    [ -z "$printed" ] || ! grep -aE -- "$1" <<<"$printed"
+}
+json_holds() { jq -en "${@:2}" "input | ($1)"; } # FILTER [JQ-OPTION...]: of standard input
+
 # Where this machine gets Debian's packages.
 debian_mirror() {
     local mirror; mirror=$(apt-cache policy base-files | grep -o 'https\?://[^ ]*debian' | grep -v security | head -1 || true)

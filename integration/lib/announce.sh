@@ -43,7 +43,7 @@ restart_lbbgp() { kill_program "$1" lbbgp; start_lbbgp "$1"; } # NODE
 # Milliseconds from the command's start until the spines' kernels have it so, as JSON by spine; null
 # where they have not within FIB_PATIENCE seconds from its end.
 fib_time() { # gone|there VIP[,VIP...] NODE COMMAND...
-    local to from watcher line s spines=()
+    local to from watcher line s spines=() status=0
     for s in $SPINE_NAMES; do spines+=("$PREFIX$s"); done
     coproc FIB {
         exec /usr/bin/python3 integration/fib_time.py "$1" "$2" "$3" "${FIB_PATIENCE:-60}" \
@@ -54,10 +54,11 @@ fib_time() { # gone|there VIP[,VIP...] NODE COMMAND...
     exec {from}<&"${FIB[0]}" {to}>&"${FIB[1]}"
     read -r line <&$from
     echo "$EPOCHREALTIME" >&$to
-    "${@:4}" >/dev/null {from}<&- {to}>&-
+    "${@:4}" >/dev/null {from}<&- {to}>&- || status=$?
     echo >&$to
     cat <&$from
     exec {from}<&- {to}>&-
+    [ $status = 0 ] || { echo "this has failed: ${*:4}"; return 1; }
     wait "$watcher"
 }
 # The claim is that the command has this effect; the line tells after how many milliseconds.
@@ -73,6 +74,6 @@ expect_not_gone() { # SECONDS CLAIM VIP NODE COMMAND...
     expect "$2" never_goes "$1" "${@:3}"
 }
 never_goes() {
-    FIB_PATIENCE=$1 save_times gone "${@:2}"
+    FIB_PATIENCE=$1 save_times gone "${@:2}" # fails if the VIP stays; a failed command leaves text that is not JSON
     gojq -e 'length > 0 and all(.[]; . == null)' "$SCRATCH/times"
 }

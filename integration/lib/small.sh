@@ -26,7 +26,15 @@ explain_failure() {
     for view in status backends vips; do lbctl s1 $view || true; done
     [ ! -e $RUN/failure ] || cat $RUN/failure
 }
-trap '[ $? = 0 ] || explain_failure >&2' EXIT
+judge_end() { # EXIT-STATUS
+    if [ "$1" = 0 ]; then
+        find_crashes '' >$RUN/crashes || return 0
+        note_failure "error: a program has crashed: $(head -n 3 $RUN/crashes)"
+    fi
+    explain_failure >&2
+    exit $(($1 ? $1 : 1))
+}
+trap 'judge_end $?' EXIT
 
 VIP4=192.0.2.100 VIP6=2001:db8::100 ROUTED=203.0.113.10
 STEADY='steady: {next_hops: 8, prefix: 192.0.2.64/29}'

@@ -10,8 +10,8 @@ expect_other_refused() { # CLAIM STATUS PATTERN CONFIG [WRAPPER...]
     expect_refusal "${@:1:3}" in_ns lb1 timeout 120 "${@:5}" "$lbnode" -c "$4" -i "${PREFIX}other"
 }
 has_program() { in_ns lb1 ip link show spine1 | grep prog/xdp; }
-has_no_program() { ! has_program; }
-has_no_filter() { ! tc_programs lb1 spine1 | grep holdfast_send; }
+has_no_program() { does_not_print prog/xdp in_ns lb1 ip link show spine1; }
+has_no_filter() { does_not_print holdfast_send tc_programs lb1 spine1; }
 is_pinned() { [ -e "$pins/link-spine1" ] && [ -e "$pins/program" ] && [ -e "$pins/flows" ]; }
 has_no_staged_pins() { ! compgen -G "$pins/new-*"; }
 

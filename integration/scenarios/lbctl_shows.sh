@@ -3,11 +3,11 @@
 source "$(dirname "$0")/../lib/scenario.sh"
 
 VIEWS="status nodes services backends flows sync bgp counters overrides doctor"
-is_json() { ask lb1 "$1" | jq -e type; } # VIEW
+is_json() { ask lb1 "$1" | json_holds type; } # VIEW
 is_plain() {                             # VIEW: without colours; 1: something is wrong
     local status=0
     lbctl lb1 "$1" >"$SCRATCH/text" || status=$?
-    [ $status -le 1 ] && ! grep $'\033' "$SCRATCH/text"
+    [ $status -le 1 ] && [ -s "$SCRATCH/text" ] && ! grep $'\033' "$SCRATCH/text"
 }
 new_flows() { # PORT: of the first VIP, on all nodes
     ask_for lb1 services "[.nodes[].services[] | select(.address == \"${VIPS[0]}\" and
@@ -20,7 +20,7 @@ show_on_terminal() { # 80 columns wide
     [ $status -le 1 ]
 }
 fits_terminal() { # without its colours
-    ! sed 's/\x1b\[[0-9;]*m//g; s/\r//' "$SCRATCH/screen" | grep '.\{81\}'
+    does_not_print '.{81}' sed 's/\x1b\[[0-9;]*m//g; s/\r//' "$SCRATCH/screen"
 }
 has_node_lines() {
     lbctl lb1 status | tee "$SCRATCH/text"
@@ -46,8 +46,8 @@ expect_within 10 "each node has a line of its own" has_node_lines
 
 (cd "$SCRATCH" && lbctl lb1 support-bundle bundle.tar.gz >/dev/null 2>&1)
 in_bundle() { tar xzOf "$SCRATCH/bundle.tar.gz" --wildcards "$@"; } # [FILE]
-bundle_has_state() { in_bundle '*/status.json' | jq -e .nodes; }
-bundle_has_no_key() { ! in_bundle | grep -F "$(grep -v '^#' "$RUN/cluster.key" | sed -n 1p)"; }
+bundle_has_state() { in_bundle '*/status.json' | json_holds .nodes; }
+bundle_has_no_key() { does_not_print "$(grep -v '^#' "$RUN/cluster.key" | sed -n 1p)" in_bundle; }
 expect "a support bundle has the cluster's state" bundle_has_state
 expect "a support bundle has no key" bundle_has_no_key
 stop_load

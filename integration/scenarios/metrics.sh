@@ -21,8 +21,8 @@ are_well_formed() {
 }
 is_in_manual() { # PORT...: prints the metrics that are not
     local port
-    ! for port; do scrape "$port"; done | awk '$2 == "HELP" { print $3 }' | sort -u |
-        grep -vxFf <(grep -o '^| `[a-z_0-9]*' docs/reference/metrics.md | cut -c 4-)
+    for port; do scrape "$port" | awk '$2 == "HELP" { print $3 }' | grep . || return; done >"$SCRATCH/names"
+    ! grep -vxFf <(grep -o '^| `[a-z_0-9]*' docs/reference/metrics.md | cut -c 4-) "$SCRATCH/names"
 }
 has_flows() { [ "$(value $lbnode 'holdfast_flows{state="established"}')" -gt 100 ]; }
 # Whatever exports a counter knows it by its former name, too.

@@ -19,7 +19,7 @@ is_refused_list() { # HOST SOURCE VERSION
 has_few_list_connections() { [ "$(in_ns lb1 ss -Htn state established dst "${ADDRESS4[be1]}:6091" | wc -l)" -le 16 ]; }
 has_no_pins() { has "$1" lbnode '.flows.established == 0'; } # NODE
 has_exceptions() { has "$1" lbnode ".flows.established >= 900"; } # NODE
-has_closed() { ! client ss -Htn exclude time-wait "sport >= :$1 and sport < :$FIRST_EPHEMERAL_PORT" | grep .; } # FIRST-PORT
+has_closed() { does_not_print . client ss -Htn exclude time-wait "sport >= :$1 and sport < :$FIRST_EPHEMERAL_PORT"; } # FIRST-PORT
 drain_and_settle() { # BACKEND
     override lb1 "+/$1=drain" >/dev/null
     wait_for 10 "$1 to drain" backend_is "$1" drained

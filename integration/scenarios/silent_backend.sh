@@ -69,6 +69,6 @@ expect_within 60 "it serves again when it answers" serves_again
 rehash
 stop_load
 restore_config
-has_no_probes() { ! tc_programs lb1 spine1 | grep holdfast_probe; }
+has_no_probes() { does_not_print holdfast_probe tc_programs lb1 spine1; }
 expect_within 5 "the checks' programs have gone with them" has_no_probes
 expect_within 90 "nobody is named any longer when all is well again" names_none

@@ -49,7 +49,7 @@ check_uploads() {
 
 is_fine() { on "$1" lbctl status; } # NODE
 is_settled() {                      # NODE: new connections get no pins, so only homes lead to them
-    on "$1" lbctl backends --json | jq -e '[.nodes[].backends[] | .state == "up" and .lists and .why_pins == ""] | any and all'
+    on "$1" lbctl backends --json | json_holds '[.nodes[].backends[] | .state == "up" and .lists and .why_pins == ""] | any and all'
 }
 
 # From now on, also after a reboot, the journal says if a running lbnode does not answer for half of its lease.
@@ -71,10 +71,12 @@ END
 has_clean_journal() { # MACHINE
     local faults='lbctl gets no answer|Watchdog timeout|(lb|sync)[a-z]*\.service: Failed|apparmor="DENIED"|Call Trace'
     faults+='|(lbnode|lbhost|syncd|lbbgp)\[.*(Operation not permitted|Permission denied)'
-    on "$1" journalctl >"$work/$1.journal" && ! grep -aE "$faults" "$work/$1.journal"
+    faults+='|process [^ ]+ ended with'
+    on "$1" journalctl >"$work/$1.journal" && [ -s "$work/$1.journal" ] &&
+        ! grep -aE -e "$faults" -f tests/crashes "$work/$1.journal"
 }
 check_journals() {
-    check "lbctl always answered, no watchdog fired, and no daemon failed" for_each has_clean_journal "${MACHINES[@]}"
+    check "lbctl always answered, no watchdog fired, and no program failed" for_each has_clean_journal "${MACHINES[@]}"
     grep -aho 'the event loop stood still[^;]*' "$work"/*.journal | sed 's/^/   /' || true
 }
 

@@ -48,8 +48,8 @@ upgrade() { # MACHINE PACKAGE...
 install_packages() { on "$1" sh -c "apt-get install -y $(printf './%s_*.deb ' "${@:2}")"; } # MACHINE PACKAGE...
 
 was_drained_first() { # MACHINE
-    on "$1" journalctl --boot -1 -o cat >"$work/shutdown"
-    grep -q 'Started lbnode.service' "$work/shutdown" || return 0 # a backend that is no node
+    [[ " ${NODES[*]} " = *" $1 "* ]] || return 0
+    on "$1" journalctl --boot -1 -o cat >"$work/shutdown" || return
     sed -n '/draining: this node.*: shutdown/,$p' "$work/shutdown" | tee "$work/drained" | grep 'Stopping lbnode.service' &&
         { ! on "$1" systemctl is-active -q nginx || grep 'Stopping nginx.service' "$work/drained"; }
 }
@@ -63,7 +63,7 @@ reboot_under_load() { # MACHINE
 }
 has_noticed_loss() { # NODE LOST-NODE
     { on "$1" lbctl status || true; } | grep "$2: the node is dead" &&
-        on "$1" lbctl backends --here --json | jq -e "all(.nodes[0].backends[]; .address != \"${ADDRESS[$2]}\" or .state == \"down\")"
+        on "$1" lbctl backends --here --json | json_holds "all(.nodes[0].backends[]; .address != \"${ADDRESS[$2]}\" or .state == \"down\")"
 }
 pull_cable_under_load() { # NODE OTHER-NODE
     pull_cable "$1"

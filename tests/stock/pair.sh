@@ -13,8 +13,8 @@ guide_line() { code docs/start/two-servers.md "Create the cluster" sh 1 | sed -n
 follow_init() { guide_line web1 | type_in web1; }
 follow_join() { guide_line web2 | sed "s/TOKEN/$token/" | type_in web2; }
 keep_token() { "$@" | tee "$work/invited" && token=$(awk '$2 == "join" { print $4 }' "$work/invited" | grep .); } # COMMAND...
-has_two_nodes() { on web2 lbctl status --json | jq -e '.state == "fine" and (.nodes | length) == 2'; }
-has_backends() { on web1 lbctl backends --json | jq -e "[.nodes[0].backends[].state] == $1"; } # STATES
+has_two_nodes() { on web2 lbctl status --json | json_holds '.state == "fine" and (.nodes | length) == 2'; }
+has_backends() { on web1 lbctl backends --json | json_holds "[.nodes[0].backends[].state] == $1"; } # STATES
 follow_guide() {
     check "lbctl init prints a token" keep_token follow_init
     grep -E " forwards (from tc|by native)" "$work/invited"

@@ -91,11 +91,11 @@ end_connections() {
     kill "$load"
     wait "$load" || true
     cat "$work"/load.{log,json}
-    jq -e '.broken + .stalled == 0' "$work/load.json"
+    json_holds '.broken + .stalled == 0' <"$work/load.json"
 }
 check_connections() { check "no connection broke: $1" end_connections; } # EVENT
 are_listed() {
-    { in_node lbctl backends --here --json || true; } | jq -en 'input | [.nodes[].backends[] | debug | .connections] | add >= 40'
+    { in_node lbctl backends --here --json || true; } | json_holds '[.nodes[].backends[] | debug | .connections] | add >= 40'
 }
 has_only_own_port() {
     local port
