@@ -10,10 +10,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "lbnode/bpf/flow_table.h"
 #include "tests/packet/verdict.h"
+#include "tests/seed.h"
 #include "tests/unit/unit.h"
 
 #define CASES 10000
@@ -284,6 +284,6 @@ int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = { cmocka_unit_test(all_paths_agree) };
 
-	seed = argc > 1 ? strtoul(argv[1], NULL, 10) : (unsigned int)time(NULL);
+	seed = argc > 1 ? strtoul(argv[1], NULL, 10) : test_seed();
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "syncd/core/call.h"
+#include "tests/seed.h"
 #include "tests/sim/sim.h"
 
 static struct sim *sim;
@@ -223,5 +224,6 @@ int main(void)
 		cmocka_unit_test_setup_teardown(whom_nobody_can_ask, begin, end),
 	};
 
+	test_seed_sodium();
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

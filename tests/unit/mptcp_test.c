@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "lib/packet/mptcp.h"
+#include "tests/seed.h"
 #include "tests/unit/unit.h"
 
 static void token_is_of_the_keys_hash(void **state)
@@ -90,5 +91,6 @@ int main(void)
 		cmocka_unit_test(nonsense_is_survived),
 	};
 
+	test_seed_sodium();
 	return cmocka_run_group_tests_name("mptcp", tests, NULL, NULL);
 }

@@ -5,6 +5,7 @@
 
 #include "lbctl/setup/handshake.h"
 #include "lib/sections.h"
+#include "tests/seed.h"
 #include "tests/unit/unit.h"
 
 #define SECRET "the cluster key"
@@ -139,5 +140,6 @@ int main(void)
 		cmocka_unit_test(marks_of_editors_and_documents_are_left_out),
 	};
 
+	test_seed_sodium();
 	return sodium_init() < 0 || cmocka_run_group_tests(tests, NULL, NULL);
 }

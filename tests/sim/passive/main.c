@@ -11,8 +11,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
+#include "tests/seed.h"
 #include "tests/sim/passive/cell.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -160,7 +160,7 @@ static bool run_row(const struct fault *fault, bool is_quiet, struct hf_random *
 
 int main(int argc, char **argv)
 {
-	const uint64_t seed = argc > 1 ? strtoull(argv[1], NULL, 10) : (uint64_t)time(NULL);
+	const uint64_t seed = argc > 1 ? strtoull(argv[1], NULL, 10) : test_seed();
 	struct hf_random random;
 	bool holds = true;
 
