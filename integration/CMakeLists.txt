@@ -41,8 +41,21 @@ bpf_object(pass_bpf bpf/pass.bpf.c)
 bpf_object(wire_bpf bpf/wire.bpf.c)
 add_custom_target(lab_programs ALL DEPENDS pass_bpf_skeleton wire_bpf_skeleton)
 
-# Scenarios, one file a claim, each in a lab of its own. As many run at once as tests/run makes room
-# for (resource groups).
+# lab_test(NAME COMMAND...): as many run at once as tests/run makes room for (resource groups). The gate has these; the
+# others have the label "slow".
+set(gate services reload udp_flows big_transfers all_start_anew gossip rehash node_death drain draining announcements
+    health lbctl_shows chaos chaos_of_homes small_cluster)
+function(lab_test name)
+    set(labels lab)
+    if(NOT name IN_LIST gate)
+        list(APPEND labels slow)
+    endif()
+    add_test(NAME lab.${name} COMMAND ${ARGN})
+    set_tests_properties(lab.${name} PROPERTIES LABELS "${labels}" TIMEOUT 1200 RESOURCE_GROUPS labs:1)
+endfunction()
+set(here ${CMAKE_CURRENT_SOURCE_DIR})
+
+# Scenarios, one file a claim.
 set(scenarios
     services affinity shared_servers udp_flows quic mptcp cookies service_removed replaced_nodes reload nexthops routes big_transfers mtus
     jumbo devices silent_backend causes silent_vip outages fragments backend_agent enabled_backend bound_services containers guest agent kernel_state resources
@@ -50,50 +63,36 @@ set(scenarios
     lbctl_shows lbctl_explains lbctl_traces lbctl_reports lbctl_changes lbctl_rolls_out health
     overrides discovery service_files clients memory silent_path recorder many_reloads many_connections settled upgrade image)
 foreach(scenario ${scenarios})
-    add_test(NAME lab.${scenario} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/in-lab
-             ${CMAKE_CURRENT_SOURCE_DIR}/scenarios/${scenario}.sh)
-    set_tests_properties(lab.${scenario} PROPERTIES LABELS lab TIMEOUT 1200 RESOURCE_GROUPS labs:1)
+    lab_test(${scenario} ${here}/in-lab ${here}/scenarios/${scenario}.sh)
 endforeach()
 
-add_test(NAME lab.small_cluster COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/small-cluster)
-add_test(NAME lab.small_chaos COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/small-chaos 2 arp 4)
-add_test(NAME lab.two_servers COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/two-servers)
-add_test(NAME lab.standby COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/standby)
-add_test(NAME lab.direct COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/direct)
-add_test(NAME lab.hooks COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/hooks)
-add_test(NAME lab.side_effects COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/side-effects)
-set_tests_properties(lab.small_cluster lab.small_chaos lab.two_servers lab.standby lab.direct lab.hooks lab.side_effects
-                     PROPERTIES LABELS lab TIMEOUT 1200 RESOURCE_GROUPS labs:1)
-
-# It builds the last release first. Without history there is none.
-set_tests_properties(lab.upgrade PROPERTIES LABELS "lab;long" SKIP_RETURN_CODE 77)
-
-# It builds the container image first, from Debian's packages.
-set_tests_properties(lab.image PROPERTIES LABELS "lab;long")
+lab_test(small_cluster ${here}/small-cluster)
+lab_test(small_chaos ${here}/small-chaos 2 arp 4)
+lab_test(two_servers ${here}/two-servers)
+lab_test(standby ${here}/standby)
+lab_test(direct ${here}/direct)
+lab_test(hooks ${here}/hooks)
+lab_test(side_effects ${here}/side-effects)
 
 # One of each kind of event; by hand and at random: integration/chaos --minutes.
 string(CONCAT events
-    "programs_killed node_dies backend_killed gossip_cut syncd_killed rolling_restart "
+    "programs_killed node_dies spine_dies backend_killed gossip_cut syncd_killed rolling_restart "
     "resilient_group syn_flood ack_flood all_at_once young_flows")
-set(chaos ${CMAKE_CURRENT_SOURCE_DIR}/in-lab ${CMAKE_CURRENT_SOURCE_DIR}/chaos --udp --connections 2000 --once --plain)
-add_test(NAME lab.chaos COMMAND ${chaos} --events "${events}")
+set(chaos ${here}/in-lab ${here}/chaos --udp --connections 2000 --once --plain)
+lab_test(chaos ${chaos} --events "${events}")
 # All processors are busy meanwhile: for the tests beside it, too.
-add_test(NAME lab.chaos_starved COMMAND ${chaos} --events "${events}" --starve)
-add_test(NAME lab.chaos_of_homes COMMAND ${chaos} --events
+lab_test(chaos_starved ${chaos} --events "${events}" --starve)
+lab_test(chaos_of_homes ${chaos} --events
          "changed_twice lbhost_killed down_but_alive all_restarted rehash_while_down lists_delayed slots_renumbered packets_lost nodes_replaced")
 
 # Unfriendly backends, where both pools settle. Without FRR, since events send all flows through one node.
-set(chaos ${CMAKE_CURRENT_SOURCE_DIR}/in-lab --up "--mode holdfast" ${CMAKE_CURRENT_SOURCE_DIR}/chaos
-    --connections 1000 --once)
-add_test(NAME lab.chaos_of_sockets COMMAND ${chaos} --events
-         "dead_sockets time_wait syn_proxy unknown_backend sockets_lost")
-add_test(NAME lab.chaos_of_lists COMMAND ${chaos} --events "behind_nat without_list list_endless")
-add_test(NAME lab.chaos_behind_nat COMMAND ${chaos} --nat --events "young_flows changed_twice lbhost_killed dead_sockets conntrack_flushed")
-add_test(NAME lab.chaos_of_releases COMMAND ${chaos} --former --events "former_lbhost hosts_downgraded")
-add_test(NAME lab.chaos_of_more_lists COMMAND ${chaos} --events "without_list_crash list_garbage list_lies")
-set_tests_properties(lab.chaos lab.chaos_of_homes lab.chaos_starved lab.chaos_of_sockets lab.chaos_of_lists
-                     lab.chaos_behind_nat lab.chaos_of_releases lab.chaos_of_more_lists
-                     PROPERTIES LABELS lab TIMEOUT 1200 RESOURCE_GROUPS labs:1)
-set_tests_properties(lab.chaos_of_releases lab.chaos_of_more_lists PROPERTIES LABELS "lab;long")
-set_tests_properties(lab.chaos_of_releases PROPERTIES SKIP_RETURN_CODE 77)
+set(chaos ${here}/in-lab --up "--mode holdfast" ${here}/chaos --connections 1000 --once)
+lab_test(chaos_of_sockets ${chaos} --events "dead_sockets time_wait syn_proxy unknown_backend sockets_lost")
+lab_test(chaos_of_lists ${chaos} --events "behind_nat without_list list_endless")
+lab_test(chaos_behind_nat ${chaos} --nat --events "young_flows changed_twice lbhost_killed dead_sockets conntrack_flushed")
+lab_test(chaos_of_releases ${chaos} --former --events "former_lbhost hosts_downgraded")
+lab_test(chaos_of_more_lists ${chaos} --events "without_list_crash list_garbage list_lies")
+
+# These build former releases first. Without history there are none.
+set_tests_properties(lab.upgrade lab.chaos_of_releases PROPERTIES SKIP_RETURN_CODE 77)
 start_longest_first()

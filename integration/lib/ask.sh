@@ -22,16 +22,24 @@ declare -A PART=([syncd]='.nodes[0].syncd // empty |' [lbbgp]='.nodes[0].lbbgp /
 select_json() { # FILTER [JQ-OPTION...]: of standard input
     gojq -L "$TOP/integration/lib" "${@:2}" "include \"holdfast\"; $1"
 }
-ask_for() { ask "$1" "$2" | select_json "${PART[$2]:-} $3" -r; } # HOST VIEW FILTER
-# If it does not hold, it prints the whole answer on one line. On a busy machine a daemon may miss lbctl's time-out,
-# which says nothing about the claim, so it is asked up to three times.
+# On a busy machine a daemon may miss lbctl's time-out, which says nothing about a claim. So these two ask up to three times.
+is_late() { [[ $1 = *'it has not answered '* ]]; } # ANSWER
+ask_for() { # HOST VIEW FILTER
+    local state tries
+    for ((tries = 0; tries < 3; tries++)); do
+        state=$(ask "$1" "$2")
+        is_late "$state" || break
+    done
+    select_json "${PART[$2]:-} $3" -r <<<"$state"
+}
+# If it does not hold, it prints the whole answer on one line.
 has() { # HOST VIEW FILTER
     local - state tries
     for ((tries = 0; tries < 3; tries++)); do
         state=$(ask "$1" "$2")
         # In a trap a bare `return` would be of what was before it.
         select_json "${PART[$2]:-} $3" -e <<<"$state" >/dev/null && return 0
-        [[ $state = *'it has not answered '* ]] || break
+        is_late "$state" || break
     done
     set -f
     # shellcheck disable=SC2086  # splitting joins the lines; replacing newlines would take seconds
@@ -66,7 +74,12 @@ has_risen() { # HOST COUNTER [BY]
     echo "$2 of $1 has risen by $by"
     [ "$by" -ge "${3:-1}" ]
 }
-is_unchanged() { ! has_risen "$@"; } # HOST COUNTER
+has_counters() { has "$1" "$(agent_of "$1")" .counters; } # HOST: `count` takes a host without them for 0
+is_unchanged() { # HOST COUNTER
+    local x
+    for x in ${1/#nodes/$NODE_NAMES}; do has_counters "$x" || return 1; done
+    ! has_risen "$@"
+}
 
 # In all pools that may settle.
 is_settled() {

@@ -185,9 +185,10 @@ event_lbhost_killed() {
     restore_pools
 }
 event_down_but_alive() {
+    local seconds; seconds=$(strict_or_gate 0.2 1)
     pick_backend
     hinder "$PICKED" "tcp dport 7 reject with tcp reset"
-    check_pools "type: tcp, port: 7, through: address, interval: 0.2, timeout: 0.2"
+    check_pools "type: tcp, port: 7, through: address, interval: $seconds, timeout: $seconds"
     wait_for 30 "$PICKED to be down" backend_is "$PICKED" down
     rehash
     a_round

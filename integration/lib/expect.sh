@@ -4,6 +4,18 @@
 
 CLAIM= # what is being checked
 
+# The gate (HF_GATE) must give the same verdict on a busy machine. So its timers are longer, and it leaves out claims that
+# hold only while no daemon is kept waiting. All other runs are strict.
+is_strict() { [ -z "${HF_GATE:-}" ]; }
+strict_or_gate() { if is_strict; then echo "$1"; else echo "$2"; fi; } # STRICT-VALUE GATE-VALUE
+
+# For all that is drawn by $RANDOM, such as ports and the routers' hashes.
+take_seed() { # [SEED]
+    seed=${1:-${HF_SEED:-$((RANDOM + 1))}}
+    RANDOM=$seed
+    say "seed $seed"
+}
+
 pass() {
     CLAIM=
     printf 'PASS: %s\n' "$*"
@@ -33,6 +45,8 @@ expect_within() { # SECONDS CLAIM COMMAND...
     comes_true "$1" capture "${@:3}" || CLAIM="$CLAIM (waited in vain)" refute "${@:3}"
     pass "$CLAIM"
 }
+# It holds now; in the gate, it comes to hold.
+expect_promptly() { if is_strict; then expect "$@"; else expect_within 10 "$@"; fi; } # CLAIM COMMAND...
 # It holds all the time. By polling, since there is nothing to wait for.
 expect_for() { # SECONDS CLAIM COMMAND...
     local until=$((${EPOCHREALTIME%.*} + $1))

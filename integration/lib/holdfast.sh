@@ -77,10 +77,9 @@ put_back_config() { # NODE
 start_daemon() { # NAMESPACE PROGRAM COMMAND...
     : >>"$RUN/log/$1-$2.log" # it may be read before the job below has run
     wc -c <"$RUN/log/$1-$2.log" >"$RUN/$1/$2.from"
-    (
-        trap '' HUP
-        exec setsid nsenter --net="/run/netns/$PREFIX$1" "${@:3}"
-    ) >>"$RUN/log/$1-$2.log" 2>&1 </dev/null 3>&- &
+    trap '' HUP # before the fork, since a reload may come before the job has run
+    setsid nsenter --net="/run/netns/$PREFIX$1" "${@:3}" >>"$RUN/log/$1-$2.log" 2>&1 </dev/null 3>&- &
+    trap - HUP
     echo $! >"$RUN/$1/$2.pid"
     disown # it may well be killed, and nobody wants to read of it
 }
@@ -101,8 +100,10 @@ keygen() { # [STEP]
     chmod 640 "$RUN/cluster.key"
 }
 
+# The key decides which backend a flow gets, so it follows from the tests' seed.
 make_keys() {
     keygen 2>/dev/null
+    [ -z "${HF_SEED:-}" ] || sed -i "s/^flow .*/flow $(sha256sum <<<"$HF_SEED" | cut -c 1-64)/" "$RUN/cluster.key"
     (umask 077 && openssl rand -hex 16 >"$RUN/cookie.key")
 }
 

@@ -40,6 +40,10 @@ clean_up() {
         note_failure "error: the lab is not as it was before"
         status=1
     fi
+    if [ $status = 0 ] && find_crashes "$LOGS_AT_START" >"$SCRATCH/crashes"; then
+        note_failure "error: a program has crashed: $(head -n 3 "$SCRATCH/crashes")"
+        status=1
+    fi
     [ $status = 0 ] || [ $status = 130 ] || explain_failure >&3
     rm -rf "$SCRATCH"
     exit $status
@@ -82,6 +86,7 @@ set -E
 trap 'echo "${BASH_SOURCE[0]##*/}:$LINENO: $BASH_COMMAND" >>"$SCRATCH/commands"' ERR
 trap clean_up EXIT
 trap 'exit 130' INT TERM
+take_seed "${seed:-}"
 ! has_kubernetes || prepare_lab
 wait_for 60 "the lab to be whole" lab_is_whole
 [ "${1:-}" != --starve ] || starve "$RANDOM"

@@ -491,7 +491,7 @@ static bool round_is_over(const struct load *l)
 
 static void end_round(struct load *l)
 {
-	uint64_t longest = 1000.0 / l->settings->rate + LOAD_STALL_MS;
+	uint64_t longest = 1000.0 / l->settings->rate + l->settings->stall_ms;
 
 	if (!l->round_at ||
 	    !(round_is_over(l) || (l->is_last && now_ms(l) - l->round_at > longest)))
@@ -513,7 +513,7 @@ static uint64_t next_tick_ms(const struct load *l)
 }
 
 /* When its time is up the load asks no more, but waits for what it has asked: what has not come
- * after LOAD_STALL_MS is stalled. */
+ * after stall_ms is stalled. */
 static void on_tick(uv_timer_t *timer)
 {
 	struct load *l = timer->data;
@@ -529,7 +529,7 @@ static void on_tick(uv_timer_t *timer)
 	end_round(l);
 	l->tick_at = now + next_tick_ms(l);
 	uv_timer_start(timer, on_tick, l->tick_at - now, 0);
-	if (is_over && (!waiting || now - l->opened_at >= length + LOAD_STALL_MS))
+	if (is_over && (!waiting || now - l->opened_at >= length + l->settings->stall_ms))
 		uv_stop(&l->loop);
 }
 
@@ -586,8 +586,8 @@ static void sum_up(struct load *l)
 	r->connections = l->settings->connections;
 	for (uint32_t i = 0; i < l->started; i++) {
 		struct connection *c = &l->connection[i];
-		bool stalled =
-			c->state == OPEN && c->asked_at && now_ms(l) - c->asked_at >= LOAD_STALL_MS;
+		bool stalled = c->state == OPEN && c->asked_at &&
+			       now_ms(l) - c->asked_at >= l->settings->stall_ms;
 
 		if (fails_to_open(c, 0))
 			end_connection(c, LOAD_NOT_OPENED);

@@ -12,10 +12,11 @@
 
 struct load_settings {
 	uint32_t connections;
-	uint32_t first;	  /* the number of the first one, where several processes share the work */
-	double rate;	  /* requests a second on each connection */
-	uint32_t seconds; /* from when all connections are open */
-	uint16_t port;	  /* the first source port; 0: the kernel chooses them */
+	uint32_t first;	   /* the number of the first one, where several processes share the work */
+	double rate;	   /* requests a second on each connection */
+	uint32_t seconds;  /* from when all connections are open */
+	uint32_t stall_ms; /* how long an answer may take at the end */
+	uint16_t port;	   /* the first source port; 0: the kernel chooses them */
 	struct sockaddr_storage target[LOAD_TARGETS_MAX];
 	bool is_redis[LOAD_TARGETS_MAX];
 	uint32_t target_count;
@@ -43,7 +44,7 @@ struct load_report {
 	uint32_t opened;
 	uint32_t fault[LOAD_FAULTS];
 	uint32_t broken;  /* all faults */
-	uint32_t stalled; /* not broken, but a request has been open for LOAD_STALL_MS at the end */
+	uint32_t stalled; /* not broken, but a request has been open for stall_ms at the end */
 	uint64_t requests, answers, reconnects;
 	uint64_t longest_gap_ms; /* from a request to its answer, or to the end */
 	uint64_t longest_gap_at; /* ms since 1970: when that request was sent */
@@ -55,8 +56,6 @@ struct load_report {
 	} backend[LOAD_BACKENDS_MAX];
 	uint32_t backend_count;
 };
-
-#define LOAD_STALL_MS 3000
 
 /*
  * Runs the load. SIGUSR1 begins a round: it is over, and said to be on standard error, when each

@@ -9,6 +9,7 @@
 #include "integration/load/workers.h"
 
 #define CONNECTIONS_MAX 1000000
+#define STALL_MS	3000
 #define REDIS_PREFIX	"redis://"
 
 struct options {
@@ -157,15 +158,19 @@ int main(int argc, char **argv)
 		"turn, "
 		"sends a numbered request on each now and then, and checks that every answer comes "
 		"in order and from the same backend.\v"
-		"The servers speak HTTP, Redis or echo. Exit status: 0 all is well, 1 connections "
-		"broke or stalled, 2 wrong options.",
+		"The servers speak HTTP, Redis or echo. A connection has stalled if its last "
+		"answer "
+		"takes over 3 s, or HF_STALL_MS milliseconds. Exit status: 0 all is well, 1 "
+		"connections broke or stalled, 2 wrong options.",
 		NULL,
 		NULL,
 		NULL,
 	};
 	struct options o = { .load = { .connections = 100, .rate = 1, .seconds = 10 } };
+	const char *stall_ms = getenv("HF_STALL_MS");
 	static struct load_report report;
 
+	o.load.stall_ms = stall_ms ? strtoul(stall_ms, NULL, 10) : STALL_MS;
 	argp_err_exit_status = 2;
 	argp_parse(&parser, argc, argv, 0, NULL, &o);
 	o.load.progress = !o.json && isatty(STDERR_FILENO);

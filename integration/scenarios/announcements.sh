@@ -138,7 +138,7 @@ wait_for_lb1
 # What somebody tries, and BIRD takes back, lbbgp does not confirm: neither at once, nor by having
 # the file read again.
 sed -i "$rejecting" "$bird"
-configure_bird timeout 4
+configure_bird timeout "$(strict_or_gate 4 10)"
 expect_complaint "a configuration that somebody tries is reported" 'is on trial'
 expect_within 10 "lbbgp leaves it alone, so BIRD takes it back" lb1_is_well
 expect_for 3 "the former configuration stays" is_announced lb1

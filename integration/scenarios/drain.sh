@@ -10,7 +10,7 @@ MOST_REQUESTS=1000 start_load 5000
 # Its VIPs stay announced while lbbgp hangs, so packets keep coming.
 hang lb1 lbbgp
 expect_refusal "a drain is not done while packets come, and says why" \
-    1 'withdraws its VIPs' lbctl lb1 drain node lb1 --timeout 4
+    1 'withdraws its VIPs' lbctl lb1 drain node lb1 --timeout "$(strict_or_gate 4 8)"
 expect "it says that the node stays drained" drain_says 'stays drained'
 expect_within 5 "the other nodes know that it owns no records" owns_nothing lb1
 note_counters lb1 forwarded

@@ -21,11 +21,11 @@ MOST_REQUESTS=1000 start_load 5000
 
 # One VIP.
 expect_gone "spines move to other paths for a drained VIP" "$vip" lb1 withdraw lb1 "$vip"
-expect "lb1 drains it" vip_is lb1 "$vip" draining
+expect_promptly "lb1 drains it" vip_is lb1 "$vip" draining
 expect_within 2 "BIRD still announces it to them" \
     has lb1 lbbgp '.sessions[] | select(.name == "spine1_v4") | .exported == [2]'
 expect_not_gone 1 "the node's other VIPs stay" "${VIPS[2]}" lb1 true
-set_drain_time 3
+set_drain_time "$(strict_or_gate 3 6)"
 start_lbbgp lb1
 wait_for 10 "the successor" has lb1 lbbgp '.lbnode != ""'
 expect_within 10 "an lbbgp that takes over goes on with the drain" vip_is lb1 "$vip" withdrawn

@@ -2,7 +2,7 @@
 # Backends die, hang, can't be reached through the tunnel or from one node, and return. All nodes
 # come to the same tables in time, and connections to living backends don't notice.
 source "$(dirname "$0")/../lib/scenario.sh"
-FALL=3 INTERVAL_MS=500
+FALL=3 INTERVAL_MS=$(strict_or_gate 500 1000)
 KNOWN_MS=$((FALL * INTERVAL_MS + 500))
 
 now_ms() { echo $((${EPOCHREALTIME/./} / 1000)); }
@@ -19,7 +19,7 @@ expect_known() { # WHAT BACKEND UP SINCE-MS AIM-MS
 }
 is_of_be1() { has "$1" backends "node(\"$1\") | any(.backends[]; .name == \"be1\" and ($2))"; }
 
-check_pools "type: http, through: tunnel, interval: 0.$INTERVAL_MS, fall: $FALL, rise: 2"
+check_pools "type: http, through: tunnel, interval: $((INTERVAL_MS / 1000)).$((INTERVAL_MS % 1000)), fall: $FALL, rise: 2"
 for x in $BACKEND_NAMES; do wait_for 10 "$x to be up" all_say "$x" true; done
 start_load 5000 "be[234]"
 a_round # each has had an answer, and so is known to be some backend's
@@ -56,7 +56,7 @@ wait_for 10 "lb1 to say that it can't reach be1" is_of_be1 lb1 .dissents
 a_round
 expect "a backend that one node can't reach stays in all tables" all_say be1 true
 expect "new connections by that node take others" flowload -c 400 -s 1 $(all_targets)
-expect "all nodes have equal tables" tables_agree
+expect_promptly "all nodes have equal tables" tables_agree
 mend lb1
 wait_for 10 "lb1 to agree again" is_of_be1 lb1 '.dissents | not'
 

@@ -55,7 +55,7 @@ expect "flows keep their backends in a rehash long after the change" go_as_befor
 # be2 is still drained.
 count_answers() { udp_flows "$vip" $port | tr ' ' '\n' | grep -c '^be'; }
 all_are_answered() { [ "$(count_answers)" = 60 ]; }
-check_pools "type: tcp, port: 7, through: address, interval: 0.5"
+check_pools "type: tcp, port: 7, through: address, interval: $(strict_or_gate 0.5 1)"
 expect "a drained backend that passes its check keeps its flows" go_as_before "$vip" $port
 kill_program be2 responder
 expect_within 15 "they go to other backends when its server has stopped" all_are_answered

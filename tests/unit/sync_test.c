@@ -12,7 +12,7 @@
 static struct sim *sim;
 
 static struct {
-	uint32_t restarts, conflicts, refuted, told, found;
+	uint32_t restarts, deaths, conflicts, refuted, told, found;
 	bool self_conflict;
 	struct hf_us told_at;
 } seen;
@@ -21,6 +21,7 @@ static void note_event(struct sim_node *node, const struct hf_event *event)
 {
 	(void)node;
 	seen.restarts += event->kind == HF_EVENT_RESTART;
+	seen.deaths += event->kind == HF_EVENT_MEMBER && event->member->state == HF_MEMBER_DEAD;
 	seen.refuted += event->kind == HF_EVENT_REFUTED;
 	seen.conflicts += event->kind == HF_EVENT_CONFLICT;
 	seen.self_conflict |= event->kind == HF_EVENT_CONFLICT && !event->member;
@@ -490,11 +491,23 @@ static void what_is_confirmed_has_arrived(void **state)
 	assert_int_equal(hf_sync_behind(core(0), sim_local(&sim->nodes[0], sim->now)).us, 0);
 }
 
+/* lab.gossip claims the same of real daemons, but there it also depends on the machine's load. */
+static void nobody_is_thought_dead_when_a_fifth_of_all_datagrams_is_lost(void **state)
+{
+	(void)state;
+	begin(3);
+	sim->network.loss = 0.2;
+	sim_run_for(sim, HF_SECONDS(60));
+	assert_int_equal(seen.deaths, 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_teardown(a_node_alone_is_ready_and_keeps_its_own_records, end),
 		cmocka_unit_test_teardown(a_node_without_its_seeds_goes_on_after_a_while, end),
+		cmocka_unit_test_teardown(
+			nobody_is_thought_dead_when_a_fifth_of_all_datagrams_is_lost, end),
 		cmocka_unit_test_teardown(a_joiner_is_ready_with_its_snapshot, end),
 		cmocka_unit_test_teardown(a_joiner_that_cant_fetch_says_so, end),
 		cmocka_unit_test_teardown(a_restart_is_told_from_a_resurrection, end),
