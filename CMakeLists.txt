@@ -30,14 +30,17 @@ if(HF_WERROR)
     add_compile_options(-Werror)
 endif()
 if(HF_SANITIZE)
-    # -O1 finds as much as -O0, in half the time; but what it warns of there is not so.
     add_compile_options(-fsanitize=address,undefined -fno-sanitize-recover=all
-                        -fno-omit-frame-pointer -O1 -g1 -Wno-format-truncation
-                        -Wno-maybe-uninitialized)
+                        -fno-omit-frame-pointer -g1)
     add_link_options(-fsanitize=address,undefined)
     if(CMAKE_C_COMPILER_ID STREQUAL GNU)
+        # For labs: -O1 finds as much as -O0, in half the time; but what it warns of there is not so.
+        add_compile_options(-O1 -Wno-format-truncation -Wno-maybe-uninitialized)
         # The shared one has 6 MB of data, in which each program looks for leaks when it ends.
         add_link_options(-static-libubsan)
+    else()
+        # clang also reports NULL + 0, the end of an empty array, which gcc allows.
+        add_compile_options(-fno-sanitize=pointer-overflow)
     endif()
 endif()
 include_directories(${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})

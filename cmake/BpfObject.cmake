@@ -2,6 +2,7 @@
 # path holds its skeleton, NAME.skel.h for NAME.bpf.c.
 find_program(HF_CLANG NAMES clang REQUIRED)
 find_program(HF_BPFTOOL NAMES bpftool PATHS /usr/sbin REQUIRED)
+add_custom_target(skeletons)
 
 function(bpf_object target source)
     get_filename_component(name ${source} NAME)
@@ -28,6 +29,7 @@ function(bpf_object target source)
         COMMENT "BPF skeleton ${name}.skel.h"
         VERBATIM)
     add_custom_target(${target}_skeleton DEPENDS ${skeleton})
+    add_dependencies(skeletons ${target}_skeleton)
     add_library(${target} INTERFACE)
     add_dependencies(${target} ${target}_skeleton)
     target_include_directories(${target} SYSTEM INTERFACE ${CMAKE_CURRENT_BINARY_DIR})

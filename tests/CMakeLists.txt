@@ -6,8 +6,15 @@ set(LONG_TIMEOUT 3600)
 
 add_library(frame STATIC frame.c)
 
+add_library(seed STATIC seed.c)
+target_link_libraries(seed PUBLIC PkgConfig::SODIUM)
+
 add_library(xdp_harness STATIC xdp_harness.c)
 target_link_libraries(xdp_harness PUBLIC lbnode_settle lbnode_dataplane frame)
+
+# What `tests/run --sanitized` needs. clang-tidy needs the skeletons.
+add_custom_target(units_and_fuzzers)
+add_dependencies(units_and_fuzzers lbnode syncd lbbgp lbhost lbctl holdfast-feed skeletons)
 
 # hf_test(FOLDER NAME LIBRARY...): NAME_test.c, a cmocka program and a ctest of that label. What only computes is nice
 # to the labs that run at the same time.
@@ -18,6 +25,9 @@ function(hf_test folder name)
     set_source_files_properties(${folder}/${name}_test.c PROPERTIES COMPILE_OPTIONS $<$<CONFIG:RelWithDebInfo>:-Og>)
     if(folder STREQUAL packet AND NOT name STREQUAL flood) # the longest, which would end last
         set(after_others nice)
+    endif()
+    if(folder STREQUAL unit)
+        add_dependencies(units_and_fuzzers ${name}_test)
     endif()
     add_test(NAME ${folder}.${name} COMMAND ${after_others} ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:${name}_test>)
     set_tests_properties(${folder}.${name} PROPERTIES LABELS ${folder} TIMEOUT ${LONG_TIMEOUT})
@@ -63,7 +73,7 @@ hf_test(unit rounds)
 target_sources(rounds_test PRIVATE ${PROJECT_SOURCE_DIR}/bench/rounds.c)
 hf_test(unit repairs holdfast)
 hf_test(unit quic_lb holdfast)
-hf_test(unit mptcp holdfast)
+hf_test(unit mptcp holdfast seed)
 hf_test(unit answer load_core)
 hf_test(unit recorder recorder_core)
 add_test(NAME unit.postmortem
@@ -73,6 +83,8 @@ add_test(NAME unit.manual COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/manua
 set_tests_properties(unit.manual PROPERTIES LABELS unit TIMEOUT 120)
 add_test(NAME unit.version COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/version_test.py)
 set_tests_properties(unit.version PROPERTIES LABELS unit TIMEOUT 60)
+add_test(NAME unit.verdict COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/verdict_test.py)
+set_tests_properties(unit.verdict PROPERTIES LABELS unit TIMEOUT 120)
 add_test(NAME unit.feed
          COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/feed/feed_test.py $<TARGET_FILE:holdfast-feed>)
 set_tests_properties(unit.feed PROPERTIES LABELS unit TIMEOUT 200)
@@ -135,7 +147,7 @@ hf_test(unit finding lbnode_flows lbnode_health)
 hf_test(unit usable lbnode_health)
 hf_test(unit held lbnode_flows)
 hf_test(unit import lbctl_import)
-hf_test(unit setup lbctl_setup)
+hf_test(unit setup lbctl_setup seed)
 set_tests_properties(unit.import PROPERTIES WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 add_test(NAME unit.import_oracle
          COMMAND nice python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/import_oracle_test.py)
@@ -179,7 +191,7 @@ target_link_libraries(sim_flows PRIVATE sim frame lbnode_agent -Wl,--wrap=hf_now
 set_source_files_properties(sim/flows/xdp.c PROPERTIES COMPILE_OPTIONS "-w;-Wno-incompatible-pointer-types;-fno-strict-aliasing;-fno-sanitize=alignment")
 set(host_results ${PROJECT_SOURCE_DIR}/lbhost/report/baseline.c ${PROJECT_SOURCE_DIR}/lbhost/report/results.c)
 add_executable(sim_passive sim/passive/main.c sim/passive/node.c sim/passive/servers.c ${host_results})
-target_link_libraries(sim_passive PRIVATE sync_core lbnode_health m)
+target_link_libraries(sim_passive PRIVATE sync_core lbnode_health seed m)
 add_executable(sim_vips sim/vips.c)
 target_link_libraries(sim_vips PRIVATE sim bgp_core)
 hf_test(unit member sync_core)
@@ -193,14 +205,19 @@ hf_test(unit rogue sim)
 hf_test(unit sync sim)
 hf_test(unit sync_late sim)
 hf_test(unit sync_recovery sim)
-hf_test(unit call sim)
+hf_test(unit call sim seed)
 hf_test(unit exchange sim)
 target_link_options(exchange_test PRIVATE -Wl,--wrap=hf_store_shard_digest)
 hf_test(unit operator lbctl_views fake_cluster)
 hf_test(unit outage lbctl_views fake_cluster)
 
+# With sanitizers, clang builds fastest without its optimizer. The tests of these targets compute for long, so they get it.
+foreach(target sync_core sim lbnode_flows flow_table_test sharing_test)
+    target_compile_options(${target} PRIVATE $<$<BOOL:${HF_SANITIZE}>:-O1>)
+endforeach()
+
 # A fixed set of seeds, and some that nobody has seen yet; by hand: tests/sim/soak. What has the label "long" runs only when
-# it is asked for, as .ci/run does.
+# it is asked for, as .ci/slow does.
 function(sim_test name)
     add_test(NAME sim.${name} COMMAND nice ${ARGN})
     set_tests_properties(sim.${name} PROPERTIES LABELS sim TIMEOUT ${LONG_TIMEOUT})
@@ -214,7 +231,12 @@ foreach(nodes 1 2 3 5)
     sim_test(health_${nodes} $<TARGET_FILE:sim_health> --nodes ${nodes} --seeds 1-5 --minutes 10)
 endforeach()
 sim_test(flows $<TARGET_FILE:sim_flows> --nodes 4 --seeds 1-6 --minutes 10) # each kind of backend
-sim_test(passive $<TARGET_FILE:sim_passive>) # with a new seed, which it prints
+sim_test(passive $<TARGET_FILE:sim_passive>) # with HF_SEED
+# The gate has shorter forms of those that have the label "slow", which `tests/run --all` runs.
+sim_test(flows_briefly $<TARGET_FILE:sim_flows> --nodes 4 --seeds 1-6 --minutes 2)
+sim_test(passive_briefly $<TARGET_FILE:sim_passive> 1 "" short)
+sim_test(health_briefly $<TARGET_FILE:sim_health> --nodes 2 --seeds 1-1 --minutes 10)
+set_tests_properties(sim.flows sim.passive sim.health_1 sim.health_2 PROPERTIES LABELS "sim;slow")
 sim_test(passive_restarts $<TARGET_FILE:sim_passive> 1798668629 "restarts in turn" busy) # overload shows after a penalty's end
 foreach(seed 100 106 213) # a healthy backend gets many bots by chance
     sim_test(passive_bots_${seed} $<TARGET_FILE:sim_passive> ${seed} "sends an error" bots)
@@ -242,7 +264,7 @@ target_link_libraries(verdict PUBLIC xdp_harness PkgConfig::CMOCKA)
 hf_test(packet forward verdict)
 hf_test(packet flow verdict)
 hf_test(packet recent verdict)
-hf_test(packet paths verdict)
+hf_test(packet paths verdict seed)
 hf_test(packet icmp verdict)
 hf_test(packet vip_probe verdict lbnode_routes)
 hf_test(packet fragment verdict)
@@ -345,10 +367,11 @@ function(fuzzed_object source)
     set(object ${object} PARENT_SCOPE)
 endfunction()
 
-# Fuzzers, which need clang: hf_fuzz(NAME SEED-FILE SOURCE...). Here each runs a bounded and repeatable
-# course; run one by hand with another -seed for as long as you like.
+# Fuzzers, which need clang: hf_fuzz(NAME SEED-FILE SOURCE...). fuzz.NAME tries the same inputs on
+# any machine. long.fuzz_NAME draws a seed, prints it, and searches for half a minute.
 function(hf_fuzz name seed)
     add_executable(${name}_fuzz)
+    add_dependencies(units_and_fuzzers ${name}_fuzz)
     foreach(source fuzz/${name}_fuzz.c ${ARGN})
         fuzzed_object(${source})
         target_link_libraries(${name}_fuzz PRIVATE ${object})
@@ -356,11 +379,17 @@ function(hf_fuzz name seed)
     target_link_options(${name}_fuzz PRIVATE -fsanitize=fuzzer,address,undefined)
     target_link_libraries(${name}_fuzz PRIVATE PkgConfig::YAML PkgConfig::SODIUM
                           PkgConfig::BPF PkgConfig::PROTOBUF_C messages m)
-    add_test(NAME fuzz.${name}
-             COMMAND ${name}_fuzz -seed=1 -runs=60000 -max_total_time=20 -timeout=10 -max_len=4096
-                     -verbosity=0
-                     -seed_inputs=${seed})
-    set_tests_properties(fuzz.${name} PROPERTIES LABELS fuzz TIMEOUT 60)
+    set(runs 60000) # or as many as take a few seconds
+    if(name MATCHES "^(include|stream|datagram|node)$")
+        set(runs 100)
+    elseif(name MATCHES "^(api|bird|clients|config|controller|feed|import|join|kept|metallb|quic|report|ruleset)$")
+        set(runs 3000)
+    endif()
+    set(fuzzer ${name}_fuzz -max_len=4096 -verbosity=0 -seed_inputs=${seed})
+    add_test(NAME fuzz.${name} COMMAND ${fuzzer} -seed=1 -runs=${runs} -timeout=60)
+    add_test(NAME long.fuzz_${name} COMMAND ${fuzzer} -verbosity=1 -max_total_time=30 -timeout=10)
+    set_tests_properties(fuzz.${name} PROPERTIES LABELS fuzz TIMEOUT 600)
+    set_tests_properties(long.fuzz_${name} PROPERTIES LABELS long TIMEOUT 600)
 endfunction()
 
 if(CMAKE_C_COMPILER_ID MATCHES Clang)

@@ -12,7 +12,7 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     container: {image: "debian:12", options: --privileged}
-    timeout-minutes: 180
+    timeout-minutes: 40
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v4
