@@ -1,6 +1,7 @@
 """What MkDocs calls while it builds the manual (mkdocs.yml)."""
 import os
 import re
+import shutil
 from typing import Any
 
 
@@ -19,3 +20,11 @@ def on_page_markdown(markdown: str, config: Any, **_: Any) -> str:
             return f"```yaml\n{file.read()}```"
 
     return re.sub(r"<!-- include: (\S+) -->", read, markdown)
+
+
+def on_post_build(config: Any) -> None:
+    """Debian 12's theme has jQuery under another name than its pages ask for."""
+    present, wanted = (os.path.join(config["site_dir"], f"js/jquery-{version}.min.js")
+                       for version in ("2.1.1", "3.6.0"))
+    if os.path.exists(present) and not os.path.exists(wanted):
+        shutil.copy(present, wanted)
