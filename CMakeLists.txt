@@ -41,6 +41,8 @@ if(HF_SANITIZE)
     else()
         # clang also reports NULL + 0, the end of an empty array, which gcc allows.
         add_compile_options(-fno-sanitize=pointer-overflow)
+        find_program(HF_GOLD ld.gold) # it links the sanitizers' libraries faster
+        add_link_options($<$<BOOL:${HF_GOLD}>:-fuse-ld=gold>)
     endif()
 endif()
 include_directories(${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
