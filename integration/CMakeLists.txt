@@ -75,13 +75,14 @@ lab_test(hooks ${here}/hooks)
 lab_test(side_effects ${here}/side-effects)
 
 # One of each kind of event; by hand and at random: integration/chaos --minutes.
-string(CONCAT events
-    "programs_killed node_dies spine_dies backend_killed gossip_cut syncd_killed rolling_restart "
+string(CONCAT later_events
+    "backend_killed gossip_cut syncd_killed rolling_restart "
     "resilient_group syn_flood ack_flood all_at_once young_flows")
 set(chaos ${here}/in-lab ${here}/chaos --udp --connections 2000 --once --plain)
-lab_test(chaos ${chaos} --events "${events}")
-# All processors are busy meanwhile: for the tests beside it, too.
-lab_test(chaos_starved ${chaos} --events "${events}" --starve)
+lab_test(chaos ${chaos} --events "spine_dies programs_killed node_dies ${later_events}")
+# All processors are busy meanwhile: for the tests beside it, too. The spine dies while a node may still lack routes through the
+# other one, which is a race (tests/known-faults).
+lab_test(chaos_starved ${chaos} --events "programs_killed node_dies spine_dies ${later_events}" --starve)
 lab_test(chaos_of_homes ${chaos} --events
          "changed_twice lbhost_killed down_but_alive all_restarted rehash_while_down lists_delayed slots_renumbered packets_lost nodes_replaced")
 
