@@ -324,13 +324,25 @@ static void sample_flood(struct hf_flows *f)
 	hf_flood_sample(&f->flood, flows, taken);
 }
 
+/* Most ranges have no pin, so they are skipped eight at a time. */
+static void age_pin_ranges(uint8_t sweeps_left[HF_PIN_RANGES])
+{
+	for (uint32_t first = 0; first < HF_PIN_RANGES; first += sizeof(uint64_t)) {
+		uint64_t any;
+
+		memcpy(&any, sweeps_left + first, sizeof(any));
+		for (uint32_t i = first; any && i < first + sizeof(any); i++)
+			if (sweeps_left[i])
+				sweeps_left[i]--;
+	}
+}
+
 bool hf_flows_turn(struct hf_flows *f)
 {
 	HF_STEP("sweeping the flow table");
 	const struct hf_sweep_view view = { is_gone,   is_slot_doubtful, is_pin_kept,
 					    visit_pin, expire_pin,	 f };
 	const struct hf_sweep_counts *counts = &f->sweeper.last;
-	uint8_t *ranges = f->dataplane->may_have_pin;
 	bool is_over;
 
 	ask_owners_again(f);
@@ -341,9 +353,7 @@ bool hf_flows_turn(struct hf_flows *f)
 	is_over = hf_sweeper_turn(&f->sweeper, f->turn_began, &view);
 	hf_dataplane_tell_time(f->dataplane);
 	if (is_over) {
-		for (uint32_t i = 0; i < HF_PIN_RANGES; i++)
-			if (ranges[i])
-				ranges[i]--;
+		age_pin_ranges(f->dataplane->may_have_pin);
 		f->sharing.is_crowded = hf_sweeper_is_crowded(&f->sweeper);
 		hf_flood_note(&f->flood, counts, hf_sweeper_room(&f->sweeper),
 			      hf_dataplane_count(f->dataplane, HF_COUNT_FLOWS_NEW), hf_now());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/flows/sweeper.h"
 
+#include <stddef.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -62,6 +63,20 @@ static bool is_divided(int age)
 	return age == HF_SWEEP_CROWDED || (age < HF_PIN_STATES && HF_FIRM_STATES >> age & 1);
 }
 
+/* The arrays have half a megabyte, of which most nodes use a few bytes. */
+static void move_counts(struct hf_sweep_counts *to, struct hf_sweep_counts *from)
+{
+	const size_t totals = offsetof(struct hf_sweep_counts, backend);
+	const size_t used = MAX(to->backend_end, from->backend_end) * sizeof(*from->backend);
+
+	memcpy(to, from, totals);
+	memcpy(to->backend, from->backend, used);
+	memcpy(to->unanswered, from->unanswered, used);
+	memset(from, 0, totals);
+	memset(from->backend, 0, used);
+	memset(from->unanswered, 0, used);
+}
+
 static void begin_pass(struct hf_sweeper *s, struct hf_ms now)
 {
 	const int64_t before = s->clock.ms;
@@ -76,7 +91,7 @@ static void begin_pass(struct hf_sweeper *s, struct hf_ms now)
 			timeout ? s->clock.ms * steps / timeout - before * steps / timeout : 0;
 	}
 	s->is_crowded = hf_sweeper_is_crowded(s);
-	memset(&s->running, 0, sizeof(s->running));
+	s->running.added = 0;
 	s->running.began = now;
 }
 
@@ -172,6 +187,7 @@ static void sweep_pin(struct hf_sweeper *s, struct pin_place at, const struct hf
 	}
 	s->running.state[hf_pin_state(next)]++;
 	s->running.unproven += hf_sweeper_is_unproven(next);
+	s->running.backend_end = MAX(s->running.backend_end, hf_pin_backend(next) + 1U);
 	s->running.backend[hf_pin_backend(next)]++;
 	s->running.unanswered[hf_pin_backend(next)] += is_unanswered(next);
 	if (view->visit)
@@ -220,6 +236,6 @@ bool hf_sweeper_slice(struct hf_sweeper *s, struct hf_ms now, const struct hf_sw
 	}
 	s->next = end == s->count ? 0 : end;
 	if (s->next == 0)
-		memcpy(&s->last, &s->running, sizeof(s->last));
+		move_counts(&s->last, &s->running);
 	return s->next == 0;
 }

@@ -58,6 +58,7 @@ struct hf_sweep_counts {
 	uint64_t unproven; /* of these: half-open, or established and weak */
 	uint64_t expired;
 	uint64_t added; /* by lists, which the pass may have missed */
+	uint32_t backend_end; /* from this id on, no backend has a pin */
 	uint32_t backend[HF_MAX_BACKENDS];
 	/* Connections among these whose client has sent its SYN again, or nothing more for 5 s. If
 	 * the backend had answered the client, the client would have gone on, and its packets come
