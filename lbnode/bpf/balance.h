@@ -101,7 +101,7 @@ HF_INLINE void hf_balance(struct hf_flow *f, struct hf_recent_flow *r)
 	decision = hf_decide(r, f, tcp_flags, f->packet->family);
 	cell = hf_recent_cell(r);
 	f->backend_id = cell || decision == HF_FOLLOW_SLOT ? r->backend : HF_NO_BACKEND;
-	f->is_at_home = decision == HF_FOLLOW_SLOT && r->slot;
+	f->is_at_home = decision == HF_FOLLOW_SLOT && r->slot_state;
 	if (decision == HF_ASK) {
 		if (cell && !hf_find_backend_for(f->service, f->backend_id) &&
 		    hf_pin_swap(cell, r->pin, 0))
@@ -109,13 +109,13 @@ HF_INLINE void hf_balance(struct hf_flow *f, struct hf_recent_flow *r)
 		f->instead = hf_hand_over(HF_IS_UNKNOWN);
 	} else if (decision == HF_CHOOSE) {
 		hf_choose(f, cell, r->pin);
-		if (r->slot && f->is_new)
+		if (r->slot_state && f->is_new)
 			hf_count_sample(f->backend_id, r->service, f->digest);
 	} else if (decision == HF_FOLLOW_PIN && cell) {
 		if (hf_is_syn(tcp_flags))
 			hf_begin_by_pin(f, r->pin);
 		hf_renew_pin(f, cell, r->pin);
-	} else if (r->slot && tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST)) {
+	} else if (r->slot_state && tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST)) {
 		if (cell)
 			hf_begin_past_pin(r, cell);
 		hf_count_unpinned(r, tcp_flags);

@@ -125,11 +125,11 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_recent_flow *r,
 		if (hf_may_begin_again(r->pin, backend, standing) ||
 		    hf_comes_too_late(service, r->pin))
 			return HF_CHOOSE;
-		if (r->ttl && r->slot && hf_pin_state(r->pin) != HF_PIN_EMBRYONIC &&
+		if (r->ttl && r->slot_state && hf_pin_state(r->pin) != HF_PIN_EMBRYONIC &&
 		    hf_passes_pin(r, service, family))
 			return HF_FOLLOW_SLOT;
 	} else if (!HF_LIKELY(!hf_needs_search(service, backend, r->pin)) ||
-		   (r->slot && !r->ttl && hf_pin_may_be_stale(r->pin) &&
+		   (r->slot_state && !r->ttl && hf_pin_may_be_stale(r->pin) &&
 		    hf_is_away_from_home(r, service, family))) {
 		return HF_ASK;
 	} else if (!HF_LIKELY(standing < (r->protocol == IPPROTO_TCP ? HF_HAS_LEFT : HF_IS_DOWN))) {
@@ -139,7 +139,7 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_recent_flow *r,
 		 * compared with the pin now and then. */
 		return HF_ASK;
 	}
-	r->slot = HF_SLOT_HAS_NO_HOME;
+	r->slot_state = HF_SLOT_HAS_NO_HOME;
 	return HF_FOLLOW_PIN;
 }
 
@@ -153,14 +153,14 @@ HF_INLINE bool hf_needs_no_pin(struct hf_recent_flow *r, const struct hf_flow *f
 
 	if (!hf_goes_on(hf_check_flow(f->table, &p)) || !(choice = hf_note_backend(r, id)))
 		return false;
-	r->ttl = r->slot ? HF_RETURN_TTL : 0;
+	r->ttl = r->slot_state ? HF_RETURN_TTL : 0;
 	if (service->is_stateless)
 		return !service->is_leaving;
 	if (!choice->returns || !choice->nexthop)
 		return false;
 	if (!hf_is_syn(tcp_flags))
 		return hf_find_standing(service, choice, id) != HF_HAS_LEFT;
-	return r->slot != HF_SLOT_CHANGING && hf_takes_unpinned(r, service, choice, id) &&
+	return r->slot_state != HF_SLOT_CHANGING && hf_takes_unpinned(r, service, choice, id) &&
 	       !hf_wants_sample(id, service->id, r->digest, choice->reports);
 }
 
@@ -175,13 +175,13 @@ HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *r, const struct hf_
 	__u32 chooser;
 	__u16 home;
 
-	r->slot = HF_SLOT_HAS_NO_HOME;
+	r->slot_state = HF_SLOT_HAS_NO_HOME;
 	if (mode == HF_POOL_PINS && !service->is_stateless)
 		return HF_NO_BACKEND;
 	p = hf_reread(r, family);
 	chooser = hf_chooser_of(service, &p, r->digest);
 	if (HF_LIKELY(mode == HF_POOL_SETTLES && (home = hf_settled_home(service, chooser)))) {
-		r->slot = hf_state_if_settled(may_have_pin[hf_pin_range(r->digest)]);
+		r->slot_state = hf_state_if_settled(may_have_pin[hf_pin_range(r->digest)]);
 		return home;
 	}
 	slot = hf_find_slot(service, chooser);
@@ -189,7 +189,7 @@ HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *r, const struct hf_
 		return HF_NO_BACKEND;
 	if (mode == HF_POOL_PINS)
 		return slot->backend;
-	r->slot = hf_state_of_slot(slot, mode, may_have_pin[hf_pin_range(r->digest)]);
+	r->slot_state = hf_state_of_slot(slot, mode, may_have_pin[hf_pin_range(r->digest)]);
 	return slot->home == slot->backend ? slot->home : HF_NO_BACKEND;
 }
 
@@ -228,7 +228,7 @@ HF_INLINE enum hf_decision hf_decide(struct hf_recent_flow *r, const struct hf_f
 	const bool needs_no_pin = choice && hf_needs_no_pin(r, f, choice, tcp_flags, family);
 
 	r->service = f->service->id;
-	if ((needs_no_pin ? r->slot >= HF_SLOT_WITH_EXCEPTIONS : !f->service->is_stateless) &&
+	if ((needs_no_pin ? r->slot_state >= HF_SLOT_WITH_EXCEPTIONS : !f->service->is_stateless) &&
 	    hf_flow_locate(hf_flows(), r->digest, &r->pin, &r->bucket, &r->place) &&
 	    !(needs_no_pin && hf_follows_syn(r, choice, tcp_flags)))
 		return hf_decide_by_pin(r, f->service, tcp_flags, family);

@@ -121,7 +121,7 @@ HF_INLINE struct hf_outcome hf_take_envelope(hf_context *ctx, struct hf_seen *s,
 		return hf_drop(HF_COUNT_DROP_ENVELOPE_TAG);
 	s->hops = e.hops + 1;
 	s->is_wanted_back = bpf_ntohl(e.epoch) & HF_ENVELOPE_SEND_BACK;
-	s->returned = was_returned;
+	s->was_returned = was_returned;
 	s->origin = bpf_ntohl(e.origin);
 	return hf_hand_over(HF_IS_UNKNOWN);
 }

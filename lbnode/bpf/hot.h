@@ -70,7 +70,7 @@ HF_INLINE struct hf_outcome hf_follow_hot(struct hf_recent_flow *r, struct hf_ho
 	case HF_FOLLOW_SLOT:
 		if (r->bucket != HF_NO_BUCKET)
 			return hf_leave_hot_path(); /* its next packet is decided otherwise */
-		if (tcp_flags && r->slot)
+		if (tcp_flags && r->slot_state)
 			hf_count_unpinned(r, tcp_flags);
 		return hf_go_on();
 	case HF_ASK:
@@ -206,7 +206,7 @@ HF_INLINE int hf_take_hot(hf_context *ctx)
 	hf_account(bpf_map_lookup_elem(&service_traffic, &r->service), h.word, false);
 	hf_account(hf_traffic_of_backend(&r->backend), h.word, false);
 	result = hf_leave_by(ctx, nexthop);
-	result.word |= r->slot << 16;
+	result.word |= r->slot_state << 16;
 	return hf_finish(ctx, result);
 }
 

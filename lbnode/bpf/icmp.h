@@ -83,7 +83,7 @@ HF_INLINE struct hf_outcome hf_forward_error(hf_context *ctx, struct hf_seen *s,
 		return hf_hand_over(HF_IS_UNKNOWN);
 	}
 	f->backend_id = r->backend;
-	f->is_at_home = r->slot;
+	f->is_at_home = r->slot_state;
 	f->instead = hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	hf_count(HF_COUNT_ICMP_ERRORS);
 	return hf_tell_nobody(hf_forward_known(ctx, f));

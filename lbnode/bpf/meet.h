@@ -62,7 +62,8 @@ HF_INLINE void hf_note_flow(struct hf_seen *s, const struct hf_flow *f,
 	s->service = f->service - f->table->cell;
 	s->hops = 0;
 	s->has_waited = false;
-	s->returned = 0;
+	s->returned_by = 0;
+	s->was_returned = false;
 	s->is_wanted_back = false;
 	s->is_denied = false;
 	s->named = HF_NO_BACKEND;
@@ -133,7 +134,8 @@ HF_INLINE void hf_note_other_fragment(struct hf_seen *s)
 	s->digest = s->datagram;
 	s->service = HF_NO_SERVICE;
 	s->hops = 0;
-	s->returned = 0;
+	s->returned_by = 0;
+	s->was_returned = false;
 }
 
 #endif

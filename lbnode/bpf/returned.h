@@ -114,7 +114,8 @@ HF_INLINE struct hf_outcome hf_take_returned(hf_context *ctx)
 	service = hf_service_of(s);
 	if (!service || s->flow_protocol != IPPROTO_TCP || service->is_stateless)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
-	s->returned = host;
+	s->returned_by = host;
+	s->was_returned = true;
 	return hf_hand_over(hf_choose_reader(service, p, false));
 }
 

@@ -42,7 +42,8 @@ struct hf_search_facts {
 	bool is_wanted_back; /* by its origin, the node that the router chose */
 	bool has_come_back;  /* to this node, its origin */
 	__u16 named;	     /* the backend that its cookie names */
-	__u32 returned;	     /* the host that has returned it; after a hop, whether any has */
+	bool was_returned;   /* by any backend, to this node or to an earlier one */
+	__u32 returned_by;   /* the host that has just returned it to this node; 0: none */
 
 	/* Its service and flow. */
 	bool is_stateless;
@@ -86,22 +87,16 @@ struct hf_search_step {
 	__u64 pin;	  /* what is left of the flow's pin */
 };
 
-/* The host that has just returned the packet to this node, or 0. */
-HF_INLINE __u32 hf_returned_by(const struct hf_search_facts *f)
-{
-	return f->hops ? 0 : f->returned;
-}
-
 HF_INLINE bool hf_is_returned_by_pin(const struct hf_search_facts *f)
 {
-	return hf_returned_by(f) && f->returned == f->pinned.host;
+	return f->returned_by && f->returned_by == f->pinned.host;
 }
 
 /* Whether the backend has returned the packet, and can tell that it lacks the connection. */
 HF_INLINE bool hf_has_denied(const struct hf_search_facts *f,
 			     const struct hf_backend_facts *backend)
 {
-	return f->returned && backend->has_next_hop && backend->sees_sockets;
+	return f->was_returned && backend->has_next_hop && backend->sees_sockets;
 }
 
 HF_INLINE bool hf_has_slot_denied(const struct hf_search_facts *f)
@@ -132,7 +127,8 @@ HF_INLINE bool hf_tries_backends(const struct hf_search_facts *f)
 	    f->has_come_back)
 		return false;
 	if (!f->hops)
-		return f->returned || !f->pin || hf_pin_needs_search(f->pin, f->pinned.is_absent) ||
+		return f->was_returned || !f->pin ||
+		       hf_pin_needs_search(f->pin, f->pinned.is_absent) ||
 		       hf_may_hide_newer_connection(f);
 	return f->pin && f->met == HF_MET_FLOW && !f->is_reset && !f->was_asked_about &&
 	       (f->pinned.sees_sockets || f->pinned.is_absent);
@@ -143,8 +139,8 @@ HF_INLINE bool hf_search_backends(const struct hf_search_facts *f, struct hf_sea
 {
 	int next = HF_NO_BACKEND;
 
-	if (hf_returned_by(f) || !hf_tries_are_risky(&f->tries, f->pin, &f->slot))
-		next = hf_tries_next(&f->tries, hf_returned_by(f));
+	if (f->returned_by || !hf_tries_are_risky(&f->tries, f->pin, &f->slot))
+		next = hf_tries_next(&f->tries, f->returned_by);
 	if (next == HF_NEVER_TRIED) {
 		step->action = HF_SEARCH_REFUSE;
 		return true;
@@ -154,7 +150,7 @@ HF_INLINE bool hf_search_backends(const struct hf_search_facts *f, struct hf_sea
 		step->asks_owners = step->pin && !f->has_homes;
 	}
 	/* The pin's backend was not tried if the pin came after the packet had left. */
-	if (!next && hf_returned_by(f) && f->pinned.host && !hf_is_returned_by_pin(f) &&
+	if (!next && f->returned_by && f->pinned.host && !hf_is_returned_by_pin(f) &&
 	    !f->pin_was_returned)
 		next = f->pinned.id;
 	step->action = HF_SEARCH_TRY;
@@ -181,7 +177,7 @@ HF_INLINE enum hf_guess hf_guess_for_try(const struct hf_search_facts *f,
 /* Whether other nodes are asked although the flow has a pin. */
 HF_INLINE bool hf_doubts_pin(const struct hf_search_facts *f)
 {
-	if (!hf_returned_by(f) || !f->peer)
+	if (!f->returned_by || !f->peer)
 		return false;
 	if (hf_has_denied(f, &f->pinned))
 		return true;
@@ -203,7 +199,7 @@ HF_INLINE bool hf_is_too_early_to_give_up(const struct hf_search_facts *f)
 HF_INLINE bool hf_is_pin_unconfirmed(const struct hf_search_facts *f)
 {
 	return f->pinned.is_absent ||
-	       (f->pinned.sees_sockets && (f->hops ? f->was_asked_about : f->returned));
+	       (f->pinned.sees_sockets && (f->hops ? f->was_asked_about : f->was_returned));
 }
 
 /* The slot's choice, unless its home may still have the connection. */
@@ -259,13 +255,13 @@ HF_INLINE bool hf_is_wanted_back(const struct hf_search_facts *f, const struct h
  * denial by the slot's home, which this node may not have asked. */
 HF_INLINE bool hf_has_tried_home(const struct hf_search_facts *f)
 {
-	return f->returned && (f->hops || !f->has_homes || f->home.host);
+	return f->was_returned && (f->hops || !f->has_homes || f->home.host);
 }
 
 HF_INLINE void hf_search(const struct hf_search_facts *f, struct hf_search_step *step)
 {
 	*step = (struct hf_search_step){ HF_SEARCH_REFUSE, .pin = f->pin };
-	if (hf_tries_backends(f) ? hf_search_backends(f, step) : hf_returned_by(f))
+	if (hf_tries_backends(f) ? hf_search_backends(f, step) : f->returned_by)
 		return;
 	if (!step->pin || hf_doubts_pin(f)) {
 		hf_search_nodes(f, step);

@@ -215,7 +215,7 @@ HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_seen
 		f->fits_tunnel = hf_fits_tunnel(f->slot.home, s->packet.length);
 		f->was_asked_about = !hf_not_asked(s, &now);
 		f->pin_was_returned = hf_was_noted(s->digest, hf_pin_backend(f->pin));
-		f->is_agent_away = s->returned && agent_seen_ms &&
+		f->is_agent_away = s->was_returned && agent_seen_ms &&
 				   (__s32)(hf_clock_ms() - agent_seen_ms) > HF_AGENT_AWAY_MS;
 		hf_read_backend_facts(&f->pinned, service, hf_pin_backend(f->pin));
 	}
@@ -246,7 +246,8 @@ __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 		service->is_leaving && s->flow_protocol != IPPROTO_TCP && s->met != HF_MET_ICMP;
 	f->begins_flow = begins_flow && !f->refuses_unknown;
 	f->named = s->named;
-	f->returned = s->returned;
+	f->returned_by = s->returned_by;
+	f->was_returned = s->was_returned;
 	f->is_stateless = service->is_stateless;
 	f->has_homes = hf_mode_of(service) != HF_POOL_PINS;
 	f->pin = pin;

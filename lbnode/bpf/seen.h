@@ -33,9 +33,10 @@ struct hf_seen {
 	bool has_waited;     /* the agent has held it until the owners answered */
 	__u32 outcome;	     /* struct hf_outcome: what happened to it, for tracing */
 	__u32 chooser;	     /* selects its flow's slot */
-	__u32 returned;	     /* hf_address_hash() of the last backend that has returned it, or 0 */
+	__u32 returned_by;   /* hf_address_hash() of the backend that it has just come from, or 0 */
 	__u32 named;	     /* the backend that its cookie names; HF_NO_BACKEND: none */
 	bool is_wanted_back; /* by its origin (HF_ENVELOPE_SEND_BACK) */
+	bool was_returned;   /* by any backend, to this node or to an earlier one */
 	bool is_denied;	     /* by its service's lists of clients */
 };
 

@@ -133,7 +133,7 @@ HF_INLINE struct hf_outcome hf_wait_for_owners(hf_context *ctx, struct hf_seen *
 					       const struct hf_service *service, __u64 connection)
 {
 	s->digest = s->datagram = connection;
-	if (s->has_waited || !hf_may_ask(s, service))
+	if (s->has_waited || !hf_ask_within_limits(s, service))
 		return hf_drop(HF_COUNT_DROP_JOIN);
 	return hf_hold(ctx, s, HF_COUNT_JOINS_HELD, HF_COUNT_DROP_JOIN);
 }

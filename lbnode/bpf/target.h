@@ -38,7 +38,7 @@ HF_INLINE __u8 hf_envelope_flags(const struct hf_seen *s)
  * ICMP error goes back to the frame's sender, which must be a router, not a backend or a node. */
 HF_INLINE bool hf_goes_bare(const struct hf_backend *node, const struct hf_seen *s)
 {
-	return (has_direct_backends || (has_backends_on_link && (s->returned || s->hops))) &&
+	return (has_direct_backends || (has_backends_on_link && (s->was_returned || s->hops))) &&
 	       node->is_on_link && hf_room_for_option(node, s->packet.length) < HF_ENVELOPE_WORDS;
 }
 
@@ -81,7 +81,7 @@ HF_INLINE void hf_account_unknown(const struct hf_seen *s, const struct hf_servi
 {
 	const struct hf_flow f = { .packet = &s->packet };
 
-	if (!s->returned)
+	if (!s->was_returned)
 		hf_account_to_service(service->id, &f);
 	hf_account_to_backend(backend, &f);
 	if (s->met == HF_MET_FIRST_FRAGMENT)

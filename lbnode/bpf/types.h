@@ -158,8 +158,8 @@ struct hf_recent_flow {
 	__u64 source[2], destination[2];
 	__u32 ports;
 	__u8 protocol, family;
-	__u8 ttl;  /* as in struct hf_outer */
-	__u8 slot; /* enum hf_slot_state, if the flow has no pin */
+	__u8 ttl;	 /* as in struct hf_outer */
+	__u8 slot_state; /* enum hf_slot_state, if the flow has no pin */
 	__u64 digest;
 	__u64 pin;
 	__u32 bucket, place;		 /* of the pin; HF_NO_BUCKET: the flow needs none */

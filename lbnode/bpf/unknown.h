@@ -72,12 +72,12 @@ HF_INLINE void hf_follow_pin(const struct hf_seen *s, __u64 *cell, __u64 pin, st
 }
 
 /*
- * Whether a packet that the spine sent here may go to another node. From time to time
- * (HF_ASKED_SHIFT), a packet of the flow is checked closely, and the agent is asked about the flow.
- * The other packets only count towards the node's rate. ICMP errors ask for nothing, and icmp.h has
- * limited their sources.
+ * Counts a packet that the spine sent here against the rate limits, and returns false beyond them.
+ * From time to time (HF_ASKED_SHIFT), a packet of the flow is checked closely, and the agent is
+ * asked about the flow. The other packets only count towards the node's rate. ICMP errors ask for
+ * nothing, and icmp.h has limited their sources.
  */
-HF_INLINE bool hf_may_ask(const struct hf_seen *s, const struct hf_service *service)
+HF_INLINE bool hf_ask_within_limits(const struct hf_seen *s, const struct hf_service *service)
 {
 	__u64 now, *last = s->met == HF_MET_ICMP ? NULL : hf_not_asked(s, &now);
 
@@ -108,7 +108,7 @@ HF_INLINE void hf_note_return(const struct hf_seen *s, const struct hf_service *
 			      const struct hf_search_facts *f)
 {
 	hf_count(HF_COUNT_RETURNS);
-	if (s->returned == hf_returning_host(service->pool, s->named))
+	if (s->returned_by == hf_returning_host(service->pool, s->named))
 		hf_count(HF_COUNT_COOKIES_RETURNED);
 	if (hf_is_returned_by_pin(f)) {
 		hf_note_sender(s->digest, f->pinned.id);
@@ -127,8 +127,8 @@ HF_INLINE void hf_pin_guess(const struct hf_seen *s, const struct hf_service *se
 	__builtin_memset(&tried, 0, sizeof(tried));
 	hf_read_backend_facts(&tried, service, id);
 	guess = hf_guess_for_try(f, &tried);
-	if (guess == HF_GUESS_NOTHING || (guess != HF_GUESS_NOW && !hf_may_ask(s, service)) ||
-	    guess == HF_ONLY_ASK)
+	if (guess == HF_GUESS_NOTHING ||
+	    (guess != HF_GUESS_NOW && !hf_ask_within_limits(s, service)) || guess == HF_ONLY_ASK)
 		return;
 	hf_expect_pin(may_have_pin, s->digest);
 	hf_put_pin(s->digest, hf_pin(s->digest, id, HF_PIN_ADOPTED));
@@ -175,7 +175,7 @@ HF_INLINE struct hf_outcome hf_take_step(const struct hf_seen *s, const struct h
 		hf_follow_pin(s, cell, step->pin, to);
 		return hf_go_on();
 	case HF_SEARCH_ASK_PEER:
-		if (!s->hops && !hf_may_ask(s, service))
+		if (!s->hops && !hf_ask_within_limits(s, service))
 			break;
 		if (s->met == HF_MET_FIRST_FRAGMENT)
 			hf_note_datagram(s->datagram, HF_NO_BACKEND, f->peer);
@@ -185,7 +185,7 @@ HF_INLINE struct hf_outcome hf_take_step(const struct hf_seen *s, const struct h
 		return hf_go_on();
 	case HF_SEARCH_SEND_BACK:
 		*to = (struct hf_target){ .peer = f->origin,
-					  .ttl = s->returned ? HF_RETURN_TTL : 0 };
+					  .ttl = s->was_returned ? HF_RETURN_TTL : 0 };
 		return hf_go_on();
 	default:
 		break;
@@ -219,12 +219,12 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_seen
 	checked = hf_tries_backends(f) ? hf_check_unknown(s) : hf_go_on();
 	if (!hf_goes_on(checked))
 		return checked;
-	if (hf_returned_by(f))
+	if (f->returned_by)
 		hf_note_return(s, service, f);
 	if (cell && step.pin != f->pin)
 		hf_pin_swap(cell, f->pin, step.pin);
 	if (step.asks_owners)
-		hf_may_ask(s, service);
+		hf_ask_within_limits(s, service);
 	if (step.is_stray && hf_limit_strays(s->digest, service->id))
 		return hf_drop(HF_COUNT_DROP_STRAY);
 	return hf_take_step(s, service, f, &step, cell, to);

@@ -32,8 +32,8 @@ HF_INLINE __u32 hf_name_other(struct hf_option *option, const struct hf_seen *s,
 	if (!other || hf_is_direct(other->encapsulation))
 		return 0;
 	/* It has been tried, or it has had no connection here for a while. */
-	if (s->returned && (other->returns || (slot->home == slot->backend &&
-					       !(slot->doubt & ~HF_DOUBT_HAS_EXCEPTIONS))))
+	if (s->was_returned && (other->returns || (slot->home == slot->backend &&
+						   !(slot->doubt & ~HF_DOUBT_HAS_EXCEPTIONS))))
 		return 0;
 	entropy = (__u32)(s->digest >> 8) & other->entropy;
 	option->word[0] = bpf_htonl(HF_ENVELOPE_VERSION << 24 | HF_ENVELOPE_LAST_CHANCE << 16 |
