@@ -23,6 +23,9 @@
 /* How many backends and services are read in a turn, which takes some milliseconds. */
 #define NOTES_A_TURN 1000
 
+/* One packet of questions. With the default timeout that makes 1,000 flows a second. */
+#define LONE_DATAGRAMS_A_TURN HF_ASKED_FLOWS
+
 /* Callbacks for sharing. */
 
 static bool is_exception(void *context, uint64_t digest, uint16_t backend)
@@ -92,34 +95,53 @@ static void ask_owners_again(struct hf_flows *f)
  * then pins it. So if there is no pin, a node has served it, although its record may be missing. */
 static bool may_be_elsewhere(const struct hf_flows *f, const struct hf_question *q)
 {
-	return q->is_fragment || (q->state == HF_PIN_UDP_NEW && f->sharing.shares_ends &&
-				  !hf_sharing_pin_of(&f->sharing, q->digest));
+	return q->is_fragment ||
+	       (f->sharing.shares_ends && !hf_sharing_pin_of(&f->sharing, q->digest));
 }
 
-/* A flow waits until all owners have answered and its slot has not just changed, unless it is UDP.
- * Meanwhile the data plane keeps asking. */
-void hf_flows_unanswered(struct hf_flows *f, const struct hf_question *q, bool all)
+static uint16_t guess_udp_flow(struct hf_flows *f, const struct hf_question *q, bool all)
 {
 	const struct hf_pools *pools = f->forwarding->pools;
-	struct hf_ms now = hf_now();
 	const bool is_doubtful = may_be_elsewhere(f, q);
-	uint16_t choice = HF_NO_BACKEND;
 
 	/* A service that drains has no id, and takes no new flow. */
-	if (q->is_join || (q->service == HF_MAX_SERVICES && q->state == HF_PIN_UDP_NEW))
-		return;
+	if (q->service == HF_MAX_SERVICES)
+		return HF_NO_BACKEND;
 	/* A node without an agent has exported no record, and has not said whether it sends
 	 * datagrams back. The flow's next datagram asks again. */
-	if (q->state == HF_PIN_UDP_NEW && !f->do_peers_have_agents &&
-	    !hf_sharing_pin_of(&f->sharing, q->digest))
-		return;
-	if (all && !is_doubtful && !q->times)
-		choice = hf_pools_guess(pools, q, now);
-	if (choice == HF_NO_BACKEND && q->state == HF_PIN_UDP_NEW &&
-	    hf_guesses_unknown(&f->guesses, q, is_doubtful, all, now))
-		choice = hf_pools_choice(pools, q->pool, q->chooser);
-	if (choice != HF_NO_BACKEND)
-		hf_sharing_guess(&f->sharing, q->digest, choice, q->state);
+	if (!f->do_peers_have_agents && !hf_sharing_pin_of(&f->sharing, q->digest))
+		return HF_NO_BACKEND;
+	if ((all && !is_doubtful && !q->times && hf_pools_is_steady(pools, q, hf_now())) ||
+	    hf_guesses_unknown(&f->guesses, q, is_doubtful, all, hf_now()))
+		return hf_pools_guess(pools, q);
+	return HF_NO_BACKEND;
+}
+
+/* The connection may be idle from now on, so the agent itself asks again until it can guess. */
+static uint16_t guess_connection(struct hf_flows *f, struct hf_question q, bool all)
+{
+	const struct hf_pools *pools = f->forwarding->pools;
+	const bool is_sure = all && hf_pools_is_steady(pools, &q, hf_now());
+
+	if (!q.times)
+		q.guess = hf_pools_guess(pools, &q);
+	if (!q.guess || q.is_join || q.is_fragment || hf_sharing_pin_of(&f->sharing, q.digest))
+		return HF_NO_BACKEND;
+	if ((is_sure && !q.times) || hf_guesses_unknown(&f->guesses, &q, true, is_sure, hf_now()))
+		return q.guess;
+	return HF_NO_BACKEND;
+}
+
+void hf_flows_unanswered(struct hf_flows *f, const struct hf_question *q, bool all)
+{
+	uint16_t backend = HF_NO_BACKEND;
+
+	if (q->state == HF_PIN_UDP_NEW)
+		backend = guess_udp_flow(f, q, all);
+	else if (q->state == HF_PIN_ADOPTED)
+		backend = guess_connection(f, *q, all);
+	if (backend != HF_NO_BACKEND)
+		hf_sharing_guess(&f->sharing, q->digest, backend, q->state);
 }
 
 static void on_questions(uv_poll_t *poll, int status, int events)
@@ -229,9 +251,11 @@ static bool is_gone(void *context, uint16_t id)
 static bool is_slot_doubtful(void *context, uint64_t digest, uint16_t backend)
 {
 	const struct hf_flows *f = context;
+	const struct hf_backend_record *record = hf_backends_record(f->backends, backend);
 
-	/* A backend that returns packets silences a wrong guess. */
-	return !hf_backends_record(f->backends, backend)->host.returns &&
+	/* A backend that returns packets silences a wrong guess, and one without a tunnel resets
+	 * the connection. Any other may be passing the packets on, as a last chance. */
+	return !record->host.returns && record->encapsulation != HF_CONFIG_DIRECT &&
 	       hf_pools_is_doubtful(f->forwarding->pools, digest, backend);
 }
 
@@ -242,11 +266,26 @@ static bool is_pin_kept(void *context, uint32_t bucket, uint32_t place, uint64_t
 	return hf_sharing_keeps(&f->sharing, bucket, place, pin);
 }
 
+/* An old flow that has moved here looks like a new one. If its datagrams are further apart than
+ * `udp_new`, it never becomes established here, and nobody would keep its record alive. */
+static void ask_about_lone_datagram(struct hf_flows *f, uint32_t bucket, uint64_t pin)
+{
+	const struct hf_question question = { hf_pin_digest(pin, bucket, f->sharing.count),
+					      .state = HF_PIN_NONE };
+
+	if (f->lone_datagrams++ < LONE_DATAGRAMS_A_TURN)
+		hf_sync_client_ask(f->sync, &question);
+}
+
 static uint64_t expire_pin(void *context, uint32_t bucket, uint32_t place, uint64_t pin)
 {
 	struct hf_flows *f = context;
 
-	return f->sync->status.others ? hf_sharing_expire(&f->sharing, bucket, place, pin) : 0;
+	if (!f->sync->status.others)
+		return 0;
+	if (hf_pin_state(pin) == HF_PIN_UDP_NEW)
+		ask_about_lone_datagram(f, bucket, pin);
+	return hf_sharing_expire(&f->sharing, bucket, place, pin);
 }
 
 static void visit_pin(void *context, uint32_t bucket, uint32_t place)
@@ -350,6 +389,7 @@ bool hf_flows_turn(struct hf_flows *f)
 	hf_flows_share(f);
 	f->backends->shared = f->sync->status.connected || f->forwarding->pools->settled.have_homes;
 	f->turn_began = hf_now();
+	f->lone_datagrams = 0;
 	is_over = hf_sweeper_turn(&f->sweeper, f->turn_began, &view);
 	hf_dataplane_tell_time(f->dataplane);
 	if (is_over) {

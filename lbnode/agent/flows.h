@@ -46,6 +46,7 @@ struct hf_flows {
 	uv_poll_t questions, fragments;
 	uv_timer_t held_turn;
 	struct hf_ms turn_began;
+	uint32_t lone_datagrams; /* whose pins have expired in this turn */
 	uint64_t nodes_digest;
 	bool do_peers_have_agents; /* all that the data plane asks; false until syncd has said so */
 };

@@ -70,11 +70,19 @@ HF_INLINE const struct hf_slot *hf_slot_of_recent(const struct hf_recent_flow *r
 	return hf_find_slot(service, hf_chooser_of(service, &p, r->digest));
 }
 
-HF_INLINE bool hf_is_away_from_home(const struct hf_recent_flow *r,
-				    const struct hf_service *service, __u8 family)
+/* Whether other nodes, or the slot's home, may have a newer connection than that of the pin. */
+HF_INLINE bool hf_may_be_overtaken(const struct hf_recent_flow *r, const struct hf_service *service,
+				   __u8 family)
 {
-	const struct hf_slot *slot = hf_slot_of_recent(r, service, family);
+	const struct hf_slot *slot;
 
+	if (HF_LIKELY((r->pin & HF_PIN_IDLE_MASK) <= HF_PIN_IDLE_NEW && !hf_pin_is_over(r->pin)))
+		return false;
+	if (hf_pin_is_spent(r->pin))
+		return !service->has_names;
+	if (!r->slot_state || !hf_pin_may_be_stale(r->pin))
+		return false;
+	slot = hf_slot_of_recent(r, service, family);
 	return slot && slot->home != r->backend;
 }
 
@@ -129,8 +137,7 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_recent_flow *r,
 		    hf_passes_pin(r, service, family))
 			return HF_FOLLOW_SLOT;
 	} else if (!HF_LIKELY(!hf_needs_search(service, backend, r->pin)) ||
-		   (r->slot_state && !r->ttl && hf_pin_may_be_stale(r->pin) &&
-		    hf_is_away_from_home(r, service, family))) {
+		   (!r->ttl && hf_may_be_overtaken(r, service, family))) {
 		return HF_ASK;
 	} else if (!HF_LIKELY(standing < (r->protocol == IPPROTO_TCP ? HF_HAS_LEFT : HF_IS_DOWN))) {
 		return hf_decide_without_backend(r, service, tcp_flags);
@@ -199,14 +206,19 @@ HF_INLINE enum hf_decision hf_decide_unpinned(const struct hf_recent_flow *r,
 					      const struct hf_service *service, __u8 tcp_flags,
 					      __u8 family)
 {
-	const struct hf_slot *slot;
+	struct hf_packet p;
 
 	if (service->is_stateless)
 		return HF_CHOOSE;
 	if (r->protocol == IPPROTO_TCP)
 		return hf_is_syn(tcp_flags) && !service->has_names ? HF_CHOOSE : HF_ASK;
-	slot = hf_slot_of_recent(r, service, family);
-	return slot && (slot->doubt || service->is_leaving) ? HF_ASK : HF_CHOOSE;
+	if (service->is_leaving)
+		return HF_ASK;
+	p = hf_reread(r, family);
+	return hf_doubts_about_slot(service, hf_chooser_of(service, &p, r->digest),
+				    p.destination_port)
+		       ? HF_ASK
+		       : HF_CHOOSE;
 }
 
 /* Whether the packet follows a SYN that has gone past the flow's pin, to the slot's choice. The

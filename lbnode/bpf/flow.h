@@ -211,6 +211,21 @@ HF_INLINE __u16 hf_choice_from_here(const struct hf_service *service, __u32 choo
 	return hf_other_choice(service, chooser, port, choice);
 }
 
+/* Returns bits of enum hf_doubt. A datagram may belong to an old flow at the slot's choice. So it
+ * avoids the choice only after other nodes were asked. Not static, as above. */
+__attribute__((noinline)) __u32 hf_doubts_about_slot(const struct hf_service *service,
+						     __u32 chooser, __be16 port)
+{
+	const struct hf_slot *slot = service ? hf_find_slot(service, chooser) : NULL;
+
+	if (!slot)
+		return 0;
+	if (slot->backend && (!hf_is_reached(service, slot->backend) ||
+			      hf_share_of(service, port, slot->backend) != HF_NO_PENALTY))
+		return slot->doubt | HF_DOUBT_IS_AVOIDED;
+	return slot->doubt;
+}
+
 HF_INLINE enum hf_pin_state hf_first_state(const struct hf_packet *p)
 {
 	if (p->protocol != IPPROTO_TCP)

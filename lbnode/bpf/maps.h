@@ -71,7 +71,7 @@ __u32 node_link = 0;
 __u32 host_link = 0;
 /* The length of the longest packet that was too big, until the agent has read it. */
 __u32 longest_too_big = 0;
-/* When a node last came or went, by CLOCK_MONOTONIC. */
+/* When a node last came, went or became unreachable, by CLOCK_MONOTONIC. */
 __u64 nodes_changed_ns = 0;
 /* When the agent last ended a turn, as hf_clock_ms(); 0: never. */
 __u32 agent_seen_ms = 0;

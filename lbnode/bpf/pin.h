@@ -162,6 +162,16 @@ HF_INLINE bool hf_pin_is_over(__u64 pin)
 	return hf_pin_state(pin) == HF_PIN_CLOSING || hf_pin_state(pin) == HF_PIN_RESET;
 }
 
+/* Whether the pin's connection has ended, or never got past its SYN, and has been silent since. A
+ * packet that continues a connection then probably belongs to a newer one. The first step of an
+ * idle count may come at once, so it does not count for a SYN. */
+HF_INLINE bool hf_pin_is_spent(__u64 pin)
+{
+	if (hf_pin_state(pin) == HF_PIN_EMBRYONIC)
+		return (pin & HF_PIN_IDLE_MASK) > HF_PIN_IDLE_SILENT;
+	return hf_pin_is_over(pin) && hf_pin_is_silent(pin);
+}
+
 /* Whether backends are tried although the flow has this pin. */
 HF_INLINE bool hf_pin_needs_search(__u64 pin, bool is_backend_absent)
 {

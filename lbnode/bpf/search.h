@@ -53,6 +53,7 @@ struct hf_search_facts {
 	bool pin_was_returned; /* the pin's backend has returned an earlier packet */
 	__u64 pin;	       /* 0: none */
 	struct hf_slot slot;
+	__u16 for_new_flow; /* the slot's choice, unless new flows must avoid it */
 
 	/* Backends, only if the packet continues TCP. `former` is the flow's home before its
 	 * service got another table. `tries` is needed only if hf_tries_backends(). */
@@ -62,10 +63,11 @@ struct hf_search_facts {
 	/* This node. */
 	bool backends_return;
 	bool is_agent_away;
-	bool has_backend_node_changed; /* nodes are backends, and one has just come or gone */
-	bool has_unreachable_peer;     /* that may know the flow */
-	__u16 peer;		       /* the next node to ask; 0: none */
-	__u16 origin;		       /* if it wants the packet back, and no other node is left */
+	bool is_backend;
+	bool have_nodes_changed; /* one has just come, gone, or become unreachable */
+	__u8 unreachable_peers;	 /* that may know the flow */
+	__u16 peer;		 /* the next node to ask; 0: none */
+	__u16 origin;		 /* if it wants the packet back, and no other node is left */
 };
 
 enum hf_search_action {
@@ -174,9 +176,20 @@ HF_INLINE enum hf_guess hf_guess_for_try(const struct hf_search_facts *f,
 	return tried->sees_sockets ? HF_GUESS_AND_ASK : HF_ONLY_ASK;
 }
 
+/* Whether owners may know a newer connection, which the pin's backend would reset. An owner whose
+ * own pin is spent knows no better than an origin that wants the packet back. */
+HF_INLINE bool hf_doubts_spent_pin(const struct hf_search_facts *f)
+{
+	if (!hf_pin_is_spent(f->pin) || !f->continues_tcp || f->met != HF_MET_FLOW || f->is_reset)
+		return false;
+	return f->hops ? f->is_wanted_back && (f->peer || f->origin) : f->peer && !f->pinned.host;
+}
+
 /* Whether other nodes are asked although the flow has a pin. */
 HF_INLINE bool hf_doubts_pin(const struct hf_search_facts *f)
 {
+	if (hf_doubts_spent_pin(f))
+		return true;
 	if (!f->returned_by || !f->peer)
 		return false;
 	if (hf_has_denied(f, &f->pinned))
@@ -187,12 +200,19 @@ HF_INLINE bool hf_doubts_pin(const struct hf_search_facts *f)
 	       (hf_pin_is_firm(f->pin) || f->pinned.id == f->slot.home);
 }
 
+/* Whether this node has just lost both of the flow's owners. With only one peer it is an owner. */
+HF_INLINE bool hf_is_cut_off_from_owners(const struct hf_search_facts *f)
+{
+	return f->have_nodes_changed && !f->peer && f->unreachable_peers > 1 && !f->hops &&
+	       !f->begins_flow && !f->is_stateless;
+}
+
 /* Where nodes are backends, a node that is cut off takes its backend and its knowledge with it.
  * Until checks and gossip agree again, no backend may reset a connection that another one has. */
 HF_INLINE bool hf_is_too_early_to_give_up(const struct hf_search_facts *f)
 {
-	return f->has_backend_node_changed && f->met == HF_MET_FLOW && f->continues_tcp &&
-	       f->has_homes;
+	return f->is_backend && f->have_nodes_changed && f->met == HF_MET_FLOW &&
+	       f->continues_tcp && f->has_homes;
 }
 
 /* Whether the pin's backend has denied having the connection, or can't be asked. */
@@ -226,16 +246,19 @@ HF_INLINE void hf_search_nodes(const struct hf_search_facts *f, struct hf_search
 	if (f->peer && !f->is_stateless && !f->begins_flow)
 		step->action = HF_SEARCH_ASK_PEER;
 	step->backend = has_home ? hf_last_resort(f, home) : f->slot.backend;
+	if (step->pin && hf_doubts_spent_pin(f))
+		step->backend = hf_pin_backend(step->pin);
 	if (f->refuses_unknown)
 		step->backend = HF_NO_BACKEND;
-	step->must_wait = hf_is_too_early_to_give_up(f);
+	step->must_wait = hf_is_too_early_to_give_up(f) || hf_is_cut_off_from_owners(f);
 	if (has_home || !step->backend || f->is_stateless || f->is_reset ||
 	    hf_has_denied(f, &f->choice))
 		return;
 	/* The flow is pinned only if nobody can be asked later either. */
-	step->makes_pin =
-		f->begins_flow || (f->has_come_back && !f->continues_tcp) ||
-		(!f->peer && !f->has_unreachable_peer && !f->hops && f->met != HF_MET_ICMP);
+	step->makes_pin = f->begins_flow || (f->has_come_back && !f->continues_tcp) ||
+			  (!f->peer && !f->unreachable_peers && !f->hops && f->met != HF_MET_ICMP);
+	if (step->makes_pin && !f->continues_tcp)
+		step->backend = f->for_new_flow;
 }
 
 /*
@@ -247,8 +270,9 @@ HF_INLINE bool hf_is_wanted_back(const struct hf_search_facts *f, const struct h
 {
 	if (f->hops || f->met != HF_MET_FLOW)
 		return f->is_wanted_back;
-	return !f->continues_tcp || (step->pin && !hf_pin_is_over(step->pin) && !f->is_agent_away &&
-				     (f->pinned.id == f->slot.backend || hf_has_slot_denied(f)));
+	return !f->continues_tcp || hf_doubts_spent_pin(f) ||
+	       (step->pin && !hf_pin_is_over(step->pin) && !f->is_agent_away &&
+		(f->pinned.id == f->slot.backend || hf_has_slot_denied(f)));
 }
 
 /* Whether an envelope may say that backends have returned the packet. Its receiver takes that for a

@@ -24,8 +24,8 @@ HF_INLINE struct hf_search_facts *hf_current_facts(void)
 }
 
 /* The index of the next node that may know the flow; 0: there is none. It is never the node that
- * the spine chose. Nodes that can't be reached are left out, and then *hidden is set. */
-HF_INLINE __u16 hf_candidate(const struct hf_cluster *c, const struct hf_seen *s, bool *hidden)
+ * the spine chose. Nodes that can't be reached are left out, and counted. */
+HF_INLINE __u16 hf_candidate(const struct hf_cluster *c, const struct hf_seen *s, __u8 *unreachable)
 {
 	const struct hf_shard *shard = &c->shard[hf_shard(s->digest)];
 
@@ -42,7 +42,7 @@ HF_INLINE __u16 hf_candidate(const struct hf_cluster *c, const struct hf_seen *s
 		nexthop = bpf_map_lookup_elem(&nexthops, &key);
 		if (nexthop && nexthop->ifindex)
 			return index;
-		*hidden = true;
+		++*unreachable;
 	}
 	return 0;
 }
@@ -87,15 +87,6 @@ HF_INLINE bool hf_begins_quic(hf_context *ctx, const struct hf_packet *p)
 	return first && (*first & 0xc0) == 0xc0;
 }
 
-/* Whether the slot's choice is in doubt only because connection IDs may name backends, as for all
- * packets of such a pool. */
-HF_INLINE bool hf_doubts_name_alone(const struct hf_seen *s, const struct hf_service *service)
-{
-	const struct hf_slot *slot = hf_find_slot(service, s->chooser);
-
-	return slot && slot->doubt == HF_DOUBT_IS_NAMED;
-}
-
 /* Whether the packet begins its flow, although it looks like one from the middle. Routers hash
  * fragments by their addresses alone. So the first fragment of a flow that is pinned on another
  * node may arrive here at any time. Unless it is TCP, other nodes are asked about it if its slot
@@ -104,16 +95,17 @@ HF_INLINE bool hf_begins_flow(hf_context *ctx, const struct hf_seen *s,
 			      const struct hf_service *service)
 {
 	const struct hf_slot *slot;
+	__u32 doubts;
 
+	if (s->flow_protocol == IPPROTO_TCP || s->met == HF_MET_ICMP)
+		return s->met == HF_MET_FIRST_FRAGMENT && hf_starts_flow(&s->packet);
+	doubts = hf_doubts_about_slot(service, s->chooser, s->packet.destination_port);
+	/* If connection IDs may name backends, all slots have that doubt. */
 	if (s->met == HF_MET_FLOW)
-		return (s->flow_protocol == IPPROTO_UDP && hf_begins_quic(ctx, &s->packet)) ||
-		       (s->flow_protocol != IPPROTO_TCP && hf_doubts_name_alone(s, service));
-	if (s->met != HF_MET_FIRST_FRAGMENT)
-		return false;
-	if (s->flow_protocol == IPPROTO_TCP)
-		return hf_starts_flow(&s->packet);
+		return doubts == HF_DOUBT_IS_NAMED ||
+		       (s->flow_protocol == IPPROTO_UDP && hf_begins_quic(ctx, &s->packet));
 	slot = hf_find_slot(service, s->chooser);
-	return !slot || (!(slot->doubt & ~HF_DOUBT_IS_NAMED) && slot->previous == HF_NO_BACKEND);
+	return !slot || (!(doubts & ~HF_DOUBT_IS_NAMED) && slot->previous == HF_NO_BACKEND);
 }
 
 /* The flow's home before its service got another table; HF_NO_BACKEND: there was no such change. */
@@ -209,8 +201,6 @@ HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_seen
 	__u64 now;
 
 	f->backends_return = backends_return;
-	f->has_backend_node_changed =
-		backend_interface && bpf_ktime_get_ns() - nodes_changed_ns < HF_UNSURE_NS;
 	if (f->pin) {
 		f->fits_tunnel = hf_fits_tunnel(f->slot.home, s->packet.length);
 		f->was_asked_about = !hf_not_asked(s, &now);
@@ -254,13 +244,19 @@ __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 	if (slot)
 		f->slot = *slot;
 	if (c && s->hops < HF_HOPS_MAX)
-		f->peer = hf_candidate(c, s, &f->has_unreachable_peer);
+		f->peer = hf_candidate(c, s, &f->unreachable_peers);
+	f->is_backend = backend_interface;
+	if (f->is_backend || f->unreachable_peers)
+		f->have_nodes_changed = bpf_ktime_get_ns() - nodes_changed_ns < HF_UNSURE_NS;
 	f->is_wanted_back = s->is_wanted_back;
 	f->has_come_back = c && s->hops && s->origin == c->self;
-	if (c && s->is_wanted_back && !f->peer && !pin)
+	if (c && s->is_wanted_back && !f->peer && (!pin || hf_pin_is_spent(pin)))
 		f->origin = hf_find_origin(c, s);
 	if (f->continues_tcp)
 		hf_read_tcp_facts(f, s, service);
+	else
+		f->for_new_flow =
+			hf_choice_from_here(service, s->chooser, s->packet.destination_port);
 	return true;
 }
 

@@ -183,6 +183,7 @@ enum hf_doubt {
 	HF_DOUBT_FRESH = 1,	     /* the choice has changed recently */
 	HF_DOUBT_IS_NAMED = 2,	     /* its connection ID may name the backend (named.h) */
 	HF_DOUBT_HAS_EXCEPTIONS = 4, /* some node has a flow of the slot on another backend */
+	HF_DOUBT_IS_AVOIDED = 8,     /* new flows may avoid the choice (flow.h); never stored */
 };
 
 /* One slot of a pool's table. */
@@ -402,12 +403,13 @@ struct hf_question {
 	__u64 digest;
 	__u32 chooser; /* selects its slot */
 	__u16 pool;
-	__u8 state;	  /* enum hf_pin_state: of the new pin, if nobody knows the flow */
+	__u8 state;	  /* enum hf_pin_state: of the new pin, if nobody knows the flow; or NONE */
 	__u8 is_fragment; /* about a first fragment: another node may well have the flow */
 	__u8 times;	  /* set by the agent: how often it has asked before (guesses.h) */
 	__u8 is_join;	  /* about an MPTCP connection, whose backend can't be guessed */
 	__u16 service;
-	__u8 reserved[4];
+	__u16 guess; /* set by the agent: where a TCP packet went when it first asked */
+	__u8 reserved[2];
 };
 
 /* Also from the data plane to the agent: other nodes need the pin of this digest at once. */

@@ -427,11 +427,23 @@ void hf_dataplane_leave_to_kernel(const struct hf_dataplane *dp, uint32_t id, ui
 	memcpy(nexthop->macs, &mark, sizeof(nexthop->macs));
 }
 
+static void note_change_of_nodes(struct hf_dataplane *dp)
+{
+	dp->bpf->bss->nodes_changed_ns = (uint64_t)hf_now().ms * 1000000;
+}
+
 void hf_dataplane_set_node_count(struct hf_dataplane *dp, uint32_t count)
 {
 	if (count != dp->node_count)
-		dp->bpf->bss->nodes_changed_ns = (uint64_t)hf_now().ms * 1000000;
+		note_change_of_nodes(dp);
 	dp->node_count = count;
+}
+
+void hf_dataplane_set_unreachable_nodes(struct hf_dataplane *dp, uint32_t count)
+{
+	if (count > dp->unreachable_nodes)
+		note_change_of_nodes(dp);
+	dp->unreachable_nodes = count;
 }
 
 void hf_dataplane_set_own_backend(struct hf_dataplane *dp, uint32_t interface, uint32_t node_link,

@@ -48,7 +48,7 @@ struct hf_dataplane {
 	uint32_t *was_visible;
 	bool *has_filter;
 	uint8_t secret[16];
-	uint32_t node_count;
+	uint32_t node_count, unreachable_nodes;
 };
 
 struct hf_dataplane_settings {
@@ -163,6 +163,8 @@ void hf_dataplane_run_held(struct hf_dataplane *dataplane, const struct hf_held 
 
 /* Notes the time if the number of living nodes has changed. */
 void hf_dataplane_set_node_count(struct hf_dataplane *dataplane, uint32_t count);
+/* Notes the time if more nodes than before have no next hop. */
+void hf_dataplane_set_unreachable_nodes(struct hf_dataplane *dataplane, uint32_t count);
 
 /* Sets the ifindexes of the interface on which this machine's lbhost takes tunnels, 0 if it is not
  * a backend, of HF_NODE_LINK and of HF_HOST_LINK. */

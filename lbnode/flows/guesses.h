@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Asks the owners again about UDP flows that they did not know although the pool has changed.
+ * Asks the owners again about flows that they did not know.
  *
- * - Most flows are pinned to their slot's choice at once. Almost all of them have just begun, and
- *   would be lost if the pool changed again. If one is older, its record may still be on its way,
- *   so the owners are asked once more before they get this node's guess.
+ * - Most UDP flows are pinned to their slot's choice at once. Almost all of them have just begun,
+ *   and would be lost if the pool changed again. If one is older, its record may still be on its
+ *   way, so the owners are asked once more before they get this node's guess.
  * - Some flows may be on another node: ECMP sends small datagrams on another path than fragments,
  *   and records are missing for a moment after all syncds have restarted. That node exports the
  *   flow within seconds. Only then is it pinned here.
  *
- * TCP can wait instead: its backends return what is not theirs, and new ones begin with a SYN.
+ * A TCP connection waits in the same way if its backend returns no packets. It may have moved here
+ * before any node could share it.
  */
 #ifndef HF_LBNODE_GUESSES_H
 #define HF_LBNODE_GUESSES_H
@@ -17,6 +18,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lbnode/bpf/pin.h"
 #include "lbnode/bpf/types.h"
 #include "lib/time.h"
 
@@ -38,9 +40,15 @@ struct hf_guesses {
 	uint32_t first, count;
 };
 
-/* Takes a flow that no owner knows. Returns whether it is to be pinned to its slot's choice now. */
+/* Takes a flow that no owner knows. Returns whether it is to be pinned now. */
 bool hf_guesses_unknown(struct hf_guesses *guesses, const struct hf_question *question,
 			bool may_be_elsewhere, bool are_owners_sure, struct hf_ms now);
+
+/* Whether the flow's pin may have grown from a guess that was made before the answer. */
+static inline bool hf_is_asked_after_guess(const struct hf_question *question)
+{
+	return question->times && question->state == HF_PIN_UDP_NEW && !question->is_fragment;
+}
 
 /* Takes the next question that is to be asked again. False: none is due. */
 bool hf_guesses_next(struct hf_guesses *guesses, struct hf_ms now, struct hf_question *question);

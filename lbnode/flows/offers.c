@@ -210,6 +210,10 @@ bool hf_sharing_learn(struct hf_sharing *s, uint64_t digest, uint16_t backend,
 void hf_sharing_told(struct hf_sharing *s, const struct hf_record *record, bool guessed)
 {
 	s->counters[HF_SHARING_FLOWS_TOLD]++;
+	/* A half-closed connection may have no record, and this one is an earlier connection's. */
+	if (hf_record_is_end(record) &&
+	    hf_pin_is_over(hf_sharing_pin_of(s, hf_record_digest(record))))
+		return;
 	offer_record(s, guessed ? HF_OFFER_CORRECTION : HF_OFFER_ANSWER, record);
 }
 

@@ -83,10 +83,21 @@ void hf_peers_claim(struct hf_forwarding *f)
 					: HF_NO_NEXTHOP;
 }
 
+static uint32_t count_unreachable(const struct hf_forwarding *f)
+{
+	uint32_t count = 0;
+
+	for (uint32_t i = 1; i < HF_MAX_PEERS; i++)
+		count += is_peer(f, i) &&
+			 !f->nexthops.entry[f->cluster.peer[i].nexthop].written.ifindex;
+	return count;
+}
+
 int hf_peers_write(struct hf_forwarding *f)
 {
 	int err;
 
+	hf_dataplane_set_unreachable_nodes(f->dataplane, count_unreachable(f));
 	if (!f->cluster.self || memcmp(&f->cluster, &f->written_cluster, sizeof(f->cluster)) == 0)
 		return 0;
 	err = hf_dataplane_set_cluster(f->dataplane, &f->cluster);

@@ -175,7 +175,7 @@ uint16_t hf_pools_choice(const struct hf_pools *p, uint16_t pool, uint32_t choos
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
-uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_question *q, struct hf_ms now)
+uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_question *q)
 {
 	const struct hf_slot *slot = hf_pools_slot(p, q->pool, q->chooser);
 
@@ -192,12 +192,18 @@ uint16_t hf_pools_guess(const struct hf_pools *p, const struct hf_question *q, s
 			return hf_backends_record(p->backends, slot->home)->idle ? HF_NO_BACKEND
 										 : slot->home;
 	}
+	return slot ? slot->backend : HF_NO_BACKEND;
+}
+
+bool hf_pools_is_steady(const struct hf_pools *p, const struct hf_question *q, struct hf_ms now)
+{
+	const struct hf_slot *slot = hf_pools_slot(p, q->pool, q->chooser);
+
+	if (!slot || (slot->home && q->state == HF_PIN_ADOPTED))
+		return slot;
 	if (!p->has_history && now.ms - p->began.ms < HISTORY_MS)
-		return HF_NO_BACKEND;
-	if (!slot ||
-	    ((slot->doubt & HF_DOUBT_FRESH) && now.ms - p->pool[q->pool].changed.ms < UNSURE_MS))
-		return HF_NO_BACKEND;
-	return slot->backend;
+		return false;
+	return !(slot->doubt & HF_DOUBT_FRESH) || now.ms - p->pool[q->pool].changed.ms >= UNSURE_MS;
 }
 
 const char *hf_pools_name_of(const struct hf_pools *p, uint16_t pool)

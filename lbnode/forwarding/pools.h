@@ -115,9 +115,12 @@ bool hf_pools_is_doubtful(const struct hf_pools *pools, uint64_t digest, uint16_
 /* The choice of the chooser's slot; HF_NO_BACKEND: there is no such pool any more. */
 uint16_t hf_pools_choice(const struct hf_pools *pools, uint16_t pool, uint32_t chooser);
 
-/* Where to pin a flow that no node knows. HF_NO_BACKEND: nowhere, because the slot has changed just
- * now, or this node has not run for long enough to know, or the backends have denied having it. */
-uint16_t hf_pools_guess(const struct hf_pools *pools, const struct hf_question *question,
+/* Where to pin a flow that no node knows. HF_NO_BACKEND: nowhere, because the backends have denied
+ * having it. */
+uint16_t hf_pools_guess(const struct hf_pools *pools, const struct hf_question *question);
+
+/* False if the flow's slot has just changed, or this node is too new to know. */
+bool hf_pools_is_steady(const struct hf_pools *pools, const struct hf_question *question,
 			struct hf_ms now);
 
 /* The name of the pool with this id; "": there is none. */

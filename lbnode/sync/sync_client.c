@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "lbnode/flows/guesses.h"
 #include "lib/log.h"
 #include "lib/socket/seqpacket.h"
 #include "lib/time.h"
@@ -238,7 +239,7 @@ static void take_told(struct hf_sync_client *c, const Holdfast__Told *told)
 		const struct hf_record *record = find_told(records, count, q->digest);
 
 		if (record)
-			hf_sharing_told(c->sharing, record, q->times && !q->is_fragment);
+			hf_sharing_told(c->sharing, record, hf_is_asked_after_guess(q));
 		else
 			c->calls.unknown(c->calls.context, q, told->all);
 	}
