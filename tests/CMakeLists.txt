@@ -184,8 +184,8 @@ target_link_libraries(sim_figures PRIVATE sim)
 add_executable(sim_health sim/health.c)
 target_link_libraries(sim_health PRIVATE sim lbnode_health)
 add_executable(sim_flows sim/flows/backends.c sim/flows/clients.c sim/flows/gossip.c sim/flows/kernel.c
-               sim/flows/main.c sim/flows/network.c sim/flows/nodes.c sim/flows/verdict.c sim/flows/xdp.c
-               ${PROJECT_SOURCE_DIR}/lbhost/translations.c)
+               sim/flows/main.c sim/flows/network.c sim/flows/nodes.c sim/flows/trace.c sim/flows/verdict.c
+               sim/flows/xdp.c ${PROJECT_SOURCE_DIR}/lbhost/translations.c)
 target_link_libraries(sim_flows PRIVATE sim frame lbnode_agent -Wl,--wrap=hf_now)
 # The XDP program is written for clang's BPF target.
 set_source_files_properties(sim/flows/xdp.c PROPERTIES COMPILE_OPTIONS "-w;-Wno-incompatible-pointer-types;-fno-strict-aliasing;-fno-sanitize=alignment")

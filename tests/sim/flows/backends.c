@@ -50,10 +50,20 @@ static void misbehave(uint16_t b)
 		h->last_trouble = w.turn;
 }
 
+/* A penalty is followed by a trial, and is remembered for a while after its end. */
+static void change_penalty(struct backend *h)
+{
+	if (h->share == NO_PENALTY)
+		h->share = happens(1000) ? 0 : NO_PENALTY;
+	else if (!below(SECONDS(15)))
+		h->share = h->share == 0 ? 1 : MAX(h->share + 1, HF_PENALTY_PARTS);
+}
+
 void run_backend(uint16_t b)
 {
 	struct backend *h = &w.backend[b];
 
+	change_penalty(h);
 	if (h->kind == UNRELIABLE)
 		misbehave(b);
 	if (h->kind == BEHIND_NAT && happens(300))
@@ -203,12 +213,17 @@ static int give_list(struct fetch *f, struct backend *h)
 void ask_backend(struct node *n, uint16_t id)
 {
 	struct backend *h = &w.backend[backend_of_id(n, id)];
+	const bool is_reached = has_route(n, backend_of_id(n, id));
 	struct fetch *f = &n->fetch[id];
 
-	if (hf_hosts_take_probe(&n->pools->settled.hosts, id, NOW))
-		answer_probe(n, id);
+	if (hf_hosts_take_probe(&n->pools->settled.hosts, id, NOW)) {
+		if (is_reached)
+			answer_probe(n, id);
+		else
+			hf_hosts_repeat_probe(&n->pools->settled.hosts, id);
+	}
 	if (f->ends == w.turn) {
-		hf_listing_end(&f->listing, give_list(f, h), NOW);
+		hf_listing_end(&f->listing, is_reached ? give_list(f, h) : -ENETUNREACH, NOW);
 		f->ends = 0;
 	}
 	hf_listing_fall_back(&f->listing, id, NOW);

@@ -7,11 +7,11 @@
 #define LATE_BYTES 500000 /* by which a late packet has been overtaken */
 
 /* The longest pause between packets, and the longest life, in seconds. Pauses stay below the
- * timeouts tcp_established and udp_new. */
+ * timeouts tcp_established and udp. */
 static const struct habit {
 	uint32_t pause, life;
 } tcp_habits[] = { { 2, 20 }, { 5, 120 }, { 10, 1800 }, { 600, 3600 }, { 7000, 20000 } },
-  udp_habits[] = { { 1, 60 }, { 2, 900 }, { 5, 9000 }, { 25, 3600 }, { 29, 20000 } };
+  udp_habits[] = { { 1, 60 }, { 2, 900 }, { 5, 9000 }, { 29, 3600 }, { 115, 20000 } };
 
 static uint64_t digests[TUPLES];
 static uint32_t sources[TUPLES];
@@ -97,8 +97,8 @@ static void send_packet(struct packet packet)
 	struct client *c = &w.client[packet.client];
 	const uint16_t to = c->at ? carry_packet(route_tuple(c->tuple), &packet) : 0;
 
-	must(to || !c->at || packet.lost_after || has_node_just_left(),
-	     "packets are lost only with a node");
+	must(to || !c->at || packet.lost_after || has_node_just_left() || are_routes_missing(),
+	     "packets are lost only with a node or a route");
 	if (to && to == c->at) {
 		take_packet(to, &packet);
 	} else if (to) {
@@ -115,7 +115,7 @@ static void send_first_packet(uint32_t client)
 	c->began = w.turn;
 	c->via = route_tuple(c->tuple);
 	c->at = carry_packet(route_tuple(c->tuple), &packet);
-	must(c->at || is_udp(client), "each SYN reaches a backend");
+	must(c->at || is_udp(client) || are_routes_missing(), "each SYN reaches a backend");
 	if (c->at && !is_udp(client))
 		c->acknowledgement = accept_syn(c->at, &packet);
 	c->state = !is_udp(client) && !below(10) ? SYN_LOST : SYN_SENT;
@@ -125,7 +125,7 @@ static void send_first_packet(uint32_t client)
 static void connect_again(uint32_t client)
 {
 	struct client *c = &w.client[client];
-	const bool is_reused = c->connection && !is_udp(client) && !below(3);
+	const bool is_reused = c->connection && !below(3);
 	const uint32_t next = c->connection ? (c->tuple + CLIENTS) % TUPLES : client;
 
 	*c = (struct client){ .connection = ++w.connections,
@@ -139,12 +139,28 @@ static void connect_again(uint32_t client)
 	send_first_packet(client);
 }
 
+/* A UDP flow is established once its datagrams have reached one node for two seconds. If it moves
+ * before it is shared, it begins again on the next node. */
+static bool is_udp_flow_starting(uint32_t client)
+{
+	struct client *c = &w.client[client];
+
+	if (!is_udp(client))
+		return false;
+	if (c->was_never_shared) {
+		c->was_never_shared = false;
+		c->shared_by = 0;
+		c->began = w.turn;
+		c->via = route_tuple(c->tuple);
+	}
+	return w.turn - c->began < SECONDS(2);
+}
+
 static void send_data(uint32_t client)
 {
 	struct client *c = &w.client[client];
 	struct packet packet = next_packet(client, HF_TCP_ACK);
-	/* A UDP flow counts once datagrams have arrived more than a second apart. */
-	const bool is_starting = is_udp(client) && w.turn - c->began <= SECONDS(1);
+	const bool is_starting = is_udp_flow_starting(client);
 
 	/* One in 20 is lost somewhere on its way, and is sent again. */
 	if (!below(20)) {
@@ -181,7 +197,7 @@ void run_clients(void)
 	for (uint32_t i = 0; i < CLIENTS; i++) {
 		struct client *c = &w.client[i];
 
-		if (c->at && (!c->shared_by || w.turn < c->shared_by))
+		if (c->state != CLOSED && (!c->shared_by || w.turn < c->shared_by))
 			c->was_never_shared |=
 				c->via->state == NODE_OFF || ((c->state != OPEN || !c->shared_by) &&
 							      route_tuple(c->tuple) != c->via);

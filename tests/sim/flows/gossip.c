@@ -22,6 +22,7 @@ static int64_t owners_changed;
 /* A record or, if that has no backend, a question. */
 static struct message {
 	struct node *from;
+	struct node *to; /* of a record that waits for its receiver's routes; or NULL */
 	struct hf_record record;
 	struct hf_question question;
 } messages[MESSAGES_MOST];
@@ -39,30 +40,37 @@ static bool is_alive(const struct hf_record *r)
 	return r->backend && hf_stamp_age(r->stamp, STAMP_NOW).tenths < HF_RECORD_LIFE.tenths;
 }
 
-static void deliver_record(struct node *n, const struct hf_record *r)
+static bool is_cut_off(const struct node *n)
 {
-	if (n->state != NODE_OFF)
-		hf_sharing_keep(&n->parts.flows->sharing, r, hf_stamp_age(r->stamp, STAMP_NOW));
+	return n->lost_routes & ROUTES_TO_NODES;
 }
 
-static struct message *add_message(struct hf_sync_client *client)
+static struct message *add_message(struct node *from)
 {
 	must(message_count < MESSAGES_MOST, "nodes send a bounded number of messages");
-	messages[message_count] = (struct message){ .from = client->calls.context };
+	messages[message_count] = (struct message){ .from = from };
 	return &messages[message_count++];
+}
+
+static void deliver_record(struct node *n, const struct hf_record *r)
+{
+	if (is_cut_off(n))
+		*add_message(NULL) = (struct message){ .to = n, .record = *r };
+	else if (n->state != NODE_OFF)
+		hf_sharing_keep(&n->parts.flows->sharing, r, hf_stamp_age(r->stamp, STAMP_NOW));
 }
 
 bool hf_sync_client_export(struct hf_sync_client *client, const struct hf_record *record,
 			   struct hf_age age)
 {
-	add_message(client)->record =
+	add_message(client->calls.context)->record =
 		(struct hf_record){ record->key, record->backend, hf_stamp_before(STAMP_NOW, age) };
 	return true;
 }
 
 void hf_sync_client_ask(struct hf_sync_client *client, const struct hf_question *question)
 {
-	add_message(client)->question = *question;
+	add_message(client->calls.context)->question = *question;
 }
 
 bool hf_sync_client_flush(struct hf_sync_client *client)
@@ -76,6 +84,9 @@ static void take_record(struct node *from, const struct hf_record *r)
 	bool *is_disputed = &disputed[tuple_of(r->key)];
 	bool tells_all = is_alive(held) && held->backend != r->backend;
 
+	trace(tuple_of(r->key), "node %u exports state %u, %d s old", host_of_node(from),
+	      (unsigned int)(r->key & HF_RECORD_STATE),
+	      (int)(hf_stamp_age(r->stamp, STAMP_NOW).tenths / HF_STAMPS_SECOND));
 	*is_disputed = tells_all || (*is_disputed && is_alive(held));
 	if (!hf_record_is_newer(r, held)) {
 		if (hf_record_corrects(held, r))
@@ -104,8 +115,10 @@ static void answer_question(struct node *from, const struct hf_question *q)
 {
 	const struct hf_record *held = &store[tuple_of(q->digest)];
 
-	if (is_alive(held))
-		hf_sharing_told(&from->parts.flows->sharing, held, q->times);
+	if (is_cut_off(from))
+		hf_flows_unanswered(from->parts.flows, q, false);
+	else if (is_alive(held))
+		hf_sharing_told(&from->parts.flows->sharing, held, hf_is_asked_after_guess(q));
 	else
 		hf_flows_unanswered(from->parts.flows, q, is_sure());
 }
@@ -120,6 +133,7 @@ static void send_owners(struct node *n)
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++)
 		next.peer[i].nexthop = next.peer[i].identity;
 	n->maps.cluster = next;
+	n->maps.nodes_changed = NOW;
 	hf_flows_set_cluster(n->parts.flows, &news, &next);
 }
 
@@ -223,6 +237,40 @@ void connect_to_syncd(struct node *n)
 			deliver_record(n, r);
 }
 
+/* All at once, so that all records are lost. */
+void restart_syncds(void)
+{
+	memset(store, 0, sizeof(store));
+	news.epoch++;
+	owners_changed = w.turn;
+	for (struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
+		if (n->state != NODE_OFF)
+			connect_to_syncd(n);
+}
+
+/* Records are repeated until they arrive, unless their sender dies. */
+static void carry_message(const struct message *m)
+{
+	if (m->to)
+		deliver_record(m->to, &m->record);
+	else if (m->record.backend && is_cut_off(m->from))
+		*add_message(m->from) = *m;
+	else if (m->record.backend)
+		take_record(m->from, &m->record);
+	else if (m->from->state != NODE_OFF)
+		answer_question(m->from, &m->question);
+}
+
+static void carry_messages(void)
+{
+	const uint32_t count = message_count;
+
+	for (uint32_t i = 0; i < count; i++)
+		carry_message(&messages[i]);
+	message_count -= count;
+	memmove(messages, messages + count, message_count * sizeof(*messages));
+}
+
 void run_gossip(void)
 {
 	bool has_changed = false;
@@ -241,10 +289,5 @@ void run_gossip(void)
 		change_owners();
 	if (w.turn % SECONDS(10) == 0)
 		hf_board_expire(board, STAMP_NOW);
-	for (const struct message *m = messages; m < messages + message_count; m++)
-		if (m->record.backend)
-			take_record(m->from, &m->record);
-		else if (m->from->state != NODE_OFF)
-			answer_question(m->from, &m->question);
-	message_count = 0;
+	carry_messages();
 }

@@ -53,7 +53,10 @@ static void run_turn(void)
 		w.router_seed = below(1000000);
 	for (uint32_t i = 0; i < w.node_count; i++)
 		run_node(&w.nodes[i]);
+	if (happens(400))
+		restart_syncds();
 	run_gossip();
+	trace_nodes();
 }
 
 static void run_calmly(uint32_t seconds)
@@ -105,6 +108,7 @@ static void start_backends(void)
 		struct backend *h = &w.backend[b];
 
 		h->kind = kind == BACKEND_KINDS ? below(UNRELIABLE) : kind;
+		h->share = NO_PENALTY;
 		h->hides[1] = h->kind == UNRELIABLE && !below(4);
 		start_lbhost(b,
 			     h->kind == WITHOUT_AGENT ? HF_RETURNS_NOTHING : HF_RETURNS_ERRORS_TOO);
@@ -153,13 +157,14 @@ int main(int argc, char **argv)
 
 	argp_parse(&sim_seeds_parser, argc, argv, 0, NULL, &options);
 	make_tuples();
+	start_trace();
 	for (unsigned long seed = options.first; seed <= options.last; seed++) {
 		start_verdict();
-		for (enum way way = BY_HASH; way < WAYS; way++) {
+		for (enum way way = traces_a_flow() ? BY_DEFAULT : BY_HASH; way < WAYS; way++) {
 			const uint32_t connections = w.connections;
 
 			run_way(&options, seed, way);
-			must(way == BY_HASH || w.connections == connections,
+			must(traces_a_flow() || way == BY_HASH || w.connections == connections,
 			     "all ways have the same schedule");
 		}
 		give_verdict();

@@ -24,6 +24,33 @@ struct node *route_tuple(uint32_t tuple)
 	return &w.nodes[at];
 }
 
+bool has_route(const struct node *n, uint32_t host)
+{
+	return !(n->lost_routes & (host < BACKENDS ? 1U << host : ROUTES_TO_NODES));
+}
+
+bool are_routes_missing(void)
+{
+	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
+		if (n->lost_routes)
+			return true;
+	return false;
+}
+
+/* A node loses some routes, and still gets packets. It is back before others declare it dead. */
+void change_routes(struct node *n)
+{
+	if (n->lost_routes && w.turn >= n->routes_return) {
+		n->lost_routes = 0;
+	} else if (happens(100 * w.node_count) && !are_routes_missing()) {
+		n->lost_routes = below(1 << BACKENDS);
+		if (n->lost_routes & ROUTES_TO_NODES)
+			n->maps.nodes_changed = NOW;
+		n->routes_return =
+			w.turn + below(SECONDS(n->lost_routes & ROUTES_TO_NODES ? 3 : 10));
+	}
+}
+
 static void set_checksum(struct iphdr *ip)
 {
 	ip->check = 0;
@@ -57,6 +84,7 @@ static uint16_t pass_node(struct node *n, struct xdp_frame *frame, uint32_t tupl
 {
 	if (n->state == NODE_OFF)
 		return 0;
+	n->maps.is_cut_off = n->lost_routes & ROUTES_TO_NODES;
 	n->maps.services = n->pools->services;
 	n->maps.slots = n->pools->pool[0].slots;
 	n->maps.summary = n->pools->settled.pool[0].summary;
@@ -72,11 +100,16 @@ uint16_t carry_packet(struct node *n, const struct packet *packet)
 		const uint16_t host = pass_node(n, &frame, w.client[packet->client].tuple);
 		struct iphdr *outer = (void *)(frame.data + ETH_HLEN);
 
+		trace(w.client[packet->client].tuple,
+		      "node %u sends flags %#x of connection %u to host %u", host_of_node(n),
+		      packet->tcp_flags, w.client[packet->client].connection, host);
 		must(hops < HOPS_MOST, "no packet goes round in circles");
 		if (hops + 1 == packet->lost_after)
 			return 0;
 		if (host >= BACKENDS) {
 			n = &w.nodes[host - BACKENDS];
+			if (n->lost_routes & ROUTES_TO_NODES)
+				return 0;
 			continue;
 		}
 		if (!host || outer->ttl < HF_RETURN_TTL_LEAST || keeps_packet(host, packet))

@@ -91,11 +91,14 @@ static void write_backend(struct node *n, uint16_t id)
 	const struct hf_prefix source = { { .family = 4, .word = { n->maps.address } }, 32 };
 	const struct hf_backend_host *h = &n->pools->settled.hosts.host[id];
 	struct hf_backend_record *record = &n->parts.backends->record[id];
+	const uint16_t b = backend_of_id(n, id);
 
 	record->host = (struct hf_host_facts){ h->visible, h->returns, h->lists,
 					       h->hides,   false,      h->has_stopped };
 	n->maps.visible_before[id] = hf_hosts_was_visible(h);
-	n->maps.backends[id] = hf_backend_entry(record, &source, backend_of_id(n, id));
+	n->maps.backends[id] = hf_backend_entry(record, &source, has_route(n, b) ? b : 0);
+	if (w.turn % SECONDS(1) == host_of_node(n) % SECONDS(1)) /* each node decides for itself */
+		n->maps.share[id] = w.backend[b].share;
 }
 
 static void learn_from_board(struct node *n)
@@ -154,6 +157,8 @@ void boot_node(struct node *n)
 {
 	memset(n, 0, sizeof(*n));
 	n->maps.address = ADDRESS_OF(host_of_node(n));
+	for (int id = 0; id < BACKENDS; id++)
+		n->maps.share[id] = NO_PENALTY;
 	n->maps.rings = &n->dataplane.rings;
 	n->dataplane = (struct hf_dataplane){ .flows = n->maps.buckets,
 					      .marks = n->marks,
@@ -183,6 +188,7 @@ void power_off(struct node *n)
 	hf_config_free(n->parts.config);
 	free(n->parts.forwarding);
 	free(n->parts.flows);
+	n->lost_routes = 0;
 	set_state(n, NODE_OFF);
 }
 
@@ -239,6 +245,7 @@ void run_node(struct node *n)
 	change_state(n);
 	if (n->state == NODE_OFF)
 		return;
+	change_routes(n);
 	if (n->serving[AGO(0)] != w.serving && !below(15)) {
 		load_config(n);
 		apply_config(n);

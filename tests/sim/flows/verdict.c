@@ -48,7 +48,9 @@ static enum excuse find_excuse(uint32_t client, uint16_t to)
 	const struct socket *s = &own->socket[client];
 	const bool is_unseen = s->is_hidden || own->last_without_returns + SECONDS(10) > c->began;
 
-	if (c->was_never_shared || (w.turn < c->shared_by && route_tuple(c->tuple) != c->via))
+	if (c->was_never_shared ||
+	    (is_udp(client) && !c->shared_by && w.turn - c->began < SECONDS(3) && c->began > 0) ||
+	    (w.turn < c->shared_by && route_tuple(c->tuple) != c->via))
 		return NOT_SHARED_YET;
 	if (is_udp(client))
 		return w.turn - route_tuple(c->tuple)->since < SECONDS(10) &&
@@ -70,38 +72,6 @@ static enum excuse find_excuse(uint32_t client, uint16_t to)
 	return NO_EXCUSE;
 }
 
-static void describe_backend(const char *role, uint16_t b)
-{
-	const struct backend *h = &w.backend[b];
-
-	printf("  %s backend %u of kind %d: lbhost %d since %ld%s%s\n", role, b, h->kind,
-	       h->version, (long)h->started, h->hides[1] ? ", hides sockets" : "",
-	       h->is_stopped || h->lists ? ", has no true list" : "");
-}
-
-static void describe_flow(uint32_t client, uint16_t to)
-{
-	const struct client *c = &w.client[client];
-	const struct socket *s = &w.backend[c->at].socket[client];
-
-	printf("turn %ld: %s flow %u%s%s, begun in turn %ld and last heard in %ld\n", (long)w.turn,
-	       is_udp(client) ? "UDP" : "TCP", c->tuple, c->is_reused ? ", reused" : "",
-	       s->is_untracked ? ", untracked" : "", (long)c->began, (long)s->active);
-	describe_backend("is at", c->at);
-	describe_backend("went to", to);
-	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++) {
-		const struct hf_slot *slot = n->state == NODE_OFF ? NULL : slot_of(n, c->tuple);
-
-		if (slot)
-			printf("  %c node since %ld: pin %u in state %d; choice %u, home %u, "
-			       "previous %u\n",
-			       n == route_tuple(c->tuple) ? '>' : ' ', (long)n->since,
-			       backend_of_id(n, hf_pin_backend(pin_of(n, c->tuple))),
-			       hf_pin_state(pin_of(n, c->tuple)), backend_of_id(n, slot->backend),
-			       backend_of_id(n, slot->home), backend_of_id(n, slot->previous));
-	}
-}
-
 void start_verdict(void)
 {
 	memset(&broken, 0, sizeof(broken));
@@ -120,8 +90,8 @@ void note_broken(uint32_t client, uint16_t to)
 	broken.excused[excuse]++;
 	broken.kept_by_hash[excuse] += !(broken.ways[connection] >> BY_HASH & 1);
 	broken.kept_by_pins[excuse] += !(broken.ways[connection] >> BY_PINS & 1);
-	if (excuse == NO_EXCUSE && broken.excused[excuse] <= DESCRIBED_MOST)
-		describe_flow(client, to);
+	if (traces_a_flow() || (excuse == NO_EXCUSE && broken.excused[excuse] <= DESCRIBED_MOST))
+		describe_break(client, to, excuses[excuse].row);
 }
 
 void give_verdict(void)

@@ -66,6 +66,7 @@ struct backend {
 	bool hides[TCP_SERVICES];
 	uint32_t ticket, sockets_of[TCP_SERVICES];
 	uint8_t changes;
+	uint32_t share; /* of new flows, by a penalty (lbnode/bpf/penalties.h) */
 	struct hf_translations nat;
 	struct socket socket[CLIENTS];
 };
@@ -77,6 +78,8 @@ struct fetch {
 };
 
 enum node_state { NODE_OFF, NODE_UP, NODE_DRAINING };
+
+#define ROUTES_TO_NODES 1U
 
 struct node {
 	struct xdp_maps maps;
@@ -91,6 +94,8 @@ struct node {
 	bool is_owner;
 	int64_t since; /* it has been in this state */
 	int64_t agent_started;
+	uint32_t lost_routes; /* a bit for each backend, and ROUTES_TO_NODES */
+	int64_t routes_return;
 	uint32_t serving[HISTORY]; /* by turn: a bit for each backend in its table */
 	uint64_t told[HISTORY];	   /* by turn: the digest of its homes */
 };
@@ -150,6 +155,9 @@ void run_clients(void);
 
 /* network.c */
 struct node *route_tuple(uint32_t tuple);
+void change_routes(struct node *n);
+bool has_route(const struct node *n, uint32_t host);
+bool are_routes_missing(void);
 /* Returns the backend whose kernel gets the packet; 0: it is dropped. */
 uint16_t carry_packet(struct node *n, const struct packet *packet);
 
@@ -175,7 +183,16 @@ void start_gossip(void);
 void connect_to_syncd(struct node *n);
 struct hf_board_access access_board(struct node *n);
 void stop_gossip(void);
+void restart_syncds(void);
 void run_gossip(void);
+
+/* trace.c */
+void start_trace(void);
+bool traces_a_flow(void);
+/* Prints a line if the environment's HF_FLOW names the tuple. */
+void trace(uint32_t tuple, const char *format, ...) __attribute__((format(printf, 2, 3)));
+void trace_nodes(void);
+void describe_break(uint32_t client, uint16_t to, const char *excuse);
 
 /* verdict.c */
 void start_verdict(void);

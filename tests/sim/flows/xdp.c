@@ -62,6 +62,8 @@ static struct hf_nexthop *find_next_hop(uint16_t host)
 	static struct hf_nexthop all[BACKENDS + HF_MAX_PEERS];
 
 	all[host] = (struct hf_nexthop){ .ifindex = host ? IFINDEX : 0, .mtu = 9000 };
+	if (host >= BACKENDS && current->is_cut_off)
+		all[host].ifindex = 0;
 	memcpy(all[host].macs, &host, sizeof(host));
 	return &all[host];
 }
@@ -108,6 +110,9 @@ static void *look_up(void *map, const void *key)
 		return &current->backends[index];
 	if (map == &flows)
 		return index < BUCKETS ? &current->buckets[index] : NULL;
+	if (map == &penalties) /* each holds for all services */
+		return current->share[(__u16)index] == NO_PENALTY ? NULL
+								  : &current->share[(__u16)index];
 	if (map == &nexthops)
 		return find_next_hop(index);
 	return map == &asked ? &current->asked[index] : look_up_scratch(map);
@@ -121,9 +126,12 @@ static void load_variables(const struct xdp_maps *maps)
 	tunnel_sources[maps->address % HF_SOURCE_CELLS] = maps->address;
 	memcpy(was_visible, maps->visible_before, sizeof(maps->visible_before));
 	backends_return = true;
-	has_direct_backends = false;
-	for (int id = 1; id < BACKENDS; id++)
+	nodes_changed_ns = maps->nodes_changed.ms * 1000000;
+	has_direct_backends = has_penalties = false;
+	for (int id = 1; id < BACKENDS; id++) {
 		has_direct_backends |= hf_is_direct(maps->backends[id].encapsulation);
+		has_penalties |= maps->share[id] != NO_PENALTY;
+	}
 }
 
 uint16_t run_xdp(struct xdp_maps *maps, struct xdp_frame *frame, uint64_t digest, struct hf_ms now)

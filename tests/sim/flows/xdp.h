@@ -13,6 +13,8 @@
 #define BACKENDS 7
 #define BUCKETS	 1280
 
+#define NO_PENALTY (HF_PENALTY_PARTS + 1)
+
 struct xdp_maps {
 	struct hf_bucket buckets[BUCKETS];
 	struct hf_backend backends[BACKENDS];
@@ -24,6 +26,9 @@ struct xdp_maps {
 	struct hf_rings *rings;
 	uint32_t address;
 	uint32_t visible_before[BACKENDS];
+	uint32_t share[BACKENDS]; /* by penalties */
+	struct hf_ms nodes_changed;
+	bool is_cut_off; /* from the other nodes */
 	uint8_t mode, may_have_pin[HF_PIN_RANGES];
 	uint16_t noted[1 << 18];
 	uint64_t asked[1 << 14];
