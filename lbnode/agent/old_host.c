@@ -13,15 +13,13 @@ static struct hf_address address_of(const struct hf_claimed *claim)
 	return address;
 }
 
-/* The backend that sent the claim. One address may be the endpoint of IPIP and of GUE tunnels. Then
- * the encapsulation is that of the slot's choice, since a pool has only one. */
+/* The backend that sent the claim. Its address may have other ids in other pools. */
 static uint16_t claiming_backend(const struct hf_backends *backends, const struct hf_claimed *claim)
 {
 	const struct hf_address address = address_of(claim);
 
-	return hf_backends_at(backends, &address,
-			      hf_backends_record(backends, claim->choice)->encapsulation,
-			      __builtin_bswap16(claim->port));
+	return hf_backends_in_pool_of(backends, claim->choice, &address,
+				      __builtin_bswap16(claim->port));
 }
 
 /* Takes a claim about no flow. One lbhost sends it for all pools that its host is

@@ -251,6 +251,16 @@ uint16_t hf_backends_at(const struct hf_backends *b, const struct hf_address *ad
 	return hf_backends_id(b, hf_identity(address, encapsulation, gue_port));
 }
 
+uint16_t hf_backends_in_pool_of(const struct hf_backends *b, uint16_t member,
+				const struct hf_address *address, uint16_t gue_port)
+{
+	/* Its identity tells its pool's encapsulation, which may differ from its own. */
+	const struct hf_backend_record *known = &b->record[member];
+	const bool is_gue = known->identity != hf_identity(&known->address, HF_CONFIG_IPIP, 0);
+
+	return hf_backends_at(b, address, is_gue ? HF_CONFIG_GUE : HF_CONFIG_IPIP, gue_port);
+}
+
 enum hf_standing hf_backend_standing(const struct hf_backend_record *record)
 {
 	if (record->state != HF_BACKEND_SERVING)

@@ -97,6 +97,9 @@ uint16_t hf_backends_id(const struct hf_backends *backends, uint64_t identity);
  * preferred to one with the other. `gue_port` is in host order. */
 uint16_t hf_backends_at(const struct hf_backends *backends, const struct hf_address *address,
 			enum hf_config_encapsulation encapsulation, uint16_t gue_port);
+/* The same, but prefers the id that the address has in the pool of the backend `member`. */
+uint16_t hf_backends_in_pool_of(const struct hf_backends *backends, uint16_t member,
+				const struct hf_address *address, uint16_t gue_port);
 
 /* Returns the id of a backend by its name in records, or HF_NO_BACKEND. */
 uint16_t hf_backends_named(const struct hf_backends *backends, uint32_t name);

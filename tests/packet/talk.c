@@ -233,10 +233,8 @@ void talk_node_hears(void)
 	assert_int_equal(talk.heard_count, 1);
 	a.family = talk.heard.family;
 	memcpy(a.word, talk.heard.address, sizeof(a.word));
-	backend = hf_backends_at(
-		talk.node.backends, &a,
-		hf_backends_record(talk.node.backends, talk.heard.choice)->encapsulation,
-		ntohs(talk.heard.port));
+	backend = hf_backends_in_pool_of(talk.node.backends, talk.heard.choice, &a,
+					 ntohs(talk.heard.port));
 	hf_sharing_claimed(&talk.sharing, talk.heard.digest, backend, HF_MS(1000000));
 }
 

@@ -278,6 +278,28 @@ static void entries_say_how_to_reach_a_backend(void **state)
 	assert_int_equal(entry.gue_port, htons(6080));
 }
 
+static void a_member_with_its_own_encapsulation_still_tells_its_pool(void **state)
+{
+	struct hf_config_backend mixed[] = { one[0], one[1] };
+	struct hf_config_pool pools[] = {
+		{ .name = "ipip", .backends = one, .backend_count = 1 },
+		{ .name = "gue",
+		  .backends = mixed,
+		  .backend_count = 2,
+		  .encapsulation = HF_CONFIG_GUE,
+		  .gue_port = 7000 },
+	};
+	struct hf_config config = { .pools = pools, .pool_count = 2 };
+	const uint16_t ipip = 1, gue = 2, odd = 3;
+
+	(void)state;
+	mixed[1].encapsulation = HF_CONFIG_IPIP;
+	assert_int_equal(apply_config(&config, 0), 0);
+	assert_int_equal(hf_backends_record(backends, odd)->encapsulation, HF_CONFIG_IPIP);
+	assert_int_equal(hf_backends_in_pool_of(backends, odd, &one[0].address, 7000), gue);
+	assert_int_equal(hf_backends_in_pool_of(backends, ipip, &one[0].address, 7000), ipip);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -292,6 +314,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(a_new_agent_takes_over, begin, end),
 		cmocka_unit_test_setup_teardown(too_many_change_nothing, begin, end),
 		cmocka_unit_test(entries_say_how_to_reach_a_backend),
+		cmocka_unit_test_setup_teardown(
+			a_member_with_its_own_encapsulation_still_tells_its_pool, begin, end),
 	};
 
 	return cmocka_run_group_tests_name("backends", tests, NULL, NULL);
