@@ -148,7 +148,8 @@ HF_INLINE __u64 hf_pin_watched(__u64 pin)
 HF_INLINE bool hf_pin_is_silent(__u64 pin)
 {
 	return (pin & HF_PIN_IDLE_MASK) >= HF_PIN_IDLE_SILENT &&
-	       (pin & HF_PIN_IDLE_MASK) != HF_PIN_IDLE_WEAK;
+	       ((pin & HF_PIN_IDLE_MASK) != HF_PIN_IDLE_WEAK ||
+		!(HF_FIRM_STATES >> hf_pin_state(pin) & 1));
 }
 
 HF_INLINE __u64 hf_pin_silenced(__u64 pin)

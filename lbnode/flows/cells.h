@@ -7,6 +7,9 @@
 #include "lbnode/flows/marks.h"
 #include "lbnode/flows/sharing.h"
 
+/* The idle count of a kept pin whose refresh is overdue: 73 to 91 s have passed (sweeper.h). */
+#define HF_IDLE_OVERDUE (HF_PIN_IDLE_SILENT + 5)
+
 /* A place in the flow table, and its pin as it was read. */
 struct hf_cell {
 	__u64 *at; /* NULL: the flow has no pin */
@@ -45,6 +48,12 @@ static inline void hf_cell_set_note(struct hf_sharing *s, struct hf_cell cell,
 					  .due = due && !s->shares_ends ? HF_DUE_FIRST : due };
 
 	*hf_cell_mark(s, cell) = hf_mark_make(note, cell.pin, s->now);
+}
+
+/* Call it when the pin is removed. The next flow with its ports may get the same cell. */
+static inline void hf_cell_clear_note(struct hf_sharing *s, struct hf_cell cell)
+{
+	*hf_cell_mark(s, cell) = (struct hf_mark){ 0 };
 }
 
 /* Makes the pin silent, so that the next packet changes it. If a packet changes the pin at this

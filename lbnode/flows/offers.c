@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Writes the pins that records, lists, claims and guesses offer, as the arbiter rules. */
+#include <sys/param.h>
+
 #include "lbnode/bpf/types.h"
 #include "lbnode/flows/cells.h"
+#include "lbnode/flows/sweeper.h"
 
 /* Pins that are kept for others take at most this many of the 16 cells in a flow's two buckets. The
  * other cells are for flows whose packets arrive here. Otherwise, a flood on other nodes would fill
@@ -11,6 +14,8 @@
 
 /* A younger record announces a new flow. The margin is for differences between nodes' clocks. */
 #define NEW_FLOW_AGE HF_AGE(HF_ACTIVE_AGE.tenths / 2)
+/* An older one has not come straight from the node that refreshes it. */
+#define LATE_AGE HF_AGE(HF_SILENT_AGE.tenths + 5 * HF_STAMPS_SECOND)
 
 static enum hf_held_pin classify_pin(const struct hf_sharing *s, struct hf_cell cell)
 {
@@ -30,14 +35,10 @@ static enum hf_held_pin classify_pin(const struct hf_sharing *s, struct hf_cell 
 	return hf_pin_is_silent(cell.pin) ? HF_HELD_SILENT : HF_HELD_ACTIVE;
 }
 
-/* Whether the pin is of a flow that began here and has no record yet, while the offer is an older
- * record. That is about an earlier connection, however often it is delivered. */
-static bool is_newer_than_offer(const struct hf_sharing *s, struct hf_cell cell,
-				enum hf_offer_kind kind)
+/* Whether the pin is of a connection that began here, and has no record yet. */
+static bool awaits_first_export(const struct hf_sharing *s, struct hf_cell cell)
 {
-	if (kind != HF_OFFER_RECORD && kind != HF_OFFER_CLOSED)
-		return false;
-	return s->shares_ends && hf_pin_state(cell.pin) == HF_PIN_ESTABLISHED &&
+	return cell.at && s->shares_ends && hf_pin_state(cell.pin) == HF_PIN_ESTABLISHED &&
 	       hf_cell_note(s, cell).origin <= HF_ORIGIN_LOCAL &&
 	       hf_cell_note(s, cell).due == HF_DUE_FIRST;
 }
@@ -100,6 +101,12 @@ static bool take_offer(struct hf_sharing *s, const struct hf_offer *o, struct hf
 	return cell.at;
 }
 
+static void remove_pin(struct hf_sharing *s, struct hf_cell cell)
+{
+	if (hf_pin_swap(cell.at, cell.pin, 0))
+		hf_cell_clear_note(s, cell);
+}
+
 bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
 {
 	const struct hf_cell cell = hf_cell_find(s, o->digest);
@@ -107,14 +114,19 @@ bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
 	const enum hf_ruling ruling =
 		hf_arbitrate(held, o->kind, hf_pin_backend(cell.pin) == o->backend, o->rival);
 
-	if (cell.at && is_newer_than_offer(s, cell, o->kind))
+	/* Such a record is about an earlier connection, however often it is delivered. */
+	if ((o->kind == HF_OFFER_RECORD || o->kind == HF_OFFER_CLOSED) &&
+	    awaits_first_export(s, cell))
+		return false;
+	/* The first record of a silent pin would lose against that of an earlier connection. */
+	if (ruling == HF_WATCH && s->open && awaits_first_export(s, cell))
 		return false;
 	if (ruling == HF_TAKE)
 		return take_offer(s, o, cell);
 	if (!cell.at)
 		return false;
 	if (ruling == HF_REMOVE)
-		hf_pin_swap(cell.at, cell.pin, 0);
+		remove_pin(s, cell);
 	else if (ruling == HF_RENEW)
 		hf_pin_swap(cell.at, cell.pin, hf_pin_with_idle(cell.pin, offered[o->kind].idle));
 	else if (ruling == HF_WATCH)
@@ -147,11 +159,28 @@ static enum hf_offer_kind classify_record(const struct hf_sharing *s,
 	return hf_record_is_silent(record, age) ? HF_OFFER_SILENT_RECORD : HF_OFFER_RECORD;
 }
 
+/* A record that is handed over late expires soon. Its pin must be overdue before that, so that this
+ * node refreshes the record if no other one does. */
+static void age_kept_pin(const struct hf_sharing *s, uint64_t digest, struct hf_age age)
+{
+	const int64_t late_ms = (age.tenths - (int64_t)LATE_AGE.tenths) * 1000 / HF_STAMPS_SECOND;
+	const int64_t idle = HF_PIN_IDLE_SILENT + 1 + late_ms * HF_SWEEP_KEPT_STEPS / HF_KEPT_MS;
+	struct hf_cell cell;
+
+	if (late_ms < 0)
+		return;
+	cell = hf_cell_find(s, digest);
+	if (cell.at && hf_pin_is_silent(cell.pin))
+		hf_pin_swap(cell.at, cell.pin,
+			    hf_pin_with_idle(cell.pin, MIN(idle, HF_IDLE_OVERDUE)));
+}
+
 void hf_sharing_keep(struct hf_sharing *s, const struct hf_record *record, struct hf_age age)
 {
 	const struct hf_cell cell = hf_cell_find(s, hf_record_digest(record));
 	const uint16_t named = s->output->backend(s->context, record->backend);
 	const enum hf_offer_kind kind = classify_record(s, record, age);
+	const struct hf_ms made = HF_MS(s->now.ms - age.tenths * 1000LL / HF_STAMPS_SECOND);
 
 	if (cell.at && named && named != hf_pin_backend(cell.pin) && s->output->is_refuted &&
 	    s->output->is_refuted(s->context, hf_record_digest(record), hf_pin_backend(cell.pin),
@@ -160,12 +189,16 @@ void hf_sharing_keep(struct hf_sharing *s, const struct hf_record *record, struc
 	/* This node does not know the new flow's backend yet. Without a pin, it asks others. */
 	if (cell.at && !named && kind == HF_OFFER_NEW_FLOW &&
 	    hf_arbitrate(classify_pin(s, cell), kind, false, HF_RIVAL_UNKNOWN) == HF_TAKE)
-		hf_pin_swap(cell.at, cell.pin, 0);
+		remove_pin(s, cell);
 	if (!named)
-		s->early[s->early_count++ % HF_EARLY_MOST] = (struct hf_early_record){
-			*record, HF_MS(s->now.ms - age.tenths * 1000LL / HF_STAMPS_SECOND)
-		};
-	s->counters[HF_SHARING_RECORDS_KEPT] += offer_record(s, kind, record) && !cell.at;
+		s->early[s->early_count++ % HF_EARLY_MOST] =
+			(struct hf_early_record){ *record, made };
+	if (kind == HF_OFFER_NEW_FLOW)
+		hf_start_times_note(&s->start_times, record->key, made);
+	if (!offer_record(s, kind, record))
+		return;
+	s->counters[HF_SHARING_RECORDS_KEPT] += !cell.at;
+	age_kept_pin(s, hf_record_digest(record), age);
 }
 
 /* A pin for another backend has come later, so it stays. */

@@ -11,10 +11,8 @@
 #define WATCHED_S	 15   /* before a refresh; less than HF_ACTIVE_AGE */
 #define END_SEEN_MS	 1500 /* at the latest, by the sweeper */
 
-/* The idle count of a kept pin whose refresh is overdue: 67 to 83 s have passed (sweeper.c). */
-#define IDLE_OVERDUE (HF_PIN_IDLE_SILENT + 5)
-/* That of one which lasts for two more refreshes. Owners ignore the first refresh of a flow that
- * has become silent, because it is dated before the last one. */
+/* The idle count of a kept pin that lasts for two more refreshes. Owners ignore the first refresh
+ * of a flow that has become silent, because it is dated before the last one. */
 #define IDLE_EXPIRED (HF_PIN_IDLE_GONE - 9)
 
 _Static_assert(HF_PIN_STATES - 1 <= HF_RECORD_STATE, "a record has room for each state of a pin");
@@ -58,6 +56,8 @@ static bool export_pin(struct hf_sharing *s, struct hf_cell cell, bool is_urgent
 		.backend = s->output->name(s->context, hf_pin_backend(cell.pin)),
 	};
 
+	if (!age.tenths && hf_pin_state(cell.pin) == HF_PIN_ESTABLISHED)
+		hf_start_times_note(&s->start_times, record.key, s->now);
 	return s->open && record.backend && s->output->export(s->context, &record, age);
 }
 
@@ -146,9 +146,11 @@ void hf_sharing_visit(struct hf_sharing *s, uint32_t bucket, uint32_t place, str
 	s->now = now;
 	if (hf_pin_is_over(cell.pin))
 		visit_ended(s, cell, hf_cell_note(s, cell));
-	if (!s->open || !is_shared(s, cell.pin))
+	if (!is_shared(s, cell.pin))
 		return;
 	note = hf_cell_note(s, cell);
+	if (!s->open && note.origin != HF_ORIGIN_RECORD)
+		return;
 	if (note.origin == HF_ORIGIN_UNSEEN)
 		hf_cell_set_note(s, cell, HF_ORIGIN_LOCAL, HF_DUE_FIRST);
 	if (note.origin >= HF_ORIGIN_RECORD)
@@ -162,14 +164,19 @@ void hf_sharing_nodes_changed(struct hf_sharing *s, struct hf_ms now)
 	s->takes_over_until.ms = now.ms + HF_KEPT_MS;
 }
 
+static bool is_refresh_overdue(const struct hf_sharing *s, struct hf_cell cell)
+{
+	return (cell.pin & HF_PIN_IDLE_MASK) >=
+	       (hf_cell_note(s, cell).has_expired ? HF_PIN_IDLE_GONE - 1 : HF_IDLE_OVERDUE);
+}
+
 /* The pin becomes weak, because its flow may have ended unseen. */
 void hf_sharing_take_over(struct hf_sharing *s, uint32_t bucket, uint32_t place)
 {
 	const struct hf_cell cell = read_cell(s, bucket, place);
 
-	if (s->now.ms >= s->takes_over_until.ms || (cell.pin & HF_PIN_IDLE_MASK) < IDLE_OVERDUE ||
-	    hf_cell_note(s, cell).has_expired || hf_pin_is_over(cell.pin) ||
-	    !hf_sharing_keeps(s, bucket, place, cell.pin) ||
+	if (s->now.ms >= s->takes_over_until.ms || !is_refresh_overdue(s, cell) ||
+	    hf_pin_is_over(cell.pin) || !hf_sharing_keeps(s, bucket, place, cell.pin) ||
 	    !hf_shard_in(&s->owned, hf_shard(digest_of_cell(s, cell))))
 		return;
 	if (hf_pin_swap(cell.at, cell.pin, hf_pin_with_idle(cell.pin, HF_PIN_IDLE_WEAK + 1)))
@@ -182,8 +189,10 @@ uint64_t hf_sharing_expire(struct hf_sharing *s, uint32_t bucket, uint32_t place
 	const struct hf_pin_note expired = { HF_ORIGIN_RECORD, .has_expired = true };
 
 	if (!is_shared(s, pin) || hf_cell_note(s, cell).origin != HF_ORIGIN_LOCAL ||
-	    !hf_shard_in(&s->owned, hf_shard(digest_of_cell(s, cell))))
+	    !hf_shard_in(&s->owned, hf_shard(digest_of_cell(s, cell)))) {
+		hf_cell_clear_note(s, cell);
 		return 0;
+	}
 	*hf_cell_mark(s, cell) = hf_mark_make(expired, pin, s->now);
 	return hf_pin_with_idle(pin, IDLE_EXPIRED);
 }
@@ -255,7 +264,7 @@ static void mark_due_again(struct hf_sharing *s, struct hf_cell cell)
 	if (!cell.pin || hf_pin_is_over(cell.pin))
 		return;
 	note = hf_cell_note(s, cell);
-	if (!note.due && !note.has_expired)
+	if (!note.due)
 		hf_cell_set_note(s, cell, note.origin, HF_DUE_AGAIN);
 }
 

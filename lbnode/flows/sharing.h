@@ -34,6 +34,7 @@
 #include "lbnode/bpf/counters.h"
 #include "lbnode/bpf/pin.h"
 #include "lbnode/flows/arbiter.h"
+#include "lbnode/flows/start_times.h"
 #include "lib/record.h"
 #include "lib/time.h"
 
@@ -92,6 +93,7 @@ struct hf_sharing {
 	uint32_t young_in, young_out;
 	struct hf_early_record early[HF_EARLY_MOST]; /* a ring; the oldest is overwritten */
 	uint32_t early_count;			     /* of all that have been put there */
+	struct hf_start_times start_times;
 };
 
 /* Exports the pin in the cell if that is due. The sweeper calls this for each pin. */

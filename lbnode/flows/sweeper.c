@@ -63,6 +63,13 @@ static bool is_divided(int age)
 	return age == HF_SWEEP_CROWDED || (age < HF_PIN_STATES && HF_FIRM_STATES >> age & 1);
 }
 
+static int64_t count_steps(int age)
+{
+	if (age == HF_SWEEP_KEPT)
+		return HF_SWEEP_KEPT_STEPS;
+	return is_divided(age) ? STEPS_WHERE_DIVIDED : STEPS_IN_TIMEOUT;
+}
+
 /* The arrays have half a megabyte, of which most nodes use a few bytes. */
 static void move_counts(struct hf_sweep_counts *to, struct hf_sweep_counts *from)
 {
@@ -85,7 +92,7 @@ static void begin_pass(struct hf_sweeper *s, struct hf_ms now)
 	s->pass_began = now;
 	for (int age = 0; age < HF_SWEEP_AGES; age++) {
 		int64_t timeout = s->timeout[age].ms;
-		int64_t steps = is_divided(age) ? STEPS_WHERE_DIVIDED : STEPS_IN_TIMEOUT;
+		int64_t steps = count_steps(age);
 
 		s->steps[age] =
 			timeout ? s->clock.ms * steps / timeout - before * steps / timeout : 0;
@@ -133,10 +140,13 @@ static uint64_t raise_idle(const struct hf_sweeper *s, uint64_t pin, int age)
 	uint64_t idle = pin & HF_PIN_IDLE_MASK, end = HF_PIN_IDLE_GONE;
 	uint32_t steps = s->steps[age];
 
-	if (!steps)
+	/* The visit must see that a packet has come for a kept pin. */
+	if (!steps || (age == HF_SWEEP_KEPT && idle == 0 && hf_pin_is_firm(pin)))
 		return pin;
 	if (hf_pin_is_firm(pin) && age != HF_SWEEP_KEPT)
 		end = HF_PIN_IDLE_WEAK;
+	if (age == HF_SWEEP_KEPT && idle < HF_PIN_IDLE_WEAK && idle + steps >= HF_PIN_IDLE_WEAK)
+		steps++;
 	idle += steps + (idle == 0);
 	return idle >= end ? 0 : (pin & ~HF_PIN_IDLE_MASK) | idle;
 }

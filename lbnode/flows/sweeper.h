@@ -24,6 +24,9 @@
 #include "lbnode/bpf/types.h"
 #include "lib/time.h"
 
+/* A kept pin ages in so many steps. It skips HF_PIN_IDLE_WEAK, which means that packets arrive. */
+#define HF_SWEEP_KEPT_STEPS 11
+
 #define HF_SWEEP_PASS_MS 1000 /* a pin's age is right within this */
 #define HF_SWEEP_SLICES	 20 /* slices of 50 ms each: for 1 M flows, 18 MB, one costs some 0.2 ms */
 
@@ -57,7 +60,7 @@ struct hf_sweep_counts {
 	uint64_t state[HF_PIN_STATES];
 	uint64_t unproven; /* of these: half-open, or established and weak */
 	uint64_t expired;
-	uint64_t added; /* by lists, which the pass may have missed */
+	uint64_t added;	      /* by lists, which the pass may have missed */
 	uint32_t backend_end; /* from this id on, no backend has a pin */
 	uint32_t backend[HF_MAX_BACKENDS];
 	/* Connections among these whose client has sent its SYN again, or nothing more for 5 s. If

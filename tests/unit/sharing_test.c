@@ -646,9 +646,9 @@ static void an_owner_takes_over_open_connections_until_their_timeout(void **stat
 	ended.key = digest_of(2) | HF_PIN_CLOSING;
 	hf_sharing_keep(&sharing, &ended, HF_AGE(0));
 	hf_sharing_nodes_changed(&sharing, HF_MS(now));
-	sweep_for(90000);
+	sweep_for(95000); /* the record expires after 100 s */
 	assert_int_equal(exported_count, 1);
-	sweep_for(310000);
+	sweep_for(305000);
 	assert_non_null(find(digest_of(1)));
 	assert_null(find(digest_of(2)));
 	sweep_for(330000);
@@ -672,6 +672,91 @@ static void the_end_of_an_earlier_connection_leaves_an_unshared_pin(void **state
 	assert_int_equal(exported_count, 1);
 	assert_int_equal(exported[0].backend, NAME(BACKEND));
 	assert_int_equal(ages[0], 0);
+}
+
+static void a_record_that_is_handed_over_late_is_refreshed_before_it_expires(void **state)
+{
+	const struct hf_record r = record(digest_of(1), BACKEND);
+
+	(void)state;
+	sharing.shares_ends = true;
+	sharing.owned = hf_all_shards;
+	hf_sharing_nodes_changed(&sharing, HF_MS(now));
+	hf_sharing_keep(&sharing, &r, HF_AGE(HF_RECORD_LIFE.tenths - 30 * HF_STAMPS_SECOND));
+	sweep_for(29000);
+	assert_int_equal(exported_count, 1);
+}
+
+/* The flow had moved to the node that has left. */
+static void an_owner_takes_over_a_flow_whose_pin_had_expired_here(void **state)
+{
+	(void)state;
+	sharing.shares_ends = true;
+	sharing.owned = hf_all_shards;
+	sweeper.timeout[HF_PIN_UDP] = HF_MS(20000);
+	put(digest_of(1), HF_PIN_UDP, BACKEND);
+	sweep_for(35000);
+	exported_count = 0;
+	hf_sharing_nodes_changed(&sharing, HF_MS(now));
+	sweep_for(130000);
+	assert_int_equal(exported_count, 1);
+	sweep_for(HF_KEPT_MS);
+	assert_null(find(digest_of(1)));
+}
+
+static void a_kept_pin_is_silent_all_its_life(void **state)
+{
+	const struct hf_record r = record(digest_of(1), BACKEND);
+
+	(void)state;
+	hf_sharing_keep(&sharing, &r, HF_AGE(0));
+	for (int64_t ms = 0; ms < HF_KEPT_MS; ms += 5000) {
+		assert_true(hf_pin_is_silent(hf_sharing_pin_of(&sharing, digest_of(1))));
+		sweep_for(5000);
+	}
+}
+
+/* In some of these seconds, kept pins age by a step. */
+static void one_packet_for_a_kept_pin_is_noticed_at_any_time(void **state)
+{
+	(void)state;
+	for (uint32_t i = 0; i < 25; i++) {
+		const struct hf_record r = record(digest_of(i), BACKEND);
+
+		hf_sharing_keep(&sharing, &r, HF_AGE(0));
+		packet(digest_of(i));
+		sweep_for(1000);
+	}
+	sweep_for(3000);
+	assert_int_equal(exported_count, 25);
+}
+
+static void a_connection_in_the_cell_of_an_expired_record_is_shared(void **state)
+{
+	const struct hf_record r = record(digest_of(1), BACKEND);
+	__u64 *cell;
+
+	(void)state;
+	hf_sharing_keep(&sharing, &r, HF_AGE(0));
+	cell = find(digest_of(1));
+	sweep_for(HF_KEPT_MS + 20000);
+	assert_int_equal(*cell, 0);
+	*cell = hf_pin(digest_of(1), BACKEND, HF_PIN_ESTABLISHED);
+	sweep_for(3000);
+	assert_int_equal(exported_count, 1);
+}
+
+static void a_dead_socket_elsewhere_does_not_age_a_first_record(void **state)
+{
+	(void)state;
+	sharing.shares_ends = true;
+	put(digest_of(1), HF_PIN_ESTABLISHED, BACKEND);
+	hf_sharing_offer(&sharing, &(struct hf_offer){ HF_OFFER_EXCEPTION, digest_of(1), OTHER,
+						       HF_PIN_ESTABLISHED, HF_RIVAL_UNKNOWN });
+	sweep_for(3000);
+	assert_int_equal(exported_count, 1);
+	assert_int_equal(ages[0], 0);
+	assert_true(hf_has_begun_since(&sharing.start_times, digest_of(1), HF_MS(now - 3000)));
 }
 
 int main(void)
@@ -704,6 +789,12 @@ int main(void)
 		T(records_wait_for_a_backend_that_is_added_here_later),
 		T(shards_are_exported_again),
 		T(without_syncd_nothing_is_marked),
+		T(a_record_that_is_handed_over_late_is_refreshed_before_it_expires),
+		T(an_owner_takes_over_a_flow_whose_pin_had_expired_here),
+		T(a_kept_pin_is_silent_all_its_life),
+		T(one_packet_for_a_kept_pin_is_noticed_at_any_time),
+		T(a_connection_in_the_cell_of_an_expired_record_is_shared),
+		T(a_dead_socket_elsewhere_does_not_age_a_first_record),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * When the latest shared flows began, for which pins have no room. A backend's list that was taken
+ * earlier can only be about an earlier connection with the same ports. No I/O.
+ *
+ * This is a cache: a flow may replace any other. An entry is needed for some seconds, until the
+ * next lists have arrived.
+ */
+#ifndef HF_LBNODE_FLOWS_START_TIMES_H
+#define HF_LBNODE_FLOWS_START_TIMES_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "lib/time.h"
+
+#define HF_START_TIMES 16384
+
+/* All zero at first. */
+struct hf_start_times {
+	struct hf_start_time {
+		uint64_t flow; /* the bits of its digest that a pin keeps */
+		struct hf_ms began;
+	} cell[HF_START_TIMES];
+};
+
+static inline void hf_start_times_note(struct hf_start_times *times, uint64_t digest,
+				       struct hf_ms began)
+{
+	times->cell[(digest >> 8) % HF_START_TIMES] = (struct hf_start_time){ digest >> 8, began };
+}
+
+/* Whether the flow is known to have begun at that time or later. */
+static inline bool hf_has_begun_since(const struct hf_start_times *times, uint64_t digest,
+				      struct hf_ms then)
+{
+	const struct hf_start_time *cell = &times->cell[(digest >> 8) % HF_START_TIMES];
+
+	return cell->flow == digest >> 8 && cell->began.ms >= then.ms;
+}
+
+#endif
