@@ -318,6 +318,11 @@ bool hf_hosts_is_cleared(const struct hf_hosts *hosts, uint16_t id)
 	return hosts->period && h->cleared == hosts->period && !h->has_hidden_at_home;
 }
 
+bool hf_hosts_owes_list(const struct hf_hosts *hosts, uint16_t id)
+{
+	return hosts->host[id].lists && hosts->host[id].listed != hosts->period;
+}
+
 uint32_t hf_hosts_was_visible(const struct hf_backend_host *h)
 {
 	return h->returns || h->is_absent ? h->was_visible : 0;

@@ -128,6 +128,8 @@ void hf_hosts_listed(struct hf_hosts *hosts, uint16_t id, const struct hf_list_r
 		     const struct hf_list_result *result, struct hf_ms now);
 
 bool hf_hosts_is_cleared(const struct hf_hosts *hosts, uint16_t id);
+/* Whether it lists, but its last list is from before the last change. */
+bool hf_hosts_owes_list(const struct hf_hosts *hosts, uint16_t id);
 /* Whether no list can clear the backend at present. */
 bool hf_hosts_is_stuck(const struct hf_hosts *hosts, uint16_t id);
 

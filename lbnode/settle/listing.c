@@ -133,11 +133,36 @@ bool hf_listing_refutes(const struct hf_backend_host *own, const struct hf_backe
 	const struct hf_listed *entry = hf_list_find(&own->list, digest >> 8);
 	enum hf_rival rival;
 
-	if (!entry || entry->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION || !other->lists ||
-	    other->hides || other->list.taken.ms <= then.ms)
+	if (!entry || entry->offer == HF_OFFER_MISSING - HF_OFFER_EXCEPTION ||
+	    (!other->lists && !other->error) || other->hides || other->list.taken.ms <= then.ms)
 		return false;
 	rival = hf_list_compare(&own->list, entry, &other->list);
 	return rival == HF_RIVAL_LACKS || rival == HF_RIVAL_OLDER;
+}
+
+/* Whether the latest connection with the entry's ports began after the list was taken. */
+static bool is_younger_than(const struct hf_listing *l, const struct hf_listed *entry,
+			    const struct hf_list *list)
+{
+	return hf_has_begun_since(&l->sharing->start_times, (uint64_t)entry->digest << 8,
+				  list->taken);
+}
+
+/* What the last list of the backend `held` says about an entry of another backend's list. */
+static enum hf_rival ask_rival(const struct hf_listing *l, uint16_t held,
+			       const struct hf_list *list, const struct hf_listed *entry)
+{
+	const struct hf_backend_host *rival = &l->settled->hosts.host[held];
+	const enum hf_rival answer = hf_list_compare(list, entry, &rival->list);
+
+	if (answer != HF_RIVAL_NEWER && is_younger_than(l, entry, &rival->list))
+		return HF_RIVAL_UNKNOWN;
+	/* A list from before the last change may be older than the connection, too. */
+	if (answer == HF_RIVAL_LACKS &&
+	    !(rival->lists && rival->was_visible >> entry->service & 1 &&
+	      !rival->has_hidden_at_home && !hf_hosts_owes_list(&l->settled->hosts, held)))
+		return HF_RIVAL_UNKNOWN;
+	return answer;
 }
 
 /* Offers an entry of `list`, the backend's. Returns the backend that the flow is pinned to then. */
@@ -148,15 +173,9 @@ static uint16_t offer_listed(const struct hf_listing *l, uint16_t backend,
 	struct hf_offer o = { kind, (uint64_t)entry->digest << 8, backend, HF_PIN_ESTABLISHED,
 			      HF_RIVAL_UNKNOWN };
 	const uint16_t held = hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest));
-	const struct hf_backend_host *rival = &l->settled->hosts.host[held];
 
 	if (held && held != backend)
-		o.rival = hf_list_compare(list, entry, &rival->list);
-	/* A list from before the last change may be older than the connection. */
-	if (o.rival == HF_RIVAL_LACKS &&
-	    !(rival->lists && rival->was_visible >> entry->service & 1 &&
-	      hf_hosts_is_cleared(&l->settled->hosts, held)))
-		o.rival = HF_RIVAL_UNKNOWN;
+		o.rival = ask_rival(l, held, list, entry);
 	if (!hf_sharing_offer(l->sharing, &o))
 		return held ? hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest)) : held;
 	hf_expect_pin(l->settled->may_have_pin, o.digest);
@@ -178,7 +197,9 @@ static void offer_named(struct hf_listing *l)
 		pinned = offer_listed(l, l->backend, &l->list, e, kind);
 		l->result.unpinned += !pinned;
 		if (kind == HF_OFFER_EXCEPTION || kind == HF_OFFER_FOR_RECORD) {
-			l->result.lacks_pin |= !pinned;
+			l->result.lacks_pin |=
+				!pinned || (pinned != l->backend &&
+					    hf_hosts_owes_list(&l->settled->hosts, pinned));
 			l->result.is_disputed |= pinned != l->backend;
 		}
 	}
@@ -198,7 +219,7 @@ static void offer_lacking(struct hf_listing *l, const struct hf_list *before)
 		missing.offer = HF_OFFER_MISSING - HF_OFFER_EXCEPTION;
 		if (before->ticket != l->list.ticket || l->request.only_services)
 			offer_listed(l, l->backend, before, e, HF_OFFER_FOR_RECORD);
-		else if (e->offer == missing.offer)
+		else if (e->offer == missing.offer && !is_younger_than(l, e, before))
 			offer_listed(l, l->backend, before, e, HF_OFFER_ENDED);
 		else if (offer_listed(l, l->backend, before, e, HF_OFFER_MISSING))
 			hf_list_add(&l->list, missing);

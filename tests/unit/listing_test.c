@@ -462,6 +462,46 @@ static void an_idle_backend_is_counted_soon_after_a_change(void **state)
 	assert_true(hf_hosts_take_list(hosts, HOME, &request, HF_MS(n.now.ms + 5000)));
 }
 
+/* The client has used its port again, after the first list that lacked the old connection. */
+static void the_end_of_an_exception_leaves_the_pin_of_the_next_one(void **state)
+{
+	(void)state;
+	give_list(OTHER, 1, 0);
+	give_list(OTHER, 0, 0);
+	hf_start_times_note(&n.sharing.start_times, digest_of(1), HF_MS(n.now.ms + 1));
+	give_list(OTHER, 0, 0);
+	assert_int_equal(pinned_to(1), OTHER);
+	give_list(OTHER, 0, 0);
+	assert_int_equal(pinned_to(1), HF_NO_BACKEND);
+}
+
+/* The home has the half-open socket of the first SYN. */
+static void a_list_from_before_a_connection_does_not_refute_its_pin(void **state)
+{
+	(void)state;
+	give_list(OTHER, 0, 0);
+	pin_silent_flow(1, OTHER);
+	hf_start_times_note(&n.sharing.start_times, digest_of(1), HF_MS(n.now.ms + 1));
+	give_list(HOME, 1, 12000);
+	assert_int_equal(pinned_to(1), OTHER);
+}
+
+/* Until then, only the slot leads to the connection. */
+static void a_backend_is_not_cleared_before_a_wrong_pin_can_be_refuted(void **state)
+{
+	(void)state;
+	give_list(THIRD, 0, 0);
+	pin_silent_flow(1, THIRD);
+	hf_hosts_change(&n.settled.hosts, HF_TABLES_AGREE, n.now);
+	give_list(OTHER, 1, 0);
+	give_list(OTHER, 1, 0);
+	assert_false(hf_hosts_is_cleared(&n.settled.hosts, OTHER));
+	give_list(THIRD, 0, 0);
+	give_list(OTHER, 1, 0);
+	assert_int_equal(pinned_to(1), OTHER);
+	assert_true(hf_hosts_is_cleared(&n.settled.hosts, OTHER));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -486,6 +526,9 @@ int main(void)
 		TEST(a_node_keeps_probing_its_own_lbhost_while_that_starts),
 		TEST(a_leaving_service_is_never_visible_but_gets_its_pins),
 		TEST(a_connection_whose_service_has_moved_gets_a_pin_even_at_home),
+		TEST(the_end_of_an_exception_leaves_the_pin_of_the_next_one),
+		TEST(a_list_from_before_a_connection_does_not_refute_its_pin),
+		TEST(a_backend_is_not_cleared_before_a_wrong_pin_can_be_refuted),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
