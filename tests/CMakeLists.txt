@@ -170,6 +170,8 @@ hf_test(unit server_ids lbnode_plan)
 hf_test(unit service_table lbnode_plan PkgConfig::BPF)
 hf_test(unit sweeper lbnode_flows)
 hf_test(unit arbiter lbnode_flows)
+hf_test(unit search holdfast PkgConfig::BPF)
+target_compile_options(search_test PRIVATE -Wno-missing-prototypes) # BPF has global functions in headers
 hf_test(unit sharing lbnode_flows)
 hf_test(unit listing lbnode_settle)
 hf_test(unit cluster lbnode_plan PkgConfig::BPF)

@@ -376,6 +376,16 @@ static void age_pin_ranges(uint8_t sweeps_left[HF_PIN_RANGES])
 	}
 }
 
+static void describe_peers(struct hf_flows *f)
+{
+	const bool has_peers = f->sync->status.connected && f->sync->status.others;
+	const bool differ = f->forwarding->pools->settled.hosts.accord == HF_TABLES_DIFFER;
+	const bool does_it_count = hf_disagreement_note(&f->disagreement, differ, hf_now());
+
+	hf_dataplane_describe_peers(f->dataplane, !f->sharing.shares_ends,
+				    has_peers && does_it_count);
+}
+
 bool hf_flows_turn(struct hf_flows *f)
 {
 	HF_STEP("sweeping the flow table");
@@ -392,6 +402,7 @@ bool hf_flows_turn(struct hf_flows *f)
 	f->lone_datagrams = 0;
 	is_over = hf_sweeper_turn(&f->sweeper, f->turn_began, &view);
 	hf_dataplane_tell_time(f->dataplane);
+	describe_peers(f);
 	if (is_over) {
 		age_pin_ranges(f->dataplane->may_have_pin);
 		f->sharing.is_crowded = hf_sweeper_is_crowded(&f->sweeper);

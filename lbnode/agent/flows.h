@@ -18,6 +18,7 @@
 
 #include "lbnode/flows/answers.h"
 #include "lbnode/flows/arrivals.h"
+#include "lbnode/flows/disagreement.h"
 #include "lbnode/flows/flood.h"
 #include "lbnode/flows/guesses.h"
 #include "lbnode/flows/held.h"
@@ -47,6 +48,7 @@ struct hf_flows {
 	uv_timer_t held_turn;
 	struct hf_ms turn_began;
 	uint32_t lone_datagrams; /* whose pins have expired in this turn */
+	struct hf_disagreement disagreement;
 	uint64_t nodes_digest;
 	bool do_peers_have_agents; /* all that the data plane asks; false until syncd has said so */
 };

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * Which backend a packet goes to. The hot path, the general path and ICMP errors all call
- * hf_decide(), which changes no pin and no counter.
+ * hf_decide(), which changes no pin and no counter. It settles the packets about which there is no
+ * doubt. The others go on to search.h, which begins with the rule behind both files.
  *
  * A SYN never moves a flow that has a live pin, since anyone can forge one; the backend answers it
  * with a challenge ACK (RFC 5961 section 4). A SYN gets a new backend only if the flow has ended,

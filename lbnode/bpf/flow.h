@@ -211,8 +211,8 @@ HF_INLINE __u16 hf_choice_from_here(const struct hf_service *service, __u32 choo
 	return hf_other_choice(service, chooser, port, choice);
 }
 
-/* Returns bits of enum hf_doubt. A datagram may belong to an old flow at the slot's choice. So it
- * avoids the choice only after other nodes were asked. Not static, as above. */
+/* Returns bits of enum hf_doubt. If nodes may choose different backends for the slot, a datagram
+ * begins a flow only after other nodes were asked. Not static, as above. */
 __attribute__((noinline)) __u32 hf_doubts_about_slot(const struct hf_service *service,
 						     __u32 chooser, __be16 port)
 {
@@ -220,9 +220,10 @@ __attribute__((noinline)) __u32 hf_doubts_about_slot(const struct hf_service *se
 
 	if (!slot)
 		return 0;
-	if (slot->backend && (!hf_is_reached(service, slot->backend) ||
-			      hf_share_of(service, port, slot->backend) != HF_NO_PENALTY))
-		return slot->doubt | HF_DOUBT_IS_AVOIDED;
+	if (slot->backend && !has_older_peers &&
+	    (do_tables_differ || !hf_is_reached(service, slot->backend) ||
+	     hf_share_of(service, port, slot->backend) != HF_NO_PENALTY))
+		return slot->doubt | HF_DOUBT_NODES_DIFFER;
 	return slot->doubt;
 }
 

@@ -1,15 +1,47 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The search for a flow that has no reliable pin (docs/internals/connections.md). Facts go in; the
- * packet's next step and a change of its pin come out. No maps and no I/O: search_facts.h gathers
- * the facts, and unknown.h carries the step out. hf_search() at the end is the whole rule:
+ * The search for a flow that has no reliable pin. Facts go in; the packet's next step and a change
+ * of its pin come out. No maps and no I/O: search_facts.h gathers the facts, and unknown.h carries
+ * the step out. XDP, `lbctl explain` and tests/sim/flows/ all run this source.
  *
- *  1. A TCP packet goes to the backends that may have its connection, in turn (tries.h). Each
- *     returns the packet unless it has.
- *  2. It follows its pin, unless the pin's backend has denied having the connection.
- *  3. It goes to a node that may know the flow, and from there to one more.
- *  4. If nobody knows the flow, it goes to the most likely backend for good. Where the first
- *     node knows better which one that is, the packet goes back there.
+ * THE RULE
+ *
+ * A flow is at its slot's home, or some node has a pin for it. Lists and records only keep that
+ * true while pools and nodes change (docs/internals/connections.md). Both homes and pins can be out
+ * of date, and a wrong backend resets the connection. So:
+ *
+ *	A backend gets a doubtful packet for good only after everyone who could know better has
+ *	been asked. If they can't be asked just now, the packet is dropped, and its client sends
+ *	it again.
+ *
+ * THE ORDER, which is hf_search() at the end of this file
+ *
+ *  1. Backends, for TCP. Each returns the packet unless it has the connection. The pin's backend
+ *     comes first, then the slot's home, its choice, and less likely ones (tries.h).
+ *  2. The pin, unless its backend has denied having the connection, or that connection has ended.
+ *  3. Other nodes: one that owns the flow's record, and from there one more.
+ *  4. The most likely backend, for good. If the first node, the packet's origin, knows better which
+ *     one that is, the packet goes back there.
+ *
+ * A node remembers nothing between steps. Whoever has sent the packet shows how far it has come.
+ *
+ * THREE PACKETS
+ *
+ * web3 has been added, and has taken a slot from web1. The router now sends that slot's flows to
+ * lb2, which has not seen them before. lb1 and lb3 own their records.
+ *
+ * - An ACK of a connection that has just begun at web3. The slot's home is still web1.
+ *
+ *	lb2 --TRY--> web1 --returns--> lb2 --TRY--> web3, which keeps it
+ *
+ * - An ACK of an old connection at web1, if the backends have no lbhost and so can't be tried.
+ *   Meanwhile lb2 asks for the record, and makes a pin of it for the next packets.
+ *
+ *	lb2 --ASK_PEER--> lb1 --FOLLOW_PIN--> web1
+ *
+ * - The first datagram of a UDP flow, which looks like any other. lb2 pins it in the last step.
+ *
+ *	lb2 --ASK_PEER--> lb1 --ASK_PEER--> lb3 --SEND_BACK--> lb2 --GIVE_UP--> web3
  */
 #ifndef HF_LBNODE_BPF_SEARCH_H
 #define HF_LBNODE_BPF_SEARCH_H
@@ -37,8 +69,7 @@ struct hf_search_facts {
 	bool is_reset;
 	bool continues_tcp; /* it may be from the middle of a TCP flow that nodes keep */
 	bool begins_flow;
-	bool fits_tunnel; /* to the slot's home; a backend without lbhost may accept larger packets
-			   */
+	bool fits_tunnel;    /* to the slot's home */
 	bool is_wanted_back; /* by its origin, the node that the router chose */
 	bool has_come_back;  /* to this node, its origin */
 	__u16 named;	     /* the backend that its cookie names */
@@ -64,10 +95,11 @@ struct hf_search_facts {
 	bool backends_return;
 	bool is_agent_away;
 	bool is_backend;
-	bool have_nodes_changed; /* one has just come, gone, or become unreachable */
-	__u8 unreachable_peers;	 /* that may know the flow */
-	__u16 peer;		 /* the next node to ask; 0: none */
-	__u16 origin;		 /* if it wants the packet back, and no other node is left */
+	bool has_older_peers;	   /* which send no packet back */
+	bool have_nodes_changed;   /* one has just come, gone, or become unreachable */
+	bool has_unreachable_peer; /* that may know the flow */
+	__u16 peer;		   /* the next node to ask; 0: none */
+	__u16 origin;		   /* if it wants the packet back, and no other node is left */
 };
 
 enum hf_search_action {
@@ -106,6 +138,19 @@ HF_INLINE bool hf_has_slot_denied(const struct hf_search_facts *f)
 	return hf_has_denied(f, &f->choice) && (!f->slot.home || hf_has_denied(f, &f->home));
 }
 
+HF_INLINE bool hf_is_out_of_reach(const struct hf_backend_facts *backend)
+{
+	return backend->id && !backend->has_next_hop && backend->standing < HF_IS_DOWN;
+}
+
+/* Whether the slot's home or choice may have the connection, but this node has no route to ask. */
+HF_INLINE bool hf_is_slot_out_of_reach(const struct hf_search_facts *f)
+{
+	return hf_is_out_of_reach(&f->home) || hf_is_out_of_reach(&f->choice);
+}
+
+/* Step 1: backends. */
+
 /* A newer connection at the slot's home has no record that would replace the pin. If the pin's
  * backend returns nothing, or hides its sockets, it would reset that connection. But if lbhost was
  * removed there, it may just have been removed from the home, too, which would keep the packet. */
@@ -132,8 +177,13 @@ HF_INLINE bool hf_tries_backends(const struct hf_search_facts *f)
 		return f->was_returned || !f->pin ||
 		       hf_pin_needs_search(f->pin, f->pinned.is_absent) ||
 		       hf_may_hide_newer_connection(f);
-	return f->pin && f->met == HF_MET_FLOW && !f->is_reset && !f->was_asked_about &&
-	       (f->pinned.sees_sockets || f->pinned.is_absent);
+	if (f->met != HF_MET_FLOW || f->is_reset || f->was_asked_about)
+		return false;
+	if (f->pin)
+		return f->pinned.sees_sockets || f->pinned.is_absent;
+	/* The last node would otherwise guess between two backends that nobody has asked. */
+	return !f->was_returned && !f->peer && f->home.host && f->choice.host &&
+	       f->home.id != f->choice.id;
 }
 
 /* Returns whether that has decided the step. */
@@ -176,13 +226,24 @@ HF_INLINE enum hf_guess hf_guess_for_try(const struct hf_search_facts *f,
 	return tried->sees_sockets ? HF_GUESS_AND_ASK : HF_ONLY_ASK;
 }
 
+/* Step 2: the pin. */
+
+/* Whether this node has just lost its routes to all nodes that may know the flow. */
+HF_INLINE bool hf_is_cut_off_from_owners(const struct hf_search_facts *f)
+{
+	return f->have_nodes_changed && !f->peer && f->has_unreachable_peer && !f->hops &&
+	       !f->begins_flow && !f->is_stateless;
+}
+
 /* Whether owners may know a newer connection, which the pin's backend would reset. An owner whose
  * own pin is spent knows no better than an origin that wants the packet back. */
 HF_INLINE bool hf_doubts_spent_pin(const struct hf_search_facts *f)
 {
 	if (!hf_pin_is_spent(f->pin) || !f->continues_tcp || f->met != HF_MET_FLOW || f->is_reset)
 		return false;
-	return f->hops ? f->is_wanted_back && (f->peer || f->origin) : f->peer && !f->pinned.host;
+	if (f->hops)
+		return f->is_wanted_back && (f->peer || f->origin);
+	return !f->pinned.host && !f->has_older_peers && (f->peer || hf_is_cut_off_from_owners(f));
 }
 
 /* Whether other nodes are asked although the flow has a pin. */
@@ -200,13 +261,6 @@ HF_INLINE bool hf_doubts_pin(const struct hf_search_facts *f)
 	       (hf_pin_is_firm(f->pin) || f->pinned.id == f->slot.home);
 }
 
-/* Whether this node has just lost both of the flow's owners. With only one peer it is an owner. */
-HF_INLINE bool hf_is_cut_off_from_owners(const struct hf_search_facts *f)
-{
-	return f->have_nodes_changed && !f->peer && f->unreachable_peers > 1 && !f->hops &&
-	       !f->begins_flow && !f->is_stateless;
-}
-
 /* Where nodes are backends, a node that is cut off takes its backend and its knowledge with it.
  * Until checks and gossip agree again, no backend may reset a connection that another one has. */
 HF_INLINE bool hf_is_too_early_to_give_up(const struct hf_search_facts *f)
@@ -215,12 +269,18 @@ HF_INLINE bool hf_is_too_early_to_give_up(const struct hf_search_facts *f)
 	       f->continues_tcp && f->has_homes;
 }
 
-/* Whether the pin's backend has denied having the connection, or can't be asked. */
-HF_INLINE bool hf_is_pin_unconfirmed(const struct hf_search_facts *f)
+/* Whether the pin's backend might reset a connection that a later search would find elsewhere. */
+HF_INLINE bool hf_must_wait_with_pin(const struct hf_search_facts *f)
 {
-	return f->pinned.is_absent ||
-	       (f->pinned.sees_sockets && (f->hops ? f->was_asked_about : f->was_returned));
+	const bool is_denied =
+		f->pinned.sees_sockets && (f->hops ? f->was_asked_about : f->was_returned);
+
+	if (hf_is_too_early_to_give_up(f))
+		return is_denied || f->pinned.is_absent;
+	return is_denied && hf_is_slot_out_of_reach(f);
 }
+
+/* Steps 3 and 4: other nodes, and the most likely backend. */
 
 /* The slot's choice, unless its home may still have the connection. */
 HF_INLINE __u16 hf_last_resort(const struct hf_search_facts *f, const struct hf_backend_facts *home)
@@ -255,9 +315,11 @@ HF_INLINE void hf_search_nodes(const struct hf_search_facts *f, struct hf_search
 	    hf_has_denied(f, &f->choice))
 		return;
 	/* The flow is pinned only if nobody can be asked later either. */
-	step->makes_pin = f->begins_flow || (f->has_come_back && !f->continues_tcp) ||
-			  (!f->peer && !f->unreachable_peers && !f->hops && f->met != HF_MET_ICMP);
-	if (step->makes_pin && !f->continues_tcp)
+	step->makes_pin =
+		f->begins_flow || (f->has_come_back && !f->continues_tcp) ||
+		(!f->peer && !f->has_unreachable_peer && !f->hops && f->met != HF_MET_ICMP);
+	/* Beyond the rate of second chances, most datagrams begin a flow, too. */
+	if (!f->continues_tcp && (step->makes_pin || (!f->hops && f->met == HF_MET_FLOW)))
 		step->backend = f->for_new_flow;
 }
 
@@ -265,21 +327,28 @@ HF_INLINE void hf_search_nodes(const struct hf_search_facts *f, struct hf_search
  * Whether the origin decides if no other node knows the flow. A new UDP flow must go where the
  * origin will pin it, although other nodes may have other tables. A denied TCP pin is still the
  * best evidence if it names the slot's choice, or the slot's backends have denied the packet, too.
+ * Without a pin, that is the home of a changing slot, which a new node has never heard of.
  */
 HF_INLINE bool hf_is_wanted_back(const struct hf_search_facts *f, const struct hf_search_step *step)
 {
 	if (f->hops || f->met != HF_MET_FLOW)
 		return f->is_wanted_back;
-	return !f->continues_tcp || hf_doubts_spent_pin(f) ||
-	       (step->pin && !hf_pin_is_over(step->pin) && !f->is_agent_away &&
-		(f->pinned.id == f->slot.backend || hf_has_slot_denied(f)));
+	if (!f->continues_tcp || hf_doubts_spent_pin(f))
+		return true;
+	if (f->is_agent_away)
+		return false;
+	if (!step->pin)
+		return f->slot.home && f->slot.home != f->slot.backend && hf_has_slot_denied(f);
+	return !hf_pin_is_over(step->pin) &&
+	       (f->pinned.id == f->slot.backend || hf_has_slot_denied(f));
 }
 
 /* Whether an envelope may say that backends have returned the packet. Its receiver takes that for a
- * denial by the slot's home, which this node may not have asked. */
-HF_INLINE bool hf_has_tried_home(const struct hf_search_facts *f)
+ * denial by the slot's home and choice, which this node may not have asked. */
+HF_INLINE bool hf_has_tried_slot(const struct hf_search_facts *f)
 {
-	return f->was_returned && (f->hops || !f->has_homes || f->home.host);
+	return f->was_returned &&
+	       (f->hops || !f->has_homes || (f->home.host && !hf_is_slot_out_of_reach(f)));
 }
 
 HF_INLINE void hf_search(const struct hf_search_facts *f, struct hf_search_step *step)
@@ -293,7 +362,7 @@ HF_INLINE void hf_search(const struct hf_search_facts *f, struct hf_search_step 
 	}
 	step->action = HF_SEARCH_FOLLOW_PIN;
 	step->backend = hf_pin_backend(step->pin);
-	step->must_wait = hf_is_too_early_to_give_up(f) && hf_is_pin_unconfirmed(f);
+	step->must_wait = hf_must_wait_with_pin(f);
 }
 
 #endif

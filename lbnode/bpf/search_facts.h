@@ -24,8 +24,8 @@ HF_INLINE struct hf_search_facts *hf_current_facts(void)
 }
 
 /* The index of the next node that may know the flow; 0: there is none. It is never the node that
- * the spine chose. Nodes that can't be reached are left out, and counted. */
-HF_INLINE __u16 hf_candidate(const struct hf_cluster *c, const struct hf_seen *s, __u8 *unreachable)
+ * the spine chose. Nodes that can't be reached are skipped. */
+HF_INLINE __u16 hf_candidate(const struct hf_cluster *c, const struct hf_seen *s, bool *has_skipped)
 {
 	const struct hf_shard *shard = &c->shard[hf_shard(s->digest)];
 
@@ -42,7 +42,7 @@ HF_INLINE __u16 hf_candidate(const struct hf_cluster *c, const struct hf_seen *s
 		nexthop = bpf_map_lookup_elem(&nexthops, &key);
 		if (nexthop && nexthop->ifindex)
 			return index;
-		++*unreachable;
+		*has_skipped = true;
 	}
 	return 0;
 }
@@ -201,12 +201,12 @@ HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_seen
 	__u64 now;
 
 	f->backends_return = backends_return;
+	f->was_asked_about = s->hops && !hf_not_asked(s, &now);
+	f->is_agent_away = s->was_returned && agent_seen_ms &&
+			   (__s32)(hf_clock_ms() - agent_seen_ms) > HF_AGENT_AWAY_MS;
 	if (f->pin) {
 		f->fits_tunnel = hf_fits_tunnel(f->slot.home, s->packet.length);
-		f->was_asked_about = !hf_not_asked(s, &now);
 		f->pin_was_returned = hf_was_noted(s->digest, hf_pin_backend(f->pin));
-		f->is_agent_away = s->was_returned && agent_seen_ms &&
-				   (__s32)(hf_clock_ms() - agent_seen_ms) > HF_AGENT_AWAY_MS;
 		hf_read_backend_facts(&f->pinned, service, hf_pin_backend(f->pin));
 	}
 	hf_read_backend_facts(&f->home, service, f->slot.home);
@@ -244,9 +244,10 @@ __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 	if (slot)
 		f->slot = *slot;
 	if (c && s->hops < HF_HOPS_MAX)
-		f->peer = hf_candidate(c, s, &f->unreachable_peers);
+		f->peer = hf_candidate(c, s, &f->has_unreachable_peer);
 	f->is_backend = backend_interface;
-	if (f->is_backend || f->unreachable_peers)
+	f->has_older_peers = has_older_peers;
+	if (f->is_backend || f->has_unreachable_peer)
 		f->have_nodes_changed = bpf_ktime_get_ns() - nodes_changed_ns < HF_UNSURE_NS;
 	f->is_wanted_back = s->is_wanted_back;
 	f->has_come_back = c && s->hops && s->origin == c->self;

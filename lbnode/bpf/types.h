@@ -183,7 +183,7 @@ enum hf_doubt {
 	HF_DOUBT_FRESH = 1,	     /* the choice has changed recently */
 	HF_DOUBT_IS_NAMED = 2,	     /* its connection ID may name the backend (named.h) */
 	HF_DOUBT_HAS_EXCEPTIONS = 4, /* some node has a flow of the slot on another backend */
-	HF_DOUBT_IS_AVOIDED = 8,     /* new flows may avoid the choice (flow.h); never stored */
+	HF_DOUBT_NODES_DIFFER = 8,   /* in what they choose (flow.h); never stored in a slot */
 };
 
 /* One slot of a pool's table. */

@@ -181,7 +181,7 @@ HF_INLINE struct hf_outcome hf_take_step(const struct hf_seen *s, const struct h
 			hf_note_datagram(s->datagram, HF_NO_BACKEND, f->peer);
 		*to = (struct hf_target){ .peer = f->peer,
 					  .is_wanted_back = hf_is_wanted_back(f, step),
-					  .ttl = hf_has_tried_home(f) ? HF_RETURN_TTL : 0 };
+					  .ttl = hf_has_tried_slot(f) ? HF_RETURN_TTL : 0 };
 		return hf_go_on();
 	case HF_SEARCH_SEND_BACK:
 		*to = (struct hf_target){ .peer = f->origin,

@@ -446,6 +446,12 @@ void hf_dataplane_set_unreachable_nodes(struct hf_dataplane *dp, uint32_t count)
 	dp->unreachable_nodes = count;
 }
 
+void hf_dataplane_describe_peers(struct hf_dataplane *dp, bool are_older, bool have_other_tables)
+{
+	dp->bpf->bss->has_older_peers = are_older;
+	dp->bpf->bss->do_tables_differ = have_other_tables;
+}
+
 void hf_dataplane_set_own_backend(struct hf_dataplane *dp, uint32_t interface, uint32_t node_link,
 				  uint32_t host_link)
 {

@@ -165,6 +165,9 @@ void hf_dataplane_run_held(struct hf_dataplane *dataplane, const struct hf_held 
 void hf_dataplane_set_node_count(struct hf_dataplane *dataplane, uint32_t count);
 /* Notes the time if more nodes than before have no next hop. */
 void hf_dataplane_set_unreachable_nodes(struct hf_dataplane *dataplane, uint32_t count);
+/* `are_older`: some node may run a release that never sends a packet back to its origin. */
+void hf_dataplane_describe_peers(struct hf_dataplane *dataplane, bool are_older,
+				 bool have_other_tables);
 
 /* Sets the ifindexes of the interface on which this machine's lbhost takes tunnels, 0 if it is not
  * a backend, of HF_NODE_LINK and of HF_HOST_LINK. */

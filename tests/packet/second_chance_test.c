@@ -669,6 +669,42 @@ static void errors_take_a_second_chance(void **state)
 	assert_int_equal(harness_counter(&h, HF_COUNT_FLOWS_ADOPTED), 0);
 }
 
+static void a_node_that_has_just_lost_its_peers_guesses_nothing(void **state)
+{
+	struct frame f;
+
+	(void)state;
+	harness_fill_slots(&h, (struct hf_slot){ .backend = 3, .doubt = HF_DOUBT_HAS_EXCEPTIONS });
+	table.peer[2].nexthop = table.peer[3].nexthop = 0;
+	harness_put_cluster(&h, &table);
+	h.bpf->bss->nodes_changed_ns = verdict_us() * 1000;
+	frame_flow(&f, IPPROTO_UDP, CLIENT4, 1000, VIP4, 7, 0, 10);
+	expect_dropped(&h, &f, HF_COUNT_DROP_STRAY);
+	h.bpf->bss->nodes_changed_ns -= 11000000000;
+	assert_int_equal(to_backend(&f, &f), 3);
+}
+
+/* An older node would not send them back. */
+static void doubtful_packets_are_passed_only_to_nodes_that_send_them_back(void **state)
+{
+	struct frame tcp, udp;
+	uint64_t digest;
+
+	(void)state;
+	harness_fill_slots(&h, (struct hf_slot){ .backend = 3 });
+	flow(&tcp, 1000, HF_TCP_ACK);
+	digest = harness_digest(&tcp);
+	hf_flow_put((struct hf_flow_table){ h.flows, h.buckets }, digest,
+		    hf_pin_silenced(hf_pin(digest, STALE, HF_PIN_CLOSING)));
+	frame_flow(&udp, IPPROTO_UDP, CLIENT4, 1000, VIP4, 7, 0, 10);
+	h.bpf->bss->do_tables_differ = true;
+	expect_sent(&tcp, &tcp, NODE2, SEND_BACK, 1);
+	expect_sent(&udp, &udp, NODE2, SEND_BACK, 1);
+	h.bpf->bss->has_older_peers = true;
+	assert_int_equal(to_backend(&tcp, &tcp), STALE);
+	assert_int_equal(to_backend(&udp, &udp), 3);
+}
+
 int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, begin, end)
@@ -693,6 +729,8 @@ int main(void)
 		T(guesses_name_the_other_one),
 		T(forged_sources_are_dropped),
 		T(stateless_flows_leave_no_pin),
+		T(a_node_that_has_just_lost_its_peers_guesses_nothing),
+		T(doubtful_packets_are_passed_only_to_nodes_that_send_them_back),
 	};
 
 	return sodium_init() < 0 || cmocka_run_group_tests(tests, NULL, NULL);

@@ -126,6 +126,7 @@ static void load_variables(const struct xdp_maps *maps)
 	tunnel_sources[maps->address % HF_SOURCE_CELLS] = maps->address;
 	memcpy(was_visible, maps->visible_before, sizeof(maps->visible_before));
 	backends_return = true;
+	do_tables_differ = maps->have_peers_other_tables;
 	nodes_changed_ns = maps->nodes_changed.ms * 1000000;
 	has_direct_backends = has_penalties = false;
 	for (int id = 1; id < BACKENDS; id++) {

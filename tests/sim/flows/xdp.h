@@ -28,6 +28,7 @@ struct xdp_maps {
 	uint32_t visible_before[BACKENDS];
 	uint32_t share[BACKENDS]; /* by penalties */
 	struct hf_ms nodes_changed;
+	bool have_peers_other_tables;
 	bool is_cut_off; /* from the other nodes */
 	uint8_t mode, may_have_pin[HF_PIN_RANGES];
 	uint16_t noted[1 << 18];

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Decides when a UDP flow of any slot may be on another backend, because nodes have different
+ * tables. No I/O.
+ *
+ * Tables differ for a moment after each change. That does not count, since the nodes that have the
+ * change know its slots. But a new node knows of no change, and a canary forgets it after a while.
+ */
+#ifndef HF_LBNODE_FLOWS_DISAGREEMENT_H
+#define HF_LBNODE_FLOWS_DISAGREEMENT_H
+
+#include <stdbool.h>
+
+#include "lib/time.h"
+
+#define HF_CHANGE_SPREADS_MS 1500
+/* After the last node has got a change, it needs a sweep to post its slots with UDP exceptions. */
+#define HF_NOTICES_SPREAD_MS 3000
+
+/* All zero at first. */
+struct hf_disagreement {
+	struct hf_ms since; /* 0: tables agree */
+	struct hf_ms counts_until;
+	bool have_tables_ever_agreed;
+};
+
+/* Call it in each turn. Returns whether all slots are in doubt. */
+static inline bool hf_disagreement_note(struct hf_disagreement *d, bool do_tables_differ,
+					struct hf_ms now)
+{
+	if (!do_tables_differ) {
+		d->since.ms = 0;
+		d->have_tables_ever_agreed = true;
+	} else if (!d->since.ms) {
+		d->since = now;
+	} else if (now.ms - d->since.ms >= HF_CHANGE_SPREADS_MS) {
+		d->counts_until.ms = now.ms + HF_NOTICES_SPREAD_MS;
+	}
+	return !d->have_tables_ever_agreed || now.ms < d->counts_until.ms;
+}
+
+#endif

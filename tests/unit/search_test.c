@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Single steps of the search, beginning with the three packets at the top of search.h. */
+#include "lbnode/bpf/search.h"
+#include "tests/unit/unit.h"
+
+enum { WEB1 = 1, WEB2, WEB3 }; /* also their hosts */
+enum { LB1 = 1, LB2, LB3 };
+
+static struct hf_search_facts f;
+static struct hf_search_step step;
+
+static struct hf_backend_facts with_lbhost(uint16_t id)
+{
+	return (struct hf_backend_facts){
+		.host = id, .id = id, .has_next_hop = true, .sees_sockets = true, .lists = true
+	};
+}
+
+/* An ACK arrives at lb2, in a slot that moves from web1 to web3. */
+static int set_up(void **state)
+{
+	(void)state;
+	f = (struct hf_search_facts){
+		.met = HF_MET_FLOW,
+		.continues_tcp = true,
+		.has_homes = true,
+		.backends_return = true,
+		.slot = { .backend = WEB3, .home = WEB1 },
+		.for_new_flow = WEB3,
+		.home = with_lbhost(WEB1),
+		.choice = with_lbhost(WEB3),
+		.peer = LB1,
+	};
+	return 0;
+}
+
+static enum hf_search_action take_step(void)
+{
+	const uint32_t hosts[] = { 0, f.home.host, f.pinned.host, f.choice.host };
+
+	hf_tries_order(&f.tries, f.pin, &f.slot, &(struct hf_suspects){ 0 }, false);
+	for (int i = 0; i < HF_TRIES; i++)
+		f.tries.host[i] = hosts[f.tries.backend[i]];
+	hf_search(&f, &step);
+	return step.action;
+}
+
+static void expect_try_and_return(uint16_t backend)
+{
+	assert_int_equal(take_step(), HF_SEARCH_TRY);
+	assert_int_equal(step.backend, backend);
+	f.hops = 0;
+	f.returned_by = backend;
+	f.was_returned = true;
+	f.pin_was_returned |= backend == f.pinned.id;
+}
+
+static void the_home_is_tried_before_the_choice(void **state)
+{
+	(void)state;
+	expect_try_and_return(WEB1);
+	assert_int_equal(take_step(), HF_SEARCH_TRY);
+	assert_int_equal(step.backend, WEB3);
+}
+
+static void without_lbhost_an_owner_is_asked(void **state)
+{
+	(void)state;
+	f.backends_return = f.has_homes = false;
+	assert_int_equal(take_step(), HF_SEARCH_ASK_PEER);
+	f.hops = 1;
+	f.pin = hf_pin(1, WEB1, HF_PIN_ESTABLISHED);
+	assert_int_equal(take_step(), HF_SEARCH_FOLLOW_PIN);
+	assert_int_equal(step.backend, WEB1);
+}
+
+static void a_first_datagram_comes_back_and_is_pinned(void **state)
+{
+	(void)state;
+	f.continues_tcp = false;
+	assert_int_equal(take_step(), HF_SEARCH_ASK_PEER);
+	assert_true(hf_is_wanted_back(&f, &step));
+	f.hops = 2;
+	f.peer = 0;
+	f.origin = LB2;
+	assert_int_equal(take_step(), HF_SEARCH_SEND_BACK);
+	f.hops = 3;
+	f.origin = 0;
+	f.has_come_back = true;
+	assert_int_equal(take_step(), HF_SEARCH_GIVE_UP);
+	assert_int_equal(step.backend, WEB3);
+	assert_true(step.makes_pin);
+}
+
+/* Its NAT may have lost track of it. The last node may be too new to know that home. */
+static void a_packet_that_all_deny_is_wanted_back_for_the_old_home(void **state)
+{
+	(void)state;
+	expect_try_and_return(WEB1);
+	expect_try_and_return(WEB3);
+	assert_int_equal(take_step(), HF_SEARCH_ASK_PEER);
+	assert_int_equal(step.backend, WEB1);
+	assert_true(hf_has_tried_slot(&f) && hf_is_wanted_back(&f, &step));
+}
+
+static void a_choice_without_a_route_has_denied_nothing(void **state)
+{
+	(void)state;
+	f.choice = (struct hf_backend_facts){ .id = WEB3 };
+	expect_try_and_return(WEB1);
+	assert_int_equal(take_step(), HF_SEARCH_ASK_PEER);
+	assert_false(hf_has_tried_slot(&f));
+}
+
+static void the_last_node_tries_backends_that_nobody_has_asked(void **state)
+{
+	(void)state;
+	f.hops = 2;
+	f.peer = 0;
+	assert_int_equal(take_step(), HF_SEARCH_TRY);
+	f.was_asked_about = true; /* the packet has been here before */
+	assert_int_equal(take_step(), HF_SEARCH_GIVE_UP);
+}
+
+static void a_denied_pin_waits_for_the_route_to_a_living_backend(void **state)
+{
+	(void)state;
+	f.pin = hf_pin(1, WEB2, HF_PIN_ESTABLISHED);
+	f.pinned = with_lbhost(WEB2);
+	f.choice = (struct hf_backend_facts){ .id = WEB3 };
+	f.peer = 0;
+	f.returned_by = WEB2;
+	f.was_returned = f.pin_was_returned = true;
+	expect_try_and_return(WEB1);
+	assert_int_equal(take_step(), HF_SEARCH_FOLLOW_PIN);
+	assert_true(step.must_wait);
+	f.choice.standing = HF_IS_DOWN;
+	assert_int_equal(take_step(), HF_SEARCH_FOLLOW_PIN);
+	assert_false(step.must_wait);
+}
+
+int main(void)
+{
+#define T(name) cmocka_unit_test_setup(name, set_up)
+	const struct CMUnitTest tests[] = {
+		T(the_home_is_tried_before_the_choice),
+		T(without_lbhost_an_owner_is_asked),
+		T(a_first_datagram_comes_back_and_is_pinned),
+		T(a_packet_that_all_deny_is_wanted_back_for_the_old_home),
+		T(a_choice_without_a_route_has_denied_nothing),
+		T(the_last_node_tries_backends_that_nobody_has_asked),
+		T(a_denied_pin_waits_for_the_route_to_a_living_backend),
+	};
+
+	return cmocka_run_group_tests_name("search", tests, NULL, NULL);
+}
