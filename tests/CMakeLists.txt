@@ -186,10 +186,14 @@ add_executable(sim_figures sim/figures.c sim/scale.c)
 target_link_libraries(sim_figures PRIVATE sim)
 add_executable(sim_health sim/health.c)
 target_link_libraries(sim_health PRIVATE sim lbnode_health)
-add_executable(sim_flows sim/flows/backends.c sim/flows/clients.c sim/flows/gossip.c sim/flows/kernel.c
-               sim/flows/main.c sim/flows/network.c sim/flows/nodes.c sim/flows/trace.c sim/flows/verdict.c
-               sim/flows/xdp.c ${PROJECT_SOURCE_DIR}/lbhost/translations.c)
-target_link_libraries(sim_flows PRIVATE sim frame lbnode_agent -Wl,--wrap=hf_now)
+add_library(flow_world OBJECT sim/flows/backends.c sim/flows/clients.c sim/flows/gossip.c sim/flows/kernel.c
+            sim/flows/network.c sim/flows/nodes.c sim/flows/trace.c sim/flows/verdict.c sim/flows/world.c
+            sim/flows/xdp.c ${PROJECT_SOURCE_DIR}/lbhost/translations.c)
+target_link_libraries(flow_world PUBLIC sim frame lbnode_agent -Wl,--wrap=hf_now)
+add_executable(sim_flows sim/flows/main.c)
+target_link_libraries(sim_flows PRIVATE flow_world)
+add_executable(sim_cases sim/flows/cases.c)
+target_link_libraries(sim_cases PRIVATE flow_world)
 # The XDP program is written for clang's BPF target.
 set_source_files_properties(sim/flows/xdp.c PROPERTIES COMPILE_OPTIONS "-w;-Wno-incompatible-pointer-types;-fno-strict-aliasing;-fno-sanitize=alignment")
 set(host_results ${PROJECT_SOURCE_DIR}/lbhost/report/baseline.c ${PROJECT_SOURCE_DIR}/lbhost/report/results.c)
@@ -234,6 +238,7 @@ foreach(nodes 1 2 3 5)
     sim_test(health_${nodes} $<TARGET_FILE:sim_health> --nodes ${nodes} --seeds 1-5 --minutes 10)
 endforeach()
 sim_test(flows $<TARGET_FILE:sim_flows> --nodes 4 --seeds 1-6 --minutes 10) # each kind of backend
+sim_test(cases $<TARGET_FILE:sim_cases>)
 sim_test(passive $<TARGET_FILE:sim_passive>) # with HF_SEED
 # The gate has shorter forms of those that have the label "slow", which `tests/run --all` runs.
 sim_test(flows_briefly $<TARGET_FILE:sim_flows> --nodes 4 --seeds 1-6 --minutes 2)

@@ -59,6 +59,14 @@ static void change_penalty(struct backend *h)
 		h->share = h->share == 0 ? 1 : MAX(h->share + 1, HF_PENALTY_PARTS);
 }
 
+void flush_conntrack(uint16_t b)
+{
+	struct backend *h = &w.backend[b];
+
+	for (struct socket *s = h->socket; h->kind == BEHIND_NAT && s < h->socket + CLIENTS; s++)
+		s->is_untracked |= s->connection && s->end.phase == HF_TCP_OPEN;
+}
+
 void run_backend(uint16_t b)
 {
 	struct backend *h = &w.backend[b];
@@ -66,9 +74,8 @@ void run_backend(uint16_t b)
 	change_penalty(h);
 	if (h->kind == UNRELIABLE)
 		misbehave(b);
-	if (h->kind == BEHIND_NAT && happens(300))
-		for (struct socket *s = h->socket; s < h->socket + CLIENTS; s++)
-			s->is_untracked |= s->end.phase == HF_TCP_OPEN;
+	if (happens(300))
+		flush_conntrack(b);
 	if (happens(100)) /* dead sockets time out */
 		for (uint32_t i = 0; i < CLIENTS; i++)
 			if (w.client[i].at != b && !h->socket[i].closed)

@@ -4,7 +4,8 @@
 #include "lib/packet/digest.h"
 #include "tests/sim/flows/world.h"
 
-#define LATE_BYTES 500000 /* by which a late packet has been overtaken */
+#define SHARING_TURNS SECONDS(3)
+#define LATE_BYTES    500000 /* by which a late packet has been overtaken */
 
 /* The longest pause between packets, and the longest life, in seconds. Pauses stay below the
  * timeouts tcp_established and udp. */
@@ -97,42 +98,44 @@ static void send_packet(struct packet packet)
 	struct client *c = &w.client[packet.client];
 	const uint16_t to = c->at ? carry_packet(route_tuple(c->tuple), &packet) : 0;
 
-	must(to || !c->at || packet.lost_after || has_node_just_left() || are_routes_missing(),
+	must(to || !c->at || packet.lost_after || has_node_just_left() || find_lost_routes(),
 	     "packets are lost only with a node or a route");
 	if (to && to == c->at) {
 		take_packet(to, &packet);
-	} else if (to) {
+	} else if (to && !(packet.tcp_flags & HF_TCP_RST)) { /* or its client has ended it */
 		note_broken(packet.client, to);
 		c->at = 0;
 	}
 }
 
-static void send_first_packet(uint32_t client)
+void send_first_packet(uint32_t client)
 {
 	const struct packet packet = next_packet(client, HF_TCP_SYN);
 	struct client *c = &w.client[client];
+	const uint16_t before = c->at;
 
 	c->began = w.turn;
 	c->via = route_tuple(c->tuple);
 	c->at = carry_packet(route_tuple(c->tuple), &packet);
-	must(c->at || is_udp(client) || are_routes_missing(), "each SYN reaches a backend");
+	c->is_reused |= before && c->at != before;
+	must(c->at || is_udp(client) || find_lost_routes(), "each SYN reaches a backend");
 	if (c->at && !is_udp(client))
 		c->acknowledgement = accept_syn(c->at, &packet);
 	c->state = !is_udp(client) && !below(10) ? SYN_LOST : SYN_SENT;
 	c->next = w.turn + (c->state == SYN_LOST ? SECONDS(1) : 1);
 }
 
-static void connect_again(uint32_t client)
+void connect_client(uint32_t client, bool reuses_port)
 {
 	struct client *c = &w.client[client];
-	const bool is_reused = c->connection && !below(3);
+	const bool is_reused = c->connection && reuses_port;
 	const uint32_t next = c->connection ? (c->tuple + CLIENTS) % TUPLES : client;
 
 	*c = (struct client){ .connection = ++w.connections,
 			      .tuple = is_reused ? c->tuple : next,
 			      .is_reused = is_reused,
-			      .follows_unshared =
-				      is_reused && (c->was_never_shared || c->follows_unshared) };
+			      .follows_unshared = is_reused &&
+						  (c->leaves_unshared_pin || c->follows_unshared) };
 	c->has_fast_open = below(2);
 	c->sequence = below(UINT32_MAX);
 	c->ends = w.turn + below(SECONDS(habit_of(client)->life));
@@ -156,7 +159,15 @@ static bool is_udp_flow_starting(uint32_t client)
 	return w.turn - c->began < SECONDS(2);
 }
 
-static void send_data(uint32_t client)
+void send_late_packet(uint32_t client)
+{
+	struct packet packet = next_packet(client, HF_TCP_ACK);
+
+	packet.numbers.sequence -= LATE_BYTES;
+	send_packet(packet);
+}
+
+void send_data(uint32_t client)
 {
 	struct client *c = &w.client[client];
 	struct packet packet = next_packet(client, HF_TCP_ACK);
@@ -169,27 +180,54 @@ static void send_data(uint32_t client)
 		packet.lost_after = 0;
 	}
 	send_packet(packet);
-	packet.numbers.sequence -= LATE_BYTES;
 	if (c->state == OPEN && !below(50))
-		send_packet(packet);
+		send_late_packet(client);
 	if (!c->shared_by && !is_starting)
-		c->shared_by = w.turn + SECONDS(3);
+		c->shared_by = w.turn + SHARING_TURNS;
 	c->sequence += 1000;
 	c->state = OPEN;
 	c->next = w.turn + 1 + below(SECONDS(is_starting ? 1 : habit_of(client)->pause));
 }
 
-/* By a FIN, by a reset, or without a packet that arrives. */
-static void close_connection(uint32_t client)
+/* A FIN, a reset, or no packet that arrives. */
+static uint8_t draw_last_packet(void)
 {
-	struct client *c = &w.client[client];
 	const uint32_t how = below(20);
 
-	if (how)
-		send_packet(next_packet(client, HF_TCP_ACK | (how < 5 ? HF_TCP_RST : HF_TCP_FIN)));
+	if (!how)
+		return 0;
+	return how < 5 ? HF_TCP_RST : HF_TCP_FIN;
+}
+
+void close_connection(uint32_t client, uint8_t tcp_flags)
+{
+	struct client *c = &w.client[client];
+
+	if (tcp_flags)
+		send_packet(next_packet(client, HF_TCP_ACK | tcp_flags));
+	c->leaves_unshared_pin |= is_udp(client) && is_young(c);
 	c->at = 0;
 	c->state = CLOSED;
 	c->next = w.turn + 1 + below(SECONDS(below(2) ? 2 : 90));
+}
+
+bool is_young(const struct client *c)
+{
+	return !c->shared_by || w.turn < c->shared_by;
+}
+
+/* Notes what keeps the flow's first node from sharing it. */
+static void watch_young_flow(uint32_t client)
+{
+	struct client *c = &w.client[client];
+	const bool has_moved = route_tuple(c->tuple) != c->via;
+
+	c->was_never_shared |= c->via->state == NODE_OFF || (!c->shared_by && has_moved);
+	if (!c->shared_by && is_udp(client) && c->via->lost_routes & ROUTES_TO_NODES)
+		c->was_never_shared = true;
+	if (c->shared_by && find_lost_routes() & ROUTES_TO_NODES)
+		c->shared_by = w.turn + SHARING_TURNS;
+	c->leaves_unshared_pin |= c->was_never_shared;
 }
 
 void run_clients(void)
@@ -197,19 +235,17 @@ void run_clients(void)
 	for (uint32_t i = 0; i < CLIENTS; i++) {
 		struct client *c = &w.client[i];
 
-		if (c->state != CLOSED && (!c->shared_by || w.turn < c->shared_by))
-			c->was_never_shared |=
-				c->via->state == NODE_OFF || ((c->state != OPEN || !c->shared_by) &&
-							      route_tuple(c->tuple) != c->via);
+		if (c->state != CLOSED && is_young(c))
+			watch_young_flow(i);
 		if (w.turn < c->next)
 			continue;
 		if (c->state == CLOSED)
-			connect_again(i);
+			connect_client(i, !below(3));
 		else if (c->state == SYN_LOST)
 			send_first_packet(i);
 		else if (c->state == SYN_SENT || w.turn < c->ends)
 			send_data(i);
 		else
-			close_connection(i);
+			close_connection(i, draw_last_packet());
 	}
 }

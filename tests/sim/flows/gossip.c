@@ -251,8 +251,10 @@ void restart_syncds(void)
 /* Records are repeated until they arrive, unless their sender dies. */
 static void carry_message(const struct message *m)
 {
-	if (m->to)
-		deliver_record(m->to, &m->record);
+	const struct hf_record *held = m->to ? &store[tuple_of(m->record.key)] : NULL;
+
+	if (held)
+		deliver_record(m->to, hf_record_is_newer(held, &m->record) ? held : &m->record);
 	else if (m->record.backend && is_cut_off(m->from))
 		*add_message(m->from) = *m;
 	else if (m->record.backend)

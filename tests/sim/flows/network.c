@@ -29,12 +29,24 @@ bool has_route(const struct node *n, uint32_t host)
 	return !(n->lost_routes & (host < BACKENDS ? 1U << host : ROUTES_TO_NODES));
 }
 
-bool are_routes_missing(void)
+uint32_t find_lost_routes(void)
 {
+	uint32_t routes = 0;
+
 	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
-		if (n->lost_routes)
-			return true;
-	return false;
+		routes |= n->lost_routes;
+	return routes;
+}
+
+void lose_routes(struct node *n, uint32_t routes, int64_t turns)
+{
+	n->lost_routes = routes;
+	n->routes_return = w.turn + turns;
+	for (int b = 1; b < BACKENDS; b++)
+		if (routes >> b & 1)
+			w.backend[b].last_without_route = n->routes_return;
+	if (routes & ROUTES_TO_NODES)
+		n->maps.nodes_changed = NOW;
 }
 
 /* A node loses some routes, and still gets packets. It is back before others declare it dead. */
@@ -42,12 +54,10 @@ void change_routes(struct node *n)
 {
 	if (n->lost_routes && w.turn >= n->routes_return) {
 		n->lost_routes = 0;
-	} else if (happens(100 * w.node_count) && !are_routes_missing()) {
-		n->lost_routes = below(1 << BACKENDS);
-		if (n->lost_routes & ROUTES_TO_NODES)
-			n->maps.nodes_changed = NOW;
-		n->routes_return =
-			w.turn + below(SECONDS(n->lost_routes & ROUTES_TO_NODES ? 3 : 10));
+	} else if (happens(100 * w.node_count) && !find_lost_routes()) {
+		const uint32_t routes = below(1 << BACKENDS);
+
+		lose_routes(n, routes, below(SECONDS(routes & ROUTES_TO_NODES ? 3 : 10)));
 	}
 }
 

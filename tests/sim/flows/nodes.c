@@ -123,7 +123,7 @@ static void share_on_board(struct node *n)
 }
 
 /* It takes over the tables, and forgets all else. */
-static void start_agent(struct node *n)
+void start_agent(struct node *n)
 {
 	struct hf_settled *settled = &n->pools->settled;
 	struct hf_flows *flows = calloc(1, sizeof(*flows));
@@ -179,6 +179,11 @@ void boot_node(struct node *n)
 	start_agent(n);
 }
 
+void drain_node(struct node *n)
+{
+	set_state(n, NODE_DRAINING);
+}
+
 void power_off(struct node *n)
 {
 	if (n->state == NODE_OFF)
@@ -231,7 +236,7 @@ static void change_state(struct node *n)
 		if (has_waited && (w.is_calm || !below(SECONDS(5))))
 			power_off(n);
 	} else if (happens(60 * w.node_count) && may_leave()) {
-		set_state(n, NODE_DRAINING);
+		drain_node(n);
 	} else if (happens(60 * w.node_count) && may_leave()) {
 		power_off(n);
 	} else if (happens(35 * w.node_count)) {
@@ -246,7 +251,7 @@ void run_node(struct node *n)
 	if (n->state == NODE_OFF)
 		return;
 	change_routes(n);
-	if (n->serving[AGO(0)] != w.serving && !below(15)) {
+	if (n->serving[AGO(0)] != w.serving && !n->keeps_config && !below(15)) {
 		load_config(n);
 		apply_config(n);
 	}

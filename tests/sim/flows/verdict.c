@@ -11,7 +11,7 @@
 #define DESCRIBED_MOST	 5
 
 /* The rows of "What can still break" in docs/concepts/promise.md. */
-enum excuse { NO_EXCUSE, NOT_SHARED_YET, NOT_LISTED, PORT_REUSED, LBHOST_MISLEADS, EXCUSES };
+enum excuse { NO_EXCUSE, NOT_SHARED_YET, NOT_LISTED, PORT_REUSED, EXCUSES };
 
 static const struct {
 	const char *row;
@@ -21,7 +21,6 @@ static const struct {
 	[NOT_SHARED_YET] = { "not shared yet", 25 },
 	[NOT_LISTED] = { "not listed", 15 },
 	[PORT_REUSED] = { "port reused", 10 },
-	[LBHOST_MISLEADS] = { "misled by lbhost", 15 },
 };
 
 static struct {
@@ -35,41 +34,65 @@ static bool has_returns(const struct backend *h)
 	return h->version && h->kind != RETURNS_FILTERED;
 }
 
+/* Nodes need some seconds to trust a backend again. */
+static bool is_recent(int64_t trouble, int64_t then)
+{
+	return trouble + SECONDS(10) > then;
+}
+
 /* Whether nodes could learn from it, all through the connection's life, what it has and lacks. */
 static bool was_reliable(const struct backend *h, const struct client *c)
 {
-	return has_returns(h) && h->last_trouble + SECONDS(10) < c->began;
+	return has_returns(h) && !is_recent(h->last_trouble, c->began) &&
+	       !is_recent(h->last_without_route, w.turn);
+}
+
+/* A flow that is not established yet is counted here, too. */
+static bool is_not_shared_yet(const struct client *c)
+{
+	return !c->shared_by || c->was_never_shared ||
+	       (is_young(c) && route_tuple(c->tuple) != c->via);
+}
+
+static bool is_not_listed(uint32_t client, const struct backend *other)
+{
+	const struct client *c = &w.client[client];
+	const struct backend *own = &w.backend[c->at];
+	const struct socket *s = &own->socket[client];
+
+	if (s->is_hidden || is_recent(own->last_without_returns, c->began))
+		return true;
+	if (s->is_untracked && (!s->was_listed || c->is_reused || !has_returns(other)))
+		return true;
+	if (w.last_lie >= c->began && client % SERVICES == 0)
+		return true;
+	if (other->kind != UNRELIABLE)
+		return false;
+	/* Nodes have not noticed yet that it returns no packets any more. */
+	if (!other->version && is_recent(other->started, w.turn))
+		return true;
+	/* Neither backend could be asked. */
+	return other->last_trouble && own->last_without_route >= c->began;
+}
+
+static bool is_port_reused(uint32_t client, const struct backend *other)
+{
+	const struct client *c = &w.client[client];
+	const struct backend *own = &w.backend[c->at];
+
+	if (c->follows_unshared && (is_udp(client) || !has_returns(other)))
+		return true;
+	return c->is_reused && !is_udp(client) && (has_returns(own) || has_returns(other)) &&
+	       !(was_reliable(own, c) && was_reliable(other, c));
 }
 
 static enum excuse find_excuse(uint32_t client, uint16_t to)
 {
-	const struct client *c = &w.client[client];
-	const struct backend *own = &w.backend[c->at], *other = &w.backend[to];
-	const struct socket *s = &own->socket[client];
-	const bool is_unseen = s->is_hidden || own->last_without_returns + SECONDS(10) > c->began;
-
-	if (c->was_never_shared ||
-	    (is_udp(client) && !c->shared_by && w.turn - c->began < SECONDS(3) && c->began > 0) ||
-	    (w.turn < c->shared_by && route_tuple(c->tuple) != c->via))
+	if (is_not_shared_yet(&w.client[client]))
 		return NOT_SHARED_YET;
-	if (is_udp(client))
-		return w.turn - route_tuple(c->tuple)->since < SECONDS(10) &&
-				       w.turn - w.pool_changed < SECONDS(10)
-			       ? NOT_SHARED_YET
-			       : NO_EXCUSE;
-	if (c->follows_unshared && !has_returns(other))
-		return PORT_REUSED;
-	if (other->kind == UNRELIABLE && !other->version && w.turn - other->started < SECONDS(10))
-		return LBHOST_MISLEADS;
-	if (w.last_lie >= c->began && client % SERVICES == 0)
-		return LBHOST_MISLEADS;
-	if (is_unseen ||
-	    (s->is_untracked && (!s->was_listed || c->is_reused || !has_returns(other))))
+	if (!is_udp(client) && is_not_listed(client, &w.backend[to]))
 		return NOT_LISTED;
-	if (c->is_reused && (has_returns(own) || has_returns(other)) &&
-	    !(was_reliable(own, c) && was_reliable(other, c)))
-		return PORT_REUSED;
-	return NO_EXCUSE;
+	return is_port_reused(client, &w.backend[to]) ? PORT_REUSED : NO_EXCUSE;
 }
 
 void start_verdict(void)
@@ -92,6 +115,11 @@ void note_broken(uint32_t client, uint16_t to)
 	broken.kept_by_pins[excuse] += !(broken.ways[connection] >> BY_PINS & 1);
 	if (traces_a_flow() || (excuse == NO_EXCUSE && broken.excused[excuse] <= DESCRIBED_MOST))
 		describe_break(client, to, excuses[excuse].row);
+}
+
+uint32_t count_broken(enum way way)
+{
+	return broken.count[way];
 }
 
 void give_verdict(void)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What the parts of sim_flows share. main.c says what it tests. */
+/* What the parts of sim_flows and sim_cases share. main.c and cases.c say what they test. */
 #ifndef HF_TESTS_SIM_FLOWS_WORLD_H
 #define HF_TESTS_SIM_FLOWS_WORLD_H
 
@@ -60,6 +60,7 @@ struct backend {
 	enum hf_returns version; /* of its lbhost */
 	int64_t started;
 	int64_t last_without_returns;
+	int64_t last_without_route; /* from some node; it may lie ahead */
 	int64_t last_trouble; /* when it last hid sockets, or gave no true list of version 2 */
 	bool is_stopped;
 	enum lists lists;
@@ -92,7 +93,8 @@ struct node {
 	struct fetch fetch[BACKENDS]; /* by this node's id of the backend */
 	enum node_state state;
 	bool is_owner;
-	int64_t since; /* it has been in this state */
+	bool keeps_config; /* it is left out of changes of the pool */
+	int64_t since;	   /* it has been in this state */
 	int64_t agent_started;
 	uint32_t lost_routes; /* a bit for each backend, and ROUTES_TO_NODES */
 	int64_t routes_return;
@@ -107,9 +109,9 @@ struct client {
 	int64_t began, next, ends; /* turns */
 	int64_t shared_by;	   /* when nodes must have shared it; 0: it is too early to say */
 	uint32_t sequence, acknowledgement;
-	uint16_t at;	       /* its backend; 0: it is not open, or has broken */
-	bool is_reused;	       /* the connection before had the same ports */
-	bool follows_unshared; /* and was never shared */
+	uint16_t at;	/* its backend; 0: it is not open, or has broken */
+	bool is_reused; /* a connection before had its ports, or its SYN reached two backends */
+	bool leaves_unshared_pin, follows_unshared; /* this flow; an earlier one with its ports */
 	bool has_fast_open;
 	/* It moved during its handshake, or its node died before `shared_by`. */
 	bool was_never_shared;
@@ -130,7 +132,7 @@ extern struct world {
 	struct hf_random schedule, chance;
 	unsigned long seed;
 	enum way way;
-	int64_t turn, last_lie, pool_changed;
+	int64_t turn, last_lie;
 	bool is_calm;
 	uint32_t serving, node_count, connections;
 	uint64_t router_seed;
@@ -139,7 +141,13 @@ extern struct world {
 	struct node *nodes;
 } w;
 
-/* main.c */
+/* world.c */
+/* It starts calm, with all backends but the last in its pool. The seed also selects their kind. */
+void start_world(unsigned long seed, uint32_t nodes, enum way way);
+void stop_world(void);
+void run_turn(void); /* of all but clients */
+void run_calmly(uint32_t seconds);
+void rehash(void);
 uint32_t below(uint32_t n);
 bool happens(uint32_t seconds); /* a fault that comes once in so many seconds */
 void must(bool holds, const char *claim);
@@ -151,18 +159,26 @@ struct hf_packet flow_of(uint32_t tuple);
 uint64_t digest_of(uint32_t tuple);
 uint32_t tuple_of(uint64_t digest);
 bool is_udp(uint32_t client_or_tuple);
-void run_clients(void);
+bool is_young(const struct client *c); /* nodes need not have shared it yet */
+void connect_client(uint32_t client, bool reuses_port);
+void send_first_packet(uint32_t client);
+void send_data(uint32_t client);
+void send_late_packet(uint32_t client);
+void close_connection(uint32_t client, uint8_t tcp_flags); /* 0: no packet arrives */
+void run_clients(void);					   /* each by its own habit */
 
 /* network.c */
 struct node *route_tuple(uint32_t tuple);
+void lose_routes(struct node *n, uint32_t routes, int64_t turns);
 void change_routes(struct node *n);
 bool has_route(const struct node *n, uint32_t host);
-bool are_routes_missing(void);
+uint32_t find_lost_routes(void); /* of all nodes */
 /* Returns the backend whose kernel gets the packet; 0: it is dropped. */
 uint16_t carry_packet(struct node *n, const struct packet *packet);
 
 /* backends.c */
 void start_lbhost(uint16_t b, enum hf_returns version);
+void flush_conntrack(uint16_t b);
 void run_backend(uint16_t b);
 uint32_t accept_syn(uint16_t b, const struct packet *syn); /* returns the number to acknowledge */
 void take_packet(uint16_t b, const struct packet *packet);
@@ -171,6 +187,8 @@ void ask_backend(struct node *n, uint16_t id);
 
 /* nodes.c */
 void boot_node(struct node *n);
+void start_agent(struct node *n);
+void drain_node(struct node *n);
 void power_off(struct node *n);
 void run_node(struct node *n);
 uint32_t host_of_node(const struct node *n);
@@ -197,6 +215,7 @@ void describe_break(uint32_t client, uint16_t to, const char *excuse);
 /* verdict.c */
 void start_verdict(void);
 void note_broken(uint32_t client, uint16_t to);
+uint32_t count_broken(enum way way);
 void give_verdict(void);
 
 #endif
