@@ -99,6 +99,7 @@ uint32_t accept_syn(uint16_t b, const struct packet *syn)
 		.is_hidden = h->hides[service],
 	};
 	h->sockets_of[service] |= h->hides[service] ? HF_SOCKETS_HIDDEN : HF_SOCKETS_VISIBLE;
+	h->has_hidden |= h->hides[service];
 	h->changes += h->sockets_of[service] != before;
 	return first;
 }

@@ -93,6 +93,15 @@ static bool has_node_just_left(void)
 	return false;
 }
 
+/* Linux picks an untracked connection up again by an ACK, but not by a FIN. */
+static bool ends_connection_anyway(const struct packet *packet)
+{
+	const struct socket *s = &w.backend[w.client[packet->client].at].socket[packet->client];
+
+	return packet->tcp_flags & HF_TCP_RST ||
+	       (packet->tcp_flags & HF_TCP_FIN && s->is_untracked);
+}
+
 static void send_packet(struct packet packet)
 {
 	struct client *c = &w.client[packet.client];
@@ -100,9 +109,11 @@ static void send_packet(struct packet packet)
 
 	must(to || !c->at || packet.lost_after || has_node_just_left() || find_lost_routes(),
 	     "packets are lost only with a node or a route");
+	c->may_be_guessed |=
+		!to && !packet.lost_after && is_young(c) && route_tuple(c->tuple) != c->via;
 	if (to && to == c->at) {
 		take_packet(to, &packet);
-	} else if (to && !(packet.tcp_flags & HF_TCP_RST)) { /* or its client has ended it */
+	} else if (to && !ends_connection_anyway(&packet)) {
 		note_broken(packet.client, to);
 		c->at = 0;
 	}

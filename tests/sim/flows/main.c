@@ -4,8 +4,8 @@
  * and pins, and lbhost's judgement of packets. Clients, kernels, routers and syncd are models.
  *
  * Pools change at different times on each node, routers rehash, agents restart, and nodes are
- * drained, crash and are replaced. Such storms alternate with calms that outlast timers. The seed
- * also selects the kind of backends.
+ * drained, crash, lose routes and are replaced. Such storms alternate with calms that outlast
+ * timers. The seed also selects the kind of backends.
  *
  * Each schedule runs three ways: by hash alone, with pins, and by default. verdict.c compares them.
  * In the end all slots must be settled, and no listed connection at home may have a pin.

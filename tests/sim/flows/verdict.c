@@ -1,26 +1,28 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Judges the connections that broke. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "tests/sim/flows/world.h"
 
 #define CONNECTIONS_MOST (1 << 22)
-#define BURST_MOST	 40 /* flows that one fault may break beyond a ceiling, for short runs */
 #define DESCRIBED_MOST	 5
+/* Flows that one fault may break beyond a ceiling, for short runs. */
+#define BURST_MOST (w.backend[1].kind == UNRELIABLE ? 40 : 15)
 
-/* The rows of "What can still break" in docs/concepts/promise.md. */
+/* The entries of "What can still break" in docs/concepts/promise.md. Floods are not simulated. */
 enum excuse { NO_EXCUSE, NOT_SHARED_YET, NOT_LISTED, PORT_REUSED, EXCUSES };
 
+/* Ceilings are of 10,000 flows. The second is for those that a simpler way has kept. */
 static const struct {
 	const char *row;
-	uint32_t ceiling; /* of 10,000 connections */
+	uint32_t ceiling, ceiling_if_worse;
 } excuses[EXCUSES] = {
-	[NO_EXCUSE] = { "without an excuse", 0 },
-	[NOT_SHARED_YET] = { "not shared yet", 25 },
-	[NOT_LISTED] = { "not listed", 15 },
-	[PORT_REUSED] = { "port reused", 10 },
+	[NO_EXCUSE] = { "without an excuse", 0, 0 },
+	[NOT_SHARED_YET] = { "not shared yet", 25, 8 },
+	[NOT_LISTED] = { "not listed", 20, 15 },
+	[PORT_REUSED] = { "port reused", 3, 2 },
 };
 
 static struct {
@@ -43,14 +45,30 @@ static bool is_recent(int64_t trouble, int64_t then)
 /* Whether nodes could learn from it, all through the connection's life, what it has and lacks. */
 static bool was_reliable(const struct backend *h, const struct client *c)
 {
-	return has_returns(h) && !is_recent(h->last_trouble, c->began) &&
+	return has_returns(h) && !h->has_hidden && !is_recent(h->last_trouble, c->began) &&
 	       !is_recent(h->last_without_route, w.turn);
+}
+
+/* Whether a node has missed the change that added the flow's backend. */
+static bool is_backend_unknown(const struct client *c)
+{
+	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++) {
+		uint16_t id = 1;
+
+		if (n->state == NODE_OFF || n->since > c->began)
+			continue;
+		while (id < BACKENDS && backend_of_id(n, id) != c->at)
+			id++;
+		if (id == BACKENDS)
+			return true;
+	}
+	return false;
 }
 
 /* A flow that is not established yet is counted here, too. */
 static bool is_not_shared_yet(const struct client *c)
 {
-	return !c->shared_by || c->was_never_shared ||
+	return !c->shared_by || c->was_never_shared || c->may_be_guessed || is_backend_unknown(c) ||
 	       (is_young(c) && route_tuple(c->tuple) != c->via);
 }
 
@@ -122,8 +140,15 @@ uint32_t count_broken(enum way way)
 	return broken.count[way];
 }
 
+static bool is_within(uint32_t count, uint32_t ceiling)
+{
+	return count <= BURST_MOST + ceiling * w.connections / 10000;
+}
+
 void give_verdict(void)
 {
+	if (traces_a_flow()) /* the other ways have not run */
+		return;
 	printf("seed %lu: of %u flows, %u broke by hash alone, %u with pins, %u by default\n",
 	       w.seed, w.connections, broken.count[BY_HASH], broken.count[BY_PINS],
 	       broken.count[BY_DEFAULT]);
@@ -133,7 +158,11 @@ void give_verdict(void)
 			       broken.excused[i], excuses[i].row, broken.kept_by_hash[i],
 			       broken.kept_by_pins[i]);
 	must(!broken.excused[NO_EXCUSE], "each broken flow has an excuse");
-	for (int i = 0; i < EXCUSES; i++)
-		must(broken.excused[i] <= BURST_MOST + excuses[i].ceiling * w.connections / 10000,
+	for (int i = 0; i < EXCUSES; i++) {
+		must(is_within(broken.excused[i], excuses[i].ceiling),
 		     "no excuse exceeds its ceiling");
+		must(is_within(MAX(broken.kept_by_hash[i], broken.kept_by_pins[i]),
+			       excuses[i].ceiling_if_worse),
+		     "few flows break that a simpler way keeps");
+	}
 }

@@ -65,6 +65,7 @@ struct backend {
 	bool is_stopped;
 	enum lists lists;
 	bool hides[TCP_SERVICES];
+	bool has_hidden; /* at any time; nodes can't know when those sockets end */
 	uint32_t ticket, sockets_of[TCP_SERVICES];
 	uint8_t changes;
 	uint32_t share; /* of new flows, by a penalty (lbnode/bpf/penalties.h) */
@@ -115,6 +116,7 @@ struct client {
 	bool has_fast_open;
 	/* It moved during its handshake, or its node died before `shared_by`. */
 	bool was_never_shared;
+	bool may_be_guessed; /* it moved while young, and its packet was lost at the new node */
 	const struct node *via;
 };
 
