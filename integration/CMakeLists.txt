@@ -81,7 +81,7 @@ string(CONCAT later_events
 set(chaos ${here}/in-lab ${here}/chaos --udp --connections 2000 --once --plain)
 lab_test(chaos ${chaos} --events "spine_dies programs_killed node_dies ${later_events}")
 # All processors are busy meanwhile: for the tests beside it, too. The spine dies while a node may still lack routes through the
-# other one, which is a race (tests/known-faults).
+# other one. That is a race, so the gate has it as a schedule of sim.cases.
 lab_test(chaos_starved ${chaos} --events "programs_killed node_dies spine_dies ${later_events}" --starve)
 lab_test(chaos_of_homes ${chaos} --events
          "changed_twice lbhost_killed down_but_alive all_restarted rehash_while_down lists_delayed slots_renumbered packets_lost nodes_replaced")
