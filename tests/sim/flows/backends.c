@@ -112,7 +112,8 @@ void take_packet(uint16_t b, const struct packet *packet)
 	s->is_untracked = false;
 	s->end.phase = HF_TCP_OPEN;
 	s->end.receive_next = w.client[packet->client].sequence;
-	if (packet->tcp_flags & (HF_TCP_FIN | HF_TCP_RST)) {
+	if (packet->tcp_flags & (HF_TCP_FIN | HF_TCP_RST) &&
+	    !w.client[packet->client].is_half_closed) {
 		s->closed = w.turn;
 		s->end.phase = HF_TCP_CLOSED;
 	}

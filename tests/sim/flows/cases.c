@@ -119,6 +119,19 @@ static void reused_ports_without_records(void)
 	}
 }
 
+/* Their pins look like those of connections that have ended. */
+static void half_closed_downloads(void)
+{
+	connect_all();
+	w.serving |= SPARE_BACKEND;
+	for (uint32_t i = 0; i < CLIENTS; i++)
+		half_close(i);
+	for (uint32_t seconds = 4; seconds < 300; seconds *= 4) {
+		keep_busy(seconds);
+		rehash_and_send();
+	}
+}
+
 static void idle_while_nodes_restart(void)
 {
 	connect_all();
@@ -277,6 +290,7 @@ static const struct {
 	{ CASE(reused_ports_then_rehash) },
 	{ CASE(reused_ports_then_drain) },
 	{ CASE(reused_ports_without_records) },
+	{ CASE(half_closed_downloads) },
 	{ CASE(idle_while_nodes_restart) },
 	{ CASE(idle_while_nodes_crash) },
 	{ CASE(rehash_long_after_change) },

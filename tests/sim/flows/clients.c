@@ -200,6 +200,12 @@ void send_data(uint32_t client)
 	c->next = w.turn + 1 + below(SECONDS(is_starting ? 1 : habit_of(client)->pause));
 }
 
+void half_close(uint32_t client)
+{
+	w.client[client].is_half_closed = true;
+	send_packet(next_packet(client, HF_TCP_ACK | HF_TCP_FIN));
+}
+
 /* A FIN, a reset, or no packet that arrives. */
 static uint8_t draw_last_packet(void)
 {

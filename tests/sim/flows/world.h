@@ -114,6 +114,7 @@ struct client {
 	bool is_reused; /* a connection before had its ports, or its SYN reached two backends */
 	bool leaves_unshared_pin, follows_unshared; /* this flow; an earlier one with its ports */
 	bool has_fast_open;
+	bool is_half_closed; /* it has sent its FIN, and still receives */
 	/* It moved during its handshake, or its node died before `shared_by`. */
 	bool was_never_shared;
 	bool may_be_guessed; /* it moved while young, and its packet was lost at the new node */
@@ -166,6 +167,7 @@ void connect_client(uint32_t client, bool reuses_port);
 void send_first_packet(uint32_t client);
 void send_data(uint32_t client);
 void send_late_packet(uint32_t client);
+void half_close(uint32_t client);
 void close_connection(uint32_t client, uint8_t tcp_flags); /* 0: no packet arrives */
 void run_clients(void);					   /* each by its own habit */
 
