@@ -136,6 +136,15 @@ void send_first_packet(uint32_t client)
 	c->next = w.turn + (c->state == SYN_LOST ? SECONDS(1) : 1);
 }
 
+/* In a run of hours, a client comes round to its first ports again. */
+static bool is_still_pinned(uint32_t tuple)
+{
+	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
+		if (n->state != NODE_OFF && pin_of(n, tuple))
+			return true;
+	return false;
+}
+
 void connect_client(uint32_t client, bool reuses_port)
 {
 	struct client *c = &w.client[client];
@@ -144,7 +153,7 @@ void connect_client(uint32_t client, bool reuses_port)
 
 	*c = (struct client){ .connection = ++w.connections,
 			      .tuple = is_reused ? c->tuple : next,
-			      .is_reused = is_reused,
+			      .is_reused = is_reused || is_still_pinned(next),
 			      .follows_unshared = is_reused &&
 						  (c->leaves_unshared_pin || c->follows_unshared) };
 	c->has_fast_open = below(2);
