@@ -4,6 +4,7 @@
 #include "lib/packet/digest.h"
 #include "tests/sim/flows/world.h"
 
+#define TCP_TIMEOUT   SECONDS(7200)
 #define SHARING_TURNS SECONDS(3)
 #define LATE_BYTES    500000 /* by which a late packet has been overtaken */
 
@@ -93,11 +94,14 @@ static bool has_node_just_left(void)
 	return false;
 }
 
-/* Linux picks an untracked connection up again by an ACK, but not by a FIN. */
 static bool ends_connection_anyway(const struct packet *packet)
 {
 	const struct socket *s = &w.backend[w.client[packet->client].at].socket[packet->client];
 
+	/* A packet that a node drops is not sent again here, so two pauses can add up. */
+	if (!is_udp(packet->client) && w.turn - s->active > TCP_TIMEOUT)
+		return true;
+	/* Linux picks an untracked connection up again by an ACK, but not by a FIN. */
 	return packet->tcp_flags & HF_TCP_RST ||
 	       (packet->tcp_flags & HF_TCP_FIN && s->is_untracked);
 }
