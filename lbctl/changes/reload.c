@@ -12,12 +12,16 @@
 #include "lbctl/views/status.h"
 #include "lib/log.h"
 #include "lib/socket/program.h"
+#include "lib/time.h"
 
 #define TRIAL_MS 10000 /* the largest file takes a second to read */
 #define CANARY_S 10    /* how long the cluster is watched after the canary has reloaded */
 #define PROGRAMS 3
 
-enum reload_step { TRIAL, RELOAD, LAST_RELOAD /* of the whole cluster */ };
+/* After this time, a canary that has heard no verdict rolls itself back. */
+#define CANARY_CONFIRM_S 30
+
+enum reload_step { TRIAL, CANARY_RELOAD, RELOAD, LAST_RELOAD /* of the whole cluster */ };
 
 /* Prepares a question for each daemon that reads the configuration, and returns their number.
  * lbnode comes first: if it refuses the file, the node's other daemons do not reload. */
@@ -28,7 +32,8 @@ static uint32_t ask_readers(const struct hf_context *c, const struct hf_node *n,
 	Holdfast__Reload body = HOLDFAST__RELOAD__INIT;
 	uint32_t count = 0;
 
-	body.confirm_s = step == TRIAL ? 0 : c->confirm_s;
+	if (step != TRIAL)
+		body.confirm_s = step == CANARY_RELOAD ? CANARY_CONFIRM_S : c->confirm_s;
 	body.is_last = step == LAST_RELOAD;
 	if (c->applied)
 		body.staged = (ProtobufCBinaryData){ sizeof(c->applied->hash),
@@ -130,29 +135,70 @@ static char *find_new_fault(const struct hf_context *all, const struct hf_proble
 	return found;
 }
 
+/* Returns the first new fault within CANARY_S, or NULL. The caller frees it. */
+static char *watch_cluster(const struct hf_context *all, const struct hf_problems *before)
+{
+	const struct timespec second = { .tv_sec = 1 };
+	const int64_t until = hf_now().ms + CANARY_S * 1000;
+	char *fault = NULL;
+
+	while (!fault && hf_now().ms < until) {
+		nanosleep(&second, NULL);
+		fault = find_new_fault(all, before);
+	}
+	return fault;
+}
+
+/* Stops the canary's timer. With --confirm, another reload replaces it by the operator's. */
+static bool approve_canary(const struct hf_context *c, const struct hf_node *n)
+{
+	static struct hf_question_to q;
+	Holdfast__Confirm confirm = HOLDFAST__CONFIRM__INIT;
+	Holdfast__Reload reload = HOLDFAST__RELOAD__INIT;
+	bool done;
+
+	confirm.author = (char *)c->by;
+	reload.confirm_s = c->confirm_s;
+	hf_address_question(n, &q);
+	if (c->confirm_s)
+		hf_ask_lbnode(&q, "reload", &reload.base);
+	else
+		hf_ask_lbnode(&q, "confirm", &confirm.base);
+	hf_change_ask(c, &q);
+	done = tell_reader(c, &q, NULL);
+	hf_ask_free(&q, 1);
+	return done;
+}
+
 /* Reloads one node, and rolls it back if the cluster has a new fault. */
 static bool try_canary(const struct hf_context *c, const struct hf_node *n)
 {
-	const struct timespec second = { .tv_sec = 1 };
 	struct hf_context all = *c;
 	struct hf_status before;
 	HF_SCOPED char *fault = NULL;
+	int64_t deadline;
 	bool done;
 
 	all.node = NULL;
 	hf_status_open(&before, &all);
-	done = reload_node(c, n, RELOAD);
-	if (done)
+	deadline = hf_now().ms + CANARY_CONFIRM_S * 1000 - HF_CHANGE_PATIENCE_MS;
+	done = reload_node(c, n, CANARY_RELOAD);
+	if (done) {
 		hf_notice("%s has reloaded; watching the cluster for %d s", n->name, CANARY_S);
-	for (int i = 0; i < CANARY_S && done && !fault; i++) {
-		nanosleep(&second, NULL);
-		fault = find_new_fault(&all, &before.problems);
+		fault = watch_cluster(&all, &before.problems);
 	}
 	hf_status_close(&before);
-	if (!fault)
-		return done;
-	hf_change_tell(c, false, n->name, "new problem: %s", fault);
-	roll_back_node(c, n, "canary failed");
+	if (fault)
+		hf_change_tell(c, false, n->name, "new problem: %s", fault);
+	/* Later, the canary may have rolled back, and a second rollback would undo that. */
+	if (done && hf_now().ms < deadline) {
+		if (!fault && approve_canary(c, n))
+			return true;
+		if (fault && roll_back_node(c, n, "canary failed"))
+			return false;
+	}
+	hf_error("no other node was changed; if %s has reloaded, it rolls itself back within %d s",
+		 n->name, CANARY_CONFIRM_S);
 	return false;
 }
 

@@ -2,6 +2,7 @@
 #include "lbnode/agent/rollout.h"
 
 #include <errno.h>
+#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -23,9 +24,27 @@ struct other {
 struct hf_rollout {
 	const struct hf_parts *parts;
 	uv_timer_t timer;
-	struct hf_ms until; /* 0: nothing is to be confirmed */
+	struct hf_ms until;			     /* 0: nothing is to be confirmed */
+	uint8_t confirmed[crypto_generichash_BYTES]; /* hash of the last confirmed text */
 	struct other others[2];
 };
+
+static void hash_config(const struct hf_rollout *r, uint8_t hash[crypto_generichash_BYTES])
+{
+	const struct hf_config *config = r->parts->config;
+
+	crypto_generichash(hash, crypto_generichash_BYTES, (const uint8_t *)config->text,
+			   config->text_length, NULL, 0);
+}
+
+/* If not, a rollback would undo an earlier change, which is not on trial. */
+static bool has_new_config(const struct hf_rollout *r)
+{
+	uint8_t hash[crypto_generichash_BYTES];
+
+	hash_config(r, hash);
+	return memcmp(hash, r->confirmed, sizeof(hash)) != 0;
+}
 
 static void ask_to_reload(void *context, const Holdfast__NodeHello *hello)
 {
@@ -78,7 +97,9 @@ static void on_unconfirmed(uv_timer_t *timer)
 {
 	struct hf_rollout *r = timer->data;
 
-	if (!hf_rollout_go_back(r, "lbnode", "the new one was not confirmed in time")[0])
+	if (!has_new_config(r))
+		hf_rollout_expect(r, 0);
+	else if (!hf_rollout_go_back(r, "lbnode", "the new one was not confirmed in time")[0])
 		hf_reload_begin(r->parts->reload);
 }
 
@@ -89,6 +110,7 @@ int hf_rollout_start(struct hf_parts *p)
 	if (!r)
 		return -ENOMEM;
 	r->parts = p;
+	hash_config(r, r->confirmed);
 	r->others[0].program = HOLDFAST__PROGRAM__PROGRAM_SYNCD;
 	r->others[1].program = HOLDFAST__PROGRAM__PROGRAM_LBBGP;
 	uv_timer_init(p->loop, &r->timer);
@@ -116,8 +138,9 @@ void hf_rollout_stop(struct hf_parts *p)
 void hf_rollout_expect(struct hf_rollout *r, uint32_t seconds)
 {
 	r->until.ms = seconds ? hf_now().ms + seconds * 1000LL : 0;
-	hf_history_set_unconfirmed(r->parts->instance, seconds);
+	hf_history_set_unconfirmed(r->parts->instance, has_new_config(r) ? seconds : 0);
 	if (!seconds) {
+		hash_config(r, r->confirmed);
 		uv_timer_stop(&r->timer);
 		return;
 	}
