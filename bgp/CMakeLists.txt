@@ -6,6 +6,7 @@ add_library(bgp_core STATIC
     core/exports.c
     core/include.c
     core/look.c
+    core/protocols.c
     core/reply.c
     core/sessions.c
     core/sets.c

@@ -224,8 +224,8 @@ void hf_problems_of_bird(struct hf_problems *p, const struct hf_config_bgp *conf
 	if (d->talk.trial)
 		hf_problems_add(p, HOLDFAST__PROBLEM__BIRD_CONFIG_ON_TRIAL,
 				"BIRD's configuration is on trial (`birdc configure timeout`): "
-				"lbbgp repairs nothing until `birdc configure confirm` or `undo`; "
-				"a change of VIPs confirms it");
+				"single VIPs are neither announced nor withdrawn until it ends; "
+				"`birdc configure status`");
 	if (!d->look.is_known) {
 		if (d->talk.trouble == HF_TROUBLE_NONE)
 			hf_problems_add(p, HOLDFAST__PROBLEM__BIRD_NOT_KNOWN_YET,

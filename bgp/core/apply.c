@@ -5,15 +5,29 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "bgp/core/include.h"
 #include "lib/format.h"
 #include "lib/log.h"
 
 #define BUSY	HF_MS(10000) /* for reading all of its configuration */
-#define UNDO_S	10	     /* not less than BUSY, or a slow BIRD would never get a confirmation */
+#define UNDO_S	"10"	     /* not less than BUSY, or a slow BIRD would never get a confirmation */
 #define PROVE	HF_MS(2000)
 #define AGAIN	HF_MS(50)   /* between two questions during a reconfiguration */
 #define REFUSED HF_MS(1000) /* between two tries */
 #define QUEUED	HF_MS(2000) /* for somebody else's reconfiguration */
+#define STOP	HF_MS(500)  /* for protocols to stop */
+
+/* A trial that has cut the node off has also withdrawn its VIPs, and bird.conf may still have the
+ * mistake. So afterwards, VIPs get time to return: then no `configure` is needed. If all are gone,
+ * there is no hurry, because the device has withdrawn them. */
+#define AFTER_TRIAL		 HF_MS(5000)
+#define AFTER_TRIAL_WITHOUT_VIPS HF_MS(90000)
+
+static void schedule(struct hf_apply *a, struct hf_ms at)
+{
+	a->is_due = a->wanted != NULL;
+	a->at = at;
+}
 
 int hf_apply_want(struct hf_apply *a, const char *text, struct hf_ms now)
 {
@@ -26,14 +40,14 @@ int hf_apply_want(struct hf_apply *a, const char *text, struct hf_ms now)
 		return -ENOMEM;
 	free(a->wanted);
 	a->wanted = copy;
-	hf_apply_again(a, now);
+	schedule(a, now);
 	return 0;
 }
 
 void hf_apply_again(struct hf_apply *a, struct hf_ms at)
 {
-	a->is_due = a->wanted != NULL;
-	a->at = at;
+	a->is_in_doubt = true;
+	schedule(a, at);
 }
 
 bool hf_apply_is_file_whole(const struct hf_apply *a)
@@ -46,47 +60,81 @@ bool hf_apply_is_file_whole(const struct hf_apply *a)
 static void enter_apply(struct hf_apply *a, enum hf_apply_step step)
 {
 	static const char *const names[] = {
-		"rest", "ask", "check", "configure", "note", "prove", "wait", "confirm", "undo",
+		"rest", "ask",	 "check", "list",    "configure", "restore",
+		"note", "prove", "wait",  "confirm", "undo",
 	};
 
 	hf_debug("putting the include in force: %s -> %s", names[a->step], names[step]);
 	a->step = step;
 }
 
-static void ask(struct hf_apply *a, enum hf_apply_step step, const char *command, struct hf_ms now)
-{
-	/* For both BIRD reads all of its configuration. */
-	bool is_slow = step == HF_APPLY_CHECK || step == HF_APPLY_CONFIGURE;
-
-	enter_apply(a, step);
-	hf_talk_ask(a->talk, command, is_slow ? BUSY : HF_MS(0), now);
-}
-
 static void put_off(struct hf_apply *a, enum hf_trouble trouble, const char *why, struct hf_ms now)
 {
 	enter_apply(a, HF_APPLY_REST);
-	hf_apply_again(a, HF_MS(now.ms + REFUSED.ms));
+	/* Trouble is reported until BIRD takes a text, even if that is the former one. */
+	a->is_in_doubt |= trouble != HF_TROUBLE_NONE;
+	a->has_configured = false;
+	schedule(a, HF_MS(now.ms + REFUSED.ms));
 	hf_talk_set_trouble(a->talk, trouble, why);
 }
 
-static void check(struct hf_apply *a, struct hf_ms now)
+/* Takes any step that has a fixed command. */
+static void ask(struct hf_apply *a, enum hf_apply_step step, struct hf_ms now)
 {
-	a->talk->output->watch(a->talk->context);
-	ask(a, HF_APPLY_CHECK, "configure check\n", now);
+	static const char *const commands[] = {
+		[HF_APPLY_ASK] = "configure status\n",
+		[HF_APPLY_CHECK] = "configure check\n",
+		[HF_APPLY_LIST] = "show protocols\n",
+		[HF_APPLY_CONFIGURE] = "configure timeout " UNDO_S "\n",
+		[HF_APPLY_NOTE] = "show status\n",
+		[HF_APPLY_PROVE] = "show protocols\n",
+		[HF_APPLY_CONFIRM] = "configure confirm\n",
+		[HF_APPLY_UNDO] = "configure undo\n",
+	};
+	/* For both BIRD reads all of its configuration. */
+	bool is_slow = step == HF_APPLY_CHECK || step == HF_APPLY_CONFIGURE;
+
+	if (step == HF_APPLY_CHECK)
+		a->talk->output->watch(a->talk->context);
+	else if (step == HF_APPLY_LIST)
+		a->protocols.count = 0;
+	else if (step == HF_APPLY_CONFIGURE)
+		a->has_configured = a->is_in_doubt = true;
+	else if (step == HF_APPLY_PROVE)
+		hf_sessions_begin(&a->proof);
+	a->protocols.is_stopping = false;
+	enter_apply(a, step);
+	hf_talk_ask(a->talk, commands[step], is_slow ? BUSY : HF_MS(0), now);
 }
 
-/* Whether the text adds or removes VIPs. If not, it can wait while somebody tries a configuration.
- */
-static bool is_urgent(const struct hf_apply *a)
+static void repeat_soon(struct hf_apply *a, struct hf_ms now)
 {
-	if (a->in_force)
-		return strcmp(a->in_force, a->wanted) != 0;
-	return !a->talk->output->holds(a->talk->context, a->wanted);
+	a->next = a->step;
+	enter_apply(a, HF_APPLY_WAIT);
+	a->at.ms = now.ms + AGAIN.ms;
+}
+
+/* Restores the protocols that are due, and then takes the step `next`. REST follows an UNDO. */
+static void restore(struct hf_apply *a, enum hf_apply_step next, struct hf_ms now)
+{
+	const struct hf_noted_protocol *p = hf_protocols_take_due(&a->protocols);
+
+	if (p) {
+		a->next = next;
+		enter_apply(a, HF_APPLY_RESTORE);
+		hf_talk_ask(a->talk,
+			    HF_FORMAT("%s '%s'\n", p->is_disabled ? "disable" : "enable", p->name),
+			    HF_MS(0), now);
+	} else if (next == HF_APPLY_REST) {
+		put_off(a, HF_TROUBLE_NOT_INCLUDED, "", now);
+	} else {
+		ask(a, next, now);
+	}
 }
 
 void hf_apply_begin(struct hf_apply *a, struct hf_ms now)
 {
-	bool urgent = is_urgent(a), was_changed = !hf_apply_is_file_whole(a);
+	bool was_changed = !hf_apply_is_file_whole(a);
 	int err;
 
 	free(a->applying);
@@ -99,21 +147,43 @@ void hf_apply_begin(struct hf_apply *a, struct hf_ms now)
 		return;
 	}
 	a->talk->counters.restored += was_changed;
+	a->is_in_doubt |= was_changed;
+	if (!a->is_in_doubt && a->in_force && strcmp(a->in_force, a->wanted) == 0) {
+		a->is_due = false;
+		return;
+	}
 	a->talk->trial = false;
-	if (urgent)
-		check(a, now);
-	else
-		ask(a, HF_APPLY_ASK, "configure status\n", now);
+	/* After an interruption, the configuration on trial is our own. */
+	ask(a, a->has_configured ? HF_APPLY_CHECK : HF_APPLY_ASK, now);
 }
 
 void hf_apply_take(struct hf_apply *a, const struct hf_reply_line *line)
 {
-	if (a->step == HF_APPLY_ASK)
+	if (a->step == HF_APPLY_ASK) {
 		a->talk->trial |= line->code == HF_REPLY_UNCONFIRMED;
-	else if (a->step == HF_APPLY_NOTE)
+	} else if (a->step == HF_APPLY_LIST) {
+		hf_protocols_note(&a->protocols, line);
+	} else if (a->step == HF_APPLY_NOTE) {
 		hf_bird_times_take(&a->noted, line->text);
-	else if (a->step == HF_APPLY_PROVE)
+	} else if (a->step == HF_APPLY_PROVE) {
 		hf_sessions_take(&a->proof, line);
+		hf_protocols_compare(&a->protocols, line);
+	}
+}
+
+static void end_ask(struct hf_apply *a, struct hf_ms now)
+{
+	const char *text = a->applying;
+	struct hf_prefix vip;
+	bool draining, has_vips = hf_include_next(&text, &vip, &draining);
+
+	if (a->talk->trial)
+		a->trial_at = now;
+	if (a->trial_at.ms != HF_NEVER &&
+	    now.ms - a->trial_at.ms < (has_vips ? AFTER_TRIAL : AFTER_TRIAL_WITHOUT_VIPS).ms)
+		put_off(a, HF_TROUBLE_NONE, "", now);
+	else
+		ask(a, HF_APPLY_CHECK, now);
 }
 
 static void end_refused(struct hf_apply *a, struct hf_ms now)
@@ -145,7 +215,16 @@ static void end_check(struct hf_apply *a, struct hf_ms now)
 		put_off(a, HF_TROUBLE_NOT_INCLUDED, "", now);
 		return;
 	}
-	ask(a, HF_APPLY_CONFIGURE, HF_FORMAT("configure timeout %d\n", UNDO_S), now);
+	a->stop_until.ms = now.ms + STOP.ms;
+	ask(a, a->has_configured ? HF_APPLY_CONFIGURE : HF_APPLY_LIST, now);
+}
+
+static void end_list(struct hf_apply *a, struct hf_ms now)
+{
+	if (a->protocols.is_stopping && now.ms < a->stop_until.ms)
+		repeat_soon(a, now);
+	else
+		ask(a, HF_APPLY_CONFIGURE, now);
 }
 
 static void end_configure(struct hf_apply *a, struct hf_ms now)
@@ -153,7 +232,8 @@ static void end_configure(struct hf_apply *a, struct hf_ms now)
 	if (a->talk->code == HF_REPLY_RECONFIGURED || a->talk->code == HF_REPLY_IN_PROGRESS) {
 		a->queued_at.ms = HF_NEVER;
 		a->noted = HF_BIRD_TIMES_UNKNOWN;
-		ask(a, HF_APPLY_NOTE, "show status\n", now);
+		hf_protocols_reset(&a->protocols);
+		restore(a, HF_APPLY_NOTE, now);
 	} else if (a->talk->code == HF_REPLY_QUEUED) {
 		/* BIRD is still busy with an earlier reconfiguration. */
 		if (a->queued_at.ms == HF_NEVER)
@@ -168,22 +248,25 @@ static void end_configure(struct hf_apply *a, struct hf_ms now)
 	}
 }
 
-static void prove(struct hf_apply *a, struct hf_ms now)
+static void end_note(struct hf_apply *a, struct hf_ms now)
 {
-	hf_sessions_begin(&a->proof);
-	ask(a, HF_APPLY_PROVE, "show protocols\n", now);
+	a->prove_until.ms = now.ms + PROVE.ms;
+	a->stop_until.ms = now.ms + STOP.ms;
+	ask(a, HF_APPLY_PROVE, now);
 }
 
 static void end_prove(struct hf_apply *a, struct hf_ms now)
 {
-	if (a->proof.ours[HF_IPV4] && a->proof.ours[HF_IPV6]) {
-		ask(a, HF_APPLY_CONFIRM, "configure confirm\n", now);
-	} else if (now.ms < a->prove_until.ms && !a->in_force) {
-		enter_apply(a, HF_APPLY_WAIT);
-		a->at.ms = now.ms + AGAIN.ms;
+	const bool has_ours = a->proof.ours[HF_IPV4] && a->proof.ours[HF_IPV6];
+
+	if ((a->protocols.is_stopping && now.ms < a->stop_until.ms) ||
+	    (!has_ours && !a->in_force && now.ms < a->prove_until.ms)) {
+		repeat_soon(a, now);
+	} else if (has_ours) {
+		restore(a, HF_APPLY_CONFIRM, now);
 	} else {
 		a->talk->counters.undone++;
-		ask(a, HF_APPLY_UNDO, "configure undo\n", now);
+		ask(a, HF_APPLY_UNDO, now);
 	}
 }
 
@@ -199,7 +282,8 @@ static bool end_confirm(struct hf_apply *a, struct hf_ms now)
 	a->in_force = a->applying;
 	a->applying = NULL;
 	a->is_due = strcmp(a->in_force, a->wanted) != 0;
-	a->talk->trial = false;
+	a->is_in_doubt = a->has_configured = a->talk->trial = false;
+	a->trial_at.ms = HF_NEVER;
 	a->talk->counters.configured++;
 	return true;
 }
@@ -208,31 +292,34 @@ bool hf_apply_go_on(struct hf_apply *a, struct hf_ms now)
 {
 	switch (a->step) {
 	case HF_APPLY_ASK:
-		if (a->talk->trial)
-			put_off(a, HF_TROUBLE_NONE, "", now);
-		else
-			check(a, now);
+		end_ask(a, now);
 		return false;
 	case HF_APPLY_CHECK:
 		end_check(a, now);
 		return false;
+	case HF_APPLY_LIST:
+		end_list(a, now);
+		return false;
 	case HF_APPLY_CONFIGURE:
 		end_configure(a, now);
 		return false;
+	case HF_APPLY_RESTORE:
+		restore(a, a->next, now);
+		return false;
 	case HF_APPLY_NOTE:
-		a->prove_until.ms = now.ms + PROVE.ms;
-		prove(a, now);
+		end_note(a, now);
 		return false;
 	case HF_APPLY_PROVE:
 		end_prove(a, now);
 		return false;
 	case HF_APPLY_WAIT:
-		prove(a, now);
+		ask(a, a->next, now);
 		return false;
 	case HF_APPLY_CONFIRM:
 		return end_confirm(a, now);
 	case HF_APPLY_UNDO:
-		put_off(a, HF_TROUBLE_NOT_INCLUDED, "", now);
+		hf_protocols_reset(&a->protocols);
+		restore(a, HF_APPLY_REST, now);
 		return false;
 	case HF_APPLY_REST:
 	default:

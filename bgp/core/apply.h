@@ -2,23 +2,23 @@
 /*
  * Has BIRD load the include's text: one of the driver's two state machines. No I/O.
  *
- *	         VIPs come or go
- *	      ,-------------------.
- *	      |                   v
- *	    REST --> ASK ------> CHECK --> CONFIGURE --> NOTE --> PROVE --> CONFIRM --> REST
- *	     ^        |            |           |                  ^ |  \                 ^
- *	     |        |            |           |                  | v   `--> UNDO        |
- *	     `--(1)---+------------+-----------'                 WAIT          `---(1)---'
+ *	    REST --> ASK --> CHECK --> LIST --> CONFIGURE --> NOTE --> PROVE --> CONFIRM --> REST
+ *	     ^        |        |                    |                    \                    ^
+ *	     `--(1)---+--------+--------------------'                     `--> UNDO ----(1)---'
  *
- *	ASK        configure status        (1) if a configuration is on trial
+ *	ASK        configure status        (1) if a configuration is on trial: ours would confirm it
  *	CHECK      configure check         (1) if BIRD finds a fault, or did not read our file
+ *	LIST       show protocols          which are disabled? (protocols.h)
  *	CONFIGURE  configure timeout 10    BIRD undoes it after 10 s without a confirmation
  *	NOTE       show status             when BIRD took it, to notice later changes by others
- *	PROVE      show protocols          WAIT, for two seconds at most, until ours are there
+ *	PROVE      show protocols          are ours there, and all others as they were?
  *	CONFIRM    configure confirm       the text is in force
  *	UNDO       configure undo          ours are missing, or about to be removed
  *
  * (1) The text is tried again a second later.
+ *
+ * Two more steps may come in between. RESTORE disables or enables a protocol again. WAIT repeats
+ * LIST or PROVE for a short time, while protocols are stopping or ours have not appeared.
  *
  * It uses `configure`, not `configure soft`: if an export filter has changed, BIRD would then show
  * routes as exported that it has never sent.
@@ -26,6 +26,7 @@
 #ifndef HF_BGP_APPLY_H
 #define HF_BGP_APPLY_H
 
+#include "bgp/core/protocols.h"
 #include "bgp/core/sessions.h"
 #include "bgp/core/talk.h"
 
@@ -33,7 +34,9 @@ enum hf_apply_step {
 	HF_APPLY_REST,
 	HF_APPLY_ASK,
 	HF_APPLY_CHECK,
+	HF_APPLY_LIST,
 	HF_APPLY_CONFIGURE,
+	HF_APPLY_RESTORE,
 	HF_APPLY_NOTE,
 	HF_APPLY_PROVE,
 	HF_APPLY_WAIT,
@@ -45,6 +48,7 @@ struct hf_apply {
 	struct hf_talk *talk;
 	const char *include; /* its path, as BIRD names it */
 	enum hf_apply_step step;
+	enum hf_apply_step next;  /* after RESTORE or WAIT */
 	char *wanted;		  /* the text that is to be in force; NULL: none yet */
 	char *applying;		  /* the text that is being put in force */
 	char *in_force;		  /* NULL: not known */
@@ -52,6 +56,11 @@ struct hf_apply {
 	struct hf_ms at;	  /* not sooner than this. In WAIT: when to ask again */
 	struct hf_ms queued_at;	  /* since when another reconfiguration delays ours; or HF_NEVER */
 	struct hf_ms prove_until; /* when our protocols must have appeared */
+	struct hf_ms stop_until;  /* how long protocols that are stopping are waited for */
+	struct hf_ms trial_at;	  /* when somebody's trial was last seen; or HF_NEVER */
+	bool is_in_doubt;	  /* BIRD may not have `in_force` any more */
+	bool has_configured; /* without a confirmation yet, so `protocols` are to be restored */
+	struct hf_protocols protocols;
 	struct hf_bird_times noted; /* when BIRD took the present text */
 	struct hf_sessions proof;
 };

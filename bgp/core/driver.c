@@ -13,7 +13,8 @@ void hf_driver_init(struct hf_driver *d, const char *include, const struct hf_dr
 	d->apply = (struct hf_apply){ .include = include,
 				      .talk = &d->talk,
 				      .noted = HF_BIRD_TIMES_UNKNOWN,
-				      .queued_at = HF_MS(HF_NEVER) };
+				      .queued_at = HF_MS(HF_NEVER),
+				      .trial_at = HF_MS(HF_NEVER) };
 	d->look = (struct hf_look){ .talk = &d->talk,
 				    .times = HF_BIRD_TIMES_UNKNOWN,
 				    .seen_at = -1,
@@ -83,6 +84,8 @@ static void go_on_looking(struct hf_driver *d, struct hf_ms now)
 	} else if (!hf_look_ask(&d->look, now)) {
 		if (d->look.is_wrong)
 			hf_apply_again(&d->apply, now);
+		/* Somebody else's `configure` may have loaded a text that is waiting. */
+		d->apply.is_in_doubt |= d->apply.is_due && d->look.is_suspect && !d->talk.trial;
 		d->talk.output->report(d->talk.context);
 		begin(d, now);
 	}

@@ -11,27 +11,26 @@ void hf_sessions_begin(struct hf_sessions *s)
 	*s = (struct hf_sessions){ .channel = -1 };
 }
 
-/* "spine1_v4  BGP  ---  up  19:47:44.838  Established": the time may have a date before it. */
-static void take_protocol(struct hf_sessions *s, const char *text)
+static void take_protocol(struct hf_sessions *s, const struct hf_reply_line *line)
 {
-	char name[HF_SESSION_NAME_SIZE], kind[16], state[16] = "";
+	struct hf_protocol_row row;
 
 	s->now = NULL;
 	s->channel = -1;
-	if (sscanf(text, "%63s %15s %*s %15s", name, kind, state) < 2)
+	if (!hf_protocol_row_read(line, &row))
 		return;
-	for (int f = HF_IPV4; f < HF_FAMILIES && strcmp(kind, "Static") == 0; f++) {
-		if (strcmp(name, f == HF_IPV4 ? HF_BIRD_STATIC "4" : HF_BIRD_STATIC "6") != 0)
+	for (int f = HF_IPV4; f < HF_FAMILIES && strcmp(row.kind, "Static") == 0; f++) {
+		if (strcmp(row.name, f == HF_IPV4 ? HF_BIRD_STATIC "4" : HF_BIRD_STATIC "6") != 0)
 			continue;
 		/* BIRD still lists a protocol for a moment while it removes it. */
-		s->ours[f] = strcmp(state, "flush") != 0 && strcmp(state, "stop") != 0;
-		s->ours_up[f] = strcmp(state, "up") == 0;
+		s->ours[f] = row.state != HF_PROTOCOL_STOPPING;
+		s->ours_up[f] = row.is_up;
 	}
-	if (strcmp(kind, "BGP") != 0 || s->count == HF_SESSIONS_MAX)
+	if (strcmp(row.kind, "BGP") != 0 || s->count == HF_SESSIONS_MAX)
 		return;
 	s->now = &s->session[s->count++];
 	*s->now = (struct hf_session){ .state = "down" };
-	snprintf(s->now->name, sizeof(s->now->name), "%s", name);
+	snprintf(s->now->name, sizeof(s->now->name), "%s", row.name);
 }
 
 /* Returns the text after "LABEL:" and blanks, or NULL if the line has another label. */
@@ -78,7 +77,7 @@ static void take_detail(struct hf_sessions *s, const char *text)
 void hf_sessions_take(struct hf_sessions *s, const struct hf_reply_line *line)
 {
 	if (line->code == HF_REPLY_PROTOCOL)
-		take_protocol(s, line->text);
+		take_protocol(s, line);
 	else if (line->code == HF_REPLY_PROTOCOL_MORE)
 		take_detail(s, line->text);
 }

@@ -7,10 +7,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "bgp/core/reply.h"
+#include "bgp/core/protocols.h"
 
-#define HF_SESSIONS_MAX	     256
-#define HF_SESSION_NAME_SIZE 64
+#define HF_SESSIONS_MAX 256
 
 enum hf_family_index { HF_IPV4, HF_IPV6, HF_FAMILIES };
 
@@ -25,7 +24,7 @@ struct hf_channel {
 };
 
 struct hf_session {
-	char name[HF_SESSION_NAME_SIZE];
+	char name[HF_PROTOCOL_NAME_SIZE];
 	char neighbour[64];
 	char state[32]; /* "Established", or another state by BIRD's name */
 	char error[96]; /* the last one, in BIRD's words; empty: there was none */

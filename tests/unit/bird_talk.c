@@ -121,14 +121,23 @@ void begin(void)
 	hf_driver_connected(&d, now);
 }
 
+void pass_checks(const char *protocols)
+{
+	expect("configure status\n");
+	say(NO_TRIAL);
+	expect("configure check\n");
+	say(CHECKED);
+	expect("show protocols\n");
+	say(protocols);
+	expect("configure timeout 10\n");
+}
+
 void apply(const char *text, const char *when)
 {
 	assert_int_equal(hf_apply_want(&d.apply, text, now), 0);
 	hf_driver_turn(&d, now);
-	expect("configure check\n");
 	assert_string_equal(file, text);
-	say(CHECKED);
-	expect("configure timeout 10\n");
+	pass_checks(PROTOCOLS);
 	say(RECONFIGURED);
 	expect("show status\n");
 	say(when);

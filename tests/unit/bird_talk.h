@@ -91,6 +91,9 @@ void say(const char *text);
 /* A new driver, connected, that has heard nothing. */
 void begin(void);
 
+/* Answers all that the driver asks before it configures BIRD. */
+void pass_checks(const char *protocols);
+
 /* The text, up to its confirmation; BIRD says when that was. */
 void apply(const char *text, const char *when);
 

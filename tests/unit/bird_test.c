@@ -58,7 +58,7 @@ static void a_newer_text(void **state)
 	skip_look();
 	hf_apply_want(&d.apply, "first", now);
 	hf_driver_turn(&d, now);
-	say(CHECKED);
+	pass_checks(PROTOCOLS);
 	hf_apply_want(&d.apply, TWO, now);
 	say(RECONFIGURED);
 	say(STATUS("2"));
@@ -67,7 +67,7 @@ static void a_newer_text(void **state)
 	say(CONFIRMED);
 	assert_string_equal(in_force(), "first");
 	assert_false(hf_driver_is_settled(&d));
-	expect("configure check\n");
+	expect("configure status\n");
 	assert_string_equal(file, TWO);
 }
 

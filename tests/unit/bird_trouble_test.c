@@ -22,6 +22,8 @@ static void a_fault_of_the_configuration(void **state)
 	/* Somebody else's: the new text stays in the file, for when they have mended theirs. */
 	assert_int_equal(hf_apply_want(&d.apply, "text", now), 0);
 	hf_driver_turn(&d, now);
+	expect("configure status\n");
+	say(NO_TRIAL);
 	expect("configure check\n");
 	say(FAULT);
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_REFUSED);
@@ -32,6 +34,8 @@ static void a_fault_of_the_configuration(void **state)
 	/* Tried again, later; ours: the former text is put back. */
 	now.ms += 1000;
 	hf_driver_turn(&d, now);
+	expect("configure status\n");
+	say(NO_TRIAL);
 	expect("configure check\n");
 	say("0002-Reading configuration from /etc/bird/bird.conf\n8002 "
 	    "/var/lib/holdfast/bgp/vips.conf:1:2 syntax error\n");
@@ -48,6 +52,8 @@ static void an_include_that_is_not_there(void **state)
 	skip_look();
 	hf_apply_want(&d.apply, TWO, now);
 	hf_driver_turn(&d, now);
+	expect("configure status\n");
+	say(NO_TRIAL);
 	expect("configure check\n");
 	/* Nobody opened it. */
 	is_read = false;
@@ -58,8 +64,7 @@ static void an_include_that_is_not_there(void **state)
 	/* It is opened, but our protocols do not come. */
 	now.ms += 1000;
 	hf_driver_turn(&d, now);
-	say(NO_TRIAL);
-	say(CHECKED);
+	pass_checks(HEAD DEVICE SESSIONS "0000 \n");
 	say(RECONFIGURED);
 	say(STATUS("2"));
 	forget();
@@ -82,7 +87,7 @@ static void an_include_that_is_not_there(void **state)
 	assert_string_equal(in_force(), "");
 }
 
-/* Protocols that were there, and are about to go: that is undone at once. */
+/* Protocols that were there, and have gone: that is undone at once. */
 static void an_include_that_goes(void **state)
 {
 	(void)state;
@@ -96,12 +101,16 @@ static void an_include_that_goes(void **state)
 	forget();
 	hf_apply_want(&d.apply, "text", now);
 	hf_driver_turn(&d, now);
-	say(CHECKED);
+	pass_checks(PROTOCOLS);
 	say(IN_PROGRESS);
 	say(STATUS("2"));
 	forget();
 	say(HEAD DEVICE "1002-holdfast4  Static     master4    flush  19:46:45.846  \n"
 			" holdfast6  Static     master6    flush  19:46:45.846  \n0000 \n");
+	now.ms += 50;
+	hf_driver_turn(&d, now);
+	expect("show protocols\n");
+	say(HEAD DEVICE "0000 \n");
 	expect("configure undo\n");
 }
 
@@ -114,14 +123,12 @@ static void a_confirmation_of_nothing(void **state)
 	skip_look();
 	hf_apply_want(&d.apply, TWO, now);
 	hf_driver_turn(&d, now);
-	say(CHECKED);
+	pass_checks(PROTOCOLS);
 	say("0002-Reading configuration from /etc/bird/bird.conf\n0005 Reconfiguration already in "
 	    "progress, queueing new config\n");
 	forget();
 	now.ms += 50;
 	hf_driver_turn(&d, now);
-	expect("configure status\n");
-	say(NO_TRIAL);
 	expect("configure check\n");
 	say(CHECKED);
 	now.ms += 2000;
@@ -129,7 +136,6 @@ static void a_confirmation_of_nothing(void **state)
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_DENIED);
 	now.ms += 50;
 	hf_driver_turn(&d, now);
-	say(NO_TRIAL);
 	say(CHECKED);
 	say(RECONFIGURED);
 	say(STATUS("2"));
@@ -147,7 +153,7 @@ static void a_reconfiguration_in_progress(void **state)
 	skip_look();
 	hf_apply_want(&d.apply, TWO, now);
 	hf_driver_turn(&d, now);
-	say(CHECKED);
+	pass_checks(PROTOCOLS);
 	say(IN_PROGRESS);
 	say(STATUS("2"));
 	say(HEAD DEVICE "0000 \n");
@@ -294,9 +300,8 @@ static void a_wrong_file(void **state)
 	assert_int_equal(d.talk.counters.restored, 1);
 }
 
-/* Nor by a driver that has lost its connection, or finds the include changed; only VIPs that come
- * or go confirm it. */
-static void a_trial_is_let_alone_by_all_but_vips(void **state)
+/* Nor by a driver that has lost its connection, or finds the include changed, or has other VIPs. */
+static void a_trial_is_never_confirmed(void **state)
 {
 	(void)state;
 	begin_with_two();
@@ -332,7 +337,9 @@ static void a_trial_is_let_alone_by_all_but_vips(void **state)
 	forget();
 	assert_int_equal(hf_apply_want(&d.apply, "text", now), 0);
 	hf_driver_turn(&d, now);
-	expect("configure check\n");
+	expect("configure status\n");
+	say(TRIAL);
+	expect("");
 }
 
 /* As BIRD tells it: worked out again each time, and not always alike. */
@@ -363,6 +370,8 @@ static void silence(void **state)
 	skip_look();
 	hf_apply_want(&d.apply, TWO, now);
 	hf_driver_turn(&d, now);
+	expect("configure status\n");
+	say(NO_TRIAL);
 	expect("configure check\n");
 	/* Told soon, though it may be busy for longer. */
 	now.ms += 2000;
@@ -428,6 +437,7 @@ static void what_it_will_not_do(void **state)
 	hf_apply_want(&d.apply, TWO, now);
 	hf_driver_turn(&d, now);
 	say("8007 Access denied\n");
+	say("8007 Access denied\n");
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_DENIED);
 	forget();
 	write_error = -EROFS;
@@ -438,7 +448,7 @@ static void what_it_will_not_do(void **state)
 	now.ms += 1000;
 	forget();
 	hf_driver_turn(&d, now);
-	say(CHECKED);
+	pass_checks(PROTOCOLS);
 	say("0006 Reconfiguration ignored, shutting down\n");
 	assert_int_equal(d.talk.trouble, HF_TROUBLE_DENIED);
 }
@@ -468,7 +478,7 @@ int main(void)
 		cmocka_unit_test(ours_is_undone_at_once),
 		cmocka_unit_test(a_trial_is_let_alone),
 		cmocka_unit_test(a_wrong_file),
-		cmocka_unit_test(a_trial_is_let_alone_by_all_but_vips),
+		cmocka_unit_test(a_trial_is_never_confirmed),
 		cmocka_unit_test(a_time_that_jitters),
 		cmocka_unit_test(silence),
 		cmocka_unit_test(what_is_no_bird),

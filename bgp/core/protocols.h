@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Remembers which of BIRD's protocols are disabled. `configure` resets each protocol to what
+ * bird.conf says, and so undoes `birdc disable` and `birdc enable`. The driver notes the states
+ * beforehand, and restores them afterwards. No I/O.
+ */
+#ifndef HF_BGP_PROTOCOLS_H
+#define HF_BGP_PROTOCOLS_H
+
+#include "bgp/core/reply.h"
+
+#define HF_PROTOCOLS_MAX      1024
+#define HF_PROTOCOL_NAME_SIZE 65
+
+enum hf_protocol_state {
+	HF_PROTOCOL_ENABLED,
+	HF_PROTOCOL_DISABLED,
+	HF_PROTOCOL_STOPPING, /* it may start again, stay disabled, or be removed */
+	HF_PROTOCOL_FAILED,   /* BIRD could not start it, and tries again at a `configure` */
+};
+
+/* A row of `show protocols`. */
+struct hf_protocol_row {
+	char name[HF_PROTOCOL_NAME_SIZE], kind[16];
+	enum hf_protocol_state state;
+	bool is_up;
+	int32_t since_ms; /* time of day of its last change; -1: not known */
+};
+
+/* Returns false for any other line. */
+bool hf_protocol_row_read(const struct hf_reply_line *line, struct hf_protocol_row *row);
+
+struct hf_noted_protocol {
+	char name[HF_PROTOCOL_NAME_SIZE];
+	bool is_disabled;
+	bool is_due; /* that state must be restored */
+};
+
+struct hf_protocols {
+	struct hf_noted_protocol protocol[HF_PROTOCOLS_MAX];
+	uint32_t count;
+	bool is_stopping; /* a protocol of the last reply is; the caller clears this */
+};
+
+/* Adds a line of `show protocols` from before a `configure`. */
+void hf_protocols_note(struct hf_protocols *protocols, const struct hf_reply_line *line);
+
+/* To be called after a `configure`. Disabled protocols are due without a look, so that sessions
+ * have no time to come up. */
+void hf_protocols_reset(struct hf_protocols *protocols);
+
+/* Takes a line of `show protocols` from afterwards. A protocol that has changed is due. */
+void hf_protocols_compare(struct hf_protocols *protocols, const struct hf_reply_line *line);
+
+/* Returns the next protocol that is due, which the caller restores; NULL: there is none. */
+const struct hf_noted_protocol *hf_protocols_take_due(struct hf_protocols *protocols);
+
+#endif
