@@ -8,6 +8,8 @@ add_library(bgp_core STATIC
     core/look.c
     core/protocols.c
     core/reply.c
+    core/sent.c
+    core/session_history.c
     core/sessions.c
     core/sets.c
     core/talk.c

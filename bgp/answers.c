@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "bgp/host.h"
+#include "bgp/core/sent.h"
 #include "bgp/device.h"
 #include "bgp/files.h"
 #include "lib/cleanup.h"
@@ -125,9 +126,10 @@ static bool take_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct hf
 		hf_lease_note(b->options.instance, b->announcer.lease_until);
 		hf_bgp_settle(b);
 	}
-	body.withdrawn = !count_out(&b->announcer) && hf_driver_is_settled(&b->driver);
+	body.withdrawn = !count_out(&b->announcer) && hf_driver_is_settled(&b->driver) &&
+			 !hf_has_restarting_router(&b->driver.look);
 	body.can_announce = b->announcer.ready && !b->announcer.drained &&
-			    hf_is_heard(&b->config->bgp, &b->driver.look, &b->announcer);
+			    hf_is_heard(&b->announcer, &b->driver.look);
 	body.lacks = hf_announcer_lacks(&b->announcer);
 	return hf_connection_send_body(to, &body.base) == 0;
 }
@@ -194,6 +196,7 @@ static void fill_vip(const struct hf_bgp *b, const struct hf_vip *vip, uint32_t 
 	to->drained = vip->drained;
 	to->wanted = vip->facts.nodes;
 	to->elsewhere = is_elsewhere(vip);
+	to->unsent = hf_is_unsent(vip, &b->driver.look);
 	if (!set)
 		return;
 	to->nodes = (uint64_t *)set->node;
@@ -256,7 +259,9 @@ static void fill_session(const struct hf_bgp *b, const struct hf_session *s, uin
 	to->neighbour = (char *)s->neighbour;
 	to->state = (char *)s->state;
 	to->error = (char *)s->error;
-	to->expected = hf_session_is_expected(&b->config->bgp, s->name);
+	to->expected = s->is_expected;
+	to->resets = s->history.resets;
+	to->restarting = s->is_restarting;
 	to->n_interfaces = find_interfaces(s->neighbour, page.interface_names[i]);
 	to->interfaces = page.interfaces[i];
 	for (size_t k = 0; k < to->n_interfaces; k++)

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "bgp/core/include.h"
+#include "bgp/core/sent.h"
 #include "bgp/device.h"
 #include "bgp/files.h"
 #include "lib/daemon/fixed_keys.h"
@@ -118,6 +119,7 @@ void hf_bgp_settle(struct hf_bgp *b)
 	}
 	hf_announcer_excuse(&b->announcer, b->due, now);
 	hf_driver_excuse(&b->driver, b->due, now);
+	hf_sent_update(&b->announcer, &b->driver.look, now);
 	next = hf_announcer_turn(&b->announcer, now);
 	log_news(&b->announcer);
 	plan(b, now);
@@ -165,6 +167,7 @@ static int take_config(void *context, bool is_trial)
 		return is_good ? 0 : -EINVAL;
 	}
 	b->driver.apply.include = next->bgp.include;
+	b->driver.look.config = &next->bgp;
 	hf_config_free(b->config);
 	b->config = next;
 	hf_announcer_set_rules(&b->announcer, &next->bgp, hf_now());
@@ -282,6 +285,7 @@ int hf_bgp_run(const struct hf_daemon_options *options, const struct hf_bgp_sett
 	if (err)
 		return err;
 	hf_driver_init(&b->driver, b->config->bgp.include, &hf_bgp_driver_output, b);
+	b->driver.look.config = &b->config->bgp;
 	err = open_all(b, settings);
 	if (!err) {
 		run_loop(b);

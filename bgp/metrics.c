@@ -49,8 +49,7 @@ static void put_sessions(const struct hf_bgp *b, FILE *out)
 		       "1: the session is established; absent while BIRD does not answer, and for "
 		       "sessions that are not in bgp.peers");
 	for (uint32_t i = 0; i < count; i++)
-		if (!s->session[i].dynamic &&
-		    hf_session_is_expected(&b->config->bgp, s->session[i].name))
+		if (s->session[i].is_expected && !s->session[i].has_child)
 			hf_metric_value(out, "holdfast_bgp_session_up", s->session[i].established,
 					"session", s->session[i].name, (char *)NULL);
 	hf_metric_head(out, "holdfast_bgp_exported_vips", HF_METRIC_GAUGE,

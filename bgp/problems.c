@@ -23,39 +23,6 @@ void hf_problems_add(struct hf_problems *p, Holdfast__Problem code, const char *
 	va_end(arguments);
 }
 
-bool hf_session_is_expected(const struct hf_config_bgp *config, const char *name)
-{
-	for (uint32_t i = 0; i < config->peer_count; i++)
-		if (strcmp(config->peers[i], name) == 0)
-			return true;
-	return config->peer_count == 0;
-}
-
-/* Whether a router takes routes of the family from this node. */
-static bool has_channel(const struct hf_config_bgp *config, const struct hf_sessions *s,
-			enum hf_family_index family)
-{
-	for (uint32_t i = 0; i < s->count; i++)
-		if (s->session[i].established && s->session[i].channel[family].up &&
-		    hf_session_is_expected(config, s->session[i].name))
-			return true;
-	return false;
-}
-
-bool hf_is_heard(const struct hf_config_bgp *config, const struct hf_look *look,
-		 const struct hf_announcer *announcer)
-{
-	bool wanted[HF_FAMILIES] = { false, false };
-
-	for (uint32_t i = 0; i < announcer->count; i++)
-		wanted[announcer->vips[i].facts.prefix.address.family == 4 ? HF_IPV4 : HF_IPV6] =
-			true;
-	for (int f = HF_IPV4; f < HF_FAMILIES; f++)
-		if (wanted[f] && !has_channel(config, &look->sessions, (enum hf_family_index)f))
-			return false;
-	return look->is_known;
-}
-
 static void add_trouble(struct hf_problems *p, const struct hf_config_bgp *config,
 			const struct hf_driver *d)
 {
@@ -127,6 +94,12 @@ static void add_channel(struct hf_problems *p, const struct hf_driver *d,
 		hf_problems_add(p, HOLDFAST__PROBLEM__SESSION_WITHOUT_FAMILY,
 				"session %s carries no IPv%d: the peer has not enabled it", s->name,
 				number);
+	else if (channel->told && channel->is_limited && channel->exported < expected)
+		hf_problems_add(
+			p, HOLDFAST__PROBLEM__EXPORTS_MISSING,
+			"BIRD exports %u of %u IPv%d VIPs to %s, because of a prefix limit: raise "
+			"the session's `export limit`; `birdc show protocols all %s`",
+			channel->exported, expected, number, s->name, s->name);
 	else if (channel->told && channel->lacks_paths && !d->look.is_fresh)
 		hf_problems_add(p, HOLDFAST__PROBLEM__SESSION_WITHOUT_ADD_PATHS,
 				"BIRD exports %s to %s with only some of its next hops: the "
@@ -142,20 +115,35 @@ static void add_channel(struct hf_problems *p, const struct hf_driver *d,
 				s->name);
 }
 
-/* Sessions that are down with the same error are reported as one problem. */
-static void add_down_session(struct hf_problems *p, const struct hf_config_bgp *config,
-			     const struct hf_sessions *all, uint32_t at)
+static const char *explain_down(const struct hf_session *s)
+{
+	if (s->history.hit_prefix_limit)
+		return "the router has ended it for exceeding its prefix limit";
+	if (s->is_restarting)
+		return "the router restarts gracefully, and keeps its routes meanwhile";
+	if (strstr(s->error, "Route limit exceeded"))
+		return "BIRD has ended it for exceeding a prefix limit in bird.conf";
+	return s->is_disabled && !s->error[0] ? "someone has disabled it in BIRD" : s->error;
+}
+
+/* At a prefix limit, a session comes up for moments. */
+static bool is_down(const struct hf_session *s)
+{
+	return s->is_expected && !s->dynamic && (!s->established || s->history.hit_prefix_limit);
+}
+
+/* Sessions that are down for the same reason are reported as one problem. */
+static void add_down_session(struct hf_problems *p, const struct hf_sessions *all, uint32_t at)
 {
 	const struct hf_session *s = &all->session[at];
+	const char *why = explain_down(s);
 	char others[32] = "";
 	uint32_t alike = 0;
 
-	for (uint32_t i = 0; i < all->count; i++) {
+	for (uint32_t i = 0; i < all->count && why[0]; i++) {
 		const struct hf_session *other = &all->session[i];
 
-		if (i == at || other->established || other->dynamic || !other->error[0] ||
-		    !hf_session_is_expected(config, other->name) ||
-		    strcmp(other->error, s->error) != 0)
+		if (i == at || !is_down(other) || strcmp(explain_down(other), why) != 0)
 			continue;
 		if (i < at)
 			return;
@@ -165,11 +153,28 @@ static void add_down_session(struct hf_problems *p, const struct hf_config_bgp *
 		snprintf(others, sizeof(others), ", like %u other%s", alike, alike > 1 ? "s" : "");
 	hf_problems_add(p, HOLDFAST__PROBLEM__SESSION_DOWN,
 			"session %s with %s is not up%s%s%s; `birdc show protocols all %s`",
-			s->name, s->neighbour, others, s->error[0] ? ": " : "", s->error, s->name);
+			s->name, s->neighbour, others, why[0] ? ": " : "", why, s->name);
 }
 
-static void add_sessions(struct hf_problems *p, const struct hf_config_bgp *config,
-			 const struct hf_driver *d, bool device_is_up)
+static void add_session_state(struct hf_problems *p, const struct hf_sessions *all, uint32_t at)
+{
+	const struct hf_session *s = &all->session[at];
+
+	if (is_down(s))
+		add_down_session(p, all, at);
+	else if (s->dynamic && !s->has_child)
+		hf_problems_add(p, HOLDFAST__PROBLEM__SESSION_DOWN,
+				"session %s is not up: %s; `birdc show protocols all %s`", s->name,
+				s->is_disabled ? explain_down(s) : "no router has begun it",
+				s->name);
+	else if (s->is_bfd_down && s->history.is_stable)
+		hf_problems_add(p, HOLDFAST__PROBLEM__BFD_DOWN,
+				"BFD with %s is not up, though session %s is: the router notices a "
+				"dead node only after BGP's hold time; `lbctl doctor`",
+				s->neighbour, s->name);
+}
+
+static void add_sessions(struct hf_problems *p, const struct hf_driver *d, bool device_is_up)
 {
 	bool carried[HF_FAMILIES] = { false, false };
 	uint32_t expected[HF_FAMILIES] = { 0, 0 };
@@ -179,10 +184,9 @@ static void add_sessions(struct hf_problems *p, const struct hf_config_bgp *conf
 	for (uint32_t i = 0; i < d->look.sessions.count; i++) {
 		const struct hf_session *s = &d->look.sessions.session[i];
 
-		if (!hf_session_is_expected(config, s->name) || s->dynamic)
+		if (!s->is_expected)
 			continue;
-		if (!s->established)
-			add_down_session(p, config, &d->look.sessions, i);
+		add_session_state(p, &d->look.sessions, i);
 		for (int f = HF_IPV4; f < HF_FAMILIES; f++) {
 			carried[f] |= s->channel[f].there;
 			add_channel(p, d, s, (enum hf_family_index)f, expected[f]);
@@ -239,7 +243,7 @@ void hf_problems_of_bird(struct hf_problems *p, const struct hf_config_bgp *conf
 					"%d in BIRD, so its VIPs are withdrawn; `birdc "
 					"enable " HF_BIRD_STATIC "%d`",
 					f == HF_IPV4 ? 4 : 6, f == HF_IPV4 ? 4 : 6);
-	add_sessions(p, config, d, device_is_up);
+	add_sessions(p, d, device_is_up);
 	add_missing_peers(p, config, d);
 }
 

@@ -17,14 +17,6 @@ struct hf_problems {
 	uint32_t count;
 };
 
-/* Returns whether BIRD must export VIPs to this session. */
-bool hf_session_is_expected(const struct hf_config_bgp *config, const char *name);
-
-/* Returns whether, at the last look, a router accepted routes of each family in which this node has
- * VIPs. */
-bool hf_is_heard(const struct hf_config_bgp *config, const struct hf_look *look,
-		 const struct hf_announcer *announcer);
-
 void hf_problems_add(struct hf_problems *problems, Holdfast__Problem code, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 

@@ -11,6 +11,7 @@ add_library(lbctl_asking STATIC
     asking/light_backends.c
     asking/logs.c
     asking/rates.c
+    asking/sent_vips.c
     asking/sums.c
     asking/vip_nodes.c
     memory.c

@@ -23,10 +23,9 @@ void hf_announcer_set_rules(struct hf_announcer *a, const struct hf_config_bgp *
 		a->lease_until.ms = now.ms + rules->lease_time_ms;
 }
 
-static int order_vips(const void *first, const void *second)
+int hf_vips_order(const void *first, const void *second)
 {
-	const struct hf_prefix *a = &((const struct hf_vip *)first)->facts.prefix;
-	const struct hf_prefix *b = &((const struct hf_vip *)second)->facts.prefix;
+	const struct hf_prefix *a = first, *b = second;
 	int order = (int)a->address.family - (int)b->address.family;
 
 	if (!order)
@@ -40,7 +39,7 @@ struct hf_vip *hf_announcer_find(const struct hf_announcer *a, const struct hf_p
 
 	if (!a->count)
 		return NULL;
-	return bsearch(&key, a->vips, a->count, sizeof(key), order_vips);
+	return bsearch(&key, a->vips, a->count, sizeof(key), hf_vips_order);
 }
 
 static bool is_to_keep(const struct hf_vip *vip)
@@ -77,7 +76,7 @@ static int add_vip(struct hf_announcer *a, struct hf_vip vip)
 		return err;
 	vip.empty.ms = vip.moved.ms = HF_NEVER;
 	a->vips[a->count++] = vip;
-	qsort(a->vips, a->count, sizeof(*a->vips), order_vips);
+	qsort(a->vips, a->count, sizeof(*a->vips), hf_vips_order);
 	return 0;
 }
 
@@ -124,7 +123,7 @@ int hf_announcer_lease(struct hf_announcer *a, bool ready, bool draining,
 			vip->empty = sent;
 	}
 	if (a->count)
-		qsort(a->vips, a->count, sizeof(*a->vips), order_vips);
+		qsort(a->vips, a->count, sizeof(*a->vips), hf_vips_order);
 	a->lease_until.ms = sent.ms + a->rules.lease_time_ms;
 	a->leased = true;
 	a->ready = ready;

@@ -105,6 +105,8 @@ struct hf_vip {
 	bool drained;	       /* an operator has drained this VIP */
 	bool news;	       /* its state has changed since this was cleared */
 	bool damped;	       /* it is held until its penalty is low enough */
+	bool is_unheard;       /* no router takes routes of its family from this node (sent.h) */
+	bool is_filtered;      /* routers were not sent it when it was last announced (sent.h) */
 	enum hf_vip_why fault; /* why it was withdrawn: after a fault it returns later */
 	uint32_t penalty;
 	struct hf_ms penalty_at;
@@ -152,6 +154,9 @@ void hf_announcer_excuse(struct hf_announcer *announcer, struct hf_ms due, struc
 
 /* Returns NULL if the VIP is not known. */
 struct hf_vip *hf_announcer_find(const struct hf_announcer *announcer, const struct hf_prefix *vip);
+
+/* Compares two structs that begin with a prefix. Those within a prefix directly follow it. */
+int hf_vips_order(const void *first, const void *second);
 
 /* Returns a key for the VIP, which is the same on all nodes. */
 uint64_t hf_vip_key(const struct hf_prefix *vip);

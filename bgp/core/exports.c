@@ -7,16 +7,12 @@
 #include <string.h>
 
 #include "bgp/core/include.h"
+#include "lib/format.h"
 
 void hf_exports_free(struct hf_exports *e)
 {
 	free(e->vips);
 	*e = (struct hf_exports){ 0 };
-}
-
-static int order_exports(const void *a, const void *b)
-{
-	return memcmp(a, b, sizeof(struct hf_prefix));
 }
 
 int hf_exports_expect(struct hf_exports *e, const char *include)
@@ -33,10 +29,10 @@ int hf_exports_expect(struct hf_exports *e, const char *include)
 		return -ENOMEM;
 	for (uint32_t i = 0; hf_include_next(&include, &vip, &draining); i++)
 		e->vips[i].vip = vip;
-	qsort(e->vips, routes, sizeof(*e->vips), order_exports);
+	qsort(e->vips, routes, sizeof(*e->vips), hf_vips_order);
 	/* Merges the routes of each VIP into one entry with their number. */
 	for (uint32_t i = 0; i < routes; i++) {
-		if (!e->count || order_exports(&e->vips[i], &e->vips[e->count - 1]) != 0)
+		if (!e->count || hf_vips_order(&e->vips[i], &e->vips[e->count - 1]) != 0)
 			e->vips[e->count++].vip = e->vips[i].vip;
 		e->vips[e->count - 1].expected++;
 	}
@@ -47,37 +43,100 @@ void hf_exports_begin(struct hf_exports *e)
 {
 	e->surplus = 0;
 	e->at = NULL;
+	e->is_other = false;
+	e->prefix.address.family = e->fixed_route.address.family = 0;
+	for (struct hf_export *x = e->vips; x && x < e->vips + e->count; x++) {
+		x->seen = 0;
+		x->is_in_aggregate = x->is_in_other = false;
+	}
+}
+
+static struct hf_export *find_export(const struct hf_exports *e, const struct hf_prefix *vip)
+{
+	return e->count ? bsearch(vip, e->vips, e->count, sizeof(*e->vips), hf_vips_order) : NULL;
+}
+
+/* Marks the VIPs in the current prefix, and returns whether there are any. */
+static bool mark_contained(struct hf_exports *e, bool is_ours)
+{
+	uint32_t first = 0, end = e->count;
+
+	while (first < end) {
+		const uint32_t middle = (first + end) / 2;
+
+		if (hf_vips_order(&e->vips[middle], &e->prefix) < 0)
+			first = middle + 1;
+		else
+			end = middle;
+	}
+	for (; end < e->count && hf_prefix_contains(&e->prefix, &e->vips[end].vip.address); end++) {
+		e->vips[end].is_in_aggregate |= is_ours;
+		e->vips[end].is_in_other |= !is_ours;
+	}
+	return end > first;
+}
+
+/* "203.0.113.10/32      unicast [holdfast4 19:46:45.846] * (200)". Further routes to a prefix have
+ * blanks in its place. */
+static void take_route(struct hf_exports *e, const char *text)
+{
+	const int length = (int)strcspn(text, " \t");
+
+	if (length) {
+		if (hf_prefix_parse(HF_FORMAT("%.*s", length, text), &e->prefix) < 0)
+			e->prefix = (struct hf_prefix){ .length = 0 };
+		e->at = find_export(e, &e->prefix);
+	}
+	e->is_other = false;
+	if (strstr(text, "[" HF_BIRD_STATIC "4 ") || strstr(text, "[" HF_BIRD_STATIC "6 ")) {
+		if (e->at && e->at->seen < e->at->expected)
+			e->at->seen++;
+		else
+			e->surplus++;
+	} else if (e->prefix.address.family && e->prefix.length) {
+		const bool is_ours = strstr(text, "[" HF_BIRD_AGGREGATES);
+
+		e->is_other = mark_contained(e, is_ours) && !is_ours;
+		if (e->is_other && !strstr(text, " unicast "))
+			e->fixed_route = e->prefix;
+	}
+}
+
+void hf_exports_take(struct hf_exports *e, const struct hf_reply_line *line, const char *device)
+{
+	if (line->code != HF_REPLY_ROUTE)
+		return;
+	if (line->text[0] != '\t')
+		take_route(e, line->text);
+	else if (e->is_other && !strstr(line->text, device)) /* a next hop */
+		e->fixed_route = e->prefix;
+}
+
+void hf_exports_begin_look(struct hf_exports *e)
+{
 	for (uint32_t i = 0; i < e->count; i++)
-		e->vips[i].seen = 0;
+		e->vips[i].is_sent = false;
 }
 
-/* Finds the VIP that a line begins with. Further routes to it have blanks in its place. */
-static void find_export(struct hf_exports *e, const char *line, size_t length)
+void hf_exports_add_sent(struct hf_exports *e, enum hf_family_index family, bool has_reply)
 {
-	struct hf_prefix prefix;
-	char text[HF_ADDRESS_TEXT];
-
-	snprintf(text, sizeof(text), "%.*s", (int)length, line);
-	e->at = NULL;
-	if (e->count && hf_prefix_parse(text, &prefix) == 0)
-		e->at = bsearch(&prefix, e->vips, e->count, sizeof(*e->vips), order_exports);
+	for (struct hf_export *x = e->vips; x && x < e->vips + e->count; x++)
+		if (hf_family_index_of(&x->vip) == family)
+			x->is_sent |= !has_reply || x->seen || x->is_in_aggregate || x->is_in_other;
 }
 
-/* "203.0.113.10/32      unicast [holdfast4 19:46:45.846] * (200)". */
-void hf_exports_take(struct hf_exports *e, const struct hf_reply_line *line)
+void hf_exports_end_look(struct hf_exports *e)
 {
-	size_t end = strcspn(line->text, " \t");
+	for (uint32_t i = 0; i < e->count; i++)
+		e->vips[i].was_sent = e->vips[i].is_sent;
+	e->is_complete = true;
+}
 
-	if (line->code != HF_REPLY_ROUTE || line->text[0] == '\t')
-		return;
-	if (end)
-		find_export(e, line->text, end);
-	if (!strstr(line->text, "[" HF_BIRD_STATIC))
-		return;
-	if (e->at && e->at->seen < e->at->expected)
-		e->at->seen++;
-	else
-		e->surplus++;
+bool hf_exports_was_sent(const struct hf_exports *e, const struct hf_prefix *vip)
+{
+	const struct hf_export *x = find_export(e, vip);
+
+	return x && x->was_sent;
 }
 
 static uint32_t number_of(enum hf_family_index family)
@@ -95,11 +154,13 @@ void hf_exports_tell(const struct hf_exports *e, enum hf_family_index family,
 	channel->surplus = e->surplus;
 	channel->missing[0] = '\0';
 	channel->lacks_paths = false;
+	channel->fixed_route = e->fixed_route;
 	for (uint32_t i = 0; i < e->count; i++) {
 		if (e->vips[i].vip.address.family != number_of(family))
 			continue;
 		channel->lacks_paths |= e->vips[i].seen && e->vips[i].seen < e->vips[i].expected;
-		if (e->vips[i].seen == e->vips[i].expected)
+		if (e->vips[i].seen == e->vips[i].expected ||
+		    (!e->vips[i].seen && e->vips[i].is_in_aggregate))
 			channel->exported++;
 		else if (!channel->missing[0])
 			snprintf(channel->missing, sizeof(channel->missing), "%.43s",

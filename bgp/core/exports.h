@@ -13,26 +13,45 @@
 struct hf_export {
 	struct hf_prefix vip;
 	uint32_t expected, seen;
+	bool is_in_aggregate; /* the reply has an aggregate of ours that contains it */
+	bool is_in_other;     /* or somebody else's route */
+	bool is_sent;	      /* to a router, as far as the current look has come */
+	bool was_sent;	      /* the same, by the last whole look */
 };
 
 struct hf_exports {
-	struct hf_export *vips; /* in the order of order_exports() */
+	struct hf_export *vips; /* in the order of hf_vips_order() */
 	uint32_t count;
-	struct hf_export *at; /* the VIP that the next lines are about; NULL: none of ours */
-	uint32_t surplus;     /* routes of our protocols that are not expected */
+	struct hf_export *at;	 /* the VIP that the next lines are about; NULL: none of ours */
+	uint32_t surplus;	 /* routes of our protocols that are not expected */
+	struct hf_prefix prefix; /* that the next lines are about; family 0: none */
+	bool is_other;		 /* they are about somebody else's route, which contains a VIP */
+	struct hf_prefix fixed_route; /* as in struct hf_channel */
+	bool is_complete;	      /* there has been a whole look */
 };
 
 /* Expects the VIPs of an include's text. Returns 0, or -ENOMEM: then none are expected. */
 int hf_exports_expect(struct hf_exports *exports, const char *include);
 void hf_exports_free(struct hf_exports *exports);
 
-/* To be called before the lines of each reply, which then go to hf_exports_take(). */
+/* To be called before the lines of each reply, which then go to hf_exports_take(). `device`: the
+ * one that our routes lead to. */
 void hf_exports_begin(struct hf_exports *exports);
-void hf_exports_take(struct hf_exports *exports, const struct hf_reply_line *line);
+void hf_exports_take(struct hf_exports *exports, const struct hf_reply_line *line,
+		     const char *device);
 
 /* Fills in `channel` from the reply, for one family. */
 void hf_exports_tell(const struct hf_exports *exports, enum hf_family_index family,
 		     struct hf_channel *channel);
+
+/* A look begins with no VIP sent. Each session with a router then adds those of its reply, or all
+ * of the family if there is no reply to go by. */
+void hf_exports_begin_look(struct hf_exports *exports);
+void hf_exports_add_sent(struct hf_exports *exports, enum hf_family_index family, bool has_reply);
+void hf_exports_end_look(struct hf_exports *exports);
+
+/* Whether the last whole look found a route to the VIP that a router is sent. */
+bool hf_exports_was_sent(const struct hf_exports *exports, const struct hf_prefix *vip);
 
 /* Returns how many VIPs of the family are expected. */
 uint32_t hf_exports_expected(const struct hf_exports *exports, enum hf_family_index family);

@@ -25,8 +25,9 @@
 #include "bgp/core/announce.h"
 #include "lib/config/config.h"
 
-#define HF_BIRD_STATIC	  "holdfast" /* the name of the protocols, before 4 or 6 */
-#define HF_BANDWIDTH_UNIT 10000
+#define HF_BIRD_STATIC	   "holdfast" /* the name of the protocols, before 4 or 6 */
+#define HF_BIRD_AGGREGATES HF_BIRD_STATIC "_aggregates"
+#define HF_BANDWIDTH_UNIT  10000
 
 /* Returns the whole text, the caller's to free, or NULL if there is no memory. *count becomes the
  * number of VIPs in it. */

@@ -13,7 +13,9 @@
 
 static void enter_look(struct hf_look *l, enum hf_look_step step)
 {
-	static const char *const names[] = { "rest", "status", "trial", "sessions", "exports" };
+	static const char *const names[] = {
+		"rest", "status", "trial", "sessions", "bfd", "exports"
+	};
 
 	hf_debug("looking at BIRD: %s -> %s", names[l->step], names[step]);
 	l->step = step;
@@ -46,16 +48,25 @@ void hf_look_break_off(struct hf_look *l)
 		enter_look(l, HF_LOOK_REST);
 }
 
+static void take_status(struct hf_look *l, const char *text)
+{
+	hf_bird_times_take(&l->times, text);
+	sscanf(text, "Router ID is %15s", l->router_id);
+}
+
 void hf_look_take(struct hf_look *l, const struct hf_reply_line *line)
 {
 	if (l->step == HF_LOOK_STATUS)
-		hf_bird_times_take(&l->times, line->text);
+		take_status(l, line->text);
 	else if (l->step == HF_LOOK_TRIAL)
 		l->talk->trial |= line->code == HF_REPLY_UNCONFIRMED;
 	else if (l->step == HF_LOOK_SESSIONS)
 		hf_sessions_take(&l->reading, line);
+	else if (l->step == HF_LOOK_BFD)
+		hf_sessions_take_bfd(&l->reading, line);
 	else if (l->step == HF_LOOK_EXPORTS)
-		hf_exports_take(&l->exports, line);
+		hf_exports_take(&l->exports, line,
+				l->config ? l->config->device : HF_CONFIG_BGP_DEVICE);
 }
 
 static bool differ(int64_t a, int64_t b)
@@ -79,6 +90,7 @@ static void judge_times(struct hf_look *l)
 /* "No export table in channel": the configuration lacks `export table on`. */
 static void end_exports(struct hf_look *l)
 {
+	struct hf_session *s = &l->reading.session[l->session];
 	bool is_refused = l->talk->code >= HF_REPLY_ERROR;
 
 	if (is_refused && !l->is_plain) {
@@ -86,8 +98,9 @@ static void end_exports(struct hf_look *l)
 		return;
 	}
 	if (!is_refused)
-		hf_exports_tell(&l->exports, l->family,
-				&l->reading.session[l->session].channel[l->family]);
+		hf_exports_tell(&l->exports, l->family, &s->channel[l->family]);
+	if (s->is_expected && !is_refused)
+		hf_exports_add_sent(&l->exports, l->family, true);
 	l->is_plain = false;
 	l->family++;
 }
@@ -127,11 +140,26 @@ static bool is_as_it_should_be(const struct hf_look *l)
 	return any;
 }
 
+/* Without a reply, as during a router's graceful restart, nothing shows that a VIP is missing. */
+static void add_untold_sessions(struct hf_look *l)
+{
+	for (uint32_t i = 0; i < l->reading.count; i++) {
+		const struct hf_session *s = &l->reading.session[i];
+
+		for (enum hf_family_index f = HF_IPV4; f < HF_FAMILIES; f++)
+			if (hf_session_carries(s, f) && !s->channel[f].told)
+				hf_exports_add_sent(&l->exports, f, false);
+	}
+}
+
 static void finish(struct hf_look *l, struct hf_ms now)
 {
 	enter_look(l, HF_LOOK_REST);
 	l->is_wrong =
 		l->is_suspect && !l->talk->trial && (l->is_taken_back || !is_as_it_should_be(l));
+	add_untold_sessions(l);
+	hf_exports_end_look(&l->exports);
+	hf_session_history_update(&l->reading, &l->sessions, now);
 	l->sessions = l->reading;
 	l->is_known = true;
 	l->is_fresh = l->in_force_at.ms != HF_NEVER && now.ms < l->in_force_at.ms + FRESH.ms;
@@ -156,7 +184,8 @@ static void ask_exports(struct hf_look *l, struct hf_ms now)
 	char command[160];
 
 	snprintf(command, sizeof(command),
-		 l->is_plain ? "show route protocol holdfast%d export '%s'\n"
+		 l->is_plain ? "show route export '%2$s' where source != RTS_BGP && net.type = "
+			       "NET_IP%1$d\n"
 			     : "show route export table '%2$s'.ipv%1$d\n",
 		 l->family == HF_IPV4 ? 4 : 6, l->reading.session[l->session].name);
 	hf_exports_begin(&l->exports);
@@ -176,8 +205,15 @@ bool hf_look_ask(struct hf_look *l, struct hf_ms now)
 		hf_talk_ask(l->talk, "show protocols all\n", HF_MS(0), now);
 		return true;
 	}
-	if (l->step == HF_LOOK_SESSIONS) {
+	if (l->step == HF_LOOK_SESSIONS && l->reading.has_bfd) {
+		enter_look(l, HF_LOOK_BFD);
+		hf_talk_ask(l->talk, "show bfd sessions\n", HF_MS(0), now);
+		return true;
+	}
+	if (l->step != HF_LOOK_EXPORTS) {
 		enter_look(l, HF_LOOK_EXPORTS);
+		hf_sessions_end(&l->reading, l->config);
+		hf_exports_begin_look(&l->exports);
 		l->session = 0;
 		l->family = HF_IPV4;
 		l->is_plain = false;

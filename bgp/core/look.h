@@ -5,11 +5,12 @@
  *
  *	                 ,--> TRIAL --.
  *	                 |            v
- *	    REST --> STATUS -----> SESSIONS --> EXPORTS, for each session --> REST
+ *	    REST --> STATUS -----> SESSIONS --> BFD --> EXPORTS, for each session --> REST
  *
  *	STATUS     show status             has somebody else configured BIRD since we did?
  *	TRIAL      configure status        if so: does BIRD wait for them to confirm it?
  *	SESSIONS   show protocols all      how are the sessions, and are our protocols there?
+ *	BFD        show bfd sessions       if BIRD has that protocol: is it up for each session?
  *	EXPORTS    show route export ...   which of our routes is the session told?
  *
  * If others make BIRD reload its configuration, it also reads our current file. If they undo a
@@ -29,14 +30,17 @@ enum hf_look_step {
 	HF_LOOK_STATUS,
 	HF_LOOK_TRIAL,
 	HF_LOOK_SESSIONS,
+	HF_LOOK_BFD,
 	HF_LOOK_EXPORTS,
 };
 
 struct hf_look {
 	struct hf_talk *talk;
+	const struct hf_config_bgp *config; /* set by the caller; NULL: the defaults */
 	enum hf_look_step step;
 	struct hf_ms at; /* of the next look */
 	struct hf_bird_times times;
+	char router_id[16];
 	int64_t seen_at;	  /* times.configured at the last look */
 	int64_t own_at;		  /* times.configured for our text */
 	struct hf_ms in_force_at; /* HF_NEVER: no text of ours is in force */

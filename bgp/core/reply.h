@@ -30,6 +30,7 @@ enum hf_reply_code {
 	HF_REPLY_PROTOCOL = 1002,  /* a row of `show protocols` */
 	HF_REPLY_PROTOCOL_MORE = 1006, /* what `show protocols all` adds to it */
 	HF_REPLY_ROUTE = 1007,
+	HF_REPLY_BFD = 1020,
 	HF_REPLY_REFUSED = 8002, /* the configuration has a fault, which the text names */
 	HF_REPLY_ERROR = 8000,	 /* and above: the command failed */
 };

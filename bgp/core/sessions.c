@@ -5,6 +5,9 @@
 #include <string.h>
 
 #include "bgp/core/include.h"
+#include "lib/format.h"
+
+#define WITHOUT_SCOPE(address) HF_FORMAT("%.*s", (int)strcspn(address, "%"), address)
 
 void hf_sessions_begin(struct hf_sessions *s)
 {
@@ -26,10 +29,13 @@ static void take_protocol(struct hf_sessions *s, const struct hf_reply_line *lin
 		s->ours[f] = row.state != HF_PROTOCOL_STOPPING;
 		s->ours_up[f] = row.is_up;
 	}
+	s->has_bfd |= strcmp(row.kind, "BFD") == 0;
 	if (strcmp(row.kind, "BGP") != 0 || s->count == HF_SESSIONS_MAX)
 		return;
 	s->now = &s->session[s->count++];
-	*s->now = (struct hf_session){ .state = "down" };
+	*s->now = (struct hf_session){ .state = "down",
+				       .is_disabled = row.state == HF_PROTOCOL_DISABLED,
+				       .since_ms = row.since_ms };
 	snprintf(s->now->name, sizeof(s->now->name), "%s", row.name);
 }
 
@@ -43,6 +49,23 @@ static const char *value_of(const char *text, const char *label)
 		return NULL;
 	text += length + 1;
 	return text + strspn(text, " \t");
+}
+
+static void take_restart_detail(struct hf_sessions *s, const char *text)
+{
+	text += strspn(text, " \t");
+	if (strcmp(text, "Neighbor graceful restart active") == 0) {
+		s->now->is_restarting = true;
+	} else if (strcmp(text, "Local capabilities") == 0) {
+		s->in_own_capabilities = true;
+		s->now->restart_mode = HF_RESTART_OFF;
+	} else if (strcmp(text, "Neighbor capabilities") == 0) {
+		s->in_own_capabilities = false;
+	} else if (s->in_own_capabilities && strcmp(text, "Graceful restart") == 0) {
+		s->now->restart_mode = HF_RESTART_AWARE;
+	} else if (s->in_own_capabilities && value_of(text, "Restart time")) {
+		s->now->restart_mode = HF_RESTART_ON;
+	}
 }
 
 static void take_detail(struct hf_sessions *s, const char *text)
@@ -69,8 +92,15 @@ static void take_detail(struct hf_sessions *s, const char *text)
 			 value);
 	} else if ((value = value_of(text, "Neighbor address"))) {
 		snprintf(now->neighbour, sizeof(now->neighbour), "%s", value);
-	} else if (value_of(text, "Neighbor range")) {
+	} else if ((value = value_of(text, "Neighbor range"))) {
 		now->dynamic = true;
+		hf_prefix_parse(WITHOUT_SCOPE(value), &now->range);
+	} else if ((value = value_of(text, "Session"))) {
+		now->is_internal = strstr(value, "internal");
+	} else if ((value = value_of(text, "Export limit")) && s->channel >= 0) {
+		now->channel[s->channel].is_limited = strstr(value, "[HIT]");
+	} else {
+		take_restart_detail(s, text);
 	}
 }
 
@@ -80,4 +110,72 @@ void hf_sessions_take(struct hf_sessions *s, const struct hf_reply_line *line)
 		take_protocol(s, line);
 	else if (line->code == HF_REPLY_PROTOCOL_MORE)
 		take_detail(s, line->text);
+}
+
+static bool is_named_in(const struct hf_config_bgp *config, const char *name)
+{
+	for (uint32_t i = 0; i < config->peer_count; i++)
+		if (strcmp(config->peers[i], name) == 0)
+			return true;
+	return false;
+}
+
+/* BIRD names such a session by the `dynamic name`, and a number. */
+static bool is_named_after(const struct hf_session *child, const struct hf_session *parent)
+{
+	const size_t length = strlen(parent->name);
+
+	return strncmp(child->name, parent->name, length) == 0 && child->name[length] == '_';
+}
+
+/* BIRD does not say which sessions a dynamic one has added. Where names do not tell, each dynamic
+ * session gets one of those in its range. */
+static void find_children(struct hf_sessions *all, struct hf_session *parent, bool by_name)
+{
+	for (struct hf_session *s = all->session; s < all->session + all->count; s++) {
+		struct hf_address address;
+
+		if (s->is_child || (by_name ? !is_named_after(s, parent) : parent->has_child) ||
+		    hf_address_parse(WITHOUT_SCOPE(s->neighbour), &address) < 0 ||
+		    !hf_prefix_contains(&parent->range, &address))
+			continue;
+		s->is_child = parent->has_child = true;
+		s->is_expected |= parent->is_expected;
+	}
+}
+
+void hf_sessions_end(struct hf_sessions *all, const struct hf_config_bgp *config)
+{
+	struct hf_session *const end = all->session + all->count;
+
+	for (struct hf_session *s = all->session; s < end; s++)
+		s->is_expected = !config || !config->peer_count || is_named_in(config, s->name);
+	for (struct hf_session *s = all->session; s < end; s++)
+		if (s->dynamic)
+			find_children(all, s, true);
+	for (struct hf_session *s = all->session; s < end; s++)
+		if (s->dynamic)
+			find_children(all, s, false);
+}
+
+/* "192.0.2.1   eth0   Up   19:47:41.339   0.100   0.300" */
+void hf_sessions_take_bfd(struct hf_sessions *all, const struct hf_reply_line *line)
+{
+	char address[48], interface[16], state[16];
+
+	if (line->code != HF_REPLY_BFD ||
+	    sscanf(line->text, "%47s %15s %15s", address, interface, state) < 3)
+		return;
+	for (struct hf_session *s = all->session; s < all->session + all->count; s++)
+		if (strcmp(s->neighbour, address) == 0 ||
+		    strcmp(s->neighbour, HF_FORMAT("%s%%%s", address, interface)) == 0)
+			s->is_bfd_down = strcmp(state, "Up") != 0;
+}
+
+bool hf_session_carries(const struct hf_session *s, enum hf_family_index family)
+{
+	const struct hf_channel *channel = &s->channel[family];
+
+	return s->is_expected &&
+	       (s->established ? channel->up : s->is_restarting && channel->there);
 }

@@ -8,6 +8,8 @@
 #include <stdint.h>
 
 #include "bgp/core/protocols.h"
+#include "bgp/core/session_history.h"
+#include "lib/config/config.h"
 
 #define HF_SESSIONS_MAX 256
 
@@ -21,16 +23,33 @@ struct hf_channel {
 	uint32_t surplus;  /* routes of ours that it exports and should not */
 	char missing[44];  /* a VIP that it does not export; empty: none */
 	bool lacks_paths;  /* it exports some VIPs with fewer next hops than they have */
+	bool is_limited;   /* its `export limit` is hit */
+	/* An exported route that contains a VIP, but stays when the VIP goes; family 0: none. */
+	struct hf_prefix fixed_route;
 };
+
+/* This node's `graceful restart`. */
+enum hf_restart_mode { HF_RESTART_UNKNOWN, HF_RESTART_OFF, HF_RESTART_AWARE, HF_RESTART_ON };
 
 struct hf_session {
 	char name[HF_PROTOCOL_NAME_SIZE];
 	char neighbour[64];
-	char state[32]; /* "Established", or another state by BIRD's name */
-	char error[96]; /* the last one, in BIRD's words; empty: there was none */
+	struct hf_prefix range; /* of a dynamic one */
+	char state[32];		/* "Established", or another state by BIRD's name */
+	char error[96];		/* the last one, in BIRD's words; empty: there was none */
 	bool established;
-	bool dynamic; /* it accepts any neighbour of a range, and BIRD adds a session for each */
+	bool dynamic;	/* it accepts any neighbour of a range, and BIRD adds a session for each */
+	bool has_child; /* a dynamic one: BIRD has added a session */
+	bool is_child;
+	bool is_expected; /* BIRD must export VIPs to it (bgp.peers) */
+	bool is_disabled;
+	bool is_internal;   /* iBGP; known while it is established */
+	bool is_restarting; /* the router restarts gracefully, and still uses its routes */
+	bool is_bfd_down;
+	enum hf_restart_mode restart_mode;
+	int32_t since_ms; /* as in struct hf_protocol_row */
 	struct hf_channel channel[HF_FAMILIES];
+	struct hf_session_history history;
 };
 
 struct hf_sessions {
@@ -38,6 +57,8 @@ struct hf_sessions {
 	uint32_t count;
 	bool ours[HF_FAMILIES];	   /* our static protocols are there */
 	bool ours_up[HF_FAMILIES]; /* they are not disabled */
+	bool has_bfd;		   /* BIRD has a BFD protocol */
+	bool in_own_capabilities;  /* the next lines list them */
 	struct hf_session *now;	   /* the session that the next lines are about; NULL: none */
 	int channel;		   /* the family that they are about; -1: none */
 };
@@ -46,5 +67,18 @@ struct hf_sessions {
 void hf_sessions_begin(struct hf_sessions *sessions);
 /* Ignores unknown lines, because they differ between versions of BIRD. */
 void hf_sessions_take(struct hf_sessions *sessions, const struct hf_reply_line *line);
+/* To be called after the last line. Without a `config`, all sessions are expected. */
+void hf_sessions_end(struct hf_sessions *sessions, const struct hf_config_bgp *config);
+
+/* Takes a line of `show bfd sessions`. */
+void hf_sessions_take_bfd(struct hf_sessions *sessions, const struct hf_reply_line *line);
+
+static inline enum hf_family_index hf_family_index_of(const struct hf_prefix *prefix)
+{
+	return prefix->address.family == 4 ? HF_IPV4 : HF_IPV6;
+}
+
+/* Whether the session counts, and its router uses routes of this family that it got by it. */
+bool hf_session_carries(const struct hf_session *session, enum hf_family_index family);
 
 #endif

@@ -4,10 +4,10 @@
 #include <search.h>
 #include <stdlib.h>
 
+#include "lbctl/asking/sent_vips.h"
 #include "lbctl/memory.h"
 
-/* Whether BIRD has applied what lbbgp wants, or at least exports a VIP to some router. An lbbgp
- * that has just started does not know its sessions yet, so a lack of sessions does not count. */
+/* Whether BIRD has applied what lbbgp wants, or at least exports a VIP to some router. */
 static bool announces(const Holdfast__BgpState *b)
 {
 	bool exports = false;
@@ -15,15 +15,20 @@ static bool announces(const Holdfast__BgpState *b)
 	HF_EACH (s, b, sessions)
 		for (size_t k = 0; k < s->n_exported; k++)
 			exports |= s->exported[k] > 0;
-	return b->bird[0] && (!b->n_sessions || hf_bgp_established(b)) && (b->settled || exports);
+	return b->bird[0] && (b->settled || exports);
 }
 
-static void add_state(struct hf_vip_nodes *vip, uint32_t node, bool heard,
+/* An lbbgp that has just started does not know its sessions yet, which is no sign of an outage. */
+static bool may_be_sent(const Holdfast__BgpState *b, const Holdfast__VipState *v)
+{
+	if (b->n_sessions)
+		return hf_vip_is_sent(b, v);
+	return !v->unsent && (hf_vip_is(v, HF_VIP_ANNOUNCED) || hf_vip_is(v, HF_VIP_DRAINING));
+}
+
+static void add_state(struct hf_vip_nodes *vip, uint32_t node, bool out,
 		      const Holdfast__VipState *state)
 {
-	bool out =
-		heard && (hf_vip_is(state, HF_VIP_ANNOUNCED) || hf_vip_is(state, HF_VIP_DRAINING));
-
 	vip->count += out && !vip->announces[node];
 	vip->announces[node] |= out;
 	if (!vip->chosen || state->chosen_ms < vip->chosen->chosen_ms)
@@ -55,7 +60,7 @@ struct hf_vip_nodes *hf_vip_nodes_list(const struct hf_cluster *c, uint32_t *cou
 				new->announces = hf_allocate(c->count, sizeof(*new->announces));
 				++*count;
 			}
-			add_state(*known, i, heard, v);
+			add_state(*known, i, heard && may_be_sent(b, v), v);
 		}
 	}
 	tdestroy(tree, hf_keep_entry);

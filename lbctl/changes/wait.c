@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "lbctl/asking/drain_state.h"
+#include "lbctl/asking/sent_vips.h"
 #include "lbctl/changes/change.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/status.h"
@@ -159,6 +160,21 @@ static void look_at_drained_node(struct waiting *w, const struct hf_node *n)
 	hf_ask_free(&q, 1);
 }
 
+/* Whether routers are sent the service's VIP, but only by sessions that flap. */
+static bool has_flapping_route(const struct hf_cluster *c, const Holdfast__ServiceState *service)
+{
+	bool is_sent = false;
+
+	HF_EACH_NODE (n, c) {
+		if (!hf_service_is_announced_at(n, service))
+			continue;
+		if (hf_vip_has_stable_session(n->lbbgp, hf_vip_at(n, service)))
+			return false;
+		is_sent = true;
+	}
+	return is_sent;
+}
+
 static void look_at_subject(struct waiting *w, const struct hf_subject *s)
 {
 	const struct hf_problem *trouble = hf_subject_trouble(s, &w->status.problems);
@@ -173,6 +189,8 @@ static void look_at_subject(struct waiting *w, const struct hf_subject *s)
 		return;
 	if (trouble)
 		note_problem(w, trouble);
+	else if (s->kind == HF_KIND_SERVICE && has_flapping_route(w->status.cluster, s->service))
+		hf_append_text(&w->left, "all BGP sessions that announce it flap; `lbctl bgp`");
 	else if (s->kind == HF_KIND_SERVICE)
 		is_told_by_all(w, HF_PART_SERVICES);
 }

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lbctl/asking/sent_vips.h"
 #include "lbctl/problems/find.h"
 #include "lbctl/asking/vip_nodes.h"
 #include "lib/format.h"
@@ -38,6 +39,18 @@ static void find_of_bird(struct hf_problems *problems, const struct hf_node *n)
 				       command[0] ? HF_ON_NODE(n, "%s", command) : "lbctl bgp",
 				       "%.*s", length, text);
 	}
+}
+
+/* A session that is down at the moment is reported as such. */
+static void find_flapping_sessions(struct hf_problems *problems, const struct hf_node *n)
+{
+	HF_EACH (s, n->lbbgp, sessions)
+		if (hf_session_flaps(s) && hf_session_is_established(s))
+			hf_problem_add(
+				problems, HOLDFAST__PROBLEM__SESSION_FLAPS, HF_FAULT, n,
+				HF_ON_NODE(n, "journalctl -u bird -u lbbgp"),
+				"session %s flaps: it has gone down %u times in the last minute",
+				s->name, s->resets);
 }
 
 static void find_meant_vip(struct hf_problems *problems, const struct hf_node *n,
@@ -83,6 +96,7 @@ static void find_open_interfaces(struct hf_problems *problems, const struct hf_n
 void hf_problems_of_bgp(struct hf_problems *problems, const struct hf_node *n)
 {
 	find_of_bird(problems, n);
+	find_flapping_sessions(problems, n);
 	if (n->lbnode && n->lbnode->draining)
 		return;
 	if (n->lbnode)
@@ -122,9 +136,14 @@ static uint64_t withdrawn_ms(const struct hf_cluster *c, const char *address)
 	int64_t least = 0;
 
 	HF_EACH_NODE (n, c)
-		HF_EACH (v, n->lbbgp, vips)
-			if ((!least || v->since_ms < least) && strcmp(v->address, address) == 0)
+		HF_EACH (v, n->lbbgp, vips) {
+			if (strcmp(v->address, address) != 0)
+				continue;
+			if (v->unsent) /* its time is that of the announcement */
+				return 0;
+			if (!least || v->since_ms < least)
 				least = v->since_ms;
+		}
 	return least;
 }
 

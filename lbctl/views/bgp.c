@@ -2,6 +2,7 @@
 /* lbctl bgp: which VIPs are announced to which peers, and why others are withdrawn.
  * lbctl vips: which node holds which address on its segment. */
 #include "lbctl/asking/gather.h"
+#include "lbctl/asking/sent_vips.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/view.h"
 #include "lbctl/asking/vip_nodes.h"
@@ -34,8 +35,8 @@ static void add_speaker_row(struct hf_table *t, const struct hf_node *n)
 				: hf_cell_text(HF_BAD, "over"));
 	hf_table_add(t,
 		     b->bird[0] ? hf_cell_plain(b->bird) : hf_cell_text(HF_BAD, "not connected"));
-	hf_table_add(t,
-		     hf_bgp_is_known(b) ? hf_cell_part(b->out_count, b->vip_count) : HF_NOT_KNOWN);
+	hf_table_add(t, hf_bgp_is_known(b) ? hf_cell_part(hf_vips_count_sent(b), b->vip_count)
+					   : HF_NOT_KNOWN);
 	hf_table_add(t, hf_cell_text(HF_DOUBTFUL, "%s",
 				     b->draining  ? "the node is drained"
 				     : b->drained ? "all VIPs are drained"
@@ -58,6 +59,9 @@ static struct hf_cell list_exports(const Holdfast__SessionState *s)
 	}
 	if (!s->expected)
 		hf_append_text(&cell.text, " (not in bgp.peers)");
+	if (s->resets)
+		hf_append_text(&cell.text, "; %u reset%s in the last minute", s->resets,
+			       s->resets > 1 ? "s" : "");
 	return cell;
 }
 
@@ -84,6 +88,8 @@ static struct hf_cell explain_vip(const Holdfast__VipState *v)
 	if (v->left_ms)
 		hf_append_text(&cell.text, "%sfor another %s", cell.text[0] ? ", " : "",
 			       HF_DURATION((v->left_ms + 999) / 1000));
+	if (v->unsent)
+		hf_append_text(&cell.text, "%sno router is sent it", cell.text[0] ? "; " : "");
 	if (v->reachable < v->usable)
 		hf_append_text(&cell.text, "%sonly %u of its backends can be reached",
 			       cell.text[0] ? "; " : "", v->reachable);
@@ -103,7 +109,7 @@ static void add_vip_row(struct hf_table *t, const struct hf_node *n, const Holdf
 {
 	hf_table_add(t, hf_cell_node(n));
 	hf_table_add(t, hf_cell_plain(v->address));
-	hf_table_add(t, hf_bgp_is_known(n->lbbgp)
+	hf_table_add(t, hf_bgp_is_known(n->lbbgp) && !v->unsent
 				? hf_cell_state(v->state)
 				: hf_cell_text(HF_DOUBTFUL, "to be %s", v->state));
 	hf_table_add(t, hf_cell_duration(v->since_ms));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* What `lbctl describe` says about a subject, as JSON. The text is printed from this. No I/O. */
+#include "lbctl/asking/sent_vips.h"
 #include "lbctl/views/status.h"
 
 #include <string.h>
@@ -279,7 +280,7 @@ static void describe_node(struct description *d)
 
 		put_field(d, "sessions_established", json_integer(established));
 		put_field(d, "sessions", json_integer((json_int_t)n->lbbgp->n_sessions));
-		put_field(d, "vips_announced", json_integer(established ? n->lbbgp->out_count : 0));
+		put_field(d, "vips_announced", json_integer(hf_vips_count_sent(n->lbbgp)));
 		put_field(d, "vips", json_integer(n->lbbgp->vip_count));
 	}
 }

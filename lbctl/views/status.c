@@ -9,6 +9,7 @@
 
 #include "lbctl/asking/cluster_json.h"
 #include "lbctl/asking/gather.h"
+#include "lbctl/asking/sent_vips.h"
 #include "lbctl/message.h"
 #include "lbctl/problems/find.h"
 #include "lbctl/asking/rates.h"
@@ -139,7 +140,7 @@ static json_t *json_of_lbbgp(const Holdfast__BgpState *b)
 	return json_pack("{s:I, s:I, s:I, s:I}", "vips", (json_int_t)b->vip_count, "sessions",
 			 (json_int_t)b->n_sessions, "sessions_established",
 			 (json_int_t)hf_bgp_established(b), "vips_announced",
-			 (json_int_t)(hf_bgp_established(b) ? b->out_count : 0));
+			 (json_int_t)hf_vips_count_sent(b));
 }
 
 static json_t *json_of_summary(const struct hf_status *s, const struct hf_node *n)

@@ -4,6 +4,7 @@
 #include <time.h>
 
 #include "lbctl/asking/cluster_json.h"
+#include "lbctl/asking/sent_vips.h"
 #include "lbctl/memory.h"
 #include "lbctl/asking/rates.h"
 #include "lbctl/views/status.h"
@@ -67,8 +68,7 @@ static void add_summary_row(struct hf_table *t, const struct hf_status *status,
 	hf_table_add(t, f ? hf_cell_plain(hf_node_version(n)) : HF_NOT_KNOWN);
 	if (b) {
 		hf_table_add(t, hf_cell_part(sessions, b->n_sessions));
-		/* Without a session, no router gets the announcements. */
-		hf_table_add(t, hf_cell_part(sessions ? b->out_count : 0, b->vip_count));
+		hf_table_add(t, hf_cell_part(hf_vips_count_sent(b), b->vip_count));
 	} else {
 		hf_table_add(t, f && !f->bgp ? hf_cell_plain("-") : HF_NOT_KNOWN);
 		hf_table_add(t, f && !f->bgp ? tell_held(f) : HF_NOT_KNOWN);

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lbctl/asking/sent_vips.h"
 #include "lbctl/asking/sums.h"
 #include "lbctl/memory.h"
 #include "lib/format.h"
@@ -112,8 +113,7 @@ bool hf_service_is_announced_at(const struct hf_node *n, const Holdfast__Service
 {
 	const Holdfast__VipState *v = hf_vip_at(n, s);
 
-	return v && (hf_vip_is(v, HF_VIP_ANNOUNCED) || hf_vip_is(v, HF_VIP_DRAINING)) &&
-	       hf_bgp_established(n->lbbgp);
+	return v && hf_vip_is_sent(n->lbbgp, v);
 }
 
 /* A dot or colon belongs to a name only if the name goes on, as in an address. */

@@ -71,28 +71,6 @@ static void a_newer_text(void **state)
 	assert_string_equal(file, TWO);
 }
 
-/* A node that can tell no router of its IPv6 VIPs is no announcer, be its IPv4 sessions up. */
-static void who_is_heard(void **state)
-{
-	const struct hf_config_bgp config = { .local_as = 65001 };
-	struct hf_vip vips[2] = { { .facts.prefix.address.family = 4 },
-				  { .facts.prefix.address.family = 6 } };
-	struct hf_announcer announcer = { .vips = vips, .count = 2 };
-	struct hf_look look = { .is_known = true, .sessions.count = 2 };
-	struct hf_session *session = look.sessions.session;
-
-	(void)state;
-	session[0] = (struct hf_session){ .established = true, .channel[HF_IPV4].up = true };
-	session[1] = (struct hf_session){ .established = true, .channel[HF_IPV6].up = true };
-	assert_true(hf_is_heard(&config, &look, &announcer));
-	session[1].established = false;
-	assert_false(hf_is_heard(&config, &look, &announcer));
-	announcer.count = 1;
-	assert_true(hf_is_heard(&config, &look, &announcer));
-	look.is_known = false;
-	assert_false(hf_is_heard(&config, &look, &announcer));
-}
-
 static void what_a_filter_eats_is_told(void **state)
 {
 	static const char some[] =
@@ -154,7 +132,6 @@ static void several_next_hops(void **state)
 	assert_non_null(strstr(problems.text[0], "add paths tx"));
 }
 
-/* What stands for neighbours to come is no session that is down; a protocol of ours may be. */
 static void dynamic_and_disabled(void **state)
 {
 	const struct hf_config_bgp config = { .local_as = 65001 };
@@ -171,8 +148,9 @@ static void dynamic_and_disabled(void **state)
 		 "0000 \n");
 	assert_true(d.look.is_known);
 	hf_problems_of_bird(&problems, &config, &d, true);
-	assert_int_equal(problems.count, 2);
+	assert_int_equal(problems.count, 3);
 	assert_non_null(strstr(problems.text[1], "someone has disabled holdfast4"));
+	assert_non_null(strstr(problems.text[2], "spine3 is not up: no router has begun it"));
 }
 
 /* A session without an export table: what its filter would say. */
@@ -184,7 +162,7 @@ static void without_an_export_table(void **state)
 	say(STATUS("1"));
 	say(ALL);
 	say("8001 No export table in channel spine1.ipv4\n");
-	assert_non_null(strstr(commands, "show route protocol holdfast4 export 'spine1'\n"));
+	assert_non_null(strstr(commands, "show route export 'spine1' where "));
 	say("0000 \n");
 	assert_true(d.look.is_known);
 	assert_true(d.look.sessions.session[0].channel[HF_IPV4].told);
@@ -196,7 +174,6 @@ int main(void)
 		cmocka_unit_test(lines_wherever_they_are_cut),
 		cmocka_unit_test(a_text_comes_in_force),
 		cmocka_unit_test(a_newer_text),
-		cmocka_unit_test(who_is_heard),
 		cmocka_unit_test(what_a_filter_eats_is_told),
 		cmocka_unit_test(several_next_hops),
 		cmocka_unit_test(dynamic_and_disabled),

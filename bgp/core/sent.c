@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "bgp/core/sent.h"
+
+#define SENT_WITHIN HF_MS(2000) /* for BIRD to load a new VIP, and for a look at it */
+
+static bool has_router(const struct hf_look *look, enum hf_family_index family)
+{
+	for (uint32_t i = 0; look->is_known && i < look->sessions.count; i++)
+		if (hf_session_carries(&look->sessions.session[i], family))
+			return true;
+	return false;
+}
+
+void hf_sent_update(struct hf_announcer *a, const struct hf_look *look, struct hf_ms now)
+{
+	const bool is_heard[HF_FAMILIES] = { has_router(look, HF_IPV4), has_router(look, HF_IPV6) };
+
+	for (uint32_t i = 0; i < a->count; i++) {
+		struct hf_vip *vip = &a->vips[i];
+
+		vip->is_unheard = !is_heard[hf_family_index_of(&vip->facts.prefix)];
+		/* Until a text of ours is in force, looks do not know which VIPs to expect. */
+		if (vip->is_unheard || !hf_vip_is_out(vip) || !look->exports.is_complete ||
+		    look->in_force_at.ms == HF_NEVER)
+			continue;
+		if (hf_exports_was_sent(&look->exports, &vip->facts.prefix))
+			vip->is_filtered = false;
+		else if (!look->is_fresh && now.ms >= vip->since.ms + SENT_WITHIN.ms)
+			vip->is_filtered = true;
+	}
+}
+
+bool hf_is_heard(const struct hf_announcer *a, const struct hf_look *look)
+{
+	if (!look->is_known || look->in_force_at.ms == HF_NEVER)
+		return false;
+	for (uint32_t i = 0; i < a->count; i++)
+		if (!a->vips[i].is_unheard)
+			return true;
+	return !a->count;
+}
+
+bool hf_is_unsent(const struct hf_vip *vip, const struct hf_look *look)
+{
+	return look->is_known && hf_vip_is_out(vip) && (vip->is_unheard || vip->is_filtered);
+}
+
+bool hf_has_restarting_router(const struct hf_look *look)
+{
+	for (uint32_t i = 0; look->is_known && i < look->sessions.count; i++) {
+		const struct hf_session *s = &look->sessions.session[i];
+
+		if (s->is_expected && s->is_restarting && !s->established)
+			return true;
+	}
+	return false;
+}

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Which VIPs routers are sent, by the last look at BIRD. That may be less than lbbgp announces: a
+ * session may be down, a filter may reject a VIP, or BIRD may not have loaded it. No I/O. */
+#ifndef HF_BGP_SENT_H
+#define HF_BGP_SENT_H
+
+#include "bgp/core/announce.h"
+#include "bgp/core/look.h"
+
+/* Sets `is_unheard` and `is_filtered` of all VIPs. */
+void hf_sent_update(struct hf_announcer *announcer, const struct hf_look *look, struct hf_ms now);
+
+/* Whether a router takes routes of a family in which this node has VIPs, or it has none. */
+bool hf_is_heard(const struct hf_announcer *announcer, const struct hf_look *look);
+
+/* Whether the VIP is announced, but is known to reach no router. */
+bool hf_is_unsent(const struct hf_vip *vip, const struct hf_look *look);
+
+/* Whether a router restarts gracefully. It uses its old routes, and hears of no withdrawal. */
+bool hf_has_restarting_router(const struct hf_look *look);
+
+#endif

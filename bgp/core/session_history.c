@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "bgp/core/session_history.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "bgp/core/sessions.h"
+
+/* BIRD computes its times anew for each reply, so they jitter. */
+#define JITTER_MS 1000
+
+/* BIRD's words for a Cease with subcode 1 (RFC 4486). The next attempt's error replaces them. */
+#define PREFIX_LIMIT "Received: Maximum number of prefixes reached"
+
+static const struct hf_session *find_by_name(const struct hf_sessions *all, const char *name)
+{
+	for (uint32_t i = 0; i < all->count; i++)
+		if (strcmp(all->session[i].name, name) == 0)
+			return &all->session[i];
+	return NULL;
+}
+
+/* A session may also go down and come back between two looks. */
+static bool was_reset(const struct hf_session *s, const struct hf_session *before)
+{
+	if (!before->established || s->is_disabled || s->is_restarting)
+		return false;
+	return !s->established || (s->since_ms >= 0 && before->since_ms >= 0 &&
+				   abs(s->since_ms - before->since_ms) > JITTER_MS);
+}
+
+static void add_reset(struct hf_session_history *h, struct hf_ms now)
+{
+	memmove(h->reset_at + 1, h->reset_at, (HF_RESETS_MAX - 1) * sizeof(*h->reset_at));
+	h->reset_at[0] = h->unstable_at = now;
+	h->resets += h->resets < HF_RESETS_MAX;
+}
+
+static void update_session(struct hf_session *s, const struct hf_session *before, struct hf_ms now)
+{
+	struct hf_session_history *h = &s->history;
+
+	if (before)
+		*h = before->history;
+	if (before && was_reset(s, before))
+		add_reset(h, now);
+	while (h->resets && now.ms - h->reset_at[h->resets - 1].ms >= HF_RESETS_WINDOW.ms)
+		h->resets--;
+	if (!before || !s->established)
+		h->unstable_at = now;
+	h->is_stable = now.ms - h->unstable_at.ms >= HF_SESSION_STABLE.ms;
+	h->hit_prefix_limit = !h->is_stable && !s->is_disabled &&
+			      (h->hit_prefix_limit || strcmp(s->error, PREFIX_LIMIT) == 0);
+	h->has_exported |= s->channel[HF_IPV4].exported || s->channel[HF_IPV6].exported;
+}
+
+void hf_session_history_update(struct hf_sessions *all, const struct hf_sessions *before,
+			       struct hf_ms now)
+{
+	for (struct hf_session *s = all->session; s < all->session + all->count; s++)
+		update_session(s, find_by_name(before, s->name), now);
+}

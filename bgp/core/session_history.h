@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* What has happened to a BGP session lately. A single look at BIRD may catch a session that flaps
+ * in a good moment. No I/O. */
+#ifndef HF_BGP_SESSION_HISTORY_H
+#define HF_BGP_SESSION_HISTORY_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "lib/time.h"
+
+#define HF_RESETS_WINDOW HF_MS(60000)
+#define HF_RESETS_MAX	 16
+
+/* After this long, BFD must have come up, and the router has accepted all routes. */
+#define HF_SESSION_STABLE HF_MS(5000)
+
+struct hf_sessions;
+
+struct hf_session_history {
+	struct hf_ms reset_at[HF_RESETS_MAX]; /* when it went down; the latest first */
+	uint32_t resets;		      /* within HF_RESETS_WINDOW */
+	struct hf_ms unstable_at;	      /* when it was last down, or was first seen */
+	bool is_stable;			      /* it has been established for HF_SESSION_STABLE */
+	bool hit_prefix_limit; /* the router has ended it for that, since it was last stable */
+	bool has_exported;     /* a VIP, at any time */
+};
+
+/* Continues the histories of the look `before` in the sessions of a new one. */
+void hf_session_history_update(struct hf_sessions *sessions, const struct hf_sessions *before,
+			       struct hf_ms now);
+
+#endif

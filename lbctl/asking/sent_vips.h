@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Judges by lbbgp's answer which VIPs a node's routers are sent. No I/O. */
+#ifndef HF_LBCTL_SENT_VIPS_H
+#define HF_LBCTL_SENT_VIPS_H
+
+#include "lbctl/asking/cluster.h"
+
+/* Whether the session has gone down more than once in the last minute. */
+bool hf_session_flaps(const Holdfast__SessionState *session);
+
+/* Whether a router takes routes of the VIP's family from the node. */
+bool hf_vip_has_session(const Holdfast__BgpState *lbbgp, const Holdfast__VipState *vip);
+/* The same, by a session that does not flap. */
+bool hf_vip_has_stable_session(const Holdfast__BgpState *lbbgp, const Holdfast__VipState *vip);
+
+/* Whether the node announces the VIP, drained or not, and a router is sent that. */
+bool hf_vip_is_sent(const Holdfast__BgpState *lbbgp, const Holdfast__VipState *vip);
+uint32_t hf_vips_count_sent(const Holdfast__BgpState *lbbgp);
+
+#endif
