@@ -2,6 +2,7 @@
 add_library(bgp_core STATIC
     core/announce.c
     core/apply.c
+    core/cover.c
     core/driver.c
     core/exports.c
     core/include.c

@@ -10,6 +10,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "bgp/core/cover.h"
 #include "bgp/host.h"
 #include "bgp/core/sent.h"
 #include "bgp/device.h"
@@ -119,6 +120,7 @@ static bool take_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct hf
 		if (hf_vip_sets_choose(&b->sets, &b->speakers, b->draft, b->draft_count, now) < 0)
 			hf_error("no memory to choose which nodes announce which VIP: this one "
 				 "announces all");
+		b->announcer.is_forced = lease->is_forced;
 		if (hf_announcer_lease(&b->announcer, lease->ready, lease->draining, b->draft,
 				       b->draft_count, sent.ms < now.ms ? sent : now) < 0)
 			hf_error("no memory for lbnode's lease of %u VIPs", b->draft_count);
@@ -130,7 +132,9 @@ static bool take_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct hf
 			 !hf_has_restarting_router(&b->driver.look);
 	body.can_announce = b->announcer.ready && !b->announcer.drained &&
 			    hf_is_heard(&b->announcer, &b->driver.look);
-	body.lacks = hf_announcer_lacks(&b->announcer);
+	body.lacks = hf_cover_lacks(&b->announcer);
+	for (uint32_t i = 0; i < b->announcer.count; i++)
+		body.is_needed |= b->announcer.vips[i].is_last_resort;
 	return hf_connection_send_body(to, &body.base) == 0;
 }
 
@@ -187,7 +191,8 @@ static void fill_vip(const struct hf_bgp *b, const struct hf_vip *vip, uint32_t 
 	to->state = (char *)hf_vip_state_name(vip->state);
 	to->why = (char *)hf_vip_why_text(vip->why);
 	to->since_ms = now.ms - vip->since.ms;
-	if ((vip->state == HF_VIP_HELD || vip->state == HF_VIP_DRAINING) && vip->until.ms > now.ms)
+	if ((vip->state == HF_VIP_HELD || vip->state == HF_VIP_DRAINING) && !vip->is_last_resort &&
+	    vip->until.ms > now.ms)
 		to->left_ms = vip->until.ms - now.ms;
 	to->usable = vip->facts.usable;
 	to->reachable = vip->facts.reachable;
@@ -196,6 +201,7 @@ static void fill_vip(const struct hf_bgp *b, const struct hf_vip *vip, uint32_t 
 	to->drained = vip->drained;
 	to->wanted = vip->facts.nodes;
 	to->elsewhere = is_elsewhere(vip);
+	to->last_resort = vip->is_last_resort;
 	to->unsent = hf_is_unsent(vip, &b->driver.look);
 	if (!set)
 		return;

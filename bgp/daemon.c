@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "bgp/core/cover.h"
 #include "bgp/core/include.h"
 #include "bgp/core/sent.h"
 #include "bgp/device.h"
@@ -60,7 +61,10 @@ static void log_vip(const struct hf_vip *vip, uint32_t others)
 	hf_vips_format(&vip->facts.prefix, text);
 	if (others)
 		snprintf(more, sizeof(more), " and %u more", others);
-	if (vip->state == HF_VIP_ANNOUNCED)
+	if (vip->is_last_resort)
+		hf_warning("announcing %s%s as a last resort: %s, but no other node takes over",
+			   text, more, hf_vip_why_text(vip->why));
+	else if (vip->state == HF_VIP_ANNOUNCED)
 		hf_notice("announcing %s%s", text, more);
 	else if (vip->state == HF_VIP_DRAINING && vip->why == HF_WHY_NO_LEASE)
 		hf_warning("announcing %s%s as a last resort: %s", text, more,
@@ -87,7 +91,8 @@ static void log_news(struct hf_announcer *a)
 		for (uint32_t k = i + 1; k < a->count; k++) {
 			struct hf_vip *other = &a->vips[k];
 
-			if (!other->news || other->state != vip->state || other->why != vip->why)
+			if (!other->news || other->state != vip->state || other->why != vip->why ||
+			    other->is_last_resort != vip->is_last_resort)
 				continue;
 			other->news = false;
 			others++;
@@ -120,6 +125,7 @@ void hf_bgp_settle(struct hf_bgp *b)
 	hf_announcer_excuse(&b->announcer, b->due, now);
 	hf_driver_excuse(&b->driver, b->due, now);
 	hf_sent_update(&b->announcer, &b->driver.look, now);
+	hf_cover_update(&b->announcer, &b->speakers);
 	next = hf_announcer_turn(&b->announcer, now);
 	log_news(&b->announcer);
 	plan(b, now);

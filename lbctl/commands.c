@@ -51,7 +51,8 @@ const struct hf_command hf_commands[] = {
 	  1, 1, HF_TAKES_JSON, "lbctl probe 203.0.113.10:443", NULL },
 	{ "drain", "node|backend|service NAME", "Take it out of service, but keep its connections",
 	  hf_command_drain, 2, 2,
-	  HF_TAKES_JSON | HF_TAKES_NODE | HF_TAKES_BY | HF_TAKES_FOR | HF_TAKES_TIMEOUT,
+	  HF_TAKES_JSON | HF_TAKES_NODE | HF_TAKES_BY | HF_TAKES_FOR | HF_TAKES_TIMEOUT |
+		  HF_TAKES_FORCE,
 	  "lbctl drain backend web/web1 --reason \"new disk\" --for 3600", NULL },
 	{ "undrain", "node|backend|service NAME", "Put it back into service", hf_command_undrain, 2,
 	  2, HF_TAKES_JSON | HF_TAKES_NODE | HF_TAKES_BY, "lbctl undrain node lb2", NULL },
@@ -174,7 +175,7 @@ const struct hf_setting hf_settings[] = {
 	  "problem" },
 	{ "force", 0, NULL, HF_TAKES_FORCE, SETS(FLAG, force), 3,
 	  "With reload, apply: also if some nodes can't load their file; with replace: also if "
-	  "settings are lost" },
+	  "settings are lost; with drain node: also if no other node announces its VIPs" },
 	{ "offline", 0, NULL, HF_TAKES_OFFLINE, SETS(FLAG, offline), 3,
 	  "With check: ignore the key file, for machines that are not nodes" },
 	{ "strict", 0, NULL, HF_TAKES_STRICT, SETS(FLAG, strict), 3,

@@ -97,6 +97,7 @@ add_test(NAME long.downgrade COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/compat/
 set_tests_properties(long.downgrade PROPERTIES LABELS long TIMEOUT ${LONG_TIMEOUT} SKIP_RETURN_CODE 77) # it builds former releases
 hf_test(unit sets bgp_core)
 hf_test(unit announce bgp_core)
+hf_test(unit cover bgp_core)
 hf_test(unit carrier bgp_core)
 hf_test(unit bird bird_talk)
 hf_test(unit bird_operator bird_talk)

@@ -185,7 +185,19 @@ static enum hf_vip_why drain_of(const struct hf_announcer *a, const struct hf_vi
 	if (vip->facts.elsewhere &&
 	    (!hf_vip_is_out(vip) || now.ms >= vip->moved.ms + HF_MOVE_GRACE.ms))
 		return HF_WHY_ELSEWHERE;
-	return HF_WHY_NOT_AT_ALL;
+	if (vip->facts.is_cut_off)
+		return HF_WHY_CUT_OFF;
+	return a->has_open_link && !vip->is_alone ? HF_WHY_OPEN_LINK : HF_WHY_NOT_AT_ALL;
+}
+
+/* An operator who drains VIPs, or forces the node's drain, wants them gone in any case. */
+static bool is_last_resort(const struct hf_announcer *a, const struct hf_vip *vip,
+			   enum hf_vip_why drain)
+{
+	if (drain == HF_WHY_CUT_OFF)
+		return vip->is_alone;
+	return drain == HF_WHY_NODE_DRAINED && vip->is_needed && !a->is_forced && !a->drained &&
+	       !vip->drained;
 }
 
 static uint32_t penalty_now(const struct hf_vip *vip, struct hf_ms now)
@@ -223,68 +235,101 @@ static void enter(struct hf_vip *vip, enum hf_vip_state state, struct hf_ms now)
 	vip->state = state;
 	vip->since = now;
 	vip->news = true;
+	vip->is_early = vip->is_last_resort = false;
 }
 
 static void withdraw(struct hf_vip *vip, enum hf_vip_why fault, struct hf_ms now)
 {
-	if (fault == HF_WHY_FEW_BACKENDS || fault == HF_WHY_UNREACHABLE)
+	/* All nodes have such a fault together, so none could take over while the VIP is held. */
+	const bool is_of_pool = fault == HF_WHY_FEW_BACKENDS || fault == HF_WHY_NO_BACKENDS;
+
+	if (fault == HF_WHY_UNREACHABLE && !vip->damped)
 		punish(vip, now);
-	vip->fault = fault;
+	vip->fault = is_of_pool ? HF_WHY_NOT_AT_ALL : fault;
 	enter(vip, HF_VIP_WITHDRAWN, now);
 }
 
-/* Runs the state machine that announce.h draws. A VIP may take several steps at once. */
-static void step(const struct hf_announcer *a, struct hf_vip *vip, struct hf_ms now)
+static void begin_drain(const struct hf_announcer *a, struct hf_vip *vip, struct hf_ms now)
 {
-	enum hf_vip_why fault = fault_of(a, vip, now), drain = drain_of(a, vip, now);
+	enter(vip, HF_VIP_DRAINING, now);
+	vip->until.ms = now.ms + a->rules.drain_time_ms;
+}
 
-	switch (vip->state) {
-	case HF_VIP_WITHDRAWN:
+static void step_held(struct hf_vip *vip, struct hf_ms now)
+{
+	if (now.ms < vip->until.ms && !vip->is_alone)
+		return;
+	enter(vip, HF_VIP_ANNOUNCED, now);
+	vip->is_early = now.ms < vip->until.ms;
+	vip->damped &= vip->is_early;
+}
+
+static void step_early(struct hf_vip *vip, struct hf_ms now)
+{
+	const int64_t age = now.ms - vip->since.ms;
+
+	if (age >= HF_EARLY_GRACE.ms || now.ms >= vip->until.ms) {
+		if (vip->damped)
+			vip->penalty = 0;
+		vip->damped = false;
+		vip->is_early = age < 2 * HF_EARLY_GRACE.ms && now.ms < vip->until.ms;
+	} else if (vip->damped && !vip->is_alone) {
+		enter(vip, HF_VIP_HELD, now);
+		vip->why = HF_WHY_DAMPED;
+	}
+}
+
+static void step_draining(const struct hf_announcer *a, struct hf_vip *vip, enum hf_vip_why drain,
+			  struct hf_ms now)
+{
+	if (vip->is_last_resort != is_last_resort(a, vip, drain)) {
+		vip->is_last_resort = !vip->is_last_resort;
+		vip->until.ms = now.ms + a->rules.drain_time_ms;
+		vip->news = true;
+	}
+	/* An adopted VIP stays marked until the first lease has come. */
+	if (!drain && a->leased)
+		enter(vip, HF_VIP_ANNOUNCED, now);
+	else if (drain && drain != HF_WHY_NO_LEASE && !vip->is_last_resort &&
+		 now.ms >= vip->until.ms)
+		withdraw(vip, HF_WHY_NOT_AT_ALL, now);
+}
+
+/* Takes one step of the state machine that announce.h draws. Returns whether another may follow. */
+static bool step(const struct hf_announcer *a, struct hf_vip *vip, struct hf_ms now)
+{
+	const enum hf_vip_why fault = fault_of(a, vip, now), drain = drain_of(a, vip, now);
+	const enum hf_vip_state state = vip->state;
+
+	if (state != HF_VIP_HELD || fault || drain)
 		vip->why = fault ? fault : drain;
-		if (vip->why)
-			return;
+	if (state == HF_VIP_HELD && (fault || drain)) {
+		enter(vip, HF_VIP_WITHDRAWN, now);
+		vip->news = false; /* it was not announced */
+	} else if (state == HF_VIP_HELD) {
+		step_held(vip, now);
+	} else if (fault) {
+		if (state != HF_VIP_WITHDRAWN)
+			withdraw(vip, fault, now);
+	} else if (state == HF_VIP_DRAINING) {
+		step_draining(a, vip, drain, now);
+	} else if (drain) {
+		if (state == HF_VIP_ANNOUNCED || is_last_resort(a, vip, drain))
+			begin_drain(a, vip, now);
+	} else if (state == HF_VIP_WITHDRAWN) {
 		enter(vip, HF_VIP_HELD, now);
 		vip->until = hold_until(a, vip, now);
-		step(a, vip, now);
-		return;
-	case HF_VIP_HELD:
-		if (fault || drain) {
-			enter(vip, HF_VIP_WITHDRAWN, now);
-			vip->news = false; /* it was not announced */
-			vip->why = fault ? fault : drain;
-		} else if (now.ms >= vip->until.ms) {
-			enter(vip, HF_VIP_ANNOUNCED, now);
-			vip->why = HF_WHY_NOT_AT_ALL;
-			vip->damped = false;
-		}
-		return;
-	case HF_VIP_ANNOUNCED:
-		vip->why = HF_WHY_NOT_AT_ALL;
-		if (fault) {
-			vip->why = fault;
-			withdraw(vip, fault, now);
-		} else if (drain) {
-			enter(vip, HF_VIP_DRAINING, now);
-			vip->until.ms = now.ms + a->rules.drain_time_ms;
-			step(a, vip, now);
-		}
-		return;
-	case HF_VIP_DRAINING:
-		vip->why = fault ? fault : drain;
-		/* An adopted VIP stays marked until the first lease has come. */
-		if (!fault && !drain && a->leased)
-			enter(vip, HF_VIP_ANNOUNCED, now);
-		else if (fault || (drain && drain != HF_WHY_NO_LEASE && now.ms >= vip->until.ms))
-			withdraw(vip, fault, now);
-		return;
+	} else if (vip->is_early) {
+		step_early(vip, now);
 	}
+	return vip->state != state && vip->state != HF_VIP_WITHDRAWN;
 }
 
 /* Whether the VIP changes its state at `until`. */
 static bool waits(const struct hf_vip *vip)
 {
-	return vip->state == HF_VIP_HELD ||
-	       (vip->state == HF_VIP_DRAINING && vip->why != HF_WHY_NO_LEASE);
+	return vip->state == HF_VIP_HELD || (vip->state == HF_VIP_DRAINING &&
+					     vip->why != HF_WHY_NO_LEASE && !vip->is_last_resort);
 }
 
 /* Extends a grace period by moving its beginning, `since`, unless it had already ended. */
@@ -322,7 +367,8 @@ struct hf_ms hf_announcer_turn(struct hf_announcer *a, struct hf_ms now)
 			vip->moved.ms = HF_NEVER;
 		else if (vip->moved.ms == HF_NEVER)
 			vip->moved = now;
-		step(a, vip, now);
+		while (step(a, vip, now))
+			;
 		if (waits(vip))
 			set_earlier(&next, vip->until.ms, now);
 		if (vip->facts.elsewhere && hf_vip_is_out(vip))
@@ -342,21 +388,6 @@ uint64_t hf_vip_key(const struct hf_prefix *vip)
 	return hf_mix(key ^ ((uint64_t)word[2] << 32 | word[3]));
 }
 
-uint64_t hf_announcer_lacks(const struct hf_announcer *a)
-{
-	uint64_t bits = 0;
-
-	for (uint32_t i = 0; i < a->count; i++) {
-		const struct hf_vip *vip = &a->vips[i];
-		bool held = vip->state == HF_VIP_HELD && vip->fault == HF_WHY_UNREACHABLE;
-
-		if (vip->facts.nodes && vip->served && !hf_vip_is_out(vip) &&
-		    (held || vip->why == HF_WHY_UNREACHABLE || vip->why == HF_WHY_VIP_DRAINED))
-			bits |= hf_vip_bit(hf_vip_key(&vip->facts.prefix));
-	}
-	return bits;
-}
-
 const char *hf_vip_why_text(enum hf_vip_why why)
 {
 	static const char *const texts[] = {
@@ -370,6 +401,8 @@ const char *hf_vip_why_text(enum hf_vip_why why)
 		[HF_WHY_NODE_DRAINED] = "the node is drained",
 		[HF_WHY_VIP_DRAINED] = "it is drained on this node",
 		[HF_WHY_ELSEWHERE] = "other nodes announce it",
+		[HF_WHY_CUT_OFF] = "no uplink of this node reaches the backends",
+		[HF_WHY_OPEN_LINK] = "a session is on an interface without the data plane",
 		[HF_WHY_HOLD_DOWN] = "it is held for a moment after a fault",
 		[HF_WHY_DAMPED] = "damped: it has come and gone too often",
 	};

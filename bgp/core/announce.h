@@ -25,9 +25,12 @@
  * A VIP that other nodes are to announce (sets.h) counts as drained here. This is not a fault. It
  * takes effect after HF_MOVE_GRACE, when the others certainly announce the VIP.
  *
- * HELD lasts `hold_down` after a fault, and ends at once at the first start and after a drain. A
- * VIP that has lost its backends repeatedly is held longer: route flap damping (RFC 2439, section
- * 4.2) with the figures below.
+ * HELD lasts `hold_down` after a fault of this node, and ends at once at the first start and after
+ *a drain. If the node has lost its way to the backends repeatedly, the VIP is held longer: route
+ *flap damping (RFC 2439, section 4.2) with the figures below.
+ *
+ * These precautions help only while another node takes over (cover.h). If none does, a held VIP is
+ * announced early, and that of a drained node is DRAINING, as a last resort.
  */
 #ifndef HF_BGP_ANNOUNCE_H
 #define HF_BGP_ANNOUNCE_H
@@ -42,13 +45,18 @@
 
 #define HF_VIPS_MAX 4096 /* as many as services */
 
-/* Each withdrawal for lack of backends adds a penalty, which halves with time. Above SUPPRESS the
- * VIP is held until the penalty is below REUSE. That takes 66 s at most, since a held VIP gets no
- * penalties. */
+/* Each withdrawal for unreachable backends adds a penalty, which halves with time. Above SUPPRESS
+ * the VIP is held until the penalty is below REUSE. That takes 66 s at most, since a held VIP gets
+ * no penalties. */
 #define HF_DAMP_PENALTY	  1000
 #define HF_DAMP_SUPPRESS  2500
 #define HF_DAMP_REUSE	  750
 #define HF_DAMP_HALF_LIFE HF_MS(30000)
+
+/* A node that was cut off needs a moment to hear the others again. So for this long, a VIP that was
+ * announced early is held again if another node turns out to have it. Then its penalty is forgiven.
+ * Others count on it only after twice that time: nodes that were damped together all return. */
+#define HF_EARLY_GRACE HF_MS(5000)
 
 /* For this long, a VIP without a lease is still announced, as a last resort. */
 #define HF_LAPSE_GRACE HF_MS(60000)
@@ -74,6 +82,8 @@ enum hf_vip_why {
 	HF_WHY_NODE_DRAINED,
 	HF_WHY_VIP_DRAINED,
 	HF_WHY_ELSEWHERE, /* enough other nodes are to announce it */
+	HF_WHY_CUT_OFF,	  /* no uplink passes its probes */
+	HF_WHY_OPEN_LINK, /* a session announces VIPs on a link without the data plane */
 	HF_WHY_HOLD_DOWN,
 	HF_WHY_DAMPED,
 };
@@ -85,11 +95,12 @@ struct hf_vip_facts {
 	uint32_t usable;    /* backends that are up, by the cluster's verdicts, and may serve */
 	uint32_t reachable; /* those of `usable` that this node can forward to */
 	uint32_t needed;
-	uint32_t open;	/* backends that are not disabled, whether up or down */
-	uint32_t ways;	/* those of `open` that this node has a next hop for */
-	uint32_t nodes; /* how many are to announce it; 0: all */
-	bool leaving;	/* it has no service any more, but still has flows */
-	bool elsewhere; /* this node is not one of them */
+	uint32_t open;	 /* backends that are not disabled, whether up or down */
+	uint32_t ways;	 /* those of `open` that this node has a next hop for */
+	uint32_t nodes;	 /* how many are to announce it; 0: all */
+	bool leaving;	 /* it has no service any more, but still has flows */
+	bool elsewhere;	 /* this node is not one of them */
+	bool is_cut_off; /* too few of `reachable` are behind an uplink that works */
 	char service[24];
 };
 
@@ -97,16 +108,20 @@ struct hf_vip {
 	struct hf_vip_facts facts;
 	enum hf_vip_state state;
 	enum hf_vip_why why;
-	struct hf_ms since;    /* of the state */
-	struct hf_ms until;    /* HELD, DRAINING */
-	struct hf_ms empty;    /* since when it has had no backend; HF_NEVER: it has some */
-	struct hf_ms moved;    /* since when `elsewhere` has been set; HF_NEVER: it is not */
-	bool served;	       /* the lease names it */
-	bool drained;	       /* an operator has drained this VIP */
-	bool news;	       /* its state has changed since this was cleared */
-	bool damped;	       /* it is held until its penalty is low enough */
-	bool is_unheard;       /* no router takes routes of its family from this node (sent.h) */
-	bool is_filtered;      /* routers were not sent it when it was last announced (sent.h) */
+	struct hf_ms since; /* of the state */
+	struct hf_ms until; /* HELD, DRAINING */
+	struct hf_ms empty; /* since when it has had no backend; HF_NEVER: it has some */
+	struct hf_ms moved; /* since when `elsewhere` has been set; HF_NEVER: it is not */
+	bool served;	    /* the lease names it */
+	bool drained;	    /* an operator has drained this VIP */
+	bool news;	    /* its state has changed since this was cleared */
+	bool damped;	    /* it is held until its penalty is low enough */
+	bool is_unheard;    /* no router takes routes of its family from this node (sent.h) */
+	bool is_filtered;   /* routers were not sent it when it was last announced (sent.h) */
+	bool is_alone;	    /* no other node is known to announce it (cover.h) */
+	bool is_needed;	    /* it is known that no other node does (cover.h) */
+	bool is_early; /* ANNOUNCED: before the end of HELD, less than 2 * HF_EARLY_GRACE ago */
+	bool is_last_resort;   /* DRAINING: it stays so, because no other node takes over */
 	enum hf_vip_why fault; /* why it was withdrawn: after a fault it returns later */
 	uint32_t penalty;
 	struct hf_ms penalty_at;
@@ -121,6 +136,9 @@ struct hf_announcer {
 	bool ready;    /* the last lease says so */
 	bool draining; /* the last lease says that lbnode is */
 	bool drained;  /* an operator has drained all VIPs of this node */
+	/* Set by the caller: */
+	bool is_forced; /* `draining` withdraws VIPs even if no other node takes over */
+	bool has_open_link;
 };
 
 /* Until the first lease comes, for lease_time at most, adopted VIPs stay as they are. */
@@ -165,10 +183,6 @@ static inline uint64_t hf_vip_bit(uint64_t key)
 {
 	return 1ULL << (key >> 58);
 }
-
-/* Returns the bits of the VIPs that only some nodes announce, and that this one can't: it does not
- * reach their backends, or an operator has drained them here. Other nodes announce them instead. */
-uint64_t hf_announcer_lacks(const struct hf_announcer *announcer);
 
 static inline bool hf_vip_is_out(const struct hf_vip *vip)
 {

@@ -28,6 +28,9 @@ const char *hf_drain_left(const Holdfast__NodeState *state)
 		return state->sharing ? "its records are being handed over"
 				      : "it owns records, but its syncd does not run: start it, or "
 					"they are lost";
+	if (state->is_needed)
+		return "it keeps announcing VIPs that no other node takes over (lbctl bgp); "
+		       "--force withdraws them";
 	if (state->announced)
 		return "routers are moving to other paths; then lbbgp withdraws its VIPs";
 	if (state->held && state->others)

@@ -3,6 +3,7 @@
 
 #include <search.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "lbctl/asking/sent_vips.h"
 #include "lbctl/memory.h"
@@ -80,4 +81,37 @@ bool hf_vip_nodes_has(const struct hf_vip_nodes *vip, const struct hf_node *node
 		if (vip->chosen->nodes[i] == node->id)
 			return true;
 	return vip->chosen->n_nodes == 0;
+}
+
+/* A VIP that is held back, or left to other nodes, is announced when these are gone. */
+static bool takes_over(const Holdfast__BgpState *b, const char *address)
+{
+	if (!b || b->draining || b->drained || !announces(b))
+		return false;
+	HF_EACH (v, b, vips) {
+		if (strcmp(v->address, address) != 0)
+			continue;
+		if (v->elsewhere || hf_vip_is(v, HF_VIP_HELD))
+			return hf_vip_has_session(b, v);
+		return hf_vip_is(v, HF_VIP_ANNOUNCED) && hf_vip_is_sent(b, v);
+	}
+	return false;
+}
+
+const Holdfast__VipState *hf_vip_nodes_find_last(const struct hf_cluster *c,
+						 const struct hf_node *node, const char *address)
+{
+	HF_EACH (v, node->lbbgp, vips) {
+		bool is_covered = false;
+
+		if (node->lbbgp->drained || v->drained || !hf_vip_is_sent(node->lbbgp, v) ||
+		    (address && strcmp(v->address, address) != 0))
+			continue;
+		for (uint32_t i = 0; i < c->count && !is_covered; i++)
+			is_covered =
+				&c->nodes[i] != node && takes_over(c->nodes[i].lbbgp, v->address);
+		if (!is_covered)
+			return v;
+	}
+	return NULL;
 }

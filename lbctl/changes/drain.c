@@ -7,6 +7,7 @@
 
 #include "lbctl/changes/change.h"
 #include "lbctl/asking/drain_state.h"
+#include "lbctl/asking/vip_nodes.h"
 #include "lbctl/message.h"
 #include "lib/address.h"
 #include "lib/log.h"
@@ -20,6 +21,7 @@ static void ask_drain(const struct hf_context *c, struct hf_question_to *q, bool
 
 	drained.author = undrained.author = (char *)c->by;
 	drained.reason = undrained.reason = (char *)c->reason;
+	drained.is_forced = c->force;
 	if (drain)
 		hf_ask_lbnode(q, "drain", &drained.base);
 	else
@@ -84,13 +86,35 @@ static bool wait_until_drained(const struct hf_context *c, const char *name,
 	}
 }
 
+/* Prints why the drain would take a VIP off all nodes, and returns false then. */
+static bool may_drain(const struct hf_context *c, const struct hf_cluster *cluster,
+		      const struct hf_node *node)
+{
+	const Holdfast__VipState *last = hf_vip_nodes_find_last(cluster, node, NULL);
+
+	if (!last || c->force || node->lbbgp->draining)
+		return true;
+	if (cluster->blind[0]) {
+		hf_warning("can't tell whether another node announces the VIPs: syncd: %s",
+			   cluster->blind);
+		return true;
+	}
+	hf_change_tell(c, false, node->name,
+		       "not drained: no other node announces %s to a router, so its clients would "
+		       "lose it; `lbctl bgp` says why, and --force drains the node anyway",
+		       last->address);
+	return false;
+}
+
 static int drain_node(const struct hf_context *c, const char *name, bool drain)
 {
 	static struct hf_question_to q;
-	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, 0, NULL);
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, drain ? HF_PART_BGP : 0, NULL);
 	const struct hf_node *node = hf_cluster_node(cluster, name);
 	bool is_done = false;
 
+	if (node && drain && !may_drain(c, cluster, node))
+		return HF_EXIT_FAILED;
 	if (node) {
 		hf_address_question(node, &q);
 		ask_drain(c, &q, drain);
@@ -153,6 +177,25 @@ static bool read_vips(const char *text, struct hf_prefix *vips)
 	return hf_prefix_parse(copy, vips) == 0;
 }
 
+/* Scripts drain a VIP on one node after the other, so this is no reason to refuse. */
+static void warn_of_last_node(const struct hf_context *c, const char *name,
+			      const struct hf_prefix *vips)
+{
+	HF_SCOPED_CLUSTER *all = hf_gather(c->instance, HF_PART_BGP, NULL);
+	const struct hf_node *node = hf_cluster_node(all, name);
+	const Holdfast__VipState *last;
+	char text[HF_ADDRESS_TEXT];
+
+	if (!node || all->blind[0])
+		return;
+	last = hf_vip_nodes_find_last(all, node,
+				      vips->address.family ? hf_vips_format(vips, text) : NULL);
+	if (last)
+		hf_warning("no other node announces %s to a router, so its clients lose it; `lbctl "
+			   "bgp` says why",
+			   last->address);
+}
+
 static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 {
 	HF_SCOPED_CLUSTER *cluster = NULL;
@@ -172,6 +215,8 @@ static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 	cluster = hf_gather(c->instance, HF_PART_FACTS, c->node);
 	if (!hf_change_sees_all(c, cluster))
 		return HF_EXIT_FAILED;
+	if (drain && c->node && cluster->count)
+		warn_of_last_node(c, cluster->nodes[0].name, &vips);
 	HF_EACH_NODE (n, cluster)
 		if (!drain_vip_at(c, n, &vips, drain))
 			code = HF_EXIT_FAILED;

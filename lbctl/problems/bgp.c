@@ -53,6 +53,19 @@ static void find_flapping_sessions(struct hf_problems *problems, const struct hf
 				s->name, s->resets);
 }
 
+static void find_last_resort(struct hf_problems *problems, const struct hf_node *n)
+{
+	HF_EACH (v, n->lbbgp, vips) {
+		if (!v->last_resort)
+			continue;
+		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_LAST_RESORT, HF_FAULT, n,
+			       "lbctl bgp",
+			       "%s is announced as a last resort: %s, but no other node takes over",
+			       v->address, v->why);
+		return;
+	}
+}
+
 static void find_meant_vip(struct hf_problems *problems, const struct hf_node *n,
 			   const Holdfast__VipState *v)
 {
@@ -97,6 +110,7 @@ void hf_problems_of_bgp(struct hf_problems *problems, const struct hf_node *n)
 {
 	find_of_bird(problems, n);
 	find_flapping_sessions(problems, n);
+	find_last_resort(problems, n);
 	if (n->lbnode && n->lbnode->draining)
 		return;
 	if (n->lbnode)

@@ -53,6 +53,7 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 	*lease = (struct hf_lease){
 		.ready = !why_not,
 		.draining = p->readiness->draining,
+		.is_forced = p->readiness->drain.is_forced,
 		.why_not = why_not ? why_not : "",
 		.vips = vips,
 		.count = hf_lease_add_leaving(vips, count, leaving, plan->config->bgp.vip_nodes),

@@ -16,6 +16,7 @@ struct hf_node_drain {
 	char author[HF_OVERRIDE_TEXT_MAX + 1];
 	char reason[HF_OVERRIDE_TEXT_MAX + 1];
 	bool is_leaving; /* by `lbctl leave` */
+	bool is_forced;	 /* VIPs are withdrawn even if no other node announces them */
 };
 
 struct hf_readiness {

@@ -52,6 +52,7 @@ bool hf_answer_state(struct hf_parts *p, struct hf_connection *to)
 	body.others = sync->others;
 	body.gave_up = sync->gave_up;
 	body.announced = !hf_lease_client_is_withdrawn(p->lease);
+	body.is_needed = p->lease->heard && p->lease->is_needed;
 	body.held = hf_steady_held(&p->steadying->steady, true) +
 		    hf_steady_held(&p->steadying->steady, false);
 	body.serves = body.draining && hf_own_backend_is_busy(p);

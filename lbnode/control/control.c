@@ -35,6 +35,17 @@ static bool set_draining(struct hf_parts *p, bool draining, const char *author, 
 	return hf_answer_state(p, to);
 }
 
+/* The command is also repeated to wait for the drain, which stays forced then. */
+static bool begin_drain(struct hf_parts *p, const Holdfast__Drain *request,
+			struct hf_connection *to)
+{
+	struct hf_node_drain *drain = &p->readiness->drain;
+
+	drain->is_leaving = request->is_leaving;
+	drain->is_forced = request->is_forced || (drain->is_forced && p->readiness->draining);
+	return set_draining(p, true, request->author, request->reason, to);
+}
+
 static bool confirm(struct hf_rollout *rollout, const Holdfast__Confirm *by,
 		    struct hf_connection *to)
 {
@@ -62,8 +73,7 @@ static bool take_command(void *context, struct hf_connection *from, const Protob
 	hf_scratch_clear();
 	switch (message->body_case) {
 	case HOLDFAST__TO_NODE__BODY_DRAIN:
-		p->readiness->drain.is_leaving = message->drain->is_leaving;
-		return set_draining(p, true, message->drain->author, message->drain->reason, from);
+		return begin_drain(p, message->drain, from);
 	case HOLDFAST__TO_NODE__BODY_UNDRAIN:
 		return set_draining(p, false, message->undrain->author, message->undrain->reason,
 				    from);

@@ -75,6 +75,7 @@ static bool send_vips(struct hf_lease_client *c, const struct hf_lease *lease, u
 	body.ready = lease->ready;
 	body.why_not = (char *)lease->why_not;
 	body.draining = lease->draining;
+	body.is_forced = lease->is_forced;
 	body.sent_ms = hf_now().ms;
 	body.vips = list;
 	body.n_vips = count;
@@ -148,6 +149,7 @@ static void take_from_lbbgp(void *context, const ProtobufCMessage *message)
 		return;
 	}
 	c->withdrawn = m->taken->withdrawn;
+	c->is_needed = m->taken->is_needed;
 	c->hear(c->context, m->taken->can_announce, m->taken->lacks);
 }
 

@@ -13,7 +13,7 @@
 #include "lib/time.h"
 
 struct hf_lease {
-	bool ready, draining;
+	bool ready, draining, is_forced;
 	const char *why_not;	   /* if it is not ready */
 	struct hf_lease_vip *vips; /* to be freed with free(); NULL: none */
 	uint32_t count;
@@ -32,9 +32,9 @@ struct hf_lease_client {
 	struct hf_client *client; /* NULL: there is no lbbgp */
 	const char *instance;
 	bool connected;
-	bool heard, withdrawn;	  /* what lbbgp has said on this connection, if it has */
-	struct hf_ms lease_time;  /* how long a lease lasts */
-	struct hf_ms holds_until; /* when the last lease ends, lbbgp or not; monotonic ms */
+	bool heard, withdrawn, is_needed; /* what lbbgp has said on this connection, if it has */
+	struct hf_ms lease_time;	  /* how long a lease lasts */
+	struct hf_ms holds_until;	  /* when the last lease ends, lbbgp or not; monotonic ms */
 	struct hf_speakers speakers;
 	hf_lease_ask ask;
 	hf_lease_hear hear;

@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "bgp/core/cover.h"
 #include "bgp/core/sets.h"
 #include "tests/bgp_free.h"
 #include "tests/sim/seeds.h"
@@ -163,11 +164,11 @@ static void tick(struct speaker *s)
 	if (hf_vip_sets_choose(&s->sets, &s->known, known, count, now_ms()) < 0 ||
 	    hf_announcer_lease(&s->announcer, is_ready(s), false, known, count, now_ms()) < 0)
 		abort();
+	hf_cover_update(&s->announcer, &s->known);
 	hf_announcer_turn(&s->announcer, now_ms());
 	world.begun += count_out(s) > before ? count_out(s) - before : 0;
 	local = sim_local(s->node, world.sim->now);
-	hf_sync_set_can_announce(s->node->sync, is_ready(s), hf_announcer_lacks(&s->announcer),
-				 local);
+	hf_sync_set_can_announce(s->node->sync, is_ready(s), hf_cover_lacks(&s->announcer), local);
 	sim_schedule(s->node);
 }
 
@@ -213,7 +214,7 @@ static uint32_t most_announcers(uint32_t vip)
 	for (uint32_t i = 0; i < world.sim->count; i++) {
 		const struct speaker *s = &world.speakers[i];
 
-		certain += is_ready(s) && !(hf_announcer_lacks(&s->announcer) & bit);
+		certain += is_ready(s) && !(hf_cover_lacks(&s->announcer) & bit);
 	}
 	return certain < world.wanted ? world.sim->count : world.wanted;
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "bgp/core/announce.h"
+#include "bgp/core/cover.h"
 #include "bgp/core/include.h"
 #include "tests/bgp_free.h"
 #include "tests/unit/unit.h"
@@ -61,6 +62,12 @@ static void lease_all(bool ready, bool draining, uint32_t usable, uint32_t reach
 static void lease(uint32_t usable)
 {
 	lease_all(true, false, usable, usable);
+}
+
+/* All nodes know of four backends, and this one reaches one of them. */
+static void reach_too_few(void)
+{
+	lease_all(true, false, 4, 1);
 }
 
 /* With the lease renewed each second, as lbnode does. */
@@ -151,18 +158,20 @@ static void too_few_backends(void **state)
 	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
 	lease(1);
 	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_FEW_BACKENDS);
+	/* All nodes had that fault, so nothing is held. */
+	lease(2);
+	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
+	reach_too_few();
+	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_UNREACHABLE);
 	lease(2);
 	assert_vip(HF_VIP_HELD, HF_WHY_HOLD_DOWN);
 	/* Not for long enough. */
 	now.ms += HOLD - 1;
-	lease(1);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_FEW_BACKENDS);
+	reach_too_few();
+	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_UNREACHABLE);
 	lease(2);
 	pass_time(HOLD, 2);
 	assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
-	/* All nodes know of four, this one gets to one of them. */
-	lease_all(true, false, 4, 1);
-	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_UNREACHABLE);
 }
 
 static void all_look_dead(void **state)
@@ -300,28 +309,28 @@ static void vips_that_others_must_take(void **state)
 	(void)state;
 	begin(false);
 	lease_elsewhere(false, 4);
-	assert_int_equal(hf_announcer_lacks(&a), 0);
+	assert_int_equal(hf_cover_lacks(&a), 0);
 	lease_elsewhere(false, 1);
 	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_UNREACHABLE);
-	assert_int_equal(hf_announcer_lacks(&a), bit);
+	assert_int_equal(hf_cover_lacks(&a), bit);
 	lease_elsewhere(false, 4);
 	assert_vip(HF_VIP_HELD, HF_WHY_HOLD_DOWN);
-	assert_int_equal(hf_announcer_lacks(&a), bit);
+	assert_int_equal(hf_cover_lacks(&a), bit);
 	now.ms += HOLD;
 	lease_elsewhere(false, 4);
-	assert_int_equal(hf_announcer_lacks(&a), 0);
+	assert_int_equal(hf_cover_lacks(&a), 0);
 	hf_announcer_drain(&a, &address, true, now);
 	lease_elsewhere(true, 4);
 	assert_vip(HF_VIP_DRAINING, HF_WHY_VIP_DRAINED);
 	now.ms += DRAIN;
 	lease_elsewhere(true, 4);
-	assert_int_equal(hf_announcer_lacks(&a), bit);
+	assert_int_equal(hf_cover_lacks(&a), bit);
 	/* All nodes lack these. */
 	begin(false);
 	lease(4);
 	lease(1);
 	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_FEW_BACKENDS);
-	assert_int_equal(hf_announcer_lacks(&a), 0);
+	assert_int_equal(hf_cover_lacks(&a), 0);
 }
 
 /* Before its VIP is known to have a service. */
@@ -344,13 +353,13 @@ static void damping(void **state)
 	begin(false);
 	lease(4);
 	for (int flap = 0; flap < 2; flap++) {
-		lease(1);
+		reach_too_few();
 		lease(4);
 		assert_vip(HF_VIP_HELD, HF_WHY_HOLD_DOWN);
 		pass_time(HOLD, 4);
 		assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
 	}
-	lease(1);
+	reach_too_few();
 	lease(4);
 	assert_vip(HF_VIP_HELD, HF_WHY_DAMPED);
 	/* From just below 3000 to 750 are two half-lives. */
@@ -363,19 +372,19 @@ static void damping(void **state)
 	/* Blinking while it is held does not end that sooner. */
 	pass_time(HF_DAMP_HALF_LIFE.ms * 4, 4);
 	for (int flap = 0; flap < 3; flap++) {
-		lease(1);
+		reach_too_few();
 		lease(4);
 		pass_time(HOLD, 4);
 	}
 	assert_vip(HF_VIP_HELD, HF_WHY_DAMPED);
 	pass_time(10000, 4);
-	lease(1);
+	reach_too_few();
 	pass_time(2 * HOLD, 4);
 	assert_vip(HF_VIP_HELD, HF_WHY_DAMPED);
 	pass_time(HF_DAMP_HALF_LIFE.ms * 4, 4);
 	/* Never for longer than that, however often. */
 	for (int flap = 0; flap < 100; flap++) {
-		lease(1);
+		reach_too_few();
 		pass_time(HF_DAMP_HALF_LIFE.ms * 4, 4);
 		assert_vip(HF_VIP_ANNOUNCED, HF_WHY_NOT_AT_ALL);
 	}

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* What lbctl makes of what programs say, without any that runs. */
+#include "lbctl/asking/vip_nodes.h"
 #include "tests/unit/unit.h"
 
 #include <stdbool.h>
@@ -974,6 +975,38 @@ static void tables_are_aligned(void **state)
 	free(text);
 }
 
+static void vips_count_only_if_routers_are_sent_them(void **state)
+{
+	(void)state;
+	reset();
+	a.vip.unsent = b.vip.unsent = true;
+	must_tell("", "203.0.113.10 is announced by no node");
+	a.session.families[0] = b.session.families[0] = "ipv6";
+	must_tell("", "203.0.113.10 is announced by no node");
+	a.session.resets = 1;
+	must_tell_nothing();
+	a.session.resets = 2;
+	must_tell("a", "has gone down 2 times in the last minute");
+}
+
+static void the_last_node_that_routers_hear_is_found(void **state)
+{
+	(void)state;
+	reset();
+	assert_null(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL));
+	b.vip.state = "held";
+	assert_null(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL));
+	b.session.state = "Active";
+	assert_ptr_equal(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL), &a.vip);
+	assert_null(hf_vip_nodes_find_last(&cluster, &nodes[1], NULL));
+	reset();
+	b.vip.unsent = true;
+	assert_ptr_equal(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL), &a.vip);
+	reset();
+	b.lbbgp.draining = true;
+	assert_ptr_equal(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL), &a.vip);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -1014,6 +1047,8 @@ int main(void)
 		cmocka_unit_test(texts_are_fit_for_terminals),
 		cmocka_unit_test(numbers_are_short),
 		cmocka_unit_test(tables_are_aligned),
+		cmocka_unit_test(vips_count_only_if_routers_are_sent_them),
+		cmocka_unit_test(the_last_node_that_routers_hear_is_found),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "bgp/core/cover.h"
+
+static uint64_t bit_of(const struct hf_vip *vip)
+{
+	return hf_vip_bit(hf_vip_key(&vip->facts.prefix));
+}
+
+/* With vip_nodes, a filtered VIP would move away for good: only its announcement shows that the
+ * filter was mended. */
+static bool is_unable(const struct hf_announcer *a, const struct hf_vip *vip)
+{
+	return vip->drained || vip->why == HF_WHY_UNREACHABLE || vip->is_unheard ||
+	       (vip->is_filtered && !vip->facts.nodes) || a->has_open_link;
+}
+
+static bool is_lacking(const struct hf_announcer *a, const struct hf_vip *vip)
+{
+	return is_unable(a, vip) || vip->facts.is_cut_off || vip->state == HF_VIP_HELD ||
+	       vip->is_early;
+}
+
+static uint64_t collect_bits(const struct hf_announcer *a,
+			     bool (*counts)(const struct hf_announcer *, const struct hf_vip *))
+{
+	uint64_t bits = 0;
+
+	for (uint32_t i = 0; i < a->count; i++)
+		if (a->vips[i].served && counts(a, &a->vips[i]))
+			bits |= bit_of(&a->vips[i]);
+	return bits;
+}
+
+uint64_t hf_cover_lacks(const struct hf_announcer *a)
+{
+	return collect_bits(a, is_lacking);
+}
+
+void hf_cover_update(struct hf_announcer *a, const struct hf_speakers *speakers)
+{
+	const struct hf_speaker *self = hf_speakers_self(speakers);
+	/* A VIP that all nodes lack must not hold up the drain of those that share its bit. */
+	const uint64_t ambiguous = collect_bits(a, is_unable);
+	uint64_t certain = 0, possible = 0;
+
+	for (uint32_t i = 0; i < speakers->count; i++) {
+		const struct hf_speaker *other = &speakers->speaker[i];
+
+		if (other == self)
+			continue;
+		possible |= ~other->lacks | ambiguous;
+		/* With another configuration, it may not know the VIP. */
+		if (!self || other->config == self->config)
+			certain |= ~other->lacks;
+	}
+	for (uint32_t i = 0; i < a->count; i++) {
+		struct hf_vip *vip = &a->vips[i];
+
+		vip->is_alone = !(certain & bit_of(vip));
+		if (speakers->self)
+			vip->is_needed = !(possible & bit_of(vip)) && !vip->is_unheard;
+	}
+}
