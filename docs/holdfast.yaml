@@ -99,6 +99,8 @@ bgp:
     # sessions:
     #     - {name: spine1_v4, address: 192.0.2.1, as: 64601, local_as: 64602, port: 179, bfd: true,
     #        source: 192.0.2.11, multihop: 2, hold_time: 9, password_file: /etc/holdfast/spine1}
+    # Up to 64 prefixes for routers that take no host routes. Each is announced while a VIP in it is.
+    # aggregates: [203.0.113.0/24]
     # listen_port: 179 # another one lets BIRD run beside a second BGP daemon
     # BIRD's control socket, and the file that lbbgp writes for BIRD's configuration to include
     # (`include "/var/lib/holdfast/bgp/*.conf";`).

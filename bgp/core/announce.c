@@ -238,14 +238,17 @@ static void enter(struct hf_vip *vip, enum hf_vip_state state, struct hf_ms now)
 	vip->is_early = vip->is_last_resort = false;
 }
 
+/* All nodes have such a fault together, so no other one can take over. */
+static bool is_fault_of_pool(enum hf_vip_why why)
+{
+	return why == HF_WHY_FEW_BACKENDS || why == HF_WHY_NO_BACKENDS;
+}
+
 static void withdraw(struct hf_vip *vip, enum hf_vip_why fault, struct hf_ms now)
 {
-	/* All nodes have such a fault together, so none could take over while the VIP is held. */
-	const bool is_of_pool = fault == HF_WHY_FEW_BACKENDS || fault == HF_WHY_NO_BACKENDS;
-
 	if (fault == HF_WHY_UNREACHABLE && !vip->damped)
 		punish(vip, now);
-	vip->fault = is_of_pool ? HF_WHY_NOT_AT_ALL : fault;
+	vip->fault = is_fault_of_pool(fault) ? HF_WHY_NOT_AT_ALL : fault;
 	enter(vip, HF_VIP_WITHDRAWN, now);
 }
 
@@ -386,6 +389,26 @@ uint64_t hf_vip_key(const struct hf_prefix *vip)
 
 	key = hf_mix(key ^ ((uint64_t)word[0] << 32 | word[1]));
 	return hf_mix(key ^ ((uint64_t)word[2] << 32 | word[3]));
+}
+
+enum hf_vip_state hf_announcer_aggregate(const struct hf_announcer *a,
+					 const struct hf_prefix *aggregate)
+{
+	bool has_any = false, has_all = true;
+
+	for (uint32_t i = 0; i < a->count; i++) {
+		const struct hf_vip *vip = &a->vips[i];
+
+		if (vip->facts.prefix.length <= aggregate->length ||
+		    !hf_prefix_contains(aggregate, &vip->facts.prefix.address))
+			continue;
+		has_any |= hf_vip_is_out(vip);
+		has_all &= vip->state == HF_VIP_ANNOUNCED || is_fault_of_pool(vip->why) ||
+			   vip->why == HF_WHY_NO_SERVICE || vip->why == HF_WHY_ELSEWHERE;
+	}
+	if (!has_any)
+		return HF_VIP_WITHDRAWN;
+	return has_all ? HF_VIP_ANNOUNCED : HF_VIP_DRAINING;
 }
 
 const char *hf_vip_why_text(enum hf_vip_why why)

@@ -184,6 +184,11 @@ static inline uint64_t hf_vip_bit(uint64_t key)
 	return 1ULL << (key >> 58);
 }
 
+/* Returns the state of an aggregate. It is WITHDRAWN if all VIPs in it are. It is DRAINING, so that
+ * routers prefer other nodes, if this node drains or lacks one that they may have. */
+enum hf_vip_state hf_announcer_aggregate(const struct hf_announcer *announcer,
+					 const struct hf_prefix *aggregate);
+
 static inline bool hf_vip_is_out(const struct hf_vip *vip)
 {
 	return vip->state == HF_VIP_ANNOUNCED || vip->state == HF_VIP_DRAINING;

@@ -9,9 +9,16 @@
 #include "lib/format.h"
 
 #define ROUTE	       "    route "
+#define AGGREGATE      "    /* aggregate */ route " /* so that it is not read back as a VIP */
 #define SHUTDOWN       "bgp_community.add((65535, 0));"
 #define AS_TRANS       23456 /* stands for an AS number of four bytes (RFC 6793) */
 #define LINK_BANDWIDTH 0x0004
+
+struct route {
+	const char *start; /* of its line */
+	const struct hf_prefix *prefix;
+	enum hf_vip_state state;
+};
 
 static uint32_t float_bits(float value)
 {
@@ -51,15 +58,15 @@ static void write_community(FILE *out, const char *text)
 }
 
 /* `hop`: the virtual next hop; NULL: routers are to take this node's address. */
-static void write_route(FILE *out, const struct hf_config *c, const struct hf_vip *vip,
+static void write_route(FILE *out, const struct hf_config *c, const struct route *route,
 			const struct hf_address *hop)
 {
-	const struct hf_config_vip_range *range = hf_config_range_of(c, &vip->facts.prefix.address);
-	bool draining = vip->state == HF_VIP_DRAINING,
+	const struct hf_config_vip_range *range = hf_config_range_of(c, &route->prefix->address);
+	bool draining = route->state == HF_VIP_DRAINING,
 	     weighs = c->bgp.ucmp && c->node.weight && !hop;
 	char text[HF_ADDRESS_TEXT];
 
-	fprintf(out, ROUTE "%s via \"%s\"", hf_prefix_format(&vip->facts.prefix, text),
+	fprintf(out, "%s%s via \"%s\"", route->start, hf_prefix_format(route->prefix, text),
 		c->bgp.device);
 	if (hop || weighs || draining || range->community_count) {
 		fprintf(out, " {");
@@ -76,19 +83,26 @@ static void write_route(FILE *out, const struct hf_config *c, const struct hf_vi
 	fprintf(out, ";\n");
 }
 
-static void write_routes(FILE *out, const struct hf_config *c, const struct hf_vip *vip)
+static void write_routes(FILE *out, const struct hf_config *c, const struct route *route)
 {
-	const struct hf_prefix *hops = vip->facts.prefix.address.family == 4
+	const struct hf_prefix *hops = route->prefix->address.family == 4
 					       ? &c->bgp.steady.prefix_ipv4
 					       : &c->bgp.steady.prefix_ipv6;
 
 	if (!hops->address.family)
-		write_route(out, c, vip, NULL);
+		write_route(out, c, route, NULL);
 	for (uint32_t i = 0; hops->address.family && i < c->bgp.steady.next_hops; i++) {
 		const struct hf_address hop = hf_prefix_address(hops, i);
 
-		write_route(out, c, vip, &hop);
+		write_route(out, c, route, &hop);
 	}
+}
+
+/* `check link`: the device has a carrier only while its routes may be announced. */
+static void begin_protocol(FILE *out, const char *name, uint32_t family)
+{
+	fprintf(out, "protocol static %s%u {\n    ipv%u;\n    check link yes;\n", name, family,
+		family);
 }
 
 static uint32_t write_family(FILE *out, const struct hf_config *c, const struct hf_announcer *a,
@@ -96,19 +110,32 @@ static uint32_t write_family(FILE *out, const struct hf_config *c, const struct 
 {
 	uint32_t count = 0;
 
-	/* `check link`: the device has a carrier only while its routes may be announced. */
-	fprintf(out, "protocol static " HF_BIRD_STATIC "%u {\n    ipv%u;\n    check link yes;\n",
-		family, family);
+	begin_protocol(out, HF_BIRD_STATIC, family);
 	for (uint32_t i = 0; i < a->count; i++) {
 		const struct hf_vip *vip = &a->vips[i];
 
 		if (vip->facts.prefix.address.family != family || !hf_vip_is_out(vip))
 			continue;
-		write_routes(out, c, vip);
+		write_routes(out, c, &(struct route){ ROUTE, &vip->facts.prefix, vip->state });
 		count++;
 	}
 	fprintf(out, "}\n");
 	return count;
+}
+
+static void write_aggregates(FILE *out, const struct hf_config *c, const struct hf_announcer *a,
+			     uint32_t family)
+{
+	begin_protocol(out, HF_BIRD_AGGREGATES, family);
+	for (uint32_t i = 0; i < c->bgp.aggregate_count; i++) {
+		struct route route = { AGGREGATE, &c->bgp.aggregates[i], HF_VIP_WITHDRAWN };
+
+		if (route.prefix->address.family == family)
+			route.state = hf_announcer_aggregate(a, route.prefix);
+		if (route.state != HF_VIP_WITHDRAWN)
+			write_routes(out, c, &route);
+	}
+	fprintf(out, "}\n");
 }
 
 char *hf_include_write(const struct hf_config *config, const struct hf_announcer *a,
@@ -126,6 +153,10 @@ char *hf_include_write(const struct hf_config *config, const struct hf_announcer
 		config->node.name);
 	*count = write_family(out, config, a, 4);
 	*count += write_family(out, config, a, 6);
+	if (config->bgp.aggregate_count) {
+		write_aggregates(out, config, a, 4);
+		write_aggregates(out, config, a, 6);
+	}
 	if (fclose(out) == 0)
 		return text;
 	free(text);

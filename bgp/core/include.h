@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The text of the file that BIRD's configuration includes. It defines two static protocols,
- * holdfast4 and holdfast6, with a route for each VIP that is announced. No I/O.
+ * holdfast4 and holdfast6, with a route for each VIP that is announced. Aggregates have two more.
+ * No I/O.
  *
  * The routes lead to a network device that the kernel removes when no process holds it any more
  * (bgp/device.h). Their BGP attributes are set in the routes themselves, not in an export filter:

@@ -62,6 +62,26 @@ static int check_session(const struct hf_written *w, const struct hf_config_sess
 	return 0;
 }
 
+static int check_aggregates(const struct hf_written *root, struct hf_config_bgp *bgp)
+{
+	const struct hf_written *w;
+
+	while ((w = hf_written_entry(root, "bgp.aggregates", bgp->aggregate_count))) {
+		struct hf_prefix *prefix = &bgp->aggregates[bgp->aggregate_count++];
+
+		if (hf_prefix_parse(w->text, prefix) < 0 || !hf_prefix_is_exact(w->text, prefix) ||
+		    !prefix->length || hf_prefix_is_host(prefix))
+			return hf_config_fault(
+				w, "", "\"%.80s\" is not a prefix of VIPs, such as 203.0.113.0/24",
+				w->text);
+		for (const struct hf_prefix *other = bgp->aggregates; other < prefix; other++)
+			if (hf_prefix_equal(other, prefix))
+				return hf_config_fault(w, "", "%.80s is already an aggregate",
+						       w->text);
+	}
+	return 0;
+}
+
 int hf_config_check_routes(const struct hf_written *root, struct hf_config *c)
 {
 	for (uint32_t i = 0; i < c->vip_range_count; i++)
@@ -71,5 +91,5 @@ int hf_config_check_routes(const struct hf_written *root, struct hf_config *c)
 		if (check_session(hf_written_entry(root, "bgp.sessions", i), c->bgp.sessions,
 				  &c->bgp.sessions[i]) < 0)
 			return -EINVAL;
-	return 0;
+	return check_aggregates(root, &c->bgp);
 }

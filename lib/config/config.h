@@ -40,6 +40,7 @@
 #define HF_CONFIG_METRICS_ADDRESS "127.0.0.1"
 #define HF_CONFIG_METRICS_PORT	  9160
 #define HF_CONFIG_PEERS_MAX	  64
+#define HF_CONFIG_AGGREGATES_MAX  64
 #define HF_CONFIG_VIP_NODES_MAX	  32
 #define HF_CONFIG_ARP_VIPS_MAX	  256
 #define HF_CONFIG_FILES_MAX	  16
@@ -260,6 +261,8 @@ struct hf_config_bgp {
 	uint32_t peer_count; /* 0: all BGP sessions */
 	struct hf_config_session *sessions;
 	uint32_t session_count, listen_port;
+	struct hf_prefix aggregates[HF_CONFIG_AGGREGATES_MAX];
+	uint32_t aggregate_count;
 	const char *bird_socket, *include, *device;
 	enum hf_config_on_all_down on_all_down;
 	bool ucmp;

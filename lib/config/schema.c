@@ -276,6 +276,7 @@ static const struct hf_config_key bgp_keys[] = {
 	{ "peers", TEXTS(HF_CONFIG_PEERS_MAX), IN(bgp, peers), COUNT(bgp, peer_count), UNHASHED },
 	{ "sessions", LIST(session, HF_CONFIG_PEERS_MAX), IN(bgp, sessions),
 	  COUNT(bgp, session_count), UNHASHED },
+	{ "aggregates", TEXTS(HF_CONFIG_AGGREGATES_MAX), UNHASHED },
 	{ "listen_port", NUMBER(0, 1, 65535), IN(bgp, listen_port), UNHASHED },
 	{ "bird_socket", TEXT, .usual_text = HF_CONFIG_BIRD_SOCKET, IN(bgp, bird_socket),
 	  UNHASHED },

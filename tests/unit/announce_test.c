@@ -592,6 +592,33 @@ static void an_include_of_others(void **state)
 	assert_string_equal(read_back, "203.0.113.0/24 192.0.2.2 ");
 }
 
+static void aggregates_follow_their_vips(void **state)
+{
+	struct hf_vip_facts vips[] = { facts("203.0.113.10", 4, 4), facts("203.0.113.11", 1, 1),
+				       facts("203.0.113.40", 4, 0) };
+	const struct hf_config config = { .bgp = { .device = "holdfast0",
+						   .aggregates = { prefix_of("203.0.113.0/27") },
+						   .aggregate_count = 1 } };
+	const struct hf_prefix wide = prefix_of("203.0.113.0/24"),
+			       upper = prefix_of("203.0.113.32/27");
+	uint32_t count;
+	char *text;
+
+	(void)state;
+	begin(false);
+	assert_int_equal(hf_announcer_lease(&a, true, false, vips, 3, now), 0);
+	hf_announcer_turn(&a, now);
+	assert_int_equal(hf_announcer_aggregate(&a, &wide), HF_VIP_DRAINING);
+	assert_int_equal(hf_announcer_aggregate(&a, &upper), HF_VIP_WITHDRAWN);
+	text = hf_include_write(&config, &a, &count);
+	assert_non_null(strstr(text, "route 203.0.113.0/27 via \"holdfast0\";"));
+	read_back[0] = '\0';
+	read_include(text);
+	assert_string_equal(read_back, "203.0.113.10 ");
+	free(text);
+	hf_announcer_free(&a);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -612,6 +639,7 @@ int main(void)
 		cmocka_unit_test(an_include_of_a_long_as),
 		cmocka_unit_test(an_include_of_others),
 		cmocka_unit_test(virtual_next_hops),
+		cmocka_unit_test(aggregates_follow_their_vips),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

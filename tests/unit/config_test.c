@@ -73,6 +73,8 @@ static void announcements(void **state)
 	config_refuse(HEAD SERVICES POOL "bgp: {peers: [a]}\n", 9, "local_as", "required");
 	config_refuse(BGP(", on_all_down: maybe"), 9, "on_all_down", "announce or withdraw");
 	config_refuse(BGP(", lease_time: 0.1"), 9, "bgp.lease_time", "0.5 to");
+	config_refuse(BGP(", aggregates: [203.0.113.1/24]"), 9, "bgp.aggregates", "not a prefix");
+	config_refuse(BGP(", aggregates: [0.0.0.0/0]"), 9, "bgp.aggregates", "not a prefix");
 	config_refuse(BGP(", drain_prepend: 11"), 9, "bgp.drain_prepend", "0 to 10");
 	config_refuse(BGP(", vip_nodes: 1"), 9, "bgp.vip_nodes", "2 to 32, or all");
 	config_refuse(BGP(", include: vips.conf"), 9, "bgp.include", "full path");
