@@ -40,7 +40,9 @@ static void write_weight(FILE *out, const struct hf_config *c)
 
 static void write_drain(FILE *out, const struct hf_config *c)
 {
-	fprintf(out, " " SHUTDOWN);
+	/* Routers act on the community only from another AS. BIRD sends the preference only within
+	 * its own. */
+	fprintf(out, " " SHUTDOWN " bgp_local_pref = 0;");
 	if (c->bgp.drain_med >= 0)
 		fprintf(out, " bgp_med = %" PRId64 ";", c->bgp.drain_med);
 	for (uint32_t i = 0; i < c->bgp.drain_prepend; i++)
