@@ -25,6 +25,8 @@ add_executable(lbbgp
     device.c
     files.c
     main.c
-    metrics.c)
+    metrics.c
+    neighbour_word.c
+    own_address.c)
 target_link_libraries(lbbgp PRIVATE bgp_core messages holdfast_daemon holdfast_next_hop PkgConfig::UV
                       PkgConfig::SYSTEMD)

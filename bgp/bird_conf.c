@@ -2,85 +2,84 @@
 #include "bgp/bird_conf.h"
 
 #include <errno.h>
-#include <ifaddrs.h>
-#include <libmnl/libmnl.h>
-#include <net/if.h>
+#include <linux/rtnetlink.h>
 #include <netinet/in.h>
-#include <stdlib.h>
 #include <string.h>
 
+#include "bgp/own_address.h"
 #include "lib/cleanup.h"
 #include "lib/format.h"
 #include "lib/log.h"
+#include "lib/mix.h"
 #include "lib/next_hop.h"
 #include "lib/subnet.h"
 
-#define PASSWORD_MOST 80 /* bytes that Linux takes for TCP-MD5 */
+#define PASSWORD_MOST 80    /* bytes that Linux takes for TCP-MD5 */
+#define KERNEL_METRIC 65535 /* above those of DHCP clients and network managers */
 
-bool hf_neighbour_read(const char *text, uint32_t number, struct hf_neighbour_word *n)
+/* Names that suggest themselves for a session, but are BIRD's keywords, or are in use. */
+#define TAKEN_NAMES                                                                              \
+	" router gateway neighbor peer provider customer primary secondary internal external "   \
+	"default local remote direct multihop first last next other link public private global " \
+	"bgp ebgp ibgp bfd bird ipv4 ipv6 own4 own6 "
+
+struct peer {
+	struct hf_config_session session;
+	const char *interface; /* "": any */
+};
+
+struct bird_conf {
+	const struct hf_config *config;
+	bool only_announces;
+	struct hf_address own[2]; /* of IPv4 and IPv6; family 0: none */
+	struct peer peer[2 * HF_CONFIG_PEERS_MAX];
+	uint32_t peer_count;
+	bool has_ipv4_peer, needs_bfd;
+};
+
+static bool is_link_local(const struct hf_address *address)
 {
-	const char *equals = strchr(text, '='), *at = strrchr(text, '@');
-	char address[HF_ADDRESS_TEXT];
-	char *end;
-	unsigned long as;
-
-	if (!at || (equals && equals > at))
-		return false;
-	snprintf(n->name, sizeof(n->name), "spine%u", number);
-	if (equals) {
-		snprintf(n->name, sizeof(n->name), "%.*s", (int)(equals - text), text);
-		text = equals + 1;
-	}
-	/* Whether BIRD takes it as a name. Shorter ones may be keywords of its configuration. */
-	if (strlen(n->name) < 3 ||
-	    strspn(n->name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") !=
-		    strlen(n->name))
-		return false;
-	if ((size_t)(at - text) >= sizeof(address))
-		return false;
-	snprintf(address, sizeof(address), "%.*s", (int)(at - text), text);
-	as = strtoul(at + 1, &end, 10);
-	n->as = (uint32_t)as;
-	return hf_address_parse(address, &n->address) == 0 && *end == '\0' && as > 0 &&
-	       as <= UINT32_MAX;
+	return address->family == 6 && ntohl(address->word[0]) >> 22 == 0xfe80 >> 6;
 }
 
-/* Returns an address of the node that does not depend on one link: the gossip address, or one on
- * the loopback device that is not a VIP. Family 0: there is none. */
-static struct hf_address own_address(const struct hf_config *config, uint32_t family)
+/* If the router is on one of this node's subnets, *own becomes this node's address there. */
+static bool is_on_link(const struct hf_address *router, struct hf_address *own)
 {
-	struct hf_address own = config->node.gossip_address, address;
-	struct ifaddrs *all = NULL;
+	const struct hf_prefix host = hf_prefix_of_host(router);
+	char interface[IF_NAMESIZE];
 
-	if (own.family == family)
-		return own;
-	own.family = 0;
-	if (getifaddrs(&all) < 0)
-		return own;
-	for (struct ifaddrs *i = all; i && !own.family; i = i->ifa_next)
-		if ((i->ifa_flags & IFF_LOOPBACK) && hf_subnet_address(i->ifa_addr, &address) &&
-		    address.family == family && hf_address_is_routable(&address) &&
-		    !hf_config_is_vip(config, &address))
-			own = address;
-	freeifaddrs(all);
-	return own;
+	return hf_subnet_find(&host, interface, own) == 0;
 }
 
-static void print_head(FILE *out, const struct hf_config *config, bool only_announces)
+/* BIRD itself would take the lowest address of all, which may be a VIP, and needs one of IPv4. */
+static struct hf_address choose_router_id(const struct bird_conf *c)
 {
-	struct hf_address own = own_address(config, 4);
+	struct hf_address id;
+	uint64_t hash = 0;
+
+	if (c->own[0].family)
+		return c->own[0];
+	for (const struct peer *p = c->peer; p < c->peer + c->peer_count; p++)
+		if (p->session.address.family == 4 && is_on_link(&p->session.address, &id))
+			return id;
+	if (c->config->node.source_ipv4.address.family)
+		return c->config->node.source_ipv4.address;
+	for (const char *at = c->config->node.name; *at; at++)
+		hash = hf_mix(hash + (unsigned char)*at);
+	return (struct hf_address){ { htonl(10 << 24 | (hash & 0xffffff)) }, 4 };
+}
+
+static void print_head(FILE *out, const struct bird_conf *c)
+{
+	const struct hf_address id = choose_router_id(c);
 
 	fprintf(out,
 		"# BIRD 2 on node %s, by `lbbgp --print-bird-conf`. Save it as "
 		"/etc/bird/bird.conf, replace each TODO,\n# and run `birdc configure`. The VIPs "
 		"come from the file that lbbgp writes.\n\n",
-		config->node.name);
-	if (own.family)
-		fprintf(out, "router id %s;\n", HF_ADDRESS(&own));
-	else
-		fprintf(out,
-			"# router id 192.0.2.1;  # TODO if no interface has an IPv4 address\n");
-	if (!only_announces)
+		c->config->node.name);
+	fprintf(out, "router id %s;\n", HF_ADDRESS(&id));
+	if (!c->only_announces)
 		fprintf(out, "log syslog { info, remote, warning, error, auth, fatal, bug };\n\n");
 	fprintf(out, "# Looks for interfaces; hears of most changes at once all the same.\n"
 		     "protocol device { scan time 10; }\n\n");
@@ -89,40 +88,64 @@ static void print_head(FILE *out, const struct hf_config *config, bool only_anno
 static void print_bfd(FILE *out)
 {
 	fprintf(out,
-		"# A peer that dies, or hangs, is noticed after 3 x 100 ms. Routers must have BFD "
-		"on, too.\n"
+		"# A dead peer or link is noticed after 3 x 100 ms. Routers must have BFD on, "
+		"too.\n"
 		"protocol bfd {\n"
 		"    interface \"*\" { min rx interval 100 ms; min tx interval 100 ms; multiplier "
 		"3; };\n"
 		"}\n\n");
 }
 
-static void print_kernel(FILE *out, const struct hf_config *config)
+/* Whether backends are reached by a default route of BIRD's that has precedence, as it has with the
+ * bird.conf of earlier releases. If it lost that, tunnels might move to the management network. */
+static bool relies_on_precedence(const struct hf_config *config, uint32_t family)
 {
-	for (uint32_t family = 4; family <= 6; family += 2) {
-		struct hf_address own = own_address(config, family);
+	for (uint32_t i = 0; i < config->pool_count; i++) {
+		const struct hf_config_pool *pool = &config->pools[i];
+		struct hf_route_match match;
 
-		fprintf(out,
-			"protocol kernel {\n    merge paths on limit 64;\n    ipv%u { import none; "
-			"export filter {\n        if source != RTS_BGP then reject;\n",
-			family);
-		if (own.family)
-			fprintf(out, "        krt_prefsrc = %s;\n", HF_ADDRESS(&own));
-		fprintf(out, "        accept;\n    }; };\n}\n");
+		for (uint32_t b = 0; b < pool->backend_count; b++)
+			if (pool->backends[b].address.family == family &&
+			    hf_route_match(NULL, &pool->backends[b].address, &match) == 0 &&
+			    !match.length && match.protocol == RTPROT_BIRD &&
+			    match.metric < KERNEL_METRIC)
+				return true;
 	}
-	fprintf(out, "\n");
+	return false;
+}
+
+static void print_kernel(FILE *out, const struct bird_conf *c, uint32_t family)
+{
+	const struct hf_address *own = &c->own[family == 6];
+
+	fprintf(out, "protocol kernel {\n    merge paths on limit 64;\n");
+	if (relies_on_precedence(c->config, family))
+		fprintf(out,
+			"    # No metric: backends are reached by the routers' default route.\n");
+	else
+		fprintf(out,
+			"    metric %d;  # a management network's default route has precedence\n",
+			KERNEL_METRIC);
+	fprintf(out,
+		"    ipv%u { import none; export filter {\n"
+		"        if source != RTS_BGP || dest != RTD_UNICAST then reject;\n",
+		family);
+	if (own->family)
+		fprintf(out, "        krt_prefsrc = %s;\n", HF_ADDRESS(own));
+	fprintf(out, "        accept;\n    }; };\n}\n\n");
 }
 
 /* The addresses that tunnels and gossip come from: the network must route them to this node. */
-static void print_own(FILE *out, const struct hf_config *config)
+static void print_own(FILE *out, const struct bird_conf *c)
 {
+	const struct hf_config *config = c->config;
 	const struct hf_prefix *sources[] = { &config->node.source_ipv4,
 					      &config->node.source_ipv6 };
 	char text[HF_ADDRESS_TEXT];
 
 	for (int i = 0; i < 2; i++) {
 		uint32_t family = i ? 6 : 4;
-		struct hf_address own = own_address(config, family);
+		struct hf_address own = c->own[i];
 
 		fprintf(out, "protocol static own%u {\n    ipv%u;\n", family, family);
 		if (sources[i]->address.family)
@@ -143,6 +166,8 @@ static void print_template(FILE *out, const struct hf_config *config)
 		"themselves: a filter that\n# added them would not have them sent again when it "
 		"changes.\n"
 		"filter holdfast_out {\n"
+		"    # BIRD sends a MED to another AS only if the filter has set it.\n"
+		"    if defined(bgp_med) then bgp_med = bgp_med;\n"
 		"    if proto ~ \"holdfast*\" || proto ~ \"own*\" then accept;\n"
 		"    reject;\n"
 		"}\n\n"
@@ -153,8 +178,9 @@ static void print_template(FILE *out, const struct hf_config *config)
 		"    hold time 9; keepalive time 3;\n"
 		"    error wait time 1,1; error forget time 10; connect delay time 1; connect "
 		"retry time 1;\n"
-		"    # A node that has crashed must not go on to attract packets.\n"
-		"    graceful restart off; long lived graceful restart off;\n"
+		"    # Keep the routes of a router that restarts. With `on`, routers would also\n"
+		"    # keep those of a node that has crashed.\n"
+		"    graceful restart aware; long lived graceful restart off;\n"
 		"    # password \"...\";        # TCP-MD5, if the router wants it\n"
 		"    # ttl security on;       # GTSM, on both ends\n"
 		"}\n\n",
@@ -190,41 +216,55 @@ static int print_password(FILE *out, const char *path)
 	return 0;
 }
 
-static struct hf_address find_source(const struct hf_config *config, const struct hf_address *to)
+static struct hf_address find_source(const struct bird_conf *c, const struct hf_address *to)
 {
-	struct mnl_socket *kernel = mnl_socket_open2(NETLINK_ROUTE, SOCK_CLOEXEC);
-	struct hf_route route = { .ifindex = 0 };
+	struct hf_route route;
 
-	if (kernel) {
-		hf_route_find(kernel, to, &route);
-		mnl_socket_close(kernel);
-	}
-	return route.source.family ? route.source : own_address(config, to->family);
+	hf_route_find(NULL, to, &route);
+	return route.source.family ? route.source : c->own[to->family == 6];
 }
 
-/* BIRD takes iBGP to be multihop, and BFD then needs a source address. A router on the link expects
- * single-hop BFD, which has another port. */
-static void print_path(FILE *out, const struct hf_config *config, const struct hf_config_session *s)
+/* BIRD takes iBGP to be multihop. BFD then needs a source address and uses another port, and next
+ * hops on the link are not resolved. */
+static void print_path(FILE *out, const struct bird_conf *c, const struct peer *peer)
 {
-	const bool is_internal = s->as == (s->local_as ?: config->bgp.local_as);
-	const struct hf_prefix router = hf_prefix_of_host(&s->address);
+	const struct hf_config_session *s = &peer->session;
+	const bool is_internal = s->as == (s->local_as ?: c->config->bgp.local_as);
 	struct hf_address source = s->source, own;
-	char interface[IF_NAMESIZE];
 
+	if (peer->interface[0])
+		fprintf(out, "    interface \"%s\";\n", peer->interface);
 	if (s->multihop)
 		fprintf(out, "    multihop %u;\n", s->multihop);
-	if (s->has_bfd && is_internal && !s->multihop &&
-	    hf_subnet_find(&router, interface, &own) == 0)
+	if (is_internal && !s->multihop && (s->has_bfd || !c->only_announces) &&
+	    (peer->interface[0] || is_on_link(&s->address, &own))) {
 		fprintf(out, "    direct;\n");
-	else if (s->has_bfd && (is_internal || s->multihop) && !source.family)
-		source = find_source(config, &s->address);
+	} else if (s->has_bfd && (is_internal || s->multihop) && !source.family) {
+		source = find_source(c, &s->address);
+		if (!source.family)
+			fprintf(out,
+				"    %s;  # TODO: there was no route to the router; multihop BFD "
+				"needs a `source address`\n",
+				s->multihop ? "bfd off" : "direct");
+	}
 	if (source.family)
 		fprintf(out, "    source address %s;\n", HF_ADDRESS(&source));
 }
 
-static int print_session(FILE *out, const struct hf_config *config, bool only_announces,
-			 const struct hf_config_session *s)
+/* With `export table on` lbbgp sees which routes BIRD has sent, without it only which ones the
+ * filter accepts. */
+static void print_channel(FILE *out, const struct bird_conf *c, uint32_t family,
+			  const char *options)
 {
+	fprintf(out, "    ipv%u { import %s; export filter holdfast_out; %s; export table on; };\n",
+		family, c->only_announces ? "none" : "all", options);
+}
+
+static int print_session(FILE *out, const struct bird_conf *c, const struct peer *peer)
+{
+	const struct hf_config_session *s = &peer->session;
+	const struct hf_config *config = c->config;
+
 	fprintf(out, "protocol bgp %s from holdfast_peer {\n    neighbor %s%s as %u;\n", s->name,
 		HF_ADDRESS(&s->address), s->port ? HF_FORMAT(" port %u", s->port) : "", s->as);
 	if (s->local_as)
@@ -236,15 +276,13 @@ static int print_session(FILE *out, const struct hf_config *config, bool only_an
 			s->hold_time_ms / 3000);
 	if (!s->has_bfd)
 		fprintf(out, "    bfd off;\n");
-	print_path(out, config, s);
+	print_path(out, c, peer);
 	if (s->password_file && print_password(out, s->password_file) < 0)
 		return -EINVAL;
-	/* With `export table on` lbbgp sees which routes BIRD has sent, without it only which ones
-	 * the filter accepts. */
-	fprintf(out,
-		"    ipv%u { import %s; export filter holdfast_out; %s; export table on; };\n}\n",
-		s->address.family, only_announces ? "none" : "all",
-		next_hop_options(config, s->address.family));
+	if (is_link_local(&s->address) && !c->has_ipv4_peer)
+		print_channel(out, c, 4, "next hop self; extended next hop on");
+	print_channel(out, c, s->address.family, next_hop_options(config, s->address.family));
+	fprintf(out, "}\n");
 	return 0;
 }
 
@@ -289,44 +327,73 @@ static void print_more(FILE *out)
 	      out);
 }
 
-/* Otherwise BFD's ports are left to other programs. */
-static bool needs_bfd(const struct hf_config_bgp *bgp)
+static int add_peer(struct bird_conf *c, const struct hf_config_session *s, const char *interface)
 {
-	for (uint32_t i = 0; i < bgp->session_count; i++)
-		if (bgp->sessions[i].has_bfd)
-			return true;
-	return false;
+	bool is_taken = strstr(TAKEN_NAMES, HF_FORMAT(" %s ", s->name));
+
+	for (uint32_t i = 0; i < c->peer_count; i++)
+		is_taken |= strcmp(c->peer[i].session.name, s->name) == 0;
+	if (is_taken) {
+		hf_error("session %s: the name is one of BIRD's keywords, or is in use; try %s_v%u",
+			 s->name, s->name, s->address.family);
+		return -EINVAL;
+	}
+	if (is_link_local(&s->address) && !interface[0]) {
+		hf_error("session %s: a link-local address needs its interface; `lbbgp "
+			 "--print-bird-conf %s=%s%%eth0@%u`",
+			 s->name, s->name, HF_ADDRESS(&s->address), s->as);
+		return -EINVAL;
+	}
+	c->peer[c->peer_count++] = (struct peer){ *s, interface };
+	c->has_ipv4_peer |= s->address.family == 4;
+	c->needs_bfd |= s->has_bfd;
+	return 0;
+}
+
+static int print_all(FILE *out, const struct bird_conf *c)
+{
+	const char *include = c->config->bgp.include;
+	int err = 0;
+
+	print_head(out, c);
+	/* Otherwise BFD's ports are left to other programs. */
+	if (!c->only_announces || c->needs_bfd)
+		print_bfd(out);
+	if (!c->only_announces) {
+		print_kernel(out, c, 4);
+		print_kernel(out, c, 6);
+		print_own(out, c);
+	}
+	fprintf(out,
+		"# The folder must be there; the star lets BIRD start before lbbgp has written the "
+		"file.\ninclude \"%.*s/*.conf\";\n\n",
+		(int)(strrchr(include, '/') - include), include);
+	print_template(out, c->config);
+	for (uint32_t i = 0; i < c->peer_count && !err; i++)
+		err = print_session(out, c, &c->peer[i]);
+	if (!c->peer_count)
+		print_examples(out, c->config);
+	print_more(out);
+	return err;
 }
 
 int hf_print_bird_conf(FILE *out, const struct hf_config *config, bool only_announces,
 		       const struct hf_neighbour_word *neighbours, uint32_t count)
 {
+	struct bird_conf c = { config, .only_announces = only_announces };
 	int err = 0;
 
-	print_head(out, config, only_announces);
-	if (!only_announces || count || needs_bfd(&config->bgp))
-		print_bfd(out);
-	if (!only_announces) {
-		print_kernel(out, config);
-		print_own(out, config);
-	}
-	fprintf(out,
-		"# The folder must be there; the star lets BIRD start before lbbgp has written the "
-		"file.\ninclude "
-		"\"%.*s/*.conf\";\n\n",
-		(int)(strrchr(config->bgp.include, '/') - config->bgp.include),
-		config->bgp.include);
-	print_template(out, config);
 	for (uint32_t i = 0; i < config->bgp.session_count && !err; i++)
-		err = print_session(out, config, only_announces, &config->bgp.sessions[i]);
+		err = add_peer(&c, &config->bgp.sessions[i], "");
 	for (const struct hf_neighbour_word *n = neighbours; n < neighbours + count && !err; n++) {
 		const struct hf_config_session session = { n->name, .address = n->address,
 							   .as = n->as, .has_bfd = true };
 
-		err = print_session(out, config, only_announces, &session);
+		err = add_peer(&c, &session, n->interface);
 	}
-	if (!count && !config->bgp.session_count)
-		print_examples(out, config);
-	print_more(out);
-	return err;
+	if (err)
+		return err;
+	c.own[0] = hf_own_address_find(config, 4, !only_announces);
+	c.own[1] = hf_own_address_find(config, 6, !only_announces);
+	return print_all(out, &c);
 }

@@ -26,7 +26,7 @@ static void take_neighbour(void *context, const char *text, struct argp_state *s
 	if (!hf_neighbour_read(text, s->neighbour_count + 1, &s->neighbours[s->neighbour_count]))
 		argp_error(state,
 			   "\"%s\" is not a neighbour; use NAME=ADDRESS@AS, with a name of three "
-			   "or more letters, digits and _",
+			   "or more letters, digits and _, beginning with a letter",
 			   text);
 	s->neighbour_count++;
 }

@@ -24,6 +24,20 @@ struct hf_route {
 /* Asks on a socket of NETLINK_ROUTE. Returns 0, even if there is no route, or a negative errno. */
 int hf_route_find(struct mnl_socket *kernel, const struct hf_address *to, struct hf_route *route);
 
+#define HF_ROUTE_PATHS_MAX 8
+
+/* The route that an address matches, as the kernel's table has it. */
+struct hf_route_match {
+	uint32_t length, metric;
+	uint8_t protocol;			  /* RTPROT_* */
+	struct hf_route path[HF_ROUTE_PATHS_MAX]; /* several if it is a multipath route */
+	uint32_t path_count;			  /* 0: there is no route */
+};
+
+/* `kernel` may be NULL. Returns 0, even if there is no route, or a negative errno. */
+int hf_route_match(struct mnl_socket *kernel, const struct hf_address *to,
+		   struct hf_route_match *match);
+
 /* Calls `take` for each interface of a unicast route that the kernel has sent. */
 void hf_route_interfaces(const struct nlmsghdr *route,
 			 void (*take)(void *context, uint32_t ifindex), void *context);

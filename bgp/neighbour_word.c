@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "bgp/neighbour_word.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/format.h"
+
+static bool read_address(const char *text, struct hf_neighbour_word *n)
+{
+	const int length = (int)strcspn(text, "%");
+	const char *interface = text[length] ? text + length + 1 : "";
+
+	if (strlen(interface) >= sizeof(n->interface) || strpbrk(interface, "\"/ \t\n"))
+		return false;
+	snprintf(n->interface, sizeof(n->interface), "%s", interface);
+	return hf_address_parse(HF_FORMAT("%.*s", length, text), &n->address) == 0;
+}
+
+bool hf_neighbour_read(const char *text, uint32_t number, struct hf_neighbour_word *n)
+{
+	const char *equals = strchr(text, '='), *at = strrchr(text, '@');
+	char *end;
+	unsigned long as;
+
+	if (!at || (equals && equals > at))
+		return false;
+	snprintf(n->name, sizeof(n->name), "spine%u", number);
+	if (equals) {
+		snprintf(n->name, sizeof(n->name), "%.*s", (int)(equals - text), text);
+		text = equals + 1;
+	}
+	/* Whether BIRD takes it as a name. Shorter ones may be keywords of its configuration. */
+	if (strlen(n->name) < 3 || isdigit((unsigned char)n->name[0]) ||
+	    strspn(n->name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") !=
+		    strlen(n->name))
+		return false;
+	as = strtoul(at + 1, &end, 10);
+	n->as = (uint32_t)as;
+	return read_address(HF_FORMAT("%.*s", (int)(at - text), text), n) && *end == '\0' &&
+	       as > 0 && as <= UINT32_MAX;
+}
