@@ -24,6 +24,7 @@ add_executable(lbbgp
     daemon.c
     device.c
     files.c
+    links.c
     main.c
     metrics.c
     neighbour_word.c

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* lbbgp's answers to the lbnode of its node, and to operators (proto/bgp.proto). */
-#include <dirent.h>
 #include <errno.h>
-#include <ifaddrs.h>
-#include <net/if.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,18 +12,14 @@
 #include "bgp/core/sent.h"
 #include "bgp/device.h"
 #include "bgp/files.h"
-#include "lib/cleanup.h"
 #include "lib/daemon/log_message.h"
 #include "lib/format.h"
 #include "lib/socket/seqpacket.h"
-#include "lib/subnet.h"
 #include "lib/version.h"
 #include "proto/bgp.pb-c.h"
 
-#define PAGE	       200 /* VIPs in an answer: far less than fits a packet */
-#define SESSIONS_MAX   64  /* in an answer */
-#define INTERFACES_MAX 4   /* of a session */
-#define LOWER	       "lower_"
+#define PAGE	     200 /* VIPs in an answer: far less than fits a packet */
+#define SESSIONS_MAX 64	 /* in an answer */
 
 static bool answer_result(const char *error, struct hf_connection *to)
 {
@@ -106,6 +99,27 @@ static bool take_speakers(struct hf_bgp *b, const Holdfast__Lease *lease)
 	return !err;
 }
 
+/* Names the links of sessions that lack the data plane, so that lbnode can add them. */
+static void find_open_links(struct hf_bgp *b, const Holdfast__Lease *lease,
+			    Holdfast__LeaseTaken *answer)
+{
+	static char *names[HF_SESSIONS_MAX];
+	const struct hf_sessions *all = &b->driver.look.sessions;
+
+	hf_links_update(&b->links, all, hf_now());
+	b->announcer.has_open_link = false;
+	answer->open_links = names;
+	for (uint32_t i = 0; lease->n_interfaces && i < all->count; i++) {
+		const struct hf_session *s = &all->session[i];
+
+		if (!s->is_expected ||
+		    !hf_link_is_open(&b->links.link[i], lease->interfaces, lease->n_interfaces))
+			continue;
+		names[answer->n_open_links++] = b->links.link[i].name[0];
+		b->announcer.has_open_link |= s->established && s->history.has_exported;
+	}
+}
+
 static bool take_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct hf_connection *to)
 {
 	Holdfast__LeaseTaken body = HOLDFAST__LEASE_TAKEN__INIT;
@@ -120,6 +134,7 @@ static bool take_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct hf
 		if (hf_vip_sets_choose(&b->sets, &b->speakers, b->draft, b->draft_count, now) < 0)
 			hf_error("no memory to choose which nodes announce which VIP: this one "
 				 "announces all");
+		find_open_links(b, lease, &body);
 		b->announcer.is_forced = lease->is_forced;
 		if (hf_announcer_lease(&b->announcer, lease->ready, lease->draining, b->draft,
 				       b->draft_count, sent.ms < now.ms ? sent : now) < 0)
@@ -165,8 +180,7 @@ static struct {
 	Holdfast__VipState vips[PAGE], *vip_list[PAGE];
 	char addresses[PAGE][HF_ADDRESS_TEXT];
 	Holdfast__SessionState sessions[SESSIONS_MAX], *session_list[SESSIONS_MAX];
-	char interface_names[SESSIONS_MAX][INTERFACES_MAX][IF_NAMESIZE];
-	char *interfaces[SESSIONS_MAX][INTERFACES_MAX];
+	char *interfaces[SESSIONS_MAX][HF_LINK_INTERFACES];
 	char *families[SESSIONS_MAX][HF_FAMILIES], *missing[SESSIONS_MAX][HF_FAMILIES];
 	uint32_t exported[SESSIONS_MAX][HF_FAMILIES], announced[SESSIONS_MAX][HF_FAMILIES];
 	protobuf_c_boolean told[SESSIONS_MAX][HF_FAMILIES];
@@ -210,50 +224,6 @@ static void fill_vip(const struct hf_bgp *b, const struct hf_vip *vip, uint32_t 
 	to->chosen_ms = now.ms - set->since.ms;
 }
 
-static bool is_in_network(const struct ifaddrs *a, const struct hf_address *neighbour)
-{
-	struct hf_address own;
-	struct hf_prefix subnet;
-
-	return hf_subnet_read(a, &own, &subnet) && hf_prefix_contains(&subnet, neighbour) &&
-	       !(a->ifa_flags & IFF_LOOPBACK);
-}
-
-/* Adds the lower interfaces of the last one. */
-static size_t add_lower(char names[INTERFACES_MAX][IF_NAMESIZE], size_t count)
-{
-	HF_CLOSED_DIR DIR *folder = opendir(HF_FORMAT("/sys/class/net/%s", names[count - 1]));
-	struct dirent *entry;
-
-	while (folder && count < INTERFACES_MAX && (entry = readdir(folder)))
-		if (strncmp(entry->d_name, LOWER, strlen(LOWER)) == 0)
-			snprintf(names[count++], IF_NAMESIZE, "%.15s",
-				 entry->d_name + strlen(LOWER));
-	return count;
-}
-
-/* Names the interfaces on which packets from a neighbour arrive, and so those from clients: the one
- * whose network the address is in, and its lower interfaces, as those of a VLAN or a bridge.
- * Returns how many; 0: the neighbour is further away, or its address can't be read. */
-static size_t find_interfaces(const char *neighbour, char names[INTERFACES_MAX][IF_NAMESIZE])
-{
-	const char *scope = strchr(neighbour, '%');
-	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
-	struct hf_address address;
-	size_t count = 0;
-
-	if (scope) {
-		snprintf(names[count++], IF_NAMESIZE, "%.15s", scope + 1);
-		return add_lower(names, count);
-	}
-	if (hf_address_parse(neighbour, &address) < 0 || getifaddrs(&all) < 0)
-		return 0;
-	for (const struct ifaddrs *a = all; a && !count; a = a->ifa_next)
-		if (is_in_network(a, &address))
-			snprintf(names[count++], IF_NAMESIZE, "%s", a->ifa_name);
-	return count ? add_lower(names, count) : 0;
-}
-
 static void fill_session(const struct hf_bgp *b, const struct hf_session *s, uint32_t i)
 {
 	Holdfast__SessionState *to = &page.sessions[i];
@@ -268,10 +238,10 @@ static void fill_session(const struct hf_bgp *b, const struct hf_session *s, uin
 	to->expected = s->is_expected;
 	to->resets = s->history.resets;
 	to->restarting = s->is_restarting;
-	to->n_interfaces = find_interfaces(s->neighbour, page.interface_names[i]);
+	to->n_interfaces = b->links.link[i].count;
 	to->interfaces = page.interfaces[i];
 	for (size_t k = 0; k < to->n_interfaces; k++)
-		page.interfaces[i][k] = page.interface_names[i][k];
+		page.interfaces[i][k] = (char *)b->links.link[i].name[k];
 	for (int f = HF_IPV4; f < HF_FAMILIES; f++) {
 		if (!s->channel[f].there)
 			continue;
@@ -412,6 +382,7 @@ bool hf_bgp_answer(void *context, struct hf_connection *from, const ProtobufCMes
 	case HOLDFAST__TO_BGP__BODY_HAND_OVER:
 		return hand_over(b, from);
 	case HOLDFAST__TO_BGP__BODY_ASK:
+		hf_links_update(&b->links, &b->driver.look.sessions, hf_now());
 		return answer_state(b, m->ask->from, from);
 	case HOLDFAST__TO_BGP__BODY_LOG:
 		return hf_log_answer(m->log->after, from);

@@ -8,6 +8,7 @@
 #include "bgp/core/announce.h"
 #include "bgp/core/driver.h"
 #include "bgp/core/sets.h"
+#include "bgp/links.h"
 #include "bgp/problems.h"
 #include "lib/config/config.h"
 #include "lib/daemon/command_line.h"
@@ -30,6 +31,7 @@ struct hf_bgp {
 	struct hf_speakers speakers;
 	struct hf_vip_sets sets;
 	struct hf_driver driver;
+	struct hf_session_links links;
 	struct hf_bird_connection *bird; /* NULL: none */
 	struct hf_server *server;
 	struct hf_vip_facts *draft; /* the VIPs of a lease that is not complete yet */

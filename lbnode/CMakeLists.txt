@@ -174,6 +174,7 @@ add_library(lbnode_agent STATIC
     agent/ahead.c
     agent/announcing.c
     agent/auto_drain.c
+    agent/auto_interfaces.c
     agent/catch_up.c
     agent/checks.c
     agent/filling.c

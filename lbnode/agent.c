@@ -15,6 +15,7 @@
 
 #include "lbnode/agent/ahead.h"
 #include "lbnode/agent/auto_drain.h"
+#include "lbnode/agent/auto_interfaces.h"
 #include "lbnode/agent/catch_up.h"
 #include "lbnode/agent/node_addresses.h"
 #include "lbnode/agent/notice_turn.h"
@@ -212,6 +213,8 @@ static void on_network(uv_poll_t *handle, int status, int events)
 	if (news.routes)
 		p->vip_probes->knows_routers = false;
 	hf_interfaces_follow(p->interfaces);
+	if (news.routes)
+		hf_auto_interfaces_follow(p);
 	hf_lease_client_changed(p->lease);
 	if (p->tunnel)
 		hf_probe_tunnel_follow(p->tunnel);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lib/next_hop.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <libmnl/libmnl.h>
 #include <linux/rtnetlink.h>
@@ -9,6 +10,16 @@
 
 #include "lib/ask_kernel.h"
 #include "lib/ethtool.h"
+
+#define ANYWHERE4 0xc0000080 /* 192.0.0.128 and on, which are not assigned (RFC 6890) */
+#define ANYWHERE6 0x20000000 /* 2000:: and on, likewise */
+
+struct hf_address hf_address_anywhere(uint32_t family, uint32_t number)
+{
+	if (family == 4)
+		return (struct hf_address){ { htonl(ANYWHERE4 + number) }, 4 };
+	return (struct hf_address){ { htonl(ANYWHERE6), 0, 0, htonl(number) }, 6 };
+}
 
 struct route_answer {
 	struct hf_route route;

@@ -21,6 +21,9 @@ struct hf_route {
 	uint32_t is_local;	  /* the address is this machine's own, on that interface */
 };
 
+/* Returns an address for looking up the default route. Nothing is to be sent to it. */
+struct hf_address hf_address_anywhere(uint32_t family, uint32_t number);
+
 /* Asks on a socket of NETLINK_ROUTE. Returns 0, even if there is no route, or a negative errno. */
 int hf_route_find(struct mnl_socket *kernel, const struct hf_address *to, struct hf_route *route);
 

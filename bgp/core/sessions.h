@@ -11,7 +11,8 @@
 #include "bgp/core/session_history.h"
 #include "lib/config/config.h"
 
-#define HF_SESSIONS_MAX 256
+#define HF_SESSIONS_MAX	  256
+#define HF_NEIGHBOUR_SIZE 64
 
 enum hf_family_index { HF_IPV4, HF_IPV6, HF_FAMILIES };
 
@@ -33,7 +34,7 @@ enum hf_restart_mode { HF_RESTART_UNKNOWN, HF_RESTART_OFF, HF_RESTART_AWARE, HF_
 
 struct hf_session {
 	char name[HF_PROTOCOL_NAME_SIZE];
-	char neighbour[64];
+	char neighbour[HF_NEIGHBOUR_SIZE];
 	struct hf_prefix range; /* of a dynamic one */
 	char state[32];		/* "Established", or another state by BIRD's name */
 	char error[96];		/* the last one, in BIRD's words; empty: there was none */

@@ -4,6 +4,8 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "lbnode/agent/auto_interfaces.h"
+#include "lbnode/agent/interfaces.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/readiness.h"
@@ -11,6 +13,7 @@
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/lease/lease_client.h"
 #include "lbnode/sync/sync_client.h"
+#include "lib/ask_kernel.h"
 #include "lib/config/config.h"
 
 /* Whether this node's check has failed only now. If that is the backend's fault, the others' checks
@@ -55,6 +58,8 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 		.draining = p->readiness->draining,
 		.is_forced = p->readiness->drain.is_forced,
 		.why_not = why_not ? why_not : "",
+		.interfaces = p->interfaces->names,
+		.interface_count = p->interfaces->own_count,
 		.vips = vips,
 		.count = hf_lease_add_leaving(vips, count, leaving, plan->config->bgp.vip_nodes),
 	};
@@ -63,12 +68,14 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 	return true;
 }
 
-static void hear_lbbgp(void *context, bool can_announce, uint64_t lacks)
+static void hear_lbbgp(void *context, struct hf_lease_answer answer)
 {
-	const struct hf_parts *p = context;
+	struct hf_parts *p = context;
 
-	hf_sync_client_set_can_announce(p->sync,
-					can_announce && !hf_steadying_is_over(p->steadying), lacks);
+	for (size_t i = 0; i < answer.open_link_count; i++)
+		hf_auto_interfaces_offer(p, hf_ask_ifindex(answer.open_links[i]));
+	hf_sync_client_set_can_announce(
+		p->sync, answer.can_announce && !hf_steadying_is_over(p->steadying), answer.lacks);
 	hf_steadying_share(p->steadying);
 }
 
@@ -78,7 +85,7 @@ void hf_announcing_configure(struct hf_parts *p)
 
 	hf_lease_client_set_life(p->lease, HF_MS(bgp->lease_time_ms), bgp->local_as);
 	if (!bgp->lease_time_ms)
-		hear_lbbgp(p, false, 0);
+		hear_lbbgp(p, (struct hf_lease_answer){ .can_announce = false });
 }
 
 int hf_announcing_start(struct hf_parts *p)

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lbnode/agent/auto_interfaces.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/dataplane/hooks.h"
@@ -21,49 +22,10 @@
 #include "lib/log.h"
 #include "lib/packet/own_backend.h"
 #include "lib/repairs.h"
-#include "lib/subnet.h"
 
 #define AGAIN_MS  60000 /* after a repair that failed, which is logged each time */
 #define LOSSES_MS 10000
 #define JOINED_MS 600000 /* uploads may be rare */
-
-/* Returns the number of ifindexes then. */
-static uint32_t add_subnet(const struct ifaddrs *list, const struct hf_address *address,
-			   uint32_t ifindex[HF_INTERFACES_MAX], uint32_t count)
-{
-	const struct hf_prefix host = hf_prefix_of_host(address);
-	char name[IF_NAMESIZE];
-	struct hf_address own;
-
-	if (!address->family || hf_subnet_search(list, &host, name, &own) == -ENOENT)
-		return count;
-	for (uint32_t i = 0; i < count; i++)
-		if (ifindex[i] == if_nametoindex(name))
-			return count;
-	if (count < HF_INTERFACES_MAX)
-		ifindex[count++] = if_nametoindex(name);
-	return count;
-}
-
-/* With `announce`, packets also arrive on the subnets of VIPs, next hops and backends. */
-static int find_interfaces(struct hf_parts *p)
-{
-	const struct hf_config *c = p->config;
-	uint32_t ifindex[HF_INTERFACES_MAX], count = 0;
-	struct ifaddrs *list;
-
-	if (c->announces && getifaddrs(&list) == 0) {
-		count = add_subnet(list, &c->bgp.steady.prefix_ipv4.address, ifindex, count);
-		count = add_subnet(list, &c->bgp.steady.prefix_ipv6.address, ifindex, count);
-		for (uint32_t i = 0; i < c->service_count && c->by_arp; i++)
-			count = add_subnet(list, &c->services[i].vips.address, ifindex, count);
-		for (uint32_t i = 0; i < c->pool_count; i++)
-			count = add_subnet(list, &c->pools[i].backends[0].address, ifindex, count);
-		freeifaddrs(list);
-	}
-	return hf_netlink_default_interfaces(p->netlink, ifindex, count, p->interfaces->text,
-					     HF_INTERFACES_MAX);
-}
 
 bool hf_interfaces_had_node_link(const char *instance)
 {
@@ -105,15 +67,14 @@ int hf_interfaces_open(struct hf_parts *p)
 {
 	struct hf_interfaces *all = p->interfaces;
 	const struct hf_config_node *node = &p->config->node;
-	int found = 0;
 
 	all->instance = p->instance;
 	all->wanted = node->xdp_mode;
 	for (uint32_t i = 0; i < node->interface_count; i++)
 		snprintf(all->text[i], IF_NAMESIZE, "%s", node->interfaces[i]);
+	all->count = node->interface_count;
 	if (!node->interface_count)
-		found = find_interfaces(p);
-	all->count = found > 0 ? (uint32_t)found : node->interface_count;
+		hf_auto_interfaces_find(p);
 	for (uint32_t i = 0; i < all->count; i++)
 		all->names[i] = all->text[i];
 	all->own_count = all->count;
@@ -225,6 +186,67 @@ int hf_interfaces_attach(struct hf_parts *p)
 	if (!err)
 		hf_dataplane_end_takeover(p->dataplane);
 	return err ? err : hf_forwarding_attached(p->forwarding);
+}
+
+/* Keeps HF_NODE_LINK, if it is there, the last one. */
+static void move_node_link(struct hf_interfaces *all, uint32_t from, uint32_t to)
+{
+	all->names[to] = all->names[from];
+	all->attached[to] = all->attached[from];
+	all->links[to] = all->links[from];
+	all->mode[to] = all->mode[from];
+	all->losses[to] = all->losses[from];
+	all->attached[from] = all->links[from] = 0;
+}
+
+static void set_own_count(struct hf_parts *p, uint32_t count)
+{
+	struct hf_interfaces *all = p->interfaces;
+	const bool has_node_link = all->count > all->own_count;
+
+	if (has_node_link)
+		move_node_link(all, all->own_count, count);
+	all->own_count = count;
+	all->count = count + has_node_link;
+	all->names[count - 1] = all->text[count - 1];
+	all->losses_next.ms = 0;
+	hf_forwarding_set_interfaces(p->forwarding, all->names, all->count,
+				     hf_interfaces_send_by_kernel(all));
+	hf_forwarding_write(p->forwarding);
+}
+
+/* The hook was chosen when the data plane was loaded, so the interface has to suit it. */
+static bool suits_hook(const struct hf_parts *p, const char *name)
+{
+	struct hf_xdp_trial trial = { .count = 0 };
+
+	if (p->config->node.xdp_mode != HF_CONFIG_XDP_AUTO ||
+	    p->interfaces->wanted == HF_CONFIG_XDP_TC)
+		return true;
+	hf_xdp_trial_add(&trial, p->instance, name);
+	hf_xdp_trial_keep(&trial, p->instance);
+	if (trial.obstacle[0])
+		hf_warning("%s", trial.obstacle);
+	return !trial.obstacle[0];
+}
+
+bool hf_interfaces_add(struct hf_parts *p, const char *name)
+{
+	struct hf_interfaces *all = p->interfaces;
+	const uint32_t at = all->own_count;
+
+	if (at + 1 >= HF_INTERFACES_MAX || !suits_hook(p, name))
+		return false;
+	snprintf(all->text[at], IF_NAMESIZE, "%s", name);
+	set_own_count(p, at + 1);
+	if (attach_one(all, at) == 0) {
+		hf_forwarding_attached(p->forwarding);
+		return true;
+	}
+	hf_xdp_detach(all->instance, name);
+	hf_node_hooks_detach_filters(all->instance, name);
+	set_own_count(p, at);
+	return false;
 }
 
 /* If an interface disappears, so does the program on it. */

@@ -48,10 +48,12 @@ struct hf_interfaces {
 	struct hf_ms again;				 /* no repair before that */
 	/* Packets that an interface has lost, which the program's own counters don't include. */
 	struct hf_interface_losses losses[HF_INTERFACES_MAX];
-	struct hf_ms losses_next; /* when to look again */
+	struct hf_ms losses_next;	      /* when to look again */
+	uint32_t declined[HF_INTERFACES_MAX]; /* the last ifindexes that were not added */
+	uint32_t declined_count;	      /* ever */
 };
 
-/* Finds their names, in the configuration or by the default routes, and chooses the hook. -ENODEV:
+/* Finds their names, in the configuration or by auto_interfaces.h, and chooses the hook. -ENODEV:
  * there are none. */
 int hf_interfaces_open(struct hf_parts *parts);
 /* The program stays on the interfaces, and keeps forwarding. */
@@ -59,6 +61,9 @@ void hf_interfaces_close(struct hf_parts *parts);
 
 /* Attaches the program to all of them, and replaces a former agent's. */
 int hf_interfaces_attach(struct hf_parts *parts);
+
+/* Adds one while the agent runs, and attaches the program. False: it can't have the program. */
+bool hf_interfaces_add(struct hf_parts *parts, const char *name);
 
 /* Whether the instance's former agent has attached its program to HF_NODE_LINK. */
 bool hf_interfaces_had_node_link(const char *instance);

@@ -87,6 +87,9 @@ uint32_t hf_forwarding_mtu(const struct hf_forwarding *forwarding, uint16_t back
 void hf_forwarding_measured(struct hf_forwarding *forwarding, uint16_t backend, uint16_t mtu,
 			    bool is_told, struct hf_ms now);
 
+/* Runs a round of next hops (nexthops.h), and writes all that has changed. */
+int hf_forwarding_write(struct hf_forwarding *forwarding);
+
 /* Writes the backend's entry again, if its record has changed (plan/backends.h). */
 int hf_forwarding_update(struct hf_forwarding *forwarding, uint16_t id);
 
@@ -131,8 +134,6 @@ void hf_peers_take_over(struct hf_forwarding *forwarding, const char *instance);
 
 int hf_forwarding_route(struct hf_forwarding *forwarding, const struct hf_address *to,
 			struct hf_route *route);
-/* Runs a round of next hops (nexthops.h), and writes all that has changed. */
-int hf_forwarding_write(struct hf_forwarding *forwarding);
 /* Asks the kernel for the routes to the other nodes. */
 int hf_peers_query(struct hf_forwarding *forwarding);
 /* Their part in a round. The second is called when the next hops are written. */

@@ -43,6 +43,22 @@ static void fill_speakers(Holdfast__Lease *body, const struct hf_speakers *speak
 	body->n_nodes = speakers->count;
 }
 
+static void fill_vip(Holdfast__LeaseVip *to, const struct hf_lease_vip *vip)
+{
+	holdfast__lease_vip__init(to);
+	to->address.data = (uint8_t *)vip->vips.address.word;
+	to->address.len = hf_address_length(vip->vips.address.family);
+	to->length = vip->vips.length;
+	to->usable = vip->usable;
+	to->reachable = vip->reachable;
+	to->needed = vip->needed;
+	to->nodes = vip->nodes;
+	to->leaving = vip->leaving;
+	to->open = vip->open;
+	to->ways = vip->ways;
+	to->service = (char *)vip->service;
+}
+
 static bool send_vips(struct hf_lease_client *c, const struct hf_lease *lease, uint32_t from)
 {
 	static Holdfast__LeaseVip vips[VIPS_A_PACKET], *list[VIPS_A_PACKET];
@@ -51,20 +67,7 @@ static bool send_vips(struct hf_lease_client *c, const struct hf_lease *lease, u
 	uint32_t count = 0;
 
 	for (; count < VIPS_A_PACKET && from + count < lease->count; count++) {
-		const struct hf_lease_vip *vip = &lease->vips[from + count];
-
-		holdfast__lease_vip__init(&vips[count]);
-		vips[count].address.data = (uint8_t *)vip->vips.address.word;
-		vips[count].address.len = hf_address_length(vip->vips.address.family);
-		vips[count].length = vip->vips.length;
-		vips[count].usable = vip->usable;
-		vips[count].reachable = vip->reachable;
-		vips[count].needed = vip->needed;
-		vips[count].nodes = vip->nodes;
-		vips[count].leaving = vip->leaving;
-		vips[count].open = vip->open;
-		vips[count].ways = vip->ways;
-		vips[count].service = (char *)vip->service;
+		fill_vip(&vips[count], &lease->vips[from + count]);
 		list[count] = &vips[count];
 	}
 	body.program = "lbnode " HF_VERSION;
@@ -76,6 +79,8 @@ static bool send_vips(struct hf_lease_client *c, const struct hf_lease *lease, u
 	body.why_not = (char *)lease->why_not;
 	body.draining = lease->draining;
 	body.is_forced = lease->is_forced;
+	body.interfaces = lease->interfaces;
+	body.n_interfaces = lease->interface_count;
 	body.sent_ms = hf_now().ms;
 	body.vips = list;
 	body.n_vips = count;
@@ -106,7 +111,8 @@ static void on_lease_timer(uv_timer_t *timer)
 	if (!c->ask(c->context, &lease))
 		return;
 	if (!c->client)
-		c->hear(c->context, lease.ready && !lease.draining, 0);
+		c->hear(c->context,
+			(struct hf_lease_answer){ .can_announce = lease.ready && !lease.draining });
 	if (c->connected)
 		c->holds_until.ms = hf_now().ms + c->lease_time.ms;
 	/* If the lease can't be sent now, it is sent again on the next connection. */
@@ -131,7 +137,7 @@ static void on_lbbgp_gone(void *context, int err)
 	if (c->connected)
 		hf_notice("lost the connection to lbbgp: %s", hf_seqpacket_why(err));
 	c->connected = c->heard = false;
-	c->hear(c->context, false, 0);
+	c->hear(c->context, (struct hf_lease_answer){ .can_announce = false });
 	/* No lbbgp has ever run: even after it has ended, its socket stays there. */
 	if (err == -ENOENT)
 		c->holds_until.ms = 0;
@@ -150,7 +156,9 @@ static void take_from_lbbgp(void *context, const ProtobufCMessage *message)
 	}
 	c->withdrawn = m->taken->withdrawn;
 	c->is_needed = m->taken->is_needed;
-	c->hear(c->context, m->taken->can_announce, m->taken->lacks);
+	c->hear(c->context,
+		(struct hf_lease_answer){ m->taken->can_announce, m->taken->lacks,
+					  m->taken->open_links, m->taken->n_open_links });
 }
 
 void hf_lease_client_start(struct hf_lease_client *c, uv_loop_t *loop, const char *instance,
@@ -229,11 +237,10 @@ static bool serve_nothing(void *context, struct hf_lease *lease)
 	return true;
 }
 
-static void ignore(void *context, bool can_announce, uint64_t lacks)
+static void ignore(void *context, struct hf_lease_answer answer)
 {
 	(void)context;
-	(void)can_announce;
-	(void)lacks;
+	(void)answer;
 }
 
 void hf_lease_end(const char *instance)

@@ -17,11 +17,20 @@ struct hf_lease {
 	const char *why_not;	   /* if it is not ready */
 	struct hf_lease_vip *vips; /* to be freed with free(); NULL: none */
 	uint32_t count;
+	char **interfaces; /* of the data plane */
+	uint32_t interface_count;
 };
 
-/* Called when lbbgp has reported whether a router hears of VIPs from this node, and which VIPs it
- * lacks (lib/speakers.h). If lbbgp has gone, can_announce is false. */
-typedef void (*hf_lease_hear)(void *context, bool can_announce, uint64_t lacks);
+/* What lbbgp answers to a lease. */
+struct hf_lease_answer {
+	bool can_announce;	 /* a router hears of VIPs from this node */
+	uint64_t lacks;		 /* lib/speakers.h */
+	char *const *open_links; /* interfaces with a BGP session, but without the data plane */
+	size_t open_link_count;
+};
+
+/* If lbbgp has gone, can_announce is false. */
+typedef void (*hf_lease_hear)(void *context, struct hf_lease_answer answer);
 
 /* Fills in the present state. `vips` then belong to the client, and `why_not` must live until the
  * next call. False: no memory. */

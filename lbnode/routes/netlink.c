@@ -291,6 +291,12 @@ int hf_netlink_route(struct hf_netlink *nl, const struct hf_address *destination
 	return hf_route_find(nl->queries, destination, route);
 }
 
+int hf_netlink_match(struct hf_netlink *nl, const struct hf_address *destination,
+		     struct hf_route_match *match)
+{
+	return hf_route_match(nl->queries, destination, match);
+}
+
 int hf_netlink_manage(struct hf_netlink *nl, uint32_t ifindex, const struct hf_address *address,
 		      bool known)
 {

@@ -47,6 +47,9 @@ int hf_netlink_read(struct hf_netlink *netlink, struct hf_network *network,
 /* Asks for the kernel's route to the address; route->ifindex is 0 if there is none. */
 int hf_netlink_route(struct hf_netlink *netlink, const struct hf_address *destination,
 		     struct hf_route *route);
+/* Asks for all paths of that route. */
+int hf_netlink_match(struct hf_netlink *netlink, const struct hf_address *destination,
+		     struct hf_route_match *match);
 
 /*
  * Asks the kernel to resolve the neighbour and to keep it resolved (NTF_EXT_MANAGED, Linux 5.16).

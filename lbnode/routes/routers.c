@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/routes/netlink.h"
 
-#include <arpa/inet.h>
-
 /* The kernel hashes destinations over the next hops of a route, so several look-ups find them all,
- * whichever rules and tables lead there. Nothing is sent to these addresses. */
+ * whichever rules and tables lead there. */
 #define LOOKUPS	    32
-#define ANYWHERE4   0xc0000080 /* 192.0.0.128 and on, which are not assigned (RFC 6890) */
-#define ANYWHERE6   0x20000000 /* 2000:: and on, likewise */
 #define MEMBERS_MAX 16
 
 /* Whether packets from the route's device pass one of the interfaces. */
@@ -45,13 +41,11 @@ uint32_t hf_routers_find(struct hf_netlink *netlink, const struct hf_network *ne
 	uint32_t count = 0;
 
 	for (uint32_t i = 1; i <= LOOKUPS && count < HF_ROUTERS_MAX; i++) {
-		const struct hf_address four = { { htonl(ANYWHERE4 + i) }, 4 };
-		const struct hf_address six = { { htonl(ANYWHERE6), 0, 0, htonl(i) }, 6 };
-		const struct hf_address *anywhere = family == 4 ? &four : &six;
+		const struct hf_address anywhere = hf_address_anywhere(family, i);
 		struct hf_route route;
 
-		if (hf_netlink_route(netlink, anywhere, &route) == 0 && route.ifindex &&
-		    !hf_address_equal(&route.via, anywhere) &&
+		if (hf_netlink_route(netlink, &anywhere, &route) == 0 && route.ifindex &&
+		    !hf_address_equal(&route.via, &anywhere) &&
 		    hf_address_is_routable(&route.source) && !has_router(routers, count, &route) &&
 		    is_behind(network, &route, interfaces, interface_count))
 			routers[count++] = route;

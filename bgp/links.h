@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Finds the link of each BGP session. Packets from its router arrive there, and so do those from
+ * clients. */
+#ifndef HF_BGP_LINKS_H
+#define HF_BGP_LINKS_H
+
+#include <net/if.h>
+
+#include "bgp/core/sessions.h"
+
+#define HF_LINK_INTERFACES 8
+
+/* The interface whose network the neighbour is in, and then those below it, as below a VLAN or a
+ * bridge. */
+struct hf_session_link {
+	char neighbour[HF_NEIGHBOUR_SIZE];
+	char name[HF_LINK_INTERFACES][IF_NAMESIZE];
+	uint32_t count; /* 0: the neighbour is further away, or its address can't be read */
+};
+
+struct hf_session_links {
+	struct hf_session_link link[HF_SESSIONS_MAX]; /* in the order of the sessions */
+	struct hf_ms valid_until;
+};
+
+/* Looks again if a session is new, or a second has passed. */
+void hf_links_update(struct hf_session_links *links, const struct hf_sessions *sessions,
+		     struct hf_ms now);
+
+/* Whether the link is known to have none of these interfaces. */
+bool hf_link_is_open(const struct hf_session_link *link, char *const *interfaces, size_t count);
+
+#endif
