@@ -72,7 +72,8 @@ static bool take_vips(struct hf_bgp *b, const Holdfast__Lease *lease)
 						.open = vip->open,
 						.ways = vip->ways,
 						.nodes = vip->nodes,
-						.leaving = vip->leaving };
+						.leaving = vip->leaving,
+						.is_cut_off = vip->is_cut_off };
 		if (facts->nodes > HF_CONFIG_VIP_NODES_MAX)
 			facts->nodes = 0;
 		snprintf(facts->service, sizeof(facts->service), "%s", vip->service);

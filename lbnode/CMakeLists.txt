@@ -94,6 +94,7 @@ add_library(lbnode_routes STATIC
     routes/path_mtu.c
     routes/path_search.c
     routes/routers.c
+    routes/uplinks.c
     routes/vip_probe_frame.c
     routes/xdp_sending.c)
 target_link_libraries(lbnode_routes PUBLIC holdfast_next_hop PkgConfig::UV PkgConfig::BPF)
@@ -202,6 +203,7 @@ add_library(lbnode_agent STATIC
     agent/direct.c
     agent/syncd_news.c
     agent/upkeep.c
+    agent/uplink_probes.c
     agent/vip_probes.c)
 target_link_libraries(lbnode_agent PUBLIC lbnode_probes lbnode_forwarding lbnode_flows lbnode_discovery
                       lbnode_lease lbnode_keep lbnode_steady lbnode_sync)

@@ -35,6 +35,7 @@
 #include "lbnode/agent/settling.h"
 #include "lbnode/agent/steadying.h"
 #include "lbnode/agent/upkeep.h"
+#include "lbnode/agent/uplink_probes.h"
 #include "lbnode/agent/vip_probes.h"
 #include "lbnode/control/control.h"
 #include "lbnode/dataplane/attachment.h"
@@ -305,6 +306,7 @@ static const struct step {
 	{ "operators' socket", hf_control_open, hf_control_close },
 	{ "data plane", hf_filling_load, hf_filling_unload },
 	{ "forwarding", hf_filling_learn, hf_filling_forget },
+	{ "uplink probes' sockets", hf_uplink_probes_open, hf_uplink_probes_close },
 	{ "flow table", hf_flows_open, NULL },
 	{ "readiness", hf_readiness_open, NULL },
 	{ "changes ahead", hf_ahead_open, hf_ahead_close },
@@ -334,6 +336,7 @@ static const struct step {
 	{ "checks", hf_checks_start, hf_checks_stop },
 	{ "operators", hf_control_start, hf_control_stop },
 	{ "path probes", hf_path_probes_start, hf_path_probes_stop },
+	{ "uplink probes", hf_uplink_probes_start, hf_uplink_probes_stop },
 	{ "end of the grace", hf_start_grace_succeed, NULL },
 	{ "own backend", NULL, hf_own_backend_stop },
 };

@@ -157,6 +157,7 @@ add_test(NAME unit.import_oracle
 set_tests_properties(unit.import_oracle PROPERTIES LABELS unit TIMEOUT ${LONG_TIMEOUT} SKIP_RETURN_CODE 77
                      ENVIRONMENT LBCTL=$<TARGET_FILE:lbctl>)
 hf_test(unit lateness lbnode_health bird_talk)
+hf_test(unit uplinks lbnode_routes)
 hf_test(unit lease lbnode_lease)
 hf_test(unit members lbnode_discovery)
 hf_test(unit memberships lbnode_plan)

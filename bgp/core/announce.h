@@ -79,10 +79,10 @@ enum hf_vip_why {
 	HF_WHY_NO_BACKENDS,  /* a pool has none, or operators disabled them all */
 	HF_WHY_FEW_BACKENDS, /* a pool has too few usable ones, as all nodes agree */
 	HF_WHY_UNREACHABLE,  /* this node reaches too few */
+	HF_WHY_CUT_OFF,	     /* no uplink passes its probes */
 	HF_WHY_NODE_DRAINED,
 	HF_WHY_VIP_DRAINED,
 	HF_WHY_ELSEWHERE, /* enough other nodes are to announce it */
-	HF_WHY_CUT_OFF,	  /* no uplink passes its probes */
 	HF_WHY_OPEN_LINK, /* a session announces VIPs on a link without the data plane */
 	HF_WHY_HOLD_DOWN,
 	HF_WHY_DAMPED,
@@ -100,7 +100,7 @@ struct hf_vip_facts {
 	uint32_t nodes;	 /* how many are to announce it; 0: all */
 	bool leaving;	 /* it has no service any more, but still has flows */
 	bool elsewhere;	 /* this node is not one of them */
-	bool is_cut_off; /* too few of `reachable` are behind an uplink that works */
+	bool is_cut_off; /* no uplink to its backends passes its probes */
 	char service[24];
 };
 

@@ -25,17 +25,23 @@ static bool has_just_failed(const struct hf_health_target *t, struct hf_stamp st
 }
 
 /* This node's own check counts only if its result differs from the verdict. */
-static void check_backend(void *context, const struct hf_config_pool *pool,
-			  const struct hf_pool_member *member, bool *is_reached, bool *is_good)
+static struct hf_lease_way check_backend(void *context, const struct hf_config_pool *pool,
+					 const struct hf_pool_member *member)
 {
 	const struct hf_parts *p = context;
 	const struct hf_health_target *t =
 		hf_health_find(p->health, hf_health_key(pool->name, member->identity));
+	const uint16_t id = hf_backends_id(p->backends, member->identity);
+	const bool is_checked = t && t->mine;
 
-	*is_reached =
-		hf_forwarding_reaches(p->forwarding, hf_backends_id(p->backends, member->identity));
-	*is_good = !t || !t->mine || hf_health_finds_up(t) ||
-		   has_just_failed(t, hf_health_stamp(p->health, hf_now()));
+	return (struct hf_lease_way){
+		.is_reached = hf_forwarding_reaches(p->forwarding, id),
+		.is_good = !is_checked || hf_health_finds_up(t) ||
+			   has_just_failed(t, hf_health_stamp(p->health, hf_now())),
+		/* A check says more than the probes of an uplink. */
+		.is_silent =
+			!is_checked && hf_uplink_is_silent(hf_forwarding_uplink(p->forwarding, id)),
+	};
 }
 
 static bool fill_lease(void *context, struct hf_lease *lease)

@@ -52,6 +52,7 @@ struct hf_parts {
 	struct hf_passive *passive;
 	struct hf_past_rates *past;
 	struct hf_path_probes *path_probes;
+	struct hf_uplink_probes *uplink_probes;
 	struct hf_vip_probes *vip_probes;
 	struct hf_probe_tunnel *tunnel; /* NULL: no check goes through one */
 	struct hf_metrics_server *metrics;

@@ -10,6 +10,7 @@
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/readiness.h"
+#include "lbnode/agent/uplink_probes.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/settle/listing.h"
 #include "lbnode/sync/sync_client.h"
@@ -140,6 +141,7 @@ static void take_return_probe(void *context, const struct hf_return_probe *probe
 	struct hf_settling *s = context;
 	const uint16_t id = probe->backend;
 
+	hf_uplink_probes_take(s->parts->uplink_probes, probe);
 	if (!probe->secret || probe->secret != s->secret[id])
 		return;
 	hf_hosts_probed(s->hosts, probe, hf_now());

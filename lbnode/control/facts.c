@@ -17,6 +17,7 @@
 #include "lbnode/agent/rollout.h"
 #include "lbnode/agent/steadying.h"
 #include "lbnode/agent/upkeep.h"
+#include "lbnode/agent/uplink_probes.h"
 #include "lbnode/agent/vip_probes.h"
 #include "lbnode/control/answers.h"
 #include "lbnode/control/scratch.h"
@@ -261,6 +262,18 @@ static void fill_unheld(const struct hf_parts *p, Holdfast__NodeFacts *to)
 	}
 }
 
+static void fill_failed_uplinks(const struct hf_uplinks *all, Holdfast__NodeFacts *to)
+{
+	char text[HF_FORMAT_SIZE];
+
+	for (const struct hf_uplink *u = all->uplink; u < all->uplink + HF_UPLINKS_MAX; u++)
+		if (u->has_failed && !u->idle_rounds)
+			add_setup_problem(to, HOLDFAST__PROBLEM__UPLINK_FAILED,
+					  hf_uplink_describe(u, text),
+					  "Mend that router. Until then, remove its routes, so "
+					  "that gossip avoids it too: `birdc disable SESSION`.");
+}
+
 static void fill_feed_problems(const char *service_file, Holdfast__NodeFacts *to)
 {
 	struct hf_feed_status feed;
@@ -290,6 +303,7 @@ static void fill_setup_problems(const struct hf_parts *p, Holdfast__NodeFacts *t
 			p->own_backend->remedy);
 	fill_unheld(p, to);
 	fill_repairs(to);
+	fill_failed_uplinks(&p->forwarding->uplinks, to);
 	for (uint32_t i = 0; i < p->config->service_file_count; i++)
 		fill_feed_problems(p->config->service_files[i], to);
 	for (uint32_t i = 0; i < p->interfaces->count; i++) {

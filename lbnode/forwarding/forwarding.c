@@ -10,6 +10,7 @@
 #include "lbnode/plan/tables.h"
 #include "lib/ask_kernel.h"
 #include "lib/log.h"
+#include "lib/mix.h"
 #include "lib/packet/own_backend.h"
 #include "lib/step.h"
 
@@ -145,10 +146,28 @@ int hf_forwarding_update(struct hf_forwarding *f, uint16_t id)
 	return write_entry(f, id, &entry);
 }
 
+static int avoid_failed_uplink(struct hf_forwarding *f, const struct hf_address *to,
+			       struct hf_route *route)
+{
+	const struct hf_uplink *uplink = hf_uplinks_find(&f->uplinks, route, to->family);
+	const struct hf_route *other;
+	struct hf_route_match match;
+	int err;
+
+	if (!uplink || !uplink->has_failed)
+		return 0;
+	err = hf_netlink_match(f->netlink, to, &match);
+	other = hf_uplinks_choose(&f->uplinks, &match, to->family,
+				  hf_mix(to->word[0] ^ to->word[1] ^ to->word[2] ^ to->word[3]));
+	if (other)
+		*route = *other;
+	return err;
+}
+
 int hf_forwarding_route(struct hf_forwarding *f, const struct hf_address *to,
 			struct hf_route *route)
 {
-	int err = hf_netlink_route(f->netlink, to, route);
+	int err = hf_netlink_route(f->netlink, to, route) ?: avoid_failed_uplink(f, to, route);
 
 	if (err)
 		hf_error("can't ask the kernel for routes: %s", strerror(-err));
@@ -340,6 +359,26 @@ int hf_forwarding_follow(struct hf_forwarding *f, struct hf_netlink_news *news)
 	if (!err && (news->routes || news->links_or_neighbours))
 		err = hf_forwarding_write(f);
 	return err;
+}
+
+int hf_forwarding_reroute(struct hf_forwarding *f)
+{
+	return query_routes(f, true) ?: hf_forwarding_write(f);
+}
+
+struct hf_backend hf_forwarding_entry_by(const struct hf_forwarding *f, uint16_t id,
+					 const struct hf_route *path)
+{
+	const struct hf_backend_record *record = hf_backends_record(f->backends, id);
+	const struct hf_prefix source = tunnel_source(f, record->address.family, path);
+
+	return hf_backend_entry(record, &source, HF_NO_NEXTHOP);
+}
+
+const struct hf_uplink *hf_forwarding_uplink(const struct hf_forwarding *f, uint16_t id)
+{
+	return hf_uplinks_find(&f->uplinks, &f->route[id],
+			       hf_backends_record(f->backends, id)->address.family);
 }
 
 /* A router may quote any of the addresses that the tunnel's source is taken from. */

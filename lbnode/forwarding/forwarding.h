@@ -17,6 +17,7 @@
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/routes/netlink.h"
 #include "lbnode/routes/path_mtu.h"
+#include "lbnode/routes/uplinks.h"
 #include "lbnode/forwarding/pools.h"
 #include "lib/keys.h"
 #include "lib/neighbour_frame.h"
@@ -30,6 +31,7 @@ struct hf_forwarding {
 	struct hf_backends *backends;
 	struct hf_network network; /* the kernel's links and neighbours */
 	struct hf_nexthops nexthops;
+	struct hf_uplinks uplinks;		    /* judged by agent/uplink_probes.c */
 	struct hf_cluster cluster, written_cluster; /* as it should be, and as it was written */
 	struct hf_route peer_route[HF_MAX_PEERS];
 	const struct hf_plan *plan;	   /* in force */
@@ -74,6 +76,17 @@ int hf_forwarding_apply(struct hf_forwarding *forwarding, const struct hf_plan *
 /* Reads the kernel's reports about the network, and adapts the maps. To be called when the netlink
  * socket is readable. *news: what has changed, for the caller's use. */
 int hf_forwarding_follow(struct hf_forwarding *forwarding, struct hf_netlink_news *news);
+
+/* Chooses all routes again. To be called when an uplink has failed, or works again. */
+int hf_forwarding_reroute(struct hf_forwarding *forwarding);
+
+/* Returns the entry that a backend would have on this path, without a next hop. */
+struct hf_backend hf_forwarding_entry_by(const struct hf_forwarding *forwarding, uint16_t backend,
+					 const struct hf_route *path);
+
+/* The uplink by which packets go to the backend; NULL: it is a neighbour, or that is not known. */
+const struct hf_uplink *hf_forwarding_uplink(const struct hf_forwarding *forwarding,
+					     uint16_t backend);
 
 /* Whether a router's report is about the path to `backend`, which has the flow that the report
  * quotes, and names a smaller size than this node uses. Anyone can send such a report, so it is

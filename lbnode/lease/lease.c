@@ -13,6 +13,7 @@ static void count_pool(const struct hf_plan *plan, uint32_t p, hf_lease_look loo
 		       struct hf_lease_vip *counts)
 {
 	const struct hf_plan_pool *pool = &plan->pools[p];
+	uint32_t silent = 0;
 
 	*counts = (struct hf_lease_vip){ .needed = pool->config->min_backends };
 	/* Backups are there to keep the service going with too few backends. */
@@ -20,21 +21,23 @@ static void count_pool(const struct hf_plan *plan, uint32_t p, hf_lease_look loo
 		counts->needed = 1;
 	for (uint32_t b = 0; b < pool->backend_count; b++) {
 		enum hf_usable_state state = pool->backends[b].state;
-		bool way, good;
+		struct hf_lease_way way;
 
 		if (state == HF_USABLE_DISABLED)
 			continue;
-		look(context, pool->config, &pool->backends[b].member, &way, &good);
+		way = look(context, pool->config, &pool->backends[b].member);
 		counts->open++;
-		counts->ways += way;
+		counts->ways += way.is_reached;
 		if (state != HF_USABLE_UP && state != HF_USABLE_STARTING)
 			continue;
 		/* A node that reaches only a spare backup can't serve: it has no slots. */
 		if (pool->backends[b].member.is_backup && !pool->backends[b].weight)
 			continue;
 		counts->usable++;
-		counts->reachable += way && good;
+		counts->reachable += way.is_reached && way.is_good;
+		silent += way.is_reached && way.is_good && way.is_silent;
 	}
+	counts->is_cut_off = silent && silent == counts->reachable;
 }
 
 /* Returns how many backends a service has beyond those that it needs. The service with the fewest
@@ -98,8 +101,8 @@ int hf_lease_fill(const struct hf_plan *plan, hf_lease_look look, void *context,
 	for (uint32_t i = 0; i < config->service_count; i++) {
 		if (!count || !hf_prefix_equal(&vips[i].vips, &vips[count - 1].vips))
 			vips[count++] = vips[i];
-		else
-			vips[count - 1].nodes = most_nodes(vips[count - 1].nodes, vips[i].nodes);
+		vips[count - 1].nodes = most_nodes(vips[count - 1].nodes, vips[i].nodes);
+		vips[count - 1].is_cut_off |= vips[i].is_cut_off;
 	}
 	return count;
 }

@@ -16,11 +16,12 @@ struct hf_lease_vip {
 	uint32_t usable;       /* backends that are up and may serve, as all nodes agree */
 	uint32_t reachable;    /* those of them that this node reaches */
 	uint32_t needed;
-	uint32_t open;	/* backends that are not disabled */
-	uint32_t ways;	/* those of them whose next hop is known */
-	int64_t spare;	/* backends beyond those needed */
-	uint32_t nodes; /* how many nodes announce it; 0: all */
-	bool leaving;	/* it has no service any more */
+	uint32_t open;	 /* backends that are not disabled */
+	uint32_t ways;	 /* those of them whose next hop is known */
+	int64_t spare;	 /* backends beyond those needed */
+	uint32_t nodes;	 /* how many nodes announce it; 0: all */
+	bool leaving;	 /* it has no service any more */
+	bool is_cut_off; /* all of `reachable` are behind silent uplinks */
 	char service[24];
 };
 
@@ -28,9 +29,15 @@ struct hf_lease_vip {
  * or -ENOMEM: then the speakers stay. */
 int hf_lease_take_speakers(struct hf_speakers *speakers, const struct hf_cluster_news *news);
 
-/* Says whether a backend's next hop is known, and whether this node's own checks of it succeed. */
-typedef void (*hf_lease_look)(void *context, const struct hf_config_pool *pool,
-			      const struct hf_pool_member *member, bool *is_reached, bool *is_good);
+/* What this node knows of its way to a backend. */
+struct hf_lease_way {
+	bool is_reached; /* its next hop is known */
+	bool is_good;	 /* this node's own checks of it succeed */
+	bool is_silent;	 /* its uplink is (routes/uplinks.h) */
+};
+
+typedef struct hf_lease_way (*hf_lease_look)(void *context, const struct hf_config_pool *pool,
+					     const struct hf_pool_member *member);
 
 /* Fills vips[0..service_count-1], in the order of their addresses. Returns how many there are, or
  * -ENOMEM. */

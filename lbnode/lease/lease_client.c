@@ -54,6 +54,7 @@ static void fill_vip(Holdfast__LeaseVip *to, const struct hf_lease_vip *vip)
 	to->needed = vip->needed;
 	to->nodes = vip->nodes;
 	to->leaving = vip->leaving;
+	to->is_cut_off = vip->is_cut_off;
 	to->open = vip->open;
 	to->ways = vip->ways;
 	to->service = (char *)vip->service;

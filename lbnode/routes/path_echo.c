@@ -7,6 +7,7 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "lbnode/bpf/outer.h"
 #include "lbnode/checksum.h"
 #include "lbnode/routes/path_mtu.h"
 
@@ -40,6 +41,37 @@ void hf_path_echo_write(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY], ui
 	/* The kernel fills in the checksum of ICMPv6. All later bytes are 0, and add nothing. */
 	ping.checksum = family == 4 ? hf_checksum_of(&ping, sizeof(ping)) : 0;
 	memcpy(bytes, &ping, sizeof(ping));
+}
+
+size_t hf_path_echo_frame(uint8_t frame[HF_PATH_ECHO_FRAME_MAX], const struct hf_nexthop *hop,
+			  const struct hf_address *from, const struct hf_address *to,
+			  const uint8_t bytes[HF_PATH_ECHO_BYTES])
+{
+	const bool is_ipv4 = to->family == 4;
+	const size_t length = is_ipv4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
+	uint32_t ethernet[HF_L2_LENGTH_MAX / 4 + 1], header[sizeof(struct ipv6hdr) / 4];
+	const size_t l2 = hf_write_ethernet(ethernet, hop, htons(is_ipv4 ? ETH_P_IP : ETH_P_IPV6)) -
+			  (void *)ethernet;
+	struct hf_outer ip = { .protocol = is_ipv4 ? IPPROTO_ICMP : IPPROTO_ICMPV6 };
+	uint64_t sum = htons(IPPROTO_ICMPV6 + HF_PATH_ECHO_BYTES);
+	struct ping ping;
+
+	memcpy(&ping, bytes, sizeof(ping));
+	for (int i = 0; i < 4; i++) {
+		sum += ip.source[i] = from->word[i];
+		sum += ip.destination[i] = to->word[i];
+	}
+	if (is_ipv4) {
+		hf_write_ipv4((void *)header, &ip, length + sizeof(ping));
+	} else {
+		hf_write_ipv6((void *)header, &ip, sizeof(ping));
+		ping.checksum =
+			hf_checksum_fold(sum + (uint16_t)~hf_checksum_of(&ping, sizeof(ping)));
+	}
+	memcpy(frame, ethernet, l2);
+	memcpy(frame + l2, header, length);
+	memcpy(frame + l2 + length, &ping, sizeof(ping));
+	return l2 + length + sizeof(ping);
 }
 
 enum hf_path_echo_says hf_path_echo_read(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY],

@@ -10,8 +10,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define HF_PATH_ECHO_KEY   16
-#define HF_PATH_ECHO_BYTES 20 /* of a ping, from its ICMP header on; the rest are zeros */
+#include "lbnode/bpf/types.h"
+#include "lib/address.h"
+
+#define HF_PATH_ECHO_KEY       16
+#define HF_PATH_ECHO_BYTES     20 /* of a ping, from its ICMP header on; the rest are zeros */
+#define HF_PATH_ECHO_FRAME_MAX 100
 
 enum hf_path_echo_says {
 	HF_PATH_ECHO_NOTHING,  /* it is not about a ping of ours */
@@ -26,6 +30,11 @@ struct hf_path_echo {
 
 void hf_path_echo_write(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY], uint16_t backend,
 			uint16_t size, uint8_t ping[HF_PATH_ECHO_BYTES]);
+
+/* Puts such a ping into a frame to a next hop. Returns the frame's length. */
+size_t hf_path_echo_frame(uint8_t frame[HF_PATH_ECHO_FRAME_MAX], const struct hf_nexthop *hop,
+			  const struct hf_address *from, const struct hf_address *to,
+			  const uint8_t ping[HF_PATH_ECHO_BYTES]);
 
 /* Reads a message as raw sockets give it, aligned to 4 bytes: one of ICMP has its IPv4 header. */
 enum hf_path_echo_says hf_path_echo_read(uint32_t family, const uint8_t key[HF_PATH_ECHO_KEY],

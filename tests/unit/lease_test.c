@@ -7,14 +7,18 @@
 #include "lbnode/lease/lease.h"
 #include "tests/unit/unit.h"
 
-static void look(void *context, const struct hf_config_pool *pool,
-		 const struct hf_pool_member *member, bool *way, bool *good)
+static const char *silent = ""; /* names of backends whose uplink is */
+
+static struct hf_lease_way look(void *context, const struct hf_config_pool *pool,
+				const struct hf_pool_member *member)
 {
+	const char name = member->name[0];
+
 	(void)pool;
 	/* The context has the names of those that are not reached. In capitals: their way is known,
 	 * but this node's own checks fail. */
-	*way = !strchr(context, member->name[0]);
-	*good = *way && !strchr(context, toupper(member->name[0]));
+	return (struct hf_lease_way){ !strchr(context, name), !strchr(context, toupper(name)),
+				      strchr(silent, name) };
 }
 
 static struct hf_config_pool pools[] = {
@@ -170,6 +174,18 @@ static void one_backup_is_enough_but_not_a_spare_one(void **state)
 	assert_int_equal(vips[0].needed, 1);
 }
 
+static void a_vip_is_cut_off_if_all_uplinks_of_a_pool_are_silent(void **state)
+{
+	(void)state;
+	silent = "a";
+	assert_int_equal(fill(""), 2);
+	assert_false(vips[0].is_cut_off || vips[1].is_cut_off);
+	silent = "abc";
+	assert_int_equal(fill(""), 2);
+	assert_true(vips[0].is_cut_off && vips[1].is_cut_off);
+	silent = "";
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -180,6 +196,8 @@ int main(void)
 		cmocka_unit_test_setup(a_pool_without_backends, set_up),
 		cmocka_unit_test_setup(nodes_of_a_vip, set_up),
 		cmocka_unit_test_setup(one_backup_is_enough_but_not_a_spare_one, set_up),
+		cmocka_unit_test_setup(a_vip_is_cut_off_if_all_uplinks_of_a_pool_are_silent,
+				       set_up),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
