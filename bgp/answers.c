@@ -185,6 +185,8 @@ static struct {
 	char *families[SESSIONS_MAX][HF_FAMILIES], *missing[SESSIONS_MAX][HF_FAMILIES];
 	uint32_t exported[SESSIONS_MAX][HF_FAMILIES], announced[SESSIONS_MAX][HF_FAMILIES];
 	protobuf_c_boolean told[SESSIONS_MAX][HF_FAMILIES];
+	char fixed_texts[SESSIONS_MAX][HF_FAMILIES][HF_ADDRESS_TEXT];
+	char *fixed_routes[SESSIONS_MAX][HF_FAMILIES];
 	char *problems[HF_PROBLEMS_MAX];
 	struct hf_problems texts;
 	Holdfast__BgpCount counts[16], *count_list[16];
@@ -225,6 +227,24 @@ static void fill_vip(const struct hf_bgp *b, const struct hf_vip *vip, uint32_t 
 	to->chosen_ms = now.ms - set->since.ms;
 }
 
+/* What the session shows of bird.conf. */
+static void fill_settings(const struct hf_session *s, uint32_t i)
+{
+	static char *const modes[] = { [HF_RESTART_UNKNOWN] = "",
+				       [HF_RESTART_OFF] = "off",
+				       [HF_RESTART_AWARE] = "aware",
+				       [HF_RESTART_ON] = "on" };
+	Holdfast__SessionState *to = &page.sessions[i];
+
+	to->internal = s->is_internal;
+	to->graceful_restart = modes[s->restart_mode];
+	to->fixed_routes = page.fixed_routes[i];
+	for (int f = HF_IPV4; f < HF_FAMILIES; f++)
+		if (s->channel[f].fixed_route.address.family)
+			to->fixed_routes[to->n_fixed_routes++] = (char *)hf_prefix_format(
+				&s->channel[f].fixed_route, page.fixed_texts[i][f]);
+}
+
 static void fill_session(const struct hf_bgp *b, const struct hf_session *s, uint32_t i)
 {
 	Holdfast__SessionState *to = &page.sessions[i];
@@ -239,6 +259,7 @@ static void fill_session(const struct hf_bgp *b, const struct hf_session *s, uin
 	to->expected = s->is_expected;
 	to->resets = s->history.resets;
 	to->restarting = s->is_restarting;
+	fill_settings(s, i);
 	to->n_interfaces = b->links.link[i].count;
 	to->interfaces = page.interfaces[i];
 	for (size_t k = 0; k < to->n_interfaces; k++)
@@ -302,11 +323,26 @@ static void fill_problems(const struct hf_bgp *b, Holdfast__BgpState *to, struct
 	to->n_problems = to->n_problem_codes = page.texts.count;
 }
 
+static void fill_bird(const struct hf_bgp *b, Holdfast__BgpState *to)
+{
+	const struct hf_look *look = &b->driver.look;
+
+	to->router_id = (char *)look->router_id;
+	to->bird_conf = (char *)b->driver.apply.bird_conf;
+	to->bird = (char *)b->driver.talk.version;
+	to->include = (char *)b->config->bgp.include;
+	to->device = (char *)b->config->bgp.device;
+	to->settled = hf_driver_is_settled(&b->driver);
+	to->sessions = page.session_list;
+	to->n_sessions = look->is_known ? MIN(look->sessions.count, SESSIONS_MAX) : 0;
+	for (uint32_t i = 0; i < to->n_sessions; i++)
+		fill_session(b, &look->sessions.session[i], i);
+}
+
 static bool answer_state(const struct hf_bgp *b, uint32_t from, struct hf_connection *to)
 {
 	Holdfast__BgpState body = HOLDFAST__BGP_STATE__INIT;
 	const struct hf_announcer *a = &b->announcer;
-	const struct hf_look *look = &b->driver.look;
 	struct hf_ms now = hf_now();
 	uint32_t count = 0;
 
@@ -329,15 +365,8 @@ static bool answer_state(const struct hf_bgp *b, uint32_t from, struct hf_connec
 	body.why_not = (char *)b->why_not;
 	body.draining = a->draining;
 	body.drained = a->drained;
-	body.bird = (char *)b->driver.talk.version;
-	body.include = (char *)b->config->bgp.include;
-	body.device = (char *)b->config->bgp.device;
-	body.settled = hf_driver_is_settled(&b->driver);
+	fill_bird(b, &body);
 	fill_problems(b, &body, now);
-	body.sessions = page.session_list;
-	body.n_sessions = look->is_known ? MIN(look->sessions.count, SESSIONS_MAX) : 0;
-	for (uint32_t i = 0; i < body.n_sessions; i++)
-		fill_session(b, &look->sessions.session[i], i);
 	fill_bgp_counters(b, &body);
 	return hf_connection_send_body(to, &body.base) == 0;
 }

@@ -95,6 +95,7 @@ target_link_libraries(lbctl_changes PUBLIC lbctl_config)
 
 # What a node's host lacks.
 add_library(lbctl_doctor STATIC
+    doctor/bird.c
     doctor/cards.c
     doctor/cluster.c
     doctor/doctor.c

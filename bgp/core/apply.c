@@ -2,6 +2,7 @@
 #include "bgp/core/apply.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -161,6 +162,8 @@ void hf_apply_take(struct hf_apply *a, const struct hf_reply_line *line)
 {
 	if (a->step == HF_APPLY_ASK) {
 		a->talk->trial |= line->code == HF_REPLY_UNCONFIRMED;
+	} else if (line->code == HF_REPLY_READING) {
+		sscanf(line->text, "Reading configuration from %255[^\n]", a->bird_conf);
 	} else if (a->step == HF_APPLY_LIST) {
 		hf_protocols_note(&a->protocols, line);
 	} else if (a->step == HF_APPLY_NOTE) {

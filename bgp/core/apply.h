@@ -47,6 +47,7 @@ enum hf_apply_step {
 struct hf_apply {
 	struct hf_talk *talk;
 	const char *include; /* its path, as BIRD names it */
+	char bird_conf[256]; /* the path of BIRD's own file; empty: not known */
 	enum hf_apply_step step;
 	enum hf_apply_step next;  /* after RESTORE or WAIT */
 	char *wanted;		  /* the text that is to be in force; NULL: none yet */

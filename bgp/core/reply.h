@@ -21,6 +21,7 @@
 /* The codes that the driver handles, out of about a hundred. */
 enum hf_reply_code {
 	HF_REPLY_WELCOME = 1,
+	HF_REPLY_READING = 2, /* names the configuration file */
 	HF_REPLY_RECONFIGURED = 3,
 	HF_REPLY_IN_PROGRESS = 4,  /* sessions have to restart first */
 	HF_REPLY_QUEUED = 5,	   /* another reconfiguration is in progress */

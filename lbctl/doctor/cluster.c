@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Checks the daemons, their connections to other nodes, and BIRD. */
+/* Checks the daemons, and their connections to other nodes. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -139,65 +139,6 @@ static void look_at_keys(struct hf_findings *findings, const struct hf_cluster *
 	}
 }
 
-static void look_at_bgp(struct hf_findings *findings, const Holdfast__BgpState *b)
-{
-	if (b->bird[0])
-		hf_finding_add(findings, HF_HEALTH_GOOD, "BIRD", "", "version %s", b->bird);
-	else
-		hf_finding_add(findings, HF_HEALTH_BAD, "BIRD", "systemctl restart bird",
-			       "lbbgp can't reach it");
-	for (size_t i = 0; i < b->n_problems && b->bird[0]; i++) {
-		char command[HF_COMMAND_SIZE] = "lbctl bgp";
-		int length = hf_problem_split(b->problems[i], command);
-
-		hf_finding_add(findings, HF_HEALTH_BAD, "BGP", command, "%.*s", length,
-			       b->problems[i]);
-	}
-	HF_EACH (s, b, sessions)
-		if (hf_session_is_established(s))
-			hf_finding_add(findings, HF_HEALTH_GOOD, s->name, "", "BGP is up with %s",
-				       s->neighbour);
-}
-
-/* Asks BIRD for its BFD sessions. Without BFD, routers notice a dead node only after BGP's hold
- * time. */
-static void look_at_bfd(struct hf_findings *findings, const struct hf_config *config)
-{
-	char command[300], line[300], address[64], interface[32], state[16];
-	uint32_t up = 0, other = 0;
-	bool answers = false;
-	FILE *pipe;
-
-	if (!config || !config->bgp.local_as || strchr(config->bgp.bird_socket, '\''))
-		return;
-	snprintf(command, sizeof(command),
-		 "timeout 2 birdc -r -s '%s' show bfd sessions 2>/dev/null </dev/null",
-		 config->bgp.bird_socket);
-	pipe = popen(command, "r");
-	while (pipe && fgets(line, sizeof(line), pipe)) {
-		answers |= strncmp(line, "BIRD ", 5) == 0;
-		if (sscanf(line, "%63s %31s %15s", address, interface, state) != 3 ||
-		    !strpbrk(address, ".:"))
-			continue;
-		up += strcmp(state, "Up") == 0;
-		if (strcmp(state, "Up") == 0)
-			continue;
-		other++;
-		hf_finding_add(findings, HF_HEALTH_BAD, "BFD", "birdc show bfd sessions",
-			       "the session with %s by %s is %s", address, interface, state);
-	}
-	if (pipe)
-		pclose(pipe);
-	if (up)
-		hf_finding_add(findings, HF_HEALTH_GOOD, "BFD", "", "%u session%s up", up,
-			       up == 1 ? " is" : "s are");
-	else if (!other && answers)
-		hf_finding_add(findings, HF_HEALTH_DOUBTFUL, "BFD",
-			       "Add `bfd on` to BIRD's sessions, and enable BFD on the routers.",
-			       "BIRD has no BFD sessions: routers notice a dead node only after "
-			       "BGP's hold time");
-}
-
 /* Checks the addresses that nodes hold on their segments, and what lbnode has found itself. */
 static void look_at_held(struct hf_findings *findings, const struct hf_cluster *cluster,
 			 const Holdfast__NodeFacts *f)
@@ -244,8 +185,4 @@ void hf_doctor_cluster(struct hf_findings *findings, const struct hf_config *con
 		look_at_held(findings, cluster, local->lbnode);
 	if (local->backends)
 		look_at_measured_paths(findings, local->backends);
-	if (local->lbbgp) {
-		look_at_bgp(findings, local->lbbgp);
-		look_at_bfd(findings, config);
-	}
 }
