@@ -251,13 +251,12 @@ static void print_path(FILE *out, const struct bird_conf *c, const struct peer *
 		fprintf(out, "    source address %s;\n", HF_ADDRESS(&source));
 }
 
-/* With `export table on` lbbgp sees which routes BIRD has sent, without it only which ones the
- * filter accepts. */
+/* It has no export table, with which BIRD 2.0 would send no MED to another AS. */
 static void print_channel(FILE *out, const struct bird_conf *c, uint32_t family,
 			  const char *options)
 {
-	fprintf(out, "    ipv%u { import %s; export filter holdfast_out; %s; export table on; };\n",
-		family, c->only_announces ? "none" : "all", options);
+	fprintf(out, "    ipv%u { import %s; export filter holdfast_out; %s; };\n", family,
+		c->only_announces ? "none" : "all", options);
 }
 
 static int print_session(FILE *out, const struct bird_conf *c, const struct peer *peer)
@@ -293,8 +292,7 @@ static void print_examples(FILE *out, const struct hf_config *config)
 		"NAME=ADDRESS@AS ...`\n# write them:\n"
 		"# protocol bgp spine1_v4 from holdfast_peer {\n"
 		"#     neighbor 192.0.2.1 as 64601;\n"
-		"#     ipv4 { import all; export filter holdfast_out; %s; export table "
-		"on; };\n# }\n",
+		"#     ipv4 { import all; export filter holdfast_out; %s; };\n# }\n",
 		next_hop_options(config, 4));
 }
 
@@ -310,16 +308,14 @@ static void print_more(FILE *out)
 	      "# protocol bgp spine3 from holdfast_peer {\n"
 	      "#     interface \"eth0\"; neighbor range fe80::/10 external;\n"
 	      "#     dynamic name \"spine3_\";     # the session is then spine3_1\n"
-	      "#     ipv4 { import all; export filter holdfast_out; extended next hop on; export "
-	      "table on; };\n"
-	      "#     ipv6 { import all; export filter holdfast_out; export table on; };\n"
+	      "#     ipv4 { import all; export filter holdfast_out; extended next hop on; };\n"
+	      "#     ipv6 { import all; export filter holdfast_out; };\n"
 	      "# }\n"
 	      "# Multihop: a router that is not on the link.\n"
 	      "# protocol bgp far from holdfast_peer {\n"
 	      "#     multihop 2; bfd off;\n"
 	      "#     neighbor 192.0.2.2 as 64601; source address 192.0.2.1;\n"
-	      "#     ipv4 { import none; export filter holdfast_out; next hop self; export table "
-	      "on; "
+	      "#     ipv4 { import none; export filter holdfast_out; next hop self; "
 	      "};\n"
 	      "# }\n"
 	      "# All paths of a route reflector, not only its best: `add paths rx;` in the "

@@ -87,21 +87,20 @@ static void judge_times(struct hf_look *l)
 	l->talk->trial = false;
 }
 
-/* "No export table in channel": the configuration lacks `export table on`. */
 static void end_exports(struct hf_look *l)
 {
 	struct hf_session *s = &l->reading.session[l->session];
 	bool is_refused = l->talk->code >= HF_REPLY_ERROR;
 
-	if (is_refused && !l->is_plain) {
-		l->is_plain = true;
+	if (is_refused && l->query != HF_QUERY_FILTER) {
+		l->query++;
 		return;
 	}
 	if (!is_refused)
 		hf_exports_tell(&l->exports, l->family, &s->channel[l->family]);
 	if (s->is_expected && !is_refused)
 		hf_exports_add_sent(&l->exports, l->family, true);
-	l->is_plain = false;
+	l->query = HF_QUERY_TABLE;
 	l->family++;
 }
 
@@ -181,13 +180,17 @@ static bool find_session(struct hf_look *l)
 
 static void ask_exports(struct hf_look *l, struct hf_ms now)
 {
+	const char *name = l->reading.session[l->session].name;
+	const int family = l->family == HF_IPV4 ? 4 : 6;
 	char command[160];
 
-	snprintf(command, sizeof(command),
-		 l->is_plain ? "show route export '%2$s' where source != RTS_BGP && net.type = "
-			       "NET_IP%1$d\n"
-			     : "show route export table '%2$s'.ipv%1$d\n",
-		 l->family == HF_IPV4 ? 4 : 6, l->reading.session[l->session].name);
+	if (l->query == HF_QUERY_TABLE)
+		snprintf(command, sizeof(command), "show route export table '%s'.ipv%d\n", name,
+			 family);
+	else
+		snprintf(command, sizeof(command),
+			 "show route %s '%s' where source != RTS_BGP && net.type = NET_IP%d\n",
+			 l->query == HF_QUERY_EXPORTED ? "exported" : "export", name, family);
 	hf_exports_begin(&l->exports);
 	hf_talk_ask(l->talk, command, HF_MS(0), now);
 }
@@ -216,7 +219,7 @@ bool hf_look_ask(struct hf_look *l, struct hf_ms now)
 		hf_exports_begin_look(&l->exports);
 		l->session = 0;
 		l->family = HF_IPV4;
-		l->is_plain = false;
+		l->query = HF_QUERY_TABLE;
 	}
 	if (find_session(l)) {
 		ask_exports(l, now);

@@ -34,6 +34,13 @@ enum hf_look_step {
 	HF_LOOK_EXPORTS,
 };
 
+/* Ways to ask what a session exports. If BIRD refuses one, the next is tried. */
+enum hf_export_query {
+	HF_QUERY_TABLE,	   /* the cheapest, but it needs `export table on` */
+	HF_QUERY_EXPORTED, /* early versions of BIRD 2 lack it */
+	HF_QUERY_FILTER,   /* what the filter accepts now, which need not have been sent */
+};
+
 struct hf_look {
 	struct hf_talk *talk;
 	const struct hf_config_bgp *config; /* set by the caller; NULL: the defaults */
@@ -53,7 +60,7 @@ struct hf_look {
 	struct hf_exports exports;   /* the VIPs that should be exported */
 	uint32_t session;	     /* EXPORTS: the session that is asked about */
 	enum hf_family_index family; /* and the family */
-	bool is_plain; /* EXPORTS: BIRD runs the export filter, since there is no export table */
+	enum hf_export_query query;  /* and how */
 };
 
 /* Sets the text whose VIPs are expected from now on. It has just come into force, `configured` ms

@@ -65,5 +65,6 @@ edit_config lb1 's/drain_time: .*/&\n    drain_prepend: 2\n    drain_med: 100/'
 reload lb1 lbbgp
 withdraw lb1
 expect_within 5 "a drain can make the AS path longer" at_spine1 lb1 'as_path: 64602 64602 64602'
+expect "and it can raise the MED" at_spine1 lb1 'med: 100'
 announce lb1
 stop_load

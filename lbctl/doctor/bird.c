@@ -117,18 +117,21 @@ static void look_at_session(struct hf_findings *findings, const Holdfast__Sessio
 		       s->name, route);
 }
 
-/* BIRD does not show its filters. Returns false if the file can't be read. */
-static bool lacks_word(const char *path, const char *word)
+/* BIRD does not show its filters, so this reads the file. Returns false if it can't. */
+static bool drops_med(const char *path)
 {
 	HF_CLOSED_FILE FILE *file = path[0] == '/' ? fopen(path, "re") : NULL;
+	bool sets_med = false, has_table = false;
 	char line[1024];
 
 	while (file && fgets(line, sizeof(line), file)) {
 		line[strcspn(line, "#")] = '\0';
-		if (strstr(line, word))
+		if (strstr(line, "allow bgp_med"))
 			return false;
+		sets_med |= strstr(line, "bgp_med") != NULL;
+		has_table |= strstr(line, "export table") && !strstr(line, "export table off");
 	}
-	return file;
+	return file && (!sets_med || has_table);
 }
 
 static void look_at_drains(struct hf_findings *findings, const struct hf_config_bgp *config,
@@ -140,12 +143,11 @@ static void look_at_drains(struct hf_findings *findings, const struct hf_config_
 		has_internal |= s->expected && s->internal;
 		has_external |= s->expected && !s->internal && hf_session_is_established(s);
 	}
-	if (has_external && config->drain_med >= 0 && lacks_word(b->bird_conf, "bgp_med"))
+	if (has_external && config->drain_med >= 0 && drops_med(b->bird_conf))
 		ADVISE(findings,
-		       "Begin the export filter with `if defined(bgp_med) then bgp_med = "
-		       "bgp_med;`.",
-		       "%s does not mention bgp_med: bgp.drain_med reaches a router in another AS "
-		       "only if a filter sets it",
+		       "Remove `export table on`, and begin the export filter with `if "
+		       "defined(bgp_med) then bgp_med = bgp_med;`.",
+		       "with %s as it is, bgp.drain_med may not reach a router in another AS",
 		       b->bird_conf);
 	if (has_internal && config->drain_prepend)
 		hf_finding_add(findings, HF_HEALTH_DOUBTFUL, "BGP",

@@ -153,7 +153,6 @@ static void dynamic_and_disabled(void **state)
 	assert_non_null(strstr(problems.text[2], "spine3 is not up: no router has begun it"));
 }
 
-/* A session without an export table: what its filter would say. */
 static void without_an_export_table(void **state)
 {
 	(void)state;
@@ -162,6 +161,8 @@ static void without_an_export_table(void **state)
 	say(STATUS("1"));
 	say(ALL);
 	say("8001 No export table in channel spine1.ipv4\n");
+	assert_non_null(strstr(commands, "show route exported 'spine1' where "));
+	say("9001 syntax error\n");
 	assert_non_null(strstr(commands, "show route export 'spine1' where "));
 	say("0000 \n");
 	assert_true(d.look.is_known);
