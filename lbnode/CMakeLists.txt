@@ -86,6 +86,7 @@ target_link_libraries(lbnode_settle PUBLIC lbnode_flows lbnode_plan)
 
 # What the kernel knows of the network.
 add_library(lbnode_routes STATIC
+    routes/detours.c
     routes/listener.c
     routes/netlink.c
     routes/network.c
@@ -156,6 +157,7 @@ add_library(lbnode_forwarding STATIC
     forwarding/naming.c
     forwarding/nexthops.c
     forwarding/peers.c
+    forwarding/rerouting.c
     forwarding/pools.c
     forwarding/pools_apply.c
     forwarding/pools_drains.c

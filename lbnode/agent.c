@@ -460,6 +460,7 @@ int hf_agent_detach(const char *instance)
 	hf_steadying_end(config);
 	hf_start_grace_forget(instance);
 	hf_other_cards_restore(instance);
+	hf_detours_remove();
 	hf_config_free(config);
 	err = hf_attachment_remove(instance);
 	if (!err) {

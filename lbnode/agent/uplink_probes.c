@@ -162,7 +162,7 @@ const char *hf_uplink_describe(const struct hf_uplink *u, char text[HF_FORMAT_SI
 
 	if_indextoname(u->ifindex, name);
 	return hf_format(text, "the uplink to %s on %s %s", HF_ADDRESS(&u->via), name,
-			 u->has_failed ? "loses packets for backends, so tunnels take another one"
+			 u->has_failed ? "loses packets for backends, so this node uses another one"
 				       : "works again");
 }
 
@@ -192,6 +192,7 @@ static void on_uplink_round(uv_timer_t *timer)
 		log_uplinks(&before, all->uplinks);
 		hf_forwarding_reroute(all->parts->forwarding);
 	}
+	hf_rerouting_update_detours(all->parts->forwarding);
 	randombytes_buf(all->key, sizeof(all->key));
 	all->secret = randombytes_random();
 	all->is_full = false;
@@ -206,6 +207,7 @@ int hf_uplink_probes_start(struct hf_parts *p)
 {
 	struct hf_uplink_probes *all = p->uplink_probes;
 
+	hf_detours_remove();
 	hf_listener_start(&all->replies, p->loop, take_ping_reply, all);
 	uv_timer_init(p->loop, &all->timer);
 	all->timer.data = all;
@@ -214,6 +216,7 @@ int hf_uplink_probes_start(struct hf_parts *p)
 
 void hf_uplink_probes_stop(struct hf_parts *p)
 {
+	hf_detours_remove();
 	hf_listener_stop(&p->uplink_probes->replies);
 	uv_close((uv_handle_t *)&p->uplink_probes->timer, NULL);
 }

@@ -270,8 +270,7 @@ static void fill_failed_uplinks(const struct hf_uplinks *all, Holdfast__NodeFact
 		if (u->has_failed && !u->idle_rounds)
 			add_setup_problem(to, HOLDFAST__PROBLEM__UPLINK_FAILED,
 					  hf_uplink_describe(u, text),
-					  "Mend that router. Until then, remove its routes, so "
-					  "that gossip avoids it too: `birdc disable SESSION`.");
+					  "Check the routes and filters of that router.");
 }
 
 static void fill_feed_problems(const char *service_file, Holdfast__NodeFacts *to)

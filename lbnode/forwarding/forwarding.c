@@ -10,7 +10,6 @@
 #include "lbnode/plan/tables.h"
 #include "lib/ask_kernel.h"
 #include "lib/log.h"
-#include "lib/mix.h"
 #include "lib/packet/own_backend.h"
 #include "lib/step.h"
 
@@ -50,6 +49,7 @@ void hf_forwarding_delete(struct hf_forwarding *f)
 	sodium_memzero(&f->cluster, sizeof(f->cluster));
 	sodium_memzero(&f->written_cluster, sizeof(f->written_cluster));
 	hf_network_clear(&f->network);
+	free(f->detours);
 	free(f);
 }
 
@@ -146,31 +146,16 @@ int hf_forwarding_update(struct hf_forwarding *f, uint16_t id)
 	return write_entry(f, id, &entry);
 }
 
-static int avoid_failed_uplink(struct hf_forwarding *f, const struct hf_address *to,
-			       struct hf_route *route)
-{
-	const struct hf_uplink *uplink = hf_uplinks_find(&f->uplinks, route, to->family);
-	const struct hf_route *other;
-	struct hf_route_match match;
-	int err;
-
-	if (!uplink || !uplink->has_failed)
-		return 0;
-	err = hf_netlink_match(f->netlink, to, &match);
-	other = hf_uplinks_choose(&f->uplinks, &match, to->family,
-				  hf_mix(to->word[0] ^ to->word[1] ^ to->word[2] ^ to->word[3]));
-	if (other)
-		*route = *other;
-	return err;
-}
-
 int hf_forwarding_route(struct hf_forwarding *f, const struct hf_address *to,
 			struct hf_route *route)
 {
-	int err = hf_netlink_route(f->netlink, to, route) ?: avoid_failed_uplink(f, to, route);
+	int err = hf_netlink_route(f->netlink, to, route);
 
 	if (err)
 		hf_error("can't ask the kernel for routes: %s", strerror(-err));
+	else
+		hf_rerouting_avoid_failed(f, to, route);
+	f->are_detours_due = true;
 	return err;
 }
 

@@ -15,6 +15,7 @@
 #include "lbnode/plan/backends.h"
 #include "lbnode/plan/cluster.h"
 #include "lbnode/dataplane/dataplane.h"
+#include "lbnode/routes/detours.h"
 #include "lbnode/routes/netlink.h"
 #include "lbnode/routes/path_mtu.h"
 #include "lbnode/routes/uplinks.h"
@@ -31,7 +32,10 @@ struct hf_forwarding {
 	struct hf_backends *backends;
 	struct hf_network network; /* the kernel's links and neighbours */
 	struct hf_nexthops nexthops;
-	struct hf_uplinks uplinks;		    /* judged by agent/uplink_probes.c */
+	struct hf_uplinks uplinks; /* judged by agent/uplink_probes.c */
+	struct hf_detour *detours; /* that the kernel has */
+	uint32_t detour_count;
+	bool are_detours_due;			    /* routes may have changed */
 	struct hf_cluster cluster, written_cluster; /* as it should be, and as it was written */
 	struct hf_route peer_route[HF_MAX_PEERS];
 	const struct hf_plan *plan;	   /* in force */
@@ -79,6 +83,9 @@ int hf_forwarding_follow(struct hf_forwarding *forwarding, struct hf_netlink_new
 
 /* Chooses all routes again. To be called when an uplink has failed, or works again. */
 int hf_forwarding_reroute(struct hf_forwarding *forwarding);
+
+/* Updates the kernel's detours. To be called often: while no uplink has failed it costs nothing. */
+void hf_rerouting_update_detours(struct hf_forwarding *forwarding);
 
 /* Returns the entry that a backend would have on this path, without a next hop. */
 struct hf_backend hf_forwarding_entry_by(const struct hf_forwarding *forwarding, uint16_t backend,
@@ -143,8 +150,11 @@ void hf_forwarding_set_keys(struct hf_forwarding *forwarding, const struct hf_ke
  * a restart makes no node believe that it is alone. */
 void hf_peers_take_over(struct hf_forwarding *forwarding, const char *instance);
 
-/* For forwarding.c and peers.c only. */
+/* For this folder only. */
 
+/* Replaces a route whose uplink has failed by another path, if there is one. */
+void hf_rerouting_avoid_failed(const struct hf_forwarding *forwarding, const struct hf_address *to,
+			       struct hf_route *route);
 int hf_forwarding_route(struct hf_forwarding *forwarding, const struct hf_address *to,
 			struct hf_route *route);
 /* Asks the kernel for the routes to the other nodes. */

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Chooses the paths around failed uplinks, for the data plane and for the kernel. */
+#include "lbnode/forwarding/forwarding.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbnode/bpf/entry.h"
+#include "lib/log.h"
+#include "lib/mix.h"
+
+static bool has_failed(const struct hf_forwarding *f, const struct hf_route *path, uint32_t family)
+{
+	const struct hf_uplink *uplink = hf_uplinks_find(&f->uplinks, path, family);
+
+	return uplink && uplink->has_failed;
+}
+
+/* Returns false unless the route has a path that has failed, and one that works. */
+static bool find_other_path(const struct hf_forwarding *f, const struct hf_address *to,
+			    struct hf_route *path)
+{
+	const uint32_t hash = hf_mix(to->word[0] ^ to->word[1] ^ to->word[2] ^ to->word[3]);
+	const struct hf_route *other = NULL;
+	struct hf_route_match match;
+
+	if (hf_netlink_match(f->netlink, to, &match) < 0)
+		return false;
+	for (uint32_t i = 0; i < match.path_count && !other; i++)
+		if (has_failed(f, &match.path[i], to->family))
+			other = hf_uplinks_choose(&f->uplinks, &match, to->family, hash);
+	if (other)
+		*path = *other;
+	return other;
+}
+
+void hf_rerouting_avoid_failed(const struct hf_forwarding *f, const struct hf_address *to,
+			       struct hf_route *route)
+{
+	if (has_failed(f, route, to->family))
+		find_other_path(f, to, route);
+}
+
+/* Returns their number. Nodes come first, in case there is no room for all backends. */
+static uint32_t plan_detours(const struct hf_forwarding *f, struct hf_detour all[HF_DETOURS_MAX])
+{
+	struct hf_detour *d = all;
+
+	_Static_assert(HF_MAX_PEERS <= HF_DETOURS_MAX, "there is room for all nodes");
+	for (uint32_t i = 1; i < HF_MAX_PEERS; i++) {
+		d->to = hf_entry_address(&f->cluster.peer[i]);
+		d += f->cluster.peer[i].encapsulation != HF_ENCAP_NONE &&
+		     find_other_path(f, &d->to, &d->path);
+	}
+	for (uint32_t id = 1; id < f->backends->end && d < all + HF_DETOURS_MAX; id++) {
+		const struct hf_backend_record *record = hf_backends_record(f->backends, id);
+
+		d->to = record->address;
+		d += hf_backend_exists(record) && find_other_path(f, &d->to, &d->path);
+	}
+	return d - all;
+}
+
+void hf_rerouting_update_detours(struct hf_forwarding *f)
+{
+	bool is_needed = f->detour_count;
+	struct hf_detour *wanted;
+	uint32_t count;
+	int err = 0;
+
+	for (uint32_t i = 0; i < HF_UPLINKS_MAX; i++)
+		is_needed |= f->uplinks.uplink[i].has_failed;
+	wanted = is_needed && f->are_detours_due ? calloc(HF_DETOURS_MAX, sizeof(*wanted)) : NULL;
+	if (!wanted)
+		return;
+	count = plan_detours(f, wanted);
+	if (count != f->detour_count ||
+	    (count && memcmp(wanted, f->detours, count * sizeof(*wanted)) != 0))
+		err = hf_detours_set(wanted, count);
+	if (err)
+		hf_warning("can't lead gossip and checks around a failed uplink: %s; remove its "
+			   "routes, as by `birdc disable SESSION`",
+			   strerror(-err));
+	free(f->detours);
+	f->detours = wanted;
+	f->detour_count = count;
+	f->are_detours_due = false;
+}
