@@ -24,6 +24,17 @@ static bool has_just_failed(const struct hf_health_target *t, struct hf_stamp st
 	       t->rules.interval * HF_STAMPS_SECOND / 1000 + HF_STAMPS_SECOND;
 }
 
+/* A check says more than the probes of an uplink. If it fails, the other nodes tell whose fault
+ * that is, unless they have fallen silent, too. */
+static bool is_way_silent(const struct hf_parts *p, uint16_t id,
+			  const struct hf_health_target *check)
+{
+	if (!check)
+		return hf_uplink_is_silent(hf_forwarding_uplink(p->forwarding, id));
+	return !hf_health_finds_up(check) && p->config->cluster.seed_count &&
+	       hf_health_is_isolated(p->health);
+}
+
 /* This node's own check counts only if its result differs from the verdict. */
 static struct hf_lease_way check_backend(void *context, const struct hf_config_pool *pool,
 					 const struct hf_pool_member *member)
@@ -38,9 +49,7 @@ static struct hf_lease_way check_backend(void *context, const struct hf_config_p
 		.is_reached = hf_forwarding_reaches(p->forwarding, id),
 		.is_good = !is_checked || hf_health_finds_up(t) ||
 			   has_just_failed(t, hf_health_stamp(p->health, hf_now())),
-		/* A check says more than the probes of an uplink. */
-		.is_silent =
-			!is_checked && hf_uplink_is_silent(hf_forwarding_uplink(p->forwarding, id)),
+		.is_silent = is_way_silent(p, id, is_checked ? t : NULL),
 	};
 }
 

@@ -151,6 +151,11 @@ bool hf_health_finds_up(const struct hf_health_target *t)
 	return hf_check_is_up(&t->check);
 }
 
+bool hf_health_is_isolated(const struct hf_health *h)
+{
+	return h->sight.nodes_before;
+}
+
 bool hf_health_dissents(const struct hf_health_target *t, const struct hf_verdict *verdict,
 			struct hf_stamp stamp)
 {

@@ -13,7 +13,7 @@ static void count_pool(const struct hf_plan *plan, uint32_t p, hf_lease_look loo
 		       struct hf_lease_vip *counts)
 {
 	const struct hf_plan_pool *pool = &plan->pools[p];
-	uint32_t silent = 0;
+	bool has_silent_way = false, has_live_way = false;
 
 	*counts = (struct hf_lease_vip){ .needed = pool->config->min_backends };
 	/* Backups are there to keep the service going with too few backends. */
@@ -28,6 +28,7 @@ static void count_pool(const struct hf_plan *plan, uint32_t p, hf_lease_look loo
 		way = look(context, pool->config, &pool->backends[b].member);
 		counts->open++;
 		counts->ways += way.is_reached;
+		has_silent_way |= way.is_silent;
 		if (state != HF_USABLE_UP && state != HF_USABLE_STARTING)
 			continue;
 		/* A node that reaches only a spare backup can't serve: it has no slots. */
@@ -35,9 +36,9 @@ static void count_pool(const struct hf_plan *plan, uint32_t p, hf_lease_look loo
 			continue;
 		counts->usable++;
 		counts->reachable += way.is_reached && way.is_good;
-		silent += way.is_reached && way.is_good && way.is_silent;
+		has_live_way |= way.is_reached && way.is_good && !way.is_silent;
 	}
-	counts->is_cut_off = silent && silent == counts->reachable;
+	counts->is_cut_off = has_silent_way && !has_live_way;
 }
 
 /* Returns how many backends a service has beyond those that it needs. The service with the fewest

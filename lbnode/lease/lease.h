@@ -21,7 +21,7 @@ struct hf_lease_vip {
 	int64_t spare;	 /* backends beyond those needed */
 	uint32_t nodes;	 /* how many nodes announce it; 0: all */
 	bool leaving;	 /* it has no service any more */
-	bool is_cut_off; /* all of `reachable` are behind silent uplinks */
+	bool is_cut_off; /* its ways to the backends are silent */
 	char service[24];
 };
 
@@ -33,7 +33,7 @@ int hf_lease_take_speakers(struct hf_speakers *speakers, const struct hf_cluster
 struct hf_lease_way {
 	bool is_reached; /* its next hop is known */
 	bool is_good;	 /* this node's own checks of it succeed */
-	bool is_silent;	 /* its uplink is (routes/uplinks.h) */
+	bool is_silent;	 /* nothing comes back, and this node seems to be at fault */
 };
 
 typedef struct hf_lease_way (*hf_lease_look)(void *context, const struct hf_config_pool *pool,

@@ -183,6 +183,11 @@ static void a_vip_is_cut_off_if_all_uplinks_of_a_pool_are_silent(void **state)
 	silent = "abc";
 	assert_int_equal(fill(""), 2);
 	assert_true(vips[0].is_cut_off && vips[1].is_cut_off);
+	/* A node that is cut off takes all backends to be down. */
+	for (int i = 0; i < 3; i++)
+		web[i].state = dns[i % 2].state = HF_USABLE_DOWN;
+	assert_int_equal(fill(""), 2);
+	assert_true(vips[0].is_cut_off && vips[1].is_cut_off);
 	silent = "";
 }
 
