@@ -135,6 +135,8 @@ static bool take_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct hf
 		if (hf_vip_sets_choose(&b->sets, &b->speakers, b->draft, b->draft_count, now) < 0)
 			hf_error("no memory to choose which nodes announce which VIP: this one "
 				 "announces all");
+		b->draft_count =
+			hf_sent_shed(&b->announcer, &b->driver.look, b->draft, b->draft_count);
 		find_open_links(b, lease, &body);
 		b->announcer.is_forced = lease->is_forced;
 		if (hf_announcer_lease(&b->announcer, lease->ready, lease->draining, b->draft,

@@ -118,6 +118,7 @@ struct hf_vip {
 	bool damped;	    /* it is held until its penalty is low enough */
 	bool is_unheard;    /* no router takes routes of its family from this node (sent.h) */
 	bool is_filtered;   /* routers were not sent it when it was last announced (sent.h) */
+	bool was_accepted;  /* a router has kept its session with this VIP (sent.h) */
 	bool is_alone;	    /* no other node is known to announce it (cover.h) */
 	bool is_needed;	    /* it is known that no other node does (cover.h) */
 	bool is_early; /* ANNOUNCED: before the end of HELD, less than 2 * HF_EARLY_GRACE ago */
@@ -132,10 +133,11 @@ struct hf_announcer {
 	struct hf_vip *vips;	    /* in the order of their prefixes */
 	uint32_t count;
 	struct hf_ms lease_until;
-	bool leased;   /* a lease was taken since the start */
-	bool ready;    /* the last lease says so */
-	bool draining; /* the last lease says that lbnode is */
-	bool drained;  /* an operator has drained all VIPs of this node */
+	bool leased;	  /* a lease was taken since the start */
+	bool ready;	  /* the last lease says so */
+	bool draining;	  /* the last lease says that lbnode is */
+	bool drained;	  /* an operator has drained all VIPs of this node */
+	bool is_shedding; /* removed VIPs are left out of leases (sent.h) */
 	/* Set by the caller: */
 	bool is_forced; /* `draining` withdraws VIPs even if no other node takes over */
 	bool has_open_link;

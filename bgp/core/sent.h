@@ -7,8 +7,14 @@
 #include "bgp/core/announce.h"
 #include "bgp/core/look.h"
 
-/* Sets `is_unheard` and `is_filtered` of all VIPs. */
+/* Sets `is_unheard`, `is_filtered` and `was_accepted` of all VIPs. */
 void hf_sent_update(struct hf_announcer *announcer, const struct hf_look *look, struct hf_ms now);
+
+/* A removed service's VIP stays announced for its connections. But if it has exceeded a router's
+ * prefix limit from the start, it has none, and would keep the session down after a rollback. This
+ * takes such VIPs out of a lease, and returns how many are left. */
+uint32_t hf_sent_shed(struct hf_announcer *announcer, const struct hf_look *look,
+		      struct hf_vip_facts *vips, uint32_t count);
 
 /* Whether a router takes routes of a family in which this node has VIPs, or it has none. */
 bool hf_is_heard(const struct hf_announcer *announcer, const struct hf_look *look);

@@ -2,6 +2,7 @@
 #include "bgp/core/sessions.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "bgp/core/include.h"
@@ -68,6 +69,22 @@ static void take_restart_detail(struct hf_sessions *s, const char *text)
 	}
 }
 
+/* BIRD marks a limit that is hit, but forgets that at each `configure`. So routes are counted. */
+static void take_channel_detail(struct hf_channel *channel, const char *text)
+{
+	const char *value, *count;
+
+	if ((value = value_of(text, "State"))) {
+		channel->up = strcmp(value, "UP") == 0;
+	} else if ((value = value_of(text, "Export limit"))) {
+		channel->limit = strtoul(value, NULL, 10);
+	} else if ((value = value_of(text, "Routes")) && (count = strstr(value, " exported"))) {
+		while (count > value && count[-1] != ' ')
+			count--;
+		channel->is_limited = channel->limit && strtoul(count, NULL, 10) >= channel->limit;
+	}
+}
+
 static void take_detail(struct hf_sessions *s, const char *text)
 {
 	struct hf_session *now = s->now;
@@ -82,8 +99,8 @@ static void take_detail(struct hf_sessions *s, const char *text)
 							 : -1;
 		if (s->channel >= 0)
 			now->channel[s->channel].there = true;
-	} else if ((value = value_of(text, "State")) && s->channel >= 0) {
-		now->channel[s->channel].up = strcmp(value, "UP") == 0;
+	} else if (s->channel >= 0) {
+		take_channel_detail(&now->channel[s->channel], text);
 	} else if ((value = value_of(text, "BGP state"))) {
 		snprintf(now->state, sizeof(now->state), "%s", value);
 		now->established = strcmp(value, "Established") == 0;
@@ -97,8 +114,6 @@ static void take_detail(struct hf_sessions *s, const char *text)
 		hf_prefix_parse(WITHOUT_SCOPE(value), &now->range);
 	} else if ((value = value_of(text, "Session"))) {
 		now->is_internal = strstr(value, "internal");
-	} else if ((value = value_of(text, "Export limit")) && s->channel >= 0) {
-		now->channel[s->channel].is_limited = strstr(value, "[HIT]");
 	} else {
 		take_restart_detail(s, text);
 	}

@@ -24,7 +24,8 @@ struct hf_channel {
 	uint32_t surplus;  /* routes of ours that it exports and should not */
 	char missing[44];  /* a VIP that it does not export; empty: none */
 	bool lacks_paths;  /* it exports some VIPs with fewer next hops than they have */
-	bool is_limited;   /* its `export limit` is hit */
+	uint32_t limit;	   /* its `export limit`; 0: none */
+	bool is_limited;   /* it exports that many routes */
 	/* An exported route that contains a VIP, but stays when the VIP goes; family 0: none. */
 	struct hf_prefix fixed_route;
 };

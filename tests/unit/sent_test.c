@@ -185,7 +185,7 @@ static void a_prefix_limit_stays_the_cause_until_the_session_is_stable(void **st
 	assert_only_problem("prefix limit");
 	show_for(5, UP4 UP6, BOTH);
 	assert_int_equal(problems.count, 0);
-	show(UP4 "     Export limit:   1 [HIT]\n" UP6, FIRST);
+	show(UP4 "     Export limit:   1\n     Routes:   0 imported, 1 exported\n" UP6, FIRST);
 	assert_only_problem("prefix limit");
 }
 
@@ -211,6 +211,33 @@ static void each_unnumbered_link_needs_a_session(void **state)
 	assert_int_equal(problems.count, 0);
 }
 
+/* Renews the lease for the first VIP and a new one. Returns how many stay. */
+static uint32_t lease_two(bool are_leaving)
+{
+	struct hf_vip_facts vips[] = { { announcer.vips[0].facts.prefix, .leaving = are_leaving },
+				       { .leaving = are_leaving } };
+	uint32_t count;
+
+	assert_int_equal(hf_prefix_parse("203.0.113.65", &vips[1].prefix), 0);
+	count = hf_sent_shed(&announcer, &d.look, vips, 2);
+	assert_int_equal(hf_announcer_lease(&announcer, true, false, vips, count, now), 0);
+	return count;
+}
+
+static void a_removed_vip_that_exceeded_a_prefix_limit_goes_at_once(void **state)
+{
+	(void)state;
+	show_for(5, UP4 UP6, BOTH);
+	assert_int_equal(lease_two(true), 2);
+	show(DOWN4("Last error: Received: Maximum number of prefixes reached") UP6, "");
+	assert_int_equal(lease_two(false), 2);
+	assert_int_equal(lease_two(true), 1);
+	show_for(10, UP4 UP6, BOTH);
+	assert_int_equal(lease_two(true), 1);
+	assert_int_equal(lease_two(true), 1);
+	assert_true(announcer.vips[0].served);
+}
+
 #define TEST(name) cmocka_unit_test_setup(name, announce_three_vips)
 
 int main(void)
@@ -225,6 +252,7 @@ int main(void)
 		TEST(a_prefix_limit_stays_the_cause_until_the_session_is_stable),
 		TEST(bfd_must_come_up),
 		TEST(each_unnumbered_link_needs_a_session),
+		TEST(a_removed_vip_that_exceeded_a_prefix_limit_goes_at_once),
 	};
 	int failed = cmocka_run_group_tests(tests, NULL, NULL);
 
