@@ -30,6 +30,7 @@ nav:
           - setup/arp.md
           - setup/static-routes.md
           - setup/bgp.md
+          - setup/uplinks.md
           - setup/cards.md
           - setup/backends.md
           - setup/direct-routing.md

@@ -35,9 +35,10 @@ cluster:
     # accepts the subnet of that backend's address, and this node's own node.addresses.
     # tunnel_sources: [198.51.100.0/24]
 
-# This node. Defaults: the host's name, the interfaces of the default routes, and for tunnels the
-# source address of the route to each backend. With `announce`, the interfaces on the subnets of
-# VIPs, next hops and each pool's first backend count, too.
+# This node. Defaults: the host's name, the interfaces with a default route or a BGP session
+# (docs/setup/uplinks.md), and for tunnels the source address of the route to each backend. With
+# `announce`, the interfaces on the subnets of VIPs, next hops and each pool's first backend count,
+# too.
 node:
     name: lb1
     # Interfaces on which clients' packets arrive. The data plane is attached to each.
@@ -117,6 +118,7 @@ bgp:
     # is announced.
     sync_timeout: 10
     # How long a VIP that was withdrawn after a fault must be healthy before it is announced again.
+    # This applies only while another node announces it.
     hold_down: 0.5
     # How long a drained VIP stays announced with the community GRACEFUL_SHUTDOWN (RFC 8326), so
     # that routers prefer other paths first. For routers that ignore it, the AS path can be
