@@ -44,7 +44,7 @@ add_custom_target(lab_programs ALL DEPENDS pass_bpf_skeleton wire_bpf_skeleton)
 # lab_test(NAME COMMAND...): as many run at once as tests/run makes room for (resource groups). The gate has these; the
 # others have the label "slow".
 set(gate services reload udp_flows big_transfers all_start_anew gossip rehash node_death drain draining announcements
-    health lbctl_shows chaos chaos_of_homes small_cluster)
+    health lbctl_shows chaos chaos_of_homes chaos_of_routers small_cluster)
 function(lab_test name)
     set(labels lab)
     if(NOT name IN_LIST gate)
@@ -59,7 +59,7 @@ set(here ${CMAKE_CURRENT_SOURCE_DIR})
 set(scenarios
     services affinity shared_servers udp_flows quic mptcp cookies service_removed replaced_nodes reload nexthops routes big_transfers mtus
     jumbo devices silent_backend causes silent_vip outages fragments backend_agent enabled_backend bound_services containers guest agent kernel_state resources
-    restarts all_start_anew moved_vips vip_nodes gossip rehash node_death drain announcements enough_backends draining weights database steady metrics
+    restarts all_start_anew moved_vips vip_nodes gossip rehash node_death drain announcements routers uplinks enough_backends draining weights database steady metrics
     lbctl_shows lbctl_explains lbctl_traces lbctl_reports lbctl_changes lbctl_rolls_out health
     overrides discovery service_files clients memory silent_path recorder many_reloads many_connections settled upgrade image)
 foreach(scenario ${scenarios})
@@ -72,6 +72,7 @@ lab_test(two_servers ${here}/two-servers)
 lab_test(standby ${here}/standby)
 lab_test(direct ${here}/direct)
 lab_test(hooks ${here}/hooks)
+lab_test(bgp_examples ${here}/bgp-examples)
 lab_test(side_effects ${here}/side-effects)
 
 # One of each kind of event; by hand and at random: integration/chaos --minutes.
@@ -85,6 +86,7 @@ lab_test(chaos ${chaos} --events "spine_dies programs_killed node_dies ${later_e
 lab_test(chaos_starved ${chaos} --events "programs_killed node_dies spine_dies ${later_events}" --starve)
 lab_test(chaos_of_homes ${chaos} --events
          "changed_twice lbhost_killed down_but_alive all_restarted rehash_while_down lists_delayed slots_renumbered packets_lost nodes_replaced")
+lab_test(chaos_of_routers ${chaos} --events "router_flaps router_restarts uplink_one_way uplink_late")
 
 # Unfriendly backends, where both pools settle. Without FRR, since events send all flows through one node.
 set(chaos ${here}/in-lab --up "--mode holdfast" ${here}/chaos --connections 1000 --once)

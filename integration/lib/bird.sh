@@ -114,7 +114,7 @@ write_bird() { # NAME
 # Ahead of all load, as a router's own processor would be. A node's BIRD has a user of its own, as
 # Debian's has. Spines keep the machine's BIRD: with `merge paths on`, BIRD 3.1.8 leaves a withdrawn
 # next hop in the kernel if another path is the best one.
-start_bird() { # NAME
+start_bird() { # NAME [OPTION...]
     local who=() bird=bird at=$RUN/$1
     if role_is "$1" lb; then
         bird=${BIRD3:+$BIRD3/}bird
@@ -123,7 +123,7 @@ start_bird() { # NAME
         chown bird:bird "$RUN/log/$1-bird.log" "$at/bird.pid"
     fi
     in_ns "$1" nice -n -10 $bird "${who[@]}" -c "$at/bird.conf" -s "$at/bird.ctl" \
-        -P "$at/bird.pid" 3>&-
+        -P "$at/bird.pid" "${@:2}" 3>&-
 }
 
 bird_is_settled() { # NAME: all sessions are up

@@ -31,6 +31,10 @@ EVENTS=(
     "settled_in_between   two backends leave and return, each after all slots have settled"
     "nodes_replaced       a backend leaves the pools, and each node is replaced by a new machine"
     "packets_lost         the spines lose 1 % of all packets while the pool changes, and a rehash"
+    "router_flaps         a spine resets its sessions with all nodes three times, while the pool changes"
+    "router_restarts      a spine's BGP daemon restarts gracefully while the pool changes, and a rehash"
+    "uplink_one_way       a spine loses what a node sends while the pool changes, and a rehash"
+    "uplink_late          lbnode restarts while an uplink is down, and has no node.interfaces"
 )
 # UDP flows leave a backend that is down, and former releases don't keep them.
 MOVES_UDP_FLOWS='down_but_alive|dead_sockets|hosts_downgraded|rolling_upgrade'
@@ -263,6 +267,44 @@ event_packets_lost() {
     change_under_rehash
     for x in $SPINE_NAMES; do mend "$x"; done
     restore_pools
+}
+event_router_flaps() {
+    pick_backend
+    reset_sessions
+    remove_backend "$PICKED"
+    a_round
+    reset_sessions
+    a_round
+    reset_sessions
+    await_routing
+    rehash_and_restore
+}
+event_router_restarts() {
+    allow_graceful_restart
+    begin_graceful_restart
+    change_under_rehash
+    is_routed_by "$1" "${ADDRESS4[be1]}" $SPINE_NAMES || die "$1 has dropped the routes of a router that restarts"
+    end_graceful_restart
+    a_round
+    forbid_graceful_restart
+    restore_pools
+}
+event_uplink_one_way() {
+    break_uplink "$1" spine1
+    change_under_rehash
+    wait_for 10 "$1 to avoid spine1" avoids_uplink "$1" spine1
+    mend spine1
+    wait_for 30 "$1 to use spine1 again" has_no_detour "$1"
+    restore_pools
+}
+event_uplink_late() {
+    disable_sessions spine1 "$1_*"
+    wait_for 10 "$1 to lose its routes by spine1" is_routed_by "$1" default ${SPINE_NAMES#spine1}
+    restart_with_interfaces "$1"
+    enable_sessions spine1 "$1_*"
+    await_routing
+    a_round
+    restore_interfaces "$1"
 }
 
 run_event() { # EVENT NODE

@@ -4,7 +4,7 @@
 #   integration/scenarios/X.sh [--name LAB] [--starve]
 source "$(dirname "${BASH_SOURCE[0]}")/../../scripts/common.sh"
 for part in lab topology network bird frr holdfast ask logs expect load announce config faults \
-    ecmp repair starve measure recorder fresh kubernetes; do source "integration/lib/$part.sh"; done
+    ecmp routers repair starve measure recorder fresh kubernetes; do source "integration/lib/$part.sh"; done
 take_lab_name "$@"
 go_inside_lab "$(cd "$CALLED_FROM" && readlink -f "$0")" "${REST[@]}"
 set -- "${REST[@]}"
