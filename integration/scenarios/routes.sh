@@ -54,13 +54,17 @@ expect_next_hop() { # WHAT-HAPPENED NEXT-HOP
 }
 has_xdp() { in_ns $here ip link show dev0 | grep prog/xdp; }
 has_logged() { grep -- "$1" "$SCRATCH/log"; }
+start_agent() {
+    : >"$SCRATCH/log"
+    start_in $here integration/as-unit lbnode "$BIN/lbnode/lbnode" -c "$SCRATCH/holdfast.yaml" -i "$PREFIX$here" \
+        2>"$SCRATCH/log" 3>&-
+    agent=$!
+    wait_for 20 "lbnode to forward" has_logged forwarding
+}
 
 ip netns add "$PREFIX$here"
 make_device
-start_in $here integration/as-unit lbnode "$BIN/lbnode/lbnode" -c "$SCRATCH/holdfast.yaml" -i "$PREFIX$here" \
-    2>"$SCRATCH/log" 3>&-
-agent=$!
-wait_for 20 "lbnode to forward" has_logged forwarding
+start_agent
 
 expect_next_hop "at first" "192.0.2.10 1500 9"
 in_ns $here ip addr add 192.0.2.11/24 dev dev0
@@ -82,6 +86,13 @@ expect_within 10 "the log names the interface that is gone" has_logged 'interfac
 make_device
 wait_for 10 "the program on the new interface" has_xdp
 expect_next_hop "the interface is back" "192.0.2.10 1500 9"
+in_ns $here ip link del dev0
+kill "$agent"
+wait "$agent"
+start_agent
+make_device
+expect_within 10 "an agent that has started without the interface takes it when it is back" has_xdp
+expect_next_hop "after that" "192.0.2.10 1500 9"
 
 # More changes than the socket holds, while the agent can't read them: it starts over and is right.
 kill -STOP "$agent"

@@ -163,6 +163,17 @@ static int keep_node_link(const struct hf_interfaces *all)
 	return err;
 }
 
+/* An interface that the former agent had is not a typing error, and may come back. */
+static int attach_unless_gone(struct hf_interfaces *all, uint32_t i)
+{
+	const char *name = all->names[i];
+
+	if (hf_ask_ifindex(name) || !hf_node_hooks_have(all->instance, name))
+		return attach_one(all, i);
+	hf_warning("interface %s is gone; packets are forwarded again when it is back", name);
+	return 0;
+}
+
 int hf_interfaces_attach(struct hf_parts *p)
 {
 	struct hf_interfaces *all = p->interfaces;
@@ -176,7 +187,7 @@ int hf_interfaces_attach(struct hf_parts *p)
 	if (!err)
 		hf_xdp_trial_keep(&all->trial, all->instance);
 	for (uint32_t i = 0; i < all->own_count && !err; i++)
-		err = attach_one(all, i);
+		err = attach_unless_gone(all, i);
 	if (!err)
 		err = keep_node_link(all);
 	if (!err && all->count > all->own_count)
