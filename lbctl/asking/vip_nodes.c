@@ -99,7 +99,8 @@ static bool takes_over(const Holdfast__BgpState *b, const char *address)
 }
 
 const Holdfast__VipState *hf_vip_nodes_find_last(const struct hf_cluster *c,
-						 const struct hf_node *node, const char *address)
+						 const struct hf_node *node, const char *address,
+						 const bool *is_ignored)
 {
 	HF_EACH (v, node->lbbgp, vips) {
 		bool is_covered = false;
@@ -108,8 +109,8 @@ const Holdfast__VipState *hf_vip_nodes_find_last(const struct hf_cluster *c,
 		    (address && strcmp(v->address, address) != 0))
 			continue;
 		for (uint32_t i = 0; i < c->count && !is_covered; i++)
-			is_covered =
-				&c->nodes[i] != node && takes_over(c->nodes[i].lbbgp, v->address);
+			is_covered = &c->nodes[i] != node && !(is_ignored && is_ignored[i]) &&
+				     takes_over(c->nodes[i].lbbgp, v->address);
 		if (!is_covered)
 			return v;
 	}

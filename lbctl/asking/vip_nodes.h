@@ -22,8 +22,9 @@ void hf_vip_nodes_free(struct hf_vip_nodes *vips, uint32_t count);
 bool hf_vip_nodes_has(const struct hf_vip_nodes *vip, const struct hf_node *node);
 
 /* Returns a VIP that routers would lose if the node withdrew it, or NULL. With an `address`, only
- * that VIP is looked at. */
+ * that VIP is looked at. `is_ignored` may say for each node that routers do not use its routes. */
 const Holdfast__VipState *hf_vip_nodes_find_last(const struct hf_cluster *cluster,
-						 const struct hf_node *node, const char *address);
+						 const struct hf_node *node, const char *address,
+						 const bool *is_ignored);
 
 #endif

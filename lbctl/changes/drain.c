@@ -8,7 +8,9 @@
 #include "lbctl/changes/change.h"
 #include "lbctl/asking/drain_state.h"
 #include "lbctl/asking/vip_nodes.h"
+#include "lbctl/memory.h"
 #include "lbctl/message.h"
+#include "lbctl/problems/find.h"
 #include "lib/address.h"
 #include "lib/log.h"
 
@@ -86,11 +88,27 @@ static bool wait_until_drained(const struct hf_context *c, const char *name,
 	}
 }
 
+/* A router may reject routes that it is sent. Only the lack of packets shows that. */
+static const Holdfast__VipState *find_last_vip(const struct hf_cluster *cluster,
+					       const struct hf_node *node)
+{
+	HF_SCOPED bool *is_ignored = hf_allocate(cluster->count, sizeof(*is_ignored));
+	struct hf_problems problems;
+
+	hf_problems_find(&problems, cluster);
+	HF_EACH_IN (p, problems.list, problems.count)
+		for (uint32_t i = 0; i < p->node_count; i++)
+			is_ignored[p->nodes[i] - cluster->nodes] |=
+				p->code == HOLDFAST__PROBLEM__VIP_SKIPS_NODE;
+	hf_problems_free(&problems);
+	return hf_vip_nodes_find_last(cluster, node, NULL, is_ignored);
+}
+
 /* Prints why the drain would take a VIP off all nodes, and returns false then. */
 static bool may_drain(const struct hf_context *c, const struct hf_cluster *cluster,
 		      const struct hf_node *node)
 {
-	const Holdfast__VipState *last = hf_vip_nodes_find_last(cluster, node, NULL);
+	const Holdfast__VipState *last = find_last_vip(cluster, node);
 
 	if (!last || c->force || node->lbbgp->draining)
 		return true;
@@ -100,8 +118,8 @@ static bool may_drain(const struct hf_context *c, const struct hf_cluster *clust
 		return true;
 	}
 	hf_change_tell(c, false, node->name,
-		       "not drained: no other node announces %s to a router, so its clients would "
-		       "lose it; `lbctl bgp` says why, and --force drains the node anyway",
+		       "not drained: routers reach %s by no other node, so its clients would lose "
+		       "it; `lbctl status` says why, and --force drains the node anyway",
 		       last->address);
 	return false;
 }
@@ -109,7 +127,7 @@ static bool may_drain(const struct hf_context *c, const struct hf_cluster *clust
 static int drain_node(const struct hf_context *c, const char *name, bool drain)
 {
 	static struct hf_question_to q;
-	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, drain ? HF_PART_BGP : 0, NULL);
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, drain ? HF_PROBLEMS_PARTS : 0, NULL);
 	const struct hf_node *node = hf_cluster_node(cluster, name);
 	bool is_done = false;
 
@@ -188,8 +206,8 @@ static void warn_of_last_node(const struct hf_context *c, const char *name,
 
 	if (!node || all->blind[0])
 		return;
-	last = hf_vip_nodes_find_last(all, node,
-				      vips->address.family ? hf_vips_format(vips, text) : NULL);
+	last = hf_vip_nodes_find_last(
+		all, node, vips->address.family ? hf_vips_format(vips, text) : NULL, NULL);
 	if (last)
 		hf_warning("no other node announces %s to a router, so its clients lose it; `lbctl "
 			   "bgp` says why",

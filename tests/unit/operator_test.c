@@ -993,18 +993,19 @@ static void the_last_node_that_routers_hear_is_found(void **state)
 {
 	(void)state;
 	reset();
-	assert_null(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL));
+	assert_null(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL, NULL));
+	assert_non_null(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL, (bool[]){ false, true }));
 	b.vip.state = "held";
-	assert_null(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL));
+	assert_null(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL, NULL));
 	b.session.state = "Active";
-	assert_ptr_equal(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL), &a.vip);
-	assert_null(hf_vip_nodes_find_last(&cluster, &nodes[1], NULL));
+	assert_ptr_equal(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL, NULL), &a.vip);
+	assert_null(hf_vip_nodes_find_last(&cluster, &nodes[1], NULL, NULL));
 	reset();
 	b.vip.unsent = true;
-	assert_ptr_equal(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL), &a.vip);
+	assert_ptr_equal(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL, NULL), &a.vip);
 	reset();
 	b.lbbgp.draining = true;
-	assert_ptr_equal(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL), &a.vip);
+	assert_ptr_equal(hf_vip_nodes_find_last(&cluster, &nodes[0], NULL, NULL), &a.vip);
 }
 
 int main(void)
