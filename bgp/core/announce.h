@@ -133,11 +133,12 @@ struct hf_announcer {
 	struct hf_vip *vips;	    /* in the order of their prefixes */
 	uint32_t count;
 	struct hf_ms lease_until;
-	bool leased;	  /* a lease was taken since the start */
-	bool ready;	  /* the last lease says so */
-	bool draining;	  /* the last lease says that lbnode is */
-	bool drained;	  /* an operator has drained all VIPs of this node */
-	bool is_shedding; /* removed VIPs are left out of leases (sent.h) */
+	bool leased;	     /* a lease was taken since the start */
+	bool ready;	     /* the last lease says so */
+	bool draining;	     /* the last lease says that lbnode is */
+	bool drained;	     /* an operator has drained all VIPs of this node */
+	bool is_disabled[2]; /* an operator has disabled our protocol of IPv4, or IPv6, in BIRD */
+	bool is_shedding;    /* removed VIPs are left out of leases (sent.h) */
 	/* Set by the caller: */
 	bool is_forced; /* `draining` withdraws VIPs even if no other node takes over */
 	bool has_open_link;

@@ -11,7 +11,6 @@
 #include "lib/log.h"
 
 #define BUSY	HF_MS(10000) /* for reading all of its configuration */
-#define UNDO_S	"10"	     /* not less than BUSY, or a slow BIRD would never get a confirmation */
 #define PROVE	HF_MS(2000)
 #define AGAIN	HF_MS(50)   /* between two questions during a reconfiguration */
 #define REFUSED HF_MS(1000) /* between two tries */
@@ -86,7 +85,8 @@ static void ask(struct hf_apply *a, enum hf_apply_step step, struct hf_ms now)
 		[HF_APPLY_ASK] = "configure status\n",
 		[HF_APPLY_CHECK] = "configure check\n",
 		[HF_APPLY_LIST] = "show protocols\n",
-		[HF_APPLY_CONFIGURE] = "configure timeout " UNDO_S "\n",
+		/* Not less than BUSY, or a slow BIRD would never get a confirmation. */
+		[HF_APPLY_CONFIGURE] = "configure timeout 10\n",
 		[HF_APPLY_NOTE] = "show status\n",
 		[HF_APPLY_PROVE] = "show protocols\n",
 		[HF_APPLY_CONFIRM] = "configure confirm\n",

@@ -113,7 +113,8 @@ static uint32_t write_family(FILE *out, const struct hf_config *c, const struct 
 	uint32_t count = 0;
 
 	begin_protocol(out, HF_BIRD_STATIC, family);
-	for (uint32_t i = 0; i < a->count; i++) {
+	/* `configure` enables a disabled protocol for a moment, so it must have no routes. */
+	for (uint32_t i = 0; i < a->count && !a->is_disabled[family == 6]; i++) {
 		const struct hf_vip *vip = &a->vips[i];
 
 		if (vip->facts.prefix.address.family != family || !hf_vip_is_out(vip))
@@ -129,7 +130,7 @@ static void write_aggregates(FILE *out, const struct hf_config *c, const struct 
 			     uint32_t family)
 {
 	begin_protocol(out, HF_BIRD_AGGREGATES, family);
-	for (uint32_t i = 0; i < c->bgp.aggregate_count; i++) {
+	for (uint32_t i = 0; i < c->bgp.aggregate_count && !a->is_disabled[family == 6]; i++) {
 		struct route route = { AGGREGATE, &c->bgp.aggregates[i], HF_VIP_WITHDRAWN };
 
 		if (route.prefix->address.family == family)

@@ -26,6 +26,8 @@ void hf_sent_update(struct hf_announcer *a, const struct hf_look *look, struct h
 	const bool is_stable[HF_FAMILIES] = { has_stable_router(look, HF_IPV4),
 					      has_stable_router(look, HF_IPV6) };
 
+	for (int f = HF_IPV4; f < HF_FAMILIES; f++)
+		a->is_disabled[f] = look->sessions.ours[f] && !look->sessions.ours_up[f];
 	for (uint32_t i = 0; i < a->count; i++) {
 		struct hf_vip *vip = &a->vips[i];
 		const enum hf_family_index family = hf_family_index_of(&vip->facts.prefix);

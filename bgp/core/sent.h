@@ -7,7 +7,7 @@
 #include "bgp/core/announce.h"
 #include "bgp/core/look.h"
 
-/* Sets `is_unheard`, `is_filtered` and `was_accepted` of all VIPs. */
+/* Sets `is_unheard`, `is_filtered` and `was_accepted` of all VIPs, and `is_disabled`. */
 void hf_sent_update(struct hf_announcer *announcer, const struct hf_look *look, struct hf_ms now);
 
 /* A removed service's VIP stays announced for its connections. But if it has exceeded a router's

@@ -51,12 +51,23 @@ static_routes() { # add|del
 static_routes add
 at_exit 'static_routes del'
 
+updates_from_lb2() { bird_on spine1 show protocols all lb2_v4 | grep 'Import updates'; }
+before=$(updates_from_lb2)
+tell_bird lb2 disable holdfast4
+wait_for 5 "lbbgp to notice" bgp_has_problem lb2 'disabled holdfast4'
+withdraw lb2 "${VIPS[1]}"
+wait_for 10 "another VIP to change" vip_is lb2 "${VIPS[1]}" withdrawn
+expect "VIPs that are disabled in BIRD do not even return for a moment" [ "$(updates_from_lb2)" = "$before" ]
+announce lb2 "${VIPS[1]}"
+tell_bird lb2 enable holdfast4
+expect_within 5 "they return when they are enabled" is_sent_to lb1 lb2
+
 disable_sessions lb2 spine1_v4
 withdraw lb2 "${VIPS[2]}"
 expect_within 5 "a disabled session is reported" bgp_has_problem lb2 'someone has disabled it'
 expect_for 5 "it stays disabled when a VIP changes" is_sent_to lb1
 announce lb2 "${VIPS[2]}"
-expect_refusal "the last node that the router hears is not drained" 1 "no other node announces $vip" lbctl lb1 drain node lb1
+expect_refusal "the last node that the router hears is not drained" 1 "$vip by no other node" lbctl lb1 drain node lb1
 enable_sessions lb2 spine1_v4
 wait_for 20 "lb2's session" bgp_is_well lb2
 expect "it is drained once there is another" lbctl lb1 drain node lb1 --timeout 60
@@ -70,6 +81,11 @@ expect_json "that is an outage, though lb2 has its IPv6 session" lb1 status ".ou
 lbctl lb1 undrain node lb1 >/dev/null
 restore_bird spine1
 await_routing
+
+edit_bird spine1 '/^filter from_node/a if proto = "lb2_v4" then reject;'
+PATIENCE=60 expect_problem lb2 VIP_SKIPS_NODE
+expect_refusal "a node whose routes the router rejects can't take over" 1 'by no other node' lbctl lb1 drain node lb1
+restore_bird spine1
 
 edit_bird lb1 '/^protocol bgp spine1_v4/,/^}/s/ipv4 { /&export limit 1 action block; /'
 tell_bird lb1 restart spine1_v4
