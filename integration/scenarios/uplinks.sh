@@ -35,6 +35,16 @@ survives_loss_at spine2
 survives_loss_of_all
 restore_config
 
+for x in $BACKEND_NAMES; do hinder "$x" 'tcp dport 7 drop'; done
+check_pools 'type: tcp, port: 7, through: address'
+wait_for 30 "all checks to fail" has lb1 backends 'each_backend(true; .state == "down")'
+stop_program lb2 syncd
+expect_for 5 "a wrong check drains nothing, even on a node that is alone" all_vips_are lb1 announced
+start_syncd lb2
+for x in $BACKEND_NAMES; do mend "$x"; done
+restore_config
+wait_for 60 "the lab to be whole" lab_is_whole
+
 break_uplink lb1 spine1
 wait_for 10 "lb1 to avoid spine1" avoids_uplink lb1 spine1
 kill_program lb1 lbnode

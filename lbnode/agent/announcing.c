@@ -7,6 +7,7 @@
 #include "lbnode/agent/auto_interfaces.h"
 #include "lbnode/agent/interfaces.h"
 #include "lbnode/agent/parts.h"
+#include "lbnode/agent/path_probes.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/readiness.h"
 #include "lbnode/agent/steadying.h"
@@ -24,15 +25,19 @@ static bool has_just_failed(const struct hf_health_target *t, struct hf_stamp st
 	       t->rules.interval * HF_STAMPS_SECOND / 1000 + HF_STAMPS_SECOND;
 }
 
-/* A check says more than the probes of an uplink. If it fails, the other nodes tell whose fault
- * that is, unless they have fallen silent, too. */
+/* If a check fails, the other nodes tell whose fault that is. Without them, the check may still be
+ * wrong, so the backend must be silent altogether. */
 static bool is_way_silent(const struct hf_parts *p, uint16_t id,
 			  const struct hf_health_target *check)
 {
+	const struct hf_uplink *uplink = hf_forwarding_uplink(p->forwarding, id);
+
 	if (!check)
-		return hf_uplink_is_silent(hf_forwarding_uplink(p->forwarding, id));
-	return !hf_health_finds_up(check) && p->config->cluster.seed_count &&
-	       hf_health_is_isolated(p->health);
+		return hf_uplink_is_silent(uplink);
+	if (hf_health_finds_up(check) || !p->config->cluster.seed_count ||
+	    !hf_health_is_isolated(p->health))
+		return false;
+	return uplink ? !uplink->was_answered : !hf_path_probes_heard(p->path_probes, id);
 }
 
 /* This node's own check counts only if its result differs from the verdict. */

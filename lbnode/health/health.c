@@ -153,7 +153,7 @@ bool hf_health_finds_up(const struct hf_health_target *t)
 
 bool hf_health_is_isolated(const struct hf_health *h)
 {
-	return h->sight.nodes_before;
+	return h->sight.nodes_before && h->sight.nodes == 1;
 }
 
 bool hf_health_dissents(const struct hf_health_target *t, const struct hf_verdict *verdict,

@@ -121,7 +121,7 @@ void hf_health_lost(struct hf_health *health, uint32_t target, struct hf_ms now)
 
 /* Whether this node, which checks it, finds the backend up. */
 bool hf_health_finds_up(const struct hf_health_target *target);
-/* Whether this node has lost other nodes, and no backend has answered since (sight.h). */
+/* Whether this node has lost all other nodes, and no backend has answered since (sight.h). */
 bool hf_health_is_isolated(const struct hf_health *health);
 /* Whether this node's result has differed from the verdict for so long that other checkers would
  * have found the same. */

@@ -66,6 +66,7 @@ static void judge_trial(struct hf_uplinks *all, const struct hf_uplink_trial *tr
 	for (uint32_t i = 0; i < trial->path_count; i++) {
 		struct hf_uplink *u = &all->uplink[trial->uplink[i]];
 
+		u->was_answered = answered;
 		u->silent_trials = !answered && trial->expects_answer ? u->silent_trials + 1 : 0;
 		if (answered)
 			u->lost = u->lost << 1 | !(answered & 1U << i);

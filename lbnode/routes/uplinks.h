@@ -33,6 +33,7 @@ struct hf_uplink {
 	uint32_t silent_trials;
 	uint32_t idle_rounds; /* since it was in a trial */
 	bool is_in_trial, has_failed;
+	bool was_answered; /* its last trial, by any path */
 };
 
 struct hf_uplink_trial {
