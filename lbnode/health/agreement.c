@@ -163,14 +163,24 @@ struct hf_opinion hf_opinion_read(const struct hf_board *board, uint64_t key, ui
 	return opinion;
 }
 
-/* The same, but without one from before the backend joined its pool. */
+/* When the verdict came about. A time in the future is from a wrong clock, and is ignored. */
+static struct hf_stamp find_verdict_start(const struct hf_verdict *verdict, struct hf_stamp stamp)
+{
+	if (hf_verdict_is_awaited(verdict))
+		return HF_STAMP(verdict->expires.tenths - HF_VERDICT_LIFE);
+	return verdict->since.tenths <= stamp.tenths ? verdict->since : HF_STAMP(0);
+}
+
+/* Like hf_opinion_read(), but ignores dissent that is older than the verdict. A verdict can arrive
+ * before the opinions that led to it, and their predecessors must not overturn it. */
 static struct hf_opinion current_opinion(const struct hf_board *board, uint64_t key,
-					 uint64_t checker, const struct hf_verdict *verdict)
+					 uint64_t checker, const struct hf_verdict *verdict,
+					 struct hf_stamp stamp)
 {
 	struct hf_opinion opinion = hf_opinion_read(board, key, checker);
 
-	if (hf_verdict_is_awaited(verdict) &&
-	    opinion.expires.tenths + HF_VERDICT_LIFE < verdict->expires.tenths + HF_OPINION_LIFE)
+	if (opinion.up != hf_verdict_is_up(verdict) &&
+	    opinion.expires.tenths < find_verdict_start(verdict, stamp).tenths + HF_OPINION_LIFE)
 		opinion.known = false;
 	return opinion;
 }
@@ -192,8 +202,10 @@ bool hf_opinion_write(struct hf_health_notice *out, const struct hf_board *board
 		      uint64_t version)
 {
 	struct hf_verdict verdict = hf_verdict_read(board, key);
-	struct hf_opinion said = current_opinion(board, key, self, &verdict);
 	bool dissents = up != hf_verdict_is_up(&verdict);
+	/* Older releases count outdated dissent, so that is taken back, too. */
+	struct hf_opinion said = dissents ? current_opinion(board, key, self, &verdict, stamp)
+					  : hf_opinion_read(board, key, self);
 
 	/* A checker that agrees with the verdict posts nothing, except to take back an earlier
 	 * opinion that differed. It does not post the opposite opinion: a node that receives the
@@ -241,7 +253,7 @@ bool hf_verdict_write(struct hf_health_notice *out, const struct hf_board *board
 	uint32_t dissent = 0;
 
 	for (uint32_t i = 0; i < count; i++) {
-		opinion[i] = current_opinion(board, key, checkers[i], &verdict);
+		opinion[i] = current_opinion(board, key, checkers[i], &verdict, stamp);
 		if (!opinion[i].known || opinion[i].up == hf_verdict_is_up(&verdict))
 			continue;
 		dissent++;

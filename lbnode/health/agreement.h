@@ -12,8 +12,8 @@
  *  - boards merge by taking the greater number, and no node has to decide for the others;
  *  - one node that can't reach a backend changes nothing, and neither does a tie;
  *  - new checkers have no opinion yet, and accept the verdict;
- *  - after a partition the greater number wins. Checkers that know better correct it at once, since
- *    opinions are about the backend, not about a number.
+ *  - after a partition the greater number wins. Checkers that know better post their opinions
+ *    again, and so correct it at once.
  *
  * A backend that joins a pool is down until a checker has seen it answer. Such a verdict has no
  * `since`, and one opinion is enough to raise it.

@@ -205,6 +205,20 @@ static void await_joined(struct hf_health *h, struct hf_health_target *t, struct
 		emit(h, &notice.notice);
 }
 
+/* One checker is enough to bring in a backend that has joined. The others are a majority, so their
+ * failures from before that must not take it out again. */
+static void look_again(struct hf_health *h, struct hf_health_target *t,
+		       const struct hf_verdict *verdict, struct hf_ms now)
+{
+	t->turned = hf_health_stamp(h, now);
+	if (verdict->since.tenths)
+		return;
+	forget_target(h, t);
+	t->is_outdated = true;
+	t->check.next = now;
+	wake(h, now);
+}
+
 /* If other checkers have seen the backend answer, this one agrees, unless it has seen a failure
  * since its last success. Then it may only be slower, and gets the time to look again. */
 static void follow_verdict(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
@@ -215,11 +229,12 @@ static void follow_verdict(struct hf_health *h, struct hf_health_target *t, stru
 		if (!t->check.failed)
 			begin_check(h, t, now);
 		else if (t->incarnation != verdict.incarnation)
-			t->turned = hf_health_stamp(h, now);
+			look_again(h, t, &verdict, now);
 	}
-	/* Others have found this host dead. Only a passed check may say otherwise. */
-	if (checks_itself(t) && hf_check_is_up(&t->check) && !hf_verdict_is_up(&verdict) &&
-	    t->incarnation != verdict.incarnation)
+	/* Only a passed check may contradict the others, not the assumption that a check begins
+	 * with. If they have found this very host dead, the check must pass again. */
+	if (hf_check_is_up(&t->check) && !hf_verdict_is_up(&verdict) &&
+	    (!t->has_passed || (checks_itself(t) && t->incarnation != verdict.incarnation)))
 		begin_check(h, t, now);
 	t->incarnation = verdict.incarnation;
 }
@@ -300,7 +315,8 @@ static void consider(struct hf_health *h, struct hf_health_target *t, struct hf_
 		await_witness(h, t->check.failing, now);
 		return;
 	}
-	if (hf_opinion_write(&notice, h->board, t->key, h->self, hf_health_finds_up(t), t->cause,
+	if (!t->is_outdated &&
+	    hf_opinion_write(&notice, h->board, t->key, h->self, hf_health_finds_up(t), t->cause,
 			     stamp, version_now(h, now))) {
 		h->counters.opinions++;
 		emit(h, &notice.notice);
@@ -363,6 +379,7 @@ static void inherit(struct hf_health *h, struct hf_health_target *t, struct hf_m
 	memcpy(t->cause, former->cause, sizeof(t->cause));
 	t->turned = former->turned;
 	t->has_passed = former->has_passed;
+	t->is_outdated = former->is_outdated;
 	t->suspect_until = former->suspect_until;
 	t->incarnation = former->incarnation;
 	hf_check_begin(&t->check, &t->rules, hf_check_is_up(&former->check), now, chance(h));
@@ -717,6 +734,7 @@ static void conclude(struct hf_health *h, struct hf_health_target *t, bool good,
 	t->probe = 0;
 	t->took.ms = now.ms - (t->until.ms - t->patience);
 	t->has_passed |= good;
+	t->is_outdated = false;
 	if (!good) {
 		h->counters.failures++;
 		snprintf(t->cause, sizeof(t->cause), "%s", cause);

@@ -32,6 +32,7 @@ struct hf_health_target {
 	bool mine;	    /* this node checks it */
 	bool is_own;	    /* it is this machine */
 	bool has_passed;    /* a probe since this node has begun to check it */
+	bool is_outdated;   /* this node has no opinion until its next probe has ended */
 	bool has_joined;    /* it has just joined a pool that has other live backends */
 	uint32_t probe;	    /* the number of the one that is under way; 0: none is */
 	struct hf_ms until; /* when it fails for lack of an answer, */
