@@ -20,6 +20,7 @@ add_library(lbnode_health STATIC
     health/cause.c
     health/check.c
     health/evidence.c
+    health/excerpt.c
     health/finding.c
     health/health.c
     health/override.c
@@ -38,7 +39,8 @@ add_library(lbnode_probes STATIC
     health/probe_lbhost.c
     health/probe_socket.c
     health/prober_main.c
-    health/prober_process.c)
+    health/prober_process.c
+    health/supervisor.c)
 target_link_libraries(lbnode_probes PUBLIC lbnode_health holdfast_curl holdfast_daemon resolv)
 
 # What is to be in force: ids, weights, tables. Without I/O.

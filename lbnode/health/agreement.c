@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/health/agreement.h"
 
-#include <ctype.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
+
+#include "lib/text.h"
 
 /* A notice's key begins with its kind and the member's key. An opinion's ends with the checker's
  * id. */
@@ -101,9 +102,7 @@ void hf_self_checker_write(struct hf_health_notice *out, uint64_t key)
 static void read_cause(char *cause, const struct hf_notice *n, uint16_t from)
 {
 	snprintf(cause, HF_CAUSE_MAX + 1, "%.*s", n->body_length - from, n->body + from);
-	for (char *c = cause; *c; c++)
-		if (!isprint((unsigned char)*c) || *c == '"' || *c == '\\')
-			*c = '?';
+	hf_text_calm(cause);
 }
 
 /* Body: since when (4 bytes), cause. Version: incarnation, and the stamp when it was posted. */

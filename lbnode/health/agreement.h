@@ -29,7 +29,7 @@
 #include "lib/board.h"
 
 #define HF_CHECKERS  3
-#define HF_CAUSE_MAX 80
+#define HF_CAUSE_MAX 184 /* older releases read the first 80 bytes */
 
 /* Causes that cause.c explains further. They travel in notices, so their text must not change. */
 #define HF_CAUSE_REFUSED "Connection refused" /* strerror(ECONNREFUSED) */

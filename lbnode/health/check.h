@@ -20,6 +20,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lbnode/health/excerpt.h"
 #include "lib/time.h"
 
 enum hf_check_state { HF_CHECK_UP, HF_CHECK_FAILING, HF_CHECK_DOWN, HF_CHECK_RISING };
@@ -37,6 +38,13 @@ struct hf_check {
 	struct hf_ms started; /* set by the caller: when the last probe began */
 	struct hf_ms failing; /* since when probes have failed in a row */
 	struct hf_ms next;    /* when the next one must begin */
+};
+
+/* How far a probe had come when it was given up. */
+struct hf_unfinished {
+	bool is_accepted; /* the backend has accepted its connection, and not answered the request
+			   */
+	char output[HF_EXCERPT_TEXT]; /* of a command */
 };
 
 /* Begins to check a backend, which is taken to be up or down until the first probes. The first one

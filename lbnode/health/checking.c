@@ -105,14 +105,14 @@ static uint32_t probe(void *context, uint32_t target)
 	return slot->probe ? c->last : 0;
 }
 
-static bool cancel_probe(void *context, uint32_t target)
+static struct hf_unfinished cancel_probe(void *context, uint32_t target)
 {
 	struct hf_checking *c = context;
 	struct hf_checking_slot *slot = &c->slots[hf_health_target(c->health, target)->probe];
-	bool is_accepted = hf_probe_give_up(slot->probe);
+	const struct hf_unfinished unfinished = hf_probe_give_up(slot->probe);
 
 	slot->probe = NULL;
-	return is_accepted;
+	return unfinished;
 }
 
 static void post(void *context, const struct hf_notice *notice)

@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 #include "lbnode/health/active.h"
+#include "lib/format.h"
 #include "lib/lateness.h"
 
 #define STAMP_MS (1000 / HF_STAMPS_SECOND)
@@ -137,13 +138,11 @@ static enum hf_posted emit(struct hf_health *h, const struct hf_notice *notice)
 	return posted;
 }
 
-/* Returns what output.give_up() returns. */
-static bool forget_target(struct hf_health *h, struct hf_health_target *t)
+static void forget_target(struct hf_health *h, struct hf_health_target *t)
 {
-	bool is_accepted = t->probe && h->output.give_up(h->context, t - h->targets);
-
+	if (t->probe)
+		h->output.give_up(h->context, t - h->targets);
 	t->probe = 0;
-	return is_accepted;
 }
 
 bool hf_health_finds_up(const struct hf_health_target *t)
@@ -737,6 +736,7 @@ static void conclude(struct hf_health *h, struct hf_health_target *t, bool good,
 	t->is_outdated = false;
 	if (!good) {
 		h->counters.failures++;
+		h->counters.unable += strncmp(cause, HF_CAUSE_UNABLE, strlen(HF_CAUSE_UNABLE)) == 0;
 		snprintf(t->cause, sizeof(t->cause), "%s", cause);
 	}
 	if (good && !hf_check_is_up(&t->check) && is_one_success_enough(h, t))
@@ -821,24 +821,27 @@ static void miss_probe(struct hf_health *h, struct hf_health_target *t, struct h
 		try_again(h, t, now);
 		return;
 	}
-	h->counters.unable++;
 	snprintf(cause, sizeof(cause), HF_CAUSE_UNABLE " %s", t->pool->check.command[0]);
 	conclude(h, t, false, cause, now);
+}
+
+static void time_out_probe(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+{
+	const struct hf_unfinished u = h->output.give_up(h->context, t - h->targets);
+
+	conclude(h, t, false,
+		 HF_FORMAT("%s within %u ms%s%s",
+			   u.is_accepted ? "accepts connections, but does not answer"
+					 : HF_CAUSE_SILENT,
+			   t->patience, u.output[0] ? ": " : "", u.output),
+		 now);
 }
 
 static void judge_target(struct hf_health *h, struct hf_health_target *t, bool may_begin,
 			 struct hf_ms now)
 {
-	char cause[HF_CAUSE_MAX];
-
-	if (t->probe && now.ms >= t->until.ms) {
-		snprintf(cause, sizeof(cause),
-			 forget_target(h, t)
-				 ? "accepts connections, but does not answer within %u ms"
-				 : HF_CAUSE_SILENT " within %u ms",
-			 t->patience);
-		conclude(h, t, false, cause, now);
-	}
+	if (t->probe && now.ms >= t->until.ms)
+		time_out_probe(h, t, now);
 	if (may_begin && !t->probe && now.ms >= t->check.next.ms) {
 		h->counters.probes++;
 		t->check.started = now;

@@ -58,9 +58,8 @@ struct hf_health_output {
 	/* Begins a probe of the target; its answer goes to hf_health_ended(). Returns a number for
 	 * it, or 0 if this node can't begin one, which is not the backend's fault. */
 	uint32_t (*probe)(void *context, uint32_t target);
-	/* Ends a probe that is under way. Returns whether the backend has accepted its
-	 * connection, and not answered the request. */
-	bool (*give_up)(void *context, uint32_t target);
+	/* Ends a probe that is under way. */
+	struct hf_unfinished (*give_up)(void *context, uint32_t target);
 	/* Sends a notice to all nodes. */
 	void (*post)(void *context, const struct hf_notice *notice);
 	/* A verdict, an override or a weight has changed. */

@@ -132,14 +132,18 @@ static void end_probe(struct hf_probe *probe)
 	probe->kind->end(probe);
 }
 
-bool hf_probe_give_up(struct hf_probe *probe)
+struct hf_unfinished hf_probe_give_up(struct hf_probe *probe)
 {
+	struct hf_unfinished unfinished = { .output = "" };
 	struct tcp_info info = { .tcpi_state = 0 };
 	socklen_t size = sizeof(info);
 
 	getsockopt(probe->connection, IPPROTO_TCP, TCP_INFO, &info, &size);
+	unfinished.is_accepted = info.tcpi_state == TCP_ESTABLISHED;
+	if (probe->kind->read_output)
+		probe->kind->read_output(probe, unfinished.output);
 	end_probe(probe);
-	return info.tcpi_state == TCP_ESTABLISHED;
+	return unfinished;
 }
 
 void hf_probe_answer(struct hf_probe *probe, bool good, const char *cause)

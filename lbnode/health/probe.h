@@ -8,6 +8,7 @@
 
 #include <uv.h>
 
+#include "lbnode/health/check.h"
 #include "lbnode/health/weights.h"
 #include "lib/config/config.h"
 
@@ -46,9 +47,8 @@ void hf_prober_delete(struct hf_prober *prober);
 struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_target *target,
 				hf_probe_done done, void *context);
 
-/* Ends a probe that is under way, without a call of done(). Returns whether the backend has
- * accepted its connection, and not answered the request. */
-bool hf_probe_give_up(struct hf_probe *probe);
+/* Ends a probe that is under way, without a call of done(). */
+struct hf_unfinished hf_probe_give_up(struct hf_probe *probe);
 
 /* Calls `settled` when the results of all answers that have arrived by now are there, maybe at
  * once. No probe may be judged as unanswered before that, since the other process may not have run

@@ -2,53 +2,71 @@
 /* An operator's program: the backend is good if it exits with 0. Its environment tells which
  * backend to check. When its time is up, it is killed together with all processes that it started.
  */
-#include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
 
 #include "lbnode/health/probe_kind.h"
+#include "lbnode/health/supervisor.h"
+#include "lib/format.h"
 #include "lib/handle.h"
-
-#define ARGUMENTS_MAX 64 /* lib/config/schema.c */
 
 struct command {
 	struct hf_probe probe;
-	uv_process_t process;
+	struct hf_supervisor supervisor;
+	uv_poll_t poll;
+	char program[HF_CAUSE_MAX];
 	bool over; /* it has ended or was given up: no result is reported */
 };
 
-static void on_ended(uv_process_t *process, int64_t status, int signal)
+static void read_command_output(const struct hf_probe *probe, char text[HF_EXCERPT_TEXT])
 {
-	struct command *c = process->data;
-	char cause[48];
+	/* The supervisor may still be writing. */
+	const struct hf_excerpt copy = ((const struct command *)probe)->supervisor.result->output;
 
-	uv_close((uv_handle_t *)process, hf_handle_free_data);
-	if (c->over)
-		return;
-	if (signal)
-		snprintf(cause, sizeof(cause), "the command was ended by signal %d", signal);
-	else
-		snprintf(cause, sizeof(cause), "the command ended with %d", (int)status);
-	c->over = true;
-	hf_probe_answer(&c->probe, !signal && status == 0, cause);
+	hf_excerpt_format(&copy, text);
 }
 
-static int spawn(struct hf_prober *prober, struct command *c, const struct hf_probe_target *t)
+static void report_command(struct command *c)
+{
+	const struct hf_command_result *r = c->supervisor.result;
+	const bool was_killed = WIFSIGNALED(r->status);
+	char output[HF_EXCERPT_TEXT];
+
+	read_command_output(&c->probe, output);
+	if (r->error)
+		hf_probe_answer(
+			&c->probe, false,
+			HF_FORMAT(HF_CAUSE_UNABLE " %s: %s", c->program, strerror(r->error)));
+	else if (!r->has_ended) /* somebody has killed the supervisor */
+		hf_probe_answer(&c->probe, false, NULL);
+	else
+		hf_probe_answer(&c->probe, r->status == 0,
+				HF_FORMAT("the command %s %d%s%s",
+					  was_killed ? "was ended by signal" : "ended with",
+					  was_killed ? WTERMSIG(r->status) : WEXITSTATUS(r->status),
+					  output[0] ? ": " : "", output));
+}
+
+static void on_supervisor_ended(uv_poll_t *poll, int status, int events)
+{
+	struct command *c = poll->data;
+
+	(void)status;
+	(void)events;
+	if (!c->over)
+		report_command(c);
+	uv_close((uv_handle_t *)poll, hf_handle_free_data);
+	hf_supervisor_reap(&c->supervisor);
+}
+
+static bool spawn(struct command *c, const struct hf_probe_target *t)
 {
 	char pool[96], backend[96], address[64 + HF_ADDRESS_TEXT], port[32];
 	char *environment[] = {
 		pool, backend, address, port, (char[]){ "PATH=/usr/sbin:/usr/bin:/sbin:/bin" }, NULL
 	};
-	char *arguments[ARGUMENTS_MAX + 1], text[HF_ADDRESS_TEXT];
-	uv_process_options_t options = {
-		.exit_cb = on_ended,
-		.file = t->check->command[0],
-		.args = arguments,
-		.env = environment,
-		.cwd = "/",
-		/* A process group of its own can be killed as one. */
-		.flags = UV_PROCESS_DETACHED,
-	};
+	char *arguments[HF_CONFIG_ARGUMENTS_MAX + 1], text[HF_ADDRESS_TEXT];
 
 	for (uint32_t i = 0; i < t->check->command_count; i++)
 		arguments[i] = t->check->command[i];
@@ -58,7 +76,8 @@ static int spawn(struct hf_prober *prober, struct command *c, const struct hf_pr
 	snprintf(address, sizeof(address), "HOLDFAST_ADDRESS=%s",
 		 hf_address_format(&t->address, text));
 	snprintf(port, sizeof(port), "HOLDFAST_PORT=%u", t->port);
-	return uv_spawn(prober->loop, &c->process, &options);
+	snprintf(c->program, sizeof(c->program), "%s", t->check->command[0]);
+	return hf_supervisor_start(&c->supervisor, arguments, environment);
 }
 
 static struct hf_probe *start_command(struct hf_prober *prober,
@@ -67,24 +86,24 @@ static struct hf_probe *start_command(struct hf_prober *prober,
 	struct command *c = calloc(1, sizeof(*c));
 
 	(void)socket;
-	if (!c)
+	if (!c || !spawn(c, target)) {
+		free(c);
 		return NULL;
-	c->process.data = c;
-	if (spawn(prober, c, target) == 0)
-		return &c->probe;
-	/* libuv needs it closed even if it never ran. */
-	uv_close((uv_handle_t *)&c->process, hf_handle_free_data);
-	return NULL;
+	}
+	c->poll.data = c;
+	uv_poll_init(prober->loop, &c->poll, c->supervisor.socket);
+	uv_poll_start(&c->poll, UV_READABLE, on_supervisor_ended);
+	return &c->probe;
 }
 
 static void end_command(struct hf_probe *probe)
 {
 	struct command *c = (struct command *)probe;
 
-	if (c->over)
-		return;
 	c->over = true;
-	kill(-c->process.pid, SIGKILL);
+	hf_supervisor_cancel(&c->supervisor);
 }
 
-const struct hf_probe_kind hf_probe_command = { start_command, end_command, 0, false };
+const struct hf_probe_kind hf_probe_command = { .start = start_command,
+						.end = end_command,
+						.read_output = read_command_output };

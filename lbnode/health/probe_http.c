@@ -210,4 +210,4 @@ static struct hf_probe *start_http(struct hf_prober *prober, const struct hf_pro
 	return NULL;
 }
 
-const struct hf_probe_kind hf_probe_http = { start_http, end_http, SOCK_STREAM, true };
+const struct hf_probe_kind hf_probe_http = { start_http, end_http, SOCK_STREAM, true, NULL };

@@ -33,6 +33,8 @@ struct hf_probe_kind {
 	void (*end)(struct hf_probe *probe);
 	int socket;	    /* SOCK_STREAM or SOCK_DGRAM; 0: it needs none */
 	bool reads_answers; /* of backends, which are not trusted */
+	/* Writes what a command has printed so far. NULL for other kinds. */
+	void (*read_output)(const struct hf_probe *probe, char text[HF_EXCERPT_TEXT]);
 };
 
 struct hf_probe {

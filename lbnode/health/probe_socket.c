@@ -160,6 +160,6 @@ static void end_socket_probe(struct hf_probe *probe)
 }
 
 const struct hf_probe_kind hf_probe_tcp = { start_socket_probe, end_socket_probe, SOCK_STREAM,
-					    false };
-const struct hf_probe_kind hf_probe_udp = { start_socket_probe, end_socket_probe, SOCK_DGRAM,
-					    true };
+					    false, NULL };
+const struct hf_probe_kind hf_probe_udp = { start_socket_probe, end_socket_probe, SOCK_DGRAM, true,
+					    NULL };

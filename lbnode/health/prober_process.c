@@ -176,4 +176,4 @@ void hf_prober_settle(struct hf_prober *p, void (*settled)(void *context), void 
 	give_order(p, &message);
 }
 
-const struct hf_probe_kind hf_probe_elsewhere = { start_elsewhere, end_elsewhere, 0, false };
+const struct hf_probe_kind hf_probe_elsewhere = { start_elsewhere, end_elsewhere, 0, false, NULL };

@@ -93,6 +93,8 @@ enum hf_config_check_type {
 	HF_CONFIG_CHECK_LBHOST, /* only `needs_lbhost` counts; no file names this type */
 };
 
+#define HF_CONFIG_ARGUMENTS_MAX 64 /* of a check's command, with the program */
+
 /* How a pool's backends are checked. */
 struct hf_config_check {
 	enum hf_config_check_type type;

@@ -99,7 +99,8 @@ static const struct hf_config_key check_keys[] = {
 	{ "send", BYTES, IN(check, send), COUNT(check, send_length), UNHASHED },
 	{ "expect", BYTES, IN(check, expect), COUNT(check, expect_length), UNHASHED },
 	{ "query", TEXT, IN(check, query), UNHASHED },
-	{ "command", TEXTS(64), IN(check, command), COUNT(check, command_count), UNHASHED },
+	{ "command", TEXTS(HF_CONFIG_ARGUMENTS_MAX), IN(check, command),
+	  COUNT(check, command_count), UNHASHED },
 	{ .name = NULL },
 };
 

@@ -322,11 +322,11 @@ static bool is_up_after(struct hf_health *h, struct hf_ms *now, int seconds)
 
 static bool is_accepted; /* the connection of a probe that gets no answer */
 
-static bool give_up(void *context, uint32_t target)
+static struct hf_unfinished give_up(void *context, uint32_t target)
 {
 	(void)context;
 	(void)target;
-	return is_accepted;
+	return (struct hf_unfinished){ .is_accepted = is_accepted };
 }
 
 static void run_for(struct hf_health *h, struct hf_ms *now, int ms)

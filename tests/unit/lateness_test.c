@@ -52,11 +52,11 @@ static uint32_t probe(void *context, uint32_t target)
 	return probing = true;
 }
 
-static bool give_up(void *context, uint32_t target)
+static struct hf_unfinished give_up(void *context, uint32_t target)
 {
 	(void)context;
 	(void)target;
-	return probing = false;
+	return (struct hf_unfinished){ .is_accepted = probing = false };
 }
 
 static void post(void *context, const struct hf_notice *notice)

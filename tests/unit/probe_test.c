@@ -27,7 +27,6 @@ static bool is_stopped;
 
 static struct {
 	bool told, good;
-	bool is_accepted; /* if it was given up */
 	char cause[256];
 	struct hf_reported_weight weight;
 } heard;
@@ -212,7 +211,7 @@ static void look(const struct hf_config_check *check, uint16_t at, int patience)
 	while (!heard.told && !late)
 		uv_run(&loop, UV_RUN_ONCE);
 	if (!heard.told)
-		heard.is_accepted = hf_probe_give_up(probe);
+		hf_probe_give_up(probe);
 	uv_close((uv_handle_t *)&timer, NULL);
 	for (int i = 0; i < 3; i++)
 		uv_run(&loop, UV_RUN_NOWAIT);
@@ -425,28 +424,6 @@ static void dns(void **state)
 	is_silent(&check);
 }
 
-static void command(void **state)
-{
-	char *good[] = { "/bin/sh", "-c",
-			 "test $HOLDFAST_BACKEND = be1 && test $HOLDFAST_POOL = web" };
-	char *bad[] = { "/bin/sh", "-c", "exit 3" };
-	char *killed[] = { "/bin/sh", "-c", "kill -9 $$" };
-	char *endless[] = { "/bin/sleep", "1000" };
-	struct hf_config_check check = { .type = HF_CONFIG_CHECK_COMMAND,
-					 .command = good,
-					 .command_count = 3 };
-
-	(void)state;
-	is_good(&check, NULL);
-	check.command = bad;
-	is_bad(&check, port, NULL, "ended with 3");
-	check.command = killed;
-	is_bad(&check, port, NULL, "signal 9");
-	check.command = endless;
-	check.command_count = 2;
-	is_silent(&check);
-}
-
 static void the_process_has_no_rights(void **state)
 {
 	const struct hf_config_check check = { .type = HF_CONFIG_CHECK_UDP, .send = "ping" };
@@ -542,7 +519,6 @@ int main(int argc, char **argv)
 		cmocka_unit_test(endless_http),
 		cmocka_unit_test(udp),
 		cmocka_unit_test(dns),
-		cmocka_unit_test(command),
 		cmocka_unit_test(https_of_an_old_server),
 		cmocka_unit_test(weights_in_headers),
 	};

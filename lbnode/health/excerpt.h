@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Reduces a command's output to one line. Long output loses its middle, because some programs say
+ * first what is wrong, and others last. No I/O. */
+#ifndef HF_LBNODE_HEALTH_EXCERPT_H
+#define HF_LBNODE_HEALTH_EXCERPT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#define HF_EXCERPT_HEAD 48
+#define HF_EXCERPT_TAIL 96
+#define HF_EXCERPT_GAP	" ... "
+#define HF_EXCERPT_TEXT (HF_EXCERPT_HEAD + HF_EXCERPT_TAIL + sizeof(HF_EXCERPT_GAP))
+
+/* Starts as all zeros. */
+struct hf_excerpt {
+	char head[HF_EXCERPT_HEAD];
+	char tail[HF_EXCERPT_TAIL]; /* a ring */
+	size_t length;		    /* of the whole line */
+	bool needs_blank;	    /* before the next word */
+};
+
+void hf_excerpt_add(struct hf_excerpt *excerpt, const char *bytes, size_t length);
+
+/* Writes a line that is safe to print, and returns `text`. */
+const char *hf_excerpt_format(const struct hf_excerpt *excerpt, char text[HF_EXCERPT_TEXT]);
+
+#endif
