@@ -22,6 +22,7 @@ struct watch {
 	uv_poll_t poll;
 	struct hf_curl_loop *curl;
 	curl_socket_t fd;
+	int events;
 };
 
 static void take_done(struct hf_curl_loop *curl)
@@ -60,8 +61,14 @@ static void on_curl_socket(uv_poll_t *poll, int status, int events)
 	HF_STEP("reading an HTTP answer");
 	struct watch *watch = poll->data;
 	struct hf_curl_loop *curl = watch->curl;
-	int running, flags = status < 0 ? CURL_CSELECT_ERR : 0;
+	int running, flags = 0;
 
+	/* An answer may have arrived before a reset. libcurl reads it, and then finds the error
+	 * itself. That may take several turns, but libuv has stopped polling. */
+	if (status < 0) {
+		events = watch->events;
+		uv_poll_start(poll, events, on_curl_socket);
+	}
 	if (events & UV_READABLE)
 		flags |= CURL_CSELECT_IN;
 	if (events & UV_WRITABLE)
@@ -94,10 +101,9 @@ static int watch_curl_socket(CURL *easy, curl_socket_t fd, int what, void *conte
 		uv_poll_init(curl->loop, &watch->poll, fd);
 		curl_multi_assign(curl->multi, fd, watch);
 	}
-	uv_poll_start(&watch->poll,
-		      (what & CURL_POLL_IN ? UV_READABLE : 0) |
-			      (what & CURL_POLL_OUT ? UV_WRITABLE : 0),
-		      on_curl_socket);
+	watch->events =
+		(what & CURL_POLL_IN ? UV_READABLE : 0) | (what & CURL_POLL_OUT ? UV_WRITABLE : 0);
+	uv_poll_start(&watch->poll, watch->events, on_curl_socket);
 	return 0;
 }
 

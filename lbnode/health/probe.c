@@ -12,7 +12,6 @@
 #include "lbnode/health/probe_kind.h"
 #include "lib/daemon/child.h"
 #include "lib/packet/returns.h"
-#include "lib/curl_loop.h"
 
 struct hf_prober *hf_prober_new(uv_loop_t *loop, const char *program)
 {
@@ -30,7 +29,7 @@ void hf_prober_delete(struct hf_prober *prober)
 	if (!prober)
 		return;
 	hf_child_stop(prober->child);
-	hf_curl_loop_delete(prober->curl);
+	hf_probe_http_finish(prober);
 	free(prober);
 }
 

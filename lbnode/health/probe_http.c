@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * HTTP and HTTPS, by libcurl. The backend is good if the status is within the range, and the body
- * contains the text that the check names. If it names none, the body is not awaited. Each probe
- * opens a connection of its own, because clients need new connections, too. Certificates are not
- * verified, and old versions of TLS and short keys are accepted: the check is about whether the
- * service answers, and backends often have names that only clients know.
+ * contains the text that the check names. Each probe opens a connection of its own, because clients
+ * need new connections, too. Certificates are not verified, and old versions of TLS and short keys
+ * are accepted: the check is about whether the service answers, and backends often have names that
+ * only clients know.
+ *
+ * The result is reported as soon as it is known. The rest of the answer is then read and discarded,
+ * because closing with unread data would reset the connection, and servers log that as an error.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,7 +16,10 @@
 
 #include "lbnode/health/probe_kind.h"
 #include "lib/curl_loop.h"
+#include "lib/handle.h"
 #include "lib/version.h"
+
+#define DISCARDED_MAX (1 << 20) /* bytes; an answer may never end */
 
 struct http {
 	struct hf_probe probe;
@@ -21,13 +27,27 @@ struct http {
 	CURL *easy;
 	int socket; /* -1: libcurl has it */
 	struct curl_slist *connect_to;
-	char *body;	/* its first HF_PROBE_ANSWER_MAX bytes; NULL: the check names no text */
-	size_t header;	/* how many bytes of it were read */
-	size_t length;	/* how many bytes of the body were read */
-	bool is_enough; /* the status was read, and the check names no text */
-	struct hf_curl_field weight;
+	char *body;	  /* its first HF_PROBE_ANSWER_MAX bytes; NULL: the check names no text */
+	size_t header;	  /* how many bytes of it were read */
+	size_t length;	  /* how many bytes of the body were read */
+	bool is_enough;	  /* the result is known, although the answer goes on */
+	size_t discarded; /* bytes since then */
+	uv_timer_t patience; /* for the rest of the answer */
+	LIST_ENTRY(http) link;
+	struct hf_curl_field weight, encoding;
 	char error[CURL_ERROR_SIZE];
 };
+
+/* An answer without a length or chunks ends with its connection. A server that has not read the
+ * request, such as a script under inetd, ends that with a reset. */
+static bool is_complete(const struct http *h, CURLcode result)
+{
+	curl_off_t length = -1;
+
+	curl_easy_getinfo(h->easy, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
+	return result == CURLE_OK ||
+	       (result == CURLE_RECV_ERROR && h->length && length < 0 && !h->encoding.count);
+}
 
 static bool check_response(const struct http *h, CURLcode result, char *cause, size_t size)
 {
@@ -44,7 +64,7 @@ static bool check_response(const struct http *h, CURLcode result, char *cause, s
 			 HF_PROBE_ANSWER_MAX / 1024);
 		return false;
 	}
-	if (result != CURLE_OK && !h->is_enough && h->length < HF_PROBE_ANSWER_MAX) {
+	if (!is_complete(h, result)) {
 		snprintf(cause, size, "%s", h->error[0] ? h->error : curl_easy_strerror(result));
 		return false;
 	}
@@ -58,32 +78,72 @@ static bool check_response(const struct http *h, CURLcode result, char *cause, s
 	return !check->body || memmem(h->body, h->length, check->body, strlen(check->body));
 }
 
-static void take_answer(CURL *easy, CURLcode result)
+static void report_response(struct http *h, CURLcode result)
 {
 	char cause[CURL_ERROR_SIZE];
-	struct http *h;
-	bool good;
+	const bool good = check_response(h, result, cause, sizeof(cause));
 
-	curl_easy_getinfo(easy, CURLINFO_PRIVATE, (char **)&h);
-	good = check_response(h, result, cause, sizeof(cause));
 	/* Two such headers contradict each other, or are a list, which is no weight. */
 	if (good && h->probe.target->check->reads_weight && h->weight.count == 1)
 		h->probe.weight = hf_weight_parse(h->weight.value);
 	hf_probe_answer(&h->probe, good, cause);
 }
 
-/* Some servers know no HEAD, so a probe sends GET and reads the first part of the body. Returning
- * less than `length` ends the transfer there, since the rest may never end. */
+static void close_http(struct http *h)
+{
+	if (h->easy) {
+		hf_curl_loop_remove(h->curl, h->easy);
+		curl_easy_cleanup(h->easy);
+	}
+	if (h->socket >= 0)
+		close(h->socket);
+	curl_slist_free_all(h->connect_to);
+	free(h->body);
+	LIST_REMOVE(h, link);
+	uv_close((uv_handle_t *)&h->patience, hf_handle_free_data);
+}
+
+static void on_patience_over(uv_timer_t *timer)
+{
+	close_http(timer->data);
+}
+
+/* The probe's target is gone after this. */
+static void report_early(struct http *h)
+{
+	h->is_enough = true;
+	uv_timer_start(&h->patience, on_patience_over, h->probe.target->check->timeout_ms, 0);
+	report_response(h, CURLE_OK);
+}
+
+static void take_answer(CURL *easy, CURLcode result)
+{
+	struct http *h;
+
+	curl_easy_getinfo(easy, CURLINFO_PRIVATE, (char **)&h);
+	if (h->is_enough)
+		close_http(h);
+	else
+		report_response(h, result);
+}
+
+/* Some servers know no HEAD, so a probe sends GET. Returning 0 ends the transfer. */
 static size_t take_body(char *bytes, size_t size, size_t count, void *context)
 {
 	struct http *h = context;
 	size_t room = HF_PROBE_ANSWER_MAX - h->length, length = size * count;
 	size_t taken = length < room ? length : room;
 
+	if (h->is_enough) {
+		h->discarded += length;
+		return h->discarded <= DISCARDED_MAX ? length : 0;
+	}
 	if (h->body)
 		memcpy(h->body + h->length, bytes, taken);
 	h->length += taken;
-	return h->length < HF_PROBE_ANSWER_MAX ? length : 0;
+	if (h->length == HF_PROBE_ANSWER_MAX)
+		report_early(h);
+	return length;
 }
 
 /* Called for each line of the header. An empty line ends the header, but after a 1xx status another
@@ -95,11 +155,11 @@ static size_t take_header(char *bytes, size_t size, size_t count, void *context)
 
 	h->header += size * count;
 	hf_curl_field_read(&h->weight, HF_WEIGHT_HEADER, bytes, size * count);
-	if (!h->body && (bytes[0] == '\r' || bytes[0] == '\n')) {
-		curl_easy_getinfo(h->easy, CURLINFO_RESPONSE_CODE, &status);
-		h->is_enough = status >= 200;
-	}
-	return !h->is_enough && h->header <= HF_PROBE_ANSWER_MAX ? size * count : 0;
+	hf_curl_field_read(&h->encoding, "Transfer-Encoding", bytes, size * count);
+	curl_easy_getinfo(h->easy, CURLINFO_RESPONSE_CODE, &status);
+	if (!h->body && !h->is_enough && status >= 200 && (bytes[0] == '\r' || bytes[0] == '\n'))
+		report_early(h);
+	return h->header <= HF_PROBE_ANSWER_MAX ? size * count : 0;
 }
 
 /* libcurl asks for one socket, since it knows only one address, and closes it. */
@@ -168,15 +228,15 @@ static void end_http(struct hf_probe *probe)
 {
 	struct http *h = (struct http *)probe;
 
-	if (h->easy) {
-		hf_curl_loop_remove(h->curl, h->easy);
-		curl_easy_cleanup(h->easy);
-	}
-	if (h->socket >= 0)
-		close(h->socket);
-	curl_slist_free_all(h->connect_to);
-	free(h->body);
-	free(h);
+	if (!h->is_enough)
+		close_http(h);
+}
+
+void hf_probe_http_finish(struct hf_prober *prober)
+{
+	while (!LIST_EMPTY(&prober->transfers))
+		close_http(LIST_FIRST(&prober->transfers));
+	hf_curl_loop_delete(prober->curl);
 }
 
 bool hf_probe_http_prepare(struct hf_prober *prober)
@@ -195,6 +255,9 @@ static struct hf_probe *start_http(struct hf_prober *prober, const struct hf_pro
 		close(socket);
 		return NULL;
 	}
+	LIST_INSERT_HEAD(&prober->transfers, h, link);
+	uv_timer_init(prober->loop, &h->patience);
+	h->patience.data = h;
 	h->socket = socket;
 	h->curl = prober->curl;
 	h->probe.target = target;

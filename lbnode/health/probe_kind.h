@@ -13,8 +13,9 @@
 
 struct hf_prober {
 	uv_loop_t *loop;
-	struct hf_curl_loop *curl; /* NULL: not used yet */
-	const char *program;	   /* as for hf_prober_new() */
+	struct hf_curl_loop *curl;   /* NULL: not used yet */
+	LIST_HEAD(, http) transfers; /* some outlast their probes */
+	const char *program;	     /* as for hf_prober_new() */
 	/* The unprivileged process: */
 	struct hf_child *child;		     /* NULL: it does not run */
 	struct hf_ms started;		     /* when it was last started */
@@ -57,6 +58,7 @@ struct hf_probe *hf_probe_start_here(struct hf_prober *prober, const struct hf_p
 				     int socket, hf_probe_done done, void *context);
 /* Prepares for HTTP, which loads files. Returns false without memory. */
 bool hf_probe_http_prepare(struct hf_prober *prober);
+void hf_probe_http_finish(struct hf_prober *prober);
 
 /* Calls the probe's done() with the result, and ends the probe. */
 void hf_probe_answer(struct hf_probe *probe, bool good, const char *cause);

@@ -80,6 +80,7 @@ static void fill_job(struct job *job)
 		.query = probe->query,
 		.status_least = probe->status_least,
 		.status_most = probe->status_most,
+		.timeout_ms = probe->timeout_ms,
 		.reads_weight = probe->reads_weight,
 	};
 	job->target = (struct hf_probe_target){

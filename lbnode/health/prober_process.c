@@ -117,6 +117,7 @@ static int hand_over_probe(struct hf_prober *p, const struct hf_probe_target *t,
 	probe.query = text_or_empty(check->query);
 	probe.status_least = check->status_least;
 	probe.status_most = check->status_most;
+	probe.timeout_ms = check->timeout_ms;
 	probe.reads_weight = check->reads_weight;
 	message.what_case = HOLDFAST__TO_PROBER__WHAT_PROBE;
 	message.probe = &probe;
