@@ -241,9 +241,14 @@ pools:
           # Whether the header X-Load-Balancing-Endpoint-Weight of the answer, 0 to 1,000, replaces
           # the backend's weight (docs/setup/pools.md). Default: false.
           reported_weight: false
+          # For https: a client certificate and its key, in PEM. A reload reads them again.
+          # cert_file: /etc/holdfast/check.crt # default: none
+          # key_file: /etc/holdfast/check.key  # default: the key is in cert_file
           # For udp: `send: ping`, and `expect: pong` unless any answer will do. Both may contain
           # any bytes: `"\x1b\0\0"`, or base64 for bytes from \x80 on: `!!binary gAE=`.
-          # For dns: `query: www.example.net`, which must be answered without an error.
+          # For dns: `query: www.example.net`, which must be answered without an error. With
+          # `record: a`, the check asks for that type, and the answer must have such a record. The
+          # types are a, aaaa, cname, mx, ns, ptr, soa, srv and txt.
           # For command: `command: [/usr/local/bin/check, --fast]`, which must exit with 0. Its
           # environment has HOLDFAST_POOL, HOLDFAST_BACKEND, HOLDFAST_ADDRESS and HOLDFAST_PORT.
       # How QUIC servers encode their server ID in connection IDs (draft-ietf-quic-load-balancers),

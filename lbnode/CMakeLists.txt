@@ -38,6 +38,7 @@ add_library(lbnode_probes STATIC
     health/probe_http.c
     health/probe_lbhost.c
     health/probe_socket.c
+    health/probe_tls.c
     health/prober_main.c
     health/prober_process.c
     health/supervisor.c)

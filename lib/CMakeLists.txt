@@ -5,6 +5,7 @@ add_library(holdfast STATIC
     aes.c
     board.c
     card.c
+    certificate.c
     config/check.c
     config/check_bgp.c
     config/check_cluster.c
@@ -60,6 +61,7 @@ add_library(holdfast STATIC
     step.c
     subnet.c
     text.c
+    text_file.c
     time.c)
 target_link_libraries(holdfast PUBLIC PkgConfig::SODIUM PRIVATE PkgConfig::YAML)
 add_dependencies(holdfast version)

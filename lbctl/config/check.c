@@ -14,6 +14,7 @@
 #include "lbctl/message.h"
 #include "lbctl/problems/find.h"
 #include "lbctl/views/view.h"
+#include "lib/certificate.h"
 #include "lib/config/show.h"
 #include "lib/keys.h"
 #include "lib/log.h"
@@ -29,6 +30,15 @@ static bool is_good_key(const char *path, int err)
 		return !err;
 	hf_warning("%s was not checked: this user can't read it", path);
 	return true;
+}
+
+static bool has_certificate(const struct hf_config_check *check, char *why, size_t size)
+{
+	struct hf_certificate certificate;
+	const int err = hf_certificate_read(check, &certificate, why, size);
+
+	hf_certificate_clear(&certificate);
+	return is_good_key(check->key_file ?: check->cert_file, err);
 }
 
 /* Whether all key files in the configuration are valid. If not, writes the reason to `why`. */
@@ -49,6 +59,8 @@ static bool has_keys(const struct hf_config *config, char *why, size_t size)
 			    !is_good_key(path, hf_key_read(path, key, sizeof(key), why, size)))
 				return false;
 		}
+		if (!has_certificate(&pool->check, why, size))
+			return false;
 		path = pool->cookie_key_file;
 		if (pool->cookie_bits &&
 		    !is_good_key(path, hf_key_read(path, key, sizeof(key), why, size)))

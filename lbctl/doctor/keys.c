@@ -70,6 +70,9 @@ void hf_doctor_keys(struct hf_findings *findings, const struct hf_config *config
 		for (uint32_t k = 0; k < pool->quic_count; k++)
 			if (pool->quic[k].key_file)
 				look_at_readers(findings, pool->quic[k].key_file, "root");
+		if (pool->check.cert_file)
+			look_at_readers(findings, pool->check.key_file ?: pool->check.cert_file,
+					"root");
 		if (pool->cookie_bits)
 			look_at_readers(findings, pool->cookie_key_file, "root");
 	}

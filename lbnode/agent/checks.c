@@ -63,6 +63,13 @@ static enum hf_lbhost_state find_lbhost(void *context, const struct hf_pool_memb
 	return !id || hf_hosts_is_new(hosts, id, hf_now()) ? HF_LBHOST_UNKNOWN : HF_LBHOST_SILENT;
 }
 
+static struct hf_certificate find_certificate(void *context, const struct hf_config_pool *pool)
+{
+	const struct hf_parts *p = context;
+
+	return hf_planner_keys(p->planner, pool)->certificate;
+}
+
 static void take_kept(void *context, const struct hf_notice *notice)
 {
 	const struct hf_parts *p = context;
@@ -72,8 +79,10 @@ static void take_kept(void *context, const struct hf_notice *notice)
 
 int hf_checks_open(struct hf_parts *p)
 {
-	const struct hf_checking_calls calls = { post_notice,	 on_health_changed, mark_probe,
-						 locate_backend, find_lbhost,	    p };
+	const struct hf_checking_calls calls = {
+		post_notice, on_health_changed, mark_probe, locate_backend,
+		find_lbhost, find_certificate,	p
+	};
 	int err = hf_checking_open(p->checking, p->loop, &calls);
 
 	if (err)

@@ -5,6 +5,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 
+#include "lbnode/health/probe_tls.h"
 #include "lib/groups.h"
 #include "lib/log.h"
 
@@ -61,8 +62,25 @@ static bool read_pool_key(const struct hf_config_pool *pool, const char *key, co
 	return true;
 }
 
+static bool read_certificate(const struct hf_config_pool *pool, struct hf_certificate *certificate)
+{
+	char why[512];
+
+	if (hf_certificate_read(&pool->check, certificate, why, sizeof(why)) < 0)
+		hf_error("pool %s: %s", pool->name, why);
+	else if (certificate->chain && !hf_probe_tls_accepts(certificate))
+		hf_error("pool %s: the certificate %s or its key is damaged, or they do not belong "
+			 "together; compare `openssl x509 -pubkey` with `openssl pkey -pubout`",
+			 pool->name, pool->check.cert_file);
+	else
+		return true;
+	return false;
+}
+
 static bool read_pool(const struct hf_config_pool *pool, struct hf_pool_keys *keys)
 {
+	if (!read_certificate(pool, &keys->certificate))
+		return false;
 	for (uint32_t i = 0; i < pool->quic_count; i++)
 		if (pool->quic[i].key_file &&
 		    !read_pool_key(pool, "quic_lb", pool->quic[i].key_file, keys->quic[i]))
@@ -86,6 +104,8 @@ struct hf_pool_keys *hf_pool_keys_read(const struct hf_config *config)
 
 void hf_pool_keys_free(struct hf_pool_keys *keys, const struct hf_config *config)
 {
+	for (uint32_t i = 0; keys && i < config->pool_count; i++)
+		hf_certificate_clear(&keys[i].certificate);
 	if (keys)
 		sodium_memzero(keys, config->pool_count * sizeof(*keys));
 	free(keys);

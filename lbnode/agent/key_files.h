@@ -15,7 +15,7 @@ int hf_key_file_read(const struct hf_config *config, struct hf_key_ring *keys);
 int hf_key_file_read_again(const struct hf_config *config, const struct hf_key_ring *now,
 			   struct hf_key_ring *next);
 
-/* Reads the keys of connection IDs and of cookies (pools[].quic_lb[].key_file, cookie_key_file).
+/* Reads the keys of connection IDs and of cookies, and the client certificates of checks.
  * Returns the keys of each pool, which the caller gives to hf_pool_keys_free(); or NULL, logged. */
 struct hf_pool_keys *hf_pool_keys_read(const struct hf_config *config);
 void hf_pool_keys_free(struct hf_pool_keys *keys, const struct hf_config *config);

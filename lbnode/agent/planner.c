@@ -344,6 +344,12 @@ void hf_planner_stop(struct hf_parts *p)
 	p->planner->discovery = NULL;
 }
 
+const struct hf_pool_keys *hf_planner_keys(const struct hf_planner *planner,
+					   const struct hf_config_pool *pool)
+{
+	return &planner->pool_keys[pool - planner->config->pools];
+}
+
 const struct hf_plan *hf_planner_plan(const struct hf_planner *planner)
 {
 	return planner->plan;

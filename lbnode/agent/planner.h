@@ -9,6 +9,7 @@
 #include <stdint.h>
 
 struct hf_config;
+struct hf_config_pool;
 struct hf_parts;
 struct hf_plan;
 struct hf_planner;
@@ -29,6 +30,10 @@ void hf_planner_plan_soon(void *planner);
 /* The plan in force, valid until the event loop continues; and how many have been in force. */
 const struct hf_plan *hf_planner_plan(const struct hf_planner *planner);
 uint64_t hf_planner_count(const struct hf_planner *planner);
+
+/* `pool` is one of the configuration in force. */
+const struct hf_pool_keys *hf_planner_keys(const struct hf_planner *planner,
+					   const struct hf_config_pool *pool);
 
 /* Logs the size of the configuration in force. `what`: what has happened to it. */
 void hf_planner_log(const struct hf_planner *planner, const char *what);

@@ -93,6 +93,8 @@ static bool names_no_more(const struct hf_config_pool *a, const struct hf_config
 {
 	bool is_same =
 		is_known(a->discover.file, b->discover.file) &&
+		is_known(a->check.cert_file, b->check.cert_file) &&
+		is_known(a->check.key_file, b->check.key_file) &&
 		is_known(a->cookie_key_file, b->cookie_key_file) &&
 		(!a->check.command_count || a->check.command_count == b->check.command_count);
 

@@ -57,6 +57,7 @@ static bool fill_target(const struct hf_checking *c, const struct hf_health_targ
 		.backend = t->member->name,
 		.address = t->member->address,
 		.port = check->port,
+		.certificate = c->calls.find_certificate(c->calls.context, t->pool),
 	};
 	if (hf_health_checks_only_host(t)) {
 		to->check = &handshake;

@@ -34,6 +34,7 @@ struct hf_checking_calls {
 			 const struct hf_pool_member *member);
 	enum hf_checked_host (*locate)(void *context, const struct hf_pool_member *member);
 	enum hf_lbhost_state (*find_lbhost)(void *context, const struct hf_pool_member *member);
+	struct hf_certificate (*find_certificate)(void *context, const struct hf_config_pool *pool);
 	void *context;
 };
 

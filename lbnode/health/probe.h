@@ -10,6 +10,7 @@
 
 #include "lbnode/health/check.h"
 #include "lbnode/health/weights.h"
+#include "lib/certificate.h"
 #include "lib/config/config.h"
 
 /* Where a probe goes. The target, and all that it points to, must last until the probe has its
@@ -19,6 +20,7 @@ struct hf_probe_target {
 	const char *pool, *backend; /* names, for commands */
 	struct hf_address address;  /* to which sockets are connected */
 	uint16_t port;		    /* host order */
+	struct hf_certificate certificate;
 	/* For probes through a tunnel: */
 	uint32_t mark;		      /* of the packets; 0: no tunnel */
 	const struct hf_address *vip; /* the address that they are sent to inside it */

@@ -2,9 +2,7 @@
 /*
  * HTTP and HTTPS, by libcurl. The backend is good if the status is within the range, and the body
  * contains the text that the check names. Each probe opens a connection of its own, because clients
- * need new connections, too. Certificates are not verified, and old versions of TLS and short keys
- * are accepted: the check is about whether the service answers, and backends often have names that
- * only clients know.
+ * need new connections, too.
  *
  * The result is reported as soon as it is known. The rest of the answer is then read and discarded,
  * because closing with unread data would reset the connection, and servers log that as an error.
@@ -15,6 +13,7 @@
 #include <unistd.h>
 
 #include "lbnode/health/probe_kind.h"
+#include "lbnode/health/probe_tls.h"
 #include "lib/curl_loop.h"
 #include "lib/handle.h"
 #include "lib/version.h"
@@ -209,11 +208,7 @@ static void set_options(struct http *h)
 
 	curl_easy_setopt(easy, CURLOPT_PRIVATE, h);
 	curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, 1L);
-	curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
-	curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
-	curl_easy_setopt(easy, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_0);
-	curl_easy_setopt(easy, CURLOPT_SSL_CIPHER_LIST, "DEFAULT:@SECLEVEL=0");
-	curl_easy_setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L);
+	hf_probe_tls_set_options(easy, &h->probe.target->certificate);
 	curl_easy_setopt(easy, CURLOPT_USERAGENT, "holdfast/" HF_VERSION);
 	curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, h->error);
 	curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, take_body);

@@ -6,7 +6,7 @@
  * it in TIME_WAIT, and the application does not wait for a request.
  *
  * UDP: the backend is good if its answer contains the expected text. DNS over UDP: it is good if it
- * answers the question without an error.
+ * answers the question without an error, and with a record if the check demands one.
  */
 #include <arpa/nameser.h>
 #include <errno.h>
@@ -40,12 +40,24 @@ static bool is_expected(const struct socket_probe *s, const uint8_t *answer, siz
 	return !check->expect || memmem(answer, length, check->expect, check->expect_length);
 }
 
+/* A server that truncates its answer has more records than fit, and may send none of them. */
+static bool has_record(ns_msg *message, uint32_t type)
+{
+	ns_rr rr;
+
+	for (int i = 0; ns_parserr(message, ns_s_an, i, &rr) == 0; i++)
+		if (ns_rr_type(rr) == type)
+			return true;
+	return ns_msg_getflag(*message, ns_f_tc);
+}
+
 static bool is_dns_answer(const struct socket_probe *s, const uint8_t *answer, size_t length,
 			  const char **cause)
 {
 	static const char *const names[] = { "no error",	 "it says format error",
 					     "it says SERVFAIL", "it says NXDOMAIN",
 					     "it says NOTIMP",	 "it says REFUSED" };
+	const uint32_t record = s->probe.target->check->record;
 	ns_msg message;
 	int code;
 
@@ -55,7 +67,10 @@ static bool is_dns_answer(const struct socket_probe *s, const uint8_t *answer, s
 		return false;
 	code = ns_msg_getflag(message, ns_f_rcode);
 	*cause = code >= 1 && code <= 5 ? names[code] : "it says error";
-	return code == ns_r_noerror;
+	if (code != ns_r_noerror)
+		return false;
+	*cause = "the answer has no record of the expected type";
+	return !record || has_record(&message, record);
 }
 
 static void on_reply(uv_poll_t *poll, int status, int events)
@@ -94,11 +109,11 @@ static void on_socket_refusal(uv_timer_t *timer)
 	hf_probe_answer(&s->probe, false, strerror(s->error));
 }
 
-static int ask_dns(struct socket_probe *s, const char *name)
+static int ask_dns(struct socket_probe *s, const char *name, int type)
 {
 	struct __res_state resolver = { .options = RES_RECURSE };
 	uint8_t question[NS_PACKETSZ];
-	int length = res_nmkquery(&resolver, ns_o_query, name, ns_c_in, ns_t_a, NULL, 0, NULL,
+	int length = res_nmkquery(&resolver, ns_o_query, name, ns_c_in, type, NULL, 0, NULL,
 				  question, sizeof(question));
 
 	if (length < NS_HFIXEDSZ)
@@ -110,7 +125,7 @@ static int ask_dns(struct socket_probe *s, const char *name)
 static int send_probe(struct socket_probe *s, const struct hf_config_check *check)
 {
 	if (check->type == HF_CONFIG_CHECK_DNS)
-		return ask_dns(s, check->query);
+		return ask_dns(s, check->query, check->record ? (int)check->record : ns_t_a);
 	return send(s->fd, check->send, check->send_length, 0) < 0 ? -errno : 0;
 }
 

@@ -78,6 +78,7 @@ static void fill_job(struct job *job)
 		.expect = probe->expect.len ? (char *)probe->expect.data : NULL,
 		.expect_length = probe->expect.len,
 		.query = probe->query,
+		.record = probe->record,
 		.status_least = probe->status_least,
 		.status_most = probe->status_most,
 		.timeout_ms = probe->timeout_ms,
@@ -88,6 +89,8 @@ static void fill_job(struct job *job)
 		.address = read_address(&probe->address),
 		.port = probe->port,
 	};
+	if (probe->chain[0])
+		job->target.certificate = (struct hf_certificate){ probe->chain, probe->key };
 	if (!probe->vip.len)
 		return;
 	job->vip = read_address(&probe->vip);

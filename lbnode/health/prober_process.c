@@ -115,6 +115,9 @@ static int hand_over_probe(struct hf_prober *p, const struct hf_probe_target *t,
 	probe.send = (ProtobufCBinaryData){ check->send_length, (uint8_t *)check->send };
 	probe.expect = (ProtobufCBinaryData){ check->expect_length, (uint8_t *)check->expect };
 	probe.query = text_or_empty(check->query);
+	probe.record = check->record;
+	probe.chain = text_or_empty(t->certificate.chain);
+	probe.key = text_or_empty(t->certificate.key);
 	probe.status_least = check->status_least;
 	probe.status_most = check->status_most;
 	probe.timeout_ms = check->timeout_ms;

@@ -7,11 +7,13 @@
 #include "lbnode/bpf/types.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/plan/plan.h"
+#include "lib/certificate.h"
 
-/* The keys by which a pool's connections name their backends. */
+/* The keys by which a pool's connections name their backends, and that of its checks. */
 struct hf_pool_keys {
 	uint8_t quic[HF_CONFIG_QUIC_MAX][16]; /* in the order of its quic_lb */
 	uint8_t cookie[16];
+	struct hf_certificate certificate;
 };
 
 struct hf_quic_formats hf_quic_formats(const struct hf_config_pool *pool,

@@ -83,6 +83,9 @@ static int check_keys(const struct hf_written *w, const struct hf_config_check *
 		{ "send", TYPE(UDP), true },
 		{ "expect", TYPE(UDP), false },
 		{ "query", TYPE(DNS), true },
+		{ "record", TYPE(DNS), false },
+		{ "cert_file", TYPE(HTTPS), false },
+		{ "key_file", TYPE(HTTPS), false },
 		{ "command", TYPE(COMMAND), true },
 	};
 	const struct key *end = keys + sizeof(keys) / sizeof(keys[0]);
@@ -96,6 +99,19 @@ static int check_keys(const struct hf_written *w, const struct hf_config_check *
 		if (k->is_needed && !hf_written_get(w, k->name) && k->types >> check->type & 1)
 			return hf_config_fault(w, "", "a check of type %s needs the key %s", type,
 					       k->name);
+	if (check->key_file && !check->cert_file)
+		return hf_config_fault(w, "key_file", "a key needs its certificate; add cert_file");
+	return 0;
+}
+
+static int check_texts(const struct hf_written *w, const struct hf_config_check *check)
+{
+	if (check->cert_file && check->cert_file[0] != '/')
+		return hf_config_fault(w, "cert_file", "\"%.80s\" is not a full path",
+				       check->cert_file);
+	if (check->key_file && check->key_file[0] != '/')
+		return hf_config_fault(w, "key_file", "\"%.80s\" is not a full path",
+				       check->key_file);
 	if (check->path && check->path[0] != '/')
 		return hf_config_fault(w, "path", "\"%.80s\" must begin with /", check->path);
 	/* libcurl would refuse each probe whose URL has blanks or quotes. */
@@ -204,8 +220,8 @@ int hf_config_check_health(const struct hf_written *w, struct hf_config *config,
 				       "backend has recovered; add one, or use report");
 	if (!section)
 		return 0;
-	if (check_keys(section, check) < 0 || check_timeout(section, check) < 0 ||
-	    check_status(section, check) < 0)
+	if (check_keys(section, check) < 0 || check_texts(section, check) < 0 ||
+	    check_timeout(section, check) < 0 || check_status(section, check) < 0)
 		return -EINVAL;
 	check->node_port = config->cluster.port;
 	return check_target(section, check, service_of(config, index));

@@ -102,8 +102,10 @@ struct hf_config_check {
 	const char *path, *host, *body; /* HTTP; NULL: "/", the address, any body */
 	const char *send, *expect;	/* UDP, any bytes; expect NULL: any answer */
 	uint32_t send_length, expect_length;
-	const char *query;    /* DNS: a name */
-	char *const *command; /* program and arguments, without a NULL at the end */
+	const char *query; /* DNS: a name */
+	uint32_t record;   /* DNS: the type (RFC 1035) that the answer must have; 0: none needed */
+	const char *cert_file, *key_file; /* HTTPS; NULL: no client certificate, key in cert_file */
+	char *const *command;		  /* program and arguments, without a NULL at the end */
 	uint32_t command_count;
 	uint32_t interval_ms, timeout_ms;
 	uint32_t fall, rise;

@@ -42,9 +42,10 @@ static void note_fault(struct hf_config *config, struct hf_config_error *error)
 static int read_learned(struct hf_config *config, struct hf_written *w,
 			const struct hf_config_key *keys, void *to)
 {
-	static const char *const forbidden[] = { "check.command", "discover",	     "quic_lb",
-						 "cookie",	  "cookie_key_file", "vip_nodes",
-						 "allow_file",	  "deny_file" };
+	static const char *const forbidden[] = {
+		"check.command", "check.cert_file", "check.key_file", "discover",   "quic_lb",
+		"cookie",	 "cookie_key_file", "vip_nodes",      "allow_file", "deny_file"
+	};
 
 	if (hf_written_check(w, "an entry", keys) < 0)
 		return -EINVAL;

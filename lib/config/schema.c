@@ -3,6 +3,8 @@
  * count in the digest. Rules that involve several keys are in check.c and its neighbours. */
 #include "lib/config/schema.h"
 
+#include <arpa/nameser.h>
+
 #include "lib/config/config.h"
 #include "lib/maglev.h"
 #include "lib/packet/base.h"
@@ -71,6 +73,12 @@ static const struct hf_config_word check_types[] = {
 	{ NULL, 0 },
 };
 
+static const struct hf_config_word record_types[] = {
+	{ "a", ns_t_a },     { "aaaa", ns_t_aaaa }, { "cname", ns_t_cname }, { "mx", ns_t_mx },
+	{ "ns", ns_t_ns },   { "ptr", ns_t_ptr },   { "soa", ns_t_soa },     { "srv", ns_t_srv },
+	{ "txt", ns_t_txt }, { NULL, 0 },
+};
+
 static const struct hf_config_key discover_keys[] = {
 	{ "file", TEXT, IN(discover, file) },
 	{ "dns", TEXT, IN(discover, dns) },
@@ -99,6 +107,9 @@ static const struct hf_config_key check_keys[] = {
 	{ "send", BYTES, IN(check, send), COUNT(check, send_length), UNHASHED },
 	{ "expect", BYTES, IN(check, expect), COUNT(check, expect_length), UNHASHED },
 	{ "query", TEXT, IN(check, query), UNHASHED },
+	{ "record", WORD(record_types), IN(check, record), UNHASHED },
+	{ "cert_file", TEXT, IN(check, cert_file), UNHASHED },
+	{ "key_file", TEXT, IN(check, key_file), UNHASHED },
 	{ "command", TEXTS(HF_CONFIG_ARGUMENTS_MAX), IN(check, command),
 	  COUNT(check, command_count), UNHASHED },
 	{ .name = NULL },

@@ -70,6 +70,8 @@ static void show_check(FILE *out, const struct hf_config_pool *pool)
 	if (pool->passive == HF_CONFIG_PASSIVE_DOWN || pool->passive == HF_CONFIG_PASSIVE_HALF)
 		fprintf(out, "  also down while it does not answer clients%s\n",
 			pool->passive == HF_CONFIG_PASSIVE_HALF ? ", up to half of the pool" : "");
+	if (check->cert_file)
+		fprintf(out, "  checks present the client certificate %s\n", check->cert_file);
 	if (check->reads_weight)
 		fprintf(out, "  backends report their weights in the answers\n");
 	if (pool->fails_closed)

@@ -59,6 +59,7 @@ static void a_wrong_entry_harms_no_other(void **state)
 		{ WITH_POOL("name: other, check: {type: command, command: [/x]}"), "not allowed" },
 		{ WITH_POOL("name: other, check: {type: command}"), "needs the key command" },
 		{ WITH_POOL("name: other, check: {type: http, path: x}"), "must begin with /" },
+		{ WITH_POOL("name: other, check: {type: https, cert_file: /x}"), "not allowed" },
 		{ WITH_POOL("name: other, discover: {file: /x}"), "not allowed" },
 		{ WITH_POOL("name: other, quic_lb: [{key_file: /x}]"), "not allowed" },
 		{ WITH_POOL("name: other, backends: [{name: b, address: 203.0.113.10}]"), "loop" },

@@ -102,6 +102,12 @@ static void wrong_checks(void **state)
 	config_refuse(CHECKED("check: {type: command, command: [x]}"), 9, "command", "full path");
 	config_refuse(CHECKED("check: {type: command, command: [/x], through: tunnel}"), 9,
 		      "through", "tunnel");
+	config_refuse(CHECKED("check: {type: dns, query: x, record: any}"), 9, "record", "aaaa");
+	config_refuse(CHECKED("check: {type: tcp, record: A}"), 9, "record", "no such key");
+	config_refuse(CHECKED("check: {type: http, cert_file: /x}"), 9, "cert_file", "no such key");
+	config_refuse(CHECKED("check: {type: https, cert_file: x}"), 9, "cert_file", "full path");
+	config_refuse(CHECKED("check: {type: https, key_file: /x}"), 9, "key_file",
+		      "add cert_file");
 	config_refuse(CHECKED("passive: never"), 9, "passive", "off, report or down");
 	config_refuse(CHECKED("passive: down"), 9, "passive", "needs a check");
 	config_refuse(CHECKED("panic_threshold: 0"), 9, "panic_threshold", "1 to 100");

@@ -2,8 +2,10 @@
 /* Each kind of probe against a server in the same loop that answers as it is told; once with all in
  * this process, and once as lbnode does it, with another one that reads the answers. */
 #include <arpa/inet.h>
+#include <arpa/nameser.h>
 #include <curl/curl.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,7 +15,9 @@
 #include <uv.h>
 
 #include "lbnode/health/probe.h"
+#include "lbnode/health/probe_tls.h"
 #include "lbnode/health/prober_process.h"
+#include "lib/format.h"
 #include "lib/time.h"
 #include "tests/unit/unit.h"
 
@@ -22,6 +26,7 @@ static const char *program; /* of that other process */
 static struct hf_prober *prober;
 static const char *answer; /* what the server says; NULL: nothing */
 static uint16_t port;
+static struct hf_certificate certificate;
 static int sleeper; /* the process that is stopped before its question is answered; 0: none */
 static bool is_stopped;
 
@@ -127,7 +132,16 @@ static void on_datagram(uv_poll_t *poll, int status, int events)
 	if (sleeper)
 		stop_process(sleeper);
 	is_stopped = sleeper;
-	if (strcmp(answer, "echo") == 0 || strncmp(answer, "rcode", 5) == 0) {
+	if (strncmp(answer, "type", 4) == 0) { /* one record; type 0: as asked */
+		const char record[16] = {
+			(char)0xc0, 12, 0, (char)atoi(answer + 4) ?: dns[length - 3], 0, 1, [11] = 4
+		};
+
+		dns[2] |= (char)0x80;
+		dns[7] = 1;
+		memcpy(dns + length, record, sizeof(record));
+		sendto(fd, bytes, length + sizeof(record), 0, (struct sockaddr *)&from, size);
+	} else if (strcmp(answer, "echo") == 0 || strncmp(answer, "rcode", 5) == 0) {
 		dns[2] |= (char)0x80;
 		if (answer[0] == 'r')
 			dns[3] = (char)(answer[5] - '0');
@@ -193,9 +207,11 @@ static void on_time(uv_timer_t *timer)
 /* Runs a probe until it is answered, or, with `patience`, for so many ms; then it is given up. */
 static void look(const struct hf_config_check *check, uint16_t at, int patience)
 {
-	struct hf_probe_target target = {
-		.check = check, .pool = "web", .backend = "be1", .port = at
-	};
+	struct hf_probe_target target = { .check = check,
+					  .pool = "web",
+					  .backend = "be1",
+					  .port = at,
+					  .certificate = certificate };
 	struct hf_probe *probe;
 	bool late = false;
 	uv_timer_t timer;
@@ -365,32 +381,74 @@ static void weights_in_headers(void **state)
 			 -1);
 }
 
-/* Its clients are served, too. */
-static void https_of_an_old_server(void **state)
+static bool passes_with_tls(const char *server_options)
 {
-	static const char serve[] =
-		"set -e; cd $(mktemp -d); trap 'rm -r $PWD' EXIT;"
-		"openssl req -x509 -newkey rsa:1024 -nodes -subj /CN=old -keyout key -out cert "
-		"2>/dev/null;"
-		"timeout 10 openssl s_server -www -naccept 1 -accept 127.0.0.1:0 -tls1 "
-		"-cipher ALL:@SECLEVEL=0 -key key -cert cert";
 	const struct hf_config_check check = { .type = HF_CONFIG_CHECK_HTTPS,
 					       .status_least = 200,
 					       .status_most = 399 };
-	FILE *out = popen(serve, "r");
+	FILE *out = popen(
+		HF_FORMAT("timeout 10 openssl s_server -www -naccept 1 -accept 127.0.0.1:0 %s",
+			  server_options),
+		"r");
 	unsigned int at = 0;
 	char line[256];
 
-	(void)state;
 	assert_non_null(out);
 	while (!at && fgets(line, sizeof(line), out))
 		sscanf(line, "ACCEPT 127.0.0.1:%u", &at);
 	assert_int_not_equal(at, 0);
 	look(&check, at, 0);
-	if (!heard.good)
-		fail_msg("it is not good: %s", heard.cause);
+	while (!poll(&(struct pollfd){ .fd = fileno(out) }, 1, 1))
+		uv_run(&loop, UV_RUN_NOWAIT);
 	pclose(out);
+	return heard.good;
 }
+
+/* Its clients are served, too. */
+static void https_of_an_old_server(void **state)
+{
+	(void)state;
+	assert_true(passes_with_tls("-tls1 -cipher ALL:@SECLEVEL=0 -key old.key -cert old"));
+}
+
+static const char *read_certificate(const char *cert_file, const char *key_file)
+{
+	const struct hf_config_check check = { .cert_file = cert_file, .key_file = key_file };
+	static char why[256];
+
+	hf_certificate_clear(&certificate);
+	if (hf_certificate_read(&check, &certificate, why, sizeof(why)) < 0)
+		return why;
+	return hf_probe_tls_accepts(&certificate) ? "accepted" : "refused";
+}
+
+static void https_with_a_client_certificate(void **state)
+{
+	static const char strict[] =
+		"-key ca.key -cert ca -CAfile ca -Verify 2 -verify_return_error";
+
+	(void)state;
+	assert_false(passes_with_tls(strict));
+	assert_string_equal(read_certificate("chain", "client.key"), "accepted");
+	assert_true(passes_with_tls(strict));
+	assert_string_equal(read_certificate("all", NULL), "accepted");
+	assert_true(passes_with_tls(strict));
+	assert_string_equal(read_certificate("chain", "ca.key"), "refused");
+	assert_string_equal(read_certificate("chain", "old.key"), "refused");
+	assert_non_null(strstr(read_certificate("chain", NULL), "no private key"));
+	assert_non_null(strstr(read_certificate("client.key", "chain"), "no certificate"));
+	assert_non_null(strstr(read_certificate("chain", "locked.key"), "passphrase"));
+	assert_non_null(strstr(read_certificate("chain", "missing"), "can't read missing"));
+	hf_certificate_clear(&certificate);
+}
+
+static const char make_certificates[] =
+	"set -e; exec 2>/dev/null; ec='-newkey ec -pkeyopt ec_paramgen_curve:P-256';"
+	"new() { openssl req -x509 -nodes -subj /CN=$1 -keyout $1.key -out \"$@\"; };"
+	"new old -newkey rsa:1024; new ca $ec; new middle $ec -CA ca -CAkey ca.key;"
+	"new client $ec -CA middle -CAkey middle.key;"
+	"cat client middle >chain; cat client.key chain >all;"
+	"openssl pkey -in client.key -aes128 -passout pass:word -out locked.key";
 
 static void udp(void **state)
 {
@@ -422,6 +480,19 @@ static void dns(void **state)
 	is_bad(&check, port, "rcode3", "NXDOMAIN");
 	is_bad(&check, port, "no DNS at all", "not an answer to the question");
 	is_silent(&check);
+}
+
+static void dns_with_a_record(void **state)
+{
+	const struct hf_config_check check = { .type = HF_CONFIG_CHECK_DNS,
+					       .query = "www.example.net",
+					       .record = ns_t_txt };
+
+	(void)state;
+	is_good(&check, "type0");
+	is_bad(&check, port, "echo", "no record");
+	is_bad(&check, port, "type5", "no record"); /* a CNAME that leads nowhere */
+	is_bad(&check, port, "rcode3", "NXDOMAIN");
 }
 
 static void the_process_has_no_rights(void **state)
@@ -519,17 +590,22 @@ int main(int argc, char **argv)
 		cmocka_unit_test(endless_http),
 		cmocka_unit_test(udp),
 		cmocka_unit_test(dns),
+		cmocka_unit_test(dns_with_a_record),
+		cmocka_unit_test(https_with_a_client_certificate),
 		cmocka_unit_test(https_of_an_old_server),
 		cmocka_unit_test(weights_in_headers),
 	};
-
+	char folder[] = "/tmp/probe-XXXXXX";
 	int failed;
 
 	(void)argc;
 	if (strcmp(argv[0], HF_PROBER_NAME) == 0)
 		return hf_prober_main();
+	if (!mkdtemp(folder) || chdir(folder) < 0 || system(make_certificates))
+		return 1;
 	failed = cmocka_run_group_tests(tests, begin, end);
 	program = "/proc/self/exe";
 	failed += cmocka_run_group_tests(tests, begin, end);
-	return failed + cmocka_run_group_tests(own, begin, end);
+	failed += cmocka_run_group_tests(own, begin, end);
+	return system(HF_FORMAT("rm -r %s", folder)) || failed;
 }

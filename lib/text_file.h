@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Reads a whole file that a configuration names. */
+#ifndef HF_TEXT_FILE_H
+#define HF_TEXT_FILE_H
+
+#include <stddef.h>
+
+/* Returns 0 and a text that the caller frees, or a negative errno: -EFBIG beyond `most` bytes,
+ * -EINVAL if it is not a regular file. It never waits for a pipe. */
+int hf_text_file_read(const char *path, size_t most, char **text);
+
+#endif
