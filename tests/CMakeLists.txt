@@ -249,9 +249,8 @@ sim_test(cases $<TARGET_FILE:sim_cases>)
 sim_test(passive $<TARGET_FILE:sim_passive>) # with HF_SEED
 # The gate has shorter forms of those that have the label "slow", which `tests/run --all` runs.
 sim_test(flows_briefly $<TARGET_FILE:sim_flows> --nodes 4 --seeds 1-6 --minutes 2)
-sim_test(passive_briefly $<TARGET_FILE:sim_passive> 1 "" short)
 sim_test(health_briefly $<TARGET_FILE:sim_health> --nodes 2 --seeds 1-1 --minutes 10)
-set_tests_properties(sim.flows sim.passive sim.health_1 sim.health_2 PROPERTIES LABELS "sim;slow")
+set_tests_properties(sim.flows sim.health_1 sim.health_2 PROPERTIES LABELS "sim;slow")
 sim_test(passive_restarts $<TARGET_FILE:sim_passive> 1798668629 "restarts in turn" busy) # overload shows after a penalty's end
 foreach(seed 100 106 213) # a healthy backend gets many bots by chance
     sim_test(passive_bots_${seed} $<TARGET_FILE:sim_passive> ${seed} "sends an error" bots)
