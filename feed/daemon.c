@@ -116,8 +116,8 @@ static int write_members(struct feed *f)
 	return err;
 }
 
-/* Keeps a file beside the service file. Its time shows that this program runs. write_members()
- * reports a directory that can't be written. */
+/* Keeps a file beside that of services or members. Its time shows that this program runs.
+ * write_members() reports a directory that can't be written. */
 static void write_beside(const struct feed *f, const char *suffix, const char *text)
 {
 	const char *path = HF_FORMAT("%s%s", f->settings->file, suffix);
@@ -130,20 +130,23 @@ static void write_beside(const struct feed *f, const char *suffix, const char *t
 static void report_to_node(const struct feed *f)
 {
 	const char *name = f->settings->controller.worker;
-	const struct hf_worker *own =
-		name ? hf_objects_find(&f->view.table[HF_WORKERS], name) : NULL;
+	const struct hf_worker *own = name && !f->settings->service
+					      ? hf_objects_find(&f->view.table[HF_WORKERS], name)
+					      : NULL;
 	struct hf_feed_status status = { .unserved = 0 };
 	char text[HF_FORMAT_SIZE];
 
 	for (const struct line *l = f->line; l < f->line + f->lines; l++)
 		if (l->objects && l->complaint[0] && !status.trouble[0])
 			snprintf(status.trouble, sizeof(status.trouble),
-				 "the API server does not report %.20s: %s", l->objects,
+				 "%s does not report %.20s: %s",
+				 f->settings->service ? "its source" : "the API server", l->objects,
 				 l->complaint);
 	if (f->write_error)
 		snprintf(status.trouble, sizeof(status.trouble), "it can't write its file: %s",
 			 strerror(-f->write_error));
-	hf_services_find_unserved(&f->view, &status);
+	if (!f->settings->service)
+		hf_services_find_unserved(&f->view, &status);
 	write_beside(f, HF_FEED_STATUS_SUFFIX, hf_feed_status_write(&status, text));
 	if (own)
 		write_beside(f, ".labels", own->labels[0] ? own->labels : "{}");
@@ -162,8 +165,7 @@ static void on_write(uv_timer_t *timer)
 		f->changes = changes;
 	}
 	f->write_error = write_members(f);
-	if (!f->settings->service)
-		report_to_node(f);
+	report_to_node(f);
 	f->source->is_new = false;
 	uv_timer_start(&f->writing, on_write, LOOK_EVERY_MS, 0);
 }
@@ -308,8 +310,8 @@ static void run_loop(struct feed *f)
 	hf_notify_ready();
 	uv_run(&f->loop, UV_RUN_DEFAULT);
 
-	if (!f->settings->service) /* an older release would leave it stale */
-		unlink(HF_FORMAT("%s" HF_FEED_STATUS_SUFFIX, f->settings->file));
+	/* An older release would leave it stale. */
+	unlink(HF_FORMAT("%s" HF_FEED_STATUS_SUFFIX, f->settings->file));
 	hf_signals_end(&f->signals);
 	hf_metrics_stop(&f->metrics);
 	uv_close((uv_handle_t *)&f->writing, NULL);

@@ -7,9 +7,7 @@ bpf_object(trace_bpf bpf/trace.bpf.c)
 bpf_object(trace_tc_bpf bpf/trace_tc.bpf.c)
 
 # Pools with their members. Without I/O.
-add_library(lbnode_members STATIC
-    discovery/found.c
-    discovery/members.c)
+add_library(lbnode_members STATIC discovery/members.c)
 target_link_libraries(lbnode_members PUBLIC holdfast)
 
 # How backends are: checks, opinions, verdicts, overrides. Without I/O.

@@ -35,6 +35,7 @@ add_library(holdfast STATIC
     environment_file.c
     ethtool.c
     feed_status.c
+    found.c
     host_fault.c
     identity.c
     instance.c
@@ -45,6 +46,7 @@ add_library(holdfast STATIC
     lateness.c
     log.c
     maglev.c
+    member_file.c
     metrics.c
     neighbour_frame.c
     options_file.c

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What holdfast-feed reports to its node, in a file beside the service file
+/* What holdfast-feed reports to its node, in a file beside that of services or members
  * (docs/internals/formats.md). No I/O. */
 #ifndef HF_FEED_STATUS_H
 #define HF_FEED_STATUS_H

@@ -52,6 +52,7 @@ hf_test(unit digest holdfast PkgConfig::BPF)
 hf_test(unit maglev holdfast)
 hf_test(unit speakers holdfast)
 hf_test(unit steady lbnode_steady)
+hf_test(unit discovery lbnode_discovery)
 hf_test(unit dns lbnode_discovery)
 hf_test(unit card holdfast)
 hf_test(unit ethtool holdfast)
@@ -473,12 +474,12 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${bgp}/problems.c ${config} ${lib}/lateness.c ${lib}/log.c ${lib}/time.c)
     file(GLOB feed ${PROJECT_SOURCE_DIR}/feed/core/*.c)
     hf_fuzz(feed ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/service.json ${feed}
-            ${PROJECT_SOURCE_DIR}/lbnode/discovery/found.c ${lib}/address.c ${lib}/address_range.c ${lib}/text.c)
+            ${lib}/found.c ${lib}/address.c ${lib}/address_range.c ${lib}/text.c)
     target_link_libraries(feed_fuzz PRIVATE PkgConfig::JANSSON)
     hf_fuzz(controller ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/cluster.json ${feed} ${lib}/address.c ${lib}/address_range.c
             ${lib}/feed_status.c ${lib}/text.c)
     target_link_libraries(controller_fuzz PRIVATE PkgConfig::JANSSON)
-    hf_fuzz(members ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/web.members ${PROJECT_SOURCE_DIR}/lbnode/discovery/found.c
+    hf_fuzz(members ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/web.members ${lib}/found.c
             ${PROJECT_SOURCE_DIR}/lbnode/discovery/members.c ${config} ${lib}/identity.c)
     set(lbctl ${PROJECT_SOURCE_DIR}/lbctl)
     hf_fuzz(api ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/explain.query,${CMAKE_CURRENT_SOURCE_DIR}/fuzz/backends.query

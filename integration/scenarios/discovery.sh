@@ -31,7 +31,7 @@ put_hosts() { # LINE...
     [ ${#DNS[@]} = 0 ] || kill -HUP "${DNS[@]}"
 }
 put_members() { printf '%s\n' "$@" >"$MEMBERS.new" && mv "$MEMBERS.new" "$MEMBERS"; } # LINE...
-at_exit 'rm -f "$MEMBERS"'
+at_exit 'rm -f "$MEMBERS" "$MEMBERS.status"'
 at_exit stop_dns
 
 # The list of each pool becomes a source; the file is the IPIP pool's.
@@ -52,6 +52,9 @@ members_are() { # POOL NAME...: on all nodes
         sort | join(\" \") == \"${*:2}\")"
 }
 complains() { has_said lb2 lbnode "pool $1: .* does not report its members: .*$2"; } # POOL PATTERN
+failing_pools_are() { # COUNT
+    [ "$(in_ns lb2 curl -s http://127.0.0.1:9160/metrics | grep -c '^holdfast_pool_discovery_failing.* 1$')" = "$1" ]
+}
 lines=() hosts=()
 for x in $BACKEND_NAMES; do
     lines+=("$x ${TUNNEL_END[$x]}")
@@ -82,6 +85,10 @@ put_members 'be1 192.0.2.1011'
 expect_within 3 "a wrong file is reported" complains ipip "line 1: no IPv4"
 put_hosts ''
 expect_within 15 "a name without addresses is reported" complains gue ""
+expect_problem lb2 "pool ipip may be outdated: .*line 1"
+expect_problem lb2 "pool gue may be outdated: all.lab.test"
+expect "a metric shows both failures" failing_pools_are 2
+expect_refusal "lbctl check refuses the wrong file" 1 "members: line 1" lbctl lb2 check
 expect "a wrong file changes nothing" members_are ipip $by_file
 expect "a name without addresses changes nothing" members_are gue $by_dns
 rm -f "$MEMBERS"
@@ -95,6 +102,11 @@ expect_within 3 "the file is followed again when it is back" members_are ipip $b
 put_hosts "${hosts[@]}"
 start_dns 5353
 expect_within 20 "DNS is followed again when it is back" members_are gue $by_dns 2001-db8-be-4--1
+expect_within 5 "the metric shows no failure any more" failing_pools_are 0
+echo 'trouble=its source does not report web' >"$MEMBERS.status"
+expect_problem lb2 "pool ipip may be outdated: holdfast-feed"
+rm "$MEMBERS.status"
+expect_fine
 
 # The system's resolver, which nobody has set up when lbnode starts. The lab has mounts of its own.
 restore_config

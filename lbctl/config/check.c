@@ -18,6 +18,7 @@
 #include "lib/config/show.h"
 #include "lib/keys.h"
 #include "lib/log.h"
+#include "lib/member_file.h"
 #include "lib/next_hop.h"
 #include "lib/own_addresses.h"
 #include "lib/subnet.h"
@@ -188,6 +189,39 @@ static void warn_of_far_backends(const struct hf_config_pool *pool)
 				   pool->backends[i].name);
 }
 
+/* A file that is missing or empty gets only a warning, because its writer may not have run yet. */
+static bool has_valid_members(const struct hf_config_pool *pool, struct hf_config_error *error)
+{
+	const char *path = pool->discover.file;
+	struct hf_found_list list = { NULL, 0 };
+	char why[128];
+	const int err = path ? hf_member_file_read(path, &list, why, sizeof(why)) : 0;
+
+	hf_found_clear(&list);
+	if (err == -EINVAL)
+		snprintf(error->text, sizeof(error->text),
+			 "%s: %s; pool %s keeps its last backends until you correct this", path,
+			 why, pool->name);
+	else if (err)
+		hf_warning("pool %s: %s: %s", pool->name, path, why);
+	return err != -EINVAL;
+}
+
+/* Checks the files that nodes follow while they run. */
+static bool has_valid_files(const struct hf_config *config, struct hf_config_error *error)
+{
+	const char *lack = hf_config_lacks_clients(learn_files(config));
+
+	if (lack) {
+		snprintf(error->text, sizeof(error->text), "%s", lack);
+		return false;
+	}
+	for (uint32_t i = 0; i < config->pool_count; i++)
+		if (!has_valid_members(&config->pools[i], error))
+			return false;
+	return true;
+}
+
 int hf_command_check(const struct hf_context *context)
 {
 	struct hf_config_error error = { 0 };
@@ -196,8 +230,7 @@ int hf_command_check(const struct hf_context *context)
 	const struct hf_config *config =
 		hf_load_meant(context, context->offline, path, sizeof(path), &error);
 
-	if (config && !context->offline && hf_config_lacks_clients(learn_files(config))) {
-		snprintf(error.text, sizeof(error.text), "%s", hf_config_lacks_clients(config));
+	if (config && !context->offline && !has_valid_files(config, &error)) {
 		hf_config_free(config);
 		config = NULL;
 	}

@@ -130,7 +130,8 @@ static enum hf_severity judge_setup_problem(Holdfast__Problem code)
 {
 	return code == HOLDFAST__PROBLEM__SETUP_MISSING ||
 			       code == HOLDFAST__PROBLEM__SERVICES_LEFT_OUT ||
-			       code == HOLDFAST__PROBLEM__FEED_STUCK
+			       code == HOLDFAST__PROBLEM__FEED_STUCK ||
+			       code == HOLDFAST__PROBLEM__DISCOVERY_FAILS
 		       ? HF_DOUBT
 		       : HF_FAULT;
 }

@@ -318,6 +318,19 @@ static void put_pools(const struct hf_plan *plan, FILE *out)
 				plan->pools[i].config->name, (char *)NULL);
 }
 
+static void put_discovery(const struct hf_planner *planner, FILE *out)
+{
+	const struct hf_config *c = hf_planner_plan(planner)->config;
+
+	hf_metric_head(
+		out, "holdfast_pool_discovery_failing", HF_METRIC_GAUGE,
+		"1: the pool's member file or DNS name fails, so its backends may be outdated");
+	for (const struct hf_config_pool *pool = c->pools; pool < c->pools + c->pool_count; pool++)
+		hf_metric_value(out, "holdfast_pool_discovery_failing",
+				hf_planner_discovery_failure(planner, pool) != NULL, "pool",
+				pool->name, (char *)NULL);
+}
+
 static void put_health(const struct hf_health_counters *c, uint64_t plans, FILE *out)
 {
 	hf_metric(out, "holdfast_checks_total", HF_METRIC_COUNTER,
@@ -379,6 +392,7 @@ static void put_all(void *context, FILE *out)
 	put_services(p->forwarding->pools, p->dataplane, hf_planner_plan(p->planner)->config, out);
 	put_reach(&p->vip_probes->silence, hf_planner_plan(p->planner)->config, out);
 	put_pools(hf_planner_plan(p->planner), out);
+	put_discovery(p->planner, out);
 	for (size_t i = 0; i < sizeof(backend_metrics) / sizeof(backend_metrics[0]); i++)
 		put_backends(p, &backend_metrics[i], out);
 	put_health(hf_health_counters(p->health), hf_planner_count(p->planner), out);

@@ -317,6 +317,7 @@ int hf_planner_configure(struct hf_planner *planner, const struct hf_config *con
 		set_config(planner, former, former_discovery, former_keys);
 		return err;
 	}
+	hf_discovery_inherit(planner->discovery, former_discovery);
 	hf_discovery_delete(former_discovery);
 	hf_pool_keys_free(former_keys, former);
 	if (planner->is_running)
@@ -348,6 +349,12 @@ const struct hf_pool_keys *hf_planner_keys(const struct hf_planner *planner,
 					   const struct hf_config_pool *pool)
 {
 	return &planner->pool_keys[pool - planner->config->pools];
+}
+
+const char *hf_planner_discovery_failure(const struct hf_planner *planner,
+					 const struct hf_config_pool *pool)
+{
+	return hf_discovery_failure(planner->discovery, pool - planner->config->pools);
 }
 
 const struct hf_plan *hf_planner_plan(const struct hf_planner *planner)

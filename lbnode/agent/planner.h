@@ -34,6 +34,9 @@ uint64_t hf_planner_count(const struct hf_planner *planner);
 /* `pool` is one of the configuration in force. */
 const struct hf_pool_keys *hf_planner_keys(const struct hf_planner *planner,
 					   const struct hf_config_pool *pool);
+/* Why its discovered members may be outdated, or NULL. */
+const char *hf_planner_discovery_failure(const struct hf_planner *planner,
+					 const struct hf_config_pool *pool);
 
 /* Logs the size of the configuration in force. `what`: what has happened to it. */
 void hf_planner_log(const struct hf_planner *planner, const char *what);

@@ -291,8 +291,34 @@ static void fill_feed_problems(const char *service_file, Holdfast__NodeFacts *to
 			HF_FORMAT("kubectl describe -n %s service/%s", feed.name_space, feed.name));
 }
 
+static void fill_discovery_problem(const struct hf_parts *p, const struct hf_config_pool *pool,
+				   Holdfast__NodeFacts *to)
+{
+	const char *why = hf_planner_discovery_failure(p->planner, pool);
+	const struct hf_config_discover *d = &pool->discover;
+	struct hf_feed_status feed = { .trouble = "" };
+
+	if (d->file)
+		hf_feed_file_read(d->file, &feed);
+	if (feed.trouble[0])
+		add_setup_problem(
+			to, HOLDFAST__PROBLEM__FEED_STUCK,
+			HF_FORMAT("the backends of pool %s may be outdated: holdfast-feed: %s",
+				  pool->name, feed.trouble),
+			"journalctl -u 'holdfast-feed@*'");
+	else if (why)
+		add_setup_problem(
+			to, HOLDFAST__PROBLEM__DISCOVERY_FAILS,
+			HF_FORMAT("the backends of pool %s may be outdated: %s: %s", pool->name,
+				  d->file ?: d->dns, why),
+			d->file ? "lbctl check"
+				: HF_FORMAT("Check that %s answers this node for that name.",
+					    d->server ?: "the name server in /etc/resolv.conf"));
+}
+
 static void fill_setup_problems(const struct hf_parts *p, Holdfast__NodeFacts *to)
 {
+	const struct hf_config *config = hf_planner_plan(p->planner)->config;
 	char text[HF_SETUP_TEXT], remedy[HF_SETUP_TEXT];
 
 	if (p->own_backend->trouble)
@@ -311,6 +337,8 @@ static void fill_setup_problems(const struct hf_parts *p, Holdfast__NodeFacts *t
 		hf_upkeep_explain_strict(p->interfaces->names[i], text, remedy);
 		add_setup_problem(to, HOLDFAST__PROBLEM__SETUP_MISSING, text, remedy);
 	}
+	for (uint32_t i = 0; i < config->pool_count; i++)
+		fill_discovery_problem(p, &config->pools[i], to);
 }
 
 /* A backend that has left its pool keeps its next hop while it drains, but may be off for good. */

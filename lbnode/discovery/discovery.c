@@ -2,20 +2,17 @@
 #include "lbnode/discovery/discovery.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include "lbnode/discovery/source.h"
 #include "lbnode/keep/state_file.h"
 #include "lib/log.h"
+#include "lib/member_file.h"
 
 #define LOOK_EVERY 500 /* ms */
-#define FILE_MAX   (16 << 20)
 
 struct hf_discovery {
 	const struct hf_config *config;
@@ -100,44 +97,18 @@ void hf_source_fail(struct hf_source *source, const char *why)
 		   source->pool->name, source_name(source), why, count);
 }
 
-static char *read_text(const char *path, char *why, size_t size)
-{
-	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	struct stat status;
-	char *text = NULL;
-	ssize_t length = -1;
-
-	if (fd < 0) {
-		snprintf(why, size, "%s", strerror(errno));
-		return NULL;
-	}
-	if (fstat(fd, &status) == 0 && S_ISREG(status.st_mode) && status.st_size <= FILE_MAX)
-		text = malloc(status.st_size + 1);
-	if (text)
-		length = read(fd, text, status.st_size);
-	close(fd);
-	if (length >= 0) {
-		text[length] = '\0';
-		return text;
-	}
-	snprintf(why, size, "it can't be read, or has more than 16 MB");
-	free(text);
-	return NULL;
-}
-
 /* Reads the file now; needs no loop. */
 static void read_member_file(struct hf_source *source)
 {
 	struct hf_found_list list = { NULL, 0 };
 	char why[128];
-	char *text = read_text(source->pool->discover.file, why, sizeof(why));
-	int err = text ? hf_found_parse(text, &list, why, sizeof(why)) : -EIO;
+	const int err = hf_member_file_read(source->pool->discover.file, &list, why, sizeof(why));
 
-	free(text);
-	if (err == -ENODATA)
-		hf_source_fail(source, "it has no members");
+	/* A file for additional backends may be empty, if that leaves no outdated ones in use. */
+	if (err == -ENODATA && !source->list->count && source->pool->backend_count)
+		note_complaint(source, "");
 	else if (err)
-		hf_source_fail(source, err == -ENOMEM ? "out of memory" : why);
+		hf_source_fail(source, why);
 	else
 		hf_source_take(source, list.member, list.count, "");
 	hf_found_clear(&list);
@@ -211,6 +182,22 @@ struct hf_discovery *hf_discovery_new(const struct hf_config *config, const char
 	return d;
 }
 
+void hf_discovery_inherit(struct hf_discovery *d, const struct hf_discovery *former)
+{
+	for (uint32_t i = 0; former && i < former->config->pool_count; i++) {
+		const struct hf_source *old = &former->sources[i];
+
+		for (uint32_t k = 0; old->complaint[0] && k < d->config->pool_count; k++) {
+			struct hf_source *new = &d->sources[k];
+
+			if (new->pool->discover.dns &&
+			    strcmp(new->pool->name, old->pool->name) == 0 &&
+			    strcmp(source_name(new), source_name(old)) == 0)
+				note_complaint(new, old->complaint);
+		}
+	}
+}
+
 void hf_discovery_start(struct hf_discovery *d, uv_loop_t *loop)
 {
 	d->started = true;
@@ -242,4 +229,9 @@ void hf_discovery_delete(struct hf_discovery *d)
 const struct hf_found_list *hf_discovery_lists(const struct hf_discovery *d)
 {
 	return d->lists;
+}
+
+const char *hf_discovery_failure(const struct hf_discovery *d, uint32_t pool)
+{
+	return d && d->sources[pool].complaint[0] ? d->sources[pool].complaint : NULL;
 }

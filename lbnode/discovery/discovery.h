@@ -11,7 +11,7 @@
 
 #include <uv.h>
 
-#include "lbnode/discovery/found.h"
+#include "lib/found.h"
 
 struct hf_discovery;
 
@@ -23,6 +23,9 @@ struct hf_discovery;
  */
 struct hf_discovery *hf_discovery_new(const struct hf_config *config, const char *instance,
 				      void (*changed)(void *context), void *context);
+/* After a reload, a name that was failing counts as failing until DNS answers. `former` may be
+ * NULL. */
+void hf_discovery_inherit(struct hf_discovery *discovery, const struct hf_discovery *former);
 /* Follows the sources from now on. A source for which there is no memory is not followed: its last
  * report stays in use. */
 void hf_discovery_start(struct hf_discovery *discovery, uv_loop_t *loop);
@@ -32,5 +35,8 @@ void hf_discovery_delete(struct hf_discovery *discovery);
 /* Returns the last report of each pool's source, in the order of the configuration's pools, for
  * hf_all_members_new(). They belong to `discovery`. */
 const struct hf_found_list *hf_discovery_lists(const struct hf_discovery *discovery);
+
+/* Why the members of the pool with this index may be outdated, or NULL. Accepts NULL. */
+const char *hf_discovery_failure(const struct hf_discovery *discovery, uint32_t pool);
 
 #endif

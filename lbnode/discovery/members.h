@@ -12,8 +12,8 @@
 #ifndef HF_LBNODE_DISCOVERY_MEMBERS_H
 #define HF_LBNODE_DISCOVERY_MEMBERS_H
 
-#include "lbnode/discovery/found.h"
 #include "lib/config/config.h"
+#include "lib/found.h"
 
 struct hf_pool_member {
 	char name[HF_CONFIG_NAME_MAX + 1];

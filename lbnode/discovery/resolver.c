@@ -122,9 +122,13 @@ static int send_name(const struct hf_dns_source *dns)
 
 static void on_follow(uv_timer_t *timer)
 {
+	const struct hf_dns_source *dns = timer->data;
+
 	if (!resolver)
 		resolver = hf_child_start(timer->loop, "/proc/self/exe", &calls, NULL);
-	if (!resolver || send_name(timer->data) < 0)
+	if (!resolver)
+		hf_source_fail(dns->source, "can't start " HF_RESOLVER_NAME);
+	if (!resolver || send_name(dns) < 0)
 		uv_timer_start(timer, on_follow, AGAIN_MS, 0);
 }
 

@@ -114,6 +114,14 @@ groups:
                 summary: "{{ $labels.backend }} of pool {{ $labels.pool }} is down and gets no new flows"
                 action: "on any node: lbctl backends"
                 runbook: /usr/share/doc/holdfast/operation/alerts.md#holdfastbackenddown
+          - alert: HoldfastDiscoveryFailing
+            expr: holdfast_pool_discovery_failing == 1
+            for: 5m
+            labels: {severity: ticket}
+            annotations:
+                summary: "{{ $labels.instance }} can't discover the backends of pool {{ $labels.pool }}, and keeps the last ones"
+                action: "on any node: lbctl status"
+                runbook: /usr/share/doc/holdfast/operation/alerts.md#holdfastdiscoveryfailing
           - alert: HoldfastFeedSilent
             expr: holdfast_feed_reports == 0
             for: 5m

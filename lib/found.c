@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/discovery/found.h"
+#include "lib/found.h"
 
 #include <ctype.h>
 #include <errno.h>

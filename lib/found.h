@@ -5,8 +5,8 @@
  * A list is sorted by address, and has no address and no name twice. So two lists of the same
  * backends are equal, in whatever order they were found.
  */
-#ifndef HF_LBNODE_DISCOVERY_FOUND_H
-#define HF_LBNODE_DISCOVERY_FOUND_H
+#ifndef HF_FOUND_H
+#define HF_FOUND_H
 
 #include "lib/config/config.h"
 
