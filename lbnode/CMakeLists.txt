@@ -113,6 +113,8 @@ target_link_libraries(lbnode_keep PUBLIC holdfast messages)
 add_library(lbnode_discovery STATIC
     discovery/discovery.c
     discovery/dns.c
+    discovery/dns_client.c
+    discovery/dns_targets.c
     discovery/resolver.c
     discovery/resolver_main.c)
 target_link_libraries(lbnode_discovery PUBLIC lbnode_members lbnode_keep holdfast_daemon PkgConfig::UV PkgConfig::CARES resolv)

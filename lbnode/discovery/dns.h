@@ -13,7 +13,7 @@
 struct hf_dns_name {
 	struct hf_config_discover discover;
 	bool ipv4, ipv6;	   /* which addresses are wanted */
-	struct hf_found_list last; /* what take() got last, or a former process found */
+	struct hf_found_list last; /* what a former process has found */
 	/* Called with the members that the name has now. `why`: why some are only the last known
 	 * ones; or "". `count` 0: they can't be found out, for that reason. */
 	void (*take)(void *context, const struct hf_found *found, uint32_t count, const char *why);

@@ -29,7 +29,7 @@ static void report_found(void *context, const struct hf_found *found, uint32_t c
 	message.addresses = hf_resolved_write(found, count);
 	message.n_addresses = count;
 	message.failed = (char *)why;
-	if (!message.addresses || (count && hf_found_set(&w->name.last, found, count) < 0))
+	if (!message.addresses)
 		abort();
 	hf_child_report(&message.base);
 	free(message.addresses);

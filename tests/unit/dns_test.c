@@ -2,6 +2,8 @@
 /* Members from DNS, by a server in the same loop that knows web.lab.test, db.lab.test and a service
  * of two targets: _srv.lab.test. For many.lab.test it behaves as the test says. */
 #include <arpa/inet.h>
+#include <arpa/nameser.h>
+#include <ctype.h>
 #include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,6 +12,7 @@
 #include <unistd.h>
 
 #include "lbnode/discovery/dns.h"
+#include "lib/format.h"
 #include "tests/unit/unit.h"
 
 static uv_loop_t loop;
@@ -48,6 +51,9 @@ static void take(void *context, const struct hf_found *found, uint32_t count, co
 static size_t read_question(const uint8_t *message)
 {
 	size_t at = 12, used = strlen(asked);
+
+	if (used > sizeof(asked) / 2) /* only the last names are kept */
+		used = 0;
 
 	for (; message[at]; at += message[at] + 1)
 		used += snprintf(asked + used, sizeof(asked) - used, "%s%.*s", at == 12 ? "" : ".",
@@ -109,6 +115,43 @@ static size_t answer_many(uint8_t *message, size_t end, bool is_udp)
 	return end + (has_edns ? sizeof(option) : 0);
 }
 
+/* _big.lab.test has the targets 0.lab.test and so on. The first one has two addresses. */
+static struct {
+	int targets, questions;
+	bool is_busy; /* every tenth target gets SERVFAIL */
+} big;
+
+static size_t answer_big(uint8_t *message, size_t end, bool is_udp)
+{
+	message[3] = message[11] = 0;
+	message[2] |= is_udp ? 2 : 0; /* TC */
+	for (int i = 0; !is_udp && i < big.targets; i++) {
+		const size_t length = write_target(message + end, HF_FORMAT("%d", i));
+
+		message[end + 8] = 1; /* a TTL of 256 s */
+		end += length;
+		ns_put16(i + 1, message + 6);
+	}
+	return end;
+}
+
+static size_t answer_target(uint8_t *message, size_t end, int target)
+{
+	static const uint8_t option[] = { 0, 0, 41, 4, 208, 0, 0, 0, 0, 0, 0 };
+
+	big.questions++;
+	message[3] = big.is_busy && target % 10 == 9 ? 2 : 0;
+	for (; !message[3] && message[7] < 1 + !target; message[7]++) {
+		memcpy(message + end, record, sizeof(record));
+		end += sizeof(record);
+		message[end - 4] = 10 + message[7];
+		ns_put16(target, message + end - 2);
+	}
+	message[11] = 1;
+	memcpy(message + end, option, sizeof(option));
+	return end + sizeof(option);
+}
+
 /* Turns the question into its answer, and returns the length. */
 static size_t answer(uint8_t *message, bool is_udp)
 {
@@ -117,6 +160,10 @@ static size_t answer(uint8_t *message, bool is_udp)
 	message[2] |= 0x80; /* an answer */
 	if (is_asked("many.lab.test"))
 		return answer_many(message, end, is_udp);
+	if (is_asked("_big.lab.test"))
+		return answer_big(message, end, is_udp);
+	if (isdigit(message[13]))
+		return answer_target(message, end, atoi((const char *)message + 13));
 	message[3] = is_refusing ? 5 : 3; /* REFUSED, NXDOMAIN */
 	message[10] = message[11] = 0;	  /* nothing else */
 	if (!is_refusing && (is_asked("web.lab.test") || is_asked("db.lab.test"))) {
@@ -162,7 +209,7 @@ static void on_stream_closed(uv_handle_t *handle)
 /* Answers one question, and closes the connection. */
 static void on_stream(uv_poll_t *poll, int status, int events)
 {
-	uint8_t message[2 + 4096];
+	uint8_t message[2 + UINT16_MAX];
 	size_t length;
 	int stream;
 
@@ -251,11 +298,9 @@ static struct hf_found_list members;
 
 static void take_list(void *context, const struct hf_found *found, uint32_t count, const char *why)
 {
-	struct hf_dns_name *wanted = context;
-
+	(void)context;
 	snprintf(heard.why, sizeof(heard.why), "%s", why);
 	hf_found_set(&members, found, count);
-	wanted->last = members;
 	heard.is_over = true;
 }
 
@@ -383,6 +428,54 @@ static int end(void **state)
 	return uv_loop_close(&loop);
 }
 
+static struct hf_dns_follower *follow_big(int count)
+{
+	static struct hf_dns_name wanted;
+
+	wanted = (struct hf_dns_name){
+		.discover = { .type = HF_CONFIG_DNS_SRV, .dns = "_big.lab.test", .server = server },
+		.ipv4 = true,
+		.take = take_list,
+		.context = &wanted,
+	};
+	many.closes_tcp = false;
+	big.targets = count;
+	return hf_dns_follow(&wanted, &loop);
+}
+
+/* The server's socket holds far fewer questions. */
+static void all_of_many_targets_are_found_in_one_round(void **state)
+{
+	struct hf_dns_follower *dns = follow_big(1500);
+
+	(void)state;
+	await_round();
+	leave(dns);
+	assert_int_equal(members.count, 1501);
+	assert_string_equal(heard.why, "");
+	assert_int_equal(2 * members.member[0].weight, members.member[1].weight);
+	hf_found_clear(&members);
+}
+
+static void only_failed_questions_are_repeated_within_the_ttl(void **state)
+{
+	struct hf_dns_follower *dns = follow_big(100);
+
+	(void)state;
+	big.is_busy = true;
+	await_round();
+	assert_int_equal(members.count, 91);
+	assert_string_not_equal(heard.why, "");
+	big.is_busy = false;
+	big.questions = 0;
+	await_round();
+	leave(dns);
+	assert_int_equal(members.count, 101);
+	assert_string_equal(heard.why, "");
+	assert_int_equal(big.questions, 10);
+	hf_found_clear(&members);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -393,6 +486,8 @@ int main(void)
 		cmocka_unit_test(all_records_are_found_whatever_the_server),
 		cmocka_unit_test(a_small_answer_with_edns_needs_no_connection),
 		cmocka_unit_test(an_answer_that_is_known_to_be_short_removes_nobody),
+		cmocka_unit_test(all_of_many_targets_are_found_in_one_round),
+		cmocka_unit_test(only_failed_questions_are_repeated_within_the_ttl),
 	};
 
 	return cmocka_run_group_tests(tests, begin, end);

@@ -1,0 +1,381 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/discovery/dns_client.h"
+
+#include <ares.h>
+#include <arpa/nameser.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "lib/handle.h"
+#include "lib/sockaddr.h"
+
+#define EDNS_SIZE 1232 /* bytes that pass any path without fragments */
+
+enum transport { BY_EDNS, BY_PLAIN_UDP, BY_TCP, TRANSPORTS };
+
+struct hf_dns_client {
+	uv_loop_t *loop;
+	ares_channel channel[TRANSPORTS]; /* all NULL: one could not be opened */
+	struct timespec resolver; /* time of last change of the resolv.conf that they read */
+	bool udp_is_short;	  /* an answer by TCP had more records than that by UDP */
+	struct dns_watch *watches;
+	uv_timer_t timeout;
+	uint32_t open; /* questions without an answer */
+	bool closing;
+	void (*take)(void *context, const struct hf_dns_answer *answer);
+	void *context;
+};
+
+/* A socket of c-ares that is polled. */
+struct dns_watch {
+	uv_poll_t poll;
+	struct hf_dns_client *dns;
+	ares_socket_t fd;
+	struct dns_watch *next;
+};
+
+struct question {
+	struct hf_dns_client *dns;
+	uint32_t number;
+	int type;
+	enum transport transport;
+	uint8_t *by_udp; /* the answer that TCP is to confirm, owned; NULL: none */
+	int udp_length;
+	char text[]; /* the name */
+};
+
+static void set_timeout(struct hf_dns_client *dns);
+
+/* Also handles time-outs. A channel ignores the sockets of the others. */
+static void process_sockets(struct hf_dns_client *dns, ares_socket_t readable,
+			    ares_socket_t writable)
+{
+	for (int i = 0; i < TRANSPORTS; i++)
+		ares_process_fd(dns->channel[i], readable, writable);
+	set_timeout(dns);
+}
+
+static void on_dns_socket(uv_poll_t *poll, int status, int events)
+{
+	struct dns_watch *watch = poll->data;
+	bool failed = status < 0;
+
+	process_sockets(watch->dns, failed || events & UV_READABLE ? watch->fd : ARES_SOCKET_BAD,
+			failed || events & UV_WRITABLE ? watch->fd : ARES_SOCKET_BAD);
+}
+
+static void on_timeout(uv_timer_t *timer)
+{
+	process_sockets(timer->data, ARES_SOCKET_BAD, ARES_SOCKET_BAD);
+}
+
+static void set_timeout(struct hf_dns_client *dns)
+{
+	struct timeval most = { 1, 0 }, room;
+
+	uv_timer_stop(&dns->timeout);
+	if (!dns->open || dns->closing)
+		return;
+	for (int i = 0; i < TRANSPORTS; i++)
+		most = *ares_timeout(dns->channel[i], &most, &room); /* `most`, or less in `room` */
+	uv_timer_start(&dns->timeout, on_timeout, most.tv_sec * 1000 + most.tv_usec / 1000 + 1, 0);
+}
+
+static void watch_dns_socket(void *context, ares_socket_t fd, int readable, int writable)
+{
+	struct hf_dns_client *dns = context;
+	struct dns_watch **at = &dns->watches, *watch;
+
+	while (*at && (*at)->fd != fd)
+		at = &(*at)->next;
+	watch = *at;
+	if (!readable && !writable) {
+		if (!watch)
+			return;
+		*at = watch->next;
+		uv_poll_stop(&watch->poll);
+		uv_close((uv_handle_t *)&watch->poll, hf_handle_free_data);
+		return;
+	}
+	if (!watch) {
+		watch = calloc(1, sizeof(*watch));
+		if (!watch)
+			return; /* the question times out */
+		*watch = (struct dns_watch){ .dns = dns, .fd = fd, .next = dns->watches };
+		watch->poll.data = watch;
+		dns->watches = watch;
+		uv_poll_init(dns->loop, &watch->poll, fd);
+	}
+	uv_poll_start(&watch->poll, (readable ? UV_READABLE : 0) | (writable ? UV_WRITABLE : 0),
+		      on_dns_socket);
+}
+
+/* Versions of c-ares before 1.24 report ARES_ECONNREFUSED also if all servers answer SERVFAIL or
+ * REFUSED. */
+static const char *describe_failure(int status)
+{
+	return status == ARES_ECONNREFUSED
+		       ? "could not contact DNS servers, or all of them refuse the question"
+		       : ares_strerror(status);
+}
+
+/* That there is no address of this family, or no such name, is an answer as well. */
+static bool is_answer(int status)
+{
+	return status == ARES_SUCCESS || status == ARES_ENOTFOUND || status == ARES_ENODATA;
+}
+
+static int count_records(const uint8_t *answer, int length)
+{
+	ns_msg message;
+
+	return ns_initparse(answer, length, &message) < 0 ? 0 : ns_msg_count(message, ns_s_an);
+}
+
+/* Whether the server may have left out records: it has ignored EDNS, or the datagram is rather
+ * full. An answer that is longer than a datagram had TC set, and c-ares has fetched it by TCP. */
+static bool may_be_short(const uint8_t *answer, int length)
+{
+	ns_msg message;
+	ns_rr rr;
+
+	if (length > EDNS_SIZE || ns_initparse(answer, length, &message) < 0)
+		return false;
+	for (int i = 0; i < ns_msg_count(message, ns_s_ar); i++)
+		if (!ns_parserr(&message, ns_s_ar, i, &rr) && ns_rr_type(rr) == ns_t_opt)
+			return length > EDNS_SIZE / 2;
+	return true;
+}
+
+static void send_question(struct question *q);
+
+/* Returns whether the question was sent again, by another transport. */
+static bool change_transport(struct question *q, int status, const uint8_t *answer, int length)
+{
+	if (q->transport == BY_EDNS && !is_answer(status)) {
+		q->transport = BY_PLAIN_UDP;
+	} else if (q->transport != BY_TCP && status == ARES_SUCCESS &&
+		   may_be_short(answer, length) && (q->by_udp = malloc(length))) {
+		memcpy(q->by_udp, answer, length);
+		q->udp_length = length;
+		q->transport = BY_TCP;
+	} else {
+		return false;
+	}
+	send_question(q);
+	return true;
+}
+
+/* If TCP fails, the answer by UDP counts, unless such answers are known to lack records. */
+static void take_confirmation(const struct question *q, struct hf_dns_answer *answer)
+{
+	struct hf_dns_client *dns = q->dns;
+
+	if (answer->message) {
+		dns->udp_is_short |= count_records(answer->message, answer->length) >
+				     count_records(q->by_udp, q->udp_length);
+	} else if (dns->udp_is_short) {
+		answer->failure = "no answer by TCP, and the server leaves out records by UDP";
+	} else {
+		answer->message = q->by_udp;
+		answer->length = q->udp_length;
+	}
+}
+
+static void end_dns_question(const struct question *q, int status, const uint8_t *message,
+			     int length)
+{
+	struct hf_dns_answer answer = {
+		.question = q->number,
+		.message = status == ARES_SUCCESS ? message : NULL,
+		.lacks_name = status == ARES_ENOTFOUND,
+		.length = length,
+	};
+
+	if (q->transport == BY_TCP)
+		take_confirmation(q, &answer);
+	else if (!is_answer(status))
+		answer.failure = describe_failure(status);
+	q->dns->open--;
+	q->dns->take(q->dns->context, &answer);
+}
+
+static void take_dns_answer(struct question *q, int status, const uint8_t *answer, int length)
+{
+	if (status != ARES_EDESTRUCTION && !q->dns->closing) {
+		if (change_transport(q, status, answer, length))
+			return;
+		end_dns_question(q, status, answer, length);
+	}
+	free(q->by_udp);
+	free(q);
+}
+
+/* Only names without a dot are looked up in the search list of resolv.conf. For others, a wildcard
+ * in one of its domains would answer when they are gone. From 1.28 on, c-ares passes a parsed
+ * record, before that the packet. */
+#if ARES_VERSION >= 0x011c00
+static void on_dns_answer(void *context, ares_status_t status, size_t timeouts,
+			  const ares_dns_record_t *record)
+{
+	uint8_t *answer = NULL;
+	size_t length = 0;
+
+	(void)timeouts;
+	if (record && status == ARES_SUCCESS)
+		status = ares_dns_write(record, &answer, &length);
+	take_dns_answer(context, (int)status, answer, (int)length);
+	ares_free_string(answer);
+}
+
+static void search_name(ares_channel channel, const char *name, int type, void *question)
+{
+	ares_dns_record_t *record = NULL;
+
+	if (ares_dns_record_create(&record, 0, ARES_FLAG_RD, ARES_OPCODE_QUERY,
+				   ARES_RCODE_NOERROR) != ARES_SUCCESS ||
+	    ares_dns_record_query_add(record, name, (ares_dns_rec_type_t)type, ARES_CLASS_IN) !=
+		    ARES_SUCCESS)
+		on_dns_answer(question, ARES_ENOMEM, 0, NULL);
+	else
+		ares_search_dnsrec(channel, record, on_dns_answer, question);
+	ares_dns_record_destroy(record);
+}
+
+static void send_question(struct question *q)
+{
+	ares_channel channel = q->dns->channel[q->transport];
+
+	if (strchr(q->text, '.'))
+		ares_query_dnsrec(channel, q->text, ARES_CLASS_IN, (ares_dns_rec_type_t)q->type,
+				  on_dns_answer, q, NULL);
+	else
+		search_name(channel, q->text, q->type, q);
+}
+#else
+static void on_dns_answer(void *context, int status, int timeouts, unsigned char *answer,
+			  int length)
+{
+	(void)timeouts;
+	take_dns_answer(context, status, answer, length);
+}
+
+static void send_question(struct question *q)
+{
+	(strchr(q->text, '.') ? ares_query : ares_search)(q->dns->channel[q->transport], q->text,
+							  ns_c_in, q->type, on_dns_answer, q);
+}
+#endif
+
+void hf_dns_client_ask(struct hf_dns_client *dns, const char *name, int type, uint32_t number)
+{
+	struct question *question = malloc(sizeof(*question) + strlen(name) + 1);
+
+	if (!question) {
+		dns->take(dns->context,
+			  &(struct hf_dns_answer){ number, .failure = "out of memory" });
+		return;
+	}
+	*question = (struct question){ .dns = dns, .number = number, .type = type };
+	memcpy(question->text, name, strlen(name) + 1);
+	dns->open++;
+	send_question(question);
+	set_timeout(dns);
+}
+
+/* Each server is tried once: the question without EDNS is the second try. */
+static bool open_channel(struct hf_dns_client *dns, enum transport transport)
+{
+	static const struct {
+		int flags, timeout_ms;
+	} ways[] = { [BY_EDNS] = { ARES_FLAG_EDNS, 2000 },
+		     [BY_PLAIN_UDP] = { 0, 4000 },
+		     [BY_TCP] = { ARES_FLAG_USEVC, 2000 } };
+	struct ares_options options = {
+		.flags = ways[transport].flags,
+		.timeout = ways[transport].timeout_ms,
+		.tries = 1,
+		.ednspsz = EDNS_SIZE,
+		.sock_state_cb = watch_dns_socket,
+		.sock_state_cb_data = dns,
+	};
+	int given = ARES_OPT_FLAGS | ARES_OPT_EDNSPSZ | ARES_OPT_TIMEOUTMS | ARES_OPT_TRIES |
+		    ARES_OPT_SOCK_STATE_CB;
+
+	/* From 1.31 on c-ares keeps answers for up to an hour, unless told not to, by 0 seconds. */
+#ifdef ARES_OPT_QUERY_CACHE
+	given |= ARES_OPT_QUERY_CACHE;
+#endif
+	return ares_library_init(ARES_LIB_INIT_ALL) == ARES_SUCCESS &&
+	       ares_init_options(&dns->channel[transport], &options, given) == ARES_SUCCESS;
+}
+
+static void close_channels(struct hf_dns_client *dns)
+{
+	for (int i = 0; i < TRANSPORTS; i++) {
+		ares_destroy(dns->channel[i]);
+		dns->channel[i] = NULL;
+	}
+}
+
+/* c-ares reads resolv.conf only when a channel is made, so a change of it needs a new one. */
+bool hf_dns_client_prepare(struct hf_dns_client *dns)
+{
+	struct stat about = { 0 };
+
+	stat("/etc/resolv.conf", &about);
+	if (dns->channel[0] && dns->resolver.tv_sec == about.st_mtim.tv_sec &&
+	    dns->resolver.tv_nsec == about.st_mtim.tv_nsec)
+		return true;
+	close_channels(dns);
+	dns->resolver = about.st_mtim;
+	dns->udp_is_short = false;
+	if (open_channel(dns, BY_EDNS) && open_channel(dns, BY_PLAIN_UDP) &&
+	    open_channel(dns, BY_TCP))
+		return true;
+	close_channels(dns);
+	return false;
+}
+
+/* Uses all addresses of the server that there is room for, since some may be of a family that this
+ * node does not have. */
+bool hf_dns_client_use_server(struct hf_dns_client *dns, const struct addrinfo *found,
+			      uint16_t port)
+{
+	char text[HF_ADDRESS_TEXT], servers[8 * HF_ADDRESS_TEXT];
+	struct hf_address address;
+	size_t used = 0;
+
+	for (; found && used + sizeof(text) + 10 < sizeof(servers); found = found->ai_next)
+		if (hf_sockaddr_get(found->ai_addr, &address, &(uint16_t){ 0 }))
+			used += snprintf(servers + used, sizeof(servers) - used,
+					 found->ai_family == AF_INET6 ? "%s[%s]:%u" : "%s%s:%u",
+					 used ? "," : "", hf_address_format(&address, text), port);
+	for (int i = 0; i < TRANSPORTS; i++)
+		if (!used || ares_set_servers_ports_csv(dns->channel[i], servers) != ARES_SUCCESS)
+			return false;
+	return true;
+}
+
+struct hf_dns_client *
+hf_dns_client_new(uv_loop_t *loop, void (*take)(void *context, const struct hf_dns_answer *answer),
+		  void *context)
+{
+	struct hf_dns_client *dns = malloc(sizeof(*dns));
+
+	if (!dns)
+		return NULL;
+	*dns = (struct hf_dns_client){ .loop = loop, .take = take, .context = context };
+	uv_timer_init(loop, &dns->timeout);
+	dns->timeout.data = dns;
+	return dns;
+}
+
+void hf_dns_client_delete(struct hf_dns_client *dns)
+{
+	dns->closing = true;
+	close_channels(dns);
+	uv_close((uv_handle_t *)&dns->timeout, hf_handle_free_data);
+}
