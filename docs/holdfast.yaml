@@ -229,7 +229,7 @@ pools:
           # Default: tunnel, but address for commands, and if `port` is not the service's.
           through: tunnel
           interval: 2 # 0.1 to 3600; default: 2
-          timeout: 1  # at most the interval; default: half of it, at most 1
+          timeout: 1  # 0.01 to 3600; default: half of the interval, at most 1
           fall: 3     # failures in a row until the backend is down; default: 3
           rise: 2     # successes in a row until it is up; default: 2
           # port: 8080  # default: that of the pool's first service with one port that suits type

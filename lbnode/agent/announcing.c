@@ -22,7 +22,7 @@
 static bool has_just_failed(const struct hf_health_target *t, struct hf_stamp stamp)
 {
 	return hf_stamp_age(t->turned, stamp).tenths <=
-	       t->rules.interval * HF_STAMPS_SECOND / 1000 + HF_STAMPS_SECOND;
+	       hf_check_period(&t->rules) * HF_STAMPS_SECOND / 1000 + HF_STAMPS_SECOND;
 }
 
 /* If a check fails, the other nodes tell whose fault that is. Without them, the check may still be

@@ -27,7 +27,7 @@ static uint32_t pause_after(const struct hf_check *check, const struct hf_check_
 {
 	uint32_t sooner;
 
-	if (check->state != HF_CHECK_FAILING || rules->fall < 2)
+	if (check->state != HF_CHECK_FAILING || rules->fall < 2 || rules->timeout > rules->interval)
 		return rules->interval;
 	sooner = rules->timeout / (rules->fall - 1) + 1;
 	return sooner < rules->interval ? rules->interval - sooner : 1;

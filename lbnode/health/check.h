@@ -25,11 +25,17 @@
 
 enum hf_check_state { HF_CHECK_UP, HF_CHECK_FAILING, HF_CHECK_DOWN, HF_CHECK_RISING };
 
-/* All are 1 or more, and the timeout is at most the interval. */
+/* All are 1 or more. A probe that takes longer than the interval delays the next one. */
 struct hf_check_rules {
 	uint32_t interval, timeout; /* ms */
 	uint32_t fall, rise;
 };
+
+/* The longest time from the start of one probe to that of the next, in ms. */
+static inline uint32_t hf_check_period(const struct hf_check_rules *rules)
+{
+	return rules->timeout > rules->interval ? rules->timeout : rules->interval;
+}
 
 struct hf_check {
 	enum hf_check_state state;

@@ -159,7 +159,7 @@ bool hf_health_dissents(const struct hf_health_target *t, const struct hf_verdic
 			struct hf_stamp stamp)
 {
 	const uint32_t checks = t->rules.fall > t->rules.rise ? t->rules.fall : t->rules.rise;
-	const uint32_t patience = checks * t->rules.interval / STAMP_MS + HF_STAMPS_SECOND;
+	const uint32_t patience = checks * hf_check_period(&t->rules) / STAMP_MS + HF_STAMPS_SECOND;
 
 	return hf_health_finds_up(t) != hf_verdict_is_up(verdict) &&
 	       hf_stamp_age(t->turned, stamp).tenths > patience &&
@@ -563,7 +563,8 @@ void hf_health_suspect(struct hf_health *h, const struct hf_address *host, struc
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
 		if (!hf_address_equal(&t->member->address, host) || now.ms < t->suspect_until.ms)
 			continue;
-		t->suspect_until.ms = now.ms + SUSPECT_INTERVALS * (int64_t)t->rules.interval;
+		t->suspect_until.ms =
+			now.ms + SUSPECT_INTERVALS * (int64_t)hf_check_period(&t->rules);
 		if (find_patience(t, now) < t->patience)
 			forget_target(h, t);
 		t->check.next = now;

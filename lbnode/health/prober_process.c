@@ -3,6 +3,7 @@
 #include "lbnode/health/prober_process.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "lbnode/health/probe_kind.h"
@@ -120,7 +121,7 @@ static int hand_over_probe(struct hf_prober *p, const struct hf_probe_target *t,
 	probe.key = text_or_empty(t->certificate.key);
 	probe.status_least = check->status_least;
 	probe.status_most = check->status_most;
-	probe.timeout_ms = check->timeout_ms;
+	probe.timeout_ms = MIN(check->timeout_ms, check->interval_ms);
 	probe.reads_weight = check->reads_weight;
 	message.what_case = HOLDFAST__TO_PROBER__WHAT_PROBE;
 	message.probe = &probe;

@@ -9,6 +9,7 @@
 #include "lib/config/internal.h"
 
 #define TIMEOUT_MIN	10 /* ms */
+#define TIMEOUT_MAX	3600000
 #define PATH_LENGTH_MAX 1024
 
 /* A key that only some types of check have. */
@@ -24,8 +25,8 @@ struct key {
 static int check_timeout(const struct hf_written *w, struct hf_config_check *check)
 {
 	check->timeout_ms = check->interval_ms / 2 < 1000 ? check->interval_ms / 2 : 1000;
-	return hf_config_number(hf_written_get(w, "timeout"), HF_KEY_TIME, TIMEOUT_MIN,
-				check->interval_ms, &check->timeout_ms);
+	return hf_config_number(hf_written_get(w, "timeout"), HF_KEY_TIME, TIMEOUT_MIN, TIMEOUT_MAX,
+				&check->timeout_ms);
 }
 
 /* "200", "200-399". */

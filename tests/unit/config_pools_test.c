@@ -83,8 +83,7 @@ static void wrong_checks(void **state)
 	config_refuse(CHECKED("cookie: timestamp"), 9, "cookie", "use none or timestamps");
 	config_refuse(CHECKED("check: {type: tcp, interval: 0.05}"), 9, "interval", "0.1 to 3600");
 	config_refuse(CHECKED("check: {type: tcp, interval: 1s}"), 9, "interval", "has a unit");
-	config_refuse(CHECKED("check: {type: tcp, interval: 1, timeout: 2}"), 9, "timeout",
-		      "0.01 to 1");
+	config_refuse(CHECKED("check: {type: tcp, timeout: 3601}"), 9, "timeout", "0.01 to 3600");
 	config_refuse(CHECKED("check: {type: tcp, fall: 0}"), 9, "fall", "1 to 100");
 	config_refuse(CHECKED("check: {type: tcp, path: /x}"), 9, "path", "no such key");
 	config_refuse(CHECKED("check: {type: http, path: x}"), 9, "path", "begin with /");

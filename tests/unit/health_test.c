@@ -992,6 +992,20 @@ static void a_checker_has_time_to_follow_the_others(void **state)
 	hf_health_delete(h);
 }
 
+static void a_timeout_may_be_longer_than_the_interval(void **state)
+{
+	const struct hf_check_rules patient = { 2000, 10000, 3, 2 };
+	struct hf_check check;
+
+	(void)state;
+	hf_check_begin(&check, &patient, true, HF_MS(0), 0);
+	hf_check_ended(&check, &patient, true, HF_MS(3000), 0);
+	assert_int_equal(check.next.ms, 3000);
+	check.started = check.next;
+	hf_check_ended(&check, &patient, false, HF_MS(3001), 0);
+	assert_int_equal(check.next.ms, 5000);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -1026,6 +1040,7 @@ int main(void)
 		cmocka_unit_test(a_checker_that_fails_leaves_the_weight_to_the_next),
 		cmocka_unit_test(an_answer_with_a_bad_status_is_a_witness),
 		cmocka_unit_test(a_checker_has_time_to_follow_the_others),
+		cmocka_unit_test(a_timeout_may_be_longer_than_the_interval),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
