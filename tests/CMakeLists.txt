@@ -157,7 +157,8 @@ hf_test(unit setup lbctl_setup seed)
 set_tests_properties(unit.import PROPERTIES WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 add_test(NAME unit.import_oracle
          COMMAND nice python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/import_oracle_test.py)
-set_tests_properties(unit.import_oracle PROPERTIES LABELS unit TIMEOUT ${LONG_TIMEOUT} SKIP_RETURN_CODE 77
+add_test(NAME unit.import_report COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/import_report_test.py)
+set_tests_properties(unit.import_oracle unit.import_report PROPERTIES LABELS unit TIMEOUT ${LONG_TIMEOUT} SKIP_RETURN_CODE 77
                      ENVIRONMENT LBCTL=$<TARGET_FILE:lbctl>)
 hf_test(unit lateness lbnode_health bird_talk)
 hf_test(unit uplinks lbnode_routes)
@@ -421,11 +422,13 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     hf_fuzz(import ${golden}/checks.conf,${golden}/groups.conf,${golden}/services.conf,${golden}/affinity.conf,${golden}/globals.conf,${golden}/vrrp.conf,${golden}/by_hand.rules,${golden}/saved.rules
             ${config} ${import}/checks.c ${import}/fit.c ${import}/group.c ${import}/health.c ${import}/ipvsadm.c
             ${import}/keepalived.c ${import}/keywords.c ${import}/lexer.c ${import}/model.c ${import}/notes.c ${import}/services.c
+            ${import}/audit.c ${import}/audit_servers.c ${import}/audit_vrrp.c
             ${import}/vrrp.c ${import}/vrrp_checks.c ${import}/write.c
             ${PROJECT_SOURCE_DIR}/lbctl/memory.c)
     hf_fuzz(include ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/tree.includes
             ${config} ${import}/checks.c ${import}/files.c ${import}/fit.c ${import}/group.c ${import}/health.c
             ${import}/keepalived.c ${import}/keywords.c ${import}/lexer.c ${import}/model.c ${import}/notes.c ${import}/services.c
+            ${import}/audit.c ${import}/audit_servers.c ${import}/audit_vrrp.c
             ${import}/vrrp.c ${import}/vrrp_checks.c ${PROJECT_SOURCE_DIR}/lbctl/memory.c)
     hf_fuzz(metallb ${PROJECT_SOURCE_DIR}/integration/kubernetes/metallb.yaml ${import}/metallb.c ${import}/notes.c
             ${import}/resources.c ${PROJECT_SOURCE_DIR}/lbctl/memory.c ${PROJECT_SOURCE_DIR}/lbctl/message.c

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbctl/import/audit.h"
 #include "lbctl/import/import.h"
 #include "lbctl/import/keywords.h"
 #include "lbctl/import/vrrp.h"
@@ -19,11 +20,13 @@
 #define IPV6_BITS_LEAST 16
 #define FTP_PORT	21
 
-/* Holdfast distributes connections by a hash and weights. sh and mh do the same, and the shares of
- * wrr are equal in the long run, so they need no note. */
+/* Holdfast distributes connections by a hash and weights. sh and mh do the same, so they need no
+ * note. */
 static void fit_scheduler(struct hf_import *import, const struct hf_virtual_server *server)
 {
 	const char *name = server->scheduler;
+	const struct hf_place place =
+		hf_import_place_in(server->place, "lb_algo lvs_sched", name ?: "");
 
 	if (!name)
 		HF_CHANGE(
@@ -31,11 +34,14 @@ static void fit_scheduler(struct hf_import *import, const struct hf_virtual_serv
 			"no scheduler, which means wlc to IPVS; Holdfast spreads connections by a "
 			"hash and weights");
 	else if (strstr(" lc wlc lblc lblcr sed nq fo ovf twos ", name))
-		HF_LOSE(import, server->place,
+		HF_LOSE(import, place,
 			"scheduler %s: Holdfast spreads connections by a hash and weights, "
 			"whatever "
 			"the load; `lbctl weight` takes load off a backend",
 			name);
+	else if (!hf_import_is_choice("sh mh", name))
+		HF_CHANGE(import, place,
+			  "scheduler %s: Holdfast spreads connections by a hash and weights", name);
 }
 
 static bool is_vip(const struct hf_import *import, const struct hf_address *address)
@@ -210,7 +216,12 @@ static void fit_weights(struct hf_import *import, struct hf_virtual_server *serv
 			least = real->weight < least ? real->weight : least;
 			most = real->weight > most ? real->weight : most;
 		}
-	if (!most || is_scheduled_by(server, "rr lc dh")) /* these ignore weights, except for 0 */
+	server->ignores_weights = least < most && is_scheduled_by(server, "rr lc dh");
+	if (server->ignores_weights)
+		HF_CHANGE(import, server->place,
+			  "weights %u to %u: left out, since scheduler %s ignores them", least,
+			  most, server->scheduler);
+	if (!most || server->ignores_weights)
 		least = most;
 	for (uint32_t i = 0; i < server->real_count; i++)
 		server->reals[i].weight = least == most || server->reals[i].is_sorry
@@ -412,7 +423,7 @@ static void fit_server(struct hf_import *import, struct hf_virtual_server *serve
 		server->resets = false;
 	}
 	if (server->is_one_packet && server->protocol == HF_VIRTUAL_UDP)
-		HF_CHANGE(import, server->place,
+		HF_CHANGE(import, hf_import_place_in(server->place, "ops", ""),
 			  "one-packet scheduling: stateless, so each packet goes by its hash");
 }
 
@@ -429,5 +440,7 @@ uint32_t hf_import_fit(struct hf_import *import)
 	for (const struct hf_vrrp_group *g = import->groups; g; g = g->next)
 		for (const struct hf_vrrp_vip *v = g->vips; v; v = v->next)
 			services++;
+	if (services && import->root)
+		hf_audit(import);
 	return services;
 }

@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "lbctl/import/import.h"
+#include "lbctl/import/keywords.h"
 
 /* Milliseconds. keepalived's defaults, and the limits of lib/config/check_health.c. */
 #define DELAY_LOOP	60000
@@ -59,9 +60,15 @@ static bool fit_udp(struct hf_import *import, const struct hf_checker *c)
 
 static void fit_http(struct hf_import *import, struct hf_checker *c)
 {
+	const struct hf_place url = hf_import_place_in(c->place, "url", "");
+
+	if (c->type == HF_CHECKER_HTTPS) {
+		c->cert_file = import->cert_file;
+		c->key_file = import->key_file;
+	}
 	if (c->path && (c->path[0] != '/' || strpbrk(c->path, " \t\"") || strlen(c->path) > 1024)) {
-		HF_LOSE(import, c->place, "path %s: begin with /, and write blanks as %%20",
-			c->path);
+		HF_LOSE(import, hf_import_place_in(url, "path", c->path),
+			"path %s: begin with /, and write blanks as %%20", c->path);
 		c->path = NULL;
 	}
 	if (c->host && (strspn(c->host, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -74,7 +81,7 @@ static void fit_http(struct hf_import *import, struct hf_checker *c)
 		c->regex = NULL;
 	if (c->regex &&
 	    (c->regex_options || !c->regex[0] || strpbrk(c->regex, "\\^$.|?*+()[]{}"))) {
-		HF_LOSE(import, c->place,
+		HF_LOSE(import, hf_import_place_in(url, "regex", c->regex),
 			"regex %s: checks don't support regular expressions; set `body` to a plain "
 			"text",
 			c->regex);
@@ -169,8 +176,8 @@ static uint32_t retries_of(const struct hf_virtual_server *server,
 
 /* Converts the checker's times to Holdfast's. From here on, `retry` is the number of failures after
  * which a backend is down (`fall`). */
-static void fit_times(struct hf_import *import, const struct hf_virtual_server *server,
-		      const struct hf_real_server *real, struct hf_checker *c)
+static void fit_times(const struct hf_virtual_server *server, const struct hf_real_server *real,
+		      struct hf_checker *c)
 {
 	struct hf_check_times *t = &c->times;
 	uint32_t retries = retries_of(server, real, c);
@@ -181,11 +188,17 @@ static void fit_times(struct hf_import *import, const struct hf_virtual_server *
 	t->connect_timeout = first_time(t->connect_timeout, real->times.connect_timeout,
 					server->times.connect_timeout, CONNECT_TIMEOUT);
 	if (c->type == HF_CHECKER_MISC)
-		t->connect_timeout = c->command_timeout && c->command_timeout < 3600
-					     ? c->command_timeout * 1000
+		t->connect_timeout = c->command_timeout
+					     ? MIN(c->command_timeout, INTERVAL_MOST / 1000) * 1000
 					     : t->delay_loop;
-	t->connect_timeout = MIN(MAX(t->connect_timeout, INTERVAL_LEAST), t->delay_loop);
+	t->connect_timeout = MIN(MAX(t->connect_timeout, INTERVAL_LEAST), INTERVAL_MOST);
 	t->retry = retries < FALL_MOST ? retries + 1 : FALL_MOST;
+}
+
+static void note_slowness(struct hf_import *import, const struct hf_checker *c)
+{
+	const struct hf_check_times *t = &c->times;
+
 	if ((uint64_t)t->delay_loop * t->retry > SLOW)
 		HF_CHANGE(import, c->place,
 			  "%s: `fall` failures, each an interval apart, take %u s to find a "
@@ -223,7 +236,8 @@ static void compare_address(struct hf_import *import, const struct hf_virtual_se
 	    hf_address_equal(&address, &real->address) ||
 	    (!c->port && hf_address_equal(&address, &server->addresses[0].vips.address)))
 		return;
-	HF_LOSE(import, c->place, "connect_ip %s: checks connect to %s", c->address,
+	HF_LOSE(import, hf_import_place_in(c->place, "connect_ip", c->address),
+		"connect_ip %s: checks connect to %s", c->address,
 		c->port					 ? "the backend's own address"
 		: real->method.kind == HF_FORWARD_DIRECT ? "the VIP, at the backend's MAC address"
 							 : "the VIP, through the backend's tunnel");
@@ -238,8 +252,24 @@ static bool fit_checker(struct hf_import *import, const struct hf_virtual_server
 	if (!fit_check_port(import, server, real, c) || !fit_kind(import, server, c))
 		return false;
 	compare_address(import, server, real, c);
-	fit_times(import, server, real, c);
+	fit_times(server, real, c);
+	c->is_taken = true;
 	return true;
+}
+
+/* The pool's check is as patient as the most patient checker, so that no server that works fails
+ * it. */
+static void merge_checker(struct hf_import *import, const struct hf_virtual_server *server,
+			  const struct hf_real_server *real, struct hf_checker *c)
+{
+	struct hf_check_times *t = &server->check->times;
+
+	c->is_taken = true;
+	c->port = server->check->port;
+	compare_address(import, server, real, c);
+	fit_times(server, real, c);
+	t->connect_timeout = MAX(t->connect_timeout, c->times.connect_timeout);
+	t->retry = MAX(t->retry, c->times.retry);
 }
 
 /* Adds notes about checkers that differ from the pool's check. `first` is that check before it was
@@ -248,9 +278,10 @@ static void compare_checkers(struct hf_import *import, const struct hf_virtual_s
 			     const struct hf_checker *first)
 {
 	HF_EACH_IN (real, server->reals, server->real_count) {
-		for (const struct hf_checker *c = real->checkers; c && !real->is_left_out;
-		     c = c->next)
-			if (!c->is_tried && !is_same_checker(c, first))
+		for (struct hf_checker *c = real->checkers; c && !real->is_left_out; c = c->next)
+			if (!c->is_tried && is_same_checker(c, first))
+				merge_checker(import, server, real, c);
+			else if (!c->is_tried)
 				HF_LOSE(import, c->place,
 					"%s: a pool has one check, and this one has that of line "
 					"%u; "
@@ -364,6 +395,7 @@ void hf_import_choose_check(struct hf_import *import, struct hf_virtual_server *
 			server->check = c;
 			choose_on_down(import, server);
 			compare_checkers(import, server, &first);
+			note_slowness(import, c);
 			return;
 		}
 	}

@@ -8,6 +8,7 @@
  *   ipvsadm.c     ipvsadm's lines -> virtual servers
  *   services.c    virtual servers -> services
  *   fit.c         their other settings, as far as Holdfast supports them; health.c: their checkers
+ *   audit.c       reports each statement that the result does not have
  *   write.c       virtual servers -> holdfast.yaml
  *   model.h       virtual servers; notes.h: notes for the operator
  *

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Converts the output of `ipvsadm -S`, or files written by hand for `ipvsadm -R`, to virtual
  * servers. Each line is a command that adds, changes or deletes a service or server. */
+#include <ctype.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lbctl/import/import.h"
 #include "lbctl/import/files.h"
@@ -48,6 +50,7 @@ static const struct option_name {
 
 #define OPTIONS	      (sizeof(option_names) / sizeof(option_names[0]))
 #define COMMANDS      "AEDCaed"
+#define SERVICE_NAMES "tuSf6"
 #define WITHOUT_SHORT "SPTOncR" /* letters that are not accepted as short options */
 
 /* The options of one line. */
@@ -64,6 +67,7 @@ struct line {
 	bool hashes_ports;
 	struct hf_persistence persistence;
 	struct hf_forwarding_method method;
+	const char *given[OPTIONS]; /* the value of each option, or ""; NULL: the line lacks it */
 };
 
 static void refuse_option(struct line *l, const char *what, const char *expected)
@@ -167,8 +171,8 @@ static void take_ipvs_option(struct line *l, char letter, const char *value)
 	case 'g':
 		l->method.kind = HF_FORWARD_DIRECT;
 		return;
-	case 'i':
-		l->method.kind = HF_FORWARD_IPIP;
+	case 'i': /* --tun-type may come first */
+		l->method.kind = MAX(l->method.kind, HF_FORWARD_IPIP);
 		return;
 	case 'm':
 		l->method.kind = HF_FORWARD_NAT;
@@ -217,6 +221,9 @@ static uint32_t take_found(struct line *l, const struct option_name *o, const ch
 	if (o->lost)
 		HF_LOSE(l->import, l->place, "%s%s%s: %s", o->name, *value ? " " : "", value,
 			o->lost);
+	else if (l->given[o - option_names])
+		HF_CHANGE(l->import, l->place, "%s: only the last one counts", o->name);
+	l->given[o - option_names] = value;
 	take_ipvs_option(l, o->letter, value);
 	return takes_next;
 }
@@ -322,6 +329,63 @@ static void run_line(struct line *l)
 	}
 }
 
+static bool is_in_service(const struct line *l, char letter, const char *value)
+{
+	switch (letter) {
+	case 's':
+	case 'p':
+		return true;
+	case 'M':
+		return l->persistence.place.line;
+	case 'o':
+		return l->protocol == HF_VIRTUAL_UDP;
+	case 'b': /* Holdfast always falls back */
+		return (l->hashes_ports || strstr(value, "-fallback")) && !strstr(value, "flag-3");
+	default:
+		return false;
+	}
+}
+
+static bool is_in_server(const struct line *l, char letter, const char *value)
+{
+	const enum hf_forwarding kind = l->method.kind;
+
+	switch (letter) {
+	case 'r':
+	case 'w':
+		return true;
+	case 'g':
+		return kind == HF_FORWARD_DIRECT;
+	case 'm':
+		return kind == HF_FORWARD_NAT;
+	case 'i':
+		return kind >= HF_FORWARD_IPIP;
+	case 'T':
+		return strcmp(value, "ipip") == 0 ? kind == HF_FORWARD_IPIP
+						  : kind > HF_FORWARD_IPIP;
+	case 'O':
+		return kind == HF_FORWARD_GUE;
+	default:
+		return false;
+	}
+}
+
+/* An option is reported unless it is found in what the line has made. */
+static void report_unused_options(const struct line *l)
+{
+	HF_EACH_IN (o, option_names, OPTIONS) {
+		const char *value = l->given[o - option_names];
+
+		if (!value || o->lost || strchr(COMMANDS SERVICE_NAMES, o->letter) ||
+		    (isupper(l->command) ? is_in_service : is_in_server)(l, o->letter, value))
+			continue;
+		HF_CHANGE(l->import, l->place, "%s%s%s: left out; %s", o->name, *value ? " " : "",
+			  value,
+			  strstr(o->name, "csum") ? HF_NO_CHECKSUM
+						  : "it has no effect on what this line becomes");
+	}
+}
+
 static void take_ipvs_line(struct hf_import *import, struct hf_place place, const char *text,
 			   size_t length)
 {
@@ -342,11 +406,13 @@ static void take_ipvs_line(struct hf_import *import, struct hf_place place, cons
 		i += take_word_of_line(&l, words[i], i + 1 < count ? words[i + 1] : NULL);
 	if (!l.is_wrong)
 		run_line(&l);
+	if (!l.is_wrong)
+		report_unused_options(&l);
 }
 
 void hf_import_ipvsadm(struct hf_import *import, const char *name, const char *text)
 {
-	struct hf_place place = { name, 0 };
+	struct hf_place place = { .file = name };
 
 	while (*text) {
 		size_t length = strcspn(text, "\n");
@@ -356,7 +422,7 @@ void hf_import_ipvsadm(struct hf_import *import, const char *name, const char *t
 		text += length + (text[length] == '\n');
 	}
 	if (!import->server_count && !import->count_of[HF_IMPORT_REFUSED])
-		HF_LOSE(import, ((struct hf_place){ name, 0 }),
+		HF_LOSE(import, ((struct hf_place){ .file = name }),
 			"no virtual servers: no line adds one (-A) that stays; run `ipvsadm "
 			"-Sn` as root on the "
 			"active director");

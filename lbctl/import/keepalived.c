@@ -15,11 +15,6 @@
 #define REAL(member)	HF_FIELD(hf_real_server, member)
 #define WEIGHT_MOST	2147483647
 #define SCHEDULERS	"rr wrr lc wlc lblc sh mh dh fo ovf lblcr sed nq twos"
-#define NO_SCRIPTS	"Holdfast runs no scripts on changes; `lbctl events --follow` reports them"
-#define NO_MAIL		"Holdfast sends no mail; let Prometheus alert (docs/operation/monitoring.md)"
-#define ALPHA                                                                                      \
-	"a backend that is added serves after its first passed check, as with alpha; when a node " \
-	"starts, backends serve until checks fail"
 #define CHECKERS                                                                           \
 	"HTTP_GET SSL_GET TCP_CHECK SMTP_CHECK DNS_CHECK MISC_CHECK UDP_CHECK PING_CHECK " \
 	"BFD_CHECK FILE_CHECK"
@@ -75,6 +70,9 @@ static void take_method(struct hf_import *import, void *target, const struct hf_
 	wrong = read_tunnel(s, &read);
 	if (wrong)
 		hf_import_refuse(import, s, wrong);
+	for (uint32_t i = 2; i < s->word_count; i++)
+		if (hf_import_is_choice("nocsum csum remcsum", s->words[i]))
+			HF_CHANGE(import, s->place, "%s: left out; " HF_NO_CHECKSUM, s->words[i]);
 	*method = read;
 }
 
@@ -175,13 +173,13 @@ static const struct hf_keyword real_keywords[] = {
 	{ HF_KEYWORD("retry", NUMBER), REAL(times.retry), .least = 1 },
 	{ HF_KEYWORD("virtualhost", TEXT), REAL(host) },
 	{ HF_KEYWORD("snmp_name", TEXT) },
-	{ HF_KEYWORD("smtp_alert", BOOLEAN), .lost = NO_MAIL },
+	{ HF_KEYWORD("smtp_alert", BOOLEAN), .lost = HF_NO_MAIL },
 	{ HF_KEYWORD("weight", NUMBER), REAL(weight), .most = WEIGHT_MOST },
 	{ HF_KEYWORD("lvs_method", ANY), REAL(method), .take = take_method },
 	{ HF_KEYWORD("uthreshold lthreshold", NUMBER), .lost = HF_NO_THRESHOLD },
 	{ HF_KEYWORD("inhibit_on_failure", BOOLEAN), .take = take_inhibit },
-	{ HF_KEYWORD("notify_up notify_down", TEXT), .lost = NO_SCRIPTS },
-	{ HF_KEYWORD("alpha", BOOLEAN), .changed = ALPHA },
+	{ HF_KEYWORD("notify_up notify_down", TEXT), .lost = HF_NO_SCRIPTS },
+	{ HF_KEYWORD("alpha", BOOLEAN), .changed = HF_ALPHA },
 	{ HF_KEYWORD(CHECKERS, BLOCK), .take = hf_import_checker },
 	{ .also = hf_import_time_keywords, HF_FIELD(hf_real_server, times) },
 };
@@ -198,7 +196,7 @@ static const struct hf_keyword virtual_keywords[] = {
 	{ HF_KEYWORD("retry", NUMBER), VIRTUAL(times.retry), .least = 1 },
 	{ HF_KEYWORD("virtualhost", TEXT), VIRTUAL(host) },
 	{ HF_KEYWORD("snmp_name", TEXT) },
-	{ HF_KEYWORD("smtp_alert", BOOLEAN), .lost = NO_MAIL },
+	{ HF_KEYWORD("smtp_alert", BOOLEAN), .lost = HF_NO_MAIL },
 	{ HF_KEYWORD("ip_family", CHOICE), .choices = "inet inet6" },
 	{ HF_KEYWORD("lb_algo lvs_sched", CHOICE), VIRTUAL(scheduler), .choices = SCHEDULERS },
 	{ HF_KEYWORD("hashed", NOTHING) },
@@ -217,9 +215,9 @@ static const struct hf_keyword virtual_keywords[] = {
 	{ HF_KEYWORD("protocol", ANY), .take = take_protocol },
 	{ HF_KEYWORD("ha_suspend", NOTHING), .changed = BY_LEASE },
 	{ HF_KEYWORD("inhibit_on_failure", NOTHING), VIRTUAL(inhibits) },
-	{ HF_KEYWORD("alpha", NOTHING), .changed = ALPHA },
+	{ HF_KEYWORD("alpha", NOTHING), .changed = HF_ALPHA },
 	{ HF_KEYWORD("omega", NOTHING), .changed = BY_LEASE },
-	{ HF_KEYWORD("quorum_up quorum_down", TEXT), .lost = NO_SCRIPTS },
+	{ HF_KEYWORD("quorum_up quorum_down", TEXT), .lost = HF_NO_SCRIPTS },
 	{ HF_KEYWORD("quorum", NUMBER), VIRTUAL(quorum), .least = 1, .take = take_quorum },
 	{ HF_KEYWORD("hysteresis", NUMBER),
 	  .lost = "min_backends has none; `rise` of the check and bgp.hold_down damp changes" },
@@ -256,6 +254,7 @@ static void complete_reals(struct hf_virtual_server *server)
 	HF_EACH_IN (real, server->reals, server->real_count) {
 		if (real->weight == UINT32_MAX)
 			real->weight = server->weight;
+		real->written_weight = real->weight;
 		if (!real->method.place.line)
 			real->method = server->method;
 		if (real->inhibit == HF_INHIBIT_NOT_SET)
@@ -300,10 +299,7 @@ static void take_timeouts(struct hf_import *import, const struct hf_statement *s
 		hf_import_refuse(import, s, expected);
 	for (uint32_t i = 1; i + 1 < s->word_count; i += 2) {
 		const char *name = s->words[i];
-		uint32_t *timeout = strcmp(name, "tcp") == 0	  ? &import->timeouts.tcp
-				    : strcmp(name, "tcpfin") == 0 ? &import->timeouts.tcp_closing
-				    : strcmp(name, "udp") == 0	  ? &import->timeouts.udp
-								  : NULL;
+		uint32_t *timeout = hf_import_timeout(import, name);
 
 		if (!timeout || !hf_import_number(s->words[i + 1], 0, HF_TIMEOUT_MOST, &seconds))
 			hf_import_refuse(import, s, expected);
@@ -319,10 +315,22 @@ static void take_globals(struct hf_import *import, const struct hf_statement *gl
 			take_timeouts(import, s);
 }
 
+static void take_ssl(struct hf_import *import, const struct hf_statement *ssl)
+{
+	const struct hf_statement *certificate = hf_import_find(ssl, "certificate", NULL);
+	const struct hf_statement *key = hf_import_find(ssl, "key", NULL);
+
+	if (!certificate || hf_import_value(certificate)[0] != '/' || !key ||
+	    hf_import_value(key)[0] != '/' || hf_import_find(ssl, "password", NULL))
+		return;
+	import->cert_file = hf_import_value(certificate);
+	import->key_file = hf_import_value(key);
+}
+
 static bool is_known_root(const char *word)
 {
 	static const char others[] =
-		"SSL linkbeat_use_polling linkbeat_interfaces net_namespace net_namespace_ipvs "
+		"linkbeat_use_polling linkbeat_interfaces net_namespace net_namespace_ipvs "
 		"namespace_with_ipsets instance interface_up_down_delays child_wait_time "
 		"use_pid_dir vrrp_track_process vrrp_track_file track_file vrrp_script "
 		"vrrp_sync_group static_ipaddress static_routes static_rules track_group "
@@ -343,6 +351,8 @@ static void take_root(struct hf_import *import, const struct hf_statement *s)
 		hf_import_refuse(import, s, "a block in { }");
 	else if (strcmp(word, "global_defs") == 0)
 		take_globals(import, s);
+	else if (strcmp(word, "SSL") == 0)
+		take_ssl(import, s);
 	else if (!is_known_root(word))
 		hf_import_unknown(import, s);
 }
@@ -377,7 +387,7 @@ static void take_without_servers(struct hf_import *import, const char *name,
 	else
 		hf_import_vrrp(import, root);
 	if (!import->groups)
-		HF_LOSE(import, ((struct hf_place){ name, 0 }), "no virtual servers: %s", why);
+		HF_LOSE(import, ((struct hf_place){ .file = name }), "no virtual servers: %s", why);
 }
 
 void hf_import_keepalived(struct hf_import *import, const char *name, const char *text,
@@ -385,13 +395,12 @@ void hf_import_keepalived(struct hf_import *import, const char *name, const char
 {
 	const struct hf_statement *root = hf_import_read(import, name, text, id);
 
+	import->root = root;
 	for (const struct hf_statement *s = root->first; s; s = s->next)
 		take_root(import, s);
 	HF_EACH_IN (server, import->servers, import->server_count)
 		if (server->group)
 			hf_import_group_use(import, server, root);
-	if (import->server_count)
-		hf_import_vrrp_beside_servers(import, root);
-	else if (!import->count_of[HF_IMPORT_REFUSED])
+	if (!import->server_count && !import->count_of[HF_IMPORT_REFUSED])
 		take_without_servers(import, name, root);
 }

@@ -59,9 +59,9 @@ bool hf_import_mask(const char *text, bool is_ipv4, struct hf_persistence *persi
 	return true;
 }
 
-/* Parses seconds as milliseconds. Times above keepalived's maximum are capped, because they do not
+/* Times above keepalived's maximum are capped, because they do not
  * fit. */
-static bool read_time(const char *text, uint32_t least, uint32_t *ms)
+bool hf_import_time(const char *text, uint32_t least, uint32_t *ms)
 {
 	double seconds;
 
@@ -84,6 +84,20 @@ bool hf_import_is_choice(const char *choices, const char *text)
 		if ((c == choices || c[-1] == ' ') && (c[length] == ' ' || !c[length]))
 			return true;
 	return false;
+}
+
+bool hf_import_is_keyword(const struct hf_statement *s, const char *keywords)
+{
+	return !strchr(s->words[0], ' ') && hf_import_is_choice(keywords, s->words[0]);
+}
+
+struct hf_place hf_import_place_in(struct hf_place block, const char *keywords, const char *value)
+{
+	for (const struct hf_statement *s = block.statement ? block.statement->first : NULL; s;
+	     s = s->next)
+		if (hf_import_is_keyword(s, keywords) && strcmp(hf_import_value(s), value) == 0)
+			return s->place;
+	return block;
 }
 
 /* Returns NULL, or what was expected if the value is invalid. */
@@ -117,7 +131,7 @@ static const char *take_value(const struct hf_keyword *k, void *field, const str
 			return "a number in range";
 		break;
 	case HF_TAKES_TIME:
-		if (!read_time(value, k->least, &number))
+		if (!hf_import_time(value, k->least, &number))
 			return k->least ? "a time above 0 seconds" : "a time in seconds";
 		break;
 	case HF_TAKES_ANY:

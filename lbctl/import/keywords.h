@@ -42,7 +42,15 @@ struct hf_keyword {
 #define HF_NO_ENGINE                                                                           \
 	"calls are distributed by the client's address, not by Call-ID, so all backends must " \
 	"know all calls"
+#define HF_NO_CHECKSUM	"Holdfast's tunnels have no option for checksums"
 #define HF_NO_THRESHOLD "Holdfast does not limit connections to backends; limit them on the server"
+
+/* Notes about keywords that several blocks have. */
+#define HF_NO_SCRIPTS "Holdfast runs no scripts on changes; `lbctl events --follow` reports them"
+#define HF_NO_MAIL    "Holdfast sends no mail; let Prometheus alert (docs/operation/monitoring.md)"
+#define HF_ALPHA                                                                                   \
+	"a backend that is added serves after its first passed check, as with alpha; when a node " \
+	"starts, backends serve until checks fail"
 
 /* delay_loop and other times that virtual servers, real servers and checkers can have. The target
  * is a struct hf_check_times. */
@@ -76,6 +84,16 @@ bool hf_import_mask(const char *text, bool is_ipv4, struct hf_persistence *persi
 
 /* Whether the text is one of `choices`, which are separated by blanks. */
 bool hf_import_is_choice(const char *choices, const char *text);
+
+/* Whether the statement begins with one of `keywords`, which are separated by blanks. */
+bool hf_import_is_keyword(const struct hf_statement *s, const char *keywords);
+
+/* The place of the block's first statement with such a keyword and this value, or else the block's.
+ */
+struct hf_place hf_import_place_in(struct hf_place block, const char *keywords, const char *value);
+
+/* Parses seconds as milliseconds. `least` is as for HF_TAKES_TIME. */
+bool hf_import_time(const char *text, uint32_t least, uint32_t *ms);
 
 /* Returns the statement's second word, or "". */
 const char *hf_import_value(const struct hf_statement *s);

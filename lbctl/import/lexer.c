@@ -80,6 +80,7 @@ static void add_statement(struct lexer *l, const char *text, size_t length)
 	struct hf_statement *s = hf_import_allocate(l->import, sizeof(*s));
 
 	s->place = l->place;
+	s->place.statement = s;
 	s->parent = l->block;
 	s->word_count = hf_import_split(l->import, text, length, &s->words);
 	if (!s->word_count)
@@ -426,7 +427,7 @@ static bool clean_line(char *line)
 
 static void take_file(struct lexer *l, const char *name, const char *text)
 {
-	l->place = (struct hf_place){ name, 0 };
+	l->place = (struct hf_place){ .file = name };
 	while (*text && !l->is_over) {
 		size_t length = strcspn(text, "\n");
 		char *line = hf_import_copy(l->import, text, length);
@@ -455,7 +456,8 @@ const struct hf_statement *hf_import_read(struct hf_import *import, const char *
 		define(&l, "_INSTANCE", strlen("_INSTANCE"), id, strlen(id));
 	take_file(&l, name, text);
 	if (l.block != root && !l.is_over)
-		HF_CHANGE(import, l.block->place,
+		HF_CHANGE(import,
+			  ((struct hf_place){ l.block->place.file, l.block->place.line, NULL }),
 			  "the block of %s has no '}', and ends with the file", l.block->words[0]);
 	if (l.condition.line && !id)
 		HF_CHANGE(import, l.condition,

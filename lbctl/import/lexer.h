@@ -12,6 +12,7 @@ struct hf_statement {
 	const char **words; /* the keyword first */
 	uint32_t word_count;
 	bool has_block;
+	bool is_carried, is_reported;	   /* audit.h */
 	struct hf_statement *first, *last; /* of the block */
 	struct hf_statement *next, *parent;
 };

@@ -12,6 +12,8 @@
 #define RESOURCES_MOST 2000
 #define MOST_HOPS      255 /* MetalLB sets no limit for a multihop session */
 
+#define WAS_READ "\nread" /* a key that marks a resource */
+
 #define GET(object, key) json_object_get(object, key)
 #define EACH_OF(entry, list) \
 	for (size_t i_##entry = 0; ((entry) = json_array_get(list, i_##entry)); i_##entry++)
@@ -40,7 +42,8 @@ static bool has_text(const json_t *object, const char *key, const char *text)
 static void note_resource(const struct metallb *m, enum hf_import_verdict verdict, const char *text)
 {
 	const struct hf_place place = { m->file,
-					json_integer_value(GET(m->resource, HF_RESOURCE_LINE)) };
+					json_integer_value(GET(m->resource, HF_RESOURCE_LINE)),
+					NULL };
 
 	hf_import_note(m->import, place, verdict, "%s %s: %s", hf_json_text(m->resource, "kind"),
 		       name_resource(m->resource), text);
@@ -384,12 +387,31 @@ static void compare_announcements(struct metallb *m, json_t *spec)
 static void import_each(struct metallb *m, const char *kind,
 			void (*take)(struct metallb *m, json_t *spec))
 {
+	json_t *resource;
+
+	EACH_OF (resource, m->resources) {
+		m->resource = resource;
+		if (!has_text(resource, "kind", kind))
+			continue;
+		take(m, GET(resource, "spec"));
+		json_object_set(resource, WAS_READ, json_true());
+	}
+}
+
+static void report_unread(struct metallb *m)
+{
 	const json_t *resource;
 
 	EACH_OF (resource, m->resources) {
 		m->resource = resource;
-		if (has_text(resource, "kind", kind))
-			take(m, GET(resource, "spec"));
+		if (GET(resource, WAS_READ) || !GET(resource, "kind"))
+			continue;
+		if (has_text(resource, "kind", "BFDProfile"))
+			NOTE(m, CHANGED, "left out; all BFD sessions have the same settings");
+		else if (strstr(hf_json_text(resource, "apiVersion"), "metallb.io/"))
+			NOTE(m, LOST, "this kind has no counterpart");
+		else
+			NOTE(m, CHANGED, "left out; only MetalLB's own kinds are read");
 	}
 }
 
@@ -408,6 +430,7 @@ static void import_resources(struct metallb *m)
 	import_each(m, "BGPAdvertisement", import_bgp_advertisement);
 	import_each(m, "BGPPeer", import_peer);
 	import_each(m, "IPAddressPool", compare_announcements);
+	report_unread(m);
 	if (json_array_size(m->peers) && !uses_bgp(m))
 		HF_LOSE(m->import, whole,
 			"the peers are left out, because no pool has a BGPAdvertisement");

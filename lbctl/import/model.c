@@ -61,6 +61,15 @@ void hf_import_remove(struct hf_import *import, struct hf_virtual_server *server
 	memmove(server, server + 1, behind * sizeof(*server));
 }
 
+uint32_t *hf_import_timeout(struct hf_import *import, const char *name)
+{
+	if (strcmp(name, "tcp") == 0)
+		return &import->timeouts.tcp;
+	if (strcmp(name, "tcpfin") == 0)
+		return &import->timeouts.tcp_closing;
+	return strcmp(name, "udp") == 0 ? &import->timeouts.udp : NULL;
+}
+
 const char *hf_import_name_protocol(enum hf_virtual_protocol protocol)
 {
 	static const char *const names[] = {

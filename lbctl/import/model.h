@@ -61,6 +61,8 @@ struct hf_checker {
 	uint32_t command_count;
 	uint32_t command_timeout; /* seconds */
 	bool is_tried;		  /* as the pool's check; if it was not taken, a note says why */
+	bool is_taken;		  /* it is the pool's check, or equal to it except for its times */
+	const char *cert_file, *key_file;
 	struct hf_checker *next;
 };
 
@@ -73,6 +75,7 @@ struct hf_real_server {
 	uint32_t port;			    /* 0: that of the virtual server */
 	bool has_own_port;		    /* it differs from the virtual server's */
 	uint32_t weight;		    /* UINT32_MAX: not set */
+	uint32_t written_weight;	    /* in keepalived.conf, before it is scaled */
 	struct hf_forwarding_method method; /* place.line 0: not set */
 	struct hf_check_times times;
 	const char *host; /* for HTTP checks */
@@ -114,8 +117,9 @@ struct hf_virtual_server {
 	bool has_affinity; /* by so many bits of the client's address: */
 	uint32_t client_ipv4_bits, client_ipv6_bits;
 	bool is_one_packet;
-	bool is_marked;	 /* selected by a firewall mark, not by addresses */
-	uint32_t quorum; /* sum of weights; 0: not set */
+	bool ignores_weights; /* its scheduler does, although they differ */
+	bool is_marked;	      /* selected by a firewall mark, not by addresses */
+	uint32_t quorum;      /* sum of weights; 0: not set */
 	struct hf_place quorum_place;
 	uint32_t min_backends; /* 0: not set */
 	uint32_t weight;       /* of real servers without one */
@@ -142,6 +146,9 @@ struct hf_virtual_address *hf_import_address(struct hf_virtual_server *server,
 
 /* Removes a virtual server from the array, and moves the following ones up. */
 void hf_import_remove(struct hf_import *import, struct hf_virtual_server *server);
+
+/* Returns the time-out that lvs_timeouts calls so, or NULL. */
+uint32_t *hf_import_timeout(struct hf_import *import, const char *name);
 
 /* Returns "tcp", "udp" or "sctp", or "any" for HF_VIRTUAL_NONE. */
 const char *hf_import_name_protocol(enum hf_virtual_protocol protocol);

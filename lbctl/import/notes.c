@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbctl/import/lexer.h"
 #include "lbctl/import/model.h"
 #include "lbctl/memory.h"
 
@@ -37,6 +38,8 @@ void hf_import_note(struct hf_import *import, struct hf_place place, enum hf_imp
 	import->notes = hf_import_grow(import->notes, import->note_count, sizeof(*import->notes));
 	note = &import->notes[import->note_count++];
 	import->count_of[verdict]++;
+	if (place.statement)
+		place.statement->is_reported = true;
 	va_start(arguments, format);
 	*note = (struct hf_import_note){ place, verdict, hf_write_text(format, arguments) };
 	va_end(arguments);

@@ -14,6 +14,7 @@
 struct hf_place {
 	const char *file;
 	uint32_t line;
+	struct hf_statement *statement; /* a line may have several (lexer.h); NULL: none is meant */
 };
 
 enum hf_import_verdict {
@@ -48,7 +49,9 @@ struct hf_import {
 	uint32_t count_of[HF_IMPORT_REFUSED + 1]; /* notes, by verdict */
 	struct hf_virtual_server *servers;	  /* model.h */
 	uint32_t server_count;
-	uint32_t backend_count; /* that are written (fit.c) */
+	uint32_t backend_count;		  /* that are written (fit.c) */
+	const struct hf_statement *root;  /* keepalived's file; NULL: another kind */
+	const char *cert_file, *key_file; /* that SSL_GET presents; NULL: none */
 	struct hf_lvs_timeouts timeouts;
 	uint32_t vip_lengths[8]; /* lengths of the VIPs' prefixes (group.c); 0: unused */
 	bool (*is_own)(const struct hf_address *address); /* of this host; NULL: none is */

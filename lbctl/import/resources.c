@@ -116,7 +116,7 @@ json_t *hf_resources_read(struct hf_import *import, const char *file, const char
 			    0)
 			json_array_extend(all, document);
 	if (r.problem)
-		hf_import_note(import, (struct hf_place){ file, r.parser.mark.line + 1 },
+		hf_import_note(import, (struct hf_place){ file, r.parser.mark.line + 1, NULL },
 			       HF_IMPORT_REFUSED, "invalid YAML: %s", r.problem);
 	yaml_parser_delete(&r.parser);
 	json_decref(r.anchors);

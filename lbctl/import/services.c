@@ -101,6 +101,9 @@ static void lose_twin(struct hf_import *import, const struct service *now,
 			"%s: the service in line %u has this address, and services of SCTP have no "
 			"ports; use another address",
 			NAME(a), twin->address->place.line);
+	else
+		HF_CHANGE(import, a->place, "%s: the SCTP service of line %u has all ports",
+			  NAME(a), twin->address->place.line);
 }
 
 /* Whether the address can be a service. Services may overlap, because the most specific one counts,

@@ -13,9 +13,6 @@
 #define GROUPS_MAX	HF_CONFIG_ARP_VIPS_MAX /* of instances that are read, with or without VIPs */
 #define EXAMPLE_SERVER	0xc0000215U	       /* 192.0.2.21 */
 
-#define NOTIFY                                                                        \
-	"notify notify_master notify_backup notify_fault notify_stop notify_deleted " \
-	"notify_master_rx_lower_pri"
 #define NO_NOTIFY                                                                             \
 	"Holdfast runs no scripts on changes, so the service must be ready on both servers; " \
 	"`lbctl events --follow` reports a switch-over"
@@ -43,13 +40,7 @@ const struct hf_statement *hf_import_find(const struct hf_statement *block, cons
 	return NULL;
 }
 
-static bool is_keyword(const struct hf_statement *s, const char *keywords)
-{
-	return !strchr(s->words[0], ' ') && hf_import_is_choice(keywords, s->words[0]);
-}
-
-/* Parses ADDRESS or ADDRESS/LENGTH. */
-static bool read_address(const char *word, struct hf_address *address)
+bool hf_import_vrrp_address(const char *word, struct hf_address *address)
 {
 	return hf_address_parse(HF_FORMAT("%.*s", (int)strcspn(word, "/"), word), address) == 0;
 }
@@ -84,7 +75,7 @@ static void take_vip(struct reading *r, const struct hf_statement *s)
 	struct hf_vrrp_vip vip = { .place = s->place }, **last = &r->group->vips;
 	struct hf_import_host here = { .holds_vip = false };
 
-	if (!read_address(s->words[0], &vip.address)) {
+	if (!hf_import_vrrp_address(s->words[0], &vip.address)) {
 		hf_import_skip(r->import, s, "this is not an address");
 		return;
 	}
@@ -106,33 +97,34 @@ static void take_vip(struct reading *r, const struct hf_statement *s)
 	*last = memcpy(hf_import_allocate(r->import, sizeof(vip)), &vip, sizeof(vip));
 }
 
-/* Other keywords only tune VRRP itself, which Holdfast does not speak. */
+/* audit.c reports the other keywords. */
 static void take_setting(struct reading *r, const struct hf_statement *s)
 {
-	if (is_keyword(s, "virtual_ipaddress virtual_ipaddress_excluded")) {
+	if (hf_import_is_keyword(s, HF_VRRP_VIPS)) {
 		for (const struct hf_statement *line = s->first; line; line = line->next)
 			take_vip(r, line);
-	} else if (is_keyword(s, "unicast_peer")) {
+	} else if (hf_import_is_keyword(s, "unicast_peer")) {
 		for (const struct hf_statement *line = s->first;
 		     line && r->peer_count < HF_VRRP_SERVERS_MAX; line = line->next)
-			r->peer_count += read_address(line->words[0], &r->peers[r->peer_count]);
-	} else if (is_keyword(s, "track_script track_process")) {
+			r->peer_count +=
+				hf_import_vrrp_address(line->words[0], &r->peers[r->peer_count]);
+	} else if (hf_import_is_keyword(s, "track_script track_process")) {
 		hf_import_track(r->import, r->root, s, &r->group->check);
-	} else if (is_keyword(s, "nopreempt")) {
+	} else if (hf_import_is_keyword(s, "nopreempt")) {
 		r->group->stays = !r->is_master; /* keepalived ignores it then */
-	} else if (is_keyword(s, NOTIFY)) {
+	} else if (hf_import_is_keyword(s, HF_VRRP_NOTIFY)) {
 		HF_LOSE(r->import, s->place, "%s: " NO_NOTIFY, s->words[0]);
-	} else if (is_keyword(s, "track_interface track_file track_bfd")) {
+	} else if (hf_import_is_keyword(s, "track_interface track_file track_bfd")) {
 		HF_LOSE(r->import, s->place,
 			"%s: only the VIP's own interface counts; add the rest to the pool's check",
 			s->words[0]);
-	} else if (is_keyword(s, "virtual_routes virtual_rules")) {
+	} else if (hf_import_is_keyword(s, "virtual_routes virtual_rules")) {
 		HF_LOSE(r->import, s->place, "%s: Holdfast moves none; add them on both servers",
 			s->words[0]);
-	} else if (is_keyword(s, "use_vmac use_ipvlan")) {
+	} else if (hf_import_is_keyword(s, "use_vmac use_ipvlan")) {
 		HF_CHANGE(r->import, s->place, "%s: a VIP has the MAC address of its holder",
 			  s->words[0]);
-	} else if (is_keyword(s, "preempt_delay")) {
+	} else if (hf_import_is_keyword(s, "preempt_delay")) {
 		HF_CHANGE(r->import, s->place,
 			  "preempt_delay: traffic goes back after `rise` passed checks");
 	}
@@ -148,7 +140,7 @@ static void take_instance(struct reading *r, const struct hf_statement *instance
 
 	r->interface = interface ? hf_import_value(interface) : NULL;
 	r->is_master |= hf_import_find(instance, "state", "MASTER") != NULL;
-	if (source && !r->group->vips && read_address(hf_import_value(source), &own))
+	if (source && !r->group->vips && hf_import_vrrp_address(hf_import_value(source), &own))
 		r->own = own;
 	if (r->peer_count && hf_import_find(instance, "unicast_peer", NULL))
 		r->peer_count = 0; /* the same servers, on another network */
@@ -255,7 +247,7 @@ static bool is_member(const struct hf_statement *sync_group, const struct hf_sta
 static bool is_in_sync_group(const struct hf_statement *root, const struct hf_statement *instance)
 {
 	for (const struct hf_statement *s = root->first; s; s = s->next)
-		if (is_keyword(s, "vrrp_sync_group") && is_member(s, instance))
+		if (hf_import_is_keyword(s, "vrrp_sync_group") && is_member(s, instance))
 			return true;
 	return false;
 }
@@ -273,9 +265,9 @@ static void take_group(struct hf_import *import, const struct hf_statement *root
 	r.group->place = block->place;
 	name_group(import, r.group, hf_import_value(block));
 	take_instance(&r, block);
-	for (const struct hf_statement *s = root->first; s && is_keyword(block, "vrrp_sync_group");
-	     s = s->next)
-		if (is_keyword(s, "vrrp_instance") && is_member(block, s))
+	for (const struct hf_statement *s = root->first;
+	     s && hf_import_is_keyword(block, "vrrp_sync_group"); s = s->next)
+		if (hf_import_is_keyword(s, "vrrp_instance") && is_member(block, s))
 			take_instance(&r, s);
 	list_servers(&r);
 	if (r.group->vips)
@@ -289,50 +281,18 @@ void hf_import_vrrp(struct hf_import *import, const struct hf_statement *root)
 	uint32_t count = 0;
 
 	for (const struct hf_statement *s = root->first; s; s = s->next)
-		if (is_keyword(s, "vrrp_sync_group vrrp_instance") && ++count > GROUPS_MAX) {
+		if (hf_import_is_keyword(s, "vrrp_sync_group vrrp_instance") &&
+		    ++count > GROUPS_MAX) {
 			hf_import_note(import, s->place, HF_IMPORT_REFUSED,
 				       "more than %d instances and groups of VRRP", GROUPS_MAX);
 			return;
 		}
 	for (const struct hf_statement *s = root->first; s; s = s->next)
-		if (is_keyword(s, "vrrp_sync_group") ||
-		    (is_keyword(s, "vrrp_instance") && !is_in_sync_group(root, s)))
+		if (hf_import_is_keyword(s, "vrrp_sync_group") ||
+		    (hf_import_is_keyword(s, "vrrp_instance") && !is_in_sync_group(root, s)))
 			take_group(import, root, s);
 	for (struct hf_vrrp_group *g = import->groups; g; g = g->next) {
 		complete_servers(import, g);
 		explain_group(import, g);
-	}
-}
-
-static bool has_virtual_server(const struct hf_import *import, const struct hf_address *vip)
-{
-	HF_EACH_IN (s, import->servers, import->server_count)
-		HF_EACH_IN (a, s->addresses, s->address_count)
-			if (hf_prefix_contains(&a->vips, vip))
-				return true;
-	return false;
-}
-
-void hf_import_vrrp_beside_servers(struct hf_import *import, const struct hf_statement *root)
-{
-	struct hf_address vip;
-
-	for (const struct hf_statement *s = root->first; s; s = s->next) {
-		const struct hf_statement *list =
-			is_keyword(s, "vrrp_instance")
-				? hf_import_find(s, "virtual_ipaddress", NULL)
-				: NULL;
-
-		if (is_keyword(s, "vrrp_instance"))
-			HF_CHANGE(import, s->place,
-				  "vrrp_instance %s: nodes announce the VIPs by ARP or BGP instead "
-				  "(docs/setup/arp.md)",
-				  hf_import_value(s));
-		for (const struct hf_statement *line = list ? list->first : NULL;
-		     line && import->is_replacing; line = line->next)
-			if (read_address(line->words[0], &vip) && !has_virtual_server(import, &vip))
-				HF_LOSE(import, line->place,
-					"%s has no virtual server, so no node will answer for it",
-					line->words[0]);
 	}
 }

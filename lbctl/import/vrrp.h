@@ -9,6 +9,12 @@
 
 #define HF_VRRP_SERVERS_MAX 16
 
+/* Keywords. */
+#define HF_VRRP_VIPS "virtual_ipaddress virtual_ipaddress_excluded"
+#define HF_VRRP_NOTIFY                                                                \
+	"notify notify_master notify_backup notify_fault notify_stop notify_deleted " \
+	"notify_master_rx_lower_pri"
+
 struct hf_vrrp_vip {
 	struct hf_place place;
 	struct hf_address address;
@@ -16,9 +22,15 @@ struct hf_vrrp_vip {
 	struct hf_vrrp_vip *next;
 };
 
+struct hf_vrrp_script {
+	const struct hf_statement *use, *definition;
+	const struct hf_vrrp_script *next;
+};
+
 /* All scripts and processes that a group tracks, as one command of the shell. */
 struct hf_vrrp_check {
-	const char *command; /* NULL: it tracks nothing */
+	const char *command;		      /* NULL: it tracks nothing */
+	const struct hf_vrrp_script *scripts; /* that the command runs */
 	uint32_t interval_ms, timeout_ms, fall, rise;
 	bool fails_closed; /* a server that fails gives the VIPs up, even if no other takes them */
 };
@@ -40,8 +52,8 @@ struct hf_vrrp_group {
 /* Reads the instances of a file without virtual servers into import->groups. */
 void hf_import_vrrp(struct hf_import *import, const struct hf_statement *root);
 
-/* For a file with virtual servers: adds a note for each address of VRRP that none of them has. */
-void hf_import_vrrp_beside_servers(struct hf_import *import, const struct hf_statement *root);
+/* Parses ADDRESS or ADDRESS/LENGTH. */
+bool hf_import_vrrp_address(const char *word, struct hf_address *address);
 
 /* Adds the scripts or processes of a block such as track_script to the check (vrrp_checks.c). */
 void hf_import_track(struct hf_import *import, const struct hf_statement *root,

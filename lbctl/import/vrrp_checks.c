@@ -100,7 +100,7 @@ static void add_times(struct hf_vrrp_check *check, const struct tracked *t)
 	const uint32_t timeout = t->timeout_ms ? MAX(t->timeout_ms, INTERVAL_LEAST) : interval;
 
 	check->interval_ms = MAX(check->interval_ms, interval);
-	check->timeout_ms = MAX(check->timeout_ms, MIN(timeout, interval));
+	check->timeout_ms = MAX(check->timeout_ms, MIN(timeout, INTERVAL_MOST));
 	check->fall = MAX(check->fall, MIN(t->fall, STREAK_MOST));
 	check->rise = MAX(check->rise, MIN(t->rise, STREAK_MOST));
 }
@@ -118,6 +118,7 @@ static void track_one(struct hf_import *import, const struct hf_statement *use,
 		      const struct hf_statement *definition, struct hf_vrrp_check *check)
 {
 	struct tracked t = { .weight = "0", .interval_ms = 1000, .fall = 1, .rise = 1 };
+	const struct hf_vrrp_script script = { use, definition, check->scripts };
 	HF_SCOPED char *command = NULL;
 
 	hf_import_walk(import, tracked_keywords, &t, definition);
@@ -133,6 +134,8 @@ static void track_one(struct hf_import *import, const struct hf_statement *use,
 	}
 	add_command(import, check, command);
 	add_times(check, &t);
+	check->scripts =
+		memcpy(hf_import_allocate(import, sizeof(script)), &script, sizeof(script));
 	if (strtol(t.weight, NULL, 10) == 0)
 		check->fails_closed = true;
 	else

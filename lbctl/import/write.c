@@ -122,7 +122,7 @@ static void write_check(const struct hf_checker *c, FILE *out)
 	};
 
 	fprintf(out, "      check:\n          type: %s\n", types[c->type]);
-	fprintf(out, "          interval: %g\n          timeout: %g\n",
+	fprintf(out, "          interval: %.7g\n          timeout: %.7g\n",
 		c->times.delay_loop / 1000.0, c->times.connect_timeout / 1000.0);
 	fprintf(out, "          fall: %u\n          rise: 1\n", c->times.retry);
 	if (c->port)
@@ -133,6 +133,8 @@ static void write_check(const struct hf_checker *c, FILE *out)
 		fprintf(out, "          status: %u", c->status_least);
 		fprintf(out, c->status_most > c->status_least ? "-%u\n" : "\n", c->status_most);
 		write_key(out, "body", c->regex);
+		write_key(out, "cert_file", c->cert_file);
+		write_key(out, "key_file", c->key_file);
 	} else if (c->type == HF_CHECKER_DNS) {
 		write_key(out, "query", c->query);
 	} else if (c->type == HF_CHECKER_UDP) {
@@ -245,7 +247,7 @@ static void write_vrrp_command(const char *command, FILE *out)
 
 static void write_vrrp_pool(const struct hf_vrrp_group *g, FILE *out)
 {
-	static const struct hf_vrrp_check of_host = { "/bin/true", 1000, 1000, 3, 1, false };
+	static const struct hf_vrrp_check of_host = { "/bin/true", NULL, 1000, 1000, 3, 1, false };
 	const struct hf_vrrp_check *c = g->check.command ? &g->check : &of_host;
 	char text[HF_ADDRESS_TEXT], name[HF_ADDRESS_TEXT];
 

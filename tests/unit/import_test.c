@@ -65,7 +65,7 @@ static const char *const names[] = {
 	"wrong.conf",	 "services.conf", "affinity.conf",  "globals.conf",  "saved.rules",
 	"by_hand.rules", "wrong.rules",	  "skipped.conf",   "commands.conf", "binary.conf",
 	"failures.conf", "methods.conf",  "only_vrrp.conf", "unclosed.conf", "only_include.conf",
-	"cleared.rules", "vrrp.conf",
+	"cleared.rules", "vrrp.conf",	  "times.conf",
 };
 
 #define NAMES (sizeof(names) / sizeof(names[0]))

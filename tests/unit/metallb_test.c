@@ -34,6 +34,9 @@ static const struct {
 	{ POOL BY_BGP PEER("enableGracefulRestart: true"), "enableGracefulRestart has no", 1, 0 },
 	{ POOL BY_BGP PEER("peerPort: x"), "peerPort must be", 0, 1 },
 	{ POOL PEER("") RESOURCE("BGPAdvertisement", "communities: [vpn]"), "not defined", 0, 1 },
+	{ POOL RESOURCE("AddressPool, apiVersion: metallb.io/v1beta1", ""), "this kind has no", 1,
+	  0 },
+	{ POOL RESOURCE("BFDProfile", "echoMode: true"), "BFDProfile a: left out", 0, 0 },
 	{ "kind: ConfigMap", "no IPAddressPool", 0, 1 },
 	{ POOL "---\na: [", "invalid YAML", 0, 1 },
 };

@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/import/audit.h"
+
+#include <string.h>
+
+#include "lbctl/memory.h"
+
+#define NAMED_MOST 20 /* statements of a block that its note names */
+
+#define CHANGED HF_IMPORT_CHANGED
+#define LOST	HF_IMPORT_LOST
+
+/* This table only chooses the words of a note, not whether there is one. The first row that fits
+ * counts. NULL fits any block or keyword. */
+static const struct reason {
+	const char *blocks, *keywords;
+	enum hf_import_verdict verdict;
+	const char *text;
+} reasons[] = {
+	{ NULL, "virtual_server real_server", LOST,
+	  "it is inside another block; is a '}' missing?" },
+	{ NULL, "vrrp_instance", LOST, "it is inside another block, or its group has no address" },
+	{ NULL,
+	  "notification_email notification_email_from smtp_server smtp_connect_timeout smtp_alert",
+	  CHANGED, HF_NO_MAIL },
+	{ NULL,
+	  HF_VRRP_NOTIFY " startup_script shutdown_script notify_fifo_script "
+			 "vrrp_notify_fifo_script lvs_notify_fifo_script",
+	  LOST, HF_NO_SCRIPTS },
+	{ NULL, "static_ipaddress static_routes static_rules virtual_routes virtual_rules", LOST,
+	  "add these to the network configuration of each node" },
+	{ NULL, "net_namespace net_namespace_ipvs", LOST,
+	  "start Holdfast's units in that namespace, with NetworkNamespacePath" },
+	{ NULL, "lvs_sync_daemon lvs_sync_daemon_interface", CHANGED,
+	  "nodes always share their flows" },
+	{ "global_defs", NULL, CHANGED, "it is a setting of keepalived itself" },
+
+	{ NULL, "track_script track_process track_bfd", LOST,
+	  "a node has the VIPs while it can serve them; `lbctl drain node` moves them" },
+	{ NULL, "priority", CHANGED, "Holdfast has no priorities" },
+	{ NULL, "authentication", CHANGED, "nodes use the cluster's key" },
+	{ "vrrp_instance vrrp_sync_group", NULL, CHANGED, "Holdfast does not use VRRP" },
+	{ "unicast_peer", NULL, CHANGED, "the pool has other backends" },
+	{ "group", NULL, CHANGED, "there is no such instance" },
+	{ "vrrp_script vrrp_track_process", "weight", CHANGED, "Holdfast has no priorities" },
+	{ "vrrp_script vrrp_track_process", NULL, CHANGED,
+	  "only the check's command, `fall` and `rise` decide when a server is up" },
+	{ NULL,
+	  "vrrp_script vrrp_track_process vrrp_track_file track_file track_group bfd_instance "
+	  "virtual_server_group SSL",
+	  CHANGED, "no pool uses it" },
+	{ NULL, "garp_group linkbeat_use_polling linkbeat_interfaces interface_up_down_delays",
+	  CHANGED, "Holdfast does not use VRRP" },
+
+	{ "SSL", "ca", CHANGED, "checks do not verify certificates" },
+	{ "SSL", NULL, LOST,
+	  "set the check's `cert_file` and `key_file`, with full paths and no passphrase" },
+	{ NULL, "delay_before_retry fast_recovery", CHANGED,
+	  "a failed check is repeated within its `interval`" },
+	{ NULL, "warmup", CHANGED, "the first checks are spread over one `interval`" },
+	{ NULL, "alpha", CHANGED, HF_ALPHA },
+	{ NULL, "http_protocol", CHANGED,
+	  "checks use HTTP/1.1, or HTTP/2 if a TLS server offers it" },
+	{ "DNS_CHECK", "type", CHANGED,
+	  "the check asks for an address, and passes without one; `record` demands a type" },
+	{ NULL, "connect_ip", CHANGED,
+	  "checks go to the VIP at each backend, unless you set `through: address`" },
+	{ NULL, "status_code", LOST, "a check has one range; widen its `status`" },
+	{ NULL, "virtualhost", CHANGED, "the pool's check has another `host`, or none" },
+	{ NULL, "delay_loop connect_timeout retry", CHANGED, "the pool has no check" },
+	{ NULL, "inhibit_on_failure sorry_server_inhibit", CHANGED,
+	  "the pool's `on_down` decides for all its backends" },
+	{ NULL,
+	  "lb_algo lvs_sched lb_kind lvs_method sorry_server_lvs_method protocol weight quorum "
+	  "sorry_server persistence_timeout persistence_granularity ip_family ops sh-port mh-port "
+	  "sh-fallback mh-fallback flag-1 flag-2 connect_port path name misc_path enable_sni",
+	  CHANGED, "other settings replace it, or leave it without effect" },
+	{ NULL,
+	  "snmp_name log_all_failures regex_stack hashed flag-3 instance child_wait_time "
+	  "use_pid_dir namespace_with_ipsets",
+	  CHANGED, "it is a setting of keepalived itself" },
+	{ "TCP_CHECK HTTP_GET SSL_GET SMTP_CHECK DNS_CHECK UDP_CHECK url", NULL, LOST,
+	  "a check of type command can do more" },
+	{ NULL, NULL, LOST, "Holdfast has no such setting" },
+};
+
+void hf_audit_carry(struct hf_import *import, const struct hf_statement *s, uint32_t values)
+{
+	if (s->word_count - 1 > values)
+		HF_CHANGE(import, s->place, "%s: the words from \"%s\" on are not carried over",
+			  s->words[0], s->words[values + 1]);
+	for (struct hf_statement *at = s->place.statement; at; at = at->parent)
+		at->is_carried = true;
+}
+
+void hf_audit_block(const struct hf_translated *result, const struct hf_comparison *table,
+		    const struct hf_statement *block)
+{
+	hf_audit_carry(result->import, block, HF_ANY_VALUES);
+	for (const struct hf_statement *s = block->first; s; s = s->next)
+		for (const struct hf_comparison *c = table; c->keywords; c++)
+			if (hf_import_is_keyword(s, c->keywords) && c->holds(result, s))
+				hf_audit_carry(result->import, s, c->values);
+}
+
+bool hf_audit_is_last(const struct hf_translated *result, const struct hf_statement *s)
+{
+	(void)result;
+	for (const struct hf_statement *later = s->next; later; later = later->next)
+		if (strcmp(later->words[0], s->words[0]) == 0)
+			return false;
+	return true;
+}
+
+static void report_difference(struct hf_import *import, const struct hf_statement *s,
+			      const char *key, double value)
+{
+	if (!s->is_reported)
+		HF_CHANGE(import, s->place, "%s %s: the pool has one check, with `%s: %.7g`",
+			  s->words[0], hf_import_value(s), key, value);
+}
+
+bool hf_audit_time(struct hf_import *import, const struct hf_statement *s, const char *key,
+		   uint32_t ms)
+{
+	uint32_t written;
+
+	if (hf_import_time(hf_import_value(s), 0, &written) && written == ms)
+		return true;
+	report_difference(import, s, key, ms / 1000.0);
+	return false;
+}
+
+bool hf_audit_count(struct hf_import *import, const struct hf_statement *s, const char *key,
+		    uint32_t count, uint32_t offset)
+{
+	uint32_t written;
+
+	if (hf_import_number(hf_import_value(s), 0, 0, &written) && written + offset == count)
+		return true;
+	report_difference(import, s, key, count);
+	return false;
+}
+
+static bool reason_fits(const struct reason *r, const struct hf_statement *s)
+{
+	return (!r->keywords || hf_import_is_keyword(s, r->keywords)) &&
+	       (!r->blocks ||
+		(s->parent->word_count && hf_import_is_keyword(s->parent, r->blocks)));
+}
+
+/* Values are not quoted, because they may be passwords. */
+static void report_dropped(struct hf_import *import, const struct hf_statement *s)
+{
+	const struct hf_statement *inner = s->first;
+	const struct reason *r = reasons;
+	HF_SCOPED char *name = NULL;
+
+	while (!reason_fits(r, s))
+		r++;
+	hf_append_text(&name, "%s", s->words[0]);
+	for (int i = 0; inner && i < NAMED_MOST; inner = inner->next, i++)
+		hf_append_text(&name, "%s%s", i ? ", " : " { ", inner->words[0]);
+	if (s->first)
+		hf_append_text(&name, "%s }", inner ? ", ..." : "");
+	hf_import_note(import, s->place, r->verdict, "%s: left out; %s", name, r->text);
+}
+
+static void report_rest(struct hf_import *import, const struct hf_statement *block)
+{
+	for (const struct hf_statement *s = block->first; s; s = s->next)
+		if (s->is_carried)
+			report_rest(import, s);
+		else if (!s->is_reported)
+			report_dropped(import, s);
+}
+
+void hf_audit(struct hf_import *import)
+{
+	hf_audit_servers(import);
+	hf_audit_vrrp(import);
+	report_rest(import, import->root);
+}

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Compares the statements of VRRP with the pools that are written (audit.h). */
+#include <string.h>
+
+#include "lbctl/import/audit.h"
+
+static bool has_script_interval(const struct hf_translated *r, const struct hf_statement *s)
+{
+	return hf_audit_time(r->import, s, "interval", r->group->check.interval_ms);
+}
+
+static bool has_script_timeout(const struct hf_translated *r, const struct hf_statement *s)
+{
+	return hf_audit_time(r->import, s, "timeout", r->group->check.timeout_ms);
+}
+
+static bool has_fall(const struct hf_translated *r, const struct hf_statement *s)
+{
+	return hf_audit_count(r->import, s, "fall", r->group->check.fall, 0);
+}
+
+static bool has_rise(const struct hf_translated *r, const struct hf_statement *s)
+{
+	return hf_audit_count(r->import, s, "rise", r->group->check.rise, 0);
+}
+
+static bool has_no_weight(const struct hf_translated *r, const struct hf_statement *s)
+{
+	return strcmp(hf_import_value(s), "0") == 0 && r->group->check.fails_closed;
+}
+
+static const struct hf_comparison of_scripts[] = {
+	{ "script", HF_ANY_VALUES, hf_audit_is_last },
+	{ "process", 1, hf_audit_is_last },
+	{ "interval", 1, has_script_interval },
+	{ "timeout", 1, has_script_timeout },
+	{ "fall", 1, has_fall },
+	{ "rise", 1, has_rise },
+	{ "weight", 1, has_no_weight },
+	{ 0 },
+};
+
+static bool names_server(const struct hf_vrrp_group *g, const char *word)
+{
+	struct hf_address address;
+
+	HF_EACH_IN (server, g->servers, g->server_count)
+		if (hf_import_vrrp_address(word, &address) && hf_address_equal(server, &address))
+			return true;
+	return false;
+}
+
+static bool has_own_server(const struct hf_translated *r, const struct hf_statement *s)
+{
+	return names_server(r->group, hf_import_value(s));
+}
+
+static bool audit_peers(const struct hf_translated *r, const struct hf_statement *s)
+{
+	for (const struct hf_statement *peer = s->first; peer; peer = peer->next)
+		if (names_server(r->group, peer->words[0]))
+			hf_audit_carry(r->import, peer, 0);
+	return true;
+}
+
+static bool has_no_preemption(const struct hf_translated *r, const struct hf_statement *s)
+{
+	(void)s;
+	return r->group->stays;
+}
+
+static bool has_preemption(const struct hf_translated *r, const struct hf_statement *s)
+{
+	(void)s;
+	return !r->group->stays;
+}
+
+/* A VIP without an interface is on a subnet of this host, where nodes find it by themselves. */
+static bool has_interface(const struct hf_translated *r, const struct hf_statement *s)
+{
+	for (const struct hf_vrrp_vip *vip = r->group->vips; vip; vip = vip->next)
+		if (!vip->interface || strcmp(vip->interface, hf_import_value(s)) == 0)
+			return true;
+	return false;
+}
+
+/* The group's own note says which server is active. */
+static bool has_state(const struct hf_translated *r, const struct hf_statement *s)
+{
+	return hf_import_is_choice("MASTER BACKUP", hf_import_value(s)) && hf_audit_is_last(r, s);
+}
+
+/* Its entries count one by one. */
+static bool is_list(const struct hf_translated *r, const struct hf_statement *s)
+{
+	(void)r;
+	return s->has_block;
+}
+
+static const struct hf_comparison of_instances[] = {
+	{ "interface", 1, has_interface },
+	{ "state", 1, has_state },
+	{ "unicast_src_ip mcast_src_ip", 1, has_own_server },
+	{ "unicast_peer", 0, audit_peers },
+	{ "nopreempt", 0, has_no_preemption },
+	{ "preempt", 0, has_preemption },
+	{ HF_VRRP_VIPS " track_script track_process group", 0, is_list },
+	{ 0 },
+};
+
+static void audit_vip(struct hf_import *import, const struct hf_statement *s)
+{
+	hf_audit_carry(import, s, strcmp(hf_import_value(s), "dev") == 0 ? 2 : 0);
+}
+
+static void audit_group(struct hf_import *import, const struct hf_vrrp_group *g)
+{
+	const struct hf_statement *members = hf_import_find(g->place.statement, "group", NULL);
+	const struct hf_translated r = { import, .group = g };
+
+	hf_audit_block(&r, of_instances, g->place.statement);
+	for (const struct hf_statement *s = import->root->first; s && members; s = s->next) {
+		const struct hf_statement *member =
+			hf_import_is_keyword(s, "vrrp_instance")
+				? hf_import_find(members, hf_import_value(s), NULL)
+				: NULL;
+
+		if (!member)
+			continue;
+		hf_audit_carry(import, member, 0);
+		hf_audit_block(&r, of_instances, s);
+	}
+	for (const struct hf_vrrp_vip *vip = g->vips; vip; vip = vip->next)
+		audit_vip(import, vip->place.statement);
+	for (const struct hf_vrrp_script *script = g->check.scripts; script;
+	     script = script->next) {
+		hf_audit_carry(import, script->use, 2);
+		hf_audit_block(&r, of_scripts, script->definition);
+	}
+}
+
+static bool has_service(const struct hf_import *import, const struct hf_address *vip)
+{
+	HF_EACH_IN (s, import->servers, import->server_count)
+		HF_EACH_IN (a, s->addresses, s->address_count)
+			if (!s->is_left_out && hf_prefix_contains(&a->vips, vip))
+				return true;
+	return false;
+}
+
+static bool audit_served_vips(const struct hf_translated *r, const struct hf_statement *s)
+{
+	struct hf_address vip;
+
+	for (const struct hf_statement *line = s->first; line; line = line->next)
+		if (!hf_import_vrrp_address(line->words[0], &vip))
+			hf_import_skip(r->import, line, "this is not an address");
+		else if (has_service(r->import, &vip))
+			hf_audit_carry(r->import, line, 0);
+		else
+			HF_LOSE(r->import, line->place,
+				"%s has no virtual server, so no node will answer for it",
+				line->words[0]);
+	return true;
+}
+
+void hf_audit_vrrp(struct hf_import *import)
+{
+	static const struct hf_comparison beside_servers[] = {
+		{ HF_VRRP_VIPS, 0, audit_served_vips },
+		{ 0 },
+	};
+
+	for (const struct hf_vrrp_group *g = import->groups; g; g = g->next)
+		audit_group(import, g);
+	for (const struct hf_statement *s = import->root->first; s && !import->groups;
+	     s = s->next) {
+		if (!hf_import_is_keyword(s, "vrrp_instance vrrp_sync_group"))
+			continue;
+		HF_CHANGE(
+			import, s->place,
+			"%s %s: nodes announce the VIPs by ARP or BGP instead (docs/setup/arp.md)",
+			s->words[0], hf_import_value(s));
+		hf_audit_block(&(struct hf_translated){ .import = import }, beside_servers, s);
+	}
+}
