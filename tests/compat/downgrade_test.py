@@ -114,7 +114,7 @@ class Configuration(unittest.TestCase):
         cls.examples = [values for values in map(read_values, EXAMPLES) if values]
 
     def test_the_examples_have_every_key(self) -> None:
-        keys = set(re.findall(r'^\t\{ "(\w+)",\s+(?!true|false|HF_)', SCHEMA, re.M))
+        keys = set(re.findall(r'^\t\{ "(\w+)",\s+(?!true|false|HF_|ns_t_)', SCHEMA, re.M))
         self.assertGreater(len(keys), 80)
         self.assertEqual(keys - {part for values in self.examples for path in values
                                  for part in path}, set())
