@@ -42,8 +42,7 @@ static bool has_host(const struct hf_translated *r, const struct hf_statement *s
 {
 	const struct hf_checker *c = r->server->check;
 
-	return c && (c->type == HF_CHECKER_HTTP || c->type == HF_CHECKER_HTTPS) &&
-	       says_text(s, c->host);
+	return c && says_text(s, c->host);
 }
 
 static bool has_on_down(const struct hf_translated *r, const struct hf_statement *s)
@@ -118,16 +117,6 @@ static bool has_http_version(const struct hf_translated *r, const struct hf_stat
 	return says_text(s, "1.1");
 }
 
-static bool has_payload(const struct hf_translated *r, const struct hf_statement *s)
-{
-	return says_text(s, r->server->check->payload);
-}
-
-static bool has_reply(const struct hf_translated *r, const struct hf_statement *s)
-{
-	return says_text(s, r->server->check->expected ?: "");
-}
-
 static const struct hf_comparison of_checkers[] = {
 	{ "connect_port", 1, has_check_port },
 	{ "connect_ip", 1, has_check_address },
@@ -138,8 +127,8 @@ static const struct hf_comparison of_checkers[] = {
 	{ "enable_sni", 0, hf_audit_is_last },
 	{ "name", 1, has_query },
 	{ "type", 1, has_query_type },
-	{ "payload", 1, has_payload },
-	{ "require_reply", 1, has_reply },
+	{ "payload", HF_ANY_VALUES, hf_audit_is_last },
+	{ "require_reply", HF_ANY_VALUES, hf_audit_is_last },
 	{ "misc_path", HF_ANY_VALUES, hf_audit_is_last },
 	{ 0 },
 };

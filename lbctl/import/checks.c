@@ -159,32 +159,39 @@ static const struct hf_keyword misc_keywords[] = {
 	{ .also = common_keywords },
 };
 
-/* Refuses a value with other characters than `digits`. */
-static void check_hex(struct hf_import *import, const struct hf_statement *s, const char *digits)
+/* Returns all words of the value as one text, or NULL without any. Refuses other characters than
+ * `digits`. */
+static const char *read_hex(struct hf_import *import, const struct hf_statement *s,
+			    const char *digits)
 {
+	size_t length = 0;
+	char *text, *end;
+
 	for (uint32_t i = 1; i < s->word_count; i++)
-		if (strspn(s->words[i], digits) != strlen(s->words[i]))
-			hf_import_refuse(import, s, "hex digits");
+		length += strlen(s->words[i]);
+	end = text = hf_import_allocate(import, length + 1);
+	for (uint32_t i = 1; i < s->word_count; i++)
+		end = stpcpy(end, s->words[i]);
+	if (strspn(text, digits) != length)
+		hf_import_refuse(import, s, "hex digits");
+	return length ? text : NULL;
 }
 
 static void take_payload(struct hf_import *import, void *target, const struct hf_statement *s)
 {
-	(void)target;
-	check_hex(import, s, "0123456789abcdefABCDEF ");
+	((struct hf_checker *)target)->payload = read_hex(import, s, "0123456789abcdefABCDEF ");
 }
 
 static void take_reply(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_checker *c = target;
 
-	check_hex(import, s, "0123456789abcdefABCDEFxX ");
+	c->expected = read_hex(import, s, "0123456789abcdefABCDEFxX ");
 	c->needs_reply = true;
-	if (s->word_count > 1)
-		c->expected = s->words[1];
 }
 
 static const struct hf_keyword udp_keywords[] = {
-	{ HF_KEYWORD("payload", TEXT), CHECKER(payload), .take = take_payload },
+	{ HF_KEYWORD("payload", TEXT), .take = take_payload },
 	{ HF_KEYWORD("require_reply", ANY), .take = take_reply },
 	{ HF_KEYWORD("min_reply_length max_reply_length", NUMBER) },
 	{ .also = connection_keywords },

@@ -206,16 +206,29 @@ static void note_slowness(struct hf_import *import, const struct hf_checker *c)
 			  c->name, (uint32_t)((uint64_t)t->delay_loop * t->retry / 1000));
 }
 
-/* Sets the port to 0 if it is that of the service, so that checks go to the VIP. SCTP services have
- * no port, so their checks need one. Returns false if there is none. */
-static bool fit_check_port(struct hf_import *import, const struct hf_virtual_server *server,
-			   const struct hf_real_server *real, struct hf_checker *c)
+/* 0: the service has all ports, or is one of SCTP. */
+static uint32_t port_of_service(const struct hf_virtual_server *server)
 {
-	uint32_t port = server->addresses[0].port;
-	uint32_t service = server->protocol == HF_VIRTUAL_SCTP ? 0 : port;
+	return server->protocol == HF_VIRTUAL_SCTP ? 0 : server->addresses[0].port;
+}
 
-	if (!c->port && !service)
-		c->port = real->port ? real->port : port;
+/* Checkers that are written alike may differ by what they inherit. */
+static void complete_checker(const struct hf_virtual_server *server,
+			     const struct hf_real_server *real, struct hf_checker *c)
+{
+	if (!c->host && (c->type == HF_CHECKER_HTTP || c->type == HF_CHECKER_HTTPS))
+		c->host = real->host ?: server->host;
+	if (!c->port && !port_of_service(server))
+		c->port = real->port ?: server->addresses[0].port;
+}
+
+/* Sets the port to 0 if it is that of the service, so that checks go to the VIP. Returns false if
+ * neither has a port. */
+static bool fit_check_port(struct hf_import *import, const struct hf_virtual_server *server,
+			   struct hf_checker *c)
+{
+	const uint32_t service = port_of_service(server);
+
 	if (!c->port && !service && c->type != HF_CHECKER_MISC) {
 		HF_LOSE(import, c->place, "%s: no port to check; add a check with `port`", c->name);
 		return false;
@@ -247,9 +260,7 @@ static bool fit_checker(struct hf_import *import, const struct hf_virtual_server
 			const struct hf_real_server *real, struct hf_checker *c)
 {
 	c->is_tried = true;
-	if (!c->host)
-		c->host = real->host ? real->host : server->host;
-	if (!fit_check_port(import, server, real, c) || !fit_kind(import, server, c))
+	if (!fit_check_port(import, server, c) || !fit_kind(import, server, c))
 		return false;
 	compare_address(import, server, real, c);
 	fit_times(server, real, c);
@@ -384,8 +395,10 @@ static void choose_on_down(struct hf_import *import, struct hf_virtual_server *s
 void hf_import_choose_check(struct hf_import *import, struct hf_virtual_server *server)
 {
 	for (uint32_t i = 0; i < server->real_count; i++)
-		for (struct hf_checker *c = server->reals[i].checkers; c; c = c->next)
+		for (struct hf_checker *c = server->reals[i].checkers; c; c = c->next) {
+			complete_checker(server, &server->reals[i], c);
 			share_command(import, &server->reals[i].address, c);
+		}
 	HF_EACH_IN (real, server->reals, server->real_count) {
 		for (struct hf_checker *c = real->checkers; c && !real->is_left_out; c = c->next) {
 			struct hf_checker first = *c;

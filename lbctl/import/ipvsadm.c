@@ -157,6 +157,8 @@ static void take_ipvs_option(struct line *l, char letter, const char *value)
 		return;
 	case 'b':
 		l->hashes_ports = strstr(value, "-port") || strstr(value, "flag-2");
+		if (strstr(value, "flag-3"))
+			HF_CHANGE(l->import, l->place, "flag-3: left out; no scheduler uses it");
 		return;
 	case 'p':
 		take_persistent(l, value);
@@ -340,7 +342,7 @@ static bool is_in_service(const struct line *l, char letter, const char *value)
 	case 'o':
 		return l->protocol == HF_VIRTUAL_UDP;
 	case 'b': /* Holdfast always falls back */
-		return (l->hashes_ports || strstr(value, "-fallback")) && !strstr(value, "flag-3");
+		return l->hashes_ports || strstr(value, "-fallback") || strstr(value, "flag-1");
 	default:
 		return false;
 	}

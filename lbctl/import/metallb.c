@@ -39,6 +39,13 @@ static bool has_text(const json_t *object, const char *key, const char *text)
 	return strcasecmp(hf_json_text(object, key), text) == 0;
 }
 
+/* kubectl reads YAML 1.1, which has several words for each. */
+static bool has_boolean(const json_t *object, const char *key, bool value)
+{
+	return strcasestr(value ? " true yes y on " : " false no n off ",
+			  HF_FORMAT(" %s ", hf_json_text(object, key)));
+}
+
 static void note_resource(const struct metallb *m, enum hf_import_verdict verdict, const char *text)
 {
 	const struct hf_place place = { m->file,
@@ -57,7 +64,7 @@ static void lose_other_keys(const struct metallb *m, json_t *spec, const char *k
 
 	json_object_foreach (spec, key, value)
 		if (strcmp(key, HF_RESOURCE_LINE) != 0 && !strstr(known, HF_FORMAT(" %s ", key)) &&
-		    !has_text(spec, key, "false") &&
+		    !has_boolean(spec, key, false) &&
 		    (!json_is_array(value) || json_array_size(value)))
 			NOTE(m, LOST, "%s has no counterpart", key);
 }
@@ -183,9 +190,9 @@ static void import_pool(struct metallb *m, json_t *spec)
 	json_object_set_new(m->pools, name_resource(m->resource), pool);
 	EACH_OF (entry, GET(spec, "addresses"))
 		import_addresses(m, pool, json_string_value(entry) ?: "");
-	if (has_text(spec, "autoAssign", "false"))
+	if (has_boolean(spec, "autoAssign", false))
 		HF_JSON_ADD(pool, "{sb}", "autoAssign", false);
-	if (has_text(spec, "avoidBuggyIPs", "true"))
+	if (has_boolean(spec, "avoidBuggyIPs", true))
 		HF_JSON_ADD(pool, "{sb}", "avoidBuggyIPs", true);
 	copy_texts(m, pool, allocation, "namespaces");
 	if (json_array_size(GET(allocation, "namespaceSelectors")) ||
@@ -333,7 +340,7 @@ static void import_peer(struct metallb *m, json_t *spec)
 	if (GET(spec, "peerPort") && !has_text(spec, "peerPort", "179"))
 		HF_JSON_ADD(peer, "{sI}", "port",
 			    read_peer_number(m, spec, "peerPort", UINT16_MAX));
-	if (has_text(spec, "ebgpMultiHop", "true"))
+	if (has_boolean(spec, "ebgpMultiHop", true))
 		HF_JSON_ADD(peer, "{si}", "multihop", MOST_HOPS);
 	if (*hf_json_text(spec, "bfdProfile")) {
 		HF_JSON_ADD(peer, "{sb}", "bfd", true);
@@ -384,6 +391,16 @@ static void compare_announcements(struct metallb *m, json_t *spec)
 			     "peer");
 }
 
+static void report_if_unused(struct metallb *m, json_t *spec)
+{
+	const json_t *resource;
+
+	EACH_OF (resource, m->resources)
+		if (advertises(spec, resource))
+			return;
+	NOTE(m, CHANGED, "left out; it selects no pool");
+}
+
 static void import_each(struct metallb *m, const char *kind,
 			void (*take)(struct metallb *m, json_t *spec))
 {
@@ -430,6 +447,8 @@ static void import_resources(struct metallb *m)
 	import_each(m, "BGPAdvertisement", import_bgp_advertisement);
 	import_each(m, "BGPPeer", import_peer);
 	import_each(m, "IPAddressPool", compare_announcements);
+	import_each(m, "L2Advertisement", report_if_unused);
+	import_each(m, "BGPAdvertisement", report_if_unused);
 	report_unread(m);
 	if (json_array_size(m->peers) && !uses_bgp(m))
 		HF_LOSE(m->import, whole,

@@ -93,14 +93,14 @@ static void add_command(struct hf_import *import, struct hf_vrrp_check *check, c
 	check->command = hf_import_copy(import, both, strlen(both));
 }
 
-/* The slowest of the scripts sets the pace. */
+/* The slowest of the scripts sets the pace. They run in turn, so their time-outs add up. */
 static void add_times(struct hf_vrrp_check *check, const struct tracked *t)
 {
 	const uint32_t interval = MIN(MAX(t->interval_ms, INTERVAL_LEAST), INTERVAL_MOST);
 	const uint32_t timeout = t->timeout_ms ? MAX(t->timeout_ms, INTERVAL_LEAST) : interval;
 
 	check->interval_ms = MAX(check->interval_ms, interval);
-	check->timeout_ms = MAX(check->timeout_ms, MIN(timeout, INTERVAL_MOST));
+	check->timeout_ms = MIN(check->timeout_ms + MIN(timeout, INTERVAL_MOST), INTERVAL_MOST);
 	check->fall = MAX(check->fall, MIN(t->fall, STREAK_MOST));
 	check->rise = MAX(check->rise, MIN(t->rise, STREAK_MOST));
 }
@@ -132,6 +132,11 @@ static void track_one(struct hf_import *import, const struct hf_statement *use,
 			use->words[0]);
 		return;
 	}
+	if (check->command)
+		HF_CHANGE(import, use->place,
+			  "%s: one check runs all scripts in turn, with their longest interval, "
+			  "and their highest `fall` and `rise`",
+			  use->words[0]);
 	add_command(import, check, command);
 	add_times(check, &t);
 	check->scripts =

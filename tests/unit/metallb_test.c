@@ -37,6 +37,8 @@ static const struct {
 	{ POOL RESOURCE("AddressPool, apiVersion: metallb.io/v1beta1", ""), "this kind has no", 1,
 	  0 },
 	{ POOL RESOURCE("BFDProfile", "echoMode: true"), "BFDProfile a: left out", 0, 0 },
+	{ POOL BY_BGP PEER("ebgpMultiHop: Yes"), "\"multihop\": 255", 0, 0 },
+	{ POOL RESOURCE("L2Advertisement", "ipAddressPools: [other]"), "selects no pool", 0, 0 },
 	{ "kind: ConfigMap", "no IPAddressPool", 0, 1 },
 	{ POOL "---\na: [", "invalid YAML", 0, 1 },
 };
