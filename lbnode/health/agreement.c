@@ -246,13 +246,15 @@ bool hf_verdict_write(struct hf_health_notice *out, const struct hf_board *board
 		      const uint64_t *checkers, uint32_t count, struct hf_stamp stamp)
 {
 	struct hf_verdict verdict = hf_verdict_read(board, key);
+	/* The clock of the verdict's author may be a little ahead. */
+	const struct hf_stamp latest = HF_STAMP(stamp.tenths + HF_STAMPS_SECOND);
 	const char *cause = verdict.cause;
 	struct hf_opinion opinion[HF_CHECKERS];
 	bool is_awaited = hf_verdict_is_awaited(&verdict), flips;
 	uint32_t dissent = 0;
 
 	for (uint32_t i = 0; i < count; i++) {
-		opinion[i] = current_opinion(board, key, checkers[i], &verdict, stamp);
+		opinion[i] = current_opinion(board, key, checkers[i], &verdict, latest);
 		if (!opinion[i].known || opinion[i].up == hf_verdict_is_up(&verdict))
 			continue;
 		dissent++;

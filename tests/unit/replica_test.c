@@ -100,14 +100,14 @@ static void run_for(uint32_t ms)
 		step();
 }
 
-/* It has no stored verdicts. */
+/* It has no stored verdicts. The nodes' clocks are a tenth of a second apart. */
 static void start_node(int n, const struct hf_all_members *all)
 {
 	static const struct hf_health_output output = { probe, NULL, post, changed };
 
 	hf_health_delete(w.node[n]);
 	w.node[n] = hf_health_new(&output, &w.node[n], hf_random_next(&w.random),
-				  HF_STAMP(w.now.ms / 100), w.now);
+				  HF_STAMP(w.now.ms / 100 + n), w.now);
 	assert_int_equal(hf_health_configure(w.node[n], all, w.now), 0);
 	hf_health_set_nodes(w.node[n], ids[n], ids, NODES, w.now);
 }
