@@ -153,6 +153,15 @@ static void collect_output(struct pollfd *pipe, struct hf_excerpt *output)
 		pipe->fd = -1;
 }
 
+/* Orphans are reaped, too, because the command may wait for them to be gone. */
+static void reap_children(pid_t command, struct hf_command_result *result)
+{
+	pid_t pid;
+
+	while (!result->has_ended && (pid = waitpid(-1, &result->status, WNOHANG)) > 0)
+		result->has_ended = pid == command;
+}
+
 /* Returns when the command has ended, or is to be killed. */
 static void await_command(pid_t command, struct pollfd watched[WATCHED],
 			  struct hf_command_result *result)
@@ -162,7 +171,7 @@ static void await_command(pid_t command, struct pollfd watched[WATCHED],
 	while (!result->has_ended && poll(watched, WATCHED, -1) > 0 && !watched[PARENT].revents) {
 		if (watched[CHILDREN].revents &&
 		    read(watched[CHILDREN].fd, &signal, sizeof(signal)) > 0)
-			result->has_ended = waitpid(command, &result->status, WNOHANG) == command;
+			reap_children(command, result);
 		collect_output(&watched[OUTPUT], &result->output);
 	}
 }

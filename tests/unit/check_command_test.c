@@ -67,6 +67,9 @@ static void the_exit_status_decides(void **state)
 	(void)state;
 	assert_string_equal(run("test $HOLDFAST_BACKEND/$HOLDFAST_POOL = be1/web"), "good");
 	assert_string_equal(run("cat; head -c 3000000 /dev/zero"), "good");
+	assert_string_equal(run("orphan=$(sleep 0.1 >/dev/null & echo $!); timeout 10 tail -s 0.01 "
+				"--pid $orphan -f /dev/null"),
+			    "good");
 	assert_string_equal(run("exit 3"), "the command ended with 3");
 	assert_string_equal(run("kill $$"), "the command was ended by signal 15");
 	assert_string_equal(run_program("/missing", ""),
