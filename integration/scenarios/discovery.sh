@@ -105,6 +105,7 @@ expect_within 20 "DNS is followed again when it is back" members_are gue $by_dns
 expect_within 5 "the metric shows no failure any more" failing_pools_are 0
 echo 'trouble=its source does not report web' >"$MEMBERS.status"
 expect_problem lb2 "pool ipip may be outdated: holdfast-feed"
+expect "the metric shows a feed that fails, too" failing_pools_are 1
 rm "$MEMBERS.status"
 expect_fine
 

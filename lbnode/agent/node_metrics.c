@@ -19,6 +19,7 @@
 #include "lbnode/flows/flood.h"
 #include "lbnode/flows/sweeper.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/keep/feed_file.h"
 #include "lbnode/plan/plan.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/daemon/metrics_server.h"
@@ -318,17 +319,26 @@ static void put_pools(const struct hf_plan *plan, FILE *out)
 				plan->pools[i].config->name, (char *)NULL);
 }
 
+static bool does_discovery_fail(const struct hf_planner *planner, const struct hf_config_pool *pool)
+{
+	struct hf_feed_status feed = { .trouble = "" };
+
+	if (pool->discover.file)
+		hf_feed_file_read(pool->discover.file, &feed);
+	return feed.trouble[0] || hf_planner_discovery_failure(planner, pool);
+}
+
 static void put_discovery(const struct hf_planner *planner, FILE *out)
 {
 	const struct hf_config *c = hf_planner_plan(planner)->config;
 
 	hf_metric_head(
 		out, "holdfast_pool_discovery_failing", HF_METRIC_GAUGE,
-		"1: the pool's member file or DNS name fails, so its backends may be outdated");
+		"1: the pool's file, feed or DNS name fails, so its backends may be outdated");
 	for (const struct hf_config_pool *pool = c->pools; pool < c->pools + c->pool_count; pool++)
 		hf_metric_value(out, "holdfast_pool_discovery_failing",
-				hf_planner_discovery_failure(planner, pool) != NULL, "pool",
-				pool->name, (char *)NULL);
+				does_discovery_fail(planner, pool), "pool", pool->name,
+				(char *)NULL);
 }
 
 static void put_health(const struct hf_health_counters *c, uint64_t plans, FILE *out)
