@@ -465,17 +465,22 @@ static uint32_t fill_targets(struct hf_health *h, const struct hf_all_members *m
 	return count;
 }
 
-/* Members without a check count as up. If a verdict outlived the check, it would
+/* Members without a check count as up. If a verdict or an opinion outlived the check, it would
  * count again as soon as the member gets a new one, until that has a result. */
-static void lift_verdicts(struct hf_health *h, const struct hf_pool_members *pool,
-			  struct hf_stamp stamp)
+static void lift_verdicts(struct hf_health *h, const struct hf_pool_members *pool, struct hf_ms now)
 {
+	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	struct hf_health_notice notice;
 
 	for (uint32_t i = 0; i < pool->count; i++) {
 		uint64_t key = hf_health_key(pool->config->name, pool->member[i].identity);
 
-		if (!is_checked(pool, i) && hf_verdict_lift(&notice, h->board, key, stamp))
+		if (is_checked(pool, i))
+			continue;
+		if (hf_verdict_lift(&notice, h->board, key, stamp))
+			emit(h, &notice.notice);
+		if (hf_opinion_write(&notice, h->board, key, h->self, true, "", stamp,
+				     version_now(h, now)))
 			emit(h, &notice.notice);
 	}
 }
@@ -511,7 +516,7 @@ int hf_health_configure(struct hf_health *h, const struct hf_all_members *member
 	h->deadline = now;
 	consider_all(h, now);
 	for (uint32_t p = 0; p < members->config->pool_count; p++)
-		lift_verdicts(h, &members->pools[p], hf_health_stamp(h, now));
+		lift_verdicts(h, &members->pools[p], now);
 	return targets ? 0 : -ENOMEM;
 }
 

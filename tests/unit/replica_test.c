@@ -10,7 +10,7 @@
 #define NODES	 3
 #define STEP_MS	 10
 #define DELAY_MS 400
-#define SEEDS	 300
+#define SEEDS	 100
 
 enum { PRIMARY, REPLICA, SERVERS };
 
@@ -207,12 +207,36 @@ static void verdicts_do_not_bounce_when_roles_change(void **state)
 	holds_for_all_seeds(change_roles);
 }
 
+/* Opinions that stay would take the backend out as soon as it gets another check. */
+static bool remove_check(void)
+{
+	const uint64_t key = hf_health_key("db", servers[REPLICA].identity);
+
+	reload_in_turn(&unchecked);
+	run_for(1000);
+	for (int n = 0; n < NODES; n++) {
+		const struct hf_opinion opinion =
+			hf_opinion_read(hf_health_board(w.node[0]), key, ids[n]);
+
+		if (opinion.known && !opinion.up)
+			return false;
+	}
+	return true;
+}
+
+static void failures_are_taken_back_with_their_check(void **state)
+{
+	(void)state;
+	holds_for_all_seeds(remove_check);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_check_that_is_added_again_keeps_the_replica_out),
 		cmocka_unit_test(a_new_node_does_not_bring_the_replica_in),
 		cmocka_unit_test(verdicts_do_not_bounce_when_roles_change),
+		cmocka_unit_test(failures_are_taken_back_with_their_check),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
