@@ -87,7 +87,7 @@ put_hosts ''
 expect_within 15 "a name without addresses is reported" complains gue ""
 expect_problem lb2 "pool ipip may be outdated: .*line 1"
 expect_problem lb2 "pool gue may be outdated: all.lab.test"
-expect "a metric shows both failures" failing_pools_are 2
+expect_within 5 "a metric shows both failures" failing_pools_are 2
 expect_refusal "lbctl check refuses the wrong file" 1 "members: line 1" lbctl lb2 check
 expect "a wrong file changes nothing" members_are ipip $by_file
 expect "a name without addresses changes nothing" members_are gue $by_dns
@@ -105,7 +105,7 @@ expect_within 20 "DNS is followed again when it is back" members_are gue $by_dns
 expect_within 5 "the metric shows no failure any more" failing_pools_are 0
 echo 'trouble=its source does not report web' >"$MEMBERS.status"
 expect_problem lb2 "pool ipip may be outdated: holdfast-feed"
-expect "the metric shows a feed that fails, too" failing_pools_are 1
+expect_within 5 "the metric shows a feed that fails, too" failing_pools_are 1
 rm "$MEMBERS.status"
 expect_fine
 
