@@ -3,6 +3,7 @@ cluster: {insecure: true}
 bgp:
     local_as: 64602
     listen_port: 6179
+    aggregates: [203.0.113.0/24]
     sessions:
         - {name: spine1, address: 192.0.2.254, as: 64601}
         - {name: spine2, address: 198.51.100.1, as: 64601, local_as: 64603, port: 1179, bfd: false,
