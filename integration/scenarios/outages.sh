@@ -22,6 +22,9 @@ note_counters nodes forwarded
 expect "lbctl probe reaches all backends of a VIP" ends_at "$vip" ".ends == \"service\" and
     (.routers | length) == $((NODES * SPINES)) and (.backends | length) == $((NODES * BACKENDS))"
 expect "nodes forward no probe" is_unchanged nodes forwarded
+hinder be1 "ip daddr $vip ip ttl != 255 tcp flags syn drop" # as `lbctl replace` does to delay clients
+expect "backends can tell lbctl probe from clients" ends_at "$vip:80" '.ends == "service"'
+mend be1
 expect_refusal "lbctl probe refuses a port without a service" 2 "no TCP or UDP service" lbctl lb1 probe "$vip:81"
 
 knock "$vip" 100

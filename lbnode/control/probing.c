@@ -16,6 +16,7 @@
 #include "lbnode/control/scratch.h"
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/health/probe.h"
 #include "lib/sockaddr.h"
 
 #define SESSION_MS 10000
@@ -72,7 +73,7 @@ static int connect_through(struct hf_probing *g, const struct hf_pool_member *me
 					  member->port ? member->port : goal->port)
 			: hf_sockaddr_set(&to, &stand_in, goal->port);
 	*fd = socket(to.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-	if (*fd < 0 || (!is_own && setsockopt(*fd, SOL_SOCKET, SO_MARK, &mark, sizeof(mark)) < 0) ||
+	if (*fd < 0 || (!is_own && hf_probe_mark_socket(*fd, mark) < 0) ||
 	    connect(*fd, (struct sockaddr *)&to, length) < 0)
 		return errno;
 	return 0;

@@ -53,19 +53,18 @@ static const struct hf_probe_kind *kind_of(enum hf_config_check_type type)
 	return &hf_probe_tcp;
 }
 
-/* Makes a socket send through the target's tunnel, if it has one. */
-static int mark_socket(const struct hf_probe_target *target, int fd)
+int hf_probe_mark_socket(int fd, uint32_t mark)
 {
 	/* Small enough to fit into any network's MTU with any tunnel's header. UDP sockets refuse
 	 * the option, and don't need it. */
 	const int segment = 1200, ttl = HF_CHECK_TTL;
 
-	if (!target->mark)
+	if (!mark)
 		return 0;
 	setsockopt(fd, IPPROTO_TCP, TCP_MAXSEG, &segment, sizeof(segment));
 	setsockopt(fd, IPPROTO_IP, IP_TTL, &ttl, sizeof(ttl));
 	setsockopt(fd, IPPROTO_IPV6, IPV6_UNICAST_HOPS, &ttl, sizeof(ttl));
-	return setsockopt(fd, SOL_SOCKET, SO_MARK, &target->mark, sizeof(target->mark));
+	return setsockopt(fd, SOL_SOCKET, SO_MARK, &mark, sizeof(mark));
 }
 
 static int open_probe_socket(const struct hf_probe_target *target, int type)
@@ -73,7 +72,7 @@ static int open_probe_socket(const struct hf_probe_target *target, int type)
 	int family = target->address.family == 4 ? AF_INET : AF_INET6;
 	int fd = socket(family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 
-	if (fd < 0 || mark_socket(target, fd) == 0)
+	if (fd < 0 || hf_probe_mark_socket(fd, target->mark) == 0)
 		return fd;
 	close(fd);
 	return -1;

@@ -49,6 +49,10 @@ void hf_prober_delete(struct hf_prober *prober);
 struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_target *target,
 				hf_probe_done done, void *context);
 
+/* Makes a socket send through the tunnel of `mark`, unless that is 0, in a way that backends can
+ * tell from clients. Returns as setsockopt(2). */
+int hf_probe_mark_socket(int fd, uint32_t mark);
+
 /* Ends a probe that is under way, without a call of done(). */
 struct hf_unfinished hf_probe_give_up(struct hf_probe *probe);
 
