@@ -71,11 +71,11 @@ static uint32_t begin_no_probe(void *context, uint32_t target)
 	return false;
 }
 
-static bool end_no_probe(void *context, uint32_t target)
+static struct hf_unfinished end_no_probe(void *context, uint32_t target)
 {
 	(void)context;
 	(void)target;
-	return false;
+	return (struct hf_unfinished){ .is_accepted = false };
 }
 
 static void post_nothing(void *context, const struct hf_notice *notice)
