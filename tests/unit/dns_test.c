@@ -311,7 +311,6 @@ static void only_addresses_of_the_target_stay(void **state)
 		.discover = { .type = HF_CONFIG_DNS_SRV, .dns = "_srv.lab.test", .server = server },
 		.ipv4 = true,
 		.take = take_list,
-		.context = &wanted,
 	};
 	static const char *const rounds[][2] = { { "web", "db" }, { "web", "bad" } };
 	struct hf_dns_follower *dns = NULL;
@@ -334,8 +333,7 @@ static struct hf_dns_follower *follow_many(struct manners manners)
 
 	wanted = (struct hf_dns_name){ .discover = { .dns = "many.lab.test", .server = server },
 				       .ipv4 = true,
-				       .take = take_list,
-				       .context = &wanted };
+				       .take = take_list };
 	many = manners;
 	return hf_dns_follow(&wanted, &loop);
 }
@@ -436,7 +434,6 @@ static struct hf_dns_follower *follow_big(int count)
 		.discover = { .type = HF_CONFIG_DNS_SRV, .dns = "_big.lab.test", .server = server },
 		.ipv4 = true,
 		.take = take_list,
-		.context = &wanted,
 	};
 	many.closes_tcp = false;
 	big.targets = count;
