@@ -273,24 +273,25 @@ __attribute__((noinline)) int hf_check_inner(hf_context *ctx, const struct hf_tu
 	return HF_HOST_GOOD;
 }
 
+HF_INLINE int hf_drop(enum hf_host_counter why)
+{
+	hf_count(why);
+	return XDP_DROP;
+}
+
 bool has_had_gue;
 
-HF_INLINE bool hf_unwrap(hf_context *ctx, const struct hf_tunnel *t)
+/* Returns XDP's verdict. */
+HF_INLINE int hf_unwrap(hf_context *ctx, const struct hf_tunnel *t)
 {
 	__be16 protocol = t->protocol == IPPROTO_IPIP ? bpf_htons(ETH_P_IP) : bpf_htons(ETH_P_IPV6);
 
 	if (t->is_gue && !has_had_gue)
 		has_had_gue = true;
 	if (!hf_move_l2(ctx, t->outer.l2_length, t->outer_length, protocol))
-		return false;
+		return hf_drop(HF_HOST_DROP_INTERNAL);
 	hf_count(t->is_gue ? HF_HOST_DECAPSULATED_GUE : HF_HOST_DECAPSULATED_IPIP);
-	return true;
-}
-
-HF_INLINE int hf_drop(enum hf_host_counter why)
-{
-	hf_count(why);
-	return XDP_DROP;
+	return XDP_PASS;
 }
 
 #endif

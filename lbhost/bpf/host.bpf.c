@@ -13,8 +13,11 @@
 SEC("xdp.frags")
 int holdfast_in(struct xdp_md *ctx)
 {
+	int verdict;
+
 	hf_pull_headers(ctx);
-	return hf_take_hot(ctx) ? XDP_PASS : hf_decapsulate(ctx);
+	verdict = hf_take_hot(ctx);
+	return verdict == HF_NOT_HOT ? hf_decapsulate(ctx) : verdict;
 }
 #endif
 
@@ -44,7 +47,32 @@ __attribute__((noinline)) int hf_prepare_delivery(struct __sk_buff *skb)
  * place in both objects, although only one uses it (programs.c). */
 __u32 host_link = 0;
 
+#define HF_QUOTING_MAX 256 /* bytes: enough for an ICMP error with the headers that it quotes */
+
+/* Some drivers leave headers outside the skb's linear part. */
+HF_INLINE void hf_pull_all_headers(struct __sk_buff *skb)
+{
+	if (!hf_bytes_at((void *)(long)skb->data, HF_QUOTING_MAX, (void *)(long)skb->data_end))
+		bpf_skb_pull_data(skb, skb->len < HF_QUOTING_MAX ? skb->len : HF_QUOTING_MAX);
+}
+
 #ifdef HF_IN_TC
+/* Does what holdfast_in does, and returns XDP's verdict. */
+HF_INLINE int hf_receive_in_tc(struct __sk_buff *skb)
+{
+	int verdict;
+
+	/* The node's frame has the MAC address of the interface with the backend's address. */
+	if (host_link &&
+	    hf_has_node_link_mac((void *)(long)skb->data, ETH_ALEN, (void *)(long)skb->data_end))
+		bpf_skb_change_type(skb, PACKET_HOST);
+	verdict = hf_take_hot(skb);
+	if (verdict != HF_NOT_HOT)
+		return verdict;
+	hf_pull_all_headers(skb);
+	return hf_decapsulate(skb);
+}
+
 /* Sends a frame back to where it came from, which may be this host's own node. */
 HF_INLINE int hf_turn_back(struct __sk_buff *skb)
 {
@@ -60,26 +88,19 @@ HF_INLINE int hf_turn_back(struct __sk_buff *skb)
 }
 #endif
 
-#define HF_QUOTING_MAX 256 /* bytes: enough for an ICMP error with the headers that it quotes */
-
 SEC("tc")
 int holdfast_ports(struct __sk_buff *skb)
 {
-	/* Some drivers leave headers outside the skb's linear part. */
-	if ((ports_are_mapped || HF_HOOK_IS_TC) &&
-	    !hf_bytes_at((void *)(long)skb->data, HF_QUOTING_MAX, (void *)(long)skb->data_end))
-		bpf_skb_pull_data(skb, skb->len < HF_QUOTING_MAX ? skb->len : HF_QUOTING_MAX);
 #ifdef HF_IN_TC
-	/* The node's frame has the MAC address of the interface with the backend's address. */
-	if (host_link &&
-	    hf_has_node_link_mac((void *)(long)skb->data, ETH_ALEN, (void *)(long)skb->data_end))
-		bpf_skb_change_type(skb, PACKET_HOST);
-	switch (hf_decapsulate(skb)) {
+	switch (hf_receive_in_tc(skb)) {
 	case XDP_TX:
 		return hf_turn_back(skb);
 	case XDP_DROP:
 		return TC_ACT_SHOT;
 	}
+#else
+	if (ports_are_mapped)
+		hf_pull_all_headers(skb);
 #endif
 	if (ports_are_mapped)
 		hf_map_port(skb, false);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The hot path unwraps plain packets from the middle of this host's flows. It leaves all others,
- * unchanged and not counted, to receive.h.
+ * The hot path unwraps plain packets from the middle of this host's flows, and passes those without
+ * a tunnel. It leaves all others, unchanged and not counted, to receive.h.
  *
  * Packets of a flow arrive in trains, and all look-ups have the same result for them. So each CPU
  * remembers the flows that it has unwrapped, until the next jiffy. A TCP packet is taken for the
@@ -15,7 +15,8 @@
 #include "lib/packet/plain.h"
 #include "lib/packet/returns.h"
 
-#define HF_TRAINS 128
+#define HF_TRAINS  128
+#define HF_NOT_HOT XDP_ABORTED /* in place of a verdict */
 
 struct hf_train {
 	__u64 outer[4], inner[4]; /* addresses */
@@ -26,20 +27,18 @@ struct hf_train {
 
 HF_MAP(PERCPU_ARRAY, struct hf_train, HF_TRAINS) trains SEC(".maps");
 
-/* Parses a tunnel's packet if both headers are plain, and nothing in it needs to be changed. */
-HF_INLINE bool hf_parse_plain_tunnel(void *data, void *end, struct hf_tunnel *t,
-				     struct hf_packet *inner)
+/* Parses the packet in a tunnel if its headers are plain, and nothing in it needs to be changed. */
+HF_INLINE bool hf_parse_plain_inner(hf_context *ctx, const struct hf_tunnel *t,
+				    struct hf_packet *inner)
 {
-	enum hf_parsed parsed = hf_parse_plain(data, end, 0, &t->outer);
-	void *l3;
+	void *end = (void *)(long)ctx->data_end, *l3;
+	const __u32 beyond = hf_bytes_beyond(ctx);
+	enum hf_parsed parsed;
 
-	if (parsed == HF_PARSED_MALFORMED ||
-	    hf_find_inner(t, parsed, data, end) != HF_FOUND_TUNNEL || t->option_words)
-		return false;
 	inner->l2_length = t->outer.l2_length + t->outer_length;
-	l3 = hf_l3(inner, data);
-	parsed = t->protocol == IPPROTO_IPIP ? hf_parse_plain_ipv4(inner, l3, end, 0)
-					     : hf_parse_plain_ipv6(inner, l3, end, 0);
+	l3 = hf_l3(inner, (void *)(long)ctx->data);
+	parsed = t->protocol == IPPROTO_IPIP ? hf_parse_plain_ipv4(inner, l3, end, beyond)
+					     : hf_parse_plain_ipv6(inner, l3, end, beyond);
 	return parsed == HF_PARSED_FLOW && t->outer_length + inner->length <= t->outer.length &&
 	       !((t->outer.tos ^ inner->tos) & HF_ECN_MASK) &&
 	       !(inner->tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST));
@@ -105,33 +104,53 @@ HF_INLINE bool hf_is_known_here(hf_context *ctx, struct hf_packet *inner)
 	return seen != HF_SEEN_NOTHING;
 }
 
-/* Returns whether it has unwrapped the packet. Not static, so that it has a stack frame of its
- * own. */
-__attribute__((noinline)) int hf_take_hot(hf_context *ctx)
+/* Whether the tunnel only has to be removed from this packet. */
+HF_INLINE bool hf_accept_plain_inner(hf_context *ctx, const struct hf_tunnel *t)
 {
-	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
-	struct hf_tunnel t = { .is_gue = false };
 	struct hf_packet inner = { .l4_offset = 0 };
 	struct hf_train *train;
 	__u32 place;
 	bool asks;
 
-	if (cookie.bits || !hf_parse_plain_tunnel(data, end, &t, &inner))
+	if (t->option_words || !hf_parse_plain_inner(ctx, t, &inner))
 		return false;
-	asks = hf_has_return_ttl(hf_l3(&t.outer, data), t.outer.family, end);
+	asks = hf_has_return_ttl(hf_l3(&t->outer, (void *)(long)ctx->data), t->outer.family,
+				 (void *)(long)ctx->data_end);
 	if (asks && inner.protocol != IPPROTO_TCP)
 		return false;
 	place = hf_watch_tag(inner.source, inner.source_port, inner.destination_port) >> 1;
 	place %= HF_TRAINS;
 	if (!(train = bpf_map_lookup_elem(&trains, &place)))
 		return false;
-	if (!hf_join_train(ctx, train, &t.outer, &inner, asks) &&
-	    (!hf_is_ours(&t.outer, &inner) || (asks && !hf_is_known_here(ctx, &inner)))) {
+	if (!hf_join_train(ctx, train, &t->outer, &inner, asks) &&
+	    (!hf_is_ours(&t->outer, &inner) || (asks && !hf_is_known_here(ctx, &inner)))) {
 		train->jiffy = 0;
 		return false;
 	}
 	if (inner.protocol == IPPROTO_TCP)
 		hf_watch_inward(ctx, &inner);
+	return true;
+}
+
+/* Returns XDP's verdict, in tc too, or HF_NOT_HOT. Not static, so that it has a stack frame of its
+ * own. */
+__attribute__((noinline)) int hf_take_hot(hf_context *ctx)
+{
+	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
+	struct hf_tunnel t = { .is_gue = false };
+	enum hf_parsed parsed;
+	enum hf_found found;
+
+	if (cookie.bits)
+		return HF_NOT_HOT;
+	parsed = hf_parse_plain(data, end, hf_bytes_beyond(ctx), &t.outer);
+	if (parsed == HF_PARSED_MALFORMED)
+		return HF_NOT_HOT;
+	found = hf_find_inner(&t, parsed, data, end);
+	if (found == HF_FOUND_NONE && parsed == HF_PARSED_FLOW)
+		return XDP_PASS;
+	if (found != HF_FOUND_TUNNEL || !hf_accept_plain_inner(ctx, &t))
+		return HF_NOT_HOT;
 	return hf_unwrap(ctx, &t);
 }
 

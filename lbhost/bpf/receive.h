@@ -110,7 +110,7 @@ HF_INLINE int hf_take_inner(hf_context *ctx, const struct hf_tunnel *t)
 	}
 	if (cookie.bits)
 		hf_take_cookie(ctx, &at);
-	return hf_unwrap(ctx, t) ? XDP_PASS : hf_drop(HF_HOST_DROP_INTERNAL);
+	return hf_unwrap(ctx, t);
 }
 
 /* Handles a packet without a tunnel. If it is for a VIP, its connection has cookies all the

@@ -35,6 +35,19 @@ HF_INLINE bool hf_pull_headers(struct xdp_md *ctx)
 }
 #endif
 
+/* How many bytes after data_end a hot path accepts as part of the packet. */
+#ifdef HF_IN_TC
+HF_INLINE __u32 hf_bytes_beyond(const struct __sk_buff *skb)
+{
+	__u64 readable = hf_distance((void *)(long)skb->data, (void *)(long)skb->data_end);
+
+	HF_OPAQUE(readable); /* or clang adds the length to a pointer, which Linux 6.1 refuses */
+	return skb->len - readable;
+}
+#else
+#define hf_bytes_beyond(ctx) 0
+#endif
+
 /* Parses a frame in any number of buffers. The hot path calls hf_parse(), which does not need to
  * ask for the length. */
 HF_INLINE enum hf_parsed hf_parse_frame(hf_context *ctx, struct hf_packet *p)

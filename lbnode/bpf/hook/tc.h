@@ -33,14 +33,6 @@ HF_INLINE bool hf_kernel_accepts(const struct __sk_buff *skb)
 	return skb->pkt_type == PACKET_HOST || skb->tc_index == HF_TC_SPLIT;
 }
 
-HF_INLINE __u32 hf_bytes_beyond(const struct __sk_buff *skb)
-{
-	__u64 readable = hf_distance((void *)(long)skb->data, (void *)(long)skb->data_end);
-
-	HF_OPAQUE(readable); /* or clang adds the length to a pointer, which Linux 6.1 refuses */
-	return skb->len - readable;
-}
-
 /* Not static, so that the verifier checks it once. */
 __attribute__((noinline)) int hf_prepare_hand_over(struct __sk_buff *skb, __u32 needs_wire_form)
 {

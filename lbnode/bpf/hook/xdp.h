@@ -14,9 +14,6 @@
 /* Whether the kernel has found the frame to be for this host, whatever its MAC address. */
 #define hf_kernel_accepts(ctx) false
 
-/* How many bytes after data_end the hot path accepts as part of the packet. */
-#define hf_bytes_beyond(ctx) 0
-
 /* Makes the frame readable for another program and, if asked, the same as on a wire. Returns 0 if
  * it is ready. Otherwise it will arrive again, and the program must end with this result. */
 #define hf_prepare_hand_over(ctx, needs_wire_form) 0
