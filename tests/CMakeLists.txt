@@ -358,12 +358,15 @@ target_link_libraries(host_fuzz PRIVATE host PkgConfig::CMOCKA)
 add_test(NAME packet.host_fuzz COMMAND nice $<TARGET_FILE:host_fuzz> 1 300000)
 set_tests_properties(packet.fuzz packet.host_fuzz PROPERTIES LABELS packet TIMEOUT ${LONG_TIMEOUT})
 
-# The node's tests again, through its programs for tc. Those that are left out are about XDP itself.
+# The same tests again, through the programs for tc. Those that are left out are about XDP itself.
 hf_test(unit objects xdp_harness)
 foreach(name claim cookie direct filter flow forward fragment hostile icmp jumbo last_chance limit paths quic recent
-             refused_claim reject second_chance services settled shared_end still_breaks subflow trace vip_probe fuzz)
+             refused_claim reject second_chance services settled shared_end still_breaks subflow trace vip_probe fuzz
+             decapsulate host_bound host_cookie host_hot host_port host_watch host_fuzz)
     if(name STREQUAL fuzz)
         add_test(NAME packet.tc.fuzz COMMAND nice $<TARGET_FILE:xdp_fuzz> 2 100000)
+    elseif(name STREQUAL host_fuzz)
+        add_test(NAME packet.tc.host_fuzz COMMAND nice $<TARGET_FILE:host_fuzz> 2 100000)
     else()
         add_test(NAME packet.tc.${name} COMMAND nice $<TARGET_FILE:${name}_test>)
     endif()

@@ -53,6 +53,8 @@ static void tags_stay(void **state)
 	struct frame inner, f;
 
 	(void)state;
+	if (host_is_in_tc)
+		skip(); /* the kernel takes the tag out of the frame before tc */
 	host_client_packet(&inner, 4, HF_TCP_ACK);
 	for (int tags = 1; tags <= 2; tags++) {
 		frame_ethernet(&f);

@@ -5,6 +5,7 @@
 #include <bpf/bpf.h>
 #include <linux/bpf.h>
 #include <linux/if_ether.h>
+#include <linux/pkt_cls.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sched.h>
@@ -91,6 +92,7 @@ int host_begin(void **state)
 {
 	(void)state;
 	host_make_namespace();
+	host_is_in_tc |= getenv("HF_TEST_TC") != NULL;
 	host_programs = hf_programs_open(host_is_in_tc);
 	if (!host_programs)
 		return -1;
@@ -140,7 +142,20 @@ uint32_t host_run(int program, const struct frame *f)
 
 uint32_t host_inward(const struct frame *f)
 {
-	return host_run(bpf_program__fd(host_programs->progs.holdfast_in), f);
+	const int verdict = host_run(bpf_program__fd(host_programs->progs.holdfast_in), f);
+
+	if (!host_is_in_tc)
+		return verdict;
+	switch (verdict) {
+	case TC_ACT_UNSPEC:
+		return XDP_PASS;
+	case TC_ACT_REDIRECT:
+		return XDP_TX;
+	case TC_ACT_SHOT:
+		return XDP_DROP;
+	default:
+		return XDP_ABORTED;
+	}
 }
 
 /* The packet of `inner` behind the outer header that is already in `f`. */

@@ -26,7 +26,7 @@
 extern struct host_bpf *host_programs;
 extern struct hf_host_cookie host_cookie; /* what host_begin() loads them with */
 extern bool host_maps_ports;		  /* whether they map port 80 of the VIPs, to 8080 */
-extern bool host_is_in_tc;		  /* whether they are those for tc alone */
+extern bool host_is_in_tc;		  /* those for tc alone, as with HF_TEST_TC */
 extern uint8_t host_out[HOST_OUT_MAX];	  /* what the program made of the frame */
 extern uint32_t host_out_length;
 
@@ -42,8 +42,9 @@ void host_add_local(const char *text, enum hf_host_device device);
 
 uint64_t host_counter(enum hf_host_counter which);
 
-/* The verdict of the program with that descriptor; or of the one that tunnels come to. */
+/* The verdict of the program with that descriptor. */
 uint32_t host_run(int program, const struct frame *f);
+/* That of the program that tunnels come to, in XDP's terms. */
 uint32_t host_inward(const struct frame *f);
 
 /* From a client to the VIP, by TCP: 33 bytes. */

@@ -147,7 +147,12 @@ static void connections_are_found(void **state)
 		memcpy(f.bytes + f.l3 + 32, name, sizeof(name));
 		assert_int_equal(host_inward(&f), XDP_TX); /* to the backend that is named */
 		fd = host_connect(family);
-		host_unwraps(&f, &inner, HF_HOST_DECAPSULATED_GUE);
+		if (host_is_in_tc) { /* the same program goes on to change the port */
+			assert_int_equal(host_inward(&f), XDP_PASS);
+			assert_int_equal(host_out_length, inner.length);
+		} else {
+			host_unwraps(&f, &inner, HF_HOST_DECAPSULATED_GUE);
+		}
 		close(fd);
 	}
 }

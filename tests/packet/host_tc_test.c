@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* The backend's programs for tc alone do to each kind of tunnel what those for XDP do. */
-#include <linux/pkt_cls.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -32,7 +31,7 @@ static void all_tunnels_are_removed(void **state)
 	for (int kind = 0; kind < 8; kind++) {
 		host_client_packet(&inner, kind & 4 ? 6 : 4, HF_TCP_ACK);
 		wrap_in(&f, &inner, kind);
-		assert_int_equal(host_inward(&f), TC_ACT_UNSPEC & UINT32_MAX);
+		assert_int_equal(host_inward(&f), XDP_PASS);
 		assert_int_equal(host_out_length, inner.length);
 		assert_memory_equal(host_out, inner.bytes, inner.length);
 	}
@@ -47,11 +46,11 @@ static void packets_without_a_connection_are_returned(void **state)
 	host_client_packet(&inner, 6, HF_TCP_ACK);
 	wrap_in(&f, &inner, 1);
 	f.bytes[f.l3 + 7] = HF_RETURN_TTL;
-	assert_int_equal(host_inward(&f), TC_ACT_REDIRECT);
+	assert_int_equal(host_inward(&f), XDP_TX);
 	assert_int_equal(host_out_length, f.length);
 	assert_memory_equal(host_out + f.l3 + 24, f.bytes + f.l3 + 8, 16);
 	connection = host_connect(6);
-	assert_int_equal(host_inward(&f), TC_ACT_UNSPEC & UINT32_MAX);
+	assert_int_equal(host_inward(&f), XDP_PASS);
 	close(connection);
 }
 
@@ -62,7 +61,7 @@ static void strangers_do_not_reach_a_vip(void **state)
 	(void)state;
 	host_client_packet(&inner, 4, HF_TCP_SYN);
 	host_ipip(&f, &inner, CLIENT4, BACKEND4);
-	assert_int_equal(host_inward(&f), TC_ACT_SHOT);
+	assert_int_equal(host_inward(&f), XDP_DROP);
 }
 
 int main(void)
