@@ -8,14 +8,22 @@
 #include <string.h>
 
 #include "lbnode/bpf/probe_types.h"
+#include "lbnode/dataplane/hooks.h"
+#include "lib/cleanup.h"
 #include "lib/log.h"
 #include "lib/bpf/tc_filter.h"
 #include "lib/packet/siphash.h"
 #include "lib/step.h"
 #include "lb.skel.h"
+#include "lib/subnet.h"
 #include "probe.skel.h"
 
-#define INTERFACES 256
+/* Each interface costs time, and a host may have thousands for its containers. So the last places
+ * are kept for those that probes are likely to use. */
+#define PLACES_FOR_ANY	   256
+#define PLACES_WITH_SUBNET 512
+#define PLACES		   (PLACES_WITH_SUBNET + HF_MACS_MAX)
+
 /* Attaching waits in the kernel. So when many interfaces appear at once, the rest wait for the next
  * turn after this long. */
 #define ATTACHING_MS 100
@@ -23,7 +31,7 @@
 struct hf_probe_tunnel {
 	const char *instance;
 	struct probe_bpf *bpf;
-	uint32_t attached[INTERFACES]; /* ifindexes */
+	uint32_t attached[PLACES]; /* ifindexes */
 	uint32_t count;
 	bool is_behind; /* some interfaces wait for the next turn */
 };
@@ -42,27 +50,55 @@ static bool is_attached(const struct hf_probe_tunnel *t, uint32_t interface)
 	return false;
 }
 
+/* The list has an entry for each link, and one for each address. */
+static bool has_place_for(const struct hf_probe_tunnel *t, const struct ifaddrs *entry)
+{
+	struct hf_address address;
+
+	if (entry->ifa_flags & IFF_LOOPBACK)
+		return false;
+	if (hf_subnet_address(entry->ifa_addr, &address))
+		return t->count < PLACES_WITH_SUBNET && hf_address_is_routable(&address) &&
+		       !hf_subnet_is_none(entry);
+	return t->count < PLACES_FOR_ANY ||
+	       (t->count < PLACES && hf_node_hooks_have(t->instance, entry->ifa_name));
+}
+
 static void attach_to_new_interfaces(struct hf_probe_tunnel *t, struct hf_ms until)
 {
-	struct if_nameindex *all = if_nameindex();
+	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
 
-	t->is_behind = false;
-	for (uint32_t i = 0; all && all[i].if_index && !t->is_behind; i++) {
-		if (strcmp(all[i].if_name, "lo") == 0 || is_attached(t, all[i].if_index) ||
-		    t->count == INTERFACES)
+	t->is_behind = getifaddrs(&all) < 0;
+	for (const struct ifaddrs *a = all; a && !t->is_behind; a = a->ifa_next) {
+		const uint32_t ifindex = has_place_for(t, a) ? if_nametoindex(a->ifa_name) : 0;
+
+		if (!ifindex || is_attached(t, ifindex))
 			continue;
-		t->attached[t->count++] = all[i].if_index;
-		if (hf_tc_filter_attach(&out, t->instance, all[i].if_name,
+		t->attached[t->count++] = ifindex;
+		if (hf_tc_filter_attach(&out, t->instance, a->ifa_name,
 					bpf_program__fd(t->bpf->progs.holdfast_probe_out)) == 0)
-			hf_tc_filter_attach(&in, t->instance, all[i].if_name,
+			hf_tc_filter_attach(&in, t->instance, a->ifa_name,
 					    bpf_program__fd(t->bpf->progs.holdfast_probe_in));
 		t->is_behind = hf_now().ms > until.ms;
 	}
-	if_freenameindex(all);
+}
+
+static void forget_lost_interfaces(struct hf_probe_tunnel *t)
+{
+	char name[IF_NAMESIZE];
+
+	for (uint32_t i = t->count; i-- > 0;) {
+		if (if_indextoname(t->attached[i], name) || errno != ENXIO)
+			continue;
+		hf_tc_filter_forget(&out, t->instance, t->attached[i]);
+		hf_tc_filter_forget(&in, t->instance, t->attached[i]);
+		t->attached[i] = t->attached[--t->count];
+	}
 }
 
 void hf_probe_tunnel_follow(struct hf_probe_tunnel *t)
 {
+	forget_lost_interfaces(t);
 	attach_to_new_interfaces(t, HF_MS(hf_now().ms + ATTACHING_MS));
 }
 

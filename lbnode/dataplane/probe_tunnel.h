@@ -16,7 +16,7 @@ struct hf_probe_tunnel;
  * logged. */
 int hf_probe_tunnel_open(struct hf_probe_tunnel **tunnel, const char *instance,
 			 struct hf_dataplane *dataplane);
-/* To be called when the network has changed: attaches them to new interfaces. */
+/* To be called when the network has changed: follows interfaces that come and go. */
 void hf_probe_tunnel_follow(struct hf_probe_tunnel *tunnel);
 /* To be called every second: goes on if that has had no time for all of them. */
 void hf_probe_tunnel_catch_up(struct hf_probe_tunnel *tunnel);

@@ -171,6 +171,11 @@ static const char *name_of_namespace(void)
 	return name;
 }
 
+void hf_clsact_forget(uint32_t ifindex)
+{
+	hf_interface_change_forget(name_of_namespace(), "clsact", ifindex);
+}
+
 /* If the filters can't be listed, the qdisc counts as used. The note is written first, so that a
  * program that leaves at the same time either finds it, or has already removed its filters. */
 static int remove_unused(int interface)
@@ -182,7 +187,7 @@ static int remove_unused(int interface)
 	hf_interface_change_note(name_of_namespace(), "clsact", interface);
 	if (dump_filters(false, &dump) || dump_filters(true, &dump) || dump.has_any_of_holdfast)
 		return -EBUSY;
-	hf_interface_change_forget(name_of_namespace(), "clsact", interface);
+	hf_clsact_forget(interface);
 	return dump.has_any ? -EBUSY : bpf_tc_hook_destroy(&hook);
 }
 

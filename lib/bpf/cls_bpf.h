@@ -26,6 +26,9 @@ int hf_clsact_set(const char *interface, bool wanted);
 /* Removes the qdiscs that any of Holdfast's programs has added, unless they have filters. */
 void hf_clsact_remove_added(void);
 
+/* For an interface that is gone: the kernel has removed its qdisc. */
+void hf_clsact_forget(uint32_t ifindex);
+
 /* Opens a node's program on the interface (tc_node.h). Returns its descriptor, or -ENOENT. */
 int hf_cls_bpf_open_node(uint32_t ifindex);
 

@@ -103,6 +103,14 @@ void hf_tc_filter_detach(const struct hf_tc_filter *filter, const char *instance
 	hf_cls_bpf_detach(&hook);
 }
 
+void hf_tc_filter_forget(const struct hf_tc_filter *filter, const char *instance, uint32_t ifindex)
+{
+	const struct hf_tc_hook hook = { filter, instance, ifindex };
+
+	hf_tcx_detach(&hook);
+	hf_clsact_forget(ifindex);
+}
+
 uint32_t hf_tc_find_node(const char *interface)
 {
 	const uint32_t ifindex = if_nametoindex(interface);

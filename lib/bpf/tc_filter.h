@@ -55,6 +55,9 @@ void hf_tc_filter_restore(const struct hf_tc_filter *filter, const char *instanc
 void hf_tc_filter_detach(const struct hf_tc_filter *filter, const char *instance,
 			 const char *interface);
 
+/* The same for an interface that was deleted, or has moved to another network namespace. */
+void hf_tc_filter_forget(const struct hf_tc_filter *filter, const char *instance, uint32_t ifindex);
+
 /* The id of the program by which a node, of any instance, works from tc here; 0: none does. */
 uint32_t hf_tc_find_node(const char *interface);
 
