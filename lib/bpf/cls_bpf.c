@@ -5,6 +5,7 @@
 #include <bpf/libbpf.h>
 #include <errno.h>
 #include <linux/if_ether.h>
+#include <linux/pkt_cls.h>
 #include <linux/pkt_sched.h>
 #include <linux/rtnetlink.h>
 #include <net/if.h>
@@ -25,45 +26,38 @@
 
 /* A daemon that has dropped its rights can't look at programs, which needs CAP_SYS_ADMIN. Then it
  * goes by the handle, which nobody else uses. */
-static bool is_our_program(const struct hf_tc_filter *filter, uint32_t id, uint32_t handle)
+static bool is_our_program(const struct hf_tc_filter *filter, uint32_t id)
 {
 	struct bpf_prog_info info = { 0 };
 	const int program = id ? bpf_prog_get_fd_by_id(id) : -ENOENT;
 
 	if (program == -EPERM)
-		return handle == filter->handle;
+		return true;
 	return hf_bpf_take_info(program, &info, sizeof(info)) &&
-	       (!strcmp(info.name, filter->program) ||
-		(handle == filter->handle && !strcmp(info.name, hf_tc_node.program)));
+	       (!strcmp(info.name, filter->program) || !strcmp(info.name, hf_tc_node.program));
 }
 
 enum place { VACANT, OURS, TAKEN };
 
 static enum place look_at_place(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
-				uint32_t handle, uint32_t priority)
+				uint32_t priority)
 {
-	LIBBPF_OPTS(bpf_tc_opts, found, .handle = handle, .priority = priority);
+	LIBBPF_OPTS(bpf_tc_opts, found, .handle = filter->handle, .priority = priority);
 
 	if (bpf_tc_query(hook, &found) < 0)
 		return VACANT;
-	return is_our_program(filter, found.prog_id, handle) ? OURS : TAKEN;
+	return is_our_program(filter, found.prog_id) ? OURS : TAKEN;
 }
 
-/* Removes our filters, except the one with our handle at priority `kept`. */
+/* Removes our filters, except the one at priority `kept`. */
 static void remove_ours(const struct hf_tc_filter *filter, const struct bpf_tc_hook *hook,
 			uint32_t kept)
 {
-	const uint32_t handles[] = { filter->handle, COMMON_HANDLE };
-
 	for (uint32_t priority = 1; priority <= HF_CLS_BPF_PRIORITIES; priority++) {
-		for (int i = 0; i < 2; i++) {
-			LIBBPF_OPTS(bpf_tc_opts, options, .handle = handles[i],
-				    .priority = priority);
+		LIBBPF_OPTS(bpf_tc_opts, options, .handle = filter->handle, .priority = priority);
 
-			if ((i || priority != kept) &&
-			    look_at_place(filter, hook, handles[i], priority) == OURS)
-				bpf_tc_detach(hook, &options);
-		}
+		if (priority != kept && look_at_place(filter, hook, priority) == OURS)
+			bpf_tc_detach(hook, &options);
 	}
 }
 
@@ -83,7 +77,7 @@ static int take_place(const struct hf_tc_filter *filter, const struct bpf_tc_hoo
 		LIBBPF_OPTS(bpf_tc_opts, options, .handle = filter->handle, .priority = priority,
 			    .prog_fd = program, .flags = BPF_TC_F_REPLACE);
 
-		if (look_at_place(filter, hook, filter->handle, priority) == TAKEN)
+		if (look_at_place(filter, hook, priority) == TAKEN)
 			continue;
 		err = bpf_tc_attach(hook, &options);
 		if (err)
@@ -100,6 +94,8 @@ struct tc_dump {
 	uint32_t handle; /* of the filter that is looked for */
 	bool has_any, has_any_of_holdfast, has_ingress;
 	bool has_ours, has_other_first;
+	const char *program; /* whose filters are looked for */
+	uint32_t priorities; /* a bit for each of these filters */
 };
 
 static int dump_tc(uint16_t type, uint32_t parent, mnl_cb_t take, struct tc_dump *dump)
@@ -152,11 +148,58 @@ static int take_filter(const struct nlmsghdr *message, void *context)
 	return MNL_CB_OK;
 }
 
+static uint32_t parent_of(bool outward)
+{
+	return TC_H_MAKE(TC_H_CLSACT, outward ? TC_H_MIN_EGRESS : TC_H_MIN_INGRESS);
+}
+
 static int dump_filters(bool outward, struct tc_dump *dump)
 {
-	return dump_tc(RTM_GETTFILTER,
-		       TC_H_MAKE(TC_H_CLSACT, outward ? TC_H_MIN_EGRESS : TC_H_MIN_INGRESS),
-		       take_filter, dump);
+	return dump_tc(RTM_GETTFILTER, parent_of(outward), take_filter, dump);
+}
+
+/* libbpf names a filter PROGRAM:[ID], and reading that name needs no capability. */
+static int take_filter_by_name(const struct nlmsghdr *message, void *context)
+{
+	const struct nlattr *a[TCA_MAX + 1] = { 0 }, *options[TCA_BPF_MAX + 1] = { 0 };
+	const struct tcmsg *tc = mnl_nlmsg_get_payload(message);
+	const uint32_t priority = TC_H_MAJ(tc->tcm_info) >> 16;
+	struct tc_dump *dump = context;
+	const char *prefix = HF_FORMAT("%s:[", dump->program);
+
+	hf_attributes(message, sizeof(*tc), a, TCA_MAX);
+	if (tc->tcm_handle != dump->handle || priority > HF_CLS_BPF_PRIORITIES ||
+	    !is_of_kind(message, "bpf") || !a[TCA_OPTIONS])
+		return MNL_CB_OK;
+	hf_attributes_in(a[TCA_OPTIONS], options, TCA_BPF_MAX);
+	if (options[TCA_BPF_NAME] &&
+	    strncmp(mnl_attr_get_str(options[TCA_BPF_NAME]), prefix, strlen(prefix)) == 0)
+		dump->priorities |= 1U << priority;
+	return MNL_CB_OK;
+}
+
+/* Removes our program's filters with a handle that others use, too. */
+static void remove_by_name(const struct hf_tc_hook *h, uint32_t handle)
+{
+	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)h->ifindex, .attach_point = side(h->filter));
+	struct tc_dump dump = { .ifindex = h->ifindex,
+				.handle = handle,
+				.program = h->filter->program };
+
+	dump_tc(RTM_GETTFILTER, parent_of(h->filter->outward), take_filter_by_name, &dump);
+	for (uint32_t priority = 1; priority <= HF_CLS_BPF_PRIORITIES; priority++) {
+		LIBBPF_OPTS(bpf_tc_opts, options, .handle = handle, .priority = priority);
+
+		if (dump.priorities & 1U << priority)
+			bpf_tc_detach(&hook, &options);
+	}
+}
+
+static void remove_those_of_former_releases(const struct hf_tc_hook *h)
+{
+	remove_by_name(h, COMMON_HANDLE);
+	if (h->filter->handle == HF_TC_CHECKS)
+		remove_by_name(h, HF_TC_LBHOST); /* which checks shared up to 0.2.0+20261229 */
 }
 
 /* lbnode and lbhost share the qdisc, and the last one to leave removes it. So the note that
@@ -223,7 +266,7 @@ enum hf_tc_place hf_cls_bpf_find(const struct hf_tc_hook *h)
 	if (!dump.has_ours || is_misplaced(h))
 		return HF_TC_MISSING;
 	for (uint32_t priority = 1; priority <= HF_CLS_BPF_PRIORITIES; priority++)
-		if (look_at_place(h->filter, &hook, h->filter->handle, priority) == OURS)
+		if (look_at_place(h->filter, &hook, priority) == OURS)
 			return dump.has_other_first ? HF_TC_BEHIND : HF_TC_FIRST;
 	return HF_TC_MISSING;
 }
@@ -262,7 +305,7 @@ static int take_new_place(const struct hf_tc_filter *filter, const struct bpf_tc
 int hf_cls_bpf_attach(const struct hf_tc_hook *h, int program)
 {
 	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)h->ifindex, .attach_point = side(h->filter));
-	const int err = bpf_tc_hook_create(&hook);
+	int err = bpf_tc_hook_create(&hook);
 	enum hf_tc_place place;
 
 	if (err && err != -EEXIST)
@@ -272,11 +315,13 @@ int hf_cls_bpf_attach(const struct hf_tc_hook *h, int program)
 	if (is_misplaced(h))
 		return -EXDEV;
 	place = hf_cls_bpf_find(h);
-	if (place == HF_TC_FIRST)
-		return take_place(h->filter, &hook, program);
 	if (place == HF_TC_BEHIND)
 		remove_ours(h->filter, &hook, 0);
-	return take_new_place(h->filter, &hook, program);
+	err = place == HF_TC_FIRST ? take_place(h->filter, &hook, program)
+				   : take_new_place(h->filter, &hook, program);
+	if (!err)
+		remove_those_of_former_releases(h);
+	return err;
 }
 
 void hf_cls_bpf_detach(const struct hf_tc_hook *h)
@@ -284,8 +329,10 @@ void hf_cls_bpf_detach(const struct hf_tc_hook *h)
 	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = (int)h->ifindex, .attach_point = side(h->filter));
 	struct tc_dump dump = { .ifindex = h->ifindex };
 
-	if (dump_filters(h->filter->outward, &dump) || dump.has_any)
-		remove_ours(h->filter, &hook, 0);
+	if (dump_filters(h->filter->outward, &dump) == 0 && !dump.has_any)
+		return;
+	remove_ours(h->filter, &hook, 0);
+	remove_those_of_former_releases(h);
 }
 
 static void remove_clsact(const char *interface)

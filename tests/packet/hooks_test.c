@@ -158,6 +158,30 @@ static void the_last_program_to_leave_removes_clsact(void **state)
 	assert_true(leave_in_turn(&host, &node)); /* now it was there before */
 }
 
+/* Up to 0.2.0+20261229, checks had the same handle as lbhost. */
+static void filters_with_a_former_handle_are_removed(void **state)
+{
+	const struct hf_tc_filter checks = { "holdfast_test", "checks", HF_TC_CHECKS, true };
+	const struct hf_tc_hook now = { &checks, INSTANCE, if_nametoindex("eth2") };
+	const struct hf_tc_hook former = { &filter, INSTANCE, if_nametoindex("eth2") };
+	const int program = bpf_program__fd(programs->progs.holdfast_test);
+	const int of_lbhost = bpf_program__fd(programs->progs.accept_first);
+
+	(void)state;
+	assert_int_equal(hf_cls_bpf_attach(&former, program), 0);
+	assert_int_equal(hf_cls_bpf_attach(&now, program), 0);
+	assert_int_equal(hf_cls_bpf_find(&former), HF_TC_MISSING);
+
+	assert_int_equal(hf_cls_bpf_attach(&former, program), 0);
+	hf_cls_bpf_detach(&now);
+	assert_int_equal(hf_cls_bpf_find(&former), HF_TC_MISSING);
+
+	assert_int_equal(hf_cls_bpf_attach(&former, of_lbhost), 0);
+	assert_int_equal(hf_cls_bpf_attach(&now, program), 0);
+	hf_cls_bpf_detach(&now);
+	assert_int_equal(hf_cls_bpf_find(&former), HF_TC_FIRST);
+}
+
 static void a_refused_change_of_mode_leaves_the_former_program(void **state)
 {
 	const int program = bpf_program__fd(programs->progs.accept_all);
@@ -177,6 +201,7 @@ int main(void)
 		cmocka_unit_test(a_node_stays_in_front_of_later_programs),
 		cmocka_unit_test(an_outgoing_program_never_lands_on_an_ingress_qdisc),
 		cmocka_unit_test(the_last_program_to_leave_removes_clsact),
+		cmocka_unit_test(filters_with_a_former_handle_are_removed),
 		cmocka_unit_test(a_refused_change_of_mode_leaves_the_former_program),
 	};
 
