@@ -172,6 +172,7 @@ static int end_service(const char *instance)
 {
 	int err = run("systemctl disable --quiet --now lbhost");
 
+	hf_preflight_hold_signals(); /* a host that is half restored is worse than either state */
 	if (!err)
 		err = hf_host_clean(instance);
 	return err ? err : hf_options_write(HF_OPTIONS_FILE, "");

@@ -391,7 +391,8 @@ static const struct hf_own_option own_options[] = {
 	{ .name = "detach",
 	  .letter = 'D',
 	  .help = "Remove the BPF programs, which keep running when lbhost is stopped",
-	  .act = detach },
+	  .act = detach,
+	  .must_finish = true },
 	{ .name = "leave",
 	  .help = "Have the nodes drain this backend for a minute, and wait up to 10 s for its "
 		  "connections to end, as before a shutdown",

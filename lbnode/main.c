@@ -48,7 +48,8 @@ static const struct hf_own_option own_options[] = {
 	{ .name = "detach",
 	  .letter = 'D',
 	  .help = "Remove the data plane, which keeps forwarding when lbnode is stopped",
-	  .act = detach },
+	  .act = detach,
+	  .must_finish = true },
 	{ .name = NULL },
 };
 

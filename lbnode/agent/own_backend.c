@@ -79,13 +79,21 @@ static pid_t spawn_lbhost(const char *command)
 	return pid > 0 ? pid : 0;
 }
 
+/* The child must finish, even if this agent or its unit is stopped before the child has begun. So
+ * it inherits blocked signals. */
 static pid_t detach_lbhost(const char *instance)
 {
 	char name[80], command[128];
+	sigset_t former;
+	pid_t child;
 
 	snprintf(command, sizeof(command), "lbhost --detach --instance=%s",
 		 name_instance(instance, name));
-	return spawn_lbhost(command);
+	sigprocmask(SIG_BLOCK, NULL, &former);
+	hf_preflight_hold_signals();
+	child = spawn_lbhost(command);
+	sigprocmask(SIG_SETMASK, &former, NULL);
+	return child;
 }
 
 /* Other nodes' tunnels come from the subnets of the interfaces, or from cluster.tunnel_sources. */
@@ -188,6 +196,12 @@ static bool may_drain(void *steadying, const struct hf_address *vip)
 	return !hf_steadying_has_given_up(steadying, vip);
 }
 
+static void ask_child_to_end(const struct hf_own_backend *o)
+{
+	if (o->child && !o->is_detaching)
+		kill(o->child, SIGTERM);
+}
+
 /* New options end the child, and a later turn starts the next one. */
 static void keep_lbhost(struct hf_parts *p)
 {
@@ -199,9 +213,8 @@ static void keep_lbhost(struct hf_parts *p)
 	if (!is_others && !ends)
 		keep_options(p, hf_host_options_keep(o->wanted, drains ? o->kept : "", may_drain,
 						     p->steadying));
-	if ((replace_text(&o->command, write_command(p)) || is_others || ends) && o->child &&
-	    !o->is_detaching)
-		kill(o->child, SIGTERM);
+	if (replace_text(&o->command, write_command(p)) || is_others || ends)
+		ask_child_to_end(o);
 	if (is_others || ends || (o->child && hf_now().ms > o->again.ms + AGAIN_MS))
 		o->trouble = NULL;
 	if (o->child || hf_now().ms < o->again.ms)
@@ -293,7 +306,8 @@ void hf_own_backend_stop(struct hf_parts *p)
 {
 	struct hf_own_backend *o = p->own_backend;
 
-	if (o->child && kill(o->child, SIGTERM) == 0 && kill(o->child, SIGCONT) == 0)
+	ask_child_to_end(o);
+	if (o->child && kill(o->child, SIGCONT) == 0)
 		waitpid(o->child, NULL, 0);
 	free(o->wanted);
 	free(o->kept);

@@ -229,6 +229,8 @@ int hf_daemon_main(const struct hf_daemon_program *program, void *settings, int 
 	}
 	if (l.is_check)
 		return exit_status(check_file(&l));
+	if (l.act && l.act->must_finish)
+		hf_preflight_hold_signals();
 	if (l.act)
 		return exit_status(l.act->act(settings, &l.options));
 	return exit_status(run_daemon(&l));

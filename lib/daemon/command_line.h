@@ -34,6 +34,7 @@ struct hf_own_option {
 	void (*take)(void *settings, const char *argument, struct argp_state *state);
 	/* Runs in the daemon's place. NULL: the option is one of the daemon. */
 	int (*act)(void *settings, const struct hf_daemon_options *options);
+	bool must_finish; /* SIGTERM, SIGINT and SIGHUP don't interrupt `act` */
 };
 
 /* An abbreviation that a release has accepted, and that a later option would make ambiguous. */
