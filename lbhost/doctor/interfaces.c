@@ -118,12 +118,13 @@ static void look_at_interface(void *context, const char *pin)
 		tell_fault(e, BAD, HF_HOST_PROGRAM_GONE, name);
 	else
 		say(e, GOOD, name, "", "packets in tunnels are taken out%s",
-		    is_in_tc ? " by tc, since the XDP hook is left to other programs" : "");
+		    is_in_tc ? " by tc" : "");
 	if (!is_in_tc && !hf_xdp_is_generic(if_nametoindex(name)))
 		hf_card_each(name, look_at_card, e);
 	look_at_bridge(e, name);
 	look_at_tc(e, name);
-	look_at_receive_offload(e, name);
+	if (!is_in_tc) /* tc takes joined segments */
+		look_at_receive_offload(e, name);
 	look_at_settings(e, name);
 	look_at_mtu(e, name);
 }
