@@ -32,7 +32,22 @@ static void look_for_drawback(void *context, const char *interface)
 		hf_card_warn_of_reset(below);
 }
 
-/* The route to a VIP leads to its segment, or else to the routers. */
+/* A node uses the interfaces that lead to its routers, its VIPs and its backends. */
+static void look_at_routes(const struct hf_config *c, struct hook_choice *choice)
+{
+	for (uint32_t family = 4; family <= 6; family += 2) {
+		const struct hf_address anywhere = hf_address_anywhere(family, 1);
+
+		hf_next_hop_interfaces(&anywhere, look_for_drawback, choice);
+	}
+	for (uint32_t i = 0; i < c->service_count; i++)
+		hf_next_hop_interfaces(&c->services[i].vips.address, look_for_drawback, choice);
+	for (uint32_t i = 0; i < c->pool_count; i++)
+		for (uint32_t k = 0; k < c->pools[i].backend_count; k++)
+			hf_next_hop_interfaces(&c->pools[i].backends[k].address, look_for_drawback,
+					       choice);
+}
+
 static void look_at_interfaces(const char *text, struct hook_choice *choice)
 {
 	const struct hf_config *c = hf_load_sections(HF_DEFAULT_CONFIG, text, strlen(text), "");
@@ -40,9 +55,8 @@ static void look_at_interfaces(const char *text, struct hook_choice *choice)
 	if (c && c->node.xdp_mode == HF_CONFIG_XDP_AUTO) {
 		for (uint32_t i = 0; i < c->node.interface_count; i++)
 			look_for_drawback(choice, c->node.interfaces[i]);
-		for (uint32_t i = 0; i < c->service_count && !c->node.interface_count; i++)
-			hf_next_hop_interfaces(&c->services[i].vips.address, look_for_drawback,
-					       choice);
+		if (!c->node.interface_count)
+			look_at_routes(c, choice);
 	}
 	hf_config_free(c);
 }
