@@ -69,8 +69,8 @@ const char *hf_hooks_why_tc(const struct hf_host_settings *s, struct hf_xdp_tria
 		    !is_held(s->instance, s->interface[i], false))
 			return "an interface has another XDP program";
 	}
-	for (uint32_t i = 0; i < s->interface_count && !s->generic; i++)
-		hf_xdp_trial_add(trial, s->instance, s->interface[i]);
+	if (!s->generic)
+		hf_xdp_trial_add_all(trial, s->instance, s->interface, s->interface_count);
 	return trial->obstacle[0] ? trial->obstacle : NULL;
 }
 

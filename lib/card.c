@@ -265,15 +265,36 @@ bool hf_card_find_drawback(const char *interface, char text[HF_CARD_TEXT])
 	return text[0];
 }
 
+static bool resets_for_xdp(const struct hf_card *card)
+{
+	const struct needs *needs = find_needs(card);
+
+	return needs && !needs->keeps_running && card->kernel >= needs->since;
+}
+
+static void note_reset(void *resets, const char *name)
+{
+	struct hf_card card;
+
+	hf_card_read(&card, name);
+	*(bool *)resets |= resets_for_xdp(&card);
+}
+
+bool hf_card_resets(const char *interface)
+{
+	bool resets = false;
+
+	hf_card_each(interface, note_reset, &resets);
+	return resets;
+}
+
 static void warn_of_reset(void *context, const char *name)
 {
-	const struct needs *needs;
 	struct hf_card card;
 
 	(void)context;
 	hf_card_read(&card, name);
-	needs = find_needs(&card);
-	if (needs && !needs->keeps_running && card.kernel >= needs->since)
+	if (resets_for_xdp(&card))
 		hf_warning("the driver of interface %s, %s, restarts the card for native XDP: its "
 			   "link may go down for a few seconds",
 			   name, card.driver);

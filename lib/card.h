@@ -68,6 +68,8 @@ bool hf_card_find_drawback(const char *interface, char text[HF_CARD_TEXT]);
 
 /* Logs a warning if a first native program interrupts the interface's traffic. */
 void hf_card_warn_of_reset(const char *interface);
+/* Whether that would warn. */
+bool hf_card_resets(const char *interface);
 
 /* Replaces the name of a VLAN with that of the interface below it. */
 void hf_card_go_below_vlans(char interface[IF_NAMESIZE]);

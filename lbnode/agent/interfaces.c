@@ -53,10 +53,14 @@ void hf_interfaces_add_node_link(struct hf_parts *p)
 
 static enum hf_config_xdp_mode choose_hook(struct hf_interfaces *all)
 {
+	const char *names[HF_INTERFACES_MAX];
+	uint32_t count = 0;
+
 	/* Another instance's program is no reason for tc, but an error, which attaching reports. */
 	for (uint32_t i = 0; i < all->own_count; i++)
 		if (!hf_xdp_is_held_by_other(all->instance, all->names[i]))
-			hf_xdp_trial_add(&all->trial, all->instance, all->names[i]);
+			names[count++] = all->names[i];
+	hf_xdp_trial_add_all(&all->trial, all->instance, names, count);
 	if (!all->trial.obstacle[0])
 		return HF_CONFIG_XDP_NATIVE;
 	hf_notice("the data plane works from tc, because %s", all->trial.obstacle);

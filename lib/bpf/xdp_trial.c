@@ -73,6 +73,15 @@ void hf_xdp_trial_add(struct hf_xdp_trial *trial, const char *instance, const ch
 		note_obstacle(trial, interface, "can't try native XDP while it is in generic mode");
 }
 
+void hf_xdp_trial_add_all(struct hf_xdp_trial *trial, const char *instance,
+			  const char *const *interfaces, uint32_t count)
+{
+	for (int resets = 0; resets <= 1; resets++)
+		for (uint32_t i = 0; i < count; i++)
+			if (hf_card_resets(interfaces[i]) == resets)
+				hf_xdp_trial_add(trial, instance, interfaces[i]);
+}
+
 void hf_xdp_trial_keep(struct hf_xdp_trial *trial, const char *instance)
 {
 	char pin[HF_XDP_LINK_SIZE];

@@ -29,6 +29,11 @@ struct hf_xdp_trial {
  * interfaces are as they were, and no more are tried. */
 void hf_xdp_trial_add(struct hf_xdp_trial *trial, const char *instance, const char *interface);
 
+/* Tries several. Cards that restart for it come last, since another interface may make that
+ * unnecessary. */
+void hf_xdp_trial_add_all(struct hf_xdp_trial *trial, const char *instance,
+			  const char *const *interfaces, uint32_t count);
+
 /* Pins the links for hf_xdp_attach() to take over, and closes them. */
 void hf_xdp_trial_keep(struct hf_xdp_trial *trial, const char *instance);
 
