@@ -20,6 +20,7 @@
 #include "lbnode/keep/state_file.h"
 #include "lbnode/plan/host_options.h"
 #include "lbnode/routes/netlink.h"
+#include "lib/bpf/bpffs.h"
 #include "lib/daemon/preflight.h"
 #include "lib/log.h"
 #include "lib/options_file.h"
@@ -52,6 +53,13 @@ static const char *name_instance(const char *node, char name[80])
 {
 	snprintf(name, 80, strcmp(node, "default") == 0 ? "lbhost" : "%.58s-host", node);
 	return name;
+}
+
+static bool is_lbhost_attached(const char *instance)
+{
+	char name[80], path[HF_BPFFS_PATH_SIZE];
+
+	return access(hf_bpffs_path(name_instance(instance, name), NULL, path), F_OK) == 0;
 }
 
 /* Runs the words of `command`. The child must not speak to systemd in this process's name. */
@@ -296,9 +304,10 @@ void hf_own_backend_turn(struct hf_parts *p)
 	if (!o->wanted)
 		return;
 	keep_lbhost(p);
-	/* Until lbhost has set the host up, it would answer ARP requests for any of its addresses.
-	 */
-	if (is_own_lbhost_ready(p) || o->listed.count)
+	/* Unless lbhost has set the host up, it answers ARP requests for any of its addresses. */
+	if (o->listed.count && o->trouble && !is_lbhost_attached(p->instance))
+		hf_listed_vips_keep(&o->listed, p->netlink, p->config, "");
+	else if (is_own_lbhost_ready(p) || o->listed.count)
 		hf_listed_vips_keep(&o->listed, p->netlink, p->config, o->wanted);
 }
 
