@@ -81,6 +81,7 @@ add_library(lbnode_settle STATIC
     settle/list.c
     settle/listing.c
     settle/probe_frame.c
+    settle/removed.c
     settle/settled.c
     settle/summary.c)
 target_link_libraries(lbnode_settle PUBLIC lbnode_flows lbnode_plan)

@@ -184,6 +184,7 @@ hf_test(unit search holdfast PkgConfig::BPF)
 target_compile_options(search_test PRIVATE -Wno-missing-prototypes) # BPF has global functions in headers
 hf_test(unit sharing lbnode_flows)
 hf_test(unit listing lbnode_settle)
+hf_test(unit removed lbnode_settle)
 hf_test(unit cluster lbnode_plan PkgConfig::BPF)
 
 # The simulator: syncd's core on many nodes in one thread, with faults.

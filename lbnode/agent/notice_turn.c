@@ -2,6 +2,8 @@
 /* Connects the pools to the board (forwarding/pool_notices.h). */
 #include "lbnode/agent/notice_turn.h"
 
+#include "lbnode/agent/flows.h"
+#include "lbnode/agent/own_backend.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pool_notices.h"
@@ -67,6 +69,30 @@ void hf_notices_learn(struct hf_parts *p)
 	hf_pools_read_udp_slots(p->forwarding->pools, &access);
 }
 
+static void end_drains_without_connections(struct hf_parts *p, struct hf_ms now)
+{
+	struct hf_forwarding *f = p->forwarding;
+	const struct hf_settled *settled = &f->pools->settled;
+	const uint64_t unused =
+		hf_removed_find_unused(settled, p->backends, p->flows->sweeper.last.backend);
+	char text[HF_ADDRESS_TEXT];
+
+	if (!unused)
+		return;
+	for (uint32_t i = 0; i < HF_REMOVED_MAX; i++) {
+		const struct hf_prefix *vips = &settled->removed.vips[i];
+
+		if (!(unused >> i & 1))
+			continue;
+		hf_notice("removed VIP %s has no connections, so its drain ends",
+			  hf_vips_format(vips, text));
+		hf_leaving_end(&f->pools->leaving, vips, now);
+		hf_own_backend_release(p, vips);
+	}
+	hf_forwarding_apply(f, f->plan, NULL, now);
+	hf_lease_client_changed(p->lease);
+}
+
 void hf_notices_share(struct hf_parts *p)
 {
 	HF_STEP("sharing drains and exceptions");
@@ -77,6 +103,9 @@ void hf_notices_share(struct hf_parts *p)
 		return;
 	hf_pools_post_udp_slots(pools, &access);
 	hf_pools_read_udp_slots(pools, &access);
+	/* Any earlier, this node would learn the drain again. */
+	if (access.now.ms - p->notice_turn->ready_at.ms > LEARNING_MS)
+		end_drains_without_connections(p, access.now);
 	hf_pools_post_drains(pools, &access);
 	hf_pools_withdraw_drains(pools, &access);
 }

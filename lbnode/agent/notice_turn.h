@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Shares drains and the slots of UDP exceptions with other nodes. */
+/* Shares drains and the slots of UDP exceptions with other nodes, and ends needless drains. */
 #ifndef HF_LBNODE_NOTICE_TURN_H
 #define HF_LBNODE_NOTICE_TURN_H
 

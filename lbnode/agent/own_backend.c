@@ -168,6 +168,17 @@ static void keep_options(struct hf_parts *p, char *options)
 		hf_state_save(p->instance, KEPT, o->kept, strlen(o->kept));
 }
 
+/* lbhost can't run without a VIP. So the last one stays in `kept` until lbhost is detached. */
+static void keep_some_vips(struct hf_parts *p, char *options)
+{
+	if (options && !options[0]) {
+		p->own_backend->has_drained = true;
+		free(options);
+		return;
+	}
+	keep_options(p, options);
+}
+
 static void reap_lbhost(struct hf_own_backend *o)
 {
 	int status;
@@ -199,9 +210,18 @@ static bool has_other_lbhost(const struct hf_parts *p)
 			      hf_preflight_is_locked("lbhost", name_instance(p->instance, name)));
 }
 
-static bool may_drain(void *steadying, const struct hf_address *vip)
+static bool may_drain(void *steadying, const struct hf_prefix *vips)
 {
-	return !hf_steadying_has_given_up(steadying, vip);
+	return !hf_prefix_is_host(vips) || !hf_steadying_has_given_up(steadying, &vips->address);
+}
+
+/* Whether VIPs that are no longer wanted may still have connections. None outlives a reboot. */
+static bool is_draining_vips(const struct hf_parts *p)
+{
+	const struct hf_own_backend *o = p->own_backend;
+
+	return !o->has_drained && hf_now().ms < o->changed.ms + p->config->timeouts.drain_ms &&
+	       (o->command || is_lbhost_attached(p->instance));
 }
 
 static void ask_child_to_end(const struct hf_own_backend *o)
@@ -214,13 +234,12 @@ static void ask_child_to_end(const struct hf_own_backend *o)
 static void keep_lbhost(struct hf_parts *p)
 {
 	struct hf_own_backend *o = p->own_backend;
-	const bool is_others = has_other_lbhost(p),
-		   drains = hf_now().ms < o->changed.ms + p->config->timeouts.drain_ms;
+	const bool is_others = has_other_lbhost(p), drains = is_draining_vips(p);
 	const bool ends = !o->wanted[0] && (!drains || !p->forwarding->backend_interface);
 
 	if (!is_others && !ends)
-		keep_options(p, hf_host_options_keep(o->wanted, drains ? o->kept : "", may_drain,
-						     p->steadying));
+		keep_some_vips(p, hf_host_options_keep(o->wanted, drains ? o->kept : "", may_drain,
+						       p->steadying));
 	if (replace_text(&o->command, write_command(p)) || is_others || ends)
 		ask_child_to_end(o);
 	if (is_others || ends || (o->child && hf_now().ms > o->again.ms + AGAIN_MS))
@@ -297,8 +316,10 @@ void hf_own_backend_turn(struct hf_parts *p)
 	reap_lbhost(o);
 	if (!o->kept || (!p->forwarding->backend_interface && !o->kept[0]) || lacks_own_address(p))
 		return;
-	if (replace_text(&o->wanted, hf_host_options_make(plan, find_own, p)))
+	if (replace_text(&o->wanted, hf_host_options_make(plan, find_own, p))) {
 		o->changed = hf_now();
+		o->has_drained = false;
+	}
 	if (p->forwarding->backend_interface && hf_node_link_keep() == 0)
 		hf_interfaces_add_node_link(p);
 	if (!o->wanted)
@@ -309,6 +330,19 @@ void hf_own_backend_turn(struct hf_parts *p)
 		hf_listed_vips_keep(&o->listed, p->netlink, p->config, "");
 	else if (is_own_lbhost_ready(p) || o->listed.count)
 		hf_listed_vips_keep(&o->listed, p->netlink, p->config, o->wanted);
+}
+
+static bool differs_from(void *released, const struct hf_prefix *vips)
+{
+	return !hf_prefix_equal(released, vips);
+}
+
+void hf_own_backend_release(struct hf_parts *p, const struct hf_prefix *vips)
+{
+	struct hf_own_backend *o = p->own_backend;
+
+	if (o->kept && o->kept[0])
+		keep_some_vips(p, hf_host_options_keep("", o->kept, differs_from, (void *)vips));
 }
 
 void hf_own_backend_stop(struct hf_parts *p)

@@ -26,6 +26,7 @@ struct hf_own_backend {
 	pid_t child;		      /* 0: none runs */
 	struct hf_ms again;	      /* when it may be started */
 	const char *trouble, *remedy; /* static; NULL: lbhost works, or is not needed */
+	bool has_drained;	      /* no VIP of `kept` is needed any more */
 	bool was_draining;
 	bool is_detaching;	   /* `child` is `lbhost --detach`, which must not be interrupted */
 	struct hf_address address; /* of this machine's backend, */
@@ -34,6 +35,8 @@ struct hf_own_backend {
 
 /* To be called every second or so, and when the node's drain begins or ends. */
 void hf_own_backend_turn(struct hf_parts *parts);
+/* Takes VIPs that have drained off this host, in the next turn. */
+void hf_own_backend_release(struct hf_parts *parts, const struct hf_prefix *vips);
 /* Ends lbhost, whose programs stay attached. */
 void hf_own_backend_stop(struct hf_parts *parts);
 

@@ -51,14 +51,13 @@ char *hf_host_options_make(const struct hf_plan *plan, hf_own_member find, const
 	return options;
 }
 
-/* The line of a prefix always passes. */
 static bool passes(const char *line, hf_vip_test test, void *context)
 {
-	struct hf_address vip;
+	struct hf_prefix vips;
 	char text[64];
 
-	return sscanf(line, "--vip=%63s", text) != 1 || hf_address_parse(text, &vip) < 0 ||
-	       test(context, &vip);
+	return sscanf(line, "--vip=%63s", text) != 1 || hf_prefix_parse(text, &vips) < 0 ||
+	       test(context, &vips);
 }
 
 char *hf_host_options_keep(const char *wanted, const char *former, hf_vip_test may_drain,

@@ -12,7 +12,7 @@
 typedef const struct hf_usable *(*hf_own_member)(const void *context,
 						 const struct hf_plan_pool *pool);
 
-typedef bool (*hf_vip_test)(void *context, const struct hf_address *vip);
+typedef bool (*hf_vip_test)(void *context, const struct hf_prefix *vips);
 
 /* Both return a text that the caller frees, or NULL without memory. */
 char *hf_host_options_make(const struct hf_plan *plan, hf_own_member find, const void *context);

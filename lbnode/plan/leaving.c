@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/bpf/service_table.h"
+#include "lbnode/bpf/service_key.h"
 #include "lbnode/plan/tables.h"
 
 bool hf_leaving_is_served(const struct hf_service_table *table, const struct hf_service *s)
@@ -60,6 +60,16 @@ int hf_leaving_update(struct hf_leaving *l, const struct hf_service_table *forme
 	hf_leaving_clear(l);
 	*l = still;
 	return 0;
+}
+
+void hf_leaving_end(struct hf_leaving *l, const struct hf_prefix *vips, struct hf_ms now)
+{
+	for (uint32_t i = 0; i < l->count; i++) {
+		const struct hf_prefix its = hf_service_vips(&l->all[i].service);
+
+		if (hf_prefix_equal(&its, vips))
+			l->all[i].until = now;
+	}
 }
 
 void hf_leaving_clear(struct hf_leaving *l)

@@ -11,6 +11,7 @@
 #include <stdint.h>
 
 #include "lbnode/bpf/types.h"
+#include "lib/address.h"
 #include "lib/time.h"
 
 /* Starts as all 0; the owner frees it with hf_leaving_clear(). */
@@ -30,6 +31,8 @@ int hf_leaving_update(struct hf_leaving *leaving, const struct hf_service_table 
 /* Adds a service that a former agent had. Returns 0 or -ENOMEM. */
 int hf_leaving_add(struct hf_leaving *leaving, const struct hf_service *service,
 		   struct hf_ms until);
+/* Ends the drain of the services with exactly these VIPs. The next update drops them. */
+void hf_leaving_end(struct hf_leaving *leaving, const struct hf_prefix *vips, struct hf_ms now);
 void hf_leaving_clear(struct hf_leaving *leaving);
 
 /* Whether one service of the table receives everything that `service` received. */

@@ -18,6 +18,7 @@
 
 #include "lbnode/bpf/types.h"
 #include "lbnode/settle/list.h"
+#include "lbnode/settle/removed.h"
 #include "lib/address.h"
 #include "lib/connection_list.h"
 #include "lib/packet/returns.h"
@@ -49,12 +50,13 @@ struct hf_backend_host {
 	uint16_t port;	      /* of its lists; 0: there are none to be had */
 	uint16_t report_port; /* the last one at which it had reports; 0: it never had */
 	uint32_t ticket;
-	bool is_troubled;		/* it asks nodes to fetch a report */
-	bool leaves;			/* it asks nodes to drain it */
-	bool has_turned;		/* that has changed; the caller clears this */
-	int error;			/* why its last list failed, a negative errno; or 0 */
-	uint32_t connections, unpinned; /* in its last list */
-	struct hf_list list;		/* its last complete one */
+	bool is_troubled;		    /* it asks nodes to fetch a report */
+	bool leaves;			    /* it asks nodes to drain it */
+	bool has_turned;		    /* that has changed; the caller clears this */
+	int error;			    /* why its last list failed, a negative errno; or 0 */
+	uint32_t connections, unpinned;	    /* in its last list */
+	struct hf_list list;		    /* its last complete one */
+	struct hf_removed_evidence removed; /* in that */
 
 	/* The rest is hosts.c's own. */
 	uint8_t missed, changes, listed_changes;
@@ -119,6 +121,7 @@ struct hf_list_result {
 	uint32_t cost_ms;		 /* the backend's processor time; 0: it does not say */
 	uint32_t connections, unpinned;	 /* of this node's services */
 	uint32_t visible, hidden, mixed; /* bits of services; mixed ones are hidden, too */
+	struct hf_removed_evidence removed;
 };
 
 /* Whether the lbhost that got this request still runs. */

@@ -27,6 +27,7 @@ bool hf_listing_begin(struct hf_listing *l, uint16_t backend, struct hf_ms now)
 				  l->sweeper,
 				  backend,
 				  request,
+				  .result.removed.generation = p->removed.generation,
 				  .list = { .taken = now, .ticket = request.ticket },
 				  .period = p->hosts.period,
 				  .quota = hf_sweeper_quota(l->sweeper, backend) };
@@ -116,6 +117,7 @@ bool hf_listing_take(struct hf_listing *l, const struct hf_list_entry *e)
 		l->result.cost_ms = e->value;
 	if (e->kind == HF_ENTRY_AGE || e->kind == HF_ENTRY_COST)
 		return true;
+	hf_removed_note(&l->settled->removed, e, &l->result.removed);
 	s = hf_service_find(l->settled->services, &e->flow);
 	if (!s || !hf_keeps_tcp(s))
 		return true;

@@ -102,6 +102,7 @@ void hf_settled_configure(struct hf_settled *p, const struct hf_service_table *s
 	bool has_tcp[HF_MAX_POOLS] = { false }, has_names[HF_MAX_POOLS] = { false };
 
 	p->services = services;
+	hf_removed_configure(&p->removed, services);
 	memset(p->pool_of, 0, sizeof(p->pool_of));
 	for (const struct hf_service *s = services->cell; s < services->cell + HF_SERVICE_CELLS;
 	     s++)

@@ -26,6 +26,7 @@ struct hf_settled {
 	struct hf_service_table *former; /* usually NULL */
 
 	struct hf_hosts hosts;
+	struct hf_removed removed;
 	const struct hf_service_table *services;
 	uint16_t pool_of[HF_MAX_SERVICES]; /* by id of a TCP service that keeps flows, plus 1 */
 	bool have_homes;

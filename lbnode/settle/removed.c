@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/settle/removed.h"
+
+#include "lbnode/bpf/service_key.h"
+#include "lbnode/settle/settled.h"
+
+static uint64_t find_overlapping(const struct hf_removed *r, const struct hf_prefix *vips)
+{
+	uint64_t found = 0;
+
+	for (uint32_t i = 0; i < HF_REMOVED_MAX && r->watched >> i; i++)
+		if (hf_prefix_contains(&r->vips[i], &vips->address) ||
+		    hf_prefix_contains(vips, &r->vips[i].address))
+			found |= 1ULL << i;
+	return found & r->watched;
+}
+
+static bool is_removed_tcp(const struct hf_service *s)
+{
+	return s->is_leaving && hf_keeps_tcp(s);
+}
+
+void hf_removed_configure(struct hf_removed *r, const struct hf_service_table *services)
+{
+	const struct hf_service *const end = services->cell + HF_SERVICE_CELLS;
+	struct hf_prefix vips;
+	uint32_t count = 0;
+
+	*r = (struct hf_removed){ .generation = r->generation + 1 };
+	for (const struct hf_service *s = services->cell; s < end && count < HF_REMOVED_MAX; s++) {
+		if (!is_removed_tcp(s))
+			continue;
+		r->vips[count] = hf_service_vips(s);
+		if (!find_overlapping(r, &r->vips[count]))
+			r->watched |= 1ULL << count++;
+	}
+	for (const struct hf_service *s = services->cell; s < end && r->watched; s++) {
+		if (!s->protocol)
+			continue;
+		vips = hf_service_vips(s);
+		if (is_removed_tcp(s))
+			r->of_pool[s->pool] |= find_overlapping(r, &vips);
+		else
+			r->watched &= ~find_overlapping(r, &vips);
+	}
+}
+
+void hf_removed_note(const struct hf_removed *r, const struct hf_list_entry *entry,
+		     struct hf_removed_evidence *evidence)
+{
+	struct hf_address address = { .family = entry->flow.family };
+	struct hf_prefix vip;
+
+	if (!r->watched)
+		return;
+	memcpy(address.word, entry->flow.destination, hf_address_length(address.family));
+	vip = hf_prefix_of_host(&address);
+	if (entry->kind != HF_ENTRY_SERVICE)
+		evidence->connected |= find_overlapping(r, &vip);
+	else if (entry->value == HF_SOCKETS_VISIBLE)
+		evidence->visible |= find_overlapping(r, &vip);
+}
+
+/* Returns the VIPs whose connections can be at the backend. */
+static uint64_t find_served(const struct hf_settled *p, uint16_t id)
+{
+	const struct hf_membership *of = hf_memberships_first(p->memberships, id);
+	uint64_t served = of ? 0 : UINT64_MAX; /* it was draining when this agent took over */
+
+	for (; of; of = hf_memberships_next(p->memberships, of))
+		if (of->standing != HF_HAS_LEFT)
+			served |= p->removed.of_pool[of->pool];
+	return served;
+}
+
+/* Returns the VIPs of which the backend is known to have no connection. If its lbhost has never
+ * seen one begin, it may be unable to see them. But then they would have pins. */
+static uint64_t find_unused_at(const struct hf_settled *p, uint16_t id, bool has_pins)
+{
+	const struct hf_backend_host *h = &p->hosts.host[id];
+
+	if (!hf_hosts_is_cleared(&p->hosts, id) || h->hides ||
+	    h->removed.generation != p->removed.generation)
+		return 0;
+	return ~h->removed.connected & (has_pins ? h->removed.visible : UINT64_MAX);
+}
+
+uint64_t hf_removed_find_unused(const struct hf_settled *p, const struct hf_backends *backends,
+				const uint32_t *pins)
+{
+	uint64_t unused = p->hosts.accord == HF_TABLES_DIFFER ? 0 : p->removed.watched;
+
+	for (uint32_t id = 1; id < backends->end && unused; id++)
+		if (hf_backend_exists(hf_backends_record(backends, id)))
+			unused &= ~find_served(p, id) | find_unused_at(p, id, pins[id]);
+	return unused;
+}

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Finds removed VIPs that have no connections, and so need not drain. A mistyped VIP would
+ * otherwise stay for timeouts.drain. No I/O.
+ *
+ * The proof is a list from each backend that can have its connections, taken when no node accepted
+ * new ones any more. Lists have only TCP, so a VIP with any other service drains in full.
+ */
+#ifndef HF_LBNODE_SETTLE_REMOVED_H
+#define HF_LBNODE_SETTLE_REMOVED_H
+
+#include "lbnode/bpf/types.h"
+#include "lib/address.h"
+#include "lib/connection_list.h"
+
+#define HF_REMOVED_MAX 64 /* at a time; each has a bit */
+
+struct hf_backends;
+struct hf_settled;
+
+/* The VIPs that only removed TCP services have. All zero at first. */
+struct hf_removed {
+	struct hf_prefix vips[HF_REMOVED_MAX];
+	uint64_t watched; /* the bits of the valid entries */
+	uint64_t of_pool[HF_MAX_POOLS];
+	uint32_t generation; /* rises when the bits get new meanings */
+};
+
+/* What one list says about them. */
+struct hf_removed_evidence {
+	uint32_t generation;
+	uint64_t connected, visible;
+};
+
+/* Takes the services in force. */
+void hf_removed_configure(struct hf_removed *removed, const struct hf_service_table *services);
+
+/* Takes a list's entry for a service or a connection. */
+void hf_removed_note(const struct hf_removed *removed, const struct hf_list_entry *entry,
+		     struct hf_removed_evidence *evidence);
+
+/* Returns the bits of the VIPs without connections. `pins`: how many each backend has here. */
+uint64_t hf_removed_find_unused(const struct hf_settled *settled,
+				const struct hf_backends *backends, const uint32_t *pins);
+
+#endif

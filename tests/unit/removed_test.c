@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* A removed VIP stops draining only on proof that it has no connections. */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbnode/plan/tables.h"
+#include "lbnode/settle/settled.h"
+#include "tests/unit/unit.h"
+
+#define VIP	  0xcb00710a
+#define FIRST_VIP 1 /* its bit */
+
+enum { ONE = 1, TWO, OF_OTHER_POOL, BACKEND_END };
+
+static struct node {
+	struct hf_settled settled;
+	struct hf_service_table services;
+	struct hf_memberships memberships;
+	struct hf_backends backends;
+	uint32_t pins[BACKEND_END];
+	struct hf_ms now;
+} n;
+
+static void add_service(uint8_t protocol, uint16_t port, uint16_t pool, bool is_leaving)
+{
+	const struct hf_service service = {
+		{ htonl(VIP) },	      .port = htons(port), .last_port = htons(port),
+		.protocol = protocol, .family = 4,	   .is_leaving = is_leaving,
+		.pool = pool,	      .vip_bits = 32
+	};
+
+	hf_service_table_add(&n.services, &service);
+	hf_removed_configure(&n.settled.removed, &n.services);
+}
+
+/* A list with one entry. */
+static void list(uint16_t backend, enum hf_entry_kind kind, uint32_t vip,
+		 struct hf_list_result result)
+{
+	const struct hf_list_entry entry = { kind,
+					     { .destination = { htonl(vip) }, .family = 4 },
+					     HF_SOCKETS_VISIBLE };
+	struct hf_list_request request;
+
+	n.now.ms += 60000;
+	assert_true(hf_hosts_take_list(&n.settled.hosts, backend, &request, n.now));
+	result.removed.generation = n.settled.removed.generation;
+	hf_removed_note(&n.settled.removed, &entry, &result.removed);
+	hf_hosts_listed(&n.settled.hosts, backend, &request, &result, n.now);
+}
+
+static const struct hf_list_result complete;
+
+static void list_other_vip(uint16_t backend)
+{
+	list(backend, HF_ENTRY_CONNECTION, VIP + 1, complete);
+}
+
+static uint64_t find_unused(void)
+{
+	return hf_removed_find_unused(&n.settled, &n.backends, n.pins);
+}
+
+static uint64_t find_unused_after_lists(void)
+{
+	list_other_vip(ONE);
+	list_other_vip(TWO);
+	return find_unused();
+}
+
+static int set_up(void **state)
+{
+	(void)state;
+	memset(&n, 0, sizeof(n));
+	n.now = HF_MS(100000);
+	n.settled.memberships = &n.memberships;
+	n.backends.end = BACKEND_END;
+	for (int id = ONE; id < BACKEND_END; id++) {
+		const struct hf_return_probe probe = { .backend = id,
+						       .list_port = HF_LIST_PORT,
+						       .host_version = HF_RETURNS_ERRORS_TOO };
+
+		n.backends.record[id].state = HF_BACKEND_SERVING;
+		hf_memberships_adopt(
+			&n.memberships,
+			&(struct hf_membership){ .pool = id == OF_OTHER_POOL, .backend = id });
+		hf_hosts_probed(&n.settled.hosts, &probe, n.now);
+	}
+	add_service(IPPROTO_TCP, 80, 0, true);
+	hf_hosts_change(&n.settled.hosts, HF_TABLES_AGREE, n.now);
+	return 0;
+}
+
+static int tear_down(void **state)
+{
+	(void)state;
+	free(n.memberships.all);
+	return 0;
+}
+
+static void each_backend_must_list_no_connection(void **state)
+{
+	(void)state;
+	list_other_vip(ONE);
+	assert_int_equal(find_unused(), 0);
+	list(TWO, HF_ENTRY_CONNECTION, VIP, complete);
+	assert_int_equal(find_unused(), 0);
+	list(TWO, HF_ENTRY_SERVICE, VIP, (struct hf_list_result){ .error = -EPROTO });
+	assert_int_equal(find_unused(), 0);
+	list_other_vip(TWO);
+	assert_int_equal(find_unused(), FIRST_VIP);
+}
+
+static void lists_count_only_when_all_nodes_have_removed_it(void **state)
+{
+	(void)state;
+	hf_hosts_change(&n.settled.hosts, HF_TABLES_DIFFER, n.now);
+	assert_int_equal(find_unused_after_lists(), 0);
+	hf_hosts_change(&n.settled.hosts, HF_TABLES_AGREE, n.now);
+	assert_int_equal(find_unused(), 0);
+	assert_int_equal(find_unused_after_lists(), FIRST_VIP);
+	add_service(IPPROTO_TCP, 81, 0, true);
+	assert_int_equal(find_unused(), 0);
+}
+
+static void sockets_that_lbhost_may_not_see_keep_it(void **state)
+{
+	(void)state;
+	n.pins[TWO] = 1;
+	assert_int_equal(find_unused_after_lists(), 0);
+	list(TWO, HF_ENTRY_SERVICE, VIP, complete);
+	assert_int_equal(find_unused(), FIRST_VIP);
+	list(TWO, HF_ENTRY_SERVICE, VIP, (struct hf_list_result){ .hidden = 1 });
+	assert_int_equal(find_unused(), 0);
+}
+
+static void all_of_its_pools_count(void **state)
+{
+	(void)state;
+	add_service(IPPROTO_TCP, 443, 1, true);
+	assert_int_equal(find_unused_after_lists(), 0);
+	list_other_vip(OF_OTHER_POOL);
+	assert_int_equal(find_unused(), FIRST_VIP);
+}
+
+static void a_udp_service_keeps_it(void **state)
+{
+	(void)state;
+	add_service(IPPROTO_UDP, 53, 0, true);
+	assert_int_equal(find_unused_after_lists(), 0);
+}
+
+static void a_service_in_force_keeps_it(void **state)
+{
+	(void)state;
+	add_service(IPPROTO_TCP, 443, 0, false);
+	assert_int_equal(find_unused_after_lists(), 0);
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(each_backend_must_list_no_connection),
+		TEST(lists_count_only_when_all_nodes_have_removed_it),
+		TEST(sockets_that_lbhost_may_not_see_keep_it),
+		TEST(all_of_its_pools_count),
+		TEST(a_udp_service_keeps_it),
+		TEST(a_service_in_force_keeps_it),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
