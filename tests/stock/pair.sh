@@ -20,6 +20,7 @@ follow_guide() {
     grep -E " forwards (from tc|by native)" "$work/invited"
     check_soon "checks find that only web1 takes tunnels yet" has_backends '["up", "down"]'
     check "lbctl join takes it" follow_join
+    grep -E " forwards (from tc|by native)" "$work/out"
     check_soon "the cluster has two nodes" has_two_nodes
     await_rest
 }
