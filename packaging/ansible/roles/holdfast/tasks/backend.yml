@@ -6,7 +6,18 @@
   when: _holdfast_program.stat.exists or not ansible_check_mode
   block:
     - name: Read the options that lbhost has
-      ansible.builtin.command: sed -n 's/^LBHOST_OPTIONS="\(.*\)"$/\1/p' /etc/default/lbhost
+      ansible.builtin.command:
+        argv:
+          - sed
+          - -nE
+          # Joins continued lines, and drops comments and quotes.
+          - |
+            /^\s*[#;]/d
+            :more
+            /\\$/ { $!N; s/\\\n//; t more }
+            s/["']//g
+            s/^\s*LBHOST_OPTIONS\s*=//p
+          - /etc/default/lbhost
       register: _holdfast_options
       changed_when: false
       failed_when: false
@@ -25,9 +36,10 @@
       ansible.builtin.command: lbhost enable {{ _options }}
       when: _differs | bool
   vars:
-    _has: "{{ _holdfast_options.stdout | default('') }}"
+    _has: "{{ ([''] + _holdfast_options.stdout_lines | default([])) | last | split | join(' ') }}"
     _by_hand: "{{ not holdfast_addresses | bool or (_has != '' and '--set-up' not in _has) }}"
-    _differs: "{{ not _by_hand | bool and _has != _options ~ ' --set-up' }}"
+    # On some cards, `lbhost enable` adds --tc.
+    _differs: "{{ not _by_hand | bool and _has not in [_options ~ ' --set-up', _options ~ ' --set-up --tc'] }}"
     # A prefix has always been named, whatever the options say.
     _named: "{{ holdfast_host_options | regex_findall('--vip[ =](\\S+)') }}"
     _wanted: "{{ _holdfast_vips if _named == [] or _holdfast_vips | select('search', '/') | list else [] }}"
