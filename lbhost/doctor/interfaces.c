@@ -29,12 +29,13 @@ static void tell_fault(struct examination *e, enum health health, enum hf_host_f
 	    hf_host_fault_text(&fault));
 }
 
-static void look_at_receive_offload(struct examination *e, const char *interface)
+/* Checks a card. A bond reports LRO even if none of its members has it. */
+static void look_at_receive_offload(void *context, const char *card)
 {
 	struct ethtool_value flags = { .cmd = ETHTOOL_GFLAGS };
 
-	if (hf_ethtool(interface, &flags) && flags.data & ETH_FLAG_LRO)
-		tell_fault(e, BAD, HF_HOST_HAS_LRO, interface);
+	if (hf_ethtool(card, &flags) && flags.data & ETH_FLAG_LRO)
+		tell_fault(context, BAD, HF_HOST_HAS_LRO, card);
 }
 
 /* Checks the interface's MTU only: nodes measure that of the path themselves. */
@@ -124,7 +125,7 @@ static void look_at_interface(void *context, const char *pin)
 	look_at_bridge(e, name);
 	look_at_tc(e, name);
 	if (!is_in_tc) /* tc takes joined segments */
-		look_at_receive_offload(e, name);
+		hf_card_each(name, look_at_receive_offload, e);
 	look_at_settings(e, name);
 	look_at_mtu(e, name);
 }
