@@ -11,12 +11,25 @@
 #include "lib/log.h"
 #include "lib/next_hop.h"
 
-#define CHOICE "    xdp_mode: "
+#define CHOICE	  "    xdp_mode: "
+#define CARDS_MAX 64
 
 struct hook_choice {
-	char interface[IF_NAMESIZE]; /* the last one that was looked at */
+	char seen[CARDS_MAX][IF_NAMESIZE];
+	uint32_t seen_count;
 	char drawback[HF_CARD_TEXT];
 };
+
+/* Returns whether it is new. Many routes lead to the same card, which gets one warning. */
+static bool remember_card(struct hook_choice *choice, const char card[IF_NAMESIZE])
+{
+	for (uint32_t i = 0; i < choice->seen_count; i++)
+		if (strcmp(choice->seen[i], card) == 0)
+			return false;
+	if (choice->seen_count < CARDS_MAX)
+		memcpy(choice->seen[choice->seen_count++], card, IF_NAMESIZE);
+	return true;
+}
 
 static void look_for_drawback(void *context, const char *interface)
 {
@@ -25,9 +38,8 @@ static void look_for_drawback(void *context, const char *interface)
 
 	snprintf(below, sizeof(below), "%s", interface);
 	hf_card_go_below_vlans(below);
-	if (choice->drawback[0] || strcmp(below, choice->interface) == 0)
+	if (choice->drawback[0] || !remember_card(choice, below))
 		return;
-	memcpy(choice->interface, below, sizeof(below));
 	if (!hf_card_find_drawback(below, choice->drawback))
 		hf_card_warn_of_reset(below);
 }
@@ -64,7 +76,7 @@ static void look_at_interfaces(const char *text, struct hook_choice *choice)
 char *hf_hook_choose(const char *config)
 {
 	const char *section = strstr(config, HF_NODE_SECTION);
-	struct hook_choice choice = { "", "" };
+	struct hook_choice choice = { .seen_count = 0 };
 	const size_t size = strlen(config) + sizeof(CHOICE "tc # \n") + HF_CARD_TEXT;
 	char *chosen = hf_allocate(size, 1);
 	int head = 0;
