@@ -169,7 +169,7 @@ static void keep_options(struct hf_parts *p, char *options)
 }
 
 /* lbhost can't run without a VIP. So the last one stays in `kept` until lbhost is detached. */
-static void keep_some_vips(struct hf_parts *p, char *options)
+static void keep_remaining_vips(struct hf_parts *p, char *options)
 {
 	if (options && !options[0]) {
 		p->own_backend->has_drained = true;
@@ -215,7 +215,8 @@ static bool may_drain(void *steadying, const struct hf_prefix *vips)
 	return !hf_prefix_is_host(vips) || !hf_steadying_has_given_up(steadying, &vips->address);
 }
 
-/* Whether VIPs that are no longer wanted may still have connections. None outlives a reboot. */
+/* Whether VIPs that are no longer wanted may still have connections. After a reboot they have none,
+ * and then lbhost is not attached at this agent's first turn. */
 static bool is_draining_vips(const struct hf_parts *p)
 {
 	const struct hf_own_backend *o = p->own_backend;
@@ -238,8 +239,8 @@ static void keep_lbhost(struct hf_parts *p)
 	const bool ends = !o->wanted[0] && (!drains || !p->forwarding->backend_interface);
 
 	if (!is_others && !ends)
-		keep_some_vips(p, hf_host_options_keep(o->wanted, drains ? o->kept : "", may_drain,
-						       p->steadying));
+		keep_remaining_vips(p, hf_host_options_keep(o->wanted, drains ? o->kept : "",
+							    may_drain, p->steadying));
 	if (replace_text(&o->command, write_command(p)) || is_others || ends)
 		ask_child_to_end(o);
 	if (is_others || ends || (o->child && hf_now().ms > o->again.ms + AGAIN_MS))
@@ -325,7 +326,7 @@ void hf_own_backend_turn(struct hf_parts *p)
 	if (!o->wanted)
 		return;
 	keep_lbhost(p);
-	/* Unless lbhost has set the host up, it answers ARP requests for any of its addresses. */
+	/* Without lbhost's settings, the host would answer ARP requests for listed VIPs. */
 	if (o->listed.count && o->trouble && !is_lbhost_attached(p->instance))
 		hf_listed_vips_keep(&o->listed, p->netlink, p->config, "");
 	else if (is_own_lbhost_ready(p) || o->listed.count)
@@ -342,7 +343,8 @@ void hf_own_backend_release(struct hf_parts *p, const struct hf_prefix *vips)
 	struct hf_own_backend *o = p->own_backend;
 
 	if (o->kept && o->kept[0])
-		keep_some_vips(p, hf_host_options_keep("", o->kept, differs_from, (void *)vips));
+		keep_remaining_vips(p,
+				    hf_host_options_keep("", o->kept, differs_from, (void *)vips));
 }
 
 void hf_own_backend_stop(struct hf_parts *p)

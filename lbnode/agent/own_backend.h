@@ -35,7 +35,7 @@ struct hf_own_backend {
 
 /* To be called every second or so, and when the node's drain begins or ends. */
 void hf_own_backend_turn(struct hf_parts *parts);
-/* Takes VIPs that have drained off this host, in the next turn. */
+/* Call it when VIPs have drained. The next turn removes them from this host. */
 void hf_own_backend_release(struct hf_parts *parts, const struct hf_prefix *vips);
 /* Ends lbhost, whose programs stay attached. */
 void hf_own_backend_stop(struct hf_parts *parts);
