@@ -27,7 +27,11 @@ install(FILES prometheus/holdfast.rules.yml grafana/holdfast.json DESTINATION sh
 install(FILES ${PROJECT_SOURCE_DIR}/docs/holdfast.yaml DESTINATION share/doc/holdfast/examples COMPONENT node)
 install(DIRECTORY ansible DESTINATION share/doc/holdfast/examples COMPONENT node)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples DESTINATION share/doc/holdfast COMPONENT node)
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/ DESTINATION share/doc/holdfast COMPONENT node PATTERN *.css EXCLUDE)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/ DESTINATION share/doc/holdfast COMPONENT node PATTERN *.css EXCLUDE
+        PATTERN holdfast.yaml EXCLUDE)
+# The manual's pages link to the example by this path.
+install(CODE [[file(CREATE_LINK examples/holdfast.yaml "$ENV{DESTDIR}${CMAKE_INSTALL_PREFIX}/share/doc/holdfast/holdfast.yaml" SYMBOLIC)]]
+        COMPONENT node)
 install(TARGETS lbhost RUNTIME DESTINATION sbin COMPONENT host)
 install(TARGETS holdfast-feed RUNTIME DESTINATION sbin COMPONENT feed)
 install(FILES holdfast-feed.sysusers DESTINATION lib/sysusers.d RENAME holdfast-feed.conf COMPONENT feed)
