@@ -6,6 +6,7 @@ add_library(feed_core STATIC
     core/members_file.c
     core/objects.c
     core/ranges.c
+    core/room.c
     core/services_file.c
     core/slices.c
     core/source.c

@@ -52,9 +52,14 @@ const struct hf_holding *hf_holdings_next(const struct hf_view *v, const struct 
 
 static bool have_common_port(const struct hf_balanced *s, const struct hf_balanced *other)
 {
-	for (uint32_t i = 0; i < s->port_count; i++)
-		if (hf_balanced_has_port(other, s->port[i]))
+	for (uint32_t i = 0, k = 0; i < s->port_count && k < other->port_count;) {
+		if (s->port[i] == other->port[k])
 			return true;
+		if (s->port[i] < other->port[k])
+			i++;
+		else
+			k++;
+	}
 	return false;
 }
 

@@ -89,15 +89,19 @@ static void read_request(struct hf_balanced *s, const json_t *json)
 		s->mistake = "the family of the requested address is not in spec.ipFamilies";
 }
 
-bool hf_balanced_has_port(const struct hf_balanced *s, uint32_t port)
+static int order_ports(const void *a, const void *b)
 {
-	for (uint32_t i = 0; i < s->port_count; i++)
-		if (s->port[i] == port)
-			return true;
-	return false;
+	const uint32_t left = *(const uint32_t *)a, right = *(const uint32_t *)b;
+
+	return (left > right) - (left < right);
 }
 
-static void add_port(struct hf_balanced *s, const json_t *json)
+bool hf_balanced_has_port(const struct hf_balanced *s, uint32_t port)
+{
+	return bsearch(&port, s->port, s->port_count, sizeof(port), order_ports);
+}
+
+static uint32_t read_port(const json_t *json)
 {
 	uint32_t port = (uint16_t)json_integer_value(AT(json, "port"));
 
@@ -105,9 +109,19 @@ static void add_port(struct hf_balanced *s, const json_t *json)
 		port |= IPPROTO_TCP << 16;
 	if (port && IS(json, "UDP", "protocol"))
 		port |= IPPROTO_UDP << 16;
-	/* One port beyond the limit is enough to refuse it. */
-	if (s->port_count <= HF_CONFIG_SERVICES_MAX && !hf_balanced_has_port(s, port))
-		s->port[s->port_count++] = port;
+	return port;
+}
+
+static void read_ports(struct hf_balanced *s, const json_t *ports)
+{
+	const size_t count = json_array_size(ports);
+
+	for (size_t i = 0; i < count; i++)
+		s->port[i] = read_port(json_array_get(ports, i));
+	qsort(s->port, count, sizeof(s->port[0]), order_ports);
+	for (size_t i = 0; i < count; i++)
+		if (!i || s->port[i] != s->port[s->port_count - 1])
+			s->port[s->port_count++] = s->port[i];
 }
 
 /* Kubernetes allows blanks around a range. Without all ranges, the nodes would shut out too much.
@@ -152,8 +166,7 @@ static int read_balanced(struct hf_objects *t, const json_t *json, void **record
 		s->health_port =
 			(uint16_t)json_integer_value(AT(json, "spec", "healthCheckNodePort"));
 	read_request(s, json);
-	json_array_foreach (ports, i, entry)
-		add_port(s, entry);
+	read_ports(s, ports);
 	json_array_foreach (AT(json, "status", "loadBalancer", "ingress"), i, entry) {
 		add_to_pair(TEXT(entry, "ip"), has);
 		s->is_proxied |= IS(entry, "Proxy", "ipMode");

@@ -53,6 +53,7 @@ struct hf_balanced {
 	uint64_t sharing;		   /* hash of its sharing key; 0: none */
 	uint16_t health_port;		   /* 0: its policy is Cluster */
 	struct hf_holding has[2];	   /* by its status */
+	bool has_room;			   /* for its ports (room.h) */
 	const char *unserved;		   /* why the file lacks some of it; NULL: it does not */
 	uint64_t ports_changed; /* its table's `changes` then; 0: not since it was first seen */
 	/* The leader's notes, which end with this version of the Service. */
@@ -64,7 +65,7 @@ struct hf_balanced {
 	struct hf_prefix *source; /* loadBalancerSourceRanges; they follow the ports */
 	uint32_t source_count;
 	uint32_t port_count;
-	uint32_t port[]; /* protocol << 16 | port; the protocol is 0 unless it is TCP or UDP */
+	uint32_t port[]; /* sorted; protocol << 16 | port, with 0 for other than TCP and UDP */
 };
 
 /* An EndpointSlice. Its key begins with NAMESPACE/SERVICE/FAMILY/. */

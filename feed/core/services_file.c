@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "feed/core/allocate.h"
+#include "feed/core/room.h"
 #include "feed/core/slices.h"
 #include "lib/packet/base.h"
 
@@ -16,7 +17,8 @@
 #define ALLOWED_EACH_MAX 4096
 #define ALLOWED_ALL_MAX	 100000
 #define TOO_LARGE	 "Holdfast's limit of services, pools or backends is reached"
-#define TOO_MANY_PORTS	 "Holdfast's limit of services is reached, and it has the most ports"
+#define TOO_MANY_PORTS \
+	"Holdfast's limit of services is reached, and its namespace has the most ports; use fewer"
 #define TOO_MANY_FOR_ARP \
 	"Holdfast's limit of addresses by ARP is reached; share addresses, or use BGP"
 #define NOT_IN_POOL                                                                              \
@@ -31,8 +33,6 @@ struct draft {
 	uint32_t pool_count, backend_count, allowed_count;
 	bool has_shared[2][2]; /* the pools of the policy Cluster, by family and affinity */
 	json_t *addresses;     /* that are served, as the keys of an object */
-	/* Services with fewer ports than `large` all fit. The others share `room_for_large`. */
-	uint32_t large, room_for_large;
 	bool has_failed;
 };
 
@@ -240,7 +240,7 @@ static const char *refuse_address(const struct draft *d, const struct hf_balance
 {
 	if (!hf_ranges_have(&d->view->settings->ranges, "", &s->has[f].address))
 		return NOT_IN_POOL;
-	if (s->port_count >= d->large && s->port_count > d->room_for_large)
+	if (!s->has_room)
 		return TOO_MANY_PORTS;
 	if (d->view->settings->is_by_arp &&
 	    json_object_size(d->addresses) == HF_CONFIG_ARP_VIPS_MAX &&
@@ -305,30 +305,9 @@ static void add_address(struct draft *d, struct hf_balanced *s, int f)
 		s->unserved = why;
 		return;
 	}
-	if (s->port_count >= d->large)
-		d->room_for_large -= s->port_count;
 	d->has_failed |=
 		json_object_set(d->addresses, HF_ADDRESS(&s->has[f].address), json_true()) < 0;
 	add_ports(d, s, f, pool);
-}
-
-/* If there are too many ports, the Services with the most go without, so that none can displace
- * smaller ones. */
-static void share_room(struct draft *d)
-{
-	const struct hf_objects *services = &d->view->table[HF_SERVICES];
-	uint64_t wanted[HF_CONFIG_SERVICES_MAX + 2] = { 0 }; /* by the number of ports */
-
-	for (uint32_t i = 0; i < services->count; i++) {
-		const struct hf_balanced *s = services->record[i];
-
-		for (int f = 0; s->is_ours && f < 2; f++)
-			if (hf_ranges_have(&d->view->settings->ranges, "", &s->has[f].address))
-				wanted[s->port_count] += s->port_count;
-	}
-	d->room_for_large = HF_CONFIG_SERVICES_MAX;
-	while (d->large <= HF_CONFIG_SERVICES_MAX && wanted[d->large] <= d->room_for_large)
-		d->room_for_large -= wanted[d->large++];
 }
 
 static void add_services(struct draft *d)
@@ -336,7 +315,7 @@ static void add_services(struct draft *d)
 	struct hf_view *v = d->view;
 
 	hf_holdings_index(v);
-	share_room(d);
+	d->has_failed |= hf_room_share(v) < 0;
 	v->served = v->pending = 0;
 	for (uint32_t i = 0; i < v->table[HF_SERVICES].count; i++) {
 		struct hf_balanced *s = v->table[HF_SERVICES].record[i];

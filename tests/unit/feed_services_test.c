@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* The controller's decisions: address pools, which address a Service gets, and what the file has.
  */
+#include <time.h>
 #include <unistd.h>
 
 #include "feed/core/allocate.h"
@@ -39,7 +40,7 @@ static int end(void **state)
 }
 
 /* `more` is JSON's members with ' for ", which replace the usual ones. */
-static void put(int table, const char *name, const char *more)
+static json_t *make_object(const char *name, const char *more)
 {
 	static int version;
 	char text[HF_FORMAT_SIZE];
@@ -54,8 +55,27 @@ static void put(int table, const char *name, const char *more)
 		*quote = '"';
 	patch = json_loads(text, 0, NULL);
 	assert_int_equal(json_object_update_recursive(object, patch), 0);
-	controller_hear(c, table, "MODIFIED", object);
 	json_decref(patch);
+	return object;
+}
+
+static void put(int table, const char *name, const char *more)
+{
+	json_t *object = make_object(name, more);
+
+	controller_hear(c, table, "MODIFIED", object);
+	json_decref(object);
+}
+
+/* A Service with the TCP ports from `first` to `last`, in falling order. */
+static void put_ports(const char *name, const char *more, int first, int last)
+{
+	json_t *object = make_object(name, more), *ports = json_array();
+
+	for (int port = last; port >= first; port--)
+		json_array_append_new(ports, json_pack("{ss si}", "protocol", "TCP", "port", port));
+	json_object_set_new(json_object_get(object, "spec"), "ports", ports);
+	controller_hear(c, HF_SERVICES, "MODIFIED", object);
 	json_decref(object);
 }
 
@@ -339,6 +359,38 @@ static void the_service_with_most_ports_goes_without_and_is_named(void **state)
 	assert_int_equal(c->view.served, HF_CONFIG_ARP_VIPS_MAX);
 }
 
+static void many_small_services_do_not_displace_another_namespace(void **state)
+{
+	(void)state;
+	put(HF_WORKERS, "w", WORKER("10.0.0.1"));
+	hf_ranges_add(&c->settings.ranges, "198.18.0.0/16", false);
+	put_ports("media", HAS("192.0.3.1") ", 'metadata': {'namespace': 'other'}", 1, 200);
+	for (int i = 10; i < 60; i++)
+		put_ports(HF_FORMAT("s%d", i), HF_FORMAT(HAS("198.18.0.%d"), i), 1, 100);
+	assert_true(file_has("192.0.3.1"));
+	assert_int_equal(c->view.served, 1 + (HF_CONFIG_SERVICES_MAX - 200) / 100);
+}
+
+/* The leader reviews all Services every 2 s, and must renew its Lease in between. */
+static void many_ports_at_one_address_do_not_stall_the_leader(void **state)
+{
+	const struct hf_objects *services = &c->view.table[HF_SERVICES];
+	const char *shared = HAS("192.0.3.0") "," NOTE("allow-shared-ip", "k");
+	clock_t began;
+
+	(void)state;
+	for (int i = 0; i < 32; i++)
+		put_ports(HF_FORMAT("s%d", i), shared, 2000 * i + 1, 2000 * i + 2000);
+	began = clock();
+	hf_allocation_begin(&allocation, &c->view);
+	for (uint32_t i = 0; i < services->count; i++) {
+		hf_allocate(&allocation, services->record[i]);
+		assert_string_equal(allocation.why, "");
+	}
+	assert_in_range(clock() - began, 0, CLOCKS_PER_SEC);
+	assert_true(is_released("t", HF_FORMAT("%s," PORT("TCP", 33333), shared)));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -371,6 +423,10 @@ int main(void)
 						begin, end),
 		cmocka_unit_test_setup_teardown(
 			the_service_with_most_ports_goes_without_and_is_named, begin, end),
+		cmocka_unit_test_setup_teardown(
+			many_small_services_do_not_displace_another_namespace, begin, end),
+		cmocka_unit_test_setup_teardown(many_ports_at_one_address_do_not_stall_the_leader,
+						begin, end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
