@@ -10,6 +10,7 @@ add_library(feed_core STATIC
     core/services_file.c
     core/slices.c
     core/source.c
+    core/unserved.c
     core/watch.c
     core/writer.c)
 target_link_libraries(feed_core PUBLIC holdfast PkgConfig::JANSSON)

@@ -14,6 +14,7 @@
 #include "feed/core/consul.h"
 #include "feed/core/services_file.h"
 #include "feed/core/slices.h"
+#include "feed/core/unserved.h"
 #include "feed/core/writer.h"
 #include "lib/daemon/metrics_server.h"
 #include "lib/daemon/preflight.h"
@@ -127,14 +128,14 @@ static void write_beside(const struct feed *f, const char *suffix, const char *t
 							     .is_generated = true });
 }
 
-static void report_to_node(const struct feed *f)
+static void report_to_node(struct feed *f)
 {
 	const char *name = f->settings->controller.worker;
 	const struct hf_worker *own = name && !f->settings->service
 					      ? hf_objects_find(&f->view.table[HF_WORKERS], name)
 					      : NULL;
 	struct hf_feed_status status = { .unserved = 0 };
-	char text[HF_FORMAT_SIZE];
+	char text[HF_FEED_STATUS_TEXT];
 
 	for (const struct line *l = f->line; l < f->line + f->lines; l++)
 		if (l->objects && l->complaint[0] && !status.trouble[0])
@@ -146,7 +147,7 @@ static void report_to_node(const struct feed *f)
 		snprintf(status.trouble, sizeof(status.trouble), "it can't write its file: %s",
 			 strerror(-f->write_error));
 	if (!f->settings->service)
-		hf_services_find_unserved(&f->view, &status);
+		hf_unserved_list(&f->view, &status);
 	write_beside(f, HF_FEED_STATUS_SUFFIX, hf_feed_status_write(&status, text));
 	if (own)
 		write_beside(f, ".labels", own->labels[0] ? own->labels : "{}");

@@ -3,26 +3,37 @@
 
 #include <string.h>
 
-const char *hf_feed_status_write(const struct hf_feed_status *s, char text[HF_FORMAT_SIZE])
+const char *hf_feed_status_write(const struct hf_feed_status *s, char text[HF_FEED_STATUS_TEXT])
 {
-	return hf_format(text, "%s%s", s->trouble[0] ? HF_FORMAT("trouble=%s\n", s->trouble) : "",
-			 s->unserved ? HF_FORMAT("unserved=%u %s/%s %s\n", s->unserved,
-						 s->name_space, s->name, s->why)
-				     : "");
+	char *end = stpcpy(text, s->trouble[0] ? HF_FORMAT("trouble=%s\n", s->trouble) : "");
+
+	for (const struct hf_unserved *u = s->named; u < s->named + s->named_count; u++)
+		end = stpcpy(end, HF_FORMAT("unserved=%u %s/%s %s\n", s->unserved, u->name_space,
+					    u->name, u->why));
+	return text;
+}
+
+static void read_unserved(struct hf_feed_status *s, const char *line)
+{
+	struct hf_unserved *u = &s->named[s->named_count];
+	uint32_t count;
+
+	if (sscanf(line, "unserved=%9u %63[a-z0-9-]/%63[a-z0-9-] %399[^\n]", &count, u->name_space,
+		   u->name, u->why) != 4)
+		return;
+	hf_text_calm(u->why);
+	s->unserved = count;
+	s->named_count++;
 }
 
 void hf_feed_status_read(struct hf_feed_status *s, const char *text)
 {
 	*s = (struct hf_feed_status){ .unserved = 0 };
 	for (; *text; text += *text == '\n') {
-		uint32_t count;
-
 		sscanf(text, "trouble=%255[^\n]", s->trouble);
-		if (sscanf(text, "unserved=%9u %63[a-z0-9-]/%63[a-z0-9-] %255[^\n]", &count,
-			   s->name_space, s->name, s->why) == 4)
-			s->unserved = count;
+		if (s->named_count < HF_FEED_STATUS_NAMED)
+			read_unserved(s, text);
 		text += strcspn(text, "\n");
 	}
 	hf_text_calm(s->trouble);
-	hf_text_calm(s->why);
 }

@@ -252,20 +252,35 @@ void hf_allocation_begin(struct hf_allocation *a, struct hf_view *v)
 	hf_holdings_index(v);
 }
 
-void hf_allocate(struct hf_allocation *a, struct hf_balanced *s)
+/* Sets `why`, and returns whether the Service's status is to change. */
+static bool choose_pair(struct hf_allocation *a, const struct hf_balanced *s,
+			struct hf_holding pair[2])
 {
 	bool differs = s->is_proxied;
 
 	hf_format(a->why, "%s", s->mistake ? s->mistake : "");
 	if (s->mistake || s->is_deleted || s->has_promise)
-		return;
+		return false;
 	for (int f = 0; f < 2; f++) {
 		const struct hf_address *chosen = choose_address(a, s, f);
 
-		s->promised[f].address = chosen ? *chosen : s->has[f].address;
-		differs |= !hf_address_equal(&s->promised[f].address, &s->has[f].address);
+		pair[f].address = chosen ? *chosen : s->has[f].address;
+		differs |= !hf_address_equal(&pair[f].address, &s->has[f].address);
 	}
-	s->has_promise = differs && !(s->needs_both && a->why[0]);
-	if (s->has_promise)
-		index_pair(a->view, s->promised, s);
+	return differs && !(s->needs_both && a->why[0]);
+}
+
+void hf_allocate(struct hf_allocation *a, struct hf_balanced *s)
+{
+	if (!choose_pair(a, s, s->promised))
+		return;
+	s->has_promise = true;
+	index_pair(a->view, s->promised, s);
+}
+
+const char *hf_allocation_explain(struct hf_allocation *a, const struct hf_balanced *s)
+{
+	struct hf_holding pair[2];
+
+	return choose_pair(a, s, pair) || !a->why[0] ? "it waits for an address" : a->why;
 }

@@ -25,5 +25,8 @@ const struct hf_holding *hf_holdings_next(const struct hf_view *view,
 void hf_allocation_begin(struct hf_allocation *allocation, struct hf_view *view);
 /* Gives the Service a promise if its status is to change, and sets `why`. */
 void hf_allocate(struct hf_allocation *allocation, struct hf_balanced *service);
+/* Returns why the Service has no address, and makes no promise. */
+const char *hf_allocation_explain(struct hf_allocation *allocation,
+				  const struct hf_balanced *service);
 
 #endif

@@ -61,7 +61,7 @@ struct hf_balanced {
 	struct hf_holding promised[2];
 	struct hf_ms write_at, warn_at;
 	uint32_t failures;
-	uint64_t warning;	  /* hash of the last one */
+	uint64_t warning;	  /* hash of the last warnings */
 	struct hf_prefix *source; /* loadBalancerSourceRanges; they follow the ports */
 	uint32_t source_count;
 	uint32_t port_count;

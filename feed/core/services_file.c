@@ -21,10 +21,8 @@
 	"Holdfast's limit of services is reached, and its namespace has the most ports; use fewer"
 #define TOO_MANY_FOR_ARP \
 	"Holdfast's limit of addresses by ARP is reached; share addresses, or use BGP"
-#define NOT_IN_POOL                                                                              \
-	"its address is not in any address pool; add it again, or move the Service by `kubectl " \
-	"annotate service NAME --overwrite holdfast/address-pool=POOL`"
-#define NO_BACKEND "no worker has one of its pods, or all are excluded from load balancers"
+#define NOT_IN_POOL "its address is not in any address pool"
+#define NO_BACKEND  "no worker has one of its pods, or all are excluded from load balancers"
 
 struct draft {
 	struct hf_view *view;
@@ -357,20 +355,4 @@ char *hf_services_text(struct hf_view *v)
 		return text;
 	free(text);
 	return NULL;
-}
-
-void hf_services_find_unserved(const struct hf_view *v, struct hf_feed_status *status)
-{
-	for (uint32_t i = 0; i < v->table[HF_SERVICES].count; i++) {
-		const struct hf_balanced *s = v->table[HF_SERVICES].record[i];
-		const bool has_address = s->has[0].address.family || s->has[1].address.family;
-
-		if (!s->is_ours || s->is_deleted || (has_address && !s->unserved) ||
-		    status->unserved++)
-			continue;
-		snprintf(status->name_space, sizeof(status->name_space), "%s", s->name_space);
-		snprintf(status->name, sizeof(status->name), "%s", s->name);
-		snprintf(status->why, sizeof(status->why), "%s",
-			 has_address ? s->unserved : "it has no address");
-	}
 }

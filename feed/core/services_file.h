@@ -5,13 +5,9 @@
 #define HF_FEED_CORE_SERVICES_FILE_H
 
 #include "feed/core/objects.h"
-#include "lib/feed_status.h"
 
 /* Also sets the view's counts, and each Service's `unserved`. The caller frees the text. NULL: no
  * memory. */
 char *hf_services_text(struct hf_view *view);
-
-/* Notes the Services that the last text lacks, in whole or in part. */
-void hf_services_find_unserved(const struct hf_view *view, struct hf_feed_status *status);
 
 #endif

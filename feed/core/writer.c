@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "feed/core/allocate.h"
+#include "feed/core/unserved.h"
 
 #define LEASE_SECONDS 5
 #define RENEW_MS      2000
@@ -201,14 +202,25 @@ static void inherit_promises(struct hf_writer *w)
 	w->inherited = NULL;
 }
 
-static void warn_of(struct hf_writer *w, struct hf_balanced *s, const char *reason, const char *why,
-		    struct hf_ms now)
+/* `why` is what is wrong with its allocation, or "". An Event is repeated only when the Service's
+ * warnings change, or the server is about to forget it. */
+static void warn_about(struct hf_writer *w, struct hf_balanced *s, const char *why,
+		       struct hf_ms now)
 {
-	if (hf_text_hash(why) == s->warning && now.ms < s->warn_at.ms)
+	char text[HF_FORMAT_SIZE];
+	const char *unserved = hf_unserved_explain(w->view, s, text) ?: "";
+	const uint64_t warning = hf_text_hash(why) ^ hf_text_hash(unserved);
+
+	if (warning == s->warning && now.ms < s->warn_at.ms)
 		return;
-	s->warning = hf_text_hash(why);
+	s->warning = warning;
 	s->warn_at.ms = now.ms + WARN_AGAIN_MS;
-	queue_event(w, begin_event(w, s), "Warning", reason, why);
+	if (*why)
+		queue_event(w, begin_event(w, s), "Warning", "AllocationFailed", why);
+	if (*unserved)
+		queue_event(w, begin_event(w, s), "Warning", "NotServed", unserved);
+	else if (s->has_affinity)
+		queue_event(w, begin_event(w, s), "Warning", "AffinityLimited", AFFINITY_LIMIT);
 }
 
 /* Returns whether there are new promises. */
@@ -227,12 +239,8 @@ static bool review_services(struct hf_writer *w, struct hf_ms now)
 		hf_allocate(&a, s);
 		if (s->has_promise)
 			promises++;
-		else if (a.why[0])
-			warn_of(w, s, "AllocationFailed", a.why, now);
-		else if (s->unserved)
-			warn_of(w, s, "NotServed", s->unserved, now);
-		else if (s->has_affinity)
-			warn_of(w, s, "AffinityLimited", AFFINITY_LIMIT, now);
+		else
+			warn_about(w, s, a.why, now);
 	}
 	w->reviewed = promises ? 0 : hf_view_changes(w->view);
 	return promises;

@@ -283,12 +283,17 @@ static void fill_feed_problems(const char *service_file, Holdfast__NodeFacts *to
 				  HF_FORMAT("holdfast-feed does not follow changes of Services: %s",
 					    feed.trouble),
 				  "journalctl -u 'holdfast-feed@*'");
-	if (feed.unserved)
+	for (const struct hf_unserved *u = feed.named; u < feed.named + feed.named_count; u++)
 		add_setup_problem(
 			to, HOLDFAST__PROBLEM__SERVICES_LEFT_OUT,
-			HF_FORMAT("Services are not served (%u); %s/%s: %s", feed.unserved,
-				  feed.name_space, feed.name, feed.why),
-			HF_FORMAT("kubectl describe -n %s service/%s", feed.name_space, feed.name));
+			HF_FORMAT("Service %s/%s is not served: %s", u->name_space, u->name,
+				  u->why),
+			HF_FORMAT("kubectl describe -n %s service/%s", u->name_space, u->name));
+	if (feed.unserved > feed.named_count)
+		add_setup_problem(
+			to, HOLDFAST__PROBLEM__SERVICES_LEFT_OUT,
+			HF_FORMAT("%u Services in all are not served", feed.unserved),
+			"kubectl get events -A --field-selector source=holdfast-feed,type=Warning");
 }
 
 static void fill_discovery_problem(const struct hf_parts *p, const struct hf_config_pool *pool,

@@ -13,7 +13,7 @@ void hf_feed_file_read(const char *service_file, struct hf_feed_status *status)
 {
 	HF_CLOSED int fd = open(HF_FORMAT("%s" HF_FEED_STATUS_SUFFIX, service_file),
 				O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
-	char text[HF_FORMAT_SIZE] = "";
+	char text[HF_FEED_STATUS_TEXT] = "";
 	struct stat about;
 	const bool exists =
 		fd >= 0 && fstat(fd, &about) == 0 && read(fd, text, sizeof(text) - 1) >= 0;

@@ -6,6 +6,7 @@
 
 #include "feed/core/allocate.h"
 #include "feed/core/services_file.h"
+#include "feed/core/unserved.h"
 #include "tests/unit/feed_controller.h"
 #include "tests/unit/unit.h"
 
@@ -117,6 +118,19 @@ static bool file_has(const char *part)
 	assert_lbnode_takes(text);
 	free(text);
 	return has;
+}
+
+/* As lbnode gets it. */
+static const struct hf_feed_status *read_status(void)
+{
+	static struct hf_feed_status read;
+	struct hf_feed_status found = { .unserved = 0 };
+	char text[HF_FEED_STATUS_TEXT];
+
+	free(hf_services_text(&c->view));
+	hf_unserved_list(&c->view, &found);
+	hf_feed_status_read(&read, hf_feed_status_write(&found, text));
+	return &read;
 }
 
 #define SOURCES(ranges) HAS("192.0.2.255") ", 'spec': {'loadBalancerSourceRanges': [" ranges "]}"
@@ -337,9 +351,6 @@ static void cordoned_workers_are_backups_while_enough_are_left(void **state)
 
 static void the_service_with_most_ports_goes_without_and_is_named(void **state)
 {
-	struct hf_feed_status found = { .unserved = 0 }, read;
-	char text[HF_FORMAT_SIZE];
-
 	(void)state;
 	put(HF_WORKERS, "w", WORKER("10.0.0.1"));
 	put(HF_SERVICES, "a",
@@ -350,10 +361,8 @@ static void the_service_with_most_ports_goes_without_and_is_named(void **state)
 		put(HF_SERVICES, HF_FORMAT("s%04d", i),
 		    HF_FORMAT(HAS("198.18.%d.%d"), i / 256, i % 256));
 	assert_false(file_has("192.0.3.1"));
-	hf_services_find_unserved(&c->view, &found);
-	hf_feed_status_read(&read, hf_feed_status_write(&found, text));
-	assert_int_equal(read.unserved, 1);
-	assert_string_equal(read.name, "a");
+	assert_int_equal(read_status()->unserved, 1);
+	assert_string_equal(read_status()->named[0].name, "a");
 	c->settings.is_by_arp = true;
 	assert_false(file_has("198.18.1.1"));
 	assert_int_equal(c->view.served, HF_CONFIG_ARP_VIPS_MAX);
@@ -389,6 +398,28 @@ static void many_ports_at_one_address_do_not_stall_the_leader(void **state)
 	}
 	assert_in_range(clock() - began, 0, CLOCKS_PER_SEC);
 	assert_true(is_released("t", HF_FORMAT("%s," PORT("TCP", 33333), shared)));
+}
+
+static void the_status_has_the_reason_of_each_service(void **state)
+{
+	const struct hf_feed_status *status;
+
+	(void)state;
+	for (int i = 0; i < HF_FEED_STATUS_NAMED; i++)
+		put(HF_SERVICES, HF_FORMAT("a%d", i), "");
+	put(HF_SERVICES, "b", NOTE("address-pool", "x\\ntrouble=forged"));
+	put(HF_SERVICES, "c", HAS("203.0.113.1"));
+	put(HF_SERVICES, "d", HAS("203.0.113.2") "," NOTE("loadBalancerIPs", "203.0.113.2"));
+	status = read_status();
+	assert_int_equal(status->unserved, HF_FEED_STATUS_NAMED + 3);
+	assert_non_null(strstr(status->named[0].why, "request an address of a pool"));
+	assert_non_null(strstr(status->named[1].why,
+			       "-n n service/c --overwrite holdfast/address-pool=default`"));
+	assert_non_null(strstr(status->named[2].why, "no address pool named"));
+	assert_string_equal(status->named[3].why, "it waits for an address");
+	assert_string_equal(status->trouble, "");
+	assert_string_equal(outcome("c", HAS("203.0.113.1") "," NOTE("address-pool", "default")),
+			    "192.0.2.255");
 }
 
 int main(void)
@@ -427,6 +458,8 @@ int main(void)
 			many_small_services_do_not_displace_another_namespace, begin, end),
 		cmocka_unit_test_setup_teardown(many_ports_at_one_address_do_not_stall_the_leader,
 						begin, end),
+		cmocka_unit_test_setup_teardown(the_status_has_the_reason_of_each_service, begin,
+						end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "feed/core/unserved.h"
+
+#include "feed/core/allocate.h"
+
+/* Returns the name of a pool from which the Service could get an address, or NULL. */
+static const char *suggest_pool(const struct hf_ranges *ranges, const struct hf_balanced *s, int f)
+{
+	for (const struct hf_range *r = ranges->range; r < ranges->range + ranges->count; r++)
+		if (r->addresses.first.family == s->has[f].address.family && !r->is_reserved &&
+		    hf_range_admits(r, s->name_space))
+			return r->pool;
+	return NULL;
+}
+
+static const char *explain_dead_address(const struct hf_ranges *ranges, const struct hf_balanced *s,
+					int f, char *text)
+{
+	const char *pool = s->asked[f].family ? NULL : suggest_pool(ranges, s, f);
+	const char *remedy = pool ? HF_FORMAT("get a new one by `kubectl annotate -n %s service/%s "
+					      "--overwrite holdfast/address-pool=%s`",
+					      s->name_space, s->name, pool)
+				  : "let the Service request an address of a pool";
+
+	return hf_format(text, "its address %s is not in any address pool; add it again, or %s",
+			 HF_ADDRESS(&s->has[f].address), remedy);
+}
+
+const char *hf_unserved_explain(const struct hf_view *v, const struct hf_balanced *s,
+				char text[HF_FORMAT_SIZE])
+{
+	const struct hf_ranges *ranges = &v->settings->ranges;
+
+	for (int f = 0; f < 2; f++)
+		if (s->has[f].address.family && !hf_ranges_have(ranges, "", &s->has[f].address))
+			return explain_dead_address(ranges, s, f, text);
+	return s->unserved;
+}
+
+static bool has_address(const struct hf_balanced *s)
+{
+	return s->has[0].address.family || s->has[1].address.family;
+}
+
+static void name_unserved(struct hf_allocation *a, const struct hf_balanced *s,
+			  struct hf_unserved *to)
+{
+	char text[HF_FORMAT_SIZE];
+	const char *why = has_address(s) ? hf_unserved_explain(a->view, s, text)
+					 : hf_allocation_explain(a, s);
+
+	snprintf(to->name_space, sizeof(to->name_space), "%s", s->name_space);
+	snprintf(to->name, sizeof(to->name), "%s", s->name);
+	snprintf(to->why, sizeof(to->why), "%.*s", (int)sizeof(to->why) - 1, why);
+	hf_text_calm(to->why); /* it may quote a tenant's annotation */
+}
+
+void hf_unserved_list(struct hf_view *v, struct hf_feed_status *status)
+{
+	struct hf_allocation allocation;
+
+	hf_allocation_begin(&allocation, v);
+	for (uint32_t i = v->table[HF_SERVICES].count; i--;) {
+		const struct hf_balanced *s = v->table[HF_SERVICES].record[i];
+
+		if (!s->is_ours || s->is_deleted || (has_address(s) && !s->unserved))
+			continue;
+		if (status->unserved++ < HF_FEED_STATUS_NAMED)
+			name_unserved(&allocation, s, &status->named[status->named_count++]);
+	}
+}
