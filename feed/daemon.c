@@ -134,6 +134,7 @@ static void report_to_node(struct feed *f)
 	const struct hf_worker *own = name && !f->settings->service
 					      ? hf_objects_find(&f->view.table[HF_WORKERS], name)
 					      : NULL;
+	const char *lease_fault = hf_writer_lease_fault(&f->writer);
 	struct hf_feed_status status = { .unserved = 0 };
 	char text[HF_FEED_STATUS_TEXT];
 
@@ -143,6 +144,9 @@ static void report_to_node(struct feed *f)
 				 "%s does not report %.20s: %s",
 				 f->settings->service ? "its source" : "the API server", l->objects,
 				 l->complaint);
+	if (lease_fault && !status.trouble[0])
+		snprintf(status.trouble, sizeof(status.trouble),
+			 "it can't write its Lease to the API server: %s", lease_fault);
 	if (f->write_error)
 		snprintf(status.trouble, sizeof(status.trouble), "it can't write its file: %s",
 			 strerror(-f->write_error));

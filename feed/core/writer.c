@@ -305,6 +305,8 @@ static void end_lease(struct hf_writer *w, bool is_written, struct hf_ms now)
 	json_unpack(lease, "{s{ss}}", "metadata", "resourceVersion", &version);
 	snprintf(w->version, sizeof(w->version), "%s", version);
 	json_decref(lease);
+	snprintf(w->lease_fault, sizeof(w->lease_fault), "%s", w->source.trouble);
+	w->lease_changes = w->view->table[HF_ELECTIONS].changes;
 	w->leads = w->version[0] && w->writes != HF_WRITES_RELEASE;
 	w->lease_at.ms = now.ms + (w->leads ? RENEW_MS : RETRY_MS);
 	if (w->leads && !led) {
@@ -344,6 +346,13 @@ static struct hf_ms end_writer(struct hf_feed_source *source, const struct hf_fe
 			w, json_incref(w->event), "Warning", "AllocationFailed",
 			HF_FORMAT("can't write the status to the API server: %s", source->trouble));
 	return now;
+}
+
+const char *hf_writer_lease_fault(const struct hf_writer *w)
+{
+	if (!w->lease_fault[0] || w->lease_changes != w->view->table[HF_ELECTIONS].changes)
+		return NULL;
+	return w->lease_fault;
 }
 
 static void free_writer(struct hf_feed_source *source)

@@ -28,6 +28,8 @@ struct hf_writer {
 	json_t *inherited;		/* the Lease's promises, until the Services are listed */
 	json_t *events;			/* to send */
 	uint64_t reviewed;		/* the view's changes at the last allocation */
+	char lease_fault[200];		/* why the last write of the Lease failed; "": it did not */
+	uint64_t lease_changes;		/* those of the Lease's table at that time */
 	/* The request in progress. */
 	enum { HF_WRITES_LEASE, HF_WRITES_RELEASE, HF_WRITES_STATUS, HF_WRITES_EVENT } writes;
 	char path[HF_FORMAT_SIZE], *body;
@@ -37,5 +39,9 @@ struct hf_writer {
 
 /* Its source must be asked again whenever the view has changed. */
 void hf_writer_begin(struct hf_writer *writer, struct hf_view *view);
+
+/* Returns why the Lease can't be written, unless another controller has written it since; or NULL.
+ * This shows within seconds that the API server hangs, whereas a watch just stays silent. */
+const char *hf_writer_lease_fault(const struct hf_writer *writer);
 
 #endif

@@ -422,6 +422,22 @@ static void the_status_has_the_reason_of_each_service(void **state)
 			    "192.0.2.255");
 }
 
+static void a_lease_that_nobody_can_write_is_a_fault(void **state)
+{
+	struct hf_feed_source *s = &c->writer.source;
+	struct hf_feed_question q;
+
+	(void)state;
+	s->kind->ask(s, &q, HF_MS(1));
+	s->kind->end(s, &(struct hf_feed_answer){ .status = 409 }, HF_MS(2), 0);
+	assert_null(hf_writer_lease_fault(&c->writer));
+	s->kind->ask(s, &q, HF_MS(1000));
+	s->kind->end(s, &(struct hf_feed_answer){ .error = "timed out" }, HF_MS(6000), 0);
+	assert_string_equal(hf_writer_lease_fault(&c->writer), "timed out");
+	put(HF_ELECTIONS, "holdfast", "'spec': {'holderIdentity': 'other_1'}");
+	assert_null(hf_writer_lease_fault(&c->writer));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -459,6 +475,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(many_ports_at_one_address_do_not_stall_the_leader,
 						begin, end),
 		cmocka_unit_test_setup_teardown(the_status_has_the_reason_of_each_service, begin,
+						end),
+		cmocka_unit_test_setup_teardown(a_lease_that_nobody_can_write_is_a_fault, begin,
 						end),
 	};
 
