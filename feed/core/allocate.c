@@ -53,9 +53,9 @@ const struct hf_holding *hf_holdings_next(const struct hf_view *v, const struct 
 static bool have_common_port(const struct hf_balanced *s, const struct hf_balanced *other)
 {
 	for (uint32_t i = 0, k = 0; i < s->port_count && k < other->port_count;) {
-		if (s->port[i] == other->port[k])
+		if (s->sorted[i] == other->sorted[k])
 			return true;
-		if (s->port[i] < other->port[k])
+		if (s->sorted[i] < other->sorted[k])
 			i++;
 		else
 			k++;

@@ -98,7 +98,7 @@ static int order_ports(const void *a, const void *b)
 
 bool hf_balanced_has_port(const struct hf_balanced *s, uint32_t port)
 {
-	return bsearch(&port, s->port, s->port_count, sizeof(port), order_ports);
+	return bsearch(&port, s->sorted, s->port_count, sizeof(port), order_ports);
 }
 
 static uint32_t read_port(const json_t *json)
@@ -117,11 +117,13 @@ static void read_ports(struct hf_balanced *s, const json_t *ports)
 	const size_t count = json_array_size(ports);
 
 	for (size_t i = 0; i < count; i++)
-		s->port[i] = read_port(json_array_get(ports, i));
-	qsort(s->port, count, sizeof(s->port[0]), order_ports);
+		s->port[i] = s->sorted[i] = read_port(json_array_get(ports, i));
+	qsort(s->sorted, count, sizeof(*s->sorted), order_ports);
 	for (size_t i = 0; i < count; i++)
-		if (!i || s->port[i] != s->port[s->port_count - 1])
-			s->port[s->port_count++] = s->port[i];
+		if (!i || s->sorted[i] != s->sorted[s->port_count - 1])
+			s->sorted[s->port_count++] = s->sorted[i];
+	if (s->port_count < count) /* the API server allows no port twice */
+		memcpy(s->port, s->sorted, s->port_count * sizeof(*s->port));
 }
 
 /* Kubernetes allows blanks around a range. Without all ranges, the nodes would shut out too much.
@@ -150,11 +152,12 @@ static int read_balanced(struct hf_objects *t, const json_t *json, void **record
 
 	if (!IS(json, "LoadBalancer", "spec", "type"))
 		return 0;
-	*record = s = calloc(1, sizeof(*s) + json_array_size(ports) * sizeof(s->port[0]) +
+	*record = s = calloc(1, sizeof(*s) + 2 * json_array_size(ports) * sizeof(s->port[0]) +
 					json_array_size(ranges) * sizeof(*s->source));
 	if (!s)
 		return -ENOMEM;
-	s->source = (struct hf_prefix *)(s->port + json_array_size(ports));
+	s->sorted = s->port + json_array_size(ports);
+	s->source = (struct hf_prefix *)(s->sorted + json_array_size(ports));
 	read_sources(s, ranges);
 	COPY(s->name_space, TEXT(json, "metadata", "namespace"));
 	COPY(s->name, TEXT(json, "metadata", "name"));
@@ -358,8 +361,9 @@ static int insert_record(struct hf_objects *t, struct hf_object *o, const char *
 static void compare_ports(const struct hf_objects *t, const struct hf_balanced *former,
 			  struct hf_balanced *s)
 {
-	const bool are_same = s->port_count == former->port_count &&
-			      !memcmp(s->port, former->port, s->port_count * sizeof(s->port[0]));
+	const bool are_same =
+		s->port_count == former->port_count &&
+		!memcmp(s->sorted, former->sorted, s->port_count * sizeof(s->port[0]));
 
 	s->ports_changed = are_same ? former->ports_changed : t->changes;
 }

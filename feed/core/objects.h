@@ -65,7 +65,9 @@ struct hf_balanced {
 	struct hf_prefix *source; /* loadBalancerSourceRanges; they follow the ports */
 	uint32_t source_count;
 	uint32_t port_count;
-	uint32_t port[]; /* sorted; protocol << 16 | port, with 0 for other than TCP and UDP */
+	uint32_t
+		*sorted; /* the same ports. The file has the Service's order, which digests cover */
+	uint32_t port[]; /* protocol << 16 | port; the protocol is 0 unless it is TCP or UDP */
 };
 
 /* An EndpointSlice. Its key begins with NAMESPACE/SERVICE/FAMILY/. */

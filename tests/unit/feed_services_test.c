@@ -438,6 +438,15 @@ static void a_lease_that_nobody_can_write_is_a_fault(void **state)
 	assert_null(hf_writer_lease_fault(&c->writer));
 }
 
+/* Nodes compare digests of their services with those of older releases. */
+static void ports_keep_their_order(void **state)
+{
+	(void)state;
+	put(HF_WORKERS, "w", WORKER("10.0.0.1"));
+	put_ports("a", HAS("192.0.3.1"), 80, 81);
+	assert_true(file_has("[\n{\"address\": \"192.0.3.1\", \"port\": 81"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -478,6 +487,7 @@ int main(void)
 						end),
 		cmocka_unit_test_setup_teardown(a_lease_that_nobody_can_write_is_a_fault, begin,
 						end),
+		cmocka_unit_test_setup_teardown(ports_keep_their_order, begin, end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
