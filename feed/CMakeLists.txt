@@ -5,6 +5,7 @@ add_library(feed_core STATIC
     core/managed_fields.c
     core/members_file.c
     core/objects.c
+    core/obstacles.c
     core/ranges.c
     core/room.c
     core/services_file.c

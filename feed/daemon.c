@@ -9,9 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "feed/core/consul.h"
+#include "feed/core/obstacles.h"
 #include "feed/core/services_file.h"
 #include "feed/core/slices.h"
 #include "feed/core/unserved.h"
@@ -22,8 +24,10 @@
 #include "lib/daemon/user.h"
 #include "lib/log.h"
 #include "lib/metrics.h"
+#include "lib/node_report.h"
 #include "lib/replace_file.h"
 #include "lib/step.h"
+#include "lib/text_file.h"
 #include "lib/version.h"
 
 #define LOOK_EVERY_MS 5000 /* checks the file, which others may change, or can't be written */
@@ -157,6 +161,32 @@ static void report_to_node(struct feed *f)
 		write_beside(f, ".labels", own->labels[0] ? own->labels : "{}");
 }
 
+/* A node that has stopped or hangs leaves a stale report, which proves nothing. */
+static void hear_node(struct feed *f)
+{
+	const char *path = f->settings->node_report;
+	char *report = NULL;
+	struct stat about;
+
+	if (path && stat(path, &about) == 0 && time(NULL) - about.st_mtime < HF_NODE_REPORT_STALE_S)
+		hf_text_file_read(path, HF_NODE_REPORT_MOST, &report);
+	hf_obstacles_note(&f->view, report, hf_now());
+	free(report);
+}
+
+/* An older release would leave the status stale. It can't follow a feed that has --node-report,
+ * because it refuses that option. */
+static void report_stop(const struct feed *f)
+{
+	const struct hf_feed_status stopped = { .trouble = "it has been stopped" };
+	char text[HF_FEED_STATUS_TEXT];
+
+	if (f->settings->node_report)
+		write_beside(f, HF_FEED_STATUS_SUFFIX, hf_feed_status_write(&stopped, text));
+	else
+		unlink(HF_FORMAT("%s" HF_FEED_STATUS_SUFFIX, f->settings->file));
+}
+
 static void on_write(uv_timer_t *timer)
 {
 	HF_STEP("writing its file");
@@ -171,6 +201,7 @@ static void on_write(uv_timer_t *timer)
 	}
 	f->write_error = write_members(f);
 	report_to_node(f);
+	hear_node(f);
 	f->source->is_new = false;
 	uv_timer_start(&f->writing, on_write, LOOK_EVERY_MS, 0);
 }
@@ -315,8 +346,7 @@ static void run_loop(struct feed *f)
 	hf_notify_ready();
 	uv_run(&f->loop, UV_RUN_DEFAULT);
 
-	/* An older release would leave it stale. */
-	unlink(HF_FORMAT("%s" HF_FEED_STATUS_SUFFIX, f->settings->file));
+	report_stop(f);
 	hf_signals_end(&f->signals);
 	hf_metrics_stop(&f->metrics);
 	uv_close((uv_handle_t *)&f->writing, NULL);

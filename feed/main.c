@@ -243,6 +243,11 @@ static const struct hf_own_option own_options[] = {
 	  .argument = "NAME",
 	  .help = "Write this worker's labels to FILE.labels",
 	  .text = &settings.controller.worker },
+	{ .name = "node-report",
+	  .argument = "FILE",
+	  .help = "Make Events of what a node with `kubernetes: true` reports in FILE, which is "
+		  "/run/holdfast/feed/default.report",
+	  .text = &settings.node_report },
 	{ .name = "class",
 	  .argument = "NAME",
 	  .help = "The controller's loadBalancerClass (default: holdfast)",

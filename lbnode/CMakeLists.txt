@@ -123,7 +123,8 @@ target_link_libraries(lbnode_discovery PUBLIC lbnode_members lbnode_keep holdfas
 # What lbbgp is told that this node can serve.
 add_library(lbnode_lease STATIC
     lease/lease.c
-    lease/lease_client.c)
+    lease/lease_client.c
+    lease/obstacles.c)
 target_link_libraries(lbnode_lease PUBLIC lbnode_plan holdfast_socket)
 
 # Which virtual next hops this node holds.
@@ -184,6 +185,7 @@ add_library(lbnode_agent STATIC
     agent/auto_interfaces.c
     agent/catch_up.c
     agent/checks.c
+    agent/feed_report.c
     agent/filling.c
     agent/flows.c
     agent/host_client.c

@@ -17,6 +17,7 @@
 #include "lbnode/agent/auto_drain.h"
 #include "lbnode/agent/auto_interfaces.h"
 #include "lbnode/agent/catch_up.h"
+#include "lbnode/agent/feed_report.h"
 #include "lbnode/agent/node_addresses.h"
 #include "lbnode/agent/notice_turn.h"
 #include "lbnode/agent/steps.h"
@@ -75,6 +76,7 @@ struct agent {
 	struct hf_catch_up catch_up;
 	struct hf_vip_probes vip_probes;
 	struct hf_upkeep upkeep;
+	struct hf_feed_report feed_report;
 	struct hf_notice_turn notice_turn;
 	uv_timer_t turn;
 	uv_prepare_t sleep;
@@ -250,6 +252,7 @@ static void on_turn(uv_timer_t *timer)
 		hf_upkeep_turn(p);
 		hf_checks_find_own(p);
 		hf_own_backend_turn(p);
+		hf_feed_report_turn(&agent_of(p)->feed_report, p);
 	}
 }
 

@@ -14,6 +14,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lib/address.h"
+
 struct hf_speaker {
 	uint64_t id;
 	uint32_t weight; /* node.weight */
@@ -35,6 +37,14 @@ void hf_speakers_free(struct hf_speakers *speakers);
 
 /* Returns this node's own entry; NULL: it can't announce, or nothing is known. */
 const struct hf_speaker *hf_speakers_self(const struct hf_speakers *speakers);
+
+/* Returns a key for the VIP, which is the same on all nodes. */
+uint64_t hf_vip_key(const struct hf_prefix *vip);
+/* Returns the bit of hf_speaker.lacks for the VIP with this key. Each bit stands for many VIPs. */
+static inline uint64_t hf_vip_bit(uint64_t key)
+{
+	return 1ULL << (key >> 58);
+}
 
 /* Returns a speaker's score for a thing, whose key is any number. The higher, the better. */
 uint64_t hf_speaker_score(const struct hf_speaker *speaker, uint64_t key);

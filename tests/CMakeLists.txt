@@ -163,6 +163,7 @@ set_tests_properties(unit.import_oracle unit.import_report PROPERTIES LABELS uni
 hf_test(unit lateness lbnode_health bird_talk)
 hf_test(unit uplinks lbnode_routes)
 hf_test(unit lease lbnode_lease)
+hf_test(unit obstacles lbnode_lease)
 hf_test(unit members lbnode_discovery)
 hf_test(unit memberships lbnode_plan)
 hf_test(unit text holdfast)

@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "lib/lateness.h"
-#include "lib/mix.h"
 
 void hf_announcer_init(struct hf_announcer *a, const struct hf_config_bgp *rules, struct hf_ms now)
 {
@@ -380,15 +379,6 @@ struct hf_ms hf_announcer_turn(struct hf_announcer *a, struct hf_ms now)
 			set_earlier(&next, vip->empty.ms + HF_EMPTY_GRACE.ms, now);
 	}
 	return next;
-}
-
-uint64_t hf_vip_key(const struct hf_prefix *vip)
-{
-	const uint32_t *word = vip->address.word;
-	uint64_t key = hf_mix((uint64_t)vip->address.family << 32 | vip->length);
-
-	key = hf_mix(key ^ ((uint64_t)word[0] << 32 | word[1]));
-	return hf_mix(key ^ ((uint64_t)word[2] << 32 | word[3]));
 }
 
 enum hf_vip_state hf_announcer_aggregate(const struct hf_announcer *a,

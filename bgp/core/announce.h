@@ -179,14 +179,6 @@ struct hf_vip *hf_announcer_find(const struct hf_announcer *announcer, const str
 /* Compares two structs that begin with a prefix. Those within a prefix directly follow it. */
 int hf_vips_order(const void *first, const void *second);
 
-/* Returns a key for the VIP, which is the same on all nodes. */
-uint64_t hf_vip_key(const struct hf_prefix *vip);
-/* Returns the bit of hf_speaker.lacks for the VIP with this key. Each bit stands for many VIPs. */
-static inline uint64_t hf_vip_bit(uint64_t key)
-{
-	return 1ULL << (key >> 58);
-}
-
 /* Returns the state of an aggregate. It is WITHDRAWN if all VIPs in it are. It is DRAINING, so that
  * routers prefer other nodes, if this node drains or lacks one that they may have. */
 enum hf_vip_state hf_announcer_aggregate(const struct hf_announcer *announcer,

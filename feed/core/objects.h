@@ -55,7 +55,9 @@ struct hf_balanced {
 	struct hf_holding has[2];	   /* by its status */
 	bool has_room;			   /* for its ports (room.h) */
 	const char *unserved;		   /* why the file lacks some of it; NULL: it does not */
-	uint64_t ports_changed; /* its table's `changes` then; 0: not since it was first seen */
+	const char *obstacle;	 /* why the nodes can't serve it; NULL: nothing is known */
+	struct hf_ms grace_ends; /* when what they report counts; 0: they report nothing */
+	uint64_t ports_changed;	 /* its table's `changes` then; 0: not since it was first seen */
 	/* The leader's notes, which end with this version of the Service. */
 	bool has_promise;
 	struct hf_holding promised[2];

@@ -34,7 +34,7 @@ const char *hf_unserved_explain(const struct hf_view *v, const struct hf_balance
 	for (int f = 0; f < 2; f++)
 		if (s->has[f].address.family && !hf_ranges_have(ranges, "", &s->has[f].address))
 			return explain_dead_address(ranges, s, f, text);
-	return s->unserved;
+	return s->unserved ?: s->obstacle;
 }
 
 static bool has_address(const struct hf_balanced *s)

@@ -6,7 +6,7 @@
 #include "feed/core/objects.h"
 #include "lib/feed_status.h"
 
-/* Returns the Service's `unserved`, with a remedy if that depends on the Service. */
+/* Returns why the Service is not served at the addresses that it has, or NULL. */
 const char *hf_unserved_explain(const struct hf_view *view, const struct hf_balanced *service,
 				char text[HF_FORMAT_SIZE]);
 

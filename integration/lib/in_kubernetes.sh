@@ -27,6 +27,8 @@ has_only_own_port() { # SERVICE
     done
 }
 
+has_event() { kubectl get events --field-selector "involvedObject.name=$1" -o custom-columns=:message | grep "$2"; } # SERVICE TEXT
+
 declare -A LOADS
 start_load() { # NAME HOST...
     local targets=("${@:2}")

@@ -62,11 +62,17 @@ struct hf_hop {
 	enum hf_claimant rival_kind;
 };
 
+/* Whether a host that is not a node has the VIP. */
+static inline bool hf_hop_is_taken(const struct hf_hop *hop)
+{
+	return hop->rival_kind == HF_CLAIMANT_IS_OTHER && !hop->is_held;
+}
+
 /* A removed VIP that belongs to another host has no connections to drain. It was a mistake, or has
  * moved to another load balancer. */
 static inline bool hf_hop_is_given_up(const struct hf_hop *hop)
 {
-	return hop->is_leaving && hop->rival_kind == HF_CLAIMANT_IS_OTHER && !hop->is_held;
+	return hop->is_leaving && hf_hop_is_taken(hop);
 }
 
 struct hf_steady_output {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Any JSON as the lists of Services, EndpointSlices, Nodes and Leases: the controller's file is
  * JSON. */
+#include "feed/core/obstacles.h"
 #include "feed/core/services_file.h"
+#include "feed/core/unserved.h"
 #include "tests/unit/feed_controller.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
@@ -29,17 +31,25 @@ static void let_write(struct controller *c, struct hf_ms now)
 	s->kind->end(s, &(struct hf_feed_answer){ .status = 200 }, now, 0);
 }
 
+/* The same bytes as the files that the feed and its node write for each other. */
+static void read_reports(struct controller *c, const uint8_t *bytes, size_t length)
+{
+	char *text = strndup((const char *)bytes, length), written[HF_FEED_STATUS_TEXT];
+	struct hf_feed_status status = { .unserved = 0 };
+
+	hf_unserved_list(&c->view, &status);
+	hf_feed_status_read(&status, hf_feed_status_write(&status, written));
+	hf_feed_status_read(&status, text);
+	hf_obstacles_note(&c->view, text, HF_MS(1));
+	free(text);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
 	json_t *lists = hf_feed_parse((const char *)bytes, length);
 	struct controller *c;
-	char *text = strndup((const char *)bytes, length);
-	struct hf_feed_status status;
+	char *text;
 
-	hf_feed_status_read(&status, text);
-	free(text);
-	if (!lists)
-		return 0;
 	c = controller_new("host_1", "192.0.2.0/30,2001:db8::/126");
 	for (int round = 0; round < 12; round++) {
 		for (int i = 0; i < HF_TABLES; i++)
@@ -51,6 +61,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	if (text)
 		must_be_json(text);
 	free(text);
+	read_reports(c, bytes, length);
 	controller_delete(c);
 	json_decref(lists);
 	return 0;

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "feed/core/allocate.h"
+#include "feed/core/obstacles.h"
 #include "feed/core/services_file.h"
 #include "feed/core/unserved.h"
 #include "tests/unit/feed_controller.h"
@@ -447,6 +448,35 @@ static void ports_keep_their_order(void **state)
 	assert_true(file_has("[\n{\"address\": \"192.0.3.1\", \"port\": 81"));
 }
 
+/* Returns what the Event about the Service a says, or "". */
+static const char *after_report(const char *report, int64_t ms)
+{
+	static char text[HF_FORMAT_SIZE];
+	char *copy = report ? strdup(report) : NULL;
+
+	hf_obstacles_note(&c->view, copy, HF_MS(ms));
+	free(copy);
+	return hf_unserved_explain(&c->view, c->view.table[HF_SERVICES].record[0], text) ?: "";
+}
+
+static void lasting_obstacles_of_the_nodes_are_explained(void **state)
+{
+	const char *down = "192.0.3.1 17 80 served\n192.0.3.1 6 80 down\n";
+	const int64_t late = HF_OBSTACLE_GRACE_MS;
+
+	(void)state;
+	put(HF_SERVICES, "a", HAS("192.0.3.1"));
+	assert_string_equal(after_report(down, 0), "");
+	assert_string_equal(after_report(down, late - 1), "");
+	assert_non_null(strstr(after_report(down, late), "workers are down"));
+	assert_non_null(strstr(after_report("192.0.3.1 6 80 taken\n", late), "another host"));
+	assert_non_null(strstr(after_report("192.0.3.1 6 80 unannounced\n", late), "IPv4"));
+	assert_non_null(strstr(after_report("", late), "refuse"));
+	assert_string_equal(after_report("192.0.3.1 6 80 unheard-of\n", late), "");
+	assert_string_equal(after_report(down, 2 * late), "");
+	assert_string_equal(after_report(NULL, 4 * late), "");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -488,6 +518,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(a_lease_that_nobody_can_write_is_a_fault, begin,
 						end),
 		cmocka_unit_test_setup_teardown(ports_keep_their_order, begin, end),
+		cmocka_unit_test_setup_teardown(lasting_obstacles_of_the_nodes_are_explained, begin,
+						end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -96,6 +96,7 @@ spec:
             - --file=/var/lib/holdfast/feed/kubernetes.services
             - --metrics={{ .Values.serviceMonitor.enabled | ternary "0.0.0.0" "127.0.0.1" }}:9164
             - --own-worker=$(NODE_NAME)
+            - --node-report=/run/holdfast/feed/default.report
             - --omit-proxy-check
             - --apply-source-ranges
             {{- if include "holdfast.config" . | fromJson | dig "announce" "arp" false }}
@@ -115,9 +116,11 @@ spec:
             seLinuxOptions: {type: spc_t}
           volumeMounts:
             - {name: state, mountPath: /var/lib/holdfast/feed, subPath: feed}
+            - {name: report, mountPath: /run/holdfast/feed, readOnly: true}
             - {{ include "holdfast.accountMount" . }} # only the feed gets the token
       volumes:
         {{- include "holdfast.sharedVolumes" . | nindent 8 }}
+        - {name: report, hostPath: {path: /run/holdfast/feed, type: DirectoryOrCreate}}
         - {name: chart, configMap: {name: {{ .Release.Name }}}}
         - name: key
           secret:

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Reads what the node reports about the file's services (lib/node_report.h). No I/O. */
+#ifndef HF_FEED_CORE_OBSTACLES_H
+#define HF_FEED_CORE_OBSTACLES_H
+
+#include "feed/core/objects.h"
+
+/* Checks, sessions and a node's start take time. It is longer than a report stays fresh. */
+#define HF_OBSTACLE_GRACE_MS 12000
+
+/* Sets each Service's `obstacle`. The report is overwritten; NULL: there is no fresh one. */
+void hf_obstacles_note(struct hf_view *view, char *report, struct hf_ms now);
+
+#endif

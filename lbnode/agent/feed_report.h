@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Writes the report for holdfast-feed (lib/node_report.h). */
+#ifndef HF_LBNODE_FEED_REPORT_H
+#define HF_LBNODE_FEED_REPORT_H
+
+#include "lib/time.h"
+
+struct hf_parts;
+
+/* It starts zeroed. */
+struct hf_feed_report {
+	struct hf_ms due;
+	int error; /* as logged; 0: none */
+};
+
+/* To be called every second or so. */
+void hf_feed_report_turn(struct hf_feed_report *report, const struct hf_parts *parts);
+
+#endif
