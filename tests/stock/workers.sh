@@ -1,6 +1,11 @@
 # A Kubernetes cluster whose workers are stock machines, with a real kubelet, containerd and kube-proxy. The control plane
 # runs on the switch, at 192.0.2.5. The pods of worker webN have 10.244.N.0/24. Source it in place of machines.sh.
+# The script's last argument may be kube-proxy's mode.
 ARE_WORKERS=yes MEMORY=2048
+if [[ ${*: -1} =~ ^(iptables|nftables|ipvs)$ ]]; then
+    export HF_PROXY_MODE=${*: -1}
+    set -- "${@:1:$#-1}"
+fi
 source tests/stock/machines.sh
 API=https://192.0.2.5:6443 VIP=192.0.2.100 FLOWLOAD=${HF_BUILD:-build}/integration/flowload
 PATH=$PATH:$(scripts/from-conda kube-proxy kubernetes-{server,node,client,helm})
@@ -49,6 +54,7 @@ $route
 mkdir -p /etc/cni/net.d
 echo '{"cniVersion": "1.0.0", "name": "pods", "plugins": [{"type": "bridge", "isDefaultGateway": true, "ipMasq": true,
     "ipam": {"type": "host-local", "subnet": "10.244.$n.0/24", "dataDir": "/run/cni"}}]}' >/etc/cni/net.d/pods.conflist
+echo 'OPTIONS=--proxy-mode ${HF_PROXY_MODE:-iptables}' >/etc/default/kube-proxy
 systemctl enable --now kubelet kube-proxy
 END
     wait_for 100 "$1 to register" kubectl get node "$1"
@@ -104,12 +110,12 @@ has_only_own_port() {
     done
 }
 
-# All that Holdfast may change on a worker.
+# All that Holdfast may change on a worker. The device kube-ipvs0 is kube-proxy's.
 describe_worker() { # MACHINE
     on "$1" bash -e <<'END'
 sysctl -a --pattern '^net\.ipv[46]\.(conf\.(all|eth0|cni0)\.|ip_)' 2>/dev/null
-ip -br address | grep -v ^veth
-ip -4 route show table all
+ip -br address | grep -Ev '^(veth|kube-ipvs0)'
+ip -4 route show table all | grep -v kube-ipvs0
 tc qdisc show dev eth0
 bpftool net
 bpftool link
