@@ -32,7 +32,6 @@ add_library(lbctl_problems STATIC
     problems/next_hops.c
     problems/node.c
     problems/paths.c
-    problems/pod.c
     problems/pools.c
     problems/services.c
     problems/silence.c

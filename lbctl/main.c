@@ -10,11 +10,11 @@
 
 #include "lbctl/commands.h"
 #include "lbctl/config/file.h"
-#include "lbctl/problems/pod.h"
 #include "lbctl/views/table.h"
 #include "lib/format.h"
 #include "lib/instance.h"
 #include "lib/log.h"
+#include "lib/pod.h"
 #include "lib/version.h"
 
 #define HELP_INDENT 29
@@ -229,7 +229,7 @@ int main(int argc, char **argv)
 	if (sodium_init() < 0)
 		return HF_EXIT_FAILED;
 	hf_colours_open(stdout);
-	hf_pod_set(getenv("HOLDFAST_NAMESPACE"), getenv("NODE_NAME"));
+	hf_pod_detect(HF_POD_FILE);
 	o.context.words = o.words;
 	if (!o.context.by)
 		o.context.by = getenv("SUDO_USER") ? getenv("SUDO_USER") : getenv("USER");

@@ -50,6 +50,7 @@ add_library(holdfast STATIC
     metrics.c
     neighbour_frame.c
     options_file.c
+    pod.c
     protocol.c
     quic_lb.c
     record.c

@@ -10,8 +10,8 @@
 #include "lbctl/asking/gather.h"
 #include "lbctl/memory.h"
 #include "lbctl/message.h"
-#include "lbctl/problems/pod.h"
 #include "lbctl/views/view.h"
+#include "lib/pod.h"
 #include "lib/text.h"
 
 #define DEFAULT_CONFIG "/etc/holdfast/holdfast.yaml"

@@ -28,6 +28,7 @@
 #include "lib/format.h"
 #include "lib/ipv4_setting.h"
 #include "lib/next_hop.h"
+#include "lib/pod.h"
 #include "lib/repairs.h"
 #include "lib/subnet.h"
 #include "lib/options_file.h"
@@ -52,7 +53,7 @@ void say(struct examination *e, enum health health, const char *about, const cha
 	fprintf(e->out, "%-8s  %s: %s\n", names[health], about, text);
 	if (remedy[0])
 		fprintf(e->out, "          %s%s\n",
-			hf_text_is_sentence(remedy) ? "" : "try: ", remedy);
+			hf_text_is_sentence(remedy) ? "" : "try: ", HF_POD_REMEDY(remedy));
 }
 
 /* Whether --vip names the address. */
@@ -386,6 +387,7 @@ int hf_host_examine(FILE *out, const char *instance, const struct hf_address *cl
 	const char *unread_rules = hf_ruleset_find(&e.rules);
 	char options[HF_OPTIONS_SIZE];
 
+	hf_pod_detect(HF_POD_FILE);
 	hf_options_read(HF_OPTIONS_FILE, options);
 	if (access(HF_KERNEL_BTF, F_OK) < 0)
 		say(&e, BAD, "kernel", "Boot a kernel that is built with CONFIG_DEBUG_INFO_BTF.",

@@ -270,6 +270,12 @@ static bool explain_check(struct hf_cause *out, const char *cause,
 	const struct hf_service_report *s = NULL;
 	struct hf_report_key key;
 
+	if (pool->check.needs_lbhost && !e->returns) {
+		if (explain_tunnel(out, pool, e))
+			return true;
+		advise(out, "systemctl status lbhost");
+		return false;
+	}
 	if (hf_cause_checked_service(pool, e, &key))
 		s = hf_report_find(e->report, &key);
 	if (is_silent && (is_tunnelled || e->error == -ETIMEDOUT) && explain_tunnel(out, pool, e))

@@ -20,5 +20,5 @@ void hf_feed_file_read(const char *service_file, struct hf_feed_status *status)
 
 	hf_feed_status_read(status, text);
 	if (exists && time(NULL) - about.st_mtime > HF_FEED_STATUS_STALE_S)
-		snprintf(status->trouble, sizeof(status->trouble), "it hangs, or has crashed");
+		snprintf(status->trouble, sizeof(status->trouble), "it hangs, or does not run");
 }

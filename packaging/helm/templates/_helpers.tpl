@@ -123,6 +123,7 @@ imagePullPolicy: {{ .Values.image.pullPolicy }}
 
 {{- define "holdfast.environment" -}}
 - {name: HOST_IPS, valueFrom: {fieldRef: {fieldPath: status.hostIPs}}}
+- {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
 - {name: HOLDFAST_NAMESPACE, value: {{ .Release.Namespace | quote }}}
 - {name: INTERFACES, value: {{ join "," .Values.interfaces | quote }}}
 {{- if .Values.serviceMonitor.enabled }}
@@ -145,6 +146,7 @@ seLinuxOptions: {type: spc_t}
 # On the worker, so that a new pod serves even while the API server is away.
 - {name: state, hostPath: {path: /var/lib/holdfast, type: DirectoryOrCreate}}
 - {name: tmp, emptyDir: {}}
+- {name: defaults, emptyDir: {}}
 - {{ include "holdfast.accountVolume" . }}
 {{- end }}
 
@@ -182,6 +184,7 @@ subjects: [{kind: ServiceAccount, name: {{ $name }}, namespace: {{ (first .).Rel
 - {name: run, mountPath: /run/holdfast}
 - {name: state, mountPath: /var/lib/holdfast}
 - {name: tmp, mountPath: /tmp}
+- {name: defaults, mountPath: /etc/default}
 {{- end }}
 
 {{/* In place of a container's command and probes. Takes the program. */}}

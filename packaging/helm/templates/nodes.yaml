@@ -69,7 +69,6 @@ spec:
           {{- end }}
           env:
             {{- include "holdfast.environment" . | nindent 12 }}
-            - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
           resources: {{ toJson .Values.nodes.resources }}
           # Most are needed to start each program as a user of its own.
           {{- $more := "CHOWN, DAC_OVERRIDE, FOWNER, KILL, NET_RAW, SETGID, SETPCAP, SETUID" }}
@@ -81,7 +80,6 @@ spec:
             - {name: chart, mountPath: /etc/holdfast-chart}
             - {name: key, mountPath: /etc/holdfast-key}
             - {name: config, mountPath: /etc/holdfast}
-            - {name: defaults, mountPath: /etc/default}
             {{- if .Values.bgp.peers }}
             - {name: bird, mountPath: /run/bird}
             - {name: tun, mountPath: /dev/net/tun}
@@ -130,7 +128,6 @@ spec:
             items: [{key: cluster.key, path: cluster.key}] # so the pod waits for it
             {{- end }}
         - {name: config, emptyDir: {}}
-        - {name: defaults, emptyDir: {}}
         {{- if .Values.bgp.peers }}
         - {name: bird, emptyDir: {}}
         - {name: tun, hostPath: {path: /dev/net/tun, type: CharDevice}}

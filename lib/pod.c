@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbctl/problems/pod.h"
+#include "lib/pod.h"
 
 #include <string.h>
 
-static const char *pod_name_space, *own_worker;
+static char pod_name_space[64], own_worker[254];
 
-void hf_pod_set(const char *name_space, const char *worker)
+void hf_pod_detect(const char *path)
 {
-	pod_name_space = name_space;
-	own_worker = worker;
+	FILE *file = fopen(path, "re");
+
+	if (!file || fscanf(file, "%63s %253s", pod_name_space, own_worker) != 2)
+		own_worker[0] = '\0';
+	if (file)
+		fclose(file);
 }
 
 static bool is_command(const char *command, const char *start)
@@ -28,6 +32,9 @@ static const char *rewrite_command(const char *command, const char *worker, char
 			  "--field-selector spec.nodeName=%s",
 			  is_host ? "host" : "node", worker);
 
+	/* That pod may not exist, or may still wait for its image. */
+	if (is_command(command, "systemctl status lbhost"))
+		return hf_format(out, "%s get %s", kubectl, pod);
 	if (is_command(command, "journalctl ") || is_command(command, "systemctl status "))
 		return hf_format(out, "%s logs -c %s $(%s get -o name %s)", kubectl, container,
 				 kubectl, pod);
@@ -42,7 +49,7 @@ const char *hf_pod_remedy(const char *remedy, char out[HF_FORMAT_SIZE])
 	char worker[64];
 	int at = 0;
 
-	if (!pod_name_space || !own_worker)
+	if (!own_worker[0])
 		return remedy;
 	sscanf(remedy, "on %63[a-z0-9.-]: %n", worker, &at);
 	if (is_command(remedy + at, "kubectl "))
