@@ -53,7 +53,7 @@ struct hf_balanced {
 	uint64_t sharing;		   /* hash of its sharing key; 0: none */
 	uint16_t health_port;		   /* 0: its policy is Cluster */
 	struct hf_holding has[2];	   /* by its status */
-	bool has_room;			   /* for its ports (room.h) */
+	const char *no_room[2];		   /* which limit an address exceeds (room.h); NULL: none */
 	const char *unserved;		   /* why the file lacks some of it; NULL: it does not */
 	const char *obstacle;	 /* why the nodes can't serve it; NULL: nothing is known */
 	struct hf_ms grace_ends; /* when what they report counts; 0: they report nothing */

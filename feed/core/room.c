@@ -5,20 +5,29 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/format.h"
+
+#define TOO_MANY_PORTS                                                                           \
+	"Holdfast's limit of services is reached, and its namespace has more than its share of " \
+	"ports; use fewer"
+#define TOO_MANY_FOR_ARP \
+	"Holdfast's limit of addresses by ARP is reached; share addresses, or use BGP"
+
+/* One address of a Service. */
 struct claim {
 	struct hf_balanced *service;
-	uint32_t ports; /* at all its addresses */
-	uint64_t total; /* these, and those of its namespace's smaller Services */
+	int family;	/* its index in pairs */
+	uint64_t total; /* what it needs; once ranked, together with its namespace's earlier claims
+			 */
 };
 
-/* Of two equal claims, the older Service's comes first. */
 static int order_by_total(const void *left, const void *right)
 {
 	const struct claim *a = left, *b = right;
 
 	if (a->total != b->total)
 		return a->total < b->total ? -1 : 1;
-	return strcmp(a->service->object.key, b->service->object.key);
+	return strcmp(a->service->object.key, b->service->object.key) ?: a->family - b->family;
 }
 
 static int order_by_namespace(const void *left, const void *right)
@@ -28,36 +37,74 @@ static int order_by_namespace(const void *left, const void *right)
 	return strcmp(a->service->name_space, b->service->name_space) ?: order_by_total(a, b);
 }
 
-static struct claim make_claim(const struct hf_view *v, struct hf_balanced *s)
+static void rank_claims(struct claim *claims, uint32_t count)
 {
-	uint32_t ports = 0;
-
-	for (int f = 0; s->is_ours && f < 2; f++)
-		if (hf_ranges_have(&v->settings->ranges, "", &s->has[f].address))
-			ports += s->port_count;
-	return (struct claim){ .service = s, .ports = ports, .total = ports };
-}
-
-int hf_room_share(struct hf_view *v)
-{
-	const uint32_t count = v->table[HF_SERVICES].count;
-	struct claim *claims = calloc(count + 1, sizeof(*claims));
-	uint32_t room = HF_CONFIG_SERVICES_MAX;
-
-	if (!claims)
-		return -ENOMEM;
-	for (uint32_t i = 0; i < count; i++)
-		claims[i] = make_claim(v, v->table[HF_SERVICES].record[i]);
 	qsort(claims, count, sizeof(*claims), order_by_namespace);
 	for (uint32_t i = 1; i < count; i++)
 		if (strcmp(claims[i].service->name_space, claims[i - 1].service->name_space) == 0)
 			claims[i].total += claims[i - 1].total;
 	qsort(claims, count, sizeof(*claims), order_by_total);
+}
+
+/* Keeps the claims that fit, and returns their number. */
+static uint32_t share_ports(struct claim *claims, uint32_t count)
+{
+	uint32_t room = HF_CONFIG_SERVICES_MAX, kept = 0;
+
+	for (uint32_t i = 0; i < count; i++)
+		claims[i].total = claims[i].service->port_count;
+	rank_claims(claims, count);
 	for (const struct claim *c = claims; c < claims + count; c++) {
-		c->service->has_room = c->ports <= room;
-		if (c->service->has_room)
-			room -= c->ports;
+		if (c->service->port_count > room) {
+			c->service->no_room[c->family] = TOO_MANY_PORTS;
+			continue;
+		}
+		room -= c->service->port_count;
+		claims[kept++] = *c;
 	}
+	return kept;
+}
+
+static int share_addresses(struct claim *claims, uint32_t count)
+{
+	json_t *served = json_object(); /* addresses are its keys */
+	int err = 0;
+
+	for (uint32_t i = 0; i < count; i++)
+		claims[i].total = 1;
+	rank_claims(claims, count);
+	for (const struct claim *c = claims; c < claims + count && !err; c++) {
+		const char *address = HF_ADDRESS(&c->service->has[c->family].address);
+
+		if (json_object_size(served) < HF_CONFIG_ARP_VIPS_MAX)
+			err = json_object_set(served, address, json_true());
+		else if (!json_object_get(served, address))
+			c->service->no_room[c->family] = TOO_MANY_FOR_ARP;
+	}
+	json_decref(served);
+	return err ? -ENOMEM : 0;
+}
+
+int hf_room_share(struct hf_view *v)
+{
+	const struct hf_objects *services = &v->table[HF_SERVICES];
+	struct claim *claims = calloc(2 * (size_t)services->count + 1, sizeof(*claims));
+	uint32_t count = 0;
+	int err;
+
+	if (!claims)
+		return -ENOMEM;
+	for (uint32_t i = 0; i < services->count; i++) {
+		struct hf_balanced *s = services->record[i];
+
+		for (int f = 0; s->is_ours && f < 2; f++) {
+			s->no_room[f] = NULL;
+			if (hf_ranges_have(&v->settings->ranges, "", &s->has[f].address))
+				claims[count++] = (struct claim){ .service = s, .family = f };
+		}
+	}
+	count = share_ports(claims, count);
+	err = v->settings->is_by_arp ? share_addresses(claims, count) : 0;
 	free(claims);
-	return 0;
+	return err;
 }

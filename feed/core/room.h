@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Shares the nodes' limit of services among namespaces, so that no tenant can displace another. If
- * there are too many ports, the namespace with the most goes without its largest Services. No I/O.
- */
+/* Shares the nodes' limits of services and of addresses by ARP among namespaces. None can be
+ * displaced while it has no more than an equal share. Within a namespace, the largest and then the
+ * youngest Services go without. No I/O. */
 #ifndef HF_FEED_CORE_ROOM_H
 #define HF_FEED_CORE_ROOM_H
 
 #include "feed/core/objects.h"
 
-/* Sets each Service's `has_room`. Returns 0 or -ENOMEM. */
+/* Sets each Service's `no_room`. Returns 0 or -ENOMEM. */
 int hf_room_share(struct hf_view *view);
 
 #endif

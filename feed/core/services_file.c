@@ -17,12 +17,8 @@
 #define ALLOWED_EACH_MAX 4096
 #define ALLOWED_ALL_MAX	 100000
 #define TOO_LARGE	 "Holdfast's limit of services, pools or backends is reached"
-#define TOO_MANY_PORTS \
-	"Holdfast's limit of services is reached, and its namespace has the most ports; use fewer"
-#define TOO_MANY_FOR_ARP \
-	"Holdfast's limit of addresses by ARP is reached; share addresses, or use BGP"
-#define NOT_IN_POOL "its address is not in any address pool"
-#define NO_BACKEND  "no worker has one of its pods, or all are excluded from load balancers"
+#define NOT_IN_POOL	 "its address is not in any address pool"
+#define NO_BACKEND	 "no worker has one of its pods, or all are excluded from load balancers"
 
 struct draft {
 	struct hf_view *view;
@@ -30,7 +26,6 @@ struct draft {
 	json_t *services; /* which follow the pools */
 	uint32_t pool_count, backend_count, allowed_count;
 	bool has_shared[2][2]; /* the pools of the policy Cluster, by family and affinity */
-	json_t *addresses;     /* that are served, as the keys of an object */
 	bool has_failed;
 };
 
@@ -238,13 +233,7 @@ static const char *refuse_address(const struct draft *d, const struct hf_balance
 {
 	if (!hf_ranges_have(&d->view->settings->ranges, "", &s->has[f].address))
 		return NOT_IN_POOL;
-	if (!s->has_room)
-		return TOO_MANY_PORTS;
-	if (d->view->settings->is_by_arp &&
-	    json_object_size(d->addresses) == HF_CONFIG_ARP_VIPS_MAX &&
-	    !json_object_get(d->addresses, HF_ADDRESS(&s->has[f].address)))
-		return TOO_MANY_FOR_ARP;
-	return NULL;
+	return s->no_room[f];
 }
 
 /* Returns the list `allow` for each port of the address, or NULL. Like kube-proxy, it filters only
@@ -303,8 +292,6 @@ static void add_address(struct draft *d, struct hf_balanced *s, int f)
 		s->unserved = why;
 		return;
 	}
-	d->has_failed |=
-		json_object_set(d->addresses, HF_ADDRESS(&s->has[f].address), json_true()) < 0;
 	add_ports(d, s, f, pool);
 }
 
@@ -339,7 +326,6 @@ char *hf_services_text(struct hf_view *v)
 	if (!d.file)
 		return NULL;
 	d.services = json_array();
-	d.addresses = json_object();
 	fputs("{\"pools\": [", d.file);
 	add_services(&d);
 	fputs("\n], \"services\": [", d.file);
@@ -349,7 +335,6 @@ char *hf_services_text(struct hf_view *v)
 	}
 	fputs("\n]}\n", d.file);
 	json_decref(d.services);
-	json_decref(d.addresses);
 	d.has_failed |= ferror(d.file) != 0;
 	if (fclose(d.file) == 0 && !d.has_failed)
 		return text;

@@ -477,6 +477,19 @@ static void lasting_obstacles_of_the_nodes_are_explained(void **state)
 	assert_string_equal(after_report(NULL, 4 * late), "");
 }
 
+static void one_namespace_does_not_take_all_addresses_by_arp(void **state)
+{
+	(void)state;
+	c->settings.is_by_arp = true;
+	put(HF_WORKERS, "w", WORKER("10.0.0.1"));
+	hf_ranges_add(&c->settings.ranges, "198.18.0.0/16", false);
+	for (int i = 0; i < HF_CONFIG_ARP_VIPS_MAX; i++)
+		put(HF_SERVICES, HF_FORMAT("s%03d", i), HF_FORMAT(HAS("198.18.0.%d"), i));
+	put(HF_SERVICES, "young", HAS("192.0.3.1") ", 'metadata': {'namespace': 'other'}");
+	assert_true(file_has("192.0.3.1"));
+	assert_false(file_has("198.18.0.255"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -520,6 +533,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(ports_keep_their_order, begin, end),
 		cmocka_unit_test_setup_teardown(lasting_obstacles_of_the_nodes_are_explained, begin,
 						end),
+		cmocka_unit_test_setup_teardown(one_namespace_does_not_take_all_addresses_by_arp,
+						begin, end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
