@@ -30,8 +30,12 @@ void hf_holdings_index(struct hf_view *v)
 	memset(v->holdings, 0, sizeof(v->holdings));
 	for (uint32_t i = 0; i < HF_API_SERVERS_MOST; i += 2)
 		index_pair(v, &v->table[HF_PLACEMENTS].api_servers[i], NULL);
-	for (uint32_t i = 0; i < v->table[HF_WORKERS].count; i++)
-		index_pair(v, ((struct hf_worker *)v->table[HF_WORKERS].record[i])->has, NULL);
+	for (uint32_t i = 0; i < v->table[HF_WORKERS].count; i++) {
+		struct hf_worker *w = v->table[HF_WORKERS].record[i];
+
+		for (uint32_t k = 0; k < HF_WORKER_ADDRESSES; k += 2)
+			index_pair(v, &w->holds[k], NULL);
+	}
 	for (uint32_t i = 0; i < v->table[HF_SERVICES].count; i++) {
 		struct hf_balanced *s = v->table[HF_SERVICES].record[i];
 

@@ -237,10 +237,27 @@ static struct hf_worker *new_worker(const struct hf_objects *t, const json_t *js
 	return w;
 }
 
+static void read_worker_addresses(struct hf_worker *w, const json_t *addresses)
+{
+	struct hf_address address;
+	const json_t *entry;
+	size_t i, count = 0;
+
+	for (int round = 0; round < 2 && !w->has[0].family && !w->has[1].family; round++)
+		json_array_foreach (addresses, i, entry)
+			if (IS(entry, round ? "ExternalIP" : "InternalIP", "type"))
+				add_to_pair(TEXT(entry, "address"), w->has);
+	w->holds[count++].address = w->has[0];
+	w->holds[count++].address = w->has[1];
+	json_array_foreach (addresses, i, entry)
+		if (count < HF_WORKER_ADDRESSES &&
+		    hf_address_parse(TEXT(entry, "address"), &address) == 0)
+			w->holds[count++].address = address;
+}
+
 static int read_worker(struct hf_objects *t, const json_t *json, void **record)
 {
 	struct hf_worker *w = *record = new_worker(t, json);
-	struct hf_address has[2] = { 0 };
 	const json_t *entry;
 	size_t i;
 
@@ -256,12 +273,7 @@ static int read_worker(struct hf_objects *t, const json_t *json, void **record)
 	w->is_leaving = *TEXT(json, "metadata", "deletionTimestamp");
 	json_array_foreach (AT(json, "spec", "taints"), i, entry)
 		w->is_leaving |= IS(entry, "ToBeDeletedByClusterAutoscaler", "key");
-	for (int round = 0; round < 2 && !has[0].family && !has[1].family; round++)
-		json_array_foreach (AT(json, "status", "addresses"), i, entry)
-			if (IS(entry, round ? "ExternalIP" : "InternalIP", "type"))
-				add_to_pair(TEXT(entry, "address"), has);
-	for (i = 0; i < 2; i++)
-		w->has[i].address = has[i];
+	read_worker_addresses(w, AT(json, "status", "addresses"));
 	return 0;
 }
 

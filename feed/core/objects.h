@@ -10,6 +10,7 @@
 #define HF_PROMISES	    "holdfast/promises" /* the Lease's annotation (writer.h) */
 #define HF_HOLDING_BUCKETS  4096
 #define HF_API_SERVERS_MOST 16
+#define HF_WORKER_ADDRESSES 8
 
 struct hf_controller_settings {
 	struct hf_ranges ranges;
@@ -82,7 +83,8 @@ struct hf_placement {
 /* A Node. Its key is its name. */
 struct hf_worker {
 	struct hf_object object;
-	struct hf_holding has[2];
+	struct hf_address has[2];		      /* as a backend */
+	struct hf_holding holds[HF_WORKER_ADDRESSES]; /* these, and its others */
 	bool is_excluded, is_leaving;
 	bool is_unready; /* by its own report, or that of its network */
 	bool is_avoided; /* it is cordoned, or its kubelet is silent */

@@ -37,10 +37,9 @@ static void add_worker(struct draft *d, struct hf_feed_list lists[], const struc
 		return;
 	if (w->is_leaving && condition == HF_READY)
 		condition = HF_TERMINATING;
-	d->has_failed |=
-		hf_feed_list_add(&lists[condition], w->object.key,
-				 HF_ADDRESS(&w->has[w->has[f].address.family ? f : !f].address),
-				 HF_CONFIG_WEIGHT_DEFAULT, false) < 0;
+	d->has_failed |= hf_feed_list_add(&lists[condition], w->object.key,
+					  HF_ADDRESS(&w->has[w->has[f].family ? f : !f]),
+					  HF_CONFIG_WEIGHT_DEFAULT, false) < 0;
 }
 
 static bool has_udp_port(const struct hf_balanced *s)

@@ -490,6 +490,15 @@ static void one_namespace_does_not_take_all_addresses_by_arp(void **state)
 	assert_false(file_has("198.18.0.255"));
 }
 
+static void a_worker_keeps_its_external_address(void **state)
+{
+	(void)state;
+	put(HF_WORKERS, "w",
+	    "'status': {'addresses': [{'type': 'InternalIP', 'address': '10.0.0.1'}, {'type': "
+	    "'ExternalIP', 'address': '192.0.2.255'}]}");
+	assert_string_equal(outcome("a", ""), "192.0.3.0");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -535,6 +544,7 @@ int main(void)
 						end),
 		cmocka_unit_test_setup_teardown(one_namespace_does_not_take_all_addresses_by_arp,
 						begin, end),
+		cmocka_unit_test_setup_teardown(a_worker_keeps_its_external_address, begin, end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
