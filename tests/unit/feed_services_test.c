@@ -499,6 +499,21 @@ static void a_worker_keeps_its_external_address(void **state)
 	assert_string_equal(outcome("a", ""), "192.0.3.0");
 }
 
+static void a_local_service_avoids_a_worker_without_network(void **state)
+{
+	(void)state;
+	put(HF_SERVICES, "a", HAS("192.0.3.1") "," LOCAL);
+	put(HF_PLACEMENTS, "a-1",
+	    "'metadata': {'labels': {'kubernetes.io/service-name': 'a'}}, 'addressType': 'IPv4', "
+	    "'endpoints': [{'nodeName': 'w1'}, {'nodeName': 'w2'}]");
+	put(HF_WORKERS, "w1",
+	    "'status': {'addresses': [{'type': 'InternalIP', 'address': '10.0.0.1'}], "
+	    "'conditions': [{'type': 'NetworkUnavailable', 'status': 'True'}]}");
+	assert_true(file_has("\"10.0.0.1\"}"));
+	put(HF_WORKERS, "w2", WORKER("10.0.0.2") ", 'spec': {'unschedulable': true}");
+	assert_true(file_has("\"10.0.0.1\", \"drained\": true") && file_has("\"10.0.0.2\"}"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -545,6 +560,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(one_namespace_does_not_take_all_addresses_by_arp,
 						begin, end),
 		cmocka_unit_test_setup_teardown(a_worker_keeps_its_external_address, begin, end),
+		cmocka_unit_test_setup_teardown(a_local_service_avoids_a_worker_without_network,
+						begin, end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
