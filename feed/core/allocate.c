@@ -187,6 +187,17 @@ static bool must_give_way(const struct hf_view *v, const struct hf_balanced *s, 
 	return false;
 }
 
+/* Writes the addresses that the Service keeps. Returns whether it loses one. */
+static bool give_way(const struct hf_view *v, const struct hf_balanced *s,
+		     struct hf_holding pair[2])
+{
+	const bool loses[2] = { must_give_way(v, s, 0), must_give_way(v, s, 1) };
+
+	for (int f = 0; f < 2; f++)
+		pair[f].address = loses[f] ? no_address : s->has[f].address;
+	return loses[0] || loses[1];
+}
+
 /* Whether Services wait for each other's addresses in a circle, which `s` is part of. */
 static bool is_swapping(const struct hf_view *v, const struct hf_balanced *s, int f)
 {
@@ -235,7 +246,7 @@ static const struct hf_address *choose_address(struct hf_allocation *a, const st
 	const struct hf_ranges *ranges = &a->view->settings->ranges;
 	const struct hf_address *has = &s->has[f].address, *asked = &s->asked[f], *shared;
 
-	if (!s->wants[f] || must_give_way(a->view, s, f))
+	if (!s->wants[f])
 		return &no_address;
 	if (asked->family ? hf_address_equal(asked, has)
 			  : has->family && (!s->pool[0] || hf_ranges_have(ranges, s->pool, has))) {
@@ -263,7 +274,11 @@ static bool choose_pair(struct hf_allocation *a, const struct hf_balanced *s,
 	bool differs = s->is_proxied;
 
 	hf_format(a->why, "%s", s->mistake ? s->mistake : "");
-	if (s->mistake || s->is_deleted || s->has_promise)
+	if (s->is_deleted || s->has_promise)
+		return false;
+	if (give_way(a->view, s, pair))
+		return true;
+	if (s->mistake)
 		return false;
 	for (int f = 0; f < 2; f++) {
 		const struct hf_address *chosen = choose_address(a, s, f);

@@ -514,6 +514,14 @@ static void a_local_service_avoids_a_worker_without_network(void **state)
 	assert_true(file_has("\"10.0.0.1\", \"drained\": true") && file_has("\"10.0.0.2\"}"));
 }
 
+static void an_invalid_request_does_not_protect_an_edit(void **state)
+{
+	(void)state;
+	put(HF_SERVICES, "older", HAS("192.0.3.0") "," PORT("TCP", 81));
+	put(HF_SERVICES, "younger", HAS("192.0.3.0"));
+	assert_true(is_released("older", HAS("192.0.3.0") "," NOTE("loadBalancerIPs", "nonsense")));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -562,6 +570,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(a_worker_keeps_its_external_address, begin, end),
 		cmocka_unit_test_setup_teardown(a_local_service_avoids_a_worker_without_network,
 						begin, end),
+		cmocka_unit_test_setup_teardown(an_invalid_request_does_not_protect_an_edit, begin,
+						end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
