@@ -1,22 +1,36 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "feed/core/unserved.h"
 
+#include <string.h>
+
 #include "feed/core/allocate.h"
 
-/* Returns the name of a pool from which the Service could get an address, or NULL. */
-static const char *suggest_pool(const struct hf_ranges *ranges, const struct hf_balanced *s, int f)
+static bool has_families_for(const struct hf_ranges *ranges, const char *pool,
+			     const struct hf_balanced *s)
 {
+	bool has[2] = { !s->has[0].address.family, !s->has[1].address.family };
+
 	for (const struct hf_range *r = ranges->range; r < ranges->range + ranges->count; r++)
-		if (r->addresses.first.family == s->has[f].address.family && !r->is_reserved &&
-		    hf_range_admits(r, s->name_space))
-			return r->pool;
-	return NULL;
+		has[r->addresses.first.family == 6] |= strcmp(r->pool, pool) == 0;
+	return has[0] && has[1];
+}
+
+/* Returns the name of a pool from which the Service could get its addresses, or NULL. */
+static const char *suggest_pool(const struct hf_ranges *ranges, const struct hf_balanced *s)
+{
+	const struct hf_range *best = NULL;
+
+	for (const struct hf_range *r = ranges->range; r < ranges->range + ranges->count; r++)
+		if ((!best || (r->name_spaces && !best->name_spaces)) && !r->is_reserved &&
+		    hf_range_admits(r, s->name_space) && has_families_for(ranges, r->pool, s))
+			best = r;
+	return best ? best->pool : NULL;
 }
 
 static const char *explain_dead_address(const struct hf_ranges *ranges, const struct hf_balanced *s,
 					int f, char *text)
 {
-	const char *pool = s->asked[f].family ? NULL : suggest_pool(ranges, s, f);
+	const char *pool = s->asked[f].family ? NULL : suggest_pool(ranges, s);
 	const char *remedy = pool ? HF_FORMAT("get a new one by `kubectl annotate -n %s service/%s "
 					      "--overwrite holdfast/address-pool=%s`",
 					      s->name_space, s->name, pool)

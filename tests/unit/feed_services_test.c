@@ -522,6 +522,16 @@ static void an_invalid_request_does_not_protect_an_edit(void **state)
 	assert_true(is_released("older", HAS("192.0.3.0") "," NOTE("loadBalancerIPs", "nonsense")));
 }
 
+static void a_suggested_pool_has_both_families(void **state)
+{
+	(void)state;
+	put(HF_SERVICES, "a",
+	    "'status': {'loadBalancer': {'ingress': [{'ip': '203.0.113.1'}, {'ip': "
+	    "'2001:db8::1'}]}}");
+	hf_ranges_add(&c->settings.ranges, "both=198.18.0.1,2001:db8::1", false);
+	assert_non_null(strstr(read_status()->named[0].why, "address-pool=both"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -572,6 +582,7 @@ int main(void)
 						begin, end),
 		cmocka_unit_test_setup_teardown(an_invalid_request_does_not_protect_an_edit, begin,
 						end),
+		cmocka_unit_test_setup_teardown(a_suggested_pool_has_both_families, begin, end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
