@@ -8,16 +8,18 @@
 #include "feed/core/allocate.h"
 #include "feed/core/unserved.h"
 
-#define LEASE_SECONDS 5
-#define RENEW_MS      2000
-#define RETRY_MS      500
-#define IDLE	      HF_MS(250)
-#define PATIENCE      HF_MS(5000)
-#define WARN_AGAIN_MS 1800000 /* the server forgets Events after an hour */
-#define PROMISES_MOST 64      /* new ones at a time: all nodes read the Lease */
-#define EVENTS_MOST   4096
-#define CONFLICT      409
-#define NOT_FOUND     404
+#define LEASE_SECONDS	  5
+#define RENEW_MS	  2000
+#define RETRY_MS	  500
+#define IDLE		  HF_MS(250)
+#define PATIENCE	  HF_MS(5000)
+#define WARN_AGAIN_MS	  1800000 /* the server forgets Events after an hour */
+#define PROMISES_MOST	  64	  /* new ones at a time: all nodes read the Lease */
+#define EVENTS_MOST	  4096
+#define CONFLICT	  409
+#define NOT_FOUND	  404
+#define TOO_MANY_REQUESTS 429
+#define SERVER_ERROR	  500
 
 #define AFFINITY_LIMIT                                                                            \
 	"when the set of workers that serve this Service changes, some clients' new connections " \
@@ -88,7 +90,6 @@ static void ask_event(struct hf_writer *w, struct hf_feed_question *q)
 	json_t *event = json_incref(json_array_get(w->events, 0));
 	const char *name_space = "";
 
-	json_array_remove(w->events, 0);
 	json_unpack(event, "{s{ss}}", "involvedObject", "namespace", &name_space);
 	hf_format(w->path, "/api/v1/namespaces/%s/events", name_space);
 	w->writes = HF_WRITES_EVENT;
@@ -284,7 +285,7 @@ static void ask_writer(struct hf_feed_source *source, struct hf_feed_question *q
 		ask_lease(w, q);
 	else if (due)
 		ask_status(w, q, due, now);
-	else if (json_array_size(w->events))
+	else if (json_array_size(w->events) && now.ms >= w->event_at.ms)
 		ask_event(w, q);
 }
 
@@ -321,6 +322,16 @@ static void end_lease(struct hf_writer *w, bool is_written, struct hf_ms now)
 	w->reviewed = 0; /* warnings fall due, even if nothing changes */
 }
 
+/* If the server is busy or away, the Event is sent again later, after the others. */
+static void end_event(struct hf_writer *w, long status, struct hf_ms now)
+{
+	if (!status || status == TOO_MANY_REQUESTS || status >= SERVER_ERROR) {
+		json_array_append(w->events, json_array_get(w->events, 0));
+		w->event_at.ms = now.ms + RENEW_MS;
+	}
+	json_array_remove(w->events, 0);
+}
+
 static struct hf_ms end_writer(struct hf_feed_source *source, const struct hf_feed_answer *answer,
 			       struct hf_ms now, uint32_t chance)
 {
@@ -335,6 +346,8 @@ static struct hf_ms end_writer(struct hf_feed_source *source, const struct hf_fe
 		hf_feed_refuse(source, answer);
 	if (w->writes == HF_WRITES_LEASE || w->writes == HF_WRITES_RELEASE)
 		end_lease(w, is_written, now);
+	else if (w->writes == HF_WRITES_EVENT)
+		end_event(w, answer->status, now);
 	else if (w->writes == HF_WRITES_STATUS && is_written && !w->addresses[0])
 		queue_event(w, json_incref(w->event), "Normal", "IPReleased",
 			    "released its address, which another Service needs");

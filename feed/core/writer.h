@@ -27,6 +27,7 @@ struct hf_writer {
 	struct hf_ms retry_at;		/* the server wants no request before */
 	json_t *inherited;		/* the Lease's promises, until the Services are listed */
 	json_t *events;			/* to send */
+	struct hf_ms event_at;		/* none is sent before */
 	uint64_t reviewed;		/* the view's changes at the last allocation */
 	char lease_fault[200];		/* why the last write of the Lease failed; "": it did not */
 	uint64_t lease_changes;		/* those of the Lease's table at that time */

@@ -532,6 +532,30 @@ static void a_suggested_pool_has_both_families(void **state)
 	assert_non_null(strstr(read_status()->named[0].why, "address-pool=both"));
 }
 
+static void an_event_outlasts_a_busy_server(void **state)
+{
+	static const char lease[] = "{\"metadata\": {\"resourceVersion\": \"9\"}}";
+	struct hf_feed_source *s = &c->writer.source;
+	int events = 0;
+
+	(void)state;
+	c->writer.leads = true;
+	put(HF_SERVICES, "a", NOTE("address-pool", "none"));
+	for (struct hf_ms now = HF_MS(1); now.ms < 20000; now.ms += 100) {
+		struct hf_feed_answer answer = { .status = 201 };
+		struct hf_feed_question q;
+
+		s->kind->ask(s, &q, now);
+		if (!q.path)
+			continue;
+		if (strstr(q.path, "/events") && !events++)
+			answer.status = 429;
+		s->kind->take(s, answer.status, lease, strlen(lease));
+		s->kind->end(s, &answer, now, 0);
+	}
+	assert_int_equal(events, 2);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -583,6 +607,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(an_invalid_request_does_not_protect_an_edit, begin,
 						end),
 		cmocka_unit_test_setup_teardown(a_suggested_pool_has_both_families, begin, end),
+		cmocka_unit_test_setup_teardown(an_event_outlasts_a_busy_server, begin, end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
