@@ -46,12 +46,17 @@ static const char *rewrite_command(const char *command, const char *worker, char
 
 const char *hf_pod_remedy(const char *remedy, char out[HF_FORMAT_SIZE])
 {
-	char worker[64];
+	const char *second = strstr(remedy, "&& systemctl ");
+	char worker[64], rewritten[HF_FORMAT_SIZE];
 	int at = 0;
 
 	if (!own_worker[0])
 		return remedy;
 	sscanf(remedy, "on %63[a-z0-9.-]: %n", worker, &at);
+	if (second) /* the first command is for the worker itself */
+		return hf_format(out, "%.*s&& %s", (int)(second - remedy), remedy,
+				 rewrite_command(second + strlen("&& "), at ? worker : own_worker,
+						 rewritten));
 	if (is_command(remedy + at, "kubectl "))
 		return remedy + at;
 	if (is_command(remedy + at, "systemctl ") || is_command(remedy + at, "journalctl ") ||

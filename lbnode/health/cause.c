@@ -273,8 +273,10 @@ static bool explain_check(struct hf_cause *out, const char *cause,
 	if (pool->check.needs_lbhost && !e->returns) {
 		if (explain_tunnel(out, pool, e))
 			return true;
+		add_words(out, "its lbhost does not run, tunnelSources lacks this node, or a "
+			       "firewall drops the tunnel");
 		advise(out, "systemctl status lbhost");
-		return false;
+		return true;
 	}
 	if (hf_cause_checked_service(pool, e, &key))
 		s = hf_report_find(e->report, &key);

@@ -30,6 +30,8 @@ static void remedies_in_a_pod_name_kubectl(void **state)
 			    "kubectl -n lb get " POD("host", "w2.example"));
 	assert_non_null(strstr(HF_POD_REMEDY("journalctl -u 'holdfast-feed@*'"), "logs -c feed"));
 	assert_non_null(strstr(HF_POD_REMEDY("on w2: lbhost --doctor"), "=w2) -- lbhost --doctor"));
+	assert_string_equal(HF_POD_REMEDY("sysctl -w a=1 && systemctl restart bird"),
+			    "sysctl -w a=1 && kubectl -n lb delete " POD("node", "w1"));
 	assert_string_equal(HF_POD_REMEDY("lbctl backends"), "lbctl backends");
 }
 
