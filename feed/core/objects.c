@@ -266,8 +266,8 @@ static int read_worker(struct hf_objects *t, const json_t *json, void **record)
 	w->is_excluded = !t->settings->takes_all_workers &&
 			 AT(json, "metadata", "labels",
 			    "node.kubernetes.io/exclude-from-external-load-balancers");
-	w->is_unready = has_condition(json, "Ready", "False") ||
-			has_condition(json, "NetworkUnavailable", "True");
+	w->lacks_network = has_condition(json, "NetworkUnavailable", "True");
+	w->is_unready = w->lacks_network || has_condition(json, "Ready", "False");
 	w->is_avoided = json_is_true(AT(json, "spec", "unschedulable")) ||
 			has_condition(json, "Ready", "Unknown");
 	w->is_leaving = *TEXT(json, "metadata", "deletionTimestamp");

@@ -86,9 +86,10 @@ struct hf_worker {
 	struct hf_address has[2];		      /* as a backend */
 	struct hf_holding holds[HF_WORKER_ADDRESSES]; /* these, and its others */
 	bool is_excluded, is_leaving;
-	bool is_unready; /* by its own report, or that of its network */
-	bool is_avoided; /* it is cordoned, or its kubelet is silent */
-	char labels[];	 /* a JSON object for the settings' worker, and otherwise "" */
+	bool lacks_network; /* its pods may count as ready all the same */
+	bool is_unready;    /* by its own report, or that of its network */
+	bool is_avoided;    /* it is cordoned, or its kubelet is silent */
+	char labels[];	    /* a JSON object for the settings' worker, and otherwise "" */
 };
 
 struct hf_election {

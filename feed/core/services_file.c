@@ -35,7 +35,7 @@ static void add_worker(struct draft *d, struct hf_feed_list lists[], const struc
 {
 	if (!w || w->is_excluded)
 		return;
-	if ((w->is_leaving || w->is_unready) && condition == HF_READY)
+	if ((w->is_leaving || w->lacks_network) && condition == HF_READY)
 		condition = HF_TERMINATING;
 	d->has_failed |= hf_feed_list_add(&lists[condition], w->object.key,
 					  HF_ADDRESS(&w->has[w->has[f].family ? f : !f]),
