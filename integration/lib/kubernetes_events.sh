@@ -30,15 +30,19 @@ event_helm_upgrade() {
     rehash_and_restore
 }
 
+# Only Local Services check a port of kube-proxy. A cordon takes the worker out of the other pools.
 event_down_but_alive() {
-    local port; port=$(kubectl get service local -o jsonpath='{.spec.healthCheckNodePort}')
+    local worker port; port=$(kubectl get service local -o jsonpath='{.spec.healthCheckNodePort}')
     pick_backend
-    hinder "$(host_of "$PICKED")" "tcp dport { 10256, $port } reject with tcp reset"
-    wait_for 30 "$PICKED to be down" backend_is "$PICKED" down
+    worker=$(host_of "$PICKED")
+    hinder "$worker" "tcp dport $port reject with tcp reset"
+    kubectl cordon "$worker" >/dev/null
+    wait_for 30 "$PICKED to get no new flows" has lb1 backends "each_backend(.name == \"$worker\"; .weight == 0)"
     rehash
     a_round
-    mend "$(host_of "$PICKED")"
-    wait_for 30 "$PICKED to be up" backend_is "$PICKED" up
+    mend "$worker"
+    kubectl uncordon "$worker" >/dev/null
+    wait_for 30 "$PICKED to serve again" has lb1 backends "each_backend(.name == \"$worker\"; .weight > 0)"
 }
 set_affinity() { # None|ClientIP
     kubectl patch service local cluster -p "{\"spec\": {\"sessionAffinity\": \"$1\"}}" >/dev/null
