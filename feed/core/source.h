@@ -17,6 +17,8 @@
 #define HF_FEED_PARAMETERS_MAX 6
 #define HF_FEED_TOO_MANY       "it reports more than 65535 members; split the service"
 
+#define HF_HTTP_TOO_MANY_REQUESTS 429
+
 /* A request. Its texts are not URL-encoded. They belong to the source, and are valid until
  * the next call. */
 struct hf_feed_question {

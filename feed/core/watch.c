@@ -15,9 +15,8 @@
 #define WATCH_SECONDS  "300"
 #define WATCH_PATIENCE HF_MS(330000)
 /* A watch that lasted this long was successful, even without events: proxies end idle ones. */
-#define WATCH_LEAST	  HF_MS(5000)
-#define GONE		  410
-#define TOO_MANY_REQUESTS 429
+#define WATCH_LEAST HF_MS(5000)
+#define GONE	    410
 /* Bytes of an event, or of a page of several objects. etcd takes objects of 1.5 MB, and JSON may
  * need six bytes for one. */
 #define EVENT_MOST  (10 << 20)
@@ -273,7 +272,7 @@ static struct hf_ms end_kubernetes(struct hf_feed_source *source,
 	if (good && was_listing)
 		return now;
 	/* A busy server gets the same request again. A new list would only add to its load. */
-	if (!good && answer->status != TOO_MANY_REQUESTS)
+	if (!good && answer->status != HF_HTTP_TOO_MANY_REQUESTS)
 		hf_watch_list_again(k);
 	return hf_feed_back_off(source, hf_feed_retry_at(answer, now), chance);
 }

@@ -8,18 +8,17 @@
 #include "feed/core/allocate.h"
 #include "feed/core/unserved.h"
 
-#define LEASE_SECONDS	  5
-#define RENEW_MS	  2000
-#define RETRY_MS	  500
-#define IDLE		  HF_MS(250)
-#define PATIENCE	  HF_MS(5000)
-#define WARN_AGAIN_MS	  1800000 /* the server forgets Events after an hour */
-#define PROMISES_MOST	  64	  /* new ones at a time: all nodes read the Lease */
-#define EVENTS_MOST	  4096
-#define CONFLICT	  409
-#define NOT_FOUND	  404
-#define TOO_MANY_REQUESTS 429
-#define SERVER_ERROR	  500
+#define LEASE_SECONDS 5
+#define RENEW_MS      2000
+#define RETRY_MS      500
+#define IDLE	      HF_MS(250)
+#define PATIENCE      HF_MS(5000)
+#define WARN_AGAIN_MS 1800000 /* the server forgets Events after an hour */
+#define PROMISES_MOST 64      /* new ones at a time: all nodes read the Lease */
+#define EVENTS_MOST   4096
+#define CONFLICT      409
+#define NOT_FOUND     404
+#define SERVER_ERROR  500
 
 #define AFFINITY_LIMIT                                                                            \
 	"when the set of workers that serve this Service changes, some clients' new connections " \
@@ -325,7 +324,7 @@ static void end_lease(struct hf_writer *w, bool is_written, struct hf_ms now)
 /* If the server is busy or away, the Event is sent again later, after the others. */
 static void end_event(struct hf_writer *w, long status, struct hf_ms now)
 {
-	if (!status || status == TOO_MANY_REQUESTS || status >= SERVER_ERROR) {
+	if (!status || status == HF_HTTP_TOO_MANY_REQUESTS || status >= SERVER_ERROR) {
 		json_array_append(w->events, json_array_get(w->events, 0));
 		w->event_at.ms = now.ms + RENEW_MS;
 	}
