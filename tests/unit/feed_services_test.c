@@ -2,137 +2,8 @@
 /* The controller's decisions: address pools, which address a Service gets, and what the file has.
  */
 #include <time.h>
-#include <unistd.h>
 
-#include "feed/core/allocate.h"
-#include "feed/core/obstacles.h"
-#include "feed/core/services_file.h"
-#include "feed/core/unserved.h"
-#include "tests/unit/feed_controller.h"
-#include "tests/unit/unit.h"
-
-#define HAS(address)	"'status': {'loadBalancer': {'ingress': [{'ip': '" address "'}]}}"
-#define NOTE(key, text) "'metadata': {'annotations': {'holdfast/" key "': '" text "'}}"
-#define DUAL(policy)	"'spec': {'ipFamilies': ['IPv4', 'IPv6'], 'ipFamilyPolicy': '" policy "'}"
-#define WORKER(address) \
-	"'status': {'addresses': [{'type': 'InternalIP', 'address': '" address "'}]}"
-#define PORT(protocol, port) "'spec': {'ports': [{'protocol': '" protocol "', 'port': " #port "}]}"
-#define LOCAL                                                                       \
-	"'spec': {'externalTrafficPolicy': 'Local', 'healthCheckNodePort': 30001, " \
-	"'sessionAffinity': 'ClientIP'}"
-
-static struct controller *c;
-static struct hf_allocation allocation;
-
-static int begin(void **state)
-{
-	(void)state;
-	c = controller_new("host_1", "192.0.2.255-192.0.3.1");
-	hf_ranges_add(&c->settings.ranges, "dear=198.51.100.1", true);
-	for (int i = 0; i < HF_TABLES; i++)
-		controller_list(c, i, json_array());
-	return 0;
-}
-
-static int end(void **state)
-{
-	(void)state;
-	controller_delete(c);
-	return 0;
-}
-
-/* `more` is JSON's members with ' for ", which replace the usual ones. */
-static json_t *make_object(const char *name, const char *more)
-{
-	static int version;
-	char text[HF_FORMAT_SIZE];
-	json_t *patch,
-		*object = json_pack("{s{ss ss ss ss} s{ss s[{ss si}]}}", "metadata", "namespace",
-				    "n", "name", name, "uid", name, "resourceVersion",
-				    HF_FORMAT("%d", ++version), "spec", "type", "LoadBalancer",
-				    "ports", "protocol", "TCP", "port", 80);
-
-	hf_format(text, "{%s}", more);
-	for (char *quote; (quote = strchr(text, '\''));)
-		*quote = '"';
-	patch = json_loads(text, 0, NULL);
-	assert_int_equal(json_object_update_recursive(object, patch), 0);
-	json_decref(patch);
-	return object;
-}
-
-static void put(int table, const char *name, const char *more)
-{
-	json_t *object = make_object(name, more);
-
-	controller_hear(c, table, "MODIFIED", object);
-	json_decref(object);
-}
-
-/* A Service with the TCP ports from `first` to `last`, in falling order. */
-static void put_ports(const char *name, const char *more, int first, int last)
-{
-	json_t *object = make_object(name, more), *ports = json_array();
-
-	for (int port = last; port >= first; port--)
-		json_array_append_new(ports, json_pack("{ss si}", "protocol", "TCP", "port", port));
-	json_object_set_new(json_object_get(object, "spec"), "ports", ports);
-	controller_hear(c, HF_SERVICES, "MODIFIED", object);
-	json_decref(object);
-}
-
-/* Returns the IPv4 address that the Service is promised, or why there is none. */
-static const char *outcome(const char *name, const char *more)
-{
-	static char address[HF_ADDRESS_TEXT];
-	struct hf_balanced *s;
-
-	put(HF_SERVICES, name, more);
-	s = hf_objects_find(&c->view.table[HF_SERVICES], HF_FORMAT("/n/%s", name));
-	hf_allocation_begin(&allocation, &c->view);
-	hf_allocate(&allocation, s);
-	return s->has_promise ? hf_address_format(&s->promised[0].address, address)
-			      : allocation.why;
-}
-
-static void assert_lbnode_takes(const char *text)
-{
-	char path[] = "/tmp/feed_services.XXXXXX";
-	int fd = mkstemp(path);
-	const struct hf_config *config;
-	struct hf_config_error error;
-
-	dprintf(fd, "cluster: {insecure: true}\nservice_files: [/services]\n");
-	close(fd);
-	assert_int_equal(hf_config_load(path, &config, &error), 0);
-	unlink(path);
-	assert_int_equal(hf_config_learn(config, 0, text, strlen(text)), 0);
-	assert_string_equal(config->learned.faults[0].text, "");
-	hf_config_free(config);
-}
-
-static bool file_has(const char *part)
-{
-	char *text = hf_services_text(&c->view);
-	bool has = strstr(text, part);
-
-	assert_lbnode_takes(text);
-	free(text);
-	return has;
-}
-
-/* As lbnode gets it. */
-static const struct hf_feed_status *read_status(void)
-{
-	static struct hf_feed_status read;
-	struct hf_feed_status found = { .unserved = 0 };
-	char text[HF_FEED_STATUS_TEXT];
-
-	free(hf_services_text(&c->view));
-	hf_unserved_list(&c->view, &found);
-	hf_feed_status_read(&read, hf_feed_status_write(&found, text));
-	return &read;
-}
+#include "tests/unit/feed_objects.h"
 
 #define SOURCES(ranges) HAS("192.0.2.255") ", 'spec': {'loadBalancerSourceRanges': [" ranges "]}"
 
@@ -401,44 +272,6 @@ static void many_ports_at_one_address_do_not_stall_the_leader(void **state)
 	assert_true(is_released("t", HF_FORMAT("%s," PORT("TCP", 33333), shared)));
 }
 
-static void the_status_has_the_reason_of_each_service(void **state)
-{
-	const struct hf_feed_status *status;
-
-	(void)state;
-	for (int i = 0; i < HF_FEED_STATUS_NAMED; i++)
-		put(HF_SERVICES, HF_FORMAT("a%d", i), "");
-	put(HF_SERVICES, "b", NOTE("address-pool", "x\\ntrouble=forged"));
-	put(HF_SERVICES, "c", HAS("203.0.113.1"));
-	put(HF_SERVICES, "d", HAS("203.0.113.2") "," NOTE("loadBalancerIPs", "203.0.113.2"));
-	status = read_status();
-	assert_int_equal(status->unserved, HF_FEED_STATUS_NAMED + 3);
-	assert_non_null(strstr(status->named[0].why, "request an address of a pool"));
-	assert_non_null(strstr(status->named[1].why,
-			       "-n n service/c --overwrite holdfast/address-pool=default`"));
-	assert_non_null(strstr(status->named[2].why, "no address pool named"));
-	assert_string_equal(status->named[3].why, "it waits for an address");
-	assert_string_equal(status->trouble, "");
-	assert_string_equal(outcome("c", HAS("203.0.113.1") "," NOTE("address-pool", "default")),
-			    "192.0.2.255");
-}
-
-static void a_lease_that_nobody_can_write_is_a_fault(void **state)
-{
-	struct hf_feed_source *s = &c->writer.source;
-	struct hf_feed_question q;
-
-	(void)state;
-	s->kind->ask(s, &q, HF_MS(1));
-	s->kind->end(s, &(struct hf_feed_answer){ .status = 409 }, HF_MS(2), 0);
-	assert_null(hf_writer_lease_fault(&c->writer));
-	s->kind->ask(s, &q, HF_MS(1000));
-	s->kind->end(s, &(struct hf_feed_answer){ .error = "timed out" }, HF_MS(6000), 0);
-	assert_string_equal(hf_writer_lease_fault(&c->writer), "timed out");
-	put(HF_ELECTIONS, "holdfast", "'spec': {'holderIdentity': 'other_1'}");
-	assert_null(hf_writer_lease_fault(&c->writer));
-}
-
 /* Nodes compare digests of their services with those of older releases. */
 static void ports_keep_their_order(void **state)
 {
@@ -446,35 +279,6 @@ static void ports_keep_their_order(void **state)
 	put(HF_WORKERS, "w", WORKER("10.0.0.1"));
 	put_ports("a", HAS("192.0.3.1"), 80, 81);
 	assert_true(file_has("[\n{\"address\": \"192.0.3.1\", \"port\": 81"));
-}
-
-/* Returns what the Event about the Service a says, or "". */
-static const char *after_report(const char *report, int64_t ms)
-{
-	static char text[HF_FORMAT_SIZE];
-	char *copy = report ? strdup(report) : NULL;
-
-	hf_obstacles_note(&c->view, copy, HF_MS(ms));
-	free(copy);
-	return hf_unserved_explain(&c->view, c->view.table[HF_SERVICES].record[0], text) ?: "";
-}
-
-static void lasting_obstacles_of_the_nodes_are_explained(void **state)
-{
-	const char *down = "192.0.3.1 17 80 served\n192.0.3.1 6 80 down\n";
-	const int64_t late = HF_OBSTACLE_GRACE_MS;
-
-	(void)state;
-	put(HF_SERVICES, "a", HAS("192.0.3.1"));
-	assert_string_equal(after_report(down, 0), "");
-	assert_string_equal(after_report(down, late - 1), "");
-	assert_non_null(strstr(after_report(down, late), "workers are down"));
-	assert_non_null(strstr(after_report("192.0.3.1 6 80 taken\n", late), "another host"));
-	assert_non_null(strstr(after_report("192.0.3.1 6 80 unannounced\n", late), "IPv4"));
-	assert_non_null(strstr(after_report("", late), "refuse"));
-	assert_string_equal(after_report("192.0.3.1 6 80 unheard-of\n", late), "");
-	assert_string_equal(after_report(down, 2 * late), "");
-	assert_string_equal(after_report(NULL, 4 * late), "");
 }
 
 static void one_namespace_does_not_take_all_addresses_by_arp(void **state)
@@ -522,40 +326,6 @@ static void an_invalid_request_does_not_protect_an_edit(void **state)
 	assert_true(is_released("older", HAS("192.0.3.0") "," NOTE("loadBalancerIPs", "nonsense")));
 }
 
-static void a_suggested_pool_has_both_families(void **state)
-{
-	(void)state;
-	put(HF_SERVICES, "a",
-	    "'status': {'loadBalancer': {'ingress': [{'ip': '203.0.113.1'}, {'ip': "
-	    "'2001:db8::1'}]}}");
-	hf_ranges_add(&c->settings.ranges, "both=198.18.0.1,2001:db8::1", false);
-	assert_non_null(strstr(read_status()->named[0].why, "address-pool=both"));
-}
-
-static void an_event_outlasts_a_busy_server(void **state)
-{
-	static const char lease[] = "{\"metadata\": {\"resourceVersion\": \"9\"}}";
-	struct hf_feed_source *s = &c->writer.source;
-	int events = 0;
-
-	(void)state;
-	c->writer.leads = true;
-	put(HF_SERVICES, "a", NOTE("address-pool", "none"));
-	for (struct hf_ms now = HF_MS(1); now.ms < 20000; now.ms += 100) {
-		struct hf_feed_answer answer = { .status = 201 };
-		struct hf_feed_question q;
-
-		s->kind->ask(s, &q, now);
-		if (!q.path)
-			continue;
-		if (strstr(q.path, "/events") && !events++)
-			answer.status = 429;
-		s->kind->take(s, answer.status, lease, strlen(lease));
-		s->kind->end(s, &answer, now, 0);
-	}
-	assert_int_equal(events, 2);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -592,13 +362,7 @@ int main(void)
 			many_small_services_do_not_displace_another_namespace, begin, end),
 		cmocka_unit_test_setup_teardown(many_ports_at_one_address_do_not_stall_the_leader,
 						begin, end),
-		cmocka_unit_test_setup_teardown(the_status_has_the_reason_of_each_service, begin,
-						end),
-		cmocka_unit_test_setup_teardown(a_lease_that_nobody_can_write_is_a_fault, begin,
-						end),
 		cmocka_unit_test_setup_teardown(ports_keep_their_order, begin, end),
-		cmocka_unit_test_setup_teardown(lasting_obstacles_of_the_nodes_are_explained, begin,
-						end),
 		cmocka_unit_test_setup_teardown(one_namespace_does_not_take_all_addresses_by_arp,
 						begin, end),
 		cmocka_unit_test_setup_teardown(a_worker_keeps_its_external_address, begin, end),
@@ -606,8 +370,6 @@ int main(void)
 						begin, end),
 		cmocka_unit_test_setup_teardown(an_invalid_request_does_not_protect_an_edit, begin,
 						end),
-		cmocka_unit_test_setup_teardown(a_suggested_pool_has_both_families, begin, end),
-		cmocka_unit_test_setup_teardown(an_event_outlasts_a_busy_server, begin, end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
