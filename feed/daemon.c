@@ -174,8 +174,8 @@ static void hear_node(struct feed *f)
 	free(report);
 }
 
-/* An older release would leave the status stale. It can't follow a feed that has --node-report,
- * because it refuses that option. */
+/* After a downgrade, an older feed would never update the status. So it stays only with
+ * --node-report, an option with which older feeds do not start. */
 static void report_stop(const struct feed *f)
 {
 	const struct hf_feed_status stopped = { .trouble = "it has been stopped" };
