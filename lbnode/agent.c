@@ -58,6 +58,8 @@
 #include "lib/bpf/features.h"
 #include "lib/daemon/preflight.h"
 #include "lib/daemon/signals.h"
+#include "lib/daemon/user.h"
+#include "lib/groups.h"
 #include "lib/log.h"
 #include "lib/other_cards.h"
 #include "lib/step.h"
@@ -151,9 +153,11 @@ static void delete_backends(struct hf_parts *p)
 	hf_backends_delete(p->backends);
 }
 
+/* Without its capabilities, root too needs the group to reach the sockets of syncd and lbbgp. */
 static int drop_rights(struct hf_parts *p)
 {
 	(void)p;
+	hf_user_join_group(HF_GROUP_READERS);
 	return hf_preflight_drop_rights(true);
 }
 

@@ -15,7 +15,8 @@
 #include "lib/log.h"
 #include "lib/daemon/preflight.h"
 
-#define NOBODY 65534 /* on all systems, even without an entry */
+#define NOBODY	    65534 /* on all systems, even without an entry */
+#define GROUPS_MOST 256
 
 const struct passwd *hf_user_find(const char *name, const char *group)
 {
@@ -91,6 +92,19 @@ int hf_user_become(const struct passwd *user)
 		return -EPERM;
 	}
 	return 0;
+}
+
+void hf_user_join_group(const char *name)
+{
+	const struct group *group = getgrnam(name);
+	gid_t groups[GROUPS_MOST];
+	const int count = getgroups(GROUPS_MOST - 1, groups);
+
+	if (!group || group_member(group->gr_gid) || count < 0)
+		return;
+	groups[count] = group->gr_gid;
+	if (setgroups(count + 1, groups) < 0)
+		hf_debug("can't join the group %s: %s", name, strerror(errno));
 }
 
 bool hf_user_of_child(const char *name, uid_t *uid, gid_t *gid)

@@ -26,6 +26,9 @@ int hf_user_lock(const struct passwd *user, const char *directory, const char *p
  * -EPERM. */
 int hf_user_become(const struct passwd *user);
 
+/* Adds the group to this process's own, if it exists and the process may. */
+void hf_user_join_group(const char *name);
+
 /* Finds the user whose rights a child process is to have, or else nobody's. Returns false if this
  * process may not change to another user: then the child keeps this one's. */
 bool hf_user_of_child(const char *name, uid_t *uid, gid_t *gid);
