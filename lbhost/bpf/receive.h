@@ -88,7 +88,7 @@ HF_INLINE int hf_take_inner(hf_context *ctx, const struct hf_tunnel *t)
 	int when = hf_read_ttl(ctx, &at, t->outer.family), found, seen;
 
 	if (when == HF_RETURN_PROBE)
-		return hf_send_back(ctx, &t->outer);
+		return hf_send_probe_back(ctx, &t->outer);
 	found = hf_read_cargo(ctx, t, false);
 	if (found != HF_CARGO_FOR_VIP)
 		return hf_leave_other(t, found);

@@ -146,4 +146,20 @@ __attribute__((noinline)) int hf_send_back(hf_context *ctx, const struct hf_pack
 	return hf_swap_macs(ctx) ? XDP_TX : hf_drop(HF_HOST_DROP_INTERNAL);
 }
 
+/*
+ * Any user can send a probe by GUE from an unprivileged port, but so do nodes of former releases.
+ * So the answer's UDP length then ends before the ticket, which is the packet's last field. A
+ * node's data plane still reads the ticket, while the kernel cuts it off before a UDP socket gets
+ * the rest.
+ */
+HF_INLINE int hf_send_probe_back(hf_context *ctx, const struct hf_packet *outer)
+{
+	struct udphdr *udp = hf_bytes_at(hf_l4(outer, (void *)(long)ctx->data), sizeof(*udp),
+					 (void *)(long)ctx->data_end);
+
+	if (udp && outer->protocol == IPPROTO_UDP && bpf_ntohs(udp->source) >= HF_PRIVILEGED_PORTS)
+		udp->len = bpf_htons(outer->length - outer->l4_offset - sizeof(ticket));
+	return hf_send_back(ctx, outer);
+}
+
 #endif

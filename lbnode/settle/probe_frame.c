@@ -38,6 +38,11 @@ static uint16_t write_reset(uint32_t *out, const struct hf_probe_of_returns *p)
 	return header + sizeof(tcp);
 }
 
+static void use_privileged_port(struct udphdr *udp, uint32_t entropy)
+{
+	udp->source = htons(HF_PRIVILEGED_PORTS - 1 - entropy % HF_PROBE_PORTS);
+}
+
 size_t hf_probe_frame(uint8_t frame[HF_PROBE_FRAME_MAX], const struct hf_probe_of_returns *p)
 {
 	const uint8_t encapsulation = p->backend->encapsulation;
@@ -52,6 +57,8 @@ size_t hf_probe_frame(uint8_t frame[HF_PROBE_FRAME_MAX], const struct hf_probe_o
 
 	hf_write_outer(packet, (void *)packet + sizeof(packet), p->backend, encapsulation, &in,
 		       outer);
+	if (encapsulation == hf_as_gue(encapsulation))
+		use_privileged_port((void *)packet + outer - HF_GUE_BYTES, p->entropy);
 	memcpy(frame, ethernet, l2);
 	memcpy(frame + l2, packet, outer + in.length);
 	return l2 + outer + in.length;

@@ -36,6 +36,10 @@ enum hf_report_bits { HF_HOST_REPORTS = 1, HF_HOST_IS_TROUBLED = 2, HF_HOST_LEAV
 /* The TTL of checks inside the tunnel, by which lbhost tells them from clients. */
 #define HF_CHECK_TTL 255
 
+/* Nodes send probes by GUE from one of the last 128 ports that only root can bind. */
+#define HF_PRIVILEGED_PORTS 1024
+#define HF_PROBE_PORTS	    128
+
 /* A probe's TCP header. lbhost fills in `list_port`, `sockets` and, from version 2 on, `changes`,
  * `host_version` and `ticket`. A version of 0 stands for 1. */
 struct hf_return_probe {
@@ -49,8 +53,8 @@ struct hf_return_probe {
 	__u8 node_version, host_version;
 	union {
 		__u16 checksum;
-		/* Random, and new whenever lbhost starts. It opens the list, and only lbnode sees
-		 * it, since XDP takes the probe. */
+		/* Random, and new whenever lbhost starts. It opens the list, so users without
+		 * privileges must not see it. */
 		__u32 ticket;
 	};
 };

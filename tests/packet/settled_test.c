@@ -12,6 +12,7 @@
 #include "lbnode/dataplane/penalty_map.h"
 #include "lbnode/settle/hosts.h"
 #include "lib/packet/returns.h"
+#include "lib/packet/tunnel.h"
 #include "tests/packet/host.h"
 #include "tests/packet/verdict.h"
 #include "tests/unit/unit.h"
@@ -518,7 +519,15 @@ static int take_probe(void *context, void *data, size_t size)
 	return 0;
 }
 
-static struct hf_return_probe probe(uint32_t id, const char *vip, bool is_of_version_1)
+/* Of a probe for VIP4 by GUE. */
+static struct udphdr *udp_of_probe(uint8_t *end)
+{
+	return (void *)(end - sizeof(struct hf_return_probe) - sizeof(struct iphdr) - HF_GUE_BYTES);
+}
+
+enum probe_form { AS_SENT, OF_VERSION_1, FROM_UNPRIVILEGED_PORT };
+
+static struct hf_return_probe probe(uint32_t id, const char *vip, enum probe_form form)
 {
 	const struct hf_nexthop hop = { .macs = { 2, [6] = 2 } };
 	struct hf_backend entry;
@@ -531,7 +540,9 @@ static struct hf_return_probe probe(uint32_t id, const char *vip, bool is_of_ver
 	hf_address_parse(vip, &p.vip);
 	assert_int_equal(bpf_map_lookup_elem(bpf_map__fd(h.bpf->maps.backends), &id, &entry), 0);
 	f.length = hf_probe_frame(f.bytes, &p);
-	if (is_of_version_1)
+	if (form == FROM_UNPRIVILEGED_PORT)
+		udp_of_probe(f.bytes + f.length)->source = htons(1024);
+	if (form == OF_VERSION_1)
 		f.bytes[f.length - sizeof(answer) +
 			offsetof(struct hf_return_probe, node_version)] = 0;
 	assert_int_equal(host_inward(&f), XDP_TX);
@@ -549,12 +560,32 @@ static void probes_tell_whether_lbhost_runs(void **state)
 	host_programs->bss->list_port = 77;
 	for (int i = 0; i < 8; i++) {
 		host_programs->bss->agent_runs_until = i & 4 ? UINT64_MAX : 1;
-		assert_int_equal(probe(i & 1 ? A : B, i & 2 ? VIP4 : VIP6, false).list_port,
+		assert_int_equal(probe(i & 1 ? A : B, i & 2 ? VIP4 : VIP6, AS_SENT).list_port,
 				 i & 4 ? 77 : 0);
 	}
-	assert_int_equal(probe(A, VIP4, true).list_port, 0); /* its node would show no ticket */
+	/* Its node would show no ticket. */
+	assert_int_equal(probe(A, VIP4, OF_VERSION_1).list_port, 0);
 	for (int counter = 0; counter < HF_COUNTER_END; counter++)
 		assert_int_equal(harness_counter(&h, counter), 0);
+}
+
+static long count_bytes_beyond_datagram(void)
+{
+	uint8_t *end = host_out + host_out_length;
+
+	return end - (uint8_t *)udp_of_probe(end) - ntohs(udp_of_probe(end)->len);
+}
+
+static void a_users_socket_gets_no_ticket_but_an_older_node_does(void **state)
+{
+	(void)state;
+	host_programs->bss->ticket = 0x12345678;
+	for (int i = 0; i < 2; i++) {
+		assert_int_equal(probe(i ? A : B, VIP4, AS_SENT).ticket, 0x12345678);
+		assert_int_equal(count_bytes_beyond_datagram(), 0);
+		assert_int_equal(probe(i ? A : B, VIP4, FROM_UNPRIVILEGED_PORT).ticket, 0x12345678);
+		assert_int_equal(count_bytes_beyond_datagram(), 4);
+	}
 }
 
 #define BY(test, encapsulation) \
@@ -640,6 +671,7 @@ int main(void)
 		BY(only_a_backend_that_was_tried_can_return_a_packet, "ipip"),
 		BY(probes_tell_whether_lbhost_runs, "ipip"),
 		BY(probes_tell_whether_lbhost_runs, "gue"),
+		BY(a_users_socket_gets_no_ticket_but_an_older_node_does, "gue"),
 		BY(a_penalty_keeps_only_its_services_new_connections_away, "ipip"),
 		BY(a_diverted_connection_is_found_without_its_pin, "ipip"),
 	};
