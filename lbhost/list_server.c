@@ -29,7 +29,6 @@ struct list_request {
 	uv_write_t write;
 	struct hf_list_server *server;
 	struct hf_address peer;
-	bool has_ticket;
 	uint8_t bytes[HF_LIST_REQUEST_SIZE + HF_REPORT_ASKED_MAX * HF_REPORT_KEY_SIZE];
 	size_t used, size;
 	struct hf_list_request asks;
@@ -221,7 +220,6 @@ static void on_request_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *ro
 		close_request(r);
 		return;
 	}
-	r->has_ticket = true;
 	r->size = HF_LIST_REQUEST_SIZE + (size_t)r->asks.service_count * HF_REPORT_KEY_SIZE;
 	if (r->used < r->size)
 		return;
@@ -248,7 +246,7 @@ static bool is_from_node(struct list_request *r)
 }
 
 /* If `peer`, or all peers if that is NULL, have more than `most` connections, ends the oldest one
- * that has shown no ticket. That may be the newest. A node sends its ticket at once, so idle
+ * whose request is incomplete. That may be the newest. A node sends its request at once, so idle
  * connections never keep it out, not even those from its own address. */
 static void limit_requests(struct hf_list_server *s, const struct hf_address *peer, uint32_t most)
 {
@@ -259,7 +257,7 @@ static void limit_requests(struct hf_list_server *s, const struct hf_address *pe
 		if (uv_is_closing((uv_handle_t *)r) || (peer && !hf_address_equal(&r->peer, peer)))
 			continue;
 		count++;
-		oldest = r->has_ticket ? oldest : r;
+		oldest = r->used < r->size ? r : oldest;
 	}
 	if (count > most && oldest)
 		close_request(oldest);
