@@ -44,6 +44,7 @@ target_link_libraries(lbnode_probes PUBLIC lbnode_health holdfast_curl holdfast_
 
 # What is to be in force: ids, weights, tables. Without I/O.
 add_library(lbnode_plan STATIC
+    plan/address_notice.c
     plan/applied.c
     plan/backends.c
     plan/choices.c

@@ -18,7 +18,6 @@
 #include "lbnode/agent/auto_interfaces.h"
 #include "lbnode/agent/catch_up.h"
 #include "lbnode/agent/feed_report.h"
-#include "lbnode/agent/node_addresses.h"
 #include "lbnode/agent/notice_turn.h"
 #include "lbnode/agent/steps.h"
 #include "lbnode/agent/flows.h"
@@ -433,9 +432,7 @@ int hf_agent_run(const char *config_path, const char *instance)
 	hf_history_undo_unconfirmed(instance, config_path);
 	err = hf_load_config(config_path, &a->parts.config);
 	if (!err)
-		err = hf_node_addresses_reserve(a->parts.config, NULL);
-	if (!err)
-		err = hf_history_learn(instance, a->parts.config, NULL);
+		err = hf_reload_learn_at_start(&a->parts);
 	if (!err && !hf_reload_has_clients(a->parts.config))
 		err = -EINVAL;
 	if (!err) {

@@ -3,52 +3,165 @@
 
 #include <string.h>
 
+#include "lbnode/agent/parts.h"
 #include "lbnode/bpf/entry.h"
+#include "lbnode/forwarding/forwarding.h"
+#include "lbnode/health/health.h"
+#include "lbnode/keep/notices_file.h"
+#include "lbnode/plan/address_notice.h"
+#include "lbnode/sync/sync_client.h"
 #include "lib/cleanup.h"
+#include "lib/next_hop.h"
 #include "lib/subnet.h"
 
-/* Returns their number. No peer has the index 0, which leaves room for this node. */
-static uint32_t list_members(const struct hf_cluster *cluster, struct hf_address out[HF_MAX_PEERS])
-{
-	uint32_t count = 1;
+#define POST_MS 10000
 
-	if (!cluster || !cluster->self)
-		return 0;
-	out[0].family = cluster->own_family;
-	memcpy(out[0].word, cluster->own_address, sizeof(out[0].word));
+/* A cloud may give a host an address without a subnet. It is on the uplink, unlike a local VIP. */
+static void describe_default_route(struct hf_address_notice *own, const struct ifaddrs *all,
+				   uint32_t family)
+{
+	const struct hf_address anywhere = hf_address_anywhere(family, 0);
+	struct hf_route_match match;
+
+	if (hf_route_match(NULL, &anywhere, &match) < 0)
+		return;
+	for (const struct hf_route *r = match.path; r < match.path + match.path_count; r++) {
+		const struct ifaddrs *source = hf_subnet_entry(all, &r->source);
+
+		hf_address_notice_add(own, &r->via);
+		if (source && hf_subnet_is_none(source) &&
+		    if_nametoindex(source->ifa_name) == r->ifindex)
+			hf_address_notice_add(own, &r->source);
+	}
+}
+
+/* A second IPv4 address in a subnet may be a VIP that keepalived or an operator has added. That
+ * must not end its service on all nodes. */
+static bool is_primary(const struct ifaddrs *all, const struct hf_address *address)
+{
+	const struct hf_prefix host = hf_prefix_of(address, 32);
+	char interface[IF_NAMESIZE];
+	struct hf_address first;
+
+	return address->family == 6 || hf_subnet_search(all, &host, interface, &first) != 0;
+}
+
+static void describe_host(struct hf_address_notice *own, const struct ifaddrs *all)
+{
+	struct hf_address address;
+
+	describe_default_route(own, all, 4);
+	describe_default_route(own, all, 6);
+	for (const struct ifaddrs *a = all; a; a = a->ifa_next)
+		if (hf_subnet_address(a->ifa_addr, &address) && !hf_subnet_is_none(a) &&
+		    !(a->ifa_flags & IFF_LOOPBACK) && is_primary(all, &address))
+			hf_address_notice_add(own, &address);
+}
+
+static void post_own_addresses(struct hf_health *health, struct hf_ms now)
+{
+	struct hf_address_notice own = { .length = 0 };
+	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
+	struct hf_notice notice;
+
+	if (getifaddrs(&all) < 0)
+		return;
+	describe_host(&own, all);
+	if (hf_address_notice_finish(&own, hf_health_self(health), hf_health_board(health),
+				     hf_health_stamp(health, now), &notice))
+		hf_health_post(health, notice, now);
+}
+
+static bool is_node_address(const struct hf_node_addresses *all, const struct hf_address *address)
+{
+	for (uint32_t i = 0; i < all->count; i++)
+		if (hf_address_equal(&all->list[i], address))
+			return true;
+	return false;
+}
+
+static void add_node_address(struct hf_node_addresses *all, struct hf_address address)
+{
+	if (all->count < HF_NODE_ADDRESSES_MAX && !is_node_address(all, &address))
+		all->list[all->count++] = address;
+}
+
+static void add_posted_addresses(void *all, const struct hf_notice *notice)
+{
+	struct hf_address address;
+
+	for (size_t cursor = 0; hf_address_notice_next(notice, &cursor, &address);)
+		add_node_address(all, address);
+}
+
+/* Older nodes post no notice, and a notice has no address of the loopback device. */
+static void add_gossip_addresses(struct hf_node_addresses *all, const struct hf_cluster *cluster)
+{
+	struct hf_address own = { .family = cluster->own_family };
+
+	if (!cluster->self)
+		return;
+	memcpy(own.word, cluster->own_address, sizeof(own.word));
+	add_node_address(all, own);
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++)
 		if (cluster->peer[i].encapsulation != HF_ENCAP_NONE)
-			out[count++] = hf_entry_address(&cluster->peer[i]);
-	return count;
+			add_node_address(all, hf_entry_address(&cluster->peer[i]));
+}
+
+void hf_node_addresses_load(struct hf_node_addresses *all, const char *instance)
+{
+	hf_notices_load(instance, add_posted_addresses, all);
+}
+
+bool hf_node_addresses_update(struct hf_node_addresses *all, const struct hf_parts *p)
+{
+	const struct hf_node_addresses before = *all;
+	const struct hf_board *board = hf_health_board(p->health);
+	const struct hf_ms now = hf_now();
+	const struct hf_notice *notice;
+
+	if (p->sync->status.ready && now.ms >= all->post_at.ms) {
+		all->post_at = HF_MS(now.ms + POST_MS);
+		post_own_addresses(p->health, now);
+	}
+	all->count = 0;
+	for (uint64_t cursor = 0; (notice = hf_board_next(board, &cursor));)
+		add_posted_addresses(all, notice);
+	add_gossip_addresses(all, &p->forwarding->cluster);
+	if (all->count == before.count &&
+	    memcmp(all->list, before.list, all->count * sizeof(all->list[0])) == 0)
+		return false;
+	hf_notices_save(p->instance, board);
+	return true;
 }
 
 /* VIPs that are local have no subnet. */
-int hf_node_addresses_reserve(const struct hf_config *config, const struct hf_cluster *cluster)
+int hf_node_addresses_reserve(const struct hf_node_addresses *all, const struct hf_config *config)
 {
-	struct hf_address members[HF_MAX_PEERS], own;
-	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
+	HF_FREED_IFADDRS struct ifaddrs *here = NULL;
+	struct hf_address own;
 	int err = 0;
 
 	if (!config->service_file_count)
 		return 0;
-	for (uint32_t i = list_members(cluster, members); i && !err; i--)
-		err = hf_config_reserve(config, &members[i - 1]);
-	getifaddrs(&all);
-	for (const struct ifaddrs *a = all; a && !err; a = a->ifa_next)
+	for (uint32_t i = 0; i < all->count && !err; i++)
+		err = hf_config_reserve(config, &all->list[i]);
+	getifaddrs(&here);
+	for (const struct ifaddrs *a = here; a && !err; a = a->ifa_next)
 		if (hf_subnet_address(a->ifa_addr, &own) && !hf_subnet_is_none(a))
 			err = hf_config_reserve(config, &own);
 	return err;
 }
 
-bool hf_node_addresses_are_taken(const struct hf_config *config, const struct hf_cluster *cluster)
+const struct hf_config_service *hf_node_addresses_find_taken(const struct hf_node_addresses *all,
+							     const struct hf_config *config,
+							     const struct hf_config_service *after)
 {
-	const struct hf_config_service *end = config->services + config->service_count;
-	struct hf_address members[HF_MAX_PEERS];
-	const uint32_t count = list_members(cluster, members);
+	const uint32_t first = after ? after - config->services + 1
+				     : config->service_count - config->learned.service_count;
 
-	for (const struct hf_config_service *s = end - config->learned.service_count; s < end; s++)
-		for (uint32_t i = 0; i < count; i++)
-			if (hf_address_equal(&s->vips.address, &members[i]))
-				return true;
-	return false;
+	for (uint32_t i = first; i < config->service_count; i++)
+		if (is_node_address(all, &config->services[i].vips.address))
+			return &config->services[i];
+	return NULL;
 }

@@ -1,16 +1,35 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The nodes' own addresses, which no service file may take for a VIP. */
+/* The addresses of the nodes and of their gateways, which no service file may take for a VIP. */
 #ifndef HF_LBNODE_NODE_ADDRESSES_H
 #define HF_LBNODE_NODE_ADDRESSES_H
 
-#include "lbnode/bpf/types.h"
 #include "lib/config/config.h"
+#include "lib/time.h"
 
-/* Reserves this host's addresses in a configuration that has learned nothing yet, and those of the
- * cluster's members. `cluster` may be NULL. Returns 0 or -ENOMEM. */
-int hf_node_addresses_reserve(const struct hf_config *config, const struct hf_cluster *cluster);
+#define HF_NODE_ADDRESSES_MAX 4096
 
-/* Whether a member has the address of a learned service, as may happen when it has just joined. */
-bool hf_node_addresses_are_taken(const struct hf_config *config, const struct hf_cluster *cluster);
+struct hf_parts;
+
+/* What gossip has told about all nodes. All zero at first. */
+struct hf_node_addresses {
+	struct hf_address list[HF_NODE_ADDRESSES_MAX];
+	uint32_t count;
+	struct hf_ms post_at; /* when this host's own are next compared with its notice */
+};
+
+/* Reads those that a former agent has saved. */
+void hf_node_addresses_load(struct hf_node_addresses *all, const char *instance);
+/* Posts this host's addresses, and reads the others'. Returns whether the list has changed. */
+bool hf_node_addresses_update(struct hf_node_addresses *all, const struct hf_parts *parts);
+
+/* Reserves them, and this host's own, in a configuration that has learned nothing yet. It may run
+ * in another thread. Returns 0 or -ENOMEM. */
+int hf_node_addresses_reserve(const struct hf_node_addresses *all, const struct hf_config *config);
+
+/* Returns the next learned service that has one of them, or NULL. This may happen when a node has
+ * just joined. `after` is NULL for the first. */
+const struct hf_config_service *hf_node_addresses_find_taken(const struct hf_node_addresses *all,
+							     const struct hf_config *config,
+							     const struct hf_config_service *after);
 
 #endif

@@ -12,7 +12,7 @@
 #include "lbnode/agent/steps.h"
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/key_files.h"
-#include "lbnode/agent/node_addresses.h"
+#include "lbnode/agent/own_backend.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/steadying.h"
@@ -26,8 +26,17 @@
 #include "lib/log.h"
 
 #define LOOK_MS	 100
+#define WATCH_MS 1000
 #define APART_MS 250 /* between changes, which take much time with thousands of services */
 #define PRIME	 0x100000001b3ULL /* of the hash FNV */
+
+int hf_reload_learn_at_start(struct hf_parts *p)
+{
+	if (p->config->service_file_count)
+		hf_node_addresses_load(&p->reload->nodes, p->instance);
+	return hf_node_addresses_reserve(&p->reload->nodes, p->config)
+		       ?: hf_history_learn(p->instance, p->config, NULL);
+}
 
 int hf_reload_open(struct hf_parts *p)
 {
@@ -117,6 +126,17 @@ bool hf_reload_could_take(const struct hf_reload *r, const struct hf_config *nex
 	return could;
 }
 
+/* A service that drains would still keep its port from the node whose address it has. */
+static void end_drains_at_nodes(struct hf_parts *p, const struct hf_config *former)
+{
+	const struct hf_config_service *s = NULL;
+
+	while ((s = hf_node_addresses_find_taken(&p->reload->nodes, former, s))) {
+		hf_leaving_end(&p->forwarding->pools->leaving, &s->vips, hf_now());
+		hf_own_backend_release(p, &s->vips);
+	}
+}
+
 static int take_config(struct hf_parts *p, const struct hf_config *next)
 {
 	const struct hf_config *former = p->config;
@@ -133,6 +153,7 @@ static int take_config(struct hf_parts *p, const struct hf_config *next)
 	hf_checks_set_tunnel(p);
 	hf_steadying_configure(p->steadying);
 	hf_announcing_configure(p);
+	end_drains_at_nodes(p, former);
 	hf_config_free(former);
 	return 0;
 }
@@ -200,6 +221,7 @@ static void end_change(struct hf_reload *r, int err)
 	if (err)
 		hf_config_free(r->next);
 	r->next = NULL;
+	r->is_learning = false;
 	hf_ahead_end(p->ahead);
 }
 
@@ -220,7 +242,7 @@ static void read_service_files(uv_work_t *work)
 
 	r->work_err = r->next ? 0 : hf_config_load_again(p->config, &r->next);
 	if (!r->work_err)
-		r->work_err = hf_node_addresses_reserve(r->next, &r->cluster);
+		r->work_err = hf_node_addresses_reserve(&r->nodes, r->next);
 	if (!r->work_err)
 		r->work_err = hf_history_learn(p->instance, r->next, p->config);
 }
@@ -262,7 +284,9 @@ static uint64_t look_at_files(const struct hf_config *config)
 static void learn_files(struct hf_reload *r, const struct hf_config *next)
 {
 	r->next = next;
-	r->cluster = r->parts->forwarding->cluster;
+	r->is_learning = true;
+	if (next && next->service_file_count)
+		hf_node_addresses_update(&r->nodes, r->parts);
 	r->seen = look_at_files(next ? next : r->parts->config);
 	uv_queue_work(r->parts->loop, &r->work, read_service_files, on_service_files_read);
 }
@@ -320,23 +344,27 @@ uint64_t hf_reload_begin(struct hf_reload *r)
 	return number;
 }
 
-/* A node that has joined since the files were read may have one of their addresses. */
-static void look_at_members(struct hf_reload *r)
+/* Whether the same files would give another result now. A node may have come with the address of a
+ * VIP, or the reason for leaving out an entry may be gone. */
+static bool has_other_bounds(struct hf_reload *r)
 {
-	const struct hf_parts *p = r->parts;
-	const struct hf_cluster *now = &p->forwarding->cluster;
+	const struct hf_config *config = r->parts->config;
 
-	if (r->next || r->epoch == now->epoch)
-		return;
-	r->epoch = now->epoch;
-	if (hf_node_addresses_are_taken(p->config, now))
-		r->seen = 0;
+	if (!config->service_file_count || r->is_learning || hf_now().ms - r->watched.ms < WATCH_MS)
+		return false;
+	r->watched = hf_now();
+	return hf_node_addresses_update(&r->nodes, r->parts) &&
+	       (config->learned.fault_count ||
+		hf_node_addresses_find_taken(&r->nodes, config, NULL));
 }
 
 static void on_look(uv_timer_t *timer)
 {
-	look_at_members(timer->data);
-	begin_change(timer->data);
+	struct hf_reload *r = timer->data;
+
+	if (has_other_bounds(r))
+		r->seen = 0;
+	begin_change(r);
 }
 
 int hf_reload_start(struct hf_parts *p)

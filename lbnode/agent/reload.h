@@ -16,7 +16,7 @@
 #include <stdint.h>
 #include <uv.h>
 
-#include "lbnode/bpf/types.h"
+#include "lbnode/agent/node_addresses.h"
 #include "lib/time.h"
 
 struct hf_config;
@@ -42,12 +42,16 @@ struct hf_reload {
 	uv_timer_t timer;
 	uv_work_t work;
 	int work_err;
-	struct hf_cluster cluster; /* a copy for that work */
-	uint32_t epoch;	      /* of the cluster, when its addresses were last compared with VIPs */
-	bool is_wanted;	      /* a reload waits for another change */
+	struct hf_node_addresses nodes; /* not changed during that work */
+	bool is_learning;		/* from that work until its result is in force */
+	struct hf_ms watched;		/* when `nodes` was last updated */
+	bool is_wanted;			/* a reload waits for another change */
 	uint64_t seen;	      /* a digest of their times and sizes, before they were last read */
 	struct hf_ms learned; /* when they were last put in force */
 };
+
+/* Adds the followed files to the first configuration. Returns 0 or -ENOMEM. */
+int hf_reload_learn_at_start(struct hf_parts *parts);
 
 int hf_reload_open(struct hf_parts *parts);
 void hf_reload_close(struct hf_parts *parts);

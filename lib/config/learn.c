@@ -136,6 +136,10 @@ static bool is_host_or_hop(const struct learner *l, const struct hf_address *vip
 {
 	const struct hf_config *c = l->config;
 
+	for (uint32_t i = 0; i < c->bgp.session_count; i++)
+		if (hf_address_equal(vip, &c->bgp.sessions[i].address) ||
+		    hf_address_equal(vip, &c->bgp.sessions[i].source))
+			return true;
 	return tfind(vip, &l->backends, hf_config_order_addresses) || is_reserved(c, vip) ||
 	       hf_address_equal(vip, &c->node.gossip_address) ||
 	       hf_prefix_contains(&c->node.source_ipv4, vip) ||
