@@ -6,6 +6,7 @@ add_library(holdfast STATIC
     board.c
     card.c
     certificate.c
+    config/budget.c
     config/check.c
     config/check_bgp.c
     config/check_cluster.c

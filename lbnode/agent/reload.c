@@ -20,6 +20,7 @@
 #include "lbnode/keep/history.h"
 #include "lbnode/plan/plan.h"
 #include "lbnode/plan/tables.h"
+#include "lib/config/budget.h"
 #include "lib/config/digest.h"
 #include "lib/daemon/fixed_keys.h"
 #include "lib/daemon/signals.h"
@@ -49,6 +50,7 @@ void hf_reload_close(struct hf_parts *p)
 {
 	hf_plan_delete(p->reload->plan);
 	hf_config_free(p->reload->next);
+	free(p->reload->held);
 }
 
 static bool has_other_flow_table(const struct hf_config *now, const struct hf_config *next)
@@ -242,9 +244,11 @@ static void read_service_files(uv_work_t *work)
 
 	r->work_err = r->next ? 0 : hf_config_load_again(p->config, &r->next);
 	if (!r->work_err)
-		r->work_err = hf_node_addresses_reserve(&r->nodes, r->next);
-	if (!r->work_err)
-		r->work_err = hf_history_learn(p->instance, r->next, p->config);
+		r->work_err = r->held ? hf_node_addresses_reserve(&r->nodes, r->next) : -ENOMEM;
+	if (r->work_err)
+		return;
+	hf_budget_set_held(r->next, r->held);
+	r->work_err = hf_history_learn(p->instance, r->next, p->config);
 }
 
 static void on_service_files_read(uv_work_t *work, int status)
@@ -285,6 +289,8 @@ static void learn_files(struct hf_reload *r, const struct hf_config *next)
 {
 	r->next = next;
 	r->is_learning = true;
+	free(r->held);
+	r->held = hf_pools_list_tables(r->parts->forwarding->pools);
 	if (next && next->service_file_count)
 		hf_node_addresses_update(&r->nodes, r->parts);
 	r->seen = look_at_files(next ? next : r->parts->config);
@@ -353,6 +359,9 @@ static bool has_other_bounds(struct hf_reload *r)
 	if (!config->service_file_count || r->is_learning || hf_now().ms - r->watched.ms < WATCH_MS)
 		return false;
 	r->watched = hf_now();
+	if (config->learned.waits_for_drains &&
+	    hf_pools_count_tables(r->parts->forwarding->pools) < config->learned.table_count)
+		return true;
 	return hf_node_addresses_update(&r->nodes, r->parts) &&
 	       (config->learned.fault_count ||
 		hf_node_addresses_find_taken(&r->nodes, config, NULL));

@@ -43,6 +43,7 @@ struct hf_reload {
 	uv_work_t work;
 	int work_err;
 	struct hf_node_addresses nodes; /* not changed during that work */
+	struct hf_held_tables *held;	/* for that work */
 	bool is_learning;		/* from that work until its result is in force */
 	struct hf_ms watched;		/* when `nodes` was last updated */
 	bool is_wanted;			/* a reload waits for another change */

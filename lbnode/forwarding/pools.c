@@ -7,6 +7,7 @@
 
 #include "lbnode/bpf/service_key.h"
 #include "lbnode/dataplane/kernel_table.h"
+#include "lib/config/budget.h"
 #include "lib/mix.h"
 #include "lib/packet/digest.h"
 
@@ -79,6 +80,35 @@ void hf_pools_name(struct hf_pools *p, uint16_t id, const struct hf_config_pool 
 	slot->label = pool->name[0] == '?' ? 0 : slot->size;
 	for (const char *c = slot->name; slot->label && *c; c++)
 		slot->label = hf_mix(slot->label ^ (uint8_t)*c);
+}
+
+_Static_assert(HF_HELD_TABLES_MAX == HF_MAX_POOLS, "service files can't use up the ids");
+
+uint32_t hf_pools_count_tables(const struct hf_pools *p)
+{
+	uint32_t count = 0;
+
+	for (uint32_t id = 0; id < p->settled.pool_end; id++)
+		count += p->pool[id].slots != NULL;
+	return count;
+}
+
+struct hf_held_tables *hf_pools_list_tables(const struct hf_pools *p)
+{
+	struct hf_held_tables *held =
+		calloc(1, sizeof(*held) + hf_pools_count_tables(p) * sizeof(held->table[0]));
+
+	for (uint32_t id = 0; held && id < p->settled.pool_end; id++) {
+		const struct pool_slot *pool = &p->pool[id];
+		struct hf_held_table *to = &held->table[held->count];
+
+		if (!pool->slots)
+			continue;
+		*to = (struct hf_held_table){ .slots = pool->size, .file = pool->file };
+		memcpy(to->name, pool->name, sizeof(to->name));
+		held->count++;
+	}
+	return held;
 }
 
 int hf_pools_find_label(const struct hf_pools *p, uint64_t label)

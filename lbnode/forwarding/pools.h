@@ -46,6 +46,7 @@ struct hf_udp_slots {
 struct pool_slot {
 	char name[HF_CONFIG_NAME_MAX + 1]; /* "": free */
 	uint32_t size;
+	uint32_t file;	       /* as in struct hf_config_pool */
 	uint64_t key;	       /* hash of what the choices in force depend on (choices.h) */
 	bool is_ours;	       /* the slots are in this agent's data plane, not a former one's */
 	bool is_named;	       /* connection IDs may name its backends */
@@ -151,6 +152,10 @@ uint16_t hf_naming_find(const struct hf_naming *naming, uint16_t pool, const uin
 
 /* Returns the pool's place, or a free one: there are twice as many places as pools. */
 uint16_t hf_pools_find(const struct hf_pools *pools, const struct hf_config_pool *pool);
+
+/* All tables, with those of removed services. The caller frees the list; NULL: out of memory. */
+uint32_t hf_pools_count_tables(const struct hf_pools *pools);
+struct hf_held_tables *hf_pools_list_tables(const struct hf_pools *pools);
 
 /* For this folder only. */
 

@@ -175,6 +175,7 @@ static void pool_is_in_force(struct hf_pools *p, struct made *made, uint32_t i, 
 	const bool is_named = pool->config->quic_count;
 
 	slot->key = pool->key;
+	slot->file = pool->config->file;
 	if (pool->table < 0 && slot->is_named != is_named)
 		mark_named(slot->slots, slot->size, is_named);
 	slot->is_named = is_named;
@@ -226,8 +227,11 @@ static void remove_unused_pools(struct hf_pools *p, const struct made *made)
 	uint32_t count = 0;
 
 	for (uint16_t id = 0; id < HF_MAX_POOLS; id++) {
-		if (!p->pool[id].name[0] || made->has[id] || p->settled.pool[id].is_in_former ||
-		    hf_leaving_has_pool(&p->leaving, id))
+		if (!p->pool[id].name[0] || made->has[id] || hf_leaving_has_pool(&p->leaving, id))
+			continue;
+		/* There is only one former service table, so its pools need no budget. */
+		p->pool[id].file = 0;
+		if (p->settled.pool[id].is_in_former)
 			continue;
 		forget_pool(p, id);
 		entries[count++] = (struct hf_outer_entry){ .key = id, .table = -1 };

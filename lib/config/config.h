@@ -178,6 +178,7 @@ struct hf_config_pool {
 	struct hf_config_discover discover;
 	struct hf_config_backend *backends; /* those that the file lists */
 	uint32_t backend_count;
+	uint32_t file; /* the service file that has it, from 1 on; 0: holdfast.yaml */
 };
 
 static inline enum hf_config_encapsulation hf_config_kind(const struct hf_config_pool *pool,
@@ -316,7 +317,10 @@ struct hf_config_learned {
 	size_t lengths[HF_CONFIG_FOLLOWED_MAX];
 	struct hf_config_error client_fault; /* the last of a file of clients */
 	struct hf_config_reserved *reserved;
-	uint32_t fault_count; /* of files and entries that were left out, */
+	const struct hf_held_tables *held; /* only while files are learned (budget.h), or NULL */
+	uint32_t table_count;		   /* these, and those of new pools */
+	bool waits_for_drains;		   /* a pool was left out until there are fewer */
+	uint32_t fault_count;		   /* of files and entries that were left out, */
 	struct hf_config_error faults[HF_CONFIG_FAULTS_MAX]; /* and the first reasons */
 };
 

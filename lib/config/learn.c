@@ -7,20 +7,16 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lib/config/budget.h"
 #include "lib/config/internal.h"
 #include "lib/config/sorting.h"
-#include "lib/maglev.h"
 #include "lib/text.h"
-
-/* A file's default budget of slots, which take 8 bytes each. It has room for a few of the largest
- * tables, and for 500 of the usual size. */
-#define SPARE_SLOTS (4ULL * HF_MAGLEV_SIZE_MAX)
-#define SLOTS_MOST  33000000
 
 struct learner {
 	struct hf_config *config;
 	const struct hf_config_file_limit *limit; /* of this file; NULL: it has none */
-	uint64_t slots, slot_budget;
+	struct hf_budget budget;
+	uint32_t file;	     /* from 1 on */
 	uint32_t first_pool; /* of this file */
 	uint32_t backend_count, vip_count;
 	void *backends; /* a tree of their addresses, for tsearch() */
@@ -78,6 +74,24 @@ static int count_backends(struct learner *l, const struct hf_config_pool *pool)
 	return 0;
 }
 
+static int spend_slots(struct learner *l, const struct hf_written *w,
+		       const struct hf_config_pool *pool)
+{
+	switch (hf_budget_spend(&l->budget, pool)) {
+	case HF_BUDGET_TOO_LARGE:
+		return hf_config_fault(w, "table_size",
+				       "the tables of this file would have more than %llu slots; "
+				       "make them smaller, or raise slots in service_file_limits",
+				       (unsigned long long)l->budget.slots_most);
+	case HF_BUDGET_MUST_WAIT:
+		return hf_config_fault(w, "",
+				       "no room for its table until removed services have drained; "
+				       "wait, or lower timeouts.drain");
+	default:
+		return 0;
+	}
+}
+
 static int learn_pool(struct learner *l, struct hf_written *w)
 {
 	struct hf_config *c = l->config;
@@ -97,12 +111,9 @@ static int learn_pool(struct learner *l, struct hf_written *w)
 		if (hf_config_is_vip(c, &pool.backends[b].address))
 			return hf_config_fault(hf_written_entry(w, "backends", b), "address",
 					       "it is a VIP, too: packets for it would loop");
-	if (l->slots + pool.table_size > l->slot_budget)
-		return hf_config_fault(w, "table_size",
-				       "the tables of this file would have more than %llu slots; "
-				       "make them smaller, or raise slots in service_file_limits",
-				       (unsigned long long)l->slot_budget);
-	l->slots += pool.table_size;
+	if (spend_slots(l, w, &pool) < 0)
+		return -EINVAL;
+	pool.file = l->file;
 	l->written[c->pool_count] = w;
 	c->pools[c->pool_count++] = pool;
 	return count_backends(l, &pool);
@@ -227,18 +238,11 @@ static void require_lbhost(struct hf_config_pool *pool)
 	pool->check.needs_lbhost = true;
 }
 
-static uint64_t find_slot_budget(const struct hf_config_file_limit *limit, uint64_t pools)
-{
-	return limit && limit->slots
-		       ? limit->slots
-		       : MIN(SPARE_SLOTS + pools * HF_MAGLEV_SIZE_DEFAULT, SLOTS_MOST);
-}
-
-static int learn_entries(struct hf_config *c, const struct hf_written *pools,
+static int learn_entries(struct hf_config *c, uint32_t file, const struct hf_written *pools,
 			 const struct hf_written *services)
 {
 	const struct hf_config_file_limit *limit = hf_config_limit_of(c, pools->file->path);
-	struct learner l = { c, limit, .slot_budget = find_slot_budget(limit, pools->count),
+	struct learner l = { c, limit, hf_budget_of(c, file, limit, pools->count), file,
 			     .first_pool = c->pool_count };
 	struct hf_config_error *error = pools->file->error;
 	int err = 0;
@@ -266,7 +270,7 @@ static int learn_entries(struct hf_config *c, const struct hf_written *pools,
 	return err == -ENOMEM ? err : 0;
 }
 
-static int learn_text(struct hf_config *c, const struct hf_config_text *text)
+static int learn_text(struct hf_config *c, uint32_t file, const struct hf_config_text *text)
 {
 	const uint32_t service_count = c->service_count, pool_count = c->pool_count;
 	struct hf_written *root;
@@ -276,8 +280,9 @@ static int learn_text(struct hf_config *c, const struct hf_config_text *text)
 
 	if (pools && services && pools->type == HF_WRITTEN_LIST &&
 	    services->type == HF_WRITTEN_LIST && root->count == 4) {
-		err = hf_config_make_room(c, services->count, pools->count);
-		err = err ? err : learn_entries(c, pools, services);
+		err = hf_config_make_room(c, MIN(services->count, HF_CONFIG_SERVICES_MAX),
+					  MIN(pools->count, HF_CONFIG_POOLS_MAX));
+		err = err ? err : learn_entries(c, file, pools, services);
 	} else if (!err) {
 		snprintf(text->error->text, sizeof(text->error->text),
 			 "%s: needs the lists services and pools, and nothing else", text->path);
@@ -343,7 +348,7 @@ int hf_config_learn(const struct hf_config *config, uint32_t file, const char *b
 		err = hf_config_learn_clients(c, &c->client_files[file - c->service_file_count],
 					      &text);
 	else if (!err)
-		err = reserve_seeds(c) ?: learn_text(c, &text);
+		err = reserve_seeds(c) ?: learn_text(c, file + 1, &text);
 	if (err) {
 		note_fault(c, &error);
 		if (has_clients)

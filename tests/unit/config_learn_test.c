@@ -2,8 +2,10 @@
 /* What a configuration takes from its service files, and what it leaves out. */
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "lib/config/budget.h"
 #include "tests/unit/config_file.h"
 #include "tests/unit/unit.h"
 
@@ -60,6 +62,10 @@ static void a_wrong_entry_harms_no_other(void **state)
 		{ WITH_POOL("name: other, check: {type: command}"), "needs the key command" },
 		{ WITH_POOL("name: other, check: {type: http, path: x}"), "must begin with /" },
 		{ WITH_POOL("name: other, check: {type: https, cert_file: /x}"), "not allowed" },
+		{ WITH_POOL("name: other, check: {type: https, key_file: /x}"), "not allowed" },
+		{ WITH_POOL("name: other, cookie_key_file: /x"), "not allowed" },
+		{ WITH_SERVICE("address: 203.0.113.9, pool: shop, allow_file: /x"), "not allowed" },
+		{ WITH_SERVICE("address: 203.0.113.9, pool: shop, deny_file: /x"), "not allowed" },
 		{ WITH_POOL("name: other, discover: {file: /x}"), "not allowed" },
 		{ WITH_POOL("name: other, quic_lb: [{key_file: /x}]"), "not allowed" },
 		{ WITH_POOL("name: other, backends: [{name: b, address: 203.0.113.10}]"), "loop" },
@@ -172,6 +178,40 @@ static void tables_have_a_budget(void **state)
 	assert_int_equal(count_pools_taken(HEAD FILES LIMITS("slots: 1000"), 10, 251), 3);
 }
 
+/* The first file lists one of the node's tables, and a new pool. */
+static bool has_room_beside(uint32_t tables, uint32_t file)
+{
+	struct hf_held_tables *held = calloc(1, sizeof(*held) + tables * sizeof(held->table[0]));
+	bool has_room;
+
+	for (; held->count < tables; held->count++) {
+		held->table[held->count] = (struct hf_held_table){ .slots = 251, .file = file };
+		sprintf(held->table[held->count].name, "p%u", held->count);
+	}
+	begin(HEAD FILES LIMITS("slots: 1000"));
+	hf_budget_set_held(config, held);
+	assert_int_equal(learn(0, "{services: [], pools: [{name: p3, table_size: 251}, "
+				  "{name: new, table_size: 251}]}"),
+			 0);
+	assert_string_equal(config->pools[0].name, "p3");
+	has_room = config->pool_count == 2;
+	assert_int_equal(config->learned.waits_for_drains, !has_room);
+	if (!has_room)
+		expect_fault("until removed services have drained");
+	hf_config_free(config);
+	free(held);
+	return has_room;
+}
+
+static void tables_that_drain_keep_only_new_pools_out(void **state)
+{
+	(void)state;
+	assert_true(has_room_beside(6, 1));
+	assert_false(has_room_beside(7, 1));
+	assert_true(has_room_beside(7000, 2));
+	assert_false(has_room_beside(8100, 2));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -182,6 +222,7 @@ int main(void)
 		cmocka_unit_test(nodes_keep_their_addresses),
 		cmocka_unit_test(a_file_stays_within_its_addresses),
 		cmocka_unit_test(tables_have_a_budget),
+		cmocka_unit_test(tables_that_drain_keep_only_new_pools_out),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The budget of a service file's tables, whose slots take 8 bytes each. No I/O.
+ *
+ * A table outlives its pool while removed services drain. So there are two limits: one for the
+ * pools in the file, and one for all tables that the node holds for it. The second keeps only new
+ * pools out, and ends no drain.
+ */
+#ifndef HF_CONFIG_BUDGET_H
+#define HF_CONFIG_BUDGET_H
+
+#include "lib/config/config.h"
+
+/* As many as the data plane has room for. */
+#define HF_HELD_TABLES_MAX (2 * HF_CONFIG_POOLS_MAX)
+
+/* The tables that a node has in memory. */
+struct hf_held_tables {
+	uint32_t count;
+	struct hf_held_table {
+		char name[HF_CONFIG_NAME_MAX + 1];
+		uint32_t slots;
+		uint32_t file; /* as in struct hf_config_pool */
+	} table[];
+};
+
+/* Sorts the tables, and makes files that are learned later count them. They must last until then.
+ */
+void hf_budget_set_held(const struct hf_config *config, struct hf_held_tables *held);
+
+struct hf_budget {
+	struct hf_config_learned *learned;
+	uint64_t slots, slots_most; /* of the pools in the file */
+	uint64_t held_slots, held_slots_most;
+};
+
+enum hf_budget_verdict { HF_BUDGET_SPENT, HF_BUDGET_TOO_LARGE, HF_BUDGET_MUST_WAIT };
+
+/* For a file that lists `pools` pools. `limit` may be NULL. */
+struct hf_budget hf_budget_of(struct hf_config *config, uint32_t file,
+			      const struct hf_config_file_limit *limit, uint64_t pools);
+enum hf_budget_verdict hf_budget_spend(struct hf_budget *budget, const struct hf_config_pool *pool);
+
+#endif
