@@ -240,7 +240,7 @@ int hf_command_check(const struct hf_context *context)
 					config != NULL, "error", hf_json_clean(error.text)));
 	else if (config && !context->all)
 		hf_show_config(stdout, path, config);
-	else if (config && hf_config_values_list(stdout, config->text, config->text_length) < 0)
+	else if (config && hf_config_values_list(stdout, config) < 0)
 		code = HF_EXIT_UNKNOWN;
 	if (!config) {
 		fprintf(stderr, "%s\n", error.text);

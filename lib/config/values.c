@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "lib/config/written.h"
+#include "lib/format.h"
+#include "lib/text.h"
 
 #define PATH_SIZE 512
 
@@ -121,21 +123,27 @@ int hf_config_values_read(FILE *from, struct hf_config_values *values)
 	return r.err;
 }
 
-static void list_written(FILE *out, const struct hf_written *w)
+/* A service file, which has a prefix, may be a stranger's. So its lines are short and printable. */
+static void list_written(FILE *out, const char *prefix, const struct hf_written *w)
 {
 	const bool has_keys = w->type == HF_WRITTEN_SECTION;
 	const bool is_binary = w->is_binary || strlen(w->text) < w->length;
 	const char *text = w->is_null ? "!!null" : is_binary ? "!!binary" : w->text;
-	char path[HF_WRITTEN_PATH];
+	char path[HF_WRITTEN_PATH], line[HF_FORMAT_SIZE];
 
-	if (w->parent)
+	if (w->parent && prefix[0]) {
+		hf_format(line, "%u %s%s %s", w->line, prefix, hf_written_path(w, "", path), text);
+		hf_text_calm(line);
+		fprintf(out, "%s\n", line);
+	} else if (w->parent) {
 		fprintf(out, "%u %s %.*s\n", w->line, hf_written_path(w, "", path),
 			(int)strcspn(text, "\n"), text);
+	}
 	for (uint32_t i = has_keys; i < w->count; i += 1 + has_keys)
-		list_written(out, w->entries[i]);
+		list_written(out, prefix, w->entries[i]);
 }
 
-int hf_config_values_list(FILE *out, const char *yaml, size_t length)
+static int list_text(FILE *out, const char *prefix, const char *yaml, size_t length)
 {
 	struct hf_config_error error;
 	const struct hf_config_text text = { "", (char *)yaml, length, &error, false };
@@ -143,8 +151,19 @@ int hf_config_values_list(FILE *out, const char *yaml, size_t length)
 	const int err = hf_written_parse(&text, &root);
 
 	if (!err)
-		list_written(out, root);
+		list_written(out, prefix, root);
 	hf_written_free(root);
+	return err;
+}
+
+int hf_config_values_list(FILE *out, const struct hf_config *c)
+{
+	int err = list_text(out, "", c->text, c->text_length);
+
+	for (uint32_t i = 0; i < c->service_file_count && !err; i++)
+		if (c->learned.texts[i])
+			err = list_text(out, HF_FORMAT("service_files[%u].", i),
+					c->learned.texts[i], c->learned.lengths[i]);
 	return err;
 }
 

@@ -10,6 +10,8 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "lib/config/config.h"
+
 struct hf_config_value {
 	char *path, *text; /* of a list of texts: "a, b" */
 };
@@ -24,7 +26,8 @@ struct hf_config_values {
 int hf_config_values_read(FILE *from, struct hf_config_values *values);
 void hf_config_values_free(struct hf_config_values *values);
 
-/* Writes "LINE PATH VALUE" for each section, list and text. Returns 0 or -ENOMEM. */
-int hf_config_values_list(FILE *out, const char *yaml, size_t length);
+/* Writes "LINE PATH VALUE" for each section, list and text. Those of learned service files follow,
+ * with paths that begin with "service_files[N].". Returns 0 or -ENOMEM. */
+int hf_config_values_list(FILE *out, const struct hf_config *config);
 
 #endif

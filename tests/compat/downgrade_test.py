@@ -87,7 +87,8 @@ def find_culprits(release: str, values: Values) -> list[Path]:
     write(TRIAL, spell(values))
     done = check(release, f"--config={TRIAL}", "--instance=trial")
     found = [parse_path(path) for path in re.findall(rf"{TRIAL}:\d+: (\S+): ", done.stdout)]
-    assert done.returncode == bool(found), done
+    lacks_file = ("service_files", 0) in values
+    assert done.returncode == (1 if found else 3 if lacks_file else 0), done
     return found
 
 
@@ -243,6 +244,7 @@ class KeptFiles(unittest.TestCase):
                    surface.CONFIG).returncode == 0
 
     def advise(self, release: str) -> str:
+        write(f"{surface.WORK}/kept.services", "{services: [], pools: []}")
         done = check(release, f"--config={surface.CONFIG}")
         self.assertEqual(done.returncode, "not safe" in done.stdout, done)
         return done.stdout
