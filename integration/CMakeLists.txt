@@ -44,7 +44,7 @@ add_custom_target(lab_programs ALL DEPENDS pass_bpf_skeleton wire_bpf_skeleton)
 # lab_test(NAME COMMAND...): as many run at once as tests/run makes room for (resource groups). The gate has these; the
 # others have the label "slow".
 set(gate services reload udp_flows big_transfers all_start_anew gossip rehash node_death drain draining announcements
-    health lbctl_shows chaos chaos_of_homes chaos_of_routers small_cluster)
+    health lbctl_shows chaos chaos_of_homes chaos_of_routers small_cluster guards)
 function(lab_test name)
     set(labels lab)
     if(NOT name IN_LIST gate)
@@ -69,6 +69,7 @@ endforeach()
 lab_test(small_cluster ${here}/small-cluster)
 lab_test(small_chaos ${here}/small-chaos 2 arp 4)
 lab_test(two_servers ${here}/two-servers)
+lab_test(guards ${here}/guards)
 lab_test(standby ${here}/standby)
 lab_test(direct ${here}/direct)
 lab_test(hooks ${here}/hooks)
