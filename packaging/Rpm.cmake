@@ -37,8 +37,7 @@ hf_downgrade_scriptlet(HOST lbhost)
 
 set(CPACK_RPM_COMPONENT_INSTALL ON)
 set(CPACK_RPM_FILE_NAME RPM-DEFAULT)
-set(CPACK_RPM_PACKAGE_LICENSE BSD-2-Clause)
-set(CPACK_RPM_NODE_PACKAGE_LICENSE "BSD-2-Clause AND MIT") # uPlot
+set(CPACK_RPM_PACKAGE_LICENSE "BSD-2-Clause AND MIT") # uPlot; CPack has one licence for all components
 set(CPACK_RPM_PACKAGE_GROUP "System Environment/Daemons")
 set(CPACK_RPM_PACKAGE_VENDOR "Holdfast maintainers")
 set(CPACK_PACKAGE_RELOCATABLE OFF) # the units name /usr/sbin
