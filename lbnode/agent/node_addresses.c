@@ -16,23 +16,15 @@
 
 #define POST_MS 10000
 
-/* A cloud may give a host an address without a subnet. It is on the uplink, unlike a local VIP. */
-static void describe_default_route(struct hf_address_notice *own, const struct ifaddrs *all,
-				   uint32_t family)
+static void describe_gateways(struct hf_address_notice *own, uint32_t family)
 {
 	const struct hf_address anywhere = hf_address_anywhere(family, 0);
 	struct hf_route_match match;
 
 	if (hf_route_match(NULL, &anywhere, &match) < 0)
 		return;
-	for (const struct hf_route *r = match.path; r < match.path + match.path_count; r++) {
-		const struct ifaddrs *source = hf_subnet_entry(all, &r->source);
-
-		hf_address_notice_add(own, &r->via);
-		if (source && hf_subnet_is_none(source) &&
-		    if_nametoindex(source->ifa_name) == r->ifindex)
-			hf_address_notice_add(own, &r->source);
-	}
+	for (uint32_t i = 0; i < match.path_count; i++)
+		hf_address_notice_add(own, &match.path[i].via);
 }
 
 /* A second IPv4 address in a subnet may be a VIP that keepalived or an operator has added. That
@@ -50,8 +42,8 @@ static void describe_host(struct hf_address_notice *own, const struct ifaddrs *a
 {
 	struct hf_address address;
 
-	describe_default_route(own, all, 4);
-	describe_default_route(own, all, 6);
+	describe_gateways(own, 4);
+	describe_gateways(own, 6);
 	for (const struct ifaddrs *a = all; a; a = a->ifa_next)
 		if (hf_subnet_address(a->ifa_addr, &address) && !hf_subnet_is_none(a) &&
 		    !(a->ifa_flags & IFF_LOOPBACK) && is_primary(all, &address))
@@ -94,7 +86,7 @@ static void add_posted_addresses(void *all, const struct hf_notice *notice)
 		add_node_address(all, address);
 }
 
-/* Older nodes post no notice, and a notice has no address of the loopback device. */
+/* Older nodes post no notice, and a notice has only addresses with a subnet. */
 static void add_gossip_addresses(struct hf_node_addresses *all, const struct hf_cluster *cluster)
 {
 	struct hf_address own = { .family = cluster->own_family };
