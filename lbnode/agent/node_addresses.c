@@ -3,14 +3,18 @@
 
 #include <string.h>
 
+#include "lbnode/agent/own_backend.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/bpf/entry.h"
+#include "lbnode/bpf/service_key.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/health.h"
 #include "lbnode/keep/notices_file.h"
 #include "lbnode/plan/address_notice.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/cleanup.h"
+#include "lib/format.h"
+#include "lib/log.h"
 #include "lib/next_hop.h"
 #include "lib/subnet.h"
 
@@ -145,15 +149,35 @@ int hf_node_addresses_reserve(const struct hf_node_addresses *all, const struct 
 	return err;
 }
 
-const struct hf_config_service *hf_node_addresses_find_taken(const struct hf_node_addresses *all,
-							     const struct hf_config *config,
-							     const struct hf_config_service *after)
+bool hf_node_addresses_are_taken(const struct hf_node_addresses *all, const struct hf_config *c)
 {
-	const uint32_t first = after ? after - config->services + 1
-				     : config->service_count - config->learned.service_count;
+	for (uint32_t i = c->service_count - c->learned.service_count; i < c->service_count; i++)
+		if (is_node_address(all, &c->services[i].vips.address))
+			return true;
+	return false;
+}
 
-	for (uint32_t i = first; i < config->service_count; i++)
-		if (is_node_address(all, &config->services[i].vips.address))
-			return &config->services[i];
-	return NULL;
+/* A pool of a former agent or of another node has "?" for a name, and its file is not known. */
+static bool may_be_of_file(const struct pool_slot *pool)
+{
+	return pool->file || pool->name[0] == '?';
+}
+
+void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf_parts *p)
+{
+	struct hf_pools *pools = p->forwarding->pools;
+	const struct hf_ms now = hf_now();
+
+	for (uint32_t i = 0; i < pools->leaving.count; i++) {
+		struct hf_left_service *left = &pools->leaving.all[i];
+		const struct hf_prefix vips = hf_service_vips(&left->service);
+
+		if (left->until.ms <= now.ms || !may_be_of_file(&pools->pool[left->service.pool]) ||
+		    !hf_prefix_is_host(&vips) || !is_node_address(all, &vips.address))
+			continue;
+		hf_notice("removed VIP %s belongs to a node or its gateway, so its drain ends",
+			  HF_ADDRESS(&vips.address));
+		hf_leaving_end(&pools->leaving, &vips, now);
+		hf_own_backend_release(p, &vips);
+	}
 }

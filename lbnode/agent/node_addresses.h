@@ -26,10 +26,10 @@ bool hf_node_addresses_update(struct hf_node_addresses *all, const struct hf_par
  * in another thread. Returns 0 or -ENOMEM. */
 int hf_node_addresses_reserve(const struct hf_node_addresses *all, const struct hf_config *config);
 
-/* Returns the next learned service that has one of them, or NULL. This may happen when a node has
- * just joined. `after` is NULL for the first. */
-const struct hf_config_service *hf_node_addresses_find_taken(const struct hf_node_addresses *all,
-							     const struct hf_config *config,
-							     const struct hf_config_service *after);
+/* Whether a learned service has one of them, as may happen when a node has just joined. */
+bool hf_node_addresses_are_taken(const struct hf_node_addresses *all,
+				 const struct hf_config *config);
+/* Ends the drains of such services, which would still keep their ports from the node. */
+void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf_parts *parts);
 
 #endif

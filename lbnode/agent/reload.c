@@ -12,7 +12,6 @@
 #include "lbnode/agent/steps.h"
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/key_files.h"
-#include "lbnode/agent/own_backend.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/steadying.h"
@@ -128,17 +127,6 @@ bool hf_reload_could_take(const struct hf_reload *r, const struct hf_config *nex
 	return could;
 }
 
-/* A service that drains would still keep its port from the node whose address it has. */
-static void end_drains_at_nodes(struct hf_parts *p, const struct hf_config *former)
-{
-	const struct hf_config_service *s = NULL;
-
-	while ((s = hf_node_addresses_find_taken(&p->reload->nodes, former, s))) {
-		hf_leaving_end(&p->forwarding->pools->leaving, &s->vips, hf_now());
-		hf_own_backend_release(p, &s->vips);
-	}
-}
-
 static int take_config(struct hf_parts *p, const struct hf_config *next)
 {
 	const struct hf_config *former = p->config;
@@ -155,7 +143,6 @@ static int take_config(struct hf_parts *p, const struct hf_config *next)
 	hf_checks_set_tunnel(p);
 	hf_steadying_configure(p->steadying);
 	hf_announcing_configure(p);
-	end_drains_at_nodes(p, former);
 	hf_config_free(former);
 	return 0;
 }
@@ -291,6 +278,7 @@ static void learn_files(struct hf_reload *r, const struct hf_config *next)
 	r->is_learning = true;
 	free(r->held);
 	r->held = hf_pools_list_tables(r->parts->forwarding->pools);
+	r->held_digest = hf_pools_tables_digest(r->parts->forwarding->pools);
 	if (next && next->service_file_count)
 		hf_node_addresses_update(&r->nodes, r->parts);
 	r->seen = look_at_files(next ? next : r->parts->config);
@@ -350,30 +338,29 @@ uint64_t hf_reload_begin(struct hf_reload *r)
 	return number;
 }
 
-/* Whether the same files would give another result now. A node may have come with the address of a
- * VIP, or the reason for leaving out an entry may be gone. */
-static bool has_other_bounds(struct hf_reload *r)
+/* Has the files read again if they would give another result now. A node may have come with the
+ * address of a VIP, or the reason for leaving out an entry may be gone. */
+static void watch_bounds(struct hf_reload *r)
 {
-	const struct hf_config *config = r->parts->config;
+	struct hf_parts *p = r->parts;
+	const struct hf_config *config = p->config;
 
 	if (!config->service_file_count || r->is_learning || hf_now().ms - r->watched.ms < WATCH_MS)
-		return false;
+		return;
 	r->watched = hf_now();
+	if (hf_node_addresses_update(&r->nodes, p) &&
+	    (config->learned.fault_count || hf_node_addresses_are_taken(&r->nodes, config)))
+		r->seen = 0;
+	hf_node_addresses_end_drains(&r->nodes, p);
 	if (config->learned.waits_for_drains &&
-	    hf_pools_count_tables(r->parts->forwarding->pools) < config->learned.table_count)
-		return true;
-	return hf_node_addresses_update(&r->nodes, r->parts) &&
-	       (config->learned.fault_count ||
-		hf_node_addresses_find_taken(&r->nodes, config, NULL));
+	    hf_pools_tables_digest(p->forwarding->pools) != r->held_digest)
+		r->seen = 0;
 }
 
 static void on_look(uv_timer_t *timer)
 {
-	struct hf_reload *r = timer->data;
-
-	if (has_other_bounds(r))
-		r->seen = 0;
-	begin_change(r);
+	watch_bounds(timer->data);
+	begin_change(timer->data);
 }
 
 int hf_reload_start(struct hf_parts *p)

@@ -44,9 +44,10 @@ struct hf_reload {
 	int work_err;
 	struct hf_node_addresses nodes; /* not changed during that work */
 	struct hf_held_tables *held;	/* for that work */
-	bool is_learning;		/* from that work until its result is in force */
-	struct hf_ms watched;		/* when `nodes` was last updated */
-	bool is_wanted;			/* a reload waits for another change */
+	uint64_t held_digest;
+	bool is_learning;     /* from that work until its result is in force */
+	struct hf_ms watched; /* when `nodes` was last updated */
+	bool is_wanted;	      /* a reload waits for another change */
 	uint64_t seen;	      /* a digest of their times and sizes, before they were last read */
 	struct hf_ms learned; /* when they were last put in force */
 };

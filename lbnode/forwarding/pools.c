@@ -84,19 +84,20 @@ void hf_pools_name(struct hf_pools *p, uint16_t id, const struct hf_config_pool 
 
 _Static_assert(HF_HELD_TABLES_MAX == HF_MAX_POOLS, "service files can't use up the ids");
 
-uint32_t hf_pools_count_tables(const struct hf_pools *p)
+uint64_t hf_pools_tables_digest(const struct hf_pools *p)
 {
-	uint32_t count = 0;
+	uint64_t digest = 0;
 
 	for (uint32_t id = 0; id < p->settled.pool_end; id++)
-		count += p->pool[id].slots != NULL;
-	return count;
+		if (p->pool[id].slots)
+			digest += hf_mix(p->pool[id].label + p->pool[id].file + 1);
+	return digest;
 }
 
 struct hf_held_tables *hf_pools_list_tables(const struct hf_pools *p)
 {
 	struct hf_held_tables *held =
-		calloc(1, sizeof(*held) + hf_pools_count_tables(p) * sizeof(held->table[0]));
+		calloc(1, sizeof(*held) + p->settled.pool_end * sizeof(held->table[0]));
 
 	for (uint32_t id = 0; held && id < p->settled.pool_end; id++) {
 		const struct pool_slot *pool = &p->pool[id];

@@ -154,8 +154,9 @@ uint16_t hf_naming_find(const struct hf_naming *naming, uint16_t pool, const uin
 uint16_t hf_pools_find(const struct hf_pools *pools, const struct hf_config_pool *pool);
 
 /* All tables, with those of removed services. The caller frees the list; NULL: out of memory. */
-uint32_t hf_pools_count_tables(const struct hf_pools *pools);
 struct hf_held_tables *hf_pools_list_tables(const struct hf_pools *pools);
+/* It changes when that list does. */
+uint64_t hf_pools_tables_digest(const struct hf_pools *pools);
 
 /* For this folder only. */
 
