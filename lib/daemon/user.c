@@ -12,11 +12,11 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "lib/groups.h"
 #include "lib/log.h"
 #include "lib/daemon/preflight.h"
 
-#define NOBODY	    65534 /* on all systems, even without an entry */
-#define GROUPS_MOST 256
+#define NOBODY 65534 /* on all systems, even without an entry */
 
 const struct passwd *hf_user_find(const char *name, const char *group)
 {
@@ -97,8 +97,8 @@ int hf_user_become(const struct passwd *user)
 void hf_user_join_group(const char *name)
 {
 	const struct group *group = getgrnam(name);
-	gid_t groups[GROUPS_MOST];
-	const int count = getgroups(GROUPS_MOST - 1, groups);
+	gid_t groups[HF_GROUPS_MOST];
+	const int count = getgroups(HF_GROUPS_MOST - 1, groups);
 
 	if (!group || group_member(group->gr_gid) || count < 0)
 		return;

@@ -15,8 +15,7 @@
 #include "proto/bgp.pb-c.h"
 #include "proto/control.pb-c.h"
 
-#define GROUPS_MOST 256
-#define WARN_S	    60
+#define WARN_S 60
 
 /* The owner of a file may give it only to a group that it is a member of. syncd's unit forbids
  * chown(2) altogether, but its files are of the right group from the beginning. */
@@ -53,7 +52,7 @@ static bool is_syncd(uid_t uid)
 static bool is_in_group(int fd, gid_t primary)
 {
 	const struct group *group = getgrnam(HF_GROUP_READERS);
-	gid_t groups[GROUPS_MOST];
+	gid_t groups[HF_GROUPS_MOST];
 	socklen_t length = sizeof(groups);
 
 	if (!group)
