@@ -338,7 +338,7 @@ uint64_t hf_reload_begin(struct hf_reload *r)
 	return number;
 }
 
-/* Has the files read again if they would give another result now. A node may have come with the
+/* Marks the files as changed if they would give another result now. A node may have come with the
  * address of a VIP, or the reason for leaving out an entry may be gone. */
 static void watch_bounds(struct hf_reload *r)
 {

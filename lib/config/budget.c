@@ -68,5 +68,5 @@ enum hf_budget_verdict hf_budget_spend(struct hf_budget *b, const struct hf_conf
 		b->learned->table_count++;
 	}
 	b->slots += pool->table_size;
-	return HF_BUDGET_SPENT;
+	return HF_BUDGET_FITS;
 }

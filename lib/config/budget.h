@@ -34,7 +34,7 @@ struct hf_budget {
 	uint64_t held_slots, held_slots_most;
 };
 
-enum hf_budget_verdict { HF_BUDGET_SPENT, HF_BUDGET_TOO_LARGE, HF_BUDGET_MUST_WAIT };
+enum hf_budget_verdict { HF_BUDGET_FITS, HF_BUDGET_TOO_LARGE, HF_BUDGET_MUST_WAIT };
 
 /* For a file that lists `pools` pools. `limit` may be NULL. */
 struct hf_budget hf_budget_of(struct hf_config *config, uint32_t file,

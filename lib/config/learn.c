@@ -86,7 +86,7 @@ static int spend_slots(struct learner *l, const struct hf_written *w,
 	case HF_BUDGET_MUST_WAIT:
 		return hf_config_fault(w, "",
 				       "no room for its table until removed services have drained; "
-				       "wait, or lower timeouts.drain");
+				       "wait, or raise slots in service_file_limits");
 	default:
 		return 0;
 	}

@@ -123,7 +123,7 @@ int hf_config_values_read(FILE *from, struct hf_config_values *values)
 	return r.err;
 }
 
-/* A service file, which has a prefix, may be a stranger's. So its lines are short and printable. */
+/* Only service files have a prefix. Their writers are not trusted, so their lines are cleaned. */
 static void list_written(FILE *out, const char *prefix, const struct hf_written *w)
 {
 	const bool has_keys = w->type == HF_WRITTEN_SECTION;
