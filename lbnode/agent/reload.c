@@ -279,7 +279,8 @@ static void learn_files(struct hf_reload *r, const struct hf_config *next)
 	free(r->held);
 	r->held = hf_pools_list_tables(r->parts->forwarding->pools);
 	r->held_digest = hf_pools_tables_digest(r->parts->forwarding->pools);
-	if (next && next->service_file_count)
+	/* Without service files, watch_bounds() has not collected the nodes' addresses. */
+	if (next && next->service_file_count && !r->parts->config->service_file_count)
 		hf_node_addresses_update(&r->nodes, r->parts);
 	r->seen = look_at_files(next ? next : r->parts->config);
 	uv_queue_work(r->parts->loop, &r->work, read_service_files, on_service_files_read);
