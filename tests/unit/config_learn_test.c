@@ -131,6 +131,16 @@ static void nodes_keep_their_addresses(void **state)
 	hf_config_free(config);
 }
 
+static void bgp_peers_keep_their_addresses(void **state)
+{
+	(void)state;
+	begin(HEAD FILES "bgp: {local_as: 64512, "
+			 "sessions: [{name: spine1, address: 192.0.2.254, as: 64513}]}\n");
+	assert_int_equal(learn(0, WITH_SERVICE("address: 192.0.2.254, port: 179, pool: shop")), 0);
+	expect_fault("192.0.2.254 belongs to a backend, node");
+	hf_config_free(config);
+}
+
 #define LIMITS(keys) "service_file_limits: [{file: /nonexistent/a, " keys "}]\n"
 
 static void a_file_stays_within_its_addresses(void **state)
@@ -220,6 +230,7 @@ int main(void)
 		cmocka_unit_test(the_earlier_file_wins),
 		cmocka_unit_test(an_invalid_file_adds_nothing),
 		cmocka_unit_test(nodes_keep_their_addresses),
+		cmocka_unit_test(bgp_peers_keep_their_addresses),
 		cmocka_unit_test(a_file_stays_within_its_addresses),
 		cmocka_unit_test(tables_have_a_budget),
 		cmocka_unit_test(tables_that_drain_keep_only_new_pools_out),
