@@ -48,7 +48,7 @@ static void learn_members(struct hf_sync *s, struct hf_member *from, uint64_t di
 }
 
 /* Each datagram carries a summary of its sender's state: the clock, the view, and digests of its
- * members and its notice board. If this node's state differs, it asks for what it lacks. */
+ * members and its notice board. If this node's members differ, it asks for what it lacks. */
 static void take_about(struct hf_sync *s, struct hf_member *from, const Holdfast__About *about)
 {
 	bool differs = from->view != about->view || from->settled != about->settled;
@@ -61,7 +61,6 @@ static void take_about(struct hf_sync *s, struct hf_member *from, const Holdfast
 	if (differs)
 		hf_wake(s, s->now);
 	learn_members(s, from, about->members);
-	hf_notices_follow(s, from, about->board);
 }
 
 static void dispatch_datagram(struct hf_sync *s, struct hf_member *m, const Holdfast__Datagram *d)
@@ -143,6 +142,9 @@ static void take_datagram(struct hf_sync *s, struct hf_member *m, const struct h
 	if (d->about)
 		take_about(s, m, d->about);
 	dispatch_datagram(s, m, d);
+	/* Afterwards, because the digest includes the notices of this datagram. */
+	if (d->about)
+		hf_notices_follow(s, m, d->about->board);
 }
 
 static void count_fault(struct hf_sync *s, const struct hf_endpoint *from, enum hf_seal_fault fault)
@@ -173,8 +175,10 @@ static void take_hello(struct hf_sync *s, const struct hf_endpoint *from,
 	if (!hf_greeting_take(s, from, sealed, d->hello))
 		return;
 	m = hf_members_find(&s->members, sealed->sender.id);
-	if ((known || hf_member_accept(m, sealed->counter)) && d->about)
+	if ((known || hf_member_accept(m, sealed->counter)) && d->about) {
 		take_about(s, m, d->about);
+		hf_notices_follow(s, m, d->about->board);
+	}
 }
 
 static void take_sealed(struct hf_sync *s, const struct hf_endpoint *from,

@@ -87,6 +87,18 @@ static void a_node_alone_is_ready_and_keeps_its_own_records(void **state)
 	assert_int_equal(core(0)->store->count, 100);
 }
 
+static void a_notice_that_arrives_is_not_pulled(void **state)
+{
+	(void)state;
+	begin(2);
+	for (int i = 0; i < 10; i++) {
+		sim_post(sim, 0);
+		sim_run_for(sim, HF_SECONDS(1));
+	}
+	assert_int_equal(hf_sync_counts(core(1))->notices_received, 10);
+	assert_int_equal(hf_sync_counts(core(1))->notices_pulls, 0);
+}
+
 static void a_node_without_its_seeds_goes_on_after_a_while(void **state)
 {
 	uint32_t who = 4;
@@ -505,6 +517,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_teardown(a_node_alone_is_ready_and_keeps_its_own_records, end),
+		cmocka_unit_test_teardown(a_notice_that_arrives_is_not_pulled, end),
 		cmocka_unit_test_teardown(a_node_without_its_seeds_goes_on_after_a_while, end),
 		cmocka_unit_test_teardown(
 			nobody_is_thought_dead_when_a_fifth_of_all_datagrams_is_lost, end),
