@@ -13,6 +13,11 @@
 #define ROUNDS_SUSPECT 2
 #define EVIDENCE_DEAD  12.0
 #define SILENCE_DEAD   HF_MILLISECONDS(300)
+/* The time from the other node's ping to this one's, in a calm pair. Up to PAIR_JITTER is added,
+ * so that two pings that have crossed don't cross again. */
+#define PAIR_EVERY  HF_MILLISECONDS(155)
+#define PAIR_JITTER HF_MILLISECONDS(10)
+#define CALM_AFTER  HF_SECONDS(2)
 /* If a turn is later than this, this node was stopped. All probes are then cancelled, because none
  * of their timeouts can be trusted. */
 #define LATE	    HF_MILLISECONDS(100)
@@ -119,12 +124,32 @@ void hf_probe_accused(struct hf_sync *s, struct hf_member *m, uint64_t accuser)
 	}
 }
 
+/* Pings also carry rumours and digests, so they stay frequent while there is anything to tell. */
+static bool is_calm_pair(const struct hf_sync *s)
+{
+	return s->members.live_count == 1 && !s->health.awareness && !s->view.previous &&
+	       s->now.us - s->knowledge.changed_at.us >= CALM_AFTER.us;
+}
+
+/* Only the first ping counts, so that a node that pings more often is probed all the same. */
+static void take_turn(struct hf_sync *s)
+{
+	struct hf_prober *p = &s->prober;
+
+	if (!p->awaits_ping)
+		return;
+	p->awaits_ping = false;
+	p->rest_until.us = s->now.us + PAIR_EVERY.us + hf_random_below(&s->random, PAIR_JITTER.us);
+}
+
 void hf_probe_take_ping(struct hf_sync *s, struct hf_member *from, const Holdfast__Ping *ping)
 {
 	Holdfast__Ack ack = HOLDFAST__ACK__INIT;
 
 	ack.sequence = ping->sequence;
 	hf_send(s, from, &ack.base);
+	if (is_calm_pair(s) && hf_member_lives(from))
+		take_turn(s);
 }
 
 static void take_pong(struct hf_sync *s, struct hf_member *m, uint32_t sequence)
@@ -256,17 +281,24 @@ static void probe_next(struct hf_sync *s)
 	hf_probe_start(s, s->members.live[p->position++]);
 }
 
+static struct hf_us find_next_probe(const struct hf_sync *s)
+{
+	return is_calm_pair(s) ? s->prober.rest_until : s->prober.next;
+}
+
 void hf_prober_turn(struct hf_sync *s)
 {
 	struct hf_prober *p = &s->prober;
 
-	if (s->now.us >= p->next.us) {
+	if (s->now.us >= find_next_probe(s).us) {
 		probe_next(s);
+		p->awaits_ping = true;
+		p->rest_until.us = s->now.us + PAIR_EVERY.us + PROBE_EVERY.us;
 		p->next = hf_after(p->next, PROBE_EVERY);
 		if (p->next.us <= s->now.us)
 			p->next = hf_after(s->now, PROBE_EVERY);
 	}
-	hf_wake(s, p->next);
+	hf_wake(s, find_next_probe(s));
 	/* Backwards, since a probe that ends is replaced by the last one. */
 	for (uint32_t i = p->active_count; i-- > 0;) {
 		struct hf_member *m = p->active[i];

@@ -23,6 +23,9 @@
  * takes 300 ms; at 20 % loss it takes half a second or more, and is as certain. A fixed time-out
  * (SWIM), or one that shrinks with confirmations (Lifeguard), is either fast or certain.
  *
+ * Two nodes take turns while nothing changes: each pings 160 ms after the other's ping, or when
+ * that is overdue. An idle pair then sends a sixth as much, and notices a death some 80 ms later.
+ *
  * Only a node whose own probes have failed declares a member dead; all others learn it from that
  * node. If this node's own timers ran late, missing answers prove nothing, because the fault may be
  * its own.

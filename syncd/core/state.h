@@ -29,8 +29,10 @@ struct hf_relayed_ping {
 };
 
 struct hf_prober {
-	struct hf_us next; /* when the next probe begins */
-	uint32_t position; /* in members.live */
+	struct hf_us next;	 /* when the next probe begins */
+	struct hf_us rest_until; /* the same in a calm pair, */
+	bool awaits_ping;	 /* where the other node has the next turn */
+	uint32_t position;	 /* in members.live */
 	uint32_t sequence;
 	struct hf_member *active[64]; /* members that are being probed */
 	uint32_t active_count;

@@ -99,6 +99,29 @@ static void a_notice_that_arrives_is_not_pulled(void **state)
 	assert_int_equal(hf_sync_counts(core(1))->notices_pulls, 0);
 }
 
+static bool is_missed(struct sim *s, void *state)
+{
+	(void)s;
+	return member(0, 1)->state == *(enum hf_member_state *)state;
+}
+
+static void a_calm_pair_sends_little_and_notices_a_death(void **state)
+{
+	enum hf_member_state suspect = HF_MEMBER_SUSPECT, dead = HF_MEMBER_DEAD;
+
+	for (int ms = 0; ms < 400; ms += 20) {
+		begin(2);
+		sim_run_for(sim, HF_MILLISECONDS(5000 + ms));
+		sim->nodes[0].datagrams_sent = 0;
+		sim_run_for(sim, HF_SECONDS(10));
+		assert_in_range(sim->nodes[0].datagrams_sent, 50, 70);
+		sim_crash(sim, 1, true);
+		assert_true(sim_wait(sim, HF_MILLISECONDS(320), is_missed, &suspect));
+		assert_true(sim_wait(sim, HF_MILLISECONDS(320), is_missed, &dead));
+		end(state);
+	}
+}
+
 static void a_node_without_its_seeds_goes_on_after_a_while(void **state)
 {
 	uint32_t who = 4;
@@ -517,6 +540,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_teardown(a_node_alone_is_ready_and_keeps_its_own_records, end),
+		cmocka_unit_test_teardown(a_calm_pair_sends_little_and_notices_a_death, end),
 		cmocka_unit_test_teardown(a_notice_that_arrives_is_not_pulled, end),
 		cmocka_unit_test_teardown(a_node_without_its_seeds_goes_on_after_a_while, end),
 		cmocka_unit_test_teardown(
