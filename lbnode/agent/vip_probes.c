@@ -77,17 +77,17 @@ bool hf_vip_probes_send(struct hf_vip_probes *v, const struct hf_probe_goal *goa
 	return router.ifindex;
 }
 
-static void send_controls(struct hf_vip_probes *v, const struct hf_probed_routers *routers)
+void hf_vip_probes_send_controls(struct hf_vip_probes *v, uint32_t family, uint8_t protocol)
 {
-	struct hf_vip_probe payload = { .sender = v->sender, .kind = HF_VIP_PROBE_CONTROL };
+	const struct hf_probed_routers *routers = hf_vip_probes_routers(v, family);
+	struct hf_vip_probe payload = { .sender = v->sender,
+					.session = family,
+					.kind = HF_VIP_PROBE_CONTROL };
 
 	for (; payload.router < routers->count; payload.router++) {
-		struct hf_probe_goal goal = { routers->route[payload.router].source, CONTROL_PORT,
-					      IPPROTO_TCP };
+		const struct hf_probe_goal goal = { routers->route[payload.router].source,
+						    CONTROL_PORT, protocol };
 
-		payload.session = goal.address.family;
-		hf_vip_probes_send(v, &goal, &payload);
-		goal.protocol = IPPROTO_UDP;
 		hf_vip_probes_send(v, &goal, &payload);
 	}
 }
@@ -100,6 +100,23 @@ static uint8_t choose_protocol(const struct hf_config_service *service)
 	return service->protocol == IPPROTO_UDP ? IPPROTO_UDP : 0;
 }
 
+/* A control is needed only for the families and protocols that services have. */
+static void send_needed_controls(struct hf_vip_probes *v)
+{
+	bool is_sent[2][2] = { { false } };
+
+	for (uint32_t i = 0; i < v->silence.count; i++) {
+		const struct hf_config_service *service = &v->silence.watched[i].service;
+		const uint32_t family = service->vips.address.family;
+		const uint8_t protocol = choose_protocol(service);
+
+		if (!protocol || is_sent[family == 6][protocol == IPPROTO_UDP])
+			continue;
+		is_sent[family == 6][protocol == IPPROTO_UDP] = true;
+		hf_vip_probes_send_controls(v, family, protocol);
+	}
+}
+
 static void send_routine(void *context, const struct hf_config_service *service, uint16_t place,
 			 uint32_t count)
 {
@@ -110,6 +127,9 @@ static void send_routine(void *context, const struct hf_config_service *service,
 	};
 	const uint32_t routers = hf_vip_probes_routers(v, goal.address.family)->count;
 
+	/* Several probes are for routers that spread them over the nodes. */
+	if (hf_config_has_only_arp(config_in_force(v)))
+		count = 1;
 	for (uint32_t i = 0; goal.protocol && i < count * routers; i++)
 		hf_vip_probes_send(v, &goal,
 				   &(struct hf_vip_probe){ .sender = v->sender,
@@ -247,8 +267,7 @@ void hf_vip_probes_turn(struct hf_vip_probes *v)
 		v->searched_at = now;
 	}
 	hf_silence_round(&v->silence, &calls, hf_health_stamp(v->parts->health, now), now);
-	send_controls(v, &v->routers[0]);
-	send_controls(v, &v->routers[1]);
+	send_needed_controls(v);
 }
 
 void hf_vip_probes_set_cluster(struct hf_vip_probes *v, const struct hf_cluster_news *news)

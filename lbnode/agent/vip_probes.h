@@ -49,6 +49,8 @@ void hf_vip_probes_set_cluster(struct hf_vip_probes *probes, const struct hf_clu
 const struct hf_probed_routers *hf_vip_probes_routers(const struct hf_vip_probes *probes,
 						      uint32_t family);
 
+/* Sends a probe to this node's own address through each router. */
+void hf_vip_probes_send_controls(struct hf_vip_probes *probes, uint32_t family, uint8_t protocol);
 /* Whether the router has lately delivered this node's probes of this protocol. */
 bool hf_vip_probes_pass(const struct hf_probed_routers *routers, uint32_t router, uint8_t protocol);
 

@@ -109,6 +109,8 @@ static void begin_session(struct hf_probing *g, const Holdfast__ProbeAsk *ask,
 	close_sockets(g);
 	g->session = ask->session;
 	g->routers_sent = 0;
+	if (!ask->from)
+		hf_vip_probes_send_controls(v, goal->address.family, goal->protocol);
 	for (uint32_t i = 0; !ask->from && i < PROBES * routers; i++) {
 		payload.router = i % routers;
 		g->routers_sent |= (uint32_t)hf_vip_probes_send(v, goal, &payload)
