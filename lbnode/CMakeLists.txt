@@ -24,6 +24,7 @@ add_library(lbnode_health STATIC
     health/override.c
     health/penalty.c
     health/sight.c
+    health/suspicion.c
     health/usable.c
     health/weights.c)
 target_link_libraries(lbnode_health PUBLIC lbnode_members messages)
@@ -49,6 +50,7 @@ add_library(lbnode_plan STATIC
     plan/backends.c
     plan/choices.c
     plan/cluster.c
+    plan/presence.c
     plan/drain_notice.c
     plan/filters.c
     plan/host_options.c

@@ -47,6 +47,7 @@
 #include "lbnode/keep/state_file.h"
 #include "lbnode/lease/lease_client.h"
 #include "lbnode/plan/backends.h"
+#include "lbnode/plan/presence.h"
 #include "lbnode/routes/netlink.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/bpf/bpf_log.h"
@@ -85,6 +86,7 @@ struct agent {
 	struct hf_checking checking;
 	struct hf_sync_client sync;
 	struct hf_lease_client lease;
+	struct hf_presences presences;
 	struct hf_steadying steadying;
 	struct hf_own_backend own_backend;
 	struct hf_past_rates past;
@@ -413,6 +415,7 @@ static struct agent *make_agent(const char *config_path, const char *instance)
 		.checking = &a->checking,
 		.sync = &a->sync,
 		.lease = &a->lease,
+		.presences = &a->presences,
 		.steadying = &a->steadying,
 		.own_backend = &a->own_backend,
 		.past = &a->past,

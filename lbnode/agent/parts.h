@@ -44,6 +44,7 @@ struct hf_parts {
 	struct hf_reload *reload;
 	struct hf_rollout *rollout;
 	struct hf_catch_up *catch_up;
+	struct hf_presences *presences;
 	struct hf_steadying *steadying;
 	struct hf_own_backend *own_backend;
 	struct hf_flows *flows;

@@ -10,6 +10,7 @@
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/checking.h"
 #include "lbnode/lease/lease_client.h"
+#include "lbnode/plan/presence.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/time.h"
 
@@ -19,6 +20,7 @@ static void on_syncd_connected(void *context, bool connected)
 
 	if (!connected) {
 		hf_lease_client_set_speakers(p->lease, NULL);
+		hf_presences_update(p->presences, NULL);
 		hf_steadying_share(p->steadying);
 	}
 	hf_health_set_connected(p->health, connected, hf_now());
@@ -49,6 +51,16 @@ static void on_board(void *context, struct hf_stamp clock, const struct hf_notic
 	hf_checking_settle(p->checking);
 }
 
+static void suspect_backends(const struct hf_parts *p)
+{
+	for (uint32_t i = 0; i < p->presences->count; i++) {
+		const struct hf_node_presence *n = &p->presences->node[i];
+
+		if (n->has_changed && hf_presence_is_missed(n->presence))
+			hf_health_suspect(p->health, &n->address, n->presence, hf_now());
+	}
+}
+
 static void on_cluster(void *context, const struct hf_cluster_news *news)
 {
 	const struct hf_parts *p = context;
@@ -57,11 +69,10 @@ static void on_cluster(void *context, const struct hf_cluster_news *news)
 	hf_flows_set_cluster(p->flows, news, &p->forwarding->cluster);
 	hf_lease_client_set_speakers(p->lease, news);
 	hf_vip_probes_set_cluster(p->vip_probes, news);
+	hf_presences_update(p->presences, news);
 	hf_steadying_note_lost(p->steadying, news);
 	hf_steadying_share(p->steadying);
-	for (uint32_t i = 0; i < news->member_count; i++)
-		if (news->member[i].lost)
-			hf_health_suspect(p->health, &news->member[i].address, hf_now());
+	suspect_backends(p);
 	hf_checking_settle(p->checking);
 }
 

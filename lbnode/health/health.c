@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 #include "lbnode/health/active.h"
+#include "lbnode/health/suspicion.h"
 #include "lib/format.h"
 #include "lib/lateness.h"
 
@@ -22,13 +23,8 @@
 /* Thousands may be due at once, and libcurl's cost grows with the square of those under way. */
 #define PROBES_A_TURN 128
 
-#define LEFT_MOST	  1024
-#define WITNESSES	  16
-#define SUSPECT_INTERVALS 3
-/* In ms: the longest time-out of hf_health_checks_only_host(). */
-#define HOST_PATIENCE 1000
-/* In ms: how much longer than the last one a TCP handshake may take on the host of a dead node. */
-#define SUSPECT_PATIENCE 250
+#define LEFT_MOST 1024
+#define WITNESSES 16
 
 /* When a member left its pool. */
 struct left {
@@ -380,6 +376,7 @@ static void inherit(struct hf_health *h, struct hf_health_target *t, struct hf_m
 	t->has_passed = former->has_passed;
 	t->is_outdated = former->is_outdated;
 	t->suspect_until = former->suspect_until;
+	t->has_node_died = former->has_node_died;
 	t->incarnation = former->incarnation;
 	hf_check_begin(&t->check, &t->rules, hf_check_is_up(&former->check), now, chance(h));
 	t->check.failed = former->check.failed;
@@ -547,39 +544,21 @@ void hf_health_set_nodes(struct hf_health *h, uint64_t self, const uint64_t *nod
 		be_alone(h, now);
 }
 
-/* The time-out of the target's next probe. A kernel answers a SYN at once, but a busy service may
- * take all of its time. */
-static uint32_t find_patience(const struct hf_health_target *t, struct hf_ms now)
+/* If the node has gone, a few others are probed at once, too, since a failure needs a witness. */
+void hf_health_suspect(struct hf_health *h, const struct hf_address *host,
+		       enum hf_presence presence, struct hf_ms now)
 {
-	const bool is_of_host = hf_health_checks_only_host(t);
-	const uint32_t usual = is_of_host ? MIN(t->rules.timeout, HOST_PATIENCE) : t->rules.timeout;
-
-	if (now.ms >= t->suspect_until.ms ||
-	    (!is_of_host && t->pool->check.type != HF_CONFIG_CHECK_TCP))
-		return usual;
-	return MIN(usual, (t->check.failed ? 0 : t->took.ms) + SUSPECT_PATIENCE);
-}
-
-/* A few others are probed at once, too, since a failure needs a witness. */
-void hf_health_suspect(struct hf_health *h, const struct hf_address *host, struct hf_ms now)
-{
-	bool is_new = false;
+	bool needs_witness = false;
 
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
-		if (!hf_address_equal(&t->member->address, host) || now.ms < t->suspect_until.ms)
+		if (!hf_address_equal(&t->member->address, host))
 			continue;
-		t->suspect_until.ms =
-			now.ms + SUSPECT_INTERVALS * (int64_t)hf_check_period(&t->rules);
-		if (find_patience(t, now) < t->patience)
-			forget_target(h, t);
-		t->check.next = now;
-		is_new = true;
+		hf_suspicion_begin(t, presence, now);
+		needs_witness = presence != HF_PRESENCE_SUSPECT;
+		wake(h, now);
 	}
-	if (!is_new)
-		return;
-	for (uint32_t i = 0; i < MIN(h->count, WITNESSES); i++)
+	for (uint32_t i = 0; needs_witness && i < MIN(h->count, WITNESSES); i++)
 		h->targets[i].check.next = now;
-	wake(h, now);
 }
 
 void hf_health_set_own(struct hf_health *h, uint32_t target, bool is_own, struct hf_ms now)
@@ -734,7 +713,7 @@ static bool has_answered(bool good, const char *cause)
 static void conclude(struct hf_health *h, struct hf_health_target *t, bool good, const char *cause,
 		     struct hf_ms now)
 {
-	struct hf_check_rules rules = t->rules;
+	struct hf_check_rules rules;
 
 	t->probe = 0;
 	t->took.ms = now.ms - (t->until.ms - t->patience);
@@ -747,8 +726,7 @@ static void conclude(struct hf_health *h, struct hf_health_target *t, bool good,
 	}
 	if (good && !hf_check_is_up(&t->check) && is_one_success_enough(h, t))
 		hf_check_await(&t->check, &t->rules);
-	if (now.ms < t->suspect_until.ms)
-		rules.fall = 1;
+	rules = hf_suspicion_rules(t, now);
 	if (hf_check_ended(&t->check, &rules, good, now, chance(h))) {
 		t->turned = counts_from(h, t, now);
 		consider(h, t, now);
@@ -835,6 +813,8 @@ static void time_out_probe(struct hf_health *h, struct hf_health_target *t, stru
 {
 	const struct hf_unfinished u = h->output.give_up(h->context, t - h->targets);
 
+	if (u.is_accepted && hf_suspicion_clear(t, now))
+		return;
 	conclude(h, t, false,
 		 HF_FORMAT("%s within %u ms%s%s",
 			   u.is_accepted ? "accepts connections, but does not answer"
@@ -851,7 +831,7 @@ static void judge_target(struct hf_health *h, struct hf_health_target *t, bool m
 	if (may_begin && !t->probe && now.ms >= t->check.next.ms) {
 		h->counters.probes++;
 		t->check.started = now;
-		t->patience = find_patience(t, now);
+		t->patience = hf_suspicion_patience(t, now);
 		t->until.ms = now.ms + t->patience;
 		t->probe = h->output.probe(h->context, t - h->targets);
 		if (!t->probe)

@@ -15,6 +15,7 @@
 #include "lbnode/health/sight.h"
 #include "lbnode/health/usable.h"
 #include "lib/board.h"
+#include "lib/presence.h"
 #include "lib/time.h"
 
 #define HF_HEALTH_NODES_MAX 256
@@ -43,7 +44,8 @@ struct hf_health_target {
 	/* Since when other checkers have had the time to find the same as this node. */
 	struct hf_stamp turned;
 	char cause[HF_CAUSE_MAX + 1]; /* of the last failure */
-	struct hf_ms suspect_until;   /* a node on its host has died, so one failure is enough */
+	struct hf_ms suspect_until;   /* the node on its host has gone (suspicion.h), */
+	bool has_node_died;	      /* and not just left */
 };
 
 /* Whether only the backend itself can run its check, and is another machine. If that is not among
@@ -87,9 +89,9 @@ int hf_health_configure(struct hf_health *health, const struct hf_all_members *m
 /* Sets the ids of the nodes that check, this one (`self`) among them, as syncd reports them. */
 void hf_health_set_nodes(struct hf_health *health, uint64_t self, const uint64_t *nodes,
 			 uint32_t count, struct hf_ms now);
-/* Notes that the node with this address has died. That is no proof against backends on its host,
- * since only its syncd may have ended. But for a while, one failed probe is enough for them. */
-void hf_health_suspect(struct hf_health *health, const struct hf_address *host, struct hf_ms now);
+/* Notes that the node with this address is suspect, has left, or is dead (suspicion.h). */
+void hf_health_suspect(struct hf_health *health, const struct hf_address *host,
+		       enum hf_presence presence, struct hf_ms now);
 /* Sets whether a target is this machine. Its answers do not show that the network works. */
 void hf_health_set_own(struct hf_health *health, uint32_t target, bool is_own, struct hf_ms now);
 /* Notes that clients' packets have just arrived. On a node that is a backend they show that, and

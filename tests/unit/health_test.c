@@ -365,31 +365,6 @@ static void checks_are_timed(void **state)
 	hf_health_delete(h);
 }
 
-static void one_failure_is_enough_where_a_node_has_died(void **state)
-{
-	static const struct hf_health_output calls = { probe, give_up, post, changed };
-	const struct hf_address elsewhere = { { 1 }, 4 };
-	struct hf_ms now = HF_MS(0);
-	int posted = 0;
-	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(100), now);
-
-	(void)state;
-	assert_int_equal(hf_health_configure(h, &all, now), 0);
-	hf_health_suspect(h, &one_member.address, now);
-	assert_true(is_up_after(h, &now, 4)); /* only its syncd has died */
-	hf_health_suspect(h, &elsewhere, now);
-	run_for(h, &now, 1000);
-	hf_health_ended(h, 0, false, "refused", now);
-	assert_true(hf_health_finds_up(hf_health_target(h, 0)));
-	assert_true(is_up_after(h, &now, 2));
-
-	hf_health_suspect(h, &one_member.address, now);
-	run_for(h, &now, 0);
-	hf_health_ended(h, 0, false, "refused", now);
-	assert_false(hf_health_finds_up(hf_health_target(h, 0)));
-	hf_health_delete(h);
-}
-
 static void pass_or_fail(struct hf_health *h, struct hf_ms *now, int times, const char *cause)
 {
 	for (int i = 0; i < times; i++) {
@@ -1020,7 +995,6 @@ int main(void)
 		cmocka_unit_test(verdicts_end_with_the_check),
 		cmocka_unit_test(checks_are_timed),
 		cmocka_unit_test(only_the_backend_itself_calls_a_local_check_passed),
-		cmocka_unit_test(one_failure_is_enough_where_a_node_has_died),
 		cmocka_unit_test(an_overloaded_node_checks_backends_in_turn),
 		cmocka_unit_test(probes_outlast_changes),
 		cmocka_unit_test(a_node_dissents_once_others_had_their_time),

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/plan/presence.h"
+
+#include "lbnode/plan/cluster.h"
+
+static enum hf_presence find_presence(const struct hf_presences *all, uint64_t id)
+{
+	for (uint32_t i = 0; i < all->count; i++)
+		if (all->node[i].id == id)
+			return all->node[i].presence;
+	return HF_PRESENCE_UNKNOWN;
+}
+
+/* syncd tells a dead member from one that has left only at first. */
+static enum hf_presence judge_presence(const struct hf_cluster_member *m, enum hf_presence before)
+{
+	if (!m->gone)
+		return m->ready ? HF_PRESENCE_ALIVE : HF_PRESENCE_SUSPECT;
+	return m->lost || before == HF_PRESENCE_DEAD ? HF_PRESENCE_DEAD : HF_PRESENCE_LEFT;
+}
+
+void hf_presences_update(struct hf_presences *all, const struct hf_cluster_news *news)
+{
+	const struct hf_presences former = *all;
+
+	all->count = 0;
+	for (uint32_t i = 0; news && i < news->member_count; i++) {
+		const struct hf_cluster_member *m = &news->member[i];
+		const enum hf_presence before = find_presence(&former, m->id);
+		const enum hf_presence now = judge_presence(m, before);
+
+		if (m->id == news->self)
+			continue;
+		all->node[all->count++] = (struct hf_node_presence){
+			.id = m->id,
+			.address = m->address,
+			.presence = now,
+			.has_changed = now != before && (before != HF_PRESENCE_UNKNOWN || m->lost),
+		};
+	}
+}

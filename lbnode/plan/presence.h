@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Follows the presence of the other nodes through syncd's reports. No I/O. */
+#ifndef HF_LBNODE_PRESENCE_H
+#define HF_LBNODE_PRESENCE_H
+
+#include "lbnode/bpf/types.h"
+#include "lib/address.h"
+#include "lib/presence.h"
+
+struct hf_node_presence {
+	uint64_t id;
+	struct hf_address address;
+	enum hf_presence presence;
+	bool has_changed; /* with the last news */
+};
+
+/* All zero at first. */
+struct hf_presences {
+	struct hf_node_presence node[HF_MAX_PEERS];
+	uint32_t count;
+};
+
+struct hf_cluster_news;
+
+/* Takes a report of syncd. NULL: syncd is away, so nothing is known. */
+void hf_presences_update(struct hf_presences *all, const struct hf_cluster_news *news);
+
+#endif
