@@ -132,6 +132,7 @@ target_link_libraries(lbnode_lease PUBLIC lbnode_plan holdfast_socket)
 
 # Which virtual next hops this node holds.
 add_library(lbnode_steady STATIC
+    steady/pace.c
     steady/segment.c
     steady/steady.c)
 target_link_libraries(lbnode_steady PUBLIC holdfast PkgConfig::UV)

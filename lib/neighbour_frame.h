@@ -21,6 +21,10 @@
 
 #define HF_NEIGHBOUR_FRAME_MAX 86 /* bytes: Ethernet, IPv6, an advertisement with an option */
 
+/* Switches that inspect ARP usually shut a port at 15 frames a second. For up to this many IPv4
+ * VIPs, frames are spaced out to stay below that. With more, that would delay a takeover. */
+#define HF_PACED_VIPS_MOST 10
+
 enum hf_neighbour_kind {
 	HF_NEIGHBOUR_NOTHING,  /* the frame is none of these */
 	HF_NEIGHBOUR_QUESTION, /* who has the address? */

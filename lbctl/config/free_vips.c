@@ -10,6 +10,7 @@
 #include "lbctl/config/neighbours.h"
 #include "lib/format.h"
 #include "lib/log.h"
+#include "lib/neighbour_frame.h"
 #include "lib/next_hop.h"
 #include "lib/sockaddr.h"
 #include "lib/subnet.h"
@@ -79,23 +80,15 @@ static bool has_owner(const struct pollfd *asked)
 	return asked->revents && err != EHOSTUNREACH;
 }
 
-bool hf_vips_are_free(const struct hf_config *c, const struct hf_cluster *all)
+/* Asks for all of these at once. */
+static bool are_unowned(const struct hf_address *const *vips, uint32_t count)
 {
-	const struct hf_address *vips[HF_CONFIG_ARP_VIPS_MAX];
 	struct pollfd asked[HF_CONFIG_ARP_VIPS_MAX];
 	bool is_claimed[HF_CONFIG_ARP_VIPS_MAX] = { false };
-	uint32_t count = 0;
 	bool are_free = true;
 
-	for (uint32_t i = 0; c->by_arp && i < c->service_count && count < HF_CONFIG_ARP_VIPS_MAX;
-	     i++)
-		if (is_new_on_segment(c, &c->services[i], all)) {
-			vips[count] = &c->services[i].vips.address;
-			asked[count] = (struct pollfd){ ask_for_owner(vips[count]), POLLOUT, 0 };
-			count++;
-		}
-	if (!count)
-		return true;
+	for (uint32_t i = 0; i < count; i++)
+		asked[i] = (struct pollfd){ ask_for_owner(vips[i]), POLLOUT, 0 };
 	poll(asked, count, hf_neighbours_ask(vips, count, ANSWER_MS, is_claimed) ? 0 : ANSWER_MS);
 	for (uint32_t i = 0; i < count; i++) {
 		const bool is_taken = asked[i].fd >= 0 && (is_claimed[i] || has_owner(&asked[i]));
@@ -108,5 +101,22 @@ bool hf_vips_are_free(const struct hf_config *c, const struct hf_cluster *all)
 		are_free &= !is_taken;
 		close(asked[i].fd);
 	}
+	return are_free;
+}
+
+bool hf_vips_are_free(const struct hf_config *c, const struct hf_cluster *all)
+{
+	const struct hf_address *vips[HF_CONFIG_ARP_VIPS_MAX];
+	uint32_t count = 0;
+	bool are_free = true;
+
+	for (uint32_t i = 0; c->by_arp && i < c->service_count && count < HF_CONFIG_ARP_VIPS_MAX;
+	     i++)
+		if (is_new_on_segment(c, &c->services[i], all))
+			vips[count++] = &c->services[i].vips.address;
+	if (count > HF_PACED_VIPS_MOST)
+		return are_unowned(vips, count);
+	for (uint32_t i = 0; i < count; i++)
+		are_free &= are_unowned(&vips[i], 1);
 	return are_free;
 }

@@ -19,8 +19,6 @@
 #include "lib/daemon/preflight.h"
 #include "lib/format.h"
 
-#define GRACE_LEASES 3 /* how long the addresses are kept, in multiples of bgp.lease_time */
-
 /* It exists if the last agent has completed its start. */
 #define STARTED_FILE(instance) HF_FORMAT(HF_RUN_DIRECTORY "/lbnode-%s.started", instance)
 
@@ -36,7 +34,7 @@ int hf_start_grace_begin(struct hf_parts *p)
 	const bool had_started = unlink(STARTED_FILE(p->instance)) == 0;
 
 	if (had_started && (p->config->bgp.steady.next_hops || p->config->by_arp))
-		p->steadying->has_grace = hold_for_leases(p, GRACE_LEASES) > 0;
+		p->steadying->has_grace = hold_for_leases(p, HF_STEADY_GRACE_LIVES) > 0;
 	return 0;
 }
 

@@ -10,6 +10,7 @@
 #include "lbnode/agent/readiness.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/lease/lease_client.h"
+#include "lbnode/plan/presence.h"
 #include "lbnode/routes/netlink.h"
 #include "lib/cleanup.h"
 #include "lib/log.h"
@@ -52,19 +53,33 @@ static void let_address_go(void *context, const struct hf_hop *hop)
 	hold_address(context, hop, HF_MS(0));
 }
 
+/* The first question goes only to the host that has answered last. Nobody else needs to hear it,
+ * and a switch that suppresses ARP would keep a broadcast from that host. */
+static bool goes_to_holder(const struct hf_hop *hop)
+{
+	return hop->is_vip && hop->address.family == 4 && !hop->is_held && hop->silence == 1 &&
+	       hop->rival_at.ms > hop->since.ms;
+}
+
 static void say_on_segment(void *context, enum hf_neighbour_kind kind, const struct hf_hop *hop)
 {
 	const struct hf_steadying *s = context;
 	const struct hf_link *link = hf_network_link(&s->parts->forwarding->network, hop->ifindex);
+	const bool is_for_holder = goes_to_holder(hop);
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
 	size_t length;
 
 	if (!link)
 		return;
-	length = hf_neighbour_write(frame, kind, &hop->address, link->mac);
-	/* Only the holder needs to hear these, and RFC 5227 forbids endless probes to all hosts. */
-	if (kind == HF_NEIGHBOUR_QUESTION && hop->is_watched && hop->silence == 1 &&
-	    hop->address.family == 4)
+	/* RFC 5227 allows probes only before an address is taken, so routine questions are ordinary
+	 * requests. */
+	if (kind == HF_NEIGHBOUR_QUESTION && hop->own.family == 4 &&
+	    (hop->is_held || is_for_holder))
+		length = hf_neighbour_write_request(frame, &hop->address, &hop->own, link->mac,
+						    NULL);
+	else
+		length = hf_neighbour_write(frame, kind, &hop->address, link->mac);
+	if (is_for_holder)
 		memcpy(frame, hop->rival, sizeof(hop->rival));
 	hf_segment_send(&s->segment, hop->ifindex, frame, length);
 }
@@ -117,24 +132,29 @@ static void judge_claimant(const struct hf_steadying *s, struct hf_hop *hop, con
 		hop->rival_kind = kind;
 }
 
-static bool is_of_lost_node(const struct hf_steadying *s, uint32_t ifindex, const uint8_t mac[6])
+/* What gossip says about the node that uses this MAC address for it. */
+static enum hf_presence find_presence_at(const struct hf_steadying *s, uint32_t ifindex,
+					 const uint8_t mac[6])
 {
-	for (uint32_t i = 0; i < s->lost_count; i++) {
-		const struct hf_neighbour *node =
-			hf_network_neighbour(&s->parts->forwarding->network, ifindex, &s->lost[i]);
+	const struct hf_network *network = &s->parts->forwarding->network;
+	enum hf_presence presence = HF_PRESENCE_UNKNOWN;
 
-		if (node && memcmp(node->mac, mac, sizeof(node->mac)) == 0)
-			return true;
+	for (uint32_t i = 0; i < network->neighbour_count && presence == HF_PRESENCE_UNKNOWN; i++) {
+		const struct hf_neighbour *n = &network->neighbours[i];
+
+		if (n->ifindex == ifindex && memcmp(n->mac, mac, sizeof(n->mac)) == 0)
+			presence = hf_presences_at(s->parts->presences, &n->address);
 	}
-	return false;
+	return presence;
 }
 
-void hf_steadying_note_lost(struct hf_steadying *s, const struct hf_cluster_news *news)
+void hf_steadying_follow_nodes(struct hf_steadying *s)
 {
-	s->lost_count = 0;
-	for (uint32_t i = 0; i < news->member_count; i++)
-		if (news->member[i].lost)
-			s->lost[s->lost_count++] = news->member[i].address;
+	for (struct hf_hop *hop = s->steady.hop; hop < s->steady.hop + s->steady.count; hop++)
+		if (hop->is_vip && !hop->is_held && hop->rival_at.ms)
+			hf_steady_set_presence(hop, find_presence_at(s, hop->ifindex, hop->rival),
+					       hf_now());
+	hf_steadying_share(s);
 }
 
 static void hear_neighbour(void *context, enum hf_neighbour_kind kind, bool is_unicast,
@@ -142,10 +162,14 @@ static void hear_neighbour(void *context, enum hf_neighbour_kind kind, bool is_u
 {
 	struct hf_steadying *s = context;
 	struct hf_hop *hop = hf_steady_find(&s->steady, address);
+	enum hf_presence presence = HF_PRESENCE_UNKNOWN;
 
-	if (kind == HF_NEIGHBOUR_CLAIM && hop && hop->is_vip && hop->ifindex == ifindex)
+	if (kind == HF_NEIGHBOUR_CLAIM && hop && hop->is_vip && hop->ifindex == ifindex) {
 		judge_claimant(s, hop, mac);
-	if (kind == HF_NEIGHBOUR_CLAIM && is_unicast && is_of_lost_node(s, ifindex, mac))
+		presence = find_presence_at(s, ifindex, mac);
+		hf_steady_set_presence(hop, presence, hf_now());
+	}
+	if (is_unicast && (presence == HF_PRESENCE_DEAD || presence == HF_PRESENCE_LEFT))
 		hf_steady_hear_lost(&s->steady, ifindex, address, mac, hf_now());
 	else
 		hf_steady_hear(&s->steady, kind, ifindex, address, mac, hf_now());
@@ -243,6 +267,18 @@ static bool precedes_own_address(const struct ifaddrs *all, const struct ifaddrs
 	return false;
 }
 
+static struct hf_address find_own_address(const struct ifaddrs *all, const struct hf_hop *hop)
+{
+	const struct hf_prefix prefix = hf_prefix_of_host(&hop->address);
+	char interface[IF_NAMESIZE];
+	struct hf_address own;
+
+	if (hf_subnet_search(all, &prefix, interface, &own) == 0 &&
+	    if_nametoindex(interface) == hop->ifindex)
+		return own;
+	return (struct hf_address){ .family = 0 };
+}
+
 /* Finds the hops' interfaces, and compares their addresses with what is held. `is_gone`: an address
  * has been removed. This comes before they are renewed, which would hide that. */
 static void place_hops(struct hf_steadying *s, bool is_gone)
@@ -257,6 +293,7 @@ static void place_hops(struct hf_steadying *s, bool is_gone)
 		const struct hf_link *link;
 
 		hf_steady_place(&s->steady, hop, find_segment(s, all, hop), hf_now());
+		hop->own = find_own_address(all, hop);
 		link = hf_network_link(&s->parts->forwarding->network, hop->ifindex);
 		if (link)
 			hf_steady_set_mac(hop, link->mac, hf_now());

@@ -9,7 +9,6 @@
 #include "lbnode/steady/segment.h"
 #include "lbnode/steady/steady.h"
 
-struct hf_cluster_news;
 struct hf_lease_vip;
 struct hf_netlink_news;
 struct hf_parts;
@@ -26,8 +25,6 @@ struct hf_steadying {
 	bool has_grace;	      /* addresses outlast the lease, for the start (start_grace.c) */
 	bool knows_cards;     /* no link has changed since they were counted */
 	uint32_t other_cards; /* lib/other_cards.h */
-	struct hf_address lost[HF_MAX_PEERS]; /* nodes that have just fallen silent */
-	uint32_t lost_count;
 	struct hf_steady steady;
 	struct hf_direct direct; /* it shares the segment's socket */
 };
@@ -36,8 +33,8 @@ struct hf_steadying {
  * addresses. */
 bool hf_steadying_is_over(const struct hf_steadying *steadying);
 
-/* To be called with each report of syncd. */
-void hf_steadying_note_lost(struct hf_steadying *steadying, const struct hf_cluster_news *news);
+/* To be called with each report of syncd, and when syncd has gone. */
+void hf_steadying_follow_nodes(struct hf_steadying *steadying);
 
 /* Opens sockets, before rights are dropped; without them no address is held. */
 int hf_steadying_open(struct hf_parts *parts);

@@ -21,7 +21,7 @@ static void on_syncd_connected(void *context, bool connected)
 	if (!connected) {
 		hf_lease_client_set_speakers(p->lease, NULL);
 		hf_presences_update(p->presences, NULL);
-		hf_steadying_share(p->steadying);
+		hf_steadying_follow_nodes(p->steadying);
 	}
 	hf_health_set_connected(p->health, connected, hf_now());
 	hf_checking_settle(p->checking);
@@ -70,8 +70,7 @@ static void on_cluster(void *context, const struct hf_cluster_news *news)
 	hf_lease_client_set_speakers(p->lease, news);
 	hf_vip_probes_set_cluster(p->vip_probes, news);
 	hf_presences_update(p->presences, news);
-	hf_steadying_note_lost(p->steadying, news);
-	hf_steadying_share(p->steadying);
+	hf_steadying_follow_nodes(p->steadying);
 	suspect_backends(p);
 	hf_checking_settle(p->checking);
 }

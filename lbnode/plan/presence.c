@@ -39,3 +39,12 @@ void hf_presences_update(struct hf_presences *all, const struct hf_cluster_news 
 		};
 	}
 }
+
+/* syncd lists living members first. */
+enum hf_presence hf_presences_at(const struct hf_presences *all, const struct hf_address *address)
+{
+	for (uint32_t i = 0; i < all->count; i++)
+		if (hf_address_equal(&all->node[i].address, address))
+			return all->node[i].presence;
+	return HF_PRESENCE_UNKNOWN;
+}

@@ -25,4 +25,7 @@ struct hf_cluster_news;
 /* Takes a report of syncd. NULL: syncd is away, so nothing is known. */
 void hf_presences_update(struct hf_presences *all, const struct hf_cluster_news *news);
 
+/* Of the node with this address. If a living one has replaced another there, that one counts. */
+enum hf_presence hf_presences_at(const struct hf_presences *all, const struct hf_address *address);
+
 #endif

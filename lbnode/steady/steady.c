@@ -11,8 +11,9 @@
 /* The time between two questions. An answer takes less than a millisecond. The node that is next in
  * line asks more rarely, so that the right node can take the next hop first, and the segment
  * carries fewer frames. */
-#define OWN_ASK	  HF_MS(100)
-#define SPARE_ASK HF_MS(2000)
+#define OWN_ASK	   HF_MS(100)
+#define SPARE_ASK  HF_MS(2000)
+#define MISSED_ASK HF_MS(60) /* if gossip misses the holder, too */
 /* The time from an answer to the next question. The holder may not know yet that the next hop is
  * another node's, or it may not be one of the nodes. */
 #define ANSWERED HF_MS(300)
@@ -20,10 +21,10 @@
  * than one question in this time. */
 #define VIP_GAP		HF_MS(10)
 #define HURRIED_ANSWERS 10
-/* The node that is next in line for VIPs does not wait for gossip to notice a death. It watches one
- * VIP of each holder, and asks for the others only if that one is silent. Switches that inspect ARP
- * usually shut a port at 15 frames a second, so these are the least times between its questions,
- * and between those of the nodes further back. */
+/* The node that is next in line for VIPs watches one VIP of each holder, and asks for the others
+ * only if that one is silent. It asks often only if gossip does not watch the holder on this
+ * segment, or misses it. These are the least times between its questions then, and between those of
+ * the nodes further back. */
 #define WATCH_GAP   HF_MS(150)
 #define FOREIGN_GAP HF_MS(250)
 /* The time that the node at a dead one's MAC address has to announce a VIP. */
@@ -57,6 +58,20 @@ static void log_move(const struct hf_hop *hop, const char *what, const char *why
 		hf_debug("%s next hop %s: %s", what, HF_ADDRESS(&hop->address), why);
 }
 
+static bool is_paced(const struct hf_steady *s, const struct hf_hop *hop)
+{
+	return hop->is_vip && hop->address.family == 4 && s->ipv4_vip_count <= HF_PACED_VIPS_MOST;
+}
+
+static void say(struct hf_steady *s, enum hf_neighbour_kind kind, struct hf_hop *hop,
+		struct hf_ms now)
+{
+	if (is_paced(s, hop))
+		hf_pace_count(&s->pace, now);
+	hop->slot.ms = 0;
+	s->output->say(s->context, kind, hop);
+}
+
 static void let_go(struct hf_steady *s, struct hf_hop *hop, const char *why, struct hf_ms now)
 {
 	log_move(hop, "released", why);
@@ -88,6 +103,14 @@ void hf_steady_set_mac(struct hf_hop *hop, const uint8_t mac[6], struct hf_ms no
 	memcpy(hop->mac, mac, 6);
 }
 
+void hf_steady_set_presence(struct hf_hop *hop, enum hf_presence presence, struct hf_ms now)
+{
+	if (hop->is_watched && !hop->silence && hop->rival_presence == HF_PRESENCE_ALIVE &&
+	    presence != HF_PRESENCE_ALIVE)
+		hop->due = now;
+	hop->rival_presence = presence;
+}
+
 static void add_hop(struct hf_steady *s, struct hf_steady *former, struct hf_address address,
 		    bool is_vip, struct hf_ms now)
 {
@@ -96,6 +119,7 @@ static void add_hop(struct hf_steady *s, struct hf_steady *former, struct hf_add
 
 	s->hop[s->count] = known ? *known : new;
 	s->hop[s->count++].is_vip = is_vip;
+	s->ipv4_vip_count += is_vip && address.family == 4;
 }
 
 void hf_steady_configure(struct hf_steady *s, const struct hf_config_steady *config,
@@ -108,7 +132,7 @@ void hf_steady_configure(struct hf_steady *s, const struct hf_config_steady *con
 	s->life = life;
 	s->each = config->next_hops;
 	s->vip_count = vip_count;
-	s->count = 0;
+	s->count = s->ipv4_vip_count = 0;
 	for (int p = 0; p < 2; p++)
 		for (uint32_t i = 0; prefixes[p]->address.family && i < s->each; i++)
 			add_hop(s, &former, hf_prefix_address(prefixes[p], i), false, now);
@@ -208,20 +232,43 @@ static bool has_same_holder(const struct hf_hop *a, const struct hf_hop *b)
 	       memcmp(a->rival, b->rival, sizeof(a->rival)) == 0;
 }
 
+/* Whether the VIP is at the node that should have it, and gossip would notice that node's death. */
+static bool is_in_safe_hands(const struct hf_hop *hop)
+{
+	return hop->rival_presence == HF_PRESENCE_ALIVE && !is_to_stay(hop);
+}
+
+static bool has_missed_holder(const struct hf_hop *hop)
+{
+	return hop->is_vip && !hop->is_held && hf_presence_is_missed(hop->rival_presence);
+}
+
+static bool is_watched_by_other(const struct hf_steady *s, const struct hf_hop *hop)
+{
+	for (const struct hf_hop *other = s->hop; other < s->hop + s->count; other++)
+		if (other->is_watched && has_same_holder(other, hop))
+			return true;
+	return false;
+}
+
 /* Decides whether the VIP is the watched one of its holder. Returns the time until the next
  * question for it. */
 static int64_t watch(const struct hf_steady *s, struct hf_hop *hop)
 {
-	int64_t holders = 1;
+	int64_t holders = 0;
 
-	hop->is_watched = false;
-	for (const struct hf_hop *other = s->hop; other < s->hop + s->count; other++) {
-		if (other->is_watched && has_same_holder(other, hop))
-			return MAX(CHECK.ms, s->vip_count * 2 * FOREIGN_GAP.ms);
+	hop->is_watched = !is_watched_by_other(s, hop);
+	if (!hop->is_watched)
+		return MAX(CHECK.ms, s->vip_count * 2 * FOREIGN_GAP.ms);
+	for (const struct hf_hop *other = s->hop; other < s->hop + s->count; other++)
 		holders += other->is_watched && !other->is_held;
-	}
-	hop->is_watched = true;
-	return MAX(ANSWERED.ms, holders * WATCH_GAP.ms);
+	return MAX(is_in_safe_hands(hop) ? SPARE_ASK.ms : ANSWERED.ms, holders * WATCH_GAP.ms);
+}
+
+/* The same time for a node that is further back. */
+static int64_t find_foreign_gap(const struct hf_steady *s, const struct hf_hop *hop)
+{
+	return MAX(is_in_safe_hands(hop) ? CHECK.ms : SPARE_ASK.ms, s->vip_count * FOREIGN_GAP.ms);
 }
 
 /* Another host has the address, or is about to take it. */
@@ -232,12 +279,12 @@ static void hear_claim(const struct hf_steady *s, struct hf_hop *hop, const uint
 	hop->rival_at = now;
 	memcpy(hop->rival, mac, 6);
 	if (!hop->is_held && hop->role == HF_HOP_OWN &&
-	    (!hop->is_vip || hop->doubted.ms || hop->answers++ < HURRIED_ANSWERS)) {
+	    (!hop->is_vip || hop->doubted.ms ||
+	     (!has_missed_holder(hop) && hop->answers++ < HURRIED_ANSWERS))) {
 		hop->due = HF_MS(now.ms + MAX(ANSWERED.ms, s->vip_count * VIP_GAP.ms));
 	} else if (!hop->is_held && hop->is_vip) {
-		hop->due.ms = now.ms + (is_eager(s, hop)
-						? watch(s, hop)
-						: MAX(SPARE_ASK.ms, s->vip_count * FOREIGN_GAP.ms));
+		hop->due.ms =
+			now.ms + (is_eager(s, hop) ? watch(s, hop) : find_foreign_gap(s, hop));
 	} else if (hop->is_held && hop->announced >= ANNOUNCEMENTS) {
 		/* Announce it once more, after a moment in which the other host may give it up. */
 		hop->announced = ANNOUNCEMENTS - 1;
@@ -263,16 +310,23 @@ void hf_steady_hear(struct hf_steady *s, enum hf_neighbour_kind kind, uint32_t i
 		let_go(s, hop, "it moves to another node", now);
 		hop->due = HF_MS(now.ms + SPARE_ASK.ms);
 		if (kind == HF_NEIGHBOUR_WISH)
-			s->output->say(s->context, HF_NEIGHBOUR_RELEASE, hop);
+			say(s, HF_NEIGHBOUR_RELEASE, hop, now);
 	}
 	/* The other node may take this one for dead, and distrust its kernel's answer. */
 	if (kind == HF_NEIGHBOUR_WISH && hop->is_held && hop->is_vip)
-		s->output->say(s->context, HF_NEIGHBOUR_CLAIM, hop);
+		say(s, HF_NEIGHBOUR_CLAIM, hop, now);
 	/* A switch that answers from its cache also tells a holder its own MAC address. */
 	if (kind != HF_NEIGHBOUR_CLAIM || memcmp(mac, hop->mac, sizeof(hop->mac)) == 0)
 		return;
 	hop->doubted.ms = 0;
 	hear_claim(s, hop, mac, now);
+}
+
+/* A node that has left may be restarting all its daemons, and only its kernel answers meanwhile. */
+static int64_t find_proof_time(const struct hf_steady *s, const struct hf_hop *hop)
+{
+	return hop->rival_presence == HF_PRESENCE_LEFT ? (HF_STEADY_GRACE_LIVES + 1) * s->life.ms
+						       : PROOF.ms;
 }
 
 void hf_steady_hear_lost(struct hf_steady *s, uint32_t ifindex, const struct hf_address *address,
@@ -286,7 +340,7 @@ void hf_steady_hear_lost(struct hf_steady *s, uint32_t ifindex, const struct hf_
 	}
 	if (!hop->doubted.ms)
 		hop->doubted = now;
-	if (hop->ifindex == ifindex && now.ms - hop->doubted.ms < PROOF.ms)
+	if (hop->ifindex == ifindex && now.ms - hop->doubted.ms < find_proof_time(s, hop))
 		hear_claim(s, hop, mac, now);
 }
 
@@ -299,6 +353,7 @@ static void take(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
 	if (hf_hop_is_given_up(hop))
 		return;
 	hop->rival_kind = HF_CLAIMANT_UNKNOWN;
+	hop->rival_presence = HF_PRESENCE_UNKNOWN;
 	hop->doubted.ms = 0;
 	hop->is_watched = false;
 	err = s->output->hold(s->context, hop, s->life);
@@ -312,21 +367,73 @@ static void take(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
 	hop->is_held = true;
 	hop->since = now;
 	hop->announced = 1;
-	s->output->say(s->context, HF_NEIGHBOUR_CLAIM, hop);
+	say(s, HF_NEIGHBOUR_CLAIM, hop, now);
 }
 
-/* The watched VIP has not answered, which counts for its holder's others, too. */
-static void ask_for_others(struct hf_steady *s, const struct hf_hop *watched, struct hf_ms now)
+/* The VIP has not answered, which counts for its holder's others, too. */
+static void share_silence(struct hf_steady *s, const struct hf_hop *silent, struct hf_ms now)
 {
 	for (struct hf_hop *hop = s->hop; hop < s->hop + s->count; hop++)
-		if (has_same_holder(hop, watched) && is_eager(s, hop) && !hop->silence) {
-			hop->silence = 1;
+		if (has_same_holder(hop, silent) && is_eager(s, hop) &&
+		    hop->silence < silent->silence) {
+			hop->silence = silent->silence;
 			hop->due = now;
 		}
 }
 
+/* If gossip misses the holder, the questions for one VIP decide for all. Any other host may have
+ * given up just this one, so the rest are asked for as well. */
+static bool speaks_for_others(const struct hf_hop *hop)
+{
+	return has_missed_holder(hop) ? hop->silence >= SILENCE
+				      : hop->is_watched && hop->silence == 1;
+}
+
+static bool is_in_question(const struct hf_steady *s, const struct hf_hop *hop)
+{
+	return is_eager(s, hop) && (hop->silence || (hop->doubted.ms && hop->role == HF_HOP_OWN));
+}
+
+static bool is_decided_by_other(const struct hf_steady *s, const struct hf_hop *hop)
+{
+	if (!has_missed_holder(hop) || !is_eager(s, hop) || is_in_question(s, hop))
+		return false;
+	for (const struct hf_hop *other = s->hop; other < s->hop + s->count; other++)
+		if (has_same_holder(other, hop) && is_in_question(s, other))
+			return true;
+	return false;
+}
+
+/* Whether clients may be waiting for the hop's next frame. */
+static bool is_urgent(const struct hf_steady *s, const struct hf_hop *hop)
+{
+	if (hop->is_held)
+		return !hop->announced;
+	if (!is_eager(s, hop))
+		return false;
+	if (!hop->rival_at.ms && is_to_stay(hop))
+		return true;
+	return is_in_question(s, hop) || (hop->is_watched && !is_in_safe_hands(hop)) ||
+	       (has_missed_holder(hop) && !is_watched_by_other(s, hop));
+}
+
+/* Returns when the frame that is due for the hop may be sent. */
+static struct hf_ms schedule_frame(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
+{
+	if (is_decided_by_other(s, hop))
+		return HF_MS(now.ms + ANSWERED.ms);
+	if (!is_paced(s, hop))
+		return now;
+	if (is_urgent(s, hop))
+		return hf_pace_find_room(&s->pace, now);
+	if (!hop->slot.ms)
+		hop->slot = hf_pace_reserve(&s->pace, now);
+	return hf_pace_find_room(&s->pace, HF_MS(MAX(hop->slot.ms, now.ms)));
+}
+
 static void ask(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
 {
+	const struct hf_ms soon = has_missed_holder(hop) ? MISSED_ASK : OWN_ASK;
 	bool is_own = hop->role == HF_HOP_OWN;
 
 	if (hop->silence >= SILENCE) {
@@ -334,8 +441,8 @@ static void ask(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
 		return;
 	}
 	hop->silence++;
-	hop->due = HF_MS(now.ms + (is_eager(s, hop) ? OWN_ASK.ms : SPARE_ASK.ms));
-	s->output->say(s->context, is_own ? HF_NEIGHBOUR_WISH : HF_NEIGHBOUR_QUESTION, hop);
+	hop->due = HF_MS(now.ms + (is_eager(s, hop) ? soon.ms : SPARE_ASK.ms));
+	say(s, is_own ? HF_NEIGHBOUR_WISH : HF_NEIGHBOUR_QUESTION, hop, now);
 }
 
 /* Looks for other hosts with the address. A holder that should not keep it announces it instead of
@@ -344,11 +451,10 @@ static void ask(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
 static void look_after(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
 {
 	if (hop->announced < ANNOUNCEMENTS) {
-		s->output->say(s->context, HF_NEIGHBOUR_CLAIM, hop);
+		say(s, HF_NEIGHBOUR_CLAIM, hop, now);
 		hop->due = HF_MS(now.ms + (ANNOUNCE.ms << hop->announced++));
 	} else {
-		s->output->say(s->context,
-			       is_to_stay(hop) ? HF_NEIGHBOUR_QUESTION : HF_NEIGHBOUR_CLAIM, hop);
+		say(s, is_to_stay(hop) ? HF_NEIGHBOUR_QUESTION : HF_NEIGHBOUR_CLAIM, hop, now);
 		hop->due = HF_MS(now.ms + CHECK.ms);
 	}
 }
@@ -403,8 +509,8 @@ struct hf_ms hf_steady_turn(struct hf_steady *s, struct hf_ms now)
 	if (!s->count)
 		return HF_MS(HF_NEVER);
 	for (const struct hf_hop *hop = s->hop; hop < s->hop + s->count; hop++)
-		if (hop->is_watched && hop->silence == 1 && now.ms >= hop->due.ms)
-			ask_for_others(s, hop, now);
+		if (speaks_for_others(hop) && now.ms >= hop->due.ms)
+			share_silence(s, hop, now);
 	if (now.ms >= s->renewed.ms + s->life.ms / RENEWALS)
 		renew_held(s, now);
 	next.ms = s->renewed.ms + s->life.ms / RENEWALS;
@@ -414,6 +520,8 @@ struct hf_ms hf_steady_turn(struct hf_steady *s, struct hf_ms now)
 		/* Those that should have a VIP may not be on its segment. */
 		if (!hop->ifindex || (!hop->is_held && hop->role == HF_HOP_FOREIGN && !hop->is_vip))
 			continue;
+		if (now.ms >= hop->due.ms)
+			hop->due = schedule_frame(s, hop, now);
 		if (now.ms >= hop->due.ms && hop->is_held)
 			look_after(s, hop, now);
 		else if (now.ms >= hop->due.ms)

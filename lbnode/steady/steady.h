@@ -24,8 +24,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lbnode/steady/pace.h"
 #include "lib/neighbour_frame.h"
 #include "lib/config/config.h"
+#include "lib/presence.h"
 #include "lib/speakers.h"
 #include "lib/time.h"
 
@@ -33,6 +35,8 @@
 #define HF_STEADY_HANDOVER_S 8 /* time for others to take what a node without an agent gives up */
 
 #define HF_STEADY_VIP_HANDOVER_S 3 /* the same for a VIP, which another node asks for often */
+
+#define HF_STEADY_GRACE_LIVES 3 /* for so many lives, an agent that starts keeps the addresses */
 
 enum hf_hop_role {
 	HF_HOP_FOREIGN, /* another node should have it */
@@ -51,14 +55,17 @@ struct hf_hop {
 	uint32_t silence;   /* questions in a row that nobody has answered */
 	uint32_t announced; /* how often, since this node took it */
 	struct hf_ms due;   /* of the next question or announcement */
+	struct hf_ms slot;  /* that is reserved for it (pace.h); 0: none is */
 	uint32_t answers;   /* of other hosts, since its role has changed */
 	bool is_watched;    /* for all VIPs that have the same holder */
 	struct hf_ms
 		doubted;  /* since when only a dead node's MAC address has answered; 0: not so */
 	uint8_t rival[6]; /* the last other host that claimed it, */
-	struct hf_ms rival_at; /* and when; 0: none did */
+	struct hf_ms rival_at;		 /* and when; 0: none did */
+	enum hf_presence rival_presence; /* if that host is a node that gossips on this segment */
 	/* The caller sets these: */
-	bool is_leaving; /* a VIP whose services only drain */
+	struct hf_address own; /* this host's in the hop's subnet; family 0: it has none */
+	bool is_leaving;       /* a VIP whose services only drain */
 	enum hf_claimant rival_kind;
 };
 
@@ -90,6 +97,8 @@ struct hf_steady {
 	struct hf_hop hop[HF_STEADY_HOPS_MAX];
 	uint32_t count, each; /* of all, and of the next hops of each family */
 	uint32_t vip_count;   /* they come last */
+	uint32_t ipv4_vip_count;
+	struct hf_pace pace;
 	bool can_serve;
 	struct hf_ms life;    /* of an address that is not renewed */
 	struct hf_ms renewed; /* when all held addresses were last renewed */
@@ -116,6 +125,10 @@ void hf_steady_place(struct hf_steady *steady, struct hf_hop *hop, uint32_t ifin
 /* Sets the MAC address of the hop's interface. If it has changed, a held hop is announced again. */
 void hf_steady_set_mac(struct hf_hop *hop, const uint8_t mac[6], struct hf_ms now);
 
+/* Sets what gossip says about the hop's rival. To be called when that changes, and before each of
+ * its claims is taken. */
+void hf_steady_set_presence(struct hf_hop *hop, enum hf_presence presence, struct hf_ms now);
+
 /* Shares the hops among the speakers. If this node's id is 0, nothing is known of others. It then
  * takes VIPs that nobody holds at once if it `can_serve`, and otherwise after some seconds. */
 void hf_steady_share(struct hf_steady *steady, const struct hf_speakers *speakers, bool can_serve,
@@ -125,8 +138,9 @@ void hf_steady_share(struct hf_steady *steady, const struct hf_speakers *speaker
 void hf_steady_hear(struct hf_steady *steady, enum hf_neighbour_kind kind, uint32_t ifindex,
 		    const struct hf_address *address, const uint8_t mac[6], struct hf_ms now);
 
-/* Takes an answer with the MAC address of a node that gossip has lost. A switch may have sent it
- * from its cache. So for a VIP it counts only until a living holder could have announced that. */
+/* Takes an answer with the MAC address of a node that is dead or has left. A switch may have sent
+ * it from its cache. So for a VIP it counts only until a living holder could have announced that.
+ */
 void hf_steady_hear_lost(struct hf_steady *steady, uint32_t ifindex,
 			 const struct hf_address *address, const uint8_t mac[6], struct hf_ms now);
 
