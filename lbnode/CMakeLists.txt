@@ -198,6 +198,7 @@ add_library(lbnode_agent STATIC
     agent/listed_vips.c
     agent/node_addresses.c
     agent/node_metrics.c
+    agent/node_tunnels.c
     agent/notice_turn.c
     agent/old_host.c
     agent/own_backend.c

@@ -57,6 +57,18 @@ const struct hf_node *hf_cluster_node(const struct hf_cluster *c, const char *na
 	return NULL;
 }
 
+const struct hf_node *hf_cluster_node_at(const struct hf_cluster *cluster, const char *address)
+{
+	struct hf_address wanted;
+
+	if (hf_address_parse(address, &wanted) < 0)
+		return NULL;
+	HF_EACH_NODE (n, cluster)
+		if (hf_address_equal(&n->address, &wanted))
+			return n;
+	return NULL;
+}
+
 const struct hf_node *hf_cluster_local(const struct hf_cluster *c)
 {
 	HF_EACH_NODE (n, c)

@@ -98,6 +98,8 @@ static inline void hf_cluster_free_at(struct hf_cluster **cluster)
 bool hf_node_is_meant(const struct hf_node *node, const char *name);
 /* Returns NULL if there is no such node. */
 const struct hf_node *hf_cluster_node(const struct hf_cluster *cluster, const char *name);
+/* Returns the node that gossips by this address, or NULL. */
+const struct hf_node *hf_cluster_node_at(const struct hf_cluster *cluster, const char *address);
 /* Returns this node, or NULL if only another one was asked. */
 const struct hf_node *hf_cluster_local(const struct hf_cluster *cluster);
 

@@ -184,6 +184,7 @@ static void warn_of_far_backends(const struct hf_config_pool *pool)
 {
 	for (uint32_t i = 0; i < pool->backend_count; i++)
 		if (hf_config_kind(pool, &pool->backends[i]) == HF_CONFIG_DIRECT &&
+		    !hf_next_hop_is_local(&pool->backends[i].address) &&
 		    !hf_next_hop_is_neighbour(&pool->backends[i].address))
 			hf_warning("pool %s: %s " HF_OFF_LINK ". " HF_OFF_LINK_REMEDY, pool->name,
 				   pool->backends[i].name);

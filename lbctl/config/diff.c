@@ -247,6 +247,8 @@ static void diff_backend(struct hf_changes *changes, const struct hf_cluster *c,
 	char address[HF_ADDRESS_TEXT];
 
 	hf_address_format(&next->address, address);
+	if (hf_config_kind(pool, next) == HF_CONFIG_DIRECT && hf_cluster_node_at(c, address))
+		tunnel = hf_config_encapsulation_name(hf_config_tunnel(pool));
 	if (!now)
 		hf_change_add(changes, "backend", 0, "+ %s/%s at %s, weight %u", pool->name,
 			      next->name, address, next->weight);

@@ -48,7 +48,8 @@ static void look_at_path(struct hf_findings *findings, const struct hf_config_po
 		hf_finding_add(findings, HF_HEALTH_BAD, about,
 			       HF_FORMAT("ip route get %s", HF_ADDRESS(&backend->address)),
 			       "there is no route to it");
-	else if (is_direct && !hf_next_hop_is_neighbour(&backend->address))
+	else if (is_direct && !hf_next_hop_is_local(&backend->address) &&
+		 !hf_next_hop_is_neighbour(&backend->address))
 		hf_finding_add(findings, HF_HEALTH_BAD, about, HF_OFF_LINK_REMEDY,
 			       "it " HF_OFF_LINK);
 	else if (is_direct)

@@ -276,8 +276,8 @@ static bool are_all_nodes(const struct hf_import *import, const struct hf_virtua
 	return true;
 }
 
-/* A node can't reach itself by direct routing. Nothing says which other real servers are directors,
- * too, so all get tunnels. Returns whether this host is such a director. */
+/* Nodes give each other tunnels by themselves. But `lbctl replace` needs them before the other
+ * director has joined, so it gives them to the whole pool. Returns whether it has. */
 static bool fit_own_director(struct hf_import *import, struct hf_virtual_server *server)
 {
 	const struct hf_real_server *own = NULL;
@@ -290,21 +290,20 @@ static bool fit_own_director(struct hf_import *import, struct hf_virtual_server 
 	if (!own)
 		return false;
 	hf_address_format(&own->address, text);
-	if (import->is_replacing && are_all_nodes(import, server))
+	if (!import->is_replacing) {
+		HF_CHANGE(import, own->method.place,
+			  "DR: %s is this host; servers that become nodes get tunnels, so install "
+			  "holdfast-host on them",
+			  text);
+		return false;
+	}
+	if (are_all_nodes(import, server))
 		HF_CHANGE(import, own->method.place,
 			  "DR: %s is this host, so the pool gets tunnels", text);
-	else if (import->is_replacing)
+	else
 		HF_LOSE(import, own->method.place,
 			"DR: %s is this host, so the pool gets tunnels; name the other director "
 			"by `--backend ADDRESS`, and run `lbhost enable` on any other real server",
-			text);
-	else
-		HF_LOSE(import, own->method.place,
-			"DR: %s is this host, so the pool gets tunnels; install holdfast-host on "
-			"all its "
-			"servers, take the VIP off their lo, and run `lbhost enable` on those that "
-			"are not "
-			"nodes",
 			text);
 	server->has_this_host = true;
 	server->method = (struct hf_forwarding_method){ .kind = HF_FORWARD_IPIP };

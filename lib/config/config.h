@@ -188,6 +188,12 @@ static inline enum hf_config_encapsulation hf_config_kind(const struct hf_config
 							   : backend->encapsulation;
 }
 
+/* For a backend that is a node, and so can't have direct routing. */
+static inline enum hf_config_encapsulation hf_config_tunnel(const struct hf_config_pool *pool)
+{
+	return pool->encapsulation == HF_CONFIG_GUE ? HF_CONFIG_GUE : HF_CONFIG_IPIP;
+}
+
 struct hf_config_service {
 	struct hf_prefix vips;	  /* a single address, or all of a prefix */
 	uint16_t port, last_port; /* host order; 0 to 65535: all, or the protocol has none */
