@@ -17,10 +17,10 @@ struct hf_ms hf_pace_find_room(const struct hf_pace *pace, struct hf_ms now)
 	return HF_MS(MAX(pace->free_at[pace->oldest].ms, now.ms));
 }
 
-struct hf_ms hf_pace_reserve(struct hf_pace *pace, struct hf_ms now)
+struct hf_ms hf_pace_reserve(struct hf_pace *pace, bool is_costly, struct hf_ms now)
 {
 	const struct hf_ms slot = HF_MS(MAX(pace->next_slot.ms, now.ms));
 
-	pace->next_slot.ms = slot.ms + SLOT_MS;
+	pace->next_slot.ms = slot.ms + (is_costly ? WINDOW_MS : SLOT_MS);
 	return slot;
 }

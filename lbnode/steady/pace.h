@@ -8,6 +8,8 @@
 #ifndef HF_LBNODE_STEADY_PACE_H
 #define HF_LBNODE_STEADY_PACE_H
 
+#include <stdbool.h>
+
 #include "lib/time.h"
 
 #define HF_PACE_FRAMES 10
@@ -26,7 +28,8 @@ void hf_pace_count(struct hf_pace *pace, struct hf_ms now);
 /* Returns when there is room for the next frame; `now` at the earliest. */
 struct hf_ms hf_pace_find_room(const struct hf_pace *pace, struct hf_ms now);
 
-/* Reserves a time for a frame that can wait, and returns it. */
-struct hf_ms hf_pace_reserve(struct hf_pace *pace, struct hf_ms now);
+/* Reserves a time for a frame that can wait, and returns it. One that `is_costly` gets a second
+ * to itself. */
+struct hf_ms hf_pace_reserve(struct hf_pace *pace, bool is_costly, struct hf_ms now);
 
 #endif

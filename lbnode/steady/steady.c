@@ -426,8 +426,9 @@ static struct hf_ms schedule_frame(struct hf_steady *s, struct hf_hop *hop, stru
 		return now;
 	if (is_urgent(s, hop))
 		return hf_pace_find_room(&s->pace, now);
+	/* A holder that gossip misses is being watched already, and answers each wish twice. */
 	if (!hop->slot.ms)
-		hop->slot = hf_pace_reserve(&s->pace, now);
+		hop->slot = hf_pace_reserve(&s->pace, has_missed_holder(hop), now);
 	return hf_pace_find_room(&s->pace, HF_MS(MAX(hop->slot.ms, now.ms)));
 }
 
