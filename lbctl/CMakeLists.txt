@@ -131,12 +131,14 @@ target_link_libraries(lbctl_import PUBLIC lbctl_asking PRIVATE holdfast_next_hop
 
 # How a host becomes a node. handshake.c and takeover_rules.c do no I/O.
 add_library(lbctl_setup STATIC
+    setup/firewall.c
     setup/handshake.c
     setup/hook.c
     setup/host.c
     setup/init.c
     setup/invite.c
     setup/join.c
+    setup/progress.c
     setup/replace.c
     setup/takeover.c
     setup/takeover_rules.c

@@ -5,8 +5,13 @@
  * that depends on both pairs and on the token, so it proves the same, and a token that becomes
  * known later does not open it.
  *
- * The reply has the key file, a 0 byte and the configuration. If other users may not read that,
- * another 0 byte and the word "private" follow, which older releases ignore.
+ * The reply has these parts, with a 0 byte between them. Older releases send and read fewer.
+ *
+ *  1. the key file;
+ *  2. the configuration;
+ *  3. "private" if other users may not read that;
+ *  4. "replace" if the inviter waits in `lbctl replace`;
+ *  5. the new node's ports that the inviter finds closed, as text for the operator.
  */
 #ifndef HF_LBCTL_HANDSHAKE_H
 #define HF_LBCTL_HANDSHAKE_H

@@ -176,7 +176,7 @@ int hf_command_init(const struct hf_context *c)
 							c->word_count &&
 								hf_file_is_private(c->words[0]),
 							NULL) &&
-					 hf_verify_vips(c->instance)
+					 hf_verify_service(c->instance)
 				 ? hf_command_invite(c)
 				 : HF_EXIT_FAILED;
 	free(config);

@@ -15,6 +15,7 @@
 #include "lbctl/asking/gather.h"
 #include "lbctl/config/file.h"
 #include "lbctl/memory.h"
+#include "lbctl/setup/firewall.h"
 #include "lbctl/setup/handshake.h"
 #include "lbctl/setup/host.h"
 #include "lib/format.h"
@@ -59,19 +60,20 @@ static void write_name(FILE *out, const struct hf_cluster *all, const char *host
 	fprintf(out, "    name: \"%s\" # another node has this host's name\n", name);
 }
 
-static void write_flags(FILE *out, const Holdfast__NodeFacts *here)
+static void write_flags(FILE *out, const Holdfast__NodeFacts *here, const struct hf_config *config,
+			const struct hf_address *guest)
 {
-	const bool is_private = hf_file_is_private(here->config_path);
+	char closed[HF_CLOSED_TEXT];
 
-	if (is_private || here->stands_aside)
-		fprintf(out, "%c%s", 0, is_private ? HF_JOIN_PRIVATE : "");
-	if (here->stands_aside)
-		fprintf(out, "%c" HF_JOIN_REPLACE, 0);
+	fprintf(out, "%c%s", 0, hf_file_is_private(here->config_path) ? HF_JOIN_PRIVATE : "");
+	fprintf(out, "%c%s", 0, here->stands_aside ? HF_JOIN_REPLACE : "");
+	fprintf(out, "%c%s", 0, guest ? hf_firewall_find_closed(config, guest, closed) : "");
 }
 
-/* Returns the key file, a 0 byte, and a configuration for a new node; or NULL, after an error. */
-static char *pack_files(const char *instance, const char *host_name, struct hf_address *own,
-			size_t *length)
+/* Returns the parts of a reply (handshake.h); or NULL, after an error. `guest` is the new node's
+ * address, or NULL for a trial. */
+static char *pack_files(const char *instance, const char *host_name, const struct hf_address *guest,
+			struct hf_address *own, size_t *length)
 {
 	struct hf_cluster *all = hf_gather_patiently(instance, HF_PART_FACTS, NULL);
 	const struct hf_node *here = hf_cluster_local(all);
@@ -96,7 +98,7 @@ static char *pack_files(const char *instance, const char *host_name, struct hf_a
 		write_name(out, all, host_name);
 		hf_sections_write(out, config->text, config->text_length,
 				  HF_SECTIONS_HOST | HF_SECTIONS_SHARED);
-		write_flags(out, here->lbnode);
+		write_flags(out, here->lbnode, config, guest);
 		fclose(out);
 	} else {
 		hf_error("%s", error.text);
@@ -126,12 +128,12 @@ static int open_listener(const struct hf_address *own)
 }
 
 static void answer(int fd, const char *instance, const struct hf_join_token *token,
-		   const struct hf_join_request *request)
+		   const struct hf_join_request *request, const struct hf_address *guest)
 {
 	struct hf_join_pair pair;
 	struct hf_address own;
 	size_t length = 0;
-	char *files = pack_files(instance, request->host_name, &own, &length);
+	char *files = pack_files(instance, request->host_name, guest, &own, &length);
 	uint8_t *reply = hf_allocate(length + HF_JOIN_OVERHEAD, 1);
 
 	crypto_kx_keypair(pair.public_key, pair.secret_key);
@@ -158,7 +160,7 @@ static void serve_once(int listener, const char *instance, const struct hf_join_
 			syslog(LOG_AUTH | LOG_NOTICE,
 			       "giving the cluster key to %s, which was invited",
 			       HF_ADDRESS(&peer));
-			answer(fd, instance, token, &request);
+			answer(fd, instance, token, &request, &peer);
 			return;
 		}
 		close(fd);
@@ -181,7 +183,7 @@ int hf_command_invite(const struct hf_context *c)
 	struct hf_join_token token;
 	struct hf_address own;
 	size_t length;
-	char *files = pack_files(c->instance, "", &own, &length);
+	char *files = pack_files(c->instance, "", NULL, &own, &length);
 	int lock, listener;
 	pid_t pid;
 

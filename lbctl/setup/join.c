@@ -6,28 +6,40 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbctl/asking/gather.h"
 #include "lbctl/memory.h"
+#include "lbctl/setup/firewall.h"
 #include "lbctl/setup/handshake.h"
 #include "lbctl/setup/host.h"
 #include "lbctl/setup/takeover.h"
 #include "lbctl/setup/verify.h"
 #include "lib/log.h"
 #include "lib/sections.h"
+#include "lib/sockaddr.h"
 #include "lib/time.h"
 
 #define PATIENCE_S 10
 #define TOTAL_MS   60000
-#define MEETING_MS 30000
-#define PARTS	   4 /* of a reply, each of which ends with a 0 byte */
-#define LOOK_MS	   200
-#define OPEN_PORTS                                                                                 \
-	"nodes need UDP port 6090 and TCP ports 6090 to 6092 of each other; on each, run `ufw "    \
-	"allow 6090:6092/tcp && ufw allow 6090/udp`, or with firewalld `firewall-cmd --permanent " \
-	"--add-service=holdfast && firewall-cmd --reload`"
-#define NEW_TOKEN "`lbctl invite` on that node makes a new one"
+#define PARTS	   5 /* of a reply, each of which ends with a 0 byte */
+#define NEW_TOKEN  "`lbctl invite` on that node makes a new one"
 
-static int connect_to_inviter(const char *host)
+static void explain_unreached(const char *host, const struct hf_address *address, int err)
+{
+	char closed[HF_CLOSED_TEXT];
+
+	if (err == ECONNREFUSED) {
+		hf_error("%s expects no node: the token is used up, or has expired; " NEW_TOKEN,
+			 host);
+		hf_notice("if the token is new, a firewall rejects TCP port %d", HF_JOIN_PORT);
+	} else {
+		hf_error("can't reach %s at TCP port %d: %s", host, HF_JOIN_PORT, strerror(err));
+		if (hf_firewall_find_closed(NULL, address, closed)[0])
+			hf_error("also closed, unless that host is off: %s", closed);
+	}
+	if (err != ECONNREFUSED || hf_firewall_find_active())
+		hf_firewall_advise(NULL, address);
+}
+
+static int connect_to_inviter(const char *host, struct hf_address *address)
 {
 	const struct addrinfo hints = { .ai_socktype = SOCK_STREAM };
 	const struct timeval patience = { .tv_sec = PATIENCE_S };
@@ -43,6 +55,7 @@ static int connect_to_inviter(const char *host)
 		return -1;
 	}
 	for (const struct addrinfo *a = found; a && fd < 0; a = a->ai_next) {
+		hf_sockaddr_get(a->ai_addr, address, &(uint16_t){ 0 });
 		fd = socket(a->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
 		setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience));
 		setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
@@ -53,12 +66,8 @@ static int connect_to_inviter(const char *host)
 		}
 	}
 	freeaddrinfo(found);
-	if (fd < 0 && err == ECONNREFUSED)
-		hf_error("%s expects no node: the token is used up, or has expired; " NEW_TOKEN,
-			 host);
-	else if (fd < 0)
-		hf_error("can't reach %s at TCP port %s: %s; " OPEN_PORTS, host, port,
-			 strerror(err));
+	if (fd < 0)
+		explain_unreached(host, address, err);
 	return fd;
 }
 
@@ -93,52 +102,35 @@ static char *fetch_files(int fd, const char *host, const struct hf_join_token *t
 	return files;
 }
 
-/* Returns what is still wrong, or NULL. Gossip goes by UDP, and questions by TCP. */
-static const char *look_for_others(const char *instance)
+static const char *next_part(const char *part)
 {
-	HF_SCOPED_CLUSTER *cluster = hf_gather_patiently(instance, HF_PART_SYNCD, NULL);
-	const char *why = "it hears no other node";
-
-	HF_EACH_NODE (n, cluster) {
-		if (!n->local && n->syncd)
-			return NULL;
-		if (!n->local && hf_node_can_ask(n))
-			why = "it hears other nodes, but none answers by TCP";
-	}
-	return why;
+	return part + strlen(part) + 1;
 }
 
-/* The node keeps running, so opening the ports is all that is left to do. */
-static bool meet_others(const char *instance)
+static bool join_with(const struct hf_context *c, const struct hf_address *inviter,
+		      const char *keys)
 {
-	const int64_t until = hf_now().ms + MEETING_MS;
-	const char *why;
-
-	fflush(stdout);
-	while ((why = look_for_others(instance)) && hf_now().ms < until)
-		usleep(LOOK_MS * 1000);
-	if (why)
-		hf_error("this node runs, but %s; " OPEN_PORTS "; then see `lbctl status`", why);
-	return !why;
-}
-
-static bool join_with(const struct hf_context *c, const char *keys)
-{
-	const char *config = keys + strlen(keys) + 1, *access = config + strlen(config) + 1;
+	const char *config = next_part(keys), *access = next_part(config), *aim = next_part(access);
 	const bool is_private = strcmp(access, HF_JOIN_PRIVATE) == 0;
-	const bool replaces = strcmp(access + strlen(access) + 1, HF_JOIN_REPLACE) == 0;
+	const bool replaces = strcmp(aim, HF_JOIN_REPLACE) == 0;
+	bool has_met;
 
 	if (!(replaces ? hf_takeover_prepare : hf_host_set_up)(c, config, is_private, keys)) {
 		hf_notice("the token is used up; " NEW_TOKEN);
 		return false;
 	}
+	has_met = hf_verify_contact(c->instance, inviter, next_part(aim));
 	if (replaces)
-		return meet_others(c->instance) ? hf_takeover_finish(c, 0) : hf_takeover_give_up(c);
-	return meet_others(c->instance) && hf_verify_vips(c->instance);
+		return has_met ? hf_takeover_finish(c, 0) : hf_takeover_give_up(c);
+	if (!has_met)
+		hf_notice("then see `lbctl status`; this node keeps running, and need not join "
+			  "again");
+	return has_met && hf_verify_service(c->instance);
 }
 
 int hf_command_join(const struct hf_context *c)
 {
+	struct hf_address inviter = { .family = 0 };
 	struct hf_join_token token;
 	char *files = NULL;
 	size_t length = 0;
@@ -152,12 +144,12 @@ int hf_command_join(const struct hf_context *c)
 			 2 * sizeof(token));
 		return HF_EXIT_WRONG;
 	}
-	fd = hf_host_is_free(NULL) ? connect_to_inviter(c->words[0]) : -1;
+	fd = hf_host_is_free(NULL) ? connect_to_inviter(c->words[0], &inviter) : -1;
 	if (fd >= 0) {
 		files = fetch_files(fd, c->words[0], &token);
 		close(fd);
 	}
-	done = files && join_with(c, files);
+	done = files && join_with(c, &inviter, files);
 	free(files);
 	return done ? HF_EXIT_FINE : HF_EXIT_FAILED;
 }

@@ -5,7 +5,7 @@
 
 #include "lbctl/memory.h"
 #include "lbctl/message.h"
-#include "lbctl/setup/verify.h"
+#include "lbctl/setup/progress.h"
 
 char *hf_takeover_lacks_node(const struct hf_cluster *cluster)
 {

@@ -2,61 +2,184 @@
 #include "lbctl/setup/verify.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "lbctl/asking/gather.h"
+#include "lbctl/config/file.h"
+#include "lbctl/memory.h"
+#include "lbctl/problems/find.h"
+#include "lbctl/setup/firewall.h"
+#include "lbctl/setup/progress.h"
 #include "lib/log.h"
 #include "lib/time.h"
 
-#define PATIENCE_MS 30000
+#define MEETING_MS  20000
+#define PATIENCE_MS 30000 /* for obstacles, beyond the longest interval of a check */
+#define SETTLE_MS   10000 /* for other faults, after the last obstacle */
 #define LOOK_MS	    200
 
-bool hf_vip_is_held(const struct hf_cluster *cluster, const char *vip)
+static const struct hf_config *load_config(void)
 {
-	HF_EACH_NODE (n, cluster) {
-		const Holdfast__NextHop *hop = hf_hop_at(n, vip);
+	const struct hf_config *config;
+	struct hf_config_error error;
 
-		if (hop && hop->held)
-			return true;
-	}
-	return false;
-}
-
-static const Holdfast__NextHop *find_unheld(const struct hf_cluster *cluster,
-					    const Holdfast__NodeFacts *here)
-{
-	HF_EACH (vip, here, arp_vips)
-		if (!hf_vip_is_held(cluster, vip->address))
-			return vip;
+	if (hf_config_load(HF_DEFAULT_CONFIG, &config, &error) == 0)
+		return config;
+	hf_error("%s", error.text);
 	return NULL;
 }
 
-static bool look_at_vips(const char *instance, bool is_last)
-{
-	HF_SCOPED_CLUSTER *cluster = hf_gather_patiently(instance, HF_PART_FACTS, NULL);
-	const struct hf_node *here = hf_cluster_local(cluster);
-	const Holdfast__NodeFacts *facts = here ? here->lbnode : NULL;
-	const Holdfast__NextHop *vip = find_unheld(cluster, facts);
+/* Gossip goes by UDP, and questions by TCP. */
+enum contact { UNHEARD, HEARD, ANSWERED };
 
-	if (is_last && !facts)
-		hf_error("lbnode does not answer; see `journalctl -n 30 -u lbnode`");
-	else if (is_last && vip && vip->rival[0])
-		hf_error("this node runs, but the host with MAC address %s has the VIP %s; "
-			 "take it off that host, then see `lbctl status`",
-			 vip->rival, vip->address);
-	else if (is_last && vip)
-		hf_error("this node runs, but no node holds the VIP %s; see `lbctl status`",
-			 vip->address);
-	return facts && !vip;
+static enum contact look_for_others(const char *instance)
+{
+	HF_SCOPED_CLUSTER *cluster = hf_gather_patiently(instance, HF_PART_SYNCD, NULL);
+	enum contact contact = UNHEARD;
+
+	HF_EACH_NODE (n, cluster)
+		if (!n->local && hf_node_can_ask(n))
+			contact = MAX(contact, n->syncd ? ANSWERED : HEARD);
+	return contact;
 }
 
-bool hf_verify_vips(const char *instance)
+static enum contact await_contact(const char *instance, enum contact wanted)
 {
-	const int64_t until = hf_now().ms + PATIENCE_MS;
+	const int64_t until = hf_now().ms + MEETING_MS;
+	enum contact contact;
 
+	while ((contact = look_for_others(instance)) < wanted && hf_now().ms < until)
+		usleep(LOOK_MS * 1000);
+	return contact;
+}
+
+static void add_closed(char **all, const char *ports)
+{
+	if (ports[0])
+		hf_append_text(all, "%s%s", *all ? "; " : "", ports);
+}
+
+static void try_other_nodes(char **closed, const char *instance, const struct hf_config *config,
+			    const struct hf_address *inviter)
+{
+	HF_SCOPED_CLUSTER *cluster = hf_gather(instance, 0, NULL);
+	char text[HF_CLOSED_TEXT];
+
+	HF_EACH_NODE (n, cluster)
+		if (!n->local && n->life == HF_NODE_ALIVE &&
+		    !hf_address_equal(&n->address, inviter))
+			add_closed(closed, hf_firewall_find_closed(config, &n->address, text));
+}
+
+bool hf_verify_contact(const char *instance, const struct hf_address *inviter,
+		       const char *closed_here)
+{
+	const struct hf_config *config = load_config();
+	HF_SCOPED char *closed = NULL;
+	char text[HF_CLOSED_TEXT];
+	enum contact contact;
+
+	if (!config)
+		return false;
 	fflush(stdout);
-	for (; hf_now().ms < until; usleep(LOOK_MS * 1000))
-		if (look_at_vips(instance, false))
-			return true;
-	return look_at_vips(instance, true);
+	add_closed(&closed, closed_here);
+	add_closed(&closed, hf_firewall_find_closed(config, inviter, text));
+	contact = await_contact(instance, closed ? HEARD : ANSWERED);
+	try_other_nodes(&closed, instance, config, inviter);
+	if (contact == UNHEARD)
+		hf_error("this node hears no other node on UDP port %u", config->cluster.port);
+	else if (contact == HEARD && !closed)
+		hf_error("no other node answers on TCP port %u", config->cluster.port);
+	if (closed)
+		hf_error("closed between the nodes: %s", closed);
+	if (closed || contact != ANSWERED)
+		hf_firewall_advise(config, inviter);
+	hf_config_free(config);
+	return !closed && contact == ANSWERED;
+}
+
+/* Returns whether the nodes have faults. */
+static bool find_faults(const struct hf_cluster *cluster, bool warns)
+{
+	struct hf_problems problems;
+	bool has_faults = false;
+	char nodes[200];
+
+	hf_problems_find(&problems, cluster);
+	HF_EACH_IN (p, problems.list, problems.count) {
+		if (!hf_progress_concerns_nodes(cluster, p))
+			continue;
+		has_faults = true;
+		hf_problem_nodes(p, nodes, sizeof(nodes));
+		if (warns)
+			hf_warning("%s%s%s; see `lbctl status`", nodes, nodes[0] ? ": " : "",
+				   p->text);
+	}
+	hf_problems_free(&problems);
+	return has_faults;
+}
+
+static int64_t find_patience(const struct hf_config *config)
+{
+	uint32_t longest = 0;
+
+	HF_EACH_IN (pool, config->pools, config->pool_count)
+		longest = MAX(longest, pool->check.interval_ms + pool->check.timeout_ms);
+	return PATIENCE_MS + (int64_t)longest;
+}
+
+/* Returns the cluster's last answers, which the caller frees. */
+static struct hf_cluster *await_service(const char *instance, const struct hf_config *config)
+{
+	const int64_t until = hf_now().ms + find_patience(config);
+
+	for (int64_t clear_since = hf_now().ms;; usleep(LOOK_MS * 1000)) {
+		struct hf_cluster *cluster = hf_gather_patiently(instance, HF_PROBLEMS_PARTS, NULL);
+		bool is_blocked;
+		HF_SCOPED char *obstacle = hf_progress_find_obstacle(cluster, &is_blocked);
+
+		if (obstacle)
+			clear_since = hf_now().ms;
+		if (hf_now().ms >= (obstacle ? until : clear_since + SETTLE_MS) ||
+		    (!obstacle && hf_progress_has_verdicts(cluster) &&
+		     !find_faults(cluster, false)))
+			return cluster;
+		hf_cluster_free(cluster);
+	}
+}
+
+/* The only node has nobody who could try its ports. */
+static void warn_of_firewall(const struct hf_cluster *cluster, const struct hf_config *config)
+{
+	const char *active = cluster->count == 1 ? hf_firewall_find_active() : NULL;
+
+	if (!active)
+		return;
+	hf_warning("%s is active on this host, and may keep out clients and other nodes", active);
+	hf_firewall_advise(config, &cluster->nodes[0].address);
+}
+
+bool hf_verify_service(const char *instance)
+{
+	const struct hf_config *config = load_config();
+	HF_SCOPED_CLUSTER *cluster = NULL;
+	HF_SCOPED char *obstacle = NULL;
+	bool is_blocked;
+
+	if (!config)
+		return false;
+	fflush(stdout);
+	cluster = await_service(instance, config);
+	obstacle = hf_progress_find_obstacle(cluster, &is_blocked);
+	if (obstacle) {
+		hf_error("this node is set up, but %s; see `lbctl status`", obstacle);
+		if (is_blocked)
+			hf_firewall_advise(config, &hf_cluster_local(cluster)->address);
+	} else {
+		find_faults(cluster, true);
+		warn_of_firewall(cluster, config);
+	}
+	hf_config_free(config);
+	return !obstacle;
 }

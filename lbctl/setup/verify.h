@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Finds out whether a new node does its work. */
+/* Finds out whether a new node does its work. It keeps running in any case, so that opening a port
+ * is all that is left to do. Both functions return false after an error. */
 #ifndef HF_LBCTL_VERIFY_H
 #define HF_LBCTL_VERIFY_H
 
-#include "lbctl/asking/cluster.h"
+#include "lib/address.h"
 
-/* Whether a node holds this VIP by ARP. The cluster must have HF_PART_FACTS. */
-bool hf_vip_is_held(const struct hf_cluster *cluster, const char *vip);
+/* Waits until this node has met the others, and tries their ports. `closed_here` is what the
+ * inviter has found of this host's (firewall.h). */
+bool hf_verify_contact(const char *instance, const struct hf_address *inviter,
+		       const char *closed_here);
 
-/* Waits until each VIP on this node's segments has a holder. Returns false, after an error, if one
- * gets none. */
-bool hf_verify_vips(const char *instance);
+/* Waits until the cluster works (progress.h), and warns of the faults that remain. */
+bool hf_verify_service(const char *instance);
 
 #endif

@@ -21,7 +21,7 @@ follow_guide() {
     check_soon "checks find that only web1 takes tunnels yet" has_backends '["up", "down"]'
     check "lbctl join takes it" follow_join
     grep -E " forwards (from tc|by native)" "$work/out"
-    check_soon "the cluster has two nodes" has_two_nodes
+    check "the cluster is fine at once, with two nodes" has_two_nodes
     await_rest
 }
 

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/setup/firewall.h"
+
+#include <errno.h>
+#include <netinet/in.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/time.h>
+
+#include "lbctl/each.h"
+#include "lbctl/memory.h"
+#include "lbctl/setup/handshake.h"
+#include "lib/cleanup.h"
+#include "lib/connection_list.h"
+#include "lib/format.h"
+#include "lib/log.h"
+#include "lib/sockaddr.h"
+#include "lib/subnet.h"
+
+#define PATIENCE_S 2 /* for two SYNs */
+#define RULES_MOST 16
+
+struct rule {
+	uint16_t port, last_port;
+	const char *protocol;
+	bool is_for_nodes;
+};
+
+struct rules {
+	struct rule list[RULES_MOST];
+	uint32_t count;
+};
+
+static uint16_t find_gossip_port(const struct hf_config *config)
+{
+	return config ? config->cluster.port : HF_CONFIG_GOSSIP_PORT;
+}
+
+static bool is_closed(const struct hf_address *host, uint16_t port)
+{
+	const struct timeval patience = { .tv_sec = PATIENCE_S };
+	struct sockaddr_storage to;
+	const socklen_t length = hf_sockaddr_set(&to, host, port);
+	HF_CLOSED int fd = socket(to.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+	return fd >= 0 &&
+	       setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience)) == 0 &&
+	       connect(fd, (struct sockaddr *)&to, length) < 0 && errno != ECONNREFUSED &&
+	       errno != ECONNRESET;
+}
+
+static bool is_backend(const struct hf_config *config, const struct hf_address *host)
+{
+	HF_EACH_IN (pool, config->pools, config->pool_count)
+		HF_EACH_IN (backend, pool->backends, pool->backend_count)
+			if (hf_address_equal(&backend->address, host))
+				return true;
+	return false;
+}
+
+const char *hf_firewall_find_closed(const struct hf_config *config, const struct hf_address *host,
+				    char text[HF_CLOSED_TEXT])
+{
+	const uint16_t gossip = find_gossip_port(config);
+	const bool lacks_gossip = is_closed(host, gossip);
+	const bool lacks_lists =
+		(!config || is_backend(config, host)) && is_closed(host, HF_LIST_PORT);
+
+	text[0] = '\0';
+	if (lacks_gossip && lacks_lists)
+		snprintf(text, HF_CLOSED_TEXT, "TCP ports %u and %u of %s", gossip, HF_LIST_PORT,
+			 HF_ADDRESS(host));
+	else if (lacks_gossip || lacks_lists)
+		snprintf(text, HF_CLOSED_TEXT, "TCP port %u of %s",
+			 lacks_gossip ? gossip : HF_LIST_PORT, HF_ADDRESS(host));
+	return text;
+}
+
+const char *hf_firewall_find_active(void)
+{
+	if (system("LC_ALL=C ufw status 2>/dev/null | grep -q '^Status: active'") == 0)
+		return "ufw";
+	return system("systemctl is-active --quiet firewalld 2>/dev/null") == 0 ? "firewalld"
+										: NULL;
+}
+
+static void add_rule(struct rules *all, struct rule new)
+{
+	HF_EACH_IN (r, all->list, all->count)
+		if (r->port == new.port &&
+		    r->last_port == new.last_port &&strcmp(r->protocol, new.protocol) == 0)
+			return;
+	if (all->count < RULES_MOST)
+		all->list[all->count++] = new;
+}
+
+/* A service on all ports gets no rule, since that would switch the firewall off. */
+static void list_rules(struct rules *all, const struct hf_config *config)
+{
+	const uint16_t gossip = find_gossip_port(config);
+
+	add_rule(all, (struct rule){ gossip, gossip, "udp", true });
+	add_rule(all, (struct rule){ gossip, gossip, "tcp", true });
+	add_rule(all, (struct rule){ HF_LIST_PORT, HF_JOIN_PORT, "tcp", true });
+	if (!config)
+		return;
+	HF_EACH_IN (s, config->services, config->service_count)
+		if (s->port && (s->protocol == IPPROTO_TCP || s->protocol == IPPROTO_UDP))
+			add_rule(all, (struct rule){ s->port, s->last_port,
+						     s->protocol == IPPROTO_TCP ? "tcp" : "udp",
+						     false });
+}
+
+/* Writes this host's subnet that has the node, or "any". */
+static const char *name_subnet(const struct hf_address *node, char text[HF_ADDRESS_TEXT])
+{
+	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
+	struct hf_address own;
+	struct hf_prefix subnet;
+
+	getifaddrs(&all);
+	for (const struct ifaddrs *a = all; a; a = a->ifa_next)
+		if (hf_subnet_read(a, &own, &subnet) && !hf_prefix_is_host(&subnet) &&
+		    hf_prefix_contains(&subnet, node))
+			return hf_prefix_format(&subnet, text);
+	return "any";
+}
+
+static void show_ports(const struct rule *r, char dash)
+{
+	fprintf(stderr, "%u", r->port);
+	if (r->last_port != r->port)
+		fprintf(stderr, "%c%u", dash, r->last_port);
+}
+
+static void advise_ufw(const struct rules *all, const struct hf_address *node)
+{
+	char text[HF_ADDRESS_TEXT];
+	const char *subnet = name_subnet(node, text);
+
+	HF_EACH_IN (r, all->list, all->count) {
+		fprintf(stderr, "    ufw allow from %s to any port ",
+			r->is_for_nodes ? subnet : "any");
+		show_ports(r, ':');
+		fprintf(stderr, " proto %s\n", r->protocol);
+	}
+}
+
+static void advise_firewalld(const struct rules *all)
+{
+	fputs("    firewall-cmd --permanent", stderr);
+	HF_EACH_IN (r, all->list, all->count) {
+		fputs(" --add-port=", stderr);
+		show_ports(r, '-');
+		fprintf(stderr, "/%s", r->protocol);
+	}
+	fputs(" && firewall-cmd --reload\n", stderr);
+}
+
+void hf_firewall_advise(const struct hf_config *config, const struct hf_address *node)
+{
+	const char *active = hf_firewall_find_active();
+	struct rules all = { .count = 0 };
+
+	list_rules(&all, config);
+	hf_notice("nodes need each other's UDP port %u and TCP ports %u, %u and %u, and the "
+		  "services' ports must be open, too; on each node, run:",
+		  find_gossip_port(config), find_gossip_port(config), HF_LIST_PORT, HF_JOIN_PORT);
+	if (!active || strcmp(active, "ufw") == 0)
+		advise_ufw(&all, node);
+	if (!active)
+		hf_notice("or, with firewalld:");
+	if (!active || strcmp(active, "firewalld") == 0)
+		advise_firewalld(&all);
+}
