@@ -21,7 +21,7 @@ install(TARGETS lbnode syncd lbbgp lbctl RUNTIME DESTINATION sbin COMPONENT node
 install(FILES holdfast.sysusers DESTINATION lib/sysusers.d RENAME holdfast.conf COMPONENT node)
 install(FILES holdfast.tmpfiles DESTINATION lib/tmpfiles.d RENAME holdfast.conf COMPONENT node)
 install(FILES holdfast.firewalld DESTINATION lib/firewalld/services RENAME holdfast.xml COMPONENT node)
-install(FILES holdfast.ufw DESTINATION share/holdfast COMPONENT node) # postinst copies it if ufw is there
+install(FILES holdfast.ufw DESTINATION share/holdfast COMPONENT node) # postinst copies it to /etc
 install(FILES prometheus/holdfast.rules.yml grafana/holdfast.json DESTINATION share/doc/holdfast/examples
         COMPONENT node)
 install(FILES ${PROJECT_SOURCE_DIR}/docs/holdfast.yaml DESTINATION share/doc/holdfast/examples COMPONENT node)
