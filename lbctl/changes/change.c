@@ -53,6 +53,23 @@ const char *hf_change_error(struct hf_question_to *q)
 	return error[0] ? error : NULL;
 }
 
+static void print_json(const char *about, bool done, const char *text)
+{
+	json_auto_t *line = json_pack("{s:o, s:b, s:s}", "about", hf_json_clean(about), "done",
+				      done, "text", text);
+
+	json_dumpf(line, stdout, JSON_PRESERVE_ORDER);
+	putchar('\n');
+}
+
+void hf_change_tell_skipped(const struct hf_context *c, const char *node, const char *why)
+{
+	if (c->json)
+		print_json(node, false, why);
+	fflush(stdout);
+	hf_warning("%s: %s", node, why);
+}
+
 void hf_change_tell(const struct hf_context *c, bool done, const char *about, const char *format,
 		    ...)
 {
@@ -64,15 +81,10 @@ void hf_change_tell(const struct hf_context *c, bool done, const char *about, co
 	va_start(arguments, format);
 	text = hf_write_text(format, arguments);
 	va_end(arguments);
-	if (c->json) {
-		json_auto_t *line = json_pack("{s:o, s:b, s:s}", "about", hf_json_clean(about),
-					      "done", done, "text", text);
-
-		json_dumpf(line, stdout, JSON_PRESERVE_ORDER);
-		putchar('\n');
-	} else if (done) {
+	if (c->json)
+		print_json(about, done, text);
+	else if (done)
 		printf("%s: %s\n", name, text);
-	}
 	fflush(stdout);
 	if (!done)
 		hf_error("%s: %s", name, text);

@@ -23,6 +23,8 @@ void hf_ask_drain_state(struct hf_question_to *question);
 __attribute__((format(printf, 4, 5))) void hf_change_tell(const struct hf_context *context,
 							  bool done, const char *about,
 							  const char *format, ...);
+/* The same for a node that is left out on purpose, which is no error. */
+void hf_change_tell_skipped(const struct hf_context *c, const char *node, const char *why);
 
 /* Sends `body`, in the field `name`, to a program of the node, if that can be asked. Prints `done`,
  * or the error, after the program's name unless that is lbnode. Returns whether it is done. */

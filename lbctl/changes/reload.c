@@ -64,6 +64,12 @@ static bool tell_reader(const struct hf_context *c, struct hf_question_to *q, co
 	return !error;
 }
 
+/* Whether the node is away, and the operator leaves it to fetch the applied file later. */
+static bool catches_up_later(const struct hf_context *c, const struct hf_node *n)
+{
+	return c->applied && c->force && !c->node && !hf_node_can_ask(n);
+}
+
 /* Returns whether all daemons of these nodes can load their files. Prints only errors. */
 static bool try_nodes(const struct hf_context *c, const struct hf_cluster *cluster)
 {
@@ -73,7 +79,11 @@ static bool try_nodes(const struct hf_context *c, const struct hf_cluster *clust
 	bool all_can = true;
 
 	HF_EACH_NODE (n, cluster)
-		if (hf_change_can(c, n) && (!c->applied || hf_apply_send(c, n)))
+		if (catches_up_later(c, n))
+			hf_change_tell_skipped(c, n->name,
+					       "it is away, and catches up when it returns, unless "
+					       "its file was edited");
+		else if (hf_change_can(c, n) && (!c->applied || hf_apply_send(c, n)))
 			count += ask_readers(c, n, TRIAL, questions + count);
 		else
 			all_can = false;
@@ -241,10 +251,8 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 	if (canary && !try_canary(c, canary))
 		return false;
 	HF_EACH_NODE (n, all) {
-		if (c->applied && !hf_node_can_ask(n)) /* its trial has said so */
-			hf_notice("%s catches up when it returns, unless its file was edited",
-				  n->name);
-		else if (n != canary)
+		/* The trial has reported those that are away. */
+		if (n != canary && (!c->applied || hf_node_can_ask(n)))
 			done &= reload_node(c, n, n == last ? LAST_RELOAD : RELOAD);
 		if (!done && c->applied && !c->force) {
 			undo_applied(c, all, canary, n);
