@@ -235,7 +235,8 @@ static void find_problems(struct page *page, const struct hf_host *host, bool ha
 	else if (readiness == HF_JOINING || (sync->joiner.seed_count && members->count < 2))
 		problem(page, HOLDFAST__PROBLEM__SEEDS_SILENT,
 			"no seed has answered yet: check cluster.seeds, the keys, and that "
-			"UDP and TCP cluster.port are open");
+			"UDP and TCP port %u are open",
+			host->config->cluster.port);
 	if (readiness == HF_READY_TIMEOUT &&
 	    now.us - sync->joiner.readiness_since.us < REFRESHED.us)
 		problem(page, HOLDFAST__PROBLEM__SNAPSHOT_LATE,

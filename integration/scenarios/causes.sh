@@ -83,7 +83,7 @@ expect_for 5 "a pool that serves is well, while lbhost learns what is usual" is_
 stop_proxy be2
 expect_cause "be2.*nothing listens on its port $port"
 start_proxy be2 "${ADDRESS4[be2]}:$port"
-expect_cause "be2.*listens on ${ADDRESS4[be2]}:$port only" "listen on $vip"
+expect_cause "be2.*single addresses, such as ${ADDRESS4[be2]}:$port" "listen on $vip"
 start_proxy be2
 expect_within 15 "a server that refused connections is soon back" is_well
 

@@ -292,3 +292,11 @@ int hf_compare_keys(const void *a, const void *b)
 {
 	return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
+
+bool hf_cluster_lacks_node(const struct hf_cluster *cluster)
+{
+	HF_EACH_NODE (n, cluster)
+		if (hf_node_is_apart(n) || !hf_node_can_ask(n))
+			return true;
+	return false;
+}

@@ -168,6 +168,8 @@ uint32_t hf_hops_held(Holdfast__NextHop *const *hops, size_t count);
 
 /* Whether none of its seeds has answered. A host that it does not know may then be a node. */
 bool hf_node_is_apart(const struct hf_node *node);
+/* Whether a node is apart, is dead, or has left. One that is out of touch may still hold VIPs. */
+bool hf_cluster_lacks_node(const struct hf_cluster *cluster);
 
 /* For tsearch(3): compares two structs whose first member is a `const char *`. */
 int hf_compare_keys(const void *a, const void *b);

@@ -11,6 +11,7 @@
 #include "lbctl/message.h"
 #include "lbctl/problems/find.h"
 #include "lib/format.h"
+#include "lib/next_hop.h"
 #include "lib/sockaddr.h"
 #include "lib/socket/program.h"
 
@@ -49,15 +50,19 @@ static int connect_to(const Holdfast__NodeMember *m)
 }
 
 /* Finds out whether the member's syncd has stopped, or runs but can't be reached by UDP. */
-static void look_at_lost_member(struct hf_findings *findings, const Holdfast__NodeMember *m)
+static void look_at_lost_member(struct hf_findings *findings, const struct hf_node *here,
+				const Holdfast__NodeMember *m)
 {
 	const int err = connect_to(m);
 
-	if (!err)
+	if (!err && here->address.family && !hf_next_hop_is_local(&here->address))
+		hf_finding_add(findings, HF_HEALTH_BAD, m->name, "systemctl restart syncd",
+			       "it is not heard, because this node's syncd still uses %s, which "
+			       "this host no longer has",
+			       HF_ADDRESS(&here->address));
+	else if (!err)
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name,
-			       HF_FORMAT("Open UDP port %u between the nodes. If a node's address "
-					 "has changed, restart its syncd.",
-					 m->port),
+			       HF_FORMAT("Open UDP port %u between the nodes.", m->port),
 			       "takes connections by TCP, but is not heard by UDP");
 	else if (err == -ECONNREFUSED)
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name,
@@ -96,7 +101,7 @@ static void look_at_member(struct hf_findings *findings, const struct hf_cluster
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name, remedy,
 			       "heard by UDP, but does not answer by TCP: %s", why);
 	else
-		look_at_lost_member(findings, m);
+		look_at_lost_member(findings, hf_cluster_local(cluster), m);
 }
 
 /* Checks the path MTUs that lbnode has measured or learnt from routers. */

@@ -4,16 +4,22 @@
 
 #include "lib/format.h"
 
-static void find_in_backend(struct hf_problems *problems, const struct hf_node *node,
-			    const Holdfast__BackendState *b)
+/* The units that may run the backend's lbhost. */
+static const char *name_units(const struct hf_cluster *c, const Holdfast__BackendState *b)
+{
+	return hf_cluster_node_at(c, b->address) ? "lbhost lbnode" : "lbhost";
+}
+
+static void find_in_backend(struct hf_problems *problems, const struct hf_cluster *c,
+			    const struct hf_node *node, const Holdfast__BackendState *b)
 {
 	if (b->list_error[0])
 		hf_problem_about_backend(
 			hf_problem_add(
 				problems, HOLDFAST__PROBLEM__BACKEND_LIST_FAILS, HF_DOUBT, node,
-				b->reports
-					? "lbctl flows"
-					: HF_FORMAT("on %.100s: systemctl status lbhost", b->name),
+				b->reports ? "lbctl flows"
+					   : HF_FORMAT("on %.100s: systemctl status %s", b->name,
+						       name_units(c, b)),
 				"no list of connections comes from backend %s (usually TCP port "
 				"6091), so they get pins: %s",
 				b->name, b->list_error),
@@ -34,5 +40,5 @@ void hf_problems_of_lists(struct hf_problems *problems, const struct hf_cluster 
 {
 	HF_EACH_NODE (n, c)
 		HF_EACH (b, n->backends, backends)
-			find_in_backend(problems, n, b);
+			find_in_backend(problems, c, n, b);
 }

@@ -37,7 +37,6 @@ static bool has_rival(const Holdfast__NextHop *hop)
 struct holders {
 	const struct hf_node *first, *second;
 	const char *rival; /* MAC address of a host that has it, but is not a node */
-	bool may_be_node;  /* that host */
 	bool is_steady;	   /* unchanged for so long that it is not being handed over */
 };
 
@@ -53,13 +52,32 @@ static struct holders find_holders(const struct hf_cluster *c, const char *addre
 		h.is_steady &= hop->since_ms >= CHANGE_MS;
 		if (has_rival(hop) && !is_a_node(c, address, hop->rival))
 			h.rival = hop->rival;
-		h.may_be_node |= hf_node_is_apart(n);
 		if (hop->held && !h.first)
 			h.first = n;
 		else if (hop->held)
 			h.second = n;
 	}
 	return h;
+}
+
+static void tell_rival(struct hf_problems *problems, const struct hf_cluster *c,
+		       const struct holders *h, const char *what)
+{
+	if (hf_cluster_lacks_node(c))
+		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN, HF_FAULT, NULL,
+			       "lbctl doctor",
+			       "the host with MAC address %s has %s; it may be a node that this "
+			       "one does not hear, and may still serve clients",
+			       h->rival, what);
+	else
+		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN,
+			       h->first ? HF_FAULT : HF_OUTAGE, NULL,
+			       HF_FORMAT("If that is a node, run `lbctl doctor` on it. Otherwise "
+					 "remove %s from it, or use another address.",
+					 what),
+			       "the host with MAC address %s has %s, but is not a node that "
+			       "answers: it gets packets for VIPs",
+			       h->rival, what);
 }
 
 static void judge_next_hop(struct hf_problems *problems, const struct hf_cluster *c,
@@ -72,14 +90,7 @@ static void judge_next_hop(struct hf_problems *problems, const struct hf_cluster
 	if (!h.is_steady || (!h.first && !hf_cluster_is_told(c, HF_PART_FACTS)))
 		return;
 	if (h.rival)
-		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN,
-			       h.first || h.may_be_node ? HF_FAULT : HF_OUTAGE, NULL,
-			       HF_FORMAT("If that is a node, run `lbctl doctor` on it. Otherwise "
-					 "remove %s from it, or use another address.",
-					 address),
-			       "the host with MAC address %s has %s %s, but is not a node that "
-			       "answers: it gets packets for VIPs",
-			       h.rival, noun, address);
+		tell_rival(problems, c, &h, HF_FORMAT("%s %s", noun, address));
 	else if (h.second)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_SHARED, HF_FAULT, h.first,
 			       "Check that the segment carries ARP between the two.",

@@ -25,8 +25,8 @@ struct silent_vip {
 	uint64_t announced_ms; /* the longest announcement */
 	uint64_t quiet_ms;     /* the shortest silence */
 	bool is_by_arp;
-	bool is_elsewhere; /* at a host that may be a node which this one has not met */
-	uint64_t before;   /* packets in the last 10 s with any */
+	bool is_held, has_rival; /* at any node that answers */
+	uint64_t before;	 /* packets in the last 10 s with any */
 	/* One of its services whose probes arrive, are lost, have never arrived, or prove nothing.
 	 */
 	const Holdfast__ServiceState *open, *lost, *never, *unknown;
@@ -59,7 +59,8 @@ static void take_node(void **tree, struct silent_vip *vips, size_t *count, const
 		*count += *vip == &vips[*count];
 		add_to_vip(*vip, s);
 		(*vip)->is_by_arp |= n->lbnode && !n->lbnode->bgp && hop;
-		(*vip)->is_elsewhere |= hop && !hop->held && hop->rival[0] && hf_node_is_apart(n);
+		(*vip)->is_held |= hop && hop->held;
+		(*vip)->has_rival |= hop && hop->rival[0];
 		/* Without BGP, routers have static routes. */
 		if (n->lbnode && !n->lbnode->bgp && n->lbnode->up_ms > (*vip)->announced_ms)
 			(*vip)->announced_ms = n->lbnode->up_ms;
@@ -86,7 +87,7 @@ static bool is_same_port(const Holdfast__ServiceState *a, const Holdfast__Servic
 static enum silence judge_silence(const struct silent_vip *vip, bool is_whole)
 {
 	/* A VIP that no node announces, or that another host has, is reported as that. */
-	if (vip->announced_ms < FOLLOW_MS || vip->is_elsewhere)
+	if (vip->announced_ms < FOLLOW_MS || (vip->has_rival && !vip->is_held && is_whole))
 		return NOTHING;
 	/* One node may learn a moment before another that probes arrive again. */
 	if (vip->lost && !(vip->open && is_same_port(vip->open, vip->lost)))
@@ -97,8 +98,10 @@ static enum silence judge_silence(const struct silent_vip *vip, bool is_whole)
 	if (!is_whole || vip->quiet_ms < QUIET_MS || vip->quiet_ms >= NOTE_MS ||
 	    vip->announced_ms < QUIET_MS)
 		return NOTHING;
-	/* If probes arrive, it only lacks visitors, unless it was too busy for that. */
-	if (vip->open && vip->before < BUSY_PACKETS)
+	/* If probes arrive, it only lacks visitors, unless it was too busy for that. So does a VIP
+	 * that a node holds, and that clients have reached: they may need no router. */
+	if ((vip->open || (vip->is_by_arp && vip->is_held && vip->before)) &&
+	    vip->before < BUSY_PACKETS)
 		return NOTHING;
 	if (vip->before)
 		return vip->before >= PACKETS ? QUIET : NOTHING;

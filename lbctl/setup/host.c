@@ -258,7 +258,7 @@ int hf_command_reset(const struct hf_context *context)
 		return HF_EXIT_FAILED;
 	printf("stopped and disabled: " UNITS "\nremoved " KEY_FILE
 	       "\nmoved the configuration to " HF_DEFAULT_CONFIG
-	       ".old\nIf other nodes remain, run `lbctl forget node NAME` there. If this "
-	       "host is in a pool, also remove it from their file, and run `lbctl apply`.\n");
+	       ".old\nIf other nodes remain, remove this host from their pools, and run `lbctl "
+	       "forget node NAME` and `lbctl apply` on one of them.\n");
 	return HF_EXIT_FINE;
 }

@@ -56,6 +56,14 @@ static bool takes_address(const struct hf_socket *socket, const struct hf_addres
 	       (socket->own.family == 6 && !socket->is_ipv6_only);
 }
 
+/* How well an address shows an operator where a service listens, if not on the wanted one. */
+static int rate_example(const struct hf_address *address, const struct hf_address *wanted)
+{
+	if (!address->family)
+		return 0;
+	return 1 + 2 * hf_address_is_routable(address) + (address->family == wanted->family);
+}
+
 static bool take_listening(void *context, const struct hf_socket *socket)
 {
 	struct listener_dump *dump = context;
@@ -66,7 +74,9 @@ static bool take_listening(void *context, const struct hf_socket *socket)
 		if (l->service->report.own_port != socket->port)
 			continue;
 		if (!takes_address(socket, &l->address)) {
-			l->elsewhere = socket->own;
+			if (rate_example(&socket->own, &l->address) >
+			    rate_example(&l->elsewhere, &l->address))
+				l->elsewhere = socket->own;
 			continue;
 		}
 		l->is_there = true;

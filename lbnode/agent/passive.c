@@ -17,6 +17,7 @@
 #include "lbnode/health/cause.h"
 #include "lbnode/plan/backends.h"
 #include "lbnode/plan/plan.h"
+#include "lbnode/plan/presence.h"
 #include "lib/log.h"
 
 /* Each second, reports are asked for, and judged a little later. */
@@ -118,6 +119,8 @@ struct hf_evidence hf_passive_evidence(const struct hf_parts *p, const struct hf
 		.service_count = s->service_count,
 		.seconds = hf_stamp_age(u->verdict.since, stamp).tenths / HF_STAMPS_SECOND,
 		.is_direct = u->member.encapsulation == HF_CONFIG_DIRECT,
+		.node = host->is_own ? HF_PRESENCE_ALIVE
+				     : hf_presences_at(p->presences, &u->member.address),
 		.had_lbhost = host->report_port && u->member.encapsulation != HF_CONFIG_DIRECT,
 		.had_lists = host->has_listed,
 		.returns = host->returns,

@@ -80,10 +80,13 @@ static void explain_refused(struct hf_cause *out, const struct hf_service_report
 		add_words(out, "its service listens, but its firewall rejects connections");
 		advise(out, "nft list ruleset");
 	} else if (s->elsewhere.family) {
-		add_words(out, "its service listens on %s only, not on the VIP",
-			  hf_endpoint_format(&s->elsewhere, s->own_port, address));
-		advise(out, "Have the service listen on %s, or on all addresses.",
-		       hf_address_format(&s->key.vip, vip));
+		add_words(
+			out,
+			"its service listens only on single addresses, such as %s, not on the VIP",
+			hf_endpoint_format(&s->elsewhere, s->own_port, address));
+		advise(out, "Have the service listen on %s, or on the wildcard address %s.",
+		       hf_address_format(&s->key.vip, vip),
+		       s->key.vip.family == 4 ? "0.0.0.0" : "::");
 	} else {
 		add_words(out, "nothing listens on its port %u%s", s->own_port,
 			  s->facts & HF_HAD_LISTENER ? "" : ", or where its NAT leads");
@@ -179,13 +182,27 @@ static void explain_result(struct hf_cause *out, const struct hf_service_report 
 	}
 }
 
+static void explain_lbhost_of_node(struct hf_cause *out, enum hf_presence node)
+{
+	if (node == HF_PRESENCE_ALIVE) {
+		add_words(out, "its lbhost does not run");
+		advise(out, "journalctl -n 30 -u lbnode -u lbhost");
+		return;
+	}
+	add_words(out, "its lbhost has ended with its node");
+	advise(out, "Make it a node again, run `lbhost enable` on it, or remove it from the pool.");
+}
+
 /* Probes don't return from a backend that had lbhost. False: nothing more is known. */
 static bool explain_tunnel(struct hf_cause *out, const struct hf_config_pool *pool,
 			   const struct hf_evidence *e)
 {
 	if (e->returns || !e->had_lbhost)
 		return false;
-	if (e->error == -ECONNREFUSED || e->error == -ECONNRESET) {
+	if (e->error == -ECONNREFUSED && e->node != HF_PRESENCE_UNKNOWN &&
+	    !pool->check.needs_lbhost) {
+		explain_lbhost_of_node(out, e->node);
+	} else if (e->error == -ECONNREFUSED || e->error == -ECONNRESET) {
 		add_words(out, "its lbhost does not run, or does not allow this node");
 		advise(out,
 		       e->error == -ECONNRESET ? "lbhost --doctor" : "systemctl restart lbhost");
@@ -316,10 +333,10 @@ static const char *where_to_look(const char *cause, bool is_tunnelled, const str
 	/* Any other failure shows that packets get through the tunnel. */
 	if (!is_tunnelled || !e->is_heard || !is_cause_like(cause, HF_CAUSE_SILENT))
 		return "";
-	if (!e->had_lbhost && !e->returns)
-		return "; its own address answers pings, but no lbhost ever has: run "
-		       "`lbctl join` or `lbhost enable` there, or look at lbhost, its --allow, "
-		       "and firewalls in the tunnel's way";
+	if (!e->had_lbhost && !e->returns && e->node != HF_PRESENCE_ALIVE)
+		return "; it answers pings, but may not have joined yet: run `lbctl join` or "
+		       "`lbhost enable` there; if you have, look at lbhost, its --allow, and "
+		       "firewalls in the tunnel's way";
 	return "; its own address answers pings: look at lbhost, its --allow, and firewalls in the "
 	       "tunnel's way";
 }

@@ -225,6 +225,8 @@ static void failed_checks_are_explained(void **state)
 	e = (struct hf_evidence){ .had_lbhost = true, .had_lists = true, .is_heard = true };
 	e.error = -ECONNREFUSED;
 	must_explain(silent, "its lbhost does not run", "systemctl restart lbhost");
+	e.node = HF_PRESENCE_LEFT;
+	must_explain(silent, "its lbhost has ended with its node", "remove it from the pool");
 	e.error = -ETIMEDOUT;
 	must_explain(silent, "the host is down", "");
 	e.had_lbhost = false;

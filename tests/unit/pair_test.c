@@ -73,10 +73,47 @@ static void setting_up_needs_a_holder_and_checks_that_arrive(void **state)
 	expect_obstacle("no node holds the VIP");
 }
 
+/* Returns the worst severity, or -1 if there is no problem. */
+static int find_worst(void)
+{
+	struct hf_problems problems;
+	int worst;
+
+	hf_problems_find(&problems, &cluster);
+	worst = problems.count ? (int)problems.list[0].severity : -1;
+	hf_problems_free(&problems);
+	return worst;
+}
+
+static void a_holder_that_is_not_heard_is_no_outage(void **state)
+{
+	(void)state;
+	vip[0].own = true;
+	vip[0].rival = "02:00:00:00:00:22";
+	vip[1].held = false;
+	fakes[0].service.probes = "lost";
+	assert_int_equal(find_worst(), HF_OUTAGE);
+	nodes[1] = (struct hf_node){ .name = "b", .life = HF_NODE_DEAD };
+	assert_int_equal(find_worst(), HF_FAULT);
+}
+
+static void a_small_site_may_have_no_clients(void **state)
+{
+	(void)state;
+	for (int i = 0; i < 2; i++) {
+		fakes[i].service.probes = "unknown";
+		fakes[i].service.quiet_ms = 11000;
+		fakes[i].service.packets_before = 1000;
+	}
+	assert_int_equal(find_worst(), -1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup(setting_up_needs_a_holder_and_checks_that_arrive, begin),
+		cmocka_unit_test_setup(a_holder_that_is_not_heard_is_no_outage, begin),
+		cmocka_unit_test_setup(a_small_site_may_have_no_clients, begin),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
