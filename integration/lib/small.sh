@@ -66,7 +66,7 @@ announce: {$1}
 services: [{address: $2, port: 80, protocol: tcp, pool: web}]
 pools:
     - name: web
-      check: {type: tcp, interval: 1, timeout: 1}
+      check: {type: tcp, interval: 1, timeout: 1, fall: 2}
       backends:
 $(for k in $(seq "$SERVERS"); do echo "          - {name: s$k, address: 192.0.2.2$k, weight: 100}"; done)
 END

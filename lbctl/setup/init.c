@@ -54,7 +54,7 @@ static void write_port_pool(FILE *out, uint16_t port, const struct endpoint *bac
 
 	fprintf(out,
 		"    - name: port-%u\n      table_size: %u\n"
-		"      check: {type: tcp, interval: 1, timeout: 1}\n      backends:\n",
+		"      check: {type: tcp, interval: 1, timeout: 1, fall: 2}\n      backends:\n",
 		port, hf_maglev_size_for(count, 1));
 	HF_EACH_IN (b, backends, count) {
 		fprintf(out, "          - {name: \"%s\", address: \"%s\"",
