@@ -33,6 +33,18 @@ check_load() { # EVENT [COMMAND]
     sed 's/^ok/  /' "$work/out"
 }
 
+# Opens 50 new connections a second while the command runs, and shows how many failed.
+count_visitors() { # COMMAND...
+    local visitors
+    nsenter --net=/run/netns/client python3 integration/visitors.py "$VIP" >"$work/visitors" 3>&- &
+    visitors=$!
+    "$@"
+    kill $visitors
+    wait $visitors
+    sed 's/^/   new connections: /' "$work/visitors"
+}
+has_lost_no_visitor() { json_holds '.opened > 0 and .failed == 0' <"$work/visitors"; }
+
 # A node that mishandles joined segments still lets TCP through, at a crawl: most segments are then sent twice.
 uploads_at_full_size() {
     head -c 900000 /dev/urandom >"$work/upload"
