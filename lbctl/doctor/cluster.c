@@ -62,7 +62,9 @@ static void look_at_lost_member(struct hf_findings *findings, const struct hf_no
 			       HF_ADDRESS(&here->address));
 	else if (!err)
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name,
-			       HF_FORMAT("Open UDP port %u between the nodes.", m->port),
+			       HF_FORMAT("Open UDP port %u between the nodes. If a node's address "
+					 "has changed, restart its syncd.",
+					 m->port),
 			       "takes connections by TCP, but is not heard by UDP");
 	else if (err == -ECONNREFUSED)
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name,

@@ -63,18 +63,18 @@ static struct holders find_holders(const struct hf_cluster *c, const char *addre
 static void tell_rival(struct hf_problems *problems, const struct hf_cluster *c,
 		       const struct holders *h, const char *what)
 {
+	const char *remedy = HF_FORMAT("If that is a node, run `lbctl doctor` on it. Otherwise "
+				       "remove %s from it, or use another address.",
+				       what);
+
 	if (hf_cluster_lacks_node(c))
-		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN, HF_FAULT, NULL,
-			       "lbctl doctor",
+		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN, HF_FAULT, NULL, remedy,
 			       "the host with MAC address %s has %s; it may be a node that this "
 			       "one does not hear, and may still serve clients",
 			       h->rival, what);
 	else
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN,
-			       h->first ? HF_FAULT : HF_OUTAGE, NULL,
-			       HF_FORMAT("If that is a node, run `lbctl doctor` on it. Otherwise "
-					 "remove %s from it, or use another address.",
-					 what),
+			       h->first ? HF_FAULT : HF_OUTAGE, NULL, remedy,
 			       "the host with MAC address %s has %s, but is not a node that "
 			       "answers: it gets packets for VIPs",
 			       h->rival, what);

@@ -334,7 +334,8 @@ static const char *where_to_look(const char *cause, bool is_tunnelled, const str
 	if (!is_tunnelled || !e->is_heard || !is_cause_like(cause, HF_CAUSE_SILENT))
 		return "";
 	if (!e->had_lbhost && !e->returns && e->node != HF_PRESENCE_ALIVE)
-		return "; it answers pings, but may not have joined yet: run `lbctl join` or "
+		return "; its own address answers pings, but it may not have joined yet: run "
+		       "`lbctl join` or "
 		       "`lbhost enable` there; if you have, look at lbhost, its --allow, and "
 		       "firewalls in the tunnel's way";
 	return "; its own address answers pings: look at lbhost, its --allow, and firewalls in the "

@@ -20,12 +20,12 @@ struct hf_evidence {
 	uint32_t seconds; /* for so long nothing has changed, so that connections count */
 
 	bool is_direct;	       /* it has no tunnel */
-	enum hf_presence node; /* of the node on its host, which runs its lbhost */
 	bool had_lbhost;       /* that could report */
 	bool had_lists;	       /* so its port was open for this node */
 	bool returns;	       /* its lbhost returns this node's probes */
 	bool is_heard;	       /* its own address answers pings */
 	int error;	       /* why there is no report: a negative errno, or 0 */
+	enum hf_presence node; /* of the node on its host, which runs its lbhost */
 
 	/* By the packets of this node's clients, to all of the backend's services: */
 	bool is_mute; /* none gets an answer, and nearly all of the other backends' do */
