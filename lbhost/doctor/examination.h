@@ -39,6 +39,7 @@ struct examination {
 	bool lacks_vip;	    /* one that --vip names */
 	bool has_quic;	    /* at a VIP */
 	bool has_service, has_idle_prefix;
+	bool has_accepted; /* a connection that was tried */
 	bool is_bad;
 };
 

@@ -287,7 +287,10 @@ static void look_at_filters(struct examination *e, const char *next)
 {
 	const uint32_t count = e->rules.dropping_count;
 
-	if (count == 1)
+	if (count && e->has_accepted && !e->is_bad)
+		say(e, GOOD, "filters", "",
+		    "a firewall drops packets, but passes the TCP connections named above");
+	else if (count == 1)
 		say(e, DOUBTFUL, "filters", HF_FORMAT("nft list chain %s", e->rules.dropping[0]),
 		    "chain %s drops packets: does it let clients in, and answers out?",
 		    e->rules.dropping[0]);

@@ -226,6 +226,7 @@ static void tell_answers(struct examination *e, const struct candidates *c, cons
 		if (t->answer == HF_ACCEPTED && used + 8 < sizeof(ports))
 			used += snprintf(ports + used, sizeof(ports) - used, "%s%u",
 					 used ? ", " : "", t->port);
+	e->has_accepted |= used != 0;
 	if (used)
 		say(e, GOOD, name, "", "connections through a tunnel are accepted on ports %s",
 		    ports);
