@@ -105,7 +105,9 @@ void hf_steady_set_mac(struct hf_hop *hop, const uint8_t mac[6], struct hf_ms no
 
 void hf_steady_set_presence(struct hf_hop *hop, enum hf_presence presence, struct hf_ms now)
 {
-	if (hop->is_watched && !hop->silence && hop->rival_presence == HF_PRESENCE_ALIVE &&
+	const bool is_waiting = hop->is_watched || (hop->role == HF_HOP_FOREIGN && !hop->is_held);
+
+	if (is_waiting && !hop->silence && hop->rival_presence == HF_PRESENCE_ALIVE &&
 	    presence != HF_PRESENCE_ALIVE)
 		hop->due = now;
 	hop->rival_presence = presence;
@@ -301,6 +303,7 @@ void hf_steady_hear(struct hf_steady *s, enum hf_neighbour_kind kind, uint32_t i
 		return;
 	if (kind == HF_NEIGHBOUR_RELEASE) {
 		if (!hop->is_held && hop->role == HF_HOP_OWN) {
+			hop->rival_presence = HF_PRESENCE_UNKNOWN; /* it keeps its other VIPs */
 			hop->silence = SILENCE;
 			hop->due = now;
 		}
