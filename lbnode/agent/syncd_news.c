@@ -57,8 +57,8 @@ static void suspect_backends(const struct hf_parts *p)
 	for (uint32_t i = 0; i < p->presences->count; i++) {
 		const struct hf_node_presence *n = &p->presences->node[i];
 
-		if (n->has_changed && hf_presence_is_missed(n->presence))
-			hf_health_suspect(p->health, &n->address, n->presence, hf_now());
+		if (n->has_changed)
+			hf_health_follow_node(p->health, &n->address, n->presence, hf_now());
 	}
 }
 

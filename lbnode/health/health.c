@@ -545,16 +545,17 @@ void hf_health_set_nodes(struct hf_health *h, uint64_t self, const uint64_t *nod
 }
 
 /* If the node has gone, a few others are probed at once, too, since a failure needs a witness. */
-void hf_health_suspect(struct hf_health *h, const struct hf_address *host,
-		       enum hf_presence presence, struct hf_ms now)
+void hf_health_follow_node(struct hf_health *h, const struct hf_address *host,
+			   enum hf_presence presence, struct hf_ms now)
 {
 	bool needs_witness = false;
 
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
 		if (!hf_address_equal(&t->member->address, host))
 			continue;
-		hf_suspicion_begin(t, presence, now);
-		needs_witness = presence != HF_PRESENCE_SUSPECT;
+		if (!hf_suspicion_follow(t, presence, now))
+			forget_target(h, t);
+		needs_witness = presence == HF_PRESENCE_LEFT || presence == HF_PRESENCE_DEAD;
 		wake(h, now);
 	}
 	for (uint32_t i = 0; needs_witness && i < MIN(h->count, WITNESSES); i++)

@@ -35,22 +35,35 @@ uint32_t hf_suspicion_patience(const struct hf_health_target *t, struct hf_ms no
 	return MIN(usual, (t->check.failed ? 0 : t->took.ms) + SUSPECT_PATIENCE);
 }
 
-void hf_suspicion_begin(struct hf_health_target *t, enum hf_presence presence, struct hf_ms now)
+/* The probe may have begun in a short outage that is over by now. Only new connections depend on
+ * that, unless the pool resets the others, or switches over. */
+static bool shorten_probe(struct hf_health_target *t, struct hf_ms now)
 {
-	uint32_t patience;
+	const uint32_t patience = hf_suspicion_patience(t, now);
 
-	/* Extra probes must not hurry a backend through `fall` or `rise`. */
+	if (!t->probe || patience >= t->patience)
+		return true;
+	if (t->pool->on_down == HF_CONFIG_ON_DOWN_RESET || t->pool->has_one_active)
+		return false;
+	t->until.ms -= t->patience - patience;
+	t->patience = patience;
+	return true;
+}
+
+bool hf_suspicion_follow(struct hf_health_target *t, enum hf_presence presence, struct hf_ms now)
+{
+	if (!hf_presence_is_missed(presence)) {
+		t->suspect_until.ms = 0;
+		return true;
+	}
+	/* A mere suspicion must not hurry a backend through `fall` or `rise`. */
 	if (presence != HF_PRESENCE_SUSPECT || t->check.state == HF_CHECK_UP)
 		t->check.next = now;
 	if (presence == HF_PRESENCE_SUSPECT)
-		return;
+		return true;
 	t->has_node_died = presence == HF_PRESENCE_DEAD;
 	t->suspect_until.ms = now.ms + SUSPECT_INTERVALS * (int64_t)hf_check_period(&t->rules);
-	patience = hf_suspicion_patience(t, now);
-	if (t->probe && patience < t->patience) {
-		t->until.ms -= t->patience - patience;
-		t->patience = patience;
-	}
+	return shorten_probe(t, now);
 }
 
 static bool is_unreachable(const char *cause)

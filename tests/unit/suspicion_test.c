@@ -64,7 +64,7 @@ static bool is_up(void)
 
 static void tell(enum hf_presence presence)
 {
-	hf_health_suspect(health, &member.address, presence, now);
+	hf_health_follow_node(health, &member.address, presence, now);
 	run_for(10);
 }
 
@@ -74,7 +74,7 @@ static int begin(void **state)
 
 	(void)state;
 	now = HF_MS(0);
-	is_accepted = false;
+	is_accepted = pool.has_one_active = false;
 	health = hf_health_new(&calls, NULL, 1, HF_STAMP(100), now);
 	assert_int_equal(hf_health_configure(health, &all, now), 0);
 	answer(NULL);
@@ -96,6 +96,27 @@ static void a_silent_backend_is_down_as_soon_as_its_node_is_dead(void **state)
 	assert_true(is_up());
 	tell(HF_PRESENCE_DEAD);
 	assert_false(is_up());
+}
+
+static void a_switch_over_needs_a_probe_from_after_the_death(void **state)
+{
+	(void)state;
+	pool.has_one_active = true;
+	tell(HF_PRESENCE_SUSPECT);
+	run_for(300);
+	tell(HF_PRESENCE_DEAD);
+	assert_true(is_up());
+	run_for(300);
+	assert_false(is_up());
+}
+
+static void a_node_that_is_back_ends_the_suspicion(void **state)
+{
+	(void)state;
+	tell(HF_PRESENCE_LEFT);
+	tell(HF_PRESENCE_ALIVE);
+	answer(HF_CAUSE_REFUSED);
+	assert_true(is_up());
 }
 
 static void a_slow_service_on_a_living_host_gets_its_time(void **state)
@@ -127,7 +148,7 @@ static void suspicion_ends_and_spares_other_hosts(void **state)
 	tell(HF_PRESENCE_DEAD);
 	for (int i = 0; i < 5; i++)
 		answer(NULL);
-	hf_health_suspect(health, &elsewhere, HF_PRESENCE_DEAD, now);
+	hf_health_follow_node(health, &elsewhere, HF_PRESENCE_DEAD, now);
 	answer(HF_CAUSE_REFUSED);
 	assert_true(is_up());
 }
@@ -157,6 +178,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(a_silent_backend_is_down_as_soon_as_its_node_is_dead),
+		TEST(a_switch_over_needs_a_probe_from_after_the_death),
+		TEST(a_node_that_is_back_ends_the_suspicion),
 		TEST(a_slow_service_on_a_living_host_gets_its_time),
 		TEST(one_refusal_is_enough_where_a_node_has_left),
 		TEST(suspicion_ends_and_spares_other_hosts),
