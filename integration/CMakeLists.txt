@@ -68,6 +68,7 @@ endforeach()
 
 lab_test(small_cluster ${here}/small-cluster)
 lab_test(small_chaos ${here}/small-chaos 2 arp 4)
+lab_test(directors ${here}/directors)
 lab_test(two_servers ${here}/two-servers)
 lab_test(guards ${here}/guards)
 lab_test(standby ${here}/standby)

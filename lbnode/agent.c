@@ -255,6 +255,7 @@ static void on_turn(uv_timer_t *timer)
 		hf_notices_share(p);
 		hf_interfaces_repair(p->interfaces);
 		hf_upkeep_turn(p);
+		hf_planner_follow_nodes(p->planner);
 		hf_checks_find_own(p);
 		hf_own_backend_turn(p);
 		hf_feed_report_turn(&agent_of(p)->feed_report, p);

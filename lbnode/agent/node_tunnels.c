@@ -1,62 +1,99 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/agent/node_tunnels.h"
 
+#include "lbnode/agent/parts.h"
 #include "lbnode/bpf/entry.h"
-#include "lib/cleanup.h"
-#include "lib/identity.h"
+#include "lbnode/forwarding/forwarding.h"
+#include "lbnode/health/health.h"
+#include "lbnode/sync/sync_client.h"
 #include "lib/subnet.h"
 
-struct node_list {
-	struct hf_address address[HF_MAX_PEERS];
-	uint32_t count;
+/* It is filled when it is first needed, since most clusters have no direct routing. */
+struct known_nodes {
+	const struct hf_parts *parts;
+	bool is_filled;
+	struct ifaddrs *own;
+	const struct hf_backend *peer[HF_MAX_PEERS];
+	uint32_t peer_count;
 };
 
-static void list_nodes(struct node_list *nodes, const struct hf_cluster *cluster)
+static void fill_nodes(struct known_nodes *nodes)
 {
-	nodes->count = 0;
+	const struct hf_cluster *cluster = &nodes->parts->forwarding->cluster;
+
+	nodes->is_filled = true;
+	getifaddrs(&nodes->own);
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++)
 		if (cluster->peer[i].encapsulation != HF_ENCAP_NONE)
-			nodes->address[nodes->count++] = hf_entry_address(&cluster->peer[i]);
+			nodes->peer[nodes->peer_count++] = &cluster->peer[i];
 }
 
-static bool is_node(const struct node_list *nodes, const struct hf_address *address)
+static bool is_node(struct known_nodes *nodes, const struct hf_config_pool *pool,
+		    const struct hf_pool_member *m)
 {
-	for (uint32_t i = 0; i < nodes->count; i++)
-		if (hf_address_equal(&nodes->address[i], address))
+	const uint64_t claimant = hf_self_checker_read(hf_health_board(nodes->parts->health),
+						       hf_health_key(pool->name, m->identity));
+
+	if (!nodes->is_filled)
+		fill_nodes(nodes);
+	for (uint32_t i = 0; i < nodes->peer_count; i++) {
+		const struct hf_address address = hf_entry_address(nodes->peer[i]);
+
+		if ((claimant && nodes->peer[i]->identity == claimant) ||
+		    hf_address_equal(&address, &m->address))
 			return true;
-	return false;
+	}
+	return hf_subnet_entry(nodes->own, &m->address);
 }
 
-bool hf_node_tunnels_give(struct hf_all_members *members, const struct hf_cluster *cluster)
+void hf_node_tunnels_give(const struct hf_parts *p, struct hf_all_members *members)
 {
-	HF_FREED_IFADDRS struct ifaddrs *own = NULL;
-	struct node_list nodes;
-	bool has_direct = false;
+	struct known_nodes nodes = { .parts = p };
 
-	list_nodes(&nodes, cluster);
 	for (uint32_t i = 0; i < members->config->pool_count; i++) {
 		const struct hf_pool_members *pool = &members->pools[i];
 
 		for (struct hf_pool_member *m = pool->member; m < pool->member + pool->count; m++) {
-			if (m->encapsulation != HF_CONFIG_DIRECT)
+			if (m->encapsulation != HF_CONFIG_DIRECT ||
+			    !is_node(&nodes, pool->config, m))
 				continue;
-			if (!has_direct)
-				getifaddrs(&own);
-			has_direct = true;
-			if (is_node(&nodes, &m->address) || hf_subnet_entry(own, &m->address))
-				m->encapsulation = hf_config_tunnel(pool->config);
+			m->encapsulation = hf_config_tunnel(pool->config);
+			m->is_tunnelled_as_node = true;
 		}
 	}
-	return has_direct;
+	freeifaddrs(nodes.own);
 }
 
-uint64_t hf_node_tunnels_digest(const struct hf_cluster *cluster)
+static void claim_member(const struct hf_parts *p, const struct hf_config_pool *pool,
+			 const struct hf_pool_member *m)
 {
-	struct node_list nodes;
-	uint64_t digest = 0;
+	const uint64_t key = hf_health_key(pool->name, m->identity);
+	struct hf_health_notice claim;
 
-	list_nodes(&nodes, cluster);
-	for (uint32_t i = 0; i < nodes.count; i++)
-		digest += hf_identity(&nodes.address[i], HF_CONFIG_DIRECT, 0);
-	return digest;
+	if (!p->sync->status.ready ||
+	    hf_self_checker_read(hf_health_board(p->health), key) == hf_health_self(p->health))
+		return;
+	hf_self_checker_write(&claim, key);
+	hf_health_post(p->health, claim.notice, hf_now());
+}
+
+bool hf_node_tunnels_review(const struct hf_parts *p, const struct hf_all_members *members)
+{
+	struct known_nodes nodes = { .parts = p };
+	bool has_changed = false;
+
+	for (uint32_t i = 0; i < members->config->pool_count; i++) {
+		const struct hf_pool_members *pool = &members->pools[i];
+
+		for (const struct hf_pool_member *m = pool->member; m < pool->member + pool->count;
+		     m++) {
+			if (m->encapsulation != HF_CONFIG_DIRECT && !m->is_tunnelled_as_node)
+				continue;
+			has_changed |= is_node(&nodes, pool->config, m) != m->is_tunnelled_as_node;
+			if (m->is_tunnelled_as_node && hf_subnet_entry(nodes.own, &m->address))
+				claim_member(p, pool->config, m);
+		}
+	}
+	freeifaddrs(nodes.own);
+	return has_changed;
 }

@@ -5,14 +5,15 @@
 #ifndef HF_LBNODE_NODE_TUNNELS_H
 #define HF_LBNODE_NODE_TUNNELS_H
 
-#include "lbnode/bpf/types.h"
 #include "lbnode/discovery/members.h"
 
-/* Gives tunnels to the members that have an address of this host, or by which a node gossips.
- * Returns whether any member was meant for direct routing. */
-bool hf_node_tunnels_give(struct hf_all_members *members, const struct hf_cluster *cluster);
+struct hf_parts;
 
-/* Changes when the nodes' addresses do. */
-uint64_t hf_node_tunnels_digest(const struct hf_cluster *cluster);
+/* Gives tunnels to those of the new members that are nodes. */
+void hf_node_tunnels_give(const struct hf_parts *parts, struct hf_all_members *members);
+
+/* Tells the other nodes which members this host is, since it may gossip by another address. Returns
+ * whether other members are nodes by now, so that all must be made again. */
+bool hf_node_tunnels_review(const struct hf_parts *parts, const struct hf_all_members *members);
 
 #endif

@@ -38,8 +38,6 @@ struct hf_planner {
 	uint64_t count;			/* of plans that were put in force */
 	struct hf_ms planned;		/* when the last one was made */
 	bool members_changed;		/* since then */
-	bool has_direct;		/* members, which depend on the nodes' addresses */
-	uint64_t nodes;			/* the digest of those addresses */
 	uv_timer_t timer;
 	bool is_running;
 };
@@ -179,11 +177,11 @@ static void adopt_plan(struct hf_planner *planner, struct hf_plan *plan)
 /* Checks these members from now on, and puts a plan of them in force. */
 static int apply_members(struct hf_planner *planner, struct hf_all_members *members)
 {
-	const struct hf_cluster *cluster = &planner->parts->forwarding->cluster;
-	const bool has_direct = hf_node_tunnels_give(members, cluster);
 	struct hf_plan *plan;
-	int err = hf_checking_configure(planner->parts->checking, members);
+	int err;
 
+	hf_node_tunnels_give(planner->parts, members);
+	err = hf_checking_configure(planner->parts->checking, members);
 	if (err)
 		return err;
 	plan = hf_plan_new(members, planner->parts->health, hf_now());
@@ -196,8 +194,6 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 	adopt_plan(planner, plan);
 	hf_all_members_delete(planner->members);
 	planner->members = members;
-	planner->has_direct = has_direct;
-	planner->nodes = hf_node_tunnels_digest(cluster);
 	planner->planned = hf_now();
 	hf_checks_find_own(planner->parts);
 	return 0;
@@ -296,8 +292,7 @@ static void on_members_changed(void *context)
 
 void hf_planner_follow_nodes(struct hf_planner *planner)
 {
-	if (planner->has_direct &&
-	    planner->nodes != hf_node_tunnels_digest(&planner->parts->forwarding->cluster))
+	if (hf_node_tunnels_review(planner->parts, planner->members))
 		on_members_changed(planner);
 }
 

@@ -26,7 +26,7 @@ int hf_planner_configure(struct hf_planner *planner, const struct hf_config *con
 
 /* Verdicts, overrides or weights have changed: a new plan follows soon. */
 void hf_planner_plan_soon(void *planner);
-/* To be called with each report of syncd (node_tunnels.h). */
+/* To be called every second (node_tunnels.h). */
 void hf_planner_follow_nodes(struct hf_planner *planner);
 
 /* The plan in force, valid until the event loop continues; and how many have been in force. */

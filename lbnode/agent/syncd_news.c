@@ -3,7 +3,6 @@
 
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/parts.h"
-#include "lbnode/agent/planner.h"
 #include "lbnode/agent/settling.h"
 #include "lbnode/agent/steadying.h"
 #include "lbnode/agent/vip_probes.h"
@@ -67,7 +66,6 @@ static void on_cluster(void *context, const struct hf_cluster_news *news)
 	const struct hf_parts *p = context;
 
 	hf_forwarding_set_cluster(p->forwarding, news);
-	hf_planner_follow_nodes(p->planner);
 	hf_flows_set_cluster(p->flows, news, &p->forwarding->cluster);
 	hf_lease_client_set_speakers(p->lease, news);
 	hf_vip_probes_set_cluster(p->vip_probes, news);

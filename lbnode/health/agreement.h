@@ -100,8 +100,9 @@ struct hf_health_notice {
 	uint8_t body[5 + HF_CAUSE_MAX];
 };
 
-/* With `through: local`, a node says that it is the backend, and is then its only checker. Reading
- * returns that node's id, or 0. The written notice still lacks its author and version. */
+/* A node says that it is the backend. With `through: local` it is then its only checker, and with
+ * direct routing it gets a tunnel. Reading returns that node's id, or 0. The written notice still
+ * lacks its author and version. */
 uint64_t hf_self_checker_read(const struct hf_board *board, uint64_t key);
 void hf_self_checker_write(struct hf_health_notice *out, uint64_t key);
 
