@@ -110,6 +110,14 @@ static void list_rules(struct rules *all, const struct hf_config *config)
 			add_rule(all, (struct rule){ s->port, s->last_port,
 						     s->protocol == IPPROTO_TCP ? "tcp" : "udp",
 						     false });
+	HF_EACH_IN (p, config->pools, config->pool_count) {
+		const bool is_udp = p->check.type == HF_CONFIG_CHECK_UDP ||
+				    p->check.type == HF_CONFIG_CHECK_DNS;
+
+		if (p->check.names_port)
+			add_rule(all, (struct rule){ p->check.port, p->check.port,
+						     is_udp ? "udp" : "tcp", true });
+	}
 }
 
 /* Writes this host's subnet that has the node, or "any". */

@@ -151,6 +151,19 @@ static bool may_use_vips(const char *text)
 	return may;
 }
 
+static int start_cluster(const struct hf_context *c, const char *config)
+{
+	const bool is_private = c->word_count && hf_file_is_private(c->words[0]);
+
+	if (!hf_host_is_free(config) || !may_use_vips(config) ||
+	    !hf_host_set_up(c, config, is_private, NULL))
+		return HF_EXIT_FAILED;
+	if (hf_verify_service(c->instance))
+		return hf_command_invite(c);
+	hf_notice("this node keeps running; when it works, `lbctl invite` prints a token");
+	return HF_EXIT_FAILED;
+}
+
 int hf_command_init(const struct hf_context *c)
 {
 	struct hf_config_cluster cluster = { HF_CONFIG_CLUSTER_DEFAULT,
@@ -171,14 +184,7 @@ int hf_command_init(const struct hf_context *c)
 			 "--help`");
 	fclose(out);
 	if (is_written)
-		status = hf_host_is_free(config) && may_use_vips(config) &&
-					 hf_host_set_up(c, config,
-							c->word_count &&
-								hf_file_is_private(c->words[0]),
-							NULL) &&
-					 hf_verify_service(c->instance)
-				 ? hf_command_invite(c)
-				 : HF_EXIT_FAILED;
+		status = start_cluster(c, config);
 	free(config);
 	return status;
 }

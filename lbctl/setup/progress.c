@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "lbctl/memory.h"
+#include "lib/connection_list.h"
 
 bool hf_vip_is_held(const struct hf_cluster *cluster, const char *vip)
 {
@@ -39,24 +40,53 @@ static bool is_meant_to_serve(const struct hf_cluster *cluster, const Holdfast__
 	       !hf_backend_is(b, HF_USABLE_DISABLED);
 }
 
-/* Any other failure shows that the check has reached the host. firewalld rejects by ICMP. */
-static bool is_unreached(const Holdfast__BackendState *b)
+/* Any other failure shows that the check has reached the service's port. */
+static bool is_check_blocked(const Holdfast__BackendState *b)
 {
 	return b->failed_checks && b->tunnelled &&
 	       (strstr(b->check_cause, "no answer") == b->check_cause ||
-		strstr(b->check_cause, strerror(EHOSTUNREACH)));
+		strstr(b->check_cause, strerror(EHOSTUNREACH)) ||
+		strstr(b->check_cause, "its firewall rejects"));
 }
 
-static char *find_unreached(const struct hf_cluster *cluster)
+/* Only for TCP do nodes probe an lbhost, and fetch its lists. */
+static bool has_tcp(const struct hf_node *n, const Holdfast__BackendState *b)
+{
+	HF_EACH (s, n->services, services)
+		if (strcmp(s->pool, b->pool) == 0 && strcmp(s->protocol, "tcp") == 0)
+			return true;
+	return false;
+}
+
+static char *explain_unreached(const struct hf_node *n, const Holdfast__BackendState *b,
+			       bool *is_blocked)
+{
+	const bool lacks_tunnel = has_tcp(n, b) && !b->returns;
+	char *text = NULL;
+
+	if (lacks_tunnel)
+		hf_append_text(&text,
+			       "the tunnel from %s to backend %s does not work: its lbhost does "
+			       "not run, or the network drops %s",
+			       n->name, b->name, b->encapsulation);
+	else if (is_check_blocked(b))
+		hf_append_text(&text, "the checks of %s do not reach backend %s/%s: %s", n->name,
+			       b->pool, b->name, b->check_cause);
+	else if (b->list_error[0])
+		hf_append_text(&text, "%s gets no lists from TCP port %d of backend %s: %s",
+			       n->name, HF_LIST_PORT, b->name, b->list_error);
+	*is_blocked = text && !lacks_tunnel;
+	return text;
+}
+
+static char *find_unreached(const struct hf_cluster *cluster, bool *is_blocked)
 {
 	char *text = NULL;
 
 	HF_EACH_NODE (n, cluster)
 		HF_EACH (b, n->backends, backends)
-			if (!text && is_meant_to_serve(cluster, b) && is_unreached(b))
-				hf_append_text(&text,
-					       "the checks of %s do not reach backend %s/%s: %s",
-					       n->name, b->pool, b->name, b->check_cause);
+			if (!text && is_meant_to_serve(cluster, b))
+				text = explain_unreached(n, b, is_blocked);
 	return text;
 }
 
@@ -77,13 +107,13 @@ char *hf_progress_find_obstacle(const struct hf_cluster *cluster, bool *is_block
 			       vip->rival, vip->address);
 	else if (vip)
 		hf_append_text(&text, "no node holds the VIP %s", vip->address);
-	*is_blocked = !text;
-	return text ?: find_unreached(cluster);
+	*is_blocked = false;
+	return text ?: find_unreached(cluster, is_blocked);
 }
 
-static bool has_verdict(const Holdfast__BackendState *b)
+static bool has_verdict(const struct hf_node *n, const Holdfast__BackendState *b)
 {
-	if (!b->lists)
+	if (!b->lists && has_tcp(n, b))
 		return false;
 	return !b->check[0] ||
 	       (b->failed_checks ? !b->verdict_up : b->check_passed && b->verdict_up);
@@ -93,7 +123,7 @@ bool hf_progress_has_verdicts(const struct hf_cluster *cluster)
 {
 	HF_EACH_NODE (n, cluster)
 		HF_EACH (b, n->backends, backends)
-			if (is_meant_to_serve(cluster, b) && !has_verdict(b))
+			if (is_meant_to_serve(cluster, b) && !has_verdict(n, b))
 				return false;
 	return true;
 }

@@ -172,12 +172,12 @@ bool hf_verify_service(const char *instance)
 	fflush(stdout);
 	cluster = await_service(instance, config);
 	obstacle = hf_progress_find_obstacle(cluster, &is_blocked);
+	find_faults(cluster, true);
 	if (obstacle) {
 		hf_error("this node is set up, but %s; see `lbctl status`", obstacle);
 		if (is_blocked)
 			hf_firewall_advise(config, &hf_cluster_local(cluster)->address);
 	} else {
-		find_faults(cluster, true);
 		warn_of_firewall(cluster, config);
 	}
 	hf_config_free(config);

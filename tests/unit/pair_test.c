@@ -38,7 +38,7 @@ static int begin(void **state)
 		f->lbnode.arp_vips = &vips[i];
 		f->lbnode.n_arp_vips = 1;
 		for (Holdfast__BackendState *b = f->backend; b < f->backend + FAKE_BACKENDS; b++)
-			b->lists = b->tunnelled = b->check_passed = true;
+			b->returns = b->lists = b->tunnelled = b->check_passed = true;
 	}
 	return 0;
 }
@@ -67,6 +67,11 @@ static void setting_up_needs_a_holder_and_checks_that_arrive(void **state)
 	assert_false(hf_progress_has_verdicts(&cluster));
 	other->check_cause = "no answer within 1000 ms";
 	expect_obstacle("the checks of a do not reach backend web/be2");
+	other->failed_checks = 0;
+	other->list_error = "Connection refused";
+	expect_obstacle("a gets no lists from TCP port 6091 of backend be2");
+	other->returns = false;
+	expect_obstacle("the tunnel from a to backend be2 does not work");
 	other->address = "192.0.2.103"; /* a server that has not joined yet */
 	expect_obstacle(NULL);
 	vip[1].held = false;
