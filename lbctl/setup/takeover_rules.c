@@ -47,20 +47,10 @@ static bool is_proven(const struct hf_cluster *cluster, const Holdfast__BackendS
 	return b->weight && !hf_backend_is(b, HF_USABLE_DOWN) && has_passed(cluster, b);
 }
 
-static bool is_node(const struct hf_cluster *cluster, const Holdfast__BackendState *b)
-{
-	char text[HF_ADDRESS_TEXT];
-
-	HF_EACH_NODE (n, cluster)
-		if (strcmp(hf_address_format(&n->address, text), b->address) == 0)
-			return true;
-	return false;
-}
-
 /* A node starts its lbhost only after it is ready. */
 static bool lacks_tunnel(const struct hf_cluster *cluster, const Holdfast__BackendState *b)
 {
-	return !b->returns && (b->one_active || is_node(cluster, b));
+	return !b->returns && (b->one_active || hf_cluster_node_at(cluster, b->address));
 }
 
 /* Any backend of a pool will do. But if only one is active, that must be the first, which has
