@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -37,6 +38,15 @@ static uint16_t find_gossip_port(const struct hf_config *config)
 	return config ? config->cluster.port : HF_CONFIG_GOSSIP_PORT;
 }
 
+static bool is_unanswered(int fd)
+{
+	struct tcp_info info = { .tcpi_state = 0 };
+
+	getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){ sizeof(info) });
+	return info.tcpi_state == TCP_SYN_SENT;
+}
+
+/* Only silence or an ICMP error shows that. */
 static bool is_closed(const struct hf_address *host, uint16_t port)
 {
 	const struct timeval patience = { .tv_sec = PATIENCE_S };
@@ -44,10 +54,11 @@ static bool is_closed(const struct hf_address *host, uint16_t port)
 	const socklen_t length = hf_sockaddr_set(&to, host, port);
 	HF_CLOSED int fd = socket(to.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
 
-	return fd >= 0 &&
-	       setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience)) == 0 &&
-	       connect(fd, (struct sockaddr *)&to, length) < 0 && errno != ECONNREFUSED &&
-	       errno != ECONNRESET;
+	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience)) < 0 ||
+	    connect(fd, (struct sockaddr *)&to, length) == 0)
+		return false;
+	return errno == EHOSTUNREACH || errno == ENETUNREACH || errno == EACCES ||
+	       is_unanswered(fd);
 }
 
 static bool is_backend(const struct hf_config *config, const struct hf_address *host)
