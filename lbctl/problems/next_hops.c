@@ -68,10 +68,11 @@ static void tell_rival(struct hf_problems *problems, const struct hf_cluster *c,
 				       what);
 
 	if (hf_cluster_lacks_node(c))
-		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN, HF_FAULT, NULL, remedy,
-			       "the host with MAC address %s has %s; it may be a node that this "
-			       "one does not hear, and may still serve clients",
-			       h->rival, what);
+		hf_problem_add(
+			problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN, HF_FAULT, NULL, remedy,
+			"the host with MAC address %s has %s, but is not a node that answers: it "
+			"may be one that is out of touch, and still serves clients",
+			h->rival, what);
 	else
 		hf_problem_add(problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN,
 			       h->first ? HF_FAULT : HF_OUTAGE, NULL, remedy,
