@@ -75,6 +75,8 @@ static const char with_prefix[] =
 #define IN_PREFIX4 "203.0.113.70"
 #define WITH_LIST4 "203.0.113.14"
 #define MANY4	   "198.18.0.0"
+#define MANY6	   "2001:db8:cafe::"
+#define CLEAR_ID   "\x70\xed\x79\x3a\x51\xd4\x9b\x8f\x5f\x01\x02\x03\x04\x05\x06\x07\x08"
 #define TCP	   IPPROTO_TCP
 #define UDP	   IPPROTO_UDP
 
@@ -83,6 +85,11 @@ const struct bench_case bench_cases[] = {
 	{ "busy_8_large_pools", SETTLED, V4, MANY4, TCP, 80, 1 << 19, 0, NULL, 8, 500 },
 	{ "busy_500_pools", SETTLED, V4, MANY4, TCP, 80, 1 << 19, 0, NULL, 500, 12 },
 	{ "busy_500_small_tables", SMALL, V4, MANY4, TCP, 80, 1 << 19, 0, NULL, 500, 12 },
+	{ "busy_ipv6", SETTLED, V6, MANY6, TCP, 80, 1 << 19, 0, NULL, 8, 100 },
+	{ "busy_udp", HIT, V4, MANY4, UDP, 80, 1 << 19, 0, NULL, 8, 100 },
+	{ "busy_direct", DIRECT, V4, MANY4, TCP, 80, 1 << 19, 0, NULL, 8, 100 },
+	{ "busy_short", SHORT, V4, MANY4, TCP, 80, 1 << 19, 0, NULL, 8, 100 },
+	{ "quic_hit_512k", HIT, V4, VIP4, UDP, 443, 1 << 19, 0, CLEAR_ID, 0, 0 },
 	{ "tcp4_hit_1", HIT, V4, VIP4, TCP, 80, 1, 0, NULL, 0, 0 },
 	{ "tcp4_hit_1_traced", TRACED, V4, VIP4, TCP, 80, 1, 0, NULL, 0, 0 },
 	{ "all_ports_hit_1", HIT, V4, ALL_PORTS4, TCP, 80, 1, 0, NULL, 0, 0 },
@@ -107,8 +114,7 @@ const struct bench_case bench_cases[] = {
 	{ "settled_syn_8m", SETTLED_NEW, V4, VIP4, TCP, 80, 1 << 23, 0, NULL, 0, 0 },
 	/* QUIC clients that have moved: their IDs, by the draft's vectors, name the backend. */
 	{ "udp_insert_8m", NEW, V4, VIP4, UDP, 53, 1 << 23, 0, NULL, 0, 0 },
-	{ "quic_clear_8m", NEW, V4, VIP4, UDP, 443, 1 << 23, 0,
-	  "\x70\xed\x79\x3a\x51\xd4\x9b\x8f\x5f\x01\x02\x03\x04\x05\x06\x07\x08", 0, 0 },
+	{ "quic_clear_8m", NEW, V4, VIP4, UDP, 443, 1 << 23, 0, CLEAR_ID, 0, 0 },
 	{ "quic_block_8m", NEW, V4, VIP4, UDP, 443, 1 << 23, 0,
 	  "\x50\x4d\xd2\xd0\x5a\x7b\x0d\xe9\xb2\xb9\x90\x7a\xfb\x5e\xcf\x8c\xc3", 0, 0 },
 	{ "quic_3_passes_8m", NEW, V4, VIP4, UDP, 443, 1 << 23, 0,
@@ -144,9 +150,15 @@ uint32_t bench_vips(const struct bench_case *c)
 	return 2 * c->pools;
 }
 
+static bool is_settled(const struct bench_case *c)
+{
+	return c->kind == SETTLED || c->kind == SETTLED_NEW || c->kind == SMALL;
+}
+
+/* Where each SYN leaves a pin, they would fill the table: no agent sweeps it. */
 uint32_t bench_syn_each(const struct bench_case *c)
 {
-	return c->pools ? SYN_EACH : 0;
+	return c->pools && is_settled(c) ? SYN_EACH : 0;
 }
 
 static void die(const char *what)
@@ -204,6 +216,7 @@ static uint32_t outer_length(const struct bench_case *c)
 {
 	switch (c->kind) {
 	case PASSED:
+	case DIRECT:
 		return 0;
 	case STRANGE:
 		return 52;
@@ -234,8 +247,10 @@ static int attach_somewhere(struct wrap_bpf *wrap)
 
 struct wrapped bench_wrap(const struct bench *b, int program, uint32_t outer, uint32_t verdict)
 {
-	const struct wrapper_settings settings = { program, b->of->flows, outer, bench_vips(b->of),
-						   bench_syn_each(b->of) };
+	const struct wrapper_settings settings = {
+		program,	   b->of->flows,	  outer,
+		bench_vips(b->of), bench_syn_each(b->of), b->of->kind == SHORT
+	};
 	struct wrap_bpf *wrap = wrapper_open(&b->frame, &settings);
 
 	return (struct wrapped){ wrap, &b->frame, verdict, attach_somewhere(wrap) };
@@ -250,7 +265,7 @@ void bench_unwrap(struct wrapped *w)
 /* Of unknown flows, to another port than the case's. */
 static void flood(int program, uint32_t packets)
 {
-	const struct wrapper_settings settings = { program, 1 << 24, 20, 0, 0 };
+	const struct wrapper_settings settings = { program, 1 << 24, 20, 0, 0, false };
 	struct wrap_bpf *wrap;
 	struct frame f;
 
@@ -298,6 +313,16 @@ static void join_cluster(struct harness *h)
 	harness_set_cluster(h, &cluster);
 }
 
+static void write_service(FILE *out, const struct bench_case *c, uint32_t i)
+{
+	if (strcmp(c->destination, MANY6) == 0)
+		fprintf(out, "  - {address: '" MANY6 "%x'", i);
+	else
+		fprintf(out, "  - {address: 198.18.%u.%u", i / 256, i % 256);
+	fprintf(out, ", port: %u, protocol: %s, pool: p%u}\n", c->port,
+		c->protocol == TCP ? "tcp" : "udp", i % c->pools);
+}
+
 /* The caller frees it. */
 static char *configure_pools(const struct bench_case *c)
 {
@@ -313,13 +338,13 @@ static char *configure_pools(const struct bench_case *c)
 	      "node: {name: bench, addresses: [198.51.100.16/28]}\nservices:\n",
 	      out);
 	for (uint32_t i = 0; i < bench_vips(c); i++)
-		fprintf(out, "  - {address: 198.18.%u.%u, port: 80, protocol: tcp, pool: p%u}\n",
-			i / 256, i % 256, i % c->pools);
+		write_service(out, c, i);
 	fputs("pools:\n", out);
 	for (uint32_t i = 0; i < c->pools * c->backends_a_pool; i++) {
 		if (i % c->backends_a_pool == 0)
-			fprintf(out, "  - name: p%u\n    table_size: %u\n    backends:\n",
-				i / c->backends_a_pool, slots);
+			fprintf(out, "  - name: p%u\n    table_size: %u\n%s    backends:\n",
+				i / c->backends_a_pool, slots,
+				c->kind == DIRECT ? "    encapsulation: none\n" : "");
 		fprintf(out, "      - {name: b%u, address: 198.19.%u.%u}\n", i, i / 250,
 			i % 250 + 1);
 	}
@@ -372,7 +397,7 @@ static int open_holdfast(struct bench *b)
 	harness_open(&b->harness, large ?: usual, hf_flow_buckets(c->flows));
 	free(large);
 	b->harness.bpf->bss->macs[0] = hf_mac(b->frame.bytes); /* as on a real node */
-	if (c->kind == SETTLED || c->kind == SETTLED_NEW || c->kind == SMALL)
+	if (is_settled(c))
 		harness_settle(&b->harness);
 	if (c->kind == STRANGE)
 		join_cluster(&b->harness);
@@ -402,7 +427,7 @@ bool bench_open(struct bench *b, const struct bench_case *c, const struct floor_
 	b->baseline = c->kind == PASSED
 			      ? bench_wrap(b, bpf_program__fd(floor->progs.empty), 0, verdict)
 			      : bench_wrap(b, bpf_program__fd(floor->progs.push), 20, verdict);
-	if (c->kind == HIT || c->kind == TRACED || c->kind == LRU_HIT)
+	if (c->kind == HIT || c->kind == DIRECT || c->kind == TRACED || c->kind == LRU_HIT)
 		wrapper_run(b->program.wrap, &b->frame, c->flows, verdict);
 	if (!b->lru)
 		harness_establish(&b->harness);
@@ -411,7 +436,7 @@ bool bench_open(struct bench *b, const struct bench_case *c, const struct floor_
 	/* New flows must not repeat. */
 	b->program.wrap->bss->is_random = b->baseline.wrap->bss->is_random =
 		bench_is_random && c->kind != NEW && c->kind != SETTLED_NEW && c->kind != LRU_NEW;
-	if (c->pools)
+	if (bench_syn_each(c))
 		take_samples(b);
 	return true;
 }

@@ -17,6 +17,8 @@ struct bench_case {
 		SETTLED, /* of flows in settled slots, which have no pin */
 		SETTLED_NEW,
 		SMALL,	 /* as SETTLED, with the table_size that `lbctl import` chooses */
+		DIRECT,	 /* as HIT, in pools with direct routing */
+		SHORT,	 /* of connections with pins that begin, make one request, and end */
 		STRANGE, /* the flow is not known here: in an envelope to another node */
 		QUOTED,	 /* an ICMP error about a known flow */
 		PASSED,	 /* it is for no service */

@@ -13,8 +13,15 @@ static void die(const char *what)
 	exit(1);
 }
 
+static bool is_ipv6(const struct frame *f)
+{
+	return f->bytes[f->l3] >> 4 == 6;
+}
+
 void wrapper_first_flow(struct frame *f)
 {
+	if (is_ipv6(f))
+		return;
 	memcpy(f->bytes + f->l3 + 12, "\xc0\x00\x00\x00", 4);
 	memcpy(f->bytes + f->l3 + 4, "\xff\xff", 2);
 	frame_finish_ip(f);
@@ -31,8 +38,9 @@ struct wrap_bpf *wrapper_open(const struct frame *f, const struct wrapper_settin
 	wrap->rodata->flows = settings->flows;
 	wrap->rodata->vips = settings->vips;
 	wrap->rodata->syn_each = settings->syn_each;
-	wrap->rodata->source_offset = f->l3 + 12;
-	wrap->rodata->id_offset = f->l3 + 4;
+	wrap->rodata->are_short = settings->are_short;
+	wrap->rodata->source_offset = f->l3 + (is_ipv6(f) ? 20 : 12);
+	wrap->rodata->id_offset = is_ipv6(f) ? 0 : f->l3 + 4;
 	wrap->rodata->port_offset = f->l4;
 	memcpy((void *)wrap->rodata->ethernet, f->bytes, sizeof(wrap->rodata->ethernet));
 	if (wrap_bpf__load(wrap) ||

@@ -16,10 +16,10 @@ struct wrapper_settings {
 	uint32_t flows;		 /* to cycle through: a power of 2; 1: the frame's own */
 	uint32_t outer_length;	 /* what the program prepends to the IP packet */
 	uint32_t vips, syn_each; /* as in bpf/scatter.h, or 0 */
+	bool are_short;		 /* as there */
 };
 
-/* The frame of one of the wrapper's flows, which differ in source and port: IPv4 if there are many.
- */
+/* The frame of one of the wrapper's flows, which differ in source and port. */
 void wrapper_first_flow(struct frame *f);
 
 /* The frame stays the caller's. */
