@@ -11,6 +11,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 
 #include "lbnode/agent/ahead.h"
@@ -394,10 +395,21 @@ static void run_loop(struct hf_parts *p)
 	uv_run(p->loop, UV_RUN_DEFAULT);
 }
 
+/* The agent's arrays have room for all ids, and only pages that are written should take memory. But
+ * glibc raises its threshold by itself, and calloc() then clears large blocks. And one write fills
+ * a whole huge page. */
+static void keep_arrays_sparse(void)
+{
+	mallopt(M_MMAP_THRESHOLD, 256 << 10);
+	prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0);
+}
+
 static struct agent *make_agent(const char *config_path, const char *instance)
 {
-	struct agent *a = calloc(1, sizeof(*a));
+	struct agent *a;
 
+	keep_arrays_sparse();
+	a = calloc(1, sizeof(*a));
 	if (!a)
 		return NULL;
 	a->parts = (struct hf_parts){
