@@ -125,6 +125,7 @@ static void on_second(uv_timer_t *handle)
 	a->has_changed = false;
 	hf_host_offer_lists(&a->host, a->lists.port);
 	hf_list_server_expire(&a->lists);
+	hf_growing_map_grow_if_used(&a->host.askers);
 	hf_host_restore(&a->host, has_changed);
 	if (has_changed)
 		keep_settings(a->host.settings, a->has_rivals);

@@ -136,6 +136,8 @@ static int load_programs(struct hf_host *host, const struct hf_host_cookie *cook
 	bpf->bss->host_link = hf_ask_ifindex(HF_HOST_LINK);
 	bpf->bss->ticket = randombytes_random();
 	hf_bound_prepare(bpf, has_bound_services(s));
+	hf_growing_map_prepare_lru(bpf->maps.askers);
+	host->askers = HF_GROWING_MAP_OF(bpf, askers, HF_HOST_ASKERS_MAX);
 	return host_bpf__load(bpf);
 }
 
@@ -269,6 +271,7 @@ void hf_host_close(struct hf_host *host)
 	if (host->list_link >= 0)
 		close(host->list_link);
 	ring_buffer__free(host->claims);
+	hf_growing_map_close(&host->askers);
 	host_bpf__destroy(host->bpf);
 }
 

@@ -14,6 +14,7 @@
 #include "lbhost/namespaces.h"
 #include "lib/address.h"
 #include "lib/bpf/features.h"
+#include "lib/bpf/growing_map.h"
 #include "lib/bpf/xdp_trial.h"
 #include "lib/connection_list.h"
 #include "lib/config/config.h"
@@ -89,6 +90,7 @@ static inline bool hf_mapping_is_second(const struct hf_host_settings *s,
 struct hf_host {
 	const struct hf_host_settings *settings;
 	struct host_bpf *bpf;
+	struct hf_growing_map askers;
 	struct ring_buffer *claims; /* consuming it sends them to the nodes that have asked */
 	struct hf_claim_sender sender;
 	struct hf_namespace namespace[HF_HOST_NAMESPACES_MAX];

@@ -111,6 +111,7 @@ add_library(holdfast_bpf STATIC
     bpf/array.c
     bpf/cls_bpf.c
     bpf/features.c
+    bpf/growing_map.c
     bpf/module_btf.c
     bpf/percpu.c
     bpf/skeleton.c

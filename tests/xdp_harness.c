@@ -180,7 +180,7 @@ static void set_backend(struct harness *h, uint16_t id, uint32_t nexthop)
 
 	h->bpf->bss->backends_return |= entry.returns;
 	h->bpf->bss->has_direct_backends |= hf_is_direct(entry.encapsulation);
-	MUST(hf_backend_counts_add(h->bpf, id) == 0, "count a backend");
+	MUST(hf_backend_counts_add(h->bpf, &h->more_counts, id) == 0, "count a backend");
 	set(h, h->bpf->maps.backends, id, &entry, sizeof(entry));
 }
 
@@ -449,6 +449,7 @@ void harness_open(struct harness *h, const char *yaml, uint32_t buckets)
 		     hf_backends_apply(h->backends, h->plan, HF_MS(0)) == 0,
 	     "backends");
 	h->bpf = load(buckets, h->backends->end);
+	h->more_counts = HF_GROWING_MAP_OF(h->bpf, more_counts, HF_MAX_BACKENDS);
 	h->flows = mmap(NULL, sizeof(*h->flows) * buckets, PROT_READ | PROT_WRITE, MAP_SHARED,
 			bpf_map__fd(h->bpf->maps.flows), 0);
 	MUST(h->flows != MAP_FAILED, "map the flow table");
@@ -479,6 +480,7 @@ void harness_set_down(struct harness *h, uint32_t backend, bool down)
 void harness_close(struct harness *h)
 {
 	munmap(h->flows, sizeof(*h->flows) * h->buckets);
+	hf_growing_map_close(&h->more_counts);
 	lb_bpf__destroy(kept.bpf);
 	kept.bpf = h->bpf;
 	kept.buckets = h->buckets;
@@ -661,5 +663,5 @@ struct hf_traffic harness_service_traffic(const struct harness *h, uint32_t id)
 struct hf_traffic harness_backend_traffic(const struct harness *h, uint16_t id)
 {
 	return hf_backend_counts_traffic(bpf_map__fd(h->bpf->maps.backend_traffic),
-					 bpf_map__fd(h->bpf->maps.more_counts), id);
+					 hf_more_counts_in(&h->more_counts), id);
 }

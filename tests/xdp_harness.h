@@ -15,6 +15,7 @@
 #include "lbnode/bpf/pin.h"
 #include "lbnode/plan/memberships.h"
 #include "lbnode/plan/plan.h"
+#include "lib/bpf/growing_map.h"
 #include "lib/config/config.h"
 #include "lib/packet/siphash.h"
 #include "lb.skel.h"
@@ -36,6 +37,7 @@ struct harness {
 	struct hf_plan *plan; /* of its backends; tests may change it */
 	struct hf_backends *backends;
 	struct hf_memberships *memberships;
+	struct hf_growing_map more_counts;
 	struct hf_bucket *flows;
 	uint32_t buckets; /* of them */
 };

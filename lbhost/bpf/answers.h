@@ -8,6 +8,7 @@
 #define HF_LBHOST_BPF_ANSWERS_H
 
 #include "lbhost/bpf/maps.h"
+#include "lib/packet/growing.h"
 
 const volatile __u64 own_netns; /* the cookie of lbhost's network namespace */
 
@@ -17,8 +18,7 @@ struct hf_asked {
 	__u16 is_bound; /* the service listens on another address only */
 };
 
-HF_KEYED_MAP(LRU_HASH, struct hf_host_asker, struct hf_asked, HF_HOST_ASKERS_MAX)
-askers SEC(".maps");
+HF_GROWING_MAP(askers, LRU_HASH, 0, struct hf_host_asker, struct hf_asked, 4096);
 
 /* `place`: where the service listens, or NULL. Most datagrams change nothing, and take no lock. */
 HF_INLINE void hf_note_asker(const struct hf_packet *p, bool is_for_vip,
@@ -26,7 +26,7 @@ HF_INLINE void hf_note_asker(const struct hf_packet *p, bool is_for_vip,
 {
 	const struct hf_host_asker asker = { hf_host_address(p->source, p->family), p->source_port,
 					     place ? place->port : p->destination_port };
-	const struct hf_asked *last = bpf_map_lookup_elem(&askers, &asker);
+	const struct hf_asked *last = hf_growing_lookup(askers, &asker);
 	const struct hf_asked now = {
 		hf_host_address(p->destination, p->family),
 		asker.service == p->destination_port ? 0 : p->destination_port,
@@ -34,10 +34,10 @@ HF_INLINE void hf_note_asker(const struct hf_packet *p, bool is_for_vip,
 	};
 
 	if (!is_for_vip && last) /* now it asks the host's own address */
-		bpf_map_delete_elem(&askers, &asker);
+		hf_growing_delete(askers, &asker);
 	else if (is_for_vip && (!last || last->port != now.port ||
 				!hf_is_same_address(last->vip.word, now.vip.word)))
-		bpf_map_update_elem(&askers, &asker, &now, BPF_ANY);
+		hf_growing_update(askers, &asker, &now);
 }
 
 /* Returns the VIP that an answer must come from, or NULL. `asker` has the client's address.
@@ -52,7 +52,7 @@ HF_INLINE const struct hf_host_address *hf_find_asked(struct bpf_sock_addr *ctx,
 		return NULL;
 	asker->port = ctx->user_port;
 	asker->service = bpf_htons(sk->src_port);
-	asked = bpf_map_lookup_elem(&askers, asker);
+	asked = hf_growing_lookup(askers, asker);
 	return asked && (asked->is_bound || !has_source) ? &asked->vip : NULL;
 }
 

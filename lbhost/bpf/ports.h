@@ -58,7 +58,7 @@ HF_INLINE const __be16 *hf_find_asked_port(const struct hf_packet *p)
 {
 	const struct hf_host_asker asker = { hf_host_address(p->destination, p->family),
 					     p->destination_port, p->source_port };
-	const struct hf_asked *asked = bpf_map_lookup_elem(&askers, &asker);
+	const struct hf_asked *asked = hf_growing_lookup(askers, &asker);
 
 	return asked && asked->port && hf_is_same_address(asked->vip.word, p->source) ? &asked->port
 										      : NULL;

@@ -83,6 +83,7 @@ void hf_upkeep_turn(struct hf_parts *p)
 	}
 	if (p->tunnel)
 		hf_probe_tunnel_catch_up(p->tunnel);
+	hf_growing_map_grow_if_used(&p->dataplane->fragments);
 	hf_steadying_restore(p->steadying);
 	hf_direct_turn(p);
 	if (news.routes)

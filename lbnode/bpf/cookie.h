@@ -43,7 +43,7 @@ __attribute__((noinline)) __u32 hf_read_cookie(hf_context *ctx)
 HF_INLINE __u16 hf_cookie_backend(hf_context *ctx, const struct hf_service *service)
 {
 	const struct hf_server_id key = { .pool = service->pool, .id = { hf_read_cookie(ctx) } };
-	const __u32 *named = bpf_map_lookup_elem(&server_ids, &key);
+	const __u32 *named = hf_growing_lookup(server_ids, &key);
 
 	return named && hf_find_backend_for(service, *named) ? *named : HF_NO_BACKEND;
 }

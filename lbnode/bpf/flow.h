@@ -86,17 +86,21 @@ HF_INLINE struct hf_backend *hf_find_backend(__u16 id)
 	return backend && backend->encapsulation != HF_ENCAP_NONE ? backend : NULL;
 }
 
+/* Returns an enum hf_standing. Not static: the verifier looks at it once. */
+__attribute__((noinline)) __u32 hf_divided_standing(__u32 key, __u32 otherwise)
+{
+	const __u32 *standing = hf_growing_lookup(standings, &key);
+
+	return standing ? *standing : otherwise;
+}
+
 /* The backend's state in the service's pool. */
 HF_INLINE enum hf_standing hf_find_standing(const struct hf_service *service,
 					    const struct hf_backend *backend, __u16 id)
 {
-	__u32 key = hf_standing_key(service->pool, id);
-	const __u32 *standing;
-
 	if (HF_LIKELY(!backend->is_divided))
 		return backend->standing;
-	standing = bpf_map_lookup_elem(&standings, &key);
-	return standing ? *standing : backend->standing;
+	return hf_divided_standing(hf_standing_key(service->pool, id), backend->standing);
 }
 
 /* The backend's entry; NULL: it does not exist, or no flow of the service can be on it any more. */

@@ -77,7 +77,7 @@ HF_INLINE void hf_note_datagram(__u64 datagram, __u16 backend, __u16 peer)
 {
 	struct hf_fragment note = { .seen_us = hf_coarse_us(), .backend = backend, .peer = peer };
 
-	bpf_map_update_elem(&fragments, &datagram, &note, BPF_ANY);
+	hf_growing_update(fragments, &datagram, &note);
 }
 
 HF_INLINE struct hf_outcome hf_take_first_fragment(hf_context *ctx, struct hf_seen *s)
@@ -99,13 +99,13 @@ HF_INLINE struct hf_outcome hf_take_first_fragment(hf_context *ctx, struct hf_se
 
 HF_INLINE struct hf_outcome hf_take_other_fragment(hf_context *ctx, struct hf_seen *s, bool is_held)
 {
-	struct hf_fragment *note = bpf_map_lookup_elem(&fragments, &s->datagram);
+	struct hf_fragment *note = hf_growing_lookup(fragments, &s->datagram);
 	struct hf_flow f = { .packet = &s->packet };
 	const struct hf_backend *backend;
 
 	/* Delete a stale note. The agent would take it for a new one. */
 	if (note && hf_coarse_us() - note->seen_us > HF_DATAGRAM_US) {
-		bpf_map_delete_elem(&fragments, &s->datagram);
+		hf_growing_delete(fragments, &s->datagram);
 		note = NULL;
 	}
 	if (!note)

@@ -16,6 +16,7 @@
 #include "lbnode/bpf/seen.h"
 #include "lbnode/bpf/types.h"
 #include "lib/packet/envelope.h"
+#include "lib/packet/growing.h"
 #include "lib/packet/hook.h"
 
 /* Each variable has an initialiser, so that it has the same place in the objects for XDP and for tc
@@ -127,14 +128,6 @@ HF_MAP(ARRAY, struct hf_layout, 2) layout SEC(".maps");
 		__type(value, element);               \
 	}
 
-#define HF_MAP_OF_MAPS(inner, count)                      \
-	struct {                                          \
-		__uint(type, BPF_MAP_TYPE_ARRAY_OF_MAPS); \
-		__uint(max_entries, count);               \
-		__type(key, __u32);                       \
-		__array(values, inner);                   \
-	}
-
 struct service_table {
 	__uint(type, BPF_MAP_TYPE_ARRAY);
 	__uint(max_entries, 1);
@@ -189,7 +182,7 @@ struct {
 
 /* By pool and backend, hf_standing_key(): an enum hf_standing. It has entries only for backends
  * that are `is_divided`, whose pools share a tunnel endpoint but not its state. */
-HF_SPARSE_MAP(__u32, __u32, HF_MAX_STANDINGS) standings SEC(".maps");
+HF_GROWING_MAP(standings, HASH, BPF_F_NO_PREALLOC, __u32, __u32, 16384);
 
 /* The shares of backends that have a penalty, or have just had one (penalties.h). */
 HF_SPARSE_MAP(__u64, __u32, HF_PENALTY_ENTRIES) penalties SEC(".maps");
@@ -207,7 +200,7 @@ HF_MAP(ARRAY, struct hf_cookie_format, HF_MAX_POOLS) cookie_formats SEC(".maps")
 HF_MAP(ARRAY, __u64, HF_TRIED_CELLS) tried SEC(".maps");
 
 /* The ids of the backends that connection IDs and cookies name. */
-HF_SPARSE_MAP(struct hf_server_id, __u32, HF_MAX_SERVER_IDS) server_ids SEC(".maps");
+HF_GROWING_MAP(server_ids, HASH, BPF_F_NO_PREALLOC, struct hf_server_id, __u32, 4096);
 
 /* One element: the connection ID of the current packet. */
 HF_MAP(PERCPU_ARRAY, struct hf_quic_id, 1) quic_id SEC(".maps");
@@ -267,12 +260,7 @@ HF_MAP(ARRAY, __u64, HF_WATCHED_ALL + 1) watched SEC(".maps");
 
 /* By datagram: where its fragments go. When the map is full, the kernel evicts the least recently
  * used entry. */
-struct {
-	__uint(type, BPF_MAP_TYPE_LRU_HASH);
-	__uint(max_entries, 65536);
-	__type(key, __u64);
-	__type(value, struct hf_fragment);
-} fragments SEC(".maps");
+HF_GROWING_MAP(fragments, LRU_HASH, 0, __u64, struct hf_fragment, 2048);
 
 /* To the agent: packets for it to hold. */
 HF_RING(1 << 20) held SEC(".maps");
@@ -289,13 +277,7 @@ HF_MAP(PERCPU_ARRAY, struct hf_traffic, HF_COUNTED_BACKENDS_MIN) backend_traffic
 
 HF_MAP(PERCPU_ARRAY, struct hf_connections, HF_COUNTED_BACKENDS_MIN) connections SEC(".maps");
 
-struct {
-	__uint(type, BPF_MAP_TYPE_PERCPU_HASH);
-	__uint(map_flags, BPF_F_NO_PREALLOC);
-	__uint(max_entries, HF_MAX_BACKENDS);
-	__type(key, __u32);
-	__type(value, struct hf_backend_counts);
-} more_counts SEC(".maps");
+HF_GROWING_MAP(more_counts, PERCPU_HASH, BPF_F_NO_PREALLOC, __u32, struct hf_backend_counts, 256);
 
 /* This CPU's counts of the backend whose id is *id. NULL: there is no such backend. */
 HF_INLINE struct hf_traffic *hf_traffic_of_backend(const __u32 *id)
@@ -305,7 +287,7 @@ HF_INLINE struct hf_traffic *hf_traffic_of_backend(const __u32 *id)
 
 	if (HF_LIKELY(traffic))
 		return traffic;
-	more = bpf_map_lookup_elem(&more_counts, id);
+	more = hf_growing_lookup(more_counts, id);
 	return more ? &more->traffic : NULL;
 }
 
@@ -316,7 +298,7 @@ HF_INLINE struct hf_connections *hf_connections_of_backend(const __u32 *id)
 
 	if (HF_LIKELY(counts))
 		return counts;
-	more = bpf_map_lookup_elem(&more_counts, id);
+	more = hf_growing_lookup(more_counts, id);
 	if (!more)
 		return NULL;
 	HF_OPAQUE(more); /* or the compiler adds the offset before the check */

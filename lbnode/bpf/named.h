@@ -70,7 +70,7 @@ HF_INLINE __u16 hf_named_backend(const struct hf_service *service, struct hf_qui
 	hf_quic_read(&reader, format, id);
 	key.length = format->length;
 	__builtin_memcpy(key.id, id->server_id, sizeof(key.id));
-	named = bpf_map_lookup_elem(&server_ids, &key);
+	named = hf_growing_lookup(server_ids, &key);
 	backend = named ? hf_find_backend_for(service, *named) : NULL;
 	if (!backend || hf_find_standing(service, backend, *named) == HF_IS_DOWN)
 		return HF_NO_BACKEND;

@@ -9,6 +9,7 @@
 #include <linux/bpf.h>
 #include <linux/pkt_cls.h>
 #include <bpf/bpf_helpers.h>
+#include "lib/packet/growing.h"
 #include "lib/packet/parse.h"
 #include "lbnode/bpf/hook/offloads.h"
 #include "lbnode/bpf/outer.h"
@@ -21,14 +22,9 @@ HF_MAP(ARRAY, struct hf_backend, HF_MAX_BACKENDS) backends SEC(".maps");
 
 HF_MAP(ARRAY, struct hf_nexthop, HF_MAX_BACKENDS) nexthops SEC(".maps");
 
-HF_MAP(ARRAY, struct hf_tunnel_target, HF_PROBE_TARGETS) targets SEC(".maps");
+HF_GROWING_MAP(targets, HASH, BPF_F_NO_PREALLOC, __u32, struct hf_tunnel_target, 1024);
 
-struct {
-	__uint(type, BPF_MAP_TYPE_LRU_HASH);
-	__uint(max_entries, HF_PROBE_TARGETS);
-	__type(key, struct hf_probe_answer);
-	__type(value, struct hf_probe_peer);
-} answers SEC(".maps");
+HF_GROWING_MAP(answers, LRU_HASH, 0, struct hf_probe_answer, struct hf_probe_peer, HF_FEW_PROBES);
 
 #define L2 sizeof(struct ethhdr)
 
@@ -158,7 +154,7 @@ int holdfast_probe_out(struct __sk_buff *skb)
 
 	if (skb->mark >> 16 != HF_PROBE_MARK)
 		return TC_ACT_UNSPEC;
-	target = bpf_map_lookup_elem(&targets, &key);
+	target = hf_growing_lookup(targets, &key);
 	if (!target || !find_place(skb, &p) || p.family != target->family)
 		return TC_ACT_SHOT;
 	key = target->backend;
@@ -175,7 +171,7 @@ int holdfast_probe_out(struct __sk_buff *skb)
 	answer.family = p.family;
 	answer.protocol = p.protocol;
 	if (rewrite(skb, &p, p.destination, peer.address, answer.vip) ||
-	    bpf_map_update_elem(&answers, &answer, &peer, BPF_ANY))
+	    hf_growing_update(answers, &answer, &peer))
 		return TC_ACT_SHOT;
 	return encapsulate(skb, &p, backend, nexthop);
 }
@@ -198,7 +194,7 @@ int holdfast_probe_in(struct __sk_buff *skb)
 	answer.own_port = p.destination_port;
 	answer.family = p.family;
 	answer.protocol = p.protocol;
-	peer = bpf_map_lookup_elem(&answers, &answer);
+	peer = hf_growing_lookup(answers, &answer);
 	if (!peer)
 		return TC_ACT_UNSPEC;
 	to = *peer;

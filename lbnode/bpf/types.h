@@ -22,6 +22,7 @@
 #define HF_NO_BACKEND	  0
 #define HF_MAX_STANDINGS  262144
 #define HF_MAX_SERVER_IDS 131072
+#define HF_MAX_DATAGRAMS  65536 /* in fragments */
 #define HF_LIMIT_CELLS	  65536
 #define HF_TRIED_CELLS	  16384
 #define HF_WATCHED_ALL	  (HF_MAX_BACKENDS + HF_MAX_SERVICES) /* see the map `watched` */

@@ -46,7 +46,7 @@ HF_INLINE struct hf_outcome hf_check_unknown(const struct hf_seen *s)
 /* The packet goes where its datagram's first fragment went. */
 HF_INLINE struct hf_outcome hf_follow_first(const struct hf_seen *s, struct hf_target *to)
 {
-	struct hf_fragment *note = bpf_map_lookup_elem(&fragments, &s->datagram);
+	struct hf_fragment *note = hf_growing_lookup(fragments, &s->datagram);
 
 	if (!note || hf_coarse_us() - note->seen_us > HF_DATAGRAM_US)
 		return hf_drop(HF_COUNT_DROP_FRAGMENT);

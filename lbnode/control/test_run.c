@@ -28,11 +28,19 @@
 /* Shares the maps that the program only reads, unless the packet is a fragment. */
 static int share_maps(const char *instance, struct lb_bpf *bpf)
 {
-	struct bpf_map *const maps[] = { bpf->maps.services,	   bpf->maps.pools,
-					 bpf->maps.backends,	   bpf->maps.nexthops,
-					 bpf->maps.cluster,	   bpf->maps.devices,
-					 bpf->maps.quic_formats,   bpf->maps.server_ids,
-					 bpf->maps.cookie_formats, bpf->maps.filters };
+	struct bpf_map *const maps[] = {
+		bpf->maps.services,
+		bpf->maps.pools,
+		bpf->maps.backends,
+		bpf->maps.nexthops,
+		bpf->maps.cluster,
+		bpf->maps.devices,
+		bpf->maps.quic_formats,
+		bpf->maps.server_ids,
+		bpf->maps.cookie_formats,
+		bpf->maps.filters,
+		bpf->maps.server_ids_extension,
+	};
 	int err = 0;
 
 	for (size_t i = 0; i < sizeof(maps) / sizeof(maps[0]) && !err; i++) {

@@ -19,7 +19,7 @@ void hf_backend_counts_prepare(struct lb_bpf *bpf, uint32_t backends)
 	bpf_map__set_max_entries(bpf->maps.connections, size);
 }
 
-int hf_backend_counts_add(const struct lb_bpf *bpf, uint32_t id)
+int hf_backend_counts_add(const struct lb_bpf *bpf, struct hf_growing_map *more, uint32_t id)
 {
 	const int cpus = libbpf_num_possible_cpus();
 	struct hf_backend_counts *zeros;
@@ -30,20 +30,28 @@ int hf_backend_counts_add(const struct lb_bpf *bpf, uint32_t id)
 	zeros = cpus > 0 ? calloc(cpus, sizeof(*zeros)) : NULL;
 	if (!zeros)
 		return -ENOMEM;
-	err = bpf_map_update_elem(bpf_map__fd(bpf->maps.more_counts), &id, zeros, BPF_NOEXIST);
+	err = hf_growing_map_get(more, &id, zeros);
+	if (err == -ENOENT)
+		err = hf_growing_map_put(more, &id, zeros);
 	free(zeros);
-	return err == -EEXIST ? 0 : err;
+	return err;
 }
 
-static struct hf_backend_counts sum_more_counts(int more, uint32_t id)
+struct hf_more_counts hf_more_counts_in(const struct hf_growing_map *more)
+{
+	return (struct hf_more_counts){ bpf_map__fd(more->base), more->extension };
+}
+
+static struct hf_backend_counts sum_more_counts(struct hf_more_counts more, uint32_t id)
 {
 	struct hf_backend_counts sum;
 
-	hf_percpu_read(more, id, (uint64_t *)&sum, WORDS(sum));
+	if (hf_percpu_read(more.base, id, (uint64_t *)&sum, WORDS(sum)) && more.extension > 0)
+		hf_percpu_read(more.extension, id, (uint64_t *)&sum, WORDS(sum));
 	return sum;
 }
 
-struct hf_traffic hf_backend_counts_traffic(int array, int more, uint32_t id)
+struct hf_traffic hf_backend_counts_traffic(int array, struct hf_more_counts more, uint32_t id)
 {
 	struct hf_traffic sum;
 
@@ -52,7 +60,8 @@ struct hf_traffic hf_backend_counts_traffic(int array, int more, uint32_t id)
 	return sum;
 }
 
-struct hf_connections hf_backend_counts_connections(int array, int more, uint32_t id)
+struct hf_connections hf_backend_counts_connections(int array, struct hf_more_counts more,
+						    uint32_t id)
 {
 	struct hf_connections sum;
 

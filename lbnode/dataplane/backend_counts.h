@@ -6,6 +6,7 @@
 #include <stdint.h>
 
 #include "lbnode/bpf/types.h"
+#include "lib/bpf/growing_map.h"
 
 struct lb_bpf;
 
@@ -13,11 +14,18 @@ struct lb_bpf;
 void hf_backend_counts_prepare(struct lb_bpf *bpf, uint32_t backends);
 
 /* Makes sure that the backend's packets are counted. Returns 0 or a negative errno. */
-int hf_backend_counts_add(const struct lb_bpf *bpf, uint32_t id);
+int hf_backend_counts_add(const struct lb_bpf *bpf, struct hf_growing_map *more, uint32_t id);
 
-/* Sums over all CPUs. `array` is the descriptor of the map `backend_traffic` or `connections`, and
- * `more` that of `more_counts`. */
-struct hf_traffic hf_backend_counts_traffic(int array, int more, uint32_t id);
-struct hf_connections hf_backend_counts_connections(int array, int more, uint32_t id);
+/* The descriptors of `more_counts` and of its extension. One that is missing is 0 or negative. */
+struct hf_more_counts {
+	int base, extension;
+};
+
+struct hf_more_counts hf_more_counts_in(const struct hf_growing_map *more);
+
+/* Sums over all CPUs. `array` is the descriptor of the map `backend_traffic` or `connections`. */
+struct hf_traffic hf_backend_counts_traffic(int array, struct hf_more_counts more, uint32_t id);
+struct hf_connections hf_backend_counts_connections(int array, struct hf_more_counts more,
+						    uint32_t id);
 
 #endif

@@ -52,6 +52,15 @@ struct lb_bpf *hf_dataplane_prepare(const uint64_t flow_key[2], uint32_t buckets
 	return bpf;
 }
 
+static void prepare_growing_maps(struct hf_dataplane *dp)
+{
+	hf_growing_map_prepare_lru(dp->bpf->maps.fragments);
+	dp->standings = HF_GROWING_MAP_OF(dp->bpf, standings, HF_MAX_STANDINGS);
+	dp->server_ids = HF_GROWING_MAP_OF(dp->bpf, server_ids, HF_MAX_SERVER_IDS);
+	dp->fragments = HF_GROWING_MAP_OF(dp->bpf, fragments, HF_MAX_DATAGRAMS);
+	dp->more_counts = HF_GROWING_MAP_OF(dp->bpf, more_counts, HF_MAX_BACKENDS);
+}
+
 static int load_program(struct hf_dataplane *dp, const struct hf_dataplane_settings *settings,
 			const struct hf_former *former)
 {
@@ -65,6 +74,7 @@ static int load_program(struct hf_dataplane *dp, const struct hf_dataplane_setti
 	dp->bpf->rodata->limit_key =
 		(struct hf_key){ settings->limit_key[0], settings->limit_key[1] };
 	hf_backend_counts_prepare(dp->bpf, settings->backends);
+	prepare_growing_maps(dp);
 	err = bpf_map__set_max_entries(dp->bpf->maps.marks, settings->buckets);
 	if (!err && fits)
 		err = bpf_map__reuse_fd(dp->bpf->maps.flows, former->flows);
@@ -198,6 +208,10 @@ void hf_dataplane_close(struct hf_dataplane *dp)
 	for (size_t i = 0; i < sizeof(dp->lost) / sizeof(dp->lost[0]); i++)
 		bpf_link__destroy(dp->lost[i]);
 	hf_rings_close(&dp->rings);
+	hf_growing_map_close(&dp->standings);
+	hf_growing_map_close(&dp->server_ids);
+	hf_growing_map_close(&dp->fragments);
+	hf_growing_map_close(&dp->more_counts);
 	lb_bpf__destroy(dp->bpf);
 	free(dp);
 }
@@ -263,13 +277,13 @@ uint64_t hf_dataplane_count(const struct hf_dataplane *dp, uint32_t counter)
 struct hf_traffic hf_dataplane_backend_traffic(const struct hf_dataplane *dp, uint16_t id)
 {
 	return hf_backend_counts_traffic(bpf_map__fd(dp->bpf->maps.backend_traffic),
-					 bpf_map__fd(dp->bpf->maps.more_counts), id);
+					 hf_more_counts_in(&dp->more_counts), id);
 }
 
 struct hf_connections hf_dataplane_connections(const struct hf_dataplane *dp, uint16_t id)
 {
 	return hf_backend_counts_connections(bpf_map__fd(dp->bpf->maps.connections),
-					     bpf_map__fd(dp->bpf->maps.more_counts), id);
+					     hf_more_counts_in(&dp->more_counts), id);
 }
 
 struct hf_traffic hf_dataplane_service_traffic(const struct hf_dataplane *dp, uint16_t id)
@@ -313,8 +327,7 @@ bool hf_dataplane_knows_datagram(struct hf_dataplane *dp, uint64_t datagram)
 {
 	struct hf_fragment note;
 
-	return bpf_map__lookup_elem(dp->bpf->maps.fragments, &datagram, sizeof(datagram), &note,
-				    sizeof(note), 0) == 0;
+	return hf_growing_map_get(&dp->fragments, &datagram, &note) == 0;
 }
 
 void hf_dataplane_run_held(struct hf_dataplane *dp, const struct hf_held *fragment)
@@ -322,13 +335,21 @@ void hf_dataplane_run_held(struct hf_dataplane *dp, const struct hf_held *fragme
 	hf_resend(&dp->resender, dp->bpf->progs.holdfast_held, fragment);
 }
 
+/* For maps that other processes read. `id` is the map's part of dp->tables. */
+static int pin_extension(struct hf_dataplane *dp, const struct hf_growing_map *map, uint32_t *id)
+{
+	return map->extension && !*id ? hf_table_pin(dp->attachment.instance, map->extension, id)
+				      : 0;
+}
+
 int hf_dataplane_set_backend(struct hf_dataplane *dp, uint16_t id, const struct hf_backend *backend)
 {
 	const uint32_t source = hf_address_hash(backend->source);
-	const int err = hf_backend_counts_add(dp->bpf, id);
+	const int err = hf_backend_counts_add(dp->bpf, &dp->more_counts, id);
 
 	if (err)
 		hf_warning("can't count the packets of backend %u: %s", id, strerror(-err));
+	pin_extension(dp, &dp->more_counts, &dp->tables.more_counts);
 	dp->bpf->bss->backends_return |= backend->returns;
 	dp->bpf->bss->has_direct_backends |= hf_is_direct(backend->encapsulation);
 	dp->bpf->bss->has_backends_on_link |= backend->is_on_link;
@@ -340,17 +361,18 @@ int hf_dataplane_set_backend(struct hf_dataplane *dp, uint16_t id, const struct 
 int hf_dataplane_set_standing(struct hf_dataplane *dp, uint16_t pool, uint16_t backend,
 			      enum hf_standing standing)
 {
-	__u32 value = standing;
+	const __u32 key = hf_standing_key(pool, backend), value = standing;
+	const int err = hf_growing_map_put(&dp->standings, &key, &value);
 
-	return set_map(dp->bpf->maps.standings, hf_standing_key(pool, backend), &value,
-		       sizeof(value));
+	if (err)
+		hf_error("can't write the map standings: %s", strerror(-err));
+	return err ? err : pin_extension(dp, &dp->standings, &dp->tables.standings);
 }
 
-void hf_dataplane_clean_standings(struct hf_dataplane *dp,
-				  bool (*no_more)(void *context, uint16_t pool, uint16_t backend),
-				  void *context)
+static void clean_standings_in(int fd,
+			       bool (*no_more)(void *context, uint16_t pool, uint16_t backend),
+			       void *context)
 {
-	int fd = bpf_map__fd(dp->bpf->maps.standings);
 	__u32 key, next;
 	int err = bpf_map_get_next_key(fd, NULL, &next);
 
@@ -360,6 +382,15 @@ void hf_dataplane_clean_standings(struct hf_dataplane *dp,
 		if (no_more(context, key >> 16, key))
 			bpf_map_delete_elem(fd, &key);
 	}
+}
+
+void hf_dataplane_clean_standings(struct hf_dataplane *dp,
+				  bool (*no_more)(void *context, uint16_t pool, uint16_t backend),
+				  void *context)
+{
+	clean_standings_in(bpf_map__fd(dp->standings.base), no_more, context);
+	if (dp->standings.extension)
+		clean_standings_in(dp->standings.extension, no_more, context);
 }
 
 int hf_dataplane_set_quic_formats(struct hf_dataplane *dp, uint16_t pool,
@@ -395,14 +426,13 @@ void hf_dataplane_tell_time(struct hf_dataplane *dp)
 
 int hf_dataplane_set_server_id(void *dataplane, const struct hf_server_id *id, const __u32 *backend)
 {
-	const struct bpf_map *map = ((struct hf_dataplane *)dataplane)->bpf->maps.server_ids;
+	struct hf_growing_map *map = &((struct hf_dataplane *)dataplane)->server_ids;
 	int err = 0;
 
 	if (backend)
-		err = bpf_map__update_elem(map, id, sizeof(*id), backend, sizeof(*backend),
-					   BPF_ANY);
+		err = hf_growing_map_put(map, id, backend);
 	else
-		bpf_map__delete_elem(map, id, sizeof(*id), 0);
+		hf_growing_map_remove(map, id);
 	if (err)
 		hf_error("can't write the map server_ids: %s", strerror(-err));
 	return err;

@@ -24,6 +24,7 @@
 #include "lbnode/dataplane/resend.h"
 #include "lbnode/dataplane/rings.h"
 #include "lbnode/dataplane/takeover.h"
+#include "lib/bpf/growing_map.h"
 #include "lib/config/config.h"
 
 /* Others may use its fields, but only dataplane.c sets them, except for the rings' callbacks. */
@@ -35,6 +36,7 @@ struct hf_dataplane {
 	bool took_over;	     /* a former agent's pins, and so the ids of its backends */
 	bool has_new_tables; /* so former ones are still pinned (table_pins.h) */
 	struct hf_table_ids tables, former_tables; /* this agent's, and the former agent's */
+	struct hf_growing_map standings, server_ids, fragments, more_counts;
 	/* Mapped: */
 	struct hf_bucket *flows;  /* the flow table */
 	struct hf_marks *marks;	  /* the agent's marks, one for each bucket, */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Reads and writes maps of maps, many entries at a time. All access to such maps belongs here.
+ * Reads and writes maps of maps, many entries at a time. All access to the
+ * data plane's tables in such maps belongs here.
  *
  * Linux waits for an RCU grace period, some 10 to 30 ms, after each write to a map of maps. Linux
  * 6.1 also waits after each look-up, even of an empty entry, and after each entry of a batch.

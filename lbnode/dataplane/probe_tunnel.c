@@ -28,9 +28,16 @@
  * turn after this long. */
 #define ATTACHING_MS 100
 
+/* Up to this rate, the small map knows each probe for some minutes. */
+#define MINUTE_MS	    60000
+#define FEW_PROBES_A_MINUTE (HF_FEW_PROBES / 4)
+
 struct hf_probe_tunnel {
 	const char *instance;
 	struct probe_bpf *bpf;
+	struct hf_growing_map targets, answers;
+	struct hf_ms minute_began;
+	uint32_t probes;	   /* in this minute */
 	uint32_t attached[PLACES]; /* ifindexes */
 	uint32_t count;
 	bool is_behind; /* some interfaces wait for the next turn */
@@ -140,8 +147,26 @@ void hf_probe_tunnel_close(struct hf_probe_tunnel *t)
 	if (!t)
 		return;
 	hf_probe_tunnel_detach(t->instance);
+	hf_growing_map_close(&t->targets);
+	hf_growing_map_close(&t->answers);
 	probe_bpf__destroy(t->bpf);
 	free(t);
+}
+
+static int load_probe_programs(struct hf_probe_tunnel *t, const struct lb_bpf *node)
+{
+	int err;
+
+	t->bpf = probe_bpf__open();
+	if (!t->bpf)
+		return -ENOMEM;
+	hf_growing_map_prepare_lru(t->bpf->maps.answers);
+	t->targets = HF_GROWING_MAP_OF(t->bpf, targets, HF_PROBE_TARGETS);
+	t->answers = HF_GROWING_MAP_OF(t->bpf, answers, HF_PROBE_TARGETS);
+	err = bpf_map__reuse_fd(t->bpf->maps.backends, bpf_map__fd(node->maps.backends));
+	if (!err)
+		err = bpf_map__reuse_fd(t->bpf->maps.nexthops, bpf_map__fd(node->maps.nexthops));
+	return err ? err : probe_bpf__load(t->bpf);
 }
 
 int hf_probe_tunnel_open(struct hf_probe_tunnel **tunnel, const char *instance,
@@ -154,15 +179,7 @@ int hf_probe_tunnel_open(struct hf_probe_tunnel **tunnel, const char *instance,
 	if (!t)
 		return err;
 	t->instance = instance;
-	t->bpf = probe_bpf__open();
-	if (t->bpf)
-		err = bpf_map__reuse_fd(t->bpf->maps.backends,
-					bpf_map__fd(dataplane->bpf->maps.backends));
-	if (!err)
-		err = bpf_map__reuse_fd(t->bpf->maps.nexthops,
-					bpf_map__fd(dataplane->bpf->maps.nexthops));
-	if (!err)
-		err = probe_bpf__load(t->bpf);
+	err = load_probe_programs(t, dataplane->bpf);
 	if (err) {
 		hf_error("the kernel refuses the programs of probes through tunnels: %s; --debug "
 			 "shows the reasons",
@@ -175,6 +192,16 @@ int hf_probe_tunnel_open(struct hf_probe_tunnel **tunnel, const char *instance,
 	return 0;
 }
 
+static void make_room_for_answer(struct hf_probe_tunnel *t, struct hf_ms now)
+{
+	if (now.ms - t->minute_began.ms >= MINUTE_MS) {
+		t->minute_began = now;
+		t->probes = 0;
+	}
+	if (++t->probes == FEW_PROBES_A_MINUTE)
+		hf_growing_map_grow(&t->answers);
+}
+
 uint32_t hf_probe_tunnel_mark(struct hf_probe_tunnel *t, uint32_t number, uint16_t backend,
 			      const struct hf_address *vip)
 {
@@ -183,8 +210,8 @@ uint32_t hf_probe_tunnel_mark(struct hf_probe_tunnel *t, uint32_t number, uint16
 	if (backend == HF_NO_BACKEND || number >= HF_PROBE_TARGETS)
 		return 0;
 	memcpy(target.vip, vip->word, hf_address_length(vip->family));
-	if (bpf_map__update_elem(t->bpf->maps.targets, &number, sizeof(number), &target,
-				 sizeof(target), BPF_ANY) < 0)
+	if (hf_growing_map_put(&t->targets, &number, &target))
 		return 0;
+	make_room_for_answer(t, hf_now());
 	return HF_PROBE_MARK << 16 | number;
 }

@@ -22,7 +22,7 @@
 struct source {
 	const char *instance;
 	int counters, service_traffic, backend_traffic, backends, services, flows, layout, sharing;
-	int more_counts; /* negative if the data plane is of an earlier release */
+	struct hf_more_counts more_counts; /* missing if the data plane is of an earlier release */
 	FILE *out;
 	bool json;
 };
@@ -195,7 +195,8 @@ static int open_source(struct source *s)
 						  : strerror(-*maps[i].fd));
 		return *maps[i].fd;
 	}
-	s->more_counts =
+	s->more_counts.extension = hf_takeover_extension(s->instance, "more_counts_extension");
+	s->more_counts.base =
 		hf_bpffs_open_map(s->instance, "more_counts", sizeof(struct hf_backend_counts));
 	return 0;
 }

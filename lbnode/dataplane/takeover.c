@@ -143,6 +143,21 @@ static int find_ids(const char *instance, const char *outer_name, struct hf_oute
 	return err == -ENOENT ? 0 : err;
 }
 
+static int find_only_id(const char *instance, const char *outer_name, uint32_t *id)
+{
+	return find_ids(instance, outer_name, &(struct hf_outer_entry){ .key = 0 }, 1, id);
+}
+
+int hf_takeover_extension(const char *instance, const char *outer_name)
+{
+	uint32_t id = 0;
+	const int err = find_only_id(instance, outer_name, &id);
+
+	if (err)
+		return err;
+	return id ? hf_table_open(instance, id) : -ENOENT;
+}
+
 static int read_inner(const char *instance, uint32_t id, void *value, uint32_t size)
 {
 	HF_CLOSED int inner = open_inner(instance, id, size, &(uint32_t){ 0 });
@@ -167,13 +182,17 @@ int hf_takeover_find_tables(const char *instance, struct hf_table_ids *ids)
 {
 	struct hf_outer_entry services[] = { { .key = HF_SERVICES_NOW },
 					     { .key = HF_SERVICES_FORMER } };
-	struct hf_outer_entry cluster = { .key = 0 }, pools[HF_MAX_POOLS];
+	struct hf_outer_entry pools[HF_MAX_POOLS];
 	bool is_used[HF_MAX_POOLS] = { false };
 	uint32_t count = 0;
 	int err;
 
 	memset(ids, 0, sizeof(*ids));
-	err = find_ids(instance, "cluster", &cluster, 1, &ids->cluster);
+	err = find_only_id(instance, "cluster", &ids->cluster);
+	if (!err)
+		err = find_only_id(instance, "standings_extension", &ids->standings);
+	if (!err)
+		err = find_only_id(instance, "more_counts_extension", &ids->more_counts);
 	if (!err)
 		err = find_ids(instance, "services", services, HF_SERVICE_TABLES, ids->services);
 	for (uint32_t i = 0; i < HF_SERVICE_TABLES && !err; i++)
@@ -212,21 +231,34 @@ int hf_takeover_slots(const char *instance, uint32_t id, struct hf_slot **slots,
 	return -ENOMEM;
 }
 
-void hf_takeover_standings(const char *instance,
-			   void (*take)(void *context, uint16_t pool, uint16_t backend,
-					enum hf_standing standing),
-			   void *context)
+static void take_standings(int map, hf_takeover_standing take, void *context)
 {
-	int standings = hf_bpffs_open_map(instance, "standings", sizeof(__u32));
 	__u32 key, standing;
-	int err = standings < 0 ? standings : bpf_map_get_next_key(standings, NULL, &key);
+	int err = map < 0 ? map : bpf_map_get_next_key(map, NULL, &key);
 
-	for (; !err; err = bpf_map_get_next_key(standings, &key, &key))
-		if ((__u16)key != HF_NO_BACKEND &&
-		    bpf_map_lookup_elem(standings, &key, &standing) == 0)
+	for (; !err; err = bpf_map_get_next_key(map, &key, &key))
+		if ((__u16)key != HF_NO_BACKEND && bpf_map_lookup_elem(map, &key, &standing) == 0)
 			take(context, key >> 16, key, standing);
-	if (standings >= 0)
-		close(standings);
+}
+
+/* That of an earlier release does not. An extension beside it is left from before a downgrade. */
+static bool does_standings_map_grow(int map)
+{
+	struct bpf_map_info info = { 0 };
+
+	return bpf_obj_get_info_by_fd(map, &info, &(__u32){ sizeof(info) }) == 0 &&
+	       info.max_entries < HF_MAX_STANDINGS;
+}
+
+void hf_takeover_standings(const char *instance, hf_takeover_standing take, void *context)
+{
+	HF_CLOSED int base = hf_bpffs_open_map(instance, "standings", sizeof(__u32));
+	HF_CLOSED int extension = does_standings_map_grow(base)
+					  ? hf_takeover_extension(instance, "standings_extension")
+					  : -ENOENT;
+
+	take_standings(base, take, context);
+	take_standings(extension, take, context);
 }
 
 /* An agent that died during its takeover has left it incomplete. If its program already runs on an

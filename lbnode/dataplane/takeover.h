@@ -43,10 +43,12 @@ int hf_takeover_services(const char *instance, uint32_t which, struct hf_service
 int hf_takeover_slots(const char *instance, uint32_t id, struct hf_slot **slots, uint32_t *size);
 
 /* Calls take() for each pool of the backends whose state was not the same in all of their pools. */
-void hf_takeover_standings(const char *instance,
-			   void (*take)(void *context, uint16_t pool, uint16_t backend,
-					enum hf_standing standing),
-			   void *context);
+typedef void (*hf_takeover_standing)(void *context, uint16_t pool, uint16_t backend,
+				     enum hf_standing standing);
+void hf_takeover_standings(const char *instance, hf_takeover_standing take, void *context);
+
+/* Opens the extension of a map (lib/packet/growing.h). -ENOENT: that map has not grown. */
+int hf_takeover_extension(const char *instance, const char *outer_name);
 
 /* Completes or undoes a takeover that was broken off. 0 or a negative errno, logged. */
 int hf_takeover_recover(const char *instance);

@@ -34,6 +34,14 @@
 /* The same for maps whose keys are numbers from 0, such as ARRAY or PERCPU_ARRAY. */
 #define HF_MAP(kind, element, count) HF_KEYED_MAP(kind, __u32, element, count)
 
+#define HF_MAP_OF_MAPS(inner, count)                      \
+	struct {                                          \
+		__uint(type, BPF_MAP_TYPE_ARRAY_OF_MAPS); \
+		__uint(max_entries, count);               \
+		__type(key, __u32);                       \
+		__array(values, inner);                   \
+	}
+
 #define HF_RING(bytes)                              \
 	struct {                                    \
 		__uint(type, BPF_MAP_TYPE_RINGBUF); \

@@ -510,6 +510,9 @@ static void traffic_is_counted_beyond_the_arrays(void **state)
 
 	(void)state;
 	h.backends->last_given = 50000;
+	for (uint32_t gone = 49000; gone < 50000; gone++)
+		assert_int_equal(hf_backend_counts_add(h.bpf, &h.more_counts, gone), 0);
+	assert_true(h.more_counts.extension > 0);
 	harness_apply(&h,
 		      "cluster: {insecure: true}\n"
 		      "node: {name: test, addresses: [198.51.100.16/28]}\n"
@@ -524,7 +527,7 @@ static void traffic_is_counted_beyond_the_arrays(void **state)
 	assert_int_equal(harness_backend_traffic(&h, id).packets, 4);
 	assert_int_equal(harness_backend_traffic(&h, id).flows, 1);
 	assert_int_equal(hf_backend_counts_connections(bpf_map__fd(h.bpf->maps.connections),
-						       bpf_map__fd(h.bpf->maps.more_counts), id)
+						       hf_more_counts_in(&h.more_counts), id)
 				 .answered,
 			 1);
 }

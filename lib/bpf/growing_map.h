@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The agent's side of a hash map that grows (lib/packet/growing.h). It grows once, to its full
+ * size, which waits in the kernel for an RCU grace period. Functions return 0 or a negative errno.
+ */
+#ifndef HF_BPF_GROWING_MAP_H
+#define HF_BPF_GROWING_MAP_H
+
+#include <bpf/libbpf.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+struct hf_growing_map {
+	const struct bpf_map *base, *outer;
+	uint32_t full_size;
+	int extension;	 /* a descriptor; 0, which libbpf never returns: it has not grown */
+	bool has_failed; /* to grow, which is logged once */
+};
+
+#define HF_GROWING_MAP_OF(skeleton, name, size)                               \
+	((struct hf_growing_map){ .base = (skeleton)->maps.name,              \
+				  .outer = (skeleton)->maps.name##_extension, \
+				  .full_size = (size) })
+
+/* Before an LRU map is loaded: adds the free entries that each CPU keeps to itself. */
+void hf_growing_map_prepare_lru(struct bpf_map *base);
+
+/* Does nothing if it has grown already. */
+int hf_growing_map_grow(struct hf_growing_map *map);
+
+/* For maps that packets fill, which may happen fast: grows as soon as there is any entry. */
+void hf_growing_map_grow_if_used(struct hf_growing_map *map);
+
+/* For maps that only the agent fills: grows if there is no room. */
+int hf_growing_map_put(struct hf_growing_map *map, const void *key, const void *value);
+
+int hf_growing_map_get(const struct hf_growing_map *map, const void *key, void *value);
+void hf_growing_map_remove(const struct hf_growing_map *map, const void *key);
+
+/* The program keeps its extension. */
+void hf_growing_map_close(struct hf_growing_map *map);
+
+#endif

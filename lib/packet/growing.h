@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
+/*
+ * Hash maps that grow. The kernel allocates a map's buckets, and all entries of an LRU map, when it
+ * is created. So such a map NAME is small, and the agent puts a large one into NAME_extension when
+ * that is needed (lib/bpf/growing_map.h). No entry moves, so no packet misses one meanwhile.
+ */
+#ifndef HF_PACKET_GROWING_H
+#define HF_PACKET_GROWING_H
+
+#include <linux/bpf.h>
+#include <bpf/bpf_helpers.h>
+#include "lib/packet/base.h"
+
+#define HF_GROWING_MAP(name, kind, flags, index, element, count) \
+	struct {                                                 \
+		__uint(type, BPF_MAP_TYPE_##kind);               \
+		__uint(map_flags, flags);                        \
+		__uint(max_entries, count);                      \
+		__type(key, index);                              \
+		__type(value, element);                          \
+	} name SEC(".maps");                                     \
+	struct name##_shape {                                    \
+		__uint(type, BPF_MAP_TYPE_##kind);               \
+		__uint(map_flags, flags);                        \
+		__uint(max_entries, 1);                          \
+		__uint(key_size, sizeof(index));                 \
+		__uint(value_size, sizeof(element));             \
+	};                                                       \
+	HF_MAP_OF_MAPS(struct name##_shape, 1) name##_extension SEC(".maps")
+
+/* NULL: the map has not grown. */
+HF_INLINE void *hf_extension_in(void *outer)
+{
+	__u32 zero = 0;
+
+	return bpf_map_lookup_elem(outer, &zero);
+}
+
+HF_INLINE void *hf_look_up_in_both(void *base, void *outer, const void *key)
+{
+	void *extension = hf_extension_in(outer);
+	void *value = extension ? bpf_map_lookup_elem(extension, key) : NULL;
+
+	return value ? value : bpf_map_lookup_elem(base, key);
+}
+
+/* Removes the base's entry, which would count again when the extension evicts the new one. */
+HF_INLINE long hf_update_in_either(void *base, void *outer, const void *key, const void *value)
+{
+	void *extension = hf_extension_in(outer);
+	const long err = bpf_map_update_elem(extension ? extension : base, key, value, BPF_ANY);
+
+	if (extension && bpf_map_lookup_elem(base, key))
+		bpf_map_delete_elem(base, key);
+	return err;
+}
+
+HF_INLINE void hf_delete_from_both(void *base, void *outer, const void *key)
+{
+	void *extension = hf_extension_in(outer);
+
+	bpf_map_delete_elem(base, key);
+	if (extension)
+		bpf_map_delete_elem(extension, key);
+}
+
+#define hf_growing_lookup(name, key) hf_look_up_in_both(&name, &name##_extension, key)
+#define hf_growing_update(name, key, value) \
+	hf_update_in_either(&name, &name##_extension, key, value)
+#define hf_growing_delete(name, key) hf_delete_from_both(&name, &name##_extension, key)
+
+#endif
