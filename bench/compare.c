@@ -45,7 +45,10 @@ static struct build start(const char *bench, const char *name)
 	if (b.process == 0) {
 		dup2(ends[1], STDIN_FILENO);
 		dup2(ends[1], STDOUT_FILENO);
-		execl(bench, bench, "--serve", name, NULL);
+		if (bench_is_random)
+			execl(bench, bench, "--random", "--serve", name, NULL);
+		else
+			execl(bench, bench, "--serve", name, NULL);
 		die(bench, strerror(errno));
 	}
 	close(ends[1]);
