@@ -144,8 +144,10 @@ HF_INLINE void hf_note_vip(const struct hf_tunnel_at *at, const struct hf_packet
 {
 	struct hf_host_address vip = hf_host_address(inner->destination, inner->family);
 	__u32 overhead = at->inner - at->outer;
+	const __u32 *known = bpf_map_lookup_elem(&vips, &vip);
 
-	bpf_map_update_elem(&vips, &vip, &overhead, BPF_ANY);
+	if (!known || *known != overhead) /* an update takes locks that all CPUs share */
+		bpf_map_update_elem(&vips, &vip, &overhead, BPF_ANY);
 }
 
 /* Whether there is a tunnel in the tunnel. Nodes don't forward such packets of clients, so it is

@@ -21,6 +21,11 @@ int holdfast_in(struct xdp_md *ctx)
 }
 #endif
 
+HF_INLINE bool hf_needs_preparing(__u8 protocol)
+{
+	return protocol != IPPROTO_TCP || has_had_gue || services_are_bound;
+}
+
 /* Not static, so that the verifier checks it separately. */
 __attribute__((noinline)) int hf_prepare_delivery(struct __sk_buff *skb)
 {
@@ -28,8 +33,7 @@ __attribute__((noinline)) int hf_prepare_delivery(struct __sk_buff *skb)
 	struct hf_packet p = {};
 	bool is_for_vip;
 
-	if (!hf_read_segment(skb, &p) ||
-	    (p.protocol == IPPROTO_TCP && !has_had_gue && !services_are_bound))
+	if (!hf_read_segment(skb, &p) || !hf_needs_preparing(p.protocol))
 		return 0;
 	is_for_vip = hf_is_for_a_vip(&p, true);
 	/* If the card has found a checksum good, it may have been that of GUE's UDP header. */
@@ -104,7 +108,9 @@ int holdfast_ports(struct __sk_buff *skb)
 #endif
 	if (ports_are_mapped)
 		hf_map_port(skb, false);
-	hf_prepare_delivery(skb);
+	if (hf_needs_preparing(
+		    hf_peek_at_protocol((void *)(long)skb->data, (void *)(long)skb->data_end)))
+		hf_prepare_delivery(skb);
 	return TC_ACT_UNSPEC; /* other programs run, too */
 }
 

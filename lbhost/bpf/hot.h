@@ -7,6 +7,8 @@
  * remembers the flows that it has unwrapped, until the next jiffy. A TCP packet is taken for the
  * same connection only if it begins exactly where the last one ended, since its client may have
  * opened another one from the same port. If this host has just ended it, its reset is right.
+ *
+ * Global functions get copies of packets here, so that the originals can stay in registers.
  */
 #ifndef HF_LBHOST_BPF_HOT_H
 #define HF_LBHOST_BPF_HOT_H
@@ -15,8 +17,9 @@
 #include "lib/packet/plain.h"
 #include "lib/packet/returns.h"
 
-#define HF_TRAINS  128
-#define HF_NOT_HOT XDP_ABORTED /* in place of a verdict */
+#define HF_TRAINS     512
+#define HF_ADMISSIONS 64
+#define HF_NOT_HOT    XDP_ABORTED /* in place of a verdict */
 
 struct hf_train {
 	__u64 outer[4], inner[4]; /* addresses */
@@ -26,6 +29,15 @@ struct hf_train {
 };
 
 HF_MAP(PERCPU_ARRAY, struct hf_train, HF_TRAINS) trains SEC(".maps");
+
+/* The same for what many flows share: a node may use this tunnel for this VIP. */
+struct hf_admission {
+	__u64 outer[4], vip[2];
+	__u64 families;
+	__u64 jiffy; /* as above */
+};
+
+HF_MAP(PERCPU_ARRAY, struct hf_admission, HF_ADMISSIONS) admissions SEC(".maps");
 
 /* Parses the packet in a tunnel if its headers are plain, and nothing in it needs to be changed. */
 HF_INLINE bool hf_parse_plain_inner(hf_context *ctx, const struct hf_tunnel *t,
@@ -55,6 +67,8 @@ HF_INLINE __u64 hf_replace(__u64 *word, __u64 value)
 
 HF_INLINE __u64 hf_replace_addresses(__u64 word[4], const struct hf_packet *p)
 {
+	if (p->family == 4)
+		return hf_replace(&word[0], (__u64)p->source[0] << 32 | p->destination[0]);
 	return hf_replace(&word[0], hf_pair(p->source)) |
 	       hf_replace(&word[1], hf_pair(p->source + 2)) |
 	       hf_replace(&word[2], hf_pair(p->destination)) |
@@ -82,26 +96,49 @@ HF_INLINE bool hf_join_train(hf_context *ctx, struct hf_train *train, const stru
 	return !changed;
 }
 
+/* Whether the tunnel leads from a node to this host, and carries a packet for a VIP. */
+HF_INLINE bool hf_is_admitted(const struct hf_packet *outer, const struct hf_packet *inner)
+{
+	const __u32 sum = outer->source[0] + outer->source[3] +
+			  31 * (inner->destination[0] + inner->destination[3]);
+	const __u32 place = (sum * 0x9e3779b1U >> 24) % HF_ADMISSIONS;
+	struct hf_admission *a = bpf_map_lookup_elem(&admissions, &place);
+	__u64 changed;
+
+	if (!a)
+		return false;
+	changed = hf_replace_addresses(a->outer, outer) |
+		  hf_replace(&a->vip[0], hf_pair(inner->destination)) |
+		  hf_replace(&a->vip[1], hf_pair(inner->destination + 2)) |
+		  hf_replace(&a->families, inner->family << 8 | outer->family) |
+		  hf_replace(&a->jiffy, bpf_jiffies64());
+	if (!changed ||
+	    (hf_is_local(outer) && hf_is_allowed(HF_HOST_NODE, outer->source, outer->family) &&
+	     hf_carries_vip(outer, inner, false)))
+		return true;
+	a->jiffy = 0;
+	return false;
+}
+
 /* Whether the packet comes from a client, by a node's tunnel, for a VIP. Not static, so that the
  * verifier checks it once. */
 __attribute__((noinline)) int hf_is_ours(const struct hf_packet *outer,
 					 const struct hf_packet *inner)
 {
-	return outer && inner && hf_is_local(outer) &&
-	       hf_is_allowed(HF_HOST_NODE, outer->source, outer->family) &&
-	       hf_carries_vip(outer, inner, false) && !hf_is_nested(inner, HF_PARSED_FLOW) &&
-	       hf_is_from_a_client(inner);
+	return outer && inner && hf_is_admitted(outer, inner) &&
+	       !hf_is_nested(inner, HF_PARSED_FLOW) && hf_is_from_a_client(inner);
 }
 
-HF_INLINE bool hf_is_known_here(hf_context *ctx, struct hf_packet *inner)
+/* Does the look-ups for a train's first packet. */
+HF_INLINE bool hf_may_begin_train(hf_context *ctx, struct hf_packet outer, struct hf_packet inner,
+				  bool asks)
 {
-	const __be16 port = inner->destination_port;
-	int seen;
-
-	hf_enter_port(inner);
-	seen = hf_see_anywhere(ctx, inner);
-	inner->destination_port = port;
-	return seen != HF_SEEN_NOTHING;
+	if (!hf_is_ours(&outer, &inner))
+		return false;
+	if (!asks)
+		return true;
+	hf_enter_port(&inner);
+	return hf_see_anywhere(ctx, &inner) != HF_SEEN_NOTHING;
 }
 
 /* Whether the tunnel only has to be removed from this packet. */
@@ -109,8 +146,8 @@ HF_INLINE bool hf_accept_plain_inner(hf_context *ctx, const struct hf_tunnel *t)
 {
 	struct hf_packet inner = { .l4_offset = 0 };
 	struct hf_train *train;
-	__u32 place;
-	bool asks;
+	__u32 tag, place;
+	bool asks, follows;
 
 	if (t->option_words || !hf_parse_plain_inner(ctx, t, &inner))
 		return false;
@@ -118,31 +155,32 @@ HF_INLINE bool hf_accept_plain_inner(hf_context *ctx, const struct hf_tunnel *t)
 				 (void *)(long)ctx->data_end);
 	if (asks && inner.protocol != IPPROTO_TCP)
 		return false;
-	place = hf_watch_tag(inner.source, inner.source_port, inner.destination_port) >> 1;
-	place %= HF_TRAINS;
+	tag = hf_watch_tag(inner.source, inner.source_port, inner.destination_port);
+	place = (tag >> 1) % HF_TRAINS;
 	if (!(train = bpf_map_lookup_elem(&trains, &place)))
 		return false;
-	if (!hf_join_train(ctx, train, &t->outer, &inner, asks) &&
-	    (!hf_is_ours(&t->outer, &inner) || (asks && !hf_is_known_here(ctx, &inner)))) {
+	follows = hf_join_train(ctx, train, &t->outer, &inner, asks);
+	if (!follows && !hf_may_begin_train(ctx, t->outer, inner, asks)) {
 		train->jiffy = 0;
 		return false;
 	}
-	if (inner.protocol == IPPROTO_TCP)
-		hf_watch_inward(ctx, &inner);
+	if (inner.protocol == IPPROTO_TCP && hf_may_be_news(tag, follows)) {
+		const struct hf_packet copy = inner;
+
+		hf_note_client(ctx, &copy, tag);
+	}
 	return true;
 }
 
 /* Returns XDP's verdict, in tc too, or HF_NOT_HOT. Not static, so that it has a stack frame of its
  * own. */
-__attribute__((noinline)) int hf_take_hot(hf_context *ctx)
+__attribute__((noinline)) int hf_take_any_plain(hf_context *ctx)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
 	struct hf_tunnel t = { .is_gue = false };
 	enum hf_parsed parsed;
 	enum hf_found found;
 
-	if (cookie.bits)
-		return HF_NOT_HOT;
 	parsed = hf_parse_plain(data, end, hf_bytes_beyond(ctx), &t.outer);
 	if (parsed == HF_PARSED_MALFORMED)
 		return HF_NOT_HOT;
@@ -152,6 +190,36 @@ __attribute__((noinline)) int hf_take_hot(hf_context *ctx)
 	if (found != HF_FOUND_TUNNEL || !hf_accept_plain_inner(ctx, &t))
 		return HF_NOT_HOT;
 	return hf_unwrap(ctx, &t);
+}
+
+/* The same for untagged IPv4 in IPv4, the commonest tunnel. It is faster, since all offsets are
+ * constants. */
+__attribute__((noinline)) int hf_take_plain_ipip(hf_context *ctx)
+{
+	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
+	struct hf_tunnel t = { .outer.l2_length = ETH_HLEN,
+			       .outer_length = sizeof(struct iphdr),
+			       .protocol = IPPROTO_IPIP };
+
+	if (hf_parse_plain_ipv4(&t.outer, data + ETH_HLEN, end, hf_bytes_beyond(ctx)) !=
+		    HF_PARSED_OTHER ||
+	    !hf_accept_plain_inner(ctx, &t))
+		return HF_NOT_HOT;
+	return hf_unwrap(ctx, &t);
+}
+
+HF_INLINE int hf_take_hot(hf_context *ctx)
+{
+	if (cookie.bits)
+		return HF_NOT_HOT;
+	switch (hf_peek_at_protocol((void *)(long)ctx->data, (void *)(long)ctx->data_end)) {
+	case IPPROTO_IPIP:
+		return hf_take_plain_ipip(ctx);
+	case IPPROTO_TCP:
+		return XDP_PASS;
+	default:
+		return hf_take_any_plain(ctx);
+	}
 }
 
 #endif

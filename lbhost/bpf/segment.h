@@ -6,6 +6,19 @@
 #include "lib/packet/hook.h"
 #include "lib/packet/parse.h"
 
+/* The protocol of an untagged IPv4 packet without options that is no fragment; 0: it is another
+ * one. Nothing else is checked. */
+HF_INLINE __u8 hf_peek_at_protocol(void *data, void *end)
+{
+	const __be16 *frame = hf_bytes_at(data, ETH_HLEN + sizeof(struct iphdr), end);
+	const struct iphdr *ip;
+
+	if (!frame || frame[ETH_HLEN / 2 - 1] != bpf_htons(ETH_P_IP))
+		return 0;
+	ip = (const void *)frame + ETH_HLEN;
+	return ip->ihl == 5 && !(ip->frag_off & bpf_htons(HF_IPV4_FRAGMENT)) ? ip->protocol : 0;
+}
+
 /* Reads the addresses of a packet, and where its transport header is. Returns false if it has none,
  * as all fragments but the first. hf_parse() can't be used here, because packets that GRO has
  * joined, or that GSO will split, may be longer than an IP header can say. */

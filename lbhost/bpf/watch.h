@@ -88,6 +88,18 @@ __attribute__((noinline)) int hf_note_client(hf_context *ctx, const struct hf_pa
 	return 0;
 }
 
+/* Whether hf_note_client() may learn anything from a packet without SYN, FIN or RST. `follows`: the
+ * flow's last packet came in the same jiffy, so the time has not changed. */
+HF_INLINE bool hf_may_be_news(__u32 tag, bool follows)
+{
+	const __u64 i = hf_watch_index(tag);
+	const struct hf_watched *w = &watch.cell[i];
+
+	if (watch.tag[i] != tag)
+		return false;
+	return !w->is_confirmed || (w->answered ? !w->asked_again : !w->asked || !follows);
+}
+
 /* `p`: a client's TCP packet, still in its tunnel. */
 HF_INLINE void hf_watch_inward(hf_context *ctx, const struct hf_packet *p)
 {
@@ -112,33 +124,50 @@ HF_INLINE void hf_note_data(struct __sk_buff *skb, struct hf_watched *w, __u32 o
 	}
 }
 
-/* Takes any packet that leaves the host. Returns its flags if it is TCP, or else 0. Not static, as
- * above. */
-__attribute__((noinline)) int hf_watch_outward(struct __sk_buff *skb)
+/* `tcp` is at `offset` in a packet to `client`. Returns its flags. */
+HF_INLINE __u8 hf_watch_segment(struct __sk_buff *skb, const __u32 client[4],
+				const struct tcphdr *tcp, __u32 offset)
+{
+	const __u32 tag = hf_watch_tag(client, tcp->dest, tcp->source);
+	const __u8 flags = ((const __u8 *)tcp)[13];
+	struct hf_watched *w;
+
+	if (watch.tag[hf_watch_index(tag)] != tag)
+		return flags;
+	w = &watch.cell[hf_watch_index(tag)];
+	if (flags & HF_TCP_SYN)
+		w->is_accepted = true;
+	else if (!(flags & HF_TCP_RST))
+		hf_note_data(skb, w, offset + tcp->doff * 4U);
+	if (flags & (HF_TCP_FIN | HF_TCP_RST))
+		w->is_closed = true;
+	return flags;
+}
+
+/* Not static, as above. */
+__attribute__((noinline)) int hf_watch_any_outward(struct __sk_buff *skb)
 {
 	const struct tcphdr *tcp;
 	struct hf_packet p = {};
-	struct hf_watched *w;
-	__u32 tag;
 
 	if (!hf_read_segment(skb, &p) || p.protocol != IPPROTO_TCP)
 		return 0;
 	tcp = hf_bytes_at(hf_l4(&p, (void *)(long)skb->data), sizeof(*tcp),
 			  (void *)(long)skb->data_end);
-	if (!tcp)
-		return 0;
-	p.tcp_flags = ((const __u8 *)tcp)[13];
-	tag = hf_watch_tag(p.destination, tcp->dest, tcp->source);
-	if (watch.tag[hf_watch_index(tag)] != tag)
-		return p.tcp_flags;
-	w = &watch.cell[hf_watch_index(tag)];
-	if (tcp->syn)
-		w->is_accepted = true;
-	else if (!tcp->rst)
-		hf_note_data(skb, w, p.l2_length + p.l4_offset + tcp->doff * 4U);
-	if (tcp->fin || tcp->rst)
-		w->is_closed = true;
-	return p.tcp_flags;
+	return tcp ? hf_watch_segment(skb, p.destination, tcp, p.l2_length + p.l4_offset) : 0;
+}
+
+/* Takes any packet that leaves the host. Returns its flags if it is TCP, or else 0. */
+HF_INLINE int hf_watch_outward(struct __sk_buff *skb)
+{
+	void *data = (void *)(long)skb->data, *end = (void *)(long)skb->data_end;
+	const struct iphdr *ip =
+		hf_bytes_at(data + ETH_HLEN, sizeof(*ip) + sizeof(struct tcphdr), end);
+
+	if (!HF_LIKELY(ip && hf_peek_at_protocol(data, end) == IPPROTO_TCP))
+		return hf_watch_any_outward(skb);
+	return hf_watch_segment(skb, (const __u32[4]){ ip->daddr }, (const void *)(ip + 1),
+				ETH_HLEN + sizeof(*ip));
 }
 
 #endif

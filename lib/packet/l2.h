@@ -106,6 +106,7 @@ HF_INLINE bool hf_shift_l2(hf_context *ctx, __u32 length, int by, __be16 protoco
 HF_INLINE bool hf_move_l2(struct __sk_buff *skb, __u32 length, int by, __be16 protocol)
 {
 	const int growth = sizeof(struct ipv6hdr) - sizeof(struct iphdr);
+	__be16 *frame;
 
 	if (length != ETH_HLEN)
 		return false;
@@ -114,8 +115,10 @@ HF_INLINE bool hf_move_l2(struct __sk_buff *skb, __u32 length, int by, __be16 pr
 			return false;
 		by += protocol == bpf_htons(ETH_P_IPV6) ? growth : -growth;
 	}
-	return (!by ||
-		!bpf_skb_adjust_room(skb, -by, BPF_ADJ_ROOM_MAC, BPF_F_ADJ_ROOM_FIXED_GSO)) &&
+	if (by && bpf_skb_adjust_room(skb, -by, BPF_ADJ_ROOM_MAC, BPF_F_ADJ_ROOM_FIXED_GSO))
+		return false;
+	frame = hf_bytes_at((void *)(long)skb->data, ETH_HLEN, (void *)(long)skb->data_end);
+	return (frame && frame[ETH_HLEN / 2 - 1] == protocol) ||
 	       !bpf_skb_store_bytes(skb, ETH_HLEN - sizeof(protocol), &protocol, sizeof(protocol),
 				    0);
 }

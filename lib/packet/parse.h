@@ -90,7 +90,8 @@ struct hf_packet {
  * be read there. */
 HF_INLINE void *hf_behind(void *at, __u32 offset)
 {
-	HF_OPAQUE(offset); /* or the compiler omits the bound, because others imply it */
+	if (!__builtin_constant_p(offset))
+		HF_OPAQUE(offset); /* or the compiler omits the bound, because others imply it */
 	return at + (offset & HF_L4_OFFSET_MAX);
 }
 
