@@ -409,7 +409,7 @@ static struct lb_bpf *load(uint32_t buckets, uint32_t backends)
 	    bpf_map__max_entries(bpf->maps.connections) >= backends) {
 		empty_maps(bpf);
 		memset(bpf->bss->pool_modes, 0, sizeof(bpf->bss->pool_modes));
-		memset(bpf->bss->may_have_pin, 0, sizeof(bpf->bss->may_have_pin));
+		memset(&bpf->bss->pin_ranges, 0, sizeof(bpf->bss->pin_ranges));
 		memset(bpf->bss->unlisted, 0, sizeof(bpf->bss->unlisted));
 		memset(bpf->bss->senders, 0, sizeof(bpf->bss->senders));
 		memset(bpf->bss->tunnel_sources, 0, sizeof(bpf->bss->tunnel_sources));

@@ -363,19 +363,6 @@ static void sample_flood(struct hf_flows *f)
 	hf_flood_sample(&f->flood, flows, taken);
 }
 
-/* Most ranges have no pin, so they are skipped eight at a time. */
-static void age_pin_ranges(uint8_t sweeps_left[HF_PIN_RANGES])
-{
-	for (uint32_t first = 0; first < HF_PIN_RANGES; first += sizeof(uint64_t)) {
-		uint64_t any;
-
-		memcpy(&any, sweeps_left + first, sizeof(any));
-		for (uint32_t i = first; any && i < first + sizeof(any); i++)
-			if (sweeps_left[i])
-				sweeps_left[i]--;
-	}
-}
-
 static void describe_peers(struct hf_flows *f)
 {
 	const bool has_peers = f->sync->status.connected && f->sync->status.others;
@@ -404,7 +391,7 @@ bool hf_flows_turn(struct hf_flows *f)
 	hf_dataplane_tell_time(f->dataplane);
 	describe_peers(f);
 	if (is_over) {
-		age_pin_ranges(f->dataplane->may_have_pin);
+		hf_age_pin_ranges(f->dataplane->pin_ranges);
 		f->sharing.is_crowded = hf_sweeper_is_crowded(&f->sweeper);
 		hf_flood_note(&f->flood, counts, hf_sweeper_room(&f->sweeper),
 			      hf_dataplane_count(f->dataplane, HF_COUNT_FLOWS_NEW), hf_now());

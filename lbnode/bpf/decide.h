@@ -189,7 +189,8 @@ HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *r, const struct hf_
 	p = hf_reread(r, family);
 	chooser = hf_chooser_of(service, &p, r->digest);
 	if (HF_LIKELY(mode == HF_POOL_SETTLES && (home = hf_settled_home(service, chooser)))) {
-		r->slot_state = hf_state_if_settled(may_have_pin[hf_pin_range(r->digest)]);
+		r->slot_state =
+			hf_state_if_settled(hf_may_have_pin(&pin_ranges, r->digest, service->pool));
 		return home;
 	}
 	slot = hf_find_slot(service, chooser);
@@ -197,7 +198,8 @@ HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *r, const struct hf_
 		return HF_NO_BACKEND;
 	if (mode == HF_POOL_PINS)
 		return slot->backend;
-	r->slot_state = hf_state_of_slot(slot, mode, may_have_pin[hf_pin_range(r->digest)]);
+	r->slot_state = hf_state_of_slot(slot, mode,
+					 hf_may_have_pin(&pin_ranges, r->digest, service->pool));
 	return slot->home == slot->backend ? slot->home : HF_NO_BACKEND;
 }
 

@@ -320,7 +320,7 @@ HF_INLINE struct hf_outcome hf_refuse_flow(const struct hf_service *service)
 HF_INLINE void hf_expect_own_pin(const struct hf_flow *f)
 {
 	if (f->service && hf_mode_of(f->service) != HF_POOL_PINS)
-		hf_expect_pin(may_have_pin, f->digest);
+		hf_expect_pin(&pin_ranges, f->digest, hf_pool_bit(f->service->pool));
 }
 
 /* Pins a new flow to f->backend_id. If `cell` is not NULL, it holds the flow's former pin `old`,

@@ -56,7 +56,7 @@ struct hf_unlisted unlisted[HF_MAX_POOLS] = {};
  * restarts. */
 __u32 was_visible[HF_MAX_BACKENDS] = {};
 
-__u8 may_have_pin[HF_PIN_RANGES] = {};
+struct hf_pin_ranges pin_ranges = {};
 
 /* From the entries in `backends`: whether any has ever returned packets, had no tunnel, or been on
  * a link of this node; and hf_address_hash() of their tunnels' sources, each at its remainder. */

@@ -6,6 +6,7 @@
 #ifndef HF_LBNODE_BPF_TYPES_H
 #define HF_LBNODE_BPF_TYPES_H
 
+#include "lbnode/bpf/pin_ranges.h"
 #include "lib/packet/quic_lb.h"
 #include "lib/packet/shard.h"
 #include "lib/packet/siphash.h"
@@ -238,22 +239,6 @@ struct hf_unlisted {
 };
 
 #define HF_SOURCE_CELLS 61 /* see `tunnel_sources` */
-
-/* Where settled slots have exceptions: a byte for each range of digests, which says for how many
- * more sweeps the flow table is read. The sweeper renews it while a pin there is needed. */
-#define HF_PIN_RANGES	65536
-#define HF_RANGE_SWEEPS 5
-
-HF_INLINE __u32 hf_pin_range(__u64 digest)
-{
-	return digest >> 48;
-}
-
-HF_INLINE void hf_expect_pin(__u8 may_have_pin[HF_PIN_RANGES], __u64 digest)
-{
-	if (may_have_pin[hf_pin_range(digest)] != HF_RANGE_SWEEPS)
-		may_have_pin[hf_pin_range(digest)] = HF_RANGE_SWEEPS;
-}
 
 HF_INLINE enum hf_slot_state hf_state_if_settled(bool may_have_pin)
 {

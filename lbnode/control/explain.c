@@ -59,7 +59,8 @@ static void explain_home(struct explaining *e, const struct hf_service *s,
 
 	e->run.mode = e->parts->dataplane->modes[s->pool];
 	e->run.unlisted = e->parts->dataplane->unlisted[s->pool];
-	e->run.may_have_pin = e->parts->dataplane->may_have_pin[hf_pin_range(e->run.digest)];
+	e->run.may_have_pin =
+		hf_may_have_pin(e->parts->dataplane->pin_ranges, e->run.digest, s->pool);
 	e->to.slot_state = states[hf_state_of_slot(slot, e->run.mode, e->run.may_have_pin)];
 	e->to.home = name_of_id(e, slot->home, e->home);
 }

@@ -91,7 +91,8 @@ static void run_once(struct lb_bpf *bpf, struct hf_test_run *run)
 
 	memcpy(in, run->frame, run->length);
 	memset(bpf->bss->pool_modes, run->mode, sizeof(bpf->bss->pool_modes));
-	bpf->bss->may_have_pin[hf_pin_range(run->digest)] = run->may_have_pin;
+	bpf->bss->pin_ranges.pools[hf_pin_range(run->digest)] =
+		run->may_have_pin ? HF_ALL_POOLS : 0;
 	for (uint32_t i = 0; i < HF_MAX_POOLS; i++)
 		bpf->bss->unlisted[i] = run->unlisted;
 	bpf->bss->was_visible[hf_pin_backend(run->pin)] = run->was_visible;

@@ -101,7 +101,7 @@ static int map_flows(struct hf_dataplane *dp)
 	dp->marks = map_whole(dp->bpf->maps.marks, sizeof(*dp->marks) * dp->buckets);
 	dp->counters = map_whole(dp->bpf->maps.sharing, sizeof(uint64_t) * HF_SHARING_COUNTER_END);
 	dp->modes = dp->bpf->bss->pool_modes;
-	dp->may_have_pin = dp->bpf->bss->may_have_pin;
+	dp->pin_ranges = &dp->bpf->bss->pin_ranges;
 	dp->unlisted = dp->bpf->bss->unlisted;
 	dp->has_filter = dp->bpf->bss->has_filter;
 	dp->was_visible = dp->bpf->bss->was_visible;
@@ -186,7 +186,7 @@ static int load(struct hf_dataplane *dp, const struct hf_dataplane_settings *set
 	else if (!settings->is_in_tc)
 		hf_warning("can't count what devices refuse to send: the kernel forbids BPF "
 			   "tracing; boot without lockdown=confidentiality");
-	memset(dp->bpf->bss->may_have_pin, HF_RANGE_SWEEPS, HF_PIN_RANGES);
+	hf_expect_pins_everywhere(dp->pin_ranges);
 	err = set_map(dp->bpf->maps.layout, 0, &layout, sizeof(layout));
 	layout.version = HF_LAYOUT;
 	return err ? err : set_map(dp->bpf->maps.layout, 1, &layout, sizeof(layout));

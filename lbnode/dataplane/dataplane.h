@@ -45,7 +45,8 @@ struct hf_dataplane {
 	struct hf_old_table old;  /* until this agent's program is in force */
 	struct bpf_link *lost[3]; /* count what devices did not send */
 	/* The program's own arrays (bpf/maps.h): */
-	uint8_t *modes, *may_have_pin;
+	uint8_t *modes;
+	struct hf_pin_ranges *pin_ranges;
 	struct hf_unlisted *unlisted;
 	uint32_t *was_visible;
 	bool *has_filter;

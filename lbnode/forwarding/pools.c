@@ -34,7 +34,7 @@ struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_ba
 	p->settled.memberships = &p->memberships;
 	p->settled.modes = dataplane->modes;
 	p->settled.unlisted = dataplane->unlisted;
-	p->settled.may_have_pin = dataplane->may_have_pin;
+	p->settled.pin_ranges = dataplane->pin_ranges;
 	return p;
 }
 

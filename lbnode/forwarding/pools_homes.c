@@ -20,7 +20,10 @@ int hf_pools_keep_former(struct hf_pools *p, const struct hf_service_table *next
 	const struct hf_service_table *before = s->former ?: p->adopted ?: p->services;
 	int table, err;
 
-	if (!before || !hf_settled_needs_former(s, before, next) || s->former)
+	if (!before || !hf_settled_needs_former(s, before, next))
+		return 0;
+	hf_widen_pin_ranges(s->pin_ranges);
+	if (s->former)
 		return 0;
 	table = hf_kernel_table_of_one("service_table", before, sizeof(*before));
 	if (table < 0)

@@ -180,7 +180,7 @@ static uint16_t offer_listed(const struct hf_listing *l, uint16_t backend,
 		o.rival = ask_rival(l, held, list, entry);
 	if (!hf_sharing_offer(l->sharing, &o))
 		return held ? hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest)) : held;
-	hf_expect_pin(l->settled->may_have_pin, o.digest);
+	hf_settled_expect_pin(l->settled, o.digest, backend);
 	l->sharing->counters[HF_SHARING_FLOWS_LISTED] += !held;
 	hf_sweeper_add(l->sweeper, !held);
 	return backend;

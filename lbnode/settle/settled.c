@@ -239,6 +239,17 @@ static bool has_only_homes(const struct hf_settled *p, uint16_t backend)
 	return !of;
 }
 
+/* While a service changes, its flows may be on backends of any pool. */
+void hf_settled_expect_pin(const struct hf_settled *p, uint64_t digest, uint16_t backend)
+{
+	const struct hf_membership *of = hf_memberships_first(p->memberships, backend);
+	uint8_t pools = of && !p->former ? 0 : HF_ALL_POOLS;
+
+	for (; of && pools != HF_ALL_POOLS; of = hf_memberships_next(p->memberships, of))
+		pools |= hf_pool_bit(of->pool);
+	hf_expect_pin(p->pin_ranges, digest, pools);
+}
+
 void hf_settled_visit(struct hf_settled *p, struct hf_sharing *sharing, uint32_t bucket,
 		      uint32_t place, struct hf_ms now)
 {
@@ -252,7 +263,7 @@ void hf_settled_visit(struct hf_settled *p, struct hf_sharing *sharing, uint32_t
 		const enum pin_use use = use_of_pin(p, digest, hf_pin_backend(pin));
 
 		if (use == PIN_IS_EXCEPTION || (use == PIN_IS_SPARE && !hf_pin_is_over(pin)))
-			hf_expect_pin(p->may_have_pin, digest);
+			hf_settled_expect_pin(p, digest, hf_pin_backend(pin));
 		if (use == PIN_IS_SPARE && hf_sharing_postpones(sharing, bucket, place))
 			return;
 		is_listed = h->lists && !h->hidden && has_only_homes(p, hf_pin_backend(pin));

@@ -20,7 +20,7 @@ struct hf_settled {
 	struct hf_key key; /* of flows */
 	uint8_t *modes;	   /* the data plane's, as in bpf/maps.h */
 	struct hf_unlisted *unlisted;
-	uint8_t *may_have_pin;
+	struct hf_pin_ranges *pin_ranges;
 	uint32_t pool_end, backend_end; /* all ids are lower */
 	struct hf_homes pool[HF_MAX_POOLS];
 	struct hf_service_table *former; /* usually NULL */
@@ -65,5 +65,8 @@ void hf_settled_visit(struct hf_settled *settled, struct hf_sharing *sharing, ui
 /* Whether the backend may have connections that only this node's homes lead to. A node that starts
  * without tables would not find them. */
 bool hf_settled_is_at_risk(const struct hf_settled *settled, uint16_t backend);
+
+/* Makes packets in settled slots look for this pin. */
+void hf_settled_expect_pin(const struct hf_settled *settled, uint64_t digest, uint16_t backend);
 
 #endif

@@ -178,7 +178,7 @@ static struct hf_bucket *restore(const struct state *s)
 	*bucket = (struct hf_bucket){ { 0 } };
 	if (s->pin)
 		hf_flow_put((struct hf_flow_table){ h.flows, h.buckets }, s->digest, s->pin);
-	h.bpf->bss->may_have_pin[hf_pin_range(s->digest)] = s->is_marked;
+	h.bpf->bss->pin_ranges.pools[hf_pin_range(s->digest)] = s->is_marked;
 	set_samples(s->has_samples);
 	return bucket;
 }

@@ -177,7 +177,7 @@ static void pin_beside_silent_home(const struct frame *f)
 	harness_set_host(&h, HOME, false, false);
 	hf_flow_put((struct hf_flow_table){ h.flows, h.buckets }, digest,
 		    hf_pin(digest, STALE, HF_PIN_ESTABLISHED));
-	hf_expect_pin(h.bpf->bss->may_have_pin, digest);
+	hf_expect_pin(&h.bpf->bss->pin_ranges, digest, hf_pool_bit(0));
 }
 
 static void return_from_stale(struct frame *outer, const struct frame *inner)

@@ -144,7 +144,7 @@ static uint32_t count_marked_ranges(void)
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < HF_PIN_RANGES; i++)
-		count += i % 64 && h.bpf->bss->may_have_pin[i];
+		count += i % 64 && h.bpf->bss->pin_ranges.pools[i];
 	return count;
 }
 
@@ -258,7 +258,7 @@ static void a_restarted_lbhost_still_returns_what_a_wrong_pin_sends(void **state
 	(void)state;
 	set_slots(A, 0, A);
 	pin_as(D, HF_PIN_ESTABLISHED);
-	hf_expect_pin(h.bpf->bss->may_have_pin, harness_digest(&ack));
+	hf_expect_pin(&h.bpf->bss->pin_ranges, harness_digest(&ack), hf_pool_bit(0));
 	harness_set_host_facts(
 		&h, D, (struct hf_host_facts){ .returns = HF_RETURNS_ERRORS_TOO, .hides = true });
 	assert_string_equal(path_of(&ack), "d");
@@ -274,7 +274,7 @@ static void a_pin_to_an_absent_backend_comes_last(void **state)
 	(void)state;
 	set_slots(A, 0, A);
 	pin_as(D, HF_PIN_ESTABLISHED);
-	hf_expect_pin(h.bpf->bss->may_have_pin, harness_digest(&ack));
+	hf_expect_pin(&h.bpf->bss->pin_ranges, harness_digest(&ack), hf_pool_bit(0));
 	h.bpf->bss->was_visible[D] = UINT32_MAX;
 	harness_set_host(&h, D, false, false);
 	assert_string_equal(path_of(&ack), "A");
@@ -414,7 +414,7 @@ static void a_new_connection_does_not_follow_an_old_pin(void **state)
 	(void)state;
 	set_slots(A, 0, A);
 	pin_as(D, HF_PIN_ESTABLISHED);
-	hf_expect_pin(h.bpf->bss->may_have_pin, harness_digest(&ack));
+	hf_expect_pin(&h.bpf->bss->pin_ranges, harness_digest(&ack), hf_pool_bit(0));
 	host_client_packet(&syn, 4, HF_TCP_SYN);
 	assert_string_equal(path_of(&syn), "A");
 	/* Its packets do not depend on the pin's backend, which may just have died. */

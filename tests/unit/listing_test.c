@@ -19,7 +19,8 @@ static struct node {
 	struct hf_bucket buckets[BUCKETS];
 	struct hf_marks marks[BUCKETS];
 	uint64_t counters[HF_SHARING_COUNTER_END];
-	uint8_t mode, may_have_pin[HF_PIN_RANGES];
+	uint8_t mode;
+	struct hf_pin_ranges ranges;
 	struct hf_unlisted unlisted;
 	struct hf_slot slots[SLOTS];
 	struct hf_sharing sharing;
@@ -99,7 +100,7 @@ static void start_settled(void)
 	s->memberships = n.memberships;
 	s->modes = &n.mode;
 	s->unlisted = &n.unlisted;
-	s->may_have_pin = n.may_have_pin;
+	s->pin_ranges = &n.ranges;
 	s->pool_end = 1;
 	s->backend_end = BACKEND_END;
 	s->pool[0] = (struct hf_homes){ n.slots, SLOTS, .exist = true };
@@ -154,6 +155,30 @@ static void a_pin_goes_only_when_its_connection_is_listed_at_home(void **state)
 	assert_int_equal(pinned_to(1), HOME);
 	give_list(HOME, 1, 0);
 	assert_int_equal(pinned_to(1), HF_NO_BACKEND);
+}
+
+static bool is_looked_for(uint32_t client, uint16_t pool)
+{
+	return hf_may_have_pin(&n.ranges, digest_of(client), pool);
+}
+
+static void only_the_backends_pools_look_for_an_exception(void **state)
+{
+	(void)state;
+	hf_memberships_adopt(n.memberships, &(struct hf_membership){ .pool = 2, .backend = OTHER });
+	give_list(OTHER, 1, 0);
+	assert_true(is_looked_for(1, 0) && is_looked_for(1, 2));
+	assert_false(is_looked_for(1, 1));
+	hf_widen_pin_ranges(&n.ranges);
+	assert_false(is_looked_for(2, 1));
+	for (int i = 0; i < HF_RANGE_SWEEPS; i++) {
+		assert_true(is_looked_for(1, 1));
+		hf_age_pin_ranges(&n.ranges);
+	}
+	assert_false(is_looked_for(1, 0));
+	n.settled.former = &n.services;
+	hf_settled_expect_pin(&n.settled, digest_of(1), OTHER);
+	assert_true(is_looked_for(1, 1));
 }
 
 static void an_exception_ends_when_two_lists_lack_it(void **state)
@@ -507,6 +532,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(a_pin_goes_only_when_its_connection_is_listed_at_home),
 		TEST(an_exception_ends_when_two_lists_lack_it),
+		TEST(only_the_backends_pools_look_for_an_exception),
 		TEST(the_lists_of_another_lbhost_end_nothing),
 		TEST(the_connection_that_was_active_last_wins),
 		TEST(a_list_corrects_a_pin_of_a_restarted_lbhost_without_new_connections),

@@ -90,7 +90,7 @@ static void make_frame(struct xdp_frame *frame, const struct packet *packet)
 	frame->data_end = (void *)(tcp + 1);
 }
 
-static uint16_t pass_node(struct node *n, struct xdp_frame *frame, uint32_t tuple)
+static uint16_t pass_node(struct node *n, struct xdp_frame *frame)
 {
 	if (n->state == NODE_OFF)
 		return 0;
@@ -98,7 +98,7 @@ static uint16_t pass_node(struct node *n, struct xdp_frame *frame, uint32_t tupl
 	n->maps.services = n->pools->services;
 	n->maps.slots = n->pools->pool[0].slots;
 	n->maps.summary = n->pools->settled.pool[0].summary;
-	return run_xdp(&n->maps, frame, digest_of(tuple), NOW);
+	return run_xdp(&n->maps, frame, NOW);
 }
 
 uint16_t carry_packet(struct node *n, const struct packet *packet)
@@ -107,7 +107,7 @@ uint16_t carry_packet(struct node *n, const struct packet *packet)
 
 	make_frame(&frame, packet);
 	for (int hops = 0;; hops++) {
-		const uint16_t host = pass_node(n, &frame, w.client[packet->client].tuple);
+		const uint16_t host = pass_node(n, &frame);
 		struct iphdr *outer = (void *)(frame.data + ETH_HLEN);
 
 		trace(w.client[packet->client].tuple,

@@ -134,7 +134,7 @@ void start_agent(struct node *n)
 	n->agent_started = w.turn;
 	load_config(n);
 	hf_flows_open(&n->parts);
-	memset(n->maps.may_have_pin, HF_RANGE_SWEEPS, sizeof(n->maps.may_have_pin));
+	hf_expect_pins_everywhere(&n->maps.ranges);
 	settled->hosts.patience = HF_MS(n->parts.config->timeouts.tcp_established_ms);
 	for (uint16_t id = 1; id < BACKENDS; id++) {
 		hf_hosts_reset(&settled->hosts, id, settled->hosts.host[id].returns, NOW);
@@ -165,7 +165,7 @@ void boot_node(struct node *n)
 					      .counters = n->counters,
 					      .buckets = BUCKETS,
 					      .modes = &n->maps.mode,
-					      .may_have_pin = n->maps.may_have_pin,
+					      .pin_ranges = &n->maps.ranges,
 					      .unlisted = &n->maps.unlisted };
 	n->parts = (struct hf_parts){ .backends = hf_backends_new(),
 				      .dataplane = &n->dataplane,

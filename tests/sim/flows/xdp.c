@@ -54,6 +54,7 @@ _Static_assert(sizeof(current->noted) == sizeof(senders) &&
 	       "each node has its own copy");
 
 #define hf_flows() ((struct hf_flow_table){ current->buckets, BUCKETS })
+#define pin_ranges (current->ranges)
 #define senders	   current->noted
 #include "lbnode/bpf/lb.bpf.c" // NOLINT(bugprone-suspicious-include)
 
@@ -135,19 +136,16 @@ static void load_variables(const struct xdp_maps *maps)
 	}
 }
 
-uint16_t run_xdp(struct xdp_maps *maps, struct xdp_frame *frame, uint64_t digest, struct hf_ms now)
+uint16_t run_xdp(struct xdp_maps *maps, struct xdp_frame *frame, struct hf_ms now)
 {
-	const __u32 range = hf_pin_range(digest);
 	uint16_t host = 0;
 
 	current = maps;
 	now_ms = now.ms;
 	load_variables(maps);
 	macs[0] = hf_mac(frame->data);
-	may_have_pin[range] = maps->may_have_pin[range];
 	frame->ingress_ifindex = IFINDEX;
 	if (holdfast(frame) == XDP_TX)
 		memcpy(&host, frame->data, sizeof(host));
-	maps->may_have_pin[range] = may_have_pin[range];
 	return host;
 }

@@ -30,7 +30,8 @@ struct xdp_maps {
 	struct hf_ms nodes_changed;
 	bool have_peers_other_tables;
 	bool is_cut_off; /* from the other nodes */
-	uint8_t mode, may_have_pin[HF_PIN_RANGES];
+	uint8_t mode;
+	struct hf_pin_ranges ranges;
 	uint16_t noted[1 << 18];
 	uint64_t asked[1 << 14];
 };
@@ -41,7 +42,7 @@ struct xdp_frame {
 	uint8_t room[512] __attribute__((aligned(8)));
 };
 
-/* `digest` is that of the frame's flow. Returns the host that the frame goes to; 0: none. */
-uint16_t run_xdp(struct xdp_maps *maps, struct xdp_frame *frame, uint64_t digest, struct hf_ms now);
+/* Returns the host that the frame goes to; 0: none. */
+uint16_t run_xdp(struct xdp_maps *maps, struct xdp_frame *frame, struct hf_ms now);
 
 #endif
