@@ -102,6 +102,14 @@ HF_INLINE bool hf_takes_unpinned(const struct hf_recent_flow *r, const struct hf
 	       !hf_must_avoid(r, service, id);
 }
 
+/* Whether later packets can go there without a pin, since it returns those that are not its own. */
+HF_INLINE bool hf_keeps_unpinned(const struct hf_service *service, const struct hf_backend *backend,
+				 __u16 id)
+{
+	return backend->returns && backend->nexthop &&
+	       hf_find_standing(service, backend, id) != HF_HAS_LEFT;
+}
+
 /* Whether a SYN goes to its slot's choice although its flow has a pin. That stays, and its backend
  * returns any packet of the new connection that reaches it. */
 HF_INLINE bool hf_passes_pin(struct hf_recent_flow *r, const struct hf_service *service,
@@ -164,11 +172,10 @@ HF_INLINE bool hf_needs_no_pin(struct hf_recent_flow *r, const struct hf_flow *f
 	r->ttl = r->slot_state ? HF_RETURN_TTL : 0;
 	if (service->is_stateless)
 		return !service->is_leaving;
-	if (!choice->returns || !choice->nexthop)
-		return false;
 	if (!hf_is_syn(tcp_flags))
-		return hf_find_standing(service, choice, id) != HF_HAS_LEFT;
-	return r->slot_state != HF_SLOT_CHANGING && hf_takes_unpinned(r, service, choice, id) &&
+		return hf_keeps_unpinned(service, choice, id);
+	return choice->returns && r->slot_state != HF_SLOT_CHANGING &&
+	       hf_takes_unpinned(r, service, choice, id) &&
 	       !hf_wants_sample(id, service->id, r->digest, choice->reports);
 }
 
@@ -249,6 +256,29 @@ HF_INLINE enum hf_decision hf_decide(struct hf_recent_flow *r, const struct hf_f
 		return hf_decide_by_pin(r, f->service, tcp_flags, family);
 	r->bucket = HF_NO_BUCKET;
 	return needs_no_pin ? HF_FOLLOW_SLOT : hf_decide_unpinned(r, f->service, tcp_flags, family);
+}
+
+/* A short cut through hf_decide() for most packets: those without SYN, FIN or RST, in a settled
+ * slot without exceptions. It waits for no write to `r`. True: the decision is HF_FOLLOW_SLOT. */
+HF_INLINE bool hf_decide_if_settled(struct hf_recent_flow *r, const struct hf_flow *f,
+				    const struct hf_packet *p)
+{
+	const struct hf_service *service = f->service;
+	const struct hf_backend *home;
+	__u16 id;
+
+	if (hf_mode_of(service) != HF_POOL_SETTLES || !HF_LIKELY(!service->client_bits))
+		return false;
+	id = hf_settled_home(service, hf_chooser(f->digest));
+	if (!HF_LIKELY(!hf_may_have_pin(&pin_ranges, f->digest, service->pool) &&
+		       hf_source_is_sound(f->table, p->source, p->family) &&
+		       (home = hf_note_backend(r, id)) && hf_keeps_unpinned(service, home, id)))
+		return false;
+	r->service = service->id;
+	r->ttl = HF_RETURN_TTL;
+	r->slot_state = HF_SLOT_SETTLED;
+	r->bucket = HF_NO_BUCKET;
+	return true;
 }
 
 /* Counts a SYN, FIN or RST that follows its slot's home. */

@@ -81,35 +81,47 @@ HF_INLINE struct hf_outcome hf_follow_hot(struct hf_recent_flow *r, struct hf_ho
 	}
 }
 
+/* Sets f->service, and returns HF_GOES_ON if the hot path handles its packets. */
+HF_INLINE struct hf_outcome hf_find_hot_service(const struct hf_recent_flow *r, struct hf_flow *f,
+						const struct hf_packet *p)
+{
+	if (!HF_LIKELY(f->table && !hf_is_vip_probe_port(p->source_port)))
+		return hf_leave_hot_path();
+	f->service = hf_service_at_once(f->table, p);
+	if (!HF_LIKELY(f->service)) {
+		const struct hf_packet flow = hf_reread(r, p->family);
+
+		if (hf_looks_like_vip(f->table, flow.destination, flow.family))
+			f->service = hf_service_find_fast(f->table, &flow);
+		if (!f->service)
+			return hf_is_tunnel(&flow, HF_PARSED_FLOW)
+				       ? hf_leave_hot_path()
+				       : hf_end_without_service(f->table, &flow);
+	}
+	return HF_LIKELY(!hf_has_filter(f->service)) ? hf_go_on() : hf_leave_hot_path();
+}
+
 /* Decides where a packet of the flow in `r` goes, and notes that there. Returns HF_GOES_ON if it
  * did. */
-HF_INLINE struct hf_outcome hf_decide_hot(struct hf_recent_flow *r, struct hf_hot h, __u8 family)
+HF_INLINE struct hf_outcome hf_decide_hot(struct hf_recent_flow *r, struct hf_hot h,
+					  const struct hf_packet *p)
 {
 	const __u32 epoch = hf_epoch();
 	struct hf_flow f = { .table = hf_services() };
-	struct hf_packet p = hf_reread(r, family);
-	struct hf_outcome o;
+	struct hf_outcome o = hf_find_hot_service(r, &f, p);
 
-	if (!HF_LIKELY(!hf_is_vip_probe_port(p.source_port))) {
+	if (!HF_LIKELY(hf_goes_on(o))) {
 		r->family = 0; /* it has no digest */
-		return hf_leave_hot_path();
+		return o;
 	}
-	f.service = f.table ? hf_service_find_fast(f.table, &p) : NULL;
-	p = hf_reread(r, family);
-	if (!HF_LIKELY(f.service)) {
-		r->family = 0; /* it has no digest */
-		return f.table && !hf_is_tunnel(&p, HF_PARSED_FLOW)
-			       ? hf_end_without_service(f.table, &p)
-			       : hf_leave_hot_path();
-	}
-	if (!HF_LIKELY(!hf_has_filter(f.service))) {
-		r->family = 0;
-		return hf_leave_hot_path();
-	}
-	r->digest = hf_flow_digest(&p);
-	o = HF_LIKELY(!hf_begins_or_ends(h)) ? hf_follow_hot(r, h, &f, 0, family)
-					     : hf_follow_hot(r, h, &f, h.word >> 24, family);
-	r->epoch = hf_goes_on(o) ? epoch : 0;
+	r->epoch = epoch;
+	r->digest = f.digest = hf_flow_digest(p);
+	if (!HF_LIKELY(!hf_begins_or_ends(h)))
+		o = hf_follow_hot(r, h, &f, h.word >> 24, p->family);
+	else if (!hf_decide_if_settled(r, &f, p))
+		o = hf_follow_hot(r, h, &f, 0, p->family);
+	if (!hf_goes_on(o))
+		r->epoch = 0;
 	return o;
 }
 
@@ -125,7 +137,7 @@ HF_INLINE struct hf_outcome hf_read_hot(struct hf_recent_flows *all, const struc
 		hf_recent_take(*r, p);
 	else if (HF_LIKELY(!hf_begins_or_ends(*h) && hf_recent_holds(*r)))
 		return hf_go_on();
-	return hf_decide_hot(*r, *h, p->family);
+	return hf_decide_hot(*r, *h, p);
 }
 
 /* `encapsulation` must be a constant, so that all lengths are constants. */

@@ -11,8 +11,7 @@
 #ifndef HF_LBNODE_BPF_SERVICE_TABLE_H
 #define HF_LBNODE_BPF_SERVICE_TABLE_H
 
-#include "lib/packet/parse.h"
-#include "lib/packet/siphash.h"
+#include "lib/packet/digest.h"
 #include "lbnode/bpf/types.h"
 
 /* What to look for in the cells. */
@@ -170,23 +169,28 @@ HF_INLINE const struct hf_service *hf_service_anyhow(const struct hf_service_tab
 	return hf_service_found(table, found);
 }
 
-/* The service of a packet of any protocol. Protocols other than TCP and UDP have no ports here.
- * Protocol 0 is not used by IPv4 and marks VIPs, so packets with it have no service. */
-HF_INLINE const struct hf_service *hf_service_find(const struct hf_service_table *table,
-						   const struct hf_packet *p)
+/* Finds most services: those on one port of one address that are in their first cell. */
+HF_INLINE const struct hf_service *hf_service_at_once(const struct hf_service_table *table,
+						      const struct hf_packet *p)
 {
 	const struct hf_wanted w = { hf_pair(p->destination), hf_pair(p->destination + 2),
 				     p->destination_port, p->protocol, p->family };
 	const struct hf_service *s = &table->cell[hf_service_hash(table->seed, &w, w.port)];
 
+	HF_OPAQUE(s);
+	return HF_LIKELY(s->ports == w.port * 0x10001U && hf_service_is(s, &w)) ? s : NULL;
+}
+
+/* The service of a packet of any protocol. Protocols other than TCP and UDP have no ports here.
+ * Protocol 0 is not used by IPv4 and marks VIPs, so packets with it have no service. */
+HF_INLINE const struct hf_service *hf_service_find(const struct hf_service_table *table,
+						   const struct hf_packet *p)
+{
 	if (!p->protocol)
 		return NULL;
-	/* This finds most services, without calling a BPF function. */
-	HF_OPAQUE(s);
-	if (HF_LIKELY(s->ports == w.port * 0x10001U && hf_service_is(s, &w)))
-		return s;
-	return hf_service_anyhow(table, p->destination, p->family, p->destination_port,
-				 p->protocol);
+	return hf_service_at_once(table, p)
+		       ?: hf_service_anyhow(table, p->destination, p->family, p->destination_port,
+					    p->protocol);
 }
 
 /* The same for the hot path, which handles only TCP and UDP. */
@@ -231,13 +235,34 @@ HF_SERVICE_SEARCH __u32 hf_may_be_in_prefix(const struct hf_service_table *table
 	return false;
 }
 
-HF_INLINE bool hf_is_vip(const struct hf_service_table *table, const __u32 address[4], __u8 family)
+/* The first address of the widest prefix that a service may have, around this address. Each prefix
+ * of VIPs has a bit for that, too, so one test serves for all lengths. */
+#define HF_WIDEST_IPV4 16
+#define HF_WIDEST_IPV6 32
+
+HF_INLINE struct hf_wanted hf_vicinity_of(const __u32 address[4], __u8 family)
+{
+	return (struct hf_wanted){
+		.low = address[0] & hf_prefix_mask(family == 4 ? HF_WIDEST_IPV4 : HF_WIDEST_IPV6, 0)
+	};
+}
+
+/* False: the address has no service. */
+HF_INLINE bool hf_looks_like_vip(const struct hf_service_table *table, const __u32 address[4],
+				 __u8 family)
 {
 	const struct hf_wanted w = { hf_pair(address), family == 4 ? 0 : hf_pair(address + 2), 0, 0,
 				     family };
+	const struct hf_wanted vicinity = hf_vicinity_of(address, family);
 
-	return (hf_may_be_vip(table, &w) ||
-		(table->look[0].prefixes_follow && hf_may_be_in_prefix(table, w.low, w.high))) &&
+	return hf_may_be_vip(table, &w) ||
+	       (table->look[0].prefixes_follow && hf_may_be_vip(table, &vicinity) &&
+		hf_may_be_in_prefix(table, w.low, w.high));
+}
+
+HF_INLINE bool hf_is_vip(const struct hf_service_table *table, const __u32 address[4], __u8 family)
+{
+	return !HF_LIKELY(!hf_looks_like_vip(table, address, family)) &&
 	       hf_service_anyhow(table, address, family, 0, 0);
 }
 

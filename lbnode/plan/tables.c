@@ -51,16 +51,23 @@ static bool add_look(struct hf_service_table *table, const struct hf_service *se
 	return true;
 }
 
+static void set_vip_bit(struct hf_service_table *table, struct hf_wanted address)
+{
+	const uint32_t at = hf_service_hash(table->seed, &address, 0);
+
+	table->has_vip[at / 64] |= 1ULL << at % 64;
+}
+
 static bool add_vips(struct hf_service_table *table, const struct hf_service *service)
 {
 	const struct hf_wanted key = { hf_pair(service->address), hf_pair(service->address + 2), 0,
 				       0, 0 };
 	struct hf_service vip = *service;
-	uint32_t at;
 
 	vip.ports = vip.protocol = vip.is_leaving = 0;
-	at = hf_service_hash(table->seed, &key, 0);
-	table->has_vip[at / 64] |= 1ULL << at % 64;
+	set_vip_bit(table, key);
+	if (service->vip_bits < 8 * hf_address_length(service->family))
+		set_vip_bit(table, hf_vicinity_of(service->address, service->family));
 	return add_look(table, &vip) && add_service(table, &vip);
 }
 
