@@ -88,18 +88,14 @@ HF_INLINE void hf_begin_past_pin(const struct hf_recent_flow *r, __u64 *cell)
 	hf_pin_swap(cell, r->pin, hf_pin_silenced(r->pin));
 }
 
-/* Decides for a whole packet of the flow in `r`, and changes its pin. Stores the backend in
- * f->backend_id, and what else happens to the packet in f->instead. */
-HF_INLINE void hf_balance(struct hf_flow *f, struct hf_recent_flow *r)
+/* Carries out the decision for a whole packet of the flow in `r`, and changes its pin. Stores the
+ * backend in f->backend_id, and what else happens to the packet in f->instead. */
+HF_INLINE void hf_carry_out(struct hf_flow *f, const struct hf_recent_flow *r,
+			    enum hf_decision decision)
 {
 	const __u8 tcp_flags = f->packet->tcp_flags;
-	enum hf_decision decision;
-	__u64 *cell;
+	__u64 *cell = hf_recent_cell(r);
 
-	if (hf_is_syn(tcp_flags))
-		hf_prepare_new_flow(f);
-	decision = hf_decide(r, f, tcp_flags, f->packet->family);
-	cell = hf_recent_cell(r);
 	f->backend_id = cell || decision == HF_FOLLOW_SLOT ? r->backend : HF_NO_BACKEND;
 	f->is_at_home = decision == HF_FOLLOW_SLOT && r->slot_state;
 	if (decision == HF_ASK) {
@@ -120,6 +116,13 @@ HF_INLINE void hf_balance(struct hf_flow *f, struct hf_recent_flow *r)
 			hf_begin_past_pin(r, cell);
 		hf_count_unpinned(r, tcp_flags);
 	}
+}
+
+HF_INLINE void hf_balance(struct hf_flow *f, struct hf_recent_flow *r)
+{
+	if (hf_starts_flow(f->packet))
+		hf_prepare_new_flow(f);
+	hf_carry_out(f, r, hf_decide(r, f, f->packet->tcp_flags, f->packet->family));
 }
 
 /* Counts the packet and sends it to f->backend_id. If there is no such backend, returns what

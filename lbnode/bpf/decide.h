@@ -281,11 +281,20 @@ HF_INLINE bool hf_decide_if_settled(struct hf_recent_flow *r, const struct hf_fl
 	return true;
 }
 
+HF_INLINE void hf_count_flow(const struct hf_recent_flow *r)
+{
+	struct hf_traffic *t;
+
+	if ((t = hf_traffic_of_backend(&r->backend)))
+		t->flows++;
+	if ((t = bpf_map_lookup_elem(&service_traffic, &r->service)))
+		t->flows++;
+}
+
 /* Counts a SYN, FIN or RST that follows its slot's home. */
 HF_INLINE void hf_count_unpinned(const struct hf_recent_flow *r, __u8 tcp_flags)
 {
 	struct hf_connections *c = bpf_map_lookup_elem(&service_answers, &r->service);
-	struct hf_traffic *t;
 
 	/* A client that closes or aborts its connection has had an answer. */
 	if ((tcp_flags & (HF_TCP_SYN | HF_TCP_ACK)) == HF_TCP_ACK)
@@ -298,10 +307,7 @@ HF_INLINE void hf_count_unpinned(const struct hf_recent_flow *r, __u8 tcp_flags)
 	hf_count(HF_COUNT_FLOWS_NEW);
 	if ((c = hf_connections_of_backend(&r->backend)))
 		c->unwatched++;
-	if ((t = hf_traffic_of_backend(&r->backend)))
-		t->flows++;
-	if ((t = bpf_map_lookup_elem(&service_traffic, &r->service)))
-		t->flows++;
+	hf_count_flow(r);
 }
 
 #endif

@@ -407,13 +407,14 @@ HF_INLINE void hf_renew_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
 /* A new flow needs its slot and both of its buckets. This fetches them at the same time. */
 HF_INLINE void hf_prepare_new_flow(const struct hf_flow *f)
 {
-	const struct hf_slot *slot = hf_find_slot(f->service, hf_chooser(f->digest));
-	__u32 home = hf_home_bucket(f->digest, bucket_count);
+	const __u32 home = hf_home_bucket(f->digest, bucket_count);
+	const struct hf_slot *slot;
 
-	if (slot)
-		*(const volatile __u16 *)&slot->backend;
 	hf_bucket_touch(hf_flows(), home);
 	hf_bucket_touch(hf_flows(), hf_away_bucket(home, f->digest >> 8));
+	slot = hf_find_slot(f->service, hf_chooser(f->digest));
+	if (slot)
+		*(const volatile __u16 *)&slot->backend;
 }
 
 #endif

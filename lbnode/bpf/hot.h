@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
- * The hot path forwards plain TCP and UDP packets (lib/packet/plain.h) that change no pin. It
- * leaves all other packets, unchanged and not counted, to the general path (balance.h). Both take
- * the same decision (decide.h), which this one remembers for the flow's next packets (recent.h).
+ * The hot path forwards plain TCP and UDP packets (lib/packet/plain.h) whose backend is not in
+ * doubt. It leaves all other packets, unchanged and not counted, to the general path (balance.h).
+ * Both take the same decision (decide.h), which this one remembers for the flow's next packets
+ * (recent.h). If a packet has changed its pin here and can't be sent, the general path takes it for
+ * a repeated one.
  */
 #ifndef HF_LBNODE_BPF_HOT_H
 #define HF_LBNODE_BPF_HOT_H
@@ -55,18 +57,66 @@ HF_INLINE struct hf_outcome hf_leave_unpinned(const struct hf_recent_flow *r, st
 	return hf_leave_unknown(s, f);
 }
 
-/* Returns HF_GOES_ON if the packet goes to r->backend, and changes no pin. `tcp_flags` is 0 without
- * SYN, FIN or RST: a constant, so that these packets get shorter code of their own. */
+/* Pins a new flow, and notes its backend in `r`. Returns whether it has one. Not static, so that
+ * the verifier looks at it once, and it takes no registers from other packets. */
+__attribute__((noinline)) int hf_choose_hot(struct hf_recent_flow *r,
+					    const struct hf_service_table *table,
+					    const struct hf_service *service, __u32 tcp_flags)
+{
+	struct hf_packet p;
+	struct hf_flow f = { .packet = &p, .table = table, .service = service };
+	const struct hf_backend *backend;
+
+	if (!r || !table || !service)
+		return false;
+	p = hf_reread(r, r->family);
+	p.tcp_flags = tcp_flags;
+	f.digest = r->digest;
+	hf_carry_out(&f, r, HF_CHOOSE);
+	backend = hf_note_backend(r, f.backend_id);
+	if (!backend)
+		return false;
+	r->ttl = hf_ttl_for(service, backend, f.backend_id);
+	r->slot_state = HF_SLOT_HAS_NO_HOME;
+	if (f.is_new)
+		hf_count_flow(r);
+	return true;
+}
+
+/* Changes the pin that a packet without SYN follows. Not static, as above. */
+__attribute__((noinline)) int hf_renew_hot(const struct hf_recent_flow *r,
+					   const struct hf_service *service, __u32 tcp_flags)
+{
+	const struct hf_packet p = { .tcp_flags = tcp_flags };
+	__u64 *cell = r ? hf_recent_cell(r) : NULL;
+
+	if (cell)
+		hf_renew_pin(&(struct hf_flow){ &p, .service = service, .digest = r->digest }, cell,
+			     r->pin);
+	return 0;
+}
+
+/* Returns HF_GOES_ON if the packet goes to r->backend. `tcp_flags` is 0 without SYN, FIN or RST: a
+ * constant, so that these packets get shorter code of their own. */
 HF_INLINE struct hf_outcome hf_follow_hot(struct hf_recent_flow *r, struct hf_hot h,
 					  struct hf_flow *f, __u8 tcp_flags, __u8 family)
 {
-	if (tcp_flags && hf_mode_of(f->service) == HF_POOL_PINS && !f->service->is_stateless)
-		return hf_leave_hot_path(); /* it will change a pin */
+	if (hf_is_syn(tcp_flags) && hf_mode_of(f->service) == HF_POOL_PINS &&
+	    !f->service->is_stateless)
+		hf_prepare_new_flow(f);
 	switch (hf_decide(r, f, tcp_flags, family)) {
 	case HF_FOLLOW_PIN:
-		return HF_LIKELY(!tcp_flags && hf_pin_after(r->pin, 0) == r->pin)
-			       ? hf_go_on()
-			       : hf_leave_hot_path();
+		if (HF_LIKELY(!tcp_flags && hf_pin_after(r->pin, 0) == r->pin))
+			return hf_go_on();
+		if (tcp_flags & HF_TCP_SYN)
+			return hf_leave_hot_path();
+		r->epoch = 0;
+		hf_renew_hot(r, f->service, tcp_flags);
+		return hf_go_on();
+	case HF_CHOOSE:
+		r->epoch = 0;
+		return hf_choose_hot(r, f->table, f->service, tcp_flags) ? hf_go_on()
+									 : hf_leave_hot_path();
 	case HF_FOLLOW_SLOT:
 		if (r->bucket != HF_NO_BUCKET)
 			return hf_leave_hot_path(); /* its next packet is decided otherwise */
