@@ -237,9 +237,6 @@ HF_SERVICE_SEARCH __u32 hf_may_be_in_prefix(const struct hf_service_table *table
 
 /* The first address of the widest prefix that a service may have, around this address. Each prefix
  * of VIPs has a bit for that, too, so one test serves for all lengths. */
-#define HF_WIDEST_IPV4 16
-#define HF_WIDEST_IPV6 32
-
 HF_INLINE struct hf_wanted hf_vicinity_of(const __u32 address[4], __u8 family)
 {
 	return (struct hf_wanted){

@@ -92,10 +92,6 @@ static int check_tunnel_port(const struct hf_written *w, const struct hf_config 
 		service->port);
 }
 
-/* The widest prefixes that may be VIPs: no special range begins within one. */
-#define IPV4_BITS_MIN 16
-#define IPV6_BITS_MIN 32
-
 static int check_vips(const struct hf_written *w, struct hf_prefix *vips)
 {
 	const char *text = hf_written_text(w, "address");
@@ -113,10 +109,10 @@ static int check_vips(const struct hf_written *w, struct hf_prefix *vips)
 				       "\"%.80s\" has bits beyond its length; write the address "
 				       "alone, or the prefix",
 				       text);
-	if (vips->length < (vips->address.family == 4 ? IPV4_BITS_MIN : IPV6_BITS_MIN))
+	if (vips->length < (vips->address.family == 4 ? HF_WIDEST_IPV4 : HF_WIDEST_IPV6))
 		return hf_config_fault(w, "address",
 				       "%s is too large; a service can have a /%d at most", text,
-				       vips->address.family == 4 ? IPV4_BITS_MIN : IPV6_BITS_MIN);
+				       vips->address.family == 4 ? HF_WIDEST_IPV4 : HF_WIDEST_IPV6);
 	return 0;
 }
 
