@@ -387,7 +387,7 @@ static void take_samples(struct bench *b)
 /* Flow tables are sized for the case's flows, as the operator's guide says to. */
 static int open_holdfast(struct bench *b)
 {
-	const struct hf_trace_filter others = { .client = { .family = 4 } };
+	const struct hf_trace_filter others = { .client = { { htonl(0xc6336407) }, .family = 4 } };
 	const struct bench_case *c = b->of;
 	const char *usual = strcmp(c->destination, IN_PREFIX4) ? bench_configuration : with_prefix;
 	char *large = c->pools ? configure_pools(c) : NULL;

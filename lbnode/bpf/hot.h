@@ -236,6 +236,19 @@ HF_INLINE const struct hf_nexthop *hf_wrap_hot(hf_context *ctx, const struct hf_
 	}
 }
 
+/* Whether a trace may want the packet, or must notice further counters that it has raised. */
+HF_INLINE bool hf_concerns_trace(const struct hf_recent_flow *r, struct hf_hot h,
+				 struct hf_outcome o)
+{
+	if (!r->epoch || hf_begins_or_ends(h) || hf_action(o) < XDP_TX)
+		return true;
+	if (tracing.address && tracing.address != r->source[0] + r->source[1] &&
+	    tracing.address != r->destination[0] + r->destination[1])
+		return false;
+	return !tracing.is_drops &&
+	       (!tracing.port || tracing.port == (__u16)r->ports || tracing.port == r->ports >> 16);
+}
+
 /* Returns what the program must return. */
 HF_INLINE int hf_take_hot(hf_context *ctx)
 {
@@ -269,7 +282,8 @@ HF_INLINE int hf_take_hot(hf_context *ctx)
 	hf_account(hf_traffic_of_backend(&r->backend), h.word, false);
 	result = hf_leave_by(ctx, nexthop);
 	result.word |= r->slot_state << 16;
-	return hf_finish(ctx, result);
+	return hf_count_and_trace(ctx, result,
+				  !HF_LIKELY(!tracing.is_on) && hf_concerns_trace(r, h, result));
 }
 
 #endif

@@ -86,8 +86,8 @@ __u32 agent_seen_ms = 0;
 __u16 senders[HF_SENDER_CELLS] = {};
 __u32 strays_until = 0; /* an epoch: strays have been dropped shortly before it */
 
-/* Packets are being traced. trace.bpf.c shares this variable, which has a map of its own. */
-__u32 is_tracing SEC(".data.trace");
+/* trace.bpf.c shares this variable, which has a map of its own. */
+struct hf_trace_gate tracing SEC(".data.trace");
 
 struct {
 	__uint(type, BPF_MAP_TYPE_ARRAY);

@@ -2,16 +2,18 @@
 /*
  * Traces packets. While an operator does so, each program of the data plane ends with a tail call
  * to this one, which records what happened to the packet and returns the verdict that was reached.
- * It is loaded only then. Otherwise, tracing costs a packet no more than a look at `is_tracing`.
+ * It is loaded only then. Otherwise, tracing costs a packet no more than a look at `tracing`.
  *
  * The counters that a packet has raised show what happened to it. These are the counters of this
- * CPU that have changed since the previous packet.
+ * CPU that have changed since the previous packet. Packets that the hot path keeps from this
+ * program raise only HF_COUNT_FORWARDED.
  */
 #include "lbnode/bpf/counters.h"
 #include "lbnode/bpf/hook/verdict.h"
 #include "lbnode/bpf/outcome.h"
 #include "lbnode/bpf/seen.h"
 #include "lbnode/bpf/trace_types.h"
+#include "lbnode/bpf/types.h"
 #include "lib/packet/glance_read.h"
 #include <bpf/bpf_helpers.h>
 
@@ -26,7 +28,7 @@ __u64 until;
 __u64 missed;
 
 /* This variable and the next three maps are the data plane's. */
-__u32 is_tracing SEC(".data.trace");
+struct hf_trace_gate tracing SEC(".data.trace");
 
 HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) counters SEC(".maps");
 
@@ -47,7 +49,7 @@ HF_INLINE bool hf_glance_load(const void *ctx, __u32 at, void *to, __u32 length)
 	return hf_load_bytes((hf_context *)ctx, at, to, length) == 0;
 }
 
-HF_INLINE __u64 find_raised(void)
+HF_INLINE __u64 find_raised(struct hf_outcome o)
 {
 	__u64 raised = 0;
 
@@ -61,6 +63,8 @@ HF_INLINE __u64 find_raised(void)
 		*then = *now;
 		raised |= 1ULL << i;
 	}
+	if (hf_counted_as(o) != HF_COUNT_FORWARDED)
+		raised &= ~(1ULL << HF_COUNT_FORWARDED);
 	/* The kernel reports later what it could not redirect. */
 	return raised & ~(1ULL << HF_COUNT_DROP_REDIRECT);
 }
@@ -154,7 +158,7 @@ HF_INLINE bool is_left_out(struct hf_outcome o)
 
 HF_INLINE void trace(hf_context *ctx, struct hf_outcome o)
 {
-	__u64 raised = find_raised();
+	__u64 raised = find_raised(o);
 	__u64 now = bpf_ktime_get_ns();
 	const struct hf_quic_id *id;
 	struct hf_traced *t;
@@ -162,7 +166,7 @@ HF_INLINE void trace(hf_context *ctx, struct hf_outcome o)
 
 	/* The agent has stopped reading the results. */
 	if (now > until) {
-		is_tracing = 0;
+		tracing.is_on = false;
 		return;
 	}
 	t = bpf_map_lookup_elem(&in_hand, &zero);

@@ -464,6 +464,13 @@ struct hf_backend_counts {
 	struct hf_connections connections;
 };
 
+/* A part of a trace's filter, by which the hot path leaves out most other packets. */
+struct hf_trace_gate {
+	__u64 address; /* the sum of its two halves, of either end; 0: any */
+	__be16 port;   /* of either end; 0: any */
+	bool is_on, is_drops;
+};
+
 /* What the pinned flow table means. The map's first element has HF_LAYOUT_OLDEST, since agents of
  * version 2 read no other, and its second one HF_LAYOUT. */
 struct hf_layout {

@@ -53,17 +53,22 @@ struct {
 		bpf_tail_call_static(ctx, &uncommon, fate); \
 		break
 
-/* Counts a packet that no other program takes over. Returns what this program must return. */
-HF_INLINE int hf_finish(hf_context *ctx, struct hf_outcome o)
+HF_INLINE int hf_count_and_trace(hf_context *ctx, struct hf_outcome o, bool is_traced)
 {
 	struct hf_seen *s;
 
 	hf_count(hf_counted_as(o));
-	if (!HF_LIKELY(!is_tracing) && (s = hf_recall())) {
+	if (!HF_LIKELY(!is_traced) && (s = hf_recall())) {
 		s->outcome = o.word;
 		bpf_tail_call_static(ctx, &uncommon, HF_IS_TRACED);
 	}
 	return hf_verdict(ctx, hf_action(o));
+}
+
+/* Counts a packet that no other program takes over. Returns what this program must return. */
+HF_INLINE int hf_finish(hf_context *ctx, struct hf_outcome o)
+{
+	return hf_count_and_trace(ctx, o, tracing.is_on);
 }
 
 /* Whether the outcome holds only for a packet as a wire carries it (hook/split.h). Joined segments

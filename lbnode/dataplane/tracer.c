@@ -95,6 +95,17 @@ static int copy_counters(const struct hf_tracer *t)
 	return err;
 }
 
+/* A client has fewer packets than a VIP. */
+static void begin_tracing(struct hf_trace_gate *tracing, const struct hf_trace_filter *filter)
+{
+	const struct hf_trace_end *end = filter->client.family ? &filter->client : &filter->vip;
+
+	tracing->address = end->family ? hf_pair(end->address) + hf_pair(end->address + 2) : 0;
+	tracing->port = filter->client.port ?: filter->vip.port;
+	tracing->is_drops = filter->is_drops;
+	__atomic_store_n(&tracing->is_on, true, __ATOMIC_RELEASE);
+}
+
 int hf_tracer_open(struct hf_tracer **tracer, struct lb_bpf *data_plane,
 		   const struct hf_trace_filter *filter)
 {
@@ -118,7 +129,7 @@ int hf_tracer_open(struct hf_tracer **tracer, struct lb_bpf *data_plane,
 		hf_tracer_close(t);
 		return err;
 	}
-	*(volatile __u32 *)&data_plane->data_trace->is_tracing = 1;
+	begin_tracing(&data_plane->data_trace->tracing, filter);
 	*tracer = t;
 	return 0;
 }
@@ -129,7 +140,7 @@ void hf_tracer_close(struct hf_tracer *t)
 
 	if (!t)
 		return;
-	*(volatile __u32 *)&t->data_plane->data_trace->is_tracing = 0;
+	*(volatile bool *)&t->data_plane->data_trace->tracing.is_on = false;
 	bpf_map_delete_elem(bpf_map__fd(t->data_plane->maps.uncommon), &place);
 	ring_buffer__free(t->ring);
 	trace_bpf__destroy(t->bpf);

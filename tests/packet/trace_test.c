@@ -147,11 +147,34 @@ static void packets_that_other_programs_take_over_are_seen_to_their_end(void **s
 	assert_int_equal(seen[0].to[0], inet_addr("192.0.2.1"));
 }
 
+static void send_train(const char *client, uint16_t port, const char *vip)
+{
+	for (int i = 0; i < 4; i++)
+		send_flow(client, port, vip, 80, i ? HF_TCP_ACK : HF_TCP_SYN);
+}
+
+static void the_hot_path_leaves_out_no_packet_that_is_wanted(void **state)
+{
+	const struct hf_trace_end any = trace_end_of(NULL, 0);
+	const struct hf_trace_end ends[] = { trace_end_of(CLIENT, 0), trace_end_of(CLIENT6, 3001),
+					     trace_end_of(VIP, 80), trace_end_of(VIP6, 0),
+					     trace_end_of(NULL, 3000) };
+
+	for (size_t i = 0; i < 2 * sizeof(ends) / sizeof(ends[0]); i++) {
+		open_tracer(i % 2 ? any : ends[i / 2], i % 2 ? ends[i / 2] : any, false);
+		send_train(CLIENT, 3000, VIP);
+		send_train(CLIENT6, 3001, VIP6);
+		assert_int_equal(take_all(), 4);
+		assert_int_equal(seen[3].counters, 1ULL << HF_COUNT_FORWARDED);
+		close_tracer(state);
+	}
+}
+
 static void only_drops_are_told_if_asked_for(void **state)
 {
 	(void)state;
 	open_tracer(trace_end_of(NULL, 0), trace_end_of(NULL, 0), true);
-	send_flow(CLIENT, 7, VIP, 80, HF_TCP_SYN);
+	send_train(CLIENT, 3002, VIP);
 	send_flow("127.0.0.1", 7, VIP, 80, HF_TCP_SYN);
 	assert_int_equal(take_all(), 1);
 	assert_int_equal(action_of(&seen[0]), XDP_DROP);
@@ -215,6 +238,8 @@ int main(void)
 		cmocka_unit_test_teardown(
 			packets_that_other_programs_take_over_are_seen_to_their_end, close_tracer),
 		cmocka_unit_test_teardown(only_drops_are_told_if_asked_for, close_tracer),
+		cmocka_unit_test_teardown(the_hot_path_leaves_out_no_packet_that_is_wanted,
+					  close_tracer),
 		cmocka_unit_test_teardown(packets_of_no_service_are_told_if_an_address_is_named,
 					  close_tracer),
 		cmocka_unit_test_teardown(tags_and_icmp_errors_are_looked_through, close_tracer),
