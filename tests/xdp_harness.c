@@ -89,25 +89,26 @@ static int make_array(uint32_t value_size, uint32_t count, uint32_t flags)
 /* As the agent does, it makes a summary only for a pool with homes. */
 static void summarise(struct harness *h, uint32_t pool, const struct hf_slot *slots, uint32_t size)
 {
-	const int outer = bpf_map__fd(h->bpf->maps.summaries);
+	struct bpf_map *outer =
+		hf_has_small_summary(size) ? h->bpf->maps.small_summaries : h->bpf->maps.summaries;
 	struct hf_summary *summary;
 	uint32_t id;
 	int fd;
 
-	if (bpf_map_lookup_elem(outer, &pool, &id) == 0) {
+	if (bpf_map_lookup_elem(bpf_map__fd(outer), &pool, &id) == 0) {
 		fd = bpf_map_get_fd_by_id(id);
 	} else if (!slots[0].home) {
 		return;
 	} else {
-		fd = make_array(sizeof(*summary), 1, BPF_F_MMAPABLE);
-		set(h, h->bpf->maps.summaries, pool, &fd, sizeof(fd));
+		fd = make_array(hf_summary_bytes(size), 1, BPF_F_MMAPABLE);
+		set(h, outer, pool, &fd, sizeof(fd));
 	}
-	summary = mmap(NULL, sizeof(*summary), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+	summary = mmap(NULL, hf_summary_bytes(size), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
 	MUST(summary != MAP_FAILED, "map a summary");
-	hf_summary_empty(summary);
+	hf_summary_empty(summary, size);
 	hf_summary_set_members(summary, slots, size);
 	hf_summary_update(summary, slots, size);
-	munmap(summary, sizeof(*summary));
+	munmap(summary, hf_summary_bytes(size));
 	close(fd);
 }
 

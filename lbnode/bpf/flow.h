@@ -142,17 +142,27 @@ HF_INLINE const struct hf_slot *hf_find_slot(const struct hf_service *service, _
 	return bpf_map_lookup_elem(table, &place);
 }
 
+HF_INLINE const struct hf_summary *hf_summary_in(void *outer, __u32 pool)
+{
+	void *table = bpf_map_lookup_elem(outer, &pool);
+
+	pool = 0;
+	return HF_LIKELY(table) ? bpf_map_lookup_elem(table, &pool) : NULL;
+}
+
 /* The slot's home if that is its choice, and the pool's summary says so. */
 HF_INLINE __u16 hf_settled_home(const struct hf_service *service, __u32 chooser)
 {
-	__u32 key = service->pool;
-	void *table = bpf_map_lookup_elem(&summaries, &key);
+	const __u32 place = hf_slot(chooser, service->table_size);
 	const struct hf_summary *summary;
 
-	key = 0;
-	if (!HF_LIKELY(table && (summary = bpf_map_lookup_elem(table, &key))))
-		return HF_NO_BACKEND;
-	return hf_summary_home(summary, hf_slot(chooser, service->table_size));
+	if (hf_has_small_summary(service->table_size)) {
+		summary = hf_summary_in(&small_summaries, service->pool);
+		return summary ? hf_summary_home(summary, place, HF_SMALL_SUMMARY_SLOTS)
+			       : HF_NO_BACKEND;
+	}
+	summary = hf_summary_in(&summaries, service->pool);
+	return summary ? hf_summary_home(summary, place, HF_SUMMARY_SLOTS) : HF_NO_BACKEND;
 }
 
 HF_INLINE __u16 hf_choice(const struct hf_service *service, __u32 chooser)

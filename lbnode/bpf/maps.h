@@ -169,7 +169,17 @@ struct pool_summary {
 	__uint(value_size, sizeof(struct hf_summary));
 };
 
-/* By pool id, for pools that may settle. */
+struct small_summary {
+	__uint(type, BPF_MAP_TYPE_ARRAY);
+	__uint(map_flags, BPF_F_MMAPABLE);
+	__uint(max_entries, 1);
+	__uint(key_size, sizeof(__u32));
+	__uint(value_size, HF_SMALL_SUMMARY_BYTES);
+};
+
+/* By pool id, for pools that may settle. The kernel inlines the look-up only if all of a map's
+ * tables have the same size. */
+HF_MAP_OF_MAPS(struct small_summary, HF_MAX_POOLS) small_summaries SEC(".maps");
 HF_MAP_OF_MAPS(struct pool_summary, HF_MAX_POOLS) summaries SEC(".maps");
 
 struct {

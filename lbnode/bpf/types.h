@@ -209,10 +209,26 @@ struct hf_summary {
 	};
 };
 
-HF_INLINE __u16 hf_summary_home(const struct hf_summary *summary, __u64 place)
+/* The summary of a small table is cut off after these slots: three pages. */
+#define HF_SMALL_SUMMARY_SLOTS 5884
+#define HF_SMALL_SUMMARY_BYTES __builtin_offsetof(struct hf_summary, wide[HF_SMALL_SUMMARY_SLOTS])
+
+HF_INLINE bool hf_has_small_summary(__u32 table_size)
+{
+	return table_size <= HF_SMALL_SUMMARY_SLOTS;
+}
+
+HF_INLINE __u32 hf_summary_bytes(__u32 table_size)
+{
+	return hf_has_small_summary(table_size) ? HF_SMALL_SUMMARY_BYTES
+						: sizeof(struct hf_summary);
+}
+
+/* `slots`: how many it has room for, a constant. */
+HF_INLINE __u16 hf_summary_home(const struct hf_summary *summary, __u64 place, __u32 slots)
 {
 	HF_OPAQUE(place); /* or the compiler omits the bound that the verifier needs */
-	if (!HF_LIKELY(place < HF_SUMMARY_SLOTS))
+	if (!HF_LIKELY(place < slots))
 		return HF_NO_BACKEND;
 	return HF_LIKELY(!summary->is_wide) ? summary->member[summary->narrow[place]]
 					    : summary->wide[place];

@@ -558,10 +558,11 @@ int hf_dataplane_set_pools(struct hf_dataplane *dp, struct hf_outer_entry *entri
 	return write_pinned_tables(dp, dp->bpf->maps.pools, dp->tables.pools, entries, count);
 }
 
-int hf_dataplane_set_summaries(struct hf_dataplane *dp, struct hf_outer_entry *entries,
-			       uint32_t count)
+int hf_dataplane_set_summaries(struct hf_dataplane *dp, bool are_small,
+			       struct hf_outer_entry *entries, uint32_t count)
 {
-	return write_tables(dp->bpf->maps.summaries, entries, count);
+	return write_tables(are_small ? dp->bpf->maps.small_summaries : dp->bpf->maps.summaries,
+			    entries, count);
 }
 
 int hf_dataplane_set_services(struct hf_dataplane *dp, uint32_t which, int table)

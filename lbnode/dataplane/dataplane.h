@@ -146,8 +146,8 @@ int hf_dataplane_add_device(struct hf_dataplane *dataplane, uint32_t ifindex);
  * (outer_map.h), so pass all tables at once. */
 int hf_dataplane_set_pools(struct hf_dataplane *dataplane, struct hf_outer_entry *entries,
 			   uint32_t count);
-int hf_dataplane_set_summaries(struct hf_dataplane *dataplane, struct hf_outer_entry *entries,
-			       uint32_t count);
+int hf_dataplane_set_summaries(struct hf_dataplane *dataplane, bool are_small,
+			       struct hf_outer_entry *entries, uint32_t count);
 /* `which`: HF_SERVICES_NOW or HF_SERVICES_FORMER. `table` -1: there is none any more. */
 int hf_dataplane_set_services(struct hf_dataplane *dataplane, uint32_t which, int table);
 /* The lists of clients. `table` -1: there are none any more. */

@@ -50,10 +50,10 @@ int hf_kernel_table_of_slots(uint32_t size, struct hf_slot **slots)
 		size * sizeof(**slots), (void **)slots);
 }
 
-int hf_kernel_table_of_summary(struct hf_summary **summary)
+int hf_kernel_table_of_summary(uint32_t size, struct hf_summary **summary)
 {
-	return map_array(make_array("pool_summary", sizeof(**summary), 1, BPF_F_MMAPABLE),
-			 sizeof(**summary), (void **)summary);
+	return map_array(make_array("pool_summary", hf_summary_bytes(size), 1, BPF_F_MMAPABLE),
+			 hf_summary_bytes(size), (void **)summary);
 }
 
 int hf_kernel_table_of_filters(uint32_t count, union hf_filter_cell **cells)

@@ -17,7 +17,7 @@
  * while the table is in force, until the caller unmaps them. */
 int hf_kernel_table_of_slots(uint32_t size, struct hf_slot **slots);
 /* The same for a pool's summary. */
-int hf_kernel_table_of_summary(struct hf_summary **summary);
+int hf_kernel_table_of_summary(uint32_t size, struct hf_summary **summary);
 /* The same for the lists of clients. */
 int hf_kernel_table_of_filters(uint32_t count, union hf_filter_cell **cells);
 

@@ -44,7 +44,8 @@ void hf_pools_delete(struct hf_pools *p)
 		return;
 	for (uint32_t i = 0; i < HF_MAX_POOLS; i++) {
 		hf_kernel_table_unmap(p->pool[i].slots, p->pool[i].size * sizeof(struct hf_slot));
-		hf_kernel_table_unmap(p->settled.pool[i].summary, sizeof(struct hf_summary));
+		hf_kernel_table_unmap(p->settled.pool[i].summary,
+				      hf_summary_bytes(p->pool[i].size));
 	}
 	free(p->memberships.all);
 	free(p->services);

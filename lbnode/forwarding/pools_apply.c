@@ -202,7 +202,8 @@ static int put_pools_in_force(struct hf_pools *p, struct made *made, struct hf_m
 	for (uint32_t i = 0; i < made->pools; i++) {
 		if (made->pool[i].table < 0)
 			continue;
-		hf_summary_empty(p->settled.pool[made->pool_ids[i]].summary);
+		hf_summary_empty(p->settled.pool[made->pool_ids[i]].summary,
+				 p->pool[made->pool_ids[i]].size);
 		entries[count++] = (struct hf_outer_entry){ .key = made->pool_ids[i],
 							    .table = made->pool[i].table };
 	}
@@ -212,13 +213,14 @@ static int put_pools_in_force(struct hf_pools *p, struct made *made, struct hf_m
 	return err;
 }
 
-/* Its summary stays for the next pool with this id. */
+/* Its empty summary stays in the kernel, until the next pool with this id has its own. */
 static void forget_pool(struct hf_pools *p, uint16_t id)
 {
-	hf_summary_empty(p->settled.pool[id].summary);
+	hf_summary_empty(p->settled.pool[id].summary, p->pool[id].size);
+	hf_kernel_table_unmap(p->settled.pool[id].summary, hf_summary_bytes(p->pool[id].size));
 	hf_kernel_table_unmap(p->pool[id].slots, p->pool[id].size * sizeof(struct hf_slot));
 	p->pool[id] = (struct pool_slot){ .slots = NULL };
-	p->settled.pool[id] = (struct hf_homes){ .summary = p->settled.pool[id].summary };
+	p->settled.pool[id] = (struct hf_homes){ .summary = NULL };
 }
 
 static void remove_unused_pools(struct hf_pools *p, const struct made *made)

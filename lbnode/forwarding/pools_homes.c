@@ -54,7 +54,7 @@ void hf_pools_configure_homes(struct hf_pools *p, const struct hf_config *config
 	hf_settled_configure(&p->settled, p->services, may_settle);
 }
 
-static void add_summaries(struct hf_pools *p)
+static void add_summaries(struct hf_pools *p, bool are_small)
 {
 	struct hf_outer_entry entries[SUMMARIES_AT_ONCE];
 	uint32_t count = 0;
@@ -63,9 +63,10 @@ static void add_summaries(struct hf_pools *p)
 		struct hf_homes *pool = &p->settled.pool[id];
 		int table;
 
-		if (!pool->exist || pool->summary || p->lacks_memory)
+		if (!pool->exist || pool->summary || p->lacks_memory ||
+		    hf_has_small_summary(pool->size) != are_small)
 			continue;
-		table = hf_kernel_table_of_summary(&pool->summary);
+		table = hf_kernel_table_of_summary(pool->size, &pool->summary);
 		p->lacks_memory = table < 0;
 		if (table < 0)
 			break;
@@ -73,14 +74,14 @@ static void add_summaries(struct hf_pools *p)
 		hf_summary_update(pool->summary, pool->slots, pool->size);
 		entries[count++] = (struct hf_outer_entry){ .key = id, .table = table };
 	}
-	if (count && hf_dataplane_set_summaries(p->dataplane, entries, count))
+	if (count && hf_dataplane_set_summaries(p->dataplane, are_small, entries, count))
 		p->lacks_memory = true;
 	for (uint32_t i = 0; i < count; i++) {
 		struct hf_homes *pool = &p->settled.pool[entries[i].key];
 
 		close(entries[i].table);
 		if (entries[i].err) {
-			hf_kernel_table_unmap(pool->summary, sizeof(*pool->summary));
+			hf_kernel_table_unmap(pool->summary, hf_summary_bytes(pool->size));
 			pool->summary = NULL;
 		}
 	}
@@ -94,7 +95,8 @@ uint64_t hf_pools_move_homes(struct hf_pools *p, uint64_t common)
 		free(p->settled.former);
 		p->settled.former = NULL;
 	}
-	add_summaries(p);
+	add_summaries(p, true);
+	add_summaries(p, false);
 	return hf_settled_move(&p->settled, common);
 }
 

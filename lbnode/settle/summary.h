@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Writes a pool's summary (bpf/types.h) while packets read it. No I/O. `summary` may be NULL.
+ * `size` is that of the table of slots, and never changes for one summary.
  *
  * Its members are the choices of one table of slots. So it is emptied before that table is
  * replaced, and gets new members once no packet can have read a former index.
@@ -12,7 +13,7 @@
 
 #include "lbnode/bpf/types.h"
 
-void hf_summary_empty(struct hf_summary *summary);
+void hf_summary_empty(struct hf_summary *summary, uint32_t size);
 
 /* The summary must be empty. */
 void hf_summary_set_members(struct hf_summary *summary, const struct hf_slot *slots, uint32_t size);

@@ -28,9 +28,9 @@ int hf_kernel_table_of_slots(uint32_t size, struct hf_slot **slots)
 	return open_table(*slots);
 }
 
-int hf_kernel_table_of_summary(struct hf_summary **summary)
+int hf_kernel_table_of_summary(uint32_t size, struct hf_summary **summary)
 {
-	*summary = calloc(1, sizeof(**summary));
+	*summary = calloc(1, hf_summary_bytes(size));
 	return open_table(*summary);
 }
 
@@ -50,8 +50,8 @@ int hf_dataplane_set_pools(struct hf_dataplane *dataplane, struct hf_outer_entry
 	return 0;
 }
 
-int hf_dataplane_set_summaries(struct hf_dataplane *dataplane, struct hf_outer_entry *entries,
-			       uint32_t count)
+int hf_dataplane_set_summaries(struct hf_dataplane *dataplane, bool are_small,
+			       struct hf_outer_entry *entries, uint32_t count)
 {
 	return 0;
 }

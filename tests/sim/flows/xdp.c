@@ -99,7 +99,7 @@ static void *look_up(void *map, const void *key)
 		return index == HF_SERVICES_NOW ? current->services : NULL;
 	if (map == &pools)
 		return current->slots;
-	if (map == &summaries)
+	if (map == &summaries || map == &small_summaries)
 		return current->summary;
 	if (map == &cluster)
 		return current->cluster.self ? &current->cluster : NULL;
