@@ -451,6 +451,7 @@ void harness_open(struct harness *h, const char *yaml, uint32_t buckets)
 	     "backends");
 	h->bpf = load(buckets, h->backends->end);
 	h->more_counts = HF_GROWING_MAP_OF(h->bpf, more_counts, HF_MAX_BACKENDS);
+	h->fragments = HF_GROWING_MAP_OF(h->bpf, fragments, HF_MAX_DATAGRAMS);
 	h->flows = mmap(NULL, sizeof(*h->flows) * buckets, PROT_READ | PROT_WRITE, MAP_SHARED,
 			bpf_map__fd(h->bpf->maps.flows), 0);
 	MUST(h->flows != MAP_FAILED, "map the flow table");
@@ -482,6 +483,7 @@ void harness_close(struct harness *h)
 {
 	munmap(h->flows, sizeof(*h->flows) * h->buckets);
 	hf_growing_map_close(&h->more_counts);
+	hf_growing_map_close(&h->fragments);
 	lb_bpf__destroy(kept.bpf);
 	kept.bpf = h->bpf;
 	kept.buckets = h->buckets;

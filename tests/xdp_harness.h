@@ -37,7 +37,7 @@ struct harness {
 	struct hf_plan *plan; /* of its backends; tests may change it */
 	struct hf_backends *backends;
 	struct hf_memberships *memberships;
-	struct hf_growing_map more_counts;
+	struct hf_growing_map more_counts, fragments;
 	struct hf_bucket *flows;
 	uint32_t buckets; /* of them */
 };

@@ -559,6 +559,7 @@ int main(int argc, char **argv)
 
 	make_world();
 	harness_open(&f.h, configuration, HF_BUCKETS_MIN);
+	hf_growing_map_grow(&f.h.fragments);
 	f.x = seed;
 	for (f.number = 1; f.number <= frames; f.number++)
 		run(&f, seed);

@@ -273,6 +273,25 @@ static void floods_are_bounded(void **state)
 	forwarded(&f);
 }
 
+/* The first datagram begins before the map grows, and the others would not fit without that. */
+static void notes_last_while_their_map_grows(void **state)
+{
+	static int backend[10000];
+	const uint32_t count = sizeof(backend) / sizeof(backend[0]);
+	struct frame f;
+
+	(void)state;
+	for (uint32_t id = 0; id < count; id++) {
+		first(&f, true, 20000 + id, 100000 + id);
+		backend[id] = forwarded(&f);
+		hf_growing_map_grow_if_used(&h.fragments);
+	}
+	for (uint32_t id = 0; id < count; id++) {
+		other(&f, true, 100000 + id, 1008, true);
+		assert_int_equal(forwarded(&f), backend[id]);
+	}
+}
+
 static void stateless_services_too(void **state)
 {
 	struct frame f;
@@ -297,6 +316,7 @@ int main(void)
 		cmocka_unit_test(tiny_first_fragments),
 		cmocka_unit_test(fragments_beyond_the_end),
 		cmocka_unit_test(floods_are_bounded),
+		cmocka_unit_test(notes_last_while_their_map_grows),
 		cmocka_unit_test(stateless_services_too),
 	};
 

@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <bpf/bpf.h>
 #include <sched.h>
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -88,6 +89,26 @@ static void a_packet_that_was_not_looked_for_proves_nothing(void **state)
 	assert_int_equal(count_followers(4, &kept, &next), 0);
 }
 
+static void an_admitted_tunnel_admits_no_other(void **state)
+{
+	struct packet good = usual[0], bad;
+	char address[INET_ADDRSTRLEN];
+
+	(void)state;
+	good.asks = false;
+	for (int i = 0; i < 3 * 256; i++) { /* so that some have the same entry */
+		const char **field[] = { &bad.node, &bad.backend, &bad.vip };
+
+		bad = good;
+		snprintf(address, sizeof(address), "198.18.0.%d", i / 3);
+		*field[i % 3] = address;
+		good.port++;
+		assert_true(is_unwrapped(&good));
+		assert_false(is_unwrapped(&bad));
+		assert_false(is_unwrapped(&bad));
+	}
+}
+
 static void a_train_ends_though_its_packets_go_on(void **state)
 {
 	const int connection = host_connect(4);
@@ -107,6 +128,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_the_next_packet_follows),
+		cmocka_unit_test(an_admitted_tunnel_admits_no_other),
 		cmocka_unit_test(a_packet_that_was_not_looked_for_proves_nothing),
 		cmocka_unit_test(a_train_ends_though_its_packets_go_on),
 	};

@@ -29,6 +29,18 @@ static uint8_t flags_of(char event)
 	}
 }
 
+/* As the next jiffy does. */
+static void end_trains(void)
+{
+	const struct bpf_map *trains = host_programs->maps.trains;
+	const size_t size = (size_t)bpf_map__value_size(trains) * libbpf_num_possible_cpus();
+	void *zeros = calloc(1, size);
+
+	for (uint32_t i = 0; i < bpf_map__max_entries(trains); i++)
+		assert_int_equal(bpf_map__update_elem(trains, &i, sizeof(i), zeros, size, 0), 0);
+	free(zeros);
+}
+
 static void let_a_second_pass(void)
 {
 	struct hf_watched *cells = host_programs->bss->watch.cell;
@@ -52,6 +64,8 @@ static void play(const char *events, uint16_t port)
 
 		if (*e == '.') {
 			let_a_second_pass();
+			if (isupper(e[1]))
+				end_trains();
 		} else if (islower(*e)) {
 			frame_flow(&f, IPPROTO_TCP, vip, 80, client, port, flags_of(*e), payload);
 			host_run(bpf_program__fd(host_programs->progs.holdfast_out), &f);

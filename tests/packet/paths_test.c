@@ -51,6 +51,7 @@ struct result {
 	uint8_t to[16], ttl;
 	uint64_t pin;
 	uint32_t pins;
+	uint64_t flows; /* that its service has counted */
 };
 
 static struct harness h;
@@ -193,6 +194,11 @@ static uint32_t run_general(const struct frame *f)
 	return action;
 }
 
+static uint64_t count_flows(const struct state *s)
+{
+	return harness_service_traffic(&h, s->port - 1 + (s->family == 6 ? 4 : 0)).flows;
+}
+
 static struct result send_by(const struct state *s, enum path path)
 {
 	struct hf_bucket *bucket;
@@ -209,7 +215,9 @@ static struct result send_by(const struct state *s, enum path path)
 		make_error(&f, s);
 	else
 		make_packet(&f, s, s->flags, path == OPTIONS);
+	r.flows = count_flows(s);
 	r.verdict = path == GENERAL ? run_general(&f) : verdict_run(&h, &f);
+	r.flows = count_flows(s) - r.flows;
 	r.frame.length = verdict_length;
 	memcpy(r.frame.bytes, verdict_out, verdict_length);
 	if (r.verdict == XDP_TX && !outer_decode(verdict_out, verdict_length, &o)) {
@@ -245,6 +253,7 @@ static void compare_paths(const struct state *s, int number)
 
 		must(r.verdict == cold.verdict, "the verdict is the same", number, path);
 		must(r.pin == cold.pin && r.pins == cold.pins, "so is the table", number, path);
+		must(r.flows == cold.flows, "so is the count of flows", number, path);
 		must(!memcmp(r.to, cold.to, sizeof(r.to)) && r.ttl == cold.ttl, "so is the tunnel",
 		     number, path);
 		must(path == OPTIONS || is_same_frame(&r.frame, &cold.frame), "so is the frame",

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* A data plane's maps begin small, and grow to their limits. */
+#include <bpf/bpf.h>
+#include <sched.h>
+#include <sys/mount.h>
+
+#include "lbnode/dataplane/dataplane.h"
+#include "lib/bpf/bpffs.h"
+#include "tests/unit/unit.h"
+#include "lb.skel.h"
+
+#define INSTANCE "growing"
+#define MANY	 20000 /* more than any map has room for at first */
+
+static struct hf_dataplane *dp;
+
+static int begin(void **state)
+{
+	const struct hf_dataplane_settings settings = { .instance = INSTANCE,
+							.buckets = HF_BUCKETS_MIN };
+
+	(void)state;
+	if (unshare(CLONE_NEWNET | CLONE_NEWNS) ||
+	    mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL) ||
+	    mount("bpf", "/sys/fs/bpf", "bpf", 0, NULL))
+		return -1;
+	return hf_dataplane_open(&dp, &settings, NULL, NULL) ||
+	       hf_attachment_stage(&dp->attachment) ||
+	       hf_attachment_commit(&dp->attachment, NULL, 0);
+}
+
+static int end(void **state)
+{
+	(void)state;
+	hf_dataplane_close(dp);
+	return 0;
+}
+
+static void a_processor_adds_less_than_half_a_megabyte(void **state)
+{
+	const struct bpf_map *map;
+	size_t bytes = 0;
+
+	(void)state;
+	bpf_object__for_each_map (map, dp->bpf->obj)
+		if (bpf_map__type(map) == BPF_MAP_TYPE_PERCPU_ARRAY ||
+		    bpf_map__type(map) == BPF_MAP_TYPE_PERCPU_HASH)
+			bytes += (size_t)bpf_map__max_entries(map) * bpf_map__value_size(map);
+	assert_in_range(bytes, 1, 512 << 10);
+}
+
+static void an_unused_map_stays_small(void **state)
+{
+	(void)state;
+	hf_growing_map_grow_if_used(&dp->fragments);
+	assert_int_equal(dp->fragments.extension, 0);
+}
+
+static void count_standing(void *counts, uint16_t pool, uint16_t backend, enum hf_standing standing)
+{
+	(void)pool;
+	(void)backend;
+	((uint32_t *)counts)[standing]++;
+}
+
+static uint32_t count_taken_over(enum hf_standing standing)
+{
+	uint32_t counts[HF_HAS_LEFT + 1] = { 0 };
+
+	hf_takeover_standings(INSTANCE, count_standing, counts);
+	return counts[standing];
+}
+
+static bool is_odd(void *context, uint16_t pool, uint16_t backend)
+{
+	(void)context;
+	(void)pool;
+	return backend % 2;
+}
+
+static void the_next_agent_gets_each_standing_once(void **state)
+{
+	struct hf_table_ids ids;
+
+	(void)state;
+	for (uint16_t id = 1; id <= MANY; id++)
+		assert_int_equal(hf_dataplane_set_standing(dp, 0, id, HF_LEAVES), 0);
+	assert_int_equal(count_taken_over(HF_LEAVES), MANY);
+	hf_dataplane_clean_standings(dp, is_odd, NULL);
+	for (uint16_t id = 2; id <= MANY; id += 2)
+		assert_int_equal(hf_dataplane_set_standing(dp, 0, id, HF_IS_DOWN), 0);
+	assert_int_equal(count_taken_over(HF_LEAVES), 0);
+	assert_int_equal(count_taken_over(HF_IS_DOWN), MANY / 2);
+	assert_int_equal(hf_takeover_find_tables(INSTANCE, &ids), 0);
+	assert_true(ids.standings && ids.standings == dp->tables.standings);
+}
+
+/* An earlier release replaces only the maps that it knows. */
+static void an_extension_from_before_a_downgrade_is_ignored(void **state)
+{
+	const int earlier = bpf_map_create(BPF_MAP_TYPE_HASH, NULL, sizeof(__u32), sizeof(__u32),
+					   HF_MAX_STANDINGS, NULL);
+
+	(void)state;
+	assert_true(count_taken_over(HF_IS_DOWN) > 0);
+	assert_int_equal(hf_bpffs_pin(INSTANCE, "standings", earlier), 0);
+	assert_int_equal(count_taken_over(HF_IS_DOWN), 0);
+}
+
+static void server_ids_come_and_go_in_both_maps(void **state)
+{
+	(void)state;
+	for (__u32 i = 0; i < MANY; i++)
+		assert_int_equal(
+			hf_dataplane_set_server_id(dp, &(struct hf_server_id){ .id = { i } }, &i),
+			0);
+	for (__u32 i = 0; i < MANY; i++) {
+		const struct hf_server_id id = { .id = { i } };
+		__u32 backend;
+
+		assert_int_equal(hf_growing_map_get(&dp->server_ids, &id, &backend), 0);
+		assert_int_equal(backend, i);
+		hf_dataplane_set_server_id(dp, &id, NULL);
+		assert_int_equal(hf_growing_map_get(&dp->server_ids, &id, &backend), -ENOENT);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_processor_adds_less_than_half_a_megabyte),
+		cmocka_unit_test(an_unused_map_stays_small),
+		cmocka_unit_test(the_next_agent_gets_each_standing_once),
+		cmocka_unit_test(an_extension_from_before_a_downgrade_is_ignored),
+		cmocka_unit_test(server_ids_come_and_go_in_both_maps),
+	};
+
+	return cmocka_run_group_tests(tests, begin, end);
+}
