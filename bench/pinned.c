@@ -2,7 +2,7 @@
 /*
  * Gives packets to the programs of real nodes, for bench/cliffs. No packet is sent.
  *
- *	bench_pinned compare PROGRAM CONTROL	prints the first one's rate, in % of the other's
+ *	bench_pinned compare PROGRAM CONTROL	prints the ratio of their rates, and its quartiles
  *	bench_pinned tcp|udp PROGRAM		begins many flows to the other VIP
  *
  * Programs are given by their paths in bpffs. Each node has the interface IFINDEX.
@@ -76,7 +76,7 @@ static void compare_nodes(char *const paths[2])
 	}
 	take_turns(turns, 2, 0, 1);
 	share = ratio_of(&turns[1], &turns[0]);
-	printf("%.0f %% (%.0f to %.0f)\n", 100 * share.middle, 100 * share.low, 100 * share.high);
+	printf("%f %f %f\n", share.middle, share.low, share.high);
 }
 
 static void begin_flows(const char *path, uint8_t protocol)
