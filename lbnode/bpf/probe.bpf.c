@@ -22,7 +22,7 @@ HF_MAP(ARRAY, struct hf_backend, HF_MAX_BACKENDS) backends SEC(".maps");
 
 HF_MAP(ARRAY, struct hf_nexthop, HF_MAX_BACKENDS) nexthops SEC(".maps");
 
-HF_GROWING_MAP(targets, HASH, BPF_F_NO_PREALLOC, __u32, struct hf_tunnel_target, 1024);
+HF_MAP(ARRAY, struct hf_tunnel_target, HF_PROBE_TARGETS) targets SEC(".maps");
 
 HF_GROWING_MAP(answers, LRU_HASH, 0, struct hf_probe_answer, struct hf_probe_peer, HF_FEW_PROBES);
 
@@ -154,7 +154,7 @@ int holdfast_probe_out(struct __sk_buff *skb)
 
 	if (skb->mark >> 16 != HF_PROBE_MARK)
 		return TC_ACT_UNSPEC;
-	target = hf_growing_lookup(targets, &key);
+	target = bpf_map_lookup_elem(&targets, &key);
 	if (!target || !find_place(skb, &p) || p.family != target->family)
 		return TC_ACT_SHOT;
 	key = target->backend;

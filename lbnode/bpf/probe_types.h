@@ -5,7 +5,7 @@
 
 #include <linux/types.h>
 
-/* The upper half of a probe's mark. The lower half is its key in `targets`. */
+/* The upper half of a probe's mark. The lower half is its index in `targets`. */
 #define HF_PROBE_MARK	 0x4846
 #define HF_PROBE_TARGETS 65536
 #define HF_FEW_PROBES	 4096 /* are remembered until the map `answers` grows */

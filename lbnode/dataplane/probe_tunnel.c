@@ -35,7 +35,7 @@
 struct hf_probe_tunnel {
 	const char *instance;
 	struct probe_bpf *bpf;
-	struct hf_growing_map targets, answers;
+	struct hf_growing_map answers;
 	struct hf_ms minute_began;
 	uint32_t probes;	   /* in this minute */
 	uint32_t attached[PLACES]; /* ifindexes */
@@ -147,7 +147,6 @@ void hf_probe_tunnel_close(struct hf_probe_tunnel *t)
 	if (!t)
 		return;
 	hf_probe_tunnel_detach(t->instance);
-	hf_growing_map_close(&t->targets);
 	hf_growing_map_close(&t->answers);
 	probe_bpf__destroy(t->bpf);
 	free(t);
@@ -161,7 +160,6 @@ static int load_probe_programs(struct hf_probe_tunnel *t, const struct lb_bpf *n
 	if (!t->bpf)
 		return -ENOMEM;
 	hf_growing_map_prepare_lru(t->bpf->maps.answers);
-	t->targets = HF_GROWING_MAP_OF(t->bpf, targets, HF_PROBE_TARGETS);
 	t->answers = HF_GROWING_MAP_OF(t->bpf, answers, HF_PROBE_TARGETS);
 	err = bpf_map__reuse_fd(t->bpf->maps.backends, bpf_map__fd(node->maps.backends));
 	if (!err)
@@ -210,7 +208,8 @@ uint32_t hf_probe_tunnel_mark(struct hf_probe_tunnel *t, uint32_t number, uint16
 	if (backend == HF_NO_BACKEND || number >= HF_PROBE_TARGETS)
 		return 0;
 	memcpy(target.vip, vip->word, hf_address_length(vip->family));
-	if (hf_growing_map_put(&t->targets, &number, &target))
+	if (bpf_map__update_elem(t->bpf->maps.targets, &number, sizeof(number), &target,
+				 sizeof(target), BPF_ANY) < 0)
 		return 0;
 	make_room_for_answer(t, hf_now());
 	return HF_PROBE_MARK << 16 | number;
