@@ -78,9 +78,9 @@ int hf_growing_map_put(struct hf_growing_map *map, const void *key, const void *
 
 int hf_growing_map_get(const struct hf_growing_map *map, const void *key, void *value)
 {
-	if (map->extension && bpf_map_lookup_elem(map->extension, key, value) == 0)
-		return 0;
-	return bpf_map_lookup_elem(bpf_map__fd(map->base), key, value);
+	const int err = bpf_map_lookup_elem(bpf_map__fd(map->base), key, value);
+
+	return err && map->extension ? bpf_map_lookup_elem(map->extension, key, value) : err;
 }
 
 void hf_growing_map_remove(const struct hf_growing_map *map, const void *key)

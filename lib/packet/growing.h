@@ -2,7 +2,8 @@
 /*
  * Hash maps that grow. The kernel allocates a map's buckets, and all entries of an LRU map, when it
  * is created. So such a map NAME is small, and the agent puts a large one into NAME_extension when
- * that is needed (lib/bpf/growing_map.h). No entry moves, so no packet misses one meanwhile.
+ * that is needed (lib/bpf/growing_map.h). Nothing is copied, so no packet misses an entry
+ * meanwhile.
  */
 #ifndef HF_PACKET_GROWING_H
 #define HF_PACKET_GROWING_H
@@ -38,19 +39,21 @@ HF_INLINE void *hf_extension_in(void *outer)
 
 HF_INLINE void *hf_look_up_in_both(void *base, void *outer, const void *key)
 {
-	void *extension = hf_extension_in(outer);
-	void *value = extension ? bpf_map_lookup_elem(extension, key) : NULL;
+	void *value = bpf_map_lookup_elem(base, key), *extension;
 
-	return value ? value : bpf_map_lookup_elem(base, key);
+	if (value)
+		return value;
+	extension = hf_extension_in(outer);
+	return extension ? bpf_map_lookup_elem(extension, key) : NULL;
 }
 
-/* Removes the base's entry, which would count again when the extension evicts the new one. */
+/* This moves an entry to the extension. A look-up that misses it in the base finds it there. */
 HF_INLINE long hf_update_in_either(void *base, void *outer, const void *key, const void *value)
 {
 	void *extension = hf_extension_in(outer);
 	const long err = bpf_map_update_elem(extension ? extension : base, key, value, BPF_ANY);
 
-	if (extension && bpf_map_lookup_elem(base, key))
+	if (extension && !err && bpf_map_lookup_elem(base, key))
 		bpf_map_delete_elem(base, key);
 	return err;
 }
