@@ -24,8 +24,8 @@
 #define URGENT_ENTRIES_A_MS 200
 
 /* A backend with many other sockets needs longer, and says how long. */
-#define MS_A_COST_MS 100
-#define COST_MS_MOST 600
+#define MS_A_COST_MS 200
+#define COST_MS_MOST 300
 
 static void spend(struct hf_ms *free_at, int64_t ms, struct hf_ms now)
 {

@@ -467,7 +467,7 @@ static void a_costly_list_is_fetched_less_often(void **state)
 {
 	(void)state;
 	assert_int_equal(wait_after_list_that_cost(1), 5);
-	assert_int_equal(wait_after_list_that_cost(200), 20);
+	assert_int_equal(wait_after_list_that_cost(200), 40);
 	assert_int_equal(wait_after_list_that_cost(UINT32_MAX), 60);
 }
 
