@@ -7,8 +7,6 @@
  * remembers the flows that it has unwrapped, until the next jiffy. A TCP packet is taken for the
  * same connection only if it begins exactly where the last one ended, since its client may have
  * opened another one from the same port. If this host has just ended it, its reset is right.
- *
- * Global functions get copies of packets here, so that the originals can stay in registers.
  */
 #ifndef HF_LBHOST_BPF_HOT_H
 #define HF_LBHOST_BPF_HOT_H
@@ -38,6 +36,14 @@ struct hf_admission {
 };
 
 HF_MAP(PERCPU_ARRAY, struct hf_admission, HF_ADMISSIONS) admissions SEC(".maps");
+
+/* Global functions get these copies, so that the originals can stay in registers. The stack has no
+ * room for them. */
+struct hf_copies {
+	struct hf_packet outer __attribute__((aligned(8))), inner __attribute__((aligned(8)));
+};
+
+HF_MAP(PERCPU_ARRAY, struct hf_copies, 1) copies SEC(".maps");
 
 /* Parses the packet in a tunnel if its headers are plain, and nothing in it needs to be changed. */
 HF_INLINE bool hf_parse_plain_inner(hf_context *ctx, const struct hf_tunnel *t,
@@ -129,23 +135,54 @@ __attribute__((noinline)) int hf_is_ours(const struct hf_packet *outer,
 	       !hf_is_nested(inner, HF_PARSED_FLOW) && hf_is_from_a_client(inner);
 }
 
-/* Does the look-ups for a train's first packet. */
-HF_INLINE bool hf_may_begin_train(hf_context *ctx, struct hf_packet outer, struct hf_packet inner,
-				  bool asks)
+HF_INLINE bool hf_is_known_here(hf_context *ctx, struct hf_packet *inner)
 {
-	if (!hf_is_ours(&outer, &inner))
-		return false;
-	if (!asks)
-		return true;
-	hf_enter_port(&inner);
-	return hf_see_anywhere(ctx, &inner) != HF_SEEN_NOTHING;
+	const __be16 port = inner->destination_port;
+	int seen;
+
+	hf_enter_port(inner);
+	seen = hf_see_anywhere(ctx, inner);
+	inner->destination_port = port;
+	return seen != HF_SEEN_NOTHING;
 }
 
-/* Whether the tunnel only has to be removed from this packet. */
-HF_INLINE bool hf_accept_plain_inner(hf_context *ctx, const struct hf_tunnel *t)
+/* What a packet needs beyond its train's entry. */
+struct hf_needs {
+	bool look_ups, socket;
+	__u32 watch; /* its tag, or 0 */
+};
+
+HF_INLINE bool hf_meet_needs(hf_context *ctx, const struct hf_packet *outer,
+			     struct hf_packet *inner, struct hf_needs needs)
+{
+	if (needs.look_ups &&
+	    (!hf_is_ours(outer, inner) || (needs.socket && !hf_is_known_here(ctx, inner))))
+		return false;
+	if (needs.watch)
+		hf_note_client(ctx, inner, needs.watch);
+	return true;
+}
+
+HF_INLINE bool hf_meet_needs_of_copies(hf_context *ctx, const struct hf_packet *outer,
+				       const struct hf_packet *inner, struct hf_needs needs)
+{
+	struct hf_copies *c;
+
+	if (!needs.look_ups && !needs.watch)
+		return true;
+	if (!(c = bpf_map_lookup_elem(&copies, &(__u32){ 0 })))
+		return false;
+	*c = (struct hf_copies){ *outer, *inner };
+	return hf_meet_needs(ctx, &c->outer, &c->inner, needs);
+}
+
+/* Whether the tunnel only has to be removed from this packet. `is_ipv4`, a constant: both headers
+ * are, so they fit into registers. */
+HF_INLINE bool hf_accept_plain_inner(hf_context *ctx, const struct hf_tunnel *t, bool is_ipv4)
 {
 	struct hf_packet inner = { .l4_offset = 0 };
 	struct hf_train *train;
+	struct hf_needs needs;
 	__u32 tag, place;
 	bool asks, follows;
 
@@ -160,16 +197,14 @@ HF_INLINE bool hf_accept_plain_inner(hf_context *ctx, const struct hf_tunnel *t)
 	if (!(train = bpf_map_lookup_elem(&trains, &place)))
 		return false;
 	follows = hf_join_train(ctx, train, &t->outer, &inner, asks);
-	if (!follows && !hf_may_begin_train(ctx, t->outer, inner, asks)) {
-		train->jiffy = 0;
-		return false;
-	}
-	if (inner.protocol == IPPROTO_TCP && hf_may_be_news(tag, follows)) {
-		const struct hf_packet copy = inner;
-
-		hf_note_client(ctx, &copy, tag);
-	}
-	return true;
+	needs = (struct hf_needs){ .look_ups = !follows, .socket = asks };
+	if (inner.protocol == IPPROTO_TCP && hf_may_be_news(tag, follows))
+		needs.watch = tag;
+	if (is_ipv4 ? hf_meet_needs_of_copies(ctx, &t->outer, &inner, needs)
+		    : hf_meet_needs(ctx, &t->outer, &inner, needs))
+		return true;
+	train->jiffy = 0;
+	return false;
 }
 
 /* Returns XDP's verdict, in tc too, or HF_NOT_HOT. Not static, so that it has a stack frame of its
@@ -187,7 +222,7 @@ __attribute__((noinline)) int hf_take_any_plain(hf_context *ctx)
 	found = hf_find_inner(&t, parsed, data, end);
 	if (found == HF_FOUND_NONE && parsed == HF_PARSED_FLOW)
 		return XDP_PASS;
-	if (found != HF_FOUND_TUNNEL || !hf_accept_plain_inner(ctx, &t))
+	if (found != HF_FOUND_TUNNEL || !hf_accept_plain_inner(ctx, &t, false))
 		return HF_NOT_HOT;
 	return hf_unwrap(ctx, &t);
 }
@@ -203,7 +238,7 @@ __attribute__((noinline)) int hf_take_plain_ipip(hf_context *ctx)
 
 	if (hf_parse_plain_ipv4(&t.outer, data + ETH_HLEN, end, hf_bytes_beyond(ctx)) !=
 		    HF_PARSED_OTHER ||
-	    !hf_accept_plain_inner(ctx, &t))
+	    !hf_accept_plain_inner(ctx, &t, true))
 		return HF_NOT_HOT;
 	return hf_unwrap(ctx, &t);
 }
