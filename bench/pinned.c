@@ -23,6 +23,7 @@
 #define FLOWS	    (1 << 19)
 #define OTHER_FLOWS (1 << 17)
 #define RUNS	    10000
+#define PARTS	    16 /* each with new wrappers, whose places in memory make a difference */
 
 struct sender {
 	struct bench bench;
@@ -66,15 +67,20 @@ static double run_round(void *sender)
 static void compare_nodes(char *const paths[2])
 {
 	static struct contender turns[2];
-	static struct sender senders[2];
+	static struct sender senders[PARTS][2];
 	struct spread share;
 
-	for (int i = 0; i < 2; i++) {
-		open_sender(&senders[i], paths[i], VIP, IPPROTO_TCP, HF_TCP_ACK);
-		senders[i].program.wrap->bss->is_random = true;
-		turns[i] = (struct contender){ .run = run_round, .context = &senders[i] };
+	for (int part = 0; part < PARTS; part++) {
+		for (int i = 0; i < 2; i++) {
+			struct sender *s = &senders[part][i];
+
+			open_sender(s, paths[i], VIP, IPPROTO_TCP, HF_TCP_ACK);
+			s->program.wrap->bss->is_random = true;
+			turns[i].run = run_round;
+			turns[i].context = s;
+		}
+		take_turns(turns, 2, part, PARTS);
 	}
-	take_turns(turns, 2, 0, 1);
 	share = ratio_of(&turns[1], &turns[0]);
 	printf("%f %f %f\n", share.middle, share.low, share.high);
 }
