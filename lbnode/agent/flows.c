@@ -300,6 +300,13 @@ static void visit_pin(void *context, uint32_t bucket, uint32_t place)
 	hf_settled_visit(&f->forwarding->pools->settled, &f->sharing, bucket, place, f->turn_began);
 }
 
+static void on_pinned(void *context, uint64_t digest, uint64_t pin)
+{
+	const struct hf_flows *f = context;
+
+	hf_settled_note_pin(&f->forwarding->pools->settled, digest, pin);
+}
+
 void hf_flows_share(struct hf_flows *f)
 {
 	hf_sharing_find_exceptions(&f->sharing, hf_now());
@@ -424,7 +431,8 @@ int hf_flows_open(struct hf_parts *p)
 					  f->dataplane->counters,
 					  f->dataplane->buckets,
 					  &output,
-					  .context = f };
+					  .context = f,
+					  .on_pinned = on_pinned };
 	hf_flows_set_timeouts(f, p->config);
 	return 0;
 }

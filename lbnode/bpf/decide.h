@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * Which backend a packet goes to. The hot path, the general path and ICMP errors all call
- * hf_decide(), which changes no pin and no counter. It settles the packets about which there is no
- * doubt. The others go on to search.h, which begins with the rule behind both files.
+ * hf_decide() or its short cut, which change no pin and no counter. They settle the packets about
+ * which there is no doubt. The others go on to search.h, which begins with the rule behind both
+ * files.
  *
  * A SYN never moves a flow that has a live pin, since anyone can forge one; the backend answers it
  * with a challenge ACK (RFC 5961 section 4). A SYN gets a new backend only if the flow has ended,
@@ -102,12 +103,15 @@ HF_INLINE bool hf_takes_unpinned(const struct hf_recent_flow *r, const struct hf
 	       !hf_must_avoid(r, service, id);
 }
 
-/* Whether later packets can go there without a pin, since it returns those that are not its own. */
-HF_INLINE bool hf_keeps_unpinned(const struct hf_service *service, const struct hf_backend *backend,
+/* Whether later packets can go to their slot's choice without a pin, since it returns those that
+ * are not its own. A choice is a member of its pool, unless the whole pool has been removed. */
+HF_INLINE bool hf_keeps_unpinned(const struct hf_service *service, const struct hf_backend *choice,
 				 __u16 id)
 {
-	return backend->returns && backend->nexthop &&
-	       hf_find_standing(service, backend, id) != HF_HAS_LEFT;
+	return choice->returns && choice->nexthop &&
+	       (HF_LIKELY(!service->is_leaving)
+			? choice->standing
+			: hf_find_standing(service, choice, id)) != HF_HAS_LEFT;
 }
 
 /* Whether a SYN goes to its slot's choice although its flow has a pin. That stays, and its backend
@@ -179,10 +183,21 @@ HF_INLINE bool hf_needs_no_pin(struct hf_recent_flow *r, const struct hf_flow *f
 	       !hf_wants_sample(id, service->id, r->digest, choice->reports);
 }
 
+/* Whether slots whose home is their choice count as settled for this packet. While any pool
+ * changes, the new connections of all pools get pins, but these mark their ranges. */
+HF_INLINE bool hf_goes_by_summary(const struct hf_service *service, __u8 tcp_flags)
+{
+	const enum hf_pool_mode mode = hf_mode_of(service);
+
+	return HF_LIKELY(mode == HF_POOL_SETTLES) ||
+	       (mode == HF_POOL_HAS_HOMES && !service->has_names &&
+		!(tcp_flags & (HF_TCP_SYN | HF_TCP_FIN | HF_TCP_RST)));
+}
+
 /* The slot's choice if flows without a pin are there, or else HF_NO_BACKEND. Notes the slot's state
  * in `r`. */
 HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *r, const struct hf_service *service,
-				      __u8 family)
+				      __u8 tcp_flags, __u8 family)
 {
 	const enum hf_pool_mode mode = hf_mode_of(service);
 	const struct hf_slot *slot;
@@ -195,7 +210,8 @@ HF_INLINE __u16 hf_choice_without_pin(struct hf_recent_flow *r, const struct hf_
 		return HF_NO_BACKEND;
 	p = hf_reread(r, family);
 	chooser = hf_chooser_of(service, &p, r->digest);
-	if (HF_LIKELY(mode == HF_POOL_SETTLES && (home = hf_settled_home(service, chooser)))) {
+	if (HF_LIKELY(hf_goes_by_summary(service, tcp_flags) &&
+		      (home = hf_settled_home(service, chooser)))) {
 		r->slot_state =
 			hf_state_if_settled(hf_may_have_pin(&pin_ranges, r->digest, service->pool));
 		return home;
@@ -246,7 +262,7 @@ HF_INLINE bool hf_follows_syn(const struct hf_recent_flow *r, __u16 choice, __u8
 HF_INLINE enum hf_decision hf_decide(struct hf_recent_flow *r, const struct hf_flow *f,
 				     __u8 tcp_flags, __u8 family)
 {
-	const __u16 choice = hf_choice_without_pin(r, f->service, family);
+	const __u16 choice = hf_choice_without_pin(r, f->service, tcp_flags, family);
 	const bool needs_no_pin = choice && hf_needs_no_pin(r, f, choice, tcp_flags, family);
 
 	r->service = f->service->id;
@@ -267,7 +283,7 @@ HF_INLINE bool hf_decide_if_settled(struct hf_recent_flow *r, const struct hf_fl
 	const struct hf_backend *home;
 	__u16 id;
 
-	if (hf_mode_of(service) != HF_POOL_SETTLES || !HF_LIKELY(!service->client_bits))
+	if (!hf_goes_by_summary(service, 0) || !HF_LIKELY(!service->client_bits))
 		return false;
 	id = hf_settled_home(service, hf_chooser(f->digest));
 	if (!HF_LIKELY(!hf_may_have_pin(&pin_ranges, f->digest, service->pool) &&
@@ -281,13 +297,13 @@ HF_INLINE bool hf_decide_if_settled(struct hf_recent_flow *r, const struct hf_fl
 	return true;
 }
 
-HF_INLINE void hf_count_flow(const struct hf_recent_flow *r)
+HF_INLINE void hf_count_flow(__u32 backend, __u32 service)
 {
 	struct hf_traffic *t;
 
-	if ((t = hf_traffic_of_backend(&r->backend)))
+	if ((t = hf_traffic_of_backend(&backend)))
 		t->flows++;
-	if ((t = bpf_map_lookup_elem(&service_traffic, &r->service)))
+	if ((t = bpf_map_lookup_elem(&service_traffic, &service)))
 		t->flows++;
 }
 
@@ -307,7 +323,7 @@ HF_INLINE void hf_count_unpinned(const struct hf_recent_flow *r, __u8 tcp_flags)
 	hf_count(HF_COUNT_FLOWS_NEW);
 	if ((c = hf_connections_of_backend(&r->backend)))
 		c->unwatched++;
-	hf_count_flow(r);
+	hf_count_flow(r->backend, r->service);
 }
 
 #endif

@@ -3,7 +3,7 @@
  * The hot path forwards plain TCP and UDP packets (lib/packet/plain.h) whose backend is not in
  * doubt. It leaves all other packets, unchanged and not counted, to the general path (balance.h).
  * Both take the same decision (decide.h), which this one remembers for the flow's next packets
- * (recent.h). If a packet has changed its pin here and can't be sent, the general path takes it for
+ * (recent.h). If a packet has changed its pin here and is too big, the general path takes it for
  * a repeated one.
  */
 #ifndef HF_LBNODE_BPF_HOT_H
@@ -79,7 +79,7 @@ __attribute__((noinline)) int hf_choose_hot(struct hf_recent_flow *r,
 	r->ttl = hf_ttl_for(service, backend, f.backend_id);
 	r->slot_state = HF_SLOT_HAS_NO_HOME;
 	if (f.is_new)
-		hf_count_flow(r);
+		hf_count_flow(r->backend, r->service);
 	return true;
 }
 
@@ -236,6 +236,23 @@ HF_INLINE const struct hf_nexthop *hf_wrap_hot(hf_context *ctx, const struct hf_
 	}
 }
 
+HF_INLINE void hf_account_hot(const struct hf_recent_flow *r, struct hf_hot h)
+{
+	hf_account(bpf_map_lookup_elem(&service_traffic, &r->service), h.word, false);
+	hf_account(hf_traffic_of_backend(&r->backend), h.word, false);
+}
+
+/* Without a next hop, the general path would choose a backend again, and count a flow twice. */
+HF_INLINE struct hf_outcome hf_leave_unsent(const struct hf_recent_flow *r, struct hf_hot h)
+{
+	const struct hf_nexthop *by = bpf_map_lookup_elem(&nexthops, &r->nexthop);
+
+	if (r->epoch || (by && by->ifindex))
+		return hf_leave_hot_path();
+	hf_account_hot(r, h);
+	return hf_drop(HF_COUNT_DROP_NO_NEXTHOP);
+}
+
 /* Whether a trace may want the packet, or must notice further counters that it has raised. */
 HF_INLINE bool hf_concerns_trace(const struct hf_recent_flow *r, struct hf_hot h,
 				 struct hf_outcome o)
@@ -277,9 +294,8 @@ HF_INLINE int hf_take_hot(hf_context *ctx)
 		return hf_end(ctx, result);
 	nexthop = hf_wrap_hot(ctx, r, h);
 	if (!HF_LIKELY(nexthop))
-		return hf_end(ctx, hf_leave_hot_path());
-	hf_account(bpf_map_lookup_elem(&service_traffic, &r->service), h.word, false);
-	hf_account(hf_traffic_of_backend(&r->backend), h.word, false);
+		return hf_end(ctx, hf_leave_unsent(r, h));
+	hf_account_hot(r, h);
 	result = hf_leave_by(ctx, nexthop);
 	result.word |= r->slot_state << 16;
 	return hf_count_and_trace(ctx, result,

@@ -43,7 +43,7 @@
 #define HF_WATCHED_US	 100000
 #define HF_WATCHED_BURST 20
 
-/* A sample makes all flows in its range of digests read the flow table, for some seconds. So
+/* A sample makes its pool's flows in its range of digests read the flow table, for some seconds. So
  * beyond 200 per second, samples are taken only in one range of 64, or after 10 s without any. */
 #define HF_WATCHED_ANYWHERE_US	  5000
 #define HF_WATCHED_ANYWHERE_BURST 400

@@ -2,7 +2,7 @@
 /*
  * Where settled slots have exceptions, for BPF and C alike. Their packets read the flow table only
  * in ranges of digests that are marked for their pool. So the pins of one pool don't slow down most
- * others. The sweeper renews a mark while a pin there is needed.
+ * others. The sweeper renews a range's marks, for all their pools, while any pin there is needed.
  *
  * If a mark is missing, the packet goes to its slot's home, which returns it. So no lock is needed.
  */

@@ -104,7 +104,8 @@ HF_INLINE struct hf_recent_flow *hf_recent_of(const struct hf_packet *p)
 /* The cell of the entry's pin; NULL: it has none. */
 HF_INLINE __u64 *hf_recent_cell(const struct hf_recent_flow *r)
 {
-	struct hf_bucket *bucket = bpf_map_lookup_elem(&flows, &r->bucket);
+	const __u32 key = r->bucket; /* Linux 6.1 takes no key from a global function's argument */
+	struct hf_bucket *bucket = bpf_map_lookup_elem(&flows, &key);
 
 	return bucket ? hf_cell_at(bucket, r->place) : NULL;
 }

@@ -107,6 +107,15 @@ static void remove_pin(struct hf_sharing *s, struct hf_cell cell)
 		hf_cell_clear_note(s, cell);
 }
 
+static bool take_and_tell(struct hf_sharing *s, const struct hf_offer *o, struct hf_cell cell)
+{
+	if (!take_offer(s, o, cell))
+		return false;
+	if (s->on_pinned)
+		s->on_pinned(s->context, o->digest, hf_pin(o->digest, o->backend, o->state));
+	return true;
+}
+
 bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
 {
 	const struct hf_cell cell = hf_cell_find(s, o->digest);
@@ -122,7 +131,7 @@ bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
 	if (ruling == HF_WATCH && s->open && awaits_first_export(s, cell))
 		return false;
 	if (ruling == HF_TAKE)
-		return take_offer(s, o, cell);
+		return take_and_tell(s, o, cell);
 	if (!cell.at)
 		return false;
 	if (ruling == HF_REMOVE)

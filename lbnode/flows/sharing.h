@@ -94,6 +94,8 @@ struct hf_sharing {
 	struct hf_early_record early[HF_EARLY_MOST]; /* a ring; the oldest is overwritten */
 	uint32_t early_count;			     /* of all that have been put there */
 	struct hf_start_times start_times;
+	/* Set by the caller, or NULL: called when an offer has become a pin. */
+	void (*on_pinned)(void *context, uint64_t digest, uint64_t pin);
 };
 
 /* Exports the pin in the cell if that is due. The sweeper calls this for each pin. */

@@ -213,7 +213,7 @@ static int put_pools_in_force(struct hf_pools *p, struct made *made, struct hf_m
 	return err;
 }
 
-/* Its empty summary stays in the kernel, until the next pool with this id has its own. */
+/* Its empty summary stays in the kernel, until one of the same size replaces it. */
 static void forget_pool(struct hf_pools *p, uint16_t id)
 {
 	hf_summary_empty(p->settled.pool[id].summary, p->pool[id].size);

@@ -250,15 +250,27 @@ void hf_settled_expect_pin(const struct hf_settled *p, uint64_t digest, uint16_t
 	hf_expect_pin(p->pin_ranges, digest, pools);
 }
 
+static bool may_concern_homes(const struct hf_settled *p, uint64_t pin)
+{
+	return p->have_homes && pin && hf_pin_state(pin) != HF_PIN_UDP &&
+	       hf_pin_state(pin) != HF_PIN_UDP_NEW;
+}
+
+void hf_settled_note_pin(const struct hf_settled *p, uint64_t digest, uint64_t pin)
+{
+	if (may_concern_homes(p, pin) &&
+	    use_of_pin(p, digest, hf_pin_backend(pin)) == PIN_IS_EXCEPTION)
+		hf_settled_expect_pin(p, digest, hf_pin_backend(pin));
+}
+
 void hf_settled_visit(struct hf_settled *p, struct hf_sharing *sharing, uint32_t bucket,
 		      uint32_t place, struct hf_ms now)
 {
 	const uint64_t pin = hf_pin_read(&sharing->buckets[bucket].pin[place]);
-	const enum hf_pin_state state = hf_pin_state(pin);
 	const struct hf_backend_host *h = &p->hosts.host[hf_pin_backend(pin)];
 	bool is_listed = false; /* if it lives */
 
-	if (p->have_homes && pin && state != HF_PIN_UDP && state != HF_PIN_UDP_NEW) {
+	if (may_concern_homes(p, pin)) {
 		const uint64_t digest = hf_pin_digest(pin, bucket, sharing->count);
 		const enum pin_use use = use_of_pin(p, digest, hf_pin_backend(pin));
 

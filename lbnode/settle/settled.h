@@ -68,5 +68,7 @@ bool hf_settled_is_at_risk(const struct hf_settled *settled, uint16_t backend);
 
 /* Makes packets in settled slots look for this pin. */
 void hf_settled_expect_pin(const struct hf_settled *settled, uint64_t digest, uint16_t backend);
+/* The same for a new pin, if it may be an exception. The sweeper would do so only later. */
+void hf_settled_note_pin(const struct hf_settled *settled, uint64_t digest, uint64_t pin);
 
 #endif

@@ -116,6 +116,8 @@ static void generate_tables(void)
 						 .doubt = below(2),
 						 .home = mode == HF_POOL_PINS ? 0 : home });
 	h.bpf->bss->pool_modes[0] = mode;
+	if (!below(4))
+		harness_set_nexthop(&h, "p", "a", 0);
 }
 
 static struct state generate_state(void)

@@ -267,6 +267,22 @@ static void a_restarted_lbhost_still_returns_what_a_wrong_pin_sends(void **state
 	assert_string_equal(path_of(&ack), "DAd");
 }
 
+/* As while another pool changes. */
+static void a_slot_that_stays_reads_only_marked_pins(void **state)
+{
+	const uint64_t digest = harness_digest(&ack);
+
+	(void)state;
+	h.bpf->bss->pool_modes[0] = HF_POOL_HAS_HOMES;
+	set_slots(A, 0, A);
+	pin_as(D, HF_PIN_ESTABLISHED);
+	h.bpf->bss->pin_ranges.pools[hf_pin_range(digest)] = hf_pool_bit(1);
+	assert_memory_equal(path_of(&ack), "AD", 2);
+	assert_true(hf_may_have_pin(&h.bpf->bss->pin_ranges, digest, 0));
+	harness_end_turn(&h);
+	assert_int_equal(path_of(&ack)[0], 'D');
+}
+
 static void a_pin_to_an_absent_backend_comes_last(void **state)
 {
 	const int connection = host_connect(4);
@@ -657,6 +673,7 @@ int main(void)
 		BY(a_pin_that_comes_during_the_search_is_tried, "ipip"),
 		BY(a_restarted_lbhost_still_returns_what_a_wrong_pin_sends, "ipip"),
 		BY(a_pin_to_an_absent_backend_comes_last, "ipip"),
+		BY(a_slot_that_stays_reads_only_marked_pins, "ipip"),
 		BY(a_lost_return_leaves_no_guess_that_cannot_be_denied, "ipip"),
 		BY(floods_of_strays_end_at_the_node, "ipip"),
 		BY(nobody_is_tried_before_a_settled_home_that_returns_nothing, "ipip"),
