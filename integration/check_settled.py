@@ -16,6 +16,7 @@ LIBBPF = ctypes.CDLL("libbpf.so.1")
 POOLS = 16
 BACKENDS = 64
 SUMMARY_SLOTS = 65536
+SMALL_SLOTS = 5884
 LISTS, REPORTS = 1, 4
 
 
@@ -41,7 +42,7 @@ def check_pool(pool):
     homes = [home if home == choice else 0 for choice, _, _, home in slots]
     if not any(homes):
         return False
-    summary = read_inner("summaries", pool)
+    summary = read_inner("small_summaries" if len(slots) <= SMALL_SLOTS else "summaries", pool)
     if not summary:
         sys.exit(f"pool {pool} has no summary")
     members = struct.unpack_from("256H", summary, 8)
