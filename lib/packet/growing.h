@@ -67,9 +67,9 @@ HF_INLINE void hf_delete_from_both(void *base, void *outer, const void *key)
 		bpf_map_delete_elem(extension, key);
 }
 
-#define hf_growing_lookup(name, key) hf_look_up_in_both(&name, &name##_extension, key)
+#define hf_growing_lookup(name, key) hf_look_up_in_both(&(name), &name##_extension, key)
 #define hf_growing_update(name, key, value) \
-	hf_update_in_either(&name, &name##_extension, key, value)
-#define hf_growing_delete(name, key) hf_delete_from_both(&name, &name##_extension, key)
+	hf_update_in_either(&(name), &name##_extension, key, value)
+#define hf_growing_delete(name, key) hf_delete_from_both(&(name), &name##_extension, key)
 
 #endif
