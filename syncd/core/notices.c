@@ -67,6 +67,7 @@ static void note_board_change(struct hf_sync *s)
 	if (is_board_steady(s))
 		s->notices.unsteady_since = s->now;
 	s->notices.changed_at = s->now;
+	hf_wake(s, s->prober.next); /* a pair is no longer calm (probe.h) */
 }
 
 /* Puts a notice on the board. True: it is new. */

@@ -128,7 +128,8 @@ void hf_probe_accused(struct hf_sync *s, struct hf_member *m, uint64_t accuser)
 static bool is_calm_pair(const struct hf_sync *s)
 {
 	return s->members.live_count == 1 && !s->health.awareness && !s->view.previous &&
-	       s->now.us - s->knowledge.changed_at.us >= CALM_AFTER.us;
+	       s->now.us - s->knowledge.changed_at.us >= CALM_AFTER.us &&
+	       s->now.us - s->notices.changed_at.us >= CALM_AFTER.us;
 }
 
 /* Only the first ping counts, so that a node that pings more often is probed all the same. */

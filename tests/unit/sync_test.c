@@ -99,6 +99,20 @@ static void a_notice_that_arrives_is_not_pulled(void **state)
 	assert_int_equal(hf_sync_counts(core(1))->notices_pulls, 0);
 }
 
+static void a_calm_pair_repairs_a_lost_notice_at_once(void **state)
+{
+	for (int ms = 0; ms < 400; ms += 20) {
+		begin(2);
+		sim_run_for(sim, HF_MILLISECONDS(5000 + ms));
+		sim->network.loss = 1;
+		sim_post(sim, 0);
+		sim->network.loss = 0;
+		sim_run_for(sim, HF_MILLISECONDS(70));
+		assert_int_equal(hf_board_count(hf_sync_board(core(1))), 1);
+		end(state);
+	}
+}
+
 static bool is_missed(struct sim *s, void *state)
 {
 	(void)s;
@@ -542,6 +556,7 @@ int main(void)
 		cmocka_unit_test_teardown(a_node_alone_is_ready_and_keeps_its_own_records, end),
 		cmocka_unit_test(a_calm_pair_sends_little_and_notices_a_death),
 		cmocka_unit_test_teardown(a_notice_that_arrives_is_not_pulled, end),
+		cmocka_unit_test_teardown(a_calm_pair_repairs_a_lost_notice_at_once, end),
 		cmocka_unit_test_teardown(a_node_without_its_seeds_goes_on_after_a_while, end),
 		cmocka_unit_test_teardown(
 			nobody_is_thought_dead_when_a_fifth_of_all_datagrams_is_lost, end),
