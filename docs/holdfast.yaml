@@ -308,8 +308,8 @@ pools:
           # backup: serves only while fewer than min_backends others do. check: false exempts a
           # backend from the pool's check, so that it always counts as up.
           - {name: sorry, address: 192.0.2.109, backup: true, check: false}
-          # encapsulation: in place of the pool's. drained: it keeps its flows, whatever its check
-          # and timeouts.drain say, and gets no new ones.
+          # encapsulation: in place of the pool's. drained: it gets no new flows, and keeps its own
+          # beyond timeouts.drain. UDP flows leave if its check fails, except by an HTTP status.
           - {name: old, address: 192.0.2.108, encapsulation: ipip, drained: true}
 
     - name: games
