@@ -556,7 +556,7 @@ int main(void)
 		cmocka_unit_test_teardown(a_node_alone_is_ready_and_keeps_its_own_records, end),
 		cmocka_unit_test(a_calm_pair_sends_little_and_notices_a_death),
 		cmocka_unit_test_teardown(a_notice_that_arrives_is_not_pulled, end),
-		cmocka_unit_test_teardown(a_calm_pair_repairs_a_lost_notice_at_once, end),
+		cmocka_unit_test(a_calm_pair_repairs_a_lost_notice_at_once),
 		cmocka_unit_test_teardown(a_node_without_its_seeds_goes_on_after_a_while, end),
 		cmocka_unit_test_teardown(
 			nobody_is_thought_dead_when_a_fifth_of_all_datagrams_is_lost, end),
