@@ -202,6 +202,7 @@ add_library(lbnode_agent STATIC
     agent/notice_turn.c
     agent/old_host.c
     agent/own_backend.c
+    agent/parts.c
     agent/passive.c
     agent/past_rates.c
     agent/path_probes.c

@@ -34,9 +34,9 @@
 #include "lbnode/agent/reload.h"
 #include "lbnode/agent/rollout.h"
 #include "lbnode/agent/settling.h"
+#include "lbnode/agent/start_grace.h"
 #include "lbnode/agent/steadying.h"
 #include "lbnode/agent/upkeep.h"
-#include "lbnode/agent/uplink_probes.h"
 #include "lbnode/agent/vip_probes.h"
 #include "lbnode/control/control.h"
 #include "lbnode/dataplane/attachment.h"
@@ -223,7 +223,7 @@ static void on_network(uv_poll_t *handle, int status, int events)
 		p->vip_probes->knows_routers = false;
 	hf_interfaces_follow(p->interfaces);
 	if (news.routes)
-		hf_auto_interfaces_follow(p);
+		hf_auto_interfaces_follow(p->interfaces);
 	hf_lease_client_changed(p->lease);
 	if (p->tunnel)
 		hf_probe_tunnel_follow(p->tunnel);
@@ -234,18 +234,31 @@ static void on_network(uv_poll_t *handle, int status, int events)
 		uv_poll_start(handle, UV_READABLE, on_network);
 }
 
+static void report_to_feed(struct hf_parts *p)
+{
+	const struct hf_feed_facts facts = {
+		.instance = p->instance,
+		.plan = hf_planner_plan(p->planner),
+		.steady = &p->steadying->steady,
+		.speakers = &p->lease->speakers,
+	};
+
+	hf_feed_report_turn(&agent_of(p)->feed_report, &facts);
+}
+
 static void on_turn(uv_timer_t *timer)
 {
 	HF_STEP("doing periodic work");
 	struct hf_parts *p = timer->data;
+	const struct hf_drainer drainer = { p->checking, p->config->node.name };
 
 	hf_readiness_step_in(p->readiness);
 	hf_forwarding_refresh(p->forwarding);
-	hf_catch_up_turn(p);
-	hf_notices_learn(p);
+	hf_catch_up_turn(p->catch_up);
+	hf_notices_learn(p->notice_turn);
 	hf_settling_turn(p->settling);
-	hf_auto_drain_turn(p);
-	hf_passive_turn(p);
+	hf_auto_drain_turn(&drainer, hf_planner_plan(p->planner), p->forwarding);
+	hf_passive_turn(p->passive);
 	hf_checks_hear_clients(p);
 	hf_checks_keep_successors(p);
 	if (p->readiness->draining)
@@ -253,13 +266,13 @@ static void on_turn(uv_timer_t *timer)
 	hf_vip_probes_turn(p->vip_probes);
 	hf_past_rates_turn(p->past, p->dataplane, p->backends, p->forwarding->pools);
 	if (hf_flows_turn(p->flows)) {
-		hf_notices_share(p);
+		hf_notices_share(p->notice_turn);
 		hf_interfaces_repair(p->interfaces);
 		hf_upkeep_turn(p);
 		hf_planner_follow_nodes(p->planner);
 		hf_checks_find_own(p);
 		hf_own_backend_turn(p);
-		hf_feed_report_turn(&agent_of(p)->feed_report, p);
+		report_to_feed(p);
 	}
 }
 
@@ -307,16 +320,16 @@ static const struct step {
 	{ "keys", read_keys, wipe_keys },
 	{ "lock", take_lock, release_lock },
 	{ "netlink", open_netlink, close_netlink },
-	{ "former agent's addresses", hf_start_grace_begin, hf_start_grace_end },
+	{ "former agent's addresses", hf_parts_begin_grace, hf_parts_end_grace },
 	{ "backends", make_backends, delete_backends },
 	{ "health", hf_checks_open, hf_checks_close },
-	{ "interfaces", hf_interfaces_open, hf_interfaces_close },
+	{ "interfaces", hf_parts_open_interfaces, hf_parts_close_interfaces },
 	{ "path probes' sockets", hf_path_probes_open, hf_path_probes_close },
-	{ "segment's socket", hf_steadying_open, hf_steadying_close },
+	{ "segment's socket", hf_parts_open_steadying, hf_parts_close_steadying },
 	{ "operators' socket", hf_control_open, hf_control_close },
 	{ "data plane", hf_filling_load, hf_filling_unload },
 	{ "forwarding", hf_filling_learn, hf_filling_forget },
-	{ "uplink probes' sockets", hf_uplink_probes_open, hf_uplink_probes_close },
+	{ "uplink probes' sockets", hf_parts_open_uplink_probes, hf_parts_close_uplink_probes },
 	{ "flow table", hf_flows_open, NULL },
 	{ "readiness", hf_readiness_open, NULL },
 	{ "changes ahead", hf_ahead_open, hf_ahead_close },
@@ -324,30 +337,31 @@ static const struct step {
 	{ "reloads", hf_reload_open, hf_reload_close },
 	{ "first plan", hf_filling_plan, NULL },
 	{ "settled slots", hf_settling_open, hf_settling_close },
-	{ "passive health", hf_passive_open, hf_passive_close },
+	{ "passive health", hf_parts_open_passive, hf_parts_close_passive },
+	{ "shared drains", hf_parts_open_notice_turn, NULL },
 	{ "probes for VIPs", hf_vip_probes_open, hf_vip_probes_close },
 	/* Everything is filled, so packets may arrive. */
-	{ "attachment", hf_interfaces_attach, NULL },
+	{ "attachment", hf_parts_attach_interfaces, NULL },
 	{ "fewer rights", drop_rights, NULL },
 	{ "files kept", start_keeping, finish_keeping },
 	{ "event loop", open_loop, close_loop },
 	{ "signals, network and turns", start_events, stop_events },
 	{ "probes and lists", NULL, hf_settling_stop },
-	{ "reports", hf_passive_start, hf_passive_stop },
+	{ "reports", hf_parts_start_passive, hf_parts_stop_passive },
 	{ "questions and fragments", hf_flows_start, hf_flows_stop },
 	{ "plans", hf_planner_start, hf_planner_stop },
 	{ "service files", hf_reload_start, hf_reload_stop },
 	{ "rollouts", hf_rollout_start, hf_rollout_stop },
-	{ "catching up", hf_catch_up_start, hf_catch_up_stop },
-	{ "virtual next hops", hf_steadying_start, hf_steadying_stop },
+	{ "catching up", hf_parts_start_catch_up, hf_parts_stop_catch_up },
+	{ "virtual next hops", hf_parts_start_steadying, hf_parts_stop_steadying },
 	{ "syncd", hf_syncd_news_start, hf_syncd_news_stop },
 	{ "lbbgp", hf_announcing_start, hf_announcing_stop },
 	{ "metrics", hf_node_metrics_start, hf_node_metrics_stop },
 	{ "checks", hf_checks_start, hf_checks_stop },
 	{ "operators", hf_control_start, hf_control_stop },
 	{ "path probes", hf_path_probes_start, hf_path_probes_stop },
-	{ "uplink probes", hf_uplink_probes_start, hf_uplink_probes_stop },
-	{ "end of the grace", hf_start_grace_succeed, NULL },
+	{ "uplink probes", hf_parts_start_uplink_probes, hf_parts_stop_uplink_probes },
+	{ "end of the grace", hf_parts_earn_grace, NULL },
 	{ "own backend", NULL, hf_own_backend_stop },
 };
 
@@ -412,6 +426,7 @@ static struct agent *make_agent(const char *config_path, const char *instance)
 	a = calloc(1, sizeof(*a));
 	if (!a)
 		return NULL;
+	a->own_backend.instance = instance;
 	a->parts = (struct hf_parts){
 		.instance = instance,
 		.config_path = config_path,

@@ -93,7 +93,7 @@ static void hear_lbbgp(void *context, struct hf_lease_answer answer)
 	struct hf_parts *p = context;
 
 	for (size_t i = 0; i < answer.open_link_count; i++)
-		hf_auto_interfaces_offer(p, hf_ask_ifindex(answer.open_links[i]));
+		hf_auto_interfaces_offer(p->interfaces, hf_ask_ifindex(answer.open_links[i]));
 	hf_sync_client_set_can_announce(
 		p->sync, answer.can_announce && !hf_steadying_is_over(p->steadying), answer.lacks);
 	hf_steadying_share(p->steadying);

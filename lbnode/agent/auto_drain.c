@@ -4,52 +4,51 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbnode/agent/parts.h"
-#include "lbnode/agent/planner.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/checking.h"
 #include "lib/log.h"
 
 #define SHUTTING_DOWN "it is shutting down"
 
-static struct hf_override find_override(const struct hf_parts *p, const struct hf_plan_pool *pool,
-					const struct hf_usable *u)
+static struct hf_override find_override(const struct hf_drainer *by,
+					const struct hf_plan_pool *pool, const struct hf_usable *u)
 {
-	return hf_override_find(hf_health_board(p->health), pool->config->name, u->member.name);
+	return hf_override_find(hf_health_board(by->checking->health), pool->config->name,
+				u->member.name);
 }
 
-static void post_drain(const struct hf_parts *p, const struct hf_plan_pool *pool,
+static void post_drain(const struct hf_drainer *by, const struct hf_plan_pool *pool,
 		       const struct hf_usable *u, struct hf_override o, uint32_t life)
 {
 	if (life)
-		o.expires.tenths = hf_health_stamp(p->health, hf_now()).tenths + life;
+		o.expires.tenths = hf_health_stamp(by->checking->health, hf_now()).tenths + life;
 	snprintf(o.target, sizeof(o.target), "%s/%s", pool->config->name, u->member.name);
-	snprintf(o.author, sizeof(o.author), "%s", p->config->node.name);
-	if (hf_health_override(p->health, &o, hf_now()) < 0)
+	snprintf(o.author, sizeof(o.author), "%s", by->node);
+	if (hf_health_override(by->checking->health, &o, hf_now()) < 0)
 		hf_error("can't drain or undrain backend %s; see `lbctl overrides`", o.target);
-	hf_checking_settle(p->checking);
+	hf_checking_settle(by->checking);
 }
 
-void hf_auto_drain_begin(const struct hf_parts *p, const struct hf_plan_pool *pool,
+void hf_auto_drain_begin(const struct hf_drainer *by, const struct hf_plan_pool *pool,
 			 const struct hf_usable *u, const char *reason, uint32_t life)
 {
 	struct hf_override o = { .action = HF_OVERRIDE_DRAIN };
 
 	snprintf(o.reason, sizeof(o.reason), "%s", reason);
 	if (!hf_usable_is_out(u))
-		post_drain(p, pool, u, o, life);
+		post_drain(by, pool, u, o, life);
 }
 
-void hf_auto_drain_end(const struct hf_parts *p, const struct hf_plan_pool *pool,
+void hf_auto_drain_end(const struct hf_drainer *by, const struct hf_plan_pool *pool,
 		       const struct hf_usable *u, const char *reason)
 {
-	struct hf_override o = find_override(p, pool, u);
+	struct hf_override o = find_override(by, pool, u);
 
 	if (o.action != HF_OVERRIDE_DRAIN || strcmp(o.reason, reason) != 0)
 		return;
 	o.action = HF_OVERRIDE_NONE;
 	o.version = 0;
-	post_drain(p, pool, u, o, HF_OVERRIDE_GONE_LIFE);
+	post_drain(by, pool, u, o, HF_OVERRIDE_GONE_LIFE);
 }
 
 /* The last backend serves for as long as it can. */
@@ -63,19 +62,20 @@ static bool has_other_backend(const struct hf_plan_pool *pool, const struct hf_u
 }
 
 /* A drain would replace an operator's weight, which would then be lost. */
-static void follow_backend(const struct hf_parts *p, const struct hf_plan_pool *pool,
+static void follow_backend(const struct hf_drainer *by, const struct hf_plan_pool *pool,
 			   const struct hf_usable *u, const struct hf_backend_host *host)
 {
 	if (!host->leaves)
-		hf_auto_drain_end(p, pool, u, SHUTTING_DOWN);
-	else if (find_override(p, pool, u).action == HF_OVERRIDE_NONE && has_other_backend(pool, u))
-		hf_auto_drain_begin(p, pool, u, SHUTTING_DOWN, HF_LEAVING_LIFE);
+		hf_auto_drain_end(by, pool, u, SHUTTING_DOWN);
+	else if (find_override(by, pool, u).action == HF_OVERRIDE_NONE &&
+		 has_other_backend(pool, u))
+		hf_auto_drain_begin(by, pool, u, SHUTTING_DOWN, HF_LEAVING_LIFE);
 }
 
-void hf_auto_drain_turn(const struct hf_parts *p)
+void hf_auto_drain_turn(const struct hf_drainer *by, const struct hf_plan *plan,
+			struct hf_forwarding *f)
 {
-	struct hf_hosts *hosts = &p->forwarding->pools->settled.hosts;
-	const struct hf_plan *plan = hf_planner_plan(p->planner);
+	struct hf_hosts *hosts = &f->pools->settled.hosts;
 
 	if (!hosts->has_turned)
 		return;
@@ -83,12 +83,12 @@ void hf_auto_drain_turn(const struct hf_parts *p)
 	     pool < plan->pools + plan->config->pool_count; pool++)
 		for (uint32_t i = 0; i < pool->backend_count; i++) {
 			const struct hf_usable *u = &pool->backends[i];
-			const uint16_t id = hf_backends_id(p->backends, u->member.identity);
+			const uint16_t id = hf_backends_id(f->backends, u->member.identity);
 
 			if (hosts->host[id].has_turned)
-				follow_backend(p, pool, u, &hosts->host[id]);
+				follow_backend(by, pool, u, &hosts->host[id]);
 		}
-	for (uint32_t id = 0; id < p->backends->end; id++)
+	for (uint32_t id = 0; id < f->backends->end; id++)
 		hosts->host[id].has_turned = false;
 	hosts->has_turned = false;
 }

@@ -9,15 +9,21 @@
 /* In stamps. A host that leaves may never return, so its drain expires, and checks decide again. */
 #define HF_LEAVING_LIFE 600
 
-struct hf_parts;
+struct hf_forwarding;
+
+struct hf_drainer {
+	struct hf_checking *checking;
+	const char *node; /* this node's name, as the author of its drains */
+};
 
 /* `life`: in stamps; 0: until it is ended. Only a drain with the same reason is ended. */
-void hf_auto_drain_begin(const struct hf_parts *parts, const struct hf_plan_pool *pool,
+void hf_auto_drain_begin(const struct hf_drainer *by, const struct hf_plan_pool *pool,
 			 const struct hf_usable *backend, const char *reason, uint32_t life);
-void hf_auto_drain_end(const struct hf_parts *parts, const struct hf_plan_pool *pool,
+void hf_auto_drain_end(const struct hf_drainer *by, const struct hf_plan_pool *pool,
 		       const struct hf_usable *backend, const char *reason);
 
 /* Follows `lbhost --leave` on backends. To be called 20 times a second. */
-void hf_auto_drain_turn(const struct hf_parts *parts);
+void hf_auto_drain_turn(const struct hf_drainer *by, const struct hf_plan *plan,
+			struct hf_forwarding *forwarding);
 
 #endif

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "lbnode/agent/interfaces.h"
-#include "lbnode/agent/parts.h"
 #include "lbnode/dataplane/hooks.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/routes/netlink.h"
@@ -35,9 +34,9 @@ static uint32_t add_subnet(const struct ifaddrs *list, const struct hf_address *
 }
 
 /* With `announce`, packets also arrive on the subnets of VIPs, next hops and backends. */
-static int find_interfaces(struct hf_parts *p)
+static int find_interfaces(struct hf_interfaces *all, const struct hf_config *c,
+			   struct hf_netlink *netlink)
 {
-	const struct hf_config *c = p->config;
 	uint32_t ifindex[HF_INTERFACES_MAX], count = 0;
 	struct ifaddrs *list;
 
@@ -50,8 +49,7 @@ static int find_interfaces(struct hf_parts *p)
 			count = add_subnet(list, &c->pools[i].backends[0].address, ifindex, count);
 		freeifaddrs(list);
 	}
-	return hf_netlink_default_interfaces(p->netlink, ifindex, count, p->interfaces->text,
-					     HF_INTERFACES_MAX);
+	return hf_netlink_default_interfaces(netlink, ifindex, count, all->text, HF_INTERFACES_MAX);
 }
 
 /* Whether they are the same, or `upper` is the other one's bond, bridge or VLAN. */
@@ -86,12 +84,13 @@ static void keep_pinned(void *interfaces, const char *pin)
 		memcpy(all->text[all->count++], name, sizeof(name));
 }
 
-void hf_auto_interfaces_find(struct hf_parts *p)
+void hf_auto_interfaces_find(struct hf_interfaces *all, const struct hf_config *c,
+			     struct hf_netlink *netlink)
 {
-	const int found = find_interfaces(p);
+	const int found = find_interfaces(all, c, netlink);
 
-	p->interfaces->count = found > 0 ? found : 0;
-	hf_bpffs_each(p->instance, keep_pinned, p->interfaces);
+	all->count = found > 0 ? found : 0;
+	hf_bpffs_each(all->instance, keep_pinned, all);
 }
 
 static bool is_known(const struct hf_interfaces *all, uint32_t ifindex)
@@ -102,18 +101,17 @@ static bool is_known(const struct hf_interfaces *all, uint32_t ifindex)
 	return false;
 }
 
-void hf_auto_interfaces_offer(struct hf_parts *p, uint32_t ifindex)
+void hf_auto_interfaces_offer(struct hf_interfaces *all, uint32_t ifindex)
 {
-	const uint32_t device = hf_network_device(&p->forwarding->network, ifindex);
-	const struct hf_link *link = hf_network_link(&p->forwarding->network, device);
-	struct hf_interfaces *all = p->interfaces;
+	const uint32_t device = hf_network_device(&all->forwarding->network, ifindex);
+	const struct hf_link *link = hf_network_link(&all->forwarding->network, device);
 	char name[IF_NAMESIZE];
 
-	if (p->config->node.interface_count || !link || !link->ethernet || is_known(all, device) ||
+	if (all->are_named || !link || !link->ethernet || is_known(all, device) ||
 	    !if_indextoname(device, name))
 		return;
 	if (!is_served(all, all->own_count, name)) {
-		if (hf_interfaces_add(p, name)) {
+		if (hf_interfaces_add(all, name)) {
 			hf_notice("interface %s leads to a router, and now forwards, too", name);
 			return;
 		}
@@ -124,15 +122,16 @@ void hf_auto_interfaces_offer(struct hf_parts *p, uint32_t ifindex)
 	all->declined[all->declined_count++ % HF_INTERFACES_MAX] = device;
 }
 
-void hf_auto_interfaces_follow(struct hf_parts *p)
+void hf_auto_interfaces_follow(struct hf_interfaces *all)
 {
-	for (uint32_t family = 4; family <= 6 && !p->config->node.interface_count; family += 2) {
+	for (uint32_t family = 4; family <= 6 && !all->are_named; family += 2) {
 		const struct hf_address anywhere = hf_address_anywhere(family, 1);
 		struct hf_route_match match;
 
-		if (hf_netlink_match(p->netlink, &anywhere, &match) < 0 || match.length)
+		if (hf_netlink_match(all->forwarding->netlink, &anywhere, &match) < 0 ||
+		    match.length)
 			continue;
 		for (uint32_t i = 0; i < match.path_count; i++)
-			hf_auto_interfaces_offer(p, match.path[i].ifindex);
+			hf_auto_interfaces_offer(all, match.path[i].ifindex);
 	}
 }

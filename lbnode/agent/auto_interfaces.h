@@ -9,15 +9,18 @@
 
 #include <stdint.h>
 
-struct hf_parts;
+struct hf_config;
+struct hf_interfaces;
+struct hf_netlink;
 
 /* At the start: sets `text` and `count` of the interfaces. */
-void hf_auto_interfaces_find(struct hf_parts *parts);
+void hf_auto_interfaces_find(struct hf_interfaces *interfaces, const struct hf_config *config,
+			     struct hf_netlink *netlink);
 
 /* To be called when routes have changed. */
-void hf_auto_interfaces_follow(struct hf_parts *parts);
+void hf_auto_interfaces_follow(struct hf_interfaces *interfaces);
 
 /* Takes an interface on which a router may send packets for VIPs. */
-void hf_auto_interfaces_offer(struct hf_parts *parts, uint32_t ifindex);
+void hf_auto_interfaces_offer(struct hf_interfaces *interfaces, uint32_t ifindex);
 
 #endif

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/agent/parts.h"
 #include "lbnode/agent/reload.h"
 #include "lbnode/health/health.h"
 #include "lbnode/keep/state_file.h"
@@ -18,14 +17,13 @@
 #define TRIES	 5
 #define AGAIN_MS 1000
 
-int hf_catch_up_start(struct hf_parts *p)
+void hf_catch_up_start(struct hf_catch_up *c)
 {
 	size_t length;
-	char *text = hf_state_load(p->instance, REACHED, &length);
+	char *text = hf_state_load(c->instance, REACHED, &length);
 
-	p->catch_up->reached = text ? strtoull(text, NULL, 10) : 0;
+	c->reached = text ? strtoull(text, NULL, 10) : 0;
 	free(text);
-	return 0;
 }
 
 static void free_process(uv_handle_t *process)
@@ -40,12 +38,12 @@ static void forget_lbctl(struct hf_catch_up *c)
 	c->again.ms = hf_now().ms + AGAIN_MS;
 }
 
-void hf_catch_up_stop(struct hf_parts *p)
+void hf_catch_up_stop(struct hf_catch_up *c)
 {
-	if (!p->catch_up->lbctl)
+	if (!c->lbctl)
 		return;
-	uv_process_kill(p->catch_up->lbctl, SIGTERM);
-	forget_lbctl(p->catch_up);
+	uv_process_kill(c->lbctl, SIGTERM);
+	forget_lbctl(c);
 }
 
 /* It has logged its errors, and the configuration in force shows whether it has succeeded. */
@@ -57,10 +55,10 @@ static void on_lbctl_ended(uv_process_t *process, int64_t status, int signal)
 }
 
 /* It gets no more of the environment, so that it can't speak to systemd in this process's name. */
-static void run_lbctl(struct hf_parts *p, uint64_t digest)
+static void run_lbctl(struct hf_catch_up *c, uint64_t digest)
 {
 	const char *arguments[] = {
-		"lbctl", "--instance", p->instance, "catch-up", HF_FORMAT("%016" PRIx64, digest),
+		"lbctl", "--instance", c->instance, "catch-up", HF_FORMAT("%016" PRIx64, digest),
 		NULL
 	};
 	const char *environment[] = { HF_FORMAT("PATH=%s", getenv("PATH") ?: "/usr/sbin"), NULL };
@@ -71,26 +69,25 @@ static void run_lbctl(struct hf_parts *p, uint64_t digest)
 					       .env = (char **)environment,
 					       .stdio = stdio,
 					       .stdio_count = 3 };
-	struct hf_catch_up *c = p->catch_up;
 	int err;
 
 	c->lbctl = calloc(1, sizeof(*c->lbctl));
 	if (!c->lbctl)
 		return;
 	c->lbctl->data = c;
-	err = uv_spawn(p->loop, c->lbctl, &options);
+	err = uv_spawn(c->loop, c->lbctl, &options);
 	if (!err)
 		return;
 	hf_error("can't run lbctl: %s", uv_strerror(err));
 	forget_lbctl(c);
 }
 
-static void note_reached(struct hf_parts *p, uint64_t version)
+static void note_reached(struct hf_catch_up *c, uint64_t version)
 {
 	const char *text = HF_FORMAT("%" PRIu64 "\n", version);
 
-	p->catch_up->reached = version;
-	hf_state_save(p->instance, REACHED, text, strlen(text));
+	c->reached = version;
+	hf_state_save(c->instance, REACHED, text, strlen(text));
 }
 
 static void tell_rank(enum hf_applied_rank rank)
@@ -102,38 +99,37 @@ static void tell_rank(enum hf_applied_rank rank)
 			   "which was edited by hand; see `lbctl diff`");
 }
 
-void hf_catch_up_turn(struct hf_parts *p)
+void hf_catch_up_turn(struct hf_catch_up *c)
 {
-	struct hf_catch_up *c = p->catch_up;
 	struct hf_applied_order order;
 	enum hf_applied_rank rank;
 
-	hf_applied_read(hf_health_board(p->health), &order);
+	hf_applied_read(hf_health_board(c->health), &order);
 	if (order.version <= c->reached)
 		return;
-	rank = hf_applied_rank(&order, hf_reload_shared_digest(p->reload));
+	rank = hf_applied_rank(&order, hf_reload_shared_digest(c->reload));
 	if (order.version != c->seen) {
 		c->seen = order.version;
 		c->tries = 0;
 		tell_rank(rank);
 	}
 	if (rank == HF_APPLIED_IN_FORCE)
-		note_reached(p, order.version);
+		note_reached(c, order.version);
 	c->is_behind = rank == HF_APPLIED_BEHIND && c->tries <= TRIES;
 	if (!c->is_behind || c->lbctl || hf_now().ms < c->again.ms)
 		return;
 	if (c->tries++ < TRIES)
-		run_lbctl(p, order.digest[0]);
+		run_lbctl(c, order.digest[0]);
 	else
 		hf_warning("this node can't catch up, and keeps its file; see `lbctl diff`");
 }
 
-void hf_catch_up_announce(struct hf_parts *p, uint64_t former)
+void hf_catch_up_announce(struct hf_catch_up *c, uint64_t former)
 {
 	struct hf_applied_order order;
 
-	hf_applied_read(hf_health_board(p->health), &order);
-	hf_health_post(p->health,
-		       hf_applied_add(&order, former, hf_reload_shared_digest(p->reload)),
+	hf_applied_read(hf_health_board(c->health), &order);
+	hf_health_post(c->health,
+		       hf_applied_add(&order, former, hf_reload_shared_digest(c->reload)),
 		       hf_now());
 }

@@ -91,18 +91,17 @@ void hf_direct_turn(const struct hf_parts *p)
 	freeifaddrs(all);
 }
 
-void hf_direct_hear(const struct hf_parts *p, const struct hf_address *address,
-		    const uint8_t mac[6])
+void hf_direct_hear(struct hf_direct *d, const struct hf_forwarding *f,
+		    const struct hf_address *address, const uint8_t mac[6])
 {
-	struct hf_direct *d = &p->steadying->direct;
 	const uint16_t sender =
-		hf_backends_id(p->backends, hf_identity(address, HF_CONFIG_DIRECT, 0));
+		hf_backends_id(f->backends, hf_identity(address, HF_CONFIG_DIRECT, 0));
 
 	d->backend[sender].unanswered = false;
-	for (uint32_t id = 1; d->count && !sender && id < p->backends->end; id++) {
+	for (uint32_t id = 1; d->count && !sender && id < f->backends->end; id++) {
 		const bool is_asked =
 			address->family == 4 && d->backend[id].vip == address->word[0];
-		const uint8_t *known = is_asked ? find_mac(p->forwarding, id) : NULL;
+		const uint8_t *known = is_asked ? find_mac(f, id) : NULL;
 
 		if (known && memcmp(known, mac, 6) == 0)
 			d->backend[id].answers_vip = VIP_PATIENCE;

@@ -10,6 +10,7 @@
 #include "lbnode/bpf/types.h"
 #include "lib/address.h"
 
+struct hf_forwarding;
 struct hf_parts;
 
 struct hf_direct {
@@ -25,7 +26,7 @@ struct hf_direct {
 /* To be called every second. */
 void hf_direct_turn(const struct hf_parts *parts);
 /* Takes a host's claim to an address. */
-void hf_direct_hear(const struct hf_parts *parts, const struct hf_address *address,
-		    const uint8_t mac[6]);
+void hf_direct_hear(struct hf_direct *direct, const struct hf_forwarding *forwarding,
+		    const struct hf_address *address, const uint8_t mac[6]);
 
 #endif

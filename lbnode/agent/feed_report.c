@@ -4,11 +4,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "lbnode/agent/parts.h"
-#include "lbnode/agent/planner.h"
-#include "lbnode/agent/steadying.h"
-#include "lbnode/lease/lease_client.h"
 #include "lbnode/lease/obstacles.h"
+#include "lbnode/steady/steady.h"
 #include "lib/daemon/preflight.h"
 #include "lib/log.h"
 #include "lib/node_report.h"
@@ -17,46 +14,46 @@
 /* A directory of its own, so that the feed's container needs no access to the sockets. */
 #define DIRECTORY HF_RUN_DIRECTORY "/feed"
 
-static const char *judge_service(const struct hf_parts *p, const struct hf_config_service *s,
-				 bool is_unannounced)
+static const char *judge_service(const struct hf_feed_facts *facts,
+				 const struct hf_config_service *s, bool is_unannounced)
 {
-	const struct hf_hop *hop = hf_steady_find(&p->steadying->steady, &s->vips.address);
+	const struct hf_hop *hop = hf_steady_find(facts->steady, &s->vips.address);
 
 	if (hop && hf_hop_is_taken(hop))
 		return HF_REPORTED_TAKEN;
-	if (hf_obstacle_is_down(&hf_planner_plan(p->planner)->pools[s->pool]))
+	if (hf_obstacle_is_down(&facts->plan->pools[s->pool]))
 		return HF_REPORTED_DOWN;
 	return is_unannounced ? HF_REPORTED_UNANNOUNCED : HF_REPORTED_SERVED;
 }
 
 static void print_report(FILE *out, const void *context)
 {
-	const struct hf_parts *p = context;
-	const struct hf_config *c = hf_planner_plan(p->planner)->config;
-	const bool is_unannounced[] = { hf_obstacle_is_unannounced(c, &p->lease->speakers, 4),
-					hf_obstacle_is_unannounced(c, &p->lease->speakers, 6) };
+	const struct hf_feed_facts *facts = context;
+	const struct hf_config *c = facts->plan->config;
+	const bool is_unannounced[] = { hf_obstacle_is_unannounced(c, facts->speakers, 4),
+					hf_obstacle_is_unannounced(c, facts->speakers, 6) };
 
 	for (uint32_t i = 0; i < c->service_count; i++) {
 		const struct hf_config_service *s = &c->services[i];
 
 		fprintf(out, "%s %s\n", HF_NODE_REPORT_KEY(&s->vips.address, s->protocol, s->port),
-			judge_service(p, s, is_unannounced[s->vips.address.family == 6]));
+			judge_service(facts, s, is_unannounced[s->vips.address.family == 6]));
 	}
 }
 
-void hf_feed_report_turn(struct hf_feed_report *r, const struct hf_parts *p)
+void hf_feed_report_turn(struct hf_feed_report *r, const struct hf_feed_facts *facts)
 {
 	const struct hf_new_file file = { .mode = 0644, .is_generated = true, .is_volatile = true };
 	char path[HF_FORMAT_SIZE];
 	int err;
 
-	if (!p->config->is_for_kubernetes || hf_now().ms < r->due.ms)
+	if (!facts->plan->config->is_for_kubernetes || hf_now().ms < r->due.ms)
 		return;
 	r->due.ms = hf_now().ms + HF_NODE_REPORT_EVERY_MS;
 	if (mkdir(DIRECTORY, 0755) == 0)
 		chmod(DIRECTORY, 0755); /* whatever the umask is */
-	hf_format(path, DIRECTORY "/%s.report", p->instance);
-	err = hf_replace_file_by(path, file, print_report, p);
+	hf_format(path, DIRECTORY "/%s.report", facts->instance);
+	err = hf_replace_file_by(path, file, print_report, facts);
 	if (err && err != r->error)
 		hf_warning("can't write %s: %s; Services get no Events about workers and routers; "
 			   "`df " DIRECTORY "`",

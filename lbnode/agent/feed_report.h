@@ -5,7 +5,12 @@
 
 #include "lib/time.h"
 
-struct hf_parts;
+struct hf_feed_facts {
+	const char *instance;
+	const struct hf_plan *plan;
+	struct hf_steady *steady;
+	const struct hf_speakers *speakers;
+};
 
 /* It starts zeroed. */
 struct hf_feed_report {
@@ -14,6 +19,6 @@ struct hf_feed_report {
 };
 
 /* To be called every second or so. */
-void hf_feed_report_turn(struct hf_feed_report *report, const struct hf_parts *parts);
+void hf_feed_report_turn(struct hf_feed_report *report, const struct hf_feed_facts *facts);
 
 #endif

@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "lbnode/agent/auto_interfaces.h"
-#include "lbnode/agent/parts.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/dataplane/hooks.h"
 #include "lbnode/dataplane/takeover.h"
@@ -39,15 +38,13 @@ bool hf_interfaces_send_by_kernel(const struct hf_interfaces *all)
 	       (all->wanted == HF_CONFIG_XDP_GENERIC && all->count == all->own_count);
 }
 
-void hf_interfaces_add_node_link(struct hf_parts *p)
+void hf_interfaces_add_node_link(struct hf_interfaces *all)
 {
-	struct hf_interfaces *all = p->interfaces;
-
 	if (all->count > all->own_count || all->count == HF_INTERFACES_MAX)
 		return;
 	all->names[all->count++] = HF_NODE_LINK;
-	if (p->forwarding)
-		hf_forwarding_set_interfaces(p->forwarding, all->names, all->count,
+	if (all->forwarding)
+		hf_forwarding_set_interfaces(all->forwarding, all->names, all->count,
 					     hf_interfaces_send_by_kernel(all));
 }
 
@@ -67,31 +64,28 @@ static enum hf_config_xdp_mode choose_hook(struct hf_interfaces *all)
 	return HF_CONFIG_XDP_TC;
 }
 
-int hf_interfaces_open(struct hf_parts *p)
+int hf_interfaces_open(struct hf_interfaces *all, const char *instance,
+		       const struct hf_config *config, struct hf_netlink *netlink)
 {
-	struct hf_interfaces *all = p->interfaces;
-	const struct hf_config_node *node = &p->config->node;
+	const struct hf_config_node *node = &config->node;
 
-	all->instance = p->instance;
+	all->instance = instance;
+	all->are_named = node->interface_count;
+	all->is_hook_named = node->xdp_mode != HF_CONFIG_XDP_AUTO;
 	all->wanted = node->xdp_mode;
 	for (uint32_t i = 0; i < node->interface_count; i++)
 		snprintf(all->text[i], IF_NAMESIZE, "%s", node->interfaces[i]);
 	all->count = node->interface_count;
 	if (!node->interface_count)
-		hf_auto_interfaces_find(p);
+		hf_auto_interfaces_find(all, config, netlink);
 	for (uint32_t i = 0; i < all->count; i++)
 		all->names[i] = all->text[i];
 	all->own_count = all->count;
 	if (all->wanted == HF_CONFIG_XDP_AUTO)
 		all->wanted = choose_hook(all);
-	if (all->wanted == HF_CONFIG_XDP_TC || hf_interfaces_had_node_link(p->instance))
-		hf_interfaces_add_node_link(p);
-	if (all->own_count)
-		return 0;
-	hf_error("%s: node.interfaces is not given, and no default route says which they are; name "
-		 "them",
-		 p->config_path);
-	return -ENODEV;
+	if (all->wanted == HF_CONFIG_XDP_TC || hf_interfaces_had_node_link(all->instance))
+		hf_interfaces_add_node_link(all);
+	return all->own_count ? 0 : -ENODEV;
 }
 
 static void close_link(struct hf_interfaces *all, uint32_t i)
@@ -101,11 +95,11 @@ static void close_link(struct hf_interfaces *all, uint32_t i)
 	all->links[i] = 0;
 }
 
-void hf_interfaces_close(struct hf_parts *p)
+void hf_interfaces_close(struct hf_interfaces *all)
 {
-	for (uint32_t i = 0; i < p->interfaces->count; i++)
-		close_link(p->interfaces, i);
-	hf_xdp_trial_close(&p->interfaces->trial);
+	for (uint32_t i = 0; i < all->count; i++)
+		close_link(all, i);
+	hf_xdp_trial_close(&all->trial);
 }
 
 /* If the driver leaves no room in front of packets, a native program can't add headers. */
@@ -178,12 +172,12 @@ static int attach_unless_gone(struct hf_interfaces *all, uint32_t i)
 	return 0;
 }
 
-int hf_interfaces_attach(struct hf_parts *p)
+int hf_interfaces_attach(struct hf_interfaces *all, struct hf_forwarding *forwarding)
 {
-	struct hf_interfaces *all = p->interfaces;
 	int err;
 
-	all->dataplane = p->dataplane;
+	all->forwarding = forwarding;
+	all->dataplane = forwarding->dataplane;
 	err = hf_attachment_stage(&all->dataplane->attachment);
 	if (all->wanted == HF_CONFIG_XDP_GENERIC)
 		hf_warning("node.xdp_mode is generic: packets are copied and go through most of "
@@ -199,8 +193,8 @@ int hf_interfaces_attach(struct hf_parts *p)
 	if (!err)
 		err = hf_attachment_commit(&all->dataplane->attachment, all->names, all->count);
 	if (!err)
-		hf_dataplane_end_takeover(p->dataplane);
-	return err ? err : hf_forwarding_attached(p->forwarding);
+		hf_dataplane_end_takeover(all->dataplane);
+	return err ? err : hf_forwarding_attached(all->forwarding);
 }
 
 /* Keeps HF_NODE_LINK, if it is there, the last one. */
@@ -214,9 +208,8 @@ static void move_node_link(struct hf_interfaces *all, uint32_t from, uint32_t to
 	all->attached[from] = all->links[from] = 0;
 }
 
-static void set_own_count(struct hf_parts *p, uint32_t count)
+static void set_own_count(struct hf_interfaces *all, uint32_t count)
 {
-	struct hf_interfaces *all = p->interfaces;
 	const bool has_node_link = all->count > all->own_count;
 
 	if (has_node_link)
@@ -225,42 +218,40 @@ static void set_own_count(struct hf_parts *p, uint32_t count)
 	all->count = count + has_node_link;
 	all->names[count - 1] = all->text[count - 1];
 	all->losses_next.ms = 0;
-	hf_forwarding_set_interfaces(p->forwarding, all->names, all->count,
+	hf_forwarding_set_interfaces(all->forwarding, all->names, all->count,
 				     hf_interfaces_send_by_kernel(all));
-	hf_forwarding_write(p->forwarding);
+	hf_forwarding_write(all->forwarding);
 }
 
 /* The hook was chosen when the data plane was loaded, so the interface has to suit it. */
-static bool suits_hook(const struct hf_parts *p, const char *name)
+static bool suits_hook(const struct hf_interfaces *all, const char *name)
 {
 	struct hf_xdp_trial trial = { .count = 0 };
 
-	if (p->config->node.xdp_mode != HF_CONFIG_XDP_AUTO ||
-	    p->interfaces->wanted == HF_CONFIG_XDP_TC)
+	if (all->is_hook_named || all->wanted == HF_CONFIG_XDP_TC)
 		return true;
-	hf_xdp_trial_add(&trial, p->instance, name);
-	hf_xdp_trial_keep(&trial, p->instance);
+	hf_xdp_trial_add(&trial, all->instance, name);
+	hf_xdp_trial_keep(&trial, all->instance);
 	if (trial.obstacle[0])
 		hf_warning("%s", trial.obstacle);
 	return !trial.obstacle[0];
 }
 
-bool hf_interfaces_add(struct hf_parts *p, const char *name)
+bool hf_interfaces_add(struct hf_interfaces *all, const char *name)
 {
-	struct hf_interfaces *all = p->interfaces;
 	const uint32_t at = all->own_count;
 
-	if (at + 1 >= HF_INTERFACES_MAX || !suits_hook(p, name))
+	if (at + 1 >= HF_INTERFACES_MAX || !suits_hook(all, name))
 		return false;
 	snprintf(all->text[at], IF_NAMESIZE, "%s", name);
-	set_own_count(p, at + 1);
+	set_own_count(all, at + 1);
 	if (attach_one(all, at) == 0) {
-		hf_forwarding_attached(p->forwarding);
+		hf_forwarding_attached(all->forwarding);
 		return true;
 	}
 	hf_xdp_detach(all->instance, name);
 	hf_node_hooks_detach_filters(all->instance, name);
-	set_own_count(p, at);
+	set_own_count(all, at);
 	return false;
 }
 

@@ -29,12 +29,14 @@ struct hf_interface_losses {
 	struct hf_ms joined_until; /* until then, report that generic XDP drops joined segments */
 };
 
-struct hf_parts;
+struct hf_netlink;
 
 struct hf_interfaces {
 	const char *instance;
 	struct hf_dataplane *dataplane;
-	enum hf_config_xdp_mode wanted; /* HF_CONFIG_XDP_AUTO has been decided */
+	struct hf_forwarding *forwarding; /* NULL until the program is attached */
+	bool are_named, is_hook_named;	  /* in the configuration at the start */
+	enum hf_config_xdp_mode wanted;	  /* HF_CONFIG_XDP_AUTO has been decided */
 	struct hf_xdp_trial trial;
 	char text[HF_INTERFACES_MAX][IF_NAMESIZE];
 	char *names[HF_INTERFACES_MAX]; /* in `text` */
@@ -55,20 +57,21 @@ struct hf_interfaces {
 
 /* Finds their names, in the configuration or by auto_interfaces.h, and chooses the hook. -ENODEV:
  * there are none. */
-int hf_interfaces_open(struct hf_parts *parts);
+int hf_interfaces_open(struct hf_interfaces *interfaces, const char *instance,
+		       const struct hf_config *config, struct hf_netlink *netlink);
 /* The program stays on the interfaces, and keeps forwarding. */
-void hf_interfaces_close(struct hf_parts *parts);
+void hf_interfaces_close(struct hf_interfaces *interfaces);
 
 /* Attaches the program to all of them, and replaces a former agent's. */
-int hf_interfaces_attach(struct hf_parts *parts);
+int hf_interfaces_attach(struct hf_interfaces *interfaces, struct hf_forwarding *forwarding);
 
 /* Adds one while the agent runs, and attaches the program. False: it can't have the program. */
-bool hf_interfaces_add(struct hf_parts *parts, const char *name);
+bool hf_interfaces_add(struct hf_interfaces *interfaces, const char *name);
 
 /* Whether the instance's former agent has attached its program to HF_NODE_LINK. */
 bool hf_interfaces_had_node_link(const char *instance);
 /* Adds HF_NODE_LINK, which gets the program when it is there. */
-void hf_interfaces_add_node_link(struct hf_parts *parts);
+void hf_interfaces_add_node_link(struct hf_interfaces *interfaces);
 
 /* To be called when the network has changed: an interface that is back gets the program again. */
 void hf_interfaces_follow(struct hf_interfaces *interfaces);

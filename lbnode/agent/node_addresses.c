@@ -4,14 +4,12 @@
 #include <string.h>
 
 #include "lbnode/agent/own_backend.h"
-#include "lbnode/agent/parts.h"
 #include "lbnode/bpf/entry.h"
 #include "lbnode/bpf/service_key.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/health.h"
 #include "lbnode/keep/notices_file.h"
 #include "lbnode/plan/address_notice.h"
-#include "lbnode/sync/sync_client.h"
 #include "lib/cleanup.h"
 #include "lib/format.h"
 #include "lib/log.h"
@@ -109,26 +107,24 @@ void hf_node_addresses_load(struct hf_node_addresses *all, const char *instance)
 	hf_notices_load(instance, add_posted_addresses, all);
 }
 
-bool hf_node_addresses_update(struct hf_node_addresses *all, const struct hf_parts *p)
+bool hf_node_addresses_update(struct hf_node_addresses *all, struct hf_health *health,
+			      const struct hf_cluster *cluster, bool is_in_cluster)
 {
 	const struct hf_node_addresses before = *all;
-	const struct hf_board *board = hf_health_board(p->health);
+	const struct hf_board *board = hf_health_board(health);
 	const struct hf_ms now = hf_now();
 	const struct hf_notice *notice;
 
-	if (p->sync->status.ready && now.ms >= all->post_at.ms) {
+	if (is_in_cluster && now.ms >= all->post_at.ms) {
 		all->post_at = HF_MS(now.ms + POST_MS);
-		post_own_addresses(p->health, now);
+		post_own_addresses(health, now);
 	}
 	all->count = 0;
 	for (uint64_t cursor = 0; (notice = hf_board_next(board, &cursor));)
 		add_posted_addresses(all, notice);
-	add_gossip_addresses(all, &p->forwarding->cluster);
-	if (all->count == before.count &&
-	    memcmp(all->list, before.list, all->count * sizeof(all->list[0])) == 0)
-		return false;
-	hf_notices_save(p->instance, board);
-	return true;
+	add_gossip_addresses(all, cluster);
+	return all->count != before.count ||
+	       memcmp(all->list, before.list, all->count * sizeof(all->list[0])) != 0;
 }
 
 /* VIPs that are local have no subnet. */
@@ -163,9 +159,9 @@ static bool may_be_of_file(const struct pool_slot *pool)
 	return pool->file || pool->name[0] == '?';
 }
 
-void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf_parts *p)
+void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf_pools *pools,
+				  struct hf_own_backend *own)
 {
-	struct hf_pools *pools = p->forwarding->pools;
 	const struct hf_ms now = hf_now();
 
 	for (uint32_t i = 0; i < pools->leaving.count; i++) {
@@ -178,6 +174,6 @@ void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf
 		hf_notice("removed VIP %s belongs to a node or its gateway, so its drain ends",
 			  HF_ADDRESS(&vips.address));
 		hf_leaving_end(&pools->leaving, &vips, now);
-		hf_own_backend_release(p, &vips);
+		hf_own_backend_release(own, &vips);
 	}
 }

@@ -8,7 +8,10 @@
 
 #define HF_NODE_ADDRESSES_MAX 4096
 
-struct hf_parts;
+struct hf_cluster;
+struct hf_health;
+struct hf_own_backend;
+struct hf_pools;
 
 /* What gossip has told about all nodes. All zero at first. */
 struct hf_node_addresses {
@@ -20,7 +23,8 @@ struct hf_node_addresses {
 /* Reads those that a former agent has saved. */
 void hf_node_addresses_load(struct hf_node_addresses *all, const char *instance);
 /* Posts this host's addresses, and reads the others'. Returns whether the list has changed. */
-bool hf_node_addresses_update(struct hf_node_addresses *all, const struct hf_parts *parts);
+bool hf_node_addresses_update(struct hf_node_addresses *all, struct hf_health *health,
+			      const struct hf_cluster *cluster, bool is_in_cluster);
 
 /* Reserves them, and this host's own, in a configuration that has learned nothing yet. It may run
  * in another thread. Returns 0 or -ENOMEM. */
@@ -30,6 +34,7 @@ int hf_node_addresses_reserve(const struct hf_node_addresses *all, const struct 
 bool hf_node_addresses_are_taken(const struct hf_node_addresses *all,
 				 const struct hf_config *config);
 /* Ends the drains of such services, which would still keep their ports from the node. */
-void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf_parts *parts);
+void hf_node_addresses_end_drains(const struct hf_node_addresses *all, struct hf_pools *pools,
+				  struct hf_own_backend *own);
 
 #endif

@@ -121,7 +121,7 @@ static struct hf_penalty_summary penalties_of(const struct subject *s)
 {
 	const struct hf_plan *plan = hf_planner_plan(s->parts->planner);
 
-	return hf_passive_penalties(s->parts, &plan->pools[s->pool - plan->config->pools],
+	return hf_passive_penalties(s->parts->passive, &plan->pools[s->pool - plan->config->pools],
 				    s->backend);
 }
 

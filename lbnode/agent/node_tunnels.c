@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/agent/node_tunnels.h"
 
-#include "lbnode/agent/parts.h"
 #include "lbnode/bpf/entry.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/health.h"
-#include "lbnode/sync/sync_client.h"
 #include "lib/subnet.h"
 
 /* It is filled when it is first needed, since most clusters have no direct routing. */
 struct known_nodes {
-	const struct hf_parts *parts;
+	struct hf_health *health;
+	const struct hf_cluster *cluster;
 	bool is_filled;
 	struct ifaddrs *own;
 	const struct hf_backend *peer[HF_MAX_PEERS];
@@ -19,7 +18,7 @@ struct known_nodes {
 
 static void fill_nodes(struct known_nodes *nodes)
 {
-	const struct hf_cluster *cluster = &nodes->parts->forwarding->cluster;
+	const struct hf_cluster *cluster = nodes->cluster;
 
 	nodes->is_filled = true;
 	getifaddrs(&nodes->own);
@@ -31,7 +30,7 @@ static void fill_nodes(struct known_nodes *nodes)
 static bool is_node(struct known_nodes *nodes, const struct hf_config_pool *pool,
 		    const struct hf_pool_member *m)
 {
-	const uint64_t claimant = hf_self_checker_read(hf_health_board(nodes->parts->health),
+	const uint64_t claimant = hf_self_checker_read(hf_health_board(nodes->health),
 						       hf_health_key(pool->name, m->identity));
 
 	if (!nodes->is_filled)
@@ -46,9 +45,10 @@ static bool is_node(struct known_nodes *nodes, const struct hf_config_pool *pool
 	return hf_subnet_entry(nodes->own, &m->address);
 }
 
-void hf_node_tunnels_give(const struct hf_parts *p, struct hf_all_members *members)
+void hf_node_tunnels_give(struct hf_all_members *members, struct hf_health *health,
+			  const struct hf_cluster *cluster)
 {
-	struct known_nodes nodes = { .parts = p };
+	struct known_nodes nodes = { .health = health, .cluster = cluster };
 
 	for (uint32_t i = 0; i < members->config->pool_count; i++) {
 		const struct hf_pool_members *pool = &members->pools[i];
@@ -64,22 +64,22 @@ void hf_node_tunnels_give(const struct hf_parts *p, struct hf_all_members *membe
 	freeifaddrs(nodes.own);
 }
 
-static void claim_member(const struct hf_parts *p, const struct hf_config_pool *pool,
+static void claim_member(struct hf_health *health, const struct hf_config_pool *pool,
 			 const struct hf_pool_member *m)
 {
 	const uint64_t key = hf_health_key(pool->name, m->identity);
 	struct hf_health_notice claim;
 
-	if (!p->sync->status.ready ||
-	    hf_self_checker_read(hf_health_board(p->health), key) == hf_health_self(p->health))
+	if (hf_self_checker_read(hf_health_board(health), key) == hf_health_self(health))
 		return;
 	hf_self_checker_write(&claim, key);
-	hf_health_post(p->health, claim.notice, hf_now());
+	hf_health_post(health, claim.notice, hf_now());
 }
 
-bool hf_node_tunnels_review(const struct hf_parts *p, const struct hf_all_members *members)
+bool hf_node_tunnels_review(const struct hf_all_members *members, struct hf_health *health,
+			    const struct hf_cluster *cluster, bool is_in_cluster)
 {
-	struct known_nodes nodes = { .parts = p };
+	struct known_nodes nodes = { .health = health, .cluster = cluster };
 	bool has_changed = false;
 
 	for (uint32_t i = 0; i < members->config->pool_count; i++) {
@@ -90,8 +90,9 @@ bool hf_node_tunnels_review(const struct hf_parts *p, const struct hf_all_member
 			if (m->encapsulation != HF_CONFIG_DIRECT && !m->is_tunnelled_as_node)
 				continue;
 			has_changed |= is_node(&nodes, pool->config, m) != m->is_tunnelled_as_node;
-			if (m->is_tunnelled_as_node && hf_subnet_entry(nodes.own, &m->address))
-				claim_member(p, pool->config, m);
+			if (is_in_cluster && m->is_tunnelled_as_node &&
+			    hf_subnet_entry(nodes.own, &m->address))
+				claim_member(health, pool->config, m);
 		}
 	}
 	freeifaddrs(nodes.own);

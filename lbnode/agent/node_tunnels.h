@@ -7,13 +7,16 @@
 
 #include "lbnode/discovery/members.h"
 
-struct hf_parts;
+struct hf_cluster;
+struct hf_health;
 
 /* Gives tunnels to those of the new members that are nodes. */
-void hf_node_tunnels_give(const struct hf_parts *parts, struct hf_all_members *members);
+void hf_node_tunnels_give(struct hf_all_members *members, struct hf_health *health,
+			  const struct hf_cluster *cluster);
 
 /* Tells the other nodes which members this host is, since it may gossip by another address. Returns
  * whether other members are nodes by now, so that all must be made again. */
-bool hf_node_tunnels_review(const struct hf_parts *parts, const struct hf_all_members *members);
+bool hf_node_tunnels_review(const struct hf_all_members *members, struct hf_health *health,
+			    const struct hf_cluster *cluster, bool is_in_cluster);
 
 #endif

@@ -4,7 +4,6 @@
 
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/own_backend.h"
-#include "lbnode/agent/parts.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pool_notices.h"
 #include "lbnode/lease/lease_client.h"
@@ -20,23 +19,23 @@ static void post_notice(void *health, struct hf_notice notice)
 	hf_health_post(health, notice, hf_now());
 }
 
-static void learn_drains(struct hf_parts *p, const struct hf_board_access *access)
+static void learn_drains(struct hf_notice_turn *n, const struct hf_board_access *access)
 {
-	struct hf_forwarding *f = p->forwarding;
+	struct hf_forwarding *f = n->forwarding;
 	const uint32_t services =
-		p->config->is_for_kubernetes ? 0 : hf_pools_learn_services(f->pools, access);
+		f->plan->config->is_for_kubernetes ? 0 : hf_pools_learn_services(f->pools, access);
 	uint32_t backends;
 
 	if (services)
 		hf_forwarding_apply(f, f->plan, NULL, access->now);
-	backends = hf_pools_learn_backends(f->pools, p->backends, access);
+	backends = hf_pools_learn_backends(f->pools, f->backends, access);
 	if (backends) {
 		hf_forwarding_apply(f, f->plan, NULL, access->now);
-		hf_sync_client_fetch_again(p->sync); /* their records have been ignored */
+		hf_sync_client_fetch_again(n->sync); /* their records have been ignored */
 	}
 	if (!services && !backends)
 		return;
-	hf_lease_client_changed(p->lease);
+	hf_lease_client_changed(n->lease);
 	hf_notice("learned from the cluster that %u services and %u backends still drain", services,
 		  backends);
 }
@@ -51,13 +50,12 @@ static struct hf_board_access access_board(struct hf_health *health)
 					 .context = health };
 }
 
-void hf_notices_learn(struct hf_parts *p)
+void hf_notices_learn(struct hf_notice_turn *n)
 {
 	HF_STEP("learning drains from other nodes");
-	const struct hf_board_access access = access_board(p->health);
-	struct hf_notice_turn *n = p->notice_turn;
+	const struct hf_board_access access = access_board(n->health);
 
-	if (!p->sync->status.ready)
+	if (!n->sync->status.ready)
 		return;
 	if (!n->ready_at.ms)
 		n->ready_at = access.now;
@@ -65,16 +63,16 @@ void hf_notices_learn(struct hf_parts *p)
 	    n->learned == hf_board_digest(access.board))
 		return;
 	n->learned = hf_board_digest(access.board);
-	learn_drains(p, &access);
-	hf_pools_read_udp_slots(p->forwarding->pools, &access);
+	learn_drains(n, &access);
+	hf_pools_read_udp_slots(n->forwarding->pools, &access);
 }
 
-static void end_drains_without_connections(struct hf_parts *p, struct hf_ms now)
+static void end_drains_without_connections(struct hf_notice_turn *n, struct hf_ms now)
 {
-	struct hf_forwarding *f = p->forwarding;
+	struct hf_forwarding *f = n->forwarding;
 	const struct hf_settled *settled = &f->pools->settled;
 	const uint64_t unused =
-		hf_removed_find_unused(settled, p->backends, p->flows->sweeper.last.backend);
+		hf_removed_find_unused(settled, f->backends, n->flows->sweeper.last.backend);
 	char text[HF_ADDRESS_TEXT];
 
 	if (!unused)
@@ -87,25 +85,25 @@ static void end_drains_without_connections(struct hf_parts *p, struct hf_ms now)
 		hf_notice("removed VIP %s has no connections, so its drain ends",
 			  hf_vips_format(vips, text));
 		hf_leaving_end(&f->pools->leaving, vips, now);
-		hf_own_backend_release(p, vips);
+		hf_own_backend_release(n->own_backend, vips);
 	}
 	hf_forwarding_apply(f, f->plan, NULL, now);
-	hf_lease_client_changed(p->lease);
+	hf_lease_client_changed(n->lease);
 }
 
-void hf_notices_share(struct hf_parts *p)
+void hf_notices_share(struct hf_notice_turn *n)
 {
 	HF_STEP("sharing drains and exceptions");
-	const struct hf_board_access access = access_board(p->health);
-	struct hf_pools *pools = p->forwarding->pools;
+	const struct hf_board_access access = access_board(n->health);
+	struct hf_pools *pools = n->forwarding->pools;
 
-	if (!p->notice_turn->ready_at.ms)
+	if (!n->ready_at.ms)
 		return;
 	hf_pools_post_udp_slots(pools, &access);
 	hf_pools_read_udp_slots(pools, &access);
 	/* Any earlier, this node would learn the drain again. */
-	if (access.now.ms - p->notice_turn->ready_at.ms > LEARNING_MS)
-		end_drains_without_connections(p, access.now);
+	if (access.now.ms - n->ready_at.ms > LEARNING_MS)
+		end_drains_without_connections(n, access.now);
 	hf_pools_post_drains(pools, &access);
 	hf_pools_withdraw_drains(pools, &access);
 }

@@ -7,17 +7,22 @@
 
 #include "lib/time.h"
 
-struct hf_parts;
-
-/* All zero at first. */
 struct hf_notice_turn {
+	/* The caller sets these, and zeroes the rest: */
+	struct hf_forwarding *forwarding;
+	const struct hf_flows *flows;
+	struct hf_health *health;
+	struct hf_sync_client *sync;
+	struct hf_lease_client *lease;
+	struct hf_own_backend *own_backend;
+
 	struct hf_ms ready_at; /* syncd, for the first time */
 	uint64_t learned;      /* the digest of the board that was last read */
 };
 
 /* Call it in each turn, before the node can become ready. */
-void hf_notices_learn(struct hf_parts *parts);
+void hf_notices_learn(struct hf_notice_turn *turn);
 /* Call it after each pass of the sweeper. */
-void hf_notices_share(struct hf_parts *parts);
+void hf_notices_share(struct hf_notice_turn *turn);
 
 #endif

@@ -160,23 +160,21 @@ static bool replace_text(char **text, char *next)
 	return differs;
 }
 
-static void keep_options(struct hf_parts *p, char *options)
+static void keep_options(struct hf_own_backend *o, char *options)
 {
-	struct hf_own_backend *o = p->own_backend;
-
 	if (replace_text(&o->kept, options))
-		hf_state_save(p->instance, KEPT, o->kept, strlen(o->kept));
+		hf_state_save(o->instance, KEPT, o->kept, strlen(o->kept));
 }
 
 /* lbhost can't run without a VIP. So the last one stays in `kept` until lbhost is detached. */
-static void keep_remaining_vips(struct hf_parts *p, char *options)
+static void keep_remaining_vips(struct hf_own_backend *o, char *options)
 {
 	if (options && !options[0]) {
-		p->own_backend->has_drained = true;
+		o->has_drained = true;
 		free(options);
 		return;
 	}
-	keep_options(p, options);
+	keep_options(o, options);
 }
 
 static void reap_lbhost(struct hf_own_backend *o)
@@ -239,7 +237,7 @@ static void keep_lbhost(struct hf_parts *p)
 	const bool ends = !o->wanted[0] && (!drains || !p->forwarding->backend_interface);
 
 	if (!is_others && !ends)
-		keep_remaining_vips(p, hf_host_options_keep(o->wanted, drains ? o->kept : "",
+		keep_remaining_vips(o, hf_host_options_keep(o->wanted, drains ? o->kept : "",
 							    may_drain, p->steadying));
 	if (replace_text(&o->command, write_command(p)) || is_others || ends)
 		ask_child_to_end(o);
@@ -250,7 +248,7 @@ static void keep_lbhost(struct hf_parts *p)
 	o->is_detaching = is_others || ends;
 	if (o->is_detaching) {
 		o->child = is_others || !o->kept[0] ? 0 : detach_lbhost(p->instance);
-		keep_options(p, strdup(""));
+		keep_options(o, strdup(""));
 	} else if (o->command) {
 		o->child = spawn_lbhost(o->command);
 	}
@@ -260,10 +258,12 @@ static void keep_lbhost(struct hf_parts *p)
 static void follow_drain(struct hf_parts *p, const struct hf_plan_pool *pool,
 			 const struct hf_usable *u)
 {
+	const struct hf_drainer by = { p->checking, p->config->node.name };
+
 	if (!p->readiness->draining)
-		hf_auto_drain_end(p, pool, u, WITH_NODE);
+		hf_auto_drain_end(&by, pool, u, WITH_NODE);
 	else if (!p->own_backend->was_draining)
-		hf_auto_drain_begin(p, pool, u, WITH_NODE,
+		hf_auto_drain_begin(&by, pool, u, WITH_NODE,
 				    p->readiness->drain.is_leaving ? HF_LEAVING_LIFE : 0);
 }
 
@@ -322,7 +322,7 @@ void hf_own_backend_turn(struct hf_parts *p)
 		o->has_drained = false;
 	}
 	if (p->forwarding->backend_interface && hf_node_link_keep() == 0)
-		hf_interfaces_add_node_link(p);
+		hf_interfaces_add_node_link(p->interfaces);
 	if (!o->wanted)
 		return;
 	keep_lbhost(p);
@@ -338,12 +338,10 @@ static bool differs_from(void *released, const struct hf_prefix *vips)
 	return !hf_prefix_equal(released, vips);
 }
 
-void hf_own_backend_release(struct hf_parts *p, const struct hf_prefix *vips)
+void hf_own_backend_release(struct hf_own_backend *o, const struct hf_prefix *vips)
 {
-	struct hf_own_backend *o = p->own_backend;
-
 	if (o->kept && o->kept[0])
-		keep_remaining_vips(p,
+		keep_remaining_vips(o,
 				    hf_host_options_keep("", o->kept, differs_from, (void *)vips));
 }
 

@@ -16,8 +16,9 @@
 
 struct hf_parts;
 
-/* All zero at first. Texts are NULL or allocated. */
+/* All but `instance` is zero at first. Texts are NULL or allocated. */
 struct hf_own_backend {
+	const char *instance;
 	struct hf_listed_vips listed;
 	char *wanted;		      /* options for its VIPs (plan/host_options.h), */
 	char *kept;		      /* and with those that drain; "": lbhost is not attached */
@@ -36,7 +37,7 @@ struct hf_own_backend {
 /* To be called every second or so, and when the node's drain begins or ends. */
 void hf_own_backend_turn(struct hf_parts *parts);
 /* Call it when VIPs have drained. The next turn removes them from this host. */
-void hf_own_backend_release(struct hf_parts *parts, const struct hf_prefix *vips);
+void hf_own_backend_release(struct hf_own_backend *own, const struct hf_prefix *vips);
 /* Ends lbhost, whose programs stay attached. */
 void hf_own_backend_stop(struct hf_parts *parts);
 

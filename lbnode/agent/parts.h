@@ -7,6 +7,8 @@
  * The functions in that table get all parts. open() and close() are called before and after the
  * event loop, start() and stop() within it. open() and start() return 0 or a negative errno,
  * logged. close() and stop() also work if the part has failed to start.
+ *
+ * A new part should not include this file, but take only what it needs, as passive.h does.
  */
 #ifndef HF_LBNODE_PARTS_H
 #define HF_LBNODE_PARTS_H
@@ -58,5 +60,35 @@ struct hf_parts {
 	struct hf_probe_tunnel *tunnel; /* NULL: no check goes through one */
 	struct hf_metrics_server *metrics;
 };
+
+/* The table's functions for parts that do not know this struct. Each gives its part what it needs.
+ */
+int hf_parts_begin_grace(struct hf_parts *parts);
+void hf_parts_end_grace(struct hf_parts *parts);
+int hf_parts_earn_grace(struct hf_parts *parts);
+
+int hf_parts_open_interfaces(struct hf_parts *parts);
+int hf_parts_attach_interfaces(struct hf_parts *parts);
+void hf_parts_close_interfaces(struct hf_parts *parts);
+
+int hf_parts_open_steadying(struct hf_parts *parts);
+int hf_parts_start_steadying(struct hf_parts *parts);
+void hf_parts_stop_steadying(struct hf_parts *parts);
+void hf_parts_close_steadying(struct hf_parts *parts);
+
+int hf_parts_open_uplink_probes(struct hf_parts *parts);
+int hf_parts_start_uplink_probes(struct hf_parts *parts);
+void hf_parts_stop_uplink_probes(struct hf_parts *parts);
+void hf_parts_close_uplink_probes(struct hf_parts *parts);
+
+int hf_parts_open_passive(struct hf_parts *parts);
+int hf_parts_start_passive(struct hf_parts *parts);
+void hf_parts_stop_passive(struct hf_parts *parts);
+void hf_parts_close_passive(struct hf_parts *parts);
+
+int hf_parts_open_notice_turn(struct hf_parts *parts);
+
+int hf_parts_start_catch_up(struct hf_parts *parts);
+void hf_parts_stop_catch_up(struct hf_parts *parts);
 
 #endif

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/agent/passive.h"
 
+#include <errno.h>
 #include <netinet/in.h>
 #include <stdlib.h>
 
-#include "lbnode/agent/flows.h"
-#include "lbnode/agent/parts.h"
 #include "lbnode/agent/path_probes.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/reports.h"
@@ -28,6 +27,7 @@
 #define LOGGED_MAX 65536
 
 struct hf_passive {
+	struct hf_passive_needs needs;
 	struct hf_reports *reports;
 	struct hf_ms asked;
 	bool has_judged;
@@ -44,9 +44,9 @@ struct hf_passive {
 	uint16_t peer[HF_PEERS_MAX + 1]; /* one of them may be the member itself */
 };
 
-static uint16_t id_of_member(const struct hf_parts *p, const struct hf_usable *u)
+static uint16_t id_of_member(const struct hf_passive *s, const struct hf_usable *u)
 {
-	return hf_backends_id(p->backends, u->member.identity);
+	return hf_backends_id(s->needs.forwarding->backends, u->member.identity);
 }
 
 static uint64_t key_of_member(const struct hf_plan_pool *pool, const struct hf_usable *u)
@@ -68,14 +68,12 @@ static bool has_penalty(const struct hf_passive *s, const struct hf_usable *u)
 /* The order in which backends are taken for peers. */
 enum peer_rank { UNTROUBLED, TROUBLED, PENALISED, PEER_RANKS };
 
-static void add_peers(const struct hf_parts *p, enum peer_rank rank)
+static void add_peers(struct hf_passive *s, enum peer_rank rank)
 {
-	struct hf_passive *s = p->passive;
-
 	for (uint32_t i = 0; i < s->pool->backend_count && s->peer_count <= HF_PEERS_MAX; i++) {
 		const struct hf_usable *u = &s->pool->backends[i];
-		const uint16_t id = id_of_member(p, u);
-		const struct hf_backend_host *host = hf_settling_host(p->settling, id);
+		const uint16_t id = id_of_member(s, u);
+		const struct hf_backend_host *host = hf_settling_host(s->needs.settling, id);
 
 		if (u->weight && !u->is_on_trial && host->port && host->report_port &&
 		    rank == (has_penalty(s, u)	 ? PENALISED
@@ -85,10 +83,9 @@ static void add_peers(const struct hf_parts *p, enum peer_rank rank)
 	}
 }
 
-void hf_passive_enter(const struct hf_parts *p, const struct hf_plan_pool *pool)
+void hf_passive_enter(struct hf_passive *s, const struct hf_plan_pool *pool)
 {
-	const struct hf_config *config = hf_planner_plan(p->planner)->config;
-	struct hf_passive *s = p->passive;
+	const struct hf_config *config = hf_planner_plan(s->needs.planner)->config;
 
 	s->pool = pool;
 	s->heard = (struct hf_heard_of){ .unwatched = 0 };
@@ -98,33 +95,32 @@ void hf_passive_enter(const struct hf_parts *p, const struct hf_plan_pool *pool)
 			s->service[s->service_count++] = &config->services[i];
 	for (uint32_t i = 0; i < pool->backend_count; i++) {
 		const struct hf_heard_of *one =
-			&p->flows->answers.heard[id_of_member(p, &pool->backends[i])];
+			&s->needs.answers->heard[id_of_member(s, &pool->backends[i])];
 
 		s->heard.last = hf_connections_add(&s->heard.last, &one->last);
 		s->heard.lately = hf_connections_add(&s->heard.lately, &one->lately);
 	}
 	for (enum peer_rank rank = 0; rank < PEER_RANKS; rank++)
-		add_peers(p, rank);
+		add_peers(s, rank);
 }
 
-struct hf_evidence hf_passive_evidence(const struct hf_parts *p, const struct hf_usable *u)
+struct hf_evidence hf_passive_evidence(const struct hf_passive *s, const struct hf_usable *u)
 {
-	const struct hf_passive *s = p->passive;
-	const uint16_t id = id_of_member(p, u);
-	const struct hf_backend_host *host = hf_settling_host(p->settling, id);
-	const struct hf_heard_of *heard = &p->flows->answers.heard[id];
-	const struct hf_stamp stamp = hf_health_stamp(p->health, hf_now());
+	const uint16_t id = id_of_member(s, u);
+	const struct hf_backend_host *host = hf_settling_host(s->needs.settling, id);
+	const struct hf_heard_of *heard = &s->needs.answers->heard[id];
+	const struct hf_stamp stamp = hf_health_stamp(s->needs.health, hf_now());
 	struct hf_evidence e = {
 		.services = s->service,
 		.service_count = s->service_count,
 		.seconds = hf_stamp_age(u->verdict.since, stamp).tenths / HF_STAMPS_SECOND,
 		.is_direct = u->member.encapsulation == HF_CONFIG_DIRECT,
 		.node = host->is_own ? HF_PRESENCE_ALIVE
-				     : hf_presences_at(p->presences, &u->member.address),
+				     : hf_presences_at(s->needs.presences, &u->member.address),
 		.had_lbhost = host->report_port && u->member.encapsulation != HF_CONFIG_DIRECT,
 		.had_lists = host->has_listed,
 		.returns = host->returns,
-		.is_heard = hf_path_probes_heard(p->path_probes, id),
+		.is_heard = hf_path_probes_heard(s->needs.path_probes, id),
 		.is_mute = hf_answers_are_missing(heard, &s->heard),
 		.begun = heard->lately.begun,
 		.answered = heard->lately.answered,
@@ -139,47 +135,47 @@ struct hf_evidence hf_passive_evidence(const struct hf_parts *p, const struct hf
 	return e;
 }
 
-static struct hf_suspect describe_suspect(const struct hf_parts *p, const struct hf_usable *u)
+static struct hf_suspect describe_suspect(const struct hf_passive *s, const struct hf_usable *u)
 {
-	const struct hf_plan_pool *pool = p->passive->pool;
+	const struct hf_plan_pool *pool = s->pool;
 
 	return (struct hf_suspect){
 		.pool = pool->config,
 		.members = pool->backends,
 		.member = u,
 		.member_count = pool->backend_count,
-		.evidence = hf_passive_evidence(p, u),
-		.released = hf_override_last_ended(hf_health_board(p->health), pool->config->name,
-						   u->member.name),
+		.evidence = hf_passive_evidence(s, u),
+		.released = hf_override_last_ended(hf_health_board(s->needs.health),
+						   pool->config->name, u->member.name),
 	};
 }
 
-struct hf_penalty_summary hf_passive_penalties(const struct hf_parts *p,
+struct hf_penalty_summary hf_passive_penalties(struct hf_passive *s,
 					       const struct hf_plan_pool *pool,
 					       const struct hf_usable *u)
 {
 	const struct hf_penalty *first;
 	struct hf_suspect suspect;
 
-	if (!hf_penalties_of(&p->passive->penalties, key_of_member(pool, u), &first))
+	if (!hf_penalties_of(&s->penalties, key_of_member(pool, u), &first))
 		return (struct hf_penalty_summary){ .weight = u->weight };
-	hf_passive_enter(p, pool);
-	suspect = describe_suspect(p, u);
-	return hf_penalties_sum_up(&p->passive->penalties, &suspect);
+	hf_passive_enter(s, pool);
+	suspect = describe_suspect(s, u);
+	return hf_penalties_sum_up(&s->penalties, &suspect);
 }
 
 /* Whether there is a reason to look at the member at all. */
-static bool is_suspect(const struct hf_parts *p, const struct hf_plan_pool *pool,
+static bool is_suspect(const struct hf_passive *s, const struct hf_plan_pool *pool,
 		       const struct hf_usable *u)
 {
-	const uint16_t id = id_of_member(p, u);
-	const struct hf_backend_host *host = hf_settling_host(p->settling, id);
-	const struct hf_connections *last = &p->flows->answers.heard[id].last;
-	const struct hf_health_target *t = hf_health_find(p->health, key_of_member(pool, u));
+	const uint16_t id = id_of_member(s, u);
+	const struct hf_backend_host *host = hf_settling_host(s->needs.settling, id);
+	const struct hf_connections *last = &s->needs.answers->heard[id].last;
+	const struct hf_health_target *t = hf_health_find(s->needs.health, key_of_member(pool, u));
 	const struct hf_penalty *first;
 
 	if (u->state == HF_USABLE_DOWN || (t && t->mine && t->check.failed) ||
-	    hf_penalties_of(&p->passive->penalties, key_of_member(pool, u), &first))
+	    hf_penalties_of(&s->penalties, key_of_member(pool, u), &first))
 		return true;
 	return u->weight && pool->config->passive != HF_CONFIG_PASSIVE_OFF &&
 	       (host->is_troubled || (last->begun && !last->answered));
@@ -192,15 +188,14 @@ static void want_of_peers(const struct hf_passive *s, const struct hf_report_key
 }
 
 /* Asks for the services that matter most first, since a request has room for a few only. */
-static void ask_about_member(const struct hf_parts *p, const struct hf_usable *u)
+static void ask_about_member(struct hf_passive *s, const struct hf_usable *u)
 {
-	const struct hf_passive *s = p->passive;
-	const struct hf_evidence e = hf_passive_evidence(p, u);
+	const struct hf_evidence e = hf_passive_evidence(s, u);
 	const struct hf_penalty *penalty;
 	const uint32_t penalties =
 		hf_penalties_of(&s->penalties, key_of_member(s->pool, u), &penalty);
 	const bool is_compared = u->state != HF_USABLE_DOWN;
-	const uint16_t id = id_of_member(p, u);
+	const uint16_t id = id_of_member(s, u);
 	struct hf_report_key key;
 
 	if (!e.had_lbhost)
@@ -260,12 +255,12 @@ static void log_penalty(const struct hf_suspect *s, const struct hf_penalty *pen
 }
 
 /* Logs failures that have not led to a penalty. */
-static void log_failure(const struct hf_parts *p, const struct hf_usable *u,
+static void log_failure(struct hf_passive *s, const struct hf_usable *u,
 			const struct hf_evidence *evidence)
 {
-	const struct hf_config_pool *pool = p->passive->pool->config;
+	const struct hf_config_pool *pool = s->pool->config;
 	const struct hf_finding finding = hf_finding_make(evidence);
-	struct hf_ms *logged = &p->passive->logged[key_of_member(p->passive->pool, u) % LOGGED_MAX];
+	struct hf_ms *logged = &s->logged[key_of_member(s->pool, u) % LOGGED_MAX];
 	struct hf_cause cause;
 
 	if (finding.harm < HF_HARM_CERTAIN || (logged->ms && hf_now().ms - logged->ms < LOG_MS))
@@ -282,107 +277,106 @@ static void add_penalty_entry(struct hf_passive *s, uint64_t key, const struct h
 		s->entry[s->entry_count++] = (struct hf_penalty_entry){ key, penalty->share };
 }
 
-static void add_penalty_entries(const struct hf_parts *p, const struct hf_penalty *penalty,
+static void add_penalty_entries(struct hf_passive *s, const struct hf_penalty *penalty,
 				uint16_t backend)
 {
 	static const uint8_t protocols[] = { IPPROTO_TCP, IPPROTO_UDP, HF_OTHER_PROTOCOLS };
 	const struct hf_report_key *key = &penalty->finding.key;
-	const struct hf_pools *pools = p->forwarding->pools;
-	const uint16_t pool = hf_pools_find(pools, p->passive->pool->config);
+	const struct hf_pools *pools = s->needs.forwarding->pools;
+	const uint16_t pool = hf_pools_find(pools, s->pool->config);
 	const struct hf_service *service;
 
 	if (penalty->is_wide) {
 		for (size_t i = 0; i < (penalty->finding.lacks_tunnel ? sizeof(protocols) : 1); i++)
-			add_penalty_entry(p->passive,
-					  hf_pool_penalty_key(pool, protocols[i], backend),
+			add_penalty_entry(s, hf_pool_penalty_key(pool, protocols[i], backend),
 					  penalty);
 		return;
 	}
 	service = hf_service_anyhow(pools->services, key->vip.word, key->vip.family,
 				    htons(key->port), IPPROTO_TCP);
 	if (service && service->pool == pool)
-		add_penalty_entry(p->passive,
-				  hf_port_penalty_key(service->id, htons(key->port), backend),
+		add_penalty_entry(s, hf_port_penalty_key(service->id, htons(key->port), backend),
 				  penalty);
 }
 
-static void judge_member(const struct hf_parts *p, const struct hf_usable *u)
+static void judge_member(struct hf_passive *s, const struct hf_usable *u)
 {
-	struct hf_passive *s = p->passive;
-	const struct hf_suspect suspect = describe_suspect(p, u);
+	const struct hf_suspect suspect = describe_suspect(s, u);
 	const struct hf_penalty *penalty;
 
 	if (s->pool->config->passive == HF_CONFIG_PASSIVE_OFF)
 		return;
-	hf_penalties_judge(&s->penalties, &suspect, hf_health_stamp(p->health, hf_now()));
+	hf_penalties_judge(&s->penalties, &suspect, hf_health_stamp(s->needs.health, hf_now()));
 	for (uint32_t n = hf_penalties_of(&s->penalties, key_of_member(s->pool, u), &penalty); n;
 	     n--)
-		add_penalty_entries(p, penalty++, id_of_member(p, u));
+		add_penalty_entries(s, penalty++, id_of_member(s, u));
 	if (u->weight && u->state != HF_USABLE_DOWN && !has_penalty(s, u))
-		log_failure(p, u, &suspect.evidence);
+		log_failure(s, u, &suspect.evidence);
 }
 
-static void visit_suspects(const struct hf_parts *p,
-			   void (*visit)(const struct hf_parts *p, const struct hf_usable *u))
+static void visit_suspects(struct hf_passive *s,
+			   void (*visit)(struct hf_passive *s, const struct hf_usable *u))
 {
-	const struct hf_plan *plan = hf_planner_plan(p->planner);
+	const struct hf_plan *plan = hf_planner_plan(s->needs.planner);
 
 	for (uint32_t n = 0; n < plan->config->pool_count; n++) {
 		const struct hf_plan_pool *pool = &plan->pools[n];
 		bool is_entered = false;
 
 		for (uint32_t i = 0; i < pool->backend_count; i++) {
-			if (!is_suspect(p, pool, &pool->backends[i]))
+			if (!is_suspect(s, pool, &pool->backends[i]))
 				continue;
 			if (!is_entered)
-				hf_passive_enter(p, pool);
+				hf_passive_enter(s, pool);
 			is_entered = true;
-			visit(p, &pool->backends[i]);
+			visit(s, &pool->backends[i]);
 		}
 	}
 }
 
-void hf_passive_turn(struct hf_parts *p)
+void hf_passive_turn(struct hf_passive *s)
 {
-	struct hf_passive *s = p->passive;
 	const int64_t passed = hf_now().ms - s->asked.ms;
 
 	if (!s->has_judged && passed >= JUDGE_MS) {
 		s->has_judged = true;
 		s->entry_count = 0;
-		visit_suspects(p, judge_member);
+		visit_suspects(s, judge_member);
 		hf_penalties_end_round(&s->penalties);
-		hf_penalty_map_write(p->dataplane->bpf, s->entry, s->entry_count);
+		hf_penalty_map_write(s->needs.forwarding->dataplane->bpf, s->entry, s->entry_count);
 	} else if (passed >= ROUND_MS) {
 		s->has_judged = false;
 		s->asked = hf_now();
-		visit_suspects(p, ask_about_member);
+		visit_suspects(s, ask_about_member);
 	}
 	hf_reports_turn(s->reports);
 }
 
-int hf_passive_open(struct hf_parts *p)
+struct hf_passive *hf_passive_new(const struct hf_passive_needs *needs)
 {
-	p->passive = calloc(1, sizeof(*p->passive));
-	return p->passive ? 0 : -ENOMEM;
+	struct hf_passive *s = calloc(1, sizeof(*s));
+
+	if (!s)
+		return NULL;
+	s->needs = *needs;
+	s->penalties.changed = log_penalty;
+	return s;
 }
 
-int hf_passive_start(struct hf_parts *p)
+int hf_passive_start(struct hf_passive *s)
 {
-	p->passive->penalties.changed = log_penalty;
-	p->passive->reports = hf_reports_new(p->settling);
-	return p->passive->reports ? 0 : -ENOMEM;
+	s->reports = hf_reports_new(s->needs.settling);
+	return s->reports ? 0 : -ENOMEM;
 }
 
-void hf_passive_stop(struct hf_parts *p)
+void hf_passive_stop(struct hf_passive *s)
 {
-	hf_reports_stop(p->passive->reports);
+	hf_reports_stop(s->reports);
 }
 
-void hf_passive_close(struct hf_parts *p)
+void hf_passive_delete(struct hf_passive *s)
 {
-	if (p->passive)
-		hf_reports_delete(p->passive->reports);
-	free(p->passive);
-	p->passive = NULL;
+	if (s)
+		hf_reports_delete(s->reports);
+	free(s);
 }

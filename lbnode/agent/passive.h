@@ -9,26 +9,38 @@
 
 #include "lbnode/health/penalty.h"
 
-struct hf_parts;
+struct hf_passive;
 struct hf_plan_pool;
 struct hf_usable;
 
-int hf_passive_open(struct hf_parts *parts);
-int hf_passive_start(struct hf_parts *parts);
-void hf_passive_stop(struct hf_parts *parts);
-void hf_passive_close(struct hf_parts *parts);
+struct hf_passive_needs {
+	const struct hf_planner *planner;
+	struct hf_forwarding *forwarding;
+	/* The sources of evidence: */
+	struct hf_health *health;
+	struct hf_settling *settling;
+	const struct hf_answers *answers;
+	const struct hf_presences *presences;
+	const struct hf_path_probes *path_probes;
+};
+
+/* NULL: out of memory. */
+struct hf_passive *hf_passive_new(const struct hf_passive_needs *needs);
+int hf_passive_start(struct hf_passive *passive);
+void hf_passive_stop(struct hf_passive *passive);
+void hf_passive_delete(struct hf_passive *passive);
 
 /* Does what is due. To be called 20 times a second. */
-void hf_passive_turn(struct hf_parts *parts);
+void hf_passive_turn(struct hf_passive *passive);
 
 /* Prepares hf_passive_evidence() for the members of a pool. Both results are valid until the next
  * call of this function, or until the event loop continues. */
-void hf_passive_enter(const struct hf_parts *parts, const struct hf_plan_pool *pool);
-struct hf_evidence hf_passive_evidence(const struct hf_parts *parts,
+void hf_passive_enter(struct hf_passive *passive, const struct hf_plan_pool *pool);
+struct hf_evidence hf_passive_evidence(const struct hf_passive *passive,
 				       const struct hf_usable *member);
 
 /* The member's penalties. It needs no hf_passive_enter(), but may call it for this pool. */
-struct hf_penalty_summary hf_passive_penalties(const struct hf_parts *parts,
+struct hf_penalty_summary hf_passive_penalties(struct hf_passive *passive,
 					       const struct hf_plan_pool *pool,
 					       const struct hf_usable *member);
 

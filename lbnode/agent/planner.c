@@ -180,7 +180,7 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 	struct hf_plan *plan;
 	int err;
 
-	hf_node_tunnels_give(planner->parts, members);
+	hf_node_tunnels_give(members, planner->parts->health, &planner->parts->forwarding->cluster);
 	err = hf_checking_configure(planner->parts->checking, members);
 	if (err)
 		return err;
@@ -292,7 +292,10 @@ static void on_members_changed(void *context)
 
 void hf_planner_follow_nodes(struct hf_planner *planner)
 {
-	if (hf_node_tunnels_review(planner->parts, planner->members))
+	const struct hf_parts *p = planner->parts;
+
+	if (hf_node_tunnels_review(planner->members, p->health, &p->forwarding->cluster,
+				   p->sync->status.ready))
 		on_members_changed(planner);
 }
 

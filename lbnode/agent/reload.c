@@ -17,8 +17,10 @@
 #include "lbnode/agent/steadying.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/keep/history.h"
+#include "lbnode/keep/notices_file.h"
 #include "lbnode/plan/plan.h"
 #include "lbnode/plan/tables.h"
+#include "lbnode/sync/sync_client.h"
 #include "lib/config/budget.h"
 #include "lib/config/digest.h"
 #include "lib/daemon/fixed_keys.h"
@@ -271,6 +273,18 @@ static uint64_t look_at_files(const struct hf_config *config)
 	return seen;
 }
 
+/* Returns whether they have changed. The next agent reads them from the saved notices. */
+static bool update_node_addresses(struct hf_reload *r)
+{
+	const struct hf_parts *p = r->parts;
+
+	if (!hf_node_addresses_update(&r->nodes, p->health, &p->forwarding->cluster,
+				      p->sync->status.ready))
+		return false;
+	hf_notices_save(p->instance, hf_health_board(p->health));
+	return true;
+}
+
 /* `next` NULL: for the configuration in force. */
 static void learn_files(struct hf_reload *r, const struct hf_config *next)
 {
@@ -281,7 +295,7 @@ static void learn_files(struct hf_reload *r, const struct hf_config *next)
 	r->held_digest = hf_pools_tables_digest(r->parts->forwarding->pools);
 	/* Without service files, watch_bounds() has not collected the nodes' addresses. */
 	if (next && next->service_file_count && !r->parts->config->service_file_count)
-		hf_node_addresses_update(&r->nodes, r->parts);
+		update_node_addresses(r);
 	r->seen = look_at_files(next ? next : r->parts->config);
 	uv_queue_work(r->parts->loop, &r->work, read_service_files, on_service_files_read);
 }
@@ -349,10 +363,10 @@ static void watch_bounds(struct hf_reload *r)
 	if (!config->service_file_count || r->is_learning || hf_now().ms - r->watched.ms < WATCH_MS)
 		return;
 	r->watched = hf_now();
-	if (hf_node_addresses_update(&r->nodes, p) &&
+	if (update_node_addresses(r) &&
 	    (config->learned.fault_count || hf_node_addresses_are_taken(&r->nodes, config)))
 		r->seen = 0;
-	hf_node_addresses_end_drains(&r->nodes, p);
+	hf_node_addresses_end_drains(&r->nodes, p->forwarding->pools, p->own_backend);
 	if (config->learned.waits_for_drains &&
 	    hf_pools_tables_digest(p->forwarding->pools) != r->held_digest)
 		r->seen = 0;

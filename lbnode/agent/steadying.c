@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include "lbnode/agent/interfaces.h"
-#include "lbnode/agent/parts.h"
 #include "lbnode/agent/readiness.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/lease/lease_client.h"
@@ -19,17 +18,22 @@
 #include "lib/step.h"
 #include "lib/subnet.h"
 
+static const struct hf_config *config_of(const struct hf_steadying *s)
+{
+	return *s->needs.config;
+}
+
 /* Whether this agent answers requests for the hop, which then is not an address of the host. */
 static bool is_answered_by_agent(const struct hf_steadying *s, const struct hf_hop *hop)
 {
-	return hop->is_vip && s->parts->config->is_for_kubernetes;
+	return hop->is_vip && config_of(s)->is_for_kubernetes;
 }
 
 static const uint8_t *resolve_hop(void *context, uint32_t ifindex, const struct hf_address *address)
 {
 	struct hf_steadying *s = context;
 	const struct hf_hop *hop = hf_steady_find(&s->steady, address);
-	const struct hf_link *link = hf_network_link(&s->parts->forwarding->network, ifindex);
+	const struct hf_link *link = hf_network_link(&s->needs.forwarding->network, ifindex);
 
 	return link && hop && hop->is_held && hop->ifindex == ifindex &&
 			       is_answered_by_agent(s, hop)
@@ -43,7 +47,7 @@ static int hold_address(void *context, const struct hf_hop *hop, struct hf_ms li
 
 	if (is_answered_by_agent(s, hop))
 		return hf_segment_subscribe(&s->segment, hop->ifindex, &hop->address, life.ms);
-	return hf_netlink_hold(s->parts->netlink, hop->ifindex, &hop->address,
+	return hf_netlink_hold(s->needs.forwarding->netlink, hop->ifindex, &hop->address,
 			       (uint32_t)((life.ms + 999) / 1000));
 }
 
@@ -64,7 +68,7 @@ static bool goes_to_holder(const struct hf_hop *hop)
 static void say_on_segment(void *context, enum hf_neighbour_kind kind, const struct hf_hop *hop)
 {
 	const struct hf_steadying *s = context;
-	const struct hf_link *link = hf_network_link(&s->parts->forwarding->network, hop->ifindex);
+	const struct hf_link *link = hf_network_link(&s->needs.forwarding->network, hop->ifindex);
 	const bool is_for_holder = goes_to_holder(hop);
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
 	size_t length;
@@ -125,7 +129,7 @@ bool hf_steadying_has_given_up(struct hf_steadying *s, const struct hf_address *
  */
 static void judge_claimant(const struct hf_steadying *s, struct hf_hop *hop, const uint8_t mac[6])
 {
-	const enum hf_claimant kind = hf_peers_identify(s->parts->forwarding, hop->ifindex, mac);
+	const enum hf_claimant kind = hf_peers_identify(s->needs.forwarding, hop->ifindex, mac);
 
 	if (hop->rival_kind != HF_CLAIMANT_IS_NODE ||
 	    memcmp(hop->rival, mac, sizeof(hop->rival)) != 0)
@@ -136,14 +140,14 @@ static void judge_claimant(const struct hf_steadying *s, struct hf_hop *hop, con
 static enum hf_presence find_presence_at(const struct hf_steadying *s, uint32_t ifindex,
 					 const uint8_t mac[6])
 {
-	const struct hf_network *network = &s->parts->forwarding->network;
+	const struct hf_network *network = &s->needs.forwarding->network;
 	enum hf_presence presence = HF_PRESENCE_UNKNOWN;
 
 	for (uint32_t i = 0; i < network->neighbour_count && presence == HF_PRESENCE_UNKNOWN; i++) {
 		const struct hf_neighbour *n = &network->neighbours[i];
 
 		if (n->ifindex == ifindex && memcmp(n->mac, mac, sizeof(n->mac)) == 0)
-			presence = hf_presences_at(s->parts->presences, &n->address);
+			presence = hf_presences_at(s->needs.presences, &n->address);
 	}
 	return presence;
 }
@@ -174,7 +178,7 @@ static void hear_neighbour(void *context, enum hf_neighbour_kind kind, bool is_u
 	else
 		hf_steady_hear(&s->steady, kind, ifindex, address, mac, hf_now());
 	if (kind == HF_NEIGHBOUR_CLAIM)
-		hf_direct_hear(s->parts, address, mac);
+		hf_direct_hear(&s->direct, s->needs.forwarding, address, mac);
 }
 
 /* Returns the interface's index, or 0 if it can't have the hop. A VIP is held only where the data
@@ -182,7 +186,7 @@ static void hear_neighbour(void *context, enum hf_neighbour_kind kind, bool is_u
 static uint32_t try_interface(const struct hf_steadying *s, const struct hf_hop *hop,
 			      const char *name)
 {
-	const struct hf_forwarding *forwarding = s->parts->forwarding;
+	const struct hf_forwarding *forwarding = s->needs.forwarding;
 	const struct hf_link *link = hf_network_link(&forwarding->network, if_nametoindex(name));
 
 	return link && link->up && (!hop->is_vip || hf_forwarding_accepts(forwarding, link->mac))
@@ -202,8 +206,7 @@ static bool lacks_all_interfaces(const struct hf_config_vip_range *range)
 static uint32_t find_segment_of_vip(const struct hf_steadying *s, const struct ifaddrs *all,
 				    const struct hf_hop *hop)
 {
-	const struct hf_config_vip_range *range =
-		hf_config_range_of(s->parts->config, &hop->address);
+	const struct hf_config_vip_range *range = hf_config_range_of(config_of(s), &hop->address);
 	const struct hf_prefix prefix = hf_prefix_of_host(&hop->address);
 	char interface[IF_NAMESIZE];
 	struct hf_address own;
@@ -212,9 +215,9 @@ static uint32_t find_segment_of_vip(const struct hf_steadying *s, const struct i
 
 	if (!range->by_arp)
 		return 0;
-	if (err == -ENOENT && !range->interface_count && s->parts->config->is_for_kubernetes &&
-	    hf_config_has_only_arp(s->parts->config))
-		return try_interface(s, hop, s->parts->interfaces->names[0]);
+	if (err == -ENOENT && !range->interface_count && config_of(s)->is_for_kubernetes &&
+	    hf_config_has_only_arp(config_of(s)))
+		return try_interface(s, hop, s->needs.interfaces->names[0]);
 	if (!range->interface_count || err == -EADDRINUSE)
 		return err ? 0 : try_interface(s, hop, interface);
 	for (uint32_t i = 0; i < range->interface_count && !err; i++)
@@ -222,8 +225,8 @@ static uint32_t find_segment_of_vip(const struct hf_steadying *s, const struct i
 			return try_interface(s, hop, interface);
 	for (uint32_t i = 0; i < range->interface_count && !found; i++)
 		found = try_interface(s, hop, range->interfaces[i]);
-	if (!found && !s->parts->config->is_for_kubernetes && lacks_all_interfaces(range))
-		return try_interface(s, hop, s->parts->interfaces->names[0]);
+	if (!found && !config_of(s)->is_for_kubernetes && lacks_all_interfaces(range))
+		return try_interface(s, hop, s->needs.interfaces->names[0]);
 	return found;
 }
 
@@ -232,7 +235,7 @@ static uint32_t find_segment_of_vip(const struct hf_steadying *s, const struct i
 static uint32_t find_segment(struct hf_steadying *s, const struct ifaddrs *all,
 			     const struct hf_hop *hop)
 {
-	const struct hf_config_steady *config = &s->parts->config->bgp.steady;
+	const struct hf_config_steady *config = &config_of(s)->bgp.steady;
 	const struct hf_prefix *prefix =
 		config->prefix_ipv4.address.family ? &config->prefix_ipv4 : &config->prefix_ipv6;
 	char interface[IF_NAMESIZE], text[HF_ADDRESS_TEXT];
@@ -294,7 +297,7 @@ static void place_hops(struct hf_steadying *s, bool is_gone)
 
 		hf_steady_place(&s->steady, hop, find_segment(s, all, hop), hf_now());
 		hop->own = find_own_address(all, hop);
-		link = hf_network_link(&s->parts->forwarding->network, hop->ifindex);
+		link = hf_network_link(&s->needs.forwarding->network, hop->ifindex);
 		if (link)
 			hf_steady_set_mac(hop, link->mac, hf_now());
 		while (entry && if_nametoindex(entry->ifa_name) != hop->ifindex)
@@ -339,13 +342,13 @@ static void announce_own_addresses(struct hf_steadying *s)
 
 static void silence_other_cards(struct hf_steadying *s)
 {
-	const struct hf_interfaces *own = s->parts->interfaces;
+	const struct hf_interfaces *own = s->needs.interfaces;
 	const uint32_t before = s->other_cards;
 
-	if (s->knows_cards || !s->steady.count || !s->parts->config->node.sets_up)
+	if (s->knows_cards || !s->steady.count || !config_of(s)->node.sets_up)
 		return;
 	s->knows_cards = true;
-	s->other_cards = hf_other_cards_silence(s->parts->instance, (const char *const *)own->names,
+	s->other_cards = hf_other_cards_silence(s->needs.instance, (const char *const *)own->names,
 						own->own_count);
 	if (s->other_cards > before)
 		announce_own_addresses(s);
@@ -366,40 +369,39 @@ void hf_steadying_restore(struct hf_steadying *s)
 
 bool hf_steadying_is_over(const struct hf_steadying *s)
 {
-	const struct hf_parts *p = s->parts;
-	const bool has_next_hops = p->config->bgp.steady.next_hops;
+	const bool has_next_hops = config_of(s)->bgp.steady.next_hops;
 
-	return ((has_next_hops || p->config->by_arp) &&
-		(p->readiness->draining || s->is_cut_off)) ||
-	       (has_next_hops && p->lease->heard && p->lease->withdrawn);
+	return ((has_next_hops || config_of(s)->by_arp) &&
+		(s->needs.readiness->draining || s->is_cut_off)) ||
+	       (has_next_hops && s->needs.lease->heard && s->needs.lease->withdrawn);
 }
 
 /* A node that can't announce, but could serve, keeps the next hops that it holds, since other nodes
  * announce the same ones. So a restart of lbnode, syncd, lbbgp or BIRD moves nothing. */
 void hf_steadying_share(struct hf_steadying *s)
 {
-	const struct hf_speakers *speakers = &s->parts->lease->speakers, unknown = { 0 };
+	const struct hf_speakers *speakers = &s->needs.lease->speakers, unknown = { 0 };
 	const bool is_over = hf_steadying_is_over(s);
 
 	if (!s->steady.count)
 		return;
 	if (!hf_speakers_self(speakers) && !is_over)
 		speakers = &unknown;
-	hf_steady_share(&s->steady, speakers,
-			!is_over && !hf_readiness_why_not(s->parts->readiness), hf_now());
+	hf_steady_share(&s->steady, speakers, !is_over && !hf_readiness_why_not(s->needs.readiness),
+			hf_now());
 	turn(s);
 }
 
 void hf_steadying_configure(struct hf_steadying *s)
 {
-	const struct hf_config *config = s->parts->config;
+	const struct hf_config *config = config_of(s);
 
 	if (!config->by_arp)
 		s->vip_count = 0;
 	hf_steady_configure(&s->steady, &config->bgp.steady, s->vips, s->vip_count,
 			    HF_MS(config->bgp.lease_time_ms), hf_now());
 	if (s->steady.count)
-		hf_segment_listen(&s->segment, s->parts->loop);
+		hf_segment_listen(&s->segment, s->needs.loop);
 	place_hops(s, false);
 	silence_other_cards(s);
 	hf_steadying_share(s);
@@ -410,7 +412,7 @@ void hf_steadying_set_vips(struct hf_steadying *s, const struct hf_lease_vip *vi
 	uint32_t taken = 0;
 	bool differs = false;
 
-	for (uint32_t i = 0; i < count && s->parts->config->by_arp; i++) {
+	for (uint32_t i = 0; i < count && config_of(s)->by_arp; i++) {
 		if (!hf_prefix_is_host(&vips[i].vips) || taken == HF_CONFIG_ARP_VIPS_MAX)
 			continue;
 		differs |= !hf_address_equal(&s->vips[taken], &vips[i].vips.address);
@@ -428,42 +430,36 @@ void hf_steadying_set_vips(struct hf_steadying *s, const struct hf_lease_vip *vi
 	}
 }
 
-int hf_steadying_open(struct hf_parts *p)
+void hf_steadying_open(struct hf_steadying *s, const struct hf_config *config)
 {
-	int err = hf_segment_open(&p->steadying->segment);
+	int err = hf_segment_open(&s->segment);
 
-	if (err && (p->config->bgp.steady.next_hops || p->config->by_arp))
+	if (err && (config->bgp.steady.next_hops || config->by_arp))
 		hf_error("can't open a packet socket: %s; next hops and ARP need one, so grant "
 			 "CAP_NET_RAW",
 			 strerror(-err));
-	return 0;
 }
 
-void hf_steadying_close(struct hf_parts *p)
+void hf_steadying_close(struct hf_steadying *s)
 {
-	hf_segment_close(&p->steadying->segment);
+	hf_segment_close(&s->segment);
 }
 
-int hf_steadying_start(struct hf_parts *p)
+void hf_steadying_start(struct hf_steadying *s, const struct hf_steadying_needs *needs)
 {
-	struct hf_steadying *s = p->steadying;
-
-	s->parts = p;
+	s->needs = *needs;
 	s->segment.hear = hear_neighbour;
 	s->segment.resolve = resolve_hop;
 	s->segment.heard = turn;
 	s->segment.context = s;
 	hf_steady_init(&s->steady, &output, s);
-	uv_timer_init(p->loop, &s->timer);
+	uv_timer_init(s->needs.loop, &s->timer);
 	s->timer.data = s;
 	hf_steadying_configure(s);
-	return 0;
 }
 
-void hf_steadying_stop(struct hf_parts *p)
+void hf_steadying_stop(struct hf_steadying *s)
 {
-	struct hf_steadying *s = p->steadying;
-
 	hf_segment_stop(&s->segment);
 	uv_close((uv_handle_t *)&s->timer, NULL);
 }

@@ -11,10 +11,20 @@
 
 struct hf_lease_vip;
 struct hf_netlink_news;
-struct hf_parts;
+
+struct hf_steadying_needs {
+	const char *instance;
+	const struct hf_config *const *config; /* a reload replaces it */
+	uv_loop_t *loop;
+	const struct hf_forwarding *forwarding;
+	const struct hf_interfaces *interfaces;
+	const struct hf_presences *presences;
+	const struct hf_lease_client *lease;
+	struct hf_readiness *readiness;
+};
 
 struct hf_steadying {
-	const struct hf_parts *parts;
+	struct hf_steadying_needs needs;
 	uv_timer_t timer;
 	struct hf_segment segment;
 	struct hf_address vips[HF_CONFIG_ARP_VIPS_MAX];
@@ -37,12 +47,12 @@ bool hf_steadying_is_over(const struct hf_steadying *steadying);
 void hf_steadying_follow_nodes(struct hf_steadying *steadying);
 
 /* Opens sockets, before rights are dropped; without them no address is held. */
-int hf_steadying_open(struct hf_parts *parts);
-void hf_steadying_close(struct hf_parts *parts);
+void hf_steadying_open(struct hf_steadying *steadying, const struct hf_config *config);
+void hf_steadying_close(struct hf_steadying *steadying);
 
-int hf_steadying_start(struct hf_parts *parts);
+void hf_steadying_start(struct hf_steadying *steadying, const struct hf_steadying_needs *needs);
 /* Addresses that are held stay for bgp.lease_time, and the next agent takes them over. */
-void hf_steadying_stop(struct hf_parts *parts);
+void hf_steadying_stop(struct hf_steadying *steadying);
 
 /* To be called when the configuration has changed. */
 void hf_steadying_configure(struct hf_steadying *steadying);

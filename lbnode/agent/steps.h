@@ -53,11 +53,4 @@ void hf_syncd_news_stop(struct hf_parts *parts);
 int hf_node_metrics_start(struct hf_parts *parts);
 void hf_node_metrics_stop(struct hf_parts *parts);
 
-/* start_grace.c: held addresses outlast a slow start. It ends when the start fails or succeeds. */
-int hf_start_grace_begin(struct hf_parts *parts);
-void hf_start_grace_end(struct hf_parts *parts);
-int hf_start_grace_succeed(struct hf_parts *parts);
-/* For removing the data plane. */
-void hf_start_grace_forget(const char *instance);
-
 #endif

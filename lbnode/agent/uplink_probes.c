@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/agent/uplink_probes.h"
 
-#include <errno.h>
 #include <sodium.h>
 #include <stdlib.h>
 
-#include "lbnode/agent/parts.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/routes/listener.h"
 #include "lbnode/routes/path_echo.h"
@@ -14,7 +12,7 @@
 #include "lib/step.h"
 
 struct hf_uplink_probes {
-	const struct hf_parts *parts;
+	struct hf_forwarding *forwarding;
 	struct hf_uplinks *uplinks;
 	struct hf_listener replies;
 	uv_timer_t timer;
@@ -25,24 +23,23 @@ struct hf_uplink_probes {
 	bool has_had_lbhost[HF_MAX_BACKENDS];
 };
 
-int hf_uplink_probes_open(struct hf_parts *p)
+struct hf_uplink_probes *hf_uplink_probes_new(struct hf_forwarding *forwarding)
 {
-	struct hf_uplink_probes *all = p->uplink_probes = calloc(1, sizeof(*all));
+	struct hf_uplink_probes *all = calloc(1, sizeof(*all));
 
 	if (!all)
-		return -ENOMEM;
-	all->parts = p;
-	all->uplinks = &p->forwarding->uplinks;
+		return NULL;
+	all->forwarding = forwarding;
+	all->uplinks = &forwarding->uplinks;
 	hf_listener_open(&all->replies, true);
-	return 0;
+	return all;
 }
 
-void hf_uplink_probes_close(struct hf_parts *p)
+void hf_uplink_probes_delete(struct hf_uplink_probes *all)
 {
-	if (p->uplink_probes)
-		hf_listener_close(&p->uplink_probes->replies);
-	free(p->uplink_probes);
-	p->uplink_probes = NULL;
+	if (all)
+		hf_listener_close(&all->replies);
+	free(all);
 }
 
 static void take_answer(struct hf_uplinks *uplinks, uint16_t backend, uint32_t path,
@@ -71,24 +68,24 @@ static void take_ping_reply(void *context, const struct hf_address *receiver, co
 }
 
 /* The kernel may not have resolved a gateway that nothing has used yet. */
-static struct hf_nexthop resolve_path(const struct hf_parts *p, const struct hf_route *path)
+static struct hf_nexthop resolve_path(const struct hf_forwarding *f, const struct hf_route *path)
 {
-	const struct hf_network *network = &p->forwarding->network;
+	const struct hf_network *network = &f->network;
 	const struct hf_neighbour *known = hf_network_neighbour(network, path->ifindex, &path->via);
 
 	if (!known || (!known->managed && !known->permanent))
-		hf_netlink_manage(p->netlink, path->ifindex, &path->via, known);
+		hf_netlink_manage(f->netlink, path->ifindex, &path->via, known);
 	return hf_network_nexthop(network, path);
 }
 
 static void probe_path(const struct hf_uplink_probes *all, uint16_t id, const struct hf_route *path,
 		       uint32_t index)
 {
-	const struct hf_parts *p = all->parts;
-	const struct hf_address *to = &hf_backends_record(p->backends, id)->address;
-	const struct hf_address *vip = hf_pools_vip_to_probe(p->forwarding->pools, id);
-	const struct hf_backend entry = hf_forwarding_entry_by(p->forwarding, id, path);
-	const struct hf_nexthop hop = resolve_path(p, path);
+	const struct hf_forwarding *f = all->forwarding;
+	const struct hf_address *to = &hf_backends_record(f->backends, id)->address;
+	const struct hf_address *vip = hf_pools_vip_to_probe(f->pools, id);
+	const struct hf_backend entry = hf_forwarding_entry_by(f, id, path);
+	const struct hf_nexthop hop = resolve_path(f, path);
 	const struct hf_probe_of_returns probe = {
 		&entry, &hop, vip ? *vip : *to, id, all->secret + index, randombytes_random()
 	};
@@ -97,10 +94,10 @@ static void probe_path(const struct hf_uplink_probes *all, uint16_t id, const st
 	if (!hop.ifindex)
 		return;
 	hf_path_echo_write(to->family, all->key, id, index, ping);
-	hf_resender_send(&p->dataplane->resender, &hop, frame,
+	hf_resender_send(&f->dataplane->resender, &hop, frame,
 			 hf_path_echo_frame(frame, &hop, &path->source, to, ping));
 	if (all->has_had_lbhost[id])
-		hf_resender_send(&p->dataplane->resender, &hop, tunnel,
+		hf_resender_send(&f->dataplane->resender, &hop, tunnel,
 				 hf_probe_frame(tunnel, &probe));
 }
 
@@ -120,18 +117,18 @@ static bool needs_trial(const struct hf_forwarding *f, uint16_t id)
 
 static void try_backend(struct hf_uplink_probes *all, uint16_t id)
 {
-	const struct hf_parts *p = all->parts;
-	const struct hf_address *to = &hf_backends_record(p->backends, id)->address;
+	const struct hf_forwarding *f = all->forwarding;
+	const struct hf_address *to = &hf_backends_record(f->backends, id)->address;
 	struct hf_uplink_trial *trial = NULL;
 	struct hf_route_match match;
 
-	if (all->is_full || !needs_trial(p->forwarding, id))
+	if (all->is_full || !needs_trial(f, id))
 		return;
-	if (hf_netlink_match(p->netlink, to, &match) == 0)
+	if (hf_netlink_match(f->netlink, to, &match) == 0)
 		trial = hf_uplinks_add_trial(all->uplinks, &match, to->family);
 	all->is_full = !trial;
 	/* With one path and without BGP, nothing would follow from the result. */
-	if (!trial || (match.path_count < 2 && !p->config->bgp.local_as))
+	if (!trial || (match.path_count < 2 && !f->plan->config->bgp.local_as))
 		return;
 	trial->backend = id;
 	trial->expects_answer = all->has_had_lbhost[id];
@@ -142,7 +139,7 @@ static void try_backend(struct hf_uplink_probes *all, uint16_t id)
 /* Begins with any backend, so that a dead one is not tried again and again. */
 static void try_backends(struct hf_uplink_probes *all, bool are_down)
 {
-	const struct hf_backends *backends = all->parts->backends;
+	const struct hf_backends *backends = all->forwarding->backends;
 	const uint32_t first = randombytes_uniform(backends->end);
 
 	for (uint32_t i = 0; i < backends->end; i++) {
@@ -190,9 +187,9 @@ static void on_uplink_round(uv_timer_t *timer)
 
 	if (hf_uplinks_end_round(all->uplinks)) {
 		log_uplinks(&before, all->uplinks);
-		hf_forwarding_reroute(all->parts->forwarding);
+		hf_forwarding_reroute(all->forwarding);
 	}
-	hf_rerouting_update_detours(all->parts->forwarding);
+	hf_rerouting_update_detours(all->forwarding);
 	randombytes_buf(all->key, sizeof(all->key));
 	all->secret = randombytes_random();
 	all->is_full = false;
@@ -203,20 +200,18 @@ static void on_uplink_round(uv_timer_t *timer)
 	try_backends(all, true);
 }
 
-int hf_uplink_probes_start(struct hf_parts *p)
+int hf_uplink_probes_start(struct hf_uplink_probes *all, uv_loop_t *loop)
 {
-	struct hf_uplink_probes *all = p->uplink_probes;
-
 	hf_detours_remove();
-	hf_listener_start(&all->replies, p->loop, take_ping_reply, all);
-	uv_timer_init(p->loop, &all->timer);
+	hf_listener_start(&all->replies, loop, take_ping_reply, all);
+	uv_timer_init(loop, &all->timer);
 	all->timer.data = all;
 	return uv_timer_start(&all->timer, on_uplink_round, 0, HF_UPLINK_ROUND_MS);
 }
 
-void hf_uplink_probes_stop(struct hf_parts *p)
+void hf_uplink_probes_stop(struct hf_uplink_probes *all)
 {
 	hf_detours_remove();
-	hf_listener_stop(&p->uplink_probes->replies);
-	uv_close((uv_handle_t *)&p->uplink_probes->timer, NULL);
+	hf_listener_stop(&all->replies);
+	uv_close((uv_handle_t *)&all->timer, NULL);
 }

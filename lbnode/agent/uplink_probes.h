@@ -4,18 +4,20 @@
 #ifndef HF_LBNODE_UPLINK_PROBES_H
 #define HF_LBNODE_UPLINK_PROBES_H
 
+#include <uv.h>
+
 #include "lbnode/routes/uplinks.h"
 #include "lib/format.h"
 
-struct hf_parts;
+struct hf_forwarding;
 struct hf_return_probe;
 struct hf_uplink_probes;
 
-/* Opens the sockets, which takes CAP_NET_RAW. */
-int hf_uplink_probes_open(struct hf_parts *parts);
-void hf_uplink_probes_close(struct hf_parts *parts);
-int hf_uplink_probes_start(struct hf_parts *parts);
-void hf_uplink_probes_stop(struct hf_parts *parts);
+/* Opens the sockets, which takes CAP_NET_RAW. NULL: out of memory. */
+struct hf_uplink_probes *hf_uplink_probes_new(struct hf_forwarding *forwarding);
+void hf_uplink_probes_delete(struct hf_uplink_probes *probes);
+int hf_uplink_probes_start(struct hf_uplink_probes *probes, uv_loop_t *loop);
+void hf_uplink_probes_stop(struct hf_uplink_probes *probes);
 
 /* Takes any probe that an lbhost has returned. */
 void hf_uplink_probes_take(struct hf_uplink_probes *probes, const struct hf_return_probe *probe);

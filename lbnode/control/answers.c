@@ -144,7 +144,7 @@ static void fill_answers(const struct hf_flows *f, const struct hf_config_pool *
 static void fill_penalty(const struct hf_parts *p, const struct hf_plan_pool *pool,
 			 const struct hf_usable *u, const struct hf_evidence *evidence, uint32_t at)
 {
-	const struct hf_penalty_summary sum = hf_passive_penalties(p, pool, u);
+	const struct hf_penalty_summary sum = hf_passive_penalties(p->passive, pool, u);
 	const struct hf_stamp stamp = hf_health_stamp(p->health, hf_now());
 	const struct hf_penalty *penalty = sum.example;
 	Holdfast__BackendState *to = &page.states[at];
@@ -196,7 +196,7 @@ static void fill_backend(const struct hf_parts *p, const struct hf_plan_pool *po
 {
 	Holdfast__BackendState *to = page.list[at] = &page.states[at];
 	uint16_t id = hf_backends_id(p->backends, u->member.identity);
-	const struct hf_evidence evidence = hf_passive_evidence(p, u);
+	const struct hf_evidence evidence = hf_passive_evidence(p->passive, u);
 
 	holdfast__backend_state__init(to);
 	to->pool = (char *)pool->config->name;
@@ -246,7 +246,7 @@ bool hf_answer_backends(struct hf_parts *p, uint32_t from, struct hf_connection 
 		const struct hf_plan_pool *pool = &plan->pools[i];
 
 		if (index + pool->backend_count > from && count < PAGE)
-			hf_passive_enter(p, pool);
+			hf_passive_enter(p->passive, pool);
 		for (uint32_t j = 0; j < pool->backend_count; j++, index++)
 			if (index >= from && count < PAGE)
 				fill_backend(p, pool, &pool->backends[j], count++);

@@ -56,7 +56,7 @@ void hf_reload_answers_give(void *answers, uint64_t number, const char *error)
 		hf_staging_end(&a->staging, error[0]);
 		a->staged = 0;
 		if (a->replaced && !error[0])
-			hf_catch_up_announce(a->reload->parts, a->replaced);
+			hf_catch_up_announce(a->reload->parts->catch_up, a->replaced);
 	}
 	for (uint32_t i = 0; i < a->count; i++)
 		if (a->waiting[i].number <= number && a->waiting[i].confirm_s)
