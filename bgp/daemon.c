@@ -304,6 +304,9 @@ int hf_bgp_run(const struct hf_daemon_options *options, const struct hf_bgp_sett
 		hf_notice("stopped; the VIPs are withdrawn, unless somebody still holds the device "
 			  "%s",
 			  b->config->bgp.device);
+	hf_vip_sets_free(&b->sets);
+	hf_announcer_free(&b->announcer);
+	hf_driver_free(&b->driver);
 	/* -EINVAL is reserved for an invalid configuration. */
 	return err == -EINVAL ? -EIO : err;
 }

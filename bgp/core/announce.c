@@ -14,6 +14,13 @@ void hf_announcer_init(struct hf_announcer *a, const struct hf_config_bgp *rules
 				    .lease_until = HF_MS(now.ms + rules->lease_time_ms) };
 }
 
+void hf_announcer_free(struct hf_announcer *a)
+{
+	free(a->vips);
+	a->vips = NULL;
+	a->count = 0;
+}
+
 void hf_announcer_set_rules(struct hf_announcer *a, const struct hf_config_bgp *rules,
 			    struct hf_ms now)
 {

@@ -147,6 +147,7 @@ struct hf_announcer {
 /* Until the first lease comes, for lease_time at most, adopted VIPs stay as they are. */
 void hf_announcer_init(struct hf_announcer *announcer, const struct hf_config_bgp *rules,
 		       struct hf_ms now);
+void hf_announcer_free(struct hf_announcer *announcer);
 /* If the current lease lasts longer than the new rules allow, it is shortened. */
 void hf_announcer_set_rules(struct hf_announcer *announcer, const struct hf_config_bgp *rules,
 			    struct hf_ms now);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "bgp/core/driver.h"
 
+#include <stdlib.h>
+
 #include "lib/lateness.h"
 
 void hf_driver_init(struct hf_driver *d, const char *include, const struct hf_driver_output *output,
@@ -20,6 +22,14 @@ void hf_driver_init(struct hf_driver *d, const char *include, const struct hf_dr
 				    .seen_at = -1,
 				    .own_at = -1,
 				    .in_force_at = HF_MS(HF_NEVER) };
+}
+
+void hf_driver_free(struct hf_driver *driver)
+{
+	free(driver->apply.wanted);
+	free(driver->apply.applying);
+	free(driver->apply.in_force);
+	hf_exports_free(&driver->look.exports);
 }
 
 bool hf_driver_is_settled(const struct hf_driver *d)

@@ -28,6 +28,7 @@ struct hf_driver {
  * which must not be copied or moved afterwards. */
 void hf_driver_init(struct hf_driver *driver, const char *include,
 		    const struct hf_driver_output *output, void *context);
+void hf_driver_free(struct hf_driver *driver);
 
 void hf_driver_connected(struct hf_driver *driver, struct hf_ms now);
 /* The connection has ended, or could not be made (APART); or BIRD accepts none (SILENT). */

@@ -250,6 +250,13 @@ void hf_vip_sets_init(struct hf_vip_sets *sets, struct hf_ms now)
 	*sets = (struct hf_vip_sets){ .known_until = now, .alike_until = now };
 }
 
+void hf_vip_sets_free(struct hf_vip_sets *sets)
+{
+	free(sets->set);
+	sets->set = NULL;
+	sets->count = 0;
+}
+
 static int order_sets(const void *a, const void *b)
 {
 	return memcmp(&((const struct hf_vip_set *)a)->vip, &((const struct hf_vip_set *)b)->vip,

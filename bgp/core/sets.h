@@ -45,6 +45,7 @@ struct hf_vip_sets {
 };
 
 void hf_vip_sets_init(struct hf_vip_sets *sets, struct hf_ms now);
+void hf_vip_sets_free(struct hf_vip_sets *sets);
 
 /* Chooses the sets of all VIPs, unless nothing has changed, and sets vips[].elsewhere. `vips` are
  * in the order of their prefixes' bytes, as those of a lease. Returns 0, or -ENOMEM: then the

@@ -7,7 +7,6 @@
 
 #include "bgp/core/driver.h"
 #include "bgp/problems.h"
-#include "tests/bgp_free.h"
 
 #define WANTED "protocol static holdfast4 {\n    route 203.0.113.10/32 via \"holdfast0\";\n}\n"
 

@@ -14,12 +14,12 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "bgp/core/announce.h"
 #include "bgp/files.h"
 #include "lbnode/health/health.h"
 #include "lbnode/keep/notices_file.h"
 #include "lib/socket/last_words.h"
 #include "lib/socket/program.h"
-#include "tests/bgp_free.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 int __real_open(const char *path, int flags, ...);

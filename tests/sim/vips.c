@@ -13,9 +13,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "bgp/core/announce.h"
 #include "bgp/core/cover.h"
 #include "bgp/core/sets.h"
-#include "tests/bgp_free.h"
 #include "tests/sim/seeds.h"
 #include "tests/sim/sim.h"
 

@@ -7,7 +7,6 @@
 #include "bgp/core/announce.h"
 #include "bgp/core/cover.h"
 #include "bgp/core/include.h"
-#include "tests/bgp_free.h"
 #include "tests/unit/unit.h"
 
 #define LEASE 10000

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* The driver keeps what an operator has done in BIRD: disabled protocols, and trials. */
-#include "tests/bgp_free.h"
+#include "bgp/core/driver.h"
 #include "tests/unit/bird_talk.h"
 
 #define WITH_SPINE2(state) HEAD DEVICE OURS " spine2  BGP  ---  " state "\n0000 \n"

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "tests/bgp_free.h"
+#include "bgp/core/driver.h"
 
 struct hf_driver d;
 struct hf_ms now;

@@ -2,8 +2,8 @@
 /* The talk with BIRD: what it says, and what the driver makes of it. */
 #include <string.h>
 
+#include "bgp/core/driver.h"
 #include "bgp/problems.h"
-#include "tests/bgp_free.h"
 #include "tests/unit/bird_talk.h"
 
 static void lines_wherever_they_are_cut(void **state)

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "bgp/core/driver.h"
 #include "bgp/problems.h"
-#include "tests/bgp_free.h"
 #include "tests/unit/bird_talk.h"
 
 static void a_fault_of_the_configuration(void **state)

@@ -3,8 +3,8 @@
  * to be out, and goes when it has no other. */
 #include <stdio.h>
 
+#include "bgp/core/announce.h"
 #include "bgp/core/exports.h"
-#include "tests/bgp_free.h"
 #include "tests/unit/unit.h"
 
 static struct hf_announcer a;

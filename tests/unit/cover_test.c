@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* No precaution takes a VIP off all nodes. Three nodes decide, and hear of each other a tick late.
  */
+#include "bgp/core/announce.h"
 #include "bgp/core/cover.h"
-#include "tests/bgp_free.h"
 #include "tests/unit/unit.h"
 
 #define NODES 3

@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "bgp/core/announce.h"
+#include "bgp/core/driver.h"
 #include "lbnode/health/health.h"
 #include "lib/lateness.h"
-#include "tests/bgp_free.h"
 #include "tests/unit/bird_talk.h"
 
 static int64_t moved(int64_t until, int64_t at)

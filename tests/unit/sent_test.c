@@ -2,9 +2,10 @@
 /* What routers are sent, by BIRD's answers: for each family, and over the last minute. */
 #include <string.h>
 
+#include "bgp/core/announce.h"
+#include "bgp/core/driver.h"
 #include "bgp/core/sent.h"
 #include "bgp/problems.h"
-#include "tests/bgp_free.h"
 #include "tests/unit/bird_talk.h"
 
 #define SESSION(name, row, state, details) \

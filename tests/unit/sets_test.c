@@ -6,7 +6,6 @@
 
 #include "bgp/core/sets.h"
 #include "lib/mix.h"
-#include "tests/bgp_free.h"
 #include "tests/unit/unit.h"
 
 #define NODES 8
