@@ -51,8 +51,13 @@ is_spared() {
 }
 udp_backends() { client python3 integration/udp_flows.py "$vip" 2500 100; }
 udp_before=$(udp_backends)
+explains_be2() { grep -q -e '--> ipip/be2' <<<"$(lbctl lb1 explain "192.0.2.7:$port" "$vip:80" --syn --here)"; }
+explains_other() { grep -q -e '--> ipip/be[^2]' <<<"$(lbctl lb1 explain "192.0.2.7:$port" "$vip:80" --syn --here)"; }
+find_port_of_be2() { port=$((${port:-4000} + 1)); explains_be2; }
+wait_for 60 "a connection that would go to be2" find_port_of_be2
 hinder be2 "ip saddr $vip ip daddr ${CLIENT4[client1]} tcp sport 80 drop" output
 expect_within 15 "a backend whose answers get lost gets no new clients" is_spared
+expect "lbctl explain knows that" explains_other
 all_are_answered() {
     client curl -sf --fail-early -m 2 -H 'Connection: close' -o /dev/null "$(url_of "$vip")[1-50]"
 }

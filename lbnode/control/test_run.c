@@ -40,6 +40,9 @@ static int share_maps(const char *instance, struct lb_bpf *bpf)
 		bpf->maps.cookie_formats,
 		bpf->maps.filters,
 		bpf->maps.server_ids_extension,
+		bpf->maps.penalties,
+		bpf->maps.standings,
+		bpf->maps.standings_extension,
 	};
 	int err = 0;
 
@@ -79,6 +82,13 @@ static int reset_cookies(struct lb_bpf *bpf, const struct hf_test_run *run)
 				    BPF_ANY);
 }
 
+static bool has_entries(const struct bpf_map *map)
+{
+	uint64_t first;
+
+	return bpf_map__get_next_key(map, NULL, &first, sizeof(first)) == 0;
+}
+
 static void run_once(struct lb_bpf *bpf, struct hf_test_run *run)
 {
 	struct xdp_md context = { .data_end = run->length, .ingress_ifindex = run->ifindex };
@@ -97,6 +107,7 @@ static void run_once(struct lb_bpf *bpf, struct hf_test_run *run)
 		bpf->bss->unlisted[i] = run->unlisted;
 	bpf->bss->was_visible[hf_pin_backend(run->pin)] = run->was_visible;
 	bpf->bss->backends_return = true;
+	bpf->bss->has_penalties = has_entries(bpf->maps.penalties);
 	memset(bpf->bss->has_filter, run->has_filter, sizeof(bpf->bss->has_filter));
 	bpf->data->epoch++;
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
