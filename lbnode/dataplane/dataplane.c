@@ -338,8 +338,14 @@ void hf_dataplane_run_held(struct hf_dataplane *dp, const struct hf_held *fragme
 /* For maps that other processes read. `id` is the map's part of dp->tables. */
 static int pin_extension(struct hf_dataplane *dp, const struct hf_growing_map *map, uint32_t *id)
 {
-	return map->extension && !*id ? hf_table_pin(dp->attachment.instance, map->extension, id)
-				      : 0;
+	int err;
+
+	if (!map->extension || *id)
+		return 0;
+	err = hf_table_pin(dp->attachment.instance, map->extension, id);
+	if (err)
+		*id = 0; /* so that the next call tries again */
+	return err;
 }
 
 int hf_dataplane_set_backend(struct hf_dataplane *dp, uint16_t id, const struct hf_backend *backend)
