@@ -191,6 +191,7 @@ static void supervise(int parent, char *const *arguments, char *const *environme
 	}
 	prctl(PR_SET_NAME, NAME);
 	prctl(PR_SET_CHILD_SUBREAPER, 1);
+	prctl(PR_SET_THP_DISABLE, 0, 0, 0, 0); /* the command may start a server */
 	signal(SIGCHLD, SIG_DFL);
 	result->error = spawn_command(&child, arguments, environment);
 	if (result->error)
