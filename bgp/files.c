@@ -14,6 +14,7 @@
 #include "lib/replace_file.h"
 #include "lib/socket/program.h"
 #include "lib/log.h"
+#include "lib/text_file.h"
 
 #define FILE_MAX (8 << 20) /* the largest include has a tenth of it */
 #define NODE	 "node"	   /* in the place of an address: all VIPs */
@@ -23,23 +24,10 @@
 
 char *hf_file_read(const char *path)
 {
-	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	struct stat about;
-	size_t length = 0;
-	ssize_t got = 0;
-	char *text = NULL;
+	char *text;
 
-	if (fd < 0)
-		return NULL;
-	if (fstat(fd, &about) == 0 && S_ISREG(about.st_mode) && about.st_size <= FILE_MAX)
-		text = calloc(1, about.st_size + 1);
-	while (text && (got = read(fd, text + length, about.st_size - length)) > 0)
-		length += got;
-	close(fd);
-	if (got >= 0)
-		return text;
-	free(text);
-	return NULL;
+	hf_text_file_read(path, FILE_MAX, &text);
+	return text;
 }
 
 bool hf_file_holds(const char *path, const char *text)

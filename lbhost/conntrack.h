@@ -9,8 +9,8 @@
  */
 #define HF_CLOSED_IDLE_MS 60000
 
-/* As hf_sockets_each(), closed ones included. Each has the addresses and ports that its client
- * sees, and `idle_ms`. */
+/* As hf_sockets_each_at_vips(), closed ones included. Each has the addresses and ports that its
+ * client sees, and `idle_ms`. */
 int hf_conntrack_list(hf_socket_take take, void *context);
 
 /* Whether they can be listed. This has the kernel load its modules for that. */

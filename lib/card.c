@@ -240,7 +240,7 @@ const char *hf_card_xdp_defect(const struct hf_card *card)
 						    : NULL;
 }
 
-const char *hf_card_xdp_drawback(const struct hf_card *card)
+static const char *find_xdp_drawback(const struct hf_card *card)
 {
 	if (is_driver(card, "vmxnet3") && card->kernel >= find_needs(card)->since)
 		return "would take its link down for native XDP";
@@ -253,7 +253,7 @@ static void describe_drawback(void *text, const char *name)
 	const char *drawback;
 
 	hf_card_read(&card, name);
-	drawback = hf_card_xdp_drawback(&card);
+	drawback = find_xdp_drawback(&card);
 	if (drawback)
 		snprintf(text, HF_CARD_TEXT, "interface %s %s", name, drawback);
 }

@@ -59,11 +59,9 @@ uint32_t hf_card_dropping_processors(const struct hf_card *card);
  * sentence that begins with the interface. */
 const char *hf_card_xdp_defect(const struct hf_card *card);
 
-/* The same for a card on which it works, but with a drawback that tc does not have. Only new
- * set-ups choose tc for this, since running ones may need XDP's speed. */
-const char *hf_card_xdp_drawback(const struct hf_card *card);
-
-/* Writes a drawback of one of the interface's cards as a sentence. Returns whether there is one. */
+/* Writes, as a sentence, a drawback that native XDP has on one of the interface's cards, and tc has
+ * not. Returns whether there is one. Only new set-ups choose tc for this, since running ones may
+ * need XDP's speed. */
 bool hf_card_find_drawback(const char *interface, char text[HF_CARD_TEXT]);
 
 /* Logs a warning if a first native program interrupts the interface's traffic. */

@@ -12,6 +12,8 @@ int hf_text_file_read(const char *path, size_t most, char **text)
 {
 	HF_CLOSED int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	struct stat status;
+	size_t length = 0;
+	ssize_t got;
 
 	*text = NULL;
 	if (fd < 0 || fstat(fd, &status) < 0)
@@ -23,7 +25,9 @@ int hf_text_file_read(const char *path, size_t most, char **text)
 	*text = calloc(status.st_size + 1, 1);
 	if (!*text)
 		return -ENOMEM;
-	if (read(fd, *text, status.st_size) >= 0)
+	while ((got = read(fd, *text + length, status.st_size - length)) > 0)
+		length += got;
+	if (!got)
 		return 0;
 	free(*text);
 	*text = NULL;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Reads a whole file that a configuration names. */
+/* Reads a whole text file. */
 #ifndef HF_TEXT_FILE_H
 #define HF_TEXT_FILE_H
 

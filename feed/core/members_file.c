@@ -6,21 +6,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/found.h"
 #include "lib/text.h"
 
 #define LINE_MOST (HF_CONFIG_NAME_MAX + HF_ADDRESS_TEXT + 24)
 
 static const char head[] = "# Written by holdfast-feed, which overwrites changes.\n";
-
-static void name_by_address(struct hf_feed_member *m)
-{
-	char text[HF_ADDRESS_TEXT];
-
-	snprintf(m->name, sizeof(m->name), "%s", hf_address_format(&m->address, text));
-	for (char *c = m->name; *c; c++)
-		if (*c == ':')
-			*c = '-';
-}
 
 static int make_room(struct hf_feed_list *list, uint32_t more)
 {
@@ -49,7 +40,7 @@ int hf_feed_list_add(struct hf_feed_list *list, const char *name, const char *ad
 	if (name && strlen(name) <= HF_CONFIG_NAME_MAX && hf_text_is_name(name, strlen(name)))
 		snprintf(m.name, sizeof(m.name), "%s", name);
 	else
-		name_by_address(&m);
+		hf_found_name(&m.address, m.name);
 	if (make_room(list, 1) < 0)
 		return -ENOMEM;
 	list->member[list->count++] = m;
@@ -115,7 +106,7 @@ static void rename_same_names(struct hf_feed_list *list)
 		struct hf_feed_member *m = &list->member[i];
 
 		if (strcmp(m->name, last) == 0)
-			name_by_address(m);
+			hf_found_name(&m->address, m->name);
 		else
 			last = m->name;
 	}
