@@ -76,7 +76,7 @@ void hf_bgp_metrics(void *context, FILE *out)
 	hf_metric_refused(out, b->refused[0]);
 	hf_metric_head(out, "holdfast_lease_left_seconds", HF_METRIC_GAUGE,
 		       "seconds until lbnode's lease expires; 0: it has expired, and the VIPs are "
-		       "withdrawn");
+		       "drained, and withdrawn a minute later");
 	hf_metric_seconds(out, "holdfast_lease_left_seconds", left > 0 ? (double)left / 1000 : 0,
 			  (char *)NULL);
 	hf_metric(out, "holdfast_bird_up", HF_METRIC_GAUGE, "1: BIRD answers on its control socket",

@@ -98,8 +98,7 @@ const struct hf_command hf_commands[] = {
 	  "Translate a configuration of keepalived, IPVS or MetalLB", hf_command_import, 2, 3,
 	  HF_TAKES_JSON | HF_TAKES_STRICT | HF_TAKES_BACKEND,
 	  "lbctl import keepalived /etc/keepalived/keepalived.conf >holdfast.yaml", NULL },
-	{ "learn", "FILE",
-	  "Take over open connections from `ipvsadm -Lnc`, so that VIPs can move here",
+	{ "learn", "FILE", "Take over open connections from `ipvsadm -Lnc`, so that VIPs can move",
 	  hf_command_learn, 1, 1, HF_TAKES_JSON | HF_TAKES_BY,
 	  "ssh director ipvsadm -Lnc | lbctl learn -", NULL },
 	{ "init", "[FILE]", "Make this host the first node of a cluster", hf_command_init, 0, 1,
@@ -174,8 +173,9 @@ const struct hf_setting hf_settings[] = {
 	  "With reload, apply: reload node NAME first, and the others only if it causes no "
 	  "problem" },
 	{ "force", 0, NULL, HF_TAKES_FORCE, SETS(FLAG, force), 3,
-	  "With reload, apply: also if some nodes can't load their file; with replace: also if "
-	  "settings are lost; with drain node: also if no other node announces its VIPs" },
+	  "With reload, apply: also if some nodes can't load their file; with apply: also if "
+	  "another host has a VIP; with replace: also if settings are lost; with drain node: "
+	  "also if no other node announces its VIPs" },
 	{ "offline", 0, NULL, HF_TAKES_OFFLINE, SETS(FLAG, offline), 3,
 	  "With check: ignore the key file, for machines that are not nodes" },
 	{ "strict", 0, NULL, HF_TAKES_STRICT, SETS(FLAG, strict), 3,
