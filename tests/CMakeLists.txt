@@ -476,7 +476,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${PROJECT_SOURCE_DIR}/bgp/files.c ${PROJECT_SOURCE_DIR}/bgp/core/announce.c
             ${lib}/socket/last_words.c ${lib}/socket/program.c
             ${lib}/address.c ${lib}/board.c ${lib}/lateness.c ${lib}/log.c ${lib}/record.c ${lib}/stamp.c ${lib}/text.c
-            ${lib}/replace_file.c ${lib}/time.c)
+            ${lib}/replace_file.c ${lib}/text_file.c ${lib}/time.c)
     target_link_options(kept_fuzz PRIVATE -Wl,--wrap=open,--wrap=fopen)
     hf_fuzz(ruleset ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/nft.ruleset ${PROJECT_SOURCE_DIR}/lbhost/ruleset.c ${lib}/text.c)
     target_link_libraries(ruleset_fuzz PRIVATE PkgConfig::JANSSON)
