@@ -76,8 +76,8 @@ static size_t count_pins(void)
 static void containers_leave_room_for_an_uplink(void **state)
 {
 	(void)state;
-	change_network(
-		HF_FORMAT("seq -f 'link add pod%%g group 7 type veth' %d | ip -batch -", PAIRS));
+	change_network(HF_FORMAT(
+		"seq %d | sed 's,.*,link add pod& group 7 type veth,' | ip -batch -", PAIRS));
 	assert_true(has_program("pod1"));
 	change_network(
 		"ip link add uplink group 7 type veth && ip address add 192.0.2.11/24 dev uplink");
