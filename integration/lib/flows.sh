@@ -25,10 +25,22 @@ where_flows_go() { # SPINE VIP
         { print NR, (at[$2] in name) ? name[at[$2]] : "-" }'
 }
 
+# While Linux replaces an IPv6 route, even by the same one, it has only some of its next hops. A router may do that whenever
+# a session ends. So a reading counts only if the next one is the same.
+where_flows_stay() { # SPINE VIP
+    local last now _
+    now=$(where_flows_go "$@")
+    for _ in 1 2 3; do
+        last=$now now=$(where_flows_go "$@")
+        [ "$now" != "$last" ] || break
+    done
+    echo "$now"
+}
+
 save_flows() { # FILE
     local s vip
     for s in $SPINE_NAMES; do
-        for vip in "${VIPS_IPIP[@]}"; do where_flows_go "$s" "$vip"; done
+        for vip in "${VIPS_IPIP[@]}"; do where_flows_stay "$s" "$vip"; done
     done >"$1"
 }
 note_flows() { save_flows "$SCRATCH/flows"; }
