@@ -17,14 +17,6 @@
 #include "lib/ask_kernel.h"
 #include "lib/config/config.h"
 
-/* Whether this node's check has failed only now. If that is the backend's fault, the others' checks
- * fail within an interval, and there is a verdict soon. Until then the VIP stays announced. */
-static bool has_just_failed(const struct hf_health_target *t, struct hf_stamp stamp)
-{
-	return hf_stamp_age(t->turned, stamp).tenths <=
-	       hf_check_period(&t->rules) * HF_STAMPS_SECOND / 1000 + HF_STAMPS_SECOND;
-}
-
 /* If a check fails, the other nodes tell whose fault that is. Without them, the check may still be
  * wrong, so the backend must be silent altogether. */
 static bool is_way_silent(const struct hf_parts *p, uint16_t id,
@@ -40,7 +32,6 @@ static bool is_way_silent(const struct hf_parts *p, uint16_t id,
 	return uplink ? !uplink->was_answered : !hf_path_probes_heard(p->path_probes, id);
 }
 
-/* This node's own check counts only if its result differs from the verdict. */
 static struct hf_lease_way check_backend(void *context, const struct hf_config_pool *pool,
 					 const struct hf_pool_member *member)
 {
@@ -52,8 +43,7 @@ static struct hf_lease_way check_backend(void *context, const struct hf_config_p
 
 	return (struct hf_lease_way){
 		.is_reached = hf_forwarding_reaches(p->forwarding, id),
-		.is_good = !is_checked || hf_health_finds_up(t) ||
-			   has_just_failed(t, hf_health_stamp(p->health, hf_now())),
+		.is_good = !is_checked || !hf_health_fails_only_here(p->health, t, hf_now()),
 		.is_silent = is_way_silent(p, id, is_checked ? t : NULL),
 	};
 }

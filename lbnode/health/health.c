@@ -162,6 +162,23 @@ bool hf_health_dissents(const struct hf_health_target *t, const struct hf_verdic
 	       hf_stamp_age(verdict->since, stamp).tenths > patience;
 }
 
+/* Whether this node's check has failed only now. If that is the backend's fault, the others' checks
+ * fail within an interval, and there is a verdict soon. Until then the VIP stays announced. */
+static bool has_just_failed(const struct hf_health_target *t, struct hf_stamp stamp)
+{
+	return hf_stamp_age(t->turned, stamp).tenths <=
+	       hf_check_period(&t->rules) * HF_STAMPS_SECOND / 1000 + HF_STAMPS_SECOND;
+}
+
+bool hf_health_fails_only_here(const struct hf_health *h, const struct hf_health_target *t,
+			       struct hf_ms now)
+{
+	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
+
+	return hf_verdict_is_up(&verdict) && !hf_health_finds_up(t) &&
+	       !has_just_failed(t, hf_health_stamp(h, now));
+}
+
 static bool checks_itself(const struct hf_health_target *t)
 {
 	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && t->is_own;

@@ -125,6 +125,10 @@ void hf_health_lost(struct hf_health *health, uint32_t target, struct hf_ms now)
 bool hf_health_finds_up(const struct hf_health_target *target);
 /* Whether this node has lost all other nodes, and no backend has answered since (sight.h). */
 bool hf_health_is_isolated(const struct hf_health *health);
+/* Whether this node's check fails although the backend is up, so that this node may not reach it.
+ * This reads the verdict itself, because a plan follows it only a moment later. */
+bool hf_health_fails_only_here(const struct hf_health *health,
+			       const struct hf_health_target *target, struct hf_ms now);
 /* Whether this node's result has differed from the verdict for so long that other checkers would
  * have found the same. */
 bool hf_health_dissents(const struct hf_health_target *target, const struct hf_verdict *verdict,

@@ -465,6 +465,7 @@ static void a_node_dissents_once_others_had_their_time(void **state)
 	for (int i = 0; i < 50; i++)
 		run_for(h, &now, 100);
 	assert_true(hf_health_dissents(t, &verdict, hf_health_stamp(h, now)));
+	assert_true(hf_health_fails_only_here(h, t, now));
 	assert_string_equal(t->cause, "accepts connections, but does not answer within 500 ms");
 	is_accepted = false;
 	hf_health_delete(h);
@@ -835,6 +836,26 @@ static void a_pool_that_fails_closed_checks_new_backends_first(void **state)
 	hf_health_delete(h);
 }
 
+/* Otherwise this node would withdraw its VIPs until its plan has followed. */
+static void a_verdict_of_others_is_no_failure_of_this_node(void **state)
+{
+	static const struct hf_health_output calls = { probe, give_up, post, changed };
+	int posted = 0;
+	struct hf_health *h = hf_health_new(&calls, &posted, 1, HF_STAMP(1000), HF_MS(0));
+	const struct hf_health_target *t;
+	struct hf_health_notice down;
+
+	(void)state;
+	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
+	t = hf_health_target(h, 0);
+	assert_true(
+		hf_verdict_await(&down, hf_health_board(h), t->key, HF_STAMP(0), HF_STAMP(1000)));
+	hf_health_take(h, &down.notice, 1, HF_MS(0));
+	assert_false(hf_health_finds_up(t));
+	assert_false(hf_health_fails_only_here(h, t, HF_MS(0)));
+	hf_health_delete(h);
+}
+
 static void reported_weights_are_rounded(void **state)
 {
 	static const char *const bad[] = { "",	  "-1",	 "+1",	"1001",	 "1e2", "0x10",	     "nan",
@@ -1009,6 +1030,7 @@ int main(void)
 		cmocka_unit_test(no_override_is_lost_on_a_full_board),
 		cmocka_unit_test(bad_overrides_are_refused),
 		cmocka_unit_test(a_pool_that_fails_closed_checks_new_backends_first),
+		cmocka_unit_test(a_verdict_of_others_is_no_failure_of_this_node),
 		cmocka_unit_test(reported_weights_are_rounded),
 		cmocka_unit_test(reported_weights_change_seldom),
 		cmocka_unit_test(a_checker_that_fails_leaves_the_weight_to_the_next),
