@@ -502,7 +502,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${lib}/found.c ${lib}/address.c ${lib}/address_range.c ${lib}/text.c)
     target_link_libraries(feed_fuzz PRIVATE PkgConfig::JANSSON)
     hf_fuzz(controller ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/cluster.json ${feed} ${lib}/address.c ${lib}/address_range.c
-            ${lib}/feed_status.c ${lib}/text.c)
+            ${lib}/feed_status.c ${lib}/text.c ${lib}/found.c)
     target_link_libraries(controller_fuzz PRIVATE PkgConfig::JANSSON)
     hf_fuzz(members ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/web.members ${lib}/found.c
             ${PROJECT_SOURCE_DIR}/lbnode/discovery/members.c ${config} ${lib}/identity.c)
