@@ -107,6 +107,16 @@ static bool is_recent(struct hf_ms time)
 	return hf_now().ms - time.ms < RECENT_MS;
 }
 
+/* A node that leaves some VIPs to the others differs from them on purpose. So may files for former
+ * releases, whose status must stay "fine". */
+static bool may_settings_differ(const struct hf_config *c)
+{
+	for (uint32_t i = 0; i < c->vip_range_count; i++)
+		if (!c->vip_ranges[i].by_arp)
+			return true;
+	return !c->node.sets_up && !c->announces;
+}
+
 static void fill_settings(const struct hf_parts *p, Holdfast__NodeFacts *to)
 {
 	const struct hf_plan *plan = hf_planner_plan(p->planner);
@@ -115,10 +125,7 @@ static void fill_settings(const struct hf_parts *p, Holdfast__NodeFacts *to)
 	to->config_path = (char *)p->config_path;
 	to->clock_s = (uint64_t)time(NULL);
 	to->config = hf_config_digest(p->config);
-	/* Files for former releases may differ on purpose, and their status must stay "fine". */
-	to->shared = p->config->node.sets_up || p->config->announces
-			     ? hf_reload_shared_digest(p->reload)
-			     : 0;
+	to->shared = may_settings_differ(p->config) ? 0 : hf_reload_shared_digest(p->reload);
 	to->tables = plan->digest;
 	to->services = plan->config->service_count;
 	to->reloaded_ms = hf_now().ms - p->reload->taken.ms;
