@@ -23,9 +23,12 @@ add_library(lbnode_health STATIC
     health/health.c
     health/override.c
     health/penalty.c
+    health/schedule.c
     health/sight.c
     health/suspicion.c
+    health/targets.c
     health/usable.c
+    health/voting.c
     health/weights.c)
 target_link_libraries(lbnode_health PUBLIC lbnode_members messages)
 

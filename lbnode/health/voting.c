@@ -1,0 +1,293 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Which backends this node checks, and when it posts an opinion or a verdict. */
+#include <string.h>
+#include <sys/param.h>
+
+#include "lbnode/health/internal.h"
+#include "lbnode/health/suspicion.h"
+
+/* In ms: how soon a backend that has joined is checked. */
+#define FIRST_WITHIN 1000
+
+#define WITNESSES 16
+
+static bool checks_itself(const struct hf_health_target *t)
+{
+	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && t->is_own;
+}
+
+/* Begins to check a target, in the state that the cluster has agreed on. */
+static void begin_check(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+{
+	struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
+
+	hf_check_begin(&t->check, &t->rules, hf_verdict_is_up(&verdict), now, hf_health_chance(h));
+	if (hf_verdict_is_awaited(&verdict))
+		t->check.next.ms = now.ms + hf_health_chance(h) % FIRST_WITHIN;
+	if (now.ms < t->suspect_until.ms || checks_itself(t))
+		t->check.next = now;
+	t->has_passed = false;
+	hf_schedule_wake(h, t->check.next);
+}
+
+/* If this node checks a backend that has joined, posts that it waits for its first check. */
+static void await_joined(struct hf_health *h, struct hf_health_target *t, struct hf_stamp stamp)
+{
+	struct hf_health_notice notice;
+
+	if (t->has_joined &&
+	    hf_verdict_await(&notice, h->board, t->key, hf_targets_left_at(h, t->key), stamp))
+		hf_health_emit(h, &notice.notice);
+}
+
+/* One checker is enough to bring in a backend that has joined. The others are a majority, so their
+ * failures from before that must not take it out again. */
+static void look_again(struct hf_health *h, struct hf_health_target *t,
+		       const struct hf_verdict *verdict, struct hf_ms now)
+{
+	t->turned = hf_health_stamp(h, now);
+	if (verdict->since.tenths)
+		return;
+	hf_targets_cancel_probe(h, t);
+	t->is_outdated = true;
+	t->check.next = now;
+	hf_schedule_wake(h, now);
+}
+
+/* If other checkers have seen the backend answer, this one agrees, unless it has seen a failure
+ * since its last success. Then it may only be slower, and gets the time to look again. */
+static void follow_verdict(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+{
+	struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
+
+	if (!hf_check_is_up(&t->check) && hf_verdict_is_up(&verdict)) {
+		if (!t->check.failed)
+			begin_check(h, t, now);
+		else if (t->incarnation != verdict.incarnation)
+			look_again(h, t, &verdict, now);
+	}
+	/* Only a passed check may contradict the others, not the assumption that a check begins
+	 * with. If they have found this very host dead, the check must pass again. */
+	if (hf_check_is_up(&t->check) && !hf_verdict_is_up(&verdict) &&
+	    (!t->has_passed || (checks_itself(t) && t->incarnation != verdict.incarnation)))
+		begin_check(h, t, now);
+	t->incarnation = verdict.incarnation;
+}
+
+static void await_witness(struct hf_health *h, struct hf_ms failing, struct hf_ms now)
+{
+	int64_t clearer = failing.ms + HF_SIGHT_NODES_LOST_AFTER;
+
+	if (clearer > now.ms && clearer < h->clearer.ms)
+		h->clearer.ms = clearer;
+	hf_schedule_wake(h, h->clearer);
+}
+
+/* If all backends that this node checks are dead, none of them can show that its network works
+ * (sight.h). So after it has lost other nodes it checks a few more, until one answers. */
+static bool is_witness(const struct hf_health *h, const struct hf_health_target *t)
+{
+	return h->sight.nodes_before && t - h->targets < WITNESSES;
+}
+
+static uint32_t find_checkers(const struct hf_health *h, const struct hf_health_target *t,
+			      uint64_t checkers[HF_CHECKERS])
+{
+	if (checks_itself(t)) {
+		checkers[0] = h->self;
+		return 1;
+	}
+	checkers[0] = hf_health_checks_only_host(t) ? hf_self_checker_read(h->board, t->key) : 0;
+	for (uint32_t i = 0; checkers[0] && i < h->node_count; i++)
+		if (h->nodes[i] == checkers[0])
+			return 1;
+	return hf_checkers(h->nodes, h->node_count, t->key, checkers);
+}
+
+static void claim_own_check(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now)
+{
+	struct hf_health_notice notice;
+
+	if (!checks_itself(t) || !h->connected || hf_self_checker_read(h->board, t->key) == h->self)
+		return;
+	hf_self_checker_write(&notice, t->key);
+	hf_health_post(h, notice.notice, now);
+}
+
+/* Whether the target's failure may be that of this node's network. */
+bool hf_voting_lacks_witness(const struct hf_health *h, const struct hf_health_target *t,
+			     struct hf_ms now)
+{
+	return !hf_check_is_up(&t->check) && !checks_itself(t) &&
+	       hf_sight_must_wait(&h->sight, t->check.failing, now);
+}
+
+/* Decides whether this node checks the target, and posts its opinion and the verdict if needed. */
+void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+{
+	struct hf_stamp stamp = hf_health_stamp(h, now);
+	uint64_t checkers[HF_CHECKERS];
+	uint32_t count = find_checkers(h, t, checkers);
+	struct hf_health_notice notice;
+	bool is_checker = false, mine;
+
+	claim_own_check(h, t, now);
+	for (uint32_t i = 0; i < count; i++)
+		is_checker |= checkers[i] == h->self;
+	mine = is_checker || is_witness(h, t);
+	if (mine && !t->mine) {
+		await_joined(h, t, stamp);
+		begin_check(h, t, now);
+	}
+	t->has_joined = false;
+	if (!mine)
+		hf_targets_cancel_probe(h, t);
+	t->mine = mine;
+	if (!is_checker)
+		return;
+	follow_verdict(h, t, now);
+	if (hf_voting_lacks_witness(h, t, now)) {
+		await_witness(h, t->check.failing, now);
+		return;
+	}
+	if (!t->is_outdated &&
+	    hf_opinion_write(&notice, h->board, t->key, h->self, hf_health_finds_up(t), t->cause,
+			     stamp, hf_health_version_now(h, now))) {
+		h->counters.opinions++;
+		hf_health_emit(h, &notice.notice);
+	}
+	if (!hf_health_finds_up(t) &&
+	    hf_verdict_explain(&notice, h->board, t->key, t->cause, stamp))
+		hf_health_emit(h, &notice.notice);
+	if (hf_verdict_write(&notice, h->board, t->key, checkers, count, stamp)) {
+		h->counters.verdicts++;
+		hf_health_emit(h, &notice.notice);
+		follow_verdict(h, t, now);
+		h->output.changed(h->context);
+	}
+}
+
+void hf_voting_consider_all(struct hf_health *h, struct hf_ms now)
+{
+	for (uint32_t i = 0; i < h->count; i++)
+		hf_voting_consider(h, &h->targets[i], now);
+}
+
+/* This node was cut off, so checks that have failed since then say nothing about backends. */
+static void begin_anew(struct hf_health *h, struct hf_ms since, struct hf_ms now)
+{
+	for (uint32_t i = 0; i < h->count; i++) {
+		struct hf_health_target *t = &h->targets[i];
+
+		if (!t->mine || t->check.state == HF_CHECK_UP || t->check.failing.ms < since.ms)
+			continue;
+		hf_targets_cancel_probe(h, t);
+		begin_check(h, t, now);
+	}
+	h->output.changed(h->context);
+}
+
+static void count_nodes(struct hf_health *h, struct hf_ms now)
+{
+	if (hf_sight_set_nodes(&h->sight, h->node_count))
+		begin_anew(h, h->sight.answered, now);
+	hf_voting_consider_all(h, now);
+}
+
+void hf_voting_be_alone(struct hf_health *h, struct hf_ms now)
+{
+	h->alone_at.ms = HF_NEVER;
+	h->nodes[0] = h->self;
+	h->node_count = 1;
+	count_nodes(h, now);
+}
+
+void hf_health_set_nodes(struct hf_health *h, uint64_t self, const uint64_t *nodes, uint32_t count,
+			 struct hf_ms now)
+{
+	h->self = self;
+	h->node_count = count < HF_HEALTH_NODES_MAX ? count : HF_HEALTH_NODES_MAX;
+	memcpy(h->nodes, nodes, h->node_count * sizeof(*nodes));
+	if (h->node_count)
+		count_nodes(h, now);
+	else
+		hf_voting_be_alone(h, now);
+}
+
+/* If the node has gone, a few others are probed at once, too, since a failure needs a witness. */
+void hf_health_follow_node(struct hf_health *h, const struct hf_address *host,
+			   enum hf_presence presence, struct hf_ms now)
+{
+	bool needs_witness = false;
+
+	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
+		if (!hf_address_equal(&t->member->address, host))
+			continue;
+		if (!hf_suspicion_follow(t, presence, now))
+			hf_targets_cancel_probe(h, t);
+		needs_witness = presence == HF_PRESENCE_LEFT || presence == HF_PRESENCE_DEAD;
+		hf_schedule_wake(h, now);
+	}
+	for (uint32_t i = 0; needs_witness && i < MIN(h->count, WITNESSES); i++)
+		h->targets[i].check.next = now;
+}
+
+void hf_health_set_own(struct hf_health *h, uint32_t target, bool is_own, struct hf_ms now)
+{
+	struct hf_health_target *t = &h->targets[target];
+
+	if (t->is_own == is_own)
+		return;
+	t->is_own = is_own;
+	if (t->pool->check.through == HF_CONFIG_THROUGH_LOCAL) {
+		hf_targets_cancel_probe(h, t);
+		t->mine = false; /* so that it begins anew, with the other kind of probe */
+	}
+	hf_voting_consider(h, t, now);
+}
+
+/* This node's network works. */
+void hf_voting_take_witness(struct hf_health *h, struct hf_ms now)
+{
+	const struct hf_ms answered = h->sight.answered;
+
+	if (!hf_sight_answered(&h->sight, now))
+		return;
+	begin_anew(h, answered, now);
+	hf_voting_consider_all(h, now);
+}
+
+/* Unlike after a backend's answer, failed checks still count: clients could not reach a node that
+ * has just lost its peer before it had taken the VIP. */
+void hf_health_hear_clients(struct hf_health *h, struct hf_ms now)
+{
+	if (hf_sight_answered(&h->sight, now) || h->clearer.ms != HF_NEVER)
+		hf_voting_consider_all(h, now);
+}
+
+void hf_health_set_connected(struct hf_health *h, bool connected, struct hf_ms now)
+{
+	if (connected == h->connected)
+		return;
+	h->connected = connected;
+	h->alone_at.ms = connected ? HF_NEVER : now.ms + HF_HEALTH_ALONE_AFTER;
+	hf_schedule_wake(h, h->alone_at);
+}
+
+void hf_health_take_weight(struct hf_health *h, uint32_t target, struct hf_reported_weight weight,
+			   struct hf_ms now)
+{
+	const struct hf_health_target *t = target < h->count ? &h->targets[target] : NULL;
+	uint64_t checkers[HF_CHECKERS];
+	struct hf_health_notice notice;
+	uint32_t count;
+
+	if (!t || !t->probe || !t->pool->check.reads_weight)
+		return;
+	count = find_checkers(h, t, checkers);
+	if (hf_weight_poster(h->board, t->key, checkers, count) == h->self &&
+	    hf_weight_write(&notice, h->board, t->key, h->self, weight, hf_health_stamp(h, now),
+			    hf_health_version_now(h, now)) &&
+	    hf_health_emit(h, &notice.notice) == HF_POSTED)
+		h->output.changed(h->context);
+}
