@@ -45,7 +45,6 @@ static void add_common_options(struct command_line *l)
 	const struct argp_option common[] = {
 		{ "instance", 'i', "NAME", 0, l->instance_help, GROUP_RUN },
 		{ "debug", 'd', NULL, 0, l->debug_help, GROUP_RUN },
-		{ NULL, 0, NULL, 0, "Instead of running:", GROUP_INSTEAD },
 	};
 	const struct argp_option of_config[] = {
 		{ "config", 'c', "FILE", 0, "Configuration (default: " DEFAULT_CONFIG ")",
@@ -67,6 +66,16 @@ static void add_common_options(struct command_line *l)
 		add_option(l, &of_config[i]);
 	if (p->user)
 		add_option(l, &user);
+}
+
+static void add_heading(struct command_line *l, int group, const char *text)
+{
+	for (uint32_t i = 0; i < l->count; i++) {
+		if (l->table[i].group != group)
+			continue;
+		add_option(l, &(struct argp_option){ .doc = text, .group = group });
+		return;
+	}
 }
 
 /* An exact name wins over all that begin with it. */
@@ -170,6 +179,7 @@ static void parse_command_line(struct command_line *l, int argc, char **argv)
 
 	add_common_options(l);
 	add_own_options(l);
+	add_heading(l, GROUP_INSTEAD, "Instead of running:");
 	add_abbreviations(l);
 	snprintf(help, sizeof(help), "%s\v%s%s%s", p->about, p->more, p->more[0] ? "\n\n" : "",
 		 exits);
