@@ -110,7 +110,8 @@ def look_at_commands(build: str, lines: list[str], folder: str) -> tuple[Facts, 
     with concurrent.futures.ThreadPoolExecutor(8) as pool:
         for line, done in zip(lines, pool.map(lambda line: run(build, line, folder), lines)):
             commands[line] = f"exit {done.returncode}"
-            if "--json" in line:  # the report of `import` stands beside what it makes
+            if "--json" in line and "--help" not in line:
+                # The report of `import` stands beside what it makes.
                 is_import = line.startswith("lbctl import ")
                 values |= describe_json(line, done.stderr if is_import else done.stdout)
     return commands, values
