@@ -245,6 +245,7 @@ class KeptFiles(unittest.TestCase):
 
     def advise(self, release: str) -> str:
         write(f"{surface.WORK}/kept.services", "{services: [], pools: []}")
+        write(f"{surface.WORK}/kept.clients", "198.51.100.7\n")
         done = check(release, f"--config={surface.CONFIG}")
         self.assertEqual(done.returncode, "not safe" in done.stdout, done)
         return done.stdout

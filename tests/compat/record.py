@@ -8,6 +8,7 @@ only the facts that COMMIT has added, and links to the files of EARLIER.
 
 `next` has the command lines and files that go into it; new options and keys are to be added there.
 """
+import glob
 import os
 import re
 import shutil
@@ -26,10 +27,10 @@ OPERATOR = ("drain backend web/web1 --by ann --reason 'new disk'", "weight web/w
             "disable by_hand/web5 --by ann", "drain service 203.0.113.11 --by ann --here")
 
 
-def write_config(release: str, weight: int) -> None:
+def write_config(release: str, weight: int, path: str = surface.CONFIG) -> None:
     with open(f"{release}/files/node.yaml", encoding="utf-8") as file:
         text = file.read()
-    with open(surface.CONFIG, "w", encoding="utf-8") as file:
+    with open(path, "w", encoding="utf-8") as file:
         file.write(text.replace("192.0.2.23, weight: 100", f"192.0.2.23, weight: {weight}"))
 
 
@@ -37,8 +38,8 @@ def store(build: str, release: str) -> None:
     """Has the release's programs store all that they do, and keeps it."""
     os.mkdir(surface.WORK)
     write_config(release, 100)
-    for name in ("by_hand.members", "kept.members", "by_hand.services", "kept.services"):
-        shutil.copy(f"{release}/files/{name}", surface.WORK)
+    for path in glob.glob(f"{release}/files/by_hand.*") + glob.glob(f"{release}/files/kept.*"):
+        shutil.copy(path, surface.WORK)
     for step in ("", "add", "promote", "add"):
         subprocess.run([os.path.join(build, surface.PROGRAMS["syncd"]), "keygen", surface.KEY,
                         *step.split()], check=True)
@@ -51,9 +52,12 @@ def store(build: str, release: str) -> None:
         node.order(command)
     surface.wait_for("overrides on disk", lambda: all(
         surface.is_noticed(target) for target in ("web/web1", "web/web2", "by_hand/web5")))
-    for weight, confirm in ((90, ""), (80, "--confirm 3600")):
-        write_config(release, weight)
-        node.order(f"reload {confirm}")
+    write_config(release, 90, f"{surface.WORK}/applied.yaml")
+    node.order(f"apply {surface.WORK}/applied.yaml")
+    surface.wait_for("the apply on disk",
+                     lambda: os.path.exists(f"{surface.STORED}/default.applied"))
+    write_config(release, 80)
+    node.order("reload --confirm 3600")
     node.stop()
     shutil.copytree(surface.STORED, f"{release}/stored/lib",
                     ignore=shutil.ignore_patterns("*.conf"))

@@ -6,9 +6,9 @@ tables: {flows: 1000}
 service_files: [/run/compat/by_hand.services, /run/compat/kept.services]
 services:
     - {address: 203.0.113.10, port: 80, protocol: tcp, pool: web}
-    - {address: 203.0.113.11, port: 80, protocol: tcp, pool: by_hand}
+    - {address: 203.0.113.11, port: 80, protocol: tcp, pool: by_hand, allow_file: /run/compat/by_hand.clients}
     - {address: 203.0.113.12, port: 80, protocol: tcp, pool: fed}
-    - {address: 203.0.113.13, port: 80, protocol: tcp, pool: kept}
+    - {address: 203.0.113.13, port: 80, protocol: tcp, pool: kept, deny_file: /run/compat/kept.clients}
 pools:
     - name: web
       check: {type: command, command: [/bin/true]}
