@@ -81,7 +81,8 @@ add_library(holdfast_socket STATIC
     socket/last_words.c
     socket/program.c
     socket/seqpacket.c
-    socket/server.c)
+    socket/server.c
+    socket/tcp.c)
 target_link_libraries(holdfast_socket PUBLIC holdfast messages PkgConfig::UV)
 
 # What every daemon needs.

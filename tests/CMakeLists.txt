@@ -237,6 +237,7 @@ hf_test(unit call sim seed)
 hf_test(unit exchange sim)
 target_link_options(exchange_test PRIVATE -Wl,--wrap=hf_store_shard_digest)
 hf_test(unit operator lbctl_views fake_cluster)
+hf_test(unit firewall lbctl_setup)
 hf_test(unit pair lbctl_setup fake_cluster)
 hf_test(unit outage lbctl_views fake_cluster)
 

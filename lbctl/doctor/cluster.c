@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/time.h>
 #include <unistd.h>
 
 #include "lbctl/doctor/doctor.h"
@@ -14,6 +13,9 @@
 #include "lib/next_hop.h"
 #include "lib/sockaddr.h"
 #include "lib/socket/program.h"
+#include "lib/socket/tcp.h"
+
+#define PATIENCE_MS 500
 
 static void look_at_daemon(struct hf_findings *findings, const struct hf_node *n, enum hf_part part)
 {
@@ -33,20 +35,17 @@ static void look_at_daemon(struct hf_findings *findings, const struct hf_node *n
 static int connect_to(const Holdfast__NodeMember *m)
 {
 	const struct hf_address address = hf_address_of_bytes(&m->address);
-	const struct timeval patience = { .tv_usec = 500000 };
 	struct sockaddr_storage to;
 	const socklen_t length = hf_sockaddr_set(&to, &address, (uint16_t)m->port);
-	int fd, err;
+	int fd;
 
 	if (!length)
 		return -EINVAL;
-	fd = socket(to.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	fd = hf_tcp_connect((struct sockaddr *)&to, length, PATIENCE_MS);
 	if (fd < 0)
-		return -errno;
-	setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience));
-	err = connect(fd, (struct sockaddr *)&to, length) ? -errno : 0;
+		return fd;
 	close(fd);
-	return err;
+	return 0;
 }
 
 /* Finds out whether the member's syncd has stopped, or runs but can't be reached by UDP. */

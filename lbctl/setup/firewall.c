@@ -3,11 +3,9 @@
 
 #include <errno.h>
 #include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/time.h>
 
 #include "lbctl/each.h"
 #include "lbctl/memory.h"
@@ -17,10 +15,11 @@
 #include "lib/format.h"
 #include "lib/log.h"
 #include "lib/sockaddr.h"
+#include "lib/socket/tcp.h"
 #include "lib/subnet.h"
 
-#define PATIENCE_S 2 /* for two SYNs */
-#define RULES_MOST 16
+#define PATIENCE_MS 2000 /* for two SYNs */
+#define RULES_MOST  16
 
 struct rule {
 	uint16_t port, last_port;
@@ -38,27 +37,14 @@ static uint16_t find_gossip_port(const struct hf_config *config)
 	return config ? config->cluster.port : HF_CONFIG_GOSSIP_PORT;
 }
 
-static bool is_unanswered(int fd)
-{
-	struct tcp_info info = { .tcpi_state = 0 };
-
-	getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){ sizeof(info) });
-	return info.tcpi_state == TCP_SYN_SENT;
-}
-
 /* Only silence or an ICMP error shows that. */
 static bool is_closed(const struct hf_address *host, uint16_t port)
 {
-	const struct timeval patience = { .tv_sec = PATIENCE_S };
 	struct sockaddr_storage to;
 	const socklen_t length = hf_sockaddr_set(&to, host, port);
-	HF_CLOSED int fd = socket(to.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	HF_CLOSED int fd = hf_tcp_connect((struct sockaddr *)&to, length, PATIENCE_MS);
 
-	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience)) < 0 ||
-	    connect(fd, (struct sockaddr *)&to, length) == 0)
-		return false;
-	return errno == EHOSTUNREACH || errno == ENETUNREACH || errno == EACCES ||
-	       is_unanswered(fd);
+	return fd == -ETIMEDOUT || fd == -EHOSTUNREACH || fd == -ENETUNREACH || fd == -EACCES;
 }
 
 static bool is_backend(const struct hf_config *config, const struct hf_address *host)

@@ -15,6 +15,7 @@
 #include "lib/log.h"
 #include "lib/sections.h"
 #include "lib/sockaddr.h"
+#include "lib/socket/tcp.h"
 #include "lib/time.h"
 
 #define PATIENCE_S 10
@@ -56,18 +57,14 @@ static int connect_to_inviter(const char *host, struct hf_address *address)
 	}
 	for (const struct addrinfo *a = found; a && fd < 0; a = a->ai_next) {
 		hf_sockaddr_get(a->ai_addr, address, &(uint16_t){ 0 });
-		fd = socket(a->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-		setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience));
-		setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
-		if (connect(fd, a->ai_addr, a->ai_addrlen) < 0) {
-			err = errno == EINPROGRESS ? ETIMEDOUT : errno;
-			close(fd);
-			fd = -1;
-		}
+		fd = hf_tcp_connect(a->ai_addr, a->ai_addrlen, PATIENCE_S * 1000);
 	}
 	freeaddrinfo(found);
-	if (fd < 0)
-		explain_unreached(host, address, err);
+	if (fd < 0) {
+		explain_unreached(host, address, -fd);
+		return -1;
+	}
+	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
 	return fd;
 }
 
@@ -88,7 +85,7 @@ static char *fetch_files(int fd, const char *host, const struct hf_join_token *t
 	hf_join_sign(token, &request);
 	send(fd, &request, sizeof(request), MSG_NOSIGNAL);
 	while (hf_now().ms < until &&
-	       (got = read(fd, reply + length, HF_SECTIONS_MAX - length)) > 0)
+	       (got = TEMP_FAILURE_RETRY(read(fd, reply + length, HF_SECTIONS_MAX - length))) > 0)
 		length += (size_t)got;
 	if (!hf_join_open(token, &pair, reply, length, files)) {
 		hf_error(length ? "the reply of %s is cut short, or not from the maker of this "
