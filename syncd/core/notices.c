@@ -5,6 +5,7 @@
 
 #include "proto/notice.h"
 #include "syncd/core/message.h"
+#include "syncd/core/probe.h"
 #include "syncd/core/rumour.h"
 #include "syncd/core/state.h"
 #include "syncd/core/sync.h"
@@ -67,7 +68,12 @@ static void note_board_change(struct hf_sync *s)
 	if (is_board_steady(s))
 		s->notices.unsteady_since = s->now;
 	s->notices.changed_at = s->now;
-	hf_wake(s, s->prober.next); /* a pair is no longer calm (probe.h) */
+}
+
+/* A ping and its answer carry both digests, and so show whether a notice was lost. */
+static void compare_boards_soon(struct hf_sync *s)
+{
+	hf_prober_hurry(s, hf_after(s->now, STEADY));
 }
 
 /* Puts a notice on the board. True: it is new. */
@@ -101,6 +107,7 @@ void hf_sync_post(struct hf_sync *s, const struct hf_notice *notices, uint32_t c
 				add_notice(s, s->members.live[i], &page, &notices[j]);
 		send_notices(s, s->members.live[i], &page);
 	}
+	compare_boards_soon(s);
 }
 
 void hf_notices_take(struct hf_sync *s, const Holdfast__Notices *message)
@@ -155,9 +162,11 @@ void hf_notices_follow(struct hf_sync *s, struct hf_member *from, uint64_t diges
 	Holdfast__NoticesPull body = HOLDFAST__NOTICES_PULL__INIT;
 	uint64_t groups[HF_BOARD_GROUPS];
 
+	if (digest == hf_board_digest(s->notices.board))
+		return;
+	compare_boards_soon(s);
 	/* 0: the member has no notices, or its version does not support them. */
-	if (!digest || digest == hf_board_digest(s->notices.board) ||
-	    s->now.us < s->notices.next_pull.us)
+	if (!digest || s->now.us < s->notices.next_pull.us)
 		return;
 	if (!is_board_steady(s) && s->now.us - s->notices.unsteady_since.us < UNSTEADY_MOST.us)
 		return;

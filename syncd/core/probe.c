@@ -2,6 +2,7 @@
 #include "syncd/core/probe.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "syncd/core/greeting.h"
 #include "syncd/core/membership.h"
@@ -128,8 +129,7 @@ void hf_probe_accused(struct hf_sync *s, struct hf_member *m, uint64_t accuser)
 static bool is_calm_pair(const struct hf_sync *s)
 {
 	return s->members.live_count == 1 && !s->health.awareness && !s->view.previous &&
-	       s->now.us - s->knowledge.changed_at.us >= CALM_AFTER.us &&
-	       s->now.us - s->notices.changed_at.us >= CALM_AFTER.us;
+	       s->now.us - s->knowledge.changed_at.us >= CALM_AFTER.us;
 }
 
 /* Only the first ping counts, so that a node that pings more often is probed all the same. */
@@ -285,6 +285,14 @@ static void probe_next(struct hf_sync *s)
 static struct hf_us find_next_probe(const struct hf_sync *s)
 {
 	return is_calm_pair(s) ? s->prober.rest_until : s->prober.next;
+}
+
+void hf_prober_hurry(struct hf_sync *s, struct hf_us at)
+{
+	struct hf_prober *p = &s->prober;
+
+	p->rest_until.us = MIN(p->rest_until.us, MAX(at.us, p->next.us));
+	hf_wake(s, find_next_probe(s));
 }
 
 void hf_prober_turn(struct hf_sync *s)

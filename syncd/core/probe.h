@@ -49,6 +49,8 @@ void hf_probe_take_ack(struct hf_sync *s, struct hf_member *from, const Holdfast
 void hf_probe_take_relay(struct hf_sync *s, struct hf_member *from, const Holdfast__Relay *relay);
 void hf_probe_take_nack(struct hf_sync *s, const Holdfast__Nack *nack);
 void hf_prober_turn(struct hf_sync *s);
+/* Ends a calm pair's rest at `at`. Pings get no more frequent than in a larger cluster. */
+void hf_prober_hurry(struct hf_sync *s, struct hf_us at);
 
 /* To be called before a turn that runs late, and was due at `due`. Answers may have arrived, but
  * not been read yet, so deadlines are extended (lib/lateness.h). Each part that waits for answers

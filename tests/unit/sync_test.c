@@ -113,6 +113,20 @@ static void a_calm_pair_repairs_a_lost_notice_at_once(void **state)
 	}
 }
 
+/* Each lbnode renews a notice every second. */
+static void notices_that_arrive_leave_a_pair_calm(void **state)
+{
+	(void)state;
+	begin(2);
+	sim_run_for(sim, HF_SECONDS(5));
+	sim->nodes[0].datagrams_sent = 0;
+	for (uint32_t i = 0; i < 20; i++) {
+		sim_post(sim, i % 2);
+		sim_run_for(sim, HF_MILLISECONDS(500));
+	}
+	assert_in_range(sim->nodes[0].datagrams_sent, 50, 100);
+}
+
 static bool is_missed(struct sim *s, void *state)
 {
 	(void)s;
@@ -557,6 +571,7 @@ int main(void)
 		cmocka_unit_test(a_calm_pair_sends_little_and_notices_a_death),
 		cmocka_unit_test_teardown(a_notice_that_arrives_is_not_pulled, end),
 		cmocka_unit_test(a_calm_pair_repairs_a_lost_notice_at_once),
+		cmocka_unit_test_teardown(notices_that_arrive_leave_a_pair_calm, end),
 		cmocka_unit_test_teardown(a_node_without_its_seeds_goes_on_after_a_while, end),
 		cmocka_unit_test_teardown(
 			nobody_is_thought_dead_when_a_fifth_of_all_datagrams_is_lost, end),
