@@ -16,10 +16,18 @@ bool hf_notice_is_credible(const struct hf_notice *n, struct hf_stamp now)
 {
 	uint64_t latest = (uint64_t)now.tenths + DAY;
 
-	if (n->key[0] == HF_NOTICE_COUNTED)
+	if (hf_notice_class_of(n->key[0]) == HF_DECISION)
+		latest += UINT32_MAX;
+	if (n->key[0] == HF_NOTICE_VERDICT)
 		return n->version >> 32 <= latest / COUNTS_EACH &&
 		       (n->version & UINT32_MAX) <= latest;
-	return n->version <= HF_STAMP_EPOCH * 1000ULL + latest * STAMP_MS;
+	return n->version <= HF_STAMP_EPOCH_MS + latest * STAMP_MS;
+}
+
+bool hf_notice_is_current(const struct hf_notice *n, struct hf_stamp now)
+{
+	return (!n->expires.tenths || n->expires.tenths > now.tenths) &&
+	       hf_notice_is_credible(n, now);
 }
 
 struct entry {
@@ -254,9 +262,7 @@ uint32_t hf_board_expire(struct hf_board *b, struct hf_stamp now)
 
 	for (uint32_t i = 0; i < HF_BOARD_GROUPS * CHAINS; i++) {
 		for (struct entry **at = &b->chain[i / CHAINS][i % CHAINS]; *at;) {
-			uint32_t expires = (*at)->notice.expires.tenths;
-
-			if (expires && expires <= now.tenths)
+			if (!hf_notice_is_current(&(*at)->notice, now))
 				take_out(b, at);
 			else
 				at = &(*at)->next;

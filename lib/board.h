@@ -1,18 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The notice board: facts that all nodes must know, other than flows. These are verdicts on
- * backends, checkers' opinions and operators' overrides. It maps keys to notices, and every node
- * has a copy.
+ * The notice board: facts that all nodes must know, other than flows (notice_kinds.h). It maps keys
+ * to notices, and every node has a copy.
  *
  * **Newest wins**, as with records. Of two notices with the same key the board keeps the greater,
  * by version, then author, then expiry, then body. That is a total order, so merging - keeping the
  * greater - is commutative, associative and idempotent. Boards that have received the same notices
  * are equal, whatever the order (tests/unit/board_test.c).
  *
- * **Versions must not be in the future**, or the greatest one would win for ever. A version is the
- * time in milliseconds since 1970. For keys that begin with HF_NOTICE_COUNTED, its upper half is a
- * counter, which grows at most twice a second. So a node that sends false versions wins only while
- * it keeps sending them.
+ * **Versions have a limit that rises with time**, or the greatest one would win for ever. A version
+ * is the time in milliseconds since 1970. That of a verdict has a counter in its upper half, which
+ * grows at most twice a second. So a node that sends false versions wins only while it keeps
+ * sending them.
  *
  * All nodes forget a notice when it expires, by the cluster's clock (stamp.h). No author may fill
  * more than half of the board.
@@ -24,6 +23,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "lib/notice_kinds.h"
 #include "lib/stamp.h"
 
 #define HF_NOTICE_KEY_MAX  160
@@ -44,9 +44,8 @@ enum hf_posted {
 	HF_POSTED_FULL, /* not kept: no room for it or its author, no memory, too long, or no key */
 };
 
-#define HF_NOTICE_COUNTED 'v'
-
-/* Whether the notice's version is not in the future. Clocks may be wrong by a day. */
+/* Whether the notice's version is within its limit. An observation may be a day ahead of the clock.
+ * A decision may be as far ahead as any clock can be. */
 bool hf_notice_is_credible(const struct hf_notice *notice, struct hf_stamp now);
 
 struct hf_board;
@@ -70,7 +69,11 @@ const struct hf_notice *hf_board_next(const struct hf_board *board, uint64_t *cu
 const struct hf_notice *hf_board_next_of(const struct hf_board *board, uint32_t group,
 					 uint64_t *cursor);
 
-/* Forgets the notices that expire before or at `now`; returns how many. */
+/* Whether the notice has neither expired, nor a version beyond its limit. */
+bool hf_notice_is_current(const struct hf_notice *notice, struct hf_stamp now);
+
+/* Forgets the notices that are not current; returns how many. After the clock was set back, an
+ * observation from before would otherwise outrank all new ones. */
 uint32_t hf_board_expire(struct hf_board *board, struct hf_stamp now);
 
 /* The group that a key belongs to: 0 to HF_BOARD_GROUPS - 1. */

@@ -8,12 +8,10 @@
 
 #include "lib/mix.h"
 
-#define KIND_ARRIVED  'P'
-#define KIND_FILTERED 'F'
-#define KEY_BYTES     13
-#define NOTICE_LIFE   (30 * HF_STAMPS_SECOND)
-#define FRESH_MS      3500 /* a node that has not posted for longer may be hiding probes */
-#define SUSPECT	      2	   /* rounds; in one, a probe's notice may just be late */
+#define KEY_BYTES   13
+#define NOTICE_LIFE (30 * HF_STAMPS_SECOND)
+#define FRESH_MS    3500 /* a node that has not posted for longer may be hiding probes */
+#define SUSPECT	    2	 /* rounds; in one, a probe's notice may just be late */
 /* Probes to each router for a suspect, since routers may send some to a node that has just died. */
 #define BURST 8
 #define USUAL 2 /* for other services, so that a node gets one in most rounds */
@@ -162,7 +160,7 @@ void hf_silence_take(struct hf_silence *s, const struct hf_notice *n, struct hf_
 	struct hf_silence_peer *peer;
 	uint8_t key[KEY_BYTES];
 
-	if ((kind != KIND_ARRIVED && kind != KIND_FILTERED) || n->key_length != KEY_BYTES)
+	if ((kind != HF_NOTICE_ARRIVED && kind != HF_NOTICE_FILTERED) || n->key_length != KEY_BYTES)
 		return;
 	write_notice_key(key, kind, n->author, s->digest);
 	peer = find_silence_peer(s, n->author);
@@ -170,7 +168,7 @@ void hf_silence_take(struct hf_silence *s, const struct hf_notice *n, struct hf_
 		return;
 	peer->heard = now;
 	for (uint32_t i = 0; i < n->body_length; i++)
-		(kind == KIND_ARRIVED ? s->heard : s->filtered)[i] |= n->body[i];
+		(kind == HF_NOTICE_ARRIVED ? s->heard : s->filtered)[i] |= n->body[i];
 }
 
 static void post_bits(const struct hf_silence *s, const struct hf_silence_calls *calls,
@@ -197,14 +195,14 @@ static void post_round(const struct hf_silence *s, const struct hf_silence_calls
 	uint8_t filtered[HF_NOTICE_BODY_MAX] = { 0 };
 	bool has_filtered = false;
 
-	post_bits(s, calls, KIND_ARRIVED, s->here, stamp);
+	post_bits(s, calls, HF_NOTICE_ARRIVED, s->here, stamp);
 	for (uint32_t i = 0; i < s->count; i++) {
 		if (s->watched[i].is_filtered)
 			setbit(filtered, i);
 		has_filtered |= s->watched[i].is_filtered;
 	}
 	if (has_filtered)
-		post_bits(s, calls, KIND_FILTERED, filtered, stamp);
+		post_bits(s, calls, HF_NOTICE_FILTERED, filtered, stamp);
 }
 
 static bool do_all_post(const struct hf_silence *s, struct hf_ms now)

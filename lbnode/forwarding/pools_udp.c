@@ -3,8 +3,8 @@
  * A datagram does not tell whether it begins a flow. So it takes the second chance for as long as
  * its slot may have a UDP flow on another backend than its choice.
  *
- * Each node with such flows posts a notice. Its key is KIND_UDP_SLOTS, the pool's label and the
- * node's id. Its body is a struct hf_slot_set.
+ * Each node with such flows posts a notice. Its key is HF_NOTICE_UDP_SLOTS, the pool's label and
+ * the node's id. Its body is a struct hf_slot_set.
  */
 #include <string.h>
 
@@ -12,8 +12,7 @@
 #include "lbnode/forwarding/pool_notices.h"
 #include "lib/packet/digest.h"
 
-#define KIND_UDP_SLOTS 'u'
-#define NOTICE_LIFE    (120 * HF_STAMPS_SECOND) /* it is renewed after half of that */
+#define NOTICE_LIFE (120 * HF_STAMPS_SECOND) /* it is renewed after half of that */
 
 struct udp_slots_key {
 	uint8_t kind;
@@ -87,7 +86,7 @@ static bool needs_notice(const struct hf_slot_set *found, const struct hf_notice
 
 static void post_udp_slots(struct pool_slot *pool, const struct hf_board_access *a)
 {
-	const struct udp_slots_key key = { KIND_UDP_SLOTS, pool->label, a->self };
+	const struct udp_slots_key key = { HF_NOTICE_UDP_SLOTS, pool->label, a->self };
 	const struct hf_notice notice = { (const uint8_t *)&key, pool->udp.found.byte, sizeof(key),
 					  sizeof(pool->udp.found),
 					  .expires = HF_STAMP(a->stamp.tenths + NOTICE_LIFE) };
@@ -107,7 +106,7 @@ static void add_posted_slots(struct hf_pools *p, const struct hf_notice *notice)
 	struct udp_slots_key key;
 	int id;
 
-	if (notice->key_length != sizeof(key) || notice->key[0] != KIND_UDP_SLOTS ||
+	if (notice->key_length != sizeof(key) || notice->key[0] != HF_NOTICE_UDP_SLOTS ||
 	    notice->body_length != sizeof(struct hf_slot_set))
 		return;
 	memcpy(&key, notice->key, sizeof(key));

@@ -3,14 +3,13 @@
 
 #include <string.h>
 
-#define KIND_ACTIVE 'a'
-#define KEY_LENGTH  9
+#define KEY_LENGTH 9
 
 void hf_active_write(struct hf_health_notice *out, const char *pool, uint64_t identity)
 {
 	const uint64_t key = hf_health_key(pool, 0);
 
-	*out = (struct hf_health_notice){ .key = { KIND_ACTIVE } };
+	*out = (struct hf_health_notice){ .key = { HF_NOTICE_PREFERRED } };
 	memcpy(out->key + 1, &key, sizeof(key));
 	memcpy(out->body, &identity, sizeof(identity));
 	out->notice = (struct hf_notice){ .key = out->key,
@@ -21,7 +20,7 @@ void hf_active_write(struct hf_health_notice *out, const char *pool, uint64_t id
 
 bool hf_is_active_notice(const struct hf_notice *n)
 {
-	return n->key_length == KEY_LENGTH && n->key[0] == KIND_ACTIVE &&
+	return n->key_length == KEY_LENGTH && n->key[0] == HF_NOTICE_PREFERRED &&
 	       n->body_length >= sizeof(uint64_t);
 }
 

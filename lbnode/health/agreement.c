@@ -9,12 +9,8 @@
 
 /* A notice's key begins with its kind and the member's key. An opinion's ends with the checker's
  * id. */
-#define KIND_VERDICT HF_NOTICE_COUNTED
-#define KIND_OPINION 'o'
-#define KIND_TRIAL   't'
-#define KIND_SELF    's' /* its author is the backend, and checks itself */
-#define VERDICT_KEY  9
-#define OPINION_KEY  17
+#define VERDICT_KEY 9
+#define OPINION_KEY 17
 
 static const char not_checked[] = "not checked yet";
 
@@ -69,7 +65,7 @@ static uint16_t write_opinion_key(uint8_t out[OPINION_KEY], char kind, uint64_t 
 {
 	out[0] = kind;
 	memcpy(out + 1, &key, 8);
-	if (kind != KIND_OPINION)
+	if (kind != HF_NOTICE_OPINION)
 		return VERDICT_KEY;
 	memcpy(out + 9, &checker, 8);
 	return OPINION_KEY;
@@ -85,7 +81,7 @@ static const struct hf_notice *find_opinion(const struct hf_board *board, char k
 
 uint64_t hf_self_checker_read(const struct hf_board *board, uint64_t key)
 {
-	const struct hf_notice *n = find_opinion(board, KIND_SELF, key, 0);
+	const struct hf_notice *n = find_opinion(board, HF_NOTICE_SELF_CHECKER, key, 0);
 
 	return n ? n->author : 0;
 }
@@ -94,7 +90,7 @@ void hf_self_checker_write(struct hf_health_notice *out, uint64_t key)
 {
 	memset(out, 0, sizeof(*out));
 	out->notice.key = out->key;
-	out->notice.key_length = write_opinion_key(out->key, KIND_SELF, key, 0);
+	out->notice.key_length = write_opinion_key(out->key, HF_NOTICE_SELF_CHECKER, key, 0);
 	out->notice.body = out->body;
 }
 
@@ -108,7 +104,7 @@ static void read_cause(char *cause, const struct hf_notice *n, uint16_t from)
 /* Body: since when (4 bytes), cause. Version: incarnation, and the stamp when it was posted. */
 struct hf_verdict hf_verdict_read(const struct hf_board *board, uint64_t key)
 {
-	const struct hf_notice *n = find_opinion(board, KIND_VERDICT, key, 0);
+	const struct hf_notice *n = find_opinion(board, HF_NOTICE_VERDICT, key, 0);
 	struct hf_verdict verdict = { 0 };
 
 	if (!n || n->body_length < 4)
@@ -123,14 +119,14 @@ struct hf_verdict hf_verdict_read(const struct hf_board *board, uint64_t key)
 /* Body: 1 while it lasts (1 byte), the stamp of its beginning or end (4 bytes). */
 bool hf_notice_is_trial(const struct hf_notice *n)
 {
-	return n->key_length == VERDICT_KEY && n->key[0] == KIND_TRIAL && n->body_length >= 5;
+	return n->key_length == VERDICT_KEY && n->key[0] == HF_NOTICE_TRIAL && n->body_length >= 5;
 }
 
 bool hf_verdict_is_on_trial(const struct hf_board *board, uint64_t key,
 			    const struct hf_verdict *verdict)
 {
 	const struct hf_notice *n =
-		hf_verdict_is_up(verdict) ? NULL : find_opinion(board, KIND_TRIAL, key, 0);
+		hf_verdict_is_up(verdict) ? NULL : find_opinion(board, HF_NOTICE_TRIAL, key, 0);
 	struct hf_stamp since;
 
 	if (!n || !hf_notice_is_trial(n))
@@ -147,7 +143,7 @@ bool hf_verdict_is_refusal(const struct hf_verdict *verdict)
 /* Body: 1 for up or 0 for down (1 byte), cause; or nothing, once the checker has taken it back. */
 struct hf_opinion hf_opinion_read(const struct hf_board *board, uint64_t key, uint64_t checker)
 {
-	const struct hf_notice *n = find_opinion(board, KIND_OPINION, key, checker);
+	const struct hf_notice *n = find_opinion(board, HF_NOTICE_OPINION, key, checker);
 	struct hf_opinion opinion = { 0 };
 
 	if (!n)
@@ -219,7 +215,7 @@ bool hf_opinion_write(struct hf_health_notice *out, const struct hf_board *board
 	out->notice.author = self;
 	out->notice.expires = HF_STAMP(stamp.tenths + HF_OPINION_LIFE);
 	out->body[0] = up;
-	finish(out, write_opinion_key(out->key, KIND_OPINION, key, self), dissents,
+	finish(out, write_opinion_key(out->key, HF_NOTICE_OPINION, key, self), dissents,
 	       up || !dissents ? "" : cause);
 	return true;
 }
@@ -239,7 +235,7 @@ static void write_verdict(struct hf_health_notice *out, uint64_t key,
 	out->notice.version = (uint64_t)verdict->incarnation << 32 | stamp.tenths;
 	out->notice.expires = HF_STAMP(stamp.tenths + life_of(verdict));
 	memcpy(out->body, &verdict->since, 4);
-	finish(out, write_opinion_key(out->key, KIND_VERDICT, key, 0), 4, cause);
+	finish(out, write_opinion_key(out->key, HF_NOTICE_VERDICT, key, 0), 4, cause);
 }
 
 bool hf_verdict_write(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
@@ -322,8 +318,8 @@ bool hf_verdict_lift(struct hf_health_notice *out, const struct hf_board *board,
 
 bool hf_health_notice_key(const struct hf_notice *notice, uint64_t *key)
 {
-	bool verdict = notice->key[0] == KIND_VERDICT && notice->key_length == VERDICT_KEY;
-	bool opinion = notice->key[0] == KIND_OPINION && notice->key_length == OPINION_KEY;
+	bool verdict = notice->key[0] == HF_NOTICE_VERDICT && notice->key_length == VERDICT_KEY;
+	bool opinion = notice->key[0] == HF_NOTICE_OPINION && notice->key_length == OPINION_KEY;
 
 	if (verdict || opinion)
 		memcpy(key, notice->key + 1, 8);

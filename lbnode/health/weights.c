@@ -4,9 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define KIND_WEIGHT 'r'
-#define WEIGHT_KEY  9
-#define DIGITS	    "0123456789"
+#define WEIGHT_KEY 9
+#define DIGITS	   "0123456789"
 
 /* In stamps: how long a notice is valid, and after which time it is posted again. */
 #define WEIGHT_LIFE  (86400U * 10)
@@ -34,7 +33,7 @@ struct hf_reported_weight hf_weight_parse(const char *text)
 static const struct hf_notice *find_weight(const struct hf_board *board, uint64_t key,
 					   uint8_t bytes[WEIGHT_KEY])
 {
-	bytes[0] = KIND_WEIGHT;
+	bytes[0] = HF_NOTICE_WEIGHT;
 	memcpy(bytes + 1, &key, sizeof(key));
 	return hf_board_find(board, bytes, WEIGHT_KEY);
 }
@@ -107,5 +106,5 @@ bool hf_weight_write(struct hf_health_notice *out, const struct hf_board *board,
 
 bool hf_is_weight_notice(const struct hf_notice *notice)
 {
-	return notice->key[0] == KIND_WEIGHT && notice->key_length == WEIGHT_KEY;
+	return notice->key[0] == HF_NOTICE_WEIGHT && notice->key_length == WEIGHT_KEY;
 }

@@ -4,8 +4,6 @@
 #include <endian.h>
 #include <string.h>
 
-#define KIND_ADDRESSES 'n'
-
 /* Long enough for a repair, and short enough to reuse the address of a node that has left. */
 #define LIFETIME    (24 * 3600 * HF_STAMPS_SECOND)
 #define RENEW_AFTER (3600 * HF_STAMPS_SECOND)
@@ -28,7 +26,7 @@ bool hf_address_notice_finish(struct hf_address_notice *own, uint64_t node,
 	const uint64_t id = htobe64(node);
 	const struct hf_notice *posted;
 
-	own->key[0] = KIND_ADDRESSES;
+	own->key[0] = HF_NOTICE_ADDRESSES;
 	memcpy(own->key + 1, &id, sizeof(id));
 	*notice = (struct hf_notice){ .key = own->key,
 				      .key_length = sizeof(own->key),
@@ -46,7 +44,7 @@ bool hf_address_notice_next(const struct hf_notice *notice, size_t *cursor,
 {
 	size_t length;
 
-	if (!notice->key_length || notice->key[0] != KIND_ADDRESSES ||
+	if (!notice->key_length || notice->key[0] != HF_NOTICE_ADDRESSES ||
 	    *cursor >= notice->body_length)
 		return false;
 	*address = (struct hf_address){ .family = notice->body[*cursor] };

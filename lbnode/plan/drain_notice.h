@@ -12,7 +12,6 @@
 #include "lbnode/bpf/types.h"
 #include "lib/board.h"
 
-#define HF_NOTICE_DRAIN	  'd'
 #define HF_DRAIN_KEY_SIZE 9
 
 struct hf_drain {

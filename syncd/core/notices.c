@@ -53,11 +53,6 @@ static void add_notice(struct hf_sync *s, struct hf_member *to, struct notice_pa
 	page->bytes += bytes;
 }
 
-static bool is_over(const struct hf_sync *s, const struct hf_notice *notice)
-{
-	return notice->expires.tenths && notice->expires.tenths <= hf_stamp_now(s).tenths;
-}
-
 static bool is_board_steady(const struct hf_sync *s)
 {
 	return s->now.us - s->notices.changed_at.us >= STEADY.us;
@@ -81,7 +76,7 @@ static bool merge_notice(struct hf_sync *s, const struct hf_notice *notice)
 {
 	enum hf_posted posted = HF_POSTED_FULL;
 
-	if (!is_over(s, notice) && hf_notice_is_credible(notice, hf_stamp_now(s)))
+	if (hf_notice_is_current(notice, hf_stamp_now(s)))
 		posted = hf_board_post(s->notices.board, notice);
 
 	if (posted == HF_POSTED_FULL)
