@@ -179,6 +179,7 @@ static void look_at_wall(struct daemon *d)
 	if (d->wall_ahead && llabs(ahead - d->wall_ahead) > WALL_LEAP_MS)
 		hf_sync_begin_new_life(d->host.sync, hf_precise_now());
 	d->wall_ahead = ahead;
+	hf_sync_set_wall(d->host.sync, hf_stamp_of_wall(), hf_precise_now());
 }
 
 static void on_core_timer(uv_timer_t *timer)

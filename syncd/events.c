@@ -91,8 +91,7 @@ void hf_log_event(const struct hf_sync *sync, const struct hf_event *e)
 			   "syncd continues as if it had restarted");
 		return;
 	case HF_EVENT_CLOCK_SET:
-		hf_warning("the cluster's clock is set %s, to that of most nodes; records keep "
-			   "their ages",
+		hf_warning("the cluster's clock is set %s; records and overrides keep their ages",
 			   e->why);
 		return;
 	case HF_EVENT_PROTOCOL:

@@ -3,6 +3,7 @@
 #ifndef HF_SYNC_CLOCK_H
 #define HF_SYNC_CLOCK_H
 
+#include "lib/stamp.h"
 #include "lib/time.h"
 
 #define HF_MILLISECONDS(n) HF_US((n)*INT64_C(1000))
@@ -16,6 +17,22 @@ static inline struct hf_us hf_after(struct hf_us time, struct hf_us length)
 static inline struct hf_us hf_since(struct hf_us then, struct hf_us now)
 {
 	return HF_US(now.us - then.us);
+}
+
+#define HF_STAMP_US (1000000 / HF_STAMPS_SECOND)
+
+/* A reading of some machine's wall clock. */
+struct hf_wall {
+	struct hf_stamp shown; /* 0: there is none */
+	struct hf_us at;
+};
+
+/* Returns what that clock shows at `now`, or 0. */
+static inline struct hf_stamp hf_wall_at(const struct hf_wall *wall, struct hf_us now)
+{
+	if (!wall->shown.tenths)
+		return wall->shown;
+	return HF_STAMP(wall->shown.tenths + (now.us - wall->at.us) / HF_STAMP_US);
 }
 
 #endif

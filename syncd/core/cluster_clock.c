@@ -8,12 +8,16 @@
 #include "syncd/core/membership.h"
 #include "syncd/core/state.h"
 #include "syncd/core/store.h"
+#include "syncd/core/sync.h"
 
 #define LEAD_EVERY HF_SECONDS(60)
 #define WARN_EVERY HF_SECONDS(60)
-/* If the members are split evenly, a clock that is further ahead than this is not followed, because
- * it is more likely to be wrong. */
-#define LEAP_MOST (86400 * HF_STAMPS_SECOND)
+/* Wall clocks that are closer than this agree. */
+#define WALLS_APART (60 * HF_STAMPS_SECOND)
+/* How far the cluster's clock may drift from them. Setting it makes all nodes export their flows.
+ */
+#define DRIFT_MOST (300 * HF_STAMPS_SECOND)
+#define LOOK_EVERY HF_SECONDS(1)
 /* Time enough to read a full socket buffer. */
 #define BACKLOG_READ HF_SECONDS(1)
 
@@ -31,6 +35,7 @@ static void leap_clock(struct hf_sync *s, int64_t by)
 		hf_channel_shift(s->members.all[i]->channel, by);
 	}
 	hf_store_shift(s->store, by);
+	hf_board_expire(s->notices.board, hf_stamp_now(s));
 	s->expired = hf_stamp_now(s).tenths / HF_STAMPS_SECOND;
 	hf_self_begins_new_life(s);
 	/* No clock runs this slow: the machine must have been stopped in the meantime. */
@@ -77,9 +82,56 @@ static int64_t find_majority(const struct hf_sync *s)
 			nearest_behind = MAX(nearest_behind, m->clock_ahead);
 		}
 	}
-	if (2 * ahead > all || (2 * ahead == all && nearest_ahead <= LEAP_MOST))
+	if (2 * ahead >= all)
 		return nearest_ahead;
 	return 2 * behind > all ? nearest_behind : 0;
+}
+
+/* Returns whether the wall clocks of this node and of all live members agree. If so, *ahead is how
+ * far the foremost of them is ahead of the cluster's clock. */
+static bool find_wall(const struct hf_sync *s, int64_t *ahead)
+{
+	uint32_t least = hf_wall_at(&s->self->wall, s->now).tenths, most = least;
+
+	for (uint32_t i = 0; i < s->members.live_count && least; i++) {
+		const uint32_t wall = hf_wall_at(&s->members.live[i]->wall, s->now).tenths;
+
+		least = MIN(least, wall);
+		most = MAX(most, wall);
+	}
+	*ahead = (int64_t)most - hf_stamp_now(s).tenths;
+	return least && most - least <= WALLS_APART;
+}
+
+/* Returns by how much this node's clock must jump, because a member's is far from it; or 0. */
+static int64_t find_leap(const struct hf_sync *s)
+{
+	int64_t ahead;
+
+	if (!find_wall(s, &ahead))
+		return find_majority(s);
+	return llabs(ahead) > HF_CLOCK_LEAD / 2 ? ahead : 0;
+}
+
+/* A node that has lost the others keeps their clock: its own may have been wrong all the time. */
+static void follow_walls(struct hf_sync *s)
+{
+	int64_t ahead;
+
+	if (!s->clock.known || s->now.us < s->clock.next_look.us ||
+	    (!s->members.live_count && s->members.count > 1))
+		return;
+	s->clock.next_look = hf_after(s->now, LOOK_EVERY);
+	if (find_wall(s, &ahead) && llabs(ahead) > DRIFT_MOST)
+		leap_clock(s, ahead);
+}
+
+void hf_sync_set_wall(struct hf_sync *s, struct hf_stamp wall, struct hf_us now)
+{
+	s->now = now;
+	/* All times before the cluster's clock began are 1, and certainly wrong. */
+	s->self->wall = (struct hf_wall){ wall.tenths > 1 ? wall : HF_STAMP(0), now };
+	follow_walls(s);
 }
 
 static void warn_of_clock(struct hf_sync *s, struct hf_member *from)
@@ -149,7 +201,7 @@ void hf_clock_follow(struct hf_sync *s, struct hf_member *from, struct hf_stamp 
 		from->clock_ahead = 0;
 		return;
 	}
-	by = find_majority(s);
+	by = find_leap(s);
 	if (by)
 		leap_clock(s, by);
 	else

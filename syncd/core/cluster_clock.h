@@ -7,9 +7,11 @@
  *   own clock may be hours off.
  * - Members whose clocks are close follow the one that is ahead (Lamport), by a few seconds per
  *   minute at most. Clocks drift less than that, so one that is further ahead is wrong or forged.
- * - Clocks are further apart after a partition in which one side was restarted. The majority is
- *   then right, whether it is ahead or behind. If the sides are equal, the one that is ahead is
- *   right.
+ * - Clocks are further apart after a partition in which one side was restarted. If the wall clocks
+ *   of all members agree, they are right. Otherwise the majority is, whether it is ahead or behind.
+ *   If the sides are equal, the one that is ahead is right. So the sides always come to one clock.
+ * - A cluster may have begun with a wrong time. If the wall clocks of all members agree, and are
+ *   minutes away from the cluster's clock, it is set to them.
  * - A datagram that was overtaken, or that waited while this node was stalled, reports an old time.
  *   That time is ignored.
  *

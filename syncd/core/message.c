@@ -159,6 +159,8 @@ static size_t seal_datagram(struct hf_sync *s, const struct hf_party *recipient,
 	size_t length = 0;
 
 	fill_about(s, &about);
+	if (hf_carries_wall(&datagram))
+		about.wall = hf_wall_at(&s->self->wall, s->now).tenths;
 	datagram.about = &about;
 	if (holdfast__datagram__get_packed_size(&datagram) <= sizeof(s->plain))
 		length = holdfast__datagram__pack(&datagram, s->plain);
@@ -187,6 +189,7 @@ static void send_datagram(struct hf_sync *s, const struct hf_endpoint *to,
 
 /* About has 40 bytes at most: 5 + 6 + 9 + 2 + 9 + 9. Its tag and length have 2. */
 #define ABOUT_ROOM 42
+#define WALL_ROOM  5 /* more, in pings and their answers */
 
 uint32_t hf_body_room(const struct hf_sync *s)
 {
@@ -212,7 +215,7 @@ void hf_send(struct hf_sync *s, struct hf_member *to, const ProtobufCMessage *bo
 {
 	Holdfast__Datagram datagram = wrap_body(body);
 	struct hf_rumour_page page;
-	size_t room = s->settings.datagram - HF_SEAL_OVERHEAD - ABOUT_ROOM;
+	size_t room = s->settings.datagram - HF_SEAL_OVERHEAD - ABOUT_ROOM - WALL_ROOM;
 
 	if (carries_rumours(&datagram)) {
 		hf_rumour_fill(s, to, &page, room - holdfast__datagram__get_packed_size(&datagram));

@@ -40,4 +40,11 @@ size_t hf_seal_message(struct hf_sync *s, const struct hf_party *recipient,
 /* The size that a message's body may have in any datagram, in bytes. */
 uint32_t hf_body_room(const struct hf_sync *s);
 
+/* Whether About.wall is set in such a datagram, if its sender knows the time. */
+static inline bool hf_carries_wall(const Holdfast__Datagram *datagram)
+{
+	return datagram->body_case == HOLDFAST__DATAGRAM__BODY_PING ||
+	       datagram->body_case == HOLDFAST__DATAGRAM__BODY_ACK;
+}
+
 #endif

@@ -139,6 +139,8 @@ static void take_datagram(struct hf_sync *s, struct hf_member *m, const struct h
 	/* The rumours may have included the sender's own restart. */
 	if (m->party.boot != boot)
 		return;
+	if (d->about && hf_carries_wall(d))
+		m->wall = (struct hf_wall){ HF_STAMP(d->about->wall), s->now };
 	if (d->about)
 		take_about(s, m, d->about);
 	dispatch_datagram(s, m, d);

@@ -17,7 +17,6 @@
 #include "syncd/core/settings.h"
 
 #define HF_ARENA_BYTES 65536
-#define HF_STAMP_US    (1000000 / HF_STAMPS_SECOND)
 
 /* A ping that this node sends for another one (probe.h). */
 #define HF_RELAYED_PINGS 64
@@ -84,6 +83,7 @@ struct hf_cluster_clock {
 	bool known;	    /* it was set from another member's, or no other member was found */
 	int64_t led_tenths; /* how far it was moved forward since led_since */
 	struct hf_us led_since;
+	struct hf_us next_look; /* at the members' wall clocks */
 	/* After a stall: until when datagrams may be old, and the earliest time in them. */
 	struct hf_us backlog_until;
 	struct hf_stamp backlog_from;

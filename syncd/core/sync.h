@@ -47,6 +47,9 @@ void hf_sync_set_seeds(struct hf_sync *sync, const struct hf_endpoint *seeds, ui
 void hf_sync_set_self(struct hf_sync *sync, uint64_t config, uint64_t tables, uint32_t weight,
 		      bool serving, struct hf_us now);
 
+/* Takes a reading of this machine's wall clock. To be called at least once a second. */
+void hf_sync_set_wall(struct hf_sync *sync, struct hf_stamp wall, struct hf_us now);
+
 /* Sets whether this node can announce VIPs to a router, and which ones it can't
  * (lib/speakers.h). */
 void hf_sync_set_can_announce(struct hf_sync *sync, bool can_announce, uint64_t lacks,

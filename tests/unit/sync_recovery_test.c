@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Recovery from faults that coincide, in small clusters of the simulator. */
 #include <sodium.h>
+#include <stdlib.h>
 
 #include "syncd/core/cluster_clock.h"
 #include "syncd/core/greeting.h"
@@ -137,7 +138,6 @@ static void a_board_that_keeps_changing_is_repaired(void **state)
 	assert_non_null(hf_board_find(hf_sync_board(core(2)), (const uint8_t *)"a", 1));
 }
 
-/* Neither of two nodes follows the other's clock if they are more than a day apart. */
 static void records_keep_their_ages_between_clocks_that_differ(void **state)
 {
 	(void)state;
@@ -154,6 +154,51 @@ static void records_keep_their_ages_between_clocks_that_differ(void **state)
 		assert_in_range(hf_stamp_at(core(i % 2), local(i % 2)).tenths - held->stamp.tenths,
 				95, 105);
 	}
+}
+
+static int64_t error_of_clock(uint32_t node, uint32_t right)
+{
+	return llabs((int64_t)hf_stamp_at(core(node), local(node)).tenths - right);
+}
+
+/* Returns the right time at the end. The first node's wall clock is wrong by `error`. */
+static uint32_t run_with_walls(uint32_t right, int32_t error)
+{
+	for (int i = 0; i < 100; i++, right++) {
+		for (uint32_t n = 0; n < sim_count_up(sim); n++) {
+			hf_sync_set_wall(core(n), HF_STAMP(right + (n ? 0 : error)), local(n));
+			sim_schedule(&sim->nodes[n]);
+		}
+		sim_run_for(sim, HF_MILLISECONDS(100));
+	}
+	return right;
+}
+
+static void a_pair_comes_to_one_clock_and_then_to_the_right_one(void **state)
+{
+	uint32_t right;
+
+	(void)state;
+	begin(2, 2);
+	right = hf_stamp_at(core(1), local(1)).tenths;
+	core(0)->clock.base.tenths += 72 * HOUR;
+	right = run_with_walls(right, 72 * HOUR);
+	assert_in_range(error_of_clock(1, right + 72 * HOUR), 0, HF_CLOCK_LEAD);
+	right = run_with_walls(right, 0);
+	for (uint32_t n = 0; n < 2; n++)
+		assert_in_range(error_of_clock(n, right), 0, HF_CLOCK_LEAD);
+}
+
+static void one_wall_clock_does_not_set_the_clusters(void **state)
+{
+	uint32_t right;
+
+	(void)state;
+	begin(2, 2);
+	right = run_with_walls(hf_stamp_at(core(1), local(1)).tenths, 72 * HOUR);
+	sim_crash(sim, 1, true);
+	right = run_with_walls(right, 72 * HOUR);
+	assert_in_range(error_of_clock(0, right), 0, HF_CLOCK_LEAD);
 }
 
 static void records_in_flight_follow_a_clock_that_jumps(void **state)
@@ -283,6 +328,8 @@ int main(void)
 		cmocka_unit_test_teardown(datagrams_from_a_stall_do_not_set_the_clock, end),
 		cmocka_unit_test_teardown(a_delayed_datagram_does_not_make_a_clock_look_slow, end),
 		cmocka_unit_test_teardown(records_keep_their_ages_between_clocks_that_differ, end),
+		cmocka_unit_test_teardown(a_pair_comes_to_one_clock_and_then_to_the_right_one, end),
+		cmocka_unit_test_teardown(one_wall_clock_does_not_set_the_clusters, end),
 		cmocka_unit_test_teardown(records_in_flight_follow_a_clock_that_jumps, end),
 		cmocka_unit_test_teardown(records_of_interim_owners_are_exported_again, end),
 		cmocka_unit_test_teardown(an_owner_that_returns_gets_fresh_records, end),
