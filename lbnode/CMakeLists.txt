@@ -17,6 +17,7 @@ add_library(lbnode_health STATIC
     health/capacity.c
     health/cause.c
     health/check.c
+    health/decisions.c
     health/evidence.c
     health/excerpt.c
     health/finding.c
@@ -25,6 +26,7 @@ add_library(lbnode_health STATIC
     health/penalty.c
     health/schedule.c
     health/sight.c
+    health/stored.c
     health/suspicion.c
     health/targets.c
     health/usable.c

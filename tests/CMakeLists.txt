@@ -154,6 +154,7 @@ hf_test(unit watch feed_core)
 add_dependencies(serve_test lbctl)
 add_dependencies(api_test lbctl)
 hf_test(unit health lbnode_health sync_core)
+hf_test(unit override lbnode_health)
 hf_test(unit replica lbnode_health sync_core)
 hf_test(unit penalty lbnode_health)
 hf_test(unit finding lbnode_flows lbnode_health)
@@ -472,7 +473,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${lib}/host_fault.c ${lib}/service_report.c ${lib}/address.c ${lib}/text.c)
     hf_fuzz(kept ${stored}/lib/default.notices,${stored}/lib/bgp/default.drained
             ${health}/agreement.c ${health}/check.c ${health}/health.c ${health}/override.c ${health}/sight.c ${health}/suspicion.c ${health}/usable.c
-            ${health}/active.c ${health}/schedule.c ${health}/targets.c ${health}/voting.c ${health}/weights.c
+            ${health}/active.c ${health}/decisions.c ${health}/stored.c ${health}/schedule.c ${health}/targets.c ${health}/voting.c ${health}/weights.c
             ${PROJECT_SOURCE_DIR}/lbnode/keep/notices_file.c ${PROJECT_SOURCE_DIR}/lbnode/keep/state_file.c
             ${PROJECT_SOURCE_DIR}/bgp/files.c ${PROJECT_SOURCE_DIR}/bgp/core/announce.c
             ${lib}/socket/last_words.c ${lib}/socket/program.c

@@ -8,8 +8,6 @@
 #include "lbnode/health/checking.h"
 #include "lib/log.h"
 
-#define SHUTTING_DOWN "it is shutting down"
-
 static struct hf_override find_override(const struct hf_drainer *by,
 					const struct hf_plan_pool *pool, const struct hf_usable *u)
 {
@@ -32,7 +30,7 @@ static void post_drain(const struct hf_drainer *by, const struct hf_plan_pool *p
 void hf_auto_drain_begin(const struct hf_drainer *by, const struct hf_plan_pool *pool,
 			 const struct hf_usable *u, const char *reason, uint32_t life)
 {
-	struct hf_override o = { .action = HF_OVERRIDE_DRAIN };
+	struct hf_override o = { .action = HF_OVERRIDE_DRAIN, .is_automatic = true };
 
 	snprintf(o.reason, sizeof(o.reason), "%s", reason);
 	if (!hf_usable_is_out(u))
@@ -44,11 +42,10 @@ void hf_auto_drain_end(const struct hf_drainer *by, const struct hf_plan_pool *p
 {
 	struct hf_override o = find_override(by, pool, u);
 
-	if (o.action != HF_OVERRIDE_DRAIN || strcmp(o.reason, reason) != 0)
+	if (o.action != HF_OVERRIDE_DRAIN || !o.is_automatic || strcmp(o.reason, reason) != 0)
 		return;
 	o.action = HF_OVERRIDE_NONE;
-	o.version = 0;
-	post_drain(by, pool, u, o, HF_OVERRIDE_GONE_LIFE);
+	post_drain(by, pool, u, o, 0);
 }
 
 /* The last backend serves for as long as it can. */
@@ -61,15 +58,13 @@ static bool has_other_backend(const struct hf_plan_pool *pool, const struct hf_u
 	return false;
 }
 
-/* A drain would replace an operator's weight, which would then be lost. */
 static void follow_backend(const struct hf_drainer *by, const struct hf_plan_pool *pool,
 			   const struct hf_usable *u, const struct hf_backend_host *host)
 {
 	if (!host->leaves)
-		hf_auto_drain_end(by, pool, u, SHUTTING_DOWN);
-	else if (find_override(by, pool, u).action == HF_OVERRIDE_NONE &&
-		 has_other_backend(pool, u))
-		hf_auto_drain_begin(by, pool, u, SHUTTING_DOWN, HF_LEAVING_LIFE);
+		hf_auto_drain_end(by, pool, u, HF_DRAIN_SHUTTING_DOWN);
+	else if (has_other_backend(pool, u))
+		hf_auto_drain_begin(by, pool, u, HF_DRAIN_SHUTTING_DOWN, HF_LEAVING_LIFE);
 }
 
 void hf_auto_drain_turn(const struct hf_drainer *by, const struct hf_plan *plan,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Drains that no operator has asked for: a backend follows its node, or says that it is shutting
- * down. They are overrides, and leave an operator's own drain as it is. */
+ * down. They leave an operator's own override as it is (health/override.h). */
 #ifndef HF_LBNODE_AUTO_DRAIN_H
 #define HF_LBNODE_AUTO_DRAIN_H
 

@@ -6,7 +6,6 @@
 #include "lbnode/agent/readiness.h"
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/health/active.h"
 #include "lbnode/health/checking.h"
 #include "lbnode/keep/notices_file.h"
 #include "lbnode/plan/backends.h"
@@ -74,7 +73,7 @@ static void take_kept(void *context, const struct hf_notice *notice)
 {
 	const struct hf_parts *p = context;
 
-	hf_health_take(p->health, notice, 1, hf_now());
+	hf_health_restore(p->health, notice, p->config, hf_now());
 }
 
 int hf_checks_open(struct hf_parts *p)
@@ -141,19 +140,15 @@ void hf_checks_keep_successors(const struct hf_parts *p)
 {
 	const struct hf_plan *plan = hf_planner_plan(p->planner);
 
-	/* A node that has just started may have outdated verdicts. */
+	/* A node that has just started may not know the cluster's verdicts yet. */
 	if (!p->readiness->synced)
 		return;
 	for (const struct hf_plan_pool *pool = plan->pools;
-	     pool < plan->pools + plan->config->pool_count; pool++) {
-		const struct hf_usable *successor =
-			hf_active_find_successor(hf_health_board(p->health), pool->config,
-						 pool->backends, pool->backend_count);
-
-		if (successor)
-			hf_health_prefer(p->health, pool->config->name, successor->member.identity,
-					 hf_now());
-	}
+	     pool < plan->pools + plan->config->pool_count; pool++)
+		if (pool->config->has_one_active)
+			hf_health_keep_active(p->health, pool->config, pool->backends,
+					      pool->backend_count,
+					      hf_readiness_has_had_clients(p->readiness), hf_now());
 }
 
 int hf_checks_start(struct hf_parts *p)

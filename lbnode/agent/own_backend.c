@@ -32,7 +32,6 @@
 #define AGAIN_MS   3000
 #define MISSING	   127	/* the exit status if there is no lbhost */
 #define COUNTED_MS 6000 /* lists come every 5 s */
-#define WITH_NODE  "its node is drained"
 
 static bool is_own(const struct hf_parts *p, const struct hf_usable *u)
 {
@@ -261,9 +260,9 @@ static void follow_drain(struct hf_parts *p, const struct hf_plan_pool *pool,
 	const struct hf_drainer by = { p->checking, p->config->node.name };
 
 	if (!p->readiness->draining)
-		hf_auto_drain_end(&by, pool, u, WITH_NODE);
+		hf_auto_drain_end(&by, pool, u, HF_DRAIN_WITH_NODE);
 	else if (!p->own_backend->was_draining)
-		hf_auto_drain_begin(&by, pool, u, WITH_NODE,
+		hf_auto_drain_begin(&by, pool, u, HF_DRAIN_WITH_NODE,
 				    p->readiness->drain.is_leaving ? HF_LEAVING_LIFE : 0);
 }
 

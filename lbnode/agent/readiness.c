@@ -120,6 +120,13 @@ bool hf_readiness_has_forwarded(struct hf_readiness *r)
 	return r->forwarded != before;
 }
 
+bool hf_readiness_has_had_clients(struct hf_readiness *r)
+{
+	if (!r->has_had_clients)
+		r->has_had_clients = hf_dataplane_count(r->parts->dataplane, HF_COUNT_FORWARDED);
+	return r->has_had_clients;
+}
+
 struct hf_ms hf_readiness_quiet(struct hf_readiness *r)
 {
 	hf_readiness_has_forwarded(r);

@@ -23,6 +23,7 @@ struct hf_readiness {
 	const struct hf_parts *parts;
 	struct hf_ms started; /* this agent */
 	bool synced; /* this node knows the other nodes' records, or has waited for long enough */
+	bool has_had_clients;
 	bool has_files; /* it has known all its service files, at some time */
 	bool draining;
 	struct hf_node_drain drain; /* while it is draining */
@@ -46,8 +47,11 @@ const char *hf_readiness_why_not(struct hf_readiness *readiness);
 void hf_readiness_set_draining(struct hf_readiness *readiness, bool draining, const char *author,
 			       const char *reason);
 
-/* Whether a packet has been forwarded since this function or the next was last called. */
+/* Whether a packet has been forwarded since this function or hf_readiness_quiet() was last called.
+ */
 bool hf_readiness_has_forwarded(struct hf_readiness *readiness);
+/* Whether one has been since the start. */
+bool hf_readiness_has_had_clients(struct hf_readiness *readiness);
 /* How long no packet has been forwarded. This is only as exact as the calls are frequent. */
 struct hf_ms hf_readiness_quiet(struct hf_readiness *readiness);
 

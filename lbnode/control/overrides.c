@@ -93,10 +93,8 @@ static const char *set_override(const struct hf_plan *plan, struct hf_checking *
 	if (set->seconds > HF_OVERRIDE_SECONDS_MAX)
 		return "it can last 31536000 seconds (a year) at most; for longer, change the "
 		       "configuration";
-	if (set->seconds)
+	if (set->seconds && o.action != HF_OVERRIDE_NONE)
 		o.expires.tenths = stamp.tenths + set->seconds * HF_STAMPS_SECOND;
-	if (o.action == HF_OVERRIDE_NONE)
-		o.expires.tenths = stamp.tenths + HF_OVERRIDE_GONE_LIFE;
 	snprintf(o.target, sizeof(o.target), "%s", set->target);
 	snprintf(o.author, sizeof(o.author), "%s", set->author);
 	snprintf(o.reason, sizeof(o.reason), "%s", set->reason);
@@ -124,7 +122,7 @@ void hf_overrides_fill(const struct hf_plan *plan, const struct hf_health *healt
 	to->weight = o->weight;
 	to->author = (char *)o->author;
 	to->reason = (char *)o->reason;
-	to->set_at = o->version;
+	to->set_at = o->set_at;
 	to->seconds_left = o->expires.tenths
 				   ? (o->expires.tenths - stamp.tenths + HF_STAMPS_SECOND - 1) /
 					     HF_STAMPS_SECOND

@@ -37,6 +37,36 @@ uint64_t hf_active_read(const struct hf_board *board, const char *pool)
 	return identity;
 }
 
+static bool keeps_active(const struct hf_config_pool *pool)
+{
+	return pool->has_one_active && !pool->preempts;
+}
+
+bool hf_active_yields_to_living(const struct hf_notice *notice, const struct hf_config *config)
+{
+	struct hf_health_notice wanted;
+
+	for (uint32_t i = 0; hf_is_active_notice(notice) && i < config->pool_count; i++) {
+		hf_active_write(&wanted, config->pools[i].name, 0);
+		if (memcmp(wanted.key, notice->key, KEY_LENGTH) == 0)
+			return keeps_active(&config->pools[i]);
+	}
+	return false;
+}
+
+bool hf_active_renew(struct hf_health_notice *out, const struct hf_board *board,
+		     const struct hf_config_pool *pool)
+{
+	const struct hf_notice *posted;
+
+	if (!keeps_active(pool))
+		return false;
+	hf_active_write(out, pool->name, hf_active_read(board, pool->name));
+	posted = hf_board_find(board, out->key, KEY_LENGTH);
+	out->notice.version = HF_STAMP_EPOCH_MS + (posted ? posted->version : 0);
+	return !posted || posted->version < HF_STAMP_EPOCH_MS;
+}
+
 /* The board is read again, because it may be newer than the backends' states. */
 const struct hf_usable *hf_active_find_successor(const struct hf_board *board,
 						 const struct hf_config_pool *pool,
@@ -45,7 +75,7 @@ const struct hf_usable *hf_active_find_successor(const struct hf_board *board,
 	const struct hf_usable *preferred = usable, *active = NULL;
 	uint64_t identity;
 
-	if (!pool->has_one_active || pool->preempts)
+	if (!keeps_active(pool))
 		return NULL;
 	identity = hf_active_read(board, pool->name);
 	for (const struct hf_usable *u = usable; u < usable + count; u++) {

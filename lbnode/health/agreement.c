@@ -316,6 +316,20 @@ bool hf_verdict_lift(struct hf_health_notice *out, const struct hf_board *board,
 	return true;
 }
 
+bool hf_verdict_redate(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
+		       struct hf_stamp from, struct hf_stamp to)
+{
+	struct hf_verdict verdict = hf_verdict_read(board, key);
+
+	if (!verdict.incarnation)
+		return false;
+	if (verdict.since.tenths)
+		verdict.since.tenths =
+			hf_stamp_before(to, hf_stamp_age(verdict.since, from)).tenths ?: 1;
+	write_verdict(out, key, &verdict, verdict.cause, to);
+	return true;
+}
+
 bool hf_health_notice_key(const struct hf_notice *notice, uint64_t *key)
 {
 	bool verdict = notice->key[0] == HF_NOTICE_VERDICT && notice->key_length == VERDICT_KEY;

@@ -132,6 +132,11 @@ bool hf_verdict_explain(struct hf_health_notice *out, const struct hf_board *boa
 bool hf_verdict_lift(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
 		     struct hf_stamp stamp);
 
+/* Writes the verdict again, with the same age, because the clock has jumped. Returns false if there
+ * is none. */
+bool hf_verdict_redate(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
+		       struct hf_stamp from, struct hf_stamp to);
+
 /* Whether a notice is an opinion or a verdict. If so, *key is the key of the member it is about. */
 bool hf_health_notice_key(const struct hf_notice *notice, uint64_t *key);
 

@@ -23,6 +23,13 @@ void hf_check_await(struct hf_check *check, const struct hf_check_rules *rules)
 	check->streak = rules->rise - 1;
 }
 
+void hf_check_doubt(struct hf_check *check, const struct hf_check_rules *rules, struct hf_ms now)
+{
+	check->state = HF_CHECK_FAILING;
+	check->streak = rules->fall - 1;
+	check->failing = check->next = now;
+}
+
 static uint32_t pause_after(const struct hf_check *check, const struct hf_check_rules *rules)
 {
 	uint32_t sooner;

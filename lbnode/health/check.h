@@ -61,6 +61,9 @@ void hf_check_begin(struct hf_check *check, const struct hf_check_rules *rules, 
 /* The next success is enough for the backend to be up. */
 void hf_check_await(struct hf_check *check, const struct hf_check_rules *rules);
 
+/* The next failure is enough for the backend to be down, and the next probe begins `now`. */
+void hf_check_doubt(struct hf_check *check, const struct hf_check_rules *rules, struct hf_ms now);
+
 /* Takes a probe's result and sets check->next, up to a tenth of an interval early. Returns true if
  * the result has taken the backend up or down. */
 bool hf_check_ended(struct hf_check *check, const struct hf_check_rules *rules, bool good,

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/health/health.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "lbnode/health/active.h"
 #include "lbnode/health/internal.h"
@@ -17,15 +15,16 @@ struct hf_health *hf_health_new(const struct hf_health_output *output, void *con
 	if (!h)
 		return NULL;
 	h->board = hf_board_new(seed);
-	if (!h->board) {
-		free(h);
+	h->guesses = hf_board_new(seed);
+	if (!h->board || !h->guesses) {
+		hf_health_delete(h);
 		return NULL;
 	}
 	h->output = *output;
 	h->context = context;
 	h->chance = seed;
-	h->stamp_base = stamp;
-	h->stamp_at = now;
+	h->stamp_base = h->reviewed = stamp;
+	h->stamp_at = h->started = h->leaped = now;
 	h->again.tenths = UINT32_MAX;
 	h->self = h->nodes[0] =
 		1; /* until syncd reports the real one; no node has so small an id */
@@ -42,6 +41,7 @@ void hf_health_delete(struct hf_health *h)
 	if (!h)
 		return;
 	hf_board_delete(h->board);
+	hf_board_delete(h->guesses);
 	free(h->targets);
 	free(h);
 }
@@ -61,9 +61,7 @@ struct hf_stamp hf_health_stamp(const struct hf_health *h, struct hf_ms now)
  */
 uint64_t hf_health_version_now(const struct hf_health *h, struct hf_ms now)
 {
-	return (uint64_t)HF_STAMP_EPOCH * 1000 +
-	       (uint64_t)hf_health_stamp(h, now).tenths * STAMP_MS +
-	       (now.ms - h->stamp_at.ms) % STAMP_MS;
+	return hf_stamp_to_ms(hf_health_stamp(h, now)) + (now.ms - h->stamp_at.ms) % STAMP_MS;
 }
 
 enum hf_posted hf_health_emit(struct hf_health *h, const struct hf_notice *notice)
@@ -113,41 +111,56 @@ bool hf_health_fails_only_here(const struct hf_health *h, const struct hf_health
 	       !has_just_failed(t, hf_health_stamp(h, now));
 }
 
-/* A syncd that does not know the clock reports 0. */
+/* A syncd that does not know the clock reports 0. The first time that it reports says only how
+ * wrong this node's own clock was, by which nothing was dated. */
 void hf_health_set_clock(struct hf_health *h, struct hf_stamp clock, struct hf_ms now)
 {
+	const struct hf_stamp former = hf_health_stamp(h, now);
+	const bool is_first = !h->has_cluster_clock;
+
 	if (!clock.tenths)
 		return;
 	h->stamp_base = clock;
 	h->stamp_at = now;
+	h->has_cluster_clock = true;
+	if (llabs((int64_t)clock.tenths - former.tenths) <= HF_HEALTH_LEAP)
+		return;
+	h->leaped = now;
+	hf_decisions_follow_leap(h, is_first ? clock : former, now);
+	hf_voting_follow_leap(h, former, now);
+	h->output.changed(h->context);
+}
+
+/* Returns whether it is new. An override that has expired still replaces those before it. */
+static bool merge_notice(struct hf_health *h, const struct hf_notice *notice, struct hf_ms now)
+{
+	const struct hf_stamp stamp = hf_health_stamp(h, now);
+
+	if (notice->key[0] == HF_NOTICE_OVERRIDE)
+		return hf_notice_is_credible(notice, stamp) && hf_decisions_take(h, notice, now);
+	return hf_notice_is_current(notice, stamp) && hf_board_post(h->board, notice) == HF_POSTED;
 }
 
 void hf_health_take(struct hf_health *h, const struct hf_notice *notices, uint32_t count,
 		    struct hf_ms now)
 {
-	struct hf_stamp stamp = hf_health_stamp(h, now);
-	struct hf_override override;
 	struct hf_health_target *t;
 	bool changed = false;
 	uint64_t key;
 
-	for (uint32_t i = 0; i < count; i++) {
-		if ((notices[i].expires.tenths && notices[i].expires.tenths <= stamp.tenths) ||
-		    !hf_notice_is_credible(&notices[i], stamp) ||
-		    hf_board_post(h->board, &notices[i]) != HF_POSTED)
+	for (const struct hf_notice *n = notices; n < notices + count; n++) {
+		if (!merge_notice(h, n, now))
 			continue;
-		if (hf_is_weight_notice(&notices[i]) || hf_notice_is_trial(&notices[i])) {
-			changed = true;
-		} else if (hf_override_read(&notices[i], &override) ||
-			   hf_is_active_notice(&notices[i])) {
-			changed = true;
+		changed |= hf_notice_class_of(n->key[0]) == HF_DECISION || hf_is_weight_notice(n) ||
+			   hf_notice_is_trial(n);
+		if (n->key[0] == HF_NOTICE_OVERRIDE || hf_is_active_notice(n))
 			h->overridden = now;
-		} else if (hf_health_notice_key(&notices[i], &key)) {
-			changed = true;
-			t = hf_targets_find(h, key);
-			if (t)
-				hf_voting_consider(h, t, now);
-		}
+		if (!hf_health_notice_key(n, &key))
+			continue;
+		changed = true;
+		t = hf_targets_find(h, key);
+		if (t)
+			hf_voting_consider(h, t, now);
 	}
 	if (changed)
 		h->output.changed(h->context);
@@ -162,25 +175,14 @@ void hf_health_post(struct hf_health *h, struct hf_notice notice, struct hf_ms n
 {
 	const struct hf_notice *before = hf_board_find(h->board, notice.key, notice.key_length);
 
-	notice.author = h->self;
-	notice.version = MAX(hf_health_version_now(h, now), before ? before->version + 1 : 0);
-	hf_health_emit(h, &notice);
-}
-
-int hf_health_override(struct hf_health *h, const struct hf_override *override, struct hf_ms now)
-{
-	struct hf_override dated = *override;
-	struct hf_override_notice notice;
-
-	if (!dated.version)
-		dated.version = hf_health_version_now(h, now);
-	if (!hf_override_write(&notice, h->board, &dated, h->self))
-		return -EINVAL;
-	if (hf_health_emit(h, &notice.notice) == HF_POSTED_FULL)
-		return -ENOSPC;
-	h->overridden = now;
-	h->output.changed(h->context);
-	return 0;
+	if (!notice.version) {
+		notice.author = h->self;
+		notice.version = hf_version_after(before ? before->version : 0,
+						  hf_health_version_now(h, now));
+	}
+	if (hf_health_emit(h, &notice) == HF_POSTED &&
+	    hf_notice_class_of(notice.key[0]) == HF_DECISION)
+		h->output.changed(h->context);
 }
 
 void hf_health_prefer(struct hf_health *h, const char *pool, uint64_t identity, struct hf_ms now)
@@ -190,7 +192,19 @@ void hf_health_prefer(struct hf_health *h, const char *pool, uint64_t identity, 
 	hf_active_write(&notice, pool, identity);
 	hf_health_post(h, notice.notice, now);
 	h->overridden = now;
-	h->output.changed(h->context);
+}
+
+void hf_health_keep_active(struct hf_health *h, const struct hf_config_pool *pool,
+			   const struct hf_usable *usable, uint32_t count, bool has_clients,
+			   struct hf_ms now)
+{
+	const struct hf_usable *successor = hf_active_find_successor(h->board, pool, usable, count);
+	struct hf_health_notice notice;
+
+	if (successor)
+		hf_health_prefer(h, pool->name, successor->member.identity, now);
+	else if (has_clients && hf_active_renew(&notice, h->board, pool))
+		hf_health_post(h, notice.notice, now);
 }
 
 struct hf_ms hf_health_last_override(const struct hf_health *h)
@@ -200,13 +214,20 @@ struct hf_ms hf_health_last_override(const struct hf_health *h)
 
 /* Returns the verdict that the cluster has agreed on. If this node's check fails, and there is no
  * witness that its network works (sight.h), returns this node's own result instead, and sets
- * *is_doubted. */
+ * *is_doubted. The same holds for a guess from before the start (stored.c). */
 static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key, bool *is_doubted)
 {
 	const struct hf_health_target *t = hf_targets_find(h, key);
 	struct hf_verdict verdict = hf_verdict_read(h->board, key);
+	struct hf_verdict guess;
 
-	if (!t || !t->mine || hf_check_is_up(&t->check) || !hf_verdict_is_up(&verdict) ||
+	if (!t || !t->mine)
+		return verdict;
+	if (!t->has_passed && hf_stored_guess_down(h, t, &guess)) {
+		*is_doubted = true;
+		return guess;
+	}
+	if (hf_check_is_up(&t->check) || !hf_verdict_is_up(&verdict) ||
 	    !hf_sight_is_in_doubt(&h->sight, t->check.failing))
 		return verdict;
 	*is_doubted = true;

@@ -21,6 +21,10 @@
 #define HF_HEALTH_NODES_MAX 256
 /* In ms. If syncd is away for so long, this node counts as alone in its cluster. */
 #define HF_HEALTH_ALONE_AFTER 10000
+/* In stamps. If the cluster's clock is set by more than this, it has jumped. */
+#define HF_HEALTH_LEAP (10 * HF_STAMPS_SECOND)
+/* In ms: for how long after a start or a jump the cluster's clock may still be corrected. */
+#define HF_HEALTH_CLOCK_SETTLES 600000
 
 struct hf_health;
 
@@ -64,7 +68,7 @@ struct hf_health_output {
 	struct hf_unfinished (*give_up)(void *context, uint32_t target);
 	/* Sends a notice to all nodes. */
 	void (*post)(void *context, const struct hf_notice *notice);
-	/* A verdict, an override or a weight has changed. */
+	/* A verdict, a weight or a decision has changed. */
 	void (*changed)(void *context);
 };
 
@@ -108,6 +112,10 @@ void hf_health_set_clock(struct hf_health *health, struct hf_stamp clock, struct
 void hf_health_take(struct hf_health *health, const struct hf_notice *notices, uint32_t count,
 		    struct hf_ms now);
 
+/* Takes a notice that this node had stored before its start. */
+void hf_health_restore(struct hf_health *health, const struct hf_notice *stored,
+		       const struct hf_config *config, struct hf_ms now);
+
 /* Takes the result of a probe. `cause` tells why it failed, and may be NULL if it is good. */
 void hf_health_ended(struct hf_health *health, uint32_t target, bool good, const char *cause,
 		     struct hf_ms now);
@@ -134,13 +142,24 @@ bool hf_health_fails_only_here(const struct hf_health *health,
 bool hf_health_dissents(const struct hf_health_target *target, const struct hf_verdict *verdict,
 			struct hf_stamp stamp);
 
-/* Posts an operator's override to all nodes. Returns 0, -EINVAL if it is not well formed, or
- * -ENOSPC if the board has no room for it. */
+/* Dates an operator's override or an automatic drain, and posts it to all nodes. Returns 0, -EINVAL
+ * if it is not well formed, or -ENOSPC if the board has no room for it. */
 int hf_health_override(struct hf_health *health, const struct hf_override *override,
 		       struct hf_ms now);
+/* The last override in force that gave way to one whose author did not know it. */
+struct hf_override_loss {
+	uint64_t count; /* since the start */
+	struct hf_override lost, winner;
+};
+const struct hf_override_loss *hf_health_last_loss(const struct hf_health *health);
 /* Tells all nodes to prefer this backend as the pool's active one (active.h). */
 void hf_health_prefer(struct hf_health *health, const char *pool, uint64_t identity,
 		      struct hf_ms now);
+/* Without `preempt`, lets the pool's active backend stay active (active.h). `has_clients`: this
+ * node has forwarded packets since its start. */
+void hf_health_keep_active(struct hf_health *health, const struct hf_config_pool *pool,
+			   const struct hf_usable *usable, uint32_t count, bool has_clients,
+			   struct hf_ms now);
 /* When an override was last set or ended, on this node or by another's notice; 0: never. */
 struct hf_ms hf_health_last_override(const struct hf_health *health);
 
@@ -148,8 +167,8 @@ struct hf_ms hf_health_last_override(const struct hf_health *health);
 void hf_health_turn(struct hf_health *health, struct hf_ms now);
 struct hf_ms hf_health_deadline(const struct hf_health *health);
 
-/* Puts another part's notice on the board, as the newest of its key, with this node as its author.
- */
+/* Puts another part's notice on the board. If it has no version, it becomes the newest of its key,
+ * with this node as its author. */
 void hf_health_post(struct hf_health *health, struct hf_notice notice, struct hf_ms now);
 uint64_t hf_health_self(const struct hf_health *health);
 

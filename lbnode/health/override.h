@@ -1,11 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Overrides: operators' orders about a backend, beyond the configuration. They are notices on the
- * board, so all nodes know them, and the newest wins. No I/O.
+ * board, so all nodes know them. This file reads and writes them, and decisions.c has the rules by
+ * which they change. No I/O.
  *
  * A notice's key is 'w' and "POOL/BACKEND", or "+/BACKEND" for all pools that have a backend of
- * that name. Its body is an Override of proto/override.proto. If both are there for a backend, the
- * newer one counts. An operator takes an override back by posting HF_OVERRIDE_NONE.
+ * that name. If both are there for a backend, the newer one counts. An operator takes an override
+ * back by posting HF_OVERRIDE_NONE, which stays as its tombstone.
+ *
+ * A notice has two parts: the operator's decision, and an automatic drain. The drain hides the
+ * decision while it lasts. They share one notice because older releases look at no other. The body
+ * is an Override of proto/override.proto.
  */
 #ifndef HF_LBNODE_HEALTH_OVERRIDE_H
 #define HF_LBNODE_HEALTH_OVERRIDE_H
@@ -16,9 +21,10 @@
 #define HF_OVERRIDE_TEXT_MAX   120
 /* The longest time that an override can last. The configuration is the place for longer ones. */
 #define HF_OVERRIDE_SECONDS_MAX (365U * 86400)
-/* In stamps, 30 days: how long nodes remember that an override was taken back. A node that was away
- * for less can't bring it back. */
-#define HF_OVERRIDE_GONE_LIFE (30U * 86400 * 10)
+
+/* The reasons for automatic drains. Those of older releases are recognised by them. */
+#define HF_DRAIN_WITH_NODE     "its node is drained"
+#define HF_DRAIN_SHUTTING_DOWN "it is shutting down"
 
 enum hf_override_action {
 	HF_OVERRIDE_NONE,
@@ -31,10 +37,18 @@ struct hf_override {
 	enum hf_override_action action;
 	uint32_t weight;	 /* HF_OVERRIDE_WEIGHT: 1 to HF_MAGLEV_WEIGHT_MAX */
 	struct hf_stamp expires; /* stamp; 0: never */
-	uint64_t version;	 /* when it was made, in ms since 1970 by the cluster's clock */
+	uint64_t set_at;	 /* when it was made, in ms since 1970 by the cluster's clock */
+	uint64_t version;	 /* orders it among those of its backend; 0: there is none */
+	uint64_t replaces;	 /* the version that its author knew; 1: none; 0: unknown */
+	bool is_automatic;
 	char target[HF_OVERRIDE_TARGET_MAX + 1];
 	char author[HF_OVERRIDE_TEXT_MAX + 1];
 	char reason[HF_OVERRIDE_TEXT_MAX + 1];
+};
+
+/* All that one notice says of its target. */
+struct hf_override_parts {
+	struct hf_override decision, drain;
 };
 
 /* A notice, and room for the key and body that it points to. */
@@ -46,14 +60,23 @@ struct hf_override_notice {
 
 /* Whether a target is well formed: "POOL/BACKEND" or "+/BACKEND". There may be no such backend. */
 bool hf_override_target_is_good(const char *target);
+bool hf_override_is_valid(const struct hf_override *override);
 
-/* Writes the notice of an override by the node `self`. Its version is raised above the one that the
- * board has for this target. Returns false if the override is not well formed. */
-bool hf_override_write(struct hf_override_notice *out, const struct hf_board *board,
-		       const struct hf_override *override, uint64_t self);
+/* Whether it has an action, and its time is not up. */
+bool hf_override_holds(const struct hf_override *override, struct hf_stamp now);
 
-/* Reads a notice. Returns false if it is not an override, or not well formed. */
+/* Writes the notice as it must be at `now`. It still lacks its author and version. Returns false if
+ * the texts are too long. */
+bool hf_override_write(struct hf_override_notice *out, const struct hf_override_parts *parts,
+		       struct hf_stamp now);
+
+/* Read a notice: its parts, or the one that is in force. They return false if it is not an
+ * override, or not well formed. */
+bool hf_override_read_parts(const struct hf_notice *notice, struct hf_override_parts *parts);
 bool hf_override_read(const struct hf_notice *notice, struct hf_override *override);
+
+/* Returns the notice of this target, or NULL. */
+const struct hf_notice *hf_override_notice_of(const struct hf_board *board, const char *target);
 
 /* Returns the override in force for a pool's backend. Its action is HF_OVERRIDE_NONE if there is
  * none.

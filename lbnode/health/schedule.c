@@ -57,9 +57,12 @@ static void conclude(struct hf_health *h, struct hf_health_target *t, bool good,
 		     struct hf_ms now)
 {
 	struct hf_check_rules rules;
+	struct hf_verdict guess;
 
 	t->probe = 0;
 	t->took.ms = now.ms - (t->until.ms - t->patience);
+	if (good && !t->has_passed && hf_stored_guess_down(h, t, &guess))
+		h->output.changed(h->context);
 	t->has_passed |= good;
 	t->is_outdated = false;
 	if (!good) {
@@ -173,6 +176,8 @@ static void tidy(struct hf_health *h, struct hf_ms now)
 	if (now.ms - h->tidied.ms >= TIDY_EVERY || now.ms >= h->clearer.ms) {
 		h->tidied = now;
 		h->clearer.ms = HF_NEVER;
+		hf_stored_end_guesses(h, now);
+		hf_decisions_follow_time(h, now);
 		if (hf_board_expire(h->board, stamp))
 			h->output.changed(h->context);
 		hf_voting_consider_all(h, now);

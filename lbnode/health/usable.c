@@ -76,8 +76,7 @@ bool hf_usable_equal(const struct hf_usable *a, const struct hf_usable *b)
 /* The rest of the drain, by the cluster's clock, so that it ends at the same time on all nodes. */
 static int64_t drain_left(const struct hf_override *o, uint32_t drain_ms, struct hf_stamp stamp)
 {
-	int64_t now = HF_STAMP_EPOCH * 1000LL + stamp.tenths * (1000LL / HF_STAMPS_SECOND);
-	int64_t left = (int64_t)o->version + drain_ms - now;
+	int64_t left = (int64_t)(o->set_at + drain_ms - hf_stamp_to_ms(stamp));
 
 	return left < 0 ? 0 : left;
 }
@@ -88,8 +87,10 @@ static uint32_t started(struct hf_usable *u, uint32_t weight, uint32_t slow_star
 {
 	uint32_t step = slow_start_ms * HF_STAMPS_SECOND / 1000 / STEPS, age, tenths;
 
-	/* A backend that never was down has nothing to recover from. */
-	if (!slow_start_ms || !u->verdict.incarnation)
+	/* A backend that never was down has nothing to recover from. A start that lies far ahead is
+	 * from a clock that has been set back. */
+	if (!slow_start_ms || !u->verdict.incarnation ||
+	    u->verdict.since.tenths > stamp.tenths + 60 * HF_STAMPS_SECOND)
 		return weight;
 	if (!step)
 		step = 1;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Which backends this node checks, and when it posts an opinion or a verdict. */
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -19,9 +20,11 @@ static bool checks_itself(const struct hf_health_target *t)
 /* Begins to check a target, in the state that the cluster has agreed on. */
 static void begin_check(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
+	struct hf_verdict verdict = hf_verdict_read(h->board, t->key), guess;
 
 	hf_check_begin(&t->check, &t->rules, hf_verdict_is_up(&verdict), now, hf_health_chance(h));
+	if (hf_stored_guess_down(h, t, &guess))
+		hf_check_doubt(&t->check, &t->rules, now);
 	if (hf_verdict_is_awaited(&verdict))
 		t->check.next.ms = now.ms + hf_health_chance(h) % FIRST_WITHIN;
 	if (now.ms < t->suspect_until.ms || checks_itself(t))
@@ -171,6 +174,25 @@ void hf_voting_consider_all(struct hf_health *h, struct hf_ms now)
 {
 	for (uint32_t i = 0; i < h->count; i++)
 		hf_voting_consider(h, &h->targets[i], now);
+}
+
+/* Verdicts are dated by the former clock. By the new one they may have expired, or not be credible,
+ * so they are posted again. */
+void hf_voting_follow_leap(struct hf_health *h, struct hf_stamp from, struct hf_ms now)
+{
+	const struct hf_stamp to = hf_health_stamp(h, now);
+	struct hf_health_notice *again = calloc(h->count + 1, sizeof(*again));
+	uint32_t count = 0;
+
+	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
+		t->turned = hf_stamp_before(to, hf_stamp_age(t->turned, from));
+		if (again && hf_verdict_redate(&again[count], h->board, t->key, from, to))
+			count++;
+	}
+	hf_board_expire(h->board, to);
+	for (uint32_t i = 0; i < count; i++)
+		hf_health_emit(h, &again[i].notice);
+	free(again);
 }
 
 /* This node was cut off, so checks that have failed since then say nothing about backends. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Health's cores: one check's states and times, how verdicts come about, and overrides. */
+/* Health's cores: one check's states and times, and how verdicts come about. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -7,7 +7,6 @@
 #include "lbnode/health/agreement.h"
 #include "lbnode/health/check.h"
 #include "lbnode/health/health.h"
-#include "lbnode/health/override.h"
 #include "lib/record.h"
 #include "syncd/core/random.h"
 #include "tests/unit/unit.h"
@@ -712,104 +711,6 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 	board = NULL;
 }
 
-static void override(const char *target, enum hf_override_action action, uint32_t weight,
-		     uint64_t version)
-{
-	struct hf_override o = { .action = action, .weight = weight, .version = version };
-	struct hf_override_notice n;
-
-	snprintf(o.target, sizeof(o.target), "%s", target);
-	snprintf(o.author, sizeof(o.author), "ann");
-	snprintf(o.reason, sizeof(o.reason), "new disk");
-	assert_true(hf_override_write(&n, board, &o, 9));
-	assert_int_equal(hf_board_post(board, &n.notice), HF_POSTED);
-}
-
-static void newest_override_wins(void **state)
-{
-	struct hf_override o;
-
-	(void)state;
-	board = hf_board_new(1);
-	assert_int_equal(hf_override_find(board, "web", "be1").action, HF_OVERRIDE_NONE);
-	override("web/be1", HF_OVERRIDE_WEIGHT, 7, 1000);
-	o = hf_override_find(board, "web", "be1");
-	assert_int_equal(o.action, HF_OVERRIDE_WEIGHT);
-	assert_int_equal(o.weight, 7);
-	assert_string_equal(o.author, "ann");
-	assert_string_equal(o.reason, "new disk");
-	override("+/be1", HF_OVERRIDE_DRAIN, 0, 2000);
-	assert_int_equal(hf_override_find(board, "web", "be1").action, HF_OVERRIDE_DRAIN);
-	assert_int_equal(hf_override_find(board, "dns", "be1").action, HF_OVERRIDE_DRAIN);
-	assert_int_equal(hf_override_find(board, "dns", "be2").action, HF_OVERRIDE_NONE);
-	/* By a node whose clock is behind, but who has seen the former. */
-	override("+/be1", HF_OVERRIDE_NONE, 0, 500);
-	assert_int_equal(hf_override_find(board, "dns", "be1").action, HF_OVERRIDE_NONE);
-	/* What was said of one pool alone was not taken back. */
-	assert_int_equal(hf_override_find(board, "web", "be1").weight, 7);
-	hf_board_delete(board);
-}
-
-static void count_post(void *context, const struct hf_notice *notice)
-{
-	(void)notice;
-	++*(uint32_t *)context;
-}
-
-static void ignore(void *context)
-{
-	(void)context;
-}
-
-/* Who drains a backend must not be told that it is drained if no node will hear of it. */
-static void no_override_is_lost_on_a_full_board(void **state)
-{
-	static const struct hf_health_output output = { .post = count_post, .changed = ignore };
-	const struct hf_stamp stamp = { 1000000 };
-	uint32_t posted = 0, taken = 0;
-	struct hf_health *h = hf_health_new(&output, &posted, 1, stamp, HF_MS(0));
-	struct hf_override o = { .action = HF_OVERRIDE_DRAIN, .author = "ann" };
-	int err = 0;
-
-	(void)state;
-	assert_non_null(h);
-	while (taken <= HF_BOARD_MAX && !err) {
-		snprintf(o.target, sizeof(o.target), "web/be%u", taken);
-		err = hf_health_override(h, &o, HF_MS(0));
-		taken += !err;
-	}
-	assert_int_equal(err, -ENOSPC);
-	assert_int_equal(posted, taken);
-	hf_health_delete(h);
-}
-
-static void bad_overrides_are_refused(void **state)
-{
-	static const char *const targets[] = { "",	   "web",	"web/",	 "/be1",
-					       "we b/be1", "web/be1/x", "*/be1", "web/b\"e" };
-	struct hf_override o = { .action = HF_OVERRIDE_DRAIN }, read;
-	struct hf_override_notice n;
-	struct hf_notice garbage = { .key = (const uint8_t *)"wweb/be1",
-				     .key_length = 8,
-				     .body = (const uint8_t *)"\x08\xff",
-				     .body_length = 2 };
-
-	(void)state;
-	board = hf_board_new(1);
-	for (size_t i = 0; i < sizeof(targets) / sizeof(targets[0]); i++) {
-		snprintf(o.target, sizeof(o.target), "%s", targets[i]);
-		if (hf_override_write(&n, board, &o, 9))
-			fail_msg("%s was taken", targets[i]);
-	}
-	snprintf(o.target, sizeof(o.target), "web/be1");
-	o.action = HF_OVERRIDE_WEIGHT;
-	assert_false(hf_override_write(&n, board, &o, 9));
-	assert_false(hf_override_read(&garbage, &read));
-	garbage.body_length = 0;
-	assert_true(hf_override_read(&garbage, &read));
-	hf_board_delete(board);
-}
-
 /* After a reload; at its start a node must not take down what serves on the others. */
 static void a_pool_that_fails_closed_checks_new_backends_first(void **state)
 {
@@ -1026,9 +927,6 @@ int main(void)
 		cmocka_unit_test(a_node_that_is_cut_off_keeps_its_findings),
 		cmocka_unit_test(a_node_that_has_lost_others_looks_for_a_witness),
 		cmocka_unit_test(opinions_from_before_a_return_do_not_count),
-		cmocka_unit_test(newest_override_wins),
-		cmocka_unit_test(no_override_is_lost_on_a_full_board),
-		cmocka_unit_test(bad_overrides_are_refused),
 		cmocka_unit_test(a_pool_that_fails_closed_checks_new_backends_first),
 		cmocka_unit_test(a_verdict_of_others_is_no_failure_of_this_node),
 		cmocka_unit_test(reported_weights_are_rounded),

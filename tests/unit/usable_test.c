@@ -184,9 +184,9 @@ static void drains_end_at_the_same_time_everywhere(void **state)
 
 	(void)state;
 	all_up();
-	usable[0].override = (struct hf_override){ HF_OVERRIDE_DRAIN, .version = now - 2000 };
-	usable[1].override = (struct hf_override){ HF_OVERRIDE_DRAIN, .version = now - 6000 };
-	usable[2].override = (struct hf_override){ HF_OVERRIDE_DISABLE, .version = now };
+	usable[0].override = (struct hf_override){ HF_OVERRIDE_DRAIN, .set_at = now - 2000 };
+	usable[1].override = (struct hf_override){ HF_OVERRIDE_DRAIN, .set_at = now - 6000 };
+	usable[2].override = (struct hf_override){ HF_OVERRIDE_DISABLE, .set_at = now };
 	hf_usable_weigh(usable, &members, 5000, HF_STAMP(1000), &again);
 	assert_int_equal(usable[0].drain_left.ms, 3000);
 	assert_int_equal(usable[1].drain_left.ms, 0);
