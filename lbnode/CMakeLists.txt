@@ -51,7 +51,6 @@ target_link_libraries(lbnode_probes PUBLIC lbnode_health holdfast_curl holdfast_
 # What is to be in force: ids, weights, tables. Without I/O.
 add_library(lbnode_plan STATIC
     plan/address_notice.c
-    plan/applied.c
     plan/backends.c
     plan/choices.c
     plan/cluster.c
@@ -192,7 +191,6 @@ add_library(lbnode_agent STATIC
     agent/announcing.c
     agent/auto_drain.c
     agent/auto_interfaces.c
-    agent/catch_up.c
     agent/checks.c
     agent/feed_report.c
     agent/filling.c
@@ -202,7 +200,6 @@ add_library(lbnode_agent STATIC
     agent/key_files.c
     agent/listed_vips.c
     agent/node_addresses.c
-    agent/node_metrics.c
     agent/node_tunnels.c
     agent/notice_turn.c
     agent/old_host.c
@@ -213,9 +210,7 @@ add_library(lbnode_agent STATIC
     agent/path_probes.c
     agent/planner.c
     agent/readiness.c
-    agent/reload.c
     agent/reports.c
-    agent/rollout.c
     agent/settling.c
     agent/start_grace.c
     agent/steadying.c
@@ -227,6 +222,27 @@ add_library(lbnode_agent STATIC
 target_link_libraries(lbnode_agent PUBLIC lbnode_probes lbnode_forwarding lbnode_flows lbnode_discovery
                       lbnode_lease lbnode_keep lbnode_steady lbnode_sync)
 
+# The state machine of the configuration. Without I/O.
+add_library(lbnode_config_core STATIC
+    config/core/applied.c
+    config/core/company.c
+    config/core/following.c
+    config/core/rollout.c
+    config/core/ruling.c)
+target_link_libraries(lbnode_config_core PUBLIC holdfast messages)
+
+# Puts configurations in force, and takes them back.
+add_library(lbnode_config STATIC
+    config/catch_up.c
+    config/changes.c
+    config/news.c
+    config/other_readers.c
+    config/record_file.c
+    config/reload.c
+    config/staging.c
+    config/way_back.c)
+target_link_libraries(lbnode_config PUBLIC lbnode_config_core lbnode_agent)
+
 # What operators ask, and tell.
 add_library(lbnode_control STATIC
     control/answers.c
@@ -235,17 +251,18 @@ add_library(lbnode_control STATIC
     control/explain_frame.c
     control/explainer.c
     control/facts.c
+    control/keeping.c
     control/learning.c
     control/naming.c
+    control/node_metrics.c
     control/overrides.c
     control/past.c
     control/probing.c
     control/reload_answers.c
     control/scratch.c
-    control/staging.c
     control/test_run.c
     control/tracing.c)
-target_link_libraries(lbnode_control PUBLIC lbnode_agent)
+target_link_libraries(lbnode_control PUBLIC lbnode_config)
 
 add_executable(lbnode agent.c main.c)
 target_link_libraries(lbnode PRIVATE lbnode_control)

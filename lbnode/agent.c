@@ -17,7 +17,6 @@
 #include "lbnode/agent/ahead.h"
 #include "lbnode/agent/auto_drain.h"
 #include "lbnode/agent/auto_interfaces.h"
-#include "lbnode/agent/catch_up.h"
 #include "lbnode/agent/feed_report.h"
 #include "lbnode/agent/notice_turn.h"
 #include "lbnode/agent/steps.h"
@@ -31,14 +30,16 @@
 #include "lbnode/agent/path_probes.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/readiness.h"
-#include "lbnode/agent/reload.h"
-#include "lbnode/agent/rollout.h"
 #include "lbnode/agent/settling.h"
 #include "lbnode/agent/start_grace.h"
 #include "lbnode/agent/steadying.h"
 #include "lbnode/agent/upkeep.h"
 #include "lbnode/agent/vip_probes.h"
+#include "lbnode/config/changes.h"
+#include "lbnode/config/reload.h"
+#include "lbnode/config/way_back.h"
 #include "lbnode/control/control.h"
+#include "lbnode/control/node_metrics.h"
 #include "lbnode/dataplane/attachment.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/dataplane/probe_tunnel.h"
@@ -76,7 +77,6 @@ struct agent {
 	struct hf_interfaces interfaces;
 	struct hf_readiness readiness;
 	struct hf_reload reload;
-	struct hf_catch_up catch_up;
 	struct hf_vip_probes vip_probes;
 	struct hf_upkeep upkeep;
 	struct hf_feed_report feed_report;
@@ -200,7 +200,7 @@ static void reload_agent(void *context)
 {
 	const struct hf_parts *p = context;
 
-	hf_reload_begin(p->reload);
+	hf_changes_reload(p->changes, &(struct hf_reload_order){ .change = 0 }, NULL, NULL);
 }
 
 static void stop_loop(void *context)
@@ -254,7 +254,7 @@ static void on_turn(uv_timer_t *timer)
 
 	hf_readiness_step_in(p->readiness);
 	hf_forwarding_refresh(p->forwarding);
-	hf_catch_up_turn(p->catch_up);
+	hf_changes_turn(p->changes);
 	hf_notices_learn(p->notice_turn);
 	hf_settling_turn(p->settling);
 	hf_auto_drain_turn(&drainer, hf_planner_plan(p->planner), p->forwarding);
@@ -335,6 +335,7 @@ static const struct step {
 	{ "changes ahead", hf_ahead_open, hf_ahead_close },
 	{ "planner", hf_planner_open, hf_planner_close },
 	{ "reloads", hf_reload_open, hf_reload_close },
+	{ "changes' state", hf_changes_open, hf_changes_close },
 	{ "first plan", hf_filling_plan, NULL },
 	{ "settled slots", hf_settling_open, hf_settling_close },
 	{ "passive health", hf_parts_open_passive, hf_parts_close_passive },
@@ -351,8 +352,7 @@ static const struct step {
 	{ "questions and fragments", hf_flows_start, hf_flows_stop },
 	{ "plans", hf_planner_start, hf_planner_stop },
 	{ "service files", hf_reload_start, hf_reload_stop },
-	{ "rollouts", hf_rollout_start, hf_rollout_stop },
-	{ "catching up", hf_parts_start_catch_up, hf_parts_stop_catch_up },
+	{ "changes", NULL, hf_changes_stop },
 	{ "virtual next hops", hf_parts_start_steadying, hf_parts_stop_steadying },
 	{ "syncd", hf_syncd_news_start, hf_syncd_news_stop },
 	{ "lbbgp", hf_announcing_start, hf_announcing_stop },
@@ -400,7 +400,7 @@ static void set_addresses(const char *instance, const struct hf_config *next)
 static void run_loop(struct hf_parts *p)
 {
 	set_addresses(p->instance, p->config);
-	hf_history_save(p->instance, p->config);
+	hf_changes_begin(p->changes);
 	hf_own_backend_turn(p);
 	hf_preflight_release_signals();
 	hf_planner_log(p->planner, "forwarding");
@@ -436,7 +436,6 @@ static struct agent *make_agent(const char *config_path, const char *instance)
 		.interfaces = &a->interfaces,
 		.readiness = &a->readiness,
 		.reload = &a->reload,
-		.catch_up = &a->catch_up,
 		.vip_probes = &a->vip_probes,
 		.upkeep = &a->upkeep,
 		.notice_turn = &a->notice_turn,
@@ -460,7 +459,7 @@ int hf_agent_run(const char *config_path, const char *instance)
 
 	if (!a)
 		return -ENOMEM;
-	hf_history_undo_unconfirmed(instance, config_path);
+	hf_way_back_take_at_start(instance, config_path);
 	err = hf_load_config(config_path, &a->parts.config);
 	if (!err)
 		err = hf_reload_learn_at_start(&a->parts);

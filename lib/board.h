@@ -31,6 +31,9 @@
 #define HF_BOARD_MAX	   65536 /* notices */
 #define HF_BOARD_GROUPS	   64	 /* groups, which are compared as a whole */
 
+/* The author of a node's notices until its syncd has told it its id. No node has so small an id. */
+#define HF_UNNAMED_AUTHOR 1
+
 struct hf_notice {
 	const uint8_t *key, *body;
 	uint16_t key_length, body_length;

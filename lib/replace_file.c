@@ -68,10 +68,13 @@ int hf_write_draft(const char *path, const char *draft, const struct hf_new_file
 }
 
 /* A rename is on disk when its directory is. Not every file system can be asked for that. */
-static void sync_directory(const char *directory)
+void hf_sync_directory_of(const char *path)
 {
-	HF_CLOSED int fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	char copy[PATH_MAX];
+	HF_CLOSED int fd = -1;
 
+	snprintf(copy, sizeof(copy), "%s", path);
+	fd = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (fd >= 0)
 		fsync(fd);
 }
@@ -96,7 +99,7 @@ int hf_replace_file(const char *path, const struct hf_new_file *file)
 		unlink(draft);
 	}
 	if (!err && !file->is_volatile)
-		sync_directory(dirname(draft));
+		hf_sync_directory_of(draft);
 	return err;
 }
 

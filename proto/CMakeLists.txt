@@ -2,7 +2,7 @@
 find_program(HF_PROTOC NAMES protoc-c REQUIRED)
 
 set(generated)
-foreach(name bgp common control drain gossip lookup node notice override probe problem)
+foreach(name bgp change common control drain gossip lookup node notice override probe problem)
     add_custom_command(
         OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/${name}.pb-c.c ${CMAKE_CURRENT_BINARY_DIR}/${name}.pb-c.h
         COMMAND ${HF_PROTOC} --proto_path=${CMAKE_CURRENT_SOURCE_DIR}

@@ -146,8 +146,8 @@ hf_test(unit feed_reports feed_core)
 hf_test(unit feed_services feed_core)
 hf_test(unit address_range holdfast)
 hf_test(unit address_notice lbnode_plan)
-hf_test(unit staging config_file lbnode_control)
-hf_test(unit applied lbnode_plan)
+hf_test(unit staging config_file lbnode_config)
+hf_test(unit applied lbnode_config_core)
 hf_test(unit metallb lbctl_import)
 hf_test(unit slices feed_core)
 hf_test(unit watch feed_core)
@@ -286,7 +286,8 @@ sim_test(schedule $<TARGET_FILE:sim_soak> --nodes 6 --seeds 1-2 --minutes 2
          --schedule ${CMAKE_CURRENT_SOURCE_DIR}/sim/example.schedule)
 sim_test(figures $<TARGET_FILE:sim_figures> --hours 5 --records 200000)
 set_tests_properties(sim.5_nodes sim.9_nodes sim.40_nodes sim.300_nodes sim.health_3 sim.health_5
-                     sim.drawn_soak sim.drawn_health sim.drawn_vips sim.drawn_flows sim.flows_for_hours sim.figures
+                     sim.drawn_soak sim.drawn_health sim.drawn_vips sim.drawn_flows
+                     sim.flows_for_hours sim.figures
                      PROPERTIES LABELS "sim;long")
 
 # Packets through the real programs by BPF_PROG_TEST_RUN: these need root.
@@ -423,7 +424,7 @@ function(hf_fuzz name seed)
     set(runs 60000) # or as many as take a few seconds
     if(name MATCHES "^(include|stream|datagram|node)$")
         set(runs 30)
-    elseif(name MATCHES "^(api|bird|clients|config|controller|feed|import|join|kept|metallb|quic|report|ruleset)$")
+    elseif(name MATCHES "^(api|bird|change|clients|config|controller|feed|import|join|kept|metallb|quic|report|ruleset)$")
         set(runs 2000)
     endif()
     set(fuzzer ${name}_fuzz -max_len=4096 -verbosity=0 -seed_inputs=${seed})
@@ -475,11 +476,14 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${health}/agreement.c ${health}/check.c ${health}/health.c ${health}/override.c ${health}/sight.c ${health}/suspicion.c ${health}/usable.c
             ${health}/active.c ${health}/decisions.c ${health}/stored.c ${health}/schedule.c ${health}/targets.c ${health}/voting.c ${health}/weights.c
             ${PROJECT_SOURCE_DIR}/lbnode/keep/notices_file.c ${PROJECT_SOURCE_DIR}/lbnode/keep/state_file.c
+            ${PROJECT_SOURCE_DIR}/lbnode/config/record_file.c
             ${PROJECT_SOURCE_DIR}/bgp/files.c ${PROJECT_SOURCE_DIR}/bgp/core/announce.c
             ${lib}/socket/last_words.c ${lib}/socket/program.c
             ${lib}/address.c ${lib}/board.c ${lib}/lateness.c ${lib}/log.c ${lib}/record.c ${lib}/stamp.c ${lib}/text.c
             ${lib}/replace_file.c ${lib}/text_file.c ${lib}/time.c)
     target_link_options(kept_fuzz PRIVATE -Wl,--wrap=open,--wrap=fopen)
+    file(GLOB rollout ${PROJECT_SOURCE_DIR}/lbnode/config/core/*.c)
+    hf_fuzz(change ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/one.change ${rollout} ${lib}/board.c ${lib}/stamp.c ${lib}/text.c)
     hf_fuzz(ruleset ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/nft.ruleset ${PROJECT_SOURCE_DIR}/lbhost/ruleset.c ${lib}/text.c)
     target_link_libraries(ruleset_fuzz PRIVATE PkgConfig::JANSSON)
     hf_fuzz(scrape ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/metrics.request ${lib}/daemon/scrape_request.c)

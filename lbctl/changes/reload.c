@@ -34,7 +34,7 @@ static uint32_t ask_readers(const struct hf_context *c, const struct hf_node *n,
 
 	if (step != TRIAL)
 		body.confirm_s = step == CANARY_RELOAD ? CANARY_CONFIRM_S : c->confirm_s;
-	body.is_last = step == LAST_RELOAD;
+	body.announces = step == LAST_RELOAD;
 	if (c->applied)
 		body.staged = (ProtobufCBinaryData){ sizeof(c->applied->hash),
 						     (uint8_t *)c->applied->hash };

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 
-#include "lbnode/agent/catch_up.h"
 #include "lbnode/agent/flows.h"
 #include "lbnode/agent/interfaces.h"
 #include "lbnode/agent/notice_turn.h"
@@ -152,21 +151,4 @@ int hf_parts_open_notice_turn(struct hf_parts *p)
 		.own_backend = p->own_backend,
 	};
 	return 0;
-}
-
-int hf_parts_start_catch_up(struct hf_parts *p)
-{
-	*p->catch_up = (struct hf_catch_up){
-		.instance = p->instance,
-		.loop = p->loop,
-		.health = p->health,
-		.reload = p->reload,
-	};
-	hf_catch_up_start(p->catch_up);
-	return 0;
-}
-
-void hf_parts_stop_catch_up(struct hf_parts *p)
-{
-	hf_catch_up_stop(p->catch_up);
 }

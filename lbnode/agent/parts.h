@@ -35,6 +35,8 @@ struct hf_parts {
 	struct hf_health *health;
 	struct hf_sync_client *sync;
 	struct hf_lease_client *lease;
+	struct hf_reload *reload;
+	struct hf_changes *changes;
 	struct hf_control *control;
 
 	/* Of this folder: */
@@ -43,9 +45,6 @@ struct hf_parts {
 	struct hf_readiness *readiness;
 	struct hf_ahead *ahead;
 	struct hf_planner *planner;
-	struct hf_reload *reload;
-	struct hf_rollout *rollout;
-	struct hf_catch_up *catch_up;
 	struct hf_presences *presences;
 	struct hf_steadying *steadying;
 	struct hf_own_backend *own_backend;
@@ -87,8 +86,5 @@ void hf_parts_stop_passive(struct hf_parts *parts);
 void hf_parts_close_passive(struct hf_parts *parts);
 
 int hf_parts_open_notice_turn(struct hf_parts *parts);
-
-int hf_parts_start_catch_up(struct hf_parts *parts);
-void hf_parts_stop_catch_up(struct hf_parts *parts);
 
 #endif

@@ -20,8 +20,9 @@
 #include "lib/log.h"
 
 /* Each second, reports are asked for, and judged a little later. */
-#define ROUND_MS 1000
-#define JUDGE_MS 300
+#define ROUND_MS   1000
+#define JUDGE_MS   300
+#define ARRIVALS_S 6 /* without a new connection, until a backend counts as getting none */
 
 #define LOG_MS	   300000 /* before a member's failures are logged again */
 #define LOGGED_MAX 65536
@@ -187,6 +188,12 @@ static void want_of_peers(const struct hf_passive *s, const struct hf_report_key
 		hf_reports_want(s->reports, s->peer[i], key);
 }
 
+/* The first address and port stand for a range. */
+static struct hf_report_key key_of_service(const struct hf_config_service *service)
+{
+	return (struct hf_report_key){ service->vips.address, service->port, IPPROTO_TCP };
+}
+
 /* Asks for the services that matter most first, since a request has room for a few only. */
 static void ask_about_member(struct hf_passive *s, const struct hf_usable *u)
 {
@@ -215,13 +222,42 @@ static void ask_about_member(struct hf_passive *s, const struct hf_usable *u)
 	for (uint32_t i = 0; is_compared && i < s->service_count && i < HF_REPORT_ASKED_MAX; i++) {
 		const struct hf_config_service *c = s->service[i];
 
-		key = (struct hf_report_key){ c->vips.address, c->port, IPPROTO_TCP };
+		key = key_of_service(c);
 		if (c->protocol != IPPROTO_TCP || c->port != c->last_port ||
 		    !hf_prefix_is_host(&c->vips))
 			continue;
 		hf_reports_want(s->reports, id, &key);
 		want_of_peers(s, &key);
 	}
+}
+
+static bool has_had_clients(const struct hf_service_report *service)
+{
+	for (int second = 0; second < ARRIVALS_S; second++)
+		for (int result = 0; result < HF_RESULTS; result++)
+			if (result != HF_RESULT_ABANDONED && service->second[second].count[result])
+				return true;
+	return false;
+}
+
+enum hf_arrivals_at hf_passive_ask_arrivals(struct hf_passive *s, const struct hf_usable *u)
+{
+	const struct hf_evidence e = hf_passive_evidence(s, u);
+	enum hf_arrivals_at found = HF_ARRIVALS_UNKNOWN;
+
+	for (uint32_t i = 0; e.had_lbhost && i < s->service_count && i < HF_REPORT_ASKED_MAX; i++) {
+		const struct hf_report_key key = key_of_service(s->service[i]);
+		const struct hf_service_report *service = hf_report_find(e.report, &key);
+
+		if (s->service[i]->protocol != IPPROTO_TCP)
+			continue;
+		hf_reports_want(s->reports, id_of_member(s, u), &key);
+		if (service && has_had_clients(service))
+			found = HF_ARRIVALS_SEEN;
+		else if (found != HF_ARRIVALS_SEEN && !e.error)
+			found = e.report ? HF_ARRIVALS_NONE : HF_ARRIVALS_ASKED;
+	}
+	return found;
 }
 
 static void log_penalty(const struct hf_suspect *s, const struct hf_penalty *penalty,

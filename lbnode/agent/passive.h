@@ -39,6 +39,13 @@ void hf_passive_enter(struct hf_passive *passive, const struct hf_plan_pool *poo
 struct hf_evidence hf_passive_evidence(const struct hf_passive *passive,
 				       const struct hf_usable *member);
 
+enum hf_arrivals_at { HF_ARRIVALS_UNKNOWN, HF_ARRIVALS_ASKED, HF_ARRIVALS_SEEN, HF_ARRIVALS_NONE };
+
+/* Whether the member has lately got new connections through any node, by its own report. Each call
+ * has the next report fetched. It needs hf_passive_enter(). */
+enum hf_arrivals_at hf_passive_ask_arrivals(struct hf_passive *passive,
+					    const struct hf_usable *member);
+
 /* The member's penalties. It needs no hf_passive_enter(), but may call it for this pool. */
 struct hf_penalty_summary hf_passive_penalties(struct hf_passive *passive,
 					       const struct hf_plan_pool *pool,

@@ -5,7 +5,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "lbnode/agent/catch_up.h"
 #include "lbnode/agent/interfaces.h"
 #include "lbnode/agent/parts.h"
 #include "lbnode/bpf/counters.h"
@@ -59,7 +58,7 @@ static bool has_files(const struct hf_parts *p)
 /* A node that has been serving goes on meanwhile. */
 static bool is_catching_up(const struct hf_readiness *r)
 {
-	return r->parts->catch_up->is_behind && !r->parts->dataplane->took_over &&
+	return r->is_behind && !r->parts->dataplane->took_over &&
 	       hf_now().ms - r->started.ms < CATCH_UP_MS;
 }
 
@@ -88,6 +87,11 @@ void hf_readiness_set_informed(struct hf_readiness *r)
 {
 	r->synced = true;
 	hf_lease_client_changed(r->parts->lease);
+}
+
+void hf_readiness_set_behind(struct hf_readiness *r, bool is_behind)
+{
+	r->is_behind = is_behind;
 }
 
 void hf_readiness_set_draining(struct hf_readiness *r, bool draining, const char *author,

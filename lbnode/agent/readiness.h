@@ -25,6 +25,7 @@ struct hf_readiness {
 	bool synced; /* this node knows the other nodes' records, or has waited for long enough */
 	bool has_had_clients;
 	bool has_files; /* it has known all its service files, at some time */
+	bool is_behind;
 	bool draining;
 	struct hf_node_drain drain; /* while it is draining */
 	uint64_t forwarded;	    /* packets, at the last look */
@@ -54,6 +55,9 @@ bool hf_readiness_has_forwarded(struct hf_readiness *readiness);
 bool hf_readiness_has_had_clients(struct hf_readiness *readiness);
 /* How long no packet has been forwarded. This is only as exact as the calls are frequent. */
 struct hf_ms hf_readiness_quiet(struct hf_readiness *readiness);
+
+/* Sets whether this node has missed an `lbctl apply`, and is about to catch up. */
+void hf_readiness_set_behind(struct hf_readiness *readiness, bool is_behind);
 
 /* To be called once syncd has the other nodes' records, and this node the backends' lists. */
 void hf_readiness_set_informed(struct hf_readiness *readiness);

@@ -48,9 +48,4 @@ void hf_announcing_configure(struct hf_parts *parts);
 int hf_syncd_news_start(struct hf_parts *parts);
 void hf_syncd_news_stop(struct hf_parts *parts);
 
-/* node_metrics.c serves metrics (docs/operation/monitoring.md) at the address in the configuration.
- * If that fails, a warning is logged. */
-int hf_node_metrics_start(struct hf_parts *parts);
-void hf_node_metrics_stop(struct hf_parts *parts);
-
 #endif

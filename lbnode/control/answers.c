@@ -11,6 +11,7 @@
 #include "lbnode/agent/steadying.h"
 #include "lbnode/agent/readiness.h"
 #include "lbnode/agent/steadying.h"
+#include "lbnode/config/changes.h"
 #include "lbnode/control/naming.h"
 #include "lbnode/control/overrides.h"
 #include "lbnode/dataplane/dataplane.h"
@@ -190,6 +191,19 @@ static void fill_traffic(const struct hf_parts *p, uint16_t id, Holdfast__Backen
 	to->answers_pings = hf_path_probes_heard(p->path_probes, id);
 }
 
+/* A node that is missed may be cut off, and still send clients to a backend that is out here. */
+static void fill_arrivals(const struct hf_parts *p, const struct hf_usable *u,
+			  Holdfast__BackendState *to)
+{
+	static char *const words[] = { [HF_ARRIVALS_UNKNOWN] = "",
+				       [HF_ARRIVALS_ASKED] = "asking",
+				       [HF_ARRIVALS_SEEN] = "yes",
+				       [HF_ARRIVALS_NONE] = "no" };
+
+	if (hf_usable_is_out(u) && hf_changes_misses_node(p->changes))
+		to->gets_clients = words[hf_passive_ask_arrivals(p->passive, u)];
+}
+
 /* Fills in the page's entry `at`. */
 static void fill_backend(const struct hf_parts *p, const struct hf_plan_pool *pool,
 			 const struct hf_usable *u, uint32_t at)
@@ -227,6 +241,7 @@ static void fill_backend(const struct hf_parts *p, const struct hf_plan_pool *po
 		fill_answers(p->flows, pool->config, id, &evidence, at);
 	fill_check(p->health, pool->config, u, &evidence, at);
 	fill_penalty(p, pool, u, &evidence, at);
+	fill_arrivals(p, u, to);
 	if (u->override.action == HF_OVERRIDE_NONE)
 		return;
 	holdfast__override_state__init(&page.overrides[at]);

@@ -8,9 +8,10 @@
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/readiness.h"
-#include "lbnode/agent/rollout.h"
+#include "lbnode/config/changes.h"
 #include "lbnode/control/answers.h"
 #include "lbnode/control/explainer.h"
+#include "lbnode/control/keeping.h"
 #include "lbnode/control/overrides.h"
 #include "lbnode/control/probing.h"
 #include "lbnode/control/reload_answers.h"
@@ -21,7 +22,7 @@
 struct hf_control {
 	struct hf_parts *parts;
 	struct hf_server *server;
-	struct hf_reload_answers reloads;
+	struct hf_keeping keeping;
 	struct hf_explainer explainer;
 	struct hf_tracing tracing;
 	struct hf_probing probing;
@@ -46,22 +47,12 @@ static bool begin_drain(struct hf_parts *p, const Holdfast__Drain *request,
 	return set_draining(p, true, request->author, request->reason, to);
 }
 
-static bool confirm(struct hf_rollout *rollout, const Holdfast__Confirm *by,
-		    struct hf_connection *to)
+static bool forget_peer(struct hf_control *c, const Holdfast__ForgetPeer *peer,
+			struct hf_connection *to)
 {
-	bool is_done = hf_rollout_confirm(rollout, by->author);
+	const struct hf_notice *notice = hf_changes_forget(c->parts->changes, peer->id);
 
-	return hf_reload_answers_send(to, is_done ? "" : "there is nothing to confirm here");
-}
-
-/* If there is no error now, the answer follows when the reload has ended. */
-static bool roll_back(struct hf_control *c, const Holdfast__Rollback *by, struct hf_connection *to)
-{
-	const char *error = hf_rollout_go_back(c->parts->rollout, by->author, by->reason);
-
-	return error[0] ? hf_reload_answers_send(to, error)
-			: hf_reload_answers_ask(&c->reloads,
-						&(Holdfast__Reload)HOLDFAST__RELOAD__INIT, to);
+	return hf_keeping_answer_decided(&c->keeping, &notice, notice ? 1 : 0, to);
 }
 
 static bool take_command(void *context, struct hf_connection *from, const ProtobufCMessage *any)
@@ -81,7 +72,11 @@ static bool take_command(void *context, struct hf_connection *from, const Protob
 		return hf_answer_state(p, from);
 	case HOLDFAST__TO_NODE__BODY_OVERRIDE:
 		return hf_overrides_answer_set(hf_planner_plan(p->planner), p->checking,
-					       message->override, from);
+					       &c->keeping, message->override, from);
+	case HOLDFAST__TO_NODE__BODY_SPREAD:
+		return hf_keeping_answer_spread(&c->keeping, message->spread, from);
+	case HOLDFAST__TO_NODE__BODY_FORGET:
+		return forget_peer(c, message->forget, from);
 	case HOLDFAST__TO_NODE__BODY_OVERRIDES:
 		return hf_overrides_answer(hf_planner_plan(p->planner), p->health,
 					   message->overrides->from, from);
@@ -96,16 +91,15 @@ static bool take_command(void *context, struct hf_connection *from, const Protob
 	case HOLDFAST__TO_NODE__BODY_LOG:
 		return hf_facts_answer_log(message->log->after, from);
 	case HOLDFAST__TO_NODE__BODY_RELOAD:
-		return hf_reload_answers_ask(&c->reloads, message->reload, from);
+		return hf_reload_answer(&c->keeping, message->reload, from);
 	case HOLDFAST__TO_NODE__BODY_TRIAL:
-		return hf_trial_answer(&c->reloads, message->trial, from);
+		return hf_trial_answer(p, message->trial, from);
 	case HOLDFAST__TO_NODE__BODY_STAGE:
-		return hf_reload_answers_send(from,
-					      hf_staging_add(&c->reloads.staging, message->stage));
+		return hf_stage_answer(p, message->stage, from);
 	case HOLDFAST__TO_NODE__BODY_CONFIRM:
-		return confirm(p->rollout, message->confirm, from);
+		return hf_confirm_answer(&c->keeping, message->confirm, from);
 	case HOLDFAST__TO_NODE__BODY_ROLLBACK:
-		return roll_back(c, message->rollback, from);
+		return hf_rollback_answer(&c->keeping, message->rollback, from);
 	case HOLDFAST__TO_NODE__BODY_EXPLAIN:
 		return hf_explain(p, &c->explainer, message->explain, from);
 	case HOLDFAST__TO_NODE__BODY_TRACE:
@@ -136,10 +130,8 @@ int hf_control_open(struct hf_parts *p)
 
 void hf_control_close(struct hf_parts *p)
 {
-	if (p->control) {
+	if (p->control)
 		hf_server_close(p->control->server);
-		free(p->control->reloads.staging.text);
-	}
 	free(p->control);
 	p->control = NULL;
 }
@@ -150,10 +142,7 @@ int hf_control_start(struct hf_parts *p)
 
 	c->explainer =
 		(struct hf_explainer){ .instance = p->instance, .keys = p->keys, .loop = p->loop };
-	c->reloads.reload = p->reload;
-	c->reloads.rollout = p->rollout;
-	p->reload->ended = hf_reload_answers_give;
-	p->reload->context = &c->reloads;
+	hf_keeping_start(&c->keeping, p);
 	hf_server_start(c->server, p->loop);
 	hf_probing_start(&c->probing, p);
 	return hf_tracing_start(&c->tracing, p);
@@ -161,6 +150,7 @@ int hf_control_start(struct hf_parts *p)
 
 void hf_control_stop(struct hf_parts *p)
 {
+	hf_keeping_stop(&p->control->keeping);
 	hf_probing_stop(&p->control->probing);
 	hf_tracing_stop(&p->control->tracing);
 	hf_explainer_stop(&p->control->explainer);

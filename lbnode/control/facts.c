@@ -13,8 +13,6 @@
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/readiness.h"
-#include "lbnode/agent/reload.h"
-#include "lbnode/agent/rollout.h"
 #include "lbnode/agent/steadying.h"
 #include "lbnode/agent/upkeep.h"
 #include "lbnode/agent/uplink_probes.h"
@@ -25,6 +23,8 @@
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/keep/feed_file.h"
+#include "lbnode/config/changes.h"
+#include "lbnode/config/reload.h"
 #include "lbnode/keep/history.h"
 #include "lbnode/keep/state_file.h"
 #include "lbnode/plan/plan.h"
@@ -39,10 +39,11 @@
 #include "lib/version.h"
 #include "proto/control.pb-c.h"
 
-#define PAGE	   100
-#define TEXT_MOST  (HF_PACKET_MAX - 4096) /* bytes; the rest is for the message's other fields */
-#define SETUP_MOST 24
-#define RECENT_MS  5000 /* by then, all nodes have a change */
+#define PAGE	    100
+#define TEXT_MOST   (HF_PACKET_MAX - 4096) /* bytes; the rest is for the message's other fields */
+#define SETUP_MOST  24
+#define RECENT_MS   5000 /* by then, all nodes have a change */
+#define MISSED_MOST 64
 
 static Holdfast__Counter *make_counter(const char *name, const char *text, uint64_t count)
 {
@@ -117,6 +118,36 @@ static bool may_settings_differ(const struct hf_config *c)
 	return !c->node.sets_up && !c->announces;
 }
 
+static void fill_changes(const struct hf_parts *p, Holdfast__NodeFacts *facts)
+{
+	const struct hf_rollout *r = hf_changes_rollout(p->changes);
+	const struct hf_lost_decision *loss = hf_changes_loss(p->changes);
+	Holdfast__ChangeState *to = facts->changes = HF_NEW(change_state);
+	struct hf_missed_peer missed;
+
+	facts->confirm_ms = hf_rollout_left_ms(r, hf_now());
+	to->change = r->record.change;
+	to->signature = r->record.signature;
+	to->is_undone = r->record.is_undone;
+	to->former = r->record.former_shared;
+	to->shared = r->text.shared;
+	to->trial = r->trial;
+	to->latest = hf_rollout_latest(r);
+	to->has_forgotten = hf_company_has_forgotten_any(&r->company);
+	for (uint64_t cursor = 0;
+	     to->n_missed < MISSED_MOST && hf_company_next_missed(&r->company, &cursor, &missed);) {
+		Holdfast__MissedPeer *peer = HF_NEW(missed_peer);
+
+		peer->name = hf_scratch_copy(missed.name);
+		peer->id = missed.id;
+		HF_APPEND(to, missed, peer);
+	}
+	if (!loss)
+		return;
+	to->lost = (char *)loss->text;
+	to->lost_remedy = (char *)loss->remedy;
+}
+
 static void fill_settings(const struct hf_parts *p, Holdfast__NodeFacts *to)
 {
 	const struct hf_plan *plan = hf_planner_plan(p->planner);
@@ -125,7 +156,7 @@ static void fill_settings(const struct hf_parts *p, Holdfast__NodeFacts *to)
 	to->config_path = (char *)p->config_path;
 	to->clock_s = (uint64_t)time(NULL);
 	to->config = hf_config_digest(p->config);
-	to->shared = may_settings_differ(p->config) ? 0 : hf_reload_shared_digest(p->reload);
+	to->shared = may_settings_differ(p->config) ? 0 : p->reload->shared;
 	to->tables = plan->digest;
 	to->services = plan->config->service_count;
 	to->reloaded_ms = hf_now().ms - p->reload->taken.ms;
@@ -134,7 +165,7 @@ static void fill_settings(const struct hf_parts *p, Holdfast__NodeFacts *to)
 	to->service_fault = (char *)p->config->learned.faults[0].text;
 	to->has_just_learned = (p->config->service_file_count && is_recent(p->reload->learned)) ||
 			       is_recent(hf_health_last_override(p->health));
-	to->confirm_ms = hf_rollout_left_ms(p->rollout);
+	fill_changes(p, to);
 	to->bgp = p->config->bgp.local_as != 0;
 	add_tunnel_source(&p->config->node.source_ipv4, to);
 	add_tunnel_source(&p->config->node.source_ipv6, to);

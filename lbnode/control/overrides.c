@@ -6,13 +6,27 @@
 #include <string.h>
 
 #include "lbnode/control/answers.h"
+#include "lbnode/control/keeping.h"
 #include "lbnode/control/scratch.h"
+#include "lbnode/health/active.h"
 #include "lbnode/health/checking.h"
 #include "lbnode/plan/plan.h"
 #include "lib/log.h"
 #include "lib/time.h"
 
 #define PAGE 100 /* entries: far less than a packet */
+
+/* The notices that a request has made, valid until the board changes. */
+struct decided {
+	const struct hf_notice *notice[HF_DECIDED_MOST];
+	uint32_t count;
+};
+
+static void add_decided(struct decided *d, const struct hf_notice *notice)
+{
+	if (notice && d->count < HF_DECIDED_MOST)
+		d->notice[d->count++] = notice;
+}
 
 /* Returns the pool's backend that the target names, or NULL. "+/web1" stands for web1 in any pool.
  */
@@ -49,7 +63,7 @@ static bool find_action(const char *name, enum hf_override_action *action)
 
 /* Returns why the backend can't become the active one of its pools; NULL: it does. */
 static const char *activate(const struct hf_plan *plan, struct hf_health *health,
-			    const Holdfast__OverrideSet *set)
+			    const Holdfast__OverrideSet *set, struct decided *decided)
 {
 	const char *error =
 		"no pool with `active: one` has this backend; `lbctl backends` lists them";
@@ -63,6 +77,8 @@ static const char *activate(const struct hf_plan *plan, struct hf_health *health
 		if (!hf_usable_is_up(u))
 			return "it is not up; `lbctl backends` says why";
 		hf_health_prefer(health, pool->config->name, u->member.identity, hf_now());
+		add_decided(decided,
+			    hf_active_notice_of(hf_health_board(health), pool->config->name));
 		hf_notice("backend %s of pool %s is preferred, by %.120s%s%.120s", u->member.name,
 			  pool->config->name, set->author, set->reason[0] ? ": " : "", set->reason);
 		error = NULL;
@@ -72,7 +88,7 @@ static const char *activate(const struct hf_plan *plan, struct hf_health *health
 
 /* Returns why the override is refused; NULL: it is set. */
 static const char *set_override(const struct hf_plan *plan, struct hf_checking *checking,
-				const Holdfast__OverrideSet *set)
+				const Holdfast__OverrideSet *set, struct decided *decided)
 {
 	struct hf_override o = { .weight = set->weight };
 	char weight[16] = "";
@@ -82,7 +98,7 @@ static const char *set_override(const struct hf_plan *plan, struct hf_checking *
 	if (!hf_override_target_is_good(set->target))
 		return "the backend must be named POOL/BACKEND, or +/BACKEND for all pools";
 	if (strcmp(set->action, "activate") == 0)
-		return activate(plan, checking->health, set);
+		return activate(plan, checking->health, set, decided);
 	if (!find_action(set->action, &o.action))
 		return "the action must be drain, disable, weight or none";
 	if (o.action != HF_OVERRIDE_NONE && !is_target_known(plan, set->target))
@@ -108,6 +124,7 @@ static const char *set_override(const struct hf_plan *plan, struct hf_checking *
 		snprintf(weight, sizeof(weight), " %u", o.weight);
 	hf_notice("override: %s %s%s, by %s%s%s", o.target, set->action, weight, o.author,
 		  o.reason[0] ? ": " : "", o.reason);
+	add_decided(decided, hf_override_notice_of(hf_health_board(checking->health), o.target));
 	hf_checking_settle(checking);
 	return NULL;
 }
@@ -131,12 +148,16 @@ void hf_overrides_fill(const struct hf_plan *plan, const struct hf_health *healt
 }
 
 bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_checking *checking,
-			     const Holdfast__OverrideSet *set, struct hf_connection *to)
+			     struct hf_keeping *keeping, const Holdfast__OverrideSet *set,
+			     struct hf_connection *to)
 {
 	Holdfast__Result body = HOLDFAST__RESULT__INIT;
-	const char *error = set_override(plan, checking, set);
+	struct decided decided = { .count = 0 };
+	const char *error = set_override(plan, checking, set, &decided);
 
-	body.error = (char *)(error ? error : "");
+	if (!error)
+		return hf_keeping_answer_decided(keeping, decided.notice, decided.count, to);
+	body.error = (char *)error;
 	return hf_connection_send(to, HF_ANSWER(RESULT, result, &body)) == 0;
 }
 

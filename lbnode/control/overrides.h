@@ -10,11 +10,13 @@
 
 struct hf_checking;
 struct hf_health;
+struct hf_keeping;
 struct hf_plan;
 
-/* Sets one. The answer says if it was refused, and why. */
+/* Sets one. The answer says why it was refused, or comes when it is on disk. */
 bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_checking *checking,
-			     const Holdfast__OverrideSet *set, struct hf_connection *to);
+			     struct hf_keeping *keeping, const Holdfast__OverrideSet *set,
+			     struct hf_connection *to);
 /* A page of those in force, beginning with the one of this index. */
 bool hf_overrides_answer(const struct hf_plan *plan, const struct hf_health *health, uint32_t from,
 			 struct hf_connection *to);

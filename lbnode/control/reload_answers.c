@@ -5,16 +5,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/agent/catch_up.h"
 #include "lbnode/agent/parts.h"
-#include "lbnode/agent/reload.h"
-#include "lbnode/agent/rollout.h"
+#include "lbnode/config/changes.h"
+#include "lbnode/config/reload.h"
+#include "lbnode/config/way_back.h"
 #include "lbnode/control/answers.h"
+#include "lib/change_id.h"
 #include "lib/config/config.h"
+#include "lib/config/digest.h"
 #include "lib/log.h"
-#include "proto/control.pb-c.h"
 
-bool hf_reload_answers_send(struct hf_connection *to, const char *error)
+static bool send_done(struct hf_connection *to, const char *error)
 {
 	Holdfast__Done body = HOLDFAST__DONE__INIT;
 
@@ -22,62 +23,74 @@ bool hf_reload_answers_send(struct hf_connection *to, const char *error)
 	return hf_connection_send(to, HF_ANSWER(DONE, done, &body)) == 0;
 }
 
-bool hf_reload_answers_ask(struct hf_reload_answers *a, const Holdfast__Reload *request,
-			   struct hf_connection *to)
+bool hf_stage_answer(const struct hf_parts *p, const Holdfast__Stage *piece,
+		     struct hf_connection *to)
 {
-	const char *error = a->count == HF_RELOADS_ASKED ? "too many reloads are waiting" : "";
-	uint64_t number;
+	return send_done(to, hf_staging_add(hf_changes_staging(p->changes), piece));
+}
 
-	if (!error[0] && request->staged.len)
-		error = hf_staging_commit(&a->staging, request->staged);
+static void answer_change(const struct hf_asker *asker, const char *error, const char *remark)
+{
+	Holdfast__Done body = HOLDFAST__DONE__INIT;
+
+	body.error = (char *)error;
 	if (error[0])
-		return hf_reload_answers_send(to, error);
-	if (request->staged.len) {
-		a->staged = a->reload->number + 1;
-		a->replaced = request->is_last ? hf_reload_shared_digest(a->reload) : 0;
-	}
-	number = hf_reload_begin(a->reload);
-	if (hf_reload_is_over(a->reload, number))
-		return hf_reload_answers_send(to, a->reload->error);
-	a->waiting[a->count].answer = hf_connection_later(to);
-	a->waiting[a->count].confirm_s = request->confirm_s;
-	a->waiting[a->count++].number = number;
+		hf_later_answer(&asker->later, HF_ANSWER(DONE, done, &body));
+	else
+		hf_keeping_answer_done(asker->context, remark, asker->later);
+}
+
+static struct hf_asker make_asker(struct hf_keeping *keeping, const struct hf_connection *to)
+{
+	return (struct hf_asker){ answer_change, keeping, hf_connection_later(to) };
+}
+
+bool hf_reload_answer(struct hf_keeping *k, const Holdfast__Reload *request,
+		      struct hf_connection *to)
+{
+	const struct hf_reload_order order = { request->change, request->confirm_s,
+					       .announces =
+						       request->announces && request->staged.len };
+	const struct hf_asker asker = make_asker(k, to);
+
+	if (request->change > HF_CHANGE_ID_MAX)
+		return false;
+	hf_changes_reload(k->parts->changes, &order, request->staged.len ? &request->staged : NULL,
+			  &asker);
 	return true;
 }
 
-void hf_reload_answers_give(void *answers, uint64_t number, const char *error)
+bool hf_confirm_answer(struct hf_keeping *k, const Holdfast__Confirm *request,
+		       struct hf_connection *to)
 {
-	struct hf_reload_answers *a = answers;
-	Holdfast__Done body = HOLDFAST__DONE__INIT;
-	uint32_t left = 0, confirm_s = 0;
+	const struct hf_asker asker = make_asker(k, to);
 
-	body.error = (char *)error;
-	if (a->staged && a->staged <= number) {
-		hf_staging_end(&a->staging, error[0]);
-		a->staged = 0;
-		if (a->replaced && !error[0])
-			hf_catch_up_announce(a->reload->parts->catch_up, a->replaced);
-	}
-	for (uint32_t i = 0; i < a->count; i++)
-		if (a->waiting[i].number <= number && a->waiting[i].confirm_s)
-			confirm_s = a->waiting[i].confirm_s;
-	if (!error[0])
-		hf_rollout_expect(a->rollout, confirm_s);
-	for (uint32_t i = 0; i < a->count; i++)
-		if (a->waiting[i].number > number)
-			a->waiting[left++] = a->waiting[i];
-		else
-			hf_later_answer(&a->waiting[i].answer, HF_ANSWER(DONE, done, &body));
-	a->count = left;
+	if (request->change > HF_CHANGE_ID_MAX)
+		return false;
+	hf_changes_confirm(k->parts->changes, request, &asker);
+	return true;
+}
+
+bool hf_rollback_answer(struct hf_keeping *k, const Holdfast__Rollback *request,
+			struct hf_connection *to)
+{
+	const struct hf_asker asker = make_asker(k, to);
+
+	if (request->change > HF_CHANGE_ID_MAX)
+		return false;
+	hf_changes_roll_back(k->parts->changes, request, &asker);
+	return true;
 }
 
 struct trial {
 	const struct hf_parts *parts;
-	struct hf_staging *staging; /* NULL: the file is tried as it is */
+	struct hf_staging *staging;  /* NULL: the file is tried as it is */
+	struct hf_way_back way_back; /* without a text if none is needed */
 	struct hf_later answer;
 	uv_work_t work;
 	const struct hf_config *config; /* NULL: it is not valid */
 	struct hf_config_error error;
+	uint64_t digest; /* of the staged sections */
 };
 
 static void read_trial(uv_work_t *work)
@@ -87,49 +100,67 @@ static void read_trial(uv_work_t *work)
 	if (t->staging ? hf_staging_load(t->staging, &t->config, &t->error)
 		       : hf_config_load(t->parts->config_path, &t->config, &t->error))
 		t->config = NULL;
+	if (t->config && t->staging)
+		t->digest = hf_config_shared_digest(t->config->text, t->config->text_length);
+	if (t->config && t->way_back.text)
+		hf_way_back_try(&t->way_back);
+}
+
+/* Returns why the file can't be taken, or "". */
+static const char *judge_trial(const struct trial *t)
+{
+	const uint64_t before = hf_log_last();
+	const char *error = "";
+
+	if (!t->config)
+		return t->error.text;
+	if (t->staging)
+		error = hf_staging_judge(t->parts->config, t->config);
+	if (!error[0] && !hf_reload_could_take(t->parts->reload, t->config))
+		error = hf_log_error_since(before);
+	return error[0] ? error : t->way_back.error;
 }
 
 static void on_trial_read(uv_work_t *work, int status)
 {
 	struct trial *t = work->data;
 	Holdfast__Done body = HOLDFAST__DONE__INIT;
-	uint64_t before = hf_log_last();
 
 	(void)status;
 	if (t->parts->is_running) {
-		if (!t->config)
-			body.error = t->error.text;
-		else if (t->staging)
-			body.error = (char *)hf_staging_judge(t->parts->config, t->config);
-		if (!body.error[0] && !hf_reload_could_take(t->parts->reload, t->config))
-			body.error = (char *)hf_log_error_since(before);
-		if (t->staging)
+		body.error = (char *)judge_trial(t);
+		if (t->staging) {
 			t->staging->state = body.error[0] ? HF_STAGING_OPEN : HF_STAGING_PASSED;
+			t->staging->digest = t->digest;
+			t->staging->passed_at = hf_now();
+		}
 		hf_later_answer(&t->answer, HF_ANSWER(DONE, done, &body));
 	}
+	hf_way_back_free(&t->way_back);
 	hf_config_free(t->config);
 	free(t);
 }
 
-bool hf_trial_answer(struct hf_reload_answers *a, const Holdfast__Reload *request,
+bool hf_trial_answer(const struct hf_parts *p, const Holdfast__Reload *request,
 		     struct hf_connection *to)
 {
-	const struct hf_parts *p = a->reload->parts;
+	struct hf_staging *staging = hf_changes_staging(p->changes);
 	struct trial *t = calloc(1, sizeof(*t));
 	const char *error = t ? "" : strerror(ENOMEM);
 
 	if (t && request->staged.len)
-		error = hf_staging_begin(&a->staging, p->config_path, request->staged);
+		error = hf_staging_begin(staging, p->config_path, request->staged);
 	if (!t || error[0]) {
 		free(t);
-		return hf_reload_answers_send(to, error);
+		return send_done(to, error);
 	}
 	t->parts = p;
-	t->staging = request->staged.len ? &a->staging : NULL;
+	t->staging = request->staged.len ? staging : NULL;
+	if (request->confirm_s || (t->staging && request->change))
+		hf_way_back_prepare(&t->way_back, p->instance, p->config_path, p->config,
+				    request->confirm_s);
 	t->answer = hf_connection_later(to);
 	t->work.data = t;
-	if (uv_queue_work(p->loop, &t->work, read_trial, on_trial_read) == 0)
-		return true;
-	free(t);
-	return false;
+	uv_queue_work(p->loop, &t->work, read_trial, on_trial_read);
+	return true;
 }

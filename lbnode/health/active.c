@@ -24,14 +24,19 @@ bool hf_is_active_notice(const struct hf_notice *n)
 	       n->body_length >= sizeof(uint64_t);
 }
 
-uint64_t hf_active_read(const struct hf_board *board, const char *pool)
+const struct hf_notice *hf_active_notice_of(const struct hf_board *board, const char *pool)
 {
 	struct hf_health_notice wanted;
-	const struct hf_notice *found;
-	uint64_t identity = 0;
 
 	hf_active_write(&wanted, pool, 0);
-	found = hf_board_find(board, wanted.key, KEY_LENGTH);
+	return hf_board_find(board, wanted.key, KEY_LENGTH);
+}
+
+uint64_t hf_active_read(const struct hf_board *board, const char *pool)
+{
+	const struct hf_notice *found = hf_active_notice_of(board, pool);
+	uint64_t identity = 0;
+
 	if (found && hf_is_active_notice(found))
 		memcpy(&identity, found->body, sizeof(identity));
 	return identity;

@@ -18,6 +18,9 @@
 /* Returns the identity of the backend that the board prefers; 0: it names none. */
 uint64_t hf_active_read(const struct hf_board *board, const char *pool);
 
+/* Returns the pool's notice, or NULL. */
+const struct hf_notice *hf_active_notice_of(const struct hf_board *board, const char *pool);
+
 /* Writes the notice, which still lacks its author and version. */
 void hf_active_write(struct hf_health_notice *out, const char *pool, uint64_t identity);
 

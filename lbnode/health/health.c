@@ -26,8 +26,7 @@ struct hf_health *hf_health_new(const struct hf_health_output *output, void *con
 	h->stamp_base = h->reviewed = stamp;
 	h->stamp_at = h->started = h->leaped = now;
 	h->again.tenths = UINT32_MAX;
-	h->self = h->nodes[0] =
-		1; /* until syncd reports the real one; no node has so small an id */
+	h->self = h->nodes[0] = HF_UNNAMED_AUTHOR;
 	h->node_count = 1;
 	h->sight = hf_sight_begin(now);
 	h->clearer.ms = HF_NEVER;

@@ -2,7 +2,6 @@
 #include "lbnode/keep/history.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -10,25 +9,11 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "lbnode/keep/state_file.h"
-#include "lib/log.h"
-#include "lib/replace_file.h"
 
-#define IN_FORCE    "yaml"
-#define BEFORE	    "before.yaml"
-#define UNCONFIRMED "unconfirmed" /* holds the number of seconds */
-
-static bool is_unconfirmed(const char *instance)
-{
-	size_t length;
-	char *text = hf_state_load(instance, UNCONFIRMED, &length);
-	bool waits = text && atoi(text);
-
-	free(text);
-	return waits;
-}
+#define IN_FORCE "yaml"
+#define BEFORE	 "before.yaml"
 
 static const char *name_learned(const char *path, char name[NAME_MAX])
 {
@@ -91,14 +76,14 @@ int hf_history_learn(const char *instance, const struct hf_config *config,
 
 /* If the configuration has not changed, the file keeps its time, which tells when it was put in
  * force. The former one is written first, so that it is not lost if this host dies in between. */
-void hf_history_save(const char *instance, const struct hf_config *config)
+void hf_history_save(const char *instance, const struct hf_config *config, bool was_on_trial)
 {
 	size_t former_length;
 	uint8_t *former = hf_state_load(instance, IN_FORCE, &former_length);
 
 	if (!former || config->text_length != former_length ||
 	    memcmp(config->text, former, former_length) != 0) {
-		if (former && !is_unconfirmed(instance))
+		if (former && !was_on_trial)
 			hf_state_save(instance, BEFORE, former, former_length);
 		hf_state_save(instance, IN_FORCE, config->text, config->text_length);
 	}
@@ -109,6 +94,11 @@ void hf_history_save(const char *instance, const struct hf_config *config)
 uint8_t *hf_history_text(const char *instance, size_t *length)
 {
 	return hf_state_load(instance, IN_FORCE, length);
+}
+
+uint8_t *hf_history_text_before(const char *instance, size_t *length)
+{
+	return hf_state_load(instance, BEFORE, length);
 }
 
 static const struct hf_config *load_kept(const char *instance, const char *what)
@@ -139,70 +129,4 @@ const struct hf_config *hf_history_load_before(const char *instance, struct hf_m
 	if (stat(path, &about) < 0 || time(NULL) - about.st_mtime > within.ms / 1000)
 		return NULL;
 	return load_kept(instance, BEFORE);
-}
-
-void hf_history_set_unconfirmed(const char *instance, uint32_t seconds)
-{
-	char text[16];
-
-	if (!seconds && !is_unconfirmed(instance))
-		return;
-	snprintf(text, sizeof(text), "%u\n", seconds);
-	hf_state_save(instance, UNCONFIRMED, text, strlen(text));
-}
-
-/* Checks the text that was kept, since a later version may have written one that this version
- * refuses. */
-static int check_kept(const char *instance)
-{
-	const struct hf_config *config = NULL;
-	struct hf_config_error error;
-	char path[PATH_MAX];
-	int err;
-
-	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s." BEFORE, instance);
-	err = hf_config_load(path, &config, &error);
-	if (err)
-		hf_error("the former configuration is not valid any more, and this one stays: %s",
-			 error.text);
-	hf_config_free(config);
-	return err;
-}
-
-int hf_history_go_back(const char *instance, const char *config_path)
-{
-	char path[PATH_MAX];
-	size_t length;
-	uint8_t *text = hf_state_load(instance, BEFORE, &length);
-	int err = -ENOENT;
-
-	if (!text) {
-		hf_error("there is no former configuration: this one has been in force all the "
-			 "time");
-		return err;
-	}
-	err = check_kept(instance);
-	if (err) {
-		free(text);
-		return err;
-	}
-	err = realpath(config_path, path)
-		      ? hf_replace_file(path, &(struct hf_new_file){ text, length, .mode = 0644 })
-		      : -errno;
-	free(text);
-	if (err)
-		hf_error("%s can't be replaced: %s; the former one is " HF_STATE_DIRECTORY
-			 "/%s." BEFORE ": copy it there, and `lbctl reload`",
-			 config_path, strerror(-err), instance);
-	return err;
-}
-
-void hf_history_undo_unconfirmed(const char *instance, const char *config_path)
-{
-	if (!is_unconfirmed(instance))
-		return;
-	if (hf_history_go_back(instance, config_path) == 0)
-		hf_warning("restarted before its configuration was confirmed, so the former one is "
-			   "in force");
-	hf_history_set_unconfirmed(instance, 0);
 }

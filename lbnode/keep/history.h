@@ -13,9 +13,9 @@
 #include "lib/time.h"
 
 /* Keeps the text of the configuration, which is now in force. The one that was in force until now
- * becomes the one before it, unless it was never confirmed. Errors are logged (state_file.h). The
+ * becomes the one before it, unless it was on trial. Errors are logged (state_file.h). The
  * file is not read again, since somebody may be writing it. */
-void hf_history_save(const char *instance, const struct hf_config *config);
+void hf_history_save(const char *instance, const struct hf_config *config, bool was_on_trial);
 
 /* Keeps only the texts of the files that it follows. */
 void hf_history_save_learned(const char *instance, const struct hf_config *config);
@@ -37,18 +37,8 @@ const struct hf_config *hf_history_load(const char *instance);
  * one has would still drain. */
 const struct hf_config *hf_history_load_before(const char *instance, struct hf_ms within);
 
-/* Returns the text in force, which the caller frees; NULL: there is none. */
+/* Return the text in force, and the one before it. The caller frees them. NULL: there is none. */
 uint8_t *hf_history_text(const char *instance, size_t *length);
-
-/* Notes how many seconds there are to confirm the configuration in force; 0: it need not be
- * confirmed. */
-void hf_history_set_unconfirmed(const char *instance, uint32_t seconds);
-
-/* Replaces the file with the configuration before. Returns 0 or a negative errno, logged. */
-int hf_history_go_back(const char *instance, const char *config_path);
-
-/* The same, if the agent ended before the configuration was confirmed. To be called before the
- * configuration is loaded. */
-void hf_history_undo_unconfirmed(const char *instance, const char *config_path);
+uint8_t *hf_history_text_before(const char *instance, size_t *length);
 
 #endif

@@ -18,15 +18,20 @@
 #include "lib/format.h"
 #include "lib/log.h"
 #include "lib/replace_file.h"
+#include "lib/time.h"
 
 #define FILE_MAX (64 << 20)
 #define AGAIN_S	 10
 #define FINISH_S 3
+#define LOOK_US	 2000
 
 /* A file's next contents. */
 struct contents {
 	struct contents *next;
 	char name[NAME_MAX];
+	uint64_t mark; /* of the first save that it stands for */
+	int err;       /* of the last attempt; 0: there has been none */
+	bool is_removal;
 	size_t length;
 	uint8_t bytes[];
 };
@@ -34,41 +39,69 @@ struct contents {
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static pthread_cond_t changed = PTHREAD_COND_INITIALIZER;
 /* Under the lock: */
-static struct contents *waiting;
-static bool busy, runs;
+static struct contents *waiting, *writing;
+static uint64_t saves;
+static bool runs;
 static int trouble;
 
 static int put_on_disk(const struct contents *c)
 {
+	const char *path = HF_FORMAT(HF_STATE_DIRECTORY "/%s", c->name);
+
+	if (c->is_removal)
+		return access(path, F_OK) == 0 && unlink(path) < 0 ? -errno : 0;
 	mkdir(HF_STATE_DIRECTORY, 0755);
-	return hf_replace_file(HF_FORMAT(HF_STATE_DIRECTORY "/%s", c->name),
-			       &(struct hf_new_file){ c->bytes, c->length, .mode = 0600 });
+	return hf_replace_file(path, &(struct hf_new_file){ c->bytes, c->length, .mode = 0600 });
 }
 
-static void log_trouble(const char *name, int err)
+static struct contents *find_waiting(const char *name)
 {
-	if (err && !trouble)
+	struct contents *c = waiting;
+
+	while (c && strcmp(c->name, name) != 0)
+		c = c->next;
+	return c;
+}
+
+static struct contents *find_untried(void)
+{
+	struct contents *c = waiting;
+
+	while (c && c->err)
+		c = c->next;
+	return c;
+}
+
+static void take_waiting(const struct contents *c)
+{
+	struct contents **at = &waiting;
+
+	while (*at != c)
+		at = &(*at)->next;
+	*at = c->next;
+}
+
+static int find_failure(void)
+{
+	for (const struct contents *c = waiting; c; c = c->next)
+		if (c->err)
+			return c->err;
+	return 0;
+}
+
+static void log_trouble(const struct contents *c)
+{
+	const int err = c->err ?: find_failure();
+
+	if (c->err && !trouble)
 		hf_error("can't keep %s in " HF_STATE_DIRECTORY
 			 ": %s; if all nodes restarted now, what they know of pools, members, "
 			 "overrides and verdicts would be lost",
-			 name, strerror(-err));
-	else if (!err && trouble)
+			 c->name, strerror(-err));
+	else if (!err && trouble && !c->is_removal)
 		hf_notice("state is kept in " HF_STATE_DIRECTORY " again");
-	trouble = err;
-}
-
-/* Takes the contents that wait for the file `name`, or the first ones if it is NULL. NULL: there
- * are none. */
-static struct contents *take_waiting(const char *name)
-{
-	struct contents **at = &waiting, *found;
-
-	while (*at && name && strcmp((*at)->name, name) != 0)
-		at = &(*at)->next;
-	found = *at;
-	if (found)
-		*at = found->next;
-	return found;
+	if (err || !c->is_removal)
+		trouble = err;
 }
 
 static void add_waiting(struct contents *c)
@@ -90,43 +123,41 @@ static void wait_for(int seconds)
 	pthread_cond_timedwait(&changed, &lock, &until);
 }
 
-/* The caller holds the lock. Newer contents may have come meanwhile. */
-static void write_one(struct contents *c)
+/* The caller holds the lock. Newer contents may have come meanwhile. Returns whether it worked. */
+static bool write_one(struct contents *c)
 {
 	struct contents *newer;
 	int err;
 
-	busy = true;
+	take_waiting(c);
+	writing = c;
 	pthread_mutex_unlock(&lock);
 	err = put_on_disk(c);
 	pthread_mutex_lock(&lock);
-	busy = false;
-	log_trouble(c->name, err);
-	newer = err ? take_waiting(c->name) : NULL;
-	if (newer) {
-		add_waiting(newer);
-	} else if (err) {
+	writing = NULL;
+	c->err = err;
+	log_trouble(c);
+	newer = find_waiting(c->name);
+	if (err && newer)
+		newer->mark = c->mark;
+	if (err && !newer)
 		add_waiting(c);
-		c = NULL;
-	}
-	free(c);
+	else
+		free(c);
 	pthread_cond_broadcast(&changed);
-	if (err)
-		wait_for(AGAIN_S);
+	return !err;
 }
 
+/* What has not been tried goes first, because an operator may wait for it. */
 static void *write_for_ever(void *unused)
 {
-	struct contents *c;
-
 	(void)unused;
 	pthread_mutex_lock(&lock);
 	for (;;) {
-		c = take_waiting(NULL);
-		if (c)
-			write_one(c);
-		else
+		if (!waiting)
 			pthread_cond_wait(&changed, &lock);
+		else if (!write_one(find_untried() ?: waiting) && !find_untried())
+			wait_for(AGAIN_S);
 	}
 	return NULL;
 }
@@ -158,26 +189,88 @@ void hf_state_finish(void)
 	time_t until = time(NULL) + FINISH_S;
 
 	pthread_mutex_lock(&lock);
-	while (runs && !trouble && (waiting || busy) && time(NULL) < until)
+	while (runs && !trouble && (waiting || writing) && time(NULL) < until)
 		wait_for(1);
 	pthread_mutex_unlock(&lock);
 }
 
-int hf_state_save(const char *instance, const char *what, const void *bytes, size_t length)
+static int queue_contents(const char *instance, const char *what, const void *bytes, size_t length,
+			  bool is_removal)
 {
-	struct contents *c = malloc(sizeof(*c) + length);
+	struct contents *c = malloc(sizeof(*c) + length), *older;
 
 	if (!c)
 		return -ENOMEM;
+	*c = (struct contents){ .is_removal = is_removal, .length = length };
 	snprintf(c->name, sizeof(c->name), "%s.%s", instance, what);
-	c->length = length;
 	memcpy(c->bytes, bytes, length);
 	pthread_mutex_lock(&lock);
-	free(take_waiting(c->name));
+	older = find_waiting(c->name);
+	saves++;
+	c->mark = older ? older->mark : saves;
+	if (older)
+		take_waiting(older);
+	free(older);
 	add_waiting(c);
 	pthread_cond_broadcast(&changed);
 	pthread_mutex_unlock(&lock);
 	return 0;
+}
+
+int hf_state_save(const char *instance, const char *what, const void *bytes, size_t length)
+{
+	return queue_contents(instance, what, bytes, length, false);
+}
+
+void hf_state_remove(const char *instance, const char *what)
+{
+	queue_contents(instance, what, "", 0, true);
+}
+
+uint64_t hf_state_mark(void)
+{
+	uint64_t mark;
+
+	pthread_mutex_lock(&lock);
+	mark = saves;
+	pthread_mutex_unlock(&lock);
+	return mark;
+}
+
+/* The caller holds the lock. */
+static int find_outcome(uint64_t mark)
+{
+	int err = 0;
+
+	if (writing && writing->mark <= mark)
+		return -EINPROGRESS;
+	for (const struct contents *c = waiting; c; c = c->next) {
+		if (c->mark <= mark && !c->err)
+			return -EINPROGRESS;
+		if (c->mark <= mark)
+			err = c->err;
+	}
+	return err;
+}
+
+int hf_state_outcome(uint64_t mark)
+{
+	int err;
+
+	pthread_mutex_lock(&lock);
+	err = find_outcome(mark);
+	pthread_mutex_unlock(&lock);
+	return err;
+}
+
+int hf_state_await(uint64_t mark, int seconds)
+{
+	const int64_t until = hf_now().ms + seconds * 1000LL;
+	int err;
+
+	while ((err = hf_state_outcome(mark)) == -EINPROGRESS && hf_now().ms < until)
+		usleep(LOOK_US);
+	return err == -EINPROGRESS ? -ETIMEDOUT : err;
 }
 
 int hf_state_trouble(void)
@@ -190,6 +283,24 @@ int hf_state_trouble(void)
 	return err;
 }
 
+/* Returns whether the file is not on disk yet. Then *bytes are its contents, or NULL. */
+static bool load_unwritten(const char *name, uint8_t **bytes, size_t *length)
+{
+	const struct contents *c;
+
+	pthread_mutex_lock(&lock);
+	c = find_waiting(name);
+	if (!c && writing && strcmp(writing->name, name) == 0)
+		c = writing;
+	*bytes = c && c->length ? calloc(c->length + 1, 1) : NULL;
+	if (*bytes) {
+		memcpy(*bytes, c->bytes, c->length);
+		*length = c->length;
+	}
+	pthread_mutex_unlock(&lock);
+	return c;
+}
+
 void *hf_state_load(const char *instance, const char *what, size_t *length)
 {
 	char path[PATH_MAX];
@@ -198,6 +309,8 @@ void *hf_state_load(const char *instance, const char *what, size_t *length)
 	bool good;
 	int fd;
 
+	if (load_unwritten(HF_FORMAT("%s.%s", instance, what), &bytes, length))
+		return bytes;
 	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s.%s", instance, what);
 	fd = open(path, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)

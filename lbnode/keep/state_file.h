@@ -9,6 +9,7 @@
 #define HF_LBNODE_STATE_FILE_H
 
 #include <stddef.h>
+#include <stdint.h>
 
 #define HF_STATE_DIRECTORY "/var/lib/holdfast"
 
@@ -22,11 +23,23 @@ void hf_state_finish(void);
 /* Copies the bytes, which are written to the file INSTANCE.WHAT later. Returns 0 or -ENOMEM. */
 int hf_state_save(const char *instance, const char *what, const void *bytes, size_t length);
 
+/* Has the file removed, in its turn. That needs no room on the disk. */
+void hf_state_remove(const char *instance, const char *what);
+
+/* Returns a mark that stands for all that has been saved so far. */
+uint64_t hf_state_mark(void);
+/* Returns 0 if all up to the mark is on disk, -EINPROGRESS if some of it has not been tried yet, or
+ * else why it has failed. */
+int hf_state_outcome(uint64_t mark);
+/* The same, but it waits for up to `seconds`, and then returns -ETIMEDOUT. Not for the event loop.
+ */
+int hf_state_await(uint64_t mark, int seconds);
+
 /* Why something that was saved is not on disk, as a negative errno; 0: all is, or will soon be. */
 int hf_state_trouble(void);
 
-/* Returns what was saved under that name, followed by a 0 byte. The caller frees it. NULL: there is
- * nothing usable. */
+/* Returns what was last saved under that name, also if it is not on disk yet, followed by a 0 byte.
+ * The caller frees it. NULL: there is nothing usable. */
 void *hf_state_load(const char *instance, const char *what, size_t *length);
 
 #endif

@@ -301,6 +301,18 @@ static bool read_owners(const Holdfast__Owners *owners, struct hf_cluster_news *
 	return good;
 }
 
+static void note_heard(struct hf_sync_status *status, const struct hf_cluster_news *news)
+{
+	status->heard_count = 0;
+	status->lacks_node = false;
+	for (const struct hf_cluster_member *m = news->member;
+	     m < news->member + news->member_count; m++) {
+		status->lacks_node |= m->gone;
+		if (m->id != news->self && !m->gone && m->config)
+			status->heard[status->heard_count++] = m->id;
+	}
+}
+
 static void take_owners(struct hf_sync_client *c, const Holdfast__Owners *owners)
 {
 	struct hf_cluster_news news;
@@ -310,6 +322,7 @@ static void take_owners(struct hf_sync_client *c, const Holdfast__Owners *owners
 	if (!read_owners(owners, &news))
 		return;
 	c->calls.cluster(c->calls.context, &news);
+	note_heard(&c->status, &news);
 	c->status.owner = hf_cluster_owns(&news);
 	c->status.others = hf_cluster_has_others(&news);
 	c->status.gave_up = owners->gave_up;
@@ -335,6 +348,7 @@ static void on_syncd_gone(void *context, int err)
 		   hf_seqpacket_why(err));
 	c->status.connected = false;
 	c->status.common_tables = 0;
+	c->status.heard_count = 0;
 	c->sharing->open = false;
 	hf_asking_clear(&c->asking);
 	c->credit = c->batch_count = 0;

@@ -41,8 +41,11 @@ struct hf_sync_status {
 	bool ready;   /* syncd has once fetched what other nodes know */
 	bool gave_up; /* the last hand-over took too long, and was given up */
 	uint64_t common_tables,
-		common_homes; /* the digest that all nodes have; 0: they differ, or may */
-	bool all_settle;      /* they all know settled slots */
+		common_homes;	      /* the digest that all nodes have; 0: they differ, or may */
+	uint64_t heard[HF_MAX_PEERS]; /* the other nodes that live, and have had an lbnode */
+	uint32_t heard_count;
+	bool lacks_node; /* a member is dead, or has left */
+	bool all_settle; /* they all know settled slots */
 };
 
 /* All zero at first: then all calls are allowed, and nothing is sent. Others may read

@@ -119,10 +119,12 @@ static enum hf_caller needed_by_lbnode(const Holdfast__ToNode *m)
 	case HOLDFAST__TO_NODE__BODY_STAGE:
 	case HOLDFAST__TO_NODE__BODY_CONFIRM:
 	case HOLDFAST__TO_NODE__BODY_ROLLBACK:
+	case HOLDFAST__TO_NODE__BODY_SPREAD:
 	case HOLDFAST__TO_NODE__BODY_TRACE: /* clients' addresses, which are kept nowhere */
 	case HOLDFAST__TO_NODE__BODY_PROBE: /* sends packets */
 		return HF_CALLER_SYNCD;
 	case HOLDFAST__TO_NODE__BODY_LEARN:
+	case HOLDFAST__TO_NODE__BODY_FORGET:
 	case HOLDFAST__TO_NODE__BODY__NOT_SET:
 	default: /* of a later version */
 		return HF_CALLER_OPERATOR;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Any bytes as what a daemon kept for its next start (docs/internals/formats.md): notices, drained
- * VIPs, the end of a lease, a last error. The start goes on, with what can be understood. Kept
- * members and configurations have fuzzers of their own.
+ * Any bytes as what a daemon kept for its next start (docs/internals/formats.md): notices, the last
+ * change, drained VIPs, the end of a lease, a last error. The start goes on, with what can be
+ * understood. Kept members and configurations have fuzzers of their own.
  *
  * Each file that is opened below /var/lib/holdfast and /run/holdfast is these bytes.
  */
@@ -16,8 +16,10 @@
 
 #include "bgp/core/announce.h"
 #include "bgp/files.h"
+#include "lbnode/config/record_file.h"
 #include "lbnode/health/health.h"
 #include "lbnode/keep/notices_file.h"
+#include "lib/change_id.h"
 #include "lib/socket/last_words.h"
 #include "lib/socket/program.h"
 
@@ -91,6 +93,9 @@ static void note_change(void *context)
 
 static void take_notice(void *health, const struct hf_notice *notice)
 {
+	static const struct hf_config config;
+
+	hf_health_restore(health, notice, &config, HF_MS(1000));
 	hf_health_take(health, notice, 1, HF_MS(1000));
 }
 
@@ -126,6 +131,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	must(write(kept, bytes, length) == (ssize_t)length);
 	read_notices();
 	read_drains();
+	must(hf_record_file_load("fuzz").change <= HF_CHANGE_ID_MAX);
 	hf_lease_noted("fuzz");
 	must(!strchr(hf_last_words_find(HOLDFAST__PROGRAM__PROGRAM_SYNCD, "fuzz", words), '\n'));
 	close(kept);

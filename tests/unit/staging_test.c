@@ -2,7 +2,7 @@
 /* What `lbctl apply`, and so any holder of the cluster key, can't make a node run or read. */
 #include <string.h>
 
-#include "lbnode/control/staging.h"
+#include "lbnode/config/staging.h"
 #include "tests/unit/config_file.h"
 #include "tests/unit/unit.h"
 

@@ -13,13 +13,16 @@
 #include <sodium.h>
 
 #include "lib/config/config.h"
+#include "lib/time.h"
 #include "proto/control.pb-c.h"
 
 struct hf_staging {
 	char *text;
 	size_t length;
 	uint8_t hash[crypto_generichash_BYTES]; /* of the text, since its trial has begun */
-	enum { HF_STAGING_OPEN, HF_STAGING_BUSY, HF_STAGING_PASSED } state;
+	enum { HF_STAGING_OPEN, HF_STAGING_PASSED, HF_STAGING_BUSY, HF_STAGING_SWAPPED } state;
+	uint64_t digest;	/* of the shared sections that have passed, */
+	struct hf_ms passed_at; /* and when */
 	char path[PATH_MAX], next[PATH_MAX + 8];
 };
 
@@ -38,8 +41,10 @@ int hf_staging_load(const struct hf_staging *staging, const struct hf_config **c
 
 const char *hf_staging_judge(const struct hf_config *now, const struct hf_config *next);
 
-/* Puts the file that has passed in place. The staging is busy until hf_staging_end(). */
-const char *hf_staging_commit(struct hf_staging *staging, ProtobufCBinaryData hash);
+/* Claims the file that has passed. The staging is busy until hf_staging_end(). */
+const char *hf_staging_claim(struct hf_staging *staging, ProtobufCBinaryData hash);
+/* Puts it in place. */
+const char *hf_staging_commit(struct hf_staging *staging);
 
 /* To be called after the reload. If that was refused, the former file returns. */
 void hf_staging_end(struct hf_staging *staging, bool is_refused);

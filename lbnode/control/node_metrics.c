@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/agent/steps.h"
+#include "lbnode/control/node_metrics.h"
 
 #include <string.h>
 #include <time.h>
@@ -11,9 +11,9 @@
 #include "lbnode/agent/settling.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/readiness.h"
-#include "lbnode/agent/reload.h"
 #include "lbnode/agent/steadying.h"
 #include "lbnode/agent/vip_probes.h"
+#include "lbnode/config/reload.h"
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/flows/flood.h"

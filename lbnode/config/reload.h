@@ -3,11 +3,11 @@
  * Reloads the configuration and the keys from their files. If anything is wrong with them, nothing
  * changes.
  *
- * Reloads are numbered from 1 on. If another change is being made, the next reload begins when that
- * is over. All requests until then share this reload.
+ * changes.h asks for one reload at a time. If a new plan is being made, it begins when that is
+ * over.
  *
  * A change of a service file, or of a file of clients, takes the same steps, but with the text and
- * the keys in force. It has no number, and is no reload for operators.
+ * the keys in force. It is no reload for operators.
  */
 #ifndef HF_LBNODE_RELOAD_H
 #define HF_LBNODE_RELOAD_H
@@ -24,19 +24,18 @@ struct hf_parts;
 
 struct hf_reload {
 	struct hf_parts *parts;
-	uint64_t number; /* of the last one that has begun */
 	bool is_on;
 	uint64_t log; /* the last line before it */
 	/* While it is on: */
 	const struct hf_config *next;
+	uint64_t next_shared;
 	struct hf_plan *plan; /* whose choices are being made in advance */
 	/* Of the last one: */
 	char error[512];    /* why it was refused; "": it was not, or there was none */
 	struct hf_ms taken; /* when a configuration was put in force */
-	uint64_t shared;    /* the digest of its shared sections; 0: it is not known yet */
-	/* Called at the end of each reload, with its number and `error`. All earlier reloads are
-	 * over then, too. */
-	void (*ended)(void *context, uint64_t number, const char *error);
+	uint64_t shared;    /* the digest of its sections that `lbctl apply` copies */
+	/* Called at the end of each reload. */
+	void (*ended)(void *context, const char *error);
 	void *context;
 	/* Service files: */
 	uv_timer_t timer;
@@ -61,12 +60,8 @@ void hf_reload_close(struct hf_parts *parts);
 int hf_reload_start(struct hf_parts *parts);
 void hf_reload_stop(struct hf_parts *parts);
 
-/* The digest of the sections in force that `lbctl apply` copies. */
-uint64_t hf_reload_shared_digest(struct hf_reload *reload);
-
-/* Begins a reload, now or soon. Returns its number. */
-uint64_t hf_reload_begin(struct hf_reload *reload);
-bool hf_reload_is_over(const struct hf_reload *reload, uint64_t number);
+/* Begins a reload, now or soon. It never ends within this call. */
+void hf_reload_begin(struct hf_reload *reload);
 
 /* Returns whether this configuration, and the keys that it names, could be taken. If not, it logs
  * why. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/control/staging.h"
+#include "lbnode/config/staging.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -8,7 +8,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lbnode/keep/history.h"
 #include "lib/replace_file.h"
 #include "lib/sections.h"
 
@@ -18,7 +17,7 @@ const char *hf_staging_add(struct hf_staging *s, const Holdfast__Stage *piece)
 {
 	char *text;
 
-	if (s->state == HF_STAGING_BUSY || (piece->from && piece->from != s->length))
+	if (s->state >= HF_STAGING_BUSY || (piece->from && piece->from != s->length))
 		return RIVAL;
 	if (piece->from + piece->text.len > HF_SECTIONS_MAX)
 		return "the file is too large; copy it to each node, and run `lbctl reload`";
@@ -167,22 +166,29 @@ static int swap_files(const struct hf_staging *s)
 	return renameat2(AT_FDCWD, s->next, AT_FDCWD, s->path, RENAME_EXCHANGE);
 }
 
-const char *hf_staging_commit(struct hf_staging *s, ProtobufCBinaryData hash)
+const char *hf_staging_claim(struct hf_staging *s, ProtobufCBinaryData hash)
 {
 	if (s->state != HF_STAGING_PASSED || !has_hash(s, hash))
 		return "the new file has not passed its trial here";
+	s->state = HF_STAGING_BUSY;
+	return "";
+}
+
+const char *hf_staging_commit(struct hf_staging *s)
+{
 	if (swap_files(s) < 0)
 		return "its file can't be replaced; change it by other means, and run `lbctl "
 		       "reload`";
-	s->state = HF_STAGING_BUSY;
+	s->state = HF_STAGING_SWAPPED;
 	return "";
 }
 
 void hf_staging_end(struct hf_staging *s, bool is_refused)
 {
-	if (is_refused)
+	if (is_refused && s->state == HF_STAGING_SWAPPED)
 		swap_files(s);
 	else
 		unlink(s->next);
+	hf_sync_directory_of(s->path);
 	s->state = HF_STAGING_OPEN;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/agent/reload.h"
+#include "lbnode/config/reload.h"
 
 #include <errno.h>
 #include <sodium.h>
@@ -44,6 +44,7 @@ int hf_reload_open(struct hf_parts *p)
 {
 	p->reload->parts = p;
 	p->reload->taken = hf_now();
+	p->reload->shared = hf_config_shared_digest(p->config->text, p->config->text_length);
 	return 0;
 }
 
@@ -176,13 +177,11 @@ static void end_reload(struct hf_reload *r, int err)
 		hf_error("reload refused; the running configuration stays in force");
 	} else {
 		r->taken = hf_now();
-		r->shared = 0;
-		hf_history_save(p->instance, p->config);
+		r->shared = r->next_shared;
 		hf_planner_log(p->planner, "reloaded");
 	}
 	r->is_on = false;
-	if (r->ended)
-		r->ended(r->context, r->number, r->error);
+	r->ended(r->context, r->error);
 	hf_notify_ready();
 }
 
@@ -236,6 +235,8 @@ static void read_service_files(uv_work_t *work)
 		r->work_err = r->held ? hf_node_addresses_reserve(&r->nodes, r->next) : -ENOMEM;
 	if (r->work_err)
 		return;
+	if (r->is_on)
+		r->next_shared = hf_config_shared_digest(r->next->text, r->next->text_length);
 	hf_budget_set_held(r->next, r->held);
 	r->work_err = hf_history_learn(p->instance, r->next, p->config);
 }
@@ -329,28 +330,15 @@ static void begin_change(void *context)
 	}
 	r->is_wanted = false;
 	r->is_on = true;
-	r->number++;
 	r->log = hf_log_last();
 	hf_notify_reloading();
 	hf_ahead_read(p->ahead, p->config_path, on_file_read, r);
 }
 
-uint64_t hf_reload_shared_digest(struct hf_reload *r)
+void hf_reload_begin(struct hf_reload *r)
 {
-	const struct hf_config *config = r->parts->config;
-
-	if (!r->shared)
-		r->shared = hf_config_shared_digest(config->text, config->text_length);
-	return r->shared;
-}
-
-uint64_t hf_reload_begin(struct hf_reload *r)
-{
-	const uint64_t number = r->number + 1;
-
 	r->is_wanted = true;
 	begin_change(r);
-	return number;
 }
 
 /* Marks the files as changed if they would give another result now. A node may have come with the
@@ -390,9 +378,4 @@ int hf_reload_start(struct hf_parts *p)
 void hf_reload_stop(struct hf_parts *p)
 {
 	uv_close((uv_handle_t *)&p->reload->timer, NULL);
-}
-
-bool hf_reload_is_over(const struct hf_reload *r, uint64_t number)
-{
-	return number < r->number || (number == r->number && !r->is_on);
 }

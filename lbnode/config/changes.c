@@ -1,0 +1,448 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/config/changes.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbnode/agent/parts.h"
+#include "lbnode/agent/readiness.h"
+#include "lbnode/bpf/counters.h"
+#include "lbnode/config/catch_up.h"
+#include "lbnode/config/other_readers.h"
+#include "lbnode/config/record_file.h"
+#include "lbnode/config/reload.h"
+#include "lbnode/config/way_back.h"
+#include "lbnode/dataplane/dataplane.h"
+#include "lbnode/keep/history.h"
+#include "lbnode/keep/notices_file.h"
+#include "lbnode/sync/sync_client.h"
+#include "lib/config/digest.h"
+#include "lib/log.h"
+
+#define REQUESTS_MOST 16 /* further ones are refused */
+#define LOOK_MS	      1000
+#define CLIENTS_MS    10000 /* after its last packet, a node has no clients */
+
+struct request {
+	enum { RELOAD, CONFIRM, ROLLBACK, FOLLOW /* the machine's own way back */ } kind;
+	struct hf_asker asker; /* without answer(): nobody waits */
+	struct hf_reload_order order;
+	bool is_staged;
+	Holdfast__RollbackWay way;
+	uint64_t signature;
+	char author[HF_OVERRIDE_TEXT_MAX + 1], reason[HF_OVERRIDE_TEXT_MAX + 1];
+};
+
+struct hf_changes {
+	const struct hf_parts *parts;
+	struct hf_rollout rollout;
+	struct request queue[REQUESTS_MOST];
+	uint32_t count;
+	bool is_busy;	  /* with the first request */
+	bool has_new_way; /* which has made the way back */
+	struct hf_staging staging;
+	struct hf_way_back way_back;
+	uv_work_t work;
+	struct hf_catch_up catch_up;
+	struct hf_other_readers others;
+	struct hf_lost_decision loss;
+	struct hf_ms looked, had_clients;
+	uint64_t forwarded;
+	bool misses_node;
+};
+
+static void post_notice(void *changes, struct hf_notice notice)
+{
+	const struct hf_changes *c = changes;
+
+	hf_health_post(c->parts->health, notice, hf_now());
+}
+
+/* The board goes first: a record must not be ahead of the rulings that it has followed. */
+static void save_record(void *changes, const struct hf_change_record *record)
+{
+	const struct hf_parts *p = ((struct hf_changes *)changes)->parts;
+
+	hf_notices_save(p->instance, hf_health_board(p->health));
+	hf_record_file_save(p->instance, record);
+}
+
+static void drop_way_back(void *changes)
+{
+	const struct hf_parts *p = ((struct hf_changes *)changes)->parts;
+
+	hf_way_back_drop(p->instance, p->config_path);
+}
+
+static void tell_news(void *changes, enum hf_rollout_news news)
+{
+	struct hf_changes *c = changes;
+
+	hf_news_tell(news, &c->rollout, c->parts->instance, &c->loss);
+}
+
+static struct hf_text_digests digest_text(const struct hf_parts *p)
+{
+	return hf_text_digests_make(p->config->text, p->config->text_length, p->reload->shared);
+}
+
+static void end_request(struct hf_changes *c, const char *error, const char *remark)
+{
+	const struct request done = c->queue[0];
+
+	if (error[0] && c->has_new_way)
+		drop_way_back(c);
+	if (done.is_staged)
+		hf_staging_end(&c->staging, error[0]);
+	c->is_busy = c->has_new_way = false;
+	memmove(c->queue, c->queue + 1, --c->count * sizeof(c->queue[0]));
+	if (done.asker.answer)
+		done.asker.answer(&done.asker, error, remark);
+}
+
+static void commit_and_reload(struct hf_changes *c)
+{
+	const char *error = c->queue[0].is_staged ? hf_staging_commit(&c->staging) : "";
+
+	if (error[0])
+		end_request(c, error, "");
+	else
+		hf_reload_begin(c->parts->reload);
+}
+
+static void secure_way_back(uv_work_t *work)
+{
+	hf_way_back_secure(&((struct hf_changes *)work->data)->way_back);
+}
+
+static void on_way_back_secured(uv_work_t *work, int status)
+{
+	struct hf_changes *c = work->data;
+
+	(void)status;
+	hf_way_back_free(&c->way_back);
+	if (!c->parts->is_running)
+		drop_way_back(c);
+	else if (c->way_back.error[0])
+		end_request(c, c->way_back.error, "");
+	else
+		commit_and_reload(c);
+}
+
+static void begin_reload(struct hf_changes *c, struct request *q)
+{
+	const struct hf_parts *p = c->parts;
+
+	c->has_new_way =
+		hf_rollout_admit(&c->rollout, &q->order, q->is_staged ? c->staging.digest : 0);
+	if (!c->has_new_way) {
+		commit_and_reload(c);
+		return;
+	}
+	hf_way_back_prepare(&c->way_back, p->instance, p->config_path, p->config,
+			    q->order.confirm_s);
+	uv_queue_work(p->loop, &c->work, secure_way_back, on_way_back_secured);
+}
+
+static void go_back(struct hf_changes *c, const struct request *q)
+{
+	const struct hf_change_record *record = &c->rollout.record;
+	const struct hf_parts *p = c->parts;
+	const uint64_t before = hf_log_last();
+	const int err = hf_way_back_take(p->instance, p->config_path, record->is_on_trial,
+					 record->former_text);
+
+	if (err) {
+		if (!q->order.goes_back)
+			hf_rollout_stayed(&c->rollout, err == -ENOSPC || err == -EDQUOT, hf_now());
+		end_request(c, hf_log_error_since(before), "");
+		return;
+	}
+	hf_warning("rolled back to the previous configuration, by %s%s%s", q->author,
+		   q->reason[0] ? ": " : "", q->reason);
+	hf_other_readers_reload(&c->others, p->loop, p->instance);
+	hf_reload_begin(p->reload);
+}
+
+static struct hf_ms staged_at(const struct hf_changes *c)
+{
+	return c->staging.state == HF_STAGING_PASSED ? c->staging.passed_at : HF_MS(0);
+}
+
+/* Returns whether this node must go back. */
+static bool turn_machine(struct hf_changes *c)
+{
+	struct hf_rollout *r = &c->rollout;
+	const enum hf_rollout_step step = hf_rollout_turn(r, staged_at(c), hf_now());
+
+	/* What is no longer wanted would count as a change of this node alone. */
+	if (c->catch_up.digest != r->wanted && c->catch_up.digest != r->text.shared)
+		hf_catch_up_stop(&c->catch_up);
+	if (step == HF_ROLLOUT_FETCH)
+		hf_catch_up_run(&c->catch_up, c->parts->loop, c->parts->instance, r->wanted,
+				!hf_rollout_is_catching_up(r));
+	return step == HF_ROLLOUT_GO_BACK;
+}
+
+static void begin_rollback(struct hf_changes *c, struct request *q)
+{
+	q->order.goes_back = q->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_OWN;
+	if (!q->order.goes_back &&
+	    !hf_rollout_rule(&c->rollout, q->order.change, q->signature,
+			     q->way == HOLDFAST__ROLLBACK_WAY__ROLLBACK_UNDO))
+		end_request(c, "", "left as it is: the last change did not change it");
+	else if (q->order.goes_back || turn_machine(c))
+		go_back(c, q);
+	else
+		end_request(c, "",
+			    c->rollout.record.has_skipped
+				    ? "fetches the previous configuration from another node"
+				    : "");
+}
+
+/* A node that had rolled back alone takes the change again. */
+static void begin_confirm(struct hf_changes *c, struct request *q)
+{
+	if (!hf_rollout_confirm(&c->rollout, q->order.change)) {
+		end_request(c, "there is nothing to confirm here", "");
+		return;
+	}
+	hf_notice("configuration confirmed by %s", q->author);
+	snprintf(q->reason, sizeof(q->reason), "it had been rolled back here, but is confirmed");
+	if (turn_machine(c))
+		go_back(c, q);
+	else
+		end_request(c, "", "");
+}
+
+static void begin_requests(struct hf_changes *c)
+{
+	while (c->count && !c->is_busy) {
+		struct request *q = &c->queue[0];
+
+		c->is_busy = true;
+		if (q->kind == RELOAD)
+			begin_reload(c, q);
+		else if (q->kind == CONFIRM)
+			begin_confirm(c, q);
+		else if (q->kind == ROLLBACK)
+			begin_rollback(c, q);
+		else
+			go_back(c, q);
+	}
+}
+
+static void on_reloaded(void *changes, const char *error)
+{
+	struct hf_changes *c = changes;
+	const struct request *q = &c->queue[0];
+	const struct hf_parts *p = c->parts;
+
+	if (!error[0])
+		hf_history_save(p->instance, p->config,
+				q->kind == RELOAD && c->rollout.record.is_on_trial);
+	if (q->kind == RELOAD || q->order.goes_back) {
+		if (!error[0])
+			hf_rollout_reloaded(&c->rollout, &q->order, digest_text(p), hf_now());
+	} else if (error[0]) {
+		hf_rollout_stayed(&c->rollout, false, hf_now());
+	} else {
+		hf_rollout_went_back(&c->rollout, digest_text(p));
+	}
+	/* An operator has decided again. */
+	if (!error[0] && q->asker.answer && !q->order.catches_up)
+		c->loss.until.ms = 0;
+	end_request(c, error, "");
+}
+
+static void refuse_request(const struct hf_asker *asker, const char *error)
+{
+	if (asker->answer)
+		asker->answer(asker, error, "");
+}
+
+static void add_request(struct hf_changes *c, const struct request *q,
+			const ProtobufCBinaryData *staged)
+{
+	const char *error = c->count == REQUESTS_MOST ? "too many reloads are waiting" : "";
+
+	if (!error[0] && staged)
+		error = hf_staging_claim(&c->staging, *staged);
+	if (error[0]) {
+		refuse_request(&q->asker, error);
+		return;
+	}
+	c->queue[c->count++] = *q;
+	begin_requests(c);
+}
+
+/* Signals share a reload that has not begun yet. */
+void hf_changes_reload(struct hf_changes *c, const struct hf_reload_order *order,
+		       const ProtobufCBinaryData *staged, const struct hf_asker *asker)
+{
+	struct request q = { .kind = RELOAD, .order = *order, .is_staged = staged };
+
+	if (asker)
+		q.asker = *asker;
+	else if (c->count > 1 && c->queue[c->count - 1].kind == RELOAD)
+		return;
+	add_request(c, &q, staged);
+}
+
+void hf_changes_confirm(struct hf_changes *c, const Holdfast__Confirm *request,
+			const struct hf_asker *asker)
+{
+	struct request q = { CONFIRM, *asker, .order.change = request->change };
+
+	snprintf(q.author, sizeof(q.author), "%s", request->author);
+	add_request(c, &q, NULL);
+}
+
+void hf_changes_roll_back(struct hf_changes *c, const Holdfast__Rollback *request,
+			  const struct hf_asker *asker)
+{
+	struct request q = { ROLLBACK, *asker, .order.change = request->change, .way = request->way,
+			     .signature = request->signature };
+
+	snprintf(q.author, sizeof(q.author), "%s", request->author);
+	snprintf(q.reason, sizeof(q.reason), "%s", request->reason);
+	add_request(c, &q, NULL);
+}
+
+static void follow_machine(struct hf_changes *c)
+{
+	const struct hf_rollout *r = &c->rollout;
+	const struct hf_change_ruling ruling =
+		hf_ruling_read(r->company.poster.board, r->record.change);
+	struct request q = { .kind = FOLLOW, .author = "lbnode" };
+
+	snprintf(q.reason, sizeof(q.reason), "%s",
+		 ruling.state == HF_RULING_UNDONE ? "an operator has rolled the change back"
+		 : ruling.state == HF_RULING_DONE ? "an operator has kept the change"
+						  : "the new one was not confirmed in time");
+	add_request(c, &q, NULL);
+}
+
+static void look_around(struct hf_changes *c, struct hf_ms now)
+{
+	const uint64_t forwarded = hf_dataplane_count(c->parts->dataplane, HF_COUNT_FORWARDED);
+	struct hf_missed_peer missed;
+	uint64_t cursor = 0;
+
+	c->looked = now;
+	if (forwarded != c->forwarded)
+		c->had_clients = now;
+	c->forwarded = forwarded;
+	c->misses_node = hf_company_next_missed(&c->rollout.company, &cursor, &missed);
+}
+
+static void keep_company(struct hf_changes *c, struct hf_ms now)
+{
+	const struct hf_parts *p = c->parts;
+	const struct hf_sync_status *sync = &p->sync->status;
+	const bool has_clients = c->had_clients.ms && now.ms - c->had_clients.ms < CLIENTS_MS;
+
+	hf_company_hear(&c->rollout.company, hf_health_self(p->health), sync->heard,
+			sync->heard_count, now);
+	hf_company_turn(&c->rollout.company, p->config->node.name,
+			has_clients || !hf_health_is_isolated(p->health),
+			hf_health_stamp(p->health, now), now);
+}
+
+void hf_changes_turn(struct hf_changes *c)
+{
+	const struct hf_ms now = hf_now();
+
+	if (now.ms - c->looked.ms >= LOOK_MS)
+		look_around(c, now);
+	keep_company(c, now);
+	hf_news_look_at_overrides(hf_health_last_loss(c->parts->health), &c->loss);
+	begin_requests(c);
+	if (!c->is_busy && turn_machine(c))
+		follow_machine(c);
+	hf_readiness_set_behind(c->parts->readiness, hf_rollout_is_catching_up(&c->rollout));
+}
+
+int hf_changes_open(struct hf_parts *p)
+{
+	struct hf_changes *c = p->changes = calloc(1, sizeof(*c));
+
+	if (!c)
+		return -ENOMEM;
+	c->parts = p;
+	c->work.data = p->reload->context = c;
+	p->reload->ended = on_reloaded;
+	return 0;
+}
+
+/* The digests of the text that was in force when lbnode last ran; all 0 if that is unknown. */
+static struct hf_text_digests digest_last_run(const struct hf_parts *p)
+{
+	struct hf_text_digests digests = { .bytes = 0 };
+	size_t length;
+	char *text = (char *)hf_history_text(p->instance, &length);
+
+	if (text)
+		digests = hf_text_digests_make(text, length, p->reload->shared);
+	if (text && digests.bytes != digest_text(p).bytes)
+		digests.shared = hf_config_shared_digest(text, length);
+	free(text);
+	return digests;
+}
+
+void hf_changes_begin(struct hf_changes *c)
+{
+	const struct hf_parts *p = c->parts;
+	const struct hf_rollout_calls calls = { save_record, drop_way_back, tell_news, c };
+	const struct hf_poster poster = { hf_health_board(p->health), post_notice, c };
+	const struct hf_change_record stored = hf_record_file_load(p->instance);
+	const struct hf_text_digests before = digest_last_run(p);
+	uint64_t seed;
+
+	randombytes_buf(&seed, sizeof(seed));
+	hf_history_save(p->instance, p->config, false);
+	hf_rollout_start(&c->rollout, &calls, poster, &stored, before, digest_text(p), seed,
+			 hf_now());
+}
+
+void hf_changes_stop(struct hf_parts *p)
+{
+	hf_catch_up_stop(&p->changes->catch_up);
+	hf_other_readers_stop(&p->changes->others);
+}
+
+void hf_changes_close(struct hf_parts *p)
+{
+	if (p->changes)
+		free(p->changes->staging.text);
+	free(p->changes);
+	p->changes = NULL;
+}
+
+const struct hf_notice *hf_changes_forget(struct hf_changes *c, uint64_t node)
+{
+	return hf_company_forget(&c->rollout.company, node);
+}
+
+bool hf_changes_misses_node(const struct hf_changes *c)
+{
+	const struct hf_sync_status *sync = &c->parts->sync->status;
+
+	return c->misses_node || sync->lacks_node || !sync->connected;
+}
+
+struct hf_staging *hf_changes_staging(struct hf_changes *c)
+{
+	return &c->staging;
+}
+
+const struct hf_rollout *hf_changes_rollout(const struct hf_changes *c)
+{
+	return &c->rollout;
+}
+
+const struct hf_lost_decision *hf_changes_loss(const struct hf_changes *c)
+{
+	return hf_now().ms < c->loss.until.ms ? &c->loss : NULL;
+}

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * This folder changes the configuration. Start with core/rollout.h, the state machine that decides.
+ *
+ * This file runs it: it takes operators' requests one at a time, and does what the machine asks
+ * for. reload.h puts the file in force, staging.h brings the sections of `lbctl apply`, way_back.h
+ * restores the former file, and catch_up.h fetches one that this node has missed.
+ */
+#ifndef HF_LBNODE_CHANGES_H
+#define HF_LBNODE_CHANGES_H
+
+#include "lbnode/config/core/rollout.h"
+#include "lbnode/config/news.h"
+#include "lbnode/config/staging.h"
+#include "lib/socket/server.h"
+
+struct hf_changes;
+struct hf_parts;
+
+/* Who waits for a request. It is answered once, perhaps at once. `error` is "" if it is done, and
+ * `remark` is "" if that has had the usual effect. */
+struct hf_asker {
+	void (*answer)(const struct hf_asker *asker, const char *error, const char *remark);
+	void *context;
+	struct hf_later later;
+};
+
+int hf_changes_open(struct hf_parts *parts);
+void hf_changes_close(struct hf_parts *parts);
+/* To be called when the first configuration is in force, before the event loop runs. */
+void hf_changes_begin(struct hf_changes *changes);
+void hf_changes_stop(struct hf_parts *parts);
+
+/* To be called 20 times a second. */
+void hf_changes_turn(struct hf_changes *changes);
+
+/* `staged` is the hash of the sections that are to replace the file's, or NULL. `asker` may be
+ * NULL. */
+void hf_changes_reload(struct hf_changes *changes, const struct hf_reload_order *order,
+		       const ProtobufCBinaryData *staged, const struct hf_asker *asker);
+void hf_changes_confirm(struct hf_changes *changes, const Holdfast__Confirm *request,
+			const struct hf_asker *asker);
+void hf_changes_roll_back(struct hf_changes *changes, const Holdfast__Rollback *request,
+			  const struct hf_asker *asker);
+
+/* Returns the notice that says so, or NULL without room. */
+const struct hf_notice *hf_changes_forget(struct hf_changes *changes, uint64_t node);
+/* Whether a member is not heard, as of the last second. */
+bool hf_changes_misses_node(const struct hf_changes *changes);
+
+struct hf_staging *hf_changes_staging(struct hf_changes *changes);
+const struct hf_rollout *hf_changes_rollout(const struct hf_changes *changes);
+/* Returns NULL if no decision has lost lately. */
+const struct hf_lost_decision *hf_changes_loss(const struct hf_changes *changes);
+
+#endif

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Which other nodes this one hears, which it misses, and whose changes it accepts. No I/O.
+ *
+ * A node that hears no other can't tell whether it is the last survivor, or lies on a bench. So
+ * each change says how isolated its author was, and the nodes that meet it later judge by their own
+ * past:
+ *
+ *                the author was   in company   alone, in service   cut off, or alone all the time
+ *   this node has just started     follows         follows               follows
+ *             ran alone            follows         follows               overrules
+ *             had other company    follows         overrules             overrules
+ *
+ * No node follows one that was alone, and that an operator has forgotten.
+ *
+ * syncd forgets all members when it restarts. So each node posts a notice, which the others store.
+ * Its key is 'm' and the node's id, and its body has the state in one byte, and then the name.
+ */
+#ifndef HF_LBNODE_CONFIG_COMPANY_H
+#define HF_LBNODE_CONFIG_COMPANY_H
+
+#include "lib/board.h"
+#include "lib/time.h"
+
+#define HF_PEERS_TRACKED 1024
+#define HF_PEER_NAME	 64
+
+/* They travel in notices. A greater one has less weight. */
+enum hf_isolation {
+	HF_ISOLATION_NONE,
+	HF_ISOLATION_IN_SERVICE,  /* it has lost the others, but reaches backends or has clients */
+	HF_ISOLATION_CUT_OFF,	  /* it has lost those, too */
+	HF_ISOLATION_SINCE_START, /* it has heard no other node since its start */
+};
+
+/* How the cores of this folder use the board. */
+struct hf_poster {
+	const struct hf_board *board;
+	/* Puts the notice on that board at once. One without a version gets the next one of its
+	 * key, and this node as its author. */
+	void (*post)(void *context, struct hf_notice notice);
+	void *context;
+};
+
+struct hf_peer {
+	uint64_t id;
+	bool is_heard;
+	struct hf_ms since; /* it has been heard, or not */
+};
+
+struct hf_company {
+	struct hf_poster poster;
+	uint64_t self;
+	struct hf_peer peer[HF_PEERS_TRACKED];
+	uint32_t count, heard;
+	struct hf_ms started, tidied;
+	bool has_met;	     /* another node, since the start */
+	bool is_in_service;  /* it reaches a backend, or has clients */
+	bool has_just_begun; /* when it last met others, it had not served on its own */
+	uint64_t changes;    /* how often a node has come or gone */
+};
+
+void hf_company_start(struct hf_company *company, struct hf_poster poster, struct hf_ms now);
+
+/* Takes the ids of the other nodes that live, and have an lbnode. */
+void hf_company_hear(struct hf_company *company, uint64_t self, const uint64_t *others,
+		     uint32_t count, struct hf_ms now);
+
+/* Keeps the notices about members true. `name` is this node's. */
+void hf_company_turn(struct hf_company *company, const char *name, bool is_in_service,
+		     struct hf_stamp stamp, struct hf_ms now);
+
+enum hf_isolation hf_company_isolation(const struct hf_company *company);
+
+/* Whether this node follows a change that `author` has made in that isolation. */
+bool hf_company_follows(const struct hf_company *company, uint64_t author,
+			enum hf_isolation isolation, struct hf_ms now);
+
+/* Posts that an operator has removed the node for good. Returns the notice, or NULL without room.
+ */
+const struct hf_notice *hf_company_forget(struct hf_company *company, uint64_t id);
+bool hf_company_has_forgotten_any(const struct hf_company *company);
+
+struct hf_missed_peer {
+	uint64_t id;
+	char name[HF_PEER_NAME];
+};
+
+/* Finds the next member that this node does not hear. *cursor is 0 at first. False: there are no
+ * more. */
+bool hf_company_next_missed(const struct hf_company *company, uint64_t *cursor,
+			    struct hf_missed_peer *missed);
+
+#endif

@@ -1,0 +1,289 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/config/core/following.h"
+
+#include <sys/param.h>
+
+#define QUICK_TRIES 5
+#define QUICK_MS    1000
+#define SLOW_MS	    30000
+/* An order may arrive before the ruling that it follows from. */
+#define RULING_MS 1000
+/* For each node: how long `lbctl apply` may take until it has come to this one. */
+#define APPLY_MS 5000
+
+static void note_reached(struct hf_rollout *r, const struct hf_applied_order *order)
+{
+	struct hf_change_record *own = &r->record;
+
+	/* Its change has left the order. If that is made again, it must enter it again. */
+	own->is_unannounced |= own->is_undone && own->change && own->change == own->reached.change;
+	own->reached.version = order->version;
+	own->reached.digest = order->digest[0];
+	own->reached.isolation = order->isolation;
+	own->reached.change = !order->is_undone || own->change == order->change ? order->change : 0;
+	/* Its record was lost, or an operator has done by hand what catching up would have done. */
+	if (own->was_found && order->change) {
+		own->has_skipped = own->former_shared != order->digest[1];
+		own->change = own->reached.change = order->change;
+		own->is_undone = order->is_undone;
+		own->signature = own->ruled = 0;
+	}
+	/* Otherwise it had the text by itself, and a rollback of the change leaves it alone. */
+	own->is_applied |= order->is_undone || own->change == order->change;
+	own->is_unannounced &= own->change != order->change;
+	own->was_found = false;
+	r->wanted = r->ranked = 0;
+	hf_rollout_save(r);
+}
+
+/* Two sides of a partition may have given their orders the same version. Release 0.3.0 has
+ * stored no digest. */
+static bool is_newer(const struct hf_applied_order *order, const struct hf_change_record *own)
+{
+	if (order->version != own->reached.version)
+		return order->version > own->reached.version;
+	return own->reached.digest && own->reached.digest != order->digest[0];
+}
+
+/* A rollback changes the order, but not for nodes that have had the change: they follow its ruling,
+ * or were not changed by it. Nor does it matter that another node has accepted the order. */
+static bool has_reached(const struct hf_change_record *own, const struct hf_applied_order *order)
+{
+	if (!is_newer(order, own))
+		return true;
+	return order->change && order->change == own->reached.change &&
+	       (order->digest[0] != own->reached.digest ||
+		order->version < own->reached.version + HF_VERSION_STEP);
+}
+
+/* Whether a text that came from the cluster is to stay, although the order has another. A canary is
+ * ahead of the order, and so is a node that was confirmed alone. */
+static bool holds_own_text(const struct hf_change_record *own, const struct hf_applied_order *order)
+{
+	return own->change > order->change && !own->is_undone;
+}
+
+static void post_order(struct hf_rollout *r, struct hf_applied_order *order)
+{
+	order->version = 0;
+	order->isolation = hf_company_isolation(&r->company);
+	hf_applied_post(&r->company.poster, order);
+	hf_applied_read(r->company.poster.board, order);
+	r->accepted = *order;
+	if (order->digest[0] == r->text.shared)
+		note_reached(r, order);
+}
+
+static void amend_order(struct hf_rollout *r, struct hf_applied_order *order)
+{
+	order->version++;
+	hf_applied_post(&r->company.poster, order);
+}
+
+/* If only some nodes get what the cluster has anyway, a rollback of that leaves the order alone. */
+void hf_following_announce(struct hf_rollout *r, uint64_t change)
+{
+	struct hf_change_record *own = &r->record;
+	struct hf_applied_order order;
+
+	hf_applied_read(r->company.poster.board, &order);
+	own->is_unannounced = false;
+	if (order.digest[0] != r->text.shared) {
+		const bool was_current = own->change == change && !own->has_skipped;
+
+		hf_applied_add(&order, was_current ? own->former_shared : order.digest[0] ?: r->text.shared,
+			       r->text.shared);
+		order.change = change;
+		order.is_undone = false;
+	}
+	order.overrules = false;
+	post_order(r, &order);
+}
+
+/* Posts the order again that this node had before `order` came, with the text in force here. A text
+ * that it has not caught up with yet is left out: no node may have that any more, and one that does
+ * will find a relapse. */
+static void overrule(struct hf_rollout *r, struct hf_applied_order *order)
+{
+	const uint64_t loser = order->digest[0];
+	const uint64_t text = r->record.is_on_trial ? r->record.former_shared : r->text.shared;
+
+	*order = r->accepted;
+	if (order->digest[0] != text) {
+		if (r->ranked)
+			order->digest[0] = text;
+		hf_applied_add(order, text, text);
+		order->change = order->is_undone = 0;
+	}
+	hf_applied_add_replaced(order, loser);
+	order->overrules = true;
+	post_order(r, order);
+}
+
+/* Whether the order has only returned to a text that this node knows to be replaced. That is no
+ * decision against the replacement, of which its authors had not heard. */
+static bool is_relapse(const struct hf_rollout *r, const struct hf_applied_order *order,
+		       enum hf_isolation isolation)
+{
+	return (order->overrules || order->is_undone) && !r->ranked &&
+	       r->accepted.isolation <= isolation &&
+	       hf_applied_has(&r->accepted, order->digest[0]) &&
+	       !hf_applied_has(order, r->accepted.digest[0]);
+}
+
+/* Whether this node still waits for a text that the author of `order` has had and replaced. Its own
+ * text is older than both, so it has nothing to defend. */
+static bool is_stranded(const struct hf_rollout *r, const struct hf_applied_order *order)
+{
+	return r->ranked && hf_applied_has(order, r->ranked) &&
+	       hf_applied_has(&r->accepted, r->text.shared);
+}
+
+/* If this node has applied a file while it was alone, too, it has no better claim than its own. */
+static bool accepts(const struct hf_rollout *r, const struct hf_applied_order *order,
+		    struct hf_ms now)
+{
+	return r->text.shared == order->digest[0] || has_reached(&r->record, order) ||
+	       order->isolation <= r->record.reached.isolation ||
+	       hf_company_follows(
+		       &r->company, order->author,
+		       is_stranded(r, order) ? HF_ISOLATION_IN_SERVICE : order->isolation, now);
+}
+
+/* Judges an order that its author has posted alone. Returns false while that is not possible. */
+static bool judge_order(struct hf_rollout *r, struct hf_applied_order *order, struct hf_ms now)
+{
+	if (order->isolation == HF_ISOLATION_NONE || order->author == r->company.self)
+		return true;
+	if (!r->company.heard)
+		return false;
+	if (!accepts(r, order, now)) {
+		overrule(r, order);
+		r->calls.tell(r->calls.context, HF_NEWS_HAS_OVERRULED);
+		return true;
+	}
+	order->isolation = HF_ISOLATION_NONE;
+	amend_order(r, order);
+	return true;
+}
+
+/* Keeps the order in line with the ruling on its change. Returns whether it is. */
+static bool align_order(struct hf_rollout *r, struct hf_applied_order *order, struct hf_ms now)
+{
+	const struct hf_change_ruling ruling =
+		hf_ruling_read(r->company.poster.board, order->change);
+	const uint64_t first = order->digest[0];
+
+	if (!ruling.state || order->count < 2 || hf_ruling_undoes(&ruling) == order->is_undone)
+		return true;
+	if (now.ms - r->seen_at.ms < RULING_MS)
+		return false;
+	order->digest[0] = order->digest[1];
+	order->digest[1] = first;
+	order->is_undone = !order->is_undone;
+	amend_order(r, order);
+	return false;
+}
+
+/* Finds out whether this node is to catch up, and tells why. */
+static void rank_own_text(struct hf_rollout *r, const struct hf_applied_order *order)
+{
+	const uint64_t own = r->text.shared;
+	enum hf_rollout_news news = HF_NEWS_BEHIND;
+
+	if (order->overrules && own == r->record.reached.digest && r->record.reached.isolation)
+		news = HF_NEWS_OVERRULED;
+	else if (!hf_applied_has(order, own))
+		news = r->record.is_applied ? HF_NEWS_LOST : HF_NEWS_EDITED;
+	if (r->ranked != order->digest[0])
+		r->calls.tell(r->calls.context, news);
+	r->ranked = order->digest[0];
+	r->wanted = news == HF_NEWS_EDITED ? 0 : order->digest[0];
+}
+
+static bool is_fetch_due(struct hf_rollout *r, struct hf_ms staged_at, struct hf_ms now)
+{
+	if (r->company_changes != r->company.changes) {
+		r->company_changes = r->company.changes;
+		r->tries = r->fetch_again.ms = 0;
+	}
+	if (!r->company.heard || now.ms < r->fetch_again.ms ||
+	    (staged_at.ms &&
+	     now.ms - MAX(staged_at.ms, r->seen_at.ms) < APPLY_MS * (r->company.heard + 1)))
+		return false;
+	if (r->tries++ == QUICK_TRIES)
+		r->calls.tell(r->calls.context, HF_NEWS_STILL_BEHIND);
+	r->fetch_again.ms = now.ms + (r->tries <= QUICK_TRIES ? QUICK_MS : SLOW_MS);
+	return true;
+}
+
+/* Whether the cluster's latest change is an apply on trial, which this node has missed. */
+static bool has_missed_trial(struct hf_rollout *r, const struct hf_applied_order *order,
+			     struct hf_ms now)
+{
+	const struct hf_board *board = r->company.poster.board;
+	const struct hf_change_ruling *trial = &r->latest;
+	const uint64_t own = r->text.shared;
+
+	if (r->board_seen != hf_board_digest(board))
+		r->latest = hf_ruling_find_latest(board);
+	r->board_seen = hf_board_digest(board);
+	return trial->state == HF_RULING_ON_TRIAL && trial->digest && trial->digest != own &&
+	       trial->change > MAX(r->record.change, order->change) && trial->change != r->trial &&
+	       (own == trial->former || r->record.is_applied || hf_applied_has(order, own)) &&
+	       hf_company_follows(&r->company, trial->author, trial->isolation, now);
+}
+
+static bool is_behind(const struct hf_rollout *r, const struct hf_applied_order *order)
+{
+	const struct hf_change_record *own = &r->record;
+
+	if (!order->version || r->text.shared == order->digest[0] ||
+	    (own->is_on_trial && own->change > order->change))
+		return false;
+	return !has_reached(own, order) || (own->is_applied && !holds_own_text(own, order));
+}
+
+/* Returns false while the order is not to be acted on. */
+static bool review_order(struct hf_rollout *r, struct hf_applied_order *order, struct hf_ms now)
+{
+	const enum hf_isolation isolation = order->isolation;
+
+	if (!judge_order(r, order, now) || !align_order(r, order, now))
+		return false;
+	if (is_relapse(r, order, isolation))
+		overrule(r, order);
+	r->accepted = *order;
+	if (r->text.shared == order->digest[0] && is_newer(order, &r->record))
+		note_reached(r, order);
+	return true;
+}
+
+bool hf_following_turn(struct hf_rollout *r, struct hf_ms staged_at, struct hf_ms now)
+{
+	struct hf_applied_order order;
+	bool follows_trial;
+
+	hf_applied_read(r->company.poster.board, &order);
+	follows_trial = has_missed_trial(r, &order, now);
+	if (r->seen != (follows_trial ? r->latest.change : order.version)) {
+		r->seen = follows_trial ? r->latest.change : order.version;
+		r->seen_at = now;
+		r->tries = r->fetch_again.ms = 0;
+	}
+	r->wanted = 0;
+	if (!review_order(r, &order, now))
+		return false;
+	if (is_behind(r, &order))
+		rank_own_text(r, &order);
+	else
+		r->ranked = 0;
+	if (follows_trial)
+		r->wanted = r->latest.digest;
+	return r->wanted && is_fetch_due(r, staged_at, now);
+}
+
+bool hf_rollout_is_catching_up(const struct hf_rollout *r)
+{
+	return r->wanted && r->company.heard && r->tries <= QUICK_TRIES;
+}

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Puts into words what has become of decisions, for the log and for `lbctl status`. */
+#ifndef HF_LBNODE_CONFIG_NEWS_H
+#define HF_LBNODE_CONFIG_NEWS_H
+
+#include "lbnode/config/core/rollout.h"
+#include "lbnode/health/health.h"
+
+/* The last decision that has given way to one whose author did not know it. All zero at first. */
+struct hf_lost_decision {
+	char text[512], remedy[256];
+	struct hf_ms until; /* it is reported */
+	uint64_t overrides; /* how many of those have been reported */
+};
+
+void hf_news_tell(enum hf_rollout_news news, const struct hf_rollout *rollout, const char *instance,
+		  struct hf_lost_decision *loss);
+/* Reports an override that has lost, if there is a new one. */
+void hf_news_look_at_overrides(const struct hf_override_loss *last, struct hf_lost_decision *loss);
+
+#endif
