@@ -88,7 +88,9 @@ add_library(lbctl_changes STATIC
     changes/forget.c
     changes/learn.c
     changes/overrides.c
+    changes/reach.c
     changes/reload.c
+    changes/rollback.c
     changes/wait.c)
 target_link_libraries(lbctl_changes PUBLIC lbctl_config)
 

@@ -94,6 +94,7 @@ bool hf_change_at(const struct hf_context *c, const struct hf_node *node, Holdfa
 		  const char *name, const ProtobufCMessage *body, const char *done)
 {
 	static struct hf_question_to q;
+	const Holdfast__Done *answer;
 	const char *error;
 
 	if (!hf_change_can(c, node))
@@ -101,6 +102,9 @@ bool hf_change_at(const struct hf_context *c, const struct hf_node *node, Holdfa
 	hf_address_question(node, &q);
 	hf_ask_program(&q, program, name, body);
 	error = hf_change_ask(c, &q);
+	answer = hf_answer_body(&q, "done");
+	if (answer && answer->remark[0])
+		done = answer->remark;
 	if (error && program != HOLDFAST__PROGRAM__PROGRAM_LBNODE)
 		hf_change_tell(c, false, node->name, "%s: %s", hf_program_find(program)->name,
 			       error);
@@ -128,4 +132,16 @@ bool hf_change_sees_all(const struct hf_context *c, const struct hf_cluster *clu
 		       "add --here",
 		       cluster->blind);
 	return false;
+}
+
+int hf_change_nodes(const struct hf_context *c, unsigned int parts,
+		    bool (*change)(const struct hf_context *c, const struct hf_cluster *all))
+{
+	HF_SCOPED_CLUSTER *all = hf_gather_patiently(c->instance, HF_PART_FACTS | parts, c->node);
+
+	if (!hf_change_sees_all(c, all))
+		return HF_EXIT_FAILED;
+	if (!all->count)
+		hf_change_tell(c, false, c->node, HF_NO_SUCH_NODE);
+	return all->count && change(c, all) ? HF_EXIT_FINE : HF_EXIT_FAILED;
 }

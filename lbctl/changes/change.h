@@ -5,6 +5,7 @@
 
 #include "lbctl/command.h"
 #include "lbctl/asking/gather.h"
+#include "lib/change_id.h"
 
 /* Sends a question to one daemon. Returns NULL if the daemon has done what it says, or else an
  * error. The text belongs to the question, which the caller frees with hf_ask_free(). */
@@ -27,7 +28,8 @@ __attribute__((format(printf, 4, 5))) void hf_change_tell(const struct hf_contex
 void hf_change_tell_skipped(const struct hf_context *c, const char *node, const char *why);
 
 /* Sends `body`, in the field `name`, to a program of the node, if that can be asked. Prints `done`,
- * or the error, after the program's name unless that is lbnode. Returns whether it is done. */
+ * or the program's remark; or the error, after the program's name unless that is lbnode. Returns
+ * whether it is done. */
 bool hf_change_at(const struct hf_context *context, const struct hf_node *node,
 		  Holdfast__Program program, const char *name, const ProtobufCMessage *body,
 		  const char *done);
@@ -37,6 +39,17 @@ bool hf_change_can(const struct hf_context *context, const struct hf_node *node)
 
 /* Returns false, and prints an error, if the change is for all nodes but the others are unknown. */
 bool hf_change_sees_all(const struct hf_context *context, const struct hf_cluster *cluster);
+
+/* Gathers the facts and these parts of all nodes, or of that of --node or --here, and calls
+ * change(). Returns the exit status. */
+int hf_change_nodes(const struct hf_context *context, unsigned int parts,
+		    bool (*change)(const struct hf_context *context, const struct hf_cluster *all));
+
+/* Returns the id of a new change of these nodes' configuration; 0 with --node or --here. */
+uint64_t hf_change_make_id(const struct hf_context *context, const struct hf_cluster *all);
+/* Prints the result, and returns whether it is done. */
+bool hf_change_roll_back(const struct hf_context *context, const struct hf_node *node,
+			 const struct hf_rollback_target *target, const char *reason);
 
 /* The shared sections of the file that `lbctl apply` puts on all nodes. */
 struct hf_applied {

@@ -4,6 +4,8 @@
 
 #include "lbctl/changes/change.h"
 #include "lbctl/asking/cluster_json.h"
+#include "lbctl/changes/reach.h"
+#include "lbctl/memory.h"
 #include "lbctl/views/view.h"
 #include "lib/format.h"
 #include "lib/log.h"
@@ -13,17 +15,31 @@
 /* Returns "POOL/NAME", or "+/NAME" for the backend in all pools. */
 #define TARGET_OF(name) HF_FORMAT("%.159s", strchr(name, '/') ? (name) : HF_FORMAT("+/%s", name))
 
-/* Returns which nodes get an override that this node has accepted. */
-static const char *find_reach(const struct hf_context *c, bool is_listed)
+/* Tells on which nodes a decision of this one is in force. Returns whether it is on a disk. */
+static bool tell_reach(const struct hf_context *c, const char *target, const char *what,
+		       const Holdfast__Result *decided, bool is_listed)
 {
-	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_FACTS, HF_HERE);
-	const struct hf_node *here = hf_cluster_local(cluster);
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_FACTS, NULL);
+	struct hf_reach reach = hf_reach_spread(c, cluster, decided);
+	HF_SCOPED char *where = NULL;
 
-	if (here && here->lbnode && !here->lbnode->sharing)
-		return "on this node only, until its lbnode is connected to syncd again";
-	if (here && here->lbnode && here->syncd)
-		return is_listed ? "on all nodes (lbctl overrides)" : "on all nodes";
-	return "but it is not known whether other nodes hear of it: lbctl status";
+	if (cluster->blind[0])
+		hf_append_text(&where,
+			       "on this node only, until its lbnode is connected to syncd again");
+	else if (reach.missed)
+		hf_append_text(&where, "on %s; not reached: %s", reach.reached, reach.missed);
+	else
+		hf_append_text(&where, "on all nodes%s", is_listed ? " (lbctl overrides)" : "");
+	hf_change_tell(c, reach.is_on_disk, target, "%s, %s%s", what, where,
+		       reach.is_on_disk
+			       ? ""
+			       : "; but it is on no disk, so a restart would undo it: free "
+				 "some space in /var/lib/holdfast");
+	if (reach.missed && !cluster->blind[0])
+		hf_warning("nodes that were not reached take it when they return; if they are only "
+			   "cut off, they go on without it until then");
+	hf_reach_free(&reach);
+	return reach.is_on_disk;
 }
 
 /* `what`: how to call it. */
@@ -32,7 +48,9 @@ static int post_override(const struct hf_context *c, const char *target, const c
 {
 	static struct hf_question_to q;
 	Holdfast__OverrideSet body = HOLDFAST__OVERRIDE_SET__INIT;
+	const Holdfast__Result *decided;
 	const char *error;
+	bool is_done = false;
 
 	body.target = (char *)target;
 	body.action = (char *)action;
@@ -40,16 +58,16 @@ static int post_override(const struct hf_context *c, const char *target, const c
 	body.author = (char *)c->by;
 	body.reason = (char *)c->reason;
 	body.seconds = c->for_s;
-	q.local = true; /* this node forwards it to all others */
+	q.local = true;
 	hf_ask_lbnode(&q, "override", &body.base);
 	error = hf_change_ask(c, &q);
-	if (error)
-		hf_change_tell(c, false, target, "%s", error);
+	decided = hf_answer_body(&q, "result");
+	if (error || !decided)
+		hf_change_tell(c, false, target, "%s", error ?: "unexpected answer from lbnode");
 	else
-		hf_change_tell(c, true, target, "%s, %s", what,
-			       find_reach(c, strcmp(action, "activate") != 0));
+		is_done = tell_reach(c, target, what, decided, strcmp(action, "activate") != 0);
 	hf_ask_free(&q, 1);
-	return error ? HF_EXIT_FAILED : HF_EXIT_FINE;
+	return is_done ? HF_EXIT_FINE : HF_EXIT_FAILED;
 }
 
 int hf_override_set(const struct hf_context *c, const char *name, const char *action,

@@ -8,6 +8,7 @@
 #include <time.h>
 
 #include "lbctl/changes/change.h"
+#include "lbctl/changes/reach.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/status.h"
 #include "lib/log.h"
@@ -21,7 +22,7 @@
 /* After this time, a canary that has heard no verdict rolls itself back. */
 #define CANARY_CONFIRM_S 30
 
-enum reload_step { TRIAL, CANARY_RELOAD, RELOAD, LAST_RELOAD /* of the whole cluster */ };
+enum reload_step { TRIAL, CANARY_RELOAD, RELOAD, ANNOUNCED_RELOAD };
 
 /* Prepares a question for each daemon that reads the configuration, and returns their number.
  * lbnode comes first: if it refuses the file, the node's other daemons do not reload. */
@@ -29,12 +30,17 @@ static uint32_t ask_readers(const struct hf_context *c, const struct hf_node *n,
 			    enum reload_step step, struct hf_question_to *questions)
 {
 	const char *name = step == TRIAL ? "trial" : "reload";
+	const bool is_canary = c->canary && hf_node_is_meant(n, c->canary);
 	Holdfast__Reload body = HOLDFAST__RELOAD__INIT;
 	uint32_t count = 0;
 
-	if (step != TRIAL)
-		body.confirm_s = step == CANARY_RELOAD ? CANARY_CONFIRM_S : c->confirm_s;
-	body.announces = step == LAST_RELOAD;
+	body.confirm_s = step == CANARY_RELOAD || (step == TRIAL && is_canary) ? CANARY_CONFIRM_S
+									       : c->confirm_s;
+	/* A trial is announced by whichever node is confirmed first. An older one would not wait.
+	 */
+	body.announces = step == ANNOUNCED_RELOAD || (step == RELOAD && c->confirm_s && c->change &&
+						      n->lbnode && n->lbnode->changes);
+	body.change = c->change;
 	if (c->applied)
 		body.staged = (ProtobufCBinaryData){ sizeof(c->applied->hash),
 						     (uint8_t *)c->applied->hash };
@@ -108,14 +114,12 @@ static bool reload_node(const struct hf_context *c, const struct hf_node *n, enu
 	return done;
 }
 
+/* With --node the change has no id here, and the node takes its own. */
 static bool roll_back_node(const struct hf_context *c, const struct hf_node *n, const char *reason)
 {
-	Holdfast__Rollback body = HOLDFAST__ROLLBACK__INIT;
+	const struct hf_rollback_target target = { c->change, c->change, .undoes = true };
 
-	body.author = (char *)c->by;
-	body.reason = (char *)reason;
-	return hf_change_at(c, n, HOLDFAST__PROGRAM__PROGRAM_LBNODE, "rollback", &body.base,
-			    "rolled back to the previous configuration");
+	return hf_change_roll_back(c, n, &target, reason);
 }
 
 /* Whether the cluster had the problem before, or it is expected while the canary's configuration
@@ -168,6 +172,7 @@ static bool approve_canary(const struct hf_context *c, const struct hf_node *n)
 	bool done;
 
 	confirm.author = (char *)c->by;
+	confirm.change = reload.change = c->change;
 	reload.confirm_s = c->confirm_s;
 	hf_address_question(n, &q);
 	if (c->confirm_s)
@@ -221,22 +226,33 @@ static void undo_applied(const struct hf_context *c, const struct hf_cluster *al
 			roll_back_node(c, n, "another node has refused it");
 }
 
-/* Returns the node that reloads last, unless only one was asked for. */
-static const struct hf_node *find_last(const struct hf_context *c, const struct hf_cluster *all,
-				       const struct hf_node *canary)
+/* Returns the node that tells the cluster of an applied file, or NULL. That is the first one which
+ * the file changes, so that the others catch up if this command is interrupted. But an older node
+ * would not wait for this command, so with one of those it is the last. */
+static const struct hf_node *find_announcer(const struct hf_context *c,
+					    const struct hf_cluster *all,
+					    const struct hf_node *canary)
 {
-	const struct hf_node *last = NULL;
+	const struct hf_node *first = NULL, *last = NULL;
+	bool has_older = false;
 
-	HF_EACH_NODE (n, all)
-		if (n != canary && n->lbnode && !c->node)
-			last = n;
-	return last;
+	HF_EACH_NODE (n, all) {
+		if (!c->applied || c->node || !n->lbnode)
+			continue;
+		has_older |= !n->lbnode->changes;
+		if (n == canary)
+			continue;
+		last = n;
+		if (!first && hf_apply_changes(c->applied, n))
+			first = n;
+	}
+	return first && !has_older ? first : last;
 }
 
 static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *all)
 {
 	const struct hf_node *canary = c->canary ? hf_cluster_node(all, c->canary) : NULL;
-	const struct hf_node *last = find_last(c, all, canary);
+	const struct hf_node *announcer = find_announcer(c, all, canary);
 	bool done;
 
 	if (c->canary && !canary) {
@@ -253,7 +269,7 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 	HF_EACH_NODE (n, all) {
 		/* The trial has reported those that are away. */
 		if (n != canary && (!c->applied || hf_node_can_ask(n)))
-			done &= reload_node(c, n, n == last ? LAST_RELOAD : RELOAD);
+			done &= reload_node(c, n, n == announcer ? ANNOUNCED_RELOAD : RELOAD);
 		if (!done && c->applied && !c->force) {
 			undo_applied(c, all, canary, n);
 			return false;
@@ -265,52 +281,51 @@ static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *al
 	return done;
 }
 
-/* Changes all nodes, or that of --node or --here. Returns the exit status. */
-static int change_nodes(const struct hf_context *c,
-			bool (*change)(const struct hf_context *c, const struct hf_cluster *all))
+/* Nodes that this one's syncd does not list can't be tried. Returns whether the others may change.
+ */
+static bool may_leave_out_unlisted(const struct hf_context *c, const struct hf_cluster *all)
 {
-	HF_SCOPED_CLUSTER *all = hf_gather_patiently(
-		c->instance, HF_PART_FACTS | (c->applied ? HF_PART_WRITTEN : 0), c->node);
+	HF_SCOPED char *unlisted = c->node ? NULL : hf_reach_find_unlisted(all);
 
-	if (!hf_change_sees_all(c, all))
-		return HF_EXIT_FAILED;
-	if (!all->count)
-		hf_change_tell(c, false, c->node, HF_NO_SUCH_NODE);
-	return all->count && change(c, all) ? HF_EXIT_FINE : HF_EXIT_FAILED;
+	if (unlisted && c->applied && !c->force && all->count == 1) {
+		hf_change_tell(
+			c, false, all->nodes[0].name,
+			"nothing was changed, because this node hears no other, and misses %s; "
+			"--force applies the file here, and `lbctl forget node NAME` removes a "
+			"node that is gone for good",
+			unlisted);
+		return false;
+	}
+	if (unlisted)
+		hf_warning("not reached: %s", unlisted);
+	return true;
+}
+
+static void warn_of_being_alone(const struct hf_context *c, const struct hf_cluster *all)
+{
+	HF_SCOPED char *missed = c->applied && !c->node ? hf_reach_find_missed(all) : NULL;
+
+	HF_EACH_NODE (n, all)
+		if (!n->local && hf_node_can_ask(n))
+			return;
+	if (missed)
+		hf_warning("this node hears no other; if they have kept running without it, their "
+			   "configuration may replace this one when they meet again");
+}
+
+static bool make_change(const struct hf_context *context, const struct hf_cluster *all)
+{
+	struct hf_context c = *context;
+	bool done;
+
+	c.change = hf_change_make_id(context, all);
+	done = may_leave_out_unlisted(&c, all) && reload_nodes(&c, all);
+	if (done)
+		warn_of_being_alone(&c, all);
+	return done;
 }
 
 int hf_command_reload(const struct hf_context *c)
 {
-	return change_nodes(c, reload_nodes);
-}
-
-static bool roll_back_nodes(const struct hf_context *c, const struct hf_cluster *all)
-{
-	bool done = true;
-
-	HF_EACH_NODE (n, all)
-		done &= roll_back_node(c, n, c->reason);
-	return done;
-}
-
-int hf_command_rollback(const struct hf_context *c)
-{
-	return change_nodes(c, roll_back_nodes);
-}
-
-static bool confirm_nodes(const struct hf_context *c, const struct hf_cluster *all)
-{
-	Holdfast__Confirm body = HOLDFAST__CONFIRM__INIT;
-	bool done = true;
-
-	body.author = (char *)c->by;
-	HF_EACH_NODE (n, all)
-		done &= hf_change_at(c, n, HOLDFAST__PROGRAM__PROGRAM_LBNODE, "confirm", &body.base,
-				     "confirmed");
-	return done;
-}
-
-int hf_command_confirm(const struct hf_context *c)
-{
-	return change_nodes(c, confirm_nodes);
+	return hf_change_nodes(c, c->applied ? HF_PART_WRITTEN : 0, make_change);
 }

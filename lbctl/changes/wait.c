@@ -8,6 +8,7 @@
 #include "lbctl/asking/drain_state.h"
 #include "lbctl/asking/sent_vips.h"
 #include "lbctl/changes/change.h"
+#include "lbctl/changes/reach.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/status.h"
 #include "lbctl/views/subject.h"
@@ -18,6 +19,7 @@
 /* Nodes count flows once a second, and a backend lists its connections every 5 s. So for a moment
  * after a drain, the last connections are in no count. */
 #define COUNTED_MS 6000
+#define ASKING_MS  5000 /* how long a backend's report may take, also beyond --timeout */
 
 enum goal { GOAL_FINE, GOAL_DRAINED, GOAL_UP, GOAL_DOWN, GOALS };
 
@@ -30,9 +32,11 @@ struct waiting {
 	const char *name;
 	/* The result of the last look: */
 	struct hf_status status;
-	char *left;    /* what is still missing; NULL: nothing */
-	int code;      /* the exit status if it stays so */
-	bool is_final; /* waiting does not help */
+	char *left;	/* what is still missing; NULL: nothing */
+	int code;	/* the exit status if it stays so */
+	bool is_final;	/* waiting does not help */
+	bool is_asking; /* only a backend's report is missing */
+	char *missed;	/* nodes that can't be asked; NULL: none */
 };
 
 static void note_problem(struct waiting *w, const struct hf_problem *p)
@@ -100,6 +104,30 @@ static uint64_t count_open_flows(const struct hf_cluster *c, const Holdfast__Bac
 	return is_listed ? listed : pins;
 }
 
+/* Nodes that can't be asked may be dead, or only cut off. The backend itself knows the difference.
+ */
+static void look_at_arrivals(struct waiting *w, const struct hf_subject *s)
+{
+	bool is_answered = false;
+
+	HF_EACH_NODE (n, w->status.cluster) {
+		const Holdfast__BackendState *b = hf_backend_at(n, s->backend);
+
+		if (b && strcmp(b->gets_clients, "yes") == 0) {
+			hf_append_text(&w->left, "%s still gets new connections; not reached: %s",
+				       s->name, w->missed);
+			w->is_asking = false;
+			return;
+		}
+		w->is_asking |= b && strcmp(b->gets_clients, "asking") == 0;
+		is_answered |= b && strcmp(b->gets_clients, "no") == 0;
+	}
+	w->is_asking &= !is_answered;
+	if (w->is_asking)
+		hf_append_text(&w->left, "%s has not said whether it still gets new connections",
+			       s->name);
+}
+
 static void look_at_backend(struct waiting *w, const struct hf_subject *s)
 {
 	static const enum hf_usable_state states[] = { HF_USABLE_UP, HF_USABLE_DRAINED,
@@ -115,6 +143,8 @@ static void look_at_backend(struct waiting *w, const struct hf_subject *s)
 			       flows == 1 ? "" : "s");
 	else if (o && llabs(hf_wall_clock() - (int64_t)o->set_at) < COUNTED_MS)
 		hf_append_text(&w->left, "the last connections of %s are being counted", s->name);
+	else if (w->missed)
+		look_at_arrivals(w, s);
 }
 
 static void look_at_drained_service(struct waiting *w, const struct hf_subject *s)
@@ -220,7 +250,10 @@ static void look_once(struct waiting *w)
 	const struct hf_status *s = &w->status;
 
 	w->code = HF_EXIT_FAILED;
+	w->is_asking = false;
 	hf_status_open(&w->status, w->context);
+	free(w->missed);
+	w->missed = w->context->node ? NULL : hf_reach_find_missed(s->cluster);
 	if (w->context->node && !s->cluster->count) {
 		hf_append_text(&w->left, "there is no node %s; `lbctl nodes` lists them",
 			       w->context->node);
@@ -266,12 +299,17 @@ int hf_command_wait(const struct hf_context *c)
 	look_once(&w);
 	if (w.left && !w.is_final && c->timeout_s && isatty(STDERR_FILENO))
 		hf_notice("waiting for up to %u s: %s", c->timeout_s, w.left);
-	while (w.left && !w.is_final && hf_now().ms < until.ms) {
+	while (w.left && !w.is_final && hf_now().ms < until.ms + (w.is_asking ? ASKING_MS : 0)) {
 		free(w.left);
 		w.left = NULL;
 		usleep(LOOK_MS * 1000);
 		look_once(&w);
 	}
+	if (!w.left && w.missed && w.goal == GOAL_DRAINED && w.kind != HF_KIND_NODE)
+		hf_warning(
+			"not reached: %s; if they are only cut off, they may not know of the drain",
+			w.missed);
+	free(w.missed);
 	if (!w.left) {
 		hf_change_tell(c, true, w.name, "%s", goal_names[w.goal]);
 		return HF_EXIT_FINE;

@@ -85,6 +85,10 @@ static void find_complaints(struct hf_problems *problems, const struct hf_node *
 			       "the configuration is not confirmed: it is rolled back in %s, or at "
 			       "once by `lbctl rollback`",
 			       HF_DURATION(f->confirm_ms / 1000));
+	if (f->changes && f->changes->lost[0])
+		hf_problem_add(problems, HOLDFAST__PROBLEM__DECISION_LOST, HF_DOUBT, n,
+			       HF_ON_NODE(n, "%s", f->changes->lost_remedy), "%s",
+			       f->changes->lost);
 	if (f->unwatched)
 		hf_problem_add(problems, HOLDFAST__PROBLEM__METRICS_NOT_SERVED, HF_FAULT, n,
 			       HF_ON_NODE(n, "ss -ltnp"),

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/changes/reach.h"
+
+#include "lbctl/memory.h"
+#include "lib/log.h"
+
+static void add_name(char **list, const char *name)
+{
+	hf_append_text(list, "%s%s", *list ? ", " : "", name);
+}
+
+char *hf_reach_find_unlisted(const struct hf_cluster *cluster)
+{
+	const struct hf_node *here = hf_cluster_local(cluster);
+	const Holdfast__ChangeState *changes = here && here->lbnode ? here->lbnode->changes : NULL;
+	char *names = NULL;
+
+	HF_EACH (peer, changes, missed)
+		if (!hf_cluster_node(cluster, peer->name))
+			add_name(&names, peer->name);
+	if (!names && here && hf_node_is_apart(here) && !(changes && changes->has_forgotten))
+		add_name(&names, "the nodes of cluster.seeds");
+	return names;
+}
+
+char *hf_reach_find_missed(const struct hf_cluster *cluster)
+{
+	HF_SCOPED char *unlisted = hf_reach_find_unlisted(cluster);
+	char *names = NULL;
+
+	HF_EACH_NODE (n, cluster)
+		if (!hf_node_can_ask(n))
+			add_name(&names, n->name);
+	if (unlisted)
+		add_name(&names, unlisted);
+	return names;
+}
+
+static void note_reached(struct hf_reach *reach, const struct hf_node *n, const char *keep_error)
+{
+	add_name(&reach->reached, n->name);
+	reach->is_on_disk |= !keep_error[0];
+	if (keep_error[0])
+		hf_warning("%s can't keep it in /var/lib/holdfast: %s", n->name, keep_error);
+}
+
+/* An lbnode of release 0.3.0 knows no Spread, and learns of the decision by gossip. */
+static bool takes_spread(const struct hf_node *n, const Holdfast__Result *decided)
+{
+	return !n->local && n->lbnode && n->lbnode->changes && decided->n_decided;
+}
+
+static void note_node(struct hf_reach *reach, const struct hf_node *n, const struct hf_node *here,
+		      const Holdfast__Result *result)
+{
+	if (result && !result->error[0])
+		note_reached(reach, n, result->keep_error);
+	else if (!result && n->lbnode && n->lbnode->sharing && here->lbnode &&
+		 here->lbnode->sharing)
+		note_reached(reach, n, n->lbnode->keep_error);
+	else
+		add_name(&reach->missed, n->name);
+}
+
+struct hf_reach hf_reach_spread(const struct hf_context *c, const struct hf_cluster *cluster,
+				const Holdfast__Result *decided)
+{
+	static const Holdfast__Result silence = { .error = "no answer" };
+	HF_SCOPED struct hf_question_to *questions =
+		hf_allocate(cluster->count + 1, sizeof(*questions));
+	HF_SCOPED char *unlisted = hf_reach_find_unlisted(cluster);
+	const struct hf_node *here = hf_cluster_local(cluster);
+	Holdfast__Spread body = HOLDFAST__SPREAD__INIT;
+	struct hf_reach reach = { .is_on_disk = !decided->keep_error[0] };
+	uint32_t count = 0, next = 0;
+
+	body.notices = decided->decided;
+	body.n_notices = decided->n_decided;
+	HF_EACH_NODE (n, cluster) {
+		if (!takes_spread(n, decided))
+			continue;
+		hf_address_question(n, &questions[count]);
+		hf_ask_lbnode(&questions[count++], "spread", &body.base);
+	}
+	hf_ask(c->instance, questions, count, HF_CHANGE_PATIENCE_MS);
+	HF_EACH_NODE (n, cluster) {
+		const Holdfast__Result *result = n->local ? decided : NULL;
+
+		if (takes_spread(n, decided))
+			result = hf_answer_body(&questions[next++], "result") ?: &silence;
+		note_node(&reach, n, here ?: n, result);
+	}
+	hf_ask_free(questions, count);
+	if (unlisted)
+		add_name(&reach.missed, unlisted);
+	return reach;
+}
+
+void hf_reach_free(struct hf_reach *reach)
+{
+	free(reach->reached);
+	free(reach->missed);
+}

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Which nodes a command has reached, and which it has not. */
+#ifndef HF_LBCTL_REACH_H
+#define HF_LBCTL_REACH_H
+
+#include "lbctl/changes/change.h"
+
+/* Lists of names, separated by commas. NULL: none. */
+struct hf_reach {
+	char *reached, *missed;
+	bool is_on_disk; /* of at least one node */
+};
+
+/* Hands what this node's lbnode has decided to all other nodes, and waits until it is on their
+ * disks. Warns of those that can't keep it. `cluster` has HF_PART_FACTS. */
+struct hf_reach hf_reach_spread(const struct hf_context *context, const struct hf_cluster *cluster,
+				const Holdfast__Result *decided);
+void hf_reach_free(struct hf_reach *reach);
+
+/* Returns the members that this node has known, but that its syncd does not list since it has
+ * restarted. If there are none, but no seed has answered, it says that. The caller frees the text.
+ * NULL: there is nothing to say. */
+char *hf_reach_find_unlisted(const struct hf_cluster *cluster);
+
+/* The same, after the nodes that are listed as dead or as having left. */
+char *hf_reach_find_missed(const struct hf_cluster *cluster);
+
+#endif
