@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Draws what happens: commands, reboots, power cuts, full disks, partitions, absences, wrong
+ * clocks. */
+#include "tests/sim/state/world.h"
+
+#define LONG_S	     (300 * 86400) /* an override that outlasts all absences and wrong clocks */
+#define ABSENCE	     (40 * DAY)
+#define SKIPPED_MOST (600U * DAY)
+
+void unplug(struct node *n)
+{
+	sim_note(world.sim, "%s: unplugged", n->host->name);
+	n->is_unplugged = true;
+	n->host->group = 2 + n->host->index;
+}
+
+void heal_network(void)
+{
+	sim_heal(world.sim);
+	EACH_NODE (n)
+		n->is_unplugged = false;
+}
+
+static void set_clock(struct node *n, int32_t error)
+{
+	sim_note(world.sim, "%s: its clock is off by %d s", n->host->name, error / SECOND);
+	n->clock_error = error;
+}
+
+static void draw_command(struct node *n)
+{
+	static const uint32_t seconds[] = { 0, 0, 5, 20, LONG_S };
+
+	switch (draw(10)) {
+	case 0:
+	case 1:
+		command_apply(n, 0);
+		return;
+	case 2:
+		command_apply(n, 3 + draw(15));
+		return;
+	case 3:
+		command_confirm(n);
+		return;
+	case 4:
+		command_rollback(n);
+		return;
+	default:
+		command_override(n, draw(WEB_BACKENDS), draw(HF_OVERRIDE_WEIGHT + 1),
+				 seconds[draw(5)]);
+	}
+}
+
+static void draw_boot(struct node *n)
+{
+	if (!is_up(n) && !draw(4))
+		set_clock(n, ((int32_t)draw(2 * 5 * 24) - 5 * 24) * 3600 * SECOND);
+	node_boot(n);
+}
+
+static void cut_all_power(void)
+{
+	EACH_NODE (n)
+		node_cut_power(n);
+	run_for(draw(2000));
+	if (draw(2))
+		EACH_NODE (n)
+			unplug(n); /* the switch boots last */
+	EACH_NODE (n) {
+		draw_boot(n);
+		run_for(draw(1500));
+	}
+}
+
+static void draw_partition(void)
+{
+	EACH_NODE (n) {
+		n->is_unplugged = false;
+		n->host->group = draw(2);
+		sim_note(world.sim, "%s: on side %u", n->host->name, n->host->group);
+	}
+}
+
+static void draw_disk(struct node *n)
+{
+	n->is_full = !draw(3);
+	n->is_etc_full = n->is_full && draw(2);
+	sim_note(world.sim, "%s: full disks: %d", n->host->name, n->is_full + n->is_etc_full);
+}
+
+static void draw_backend(void)
+{
+	const uint32_t b = draw(BACKENDS);
+
+	world.is_alive[b] = b == 0 || !world.is_alive[b];
+	sim_note(world.sim, "backend %u %s", b, world.is_alive[b] ? "lives" : "is dead");
+}
+
+/* One line for each kind. Those that end faults come more often, so that the cluster gets work
+ * done. */
+static void draw_fault(struct node *n)
+{
+	const uint32_t kind = draw(18);
+
+	if (kind < 5)
+		draw_boot(n);
+	else if (kind < 8)
+		heal_network();
+	else if (kind == 8)
+		node_cut_power(n);
+	else if (kind == 9)
+		node_shut_down(n);
+	else if (kind == 10)
+		cut_all_power();
+	else if (kind == 11)
+		draw_partition();
+	else if (kind == 12)
+		unplug(n);
+	else if (kind == 13)
+		draw_disk(n);
+	else if (kind == 14)
+		set_clock(n, 0);
+	else if (kind == 15 && world.skipped < SKIPPED_MOST)
+		skip_time(draw(2) ? ABSENCE : 900 * SECOND);
+	else if (kind == 16)
+		draw_backend();
+	else
+		world.sim->network.loss = draw(2) * 0.05;
+}
+
+void draw_event(void)
+{
+	struct node *n = &world.node[draw(world.sim->count)];
+
+	if (draw(5) >= 2)
+		draw_fault(n);
+	else if (is_up(n) && world.decision_count < DECISIONS_MOST &&
+		 world.change_count < DECISIONS_MOST)
+		draw_command(n);
+	run_for(draw(4) ? draw(6000) : draw(200));
+}
+
+void calm_down(void)
+{
+	sim_note(world.sim, "all faults end");
+	world.sim->network.loss = 0;
+	heal_network();
+	EACH_NODE (n) {
+		n->is_full = n->is_etc_full = false;
+		n->clock_error = 0;
+		node_boot(n);
+	}
+	run_for(15000);
+	skip_time(HF_HEALTH_CLOCK_SETTLES / 1000 * SECOND);
+	run_for(45000);
+}

@@ -1,0 +1,363 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* One machine: what lbnode does around its cores (lbnode/config/changes.c, agent/checks.c), with
+ * files that a power cut or a full disk keeps from being written. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "tests/sim/state/world.h"
+
+#define SYNCED_MS 300 /* after syncd is ready: backends list their connections */
+
+struct hf_ms now_at(const struct node *n)
+{
+	return hf_ms_of_us(sim_local(n->host, world.sim->now));
+}
+
+static struct hf_stamp wall_of(const struct node *n)
+{
+	return HF_STAMP(true_time().tenths + n->clock_error);
+}
+
+static struct hf_text_digests digest_text(uint64_t text)
+{
+	return (struct hf_text_digests){ text, text, text };
+}
+
+static struct hf_board *copy_board(const struct hf_board *from)
+{
+	struct hf_board *to = hf_board_new(1);
+	const struct hf_notice *notice;
+
+	for (uint64_t cursor = 0; (notice = hf_board_next(from, &cursor));)
+		hf_board_post(to, notice);
+	return to;
+}
+
+static void write_board(struct node *n)
+{
+	hf_board_delete(n->disk.board);
+	n->disk.board = copy_board(hf_health_board(n->health));
+	n->disk.known = n->saved.known;
+}
+
+/* The order is that of lbnode's thread. A power cut may come after any of them. */
+static void write_files(struct node *n, uint32_t count)
+{
+	if (count > 0)
+		n->disk.before = n->saved.before;
+	if (count > 1)
+		n->disk.in_force = n->saved.in_force;
+	if (count > 2)
+		write_board(n);
+	if (count > 3)
+		n->disk.record = n->saved.record;
+}
+
+bool node_flush(struct node *n)
+{
+	if (n->is_full)
+		return false;
+	write_files(n, 4);
+	n->is_dirty = false;
+	return true;
+}
+
+static uint32_t backend_of(const struct node *n, uint32_t target)
+{
+	return hf_health_target(n->health, target)->member - all_members.pools[0].member;
+}
+
+static uint32_t start_probe(void *node, uint32_t target)
+{
+	struct node *n = node;
+
+	if (!n->is_unplugged && world.is_alive[backend_of(n, target)])
+		n->answer_at[target] = now_at(n).ms + 1 + draw(20);
+	return 1;
+}
+
+static struct hf_unfinished give_up_probe(void *node, uint32_t target)
+{
+	((struct node *)node)->answer_at[target] = 0;
+	return (struct hf_unfinished){ .is_accepted = false };
+}
+
+static void post_to_syncd(void *node, const struct hf_notice *notice)
+{
+	struct node *n = node;
+
+	hf_sync_post(n->host->sync, notice, 1, sim_local(n->host, world.sim->now));
+	sim_schedule(n->host);
+}
+
+static void note_change(void *node)
+{
+	struct node *n = node;
+
+	n->has_changed = n->is_dirty = true;
+}
+
+static void post_to_board(void *node, struct hf_notice notice)
+{
+	struct node *n = node;
+
+	hf_health_post(n->health, notice, now_at(n));
+}
+
+static void save_record(void *node, const struct hf_change_record *record)
+{
+	struct node *n = node;
+
+	n->saved.record = *record;
+	n->is_dirty = true;
+}
+
+static void drop_way_back(void *node)
+{
+	((struct node *)node)->way_back = 0;
+}
+
+static void tell_news(void *node, enum hf_rollout_news news)
+{
+	sim_note(world.sim, "%s: news %d", ((struct node *)node)->host->name, news);
+}
+
+static void put_file_in_force(struct node *n, bool was_on_trial)
+{
+	if (n->saved.in_force && n->saved.in_force != n->file && !was_on_trial)
+		n->saved.before = n->saved.in_force;
+	n->text = n->saved.in_force = n->file;
+	sim_note(world.sim, "%s: has text %lu", n->host->name, (unsigned long)n->text);
+}
+
+static void start_health(struct node *n)
+{
+	static const struct hf_health_output output = { start_probe, give_up_probe, post_to_syncd,
+							note_change };
+	const struct hf_notice *notice;
+
+	n->health = hf_health_new(&output, n, draw(UINT32_MAX), wall_of(n), now_at(n));
+	for (uint64_t cursor = 0;
+	     n->disk.board && (notice = hf_board_next(n->disk.board, &cursor));)
+		hf_health_restore(n->health, notice, all_members.config, now_at(n));
+	hf_health_configure(n->health, &all_members, now_at(n));
+	hf_health_set_connected(n->health, true, now_at(n));
+	for (uint64_t cursor = 0; (notice = hf_board_next(hf_health_board(n->health), &cursor));)
+		post_to_syncd(n, notice);
+}
+
+void node_boot(struct node *n)
+{
+	const struct hf_rollout_calls calls = { save_record, drop_way_back, tell_news, n };
+
+	if (is_up(n))
+		return;
+	n->host->wall_error = (int32_t)world.skipped + n->clock_error;
+	sim_start(world.sim, n->host->index);
+	n->saved = n->disk;
+	n->has_news = n->has_changed = true;
+	n->has_had_clients = n->is_draining = false;
+	n->checker_count = n->fetched_at = n->ready_at = 0;
+	memset(n->answer_at, 0, sizeof(n->answer_at));
+	start_health(n);
+	n->file = n->way_back ?: n->file;
+	n->way_back = 0;
+	put_file_in_force(n, false);
+	hf_rollout_start(&n->rollout, &calls,
+			 (struct hf_poster){ hf_health_board(n->health), post_to_board, n },
+			 &n->disk.record, digest_text(n->disk.in_force), digest_text(n->text),
+			 draw(UINT32_MAX), now_at(n));
+}
+
+void node_cut_power(struct node *n)
+{
+	if (!is_up(n))
+		return;
+	if (n->is_dirty && !n->is_full)
+		write_files(n, draw(5));
+	sim_crash(world.sim, n->host->index, true);
+	hf_health_delete(n->health);
+	n->health = NULL;
+}
+
+/* The first nodes are web's backends, too, and drain those with themselves. */
+static void follow_drain(struct node *n)
+{
+	const uint32_t backend = n->host->index;
+	struct hf_override drain = { .is_automatic = true, .reason = HF_DRAIN_WITH_NODE };
+	const struct hf_usable *own = &n->usable[backend];
+
+	if (backend >= WEB_BACKENDS ||
+	    (n->is_draining ? hf_usable_is_out(own) : !own->override.is_automatic))
+		return;
+	snprintf(drain.target, sizeof(drain.target), "web/be%u", backend);
+	if (n->is_draining) {
+		drain.action = HF_OVERRIDE_DRAIN;
+		drain.expires.tenths = hf_health_stamp(n->health, now_at(n)).tenths + 60 * SECOND;
+	}
+	hf_health_override(n->health, &drain, now_at(n));
+}
+
+void node_shut_down(struct node *n)
+{
+	if (!is_up(n))
+		return;
+	sim_note(world.sim, "%s: shuts down", n->host->name);
+	n->is_draining = true;
+	run_for(1000);
+	node_flush(n);
+	node_cut_power(n);
+}
+
+bool node_reload(struct node *n, struct hf_reload_order order, uint64_t staged)
+{
+	const bool needs_way_back = hf_rollout_admit(&n->rollout, &order, staged);
+
+	if ((n->is_etc_full && staged) || (needs_way_back && (n->is_etc_full || !node_flush(n))))
+		return false;
+	if (needs_way_back)
+		n->way_back = n->text;
+	n->file = staged ?: n->file;
+	put_file_in_force(n, n->rollout.record.is_on_trial);
+	hf_rollout_reloaded(&n->rollout, &order, digest_text(n->text), now_at(n));
+	return true;
+}
+
+static void go_back(struct node *n)
+{
+	const uint64_t former = n->way_back ?: n->saved.before;
+	const uint64_t expected = n->rollout.record.former_text;
+
+	if (!former || (expected && former != expected) || (n->is_etc_full && !n->way_back)) {
+		sim_note(world.sim, "%s: can't go back", n->host->name);
+		hf_rollout_stayed(&n->rollout, n->is_etc_full, now_at(n));
+		return;
+	}
+	n->file = former;
+	put_file_in_force(n, false);
+	hf_rollout_went_back(&n->rollout, digest_text(n->text));
+}
+
+void node_turn_rollout(struct node *n)
+{
+	const enum hf_rollout_step step = hf_rollout_turn(&n->rollout, HF_MS(0), now_at(n));
+
+	if (n->fetched != n->rollout.wanted)
+		n->fetched_at = 0;
+	if (step == HF_ROLLOUT_GO_BACK)
+		go_back(n);
+	if (step == HF_ROLLOUT_FETCH && !n->fetched_at) {
+		n->fetched = n->rollout.wanted;
+		n->fetched_at = now_at(n).ms + 50 + draw(300);
+	}
+}
+
+static void end_fetch(struct node *n)
+{
+	n->fetched_at = 0;
+	EACH_NODE (source)
+		if (can_ask(n, source) && source->text == n->fetched) {
+			node_reload(n, (struct hf_reload_order){ .change = 0 }, n->fetched);
+			return;
+		}
+}
+
+static void follow_members(struct node *n)
+{
+	const struct hf_sync *sync = n->host->sync;
+	uint64_t checkers[NODES_MOST], heard[NODES_MOST];
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < sync->members.count; i++)
+		if (hf_member_may_own(sync->members.all[i]))
+			checkers[count++] = sync->members.all[i]->party.id;
+	for (uint32_t i = 0; i < sync->members.live_count; i++)
+		heard[i] = sync->members.live[i]->party.id;
+	if (!hf_sync_knows_owners(sync))
+		return;
+	if (count != n->checker_count ||
+	    memcmp(checkers, n->checkers, count * sizeof(*checkers)) != 0) {
+		memcpy(n->checkers, checkers, sizeof(checkers));
+		n->checker_count = count;
+		hf_health_set_nodes(n->health, n->host->id, checkers, count, now_at(n));
+	}
+	hf_company_hear(&n->rollout.company, hf_health_self(n->health), heard,
+			sync->members.live_count, now_at(n));
+	if (!n->ready_at && sync->self->facts.ready)
+		n->ready_at = now_at(n).ms;
+}
+
+/* From a copy, since health posts while it reads. */
+static void follow_board(struct node *n)
+{
+	struct hf_board *copy = copy_board(hf_sync_board(n->host->sync));
+	const struct hf_notice *notice;
+
+	n->has_news = false;
+	for (uint64_t cursor = 0; (notice = hf_board_next(copy, &cursor));)
+		hf_health_take(n->health, notice, 1, now_at(n));
+	hf_board_delete(copy);
+}
+
+static void run_checks(struct node *n)
+{
+	const struct hf_ms now = now_at(n);
+
+	for (uint32_t target = 0; target < BACKENDS; target++) {
+		if (!n->answer_at[target] || now.ms < n->answer_at[target])
+			continue;
+		n->answer_at[target] = 0;
+		hf_health_ended(n->health, target, true, NULL, now);
+	}
+	if (now.ms >= hf_health_deadline(n->health).ms)
+		hf_health_turn(n->health, now);
+}
+
+static void plan(struct node *n)
+{
+	const bool is_synced = n->ready_at && now_at(n).ms - n->ready_at >= SYNCED_MS;
+
+	if (n->has_changed) {
+		n->has_changed = false;
+		hf_health_weigh(n->health, &all_members, 0, n->usable, now_at(n));
+		hf_health_weigh(n->health, &all_members, 1, n->usable + WEB_BACKENDS, now_at(n));
+	}
+	follow_drain(n);
+	n->has_had_clients |= is_synced && world.has_clients && !n->is_unplugged;
+	if (is_synced)
+		hf_health_keep_active(n->health, all_members.pools[1].config,
+				      n->usable + WEB_BACKENDS, BACKENDS - WEB_BACKENDS,
+				      n->has_had_clients, now_at(n));
+}
+
+void node_tick(struct node *n)
+{
+	const struct hf_us local = sim_local(n->host, world.sim->now);
+
+	hf_sync_set_wall(n->host->sync, wall_of(n), local);
+	sim_schedule(n->host);
+	hf_health_set_clock(n->health, hf_sync_clock(n->host->sync, local), now_at(n));
+	follow_members(n);
+	if (n->has_news)
+		follow_board(n);
+	run_checks(n);
+	plan(n);
+	hf_company_turn(&n->rollout.company, n->host->name, !hf_health_is_isolated(n->health),
+			hf_health_stamp(n->health, now_at(n)), now_at(n));
+	if (n->fetched_at && now_at(n).ms >= n->fetched_at)
+		end_fetch(n);
+	node_turn_rollout(n);
+	if (n->is_dirty && !draw(4))
+		node_flush(n);
+	if (!n->is_dirty)
+		n->disk.known = n->saved.known;
+}
+
+uint32_t node_active(const struct node *n)
+{
+	uint32_t b = WEB_BACKENDS;
+
+	while (b < BACKENDS && !n->usable[b].weight)
+		b++;
+	return b;
+}

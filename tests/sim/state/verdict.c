@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* The rule: all nodes agree, each binding decision is in force or was replaced by a later one, a
+ * node that returns deposes nobody, and a backend that dies is taken out. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "tests/sim/state/world.h"
+
+#define SHORT_S 60 /* an override of up to so long has ended when things have calmed */
+
+void expect_text(const struct node *n, uint64_t text)
+{
+	if (n->text != text || n->file != text)
+		sim_break(world.sim, "%s has text %lu instead of %lu", n->host->name,
+			  (unsigned long)n->text, (unsigned long)text);
+}
+
+void expect_action(const struct node *n, uint32_t backend, enum hf_override_action action)
+{
+	const enum hf_override_action found = n->usable[backend].override.action;
+
+	if (found != action)
+		sim_break(world.sim, "%s has \"%s\" for backend %u instead of \"%s\"",
+			  n->host->name, hf_override_action_name(found), backend,
+			  hf_override_action_name(action));
+}
+
+/* Returns a binding decision whose authors knew this one, or NULL. */
+static const struct decision *find_replacement(const struct decision *d)
+{
+	for (const struct decision *later = d; later < world.decision + world.decision_count;
+	     later++)
+		if (later->is_binding && later->subject == d->subject &&
+		    later->replaces.has[d - world.decision])
+			return later;
+	return NULL;
+}
+
+static const struct decision *find_override(const struct node *n, uint32_t backend)
+{
+	const struct hf_notice *notice;
+	struct hf_override_parts parts;
+	char target[16];
+
+	snprintf(target, sizeof(target), "web/be%u", backend);
+	notice = hf_override_notice_of(hf_health_board(n->health), target);
+	if (!notice || !hf_override_read_parts(notice, &parts) || !parts.decision.version)
+		return &world.decision[backend];
+	return &world.decision[atoi(parts.decision.reason)];
+}
+
+static void judge_override(uint32_t backend)
+{
+	const struct decision *d = find_override(&world.node[0], backend);
+	const struct decision *later = find_replacement(d);
+	const bool has_ended = d->seconds && d->seconds <= SHORT_S;
+
+	if (later)
+		sim_break(world.sim, "decision %td is in force, although %td has replaced it",
+			  d - world.decision, later - world.decision);
+	EACH_NODE (n) {
+		if (find_override(n, backend) != d)
+			sim_break(world.sim, "nodes differ on the override of backend %u", backend);
+		expect_action(n, backend, has_ended ? HF_OVERRIDE_NONE : d->override.action);
+	}
+}
+
+static void judge_config(void)
+{
+	const uint64_t text = world.node[0].text;
+
+	EACH_NODE (n)
+		expect_text(n, text);
+	for (const struct decision *d = world.decision; d < world.decision + world.decision_count;
+	     d++)
+		if (d->subject == CONFIG && d->text == text && !find_replacement(d))
+			return;
+	sim_break(world.sim, "text %lu is in force, although it was replaced, or never confirmed",
+		  (unsigned long)text);
+}
+
+static void judge_backends(void)
+{
+	const uint32_t active = node_active(&world.node[0]);
+
+	EACH_NODE (n) {
+		for (uint32_t b = 0; b < BACKENDS; b++)
+			if (hf_verdict_is_up(&n->usable[b].verdict) != world.is_alive[b])
+				sim_break(world.sim, "backend %u %s, and %s says otherwise", b,
+					  world.is_alive[b] ? "lives" : "is dead", n->host->name);
+		if (node_active(n) != active)
+			sim_break(world.sim, "nodes differ on the active backend");
+	}
+}
+
+static uint32_t active_before;
+static const struct node *returning;
+
+static void watch_active(void)
+{
+	EACH_NODE (n)
+		if (is_up(n) && (n != returning || n->has_had_clients) &&
+		    node_active(n) != active_before)
+			sim_break(world.sim, "backend %u is deposed on %s", active_before,
+				  n->host->name);
+}
+
+void expect_harmless_boot(struct node *booted)
+{
+	EACH_NODE (n)
+		if (is_up(n))
+			active_before = node_active(n);
+	returning = booted;
+	world.watch = watch_active;
+	node_boot(booted);
+	run_for(10000);
+	world.watch = NULL;
+}
+
+/* A node stores that the active backend is down and the other one has taken over. While it is off,
+ * that turns round, and the others forget it all. */
+static void judge_return(void)
+{
+	struct node *away = &world.node[draw(world.sim->count)];
+	const uint32_t first = node_active(away), second = WEB_BACKENDS + BACKENDS - 1 - first;
+
+	world.is_alive[first] = false;
+	run_for(6000);
+	judge_backends();
+	node_shut_down(away);
+	world.is_alive[first] = true;
+	world.is_alive[second] = false;
+	run_for(8000);
+	world.is_alive[second] = true;
+	run_for(5000);
+	expect_harmless_boot(away);
+}
+
+void judge(void)
+{
+	for (uint32_t backend = 0; backend < WEB_BACKENDS; backend++)
+		judge_override(backend);
+	judge_config();
+	judge_backends();
+	for (uint32_t b = 0; b < BACKENDS; b++)
+		world.is_alive[b] = true;
+	run_for(5000);
+	judge_backends();
+	judge_return();
+}

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* The pools, the passing of time, and who has heard of which decision. */
+#include "tests/sim/state/world.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/identity.h"
+
+#define TICK_MS 20
+#define BEGIN	(400 * DAY) /* so that a clock can be behind */
+/* Nodes that have reached each other for so long must have told each other all. */
+#define TOLD_AFTER HF_SECONDS(8)
+
+#define CHECK                                                                                     \
+	{                                                                                         \
+		HF_CONFIG_CHECK_TCP, .interval_ms = 1000, .timeout_ms = 300, .fall = 2, .rise = 2 \
+	}
+
+struct world world;
+
+static struct hf_config_pool pools[] = {
+	{ .name = "web", .panic_threshold = 100, .check = CHECK },
+	{ .name = "db", .panic_threshold = 100, .check = CHECK, .has_one_active = true },
+};
+static const struct hf_config config = { .pools = pools, .pool_count = 2 };
+static struct hf_pool_member backends[BACKENDS];
+static struct hf_pool_members members[] = {
+	{ &pools[0], backends, WEB_BACKENDS },
+	{ &pools[1], backends + WEB_BACKENDS, BACKENDS - WEB_BACKENDS },
+};
+struct hf_all_members all_members = { &config, members };
+
+static void note_notice(struct sim_node *host, const struct hf_notice *notice)
+{
+	(void)notice;
+	world.node[host->index].has_news = true;
+}
+
+void world_begin(uint64_t seed, uint32_t nodes)
+{
+	world = (struct world){ .sim = sim_new(seed, nodes),
+				.skipped = BEGIN,
+				.has_clients = true,
+				.last_text = FIRST_TEXT };
+	world.sim->on_notice = note_notice;
+	world.sim->trace = getenv("HF_TRACE") ? stdout : NULL;
+	for (uint32_t b = 0; b < BACKENDS; b++) {
+		struct hf_pool_member *m = &backends[b];
+
+		snprintf(m->name, sizeof(m->name), "be%u", b);
+		m->weight = 100;
+		m->address = (struct hf_address){ .word = { b + 1 }, .family = 4 };
+		m->identity = hf_identity(&m->address, HF_CONFIG_IPIP, 0);
+		world.is_alive[b] = true;
+	}
+	/* At first, no backend has an override, and all nodes have the same file. */
+	for (uint32_t subject = 0; subject <= CONFIG; subject++) {
+		world.decision[world.decision_count++] =
+			(struct decision){ subject, .text = FIRST_TEXT };
+		EACH_NODE (n)
+			n->disk.known.has[subject] = true;
+	}
+	EACH_NODE (n) {
+		n->host = &world.sim->nodes[n - world.node];
+		n->file = FIRST_TEXT;
+		node_boot(n);
+	}
+	run_for(12000);
+}
+
+void world_end(void)
+{
+	EACH_NODE (n) {
+		hf_health_delete(n->health);
+		hf_board_delete(n->disk.board);
+	}
+	sim_delete(world.sim);
+}
+
+uint32_t draw(uint32_t below)
+{
+	return hf_random_below(&world.sim->random, below);
+}
+
+struct hf_stamp true_time(void)
+{
+	return HF_STAMP(1000000 + world.sim->now.us / HF_STAMP_US + world.skipped);
+}
+
+bool is_up(const struct node *n)
+{
+	return n->host->condition == SIM_UP;
+}
+
+static bool reaches(const struct node *from, const struct node *to)
+{
+	return is_up(from) && is_up(to) &&
+	       sim_reaches(world.sim, from->host->index, to->host->index);
+}
+
+bool can_ask(const struct node *from, const struct node *to)
+{
+	return reaches(from, to) && (from == to || hf_live_other(from->host->sync, to->host->id));
+}
+
+static void let_nodes_talk(struct node *n)
+{
+	const struct hf_us now = world.sim->now;
+
+	EACH_NODE (other) {
+		struct hf_us *met = &n->met[other - world.node];
+
+		if (!can_ask(n, other))
+			met->us = HF_NEVER;
+		else if (met->us == HF_NEVER)
+			*met = now;
+		else if (now.us - met->us >= TOLD_AFTER.us)
+			for (uint32_t i = 0; i < world.decision_count; i++)
+				n->saved.known.has[i] |= other->saved.known.has[i];
+	}
+}
+
+void run_for(uint32_t ms)
+{
+	for (uint32_t passed = 0; passed < ms && !world.sim->broken[0]; passed += TICK_MS) {
+		sim_run_for(world.sim, HF_MILLISECONDS(TICK_MS));
+		EACH_NODE (n) {
+			if (is_up(n))
+				node_tick(n);
+			let_nodes_talk(n);
+		}
+		if (world.watch)
+			world.watch();
+	}
+}
+
+void skip_time(uint32_t stamps)
+{
+	sim_note(world.sim, "%u s pass", stamps / SECOND);
+	world.skipped += stamps;
+	EACH_NODE (n)
+		n->host->clock_offset.us += (int64_t)stamps * HF_STAMP_US;
+}

@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * What operators decide, in a simulated cluster. Each node runs syncd's core, health's, and the
+ * state machine of the configuration, as they are. Its disks and its wall clock are models, and so
+ * are the backends and lbctl. A configuration file is a number.
+ *
+ * The rule is that of lib/notice_kinds.h. verdict.c checks it against a record of all decisions,
+ * which knows nothing of versions or clocks: only who had heard of which.
+ */
+#ifndef HF_TESTS_SIM_STATE_WORLD_H
+#define HF_TESTS_SIM_STATE_WORLD_H
+
+#include "lbnode/config/core/rollout.h"
+#include "lbnode/health/health.h"
+#include "tests/sim/sim.h"
+
+#define NODES_MOST     5
+#define DECISIONS_MOST 256
+#define FIRST_TEXT     1000
+
+/* Two pools: web, and db with `active: one` and `preempt: false`. */
+#define WEB_BACKENDS 3
+#define BACKENDS     (WEB_BACKENDS + 2)
+#define CONFIG	     WEB_BACKENDS /* a subject of decisions, after the overrides of web's backends */
+
+#define SECOND HF_STAMPS_SECOND
+#define DAY    (86400 * SECOND)
+
+struct decisions {
+	bool has[DECISIONS_MOST];
+};
+
+struct decision {
+	uint32_t subject;
+	uint64_t text;		     /* of the configuration */
+	struct hf_override override; /* of a backend */
+	uint32_t seconds;	     /* that this lasts; 0: for ever */
+	bool is_binding;	     /* its command has promised that it stays */
+	struct decisions replaces;   /* what its authors knew */
+};
+
+/* A change of the configuration, as its operator sees it. */
+struct change {
+	uint64_t id, before, after;
+};
+
+/* What lbnode keeps in /var/lib/holdfast. */
+struct kept {
+	uint64_t in_force, before;
+	struct hf_change_record record;
+	struct hf_board *board;
+	struct decisions known;
+};
+
+struct node {
+	struct sim_node *host;
+	/* The machine: */
+	int32_t clock_error;
+	bool is_unplugged;	 /* from nodes, backends and clients */
+	bool is_full;		 /* /var/lib/holdfast */
+	bool is_etc_full;	 /* where its configuration file is */
+	uint64_t file, way_back; /* that file, and the text beside it during a trial */
+	struct kept disk;
+	/* lbnode, while it runs: */
+	struct hf_health *health;
+	struct hf_rollout rollout;
+	struct kept saved; /* without its board, which is health's */
+	bool is_dirty, has_news, has_changed, has_had_clients, is_draining;
+	uint64_t text, fetched;
+	int64_t answer_at[BACKENDS], fetched_at, ready_at; /* ms; 0: none */
+	uint64_t checkers[NODES_MOST];
+	uint32_t checker_count;
+	struct hf_usable usable[BACKENDS];
+	struct hf_us met[NODES_MOST]; /* since when it has reached each other one; HF_NEVER: it does
+					 not */
+};
+
+extern struct world {
+	struct sim *sim;
+	struct node node[NODES_MOST];
+	uint32_t skipped; /* stamps that have passed without being simulated */
+	bool is_alive[BACKENDS];
+	bool has_clients;
+	struct decision decision[DECISIONS_MOST];
+	uint32_t decision_count;
+	struct change change[DECISIONS_MOST];
+	uint32_t change_count;
+	uint64_t last_text;
+	void (*watch)(void); /* called after each tick; may be NULL */
+} world;
+
+#define EACH_NODE(n) for (struct node *n = world.node; n < world.node + world.sim->count; n++)
+
+/* world.c */
+extern struct hf_all_members all_members;
+void world_begin(uint64_t seed, uint32_t nodes);
+void world_end(void);
+uint32_t draw(uint32_t below);
+void run_for(uint32_t ms);
+/* Lets time pass for all machines at once. */
+void skip_time(uint32_t stamps);
+struct hf_stamp true_time(void);
+bool is_up(const struct node *n);
+/* Whether lbctl on one node can ask the other. */
+bool can_ask(const struct node *from, const struct node *to);
+
+/* node.c */
+struct hf_ms now_at(const struct node *n);
+void node_boot(struct node *n);
+void node_cut_power(struct node *n);
+void node_shut_down(struct node *n);
+void node_tick(struct node *n);
+/* Waits for the disk. Returns whether all is on it. */
+bool node_flush(struct node *n);
+/* Returns false if it refuses. `staged`: the text that the request brings, or 0. */
+bool node_reload(struct node *n, struct hf_reload_order order, uint64_t staged);
+void node_turn_rollout(struct node *n);
+/* Returns the index of db's active backend on this node, or BACKENDS. */
+uint32_t node_active(const struct node *n);
+
+/* commands.c: as lbctl does them on that node. */
+void command_override(struct node *at, uint32_t backend, enum hf_override_action action,
+		      uint32_t seconds);
+/* Returns the new text, or 0 if the command was refused. It has --force. */
+uint64_t command_apply(struct node *at, uint32_t confirm_s);
+/* Reloads all nodes' files as they are. */
+void command_reload(struct node *at);
+void command_confirm(struct node *at);
+void command_rollback(struct node *at);
+
+/* faults.c */
+void unplug(struct node *n);
+void heal_network(void);
+void draw_event(void);
+/* Ends all faults, and waits until nothing changes any more. */
+void calm_down(void);
+
+/* verdict.c: each breaks the simulation if the rule does not hold. */
+void expect_text(const struct node *n, uint64_t text);
+void expect_action(const struct node *n, uint32_t backend, enum hf_override_action action);
+/* Boots a node, which must change nothing for those that have been serving. */
+void expect_harmless_boot(struct node *n);
+/* After calm_down(). */
+void judge(void);
+
+/* cases.c. Returns whether all have held. */
+bool run_cases(void);
+
+#endif
