@@ -50,6 +50,7 @@ nav:
           - operation/outages.md
           - operation/changes.md
           - operation/maintenance.md
+          - operation/decisions.md
           - operation/upgrades.md
           - operation/security.md
     - Reference:
