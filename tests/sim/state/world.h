@@ -89,7 +89,8 @@ extern struct world {
 	void (*watch)(void); /* called after each tick; may be NULL */
 } world;
 
-#define EACH_NODE(n) for (struct node *n = world.node; n < world.node + world.sim->count; n++)
+#define EACH_NODE(n) \
+	for (struct node * (n) = world.node; (n) < world.node + world.sim->count; (n)++)
 
 /* world.c */
 extern struct hf_all_members all_members;
