@@ -66,7 +66,8 @@ const struct hf_config *hf_load_sections(const char *name, const char *text, siz
 		hf_sections_write(file, text, length, kinds);
 	else
 		fwrite(text, 1, length, file);
-	fputc('\n', file);
+	if (!length || text[length - 1] != '\n')
+		fputc('\n', file);
 	if (!(kinds & HF_SECTIONS_CLUSTER))
 		hf_sections_write(file, own, strlen(own), ~kinds);
 	fflush(file);
