@@ -356,6 +356,20 @@ void hf_own_backend_stop(struct hf_parts *p)
 	free(o->command);
 }
 
+/* An operator may have undrained it, or added it to a pool, since the node was drained. */
+static bool takes_new_flows(const struct hf_parts *p)
+{
+	const struct hf_plan *plan = hf_planner_plan(p->planner);
+
+	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
+		const struct hf_usable *own = find_own(p, &plan->pools[i]);
+
+		if (own && own->weight && !hf_usable_is_out(own))
+			return true;
+	}
+	return false;
+}
+
 bool hf_own_backend_is_busy(const struct hf_parts *p)
 {
 	for (uint32_t id = 1; id < p->backends->end; id++) {
@@ -366,7 +380,7 @@ bool hf_own_backend_is_busy(const struct hf_parts *p)
 		     (host->lists ? host->connections : hf_settling_flows_of(p->settling, id))))
 			return true;
 	}
-	return false;
+	return takes_new_flows(p);
 }
 
 void hf_own_backend_end(const char *instance, bool has_link)

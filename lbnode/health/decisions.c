@@ -83,6 +83,8 @@ int hf_health_override(struct hf_health *h, const struct hf_override *override, 
 	made.replaces = MAX(parts.decision.version, 1);
 	if (made.is_automatic)
 		parts.drain = made;
+	else if (made.action == HF_OVERRIDE_WEIGHT)
+		parts.decision = made;
 	else
 		parts = (struct hf_override_parts){ .decision = made };
 	return post_parts(h, &parts, former, h->self, now);
