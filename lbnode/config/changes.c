@@ -16,6 +16,7 @@
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/keep/history.h"
 #include "lbnode/keep/notices_file.h"
+#include "lbnode/keep/state_file.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/config/digest.h"
 #include "lib/log.h"
@@ -39,8 +40,9 @@ struct hf_changes {
 	struct hf_rollout rollout;
 	struct request queue[REQUESTS_MOST];
 	uint32_t count;
-	bool is_busy;	  /* with the first request */
-	bool has_new_way; /* which has made the way back */
+	bool is_busy;	    /* with the first request */
+	bool has_new_way;   /* which has made the way back */
+	bool is_going_back; /* until the record of that is on disk */
 	struct hf_staging staging;
 	struct hf_way_back way_back;
 	uv_work_t work;
@@ -145,22 +147,34 @@ static void begin_reload(struct hf_changes *c, struct request *q)
 	uv_queue_work(p->loop, &c->work, secure_way_back, on_way_back_secured);
 }
 
+static void set_going_back(struct hf_changes *c, bool is_going_back)
+{
+	c->is_going_back = is_going_back;
+	hf_record_file_set_going_back(c->parts->instance, is_going_back);
+}
+
 static void go_back(struct hf_changes *c, const struct request *q)
 {
 	const struct hf_change_record *record = &c->rollout.record;
 	const struct hf_parts *p = c->parts;
 	const uint64_t before = hf_log_last();
-	const int err = hf_way_back_take(p->instance, p->config_path, record->is_on_trial,
-					 record->former_text);
+	int err;
 
+	if (!q->order.goes_back)
+		set_going_back(c, true);
+	err = hf_way_back_take(p->instance, p->config_path, record->is_on_trial,
+			       record->former_text);
 	if (err) {
 		if (!q->order.goes_back)
 			hf_rollout_stayed(&c->rollout, err == -ENOSPC || err == -EDQUOT, hf_now());
 		end_request(c, hf_log_error_since(before), "");
 		return;
 	}
-	hf_warning("rolled back to the previous configuration, by %s%s%s", q->author,
-		   q->reason[0] ? ": " : "", q->reason);
+	hf_warning("%s, by %s%s%s",
+		   record->is_undone && q->kind != ROLLBACK
+			   ? "took the last change again"
+			   : "rolled back to the previous configuration",
+		   q->author, q->reason[0] ? ": " : "", q->reason);
 	hf_other_readers_reload(&c->others, p->loop, p->instance);
 	hf_reload_begin(p->reload);
 }
@@ -358,6 +372,8 @@ void hf_changes_turn(struct hf_changes *c)
 		look_around(c, now);
 	keep_company(c, now);
 	hf_news_look_at_overrides(hf_health_last_loss(c->parts->health), &c->loss);
+	if (c->is_going_back && !c->is_busy && hf_state_outcome(hf_state_mark()) == 0)
+		set_going_back(c, false);
 	begin_requests(c);
 	if (!c->is_busy && turn_machine(c))
 		follow_machine(c);
@@ -400,6 +416,7 @@ void hf_changes_begin(struct hf_changes *c)
 	const struct hf_text_digests before = digest_last_run(p);
 	uint64_t seed;
 
+	c->is_going_back = stored.was_going_back;
 	randombytes_buf(&seed, sizeof(seed));
 	hf_history_save(p->instance, p->config, false);
 	hf_rollout_start(&c->rollout, &calls, poster, &stored, before, digest_text(p), seed,

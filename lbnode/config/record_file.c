@@ -10,8 +10,9 @@
 #include "lib/format.h"
 #include "proto/change.pb-c.h"
 
-#define CHANGE	"change"
-#define REACHED "applied"
+#define CHANGE	   "change"
+#define REACHED	   "applied"
+#define GOING_BACK "going-back"
 
 void hf_record_file_save(const char *instance, const struct hf_change_record *r)
 {
@@ -41,6 +42,14 @@ void hf_record_file_save(const char *instance, const struct hf_change_record *r)
 	hf_state_save(instance, CHANGE, bytes, holdfast__change_record__pack(&body, bytes));
 	if (r->reached.digest)
 		hf_state_save(instance, REACHED, reached, strlen(reached));
+}
+
+void hf_record_file_set_going_back(const char *instance, bool is_going_back)
+{
+	if (is_going_back)
+		hf_state_save(instance, GOING_BACK, "", 0);
+	else
+		hf_state_remove(instance, GOING_BACK);
 }
 
 static struct hf_change_record read_record(const Holdfast__ChangeRecord *body)
@@ -79,6 +88,7 @@ struct hf_change_record hf_record_file_load(const char *instance)
 		record = read_record(body);
 	holdfast__change_record__free_unpacked(body, NULL);
 	free(bytes);
+	record.was_going_back = hf_state_is_on_disk(instance, GOING_BACK);
 	bytes = hf_state_load(instance, REACHED, &length);
 	reached = bytes ? strtoull(bytes, NULL, 10) : 0;
 	free(bytes);

@@ -32,17 +32,19 @@ static void free_held(struct hf_keeping *k, struct hf_held_answer *held)
 	free(held);
 }
 
+/* The text is lent to the message, which frees all that it has. */
 static void send_held(const struct hf_held_answer *held, int err)
 {
-	Holdfast__Result result;
+	Holdfast__FromNode *message = held->message;
+	char **field = message->body_case == HOLDFAST__FROM_NODE__BODY_RESULT
+			       ? &message->result->keep_error
+			       : &message->done->keep_error;
+	char *own = *field;
 
-	if (held->message->body_case != HOLDFAST__FROM_NODE__BODY_RESULT || !err) {
-		hf_later_answer(&held->to, &held->message->base);
-		return;
-	}
-	result = *held->message->result;
-	result.keep_error = err == -EINPROGRESS ? "the disk is too slow" : strerror(-err);
-	hf_later_answer(&held->to, HF_ANSWER(RESULT, result, &result));
+	if (err)
+		*field = err == -EINPROGRESS ? "the disk is too slow" : strerror(-err);
+	hf_later_answer(&held->to, &message->base);
+	*field = own;
 }
 
 static void on_disk_look(uv_timer_t *timer)

@@ -31,8 +31,8 @@ bool hf_keeping_answer_decided(struct hf_keeping *keeping, const struct hf_notic
 /* Takes another node's notices, saves the board, and then answers with a Result. */
 bool hf_keeping_answer_spread(struct hf_keeping *keeping, const Holdfast__Spread *spread,
 			      struct hf_connection *to);
-/* Saves the board, and then answers with a Done, whatever has become of that: the configuration
- * file is on disk already. */
+/* Saves the board, and then answers with a Done. That has no error if the board can't be
+ * written, since the configuration file is on disk already. */
 void hf_keeping_answer_done(struct hf_keeping *keeping, const char *remark, struct hf_later to);
 
 #endif

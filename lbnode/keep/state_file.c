@@ -301,6 +301,11 @@ static bool load_unwritten(const char *name, uint8_t **bytes, size_t *length)
 	return c;
 }
 
+bool hf_state_is_on_disk(const char *instance, const char *what)
+{
+	return access(HF_FORMAT(HF_STATE_DIRECTORY "/%s.%s", instance, what), F_OK) == 0;
+}
+
 void *hf_state_load(const char *instance, const char *what, size_t *length)
 {
 	char path[PATH_MAX];

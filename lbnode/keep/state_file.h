@@ -8,6 +8,7 @@
 #ifndef HF_LBNODE_STATE_FILE_H
 #define HF_LBNODE_STATE_FILE_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -37,6 +38,9 @@ int hf_state_await(uint64_t mark, int seconds);
 
 /* Why something that was saved is not on disk, as a negative errno; 0: all is, or will soon be. */
 int hf_state_trouble(void);
+
+/* Whether the file exists, also if it is empty. */
+bool hf_state_is_on_disk(const char *instance, const char *what);
 
 /* Returns what was last saved under that name, also if it is not on disk yet, followed by a 0 byte.
  * The caller frees it. NULL: there is nothing usable. */

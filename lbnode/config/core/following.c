@@ -185,20 +185,29 @@ static bool align_order(struct hf_rollout *r, struct hf_applied_order *order, st
 	return false;
 }
 
-/* Finds out whether this node is to catch up, and tells why. */
-static void rank_own_text(struct hf_rollout *r, const struct hf_applied_order *order)
+/* Finds out whether this node is to catch up, and tells why, unless `lbctl apply` is on its way. */
+static void rank_own_text(struct hf_rollout *r, const struct hf_applied_order *order,
+			  bool is_expected)
 {
 	const uint64_t own = r->text.shared;
 	enum hf_rollout_news news = HF_NEWS_BEHIND;
 
 	if (order->overrules && own == r->record.reached.digest && r->record.reached.isolation)
 		news = HF_NEWS_OVERRULED;
-	else if (!hf_applied_has(order, own))
-		news = r->record.is_applied ? HF_NEWS_LOST : HF_NEWS_EDITED;
-	if (r->ranked != order->digest[0])
+	else if (!hf_applied_has(order, own) && !r->record.is_applied)
+		news = HF_NEWS_EDITED;
+	else if (!hf_applied_has(order, own) && order->count < HF_APPLIED_MOST)
+		news = HF_NEWS_LOST;
+	if (r->ranked != order->digest[0] && !is_expected)
 		r->calls.tell(r->calls.context, news);
 	r->ranked = order->digest[0];
 	r->wanted = news == HF_NEWS_EDITED ? 0 : order->digest[0];
+}
+
+static bool awaits_apply(const struct hf_rollout *r, struct hf_ms staged_at, struct hf_ms now)
+{
+	return staged_at.ms &&
+	       now.ms - MAX(staged_at.ms, r->seen_at.ms) < APPLY_MS * (r->company.heard + 1);
 }
 
 static bool is_fetch_due(struct hf_rollout *r, struct hf_ms staged_at, struct hf_ms now)
@@ -207,9 +216,7 @@ static bool is_fetch_due(struct hf_rollout *r, struct hf_ms staged_at, struct hf
 		r->company_changes = r->company.changes;
 		r->tries = r->fetch_again.ms = 0;
 	}
-	if (!r->company.heard || now.ms < r->fetch_again.ms ||
-	    (staged_at.ms &&
-	     now.ms - MAX(staged_at.ms, r->seen_at.ms) < APPLY_MS * (r->company.heard + 1)))
+	if (!r->company.heard || now.ms < r->fetch_again.ms || awaits_apply(r, staged_at, now))
 		return false;
 	if (r->tries++ == QUICK_TRIES)
 		r->calls.tell(r->calls.context, HF_NEWS_STILL_BEHIND);
@@ -234,6 +241,13 @@ static bool has_missed_trial(struct hf_rollout *r, const struct hf_applied_order
 	       hf_company_follows(&r->company, trial->author, trial->isolation, now);
 }
 
+/* The nodes that had it may be gone, or have moved on. It must not hide the order for ever. */
+static void end_orphaned_trial(struct hf_rollout *r, struct hf_ms now)
+{
+	if (now.ms - r->seen_at.ms >= r->latest.confirm_s * INT64_C(1000) + HF_LAPSE_MS)
+		hf_ruling_amend(&r->company.poster, &r->latest, HF_RULING_LAPSED);
+}
+
 static bool is_behind(const struct hf_rollout *r, const struct hf_applied_order *order)
 {
 	const struct hf_change_record *own = &r->record;
@@ -241,7 +255,21 @@ static bool is_behind(const struct hf_rollout *r, const struct hf_applied_order 
 	if (!order->version || r->text.shared == order->digest[0] ||
 	    (own->is_on_trial && own->change > order->change))
 		return false;
-	return !has_reached(own, order) || (own->is_applied && !holds_own_text(own, order));
+	return !has_reached(own, order) || (own->is_applied && !holds_own_text(own, order) &&
+					    (order->change || order->overrules));
+}
+
+/* Release 0.3.0 does not say which change an order is of, so a rollback could not amend it. */
+static void name_change(struct hf_rollout *r, struct hf_applied_order *order)
+{
+	const struct hf_change_record *own = &r->record;
+
+	if (order->change || order->overrules || !own->change || !own->is_applied ||
+	    own->is_undone || own->shared != order->digest[0] ||
+	    own->former_shared != order->digest[1])
+		return;
+	order->change = own->change;
+	amend_order(r, order);
 }
 
 /* Returns false while the order is not to be acted on. */
@@ -253,6 +281,7 @@ static bool review_order(struct hf_rollout *r, struct hf_applied_order *order, s
 		return false;
 	if (is_relapse(r, order, isolation))
 		overrule(r, order);
+	name_change(r, order);
 	r->accepted = *order;
 	if (r->text.shared == order->digest[0] && is_newer(order, &r->record))
 		note_reached(r, order);
@@ -266,16 +295,18 @@ bool hf_following_turn(struct hf_rollout *r, struct hf_ms staged_at, struct hf_m
 
 	hf_applied_read(r->company.poster.board, &order);
 	follows_trial = has_missed_trial(r, &order, now);
-	if (r->seen != (follows_trial ? r->latest.change : order.version)) {
-		r->seen = follows_trial ? r->latest.change : order.version;
+	if (r->seen != (follows_trial ? r->latest.version : order.version)) {
+		r->seen = follows_trial ? r->latest.version : order.version;
 		r->seen_at = now;
 		r->tries = r->fetch_again.ms = 0;
 	}
+	if (follows_trial)
+		end_orphaned_trial(r, now);
 	r->wanted = 0;
 	if (!review_order(r, &order, now))
 		return false;
 	if (is_behind(r, &order))
-		rank_own_text(r, &order);
+		rank_own_text(r, &order, awaits_apply(r, staged_at, now));
 	else
 		r->ranked = 0;
 	if (follows_trial)

@@ -11,8 +11,6 @@
 #include "lib/mix.h"
 
 #define GO_BACK_AGAIN_MS 10000
-/* How long a node that was confirmed alone waits for the others' trials to lapse. */
-#define LAPSE_MS 5000
 
 static uint64_t hash_bytes(const char *bytes, size_t length)
 {
@@ -80,13 +78,10 @@ static void rule_done(struct hf_rollout *r, uint64_t change)
 	post_ruling(r, (struct hf_change_ruling){ change, .state = HF_RULING_DONE });
 }
 
-static void amend_ruling(struct hf_rollout *r, struct hf_change_ruling *ruling,
-			 enum hf_ruling_state state)
+/* The order of an apply may come before the apply itself. */
+static bool is_skipping(const struct hf_rollout *r, struct hf_text_digests text)
 {
-	ruling->state = state;
-	ruling->isolation = HF_ISOLATION_NONE;
-	ruling->version++;
-	hf_ruling_post(&r->company.poster, ruling);
+	return r->ranked && (r->ranked != text.shared || r->text.shared != r->accepted.digest[1]);
 }
 
 /* Takes the text as that of a new change. During a trial, the way back stays the confirmed text. */
@@ -102,7 +97,8 @@ static void begin_change(struct hf_rollout *r, uint64_t change, uint64_t signatu
 		.shared = text.shared,
 		.former_text = last.is_on_trial ? last.former_text : r->text.bytes,
 		.former_shared = last.is_on_trial ? last.former_shared : r->text.shared,
-		.has_skipped = last.is_on_trial ? last.has_skipped : !signature && r->ranked,
+		.has_skipped =
+			last.is_on_trial ? last.has_skipped : !signature && is_skipping(r, text),
 		.is_applied = last.is_applied && text.shared == r->text.shared,
 		.former_is_applied = last.is_on_trial ? last.former_is_applied : last.is_applied,
 		.reached = last.reached,
@@ -131,6 +127,18 @@ static void swap_texts(struct hf_rollout *r, struct hf_text_digests text)
 	r->text = text;
 }
 
+/* The file has gone back, but neither the record nor the ruling has reached the disk. An amendment
+ * outranks no ruling that has been made since. */
+static void recall_rollback(struct hf_rollout *r, struct hf_text_digests text)
+{
+	struct hf_change_ruling ruling = read_ruling(r, r->record.change);
+
+	swap_texts(r, text);
+	if (ruling.state && ruling.version <= r->record.ruled)
+		hf_ruling_amend(&r->company.poster, &ruling,
+				r->record.is_undone ? HF_RULING_UNDONE : HF_RULING_DONE);
+}
+
 void hf_rollout_start(struct hf_rollout *r, const struct hf_rollout_calls *calls,
 		      struct hf_poster poster, const struct hf_change_record *stored,
 		      struct hf_text_digests before, struct hf_text_digests text, uint64_t seed,
@@ -143,10 +151,11 @@ void hf_rollout_start(struct hf_rollout *r, const struct hf_rollout_calls *calls
 	};
 	hf_company_start(&r->company, poster, now);
 	hf_applied_read(poster.board, &r->accepted);
-	/* It has taken the way back, or a full disk has not kept the record of its rollback. */
-	if ((own->is_on_trial || !own->signature) && own->former_text == text.bytes)
+	if (own->is_on_trial && own->former_text == text.bytes)
 		swap_texts(r, text);
-	own->is_on_trial = false;
+	else if (own->was_going_back && own->former_text == text.bytes)
+		recall_rollback(r, text);
+	own->is_on_trial = own->was_going_back = false;
 	if (own->text != text.bytes && before.bytes && before.bytes != text.bytes) {
 		r->text = before;
 		begin_change(r, make_change_id(r), sign_edit(before, text), text);
@@ -198,6 +207,14 @@ static bool confirms_trial(const struct hf_rollout *r, const struct hf_reload_or
 	       !order->goes_back && !order->is_applied;
 }
 
+/* Services are reloaded for many reasons, and one that finds the same file decides nothing. */
+static bool leaves_trial_running(const struct hf_rollout *r, const struct hf_reload_order *order,
+				 struct hf_text_digests text)
+{
+	return r->trial && text.bytes == r->text.bytes && !order->change && !order->confirm_s &&
+	       !order->announces && !order->goes_back;
+}
+
 static void rule_on_reload(struct hf_rollout *r, const struct hf_reload_order *order,
 			   uint64_t change)
 {
@@ -224,6 +241,8 @@ void hf_rollout_reloaded(struct hf_rollout *r, const struct hf_reload_order *ord
 	const bool is_continued = last.is_unannounced && last.is_on_trial && order->change &&
 				  text.shared == last.shared;
 
+	if (leaves_trial_running(r, order, text))
+		return;
 	r->record.is_on_trial &= !order->goes_back;
 	if (confirms_trial(r, order))
 		rule_done(r, r->trial);
@@ -311,6 +330,14 @@ static void announce_if_asked(struct hf_rollout *r)
 /* A ruling that has come meanwhile is followed in the next turn. */
 void hf_rollout_went_back(struct hf_rollout *r, struct hf_text_digests text)
 {
+	struct hf_applied_order order;
+
+	/* After a delay, the order may have moved on, or still lack a text that only this node has.
+	 */
+	hf_applied_read(r->company.poster.board, &order);
+	if (r->go_back_again.ms)
+		r->is_asked = hf_change_serial(r->record.change) > hf_change_serial(order.change);
+	r->go_back_again.ms = 0;
 	swap_texts(r, text);
 	end_trial(r);
 	if (r->record.has_skipped && r->record.is_undone)
@@ -322,8 +349,6 @@ void hf_rollout_went_back(struct hf_rollout *r, struct hf_text_digests text)
 void hf_rollout_stayed(struct hf_rollout *r, bool may_pass, struct hf_ms now)
 {
 	r->go_back_again.ms = now.ms + GO_BACK_AGAIN_MS;
-	/* No other node may have the text that it owes the cluster. */
-	r->is_asked = may_pass && r->record.change > r->accepted.change;
 	if (may_pass)
 		return;
 	end_trial(r);
@@ -338,10 +363,11 @@ static void watch_trial(struct hf_rollout *r, struct hf_ms now)
 	const bool is_kept = change == r->record.change && r->record.is_confirmed_here;
 
 	if (ruling.state == HF_RULING_ON_TRIAL && !r->trial && r->watched != change)
-		r->trial_until.ms = now.ms + ruling.confirm_s * INT64_C(1000) + LAPSE_MS;
+		r->trial_until.ms = now.ms + ruling.confirm_s * INT64_C(1000) + HF_LAPSE_MS;
 	r->watched = r->trial ? 0 : change;
 	if (ruling.state == HF_RULING_ON_TRIAL && now.ms >= r->trial_until.ms) {
-		amend_ruling(r, &ruling, is_kept ? HF_RULING_DONE : HF_RULING_LAPSED);
+		hf_ruling_amend(&r->company.poster, &ruling,
+				is_kept ? HF_RULING_DONE : HF_RULING_LAPSED);
 		r->is_asked = is_kept;
 	}
 	if (r->trial && ruling.state == HF_RULING_DONE) {
@@ -378,7 +404,7 @@ static bool judge_ruling(struct hf_rollout *r, struct hf_change_ruling *ruling, 
 	    hf_company_follows(&r->company, ruling->author,
 			       was_never_heard ? HF_ISOLATION_SINCE_START : HF_ISOLATION_IN_SERVICE,
 			       now)) {
-		amend_ruling(r, ruling, ruling->state);
+		hf_ruling_amend(&r->company.poster, ruling, ruling->state);
 		return true;
 	}
 	post_ruling(r, (struct hf_change_ruling){ ruling->change,

@@ -54,6 +54,9 @@ struct hf_change_record {
 	bool is_confirmed_here; /* for this node only */
 	bool has_skipped; /* it has caught up from another text than the change had replaced */
 	bool was_found;	  /* the file had changed while lbnode did not run */
+	/* Only at the start: lbnode has gone back since it stored the rest. Otherwise, a file that
+	 * has the former text was restored by hand. */
+	bool was_going_back;
 	/* The last order that this node has had in force. From then on it differs only on purpose.
 	 */
 	struct {
@@ -107,7 +110,7 @@ struct hf_rollout {
 	struct hf_change_ruling latest; /* as of the board with the digest `board_seen` */
 	uint64_t board_seen;
 	struct hf_applied_order accepted; /* the last order that this node has agreed to */
-	uint64_t seen;	 /* the order's version, or the trial, that the rest is for */
+	uint64_t seen;	 /* the version of the order, or of the trial, that the rest is for */
 	uint64_t wanted; /* the sections to fetch; 0: none */
 	uint64_t ranked; /* those of the order, while it is behind that */
 	uint64_t company_changes;
@@ -118,7 +121,8 @@ struct hf_rollout {
 /* What the caller is to do next. */
 enum hf_rollout_step {
 	HF_ROLLOUT_REST,
-	/* Put the former text back and reload. Then call hf_rollout_went_back() or _stayed(). */
+	/* Put the former text back and reload. Then call hf_rollout_went_back() or _stayed(). Until
+	 * the next record is on disk, a start must find `was_going_back`. */
 	HF_ROLLOUT_GO_BACK,
 	/* Fetch the shared sections `wanted` from another node, and ask for a reload with them. */
 	HF_ROLLOUT_FETCH,

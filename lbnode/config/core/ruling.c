@@ -63,6 +63,15 @@ void hf_ruling_post(const struct hf_poster *poster, const struct hf_change_rulin
 					 .version = ruling->version, .author = ruling->author });
 }
 
+void hf_ruling_amend(const struct hf_poster *poster, struct hf_change_ruling *ruling,
+		     enum hf_ruling_state state)
+{
+	ruling->state = state;
+	ruling->isolation = HF_ISOLATION_NONE;
+	ruling->version++;
+	hf_ruling_post(poster, ruling);
+}
+
 struct hf_change_ruling hf_ruling_find_latest(const struct hf_board *board)
 {
 	struct hf_change_ruling latest = { .state = HF_RULING_NONE };

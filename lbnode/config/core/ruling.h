@@ -11,6 +11,9 @@
 
 #include "lbnode/config/core/company.h"
 
+/* How long after the end of a trial other nodes than its own may end it. */
+#define HF_LAPSE_MS 5000
+
 /* They travel in notices. */
 enum hf_ruling_state {
 	HF_RULING_NONE, /* the board does not know the change */
@@ -40,6 +43,10 @@ struct hf_change_ruling hf_ruling_read(const struct hf_board *board, uint64_t ch
 
 /* Posts it as a new decision if its version is 0. */
 void hf_ruling_post(const struct hf_poster *poster, const struct hf_change_ruling *ruling);
+
+/* Posts what a node has concluded by itself. That outranks this ruling, but no later one. */
+void hf_ruling_amend(const struct hf_poster *poster, struct hf_change_ruling *ruling,
+		     enum hf_ruling_state state);
 
 /* Returns that on the latest change that the board knows; all 0 if there is none. */
 struct hf_change_ruling hf_ruling_find_latest(const struct hf_board *board);

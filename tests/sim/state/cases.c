@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Schedules whose outcome is more definite than the general rule. Each ends with that rule, too. */
+#include "lib/change_id.h"
 #include "tests/sim/state/world.h"
 
 static struct node *const a = &world.node[0], *const b = &world.node[1], *const c = &world.node[2];
@@ -64,6 +65,73 @@ static void a_node_that_has_caught_up_is_rolled_back_with_the_others(void)
 	command_rollback(a);
 	wait_s(5);
 	expect_text_on_all(between);
+}
+
+static void a_node_that_hears_of_an_apply_first_can_roll_it_back_alone(void)
+{
+	world.apply_ms = 300;
+	command_apply(a, 0);
+	switch_off(a);
+	command_rollback(b);
+	expect_text(b, FIRST_TEXT);
+}
+
+/* Release 0.3.0 posts an order without its change. */
+static void an_apply_that_an_older_node_has_announced_is_rolled_back(void)
+{
+	const uint64_t former = command_apply(a, 0);
+	const struct hf_reload_order reload = { .change = hf_change_after(a->rollout.record.change,
+									  1) };
+	struct hf_applied_order order;
+
+	wait_s(1);
+	EACH_NODE (n)
+		node_reload(n, reload, 7);
+	hf_applied_read(hf_health_board(a->health), &order);
+	hf_applied_add(&order, former, 7);
+	order.version = order.change = 0;
+	hf_applied_post(&a->rollout.company.poster, &order);
+	wait_s(1);
+	command_rollback(a);
+	wait_s(3);
+	expect_text_on_all(former);
+	hf_applied_read(hf_health_board(a->health), &order);
+	if (order.digest[0] != former)
+		sim_break(world.sim, "an older node that was away would not follow");
+}
+
+static void a_reload_of_the_same_file_confirms_nothing(void)
+{
+	command_apply(a, 5);
+	node_reload(b, (struct hf_reload_order){ .change = 0 }, 0);
+	wait_s(7);
+	expect_text_on_all(FIRST_TEXT);
+}
+
+static void a_rollback_on_a_full_disk_survives_a_power_cut(void)
+{
+	command_apply(a, 0);
+	wait_s(1);
+	switch_off(b);
+	a->is_full = true;
+	command_rollback(a);
+	node_cut_power(a);
+	node_boot(a);
+	boot_and_wait(b);
+	expect_text_on_all(FIRST_TEXT);
+}
+
+static void a_file_that_was_restored_by_hand_stays(void)
+{
+	const uint64_t former = command_apply(a, 0), applied = command_apply(a, 0);
+
+	wait_s(1);
+	switch_off(b);
+	b->file = former;
+	boot_and_wait(b);
+	expect_text(b, former);
+	expect_text(a, applied);
+	command_apply(a, 0);
 }
 
 static void a_trial_ends_on_a_node_that_has_caught_up(void)
@@ -226,6 +294,11 @@ static const struct {
 	CASE(a_rollback_undoes_one_change, 3),
 	CASE(a_rollback_reaches_a_node_that_was_off, 3),
 	CASE(a_node_that_has_caught_up_is_rolled_back_with_the_others, 3),
+	CASE(a_node_that_hears_of_an_apply_first_can_roll_it_back_alone, 2),
+	CASE(an_apply_that_an_older_node_has_announced_is_rolled_back, 2),
+	CASE(a_reload_of_the_same_file_confirms_nothing, 2),
+	CASE(a_rollback_on_a_full_disk_survives_a_power_cut, 2),
+	CASE(a_file_that_was_restored_by_hand_stays, 2),
 	CASE(a_trial_ends_on_a_node_that_has_caught_up, 2),
 	CASE(a_confirmation_reaches_a_node_that_has_rolled_back, 2),
 	CASE(a_full_disk_breaks_no_promise, 2),

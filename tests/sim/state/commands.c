@@ -125,16 +125,22 @@ uint64_t command_apply(struct node *at, uint32_t confirm_s)
 	sim_note(world.sim, "%s: apply %lu as change %lx, --confirm %u", at->host->name,
 		 (unsigned long)change->after, (unsigned long)change->id, confirm_s);
 	EACH_ASKED (n, at) {
-		if (!change->before)
-			change->before = settled_text(n);
+		n->staged_at = now_at(n).ms;
+		change->before = change->before ?: settled_text(n);
+	}
+	if (!confirm_s)
+		decide_text(at, change->after, "apply", false);
+	EACH_NODE (n) {
+		if (!n->staged_at)
+			continue;
+		n->staged_at = 0;
 		if (!node_reload(n, order, change->after))
 			sim_break(world.sim, "%s refuses a file that has passed its trial",
 				  n->host->name);
 		node_flush(n);
 		order.announces = confirm_s;
+		run_for(world.apply_ms);
 	}
-	if (!confirm_s)
-		decide_text(at, change->after, "apply", false);
 	return change->after;
 }
 
@@ -194,8 +200,9 @@ void command_rollback(struct node *at)
 		return;
 	sim_note(world.sim, "%s: %s change %lx", at->host->name, target.undoes ? "undo" : "redo",
 		 (unsigned long)target.change);
-	if (change && !target.undoes && settled_text(at) != change->after)
-		change->before = settled_text(at);
+	EACH_ASKED (n, at)
+		if (change && !target.undoes && n->rollout.record.change == change->id)
+			change->before = settled_text(n);
 	EACH_ASKED (n, at) {
 		if (!hf_rollout_rule(&n->rollout, target.change, target.signature, target.undoes))
 			continue;

@@ -233,6 +233,7 @@ static void go_back(struct node *n)
 		hf_rollout_stayed(&n->rollout, n->is_etc_full, now_at(n));
 		return;
 	}
+	n->disk.record.was_going_back = true;
 	n->file = former;
 	put_file_in_force(n, false);
 	hf_rollout_went_back(&n->rollout, digest_text(n->text));
@@ -240,7 +241,8 @@ static void go_back(struct node *n)
 
 void node_turn_rollout(struct node *n)
 {
-	const enum hf_rollout_step step = hf_rollout_turn(&n->rollout, HF_MS(0), now_at(n));
+	const enum hf_rollout_step step =
+		hf_rollout_turn(&n->rollout, HF_MS(n->staged_at), now_at(n));
 
 	if (n->fetched != n->rollout.wanted)
 		n->fetched_at = 0;

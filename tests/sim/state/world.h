@@ -67,7 +67,7 @@ struct node {
 	struct kept saved; /* without its board, which is health's */
 	bool is_dirty, has_news, has_changed, has_had_clients, is_draining;
 	uint64_t text, fetched;
-	int64_t answer_at[BACKENDS], fetched_at, ready_at; /* ms; 0: none */
+	int64_t answer_at[BACKENDS], fetched_at, ready_at, staged_at; /* ms; 0: none */
 	uint64_t checkers[NODES_MOST];
 	uint32_t checker_count;
 	struct hf_usable usable[BACKENDS];
@@ -86,6 +86,7 @@ extern struct world {
 	struct change change[DECISIONS_MOST];
 	uint32_t change_count;
 	uint64_t last_text;
+	uint32_t apply_ms;   /* that `lbctl apply` takes for each node, while gossip goes on */
 	void (*watch)(void); /* called after each tick; may be NULL */
 } world;
 
