@@ -110,6 +110,10 @@ bool hf_change_at(const struct hf_context *c, const struct hf_node *node, Holdfa
 			       error);
 	else
 		hf_change_tell(c, !error, node->name, "%s", error ? error : done);
+	if (answer && answer->keep_error[0])
+		hf_warning("%s can't keep it in /var/lib/holdfast: %s; if it restarts before "
+			   "others hear of this, they will not follow",
+			   node->name, answer->keep_error);
 	hf_ask_free(&q, 1);
 	return !error;
 }

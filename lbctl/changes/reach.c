@@ -36,6 +36,15 @@ char *hf_reach_find_missed(const struct hf_cluster *cluster)
 	return names;
 }
 
+void hf_reach_warn_if_alone(const struct hf_cluster *cluster)
+{
+	HF_EACH_NODE (n, cluster)
+		if (!n->local && hf_node_can_ask(n))
+			return;
+	hf_warning("this node hears no other; if they have kept running without it, their "
+		   "configuration may replace this one when they meet again");
+}
+
 static void note_reached(struct hf_reach *reach, const struct hf_node *n, const char *keep_error)
 {
 	add_name(&reach->reached, n->name);

@@ -301,16 +301,18 @@ static bool may_leave_out_unlisted(const struct hf_context *c, const struct hf_c
 	return true;
 }
 
-static void warn_of_being_alone(const struct hf_context *c, const struct hf_cluster *all)
+static void warn_of_consequences(const struct hf_context *c, const struct hf_cluster *all)
 {
-	HF_SCOPED char *missed = c->applied && !c->node ? hf_reach_find_missed(all) : NULL;
+	HF_SCOPED char *missed = c->applied ? hf_reach_find_missed(all) : NULL;
+	bool was_on_trial = false;
 
 	HF_EACH_NODE (n, all)
-		if (!n->local && hf_node_can_ask(n))
-			return;
+		was_on_trial |= n->lbnode && n->lbnode->confirm_ms;
+	if (was_on_trial && !c->confirm_s)
+		hf_warning("this has ended the wait for a confirmation: nothing is rolled back by "
+			   "itself any more");
 	if (missed)
-		hf_warning("this node hears no other; if they have kept running without it, their "
-			   "configuration may replace this one when they meet again");
+		hf_reach_warn_if_alone(all);
 }
 
 static bool make_change(const struct hf_context *context, const struct hf_cluster *all)
@@ -320,8 +322,8 @@ static bool make_change(const struct hf_context *context, const struct hf_cluste
 
 	c.change = hf_change_make_id(context, all);
 	done = may_leave_out_unlisted(&c, all) && reload_nodes(&c, all);
-	if (done)
-		warn_of_being_alone(&c, all);
+	if (done && !c.node)
+		warn_of_consequences(&c, all);
 	return done;
 }
 

@@ -78,11 +78,32 @@ static bool is_there_already(const struct hf_cluster *all, const struct hf_node 
 	return false;
 }
 
+static bool is_older(const struct hf_node *n)
+{
+	return n->lbnode && !changes_of(n);
+}
+
+/* They come first. Once a newer node has rolled back, they would catch up with it, and then undo
+ * that. */
+static bool roll_back_older_nodes(const struct hf_context *c, const struct hf_cluster *all,
+				  const struct hf_rollback_target *target)
+{
+	bool done = true;
+
+	HF_EACH_NODE (n, all)
+		if (is_older(n) && is_there_already(all, n, target))
+			hf_change_tell(c, true, n->name,
+				       "left as it is: it has the previous configuration");
+		else if (is_older(n))
+			done &= hf_change_roll_back(c, n, target, c->reason);
+	return done;
+}
+
 static bool roll_back_nodes(const struct hf_context *c, const struct hf_cluster *all)
 {
 	struct hf_rollback_target target = { .is_known = false };
 	HF_SCOPED char *missed = c->node ? NULL : hf_reach_find_missed(all);
-	bool done = true;
+	bool done;
 
 	if (!c->node)
 		target = choose_target(all);
@@ -95,15 +116,17 @@ static bool roll_back_nodes(const struct hf_context *c, const struct hf_cluster 
 	}
 	if (!target.is_known)
 		target.change = hf_change_make_id(c, all);
+	if (target.is_known && !target.undoes)
+		hf_warning("the last change had been rolled back already, so this makes it again");
+	done = roll_back_older_nodes(c, all, &target);
 	HF_EACH_NODE (n, all)
-		if (n->lbnode && !changes_of(n) && is_there_already(all, n, &target))
-			hf_change_tell(c, true, n->name,
-				       "left as it is: it has the previous configuration");
-		else
+		if (!is_older(n))
 			done &= hf_change_roll_back(c, n, &target, c->reason);
-	if (missed && target.is_known)
+	if (missed && target.is_known) {
 		hf_warning("not reached: %s; nodes that have the change undo it when they return",
 			   missed);
+		hf_reach_warn_if_alone(all);
+	}
 	return done;
 }
 
