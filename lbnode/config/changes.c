@@ -40,9 +40,9 @@ struct hf_changes {
 	struct hf_rollout rollout;
 	struct request queue[REQUESTS_MOST];
 	uint32_t count;
-	bool is_busy;	    /* with the first request */
-	bool has_new_way;   /* which has made the way back */
-	bool is_going_back; /* until the record of that is on disk */
+	bool is_busy;		       /* with the first request */
+	bool has_new_way;	       /* which has made the way back */
+	enum hf_unrecorded unrecorded; /* until the record is on disk */
 	struct hf_staging staging;
 	struct hf_way_back way_back;
 	uv_work_t work;
@@ -103,10 +103,20 @@ static void end_request(struct hf_changes *c, const char *error, const char *rem
 		done.asker.answer(&done.asker, error, remark);
 }
 
+static void note_unrecorded(struct hf_changes *c, enum hf_unrecorded what)
+{
+	if (what != c->unrecorded)
+		hf_record_file_note(c->parts->instance, what);
+	c->unrecorded = what;
+}
+
 static void commit_and_reload(struct hf_changes *c)
 {
-	const char *error = c->queue[0].is_staged ? hf_staging_commit(&c->staging) : "";
+	const char *error;
 
+	if (c->queue[0].order.is_applied)
+		note_unrecorded(c, HF_UNRECORDED_APPLY);
+	error = c->queue[0].is_staged ? hf_staging_commit(&c->staging) : "";
 	if (error[0])
 		end_request(c, error, "");
 	else
@@ -147,12 +157,6 @@ static void begin_reload(struct hf_changes *c, struct request *q)
 	uv_queue_work(p->loop, &c->work, secure_way_back, on_way_back_secured);
 }
 
-static void set_going_back(struct hf_changes *c, bool is_going_back)
-{
-	c->is_going_back = is_going_back;
-	hf_record_file_set_going_back(c->parts->instance, is_going_back);
-}
-
 static void go_back(struct hf_changes *c, const struct request *q)
 {
 	const struct hf_change_record *record = &c->rollout.record;
@@ -161,7 +165,7 @@ static void go_back(struct hf_changes *c, const struct request *q)
 	int err;
 
 	if (!q->order.goes_back)
-		set_going_back(c, true);
+		note_unrecorded(c, HF_UNRECORDED_ROLLBACK);
 	err = hf_way_back_take(p->instance, p->config_path, record->is_on_trial,
 			       record->former_text);
 	if (err) {
@@ -372,8 +376,8 @@ void hf_changes_turn(struct hf_changes *c)
 		look_around(c, now);
 	keep_company(c, now);
 	hf_news_look_at_overrides(hf_health_last_loss(c->parts->health), &c->loss);
-	if (c->is_going_back && !c->is_busy && hf_state_outcome(hf_state_mark()) == 0)
-		set_going_back(c, false);
+	if (c->unrecorded && !c->is_busy && hf_state_outcome(hf_state_mark()) == 0)
+		note_unrecorded(c, HF_UNRECORDED_NONE);
 	begin_requests(c);
 	if (!c->is_busy && turn_machine(c))
 		follow_machine(c);
@@ -416,7 +420,7 @@ void hf_changes_begin(struct hf_changes *c)
 	const struct hf_text_digests before = digest_last_run(p);
 	uint64_t seed;
 
-	c->is_going_back = stored.was_going_back;
+	c->unrecorded = stored.unrecorded;
 	randombytes_buf(&seed, sizeof(seed));
 	hf_history_save(p->instance, p->config, false);
 	hf_rollout_start(&c->rollout, &calls, poster, &stored, before, digest_text(p), seed,

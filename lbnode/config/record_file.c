@@ -13,6 +13,7 @@
 #define CHANGE	   "change"
 #define REACHED	   "applied"
 #define GOING_BACK "going-back"
+#define APPLYING   "applying"
 
 void hf_record_file_save(const char *instance, const struct hf_change_record *r)
 {
@@ -44,12 +45,14 @@ void hf_record_file_save(const char *instance, const struct hf_change_record *r)
 		hf_state_save(instance, REACHED, reached, strlen(reached));
 }
 
-void hf_record_file_set_going_back(const char *instance, bool is_going_back)
+void hf_record_file_note(const char *instance, enum hf_unrecorded what)
 {
-	if (is_going_back)
-		hf_state_save(instance, GOING_BACK, "", 0);
-	else
+	if (what != HF_UNRECORDED_ROLLBACK)
 		hf_state_remove(instance, GOING_BACK);
+	if (what != HF_UNRECORDED_APPLY)
+		hf_state_remove(instance, APPLYING);
+	if (what != HF_UNRECORDED_NONE)
+		hf_state_save(instance, what == HF_UNRECORDED_APPLY ? APPLYING : GOING_BACK, "", 0);
 }
 
 static struct hf_change_record read_record(const Holdfast__ChangeRecord *body)
@@ -88,7 +91,10 @@ struct hf_change_record hf_record_file_load(const char *instance)
 		record = read_record(body);
 	holdfast__change_record__free_unpacked(body, NULL);
 	free(bytes);
-	record.was_going_back = hf_state_is_on_disk(instance, GOING_BACK);
+	if (hf_state_is_on_disk(instance, GOING_BACK))
+		record.unrecorded = HF_UNRECORDED_ROLLBACK;
+	else if (hf_state_is_on_disk(instance, APPLYING))
+		record.unrecorded = HF_UNRECORDED_APPLY;
 	bytes = hf_state_load(instance, REACHED, &length);
 	reached = bytes ? strtoull(bytes, NULL, 10) : 0;
 	free(bytes);

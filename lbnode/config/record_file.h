@@ -7,8 +7,8 @@
 #include "lbnode/config/core/rollout.h"
 
 void hf_record_file_save(const char *instance, const struct hf_change_record *record);
-/* That is INSTANCE.going-back. It is empty, so a full disk has room for it. */
-void hf_record_file_set_going_back(const char *instance, bool is_going_back);
+/* The note is INSTANCE.going-back or INSTANCE.applying. It is empty, so a full disk has room. */
+void hf_record_file_note(const char *instance, enum hf_unrecorded what);
 /* What is missing or invalid is 0. */
 struct hf_change_record hf_record_file_load(const char *instance);
 

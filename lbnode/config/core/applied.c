@@ -50,12 +50,25 @@ void hf_applied_post(const struct hf_poster *poster, const struct hf_applied_ord
 					 .version = order->version, .author = order->author });
 }
 
+/* Returns the count if it is not there. */
+static uint32_t find_digest(const struct hf_applied_order *order, uint64_t digest)
+{
+	uint32_t i = 0;
+
+	while (i < order->count && order->digest[i] != digest)
+		i++;
+	return i;
+}
+
 bool hf_applied_has(const struct hf_applied_order *order, uint64_t digest)
 {
-	for (uint32_t i = 0; i < order->count; i++)
-		if (order->digest[i] == digest)
-			return true;
-	return false;
+	return find_digest(order, digest) < order->count;
+}
+
+bool hf_applied_has_replaced(const struct hf_applied_order *order, uint64_t newer, uint64_t older)
+{
+	return hf_applied_has(order, older) &&
+	       find_digest(order, newer) < find_digest(order, older);
 }
 
 static void append_digest(struct hf_applied_order *order, uint64_t digest)

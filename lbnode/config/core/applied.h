@@ -37,5 +37,7 @@ void hf_applied_add(struct hf_applied_order *order, uint64_t former, uint64_t ne
 void hf_applied_add_replaced(struct hf_applied_order *order, uint64_t digest);
 
 bool hf_applied_has(const struct hf_applied_order *order, uint64_t digest);
+/* Whether it has both, and `newer` comes first. */
+bool hf_applied_has_replaced(const struct hf_applied_order *order, uint64_t newer, uint64_t older);
 
 #endif

@@ -60,7 +60,7 @@ static bool has_reached(const struct hf_change_record *own, const struct hf_appl
  * ahead of the order, and so is a node that was confirmed alone. */
 static bool holds_own_text(const struct hf_change_record *own, const struct hf_applied_order *order)
 {
-	return own->change > order->change && !own->is_undone;
+	return own->change > order->change && !own->is_undone && !own->was_found;
 }
 
 static void post_order(struct hf_rollout *r, struct hf_applied_order *order)
@@ -125,10 +125,11 @@ static void overrule(struct hf_rollout *r, struct hf_applied_order *order)
 static bool is_relapse(const struct hf_rollout *r, const struct hf_applied_order *order,
 		       enum hf_isolation isolation)
 {
-	return (order->overrules || order->is_undone) && !r->ranked &&
-	       r->accepted.isolation <= isolation &&
-	       hf_applied_has(&r->accepted, order->digest[0]) &&
-	       !hf_applied_has(order, r->accepted.digest[0]);
+	const uint64_t own = r->ranked ? r->text.shared : r->accepted.digest[0];
+
+	return (order->overrules || order->is_undone) && r->accepted.isolation <= isolation &&
+	       hf_applied_has_replaced(&r->accepted, own, order->digest[0]) &&
+	       !hf_applied_has(order, own);
 }
 
 /* Whether this node still waits for a text that the author of `order` has had and replaced. Its own
@@ -176,6 +177,14 @@ static bool align_order(struct hf_rollout *r, struct hf_applied_order *order, st
 
 	if (!ruling.state || order->count < 2 || hf_ruling_undoes(&ruling) == order->is_undone)
 		return true;
+	/* The lone node that was overruled had rolled this back, too. */
+	if (order->overrules && !order->is_undone && ruling.isolation != HF_ISOLATION_NONE &&
+	    ruling.author != r->company.self && r->company.heard) {
+		hf_ruling_post(
+			&r->company.poster,
+			&(struct hf_change_ruling){ order->change, .state = HF_RULING_DONE });
+		return true;
+	}
 	if (now.ms - r->seen_at.ms < RULING_MS)
 		return false;
 	order->digest[0] = order->digest[1];
@@ -272,6 +281,29 @@ static void name_change(struct hf_rollout *r, struct hf_applied_order *order)
 	amend_order(r, order);
 }
 
+/* Whether this node has a confirmed apply that the order should have, too. The node that was to
+ * post it may have been unable to, or have lost against an order that it had not heard of. */
+static bool is_ahead(const struct hf_rollout *r, const struct hf_applied_order *order)
+{
+	const struct hf_change_record *own = &r->record;
+
+	return r->company.heard && own->is_applied && !own->signature && !own->is_on_trial &&
+	       r->text.shared != order->digest[0] && order->version >= own->reached.version &&
+	       has_reached(own, order) && holds_own_text(own, order) &&
+	       hf_ruling_read(r->company.poster.board, own->change).state == HF_RULING_DONE;
+}
+
+static void announce_if_overdue(struct hf_rollout *r, const struct hf_applied_order *order,
+				struct hf_ms now)
+{
+	if (!is_ahead(r, order))
+		r->ahead_since.ms = 0;
+	else if (!r->ahead_since.ms)
+		r->ahead_since = now;
+	else if (now.ms - r->ahead_since.ms >= APPLY_MS * (r->company.heard + 1))
+		hf_following_announce(r, r->record.change);
+}
+
 /* Returns false while the order is not to be acted on. */
 static bool review_order(struct hf_rollout *r, struct hf_applied_order *order, struct hf_ms now)
 {
@@ -309,6 +341,7 @@ bool hf_following_turn(struct hf_rollout *r, struct hf_ms staged_at, struct hf_m
 		rank_own_text(r, &order, awaits_apply(r, staged_at, now));
 	else
 		r->ranked = 0;
+	announce_if_overdue(r, &order, now);
 	if (follows_trial)
 		r->wanted = r->latest.digest;
 	return r->wanted && is_fetch_due(r, staged_at, now);

@@ -153,14 +153,16 @@ void hf_rollout_start(struct hf_rollout *r, const struct hf_rollout_calls *calls
 	hf_applied_read(poster.board, &r->accepted);
 	if (own->is_on_trial && own->former_text == text.bytes)
 		swap_texts(r, text);
-	else if (own->was_going_back && own->former_text == text.bytes)
+	else if (own->unrecorded == HF_UNRECORDED_ROLLBACK && own->former_text == text.bytes)
 		recall_rollback(r, text);
-	own->is_on_trial = own->was_going_back = false;
+	own->is_on_trial = false;
+	own->unrecorded = HF_UNRECORDED_NONE;
 	if (own->text != text.bytes && before.bytes && before.bytes != text.bytes) {
 		r->text = before;
 		begin_change(r, make_change_id(r), sign_edit(before, text), text);
 		rule_done(r, own->change);
 		own->was_found = true;
+		own->is_applied |= stored->unrecorded == HF_UNRECORDED_APPLY;
 	} else if (own->text != text.bytes) { /* an older release has made the last change */
 		*own = (struct hf_change_record){ .text = text.bytes,
 						  .shared = text.shared,
@@ -330,14 +332,6 @@ static void announce_if_asked(struct hf_rollout *r)
 /* A ruling that has come meanwhile is followed in the next turn. */
 void hf_rollout_went_back(struct hf_rollout *r, struct hf_text_digests text)
 {
-	struct hf_applied_order order;
-
-	/* After a delay, the order may have moved on, or still lack a text that only this node has.
-	 */
-	hf_applied_read(r->company.poster.board, &order);
-	if (r->go_back_again.ms)
-		r->is_asked = hf_change_serial(r->record.change) > hf_change_serial(order.change);
-	r->go_back_again.ms = 0;
 	swap_texts(r, text);
 	end_trial(r);
 	if (r->record.has_skipped && r->record.is_undone)

@@ -36,6 +36,10 @@ struct hf_text_digests {
 	uint64_t lines;	 /* the sum over its lines, so that equal edits make equal differences */
 };
 
+/* What lbnode has done to the file since it stored its record. The caller notes that in a way that
+ * works on a full disk. Without such a note, a file that differs was edited by hand. */
+enum hf_unrecorded { HF_UNRECORDED_NONE, HF_UNRECORDED_ROLLBACK, HF_UNRECORDED_APPLY };
+
 /* What a node stores. */
 struct hf_change_record {
 	uint64_t change; /* the last one that has changed this node; 0: none is known */
@@ -54,9 +58,7 @@ struct hf_change_record {
 	bool is_confirmed_here; /* for this node only */
 	bool has_skipped; /* it has caught up from another text than the change had replaced */
 	bool was_found;	  /* the file had changed while lbnode did not run */
-	/* Only at the start: lbnode has gone back since it stored the rest. Otherwise, a file that
-	 * has the former text was restored by hand. */
-	bool was_going_back;
+	enum hf_unrecorded unrecorded; /* only at the start */
 	/* The last order that this node has had in force. From then on it differs only on purpose.
 	 */
 	struct {
@@ -116,13 +118,13 @@ struct hf_rollout {
 	uint64_t company_changes;
 	uint32_t tries;
 	struct hf_ms seen_at, fetch_again;
+	struct hf_ms ahead_since; /* of the order, with a change that is done; 0: it is not */
 };
 
 /* What the caller is to do next. */
 enum hf_rollout_step {
 	HF_ROLLOUT_REST,
-	/* Put the former text back and reload. Then call hf_rollout_went_back() or _stayed(). Until
-	 * the next record is on disk, a start must find `was_going_back`. */
+	/* Put the former text back and reload. Then call hf_rollout_went_back() or _stayed(). */
 	HF_ROLLOUT_GO_BACK,
 	/* Fetch the shared sections `wanted` from another node, and ask for a reload with them. */
 	HF_ROLLOUT_FETCH,

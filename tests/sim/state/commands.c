@@ -209,7 +209,9 @@ void command_rollback(struct node *at)
 		node_turn_rollout(n);
 		has_failed |= n->rollout.go_back_again.ms != 0;
 	}
-	if (change)
-		decide_text(at, target.undoes ? change->before : change->after, "rollback",
-			    has_failed);
+	if (!change)
+		return;
+	decide_text(at, target.undoes ? change->before : change->after, "rollback", has_failed);
+	if (target.undoes)
+		world.decision[world.decision_count - 1].undone = change->after;
 }

@@ -217,6 +217,8 @@ bool node_reload(struct node *n, struct hf_reload_order order, uint64_t staged)
 		return false;
 	if (needs_way_back)
 		n->way_back = n->text;
+	if (order.is_applied)
+		n->disk.record.unrecorded = HF_UNRECORDED_APPLY;
 	n->file = staged ?: n->file;
 	put_file_in_force(n, n->rollout.record.is_on_trial);
 	hf_rollout_reloaded(&n->rollout, &order, digest_text(n->text), now_at(n));
@@ -233,7 +235,7 @@ static void go_back(struct node *n)
 		hf_rollout_stayed(&n->rollout, n->is_etc_full, now_at(n));
 		return;
 	}
-	n->disk.record.was_going_back = true;
+	n->disk.record.unrecorded = HF_UNRECORDED_ROLLBACK;
 	n->file = former;
 	put_file_in_force(n, false);
 	hf_rollout_went_back(&n->rollout, digest_text(n->text));

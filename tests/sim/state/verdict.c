@@ -25,13 +25,28 @@ void expect_action(const struct node *n, uint32_t backend, enum hf_override_acti
 			  hf_override_action_name(action));
 }
 
-/* Returns a binding decision whose authors knew this one, or NULL. */
+static bool replaces(const struct decision *later, const struct decision *d)
+{
+	return later->is_binding && later->subject == d->subject &&
+	       later->replaces.has[d - world.decision] &&
+	       (!later->undone || later->undone == d->text);
+}
+
+static bool is_undone(const struct decision *d)
+{
+	for (const struct decision *later = d; later < world.decision + world.decision_count;
+	     later++)
+		if (later->undone && replaces(later, d))
+			return true;
+	return false;
+}
+
+/* Returns a binding decision whose authors knew this one, and that was not rolled back; or NULL. */
 static const struct decision *find_replacement(const struct decision *d)
 {
 	for (const struct decision *later = d; later < world.decision + world.decision_count;
 	     later++)
-		if (later->is_binding && later->subject == d->subject &&
-		    later->replaces.has[d - world.decision])
+		if (replaces(later, d) && (later->undone || !is_undone(later)))
 			return later;
 	return NULL;
 }

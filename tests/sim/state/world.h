@@ -32,7 +32,8 @@ struct decisions {
 
 struct decision {
 	uint32_t subject;
-	uint64_t text;		     /* of the configuration */
+	uint64_t text;	 /* of the configuration */
+	uint64_t undone; /* of a rollback: the text that it takes back, and all that it replaces */
 	struct hf_override override; /* of a backend */
 	uint32_t seconds;	     /* that this lasts; 0: for ever */
 	bool is_binding;	     /* its command has promised that it stays */
