@@ -281,6 +281,7 @@ sim_test(vips $<TARGET_FILE:sim_vips> --nodes 8 --seeds 1-1 --minutes 10)
 sim_test(flows_of_a_new_backend $<TARGET_FILE:sim_flows> --nodes 8 --seeds 3044064543-3044064543 --minutes 5)
 sim_test(state_cases $<TARGET_FILE:sim_state>)
 sim_test(state $<TARGET_FILE:sim_state> --seeds 1-12)
+sim_test(state_after_a_wrong_clock $<TARGET_FILE:sim_state> --seeds 2936-2936) # syncd refuses a verdict with the right date
 # Each run of these draws another size and other seeds, and first prints the command that repeats it.
 sim_test(drawn_soak $<TARGET_FILE:sim_soak> --draw 3-40 --minutes 8)
 sim_test(drawn_health $<TARGET_FILE:sim_health> --draw 3-40 --minutes 10)

@@ -185,6 +185,8 @@ void hf_clock_follow(struct hf_sync *s, struct hf_member *from, struct hf_stamp 
 	if (!s->clock.known) {
 		set_clock(s, clock);
 		s->clock.known = true;
+		/* Verdicts that its own clock has dated would outrank their corrections. */
+		hf_board_expire(s->notices.board, clock);
 		return;
 	}
 	/* After a stall, datagrams may be read before the late turn runs. */
