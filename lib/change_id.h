@@ -27,21 +27,25 @@ static inline uint64_t hf_change_after(uint64_t latest, uint16_t chance)
 struct hf_rollback_target {
 	bool is_known; /* false: no node has a record, so each undoes its own last change */
 	uint64_t change, signature;
-	bool undoes; /* false: all of its nodes have undone it, so it is made again */
+	bool undoes;	 /* false: all of its nodes have undone it, so it is made again */
+	bool has_source; /* one of its nodes has the text to return to */
 };
 
 /* Takes one node's last change, and the trial that runs there, or 0. */
 static inline void hf_rollback_consider(struct hf_rollback_target *target, uint64_t change,
-					uint64_t signature, bool is_undone, uint64_t trial)
+					uint64_t signature, bool is_undone, bool needs_source,
+					uint64_t trial)
 {
 	if (trial > change) {
 		change = trial;
-		signature = is_undone = 0;
+		signature = is_undone = needs_source = 0;
 	}
 	if (change > target->change)
-		*target = (struct hf_rollback_target){ true, change, signature, false };
-	if (change == target->change)
-		target->undoes |= !is_undone;
+		*target = (struct hf_rollback_target){ true, change, .signature = signature };
+	if (change != target->change)
+		return;
+	target->undoes |= !is_undone;
+	target->has_source |= !needs_source;
 }
 
 #endif

@@ -56,7 +56,7 @@ static struct hf_rollback_target choose_target(const struct hf_cluster *all)
 
 		if (s)
 			hf_rollback_consider(&target, s->change, s->signature, s->is_undone,
-					     s->trial);
+					     s->needs_source, s->trial);
 	}
 	return target;
 }
@@ -99,6 +99,30 @@ static bool roll_back_older_nodes(const struct hf_context *c, const struct hf_cl
 	return done;
 }
 
+/* If not, it prints why. */
+static bool can_roll_back(const struct hf_context *c, const struct hf_cluster *all,
+			  const struct hf_rollback_target *target, const char *missed)
+{
+	bool has_source = !target->is_known || target->has_source;
+
+	if (missed && find_latest(all) > target->change) {
+		hf_change_tell(
+			c, false, missed,
+			"the last change was made there, and changed no node that can be asked; "
+			"`lbctl rollback --node NAME` undoes an earlier one");
+		return false;
+	}
+	HF_EACH_NODE (n, all)
+		has_source |= is_older(n);
+	if (!has_source)
+		hf_change_tell(
+			c, false, all->nodes[0].name,
+			"nothing was changed, because all nodes that can be asked were away while "
+			"the "
+			"previous configuration was in force; `lbctl apply FILE` puts it back");
+	return has_source;
+}
+
 static bool roll_back_nodes(const struct hf_context *c, const struct hf_cluster *all)
 {
 	struct hf_rollback_target target = { .is_known = false };
@@ -107,13 +131,8 @@ static bool roll_back_nodes(const struct hf_context *c, const struct hf_cluster 
 
 	if (!c->node)
 		target = choose_target(all);
-	if (missed && find_latest(all) > target.change) {
-		hf_change_tell(
-			c, false, missed,
-			"the last change was made there, and changed no node that can be asked; "
-			"`lbctl rollback --node NAME` undoes an earlier one");
+	if (!can_roll_back(c, all, &target, missed))
 		return false;
-	}
 	if (!target.is_known)
 		target.change = hf_change_make_id(c, all);
 	if (target.is_known && !target.undoes)

@@ -129,6 +129,7 @@ static void fill_changes(const struct hf_parts *p, Holdfast__NodeFacts *facts)
 	to->change = r->record.change;
 	to->signature = r->record.signature;
 	to->is_undone = r->record.is_undone;
+	to->needs_source = hf_change_needs_source(&r->record);
 	to->former = r->record.former_shared;
 	to->shared = r->text.shared;
 	to->trial = r->trial;

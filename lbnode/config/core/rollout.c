@@ -419,7 +419,7 @@ static bool follow_ruling(struct hf_rollout *r, struct hf_ms now)
 	if (ruling.version <= own->ruled || !judge_ruling(r, &ruling, now))
 		return false;
 	if (is_to_be_undone(own, &ruling) != own->is_undone) {
-		if (!own->has_skipped || own->is_on_trial || own->is_unannounced)
+		if (!hf_change_needs_source(own))
 			return true;
 		own->is_undone = !own->is_undone;
 		catch_up_again(own);
@@ -431,9 +431,10 @@ static bool follow_ruling(struct hf_rollout *r, struct hf_ms now)
 enum hf_rollout_step hf_rollout_turn(struct hf_rollout *r, struct hf_ms staged_at, struct hf_ms now)
 {
 	watch_trial(r, now);
-	if (follow_ruling(r, now))
-		return now.ms >= r->go_back_again.ms ? HF_ROLLOUT_GO_BACK : HF_ROLLOUT_REST;
-	announce_if_asked(r);
+	if (!follow_ruling(r, now))
+		announce_if_asked(r);
+	else if (now.ms >= r->go_back_again.ms)
+		return HF_ROLLOUT_GO_BACK;
 	return hf_following_turn(r, staged_at, now) ? HF_ROLLOUT_FETCH : HF_ROLLOUT_REST;
 }
 

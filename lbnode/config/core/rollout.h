@@ -67,6 +67,12 @@ struct hf_change_record {
 	} reached;
 };
 
+/* Whether a rollback must fetch its text from another node. */
+static inline bool hf_change_needs_source(const struct hf_change_record *own)
+{
+	return own->has_skipped && !own->is_on_trial && !own->is_unannounced;
+}
+
 /* A request to put the file in force. */
 struct hf_reload_order {
 	uint64_t change;    /* 0: it is for this node alone */

@@ -182,11 +182,11 @@ static struct hf_rollback_target find_rollback_target(const struct node *at)
 
 		if (can_ask(at, n))
 			hf_rollback_consider(&target, own->change, own->signature, own->is_undone,
-					     n->rollout.trial);
+					     hf_change_needs_source(own), n->rollout.trial);
 		else
 			misses_node = true;
 	}
-	target.is_known &= !misses_node || find_latest(at) <= target.change;
+	target.is_known &= target.has_source && (!misses_node || find_latest(at) <= target.change);
 	return target;
 }
 
