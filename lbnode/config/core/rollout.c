@@ -163,10 +163,12 @@ void hf_rollout_start(struct hf_rollout *r, const struct hf_rollout_calls *calls
 		rule_done(r, own->change);
 		own->was_found = true;
 		own->is_applied |= stored->unrecorded == HF_UNRECORDED_APPLY;
-	} else if (own->text != text.bytes) { /* an older release has made the last change */
+	} else if (own->text != text.bytes) {
+		/* An older release has made the last change, or a power cut has lost its record. */
 		*own = (struct hf_change_record){ .text = text.bytes,
 						  .shared = text.shared,
 						  .reached = stored->reached };
+		own->was_found = own->is_applied = stored->unrecorded == HF_UNRECORDED_APPLY;
 	}
 	hf_rollout_save(r);
 }
