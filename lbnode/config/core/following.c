@@ -264,8 +264,13 @@ static bool is_behind(const struct hf_rollout *r, const struct hf_applied_order 
 	if (!order->version || r->text.shared == order->digest[0] ||
 	    (own->is_on_trial && own->change > order->change))
 		return false;
-	return !has_reached(own, order) || (own->is_applied && !holds_own_text(own, order) &&
-					    (order->change || order->overrules));
+	if (!has_reached(own, order))
+		return true;
+	/* While it was alone, it has undone a change that the cluster had replaced already. */
+	if (own->is_undone && own->former_is_applied && own->change < order->change)
+		return true;
+	return own->is_applied && !holds_own_text(own, order) &&
+	       (order->change || order->overrules);
 }
 
 /* Release 0.3.0 does not say which change an order is of, so a rollback could not amend it. */
