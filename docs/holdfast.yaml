@@ -283,6 +283,9 @@ pools:
       # What happens to the TCP connections of a backend that goes down: keep or reset. Default:
       # keep.
       on_down: keep
+      # With `active: one` or `on_down: reset`, the seconds for which a backend must be silent
+      # before another one becomes active, or its connections are reset. 0 to 1000. Default: 3.
+      # failover_delay: 9
       # What to do with a backend that passes its check but does not answer clients
       # (docs/setup/passive-health.md): down, report (by `lbctl status`) or off. Default: down until
       # half of the pool is down; report with affinity, with `on_down: reset`, or without a check.

@@ -198,7 +198,7 @@ static int check_target(const struct hf_written *w, struct hf_config_check *chec
 static enum hf_config_passive choose_passive(const struct hf_config_pool *pool)
 {
 	return pool->check.type == HF_CONFIG_CHECK_NONE || pool->client_ipv4_bits ||
-			       pool->has_one_active || pool->on_down == HF_CONFIG_ON_DOWN_RESET
+			       hf_config_fails_over(pool)
 		       ? HF_CONFIG_PASSIVE_REPORT
 		       : HF_CONFIG_PASSIVE_HALF;
 }
@@ -213,6 +213,9 @@ int hf_config_check_health(const struct hf_written *w, struct hf_config *config,
 		return hf_config_fault(w, "panic_threshold",
 				       "sends clients to backends that are down, which fail_open: "
 				       "false forbids; keep one of them");
+	if (hf_written_get(w, "failover_delay") && !hf_config_fails_over(pool))
+		return hf_config_fault(w, "failover_delay",
+				       "needs active: one, or on_down: reset; add one of them");
 	if (!hf_written_get(w, "passive"))
 		pool->passive = choose_passive(pool);
 	if (!section && pool->passive == HF_CONFIG_PASSIVE_DOWN)

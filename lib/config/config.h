@@ -168,6 +168,7 @@ struct hf_config_pool {
 	bool has_one_active;	  /* only one backend takes new flows; the others stand by */
 	bool preempts;		  /* the preferred one becomes active again when it is back */
 	enum hf_config_on_down on_down;
+	uint32_t failover_delay_ms; /* of silence, before hf_config_fails_over() has effects */
 	enum hf_config_passive passive;
 	uint32_t min_backends; /* with fewer usable ones, backups serve, or VIPs are withdrawn */
 	struct hf_config_quic quic[HF_CONFIG_QUIC_MAX];
@@ -180,6 +181,12 @@ struct hf_config_pool {
 	uint32_t backend_count;
 	uint32_t file; /* the service file that has it, from 1 on; 0: holdfast.yaml */
 };
+
+/* Whether a backend's failure has effects that can't be undone: resets, or a new active server. */
+static inline bool hf_config_fails_over(const struct hf_config_pool *pool)
+{
+	return pool->has_one_active || pool->on_down == HF_CONFIG_ON_DOWN_RESET;
+}
 
 static inline enum hf_config_encapsulation hf_config_kind(const struct hf_config_pool *pool,
 							  const struct hf_config_backend *backend)

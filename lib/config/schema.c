@@ -163,6 +163,8 @@ const struct hf_config_key hf_config_pool_keys[] = {
 	{ "on_down",
 	  WORDS({ "keep", HF_CONFIG_ON_DOWN_KEEP }, { "reset", HF_CONFIG_ON_DOWN_RESET }),
 	  IN(pool, on_down) },
+	/* By default as long as VRRP waits. */
+	{ "failover_delay", TIME(3000, 0, 1000000), IN(pool, failover_delay_ms) },
 	{ "passive",
 	  WORDS({ "off", HF_CONFIG_PASSIVE_OFF }, { "report", HF_CONFIG_PASSIVE_REPORT },
 		{ "down", HF_CONFIG_PASSIVE_DOWN }),

@@ -78,6 +78,9 @@ static void show_check(FILE *out, const struct hf_config_pool *pool)
 		fprintf(out, "  does not fail open: while no backend is up, none serves\n");
 	if (pool->on_down == HF_CONFIG_ON_DOWN_RESET)
 		fprintf(out, "  connections of a backend that goes down are reset\n");
+	if (hf_config_fails_over(pool))
+		fprintf(out, "  fails over from a silent backend after %g s\n",
+			pool->failover_delay_ms / 1000.0);
 }
 
 static void show_listed(FILE *out, const struct hf_config_backend *backend)

@@ -365,6 +365,7 @@ static void keys_for_databases_count_unless_they_are_the_default(void **state)
 		    digest_of(HEAD COOKIE("check: {type: http, reported_weight: true}", BE(""))));
 	assert_true(plain != digest_of(HEAD COOKIE("", BE(", backup: true"))));
 	assert_true(plain != digest_of(HEAD COOKIE("", BE(", check: false"))));
+	config_refuse(CHECKED("failover_delay: 9"), 9, "failover_delay", "needs active: one");
 	config_refuse(CHECKED("on_down: close"), 9, "on_down", "keep or reset");
 	config_refuse(CHECKED("check: {type: tcp, reported_weight: true}"), 9, "reported_weight",
 		      "no such key");
