@@ -20,10 +20,12 @@ add_library(lbnode_health STATIC
     health/decisions.c
     health/evidence.c
     health/excerpt.c
+    health/failure.c
     health/finding.c
     health/health.c
     health/override.c
     health/penalty.c
+    health/proof.c
     health/schedule.c
     health/sight.c
     health/stored.c

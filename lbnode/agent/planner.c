@@ -78,7 +78,8 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_usabl
 	else if (before->is_on_trial && !now->is_on_trial && now->state == HF_USABLE_DOWN)
 		hf_notice("backend %s of pool %s stays down after its trial", name, pool->name);
 	if (before->state == now->state &&
-	    (now->state != HF_USABLE_DOWN || !strcmp(before->verdict.cause, now->verdict.cause)))
+	    (now->state != HF_USABLE_DOWN || (before->is_reset == now->is_reset &&
+					      !strcmp(before->verdict.cause, now->verdict.cause))))
 		return;
 	switch (now->state) {
 	case HF_USABLE_DOWN:

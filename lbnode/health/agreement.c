@@ -13,6 +13,8 @@
 #define OPINION_KEY 17
 
 static const char not_checked[] = "not checked yet";
+/* It follows a verdict's cause. Older releases read no further than its NUL. */
+static const uint8_t tentative_mark[2] = { 0, 1 };
 
 static uint64_t hash(const void *bytes, size_t length)
 {
@@ -101,7 +103,8 @@ static void read_cause(char *cause, const struct hf_notice *n, uint16_t from)
 	hf_text_calm(cause);
 }
 
-/* Body: since when (4 bytes), cause. Version: incarnation, and the stamp when it was posted. */
+/* Body: since when (4 bytes), cause, perhaps tentative_mark. Version: incarnation, and the stamp
+ * when it was posted. */
 struct hf_verdict hf_verdict_read(const struct hf_board *board, uint64_t key)
 {
 	const struct hf_notice *n = find_opinion(board, HF_NOTICE_VERDICT, key, 0);
@@ -113,6 +116,8 @@ struct hf_verdict hf_verdict_read(const struct hf_board *board, uint64_t key)
 	verdict.expires.tenths = n->expires.tenths;
 	memcpy(&verdict.since, n->body, 4);
 	read_cause(verdict.cause, n, 4);
+	verdict.is_tentative =
+		memmem(n->body + 4, n->body_length - 4, tentative_mark, sizeof(tentative_mark));
 	return verdict;
 }
 
@@ -236,10 +241,15 @@ static void write_verdict(struct hf_health_notice *out, uint64_t key,
 	out->notice.expires = HF_STAMP(stamp.tenths + life_of(verdict));
 	memcpy(out->body, &verdict->since, 4);
 	finish(out, write_opinion_key(out->key, HF_NOTICE_VERDICT, key, 0), 4, cause);
+	if (!verdict->is_tentative || hf_verdict_is_up(verdict))
+		return;
+	memcpy(out->body + out->notice.body_length, tentative_mark, sizeof(tentative_mark));
+	out->notice.body_length += sizeof(tentative_mark);
 }
 
 bool hf_verdict_write(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
-		      const uint64_t *checkers, uint32_t count, struct hf_stamp stamp)
+		      const uint64_t *checkers, uint32_t count, bool is_tentative,
+		      struct hf_stamp stamp)
 {
 	struct hf_verdict verdict = hf_verdict_read(board, key);
 	/* The clock of the verdict's author may be a little ahead. */
@@ -263,8 +273,24 @@ bool hf_verdict_write(struct hf_health_notice *out, const struct hf_board *board
 	if (flips) {
 		verdict.incarnation++;
 		verdict.since = is_awaited ? HF_STAMP(0) : stamp;
+		verdict.is_tentative = is_tentative;
 	}
 	write_verdict(out, key, &verdict, cause, stamp);
+	return true;
+}
+
+bool hf_verdict_confirm(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
+			const char *cause, struct hf_stamp stamp)
+{
+	const struct hf_notice *former = find_opinion(board, HF_NOTICE_VERDICT, key, 0);
+	struct hf_verdict verdict = hf_verdict_read(board, key);
+
+	if (!former || hf_verdict_is_up(&verdict))
+		return false;
+	verdict.is_tentative = false;
+	write_verdict(out, key, &verdict, cause, stamp);
+	if (out->notice.version <= former->version)
+		out->notice.version = former->version + 1;
 	return true;
 }
 

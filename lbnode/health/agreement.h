@@ -18,6 +18,9 @@
  * A backend that joins a pool is down until a checker has seen it answer. Such a verdict has no
  * `since`, and one opinion is enough to raise it.
  *
+ * A verdict is **tentative** if it may keep new connections away, but may not end any. The first
+ * checker that has proof (proof.h) posts it again without that mark.
+ *
  * A checker repeats an opinion that differs from the verdict, because opinions expire. So a checker
  * that died, or stopped checking, soon has none. Verdicts are posted again long before they expire.
  *
@@ -26,16 +29,11 @@
 #ifndef HF_LBNODE_HEALTH_AGREEMENT_H
 #define HF_LBNODE_HEALTH_AGREEMENT_H
 
+#include "lbnode/health/failure.h"
 #include "lib/board.h"
 
 #define HF_CHECKERS  3
 #define HF_CAUSE_MAX 184 /* older releases read the first 80 bytes */
-
-/* Causes that cause.c explains further. They travel in notices, so their text must not change. */
-#define HF_CAUSE_REFUSED "Connection refused" /* strerror(ECONNREFUSED) */
-#define HF_CAUSE_SILENT	 "no answer"	      /* causes of this kind begin with it, */
-#define HF_CAUSE_UNABLE	 "can't run"	      /* and so do these, */
-#define HF_CAUSE_STATUS	 "status"	      /* and these, of HTTP */
 
 /* In stamps: how long each is valid, and after which time it is posted again. */
 #define HF_OPINION_LIFE	 300
@@ -50,6 +48,7 @@ struct hf_verdict {
 	struct hf_stamp since; /* stamp of the last change; 0: it was never down since it joined */
 	struct hf_stamp expires; /* stamp */
 	char cause[HF_CAUSE_MAX + 1];
+	bool is_tentative;
 };
 
 static inline bool hf_verdict_is_up(const struct hf_verdict *verdict)
@@ -97,12 +96,12 @@ bool hf_verdict_is_on_trial(const struct hf_board *board, uint64_t key,
 struct hf_health_notice {
 	struct hf_notice notice;
 	uint8_t key[17];
-	uint8_t body[5 + HF_CAUSE_MAX];
+	uint8_t body[6 + HF_CAUSE_MAX];
 };
 
-/* A node says that it is the backend. With `through: local` it is then its only checker, and with
- * direct routing it gets a tunnel. Reading returns that node's id, or 0. The written notice still
- * lacks its author and version. */
+/* A node says that it is the backend. With `through: local` it is then its only checker, with
+ * direct routing it gets a tunnel, and as the one active server it holds the VIP. Reading returns
+ * that node's id, or 0. The written notice still lacks its author and version. */
 uint64_t hf_self_checker_read(const struct hf_board *board, uint64_t key);
 void hf_self_checker_write(struct hf_health_notice *out, uint64_t key);
 
@@ -114,9 +113,16 @@ bool hf_opinion_write(struct hf_health_notice *out, const struct hf_board *board
 		      uint64_t version);
 
 /* Writes the verdict that follows from the opinions of these checkers. Returns false if nothing
- * needs to be posted: the verdict stays, and does not expire soon. */
+ * needs to be posted: the verdict stays, and does not expire soon. `is_tentative` is for a new
+ * verdict that the backend is down. */
 bool hf_verdict_write(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
-		      const uint64_t *checkers, uint32_t count, struct hf_stamp stamp);
+		      const uint64_t *checkers, uint32_t count, bool is_tentative,
+		      struct hf_stamp stamp);
+
+/* Writes the verdict again with this cause, and not as a tentative one. Returns false if the
+ * backend is up. */
+bool hf_verdict_confirm(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
+			const char *cause, struct hf_stamp stamp);
 
 /* Writes that a backend has joined its pool, so that it serves after its first passed check.
  * `left`: when it left the pool before; 0: never. Returns false if other nodes know it already. */

@@ -40,17 +40,26 @@ static uint32_t pause_after(const struct hf_check *check, const struct hf_check_
 	return sooner < rules->interval ? rules->interval - sooner : 1;
 }
 
+static uint32_t streak_after_failure(const struct hf_check *check)
+{
+	return check->state == HF_CHECK_FAILING ? check->streak + 1 : 1;
+}
+
+bool hf_check_would_be_down(const struct hf_check *check, const struct hf_check_rules *rules)
+{
+	return !hf_check_is_up(check) || streak_after_failure(check) >= rules->fall;
+}
+
 static void count_failure(struct hf_check *check, const struct hf_check_rules *rules,
 			  struct hf_ms now)
 {
+	const bool is_down = hf_check_would_be_down(check, rules);
+
 	check->failed++;
 	if (check->state == HF_CHECK_UP || check->state == HF_CHECK_RISING)
 		check->failing = now;
-	check->streak = check->state == HF_CHECK_FAILING ? check->streak + 1 : 1;
-	if (hf_check_is_up(check))
-		check->state = check->streak < rules->fall ? HF_CHECK_FAILING : HF_CHECK_DOWN;
-	else
-		check->state = HF_CHECK_DOWN;
+	check->streak = streak_after_failure(check);
+	check->state = is_down ? HF_CHECK_DOWN : HF_CHECK_FAILING;
 }
 
 static void succeed(struct hf_check *check, const struct hf_check_rules *rules)

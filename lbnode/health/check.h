@@ -69,6 +69,9 @@ void hf_check_doubt(struct hf_check *check, const struct hf_check_rules *rules, 
 bool hf_check_ended(struct hf_check *check, const struct hf_check_rules *rules, bool good,
 		    struct hf_ms now, uint32_t chance);
 
+/* Whether the backend is down if its next probe fails. */
+bool hf_check_would_be_down(const struct hf_check *check, const struct hf_check_rules *rules);
+
 /* Whether it is UP or FAILING. */
 bool hf_check_is_up(const struct hf_check *check);
 

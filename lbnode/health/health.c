@@ -6,6 +6,7 @@
 
 #include "lbnode/health/active.h"
 #include "lbnode/health/internal.h"
+#include "lbnode/health/proof.h"
 
 struct hf_health *hf_health_new(const struct hf_health_output *output, void *context, uint64_t seed,
 				struct hf_stamp stamp, struct hf_ms now)
@@ -227,11 +228,12 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 		return guess;
 	}
 	if (hf_check_is_up(&t->check) || !hf_verdict_is_up(&verdict) ||
-	    !hf_sight_is_in_doubt(&h->sight, t->check.failing))
+	    !(hf_sight_is_in_doubt(&h->sight, t->check.failing) || hf_voting_withholds(t)))
 		return verdict;
 	*is_doubted = true;
 	verdict.incarnation++;
 	verdict.since = t->turned;
+	verdict.is_tentative = hf_proof_is_pending(t);
 	memcpy(verdict.cause, t->cause, sizeof(verdict.cause));
 	return verdict;
 }

@@ -28,6 +28,13 @@
 
 struct hf_health;
 
+/* What the failures since a backend's last passed check have shown (proof.h). */
+struct hf_proof {
+	bool is_silent;
+	struct hf_ms silent_since;
+	bool is_proven;
+};
+
 /* A member of a pool whose backends are checked, by this node or others. */
 struct hf_health_target {
 	uint64_t key;
@@ -50,6 +57,10 @@ struct hf_health_target {
 	char cause[HF_CAUSE_MAX + 1]; /* of the last failure */
 	struct hf_ms suspect_until;   /* the node on its host has gone (suspicion.h), */
 	bool has_node_died;	      /* and not just left */
+	struct hf_proof proof;
+	/* It was found down while this node may have been cut off. That holds for this node alone,
+	 * until a probe fails after this time. 0: not so. */
+	struct hf_ms doubted_until;
 };
 
 /* Whether only the backend itself can run its check, and is another machine. If that is not among
@@ -101,6 +112,10 @@ void hf_health_set_own(struct hf_health *health, uint32_t target, bool is_own, s
 /* Notes that clients' packets have just arrived. On a node that is a backend they show that, and
  * there may be no other backend left that could. */
 void hf_health_hear_clients(struct hf_health *health, struct hf_ms now);
+/* Whether this node needs to know if it hears its neighbours. The caller then asks them several
+ * times a second, and reports each answer. */
+bool hf_health_needs_neighbours(const struct hf_health *health);
+void hf_health_hear_neighbour(struct hf_health *health, struct hf_ms now);
 /* Sets whether syncd is connected. */
 void hf_health_set_connected(struct hf_health *health, bool connected, struct hf_ms now);
 

@@ -33,6 +33,7 @@ struct hf_health {
 	uint32_t node_count;
 	struct hf_sight sight;
 	struct hf_ms clearer; /* when a failure may count that has no witness yet */
+	bool awaits_proof;    /* for a silent target */
 	bool connected;
 	struct hf_ms alone_at; /* when it counts as alone if syncd stays away; HF_NEVER: not due */
 	struct hf_health_target *targets; /* sorted by key */
@@ -79,6 +80,7 @@ bool hf_targets_is_checked(const struct hf_pool_members *pool, uint32_t i);
 /* voting.c */
 bool hf_voting_lacks_witness(const struct hf_health *h, const struct hf_health_target *t,
 			     struct hf_ms now);
+bool hf_voting_withholds(const struct hf_health_target *t);
 void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 void hf_voting_consider_all(struct hf_health *h, struct hf_ms now);
 void hf_voting_follow_leap(struct hf_health *h, struct hf_stamp from, struct hf_ms now);

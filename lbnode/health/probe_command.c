@@ -41,11 +41,12 @@ static void report_command(struct command *c)
 	else if (!r->has_ended) /* somebody has killed the supervisor */
 		hf_probe_answer(&c->probe, false, NULL);
 	else
-		hf_probe_answer(&c->probe, r->status == 0,
-				HF_FORMAT("the command %s %d%s%s",
-					  was_killed ? "was ended by signal" : "ended with",
-					  was_killed ? WTERMSIG(r->status) : WEXITSTATUS(r->status),
-					  output[0] ? ": " : "", output));
+		hf_probe_answer(
+			&c->probe, r->status == 0,
+			HF_FORMAT("%s %d%s%s",
+				  was_killed ? "the command was ended by signal" : HF_CAUSE_EXIT,
+				  was_killed ? WTERMSIG(r->status) : WEXITSTATUS(r->status),
+				  output[0] ? ": " : "", output));
 }
 
 static void on_supervisor_ended(uv_poll_t *poll, int status, int events)

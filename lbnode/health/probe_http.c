@@ -72,7 +72,7 @@ static bool check_response(const struct http *h, CURLcode result, char *cause, s
 		snprintf(cause, size, HF_CAUSE_STATUS " %ld", status);
 		return false;
 	}
-	snprintf(cause, size, "the body does not contain the expected text%s",
+	snprintf(cause, size, HF_CAUSE_BODY "%s",
 		 h->length < HF_PROBE_ANSWER_MAX ? "" : "; only its first 64 KiB are read");
 	return !check->body || memmem(h->body, h->length, check->body, strlen(check->body));
 }

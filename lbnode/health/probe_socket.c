@@ -16,6 +16,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "lbnode/health/failure.h"
 #include "lbnode/health/probe_kind.h"
 #include "lib/handle.h"
 #include "lib/sockaddr.h"
@@ -36,7 +37,7 @@ static bool is_expected(const struct socket_probe *s, const uint8_t *answer, siz
 {
 	const struct hf_config_check *check = s->probe.target->check;
 
-	*cause = "the answer does not contain the expected text";
+	*cause = HF_CAUSE_REPLY;
 	return !check->expect || memmem(answer, length, check->expect, check->expect_length);
 }
 

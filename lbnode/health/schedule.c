@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "lbnode/health/internal.h"
+#include "lbnode/health/proof.h"
 #include "lbnode/health/suspicion.h"
 #include "lib/format.h"
 #include "lib/lateness.h"
@@ -13,6 +14,9 @@
  * how long, at least, the next probe waits if this node could not make one. */
 #define TIDY_EVERY 1000
 #define RETRY	   1000
+
+/* In ms. A node that is so late was not just busy, and has heard nobody meanwhile. */
+#define FROZEN 1000
 
 /* Thousands may be due at once, and libcurl's cost grows with the square of those under way. */
 #define PROBES_A_TURN 128
@@ -53,27 +57,56 @@ static bool has_answered(bool good, const char *cause)
 	return good || strncmp(cause, HF_CAUSE_STATUS, strlen(HF_CAUSE_STATUS)) == 0;
 }
 
+/* These two return whether the result may change this node's opinion. */
+static bool count_pass(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+{
+	struct hf_verdict guess;
+
+	if (!t->has_passed && hf_stored_guess_down(h, t, &guess))
+		h->output.changed(h->context);
+	t->has_passed = true;
+	t->proof = (struct hf_proof){ 0 };
+	t->doubted_until.ms = 0;
+	if (!hf_check_is_up(&t->check) && is_one_success_enough(h, t))
+		hf_check_await(&t->check, &t->rules);
+	return hf_check_ended(&t->check, &t->rules, true, now, hf_health_chance(h));
+}
+
+static bool count_failed_probe(struct hf_health *h, struct hf_health_target *t, const char *cause,
+			       struct hf_ms now)
+{
+	const bool was_held_back = t->doubted_until.ms || hf_proof_is_pending(t);
+	struct hf_check_rules rules;
+	bool has_turned, has_reached_fall;
+
+	h->counters.failures++;
+	h->counters.unable += strncmp(cause, HF_CAUSE_UNABLE, strlen(HF_CAUSE_UNABLE)) == 0;
+	snprintf(t->cause, sizeof(t->cause), "%s", cause);
+	hf_proof_take_failure(t, &h->sight, now);
+	h->awaits_proof |= hf_proof_is_pending(t);
+
+	rules = hf_suspicion_rules(t, now);
+	has_reached_fall = hf_check_would_be_down(&t->check, &rules);
+	if (has_reached_fall && hf_proof_keeps_up(t, &h->sight, now))
+		rules.fall = UINT32_MAX;
+	has_turned = hf_check_ended(&t->check, &rules, false, now, hf_health_chance(h));
+	if (has_reached_fall)
+		hf_proof_schedule(t, &h->sight, now);
+
+	if (now.ms >= t->doubted_until.ms)
+		t->doubted_until.ms = 0;
+	else if (has_reached_fall)
+		t->check.next.ms = MIN(t->check.next.ms, t->doubted_until.ms);
+	return has_turned || (was_held_back && !hf_proof_is_pending(t));
+}
+
 static void conclude(struct hf_health *h, struct hf_health_target *t, bool good, const char *cause,
 		     struct hf_ms now)
 {
-	struct hf_check_rules rules;
-	struct hf_verdict guess;
-
 	t->probe = 0;
 	t->took.ms = now.ms - (t->until.ms - t->patience);
-	if (good && !t->has_passed && hf_stored_guess_down(h, t, &guess))
-		h->output.changed(h->context);
-	t->has_passed |= good;
 	t->is_outdated = false;
-	if (!good) {
-		h->counters.failures++;
-		h->counters.unable += strncmp(cause, HF_CAUSE_UNABLE, strlen(HF_CAUSE_UNABLE)) == 0;
-		snprintf(t->cause, sizeof(t->cause), "%s", cause);
-	}
-	if (good && !hf_check_is_up(&t->check) && is_one_success_enough(h, t))
-		hf_check_await(&t->check, &t->rules);
-	rules = hf_suspicion_rules(t, now);
-	if (hf_check_ended(&t->check, &rules, good, now, hf_health_chance(h))) {
+	if (good ? count_pass(h, t, now) : count_failed_probe(h, t, cause, now)) {
 		t->turned = counts_from(h, t, now);
 		hf_voting_consider(h, t, now);
 		h->output.changed(h->context);
@@ -87,11 +120,14 @@ static void conclude(struct hf_health *h, struct hf_health_target *t, bool good,
  * is. Before any node has, that is all that can be known. */
 static void conclude_by_host(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	if (hf_check_is_up(&t->check) || !hf_self_checker_read(h->board, t->key)) {
+	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
+
+	if (hf_check_is_up(&t->check) || hf_verdict_is_up(&verdict) ||
+	    !hf_self_checker_read(h->board, t->key)) {
 		conclude(h, t, true, NULL, now);
 		return;
 	}
-	conclude(h, t, false, "its host answers, but its node, which checks it, is away", now);
+	conclude(h, t, false, HF_CAUSE_NODE_AWAY, now);
 	hf_voting_take_witness(h, now);
 }
 
@@ -145,9 +181,8 @@ static void time_out_probe(struct hf_health *h, struct hf_health_target *t, stru
 		return;
 	conclude(h, t, false,
 		 HF_FORMAT("%s within %u ms%s%s",
-			   u.is_accepted ? "accepts connections, but does not answer"
-					 : HF_CAUSE_SILENT,
-			   t->patience, u.output[0] ? ": " : "", u.output),
+			   u.is_accepted ? HF_CAUSE_STALLED : HF_CAUSE_SILENT, t->patience,
+			   u.output[0] ? ": " : "", u.output),
 		 now);
 }
 
@@ -165,6 +200,7 @@ static void judge_target(struct hf_health *h, struct hf_health_target *t, bool m
 		if (!t->probe)
 			miss_probe(h, t, now);
 	}
+	h->awaits_proof |= hf_proof_is_pending(t);
 	hf_schedule_wake(h, t->probe ? t->until : HF_MS(MAX(t->check.next.ms, now.ms)));
 }
 
@@ -199,9 +235,12 @@ static void excuse(struct hf_health *h, struct hf_ms now)
 	if (!hf_is_late(due, now))
 		return;
 	h->alone_at = hf_lateness_move(h->alone_at, due, now);
-	for (uint32_t i = 0; i < h->count; i++)
-		if (h->targets[i].probe)
-			h->targets[i].until = hf_lateness_move(h->targets[i].until, due, now);
+	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
+		if (t->probe)
+			t->until = hf_lateness_move(t->until, due, now);
+		if (now.ms - due.ms >= FROZEN)
+			t->proof.silent_since.ms += now.ms - due.ms;
+	}
 }
 
 void hf_health_turn(struct hf_health *h, struct hf_ms now)
@@ -211,6 +250,7 @@ void hf_health_turn(struct hf_health *h, struct hf_ms now)
 
 	excuse(h, now);
 	h->deadline.ms = HF_NEVER;
+	h->awaits_proof = false;
 	if (now.ms >= h->alone_at.ms)
 		hf_voting_be_alone(h, now);
 	hf_schedule_wake(h, h->alone_at);

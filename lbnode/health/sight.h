@@ -6,6 +6,10 @@
  * the others that all backends are down, neither now nor when it returns. So a failure counts for
  * the cluster only if there is a witness that this node's network works: another backend that has
  * answered since, or the other nodes, all of which are still there.
+ *
+ * A node is **deaf** if it hears nobody at all: no node, no backend, no client and no neighbour.
+ * Failures of that time are not evidence, and a later witness does not change that. A neighbour
+ * only ends deafness. It is not a witness, because it may be cut off together with this node.
  */
 #ifndef HF_LBNODE_HEALTH_SIGHT_H
 #define HF_LBNODE_HEALTH_SIGHT_H
@@ -24,6 +28,10 @@ struct hf_sight {
 	 * is not cut off. */
 	uint32_t nodes_before;
 	struct hf_ms answered; /* when a backend last did */
+	bool is_deaf;
+	struct hf_ms hears_since; /* when it last stopped being deaf */
+	struct hf_ms heard;	  /* when anybody but a node was last heard */
+	bool has_neighbour;	  /* that has answered since hears_since */
 };
 
 /* A node that starts has not seen anything yet. */
@@ -31,10 +39,17 @@ struct hf_sight hf_sight_begin(struct hf_ms now);
 
 /* Takes the number of nodes. Returns true if this node was cut off until now: failures since
  * `answered` do not count. */
-bool hf_sight_set_nodes(struct hf_sight *sight, uint32_t nodes);
+bool hf_sight_set_nodes(struct hf_sight *sight, uint32_t nodes, struct hf_ms now);
 /* Takes an answer of a backend. Returns true if this node was cut off until now: failures since the
  * last answer do not count. */
 bool hf_sight_answered(struct hf_sight *sight, struct hf_ms now);
+
+/* Takes any sign of another host. Returns true if this node was deaf until now. */
+bool hf_sight_hear(struct hf_sight *sight, bool is_neighbour, struct hf_ms now);
+/* Takes a probe without an answer, of a backend that has been silent `since` then. If neighbours
+ * `are_asked` meanwhile, their silence counts, too. */
+void hf_sight_take_silence(struct hf_sight *sight, struct hf_ms since, bool are_asked,
+			   struct hf_ms now);
 
 /* Whether there is no witness for a backend that has failed since `failing`. Then it is down for
  * this node alone. */

@@ -4,6 +4,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lbnode/health/proof.h"
+
 #define SUSPECT_INTERVALS 3
 /* In ms: the longest time-out of hf_health_checks_only_host(). */
 #define HOST_PATIENCE 1000
@@ -35,35 +37,34 @@ uint32_t hf_suspicion_patience(const struct hf_health_target *t, struct hf_ms no
 	return MIN(usual, (t->check.failed ? 0 : t->took.ms) + SUSPECT_PATIENCE);
 }
 
-/* The probe may have begun in a short outage that is over by now. Only new connections depend on
- * that, unless the pool resets the others, or switches over. */
-static bool shorten_probe(struct hf_health_target *t, struct hf_ms now)
+static void shorten_probe(struct hf_health_target *t, struct hf_ms now)
 {
 	const uint32_t patience = hf_suspicion_patience(t, now);
 
 	if (!t->probe || patience >= t->patience)
-		return true;
-	if (t->pool->on_down == HF_CONFIG_ON_DOWN_RESET || t->pool->has_one_active)
-		return false;
+		return;
 	t->until.ms -= t->patience - patience;
 	t->patience = patience;
-	return true;
 }
 
-bool hf_suspicion_follow(struct hf_health_target *t, enum hf_presence presence, struct hf_ms now)
+void hf_suspicion_follow(struct hf_health_target *t, enum hf_presence presence, struct hf_ms now)
 {
 	if (!hf_presence_is_missed(presence)) {
 		t->suspect_until.ms = 0;
-		return true;
+		if (hf_proof_is_pending(t))
+			t->check.next = now;
+		return;
 	}
 	/* A mere suspicion must not hurry a backend through `fall` or `rise`. */
 	if (presence != HF_PRESENCE_SUSPECT || t->check.state == HF_CHECK_UP)
 		t->check.next = now;
 	if (presence == HF_PRESENCE_SUSPECT)
-		return true;
+		return;
 	t->has_node_died = presence == HF_PRESENCE_DEAD;
 	t->suspect_until.ms = now.ms + SUSPECT_INTERVALS * (int64_t)hf_check_period(&t->rules);
-	return shorten_probe(t, now);
+	if (hf_config_fails_over(t->pool))
+		t->suspect_until.ms += t->pool->failover_delay_ms;
+	shorten_probe(t, now);
 }
 
 static bool is_unreachable(const char *cause)

@@ -8,15 +8,16 @@
  *	has left	is down after one TCP handshake that is refused, or gets no answer
  *	is dead		is down after one failed probe, whose TCP handshake gets little time
  *	is back		is checked as usual
+ *
+ * Resets, and a change of the active server, still wait for proof (proof.h).
  */
 #ifndef HF_LBNODE_HEALTH_SUSPICION_H
 #define HF_LBNODE_HEALTH_SUSPICION_H
 
 #include "lbnode/health/health.h"
 
-/* Takes news of the node on the target's host. It may shorten the probe that is under way. Returns
- * false if that must be given up for a new one. */
-bool hf_suspicion_follow(struct hf_health_target *target, enum hf_presence presence,
+/* Takes news of the node on the target's host. It may shorten the probe that is under way. */
+void hf_suspicion_follow(struct hf_health_target *target, enum hf_presence presence,
 			 struct hf_ms now);
 
 /* The time-out of the target's next probe, in ms. */

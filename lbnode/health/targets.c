@@ -53,6 +53,8 @@ static void inherit(struct hf_health *h, struct hf_health_target *t, struct hf_m
 	t->is_outdated = former->is_outdated;
 	t->suspect_until = former->suspect_until;
 	t->has_node_died = former->has_node_died;
+	t->proof = former->proof;
+	t->doubted_until = former->doubted_until;
 	t->incarnation = former->incarnation;
 	hf_check_begin(&t->check, &t->rules, hf_check_is_up(&former->check), now,
 		       hf_health_chance(h));

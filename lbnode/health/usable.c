@@ -50,7 +50,8 @@ bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t
 static bool is_same_verdict(const struct hf_verdict *a, const struct hf_verdict *b)
 {
 	return a->incarnation == b->incarnation && a->since.tenths == b->since.tenths &&
-	       a->expires.tenths == b->expires.tenths && strcmp(a->cause, b->cause) == 0;
+	       a->expires.tenths == b->expires.tenths && a->is_tentative == b->is_tentative &&
+	       strcmp(a->cause, b->cause) == 0;
 }
 
 static bool is_same_override(const struct hf_override *a, const struct hf_override *b)
@@ -276,16 +277,24 @@ static void use_anyway(struct hf_usable *usable, uint32_t count, enum hf_pool_st
 	}
 }
 
+/* A tentative verdict deposes no server in favour of another. */
 static void keep_one_active(struct hf_usable *usable, uint32_t count)
 {
 	const struct hf_usable *active = NULL;
+	bool can_any_serve = false;
 
-	for (const struct hf_usable *u = usable; u < usable + count; u++)
-		if (u->weight && (!active || u->is_preferred))
+	for (const struct hf_usable *u = usable; u < usable + count; u++) {
+		const bool may_be_well = u->state == HF_USABLE_DOWN && u->verdict.is_tentative;
+
+		can_any_serve |= u->weight > 0;
+		if ((u->weight || may_be_well) && (!active || u->is_preferred))
 			active = u;
+	}
 	for (struct hf_usable *u = usable; u < usable + count; u++)
 		if (u != active)
 			u->weight = 0;
+		else if (!u->weight && can_any_serve)
+			u->weight = u->full;
 }
 
 static bool has_really_failed(const struct hf_usable *u)
@@ -304,7 +313,7 @@ static bool must_reset(const struct hf_usable *u, const struct hf_config_pool *p
 		return false;
 	if (u->is_spare)
 		return pool->has_one_active;
-	return has_really_failed(u);
+	return has_really_failed(u) && !u->verdict.is_tentative;
 }
 
 /* A server that shuts down gracefully may fail its check by an HTTP status, and still serve its

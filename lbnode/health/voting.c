@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "lbnode/health/internal.h"
+#include "lbnode/health/proof.h"
 #include "lbnode/health/suspicion.h"
 
 /* In ms: how soon a backend that has joined is checked. */
@@ -30,6 +31,8 @@ static void begin_check(struct hf_health *h, struct hf_health_target *t, struct 
 	if (now.ms < t->suspect_until.ms || checks_itself(t))
 		t->check.next = now;
 	t->has_passed = false;
+	t->proof = (struct hf_proof){ 0 };
+	t->doubted_until.ms = 0;
 	hf_schedule_wake(h, t->check.next);
 }
 
@@ -117,12 +120,76 @@ static void claim_own_check(struct hf_health *h, const struct hf_health_target *
 	hf_health_post(h, notice.notice, now);
 }
 
+/* Whether this node has proof, and another checker, which had a witness, agrees. A standby that is
+ * a node may have none of its own: no other backend is left, and a third node has the clients. */
+static bool is_seconded(const struct hf_health *h, const struct hf_health_target *t)
+{
+	uint64_t checkers[HF_CHECKERS];
+
+	if (!hf_config_fails_over(t->pool) || !t->proof.is_proven)
+		return false;
+	for (uint32_t i = find_checkers(h, t, checkers); i-- > 0;) {
+		const struct hf_opinion opinion = hf_opinion_read(h->board, t->key, checkers[i]);
+
+		if (checkers[i] != h->self && opinion.known && !opinion.up)
+			return true;
+	}
+	return false;
+}
+
 /* Whether the target's failure may be that of this node's network. */
 bool hf_voting_lacks_witness(const struct hf_health *h, const struct hf_health_target *t,
 			     struct hf_ms now)
 {
 	return !hf_check_is_up(&t->check) && !checks_itself(t) &&
-	       hf_sight_must_wait(&h->sight, t->check.failing, now);
+	       hf_sight_must_wait(&h->sight, t->check.failing, now) && !is_seconded(h, t);
+}
+
+/* Whether this node has found the target down on too little evidence to tell the others. */
+bool hf_voting_withholds(const struct hf_health_target *t)
+{
+	return !hf_check_is_up(&t->check) &&
+	       (t->doubted_until.ms || (t->pool->has_one_active && hf_proof_is_pending(t)));
+}
+
+static void post_opinion(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now)
+{
+	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	struct hf_health_notice notice;
+
+	if (!t->is_outdated &&
+	    hf_opinion_write(&notice, h->board, t->key, h->self, hf_health_finds_up(t), t->cause,
+			     stamp, hf_health_version_now(h, now))) {
+		h->counters.opinions++;
+		hf_health_emit(h, &notice.notice);
+	}
+	if (!hf_health_finds_up(t) &&
+	    hf_verdict_explain(&notice, h->board, t->key, t->cause, stamp))
+		hf_health_emit(h, &notice.notice);
+}
+
+/* Whether this node knows more about a backend that is down than its verdict says. */
+static bool can_confirm(const struct hf_health *h, const struct hf_health_target *t)
+{
+	return !hf_health_finds_up(t) && t->proof.is_proven &&
+	       hf_verdict_read(h->board, t->key).is_tentative;
+}
+
+static void post_verdict(struct hf_health *h, struct hf_health_target *t, const uint64_t *checkers,
+			 uint32_t count, struct hf_ms now)
+{
+	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	/* With one active server, the opinions have waited for proof. */
+	const bool is_tentative = !t->pool->has_one_active && hf_proof_is_lacking(t);
+	struct hf_health_notice notice;
+
+	if (hf_verdict_write(&notice, h->board, t->key, checkers, count, is_tentative, stamp) ||
+	    (can_confirm(h, t) && hf_verdict_confirm(&notice, h->board, t->key, t->cause, stamp))) {
+		h->counters.verdicts++;
+		hf_health_emit(h, &notice.notice);
+		follow_verdict(h, t, now);
+		h->output.changed(h->context);
+	}
 }
 
 /* Decides whether this node checks the target, and posts its opinion and the verdict if needed. */
@@ -131,7 +198,6 @@ void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct 
 	struct hf_stamp stamp = hf_health_stamp(h, now);
 	uint64_t checkers[HF_CHECKERS];
 	uint32_t count = find_checkers(h, t, checkers);
-	struct hf_health_notice notice;
 	bool is_checker = false, mine;
 
 	claim_own_check(h, t, now);
@@ -142,6 +208,10 @@ void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct 
 		await_joined(h, t, stamp);
 		begin_check(h, t, now);
 	}
+	if (mine && !t->mine && !is_checker) { /* a witness, for which failures may be waiting */
+		t->check.next = now;
+		hf_schedule_wake(h, now);
+	}
 	t->has_joined = false;
 	if (!mine)
 		hf_targets_cancel_probe(h, t);
@@ -151,22 +221,9 @@ void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct 
 	follow_verdict(h, t, now);
 	if (hf_voting_lacks_witness(h, t, now)) {
 		await_witness(h, t->check.failing, now);
-		return;
-	}
-	if (!t->is_outdated &&
-	    hf_opinion_write(&notice, h->board, t->key, h->self, hf_health_finds_up(t), t->cause,
-			     stamp, hf_health_version_now(h, now))) {
-		h->counters.opinions++;
-		hf_health_emit(h, &notice.notice);
-	}
-	if (!hf_health_finds_up(t) &&
-	    hf_verdict_explain(&notice, h->board, t->key, t->cause, stamp))
-		hf_health_emit(h, &notice.notice);
-	if (hf_verdict_write(&notice, h->board, t->key, checkers, count, stamp)) {
-		h->counters.verdicts++;
-		hf_health_emit(h, &notice.notice);
-		follow_verdict(h, t, now);
-		h->output.changed(h->context);
+	} else if (!hf_voting_withholds(t)) {
+		post_opinion(h, t, now);
+		post_verdict(h, t, checkers, count, now);
 	}
 }
 
@@ -211,7 +268,7 @@ static void begin_anew(struct hf_health *h, struct hf_ms since, struct hf_ms now
 
 static void count_nodes(struct hf_health *h, struct hf_ms now)
 {
-	if (hf_sight_set_nodes(&h->sight, h->node_count))
+	if (hf_sight_set_nodes(&h->sight, h->node_count, now))
 		begin_anew(h, h->sight.answered, now);
 	hf_voting_consider_all(h, now);
 }
@@ -245,8 +302,7 @@ void hf_health_follow_node(struct hf_health *h, const struct hf_address *host,
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
 		if (!hf_address_equal(&t->member->address, host))
 			continue;
-		if (!hf_suspicion_follow(t, presence, now))
-			hf_targets_cancel_probe(h, t);
+		hf_suspicion_follow(t, presence, now);
 		needs_witness = presence == HF_PRESENCE_LEFT || presence == HF_PRESENCE_DEAD;
 		hf_schedule_wake(h, now);
 	}
@@ -268,22 +324,80 @@ void hf_health_set_own(struct hf_health *h, uint32_t target, bool is_own, struct
 	hf_voting_consider(h, t, now);
 }
 
+/* Whether this node finds the target down, or is about to, and the cluster does not. */
+static bool fails_without_verdict(const struct hf_health *h, const struct hf_health_target *t)
+{
+	struct hf_verdict verdict;
+
+	if (!t->mine || !t->check.failed)
+		return false;
+	verdict = hf_verdict_read(h->board, t->key);
+	return hf_verdict_is_up(&verdict) || verdict.is_tentative;
+}
+
+/* The target's failures so far are not evidence. If they have taken it down, new connections keep
+ * away from it, but the cluster is told only if it still fails in `wait_ms`. */
+static void probe_again(struct hf_health *h, struct hf_health_target *t, uint32_t wait_ms,
+			struct hf_ms now)
+{
+	hf_targets_cancel_probe(h, t);
+	t->doubted_until.ms = MAX(t->doubted_until.ms, now.ms + wait_ms);
+	t->check.next = now;
+	hf_schedule_wake(h, now);
+}
+
+static void hear_host(struct hf_health *h, bool is_neighbour, struct hf_ms now)
+{
+	if (!hf_sight_hear(&h->sight, is_neighbour, now))
+		return;
+	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++)
+		if (t->proof.is_silent && !hf_check_is_up(&t->check) && fails_without_verdict(h, t))
+			probe_again(h, t, 0, now);
+}
+
+bool hf_health_needs_neighbours(const struct hf_health *h)
+{
+	return h->awaits_proof && h->sight.nodes == 1;
+}
+
+void hf_health_hear_neighbour(struct hf_health *h, struct hf_ms now)
+{
+	hear_host(h, true, now);
+}
+
 /* This node's network works. */
 void hf_voting_take_witness(struct hf_health *h, struct hf_ms now)
 {
 	const struct hf_ms answered = h->sight.answered;
 
+	hear_host(h, false, now);
 	if (!hf_sight_answered(&h->sight, now))
 		return;
 	begin_anew(h, answered, now);
 	hf_voting_consider_all(h, now);
 }
 
-/* Unlike after a backend's answer, failed checks still count: clients could not reach a node that
- * has just lost its peer before it had taken the VIP. */
+/* Unlike after a backend's answer, checks do not begin as passed. A node that has just lost its
+ * peer hears clients as soon as it has taken the VIP, and must not send them to that peer again. */
+static void doubt_failures(struct hf_health *h, struct hf_ms now)
+{
+	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
+		if (t->is_own || !fails_without_verdict(h, t))
+			continue;
+		t->check.streak = 0;
+		probe_again(h, t, hf_config_fails_over(t->pool) ? t->pool->failover_delay_ms : 0,
+			    now);
+	}
+}
+
 void hf_health_hear_clients(struct hf_health *h, struct hf_ms now)
 {
-	if (hf_sight_answered(&h->sight, now) || h->clearer.ms != HF_NEVER)
+	const bool was_cut_off = hf_sight_answered(&h->sight, now);
+
+	hear_host(h, false, now);
+	if (was_cut_off)
+		doubt_failures(h, now);
+	if (was_cut_off || h->clearer.ms != HF_NEVER)
 		hf_voting_consider_all(h, now);
 }
 

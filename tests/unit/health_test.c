@@ -145,7 +145,7 @@ static bool settle(uint32_t nodes, uint32_t stamp)
 {
 	struct hf_health_notice n;
 
-	if (!hf_verdict_write(&n, board, 77, three, nodes, HF_STAMP(stamp)))
+	if (!hf_verdict_write(&n, board, 77, three, nodes, false, HF_STAMP(stamp)))
 		return false;
 	assert_int_equal(hf_board_post(board, &n.notice), HF_POSTED);
 	return true;
@@ -231,8 +231,8 @@ static void verdicts_merge(void **state)
 	board = hf_board_new(1);
 	say(1, false, 100);
 	say(2, false, 100);
-	assert_true(hf_verdict_write(&a, board, 77, three, 3, HF_STAMP(100)));
-	assert_true(hf_verdict_write(&b, board, 77, three, 3, HF_STAMP(103)));
+	assert_true(hf_verdict_write(&a, board, 77, three, 3, false, HF_STAMP(100)));
+	assert_true(hf_verdict_write(&b, board, 77, three, 3, false, HF_STAMP(103)));
 	hf_board_post(board, &a.notice);
 	hf_board_post(board, &b.notice);
 	hf_board_post(other, &b.notice);
@@ -282,7 +282,7 @@ static void verdicts_end_with_the_check(void **state)
 	board = hf_board_new(1);
 	assert_true(hf_opinion_write(&n, board, key, 1, false, "refused", HF_STAMP(100), 10000));
 	hf_board_post(board, &n.notice);
-	assert_true(hf_verdict_write(&n, board, key, three, 1, HF_STAMP(100)));
+	assert_true(hf_verdict_write(&n, board, key, three, 1, false, HF_STAMP(100)));
 	hf_health_take(h, &n.notice, 1, HF_MS(0));
 	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
 	v = hf_verdict_read(hf_health_board(h), key);
@@ -698,15 +698,15 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 	post_health(&n);
 	assert_true(hf_opinion_write(&n, board, key, 2, true, "", HF_STAMP(1010), 1));
 	post_health(&n);
-	assert_true(hf_verdict_write(&n, board, key, checkers, 3, HF_STAMP(1010)));
+	assert_true(hf_verdict_write(&n, board, key, checkers, 3, false, HF_STAMP(1010)));
 	post_health(&n);
 	/* It leaves, and returns after five seconds. */
 	assert_true(hf_verdict_await(&n, board, key, HF_STAMP(1050), HF_STAMP(1100)));
 	post_health(&n);
-	assert_false(hf_verdict_write(&n, board, key, checkers, 3, HF_STAMP(1101)));
+	assert_false(hf_verdict_write(&n, board, key, checkers, 3, false, HF_STAMP(1101)));
 	assert_true(hf_opinion_write(&n, board, key, 2, true, "", HF_STAMP(1102), 2));
 	post_health(&n);
-	assert_true(hf_verdict_write(&n, board, key, checkers, 3, HF_STAMP(1102)));
+	assert_true(hf_verdict_write(&n, board, key, checkers, 3, false, HF_STAMP(1102)));
 	hf_board_delete(board);
 	board = NULL;
 }

@@ -7,6 +7,7 @@
 
 static struct hf_config_pool pool = {
 	.name = "web",
+	.failover_delay_ms = 3000,
 	.check = { HF_CONFIG_CHECK_HTTP, .interval_ms = 2000, .timeout_ms = 2000, .fall = 3,
 		   .rise = 2 },
 };
@@ -98,15 +99,44 @@ static void a_silent_backend_is_down_as_soon_as_its_node_is_dead(void **state)
 	assert_false(is_up());
 }
 
-static void a_switch_over_needs_a_probe_from_after_the_death(void **state)
+/* The router answers whenever it is asked. */
+static void run_with_router_for(int ms)
+{
+	for (int passed = 0; passed < ms; passed += 100) {
+		if (hf_health_needs_neighbours(health))
+			hf_health_hear_neighbour(health, now);
+		run_for(100);
+	}
+}
+
+static void a_switch_over_waits_although_the_node_is_dead(void **state)
 {
 	(void)state;
 	pool.has_one_active = true;
-	tell(HF_PRESENCE_SUSPECT);
-	run_for(300);
 	tell(HF_PRESENCE_DEAD);
+	run_with_router_for(2900);
 	assert_true(is_up());
-	run_for(300);
+	run_with_router_for(800);
+	assert_false(is_up());
+	assert_true(hf_health_target(health, 0)->proof.is_proven);
+}
+
+static void a_deaf_node_gets_no_proof(void **state)
+{
+	(void)state;
+	pool.has_one_active = true;
+	run_for(20000);
+	assert_false(is_up());
+	run_with_router_for(2900);
+	assert_false(hf_health_target(health, 0)->proof.is_proven);
+}
+
+static void an_answer_that_fails_the_check_needs_no_time(void **state)
+{
+	(void)state;
+	pool.has_one_active = true;
+	tell(HF_PRESENCE_LEFT);
+	answer(HF_CAUSE_REFUSED);
 	assert_false(is_up());
 }
 
@@ -178,7 +208,9 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(a_silent_backend_is_down_as_soon_as_its_node_is_dead),
-		TEST(a_switch_over_needs_a_probe_from_after_the_death),
+		TEST(a_switch_over_waits_although_the_node_is_dead),
+		TEST(a_deaf_node_gets_no_proof),
+		TEST(an_answer_that_fails_the_check_needs_no_time),
 		TEST(a_node_that_is_back_ends_the_suspicion),
 		TEST(a_slow_service_on_a_living_host_gets_its_time),
 		TEST(one_refusal_is_enough_where_a_node_has_left),
