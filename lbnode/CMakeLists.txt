@@ -138,6 +138,7 @@ target_link_libraries(lbnode_lease PUBLIC lbnode_plan holdfast_socket)
 
 # Which virtual next hops this node holds.
 add_library(lbnode_steady STATIC
+    steady/hearing.c
     steady/pace.c
     steady/segment.c
     steady/steady.c)
@@ -201,6 +202,7 @@ add_library(lbnode_agent STATIC
     agent/interfaces.c
     agent/key_files.c
     agent/listed_vips.c
+    agent/neighbours.c
     agent/node_addresses.c
     agent/node_tunnels.c
     agent/notice_turn.c

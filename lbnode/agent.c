@@ -18,6 +18,7 @@
 #include "lbnode/agent/auto_drain.h"
 #include "lbnode/agent/auto_interfaces.h"
 #include "lbnode/agent/feed_report.h"
+#include "lbnode/agent/neighbours.h"
 #include "lbnode/agent/notice_turn.h"
 #include "lbnode/agent/steps.h"
 #include "lbnode/agent/flows.h"
@@ -260,6 +261,7 @@ static void on_turn(uv_timer_t *timer)
 	hf_auto_drain_turn(&drainer, hf_planner_plan(p->planner), p->forwarding);
 	hf_passive_turn(p->passive);
 	hf_checks_hear_clients(p);
+	hf_neighbours_turn(p->steadying, hf_changes_misses_node(p->changes));
 	hf_checks_keep_successors(p);
 	if (p->readiness->draining)
 		hf_readiness_quiet(p->readiness);

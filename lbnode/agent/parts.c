@@ -70,6 +70,7 @@ int hf_parts_start_steadying(struct hf_parts *p)
 		.presences = p->presences,
 		.lease = p->lease,
 		.readiness = p->readiness,
+		.checking = p->checking,
 	};
 
 	hf_steadying_start(p->steadying, &needs);

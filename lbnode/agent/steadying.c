@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "lbnode/agent/interfaces.h"
+#include "lbnode/agent/neighbours.h"
 #include "lbnode/agent/readiness.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/lease/lease_client.h"
@@ -177,8 +178,11 @@ static void hear_neighbour(void *context, enum hf_neighbour_kind kind, bool is_u
 		hf_steady_hear_lost(&s->steady, ifindex, address, mac, hf_now());
 	else
 		hf_steady_hear(&s->steady, kind, ifindex, address, mac, hf_now());
-	if (kind == HF_NEIGHBOUR_CLAIM)
-		hf_direct_hear(&s->direct, s->needs.forwarding, address, mac);
+	if (kind != HF_NEIGHBOUR_CLAIM)
+		return;
+	hf_direct_hear(&s->direct, s->needs.forwarding, address, mac);
+	if (!hop && hf_presences_at(s->needs.presences, address) == HF_PRESENCE_UNKNOWN)
+		hf_hearing_take_host(&s->steady.hearing, ifindex, address, mac, hf_now());
 }
 
 /* Returns the interface's index, or 0 if it can't have the hop. A VIP is held only where the data
@@ -317,6 +321,7 @@ void hf_steadying_follow(struct hf_steadying *s, const struct hf_netlink_news *n
 	if (!news->routes && !news->held)
 		return;
 	s->knows_cards &= !news->routes;
+	s->knows_routers &= !news->routes;
 	place_hops(s, news->held);
 	turn(s);
 }
@@ -453,6 +458,7 @@ void hf_steadying_start(struct hf_steadying *s, const struct hf_steadying_needs 
 	s->segment.heard = turn;
 	s->segment.context = s;
 	hf_steady_init(&s->steady, &output, s);
+	hf_neighbours_start(s);
 	uv_timer_init(s->needs.loop, &s->timer);
 	s->timer.data = s;
 	hf_steadying_configure(s);

@@ -21,6 +21,7 @@ struct hf_steadying_needs {
 	const struct hf_presences *presences;
 	const struct hf_lease_client *lease;
 	struct hf_readiness *readiness;
+	struct hf_checking *checking;
 };
 
 struct hf_steadying {
@@ -34,6 +35,7 @@ struct hf_steadying {
 	bool is_robbed;	      /* somebody has removed an address that this node holds */
 	bool has_grace;	      /* addresses outlast the lease, for the start (start_grace.c) */
 	bool knows_cards;     /* no link has changed since they were counted */
+	bool knows_routers;   /* no route has changed since they were looked up */
 	uint32_t other_cards; /* lib/other_cards.h */
 	struct hf_steady steady;
 	struct hf_direct direct; /* it shares the segment's socket */

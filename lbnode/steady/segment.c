@@ -67,6 +67,8 @@ static void read_frames(struct hf_segment *s, int fd)
 
 		if (length < 0)
 			return;
+		if (from.sll_pkttype != PACKET_LOOPBACK)
+			s->receive(s->context, (uint32_t)from.sll_ifindex);
 		kind = hf_neighbour_read(frame, (size_t)length, &address, mac);
 		if (kind != HF_NEIGHBOUR_NOTHING && from.sll_pkttype != PACKET_LOOPBACK)
 			s->hear(s->context, kind, from.sll_pkttype == PACKET_HOST,

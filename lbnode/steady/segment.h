@@ -17,6 +17,7 @@ struct hf_segment {
 	/* The caller sets these. `heard` follows each series of frames that the loop has read. */
 	void (*hear)(void *context, enum hf_neighbour_kind kind, bool is_unicast, uint32_t ifindex,
 		     const struct hf_address *address, const uint8_t mac[6]);
+	void (*receive)(void *context, uint32_t ifindex); /* for each frame, before hear() */
 	/* Returns the MAC address with which to answer a request for the address, or NULL. */
 	const uint8_t *(*resolve)(void *context, uint32_t ifindex,
 				  const struct hf_address *address);

@@ -87,6 +87,8 @@ void hf_steady_place(struct hf_steady *s, struct hf_hop *hop, uint32_t ifindex, 
 		return;
 	if (hop->is_held)
 		let_go(s, hop, "the segment can't be reached", now);
+	if (ifindex)
+		hf_hearing_watch(&s->hearing, ifindex, NULL);
 	hop->ifindex = ifindex;
 	hop->due = now;
 	hop->silence = 0;
@@ -380,6 +382,7 @@ static void share_silence(struct hf_steady *s, const struct hf_hop *silent, stru
 		if (has_same_holder(hop, silent) && is_eager(s, hop) &&
 		    hop->silence < silent->silence) {
 			hop->silence = silent->silence;
+			hop->asked = silent->asked;
 			hop->due = now;
 		}
 }
@@ -435,6 +438,15 @@ static struct hf_ms schedule_frame(struct hf_steady *s, struct hf_hop *hop, stru
 	return hf_pace_find_room(&s->pace, HF_MS(MAX(hop->slot.ms, now.ms)));
 }
 
+/* The last question is sent only when this node knows that it would hear the answer. */
+static bool may_ask(struct hf_steady *s, const struct hf_hop *hop, struct hf_ms now)
+{
+	if (!hop->silence || !hf_hearing_is_deaf(&s->hearing, hop->ifindex, hop->rival, hop->asked))
+		return true;
+	hf_hearing_test(&s->hearing, hop->ifindex, now);
+	return hop->silence < SILENCE - 1;
+}
+
 static void ask(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
 {
 	const struct hf_ms soon = has_missed_holder(hop) ? MISSED_ASK : OWN_ASK;
@@ -444,8 +456,11 @@ static void ask(struct hf_steady *s, struct hf_hop *hop, struct hf_ms now)
 		take(s, hop, now);
 		return;
 	}
-	hop->silence++;
 	hop->due = HF_MS(now.ms + (is_eager(s, hop) ? soon.ms : SPARE_ASK.ms));
+	if (!may_ask(s, hop, now))
+		return;
+	if (!hop->silence++)
+		hop->asked = now;
 	say(s, is_own ? HF_NEIGHBOUR_WISH : HF_NEIGHBOUR_QUESTION, hop, now);
 }
 
@@ -521,6 +536,8 @@ struct hf_ms hf_steady_turn(struct hf_steady *s, struct hf_ms now)
 	for (uint32_t i = 0; i < s->count; i++) {
 		struct hf_hop *hop = &s->hop[i];
 
+		if (!hop->is_held && hop->rival_at.ms)
+			hf_hearing_refresh(&s->hearing, hop->ifindex, now);
 		/* Those that should have a VIP may not be on its segment. */
 		if (!hop->ifindex || (!hop->is_held && hop->role == HF_HOP_FOREIGN && !hop->is_vip))
 			continue;

@@ -6,7 +6,8 @@
  *
  * The speakers (lib/speakers.h) determine which node should have a next hop. The current holder is
  * the host that answers for its address on the segment. So a node takes nothing from a live one,
- * however old or wrong its information about others is.
+ * however old or wrong its information about others is. Nor does a node that may only be
+ * unable to hear the answers (hearing.h).
  *
  *	            nobody answers for it, and it is this node's;
  *	            or nobody does for long, and this node is the next in line
@@ -24,6 +25,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lbnode/steady/hearing.h"
 #include "lbnode/steady/pace.h"
 #include "lib/neighbour_frame.h"
 #include "lib/config/config.h"
@@ -53,6 +55,7 @@ struct hf_hop {
 	bool is_vip, is_held;
 	struct hf_ms since; /* when is_held last changed */
 	uint32_t silence;   /* questions in a row that nobody has answered */
+	struct hf_ms asked; /* when the first of them was sent */
 	uint32_t announced; /* how often, since this node took it */
 	struct hf_ms due;   /* of the next question or announcement */
 	struct hf_ms slot;  /* that is reserved for it (pace.h); 0: none is */
@@ -99,6 +102,7 @@ struct hf_steady {
 	uint32_t vip_count;   /* they come last */
 	uint32_t ipv4_vip_count;
 	struct hf_pace pace;
+	struct hf_hearing hearing; /* the caller feeds it */
 	bool can_serve;
 	struct hf_ms life;    /* of an address that is not renewed */
 	struct hf_ms renewed; /* when all held addresses were last renewed */

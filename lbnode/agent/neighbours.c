@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/agent/neighbours.h"
+
+#include "lbnode/agent/interfaces.h"
+#include "lbnode/forwarding/forwarding.h"
+#include "lbnode/health/checking.h"
+#include "lbnode/routes/netlink.h"
+#include "lib/cleanup.h"
+#include "lib/subnet.h"
+
+/* Finds this host's address in the neighbour's subnet on that interface. */
+static bool find_source(uint32_t ifindex, const struct hf_address *neighbour,
+			struct hf_address *own)
+{
+	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
+	struct hf_prefix subnet;
+
+	if (getifaddrs(&all) < 0)
+		return false;
+	for (const struct ifaddrs *a = all; a; a = a->ifa_next)
+		if (hf_subnet_read(a, own, &subnet) && hf_prefix_contains(&subnet, neighbour) &&
+		    if_nametoindex(a->ifa_name) == ifindex)
+			return true;
+	return false;
+}
+
+static void send_request(void *context, uint32_t ifindex, const struct hf_address *neighbour)
+{
+	struct hf_steadying *s = context;
+	const struct hf_link *link = hf_network_link(&s->needs.forwarding->network, ifindex);
+	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
+	struct hf_address own;
+	size_t length;
+
+	if (!link)
+		return;
+	if (find_source(ifindex, neighbour, &own))
+		length = hf_neighbour_write_request(frame, neighbour, &own, link->mac, NULL);
+	else
+		length = hf_neighbour_write(frame, HF_NEIGHBOUR_QUESTION, neighbour, link->mac);
+	hf_segment_listen(&s->segment, s->needs.loop);
+	hf_segment_send(&s->segment, ifindex, frame, length);
+}
+
+static void receive_frame(void *context, uint32_t ifindex)
+{
+	struct hf_steadying *s = context;
+	struct hf_checking *checking = s->needs.checking;
+
+	if (!hf_hearing_take_frame(&s->steady.hearing, ifindex, hf_now()) ||
+	    !hf_health_needs_neighbours(checking->health))
+		return;
+	hf_health_hear_neighbour(checking->health, hf_now());
+	hf_checking_settle(checking);
+}
+
+void hf_neighbours_start(struct hf_steadying *s)
+{
+	s->segment.receive = receive_frame;
+	s->steady.hearing.ask = send_request;
+	s->steady.hearing.context = s;
+}
+
+static bool is_first_on_segment(const struct hf_route *routers, uint32_t index)
+{
+	for (uint32_t i = 0; i < index; i++)
+		if (routers[i].ifindex == routers[index].ifindex)
+			return false;
+	return true;
+}
+
+static void find_routers(struct hf_steadying *s)
+{
+	const struct hf_forwarding *f = s->needs.forwarding;
+	const struct hf_interfaces *own = s->needs.interfaces;
+	struct hf_route routers[2 * HF_ROUTERS_MAX];
+	uint32_t count = 0;
+
+	for (uint32_t family = 4; family <= 6; family += 2)
+		count += hf_routers_find(f->netlink, &f->network, own->names, own->own_count,
+					 family, routers + count);
+	for (uint32_t i = 0; i < count; i++)
+		if (is_first_on_segment(routers, i))
+			hf_hearing_watch(&s->steady.hearing, routers[i].ifindex, &routers[i].via);
+}
+
+void hf_neighbours_turn(struct hf_steadying *s, bool misses_node)
+{
+	const bool are_needed = hf_health_needs_neighbours(s->needs.checking->health);
+	struct hf_hearing *hearing = &s->steady.hearing;
+
+	hearing->misses_node = misses_node;
+	if (!s->knows_routers && (are_needed || s->steady.count)) {
+		s->knows_routers = true;
+		find_routers(s);
+	}
+	for (uint32_t i = 0; are_needed && i < hearing->count; i++)
+		hf_hearing_test(hearing, hearing->segment[i].ifindex, hf_now());
+}
