@@ -36,8 +36,8 @@ static struct hf_lease_way check_backend(void *context, const struct hf_config_p
 					 const struct hf_pool_member *member)
 {
 	const struct hf_parts *p = context;
-	const struct hf_health_target *t =
-		hf_health_find(p->health, hf_health_key(pool->name, member->identity));
+	const uint64_t key = hf_health_key(pool->name, member->identity);
+	const struct hf_health_target *t = hf_health_find(p->health, key);
 	const uint16_t id = hf_backends_id(p->backends, member->identity);
 	const bool is_checked = t && t->mine;
 
@@ -45,6 +45,8 @@ static struct hf_lease_way check_backend(void *context, const struct hf_config_p
 		.is_reached = hf_forwarding_reaches(p->forwarding, id),
 		.is_good = !is_checked || !hf_health_fails_only_here(p->health, t, hf_now()),
 		.is_silent = is_way_silent(p, id, is_checked ? t : NULL),
+		.node = pool->has_one_active ? hf_self_checker_read(hf_health_board(p->health), key)
+					     : 0,
 	};
 }
 

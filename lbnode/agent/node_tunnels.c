@@ -27,14 +27,21 @@ static void fill_nodes(struct known_nodes *nodes)
 			nodes->peer[nodes->peer_count++] = &cluster->peer[i];
 }
 
+static bool is_this_host(struct known_nodes *nodes, const struct hf_pool_member *m)
+{
+	if (!nodes->is_filled)
+		fill_nodes(nodes);
+	return hf_subnet_entry(nodes->own, &m->address);
+}
+
 static bool is_node(struct known_nodes *nodes, const struct hf_config_pool *pool,
 		    const struct hf_pool_member *m)
 {
 	const uint64_t claimant = hf_self_checker_read(hf_health_board(nodes->health),
 						       hf_health_key(pool->name, m->identity));
 
-	if (!nodes->is_filled)
-		fill_nodes(nodes);
+	if (is_this_host(nodes, m))
+		return true;
 	for (uint32_t i = 0; i < nodes->peer_count; i++) {
 		const struct hf_address address = hf_entry_address(nodes->peer[i]);
 
@@ -42,7 +49,7 @@ static bool is_node(struct known_nodes *nodes, const struct hf_config_pool *pool
 		    hf_address_equal(&address, &m->address))
 			return true;
 	}
-	return hf_subnet_entry(nodes->own, &m->address);
+	return false;
 }
 
 void hf_node_tunnels_give(struct hf_all_members *members, struct hf_health *health,
@@ -87,11 +94,12 @@ bool hf_node_tunnels_review(const struct hf_all_members *members, struct hf_heal
 
 		for (const struct hf_pool_member *m = pool->member; m < pool->member + pool->count;
 		     m++) {
-			if (m->encapsulation != HF_CONFIG_DIRECT && !m->is_tunnelled_as_node)
-				continue;
-			has_changed |= is_node(&nodes, pool->config, m) != m->is_tunnelled_as_node;
-			if (is_in_cluster && m->is_tunnelled_as_node &&
-			    hf_subnet_entry(nodes.own, &m->address))
+			if (m->encapsulation == HF_CONFIG_DIRECT || m->is_tunnelled_as_node)
+				has_changed |=
+					is_node(&nodes, pool->config, m) != m->is_tunnelled_as_node;
+			if (is_in_cluster &&
+			    (m->is_tunnelled_as_node || pool->config->has_one_active) &&
+			    is_this_host(&nodes, m))
 				claim_member(health, pool->config, m);
 		}
 	}

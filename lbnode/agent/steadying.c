@@ -412,6 +412,23 @@ void hf_steadying_configure(struct hf_steadying *s)
 	hf_steadying_share(s);
 }
 
+/* Returns whether one of them has another active server. */
+static bool describe_vips(struct hf_steadying *s, const struct hf_lease_vip *vips, uint32_t count)
+{
+	bool has_switched = false;
+
+	for (uint32_t i = 0; i < count; i++) {
+		struct hf_hop *hop = hf_steady_find(&s->steady, &vips[i].vips.address);
+
+		if (!hop || !hf_prefix_is_host(&vips[i].vips))
+			continue;
+		hop->is_leaving = vips[i].leaving;
+		has_switched |= hop->active_node != vips[i].active_node;
+		hop->active_node = vips[i].active_node;
+	}
+	return has_switched;
+}
+
 void hf_steadying_set_vips(struct hf_steadying *s, const struct hf_lease_vip *vips, uint32_t count)
 {
 	uint32_t taken = 0;
@@ -427,12 +444,8 @@ void hf_steadying_set_vips(struct hf_steadying *s, const struct hf_lease_vip *vi
 	s->vip_count = taken;
 	if (differs)
 		hf_steadying_configure(s);
-	for (uint32_t i = 0; i < count && taken; i++) {
-		struct hf_hop *hop = hf_steady_find(&s->steady, &vips[i].vips.address);
-
-		if (hop)
-			hop->is_leaving = vips[i].leaving;
-	}
+	if (taken && describe_vips(s, vips, count))
+		hf_steadying_share(s);
 }
 
 void hf_steadying_open(struct hf_steadying *s, const struct hf_config *config)

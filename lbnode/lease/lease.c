@@ -26,6 +26,8 @@ static void count_pool(const struct hf_plan *plan, uint32_t p, hf_lease_look loo
 		if (state == HF_USABLE_DISABLED)
 			continue;
 		way = look(context, pool->config, &pool->backends[b].member);
+		if (pool->config->has_one_active && pool->backends[b].weight)
+			counts->active_node = way.node;
 		counts->open++;
 		counts->ways += way.is_reached;
 		has_silent_way |= way.is_silent;
@@ -104,6 +106,8 @@ int hf_lease_fill(const struct hf_plan *plan, hf_lease_look look, void *context,
 			vips[count++] = vips[i];
 		vips[count - 1].nodes = most_nodes(vips[count - 1].nodes, vips[i].nodes);
 		vips[count - 1].is_cut_off |= vips[i].is_cut_off;
+		/* Its services may have several. All nodes must choose the same one. */
+		vips[count - 1].active_node = MAX(vips[count - 1].active_node, vips[i].active_node);
 	}
 	return count;
 }

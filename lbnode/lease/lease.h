@@ -16,12 +16,13 @@ struct hf_lease_vip {
 	uint32_t usable;       /* backends that are up and may serve, as all nodes agree */
 	uint32_t reachable;    /* those of them that this node reaches */
 	uint32_t needed;
-	uint32_t open;	 /* backends that are not disabled */
-	uint32_t ways;	 /* those of them whose next hop is known */
-	int64_t spare;	 /* backends beyond those needed */
-	uint32_t nodes;	 /* how many nodes announce it; 0: all */
-	bool leaving;	 /* it has no service any more */
-	bool is_cut_off; /* its ways to the backends are silent */
+	uint32_t open;	      /* backends that are not disabled */
+	uint32_t ways;	      /* those of them whose next hop is known */
+	int64_t spare;	      /* backends beyond those needed */
+	uint32_t nodes;	      /* how many nodes announce it; 0: all */
+	bool leaving;	      /* it has no service any more */
+	bool is_cut_off;      /* its ways to the backends are silent */
+	uint64_t active_node; /* the id of the node that is its one active server; 0: none is */
 	char service[24];
 };
 
@@ -34,6 +35,7 @@ struct hf_lease_way {
 	bool is_reached; /* its next hop is known */
 	bool is_good;	 /* this node's own checks of it succeed */
 	bool is_silent;	 /* nothing comes back, and this node seems to be at fault */
+	uint64_t node;	 /* the id of the node that is this backend; 0: none has said so */
 };
 
 typedef struct hf_lease_way (*hf_lease_look)(void *context, const struct hf_config_pool *pool,

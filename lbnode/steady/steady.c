@@ -174,7 +174,7 @@ static enum hf_hop_role find_role(const struct hf_steady *s, const struct hf_spe
 				  uint32_t index, uint32_t *vips)
 {
 	const struct hf_hop *hop = &s->hop[index];
-	struct bid best = { .speaker = NULL }, next = best;
+	struct bid best = { .speaker = NULL }, next = best, active = best;
 
 	for (uint32_t i = 0; i < speakers->count; i++) {
 		struct bid bid = { &speakers->speaker[i], .vips = &vips[i] };
@@ -183,6 +183,8 @@ static enum hf_hop_role find_role(const struct hf_steady *s, const struct hf_spe
 				    ? hf_speaker_score(bid.speaker,
 						       hop->address.word[0] ^ hop->address.word[3])
 				    : hf_speaker_even_score(bid.speaker, index % s->each, s->each);
+		if (bid.speaker->id == hop->active_node)
+			active = bid;
 		if (is_better(&bid, &best, hop->is_vip)) {
 			next = best;
 			best = bid;
@@ -192,7 +194,11 @@ static enum hf_hop_role find_role(const struct hf_steady *s, const struct hf_spe
 	}
 	if (!speakers->self || !best.speaker)
 		return HF_HOP_KEPT;
-	*best.vips += hop->is_vip;
+	*best.vips += hop->is_vip; /* in any case, so that a switch-over moves no other VIP */
+	if (active.speaker && active.speaker != best.speaker) {
+		next = best;
+		best = active;
+	}
 	if (best.speaker->id == speakers->self)
 		return HF_HOP_OWN;
 	return next.speaker && next.speaker->id == speakers->self ? HF_HOP_SPARE : HF_HOP_FOREIGN;
@@ -215,6 +221,9 @@ void hf_steady_share(struct hf_steady *s, const struct hf_speakers *speakers, bo
 		s->hop[i].is_watched = false;
 		if (!s->hop[i].is_held)
 			s->hop[i].due = now;
+		else if (s->hop[i].active_node) /* it may be back from a pause, and hold the VIP,
+						   too */
+			s->hop[i].due.ms = MIN(s->hop[i].due.ms, now.ms + ANSWERED.ms);
 	}
 }
 

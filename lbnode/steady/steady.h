@@ -69,6 +69,7 @@ struct hf_hop {
 	/* The caller sets these: */
 	struct hf_address own; /* this host's in the hop's subnet; family 0: it has none */
 	bool is_leaving;       /* a VIP whose services only drain */
+	uint64_t active_node;  /* a VIP's one active server, which should have it; 0: none */
 	enum hf_claimant rival_kind;
 };
 
