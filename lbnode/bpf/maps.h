@@ -242,6 +242,10 @@ HF_RING(1 << 16) claims SEC(".maps");
 #define HF_ASKED_CELLS 16384
 HF_MAP(ARRAY, __u64, HF_ASKED_CELLS) asked SEC(".maps");
 
+/* By a part of the digest: the last flow whose next packet is to be refused (relayed.h). */
+#define HF_REFUSAL_CELLS 16384
+HF_MAP(ARRAY, __u64, HF_REFUSAL_CELLS) refusals SEC(".maps");
+
 /* By a part of the digest: the last flow that began on a port whose former connection still has a
  * pin, and when (subflow.h). */
 #define HF_HANDSHAKE_CELLS 16384

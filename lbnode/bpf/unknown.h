@@ -10,6 +10,7 @@
 #ifndef HF_LBNODE_BPF_UNKNOWN_H
 #define HF_LBNODE_BPF_UNKNOWN_H
 
+#include "lbnode/bpf/relayed.h"
 #include "lbnode/bpf/search_facts.h"
 #include "lbnode/bpf/target.h"
 
@@ -134,8 +135,8 @@ HF_INLINE void hf_pin_guess(const struct hf_seen *s, const struct hf_service *se
 	hf_put_pin(s->digest, hf_pin(s->digest, id, HF_PIN_ADOPTED));
 }
 
-HF_INLINE struct hf_outcome hf_give_up(const struct hf_seen *s, const struct hf_search_step *step,
-				       struct hf_target *to)
+HF_INLINE struct hf_outcome hf_give_up(const struct hf_seen *s, const struct hf_service *service,
+				       const struct hf_search_step *step, struct hf_target *to)
 {
 	struct hf_flow flow = { .packet = &s->packet,
 				.digest = s->digest,
@@ -148,6 +149,11 @@ HF_INLINE struct hf_outcome hf_give_up(const struct hf_seen *s, const struct hf_
 		return checked;
 	if (step->must_wait)
 		return hf_drop(HF_COUNT_DROP_STRAY);
+	if (!step->backend && service->rejects && s->met == HF_MET_FLOW &&
+	    hf_is_relayed_on_link(s)) {
+		to->peer = hf_defer_refusal();
+		return to->peer ? hf_go_on() : hf_drop(HF_COUNT_DROP_NO_BACKEND);
+	}
 	if (step->makes_pin)
 		hf_pin_flow(&flow);
 	*to = (struct hf_target){ .backend = step->backend, .is_guess = true };
@@ -190,7 +196,7 @@ HF_INLINE struct hf_outcome hf_take_step(const struct hf_seen *s, const struct h
 	default:
 		break;
 	}
-	return hf_give_up(s, step, to);
+	return hf_give_up(s, service, step, to);
 }
 
 /* Returns HF_GOES_ON and fills *to, or returns what happens to the packet instead. */
@@ -216,6 +222,8 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_seen
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	if (step.action == HF_SEARCH_REFUSE)
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
+	if (hf_take_refusal(s, f))
+		return hf_go_on(); /* to no backend */
 	checked = hf_tries_backends(f) ? hf_check_unknown(s) : hf_go_on();
 	if (!hf_goes_on(checked))
 		return checked;

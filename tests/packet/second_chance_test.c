@@ -705,6 +705,39 @@ static void doubtful_packets_are_passed_only_to_nodes_that_send_them_back(void *
 	assert_int_equal(to_backend(&udp, &udp), 3);
 }
 
+/* An answer to the frame's sender would end at that node. */
+static void on_one_link_only_the_origin_refuses_a_flow(void **state)
+{
+	struct frame f, outer, answer;
+
+	(void)state;
+	harness_fill_slots(&h, (struct hf_slot){ .backend = HF_NO_BACKEND });
+	table.peer[2].is_on_link = table.peer[3].is_on_link = true;
+	harness_put_cluster(&h, &table);
+	flow(&f, 1000, HF_TCP_ACK);
+	envelop(&outer, &f, 1, 3);
+	expect_sent(&outer, &f, NODE3, 2, 3);
+
+	flow(&f, 1001, HF_TCP_ACK);
+	expect_sent(&f, &f, NODE2, 0, 1);
+	envelop(&outer, &f, 2, 1);
+	expect_dropped(&h, &outer, HF_COUNT_DROP_NO_BACKEND);
+	assert_int_equal(harness_counter(&h, HF_COUNT_REJECTED), 0);
+	expect_answered(&h, &f, HF_COUNT_REJECTED, &answer);
+	expect_sent(&f, &f, NODE2, 0, 1);
+}
+
+static void behind_a_router_the_last_node_refuses_a_flow(void **state)
+{
+	struct frame f, outer, answer;
+
+	(void)state;
+	harness_fill_slots(&h, (struct hf_slot){ .backend = HF_NO_BACKEND });
+	flow(&f, 1000, HF_TCP_ACK);
+	envelop(&outer, &f, 1, 3);
+	expect_answered(&h, &outer, HF_COUNT_REJECTED, &answer);
+}
+
 int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, begin, end)
@@ -721,6 +754,8 @@ int main(void)
 		T(envelopes_of_unknown_flows_go_on_once),
 		T(forged_envelopes_are_dropped),
 		T(nobody_to_ask),
+		T(on_one_link_only_the_origin_refuses_a_flow),
+		T(behind_a_router_the_last_node_refuses_a_flow),
 		T(the_last_chance_is_named),
 		T(udp_is_unknown_where_a_slot_is_fresh),
 		T(fragments_follow_their_first_one),
