@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * What must hold:
+ *
+ *  - No healthy server loses its connections, or its place as the active one. A server is healthy
+ *    unless it alone has been away for `failover_delay`.
+ *  - A node that hears nobody takes no VIP.
+ *  - A server that stays away is replaced soon after that time.
+ *  - At rest one node holds the VIP: the active server, if that is a node.
+ */
+#include <sys/param.h>
+
+#include "tests/sim/failover/world.h"
+
+#define MARGIN_MS  600	/* an absence that ends so shortly before the delay may count */
+#define NOTICED_MS 2500 /* from the end of the delay until all nodes have acted */
+#define AT_REST_MS 30000
+
+/* Only the plan of the node that gets the clients' packets has effects. */
+void judge_moment(void)
+{
+	const struct node *n = world.gets_clients;
+
+	if (!n || !is_connected(n->host) || world.may_switch)
+		return;
+	for (uint32_t i = 0; i < SERVERS; i++) {
+		if (world.pool.has_one_active && i != world.active) {
+			if (n->plan[i].weight)
+				sim_break(world.sim, "%s makes db%u active", n->gossip->name, i);
+		} else if (n->plan[i].is_reset && &world.server[i] != world.may_be_reset) {
+			sim_break(world.sim, "%s resets the healthy db%u", n->gossip->name, i);
+		}
+	}
+}
+
+static void judge_rest(void)
+{
+	EACH_NODE (n) {
+		if (!hf_usable_is_up(&n->plan[0]) || !hf_usable_is_up(&n->plan[1]) ||
+		    !n->plan[world.active].weight)
+			sim_break(world.sim, "%s has not recovered", n->gossip->name);
+		if (n->steady.hop[0].is_held != (n == world.gets_clients))
+			sim_break(world.sim, "the router does not know the VIP's one holder");
+	}
+	if (world.pool.has_one_active && world.server == world.host &&
+	    world.gets_clients != &world.node[world.active])
+		sim_break(world.sim, "the active server does not hold the VIP");
+}
+
+static uint32_t count_hosts(void)
+{
+	return MAX(world.sim->count, (uint32_t)(world.server - world.host) + SERVERS);
+}
+
+enum absence { FROZEN, DEAF, UNPLUGGED, MUTE, PRESENT };
+
+static void set_host(struct host *host, enum absence absence)
+{
+	static const char *const names[] = { "frozen", "deaf", "unplugged", "mute", "back" };
+
+	sim_note(world.sim, "host %td is %s", host - world.host, names[absence]);
+	host->is_frozen = absence == FROZEN;
+	host->is_deaf = absence == DEAF || absence == UNPLUGGED;
+	host->is_mute = absence == MUTE || absence == UNPLUGGED;
+	rewire();
+}
+
+static void pause_any_host(void)
+{
+	struct host *host = &world.host[draw(count_hosts())];
+
+	set_host(host, draw(PRESENT));
+	run_for(draw(world.pool.failover_delay_ms - MARGIN_MS));
+	set_host(host, PRESENT);
+}
+
+/* A switch's ports do not all change at the same moment. */
+static void set_all_ports(enum absence absence)
+{
+	const uint32_t first = draw(count_hosts()), spread = draw(2) * 1000;
+
+	for (uint32_t i = 0; i < count_hosts(); i++) {
+		set_host(&world.host[(first + i) % count_hosts()], absence);
+		run_for(draw(1 + spread / count_hosts()));
+	}
+}
+
+static void stop_switch(void)
+{
+	set_all_ports(UNPLUGGED);
+	run_for(draw(draw(2) ? 6000 : 40000));
+	set_all_ports(PRESENT);
+}
+
+/* A node that has neither the VIP nor the active server's work. */
+static void lose_standby(void)
+{
+	struct node *n = &world.node[draw(world.sim->count)];
+	const enum absence absence = draw(PRESENT);
+
+	if (n == world.gets_clients)
+		return;
+	world.may_be_reset = n->host;
+	world.may_move_vip = absence == MUTE; /* it hears, and nobody hears its announcement */
+	set_host(n->host, absence);
+	run_for(draw(40000));
+	set_host(n->host, PRESENT);
+}
+
+static void lose_active_server(void)
+{
+	const struct hf_config_check *check = &world.pool.check;
+	const uint32_t checks_ms =
+		world.server == world.host ? 0 : check->fall * check->interval_ms;
+	const uint32_t lost = world.active;
+
+	world.may_switch = true;
+	set_host(&world.server[lost], draw(MUTE));
+	run_for(checks_ms + world.pool.failover_delay_ms + NOTICED_MS);
+	world.active = !lost;
+	if (!is_connected(world.gets_clients->host) || !world.gets_clients->plan[lost].is_reset ||
+	    !world.gets_clients->plan[!lost].weight)
+		sim_break(world.sim, "db%u has not been replaced in time", lost);
+	run_for(draw(20000));
+	set_host(&world.server[lost], PRESENT);
+}
+
+void draw_fault(void)
+{
+	static void (*const faults[])(void) = { pause_any_host, pause_any_host, stop_switch,
+						lose_standby, lose_active_server };
+
+	world.may_be_reset = NULL;
+	world.may_switch = false;
+	world.may_move_vip = true;
+	faults[draw(sizeof(faults) / sizeof(faults[0]))]();
+	run_for(AT_REST_MS + draw(5000));
+	judge_rest();
+}

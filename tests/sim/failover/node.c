@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* What lbnode does around its cores (lbnode/agent/checks.c, steadying.c and neighbours.c). */
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbnode/lease/lease.h"
+#include "tests/sim/failover/world.h"
+
+#define SYN_AGAIN_MS 1000
+
+static uint32_t start_probe(void *node, uint32_t target)
+{
+	((struct node *)node)->sends_probe_at[target] = now_ms().ms;
+	return 1;
+}
+
+static struct hf_unfinished give_up_probe(void *node, uint32_t target)
+{
+	((struct node *)node)->sends_probe_at[target] = 0;
+	return (struct hf_unfinished){ .is_accepted = false };
+}
+
+static void post_to_syncd(void *node, const struct hf_notice *notice)
+{
+	struct sim_node *gossip = ((struct node *)node)->gossip;
+
+	hf_sync_post(gossip->sync, notice, 1, sim_local(gossip, world.sim->now));
+	sim_schedule(gossip);
+}
+
+static void ignore_change(void *node)
+{
+	(void)node;
+}
+
+static int hold_vip(void *node, const struct hf_hop *hop, struct hf_ms life)
+{
+	const struct node *n = node;
+
+	(void)life;
+	if (hop->is_held)
+		return 0;
+	sim_note(world.sim, "%s takes the VIP", n->gossip->name);
+	if (!world.may_move_vip)
+		sim_break(world.sim, "%s takes the VIP from a healthy holder", n->gossip->name);
+	return 0;
+}
+
+static void release_vip(void *node, const struct hf_hop *hop)
+{
+	(void)hop;
+	sim_note(world.sim, "%s releases the VIP", ((struct node *)node)->gossip->name);
+}
+
+static const struct host *server_of(const struct node *n, uint32_t target)
+{
+	return &world.server[hf_health_target(n->health, target)->member - world.member];
+}
+
+void node_boot(struct node *n)
+{
+	static const struct hf_health_output checks = { start_probe, give_up_probe, post_to_syncd,
+							ignore_change };
+	static const struct hf_steady_output segment = { hold_vip, release_vip, send_frame };
+
+	sim_start(world.sim, n->gossip->index);
+	n->health = hf_health_new(&checks, n, draw(UINT32_MAX), HF_STAMP(1000000), now_ms());
+	if (!n->health || hf_health_configure(n->health, &world.members, now_ms()) < 0)
+		abort();
+	hf_health_set_connected(n->health, true, now_ms());
+	for (uint32_t t = 0; t < SERVERS; t++)
+		hf_health_set_own(n->health, t, server_of(n, t) == n->host, now_ms());
+
+	hf_steady_init(&n->steady, &segment, n);
+	n->steady.hearing.ask = ask_router;
+	n->steady.hearing.context = n;
+	hf_steady_configure(&n->steady, &world.config.bgp.steady, &vip, 1, HF_MS(10000), now_ms());
+	hf_steady_place(&n->steady, &n->steady.hop[0], IFINDEX, now_ms());
+	hf_hearing_watch(&n->steady.hearing, IFINDEX, &router);
+}
+
+static enum hf_presence presence_at(const struct node *n, const uint8_t mac[6])
+{
+	return hf_presences_at(&n->presences, &(struct hf_address){ { 1 + mac[1] }, 4 });
+}
+
+/* `from` is NULL for the router. */
+void node_receive(struct node *n, const struct node *from, enum hf_neighbour_kind kind,
+		  bool is_answer)
+{
+	hf_hearing_take_frame(&n->steady.hearing, IFINDEX, now_ms());
+	if (hf_health_needs_neighbours(n->health))
+		hf_health_hear_neighbour(n->health, now_ms());
+	if (!from)
+		return;
+	if (kind == HF_NEIGHBOUR_CLAIM)
+		hf_steady_set_presence(&n->steady.hop[0], presence_at(n, from->host->mac),
+				       now_ms());
+	if (is_answer && presence_at(n, from->host->mac) == HF_PRESENCE_DEAD)
+		hf_steady_hear_lost(&n->steady, IFINDEX, &vip, from->host->mac, now_ms());
+	else
+		hf_steady_hear(&n->steady, kind, IFINDEX, &vip, from->host->mac, now_ms());
+}
+
+static const struct hf_cluster_news *read_members(const struct node *n)
+{
+	const struct hf_members *members = hf_sync_members(n->gossip->sync);
+	static struct hf_cluster_news news;
+
+	news.self = n->gossip->id;
+	news.member_count = members->count;
+	for (uint32_t i = 0; i < members->count; i++) {
+		const struct hf_member *m = members->all[i];
+
+		news.member[i] = (struct hf_cluster_member){
+			.id = m->party.id,
+			.address = { { 1 + sim_find(world.sim, m->party.id)->index }, 4 },
+			.ready = m->state == HF_MEMBER_ALIVE,
+			.gone = !hf_member_lives(m),
+			.lost = hf_member_is_lost(m, sim_local(n->gossip, world.sim->now)),
+			.can_announce = hf_member_may_own(m),
+			.weight = 100,
+		};
+	}
+	return &news;
+}
+
+static void follow_members(struct node *n)
+{
+	const struct hf_cluster_news *news = read_members(n);
+	const uint32_t before = n->speakers.count;
+	struct hf_hop *hop = &n->steady.hop[0];
+	uint64_t ids[NODES_MOST];
+	bool has_changed = false;
+
+	hf_presences_update(&n->presences, news);
+	if (hf_lease_take_speakers(&n->speakers, news) < 0)
+		abort();
+	if (!hop->is_held && hop->rival_at.ms)
+		hf_steady_set_presence(hop, presence_at(n, hop->rival), now_ms());
+	for (uint32_t i = 0; i < n->presences.count; i++) {
+		const struct hf_node_presence *other = &n->presences.node[i];
+
+		has_changed |= other->has_changed;
+		if (other->has_changed)
+			hf_health_follow_node(n->health, &other->address, other->presence,
+					      now_ms());
+	}
+	for (uint32_t i = 0; i < n->speakers.count; i++)
+		ids[i] = n->speakers.speaker[i].id;
+	if (has_changed || n->speakers.count != before)
+		hf_health_set_nodes(n->health, news->self, ids, n->speakers.count, now_ms());
+}
+
+/* Health posts while it reads, so it gets a copy. */
+static void follow_board(struct node *n)
+{
+	struct hf_board *copy = hf_board_new(1);
+	const struct hf_notice *notice;
+
+	n->has_news = false;
+	for (uint64_t at = 0; (notice = hf_board_next(hf_sync_board(n->gossip->sync), &at));)
+		hf_board_post(copy, notice);
+	for (uint64_t at = 0; (notice = hf_board_next(copy, &at));)
+		hf_health_take(n->health, notice, 1, now_ms());
+	hf_board_delete(copy);
+}
+
+static void send_probes(struct node *n)
+{
+	for (uint32_t t = 0; t < SERVERS; t++) {
+		const struct host *server = server_of(n, t);
+
+		if (!n->sends_probe_at[t] || now_ms().ms < n->sends_probe_at[t])
+			continue;
+		n->sends_probe_at[t] += SYN_AGAIN_MS;
+		if (server != n->host && !(is_connected(server) && is_connected(n->host)))
+			continue;
+		n->sends_probe_at[t] = 0;
+		hf_health_ended(n->health, t, true, NULL, now_ms());
+	}
+}
+
+static void make_plan(struct node *n)
+{
+	struct hf_usable before[SERVERS];
+
+	memcpy(before, n->plan, sizeof(before));
+	hf_health_weigh(n->health, &world.members, 0, n->plan, now_ms());
+	hf_health_keep_active(n->health, &world.pool, n->plan, SERVERS, true, now_ms());
+	n->steady.hop[0].active_node = 0;
+	for (uint32_t i = 0; i < SERVERS; i++) {
+		const struct hf_usable *u = &n->plan[i];
+
+		if (world.pool.has_one_active && u->weight && world.server == world.host)
+			n->steady.hop[0].active_node = world.node[i].gossip->id;
+		if (!hf_usable_equal(u, &before[i]))
+			sim_note(world.sim, "%s: db%u is %s%s%s, weight %u", n->gossip->name, i,
+				 hf_usable_state_name(u->state), u->is_doubted ? ", doubted" : "",
+				 u->is_reset ? ", reset" : "", u->weight);
+	}
+}
+
+void node_tick(struct node *n)
+{
+	const bool is_server = n->host >= world.server && n->host < world.server + SERVERS;
+
+	if (now_ms().ms >= hf_health_deadline(n->health).ms)
+		hf_health_turn(n->health, now_ms());
+	hf_health_set_clock(n->health,
+			    hf_sync_clock(n->gossip->sync, sim_local(n->gossip, world.sim->now)),
+			    now_ms());
+	if (is_server && world.gets_clients == n && !n->host->is_deaf)
+		hf_health_hear_clients(n->health, now_ms());
+	follow_members(n);
+	if (n->has_news)
+		follow_board(n);
+	send_probes(n);
+	if (hf_health_needs_neighbours(n->health))
+		hf_hearing_test(&n->steady.hearing, IFINDEX, now_ms());
+	make_plan(n);
+	hf_steady_share(&n->steady, &n->speakers, true, now_ms());
+	hf_steady_turn(&n->steady, now_ms());
+}
