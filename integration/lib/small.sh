@@ -72,6 +72,7 @@ $(for k in $(seq "$SERVERS"); do echo "          - {name: s$k, address: 192.0.2.
 END
     done
 }
+add_pool_keys() { sed -i "/^    - name: web/s/\$/$(printf '\\n      %s' "$@")/" "$RUN"/s?.yaml; } # KEY...
 start_gossip() { start_unit "$1" syncd "$BIN/syncd/syncd" --instance "$1" --config "$RUN/$1.yaml"; } # SERVER
 start_agent() { start_unit "$1" lbnode "$BIN/lbnode/lbnode" --instance "$1" --config "$RUN/$1.yaml"; } # SERVER
 stop_agent() { # SERVER
@@ -95,11 +96,25 @@ switch_off() { # SERVER
     ip netns del "$1"
     rm -rf /sys/fs/bpf/holdfast/"$1"{,-host} /run/holdfast/lbhost-"$1"-host.setup
 }
+# As by a snapshot: it runs nothing, and answers nothing.
+freeze() { # SERVER SECONDS
+    local pids
+    mapfile -t pids < <(ip netns pids "$1")
+    ip link set "$1" nomaster
+    kill -STOP "${pids[@]}" 2>/dev/null || true # a check's command may have ended
+    sleep "$2"
+    kill -CONT "${pids[@]}" 2>/dev/null || true
+    ip link set "$1" master switch
+}
 
 holder() { ask_for "${2:-s1}" status ".vips[] | select(.address == \"$1\").announced_by[]"; } # VIP [ASKED]
 is_whole() {
     has s1 status '.state == "fine" and (.nodes | length) == '$SERVERS' and all(.pools[]; .usable == .total)' &&
         has s1 backends 'all(.nodes[].backends[]; .lists and .why_pins == "")'
+}
+has_standby() {
+    has s1 status '.state == "fine" and (.nodes | length) == '$SERVERS &&
+        has s1 backends 'all(.nodes[].backends[]; .state == "up" and .lists)'
 }
 is_down() { has "$2" backends "[.nodes[].backends[]? | select(.name == \"$1\").state] | unique == [\"down\"]"; } # BACKEND ASKED
 answers() { in_ns client curl -sgf -m "${2:-5}" "http://$1/"; } # HOST [SECONDS]

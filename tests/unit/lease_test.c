@@ -18,7 +18,7 @@ static struct hf_lease_way look(void *context, const struct hf_config_pool *pool
 	/* The context has the names of those that are not reached. In capitals: their way is known,
 	 * but this node's own checks fail. */
 	return (struct hf_lease_way){ !strchr(context, name), !strchr(context, toupper(name)),
-				      strchr(silent, name) };
+				      strchr(silent, name), (uint64_t)name };
 }
 
 static struct hf_config_pool pools[] = {
@@ -191,9 +191,21 @@ static void a_vip_is_cut_off_if_all_uplinks_of_a_pool_are_silent(void **state)
 	silent = "";
 }
 
+static void a_vip_names_the_node_of_its_active_server(void **state)
+{
+	(void)state;
+	web[1].weight = dns[0].weight = 100;
+	pools[0].has_one_active = true;
+	assert_int_equal(fill(""), 2);
+	pools[0].has_one_active = false;
+	for (int i = 0; i < 2; i++)
+		assert_int_equal(vips[i].active_node, vips[i].vips.address.family == 4 ? 'b' : 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup(a_vip_names_the_node_of_its_active_server, set_up),
 		cmocka_unit_test_setup(the_service_that_lacks_most, set_up),
 		cmocka_unit_test_setup(states_of_backends, set_up),
 		cmocka_unit_test_setup(what_this_node_reaches, set_up),
