@@ -271,6 +271,11 @@ pools:
       # If more than this percentage of the backends go down within ten seconds, all get traffic,
       # except those that refuse connections. Default: 100, which means never.
       panic_threshold: 50
+      # For a database cluster: which servers the check passes on (docs/setup/pools.md). That the
+      # others fail it is then no fault. primary: one server; this implies `active: one`,
+      # `preempt: false`, `fail_open: false` and `on_down: reset`. replica: all but one.
+      # Default: any.
+      role: any
       # one: only one backend gets new flows, and the others stand by in their order
       # (docs/setup/pools.md). Default: all.
       active: all

@@ -7,15 +7,15 @@ services:
     - {address: 192.0.2.101, port: 5432, protocol: tcp, pool: replicas, allow: [198.51.100.0/24]}
 pools:
     - name: primary
+      role: primary
       table_size: 2003
       check: {type: http, port: 8008, path: /primary, interval: 1, fall: 2, rise: 1}
-      fail_open: false
-      on_down: reset
       backends:
           - {name: db1, address: 192.0.2.21}
           - {name: db2, address: 192.0.2.22}
           - {name: db3, address: 192.0.2.23}
     - name: replicas
+      role: replica
       table_size: 2003
       check: {type: http, port: 8008, path: /replica}
       fail_open: false

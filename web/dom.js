@@ -68,7 +68,7 @@ const classes = {
 	good: ["alive", "ready", "up", "normal", "Established", "fine", "announced"],
 	bad: ["dead", "down", "not ready", "panic", "fail-open", "failing", "degraded", "outage", "fault", "silent", "unknown", "no answer"],
 	planned: ["drained", "disabled", "left", "maintenance"],
-	open: ["not checked"],
+	open: ["not checked", "other role"],
 };
 
 // Few colours, which mean the same everywhere; the word stands beside them.

@@ -36,6 +36,8 @@ function judgeBackend(b, problems) {
 	b.trouble = findTrouble(problems, ["outage", "fault"], { pool: b.pool, backend: b.name });
 	if (b.state === "up" && b.trouble)
 		b.state = "failing";
+	else if (b.other_role)
+		b.state = "other role";
 }
 
 function judgePool(pool, failing, problems) {

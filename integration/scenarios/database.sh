@@ -61,6 +61,24 @@ answer_checks be2 503
 wait_for 10 "be1 to serve" serve be1
 expect_reset "connections are reset as well if another primary is there at once"
 
+configure_pools "check: {$check}" 'role: primary'
+expect_fine "replicas are no fault in a pool that asks for the primary"
+answer_checks be1 503
+answer_checks be2 200
+wait_for 10 "be2 to serve" serve be2
+answer_checks be1 200
+expect_problem '' 'be1 passes the check as a second primary'
+expect "clients stay with the primary that was in use" serve be2
+answer_checks be1 503
+expect_fine "the fault ends when it is demoted"
+in_ns be3 nft -f - <<<'table inet mute { chain in { type filter hook input priority 0; tcp dport 8008 drop; }; }'
+expect_problem '' 'be3 is down'
+in_ns be3 nft delete table inet mute
+expect_fine "a replica that answers again is no fault"
+answer_checks be1 200
+answer_checks be2 503
+wait_for 10 "be1 to serve" serve be1
+
 for x in $BACKEND_NAMES; do answer_checks "$x" 200; done
 BACKEND_EDIT='/name: be1,/!s/\(name: be[0-9]*\),/\1, backup: true,/' configure_pools "check: {$check}"
 backups=${BACKEND_NAMES#be1 }

@@ -103,6 +103,25 @@ static void tell_down(struct hf_problems *problems, const Holdfast__BackendState
 	hf_problem_in_pool(problem, b->pool);
 }
 
+/* After a start, backends count as up before they have passed a check. */
+static bool is_second_primary(const Holdfast__BackendState *b)
+{
+	return b->one_primary && !b->weight && b->verdict_up &&
+	       !hf_backend_is(b, HF_USABLE_DRAINED) && !hf_backend_is(b, HF_USABLE_DISABLED) &&
+	       (b->check_passed || !b->check[0]);
+}
+
+static void tell_second_primary(struct hf_problems *problems, const Holdfast__BackendState *b)
+{
+	struct hf_problem *problem = hf_problem_add(
+		problems, HOLDFAST__PROBLEM__SEVERAL_PRIMARIES, HF_FAULT, NULL, "lbctl backends",
+		"backend %s passes the check as a second primary, and gets no clients", b->name);
+
+	problem->lasted_ms = b->verdict_passed ? b->verdict_s * 1000ULL : 0;
+	hf_problem_about_backend(problem, b);
+	hf_problem_in_pool(problem, b->pool);
+}
+
 void hf_problems_of_pools(struct hf_problems *problems, const struct hf_cluster *c)
 {
 	const struct hf_node *first = hf_cluster_first(c, HF_PART_BACKENDS);
@@ -123,10 +142,13 @@ void hf_problems_of_pools(struct hf_problems *problems, const struct hf_cluster 
 	}
 	for (uint32_t i = 0; i < count; i++)
 		if (hf_backend_is(backends[i].explained, HF_USABLE_DOWN) &&
+		    !backends[i].explained->other_role &&
 		    hf_pool_is(backends[i].explained->pool_state, HF_POOL_NORMAL))
 			tell_down(problems, backends[i].explained);
 		else if (backends[i].penalised)
 			tell_down(problems, backends[i].penalised);
+		else if (is_second_primary(backends[i].explained))
+			tell_second_primary(problems, backends[i].explained);
 	hf_problems_of_answers(problems, c, backends, count, pools, pool_count);
 	hf_free_backend_sums(backends, count);
 }

@@ -9,6 +9,8 @@ static void append_role(char **text, const Holdfast__BackendState *b)
 {
 	if (b->backup)
 		hf_append_text(text, "%s", b->weight ? "backup, in use" : "backup, spare");
+	else if (b->one_primary && !b->weight)
+		hf_append_text(text, "a second primary, not in use");
 	else if (b->one_active)
 		hf_append_text(text, "%s", b->weight ? "active" : "standby");
 	else if (!b->weight)
@@ -29,6 +31,9 @@ static struct hf_cell explain_state(const struct hf_backend_sum *sum)
 
 	if (o)
 		hf_append_text(&cell.text, "%s by %s: %s", o->action, o->author, o->reason);
+	else if (b->other_role)
+		hf_append_text(&cell.text, "as expected, since it is not %s: %s",
+			       b->one_primary ? "the primary" : "a replica", b->cause);
 	else if (hf_backend_is(b, HF_USABLE_DOWN))
 		hf_append_text(&cell.text, "%s%s", b->on_trial ? "on trial; " : "",
 			       sum->explained->cause);
@@ -69,7 +74,7 @@ static void add_backend_row(struct hf_table *t, const struct hf_backend_sum *sum
 	hf_table_add(t, hf_cell_plain(b->pool));
 	hf_table_add(t, hf_cell_text(HF_BOLD, "%s", b->name));
 	hf_table_add(t, hf_cell_plain(b->address));
-	hf_table_add(t, hf_cell_state(b->state));
+	hf_table_add(t, b->other_role ? hf_cell_plain(b->state) : hf_cell_state(b->state));
 	hf_table_add(t, hf_cell_text(HF_PLAIN, "%u/%u", b->weight, b->configured_weight));
 	hf_table_add(t, has_verdict ? hf_cell_duration(b->verdict_s * 1000LL) : hf_cell_plain("-"));
 	hf_table_add(t, hf_cell_sum((double)sum->pins, whole));

@@ -83,8 +83,9 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_usabl
 		return;
 	switch (now->state) {
 	case HF_USABLE_DOWN:
-		hf_warning("backend %s of pool %s is down: %s%s", name, pool->name,
-			   now->verdict.cause, now->is_reset ? "; its connections are reset" : "");
+		hf_log(now->has_other_role ? HF_LOG_NOTICE : HF_LOG_WARNING,
+		       "backend %s of pool %s is down: %s%s", name, pool->name, now->verdict.cause,
+		       now->is_reset ? "; its connections are reset" : "");
 		return;
 	case HF_USABLE_STARTING:
 		hf_notice("backend %s of pool %s is up again, at first with %u of its weight of %u",

@@ -95,7 +95,7 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 	if (u->verdict.since.tenths)
 		to->verdict_s = hf_stamp_age(u->verdict.since, stamp).tenths / HF_STAMPS_SECOND;
 	to->cause = (char *)u->verdict.cause;
-	if (!to->verdict_up) {
+	if (!to->verdict_up && !u->has_other_role) {
 		hf_cause_explain(&page.causes[at],
 				 t->mine && !hf_health_finds_up(t) ? t->cause : to->cause, NULL,
 				 pool, evidence);
@@ -220,6 +220,8 @@ static void fill_backend(const struct hf_parts *p, const struct hf_plan_pool *po
 	to->weight = u->weight;
 	to->configured_weight = u->member.weight;
 	to->one_active = pool->config->has_one_active;
+	to->one_primary = pool->config->role == HF_CONFIG_ROLE_PRIMARY;
+	to->other_role = u->has_other_role;
 	to->backup = u->member.is_backup;
 	to->reported_weight = u->reported.value;
 	to->on_trial = u->is_on_trial;

@@ -104,6 +104,7 @@ static const struct hf_health_target *own_check(const struct subject *s)
 
 enum quantity {
 	UP,
+	OTHER_ROLE,
 	WEIGHT,
 	PENALTIES,
 	DISSENT,
@@ -136,6 +137,8 @@ static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 	switch (quantity) {
 	case UP:
 		return s->backend->state != HF_USABLE_DOWN && !penalties_of(s).is_down;
+	case OTHER_ROLE:
+		return s->backend->has_other_role ? 1 : -1;
 	case WEIGHT:
 		return penalties_of(s).weight;
 	case PENALTIES:
@@ -175,6 +178,9 @@ static const struct backend_metric {
 	  "1: up, 0: down, by the verdict of all nodes; holdfast_backend_weight tells whether it "
 	  "serves",
 	  UP },
+	{ "holdfast_backend_other_role", HF_METRIC_GAUGE,
+	  "1: the backend is down as its pool's role expects, which is no fault; absent otherwise",
+	  OTHER_ROLE },
 	{ "holdfast_backend_weight", HF_METRIC_GAUGE,
 	  "current weight of the backend; 0: it gets no new flows", WEIGHT },
 	{ "holdfast_backend_penalties", HF_METRIC_GAUGE,
@@ -319,6 +325,23 @@ static void put_pools(const struct hf_plan *plan, FILE *out)
 				plan->pools[i].config->name, (char *)NULL);
 }
 
+static void put_primaries(const struct hf_plan *plan, FILE *out)
+{
+	hf_metric_head(out, "holdfast_pool_primaries", HF_METRIC_GAUGE,
+		       "backends that are up in a pool with role: primary");
+	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
+		const struct hf_plan_pool *pool = &plan->pools[i];
+		uint32_t count = 0;
+
+		if (pool->config->role != HF_CONFIG_ROLE_PRIMARY)
+			continue;
+		for (uint32_t b = 0; b < pool->backend_count; b++)
+			count += hf_usable_is_up(&pool->backends[b]);
+		hf_metric_value(out, "holdfast_pool_primaries", count, "pool", pool->config->name,
+				(char *)NULL);
+	}
+}
+
 static bool does_discovery_fail(const struct hf_planner *planner, const struct hf_config_pool *pool)
 {
 	struct hf_feed_status feed = { .trouble = "" };
@@ -402,6 +425,7 @@ static void put_all(void *context, FILE *out)
 	put_services(p->forwarding->pools, p->dataplane, hf_planner_plan(p->planner)->config, out);
 	put_reach(&p->vip_probes->silence, hf_planner_plan(p->planner)->config, out);
 	put_pools(hf_planner_plan(p->planner), out);
+	put_primaries(hf_planner_plan(p->planner), out);
 	put_discovery(p->planner, out);
 	for (size_t i = 0; i < sizeof(backend_metrics) / sizeof(backend_metrics[0]); i++)
 		put_backends(p, &backend_metrics[i], out);

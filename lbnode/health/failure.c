@@ -29,3 +29,15 @@ enum hf_failure hf_failure_of(const char *cause)
 			return HF_FAILURE_SILENCE;
 	return HF_FAILURE_OTHER;
 }
+
+/* A TCP check can tell roles apart only by a port that one of them opens. */
+bool hf_failure_suits_other_role(const char *cause, const struct hf_config_pool *pool)
+{
+	enum hf_failure failure;
+
+	if (pool->role == HF_CONFIG_ROLE_ANY)
+		return false;
+	failure = hf_failure_of(cause);
+	return failure == HF_FAILURE_ANSWER || failure == HF_FAILURE_COMMAND ||
+	       (failure == HF_FAILURE_REFUSAL && pool->check.type == HF_CONFIG_CHECK_TCP);
+}

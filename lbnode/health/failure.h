@@ -3,6 +3,8 @@
 #ifndef HF_LBNODE_HEALTH_FAILURE_H
 #define HF_LBNODE_HEALTH_FAILURE_H
 
+#include "lib/config/config.h"
+
 /* How causes begin. They travel in notices, so their text must not change. */
 #define HF_CAUSE_REFUSED   "Connection refused" /* strerror(ECONNREFUSED) */
 #define HF_CAUSE_SILENT	   "no answer"
@@ -24,5 +26,8 @@ enum hf_failure {
 };
 
 enum hf_failure hf_failure_of(const char *cause);
+
+/* Whether a healthy server fails in this way if it lacks the role that the pool asks for. */
+bool hf_failure_suits_other_role(const char *cause, const struct hf_config_pool *pool);
 
 #endif

@@ -46,7 +46,6 @@ void hf_proof_take_failure(struct hf_health_target *t, struct hf_sight *sight, s
 		*proof = (struct hf_proof){
 			.is_silent = true,
 			.silent_since = HF_MS(now.ms - t->took.ms),
-			.is_proven = proof->is_proven && !hf_check_is_up(&t->check),
 		};
 	if (!proof->is_proven)
 		hf_sight_take_silence(sight, proof->silent_since, hf_proof_is_pending(t), now);

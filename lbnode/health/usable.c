@@ -330,6 +330,21 @@ static void find_stopped(struct hf_usable *usable, uint32_t count)
 			strncmp(u->verdict.cause, HF_CAUSE_STATUS, strlen(HF_CAUSE_STATUS)) != 0;
 }
 
+/* If several fail the check of replicas, nothing tells which of them is the primary. */
+static void find_other_roles(struct hf_usable *usable, const struct hf_pool_members *pool)
+{
+	uint32_t count = 0;
+
+	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
+		u->has_other_role = u->state == HF_USABLE_DOWN &&
+				    hf_failure_suits_other_role(u->verdict.cause, pool->config);
+		count += u->has_other_role;
+	}
+	if (pool->config->role == HF_CONFIG_ROLE_REPLICA && count > 1)
+		for (uint32_t i = 0; i < pool->count; i++)
+			usable[i].has_other_role = false;
+}
+
 enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_pool_members *pool,
 				   uint32_t drain_ms, struct hf_stamp stamp, struct hf_stamp *again)
 {
@@ -357,5 +372,6 @@ enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_poo
 		u->is_reset = must_reset(u, pool->config);
 	}
 	find_stopped(usable, pool->count);
+	find_other_roles(usable, pool);
 	return state;
 }

@@ -52,6 +52,7 @@ struct hf_usable {
 	bool is_spare;	  /* it is up without a weight: a backup, a standby, or it reports 0 */
 	bool is_reset;	  /* its pool ends its connections, since it is down or stands by */
 	bool has_stopped; /* it is drained, and its check gets no answer, so UDP flows leave it */
+	bool has_other_role;	 /* it is down as the pool's `role` expects, which is no fault */
 	struct hf_ms drain_left; /* DRAINED: how much time its flows have left */
 };
 

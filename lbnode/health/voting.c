@@ -168,11 +168,19 @@ static void post_opinion(struct hf_health *h, const struct hf_health_target *t, 
 		hf_health_emit(h, &notice.notice);
 }
 
-/* Whether this node knows more about a backend that is down than its verdict says. */
-static bool can_confirm(const struct hf_health *h, const struct hf_health_target *t)
+/* Whether this node knows more about a backend that is down than its verdict says: it has proof, or
+ * a server in another role has died or returned. Only the first checker reports the latter, so that
+ * two can't contradict each other for ever. */
+static bool can_confirm(const struct hf_health *h, const struct hf_health_target *t, bool is_first)
 {
-	return !hf_health_finds_up(t) && t->proof.is_proven &&
-	       hf_verdict_read(h->board, t->key).is_tentative;
+	struct hf_verdict verdict;
+
+	if (hf_health_finds_up(t) || !t->proof.is_proven)
+		return false;
+	verdict = hf_verdict_read(h->board, t->key);
+	return verdict.is_tentative ||
+	       (is_first && hf_failure_suits_other_role(t->cause, t->pool) !=
+				    hf_failure_suits_other_role(verdict.cause, t->pool));
 }
 
 static void post_verdict(struct hf_health *h, struct hf_health_target *t, const uint64_t *checkers,
@@ -184,7 +192,8 @@ static void post_verdict(struct hf_health *h, struct hf_health_target *t, const 
 	struct hf_health_notice notice;
 
 	if (hf_verdict_write(&notice, h->board, t->key, checkers, count, is_tentative, stamp) ||
-	    (can_confirm(h, t) && hf_verdict_confirm(&notice, h->board, t->key, t->cause, stamp))) {
+	    (can_confirm(h, t, checkers[0] == h->self) &&
+	     hf_verdict_confirm(&notice, h->board, t->key, t->cause, stamp))) {
 		h->counters.verdicts++;
 		hf_health_emit(h, &notice.notice);
 		follow_verdict(h, t, now);

@@ -90,6 +90,44 @@ static int check_affinity(const struct hf_written *w, struct hf_config_pool *poo
 			       "affinity_ipv4 and affinity_ipv6 need affinity: client; add it");
 }
 
+/* Returns a key of the pool that would let a second server get writes, or NULL. */
+static const char *find_key_against_primary(const struct hf_written *w,
+					    const struct hf_config_pool *pool)
+{
+	if (hf_written_get(w, "active") && !pool->has_one_active)
+		return "active";
+	if (hf_written_get(w, "preempt") && pool->preempts)
+		return "preempt";
+	if (hf_written_get(w, "fail_open") && !pool->fails_closed)
+		return "fail_open";
+	if (pool->panic_threshold != 100)
+		return "panic_threshold";
+	return pool->min_backends > 1 ? "min_backends" : NULL;
+}
+
+static int check_role(const struct hf_written *w, struct hf_config_pool *pool)
+{
+	const char *key = find_key_against_primary(w, pool);
+
+	if (pool->role != HF_CONFIG_ROLE_ANY && !hf_written_get(w, "check"))
+		return hf_config_fault(w, "role",
+				       "needs a check that passes only in this role; add one");
+	if (pool->role != HF_CONFIG_ROLE_PRIMARY)
+		return 0;
+	if (key)
+		return hf_config_fault(w, key, "contradicts role: primary; remove this key");
+	for (uint32_t b = 0; b < pool->backend_count; b++)
+		if (pool->backends[b].is_unchecked)
+			return hf_config_fault(
+				hf_written_entry(w, "backends", b), "check",
+				"would make this backend a primary for ever; remove this key");
+	pool->has_one_active = pool->fails_closed = true;
+	pool->preempts = false;
+	if (!hf_written_get(w, "on_down"))
+		pool->on_down = HF_CONFIG_ON_DOWN_RESET;
+	return 0;
+}
+
 static int check_active(const struct hf_written *w, const struct hf_config_pool *pool)
 {
 	if (!pool->has_one_active)
@@ -135,7 +173,7 @@ static int check_pool(const struct hf_written *w, const struct hf_config_node *n
 		return hf_config_fault(
 			w, "cookie",
 			"cookies need lbhost on all backends, but one has encapsulation: none");
-	if (check_affinity(w, pool) < 0 || check_active(w, pool) < 0 ||
+	if (check_affinity(w, pool) < 0 || check_role(w, pool) < 0 || check_active(w, pool) < 0 ||
 	    check_backends(w, node, pool) < 0 ||
 	    hf_config_check_cookie(w, pool, has_sources(node)) < 0)
 		return -EINVAL;

@@ -80,6 +80,8 @@ enum hf_config_passive {
 };
 /* What happens to the TCP connections of a backend that goes down. */
 enum hf_config_on_down { HF_CONFIG_ON_DOWN_KEEP, HF_CONFIG_ON_DOWN_RESET };
+/* Which servers of a database cluster pass the pool's check. The others are meant to fail it. */
+enum hf_config_role { HF_CONFIG_ROLE_ANY, HF_CONFIG_ROLE_PRIMARY, HF_CONFIG_ROLE_REPLICA };
 enum hf_config_on_all_down { HF_CONFIG_ON_ALL_DOWN_ANNOUNCE, HF_CONFIG_ON_ALL_DOWN_WITHDRAW };
 
 enum hf_config_check_type {
@@ -167,6 +169,7 @@ struct hf_config_pool {
 	bool fails_closed;	  /* backends that are down never serve, even if none is up */
 	bool has_one_active;	  /* only one backend takes new flows; the others stand by */
 	bool preempts;		  /* the preferred one becomes active again when it is back */
+	enum hf_config_role role;
 	enum hf_config_on_down on_down;
 	uint32_t failover_delay_ms; /* of silence, before hf_config_fails_over() has effects */
 	enum hf_config_passive passive;

@@ -163,6 +163,10 @@ const struct hf_config_key hf_config_pool_keys[] = {
 	{ "on_down",
 	  WORDS({ "keep", HF_CONFIG_ON_DOWN_KEEP }, { "reset", HF_CONFIG_ON_DOWN_RESET }),
 	  IN(pool, on_down) },
+	{ "role",
+	  WORDS({ "any", HF_CONFIG_ROLE_ANY }, { "primary", HF_CONFIG_ROLE_PRIMARY },
+		{ "replica", HF_CONFIG_ROLE_REPLICA }),
+	  IN(pool, role) },
 	/* By default as long as VRRP waits. */
 	{ "failover_delay", TIME(3000, 0, 1000000), IN(pool, failover_delay_ms) },
 	{ "passive",

@@ -74,6 +74,10 @@ static void show_check(FILE *out, const struct hf_config_pool *pool)
 		fprintf(out, "  checks present the client certificate %s\n", check->cert_file);
 	if (check->reads_weight)
 		fprintf(out, "  backends report their weights in the answers\n");
+	if (pool->role == HF_CONFIG_ROLE_PRIMARY)
+		fprintf(out, "  only the primary is meant to pass, and only one backend serves\n");
+	if (pool->role == HF_CONFIG_ROLE_REPLICA)
+		fprintf(out, "  one backend, the primary, is meant to fail\n");
 	if (pool->fails_closed)
 		fprintf(out, "  does not fail open: while no backend is up, none serves\n");
 	if (pool->on_down == HF_CONFIG_ON_DOWN_RESET)

@@ -74,6 +74,14 @@ groups:
                 summary: "{{ $labels.instance }} is not ready: an interface lacks the XDP program, or records have not arrived yet"
                 action: "on that node: lbctl bgp --here; journalctl -u lbnode -u syncd"
                 runbook: /usr/share/doc/holdfast/operation/alerts.md#holdfastnodenotready
+          - alert: HoldfastSeveralPrimaries
+            expr: holdfast_pool_primaries > 1
+            for: 1m
+            labels: {severity: page}
+            annotations:
+                summary: "several servers of pool {{ $labels.pool }} pass the primary's check, and only one gets clients"
+                action: "on any node: lbctl backends"
+                runbook: /usr/share/doc/holdfast/operation/alerts.md#holdfastseveralprimaries
           - alert: HoldfastPoolFailsOpen
             expr: holdfast_pool_fail_open == 1
             for: 30s
@@ -107,7 +115,7 @@ groups:
                 action: "on any node: lbctl status"
                 runbook: /usr/share/doc/holdfast/operation/alerts.md#holdfastnoanswers
           - alert: HoldfastBackendDown
-            expr: holdfast_backend_up == 0 or holdfast_backend_penalties > 0
+            expr: (holdfast_backend_up == 0 unless holdfast_backend_other_role) or holdfast_backend_penalties > 0
             for: 5m
             labels: {severity: ticket}
             annotations:

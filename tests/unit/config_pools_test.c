@@ -373,6 +373,21 @@ static void keys_for_databases_count_unless_they_are_the_default(void **state)
 		      "keep one of them");
 }
 
+#define PRIMARY(key) CHECKED(key "\n    role: primary\n    check: {type: http}")
+
+static void a_primary_is_the_only_server_in_use(void **state)
+{
+	(void)state;
+	assert_true(digest_of(PRIMARY("")) ==
+		    digest_of(PRIMARY("active: one\n    preempt: false\n    fail_open: false\n    "
+				      "on_down: reset")));
+	assert_true(digest_of(PRIMARY("")) != digest_of(PRIMARY("on_down: keep")));
+	config_refuse(PRIMARY("active: all"), 9, "active", "contradicts role");
+	config_refuse(PRIMARY("preempt: true"), 9, "preempt", "contradicts role");
+	config_refuse(PRIMARY("fail_open: true"), 9, "fail_open", "contradicts role");
+	config_refuse(CHECKED("role: replica"), 9, "role", "needs a check");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -385,6 +400,7 @@ int main(void)
 		cmocka_unit_test(ports_of_tunnels),
 		cmocka_unit_test(affinity),
 		cmocka_unit_test(pools),
+		cmocka_unit_test(a_primary_is_the_only_server_in_use),
 		cmocka_unit_test(families),
 		cmocka_unit_test(names_in_connection_ids),
 		cmocka_unit_test(names_in_cookies),

@@ -314,9 +314,35 @@ static void a_pool_serves_although_all_report_0(void **state)
 	assert_int_equal(serving(), 9);
 }
 
+static void fail_with(int i, const char *cause)
+{
+	down(i, 1000);
+	snprintf(usable[i].verdict.cause, sizeof(usable[i].verdict.cause), "%s", cause);
+	weigh(2000);
+}
+
+static void only_a_server_that_answers_has_another_role(void **state)
+{
+	(void)state;
+	all_up();
+	fail_with(0, HF_CAUSE_STATUS " 503");
+	assert_false(usable[0].has_other_role);
+	pool.role = HF_CONFIG_ROLE_REPLICA;
+	fail_with(1, HF_CAUSE_REFUSED);
+	fail_with(2, HF_CAUSE_SILENT " within 1000 ms");
+	assert_true(usable[0].has_other_role);
+	assert_false(usable[1].has_other_role || usable[2].has_other_role);
+	fail_with(3, HF_CAUSE_STATUS " 503");
+	assert_false(usable[0].has_other_role || usable[3].has_other_role);
+	pool.role = HF_CONFIG_ROLE_PRIMARY;
+	weigh(2000);
+	assert_true(usable[0].has_other_role && usable[3].has_other_role);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(only_a_server_that_answers_has_another_role),
 		cmocka_unit_test(the_dead_do_not_serve),
 		cmocka_unit_test(a_drained_one_has_stopped_if_its_check_gets_no_answer),
 		cmocka_unit_test(all_dead_fail_open),
