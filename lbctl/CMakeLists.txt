@@ -105,7 +105,7 @@ add_library(lbctl_doctor STATIC
     doctor/network.c)
 target_link_libraries(lbctl_doctor PUBLIC lbctl_views holdfast_next_hop)
 
-# Configurations of IPVS and MetalLB as Holdfast's. Only import.c, this_host.c and files.c do I/O: the fuzzer has another files.c.
+# Configurations of IPVS and MetalLB as Holdfast's. Only import.c, this_host.c, script_host.c and files.c do I/O: the fuzzer has another files.c.
 add_library(lbctl_import STATIC
     import/audit.c
     import/audit_servers.c
@@ -123,9 +123,14 @@ add_library(lbctl_import STATIC
     import/metallb.c
     import/model.c
     import/notes.c
+    import/programs.c
     import/resources.c
+    import/script_host.c
+    import/scripts.c
     import/services.c
+    import/shell.c
     import/this_host.c
+    import/vips.c
     import/vrrp.c
     import/vrrp_checks.c
     import/write.c)

@@ -163,6 +163,7 @@ hf_test(unit suspicion lbnode_plan)
 hf_test(unit usable lbnode_health)
 hf_test(unit held lbnode_flows)
 hf_test(unit import lbctl_import)
+hf_test(unit import_verdicts lbctl_import)
 hf_test(unit setup lbctl_setup seed)
 set_tests_properties(unit.import PROPERTIES WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 add_test(NAME unit.import_oracle
@@ -438,7 +439,7 @@ function(hf_fuzz name seed)
     set(runs 60000) # or as many as take a few seconds
     if(name MATCHES "^(include|stream|datagram|node)$")
         set(runs 30)
-    elseif(name MATCHES "^(api|bird|change|clients|config|controller|feed|import|join|kept|metallb|quic|report|ruleset)$")
+    elseif(name MATCHES "^(api|bird|change|clients|config|controller|feed|import|join|kept|metallb|quic|report|ruleset|script)$")
         set(runs 2000)
     endif()
     set(fuzzer ${name}_fuzz -max_len=4096 -verbosity=0 -seed_inputs=${seed})
@@ -457,17 +458,14 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     hf_fuzz(clients ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/denied.clients ${config})
     set(import ${PROJECT_SOURCE_DIR}/lbctl/import)
     set(golden ${CMAKE_CURRENT_SOURCE_DIR}/golden/import)
+    set(keepalived audit.c audit_servers.c audit_vrrp.c checks.c fit.c group.c health.c keepalived.c keywords.c lexer.c
+        model.c notes.c programs.c scripts.c services.c shell.c vips.c vrrp.c vrrp_checks.c)
+    list(TRANSFORM keepalived PREPEND ${import}/)
+    list(APPEND keepalived ${config} ${PROJECT_SOURCE_DIR}/lbctl/memory.c)
     hf_fuzz(import ${golden}/checks.conf,${golden}/groups.conf,${golden}/services.conf,${golden}/affinity.conf,${golden}/globals.conf,${golden}/vrrp.conf,${golden}/by_hand.rules,${golden}/saved.rules
-            ${config} ${import}/checks.c ${import}/fit.c ${import}/group.c ${import}/health.c ${import}/ipvsadm.c
-            ${import}/keepalived.c ${import}/keywords.c ${import}/lexer.c ${import}/model.c ${import}/notes.c ${import}/services.c
-            ${import}/audit.c ${import}/audit_servers.c ${import}/audit_vrrp.c
-            ${import}/vrrp.c ${import}/vrrp_checks.c ${import}/write.c
-            ${PROJECT_SOURCE_DIR}/lbctl/memory.c)
-    hf_fuzz(include ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/tree.includes
-            ${config} ${import}/checks.c ${import}/files.c ${import}/fit.c ${import}/group.c ${import}/health.c
-            ${import}/keepalived.c ${import}/keywords.c ${import}/lexer.c ${import}/model.c ${import}/notes.c ${import}/services.c
-            ${import}/audit.c ${import}/audit_servers.c ${import}/audit_vrrp.c
-            ${import}/vrrp.c ${import}/vrrp_checks.c ${PROJECT_SOURCE_DIR}/lbctl/memory.c)
+            ${keepalived} ${import}/ipvsadm.c ${import}/write.c)
+    hf_fuzz(include ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/tree.includes ${keepalived} ${import}/files.c)
+    hf_fuzz(script ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/track.script ${keepalived} ${import}/files.c)
     hf_fuzz(metallb ${PROJECT_SOURCE_DIR}/integration/kubernetes/metallb.yaml ${import}/metallb.c ${import}/notes.c
             ${import}/resources.c ${PROJECT_SOURCE_DIR}/lbctl/memory.c ${PROJECT_SOURCE_DIR}/lbctl/message.c
             ${lib}/address.c ${lib}/address_range.c ${lib}/text.c)

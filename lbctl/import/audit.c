@@ -7,11 +7,40 @@
 
 #define NAMED_MOST 20 /* statements of a block that its note names */
 
+#define NO_SETTING "Holdfast has no such setting, so remove it if you can do without it"
+
 #define CHANGED HF_IMPORT_CHANGED
 #define LOST	HF_IMPORT_LOST
 
-/* This table only chooses the words of a note, not whether there is one. The first row that fits
- * counts. NULL fits any block or keyword. */
+/* Keywords that make no difference to clients, or whose effect another note reports. */
+static const char of_daemon[] =
+	"router_id lvs_id tmp_config_directory config_save_dir process_names process_name "
+	"vrrp_process_name checker_process_name bfd_process_name startup_script_timeout "
+	"shutdown_script_timeout checker_log_all_failures default_interface lvs_timeouts lvs_flush "
+	"lvs_flush_on_stop lvs_flush_onstop nftables nftables_priority nftables_counters "
+	"nftables_ifindex vrrp_iptables vrrp_ipsets max_auto_priority min_auto_priority_delay "
+	"vrrp_priority checker_priority vrrp_no_swap checker_no_swap vrrp_cpu_affinity "
+	"checker_cpu_affinity vrrp_rt_priority checker_rt_priority vrrp_rlimit_rttime "
+	"checker_rlimit_rttime snmp_socket enable_snmp_vrrp enable_snmp_checker "
+	"enable_snmp_keepalived enable_snmp_rfc enable_snmp_rfcv2 enable_snmp_rfcv3 enable_traps "
+	"enable_script_security dynamic_interfaces vrrp_rx_bufs_policy vrrp_rx_bufs_multiplier "
+	"umask log_unknown_vrids random_seed reload_check_config include_check data_use_instance "
+	"vrrp_mcast_group4 vrrp_mcast_group6 vrrp_version vrrp_check_unicast_src "
+	"vrrp_skip_check_adv_addr vrrp_lower_prio_no_advert vrrp_higher_prio_send_advert";
+static const char of_protocol[] =
+	"state interface virtual_router_id advert_int down_timer_adverts version native_ipv6 group "
+	"mcast_src_ip mcast_dst_ip unicast_src_ip unicast_peer unicast_ttl check_unicast_src "
+	"old_unicast_checksum skip_check_adv_addr lower_prio_no_advert higher_prio_send_advert "
+	"nopreempt preempt preempt_delay accept promote_secondaries debug kernel_rx_buf_size";
+static const char of_arp[] =
+	"garp_master_delay garp_master_repeat garp_master_refresh garp_master_refresh_repeat "
+	"garp_lower_prio_delay garp_lower_prio_repeat vrrp_garp_master_delay "
+	"vrrp_garp_master_repeat vrrp_garp_master_refresh vrrp_garp_master_refresh_repeat "
+	"vrrp_garp_lower_prio_delay vrrp_garp_lower_prio_repeat vrrp_garp_interval "
+	"vrrp_gna_interval vrrp_min_garp";
+
+/* This table chooses the verdict and the words of a note, not whether there is one. The first row
+ * that fits counts. NULL fits any block or keyword. A keyword that no row names is lost. */
 static const struct reason {
 	const char *blocks, *keywords;
 	enum hf_import_verdict verdict;
@@ -21,11 +50,13 @@ static const struct reason {
 	  "it is inside another block; is a '}' missing?" },
 	{ NULL, "vrrp_instance", LOST, "it is inside another block, or its group has no address" },
 	{ NULL,
-	  "notification_email notification_email_from smtp_server smtp_connect_timeout smtp_alert",
+	  "notification_email notification_email_from smtp_server smtp_connect_timeout smtp_alert "
+	  "smtp_helo_name smtp_alert_vrrp smtp_alert_checker no_email_faults no_checker_emails",
 	  CHANGED, HF_NO_MAIL },
 	{ NULL,
-	  HF_VRRP_NOTIFY " startup_script shutdown_script notify_fifo_script "
-			 "vrrp_notify_fifo_script lvs_notify_fifo_script",
+	  HF_VRRP_NOTIFY
+	  " startup_script shutdown_script notify_fifo_script vrrp_notify_fifo_script "
+	  "lvs_notify_fifo_script notify_fifo vrrp_notify_fifo lvs_notify_fifo",
 	  LOST, HF_NO_SCRIPTS },
 	{ NULL, "static_ipaddress static_routes static_rules virtual_routes virtual_rules", LOST,
 	  "add these to the network configuration of each node" },
@@ -35,31 +66,39 @@ static const struct reason {
 	  "nodes always share their flows" },
 	{ NULL, "script_user", CHANGED,
 	  "the commands of checks run as root, with few capabilities" },
-	{ "global_defs", NULL, CHANGED, "it is a setting of keepalived itself" },
+	{ "global_defs", of_daemon, CHANGED, "it is a setting of keepalived itself" },
+	{ "global_defs", "vrrp_down_timer_adverts", CHANGED, "pools have `failover_delay`" },
+	{ NULL, of_arp, CHANGED, "nodes send gratuitous ARP at their own pace" },
 
 	{ "vrrp_instance vrrp_sync_group", "track_script track_process track_file track_bfd", LOST,
 	  "a node has the VIPs while it can serve them; `lbctl drain node` moves them" },
-	{ NULL, "track_interface", CHANGED,
-	  "a node gives up its VIPs if it loses its link to clients or to the backends" },
-	{ NULL, "no_accept", CHANGED, "clients reach all ports that are under `services`" },
+	{ "track_interface", NULL, LOST,
+	  "Holdfast does not track this link; test it in a vrrp_script, by `ip link show`" },
+	{ NULL, "no_accept vrrp_strict strict_mode", LOST,
+	  "it can close the VIPs, and Holdfast opens them; remove it, or use a firewall" },
+	{ NULL, "use_vmac use_vmac_addr vmac_xmit_base use_ipvlan", LOST,
+	  "its interface goes away, and a VIP has its holder's MAC address; try keepalived without "
+	  "it first" },
+	{ NULL, "init_fail", LOST,
+	  "a server that starts need not pass `rise` checks; remove it, and use nopreempt" },
 	{ NULL, "priority", CHANGED, "Holdfast has no priorities" },
 	{ NULL, "authentication", CHANGED, "nodes use the cluster's key" },
-	{ "vrrp_instance vrrp_sync_group", NULL, CHANGED, "Holdfast does not use VRRP" },
+	{ "vrrp_instance vrrp_sync_group", of_protocol, CHANGED, "Holdfast does not use VRRP" },
 	{ "unicast_peer", NULL, CHANGED, "the pool has other backends" },
 	{ "group", NULL, CHANGED, "there is no such instance" },
 	{ "vrrp_script vrrp_track_process", "weight", CHANGED, "Holdfast has no priorities" },
-	{ "vrrp_script vrrp_track_process", NULL, CHANGED,
-	  "only the check's command, `fall` and `rise` decide when a server is up" },
+	{ "vrrp_script vrrp_track_process", "script process", CHANGED, "a later line replaces it" },
 	{ NULL,
 	  "vrrp_script vrrp_track_process vrrp_track_file track_file track_group bfd_instance "
 	  "virtual_server_group SSL",
 	  CHANGED, "no pool uses it" },
-	{ NULL, "garp_group linkbeat_use_polling linkbeat_interfaces interface_up_down_delays",
-	  CHANGED, "Holdfast does not use VRRP" },
+	{ NULL, "garp_group linkbeat_use_polling linkbeat_interfaces", CHANGED,
+	  "Holdfast does not use VRRP" },
 
 	{ "SSL", "ca", CHANGED, "checks do not verify certificates" },
 	{ "SSL", NULL, LOST,
 	  "set the check's `cert_file` and `key_file`, with full paths and no passphrase" },
+	{ "global_defs vrrp_instance vrrp_sync_group", NULL, LOST, NO_SETTING },
 	{ NULL, "delay_before_retry fast_recovery", CHANGED,
 	  "a failed check is repeated within its `interval`" },
 	{ NULL, "warmup", CHANGED, "the first checks are spread over one `interval`" },
@@ -87,7 +126,7 @@ static const struct reason {
 	  CHANGED, "it is a setting of keepalived itself" },
 	{ "TCP_CHECK HTTP_GET SSL_GET SMTP_CHECK DNS_CHECK UDP_CHECK url", NULL, LOST,
 	  "a check of type command can do more" },
-	{ NULL, NULL, LOST, "Holdfast has no such setting" },
+	{ NULL, NULL, LOST, NO_SETTING },
 };
 
 void hf_audit_carry(struct hf_import *import, const struct hf_statement *s, uint32_t values)

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "lbctl/import/audit.h"
+#include "lbctl/import/vips.h"
 
 static bool has_script_interval(const struct hf_translated *r, const struct hf_statement *s)
 {
@@ -29,6 +30,13 @@ static bool has_no_weight(const struct hf_translated *r, const struct hf_stateme
 	return strcmp(hf_import_value(s), "0") == 0 && r->group->check.fails_closed;
 }
 
+/* With `rise 1`, the first run decides in any case. */
+static bool needs_one_pass(const struct hf_translated *r, const struct hf_statement *s)
+{
+	(void)s;
+	return r->group->check.rise == 1;
+}
+
 static const struct hf_comparison of_scripts[] = {
 	{ "script", HF_ANY_VALUES, hf_audit_is_last },
 	{ "process", 1, hf_audit_is_last },
@@ -37,6 +45,7 @@ static const struct hf_comparison of_scripts[] = {
 	{ "fall", 1, has_fall },
 	{ "rise", 1, has_rise },
 	{ "weight", 1, has_no_weight },
+	{ "init_fail", 0, needs_one_pass },
 	{ 0 },
 };
 
@@ -97,6 +106,36 @@ static bool is_list(const struct hf_translated *r, const struct hf_statement *s)
 	return s->has_block;
 }
 
+static bool has_failover_delay(const struct hf_translated *r, const struct hf_statement *s)
+{
+	if (!s->is_reported)
+		HF_CHANGE(
+			r->import, s->place,
+			"%s %s: the standby takes over after %.7g s of silence (`failover_delay`)",
+			s->words[0], hf_import_value(s), r->group->failover_delay_ms / 1000.0);
+	return true;
+}
+
+static bool has_preempt_delay(const struct hf_translated *r, const struct hf_statement *s)
+{
+	if (r->group->stays || r->group->is_master || strcmp(hf_import_value(s), "0") == 0)
+		hf_import_skip(r->import, s, "it has no effect in this instance");
+	else
+		HF_LOSE(r->import, s->place,
+			"preempt_delay: traffic goes back as soon as the check passes; use "
+			"nopreempt, and go back by `lbctl activate`");
+	return true;
+}
+
+/* An instance's own interface is tracked in any case. */
+static bool audit_tracked_links(const struct hf_translated *r, const struct hf_statement *s)
+{
+	for (const struct hf_statement *link = s->first; link; link = link->next)
+		if (link->word_count == 1 && hf_import_find(s->parent, "interface", link->words[0]))
+			hf_audit_carry(r->import, link, 0);
+	return s->has_block;
+}
+
 static const struct hf_comparison of_instances[] = {
 	{ "interface", 1, has_interface },
 	{ "state", 1, has_state },
@@ -104,14 +143,12 @@ static const struct hf_comparison of_instances[] = {
 	{ "unicast_peer", 0, audit_peers },
 	{ "nopreempt", 0, has_no_preemption },
 	{ "preempt", 0, has_preemption },
+	{ "preempt_delay", 1, has_preempt_delay },
+	{ "advert_int down_timer_adverts", 1, has_failover_delay },
+	{ "track_interface", 0, audit_tracked_links },
 	{ HF_VRRP_VIPS " track_script track_process group", 0, is_list },
 	{ 0 },
 };
-
-static void audit_vip(struct hf_import *import, const struct hf_statement *s)
-{
-	hf_audit_carry(import, s, strcmp(hf_import_value(s), "dev") == 0 ? 2 : 0);
-}
 
 static void audit_group(struct hf_import *import, const struct hf_vrrp_group *g)
 {
@@ -131,10 +168,10 @@ static void audit_group(struct hf_import *import, const struct hf_vrrp_group *g)
 		hf_audit_block(&r, of_instances, s);
 	}
 	for (const struct hf_vrrp_vip *vip = g->vips; vip; vip = vip->next)
-		audit_vip(import, vip->place.statement);
+		hf_vips_audit(import, g, vip->place.statement);
 	for (const struct hf_vrrp_script *script = g->check.scripts; script;
 	     script = script->next) {
-		hf_audit_carry(import, script->use, 2);
+		hf_audit_carry(import, script->use, HF_ANY_VALUES);
 		hf_audit_block(&r, of_scripts, script->definition);
 	}
 }
@@ -156,7 +193,7 @@ static bool audit_served_vips(const struct hf_translated *r, const struct hf_sta
 		if (!hf_import_vrrp_address(line->words[0], &vip))
 			hf_import_skip(r->import, line, "this is not an address");
 		else if (has_service(r->import, &vip))
-			hf_audit_carry(r->import, line, 0);
+			hf_vips_audit(r->import, NULL, line);
 		else
 			HF_LOSE(r->import, line->place,
 				"%s has no virtual server, so no node will answer for it",
@@ -168,6 +205,7 @@ void hf_audit_vrrp(struct hf_import *import)
 {
 	static const struct hf_comparison beside_servers[] = {
 		{ HF_VRRP_VIPS, 0, audit_served_vips },
+		{ "track_interface", 0, audit_tracked_links },
 		{ 0 },
 	};
 

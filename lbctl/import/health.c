@@ -7,6 +7,8 @@
 
 #include "lbctl/import/import.h"
 #include "lbctl/import/keywords.h"
+#include "lbctl/import/scripts.h"
+#include "lbctl/import/vrrp.h"
 
 /* Milliseconds. keepalived's defaults, and the limits of lib/config/check_health.c. */
 #define DELAY_LOOP	60000
@@ -306,19 +308,6 @@ static void compare_checkers(struct hf_import *import, const struct hf_virtual_s
 	}
 }
 
-/* Finds the address in the text, but not as part of a longer one: 192.0.2.10 has no 192.0.2.1. */
-static const char *find_address(const char *text, const char *address)
-{
-	const char *digits = strchr(address, ':') ? "0123456789abcdefABCDEF:" : "0123456789.";
-	size_t length = strlen(address);
-
-	for (const char *at = text; (at = strstr(at, address)); at++)
-		if ((at == text || !strchr(digits, at[-1])) &&
-		    (!at[length] || !strchr(digits, at[length])))
-			return at;
-	return NULL;
-}
-
 /* Quotes the text for the shell if it has special characters. */
 static void write_literal(FILE *out, const char *text, size_t length)
 {
@@ -337,7 +326,7 @@ static void write_word(FILE *out, const char *word, const char *address)
 	const char *at;
 
 	fputs(word[0] ? "" : "''", out);
-	while ((at = find_address(word, address))) {
+	while ((at = hf_import_find_address(word, address))) {
 		write_literal(out, word, (size_t)(at - word));
 		fputs(VARIABLE, out);
 		word = at + strlen(address);
@@ -358,7 +347,7 @@ static void share_command(struct hf_import *import, const struct hf_address *ser
 
 	hf_address_format(server, address);
 	for (uint32_t i = 0; i < c->command_count; i++)
-		is_named |= find_address(c->command[i], address) != NULL;
+		is_named |= hf_import_find_address(c->command[i], address) != NULL;
 	if (!is_named)
 		return;
 	out = open_memstream(&script, &length);
@@ -392,6 +381,15 @@ static void choose_on_down(struct hf_import *import, struct hf_virtual_server *s
 			  keeps->place.line);
 }
 
+static void review_misc_path(struct hf_import *import, const struct hf_checker *c)
+{
+	const char *words[COMMAND_MOST + 1] = { NULL };
+
+	memcpy(words, c->command, c->command_count * sizeof(*words));
+	hf_script_review(import, hf_import_find(c->place.statement, "misc_path", NULL)->place,
+			 words);
+}
+
 void hf_import_choose_check(struct hf_import *import, struct hf_virtual_server *server)
 {
 	for (uint32_t i = 0; i < server->real_count; i++)
@@ -409,6 +407,8 @@ void hf_import_choose_check(struct hf_import *import, struct hf_virtual_server *
 			choose_on_down(import, server);
 			compare_checkers(import, server, &first);
 			note_slowness(import, c);
+			if (c->type == HF_CHECKER_MISC)
+				review_misc_path(import, c);
 			return;
 		}
 	}

@@ -5,6 +5,8 @@
  *   lexer.c       keepalived's lines: statements with blocks
  *   keepalived.c  statements -> virtual servers; checks.c: their checkers
  *   vrrp.c        statements -> groups of VRRP; vrrp_checks.c: their track scripts
+ *   vips.c        the addresses of VRRP, and their options
+ *   scripts.c     whether a script works as a check; shell.c, programs.c: its commands
  *   ipvsadm.c     ipvsadm's lines -> virtual servers
  *   services.c    virtual servers -> services
  *   fit.c         their other settings, as far as Holdfast supports them; health.c: their checkers
@@ -12,7 +14,7 @@
  *   write.c       virtual servers -> holdfast.yaml
  *   model.h       virtual servers; notes.h: notes for the operator
  *
- * Only files.c, this_host.c and import.c do I/O.
+ * Only files.c, this_host.c, script_host.c and import.c do I/O.
  */
 #ifndef HF_LBCTL_IMPORT_H
 #define HF_LBCTL_IMPORT_H

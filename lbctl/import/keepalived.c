@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
  * Converts keepalived.conf to virtual servers, as keepalived would run them. What it fills in, such
- * as a missing protocol, is filled in here, too. Unknown keywords and invalid values, which it logs
- * and skips, are skipped with a note. Errors that change the meaning of the rest are refused.
+ * as a missing protocol, is filled in here, too. Invalid values, which it logs and skips, are
+ * skipped with a note. Errors that change the meaning of the rest are refused.
  */
 #include <string.h>
 #include <sys/param.h>
 
 #include "lbctl/import/import.h"
 #include "lbctl/import/keywords.h"
+#include "lbctl/import/vips.h"
 #include "lbctl/import/vrrp.h"
 
 #define VIRTUAL(member) HF_FIELD(hf_virtual_server, member)
@@ -371,7 +372,7 @@ static const struct hf_statement *find_statement(const struct hf_statement *s, c
 }
 
 static void take_without_servers(struct hf_import *import, const char *name,
-				 const struct hf_statement *root)
+				 const struct hf_statement *root, bool is_incomplete)
 {
 	const struct hf_statement *inner = find_statement(root->first, "virtual_server");
 	const char *why = "name the file that has them, or that includes them";
@@ -382,7 +383,7 @@ static void take_without_servers(struct hf_import *import, const char *name,
 			inner->parent->words[0], inner->parent->place.line);
 		return;
 	}
-	if (import->count_of[HF_IMPORT_LOST])
+	if (is_incomplete)
 		why = "they may be in the included files that are missing";
 	else
 		hf_import_vrrp(import, root);
@@ -394,13 +395,15 @@ void hf_import_keepalived(struct hf_import *import, const char *name, const char
 			  const char *id)
 {
 	const struct hf_statement *root = hf_import_read(import, name, text, id);
+	const bool is_incomplete = import->count_of[HF_IMPORT_LOST];
 
 	import->root = root;
+	hf_vips_list(import);
 	for (const struct hf_statement *s = root->first; s; s = s->next)
 		take_root(import, s);
 	HF_EACH_IN (server, import->servers, import->server_count)
 		if (server->group)
 			hf_import_group_use(import, server, root);
 	if (!import->server_count && !import->count_of[HF_IMPORT_REFUSED])
-		take_without_servers(import, name, root);
+		take_without_servers(import, name, root, is_incomplete);
 }

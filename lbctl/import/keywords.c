@@ -7,6 +7,9 @@
 
 #include "lib/format.h"
 
+/* Obsolete keywords, and those that published files have in blocks where they mean nothing. */
+#define OFTEN_MISPLACED "nat_mask nb_get_retry connect_port persistence_timeout protocol router_id"
+
 void hf_import_refuse(struct hf_import *import, const struct hf_statement *s, const char *expected)
 {
 	hf_import_note(import, s->place, HF_IMPORT_REFUSED, "%s%s%s: expected %s", s->words[0],
@@ -89,6 +92,26 @@ bool hf_import_is_choice(const char *choices, const char *text)
 bool hf_import_is_keyword(const struct hf_statement *s, const char *keywords)
 {
 	return !strchr(s->words[0], ' ') && hf_import_is_choice(keywords, s->words[0]);
+}
+
+bool hf_import_has_word(const struct hf_statement *s, const char *word)
+{
+	for (uint32_t i = 1; s && i < s->word_count; i++)
+		if (strcmp(s->words[i], word) == 0)
+			return true;
+	return false;
+}
+
+const char *hf_import_find_address(const char *text, const char *address)
+{
+	const char *digits = strchr(address, ':') ? "0123456789abcdefABCDEF:" : "0123456789.";
+	size_t length = strlen(address);
+
+	for (const char *at = text; (at = strstr(at, address)); at++)
+		if ((at == text || !strchr(digits, at[-1])) &&
+		    (!at[length] || !strchr(digits, at[length])))
+			return at;
+	return NULL;
 }
 
 struct hf_place hf_import_place_in(struct hf_place block, const char *keywords, const char *value)
@@ -176,8 +199,10 @@ void hf_import_unknown(struct hf_import *import, const struct hf_statement *s)
 	if (s->has_block)
 		hf_import_note(import, s->place, HF_IMPORT_REFUSED,
 			       "keepalived has no keyword %s here", s->words[0]);
-	else
+	else if (hf_import_is_keyword(s, OFTEN_MISPLACED))
 		hf_import_skip(import, s, "there is no such keyword here");
+	else
+		HF_LOSE(import, s->place, "%s: " HF_UNKNOWN, s->words[0]);
 }
 
 /* Finds a keyword by its name. Moves *target to the part that has its field. */

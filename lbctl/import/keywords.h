@@ -47,6 +47,7 @@ struct hf_keyword {
 
 /* Notes about keywords that several blocks have. */
 #define HF_NO_SCRIPTS "Holdfast runs no scripts on changes; `lbctl events --follow` reports them"
+#define HF_UNKNOWN    "lbctl knows no such keyword here; remove it if you can do without it"
 #define HF_NO_MAIL    "Holdfast sends no mail; let Prometheus alert (docs/operation/monitoring.md)"
 #define HF_ALPHA                                                                                   \
 	"a backend that is added serves after its first passed check, as with alpha; when a node " \
@@ -72,8 +73,8 @@ void hf_import_skip_value(struct hf_import *import, const struct hf_statement *s
 /* Adds a note about a line that keepalived logs and skips for this reason. */
 void hf_import_skip(struct hf_import *import, const struct hf_statement *s, const char *reason);
 
-/* Adds a note about an unknown keyword, which keepalived skips. If it has a block, it is refused,
- * because keepalived would misread the rest of the file. */
+/* Reports an unknown keyword as lost, because a later keepalived may know it. If it has a block, it
+ * is refused, because keepalived would misread the rest of the file. */
 void hf_import_unknown(struct hf_import *import, const struct hf_statement *s);
 
 /* Parses a whole number within the limits. `most` 0: no limit. */
@@ -87,6 +88,12 @@ bool hf_import_is_choice(const char *choices, const char *text);
 
 /* Whether the statement begins with one of `keywords`, which are separated by blanks. */
 bool hf_import_is_keyword(const struct hf_statement *s, const char *keywords);
+
+/* Whether the word follows the keyword. `s` may be NULL. */
+bool hf_import_has_word(const struct hf_statement *s, const char *word);
+
+/* Finds the address in the text, but not as part of a longer one: 192.0.2.10 has no 192.0.2.1. */
+const char *hf_import_find_address(const char *text, const char *address);
 
 /* The place of the block's first statement with such a keyword and this value, or else the block's.
  */

@@ -85,11 +85,16 @@ void hf_import_sort(struct hf_import *import)
 	import->note_count = kept;
 }
 
+void hf_import_show_note(const struct hf_import_note *n, FILE *out)
+{
+	fprintf(out, "%s:%u: %s: %s\n", n->place.file, n->place.line,
+		hf_import_verdict_name(n->verdict), n->text);
+}
+
 void hf_import_show(const struct hf_import *import, FILE *out)
 {
 	HF_EACH_IN (n, import->notes, import->note_count)
-		fprintf(out, "%s:%u: %s: %s\n", n->place.file, n->place.line,
-			hf_import_verdict_name(n->verdict), n->text);
+		hf_import_show_note(n, out);
 }
 
 void hf_import_free(struct hf_import *import)

@@ -36,10 +36,12 @@ struct hf_lvs_timeouts {
 	uint32_t tcp, tcp_closing, udp;
 };
 
-/* What the host that imports knows of an instance of VRRP. */
-struct hf_import_host {
-	struct hf_address address; /* its own on the instance's interface; family 0: it has none */
-	bool holds_vip, has_subnet_of_vip;
+/* An address of the host that imports. */
+struct hf_import_network {
+	const char *interface;
+	struct hf_address address;
+	struct hf_prefix subnet;
+	bool forwards; /* packets of this family that arrive there */
 };
 
 /* An import: notes, virtual servers, and all memory that they point to. */
@@ -55,10 +57,11 @@ struct hf_import {
 	struct hf_lvs_timeouts timeouts;
 	uint32_t vip_lengths[8]; /* lengths of the VIPs' prefixes (group.c); 0: unused */
 	bool (*is_own)(const struct hf_address *address); /* of this host; NULL: none is */
-	/* NULL: nothing is known of this host. `interface` may be NULL, too. */
-	void (*look_at_host)(const char *interface, const struct hf_address *vip,
-			     struct hf_import_host *host);
-	struct hf_vrrp_group *groups;	/* vrrp.h; only if there is no virtual server */
+	const struct hf_import_network *networks; /* of this host, without the loopback device */
+	uint32_t network_count;
+	const struct hf_script_host *script_host; /* scripts.h; NULL: scripts are not reviewed */
+	struct hf_listed_vip *vips;		  /* vips.h */
+	struct hf_vrrp_group *groups;		  /* vrrp.h; only if there is no virtual server */
 	const struct hf_address *given; /* the servers of VRRP that the operator has named */
 	uint32_t given_count;
 	bool is_replacing; /* the file is that of a keepalived that runs on this host */
@@ -86,6 +89,7 @@ void hf_import_note(struct hf_import *import, struct hf_place place, enum hf_imp
 void hf_import_sort(struct hf_import *import);
 /* Prints each note on a line: "FILE:LINE: VERDICT: TEXT". */
 void hf_import_show(const struct hf_import *import, FILE *out);
+void hf_import_show_note(const struct hf_import_note *note, FILE *out);
 const char *hf_import_verdict_name(enum hf_import_verdict verdict);
 
 #endif

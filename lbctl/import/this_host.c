@@ -3,40 +3,44 @@
 
 #include <string.h>
 
+#include "lbctl/import/script_host.h"
 #include "lib/cleanup.h"
+#include "lib/format.h"
 #include "lib/log.h"
 #include "lib/next_hop.h"
 #include "lib/subnet.h"
 
-/* An IPv4 address that keepalived has added may have a label, such as eth0:1. */
-static bool is_on_interface(const struct ifaddrs *a, const char *interface)
+/* IPv6 forwards on all interfaces or on none. */
+static bool is_forwarding(const char *interface, uint32_t family)
 {
-	return interface && strcspn(a->ifa_name, ":") == strlen(interface) &&
-	       strncmp(a->ifa_name, interface, strlen(interface)) == 0;
+	const char *path = HF_FORMAT("/proc/sys/net/ipv%u/conf/%s/forwarding", family,
+				     family == 4 ? interface : "all");
+	HF_CLOSED_FILE FILE *file = fopen(path, "re");
+
+	return file && fgetc(file) != '0';
 }
 
-/* The first address is the host's own, since VIPs are added later. */
-static void look_at_host(const char *interface, const struct hf_address *vip,
-			 struct hf_import_host *host)
+static void list_networks(struct hf_import *import)
 {
 	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
-	struct hf_address address;
-	struct hf_prefix subnet;
+	struct hf_import_network *list;
+	size_t count = 1;
 
 	if (getifaddrs(&all) < 0)
 		return;
+	for (const struct ifaddrs *a = all; a; a = a->ifa_next)
+		count++;
+	import->networks = list = hf_import_allocate(import, count * sizeof(*list));
 	for (const struct ifaddrs *a = all; a; a = a->ifa_next) {
-		if (!hf_subnet_read(a, &address, &subnet) || a->ifa_flags & IFF_LOOPBACK)
+		struct hf_import_network *n = &list[import->network_count];
+
+		if (!hf_subnet_read(a, &n->address, &n->subnet) || a->ifa_flags & IFF_LOOPBACK ||
+		    !hf_address_is_routable(&n->address))
 			continue;
-		if (hf_address_equal(&address, vip)) {
-			host->holds_vip = true;
-			continue;
-		}
-		if (host->address.family || !is_on_interface(a, interface) ||
-		    !hf_address_is_routable(&address) || hf_subnet_is_none(a))
-			continue;
-		host->address = address;
-		host->has_subnet_of_vip = hf_prefix_contains(&subnet, vip);
+		/* An IPv4 address may have a label, such as eth0:1. */
+		n->interface = hf_import_copy(import, a->ifa_name, strcspn(a->ifa_name, ":"));
+		n->forwards = is_forwarding(n->interface, n->address.family);
+		import->network_count++;
 	}
 }
 
@@ -46,7 +50,8 @@ bool hf_import_begin_here(struct hf_import *import, const struct hf_words *serve
 		hf_import_allocate(import, (servers->count + 1) * sizeof(*given));
 
 	import->is_own = hf_next_hop_is_local;
-	import->look_at_host = look_at_host;
+	import->script_host = &hf_local_script_host;
+	list_networks(import);
 	import->given = given;
 	import->given_count = servers->count;
 	for (uint32_t i = 0; i < servers->count; i++)

@@ -4,14 +4,17 @@
 #include <arpa/inet.h>
 #include <net/if.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lbctl/import/keywords.h"
+#include "lbctl/import/vips.h"
 #include "lib/config/config.h"
 #include "lib/format.h"
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 #define GROUPS_MAX	HF_CONFIG_ARP_VIPS_MAX /* of instances that are read, with or without VIPs */
 #define EXAMPLE_SERVER	0xc0000215U	       /* 192.0.2.21 */
+#define DELAY_MOST_MS	1000000		       /* of failover_delay, in lib/config/schema.c */
 
 #define NO_NOTIFY                                                                             \
 	"Holdfast runs no scripts on changes, so the service must be ready on both servers; " \
@@ -23,10 +26,10 @@ struct reading {
 	const struct hf_statement *root;
 	struct hf_vrrp_group *group;
 	const char *interface; /* of the current instance */
+	const char *link;      /* the first interface of the group */
 	struct hf_address own; /* this server; family 0: unknown */
 	struct hf_address peers[HF_VRRP_SERVERS_MAX];
 	uint32_t peer_count;
-	bool is_master; /* by the file */
 	bool holds_vip; /* at this moment */
 };
 
@@ -37,6 +40,15 @@ const struct hf_statement *hf_import_find(const struct hf_statement *block, cons
 		if (strcmp(s->words[0], keyword) == 0 &&
 		    (!value || strcmp(hf_import_value(s), value) == 0))
 			return s;
+	return NULL;
+}
+
+const struct hf_statement *hf_import_find_global(const struct hf_import *import,
+						 const char *keyword)
+{
+	for (const struct hf_statement *s = import->root->first; s; s = s->next)
+		if (hf_import_is_keyword(s, "global_defs") && hf_import_find(s, keyword, NULL))
+			return hf_import_find(s, keyword, NULL);
 	return NULL;
 }
 
@@ -57,23 +69,38 @@ static uint32_t count_other_vips(const struct hf_import *import, const struct hf
 	return count;
 }
 
-static const char *find_interface(const struct reading *r, const struct hf_statement *s)
+static bool is_interface_name(const char *name)
 {
-	const char *name = r->interface;
+	return name[0] && name[0] != '.' && strlen(name) < IF_NAMESIZE &&
+	       !name[strspn(name, NAME_CHARACTERS)];
+}
 
-	for (uint32_t i = 1; i + 1 < s->word_count; i++)
-		if (strcmp(s->words[i], "dev") == 0)
-			name = s->words[i + 1];
-	return name && name[0] && name[0] != '.' && strlen(name) < IF_NAMESIZE &&
-			       !name[strspn(name, NAME_CHARACTERS)]
-		       ? name
-		       : NULL;
+static const struct hf_import_network *find_own_network(const struct reading *r)
+{
+	HF_EACH_IN (n, r->import->networks, r->import->network_count)
+		if (r->interface && strcmp(n->interface, r->interface) == 0 &&
+		    !hf_prefix_is_host(&n->subnet) && !hf_vips_find(r->import, &n->address))
+			return n;
+	return NULL;
+}
+
+/* keepalived moves a group if any of its links fails. Nodes watch each other on only one. */
+static void take_link(struct reading *r, const struct hf_statement *s, const char *interface)
+{
+	if (!r->link)
+		r->link = interface;
+	else if (strcmp(r->link, interface) != 0)
+		HF_LOSE(r->import, s->place,
+			"%s depends on both %s and %s, but Holdfast does not fail over for a "
+			"second link; keep keepalived for this pair",
+			r->group->name, r->link, interface);
 }
 
 static void take_vip(struct reading *r, const struct hf_statement *s)
 {
 	struct hf_vrrp_vip vip = { .place = s->place }, **last = &r->group->vips;
-	struct hf_import_host here = { .holds_vip = false };
+	const struct hf_import_network *own = find_own_network(r);
+	const char *interface = hf_vips_interface(s);
 
 	if (!hf_import_vrrp_address(s->words[0], &vip.address)) {
 		hf_import_skip(r->import, s, "this is not an address");
@@ -87,11 +114,14 @@ static void take_vip(struct reading *r, const struct hf_statement *s)
 			s->words[0], HF_CONFIG_ARP_VIPS_MAX);
 		return;
 	}
-	if (r->import->look_at_host)
-		r->import->look_at_host(r->interface, &vip.address, &here);
-	r->holds_vip |= here.holds_vip;
-	r->own = r->own.family ? r->own : here.address;
-	vip.interface = here.has_subnet_of_vip ? NULL : find_interface(r, s);
+	r->holds_vip |= hf_vips_is_here(r->import, &vip.address);
+	if (own && !r->own.family)
+		r->own = own->address;
+	if (is_interface_name(interface) &&
+	    !(own && hf_prefix_contains(&own->subnet, &vip.address)))
+		vip.interface = interface;
+	if (hf_import_has_word(s, "dev"))
+		take_link(r, s, interface);
 	while (*last)
 		last = &(*last)->next;
 	*last = memcpy(hf_import_allocate(r->import, sizeof(vip)), &vip, sizeof(vip));
@@ -110,24 +140,42 @@ static void take_setting(struct reading *r, const struct hf_statement *s)
 				hf_import_vrrp_address(line->words[0], &r->peers[r->peer_count]);
 	} else if (hf_import_is_keyword(s, "track_script track_process")) {
 		hf_import_track(r->import, r->root, s, &r->group->check);
+	} else if (hf_import_is_keyword(s, "priority")) {
+		hf_import_number(hf_import_value(s), 1, 255, &r->group->priority);
 	} else if (hf_import_is_keyword(s, "nopreempt")) {
-		r->group->stays = !r->is_master; /* keepalived ignores it then */
+		r->group->stays = !r->group->is_master; /* keepalived ignores it then */
 	} else if (hf_import_is_keyword(s, HF_VRRP_NOTIFY)) {
 		HF_LOSE(r->import, s->place, "%s: " NO_NOTIFY, s->words[0]);
-	} else if (hf_import_is_keyword(s, "track_interface track_file track_bfd")) {
+	} else if (hf_import_is_keyword(s, "track_file track_bfd")) {
 		HF_LOSE(r->import, s->place,
-			"%s: only the VIP's own interface counts; add the rest to the pool's check",
+			"%s: Holdfast does not track this; test it in a vrrp_script instead",
 			s->words[0]);
 	} else if (hf_import_is_keyword(s, "virtual_routes virtual_rules")) {
 		HF_LOSE(r->import, s->place, "%s: Holdfast moves none; add them on both servers",
 			s->words[0]);
-	} else if (hf_import_is_keyword(s, "use_vmac use_ipvlan")) {
-		HF_CHANGE(r->import, s->place, "%s: a VIP has the MAC address of its holder",
-			  s->words[0]);
-	} else if (hf_import_is_keyword(s, "preempt_delay")) {
-		HF_CHANGE(r->import, s->place,
-			  "preempt_delay: traffic goes back after `rise` passed checks");
 	}
+}
+
+/* VRRP waits for three adverts. The slowest instance of a group counts. */
+static void take_failover_delay(struct reading *r, const struct hf_statement *instance)
+{
+	const struct hf_statement *count =
+		hf_import_find(instance, "down_timer_adverts", NULL)
+			?: hf_import_find_global(r->import, "vrrp_down_timer_adverts");
+	const struct hf_statement *interval = hf_import_find(instance, "advert_int", NULL);
+	uint32_t adverts = 3, ms;
+	uint64_t delay;
+
+	if (count)
+		hf_import_number(hf_import_value(count), 1, 100, &adverts);
+	if (!interval || !hf_import_time(hf_import_value(interval), 1, &ms))
+		ms = 1000;
+	delay = (uint64_t)adverts * ms;
+	if (interval && delay > DELAY_MOST_MS)
+		HF_LOSE(r->import, interval->place,
+			"advert_int: `failover_delay` is %d s at most; choose a shorter interval",
+			DELAY_MOST_MS / 1000);
+	r->group->failover_delay_ms = MAX(r->group->failover_delay_ms, MIN(delay, DELAY_MOST_MS));
 }
 
 static void take_instance(struct reading *r, const struct hf_statement *instance)
@@ -139,7 +187,11 @@ static void take_instance(struct reading *r, const struct hf_statement *instance
 	struct hf_address own;
 
 	r->interface = interface ? hf_import_value(interface) : NULL;
-	r->is_master |= hf_import_find(instance, "state", "MASTER") != NULL;
+	if (interface)
+		take_link(r, interface, r->interface);
+	if (hf_import_is_keyword(instance, "vrrp_instance"))
+		take_failover_delay(r, instance);
+	r->group->is_master |= hf_import_find(instance, "state", "MASTER") != NULL;
 	if (source && !r->group->vips && hf_import_vrrp_address(hf_import_value(source), &own))
 		r->own = own;
 	if (r->peer_count && hf_import_find(instance, "unicast_peer", NULL))
@@ -164,7 +216,7 @@ static void add_server(const struct hf_import *import, struct hf_vrrp_group *g,
 static void list_servers(const struct reading *r)
 {
 	const struct hf_import *import = r->import;
-	const bool is_first = r->holds_vip || (r->is_master && !import->is_replacing);
+	const bool is_first = r->holds_vip || (r->group->is_master && !import->is_replacing);
 	const bool is_listed = import->given_count > 1 && !import->is_replacing;
 
 	if (is_first && !is_listed)
@@ -177,6 +229,18 @@ static void list_servers(const struct reading *r)
 			add_server(import, r->group, &r->peers[i]);
 	if (!is_listed)
 		add_server(import, r->group, &r->own);
+}
+
+static void report_further_peers(const struct reading *r)
+{
+	uint32_t others = 0;
+
+	HF_EACH_IN (peer, r->peers, r->peer_count)
+		others += !hf_address_equal(peer, &r->own);
+	if (r->own.family && others > 1 && others >= r->group->server_count)
+		HF_LOSE(r->import, r->group->place,
+			"%s has more peers than backends; stop keepalived on the other peers",
+			r->group->name);
 }
 
 /* A server of one group may be a VIP of a later one, so this comes when all are read. */
@@ -263,6 +327,7 @@ static void take_group(struct hf_import *import, const struct hf_statement *root
 		last = &(*last)->next;
 	*last = r.group;
 	r.group->place = block->place;
+	r.group->priority = 100; /* keepalived's default */
 	name_group(import, r.group, hf_import_value(block));
 	take_instance(&r, block);
 	for (const struct hf_statement *s = root->first;
@@ -270,6 +335,8 @@ static void take_group(struct hf_import *import, const struct hf_statement *root
 		if (hf_import_is_keyword(s, "vrrp_instance") && is_member(block, s))
 			take_instance(&r, s);
 	list_servers(&r);
+	report_further_peers(&r);
+	hf_import_join_scripts(import, r.group);
 	if (r.group->vips)
 		return;
 	HF_LOSE(import, block->place, "%s has no address, so it is not written", r.group->name);

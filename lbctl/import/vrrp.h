@@ -8,6 +8,7 @@
 #include "lbctl/import/model.h"
 
 #define HF_VRRP_SERVERS_MAX 16
+#define HF_VRRP_DELAY_MS    3000 /* by default, in VRRP and in Holdfast */
 
 /* Keywords. */
 #define HF_VRRP_VIPS "virtual_ipaddress virtual_ipaddress_excluded"
@@ -24,15 +25,19 @@ struct hf_vrrp_vip {
 
 struct hf_vrrp_script {
 	const struct hf_statement *use, *definition;
-	const struct hf_vrrp_script *next;
+	const char *command;
+	uint32_t interval_ms, timeout_ms, fall, rise;
+	long weight;
+	struct hf_vrrp_script *next;
 };
 
 /* All scripts and processes that a group tracks, as one command of the shell. */
 struct hf_vrrp_check {
-	const char *command;		      /* NULL: it tracks nothing */
-	const struct hf_vrrp_script *scripts; /* that the command runs */
+	const char *command;		/* NULL: it tracks nothing */
+	struct hf_vrrp_script *scripts; /* in the order of the file */
 	uint32_t interval_ms, timeout_ms, fall, rise;
 	bool fails_closed; /* a server that fails gives the VIPs up, even if no other takes them */
+	uint32_t weight;   /* by how much a failure lowers the priority; 0 if it fails closed */
 };
 
 /* Addresses that move together. */
@@ -45,6 +50,9 @@ struct hf_vrrp_group {
 	uint32_t invented; /* so many of the last servers are examples, for the operator to replace
 			    */
 	bool stays;	   /* nopreempt */
+	bool is_master;	   /* state MASTER */
+	uint32_t priority; /* of this server */
+	uint32_t failover_delay_ms;
 	struct hf_vrrp_check check;
 	struct hf_vrrp_group *next;
 };
@@ -58,6 +66,13 @@ bool hf_import_vrrp_address(const char *word, struct hf_address *address);
 /* Adds the scripts or processes of a block such as track_script to the check (vrrp_checks.c). */
 void hf_import_track(struct hf_import *import, const struct hf_statement *root,
 		     const struct hf_statement *block, struct hf_vrrp_check *check);
+
+/* Joins those scripts to one command, when the whole group is read. */
+void hf_import_join_scripts(struct hf_import *import, struct hf_vrrp_group *group);
+
+/* Returns the first statement of global_defs with this keyword, or NULL. */
+const struct hf_statement *hf_import_find_global(const struct hf_import *import,
+						 const char *keyword);
 
 /* Returns the first statement of the block with this keyword and, unless that is NULL, this value.
  */

@@ -5,6 +5,9 @@
 #include <sys/param.h>
 
 #include "lbctl/import/keywords.h"
+#include "lbctl/import/programs.h"
+#include "lbctl/import/scripts.h"
+#include "lbctl/import/shell.h"
 #include "lbctl/import/vrrp.h"
 #include "lbctl/memory.h"
 
@@ -12,6 +15,10 @@
 #define INTERVAL_MOST  3600000
 #define STREAK_MOST    100
 #define COMMAND_MOST   4000
+#define SCRIPTS_MOST   64
+#define WEIGHT_MOST    254
+#define OWNER_PRIORITY 255
+#define LATER_MOST_MS  HF_VRRP_DELAY_MS /* by which joining may delay the effect of a script */
 
 #define PLAIN_NAME "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 
@@ -19,7 +26,7 @@
 struct tracked {
 	const struct hf_statement *script;
 	const char *process, *weight;
-	uint32_t interval_ms, timeout_ms, fall, rise;
+	struct hf_vrrp_script as;
 };
 
 #define TRACKED(member) HF_FIELD(tracked, member)
@@ -33,12 +40,14 @@ static void take_script(struct hf_import *import, void *tracked, const struct hf
 static const struct hf_keyword tracked_keywords[] = {
 	{ HF_KEYWORD("script", TEXT), .take = take_script },
 	{ HF_KEYWORD("process", TEXT), TRACKED(process) },
-	{ HF_KEYWORD("interval", TIME), TRACKED(interval_ms), .least = 1 },
-	{ HF_KEYWORD("timeout", TIME), TRACKED(timeout_ms) },
-	{ HF_KEYWORD("fall", NUMBER), TRACKED(fall), .least = 1 },
-	{ HF_KEYWORD("rise", NUMBER), TRACKED(rise), .least = 1 },
+	{ HF_KEYWORD("interval", TIME), TRACKED(as.interval_ms), .least = 1 },
+	{ HF_KEYWORD("timeout", TIME), TRACKED(as.timeout_ms) },
+	{ HF_KEYWORD("fall", NUMBER), TRACKED(as.fall), .least = 1 },
+	{ HF_KEYWORD("rise", NUMBER), TRACKED(as.rise), .least = 1 },
 	{ HF_KEYWORD("weight", TEXT), TRACKED(weight) },
-	{ HF_KEYWORD("init_fail delay fork_delay terminate_delay", ANY) },
+	{ HF_KEYWORD("init_fail", ANY) },
+	{ HF_KEYWORD("delay fork_delay terminate_delay", ANY),
+	  .lost = "the check does not wait; use a vrrp_script with `pgrep`, `fall` and `rise`" },
 	{ HF_KEYWORD("user", TEXT), .changed = "the check runs as root, with few capabilities" },
 	{ HF_KEYWORD("quorum quorum_max param_match full_command", ANY),
 	  .lost = "the check only looks for a process of this name; change its command" },
@@ -94,7 +103,7 @@ static void add_command(struct hf_import *import, struct hf_vrrp_check *check, c
 }
 
 /* The slowest of the scripts sets the pace. They run in turn, so their time-outs add up. */
-static void add_times(struct hf_vrrp_check *check, const struct tracked *t)
+static void add_times(struct hf_vrrp_check *check, const struct hf_vrrp_script *t)
 {
 	const uint32_t interval = MIN(MAX(t->interval_ms, INTERVAL_LEAST), INTERVAL_MOST);
 	const uint32_t timeout = t->timeout_ms ? MAX(t->timeout_ms, INTERVAL_LEAST) : interval;
@@ -105,49 +114,164 @@ static void add_times(struct hf_vrrp_check *check, const struct tracked *t)
 	check->rise = MAX(check->rise, MIN(t->rise, STREAK_MOST));
 }
 
-static bool has_word(const struct hf_statement *s, const char *word)
+/* keepalived 2 runs the first word after `script`, without a shell. */
+static void review_script_line(struct hf_import *import, const struct hf_statement *s,
+			       const char *command)
 {
-	for (uint32_t i = 1; s && i < s->word_count; i++)
-		if (strcmp(s->words[i], word) == 0)
-			return true;
-	return false;
+	uint32_t commands = 0;
+
+	for (const struct hf_shell_step *step = hf_shell_read(import, command, NULL); step;
+	     step = step->next)
+		commands += step->kind == HF_SHELL_COMMAND;
+	if (s->word_count > 2)
+		HF_LOSE(import, s->place,
+			"script: keepalived ignores the arguments, but the check passes them; put "
+			"the whole command in one pair of quotes");
+	else if (commands > 1)
+		HF_LOSE(import, s->place,
+			"script: keepalived 2 runs this line without a shell, but the check uses "
+			"one; move the commands to a file");
+	hf_script_review(import, s->place, (const char *[]){ "bash", "-c", command, NULL });
 }
 
-/* `use` is the line that names it: NAME [weight NUMBER [reverse]]. */
+/* NAME [weight NUMBER [noreverse]] */
+static bool is_plain_use(const struct hf_statement *use)
+{
+	return use->word_count == 1 ||
+	       (strcmp(use->words[1], "weight") == 0 &&
+		use->word_count == (hf_import_has_word(use, "noreverse") ? 4 : 3));
+}
+
+/* Returns false if the list is full. */
+static bool append_script(struct hf_import *import, struct hf_vrrp_check *check,
+			  const struct hf_vrrp_script *script)
+{
+	struct hf_vrrp_script **last = &check->scripts;
+	size_t length = strlen(script->command), count = 0;
+
+	for (; *last; last = &(*last)->next, count++)
+		length += strlen((*last)->command) + strlen("(  ) && (  )");
+	if (length > COMMAND_MOST || count == SCRIPTS_MOST)
+		return false;
+	*last = memcpy(hf_import_allocate(import, sizeof(*script)), script, sizeof(*script));
+	return true;
+}
+
+/* `use` is the line that names it. */
 static void track_one(struct hf_import *import, const struct hf_statement *use,
 		      const struct hf_statement *definition, struct hf_vrrp_check *check)
 {
-	struct tracked t = { .weight = "0", .interval_ms = 1000, .fall = 1, .rise = 1 };
-	const struct hf_vrrp_script script = { use, definition, check->scripts };
+	struct tracked t = {
+		.weight = "0",
+		.as = { use, definition, .interval_ms = 1000, .fall = 1, .rise = 1 },
+	};
 	HF_SCOPED char *command = NULL;
 
 	hf_import_walk(import, tracked_keywords, &t, definition);
-	if (use->word_count > 2 && strcmp(use->words[1], "weight") == 0)
-		t.weight = use->words[2];
 	command = write_tracked(import, &t);
-	if (!command || !command[0] || has_word(use, "reverse") ||
-	    has_word(hf_import_find(definition, "weight", NULL), "reverse") ||
-	    strlen(command) + (check->command ? strlen(check->command) : 0) > COMMAND_MOST) {
+	t.as.command = command ? hf_import_copy(import, command, strlen(command)) : "";
+	t.as.weight = strtol(use->word_count > 2 ? use->words[2] : t.weight, NULL, 10);
+	if (!t.as.command[0] || !is_plain_use(use) || t.as.weight < -WEIGHT_MOST ||
+	    t.as.weight > WEIGHT_MOST ||
+	    hf_import_has_word(hf_import_find(definition, "weight", NULL), "reverse") ||
+	    !append_script(import, check, &t.as))
 		HF_LOSE(import, use->place, "%s can't be translated; add it to the pool's check",
 			use->words[0]);
-		return;
-	}
-	if (check->command)
-		HF_CHANGE(import, use->place,
+	else if (t.script)
+		review_script_line(import, t.script, t.as.command);
+}
+
+/* Returns why the script's failure does not simply move the VIPs under keepalived, or NULL. */
+static const char *find_weight_difference(const struct hf_vrrp_group *g,
+					  const struct hf_vrrp_script *script)
+{
+	if (g->check.fails_closed)
+		return "it is left out, because in one check with the unweighted scripts it could "
+		       "stop both servers";
+	if (script->use->parent->parent != g->place.statement)
+		return "keepalived ignores it in a member of a sync group, but Holdfast fails over";
+	if (g->priority == OWNER_PRIORITY)
+		return "keepalived ignores it at priority 255, but Holdfast fails over";
+	if (g->stays)
+		return "with nopreempt its failure moves no VIP, but Holdfast fails over";
+	if (g->check.scripts->next)
+		return "keepalived adds the weights up, but one check can't tell which server is "
+		       "better";
+	return NULL;
+}
+
+static void report_weight(struct hf_import *import, const struct hf_vrrp_group *g,
+			  const struct hf_vrrp_script *script)
+{
+	const char *difference = find_weight_difference(g, script), *name = script->use->words[0];
+
+	if (difference)
+		HF_LOSE(import, script->use->place,
+			"%s has weight %ld: %s; remove the weight if a server needs it to pass",
+			name, script->weight, difference);
+	else
+		HF_CHANGE(import, script->use->place,
+			  "%s has weight %ld: if it fails, the standby takes over, as with "
+			  "priorities that differ by less than %ld",
+			  name, script->weight, labs(script->weight));
+}
+
+static bool searches_command_lines(struct hf_import *import, const char *command)
+{
+	const struct hf_shell_step *step = hf_shell_read(import, command, NULL);
+
+	return step && hf_import_is_choice("pgrep pkill", basename(step->words[0])) &&
+	       (hf_has_option(step->words, "f") || strstr(command, "--full"));
+}
+
+static void report_joining(struct hf_import *import, const struct hf_vrrp_check *check,
+			   const struct hf_vrrp_script *script)
+{
+	const int64_t joined = check->interval_ms, own = script->interval_ms;
+	const int64_t later = MAX(joined * check->fall - own * MIN(script->fall, STREAK_MOST),
+				  joined * check->rise - own * MIN(script->rise, STREAK_MOST));
+
+	if (later > LATER_MOST_MS)
+		HF_LOSE(import, script->use->place,
+			"%s takes effect %.7g s later in one check with the other scripts; give "
+			"all the same interval, fall and rise",
+			script->use->words[0], (double)later / 1000);
+	else if (searches_command_lines(import, script->command))
+		HF_LOSE(import, script->use->place,
+			"%s would find the shell that runs all scripts, and never fail; use `pgrep "
+			"-x`",
+			script->use->words[0]);
+	else
+		HF_CHANGE(import, script->use->place,
 			  "%s: one check runs all scripts in turn, with their longest interval, "
 			  "and their highest `fall` and `rise`",
-			  use->words[0]);
-	add_command(import, check, command);
-	add_times(check, &t);
-	check->scripts =
-		memcpy(hf_import_allocate(import, sizeof(script)), &script, sizeof(script));
-	if (strtol(t.weight, NULL, 10) == 0)
-		check->fails_closed = true;
-	else
-		HF_CHANGE(import, use->place,
-			  "%s has weight %s: if it fails, the standby takes over, whatever the "
-			  "priorities are",
-			  use->words[0], t.weight);
+			  script->use->words[0]);
+}
+
+static bool is_in_check(const struct hf_vrrp_check *check, const struct hf_vrrp_script *script)
+{
+	return !script->weight || !check->fails_closed;
+}
+
+void hf_import_join_scripts(struct hf_import *import, struct hf_vrrp_group *g)
+{
+	struct hf_vrrp_check *check = &g->check;
+
+	for (const struct hf_vrrp_script *s = check->scripts; s; s = s->next)
+		check->fails_closed |= !s->weight;
+	for (const struct hf_vrrp_script *s = check->scripts; s; s = s->next) {
+		if (!is_in_check(check, s))
+			continue;
+		add_command(import, check, s->command);
+		add_times(check, s);
+		check->weight += labs(s->weight);
+	}
+	for (const struct hf_vrrp_script *s = check->scripts; s; s = s->next) {
+		if (s->weight)
+			report_weight(import, g, s);
+		if (is_in_check(check, s) && strcmp(s->command, check->command) != 0)
+			report_joining(import, check, s);
+	}
 }
 
 void hf_import_track(struct hf_import *import, const struct hf_statement *root,

@@ -247,13 +247,16 @@ static void write_vrrp_command(const char *command, FILE *out)
 
 static void write_vrrp_pool(const struct hf_vrrp_group *g, FILE *out)
 {
-	static const struct hf_vrrp_check of_host = { "/bin/true", NULL, 1000, 1000, 3, 1, false };
+	static const struct hf_vrrp_check of_host = { "/bin/true", .interval_ms = 1000,
+						      .timeout_ms = 1000, .fall = 3, .rise = 1 };
 	const struct hf_vrrp_check *c = g->check.command ? &g->check : &of_host;
 	char text[HF_ADDRESS_TEXT], name[HF_ADDRESS_TEXT];
 
 	fprintf(out, "    - name: \"%s\"\n      active: one\n%s      on_down: reset\n%s", g->name,
 		g->stays ? "      preempt: false\n" : "",
 		c->fails_closed ? "      fail_open: false\n" : "");
+	if (g->failover_delay_ms != HF_VRRP_DELAY_MS)
+		fprintf(out, "      failover_delay: %.7g\n", g->failover_delay_ms / 1000.0);
 	fprintf(out, "      table_size: %u\n", hf_maglev_size_for(g->server_count, 1));
 	fputs("      check:\n          type: command\n          through: local\n", out);
 	write_vrrp_command(c->command, out);

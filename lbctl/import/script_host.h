@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Answers the questions of scripts.h from this host's files and processes. */
+#ifndef HF_LBCTL_IMPORT_SCRIPT_HOST_H
+#define HF_LBCTL_IMPORT_SCRIPT_HOST_H
+
+#include "lbctl/import/scripts.h"
+
+extern const struct hf_script_host hf_local_script_host;
+
+#endif

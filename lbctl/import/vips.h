@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The addresses that keepalived moves, with or without virtual servers, and their options. */
+#ifndef HF_LBCTL_IMPORT_VIPS_H
+#define HF_LBCTL_IMPORT_VIPS_H
+
+#include "lbctl/import/lexer.h"
+
+struct hf_listed_vip {
+	struct hf_place place;
+	struct hf_address address;
+	const char *interface; /* "": it is not named */
+	struct hf_listed_vip *next;
+};
+
+/* Fills import->vips from import->root. */
+void hf_vips_list(struct hf_import *import);
+
+/* Return the VIP with this address, or the first one that a text mentions; or NULL. */
+const struct hf_listed_vip *hf_vips_find(const struct hf_import *import,
+					 const struct hf_address *address);
+const struct hf_listed_vip *hf_vips_find_in(const struct hf_import *import, const char *text);
+
+/* Whether this host has the address at this moment. */
+bool hf_vips_is_here(const struct hf_import *import, const struct hf_address *vip);
+
+/* Returns the interface of a line of virtual_ipaddress, or "". */
+const char *hf_vips_interface(const struct hf_statement *line);
+
+/* Reports the parts of such a line that are not carried over. `group` may be NULL. */
+void hf_vips_audit(struct hf_import *import, const struct hf_vrrp_group *group,
+		   const struct hf_statement *line);
+
+#endif
