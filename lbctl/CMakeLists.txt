@@ -136,8 +136,9 @@ add_library(lbctl_import STATIC
     import/write.c)
 target_link_libraries(lbctl_import PUBLIC lbctl_asking PRIVATE holdfast_next_hop PkgConfig::YAML)
 
-# How a host becomes a node. handshake.c and takeover_rules.c do no I/O.
+# How a host becomes a node. dependents.c, handshake.c, pair.c and takeover_rules.c do no I/O.
 add_library(lbctl_setup STATIC
+    setup/dependents.c
     setup/firewall.c
     setup/handshake.c
     setup/hook.c
@@ -145,8 +146,10 @@ add_library(lbctl_setup STATIC
     setup/init.c
     setup/invite.c
     setup/join.c
+    setup/pair.c
     setup/progress.c
     setup/replace.c
+    setup/survey.c
     setup/takeover.c
     setup/takeover_rules.c
     setup/verify.c)

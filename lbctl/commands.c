@@ -175,7 +175,7 @@ const struct hf_setting hf_settings[] = {
 	{ "force", 0, NULL, HF_TAKES_FORCE, SETS(FLAG, force), 3,
 	  "With reload, apply: also if some nodes can't load their file; with apply: also if "
 	  "another host has a VIP, or this node hears no other; with replace: also if settings are "
-	  "lost; with drain node: also if no other node announces its VIPs" },
+	  "lost on either server; with drain node: also if no other node announces its VIPs" },
 	{ "offline", 0, NULL, HF_TAKES_OFFLINE, SETS(FLAG, offline), 3,
 	  "With check: ignore the key file, for machines that are not nodes" },
 	{ "strict", 0, NULL, HF_TAKES_STRICT, SETS(FLAG, strict), 3,

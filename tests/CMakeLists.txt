@@ -164,6 +164,7 @@ hf_test(unit usable lbnode_health)
 hf_test(unit held lbnode_flows)
 hf_test(unit import lbctl_import)
 hf_test(unit import_verdicts lbctl_import)
+hf_test(unit replace_verdicts lbctl_setup)
 hf_test(unit setup lbctl_setup seed)
 set_tests_properties(unit.import PROPERTIES WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 add_test(NAME unit.import_oracle
@@ -439,7 +440,7 @@ function(hf_fuzz name seed)
     set(runs 60000) # or as many as take a few seconds
     if(name MATCHES "^(include|stream|datagram|node)$")
         set(runs 30)
-    elseif(name MATCHES "^(api|bird|change|clients|config|controller|feed|import|join|kept|metallb|quic|report|ruleset|script)$")
+    elseif(name MATCHES "^(api|bird|change|clients|config|controller|dependents|feed|import|join|kept|metallb|quic|report|ruleset|script)$")
         set(runs 2000)
     endif()
     set(fuzzer ${name}_fuzz -max_len=4096 -verbosity=0 -seed_inputs=${seed})
@@ -466,6 +467,9 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${keepalived} ${import}/ipvsadm.c ${import}/write.c)
     hf_fuzz(include ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/tree.includes ${keepalived} ${import}/files.c)
     hf_fuzz(script ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/track.script ${keepalived} ${import}/files.c)
+    hf_fuzz(dependents ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/host.listings ${keepalived} ${import}/files.c
+            ${PROJECT_SOURCE_DIR}/lbctl/setup/dependents.c ${PROJECT_SOURCE_DIR}/lbctl/setup/pair.c ${PROJECT_SOURCE_DIR}/lbctl/message.c)
+    target_link_libraries(dependents_fuzz PRIVATE PkgConfig::JANSSON)
     hf_fuzz(metallb ${PROJECT_SOURCE_DIR}/integration/kubernetes/metallb.yaml ${import}/metallb.c ${import}/notes.c
             ${import}/resources.c ${PROJECT_SOURCE_DIR}/lbctl/memory.c ${PROJECT_SOURCE_DIR}/lbctl/message.c
             ${lib}/address.c ${lib}/address_range.c ${lib}/text.c)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The two messages of `lbctl join`. Each end makes a key pair for this one
+ * The messages of `lbctl join`. Each end makes a key pair for this one
  * exchange. The request proves that its sender has the token. The reply is encrypted with a key
  * that depends on both pairs and on the token, so it proves the same, and a token that becomes
  * known later does not open it.
@@ -11,7 +11,11 @@
  *  2. the configuration;
  *  3. "private" if other users may not read that;
  *  4. "replace" if the inviter waits in `lbctl replace`;
- *  5. the new node's ports that the inviter finds closed, as text for the operator.
+ *  5. the new node's ports that the inviter finds closed, as text for the operator;
+ *  6. with "replace", an offer in JSON: {"force": BOOLEAN, "file": a summary as in pair.h}.
+ *
+ * The inviter then shuts its direction down. A server that declines the offer sends its objections
+ * as text. They are sealed like a reply, from a new key pair to the reply's public key.
  */
 #ifndef HF_LBCTL_HANDSHAKE_H
 #define HF_LBCTL_HANDSHAKE_H
@@ -19,8 +23,9 @@
 #include <sodium.h>
 #include <stdbool.h>
 
-#define HF_JOIN_PORT	 6092
-#define HF_JOIN_OVERHEAD (crypto_kx_PUBLICKEYBYTES + crypto_secretbox_MACBYTES)
+#define HF_JOIN_PORT	       6092
+#define HF_JOIN_OVERHEAD       (crypto_kx_PUBLICKEYBYTES + crypto_secretbox_MACBYTES)
+#define HF_JOIN_OBJECTIONS_MAX 16384 /* bytes of text; the rest is cut off */
 
 struct hf_join_token {
 	uint8_t bytes[16];

@@ -18,12 +18,15 @@
 #include "lbctl/setup/firewall.h"
 #include "lbctl/setup/handshake.h"
 #include "lbctl/setup/host.h"
+#include "lbctl/setup/takeover.h"
 #include "lib/format.h"
 #include "lib/log.h"
+#include "lib/replace_file.h"
 #include "lib/sections.h"
 #include "lib/sockaddr.h"
 
 #define PATIENCE_S 10
+#define SURVEY_S   300 /* for the other server to look at its host */
 
 /* This node comes first: the route to the first seed determines the new node's address. */
 static void write_seeded_head(FILE *out, const struct hf_cluster *all,
@@ -70,6 +73,13 @@ static void write_flags(FILE *out, const Holdfast__NodeFacts *here, const struct
 	fprintf(out, "%c%s", 0, guest ? hf_firewall_find_closed(config, guest, closed) : "");
 }
 
+static void append_offer(FILE *out, const char *instance)
+{
+	HF_SCOPED char *offer = hf_read_file(HF_ASIDE_FILE(instance), NULL);
+
+	fprintf(out, "%c%s", 0, offer ?: "");
+}
+
 /* Returns the parts of a reply (handshake.h); or NULL, after an error. `guest` is the new node's
  * address, or NULL for a trial. */
 static char *pack_files(const char *instance, const char *host_name, const struct hf_address *guest,
@@ -99,6 +109,7 @@ static char *pack_files(const char *instance, const char *host_name, const struc
 		hf_sections_write(out, config->text, config->text_length,
 				  HF_SECTIONS_HOST | HF_SECTIONS_SHARED);
 		write_flags(out, here->lbnode, config, guest);
+		append_offer(out, instance);
 		fclose(out);
 	} else {
 		hf_error("%s", error.text);
@@ -127,6 +138,23 @@ static int open_listener(const struct hf_address *own)
 	return -1;
 }
 
+static void receive_objections(int fd, const struct hf_join_token *token,
+			       const struct hf_join_pair *pair)
+{
+	const struct timeval patience = { .tv_sec = SURVEY_S };
+	uint8_t sealed[HF_JOIN_OBJECTIONS_MAX + HF_JOIN_OVERHEAD];
+	char text[HF_JOIN_OBJECTIONS_MAX + 1] = "";
+	ssize_t length;
+
+	shutdown(fd, SHUT_WR);
+	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
+	length = recv(fd, sealed, sizeof(sealed), MSG_WAITALL);
+	if (length > 0 && hf_join_open(token, pair, sealed, (size_t)length, text))
+		hf_replace_file(HF_OBJECTIONS_FILE,
+				&(struct hf_new_file){ text, strlen(text), .mode = 0600,
+						       .is_generated = true });
+}
+
 static void answer(int fd, const char *instance, const struct hf_join_token *token,
 		   const struct hf_join_request *request, const struct hf_address *guest)
 {
@@ -139,6 +167,8 @@ static void answer(int fd, const char *instance, const struct hf_join_token *tok
 	crypto_kx_keypair(pair.public_key, pair.secret_key);
 	if (files && hf_join_seal(token, &pair, request, files, length, reply))
 		send(fd, reply, length + HF_JOIN_OVERHEAD, MSG_NOSIGNAL);
+	if (access(HF_ASIDE_FILE(instance), F_OK) == 0)
+		receive_objections(fd, token, &pair);
 	free(reply);
 	free(files);
 }

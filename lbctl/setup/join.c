@@ -10,6 +10,7 @@
 #include "lbctl/setup/firewall.h"
 #include "lbctl/setup/handshake.h"
 #include "lbctl/setup/host.h"
+#include "lbctl/setup/replace.h"
 #include "lbctl/setup/takeover.h"
 #include "lbctl/setup/verify.h"
 #include "lib/log.h"
@@ -20,8 +21,10 @@
 
 #define PATIENCE_S 10
 #define TOTAL_MS   60000
-#define PARTS	   5 /* of a reply, each of which ends with a 0 byte */
 #define NEW_TOKEN  "`lbctl invite` on that node makes a new one"
+
+/* Each ends with a 0 byte (handshake.h). */
+enum reply_part { KEYS, CONFIG, ACCESS, AIM, CLOSED_PORTS, OFFER, PARTS };
 
 static void explain_unreached(const char *host, const struct hf_address *address, int err)
 {
@@ -68,8 +71,10 @@ static int connect_to_inviter(const char *host, struct hf_address *address)
 	return fd;
 }
 
-/* Returns the key file, followed by the configuration; or NULL, after an error. */
-static char *fetch_files(int fd, const char *host, const struct hf_join_token *token)
+/* Returns the key file, followed by the configuration; or NULL, after an error. Sets the
+ * public key of `inviter`. */
+static char *fetch_files(int fd, const char *host, const struct hf_join_token *token,
+			 struct hf_join_request *inviter)
 {
 	uint8_t *reply = hf_allocate(HF_SECTIONS_MAX, 1);
 	char *files = hf_allocate(HF_SECTIONS_MAX + PARTS, 1); /* missing parts are empty */
@@ -95,28 +100,68 @@ static char *fetch_files(int fd, const char *host, const struct hf_join_token *t
 		free(files);
 		files = NULL;
 	}
+	memcpy(inviter->public_key, reply, sizeof(inviter->public_key));
 	free(reply);
 	return files;
 }
 
-static const char *next_part(const char *part)
+static const char *find_part(const char *reply, enum reply_part part)
 {
-	return part + strlen(part) + 1;
+	for (int i = 0; i < (int)part; i++)
+		reply += strlen(reply) + 1;
+	return reply;
+}
+
+static bool asks_to_replace(const char *reply)
+{
+	return strcmp(find_part(reply, AIM), HF_JOIN_REPLACE) == 0;
+}
+
+static void send_objections(int fd, const struct hf_join_token *token,
+			    const struct hf_join_request *inviter, const char *text)
+{
+	const size_t length = strnlen(text, HF_JOIN_OBJECTIONS_MAX);
+	uint8_t sealed[HF_JOIN_OBJECTIONS_MAX + HF_JOIN_OVERHEAD];
+	struct hf_join_pair pair;
+
+	crypto_kx_keypair(pair.public_key, pair.secret_key);
+	if (hf_join_seal(token, &pair, inviter, text, length, sealed))
+		send(fd, sealed, length + HF_JOIN_OVERHEAD, MSG_NOSIGNAL);
+}
+
+/* Like fetch_files(), but declines to replace keepalived if settings would be lost. */
+static char *accept_invitation(int fd, const char *host, const struct hf_address *address,
+			       const struct hf_join_token *token)
+{
+	struct hf_join_request inviter = { .host_name = "" };
+	char *reply = fetch_files(fd, host, token, &inviter);
+	HF_SCOPED char *objections = NULL;
+
+	if (reply && asks_to_replace(reply))
+		objections = hf_replace_find_objections(address, find_part(reply, OFFER));
+	if (!objections)
+		return reply;
+	send_objections(fd, token, &inviter, objections);
+	hf_error("nothing was changed, because settings would be lost; " HF_FORCE_ADVICE " on %s",
+		 host);
+	free(reply);
+	return NULL;
 }
 
 static bool join_with(const struct hf_context *c, const struct hf_address *inviter,
-		      const char *keys)
+		      const char *reply)
 {
-	const char *config = next_part(keys), *access = next_part(config), *aim = next_part(access);
-	const bool is_private = strcmp(access, HF_JOIN_PRIVATE) == 0;
-	const bool replaces = strcmp(aim, HF_JOIN_REPLACE) == 0;
+	const char *keys = find_part(reply, KEYS), *config = find_part(reply, CONFIG);
+	const bool is_private = strcmp(find_part(reply, ACCESS), HF_JOIN_PRIVATE) == 0;
+	const bool replaces = asks_to_replace(reply);
 	bool has_met;
 
-	if (!(replaces ? hf_takeover_prepare : hf_host_set_up)(c, config, is_private, keys)) {
+	if (replaces ? !hf_takeover_prepare(c, config, is_private, keys, "")
+		     : !hf_host_set_up(c, config, is_private, keys)) {
 		hf_notice("the token is used up; " NEW_TOKEN);
 		return false;
 	}
-	has_met = hf_verify_contact(c->instance, inviter, next_part(aim));
+	has_met = hf_verify_contact(c->instance, inviter, find_part(reply, CLOSED_PORTS));
 	if (replaces)
 		return has_met ? hf_takeover_finish(c, 0) : hf_takeover_give_up(c);
 	if (!has_met)
@@ -143,7 +188,7 @@ int hf_command_join(const struct hf_context *c)
 	}
 	fd = hf_host_is_free(NULL) ? connect_to_inviter(c->words[0], &inviter) : -1;
 	if (fd >= 0) {
-		files = fetch_files(fd, c->words[0], &token);
+		files = accept_invitation(fd, c->words[0], &inviter, &token);
 		close(fd);
 	}
 	done = files && join_with(c, &inviter, files);

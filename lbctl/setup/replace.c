@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* lbctl replace: makes the first of two servers a node in place of its keepalived (takeover.h). */
+#include "lbctl/setup/replace.h"
+
 #include <string.h>
 
 #include "lbctl/config/file.h"
-#include "lbctl/import/files.h"
 #include "lbctl/import/import.h"
-#include "lbctl/import/this_host.h"
 #include "lbctl/import/vrrp.h"
 #include "lbctl/memory.h"
 #include "lbctl/setup/host.h"
+#include "lbctl/setup/pair.h"
+#include "lbctl/setup/survey.h"
 #include "lbctl/setup/takeover.h"
+#include "lib/format.h"
 #include "lib/log.h"
 #include "lib/subnet.h"
-
-#define KEEPALIVED_CONF "/etc/keepalived/keepalived.conf"
 
 static bool is_pair_with_this_host(const struct hf_import *import, const struct hf_vrrp_group *g)
 {
@@ -44,31 +45,61 @@ static bool may_replace(const struct hf_context *c, const struct hf_import *impo
 }
 
 /* Prints the report. Returns the configuration, which the caller frees, or NULL after an error. */
-static char *translate(const struct hf_context *c, const char *path)
+static char *translate(const struct hf_context *c, struct hf_survey *survey)
 {
-	struct hf_import import = { .is_replacing = true };
-	const struct hf_import_file *file = hf_import_find_files(&import, path, NULL);
 	char *text = NULL;
-	uint32_t services;
+	size_t size;
+	FILE *out;
 
-	if (!file)
-		hf_error("can't read %s; name keepalived's file", path);
-	if (file && hf_import_begin_here(&import, &c->backends)) {
-		hf_import_keepalived(&import, file->name, file->text,
-				     c->word_count > 2 ? c->words[2] : NULL);
-		services = import.count_of[HF_IMPORT_REFUSED] ? 0 : hf_import_fit(&import);
-		hf_import_sort(&import);
-		hf_import_show(&import, stderr);
-		if (may_replace(c, &import, services)) {
-			size_t size;
-			FILE *out = open_memstream(&text, &size);
-
-			hf_import_write(&import, file->name, out);
-			fclose(out);
-		}
-	}
-	hf_import_free(&import);
+	hf_import_sort(&survey->import);
+	hf_import_show(&survey->import, stderr);
+	if (!may_replace(c, &survey->import, survey->services))
+		return NULL;
+	out = open_memstream(&text, &size);
+	hf_import_write(&survey->import, survey->path, out);
+	fclose(out);
 	return text;
+}
+
+static char *write_offer(const struct hf_context *c, const struct hf_import *import)
+{
+	json_auto_t *offer =
+		json_pack("{s:b, s:o}", "force", c->force, "file", hf_pair_summarise(import));
+
+	return json_dumps(offer, JSON_COMPACT);
+}
+
+static char *write_losses(struct hf_import *import)
+{
+	char *text = NULL;
+	size_t size;
+	FILE *out = open_memstream(&text, &size);
+
+	hf_import_sort(import);
+	HF_EACH_IN (note, import->notes, import->note_count)
+		if (note->verdict >= HF_IMPORT_LOST)
+			hf_import_show_note(note, out);
+	fclose(out);
+	return text;
+}
+
+/* An older release makes no offer, so it can't pass --force on, and is not refused. */
+char *hf_replace_find_objections(const struct hf_address *first, const char *offer)
+{
+	const struct hf_words others = { .list = { HF_ADDRESS(first) }, .count = 1 };
+	json_auto_t *parsed = json_loads(offer, 0, NULL);
+	struct hf_survey survey = { .path = NULL };
+	char *losses;
+
+	if (hf_survey_take(&survey, &others) && survey.services && parsed)
+		hf_pair_compare(&survey.import, survey.path, json_object_get(parsed, "file"));
+	losses = write_losses(&survey.import);
+	hf_import_free(&survey.import);
+	fputs(losses, stderr);
+	if (losses[0] && json_is_false(json_object_get(parsed, "force")))
+		return losses;
+	free(losses);
+	return NULL;
 }
 
 /* The seed makes syncd use the first backend's segment, even if the default route leads elsewhere.
@@ -90,12 +121,29 @@ static char *write_first_file(const struct hf_config *imported)
 	return text;
 }
 
+static bool prepare_first(const struct hf_context *c, struct hf_survey *survey)
+{
+	HF_SCOPED char *text = translate(c, survey);
+	HF_SCOPED char *offer = NULL;
+	HF_SCOPED char *config = NULL;
+	const struct hf_config *imported =
+		text ? hf_load_sections(survey->path, text, strlen(text), "") : NULL;
+
+	if (!imported)
+		return false;
+	config = write_first_file(imported);
+	hf_config_free(imported);
+	offer = write_offer(c, &survey->import);
+	return hf_takeover_prepare(c, config, hf_file_is_private(survey->path), NULL, offer);
+}
+
 int hf_command_replace(const struct hf_context *c)
 {
-	const char *path = c->word_count > 1 ? c->words[1] : KEEPALIVED_CONF;
-	const struct hf_config *imported;
-	HF_SCOPED char *translated = NULL;
-	HF_SCOPED char *config = NULL;
+	struct hf_survey survey = {
+		.path = c->word_count > 1 ? c->words[1] : NULL,
+		.id = c->word_count > 2 ? c->words[2] : NULL,
+	};
+	bool is_prepared;
 
 	if (strcmp(c->words[0], "keepalived") != 0) {
 		hf_error("replace takes keepalived, not \"%.80s\"", c->words[0]);
@@ -103,13 +151,9 @@ int hf_command_replace(const struct hf_context *c)
 	}
 	if (!hf_host_is_free(NULL))
 		return HF_EXIT_FAILED;
-	translated = translate(c, path);
-	imported = translated ? hf_load_sections(path, translated, strlen(translated), "") : NULL;
-	if (!imported)
-		return HF_EXIT_FAILED;
-	config = write_first_file(imported);
-	hf_config_free(imported);
-	if (!hf_takeover_prepare(c, config, hf_file_is_private(path), NULL))
+	is_prepared = hf_survey_take(&survey, &c->backends) && prepare_first(c, &survey);
+	hf_import_free(&survey.import);
+	if (!is_prepared)
 		return HF_EXIT_FAILED;
 	if (hf_command_invite(c) != HF_EXIT_FINE) {
 		hf_takeover_give_up(c);

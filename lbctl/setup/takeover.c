@@ -39,7 +39,7 @@ static void note_interrupt(int signal)
 }
 
 bool hf_takeover_prepare(const struct hf_context *c, const char *config, bool is_private,
-			 const char *keys)
+			 const char *keys, const char *offer)
 {
 	const char *marker = HF_ASIDE_FILE(c->instance);
 	int err;
@@ -51,7 +51,9 @@ bool hf_takeover_prepare(const struct hf_context *c, const char *config, bool is
 		return false;
 	}
 	mkdir(HF_RUN_DIRECTORY, 0755); /* no unit has made it yet */
-	err = hf_replace_file(marker, &(struct hf_new_file){ "", 0, .mode = 0644 });
+	unlink(HF_OBJECTIONS_FILE);
+	err = hf_replace_file(marker, &(struct hf_new_file){ offer, strlen(offer), .mode = 0600,
+							     .is_generated = true });
 	if (err) {
 		hf_error("can't write %s: %s; see `df /run`", marker, strerror(-err));
 		return false;
@@ -66,6 +68,24 @@ bool hf_takeover_prepare(const struct hf_context *c, const char *config, bool is
 	return false;
 }
 
+/* Returns false if the other server has sent none. */
+static bool show_objections(void)
+{
+	HF_SCOPED char *report = hf_read_file(HF_OBJECTIONS_FILE, NULL);
+	char *rest = report, *line;
+
+	if (!report)
+		return false;
+	unlink(HF_OBJECTIONS_FILE);
+	while ((line = strsep(&rest, "\n")) && line[0]) {
+		hf_text_calm(line);
+		fprintf(stderr, "other server: %s\n", line);
+	}
+	hf_error("the other server has not joined, because settings would be "
+		 "lost; " HF_FORCE_ADVICE);
+	return true;
+}
+
 /* Waits until nothing has been missing for `steady_ms`. */
 static bool await_step(const struct hf_context *c, char *(*lacks)(const struct hf_cluster *),
 		       uint32_t seconds, int64_t steady_ms)
@@ -78,6 +98,8 @@ static bool await_step(const struct hf_context *c, char *(*lacks)(const struct h
 		HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_TAKEOVER_PARTS, NULL);
 		HF_SCOPED char *why = lacks(cluster);
 
+		if (show_objections())
+			return false;
 		if (!why && hf_now().ms - last_lack >= steady_ms)
 			return true;
 		if (why)

@@ -16,10 +16,17 @@
 #define HF_LBCTL_TAKEOVER_H
 
 #include "lbctl/command.h"
+#include "lib/aside.h"
 
-/* Like hf_host_set_up(), but the node stands aside. */
+/* The invitation's process leaves the second server's objections here, which end the takeover. */
+#define HF_OBJECTIONS_FILE HF_RUN_DIRECTORY "/replace.objections"
+
+#define HF_FORCE_ADVICE "if you can do without them, run `lbctl replace` again with --force"
+
+/* Like hf_host_set_up(), but the node stands aside. The file that says so (lib/aside.h) holds the
+ * offer for invitations (handshake.h). */
 bool hf_takeover_prepare(const struct hf_context *context, const char *config, bool is_private,
-			 const char *keys);
+			 const char *keys, const char *offer);
 
 /* Takes the other steps, after waiting so long for the other server to join. */
 bool hf_takeover_finish(const struct hf_context *context, uint32_t seconds);

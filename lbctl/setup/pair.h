@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Compares the two servers' files of keepalived, since only the first one is translated. No I/O.
+ *
+ * The first server's summary goes to the second one (handshake.h). It has a member for each VIP of
+ * VRRP, or for each virtual server. The `settings` in these must be equal on both servers.
+ */
+#ifndef HF_LBCTL_PAIR_H
+#define HF_LBCTL_PAIR_H
+
+#include <jansson.h>
+
+#include "lbctl/import/notes.h"
+
+/* Returns a new object. */
+json_t *hf_pair_summarise(const struct hf_import *import);
+
+/* Adds a note to the second server's import, of `file`, for each difference that matters. */
+void hf_pair_compare(struct hf_import *import, const char *file, json_t *first);
+
+#endif

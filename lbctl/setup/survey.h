@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Reads the file of the keepalived that runs on this host, and looks for what else depends on its
+ * VIPs (dependents.h). It changes nothing. */
+#ifndef HF_LBCTL_SURVEY_H
+#define HF_LBCTL_SURVEY_H
+
+#include "lbctl/command.h"
+#include "lbctl/import/notes.h"
+
+struct hf_survey {
+	const char *path, *id; /* as for `keepalived -f` and `-i`; NULL: find them out */
+	struct hf_import import;
+	uint32_t services;
+};
+
+/* Returns false after an error. In any case the caller frees survey->import. */
+bool hf_survey_take(struct hf_survey *survey, const struct hf_words *other_servers);
+
+#endif
