@@ -277,23 +277,35 @@ static void use_anyway(struct hf_usable *usable, uint32_t count, enum hf_pool_st
 	}
 }
 
-/* A tentative verdict deposes no server in favour of another. */
+static bool may_be_well(const struct hf_usable *u)
+{
+	return u->state == HF_USABLE_DOWN && u->verdict.is_tentative;
+}
+
+/* A pool without a serving backend refuses packets, which resets connections. So a node that may
+ * have been deaf goes on using those that the cluster finds up. */
+static void keep_last_backends(struct hf_usable *usable, uint32_t count)
+{
+	for (uint32_t i = 0; i < count; i++)
+		if (usable[i].weight)
+			return;
+	for (struct hf_usable *u = usable; u < usable + count; u++)
+		if (may_be_well(u) && u->is_doubted)
+			u->weight = u->full;
+}
+
+/* A tentative verdict deposes no server. */
 static void keep_one_active(struct hf_usable *usable, uint32_t count)
 {
 	const struct hf_usable *active = NULL;
-	bool can_any_serve = false;
 
-	for (const struct hf_usable *u = usable; u < usable + count; u++) {
-		const bool may_be_well = u->state == HF_USABLE_DOWN && u->verdict.is_tentative;
-
-		can_any_serve |= u->weight > 0;
-		if ((u->weight || may_be_well) && (!active || u->is_preferred))
+	for (const struct hf_usable *u = usable; u < usable + count; u++)
+		if ((u->weight || may_be_well(u)) && (!active || u->is_preferred))
 			active = u;
-	}
 	for (struct hf_usable *u = usable; u < usable + count; u++)
 		if (u != active)
 			u->weight = 0;
-		else if (!u->weight && can_any_serve)
+		else if (!u->weight)
 			u->weight = u->full;
 }
 
@@ -362,6 +374,8 @@ enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_poo
 		use_anyway(usable, pool->count, state);
 	if (pool->config->has_one_active)
 		keep_one_active(usable, pool->count);
+	else
+		keep_last_backends(usable, pool->count);
 	are_spare = !needs_backups(usable, pool);
 	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
 		if (u->is_on_trial)

@@ -339,9 +339,26 @@ static void only_a_server_that_answers_has_another_role(void **state)
 	assert_true(usable[0].has_other_role && usable[3].has_other_role);
 }
 
+static void a_node_that_was_deaf_does_not_refuse_the_primarys_clients(void **state)
+{
+	(void)state;
+	for (int has_one_active = 0; has_one_active < 2; has_one_active++) {
+		all_up();
+		pool.fails_closed = true;
+		pool.has_one_active = has_one_active;
+		for (int i = 0; i < 10; i++)
+			down(i, 1000);
+		usable[3].is_doubted = usable[3].verdict.is_tentative = true;
+		weigh(2000);
+		assert_int_equal(serving(), 1);
+		assert_int_equal(usable[3].weight, 100);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_node_that_was_deaf_does_not_refuse_the_primarys_clients),
 		cmocka_unit_test(only_a_server_that_answers_has_another_role),
 		cmocka_unit_test(the_dead_do_not_serve),
 		cmocka_unit_test(a_drained_one_has_stopped_if_its_check_gets_no_answer),
