@@ -89,12 +89,6 @@ void hf_hearing_refresh(struct hf_hearing *h, uint32_t ifindex, struct hf_ms now
 	ask_neighbour(h, ifindex, REFRESH_GAP, now);
 }
 
-static bool is_neighbour(const struct hf_heard_segment *s, const struct hf_heard_host *host,
-			 const uint8_t missed[6])
-{
-	return should_answer(s, host) && memcmp(host->mac, missed, sizeof(host->mac)) != 0;
-}
-
 bool hf_hearing_is_deaf(struct hf_hearing *h, uint32_t ifindex, const uint8_t missed[6],
 			struct hf_ms since)
 {
@@ -104,5 +98,6 @@ bool hf_hearing_is_deaf(struct hf_hearing *h, uint32_t ifindex, const uint8_t mi
 		return false;
 	if (!s->heard.ms) /* it may have been deaf since its start */
 		return s->router.address.family && h->misses_node;
-	return is_neighbour(s, &s->router, missed) || is_neighbour(s, &s->other, missed);
+	return should_answer(s, &s->router) &&
+	       memcmp(s->router.mac, missed, sizeof(s->router.mac)) != 0;
 }

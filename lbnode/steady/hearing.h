@@ -6,7 +6,8 @@
  * their addresses. Any frame shows that it still hears, but a segment may be quiet. So the node
  * asks a **neighbour**: the router, or another host that it has heard there.
  *
- * Only the silence of a neighbour that used to answer means something. Without one, the node
+ * Only the silence of a router that used to answer means something, since other hosts come and
+ * go. Without one, the node
  * assumes that it hears, or the last host of a segment could never take an address.
  */
 #ifndef HF_LBNODE_STEADY_HEARING_H
@@ -55,7 +56,7 @@ void hf_hearing_test(struct hf_hearing *hearing, uint32_t ifindex, struct hf_ms 
 /* The same, but only as often as is needed to know whether the segment has one that answers. */
 void hf_hearing_refresh(struct hf_hearing *hearing, uint32_t ifindex, struct hf_ms now);
 
-/* Whether nothing has been heard `since` then, although a neighbour should answer. The host with
+/* Whether nothing has been heard `since` then, although the router should answer. The host with
  * the MAC address `missed` does not count as one. */
 bool hf_hearing_is_deaf(struct hf_hearing *hearing, uint32_t ifindex, const uint8_t missed[6],
 			struct hf_ms since);

@@ -63,14 +63,14 @@ static void a_router_that_had_gone_before_proves_nothing(void **state)
 	now.ms += 60000;
 	hf_hearing_take_frame(&hearing, SEGMENT, now);
 	assert_false(is_deaf_after(100));
-	hear(&client, other_mac);
-	assert_true(is_deaf_after(100));
+	hear(&client, other_mac); /* it may leave at any time */
+	assert_false(is_deaf_after(100));
 }
 
 static void nor_does_another_address_of_the_holder(void **state)
 {
 	(void)state;
-	hear(&client, holder_mac);
+	hear(&router, holder_mac);
 	assert_false(is_deaf_after(100));
 }
 
