@@ -59,6 +59,7 @@ struct world {
 extern struct world world;
 extern const struct hf_address vip, router;
 
+/* NOLINTNEXTLINE(bugprone-macro-parentheses): n is a name that it declares */
 #define EACH_NODE(n) for (struct node *n = world.node; n < world.node + world.sim->count; n++)
 
 /* world.c */
