@@ -235,7 +235,9 @@ static void excuse(struct hf_health *h, struct hf_ms now)
 	if (!hf_is_late(due, now))
 		return;
 	h->alone_at = hf_lateness_move(h->alone_at, due, now);
-	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
+	for (uint32_t i = 0; i < h->count; i++) {
+		struct hf_health_target *t = &h->targets[i];
+
 		if (t->probe)
 			t->until = hf_lateness_move(t->until, due, now);
 		if (now.ms - due.ms >= FROZEN)
