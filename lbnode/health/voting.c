@@ -18,11 +18,19 @@ static bool checks_itself(const struct hf_health_target *t)
 	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && t->is_own;
 }
 
+/* This node's plan may rest on its own failed checks, which are about to be forgotten. */
+static void forget_failures(struct hf_health *h, const struct hf_health_target *t)
+{
+	if (t->mine && !hf_check_is_up(&t->check))
+		h->output.changed(h->context);
+}
+
 /* Begins to check a target, in the state that the cluster has agreed on. */
 static void begin_check(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	struct hf_verdict verdict = hf_verdict_read(h->board, t->key), guess;
 
+	forget_failures(h, t);
 	hf_check_begin(&t->check, &t->rules, hf_verdict_is_up(&verdict), now, hf_health_chance(h));
 	if (hf_stored_guess_down(h, t, &guess))
 		hf_check_doubt(&t->check, &t->rules, now);
@@ -34,6 +42,13 @@ static void begin_check(struct hf_health *h, struct hf_health_target *t, struct 
 	t->proof = (struct hf_proof){ 0 };
 	t->doubted_until.ms = 0;
 	hf_schedule_wake(h, t->check.next);
+}
+
+static void end_check(struct hf_health *h, struct hf_health_target *t)
+{
+	forget_failures(h, t);
+	hf_targets_cancel_probe(h, t);
+	t->mine = false;
 }
 
 /* If this node checks a backend that has joined, posts that it waits for its first check. */
@@ -223,7 +238,7 @@ void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct 
 	}
 	t->has_joined = false;
 	if (!mine)
-		hf_targets_cancel_probe(h, t);
+		end_check(h, t);
 	t->mine = mine;
 	if (!is_checker)
 		return;
@@ -326,10 +341,8 @@ void hf_health_set_own(struct hf_health *h, uint32_t target, bool is_own, struct
 	if (t->is_own == is_own)
 		return;
 	t->is_own = is_own;
-	if (t->pool->check.through == HF_CONFIG_THROUGH_LOCAL) {
-		hf_targets_cancel_probe(h, t);
-		t->mine = false; /* so that it begins anew, with the other kind of probe */
-	}
+	if (t->pool->check.through == HF_CONFIG_THROUGH_LOCAL)
+		end_check(h, t); /* so that it begins anew, with the other kind of probe */
 	hf_voting_consider(h, t, now);
 }
 

@@ -28,9 +28,9 @@ static void post_to_syncd(void *node, const struct hf_notice *notice)
 	sim_schedule(gossip);
 }
 
-static void ignore_change(void *node)
+static void note_change(void *node)
 {
-	(void)node;
+	((struct node *)node)->needs_plan = true;
 }
 
 static int hold_vip(void *node, const struct hf_hop *hop, struct hf_ms life)
@@ -60,7 +60,7 @@ static const struct host *server_of(const struct node *n, uint32_t target)
 void node_boot(struct node *n)
 {
 	static const struct hf_health_output checks = { start_probe, give_up_probe, post_to_syncd,
-							ignore_change };
+							note_change };
 	static const struct hf_steady_output segment = { hold_vip, release_vip, send_frame };
 
 	sim_start(world.sim, n->gossip->index);
@@ -185,6 +185,7 @@ static void make_plan(struct node *n)
 {
 	struct hf_usable before[SERVERS];
 
+	n->needs_plan = false;
 	memcpy(before, n->plan, sizeof(before));
 	hf_health_weigh(n->health, &world.members, 0, n->plan, now_ms());
 	hf_health_keep_active(n->health, &world.pool, n->plan, SERVERS, true, now_ms());
@@ -218,7 +219,8 @@ void node_tick(struct node *n)
 	send_probes(n);
 	if (hf_health_needs_neighbours(n->health))
 		hf_hearing_test(&n->steady.hearing, IFINDEX, now_ms());
-	make_plan(n);
+	if (n->needs_plan)
+		make_plan(n);
 	hf_steady_share(&n->steady, &n->speakers, true, now_ms());
 	hf_steady_turn(&n->steady, now_ms());
 }

@@ -37,6 +37,7 @@ struct node {
 	struct hf_usable plan[SERVERS];
 	int64_t sends_probe_at[SERVERS]; /* for the first time, or again; 0: none is under way */
 	bool has_news;			 /* on syncd's board */
+	bool needs_plan;		 /* health has reported a change */
 };
 
 struct world {
