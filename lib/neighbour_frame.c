@@ -157,6 +157,19 @@ size_t hf_neighbour_write_request(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX],
 	return sizeof(*f);
 }
 
+/* An announcement has the same headers. Its body becomes the data that is echoed. */
+size_t hf_neighbour_write_ping(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX], const struct hf_address *own,
+			       const uint8_t mac[6])
+{
+	struct discovery_frame *f = (struct discovery_frame *)frame;
+	const size_t length = write_discovery(frame, HF_NEIGHBOUR_CLAIM, own, mac);
+
+	f->message.nd_na_hdr = (struct icmp6_hdr){ .icmp6_type = ICMP6_ECHO_REQUEST };
+	f->message.nd_na_hdr.icmp6_id = htons(HF_NEIGHBOUR_PING_ID);
+	f->message.nd_na_cksum = sum_message(f, sizeof(f->message) + OPTION_SIZE);
+	return length;
+}
+
 static enum hf_neighbour_kind read_arp(const struct arp_frame *f, struct hf_address *address,
 				       uint8_t mac[6])
 {
@@ -173,14 +186,27 @@ static enum hf_neighbour_kind read_arp(const struct arp_frame *f, struct hf_addr
 	return memcmp(f->arp.arp_tha, mac, 6) == 0 ? HF_NEIGHBOUR_WISH : HF_NEIGHBOUR_QUESTION;
 }
 
+/* Routers forward nothing from a link-local address. */
+static bool answers_ping(const struct discovery_frame *f)
+{
+	const struct in6_addr source = f->ip.ip6_src;
+
+	return f->message.nd_na_type == ICMP6_ECHO_REPLY && IN6_IS_ADDR_LINKLOCAL(&source) &&
+	       f->message.nd_na_hdr.icmp6_id == htons(HF_NEIGHBOUR_PING_ID);
+}
+
 static enum hf_neighbour_kind read_discovery(const struct discovery_frame *f,
 					     struct hf_address *address, uint8_t mac[6])
 {
-	if (f->ip.ip6_nxt != IPPROTO_ICMPV6 || f->ip.ip6_hlim != 255)
+	if (f->ip.ip6_nxt != IPPROTO_ICMPV6 || (f->ip.ip6_hlim != 255 && !answers_ping(f)))
 		return HF_NEIGHBOUR_NOTHING;
 	*address = (struct hf_address){ .family = 6 };
-	memcpy(address->word, &f->message.nd_na_target, 16);
 	memcpy(mac, f->ethernet.ether_shost, 6);
+	if (answers_ping(f)) {
+		memcpy(address->word, &f->ip.ip6_src, 16);
+		return HF_NEIGHBOUR_CLAIM;
+	}
+	memcpy(address->word, &f->message.nd_na_target, 16);
 	if (f->message.nd_na_type == ND_NEIGHBOR_ADVERT)
 		return HF_NEIGHBOUR_CLAIM;
 	if (f->message.nd_na_type != ND_NEIGHBOR_SOLICIT ||

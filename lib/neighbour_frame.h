@@ -47,6 +47,13 @@ size_t hf_neighbour_write_request(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX],
 				  const struct hf_address *address, const struct hf_address *own,
 				  const uint8_t mac[6], const uint8_t *to);
 
+/* Writes an echo request to all IPv6 hosts of the segment, with this identifier. Most hosts answer
+ * it, even where only IPv4 is in use, and their answers are claims. `own` is a link-local address.
+ */
+#define HF_NEIGHBOUR_PING_ID 0x6866
+size_t hf_neighbour_write_ping(uint8_t frame[HF_NEIGHBOUR_FRAME_MAX], const struct hf_address *own,
+			       const uint8_t mac[6]);
+
 /* Reads which of these a frame is, its address, and its sender's MAC address. Ordinary requests, by
  * which hosts only resolve an address, are HF_NEIGHBOUR_NOTHING. */
 enum hf_neighbour_kind hf_neighbour_read(const uint8_t *frame, size_t length,

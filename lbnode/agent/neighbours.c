@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/agent/neighbours.h"
 
+#include <arpa/inet.h>
+
 #include "lbnode/agent/interfaces.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/checking.h"
@@ -42,13 +44,36 @@ static void send_request(void *context, uint32_t ifindex, const struct hf_addres
 	hf_segment_send(&s->segment, ifindex, frame, length);
 }
 
+static void ping_all_hosts(void *context, uint32_t ifindex)
+{
+	struct hf_steadying *s = context;
+	const struct hf_link *link = hf_network_link(&s->needs.forwarding->network, ifindex);
+	const struct hf_address link_local = { { htonl(0xfe800000) }, 6 };
+	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
+	struct hf_address own;
+
+	if (link && find_source(ifindex, &link_local, &own))
+		hf_segment_send(&s->segment, ifindex, frame,
+				hf_neighbour_write_ping(frame, &own, link->mac));
+}
+
+/* A management network says nothing about the switch that carries the service. */
+static bool may_carry_clients(const struct hf_steady *steady, uint32_t ifindex)
+{
+	for (uint32_t i = 0; i < steady->count; i++)
+		if (steady->hop[i].ifindex == ifindex)
+			return true;
+	return !steady->count;
+}
+
 static void receive_frame(void *context, uint32_t ifindex)
 {
 	struct hf_steadying *s = context;
 	struct hf_checking *checking = s->needs.checking;
 
 	if (!hf_hearing_take_frame(&s->steady.hearing, ifindex, hf_now()) ||
-	    !hf_health_needs_neighbours(checking->health))
+	    !hf_health_needs_neighbours(checking->health) ||
+	    !may_carry_clients(&s->steady, ifindex))
 		return;
 	hf_health_hear_neighbour(checking->health, hf_now());
 	hf_checking_settle(checking);
@@ -58,6 +83,7 @@ void hf_neighbours_start(struct hf_steadying *s)
 {
 	s->segment.receive = receive_frame;
 	s->steady.hearing.ask = send_request;
+	s->steady.hearing.call_all = ping_all_hosts;
 	s->steady.hearing.context = s;
 }
 
@@ -95,5 +121,6 @@ void hf_neighbours_turn(struct hf_steadying *s, bool misses_node)
 		find_routers(s);
 	}
 	for (uint32_t i = 0; are_needed && i < hearing->count; i++)
-		hf_hearing_test(hearing, hearing->segment[i].ifindex, hf_now());
+		if (may_carry_clients(&s->steady, hearing->segment[i].ifindex))
+			hf_hearing_test(hearing, hearing->segment[i].ifindex, hf_now());
 }

@@ -8,6 +8,8 @@
 #define TEST_GAP    300
 #define REFRESH_GAP 10000
 #define GONE_AFTER  35000
+/* In ms: the least time between two calls to all hosts, since each of them answers. */
+#define CALL_GAP 10000
 
 static struct hf_heard_segment *find_heard_segment(struct hf_hearing *h, uint32_t ifindex)
 {
@@ -45,6 +47,21 @@ bool hf_hearing_take_frame(struct hf_hearing *h, uint32_t ifindex, struct hf_ms 
 	return s;
 }
 
+static void put_first(struct hf_heard_segment *s, const struct hf_heard_host *host)
+{
+	uint32_t at = 0;
+
+	while (at < s->other_count && !hf_address_equal(&s->other[at].address, &host->address))
+		at++;
+	if (at == HF_HEARING_OTHERS)
+		at--;
+	else if (at == s->other_count)
+		s->other_count++;
+	memmove(s->other + 1, s->other, at * sizeof(*host));
+	s->other[0] = *host;
+	s->next_other = 0;
+}
+
 void hf_hearing_take_host(struct hf_hearing *h, uint32_t ifindex, const struct hf_address *address,
 			  const uint8_t mac[6], struct hf_ms now)
 {
@@ -54,39 +71,50 @@ void hf_hearing_take_host(struct hf_hearing *h, uint32_t ifindex, const struct h
 	if (!s)
 		return;
 	memcpy(host.mac, mac, sizeof(host.mac));
-	if (hf_address_equal(&s->router.address, address))
+	if (hf_address_equal(&s->router.address, address)) {
 		s->router = host;
-	else if (hf_address_equal(&s->other.address, address) || !should_answer(s, &s->other))
-		s->other = host;
+		s->asked_since_router = 0;
+	} else {
+		put_first(s, &host);
+	}
 }
 
-/* The router, as long as it answers. Otherwise it takes turns with the other host. */
-static void ask_neighbour(struct hf_hearing *h, uint32_t ifindex, int64_t gap, struct hf_ms now)
+static bool has_passed(struct hf_ms since, int64_t gap, struct hf_ms now)
 {
-	struct hf_heard_segment *s = find_heard_segment(h, ifindex);
-	const struct hf_heard_host *host;
-	bool lacks_router;
+	return !since.ms || now.ms - since.ms >= gap;
+}
 
-	if (!s || (s->asked.ms && now.ms - s->asked.ms < gap))
-		return;
-	lacks_router = !s->router.address.family ||
-		       (s->has_asked_router && s->router.heard.ms < s->asked.ms);
-	host = lacks_router && s->other.address.family ? &s->other : &s->router;
-	if (!host->address.family)
-		return;
+/* The router, as long as it answers. Otherwise it gets every second request. */
+static void ask_neighbour(struct hf_hearing *h, struct hf_heard_segment *s, struct hf_ms now)
+{
+	const bool skips_router = s->asked_since_router++ % 2 || !s->router.address.family;
+
 	s->asked = now;
-	s->has_asked_router = host == &s->router;
-	h->ask(h->context, ifindex, &host->address);
+	if (skips_router && s->other_count)
+		h->ask(h->context, s->ifindex, &s->other[s->next_other++ % s->other_count].address);
+	else if (s->router.address.family)
+		h->ask(h->context, s->ifindex, &s->router.address);
 }
 
 void hf_hearing_test(struct hf_hearing *h, uint32_t ifindex, struct hf_ms now)
 {
-	ask_neighbour(h, ifindex, TEST_GAP, now);
+	struct hf_heard_segment *s = find_heard_segment(h, ifindex);
+
+	if (!s || !has_passed(s->asked, TEST_GAP, now))
+		return;
+	if (s->heard.ms < s->asked.ms && has_passed(s->called, CALL_GAP, now)) {
+		s->called = now;
+		h->call_all(h->context, ifindex);
+	}
+	ask_neighbour(h, s, now);
 }
 
 void hf_hearing_refresh(struct hf_hearing *h, uint32_t ifindex, struct hf_ms now)
 {
-	ask_neighbour(h, ifindex, REFRESH_GAP, now);
+	struct hf_heard_segment *s = find_heard_segment(h, ifindex);
+
+	if (s && s->router.address.family && has_passed(s->asked, REFRESH_GAP, now))
+		ask_neighbour(h, s, now);
 }
 
 bool hf_hearing_is_deaf(struct hf_hearing *h, uint32_t ifindex, const uint8_t missed[6],

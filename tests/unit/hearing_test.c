@@ -10,6 +10,14 @@ static const uint8_t holder_mac[6] = { 2, 21 }, other_mac[6] = { 2, 1 };
 static struct hf_hearing hearing;
 static struct hf_ms now;
 static uint32_t asked; /* the last neighbour's address */
+static uint32_t calls;
+
+static void call_all(void *context, uint32_t ifindex)
+{
+	(void)context;
+	assert_int_equal(ifindex, SEGMENT);
+	calls++;
+}
 
 static void ask(void *context, uint32_t ifindex, const struct hf_address *neighbour)
 {
@@ -42,7 +50,8 @@ static int begin(void **state)
 {
 	(void)state;
 	now = HF_MS(1000);
-	hearing = (struct hf_hearing){ .ask = ask };
+	hearing = (struct hf_hearing){ .ask = ask, .call_all = call_all };
+	calls = 0;
 	hf_hearing_watch(&hearing, SEGMENT, &router);
 	return 0;
 }
@@ -94,6 +103,32 @@ static void another_host_is_asked_if_the_router_is_silent(void **state)
 	assert_int_equal(test_after(1000), router.word[0]);
 }
 
+static void the_latest_hosts_are_asked_in_turn(void **state)
+{
+	(void)state;
+	for (uint32_t host = 50; host <= 70; host++)
+		for (int twice = 0; twice < 2; twice++)
+			hear(&(struct hf_address){ { host }, 4 }, other_mac);
+	for (uint32_t i = 0; i < 2 * HF_HEARING_OTHERS; i++) {
+		assert_int_equal(test_after(1000), router.word[0]);
+		assert_int_equal(test_after(1000), 70 - i % HF_HEARING_OTHERS);
+	}
+}
+
+static void all_hosts_are_called_only_in_silence_and_rarely(void **state)
+{
+	(void)state;
+	test_after(300);
+	hear(&router, other_mac);
+	test_after(300);
+	assert_int_equal(calls, 0);
+	test_after(300);
+	assert_int_equal(calls, 1);
+	for (int i = 0; i < 50; i++)
+		test_after(300);
+	assert_int_equal(calls, 2);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -102,6 +137,8 @@ int main(void)
 		cmocka_unit_test_setup(nor_does_another_address_of_the_holder, begin),
 		cmocka_unit_test_setup(at_its_start_a_node_waits_only_if_it_misses_another, begin),
 		cmocka_unit_test_setup(another_host_is_asked_if_the_router_is_silent, begin),
+		cmocka_unit_test_setup(the_latest_hosts_are_asked_in_turn, begin),
+		cmocka_unit_test_setup(all_hosts_are_called_only_in_silence_and_rarely, begin),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

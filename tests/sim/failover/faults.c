@@ -5,7 +5,7 @@
  *  - No healthy server loses its connections, or its place as the active one. A server is healthy
  *    unless it alone has been away for `failover_delay`.
  *  - A node that hears nobody takes no VIP.
- *  - A server that stays away is replaced soon after that time.
+ *  - A server that stays away is replaced soon after that time, even if the router dies with it.
  *  - At rest one node holds the VIP: the active server, if that is a node.
  */
 #include <sys/param.h>
@@ -115,6 +115,7 @@ static void lose_active_server(void)
 	const uint32_t lost = world.active;
 
 	world.may_switch = true;
+	world.is_router_dead = !draw(3);
 	set_host(&world.server[lost], draw(MUTE));
 	run_for(checks_ms + world.pool.failover_delay_ms + NOTICED_MS);
 	world.active = !lost;
@@ -122,6 +123,7 @@ static void lose_active_server(void)
 	    !world.gets_clients->plan[!lost].weight)
 		sim_break(world.sim, "db%u has not been replaced in time", lost);
 	run_for(draw(20000));
+	world.is_router_dead = false;
 	set_host(&world.server[lost], PRESENT);
 }
 

@@ -72,7 +72,8 @@ void node_boot(struct node *n)
 		hf_health_set_own(n->health, t, server_of(n, t) == n->host, now_ms());
 
 	hf_steady_init(&n->steady, &segment, n);
-	n->steady.hearing.ask = ask_router;
+	n->steady.hearing.ask = ask_host;
+	n->steady.hearing.call_all = call_all_hosts;
 	n->steady.hearing.context = n;
 	hf_steady_configure(&n->steady, &world.config.bgp.steady, &vip, 1, HF_MS(10000), now_ms());
 	hf_steady_place(&n->steady, &n->steady.hop[0], IFINDEX, now_ms());
@@ -84,7 +85,7 @@ static enum hf_presence presence_at(const struct node *n, const uint8_t mac[6])
 	return hf_presences_at(&n->presences, &(struct hf_address){ { 1 + mac[1] }, 4 });
 }
 
-/* `from` is NULL for the router. */
+/* `from` is NULL for a host that is not a node. */
 void node_receive(struct node *n, const struct node *from, enum hf_neighbour_kind kind,
 		  bool is_answer)
 {

@@ -58,15 +58,23 @@ void send_frame(void *node, enum hf_neighbour_kind kind, const struct hf_hop *ho
 	}
 }
 
-void ask_router(void *node, uint32_t ifindex, const struct hf_address *neighbour)
+void ask_host(void *node, uint32_t ifindex, const struct hf_address *neighbour)
 {
 	static const uint8_t mac[6] = { 2, 0xff };
 	struct node *n = node;
 
-	if (!is_connected(n->host))
+	if (!is_connected(n->host) ||
+	    (world.is_router_dead && hf_address_equal(neighbour, &router)))
 		return;
 	node_receive(n, NULL, HF_NEIGHBOUR_NOTHING, true);
 	hf_hearing_take_host(&n->steady.hearing, ifindex, neighbour, mac, now_ms());
+}
+
+void call_all_hosts(void *node, uint32_t ifindex)
+{
+	static const struct hf_address client = { { 102 }, 4 };
+
+	ask_host(node, ifindex, &client);
 }
 
 void run_for(uint32_t ms)

@@ -51,6 +51,7 @@ struct world {
 	struct host *server;			/* SERVERS of them */
 	struct node node[NODES_MOST];
 	struct node *gets_clients; /* it has announced the VIP to the router last */
+	bool is_router_dead;	   /* clients on the segment are left */
 	uint32_t active;	   /* the server that should be */
 	/* What the present fault allows: */
 	const struct host *may_be_reset;
@@ -73,7 +74,8 @@ bool is_connected(const struct host *host);
 /* To be called when a host has changed. */
 void rewire(void);
 void send_frame(void *node, enum hf_neighbour_kind kind, const struct hf_hop *hop);
-void ask_router(void *node, uint32_t ifindex, const struct hf_address *neighbour);
+void ask_host(void *node, uint32_t ifindex, const struct hf_address *neighbour);
+void call_all_hosts(void *node, uint32_t ifindex);
 
 /* node.c */
 void node_boot(struct node *n);
