@@ -25,6 +25,7 @@ add_library(lbnode_health STATIC
     health/health.c
     health/override.c
     health/penalty.c
+    health/island.c
     health/proof.c
     health/schedule.c
     health/sight.c

@@ -491,7 +491,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     hf_fuzz(kept ${stored}/lib/default.notices,${stored}/lib/bgp/default.drained
             ${health}/agreement.c ${health}/check.c ${health}/health.c ${health}/override.c ${health}/sight.c ${health}/suspicion.c ${health}/usable.c
             ${health}/active.c ${health}/decisions.c ${health}/stored.c ${health}/schedule.c ${health}/targets.c ${health}/voting.c ${health}/weights.c
-            ${health}/failure.c ${health}/proof.c
+            ${health}/failure.c ${health}/island.c ${health}/proof.c
             ${PROJECT_SOURCE_DIR}/lbnode/keep/notices_file.c ${PROJECT_SOURCE_DIR}/lbnode/keep/state_file.c
             ${PROJECT_SOURCE_DIR}/lbnode/config/record_file.c
             ${PROJECT_SOURCE_DIR}/bgp/files.c ${PROJECT_SOURCE_DIR}/bgp/core/announce.c

@@ -130,9 +130,9 @@ void hf_checks_find_own(const struct hf_parts *p)
 
 void hf_checks_hear_clients(const struct hf_parts *p)
 {
-	if (!p->forwarding->backend_interface || !hf_readiness_has_forwarded(p->readiness))
+	if (!hf_readiness_has_forwarded(p->readiness))
 		return;
-	hf_health_hear_clients(p->health, hf_now());
+	hf_health_hear_clients(p->health, p->forwarding->backend_interface, hf_now());
 	hf_checking_settle(p->checking);
 }
 

@@ -228,12 +228,12 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 		return guess;
 	}
 	if (hf_check_is_up(&t->check) || !hf_verdict_is_up(&verdict) ||
-	    !(hf_sight_is_in_doubt(&h->sight, t->check.failing) || hf_voting_withholds(t)))
+	    !(hf_sight_is_in_doubt(&h->sight, t->check.failing) || hf_voting_withholds(h, t)))
 		return verdict;
 	*is_doubted = true;
 	verdict.incarnation++;
 	verdict.since = t->turned;
-	verdict.is_tentative = hf_proof_is_pending(t);
+	verdict.is_tentative = hf_proof_is_pending(t) || hf_proof_is_doubtful(t, &h->sight);
 	memcpy(verdict.cause, t->cause, sizeof(verdict.cause));
 	return verdict;
 }

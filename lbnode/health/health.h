@@ -61,6 +61,7 @@ struct hf_health_target {
 	/* It was found down while this node may have been cut off. That holds for this node alone,
 	 * until a probe fails after this time. 0: not so. */
 	struct hf_ms doubted_until;
+	bool awaits_clients; /* the same, until clients come (island.c) */
 };
 
 /* Whether only the backend itself can run its check, and is another machine. If that is not among
@@ -111,7 +112,7 @@ void hf_health_follow_node(struct hf_health *health, const struct hf_address *ho
 void hf_health_set_own(struct hf_health *health, uint32_t target, bool is_own, struct hf_ms now);
 /* Notes that clients' packets have just arrived. On a node that is a backend they show that, and
  * there may be no other backend left that could. */
-void hf_health_hear_clients(struct hf_health *health, struct hf_ms now);
+void hf_health_hear_clients(struct hf_health *health, bool is_backend, struct hf_ms now);
 /* Whether this node needs to know if it hears its neighbours. The caller then asks them several
  * times a second, and reports each answer. */
 bool hf_health_needs_neighbours(const struct hf_health *health);

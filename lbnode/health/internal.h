@@ -32,8 +32,10 @@ struct hf_health {
 	uint64_t nodes[HF_HEALTH_NODES_MAX];
 	uint32_t node_count;
 	struct hf_sight sight;
-	struct hf_ms clearer; /* when a failure may count that has no witness yet */
-	bool awaits_proof;    /* for a silent target */
+	struct hf_ms clearer;	  /* when a failure may count that has no witness yet */
+	bool awaits_proof;	  /* for a silent target */
+	bool awaits_clients;	  /* a target may (island.c) */
+	struct hf_ms had_clients; /* last */
 	bool connected;
 	struct hf_ms alone_at; /* when it counts as alone if syncd stays away; HF_NEVER: not due */
 	struct hf_health_target *targets; /* sorted by key */
@@ -64,6 +66,10 @@ bool hf_decisions_take(struct hf_health *h, const struct hf_notice *notice, stru
 void hf_decisions_follow_time(struct hf_health *h, struct hf_ms now);
 void hf_decisions_follow_leap(struct hf_health *h, struct hf_stamp from, struct hf_ms now);
 
+/* island.c */
+void hf_island_take_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
+void hf_island_hear_clients(struct hf_health *h, struct hf_ms now);
+
 /* stored.c */
 /* Whether the target was down before the start, and the board has no verdict. Then it sets *guess.
  */
@@ -80,7 +86,9 @@ bool hf_targets_is_checked(const struct hf_pool_members *pool, uint32_t i);
 /* voting.c */
 bool hf_voting_lacks_witness(const struct hf_health *h, const struct hf_health_target *t,
 			     struct hf_ms now);
-bool hf_voting_withholds(const struct hf_health_target *t);
+void hf_voting_probe_again(struct hf_health *h, struct hf_health_target *t, uint32_t wait_ms,
+			   struct hf_ms now);
+bool hf_voting_withholds(const struct hf_health *h, const struct hf_health_target *t);
 void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 void hf_voting_consider_all(struct hf_health *h, struct hf_ms now);
 void hf_voting_follow_leap(struct hf_health *h, struct hf_stamp from, struct hf_ms now);

@@ -62,6 +62,12 @@ bool hf_proof_is_pending(const struct hf_health_target *t)
 	return t->proof.is_silent && hf_proof_is_lacking(t);
 }
 
+bool hf_proof_is_doubtful(const struct hf_health_target *t, const struct hf_sight *sight)
+{
+	return hf_config_fails_over(t->pool) && t->proof.is_silent && sight->nodes > 1 &&
+	       sight->heard.ms < t->proof.silent_since.ms;
+}
+
 /* A deaf node never gets proof. In the end it finds the backend down for itself, so that it does
  * not show as up what it can't reach. */
 bool hf_proof_keeps_up(const struct hf_health_target *t, const struct hf_sight *sight,

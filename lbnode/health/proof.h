@@ -24,6 +24,10 @@ bool hf_proof_is_lacking(const struct hf_health_target *target);
 /* Whether the target is silent, and only time can tell whether it is down. */
 bool hf_proof_is_pending(const struct hf_health_target *target);
 
+/* Whether this node may have been deaf without knowing it yet. Gossip loses other nodes one by one,
+ * which can take longer than the proof. */
+bool hf_proof_is_doubtful(const struct hf_health_target *target, const struct hf_sight *sight);
+
 /* Whether the target must stay up after this failure, whatever `fall` says. */
 bool hf_proof_keeps_up(const struct hf_health_target *target, const struct hf_sight *sight,
 		       struct hf_ms now);

@@ -67,6 +67,7 @@ static bool count_pass(struct hf_health *h, struct hf_health_target *t, struct h
 	t->has_passed = true;
 	t->proof = (struct hf_proof){ 0 };
 	t->doubted_until.ms = 0;
+	t->awaits_clients = false;
 	if (!hf_check_is_up(&t->check) && is_one_success_enough(h, t))
 		hf_check_await(&t->check, &t->rules);
 	return hf_check_ended(&t->check, &t->rules, true, now, hf_health_chance(h));
@@ -93,6 +94,7 @@ static bool count_failed_probe(struct hf_health *h, struct hf_health_target *t, 
 	if (has_reached_fall)
 		hf_proof_schedule(t, &h->sight, now);
 
+	hf_island_take_failure(h, t, now);
 	if (now.ms >= t->doubted_until.ms)
 		t->doubted_until.ms = 0;
 	else if (has_reached_fall)

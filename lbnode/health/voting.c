@@ -41,6 +41,7 @@ static void begin_check(struct hf_health *h, struct hf_health_target *t, struct 
 	t->has_passed = false;
 	t->proof = (struct hf_proof){ 0 };
 	t->doubted_until.ms = 0;
+	t->awaits_clients = false;
 	hf_schedule_wake(h, t->check.next);
 }
 
@@ -161,10 +162,12 @@ bool hf_voting_lacks_witness(const struct hf_health *h, const struct hf_health_t
 }
 
 /* Whether this node has found the target down on too little evidence to tell the others. */
-bool hf_voting_withholds(const struct hf_health_target *t)
+bool hf_voting_withholds(const struct hf_health *h, const struct hf_health_target *t)
 {
-	return !hf_check_is_up(&t->check) &&
-	       (t->doubted_until.ms || (t->pool->has_one_active && hf_proof_is_pending(t)));
+	if (hf_check_is_up(&t->check))
+		return false;
+	return t->doubted_until.ms || (t->pool->has_one_active && hf_proof_is_pending(t)) ||
+	       (t->awaits_clients && !is_seconded(h, t));
 }
 
 static void post_opinion(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now)
@@ -245,7 +248,7 @@ void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct 
 	follow_verdict(h, t, now);
 	if (hf_voting_lacks_witness(h, t, now)) {
 		await_witness(h, t->check.failing, now);
-	} else if (!hf_voting_withholds(t)) {
+	} else if (!hf_voting_withholds(h, t)) {
 		post_opinion(h, t, now);
 		post_verdict(h, t, checkers, count, now);
 	}
@@ -317,6 +320,17 @@ void hf_health_set_nodes(struct hf_health *h, uint64_t self, const uint64_t *nod
 		hf_voting_be_alone(h, now);
 }
 
+/* The target's node is back, so its silence may have been a partition. If this node was cut off
+ * itself, begin_anew() forgets all failures together. */
+static void forget_silence(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+{
+	if (!t->mine || !t->proof.is_silent || h->sight.nodes_before || !hf_voting_withholds(h, t))
+		return;
+	hf_targets_cancel_probe(h, t);
+	begin_check(h, t, now);
+	t->check.next = now;
+}
+
 /* If the node has gone, a few others are probed at once, too, since a failure needs a witness. */
 void hf_health_follow_node(struct hf_health *h, const struct hf_address *host,
 			   enum hf_presence presence, struct hf_ms now)
@@ -326,6 +340,8 @@ void hf_health_follow_node(struct hf_health *h, const struct hf_address *host,
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
 		if (!hf_address_equal(&t->member->address, host))
 			continue;
+		if (presence == HF_PRESENCE_ALIVE)
+			forget_silence(h, t, now);
 		hf_suspicion_follow(t, presence, now);
 		needs_witness = presence == HF_PRESENCE_LEFT || presence == HF_PRESENCE_DEAD;
 		hf_schedule_wake(h, now);
@@ -359,8 +375,8 @@ static bool fails_without_verdict(const struct hf_health *h, const struct hf_hea
 
 /* The target's failures so far are not evidence. If they have taken it down, new connections keep
  * away from it, but the cluster is told only if it still fails in `wait_ms`. */
-static void probe_again(struct hf_health *h, struct hf_health_target *t, uint32_t wait_ms,
-			struct hf_ms now)
+void hf_voting_probe_again(struct hf_health *h, struct hf_health_target *t, uint32_t wait_ms,
+			   struct hf_ms now)
 {
 	hf_targets_cancel_probe(h, t);
 	t->doubted_until.ms = MAX(t->doubted_until.ms, now.ms + wait_ms);
@@ -374,7 +390,7 @@ static void hear_host(struct hf_health *h, bool is_neighbour, struct hf_ms now)
 		return;
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++)
 		if (t->proof.is_silent && !hf_check_is_up(&t->check) && fails_without_verdict(h, t))
-			probe_again(h, t, 0, now);
+			hf_voting_probe_again(h, t, 0, now);
 }
 
 bool hf_health_needs_neighbours(const struct hf_health *h)
@@ -407,18 +423,24 @@ static void doubt_failures(struct hf_health *h, struct hf_ms now)
 		if (t->is_own || !fails_without_verdict(h, t))
 			continue;
 		t->check.streak = 0;
-		probe_again(h, t, hf_config_fails_over(t->pool) ? t->pool->failover_delay_ms : 0,
-			    now);
+		hf_voting_probe_again(
+			h, t, hf_config_fails_over(t->pool) ? t->pool->failover_delay_ms : 0, now);
 	}
 }
 
-void hf_health_hear_clients(struct hf_health *h, struct hf_ms now)
+void hf_health_hear_clients(struct hf_health *h, bool is_backend, struct hf_ms now)
 {
-	const bool was_cut_off = hf_sight_answered(&h->sight, now);
+	bool was_cut_off;
 
+	hf_island_hear_clients(h, now);
+	if (!is_backend)
+		return;
+	was_cut_off = hf_sight_answered(&h->sight, now);
 	hear_host(h, false, now);
-	if (was_cut_off)
+	if (was_cut_off) {
 		doubt_failures(h, now);
+		h->output.changed(h->context);
+	}
 	if (was_cut_off || h->clearer.ms != HF_NEVER)
 		hf_voting_consider_all(h, now);
 }

@@ -3,7 +3,7 @@
  * What must hold:
  *
  *  - No healthy server loses its connections, or its place as the active one. A server is healthy
- *    unless it alone has been away for `failover_delay`.
+ *    unless it alone has been away from the clients for `failover_delay`.
  *  - A node that hears nobody takes no VIP.
  *  - A server that stays away is replaced soon after that time, even if the router dies with it.
  *  - At rest one node holds the VIP: the active server, if that is a node.
@@ -25,7 +25,7 @@ void judge_moment(void)
 		return;
 	for (uint32_t i = 0; i < SERVERS; i++) {
 		if (world.pool.has_one_active && i != world.active) {
-			if (n->plan[i].weight)
+			if (n->plan[i].weight && !world.is_healing)
 				sim_break(world.sim, "%s makes db%u active", n->gossip->name, i);
 		} else if (n->plan[i].is_reset && &world.server[i] != world.may_be_reset) {
 			sim_break(world.sim, "%s resets the healthy db%u", n->gossip->name, i);
@@ -107,6 +107,26 @@ static void lose_standby(void)
 	set_host(n->host, PRESENT);
 }
 
+/* The active server keeps the clients. All other nodes still see each other, and a router. */
+static void cut_off_standbys(void)
+{
+	if (!world.pool.has_one_active || world.server != world.host ||
+	    world.sim->count > HF_CHECKERS + 1)
+		return;
+	sim_note(world.sim, "all standbys are cut off");
+	EACH_NODE (n)
+		n->host->is_on_island = n != &world.node[world.active];
+	rewire();
+	run_for(draw(20000));
+	sim_note(world.sim, "the partition heals");
+	EACH_NODE (n)
+		n->host->is_on_island = false;
+	rewire();
+	world.is_healing = true;
+	run_for(NOTICED_MS);
+	world.is_healing = false;
+}
+
 static void lose_active_server(void)
 {
 	const struct hf_config_check *check = &world.pool.check;
@@ -129,8 +149,9 @@ static void lose_active_server(void)
 
 void draw_fault(void)
 {
-	static void (*const faults[])(void) = { pause_any_host, pause_any_host, stop_switch,
-						lose_standby, lose_active_server };
+	static void (*const faults[])(
+		void) = { pause_any_host, pause_any_host,   stop_switch,
+			  lose_standby,	  cut_off_standbys, lose_active_server };
 
 	world.may_be_reset = NULL;
 	world.may_switch = false;

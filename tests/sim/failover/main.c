@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Pauses, outages of the switch and one-way links, in a simulated cluster (world.h).
+ * Pauses, outages of the switch, one-way links and partitions, in a simulated cluster (world.h).
  *
  *	sim_failover --seeds A-B --nodes N [--minutes VIRTUAL]
  *

@@ -175,7 +175,7 @@ static void send_probes(struct node *n)
 		if (!n->sends_probe_at[t] || now_ms().ms < n->sends_probe_at[t])
 			continue;
 		n->sends_probe_at[t] += SYN_AGAIN_MS;
-		if (server != n->host && !(is_connected(server) && is_connected(n->host)))
+		if (server != n->host && !can_talk(server, n->host))
 			continue;
 		n->sends_probe_at[t] = 0;
 		hf_health_ended(n->health, t, true, NULL, now_ms());
@@ -212,8 +212,8 @@ void node_tick(struct node *n)
 	hf_health_set_clock(n->health,
 			    hf_sync_clock(n->gossip->sync, sim_local(n->gossip, world.sim->now)),
 			    now_ms());
-	if (is_server && world.gets_clients == n && !n->host->is_deaf)
-		hf_health_hear_clients(n->health, now_ms());
+	if (world.gets_clients == n && !n->host->is_deaf)
+		hf_health_hear_clients(n->health, is_server, now_ms());
 	follow_members(n);
 	if (n->has_news)
 		follow_board(n);

@@ -20,7 +20,13 @@ struct hf_ms now_ms(void)
 
 static bool reaches(const struct host *from, const struct host *to)
 {
-	return !from->is_mute && !to->is_deaf && !to->is_frozen;
+	return !from->is_mute && !to->is_deaf && !to->is_frozen &&
+	       from->is_on_island == to->is_on_island;
+}
+
+bool can_talk(const struct host *a, const struct host *b)
+{
+	return reaches(a, b) && reaches(b, a);
 }
 
 bool is_connected(const struct host *host)
@@ -46,7 +52,7 @@ void send_frame(void *node, enum hf_neighbour_kind kind, const struct hf_hop *ho
 	struct node *from = node;
 
 	(void)hop;
-	if (kind == HF_NEIGHBOUR_CLAIM && !from->host->is_mute)
+	if (kind == HF_NEIGHBOUR_CLAIM && !from->host->is_mute && !from->host->is_on_island)
 		world.gets_clients = from;
 	EACH_NODE (to) {
 		if (to == from || !reaches(from->host, to->host))

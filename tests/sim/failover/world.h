@@ -24,6 +24,7 @@
 /* A node, a server, or both. */
 struct host {
 	bool is_frozen, is_deaf, is_mute;
+	bool is_on_island; /* it reaches only hosts that are, too, and has no clients */
 	uint8_t mac[6];
 };
 
@@ -56,6 +57,7 @@ struct world {
 	/* What the present fault allows: */
 	const struct host *may_be_reset;
 	bool may_switch, may_move_vip;
+	bool is_healing; /* until nodes have found each other, either side may get new clients */
 };
 
 extern struct world world;
@@ -70,6 +72,7 @@ void world_end(void);
 uint32_t draw(uint32_t below);
 struct hf_ms now_ms(void);
 void run_for(uint32_t ms);
+bool can_talk(const struct host *a, const struct host *b);
 bool is_connected(const struct host *host);
 /* To be called when a host has changed. */
 void rewire(void);
