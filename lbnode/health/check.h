@@ -25,7 +25,8 @@
 
 enum hf_check_state { HF_CHECK_UP, HF_CHECK_FAILING, HF_CHECK_DOWN, HF_CHECK_RISING };
 
-/* All are 1 or more. A probe that takes longer than the interval delays the next one. */
+/* All but the time-out are 1 or more. A probe that takes longer than the interval delays the next
+ * one. */
 struct hf_check_rules {
 	uint32_t interval, timeout; /* ms */
 	uint32_t fall, rise;

@@ -73,6 +73,14 @@ static bool count_pass(struct hf_health *h, struct hf_health_target *t, struct h
 	return hf_check_ended(&t->check, &t->rules, true, now, hf_health_chance(h));
 }
 
+/* An active server's own check stands for a track script, whose time-out is usually its interval.
+ * If probes came sooner, `fall: 2` would depose the server within a millisecond. */
+static bool needs_full_intervals(const struct hf_health_target *t)
+{
+	return t->is_own && t->pool->has_one_active &&
+	       t->pool->check.through == HF_CONFIG_THROUGH_LOCAL;
+}
+
 static bool count_failed_probe(struct hf_health *h, struct hf_health_target *t, const char *cause,
 			       struct hf_ms now)
 {
@@ -87,6 +95,8 @@ static bool count_failed_probe(struct hf_health *h, struct hf_health_target *t, 
 	h->awaits_proof |= hf_proof_is_pending(t);
 
 	rules = hf_suspicion_rules(t, now);
+	if (needs_full_intervals(t))
+		rules.timeout = 0; /* no time is set aside for the last answer (check.h) */
 	has_reached_fall = hf_check_would_be_down(&t->check, &rules);
 	if (has_reached_fall && hf_proof_keeps_up(t, &h->sight, now))
 		rules.fall = UINT32_MAX;

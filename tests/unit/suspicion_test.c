@@ -76,6 +76,7 @@ static int begin(void **state)
 	(void)state;
 	now = HF_MS(0);
 	is_accepted = pool.has_one_active = false;
+	pool.check.through = 0;
 	health = hf_health_new(&calls, NULL, 1, HF_STAMP(100), now);
 	assert_int_equal(hf_health_configure(health, &all, now), 0);
 	answer(NULL);
@@ -119,6 +120,22 @@ static void a_switch_over_waits_although_the_node_is_dead(void **state)
 	run_with_router_for(800);
 	assert_false(is_up());
 	assert_true(hf_health_target(health, 0)->proof.is_proven);
+}
+
+static void an_active_server_checks_itself_at_full_intervals(void **state)
+{
+	struct hf_ms first;
+
+	(void)state;
+	pool.has_one_active = true;
+	pool.check.through = HF_CONFIG_THROUGH_LOCAL;
+	hf_health_set_own(health, 0, true, now);
+	answer(HF_CAUSE_REFUSED);
+	first = now;
+	answer(HF_CAUSE_REFUSED);
+	answer(HF_CAUSE_REFUSED);
+	assert_false(is_up());
+	assert_in_range(now.ms - first.ms, 3500, 4100);
 }
 
 static void a_deaf_node_gets_no_proof(void **state)
@@ -209,6 +226,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(a_silent_backend_is_down_as_soon_as_its_node_is_dead),
 		TEST(a_switch_over_waits_although_the_node_is_dead),
+		TEST(an_active_server_checks_itself_at_full_intervals),
 		TEST(a_deaf_node_gets_no_proof),
 		TEST(an_answer_that_fails_the_check_needs_no_time),
 		TEST(a_node_that_is_back_ends_the_suspicion),
