@@ -215,6 +215,13 @@ HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_seen
 	hf_read_tries(f, service->pool, hf_substitute(s, service, f->slot.backend));
 }
 
+/* After a failover no node can know a better backend, and clients are waiting for their resets. */
+HF_INLINE bool hf_have_nodes_changed_for(const struct hf_service *service)
+{
+	return !has_failed_over[service->pool & (HF_MAX_POOLS - 1)] &&
+	       bpf_ktime_get_ns() - nodes_changed_ns < HF_UNSURE_NS;
+}
+
 /* Fills hf_current_facts(). `pin` is the flow's, or 0. Returns false after an internal error. */
 __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 {
@@ -248,7 +255,7 @@ __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 	f->is_backend = backend_interface;
 	f->has_older_peers = has_older_peers;
 	if (f->is_backend || f->has_unreachable_peer)
-		f->have_nodes_changed = bpf_ktime_get_ns() - nodes_changed_ns < HF_UNSURE_NS;
+		f->have_nodes_changed = hf_have_nodes_changed_for(service);
 	f->is_wanted_back = s->is_wanted_back;
 	f->has_come_back = c && s->hops && s->origin == c->self;
 	if (c && s->is_wanted_back && !f->peer && (!pin || hf_pin_is_spent(pin)))

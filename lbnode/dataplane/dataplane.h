@@ -49,7 +49,7 @@ struct hf_dataplane {
 	struct hf_pin_ranges *pin_ranges;
 	struct hf_unlisted *unlisted;
 	uint32_t *was_visible;
-	bool *has_filter;
+	bool *has_filter, *has_failed_over;
 	uint8_t secret[16];
 	uint32_t node_count, unreachable_nodes;
 };

@@ -293,6 +293,13 @@ static uint32_t find_heirs(const struct hf_pools *p, const struct made *made, st
 	return count;
 }
 
+static void mark_failovers(struct hf_pools *p, const struct hf_plan *plan, const struct made *made)
+{
+	for (uint32_t i = 0; i < plan->config->pool_count; i++)
+		p->dataplane->has_failed_over[made->pool_ids[i]] = hf_usable_has_failed_over(
+			plan->pools[i].backends, plan->pools[i].backend_count);
+}
+
 int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms now)
 {
 	struct hf_heir heirs[HF_CONFIG_POOLS_MAX + HF_SERVICE_CELLS];
@@ -312,8 +319,10 @@ int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms 
 		count = find_heirs(p, &made, heirs);
 		err = put_in_force(p, &made, now);
 	}
-	if (!err)
+	if (!err) {
 		hf_pools_configure_homes(p, plan->config, made.pool_ids);
+		mark_failovers(p, plan, &made);
+	}
 	if (!err)
 		err = hf_naming_apply(p, plan, made.pool_ids);
 	if (!err)

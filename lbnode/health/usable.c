@@ -47,6 +47,17 @@ bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t
 	return 2 * down <= candidates;
 }
 
+bool hf_usable_has_failed_over(const struct hf_usable *usable, uint32_t count)
+{
+	uint32_t failed = 0, left = 0;
+
+	for (uint32_t i = 0; i < count; i++) {
+		failed += usable[i].is_reset && !usable[i].is_spare;
+		left += !usable[i].is_reset;
+	}
+	return failed && left <= 1;
+}
+
 static bool is_same_verdict(const struct hf_verdict *a, const struct hf_verdict *b)
 {
 	return a->incarnation == b->incarnation && a->since.tenths == b->since.tenths &&

@@ -72,6 +72,11 @@ enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_poo
  * don't count. */
 bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t more);
 
+/* Whether a backend's connections are reset because it is down, and at most one backend is left
+ * that may have any. A mere standby does not count: this node may not know yet that it is active.
+ */
+bool hf_usable_has_failed_over(const struct hf_usable *usable, uint32_t count);
+
 /* Whether it was taken out: drained or disabled. */
 bool hf_usable_is_out(const struct hf_usable *usable);
 

@@ -292,6 +292,9 @@ static void a_node_that_is_a_backend_resets_nothing_while_nodes_change(void **st
 	h.bpf->bss->was_visible[STALE] = UINT32_MAX;
 	harness_set_host(&h, STALE, false, false);
 	expect_dropped(&h, &f, HF_COUNT_DROP_STRAY);
+	h.bpf->bss->has_failed_over[0] = true;
+	assert_int_equal(to_backend(&outer, &unknown), HOME);
+	h.bpf->bss->has_failed_over[0] = false;
 	h.bpf->bss->nodes_changed_ns -= 11000000000;
 	assert_int_equal(to_backend(&f, &f), STALE);
 	assert_int_equal(to_backend(&outer, &unknown), HOME);

@@ -222,6 +222,9 @@ static void only_a_failed_check_resets_connections(void **state)
 	weigh(9000);
 	for (int i = 0; i < 10; i++)
 		assert_int_equal(usable[i].is_reset, i < 2);
+	assert_true(hf_usable_has_failed_over(usable, 3));
+	assert_false(hf_usable_has_failed_over(usable, 4));
+	assert_false(hf_usable_has_failed_over(usable + 2, 1));
 	/* Backends that serve because the pool fails open keep theirs. */
 	memset(usable, 0, sizeof(usable));
 	for (int i = 0; i < 10; i++)
