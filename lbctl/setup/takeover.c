@@ -25,7 +25,8 @@
 #define STEADY_MS    3000 /* for which the result must hold, since keepalived's end may harm it */
 #define PROBES	     4
 #define LOOK_MS	     100
-#define HANDSHAKE_MS 200 /* for those that are under way */
+#define EXPLAIN_MS   10000 /* after which a step says what it is waiting for */
+#define HANDSHAKE_MS 200   /* for those that are under way */
 
 #define IPVS_CONNECTIONS "/proc/net/ip_vs_conn"
 #define NFT_TABLE	 "inet holdfast-replace"
@@ -92,6 +93,8 @@ static bool await_step(const struct hf_context *c, char *(*lacks)(const struct h
 {
 	const int64_t until = hf_now().ms + seconds * 1000LL;
 	int64_t last_lack = hf_now().ms;
+	/* The first step waits for the operator, and has said so. */
+	int64_t explain_at = lacks == hf_takeover_lacks_node ? HF_NEVER : last_lack + EXPLAIN_MS;
 
 	fflush(stdout);
 	for (; !is_interrupted; usleep(LOOK_MS * 1000)) {
@@ -107,6 +110,10 @@ static bool await_step(const struct hf_context *c, char *(*lacks)(const struct h
 		if (why && (last_lack >= until || hf_takeover_is_abandoned(cluster))) {
 			hf_error("%s", why);
 			return false;
+		}
+		if (last_lack >= explain_at) {
+			hf_notice("waiting for up to %u s: %s", seconds, why);
+			explain_at = HF_NEVER;
 		}
 	}
 	hf_error("interrupted");
