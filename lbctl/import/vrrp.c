@@ -282,6 +282,9 @@ static void explain_group(struct hf_import *import, const struct hf_vrrp_group *
 		  "%s: in a partition each side uses its own server, as with VRRP, and nothing "
 		  "fences either; a program on the standby reaches the standby at the VIP",
 		  g->name);
+	HF_CHANGE(import, g->place,
+		  "%s: the VIP's MTU falls by a tunnel's header; clients are told by TCP and ICMP",
+		  g->name);
 }
 
 static void name_group(const struct hf_import *import, struct hf_vrrp_group *g, const char *name)
