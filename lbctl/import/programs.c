@@ -96,16 +96,31 @@ static bool saves_no_page(const char *const *words)
 	return hf_has_option(words, "O") || has_argument(words, "--spider --output-document");
 }
 
+static bool tests_no_writing(const char *const *words)
+{
+	return !has_argument(words, "-w");
+}
+
+static bool reads_no_netrc(const char *const *words)
+{
+	return !hf_has_option(words, "n") && !has_argument(words, "--netrc --netrc-optional");
+}
+
 static const struct hf_known_program known_programs[] = {
 	{ ": true false exit return break continue echo printf logger set unset shift export local "
 	  "readonly declare read let expr seq sleep wait date tr basename dirname which type",
 	  .kind = HF_KNOWN_PRINTS },
-	{ "test [ [[ for cat grep egrep fgrep wc head tail cut sort uniq cmp jq bc ls stat df free "
-	  "uname uptime mountpoint pgrep pidof ps ping ping6 fping arping nc ncat netcat socat "
+	{ "for cat grep egrep fgrep wc head tail cut sort uniq cmp jq bc ls stat df free "
+	  "uname uptime mountpoint pgrep ps ping ping6 fping arping nc ncat netcat socat "
 	  "nmap telnet dig kdig drill host nslookup getent openssl pg_isready redis-cli valkey-cli "
 	  "check_http check_tcp check_dns check_smtp check_procs",
 	  .kind = HF_KNOWN_READS },
-	{ "curl", .output_letters = "oDc", .output_names = "--output --dump-header --cookie-jar" },
+	{ "test [ [[", .is_harmless = tests_no_writing,
+	  .harm = "all files are read-only for a check; test the service instead" },
+	{ "pidof", .kind = HF_KNOWN_FINDS },
+	{ "curl", .is_harmless = reads_no_netrc,
+	  .harm = "a check can't read ~/.netrc; move it to /etc, and use `--netrc-file`",
+	  .output_letters = "oDc", .output_names = "--output --dump-header --cookie-jar" },
 	{ "wget", .is_harmless = saves_no_page,
 	  .harm = "a check can't save the page; add `-O /dev/null`", .output_letters = "Ooa",
 	  .output_names = "--output-document --output-file" },

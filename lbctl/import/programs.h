@@ -9,7 +9,8 @@ enum hf_known_kind {
 	HF_KNOWN_READS,	  /* its arguments may name files, processes and addresses */
 	HF_KNOWN_PRINTS,  /* its arguments are only text */
 	HF_KNOWN_WRITES,  /* its operands are files that it changes */
-	HF_KNOWN_SIGNALS, /* its operands are names of processes */
+	HF_KNOWN_FINDS,	  /* its operands are names of processes */
+	HF_KNOWN_SIGNALS, /* the same, and it needs the right to signal them */
 	HF_KNOWN_WRAPS,	  /* it runs another command */
 	HF_KNOWN_SHELL,
 };

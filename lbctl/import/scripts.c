@@ -15,10 +15,12 @@
 #define TEXTS_MOST 16 /* scripts and `sh -c` for one command */
 #define NAMES_MOST 64 /* functions, and temporary files */
 
-#define TEMPORARY "/tmp /var/tmp"
-#define HOMES	  "/root /home /run/user ~ $HOME ${HOME}"
-#define STREAMS	  "- /dev/null /dev/stdout /dev/stderr /dev/fd /dev/tcp /dev/udp"
-#define TRY_IT	  "make sure that it only tests the service (docs/recipes/from-keepalived.md)"
+#define TEMPORARY  "/tmp /var/tmp"
+#define HOMES	   "/root /home /run/user ~ $HOME ${HOME}"
+#define STREAMS	   "- /dev/null /dev/stdout /dev/stderr /dev/fd /dev/tcp /dev/udp"
+#define IN_OWN_DEV "/dev/zero /dev/random /dev/urandom /dev/stdin /dev/shm /dev/log"
+#define MOUNTS	   "/proc/mounts /proc/self/mounts /proc/self/mountinfo /etc/mtab"
+#define TRY_IT	   "make sure that it only tests the service (docs/recipes/from-keepalived.md)"
 
 struct name_set {
 	const char *names[NAMES_MOST];
@@ -87,6 +89,11 @@ static void review_path(struct review *r, const char *path)
 		object(r, "uses %s, but a check can't see home directories; move it to /etc", path);
 	else if (is_under(path, TEMPORARY))
 		add_to_set(r, &r->read, path);
+	else if (is_under(path, "/dev") && !is_under(path, STREAMS " " IN_OWN_DEV))
+		object(r, "uses %s, but a check can't see devices; test the service instead", path);
+	else if (is_under(path, MOUNTS))
+		object(r, "reads %s, but all mounts are read-only for a check; use `mountpoint`",
+		       path);
 	else if (path[0] == '/' && !is_under(path, STREAMS) && r->host->is_closed(path))
 		object(r, "uses %s, whose permissions keep a check out; allow the group root",
 		       path);
@@ -96,6 +103,17 @@ static void review_path(struct review *r, const char *path)
 static bool refers_to_keepalived(const char *word)
 {
 	return strcasestr(word, "eepalived") && (word[0] != '/' || is_under(word, "/run /var/run"));
+}
+
+/* As in -S/run/socket. */
+static const char *skip_short_options(const char *word)
+{
+	if (*word != '-')
+		return word;
+	do
+		word++;
+	while (isalpha((unsigned char)*word));
+	return word;
 }
 
 static void review_argument(struct review *r, const char *word)
@@ -109,7 +127,7 @@ static void review_argument(struct review *r, const char *word)
 	if (vip && r->import->groups)
 		object(r, "uses the VIP %s, which is local on the standby, too; test 127.0.0.1",
 		       HF_ADDRESS(&vip->address));
-	review_path(r, word);
+	review_path(r, skip_short_options(word));
 	if (value)
 		review_path(r, value + 1 + (value[1] == '-')); /* as in ${1:-/tmp/file} */
 }
@@ -219,6 +237,11 @@ static void review_operand(struct review *r, const struct hf_known_program *p, c
 {
 	if (p->kind == HF_KNOWN_WRITES)
 		review_output(r, word);
+	if ((p->kind == HF_KNOWN_FINDS || p->kind == HF_KNOWN_SIGNALS) && strchr(word, '/'))
+		object(r,
+		       "looks for %s, but a check can't see which file a process runs; use its "
+		       "name",
+		       word);
 	if (p->kind == HF_KNOWN_SIGNALS && (strchr(word, '$') || r->host->is_foreign(word)))
 		object(r,
 		       "signals %s, but a check can signal only root's processes; use `pgrep -x`",
