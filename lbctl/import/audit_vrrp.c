@@ -17,7 +17,8 @@ static bool has_script_timeout(const struct hf_translated *r, const struct hf_st
 
 static bool has_fall(const struct hf_translated *r, const struct hf_statement *s)
 {
-	return hf_audit_count(r->import, s, "fall", r->group->check.fall, 0);
+	return hf_audit_count(r->import, s, "fall", r->group->check.fall,
+			      r->group->check.added_fall);
 }
 
 static bool has_rise(const struct hf_translated *r, const struct hf_statement *s)

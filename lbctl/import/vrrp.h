@@ -36,6 +36,7 @@ struct hf_vrrp_check {
 	const char *command;		/* NULL: it tracks nothing */
 	struct hf_vrrp_script *scripts; /* in the order of the file */
 	uint32_t interval_ms, timeout_ms, fall, rise;
+	uint32_t added_fall; /* the part of `fall` that stands for the standby's wait */
 	bool fails_closed; /* a server that fails gives the VIPs up, even if no other takes them */
 	uint32_t weight;   /* by how much a failure lowers the priority; 0 if it fails closed */
 };

@@ -253,6 +253,19 @@ static bool is_in_check(const struct hf_vrrp_check *check, const struct hf_vrrp_
 	return !script->weight || !check->fails_closed;
 }
 
+/* A weighted script only lowers the priority. The standby then waits for as long as for a silent
+ * server, so a shorter failure moves nothing. */
+static void add_vrrp_delay(struct hf_vrrp_group *g)
+{
+	struct hf_vrrp_check *check = &g->check;
+
+	if (!check->weight)
+		return;
+	check->added_fall =
+		MIN(g->failover_delay_ms / check->interval_ms, STREAK_MOST - check->fall);
+	check->fall += check->added_fall;
+}
+
 void hf_import_join_scripts(struct hf_import *import, struct hf_vrrp_group *g)
 {
 	struct hf_vrrp_check *check = &g->check;
@@ -272,6 +285,7 @@ void hf_import_join_scripts(struct hf_import *import, struct hf_vrrp_group *g)
 		if (is_in_check(check, s) && strcmp(s->command, check->command) != 0)
 			report_joining(import, check, s);
 	}
+	add_vrrp_delay(g);
 }
 
 void hf_import_track(struct hf_import *import, const struct hf_statement *root,

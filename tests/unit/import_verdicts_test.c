@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Which scripts and lines of a VRRP pair are lost, and which are not. */
 #include "lbctl/import/scripts.h"
+#include "lbctl/import/vrrp.h"
 #include "tests/unit/imported.h"
 
 static const char *script_text;
@@ -95,6 +96,13 @@ static void other_scripts_are_lost(void **state)
 		{ "killall -0 mysqld", "only root's" },
 		{ "kill -0 $(cat /run/a.pid)", "runs kill" },
 		{ "netstat -lntp | grep nginx", "which process" },
+		{ "pidof /usr/sbin/nginx", "which file" },
+		{ "killall -0 /usr/sbin/nginx", "which file" },
+		{ "[ -w /srv/data ]", "read-only" },
+		{ "grep 'data.* rw' /proc/mounts", "read-only" },
+		{ "test -b /dev/drbd0", "devices" },
+		{ "nc -zU/tmp/socket", "its own /tmp" },
+		{ "curl -sn localhost", "netrc" },
 		{ "sudo -u postgres psql", "runs sudo" },
 		{ "redis-cli ping", "PATH" },
 		{ "awk 'BEGIN { system(\"reboot\") }'", "runs awk" },
@@ -158,12 +166,34 @@ static void lines_are_lost_unless_clients_see_no_difference(void **state)
 		expect_of_file(c->text, c->loss, c->text);
 }
 
+static uint32_t import_fall(const char *text)
+{
+	struct hf_import import = { .script_host = NULL };
+	uint32_t fall;
+
+	import_text(&import, text);
+	fall = import.groups->check.fall;
+	expect_loss(&import, NULL, text);
+	return fall;
+}
+
+static void a_weighted_script_must_fail_for_three_adverts(void **state)
+{
+	(void)state;
+	assert_int_equal(import_fall(TWO("interval 2", "") INSTANCE(TRACK("a"))), 1);
+	assert_int_equal(import_fall(TWO("interval 2", "") INSTANCE(TRACK("a weight 2"))), 2);
+	assert_int_equal(import_fall(TWO("interval 5", "") INSTANCE(TRACK("a weight 2"))), 1);
+	assert_int_equal(
+		import_fall(TWO("fall 2", "") INSTANCE(TRACK("a weight 2") "advert_int 2")), 8);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(scripts_that_only_observe_are_taken),
 		cmocka_unit_test(other_scripts_are_lost),
 		cmocka_unit_test(lines_are_lost_unless_clients_see_no_difference),
+		cmocka_unit_test(a_weighted_script_must_fail_for_three_adverts),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
