@@ -166,7 +166,8 @@ void boot_node(struct node *n)
 					      .buckets = BUCKETS,
 					      .modes = &n->maps.mode,
 					      .pin_ranges = &n->maps.ranges,
-					      .unlisted = &n->maps.unlisted };
+					      .unlisted = &n->maps.unlisted,
+					      .has_failed_over = &n->maps.has_failed_over };
 	n->parts = (struct hf_parts){ .backends = hf_backends_new(),
 				      .dataplane = &n->dataplane,
 				      .forwarding = calloc(1, sizeof(struct hf_forwarding)),

@@ -124,6 +124,7 @@ static void load_variables(const struct xdp_maps *maps)
 	epoch++;
 	pool_modes[0] = maps->mode;
 	unlisted[0] = maps->unlisted;
+	has_failed_over[0] = maps->has_failed_over;
 	tunnel_sources[maps->address % HF_SOURCE_CELLS] = maps->address;
 	memcpy(was_visible, maps->visible_before, sizeof(maps->visible_before));
 	backends_return = true;

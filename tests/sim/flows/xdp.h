@@ -23,6 +23,7 @@ struct xdp_maps {
 	struct hf_slot *slots; /* of the only pool */
 	struct hf_summary *summary;
 	struct hf_unlisted unlisted;
+	bool has_failed_over;
 	struct hf_rings *rings;
 	uint32_t address;
 	uint32_t visible_before[BACKENDS];
