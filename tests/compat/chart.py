@@ -18,6 +18,7 @@ import sys
 import tempfile
 from typing import Any, Iterator
 
+import releases
 import surface
 
 HERE = os.path.dirname(os.path.realpath(__file__))
@@ -70,7 +71,9 @@ def look(helm: str, chart: str, release: str) -> surface.Facts:
 def main() -> None:
     helm = find_helm()
     faults = []
-    for release in map(os.path.dirname, sorted(glob.glob(f"{HERE}/*/chart.txt"))):
+    for release in map(releases.unpack, releases.list_names()):
+        if not os.path.exists(f"{release}/chart.txt"):
+            continue
         found = look(helm, f"{TOP}/packaging/helm", release)
         faults += [f"release {os.path.basename(release)}: {subject} is no longer {was}"
                    for subject, was in surface.read_facts(release, "chart").items()

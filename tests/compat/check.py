@@ -6,17 +6,16 @@
 Each release has a folder here, which is never edited: what its own build was found to do
 (record.py), and what its programs had stored. surface.py tells what is looked at. A line that is no
 longer true ends in "gone", or in what is so now. Options that are new must be in `next`.
+A folder holds only the difference from the release before: see releases.py.
 """
-import glob
 import os
 import re
 import subprocess
 import sys
 
 import record
+import releases
 import surface
-
-HERE = os.path.dirname(os.path.realpath(__file__))
 
 
 def fits(was: str, now: str) -> bool:
@@ -48,17 +47,8 @@ def find_lost_abbreviations(build: str, release: str) -> list[str]:
     return lost
 
 
-def read_with_additions(release: str, kind: str) -> surface.Facts:
-    """A release that only added facts to this one links to its stored files."""
-    facts: surface.Facts = {}
-    for folder in map(os.path.dirname, sorted(glob.glob(f"{HERE}/*/{kind}.txt"))):
-        if os.path.realpath(f"{folder}/stored") == f"{release}/stored":
-            facts |= surface.read_facts(folder, kind)
-    return facts
-
-
 def check(build: str, release: str) -> list[str]:
-    recorded = {kind: read_with_additions(release, kind) for kind in surface.KINDS}
+    recorded = {kind: surface.read_facts(release, kind) for kind in surface.KINDS}
     of_node = {kind: recorded[kind] for kind in surface.OF_NODE}
     found = surface.look(build, release, list(recorded["commands"]),
                          lambda facts: not find_faults(of_node, facts))
@@ -74,10 +64,8 @@ def check(build: str, release: str) -> list[str]:
 def main() -> None:
     build = os.path.realpath(sys.argv[1] if len(sys.argv) > 1 else "build")
     surface.enter_namespaces()
-    faults = [f"release {os.path.basename(release)}: {fault}"
-              for release in sorted(glob.glob(f"{HERE}/*/commands.txt"))
-              for release in [os.path.dirname(release)] if os.path.basename(release) != "next"
-              for fault in check(build, release)]
+    faults = [f"release {name}: {fault}" for name in releases.list_names()
+              for fault in check(build, releases.unpack(name))]
     faults += [f"next/commands.txt does not try {option}" for option in record.find_untried(build)]
     print(*faults, sep="\n", end="\n" * bool(faults))
     sys.exit(bool(faults))

@@ -13,11 +13,12 @@ import sys
 import unittest
 from typing import Any, Iterator
 
+import releases
 import surface
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 TOP = os.path.dirname(os.path.dirname(HERE))
-RELEASES = sorted(os.path.basename(os.path.dirname(path)) for path in glob.glob(f"{HERE}/*/stored"))
+RELEASES = releases.list_names()
 BEFORE_0_2 = ("d90eb36", "89bdddcd")
 EXAMPLES = [f"{TOP}/docs/holdfast.yaml", *sorted(glob.glob(f"{TOP}/tests/golden/configs/*.yaml")),
             *sorted(glob.glob(f"{HERE}/next/files/*.yaml"))]
@@ -220,7 +221,7 @@ class KeptFiles(unittest.TestCase):
     """This build has run with a new key, which the operator has removed from the file since."""
 
     def run_with_key(self, release: str, key: str) -> None:
-        surface.restore(f"{HERE}/{release}")
+        surface.restore(releases.unpack(release))
         os.remove(f"{surface.STORED}/default.unconfirmed")
         text = read(surface.CONFIG)
         write(surface.CONFIG, text.replace("      backends:", f"      {key}\n      backends:", 1))
@@ -281,7 +282,7 @@ class KeptFiles(unittest.TestCase):
 
     def test_a_reload_must_be_confirmed(self) -> None:
         for release in FORMER:
-            before = surface.restore(f"{HERE}/{release}")
+            before = surface.restore(releases.unpack(release))
             self.assertIn("`lbctl confirm`", self.advise(release))
             self.run_node(FORMER[release], "backends --here")
             self.assertEqual(read(surface.CONFIG), before)

@@ -3,8 +3,10 @@
 
     tests/compat/record.py COMMIT [EARLIER]      makes tests/compat/COMMIT, once
 
-With EARLIER, a recorded release that has the same options, keys and stored files, the folder gets
-only the facts that COMMIT has added, and links to the files of EARLIER.
+The folder gets the difference from the newest recorded release, and releases.txt gets a line.
+
+EARLIER names that release if COMMIT has the same options, keys and stored files. COMMIT is then
+tried with the command lines and files of EARLIER, and the folder gets only the added facts.
 
 `next` has the command lines and files that go into it; new options and keys are to be added there.
 """
@@ -14,9 +16,11 @@ import re
 import shutil
 import subprocess
 import sys
+import tempfile
 import time
 
 import chart
+import releases
 import surface
 
 HERE = os.path.dirname(os.path.realpath(__file__))
@@ -104,8 +108,7 @@ def record_chart(helm: str, build: str, release: str) -> surface.Facts:
     return chart.look(helm, source, release)
 
 
-def record(helm: str, build: str, commit: str) -> None:
-    release = os.path.join(HERE, commit)
+def record(helm: str, build: str, commit: str, release: str) -> None:
     untried = find_untried(build)
     if untried:
         sys.exit("error: next/commands.txt does not try these:\n" + "\n".join(untried))
@@ -117,18 +120,16 @@ def record(helm: str, build: str, commit: str) -> None:
     found = look_until_settled(build, release, read_lines())
     found["chart"] = record_chart(helm, build, release)
     write_facts(release, found)
+    releases.append(commit, release)
 
 
-def record_additions(build: str, commit: str, earlier: str) -> None:
-    release, base = os.path.join(HERE, commit), os.path.join(HERE, earlier)
+def record_additions(build: str, commit: str, earlier: str, release: str) -> None:
+    base = releases.unpack(earlier)
     found = look_until_settled(build, base, list(surface.read_facts(base, "commands")))
-    os.mkdir(release)
-    for folder in ("files", "stored"):
-        os.symlink(f"../{earlier}/{folder}", f"{release}/{folder}")
+    shutil.copytree(base, release)
     for kind, facts in found.items():
-        known = surface.read_facts(base, kind)
-        if added := {subject: value for subject, value in facts.items() if subject not in known}:
-            write_facts(release, {kind: added})
+        write_facts(release, {kind: facts | surface.read_facts(base, kind)})
+    releases.append(commit, release)
 
 
 def look_until_settled(build: str, release: str, lines: list[str]) -> dict[str, surface.Facts]:
@@ -153,15 +154,22 @@ def write_facts(release: str, found: dict[str, surface.Facts]) -> None:
 def main() -> None:
     if len(sys.argv) not in (2, 3):
         sys.exit(__doc__)
+    names = releases.list_names()
+    if sys.argv[1] in names:
+        sys.exit(f"error: {sys.argv[1]} is already recorded")
+    if len(sys.argv) == 3 and sys.argv[2] != names[-1]:
+        sys.exit(f"error: EARLIER must be the newest recorded release, {names[-1]}")
     build = subprocess.run([f"{TOP}/scripts/build-release", sys.argv[1]], stdout=subprocess.PIPE,
                            text=True, check=True).stdout.strip()
     if len(sys.argv) == 3:
         surface.enter_namespaces()
-        record_additions(build, sys.argv[1], sys.argv[2])
+        with tempfile.TemporaryDirectory() as folder:
+            record_additions(build, sys.argv[1], sys.argv[2], f"{folder}/release")
     else:
         helm = chart.find_helm()
         surface.enter_namespaces()
-        record(helm, build, sys.argv[1])
+        with tempfile.TemporaryDirectory() as folder:
+            record(helm, build, sys.argv[1], f"{folder}/release")
 
 
 if __name__ == "__main__":

@@ -9,6 +9,7 @@ import subprocess
 import sys
 import unittest
 
+import releases
 import surface
 
 BEFORE = f"{surface.STORED}/default.before.yaml"
@@ -22,7 +23,7 @@ def read(path: str) -> str:
 class Stored(unittest.TestCase):
     def setUp(self) -> None:
         """A node that starts with files of d90eb36, whose configuration was not confirmed."""
-        surface.restore(os.path.join(os.path.dirname(os.path.realpath(__file__)), "d90eb36"))
+        surface.restore(releases.unpack("d90eb36"))
 
     def start(self) -> surface.Node:
         node = surface.Node(BUILD)
