@@ -20,8 +20,7 @@ HERE = os.path.dirname(os.path.realpath(__file__))
 TOP = os.path.dirname(os.path.dirname(HERE))
 RELEASES = releases.list_names()
 BEFORE_0_2 = ("d90eb36", "89bdddcd")
-EXAMPLES = [f"{TOP}/docs/holdfast.yaml", *sorted(glob.glob(f"{TOP}/tests/golden/configs/*.yaml")),
-            *sorted(glob.glob(f"{HERE}/next/files/*.yaml"))]
+EXAMPLES = [f"{TOP}/docs/holdfast.yaml", *sorted(glob.glob(f"{TOP}/tests/golden/configs/*.yaml"))]
 TRIAL, OPTIONS = "/run/trial.yaml", "/run/lbhost.options"
 OWN_ADDRESS = "192.0.2.11"  # in surface.NETWORK
 # Former releases take these for other values than this one does, if they don't refuse them.
@@ -113,7 +112,8 @@ class Configuration(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.examples = [values for values in map(read_values, EXAMPLES) if values]
+        files = EXAMPLES + sorted(glob.glob(f"{NEXT}/files/*.yaml"))
+        cls.examples = [values for values in map(read_values, files) if values]
 
     def test_the_examples_have_every_key(self) -> None:
         keys = set(re.findall(r'^\t\{ "(\w+)",\s+(?!true|false|HF_|ns_t_)', SCHEMA, re.M))
@@ -145,7 +145,7 @@ class Configuration(unittest.TestCase):
                             self.assertEqual(is_named, not accepts(former, varied))
 
     def test_null_is_misread(self) -> None:
-        values = read_values(f"{HERE}/next/files/minimal.yaml") | {("node", "name"): "null"}
+        values = read_values(f"{NEXT}/files/minimal.yaml") | {("node", "name"): "null"}
         for release in BEFORE_0_2:
             self.assertEqual(find_culprits(release, values), [("node", "name")])
             self.assertIn("node null",
@@ -153,7 +153,7 @@ class Configuration(unittest.TestCase):
 
     def test_a_node_may_not_be_its_own_backend(self) -> None:
         path = ("pools", 0, "backends", 0, "address")
-        values = read_values(f"{HERE}/next/files/minimal.yaml") | {path: OWN_ADDRESS}
+        values = read_values(f"{NEXT}/files/minimal.yaml") | {path: OWN_ADDRESS}
         for release in FORMER:
             self.assertEqual(find_culprits(release, values), [path] * (release in BEFORE_0_2))
 
@@ -300,6 +300,7 @@ if __name__ == "__main__":
     FORMER = {release: build_release(release) for release in RELEASES}  # this needs the network
     surface.enter_namespaces()
     BUILD = os.path.realpath(sys.argv.pop(1))
+    NEXT = releases.unpack("next")
     SCHEMA = read(f"{TOP}/lib/config/schema.c")
     os.environ["PATH"] = f"{BUILD}/lbctl:{os.environ['PATH']}"
     unittest.main(verbosity=2)

@@ -8,7 +8,8 @@ The folder gets the difference from the newest recorded release, and releases.tx
 EARLIER names that release if COMMIT has the same options, keys and stored files. COMMIT is then
 tried with the command lines and files of EARLIER, and the folder gets only the added facts.
 
-`next` has the command lines and files that go into it; new options and keys are to be added there.
+New options and keys are to be added to `next`, as command lines and files. Without EARLIER, they
+move from there into the record.
 """
 import glob
 import os
@@ -70,7 +71,7 @@ def store(build: str, release: str) -> None:
 
 
 def read_lines() -> list[str]:
-    with open(f"{HERE}/next/commands.txt", encoding="utf-8") as file:
+    with open(f"{releases.unpack('next')}/commands.txt", encoding="utf-8") as file:
         return file.read().splitlines()
 
 
@@ -103,7 +104,7 @@ def find_untried(build: str) -> list[str]:
 
 def record_chart(helm: str, build: str, release: str) -> surface.Facts:
     source = f"{build}/../packaging/helm"
-    shutil.copytree(f"{HERE}/next/chart", f"{release}/chart")
+    shutil.copytree(f"{releases.unpack('next')}/chart", f"{release}/chart")
     shutil.copy(f"{source}/values.yaml", f"{release}/chart")
     return chart.look(helm, source, release)
 
@@ -112,7 +113,7 @@ def record(helm: str, build: str, commit: str, release: str) -> None:
     untried = find_untried(build)
     if untried:
         sys.exit("error: next/commands.txt does not try these:\n" + "\n".join(untried))
-    shutil.copytree(f"{HERE}/next/files", f"{release}/files")
+    shutil.copytree(f"{releases.unpack('next')}/files", f"{release}/files")
     with open(f"{release}/files/full.yaml", "wb") as full:
         subprocess.run(["git", "-C", TOP, "show", f"{commit}:docs/holdfast.yaml"], stdout=full,
                        check=True)
@@ -121,6 +122,7 @@ def record(helm: str, build: str, commit: str, release: str) -> None:
     found["chart"] = record_chart(helm, build, release)
     write_facts(release, found)
     releases.append(commit, release)
+    releases.clear_next()
 
 
 def record_additions(build: str, commit: str, earlier: str, release: str) -> None:

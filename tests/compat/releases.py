@@ -11,6 +11,9 @@ of a later one holds only what differs:
     dropped                    paths of dropped files, one a line
 
 The order of the lines in KIND.txt has no meaning, and is not preserved.
+
+`next` is a difference too, and is edited by hand. It holds only inputs: files/, chart/, and
+commands.txt without exit statuses.
 """
 import atexit
 import functools
@@ -24,6 +27,7 @@ Files = dict[str, bytes]  # by path, relative to a release's folder
 HERE = Path(__file__).resolve().parent
 DROPPED_FILES = "dropped"
 DROP_MARK = b"- "
+FROM_SOURCES = ("files/full.yaml", "chart/values.yaml")  # each release brings its own
 
 
 def list_names() -> list[str]:
@@ -96,8 +100,18 @@ def patch_files(before: Files, difference: Files) -> Files:
     return files
 
 
+def select_inputs(record: Files) -> Files:
+    """The part of a record that `next` inherits."""
+    inputs = {path: content for path, content in record.items()
+              if path.startswith(("files/", "chart/")) and path not in FROM_SOURCES}
+    commands = [line.rpartition(b": ")[0] for line in record["commands.txt"].splitlines()]
+    return inputs | {"commands.txt": join_lines(commands)}
+
+
 def reconstruct(name: str) -> Files:
     names = list_names()
+    if name == "next":
+        return patch_files(select_inputs(reconstruct(names[-1])), read_folder(HERE / "next"))
     files: Files = {}
     for release in names[:names.index(name) + 1]:
         files = patch_files(files, read_folder(HERE / release))
@@ -121,7 +135,12 @@ def append(name: str, folder: str) -> None:
         print(name, file=file)
 
 
+def clear_next() -> None:
+    shutil.rmtree(HERE / "next")
+    write_folder(HERE / "next", {"commands.txt": b""})
+
+
 if __name__ == "__main__":
-    if len(sys.argv) != 3 or sys.argv[1] not in list_names():
+    if len(sys.argv) != 3 or sys.argv[1] not in (*list_names(), "next"):
         sys.exit(__doc__)
     write_folder(Path(sys.argv[2]), reconstruct(sys.argv[1]))

@@ -56,6 +56,15 @@ class History(unittest.TestCase):
         for name, files in records.items():
             self.assertEqual(releases.read_folder(Path(releases.unpack(name))), files)
 
+    def test_next_inherits_only_inputs(self) -> None:
+        (self.folder / "first/files/full.yaml").touch()
+        releases.write_folder(self.folder / "next", {"commands.txt": b"- a\nc\n", "files/c": b""})
+        self.assertEqual(releases.reconstruct("next"),
+                         {"commands.txt": b"b\nc\n", "files/a.txt": b"1\n", "files/c": b""})
+        releases.clear_next()
+        self.assertEqual(releases.reconstruct("next"),
+                         {"commands.txt": b"a\nb\n", "files/a.txt": b"1\n"})
+
 
 class Repository(unittest.TestCase):
     def test_every_folder_is_listed(self) -> None:
