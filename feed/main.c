@@ -283,6 +283,7 @@ int main(int argc, char **argv)
 		.user = "holdfast-feed",
 		.debug = "each request",
 		.options = own_options,
+		.abbreviations = { { "n", "namespace" } },
 		.complete = check_settings,
 		.run = run_feed,
 	};

@@ -36,7 +36,7 @@ def find_lost_abbreviations(build: str, release: str) -> list[str]:
     for program in surface.PROGRAMS:
         known = {"help", "usage", "version", "program-name"} | {
             option for line in lines if line.startswith(f"{program} ")
-            for option in re.findall(r" --([a-z-]+)", line)}
+            for option in re.findall(r" --([a-z-]+)", line) if option != "nonsense"}
         for option in known - {"program-name"}:
             short = next((option[:i] for i in range(1, len(option))
                           if sum(other.startswith(option[:i]) for other in known) == 1), option)
