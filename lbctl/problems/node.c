@@ -27,7 +27,7 @@ static void find_losses(struct hf_problems *problems, const struct hf_node *n,
 			       "program at its other end?",
 			       interface->name, interface->send_errors);
 	if (interface->drops_joined)
-		hf_problem_add(problems, HOLDFAST__PROBLEM__INTERFACE_DROPS_JOINED, HF_FAULT, n,
+		hf_problem_add(problems, HOLDFAST__PROBLEM__INTERFACE_DROPS_JOINED, HF_DOUBT, n,
 			       HF_ON_NODE(n,
 					  "sed -i 's/xdp_mode: *generic/xdp_mode: tc/' %s && "
 					  "systemctl restart lbnode",
