@@ -261,6 +261,7 @@ static void fill_session(const struct hf_bgp *b, const struct hf_session *s, uin
 	to->expected = s->is_expected;
 	to->resets = s->history.resets;
 	to->restarting = s->is_restarting;
+	to->bfd_never_up = hf_session_lacks_bfd(s) && !s->history.has_lost_bfd;
 	fill_settings(s, i);
 	to->n_interfaces = b->links.link[i].count;
 	to->interfaces = page.interfaces[i];

@@ -167,7 +167,7 @@ static void add_session_state(struct hf_problems *p, const struct hf_sessions *a
 				"session %s is not up: %s; `birdc show protocols all %s`", s->name,
 				s->is_disabled ? explain_down(s) : "no router has begun it",
 				s->name);
-	else if (s->is_bfd_down && s->history.is_stable)
+	else if (hf_session_lacks_bfd(s) && s->history.has_lost_bfd)
 		hf_problems_add(p, HOLDFAST__PROBLEM__BFD_DOWN,
 				"BFD with %s is not up, though session %s is: the router notices a "
 				"dead node only after BGP's hold time; `lbctl doctor`",

@@ -11,6 +11,7 @@
 
 /* BIRD's words for a Cease with subcode 1 (RFC 4486). The next attempt's error replaces them. */
 #define PREFIX_LIMIT "Received: Maximum number of prefixes reached"
+#define BFD_FAILURE  "BFD session down"
 
 static const struct hf_session *find_by_name(const struct hf_sessions *all, const char *name)
 {
@@ -36,6 +37,15 @@ static void add_reset(struct hf_session_history *h, struct hf_ms now)
 	h->resets += h->resets < HF_RESETS_MAX;
 }
 
+/* A router that ends the session for another reason may come back without BFD. */
+static bool has_bfd_failed(const struct hf_session *s, const struct hf_session *before)
+{
+	if (!s->established)
+		return strstr(s->error, BFD_FAILURE);
+	return before && before->established && !was_reset(s, before) && before->bfd == HF_BFD_UP &&
+	       s->bfd == HF_BFD_DOWN;
+}
+
 static void update_session(struct hf_session *s, const struct hf_session *before, struct hf_ms now)
 {
 	struct hf_session_history *h = &s->history;
@@ -51,6 +61,7 @@ static void update_session(struct hf_session *s, const struct hf_session *before
 	h->is_stable = now.ms - h->unstable_at.ms >= HF_SESSION_STABLE.ms;
 	h->hit_prefix_limit = !h->is_stable && !s->is_disabled &&
 			      (h->hit_prefix_limit || strcmp(s->error, PREFIX_LIMIT) == 0);
+	h->has_lost_bfd = s->bfd != HF_BFD_UP && (h->has_lost_bfd || has_bfd_failed(s, before));
 	h->has_exported |= s->channel[HF_IPV4].exported || s->channel[HF_IPV6].exported;
 }
 
@@ -59,4 +70,9 @@ void hf_session_history_update(struct hf_sessions *all, const struct hf_sessions
 {
 	for (struct hf_session *s = all->session; s < all->session + all->count; s++)
 		update_session(s, find_by_name(before, s->name), now);
+}
+
+bool hf_session_lacks_bfd(const struct hf_session *s)
+{
+	return s->bfd == HF_BFD_DOWN && s->history.is_stable;
 }

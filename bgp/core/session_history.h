@@ -15,6 +15,7 @@
 /* After this long, BFD must have come up, and the router has accepted all routes. */
 #define HF_SESSION_STABLE HF_MS(5000)
 
+struct hf_session;
 struct hf_sessions;
 
 struct hf_session_history {
@@ -24,10 +25,15 @@ struct hf_session_history {
 	bool is_stable;			      /* it has been established for HF_SESSION_STABLE */
 	bool hit_prefix_limit; /* the router has ended it for that, since it was last stable */
 	bool has_exported;     /* a VIP, at any time */
+	bool has_lost_bfd;     /* BFD has failed, and has not been up since */
 };
 
 /* Continues the histories of the look `before` in the sessions of a new one. */
 void hf_session_history_update(struct hf_sessions *sessions, const struct hf_sessions *before,
 			       struct hf_ms now);
+
+/* Whether BFD is down although it has had the time to come up. Unless the session `has_lost_bfd`,
+ * the router may just have none. */
+bool hf_session_lacks_bfd(const struct hf_session *session);
 
 #endif

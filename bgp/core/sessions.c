@@ -184,7 +184,7 @@ void hf_sessions_take_bfd(struct hf_sessions *all, const struct hf_reply_line *l
 	for (struct hf_session *s = all->session; s < all->session + all->count; s++)
 		if (strcmp(s->neighbour, address) == 0 ||
 		    strcmp(s->neighbour, HF_FORMAT("%s%%%s", address, interface)) == 0)
-			s->is_bfd_down = strcmp(state, "Up") != 0;
+			s->bfd = strcmp(state, "Up") == 0 ? HF_BFD_UP : HF_BFD_DOWN;
 }
 
 bool hf_session_carries(const struct hf_session *s, enum hf_family_index family)

@@ -47,7 +47,7 @@ struct hf_session {
 	bool is_disabled;
 	bool is_internal;   /* iBGP; known while it is established */
 	bool is_restarting; /* the router restarts gracefully, and still uses its routes */
-	bool is_bfd_down;
+	enum { HF_BFD_UNUSED, HF_BFD_DOWN, HF_BFD_UP } bfd;
 	enum hf_restart_mode restart_mode;
 	int32_t since_ms; /* as in struct hf_protocol_row */
 	struct hf_channel channel[HF_FAMILIES];

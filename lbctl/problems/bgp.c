@@ -53,6 +53,18 @@ static void find_flapping_sessions(struct hf_problems *problems, const struct hf
 				s->name, s->resets);
 }
 
+/* BFD that has failed is a fault, which lbbgp reports. */
+static void find_routers_without_bfd(struct hf_problems *problems, const struct hf_node *n)
+{
+	HF_EACH (s, n->lbbgp, sessions)
+		if (s->expected && s->bfd_never_up)
+			hf_problem_add(problems, HOLDFAST__PROBLEM__BFD_DOWN, HF_DOUBT, n,
+				       HF_ON_NODE(n, "lbctl doctor"),
+				       "BFD with %s has not come up, though session %s has: the "
+				       "router notices a dead node only after BGP's hold time",
+				       s->neighbour, s->name);
+}
+
 static void find_last_resort(struct hf_problems *problems, const struct hf_node *n)
 {
 	HF_EACH (v, n->lbbgp, vips) {
@@ -110,6 +122,7 @@ void hf_problems_of_bgp(struct hf_problems *problems, const struct hf_node *n)
 {
 	find_of_bird(problems, n);
 	find_flapping_sessions(problems, n);
+	find_routers_without_bfd(problems, n);
 	find_last_resort(problems, n);
 	if (n->lbnode && n->lbnode->draining)
 		return;

@@ -190,17 +190,39 @@ static void a_prefix_limit_stays_the_cause_until_the_session_is_stable(void **st
 	assert_only_problem("prefix limit");
 }
 
-static void bfd_must_come_up(void **state)
+static void show_bfd(const char *state)
+{
+	bfd_state = state;
+	show_for(6, BFD UP4 UP6, BOTH);
+}
+
+static void bfd_is_a_problem_only_if_it_has_failed(void **state)
 {
 	(void)state;
-	bfd_state = "Down";
-	show(BFD UP4 UP6, BOTH);
+	show_bfd("Down");
 	assert_int_equal(problems.count, 0);
-	show_for(5, BFD UP4 UP6, BOTH);
+	assert_true(hf_session_lacks_bfd(&d.look.sessions.session[0]));
+	show_bfd("Up");
+	show_bfd("Down");
 	assert_only_problem("BFD with 192.0.2.1 is not up");
-	bfd_state = "Up";
-	show(BFD UP4 UP6, BOTH);
+	show_bfd("Up");
 	assert_int_equal(problems.count, 0);
+}
+
+static void a_router_may_come_back_without_bfd(void **state)
+{
+	(void)state;
+	show_bfd("Up");
+	bfd_state = "Down";
+	show(BFD DOWN4("Last error:  Received: Administrative shutdown") UP6, BOTH);
+	show_bfd("Down");
+	assert_int_equal(problems.count, 0);
+
+	show_bfd("Up");
+	bfd_state = "Down";
+	show(BFD DOWN4("Last error:  Error: BFD session down") UP6, BOTH);
+	show_bfd("Down");
+	assert_only_problem("BFD with 192.0.2.1 is not up");
 }
 
 static void each_unnumbered_link_needs_a_session(void **state)
@@ -251,7 +273,8 @@ int main(void)
 		TEST(a_router_keeps_its_routes_in_a_graceful_restart),
 		TEST(resets_count_for_a_minute),
 		TEST(a_prefix_limit_stays_the_cause_until_the_session_is_stable),
-		TEST(bfd_must_come_up),
+		TEST(bfd_is_a_problem_only_if_it_has_failed),
+		TEST(a_router_may_come_back_without_bfd),
 		TEST(each_unnumbered_link_needs_a_session),
 		TEST(a_removed_vip_that_exceeded_a_prefix_limit_goes_at_once),
 	};
