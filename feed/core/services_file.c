@@ -123,12 +123,26 @@ static void list_backends(struct draft *d, struct hf_feed_list *all, const struc
 	hf_feed_list_tidy(all);
 }
 
-/* Returns NULL if the pool has none. Keys of the operator's need a check to go into. */
+static bool has_value(const json_t *object, const char *key, const char *value)
+{
+	return strcmp(json_string_value(json_object_get(object, key)) ?: "", value) == 0;
+}
+
+/* Nodes then judge workers by what their lbhost answers through the tunnel. But keys of the
+ * operator's need a check to go into, and so does `passive: down` without tunnels. */
+static bool omits_check(const struct hf_controller_settings *settings)
+{
+	const json_t *each = settings->each_pool;
+
+	return settings->omits_proxy_check && !json_object_get(each, "check") &&
+	       !(has_value(each, "encapsulation", "none") && has_value(each, "passive", "down"));
+}
+
+/* Returns NULL if the pool has none. */
 static json_t *make_check(const struct hf_controller_settings *settings,
 			  const struct hf_balanced *s)
 {
-	if (!s->health_port && settings->omits_proxy_check &&
-	    !json_object_get(settings->each_pool, "check"))
+	if (!s->health_port && omits_check(settings))
 		return NULL;
 	return json_pack("{ss ss si ss sb si}", "type", "http", "through", "address", "port",
 			 s->health_port ? s->health_port : KUBE_PROXY_PORT, "path", "/healthz",

@@ -218,7 +218,7 @@ int hf_config_check_health(const struct hf_written *w, struct hf_config *config,
 				       "needs active: one, or on_down: reset; add one of them");
 	if (!hf_written_get(w, "passive"))
 		pool->passive = choose_passive(pool);
-	if (!section && pool->passive == HF_CONFIG_PASSIVE_DOWN)
+	if (!section && !check->needs_lbhost && pool->passive == HF_CONFIG_PASSIVE_DOWN)
 		return hf_config_fault(w, "passive",
 				       "down needs a check, which notices when the "
 				       "backend has recovered; add one, or use report");

@@ -226,16 +226,20 @@ static void drop_pool(struct hf_config *c, uint32_t pool)
 
 /* A worker without lbhost drops clients' packets, whatever kube-proxy reports. Several probes must
  * be lost before lbhost counts as missing, so one failure is enough. */
-static void require_lbhost(struct hf_config_pool *pool)
+static int learn_health(const struct hf_written *w, struct hf_config *c, uint32_t index)
 {
-	static const struct hf_config_check alone = { HF_CONFIG_CHECK_LBHOST, .interval_ms = 500,
-						      .timeout_ms = 500, .fall = 1, .rise = 1 };
+	static const struct hf_config_check alone = {
+		HF_CONFIG_CHECK_LBHOST, .interval_ms = 500, .timeout_ms = 500, .fall = 1, .rise = 1,
+		.needs_lbhost = true
+	};
+	struct hf_config_pool *pool = &c->pools[index];
 
-	if (pool->encapsulation == HF_CONFIG_DIRECT)
-		return;
-	if (!pool->check.type)
+	pool->check.needs_lbhost = c->is_for_kubernetes && pool->encapsulation != HF_CONFIG_DIRECT;
+	if (hf_config_check_health(w, c, index) < 0)
+		return -EINVAL;
+	if (pool->check.needs_lbhost && !pool->check.type)
 		pool->check = alone;
-	pool->check.needs_lbhost = true;
+	return 0;
 }
 
 static int learn_entries(struct hf_config *c, uint32_t file, const struct hf_written *pools,
@@ -259,11 +263,9 @@ static int learn_entries(struct hf_config *c, uint32_t file, const struct hf_wri
 			note_fault(c, error);
 	/* A check may take its port from a service, so checks come last. */
 	for (uint32_t i = c->pool_count; i-- > l.first_pool;)
-		if (hf_config_check_health(l.written[i], c, i) < 0) {
+		if (learn_health(l.written[i], c, i) < 0) {
 			note_fault(c, error);
 			drop_pool(c, i);
-		} else if (c->is_for_kubernetes) {
-			require_lbhost(&c->pools[i]);
 		}
 	while (l.backends)
 		tdelete(*(void **)l.backends, &l.backends, hf_config_order_addresses);

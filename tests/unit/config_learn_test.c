@@ -222,6 +222,17 @@ static void tables_that_drain_keep_only_new_pools_out(void **state)
 	assert_false(has_room_beside(8100, 2));
 }
 
+static void a_workers_lbhost_is_check_enough_for_passive_health(void **state)
+{
+	(void)state;
+	begin(HEAD FILES "kubernetes: true\n");
+	assert_int_equal(learn(0, WITH_POOL("name: other, passive: down")), 0);
+	assert_int_equal(config->learned.fault_count, 0);
+	assert_int_equal(config->pools[0].passive, HF_CONFIG_PASSIVE_DOWN);
+	assert_int_equal(config->pools[0].check.type, HF_CONFIG_CHECK_LBHOST);
+	hf_config_free(config);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -234,6 +245,7 @@ int main(void)
 		cmocka_unit_test(a_file_stays_within_its_addresses),
 		cmocka_unit_test(tables_have_a_budget),
 		cmocka_unit_test(tables_that_drain_keep_only_new_pools_out),
+		cmocka_unit_test(a_workers_lbhost_is_check_enough_for_passive_health),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
