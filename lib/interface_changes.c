@@ -11,9 +11,14 @@
 #define NOTE(instance, setting, ifindex) \
 	HF_FORMAT(HF_RUN_DIRECTORY "/%s.%s-%u", instance, setting, ifindex)
 
-bool hf_interface_change_note(const char *instance, const char *setting, uint32_t ifindex)
+void hf_interface_change_note(const char *instance, const char *setting, uint32_t ifindex)
 {
-	return mknod(NOTE(instance, setting, ifindex), S_IFREG | 0600, 0) == 0;
+	mknod(NOTE(instance, setting, ifindex), S_IFREG | 0600, 0);
+}
+
+bool hf_interface_change_is_noted(const char *instance, const char *setting, uint32_t ifindex)
+{
+	return access(NOTE(instance, setting, ifindex), F_OK) == 0;
 }
 
 bool hf_interface_change_forget(const char *instance, const char *setting, uint32_t ifindex)

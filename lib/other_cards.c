@@ -5,7 +5,9 @@
 #include <fcntl.h>
 #include <linux/rtnetlink.h>
 #include <net/if_arp.h>
+#include <netinet/in.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "lib/ask_kernel.h"
@@ -14,9 +16,16 @@
 #include "lib/interface_changes.h"
 #include "lib/ipv4_setting.h"
 #include "lib/log.h"
+#include "lib/subnet.h"
 #include "lib/uppers.h"
 
 #define CARDS_MAX 64
+
+/* Values of arp_ignore. The second leaves out local routes, which are a backend's VIPs. */
+#define ONLY_OWN_ADDRESSES 1
+#define ONLY_ADDRESSES	   3
+
+#define SETTING(interface, name) HF_FORMAT("/proc/sys/net/ipv4/conf/%s/%s", interface, name)
 
 struct card_search {
 	const char *const *own;
@@ -24,6 +33,7 @@ struct card_search {
 	int outside; /* if this host is a container: the namespace to which its own veths lead */
 	char name[CARDS_MAX][IF_NAMESIZE];
 	uint32_t count;
+	const struct ifaddrs *addresses; /* of the host */
 };
 
 static bool is_own(const struct card_search *s, const char *name)
@@ -71,27 +81,97 @@ static void find_cards(struct card_search *s)
 	hf_ask_kernel(NETLINK_ROUTE, request, take_card, s);
 }
 
-static bool set_arp_ignore(const char *interface, const char *value)
+static bool write_setting(const char *interface, const char *name, int value)
 {
-	HF_CLOSED int fd = open(HF_FORMAT("/proc/sys/net/ipv4/conf/%s/arp_ignore", interface),
-				O_WRONLY | O_CLOEXEC);
+	HF_CLOSED int fd = open(SETTING(interface, name), O_WRONLY | O_CLOEXEC);
 
-	return fd >= 0 && write(fd, value, strlen(value)) > 0;
+	return fd >= 0 && dprintf(fd, "%d", value) > 0;
 }
 
-static void silence(const char *instance, const char *interface, uint32_t ifindex)
+/* A setting that somebody else has made stays. */
+static void keep_setting(const char *instance, const char *interface, uint32_t ifindex,
+			 const char *name, int value)
 {
-	bool is_new;
+	const int was = hf_sysctl_read(SETTING(interface, name), 0);
+	const bool is_ours = hf_interface_change_is_noted(instance, name, ifindex);
 
-	if (hf_ipv4_setting(interface, "arp_ignore"))
+	if (hf_sysctl_read(SETTING("all", name), 0))
+		value = 0; /* the kernel would take the higher one */
+	if (was == value || (was && !is_ours))
 		return;
-	is_new = hf_interface_change_note(instance, "arp_ignore", ifindex);
-	if (set_arp_ignore(interface, "1"))
-		hf_notice("net/ipv4/conf/%s/arp_ignore is 1 (was 0)", interface);
-	else if (is_new)
+	if (value)
+		hf_interface_change_note(instance, name, ifindex);
+	else
+		hf_interface_change_forget(instance, name, ifindex);
+	if (write_setting(interface, name, value))
+		hf_notice("net/ipv4/conf/%s/%s is %d (was %d)", interface, name, value, was);
+	else if (!is_ours)
 		hf_warning("can't keep interface %s from answering ARP requests for VIPs: %s; "
-			   "`sysctl -w net/ipv4/conf/%s/arp_ignore=1`",
-			   interface, strerror(errno), interface);
+			   "`sysctl -w net/ipv4/conf/%s/%s=%d`",
+			   interface, strerror(errno), interface, name, value);
+}
+
+/* An address may have a label, such as eth1:0. */
+static bool is_on(const struct ifaddrs *entry, const char *interface)
+{
+	const size_t length = strcspn(entry->ifa_name, ":");
+
+	return length == strlen(interface) && strncmp(entry->ifa_name, interface, length) == 0;
+}
+
+/* What the host's other devices mean for one subnet of a card. The later ones count more. */
+enum neighbours {
+	NEED_NOTHING,
+	NEED_OTHER_ADDRESSES, /* one is on the loopback device, or is a single one of that subnet */
+	REACH_OTHER_CARD,     /* which has that subnet, too */
+};
+
+static enum neighbours judge_subnet(const struct ifaddrs *all, const char *card,
+				    const struct hf_prefix *subnet)
+{
+	enum neighbours found = NEED_NOTHING;
+	struct hf_address address;
+	struct hf_prefix other;
+
+	for (const struct ifaddrs *i = all; i; i = i->ifa_next) {
+		if (!hf_subnet_read(i, &address, &other) || address.family != 4 || is_on(i, card) ||
+		    ntohl(address.word[0]) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET)
+			continue;
+		if (!(i->ifa_flags & IFF_LOOPBACK) && !hf_prefix_contains(subnet, &address))
+			continue;
+		if (!(i->ifa_flags & (IFF_LOOPBACK | IFF_NOARP)) && !hf_prefix_is_host(&other))
+			return REACH_OTHER_CARD;
+		found = NEED_OTHER_ADDRESSES;
+	}
+	return found;
+}
+
+static bool serves_other_addresses(const struct ifaddrs *all, const char *card)
+{
+	enum neighbours most = NEED_NOTHING;
+	struct hf_address address;
+	struct hf_prefix subnet;
+
+	for (const struct ifaddrs *i = all; i; i = i->ifa_next) {
+		enum neighbours found;
+
+		if (!is_on(i, card) || !hf_subnet_read(i, &address, &subnet) || address.family != 4)
+			continue;
+		found = judge_subnet(all, card, &subnet);
+		most = MAX(most, found);
+	}
+	return most == NEED_OTHER_ADDRESSES;
+}
+
+static void silence(const char *instance, const struct card_search *s, const char *interface,
+		    uint32_t ifindex)
+{
+	keep_setting(instance, interface, ifindex, "arp_ignore",
+		     serves_other_addresses(s->addresses, interface) ? ONLY_ADDRESSES
+								     : ONLY_OWN_ADDRESSES);
+	keep_setting(instance, interface, ifindex, "arp_filter",
+		     hf_interface_change_is_noted(instance, "arp_ignore", ifindex) &&
+			     hf_ipv4_setting(interface, "arp_ignore") == ONLY_ADDRESSES);
 }
 
 /* A card below an own bond or bridge is not another one. */
@@ -104,29 +184,39 @@ static uint32_t silence_card(const char *instance, const struct card_search *s, 
 		if (is_own(s, uppers.name[i]))
 			return 0;
 	for (uint32_t i = 0; i < uppers.count; i++)
-		silence(instance, uppers.name[i], uppers.index[i]);
+		silence(instance, s, uppers.name[i], uppers.index[i]);
 	return uppers.count;
 }
 
 uint32_t hf_other_cards_silence(const char *instance, const char *const *interfaces, uint32_t count)
 {
 	struct card_search search = { interfaces, count, .outside = -1 };
+	HF_FREED_IFADDRS struct ifaddrs *addresses = NULL;
 	uint32_t found = 0;
 
 	find_cards(&search);
 	if (search.outside >= 0) /* some veths may have come before the own one */
 		find_cards(&search);
+	if (!search.count || getifaddrs(&addresses) < 0)
+		return 0;
+	search.addresses = addresses;
 	for (uint32_t i = 0; i < search.count; i++)
 		found += silence_card(instance, &search, search.name[i]);
 	return found;
 }
 
-static void let_answer(const char *interface)
+static void undo_arp_ignore(const char *interface)
 {
-	set_arp_ignore(interface, "0");
+	write_setting(interface, "arp_ignore", 0);
+}
+
+static void undo_arp_filter(const char *interface)
+{
+	write_setting(interface, "arp_filter", 0);
 }
 
 void hf_other_cards_restore(const char *instance)
 {
-	hf_interface_changes_undo(instance, "arp_ignore", let_answer);
+	hf_interface_changes_undo(instance, "arp_ignore", undo_arp_ignore);
+	hf_interface_changes_undo(instance, "arp_filter", undo_arp_filter);
 }
