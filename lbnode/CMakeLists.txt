@@ -216,6 +216,7 @@ add_library(lbnode_agent STATIC
     agent/planner.c
     agent/readiness.c
     agent/reports.c
+    agent/return_probe.c
     agent/settling.c
     agent/start_grace.c
     agent/steadying.c

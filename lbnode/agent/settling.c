@@ -10,6 +10,7 @@
 #include "lbnode/agent/parts.h"
 #include "lbnode/agent/planner.h"
 #include "lbnode/agent/readiness.h"
+#include "lbnode/agent/return_probe.h"
 #include "lbnode/agent/uplink_probes.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/settle/listing.h"
@@ -42,6 +43,7 @@ struct hf_settling {
 	struct hf_hosts *hosts;
 
 	uint32_t secret[HF_MAX_BACKENDS]; /* of a backend's probes; 0: the id is not in use */
+	bool is_probe_back[HF_MAX_BACKENDS];
 	struct list_fetch fetch[LISTS_AT_ONCE];
 	uint64_t plans; /* that were put in force, as far as `hosts` knows */
 	uint64_t told;	/* the digest of homes */
@@ -126,13 +128,17 @@ static bool send_return_probe(struct hf_settling *s, uint16_t id, const struct h
 {
 	const struct hf_resender *sender = &s->parts->dataplane->resender;
 	const struct hf_backend *entry = &s->parts->forwarding->written[id];
-	const struct hf_probe_of_returns probe = { entry,	  &sender->nexthops[entry->nexthop],
-						   *vip,	  id,
-						   s->secret[id], randombytes_random() };
-	uint8_t frame[HF_PROBE_FRAME_MAX];
+	const struct hf_probe_of_returns probe = {
+		.backend = entry,
+		.nexthop = &sender->nexthops[entry->nexthop],
+		.vip = *vip,
+		.id = id,
+		.secret = s->secret[id],
+		.entropy = randombytes_random(),
+	};
 
 	if (probe.nexthop->ifindex && !hf_is_direct(entry->encapsulation))
-		hf_resender_send(sender, probe.nexthop, frame, hf_probe_frame(frame, &probe));
+		hf_return_probe_send(sender, &probe, &s->is_probe_back[id]);
 	return probe.nexthop->ifindex;
 }
 
@@ -142,8 +148,9 @@ static void take_return_probe(void *context, const struct hf_return_probe *probe
 	const uint16_t id = probe->backend;
 
 	hf_uplink_probes_take(s->parts->uplink_probes, probe);
-	if (!probe->secret || probe->secret != s->secret[id])
+	if (!s->secret[id] || (probe->secret & ~HF_SPARE_PROBE) != s->secret[id])
 		return;
+	s->is_probe_back[id] |= !(probe->secret & HF_SPARE_PROBE);
 	hf_hosts_probed(s->hosts, probe, hf_now());
 	write_host(s, id);
 }
@@ -155,7 +162,7 @@ static bool follow_id(struct hf_settling *s, uint16_t id, struct hf_ms now)
 	const bool exists = hf_backend_exists(record);
 
 	if (exists != (s->secret[id] != 0)) {
-		s->secret[id] = exists ? randombytes_random() | 1 : 0;
+		s->secret[id] = exists ? randombytes_uniform(HF_SPARE_PROBE) | 1 : 0;
 		hf_hosts_reset(s->hosts, id, exists ? record->host.returns : HF_RETURNS_NOTHING,
 			       now);
 	}

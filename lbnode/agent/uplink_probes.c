@@ -4,6 +4,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 
+#include "lbnode/agent/return_probe.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/routes/listener.h"
 #include "lbnode/routes/path_echo.h"
@@ -21,6 +22,7 @@ struct hf_uplink_probes {
 	uint32_t secret;
 	bool is_full; /* this round takes no more trials */
 	bool has_had_lbhost[HF_MAX_BACKENDS];
+	bool is_probe_back[HF_UPLINKS_MAX];
 };
 
 struct hf_uplink_probes *hf_uplink_probes_new(struct hf_forwarding *forwarding)
@@ -42,17 +44,31 @@ void hf_uplink_probes_delete(struct hf_uplink_probes *all)
 	free(all);
 }
 
-static void take_answer(struct hf_uplinks *uplinks, uint16_t backend, uint32_t path,
-			enum hf_uplink_probe kind)
+/* Returns the trial that the answer belongs to, or NULL. */
+static const struct hf_uplink_trial *take_answer(struct hf_uplinks *uplinks, uint16_t backend,
+						 uint32_t path, enum hf_uplink_probe kind)
 {
-	for (uint32_t i = 0; i < uplinks->trial_count; i++)
-		if (uplinks->trial[i].backend == backend && path < uplinks->trial[i].path_count)
-			uplinks->trial[i].answered[kind] |= 1U << path;
+	const struct hf_uplink_trial *found = NULL;
+
+	for (uint32_t i = 0; i < uplinks->trial_count; i++) {
+		struct hf_uplink_trial *trial = &uplinks->trial[i];
+
+		if (trial->backend != backend || path >= trial->path_count)
+			continue;
+		trial->answered[kind] |= 1U << path;
+		found = trial;
+	}
+	return found;
 }
 
 void hf_uplink_probes_take(struct hf_uplink_probes *all, const struct hf_return_probe *probe)
 {
-	take_answer(all->uplinks, probe->backend, probe->secret - all->secret, HF_UPLINK_BY_TUNNEL);
+	const uint32_t path = (probe->secret & ~HF_SPARE_PROBE) - all->secret;
+	const struct hf_uplink_trial *trial =
+		take_answer(all->uplinks, probe->backend, path, HF_UPLINK_BY_TUNNEL);
+
+	if (trial && !(probe->secret & HF_SPARE_PROBE))
+		all->is_probe_back[trial->uplink[path]] = true;
 }
 
 /* These pings have the path's index in place of a size. */
@@ -78,18 +94,22 @@ static struct hf_nexthop resolve_path(const struct hf_forwarding *f, const struc
 	return hf_network_nexthop(network, path);
 }
 
-static void probe_path(const struct hf_uplink_probes *all, uint16_t id, const struct hf_route *path,
-		       uint32_t index)
+static void probe_path(struct hf_uplink_probes *all, const struct hf_uplink_trial *trial,
+		       const struct hf_route *path, uint32_t index)
 {
+	const uint16_t id = trial->backend;
 	const struct hf_forwarding *f = all->forwarding;
 	const struct hf_address *to = &hf_backends_record(f->backends, id)->address;
 	const struct hf_address *vip = hf_pools_vip_to_probe(f->pools, id);
 	const struct hf_backend entry = hf_forwarding_entry_by(f, id, path);
 	const struct hf_nexthop hop = resolve_path(f, path);
-	const struct hf_probe_of_returns probe = {
-		&entry, &hop, vip ? *vip : *to, id, all->secret + index, randombytes_random()
-	};
-	uint8_t ping[HF_PATH_ECHO_BYTES], frame[HF_PATH_ECHO_FRAME_MAX], tunnel[HF_PROBE_FRAME_MAX];
+	const struct hf_probe_of_returns probe = { &entry,
+						   &hop,
+						   vip ? *vip : *to,
+						   id,
+						   all->secret + index,
+						   .entropy = randombytes_random() };
+	uint8_t ping[HF_PATH_ECHO_BYTES], frame[HF_PATH_ECHO_FRAME_MAX];
 
 	if (!hop.ifindex)
 		return;
@@ -97,8 +117,8 @@ static void probe_path(const struct hf_uplink_probes *all, uint16_t id, const st
 	hf_resender_send(&f->dataplane->resender, &hop, frame,
 			 hf_path_echo_frame(frame, &hop, &path->source, to, ping));
 	if (all->has_had_lbhost[id])
-		hf_resender_send(&f->dataplane->resender, &hop, tunnel,
-				 hf_probe_frame(tunnel, &probe));
+		hf_return_probe_send(&f->dataplane->resender, &probe,
+				     &all->is_probe_back[trial->uplink[index]]);
 }
 
 /* Whether the backend is behind an uplink that is in no trial yet. */
@@ -133,7 +153,7 @@ static void try_backend(struct hf_uplink_probes *all, uint16_t id)
 	trial->backend = id;
 	trial->expects_answer = all->has_had_lbhost[id];
 	for (uint32_t i = 0; i < match.path_count; i++)
-		probe_path(all, id, &match.path[i], i);
+		probe_path(all, trial, &match.path[i], i);
 }
 
 /* Begins with any backend, so that a dead one is not tried again and again. */
@@ -191,7 +211,7 @@ static void on_uplink_round(uv_timer_t *timer)
 	}
 	hf_rerouting_update_detours(all->forwarding);
 	randombytes_buf(all->key, sizeof(all->key));
-	all->secret = randombytes_random();
+	all->secret = randombytes_uniform(HF_SPARE_PROBE - HF_ROUTE_PATHS_MAX);
 	all->is_full = false;
 	for (uint32_t i = 0; i < before.trial_count; i++)
 		if (hf_uplink_trial_is_clean(&before.trial[i]))

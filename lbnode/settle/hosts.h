@@ -147,7 +147,8 @@ struct hf_probe_of_returns {
 	struct hf_address vip;
 	uint16_t id; /* the backend's */
 	uint32_t secret;
-	uint32_t entropy; /* selects the path */
+	uint32_t entropy;     /* selects the path */
+	bool is_unprivileged; /* its source port, by GUE */
 };
 
 /* Writes a probe (lib/packet/returns.h) in a backend's tunnel, as the data plane would. Returns the

@@ -57,7 +57,7 @@ size_t hf_probe_frame(uint8_t frame[HF_PROBE_FRAME_MAX], const struct hf_probe_o
 
 	hf_write_outer(packet, (void *)packet + sizeof(packet), p->backend, encapsulation, &in,
 		       outer);
-	if (encapsulation == hf_as_gue(encapsulation))
+	if (encapsulation == hf_as_gue(encapsulation) && !p->is_unprivileged)
 		use_privileged_port((void *)packet + outer - HF_GUE_BYTES, p->entropy);
 	memcpy(frame, ethernet, l2);
 	memcpy(frame + l2, packet, outer + in.length);

@@ -555,9 +555,8 @@ static struct hf_return_probe probe(uint32_t id, const char *vip, enum probe_for
 
 	hf_address_parse(vip, &p.vip);
 	assert_int_equal(bpf_map_lookup_elem(bpf_map__fd(h.bpf->maps.backends), &id, &entry), 0);
+	p.is_unprivileged = form == FROM_UNPRIVILEGED_PORT;
 	f.length = hf_probe_frame(f.bytes, &p);
-	if (form == FROM_UNPRIVILEGED_PORT)
-		udp_of_probe(f.bytes + f.length)->source = htons(1024);
 	if (form == OF_VERSION_1)
 		f.bytes[f.length - sizeof(answer) +
 			offsetof(struct hf_return_probe, node_version)] = 0;
