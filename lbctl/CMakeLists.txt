@@ -13,6 +13,7 @@ add_library(lbctl_asking STATIC
     asking/rates.c
     asking/sent_vips.c
     asking/sums.c
+    asking/takeover.c
     asking/vip_nodes.c
     memory.c
     message.c)
@@ -85,6 +86,7 @@ add_library(lbctl_changes STATIC
     changes/change.c
     changes/connections.c
     changes/drain.c
+    changes/drain_node.c
     changes/forget.c
     changes/learn.c
     changes/overrides.c

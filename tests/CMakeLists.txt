@@ -251,6 +251,7 @@ hf_test(unit operator lbctl_views fake_cluster)
 hf_test(unit firewall lbctl_setup)
 hf_test(unit pair lbctl_setup fake_cluster)
 hf_test(unit outage lbctl_views fake_cluster)
+hf_test(unit takeover lbctl_views fake_cluster)
 
 # With sanitizers, clang builds fastest without its optimizer. The tests of these targets compute for long, so they get it.
 foreach(target sync_core sim lbnode_flows flow_table_test sharing_test)

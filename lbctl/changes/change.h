@@ -63,6 +63,9 @@ bool hf_apply_send(const struct hf_context *context, const struct hf_node *node)
 /* Whether they differ from those that the node had in force (HF_PART_WRITTEN). */
 bool hf_apply_changes(const struct hf_applied *applied, const struct hf_node *node);
 
+/* Prints the result, and returns the exit status. */
+int hf_drain_node(const struct hf_context *context, const char *name, bool drain);
+
 /* `name` is "POOL/BACKEND", or "BACKEND" for all pools that have it. `action` is that of
  * OverrideSet in control.proto. Both print the result, and return the exit status. */
 int hf_override_set(const struct hf_context *context, const char *name, const char *action,

@@ -2,156 +2,12 @@
 /* Takes nodes, backends and services out of service, and puts them back. */
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
-#include <unistd.h>
 
 #include "lbctl/changes/change.h"
-#include "lbctl/asking/drain_state.h"
 #include "lbctl/asking/vip_nodes.h"
-#include "lbctl/memory.h"
 #include "lbctl/message.h"
-#include "lbctl/problems/find.h"
 #include "lib/address.h"
 #include "lib/log.h"
-
-#define LOOK_MS 200
-
-static void ask_drain(const struct hf_context *c, struct hf_question_to *q, bool drain)
-{
-	Holdfast__Drain drained = HOLDFAST__DRAIN__INIT;
-	Holdfast__Undrain undrained = HOLDFAST__UNDRAIN__INIT;
-
-	drained.author = undrained.author = (char *)c->by;
-	drained.reason = undrained.reason = (char *)c->reason;
-	drained.is_forced = c->force;
-	if (drain)
-		hf_ask_lbnode(q, "drain", &drained.base);
-	else
-		hf_ask_lbnode(q, "undrain", &undrained.base);
-}
-
-/* Prints why the node's lbnode has not done it, and returns false then. */
-static bool ask_node_to(const struct hf_context *c, struct hf_question_to *q)
-{
-	const char *error = hf_change_ask(c, q);
-
-	if (error)
-		hf_change_tell(c, false, q->about->name, "lbnode: %s", error);
-	return !error;
-}
-
-/* Prints how the drain has ended, or why it is useless to wait any longer. Returns whether the node
- * can be stopped. */
-static bool tell_end(const struct hf_context *c, const char *name, const Holdfast__NodeState *state)
-{
-	if (!state) {
-		hf_change_tell(c, false, name,
-			       "unexpected answer from lbnode; does it have another version?");
-	} else if (!state->draining) {
-		hf_change_tell(c, false, name, "someone has put it back into service");
-	} else if (hf_drain_left(state)) {
-		hf_change_tell(
-			c, false, name,
-			"not done after %u s: %s; it stays drained until `lbctl undrain node %s`",
-			c->timeout_s, hf_drain_left(state), name);
-	} else if (hf_drain_risk(state)) {
-		hf_change_tell(c, false, name, "drained, but %s", hf_drain_risk(state));
-	} else {
-		hf_change_tell(c, true, name,
-			       "drained: you can stop lbnode and syncd there, and then run `lbnode "
-			       "--detach`");
-		return true;
-	}
-	return false;
-}
-
-/* `q` has the answer to the drain, and is used again to ask for the state. */
-static bool wait_until_drained(const struct hf_context *c, const char *name,
-			       struct hf_question_to *q)
-{
-	const time_t end = time(NULL) + c->timeout_s;
-
-	for (const char *last = NULL;; usleep(LOOK_MS * 1000)) {
-		const Holdfast__NodeState *state = hf_answer_body(q, "state");
-		const char *left = state && state->draining ? hf_drain_left(state) : NULL;
-
-		if (!left || time(NULL) >= end)
-			return tell_end(c, name, state);
-		if (left != last && !c->json)
-			printf("%s: %s\n", name, left);
-		fflush(stdout);
-		last = left;
-		hf_ask_free(q, 1);
-		hf_ask_drain_state(q);
-		if (!ask_node_to(c, q))
-			return false;
-	}
-}
-
-/* A router may reject routes that it is sent. Only the lack of packets shows that. */
-static const Holdfast__VipState *find_last_vip(const struct hf_cluster *cluster,
-					       const struct hf_node *node)
-{
-	HF_SCOPED bool *is_ignored = hf_allocate(cluster->count, sizeof(*is_ignored));
-	struct hf_problems problems;
-
-	hf_problems_find(&problems, cluster);
-	HF_EACH_IN (p, problems.list, problems.count)
-		for (uint32_t i = 0; i < p->node_count; i++)
-			is_ignored[p->nodes[i] - cluster->nodes] |=
-				p->code == HOLDFAST__PROBLEM__VIP_SKIPS_NODE;
-	hf_problems_free(&problems);
-	return hf_vip_nodes_find_last(cluster, node, NULL, is_ignored);
-}
-
-/* Prints why the drain would take a VIP off all nodes, and returns false then. */
-static bool may_drain(const struct hf_context *c, const struct hf_cluster *cluster,
-		      const struct hf_node *node)
-{
-	const Holdfast__VipState *last = find_last_vip(cluster, node);
-
-	if (!last || c->force || node->lbbgp->draining)
-		return true;
-	if (cluster->blind[0]) {
-		hf_warning("can't tell whether another node announces the VIPs: syncd: %s",
-			   cluster->blind);
-		return true;
-	}
-	hf_change_tell(c, false, node->name,
-		       "not drained: routers reach %s by no other node, so its clients would lose "
-		       "it; `lbctl status` says why, and --force drains the node anyway",
-		       last->address);
-	return false;
-}
-
-static int drain_node(const struct hf_context *c, const char *name, bool drain)
-{
-	static struct hf_question_to q;
-	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, drain ? HF_PROBLEMS_PARTS : 0, NULL);
-	const struct hf_node *node = hf_cluster_node(cluster, name);
-	bool is_done = false;
-
-	if (node && drain && !may_drain(c, cluster, node))
-		return HF_EXIT_FAILED;
-	if (node) {
-		hf_address_question(node, &q);
-		ask_drain(c, &q, drain);
-		is_done = ask_node_to(c, &q);
-	} else {
-		hf_change_tell(
-			c, false, name, "there is no such node%s%s; `lbctl nodes` lists them",
-			cluster->blind[0] ? ", as far as is known: syncd: " : "", cluster->blind);
-	}
-	if (is_done && !drain)
-		hf_change_tell(c, true, name, "back in service");
-	else if (is_done && !c->timeout_s)
-		hf_change_tell(c, true, name,
-			       "draining; `lbctl drain node %s` waits until it is done", name);
-	else if (is_done)
-		is_done = wait_until_drained(c, name, &q);
-	hf_ask_free(&q, 1);
-	return is_done ? HF_EXIT_FINE : HF_EXIT_FAILED;
-}
 
 /* `vips` of family 0 means all VIPs of the node. */
 static bool drain_vip_at(const struct hf_context *c, const struct hf_node *node,
@@ -265,7 +121,7 @@ static int set_drained(const struct hf_context *c, bool drain)
 		return HF_EXIT_WRONG;
 	}
 	if (strcmp(kind, "node") == 0)
-		return drain_node(c, name, drain);
+		return hf_drain_node(c, name, drain);
 	if (strcmp(kind, "backend") == 0)
 		return drain ? hf_override_set(c, name, "drain", 0) : hf_override_end(c, name);
 	if (strcmp(kind, "service") == 0)
@@ -282,39 +138,4 @@ int hf_command_drain(const struct hf_context *c)
 int hf_command_undrain(const struct hf_context *c)
 {
 	return set_drained(c, false);
-}
-
-/* Without another node, a drain would only turn clients away sooner. */
-static bool has_successor(const Holdfast__NodeState *state)
-{
-	return state && state->sharing && state->others;
-}
-
-int hf_command_leave(const struct hf_context *c)
-{
-	static struct hf_question_to q;
-	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, 0, HF_HERE);
-	const struct hf_node *node = hf_cluster_local(cluster);
-	Holdfast__Drain body = HOLDFAST__DRAIN__INIT;
-	bool has_answered, is_needed, is_done;
-
-	hf_address_question(node, &q);
-	hf_ask_drain_state(&q);
-	has_answered = ask_node_to(c, &q);
-	is_needed = has_answered && has_successor(hf_answer_body(&q, "state"));
-	hf_ask_free(&q, 1);
-	if (!has_answered)
-		return HF_EXIT_FAILED;
-	if (!is_needed) {
-		hf_change_tell(c, true, node->name,
-			       "not drained: it knows no other node that serves");
-		return HF_EXIT_FINE;
-	}
-	body.author = (char *)c->by;
-	body.reason = (char *)c->reason;
-	body.is_leaving = true;
-	hf_ask_lbnode(&q, "drain", &body.base);
-	is_done = ask_node_to(c, &q) && wait_until_drained(c, node->name, &q);
-	hf_ask_free(&q, 1);
-	return is_done ? HF_EXIT_FINE : HF_EXIT_FAILED;
 }

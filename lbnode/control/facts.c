@@ -467,6 +467,7 @@ static void fill_probes(struct hf_vip_probes *probes, const struct hf_config_ser
 	if (worst)
 		to->worst_router = HF_TEXT_BY(hf_address_format, &worst->via);
 	to->probes = (char *)hf_reach_name(w->reach);
+	to->probes_arrived = w->arrived;
 	to->why_unknown = (char *)w->why_unknown;
 	to->passed_over = hf_probe_share_missed(&w->share);
 	to->lost_ms = w->reach >= HF_REACH_LOST ? hf_now().ms - w->lost_at.ms : 0;

@@ -134,6 +134,7 @@ void hf_silence_arrived(struct hf_silence *s, uint16_t place)
 	setbit(s->here, place);
 	setbit(s->heard, place);
 	s->watched[place].share.is_hit = true;
+	s->watched[place].arrived++;
 }
 
 void hf_silence_returned(struct hf_silence *s, uint16_t place, uint32_t router)

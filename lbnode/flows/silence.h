@@ -58,6 +58,7 @@ struct hf_watched {
 	const char *why_unknown; /* "" unless it is */
 	struct hf_ms lost_at;	 /* when the first of the missed probes was sent */
 	bool is_filtered;
+	uint64_t arrived;				 /* probes at this node */
 	struct hf_probe_share share;			 /* of all nodes' probes */
 	struct hf_probe_share own_share[HF_ROUTERS_MAX]; /* of this node's, through each router */
 

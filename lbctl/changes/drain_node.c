@@ -1,0 +1,285 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Takes a node out of service, unless clients would lose a VIP, and puts it back. */
+#include <signal.h>
+#include <stdio.h>
+#include <sys/param.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "lbctl/asking/drain_state.h"
+#include "lbctl/asking/sent_vips.h"
+#include "lbctl/asking/takeover.h"
+#include "lbctl/asking/vip_nodes.h"
+#include "lbctl/changes/change.h"
+#include "lbctl/memory.h"
+#include "lbctl/message.h"
+#include "lbctl/problems/find.h"
+#include "lib/log.h"
+
+#define LOOK_MS 200
+
+/* A trial waits at least so long for the withdrawal, whatever --timeout says. */
+#define TRIAL_S 60
+/* After the withdrawal: for routers to follow, and for a round of probes. */
+#define TAKEOVER_MS 2000
+
+static void ask_drain(const struct hf_context *c, struct hf_question_to *q, bool drain)
+{
+	Holdfast__Drain drained = HOLDFAST__DRAIN__INIT;
+	Holdfast__Undrain undrained = HOLDFAST__UNDRAIN__INIT;
+
+	drained.author = undrained.author = (char *)c->by;
+	drained.reason = undrained.reason = (char *)c->reason;
+	drained.is_forced = c->force;
+	if (drain)
+		hf_ask_lbnode(q, "drain", &drained.base);
+	else
+		hf_ask_lbnode(q, "undrain", &undrained.base);
+}
+
+/* Prints why the node's lbnode has not done it, and returns false then. */
+static bool ask_node_to(const struct hf_context *c, struct hf_question_to *q)
+{
+	const char *error = hf_change_ask(c, q);
+
+	if (error)
+		hf_change_tell(c, false, q->about->name, "lbnode: %s", error);
+	return !error;
+}
+
+/* Prints how the drain has ended, or why it is useless to wait any longer. Returns whether the node
+ * can be stopped. */
+static bool tell_end(const struct hf_context *c, const char *name, const Holdfast__NodeState *state)
+{
+	if (!state) {
+		hf_change_tell(c, false, name,
+			       "unexpected answer from lbnode; does it have another version?");
+	} else if (!state->draining) {
+		hf_change_tell(c, false, name, "someone has put it back into service");
+	} else if (hf_drain_left(state)) {
+		hf_change_tell(
+			c, false, name,
+			"not done after %u s: %s; it stays drained until `lbctl undrain node %s`",
+			c->timeout_s, hf_drain_left(state), name);
+	} else if (hf_drain_risk(state)) {
+		hf_change_tell(c, false, name, "drained, but %s", hf_drain_risk(state));
+	} else {
+		hf_change_tell(c, true, name,
+			       "drained: you can stop lbnode and syncd there, and then run `lbnode "
+			       "--detach`");
+		return true;
+	}
+	return false;
+}
+
+/* `q` has the answer to the drain, and is used again to ask for the state. */
+static bool wait_until_drained(const struct hf_context *c, const char *name,
+			       struct hf_question_to *q)
+{
+	const time_t end = time(NULL) + c->timeout_s;
+
+	for (const char *last = NULL;; usleep(LOOK_MS * 1000)) {
+		const Holdfast__NodeState *state = hf_answer_body(q, "state");
+		const char *left = state && state->draining ? hf_drain_left(state) : NULL;
+
+		if (!left || time(NULL) >= end)
+			return tell_end(c, name, state);
+		if (left != last && !c->json)
+			printf("%s: %s\n", name, left);
+		fflush(stdout);
+		last = left;
+		hf_ask_free(q, 1);
+		hf_ask_drain_state(q);
+		if (!ask_node_to(c, q))
+			return false;
+	}
+}
+
+/* Whether a VIP would be left to nodes that routers send no packets to (takeover.h). */
+static bool needs_trial(const struct hf_cluster *cluster, const struct hf_node *node)
+{
+	HF_SCOPED bool *is_ignored = hf_allocate(cluster->count, sizeof(*is_ignored));
+	struct hf_problems problems;
+
+	hf_problems_find(&problems, cluster);
+	HF_EACH_IN (p, problems.list, problems.count)
+		for (uint32_t i = 0; i < p->node_count; i++)
+			is_ignored[p->nodes[i] - cluster->nodes] |=
+				p->code == HOLDFAST__PROBLEM__VIP_SKIPS_NODE;
+	hf_problems_free(&problems);
+	return hf_vip_nodes_find_last(cluster, node, NULL, is_ignored);
+}
+
+static void tell_last_node(const struct hf_context *c, const struct hf_node *node, const char *vip)
+{
+	hf_change_tell(c, false, node->name,
+		       "not drained: routers reach %s by no other node, so its clients would lose "
+		       "it; `lbctl status` says why, and --force drains the node anyway",
+		       vip);
+}
+
+/* Prints why the drain would take a VIP off all nodes, and returns false then. */
+static bool may_drain(const struct hf_context *c, const struct hf_cluster *cluster,
+		      const struct hf_node *node)
+{
+	const Holdfast__VipState *last = hf_vip_nodes_find_last(cluster, node, NULL, NULL);
+
+	if (!last)
+		return true;
+	if (cluster->blind[0]) {
+		hf_warning("can't tell whether another node announces the VIPs: syncd: %s",
+			   cluster->blind);
+		return true;
+	}
+	tell_last_node(c, node, last->address);
+	return false;
+}
+
+/* Returns the former mask. */
+static sigset_t hold_signals(void)
+{
+	sigset_t held, former;
+
+	sigemptyset(&held);
+	sigaddset(&held, SIGHUP);
+	sigaddset(&held, SIGINT);
+	sigaddset(&held, SIGTERM);
+	sigprocmask(SIG_BLOCK, &held, &former);
+	return former;
+}
+
+static bool is_interrupted(void)
+{
+	sigset_t pending;
+
+	sigpending(&pending);
+	return sigismember(&pending, SIGINT) || sigismember(&pending, SIGTERM);
+}
+
+/* Follows a drain that has just begun. Returns a VIP that no other node has taken over after its
+ * withdrawal, or by the time of an interruption; or NULL. */
+static const char *watch_takeover(const struct hf_context *c, const struct hf_cluster *before,
+				  const struct hf_node *node)
+{
+	const struct hf_ms start = hf_now();
+	struct hf_ms announced = { 0 };
+
+	for (; announced.ms < 1000LL * MAX(c->timeout_s, TRIAL_S); usleep(LOOK_MS * 1000)) {
+		const struct hf_ms age = HF_MS(hf_now().ms - start.ms);
+		HF_SCOPED_CLUSTER *now =
+			hf_gather(c->instance, HF_PART_SERVICES | HF_PART_BGP, NULL);
+		const struct hf_node *later = hf_cluster_node(now, node->name);
+		const struct hf_takeover found = hf_takeover_find(before, now, node, announced);
+
+		if (!found.left || is_interrupted())
+			return found.left;
+		if (later && later->lbbgp && hf_vips_count_sent(later->lbbgp))
+			announced = age;
+		else if (age.ms - announced.ms >= TAKEOVER_MS)
+			return found.moved ? found.missed : found.left;
+	}
+	return NULL;
+}
+
+/* Ends the drain if it turns out to lose a VIP. Prints that, and returns false then. */
+static bool pass_trial(const struct hf_context *c, const struct hf_cluster *before,
+		       const struct hf_node *node, struct hf_question_to *q)
+{
+	const sigset_t former = hold_signals(); /* an untried drain must not stay behind */
+	bool is_undone = false;
+	const char *lost;
+
+	hf_notice("the other nodes get no packets; the drain is undone unless they take over");
+	lost = watch_takeover(c, before, node);
+	if (lost) {
+		hf_ask_free(q, 1);
+		ask_drain(c, q, false);
+		is_undone = ask_node_to(c, q);
+	}
+	sigprocmask(SIG_SETMASK, &former, NULL);
+	if (is_undone)
+		tell_last_node(c, node, lost);
+	return !lost;
+}
+
+static bool take_out(const struct hf_context *c, const struct hf_cluster *cluster,
+		     const struct hf_node *node, struct hf_question_to *q)
+{
+	const bool is_guarded = !c->force && node->lbbgp && !node->lbbgp->draining;
+	const bool is_trial = is_guarded && !cluster->blind[0] && needs_trial(cluster, node);
+
+	if (is_guarded && !may_drain(c, cluster, node))
+		return false;
+	ask_drain(c, q, true);
+	if (!ask_node_to(c, q) || (is_trial && !pass_trial(c, cluster, node, q)))
+		return false;
+	if (c->timeout_s)
+		return wait_until_drained(c, node->name, q);
+	hf_change_tell(c, true, node->name,
+		       "draining; `lbctl drain node %s` waits until it is done", node->name);
+	return true;
+}
+
+static bool put_back(const struct hf_context *c, const struct hf_node *node,
+		     struct hf_question_to *q)
+{
+	ask_drain(c, q, false);
+	if (!ask_node_to(c, q))
+		return false;
+	hf_change_tell(c, true, node->name, "back in service");
+	return true;
+}
+
+int hf_drain_node(const struct hf_context *c, const char *name, bool drain)
+{
+	static struct hf_question_to q;
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, drain ? HF_PROBLEMS_PARTS : 0, NULL);
+	const struct hf_node *node = hf_cluster_node(cluster, name);
+	bool is_done;
+
+	if (!node) {
+		hf_change_tell(
+			c, false, name, "there is no such node%s%s; `lbctl nodes` lists them",
+			cluster->blind[0] ? ", as far as is known: syncd: " : "", cluster->blind);
+		return HF_EXIT_FAILED;
+	}
+	hf_address_question(node, &q);
+	is_done = drain ? take_out(c, cluster, node, &q) : put_back(c, node, &q);
+	hf_ask_free(&q, 1);
+	return is_done ? HF_EXIT_FINE : HF_EXIT_FAILED;
+}
+
+/* Without another node, a drain would only turn clients away sooner. */
+static bool has_successor(const Holdfast__NodeState *state)
+{
+	return state && state->sharing && state->others;
+}
+
+int hf_command_leave(const struct hf_context *c)
+{
+	static struct hf_question_to q;
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, 0, HF_HERE);
+	const struct hf_node *node = hf_cluster_local(cluster);
+	Holdfast__Drain body = HOLDFAST__DRAIN__INIT;
+	bool has_answered, is_needed, is_done;
+
+	hf_address_question(node, &q);
+	hf_ask_drain_state(&q);
+	has_answered = ask_node_to(c, &q);
+	is_needed = has_answered && has_successor(hf_answer_body(&q, "state"));
+	hf_ask_free(&q, 1);
+	if (!has_answered)
+		return HF_EXIT_FAILED;
+	if (!is_needed) {
+		hf_change_tell(c, true, node->name,
+			       "not drained: it knows no other node that serves");
+		return HF_EXIT_FINE;
+	}
+	body.author = (char *)c->by;
+	body.reason = (char *)c->reason;
+	body.is_leaving = true;
+	hf_ask_lbnode(&q, "drain", &body.base);
+	is_done = ask_node_to(c, &q) && wait_until_drained(c, node->name, &q);
+	hf_ask_free(&q, 1);
+	return is_done ? HF_EXIT_FINE : HF_EXIT_FAILED;
+}
