@@ -61,7 +61,8 @@ set(scenarios
     jumbo devices silent_backend causes silent_vip outages fragments backend_agent enabled_backend bound_services containers guest agent kernel_state resources
     restarts all_start_anew moved_vips vip_nodes gossip rehash node_death drain announcements routers uplinks enough_backends draining weights database steady metrics
     lbctl_shows lbctl_explains lbctl_traces lbctl_reports lbctl_changes lbctl_rolls_out health one_path
-    overrides discovery service_files clients memory silent_path recorder many_reloads many_connections settled upgrade image)
+    overrides discovery service_files clients memory silent_path recorder many_reloads many_connections settled upgrade image
+    new_bird_conf)
 foreach(scenario ${scenarios})
     lab_test(${scenario} ${here}/in-lab ${here}/scenarios/${scenario}.sh)
 endforeach()

@@ -3,6 +3,3 @@
 
 - name: Load sysctls
   ansible.builtin.command: sysctl -p /etc/sysctl.d/60-holdfast.conf
-
-- name: Reload BIRD
-  ansible.builtin.systemd: {name: bird, state: reloaded}
