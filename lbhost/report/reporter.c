@@ -4,14 +4,19 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "lbhost/doctor/examine.h"
 #include "lbhost/programs.h"
 #include "lbhost/leave.h"
 #include "lbhost/report/queues.h"
+#include "lib/daemon/preflight.h"
 #include "lib/next_hop.h"
 #include "lib/packet/returns.h"
 #include "lib/step.h"
+
+/* packaging/container/watch-kube-proxy keeps it. */
+#define PROXY_DOWN_FILE HF_RUN_DIRECTORY "/kube-proxy.down"
 
 #define TURN_MS	      500
 #define DOCTOR_MS     3000
@@ -86,7 +91,8 @@ static void on_report_turn(uv_timer_t *timer)
 	/* The nodes' probes learn that there are reports, and whether to fetch one. */
 	r->host->bpf->bss->report_bits =
 		HF_HOST_REPORTS | (is_troubled ? HF_HOST_IS_TROUBLED : 0) |
-		(hf_host_is_leaving(r->host->settings->instance) ? HF_HOST_LEAVES : 0);
+		(hf_host_is_leaving(r->host->settings->instance) ? HF_HOST_LEAVES : 0) |
+		(access(PROXY_DOWN_FILE, F_OK) == 0 ? HF_HOST_LACKS_PROXY : 0);
 	if (!has_services)
 		return;
 	hf_listeners_note(&r->results, r->host->settings, now);

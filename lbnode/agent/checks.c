@@ -58,7 +58,7 @@ static enum hf_lbhost_state find_lbhost(void *context, const struct hf_pool_memb
 	const uint16_t id = hf_backends_id(p->backends, member->identity);
 
 	if (hosts->host[id].returns)
-		return HF_LBHOST_ANSWERS;
+		return hosts->host[id].lacks_proxy ? HF_LBHOST_LACKS_PROXY : HF_LBHOST_ANSWERS;
 	return !id || hf_hosts_is_new(hosts, id, hf_now()) ? HF_LBHOST_UNKNOWN : HF_LBHOST_SILENT;
 }
 

@@ -295,6 +295,11 @@ static bool explain_check(struct hf_cause *out, const char *cause,
 		advise(out, "systemctl status lbhost");
 		return true;
 	}
+	if (is_cause_like(cause, HF_CAUSE_NO_PROXY)) {
+		add_words(out, "its rules may lead to pods that are gone");
+		advise(out, "kubectl -n kube-system get pod -o wide");
+		return true;
+	}
 	if (hf_cause_checked_service(pool, e, &key))
 		s = hf_report_find(e->report, &key);
 	if (is_silent && (is_tunnelled || e->error == -ETIMEDOUT) && explain_tunnel(out, pool, e))

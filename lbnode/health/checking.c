@@ -5,6 +5,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 
+#include "lbnode/health/failure.h"
 #include "lib/stamp.h"
 #include "lib/step.h"
 #include "lib/time.h"
@@ -42,6 +43,17 @@ static struct hf_address stand_in(const struct hf_address *backend, const struct
 	return nobody;
 }
 
+/* A pool with a check of its own leaves kube-proxy to that. */
+static const char *find_known_failure(const struct hf_config_check *check,
+				      enum hf_lbhost_state lbhost)
+{
+	if (lbhost == HF_LBHOST_SILENT)
+		return HF_CAUSE_SILENT " from lbhost through the tunnel";
+	if (lbhost == HF_LBHOST_LACKS_PROXY && check->type == HF_CONFIG_CHECK_LBHOST)
+		return HF_CAUSE_NO_PROXY;
+	return NULL;
+}
+
 /* This machine's own packets can't take a tunnel to itself. So its probes go straight to the VIP,
  * but without lbhost they go nowhere.  */
 static bool fill_target(const struct hf_checking *c, const struct hf_health_target *t,
@@ -70,7 +82,7 @@ static bool fill_target(const struct hf_checking *c, const struct hf_health_targ
 
 		if (lbhost == HF_LBHOST_UNKNOWN)
 			return false;
-		to->lacks_lbhost = lbhost == HF_LBHOST_SILENT;
+		to->known_failure = find_known_failure(check, lbhost);
 	}
 	if (check->through == HF_CONFIG_THROUGH_TUNNEL) {
 		to->vip = &check->vip;

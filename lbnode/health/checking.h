@@ -23,7 +23,12 @@ enum hf_checked_host {
 	HF_HOST_OWN_UNREADY, /* whose lbhost does not return probes */
 };
 
-enum hf_lbhost_state { HF_LBHOST_UNKNOWN, HF_LBHOST_ANSWERS, HF_LBHOST_SILENT };
+enum hf_lbhost_state {
+	HF_LBHOST_UNKNOWN,
+	HF_LBHOST_ANSWERS,
+	HF_LBHOST_LACKS_PROXY,
+	HF_LBHOST_SILENT
+};
 
 struct hf_checking_calls {
 	void (*post)(void *context, const struct hf_notice *notice);

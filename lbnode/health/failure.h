@@ -15,6 +15,7 @@
 #define HF_CAUSE_REPLY	   "the answer does not contain the expected text"
 #define HF_CAUSE_EXIT	   "the command ended with"
 #define HF_CAUSE_NODE_AWAY "its host answers, but its node, which checks it, is away"
+#define HF_CAUSE_NO_PROXY  "its kube-proxy is no longer healthy"
 
 enum hf_failure {
 	HF_FAILURE_SILENCE,   /* nothing came back, or the network has no path */
@@ -22,6 +23,7 @@ enum hf_failure {
 	HF_FAILURE_ANSWER,    /* its service has answered, but not as the check demands */
 	HF_FAILURE_COMMAND,   /* an exit status, which can stand for any of these */
 	HF_FAILURE_UNCHECKED, /* the check has not run */
+	HF_FAILURE_NO_PROXY,  /* a worker's rules go stale, but may still work */
 	HF_FAILURE_OTHER,
 };
 

@@ -105,7 +105,7 @@ struct hf_probe *hf_probe_start(struct hf_prober *prober, const struct hf_probe_
 				hf_probe_done done, void *context)
 {
 	const struct hf_probe_kind *kind =
-		target->lacks_lbhost ? &hf_probe_lbhost : kind_of(target->check->type);
+		target->known_failure ? &hf_probe_lbhost : kind_of(target->check->type);
 	int fd = kind->socket ? open_probe_socket(target, kind->socket) : -1, connection = -1;
 	struct hf_probe *probe;
 

@@ -24,7 +24,7 @@ struct hf_probe_target {
 	/* For probes through a tunnel: */
 	uint32_t mark;		      /* of the packets; 0: no tunnel */
 	const struct hf_address *vip; /* the address that they are sent to inside it */
-	bool lacks_lbhost;	      /* the check needs one, so it fails at once */
+	const char *known_failure;    /* a constant cause with which it fails at once, or NULL */
 };
 
 /* Gets the result, once, and never from within hf_probe_start(). `cause` says why the backend is

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* A probe that sends nothing, because the node already knows whether the backend's lbhost answers
+/* A probe that sends nothing, because the node already knows what the backend's lbhost answers
  * through the tunnel (settle/hosts.h). */
 #include <stdlib.h>
 
@@ -8,15 +8,14 @@
 struct lbhost_probe {
 	struct hf_probe probe;
 	uv_timer_t timer;
-	bool is_good;
+	const char *failure;
 };
 
 static void report_lbhost(uv_timer_t *timer)
 {
 	struct lbhost_probe *p = timer->data;
 
-	hf_probe_answer(&p->probe, p->is_good,
-			p->is_good ? NULL : "no answer from lbhost through the tunnel");
+	hf_probe_answer(&p->probe, !p->failure, p->failure);
 }
 
 static struct hf_probe *start_lbhost_probe(struct hf_prober *prober,
@@ -27,7 +26,7 @@ static struct hf_probe *start_lbhost_probe(struct hf_prober *prober,
 	(void)socket;
 	if (!p)
 		return NULL;
-	p->is_good = !target->lacks_lbhost;
+	p->failure = target->known_failure;
 	uv_timer_init(prober->loop, &p->timer);
 	p->timer.data = p;
 	uv_timer_start(&p->timer, report_lbhost, 0, 0);

@@ -255,6 +255,7 @@ static enum hf_pool_state judge(const struct hf_usable *usable, const struct hf_
 enum evidence {
 	NO_WITNESS, /* this node alone, which may be cut off, finds it down */
 	NO_CHECK,   /* the check can't be run */
+	NO_PROXY,   /* it serves until its rules are stale */
 	FAILED,
 	REFUSED, /* it refuses connections */
 	NOT_DOWN,
@@ -268,6 +269,8 @@ static enum evidence evidence_against(const struct hf_usable *u)
 		return NO_WITNESS;
 	if (strncmp(u->verdict.cause, HF_CAUSE_UNABLE, strlen(HF_CAUSE_UNABLE)) == 0)
 		return NO_CHECK;
+	if (hf_failure_of(u->verdict.cause) == HF_FAILURE_NO_PROXY)
+		return NO_PROXY;
 	return hf_verdict_is_refusal(&u->verdict) ? REFUSED : FAILED;
 }
 

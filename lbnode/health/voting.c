@@ -186,9 +186,16 @@ static void post_opinion(struct hf_health *h, const struct hf_health_target *t, 
 		hf_health_emit(h, &notice.notice);
 }
 
+/* Whether a backend that fails for this cause is alive all the same. */
+static bool leaves_alive(const char *cause, const struct hf_config_pool *pool)
+{
+	return hf_failure_suits_other_role(cause, pool) ||
+	       hf_failure_of(cause) == HF_FAILURE_NO_PROXY;
+}
+
 /* Whether this node knows more about a backend that is down than its verdict says: it has proof, or
- * a server in another role has died or returned. Only the first checker reports the latter, so that
- * two can't contradict each other for ever. */
+ * the backend has died or returned since. Only the first checker reports the latter, so that two
+ * can't contradict each other for ever. */
 static bool can_confirm(const struct hf_health *h, const struct hf_health_target *t, bool is_first)
 {
 	struct hf_verdict verdict;
@@ -196,9 +203,8 @@ static bool can_confirm(const struct hf_health *h, const struct hf_health_target
 	if (hf_health_finds_up(t) || !t->proof.is_proven)
 		return false;
 	verdict = hf_verdict_read(h->board, t->key);
-	return verdict.is_tentative ||
-	       (is_first && hf_failure_suits_other_role(t->cause, t->pool) !=
-				    hf_failure_suits_other_role(verdict.cause, t->pool));
+	return verdict.is_tentative || (is_first && leaves_alive(t->cause, t->pool) !=
+							    leaves_alive(verdict.cause, t->pool));
 }
 
 static void post_verdict(struct hf_health *h, struct hf_health_target *t, const uint64_t *checkers,

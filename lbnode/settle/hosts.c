@@ -189,6 +189,8 @@ void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe
 	}
 	if (h->port)
 		h->report_port = probe->offset & HF_HOST_REPORTS ? h->port : 0;
+	if (probe->offset & HF_HOST_REPORTS)
+		h->lacks_proxy = probe->offset & HF_HOST_LACKS_PROXY;
 	set_lists(hosts, h, h->lists && h->port);
 }
 

@@ -51,6 +51,7 @@ struct hf_backend_host {
 	uint16_t report_port; /* the last one at which it had reports; 0: it never had */
 	uint32_t ticket;
 	bool is_troubled;		    /* it asks nodes to fetch a report */
+	bool lacks_proxy;		    /* it says that its kube-proxy has stopped */
 	bool leaves;			    /* it asks nodes to drain it */
 	bool has_turned;		    /* that has changed; the caller clears this */
 	int error;			    /* why its last list failed, a negative errno; or 0 */

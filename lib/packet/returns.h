@@ -29,9 +29,13 @@ enum hf_returns { HF_RETURNS_NOTHING, HF_RETURNS_TCP, HF_RETURNS_ERRORS_TOO };
  * bits: it may have seen both kinds. */
 enum hf_sockets { HF_SOCKETS_UNKNOWN, HF_SOCKETS_VISIBLE, HF_SOCKETS_HIDDEN };
 
-/* In the reserved bits of a probe's `offset`: lbhost has reports (lib/service_report.h), and nodes
- * should fetch one; its host is shutting down, and should be drained. */
-enum hf_report_bits { HF_HOST_REPORTS = 1, HF_HOST_IS_TROUBLED = 2, HF_HOST_LEAVES = 4 };
+/* In the reserved bits of a probe's `offset`. */
+enum hf_report_bits {
+	HF_HOST_REPORTS = 1,	 /* lbhost has reports (lib/service_report.h), */
+	HF_HOST_IS_TROUBLED = 2, /* and nodes should fetch one */
+	HF_HOST_LEAVES = 4,	 /* its host is shutting down, and should be drained */
+	HF_HOST_LACKS_PROXY = 8, /* it is a worker whose kube-proxy has stopped */
+};
 
 /* The TTL of checks inside the tunnel, by which lbhost tells them from clients. */
 #define HF_CHECK_TTL 255

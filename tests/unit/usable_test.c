@@ -98,6 +98,20 @@ static void all_dead_fail_open(void **state)
 	assert_int_equal(serving(), 1);
 }
 
+static void workers_without_kube_proxy_are_better_than_dead_ones(void **state)
+{
+	(void)state;
+	all_up();
+	for (int i = 0; i < 10; i++) {
+		down(i, 1000);
+		snprintf(usable[i].verdict.cause, sizeof(usable[i].verdict.cause), "%s",
+			 i ? HF_CAUSE_NO_PROXY : HF_CAUSE_SILENT);
+	}
+	assert_int_equal(weigh(9000), HF_POOL_FAIL_OPEN);
+	assert_int_equal(serving(), 9);
+	assert_int_equal(usable[0].weight, 0);
+}
+
 /* A node that is cut off finds all backends dead. The cluster had agreed on two of them before. */
 static void those_that_the_cluster_found_dead_stay_out(void **state)
 {
@@ -366,6 +380,7 @@ int main(void)
 		cmocka_unit_test(the_dead_do_not_serve),
 		cmocka_unit_test(a_drained_one_has_stopped_if_its_check_gets_no_answer),
 		cmocka_unit_test(all_dead_fail_open),
+		cmocka_unit_test(workers_without_kube_proxy_are_better_than_dead_ones),
 		cmocka_unit_test(those_that_the_cluster_found_dead_stay_out),
 		cmocka_unit_test(half_of_those_that_may_serve_can_be_lost),
 		cmocka_unit_test(many_at_once_panic),
