@@ -38,7 +38,7 @@ nodes:
     nodeSelector: {}
     tolerations: []
     resources: {requests: {cpu: 100m, memory: 128Mi}}
-    # Merged into holdfast.yaml, such as {node: {xdp_mode: tc}}.
+    # Merged into holdfast.yaml, such as {node: {xdp_mode: tc}}. An empty `announce:` turns ARP off.
     config: {}
     # Merged into each pool, such as {encapsulation: gue}.
     eachPool: {}

@@ -55,7 +55,7 @@ app.kubernetes.io/component: {{ last . }}
 {{/* bgp.sessions of holdfast.yaml, as JSON. */}}
 {{- define "holdfast.sessions" -}}
 {{- $all := list }}
-{{- $localAS := dig "bgp" "local_as" .Values.bgp.localAS .Values.nodes.config }}
+{{- $localAS := .Values.nodes.config.bgp | default dict | dig "local_as" .Values.bgp.localAS }}
 {{- range $i, $peer := .Values.bgp.peers }}
 {{- $name := print "peer" (add1 $i) }}
 {{- $session := dict "name" $name "address" .address "as" (int64 .as) "local_as" (.localAS | default $localAS | int64) "bfd" (dig "bfd" $.Values.bgp.bfd $peer) }}
@@ -95,7 +95,10 @@ app.kubernetes.io/component: {{ last . }}
 {{- $_ := set $config "announce" (dict "arp" true) }}
 {{- end }}
 {{- with include "holdfast.vipRanges" . | fromJsonArray }}{{ $_ := set $config "vip_ranges" . }}{{ end }}
-{{- mergeOverwrite $config .Values.nodes.config | toPrettyJson }}
+{{- /* An empty section removes the chart's own, but the peers need theirs. */}}
+{{- $own := .Values.nodes.config }}
+{{- if and .Values.bgp.peers (not $own.bgp) }}{{ $own = omit $own "bgp" }}{{ end }}
+{{- mergeOverwrite $config $own | toPrettyJson }}
 {{- end }}
 
 {{/* What both kinds of pod have. Takes a list: the root, and the values of that kind. */}}

@@ -60,7 +60,7 @@ spec:
           {{- include "holdfast.detach" "lbnode" | nindent 10 }}
           {{- else }}
           command: [holdfast-pod, node]
-          {{- with dig "metrics" "port" 9160 .Values.nodes.config | int }}
+          {{- with .Values.nodes.config.metrics | default dict | dig "port" 9160 | int }}
           {{- $host := $.Values.serviceMonitor.enabled | ternary "" "127.0.0.1" }}
           startupProbe: {httpGet: {host: "{{ $host }}", port: {{ . }}, path: /metrics}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 300}
           {{- end }}
@@ -97,7 +97,7 @@ spec:
             - --node-report=/run/holdfast/feed/default.report
             - --omit-proxy-check
             - --apply-source-ranges
-            {{- if include "holdfast.config" . | fromJson | dig "announce" "arp" false }}
+            {{- if (include "holdfast.config" . | fromJson).announce | default dict | dig "arp" false }}
             - --by-arp
             {{- end }}
           env: [{name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]
