@@ -11,8 +11,8 @@ metadata:
 data:
   cluster.key: {{ lookup "v1" "Secret" .Release.Namespace $name | dig "data" "cluster.key" $new }}
 {{- else }}
-{{- /* `helm template` sees no cluster, and must give the same output each time. So a Job makes the key. */}}
-{{- $rule := printf "{apiGroups: [''], resources: [secrets], resourceNames: [%s], verbs: [get, patch]}" $name }}
+{{- /* `helm template` sees no cluster, and must give the same output each time. So a Job makes the key, or restores it. */}}
+{{- $rule := printf "{apiGroups: [''], resources: [secrets], resourceNames: [%s], verbs: [get, list, patch]}" $name }}
 ---
 {{ include "holdfast.account" (list . $name $rule dict) }}
 ---
