@@ -88,6 +88,8 @@ set_tests_properties(unit.manual PROPERTIES LABELS unit TIMEOUT 120)
 add_test(NAME unit.worker_config
          COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/worker_config_test.py $<TARGET_FILE:lbbgp>)
 set_tests_properties(unit.worker_config PROPERTIES LABELS unit TIMEOUT 60)
+add_test(NAME unit.bgp_ports COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/bgp_ports_test.py)
+set_tests_properties(unit.bgp_ports PROPERTIES LABELS unit TIMEOUT 60)
 add_test(NAME unit.version COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/version_test.py)
 set_tests_properties(unit.version PROPERTIES LABELS unit TIMEOUT 60)
 add_test(NAME unit.verdict COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/verdict_test.py)

@@ -62,8 +62,9 @@ bgp:
     #   bfd: true
     peers: []
     bfd: false
-    # Nodes connect to their peers, and leave port 179 to the network plugin. Set 179 if routers must connect to them.
-    listenPort: 6179
+    # Nodes connect to their peers. By default they listen on port 6179, and leave 179 to the network plugin. A session
+    # that does not come up tries 179, if that has always been free. This fixes the port instead:
+    # listenPort: 179
 
 # Workers without lbhost get no clients, so it must run wherever a Local Service has pods.
 hosts:

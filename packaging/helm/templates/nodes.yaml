@@ -69,6 +69,9 @@ spec:
           {{- end }}
           env:
             {{- include "holdfast.environment" . | nindent 12 }}
+            {{- if and .Values.bgp.peers (not .Values.bgp.listenPort) (not (.Values.nodes.config.bgp | default dict).listen_port) }}
+            - {name: CHOOSES_BGP_PORTS, value: "yes"}
+            {{- end }}
           resources: {{ toJson .Values.nodes.resources }}
           # Most are needed to start each program as a user of its own.
           {{- $more := "CHOWN, DAC_OVERRIDE, FOWNER, KILL, NET_RAW, SETGID, SETPCAP, SETUID" }}
