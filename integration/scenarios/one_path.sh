@@ -21,4 +21,5 @@ lbctl lb1 undrain node lb1 >/dev/null
 
 filter_lb2 "if net.ip = $vip then reject;"
 expect_refusal "a drain that loses one VIP is undone" 1 "$vip by no other node" lbctl lb2 drain node lb1 --timeout 0
+expect_refusal "and so is the next attempt" 1 "$vip by no other node" lbctl lb2 drain node lb1 --timeout 0
 expect_within 2 "that VIP is served again" gets_page "$vip"

@@ -156,6 +156,13 @@ static bool is_interrupted(void)
 	return sigismember(&pending, SIGINT) || sigismember(&pending, SIGTERM);
 }
 
+static bool is_announcing(const struct hf_cluster *cluster, const char *name)
+{
+	const struct hf_node *node = hf_cluster_node(cluster, name);
+
+	return node && node->lbbgp && hf_vips_count_sent(node->lbbgp);
+}
+
 /* Follows a drain that has just begun. Returns a VIP that no other node has taken over after its
  * withdrawal, or by the time of an interruption; or NULL. */
 static const char *watch_takeover(const struct hf_context *c, const struct hf_cluster *before,
@@ -168,12 +175,11 @@ static const char *watch_takeover(const struct hf_context *c, const struct hf_cl
 		const struct hf_ms age = HF_MS(hf_now().ms - start.ms);
 		HF_SCOPED_CLUSTER *now =
 			hf_gather(c->instance, HF_PART_SERVICES | HF_PART_BGP, NULL);
-		const struct hf_node *later = hf_cluster_node(now, node->name);
 		const struct hf_takeover found = hf_takeover_find(before, now, node, announced);
 
 		if (!found.left || is_interrupted())
 			return found.left;
-		if (later && later->lbbgp && hf_vips_count_sent(later->lbbgp))
+		if (is_announcing(now, node->name))
 			announced = age;
 		else if (age.ms - announced.ms >= TAKEOVER_MS)
 			return found.moved ? found.missed : found.left;
@@ -181,21 +187,34 @@ static const char *watch_takeover(const struct hf_context *c, const struct hf_cl
 	return NULL;
 }
 
+/* Waits for the VIPs to return, since the next attempt would otherwise find none at stake. */
+static bool undo_drain(const struct hf_context *c, const char *name, struct hf_question_to *q)
+{
+	hf_ask_free(q, 1);
+	ask_drain(c, q, false);
+	if (!ask_node_to(c, q))
+		return false;
+	for (int waited = 0; waited < HF_CHANGE_PATIENCE_MS; waited += LOOK_MS) {
+		HF_SCOPED_CLUSTER *now = hf_gather(c->instance, HF_PART_BGP, name);
+
+		if (is_announcing(now, name))
+			break;
+		usleep(LOOK_MS * 1000);
+	}
+	return true;
+}
+
 /* Ends the drain if it turns out to lose a VIP. Prints that, and returns false then. */
 static bool pass_trial(const struct hf_context *c, const struct hf_cluster *before,
 		       const struct hf_node *node, struct hf_question_to *q)
 {
 	const sigset_t former = hold_signals(); /* an untried drain must not stay behind */
-	bool is_undone = false;
 	const char *lost;
+	bool is_undone;
 
 	hf_notice("the other nodes get no packets; the drain is undone unless they take over");
 	lost = watch_takeover(c, before, node);
-	if (lost) {
-		hf_ask_free(q, 1);
-		ask_drain(c, q, false);
-		is_undone = ask_node_to(c, q);
-	}
+	is_undone = lost && undo_drain(c, node->name, q);
 	sigprocmask(SIG_SETMASK, &former, NULL);
 	if (is_undone)
 		tell_last_node(c, node, lost);

@@ -102,13 +102,20 @@ static uint64_t missing_ms(const struct hf_cluster *c, const struct arrival *lis
 	return MIN(busy_ms, MIN(list[node].quiet_ms, list[node].announced_ms));
 }
 
+/* A node whose drain was just undone has had its flows all along. */
+static bool is_in_use(const struct arrival *at)
+{
+	return at->announced_ms >= SETTLE_MS ||
+	       (at->announced_ms && at->busy_ms > at->announced_ms);
+}
+
 /* Returns the other nodes' new flows in 10 s, on average. */
 static uint64_t others_flows(const struct hf_cluster *c, const struct arrival *list, uint32_t node)
 {
 	uint64_t flows = 0, count = 0;
 
 	for (uint32_t i = 0; i < c->count; i++)
-		if (i != node && list[i].announced_ms >= SETTLE_MS) {
+		if (i != node && is_in_use(&list[i])) {
 			flows += list[i].lately;
 			count++;
 		}
