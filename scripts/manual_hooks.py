@@ -4,13 +4,7 @@ import re
 import shutil
 from typing import Any
 
-
-def on_files(files: Any, config: Any) -> Any:
-    """Leaves out the pages that only say where a former page has gone."""
-    for file in list(files.documentation_pages()):
-        if "/" not in file.src_uri and file.src_uri != "README.md":
-            files.remove(file)
-    return files
+MOVED_PAGES = os.path.join(os.path.dirname(__file__), "../packaging/moved-pages.txt")
 
 
 def on_page_markdown(markdown: str, config: Any, **_: Any) -> str:
@@ -22,9 +16,25 @@ def on_page_markdown(markdown: str, config: Any, **_: Any) -> str:
     return re.sub(r"<!-- include: (\S+) -->", read, markdown)
 
 
-def on_post_build(config: Any) -> None:
+def write_moved_pages(site: str) -> None:
+    """Writes a page of links at each former path. Neither the menu nor the search has them."""
+    with open(MOVED_PAGES, encoding="utf-8") as table:
+        rows = [row.replace(".md", "").split() for row in table if row[0] not in "#\n"]
+    for former, *pages in rows:
+        items = "".join(f'<li><a href="{page}.html">{page}</a></li>\n' for page in pages)
+        with open(os.path.join(site, f"{former}.html"), "w", encoding="utf-8") as file:
+            file.write("<!DOCTYPE html>\n<title>This page has moved</title>\n"
+                       f"<p>This page has moved:</p>\n<ul>\n{items}</ul>\n")
+
+
+def copy_jquery(site: str) -> None:
     """Debian 12's theme has jQuery under another name than its pages ask for."""
-    present, wanted = (os.path.join(config["site_dir"], f"js/jquery-{version}.min.js")
+    present, wanted = (os.path.join(site, f"js/jquery-{version}.min.js")
                        for version in ("2.1.1", "3.6.0"))
     if os.path.exists(present) and not os.path.exists(wanted):
         shutil.copy(present, wanted)
+
+
+def on_post_build(config: Any) -> None:
+    write_moved_pages(config["site_dir"])
+    copy_jquery(config["site_dir"])

@@ -8,6 +8,7 @@ import os
 import re
 import subprocess
 import sys
+import tempfile
 import unittest
 
 LBCTL = os.path.abspath(sys.argv.pop(1))
@@ -56,8 +57,13 @@ class Manual(unittest.TestCase):
         self.assertEqual(on_site, pages)
 
     def test_former_pages_lead_to_present_ones(self):
-        for name in FORMER:
-            self.assertTrue(list(links(f"docs/{name}.md")), name)
+        with tempfile.TemporaryDirectory() as folder:
+            subprocess.run(["cmake", f"-DTO={folder}", "-P", "packaging/MovedPages.cmake"],
+                           check=True)
+            for name in FORMER:
+                pages = {path.replace(folder, "docs") for path, _ in links(f"{folder}/{name}.md")}
+                self.assertTrue(pages, name)
+                self.assertEqual(pages - set(PAGES), set())
 
     def test_recipes_are_valid_and_shown_whole(self):
         examples = glob.glob("examples/*.yaml")
