@@ -64,7 +64,7 @@ foreach(component node host feed)
     install(FILES ${changes} DESTINATION share/doc/${package} COMPONENT ${component} OPTIONAL)
 endforeach()
 
-# Manual pages from --help, and from the annotated configuration: one source each.
+# Manual pages from --help, and from the manual's page of keys: one source each.
 set(pages)
 function(hf_manual program what component)
     set(text ${CMAKE_CURRENT_BINARY_DIR}/${program}.8)
@@ -87,9 +87,9 @@ set(text ${CMAKE_CURRENT_BINARY_DIR}/holdfast.yaml.5)
 set(page ${text}.gz)
 add_custom_command(
     OUTPUT ${page}
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/yaml-manual ${PROJECT_SOURCE_DIR}/docs/holdfast.yaml ${text}
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/yaml-manual ${PROJECT_SOURCE_DIR}/docs/reference/keys.md ${text}
     COMMAND ${GZIP} -9nf ${text}
-    DEPENDS yaml-manual ${PROJECT_SOURCE_DIR}/docs/holdfast.yaml VERBATIM)
+    DEPENDS yaml-manual ${PROJECT_SOURCE_DIR}/docs/reference/keys.md VERBATIM)
 install(FILES ${page} DESTINATION share/man/man5 COMPONENT node OPTIONAL)
 add_custom_target(manuals DEPENDS ${pages} ${page} ${changes})
 add_subdirectory(downgrade)

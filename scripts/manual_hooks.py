@@ -1,19 +1,9 @@
 """What MkDocs calls while it builds the manual (mkdocs.yml)."""
 import os
-import re
 import shutil
 from typing import Any
 
 MOVED_PAGES = os.path.join(os.path.dirname(__file__), "../packaging/moved-pages.txt")
-
-
-def on_page_markdown(markdown: str, config: Any, **_: Any) -> str:
-    """Shows a YAML file in place of <!-- include: FILE -->, so that the search finds its keys."""
-    def read(match: re.Match[str]) -> str:
-        with open(os.path.join(config["docs_dir"], match[1]), encoding="utf-8") as file:
-            return f"```yaml\n{file.read()}```"
-
-    return re.sub(r"<!-- include: (\S+) -->", read, markdown)
 
 
 def write_moved_pages(site: str) -> None:

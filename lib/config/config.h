@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The configuration file after loading: read, completed with defaults, and checked as a whole.
- * docs/holdfast.yaml explains every key for operators.
+ * docs/reference/keys.md explains every key for operators.
  *
  * A loaded configuration never changes. Its texts and lists belong to it, and last as long as it
  * does. All times are milliseconds, whatever unit the file uses.
