@@ -66,6 +66,7 @@ nav:
           - internals/connections.md
           - internals/syncd.md
           - internals/formats.md
+          - internals/threat-model.md
           - internals/lab.md
           - internals/stock-machines.md
           - internals/contributing.md
