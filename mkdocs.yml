@@ -67,6 +67,7 @@ nav:
           - internals/syncd.md
           - internals/formats.md
           - internals/threat-model.md
+          - internals/outage-probes.md
           - internals/lab.md
           - internals/stock-machines.md
           - internals/contributing.md
