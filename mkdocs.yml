@@ -68,6 +68,7 @@ nav:
           - internals/formats.md
           - internals/threat-model.md
           - internals/outage-probes.md
+          - internals/decisions.md
           - internals/lab.md
           - internals/stock-machines.md
           - internals/contributing.md
