@@ -65,6 +65,12 @@ nav:
           - internals/architecture.md
           - internals/connections.md
           - internals/syncd.md
+          - internals/announcing.md
+          - internals/health.md
+          - internals/hosts.md
+          - internals/feeds.md
+          - internals/import.md
+          - internals/glossary.md
           - internals/formats.md
           - internals/threat-model.md
           - internals/outage-probes.md
