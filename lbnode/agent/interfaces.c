@@ -10,6 +10,7 @@
 #include "lbnode/agent/hook_choice.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/dataplane/hooks.h"
+#include "lbnode/dataplane/lro.h"
 #include "lbnode/dataplane/takeover.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/routes/netlink.h"
@@ -134,6 +135,14 @@ static void warn_of_tags(void *mode, const char *name)
 		hf_warning("interface %s: %s; `%s`", name, trouble, command);
 }
 
+/* That restarts most cards, so it waits until a start can no longer be undone. */
+static void turn_lro_off(const struct hf_interfaces *all, uint32_t i)
+{
+	if (all->dataplane->attachment.is_in_force && all->attached[i] &&
+	    all->mode[i] == HF_CONFIG_XDP_TC)
+		hf_lro_turn_off(all->instance, all->names[i]);
+}
+
 static int attach_one(struct hf_interfaces *all, uint32_t i)
 {
 	char pin[HF_XDP_LINK_SIZE];
@@ -143,6 +152,7 @@ static int attach_one(struct hf_interfaces *all, uint32_t i)
 	err = hf_node_hooks_attach(all->instance, all->names[i], all->dataplane->bpf, all->mode[i]);
 	close_link(all, i);
 	all->attached[i] = err ? 0 : if_nametoindex(all->names[i]);
+	turn_lro_off(all, i);
 	if (all->mode[i] == HF_CONFIG_XDP_TC)
 		return err;
 	hf_xdp_trial_note(all->instance, all->names[i], err);
@@ -194,9 +204,13 @@ int hf_interfaces_attach(struct hf_interfaces *all, struct hf_forwarding *forwar
 		err = attach_one(all, all->own_count);
 	if (!err)
 		err = hf_attachment_commit(&all->dataplane->attachment, all->names, all->count);
-	if (!err)
-		hf_dataplane_end_takeover(all->dataplane);
-	return err ? err : hf_forwarding_attached(all->forwarding);
+	if (err)
+		return err;
+	hf_dataplane_end_takeover(all->dataplane);
+	err = hf_forwarding_attached(all->forwarding);
+	for (uint32_t i = 0; i < all->own_count; i++)
+		turn_lro_off(all, i);
+	return err;
 }
 
 /* Keeps HF_NODE_LINK, if it is there, the last one. */

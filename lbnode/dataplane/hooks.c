@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include "lbnode/bpf/types.h"
-#include "lbnode/dataplane/lro.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/tc_node.h"
 #include "lib/cleanup.h"
@@ -43,7 +42,6 @@ static int attach_in_tc(const char *instance, const char *interface, const struc
 	const bool moves = hf_tc_filter_find(&hf_tc_node, instance, interface) == HF_TC_BEHIND;
 	int err;
 
-	hf_lro_turn_off(instance, interface);
 	if (moves)
 		hf_tc_filter_attach(&sender, instance, interface,
 				    bpf_program__fd(bpf->progs.holdfast_send));
