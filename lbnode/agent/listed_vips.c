@@ -62,6 +62,15 @@ void hf_listed_vips_keep(struct hf_listed_vips *listed, struct hf_netlink *netli
 	*listed = wanted;
 }
 
+/* The node that holds a VIP by ARP has it on its card, too. */
+static bool is_on_host_link(const struct ifaddrs *all, const struct hf_address *vip)
+{
+	for (const struct ifaddrs *i = all; (i = hf_subnet_entry(i, vip)); i = i->ifa_next)
+		if (strcmp(i->ifa_name, HF_HOST_LINK) == 0)
+			return true;
+	return false;
+}
+
 void hf_listed_vips_restore(const struct hf_listed_vips *listed, struct hf_netlink *netlink)
 {
 	HF_FREED_IFADDRS struct ifaddrs *all = NULL;
@@ -71,7 +80,7 @@ void hf_listed_vips_restore(const struct hf_listed_vips *listed, struct hf_netli
 		return;
 	for (uint32_t i = 0; i < listed->count; i++)
 		if (hf_netlink_hold(netlink, listed->ifindex, &listed->list[i], LIFE_S) == 0)
-			was_missing |= !hf_subnet_entry(all, &listed->list[i]);
+			was_missing |= !is_on_host_link(all, &listed->list[i]);
 	if (was_missing && hf_repair_note("the VIPs on " HF_HOST_LINK, HF_PUT_BACK, hf_now()))
 		hf_warning("another program had removed VIPs from " HF_HOST_LINK ": they are back");
 }
