@@ -72,13 +72,25 @@ static void look_at_clock(struct hf_findings *findings)
 		hf_finding_add(findings, HF_HEALTH_GOOD, "clock", "", "synchronised");
 }
 
+static void look_at_networkd(struct hf_findings *findings, const struct hf_config *config)
+{
+	const char *remedy = HF_NETWORKD_REMEDY;
+
+	if (!hf_networkd_removes_routes())
+		return;
+	if (config && (config->by_arp || config->bgp.steady.next_hops))
+		remedy = HF_NETWORKD_REMEDY
+			" For the addresses that this node holds, set "
+			"KeepConfiguration=yes in the interface's .network file.";
+	hf_finding_add(findings, HF_HEALTH_DOUBTFUL, "systemd-networkd", remedy,
+		       HF_NETWORKD_TROUBLE);
+}
+
 void hf_doctor_host(struct hf_findings *findings, const struct hf_config *config)
 {
 	look_at_kernel(findings);
 	look_at_rights(findings, config);
 	look_at_bpf(findings);
 	look_at_clock(findings);
-	if (hf_networkd_removes_routes())
-		hf_finding_add(findings, HF_HEALTH_DOUBTFUL, "systemd-networkd", HF_NETWORKD_REMEDY,
-			       HF_NETWORKD_TROUBLE);
+	look_at_networkd(findings, config);
 }
