@@ -6,7 +6,7 @@ declare -A packages=(
              libprotobuf-c-dev protobuf-c-compiler libcurl4-openssl-dev libc-ares-dev
              libmicrohttpd-dev libjansson-dev libhttp-parser-dev libcmocka-dev"
     [demo]="bird2 iproute2 netbase ethtool procps util-linux diffutils curl openssl gojq python3"
-    [servers]="conntrack nginx redis-server strace" # for integration/chaos and some scenarios
+    [servers]="conntrack nginx redis-server strace systemd" # for integration/chaos and some scenarios
     [release]="libcyaml-dev" # former releases need it
     [bench]="haproxy iperf3 wrk"
     [ccache]="ccache"
@@ -79,6 +79,7 @@ declare -A checks=(
     [procps]="has_program sysctl pgrep pkill"
     [protobuf-c-compiler]="has_program protoc-gen-c"
     [python3]="has_program /usr/bin/python3" # labs run it as other users, too
+    [systemd]="has_program /lib/systemd/systemd-networkd"
     [util-linux]="has_program flock nsenter setpriv setsid unshare"
 )
 
