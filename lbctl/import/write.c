@@ -14,7 +14,7 @@
 static void write_head(const char *source, FILE *out)
 {
 	fprintf(out,
-		"# From %s, by `lbctl import`. docs/holdfast.yaml explains every key.\n"
+		"# From %s, by `lbctl import`. `man holdfast.yaml` explains every key.\n"
 		"# FILL IN marks what the source does not say. Then run `lbctl check FILE`.\n"
 		"# If no host on the segment has the VIPs, `lbctl init FILE` fills in everything.\n"
 		"\n"
