@@ -18,7 +18,8 @@ expect_refusal "a missing BPF file system is named" 1 'no BPF file system at .*m
     in_ns lb1 timeout 60 unshare --mount \
     sh -c 'while umount -l /sys/fs/bpf 2>/dev/null; do :; done; exec "$@"' - \
     "$lbnode" -c "$config" "${other[@]}"
-sed 's/^tables:.*/tables: {flows: 64000000}/' "$config" >"$SCRATCH/big.yaml"
+# The uplinks have an agent already, which would be the first reason to refuse.
+sed -e 's/^tables:.*/tables: {flows: 64000000}/' -e 's/interfaces: [^]]*/interfaces: [lo/' "$config" >"$SCRATCH/big.yaml"
 # AddressSanitizer wants an address space without end.
 [ -n "$(ldd "$lbnode" | grep libasan || true)" ] ||
     expect_refusal "a table that is too large for memory is explained" 1 'lower tables.flows' \
