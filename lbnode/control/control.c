@@ -17,6 +17,7 @@
 #include "lbnode/control/reload_answers.h"
 #include "lbnode/control/scratch.h"
 #include "lbnode/control/tracing.h"
+#include "lbnode/dataplane/dataplane.h"
 #include "lib/socket/server.h"
 
 struct hf_control {
@@ -140,8 +141,9 @@ int hf_control_start(struct hf_parts *p)
 {
 	struct hf_control *c = p->control;
 
-	c->explainer =
-		(struct hf_explainer){ .instance = p->instance, .keys = p->keys, .loop = p->loop };
+	c->explainer = (struct hf_explainer){ .instance = p->instance,
+					      .live = p->dataplane->bpf,
+					      .loop = p->loop };
 	hf_keeping_start(&c->keeping, p);
 	hf_server_start(c->server, p->loop);
 	hf_probing_start(&c->probing, p);

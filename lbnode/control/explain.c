@@ -56,12 +56,10 @@ static void explain_home(struct explaining *e, const struct hf_service *s,
 					[HF_SLOT_SETTLED] = "settled",
 					[HF_SLOT_WITH_EXCEPTIONS] = "with exceptions",
 					[HF_SLOT_CHANGING] = "changing" };
+	const struct hf_dataplane *dataplane = e->parts->dataplane;
+	const bool may_have_pin = hf_may_have_pin(dataplane->pin_ranges, e->run.digest, s->pool);
 
-	e->run.mode = e->parts->dataplane->modes[s->pool];
-	e->run.unlisted = e->parts->dataplane->unlisted[s->pool];
-	e->run.may_have_pin =
-		hf_may_have_pin(e->parts->dataplane->pin_ranges, e->run.digest, s->pool);
-	e->to.slot_state = states[hf_state_of_slot(slot, e->run.mode, e->run.may_have_pin)];
+	e->to.slot_state = states[hf_state_of_slot(slot, dataplane->modes[s->pool], may_have_pin)];
 	e->to.home = name_of_id(e, slot->home, e->home);
 }
 
@@ -87,7 +85,6 @@ static void explain_pin(struct explaining *e, const struct hf_sharing *sharing, 
 	if (!pin)
 		return;
 	e->run.pin = pin;
-	e->run.was_visible = e->parts->dataplane->was_visible[hf_pin_backend(pin)];
 	e->to.pin = name_of_id(e, hf_pin_backend(pin), e->pin);
 	e->to.pin_state = (char *)hf_pin_state_names[hf_pin_state(pin)];
 }
@@ -218,10 +215,10 @@ static void explain_filter(struct explaining *e, const struct hf_service *servic
 	const struct hf_config *config = e->parts->config;
 	struct hf_address client = { .family = p->family };
 
-	e->run.has_filter =
-		service->id < HF_MAX_SERVICES && e->parts->dataplane->has_filter[service->id];
+	if (service->id >= HF_MAX_SERVICES || !e->parts->dataplane->has_filter[service->id])
+		return;
 	memcpy(client.word, p->source, sizeof(client.word));
-	for (uint32_t i = 0; e->run.has_filter && i < config->service_count; i++) {
+	for (uint32_t i = 0; i < config->service_count; i++) {
 		const struct hf_service *other =
 			hf_pools_service_of(e->parts->forwarding->pools, &config->services[i]);
 

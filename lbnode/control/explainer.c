@@ -8,8 +8,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "lib/keys.h"
-
 #define LATE_MS	     30000 /* after this time the process is taken to hang */
 #define WAITING_MOST 8
 
@@ -94,7 +92,6 @@ static int fork_twice(const struct hf_explainer *x, const int ends[2])
 {
 	static const int signals[] = { SIGTERM, SIGINT, SIGHUP };
 	pid_t child = fork();
-	uint64_t key[2];
 
 	if (child < 0)
 		return -errno;
@@ -108,9 +105,8 @@ static int fork_twice(const struct hf_explainer *x, const int ends[2])
 		signal(signals[i], SIG_DFL);
 	dup2(ends[1], STDIN_FILENO);
 	close_range(STDERR_FILENO + 1, ~0U, 0);
-	hf_key_derive(&x->keys->flow, HF_KEY_FLOW, key, sizeof(key));
 	if (fork() == 0)
-		hf_test_run_serve(x->instance, key, STDIN_FILENO);
+		hf_test_run_serve(x->instance, x->live, STDIN_FILENO);
 	_exit(0);
 }
 

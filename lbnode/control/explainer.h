@@ -14,18 +14,16 @@
 
 #define HF_TEST_FRAME 2048 /* bytes */
 
+struct lb_bpf;
+
 struct hf_test_run {
 	/* In, and out: */
 	uint8_t frame[HF_TEST_FRAME];
 	size_t length;
 	/* In: */
-	uint32_t ifindex;	     /* of the interface on which it arrives */
-	uint64_t digest;	     /* of its flow */
-	struct hf_unlisted unlisted; /* of its pool */
-	uint64_t pin;		     /* the flow's, as the data plane has it; 0: none */
-	uint32_t was_visible;	     /* the same for the pin's backend */
-	uint8_t mode, may_have_pin;  /* for its pool, and for its range of digests */
-	bool has_filter;	     /* its service has lists of clients */
+	uint32_t ifindex; /* of the interface on which it arrives */
+	uint64_t digest;  /* of its flow */
+	uint64_t pin;	  /* the flow's, as the data plane has it; 0: none */
 	/* Out: */
 	int err; /* 0, or a negative errno: it could not be run, and the rest means nothing */
 	uint32_t verdict; /* XDP_PASS and so on */
@@ -33,14 +31,15 @@ struct hf_test_run {
 };
 
 /* Takes runs from the socket and sends back their results, until none has come for a minute. Needs
- * a process of its own, since loading the program takes seconds. */
-void hf_test_run_serve(const char *instance, const uint64_t flow_key[2], int socket)
+ * a process of its own, since loading the program takes seconds. `live` is the agent's program,
+ * whose variables stay mapped after a fork. */
+void hf_test_run_serve(const char *instance, const struct lb_bpf *live, int socket)
 	__attribute__((noreturn));
 
 /* `process` is NULL at first. Its fields are explainer.c's own. */
 struct hf_explainer {
 	const char *instance;
-	const struct hf_key_ring *keys;
+	const struct lb_bpf *live;
 	uv_loop_t *loop;
 	struct hf_explaining_process *process; /* NULL: it does not run */
 };

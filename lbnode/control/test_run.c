@@ -19,7 +19,6 @@
 #include "lbnode/dataplane/dataplane.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/percpu.h"
-#include "lib/time.h"
 #include "lb.skel.h"
 
 #define IDLE_MS 60000
@@ -77,16 +76,17 @@ static int reset_cookies(struct lb_bpf *bpf, const struct hf_test_run *run)
 	const uint32_t cell = hf_tried_cell(run->digest);
 	const uint64_t never = 0;
 
-	bpf->bss->time_of_day = hf_time_of_day();
 	return bpf_map__update_elem(bpf->maps.tried, &cell, sizeof(cell), &never, sizeof(never),
 				    BPF_ANY);
 }
 
-static bool has_entries(const struct bpf_map *map)
+/* All of them, so that the search has the same facts as in the data plane. Without MAC addresses,
+ * the copy accepts any frame. */
+static void copy_variables(struct lb_bpf *bpf, const struct lb_bpf *live)
 {
-	uint64_t first;
-
-	return bpf_map__get_next_key(map, NULL, &first, sizeof(first)) == 0;
+	memcpy(bpf->bss, live->bss, sizeof(*bpf->bss));
+	memset(bpf->bss->macs, 0, sizeof(bpf->bss->macs));
+	bpf->data->epoch++;
 }
 
 static void run_once(struct lb_bpf *bpf, struct hf_test_run *run)
@@ -100,16 +100,6 @@ static void run_once(struct lb_bpf *bpf, struct hf_test_run *run)
 		    .ctx_size_in = sizeof(context), .repeat = 1);
 
 	memcpy(in, run->frame, run->length);
-	memset(bpf->bss->pool_modes, run->mode, sizeof(bpf->bss->pool_modes));
-	bpf->bss->pin_ranges.pools[hf_pin_range(run->digest)] =
-		run->may_have_pin ? HF_ALL_POOLS : 0;
-	for (uint32_t i = 0; i < HF_MAX_POOLS; i++)
-		bpf->bss->unlisted[i] = run->unlisted;
-	bpf->bss->was_visible[hf_pin_backend(run->pin)] = run->was_visible;
-	bpf->bss->backends_return = true;
-	bpf->bss->has_penalties = has_entries(bpf->maps.penalties);
-	memset(bpf->bss->has_filter, run->has_filter, sizeof(bpf->bss->has_filter));
-	bpf->data->epoch++;
 	for (uint32_t i = 0; i < HF_COUNTER_END; i++)
 		hf_percpu_read(counters, i, &before[i], 1);
 	run->err = bpf_prog_test_run_opts(bpf_program__fd(bpf->progs.holdfast), &options);
@@ -123,11 +113,21 @@ static void run_once(struct lb_bpf *bpf, struct hf_test_run *run)
 	}
 }
 
-void hf_test_run_serve(const char *instance, const uint64_t flow_key[2], int socket)
+static struct lb_bpf *prepare_copy(const struct lb_bpf *live)
+{
+	const uint64_t flow_key[2] = { live->rodata->flow_key.k0, live->rodata->flow_key.k1 };
+	struct lb_bpf *bpf = hf_dataplane_prepare(flow_key, BUCKETS, false);
+
+	if (bpf)
+		bpf->rodata->closes_other_ports = live->rodata->closes_other_ports;
+	return bpf;
+}
+
+void hf_test_run_serve(const char *instance, const struct lb_bpf *live, int socket)
 {
 	static struct hf_test_run run;
 	struct pollfd wait = { .fd = socket, .events = POLLIN };
-	struct lb_bpf *bpf = hf_dataplane_prepare(flow_key, BUCKETS, false);
+	struct lb_bpf *bpf = prepare_copy(live);
 	int err = bpf ? share_maps(instance, bpf) ?: lb_bpf__load(bpf) : -ENOMEM;
 
 	while (poll(&wait, 1, IDLE_MS) > 0 &&
@@ -137,8 +137,10 @@ void hf_test_run_serve(const char *instance, const uint64_t flow_key[2], int soc
 			run.err = put_pin(bpf, &run);
 		if (!run.err)
 			run.err = reset_cookies(bpf, &run);
-		if (!run.err)
+		if (!run.err) {
+			copy_variables(bpf, live);
 			run_once(bpf, &run);
+		}
 		/* If the program could not be loaded, the next process tries again. */
 		if (send(socket, &run, sizeof(run), MSG_NOSIGNAL) < 0 || err)
 			break;
