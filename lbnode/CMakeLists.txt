@@ -74,6 +74,7 @@ add_library(lbnode_flows STATIC
     flows/arbiter.c
     flows/arrivals.c
     flows/flood.c
+    flows/fragmenter.c
     flows/guesses.c
     flows/held.c
     flows/marks.c

@@ -14,6 +14,7 @@
 #define DROPPED_PERCENT 1  /* of a node's packets */
 #define DROPPED_LEAST	10 /* a second */
 #define MISSED_LEAST	10 /* in 10 s */
+#define TUNNEL_ROOM	60 /* bytes, enough for any outer header */
 
 /* Reports packets that are lost before or after the XDP program, so that it can't count them. */
 static void find_losses(struct hf_problems *problems, const struct hf_node *n,
@@ -287,6 +288,22 @@ static void find_narrow_paths(struct hf_problems *problems, const struct hf_node
 		       narrowest->pool, narrowest->name, narrowest->learnt_mtu);
 }
 
+static void find_big_packets(struct hf_problems *problems, const struct hf_node *n)
+{
+	const uint32_t longest = n->lbnode->longest_too_big;
+
+	if (!longest)
+		return;
+	hf_problem_add(
+		problems, HOLDFAST__PROBLEM__PACKETS_TOO_BIG, HF_DOUBT, n,
+		HF_FORMAT("Raise the MTU between nodes and backends to %u, or make the clients "
+			  "send smaller packets.",
+			  longest + TUNNEL_ROOM),
+		"packets of up to %u bytes keep being too big for the tunnel: they are fragmented "
+		"at a limited rate, or dropped if they are IPv6 or have \"don't fragment\"",
+		longest);
+}
+
 /* Without a route to a backend, a node still announces the VIP if it reaches enough others. */
 static void find_unreached(struct hf_problems *problems, const struct hf_node *n)
 {
@@ -344,8 +361,10 @@ static void find_drops(struct hf_problems *problems, const struct hf_node *n)
 
 void hf_problems_of_node(struct hf_problems *problems, const struct hf_node *n)
 {
-	if (n->lbnode)
+	if (n->lbnode) {
 		find_of_lbnode(problems, n);
+		find_big_packets(problems, n);
+	}
 	if (n->lbbgp)
 		hf_problems_of_bgp(problems, n);
 	if (n->syncd)

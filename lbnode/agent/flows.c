@@ -5,6 +5,7 @@
 
 #include "lbnode/agent/parts.h"
 #include "lbnode/dataplane/dataplane.h"
+#include "lbnode/flows/fragmenter.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pool_notices.h"
 #include "lbnode/plan/backends.h"
@@ -180,6 +181,11 @@ static void run_fragment(void *context, const struct hf_held *fragment)
 	struct hf_flows *f = context;
 
 	hf_dataplane_run_held(f->dataplane, fragment);
+}
+
+static void fragment_packet(void *context, const struct hf_oversized *packet)
+{
+	hf_make_fragments(packet, run_fragment, context);
 }
 
 static void on_held_readable(uv_poll_t *handle, int status, int events);
@@ -418,6 +424,7 @@ int hf_flows_open(struct hf_parts *p)
 	struct hf_flows *f = p->flows;
 
 	rings->hold = hold_fragment;
+	rings->fragment = fragment_packet;
 	rings->ask = take_question;
 	rings->claim = hf_take_claim_of_host;
 	rings->context = f;

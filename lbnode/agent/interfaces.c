@@ -349,15 +349,21 @@ static void look_at_losses(struct hf_interfaces *all)
 	all->losses_next.ms = hf_now().ms + LOSSES_MS;
 }
 
-/* No wire has carried a packet that exceeds the MTU. */
-static void look_for_joined_segments(struct hf_interfaces *all)
+/* No wire has carried a packet that exceeds the MTU, so GRO has joined it. */
+static void look_at_big_packets(struct hf_interfaces *all)
 {
-	const uint32_t longest = hf_dataplane_take_longest_too_big(all->dataplane);
+	uint32_t sender;
+	const uint32_t longest = hf_dataplane_take_longest_too_big(all->dataplane, &sender);
+	bool is_joined = false;
 
 	for (uint32_t i = 0; longest && i < all->own_count; i++)
 		if (all->mode[i] == HF_CONFIG_XDP_GENERIC &&
-		    longest > hf_interface_mtu(all->names[i]))
+		    longest > hf_interface_mtu(all->names[i])) {
 			all->losses[i].joined_until.ms = hf_now().ms + JOINED_MS;
+			is_joined = true;
+		}
+	if (longest && !is_joined)
+		hf_oversize_note(&all->oversize, sender, longest, hf_now());
 }
 
 void hf_interfaces_restore_filters(struct hf_interfaces *all)
@@ -375,7 +381,7 @@ void hf_interfaces_repair(struct hf_interfaces *all)
 
 	if (hf_now().ms >= all->losses_next.ms)
 		look_at_losses(all);
-	look_for_joined_segments(all);
+	look_at_big_packets(all);
 	if (hf_now().ms < all->again.ms)
 		return;
 	if (!is_pinned(all, HF_PROGRAM_PIN) || !is_pinned(all, "flows")) {

@@ -12,6 +12,7 @@
 #include <stdint.h>
 
 #include "lbnode/bpf/types.h"
+#include "lbnode/flows/oversize.h"
 #include "lib/bpf/xdp_trial.h"
 #include "lib/config/config.h"
 #include "lib/time.h"
@@ -50,7 +51,8 @@ struct hf_interfaces {
 	struct hf_ms again;				 /* no repair before that */
 	/* Packets that an interface has lost, which the program's own counters don't include. */
 	struct hf_interface_losses losses[HF_INTERFACES_MAX];
-	struct hf_ms losses_next;	      /* when to look again */
+	struct hf_ms losses_next; /* when to look again */
+	struct hf_oversize oversize;
 	uint32_t declined[HF_INTERFACES_MAX]; /* the last ifindexes that were not added */
 	uint32_t declined_count;	      /* ever */
 };

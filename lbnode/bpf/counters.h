@@ -72,7 +72,8 @@
 	X(DROP_STRAY, "packets that no backend knows: beyond their rate limit, or as nodes "       \
 		      "change")                                                                    \
 	X(DROP_NO_SERVICE, "packets for a VIP's port without a service, with `kubernetes: true`")  \
-	X(DROP_DENIED, "packets of clients that a service's `allow` or `deny` shuts out")
+	X(DROP_DENIED, "packets of clients that a service's `allow` or `deny` shuts out")          \
+	X(FRAGMENTED, "IPv4 packets too big for the tunnel, given to lbnode to be fragmented")
 
 #define HF_COUNTER_ENUM(name, text) HF_COUNT_##name,
 

@@ -39,13 +39,13 @@ __attribute__((noinline)) __u64 hf_datagram(const struct hf_packet *p)
 
 /* Linux 6.1's verifier forgets the bounds of a length that was kept on the stack, and understands
  * only two separate comparisons. So the compiler must neither remove nor merge them. */
-HF_INLINE bool hf_copy_frame(hf_context *ctx, struct hf_held *h, __u64 length)
+HF_INLINE bool hf_copy_frame(hf_context *ctx, __u8 *to, __u32 room, __u64 length)
 {
 	HF_OPAQUE(length);
-	if (length > HF_HELD_BYTES_MAX)
+	if (length > room)
 		return false;
 	HF_OPAQUE(length);
-	return length >= ETH_HLEN && hf_load_bytes(ctx, 0, h->frame, length) == 0;
+	return length >= ETH_HLEN && hf_load_bytes(ctx, 0, to, length) == 0;
 }
 
 /* Gives a copy of the packet to the agent, which holds it. The packet is counted as `held_as`, or
@@ -65,7 +65,7 @@ HF_INLINE struct hf_outcome hf_hold(hf_context *ctx, const struct hf_seen *s,
 	h->datagram = s->datagram;
 	h->ifindex = hf_arrived_on(ctx);
 	h->length = length;
-	if (!hf_copy_frame(ctx, h, length)) {
+	if (!hf_copy_frame(ctx, h->frame, sizeof(h->frame), length)) {
 		bpf_ringbuf_discard(h, 0);
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	}
@@ -123,11 +123,12 @@ HF_INLINE struct hf_outcome hf_take_other_fragment(hf_context *ctx, struct hf_se
 		return hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	hf_account_to_backend(f.backend_id, &f);
 	hf_count(HF_COUNT_FRAGMENTS_PLACED);
-	return hf_tell_nobody(hf_forward(ctx, &s->packet, backend, s->datagram));
+	return hf_forward(ctx, &s->packet, backend, s->datagram);
 }
 
-/* `is_held`: the agent has held the fragment, which is now either forwarded or dropped. The kernel
- * gets fragments to other addresses than VIPs, and fragments of ICMP, which are large pings. */
+/* `is_held`: the agent has held or made the fragment, which is now either forwarded or dropped. The
+ * kernel gets fragments to other addresses than VIPs, and fragments of ICMP, which are large pings.
+ */
 HF_INLINE struct hf_outcome hf_take_fragment(hf_context *ctx, bool is_held)
 {
 	const struct hf_service_table *table = hf_services();
@@ -145,7 +146,7 @@ HF_INLINE struct hf_outcome hf_take_fragment(hf_context *ctx, bool is_held)
 	s->datagram = hf_datagram(p);
 	if (p->fragment_offset)
 		return hf_take_other_fragment(ctx, s, is_held);
-	return is_held ? hf_drop(HF_COUNT_DROP_INTERNAL) : hf_take_first_fragment(ctx, s);
+	return hf_take_first_fragment(ctx, s);
 }
 
 #endif

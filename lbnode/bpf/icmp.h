@@ -86,7 +86,7 @@ HF_INLINE struct hf_outcome hf_forward_error(hf_context *ctx, struct hf_seen *s,
 	f->is_at_home = r->slot_state;
 	f->instead = hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	hf_count(HF_COUNT_ICMP_ERRORS);
-	return hf_tell_nobody(hf_forward_known(ctx, f));
+	return hf_forward_known(ctx, f);
 }
 
 /* `family`: the packet's, as a constant, so that IPv4 addresses take one register. */

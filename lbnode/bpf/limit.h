@@ -34,6 +34,11 @@
 #define HF_LIMIT_NODE_US    4
 #define HF_LIMIT_NODE_BURST 65536
 
+/* Packets that the agent fragments: 5,000 per second for all CPUs. A burst fills half of the ring.
+ */
+#define HF_LIMIT_OVERSIZED_US	 200
+#define HF_LIMIT_OVERSIZED_BURST 320
+
 #define HF_LIMIT_STRAYS_US    1000
 #define HF_LIMIT_STRAYS_BURST 4096
 

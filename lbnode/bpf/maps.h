@@ -73,6 +73,8 @@ __u32 node_link = 0;
 __u32 host_link = 0;
 /* The length of the longest packet that was too big, until the agent has read it. */
 __u32 longest_too_big = 0;
+/* hf_address_hash() of the last one's source; 0: it was fragmented. */
+__u32 too_big_sender = 0;
 /* When a node last came, went or became unreachable, by CLOCK_MONOTONIC. */
 __u64 nodes_changed_ns = 0;
 /* Some node may run a release that never sends a packet back to its origin. */
@@ -86,6 +88,10 @@ __u32 agent_seen_ms = 0;
 #define HF_SENDER_CELLS (1 << 18)
 __u16 senders[HF_SENDER_CELLS] = {};
 __u32 strays_until = 0; /* an epoch: strays have been dropped shortly before it */
+
+/* The times up to which the whole node has used a rate (limit.h). */
+__u64 pool_tries_until = 0;
+__u64 oversized_until = 0;
 
 /* trace.bpf.c shares this variable, which has a map of its own. */
 struct hf_trace_gate tracing SEC(".data.trace");
@@ -277,7 +283,7 @@ HF_MAP(ARRAY, __u64, HF_WATCHED_ALL + 1) watched SEC(".maps");
  * used entry. */
 HF_GROWING_MAP(fragments, LRU_HASH, 0, __u64, struct hf_fragment, 2048);
 
-/* To the agent: packets for it to hold. */
+/* To the agent: packets for it to hold, or to fragment. */
 HF_RING(1 << 20) held SEC(".maps");
 
 HF_MAP(PERCPU_ARRAY, __u64, HF_COUNTER_END) counters SEC(".maps");

@@ -110,11 +110,4 @@ HF_INLINE struct hf_outcome hf_tell_too_big(__u16 fits)
 	return (struct hf_outcome){ (__u32)fits << 16 | hf_hand_over(HF_IS_TOO_BIG).word };
 }
 
-/* ICMP errors and later fragments must not be answered with an ICMP error (RFC 1122 section 3.2.2):
- * they are dropped if they are too big. */
-HF_INLINE struct hf_outcome hf_tell_nobody(struct hf_outcome o)
-{
-	return hf_fate(o) == HF_IS_TOO_BIG ? hf_drop(HF_COUNT_DROP_TOO_BIG) : o;
-}
-
 #endif

@@ -454,6 +454,17 @@ struct hf_held {
 	__u8 frame[HF_HELD_BYTES_MAX];
 };
 
+/* An IPv4 packet for the agent to fragment. `frame` has room for one of these numbers of bytes. */
+#define HF_OVERSIZED_USUAL 1600
+#define HF_OVERSIZED_MAX   9728
+struct hf_oversized {
+	__u32 ifindex; /* on which it arrived */
+	__u32 length;
+	__u16 l2_length;
+	__u16 fits; /* the largest packet that the tunnel takes */
+	__u8 frame[];
+};
+
 /* Per CPU, per service or backend. Bytes are those of the clients' IP packets. */
 struct hf_traffic {
 	__u64 packets;

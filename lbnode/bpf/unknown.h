@@ -251,9 +251,7 @@ HF_INLINE struct hf_outcome hf_take_unknown(hf_context *ctx)
 	if (!s->hops)
 		s->origin = c ? c->self : 0;
 	o = s->met == HF_MET_OTHER_FRAGMENT ? hf_follow_first(s, &to) : hf_find_target(ctx, s, &to);
-	if (hf_goes_on(o))
-		o = hf_send_to_target(ctx, c, s, &to);
-	return s->met == HF_MET_FLOW || s->met == HF_MET_FIRST_FRAGMENT ? o : hf_tell_nobody(o);
+	return hf_goes_on(o) ? hf_send_to_target(ctx, c, s, &to) : o;
 }
 
 #endif

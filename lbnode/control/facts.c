@@ -436,6 +436,7 @@ bool hf_facts_answer(struct hf_parts *p, struct hf_connection *to)
 	fill_counters(p->dataplane, &p->flows->sweeper.last, &body);
 	fill_next_hops(p, &body);
 	fill_flood(&p->flows->flood, &body);
+	body.longest_too_big = hf_oversize_lasting(&p->interfaces->oversize, hf_now());
 	fill_lacks(p->forwarding, &body);
 	fill_setup_problems(p, &body);
 	return hf_connection_send(to, HF_ANSWER(FACTS, facts, &body)) == 0;

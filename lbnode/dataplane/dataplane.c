@@ -497,8 +497,9 @@ void hf_dataplane_set_own_backend(struct hf_dataplane *dp, uint32_t interface, u
 	dp->bpf->bss->host_link = host_link;
 }
 
-uint32_t hf_dataplane_take_longest_too_big(struct hf_dataplane *dp)
+uint32_t hf_dataplane_take_longest_too_big(struct hf_dataplane *dp, uint32_t *sender)
 {
+	*sender = dp->bpf->bss->too_big_sender;
 	return __atomic_exchange_n(&dp->bpf->bss->longest_too_big, 0, __ATOMIC_RELAXED);
 }
 

@@ -177,7 +177,8 @@ void hf_dataplane_describe_peers(struct hf_dataplane *dataplane, bool are_older,
 void hf_dataplane_set_own_backend(struct hf_dataplane *dataplane, uint32_t interface,
 				  uint32_t node_link, uint32_t host_link);
 
-/* The length of the longest packet that was too big since the last call; 0: none was. */
-uint32_t hf_dataplane_take_longest_too_big(struct hf_dataplane *dataplane);
+/* The length of the longest packet that was too big since the last call; 0: none was. *sender
+ * becomes `too_big_sender` of bpf/maps.h. */
+uint32_t hf_dataplane_take_longest_too_big(struct hf_dataplane *dataplane, uint32_t *sender);
 
 #endif

@@ -17,7 +17,8 @@ void hf_resender_open(struct hf_resender *r)
 	r->fd = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0); /* only sends */
 	if (r->fd < 0)
 		hf_warning("can't open a packet socket: %s; fragments that arrive before their "
-			   "datagram's first one are lost; grant CAP_NET_RAW",
+			   "datagram's first one are lost, and so are packets that need "
+			   "fragmenting; grant CAP_NET_RAW",
 			   strerror(errno));
 }
 

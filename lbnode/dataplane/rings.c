@@ -13,6 +13,8 @@ static int on_held_record(void *context, void *data, size_t size)
 
 	if (size == sizeof(struct hf_held))
 		r->hold(r->context, data);
+	else
+		r->fragment(r->context, data);
 	return ++r->taken < r->most ? 0 : -EAGAIN; /* only ends the call */
 }
 

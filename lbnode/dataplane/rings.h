@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Reads what the data plane sends to the agent through the kernel's ring buffers: fragments that
- * must wait (flows/held.h), questions about unknown flows, and backends' claims.
+ * must wait (flows/held.h), packets to fragment, questions about unknown flows, and backends'
+ * claims.
  */
 #ifndef HF_LBNODE_RINGS_H
 #define HF_LBNODE_RINGS_H
@@ -19,6 +20,7 @@ struct hf_rings {
 	/* Set by the caller before it takes anything. Pointers are valid during the call. ask()
 	 * gets a struct hf_question, hf_urgent or hf_young_flow, which differ in size. */
 	void (*hold)(void *context, const struct hf_held *fragment);
+	void (*fragment)(void *context, const struct hf_oversized *packet);
 	void (*ask)(void *context, const void *record, size_t size);
 	void (*claim)(void *context, const struct hf_claimed *claim);
 	void *context;
@@ -38,7 +40,7 @@ void hf_rings_close(struct hf_rings *rings);
 /* Calls a function for each question, claim and probe. */
 void hf_rings_take_questions(struct hf_rings *rings);
 
-/* Calls hold() for at most `most` fragments, and returns their number. */
+/* Calls hold() or fragment() for at most `most` packets, and returns their number. */
 uint32_t hf_rings_take_held(struct hf_rings *rings, uint32_t most);
 
 #endif

@@ -472,7 +472,7 @@ static void too_big_is_told(void **state)
 	}
 }
 
-/* "Don't fragment" or not: there is no other way to make it fit. */
+/* The agent fragments it, too, but a sender that heeds the answer needs no slow path. */
 static void too_big_is_told_without_df(void **state)
 {
 	struct frame f, answer;
@@ -481,7 +481,9 @@ static void too_big_is_told_without_df(void **state)
 	big(&f, false, 0, 3, 1500);
 	f.bytes[f.l3 + 6] = 0;
 	frame_finish(&f);
+	assert_int_equal(harness_counter(&h, HF_COUNT_FRAGMENTED), 0);
 	expect_answered(&h, &f, HF_COUNT_TOO_BIG_TOLD, &answer);
+	assert_int_equal(harness_counter(&h, HF_COUNT_FRAGMENTED), 1);
 }
 
 static void too_big_and_not_told(void **state)
@@ -502,7 +504,7 @@ static void too_big_and_not_told(void **state)
 	assert_int_equal(verdict_run(&h, &f), XDP_TX);
 	assert_int_equal(harness_counter(&h, HF_COUNT_TOO_BIG_TOLD), told + 1);
 	frame_fragment4(&f, 31, 200, true);
-	expect_dropped(&h, &f, HF_COUNT_DROP_TOO_BIG);
+	expect_dropped(&h, &f, HF_COUNT_FRAGMENTED);
 
 	/* One client's share. */
 	began = verdict_us();

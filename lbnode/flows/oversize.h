@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Decides whether packets keep being too big for their tunnels. A few from each sender are normal:
+ * that is how it learns the path's MTU. No I/O. */
+#ifndef HF_LBNODE_FLOWS_OVERSIZE_H
+#define HF_LBNODE_FLOWS_OVERSIZE_H
+
+#include <stdint.h>
+
+#include "lib/mix.h"
+#include "lib/time.h"
+
+#define HF_OVERSIZE_TIMES    4
+#define HF_OVERSIZE_PAUSE_MS 60000
+#define HF_OVERSIZE_SENDERS  64
+
+/* All zero at first. */
+struct hf_oversize {
+	struct hf_oversize_sender {
+		uint32_t sender, longest, times; /* since its last pause */
+		struct hf_ms last;
+	} recent[HF_OVERSIZE_SENDERS], lasting;
+};
+
+/* Call it once for each second in which packets were too big, with one of their senders. */
+static inline void hf_oversize_note(struct hf_oversize *o, uint32_t sender, uint32_t longest,
+				    struct hf_ms now)
+{
+	struct hf_oversize_sender *s = &o->recent[hf_mix(sender) % HF_OVERSIZE_SENDERS];
+
+	if (s->sender != sender || now.ms - s->last.ms > HF_OVERSIZE_PAUSE_MS)
+		*s = (struct hf_oversize_sender){ .sender = sender };
+	if (longest > s->longest)
+		s->longest = longest;
+	s->last = now;
+	if (++s->times >= HF_OVERSIZE_TIMES)
+		o->lasting = *s;
+}
+
+/* Returns the length of the longest packet; 0: there is nothing to report. */
+static inline uint32_t hf_oversize_lasting(const struct hf_oversize *o, struct hf_ms now)
+{
+	return now.ms - o->lasting.last.ms <= HF_OVERSIZE_PAUSE_MS ? o->lasting.longest : 0;
+}
+
+#endif
