@@ -87,6 +87,7 @@ target_link_libraries(lbnode_flows PUBLIC holdfast)
 
 # Which slots need no pins, and the backends' lists of connections. Without I/O.
 add_library(lbnode_settle STATIC
+    settle/askable.c
     settle/homes.c
     settle/hosts.c
     settle/list.c
@@ -180,6 +181,7 @@ add_library(lbnode_forwarding STATIC
     forwarding/pools_apply.c
     forwarding/pools_drains.c
     forwarding/pools_homes.c
+    forwarding/pools_spreading.c
     forwarding/pools_takeover.c
     forwarding/pools_udp.c)
 target_link_libraries(lbnode_forwarding PUBLIC lbnode_routes lbnode_plan lbnode_settle lbnode_dataplane holdfast_next_hop)

@@ -259,6 +259,7 @@ static void on_turn(uv_timer_t *timer)
 	hf_changes_turn(p->changes);
 	hf_notices_learn(p->notice_turn);
 	hf_settling_turn(p->settling);
+	hf_notices_spread_backends(p->notice_turn);
 	hf_auto_drain_turn(&drainer, hf_planner_plan(p->planner), p->forwarding);
 	hf_passive_turn(p->passive);
 	hf_checks_hear_clients(p);

@@ -206,6 +206,8 @@ hf_test(unit sweeper lbnode_flows)
 hf_test(unit arbiter lbnode_flows)
 hf_test(unit search holdfast PkgConfig::BPF)
 target_compile_options(search_test PRIVATE -Wno-missing-prototypes) # BPF has global functions in headers
+hf_test(unit search_rule holdfast PkgConfig::BPF)
+target_compile_options(search_rule_test PRIVATE -Wno-missing-prototypes)
 hf_test(unit sharing lbnode_flows)
 hf_test(unit listing lbnode_settle)
 hf_test(unit removed lbnode_settle)
@@ -223,10 +225,12 @@ add_executable(sim_health sim/health.c)
 target_link_libraries(sim_health PRIVATE sim lbnode_health)
 add_library(flow_world OBJECT sim/flows/backends.c sim/flows/clients.c sim/flows/gossip.c sim/flows/kernel.c
             sim/flows/network.c sim/flows/nodes.c sim/flows/trace.c sim/flows/verdict.c sim/flows/world.c
-            sim/flows/xdp.c ${PROJECT_SOURCE_DIR}/lbhost/translations.c)
-target_link_libraries(flow_world PUBLIC sim frame lbnode_agent -Wl,--wrap=hf_now)
+            sim/flows/boards.c sim/flows/excuses.c sim/flows/faults.c sim/flows/xdp.c ${PROJECT_SOURCE_DIR}/lbhost/translations.c)
+target_link_libraries(flow_world PUBLIC sim frame lbnode_agent m -Wl,--wrap=hf_now)
 add_executable(sim_flows sim/flows/main.c)
 target_link_libraries(sim_flows PRIVATE flow_world)
+add_executable(sim_young sim/flows/young.c)
+target_link_libraries(sim_young PRIVATE flow_world)
 add_executable(sim_cases sim/flows/cases.c)
 target_link_libraries(sim_cases PRIVATE flow_world)
 # The XDP program is written for clang's BPF target.
@@ -281,6 +285,7 @@ foreach(nodes 1 2 3 5)
     sim_test(health_${nodes} $<TARGET_FILE:sim_health> --nodes ${nodes} --seeds 1-5 --minutes 10)
 endforeach()
 sim_test(flows $<TARGET_FILE:sim_flows> --nodes 4 --seeds 1-6 --minutes 10) # each kind of backend
+sim_test(young $<TARGET_FILE:sim_young> --seeds 1-4)
 sim_test(cases $<TARGET_FILE:sim_cases>)
 sim_test(passive $<TARGET_FILE:sim_passive>) # with HF_SEED
 # The gate has shorter forms of those that have the label "slow", which `tests/run --all` runs.
@@ -294,7 +299,6 @@ endforeach()
 sim_test(passive_few_clients $<TARGET_FILE:sim_passive> 308 "always reads" bots) # before the penalty
 sim_test(passive_no_visitors $<TARGET_FILE:sim_passive> 113 "busy client" "long jobs") # for half a minute
 sim_test(vips $<TARGET_FILE:sim_vips> --nodes 8 --seeds 1-1 --minutes 10)
-sim_test(flows_of_a_new_backend $<TARGET_FILE:sim_flows> --nodes 8 --seeds 3044064543-3044064543 --minutes 5)
 foreach(nodes 1 2 3)
     sim_test(failover_${nodes} $<TARGET_FILE:sim_failover> --nodes ${nodes} --seeds 1-15 --minutes 3)
 endforeach()
@@ -306,6 +310,7 @@ sim_test(drawn_soak $<TARGET_FILE:sim_soak> --draw 3-40 --minutes 8)
 sim_test(drawn_health $<TARGET_FILE:sim_health> --draw 3-40 --minutes 10)
 sim_test(drawn_vips $<TARGET_FILE:sim_vips> --draw 3-40 --minutes 6)
 sim_test(drawn_flows $<TARGET_FILE:sim_flows> --draw 3-16 --minutes 5)
+sim_test(drawn_young $<TARGET_FILE:sim_young> --draw 2-8)
 sim_test(drawn_failover $<TARGET_FILE:sim_failover> --draw 2-5 --minutes 120)
 sim_test(drawn_state $<TARGET_FILE:sim_state> --draw 500)
 sim_test(flows_for_hours $<TARGET_FILE:sim_flows> --nodes 3 --seeds 5-6 --minutes 150) # longer than any timeout
@@ -314,7 +319,7 @@ sim_test(schedule $<TARGET_FILE:sim_soak> --nodes 6 --seeds 1-2 --minutes 2
 sim_test(figures $<TARGET_FILE:sim_figures> --hours 5 --records 200000)
 set_tests_properties(sim.5_nodes sim.9_nodes sim.40_nodes sim.300_nodes sim.health_3 sim.health_5
                      sim.drawn_soak sim.drawn_health sim.drawn_vips sim.drawn_flows sim.drawn_state
-                     sim.drawn_failover sim.flows_for_hours sim.figures
+                     sim.drawn_young sim.drawn_failover sim.flows_for_hours sim.figures
                      PROPERTIES LABELS "sim;long")
 
 # Packets through the real programs by BPF_PROG_TEST_RUN: these need root.

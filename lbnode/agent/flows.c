@@ -259,6 +259,8 @@ static bool is_slot_doubtful(void *context, uint64_t digest, uint16_t backend)
 	const struct hf_flows *f = context;
 	const struct hf_backend_record *record = hf_backends_record(f->backends, backend);
 
+	if (hf_hosts_may_be_dead(&f->forwarding->pools->settled.hosts, backend))
+		return true;
 	/* A backend that returns packets silences a wrong guess, and one without a tunnel resets
 	 * the connection. Any other may be passing the packets on, as a last chance. */
 	return !record->host.returns && record->encapsulation != HF_CONFIG_DIRECT &&
@@ -382,6 +384,7 @@ static void describe_peers(struct hf_flows *f)
 	const bool differ = f->forwarding->pools->settled.hosts.accord == HF_TABLES_DIFFER;
 	const bool does_it_count = hf_disagreement_note(&f->disagreement, differ, hf_now());
 
+	f->forwarding->pools->has_peers = has_peers;
 	hf_dataplane_describe_peers(f->dataplane, !f->sharing.shares_ends,
 				    has_peers && does_it_count);
 }

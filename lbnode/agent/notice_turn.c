@@ -13,6 +13,8 @@
 
 /* How long a node learns drains after its syncd is ready. From then on it sees them begin. */
 #define LEARNING_MS 15000
+/* How often the board is compared with the pools while tables differ. */
+#define SPREADING_MS 200
 
 static void post_notice(void *health, struct hf_notice notice)
 {
@@ -65,6 +67,29 @@ void hf_notices_learn(struct hf_notice_turn *n)
 	n->learned = hf_board_digest(access.board);
 	learn_drains(n, &access);
 	hf_pools_read_udp_slots(n->forwarding->pools, &access);
+}
+
+void hf_notices_spread_backends(struct hf_notice_turn *n)
+{
+	HF_STEP("sharing backends that only some nodes have");
+	const struct hf_board_access access = access_board(n->health);
+	struct hf_forwarding *f = n->forwarding;
+	uint32_t learned;
+
+	hf_pools_post_new_backends(f->pools, !hf_peers_reach_any(f), &access);
+	if (!f->pools->has_peers || access.now.ms - n->spread_at.ms < SPREADING_MS)
+		return;
+	n->spread_at = access.now;
+	if (n->sync->status.ready && hf_disagreement_lasts(&n->flows->disagreement, access.now))
+		hf_pools_post_all_backends(f->pools, &access);
+	learned = hf_pools_learn_serving(f->pools, f->backends, f->plan->config->timeouts.drain_ms,
+					 &access);
+	if (!learned)
+		return;
+	hf_forwarding_apply(f, f->plan, NULL, access.now);
+	hf_sharing_keep_early(&n->flows->sharing, access.now);
+	hf_debug("learned of %u backends that only other nodes have; their flows are kept",
+		 learned);
 }
 
 static void end_drains_without_connections(struct hf_notice_turn *n, struct hf_ms now)

@@ -10,18 +10,21 @@
 struct hf_notice_turn {
 	/* The caller sets these, and zeroes the rest: */
 	struct hf_forwarding *forwarding;
-	const struct hf_flows *flows;
+	struct hf_flows *flows;
 	struct hf_health *health;
 	struct hf_sync_client *sync;
 	struct hf_lease_client *lease;
 	struct hf_own_backend *own_backend;
 
 	struct hf_ms ready_at; /* syncd, for the first time */
-	uint64_t learned;      /* the digest of the board that was last read */
+	struct hf_ms spread_at;
+	uint64_t learned; /* the digest of the board that was last read */
 };
 
 /* Call it in each turn, before the node can become ready. */
 void hf_notices_learn(struct hf_notice_turn *turn);
+/* Call it in each turn, after the tables were compared with those of other nodes. */
+void hf_notices_spread_backends(struct hf_notice_turn *turn);
 /* Call it after each pass of the sweeper. */
 void hf_notices_share(struct hf_notice_turn *turn);
 

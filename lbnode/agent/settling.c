@@ -115,9 +115,13 @@ static void write_host(struct hf_settling *s, uint16_t id)
 		hf_is_direct(s->parts->forwarding->written[id].encapsulation)
 			? 0
 			: hf_hosts_was_visible(h);
-	s->backends->record[id].host =
-		(struct hf_host_facts){ h->visible, h->returns,	    h->lists,
-					h->hides,   h->report_port, h->has_stopped };
+	s->backends->record[id].host = (struct hf_host_facts){ h->visible,
+							       h->returns,
+							       h->lists,
+							       h->hides,
+							       h->report_port,
+							       h->has_stopped,
+							       h->is_absent && !h->is_lost };
 	hf_forwarding_update(s->parts->forwarding, id);
 }
 
@@ -165,6 +169,8 @@ static bool follow_id(struct hf_settling *s, uint16_t id, struct hf_ms now)
 		s->secret[id] = exists ? randombytes_uniform(HF_SPARE_PROBE) | 1 : 0;
 		hf_hosts_reset(s->hosts, id, exists ? record->host.returns : HF_RETURNS_NOTHING,
 			       now);
+		if (exists && record->host.is_absent)
+			hf_hosts_set_absent(s->hosts, id);
 	}
 	return exists;
 }
@@ -176,6 +182,7 @@ static void probe_if_due(struct hf_settling *s, uint16_t id, struct hf_ms now)
 	const struct hf_address *vip = hf_pools_vip_to_probe(s->pools, id);
 
 	h->is_own = hf_forwarding_is_own(s->parts->forwarding, id);
+	hf_hosts_note_standing(s->hosts, id, hf_backend_standing(record));
 	/* One that has left its pools may still have connections, and workers are judged by their
 	 * probes. lbhost takes any VIP. */
 	if (!vip && (h->is_awaited || s->parts->config->is_for_kubernetes ||

@@ -82,10 +82,10 @@ HF_INLINE bool hf_may_be_overtaken(const struct hf_recent_flow *r, const struct 
 		return false;
 	if (hf_pin_is_spent(r->pin))
 		return !service->has_names;
-	if (!r->slot_state || !hf_pin_may_be_stale(r->pin))
+	if (hf_mode_of(service) == HF_POOL_PINS || !hf_pin_may_be_stale(r->pin))
 		return false;
 	slot = hf_slot_of_recent(r, service, family);
-	return slot && slot->home != r->backend;
+	return slot && hf_rival_of(slot, r->backend) != r->backend;
 }
 
 HF_INLINE bool hf_must_avoid(const struct hf_recent_flow *r, const struct hf_service *service,

@@ -182,11 +182,20 @@ HF_INLINE bool hf_is_reached(const struct hf_service *service, __u16 id)
 	return backend && backend->nexthop && hf_find_standing(service, backend, id) != HF_CUT_OFF;
 }
 
+/* Whether other nodes could not find a new connection at the slot's choice yet. */
+HF_INLINE bool hf_is_choice_too_new(const struct hf_service *service, const struct hf_slot *slot)
+{
+	return slot->doubt & HF_DOUBT_NEW_BACKEND && service->protocol == IPPROTO_TCP &&
+	       backends_return;
+}
+
 /* Not static: the verifier looks at it once. */
 __attribute__((noinline)) __u32 hf_usable_choice(const struct hf_service *service, __u32 chooser,
 						 __be16 port)
 {
-	const __u16 id = service ? hf_choice(service, chooser) : HF_NO_BACKEND;
+	const struct hf_slot *slot = service ? hf_find_slot(service, chooser) : NULL;
+	const __u16 id =
+		slot && !hf_is_choice_too_new(service, slot) ? slot->backend : HF_NO_BACKEND;
 
 	return id && hf_is_reached(service, id) && !hf_is_penalised(service, port, id)
 		       ? id
@@ -211,18 +220,37 @@ __attribute__((noinline)) __u32 hf_other_choice(const struct hf_service *service
 	return choice;
 }
 
+/* The backend that stands in for a choice that is too new. With affinity, a client must not move
+ * twice, so only the slot's home can. Not static, as above. */
+__attribute__((noinline)) __u32 hf_stand_in(const struct hf_service *service,
+					    const struct hf_slot *slot, __u32 chooser, __be16 port)
+{
+	const struct hf_backend *home = slot ? hf_find_backend(slot->home) : NULL;
+
+	if (!service || !slot)
+		return HF_NO_BACKEND;
+	if (home && home->nexthop && hf_find_standing(service, home, slot->home) == HF_SERVES &&
+	    !hf_is_penalised(service, port, slot->home))
+		return slot->home;
+	return service->client_bits ? slot->backend
+				    : hf_other_choice(service, chooser, port, slot->backend);
+}
+
 /* The backend of a new flow: its slot's choice, unless this node can't reach that, or it has a
- * penalty. Then the flow is an exception, which all nodes are told about, as after a change of the
- * pool. */
+ * penalty, or is too new. Then the flow is an exception, which all nodes are told about, as after a
+ * change of the pool. */
 HF_INLINE __u16 hf_choice_from_here(const struct hf_service *service, __u32 chooser, __be16 port)
 {
-	const __u16 choice = hf_choice(service, chooser);
+	const struct hf_slot *slot = hf_find_slot(service, chooser);
+	const __u16 choice = slot ? slot->backend : HF_NO_BACKEND;
 
-	if (choice == HF_NO_BACKEND || service->is_stateless ||
-	    (hf_is_reached(service, choice) &&
-	     chooser % HF_PENALTY_PARTS < hf_share_of(service, port, choice)))
+	if (choice == HF_NO_BACKEND || service->is_stateless)
 		return choice;
-	return hf_other_choice(service, chooser, port, choice);
+	if (!hf_is_reached(service, choice) ||
+	    chooser % HF_PENALTY_PARTS >= hf_share_of(service, port, choice))
+		return hf_other_choice(service, chooser, port, choice);
+	return hf_is_choice_too_new(service, slot) ? hf_stand_in(service, slot, chooser, port)
+						   : choice;
 }
 
 /* Returns bits of enum hf_doubt. If nodes may choose different backends for the slot, a datagram

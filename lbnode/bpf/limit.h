@@ -42,6 +42,10 @@
 #define HF_LIMIT_STRAYS_US    1000
 #define HF_LIMIT_STRAYS_BURST 4096
 
+/* Tries in the rest of a pool multiply a packet, so all CPUs share 100,000 per second. */
+#define HF_LIMIT_POOL_TRIES_US	  10
+#define HF_LIMIT_POOL_TRIES_BURST 262144
+
 #define HF_LIMIT_YOUNG_US    200
 #define HF_LIMIT_YOUNG_BURST 4096
 
@@ -174,6 +178,25 @@ HF_INLINE void hf_forget_sender(__u64 digest, __u16 by)
 HF_INLINE __u16 hf_past_pin(__u16 backend)
 {
 	return ~backend;
+}
+
+/* In place of `by`: the backend was tried as one of the rest of its pool. */
+HF_INLINE __u16 hf_in_rest(__u16 backend)
+{
+	return backend ^ 0x8000;
+}
+
+/* The other half of the burst is for the packets that are on their way. */
+HF_INLINE bool hf_may_try_rest(void)
+{
+	return hf_limit_next(&pool_tries_until, HF_LIMIT_POOL_TRIES_US,
+			     HF_LIMIT_POOL_TRIES_BURST / 2);
+}
+
+HF_INLINE void hf_note_try_in_rest(__u64 digest, __u16 backend)
+{
+	hf_limit_rate(&pool_tries_until, HF_LIMIT_POOL_TRIES_US, HF_LIMIT_POOL_TRIES_BURST);
+	hf_note_sender(digest, hf_in_rest(backend));
 }
 
 HF_INLINE bool hf_drops_strays(void)

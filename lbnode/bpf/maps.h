@@ -51,6 +51,7 @@ __u32 epoch = 1;
 /* By pool id, written by the agent. */
 __u8 pool_modes[HF_MAX_POOLS] = {}; /* enum hf_pool_mode */
 struct hf_unlisted unlisted[HF_MAX_POOLS] = {};
+struct hf_askable askable = {};
 bool has_failed_over[HF_MAX_POOLS] = {}; /* hf_usable_has_failed_over() */
 
 /* By backend id, written by the agent: as `visible` in struct hf_backend, but not reset when lbhost

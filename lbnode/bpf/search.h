@@ -17,7 +17,8 @@
  * THE ORDER, which is hf_search() at the end of this file
  *
  *  1. Backends, for TCP. Each returns the packet unless it has the connection. The pin's backend
- *     comes first, then the slot's home, its choice, and less likely ones (tries.h).
+ *     comes first, then the slot's home, its choice, and less likely ones (tries.h). The rest of
+ *     the pool follows, since any of them may have had the slot on another node a moment ago.
  *  2. The pin, unless its backend has denied having the connection, or that connection has ended.
  *  3. Other nodes: one that owns the flow's record, and from there one more.
  *  4. The most likely backend, for good. If the first node, the packet's origin, knows better which
@@ -62,6 +63,13 @@ struct hf_backend_facts {
 	bool hides;	  /* it has had sockets that its lbhost can't see */
 };
 
+/* The backends of the pool that are not among the tries. They are tried in the order of hosts. */
+struct hf_rest {
+	__u32 after, next_host; /* the host that was tried last, or 0; and the next one */
+	__u16 last, next;	/* their backends; HF_NO_BACKEND: none */
+	bool is_incomplete;	/* a backend that should return packets can't be asked just now */
+};
+
 struct hf_search_facts {
 	/* The packet. */
 	__u8 met;  /* enum hf_met */
@@ -69,30 +77,31 @@ struct hf_search_facts {
 	bool is_reset;
 	bool continues_tcp; /* it may be from the middle of a TCP flow that nodes keep */
 	bool begins_flow;
-	bool fits_tunnel;    /* to the slot's home */
+	bool fits_tunnel;    /* to hf_rival_of() its pin */
 	bool is_wanted_back; /* by its origin, the node that the router chose */
 	bool has_come_back;  /* to this node, its origin */
 	__u16 named;	     /* the backend that its cookie names */
 	bool was_returned;   /* by any backend, to this node or to an earlier one */
-	__u32 returned_by;   /* the host that has just returned it to this node; 0: none */
+	bool is_return_unasked;
+	__u32 returned_by; /* the host that has just returned it to this node; 0: none */
 
 	/* Its service and flow. */
 	bool is_stateless;
 	bool has_homes;
 	bool refuses_unknown;  /* it drains, and an unknown flow would be a new one */
-	bool was_asked_about;  /* by this node, a moment ago */
+	bool has_just_failed;  /* a search among backends, on this node */
 	bool pin_was_returned; /* the pin's backend has returned an earlier packet */
 	__u64 pin;	       /* 0: none */
 	struct hf_slot slot;
 	__u16 for_new_flow; /* the slot's choice, unless new flows must avoid it */
 
 	/* Backends, only if the packet continues TCP. `former` is the flow's home before its
-	 * service got another table. `tries` is needed only if hf_tries_backends(). */
-	struct hf_backend_facts pinned, home, choice, former;
+	 * service got another table. `next` is the next one of `tries`. */
+	struct hf_backend_facts pinned, home, choice, former, next;
 	struct hf_tries tries;
+	struct hf_rest rest;
 
 	/* This node. */
-	bool backends_return;
 	bool is_agent_away;
 	bool is_backend;
 	bool has_older_peers;	   /* which send no packet back */
@@ -103,22 +112,29 @@ struct hf_search_facts {
 };
 
 enum hf_search_action {
-	HF_SEARCH_REFUSE, /* a return that this node has not asked for */
-	HF_SEARCH_TRY,	  /* the backend is to return the packet unless it has the connection */
+	HF_SEARCH_REFUSE,   /* a return that this node has not asked for */
+	HF_SEARCH_TRY,	    /* the backend is to return the packet unless it has the connection */
+	HF_SEARCH_TRY_REST, /* the same, for one of the rest of the pool */
 	HF_SEARCH_FOLLOW_PIN,
 	HF_SEARCH_ASK_PEER,  /* or, beyond a rate limit, give up */
 	HF_SEARCH_SEND_BACK, /* to its origin */
 	HF_SEARCH_GIVE_UP,   /* the backend gets the packet for good */
 };
 
+enum hf_guess { HF_GUESS_NOTHING, HF_GUESS_NOW, HF_GUESS_AND_ASK, HF_ONLY_ASK };
+
 struct hf_search_step {
 	enum hf_search_action action;
+	enum hf_guess guess; /* with a try */
 	__u16 backend;
-	bool must_wait;	  /* the backend must not get the packet yet, so it is dropped */
-	bool makes_pin;	  /* for the backend, when the search gives up */
-	bool is_stray;	  /* the slot's backends have denied it; it may be part of a flood */
-	bool asks_owners; /* for the flow's record, although it has a pin */
-	__u64 pin;	  /* what is left of the flow's pin */
+	bool must_wait;	     /* the backend must not get the packet yet, so it is dropped */
+	bool must_not_reset; /* it gets the packet, but is asked to return it after all */
+	bool makes_pin;	     /* for the backend, when the search gives up */
+	bool is_stray;	     /* the slot's backends have denied it; it may be part of a flood */
+	bool asks_owners;    /* for the flow's record, although it has a pin */
+	bool is_returned_by_pin;
+	bool is_wanted_back, has_tried_backends; /* for the envelope */
+	__u64 pin;				 /* what is left of the flow's pin */
 };
 
 HF_INLINE bool hf_is_returned_by_pin(const struct hf_search_facts *f)
@@ -149,6 +165,20 @@ HF_INLINE bool hf_is_slot_out_of_reach(const struct hf_search_facts *f)
 	return hf_is_out_of_reach(&f->home) || hf_is_out_of_reach(&f->choice);
 }
 
+/* Whether the backend would return the packet unless it has the connection. A new one has no socket
+ * yet by which to show that it sees them. */
+HF_INLINE bool hf_can_deny(const struct hf_backend_facts *backend)
+{
+	return backend->host && (backend->sees_sockets || !backend->hides);
+}
+
+/* Whether a backend that this node can't ask may have the connection. That
+ * lasts some seconds at most. */
+HF_INLINE bool hf_misses_backends(const struct hf_search_facts *f)
+{
+	return f->continues_tcp && f->met == HF_MET_FLOW && !f->is_reset && f->rest.is_incomplete;
+}
+
 /* Step 1: backends. */
 
 /* A newer connection at the slot's home has no record that would replace the pin. If the pin's
@@ -156,10 +186,13 @@ HF_INLINE bool hf_is_slot_out_of_reach(const struct hf_search_facts *f)
  * removed there, it may just have been removed from the home, too, which would keep the packet. */
 HF_INLINE bool hf_may_hide_newer_connection(const struct hf_search_facts *f)
 {
+	const struct hf_backend_facts *likely =
+		hf_rival_of(&f->slot, f->pinned.id) == f->home.id ? &f->home : &f->choice;
+
 	if (f->pinned.has_stopped && !f->pinned.host)
 		return false;
 	return !(f->pinned.host && f->pinned.sees_sockets) && hf_pin_may_be_stale(f->pin) &&
-	       f->home.host && f->home.standing != HF_IS_DOWN && f->fits_tunnel;
+	       likely->host && likely->standing != HF_IS_DOWN && f->fits_tunnel;
 }
 
 /*
@@ -170,48 +203,18 @@ HF_INLINE bool hf_may_hide_newer_connection(const struct hf_search_facts *f)
  */
 HF_INLINE bool hf_tries_backends(const struct hf_search_facts *f)
 {
-	if (!f->backends_return || !f->continues_tcp || f->met == HF_MET_FIRST_FRAGMENT ||
-	    f->has_come_back)
+	if (!f->continues_tcp || f->met == HF_MET_FIRST_FRAGMENT || f->has_come_back)
 		return false;
 	if (!f->hops)
 		return f->was_returned || !f->pin ||
 		       hf_pin_needs_search(f->pin, f->pinned.is_absent) ||
 		       hf_may_hide_newer_connection(f);
-	if (f->met != HF_MET_FLOW || f->is_reset || f->was_asked_about)
+	if (f->met != HF_MET_FLOW || f->is_reset || f->has_just_failed)
 		return false;
 	if (f->pin)
-		return f->pinned.sees_sockets || f->pinned.is_absent;
-	/* The last node would otherwise guess between two backends that nobody has asked. */
-	return !f->was_returned && !f->peer && f->home.host && f->choice.host &&
-	       f->home.id != f->choice.id;
+		return hf_can_deny(&f->pinned) || f->pinned.is_absent;
+	return !f->was_returned && hf_can_deny(&f->choice);
 }
-
-/* Returns whether that has decided the step. */
-HF_INLINE bool hf_search_backends(const struct hf_search_facts *f, struct hf_search_step *step)
-{
-	int next = HF_NO_BACKEND;
-
-	if (f->returned_by || !hf_tries_are_risky(&f->tries, f->pin, &f->slot))
-		next = hf_tries_next(&f->tries, f->returned_by);
-	if (next == HF_NEVER_TRIED) {
-		step->action = HF_SEARCH_REFUSE;
-		return true;
-	}
-	if (hf_is_returned_by_pin(f) && f->met == HF_MET_FLOW) {
-		step->pin = hf_pin_after_return(f->pin);
-		step->asks_owners = step->pin && !f->has_homes;
-	}
-	/* The pin's backend was not tried if the pin came after the packet had left. */
-	if (!next && f->returned_by && f->pinned.host && !hf_is_returned_by_pin(f) &&
-	    !f->pin_was_returned)
-		next = f->pinned.id;
-	step->action = HF_SEARCH_TRY;
-	step->backend = next;
-	step->is_stray = !next && !step->pin && hf_has_slot_denied(f);
-	return next;
-}
-
-enum hf_guess { HF_GUESS_NOTHING, HF_GUESS_NOW, HF_GUESS_AND_ASK, HF_ONLY_ASK };
 
 /* Whether a flow without a pin is pinned to the backend that is tried, and its owners are asked. A
  * list makes both unnecessary. If the return is lost or late, the guess stays, so the backend must
@@ -224,6 +227,44 @@ HF_INLINE enum hf_guess hf_guess_for_try(const struct hf_search_facts *f,
 	if (tried->id == f->named)
 		return HF_GUESS_NOW;
 	return tried->sees_sockets ? HF_GUESS_AND_ASK : HF_ONLY_ASK;
+}
+
+/* Not if a hidden socket explains the return, since each of its packets would come here. */
+HF_INLINE bool hf_tries_rest(const struct hf_search_facts *f)
+{
+	const struct hf_backend_facts *likely = f->pin ? &f->pinned : &f->home;
+
+	return f->rest.next && f->returned_by && f->met == HF_MET_FLOW && !f->is_reset &&
+	       (likely->sees_sockets || !likely->hides);
+}
+
+/* Returns whether that has decided the step. */
+HF_INLINE bool hf_search_backends(const struct hf_search_facts *f, struct hf_search_step *step)
+{
+	if (f->is_return_unasked)
+		return true;
+	if (!f->returned_by && hf_tries_are_risky(&f->tries, f->pin, &f->slot))
+		return false;
+	step->is_returned_by_pin = hf_is_returned_by_pin(f);
+	if (step->is_returned_by_pin && f->met == HF_MET_FLOW) {
+		step->pin = hf_pin_after_return(f->pin);
+		step->asks_owners = step->pin && !f->has_homes;
+	}
+	step->action = HF_SEARCH_TRY;
+	if (f->next.id) {
+		step->backend = f->next.id;
+		step->guess = step->pin ? HF_GUESS_NOTHING : hf_guess_for_try(f, &f->next);
+		return true;
+	}
+	/* The pin's backend was not tried if the pin came after the packet had left. */
+	if (f->returned_by && f->pinned.host && !step->is_returned_by_pin && !f->pin_was_returned) {
+		step->backend = f->pinned.id;
+		return true;
+	}
+	step->is_stray = !step->pin && hf_has_slot_denied(f);
+	step->action = HF_SEARCH_TRY_REST;
+	step->backend = f->rest.next;
+	return hf_tries_rest(f);
 }
 
 /* Step 2: the pin. */
@@ -251,6 +292,10 @@ HF_INLINE bool hf_doubts_pin(const struct hf_search_facts *f)
 {
 	if (hf_doubts_spent_pin(f))
 		return true;
+	/* A guess that was denied is weaker evidence than the slot's home. */
+	if (hf_pin_state(f->pin) == HF_PIN_ADOPTED && hf_can_deny(&f->pinned) && f->was_returned &&
+	    hf_has_denied(f, &f->home))
+		return true;
 	if (!f->returned_by || !f->peer)
 		return false;
 	if (hf_has_denied(f, &f->pinned))
@@ -258,7 +303,7 @@ HF_INLINE bool hf_doubts_pin(const struct hf_search_facts *f)
 	/* Without an agent, no list corrects the pin, and tables may be outdated. If the socket is
 	 * only hidden, owners find it by a record, or at its home. */
 	return f->is_agent_away && (hf_is_returned_by_pin(f) || f->pin_was_returned) &&
-	       (hf_pin_is_firm(f->pin) || f->pinned.id == f->slot.home);
+	       (hf_pin_is_firm(f->pin) || hf_pin_is_over(f->pin) || f->pinned.id == f->slot.home);
 }
 
 /* Where nodes are backends, a node that is cut off takes its backend and its knowledge with it.
@@ -273,7 +318,7 @@ HF_INLINE bool hf_is_too_early_to_give_up(const struct hf_search_facts *f)
 HF_INLINE bool hf_must_wait_with_pin(const struct hf_search_facts *f)
 {
 	const bool is_denied =
-		f->pinned.sees_sockets && (f->hops ? f->was_asked_about : f->was_returned);
+		f->pinned.sees_sockets && (f->hops ? f->has_just_failed : f->was_returned);
 
 	if (hf_is_too_early_to_give_up(f))
 		return is_denied || f->pinned.is_absent;
@@ -337,18 +382,47 @@ HF_INLINE bool hf_is_wanted_back(const struct hf_search_facts *f, const struct h
 		return true;
 	if (f->is_agent_away)
 		return false;
+	if (hf_misses_backends(f) && f->was_returned)
+		return true;
 	if (!step->pin)
 		return f->slot.home && f->slot.home != f->slot.backend && hf_has_slot_denied(f);
 	return !hf_pin_is_over(step->pin) &&
-	       (f->pinned.id == f->slot.backend || hf_has_slot_denied(f));
+	       (f->pinned.id == f->slot.backend ||
+		(hf_can_deny(&f->choice) && (!f->slot.home || hf_can_deny(&f->home))));
 }
 
 /* Whether an envelope may say that backends have returned the packet. Its receiver takes that for a
- * denial by the slot's home and choice, which this node may not have asked. */
-HF_INLINE bool hf_has_tried_slot(const struct hf_search_facts *f)
+ * denial by all of them. Otherwise it tries them itself. */
+HF_INLINE bool hf_has_tried_backends(const struct hf_search_facts *f)
 {
-	return f->was_returned &&
-	       (f->hops || !f->has_homes || (f->home.host && !hf_is_slot_out_of_reach(f)));
+	if (!f->was_returned || f->hops)
+		return f->was_returned;
+	if (f->is_agent_away || hf_misses_backends(f))
+		return false;
+	return !f->has_homes || (f->home.host && !hf_is_slot_out_of_reach(f));
+}
+
+/* Of a step that may give the packet away for good. */
+HF_INLINE const struct hf_backend_facts *hf_receiver(const struct hf_search_facts *f,
+						     const struct hf_search_step *step)
+{
+	if (step->backend == f->pinned.id)
+		return &f->pinned;
+	if (step->backend == f->former.id)
+		return &f->former;
+	return step->backend == f->home.id ? &f->home : &f->choice;
+}
+
+/* A backend that this node has no answer from may well have the connection. If it returns the
+ * packet instead, that is refused, and the client sends it again. */
+HF_INLINE void hf_wait_for_backends(const struct hf_search_facts *f, struct hf_search_step *step)
+{
+	const struct hf_backend_facts *to = hf_receiver(f, step);
+
+	if (!step->backend || !hf_misses_backends(f))
+		return;
+	step->must_wait |= hf_can_deny(to);
+	step->must_not_reset = !to->host && !to->hides;
 }
 
 HF_INLINE void hf_search(const struct hf_search_facts *f, struct hf_search_step *step)
@@ -358,11 +432,15 @@ HF_INLINE void hf_search(const struct hf_search_facts *f, struct hf_search_step 
 		return;
 	if (!step->pin || hf_doubts_pin(f)) {
 		hf_search_nodes(f, step);
-		return;
+		step->is_wanted_back =
+			step->action == HF_SEARCH_ASK_PEER && hf_is_wanted_back(f, step);
+		step->has_tried_backends = hf_has_tried_backends(f);
+	} else {
+		step->action = HF_SEARCH_FOLLOW_PIN;
+		step->backend = hf_pin_backend(step->pin);
+		step->must_wait = hf_must_wait_with_pin(f);
 	}
-	step->action = HF_SEARCH_FOLLOW_PIN;
-	step->backend = hf_pin_backend(step->pin);
-	step->must_wait = hf_must_wait_with_pin(f);
+	hf_wait_for_backends(f, step);
 }
 
 #endif

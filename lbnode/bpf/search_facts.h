@@ -9,9 +9,13 @@
 #include "lbnode/bpf/search.h"
 
 /* Other nodes are asked about a flow at most once every 2^17 us, 131 ms. */
-#define HF_ASKED_SHIFT	 17
+#define HF_ASKED_SHIFT 17
+/* A search that has failed is not repeated for another node within a second. */
+#define HF_FAILED_STEPS	 8
+#define HF_ASKED_TIME	 ((HF_ASKED_CELLS << 8) - 1ULL) /* bits of a cell */
 #define HF_UNSURE_NS	 10000000000ULL
 #define HF_AGENT_AWAY_MS 1000
+#define HF_AGENT_GONE_MS 10000
 
 /* One element, which is too large for the stack. */
 HF_MAP(PERCPU_ARRAY, struct hf_search_facts, 1) search_facts SEC(".maps");
@@ -68,14 +72,34 @@ HF_INLINE __u16 hf_find_origin(const struct hf_cluster *c, const struct hf_seen 
 }
 
 /* The cell that says when the flow was last asked about, whose new value goes to *now. NULL: that
- * was a moment ago. */
-HF_INLINE __u64 *hf_not_asked(const struct hf_seen *s, __u64 *now)
+ * was within the last `steps` of the clock. */
+HF_INLINE __u64 *hf_not_asked_within(__u64 digest, __u32 steps, __u64 *now)
 {
-	__u32 cell = s->digest >> 8 & (HF_ASKED_CELLS - 1);
+	__u32 cell = digest >> 8 & (HF_ASKED_CELLS - 1);
 	__u64 *last = bpf_map_lookup_elem(&asked, &cell);
 
-	*now = (s->digest & ~0xffULL) | (hf_coarse_us() >> HF_ASKED_SHIFT & 0xff);
-	return last && *(volatile __u64 *)last != *now ? last : NULL;
+	*now = (digest & ~HF_ASKED_TIME) | (hf_coarse_us() >> HF_ASKED_SHIFT & HF_ASKED_TIME);
+	return last && *now - *(volatile __u64 *)last >= steps ? last : NULL;
+}
+
+HF_INLINE __u64 *hf_not_asked(const struct hf_seen *s, __u64 *now)
+{
+	return hf_not_asked_within(s->digest, 1, now);
+}
+
+/* Another cell says when all backends last returned one of its packets. Without it, nodes would
+ * pass the packet to each other for ever. */
+HF_INLINE void hf_note_failed_search(const struct hf_seen *s)
+{
+	__u64 now, *last = hf_not_asked_within(~s->digest, 1, &now);
+
+	if (last)
+		*(volatile __u64 *)last = now;
+}
+
+HF_INLINE bool hf_is_agent_away_for(__s32 ms)
+{
+	return agent_seen_ms && (__s32)(hf_clock_ms() - agent_seen_ms) > ms;
 }
 
 /* QUIC's long headers are those of a handshake (RFC 9000 section 17.2): they begin a flow. */
@@ -159,6 +183,7 @@ __attribute__((noinline)) int hf_read_backend_facts(struct hf_backend_facts *fac
 	return 0;
 }
 
+/* Returns the same as hf_tries_next(). */
 __attribute__((noinline)) int hf_read_tries(struct hf_search_facts *f, __u16 pool, __u16 substitute)
 {
 	struct hf_suspects others = { .unlisted = unlisted[pool & (HF_MAX_POOLS - 1)] };
@@ -170,6 +195,49 @@ __attribute__((noinline)) int hf_read_tries(struct hf_search_facts *f, __u16 poo
 	hf_tries_order(&f->tries, f->pin, &f->slot, &others, f->home.standing == HF_IS_DOWN);
 	for (int i = 0; i < HF_TRIES; i++)
 		f->tries.host[i] = hf_returning_host(pool, f->tries.backend[i]);
+	return hf_tries_next(&f->tries, f->returned_by);
+}
+
+/* Takes the backend at one place of `askable` into f->rest. */
+__attribute__((noinline)) int hf_read_askable(struct hf_search_facts *f,
+					      const struct hf_service *service, __u32 place)
+{
+	const __u16 id = askable.backend[place & (2 * HF_ASKABLE_HALF - 1)];
+	const struct hf_backend *backend = hf_find_backend(id);
+	__u32 host;
+
+	if (!f || !service || !backend || hf_is_direct(backend->encapsulation))
+		return 0;
+	if (!backend->returns || !backend->nexthop) {
+		f->rest.is_incomplete |= hf_find_standing(service, backend, id) < HF_IS_DOWN;
+		return 0;
+	}
+	host = hf_address_hash(backend->address);
+	if (host == f->rest.after && !f->rest.last)
+		f->rest.last = id;
+	if (host > f->rest.after && (!f->rest.next || host < f->rest.next_host) &&
+	    hf_tries_is_first(&f->tries, HF_TRIES, host) &&
+	    hf_find_standing(service, backend, id) != HF_HAS_LEFT) {
+		f->rest.next = id;
+		f->rest.next_host = host;
+	}
+	return 0;
+}
+
+/* Fills f->rest, whose `after` is set. Beyond the rate limit, a pool has no rest. Nor has it
+ * without an agent, which would take dead backends out. */
+__attribute__((noinline)) int hf_read_rest(struct hf_search_facts *f,
+					   const struct hf_service *service)
+{
+	union hf_span span;
+
+	if (!f || !service || (!f->rest.after && !hf_may_try_rest()) ||
+	    hf_is_agent_away_for(HF_AGENT_GONE_MS))
+		return 0;
+	span.word =
+		*(const volatile __u32 *)&askable.of_pool[service->pool & (HF_MAX_POOLS - 1)].word;
+	for (__u32 i = 0; i < HF_ASKABLE_MAX && i < span.count; i++)
+		hf_read_askable(f, service, span.first + i);
 	return 0;
 }
 
@@ -194,25 +262,44 @@ HF_INLINE __u16 hf_substitute(const struct hf_seen *s, const struct hf_service *
 	return hf_other_choice(service, s->chooser, port, choice);
 }
 
+/* A return from outside the tries counts only if that backend was tried as one of the rest. If the
+ * tries have changed meanwhile, the search would otherwise skip some of them. */
+HF_INLINE void hf_read_next_try(struct hf_search_facts *f, const struct hf_seen *s,
+				const struct hf_service *service)
+{
+	const int next =
+		hf_read_tries(f, service->pool, hf_substitute(s, service, f->slot.backend));
+
+	if (next > 0) {
+		hf_read_backend_facts(&f->next, service, next);
+		if (f->returned_by || !hf_tries_are_risky(&f->tries, f->pin, &f->slot))
+			return;
+	}
+	f->rest.after = next == HF_NEVER_TRIED ? f->returned_by : 0;
+	hf_read_rest(f, service);
+	f->is_return_unasked = f->rest.after &&
+			       !(f->rest.last && hf_was_noted(s->digest, hf_in_rest(f->rest.last)));
+}
+
 /* What matters only for packets that continue TCP. */
 HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_seen *s,
 				 const struct hf_service *service)
 {
 	__u64 now;
 
-	f->backends_return = backends_return;
-	f->was_asked_about = s->hops && !hf_not_asked(s, &now);
-	f->is_agent_away = s->was_returned && agent_seen_ms &&
-			   (__s32)(hf_clock_ms() - agent_seen_ms) > HF_AGENT_AWAY_MS;
+	f->has_just_failed = s->hops && !hf_not_asked_within(~s->digest, HF_FAILED_STEPS, &now);
+	f->is_agent_away = s->was_returned && hf_is_agent_away_for(HF_AGENT_AWAY_MS);
 	if (f->pin) {
-		f->fits_tunnel = hf_fits_tunnel(f->slot.home, s->packet.length);
+		f->fits_tunnel = hf_fits_tunnel(hf_rival_of(&f->slot, hf_pin_backend(f->pin)),
+						s->packet.length);
 		f->pin_was_returned = hf_was_noted(s->digest, hf_pin_backend(f->pin));
 		hf_read_backend_facts(&f->pinned, service, hf_pin_backend(f->pin));
 	}
 	hf_read_backend_facts(&f->home, service, f->slot.home);
 	hf_read_backend_facts(&f->choice, service, f->slot.backend);
 	hf_read_backend_facts(&f->former, service, hf_former_home());
-	hf_read_tries(f, service->pool, hf_substitute(s, service, f->slot.backend));
+	if (backends_return || f->returned_by)
+		hf_read_next_try(f, s, service);
 }
 
 /* After a failover no node can know a better backend, and clients are waiting for their resets. */

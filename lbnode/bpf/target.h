@@ -16,6 +16,7 @@ struct hf_target {
 	__u16 peer;	     /* the node's index in the cluster's table; 0: to a backend */
 	__u16 backend;	     /* its id */
 	bool is_guess;	     /* nobody knows whether the flow is that backend's */
+	bool is_unlikely;    /* so the packet does not count as that backend's traffic */
 	bool is_wanted_back; /* by its origin, if no node knows the flow */
 	__u8 ttl;	     /* as in struct hf_outer */
 };
@@ -102,7 +103,7 @@ HF_INLINE struct hf_outcome hf_send_to_backend(hf_context *ctx, const struct hf_
 	if (!backend)
 		return s->met == HF_MET_FLOW && service ? hf_refuse_flow(service)
 							: hf_drop(HF_COUNT_DROP_NO_BACKEND);
-	if (service)
+	if (service && !to->is_unlikely)
 		hf_account_unknown(s, service, to->backend);
 	encapsulation = backend->encapsulation;
 	inner.ttl = to->ttl;

@@ -114,7 +114,8 @@ struct hf_backend {
 	__u8 reports : 1;     /* its lbhost watches its new connections itself */
 	__u8 is_on_link : 1;  /* no router is in between */
 	__u8 has_stopped : 1; /* its lbhost has ended */
-	__u8 unused : 3;
+	__u8 is_absent : 1;   /* only read by the next agent (settle/hosts.h) */
+	__u8 unused : 2;
 	__u32 visible; /* hf_service_bit() of services whose sockets its lbhost can see */
 };
 
@@ -186,6 +187,7 @@ enum hf_doubt {
 	HF_DOUBT_IS_NAMED = 2,	     /* its connection ID may name the backend (named.h) */
 	HF_DOUBT_HAS_EXCEPTIONS = 4, /* some node has a flow of the slot on another backend */
 	HF_DOUBT_NODES_DIFFER = 8,   /* in what they choose (flow.h); never stored in a slot */
+	HF_DOUBT_NEW_BACKEND = 16,   /* other nodes may not have heard of the choice yet */
 };
 
 /* One slot of a pool's table. */
@@ -195,6 +197,12 @@ struct hf_slot {
 	__u16 doubt;	/* enum hf_doubt */
 	__u16 home;	/* has its TCP connections that have no pin; HF_NO_BACKEND: all have one */
 };
+
+/* Where a newer connection than that of a pin most likely is. It may be the pin's own backend. */
+HF_INLINE __u16 hf_rival_of(const struct hf_slot *slot, __u16 pinned)
+{
+	return slot->home && slot->home != pinned ? slot->home : slot->backend;
+}
 
 /* What most packets need of a pool's first slots, in an eighth or a quarter of their room: the home
  * of each slot whose home is its choice (settle/summary.h). 0: the slot must be read. */
@@ -252,6 +260,25 @@ enum hf_slot_state {
 #define HF_UNLISTED_MAX 8
 struct hf_unlisted {
 	__u16 backend[HF_UNLISTED_MAX];
+};
+
+#define HF_ASKABLE_MAX	256   /* of one pool */
+#define HF_ASKABLE_HALF 65536 /* of all pools */
+
+/* It is read and written as one word. */
+union hf_span {
+	struct {
+		__u32 first : 20, count : 12;
+	};
+	__u32 word;
+};
+
+/* Each pool's backends that return packets, or should do so in a moment. The agent fills the half
+ * of `backend` that is not in use, and then moves the spans. */
+struct hf_askable {
+	union hf_span of_pool[HF_MAX_POOLS];
+	__u16 backend[2 * HF_ASKABLE_HALF];
+	__u32 half; /* in use */
 };
 
 #define HF_SOURCE_CELLS 61 /* see `tunnel_sources` */

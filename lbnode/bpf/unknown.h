@@ -106,12 +106,12 @@ __attribute__((noinline)) int hf_run_search(const struct hf_search_facts *f,
 }
 
 HF_INLINE void hf_note_return(const struct hf_seen *s, const struct hf_service *service,
-			      const struct hf_search_facts *f)
+			      const struct hf_search_facts *f, const struct hf_search_step *step)
 {
 	hf_count(HF_COUNT_RETURNS);
 	if (s->returned_by == hf_returning_host(service->pool, s->named))
 		hf_count(HF_COUNT_COOKIES_RETURNED);
-	if (hf_is_returned_by_pin(f)) {
+	if (step->is_returned_by_pin) {
 		hf_note_sender(s->digest, f->pinned.id);
 	} else if (f->pin) { /* the packet has gone past it */
 		hf_expect_pin(&pin_ranges, s->digest, hf_pool_bit(service->pool));
@@ -120,19 +120,18 @@ HF_INLINE void hf_note_return(const struct hf_seen *s, const struct hf_service *
 }
 
 HF_INLINE void hf_pin_guess(const struct hf_seen *s, const struct hf_service *service,
-			    const struct hf_search_facts *f, __u16 id)
+			    enum hf_guess guess, __u16 id)
 {
-	struct hf_backend_facts tried;
-	enum hf_guess guess;
-
-	__builtin_memset(&tried, 0, sizeof(tried));
-	hf_read_backend_facts(&tried, service, id);
-	guess = hf_guess_for_try(f, &tried);
 	if (guess == HF_GUESS_NOTHING ||
 	    (guess != HF_GUESS_NOW && !hf_ask_within_limits(s, service)) || guess == HF_ONLY_ASK)
 		return;
 	hf_expect_pin(&pin_ranges, s->digest, hf_pool_bit(service->pool));
 	hf_put_pin(s->digest, hf_pin(s->digest, id, HF_PIN_ADOPTED));
+}
+
+HF_INLINE __u8 hf_last_ttl(const struct hf_search_step *step)
+{
+	return step->must_not_reset ? HF_RETURN_TTL : 0;
 }
 
 HF_INLINE struct hf_outcome hf_give_up(const struct hf_seen *s, const struct hf_service *service,
@@ -156,7 +155,18 @@ HF_INLINE struct hf_outcome hf_give_up(const struct hf_seen *s, const struct hf_
 	}
 	if (step->makes_pin)
 		hf_pin_flow(&flow);
-	*to = (struct hf_target){ .backend = step->backend, .is_guess = true };
+	*to = (struct hf_target){ .backend = step->backend,
+				  .is_guess = true,
+				  .ttl = hf_last_ttl(step) };
+	return hf_go_on();
+}
+
+HF_INLINE struct hf_outcome hf_pass_to_node(__u16 peer, const struct hf_search_step *step,
+					    struct hf_target *to)
+{
+	*to = (struct hf_target){ .peer = peer,
+				  .is_wanted_back = step->is_wanted_back,
+				  .ttl = step->has_tried_backends ? HF_RETURN_TTL : 0 };
 	return hf_go_on();
 }
 
@@ -168,31 +178,35 @@ HF_INLINE struct hf_outcome hf_take_step(const struct hf_seen *s, const struct h
 {
 	switch (step->action) {
 	case HF_SEARCH_TRY:
-		if (!step->pin)
-			hf_pin_guess(s, service, f, step->backend);
-		else if (cell && step->backend == hf_pin_backend(step->pin))
+		hf_pin_guess(s, service, step->guess, step->backend);
+		if (cell && step->backend == hf_pin_backend(step->pin))
 			hf_follow_pin(s, cell, step->pin, to);
 		*to = (struct hf_target){ .backend = step->backend, .ttl = HF_RETURN_TTL };
 		hf_count(step->backend == s->named ? HF_COUNT_COOKIES : HF_COUNT_TRIES);
+		return hf_go_on();
+	case HF_SEARCH_TRY_REST:
+		hf_note_try_in_rest(s->digest, step->backend);
+		*to = (struct hf_target){ .backend = step->backend,
+					  .ttl = HF_RETURN_TTL,
+					  .is_unlikely = true };
+		hf_count(HF_COUNT_TRIES);
 		return hf_go_on();
 	case HF_SEARCH_FOLLOW_PIN:
 		if (!cell || step->must_wait)
 			return hf_drop(HF_COUNT_DROP_STRAY);
 		hf_follow_pin(s, cell, step->pin, to);
+		to->ttl = hf_last_ttl(step);
 		return hf_go_on();
 	case HF_SEARCH_ASK_PEER:
 		if (!s->hops && !hf_ask_within_limits(s, service))
 			break;
+		if (s->returned_by && s->met == HF_MET_FLOW && !f->is_reset)
+			hf_note_failed_search(s);
 		if (s->met == HF_MET_FIRST_FRAGMENT)
 			hf_note_datagram(s->datagram, HF_NO_BACKEND, f->peer);
-		*to = (struct hf_target){ .peer = f->peer,
-					  .is_wanted_back = hf_is_wanted_back(f, step),
-					  .ttl = hf_has_tried_slot(f) ? HF_RETURN_TTL : 0 };
-		return hf_go_on();
+		return hf_pass_to_node(f->peer, step, to);
 	case HF_SEARCH_SEND_BACK:
-		*to = (struct hf_target){ .peer = f->origin,
-					  .ttl = s->was_returned ? HF_RETURN_TTL : 0 };
-		return hf_go_on();
+		return hf_pass_to_node(f->origin, step, to);
 	default:
 		break;
 	}
@@ -224,11 +238,11 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_seen
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	if (hf_take_refusal(s, f))
 		return hf_go_on(); /* to no backend */
-	checked = hf_tries_backends(f) ? hf_check_unknown(s) : hf_go_on();
+	checked = step.action == HF_SEARCH_TRY || f->returned_by ? hf_check_unknown(s) : hf_go_on();
 	if (!hf_goes_on(checked))
 		return checked;
 	if (f->returned_by)
-		hf_note_return(s, service, f);
+		hf_note_return(s, service, f, &step);
 	if (cell && step.pin != f->pin)
 		hf_pin_swap(cell, f->pin, step.pin);
 	if (step.asks_owners)

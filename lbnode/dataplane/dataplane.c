@@ -103,6 +103,7 @@ static int map_flows(struct hf_dataplane *dp)
 	dp->modes = dp->bpf->bss->pool_modes;
 	dp->pin_ranges = &dp->bpf->bss->pin_ranges;
 	dp->unlisted = dp->bpf->bss->unlisted;
+	dp->askable = &dp->bpf->bss->askable;
 	dp->has_filter = dp->bpf->bss->has_filter;
 	dp->has_failed_over = dp->bpf->bss->has_failed_over;
 	dp->was_visible = dp->bpf->bss->was_visible;

@@ -48,6 +48,7 @@ struct hf_dataplane {
 	uint8_t *modes;
 	struct hf_pin_ranges *pin_ranges;
 	struct hf_unlisted *unlisted;
+	struct hf_askable *askable;
 	uint32_t *was_visible;
 	bool *has_filter, *has_failed_over;
 	uint8_t secret[16];

@@ -24,6 +24,11 @@ struct hf_disagreement {
 	bool have_tables_ever_agreed;
 };
 
+static inline bool hf_disagreement_lasts(const struct hf_disagreement *d, struct hf_ms now)
+{
+	return d->since.ms && now.ms - d->since.ms >= HF_CHANGE_SPREADS_MS;
+}
+
 /* Call it in each turn. Returns whether all slots are in doubt. */
 static inline bool hf_disagreement_note(struct hf_disagreement *d, bool do_tables_differ,
 					struct hf_ms now)
@@ -33,7 +38,7 @@ static inline bool hf_disagreement_note(struct hf_disagreement *d, bool do_table
 		d->have_tables_ever_agreed = true;
 	} else if (!d->since.ms) {
 		d->since = now;
-	} else if (now.ms - d->since.ms >= HF_CHANGE_SPREADS_MS) {
+	} else if (hf_disagreement_lasts(d, now)) {
 		d->counts_until.ms = now.ms + HF_NOTICES_SPREAD_MS;
 	}
 	return !d->have_tables_ever_agreed || now.ms < d->counts_until.ms;

@@ -163,6 +163,9 @@ int hf_peers_query(struct hf_forwarding *forwarding);
 void hf_peers_claim(struct hf_forwarding *forwarding);
 int hf_peers_write(struct hf_forwarding *forwarding);
 
+/* Whether this node has a next hop for any other one. */
+bool hf_peers_reach_any(const struct hf_forwarding *forwarding);
+
 /* Whether the MAC address is that of another node on the interface's segment. */
 enum hf_claimant hf_peers_identify(const struct hf_forwarding *forwarding, uint32_t ifindex,
 				   const uint8_t mac[6]);

@@ -83,13 +83,25 @@ void hf_peers_claim(struct hf_forwarding *f)
 					: HF_NO_NEXTHOP;
 }
 
+static bool has_next_hop(const struct hf_forwarding *f, uint32_t i)
+{
+	return f->nexthops.entry[f->cluster.peer[i].nexthop].written.ifindex;
+}
+
+bool hf_peers_reach_any(const struct hf_forwarding *f)
+{
+	for (uint32_t i = 1; i < HF_MAX_PEERS; i++)
+		if (is_peer(f, i) && has_next_hop(f, i))
+			return true;
+	return false;
+}
+
 static uint32_t count_unreachable(const struct hf_forwarding *f)
 {
 	uint32_t count = 0;
 
 	for (uint32_t i = 1; i < HF_MAX_PEERS; i++)
-		count += is_peer(f, i) &&
-			 !f->nexthops.entry[f->cluster.peer[i].nexthop].written.ifindex;
+		count += is_peer(f, i) && !has_next_hop(f, i);
 	return count;
 }
 

@@ -4,6 +4,7 @@
 #define HF_LBNODE_POOL_NOTICES_H
 
 #include "lbnode/forwarding/pools.h"
+#include "lbnode/plan/drain_notice.h"
 #include "lib/board.h"
 
 /* The rest of the board is left to verdicts and overrides. */
@@ -31,6 +32,19 @@ uint32_t hf_pools_learn_services(struct hf_pools *pools, const struct hf_board_a
 uint32_t hf_pools_learn_backends(struct hf_pools *pools, struct hf_backends *backends,
 				 const struct hf_board_access *access);
 
+/* pools_spreading.c */
+
+/* Call it in each turn. Also lets connections go to backends that are no longer new. `is_cut_off`:
+ * notices can't leave this node just now. */
+void hf_pools_post_new_backends(struct hf_pools *pools, bool is_cut_off,
+				const struct hf_board_access *access);
+/* Call it while tables keep differing. No node knows which backends the others lack. */
+void hf_pools_post_all_backends(const struct hf_pools *pools, const struct hf_board_access *access);
+/* Lets the backends that only other nodes use drain here, from now on. Returns how many were
+ * unknown. The caller then applies its plan again. */
+uint32_t hf_pools_learn_serving(struct hf_pools *pools, struct hf_backends *backends,
+				uint32_t drain_ms, const struct hf_board_access *access);
+
 /* pools_udp.c */
 
 /* Call it for each pin of a UDP flow, in each pass of the sweeper. */
@@ -39,5 +53,18 @@ void hf_pools_note_udp_pin(struct hf_pools *pools, uint64_t digest, uint16_t bac
 void hf_pools_post_udp_slots(struct hf_pools *pools, const struct hf_board_access *access);
 /* Marks the slots that have exceptions on any node. */
 void hf_pools_read_udp_slots(struct hf_pools *pools, const struct hf_board_access *access);
+
+/* For this folder only. */
+
+#define HF_POSTS_A_CALL 256
+
+struct hf_drain hf_pools_describe_member(const struct hf_pools *pools,
+					 const struct hf_membership *of);
+/* Returns whether it was necessary. */
+bool hf_post_drain(const struct hf_drain *drain, struct hf_ms until,
+		   const struct hf_board_access *access);
+/* Returns the next notice that has a drain, or NULL. */
+const struct hf_notice *hf_next_drain(const struct hf_board_access *access, uint64_t *cursor,
+				      struct hf_drain *drain);
 
 #endif

@@ -34,6 +34,7 @@ struct hf_pools *hf_pools_new(struct hf_dataplane *dataplane, const struct hf_ba
 	p->settled.memberships = &p->memberships;
 	p->settled.modes = dataplane->modes;
 	p->settled.unlisted = dataplane->unlisted;
+	p->settled.askable = dataplane->askable;
 	p->settled.pin_ranges = dataplane->pin_ranges;
 	return p;
 }
@@ -129,13 +130,14 @@ void hf_pools_end_freshness(struct hf_pools *p, struct hf_ms now)
 			continue;
 		pool->changed.ms = 0;
 		for (uint32_t i = 0; i < pool->size; i++)
-			pool->slots[i].doubt &= ~HF_DOUBT_FRESH;
+			pool->slots[i].doubt &= ~(HF_DOUBT_FRESH | HF_DOUBT_NEW_BACKEND);
 	}
 }
 
 void hf_pools_forget_backend(struct hf_pools *p, uint16_t id)
 {
 	hf_memberships_forget(&p->memberships, id);
+	p->settled.hosts.progress++;
 	p->forgotten[id] = true;
 	p->to_forget = HF_MAX_POOLS;
 }

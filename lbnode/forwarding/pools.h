@@ -61,6 +61,7 @@ struct pool_slot {
 struct hf_pools {
 	struct hf_ms began; /* when the first tables were made */
 	bool has_history;
+	bool has_peers;	   /* that get its notices; set by the caller */
 	bool lacks_memory; /* for a summary; the next plan tries again */
 	struct hf_dataplane *dataplane;
 	const struct hf_backends *backends;
@@ -163,6 +164,8 @@ uint64_t hf_pools_tables_digest(const struct hf_pools *pools);
 void hf_pools_name(struct hf_pools *pools, uint16_t id, const struct hf_config_pool *pool);
 /* Returns the id of the pool with this label, or -1. */
 int hf_pools_find_label(const struct hf_pools *pools, uint64_t label);
+/* Sets HF_DOUBT_NEW_BACKEND in the pool's present or next table, or clears it. */
+void hf_pools_mark_new_backends(const struct hf_pools *pools, uint16_t pool, struct hf_slot *slots);
 /* Before `next` is put in force: notes which pools have UDP services. If one gets other slots, all
  * of them count as changed. */
 void hf_pools_configure_udp(struct hf_pools *pools, const struct hf_service_table *next,

@@ -104,6 +104,8 @@ static int make_pool(struct hf_pools *p, const struct hf_plan_pool *pool, struct
 		err = make_choices(p, slot, pool, to);
 	if (err)
 		return err;
+	if (to->slots && slot->slots && p->memberships.all)
+		hf_pools_mark_new_backends(p, id, to->slots);
 	if (!slot->name[0])
 		hf_pools_name(p, id, pool->config);
 	made->pool_ids[made->pools++] = id;

@@ -11,12 +11,10 @@
 
 #define MS_A_STAMP (1000 / HF_STAMPS_SECOND)
 /* Nodes begin a drain at slightly different times, which needs no new notice. */
-#define SAME_END     (60 * HF_STAMPS_SECOND)
-#define POSTS_A_CALL 256
+#define SAME_END (60 * HF_STAMPS_SECOND)
 
-/* Returns whether it was necessary. */
-static bool post_drain(const struct hf_drain *drain, struct hf_ms until,
-		       const struct hf_board_access *a)
+bool hf_post_drain(const struct hf_drain *drain, struct hf_ms until,
+		   const struct hf_board_access *a)
 {
 	uint8_t key[HF_DRAIN_KEY_SIZE], body[HF_NOTICE_BODY_MAX];
 	const int64_t left = (until.ms - a->now.ms) / MS_A_STAMP;
@@ -35,36 +33,40 @@ static bool post_drain(const struct hf_drain *drain, struct hf_ms until,
 	return true;
 }
 
+struct hf_drain hf_pools_describe_member(const struct hf_pools *p, const struct hf_membership *of)
+{
+	const struct hf_backend_record *record = hf_backends_record(p->backends, of->backend);
+	const struct hf_prefix any_source = hf_prefix_of_host(&record->address);
+
+	return (struct hf_drain){ p->pool[of->pool].label,
+				  .backend = hf_backend_entry(record, &any_source, 0) };
+}
+
 void hf_pools_post_drains(const struct hf_pools *p, const struct hf_board_access *a)
 {
 	uint32_t posts = 0;
 
-	for (uint32_t i = 0; i < p->leaving.count && posts < POSTS_A_CALL; i++) {
+	for (uint32_t i = 0; i < p->leaving.count && posts < HF_POSTS_A_CALL; i++) {
 		const struct hf_left_service *left = &p->leaving.all[i];
 		const struct hf_drain drain = { p->pool[left->service.pool].label, true,
 						.service = left->service };
 
-		posts += post_drain(&drain, left->until, a);
+		posts += hf_post_drain(&drain, left->until, a);
 	}
-	for (uint32_t i = 1; i <= p->memberships.count && posts < POSTS_A_CALL; i++) {
+	for (uint32_t i = 1; i <= p->memberships.count && posts < HF_POSTS_A_CALL; i++) {
 		const struct hf_membership *of = &p->memberships.all[i];
-		const struct hf_backend_record *record =
-			hf_backends_record(p->backends, of->backend);
-		struct hf_prefix any_source;
 		struct hf_drain drain;
 
-		if (of->standing != HF_LEAVES || !hf_backend_exists(record))
+		if (of->standing != HF_LEAVES ||
+		    !hf_backend_exists(hf_backends_record(p->backends, of->backend)))
 			continue;
-		any_source = hf_prefix_of_host(&record->address);
-		drain = (struct hf_drain){ p->pool[of->pool].label,
-					   .backend = hf_backend_entry(record, &any_source, 0) };
-		posts += post_drain(&drain, of->until, a);
+		drain = hf_pools_describe_member(p, of);
+		posts += hf_post_drain(&drain, of->until, a);
 	}
 }
 
-/* Returns the next notice that has a drain, or NULL. */
-static const struct hf_notice *next_drain(const struct hf_board_access *a, uint64_t *cursor,
-					  struct hf_drain *drain)
+const struct hf_notice *hf_next_drain(const struct hf_board_access *a, uint64_t *cursor,
+				      struct hf_drain *drain)
 {
 	const struct hf_notice *notice;
 
@@ -86,6 +88,8 @@ static bool has_drain_ended(const struct hf_pools *p, const struct hf_drain *dra
 	pool = hf_pools_find_label(p, drain->pool);
 	if (pool >= 0)
 		of = hf_memberships_find(&p->memberships, pool, id);
+	if (drain->still_serves)
+		return !of || !hf_membership_is_in_use(of);
 	return !id || (of && of->standing != HF_LEAVES);
 }
 
@@ -144,7 +148,7 @@ uint32_t hf_pools_learn_services(struct hf_pools *p, const struct hf_board_acces
 	struct hf_outer_entry tables[HF_CONFIG_POOLS_MAX];
 	uint32_t count = 0, added = 0;
 
-	while ((notice = next_drain(a, &cursor, &drain)) && p->leaving.count < HF_MAX_SERVICES) {
+	while ((notice = hf_next_drain(a, &cursor, &drain)) && p->leaving.count < HF_MAX_SERVICES) {
 		int pool;
 
 		if (!drain.is_service || hf_leaving_has(&p->leaving, &drain.service) ||
@@ -171,16 +175,17 @@ uint32_t hf_pools_learn_backends(struct hf_pools *p, struct hf_backends *backend
 	uint64_t cursor = 0;
 	uint32_t count = 0;
 
-	while ((notice = next_drain(a, &cursor, &drain))) {
+	while ((notice = hf_next_drain(a, &cursor, &drain))) {
 		const int pool = drain.is_service ? -1 : hf_pools_find_label(p, drain.pool);
 		struct hf_membership of = { pool, .standing = HF_LEAVES,
 					    .until = end_of_drain(notice, a) };
 
-		if (pool < 0)
+		if (pool < 0 || drain.still_serves)
 			continue;
 		of.backend = hf_backends_add_draining(backends, &drain.backend, a->now, of.until);
 		if (of.backend && !hf_memberships_find(&p->memberships, pool, of.backend))
 			count += !hf_memberships_adopt(&p->memberships, &of);
 	}
+	p->settled.hosts.progress += count > 0;
 	return count;
 }

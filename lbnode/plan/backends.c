@@ -76,7 +76,7 @@ void hf_backends_adopt(struct hf_backends *b, uint16_t id, const struct hf_backe
 		.drain_until = HF_MS(now.ms + drain.ms),
 		.encapsulation = hf_entry_kind(entry),
 		.gue_port = __builtin_bswap16(entry->gue_port),
-		.host = { .returns = entry->returns },
+		.host = { .returns = entry->returns, .is_absent = entry->is_absent },
 	};
 	record->address = hf_entry_address(entry);
 	index_add(b, id);

@@ -41,7 +41,7 @@ enum hf_backend_state {
 struct hf_host_facts {
 	uint32_t visible;
 	uint8_t returns;
-	bool lists, hides, reports, has_stopped;
+	bool lists, hides, reports, has_stopped, is_absent;
 };
 
 struct hf_backend_record {

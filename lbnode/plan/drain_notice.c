@@ -9,7 +9,7 @@
 void hf_drain_key(const struct hf_drain *d, uint8_t key[HF_DRAIN_KEY_SIZE])
 {
 	const struct hf_service *s = &d->service;
-	uint64_t hash = hf_mix(d->pool) ^ d->backend.identity;
+	uint64_t hash = hf_mix(d->pool + d->still_serves) ^ d->backend.identity;
 
 	if (d->is_service) {
 		hash = hf_mix((uint64_t)s->ports << 32 | s->protocol << 8 | s->vip_bits);
@@ -45,8 +45,9 @@ size_t hf_drain_write(const struct hf_drain *d, uint8_t body[HF_NOTICE_BODY_MAX]
 		backend.identity = d->backend.identity;
 		backend.encapsulation = d->backend.encapsulation;
 		backend.gue_port = ntohs(d->backend.gue_port);
-		message.what_case = HOLDFAST__DRAIN_NOTICE__WHAT_BACKEND;
-		message.backend = &backend;
+		message.what_case = d->still_serves ? HOLDFAST__DRAIN_NOTICE__WHAT_SERVING
+						    : HOLDFAST__DRAIN_NOTICE__WHAT_BACKEND;
+		message.backend = &backend; /* in a union with `serving` */
 	}
 	return holdfast__drain_notice__pack(&message, body);
 }
@@ -91,11 +92,13 @@ bool hf_drain_read(const struct hf_notice *notice, struct hf_drain *d)
 		m = holdfast__drain_notice__unpack(NULL, notice->body_length, notice->body);
 	if (m && m->pool && (m->address.len == 4 || m->address.len == 16)) {
 		*d = (struct hf_drain){
-			m->pool, .is_service = m->what_case == HOLDFAST__DRAIN_NOTICE__WHAT_SERVICE
+			m->pool,
+			.is_service = m->what_case == HOLDFAST__DRAIN_NOTICE__WHAT_SERVICE,
+			.still_serves = m->what_case == HOLDFAST__DRAIN_NOTICE__WHAT_SERVING,
 		};
 		if (d->is_service)
 			is_valid = read_draining_service(m->service, m->address, &d->service);
-		else if (m->what_case == HOLDFAST__DRAIN_NOTICE__WHAT_BACKEND)
+		else if (d->still_serves || m->what_case == HOLDFAST__DRAIN_NOTICE__WHAT_BACKEND)
 			is_valid = read_draining_backend(m->backend, m->address, &d->backend);
 	}
 	holdfast__drain_notice__free_unpacked(m, NULL);

@@ -17,6 +17,7 @@
 struct hf_drain {
 	uint64_t pool; /* its label */
 	bool is_service;
+	bool still_serves;	   /* a backend that drains only on nodes that lack it */
 	struct hf_service service; /* without its id, pool and table size */
 	struct hf_backend backend; /* only address, encapsulation, port and identity */
 };

@@ -52,9 +52,28 @@ int hf_memberships_adopt(struct hf_memberships *m, const struct hf_membership *f
 	return 0;
 }
 
+bool hf_memberships_prolong(struct hf_memberships *m, uint16_t pool, uint16_t backend,
+			    struct hf_ms now, struct hf_ms until)
+{
+	struct hf_membership *of = (struct hf_membership *)hf_memberships_find(m, pool, backend);
+	const struct hf_membership fresh = { pool, backend, HF_LEAVES, until, .new_since = now };
+
+	if (of && of->standing == HF_LEAVES) {
+		of->until = until;
+		return false;
+	}
+	m->has_new = true;
+	if (!of)
+		return !hf_memberships_adopt(m, &fresh);
+	of->standing = HF_LEAVES;
+	of->until = until;
+	of->new_since = now;
+	return true;
+}
+
 static struct hf_membership membership_of(const struct hf_usable *usable, struct hf_ms now)
 {
-	struct hf_membership m = { .standing = HF_SERVES };
+	struct hf_membership m = { .standing = HF_SERVES, .is_in_plan = true };
 
 	if (usable->is_reset) {
 		m.standing = HF_HAS_LEFT;
@@ -96,8 +115,9 @@ static int add_former_membership(struct hf_memberships *m, const struct hf_membe
 	struct hf_membership fresh = *former;
 
 	fresh.pool = heir;
+	fresh.is_in_plan = false;
 	fresh.lacks_server |= is_worker;
-	if (fresh.standing != HF_LEAVES && fresh.standing != HF_HAS_LEFT) {
+	if (hf_membership_is_in_use(&fresh)) {
 		fresh.standing = HF_LEAVES;
 		fresh.until = until;
 	} else if (fresh.until.ms > until.ms) {
@@ -111,6 +131,23 @@ static bool is_remembered(const struct hf_membership *of, const struct hf_backen
 {
 	return hf_backend_exists(hf_backends_record(backends, of->backend)) &&
 	       (of->standing != HF_HAS_LEFT || now.ms < of->until.ms + LEFT_KEPT);
+}
+
+/* Nothing counts as new in a node's first plan. */
+static void find_new(struct hf_memberships *m, const struct hf_memberships *before,
+		     struct hf_ms now)
+{
+	for (uint32_t i = 1; before->all && i <= m->count; i++) {
+		struct hf_membership *of = &m->all[i];
+		const struct hf_membership *former =
+			hf_memberships_find(before, of->pool, of->backend);
+
+		if (former && !hf_membership_is_forgotten(former))
+			of->new_since = former->new_since;
+		else if (of->is_in_plan)
+			of->new_since = now;
+		m->has_new |= of->new_since.ms != 0;
+	}
 }
 
 int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
@@ -135,6 +172,7 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 				err = add_former_membership(&fresh, &m->all[i], heirs[h].heir,
 							    HF_MS(until),
 							    plan->config->is_for_kubernetes);
+	find_new(&fresh, m, now);
 	free(err ? fresh.all : m->all);
 	if (!err)
 		*m = fresh;

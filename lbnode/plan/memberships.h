@@ -27,7 +27,21 @@ struct hf_membership {
 	/* HF_LEAVES: nothing answers datagrams there. Its server has stopped, or it is a worker
 	 * that has left the pool. */
 	bool lacks_server;
+	bool is_in_plan;
+	struct hf_ms new_since; /* 0: other nodes know of it (forwarding/pools_spreading.c) */
 };
+
+/* Whether it gets new flows, or will when it is up. */
+static inline bool hf_membership_is_in_use(const struct hf_membership *of)
+{
+	return of->standing != HF_LEAVES && of->standing != HF_HAS_LEFT;
+}
+
+/* Whether it has left both the plan and the pool, so that it would be new if it came back. */
+static inline bool hf_membership_is_forgotten(const struct hf_membership *of)
+{
+	return of->standing == HF_HAS_LEFT && !of->is_in_plan;
+}
 
 /* The state for the data plane. At a backend that is down, only TCP connections stay. */
 static inline enum hf_standing hf_membership_standing(const struct hf_membership *of)
@@ -39,6 +53,7 @@ static inline enum hf_standing hf_membership_standing(const struct hf_membership
 struct hf_memberships {
 	struct hf_membership *all; /* from index 1 on */
 	uint32_t count, room;
+	bool has_new;			 /* any may have `new_since` */
 	uint32_t first[HF_MAX_BACKENDS]; /* 0: none */
 };
 
@@ -60,6 +75,11 @@ int hf_memberships_apply(struct hf_memberships *memberships, const struct hf_pla
  * -ENOMEM. */
 int hf_memberships_adopt(struct hf_memberships *memberships,
 			 const struct hf_membership *membership);
+
+/* Lets a backend that the plan lacks drain in the pool until then. Returns whether that drain is a
+ * new one. */
+bool hf_memberships_prolong(struct hf_memberships *memberships, uint16_t pool, uint16_t backend,
+			    struct hf_ms now, struct hf_ms until);
 
 /* Ends the memberships whose time is up. Returns whether there were any. */
 bool hf_memberships_end_drains(struct hf_memberships *memberships, struct hf_ms now);

@@ -276,6 +276,7 @@ void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_r
 	entry->lists = record->host.lists;
 	entry->hides = record->host.hides;
 	entry->has_stopped = record->host.has_stopped;
+	entry->is_absent = record->host.is_absent;
 	entry->reports = record->host.reports;
 	entry->visible = record->host.visible;
 }

@@ -9,6 +9,7 @@
 #define LIST_MS	      5000
 #define SELDOM_MS     10000 /* for backends that have never listed anything */
 #define RETRY_MS_MOST 30000 /* after a list that has failed late */
+#define EXPECTED_MS   10000 /* for which searches wait for a backend that is out of reach */
 #define RESTART_MS    2000  /* without lists, after which records take their place */
 
 /* A node spends the same on any number of backends and connections: a second has room for 500
@@ -56,6 +57,21 @@ void hf_hosts_reset(struct hf_hosts *hosts, uint16_t id, enum hf_returns returns
 		(struct hf_backend_host){ .returns = returns, .heard = now, .listing_at = now };
 }
 
+void hf_hosts_set_absent(struct hf_hosts *hosts, uint16_t id)
+{
+	hosts->host[id].is_absent = true;
+	hosts->host[id].is_silent = !hosts->host[id].returns;
+}
+
+void hf_hosts_note_standing(struct hf_hosts *hosts, uint16_t id, enum hf_standing standing)
+{
+	struct hf_backend_host *h = &hosts->host[id];
+
+	if (h->is_out && standing == HF_SERVES && !h->returns)
+		h->probe_at.ms = 0;
+	h->is_out = standing != HF_SERVES;
+}
+
 void hf_hosts_forget_services(struct hf_hosts *hosts, uint32_t bits)
 {
 	for (uint32_t id = 1; id < HF_MAX_BACKENDS; id++) {
@@ -77,6 +93,8 @@ static void set_lists(struct hf_hosts *hosts, struct hf_backend_host *h, bool li
 static void distrust(struct hf_hosts *hosts, struct hf_backend_host *h)
 {
 	hosts->progress += h->returns;
+	/* Only a former agent has heard it, so there is no port at which to ask for a list. */
+	h->is_absent |= h->returns && !h->has_answered;
 	set_lists(hosts, h, false);
 	h->returns = HF_RETURNS_NOTHING;
 	h->port = 0;
@@ -106,9 +124,21 @@ static void end_patience(struct hf_hosts *hosts, struct hf_backend_host *h, stru
 	}
 }
 
+static void note_silence(struct hf_hosts *hosts, uint16_t id, struct hf_ms now)
+{
+	struct hf_backend_host *h = &hosts->host[id];
+	const bool may_answer = h->is_absent || hf_hosts_awaits_probe(hosts, id);
+
+	if (h->returns || h->is_silent || (may_answer && now.ms - h->heard.ms < EXPECTED_MS))
+		return;
+	h->is_silent = true;
+	hosts->progress++;
+}
+
 static bool is_lbhost_expected(const struct hf_backend_host *h)
 {
-	return h->missed < PROBES_MISSED || h->returns || h->has_listed || h->is_own;
+	return h->missed < PROBES_MISSED || h->returns || h->has_listed || h->is_own ||
+	       (h->is_absent && !h->is_lost);
 }
 
 bool hf_hosts_take_probe(struct hf_hosts *hosts, uint16_t id, struct hf_ms now)
@@ -130,6 +160,7 @@ bool hf_hosts_take_probe(struct hf_hosts *hosts, uint16_t id, struct hf_ms now)
 	else
 		distrust(hosts, h);
 	end_patience(hosts, h, now);
+	note_silence(hosts, id, now);
 	h->probe_at.ms = now.ms + (is_lbhost_expected(h) ? PROBE_MS : SELDOM_MS);
 	return true;
 }
@@ -158,6 +189,13 @@ bool hf_hosts_is_new(const struct hf_hosts *hosts, uint16_t id, struct hf_ms now
 	       (!h->heard.ms || now.ms - h->heard.ms < (int64_t)PROBES_MISSED * PROBE_MS);
 }
 
+bool hf_hosts_may_be_dead(const struct hf_hosts *hosts, uint16_t id)
+{
+	const struct hf_backend_host *h = &hosts->host[id];
+
+	return (h->is_absent && !h->is_lost) || (h->returns && h->missed > 1);
+}
+
 void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe, struct hf_ms now)
 {
 	struct hf_backend_host *h = &hosts->host[probe->backend];
@@ -166,6 +204,7 @@ void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe
 	const bool has_started = ticket != h->ticket || (probe->list_port && !h->port);
 
 	h->missed = 0;
+	h->has_answered = true;
 	h->probe_at.ms = MIN(h->probe_at.ms, now.ms + PROBE_MS);
 	/* Sockets may have become hidden, and no list comes that would tell. */
 	if (has_started || (changes != h->listed_changes && (h->error || !probe->list_port)))
@@ -176,7 +215,7 @@ void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe
 	h->returns = probe->host_version ? HF_RETURNS_ERRORS_TOO : HF_RETURNS_TCP;
 	/* If it can, a list says this, together with the services that are not hidden. */
 	h->hides |= probe->sockets == HF_SOCKETS_HIDDEN && (h->error || !probe->list_port);
-	h->is_lost = h->is_absent = false;
+	h->is_lost = h->is_absent = h->is_silent = false;
 	if (!probe->list_port)
 		h->has_stopped = !has_started && (h->port || h->has_stopped);
 	h->ticket = ticket;
@@ -328,6 +367,9 @@ bool hf_hosts_owes_list(const struct hf_hosts *hosts, uint16_t id)
 
 uint32_t hf_hosts_was_visible(const struct hf_backend_host *h)
 {
+	/* It may have died before a list showed its first socket. */
+	if (h->is_absent && !h->is_lost && !h->hides)
+		return UINT32_MAX;
 	return h->returns || h->is_absent ? h->was_visible : 0;
 }
 

@@ -40,6 +40,7 @@ struct hf_backend_host {
 	bool has_stopped;   /* its lbhost has ended, and no other one has listed since */
 	bool is_lost;	/* it has not returned anything for longer than a silent flow's pin lives */
 	bool is_absent; /* it answers no probe, and does not even refuse a request for its list */
+	bool is_silent; /* it returns nothing, and searches no longer wait for that */
 	bool is_awaited; /* set by the caller: slots wait until it is cleared */
 	bool is_own; /* set by the caller: this machine, whose lbhost may take a while to start */
 	bool hides;  /* its lbhost has said at any time that sockets are hidden */
@@ -61,7 +62,7 @@ struct hf_backend_host {
 
 	/* The rest is hosts.c's own. */
 	uint8_t missed, changes, listed_changes;
-	bool is_listing;
+	bool is_listing, is_out, has_answered;
 	uint32_t asked, cleared; /* in which period its last list was asked for, and cleared it */
 	uint32_t listed;	 /* the same for its last complete one */
 	struct hf_ms heard, probe_at, list_at, rested_at, listing_at, hidden_at;
@@ -90,6 +91,10 @@ void hf_hosts_hurry(struct hf_hosts *hosts);
 
 /* Forgets all about an id. `returns`: as a former agent has found. */
 void hf_hosts_reset(struct hf_hosts *hosts, uint16_t id, enum hf_returns returns, struct hf_ms now);
+/* After that, if the former agent has found it absent. */
+void hf_hosts_set_absent(struct hf_hosts *hosts, uint16_t id);
+/* A backend that begins to serve may have booted, so it is probed at once. */
+void hf_hosts_note_standing(struct hf_hosts *hosts, uint16_t id, enum hf_standing standing);
 /* Forgets what is known of services with these bits, since their ids have new meanings. */
 void hf_hosts_forget_services(struct hf_hosts *hosts, uint32_t bits);
 
@@ -103,6 +108,8 @@ void hf_hosts_repeat_probe(struct hf_hosts *hosts, uint16_t id);
 bool hf_hosts_awaits_probe(const struct hf_hosts *hosts, uint16_t id);
 /* Whether it is too early to say that a backend without returns has no lbhost. */
 bool hf_hosts_is_new(const struct hf_hosts *hosts, uint16_t id, struct hf_ms now);
+/* Whether it has stopped answering, so that its keeping a packet proves nothing. */
+bool hf_hosts_may_be_dead(const struct hf_hosts *hosts, uint16_t id);
 /* Takes a probe that has come back. */
 void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe, struct hf_ms now);
 

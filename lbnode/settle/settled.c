@@ -174,8 +174,10 @@ uint64_t hf_settled_move(struct hf_settled *p, uint64_t common)
 
 		slots += hf_homes_move(pool, &p->hosts) ? pool->size : 0;
 	}
-	if (slots || p->progress != p->hosts.progress)
+	if (slots || p->progress != p->hosts.progress) {
 		write_unlisted(p);
+		hf_askable_write(p->askable, p->pool_end, p->memberships, &p->hosts);
+	}
 	p->progress = p->hosts.progress;
 	/* A node that gets no list at all needs records of all flows. */
 	for (uint32_t id = 0; id < p->pool_end; id++)

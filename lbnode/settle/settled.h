@@ -12,6 +12,7 @@
 
 #include "lbnode/flows/sharing.h"
 #include "lbnode/plan/memberships.h"
+#include "lbnode/settle/askable.h"
 #include "lbnode/settle/homes.h"
 
 /* All zero at first, but for what the caller sets. */
@@ -20,6 +21,7 @@ struct hf_settled {
 	struct hf_key key; /* of flows */
 	uint8_t *modes;	   /* the data plane's, as in bpf/maps.h */
 	struct hf_unlisted *unlisted;
+	struct hf_askable *askable;
 	struct hf_pin_ranges *pin_ranges;
 	uint32_t pool_end, backend_end; /* all ids are lower */
 	struct hf_homes pool[HF_MAX_POOLS];

@@ -407,6 +407,51 @@ static void backends_without_a_list_are_tried_too(void **state)
 	assert_int_equal(count_pins(), 0);
 }
 
+static void make_all_askable(void)
+{
+	for (int id = A; id <= D; id++)
+		h.bpf->bss->askable.backend[id] = id;
+	h.bpf->bss->askable.of_pool[0] = (union hf_span){ .first = A, .count = D };
+}
+
+static void the_whole_pool_is_tried_before_a_reset(void **state)
+{
+	const char *path;
+
+	(void)state;
+	set_slots(A, 0, A);
+	make_all_askable();
+	path = path_of(&ack);
+	assert_int_equal(strlen(path), 5);
+	assert_true(strchr(path, 'B') && strchr(path, 'C') && strchr(path, 'D') && path[4] == 'a');
+	assert_int_equal(count_pins(), 0);
+	assert_int_equal(harness_backend_traffic(&h, D).packets, 0);
+	h.bpf->bss->pool_tries_until += 2500000; /* beyond the rate limit */
+	assert_string_equal(path_of(&ack), "Aa");
+}
+
+static void no_reset_comes_while_a_backend_cannot_be_asked(void **state)
+{
+	(void)state;
+	set_slots(A, 0, A);
+	make_all_askable();
+	harness_set_host(&h, C, false, false);
+	harness_set_host(&h, D, false, false);
+	assert_string_equal(path_of(&ack), "AB");
+	assert_int_equal(harness_counter(&h, HF_COUNT_DROP_STRAY), 1);
+}
+
+static void the_home_stands_in_for_a_backend_that_is_too_new(void **state)
+{
+	struct frame syn;
+
+	(void)state;
+	harness_fill_slots(
+		&h, (struct hf_slot){ .backend = B, .home = A, .doubt = HF_DOUBT_NEW_BACKEND });
+	host_client_packet(&syn, 4, HF_TCP_SYN);
+	assert_string_equal(path_of(&syn), "A");
+}
+
 /* No list will name the flow, so the backend that keeps its packet gets a pin. */
 static void a_pool_without_homes_learns_from_returns(void **state)
 {
@@ -678,6 +723,9 @@ int main(void)
 		BY(nobody_is_tried_before_a_settled_home_that_returns_nothing, "ipip"),
 		BY(the_previous_backend_is_tried_while_its_slot_is_fresh, "ipip"),
 		BY(backends_without_a_list_are_tried_too, "ipip"),
+		BY(the_whole_pool_is_tried_before_a_reset, "ipip"),
+		BY(no_reset_comes_while_a_backend_cannot_be_asked, "ipip"),
+		BY(the_home_stands_in_for_a_backend_that_is_too_new, "ipip"),
 		BY(a_pool_without_homes_learns_from_returns, "gue"),
 		BY(a_new_connection_does_not_follow_an_old_pin, "ipip"),
 		BY(syns_with_options_get_no_more_pins, "ipip"),

@@ -22,6 +22,7 @@ static struct node {
 	uint8_t mode;
 	struct hf_pin_ranges ranges;
 	struct hf_unlisted unlisted;
+	struct hf_askable askable;
 	struct hf_slot slots[SLOTS];
 	struct hf_sharing sharing;
 	struct hf_sweeper sweeper;
@@ -99,6 +100,7 @@ static void start_settled(void)
 
 	s->memberships = n.memberships;
 	s->modes = &n.mode;
+	s->askable = &n.askable;
 	s->unlisted = &n.unlisted;
 	s->pin_ranges = &n.ranges;
 	s->pool_end = 1;

@@ -24,7 +24,6 @@ static int set_up(void **state)
 		.met = HF_MET_FLOW,
 		.continues_tcp = true,
 		.has_homes = true,
-		.backends_return = true,
 		.slot = { .backend = WEB3, .home = WEB1 },
 		.for_new_flow = WEB3,
 		.home = with_lbhost(WEB1),
@@ -41,6 +40,7 @@ static enum hf_search_action take_step(void)
 	hf_tries_order(&f.tries, f.pin, &f.slot, &(struct hf_suspects){ 0 }, false);
 	for (int i = 0; i < HF_TRIES; i++)
 		f.tries.host[i] = hosts[f.tries.backend[i]];
+	f.next = with_lbhost(hf_tries_next(&f.tries, f.returned_by));
 	hf_search(&f, &step);
 	return step.action;
 }
@@ -66,7 +66,8 @@ static void the_home_is_tried_before_the_choice(void **state)
 static void without_lbhost_an_owner_is_asked(void **state)
 {
 	(void)state;
-	f.backends_return = f.has_homes = false;
+	f.has_homes = false;
+	f.home.host = f.choice.host = 0;
 	assert_int_equal(take_step(), HF_SEARCH_ASK_PEER);
 	f.hops = 1;
 	f.pin = hf_pin(1, WEB1, HF_PIN_ESTABLISHED);
@@ -79,7 +80,7 @@ static void a_first_datagram_comes_back_and_is_pinned(void **state)
 	(void)state;
 	f.continues_tcp = false;
 	assert_int_equal(take_step(), HF_SEARCH_ASK_PEER);
-	assert_true(hf_is_wanted_back(&f, &step));
+	assert_true(step.is_wanted_back);
 	f.hops = 2;
 	f.peer = 0;
 	f.origin = LB2;
@@ -100,7 +101,7 @@ static void a_packet_that_all_deny_is_wanted_back_for_the_old_home(void **state)
 	expect_try_and_return(WEB3);
 	assert_int_equal(take_step(), HF_SEARCH_ASK_PEER);
 	assert_int_equal(step.backend, WEB1);
-	assert_true(hf_has_tried_slot(&f) && hf_is_wanted_back(&f, &step));
+	assert_true(step.has_tried_backends && step.is_wanted_back);
 }
 
 static void a_choice_without_a_route_has_denied_nothing(void **state)
@@ -109,7 +110,7 @@ static void a_choice_without_a_route_has_denied_nothing(void **state)
 	f.choice = (struct hf_backend_facts){ .id = WEB3 };
 	expect_try_and_return(WEB1);
 	assert_int_equal(take_step(), HF_SEARCH_ASK_PEER);
-	assert_false(hf_has_tried_slot(&f));
+	assert_false(step.has_tried_backends);
 }
 
 static void the_last_node_tries_backends_that_nobody_has_asked(void **state)
@@ -118,7 +119,7 @@ static void the_last_node_tries_backends_that_nobody_has_asked(void **state)
 	f.hops = 2;
 	f.peer = 0;
 	assert_int_equal(take_step(), HF_SEARCH_TRY);
-	f.was_asked_about = true; /* the packet has been here before */
+	f.has_just_failed = true; /* the packet has been here before */
 	assert_int_equal(take_step(), HF_SEARCH_GIVE_UP);
 }
 

@@ -67,11 +67,39 @@ void flush_conntrack(uint16_t b)
 		s->is_untracked |= s->connection && s->end.phase == HF_TCP_OPEN;
 }
 
+/* A backend that is also a node dies with it. Checks notice that after 2 s, and probes after 5. */
+static void follow_node(uint16_t b)
+{
+	struct backend *h = &w.backend[b];
+	const int64_t turns = w.turn - h->node->since;
+
+	if (h->node->state == NODE_OFF && turns <= SECONDS(5))
+		w.last_outage = w.turn;
+	if (h->node->state == NODE_OFF && turns == SECONDS(2))
+		w.down |= 1U << b;
+	if (h->node->state == NODE_UP && turns == SECONDS(2))
+		w.down &= ~(1U << b);
+}
+
+void reboot_backend(uint16_t b)
+{
+	struct backend *h = &w.backend[b];
+
+	for (struct client *c = w.client; c < w.client + CLIENTS; c++)
+		if (c->at == b)
+			c->at = 0;
+	memset(h->socket, 0, sizeof(h->socket));
+	hf_translations_clear(&h->nat);
+	start_lbhost(b, h->version);
+}
+
 void run_backend(uint16_t b)
 {
 	struct backend *h = &w.backend[b];
 
 	change_penalty(h);
+	if (h->node)
+		follow_node(b);
 	if (h->kind == UNRELIABLE)
 		misbehave(b);
 	if (happens(300))
@@ -128,6 +156,15 @@ bool keeps_packet(uint16_t b, const struct packet *packet)
 		return true;
 	return s->connection && s->tuple == w.client[packet->client].tuple && !s->closed &&
 	       !s->is_hidden && !s->is_untracked && hf_segment_fits(&s->end, packet->numbers);
+}
+
+/* A packet that it has kept may fit an earlier connection's socket by chance. The kernel drops that
+ * for its acknowledgement, and sends no reset (RFC 5961 section 5). */
+bool ignores_packet(uint16_t b, const struct packet *packet)
+{
+	return w.backend[b].version && !(packet->tcp_flags & HF_TCP_SYN) &&
+	       w.backend[b].socket[packet->client].connection !=
+		       w.client[packet->client].connection;
 }
 
 static void answer_probe(struct node *n, uint16_t id)
@@ -222,13 +259,15 @@ static int give_list(struct fetch *f, struct backend *h)
 void ask_backend(struct node *n, uint16_t id)
 {
 	struct backend *h = &w.backend[backend_of_id(n, id)];
-	const bool is_reached = has_route(n, backend_of_id(n, id));
+	const bool is_reached = reaches_backend(n, backend_of_id(n, id));
 	struct fetch *f = &n->fetch[id];
 
+	hf_hosts_note_standing(&n->pools->settled.hosts, id,
+			       hf_backend_standing(hf_backends_record(n->parts.backends, id)));
 	if (hf_hosts_take_probe(&n->pools->settled.hosts, id, NOW)) {
 		if (is_reached)
 			answer_probe(n, id);
-		else
+		else if (!has_route(n, backend_of_id(n, id)))
 			hf_hosts_repeat_probe(&n->pools->settled.hosts, id);
 	}
 	if (f->ends == w.turn) {

@@ -13,7 +13,7 @@
 #include "tests/sim/flows/world.h"
 
 #define FIRST_BACKEND (1U << 1)
-#define SPARE_BACKEND (1U << (BACKENDS - 1))
+#define SPARE_BACKEND (1U << (FEW_BACKENDS - 1))
 
 /* Verbs. */
 
@@ -211,13 +211,57 @@ static void long_canary(void)
 	rehash_and_send();
 }
 
+static void start_canary_with_new_backend(void)
+{
+	w.canary = &w.nodes[0];
+	w.canary_change = SPARE_BACKEND;
+	run_calmly(20);
+	connect_all();
+}
+
+static void rehash_during_canary(void)
+{
+	start_canary_with_new_backend();
+	rehash_and_send();
+	rehash_and_send();
+}
+
+static void canary_rolled_back(void)
+{
+	start_canary_with_new_backend();
+	w.canary_change = 0;
+	keep_busy(150);
+	rehash_and_send();
+	replace_nodes(drain_node, 20);
+	rehash_and_send();
+}
+
+static void canary_dies(void)
+{
+	start_canary_with_new_backend();
+	power_off(&w.nodes[0]);
+	w.canary_change = 0;
+	keep_busy(20);
+}
+
+/* No node ever drains it, because the old ones keep their configuration. */
+static void new_nodes_lack_a_backend(void)
+{
+	connect_all();
+	for (uint32_t i = 0; i < w.node_count; i++)
+		w.nodes[i].keeps_config = true;
+	w.serving &= ~FIRST_BACKEND;
+	replace_nodes(drain_node, 20);
+	rehash_and_send();
+}
+
 static void conntrack_lost(void)
 {
 	connect_all();
 	w.serving |= SPARE_BACKEND;
 	keep_busy(15);
 	for (uint32_t seconds = 0; seconds <= 20; seconds += 20) {
-		for (uint16_t b = 1; b < BACKENDS; b++)
+		for (uint16_t b = 1; b < w.backend_end; b++)
 			flush_conntrack(b);
 		run_calmly(seconds);
 		send_on_all();
@@ -298,6 +342,10 @@ static const struct {
 	{ CASE(nodes_replaced_after_removal) },
 	{ CASE(nodes_replaced_with_new_pool) },
 	{ CASE(long_canary) },
+	{ CASE(rehash_during_canary) },
+	{ CASE(canary_rolled_back) },
+	{ CASE(canary_dies) },
+	{ CASE(new_nodes_lack_a_backend) },
 	{ CASE(conntrack_lost) },
 	{ CASE(late_packets_during_drain) },
 	{ CASE(lost_syn_ack_during_drain) },
@@ -312,9 +360,14 @@ static bool keeps_all_flows(const char *name, void (*run)(void), unsigned long r
 
 	start_verdict();
 	for (unsigned long seed = 0; seed < rounds * (BACKEND_KINDS + 1); seed++) {
-		if (seed % (BACKEND_KINDS + 1) == UNRELIABLE)
+		const struct layout layout = {
+			.nodes = sizes[seed % (sizeof(sizes) / sizeof(*sizes))],
+			.kind = seed % (BACKEND_KINDS + 1)
+		};
+
+		if (layout.kind == UNRELIABLE)
 			continue;
-		start_world(seed, sizes[seed % (sizeof(sizes) / sizeof(*sizes))], BY_DEFAULT);
+		start_world(seed, layout, BY_DEFAULT);
 		run();
 		flows += w.connections;
 		stop_world();

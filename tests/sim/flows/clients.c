@@ -4,7 +4,7 @@
 #include "lib/packet/digest.h"
 #include "tests/sim/flows/world.h"
 
-#define TCP_TIMEOUT   SECONDS(7200)
+#define REPEAT_TURNS  4 /* between retransmissions */
 #define SHARING_TURNS SECONDS(3)
 #define LATE_BYTES    500000 /* by which a late packet has been overtaken */
 
@@ -86,21 +86,10 @@ static struct packet next_packet(uint32_t client, uint8_t tcp_flags)
 				0 };
 }
 
-static bool has_node_just_left(void)
-{
-	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
-		if (n->state == NODE_OFF && w.turn - n->since <= GOSSIP)
-			return true;
-	return false;
-}
-
 static bool ends_connection_anyway(const struct packet *packet)
 {
 	const struct socket *s = &w.backend[w.client[packet->client].at].socket[packet->client];
 
-	/* A packet that a node drops is not sent again here, so two pauses can add up. */
-	if (!is_udp(packet->client) && w.turn - s->active > TCP_TIMEOUT)
-		return true;
 	/* Linux picks an untracked connection up again by an ACK, but not by a FIN. */
 	return packet->tcp_flags & HF_TCP_RST ||
 	       (packet->tcp_flags & HF_TCP_FIN && s->is_untracked);
@@ -111,12 +100,15 @@ static void send_packet(struct packet packet)
 	struct client *c = &w.client[packet.client];
 	const uint16_t to = c->at ? carry_packet(route_tuple(c->tuple), &packet) : 0;
 
-	must(to || !c->at || packet.lost_after || has_node_just_left() || find_lost_routes(),
-	     "packets are lost only with a node or a route");
+	if (to)
+		c->stalled_since = 0;
+	else if (c->at && !packet.lost_after)
+		note_lost_packet(packet.client);
 	c->may_be_guessed |=
 		!to && !packet.lost_after && is_young(c) && route_tuple(c->tuple) != c->via;
 	if (to && to == c->at) {
 		take_packet(to, &packet);
+		c->was_shared = c->was_shared || has_record(c);
 	} else if (to && !ends_connection_anyway(&packet)) {
 		note_broken(packet.client, to);
 		c->at = 0;
@@ -132,8 +124,10 @@ void send_first_packet(uint32_t client)
 	c->began = w.turn;
 	c->via = route_tuple(c->tuple);
 	c->at = carry_packet(route_tuple(c->tuple), &packet);
-	c->is_reused |= before && c->at != before;
-	must(c->at || is_udp(client) || find_lost_routes(), "each SYN reaches a backend");
+	c->has_stray_syn |= before && c->at != before;
+	c->is_reused |= c->has_stray_syn;
+	must(c->at || is_udp(client) || w.last_outage == w.turn || w.down,
+	     "each SYN reaches a backend");
 	if (c->at && !is_udp(client))
 		c->acknowledgement = accept_syn(c->at, &packet);
 	c->state = !is_udp(client) && !below(10) ? SYN_LOST : SYN_SENT;
@@ -213,6 +207,13 @@ void send_data(uint32_t client)
 	c->next = w.turn + 1 + below(SECONDS(is_starting ? 1 : habit_of(client)->pause));
 }
 
+void repeat_lost_packets(void)
+{
+	for (uint32_t i = 0; w.turn % REPEAT_TURNS == 0 && i < CLIENTS; i++)
+		if (w.client[i].at && w.client[i].stalled_since && !is_udp(i))
+			send_packet(next_packet(i, HF_TCP_ACK));
+}
+
 void half_close(uint32_t client)
 {
 	w.client[client].is_half_closed = true;
@@ -252,10 +253,11 @@ static void watch_young_flow(uint32_t client)
 	struct client *c = &w.client[client];
 	const bool has_moved = route_tuple(c->tuple) != c->via;
 
+	c->has_moved |= has_moved;
 	c->was_never_shared |= c->via->state == NODE_OFF || (!c->shared_by && has_moved);
-	if (!c->shared_by && is_udp(client) && c->via->lost_routes & ROUTES_TO_NODES)
+	if (!c->shared_by && is_udp(client) && (is_cut_off(c->via) || c->via->is_agent_stopped))
 		c->was_never_shared = true;
-	if (c->shared_by && find_lost_routes() & ROUTES_TO_NODES)
+	if (c->shared_by && (find_lost_routes() & ROUTES_TO_NODES || c->via->is_agent_stopped))
 		c->shared_by = w.turn + SHARING_TURNS;
 	c->leaves_unshared_pin |= c->was_never_shared;
 }

@@ -10,13 +10,11 @@
 
 #define OWNERS	      2
 #define MESSAGES_MOST 65536
-#define STAMP_NOW     HF_STAMP(NOW.ms / 100)
 
 static struct hf_record store[TUPLES];
 static bool disputed[TUPLES];
 static uint16_t owners[HF_SHARDS][OWNERS];
 static struct hf_cluster_news news;
-static struct hf_board *board;
 static int64_t owners_changed;
 
 /* A record or, if that has no backend, a question. */
@@ -40,9 +38,13 @@ static bool is_alive(const struct hf_record *r)
 	return r->backend && hf_stamp_age(r->stamp, STAMP_NOW).tenths < HF_RECORD_LIFE.tenths;
 }
 
-static bool is_cut_off(const struct node *n)
+bool has_record(const struct client *c)
 {
-	return n->lost_routes & ROUTES_TO_NODES;
+	const struct hf_address address = { .family = 4, .word = { ADDRESS_OF(c->at) } };
+	const struct hf_record *r = &store[c->tuple];
+
+	return is_alive(r) && !hf_record_is_end(r) && r->stamp.tenths >= c->began * TURN_MS / 100 &&
+	       r->backend == hf_backend_name(hf_identity(&address, HF_CONFIG_IPIP, 0));
 }
 
 static struct message *add_message(struct node *from)
@@ -56,7 +58,7 @@ static void deliver_record(struct node *n, const struct hf_record *r)
 {
 	if (is_cut_off(n))
 		*add_message(NULL) = (struct message){ .to = n, .record = *r };
-	else if (n->state != NODE_OFF)
+	else if (has_agent(n))
 		hf_sharing_keep(&n->parts.flows->sharing, r, hf_stamp_age(r->stamp, STAMP_NOW));
 }
 
@@ -103,10 +105,10 @@ static void take_record(struct node *from, const struct hf_record *r)
 			deliver_record(n, r);
 }
 
-static bool is_sure(void)
+static bool is_sure(const struct node *from)
 {
 	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
-		if (n->state != NODE_OFF && n->serving[AGO(GOSSIP)] != w.serving)
+		if (n->state != NODE_OFF && n->tables[AGO(GOSSIP)] != from->tables[AGO(0)])
 			return false;
 	return w.turn - owners_changed > SECONDS(5);
 }
@@ -120,7 +122,7 @@ static void answer_question(struct node *from, const struct hf_question *q)
 	else if (is_alive(held))
 		hf_sharing_told(&from->parts.flows->sharing, held, hf_is_asked_after_guess(q));
 	else
-		hf_flows_unanswered(from->parts.flows, q, is_sure());
+		hf_flows_unanswered(from->parts.flows, q, is_sure(from));
 }
 
 static void send_owners(struct node *n)
@@ -177,7 +179,7 @@ static void change_owners(void)
 				hf_shard_add(&lost, shard);
 	}
 	for (struct node *n = w.nodes; n < w.nodes + w.node_count; n++) {
-		if (n->state == NODE_OFF)
+		if (!has_agent(n))
 			continue;
 		send_owners(n);
 		hf_sharing_again(&n->parts.flows->sharing, &lost);
@@ -187,29 +189,8 @@ static void change_owners(void)
 	owners_changed = w.turn;
 }
 
-static void post_notice(void *node, struct hf_notice notice)
-{
-	static uint64_t version;
-
-	notice.author = host_of_node(node);
-	notice.version = ++version;
-	hf_board_post(board, &notice);
-}
-
-struct hf_board_access access_board(struct node *n)
-{
-	return (struct hf_board_access){ board, host_of_node(n), STAMP_NOW, NOW, post_notice, n };
-}
-
-void stop_gossip(void)
-{
-	hf_board_delete(board);
-}
-
 void start_gossip(void)
 {
-	board = hf_board_new(1);
-	must(board, "there is memory");
 	memset(store, 0, sizeof(store));
 	memset(owners, 0xff, sizeof(owners));
 	message_count = 0;
@@ -244,7 +225,7 @@ void restart_syncds(void)
 	news.epoch++;
 	owners_changed = w.turn;
 	for (struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
-		if (n->state != NODE_OFF)
+		if (has_agent(n))
 			connect_to_syncd(n);
 }
 
@@ -259,7 +240,7 @@ static void carry_message(const struct message *m)
 		*add_message(m->from) = *m;
 	else if (m->record.backend)
 		take_record(m->from, &m->record);
-	else if (m->from->state != NODE_OFF)
+	else if (has_agent(m->from))
 		answer_question(m->from, &m->question);
 }
 
@@ -289,7 +270,6 @@ void run_gossip(void)
 	}
 	if (has_changed)
 		change_owners();
-	if (w.turn % SECONDS(10) == 0)
-		hf_board_expire(board, STAMP_NOW);
+	carry_notices();
 	carry_messages();
 }

@@ -3,9 +3,10 @@
  * Tests the promise on the code that ships: the whole XDP program, the agent's pools, homes, lists
  * and pins, and lbhost's judgement of packets. Clients, kernels, routers and syncd are models.
  *
- * Pools change at different times on each node, routers rehash, agents restart, and nodes are
- * drained, crash, lose routes and are replaced. Such storms alternate with calms that outlast
- * timers. The seed also selects the kind of backends.
+ * Pools change at different times on each node, or on a canary alone. Routers rehash, agents stop
+ * and restart, and nodes are drained, crash, lose routes and are replaced. Such storms alternate
+ * with calms that outlast timers. The seed also selects the kind and number of backends, whether
+ * nodes are backends and, without --nodes, the number of nodes.
  *
  * Each schedule runs three ways: by hash alone, with pins, and by default. verdict.c compares them.
  * In the end all slots must be settled, and no listed connection at home may have a pin.
@@ -14,20 +15,6 @@
 
 #include "tests/sim/flows/world.h"
 #include "tests/sim/seeds.h"
-
-/* Those of single nodes and backends are drawn in their turns. */
-static void draw_events(void)
-{
-	const uint32_t b = 1 + below(BACKENDS - 1);
-
-	w.is_calm ^= !below(SECONDS(w.is_calm ? 300 : 200));
-	if (happens(w.turn / SECONDS(10) % 8 ? 20 : 1) && w.serving != 1U << b)
-		w.serving ^= 1U << b;
-	if (!below(SECONDS(w.is_calm ? 100 : 5)))
-		rehash();
-	if (happens(400))
-		restart_syncds();
-}
 
 static void check_settled(const struct node *n)
 {
@@ -49,14 +36,15 @@ static void check_settled(const struct node *n)
 
 static void settle(void)
 {
-	for (uint16_t b = 1; b < BACKENDS; b++) {
+	for (uint16_t b = 1; b < w.backend_end; b++) {
 		if (w.backend[b].kind != WITH_LBHOST && w.backend[b].kind != UNRELIABLE)
 			return;
 		w.backend[b].lists = LISTS_TRUE;
 		w.backend[b].hides[1] = false;
 		start_lbhost(b, HF_RETURNS_ERRORS_TOO);
 	}
-	run_calmly(15);
+	w.canary_change = 0;
+	run_calmly(20);
 	for (uint32_t i = 0; i < w.node_count; i++)
 		w.nodes[i].pools->settled.hosts.patience = HF_MS(10000);
 	run_calmly(60);
@@ -64,13 +52,25 @@ static void settle(void)
 		check_settled(&w.nodes[i]);
 }
 
+/* Any 180 seeds in a row have each combination with each kind of backends. */
+static struct layout choose_layout(const struct sim_seeds *options, unsigned long seed)
+{
+	const unsigned long round = seed / (BACKEND_KINDS + 1);
+
+	return (struct layout){ .nodes = options->nodes ?: 2 + round % 5,
+				.kind = seed % (BACKEND_KINDS + 1),
+				.has_large_pool = (seed + round) % 2,
+				.are_nodes_backends = (seed + round) % 3 == 1 };
+}
+
 static void run_way(const struct sim_seeds *options, unsigned long seed, enum way way)
 {
-	start_world(seed, options->nodes, way);
+	start_world(seed, choose_layout(options, seed), way);
 	w.is_calm = false;
 	for (struct client *c = w.client; c < w.client + CLIENTS; c++)
 		c->next = w.turn + below(SECONDS(30));
 	for (int i = 0; i < SECONDS(options->minutes * 60); i++) {
+		w.is_calm ^= !below(SECONDS(w.is_calm ? 300 : 200));
 		draw_events();
 		run_turn();
 		run_clients();
@@ -82,7 +82,8 @@ static void run_way(const struct sim_seeds *options, unsigned long seed, enum wa
 
 int main(int argc, char **argv)
 {
-	struct sim_seeds options = { 1, 6, 4, 20 };
+	struct sim_seeds options = { .first = 1, .last = 6, .minutes = 20 };
+	bool passes = true;
 
 	argp_parse(&sim_seeds_parser, argc, argv, 0, NULL, &options);
 	make_tuples();
@@ -96,8 +97,9 @@ int main(int argc, char **argv)
 			must(traces_a_flow() || way == BY_HASH || w.connections == connections,
 			     "all ways have the same schedule");
 		}
-		give_verdict();
+		if (!traces_a_flow())
+			passes &= judge_seed(options.minutes);
 	}
 	free_tuples();
-	return 0;
+	return !judge_sum() || !passes;
 }

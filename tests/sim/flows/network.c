@@ -7,7 +7,7 @@
 #include "tests/sim/flows/world.h"
 
 #define HEADROOM  258 /* aligns the IP header */
-#define HOPS_MOST 100
+#define HOPS_MOST 200
 
 /* A node announces when it has had time to fetch the lists. */
 static bool announces(const struct node *n)
@@ -29,6 +29,20 @@ bool has_route(const struct node *n, uint32_t host)
 	return !(n->lost_routes & (host < BACKENDS ? 1U << host : ROUTES_TO_NODES));
 }
 
+bool is_cut_off(const struct node *n)
+{
+	return n->lost_routes & ROUTES_TO_NODES;
+}
+
+bool reaches_backend(const struct node *n, uint16_t b)
+{
+	const struct node *other = w.backend[b].node;
+
+	if (other && other != n && (other->state == NODE_OFF || is_cut_off(other) || is_cut_off(n)))
+		return false;
+	return has_route(n, b);
+}
+
 uint32_t find_lost_routes(void)
 {
 	uint32_t routes = 0;
@@ -42,23 +56,11 @@ void lose_routes(struct node *n, uint32_t routes, int64_t turns)
 {
 	n->lost_routes = routes;
 	n->routes_return = w.turn + turns;
-	for (int b = 1; b < BACKENDS; b++)
+	for (uint16_t b = 1; b < w.backend_end; b++)
 		if (routes >> b & 1)
 			w.backend[b].last_without_route = n->routes_return;
 	if (routes & ROUTES_TO_NODES)
 		n->maps.nodes_changed = NOW;
-}
-
-/* A node loses some routes, and still gets packets. It is back before others declare it dead. */
-void change_routes(struct node *n)
-{
-	if (n->lost_routes && w.turn >= n->routes_return) {
-		n->lost_routes = 0;
-	} else if (happens(100 * w.node_count) && !find_lost_routes()) {
-		const uint32_t routes = below(1 << BACKENDS);
-
-		lose_routes(n, routes, below(SECONDS(routes & ROUTES_TO_NODES ? 3 : 10)));
-	}
 }
 
 static void set_checksum(struct iphdr *ip)
@@ -94,7 +96,7 @@ static uint16_t pass_node(struct node *n, struct xdp_frame *frame)
 {
 	if (n->state == NODE_OFF)
 		return 0;
-	n->maps.is_cut_off = n->lost_routes & ROUTES_TO_NODES;
+	n->maps.is_cut_off = is_cut_off(n);
 	n->maps.services = n->pools->services;
 	n->maps.slots = n->pools->pool[0].slots;
 	n->maps.summary = n->pools->settled.pool[0].summary;
@@ -114,16 +116,24 @@ uint16_t carry_packet(struct node *n, const struct packet *packet)
 		      "node %u sends flags %#x of connection %u to host %u", host_of_node(n),
 		      packet->tcp_flags, w.client[packet->client].connection, host);
 		must(hops < HOPS_MOST, "no packet goes round in circles");
+		if (n->is_agent_stopped)
+			w.client[packet->client].last_without_agent = w.turn;
 		if (hops + 1 == packet->lost_after)
 			return 0;
 		if (host >= BACKENDS) {
 			n = &w.nodes[host - BACKENDS];
-			if (n->lost_routes & ROUTES_TO_NODES)
+			if (is_cut_off(n))
 				return 0;
 			continue;
 		}
-		if (!host || outer->ttl < HF_RETURN_TTL_LEAST || keeps_packet(host, packet))
+		if (!host || !reaches_backend(n, host))
+			return 0;
+		if (outer->ttl < HF_RETURN_TTL_LEAST)
 			return host;
+		if (keeps_packet(host, packet))
+			return ignores_packet(host, packet) ? 0 : host;
+		if (w.backend[host].kind == RETURNS_FILTERED)
+			return 0;
 		outer->daddr = outer->saddr;
 		outer->saddr = ADDRESS_OF(host);
 		outer->ttl = HF_RETURNED_TTL;

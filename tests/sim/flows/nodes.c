@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Runs each node's agent, and decides when it restarts, drains, crashes or is replaced. */
+/* Runs each node's agent. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,8 +30,33 @@ const struct hf_slot *slot_of(const struct node *n, uint32_t tuple)
 	return hf_pools_slot(n->pools, 0, hf_chooser(digest_of(tuple)));
 }
 
+bool has_agent(const struct node *n)
+{
+	return n->state != NODE_OFF && !n->is_agent_stopped;
+}
+
+/* The backend on the same machine; 0: none. */
+static uint16_t own_backend(const struct node *n)
+{
+	const uint32_t b = 1 + (n - w.nodes);
+
+	return b < w.backend_end && w.backend[b].node ? b : 0;
+}
+
+static uint32_t wanted_members(const struct node *n)
+{
+	if (n->keeps_config)
+		return n->members;
+	return n == w.canary ? w.serving ^ w.canary_change : w.serving;
+}
+
+static uint64_t digest_tables(uint32_t members)
+{
+	return hf_mix((uint64_t)(w.down & members) << 32 | members);
+}
+
 /* No drain ends within a run. */
-static void write_config(int file)
+static void write_config(int file, uint32_t members)
 {
 	dprintf(file, "node: {name: lb, interfaces: [eth0]}\n"
 		      "cluster: {name: sim, key_file: /key}\n"
@@ -44,8 +69,8 @@ static void write_config(int file)
 			1 + i, is_udp(i) ? "udp" : "tcp", w.way == BY_HASH ? "true" : "false");
 	dprintf(file, "pools:\n- name: p\n  table_size: 251\n  encapsulation: ipip\n");
 	dprintf(file, "  settle: %s\n  backends:\n", w.way == BY_DEFAULT ? "true" : "false");
-	for (int b = 1; b < BACKENDS; b++)
-		if (w.serving >> b & 1)
+	for (uint16_t b = 1; b < w.backend_end; b++)
+		if (members >> b & 1)
 			dprintf(file, "  - {name: be%d, address: 10.0.0.%d, encapsulation: %s}\n",
 				b, b, w.backend[b].kind == WITHOUT_AGENT ? "none" : "ipip");
 }
@@ -56,22 +81,34 @@ static void load_config(struct node *n)
 	struct hf_config_error error;
 	char path[32];
 
-	write_config(file);
+	n->members = wanted_members(n);
+	write_config(file, n->members);
 	snprintf(path, sizeof(path), "/proc/self/fd/%d", file);
 	hf_config_free(n->parts.config);
 	must(!hf_config_load(path, &n->parts.config, &error), error.text);
 	close(file);
 }
 
+static void apply_checks(struct hf_plan_pool *pool)
+{
+	for (struct hf_usable *u = pool->backends; u < pool->backends + pool->backend_count; u++)
+		if (w.down >> (ntohl(u->member.address.word[0]) & 0xff) & 1) {
+			u->state = HF_USABLE_DOWN;
+			u->weight = 0;
+		}
+}
+
 static void apply_config(struct node *n)
 {
 	struct hf_plan *plan = hf_plan_of_config(n->parts.config, NULL, NOW);
 
+	if (plan && n->members & ~w.down)
+		apply_checks(&plan->pools[0]);
 	must(plan && !hf_backends_apply(n->parts.backends, plan, NOW) &&
 		     !hf_pools_apply(n->pools, plan, NOW),
 	     "a plan is put in force");
 	hf_plan_delete(plan);
-	n->serving[AGO(0)] = w.serving;
+	n->tables[AGO(0)] = digest_tables(n->members);
 	hf_hosts_change(&n->pools->settled.hosts, HF_TABLES_DIFFER, NOW);
 	hf_sharing_keep_early(&n->parts.flows->sharing, NOW);
 	hf_sharing_tables_changed(&n->parts.flows->sharing);
@@ -93,8 +130,8 @@ static void write_backend(struct node *n, uint16_t id)
 	struct hf_backend_record *record = &n->parts.backends->record[id];
 	const uint16_t b = backend_of_id(n, id);
 
-	record->host = (struct hf_host_facts){ h->visible, h->returns, h->lists,
-					       h->hides,   false,      h->has_stopped };
+	record->host = (struct hf_host_facts){ h->visible, h->returns,	   h->lists,	h->hides,
+					       false,	   h->has_stopped, h->is_absent };
 	n->maps.visible_before[id] = hf_hosts_was_visible(h);
 	n->maps.backends[id] = hf_backend_entry(record, &source, has_route(n, b) ? b : 0);
 	if (w.turn % SECONDS(1) == host_of_node(n) % SECONDS(1)) /* each node decides for itself */
@@ -122,6 +159,37 @@ static void share_on_board(struct node *n)
 		learn_from_board(n);
 }
 
+static void spread_backends(struct node *n)
+{
+	const struct hf_board_access access = access_board(n);
+	struct hf_flows *flows = n->parts.flows;
+
+	hf_pools_post_new_backends(n->pools, is_cut_off(n), &access);
+	if (w.turn % 4)
+		return;
+	if (hf_disagreement_lasts(&flows->disagreement, NOW))
+		hf_pools_post_all_backends(n->pools, &access);
+	if (hf_pools_learn_serving(n->pools, n->parts.backends, n->parts.config->timeouts.drain_ms,
+				   &access))
+		hf_sharing_keep_early(&flows->sharing, NOW);
+}
+
+static void follow_ids(struct node *n)
+{
+	struct hf_settled *settled = &n->pools->settled;
+	struct hf_flows *flows = n->parts.flows;
+
+	for (; n->backend_end < n->parts.backends->end; n->backend_end++) {
+		const uint16_t id = n->backend_end;
+
+		hf_hosts_reset(&settled->hosts, id, settled->hosts.host[id].returns, NOW);
+		if (hf_backends_record(n->parts.backends, id)->host.is_absent)
+			hf_hosts_set_absent(&settled->hosts, id);
+		n->fetch[id] = (struct fetch){ .listing = { settled, &flows->sharing,
+							    .sweeper = &flows->sweeper } };
+	}
+}
+
 /* It takes over the tables, and forgets all else. */
 void start_agent(struct node *n)
 {
@@ -132,18 +200,24 @@ void start_agent(struct node *n)
 	free(n->parts.flows);
 	n->parts.flows = flows;
 	n->agent_started = w.turn;
+	n->is_agent_stopped = false;
+	n->backend_end = 1;
+	n->maps.rings = &n->dataplane.rings;
 	load_config(n);
 	hf_flows_open(&n->parts);
 	hf_expect_pins_everywhere(&n->maps.ranges);
 	settled->hosts.patience = HF_MS(n->parts.config->timeouts.tcp_established_ms);
-	for (uint16_t id = 1; id < BACKENDS; id++) {
-		hf_hosts_reset(&settled->hosts, id, settled->hosts.host[id].returns, NOW);
-		n->fetch[id] = (struct fetch){ .listing = { settled, &flows->sharing,
-							    .sweeper = &flows->sweeper } };
-	}
 	apply_config(n);
+	follow_ids(n);
 	learn_from_board(n);
 	connect_to_syncd(n);
+}
+
+void stop_agent(struct node *n, int64_t turns)
+{
+	n->is_agent_stopped = true;
+	n->agent_returns = w.turn + turns;
+	n->maps.rings = NULL;
 }
 
 static void set_state(struct node *n, enum node_state state)
@@ -159,7 +233,7 @@ void boot_node(struct node *n)
 	n->maps.address = ADDRESS_OF(host_of_node(n));
 	for (int id = 0; id < BACKENDS; id++)
 		n->maps.share[id] = NO_PENALTY;
-	n->maps.rings = &n->dataplane.rings;
+	n->maps.is_backend = own_backend(n);
 	n->dataplane = (struct hf_dataplane){ .flows = n->maps.buckets,
 					      .marks = n->marks,
 					      .counters = n->counters,
@@ -167,13 +241,15 @@ void boot_node(struct node *n)
 					      .modes = &n->maps.mode,
 					      .pin_ranges = &n->maps.ranges,
 					      .unlisted = &n->maps.unlisted,
+					      .askable = &n->maps.askable_backends,
 					      .has_failed_over = &n->maps.has_failed_over };
 	n->parts = (struct hf_parts){ .backends = hf_backends_new(),
 				      .dataplane = &n->dataplane,
 				      .forwarding = calloc(1, sizeof(struct hf_forwarding)),
 				      .sync = &n->sync };
 	n->pools = hf_pools_new(&n->dataplane, n->parts.backends);
-	if (!n->parts.backends || !n->parts.forwarding || !n->pools)
+	n->board = hf_board_new(1);
+	if (!n->board || !n->parts.backends || !n->parts.forwarding || !n->pools)
 		abort();
 	n->parts.forwarding->pools = n->pools;
 	set_state(n, NODE_UP);
@@ -189,6 +265,7 @@ void power_off(struct node *n)
 {
 	if (n->state == NODE_OFF)
 		return;
+	hf_board_delete(n->board);
 	hf_pools_delete(n->pools);
 	hf_backends_delete(n->parts.backends);
 	hf_config_free(n->parts.config);
@@ -196,18 +273,20 @@ void power_off(struct node *n)
 	free(n->parts.flows);
 	n->lost_routes = 0;
 	set_state(n, NODE_OFF);
+	if (own_backend(n))
+		reboot_backend(own_backend(n));
 }
 
 static void move_homes(struct node *n)
 {
-	const uint64_t tables = hf_mix(n->serving[AGO(0)]);
+	const uint64_t tables = n->tables[AGO(0)];
 	enum hf_accord accord = HF_TABLES_AGREE;
 	uint64_t homes = n->told[AGO(GOSSIP)];
 
 	for (const struct node *other = w.nodes; other < w.nodes + w.node_count; other++) {
-		if (other == n || other->state == NODE_OFF)
+		if (other == n || (other->state == NODE_OFF && w.turn - other->since > GOSSIP))
 			continue;
-		if (other->serving[AGO(GOSSIP)] != n->serving[AGO(0)])
+		if (other->tables[AGO(GOSSIP)] != tables)
 			accord = HF_TABLES_DIFFER;
 		if (other->told[AGO(GOSSIP)] != homes)
 			homes = 0;
@@ -217,48 +296,27 @@ static void move_homes(struct node *n)
 	n->told[AGO(0)] = tables ^ hf_pools_move_homes(n->pools, tables ^ homes);
 }
 
-/* One node leaves at a time. */
-static bool may_leave(void)
-{
-	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
-		if (n->state != NODE_UP || w.turn - n->since < SECONDS(10))
-			return false;
-	return w.node_count > 1;
-}
-
-static void change_state(struct node *n)
-{
-	const bool has_waited = w.turn - n->since > SECONDS(5);
-
-	if (n->state == NODE_OFF) {
-		if (has_waited && (w.is_calm || !below(SECONDS(10))))
-			boot_node(n);
-	} else if (n->state == NODE_DRAINING) {
-		if (has_waited && (w.is_calm || !below(SECONDS(5))))
-			power_off(n);
-	} else if (happens(60 * w.node_count) && may_leave()) {
-		drain_node(n);
-	} else if (happens(60 * w.node_count) && may_leave()) {
-		power_off(n);
-	} else if (happens(35 * w.node_count)) {
-		start_agent(n);
-	}
-}
-
 void run_node(struct node *n)
 {
-	n->serving[AGO(0)] = n->serving[AGO(1)];
+	n->tables[AGO(0)] = n->is_agent_stopped ? 0 : n->tables[AGO(1)];
 	change_state(n);
-	if (n->state == NODE_OFF)
+	if (has_agent(n))
+		change_routes(n);
+	if (n->lost_routes || n->is_agent_stopped ||
+	    (n->state == NODE_OFF && w.turn - n->since <= GOSSIP))
+		w.last_outage = w.turn;
+	if (!has_agent(n))
 		return;
-	change_routes(n);
-	if (n->serving[AGO(0)] != w.serving && !n->keeps_config && !below(15)) {
+	n->maps.agent_seen = NOW;
+	if (n->tables[AGO(0)] != digest_tables(wanted_members(n)) && !below(15)) {
 		load_config(n);
 		apply_config(n);
 	}
 	move_homes(n);
+	spread_backends(n);
 	if (w.way != BY_HASH && hf_flows_turn(n->parts.flows))
 		share_on_board(n);
+	follow_ids(n);
 	for (uint32_t id = 1; id < n->parts.backends->end; id++) {
 		if (w.way != BY_HASH)
 			ask_backend(n, id);

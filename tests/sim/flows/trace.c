@@ -47,13 +47,14 @@ static void describe_node(char text[static 128], const struct node *n, uint32_t 
 	}
 	slot = slot_of(n, tuple);
 	pin = pin_of(n, tuple);
-	snprintf(
-		text, 128,
-		"node %u since %ld: pin %u in state %d; choice %u, home %u, previous %u, doubt %u; "
-		"lost routes %#x",
-		host_of_node(n), (long)n->since, backend_of_id(n, hf_pin_backend(pin)),
-		hf_pin_state(pin), backend_of_id(n, slot->backend), backend_of_id(n, slot->home),
-		backend_of_id(n, slot->previous), slot->doubt, n->lost_routes);
+	snprintf(text, 128,
+		 "node %u, agent since %ld: pin %u in state %d; choice %u, home %u, previous %u, "
+		 "doubt %u; "
+		 "lost routes %#x",
+		 host_of_node(n), n->is_agent_stopped ? -1 : (long)n->agent_started,
+		 backend_of_id(n, hf_pin_backend(pin)), hf_pin_state(pin),
+		 backend_of_id(n, slot->backend), backend_of_id(n, slot->home),
+		 backend_of_id(n, slot->previous), slot->doubt, n->lost_routes);
 }
 
 /* Prints the nodes whose description has changed. */
@@ -86,5 +87,5 @@ void describe_break(uint32_t client, uint16_t to, const char *excuse)
 	       c->is_reused ? ", reused" : "", s->is_untracked ? ", untracked" : "",
 	       s->is_hidden ? ", hidden" : "");
 	printf("from backend %u (%s) to %u (%s): %s\n", c->at, kinds[w.backend[c->at].kind], to,
-	       kinds[w.backend[to].kind], excuse);
+	       to ? kinds[w.backend[to].kind] : "stalled", excuse);
 }

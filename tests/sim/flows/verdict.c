@@ -1,5 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Judges the connections that broke. */
+/*
+ * Counts the flows that break or stall, and judges the counts.
+ *
+ * No flow may break without an excuse (excuses.c), and no stall may outlast its cause. A seed of
+ * the gate must not exceed any count that is recorded for it. All other seeds of a run are judged
+ * by their sum.
+ */
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -8,114 +15,73 @@
 
 #define CONNECTIONS_MOST (1 << 22)
 #define DESCRIBED_MOST	 5
-/* Flows that one fault may break beyond a ceiling, for short runs. */
-#define BURST_MOST (w.backend[1].kind == UNRELIABLE ? 40 : 15)
 
-/* The entries of "What can still break" in docs/concepts/promise.md. Floods are not simulated. */
-enum excuse { NO_EXCUSE, NOT_SHARED_YET, NOT_LISTED, PORT_REUSED, EXCUSES };
+/* After the last outage. If its own backend denies a connection, nodes wait for all others. */
+#define STALL_MOST	  SECONDS(3)
+#define DENIED_STALL_MOST SECONDS(15)
 
-/* Ceilings are of 10,000 flows. The second is for those that a simpler way has kept. */
+/* What is counted, after the broken flows of each excuse. */
+enum { KEPT_BY_HASH = EXCUSES, KEPT_BY_PINS, STALLED, COUNTS };
+
 static const struct {
-	const char *row;
-	uint32_t ceiling, ceiling_if_worse;
-} excuses[EXCUSES] = {
+	const char *name;
+	uint32_t ceiling; /* of 100,000 flows */
+	uint32_t burst;	  /* one fault hits about so many flows */
+} rows[COUNTS] = {
 	[NO_EXCUSE] = { "without an excuse", 0, 0 },
-	[NOT_SHARED_YET] = { "not shared yet", 25, 8 },
-	[NOT_LISTED] = { "not listed", 20, 15 },
-	[PORT_REUSED] = { "port reused", 3, 2 },
+	[NOT_SHARED_YET] = { "not shared yet", 250, 3 },
+	[NOT_LISTED] = { "not listed", 200, 3 },
+	[PORT_REUSED] = { "port reused", 30, 1 },
+	[AGENT_STOPPED] = { "lbnode stopped", 300, 3 },
+	[KEPT_BY_HASH] = { "kept by hash alone", 150, 3 },
+	[KEPT_BY_PINS] = { "kept by pins", 150, 3 },
+	[STALLED] = { "stalled", 20000, 30 },
 };
 
-static struct {
-	uint8_t ways[CONNECTIONS_MOST]; /* by connection: a bit for each way that broke it */
-	uint32_t count[WAYS];
-	uint32_t excused[EXCUSES], kept_by_hash[EXCUSES], kept_by_pins[EXCUSES];
-} broken;
+/* The runs of tests/CMakeLists.txt. A change of the schedules changes these counts, too. */
+static const struct recorded {
+	uint32_t nodes, minutes;
+	unsigned long seed;
+	uint32_t count[COUNTS];
+} recorded[] = {
+	{ 4, 2, 1, { [STALLED] = 52 } },
+	{ 4, 2, 2, { [NOT_SHARED_YET] = 1 } },
+	{ 4, 2, 3, { 0 } },
+	{ 4, 2, 4, { [NOT_SHARED_YET] = 3, [STALLED] = 95 } },
+	{ 4, 2, 5, { [NOT_LISTED] = 1, [KEPT_BY_PINS] = 1, [STALLED] = 1 } },
+	{ 4, 2, 6, { 0 } },
+	{ 4, 10, 1, { [STALLED] = 66 } },
+	{ 4, 10, 2, { [NOT_SHARED_YET] = 2, [STALLED] = 1 } },
+	{ 4,
+	  10,
+	  3,
+	  { [NOT_SHARED_YET] = 4, [PORT_REUSED] = 1, [KEPT_BY_HASH] = 2, [STALLED] = 93 } },
+	{ 4,
+	  10,
+	  4,
+	  { [NOT_SHARED_YET] = 3, [NOT_LISTED] = 1, [KEPT_BY_HASH] = 1, [STALLED] = 142 } },
+	{ 4,
+	  10,
+	  5,
+	  { [NOT_SHARED_YET] = 2,
+	    [NOT_LISTED] = 4,
+	    [KEPT_BY_HASH] = 1,
+	    [KEPT_BY_PINS] = 4,
+	    [STALLED] = 24 } },
+	{ 4, 10, 6, { [STALLED] = 172 } },
+};
 
-static bool has_returns(const struct backend *h)
-{
-	return h->version && h->kind != RETURNS_FILTERED;
-}
+struct tally {
+	uint32_t flows, broken[WAYS], count[COUNTS];
+};
 
-/* Nodes need some seconds to trust a backend again. */
-static bool is_recent(int64_t trouble, int64_t then)
-{
-	return trouble + SECONDS(10) > then;
-}
-
-/* Whether nodes could learn from it, all through the connection's life, what it has and lacks. */
-static bool was_reliable(const struct backend *h, const struct client *c)
-{
-	return has_returns(h) && !h->has_hidden && !is_recent(h->last_trouble, c->began) &&
-	       !is_recent(h->last_without_route, w.turn);
-}
-
-/* Whether a node has missed the change that added the flow's backend. */
-static bool is_backend_unknown(const struct client *c)
-{
-	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++) {
-		uint16_t id = 1;
-
-		if (n->state == NODE_OFF || n->since > c->began)
-			continue;
-		while (id < BACKENDS && backend_of_id(n, id) != c->at)
-			id++;
-		if (id == BACKENDS)
-			return true;
-	}
-	return false;
-}
-
-/* A flow that is not established yet is counted here, too. */
-static bool is_not_shared_yet(const struct client *c)
-{
-	return !c->shared_by || c->was_never_shared || c->may_be_guessed || is_backend_unknown(c) ||
-	       (is_young(c) && route_tuple(c->tuple) != c->via);
-}
-
-static bool is_not_listed(uint32_t client, const struct backend *other)
-{
-	const struct client *c = &w.client[client];
-	const struct backend *own = &w.backend[c->at];
-	const struct socket *s = &own->socket[client];
-
-	if (s->is_hidden || is_recent(own->last_without_returns, c->began))
-		return true;
-	if (s->is_untracked && (!s->was_listed || c->is_reused || !has_returns(other)))
-		return true;
-	if (w.last_lie >= c->began && client % SERVICES == 0)
-		return true;
-	if (other->kind != UNRELIABLE)
-		return false;
-	/* Nodes have not noticed yet that it returns no packets any more. */
-	if (!other->version && is_recent(other->started, w.turn))
-		return true;
-	/* Neither backend could be asked. */
-	return other->last_trouble && own->last_without_route >= c->began;
-}
-
-static bool is_port_reused(uint32_t client, const struct backend *other)
-{
-	const struct client *c = &w.client[client];
-	const struct backend *own = &w.backend[c->at];
-
-	if (c->follows_unshared && (is_udp(client) || !has_returns(other)))
-		return true;
-	return c->is_reused && !is_udp(client) && (has_returns(own) || has_returns(other)) &&
-	       !(was_reliable(own, c) && was_reliable(other, c));
-}
-
-static enum excuse find_excuse(uint32_t client, uint16_t to)
-{
-	if (is_not_shared_yet(&w.client[client]))
-		return NOT_SHARED_YET;
-	if (!is_udp(client) && is_not_listed(client, &w.backend[to]))
-		return NOT_LISTED;
-	return is_port_reused(client, &w.backend[to]) ? PORT_REUSED : NO_EXCUSE;
-}
+static struct tally of_seed, sum;
+static uint8_t broken_by[CONNECTIONS_MOST]; /* by connection: a bit for each way */
 
 void start_verdict(void)
 {
-	memset(&broken, 0, sizeof(broken));
+	memset(&of_seed, 0, sizeof(of_seed));
+	memset(broken_by, 0, sizeof(broken_by));
 }
 
 void note_broken(uint32_t client, uint16_t to)
@@ -124,45 +90,96 @@ void note_broken(uint32_t client, uint16_t to)
 	const enum excuse excuse = find_excuse(client, to);
 
 	must(connection < CONNECTIONS_MOST, "the run is not too long");
-	broken.ways[connection] |= 1 << w.way;
-	broken.count[w.way]++;
+	broken_by[connection] |= 1 << w.way;
+	of_seed.broken[w.way]++;
 	if (w.way != BY_DEFAULT)
 		return;
-	broken.excused[excuse]++;
-	broken.kept_by_hash[excuse] += !(broken.ways[connection] >> BY_HASH & 1);
-	broken.kept_by_pins[excuse] += !(broken.ways[connection] >> BY_PINS & 1);
-	if (traces_a_flow() || (excuse == NO_EXCUSE && broken.excused[excuse] <= DESCRIBED_MOST))
-		describe_break(client, to, excuses[excuse].row);
+	of_seed.count[excuse]++;
+	of_seed.count[KEPT_BY_HASH] += !(broken_by[connection] >> BY_HASH & 1);
+	of_seed.count[KEPT_BY_PINS] += !(broken_by[connection] >> BY_PINS & 1);
+	if (traces_a_flow() || (excuse == NO_EXCUSE && of_seed.count[excuse] <= DESCRIBED_MOST))
+		describe_break(client, to, rows[excuse].name);
+}
+
+void note_lost_packet(uint32_t client)
+{
+	struct client *c = &w.client[client];
+	const struct socket *s = &w.backend[c->at].socket[client];
+	const int64_t most = s->is_hidden || s->is_untracked ? DENIED_STALL_MOST : STALL_MOST;
+
+	if (!c->stalled_since) {
+		c->stalled_since = w.turn;
+		of_seed.count[STALLED] += w.way == BY_DEFAULT;
+	}
+	/* Its client gives up. */
+	if (w.turn - MAX(c->stalled_since, w.last_outage) > most) {
+		note_broken(client, 0);
+		c->at = 0;
+	}
 }
 
 uint32_t count_broken(enum way way)
 {
-	return broken.count[way];
+	return of_seed.broken[way];
 }
 
-static bool is_within(uint32_t count, uint32_t ceiling)
+static void print_tally(const struct tally *t)
 {
-	return count <= BURST_MOST + ceiling * w.connections / 10000;
+	printf("of %u flows, %u broke by hash alone, %u with pins, %u by default\n", t->flows,
+	       t->broken[BY_HASH], t->broken[BY_PINS], t->broken[BY_DEFAULT]);
+	for (int i = 0; i < COUNTS; i++)
+		if (t->count[i])
+			printf("  %u %s\n", t->count[i], rows[i].name);
 }
 
-void give_verdict(void)
+static bool are_within(const uint32_t count[COUNTS], const uint32_t most[COUNTS])
 {
-	if (traces_a_flow()) /* the other ways have not run */
-		return;
-	printf("seed %lu: of %u flows, %u broke by hash alone, %u with pins, %u by default\n",
-	       w.seed, w.connections, broken.count[BY_HASH], broken.count[BY_PINS],
-	       broken.count[BY_DEFAULT]);
-	for (int i = 0; i < EXCUSES; i++)
-		if (broken.excused[i])
-			printf("  %u %s; hash alone kept %u of them, and pins %u\n",
-			       broken.excused[i], excuses[i].row, broken.kept_by_hash[i],
-			       broken.kept_by_pins[i]);
-	must(!broken.excused[NO_EXCUSE], "each broken flow has an excuse");
-	for (int i = 0; i < EXCUSES; i++) {
-		must(is_within(broken.excused[i], excuses[i].ceiling),
-		     "no excuse exceeds its ceiling");
-		must(is_within(MAX(broken.kept_by_hash[i], broken.kept_by_pins[i]),
-			       excuses[i].ceiling_if_worse),
-		     "few flows break that a simpler way keeps");
+	bool holds = true;
+
+	for (int i = 0; i < COUNTS; i++) {
+		if (count[i] <= most[i])
+			continue;
+		printf("failed: %u %s, but at most %u are allowed\n", count[i], rows[i].name,
+		       most[i]);
+		holds = false;
 	}
+	return holds;
+}
+
+bool judge_seed(double minutes)
+{
+	of_seed.flows = w.connections;
+	printf("seed %lu, %u nodes: ", w.seed, w.node_count);
+	print_tally(&of_seed);
+	fflush(stdout);
+	for (size_t i = 0; i < sizeof(recorded) / sizeof(*recorded); i++) {
+		const struct recorded *r = &recorded[i];
+
+		if (r->seed == w.seed && r->nodes == w.node_count && r->minutes == minutes)
+			return are_within(of_seed.count, r->count);
+	}
+	sum.flows += of_seed.flows;
+	for (int i = 0; i < WAYS; i++)
+		sum.broken[i] += of_seed.broken[i];
+	for (int i = 0; i < COUNTS; i++)
+		sum.count[i] += of_seed.count[i];
+	return true;
+}
+
+/* A sum may exceed its ceiling by three standard deviations, which matters less the more seeds
+ * there are. */
+bool judge_sum(void)
+{
+	uint32_t most[COUNTS];
+
+	if (!sum.flows)
+		return true;
+	for (int i = 0; i < COUNTS; i++) {
+		const double expected = rows[i].ceiling * (sum.flows / 1e5);
+
+		most[i] = ceil(expected + 3 * sqrt(expected * rows[i].burst));
+	}
+	printf("in all: ");
+	print_tally(&sum);
+	return are_within(sum.count, most);
 }

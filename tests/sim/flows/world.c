@@ -35,12 +35,13 @@ void rehash(void)
 void run_turn(void)
 {
 	w.turn++;
-	for (uint16_t i = 1; i < BACKENDS; i++)
+	for (uint16_t i = 1; i < w.backend_end; i++)
 		run_backend(i);
 	for (uint32_t i = 0; i < w.node_count; i++)
 		run_node(&w.nodes[i]);
 	run_gossip();
 	trace_nodes();
+	repeat_lost_packets();
 }
 
 void run_calmly(uint32_t seconds)
@@ -50,15 +51,13 @@ void run_calmly(uint32_t seconds)
 		run_turn();
 }
 
-/* All are of one kind or, for every sixth seed, of any reliable kind. */
-static void start_backends(void)
+static void start_backends(enum backend_kind kind, bool are_nodes)
 {
-	const enum backend_kind kind = w.seed % (BACKEND_KINDS + 1);
-
-	for (uint16_t b = 1; b < BACKENDS; b++) {
+	for (uint16_t b = 1; b < w.backend_end; b++) {
 		struct backend *h = &w.backend[b];
 
 		h->kind = kind == BACKEND_KINDS ? below(UNRELIABLE) : kind;
+		h->node = are_nodes && b <= w.node_count ? &w.nodes[b - 1] : NULL;
 		h->share = NO_PENALTY;
 		h->hides[1] = h->kind == UNRELIABLE && !below(4);
 		start_lbhost(b,
@@ -66,20 +65,21 @@ static void start_backends(void)
 	}
 }
 
-void start_world(unsigned long seed, uint32_t nodes, enum way way)
+void start_world(unsigned long seed, struct layout layout, enum way way)
 {
 	memset(&w, 0, sizeof(w));
 	w.seed = seed;
 	w.way = way;
 	w.turn = 10000;
-	w.serving = 0x3e;
-	w.node_count = nodes;
+	w.serving = layout.has_large_pool ? 0x1fffe : 0x3e;
+	w.backend_end = layout.has_large_pool ? BACKENDS : FEW_BACKENDS;
+	w.node_count = layout.nodes;
 	w.nodes = aligned_alloc(_Alignof(struct node), w.node_count * sizeof(*w.nodes));
 	must(w.nodes, "there is memory");
 	memset(w.nodes, 0, w.node_count * sizeof(*w.nodes));
 	hf_random_seed(&w.schedule, seed);
 	hf_random_seed(&w.chance, ~seed);
-	start_backends();
+	start_backends(layout.kind, layout.are_nodes_backends);
 	start_gossip();
 	for (uint32_t i = 0; i < w.node_count; i++)
 		boot_node(&w.nodes[i]);
@@ -90,8 +90,7 @@ void stop_world(void)
 {
 	for (uint32_t i = 0; i < w.node_count; i++)
 		power_off(&w.nodes[i]);
-	for (int b = 1; b < BACKENDS; b++)
+	for (uint16_t b = 1; b < w.backend_end; b++)
 		hf_translations_clear(&w.backend[b].nat);
-	stop_gossip();
 	free(w.nodes);
 }

@@ -18,13 +18,15 @@
 #define SERVICES     3 /* clients take turns */
 #define CLIENTS	     420
 /* Each client has those that leave its number as their remainder. */
-#define TUPLES	(CLIENTS * 100)
-#define TURN_MS 50
-#define GOSSIP	6 /* turns until a node knows of the others' tables, or of a crash */
-#define HISTORY 8
+#define TUPLES	     (CLIENTS * 100)
+#define TURN_MS	     50
+#define GOSSIP	     6 /* turns until a node knows of the others' tables, or of a crash */
+#define HISTORY	     8
+#define FEW_BACKENDS 7 /* in place of BACKENDS, in a small pool */
 
 #define SECONDS(n) ((int64_t)(n)*1000 / TURN_MS) /* in turns */
 #define NOW	   HF_MS(TURN_MS *w.turn)
+#define STAMP_NOW  HF_STAMP(NOW.ms / 100)
 #define AGO(n)	   ((w.turn - (n)) % HISTORY)
 
 #define VIP		 htonl(0xcb00710a)
@@ -32,6 +34,8 @@
 
 /* How nodes are configured, from the simplest on. */
 enum way { BY_HASH, BY_PINS, BY_DEFAULT, WAYS };
+
+enum excuse { NO_EXCUSE, NOT_SHARED_YET, NOT_LISTED, PORT_REUSED, AGENT_STOPPED, EXCUSES };
 
 /* A backend's socket. It is dead if its client has given the connection up. */
 struct socket {
@@ -53,10 +57,19 @@ enum backend_kind {
 	BACKEND_KINDS,
 };
 
+/* The machines of a world. */
+struct layout {
+	uint32_t nodes;
+	enum backend_kind kind; /* BACKEND_KINDS: each backend is of any reliable kind */
+	bool has_large_pool;
+	bool are_nodes_backends; /* the first node is also the first backend, and so on */
+};
+
 enum lists { LISTS_TRUE, LISTS_BLOCKED, LISTS_OTHERS_TOO, LISTS_ENDLESS };
 
 struct backend {
 	enum backend_kind kind;
+	const struct node *node; /* on the same machine; or NULL */
 	enum hf_returns version; /* of its lbhost */
 	int64_t started;
 	int64_t last_without_returns;
@@ -91,32 +104,41 @@ struct node {
 	struct hf_dataplane dataplane;
 	struct hf_sync_client sync;
 	struct hf_pools *pools;
+	struct hf_board *board;
 	struct fetch fetch[BACKENDS]; /* by this node's id of the backend */
 	enum node_state state;
 	bool is_owner;
-	bool keeps_config; /* it is left out of changes of the pool */
-	int64_t since;	   /* it has been in this state */
-	int64_t agent_started;
+	bool keeps_config;     /* it is left out of changes of the pool */
+	int64_t since;	       /* it has been in this state */
+	bool is_agent_stopped; /* its data plane still gets packets, as with static routes */
+	int64_t agent_started, agent_returns;
+	uint32_t backend_end; /* its agent has begun to ask all lower ids */
+	uint32_t members;     /* a bit for each backend in its configuration */
 	uint32_t lost_routes; /* a bit for each backend, and ROUTES_TO_NODES */
 	int64_t routes_return;
-	uint32_t serving[HISTORY]; /* by turn: a bit for each backend in its table */
-	uint64_t told[HISTORY];	   /* by turn: the digest of its homes */
+	uint64_t tables[HISTORY]; /* by turn: their digest; 0: it has no agent */
+	uint64_t told[HISTORY];	  /* by turn: the digest of its homes */
 };
 
 struct client {
 	uint32_t connection; /* counts those of all clients, from 1 on */
 	uint32_t tuple;	     /* its addresses and ports */
 	enum { CLOSED, SYN_LOST, SYN_SENT, OPEN } state;
-	int64_t began, next, ends; /* turns */
-	int64_t shared_by;	   /* when nodes must have shared it; 0: it is too early to say */
+	int64_t began, next, ends;  /* turns */
+	int64_t shared_by;	    /* when nodes must have shared it; 0: it is too early to say */
+	int64_t stalled_since;	    /* 0: its last packet has arrived */
+	int64_t last_without_agent; /* a node that one of its packets passed */
 	uint32_t sequence, acknowledgement;
 	uint16_t at;	/* its backend; 0: it is not open, or has broken */
 	bool is_reused; /* a connection before had its ports, or its SYN reached two backends */
 	bool leaves_unshared_pin, follows_unshared; /* this flow; an earlier one with its ports */
+	bool has_stray_syn;			    /* its first SYN went to another backend */
 	bool has_fast_open;
 	bool is_half_closed; /* it has sent its FIN, and still receives */
 	/* It moved during its handshake, or its node died before `shared_by`. */
 	bool was_never_shared;
+	bool was_shared;     /* an owner has had a true record of it */
+	bool has_moved;	     /* while young */
 	bool may_be_guessed; /* it moved while young, and its packet was lost at the new node */
 	const struct node *via;
 };
@@ -137,7 +159,11 @@ extern struct world {
 	enum way way;
 	int64_t turn, last_lie;
 	bool is_calm;
-	uint32_t serving, node_count, connections;
+	int64_t last_outage;	/* of a route, a machine or an agent, that nodes could not avoid */
+	uint32_t serving, down; /* a bit for each backend: by the configuration, and by checks */
+	const struct node *canary;
+	uint32_t canary_change; /* the bits in which its configuration differs */
+	uint32_t node_count, backend_end, connections;
 	uint64_t router_seed;
 	struct backend backend[BACKENDS];
 	struct client client[CLIENTS];
@@ -145,8 +171,8 @@ extern struct world {
 } w;
 
 /* world.c */
-/* It starts calm, with all backends but the last in its pool. The seed also selects their kind. */
-void start_world(unsigned long seed, uint32_t nodes, enum way way);
+/* It starts calm, with 5 of 6 backends in its pool, or 16 of 24. */
+void start_world(unsigned long seed, struct layout layout, enum way way);
 void stop_world(void);
 void run_turn(void); /* of all but clients */
 void run_calmly(uint32_t seconds);
@@ -154,6 +180,11 @@ void rehash(void);
 uint32_t below(uint32_t n);
 bool happens(uint32_t seconds); /* a fault that comes once in so many seconds */
 void must(bool holds, const char *claim);
+
+/* faults.c */
+void draw_events(void);
+void change_state(struct node *n);
+void change_routes(struct node *n);
 
 /* clients.c */
 void make_tuples(void);
@@ -169,29 +200,35 @@ void send_data(uint32_t client);
 void send_late_packet(uint32_t client);
 void half_close(uint32_t client);
 void close_connection(uint32_t client, uint8_t tcp_flags); /* 0: no packet arrives */
-void run_clients(void);					   /* each by its own habit */
+void repeat_lost_packets(void);
+void run_clients(void); /* each by its own habit */
 
 /* network.c */
 struct node *route_tuple(uint32_t tuple);
 void lose_routes(struct node *n, uint32_t routes, int64_t turns);
-void change_routes(struct node *n);
+bool is_cut_off(const struct node *n); /* from the other nodes */
 bool has_route(const struct node *n, uint32_t host);
+bool reaches_backend(const struct node *n, uint16_t b);
 uint32_t find_lost_routes(void); /* of all nodes */
 /* Returns the backend whose kernel gets the packet; 0: it is dropped. */
 uint16_t carry_packet(struct node *n, const struct packet *packet);
 
 /* backends.c */
 void start_lbhost(uint16_t b, enum hf_returns version);
+void reboot_backend(uint16_t b);
 void flush_conntrack(uint16_t b);
 void run_backend(uint16_t b);
 uint32_t accept_syn(uint16_t b, const struct packet *syn); /* returns the number to acknowledge */
 void take_packet(uint16_t b, const struct packet *packet);
 bool keeps_packet(uint16_t b, const struct packet *packet);
+bool ignores_packet(uint16_t b, const struct packet *packet);
 void ask_backend(struct node *n, uint16_t id);
 
 /* nodes.c */
 void boot_node(struct node *n);
 void start_agent(struct node *n);
+void stop_agent(struct node *n, int64_t turns);
+bool has_agent(const struct node *n);
 void drain_node(struct node *n);
 void power_off(struct node *n);
 void run_node(struct node *n);
@@ -203,10 +240,13 @@ const struct hf_slot *slot_of(const struct node *n, uint32_t tuple);
 /* gossip.c */
 void start_gossip(void);
 void connect_to_syncd(struct node *n);
-struct hf_board_access access_board(struct node *n);
-void stop_gossip(void);
+bool has_record(const struct client *c);
 void restart_syncds(void);
 void run_gossip(void);
+
+/* boards.c */
+struct hf_board_access access_board(struct node *n);
+void carry_notices(void);
 
 /* trace.c */
 void start_trace(void);
@@ -216,10 +256,16 @@ void trace(uint32_t tuple, const char *format, ...) __attribute__((format(printf
 void trace_nodes(void);
 void describe_break(uint32_t client, uint16_t to, const char *excuse);
 
+/* excuses.c */
+enum excuse find_excuse(uint32_t client, uint16_t to);
+
 /* verdict.c */
 void start_verdict(void);
-void note_broken(uint32_t client, uint16_t to);
+void note_broken(uint32_t client, uint16_t to); /* 0: its packets reach no backend */
+void note_lost_packet(uint32_t client);
 uint32_t count_broken(enum way way);
-void give_verdict(void);
+/* Each prints its counts, and returns whether they pass. */
+bool judge_seed(double minutes);
+bool judge_sum(void);
 
 #endif

@@ -17,7 +17,8 @@ static void *look_up(void *map, const void *key);
 
 static long tell_agent(const void *record, size_t size)
 {
-	current->rings->ask(current->rings->context, record, size);
+	if (current->rings)
+		current->rings->ask(current->rings->context, record, size);
 	return 0;
 }
 
@@ -55,6 +56,7 @@ _Static_assert(sizeof(current->noted) == sizeof(senders) &&
 
 #define hf_flows() ((struct hf_flow_table){ current->buckets, BUCKETS })
 #define pin_ranges (current->ranges)
+#define askable	   (current->askable_backends)
 #define senders	   current->noted
 #include "lbnode/bpf/lb.bpf.c" // NOLINT(bugprone-suspicious-include)
 
@@ -122,6 +124,7 @@ static void *look_up(void *map, const void *key)
 static void load_variables(const struct xdp_maps *maps)
 {
 	epoch++;
+	pool_tries_until = 0;
 	pool_modes[0] = maps->mode;
 	unlisted[0] = maps->unlisted;
 	has_failed_over[0] = maps->has_failed_over;
@@ -130,6 +133,8 @@ static void load_variables(const struct xdp_maps *maps)
 	backends_return = true;
 	do_tables_differ = maps->have_peers_other_tables;
 	nodes_changed_ns = maps->nodes_changed.ms * 1000000;
+	agent_seen_ms = maps->agent_seen.ms;
+	backend_interface = maps->is_backend ? IFINDEX : 0;
 	has_direct_backends = has_penalties = false;
 	for (int id = 1; id < BACKENDS; id++) {
 		has_direct_backends |= hf_is_direct(maps->backends[id].encapsulation);

@@ -10,7 +10,7 @@
 
 /* Hosts have numbers: backends from 1 on, and then nodes. A host's number is also the index of its
  * next hop, and the first two bytes of its MAC address. */
-#define BACKENDS 7
+#define BACKENDS 25
 #define BUCKETS	 1280
 
 #define NO_PENALTY (HF_PENALTY_PARTS + 1)
@@ -23,12 +23,14 @@ struct xdp_maps {
 	struct hf_slot *slots; /* of the only pool */
 	struct hf_summary *summary;
 	struct hf_unlisted unlisted;
+	struct hf_askable askable_backends;
 	bool has_failed_over;
-	struct hf_rings *rings;
+	struct hf_rings *rings; /* NULL: no agent reads them */
 	uint32_t address;
 	uint32_t visible_before[BACKENDS];
 	uint32_t share[BACKENDS]; /* by penalties */
-	struct hf_ms nodes_changed;
+	struct hf_ms nodes_changed, agent_seen;
+	bool is_backend;
 	bool have_peers_other_tables;
 	bool is_cut_off; /* from the other nodes */
 	uint8_t mode;

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * Backends that only some nodes have: while a change spreads, and during a canary.
+ *
+ * A node posts such a backend, and the others keep it like one that drains. No node can search at a
+ * backend that it has never heard of. So new TCP connections avoid a new backend until all nodes
+ * have the same tables, or its notice has had time to reach them.
+ */
+#include "lbnode/bpf/entry.h"
+#include "lbnode/flows/disagreement.h"
+#include "lbnode/forwarding/pool_notices.h"
+
+/* A notice is renewed when half of this time is left. */
+#define NOTICE_MS 120000
+/* With a shorter drain timeout, a learned backend would be gone again at once. */
+#define DRAIN_MS_LEAST 1000
+
+/* They leave room on the board for drains, and for backends that are new. */
+#define NOTICES_OF_NEW_MOST (HF_POOL_NOTICES_MOST / 2)
+#define NOTICES_OF_OLD_MOST (HF_POOL_NOTICES_MOST / 4)
+
+void hf_pools_mark_new_backends(const struct hf_pools *p, uint16_t pool, struct hf_slot *slots)
+{
+	bool is_known[HF_MAX_BACKENDS] = { [HF_NO_BACKEND] = true };
+
+	for (uint32_t i = 1; p->has_peers && i <= p->memberships.count; i++) {
+		const struct hf_membership *of = &p->memberships.all[i];
+
+		if (of->pool == pool && !hf_membership_is_forgotten(of) && !of->new_since.ms)
+			is_known[of->backend] = true;
+	}
+	for (struct hf_slot *slot = slots; slot < slots + p->pool[pool].size; slot++) {
+		if (p->has_peers && !is_known[slot->backend])
+			slot->doubt |= HF_DOUBT_NEW_BACKEND;
+		else if (slot->doubt & HF_DOUBT_NEW_BACKEND)
+			slot->doubt &= ~HF_DOUBT_NEW_BACKEND;
+	}
+}
+
+static void post_serving(const struct hf_pools *p, const struct hf_membership *of, uint32_t most,
+			 const struct hf_board_access *a, uint32_t *posts)
+{
+	struct hf_drain drain;
+
+	if (!hf_membership_is_in_use(of) || *posts >= HF_POSTS_A_CALL ||
+	    hf_board_count(a->board) >= most)
+		return;
+	drain = hf_pools_describe_member(p, of);
+	drain.still_serves = true;
+	*posts += hf_post_drain(&drain, HF_MS(a->now.ms + NOTICE_MS), a);
+}
+
+void hf_pools_post_new_backends(struct hf_pools *p, bool is_cut_off,
+				const struct hf_board_access *a)
+{
+	const bool do_all_know = !p->has_peers || p->settled.hosts.accord != HF_TABLES_DIFFER;
+	bool has_changed[HF_MAX_POOLS] = { false };
+	uint32_t posts = 0;
+
+	if (!p->memberships.has_new)
+		return;
+	p->memberships.has_new = false;
+	for (uint32_t i = 1; i <= p->memberships.count; i++) {
+		struct hf_membership *of = &p->memberships.all[i];
+
+		if (!of->new_since.ms)
+			continue;
+		if (is_cut_off)
+			of->new_since = a->now;
+		if (!do_all_know)
+			post_serving(p, of, NOTICES_OF_NEW_MOST, a, &posts);
+		if (do_all_know || a->now.ms - of->new_since.ms >= HF_CHANGE_SPREADS_MS) {
+			of->new_since.ms = 0;
+			has_changed[of->pool] = true;
+		} else {
+			p->memberships.has_new = true;
+		}
+	}
+	for (uint32_t id = 0; id < p->settled.pool_end; id++)
+		if (has_changed[id] && p->pool[id].slots)
+			hf_pools_mark_new_backends(p, id, p->pool[id].slots);
+}
+
+void hf_pools_post_all_backends(const struct hf_pools *p, const struct hf_board_access *a)
+{
+	uint32_t posts = 0;
+
+	for (uint32_t i = 1; i <= p->memberships.count; i++)
+		post_serving(p, &p->memberships.all[i], NOTICES_OF_OLD_MOST, a, &posts);
+}
+
+/* Whether this node's own plan has a say, if only by another encapsulation. */
+static bool is_in_plan(const struct hf_pools *p, uint16_t pool, const struct hf_backend *entry)
+{
+	const struct hf_address address = hf_entry_address(entry);
+	const uint16_t id = hf_backends_id(p->backends, entry->identity)
+				    ?: hf_backends_at(p->backends, &address, hf_entry_kind(entry),
+						      ntohs(entry->gue_port));
+	const struct hf_membership *of = hf_memberships_find(&p->memberships, pool, id);
+
+	return of && of->is_in_plan;
+}
+
+uint32_t hf_pools_learn_serving(struct hf_pools *p, struct hf_backends *backends, uint32_t drain_ms,
+				const struct hf_board_access *a)
+{
+	const struct hf_ms until = HF_MS(a->now.ms + drain_ms);
+	struct hf_drain drain;
+	uint64_t cursor = 0;
+	uint32_t count = 0;
+
+	if (p->settled.hosts.accord != HF_TABLES_DIFFER || drain_ms < DRAIN_MS_LEAST)
+		return 0;
+	for (const struct hf_notice *notice; (notice = hf_next_drain(a, &cursor, &drain));) {
+		const int pool = drain.still_serves ? hf_pools_find_label(p, drain.pool) : -1;
+		uint16_t id;
+
+		if (pool < 0 || notice->author == a->self || is_in_plan(p, pool, &drain.backend))
+			continue;
+		id = hf_backends_add_draining(backends, &drain.backend, a->now, until);
+		if (!id)
+			continue;
+		backends->record[id].drain_until = until;
+		count += hf_memberships_prolong(&p->memberships, pool, id, a->now, until);
+	}
+	p->settled.hosts.progress += count > 0;
+	return count;
+}

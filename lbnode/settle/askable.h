@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Tells the data plane which backends of each pool it can ask for a connection. No I/O. */
+#ifndef HF_LBNODE_SETTLE_ASKABLE_H
+#define HF_LBNODE_SETTLE_ASKABLE_H
+
+#include "lbnode/plan/memberships.h"
+#include "lbnode/settle/hosts.h"
+
+/* A pool gets none if they exceed either limit. All ids of pools are below `pool_end`. */
+void hf_askable_write(struct hf_askable *askable, uint32_t pool_end,
+		      const struct hf_memberships *memberships, const struct hf_hosts *hosts);
+
+#endif

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Each node has a board. Those that reach each other merge theirs once in GOSSIP turns. */
+#include "tests/sim/flows/world.h"
+
+static void post_notice(void *context, struct hf_notice notice)
+{
+	static uint64_t version;
+	struct node *n = context;
+
+	notice.author = host_of_node(n);
+	notice.version = ++version;
+	hf_board_post(n->board, &notice);
+}
+
+struct hf_board_access access_board(struct node *n)
+{
+	return (struct hf_board_access){
+		n->board, host_of_node(n), STAMP_NOW, NOW, post_notice, n
+	};
+}
+
+static void merge(struct hf_board *to, const struct hf_board *from)
+{
+	const struct hf_notice *notice;
+	uint64_t cursor = 0;
+
+	while (hf_board_digest(to) != hf_board_digest(from) &&
+	       (notice = hf_board_next(from, &cursor)))
+		hf_board_post(to, notice);
+}
+
+static bool is_connected(const struct node *n)
+{
+	return n->state != NODE_OFF && !is_cut_off(n);
+}
+
+void carry_notices(void)
+{
+	for (struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
+		if (n->state != NODE_OFF && w.turn % SECONDS(10) == 0)
+			hf_board_expire(n->board, STAMP_NOW);
+	if (w.turn % GOSSIP)
+		return;
+	for (struct node *to = w.nodes; to < w.nodes + w.node_count; to++)
+		for (const struct node *from = w.nodes; from < w.nodes + w.node_count; from++)
+			if (is_connected(to) && is_connected(from))
+				merge(to->board, from->board);
+}

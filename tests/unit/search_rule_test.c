@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Enumerates the facts that can occur, and checks the rule of lbnode/bpf/search.h on each. */
+#include <stdio.h>
+
+#include "lbnode/bpf/search.h"
+#include "tests/unit/unit.h"
+
+enum { CHOICE = 1, HOME, OTHER, OF_REST, STRANGER }; /* ids of backends, and their hosts */
+enum { PEER = 1, ORIGIN };
+
+/* Goes through all results of a function's calls of choose(), like an odometer. */
+struct choices {
+	uint8_t value[24], count[24];
+	uint32_t made;
+};
+
+static struct choices of_flow, of_node;
+static struct hf_search_facts f;
+static struct hf_search_step step;
+static uint32_t actions_seen;
+
+static uint32_t choose(struct choices *c, uint32_t count)
+{
+	c->count[c->made] = count;
+	return c->value[c->made++];
+}
+
+/* False: all were made. */
+static bool advance(struct choices *c)
+{
+	uint32_t at = c->made;
+
+	c->made = 0;
+	while (at && ++c->value[at - 1] == c->count[at - 1])
+		c->value[--at] = 0;
+	return at;
+}
+
+/* The facts. */
+
+static struct hf_backend_facts choose_backend(uint16_t id)
+{
+	static const struct hf_backend_facts kinds[] = {
+		{ .host = 1, .has_next_hop = true, .lists = true, .sees_sockets = true },
+		{ .host = 1, .has_next_hop = true }, /* new, without a list yet */
+		{ .host = 1, .has_next_hop = true, .lists = true, .hides = true },
+		{ .has_next_hop = true }, /* without lbhost */
+		{ .has_next_hop = true, .has_stopped = true },
+		{ .has_next_hop = true, .is_absent = true, .standing = HF_IS_DOWN },
+		{ .lists = true, .sees_sockets = true }, /* without a route */
+	};
+	struct hf_backend_facts b = kinds[choose(&of_flow, sizeof(kinds) / sizeof(*kinds))];
+
+	b.id = id;
+	b.host *= id;
+	return b;
+}
+
+static struct hf_backend_facts backend_with(uint16_t id)
+{
+	if (id == f.choice.id)
+		return f.choice;
+	if (id == f.home.id)
+		return f.home;
+	return id == f.pinned.id ? f.pinned : (struct hf_backend_facts){ 0 };
+}
+
+static void choose_slot_and_pin(void)
+{
+	const uint16_t home = choose(&of_flow, HOME + 1), id = choose(&of_flow, OTHER + 1);
+	const uint64_t pins[] = { hf_pin(1, id, HF_PIN_ADOPTED),
+				  hf_pin(1, id, HF_PIN_ESTABLISHED) - HF_PIN_IDLE_NEW,
+				  hf_pin_silenced(hf_pin(1, id, HF_PIN_CLOSING)) };
+
+	f.slot = (struct hf_slot){ .backend = CHOICE, .home = home };
+	f.has_homes = home || choose(&of_flow, 2);
+	f.former.standing = f.home.standing = HF_HAS_LEFT;
+	f.choice = choose_backend(CHOICE);
+	if (home)
+		f.home = home == CHOICE ? f.choice : choose_backend(HOME);
+	if (!id)
+		return;
+	f.pinned = backend_with(id).id ? backend_with(id) : choose_backend(id);
+	f.pin = pins[choose(&of_flow, 3)];
+}
+
+static void choose_envelope(void)
+{
+	f.hops = 1 + choose(&of_flow, 2);
+	f.has_come_back = f.hops == 2 && choose(&of_flow, 2);
+	f.is_wanted_back = f.met == HF_MET_FLOW && !f.has_come_back && choose(&of_flow, 2);
+}
+
+static void choose_tcp_packet(void)
+{
+	enum { FROM_ROUTER, FROM_NODE, FROM_BACKEND };
+	uint32_t from;
+	int next;
+
+	choose_slot_and_pin();
+	f.continues_tcp = true;
+	f.met = HF_MET_FLOW + choose(&of_flow, 3);
+	f.is_reset = f.met == HF_MET_FLOW && choose(&of_flow, 2);
+	from = choose(&of_flow, f.met == HF_MET_FIRST_FRAGMENT ? 2 : 3);
+	if (from == FROM_NODE)
+		choose_envelope();
+	if (from == FROM_BACKEND)
+		f.returned_by = CHOICE + choose(&of_flow, STRANGER);
+	f.was_returned =
+		f.returned_by || (f.hops && f.met != HF_MET_FIRST_FRAGMENT && choose(&of_flow, 2));
+	hf_tries_order(&f.tries, f.pin, &f.slot, &(struct hf_suspects){ 0 },
+		       f.home.standing == HF_IS_DOWN);
+	for (int i = 0; i < HF_TRIES; i++)
+		f.tries.host[i] = backend_with(f.tries.backend[i]).host;
+	next = hf_tries_next(&f.tries, f.returned_by);
+	f.is_return_unasked = next == HF_NEVER_TRIED && f.returned_by != OF_REST;
+	if (next > 0)
+		f.next = backend_with(next);
+}
+
+static void choose_other_packet(void)
+{
+	f.slot.backend = CHOICE;
+	f.for_new_flow = choose(&of_flow, 2) ? CHOICE : OTHER;
+	f.met = HF_MET_FLOW + choose(&of_flow, 3);
+	if (choose(&of_flow, 2))
+		choose_envelope();
+	f.is_stateless = choose(&of_flow, 2);
+	f.refuses_unknown = f.met != HF_MET_ICMP && choose(&of_flow, 2);
+	f.begins_flow =
+		f.met != HF_MET_ICMP && !f.hops && !f.refuses_unknown && choose(&of_flow, 2);
+	f.pin = !f.is_stateless && choose(&of_flow, 2) ? hf_pin(1, OTHER, HF_PIN_UDP) : 0;
+}
+
+static void choose_node(void)
+{
+	const bool has_rest = f.continues_tcp && !f.next.id;
+
+	f.peer = f.hops < 2 && choose(&of_node, 2) ? PEER : 0;
+	f.origin = f.is_wanted_back && !f.peer && (!f.pin || hf_pin_is_spent(f.pin)) ? ORIGIN : 0;
+	f.has_unreachable_peer = f.hops < 2 && !f.peer && choose(&of_node, 2);
+	f.have_nodes_changed = choose(&of_node, 2);
+	f.is_backend = f.have_nodes_changed && choose(&of_node, 2);
+	f.is_agent_away = f.returned_by && choose(&of_node, 2);
+	f.has_just_failed = f.continues_tcp && f.hops && choose(&of_node, 2);
+	f.has_older_peers = !f.hops && hf_pin_is_spent(f.pin) && choose(&of_node, 2);
+	f.pin_was_returned = f.pin && f.returned_by && choose(&of_node, 2);
+	f.fits_tunnel = f.pin && !f.hops && !f.returned_by && choose(&of_node, 2);
+	f.rest.next = has_rest && f.returned_by && choose(&of_node, 2) ? STRANGER : 0;
+	f.rest.is_incomplete = (has_rest || f.hops) && f.continues_tcp && choose(&of_node, 2);
+}
+
+/* The rule. */
+
+static void print_choices(const char *name, const struct choices *c)
+{
+	printf("choices for the %s:", name);
+	for (uint32_t i = 0; i < c->made; i++)
+		printf(" %u", c->value[i]);
+	printf("\n");
+}
+
+static void require(bool holds, const char *claim)
+{
+	if (holds)
+		return;
+	print_choices("flow", &of_flow);
+	print_choices("node", &of_node);
+	fail_msg("action %d for backend %u violates: %s", step.action, step.backend, claim);
+}
+
+/* A wrong backend would answer it with a reset. */
+static bool is_segment(void)
+{
+	return f.continues_tcp && f.met == HF_MET_FLOW && !f.is_reset;
+}
+
+static void check_try(void)
+{
+	require(f.continues_tcp && !f.has_come_back,
+		"only TCP is tried, and not after its round trip");
+	require(step.action == HF_SEARCH_TRY ? backend_with(step.backend).host : f.rest.next,
+		"only backends that return packets are tried");
+	require(step.backend != f.returned_by, "no backend is tried twice in a row");
+	require(!f.hops || !f.has_just_failed, "a search that has just failed is not repeated");
+}
+
+static void check_for_good(void)
+{
+	const struct hf_backend_facts to = backend_with(step.backend);
+	const bool is_hidden = f.pin ? f.pinned.hides : f.home.hides;
+
+	if (step.action == HF_SEARCH_GIVE_UP && !f.begins_flow && !f.is_stateless) {
+		require(!f.peer && !f.origin, "other nodes come before a guess");
+		require(f.hops || !f.has_unreachable_peer || !f.have_nodes_changed,
+			"a node that has just lost its routes to the owners does not guess");
+	}
+	if (!is_segment())
+		return;
+	if (f.returned_by) {
+		require(!f.next.id && (!f.rest.next || is_hidden), "all backends are asked first");
+		require(!f.peer || !to.host || !to.sees_sockets,
+			"other nodes come before a backend that has denied it");
+	}
+	require(!f.rest.is_incomplete || to.hides, "no reset while a backend can't be asked");
+}
+
+static void check_envelope(void)
+{
+	require(step.action == HF_SEARCH_ASK_PEER ? f.peer : f.origin, "the node exists");
+	require(!step.has_tried_backends || f.was_returned, "only returns count as denials");
+	if (step.has_tried_backends && !f.hops && is_segment())
+		require(!f.next.id && !f.rest.is_incomplete && !f.is_agent_away,
+			"a node vouches only for backends that it could ask");
+}
+
+static void check_pin(void)
+{
+	require(step.pin == f.pin || (f.returned_by && f.returned_by == f.pinned.host),
+		"only its own backend changes a pin");
+	require(step.pin ? hf_pin_backend(step.pin) == hf_pin_backend(f.pin)
+			 : !f.pin || hf_pin_state(f.pin) == HF_PIN_ADOPTED,
+		"only a guess is removed, and no pin is redirected");
+	if (step.makes_pin || step.guess)
+		require(!f.is_reset && !f.is_stateless && !f.refuses_unknown,
+			"only flows that go on get a pin");
+	require(!step.guess || !step.pin, "a guess replaces no pin");
+}
+
+static void check_step(void)
+{
+	const bool lacks_route =
+		f.continues_tcp && (!f.choice.has_next_hop || (f.home.id && !f.home.has_next_hop));
+
+	require((step.action == HF_SEARCH_REFUSE) == f.is_return_unasked,
+		"only unasked returns are refused");
+	check_pin();
+	if (step.must_wait || step.must_not_reset)
+		require(f.have_nodes_changed || f.rest.is_incomplete || lacks_route,
+			"no packet waits without a cause");
+	if (step.action == HF_SEARCH_TRY || step.action == HF_SEARCH_TRY_REST)
+		check_try();
+	else if (step.action == HF_SEARCH_ASK_PEER || step.action == HF_SEARCH_SEND_BACK)
+		check_envelope();
+	else if (step.action != HF_SEARCH_REFUSE && !step.must_wait && !step.must_not_reset)
+		check_for_good();
+}
+
+static void check_all(void (*choose_packet)(void))
+{
+	uint64_t count = 0;
+
+	actions_seen = 0;
+	do {
+		f = (struct hf_search_facts){ 0 };
+		choose_packet();
+		do {
+			choose_node();
+			hf_search(&f, &step);
+			check_step();
+			actions_seen |= 1U << step.action;
+			count++;
+		} while (advance(&of_node));
+	} while (advance(&of_flow));
+	printf("%llu combinations\n", (unsigned long long)count);
+}
+
+static void the_rule_holds_for_tcp(void **state)
+{
+	(void)state;
+	check_all(choose_tcp_packet);
+	assert_int_equal(actions_seen, (2U << HF_SEARCH_GIVE_UP) - 1);
+}
+
+static void the_rule_holds_for_other_packets(void **state)
+{
+	(void)state;
+	check_all(choose_other_packet);
+	assert_int_equal(actions_seen, (2U << HF_SEARCH_GIVE_UP) - (1U << HF_SEARCH_FOLLOW_PIN));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_rule_holds_for_other_packets),
+		cmocka_unit_test(the_rule_holds_for_tcp),
+	};
+
+	return cmocka_run_group_tests_name("search_rule", tests, NULL, NULL);
+}
