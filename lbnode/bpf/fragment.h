@@ -126,6 +126,14 @@ HF_INLINE struct hf_outcome hf_take_other_fragment(hf_context *ctx, struct hf_se
 	return hf_forward(ctx, &s->packet, backend, s->datagram);
 }
 
+/* A part of a first fragment must go where the rest of that datagram has gone already. */
+HF_INLINE bool hf_has_noted_backend(const struct hf_seen *s)
+{
+	const struct hf_fragment *note = hf_growing_lookup(fragments, &s->datagram);
+
+	return note && note->backend;
+}
+
 /* `is_held`: the agent has held or made the fragment, which is now either forwarded or dropped. The
  * kernel gets fragments to other addresses than VIPs, and fragments of ICMP, which are large pings.
  */
@@ -144,7 +152,7 @@ HF_INLINE struct hf_outcome hf_take_fragment(hf_context *ctx, bool is_held)
 	if (p->fragment_offset * 8 + p->length - p->l4_offset > HF_DATAGRAM_MAX)
 		return hf_drop(HF_COUNT_DROP_MALFORMED);
 	s->datagram = hf_datagram(p);
-	if (p->fragment_offset)
+	if (p->fragment_offset || (is_held && hf_has_noted_backend(s)))
 		return hf_take_other_fragment(ctx, s, is_held);
 	return hf_take_first_fragment(ctx, s);
 }

@@ -95,19 +95,28 @@ HF_INLINE bool hf_copy_oversized(hf_context *ctx, const struct hf_seen *s, __u32
 	return true;
 }
 
+/* The fragments of a whole packet must not follow an earlier datagram that had the same id. */
+HF_INLINE void hf_forget_datagram(struct hf_seen *s, const struct iphdr *ip)
+{
+	s->packet.fragment_id = ip->id;
+	s->datagram = hf_datagram(&s->packet);
+	hf_growing_delete(fragments, &s->datagram);
+}
+
 /* Returns whether the agent gets the packet to fragment. Not static: the verifier looks at it once.
  */
 __attribute__((noinline)) int hf_have_fragmented(hf_context *ctx)
 {
-	const struct hf_seen *s = hf_recall();
-	__be16 flags = 0;
+	struct hf_seen *s = hf_recall();
+	struct iphdr ip = {};
 
 	if (!s || s->packet.family != 4 ||
-	    hf_load_bytes(ctx, s->packet.l2_length + offsetof(struct iphdr, frag_off), &flags,
-			  sizeof(flags)) ||
-	    flags & bpf_htons(HF_IPV4_DF) ||
+	    hf_load_bytes(ctx, s->packet.l2_length, &ip, sizeof(ip)) ||
+	    ip.frag_off & bpf_htons(HF_IPV4_DF) ||
 	    hf_limit_rate(&oversized_until, HF_LIMIT_OVERSIZED_US, HF_LIMIT_OVERSIZED_BURST))
 		return false;
+	if (!(ip.frag_off & bpf_htons(HF_IPV4_FRAGMENT)))
+		hf_forget_datagram(s, &ip);
 	if (s->packet.l2_length + s->packet.length <= HF_OVERSIZED_USUAL)
 		return hf_copy_oversized(ctx, s, HF_OVERSIZED_USUAL);
 	return hf_copy_oversized(ctx, s, HF_OVERSIZED_MAX);

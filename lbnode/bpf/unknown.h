@@ -44,12 +44,16 @@ HF_INLINE struct hf_outcome hf_check_unknown(const struct hf_seen *s)
 	return hf_check_flow(table, &s->packet);
 }
 
-/* The packet goes where its datagram's first fragment went. */
-HF_INLINE struct hf_outcome hf_follow_first(const struct hf_seen *s, struct hf_target *to)
+/* The packet goes where its datagram's first fragment went. That comes later if another node
+ * has had to fragment it again. */
+HF_INLINE struct hf_outcome hf_follow_first(hf_context *ctx, const struct hf_seen *s,
+					    struct hf_target *to)
 {
 	struct hf_fragment *note = hf_growing_lookup(fragments, &s->datagram);
 
-	if (!note || hf_coarse_us() - note->seen_us > HF_DATAGRAM_US)
+	if (!note)
+		return hf_hold(ctx, s, HF_COUNT_FRAGMENTS_HELD, HF_COUNT_DROP_FRAGMENT);
+	if (hf_coarse_us() - note->seen_us > HF_DATAGRAM_US)
 		return hf_drop(HF_COUNT_DROP_FRAGMENT);
 	if (s->hops < HF_HOPS_MAX)
 		to->peer = note->peer;
@@ -264,7 +268,8 @@ HF_INLINE struct hf_outcome hf_take_unknown(hf_context *ctx)
 		return hf_drop(HF_COUNT_DROP_INTERNAL);
 	if (!s->hops)
 		s->origin = c ? c->self : 0;
-	o = s->met == HF_MET_OTHER_FRAGMENT ? hf_follow_first(s, &to) : hf_find_target(ctx, s, &to);
+	o = s->met == HF_MET_OTHER_FRAGMENT ? hf_follow_first(ctx, s, &to)
+					    : hf_find_target(ctx, s, &to);
 	return hf_goes_on(o) ? hf_send_to_target(ctx, c, s, &to) : o;
 }
 

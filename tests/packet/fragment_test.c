@@ -138,6 +138,25 @@ static void follow_the_flow(void **state)
 	harness_apply(&h, SERVICES BE(1) BE(2) BE(3) BE(4));
 }
 
+/* Another port stands in for a decision that would now be another one. */
+static void a_part_of_the_first_follows_the_others(void **state)
+{
+	struct frame f;
+	int backend;
+
+	(void)state;
+	first(&f, false, 3500, 350);
+	backend = forwarded(&f);
+	for (uint16_t port = 3501; port < 3520; port++) {
+		first(&f, false, port, 350);
+		held = (struct hf_held){ .ifindex = HARNESS_IFINDEX, .length = f.length };
+		memcpy(held.frame, f.bytes, f.length);
+		assert_int_equal(verdict_run_held(&h, &held), XDP_TX);
+		assert_null(outer_decode(verdict_out, verdict_length, &o));
+		assert_int_equal(o.destination[3], backend);
+	}
+}
+
 static void wait_for_the_first(void **state)
 {
 	struct frame f, late;
@@ -310,6 +329,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(follow_the_first),
 		cmocka_unit_test(follow_the_flow),
+		cmocka_unit_test(a_part_of_the_first_follows_the_others),
 		cmocka_unit_test(wait_for_the_first),
 		cmocka_unit_test(datagrams_are_told_apart),
 		cmocka_unit_test(fragments_for_others_pass),
