@@ -57,8 +57,7 @@ HF_INLINE bool hf_saw_sockets(const struct hf_service *service, __u16 id)
 HF_INLINE bool hf_is_absent(const struct hf_service *service, const struct hf_backend *backend,
 			    __u16 id)
 {
-	return !backend->returns && hf_saw_sockets(service, id) &&
-	       hf_mode_of(service) != HF_POOL_PINS;
+	return !backend->returns && service->protocol == IPPROTO_TCP && hf_saw_sockets(service, id);
 }
 
 HF_INLINE bool hf_needs_search(const struct hf_service *service, const struct hf_backend *backend,

@@ -150,7 +150,7 @@ bool hf_hosts_take_probe(struct hf_hosts *hosts, uint16_t id, struct hf_ms now)
 	spend(&hosts->probes_free_at, MS_A_PROBE, now);
 	/* A list tells sooner whether lbhost is gone. One that returns nothing would keep what is
 	 * tried there. */
-	if (h->missed == 1 && h->lists)
+	if (h->missed == 1 && (h->lists || !h->error))
 		h->list_at.ms = 0;
 	if (h->missed > 1)
 		h->is_absent |= h->error == -ETIMEDOUT || h->error == -EHOSTUNREACH ||
@@ -193,7 +193,7 @@ bool hf_hosts_may_be_dead(const struct hf_hosts *hosts, uint16_t id)
 {
 	const struct hf_backend_host *h = &hosts->host[id];
 
-	return (h->is_absent && !h->is_lost) || (h->returns && h->missed > 1);
+	return (h->is_absent && !h->is_lost) || (h->returns && h->missed);
 }
 
 void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe, struct hf_ms now)

@@ -108,7 +108,7 @@ void hf_hosts_repeat_probe(struct hf_hosts *hosts, uint16_t id);
 bool hf_hosts_awaits_probe(const struct hf_hosts *hosts, uint16_t id);
 /* Whether it is too early to say that a backend without returns has no lbhost. */
 bool hf_hosts_is_new(const struct hf_hosts *hosts, uint16_t id, struct hf_ms now);
-/* Whether it has stopped answering, so that its keeping a packet proves nothing. */
+/* Whether it owes an answer, so that its keeping a packet proves nothing. */
 bool hf_hosts_may_be_dead(const struct hf_hosts *hosts, uint16_t id);
 /* Takes a probe that has come back. */
 void hf_hosts_probed(struct hf_hosts *hosts, const struct hf_return_probe *probe, struct hf_ms now);

@@ -294,11 +294,31 @@ static void a_pin_to_an_absent_backend_comes_last(void **state)
 	h.bpf->bss->was_visible[D] = UINT32_MAX;
 	harness_set_host(&h, D, false, false);
 	assert_string_equal(path_of(&ack), "A");
+	h.bpf->bss->pool_modes[0] = HF_POOL_PINS; /* as on a node that has just booted */
+	harness_end_turn(&h);
+	assert_string_equal(path_of(&ack), "A");
 	close(connection);
 	assert_string_equal(path_of(&ack), "Ad");
 	h.bpf->bss->was_visible[D] = 0;
 	harness_end_turn(&h);
 	assert_string_equal(path_of(&ack), "d");
+}
+
+static void a_udp_flow_leaves_an_absent_backend_that_is_down(void **state)
+{
+	struct frame datagram;
+	uint64_t digest;
+
+	(void)state;
+	frame_flow(&datagram, IPPROTO_UDP, CLIENT4, 4242, VIP4, 80, 0, 0);
+	digest = harness_digest(&datagram);
+	hf_flow_put((struct hf_flow_table){ h.flows, h.buckets }, digest,
+		    hf_pin(digest, D, HF_PIN_UDP));
+	harness_set_down(&h, D - A, true);
+	harness_set_host(&h, D, false, false);
+	h.bpf->bss->was_visible[D] = UINT32_MAX;
+	set_slots(A, 0, A);
+	assert_string_equal(path_of(&datagram), "a");
 }
 
 /* Such a guess would be followed for good, although other nodes may know the flow. */
@@ -717,6 +737,7 @@ int main(void)
 		BY(a_pin_that_comes_during_the_search_is_tried, "ipip"),
 		BY(a_restarted_lbhost_still_returns_what_a_wrong_pin_sends, "ipip"),
 		BY(a_pin_to_an_absent_backend_comes_last, "ipip"),
+		BY(a_udp_flow_leaves_an_absent_backend_that_is_down, "ipip"),
 		BY(a_slot_that_stays_reads_only_marked_pins, "ipip"),
 		BY(a_lost_return_leaves_no_guess_that_cannot_be_denied, "ipip"),
 		BY(floods_of_strays_end_at_the_node, "ipip"),
