@@ -229,13 +229,19 @@ HF_INLINE enum hf_guess hf_guess_for_try(const struct hf_search_facts *f,
 	return tried->sees_sockets ? HF_GUESS_AND_ASK : HF_ONLY_ASK;
 }
 
+/* Whether the pin's backend has no lbhost, so that the other backends' denials change nothing. */
+HF_INLINE bool hf_is_pinned_without_returns(const struct hf_search_facts *f)
+{
+	return f->pin && !f->pinned.host && !f->pinned.is_absent && !f->rest.is_incomplete;
+}
+
 /* Not if a hidden socket explains the return, since each of its packets would come here. */
 HF_INLINE bool hf_tries_rest(const struct hf_search_facts *f)
 {
 	const struct hf_backend_facts *likely = f->pin ? &f->pinned : &f->home;
 
 	return f->rest.next && f->returned_by && f->met == HF_MET_FLOW && !f->is_reset &&
-	       (likely->sees_sockets || !likely->hides);
+	       (likely->sees_sockets || !likely->hides) && !hf_is_pinned_without_returns(f);
 }
 
 /* Returns whether that has decided the step. */

@@ -16,6 +16,7 @@ struct choices {
 
 static struct choices of_flow, of_node;
 static struct hf_search_facts f;
+static struct hf_backend_facts named;
 static struct hf_search_step step;
 static uint32_t actions_seen;
 
@@ -38,6 +39,7 @@ static bool advance(struct choices *c)
 
 /* The facts. */
 
+/* Only a home may be a backend that has left its pool. */
 static struct hf_backend_facts choose_backend(uint16_t id)
 {
 	static const struct hf_backend_facts kinds[] = {
@@ -48,8 +50,10 @@ static struct hf_backend_facts choose_backend(uint16_t id)
 		{ .has_next_hop = true, .has_stopped = true },
 		{ .has_next_hop = true, .is_absent = true, .standing = HF_IS_DOWN },
 		{ .lists = true, .sees_sockets = true }, /* without a route */
+		{ .standing = HF_HAS_LEFT },
 	};
-	struct hf_backend_facts b = kinds[choose(&of_flow, sizeof(kinds) / sizeof(*kinds))];
+	const uint32_t count = sizeof(kinds) / sizeof(*kinds) - (id != HOME);
+	struct hf_backend_facts b = kinds[choose(&of_flow, count)];
 
 	b.id = id;
 	b.host *= id;
@@ -62,7 +66,11 @@ static struct hf_backend_facts backend_with(uint16_t id)
 		return f.choice;
 	if (id == f.home.id)
 		return f.home;
-	return id == f.pinned.id ? f.pinned : (struct hf_backend_facts){ 0 };
+	if (id == f.pinned.id)
+		return f.pinned;
+	if (id == f.former.id)
+		return f.former;
+	return id == named.id ? named : (struct hf_backend_facts){ 0 };
 }
 
 static void choose_slot_and_pin(void)
@@ -74,6 +82,7 @@ static void choose_slot_and_pin(void)
 
 	f.slot = (struct hf_slot){ .backend = CHOICE, .home = home };
 	f.has_homes = home || choose(&of_flow, 2);
+	named = (struct hf_backend_facts){ 0 };
 	f.former.standing = f.home.standing = HF_HAS_LEFT;
 	f.choice = choose_backend(CHOICE);
 	if (home)
@@ -81,7 +90,23 @@ static void choose_slot_and_pin(void)
 	if (!id)
 		return;
 	f.pinned = backend_with(id).id ? backend_with(id) : choose_backend(id);
-	f.pin = pins[choose(&of_flow, 3)];
+	if (f.pinned.standing == HF_HAS_LEFT) /* such a pin does not count */
+		f.pinned = (struct hf_backend_facts){ 0 };
+	else
+		f.pin = pins[choose(&of_flow, 3)];
+}
+
+/* A backend outside the slot may be the flow's former home, or its cookie may name it. */
+static void choose_suspect(void)
+{
+	if (f.pin && f.pinned.id != OTHER)
+		return;
+	if (choose(&of_flow, 2)) {
+		f.former = f.pin ? f.pinned : choose_backend(OTHER);
+	} else if (!f.pin && choose(&of_flow, 2)) {
+		named = choose_backend(OTHER);
+		f.named = OTHER;
+	}
 }
 
 static void choose_envelope(void)
@@ -98,6 +123,7 @@ static void choose_tcp_packet(void)
 	int next;
 
 	choose_slot_and_pin();
+	choose_suspect();
 	f.continues_tcp = true;
 	f.met = HF_MET_FLOW + choose(&of_flow, 3);
 	f.is_reset = f.met == HF_MET_FLOW && choose(&of_flow, 2);
@@ -108,7 +134,8 @@ static void choose_tcp_packet(void)
 		f.returned_by = CHOICE + choose(&of_flow, STRANGER);
 	f.was_returned =
 		f.returned_by || (f.hops && f.met != HF_MET_FIRST_FRAGMENT && choose(&of_flow, 2));
-	hf_tries_order(&f.tries, f.pin, &f.slot, &(struct hf_suspects){ 0 },
+	hf_tries_order(&f.tries, f.pin, &f.slot,
+		       &(struct hf_suspects){ .named = f.named, .former = f.former.id },
 		       f.home.standing == HF_IS_DOWN);
 	for (int i = 0; i < HF_TRIES; i++)
 		f.tries.host[i] = backend_with(f.tries.backend[i]).host;
@@ -188,7 +215,8 @@ static void check_try(void)
 static void check_for_good(void)
 {
 	const struct hf_backend_facts to = backend_with(step.backend);
-	const bool is_hidden = f.pin ? f.pinned.hides : f.home.hides;
+	const bool cannot_tell =
+		f.pin ? f.pinned.hides || (!f.pinned.host && !f.pinned.is_absent) : f.home.hides;
 
 	if (step.action == HF_SEARCH_GIVE_UP && !f.begins_flow && !f.is_stateless) {
 		require(!f.peer && !f.origin, "other nodes come before a guess");
@@ -198,7 +226,8 @@ static void check_for_good(void)
 	if (!is_segment())
 		return;
 	if (f.returned_by) {
-		require(!f.next.id && (!f.rest.next || is_hidden), "all backends are asked first");
+		require(!f.next.id && (!f.rest.next || cannot_tell),
+			"all backends are asked first");
 		require(!f.peer || !to.host || !to.sees_sockets,
 			"other nodes come before a backend that has denied it");
 	}

@@ -140,6 +140,56 @@ static void a_denied_pin_waits_for_the_route_to_a_living_backend(void **state)
 	assert_false(step.must_wait);
 }
 
+/* The home may just have lost its lbhost, too, and would then keep the packet. */
+static void a_silent_pin_is_followed_if_lbhost_was_removed_there(void **state)
+{
+	(void)state;
+	f.pin = hf_pin_silenced(hf_pin(1, WEB2, HF_PIN_ESTABLISHED));
+	f.pinned = (struct hf_backend_facts){ .id = WEB2, .has_next_hop = true };
+	f.fits_tunnel = true;
+	assert_int_equal(take_step(), HF_SEARCH_TRY);
+	f.pinned.has_stopped = true;
+	assert_int_equal(take_step(), HF_SEARCH_FOLLOW_PIN);
+}
+
+static void a_pin_without_lbhost_does_not_wait_for_the_rest_of_the_pool(void **state)
+{
+	(void)state;
+	f.pin = hf_pin_silenced(hf_pin(1, WEB2, HF_PIN_ESTABLISHED));
+	f.pinned = (struct hf_backend_facts){ .id = WEB2, .has_next_hop = true };
+	f.fits_tunnel = true;
+	f.rest.next = WEB3 + 1;
+	expect_try_and_return(WEB1);
+	expect_try_and_return(WEB3);
+	assert_int_equal(take_step(), HF_SEARCH_FOLLOW_PIN);
+	f.pinned.is_absent = true;
+	assert_int_equal(take_step(), HF_SEARCH_TRY_REST);
+}
+
+static void a_denied_guess_gives_way_to_the_home(void **state)
+{
+	(void)state;
+	f.pin = hf_pin_watched(hf_pin(1, WEB2, HF_PIN_ADOPTED));
+	f.pinned = with_lbhost(WEB2);
+	f.peer = 0;
+	expect_try_and_return(WEB1);
+	expect_try_and_return(WEB3);
+	expect_try_and_return(WEB2);
+	assert_int_equal(take_step(), HF_SEARCH_GIVE_UP);
+	assert_int_equal(step.backend, WEB1);
+}
+
+/* Its clients are waiting for a reset. */
+static void a_dead_home_is_not_the_last_resort(void **state)
+{
+	(void)state;
+	f.home = (struct hf_backend_facts){ .id = WEB1, .standing = HF_IS_DOWN };
+	f.choice = (struct hf_backend_facts){ .id = WEB3, .has_next_hop = true };
+	f.peer = 0;
+	assert_int_equal(take_step(), HF_SEARCH_GIVE_UP);
+	assert_int_equal(step.backend, WEB3);
+}
+
 int main(void)
 {
 #define T(name) cmocka_unit_test_setup(name, set_up)
@@ -151,6 +201,10 @@ int main(void)
 		T(a_choice_without_a_route_has_denied_nothing),
 		T(the_last_node_tries_backends_that_nobody_has_asked),
 		T(a_denied_pin_waits_for_the_route_to_a_living_backend),
+		T(a_silent_pin_is_followed_if_lbhost_was_removed_there),
+		T(a_pin_without_lbhost_does_not_wait_for_the_rest_of_the_pool),
+		T(a_denied_guess_gives_way_to_the_home),
+		T(a_dead_home_is_not_the_last_resort),
 	};
 
 	return cmocka_run_group_tests_name("search", tests, NULL, NULL);
