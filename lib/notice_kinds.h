@@ -24,6 +24,7 @@
  *  s self-checker         observation  that backend      never                  outranked
  *  r reported weight      observation  a checker         after a day            outranked
  *  d removed, draining    observation  any node          with the drain         outranked
+ *    only on some nodes   observation  any node          after 2 minutes        outranked
  *  u UDP exceptions       observation  each node         after 2 minutes        outranked
  *  n a node's addresses   observation  that node         after a day            outranked
  *  P probes that arrive   observation  each node         after 30 s             no

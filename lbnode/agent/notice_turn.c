@@ -88,8 +88,7 @@ void hf_notices_spread_backends(struct hf_notice_turn *n)
 		return;
 	hf_forwarding_apply(f, f->plan, NULL, access.now);
 	hf_sharing_keep_early(&n->flows->sharing, access.now);
-	hf_debug("learned of %u backends that only other nodes have; their flows are kept",
-		 learned);
+	hf_debug("learned the state of %u backends that only other nodes have", learned);
 }
 
 static void end_drains_without_connections(struct hf_notice_turn *n, struct hf_ms now)

@@ -41,7 +41,7 @@ void hf_pools_post_new_backends(struct hf_pools *pools, bool is_cut_off,
 /* Call it while tables keep differing. No node knows which backends the others lack. */
 void hf_pools_post_all_backends(const struct hf_pools *pools, const struct hf_board_access *access);
 /* Lets the backends that only other nodes use drain here, from now on. Returns how many were
- * unknown. The caller then applies its plan again. */
+ * unknown, or have gone down or come up. The caller then applies its plan again. */
 uint32_t hf_pools_learn_serving(struct hf_pools *pools, struct hf_backends *backends,
 				uint32_t drain_ms, const struct hf_board_access *access);
 

@@ -13,6 +13,7 @@
 #include "lbnode/plan/backends.h"
 #include "lbnode/plan/choices.h"
 #include "lbnode/dataplane/dataplane.h"
+#include "lbnode/plan/drain_notice.h"
 #include "lbnode/plan/leaving.h"
 #include "lbnode/plan/memberships.h"
 #include "lbnode/plan/server_ids.h"
@@ -55,6 +56,7 @@ struct pool_slot {
 	struct hf_address vip; /* of one of its TCP services, if it has any */
 	uint64_t label;	       /* names it in notices; 0: its name is not known */
 	struct hf_udp_slots udp;
+	struct hf_pool_services served; /* for notices; only those that keep flows */
 };
 
 /* Only forwarding/ changes its fields, except for `ahead`, `settled` and the keys of `naming`. */
@@ -166,6 +168,8 @@ void hf_pools_name(struct hf_pools *pools, uint16_t id, const struct hf_config_p
 int hf_pools_find_label(const struct hf_pools *pools, uint64_t label);
 /* Sets HF_DOUBT_NEW_BACKEND in the pool's present or next table, or clears it. */
 void hf_pools_mark_new_backends(const struct hf_pools *pools, uint16_t pool, struct hf_slot *slots);
+/* After the services were put in force: fills each pool's `served`. */
+void hf_pools_note_served(struct hf_pools *pools);
 /* Before `next` is put in force: notes which pools have UDP services. If one gets other slots, all
  * of them count as changed. */
 void hf_pools_configure_udp(struct hf_pools *pools, const struct hf_service_table *next,

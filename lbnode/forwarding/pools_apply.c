@@ -262,6 +262,7 @@ static int put_in_force(struct hf_pools *p, struct made *made, struct hf_ms now)
 		p->services = made->service_table;
 		made->service_table = NULL;
 		remove_unused_pools(p, made);
+		hf_pools_note_served(p);
 	}
 	return err;
 }

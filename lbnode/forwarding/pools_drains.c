@@ -13,6 +13,20 @@
 /* Nodes begin a drain at slightly different times, which needs no new notice. */
 #define SAME_END (60 * HF_STAMPS_SECOND)
 
+/* Only its author turns a notice from up to down. Nodes with different checks would otherwise
+ * correct each other for ever. */
+static bool is_up_to_date(const struct hf_notice *posted, const struct hf_drain *drain,
+			  struct hf_stamp expires, const struct hf_board_access *a)
+{
+	struct hf_drain former;
+
+	if (!posted || !posted->body_length || posted->expires.tenths + SAME_END < expires.tenths)
+		return false;
+	if (!drain->still_serves || (drain->is_down && posted->author != a->self))
+		return true;
+	return hf_drain_read(posted, &former) && former.is_down == drain->is_down;
+}
+
 bool hf_post_drain(const struct hf_drain *drain, struct hf_ms until,
 		   const struct hf_board_access *a)
 {
@@ -20,13 +34,10 @@ bool hf_post_drain(const struct hf_drain *drain, struct hf_ms until,
 	const int64_t left = (until.ms - a->now.ms) / MS_A_STAMP;
 	struct hf_notice notice = { key, body, sizeof(key),
 				    .expires = HF_STAMP(a->stamp.tenths + left) };
-	const struct hf_notice *posted;
 
 	hf_drain_key(drain, key);
-	posted = hf_board_find(a->board, key, sizeof(key));
 	if (!drain->pool || left <= 0 || hf_board_count(a->board) >= HF_POOL_NOTICES_MOST ||
-	    (posted && posted->body_length &&
-	     posted->expires.tenths + SAME_END >= notice.expires.tenths))
+	    is_up_to_date(hf_board_find(a->board, key, sizeof(key)), drain, notice.expires, a))
 		return false;
 	notice.body_length = hf_drain_write(drain, body);
 	a->post(a->context, notice);
@@ -76,21 +87,34 @@ const struct hf_notice *hf_next_drain(const struct hf_board_access *a, uint64_t 
 	return notice;
 }
 
+static const struct hf_membership *find_member(const struct hf_pools *p,
+					       const struct hf_drain *drain)
+{
+	const uint16_t id = hf_backends_id(p->backends, drain->backend.identity);
+	const int pool = hf_pools_find_label(p, drain->pool);
+
+	return pool < 0 ? NULL : hf_memberships_find(&p->memberships, pool, id);
+}
+
 static bool has_drain_ended(const struct hf_pools *p, const struct hf_drain *drain)
 {
-	const struct hf_membership *of = NULL;
-	uint16_t id;
-	int pool;
+	const struct hf_membership *of;
 
 	if (drain->is_service)
 		return !hf_leaving_has(&p->leaving, &drain->service);
-	id = hf_backends_id(p->backends, drain->backend.identity);
-	pool = hf_pools_find_label(p, drain->pool);
-	if (pool >= 0)
-		of = hf_memberships_find(&p->memberships, pool, id);
+	of = find_member(p, drain);
 	if (drain->still_serves)
 		return !of || !hf_membership_is_in_use(of);
-	return !id || (of && of->standing != HF_LEAVES);
+	return !hf_backends_id(p->backends, drain->backend.identity) ||
+	       (of && of->standing != HF_LEAVES);
+}
+
+/* Any node withdraws such a notice, because it would move UDP flows, and its author may be dead. */
+static bool is_up_again(const struct hf_pools *p, const struct hf_drain *drain)
+{
+	const struct hf_membership *of = drain->is_down ? find_member(p, drain) : NULL;
+
+	return of && of->standing == HF_SERVES;
 }
 
 /* A post may make the walk skip a notice, which the next call then finds. */
@@ -102,8 +126,9 @@ void hf_pools_withdraw_drains(const struct hf_pools *p, const struct hf_board_ac
 	uint64_t cursor = 0;
 
 	while ((notice = hf_board_next(a->board, &cursor))) {
-		if (notice->author != a->self || !hf_drain_read(notice, &drain) ||
-		    !has_drain_ended(p, &drain))
+		if (!hf_drain_read(notice, &drain) ||
+		    !(is_up_again(p, &drain) ||
+		      (notice->author == a->self && has_drain_ended(p, &drain))))
 			continue;
 		memcpy(key, notice->key, sizeof(key));
 		a->post(a->context,

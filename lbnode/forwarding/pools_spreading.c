@@ -5,15 +5,17 @@
  * A node posts such a backend, and the others keep it like one that drains. No node can search at a
  * backend that it has never heard of. So new TCP connections avoid a new backend until all nodes
  * have the same tables, or its notice has had time to reach them.
+ *
+ * The change may also have given a service another pool. So a notice names services, and the other
+ * nodes keep the backend in the pools that these have there.
  */
 #include "lbnode/bpf/entry.h"
+#include "lbnode/bpf/service_table.h"
 #include "lbnode/flows/disagreement.h"
 #include "lbnode/forwarding/pool_notices.h"
 
 /* A notice is renewed when half of this time is left. */
 #define NOTICE_MS 120000
-/* With a shorter drain timeout, a learned backend would be gone again at once. */
-#define DRAIN_MS_LEAST 1000
 
 /* They leave room on the board for drains, and for backends that are new. */
 #define NOTICES_OF_NEW_MOST (HF_POOL_NOTICES_MOST / 2)
@@ -37,16 +39,32 @@ void hf_pools_mark_new_backends(const struct hf_pools *p, uint16_t pool, struct 
 	}
 }
 
+void hf_pools_note_served(struct hf_pools *p)
+{
+	const struct hf_service *cells = p->services->cell;
+
+	for (uint32_t id = 0; id < p->settled.pool_end; id++)
+		p->pool[id].served.count = 0;
+	for (const struct hf_service *s = cells; s < cells + HF_SERVICE_CELLS; s++) {
+		struct hf_pool_services *served = &p->pool[s->pool].served;
+
+		if (s->protocol && !s->is_stateless && served->count < HF_DRAIN_SERVICES_MAX)
+			served->all[served->count++] = *s;
+	}
+}
+
 static void post_serving(const struct hf_pools *p, const struct hf_membership *of, uint32_t most,
 			 const struct hf_board_access *a, uint32_t *posts)
 {
 	struct hf_drain drain;
 
-	if (!hf_membership_is_in_use(of) || *posts >= HF_POSTS_A_CALL ||
-	    hf_board_count(a->board) >= most)
+	if (!hf_membership_is_in_use(of) || !p->pool[of->pool].served.count ||
+	    *posts >= HF_POSTS_A_CALL || hf_board_count(a->board) >= most)
 		return;
 	drain = hf_pools_describe_member(p, of);
 	drain.still_serves = true;
+	drain.is_down = of->standing == HF_IS_DOWN;
+	drain.served = p->pool[of->pool].served;
 	*posts += hf_post_drain(&drain, HF_MS(a->now.ms + NOTICE_MS), a);
 }
 
@@ -101,28 +119,53 @@ static bool is_in_plan(const struct hf_pools *p, uint16_t pool, const struct hf_
 	return of && of->is_in_plan;
 }
 
+/* Returns whether the data plane must be told. */
+static bool learn_for_pool(struct hf_pools *p, struct hf_backends *backends, uint16_t pool,
+			   const struct hf_drain *drain, struct hf_ms now, struct hf_ms until)
+{
+	struct hf_membership of = { pool, .standing = HF_LEAVES, .until = until,
+				    .is_down_elsewhere = drain->is_down, .new_since = now };
+
+	if (!p->pool[pool].served.count || is_in_plan(p, pool, &drain->backend))
+		return false;
+	of.backend = hf_backends_add_draining(backends, &drain->backend, now, until);
+	if (!of.backend)
+		return false;
+	backends->record[of.backend].drain_until = until;
+	return hf_memberships_prolong(&p->memberships, &of);
+}
+
+static bool learn_backend(struct hf_pools *p, struct hf_backends *backends,
+			  const struct hf_drain *drain, struct hf_ms now, struct hf_ms until)
+{
+	const int same = hf_pools_find_label(p, drain->pool);
+	bool has_changed = same >= 0 && learn_for_pool(p, backends, same, drain, now, until);
+
+	for (uint32_t i = 0; i < drain->served.count; i++) {
+		const struct hf_service *s = &drain->served.all[i];
+		const struct hf_service *own =
+			hf_service_anyhow(p->services, s->address, s->family, s->port, s->protocol);
+
+		if (own && own->pool != same)
+			has_changed |= learn_for_pool(p, backends, own->pool, drain, now, until);
+	}
+	return has_changed;
+}
+
 uint32_t hf_pools_learn_serving(struct hf_pools *p, struct hf_backends *backends, uint32_t drain_ms,
 				const struct hf_board_access *a)
 {
+	const bool do_tables_differ = p->services && p->settled.hosts.accord == HF_TABLES_DIFFER;
 	const struct hf_ms until = HF_MS(a->now.ms + drain_ms);
+	const struct hf_notice *notice;
 	struct hf_drain drain;
 	uint64_t cursor = 0;
 	uint32_t count = 0;
 
-	if (p->settled.hosts.accord != HF_TABLES_DIFFER || drain_ms < DRAIN_MS_LEAST)
-		return 0;
-	for (const struct hf_notice *notice; (notice = hf_next_drain(a, &cursor, &drain));) {
-		const int pool = drain.still_serves ? hf_pools_find_label(p, drain.pool) : -1;
-		uint16_t id;
-
-		if (pool < 0 || notice->author == a->self || is_in_plan(p, pool, &drain.backend))
-			continue;
-		id = hf_backends_add_draining(backends, &drain.backend, a->now, until);
-		if (!id)
-			continue;
-		backends->record[id].drain_until = until;
-		count += hf_memberships_prolong(&p->memberships, pool, id, a->now, until);
-	}
+	while (do_tables_differ && (notice = hf_next_drain(a, &cursor, &drain)))
+		if (drain.still_serves && notice->author != a->self)
+			count += learn_backend(p, backends, &drain, a->now, until);
+	count += hf_memberships_forget_checks(&p->memberships, until);
 	p->settled.hosts.progress += count > 0;
 	return count;
 }

@@ -6,17 +6,33 @@
 #include "lib/mix.h"
 #include "proto/drain.pb-c.h"
 
+static uint64_t mix_address(uint64_t hash, const struct hf_service *s)
+{
+	return hf_mix(hf_mix(hash ^ hf_pair(s->address)) ^ hf_pair(s->address + 2));
+}
+
+/* Nodes on which a pool has different services post different notices. */
 void hf_drain_key(const struct hf_drain *d, uint8_t key[HF_DRAIN_KEY_SIZE])
 {
 	const struct hf_service *s = &d->service;
 	uint64_t hash = hf_mix(d->pool + d->still_serves) ^ d->backend.identity;
 
-	if (d->is_service) {
-		hash = hf_mix((uint64_t)s->ports << 32 | s->protocol << 8 | s->vip_bits);
-		hash = hf_mix(hf_mix(hash ^ hf_pair(s->address)) ^ hf_pair(s->address + 2));
-	}
+	if (d->is_service)
+		hash = mix_address(
+			hf_mix((uint64_t)s->ports << 32 | s->protocol << 8 | s->vip_bits), s);
+	for (s = d->served.all; s < d->served.all + d->served.count; s++)
+		hash += mix_address(hf_mix(s->port << 8 | s->protocol), s);
 	key[0] = HF_NOTICE_DRAIN;
 	memcpy(key + 1, &hash, sizeof(hash));
+}
+
+static void write_served(const struct hf_service *from, Holdfast__ServiceOfPool *to)
+{
+	holdfast__service_of_pool__init(to);
+	to->address =
+		(ProtobufCBinaryData){ hf_address_length(from->family), (uint8_t *)from->address };
+	to->protocol = from->protocol;
+	to->port = ntohs(from->port);
 }
 
 size_t hf_drain_write(const struct hf_drain *d, uint8_t body[HF_NOTICE_BODY_MAX])
@@ -24,6 +40,7 @@ size_t hf_drain_write(const struct hf_drain *d, uint8_t body[HF_NOTICE_BODY_MAX]
 	Holdfast__DrainNotice message = HOLDFAST__DRAIN_NOTICE__INIT;
 	Holdfast__DrainingBackend backend = HOLDFAST__DRAINING_BACKEND__INIT;
 	Holdfast__DrainingService service = HOLDFAST__DRAINING_SERVICE__INIT;
+	Holdfast__ServiceOfPool served[HF_DRAIN_SERVICES_MAX], *list[HF_DRAIN_SERVICES_MAX];
 	struct hf_address address = d->is_service ? hf_service_vips(&d->service).address
 						  : hf_entry_address(&d->backend);
 
@@ -45,10 +62,17 @@ size_t hf_drain_write(const struct hf_drain *d, uint8_t body[HF_NOTICE_BODY_MAX]
 		backend.identity = d->backend.identity;
 		backend.encapsulation = d->backend.encapsulation;
 		backend.gue_port = ntohs(d->backend.gue_port);
+		backend.is_down = d->is_down;
 		message.what_case = d->still_serves ? HOLDFAST__DRAIN_NOTICE__WHAT_SERVING
 						    : HOLDFAST__DRAIN_NOTICE__WHAT_BACKEND;
 		message.backend = &backend; /* in a union with `serving` */
 	}
+	for (uint32_t i = 0; i < d->served.count; i++) {
+		list[i] = &served[i];
+		write_served(&d->served.all[i], list[i]);
+	}
+	message.services = list;
+	message.n_services = d->served.count;
 	return holdfast__drain_notice__pack(&message, body);
 }
 
@@ -83,6 +107,24 @@ static bool read_draining_backend(const Holdfast__DrainingBackend *from,
 	       hf_is_over_ipv4(to->encapsulation) == (address.len == 4);
 }
 
+/* A later release may name more services. */
+static bool read_served(const Holdfast__DrainNotice *m, struct hf_pool_services *to)
+{
+	for (; to->count < m->n_services && to->count < HF_DRAIN_SERVICES_MAX; to->count++) {
+		const Holdfast__ServiceOfPool *from = m->services[to->count];
+		struct hf_service *s = &to->all[to->count];
+
+		if ((from->address.len != 4 && from->address.len != 16) ||
+		    from->protocol > UINT8_MAX || from->port > UINT16_MAX)
+			return false;
+		memcpy(s->address, from->address.data, from->address.len);
+		s->family = from->address.len == 4 ? 4 : 6;
+		s->protocol = from->protocol;
+		s->port = htons(from->port);
+	}
+	return true;
+}
+
 bool hf_drain_read(const struct hf_notice *notice, struct hf_drain *d)
 {
 	Holdfast__DrainNotice *m = NULL;
@@ -100,6 +142,10 @@ bool hf_drain_read(const struct hf_notice *notice, struct hf_drain *d)
 			is_valid = read_draining_service(m->service, m->address, &d->service);
 		else if (d->still_serves || m->what_case == HOLDFAST__DRAIN_NOTICE__WHAT_BACKEND)
 			is_valid = read_draining_backend(m->backend, m->address, &d->backend);
+		if (is_valid && d->still_serves) {
+			d->is_down = m->serving->is_down;
+			is_valid = read_served(m, &d->served);
+		}
 	}
 	holdfast__drain_notice__free_unpacked(m, NULL);
 	return is_valid;

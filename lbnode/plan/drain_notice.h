@@ -12,14 +12,23 @@
 #include "lbnode/bpf/types.h"
 #include "lib/board.h"
 
-#define HF_DRAIN_KEY_SIZE 9
+#define HF_DRAIN_KEY_SIZE     9
+#define HF_DRAIN_SERVICES_MAX 8
+
+/* Some of a pool's services, with only their address, family, protocol and first port. */
+struct hf_pool_services {
+	uint32_t count;
+	struct hf_service all[HF_DRAIN_SERVICES_MAX];
+};
 
 struct hf_drain {
 	uint64_t pool; /* its label */
 	bool is_service;
-	bool still_serves;	   /* a backend that drains only on nodes that lack it */
-	struct hf_service service; /* without its id, pool and table size */
-	struct hf_backend backend; /* only address, encapsulation, port and identity */
+	bool still_serves;		/* a backend that drains only on nodes that lack it */
+	bool is_down;			/* such a backend; those nodes don't check it */
+	struct hf_service service;	/* without its id, pool and table size */
+	struct hf_backend backend;	/* only address, encapsulation, port and identity */
+	struct hf_pool_services served; /* by a backend that still serves */
 };
 
 void hf_drain_key(const struct hf_drain *drain, uint8_t key[HF_DRAIN_KEY_SIZE]);

@@ -52,23 +52,46 @@ int hf_memberships_adopt(struct hf_memberships *m, const struct hf_membership *f
 	return 0;
 }
 
-bool hf_memberships_prolong(struct hf_memberships *m, uint16_t pool, uint16_t backend,
-			    struct hf_ms now, struct hf_ms until)
+bool hf_memberships_prolong(struct hf_memberships *m, const struct hf_membership *drain)
 {
-	struct hf_membership *of = (struct hf_membership *)hf_memberships_find(m, pool, backend);
-	const struct hf_membership fresh = { pool, backend, HF_LEAVES, until, .new_since = now };
+	struct hf_membership *of =
+		(struct hf_membership *)hf_memberships_find(m, drain->pool, drain->backend);
+	const bool is_new = !of || of->standing != HF_LEAVES;
+	bool has_changed;
 
-	if (of && of->standing == HF_LEAVES) {
-		of->until = until;
-		return false;
-	}
-	m->has_new = true;
+	m->has_new |= is_new;
+	m->has_down_elsewhere |= drain->is_down_elsewhere;
 	if (!of)
-		return !hf_memberships_adopt(m, &fresh);
+		return !hf_memberships_adopt(m, drain);
+	/* Of two notices that disagree, the first one counts. Else each look would be a change. */
+	if (!is_new && of->until.ms == drain->until.ms)
+		return false;
+	has_changed = is_new || of->is_down_elsewhere != drain->is_down_elsewhere;
 	of->standing = HF_LEAVES;
-	of->until = until;
-	of->new_since = now;
-	return true;
+	of->until = drain->until;
+	of->is_down_elsewhere = drain->is_down_elsewhere;
+	if (is_new)
+		of->new_since = drain->new_since;
+	return has_changed;
+}
+
+uint32_t hf_memberships_forget_checks(struct hf_memberships *m, struct hf_ms until)
+{
+	uint32_t count = 0;
+
+	if (!m->has_down_elsewhere)
+		return 0;
+	m->has_down_elsewhere = false;
+	for (uint32_t i = 1; i <= m->count; i++) {
+		struct hf_membership *of = &m->all[i];
+
+		if (of->is_down_elsewhere && of->until.ms != until.ms) {
+			of->is_down_elsewhere = false;
+			count++;
+		}
+		m->has_down_elsewhere |= of->is_down_elsewhere;
+	}
+	return count;
 }
 
 static struct hf_membership membership_of(const struct hf_usable *usable, struct hf_ms now)
@@ -154,7 +177,7 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 			 const uint16_t *pool_ids, const struct hf_backends *backends,
 			 const struct hf_heir *heirs, uint32_t heir_count, struct hf_ms now)
 {
-	struct hf_memberships fresh = { .all = NULL };
+	struct hf_memberships fresh = { .has_down_elsewhere = m->has_down_elsewhere };
 	int64_t until = now.ms + plan->config->timeouts.drain_ms;
 	uint32_t of[HF_MAX_POOLS]; /* where each pool's heirs begin */
 	int err = 0;

@@ -27,6 +27,7 @@ struct hf_membership {
 	/* HF_LEAVES: nothing answers datagrams there. Its server has stopped, or it is a worker
 	 * that has left the pool. */
 	bool lacks_server;
+	bool is_down_elsewhere; /* HF_LEAVES: by the checks of a node that still has it */
 	bool is_in_plan;
 	struct hf_ms new_since; /* 0: other nodes know of it (forwarding/pools_spreading.c) */
 };
@@ -46,7 +47,9 @@ static inline bool hf_membership_is_forgotten(const struct hf_membership *of)
 /* The state for the data plane. At a backend that is down, only TCP connections stay. */
 static inline enum hf_standing hf_membership_standing(const struct hf_membership *of)
 {
-	return of->standing == HF_LEAVES && of->lacks_server ? HF_IS_DOWN : of->standing;
+	if (of->standing == HF_LEAVES && (of->lacks_server || of->is_down_elsewhere))
+		return HF_IS_DOWN;
+	return of->standing;
 }
 
 /* All zero at first. The owner frees `all`. */
@@ -54,6 +57,7 @@ struct hf_memberships {
 	struct hf_membership *all; /* from index 1 on */
 	uint32_t count, room;
 	bool has_new;			 /* any may have `new_since` */
+	bool has_down_elsewhere;	 /* the same for `is_down_elsewhere` */
 	uint32_t first[HF_MAX_BACKENDS]; /* 0: none */
 };
 
@@ -76,10 +80,13 @@ int hf_memberships_apply(struct hf_memberships *memberships, const struct hf_pla
 int hf_memberships_adopt(struct hf_memberships *memberships,
 			 const struct hf_membership *membership);
 
-/* Lets a backend that the plan lacks drain in the pool until then. Returns whether that drain is a
- * new one. */
-bool hf_memberships_prolong(struct hf_memberships *memberships, uint16_t pool, uint16_t backend,
-			    struct hf_ms now, struct hf_ms until);
+/* Begins or prolongs the drain of a backend that the plan lacks. Returns whether more has changed
+ * than its end. */
+bool hf_memberships_prolong(struct hf_memberships *memberships, const struct hf_membership *drain);
+
+/* Clears `is_down_elsewhere`, except for drains that were just prolonged to `until`: no node checks
+ * the others any more. Returns how many it has cleared. */
+uint32_t hf_memberships_forget_checks(struct hf_memberships *memberships, struct hf_ms until);
 
 /* Ends the memberships whose time is up. Returns whether there were any. */
 bool hf_memberships_end_drains(struct hf_memberships *memberships, struct hf_ms now);

@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Two nodes with different configurations tell each other of their backends. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbnode/forwarding/pool_notices.h"
+#include "tests/unit/config_file.h"
+#include "tests/unit/unit.h"
+
+#define SERVICE(port, pool) \
+	"{address: 203.0.113.10, protocol: udp, port: " #port ", pool: " #pool "},"
+#define POOL_OF(name, host)	"{name: " #name ", backends: [{name: be, address: 192.0.2." #host "}]},"
+#define CONFIG(services, pools) HEAD "services: [" services "]\npools: [" pools "]\n"
+
+enum { CANARY, OTHER, NODES };
+
+static struct node {
+	struct hf_dataplane dataplane;
+	struct hf_backends *backends;
+	struct hf_pools *pools;
+} nodes[NODES];
+
+static struct hf_board *board;
+static struct hf_ms now;
+static uint64_t posts;
+
+static void post(void *context, struct hf_notice notice)
+{
+	notice.author = 1 + ((struct node *)context - nodes);
+	notice.version = ++posts;
+	hf_board_post(board, &notice);
+}
+
+static struct hf_board_access access_of(int node)
+{
+	now.ms += 100;
+	return (struct hf_board_access){ board, 1 + node, HF_STAMP(now.ms / 100),
+					 now,	post,	  &nodes[node] };
+}
+
+/* As hf_pools_apply(), without the kernel's tables. */
+static void start_node(int node, const char *text)
+{
+	static const uint16_t ids[] = { 0, 1, 2 };
+	static struct hf_slot slot;
+	struct node *n = &nodes[node];
+	struct hf_plan *plan;
+
+	assert_int_equal(config_read(text, strlen(text)), 0);
+	plan = hf_plan_of_config(config, NULL, now);
+	n->backends = hf_backends_new();
+	n->pools = hf_pools_new(&n->dataplane, n->backends);
+	n->pools->services = calloc(1, sizeof(*n->pools->services));
+	n->pools->settled.hosts.accord = HF_TABLES_DIFFER;
+	for (uint32_t i = 0; i < config->pool_count; i++) {
+		hf_pools_name(n->pools, i, &config->pools[i]);
+		n->pools->pool[i].slots = &slot;
+	}
+	assert_int_equal(hf_backends_apply(n->backends, plan, now), 0);
+	assert_int_equal(hf_service_table_build(n->pools->services, config, ids, ids), 0);
+	assert_int_equal(
+		hf_memberships_apply(&n->pools->memberships, plan, ids, n->backends, NULL, 0, now),
+		0);
+	hf_pools_note_served(n->pools);
+	hf_plan_delete(plan);
+	hf_config_free(config);
+}
+
+static int set_up(void **state)
+{
+	(void)state;
+	board = hf_board_new(1);
+	return !board;
+}
+
+static int tear_down(void **state)
+{
+	(void)state;
+	for (struct node *n = nodes; n < nodes + NODES; n++) {
+		for (uint32_t i = 0; i < HF_MAX_POOLS; i++)
+			n->pools->pool[i].slots = NULL;
+		hf_pools_delete(n->pools);
+		hf_backends_delete(n->backends);
+	}
+	hf_board_delete(board);
+	return 0;
+}
+
+static void post_all(int node)
+{
+	const struct hf_board_access access = access_of(node);
+
+	hf_pools_post_all_backends(nodes[node].pools, &access);
+}
+
+static uint32_t learn(int node)
+{
+	const struct hf_board_access access = access_of(node);
+
+	return hf_pools_learn_serving(nodes[node].pools, nodes[node].backends, 60000, &access);
+}
+
+/* HF_HAS_LEFT: it is not in that pool. */
+static enum hf_standing standing_of(int node, uint16_t pool, uint8_t host)
+{
+	const struct hf_memberships *m = &nodes[node].pools->memberships;
+
+	for (const struct hf_membership *of = m->all + 1; of <= m->all + m->count; of++) {
+		const struct hf_backend_record *b =
+			hf_backends_record(nodes[node].backends, of->backend);
+
+		if (of->pool == pool && (ntohl(b->address.word[0]) & 0xff) == host)
+			return hf_membership_standing(of);
+	}
+	return HF_HAS_LEFT;
+}
+
+static void set_first_backend(int node, enum hf_standing standing)
+{
+	nodes[node].pools->memberships.all[1].standing = standing;
+}
+
+static void a_backend_follows_its_services_into_other_pools(void **state)
+{
+	(void)state;
+	start_node(CANARY, CONFIG(SERVICE(1, green) SERVICE(2, green), POOL_OF(green, 9)));
+	start_node(OTHER, CONFIG(SERVICE(1, a) SERVICE(2, b) SERVICE(3, c),
+				 POOL_OF(a, 1) POOL_OF(b, 2) POOL_OF(c, 3)));
+	post_all(CANARY);
+	assert_int_equal(learn(OTHER), 1);
+	assert_int_equal(standing_of(OTHER, 0, 9), HF_LEAVES);
+	assert_int_equal(standing_of(OTHER, 1, 9), HF_LEAVES);
+	assert_int_equal(standing_of(OTHER, 2, 9), HF_HAS_LEFT);
+	assert_int_equal(learn(OTHER), 0);
+}
+
+static void nodes_that_swap_pools_both_get_heard(void **state)
+{
+	(void)state;
+	start_node(CANARY, CONFIG(SERVICE(1, b) SERVICE(2, a), POOL_OF(a, 1) POOL_OF(b, 2)));
+	start_node(OTHER, CONFIG(SERVICE(1, a) SERVICE(2, b), POOL_OF(a, 1) POOL_OF(b, 2)));
+	post_all(OTHER);
+	post_all(CANARY);
+	for (int node = 0; node < NODES; node++) {
+		assert_int_equal(learn(node), 2);
+		assert_int_equal(standing_of(node, 0, 2), HF_LEAVES);
+		assert_int_equal(standing_of(node, 0, 1), HF_SERVES);
+	}
+}
+
+static void the_canary_reports_its_checks(void **state)
+{
+	(void)state;
+	start_node(CANARY, CONFIG(SERVICE(1, a), POOL_OF(a, 9)));
+	start_node(OTHER, CONFIG(SERVICE(1, a), POOL_OF(a, 1)));
+	for (int turn = 0; turn < 4; turn++) {
+		set_first_backend(CANARY, turn % 2 ? HF_IS_DOWN : HF_SERVES);
+		post_all(CANARY);
+		assert_int_equal(learn(OTHER), 1);
+		assert_int_equal(standing_of(OTHER, 0, 9), turn % 2 ? HF_IS_DOWN : HF_LEAVES);
+	}
+	assert_int_equal(learn(OTHER), 0);
+	nodes[OTHER].pools->settled.hosts.accord = HF_TABLES_AGREE; /* it was rolled back */
+	assert_int_equal(learn(OTHER), 1);
+	assert_int_equal(standing_of(OTHER, 0, 9), HF_LEAVES);
+}
+
+static void any_node_ends_a_report_of_a_backend_that_is_up(void **state)
+{
+	struct hf_board_access access;
+	struct hf_drain drain;
+	uint64_t cursor = 0, before;
+
+	(void)state;
+	start_node(CANARY, CONFIG(SERVICE(1, a), POOL_OF(a, 1)));
+	start_node(OTHER, CONFIG(SERVICE(1, a), POOL_OF(a, 1)));
+	set_first_backend(CANARY, HF_IS_DOWN);
+	post_all(CANARY);
+	access = access_of(OTHER);
+	hf_pools_withdraw_drains(nodes[OTHER].pools, &access);
+	assert_null(hf_next_drain(&access, &cursor, &drain));
+
+	/* If they go on disagreeing, the board comes to rest. */
+	post_all(CANARY);
+	post_all(OTHER);
+	before = posts;
+	post_all(CANARY);
+	post_all(OTHER);
+	assert_int_equal(posts, before);
+}
+
+int main(void)
+{
+#define T(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+	const struct CMUnitTest tests[] = {
+		T(a_backend_follows_its_services_into_other_pools),
+		T(nodes_that_swap_pools_both_get_heard),
+		T(the_canary_reports_its_checks),
+		T(any_node_ends_a_report_of_a_backend_that_is_up),
+	};
+
+	return cmocka_run_group_tests_name("spreading", tests, NULL, NULL);
+}
