@@ -67,13 +67,18 @@ void flush_conntrack(uint16_t b)
 		s->is_untracked |= s->connection && s->end.phase == HF_TCP_OPEN;
 }
 
-/* A backend that is also a node dies with it. Checks notice that after 2 s, and probes after 5. */
+/* A backend that is also a node dies with it. Checks notice that after 2 s, and probes after 5. An
+ * agent that starts before that counts its own probes. */
 static void follow_node(uint16_t b)
 {
 	struct backend *h = &w.backend[b];
 	const int64_t turns = w.turn - h->node->since;
+	int64_t noticed = h->node->since + SECONDS(5);
 
-	if (h->node->state == NODE_OFF && turns <= SECONDS(5))
+	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
+		if (n->state != NODE_OFF && n->agent_started <= h->node->since + SECONDS(5))
+			noticed = MAX(noticed, n->agent_started + SECONDS(5));
+	if (h->node->state == NODE_OFF && w.turn <= noticed)
 		w.last_outage = w.turn;
 	if (h->node->state == NODE_OFF && turns == SECONDS(2))
 		w.down |= 1U << b;

@@ -244,6 +244,23 @@ static void canary_dies(void)
 	keep_busy(20);
 }
 
+/* Only the canary checks it. Its UDP flows must leave it on the other nodes, too. */
+static void backend_of_canary_fails(void)
+{
+	start_canary_with_new_backend();
+	rehash_and_send();
+	w.down = SPARE_BACKEND;
+	keep_busy(10);
+	for (uint32_t i = 0; i < CLIENTS; i++)
+		must(!is_udp(i) || 1U << w.client[i].at != SPARE_BACKEND,
+		     "no UDP flow stays at a backend that is down");
+	w.down = 0;
+	run_calmly(10);
+	close_all(HF_TCP_FIN);
+	connect_all();
+	rehash_and_send();
+}
+
 /* No node ever drains it, because the old ones keep their configuration. */
 static void new_nodes_lack_a_backend(void)
 {
@@ -345,6 +362,7 @@ static const struct {
 	{ CASE(rehash_during_canary) },
 	{ CASE(canary_rolled_back) },
 	{ CASE(canary_dies) },
+	{ CASE(backend_of_canary_fails) },
 	{ CASE(new_nodes_lack_a_backend) },
 	{ CASE(conntrack_lost) },
 	{ CASE(late_packets_during_drain) },

@@ -95,6 +95,14 @@ static bool ends_connection_anyway(const struct packet *packet)
 	       (packet->tcp_flags & HF_TCP_FIN && s->is_untracked);
 }
 
+/* A UDP flow leaves a backend that is down, until its node has noticed that it is up again. */
+static bool is_meant_to_move(uint32_t client)
+{
+	const struct client *c = &w.client[client];
+
+	return is_udp(client) && (w.down | route_tuple(c->tuple)->down) >> c->at & 1;
+}
+
 static void send_packet(struct packet packet)
 {
 	struct client *c = &w.client[packet.client];
@@ -104,13 +112,14 @@ static void send_packet(struct packet packet)
 		c->stalled_since = 0;
 	else if (c->at && !packet.lost_after)
 		note_lost_packet(packet.client);
-	c->may_be_guessed |=
-		!to && !packet.lost_after && is_young(c) && route_tuple(c->tuple) != c->via;
+	c->may_be_guessed |= !to && !packet.lost_after && is_young(c) &&
+			     (c->has_moved || route_tuple(c->tuple) != c->via);
 	if (to && to == c->at) {
 		take_packet(to, &packet);
 		c->was_shared = c->was_shared || has_record(c);
 	} else if (to && !ends_connection_anyway(&packet)) {
-		note_broken(packet.client, to);
+		if (!is_meant_to_move(packet.client))
+			note_broken(packet.client, to);
 		c->at = 0;
 	}
 }
@@ -247,6 +256,15 @@ bool is_young(const struct client *c)
 	return !c->shared_by || w.turn < c->shared_by;
 }
 
+/* Such a node misses the record that would replace that pin. */
+static bool has_old_pin_without_agent(const struct client *c)
+{
+	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
+		if (n->is_agent_stopped && n != c->via && pin_of(n, c->tuple))
+			return true;
+	return false;
+}
+
 /* Notes what keeps the flow's first node from sharing it. */
 static void watch_young_flow(uint32_t client)
 {
@@ -260,6 +278,7 @@ static void watch_young_flow(uint32_t client)
 	if (c->shared_by && (find_lost_routes() & ROUTES_TO_NODES || c->via->is_agent_stopped))
 		c->shared_by = w.turn + SHARING_TURNS;
 	c->leaves_unshared_pin |= c->was_never_shared;
+	c->follows_unshared |= c->is_reused && has_old_pin_without_agent(c);
 }
 
 void run_clients(void)

@@ -81,9 +81,10 @@ static bool is_port_reused(uint32_t client, const struct backend *other)
 	       !(was_reliable(own, c) && was_reliable(other, c));
 }
 
-/* Whether each backend can tell if it has the connection. */
-static bool does_lbhost_work(uint32_t client)
+bool is_kept_by_lbhost(uint32_t client)
 {
+	if (is_udp(client))
+		return false;
 	for (const struct backend *h = w.backend + 1; h < w.backend + w.backend_end; h++)
 		if (h->kind != WITH_LBHOST && h->kind != BEHIND_NAT)
 			return false;
@@ -99,7 +100,7 @@ static bool has_met_stopped_agent(const struct client *c)
 
 enum excuse find_excuse(uint32_t client, uint16_t to)
 {
-	if (!is_udp(client) && does_lbhost_work(client))
+	if (is_kept_by_lbhost(client))
 		return NO_EXCUSE;
 	if (is_not_shared_yet(client))
 		return NOT_SHARED_YET;

@@ -90,15 +90,18 @@ int main(int argc, char **argv)
 	start_trace();
 	for (unsigned long seed = options.first; seed <= options.last; seed++) {
 		start_verdict();
-		for (enum way way = traces_a_flow() ? BY_DEFAULT : BY_HASH; way < WAYS; way++) {
+		if (traces_a_flow()) {
+			run_way(&options, seed, traced_way());
+			continue;
+		}
+		for (enum way way = BY_HASH; way < WAYS; way++) {
 			const uint32_t connections = w.connections;
 
 			run_way(&options, seed, way);
-			must(traces_a_flow() || way == BY_HASH || w.connections == connections,
+			must(way == BY_HASH || w.connections == connections,
 			     "all ways have the same schedule");
 		}
-		if (!traces_a_flow())
-			passes &= judge_seed(options.minutes);
+		passes &= judge_seed(options.minutes);
 	}
 	free_tuples();
 	return !judge_sum() || !passes;

@@ -108,6 +108,7 @@ static void apply_config(struct node *n)
 		     !hf_pools_apply(n->pools, plan, NOW),
 	     "a plan is put in force");
 	hf_plan_delete(plan);
+	n->down = w.down & n->members;
 	n->tables[AGO(0)] = digest_tables(n->members);
 	hf_hosts_change(&n->pools->settled.hosts, HF_TABLES_DIFFER, NOW);
 	hf_sharing_keep_early(&n->parts.flows->sharing, NOW);
@@ -128,12 +129,15 @@ static void write_backend(struct node *n, uint16_t id)
 	const struct hf_prefix source = { { .family = 4, .word = { n->maps.address } }, 32 };
 	const struct hf_backend_host *h = &n->pools->settled.hosts.host[id];
 	struct hf_backend_record *record = &n->parts.backends->record[id];
+	const struct hf_membership *of = hf_memberships_first(&n->pools->memberships, id);
 	const uint16_t b = backend_of_id(n, id);
 
 	record->host = (struct hf_host_facts){ h->visible, h->returns,	   h->lists,	h->hides,
 					       false,	   h->has_stopped, h->is_absent };
 	n->maps.visible_before[id] = hf_hosts_was_visible(h);
 	n->maps.backends[id] = hf_backend_entry(record, &source, has_route(n, b) ? b : 0);
+	if (of)
+		n->maps.backends[id].standing = hf_membership_standing(of);
 	if (w.turn % SECONDS(1) == host_of_node(n) % SECONDS(1)) /* each node decides for itself */
 		n->maps.share[id] = w.backend[b].share;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* With HF_FLOW=NUMBER in the environment, only the default way runs. It prints all that happens to
- * that flow, and a line for each flow that breaks. */
+/* With HF_FLOW=NUMBER in the environment, only the default way runs, or with HF_PINS=1 that with
+ * pins. It prints all that happens to that flow, and a line for each flow that breaks. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,11 +23,16 @@ bool traces_a_flow(void)
 	return traced < TUPLES;
 }
 
+enum way traced_way(void)
+{
+	return getenv("HF_PINS") ? BY_PINS : BY_DEFAULT;
+}
+
 void trace(uint32_t tuple, const char *format, ...)
 {
 	va_list arguments;
 
-	if (tuple != traced || w.way != BY_DEFAULT)
+	if (tuple != traced)
 		return;
 	printf("turn %ld: ", (long)w.turn);
 	va_start(arguments, format);
@@ -36,34 +41,34 @@ void trace(uint32_t tuple, const char *format, ...)
 	printf("\n");
 }
 
-static void describe_node(char text[static 128], const struct node *n, uint32_t tuple)
+static void describe_node(char text[static 160], const struct node *n, uint32_t tuple)
 {
 	const struct hf_slot *slot;
 	uint64_t pin;
 
 	if (n->state == NODE_OFF) {
-		snprintf(text, 128, "node %u is off", host_of_node(n));
+		snprintf(text, 160, "node %u is off", host_of_node(n));
 		return;
 	}
 	slot = slot_of(n, tuple);
 	pin = pin_of(n, tuple);
-	snprintf(text, 128,
-		 "node %u, agent since %ld: pin %u in state %d; choice %u, home %u, previous %u, "
-		 "doubt %u; "
-		 "lost routes %#x",
+	snprintf(text, 160,
+		 "node %u, agent since %ld: pin %u in state %d, standing %u; choice %u, home %u, "
+		 "previous %u, doubt %u; lost routes %#x",
 		 host_of_node(n), n->is_agent_stopped ? -1 : (long)n->agent_started,
 		 backend_of_id(n, hf_pin_backend(pin)), hf_pin_state(pin),
-		 backend_of_id(n, slot->backend), backend_of_id(n, slot->home),
-		 backend_of_id(n, slot->previous), slot->doubt, n->lost_routes);
+		 n->maps.backends[hf_pin_backend(pin)].standing, backend_of_id(n, slot->backend),
+		 backend_of_id(n, slot->home), backend_of_id(n, slot->previous), slot->doubt,
+		 n->lost_routes);
 }
 
 /* Prints the nodes whose description has changed. */
 void trace_nodes(void)
 {
-	static char before[HF_MAX_PEERS][128];
+	static char before[HF_MAX_PEERS][160];
 
 	for (uint32_t i = 0; traces_a_flow() && i < w.node_count; i++) {
-		char text[128];
+		char text[160];
 
 		describe_node(text, &w.nodes[i], traced);
 		if (strcmp(text, before[i]) != 0)
@@ -82,10 +87,10 @@ void describe_break(uint32_t client, uint16_t to, const char *excuse)
 	const struct client *c = &w.client[client];
 	const struct socket *s = &w.backend[c->at].socket[client];
 
-	printf("seed %lu: HF_FLOW=%u began in turn %ld and broke in %ld: %s%s%s%s, ", w.seed,
-	       c->tuple, (long)c->began, (long)w.turn, is_udp(client) ? "UDP" : "TCP",
-	       c->is_reused ? ", reused" : "", s->is_untracked ? ", untracked" : "",
-	       s->is_hidden ? ", hidden" : "");
+	printf("seed %lu: %sHF_FLOW=%u began in turn %ld and broke in %ld: %s%s%s%s, ", w.seed,
+	       w.way == BY_PINS ? "HF_PINS=1 " : "", c->tuple, (long)c->began, (long)w.turn,
+	       is_udp(client) ? "UDP" : "TCP", c->is_reused ? ", reused" : "",
+	       s->is_untracked ? ", untracked" : "", s->is_hidden ? ", hidden" : "");
 	printf("from backend %u (%s) to %u (%s): %s\n", c->at, kinds[w.backend[c->at].kind], to,
 	       to ? kinds[w.backend[to].kind] : "stalled", excuse);
 }

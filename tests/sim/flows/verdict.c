@@ -2,9 +2,9 @@
 /*
  * Counts the flows that break or stall, and judges the counts.
  *
- * No flow may break without an excuse (excuses.c), and no stall may outlast its cause. A seed of
- * the gate must not exceed any count that is recorded for it. All other seeds of a run are judged
- * by their sum.
+ * No flow may break without an excuse (excuses.c), and no stall may outlast its cause. Of the way
+ * with pins, only TCP with lbhost is judged. A seed of the gate must not exceed any count that is
+ * recorded for it. All other seeds of a run are judged by their sum.
  */
 #include <math.h>
 #include <stdio.h>
@@ -92,11 +92,13 @@ void note_broken(uint32_t client, uint16_t to)
 	must(connection < CONNECTIONS_MOST, "the run is not too long");
 	broken_by[connection] |= 1 << w.way;
 	of_seed.broken[w.way]++;
-	if (w.way != BY_DEFAULT)
+	if (w.way == BY_HASH || (w.way == BY_PINS && !is_kept_by_lbhost(client)))
 		return;
 	of_seed.count[excuse]++;
-	of_seed.count[KEPT_BY_HASH] += !(broken_by[connection] >> BY_HASH & 1);
-	of_seed.count[KEPT_BY_PINS] += !(broken_by[connection] >> BY_PINS & 1);
+	if (w.way == BY_DEFAULT) {
+		of_seed.count[KEPT_BY_HASH] += !(broken_by[connection] >> BY_HASH & 1);
+		of_seed.count[KEPT_BY_PINS] += !(broken_by[connection] >> BY_PINS & 1);
+	}
 	if (traces_a_flow() || (excuse == NO_EXCUSE && of_seed.count[excuse] <= DESCRIBED_MOST))
 		describe_break(client, to, rows[excuse].name);
 }

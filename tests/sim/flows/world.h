@@ -114,6 +114,7 @@ struct node {
 	int64_t agent_started, agent_returns;
 	uint32_t backend_end; /* its agent has begun to ask all lower ids */
 	uint32_t members;     /* a bit for each backend in its configuration */
+	uint32_t down;	      /* those of them that are down in its tables */
 	uint32_t lost_routes; /* a bit for each backend, and ROUTES_TO_NODES */
 	int64_t routes_return;
 	uint64_t tables[HISTORY]; /* by turn: their digest; 0: it has no agent */
@@ -251,12 +252,15 @@ void carry_notices(void);
 /* trace.c */
 void start_trace(void);
 bool traces_a_flow(void);
+enum way traced_way(void);
 /* Prints a line if the environment's HF_FLOW names the tuple. */
 void trace(uint32_t tuple, const char *format, ...) __attribute__((format(printf, 2, 3)));
 void trace_nodes(void);
 void describe_break(uint32_t client, uint16_t to, const char *excuse);
 
 /* excuses.c */
+/* Whether it is a TCP connection, and each backend can tell if it has it. */
+bool is_kept_by_lbhost(uint32_t client);
 enum excuse find_excuse(uint32_t client, uint16_t to);
 
 /* verdict.c */

@@ -3,7 +3,7 @@
  * If all backends run a working lbhost, no established TCP connection breaks while its backend
  * lives. This tests it where it is hardest, in the world of sim_flows (main.c): connections last a
  * few seconds, routers rehash all the time, one backend leaves and one joins each second, and the
- * storm never ends. There are no excuses.
+ * storm never ends. Some seeds have `settle: false`. There are no excuses.
  */
 #include <stdio.h>
 
@@ -73,13 +73,14 @@ int main(int argc, char **argv)
 					       .kind = WITH_LBHOST,
 					       .has_large_pool = seed % 4,
 					       .are_nodes_backends = seed % 3 == 0 };
+		const enum way way = seed % 7 < 2 ? BY_PINS : BY_DEFAULT;
 
 		start_verdict();
-		start_world(seed, layout, BY_DEFAULT);
+		start_world(seed, layout, way);
 		run_storm(options.minutes);
 		stop_world();
 		connections += w.connections;
-		broken += count_broken(BY_DEFAULT);
+		broken += count_broken(way);
 	}
 	free_tuples();
 	printf("%u of %u connections broke\n", broken, connections);
