@@ -300,7 +300,7 @@ HF_INLINE bool hf_doubts_pin(const struct hf_search_facts *f)
 		return true;
 	/* A guess that was denied is weaker evidence than the slot's home. */
 	if (hf_pin_state(f->pin) == HF_PIN_ADOPTED && hf_can_deny(&f->pinned) && f->was_returned &&
-	    hf_has_denied(f, &f->home))
+	    hf_can_deny(&f->home))
 		return true;
 	if (!f->returned_by || !f->peer)
 		return false;

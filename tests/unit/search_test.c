@@ -172,6 +172,7 @@ static void a_denied_guess_gives_way_to_the_home(void **state)
 	f.pin = hf_pin_watched(hf_pin(1, WEB2, HF_PIN_ADOPTED));
 	f.pinned = with_lbhost(WEB2);
 	f.peer = 0;
+	f.home.sees_sockets = f.home.lists = false; /* this node's agent has just started */
 	expect_try_and_return(WEB1);
 	expect_try_and_return(WEB3);
 	expect_try_and_return(WEB2);
