@@ -98,6 +98,15 @@ void reboot_backend(uint16_t b)
 	start_lbhost(b, h->version);
 }
 
+static bool is_down_anywhere(uint16_t b)
+{
+	uint32_t down = w.down;
+
+	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
+		down |= has_agent(n) ? n->down : 0;
+	return down >> b & 1;
+}
+
 void run_backend(uint16_t b)
 {
 	struct backend *h = &w.backend[b];
@@ -105,6 +114,8 @@ void run_backend(uint16_t b)
 	change_penalty(h);
 	if (h->node)
 		follow_node(b);
+	if (is_down_anywhere(b))
+		h->last_down = w.turn;
 	if (h->kind == UNRELIABLE)
 		misbehave(b);
 	if (happens(300))

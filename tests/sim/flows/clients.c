@@ -95,12 +95,10 @@ static bool ends_connection_anyway(const struct packet *packet)
 	       (packet->tcp_flags & HF_TCP_FIN && s->is_untracked);
 }
 
-/* A UDP flow leaves a backend that is down, until its node has noticed that it is up again. */
+/* A UDP flow leaves a backend that is down. A notice that says so lasts until the next sweep. */
 static bool is_meant_to_move(uint32_t client)
 {
-	const struct client *c = &w.client[client];
-
-	return is_udp(client) && (w.down | route_tuple(c->tuple)->down) >> c->at & 1;
+	return is_udp(client) && w.turn - w.backend[w.client[client].at].last_down <= SECONDS(2);
 }
 
 static void send_packet(struct packet packet)
@@ -133,7 +131,7 @@ void send_first_packet(uint32_t client)
 	c->began = w.turn;
 	c->via = route_tuple(c->tuple);
 	c->at = carry_packet(route_tuple(c->tuple), &packet);
-	c->has_stray_syn |= before && c->at != before;
+	c->has_stray_syn |= c->state == SYN_LOST && c->at != before;
 	c->is_reused |= c->has_stray_syn;
 	must(c->at || is_udp(client) || w.last_outage == w.turn || w.down,
 	     "each SYN reaches a backend");

@@ -29,13 +29,13 @@ static const struct {
 	uint32_t burst;	  /* one fault hits about so many flows */
 } rows[COUNTS] = {
 	[NO_EXCUSE] = { "without an excuse", 0, 0 },
-	[NOT_SHARED_YET] = { "not shared yet", 250, 3 },
-	[NOT_LISTED] = { "not listed", 200, 3 },
-	[PORT_REUSED] = { "port reused", 30, 1 },
-	[AGENT_STOPPED] = { "lbnode stopped", 300, 3 },
-	[KEPT_BY_HASH] = { "kept by hash alone", 150, 3 },
-	[KEPT_BY_PINS] = { "kept by pins", 150, 3 },
-	[STALLED] = { "stalled", 20000, 30 },
+	[NOT_SHARED_YET] = { "not shared yet", 75, 5 },
+	[NOT_LISTED] = { "not listed", 65, 30 },
+	[PORT_REUSED] = { "port reused", 5, 2 },
+	[AGENT_STOPPED] = { "lbnode stopped", 5, 3 },
+	[KEPT_BY_HASH] = { "kept by hash alone", 40, 8 },
+	[KEPT_BY_PINS] = { "kept by pins", 50, 15 },
+	[STALLED] = { "stalled", 4000, 150 },
 };
 
 /* The runs of tests/CMakeLists.txt. A change of the schedules changes these counts, too. */

@@ -72,6 +72,7 @@ struct backend {
 	const struct node *node; /* on the same machine; or NULL */
 	enum hf_returns version; /* of its lbhost */
 	int64_t started;
+	int64_t last_down; /* by the checks, or in any node's tables */
 	int64_t last_without_returns;
 	int64_t last_without_route; /* from some node; it may lie ahead */
 	int64_t last_trouble; /* when it last hid sockets, or gave no true list of version 2 */
