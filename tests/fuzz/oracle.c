@@ -249,6 +249,9 @@ static void judge_flow(const struct seen *s, struct oracle_answer *a)
 	a->fits = s->length + a->service->outer <= ORACLE_MTU;
 	if (a->fits)
 		return end(a, ORACLE_FORWARD);
+	a->is_split = s->family == 4 && !(get(s->ip + 6, 2) & 0x7fff);
+	if (a->is_split)
+		a->datagram = datagram_key(s);
 	if (s->family == 4 && s->length < 548)
 		return end(a, ORACLE_DROP);
 	end(a, ORACLE_TOO_BIG);

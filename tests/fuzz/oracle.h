@@ -54,8 +54,9 @@ struct oracle_answer {
 	bool reached;		 /* it is a flow's, and a backend was found for it */
 	bool pins;		 /* a pin must be there after it */
 	bool is_fragment;
-	bool is_first;		     /* it leaves a note */
-	struct oracle_flow datagram; /* of a fragment: what tells it apart */
+	bool is_first; /* it leaves a note */
+	bool is_split; /* it is whole, and the agent is to fragment it, which may end a note */
+	struct oracle_flow datagram; /* of either: what tells it apart */
 };
 
 void oracle_ask(const struct oracle_world *world, const uint8_t *frame, size_t length,

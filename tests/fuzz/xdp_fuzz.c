@@ -61,6 +61,7 @@ struct memory {
 	int backend;
 	bool pinned;
 	time_t noted;
+	bool has_lost_id; /* to a later datagram */
 };
 
 static void *flows, *datagrams;
@@ -465,7 +466,7 @@ static const char *check_follower(struct fuzz *f, uint32_t verdict)
 
 	if (verdict == XDP_DROP)
 		return d->noted && time(NULL) - d->noted < NOTE_SECONDS && d->backend >= 0 &&
-				       f->answer.length < 1400
+				       !d->has_lost_id && f->answer.length < 1400
 			       ? "dropped, though its first one has come"
 			       : NULL;
 	if (!d->noted)
@@ -486,6 +487,7 @@ static void note(struct fuzz *f)
 	struct memory *d = recall(&datagrams, &f->answer.datagram);
 
 	d->noted = time(NULL);
+	d->has_lost_id = false;
 	d->backend =
 		f->answer.verdict == ORACLE_PASS ? 0 : recall(&flows, &f->answer.flow)->backend;
 }
@@ -542,6 +544,8 @@ static void run(struct fuzz *f, uint64_t seed)
 	fault = check(f, verdict);
 	if (!fault && f->answer.is_first)
 		note(f);
+	if (!fault && f->answer.is_split)
+		recall(&datagrams, &f->answer.datagram)->has_lost_id = true;
 	if (!fault && f->number % 50000 == 0 && count_pins(&f->h) != f->pinned)
 		fault = "more or fewer pins than flows";
 	if (fault)
