@@ -189,7 +189,7 @@ HF_INLINE bool hf_may_hide_newer_connection(const struct hf_search_facts *f)
 	const struct hf_backend_facts *likely =
 		hf_rival_of(&f->slot, f->pinned.id) == f->home.id ? &f->home : &f->choice;
 
-	if (f->pinned.has_stopped && !f->pinned.host)
+	if (!f->has_homes || (f->pinned.has_stopped && !f->pinned.host))
 		return false;
 	return !(f->pinned.host && f->pinned.sees_sockets) && hf_pin_may_be_stale(f->pin) &&
 	       likely->host && likely->standing != HF_IS_DOWN && f->fits_tunnel;
