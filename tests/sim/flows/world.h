@@ -165,7 +165,8 @@ extern struct world {
 	uint32_t serving, down; /* a bit for each backend: by the configuration, and by checks */
 	const struct node *canary;
 	uint32_t canary_change; /* the bits in which its configuration differs */
-	uint32_t node_count, backend_end, connections;
+	uint32_t node_count, connections;
+	uint16_t backend_end;
 	uint64_t router_seed;
 	struct backend backend[BACKENDS];
 	struct client client[CLIENTS];
