@@ -79,6 +79,10 @@ stop_agent() { # SERVER
     kill "$(<"$RUN/$1/lbnode.pid")"
     wait_for 10 "lbnode to end" flock -n "/run/holdfast/lbnode-$1.lock" true
 }
+stop_gossip() { # SERVER
+    kill "$(<"$RUN/$1/syncd.pid")"
+    wait_for 10 "syncd to end" flock -n "/run/holdfast/syncd/syncd-$1.lock" true
+}
 set_hook() { sed -i "/^node:/{s/, xdp_mode: [a-z]*//; s/}/, xdp_mode: $2}/}" "$RUN/$1.yaml"; } # SERVER MODE
 hook_of() { case $(ip -n "$1" link) in *xdpgeneric*) echo generic ;; *xdp*) echo native ;; *) echo tc ;; esac; } # SERVER
 declare -A PORTS_ABOVE_OF

@@ -345,14 +345,12 @@ static void follow_machine(struct hf_changes *c)
 static void look_around(struct hf_changes *c, struct hf_ms now)
 {
 	const uint64_t forwarded = hf_dataplane_count(c->parts->dataplane, HF_COUNT_FORWARDED);
-	struct hf_missed_peer missed;
-	uint64_t cursor = 0;
 
 	c->looked = now;
 	if (forwarded != c->forwarded)
 		c->had_clients = now;
 	c->forwarded = forwarded;
-	c->misses_node = hf_company_next_missed(&c->rollout.company, &cursor, &missed);
+	c->misses_node = hf_company_may_miss(&c->rollout.company);
 }
 
 static void keep_company(struct hf_changes *c, struct hf_ms now)

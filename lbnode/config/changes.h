@@ -45,7 +45,7 @@ void hf_changes_roll_back(struct hf_changes *changes, const Holdfast__Rollback *
 
 /* Returns the notice that says so, or NULL without room. */
 const struct hf_notice *hf_changes_forget(struct hf_changes *changes, uint64_t node);
-/* Whether a member is not heard, as of the last second. */
+/* Whether a member is not heard, as of the last second, or that is not known yet. */
 bool hf_changes_misses_node(const struct hf_changes *changes);
 
 struct hf_staging *hf_changes_staging(struct hf_changes *changes);

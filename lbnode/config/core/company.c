@@ -203,3 +203,11 @@ bool hf_company_next_missed(const struct hf_company *c, uint64_t *cursor,
 	}
 	return false;
 }
+
+bool hf_company_may_miss(const struct hf_company *c)
+{
+	struct hf_missed_peer missed;
+	uint64_t cursor = 0;
+
+	return c->self == HF_UNNAMED_AUTHOR || hf_company_next_missed(c, &cursor, &missed);
+}

@@ -91,4 +91,7 @@ struct hf_missed_peer {
 bool hf_company_next_missed(const struct hf_company *company, uint64_t *cursor,
 			    struct hf_missed_peer *missed);
 
+/* Whether there is such a member. Until syncd has named this node, there may be one. */
+bool hf_company_may_miss(const struct hf_company *company);
+
 #endif
