@@ -302,11 +302,12 @@ static void ask(struct connection *c)
 	uv_buf_t buffer = uv_buf_init(c->request, length);
 	int sent;
 
-	c->asked_at = now_ms(c->load);
 	c->told = false;
 	c->load->report->requests++;
 	/* uv_write() has the socket watched again each time, which is seldom needed. */
 	sent = uv_try_write((uv_stream_t *)&c->tcp, &buffer, 1);
+	uv_update_time(&c->load->loop); /* the load may have been paused in this turn */
+	c->asked_at = now_ms(c->load);
 	if (sent == (int)length)
 		return;
 	if (sent > 0)
@@ -522,11 +523,11 @@ static void on_tick(uv_timer_t *timer)
 	uint32_t waiting;
 
 	l->late = now > l->tick_at ? now - l->tick_at : 0;
+	end_round(l); /* now that all answers have been read */
 	start_more(l);
 	waiting = ask_where_due(l, l->opened_at && !is_over);
 	note_opened(l);
 	show_progress(l);
-	end_round(l);
 	l->tick_at = now + next_tick_ms(l);
 	uv_timer_start(timer, on_tick, l->tick_at - now, 0);
 	if (is_over && (!waiting || now - l->opened_at >= length + l->settings->stall_ms))
