@@ -164,7 +164,10 @@ static uint64_t age_pin(const struct hf_sweeper *s, const struct hf_sweep_view *
 	/* The next packet must change the pin, however long the steps of its timeout are. */
 	if (idle == HF_PIN_IDLE_NEW && (is_new || is_divided(state)))
 		return hf_pin_watched(pin);
-	if (idle == 0 && is_new && !is_pin_doubtful(s, view, at, pin))
+	/* Packets that came while a guess was doubtful don't confirm it later. */
+	if (idle == 0 && is_pin_doubtful(s, view, at, pin))
+		return hf_pin_watched(pin);
+	if (idle == 0 && is_new)
 		pin = hf_pin_with_state(pin,
 					state == HF_PIN_UDP_NEW ? HF_PIN_UDP : HF_PIN_ESTABLISHED);
 	next = raise_idle(s, pin, age);

@@ -10,6 +10,7 @@
 static struct hf_bucket *buckets;
 static struct hf_sweeper sweeper;
 static int64_t now;
+static bool are_guesses_doubtful;
 
 static int begin(void **state)
 {
@@ -37,7 +38,15 @@ static bool id_66_is_gone(void *context, uint16_t id)
 	return id == 66;
 }
 
-static const struct hf_sweep_view view = { .is_gone = id_66_is_gone };
+static bool is_doubtful(void *context, uint64_t digest, uint16_t backend)
+{
+	(void)context;
+	(void)digest;
+	(void)backend;
+	return are_guesses_doubtful;
+}
+
+static const struct hf_sweep_view view = { .is_gone = id_66_is_gone, .is_doubtful = is_doubtful };
 
 /* Sweeps whole passes, in their real slices, for `ms` milliseconds. */
 static void sweep_for(int64_t ms)
@@ -148,6 +157,24 @@ static void only_what_lives_is_confirmed(void **state)
 	sweep_for(4000);
 	assert_int_equal(hf_pin_state(*adopted), HF_PIN_ESTABLISHED);
 	assert_int_equal(hf_pin_state(*udp), HF_PIN_UDP);
+}
+
+/* Its backend may have been out of reach, and so could not return them. */
+static void packets_of_a_doubtful_guess_prove_nothing(void **state)
+{
+	__u64 *guess = put(5, HF_PIN_ADOPTED, 1);
+
+	(void)state;
+	are_guesses_doubtful = true;
+	sweep_for(1000);
+	packet(guess);
+	sweep_for(1000);
+	are_guesses_doubtful = false;
+	sweep_for(2000);
+	assert_int_equal(hf_pin_state(*guess), HF_PIN_ADOPTED);
+	packet(guess);
+	sweep_for(1000);
+	assert_int_equal(hf_pin_state(*guess), HF_PIN_ESTABLISHED);
 }
 
 /* A SYN and an ACK need no client, however late the ACK comes. Nor is a pin firm by its age. */
@@ -265,6 +292,7 @@ int main(void)
 		T(a_list_may_take_half_of_what_the_others_leave),
 		T(packets_keep_a_pin),
 		T(only_what_lives_is_confirmed),
+		T(packets_of_a_doubtful_guess_prove_nothing),
 		T(a_handshake_makes_no_firm_pin),
 		T(weak_pins_go_early_only_where_it_is_crowded),
 		T(rare_speakers_are_confirmed),
