@@ -76,8 +76,8 @@ static bool is_port_reused(uint32_t client, const struct backend *other)
 	if (c->has_stray_syn && !has_returns(other) && is_recent(c->began, w.turn))
 		return true;
 	/* An agent that starts gets the earlier connection's record again. */
-	if (c->is_reused && !has_returns(other) && !c->shared_by &&
-	    c->via->agent_started >= c->began)
+	if (c->is_reused && !has_returns(other) && c->via->agent_started >= c->began &&
+	    (!c->shared_by || c->via->agent_started < c->shared_by))
 		return true;
 	if (c->follows_unshared && (is_udp(client) || !has_returns(other)))
 		return true;
