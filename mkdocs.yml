@@ -20,6 +20,9 @@ nav:
           - concepts/terms.md
     - Recipes:
           - recipes/https.md
+          - recipes/haproxy.md
+          - recipes/ipv6.md
+          - recipes/kubernetes-api.md
           - recipes/database.md
           - recipes/dns.md
           - recipes/vpn.md
