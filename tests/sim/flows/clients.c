@@ -104,8 +104,10 @@ static bool is_meant_to_move(uint32_t client)
 static void send_packet(struct packet packet)
 {
 	struct client *c = &w.client[packet.client];
-	const uint16_t to = c->at ? carry_packet(route_tuple(c->tuple), &packet) : 0;
+	uint16_t to;
 
+	c->has_closed_guess |= packet.tcp_flags & HF_TCP_FIN && meets_guess(c);
+	to = c->at ? carry_packet(route_tuple(c->tuple), &packet) : 0;
 	if (to)
 		c->stalled_since = 0;
 	else if (c->at && !packet.lost_after)

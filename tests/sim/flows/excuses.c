@@ -21,7 +21,7 @@ static bool was_reliable(const struct backend *h, const struct client *c)
 	       !is_recent(h->last_without_route, w.turn);
 }
 
-static bool has_followed_guess(const struct client *c)
+bool meets_guess(const struct client *c)
 {
 	const struct node *n = route_tuple(c->tuple);
 	const enum hf_pin_state state =
@@ -42,7 +42,7 @@ static bool is_not_shared_yet(uint32_t client)
 	    !is_recent(c->shared_by, w.turn))
 		return false;
 	/* A node that it passed while young may keep its guess. */
-	if (c->has_moved && has_followed_guess(c))
+	if (c->has_moved && (meets_guess(c) || c->has_closed_guess))
 		return true;
 	return (c->was_never_shared || c->may_be_guessed) && !c->was_shared;
 }

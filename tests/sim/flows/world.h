@@ -142,6 +142,8 @@ struct client {
 	bool was_shared;     /* an owner has had a true record of it */
 	bool has_moved;	     /* while young */
 	bool may_be_guessed; /* it moved while young, and its packet was lost at the new node */
+	/* Its FIN has turned a guess into a closing pin. */
+	bool has_closed_guess;
 	const struct node *via;
 };
 
@@ -263,6 +265,7 @@ void describe_break(uint32_t client, uint16_t to, const char *excuse);
 /* excuses.c */
 /* Whether it is a TCP connection, and each backend can tell if it has it. */
 bool is_kept_by_lbhost(uint32_t client);
+bool meets_guess(const struct client *c); /* at the node that gets its packets now */
 enum excuse find_excuse(uint32_t client, uint16_t to);
 
 /* verdict.c */
