@@ -47,6 +47,19 @@ static bool is_not_shared_yet(uint32_t client)
 	return (c->was_never_shared || c->may_be_guessed) && !c->was_shared;
 }
 
+/* Such a node does not know the slot's home yet. */
+static bool is_choice_of_booted_node(const struct client *c, const struct backend *h)
+{
+	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++) {
+		const struct hf_slot *slot = n->state == NODE_OFF ? NULL : slot_of(n, c->tuple);
+
+		if (slot && !slot->home && is_recent(n->since, w.turn) &&
+		    &w.backend[backend_of_id(n, slot->backend)] == h)
+			return true;
+	}
+	return false;
+}
+
 static bool is_not_listed(uint32_t client, const struct backend *other)
 {
 	const struct client *c = &w.client[client];
@@ -56,6 +69,8 @@ static bool is_not_listed(uint32_t client, const struct backend *other)
 	if (s->is_hidden || is_recent(own->last_without_returns, c->began))
 		return true;
 	if (s->is_untracked && (!s->was_listed || c->is_reused || !has_returns(other)))
+		return true;
+	if (s->is_untracked && is_choice_of_booted_node(c, other))
 		return true;
 	if (w.last_lie >= c->began && client % SERVICES == 0)
 		return true;
