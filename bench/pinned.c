@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Gives packets to the programs of real nodes, for bench/cliffs. No packet is sent.
+ * Gives packets to the programs of real nodes, for bench/cliffs and bench/busy-pool. No packet is
+ * sent.
  *
  *	bench_pinned compare PROGRAM CONTROL	prints the ratio of their rates, and its quartiles
  *	bench_pinned tcp|udp PROGRAM		begins many flows to the other VIP
+ *	bench_pinned load PROGRAM SECONDS	keeps beginning flows, and prints its share of the
+ *						floor's rate
  *
  * Programs are given by their paths in bpffs. Each node has the interface IFINDEX.
  */
@@ -11,11 +14,14 @@
 #include <err.h>
 #include <netinet/in.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "bench/cases.h"
 #include "bench/rounds.h"
 #include "lib/packet/parse.h"
+#include "floor.skel.h"
 
 #define IFINDEX	    100
 #define VIP	    "203.0.113.10"
@@ -24,6 +30,13 @@
 #define OTHER_FLOWS (1 << 17)
 #define RUNS	    10000
 #define PARTS	    16 /* each with new wrappers, whose places in memory make a difference */
+
+/* The load: 20,000 connections of six packets, and 2,000 UDP flows, a second. */
+#define LOAD_FLOWS	 (1 << 24)
+#define TURNS_A_SECOND	 20
+#define SEGMENTS_A_TURN	 6000
+#define DATAGRAMS_A_TURN 100
+#define LOAD_SECONDS_MAX 60
 
 struct sender {
 	struct bench bench;
@@ -95,13 +108,71 @@ static void begin_flows(const char *path, uint8_t protocol)
 	send_packets(&next, OTHER_FLOWS);
 }
 
+/* Its flows follow from the time, so that they differ from those of the last run. */
+static void open_load(struct sender *s, int program, uint8_t protocol, uint32_t a_turn)
+{
+	s->of = (struct bench_case){ .kind = protocol == IPPROTO_TCP ? SHORT : NEW,
+				     .flows = LOAD_FLOWS };
+	s->bench.of = &s->of;
+	frame_flow(&s->bench.frame, protocol, "192.0.2.99", 1024, VIP, 80, HF_TCP_ACK, 10);
+	wrapper_first_flow(&s->bench.frame);
+	s->program = bench_wrap(&s->bench, program, 20, XDP_TX);
+	s->program.wrap->bss->counter = time(NULL) % 10000 * TURNS_A_SECOND * a_turn;
+}
+
+static int compare_shares(const void *a, const void *b)
+{
+	const double left = *(const double *)a, right = *(const double *)b;
+
+	return (left > right) - (left < right);
+}
+
+static void await_next_turn(struct timespec *at)
+{
+	at->tv_nsec += 1000000000 / TURNS_A_SECOND;
+	at->tv_sec += at->tv_nsec / 1000000000;
+	at->tv_nsec %= 1000000000;
+	clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, at, NULL);
+}
+
+/* Datagrams go one by one, since the wrapper can't undo the envelope of a second chance. */
+static void send_load(const char *path, long seconds)
+{
+	static double shares[LOAD_SECONDS_MAX * TURNS_A_SECOND];
+	static struct sender segments, datagrams, baseline;
+	const struct floor_bpf *floor = floor_bpf__open_and_load();
+	const int program = bpf_obj_get(path);
+	const long turns = seconds * TURNS_A_SECOND;
+	struct timespec at;
+
+	if (seconds < 1 || seconds > LOAD_SECONDS_MAX)
+		errx(2, "the load must last from 1 to %d s", LOAD_SECONDS_MAX);
+	if (!floor || program < 0)
+		err(1, "can't load the floor, or open %s", path);
+	open_load(&segments, program, IPPROTO_TCP, SEGMENTS_A_TURN);
+	open_load(&datagrams, program, IPPROTO_UDP, DATAGRAMS_A_TURN);
+	open_load(&baseline, bpf_program__fd(floor->progs.push), IPPROTO_TCP, SEGMENTS_A_TURN);
+	clock_gettime(CLOCK_MONOTONIC, &at);
+	for (long turn = 0; turn < turns; turn++) {
+		for (int i = 0; i < DATAGRAMS_A_TURN; i++)
+			send_packets(&datagrams, 1);
+		shares[turn] = send_packets(&baseline, SEGMENTS_A_TURN);
+		shares[turn] /= send_packets(&segments, SEGMENTS_A_TURN);
+		await_next_turn(&at);
+	}
+	qsort(shares, turns, sizeof(*shares), compare_shares);
+	printf("%f\n", shares[turns / 2]);
+}
+
 int main(int argc, char **argv)
 {
 	if (argc == 4 && strcmp(argv[1], "compare") == 0)
 		compare_nodes(argv + 2);
+	else if (argc == 4 && strcmp(argv[1], "load") == 0)
+		send_load(argv[2], strtol(argv[3], NULL, 10));
 	else if (argc == 3)
 		begin_flows(argv[2], strcmp(argv[1], "udp") == 0 ? IPPROTO_UDP : IPPROTO_TCP);
 	else
-		errx(2, "bench/cliffs runs this program");
+		errx(2, "bench/cliffs and bench/busy-pool run this program");
 	return 0;
 }
