@@ -104,7 +104,8 @@ add_library(lbctl_doctor STATIC
     doctor/doctor.c
     doctor/host.c
     doctor/keys.c
-    doctor/network.c)
+    doctor/network.c
+    doctor/tables.c)
 target_link_libraries(lbctl_doctor PUBLIC lbctl_views holdfast_next_hop)
 
 # Configurations of IPVS and MetalLB as Holdfast's. Only import.c, this_host.c, script_host.c and files.c do I/O: the fuzzer has another files.c.

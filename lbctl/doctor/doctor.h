@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* The doctor's checks: the host (host.c), key files (keys.c), the network (network.c) and its cards
- * (cards.c), the cluster (cluster.c), BIRD (bird.c). */
+ * (cards.c), pools' tables (tables.c), the cluster (cluster.c), BIRD (bird.c). */
 #ifndef HF_LBCTL_DOCTOR_H
 #define HF_LBCTL_DOCTOR_H
 
@@ -29,6 +29,7 @@ void hf_doctor_network(struct hf_findings *findings, const struct hf_config *con
 void hf_doctor_cards(struct hf_findings *findings, const struct hf_config *config,
 		     const Holdfast__NodeFacts *facts);
 void hf_doctor_keys(struct hf_findings *findings, const struct hf_config *config);
+void hf_doctor_tables(struct hf_findings *findings, const struct hf_config *config);
 void hf_doctor_cluster(struct hf_findings *findings, const struct hf_config *config,
 		       const struct hf_cluster *cluster);
 void hf_doctor_bird(struct hf_findings *findings, const struct hf_config *config,

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Finds pools whose tables are far larger than they need. They push others out of the caches. */
+#include <sys/param.h>
+
+#include "lbctl/doctor/doctor.h"
+#include "lbctl/message.h"
+#include "lib/base/format.h"
+#include "lib/cluster/maglev.h"
+
+#define FAR_LARGER	    8 /* times */
+#define SLOTS_A_BACKEND_MIN 100
+#define NAMED_MAX	    5 /* pools; further ones are only counted */
+
+/* Returns 0 if the file does not tell how many backends the pool has. */
+static uint32_t find_suitable_size(const struct hf_config_pool *pool)
+{
+	uint32_t least = UINT32_MAX;
+	uint64_t sum = 0;
+
+	if (pool->discover.file || pool->discover.dns)
+		return 0;
+	HF_EACH_IN (backend, pool->backends, pool->backend_count) {
+		sum += backend->weight;
+		least = backend->weight ? MIN(least, backend->weight) : least;
+	}
+	/* A suggestion is never larger than the default, so it is too small for very many. */
+	if (!sum || sum / least > HF_MAGLEV_SIZE_DEFAULT / SLOTS_A_BACKEND_MIN)
+		return 0;
+	return hf_maglev_size_for(sum, least);
+}
+
+/* Whether another table would give any client another backend than it relies on. */
+static bool do_clients_depend_on_table(const struct hf_config *config, uint32_t pool)
+{
+	HF_EACH_IN (service, config->services, config->service_count)
+		if (service->pool == pool && service->stateless)
+			return true;
+	return config->pools[pool].client_ipv4_bits;
+}
+
+static void report_pool(struct hf_findings *findings, const struct hf_config *config, uint32_t i,
+			uint32_t suitable)
+{
+	const struct hf_config_pool *pool = &config->pools[i];
+
+	hf_finding_add(findings, HF_HEALTH_DOUBTFUL, pool->name,
+		       HF_FORMAT("Set the pool's table_size to %u.%s", suitable,
+				 do_clients_depend_on_table(config, i)
+					 ? " That moves most of its clients to other backends."
+					 : ""),
+		       "this pool's table has %u slots, but %u are enough for its backends; large "
+		       "tables make packets wait for memory",
+		       pool->table_size, suitable);
+}
+
+void hf_doctor_tables(struct hf_findings *findings, const struct hf_config *config)
+{
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; config && i < config->pool_count; i++) {
+		const uint32_t suitable = find_suitable_size(&config->pools[i]);
+
+		if (suitable && config->pools[i].table_size / FAR_LARGER >= suitable &&
+		    count++ < NAMED_MAX)
+			report_pool(findings, config, i, suitable);
+	}
+	if (count > NAMED_MAX)
+		hf_finding_add(
+			findings, HF_HEALTH_DOUBTFUL, "tables",
+			"Set each pool's table_size to a prime of about 200 times its backends.",
+			"%u pools in all have tables that are far larger than they need", count);
+}
