@@ -28,8 +28,8 @@
 #define RUNS_LIMITED 6000U
 
 #define SYN_EACH 64 /* packets */
-/* How long a sample's range stays marked: until the next list, and for HF_RANGE_SWEEPS more. */
-#define SAMPLE_MS 7500
+/* How long a sample's range stays marked: until the next list, and some HF_RANGE_SWEEPS more. */
+#define SAMPLE_MS 8500
 
 #define CONFIGURATION(more)                                                                  \
 	"cluster: {insecure: true}\n"                                                        \

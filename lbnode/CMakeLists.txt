@@ -148,6 +148,8 @@ target_link_libraries(lbnode_flows PUBLIC lbnode_forwarding lbnode_sync)
 # Which slots need no pins, and the backends' lists of connections. Without I/O.
 add_library(lbnode_homes_core STATIC
     homes/core/askable.c
+    homes/core/comparison.c
+    homes/core/exceptions.c
     homes/core/homes.c
     homes/core/hosts.c
     homes/core/list.c
@@ -204,6 +206,7 @@ add_library(lbnode_forwarding STATIC
     forwarding/nexthops.c
     forwarding/peers.c
     forwarding/pools.c
+    forwarding/pools_accord.c
     forwarding/pools_apply.c
     forwarding/pools_drains.c
     forwarding/pools_homes.c

@@ -338,6 +338,7 @@ static int open_settling(struct hf_parts *p)
 		.dataplane = p->dataplane,
 		.flows = &p->flows,
 		.sync = &p->sync,
+		.health = p->health,
 		.readiness = &p->readiness,
 		.uplink_probes = p->uplink_probes,
 	};

@@ -159,6 +159,7 @@ int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, st
 	body.homes = common.homes;
 	body.settles = common.protocol >= HF_PROTOCOL_SETTLES;
 	body.share_ends = common.protocol >= HF_PROTOCOL_SHARES_ENDS;
+	body.compare_pools = common.protocol >= HF_PROTOCOL_COMPARES_POOLS;
 	return hf_connection_send_body(to, &body.base);
 }
 

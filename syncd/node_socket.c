@@ -82,9 +82,19 @@ void hf_node_socket_settle(struct hf_node_socket *n)
 	}
 }
 
+static uint32_t find_highest_protocol(const Holdfast__NodeHello *hello)
+{
+	if (hello->compares_pools)
+		return HF_PROTOCOL_COMPARES_POOLS;
+	if (hello->shares_ends)
+		return HF_PROTOCOL_SHARES_ENDS;
+	return hello->homes ? HF_PROTOCOL_SETTLES : HF_SYNC_PROTOCOL;
+}
+
 static void take_state(struct hf_node_socket *n, const Holdfast__NodeHello *hello)
 {
-	hf_sync_set_homes(n->host->sync, hello->homes, hello->shares_ends, hf_precise_now());
+	hf_sync_set_homes(n->host->sync, hello->homes, find_highest_protocol(hello),
+			  hf_precise_now());
 	set_serving(n, hello, hello->serving);
 	hf_sync_set_can_announce(n->host->sync, hello->can_announce, hello->lacks,
 				 hf_precise_now());

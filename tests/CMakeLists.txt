@@ -191,6 +191,7 @@ hf_test(unit pod holdfast)
 hf_test(unit discovery/members lbnode_discovery_core)
 hf_test(unit plan/memberships lbnode_plan_core)
 hf_test(unit spreading config_file lbnode_forwarding)
+hf_test(unit plan/pool_digests config_file lbnode_plan_core)
 hf_test(unit table_doctor config_file lbctl_doctor)
 hf_test(unit text holdfast)
 hf_test(unit metrics holdfast)
@@ -212,7 +213,11 @@ target_compile_options(search_test PRIVATE -Wno-missing-prototypes) # BPF has gl
 hf_test(unit search_rule holdfast PkgConfig::BPF)
 target_compile_options(search_rule_test PRIVATE -Wno-missing-prototypes)
 hf_test(unit flows/sharing lbnode_flows_core)
-hf_test(unit homes/listing lbnode_homes_core)
+hf_test(unit homes/comparison lbnode_homes_core)
+add_library(settled_node STATIC unit/homes/node.c)
+target_link_libraries(settled_node PUBLIC lbnode_homes_core PkgConfig::CMOCKA)
+hf_test(unit homes/listing settled_node)
+hf_test(unit homes/shared_backends settled_node)
 hf_test(unit homes/removed lbnode_homes_core)
 hf_test(unit plan/cluster lbnode_plan_core PkgConfig::BPF)
 
@@ -293,6 +298,7 @@ sim_test(cases $<TARGET_FILE:sim_cases>)
 sim_test(passive $<TARGET_FILE:sim_passive>) # with HF_SEED
 # The gate has shorter forms of those that have the label "slow", which `tests/run --all` runs.
 sim_test(flows_briefly $<TARGET_FILE:sim_flows> --nodes 4 --seeds 1-6 --minutes 2)
+sim_test(two_pools $<TARGET_FILE:sim_flows> --nodes 3 --seeds 12-17 --minutes 2)
 sim_test(health_briefly $<TARGET_FILE:sim_health> --nodes 2 --seeds 1-1 --minutes 10)
 set_tests_properties(sim.flows sim.health_1 sim.health_2 PROPERTIES LABELS "sim;slow")
 sim_test(passive_restarts $<TARGET_FILE:sim_passive> 1798668629 "restarts in turn" busy) # overload shows after a penalty's end

@@ -13,6 +13,7 @@
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/bpf/maps/counters.h"
 #include "lbnode/bpf/maps/pin.h"
+#include "lbnode/bpf/maps/pin_ranges.h"
 #include "lbnode/plan/core/memberships.h"
 #include "lbnode/plan/core/plan.h"
 #include "lib/bpf/growing_map.h"

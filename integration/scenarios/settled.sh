@@ -37,6 +37,13 @@ wait_for 90 "the lab" lab_is_whole
 expect_within 20 "all slots settle" is_settled
 expect_within 10 "the data plane has summaries, and takes few samples" is_cheap lb1
 expect "lbctl explain says so" explains "state: \(settled\|with exceptions\)"
+edit_config lb1 '/name: gue/,$s/weight: 100/weight: 50/'
+reload lb1 lbnode
+expect_within 10 "a pool that differs on one node does not unsettle the other pool" has lb1 backends \
+    'each_backend(.pool == "gue"; .why_pins | contains("different tables")) and each_backend(.pool == "ipip"; .why_pins == "")'
+edit_config lb1 's/weight: 50/weight: 100/'
+reload lb1 lbnode
+expect_within 20 "and settles again when all nodes have the same" is_settled
 for version in 1 2; do
     expect "a user of a node gets no list of version $version" is_refused_list lb1 "${SOURCE4[lb1]%/*}" $version
     expect "nor does another host" is_refused_list be2 "${ADDRESS4[be2]}" $version

@@ -106,6 +106,7 @@ static int map_flows(struct hf_dataplane *dp)
 	dp->askable = &dp->bpf->bss->askable;
 	dp->has_filter = dp->bpf->bss->has_filter;
 	dp->has_failed_over = dp->bpf->bss->has_failed_over;
+	dp->do_tables_differ = dp->bpf->bss->do_tables_differ;
 	dp->was_visible = dp->bpf->bss->was_visible;
 	return dp->flows && dp->marks && dp->counters ? 0 : -ENOMEM;
 }
@@ -489,10 +490,9 @@ void hf_dataplane_set_unreachable_nodes(struct hf_dataplane *dp, uint32_t count)
 	dp->unreachable_nodes = count;
 }
 
-void hf_dataplane_describe_peers(struct hf_dataplane *dp, bool are_older, bool have_other_tables)
+void hf_dataplane_set_older_peers(struct hf_dataplane *dp, bool has_older_peers)
 {
-	dp->bpf->bss->has_older_peers = are_older;
-	dp->bpf->bss->do_tables_differ = have_other_tables;
+	dp->bpf->bss->has_older_peers = has_older_peers;
 }
 
 void hf_dataplane_set_own_backend(struct hf_dataplane *dp, uint32_t interface, uint32_t node_link,

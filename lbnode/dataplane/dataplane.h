@@ -21,6 +21,7 @@
 #include <stdint.h>
 
 #include "lbnode/bpf/maps/pin.h"
+#include "lbnode/bpf/maps/pin_ranges.h"
 #include "lbnode/bpf/maps/types.h"
 #include "lbnode/dataplane/attachment.h"
 #include "lbnode/dataplane/old_table.h"
@@ -54,7 +55,7 @@ struct hf_dataplane {
 	struct hf_unlisted *unlisted;
 	struct hf_askable *askable;
 	uint32_t *was_visible;
-	bool *has_filter, *has_failed_over;
+	bool *has_filter, *has_failed_over, *do_tables_differ;
 	uint8_t secret[16];
 	uint32_t node_count, unreachable_nodes;
 };
@@ -175,9 +176,8 @@ void hf_dataplane_set_node_count(struct hf_dataplane *dataplane, uint32_t count)
 void hf_dataplane_set_was_visible(struct hf_dataplane *dataplane, uint16_t backend, uint32_t bits);
 /* Notes the time if more nodes than before have no next hop. */
 void hf_dataplane_set_unreachable_nodes(struct hf_dataplane *dataplane, uint32_t count);
-/* `are_older`: some node may run a release that never sends a packet back to its origin. */
-void hf_dataplane_describe_peers(struct hf_dataplane *dataplane, bool are_older,
-				 bool have_other_tables);
+/* Sets whether some node may run a release that never sends a packet back to its origin. */
+void hf_dataplane_set_older_peers(struct hf_dataplane *dataplane, bool has_older_peers);
 
 /* Sets the ifindexes of the interface on which this machine's lbhost takes tunnels, 0 if it is not
  * a backend, of HF_NODE_LINK and of HF_HOST_LINK. */

@@ -136,6 +136,9 @@ void hf_flows_unanswered(struct hf_flows *f, const struct hf_question *q, bool a
 {
 	uint16_t backend = HF_NO_BACKEND;
 
+	/* A node with another table may have a flow that is too young for any owner to know. */
+	if (f->sync->status.all_compare_pools && hf_pools_differ(f->forwarding->pools, q->pool))
+		all = false;
 	if (q->state == HF_PIN_UDP_NEW)
 		backend = guess_udp_flow(f, q, all);
 	else if (q->state == HF_PIN_GUESS)
@@ -304,14 +307,15 @@ static void visit_pin(void *context, uint32_t bucket, uint32_t place)
 		hf_pools_note_udp_pin(f->forwarding->pools,
 				      hf_pin_digest(pin, bucket, f->sharing.count),
 				      hf_pin_backend(pin));
-	hf_settled_visit(&f->forwarding->pools->settled, &f->sharing, bucket, place, f->turn_began);
+	hf_exceptions_visit(&f->forwarding->pools->settled, &f->sharing, bucket, place,
+			    f->turn_began);
 }
 
 static void on_pinned(void *context, uint64_t digest, uint64_t pin)
 {
 	const struct hf_flows *f = context;
 
-	hf_settled_note_pin(&f->forwarding->pools->settled, digest, pin);
+	hf_exceptions_note_pin(&f->forwarding->pools->settled, digest, pin);
 }
 
 /* Gives syncd what it had no room for until now, exceptions first. */
@@ -387,13 +391,9 @@ static void sample_flood(struct hf_flows *f)
 
 static void describe_peers(struct hf_flows *f)
 {
-	const bool has_peers = f->sync->status.connected && f->sync->status.others;
-	const bool differ = f->forwarding->pools->settled.hosts.accord == HF_TABLES_DIFFER;
-	const bool does_it_count = hf_disagreement_note(&f->disagreement, differ, hf_now());
-
-	hf_pools_set_peers(f->forwarding->pools, has_peers);
-	hf_dataplane_describe_peers(f->dataplane, !f->sharing.shares_ends,
-				    has_peers && does_it_count);
+	hf_pools_set_peers(f->forwarding->pools,
+			   f->sync->status.connected && f->sync->status.others);
+	hf_dataplane_set_older_peers(f->dataplane, !f->sharing.shares_ends);
 }
 
 bool hf_flows_turn(struct hf_flows *f)
@@ -415,7 +415,7 @@ bool hf_flows_turn(struct hf_flows *f)
 	hf_dataplane_tell_time(f->dataplane);
 	describe_peers(f);
 	if (is_over) {
-		hf_age_pin_ranges(f->dataplane->pin_ranges);
+		hf_exceptions_end_pass(&f->forwarding->pools->settled);
 		f->sharing.is_crowded = hf_sweeper_is_crowded(&f->sweeper);
 		hf_flood_note(&f->flood, counts, hf_sweeper_room(&f->sweeper),
 			      hf_dataplane_count(f->dataplane, HF_COUNT_FLOWS_NEW), hf_now());

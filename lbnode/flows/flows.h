@@ -21,7 +21,6 @@
 
 #include "lbnode/flows/core/answers.h"
 #include "lbnode/flows/core/arrivals.h"
-#include "lbnode/flows/core/disagreement.h"
 #include "lbnode/flows/core/flood.h"
 #include "lbnode/flows/core/guesses.h"
 #include "lbnode/flows/core/held.h"
@@ -57,7 +56,6 @@ struct hf_flows {
 	uv_timer_t held_turn;
 	struct hf_ms turn_began;
 	uint32_t lone_datagrams; /* whose pins have expired in this turn */
-	struct hf_disagreement disagreement;
 	uint64_t nodes_digest;
 	bool do_peers_have_lbnode; /* all that the data plane asks; false until syncd has said so */
 };

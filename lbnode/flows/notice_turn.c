@@ -40,7 +40,7 @@ static void learn_drains(struct hf_notice_turn *n, const struct hf_board_access 
 		  backends);
 }
 
-static struct hf_board_access access_board(struct hf_health *health)
+struct hf_board_access hf_access_board(struct hf_health *health)
 {
 	return (struct hf_board_access){ .board = hf_health_board(health),
 					 .self = hf_health_self(health),
@@ -53,7 +53,7 @@ static struct hf_board_access access_board(struct hf_health *health)
 void hf_notices_learn(struct hf_notice_turn *n)
 {
 	HF_STEP("learning drains from other nodes");
-	const struct hf_board_access access = access_board(n->health);
+	const struct hf_board_access access = hf_access_board(n->health);
 
 	if (!n->sync->status.ready)
 		return;
@@ -70,7 +70,7 @@ void hf_notices_learn(struct hf_notice_turn *n)
 void hf_notices_spread_backends(struct hf_notice_turn *n)
 {
 	HF_STEP("sharing backends that only some nodes have");
-	const struct hf_board_access access = access_board(n->health);
+	const struct hf_board_access access = hf_access_board(n->health);
 	struct hf_forwarding *f = n->forwarding;
 	uint32_t learned;
 
@@ -78,7 +78,7 @@ void hf_notices_spread_backends(struct hf_notice_turn *n)
 	if (!f->pools->has_peers || access.now.ms - n->spread_at.ms < SPREADING_MS)
 		return;
 	n->spread_at = access.now;
-	if (n->sync->status.ready && hf_disagreement_lasts(&n->flows->disagreement, access.now))
+	if (n->sync->status.ready)
 		hf_pools_post_all_backends(f->pools, &access);
 	learned = hf_pools_learn_serving(f->pools, f->backends, f->plan->config->timeouts.drain_ms,
 					 &access);
@@ -116,7 +116,7 @@ static void end_drains_without_connections(struct hf_notice_turn *n, struct hf_m
 void hf_notices_share(struct hf_notice_turn *n)
 {
 	HF_STEP("sharing drains and exceptions");
-	const struct hf_board_access access = access_board(n->health);
+	const struct hf_board_access access = hf_access_board(n->health);
 	struct hf_pools *pools = n->forwarding->pools;
 
 	if (!n->ready_at.ms)

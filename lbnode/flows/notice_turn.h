@@ -30,4 +30,7 @@ void hf_notices_spread_backends(struct hf_notice_turn *turn);
 /* Call it after each pass of the sweeper. */
 void hf_notices_share(struct hf_notice_turn *turn);
 
+/* The board, for the functions of forwarding/pool_notices.h. */
+struct hf_board_access hf_access_board(struct hf_health *health);
+
 #endif

@@ -20,6 +20,22 @@ struct hf_board_access {
 	void *context;
 };
 
+/* pools_accord.c */
+
+/* What syncd knows of the other nodes that live. */
+struct hf_other_nodes {
+	const uint64_t *ids;
+	uint32_t count;
+	bool compare_pools;    /* all of them */
+	enum hf_accord accord; /* of all tables together */
+	uint64_t homes;	       /* what hf_pools_settle() has returned on all nodes, if they agree */
+};
+
+/* Call it in each turn. Compares each pool with the other nodes', moves homes, and tells the data
+ * plane. Returns a digest of all slots that wait. */
+uint64_t hf_pools_settle(struct hf_pools *pools, const struct hf_other_nodes *others,
+			 const struct hf_board_access *access);
+
 /* pools_drains.c */
 
 /* Posts the drains that the board lacks. */
@@ -38,7 +54,7 @@ uint32_t hf_pools_learn_backends(struct hf_pools *pools, struct hf_backends *bac
  * notices can't leave this node just now. */
 void hf_pools_post_new_backends(struct hf_pools *pools, bool is_cut_off,
 				const struct hf_board_access *access);
-/* Call it while tables keep differing. No node knows which backends the others lack. */
+/* Posts those of pools that keep differing. No node knows which backends the others lack. */
 void hf_pools_post_all_backends(const struct hf_pools *pools, const struct hf_board_access *access);
 /* Lets the backends that only other nodes use drain here, from now on. Returns how many were
  * unknown, or have gone down or come up. The caller then applies its plan again. */

@@ -51,7 +51,7 @@ void hf_pools_delete(struct hf_pools *p)
 	free(p->memberships.all);
 	free(p->services);
 	for (uint32_t id = 1; id < p->settled.backend_end; id++)
-		hf_list_clear(&p->settled.hosts.host[id].list);
+		hf_hosts_clear_lists(&p->settled.hosts.host[id]);
 	free(p->settled.former);
 	free(p->adopted);
 	hf_leaving_clear(&p->leaving);
@@ -101,6 +101,8 @@ void hf_pools_name(struct hf_pools *p, uint16_t id, const struct hf_config_pool 
 	p->settled.pool_end += id == p->settled.pool_end && id < HF_MAX_POOLS - 1;
 	snprintf(slot->name, sizeof(slot->name), "%s", pool->name);
 	slot->size = pool->table_size;
+	slot->disagreement =
+		(struct hf_disagreement){ .have_tables_ever_agreed = p->has_any_pool_agreed };
 	slot->label = pool->name[0] == '?' ? 0 : slot->size;
 	for (const char *c = slot->name; slot->label && *c; c++)
 		slot->label = hf_mix(slot->label ^ (uint8_t)*c);
@@ -260,6 +262,11 @@ bool hf_pools_is_steady(const struct hf_pools *p, const struct hf_question *q, s
 	if (!p->has_history && now.ms - p->began.ms < HISTORY_MS)
 		return false;
 	return !(slot->doubt & HF_DOUBT_FRESH) || now.ms - p->pool[q->pool].changed.ms >= UNSURE_MS;
+}
+
+bool hf_pools_differ(const struct hf_pools *p, uint16_t pool)
+{
+	return pool >= HF_MAX_POOLS || p->settled.pool[pool].accord == HF_TABLES_DIFFER;
 }
 
 const char *hf_pools_name_of(const struct hf_pools *p, uint16_t pool)

@@ -11,6 +11,8 @@
 #include <stdint.h>
 
 #include "lbnode/dataplane/dataplane.h"
+#include "lbnode/flows/core/disagreement.h"
+#include "lbnode/homes/core/comparison.h"
 #include "lbnode/homes/core/settled.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/choices.h"
@@ -57,7 +59,10 @@ struct pool_slot {
 	struct hf_address vip; /* of one of its TCP services, if it has any */
 	uint64_t label;	       /* names it in notices; 0: its name is not known */
 	struct hf_udp_slots udp;
-	struct hf_pool_services served; /* for notices; only those that keep flows */
+	struct hf_pool_services served;	  /* for notices; only those that keep flows */
+	uint64_t digest;		  /* as in the plan; 0: it is not there */
+	uint32_t told_tables, told_homes; /* its digests in the comparisons */
+	struct hf_disagreement disagreement;
 };
 
 /* Only forwarding/ changes its fields. `settled` is the state of a core with functions of its own.
@@ -81,8 +86,12 @@ struct hf_pools {
 	struct hf_naming naming;
 	struct hf_service_table *adopted; /* a former lbnode's, until the first plan */
 	struct hf_settled settled;
-	uint64_t filters_key; /* of the lists of clients in force */
-	uint64_t udp_board;   /* the digest of the board by which slots are marked, | 1 */
+	uint64_t filters_key;	  /* of the lists of clients in force */
+	uint64_t udp_board;	  /* the digest of the board by which slots are marked, | 1 */
+	uint64_t services_digest; /* as in the plan */
+	bool has_any_pool_agreed; /* with the other nodes' */
+	struct hf_ms digests_posted;
+	struct hf_comparison compared_tables, compared_homes;
 };
 
 /* Both stay the caller's, and must outlive the pools. Backends must have their ids before they are
@@ -148,8 +157,8 @@ const struct hf_service *hf_pools_service_of(const struct hf_pools *pools,
 /* The chooser's slot in the pool with this id; NULL: there is none. */
 const struct hf_slot *hf_pools_slot(const struct hf_pools *pools, uint16_t pool, uint32_t chooser);
 
-/* As hf_settled_move(), and removes the former service table when it can go. */
-uint64_t hf_pools_move_homes(struct hf_pools *pools, uint64_t common);
+/* Whether other nodes may have another table or other services for the pool with this id. */
+bool hf_pools_differ(const struct hf_pools *pools, uint16_t pool);
 
 /* A VIP of one of the backend's pools with TCP services; NULL: there is none. */
 const struct hf_address *hf_pools_vip_to_probe(const struct hf_pools *pools, uint16_t backend);
@@ -186,6 +195,11 @@ void hf_pools_note_served(struct hf_pools *pools);
  * of them count as changed. */
 void hf_pools_configure_udp(struct hf_pools *pools, const struct hf_service_table *next,
 			    struct hf_ms now);
+
+/* Takes the pool's digest in the plan; 0: it is not there. */
+void hf_pools_set_digest(struct hf_pools *pools, uint16_t id, uint64_t tables, struct hf_ms now);
+/* As hf_settled_move(), and removes the former service table when it can go. */
+uint64_t hf_pools_move_homes(struct hf_pools *pools, struct hf_ms now);
 
 /* Before the services are put in force: replaces their lists of clients, if these have changed. */
 int hf_pools_apply_filters(struct hf_pools *pools, const struct hf_config *config,

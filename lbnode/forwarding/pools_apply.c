@@ -16,7 +16,7 @@ struct made_pool {
 	int table;	       /* -1: the one in force stays */
 	struct hf_slot *slots; /* mapped, and not yet in force; NULL: none */
 	const struct hf_config_pool *config;
-	uint64_t key;
+	uint64_t key, digest;
 };
 
 struct made {
@@ -25,6 +25,7 @@ struct made {
 	bool has[HF_MAX_POOLS]; /* by id */
 	uint16_t service_ids[HF_MAX_SERVICES];
 	int services;
+	uint64_t services_digest;
 	struct hf_service_table *service_table; /* what is in it */
 	uint32_t pools;				/* how many are made */
 };
@@ -99,7 +100,7 @@ static int make_pool(struct hf_pools *p, const struct hf_plan_pool *pool, struct
 	struct made_pool *to = &made->pool[made->pools];
 	int err = 0;
 
-	*to = (struct made_pool){ -1, NULL, pool->config, hf_choices_key(pool) };
+	*to = (struct made_pool){ -1, NULL, pool->config, hf_choices_key(pool), pool->digest };
 	if (!is_as_before(slot, to->key))
 		err = make_choices(p, slot, pool, to);
 	if (err)
@@ -169,6 +170,12 @@ static int make_services(struct hf_pools *p, const struct hf_config *config, str
 	return err;
 }
 
+static void change_pool(struct hf_pools *p, uint16_t id, uint64_t digest, struct hf_ms now)
+{
+	hf_pools_set_digest(p, id, digest, now);
+	hf_settled_change(&p->settled, id, HF_TABLES_DIFFER, now);
+}
+
 static void pool_is_in_force(struct hf_pools *p, struct made *made, uint32_t i, struct hf_ms now)
 {
 	struct pool_slot *slot = &p->pool[made->pool_ids[i]];
@@ -182,6 +189,8 @@ static void pool_is_in_force(struct hf_pools *p, struct made *made, uint32_t i, 
 		mark_named(slot->slots, slot->size, is_named);
 	slot->is_named = is_named;
 	homes->is_by_client = pool->config->client_ipv4_bits;
+	if (pool->table >= 0 || pool->digest != slot->digest)
+		change_pool(p, made->pool_ids[i], pool->digest, now);
 	if (pool->table < 0)
 		return;
 	slot->changed = slot->slots ? now : HF_MS(0);
@@ -191,7 +200,6 @@ static void pool_is_in_force(struct hf_pools *p, struct made *made, uint32_t i, 
 	homes->slots = slot->slots;
 	homes->size = slot->size;
 	hf_summary_set_members(homes->summary, homes->slots, homes->size);
-	homes->is_looked = false;
 	pool->slots = NULL;
 }
 
@@ -223,6 +231,19 @@ static void forget_pool(struct hf_pools *p, uint16_t id)
 	hf_kernel_table_unmap(p->pool[id].slots, p->pool[id].size * sizeof(struct hf_slot));
 	p->pool[id] = (struct pool_slot){ .slots = NULL };
 	p->settled.pool[id] = (struct hf_homes){ .summary = NULL };
+}
+
+/* Pools may also change by leaving the plan, or by losing flows to another pool's service. */
+static void change_other_pools(struct hf_pools *p, const struct made *made, struct hf_ms now)
+{
+	for (uint32_t id = 0; id < p->settled.pool_end; id++) {
+		if (!made->has[id] && p->pool[id].digest)
+			change_pool(p, id, 0, now);
+		else if (p->settled.pool[id].has_moved &&
+			 made->services_digest != p->services_digest)
+			change_pool(p, id, p->pool[id].digest, now);
+	}
+	p->services_digest = made->services_digest;
 }
 
 static void remove_unused_pools(struct hf_pools *p, const struct made *made)
@@ -261,6 +282,7 @@ static int put_in_force(struct hf_pools *p, struct made *made, struct hf_ms now)
 		p->adopted = NULL;
 		p->services = made->service_table;
 		made->service_table = NULL;
+		change_other_pools(p, made, now);
 		remove_unused_pools(p, made);
 		hf_pools_note_served(p);
 	}
@@ -306,7 +328,7 @@ static void mark_failovers(struct hf_pools *p, const struct hf_plan *plan, const
 int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms now)
 {
 	struct hf_heir heirs[HF_CONFIG_POOLS_MAX + HF_SERVICE_CELLS];
-	struct made made = { .services = -1 };
+	struct made made = { .services = -1, .services_digest = plan->services_digest };
 	uint32_t count = 0;
 	int err = 0;
 
@@ -331,6 +353,8 @@ int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms 
 	if (!err)
 		err = hf_memberships_apply(&p->memberships, plan, made.pool_ids, p->backends, heirs,
 					   count, now);
+	p->settled.backend_end = p->backends->end;
+	hf_settled_note_calm(&p->settled, now);
 	unmake(&made);
 	return err;
 }

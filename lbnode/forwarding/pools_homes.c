@@ -87,7 +87,7 @@ static void add_summaries(struct hf_pools *p, bool are_small)
 	}
 }
 
-uint64_t hf_pools_move_homes(struct hf_pools *p, uint64_t common)
+uint64_t hf_pools_move_homes(struct hf_pools *p, struct hf_ms now)
 {
 	p->settled.backend_end = p->backends->end;
 	if (hf_settled_ends_former(&p->settled) &&
@@ -97,7 +97,7 @@ uint64_t hf_pools_move_homes(struct hf_pools *p, uint64_t common)
 	}
 	add_summaries(p, true);
 	add_summaries(p, false);
-	return hf_settled_move(&p->settled, common);
+	return hf_settled_move(&p->settled, now);
 }
 
 const struct hf_address *hf_pools_vip_to_probe(const struct hf_pools *p, uint16_t backend)

@@ -4,14 +4,13 @@
  *
  * A node posts such a backend, and the others keep it like one that drains. No node can search at a
  * backend that it has never heard of. So new TCP connections avoid a new backend until all nodes
- * have the same tables, or its notice has had time to reach them.
+ * have the same table, or its notice has had time to reach them.
  *
  * The change may also have given a service another pool. So a notice names services, and the other
  * nodes keep the backend in the pools that these have there.
  */
 #include "lbnode/bpf/maps/entry.h"
 #include "lbnode/bpf/maps/service_table.h"
-#include "lbnode/flows/core/disagreement.h"
 #include "lbnode/forwarding/pool_notices.h"
 
 /* A notice is renewed when half of this time is left. */
@@ -71,7 +70,6 @@ static void post_serving(const struct hf_pools *p, const struct hf_membership *o
 void hf_pools_post_new_backends(struct hf_pools *p, bool is_cut_off,
 				const struct hf_board_access *a)
 {
-	const bool do_all_know = !p->has_peers || p->settled.hosts.accord != HF_TABLES_DIFFER;
 	bool has_changed[HF_MAX_POOLS] = { false };
 	uint32_t posts = 0;
 
@@ -80,6 +78,7 @@ void hf_pools_post_new_backends(struct hf_pools *p, bool is_cut_off,
 	p->memberships.has_new = false;
 	for (uint32_t i = 1; i <= p->memberships.count; i++) {
 		struct hf_membership *of = &p->memberships.all[i];
+		const bool do_all_know = !p->has_peers || !hf_pools_differ(p, of->pool);
 
 		if (!of->new_since.ms)
 			continue;
@@ -99,12 +98,27 @@ void hf_pools_post_new_backends(struct hf_pools *p, bool is_cut_off,
 			hf_pools_mark_new_backends(p, id, p->pool[id].slots);
 }
 
+static bool does_any_pool_differ(const struct hf_pools *p)
+{
+	uint32_t id = 0;
+
+	while (id < p->settled.pool_end && !hf_pools_differ(p, id))
+		id++;
+	return id < p->settled.pool_end;
+}
+
 void hf_pools_post_all_backends(const struct hf_pools *p, const struct hf_board_access *a)
 {
 	uint32_t posts = 0;
 
-	for (uint32_t i = 1; i <= p->memberships.count; i++)
-		post_serving(p, &p->memberships.all[i], NOTICES_OF_OLD_MAX, a, &posts);
+	if (!does_any_pool_differ(p))
+		return;
+	for (uint32_t i = 1; i <= p->memberships.count; i++) {
+		const struct hf_membership *of = &p->memberships.all[i];
+
+		if (hf_disagreement_lasts(&p->pool[of->pool].disagreement, a->now))
+			post_serving(p, of, NOTICES_OF_OLD_MAX, a, &posts);
+	}
 }
 
 /* Whether this node's own plan has a say, if only by another encapsulation. */
@@ -126,7 +140,8 @@ static bool learn_for_pool(struct hf_pools *p, struct hf_backends *backends, uin
 	struct hf_membership of = { pool, .member_state = HF_LEAVES, .until = until,
 				    .is_down_elsewhere = drain->is_down, .new_since = now };
 
-	if (!p->pool[pool].served.count || is_in_plan(p, pool, &drain->backend))
+	if (!p->pool[pool].served.count || !hf_pools_differ(p, pool) ||
+	    is_in_plan(p, pool, &drain->backend))
 		return false;
 	of.backend = hf_backends_add_draining(backends, &drain->backend, now, until);
 	if (!of.backend)
@@ -155,7 +170,7 @@ static bool learn_backend(struct hf_pools *p, struct hf_backends *backends,
 uint32_t hf_pools_learn_serving(struct hf_pools *p, struct hf_backends *backends, uint32_t drain_ms,
 				const struct hf_board_access *a)
 {
-	const bool do_tables_differ = p->services && p->settled.hosts.accord == HF_TABLES_DIFFER;
+	const bool do_tables_differ = p->services && does_any_pool_differ(p);
 	const struct hf_ms until = HF_MS(a->now.ms + drain_ms);
 	const struct hf_notice *notice;
 	struct hf_drain drain;

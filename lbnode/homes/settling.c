@@ -7,7 +7,9 @@
 
 #include "lbnode/announce/readiness.h"
 #include "lbnode/flows/flows.h"
+#include "lbnode/flows/notice_turn.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/forwarding/pool_notices.h"
 #include "lbnode/homes/core/listing.h"
 #include "lbnode/homes/host_client.h"
 #include "lbnode/lbnode.h"
@@ -77,27 +79,35 @@ void hf_settling_connect(const struct hf_settling *s, struct hf_host_client *cli
 
 static void follow_tables(struct hf_settling *s)
 {
-	const struct hf_plan *plan = hf_planner_plan(s->needs.planner);
-	enum hf_accord accord = HF_TABLES_DIFFER;
-
-	if (s->sync->common_tables == plan->digest)
-		accord = s->sync->all_settle ? HF_TABLES_AGREE : HF_NODES_OUTDATED;
-	if (accord != s->hosts->accord || s->plans != hf_planner_count(s->needs.planner))
-		hf_hosts_change(s->hosts, accord, hf_now());
 	if (s->sync->connected && !s->sync->all_settle &&
 	    (s->all_settled || s->plans != hf_planner_count(s->needs.planner)))
 		hf_hosts_hurry(s->hosts);
 	s->all_settled = s->sync->all_settle;
 	s->plans = hf_planner_count(s->needs.planner);
-	s->hosts->patience = HF_MS(plan->config->timeouts.tcp_established_ms);
+	s->hosts->patience =
+		HF_MS(hf_planner_plan(s->needs.planner)->config->timeouts.tcp_established_ms);
+}
+
+static struct hf_other_nodes describe_others(const struct hf_sync_status *sync, uint64_t tables)
+{
+	struct hf_other_nodes others = { .ids = sync->heard,
+					 .count = sync->heard_count,
+					 .compare_pools = sync->all_compare_pools,
+					 .accord = HF_TABLES_DIFFER,
+					 .homes = tables ^ sync->common_homes };
+
+	if (sync->common_tables == tables)
+		others.accord = sync->all_settle ? HF_TABLES_AGREE : HF_NODES_OUTDATED;
+	return others;
 }
 
 /* The digest includes the tables', so that a late rumour can't pass for agreement. */
 static void move_homes(struct hf_settling *s, struct hf_ms now)
 {
 	const uint64_t tables = hf_planner_plan(s->needs.planner)->digest;
-	const uint64_t homes =
-		tables ^ hf_pools_move_homes(s->pools, tables ^ s->sync->common_homes);
+	const struct hf_other_nodes others = describe_others(s->sync, tables);
+	const struct hf_board_access access = hf_access_board(s->needs.health);
+	const uint64_t homes = tables ^ hf_pools_settle(s->pools, &others, &access);
 
 	if (homes == s->told || now.ms - s->told_at.ms < TELL_MS)
 		return;

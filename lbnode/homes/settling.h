@@ -23,6 +23,7 @@ struct hf_settling_needs {
 	struct hf_dataplane *dataplane;
 	struct hf_flows *flows;
 	struct hf_sync_client *sync;
+	struct hf_health *health;		/* has the board */
 	struct hf_readiness *readiness;		/* is told when the first lists are there */
 	struct hf_uplink_probes *uplink_probes; /* get all probes that come back */
 };

@@ -34,6 +34,7 @@ static bool send_hello(struct hf_sync_client *c, bool first)
 	hello.lacks = c->lacks;
 	hello.homes = c->homes ? c->homes : 1;
 	hello.shares_ends = true;
+	hello.compares_pools = true;
 	return first ? SEND(c, HELLO, hello, &hello) : SEND(c, STATE, state, &hello);
 }
 
@@ -330,6 +331,7 @@ static void take_owners(struct hf_sync_client *c, const Holdfast__Owners *owners
 	c->status.common_tables = owners->ready ? owners->tables : 0;
 	c->status.common_homes = owners->homes;
 	c->status.all_settle = owners->settles;
+	c->status.all_compare_pools = owners->ready && owners->compare_pools;
 	c->sharing->shares_ends = owners->share_ends;
 	for (size_t i = 0; i < owners->n_members; i++)
 		if (owners->members[i]->serves)
@@ -348,6 +350,7 @@ static void on_syncd_gone(void *context, int err)
 		   hf_seqpacket_why(err));
 	c->status.connected = false;
 	c->status.common_tables = 0;
+	c->status.all_compare_pools = false;
 	c->status.heard_count = 0;
 	c->sharing->open = false;
 	hf_asking_clear(&c->asking);

@@ -48,6 +48,7 @@ struct hf_sync_status {
 	uint32_t heard_count;
 	bool lacks_node; /* a member is dead, or has left */
 	bool all_settle; /* they all know settled slots */
+	bool all_compare_pools;
 };
 
 /* All zero at first: then all calls are allowed, and nothing is sent. Others may read

@@ -26,6 +26,7 @@
  *  d removed, draining    observation  any node          with the drain         outranked
  *    only on some nodes   observation  any node          after 2 minutes        outranked
  *  u UDP exceptions       observation  each node         after 2 minutes        outranked
+ *  T digests of pools     observation  each node         after 2 minutes        no
  *  n a node's addresses   observation  that node         after a day            outranked
  *  P probes that arrive   observation  each node         after 30 s             no
  *  F filtered probes      observation  each node         after 30 s             no
@@ -53,6 +54,7 @@ enum hf_notice_kind {
 	HF_NOTICE_WEIGHT = 'r',	      /* lbnode/health/core/weights.h */
 	HF_NOTICE_DRAIN = 'd',	      /* lbnode/plan/core/drain_notice.h */
 	HF_NOTICE_UDP_SLOTS = 'u',    /* lbnode/forwarding/pools_udp.c */
+	HF_NOTICE_DIGESTS = 'T',      /* lbnode/forwarding/pools_accord.c */
 	HF_NOTICE_ADDRESSES = 'n',    /* lbnode/plan/core/address_notice.h */
 	HF_NOTICE_ARRIVED = 'P',      /* lbnode/reach/core/silence.h */
 	HF_NOTICE_FILTERED = 'F',     /* the same */
@@ -70,6 +72,7 @@ static inline enum hf_notice_class hf_notice_class_of(uint8_t kind)
 	case HF_NOTICE_VERDICT:
 	case HF_NOTICE_OPINION:
 	case HF_NOTICE_TRIAL:
+	case HF_NOTICE_DIGESTS:
 	case HF_NOTICE_ARRIVED:
 	case HF_NOTICE_FILTERED:
 		return HF_PASSING_OBSERVATION;

@@ -93,8 +93,8 @@ static void hash_clients(struct hf_config_hash *hash, const char *key,
 	hash_bytes(hash, numbers, sizeof(numbers));
 }
 
-static void hash_service(struct hf_config_hash *hash, const struct hf_config_service *s,
-			 const char *pool)
+void hf_config_hash_service(struct hf_config_hash *hash, const struct hf_config_service *s,
+			    const char *pool)
 {
 	const uint32_t numbers[] = { s->protocol, s->stateless | s->mptcp << 1 | s->vip_nodes << 2,
 				     s->port, s->last_port, s->vips.length };
@@ -107,12 +107,17 @@ static void hash_service(struct hf_config_hash *hash, const struct hf_config_ser
 	hash_clients(hash, "deny", &s->deny);
 }
 
-void hf_config_hash_begin(struct hf_config_hash *hash, const struct hf_config *config)
+void hf_config_hash_init(struct hf_config_hash *hash)
 {
 	crypto_generichash_init(&hash->state, seed, sizeof(seed), crypto_generichash_BYTES_MIN);
+}
+
+void hf_config_hash_begin(struct hf_config_hash *hash, const struct hf_config *config)
+{
+	hf_config_hash_init(hash);
 	for (uint32_t i = 0; i < config->service_count; i++)
-		hash_service(hash, &config->services[i],
-			     config->pools[config->services[i].pool].name);
+		hf_config_hash_service(hash, &config->services[i],
+				       config->pools[config->services[i].pool].name);
 }
 
 static void hash_quic(struct hf_config_hash *hash, const struct hf_config_quic *q)
@@ -215,7 +220,7 @@ uint64_t hf_config_shared_digest(const char *text, size_t length)
 		err = hf_config_values_read(shared, &values);
 		fclose(shared);
 	}
-	crypto_generichash_init(&hash.state, seed, sizeof(seed), crypto_generichash_BYTES_MIN);
+	hf_config_hash_init(&hash);
 	for (uint32_t i = 0; !err && i < values.count; i++) {
 		hash_text(&hash, values.list[i].path);
 		hash_text(&hash, values.list[i].text);

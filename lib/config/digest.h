@@ -16,6 +16,10 @@ struct hf_config_hash {
 };
 
 void hf_config_hash_begin(struct hf_config_hash *hash, const struct hf_config *config);
+/* In place of begin, for a digest of only some services or pools. */
+void hf_config_hash_init(struct hf_config_hash *hash);
+void hf_config_hash_service(struct hf_config_hash *hash, const struct hf_config_service *service,
+			    const char *pool);
 void hf_config_hash_pool(struct hf_config_hash *hash, const struct hf_config_pool *pool,
 			 uint32_t backend_count);
 void hf_config_hash_backend(struct hf_config_hash *hash, const char *name,

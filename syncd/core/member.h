@@ -45,6 +45,8 @@
 #define HF_PROTOCOL_SETTLES 2
 /* The same, and it exports the ends of connections (lbnode/flows/core/sharing.h). */
 #define HF_PROTOCOL_SHARES_ENDS 3
+/* The same, and it compares tables pool by pool (lbnode/forwarding/pools_accord.c). */
+#define HF_PROTOCOL_COMPARES_POOLS 4
 
 struct hf_endpoint {
 	struct hf_address address;

@@ -68,7 +68,7 @@ struct hf_sync_output {
 	void (*event)(void *node, const struct hf_event *event);
 	/* A look-up has ended, and these records were found. `all`: no node knows the other flows.
 	 * This is certain only if all owners have answered, none has come, gone or restarted for a
-	 * while, and all nodes have the same tables. */
+	 * while, and all nodes have the same tables or compare them by pool. */
 	void (*told)(void *node, uint32_t ticket, const struct hf_record *records, uint32_t count,
 		     bool all);
 	/* This node has stored a new or newer record, which its data plane must know. May be

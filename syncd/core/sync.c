@@ -174,12 +174,8 @@ void hf_sync_set_can_announce(struct hf_sync *s, bool can_announce, uint64_t lac
 	s->output.owners(s->output.node);
 }
 
-void hf_sync_set_homes(struct hf_sync *s, uint64_t homes, bool shares_ends, struct hf_us now)
+void hf_sync_set_homes(struct hf_sync *s, uint64_t homes, uint32_t protocol, struct hf_us now)
 {
-	uint32_t protocol = homes ? HF_PROTOCOL_SETTLES : HF_SYNC_PROTOCOL;
-
-	if (shares_ends)
-		protocol = HF_PROTOCOL_SHARES_ENDS;
 	s->now = now;
 	if (s->self->facts.homes == homes && s->self->facts.protocol_most == protocol)
 		return;

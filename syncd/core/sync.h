@@ -90,10 +90,9 @@ void hf_sync_post(struct hf_sync *sync, const struct hf_notice *notices, uint32_
  * False: the core needs no more of it; close it. */
 bool hf_sync_fetched(struct hf_sync *sync, const uint8_t *bytes, size_t length, struct hf_us now);
 
-/* Sets the digest of this node's homes; 0: its lbnode is too old to have any. Other nodes learn
- * that, and `shares_ends`, from the highest protocol that it names, since older versions pass on no
- * unknown fields. */
-void hf_sync_set_homes(struct hf_sync *sync, uint64_t homes, bool shares_ends, struct hf_us now);
+/* Sets the digest of this node's homes, and the highest protocol that it names. That tells other
+ * nodes what its lbnode can do, since older versions pass on no unknown fields. */
+void hf_sync_set_homes(struct hf_sync *sync, uint64_t homes, uint32_t protocol, struct hf_us now);
 
 /* False: this node has just started, and does not know the other nodes yet. */
 bool hf_sync_knows_owners(const struct hf_sync *sync);

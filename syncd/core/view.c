@@ -46,9 +46,11 @@ void hf_view_changes(struct hf_sync *s)
 }
 
 /* Whether all nodes have the same tables. One with other tables chooses other backends, and nobody
- * else knows its youngest flows. */
+ * else knows its youngest flows. If all nodes compare their pools, lbnode judges this by pool. */
 static bool all_choose_alike(const struct hf_sync *s)
 {
+	if (hf_members_common(&s->members).protocol >= HF_PROTOCOL_COMPARES_POOLS)
+		return true;
 	for (uint32_t i = 0; i < s->members.live_count; i++) {
 		const struct hf_member_facts *f = &s->members.live[i]->facts;
 

@@ -177,7 +177,7 @@ static void pin_beside_silent_home(const struct frame *f)
 	harness_set_host(&h, HOME, false, false);
 	hf_flow_put((struct hf_flow_table){ h.flows, h.buckets }, digest,
 		    hf_pin(digest, STALE, HF_PIN_ESTABLISHED));
-	hf_expect_pin(&h.bpf->bss->pin_ranges, digest, hf_pool_bit(0));
+	hf_expect_pin_of_pool(&h.bpf->bss->pin_ranges, digest, 0);
 }
 
 static void return_from_stale(struct frame *outer, const struct frame *inner)
@@ -700,7 +700,7 @@ static void doubtful_packets_are_passed_only_to_nodes_that_send_them_back(void *
 	hf_flow_put((struct hf_flow_table){ h.flows, h.buckets }, digest,
 		    hf_pin_silenced(hf_pin(digest, STALE, HF_PIN_CLOSING)));
 	frame_flow(&udp, IPPROTO_UDP, CLIENT4, 1000, VIP4, 7, 0, 10);
-	h.bpf->bss->do_tables_differ = true;
+	h.bpf->bss->do_tables_differ[0] = true;
 	expect_sent(&tcp, &tcp, NODE2, SEND_BACK, 1);
 	expect_sent(&udp, &udp, NODE2, SEND_BACK, 1);
 	h.bpf->bss->has_older_peers = true;

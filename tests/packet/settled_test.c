@@ -258,7 +258,7 @@ static void a_restarted_lbhost_still_returns_what_a_wrong_pin_sends(void **state
 	(void)state;
 	set_slots(A, 0, A);
 	pin_as(D, HF_PIN_ESTABLISHED);
-	hf_expect_pin(&h.bpf->bss->pin_ranges, harness_digest(&ack), hf_pool_bit(0));
+	hf_expect_pin_of_pool(&h.bpf->bss->pin_ranges, harness_digest(&ack), 0);
 	harness_set_host_facts(
 		&h, D, (struct hf_host_facts){ .returns = HF_RETURNS_ERRORS_TOO, .hides = true });
 	assert_string_equal(path_of(&ack), "d");
@@ -276,7 +276,8 @@ static void a_slot_that_stays_reads_only_marked_pins(void **state)
 	h.bpf->bss->pool_modes[0] = HF_POOL_HAS_HOMES;
 	set_slots(A, 0, A);
 	pin_as(D, HF_PIN_ESTABLISHED);
-	h.bpf->bss->pin_ranges.pools[hf_pin_range(digest)] = hf_pool_bit(1);
+	h.bpf->bss->pin_ranges.pools[hf_pin_range(digest)] =
+		hf_pool_bit(&h.bpf->bss->pin_ranges, 1);
 	assert_memory_equal(path_of(&ack), "AD", 2);
 	assert_true(hf_may_have_pin(&h.bpf->bss->pin_ranges, digest, 0));
 	harness_end_turn(&h);
@@ -290,7 +291,7 @@ static void a_pin_to_an_absent_backend_comes_last(void **state)
 	(void)state;
 	set_slots(A, 0, A);
 	pin_as(D, HF_PIN_ESTABLISHED);
-	hf_expect_pin(&h.bpf->bss->pin_ranges, harness_digest(&ack), hf_pool_bit(0));
+	hf_expect_pin_of_pool(&h.bpf->bss->pin_ranges, harness_digest(&ack), 0);
 	h.bpf->bss->was_visible[D] = UINT32_MAX;
 	harness_set_host(&h, D, false, false);
 	assert_string_equal(path_of(&ack), "A");
@@ -495,7 +496,7 @@ static void a_new_connection_does_not_follow_an_old_pin(void **state)
 	(void)state;
 	set_slots(A, 0, A);
 	pin_as(D, HF_PIN_ESTABLISHED);
-	hf_expect_pin(&h.bpf->bss->pin_ranges, harness_digest(&ack), hf_pool_bit(0));
+	hf_expect_pin_of_pool(&h.bpf->bss->pin_ranges, harness_digest(&ack), 0);
 	host_client_packet(&syn, 4, HF_TCP_SYN);
 	assert_string_equal(path_of(&syn), "A");
 	/* Its packets do not depend on the pin's backend, which may just have died. */

@@ -51,10 +51,10 @@ static void start_node(int node, const char *text)
 	n->backends = hf_backends_new();
 	n->pools = hf_pools_new(&n->dataplane, n->backends);
 	n->pools->services = calloc(1, sizeof(*n->pools->services));
-	n->pools->settled.hosts.accord = HF_TABLES_DIFFER;
 	for (uint32_t i = 0; i < config->pool_count; i++) {
 		hf_pools_name(n->pools, i, &config->pools[i]);
 		n->pools->pool[i].slots = &slot;
+		n->pools->pool[i].disagreement.since = HF_MS(-HF_CHANGE_SPREADS_MS);
 	}
 	assert_int_equal(hf_backends_apply(n->backends, plan, now), 0);
 	assert_int_equal(hf_service_table_build(n->pools->services, config, ids, ids), 0);
@@ -160,7 +160,7 @@ static void the_canary_reports_its_checks(void **state)
 		assert_int_equal(member_state_of(OTHER, 0, 9), turn % 2 ? HF_IS_DOWN : HF_LEAVES);
 	}
 	assert_int_equal(learn(OTHER), 0);
-	nodes[OTHER].pools->settled.hosts.accord = HF_TABLES_AGREE; /* it was rolled back */
+	nodes[OTHER].pools->settled.pool[0].accord = HF_TABLES_AGREE; /* it was rolled back */
 	assert_int_equal(learn(OTHER), 1);
 	assert_int_equal(member_state_of(OTHER, 0, 9), HF_LEAVES);
 }

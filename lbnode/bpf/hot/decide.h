@@ -185,8 +185,8 @@ HF_INLINE bool hf_needs_no_pin(struct hf_recent_flow *r, const struct hf_flow *f
 	       !hf_wants_sample(id, service->id, r->digest, choice->reports);
 }
 
-/* Whether slots whose home is their choice count as settled for this packet. While any pool
- * changes, the new connections of all pools get pins, but these mark their ranges. */
+/* Whether slots whose home is their choice count as settled for this packet. While a pool
+ * changes, all its new connections get pins, but these mark their ranges. */
 HF_INLINE bool hf_goes_by_summary(const struct hf_service *service, __u8 tcp_flags)
 {
 	const enum hf_pool_mode mode = hf_mode_of(service);

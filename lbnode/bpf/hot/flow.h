@@ -265,7 +265,8 @@ __attribute__((noinline)) __u32 hf_doubts_about_slot(const struct hf_service *se
 	if (!slot)
 		return 0;
 	if (slot->backend && !has_older_peers &&
-	    (do_tables_differ || !hf_is_reached(service, slot->backend) ||
+	    (do_tables_differ[service->pool & (HF_MAX_POOLS - 1)] ||
+	     !hf_is_reached(service, slot->backend) ||
 	     hf_share_of(service, port, slot->backend) != HF_NO_PENALTY))
 		return slot->doubt | HF_DOUBT_NODES_DIFFER;
 	return slot->doubt;
@@ -360,7 +361,7 @@ HF_INLINE struct hf_outcome hf_refuse_flow(const struct hf_service *service)
 HF_INLINE void hf_expect_own_pin(const struct hf_flow *f)
 {
 	if (f->service && hf_mode_of(f->service) != HF_POOL_PINS)
-		hf_expect_pin(&pin_ranges, f->digest, hf_pool_bit(f->service->pool));
+		hf_expect_pin_of_pool(&pin_ranges, f->digest, f->service->pool);
 }
 
 /* Pins a new flow to f->backend_id. If `cell` is not NULL, it holds the flow's former pin `old`,

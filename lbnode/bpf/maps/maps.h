@@ -16,6 +16,7 @@
 #include "lbnode/bpf/maps/filter_types.h"
 #include "lbnode/bpf/maps/flow_table.h"
 #include "lbnode/bpf/hot/outcome.h"
+#include "lbnode/bpf/maps/pin_ranges.h"
 #include "lbnode/bpf/maps/seen.h"
 #include "lbnode/bpf/maps/types.h"
 #include "lib/packet/envelope.h"
@@ -56,6 +57,8 @@ __u8 pool_modes[HF_MAX_POOLS] = {}; /* enum hf_pool_mode */
 struct hf_unlisted unlisted[HF_MAX_POOLS] = {};
 struct hf_askable askable = {};
 bool has_failed_over[HF_MAX_POOLS] = {}; /* hf_usable_has_failed_over() */
+/* Other nodes may choose other backends, in any slot (flows/core/disagreement.h). */
+bool do_tables_differ[HF_MAX_POOLS] = {};
 
 /* By backend id, written by lbnode: as `visible` in struct hf_backend, but not reset when lbhost
  * restarts. */
@@ -83,8 +86,6 @@ __u32 too_big_sender = 0;
 __u64 nodes_changed_ns = 0;
 /* Some node may run a release that never sends a packet back to its origin. */
 bool has_older_peers = false;
-/* Other nodes may choose other backends, in any slot (flows/core/disagreement.h). */
-bool do_tables_differ = false;
 /* When lbnode last ended a turn, as hf_clock_ms(); 0: never. */
 __u32 lbnode_seen_ms = 0;
 

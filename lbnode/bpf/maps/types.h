@@ -6,7 +6,6 @@
 #ifndef HF_LBNODE_BPF_TYPES_H
 #define HF_LBNODE_BPF_TYPES_H
 
-#include "lbnode/bpf/maps/pin_ranges.h"
 #include "lib/packet/quic_lb.h"
 #include "lib/packet/shard.h"
 #include "lib/packet/siphash.h"
@@ -254,6 +253,15 @@ enum hf_slot_state {
 	HF_SLOT_SETTLED,
 	HF_SLOT_WITH_EXCEPTIONS,
 	HF_SLOT_CHANGING,
+};
+
+/* Where packets in settled slots look for a pin (pin_ranges.h). */
+#define HF_PIN_RANGES 65536
+struct hf_pin_ranges {
+	__u8 pools[HF_PIN_RANGES];   /* hf_pool_bit() of each */
+	__u8 renewed[HF_PIN_RANGES]; /* the same, of the marks that outlast the next ageing */
+	__u8 shift[HF_MAX_POOLS];    /* by pool id: moves it to another bit */
+	__u8 sweeps;		     /* since the last ageing */
 };
 
 /* Backends of a pool that may have connections which this node has not been told about. */

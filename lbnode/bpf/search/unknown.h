@@ -118,7 +118,7 @@ HF_INLINE void hf_note_return(const struct hf_seen *s, const struct hf_service *
 	if (step->is_returned_by_pin) {
 		hf_note_sender(s->digest, f->pinned.id);
 	} else if (f->pin) { /* the packet has gone past it */
-		hf_expect_pin(&pin_ranges, s->digest, hf_pool_bit(service->pool));
+		hf_expect_pin_of_pool(&pin_ranges, s->digest, service->pool);
 		hf_forget_sender(s->digest, hf_past_pin(f->pinned.id));
 	}
 }
@@ -129,7 +129,7 @@ HF_INLINE void hf_pin_guess(const struct hf_seen *s, const struct hf_service *se
 	if (guess == HF_GUESS_NOTHING ||
 	    (guess != HF_GUESS_NOW && !hf_ask_within_limits(s, service)) || guess == HF_ONLY_ASK)
 		return;
-	hf_expect_pin(&pin_ranges, s->digest, hf_pool_bit(service->pool));
+	hf_expect_pin_of_pool(&pin_ranges, s->digest, service->pool);
 	hf_put_pin(s->digest, hf_pin(s->digest, id, HF_PIN_GUESS));
 }
 

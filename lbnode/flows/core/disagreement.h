@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Decides when a UDP flow of any slot may be on another backend, because nodes have different
- * tables. No I/O.
+ * Decides when a UDP flow of any slot of a pool may be on another backend, because nodes have
+ * different tables for it. No I/O.
  *
  * Tables differ for a moment after each change. That does not count, since the nodes that have the
  * change know its slots. But a new node knows of no change, and a canary forgets it after a while.
@@ -17,7 +17,7 @@
 /* After the last node has got a change, it needs a sweep to post its slots with UDP exceptions. */
 #define HF_NOTICES_SPREAD_MS 3000
 
-/* All zero at first. */
+/* Of one pool. All zero when the node starts. */
 struct hf_disagreement {
 	struct hf_ms since; /* 0: tables agree */
 	struct hf_ms counts_until;

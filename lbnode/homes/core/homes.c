@@ -6,49 +6,55 @@
 #include "lbnode/homes/core/summary.h"
 #include "lib/base/mix.h"
 
-bool hf_homes_are_kept(const struct hf_homes *homes, const struct hf_hosts *hosts)
+bool hf_homes_are_kept(const struct hf_homes *homes)
 {
-	return homes->are_wanted && hosts->accord != HF_NODES_OUTDATED;
+	return homes->are_wanted && homes->accord != HF_NODES_OUTDATED;
 }
 
-static uint16_t next_home(bool is_kept, const struct hf_slot *slot, struct hf_hosts *hosts)
+bool hf_homes_is_cleared(const struct hf_homes *homes, const struct hf_hosts *hosts,
+			 uint16_t backend)
 {
+	return homes->is_calm && hf_hosts_is_cleared_since(hosts, backend, homes->calm_at);
+}
+
+static uint16_t next_home(struct hf_homes *homes, const struct hf_slot *slot,
+			  struct hf_hosts *hosts)
+{
+	const bool is_kept = hf_homes_are_kept(homes);
+
 	if (slot->home && !hosts->host[slot->home].is_lost) {
 		if (slot->home == slot->backend && is_kept)
 			return slot->home;
-		if (!hf_hosts_is_cleared(hosts, slot->home)) {
-			hosts->host[slot->home].is_awaited = true;
+		if (!hf_homes_is_cleared(homes, hosts, slot->home)) {
+			homes->has_to_wait = hosts->host[slot->home].is_awaited = true;
 			return slot->home;
 		}
 	}
-	return is_kept && hosts->accord == HF_TABLES_AGREE && hosts->host[slot->backend].has_listed
+	return is_kept && homes->accord == HF_TABLES_AGREE && hosts->host[slot->backend].has_listed
 		       ? slot->backend
 		       : HF_NO_BACKEND;
 }
 
 bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts)
 {
-	const bool is_kept = hf_homes_are_kept(homes, hosts);
-
 	if (!homes->slots || (homes->is_looked && homes->losses == hosts->losses &&
-			      (homes->is_settled || homes->progress == hosts->progress)))
+			      (!homes->has_to_wait || homes->progress == hosts->progress)))
 		return false;
 	homes->is_looked = true;
 	homes->progress = hosts->progress;
 	homes->losses = hosts->losses;
-	homes->is_settled = is_kept;
+	homes->has_to_wait = false;
 	homes->waiting = 0;
-	if (!homes->exist && !is_kept)
+	if (!homes->exist && !hf_homes_are_kept(homes))
 		return false;
 	homes->exist = false;
 	for (uint32_t i = 0; i < homes->size; i++) {
 		struct hf_slot *slot = &homes->slots[i];
-		const uint16_t home = next_home(is_kept, slot, hosts);
+		const uint16_t home = next_home(homes, slot, hosts);
 
 		if (slot->home != home)
 			slot->home = home;
 		homes->exist |= home != HF_NO_BACKEND;
-		homes->is_settled &= home == slot->backend;
 		if (home && home != slot->backend && !hf_hosts_is_stuck(hosts, home))
 			homes->waiting += hf_mix(i + 1);
 	}
@@ -56,13 +62,19 @@ bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts)
 	return true;
 }
 
-enum hf_pool_mode hf_homes_mode(const struct hf_homes *homes, const struct hf_hosts *hosts)
+enum hf_pool_mode hf_homes_mode(const struct hf_homes *homes)
 {
 	if (!homes->exist)
 		return HF_POOL_PINS;
-	return homes->are_wanted && hosts->accord == HF_TABLES_AGREE && hosts->homes_agree
+	return homes->are_wanted && homes->accord == HF_TABLES_AGREE && homes->do_homes_agree
 		       ? HF_POOL_SETTLES
 		       : HF_POOL_HAS_HOMES;
+}
+
+/* A node that gets no list at all needs records of all flows. */
+uint64_t hf_homes_digest(const struct hf_homes *homes)
+{
+	return homes->are_wanted ? homes->waiting + !homes->exist : 0;
 }
 
 const char *hf_homes_why_pins(const struct hf_homes *homes, const struct hf_hosts *hosts,
@@ -72,9 +84,9 @@ const char *hf_homes_why_pins(const struct hf_homes *homes, const struct hf_host
 
 	if (!homes->are_wanted)
 		return "the pool has settle: false, cookies, MPTCP, or no TCP service";
-	if (hosts->accord == HF_TABLES_DIFFER)
+	if (homes->accord == HF_TABLES_DIFFER)
 		return "nodes have different tables, or syncd does not run";
-	if (hosts->accord == HF_NODES_OUTDATED)
+	if (homes->accord == HF_NODES_OUTDATED)
 		return "a node runs an older version";
 	if (!h->port)
 		return h->returns ? "its lbhost does not run"
@@ -86,5 +98,5 @@ const char *hf_homes_why_pins(const struct hf_homes *homes, const struct hf_host
 		return "a service has its sockets in a container, behind NAT, or bound to a device";
 	if (homes->waiting || !homes->exist)
 		return "the pool has changed, and some slots wait for a list";
-	return hosts->homes_agree ? "" : "another node waits for a list";
+	return homes->do_homes_agree ? "" : "another node waits for a list";
 }

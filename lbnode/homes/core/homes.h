@@ -8,11 +8,22 @@
  * connections. So all new ones get pins unless the same slots wait on all nodes. Slots whose home
  * is stuck don't count, or one backend would cost pins for all. Instead, backends that are not
  * cleared are then tried for each packet that no other one has.
+ *
+ * A pool is *calm* once all nodes have had the same table and services for it for HF_CALM_MS.
  */
 #ifndef HF_LBNODE_SETTLE_HOMES_H
 #define HF_LBNODE_SETTLE_HOMES_H
 
 #include "lbnode/homes/core/hosts.h"
+
+/* For SYNs that are on their way, and for handshakes by SYN cookies, which have no socket yet. */
+#define HF_CALM_MS 1000
+
+enum hf_accord {
+	HF_TABLES_DIFFER, /* or nobody can tell */
+	HF_TABLES_AGREE,
+	HF_NODES_OUTDATED, /* they agree, but a node needs records of all flows */
+};
 
 struct hf_homes {
 	struct hf_slot *slots; /* the caller's table in force; NULL: there is none */
@@ -25,21 +36,34 @@ struct hf_homes {
 	uint64_t waiting;	      /* digest of the slots that wait for a list */
 	bool is_in_former, has_moved; /* see settled.h */
 	uint32_t unlisted;	      /* how many backends are tried besides those of slots */
-	bool is_looked; /* the caller clears it when the slots or the configuration change */
+	uint32_t services;	      /* a bit for each TCP service, as in struct hf_listed */
+	enum hf_accord accord;	      /* see hf_settled_change() */
+	struct hf_ms calm_at;
+	uint32_t period; /* of its last change */
+	bool is_calm;
+	bool do_homes_agree; /* set by the caller: the same slots wait on all nodes */
+	bool is_looked;	     /* the caller clears it when the slots or the configuration change,
+			      * or a member has listed for the first time */
 
 	/* The rest is homes.c's own. */
-	bool is_settled;
+	bool has_to_wait; /* some home */
 	uint32_t progress, losses;
 };
 
 /* Whether the pool's connections are to be kept by homes, and not by a pin each. */
-bool hf_homes_are_kept(const struct hf_homes *homes, const struct hf_hosts *hosts);
+bool hf_homes_are_kept(const struct hf_homes *homes);
+
+bool hf_homes_is_cleared(const struct hf_homes *homes, const struct hf_hosts *hosts,
+			 uint16_t backend);
 
 /* Moves the homes that can move, and marks the backends that the others wait for. Returns false at
  * once if nothing has happened since the last time. */
 bool hf_homes_move(struct hf_homes *homes, struct hf_hosts *hosts);
 
-enum hf_pool_mode hf_homes_mode(const struct hf_homes *homes, const struct hf_hosts *hosts);
+enum hf_pool_mode hf_homes_mode(const struct hf_homes *homes);
+
+/* What nodes compare: a digest of the slots that wait. 0: none does. */
+uint64_t hf_homes_digest(const struct hf_homes *homes);
 
 /* Why new TCP flows of the pool to the backend get pins; "": in settled slots they don't. */
 const char *hf_homes_why_pins(const struct hf_homes *homes, const struct hf_hosts *hosts,

@@ -4,13 +4,14 @@
 #include <errno.h>
 #include <sys/param.h>
 
-#define PROBE_MS      1000
-#define PROBES_MISSED 4
-#define LIST_MS	      5000
-#define SELDOM_MS     10000 /* for backends that have never listed anything */
-#define RETRY_MS_MAX  30000 /* after a list that has failed late */
-#define EXPECTED_MS   10000 /* for which searches wait for a backend that is out of reach */
-#define RESTART_MS    2000  /* without lists, after which records take their place */
+#define PROBE_MS       1000
+#define PROBES_MISSED  4
+#define LIST_MS	       5000
+#define SELDOM_MS      10000 /* for backends that have never listed anything */
+#define RETRY_MS_MAX   30000 /* after a list that has failed late */
+#define EXPECTED_MS    10000 /* for which searches wait for a backend that is out of reach */
+#define HURRIED_AGE_MS 1000  /* of a list that is needed at once */
+#define RESTART_MS     2000  /* without lists, after which records take their place */
 
 /* A node spends the same on any number of backends and connections: a second has room for 500
  * probes, and for 200 lists or 50,000 entries. Lists that slots wait for don't count. */
@@ -33,13 +34,16 @@ static void spend(struct hf_ms *free_at, int64_t ms, struct hf_ms now)
 	free_at->ms = MAX(free_at->ms, now.ms - BURST_MS) + ms;
 }
 
-void hf_hosts_change(struct hf_hosts *hosts, enum hf_accord accord, struct hf_ms now)
+/* Whether a list from that time has come after all changes of the backend's pools. */
+static bool is_after_changes(const struct hf_backend_host *h, struct hf_ms taken)
 {
-	hosts->losses += accord == HF_NODES_OUTDATED;
-	hosts->accord = accord;
-	hosts->period++;
-	hosts->progress++;
-	hosts->calm_at = HF_MS(now.ms + HF_CALM_MS);
+	return h->calm.is_complete && taken.ms && taken.ms >= h->calm.latest.ms;
+}
+
+void hf_hosts_clear_lists(struct hf_backend_host *h)
+{
+	hf_list_clear(&h->list);
+	hf_list_clear(&h->homeless);
 }
 
 void hf_hosts_hurry(struct hf_hosts *hosts)
@@ -51,10 +55,13 @@ void hf_hosts_hurry(struct hf_hosts *hosts)
 
 void hf_hosts_reset(struct hf_hosts *hosts, uint16_t id, enum hf_returns returns, struct hf_ms now)
 {
-	hosts->progress += hosts->host[id].returns || returns;
-	hf_list_clear(&hosts->host[id].list);
-	hosts->host[id] =
-		(struct hf_backend_host){ .returns = returns, .heard = now, .listing_at = now };
+	struct hf_backend_host *h = &hosts->host[id];
+
+	hosts->progress += h->returns || returns;
+	hf_hosts_clear_lists(h);
+	*h = (struct hf_backend_host){
+		.returns = returns, .calm = h->calm, .heard = now, .listing_at = now
+	};
 }
 
 void hf_hosts_set_absent(struct hf_hosts *hosts, uint16_t id)
@@ -123,7 +130,7 @@ static void end_patience(struct hf_hosts *hosts, struct hf_backend_host *h, stru
 	} else if (!h->is_lost && now.ms - h->heard.ms > hosts->patience.ms) {
 		h->is_lost = true;
 		h->has_listed = h->has_stopped = false;
-		hf_list_clear(&h->list);
+		hf_hosts_clear_lists(h);
 		hosts->losses++;
 	}
 	if (h->has_hidden_at_home && now.ms - h->hidden_at.ms > hosts->patience.ms) {
@@ -250,9 +257,9 @@ bool hf_hosts_is_hurried(const struct hf_hosts *hosts, uint16_t id)
 
 /* Whoever waits for a drain takes a count of 0 for its end, so that must be from after the change.
  */
-static int64_t next_list_at(const struct hf_hosts *hosts, const struct hf_backend_host *h)
+static int64_t next_list_at(const struct hf_backend_host *h)
 {
-	if (h->lists && !h->connections && h->asked != hosts->period)
+	if (h->lists && !h->connections && !is_after_changes(h, h->asked))
 		return MIN(h->list_at.ms, h->rested_at.ms + LIST_MS);
 	return h->list_at.ms;
 }
@@ -261,23 +268,20 @@ bool hf_hosts_take_list(struct hf_hosts *hosts, uint16_t id, struct hf_list_requ
 			struct hf_ms now)
 {
 	struct hf_backend_host *h = &hosts->host[id];
-	const bool is_calm = hosts->accord != HF_TABLES_DIFFER && now.ms >= hosts->calm_at.ms;
-	const bool is_urgent =
-		!h->list_at.ms || (h->is_awaited && is_calm && h->asked != hosts->period);
+	const bool is_urgent = !h->list_at.ms || (h->is_awaited && h->asked.ms < h->calm.latest.ms);
 
 	if (!h->port || h->is_listing || now.ms < h->rested_at.ms ||
-	    (!is_urgent && now.ms < MAX(next_list_at(hosts, h), hosts->lists_free_at.ms)))
+	    (!is_urgent && now.ms < MAX(next_list_at(h), hosts->lists_free_at.ms)))
 		return false;
 	*r = (struct hf_list_request){ .version = h->returns,
 				       .wants_cost = true,
 				       .ticket = h->ticket };
 	/* Old enough to be shared with other nodes, but not the same as last time. */
 	r->age.ms = (now.ms - h->rested_at.ms) / 2;
-	if (!h->list_at.ms && r->age.ms > HF_CALM_MS)
-		r->age.ms = HF_CALM_MS;
-	if (is_calm && r->age.ms > now.ms - hosts->calm_at.ms)
-		r->age.ms = now.ms - hosts->calm_at.ms;
-	h->asked = is_calm ? hosts->period : 0;
+	if (!h->list_at.ms)
+		r->age.ms = MIN(r->age.ms, HURRIED_AGE_MS);
+	r->age.ms = MIN(r->age.ms, now.ms - h->calm.latest.ms);
+	h->asked.ms = now.ms - r->age.ms;
 	h->is_listing = true;
 	h->list_at = now;
 	if (!is_urgent)
@@ -332,6 +336,19 @@ static int64_t time_to_next_list(const struct hf_list_result *r)
 	return MAX(LIST_MS, MAX(for_entries, for_cost));
 }
 
+/* A dispute is decided by the next list, so such a list clears only what the last one could. */
+static void note_cleared(struct hf_hosts *hosts, struct hf_backend_host *h,
+			 const struct hf_list_result *r)
+{
+	if (r->lacks_pin)
+		h->cleared.ms = 0;
+	else
+		h->cleared = r->is_disputed ? h->listed : h->asked;
+	hosts->progress += h->is_awaited || h->listed.ms < h->calm.latest.ms;
+	h->listed = h->asked;
+	h->is_awaited &= !is_after_changes(h, h->cleared);
+}
+
 void hf_hosts_listed(struct hf_hosts *hosts, uint16_t id, const struct hf_list_request *request,
 		     const struct hf_list_result *r, struct hf_ms now)
 {
@@ -355,22 +372,26 @@ void hf_hosts_listed(struct hf_hosts *hosts, uint16_t id, const struct hf_list_r
 	h->connections = r->connections;
 	h->unpinned = r->unpinned;
 	hf_removed_update(&h->removed, &r->removed);
-	h->cleared = r->lacks_pin || (r->is_disputed && h->listed != h->asked) ? 0 : h->asked;
-	hosts->progress += h->is_awaited || h->listed != h->asked;
-	h->listed = h->asked;
-	h->is_awaited &= h->cleared != hosts->period;
+	note_cleared(hosts, h, r);
+}
+
+bool hf_hosts_is_cleared_since(const struct hf_hosts *hosts, uint16_t id, struct hf_ms calm_at)
+{
+	return hosts->host[id].cleared.ms >= calm_at.ms && !hosts->host[id].has_hidden_at_home;
 }
 
 bool hf_hosts_is_cleared(const struct hf_hosts *hosts, uint16_t id)
 {
 	const struct hf_backend_host *h = &hosts->host[id];
 
-	return hosts->period && h->cleared == hosts->period && !h->has_hidden_at_home;
+	return is_after_changes(h, h->cleared) && !h->has_hidden_at_home;
 }
 
 bool hf_hosts_owes_list(const struct hf_hosts *hosts, uint16_t id)
 {
-	return hosts->host[id].lists && hosts->host[id].listed != hosts->period;
+	const struct hf_backend_host *h = &hosts->host[id];
+
+	return h->lists && !is_after_changes(h, h->listed);
 }
 
 uint32_t hf_hosts_was_visible(const struct hf_backend_host *h)

@@ -9,9 +9,9 @@
  *	    '-- 4 probes are lost --'   '-- lbhost does not run, --'
  *	                                    or a list fails
  *
- * A backend is *cleared* while every connection that it has in other backends' slots is pinned
- * here. That takes a list from a time when no node sent it new ones any more: HF_CALM_MS after all
- * nodes got the same tables. Any change of tables ends it.
+ * A backend is *cleared* for a pool while every connection that it has in other backends' slots is
+ * pinned here. That takes a list from a time when no node sent it new ones any more: when the pool
+ * was *calm* (homes.h). Any change of the pool ends it.
  */
 #ifndef HF_LBNODE_SETTLE_HOSTS_H
 #define HF_LBNODE_SETTLE_HOSTS_H
@@ -23,13 +23,11 @@
 #include "lib/net/address.h"
 #include "lib/packet/returns.h"
 
-/* For SYNs that are on their way, and for handshakes by SYN cookies, which have no socket yet. */
-#define HF_CALM_MS 1000
-
-enum hf_accord {
-	HF_TABLES_DIFFER, /* or nobody can tell */
-	HF_TABLES_AGREE,
-	HF_NODES_OUTDATED, /* they agree, but a node needs records of all flows */
+/* The state of a backend's pools, taken together. */
+struct hf_calm {
+	struct hf_ms latest; /* when the last of those that are calm became so */
+	uint32_t period;     /* rises with each change of any */
+	bool is_complete;    /* all are calm */
 };
 
 struct hf_backend_host {
@@ -41,7 +39,8 @@ struct hf_backend_host {
 	bool is_lost;	/* it has not returned anything for longer than a silent flow's pin lives */
 	bool is_absent; /* it answers no probe, and does not even refuse a request for its list */
 	bool is_silent; /* it returns nothing, and searches no longer wait for that */
-	bool is_awaited; /* set by the caller: slots wait until it is cleared */
+	bool is_awaited;     /* set by the caller: slots wait until it is cleared */
+	struct hf_calm calm; /* set by the caller */
 	bool is_own; /* set by the caller: this machine, whose lbhost may take a while to start */
 	bool hides;  /* its lbhost has said at any time that sockets are hidden */
 	uint32_t visible, hidden; /* hf_service_bit() of services, by their sockets */
@@ -51,39 +50,35 @@ struct hf_backend_host {
 	uint16_t port;	      /* of its lists; 0: there are none to be had */
 	uint16_t report_port; /* the last one at which it had reports; 0: it never had */
 	uint32_t ticket;
-	bool is_troubled;		    /* it asks nodes to fetch a report */
-	bool lacks_proxy;		    /* it says that its kube-proxy has stopped */
-	bool leaves;			    /* it asks nodes to drain it */
-	bool has_turned;		    /* that has changed since hf_hosts_clear_turns() */
-	int error;			    /* why its last list failed, a negative errno; or 0 */
-	uint32_t connections, unpinned;	    /* in its last list */
-	struct hf_list list;		    /* its last complete one */
+	bool is_troubled;		/* it asks nodes to fetch a report */
+	bool lacks_proxy;		/* it says that its kube-proxy has stopped */
+	bool leaves;			/* it asks nodes to drain it */
+	bool has_turned;		/* that has changed since hf_hosts_clear_turns() */
+	int error;			/* why its last list failed, a negative errno; or 0 */
+	uint32_t connections, unpinned; /* in its last list */
+	struct hf_list list;		/* its last complete one */
+	struct hf_list homeless; /* the pinned connections in that whose pools have no homes */
 	struct hf_removed_evidence removed; /* in that */
 
 	/* The rest is hosts.c's own. */
 	uint8_t missed, changes, listed_changes;
 	bool is_listing, is_out, has_answered;
-	uint32_t asked, cleared; /* in which period its last list was asked for, and cleared it */
-	uint32_t listed;	 /* the same for its last complete one */
+	/* The earliest times at which its last list, its last complete one, and the one that has
+	 * cleared it may have been taken. 0: there is none. */
+	struct hf_ms asked, listed, cleared;
 	struct hf_ms heard, probe_at, list_at, rested_at, listing_at, hidden_at;
 };
 
 /* All zero at first. */
 struct hf_hosts {
 	struct hf_backend_host host[HF_MAX_BACKENDS];
-	enum hf_accord accord;
-	bool homes_agree;      /* set by the caller: the same slots wait on all nodes */
 	struct hf_ms patience; /* set by the caller: how long a silent flow's pin lives */
-	uint32_t progress;     /* rises when slots that have not settled must be looked at */
+	uint32_t progress;     /* rises when slots that wait must be looked at */
 	bool has_turned;       /* as that of any backend */
 	uint32_t losses;       /* rises when all slots must */
 
-	uint32_t period; /* rises with each change */
-	struct hf_ms calm_at, lists_free_at, probes_free_at;
+	struct hf_ms lists_free_at, probes_free_at;
 };
-
-/* Call it when this node's tables have changed, or the accord. */
-void hf_hosts_change(struct hf_hosts *hosts, enum hf_accord accord, struct hf_ms now);
 
 /* Has all lists fetched at once. Call it after each change beside a node that knows no homes: that
  * finds a connection in a slot that has moved only by another node's pin. */
@@ -93,6 +88,9 @@ void hf_hosts_hurry(struct hf_hosts *hosts);
 void hf_hosts_reset(struct hf_hosts *hosts, uint16_t id, enum hf_returns returns, struct hf_ms now);
 /* After that, if the former lbnode has found it absent. */
 void hf_hosts_set_absent(struct hf_hosts *hosts, uint16_t id);
+
+/* Frees the backend's lists. */
+void hf_hosts_clear_lists(struct hf_backend_host *h);
 
 /* Clears `has_turned`, for all ids below `end`. */
 void hf_hosts_clear_turns(struct hf_hosts *hosts, uint32_t end);
@@ -142,8 +140,11 @@ bool hf_hosts_is_current(const struct hf_hosts *hosts, uint16_t id,
 void hf_hosts_listed(struct hf_hosts *hosts, uint16_t id, const struct hf_list_request *request,
 		     const struct hf_list_result *result, struct hf_ms now);
 
+/* Whether it is cleared for a pool that has been calm since then. */
+bool hf_hosts_is_cleared_since(const struct hf_hosts *hosts, uint16_t id, struct hf_ms calm_at);
+/* Whether it is cleared for all its pools. */
 bool hf_hosts_is_cleared(const struct hf_hosts *hosts, uint16_t id);
-/* Whether it lists, but its last list is from before the last change. */
+/* Whether it lists, but its last list is from before the last change of one of its pools. */
 bool hf_hosts_owes_list(const struct hf_hosts *hosts, uint16_t id);
 /* Whether no list can clear the backend at present. */
 bool hf_hosts_is_stuck(const struct hf_hosts *hosts, uint16_t id);

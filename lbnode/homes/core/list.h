@@ -5,6 +5,7 @@
 
 #include <stdint.h>
 
+#include "lbnode/bpf/maps/types.h"
 #include "lbnode/flows/core/arbiter.h"
 #include "lib/base/time.h"
 
@@ -12,10 +13,15 @@
 
 struct hf_listed {
 	uint64_t digest : 56; /* without its lowest byte; 0: the cell is empty */
-	uint64_t service : 5; /* the number of its hf_service_bit() */
+	uint64_t service : 5; /* hf_listed_service(): the number of its hf_service_bit() */
 	uint64_t offer : 3;   /* enum hf_offer_kind, from HF_OFFER_EXCEPTION on */
 	uint32_t idle;	      /* in ms, when the list was taken */
 } __attribute__((packed));
+
+static inline uint32_t hf_listed_service(const struct hf_service *service)
+{
+	return service->id % 32;
+}
 
 /* All zero if it is empty. The cells are in the order of the flow table. */
 struct hf_list {

@@ -8,7 +8,7 @@
 
 static bool needs_lists(const struct hf_settled *p, uint16_t pool)
 {
-	return p->former || p->pool[pool].exist || hf_homes_are_kept(&p->pool[pool], &p->hosts);
+	return p->former || p->pool[pool].exist || hf_homes_are_kept(&p->pool[pool]);
 }
 
 bool hf_listing_begin(struct hf_listing *l, uint16_t backend, struct hf_ms now)
@@ -29,7 +29,7 @@ bool hf_listing_begin(struct hf_listing *l, uint16_t backend, struct hf_ms now)
 				  request,
 				  .result.removed.generation = p->removed.generation,
 				  .list = { .taken = now, .ticket = request.ticket },
-				  .period = p->hosts.period,
+				  .period = p->hosts.host[backend].calm.period,
 				  .quota = hf_sweeper_quota(l->sweeper, backend) };
 	return true;
 }
@@ -51,7 +51,7 @@ static enum hf_offer_kind judge_connection(const struct hf_listing *l, uint16_t 
 {
 	const struct hf_settled *p = l->settled;
 
-	if (!hf_homes_are_kept(&p->pool[pool], &p->hosts) || (has_moved && !slot->home))
+	if (!hf_homes_are_kept(&p->pool[pool]) || (has_moved && !slot->home))
 		return HF_OFFER_FOR_RECORD;
 	if (l->backend != slot->backend || has_moved)
 		return HF_OFFER_EXCEPTION;
@@ -80,13 +80,21 @@ static bool remember_connection(struct hf_listing *l, struct hf_listed entry, ui
 	return l->needed <= l->quota;
 }
 
+/* Its entry only shows that its pin is not for another pool of the backend (exceptions.h). */
+static void remember_homeless(struct hf_listing *l, struct hf_listed entry)
+{
+	if (hf_memberships_are_several(l->settled->memberships, l->backend) &&
+	    hf_sharing_pin_of(l->sharing, (uint64_t)entry.digest << 8))
+		hf_list_add(&l->homeless, entry);
+}
+
 static bool take_connection(struct hf_listing *l, const struct hf_service *s,
 			    const struct hf_list_entry *e)
 {
 	const struct hf_settled *p = l->settled;
 	const uint64_t digest = hf_digest(&e->flow, p->key);
 	const struct hf_slot *slot = hf_settled_slot(p, s, &e->flow, digest), *before = NULL;
-	struct hf_listed entry = { digest >> 8, s->id % 32,
+	struct hf_listed entry = { digest >> 8, hf_listed_service(s),
 				   .idle = e->kind ? e->value : HF_IDLE_UNKNOWN };
 	uint16_t former;
 
@@ -100,8 +108,10 @@ static bool take_connection(struct hf_listing *l, const struct hf_service *s,
 	if (e->kind == HF_ENTRY_OF_VERSION_1)
 		take_service(l, s, HF_SOCKETS_VISIBLE);
 	if (l->backend != former && !p->pool[s->pool].exist &&
-	    !hf_homes_are_kept(&p->pool[s->pool], &p->hosts))
+	    !hf_homes_are_kept(&p->pool[s->pool])) {
+		remember_homeless(l, entry);
 		return true;
+	}
 	entry.offer = judge_connection(l, s->pool, slot, l->backend == former && before != slot) -
 		      HF_OFFER_EXCEPTION;
 	return remember_connection(l, entry, slot->home);
@@ -180,7 +190,7 @@ static uint16_t offer_listed(const struct hf_listing *l, uint16_t backend,
 		o.rival = ask_rival(l, held, list, entry);
 	if (!hf_sharing_offer(l->sharing, &o))
 		return held ? hf_pin_backend(hf_sharing_pin_of(l->sharing, o.digest)) : held;
-	hf_settled_expect_pin(l->settled, o.digest, backend);
+	hf_exceptions_note_listed(l->settled, entry, backend);
 	l->sharing->counters[HF_SHARING_FLOWS_LISTED] += !held;
 	hf_sweeper_add(l->sweeper, !held);
 	return backend;
@@ -194,7 +204,8 @@ static void offer_named(struct hf_listing *l)
 
 		if (!e->digest)
 			continue;
-		if (kind == HF_OFFER_AT_HOME && l->period != l->settled->hosts.period)
+		if (kind == HF_OFFER_AT_HOME &&
+		    l->period != l->settled->hosts.host[l->backend].calm.period)
 			kind = HF_OFFER_AT_CHOICE;
 		pinned = offer_listed(l, l->backend, &l->list, e, kind);
 		l->result.unpinned += !pinned;
@@ -244,10 +255,19 @@ static uint32_t find_visible(const struct hf_listing *l)
 	return some & ~not_all;
 }
 
+/* The backend can be a home from now on. */
+static void look_at_pools_again(struct hf_settled *p, uint16_t backend)
+{
+	for (const struct hf_membership *of = hf_memberships_first(p->memberships, backend); of;
+	     of = hf_memberships_next(p->memberships, of))
+		p->pool[of->pool].is_looked = false;
+}
+
 void hf_listing_end(struct hf_listing *l, int error, struct hf_ms now)
 {
 	struct hf_hosts *hosts = &l->settled->hosts;
-	struct hf_list *last = &hosts->host[l->backend].list;
+	struct hf_backend_host *h = &hosts->host[l->backend];
+	const bool had_listed = h->has_listed;
 
 	if (!error && !hf_hosts_is_current(hosts, l->backend, &l->request))
 		error = -ESTALE;
@@ -255,15 +275,19 @@ void hf_listing_end(struct hf_listing *l, int error, struct hf_ms now)
 		error = -EDQUOT;
 	if (!error) {
 		offer_named(l);
-		offer_lacking(l, last);
+		offer_lacking(l, &h->list);
 		l->result.visible = find_visible(l);
-		hf_list_clear(last);
-		*last = l->list;
-		l->list.cell = NULL;
+		hf_hosts_clear_lists(h);
+		h->list = l->list;
+		h->homeless = l->homeless;
+		l->list.cell = l->homeless.cell = NULL;
 	}
 	hf_list_clear(&l->list);
+	hf_list_clear(&l->homeless);
 	l->result.error = error;
 	hf_hosts_listed(hosts, l->backend, &l->request, &l->result, now);
+	if (h->has_listed && !had_listed)
+		look_at_pools_again(l->settled, l->backend);
 }
 
 void hf_listing_fall_back(const struct hf_listing *l, uint16_t backend, struct hf_ms now)

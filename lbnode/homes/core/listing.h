@@ -18,7 +18,7 @@ struct hf_listing {
 	uint16_t backend;
 	struct hf_list_request request;
 	struct hf_list_result result;
-	struct hf_list list;
+	struct hf_list list, homeless;
 	uint32_t period, quota;
 	uint32_t needed; /* entries that need a pin, or came before */
 	uint64_t visible[HF_MAX_SERVICES / 64];

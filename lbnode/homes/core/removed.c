@@ -20,13 +20,12 @@ static bool is_removed_tcp(const struct hf_service *s)
 	return s->is_leaving && hf_keeps_tcp(s);
 }
 
-void hf_removed_configure(struct hf_removed *r, const struct hf_service_table *services)
+static void find_removed(struct hf_removed *r, const struct hf_service_table *services)
 {
 	const struct hf_service *const end = services->cell + HF_SERVICE_CELLS;
 	struct hf_prefix vips;
 	uint32_t count = 0;
 
-	*r = (struct hf_removed){ .generation = r->generation + 1 };
 	for (const struct hf_service *s = services->cell; s < end && count < HF_REMOVED_MAX; s++) {
 		if (!is_removed_tcp(s))
 			continue;
@@ -38,11 +37,33 @@ void hf_removed_configure(struct hf_removed *r, const struct hf_service_table *s
 		if (!s->protocol)
 			continue;
 		vips = hf_service_vips(s);
+		r->services += is_removed_tcp(s);
 		if (is_removed_tcp(s))
 			r->of_pool[s->pool] |= find_overlapping(r, &vips);
 		else
 			r->watched &= ~find_overlapping(r, &vips);
 	}
+}
+
+static bool are_alike(const struct hf_removed *a, const struct hf_removed *b)
+{
+	bool is_same = a->watched == b->watched && a->services == b->services &&
+		       !memcmp(a->of_pool, b->of_pool, sizeof(a->of_pool));
+
+	for (uint32_t i = 0; is_same && i < HF_REMOVED_MAX; i++)
+		is_same = a->vips[i].length == b->vips[i].length &&
+			  hf_address_equal(&a->vips[i].address, &b->vips[i].address);
+	return is_same;
+}
+
+/* The evidence must outlast changes of other pools. */
+void hf_removed_configure(struct hf_removed *r, const struct hf_service_table *services)
+{
+	struct hf_removed next = { .generation = r->generation + 1 };
+
+	find_removed(&next, services);
+	if (!are_alike(r, &next))
+		*r = next;
 }
 
 void hf_removed_note(const struct hf_removed *r, const struct hf_list_entry *entry,
@@ -69,37 +90,46 @@ void hf_removed_update(struct hf_removed_evidence *known, const struct hf_remove
 	known->visible |= was_visible;
 }
 
-/* Returns the VIPs whose connections can be at the backend. */
-static uint64_t find_served(const struct hf_settled *p, uint16_t id)
-{
-	const struct hf_membership *of = hf_memberships_first(p->memberships, id);
-	uint64_t served = of ? 0 : UINT64_MAX; /* it was draining when this lbnode took over */
-
-	for (; of; of = hf_memberships_next(p->memberships, of))
-		if (of->member_state != HF_HAS_LEFT)
-			served |= p->removed.of_pool[of->pool];
-	return served;
-}
-
-/* Returns the VIPs of which the backend is known to have no connection. If its lbhost has never
+/* Returns the VIPs of which the backend's last list shows no connection. If its lbhost has never
  * seen one begin, it may be unable to see them. But then they would have pins. */
-static uint64_t find_unused_at(const struct hf_settled *p, uint16_t id, bool has_pins)
+static uint64_t find_unlisted(const struct hf_settled *p, uint16_t id, bool has_pins)
 {
 	const struct hf_backend_host *h = &p->hosts.host[id];
 
-	if (!hf_hosts_is_cleared(&p->hosts, id) || h->hides ||
-	    h->removed.generation != p->removed.generation)
+	if (h->hides || h->removed.generation != p->removed.generation)
 		return 0;
 	return ~h->removed.connected & (has_pins ? h->removed.visible : UINT64_MAX);
+}
+
+/* Returns the VIPs that may have connections at the backend. */
+static uint64_t find_used_at(const struct hf_settled *p, uint16_t id, bool has_pins)
+{
+	const struct hf_membership *of = hf_memberships_first(p->memberships, id);
+	const uint64_t unlisted = find_unlisted(p, id, has_pins);
+	uint64_t used = 0;
+
+	if (!of) /* it was draining when this lbnode took over */
+		return hf_hosts_is_cleared(&p->hosts, id) ? ~unlisted : UINT64_MAX;
+	for (; of; of = hf_memberships_next(p->memberships, of)) {
+		const bool is_cleared = hf_homes_is_cleared(&p->pool[of->pool], &p->hosts, id);
+
+		if (of->member_state != HF_HAS_LEFT)
+			used |= p->removed.of_pool[of->pool] &
+				(is_cleared ? ~unlisted : UINT64_MAX);
+	}
+	return used;
 }
 
 uint64_t hf_removed_find_unused(const struct hf_settled *p, const struct hf_backends *backends,
 				const uint32_t *pins)
 {
-	uint64_t unused = p->hosts.accord == HF_TABLES_DIFFER ? 0 : p->removed.watched;
+	uint64_t unused = p->removed.watched;
 
+	for (uint32_t id = 0; id < p->pool_end && unused; id++)
+		if (p->pool[id].accord == HF_TABLES_DIFFER)
+			unused &= ~p->removed.of_pool[id];
 	for (uint32_t id = 1; id < backends->end && unused; id++)
 		if (hf_backend_exists(hf_backends_record(backends, id)))
-			unused &= ~find_served(p, id) | find_unused_at(p, id, pins[id]);
+			unused &= ~find_used_at(p, id, pins[id]);
 	return unused;
 }

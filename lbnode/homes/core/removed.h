@@ -23,6 +23,7 @@ struct hf_removed {
 	struct hf_prefix vips[HF_REMOVED_MAX];
 	uint64_t watched; /* the bits of the valid entries */
 	uint64_t of_pool[HF_MAX_POOLS];
+	uint32_t services;   /* how many are removed */
 	uint32_t generation; /* rises when the bits get new meanings */
 };
 

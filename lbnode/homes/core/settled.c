@@ -2,6 +2,7 @@
 #include "lbnode/homes/core/settled.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "lbnode/bpf/maps/service_key.h"
 #include "lib/packet/digest.h"
@@ -82,7 +83,7 @@ bool hf_settled_ends_former(struct hf_settled *p)
 			struct hf_backend_host *h = &p->hosts.host[pool->slots[i].home];
 
 			if (pool->slots[i].home &&
-			    !hf_hosts_is_cleared(&p->hosts, pool->slots[i].home))
+			    !hf_homes_is_cleared(pool, &p->hosts, pool->slots[i].home))
 				awaits = h->is_awaited = true;
 		}
 	for (uint32_t id = 0; !awaits && id < p->pool_end; id++)
@@ -90,17 +91,24 @@ bool hf_settled_ends_former(struct hf_settled *p)
 	return !awaits;
 }
 
-static void write_mode(struct hf_settled *p, uint16_t id, enum hf_pool_mode mode)
+void hf_settled_write_modes(struct hf_settled *p)
 {
-	mode = p->former ? HF_POOL_HAS_HOMES : mode;
-	if (p->modes[id] != mode)
-		p->modes[id] = mode;
+	p->have_homes = false;
+	for (uint32_t id = 0; id < p->pool_end; id++) {
+		const enum hf_pool_mode mode =
+			p->former ? HF_POOL_HAS_HOMES : hf_homes_mode(&p->pool[id]);
+
+		if (p->modes[id] != mode)
+			p->modes[id] = mode;
+		p->have_homes |= p->pool[id].exist;
+	}
 }
 
 void hf_settled_configure(struct hf_settled *p, const struct hf_service_table *services,
 			  const bool *may_settle)
 {
-	bool has_tcp[HF_MAX_POOLS] = { false }, has_names[HF_MAX_POOLS] = { false };
+	uint32_t of_pool[HF_MAX_POOLS] = { 0 };
+	bool has_names[HF_MAX_POOLS] = { false };
 
 	p->services = services;
 	hf_removed_configure(&p->removed, services);
@@ -110,19 +118,69 @@ void hf_settled_configure(struct hf_settled *p, const struct hf_service_table *s
 		if (hf_keeps_tcp(s)) {
 			if (!s->is_leaving)
 				p->pool_of[s->id] = s->pool + 1;
-			has_tcp[s->pool] = true;
+			of_pool[s->pool] |= 1U << hf_listed_service(s);
 			has_names[s->pool] |= s->has_names;
 		}
 	for (uint32_t id = 0; id < p->pool_end; id++) {
 		struct hf_homes *pool = &p->pool[id];
-		const bool are_wanted = may_settle[id] && has_tcp[id] && !has_names[id];
+		const bool are_wanted = may_settle[id] && of_pool[id] && !has_names[id];
 
 		if (pool->are_wanted != are_wanted)
 			pool->is_looked = false;
 		pool->are_wanted = are_wanted;
-		pool->has_tcp = has_tcp[id];
-		write_mode(p, id, pool->exist ? HF_POOL_HAS_HOMES : HF_POOL_PINS);
+		pool->has_tcp = of_pool[id];
+		pool->services = of_pool[id];
 	}
+	hf_settled_write_modes(p);
+}
+
+void hf_settled_change(struct hf_settled *p, uint16_t id, enum hf_accord accord, struct hf_ms now)
+{
+	struct hf_homes *pool = &p->pool[id];
+
+	pool->accord = accord;
+	pool->calm_at = HF_MS(now.ms + HF_CALM_MS);
+	pool->period = ++p->period;
+	pool->is_calm = pool->is_looked = false;
+	p->hosts.progress++;
+}
+
+static void add_to_calm(struct hf_calm *calm, const struct hf_homes *pool)
+{
+	calm->period = MAX(calm->period, pool->period);
+	calm->is_complete &= pool->is_calm;
+	if (pool->is_calm)
+		calm->latest.ms = MAX(calm->latest.ms, pool->calm_at.ms);
+}
+
+/* A backend without any pool was draining when this lbnode took over, so it may be in all. */
+static void note_calm_of_backends(struct hf_settled *p)
+{
+	struct hf_calm of_all = { .is_complete = true };
+
+	for (uint32_t id = 0; id < p->pool_end; id++)
+		add_to_calm(&of_all, &p->pool[id]);
+	for (uint32_t id = 1; id < p->backend_end; id++) {
+		const struct hf_membership *of = hf_memberships_first(p->memberships, id);
+		struct hf_calm calm = of ? (struct hf_calm){ .is_complete = true } : of_all;
+
+		for (; of; of = hf_memberships_next(p->memberships, of))
+			add_to_calm(&calm, &p->pool[of->pool]);
+		p->hosts.host[id].calm = calm;
+	}
+}
+
+void hf_settled_note_calm(struct hf_settled *p, struct hf_ms now)
+{
+	bool has_changed = p->calm_progress != p->hosts.progress;
+
+	for (struct hf_homes *pool = p->pool; pool < p->pool + p->pool_end; pool++)
+		if (!pool->is_calm && pool->accord != HF_TABLES_DIFFER &&
+		    now.ms >= pool->calm_at.ms)
+			has_changed = pool->is_calm = true;
+	p->calm_progress = p->hosts.progress;
+	if (has_changed)
+		note_calm_of_backends(p);
 }
 
 bool hf_settled_is_member(const struct hf_settled *p, uint16_t pool, uint16_t backend)
@@ -141,7 +199,8 @@ static void add_unlisted(struct hf_settled *p, struct hf_unlisted *all, uint16_t
 	     of = hf_memberships_next(p->memberships, of)) {
 		struct hf_homes *pool = &p->pool[of->pool];
 
-		if (of->member_state == HF_HAS_LEFT || !(pool->are_wanted || pool->exist))
+		if (of->member_state == HF_HAS_LEFT || !(pool->are_wanted || pool->exist) ||
+		    (lists && hf_homes_is_cleared(pool, &p->hosts, id)))
 			continue;
 		if (pool->unlisted < HF_UNLISTED_MAX)
 			all[of->pool].backend[pool->unlisted] = id;
@@ -160,17 +219,17 @@ static void write_unlisted(struct hf_settled *p)
 		p->pool[id].unlisted = 0;
 	for (int lists = 0; lists <= 1; lists++)
 		for (uint32_t id = 1; id < p->backend_end; id++)
-			if (p->hosts.host[id].returns && p->hosts.host[id].lists == lists &&
-			    !(lists && hf_hosts_is_cleared(&p->hosts, id)))
+			if (p->hosts.host[id].returns && p->hosts.host[id].lists == lists)
 				add_unlisted(p, all, id, lists);
 	memcpy(p->unlisted, all, p->pool_end * sizeof(*all));
 }
 
-uint64_t hf_settled_move(struct hf_settled *p, uint64_t common)
+uint64_t hf_settled_move(struct hf_settled *p, struct hf_ms now)
 {
 	uint64_t waiting = p->former != NULL;
 	uint32_t slots = 0;
 
+	hf_settled_note_calm(p, now);
 	for (uint32_t i = 0; i < p->pool_end && slots < SLOTS_A_TURN; i++) {
 		struct hf_homes *pool = &p->pool[p->next_to_move++ % p->pool_end];
 
@@ -181,16 +240,8 @@ uint64_t hf_settled_move(struct hf_settled *p, uint64_t common)
 		hf_askable_write(p->askable, p->pool_end, p->memberships, &p->hosts);
 	}
 	p->progress = p->hosts.progress;
-	/* A node that gets no list at all needs records of all flows. */
 	for (uint32_t id = 0; id < p->pool_end; id++)
-		if (p->pool[id].are_wanted)
-			waiting += p->pool[id].waiting + !p->pool[id].exist;
-	p->hosts.homes_agree = waiting == common;
-	p->have_homes = false;
-	for (uint32_t id = 0; id < p->pool_end; id++) {
-		write_mode(p, id, hf_homes_mode(&p->pool[id], &p->hosts));
-		p->have_homes |= p->pool[id].exist;
-	}
+		waiting += hf_homes_digest(&p->pool[id]);
 	return waiting;
 }
 
@@ -204,91 +255,6 @@ const struct hf_slot *hf_settled_slot(const struct hf_settled *p, const struct h
 	if (s->client_bits)
 		digest = hf_client_digest(flow->source, s->client_bits, p->key);
 	return &pool->slots[hf_slot(hf_chooser(digest), pool->size)];
-}
-
-/* What a TCP pin is good for. A pin does not tell its pool, so all of the backend's count. */
-enum pin_use {
-	PIN_IS_USUAL,	  /* none has homes */
-	PIN_IS_EXCEPTION, /* or may be one */
-	PIN_IS_SPARE,	  /* its flow is at home, and the next list should say so */
-};
-
-static enum pin_use use_of_pin(const struct hf_settled *p, uint64_t digest, uint16_t backend)
-{
-	const struct hf_backend_host *h = &p->hosts.host[backend];
-	const bool is_in_pools = hf_memberships_first(p->memberships, backend);
-	bool has_homes = !is_in_pools, is_spare = is_in_pools && h->lists && !h->hidden;
-
-	for (const struct hf_membership *of = hf_memberships_first(p->memberships, backend); of;
-	     of = hf_memberships_next(p->memberships, of)) {
-		const struct hf_homes *pool = &p->pool[of->pool];
-		const struct hf_slot *slot;
-
-		if (!pool->has_tcp)
-			continue;
-		slot = &pool->slots[hf_slot(hf_chooser(digest), pool->size)];
-		has_homes |= pool->exist;
-		is_spare &= p->modes[of->pool] == HF_POOL_SETTLES && !pool->is_by_client &&
-			    slot->backend == backend && slot->home == backend;
-	}
-	return !has_homes ? PIN_IS_USUAL : is_spare ? PIN_IS_SPARE : PIN_IS_EXCEPTION;
-}
-
-static bool has_only_homes(const struct hf_settled *p, uint16_t backend)
-{
-	const struct hf_membership *of = hf_memberships_first(p->memberships, backend);
-
-	while (of && (!p->pool[of->pool].has_tcp || p->pool[of->pool].exist))
-		of = hf_memberships_next(p->memberships, of);
-	return !of;
-}
-
-/* While a service changes, its flows may be on backends of any pool. */
-void hf_settled_expect_pin(const struct hf_settled *p, uint64_t digest, uint16_t backend)
-{
-	const struct hf_membership *of = hf_memberships_first(p->memberships, backend);
-	uint8_t pools = of && !p->former ? 0 : HF_ALL_POOLS;
-
-	for (; of && pools != HF_ALL_POOLS; of = hf_memberships_next(p->memberships, of))
-		pools |= hf_pool_bit(of->pool);
-	hf_expect_pin(p->pin_ranges, digest, pools);
-}
-
-static bool may_concern_homes(const struct hf_settled *p, uint64_t pin)
-{
-	return p->have_homes && pin && hf_pin_state(pin) != HF_PIN_UDP &&
-	       hf_pin_state(pin) != HF_PIN_UDP_NEW;
-}
-
-void hf_settled_note_pin(const struct hf_settled *p, uint64_t digest, uint64_t pin)
-{
-	if (may_concern_homes(p, pin) &&
-	    use_of_pin(p, digest, hf_pin_backend(pin)) == PIN_IS_EXCEPTION)
-		hf_settled_expect_pin(p, digest, hf_pin_backend(pin));
-}
-
-void hf_settled_visit(struct hf_settled *p, struct hf_sharing *sharing, uint32_t bucket,
-		      uint32_t place, struct hf_ms now)
-{
-	const uint64_t pin = hf_pin_read(&sharing->buckets[bucket].pin[place]);
-	const struct hf_backend_host *h = &p->hosts.host[hf_pin_backend(pin)];
-	bool is_listed = false; /* if it lives */
-
-	if (may_concern_homes(p, pin)) {
-		const uint64_t digest = hf_pin_digest(pin, bucket, sharing->count);
-		const enum pin_use use = use_of_pin(p, digest, hf_pin_backend(pin));
-
-		if (use == PIN_IS_EXCEPTION || (use == PIN_IS_SPARE && !hf_pin_is_over(pin)))
-			hf_settled_expect_pin(p, digest, hf_pin_backend(pin));
-		if (use == PIN_IS_SPARE && hf_sharing_postpones(sharing, bucket, place))
-			return;
-		is_listed = h->lists && !h->hidden && has_only_homes(p, hf_pin_backend(pin));
-	}
-	if (!is_listed)
-		hf_sharing_take_over(sharing, bucket, place);
-	if (h->is_on_records)
-		hf_sharing_unlist(sharing, bucket, place);
-	hf_sharing_visit(sharing, bucket, place, now);
 }
 
 bool hf_settled_is_at_risk(const struct hf_settled *p, uint16_t backend)

@@ -10,8 +10,10 @@
 #ifndef HF_LBNODE_SETTLE_SETTLED_H
 #define HF_LBNODE_SETTLE_SETTLED_H
 
+#include "lbnode/bpf/maps/pin_ranges.h"
 #include "lbnode/flows/core/sharing.h"
 #include "lbnode/homes/core/askable.h"
+#include "lbnode/homes/core/exceptions.h"
 #include "lbnode/homes/core/homes.h"
 #include "lbnode/plan/core/memberships.h"
 
@@ -32,7 +34,9 @@ struct hf_settled {
 	const struct hf_service_table *services;
 	uint16_t pool_of[HF_MAX_SERVICES]; /* by id of a TCP service that keeps flows, plus 1 */
 	bool have_homes;
-	uint32_t progress, next_to_move;
+	uint32_t progress, period, next_to_move;
+	uint32_t calm_progress; /* when the backends' `calm` was last set */
+	struct hf_range_use range_use[HF_MAX_POOLS];
 };
 
 bool hf_keeps_tcp(const struct hf_service *service);
@@ -48,9 +52,16 @@ bool hf_settled_ends_former(struct hf_settled *settled);
 void hf_settled_configure(struct hf_settled *settled, const struct hf_service_table *services,
 			  const bool *may_settle);
 
-/* Moves homes in some of the pools, and tells the data plane. Call it often. Returns a digest of
- * the slots that wait. `common`: the one that all nodes report. */
-uint64_t hf_settled_move(struct hf_settled *settled, uint64_t common);
+/* Call it when a pool has changed on this node, or its accord has. */
+void hf_settled_change(struct hf_settled *settled, uint16_t pool, enum hf_accord accord,
+		       struct hf_ms now);
+/* Notes which pools are calm, and what that means for their backends. Call it after changes. */
+void hf_settled_note_calm(struct hf_settled *settled, struct hf_ms now);
+
+/* Moves homes in some of the pools. Call it often. Returns a digest of all slots that wait. */
+uint64_t hf_settled_move(struct hf_settled *settled, struct hf_ms now);
+/* After that, when each pool's `do_homes_agree` is set: tells the data plane. */
+void hf_settled_write_modes(struct hf_settled *settled);
 
 /* Whether flows of the pool can be at the backend. */
 bool hf_settled_is_member(const struct hf_settled *settled, uint16_t pool, uint16_t backend);
@@ -59,18 +70,8 @@ bool hf_settled_is_member(const struct hf_settled *settled, uint16_t pool, uint1
 const struct hf_slot *hf_settled_slot(const struct hf_settled *settled, const struct hf_service *s,
 				      const struct hf_packet *flow, uint64_t digest);
 
-/* In place of hf_sharing_visit(): also tells the hot path to look for the pin, and lets the export
- * of one that the next list should remove wait. */
-void hf_settled_visit(struct hf_settled *settled, struct hf_sharing *sharing, uint32_t bucket,
-		      uint32_t place, struct hf_ms now);
-
 /* Whether the backend may have connections that only this node's homes lead to. A node that starts
  * without tables would not find them. */
 bool hf_settled_is_at_risk(const struct hf_settled *settled, uint16_t backend);
-
-/* Makes packets in settled slots look for this pin. */
-void hf_settled_expect_pin(const struct hf_settled *settled, uint64_t digest, uint16_t backend);
-/* The same for a new pin, if it may be an exception. The sweeper would do so only later. */
-void hf_settled_note_pin(const struct hf_settled *settled, uint64_t digest, uint64_t pin);
 
 #endif

@@ -100,6 +100,12 @@ const struct hf_membership *hf_memberships_first(const struct hf_memberships *me
 const struct hf_membership *hf_memberships_next(const struct hf_memberships *memberships,
 						const struct hf_membership *membership);
 
+/* Whether the backend has more than one. */
+static inline bool hf_memberships_are_several(const struct hf_memberships *m, uint16_t backend)
+{
+	return m->first[backend] && m->all[m->first[backend]].next;
+}
+
 /* NULL: the backend is not in the pool, and was not. */
 const struct hf_membership *hf_memberships_find(const struct hf_memberships *memberships,
 						uint16_t pool, uint16_t backend);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/plan/core/plan.h"
 
+#include <netinet/in.h>
 #include <stdlib.h>
 
 #include "lib/config/digest.h"
@@ -22,21 +23,55 @@ static bool plan_pool(struct hf_plan *plan, const struct hf_all_members *members
 	return true;
 }
 
+static void hash_planned_pool(struct hf_config_hash *hash, const struct hf_plan_pool *pool)
+{
+	hf_config_hash_pool(hash, pool->config, pool->backend_count);
+	for (uint32_t b = 0; b < pool->backend_count; b++)
+		hf_config_hash_backend(hash, pool->backends[b].member.name,
+				       &pool->backends[b].member.address, pool->backends[b].weight);
+}
+
 static uint64_t digest_plan(const struct hf_plan *plan)
 {
 	struct hf_config_hash hash;
 
 	hf_config_hash_begin(&hash, plan->config);
-	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
-		const struct hf_plan_pool *pool = &plan->pools[i];
-
-		hf_config_hash_pool(&hash, pool->config, pool->backend_count);
-		for (uint32_t b = 0; b < pool->backend_count; b++)
-			hf_config_hash_backend(&hash, pool->backends[b].member.name,
-					       &pool->backends[b].member.address,
-					       pool->backends[b].weight);
-	}
+	for (uint32_t i = 0; i < plan->config->pool_count; i++)
+		hash_planned_pool(&hash, &plan->pools[i]);
 	return hf_config_hash_end(&hash);
+}
+
+/* Whether another service can take some of its flows. */
+static bool is_wide(const struct hf_config_service *s)
+{
+	return !hf_prefix_is_host(&s->vips) || s->port != s->last_port ||
+	       (s->protocol != IPPROTO_TCP && s->protocol != IPPROTO_UDP);
+}
+
+/* The flows of a wide service depend on all other services, so these count for its pool, too. */
+static void digest_pools(struct hf_plan *plan)
+{
+	const struct hf_config *config = plan->config;
+	bool has_wide[HF_CONFIG_POOLS_MAX] = { false };
+	struct hf_config_hash hash;
+
+	for (uint32_t i = 0; i < config->service_count; i++) {
+		const struct hf_config_service *s = &config->services[i];
+		uint64_t digest;
+
+		hf_config_hash_init(&hash);
+		hf_config_hash_service(&hash, s, config->pools[s->pool].name);
+		digest = hf_config_hash_end(&hash);
+		plan->pools[s->pool].digest += digest;
+		plan->services_digest += digest;
+		has_wide[s->pool] |= is_wide(s);
+	}
+	for (uint32_t i = 0; i < config->pool_count; i++) {
+		hf_config_hash_init(&hash);
+		hash_planned_pool(&hash, &plan->pools[i]);
+		plan->pools[i].digest +=
+			hf_config_hash_end(&hash) + (has_wide[i] ? plan->services_digest : 0);
+	}
 }
 
 struct hf_plan *hf_plan_new(const struct hf_all_members *members, struct hf_health *health,
@@ -57,6 +92,7 @@ struct hf_plan *hf_plan_new(const struct hf_all_members *members, struct hf_heal
 		return NULL;
 	}
 	plan->digest = digest_plan(plan);
+	digest_pools(plan);
 	return plan;
 }
 

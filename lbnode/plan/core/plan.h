@@ -15,12 +15,14 @@ struct hf_plan_pool {
 	enum hf_pool_state state;
 	struct hf_usable *backends;
 	uint32_t backend_count;
+	uint64_t digest; /* as the plan's, of this pool and its services */
 };
 
 struct hf_plan {
 	const struct hf_config *config;
 	struct hf_plan_pool *pools; /* as many as the configuration has, in its order */
 	uint64_t digest;	    /* the same on all nodes whose tables are equal */
+	uint64_t services_digest;
 };
 
 /*

@@ -12,8 +12,9 @@
 
 #include "tests/sim/flows/world.h"
 
-#define FIRST_BACKEND (1U << 1)
-#define SPARE_BACKEND (1U << (FEW_BACKENDS - 1))
+#define FIRST_BACKEND  (1U << 1)
+#define SHARED_BACKEND (1U << 2) /* by both pools */
+#define SPARE_BACKEND  (1U << (FEW_BACKENDS - 1))
 
 /* Verbs. */
 
@@ -343,10 +344,60 @@ static void route_to_backend_lost(void)
 	keep_busy(10);
 }
 
-#define CASE(name) #name, name
-static const struct {
+static void must_cost_first_pool_nothing(void)
+{
+	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++) {
+		const struct hf_homes *pool = &n->pools->settled.pool[0];
+
+		must(!n->maps.have_peers_other_tables[0], "new UDP flows take no second chance");
+		must(!pool->exist || (n->maps.modes[0] == HF_POOL_SETTLES && !pool->waiting),
+		     "new connections need no pins");
+	}
+}
+
+static void keep_second_pool_changing(uint32_t seconds, void (*check)(void))
+{
+	for (uint32_t i = 0; i < seconds; i++) {
+		change_second_pool();
+		for (int turn = 0; turn < SECONDS(1); turn++) {
+			run_turn();
+			if (check)
+				check();
+		}
+		send_on_all();
+	}
+}
+
+/* The first pool must also settle again after a change of its own, on the same backends. */
+static void second_pool_keeps_changing(void)
+{
+	connect_all();
+	keep_second_pool_changing(20, must_cost_first_pool_nothing);
+	w.serving &= ~SHARED_BACKEND;
+	keep_second_pool_changing(20, NULL);
+	rehash();
+	keep_second_pool_changing(20, must_cost_first_pool_nothing);
+}
+
+static void canary_of_first_pool_beside_changes(void)
+{
+	start_canary_with_new_backend();
+	keep_second_pool_changing(10, NULL);
+	w.has_older_node = true;
+	rehash();
+	keep_second_pool_changing(10, NULL);
+	w.has_older_node = false;
+	w.canary_change = 0;
+	rehash();
+	keep_second_pool_changing(20, NULL);
+	keep_second_pool_changing(10, must_cost_first_pool_nothing);
+}
+
+#define CASE(text) .name = #text, .run = text
+static const struct schedule {
 	const char *name;
 	void (*run)(void);
+	bool has_second_pool;
 } cases[] = {
 	{ CASE(reused_ports_then_rehash) },
 	{ CASE(reused_ports_then_drain) },
@@ -369,9 +420,11 @@ static const struct {
 	{ CASE(lost_syn_ack_during_drain) },
 	{ CASE(routes_lost_after_reboot) },
 	{ CASE(route_to_backend_lost) },
+	{ CASE(second_pool_keeps_changing), .has_second_pool = true },
+	{ CASE(canary_of_first_pool_beside_changes), .has_second_pool = true },
 };
 
-static bool keeps_all_flows(const char *name, void (*run)(void), unsigned long rounds)
+static bool keeps_all_flows(const struct schedule *schedule, unsigned long rounds)
 {
 	static const uint32_t sizes[] = { 4, 3, 2, 5, 8 };
 	uint32_t flows = 0;
@@ -380,17 +433,18 @@ static bool keeps_all_flows(const char *name, void (*run)(void), unsigned long r
 	for (unsigned long seed = 0; seed < rounds * (BACKEND_KINDS + 1); seed++) {
 		const struct layout layout = {
 			.nodes = sizes[seed % (sizeof(sizes) / sizeof(*sizes))],
-			.kind = seed % (BACKEND_KINDS + 1)
+			.kind = seed % (BACKEND_KINDS + 1),
+			.has_second_pool = schedule->has_second_pool,
 		};
 
 		if (layout.kind == UNRELIABLE)
 			continue;
 		start_world(seed, layout, BY_DEFAULT);
-		run();
+		schedule->run();
 		flows += w.connections;
 		stop_world();
 	}
-	printf("%s: %u of %u flows broke\n", name, count_broken(BY_DEFAULT), flows);
+	printf("%s: %u of %u flows broke\n", schedule->name, count_broken(BY_DEFAULT), flows);
 	return flows && !count_broken(BY_DEFAULT);
 }
 
@@ -406,7 +460,7 @@ int main(int argc, char **argv)
 		if (name[0] && strcmp(name, cases[i].name) != 0)
 			continue;
 		chosen++;
-		passed += keeps_all_flows(cases[i].name, cases[i].run, rounds);
+		passed += keeps_all_flows(&cases[i], rounds);
 	}
 	free_tuples();
 	if (!chosen)

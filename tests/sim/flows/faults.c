@@ -17,6 +17,23 @@ static void change_pool(void)
 		w.serving ^= backends;
 }
 
+void change_second_pool(void)
+{
+	const uint32_t backend = draw_backend();
+
+	if (w.serving_second != backend)
+		w.serving_second ^= backend;
+}
+
+/* In every other minute it changes each second, also while all else is calm. */
+static void draw_second_pool(void)
+{
+	if (w.turn / SECONDS(60) % 2 ? happens(20) : !below(SECONDS(1)))
+		change_second_pool();
+	if (w.has_older_node ? !below(SECONDS(30)) : happens(200))
+		w.has_older_node = !w.has_older_node;
+}
+
 /* One node has a change for a while. Then all get it, or it is rolled back. */
 static void change_canary(void)
 {
@@ -35,6 +52,8 @@ void draw_events(void)
 {
 	change_pool();
 	change_canary();
+	if (w.serving_second)
+		draw_second_pool();
 	if (!below(SECONDS(w.is_calm ? 100 : 5)))
 		rehash();
 	if (happens(400))

@@ -107,7 +107,7 @@ static void take_record(struct node *from, const struct hf_record *r)
 
 static bool is_sure(const struct node *from)
 {
-	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
+	for (const struct node *n = w.nodes; w.has_older_node && n < w.nodes + w.node_count; n++)
 		if (n->state != NODE_OFF && n->tables[AGO(GOSSIP)] != from->tables[AGO(0)])
 			return false;
 	return w.turn - owners_changed > SECONDS(5);

@@ -117,12 +117,8 @@ void hf_dataplane_tell_time(struct hf_dataplane *dataplane)
 {
 }
 
-void hf_dataplane_describe_peers(struct hf_dataplane *dataplane, bool are_older,
-				 bool have_other_tables)
+void hf_dataplane_set_older_peers(struct hf_dataplane *dataplane, bool has_older_peers)
 {
-	for (struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
-		if (&n->dataplane == dataplane)
-			n->maps.have_peers_other_tables = have_other_tables;
 }
 
 void hf_take_claim_of_host(void *flows, const struct hf_claimed *claim)

@@ -6,7 +6,7 @@
  * Pools change at different times on each node, or on a canary alone. Routers rehash, agents stop
  * and restart, and nodes are drained, crash, lose routes and are replaced. Such storms alternate
  * with calms that outlast timers. The seed also selects the kind and number of backends, whether
- * nodes are backends and, without --nodes, the number of nodes.
+ * there is a second pool, whether nodes are backends and, without --nodes, the number of nodes.
  *
  * Each schedule runs three ways: by hash alone, with pins, and by default. verdict.c compares them.
  * In the end all slots must be settled, and no listed connection at home may have a pin.
@@ -20,7 +20,9 @@ static void check_settled(const struct node *n)
 {
 	const struct hf_settled *settled = &n->pools->settled;
 
-	must(!hf_homes_why_pins(&settled->pool[0], &settled->hosts, 1)[0], "all slots settle");
+	for (uint32_t pool = 0; pool < settled->pool_end; pool++)
+		must(!hf_homes_why_pins(&settled->pool[pool], &settled->hosts, 1)[0],
+		     "all slots settle");
 	for (uint32_t i = 0; i < CLIENTS; i++) {
 		const struct client *c = &w.client[i];
 		const struct hf_slot *slot = slot_of(n, c->tuple);
@@ -52,7 +54,7 @@ static void settle(void)
 		check_settled(&w.nodes[i]);
 }
 
-/* Any 180 seeds in a row have each combination with each kind of backends. */
+/* Any 360 seeds in a row have each combination with each kind of backends. */
 static struct layout choose_layout(const struct sim_seeds *options, unsigned long seed)
 {
 	const unsigned long round = seed / (BACKEND_KINDS + 1);
@@ -60,6 +62,7 @@ static struct layout choose_layout(const struct sim_seeds *options, unsigned lon
 	return (struct layout){ .nodes = options->nodes ?: 2 + round % 5,
 				.kind = seed % (BACKEND_KINDS + 1),
 				.has_large_pool = (seed + round) % 2,
+				.has_second_pool = round % 4 >= 2,
 				.are_nodes_backends = (seed + round) % 3 == 1 };
 }
 

@@ -98,8 +98,10 @@ static uint16_t pass_node(struct node *n, struct xdp_frame *frame)
 		return 0;
 	n->maps.is_cut_off = is_cut_off(n);
 	n->maps.services = n->pools->services;
-	n->maps.slots = n->pools->pool[0].slots;
-	n->maps.summary = n->pools->settled.pool[0].summary;
+	for (int pool = 0; pool < POOLS; pool++) {
+		n->maps.slots[pool] = n->pools->pool[pool].slots;
+		n->maps.summary[pool] = n->pools->settled.pool[pool].summary;
+	}
 	return run_xdp(&n->maps, frame, NOW);
 }
 

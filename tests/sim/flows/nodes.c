@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "lib/base/mix.h"
@@ -20,6 +21,11 @@ uint16_t backend_of_id(const struct node *n, uint16_t id)
 	return ntohl(hf_backends_record(n->backends, id)->address.word[0]) & 0xff;
 }
 
+uint16_t pool_of(uint32_t client_or_tuple)
+{
+	return w.serving_second && client_or_tuple % SERVICES == 1;
+}
+
 uint64_t pin_of(const struct node *n, uint32_t tuple)
 {
 	return hf_sharing_pin_of(&n->flows->sharing, digest_of(tuple));
@@ -27,7 +33,7 @@ uint64_t pin_of(const struct node *n, uint32_t tuple)
 
 const struct hf_slot *slot_of(const struct node *n, uint32_t tuple)
 {
-	return hf_pools_slot(n->pools, 0, hf_chooser(digest_of(tuple)));
+	return hf_pools_slot(n->pools, pool_of(tuple), hf_chooser(digest_of(tuple)));
 }
 
 bool has_agent(const struct node *n)
@@ -43,20 +49,37 @@ static uint16_t own_backend(const struct node *n)
 	return b < w.backend_end && w.backend[b].node ? b : 0;
 }
 
-static uint32_t wanted_members(const struct node *n)
+static uint32_t wanted_members(const struct node *n, uint16_t pool)
 {
 	if (n->keeps_config)
-		return n->members;
+		return n->members[pool];
+	if (pool)
+		return w.serving_second;
 	return n == w.canary ? w.serving ^ w.canary_change : w.serving;
 }
 
-static uint64_t digest_tables(uint32_t members)
+static uint64_t digest_members(uint32_t members)
 {
 	return hf_mix((uint64_t)(w.down & members) << 32 | members);
 }
 
+static uint64_t digest_tables(uint32_t first, uint32_t second)
+{
+	return digest_members(first) + 3 * digest_members(second);
+}
+
+static void write_pool(int file, uint16_t pool, uint32_t members)
+{
+	dprintf(file, "- name: p%d\n  table_size: 251\n  encapsulation: ipip\n", pool);
+	dprintf(file, "  settle: %s\n  backends:\n", w.way == BY_DEFAULT ? "true" : "false");
+	for (uint16_t b = 1; b < w.backend_end; b++)
+		if (members >> b & 1)
+			dprintf(file, "  - {name: be%d, address: 10.0.0.%d, encapsulation: %s}\n",
+				b, b, w.backend[b].kind == WITHOUT_AGENT ? "none" : "ipip");
+}
+
 /* No drain ends within a run. */
-static void write_config(int file, uint32_t members)
+static void write_config(int file, const uint32_t members[POOLS])
 {
 	dprintf(file, "node: {name: lb, interfaces: [eth0]}\n"
 		      "cluster: {name: sim, key_file: /key}\n"
@@ -64,15 +87,13 @@ static void write_config(int file, uint32_t members)
 		      "services:\n");
 	for (int i = 0; i < SERVICES; i++)
 		dprintf(file,
-			"- {address: 203.0.113.10, port: %d, protocol: %s, pool: p, stateless: "
+			"- {address: 203.0.113.10, port: %d, protocol: %s, pool: p%d, stateless: "
 			"%s}\n",
-			1 + i, is_udp(i) ? "udp" : "tcp", w.way == BY_HASH ? "true" : "false");
-	dprintf(file, "pools:\n- name: p\n  table_size: 251\n  encapsulation: ipip\n");
-	dprintf(file, "  settle: %s\n  backends:\n", w.way == BY_DEFAULT ? "true" : "false");
-	for (uint16_t b = 1; b < w.backend_end; b++)
-		if (members >> b & 1)
-			dprintf(file, "  - {name: be%d, address: 10.0.0.%d, encapsulation: %s}\n",
-				b, b, w.backend[b].kind == WITHOUT_AGENT ? "none" : "ipip");
+			1 + i, is_udp(i) ? "udp" : "tcp", pool_of(i),
+			w.way == BY_HASH ? "true" : "false");
+	dprintf(file, "pools:\n");
+	for (uint16_t pool = 0; pool < POOLS && members[pool]; pool++)
+		write_pool(file, pool, members[pool]);
 }
 
 static void load_config(struct node *n)
@@ -81,7 +102,8 @@ static void load_config(struct node *n)
 	struct hf_config_error error;
 	char path[32];
 
-	n->members = wanted_members(n);
+	for (uint16_t pool = 0; pool < POOLS; pool++)
+		n->members[pool] = wanted_members(n, pool);
 	write_config(file, n->members);
 	snprintf(path, sizeof(path), "/proc/self/fd/%d", file);
 	hf_config_free(n->node_config);
@@ -89,8 +111,11 @@ static void load_config(struct node *n)
 	close(file);
 }
 
-static void apply_checks(struct hf_plan_pool *pool)
+static void apply_checks(struct hf_plan_pool *pool, uint32_t members)
 {
+	if (!(members & ~w.down))
+		return;
+	pool->digest += digest_members(members);
 	for (struct hf_usable *u = pool->backends; u < pool->backends + pool->backend_count; u++)
 		if (w.down >> (ntohl(u->member.address.word[0]) & 0xff) & 1) {
 			u->state = HF_USABLE_DOWN;
@@ -102,15 +127,14 @@ static void apply_config(struct node *n)
 {
 	struct hf_plan *plan = hf_plan_of_config(n->node_config, NULL, NOW);
 
-	if (plan && n->members & ~w.down)
-		apply_checks(&plan->pools[0]);
+	for (uint32_t pool = 0; plan && pool < plan->config->pool_count; pool++)
+		apply_checks(&plan->pools[pool], n->members[pool]);
 	must(plan && !hf_backends_apply(n->backends, plan, NOW) &&
 		     !hf_pools_apply(n->pools, plan, NOW),
 	     "a plan is put in force");
 	hf_plan_delete(plan);
-	n->down = w.down & n->members;
-	n->tables[AGO(0)] = digest_tables(n->members);
-	hf_hosts_change(&n->pools->settled.hosts, HF_TABLES_DIFFER, NOW);
+	n->down = w.down & (n->members[0] | n->members[1]);
+	n->tables[AGO(0)] = digest_tables(n->members[0], n->members[1]);
 	hf_sharing_keep_early(&n->flows->sharing, NOW);
 	hf_sharing_tables_changed(&n->flows->sharing);
 }
@@ -124,20 +148,36 @@ void hf_forwarding_swept(struct hf_forwarding *f, const uint32_t *pins, struct h
 	hf_pools_end_freshness(f->pools, now);
 }
 
+static void write_member_states(struct node *n, uint16_t id)
+{
+	const struct hf_memberships *m = &n->pools->memberships;
+	const struct hf_membership *of = hf_memberships_first(m, id);
+	struct hf_backend *entry = &n->maps.backends[id];
+
+	if (of)
+		entry->member_state = HF_HAS_LEFT;
+	for (; of; of = hf_memberships_next(m, of))
+		entry->member_state = MIN(entry->member_state, hf_membership_member_state(of));
+	entry->is_divided = hf_memberships_differ(m, id, entry->member_state);
+	for (uint16_t pool = 0; pool < POOLS; pool++) {
+		of = hf_memberships_find(m, pool, id);
+		n->maps.member_state[pool][id] =
+			of ? hf_membership_member_state(of) : entry->member_state;
+	}
+}
+
 static void write_backend(struct node *n, uint16_t id)
 {
 	const struct hf_prefix source = { { .family = 4, .word = { n->maps.address } }, 32 };
 	const struct hf_backend_host *h = &n->pools->settled.hosts.host[id];
 	struct hf_backend_record *record = &n->backends->record[id];
-	const struct hf_membership *of = hf_memberships_first(&n->pools->memberships, id);
 	const uint16_t b = backend_of_id(n, id);
 
 	record->host = (struct hf_host_facts){ h->visible, h->returns,	   h->lists,	h->hides,
 					       false,	   h->has_stopped, h->is_absent };
 	n->maps.visible_before[id] = hf_hosts_was_visible(h);
 	n->maps.backends[id] = hf_backend_entry(record, &source, has_route(n, b) ? b : 0);
-	if (of)
-		n->maps.backends[id].member_state = hf_membership_member_state(of);
+	write_member_states(n, id);
 	if (w.turn % SECONDS(1) == host_of_node(n) % SECONDS(1)) /* each node decides for itself */
 		n->maps.share[id] = w.backend[b].share;
 }
@@ -171,8 +211,7 @@ static void spread_backends(struct node *n)
 	hf_pools_post_new_backends(n->pools, is_cut_off(n), &access);
 	if (w.turn % 4)
 		return;
-	if (hf_disagreement_lasts(&flows->disagreement, NOW))
-		hf_pools_post_all_backends(n->pools, &access);
+	hf_pools_post_all_backends(n->pools, &access);
 	if (hf_pools_learn_serving(n->pools, n->backends, n->node_config->timeouts.drain_ms,
 				   &access))
 		hf_sharing_keep_early(&flows->sharing, NOW);
@@ -194,6 +233,17 @@ static void follow_ids(struct node *n)
 	}
 }
 
+static void forget_comparisons(struct hf_pools *p)
+{
+	for (struct pool_slot *pool = p->pool; pool < p->pool + POOLS; pool++) {
+		pool->digest = pool->told_tables = pool->told_homes = 0;
+		pool->disagreement = (struct hf_disagreement){ .since = HF_MS(0) };
+	}
+	memset(&p->compared_tables, 0, sizeof(p->compared_tables));
+	memset(&p->compared_homes, 0, sizeof(p->compared_homes));
+	p->has_any_pool_agreed = false;
+}
+
 /* It takes over the tables, and forgets all else. */
 void start_agent(struct node *n)
 {
@@ -208,6 +258,7 @@ void start_agent(struct node *n)
 	n->is_agent_stopped = false;
 	n->backend_end = 1;
 	n->maps.rings = &n->dataplane.rings;
+	forget_comparisons(n->pools);
 	load_config(n);
 	hf_flows_init(flows, &needs, n->node_config);
 	hf_expect_pins_everywhere(&n->maps.ranges);
@@ -243,11 +294,12 @@ void boot_node(struct node *n)
 					      .marks = n->marks,
 					      .counters = n->counters,
 					      .buckets = BUCKETS,
-					      .modes = &n->maps.mode,
+					      .modes = n->maps.modes,
 					      .pin_ranges = &n->maps.ranges,
-					      .unlisted = &n->maps.unlisted,
+					      .unlisted = n->maps.unlisted,
 					      .askable = &n->maps.askable_backends,
-					      .has_failed_over = &n->maps.has_failed_over };
+					      .do_tables_differ = n->maps.have_peers_other_tables,
+					      .has_failed_over = n->maps.has_failed_over };
 	n->backends = hf_backends_new();
 	n->forwarding = calloc(1, sizeof(*n->forwarding));
 	n->pools = hf_pools_new(&n->dataplane, n->backends);
@@ -282,21 +334,24 @@ void power_off(struct node *n)
 
 static void move_homes(struct node *n)
 {
+	static uint64_t ids[HF_MAX_PEERS];
+	const struct hf_board_access access = access_board(n);
 	const uint64_t tables = n->tables[AGO(0)];
-	enum hf_accord accord = HF_TABLES_AGREE;
+	struct hf_other_nodes others = { ids, 0, !w.has_older_node, HF_TABLES_AGREE, 0 };
 	uint64_t homes = n->told[AGO(GOSSIP)];
 
 	for (const struct node *other = w.nodes; other < w.nodes + w.node_count; other++) {
 		if (other == n || (other->state == NODE_OFF && w.turn - other->since > GOSSIP))
 			continue;
+		ids[others.count++] = host_of_node(other);
 		if (other->tables[AGO(GOSSIP)] != tables)
-			accord = HF_TABLES_DIFFER;
+			others.accord = HF_TABLES_DIFFER;
 		if (other->told[AGO(GOSSIP)] != homes)
 			homes = 0;
 	}
-	if (accord != n->pools->settled.hosts.accord)
-		hf_hosts_change(&n->pools->settled.hosts, accord, NOW);
-	n->told[AGO(0)] = tables ^ hf_pools_move_homes(n->pools, tables ^ homes);
+	others.homes = tables ^ homes;
+	n->sync.status.all_compare_pools = others.compare_pools;
+	n->told[AGO(0)] = tables ^ hf_pools_settle(n->pools, &others, &access);
 }
 
 void run_node(struct node *n)
@@ -311,7 +366,8 @@ void run_node(struct node *n)
 	if (!has_agent(n))
 		return;
 	n->maps.agent_seen = NOW;
-	if (n->tables[AGO(0)] != digest_tables(wanted_members(n)) && !below(15)) {
+	if (n->tables[AGO(0)] != digest_tables(wanted_members(n, 0), wanted_members(n, 1)) &&
+	    !below(15)) {
 		load_config(n);
 		apply_config(n);
 	}

@@ -72,6 +72,8 @@ void start_world(unsigned long seed, struct layout layout, enum way way)
 	w.way = way;
 	w.turn = 10000;
 	w.serving = layout.has_large_pool ? 0x1fffe : 0x3e;
+	if (layout.has_second_pool)
+		w.serving_second = layout.has_large_pool ? 0x1ffff00 : 0x7c;
 	w.backend_end = layout.has_large_pool ? BACKENDS : FEW_BACKENDS;
 	w.node_count = layout.nodes;
 	w.nodes = aligned_alloc(_Alignof(struct node), w.node_count * sizeof(*w.nodes));

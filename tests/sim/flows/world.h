@@ -61,6 +61,7 @@ struct layout {
 	uint32_t nodes;
 	enum backend_kind kind; /* BACKEND_KINDS: each backend is of any reliable kind */
 	bool has_large_pool;
+	bool has_second_pool;	 /* of the same machines, for the second TCP service */
 	bool are_nodes_backends; /* the first node is also the first backend, and so on */
 };
 
@@ -115,10 +116,10 @@ struct node {
 	int64_t since;	       /* it has been in this state */
 	bool is_agent_stopped; /* its data plane still gets packets, as with static routes */
 	int64_t agent_started, agent_returns;
-	uint32_t backend_end; /* its agent has begun to ask all lower ids */
-	uint32_t members;     /* a bit for each backend in its configuration */
-	uint32_t down;	      /* those of them that are down in its tables */
-	uint32_t lost_routes; /* a bit for each backend, and ROUTES_TO_NODES */
+	uint32_t backend_end;	 /* its agent has begun to ask all lower ids */
+	uint32_t members[POOLS]; /* a bit for each backend in its configuration */
+	uint32_t down;		 /* those of them that are down in its tables */
+	uint32_t lost_routes;	 /* a bit for each backend, and ROUTES_TO_NODES */
 	int64_t routes_return;
 	uint64_t tables[HISTORY]; /* by turn: their digest; 0: it has no agent */
 	uint64_t told[HISTORY];	  /* by turn: the digest of its homes */
@@ -165,8 +166,10 @@ extern struct world {
 	enum way way;
 	int64_t turn, last_lie;
 	bool is_calm;
-	int64_t last_outage;	/* of a route, a machine or an agent, that nodes could not avoid */
-	uint32_t serving, down; /* a bit for each backend: by the configuration, and by checks */
+	int64_t last_outage;	 /* of a route, a machine or an agent, that nodes could not avoid */
+	uint32_t serving, down;	 /* a bit for each backend: by the configuration, and by checks */
+	uint32_t serving_second; /* the same for the second pool; 0: there is none */
+	bool has_older_node;	 /* which can't compare tables pool by pool */
 	const struct node *canary;
 	uint32_t canary_change; /* the bits in which its configuration differs */
 	uint32_t node_count, connections;
@@ -190,6 +193,7 @@ void must(bool holds, const char *claim);
 
 /* faults.c */
 void draw_events(void);
+void change_second_pool(void);
 void change_state(struct node *n);
 void change_routes(struct node *n);
 
@@ -241,6 +245,7 @@ void power_off(struct node *n);
 void run_node(struct node *n);
 uint32_t host_of_node(const struct node *n);
 uint16_t backend_of_id(const struct node *n, uint16_t id); /* 0: none */
+uint16_t pool_of(uint32_t client_or_tuple);
 uint64_t pin_of(const struct node *n, uint32_t tuple);
 const struct hf_slot *slot_of(const struct node *n, uint32_t tuple);
 

@@ -100,15 +100,21 @@ static void *look_up(void *map, const void *key)
 	if (map == &services)
 		return index == HF_SERVICES_NOW ? current->services : NULL;
 	if (map == &pools)
-		return current->slots;
+		return current->slots[index];
 	if (map == &summaries || map == &small_summaries)
-		return current->summary;
+		return current->summary[index];
 	if (map == &cluster)
 		return current->cluster.self ? &current->cluster : NULL;
-	if (map == current->services || map == current->summary || map == &current->cluster)
+	if (map == current->services || map == &current->cluster)
 		return map;
-	if (map == current->slots)
-		return &current->slots[index];
+	for (int pool = 0; pool < POOLS; pool++) {
+		if (map == current->slots[pool])
+			return &current->slots[pool][index];
+		if (map == current->summary[pool])
+			return map;
+	}
+	if (map == &standings)
+		return &current->member_state[index >> 16][(__u16)index];
 	if (map == &backends)
 		return &current->backends[index];
 	if (map == &flows)
@@ -125,13 +131,14 @@ static void load_variables(const struct xdp_maps *maps)
 {
 	epoch++;
 	pool_tries_until = 0;
-	pool_modes[0] = maps->mode;
-	unlisted[0] = maps->unlisted;
-	has_failed_over[0] = maps->has_failed_over;
+	memcpy(pool_modes, maps->modes, sizeof(maps->modes));
+	memcpy(unlisted, maps->unlisted, sizeof(maps->unlisted));
+	memcpy(has_failed_over, maps->has_failed_over, sizeof(maps->has_failed_over));
+	memcpy(do_tables_differ, maps->have_peers_other_tables,
+	       sizeof(maps->have_peers_other_tables));
 	tunnel_sources[maps->address % HF_SOURCE_CELLS] = maps->address;
 	memcpy(was_visible, maps->visible_before, sizeof(maps->visible_before));
 	backends_return = true;
-	do_tables_differ = maps->have_peers_other_tables;
 	nodes_changed_ns = maps->nodes_changed.ms * 1000000;
 	lbnode_seen_ms = maps->agent_seen.ms;
 	backend_interface = maps->is_backend ? IFINDEX : 0;

@@ -4,7 +4,7 @@
 #define HF_TESTS_SIM_FLOWS_XDP_H
 
 #include "lbnode/bpf/maps/pin.h"
-#include "lbnode/bpf/maps/types.h"
+#include "lbnode/bpf/maps/pin_ranges.h"
 #include "lbnode/dataplane/rings.h"
 #include "lib/base/time.h"
 
@@ -12,6 +12,7 @@
  * next hop, and the first two bytes of its MAC address. */
 #define BACKENDS 25
 #define BUCKETS	 1280
+#define POOLS	 2
 
 #define NO_PENALTY (HF_PENALTY_PARTS + 1)
 
@@ -20,20 +21,21 @@ struct xdp_maps {
 	struct hf_backend backends[BACKENDS];
 	struct hf_cluster cluster;
 	struct hf_service_table *services;
-	struct hf_slot *slots; /* of the only pool */
-	struct hf_summary *summary;
-	struct hf_unlisted unlisted;
+	struct hf_slot *slots[POOLS];
+	struct hf_summary *summary[POOLS];
+	struct hf_unlisted unlisted[POOLS];
 	struct hf_askable askable_backends;
-	bool has_failed_over;
-	struct hf_rings *rings; /* NULL: no agent reads them */
+	bool has_failed_over[POOLS];
+	uint32_t member_state[POOLS][BACKENDS]; /* the map `standings` */
+	struct hf_rings *rings;			/* NULL: no agent reads them */
 	uint32_t address;
 	uint32_t visible_before[BACKENDS];
 	uint32_t share[BACKENDS]; /* by penalties */
 	struct hf_ms nodes_changed, agent_seen;
 	bool is_backend;
-	bool have_peers_other_tables;
+	bool have_peers_other_tables[POOLS];
 	bool is_cut_off; /* from the other nodes */
-	uint8_t mode;
+	uint8_t modes[POOLS];
 	struct hf_pin_ranges ranges;
 	uint16_t noted[1 << 18];
 	uint64_t asked[1 << 14];

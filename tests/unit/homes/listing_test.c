@@ -1,152 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* What backends' lists do to the pins of one node. All slots have the choice and the home HOME. */
+/* What backends' lists do to the pins of one node. */
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/homes/core/listing.h"
 #include "lbnode/plan/core/tables.h"
-#include "lib/packet/digest.h"
-#include "tests/unit/unit.h"
-
-#define VIP	0x0a7100cb
-#define BUCKETS 256
-#define SLOTS	7
-
-enum { HOME = 1, OTHER, THIRD, BACKEND_END };
-
-static struct node {
-	struct hf_bucket buckets[BUCKETS];
-	struct hf_marks marks[BUCKETS];
-	uint64_t counters[HF_SHARING_COUNTER_END];
-	uint8_t mode;
-	struct hf_pin_ranges ranges;
-	struct hf_unlisted unlisted;
-	struct hf_askable askable;
-	struct hf_slot slots[SLOTS];
-	struct hf_sharing sharing;
-	struct hf_sweeper sweeper;
-	struct hf_settled settled;
-	struct hf_service_table services;
-	struct hf_memberships *memberships;
-	struct hf_listing listing;
-	struct hf_ms now;
-} n;
-
-static struct hf_packet packet_of(uint32_t client)
-{
-	return (struct hf_packet){ .source = { client },
-				   .destination = { VIP },
-				   .destination_port = htons(80),
-				   .protocol = IPPROTO_TCP,
-				   .family = 4 };
-}
-
-static uint64_t digest_of(uint32_t client)
-{
-	const struct hf_packet p = packet_of(client);
-
-	return hf_digest(&p, n.settled.key);
-}
-
-static uint16_t pinned_to(uint32_t client)
-{
-	return hf_pin_backend(hf_sharing_pin_of(&n.sharing, digest_of(client)));
-}
-
-static void pin_silent_flow(uint32_t client, uint16_t backend)
-{
-	assert_true(hf_sharing_offer(&n.sharing,
-				     &(struct hf_offer){ HF_OFFER_FOR_RECORD, digest_of(client),
-							 backend, HF_PIN_ESTABLISHED, 0 }));
-}
-
-/* Port 0: the lbhost has stopped. */
-static void answer_probe(uint16_t backend, uint32_t ticket, uint16_t port)
-{
-	const struct hf_return_probe probe = { .backend = backend,
-					       .list_port = port,
-					       .host_version = HF_RETURNS_ERRORS_TOO,
-					       .ticket = ticket };
-
-	hf_hosts_probed(&n.settled.hosts, &probe, n.now);
-}
-
-static bool give_entry(enum hf_entry_kind kind, uint32_t client, uint32_t value)
-{
-	return hf_listing_take(&n.listing,
-			       &(struct hf_list_entry){ kind, packet_of(client), value });
-}
-
-static void begin_list(uint16_t backend)
-{
-	n.now.ms += 11000;
-	assert_true(hf_listing_begin(&n.listing, backend, n.now));
-	give_entry(HF_ENTRY_SERVICE, 0, HF_SOCKETS_VISIBLE);
-}
-
-/* A list with one connection; none if `client` is 0. */
-static void give_list(uint16_t backend, uint32_t client, uint32_t idle_ms)
-{
-	begin_list(backend);
-	if (client)
-		give_entry(HF_ENTRY_CONNECTION, client, idle_ms);
-	hf_listing_end(&n.listing, 0, n.now);
-}
-
-static void start_settled(void)
-{
-	struct hf_settled *s = &n.settled;
-
-	s->memberships = n.memberships;
-	s->modes = &n.mode;
-	s->askable = &n.askable;
-	s->unlisted = &n.unlisted;
-	s->pin_ranges = &n.ranges;
-	s->pool_end = 1;
-	s->backend_end = BACKEND_END;
-	s->pool[0] = (struct hf_homes){ n.slots, SLOTS, .exist = true };
-	s->hosts.patience = HF_MS(7200000);
-	hf_settled_configure(s, &n.services, (const bool[]){ true });
-	hf_hosts_change(&s->hosts, HF_TABLES_AGREE, n.now);
-	hf_settled_move(s, 0);
-}
-
-static int set_up(void **state)
-{
-	const struct hf_service service = {
-		{ VIP },     .port = htons(80),	  .last_port = htons(80), .protocol = IPPROTO_TCP,
-		.family = 4, .table_size = SLOTS, .vip_bits = 32
-	};
-
-	(void)state;
-	memset(&n, 0, sizeof(n));
-	n.now = HF_MS(100000);
-	n.memberships = calloc(1, sizeof(struct hf_memberships));
-	n.listing = (struct hf_listing){ &n.settled, &n.sharing, .sweeper = &n.sweeper };
-	hf_service_table_add(&n.services, &service);
-	for (int i = 0; i < SLOTS; i++)
-		n.slots[i] = (struct hf_slot){ .backend = HOME, .home = HOME };
-	for (int b = HOME; b < BACKEND_END; b++) {
-		hf_memberships_adopt(n.memberships, &(struct hf_membership){ .backend = b });
-		answer_probe(b, 1, HF_LIST_PORT);
-	}
-	n.sharing = (struct hf_sharing){ n.buckets, n.marks, n.counters,
-					 BUCKETS,   NULL,    .context = NULL };
-	hf_sweeper_init(&n.sweeper, n.buckets, BUCKETS, n.now);
-	start_settled();
-	return n.mode != HF_POOL_SETTLES;
-}
-
-static int tear_down(void **state)
-{
-	(void)state;
-	for (int b = HOME; b < BACKEND_END; b++)
-		hf_list_clear(&n.settled.hosts.host[b].list);
-	free(n.memberships->all);
-	free(n.memberships);
-	return 0;
-}
+#include "tests/unit/homes/node.h"
 
 static void a_pin_goes_only_when_its_connection_is_listed_at_home(void **state)
 {
@@ -157,30 +15,6 @@ static void a_pin_goes_only_when_its_connection_is_listed_at_home(void **state)
 	assert_int_equal(pinned_to(1), HOME);
 	give_list(HOME, 1, 0);
 	assert_int_equal(pinned_to(1), HF_NO_BACKEND);
-}
-
-static bool is_looked_for(uint32_t client, uint16_t pool)
-{
-	return hf_may_have_pin(&n.ranges, digest_of(client), pool);
-}
-
-static void only_the_backends_pools_look_for_an_exception(void **state)
-{
-	(void)state;
-	hf_memberships_adopt(n.memberships, &(struct hf_membership){ .pool = 2, .backend = OTHER });
-	give_list(OTHER, 1, 0);
-	assert_true(is_looked_for(1, 0) && is_looked_for(1, 2));
-	assert_false(is_looked_for(1, 1));
-	hf_widen_pin_ranges(&n.ranges);
-	assert_false(is_looked_for(2, 1));
-	for (int i = 0; i < HF_RANGE_SWEEPS; i++) {
-		assert_true(is_looked_for(1, 1));
-		hf_age_pin_ranges(&n.ranges);
-	}
-	assert_false(is_looked_for(1, 0));
-	n.settled.former = &n.services;
-	hf_settled_expect_pin(&n.settled, digest_of(1), OTHER);
-	assert_true(is_looked_for(1, 1));
 }
 
 static void an_exception_ends_when_two_lists_lack_it(void **state)
@@ -284,7 +118,7 @@ static void a_list_from_before_a_change_removes_no_pin(void **state)
 {
 	(void)state;
 	give_list(OTHER, 0, 0);
-	hf_hosts_change(&n.settled.hosts, HF_TABLES_AGREE, n.now);
+	change_pool(0, HF_TABLES_AGREE);
 	pin_silent_flow(1, OTHER);
 	give_list(HOME, 1, 60000);
 	assert_int_equal(pinned_to(1), OTHER);
@@ -302,19 +136,19 @@ static void a_silent_backend_keeps_its_homes_and_costs_the_others_nothing(void *
 		hf_hosts_take_probe(&n.settled.hosts, HOME, n.now);
 	n.slots[0].backend = OTHER;
 	n.settled.pool[0].is_looked = false;
-	hf_hosts_change(&n.settled.hosts, HF_TABLES_AGREE, n.now);
-	hf_settled_move(&n.settled, 0);
+	change_pool(0, HF_TABLES_AGREE);
+	move_homes();
 	assert_int_equal(n.slots[0].home, HOME);
-	assert_int_equal(n.mode, HF_POOL_SETTLES);
+	assert_int_equal(n.modes[0], HF_POOL_SETTLES);
 	assert_true(hf_settled_is_at_risk(&n.settled, HOME));
 	assert_false(hf_settled_is_at_risk(&n.settled, OTHER));
 }
 
 static bool is_tried(uint16_t backend)
 {
-	hf_settled_move(&n.settled, 0);
+	move_homes();
 	for (int i = 0; i < HF_UNLISTED_MAX; i++)
-		if (n.unlisted.backend[i] == backend)
+		if (n.unlisted[0].backend[i] == backend)
 			return true;
 	return false;
 }
@@ -325,7 +159,7 @@ static void a_backend_is_tried_from_a_change_until_its_next_list(void **state)
 	for (int b = HOME; b < BACKEND_END; b++)
 		give_list(b, 0, 0);
 	assert_false(is_tried(THIRD));
-	hf_hosts_change(&n.settled.hosts, HF_TABLES_AGREE, n.now);
+	change_pool(0, HF_TABLES_AGREE);
 	assert_true(is_tried(THIRD));
 	give_list(THIRD, 0, 0);
 	assert_false(is_tried(THIRD));
@@ -348,7 +182,7 @@ static void lists_can_be_hurried_while_tables_differ(void **state)
 
 	(void)state;
 	give_list(HOME, 0, 0);
-	hf_hosts_change(hosts, HF_TABLES_DIFFER, n.now);
+	change_pool(0, HF_TABLES_DIFFER);
 	assert_false(
 		hf_hosts_take_list(hosts, HOME, &request, HF_MS(hosts->host[HOME].rested_at.ms)));
 	hf_hosts_hurry(hosts);
@@ -440,14 +274,13 @@ static void a_connection_whose_service_has_moved_gets_a_pin_even_at_home(void **
 	former = n.services;
 	for (int i = 0; i < HF_SERVICE_CELLS; i++)
 		former.cell[i].pool = 1;
-	n.settled.pool[1] = (struct hf_homes){ slots, SLOTS, .exist = true };
+	n.settled.pool[1] =
+		(struct hf_homes){ slots, SLOTS, .exist = true, .do_homes_agree = true };
 	n.settled.former = &former;
 	hf_settled_configure(&n.settled, &n.services, (const bool[]){ true });
 	give_list(HOME, 1, 0);
 	assert_int_equal(pinned_to(1), HOME);
 }
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 /* Returns after how many seconds the next list is due. */
 static int wait_after_list_that_cost(uint32_t ms)
@@ -484,7 +317,7 @@ static void an_idle_backend_is_counted_soon_after_a_change(void **state)
 	give_entry(HF_ENTRY_COST, 0, UINT32_MAX);
 	hf_listing_end(&n.listing, 0, n.now);
 	assert_false(hf_hosts_take_list(hosts, HOME, &request, HF_MS(n.now.ms + 5000)));
-	hf_hosts_change(hosts, HF_TABLES_AGREE, n.now);
+	change_pool(0, HF_TABLES_AGREE);
 	assert_false(hf_hosts_take_list(hosts, HOME, &request, HF_MS(n.now.ms + 4000)));
 	assert_true(hf_hosts_take_list(hosts, HOME, &request, HF_MS(n.now.ms + 5000)));
 }
@@ -519,7 +352,7 @@ static void a_backend_is_not_cleared_before_a_wrong_pin_can_be_refuted(void **st
 	(void)state;
 	give_list(THIRD, 0, 0);
 	pin_silent_flow(1, THIRD);
-	hf_hosts_change(&n.settled.hosts, HF_TABLES_AGREE, n.now);
+	change_pool(0, HF_TABLES_AGREE);
 	give_list(OTHER, 1, 0);
 	give_list(OTHER, 1, 0);
 	assert_false(hf_hosts_is_cleared(&n.settled.hosts, OTHER));
@@ -534,7 +367,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(a_pin_goes_only_when_its_connection_is_listed_at_home),
 		TEST(an_exception_ends_when_two_lists_lack_it),
-		TEST(only_the_backends_pools_look_for_an_exception),
 		TEST(the_lists_of_another_lbhost_end_nothing),
 		TEST(the_connection_that_was_active_last_wins),
 		TEST(a_list_corrects_a_pin_of_a_restarted_lbhost_without_new_connections),

@@ -44,6 +44,7 @@ static void list(uint16_t backend, enum hf_entry_kind kind, uint32_t vip,
 	struct hf_list_request request;
 
 	n.now.ms += 60000;
+	hf_settled_note_calm(&n.settled, n.now);
 	assert_true(hf_hosts_take_list(&n.settled.hosts, backend, &request, n.now));
 	result.removed.generation = n.settled.removed.generation;
 	hf_removed_note(&n.settled.removed, &entry, &result.removed);
@@ -75,7 +76,8 @@ static int set_up(void **state)
 	memset(&n, 0, sizeof(n));
 	n.now = HF_MS(100000);
 	n.settled.memberships = &n.memberships;
-	n.backends.end = BACKEND_END;
+	n.settled.pool_end = 2;
+	n.settled.backend_end = n.backends.end = BACKEND_END;
 	for (int id = ONE; id < BACKEND_END; id++) {
 		const struct hf_return_probe probe = { .backend = id,
 						       .list_port = HF_LIST_PORT,
@@ -88,7 +90,8 @@ static int set_up(void **state)
 		hf_hosts_probed(&n.settled.hosts, &probe, n.now);
 	}
 	add_service(IPPROTO_TCP, 80, 0, true);
-	hf_hosts_change(&n.settled.hosts, HF_TABLES_AGREE, n.now);
+	for (uint32_t pool = 0; pool < n.settled.pool_end; pool++)
+		hf_settled_change(&n.settled, pool, HF_TABLES_AGREE, n.now);
 	return 0;
 }
 
@@ -112,12 +115,21 @@ static void each_backend_must_list_no_connection(void **state)
 	assert_int_equal(find_unused(), FIRST_VIP);
 }
 
+static void changes_of_another_pool_leave_the_evidence(void **state)
+{
+	(void)state;
+	assert_int_equal(find_unused_after_lists(), FIRST_VIP);
+	hf_settled_change(&n.settled, 1, HF_TABLES_DIFFER, n.now);
+	hf_removed_configure(&n.settled.removed, &n.services);
+	assert_int_equal(find_unused(), FIRST_VIP);
+}
+
 static void lists_count_only_when_all_nodes_have_removed_it(void **state)
 {
 	(void)state;
-	hf_hosts_change(&n.settled.hosts, HF_TABLES_DIFFER, n.now);
+	hf_settled_change(&n.settled, 0, HF_TABLES_DIFFER, n.now);
 	assert_int_equal(find_unused_after_lists(), 0);
-	hf_hosts_change(&n.settled.hosts, HF_TABLES_AGREE, n.now);
+	hf_settled_change(&n.settled, 0, HF_TABLES_AGREE, n.now);
 	assert_int_equal(find_unused(), 0);
 	assert_int_equal(find_unused_after_lists(), FIRST_VIP);
 	add_service(IPPROTO_TCP, 81, 0, true);
@@ -175,6 +187,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(each_backend_must_list_no_connection),
+		TEST(changes_of_another_pool_leave_the_evidence),
 		TEST(lists_count_only_when_all_nodes_have_removed_it),
 		TEST(sockets_that_lbhost_may_not_see_keep_it),
 		TEST(a_backend_may_forget_the_vip_that_it_has_seen),

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "tests/unit/homes/node.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbnode/plan/core/tables.h"
+#include "lib/packet/digest.h"
+
+struct node n;
+
+struct hf_packet packet_of(uint32_t client)
+{
+	return (struct hf_packet){ .source = { client },
+				   .destination = { VIP },
+				   .destination_port = htons(80),
+				   .protocol = IPPROTO_TCP,
+				   .family = 4 };
+}
+
+uint64_t digest_of(uint32_t client)
+{
+	const struct hf_packet p = packet_of(client);
+
+	return hf_digest(&p, n.settled.key);
+}
+
+uint16_t pinned_to(uint32_t client)
+{
+	return hf_pin_backend(hf_sharing_pin_of(&n.sharing, digest_of(client)));
+}
+
+void pin_silent_flow(uint32_t client, uint16_t backend)
+{
+	assert_true(hf_sharing_offer(&n.sharing,
+				     &(struct hf_offer){ HF_OFFER_FOR_RECORD, digest_of(client),
+							 backend, HF_PIN_ESTABLISHED, 0 }));
+}
+
+void answer_probe(uint16_t backend, uint32_t ticket, uint16_t port)
+{
+	const struct hf_return_probe probe = { .backend = backend,
+					       .list_port = port,
+					       .host_version = HF_RETURNS_ERRORS_TOO,
+					       .ticket = ticket };
+
+	hf_hosts_probed(&n.settled.hosts, &probe, n.now);
+}
+
+bool give_entry(enum hf_entry_kind kind, uint32_t client, uint32_t value)
+{
+	return hf_listing_take(&n.listing,
+			       &(struct hf_list_entry){ kind, packet_of(client), value });
+}
+
+void move_homes(void)
+{
+	hf_settled_move(&n.settled, n.now);
+	hf_settled_write_modes(&n.settled);
+}
+
+void change_pool(uint16_t pool, enum hf_accord accord)
+{
+	hf_settled_change(&n.settled, pool, accord, n.now);
+	hf_settled_note_calm(&n.settled, n.now);
+}
+
+void begin_list(uint16_t backend)
+{
+	n.now.ms += 11000;
+	hf_settled_note_calm(&n.settled, n.now);
+	assert_true(hf_listing_begin(&n.listing, backend, n.now));
+	give_entry(HF_ENTRY_SERVICE, 0, HF_SOCKETS_VISIBLE);
+}
+
+void give_list(uint16_t backend, uint32_t client, uint32_t idle_ms)
+{
+	begin_list(backend);
+	if (client)
+		give_entry(HF_ENTRY_CONNECTION, client, idle_ms);
+	hf_listing_end(&n.listing, 0, n.now);
+}
+
+static void start_settled(void)
+{
+	struct hf_settled *s = &n.settled;
+
+	s->memberships = n.memberships;
+	s->modes = n.modes;
+	s->askable = &n.askable;
+	s->unlisted = n.unlisted;
+	s->pin_ranges = &n.ranges;
+	s->pool_end = 1;
+	s->backend_end = BACKEND_END;
+	s->pool[0] = (struct hf_homes){ n.slots, SLOTS, .exist = true, .do_homes_agree = true };
+	s->hosts.patience = HF_MS(7200000);
+	hf_settled_configure(s, &n.services, (const bool[]){ true });
+	change_pool(0, HF_TABLES_AGREE);
+	move_homes();
+}
+
+int set_up(void **state)
+{
+	const struct hf_service service = {
+		{ VIP },     .port = htons(80),	  .last_port = htons(80), .protocol = IPPROTO_TCP,
+		.family = 4, .table_size = SLOTS, .vip_bits = 32
+	};
+
+	(void)state;
+	memset(&n, 0, sizeof(n));
+	n.now = HF_MS(100000);
+	n.memberships = calloc(1, sizeof(struct hf_memberships));
+	n.listing = (struct hf_listing){ &n.settled, &n.sharing, .sweeper = &n.sweeper };
+	hf_service_table_add(&n.services, &service);
+	for (int i = 0; i < SLOTS; i++)
+		n.slots[i] = (struct hf_slot){ .backend = HOME, .home = HOME };
+	for (int b = HOME; b < BACKEND_END; b++) {
+		hf_memberships_adopt(n.memberships, &(struct hf_membership){ .backend = b });
+		answer_probe(b, 1, HF_LIST_PORT);
+	}
+	n.sharing = (struct hf_sharing){ n.buckets, n.marks, n.counters,
+					 BUCKETS,   NULL,    .context = NULL };
+	hf_sweeper_init(&n.sweeper, n.buckets, BUCKETS, n.now);
+	start_settled();
+	return n.modes[0] != HF_POOL_SETTLES;
+}
+
+int tear_down(void **state)
+{
+	(void)state;
+	for (int b = HOME; b < BACKEND_END; b++)
+		hf_hosts_clear_lists(&n.settled.hosts.host[b]);
+	free(n.memberships->all);
+	free(n.memberships);
+	return 0;
+}
