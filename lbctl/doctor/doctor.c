@@ -72,7 +72,15 @@ static const struct hf_config *load_running(struct hf_findings *findings,
 	return config;
 }
 
-static void show_findings(const json_t *list, enum hf_health health, enum hf_colour colour)
+/* A good finding with a remedy is shown as advice. */
+static const char *label_finding(const json_t *finding)
+{
+	const char *state = hf_json_text(finding, "state");
+
+	return strcmp(state, "good") == 0 && hf_json_text(finding, "remedy")[0] ? "advice" : state;
+}
+
+static void show_findings(const json_t *list, const char *label, enum hf_colour colour)
 {
 	const json_t *f;
 	size_t i;
@@ -80,10 +88,10 @@ static void show_findings(const json_t *list, enum hf_health health, enum hf_col
 	json_array_foreach (list, i, f) {
 		const char *remedy = hf_json_text(f, "remedy");
 
-		if (strcmp(hf_json_text(f, "state"), health_names[health]) != 0)
+		if (strcmp(label_finding(f), label) != 0)
 			continue;
-		printf("%s%-8s%s  %s: %s\n", hf_colour(colour), health_names[health],
-		       hf_colour(HF_PLAIN), hf_json_text(f, "about"), hf_json_text(f, "text"));
+		printf("%s%-8s%s  %s: %s\n", hf_colour(colour), label, hf_colour(HF_PLAIN),
+		       hf_json_text(f, "about"), hf_json_text(f, "text"));
 		if (remedy[0])
 			printf("          %s%s\n",
 			       hf_text_is_sentence(remedy) ? "" : "try: ", remedy);
@@ -100,7 +108,7 @@ static void show_good(const json_t *list)
 	json_array_foreach (list, i, f) {
 		const char *about = hf_json_text(f, "about");
 
-		if (strcmp(hf_json_text(f, "state"), "good") != 0 || strcmp(about, last) == 0)
+		if (strcmp(label_finding(f), "good") != 0 || strcmp(about, last) == 0)
 			continue;
 		printf("%s%s", last[0] ? ", " : "good: ", about);
 		last = about;
@@ -128,8 +136,9 @@ int hf_command_doctor(const struct hf_context *context)
 	if (context->json) {
 		hf_print_json(context, json_incref(findings.list));
 	} else {
-		show_findings(findings.list, HF_HEALTH_BAD, HF_BAD);
-		show_findings(findings.list, HF_HEALTH_DOUBTFUL, HF_DOUBTFUL);
+		show_findings(findings.list, "bad", HF_BAD);
+		show_findings(findings.list, "doubtful", HF_DOUBTFUL);
+		show_findings(findings.list, "advice", HF_PLAIN);
 		show_good(findings.list);
 	}
 	if (config)

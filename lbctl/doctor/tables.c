@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Finds pools whose tables are far larger than they need. They push others out of the caches. */
+/*
+ * Finds pools whose tables are far larger than they need. They push others out of the caches, but
+ * they work, and the default is one of them. So the findings are good, and only give advice.
+ */
 #include <sys/param.h>
 
 #include "lbctl/doctor/doctor.h"
@@ -43,7 +46,7 @@ static void report_pool(struct hf_findings *findings, const struct hf_config *co
 {
 	const struct hf_config_pool *pool = &config->pools[i];
 
-	hf_finding_add(findings, HF_HEALTH_DOUBTFUL, pool->name,
+	hf_finding_add(findings, HF_HEALTH_GOOD, pool->name,
 		       HF_FORMAT("Set the pool's table_size to %u.%s", suitable,
 				 do_clients_depend_on_table(config, i)
 					 ? " That moves most of its clients to other backends."
@@ -66,7 +69,7 @@ void hf_doctor_tables(struct hf_findings *findings, const struct hf_config *conf
 	}
 	if (count > NAMED_MAX)
 		hf_finding_add(
-			findings, HF_HEALTH_DOUBTFUL, "tables",
+			findings, HF_HEALTH_GOOD, "tables",
 			"Set each pool's table_size to a prime of about 200 times its backends.",
 			"%u pools in all have tables that are far larger than they need", count);
 }

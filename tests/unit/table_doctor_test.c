@@ -34,6 +34,7 @@ static size_t examine(const char *pool, int pools)
 	hf_config_free(config);
 	assert_false(findings.is_bad);
 	found[json_dumpb(findings.list, found, sizeof(found) - 1, 0)] = 0;
+	assert_null(strstr(found, "doubtful")); /* scripts expect a sound node to be all good */
 	count = json_array_size(findings.list);
 	json_decref(findings.list);
 	return count;
