@@ -387,6 +387,11 @@ bool hf_hosts_is_cleared(const struct hf_hosts *hosts, uint16_t id)
 	return is_after_changes(h, h->cleared) && !h->has_hidden_at_home;
 }
 
+bool hf_hosts_has_listed_since(const struct hf_hosts *hosts, uint16_t id, struct hf_ms calm_at)
+{
+	return hosts->host[id].listed.ms >= calm_at.ms;
+}
+
 bool hf_hosts_owes_list(const struct hf_hosts *hosts, uint16_t id)
 {
 	const struct hf_backend_host *h = &hosts->host[id];

@@ -144,6 +144,8 @@ void hf_hosts_listed(struct hf_hosts *hosts, uint16_t id, const struct hf_list_r
 bool hf_hosts_is_cleared_since(const struct hf_hosts *hosts, uint16_t id, struct hf_ms calm_at);
 /* Whether it is cleared for all its pools. */
 bool hf_hosts_is_cleared(const struct hf_hosts *hosts, uint16_t id);
+/* Whether its last complete list was taken after that time. */
+bool hf_hosts_has_listed_since(const struct hf_hosts *hosts, uint16_t id, struct hf_ms calm_at);
 /* Whether it lists, but its last list is from before the last change of one of its pools. */
 bool hf_hosts_owes_list(const struct hf_hosts *hosts, uint16_t id);
 /* Whether no list can clear the backend at present. */

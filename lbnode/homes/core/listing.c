@@ -160,6 +160,26 @@ static bool is_younger_than(const struct hf_listing *l, const struct hf_listed *
 				  list->taken);
 }
 
+/* Whether the backend lists, but its last list is from before the last change of the entry's pool.
+ * If that is none of its pools, the changes of all of them count. */
+static bool owes_list(const struct hf_settled *p, uint16_t backend, const struct hf_listed *entry)
+{
+	const struct hf_membership *of = hf_memberships_first(p->memberships, backend);
+	bool is_member = false, is_up_to_date = true;
+
+	for (; of; of = hf_memberships_next(p->memberships, of)) {
+		const struct hf_homes *pool = &p->pool[of->pool];
+
+		if (!(pool->services >> entry->service & 1))
+			continue;
+		is_member = true;
+		is_up_to_date &= pool->is_calm &&
+				 hf_hosts_has_listed_since(&p->hosts, backend, pool->calm_at);
+	}
+	return hf_hosts_owes_list(&p->hosts, backend) &&
+	       (p->former || !is_member || !is_up_to_date);
+}
+
 /* What the last list of the backend `held` says about an entry of another backend's list. */
 static enum hf_rival ask_rival(const struct hf_listing *l, uint16_t held,
 			       const struct hf_list *list, const struct hf_listed *entry)
@@ -172,7 +192,7 @@ static enum hf_rival ask_rival(const struct hf_listing *l, uint16_t held,
 	/* A list from before the last change may be older than the connection, too. */
 	if (answer == HF_RIVAL_LACKS &&
 	    !(rival->lists && rival->was_visible >> entry->service & 1 &&
-	      !rival->has_hidden_at_home && !hf_hosts_owes_list(&l->settled->hosts, held)))
+	      !rival->has_hidden_at_home && !owes_list(l->settled, held, entry)))
 		return HF_RIVAL_UNKNOWN;
 	return answer;
 }
@@ -210,9 +230,8 @@ static void offer_named(struct hf_listing *l)
 		pinned = offer_listed(l, l->backend, &l->list, e, kind);
 		l->result.unpinned += !pinned;
 		if (kind == HF_OFFER_EXCEPTION || kind == HF_OFFER_FOR_RECORD) {
-			l->result.lacks_pin |=
-				!pinned || (pinned != l->backend &&
-					    hf_hosts_owes_list(&l->settled->hosts, pinned));
+			l->result.lacks_pin |= !pinned || (pinned != l->backend &&
+							   owes_list(l->settled, pinned, e));
 			l->result.is_disputed |= pinned != l->backend;
 		}
 	}

@@ -118,6 +118,21 @@ static void a_shared_backend_is_cleared_for_the_pool_that_is_calm(void **state)
 	assert_false(hf_homes_is_cleared(&n.settled.pool[1], &n.settled.hosts, HOME));
 }
 
+static void a_wrong_pin_is_refuted_while_another_pool_changes(void **state)
+{
+	(void)state;
+	add_twin_pool(1);
+	pin_silent_flow(1, THIRD);
+	change_pool(0, HF_TABLES_AGREE);
+	change_pool(1, HF_TABLES_DIFFER);
+	give_list(OTHER, 1, 0);
+	assert_int_equal(pinned_to(1), THIRD);
+	give_list(THIRD, 0, 0);
+	give_list(OTHER, 1, 0);
+	assert_int_equal(pinned_to(1), OTHER);
+	assert_true(hf_homes_is_cleared(&n.settled.pool[0], &n.settled.hosts, OTHER));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -126,6 +141,7 @@ int main(void)
 		TEST(pins_of_a_pool_without_homes_cost_its_twin_nothing),
 		TEST(a_pool_leaves_the_bit_that_another_one_crowds),
 		TEST(a_shared_backend_is_cleared_for_the_pool_that_is_calm),
+		TEST(a_wrong_pin_is_refuted_while_another_pool_changes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
