@@ -140,6 +140,24 @@ static void a_denied_pin_waits_for_the_route_to_a_living_backend(void **state)
 	assert_false(step.must_wait);
 }
 
+/* No list has shown any socket yet. */
+static void a_returned_pin_waits_for_that_route_just_after_a_restart(void **state)
+{
+	(void)state;
+	f.pin = hf_pin(1, WEB2, HF_PIN_ESTABLISHED);
+	f.pinned = (struct hf_backend_facts){ .host = WEB2, .id = WEB2, .has_next_hop = true };
+	f.home = (struct hf_backend_facts){ .id = WEB1 };
+	f.peer = 0;
+	f.returned_by = WEB2;
+	f.was_returned = f.pin_was_returned = true;
+	expect_try_and_return(WEB3);
+	assert_int_equal(take_step(), HF_SEARCH_FOLLOW_PIN);
+	assert_true(step.must_wait);
+	f.is_backend = f.have_nodes_changed = true;
+	assert_int_equal(take_step(), HF_SEARCH_FOLLOW_PIN);
+	assert_true(step.must_wait);
+}
+
 /* The home may just have lost its lbhost, too, and would then keep the packet. */
 static void a_silent_pin_is_followed_if_lbhost_was_removed_there(void **state)
 {
@@ -202,6 +220,7 @@ int main(void)
 		T(a_choice_without_a_route_has_denied_nothing),
 		T(the_last_node_tries_backends_that_nobody_has_asked),
 		T(a_denied_pin_waits_for_the_route_to_a_living_backend),
+		T(a_returned_pin_waits_for_that_route_just_after_a_restart),
 		T(a_silent_pin_is_followed_if_lbhost_was_removed_there),
 		T(a_pin_without_lbhost_does_not_wait_for_the_rest_of_the_pool),
 		T(a_denied_guess_gives_way_to_the_home),

@@ -327,12 +327,14 @@ HF_INLINE bool hf_is_too_early_to_give_up(const struct hf_search_facts *f)
 /* Whether the pin's backend might reset a connection that a later search would find elsewhere. */
 HF_INLINE bool hf_must_wait_with_pin(const struct hf_search_facts *f)
 {
-	const bool is_denied =
-		f->pinned.sees_sockets && (f->hops ? f->has_just_failed : f->was_returned);
+	const bool was_returned = f->hops ? f->has_just_failed : f->was_returned;
 
-	if (hf_is_too_early_to_give_up(f))
-		return is_denied || f->pinned.is_absent;
-	return is_denied && hf_is_slot_out_of_reach(f);
+	/* An lbnode that has just started has no list yet that shows any socket. */
+	if (was_returned && hf_is_slot_out_of_reach(f) &&
+	    (f->pinned.sees_sockets || hf_can_deny(&f->pinned)))
+		return true;
+	return hf_is_too_early_to_give_up(f) &&
+	       ((was_returned && f->pinned.sees_sockets) || f->pinned.is_absent);
 }
 
 /* Steps 3 and 4: other nodes, and the most likely backend. */
