@@ -158,6 +158,19 @@ static void a_returned_pin_waits_for_that_route_just_after_a_restart(void **stat
 	assert_true(step.must_wait);
 }
 
+static void a_hiding_home_does_not_end_the_search_in_a_fresh_slot(void **state)
+{
+	(void)state;
+	f.home.sees_sockets = false;
+	f.home.hides = true;
+	f.rest.next = WEB2;
+	expect_try_and_return(WEB1);
+	expect_try_and_return(WEB3);
+	assert_int_equal(take_step(), HF_SEARCH_ASK_PEER);
+	f.slot.doubt = HF_DOUBT_FRESH;
+	assert_int_equal(take_step(), HF_SEARCH_TRY_REST);
+}
+
 /* The home may just have lost its lbhost, too, and would then keep the packet. */
 static void a_silent_pin_is_followed_if_lbhost_was_removed_there(void **state)
 {
@@ -221,6 +234,7 @@ int main(void)
 		T(the_last_node_tries_backends_that_nobody_has_asked),
 		T(a_denied_pin_waits_for_the_route_to_a_living_backend),
 		T(a_returned_pin_waits_for_that_route_just_after_a_restart),
+		T(a_hiding_home_does_not_end_the_search_in_a_fresh_slot),
 		T(a_silent_pin_is_followed_if_lbhost_was_removed_there),
 		T(a_pin_without_lbhost_does_not_wait_for_the_rest_of_the_pool),
 		T(a_denied_guess_gives_way_to_the_home),

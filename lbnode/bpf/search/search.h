@@ -239,13 +239,22 @@ HF_INLINE bool hf_is_pinned_without_returns(const struct hf_search_facts *f)
 	return f->pin && !f->pinned.host && !f->pinned.is_absent && !f->rest.is_incomplete;
 }
 
-/* Not if a hidden socket explains the return, since each of its packets would come here. */
-HF_INLINE bool hf_tries_rest(const struct hf_search_facts *f)
+/* A home that hides sockets may stay for long after other nodes have given it up. So in a slot that
+ * has just changed, a flow without a pin may be at a former choice that this node has forgotten. */
+HF_INLINE bool hf_is_explained_by_hidden_socket(const struct hf_search_facts *f)
 {
 	const struct hf_backend_facts *likely = f->pin ? &f->pinned : &f->home;
 
+	if (!f->pin && f->slot.home != f->slot.backend && f->slot.doubt & HF_DOUBT_FRESH)
+		return false;
+	return likely->hides && !likely->sees_sockets;
+}
+
+/* Not if a hidden socket explains the return, since each of its packets would come here. */
+HF_INLINE bool hf_tries_rest(const struct hf_search_facts *f)
+{
 	return f->rest.next && f->returned_by && f->met == HF_MET_FLOW && !f->is_reset &&
-	       (likely->sees_sockets || !likely->hides) && !hf_is_pinned_without_returns(f);
+	       !hf_is_explained_by_hidden_socket(f) && !hf_is_pinned_without_returns(f);
 }
 
 /* Returns whether that has decided the step. */
