@@ -9,6 +9,7 @@ add_library(holdfast STATIC
     base/log.c
     base/metrics.c
     base/replace_file.c
+    base/spelling.c
     base/step.c
     base/text.c
     base/text_file.c
@@ -45,8 +46,8 @@ add_library(holdfast STATIC
     config/sections.c
     config/server_id.c
     config/show.c
+    config/similar_key.c
     config/sorting.c
-    config/spelling.c
     config/unseen.c
     config/values.c
     discovery/feed_status.c

@@ -48,7 +48,7 @@ bool hf_config_host_is_good(const char *name);
 /* Whether the name has 1 to 63 letters, digits, '.', '_' or '-'. */
 bool hf_config_name_is_good(const char *name);
 
-/* spelling.c: returns the key of the file that is most similar to this one, or NULL if none is
+/* similar_key.c: returns the key of the file that is most similar to this one, or NULL if none is
  * similar. */
 const char *hf_config_key_like(const char *key);
 

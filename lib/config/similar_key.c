@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Finds the key that is most similar to a misspelt one. */
+#include "lib/base/spelling.h"
+#include "lib/config/internal.h"
+
+static void look_in(const struct hf_config_key *keys, struct hf_spelling *spelling)
+{
+	for (const struct hf_config_key *k = keys; k->name; k++) {
+		hf_spelling_consider(spelling, k->name);
+		if (k->keys)
+			look_in(k->keys, spelling);
+	}
+}
+
+const char *hf_config_key_like(const char *key)
+{
+	struct hf_spelling spelling = { .word = key };
+
+	look_in(hf_config_keys, &spelling);
+	return spelling.nearest;
+}
