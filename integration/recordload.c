@@ -272,6 +272,7 @@ static bool is_over(const struct state *s, int64_t until)
 static error_t take_option(int key, char *argument, struct argp_state *state)
 {
 	struct options *o = state->input;
+	char why[HF_INSTANCE_WHY];
 
 	switch (key) {
 	case 'i':
@@ -293,7 +294,9 @@ static error_t take_option(int key, char *argument, struct argp_state *state)
 		o->ask_seed = strtoull(argument, NULL, 10);
 		return 0;
 	case ARGP_KEY_SUCCESS:
-		o->instance = hf_instance_choose(state, o->instance, "default");
+		o->instance = hf_instance_choose(o->instance, "default", why);
+		if (!o->instance)
+			argp_error(state, "%s", why);
 		return 0;
 	default:
 		return ARGP_ERR_UNKNOWN;

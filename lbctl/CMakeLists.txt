@@ -173,5 +173,19 @@ file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/web/*.* ${PROJECT_SOURCE
 set_source_files_properties(web/files.c PROPERTIES OBJECT_DEPENDS "${pages}")
 set_source_files_properties(web/openapi.c PROPERTIES OBJECT_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/web/answers.json)
 
-add_executable(lbctl commands.c main.c process.c support_bundle.c)
+# The command line, and the tables of commands that it reads.
+add_executable(lbctl
+    arguments.c
+    commands.c
+    commands/about.c
+    commands/configuration.c
+    commands/diagnosis.c
+    commands/installation.c
+    commands/maintenance.c
+    commands/monitoring.c
+    help.c
+    main.c
+    process.c
+    settings.c
+    support_bundle.c)
 target_link_libraries(lbctl PRIVATE lbctl_changes lbctl_doctor lbctl_import lbctl_setup lbctl_web)

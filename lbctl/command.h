@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* lbctl's commands: each is a row of the table in commands.c, which also has their help. */
+/* lbctl's commands: each is a row of a table in commands/, which also has its help. */
 #ifndef HF_LBCTL_COMMAND_H
 #define HF_LBCTL_COMMAND_H
 
@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-/* Documented in --help and docs/reference/commands.md. */
+/* Documented in `lbctl help all` and docs/reference/exit-statuses.md. */
 enum {
 	HF_EXIT_FINE = 0,
 	HF_EXIT_DEGRADED = 1,
@@ -92,5 +92,7 @@ int hf_command_import(const struct hf_context *context);
 int hf_command_doctor(const struct hf_context *context);
 int hf_command_serve(const struct hf_context *context);
 int hf_command_support_bundle(const struct hf_context *context);
+int hf_command_help(const struct hf_context *context);
+int hf_command_version(const struct hf_context *context);
 
 #endif

@@ -1,89 +1,78 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The tables of lbctl's commands and options. The command line, --help and the API are generated
- * from them. */
+/* The tables of lbctl's commands, one for each task in commands/. The command line, the help, the
+ * manual pages and the API are generated from them. */
 #ifndef HF_LBCTL_COMMANDS_H
 #define HF_LBCTL_COMMANDS_H
 
-#include <limits.h>
 #include <stddef.h>
-#include <sys/types.h>
 
 #include "lbctl/command.h"
+#include "lbctl/settings.h"
 
-#define HF_DEFAULT_INSTANCE "default"
-#define HF_DEFAULT_LISTEN   "127.0.0.1:9180"
-#define HF_SAID_MAX	    120 /* length limit of an author or a reason */
-
-/* The options that a command accepts, in addition to --instance. */
-enum {
-	HF_TAKES_JSON = 1 << 0,
-	HF_TAKES_NODE = 1 << 1,
-	HF_TAKES_ALL = 1 << 2,
-	HF_TAKES_POOL = 1 << 3,
-	HF_TAKES_BACKEND = 1 << 4,
-	HF_TAKES_STATE = 1 << 5,
-	HF_TAKES_COUNT = 1 << 6,
-	HF_TAKES_FOLLOW = 1 << 7,
-	HF_TAKES_SYN = 1 << 8, /* and --id, --echo */
-	HF_TAKES_BY = 1 << 9,  /* and --reason */
-	HF_TAKES_FOR = 1 << 10,
-	HF_TAKES_TIMEOUT = 1 << 11,
-	HF_TAKES_CONFIG = 1 << 12,
-	HF_TAKES_DROPS = 1 << 13,   /* and --write */
-	HF_TAKES_ROLLOUT = 1 << 14, /* --confirm, --canary */
-	HF_TAKES_OFFLINE = 1 << 15,
-	HF_TAKES_LISTEN = 1 << 16, /* and the files of its token and TLS */
-	HF_TAKES_STRICT = 1 << 17,
-	HF_TAKES_VIP = 1 << 18,
-	HF_TAKES_FORCE = 1 << 19,
-	HF_SHOWS = HF_TAKES_JSON | HF_TAKES_NODE,
+/* An option of hf_settings that a command accepts. */
+struct hf_option {
+	const char *name;
+	const char *help; /* what it does in this command; NULL: what its setting says */
+	bool is_hidden;	  /* it has no effect here, but scripts may pass it */
 };
 
+#define HF_OPTIONS(...) ((const struct hf_option[]){ __VA_ARGS__, { .name = NULL } })
+#define HF_OPTION(option)        \
+	{                        \
+		.name = (option) \
+	}
+#define HF_OPTION_THAT(option, text)             \
+	{                                        \
+		.name = (option), .help = (text) \
+	}
+#define HF_IGNORED_OPTION(option)                   \
+	{                                           \
+		.name = (option), .is_hidden = true \
+	}
+/* Those of a command that shows something, and of one that records a change. */
+#define HF_VIEW_OPTIONS	  HF_OPTION("node"), HF_OPTION("here"), HF_OPTION("json")
+#define HF_CHANGE_OPTIONS HF_OPTION("reason"), HF_OPTION("by"), HF_OPTION("json")
+
 struct hf_command {
-	const char *name, *words, *text;
+	const char *name;
+	const char *words; /* its arguments, as the help shows them; NULL: it takes none */
+	int least, most;   /* number of arguments */
+	/* A word that may stand before them, as in `disable backend web1`. NULL: none. */
+	const char *kind;
 	int (*run)(const struct hf_context *context);
-	int least, most; /* number of words */
-	unsigned int takes;
-	const char *example; /* NULL: none */
-	/* Names of the words in the API, separated by spaces. NULL: the API does not serve the
+	const struct hf_option *options; /* in addition to --instance and --pid; NULL: none */
+
+	const char *summary;  /* at most 60 characters */
+	const char *details;  /* paragraphs, separated by newlines; NULL: none */
+	const char *examples; /* separated by newlines; NULL: none */
+	bool is_rare;	      /* `lbctl --help` has only its name */
+
+	/* Names of the arguments in the API, separated by spaces. NULL: the API does not serve the
 	 * command. */
 	const char *parameters;
 };
 
-/* Maps an option to the field that it sets. --instance is not in the table. */
-struct hf_setting {
-	const char *name;
-	char letter;	      /* 0: none */
-	const char *argument; /* NULL: none */
-	unsigned int takes;
-	enum {
-		HF_SETTING_FLAG,
-		HF_SETTING_NUMBER,
-		HF_SETTING_TEXT,
-		HF_SETTING_WORDS,
-		HF_SETTING_SAID, /* text of up to HF_SAID_MAX characters, for daemons */
-		HF_SETTING_HERE
-	} kind;
-	size_t at; /* in struct hf_context */
-	int group; /* in --help */
-	const char *help;
+struct hf_command_group {
+	const char *task;
+	const struct hf_command *commands; /* the last one has no name */
 };
 
-extern const struct hf_command hf_commands[];
-extern const size_t hf_command_count;
-extern const struct hf_setting hf_settings[];
-extern const size_t hf_setting_count;
+/* The last one has no task. */
+extern const struct hf_command_group hf_command_groups[];
 
+extern const struct hf_command hf_monitoring_commands[], hf_maintenance_commands[],
+	hf_configuration_commands[], hf_diagnosis_commands[], hf_installation_commands[],
+	hf_help_commands[];
+
+/* Returns a command by its number, which begins at 0. NULL: there are no more. */
+const struct hf_command *hf_command_at(size_t number);
 /* Returns NULL if there is no such command. */
 const struct hf_command *hf_command_find(const char *name);
+/* The same, but logs an error for NULL, with a suggestion if there is one. */
+const struct hf_command *hf_command_require(const char *name);
 
-#define HF_SETTING_WHY 160
-/* Sets the field of the context, which keeps a pointer to `text`. Returns false if the value is
- * invalid, with the reason in `why`. */
-bool hf_setting_take(struct hf_context *context, const struct hf_setting *setting, const char *text,
-		     char why[HF_SETTING_WHY]);
-
-/* Looks for the daemon's socket on which the process listens. Returns false if there is none. */
-bool hf_process_instance(pid_t pid, char instance[NAME_MAX + 1]);
+/* Returns NULL if the command does not accept the option. */
+const struct hf_option *hf_command_option(const struct hf_command *command, const char *name);
+const char *hf_option_help(const struct hf_option *option);
 
 #endif

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Finds a daemon's instance by its process ID, because a unit's ExecReload= knows nothing else. */
-#include "lbctl/commands.h"
+#include "lbctl/arguments.h"
 
 #include <glob.h>
 #include <stdio.h>

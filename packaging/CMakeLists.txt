@@ -80,9 +80,15 @@ endfunction()
 hf_manual(lbnode "data plane agent of Holdfast, a layer-4 load balancer" node)
 hf_manual(syncd "gossip daemon of Holdfast, a layer-4 load balancer" node)
 hf_manual(lbbgp "announces Holdfast's virtual addresses through BIRD" node)
-hf_manual(lbctl "operates Holdfast, a layer-4 load balancer" node)
 hf_manual(lbhost "backends' agent of Holdfast, a layer-4 load balancer" host)
 hf_manual(holdfast-feed "members of Holdfast's pools from Kubernetes and Consul" feed)
+set(lbctl_pages ${CMAKE_CURRENT_BINARY_DIR}/lbctl-pages)
+add_custom_command(
+    OUTPUT ${lbctl_pages}/lbctl.8.gz
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lbctl-manuals $<TARGET_FILE:lbctl> ${lbctl_pages}
+    DEPENDS lbctl lbctl-manuals VERBATIM)
+install(DIRECTORY ${lbctl_pages}/ DESTINATION share/man/man8 COMPONENT node OPTIONAL)
+list(APPEND pages ${lbctl_pages}/lbctl.8.gz)
 set(text ${CMAKE_CURRENT_BINARY_DIR}/holdfast.yaml.5)
 set(page ${text}.gz)
 add_custom_command(

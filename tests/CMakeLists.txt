@@ -87,7 +87,8 @@ add_test(NAME unit.postmortem
 set_tests_properties(unit.postmortem PROPERTIES LABELS unit TIMEOUT 60)
 add_test(NAME unit.manual COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/manual_test.py $<TARGET_FILE:lbctl>)
 add_test(NAME unit.manual_keys COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/keys_page_test.py $<TARGET_FILE:lbctl>)
-set_tests_properties(unit.manual unit.manual_keys PROPERTIES LABELS unit TIMEOUT 120)
+add_test(NAME unit.lbctl_help COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/lbctl_help_test.py $<TARGET_FILE:lbctl>)
+set_tests_properties(unit.manual unit.manual_keys unit.lbctl_help PROPERTIES LABELS unit TIMEOUT 120)
 add_test(NAME unit.worker_config
          COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/unit/worker_config_test.py $<TARGET_FILE:lbbgp>)
 set_tests_properties(unit.worker_config PROPERTIES LABELS unit TIMEOUT 60)

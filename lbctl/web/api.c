@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbctl/web/api.h"
 
+#include <assert.h>
 #include <jansson.h>
 #include <pthread.h>
 #include <stdio.h>
@@ -16,7 +17,7 @@
 
 #define FRESH_MS       1000 /* many clients cost the cluster no more than one */
 #define WORDS_MAX      3
-#define COMMANDS_MAX   48
+#define COMMANDS_MAX   24 /* in the API */
 #define STATUS_FINE    200
 #define STATUS_WRONG   400
 #define STATUS_NOTHING 503
@@ -24,19 +25,16 @@
 /* For the status page only. lbctl has no such commands. */
 static const struct hf_command own[] = {
 	{ .name = "totals",
-	  .words = "",
 	  .parameters = "",
-	  .text = "Services, backends and BGP sessions, with sums over all nodes",
+	  .summary = "Services, backends and BGP sessions, with sums over all nodes",
 	  .run = hf_totals_print },
 	{ .name = "past",
-	  .words = "",
 	  .parameters = "",
-	  .text = "Packets a second of each node in the last ten minutes",
+	  .summary = "Packets a second of each node in the last ten minutes",
 	  .run = hf_past_print },
 	{ .name = "drops",
-	  .words = "",
 	  .parameters = "",
-	  .text = "Dropped packets and why, as they arrive",
+	  .summary = "Dropped packets and why, as they arrive",
 	  .run = hf_drops_print },
 };
 #define OWN (sizeof(own) / sizeof(own[0]))
@@ -52,9 +50,11 @@ static struct view {
 
 const struct hf_command *hf_api_command(size_t number)
 {
-	for (size_t i = 0; i < hf_command_count; i++)
-		if (hf_commands[i].parameters && !number--)
-			return &hf_commands[i];
+	const struct hf_command *command;
+
+	for (size_t i = 0; (command = hf_command_at(i)); i++)
+		if (command->parameters && !number--)
+			return command;
 	return number < OWN ? &own[number] : NULL;
 }
 
@@ -68,11 +68,10 @@ const struct hf_command *hf_api_find(const char *name)
 	return command;
 }
 
-bool hf_api_takes(const struct hf_command *command, const struct hf_setting *s)
+bool hf_api_takes(const struct hf_option *option)
 {
-	unsigned int takes = command->takes & ~(unsigned int)(HF_TAKES_JSON | HF_TAKES_FOLLOW);
-
-	return takes & s->takes && s->kind != HF_SETTING_HERE;
+	return strcmp(option->name, "json") != 0 && strcmp(option->name, "follow") != 0 &&
+	       strcmp(option->name, "here") != 0;
 }
 
 /* Returns the index of the word with this name in the API, or -1. */
@@ -99,21 +98,21 @@ static bool is_yes(const char *value)
 static bool take_parameter(struct hf_context *c, const struct hf_command *command,
 			   const struct hf_parameter *p, char why[HF_SETTING_WHY])
 {
+	const struct hf_option *option = hf_command_option(command, p->name);
+	const struct hf_setting *s = hf_setting_find(p->name);
 	int word = find_word(command, p->name);
 
 	if (word >= 0) {
 		c->words[word] = (char *)p->value;
 		return true;
 	}
-	HF_EACH_IN (s, hf_settings, hf_setting_count) {
-		if (!hf_api_takes(command, s) || strcmp(s->name, p->name) != 0)
-			continue;
-		if (s->kind != HF_SETTING_FLAG || is_yes(p->value))
-			return hf_setting_take(c, s, p->value, why);
+	if (!option || !hf_api_takes(option))
+		snprintf(why, HF_SETTING_WHY, "%s has no parameter \"%.60s\"", command->name,
+			 p->name);
+	else if (s->kind == HF_SETTING_FLAG && !is_yes(p->value))
 		snprintf(why, HF_SETTING_WHY, "%s must be 1, or left out", s->name);
-		return false;
-	}
-	snprintf(why, HF_SETTING_WHY, "%s has no parameter \"%.60s\"", command->name, p->name);
+	else
+		return hf_setting_take(c, s, p->value, why);
 	return false;
 }
 
@@ -181,10 +180,12 @@ static char *write_question(const struct hf_parameter *parameters, size_t count)
 
 static struct view *find_view(const struct hf_command *command)
 {
-	for (size_t i = 0; i < OWN; i++)
-		if (command == &own[i])
-			return &views[hf_command_count + i];
-	return &views[command - hf_commands];
+	size_t number = 0;
+
+	while (hf_api_command(number) != command)
+		number++;
+	assert(number < COMMANDS_MAX);
+	return &views[number];
 }
 
 void hf_api_ask(const char *instance, const struct hf_command *command,

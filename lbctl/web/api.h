@@ -26,8 +26,8 @@ struct hf_api_answer {
 const struct hf_command *hf_api_find(const char *name);
 /* Returns a command of the API by its number, which begins at 0. NULL: there are no more. */
 const struct hf_command *hf_api_command(size_t number);
-/* Whether the option is a parameter of the command in the API. */
-bool hf_api_takes(const struct hf_command *command, const struct hf_setting *setting);
+/* Whether a command's option is a parameter in the API. */
+bool hf_api_takes(const struct hf_option *option);
 
 /* Runs the command, or repeats its last answer if that is less than a second old. */
 void hf_api_ask(const char *instance, const struct hf_command *command,

@@ -92,7 +92,7 @@ static const char *find_schema(const json_t *schemas, const struct hf_command *c
 	return json_object_get(schemas, command->name) ? command->name : "cluster";
 }
 
-static json_t *describe_setting(const struct hf_setting *s)
+static json_t *describe_option(const struct hf_option *option)
 {
 	static const char *const types[] = {
 		[HF_SETTING_FLAG] = "boolean",
@@ -100,9 +100,10 @@ static json_t *describe_setting(const struct hf_setting *s)
 		[HF_SETTING_TEXT] = "string",
 		[HF_SETTING_SAID] = "string",
 	};
+	const struct hf_setting *s = hf_setting_find(option->name);
 
 	return json_pack("{s:s, s:s, s:s, s:{s:s}}", "name", s->name, "in", "query", "description",
-			 s->help, "schema", "type", types[s->kind]);
+			 hf_option_help(option), "schema", "type", types[s->kind]);
 }
 
 /* Describes the command's words, which are parameters in the API. */
@@ -147,11 +148,11 @@ static json_t *describe_command(const struct hf_command *command, const json_t *
 	json_t *parameters = json_array();
 
 	describe_words(parameters, command);
-	for (size_t i = 0; i < hf_setting_count; i++)
-		if (hf_api_takes(command, &hf_settings[i]))
-			json_array_append_new(parameters, describe_setting(&hf_settings[i]));
+	for (const struct hf_option *o = command->options; o && o->name; o++)
+		if (hf_api_takes(o))
+			json_array_append_new(parameters, describe_option(o));
 	return json_pack("{s:{s:s, s:s, s:o, s:o}}", "get", "operationId", command->name, "summary",
-			 command->text, "parameters", parameters, "responses",
+			 command->summary, "parameters", parameters, "responses",
 			 describe_answers(command, schemas));
 }
 

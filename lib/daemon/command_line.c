@@ -130,6 +130,15 @@ static error_t take_own(struct command_line *l, int key, const char *argument,
 	return ARGP_ERR_UNKNOWN;
 }
 
+static void choose_instance(struct command_line *l, struct argp_state *state)
+{
+	char why[HF_INSTANCE_WHY];
+
+	l->options.instance = hf_instance_choose(l->options.instance, l->program->instance, why);
+	if (!l->options.instance)
+		argp_error(state, "%s", why);
+}
+
 static error_t take_daemon_option(int key, char *argument, struct argp_state *state)
 {
 	struct command_line *l = state->input;
@@ -161,7 +170,7 @@ static error_t take_daemon_option(int key, char *argument, struct argp_state *st
 			p->complete(l->settings, state);
 		return 0;
 	case ARGP_KEY_SUCCESS:
-		l->options.instance = hf_instance_choose(state, l->options.instance, p->instance);
+		choose_instance(l, state);
 		return 0;
 	default:
 		return take_own(l, key, argument, state);

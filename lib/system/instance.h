@@ -9,7 +9,6 @@
 #ifndef HF_INSTANCE_H
 #define HF_INSTANCE_H
 
-#include <argp.h>
 #include <stdbool.h>
 
 /* The environment variable that names the instance for programs without --instance. */
@@ -21,8 +20,9 @@
 bool hf_instance_is_good(const char *name);
 
 /* Returns the instance that the option names (`named`, may be NULL), else the one that the
- * environment names, else `otherwise`. To be called at ARGP_KEY_SUCCESS: a wrong name ends the
- * program by argp_error(). */
-const char *hf_instance_choose(struct argp_state *state, const char *named, const char *otherwise);
+ * environment names, else `otherwise`. Returns NULL if that name is invalid, with the reason in
+ * `why`. */
+#define HF_INSTANCE_WHY 256
+const char *hf_instance_choose(const char *named, const char *otherwise, char why[HF_INSTANCE_WHY]);
 
 #endif

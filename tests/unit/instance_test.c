@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <stdlib.h>
+#include <string.h>
 
 #include "lib/system/instance.h"
 #include "tests/unit/unit.h"
@@ -30,15 +31,20 @@ static void names(void **state)
 /* The option, then the environment, then the program's own. */
 static void choice(void **state)
 {
+	char why[HF_INSTANCE_WHY];
+
 	(void)state;
 	unsetenv(HF_INSTANCE_VARIABLE);
-	assert_string_equal(hf_instance_choose(NULL, NULL, "default"), "default");
-	assert_string_equal(hf_instance_choose(NULL, "lb1", "default"), "lb1");
+	assert_string_equal(hf_instance_choose(NULL, "default", why), "default");
+	assert_string_equal(hf_instance_choose("lb1", "default", why), "lb1");
 	setenv(HF_INSTANCE_VARIABLE, "lb2", 1);
-	assert_string_equal(hf_instance_choose(NULL, NULL, "default"), "lb2");
-	assert_string_equal(hf_instance_choose(NULL, "lb1", "default"), "lb1");
+	assert_string_equal(hf_instance_choose(NULL, "default", why), "lb2");
+	assert_string_equal(hf_instance_choose("lb1", "default", why), "lb1");
 	setenv(HF_INSTANCE_VARIABLE, "", 1);
-	assert_string_equal(hf_instance_choose(NULL, NULL, "default"), "default");
+	assert_string_equal(hf_instance_choose(NULL, "default", why), "default");
+	setenv(HF_INSTANCE_VARIABLE, "a/b", 1);
+	assert_null(hf_instance_choose(NULL, "default", why));
+	assert_non_null(strstr(why, HF_INSTANCE_VARIABLE ": \"a/b\""));
 	unsetenv(HF_INSTANCE_VARIABLE);
 }
 

@@ -83,8 +83,7 @@ class Manual(unittest.TestCase):
         self.assertEqual({title for title in titles if title.startswith("holdfast")}, set(alerts))
 
     def test_each_command_is_listed(self):
-        usage = lbctl("--help").stdout.split("Commands:")[1].split("Examples:")[0]
-        commands = re.findall(r"^  ([a-z-]+)", usage, re.M)
+        commands = re.findall(r"^  ([a-z][a-z-]*)  ", lbctl("help", "all").stdout, re.M)
         page = read("docs/reference/commands.md")
         self.assertIn("status", commands)
         self.assertEqual([name for name in commands if f"`{name}`" not in page], [])

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* The commands that check and change the configuration. */
+#include "lbctl/commands.h"
+#include "lbctl/config/file.h"
+
+#define CHANGE_SOME_NODES                                \
+	HF_OPTION_THAT("node", "Change only this node"), \
+		HF_OPTION_THAT("here", "Change only the local node")
+#define ROLLOUT_OPTIONS HF_OPTION("canary"), HF_OPTION("confirm")
+
+const struct hf_command hf_configuration_commands[] = {
+	{
+		.name = "check",
+		.words = "[FILE]",
+		.most = 1,
+		.run = hf_command_check,
+		.options =
+			HF_OPTIONS(HF_OPTION_THAT("all", "List all values, defaults included"),
+				   HF_OPTION_THAT("offline", "Ignore the key file and this host, "
+							     "for machines that are not nodes"),
+				   HF_OPTION("json")),
+		.summary = "Check a configuration file",
+		.details =
+			"Without FILE, this checks the file that the local node uses, and prints "
+			"its path. Nothing is changed. `man holdfast.yaml` explains all keys.",
+		.examples = "lbctl check\n"
+			    "lbctl check --offline holdfast.yaml",
+	},
+	{
+		.name = "diff",
+		.words = "[FILE]",
+		.most = 1,
+		.run = hf_command_diff,
+		.options = HF_OPTIONS(HF_VIEW_OPTIONS),
+		.summary = "Show what a file would change",
+		.details = "This compares FILE with the configuration in force. Without FILE, it "
+			   "shows what differs between the nodes. The exit status is 1 if anything "
+			   "differs.",
+		.examples = "lbctl diff " HF_DEFAULT_CONFIG,
+		.parameters = "",
+	},
+	{
+		.name = "apply",
+		.words = "[FILE]",
+		.most = 1,
+		.run = hf_command_apply,
+		.options = HF_OPTIONS(
+			ROLLOUT_OPTIONS,
+			HF_OPTION_THAT("force", "Go on even if some nodes are away or refuse the "
+						"file, or another host has one of its VIPs"),
+			CHANGE_SOME_NODES, HF_OPTION("by"), HF_OPTION("json"),
+			HF_IGNORED_OPTION("reason")),
+		.summary = "Put a file's services and pools on all nodes",
+		.details = "To change a pool or a service, edit the configuration file of any one "
+			   "node, or a copy, and apply it. FILE is " HF_DEFAULT_CONFIG
+			   " by default; `lbctl check` prints the path that a node uses. `man "
+			   "holdfast.yaml` explains all keys.\n"
+			   "FILE replaces all services and pools, in each node's file, too. Nodes "
+			   "keep their own sections cluster, node, bgp, metrics and tables. Either "
+			   "all nodes change, or none does. No connection breaks.\n"
+			   "To undo the change, run `lbctl rollback`.",
+		.examples = "cp " HF_DEFAULT_CONFIG " new.yaml && editor new.yaml\n"
+			    "lbctl diff new.yaml\n"
+			    "lbctl apply new.yaml",
+	},
+	{
+		.name = "rollback",
+		.run = hf_command_rollback,
+		.options = HF_OPTIONS(
+			HF_OPTION_THAT("node", "Undo the last change of this node alone"),
+			HF_OPTION_THAT("here", "Undo the last change of the local node alone"),
+			HF_CHANGE_OPTIONS),
+		.summary = "Undo the last apply or reload",
+		.details = "All nodes return to the previous configuration, and their files are "
+			   "restored. A second rollback undoes the first. Drains and other "
+			   "overrides stay as they are.",
+		.examples = "lbctl rollback --reason \"too slow\"",
+	},
+	{
+		.name = "reload",
+		.run = hf_command_reload,
+		.options = HF_OPTIONS(
+			ROLLOUT_OPTIONS,
+			HF_OPTION_THAT("force", "Go on even if some nodes can't load their file"),
+			CHANGE_SOME_NODES, HF_OPTION("by"), HF_OPTION("json"),
+			HF_IGNORED_OPTION("reason")),
+		.summary = "Make each node load its own configuration file",
+		.details = "Nothing is copied, so use this after you have edited the files of all "
+			   "nodes. If one node can't load its file, none does.\n"
+			   "To undo the change, run `lbctl rollback`.",
+		.examples = "lbctl reload --canary lb2 --confirm 300",
+	},
+	{
+		.name = "confirm",
+		.run = hf_command_confirm,
+		.options =
+			HF_OPTIONS(HF_OPTION_THAT("node", "Confirm only on this node"),
+				   HF_OPTION_THAT("here", "Confirm only on the local node"),
+				   HF_OPTION("by"), HF_OPTION("json"), HF_IGNORED_OPTION("reason")),
+		.summary = "Keep a change that would be rolled back by its timer",
+		.is_rare = true,
+	},
+	{
+		.name = "catch-up",
+		.words = "NODE|DIGEST",
+		.least = 1,
+		.most = 1,
+		.run = hf_command_catch_up,
+		.options =
+			HF_OPTIONS(HF_OPTION("by"), HF_OPTION("json"), HF_IGNORED_OPTION("reason")),
+		.summary = "Put another node's services and pools on this one",
+		.details = "Run this on a node that has missed a change and keeps its own file. "
+			   "Name a node that has the right one.",
+		.examples = "lbctl catch-up lb1",
+		.is_rare = true,
+	},
+	{ .name = NULL },
+};

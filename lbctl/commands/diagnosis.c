@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* The commands that look for the cause of a fault. */
+#include "lbctl/commands.h"
+
+const struct hf_command hf_diagnosis_commands[] = {
+	{
+		.name = "doctor",
+		.run = hf_command_doctor,
+		.options = HF_OPTIONS(
+			HF_OPTION_THAT("config",
+				       "Configuration file (default: the one that the node uses)"),
+			HF_OPTION("json")),
+		.summary = "Check this node's kernel, network, keys and BIRD",
+		.details = "The exit status is 1 if a finding is bad. On a backend, run `lbhost "
+			   "--doctor` instead.",
+	},
+	{
+		.name = "probe",
+		.words = "VIP[:PORT]",
+		.least = 1,
+		.most = 1,
+		.run = hf_command_probe,
+		.options = HF_OPTIONS(HF_OPTION("json")),
+		.summary = "Send packets to a service, and show where they end",
+		.details = "Each node sends them through each of its routers, and to each backend. "
+			   "Without a port, all services of the VIP are tested. This needs root.\n"
+			   "The exit status is 1 if packets end before the service, and 3 if "
+			   "probes prove nothing.",
+		.examples = "lbctl probe 203.0.113.10:443",
+	},
+	{
+		.name = "trace",
+		.words = "[CLIENT[:PORT]|any] [VIP[:PORT]]",
+		.most = 2,
+		.run = hf_command_trace,
+		.options = HF_OPTIONS(
+			HF_OPTION_THAT("drops", "Show only packets that are dropped"),
+			HF_OPTION_THAT("write", "Also write the packets to FILE, for Wireshark"),
+			HF_OPTION_THAT("count", "End after NUMBER packets"),
+			HF_OPTION_THAT("for", "End after SECONDS"), HF_VIEW_OPTIONS),
+		.summary = "Show clients' packets on all nodes, live",
+		.details = "Use this in place of tcpdump, which does not see packets that XDP "
+			   "forwards. Answers do not pass the nodes, so they are not shown. This "
+			   "needs root.",
+		.examples = "lbctl trace 198.51.100.7 203.0.113.10:443 -w flow.pcapng",
+	},
+	{
+		.name = "explain",
+		.words = "CLIENT:PORT VIP:PORT [PROTOCOL]",
+		.least = 2,
+		.most = 3,
+		.run = hf_command_explain,
+		.options = HF_OPTIONS(
+			HF_OPTION_THAT("syn", "The packet opens a connection"),
+			HF_OPTION_THAT(
+				"id",
+				"It is a QUIC packet with this connection ID in its short header"),
+			HF_OPTION_THAT("echo", "It is a TCP packet with this `ecr` in its "
+					       "timestamps, as tcpdump prints it"),
+			HF_VIEW_OPTIONS),
+		.summary = "Show what each node would do with a packet, and why",
+		.details = "Nothing is sent, counted or stored. By default, the packet is part of "
+			   "an open TCP connection.",
+		.examples = "lbctl explain 198.51.100.7:4242 203.0.113.10:80 --syn",
+		.is_rare = true,
+		.parameters = "client vip protocol",
+	},
+	{
+		.name = "support-bundle",
+		.words = "[FILE]",
+		.most = 1,
+		.run = hf_command_support_bundle,
+		.summary = "Write the cluster's logs and state to one file",
+		.details = "The file is a tar archive. It contains no keys, but its logs may "
+			   "contain clients' addresses.",
+		.is_rare = true,
+	},
+	{ .name = NULL },
+};

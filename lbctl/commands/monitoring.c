@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* The commands that show the state of the cluster. */
+#include "lbctl/commands.h"
+
+const struct hf_command hf_monitoring_commands[] = {
+	{
+		.name = "status",
+		.run = hf_command_status,
+		.options = HF_OPTIONS(HF_VIEW_OPTIONS),
+		.summary = "Show whether anything is wrong, and what to do",
+		.details =
+			"Problems come first, each with a remedy. Their marks are !! for an "
+			"outage, ! for a fault, - for what an operator has asked for, and ? for a "
+			"doubt.\n"
+			"The exit status is 0 if all is fine or there are only doubts, 1 for a "
+			"fault or an outage, 3 if the state is unknown, and 4 during maintenance.",
+		.parameters = "",
+	},
+	{
+		.name = "services",
+		.run = hf_command_services,
+		.options = HF_OPTIONS(HF_OPTION("pool"), HF_VIEW_OPTIONS),
+		.summary = "Show the services, their pools and their traffic",
+		.details = "A service is a virtual IP address (VIP) with a protocol and a port. "
+			   "Its pool is the set of backends that serve it.",
+		.parameters = "",
+	},
+	{
+		.name = "backends",
+		.run = hf_command_backends,
+		.options = HF_OPTIONS(
+			HF_OPTION("pool"), HF_OPTION("backend"),
+			HF_OPTION_THAT(
+				"state",
+				"Show only those that are up, starting, down, drained or disabled"),
+			HF_VIEW_OPTIONS),
+		.summary = "Show which backends serve, and why others don't",
+		.details = "A backend is a server in a pool. Other commands name it as POOL/NAME, "
+			   "or as NAME for all of its pools.",
+		.examples = "lbctl backends --pool web --state down",
+		.parameters = "",
+	},
+	{
+		.name = "nodes",
+		.run = hf_command_nodes,
+		.options = HF_OPTIONS(HF_VIEW_OPTIONS),
+		.summary = "Show the nodes, which are the load balancers",
+		.details = "Each row has a node's version and readiness, and digests of its "
+			   "configuration and tables. The digests should be the same on all nodes.",
+		.parameters = "",
+	},
+	{
+		.name = "describe",
+		.words = "backend|service|node NAME",
+		.least = 2,
+		.most = 2,
+		.run = hf_command_describe,
+		.options = HF_OPTIONS(
+			HF_OPTION_THAT("count", "Show the last NUMBER changes (default: 10)"),
+			HF_VIEW_OPTIONS),
+		.summary = "Show one backend, service or node in detail",
+		.details = "This shows its state, the reason, since when it holds, and its last "
+			   "changes. A backend's NAME is POOL/NAME, NAME or an address. A "
+			   "service's NAME is VIP[:PORT][/PROTOCOL], or a pool.",
+		.examples = "lbctl describe backend web/web1",
+	},
+	{
+		.name = "events",
+		.run = hf_command_events,
+		.options = HF_OPTIONS(
+			HF_OPTION_THAT("count", "Show the last NUMBER messages (default: 30)"),
+			HF_OPTION_THAT("follow", "Keep printing new messages"), HF_VIEW_OPTIONS),
+		.summary = "Show the latest log messages of all nodes",
+		.examples = "lbctl events -f",
+		.parameters = "",
+	},
+	{
+		.name = "top",
+		.run = hf_command_top,
+		.options = HF_OPTIONS(HF_OPTION("node"), HF_OPTION("here")),
+		.summary = "Show the status, live",
+		.details = "The screen is updated each second. Press q to quit.",
+		.is_rare = true,
+	},
+	{
+		.name = "serve",
+		.run = hf_command_serve,
+		.options = HF_OPTIONS(HF_OPTION_THAT("listen",
+						     "Listen at this address, or on a Unix socket "
+						     "(default: " HF_DEFAULT_LISTEN ")"),
+				      HF_OPTION_THAT("token-file", "Require the token in FILE"),
+				      HF_OPTION_THAT("tls-cert", "Certificate, in PEM"),
+				      HF_OPTION_THAT("tls-key", "Key of the certificate, in PEM")),
+		.summary = "Serve the status page and the API by HTTP",
+		.details = "Both are read-only. Access from other machines needs a token and TLS.",
+		.examples = "lbctl serve --listen 127.0.0.1:9180",
+		.is_rare = true,
+	},
+	{
+		.name = "flows",
+		.run = hf_command_flows,
+		.options = HF_OPTIONS(
+			HF_OPTION("pool"), HF_OPTION("backend"),
+			HF_OPTION_THAT("state", "Show only flows in this state"),
+			HF_OPTION_THAT("count", "Show only the NUMBER backends with most flows"),
+			HF_OPTION_THAT("all", "Include counts that are 0"), HF_VIEW_OPTIONS),
+		.summary = "Count flows by state and by backend",
+		.details = "Nodes store hashes of flows, so they can't list them by client.",
+		.is_rare = true,
+		.parameters = "",
+	},
+	{
+		.name = "counters",
+		.run = hf_command_counters,
+		.options = HF_OPTIONS(HF_OPTION_THAT("all", "Include counters that are 0"),
+				      HF_VIEW_OPTIONS),
+		.summary = "Count packets forwarded, answered and dropped",
+		.is_rare = true,
+		.parameters = "",
+	},
+	{
+		.name = "bgp",
+		.run = hf_command_bgp,
+		.options = HF_OPTIONS(HF_VIEW_OPTIONS),
+		.summary = "Show BGP sessions, and which VIPs are announced",
+		.details = "The exit status is 1 if a node's lbbgp reports a problem.",
+		.is_rare = true,
+		.parameters = "",
+	},
+	{
+		.name = "vips",
+		.run = hf_command_vips,
+		.options = HF_OPTIONS(HF_VIEW_OPTIONS),
+		.summary = "Show which node holds which VIP or next hop by ARP",
+		.is_rare = true,
+	},
+	{
+		.name = "sync",
+		.run = hf_command_sync,
+		.options = HF_OPTIONS(HF_VIEW_OPTIONS),
+		.summary = "Show how the nodes hear each other and share flows",
+		.details = "The exit status is 1 if a node's syncd reports a problem.",
+		.is_rare = true,
+		.parameters = "",
+	},
+	{ .name = NULL },
+};

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/settings.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lbctl/asking/cluster.h"
+
+#define SETS(kind, field) offsetof(struct hf_context, field), HF_SETTING_##kind
+
+const struct hf_setting hf_settings[] = {
+	{ "node", "NAME", "Ask only this node", SETS(TEXT, node), 'n' },
+	{ "here", NULL, "Ask only the local node, even if some of its daemons do not run",
+	  SETS(HERE, node), 0 },
+	{ "json", NULL, "Print JSON, with every detail", SETS(FLAG, json), 0 },
+	{ "by", "NAME", "Author recorded with the change (default: you)", SETS(SAID, by), 0 },
+	{ "reason", "TEXT", "Reason recorded with the change", SETS(SAID, reason), 0 },
+	{ "pool", "NAME", "Show only this pool", SETS(TEXT, pool), 0 },
+	{ "backend", "NAME", "Show only this backend", SETS(TEXT, backend), 0 },
+	{ "confirm", "SECONDS", "Roll back after SECONDS, unless you run `lbctl confirm`",
+	  SETS(NUMBER, confirm_s), 0 },
+	{ "canary", "NAME", "Change node NAME first, and the others only if that causes no problem",
+	  SETS(TEXT, canary), 0 },
+
+	/* Each command that has one of these says what it does. */
+	{ "all", NULL, NULL, SETS(FLAG, all), 0 },
+	{ "config", "FILE", NULL, SETS(TEXT, config), 'C' },
+	{ "count", "NUMBER", NULL, SETS(NUMBER, count), 'c' },
+	{ "drops", NULL, NULL, SETS(FLAG, drops), 0 },
+	{ "echo", "NUMBER", NULL, SETS(TEXT, echo), 0 },
+	{ "follow", NULL, NULL, SETS(FLAG, follow), 'f' },
+	{ "for", "SECONDS", NULL, SETS(NUMBER, for_s), 0 },
+	{ "force", NULL, NULL, SETS(FLAG, force), 0 },
+	{ "id", "HEX", NULL, SETS(TEXT, id), 0 },
+	{ "listen", "ADDRESS:PORT|PATH", NULL, SETS(TEXT, listen), 0 },
+	{ "offline", NULL, NULL, SETS(FLAG, offline), 0 },
+	{ "state", "NAME", NULL, SETS(TEXT, state), 0 },
+	{ "strict", NULL, NULL, SETS(FLAG, strict), 0 },
+	{ "syn", NULL, NULL, SETS(FLAG, syn), 0 },
+	{ "timeout", "SECONDS", NULL, SETS(NUMBER, timeout_s), 0 },
+	{ "tls-cert", "FILE", NULL, SETS(TEXT, tls_cert), 0 },
+	{ "tls-key", "FILE", NULL, SETS(TEXT, tls_key), 0 },
+	{ "token-file", "FILE", NULL, SETS(TEXT, token_file), 0 },
+	{ "vip", "ADDRESS:PORT", NULL, SETS(WORDS, vips), 0 },
+	{ "write", "FILE", NULL, SETS(TEXT, file), 'w' },
+};
+
+_Static_assert(sizeof(hf_settings) / sizeof(hf_settings[0]) == HF_SETTINGS, "HF_SETTINGS");
+
+const struct hf_setting *hf_setting_find(const char *name)
+{
+	HF_EACH_IN (s, hf_settings, HF_SETTINGS)
+		if (strcmp(s->name, name) == 0)
+			return s;
+	return NULL;
+}
+
+static bool read_number(const char *text, uint32_t *number)
+{
+	char *end;
+	unsigned long value = strtoul(text, &end, 10);
+
+	*number = (uint32_t)value;
+	return text[0] >= '0' && text[0] <= '9' && !*end && value <= 1000000000;
+}
+
+static bool add_word(struct hf_words *words, const char *text, const char *option,
+		     char why[HF_SETTING_WHY])
+{
+	if (words->count < HF_WORDS_MAX)
+		words->list[words->count++] = text;
+	else
+		snprintf(why, HF_SETTING_WHY, "%s may be given %d times", option, HF_WORDS_MAX);
+	return !why[0];
+}
+
+bool hf_setting_take(struct hf_context *context, const struct hf_setting *s, const char *text,
+		     char why[HF_SETTING_WHY])
+{
+	void *field = (char *)context + s->at;
+
+	why[0] = '\0';
+	if (field == &context->backend && !add_word(&context->backends, text, s->name, why))
+		return false;
+	switch (s->kind) {
+	case HF_SETTING_WORDS:
+		return add_word(field, text, s->name, why);
+	case HF_SETTING_FLAG:
+		*(bool *)field = true;
+		return true;
+	case HF_SETTING_NUMBER:
+		if (!read_number(text, field))
+			snprintf(why, HF_SETTING_WHY, "%s must be a number, not \"%.60s\"", s->name,
+				 text);
+		return !why[0];
+	case HF_SETTING_SAID:
+		if (strlen(text) > HF_SAID_MAX)
+			snprintf(why, HF_SETTING_WHY, "%s may have %d characters", s->name,
+				 HF_SAID_MAX);
+		break;
+	case HF_SETTING_TEXT:
+		if (!text[0])
+			snprintf(why, HF_SETTING_WHY, "%s needs a value", s->name);
+		break;
+	case HF_SETTING_HERE:
+		text = HF_HERE;
+		break;
+	}
+	*(const char **)field = text;
+	return !why[0];
+}
