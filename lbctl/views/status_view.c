@@ -35,20 +35,17 @@ static struct hf_cell tell_held(const Holdfast__NodeFacts *f)
 		       : HF_NOT_KNOWN;
 }
 
-static const struct hf_column node_columns[] = {
-	{ "node", 0 },
-	{ "state", 0 },
-	{ "", 0 },
-	{ "version", HF_OPTIONAL },
-	{ "bgp", HF_OPTIONAL | HF_RIGHT },
-	{ "vips", HF_RIGHT },
-	{ "epoch", HF_OPTIONAL | HF_RIGHT },
-	{ "records", HF_OPTIONAL | HF_RIGHT },
-	{ "waiting", HF_OPTIONAL | HF_RIGHT },
-	{ "flows", HF_RIGHT },
-	{ "packets/s", HF_RIGHT },
-	{ "drops/s", HF_RIGHT },
-};
+/* A pipe has two columns for the state: whether the node lives, and whether it serves. A screen has
+ * only the first, and there it says whichever matters. */
+static struct hf_cell tell_state(const struct hf_node *n, bool loses_packets)
+{
+	const char *life = hf_node_life_name(n->life);
+
+	if (hf_screen_width() && n->life <= HF_NODE_ALIVE)
+		return n->lbnode ? tell_service(n->lbnode, loses_packets)
+				 : hf_cell_text(HF_BAD, "no answer");
+	return loses_packets ? hf_cell_text(HF_BAD, "%s", life) : hf_cell_state(life);
+}
 
 static void add_summary_row(struct hf_table *t, const struct hf_status *status,
 			    const struct hf_node *n)
@@ -58,12 +55,11 @@ static void add_summary_row(struct hf_table *t, const struct hf_status *status,
 	const Holdfast__Status *s = n->syncd;
 	const Holdfast__BgpState *b = n->lbbgp && hf_bgp_is_known(n->lbbgp) ? n->lbbgp : NULL;
 	const uint32_t sessions = b ? hf_bgp_established(b) : 0;
-	const char *life = hf_node_life_name(n->life);
 	struct hf_node_rates rates;
 	const bool has_rates = hf_node_rates(n, &rates);
 
 	hf_table_add(t, hf_cell_node(n));
-	hf_table_add(t, loses_packets ? hf_cell_text(HF_BAD, "%s", life) : hf_cell_state(life));
+	hf_table_add(t, tell_state(n, loses_packets));
 	hf_table_add(t, tell_service(f, loses_packets));
 	hf_table_add(t, f ? hf_cell_plain(hf_node_version(n)) : HF_NOT_KNOWN);
 	if (b) {
@@ -79,6 +75,37 @@ static void add_summary_row(struct hf_table *t, const struct hf_status *status,
 	hf_table_add(t, f ? hf_cell_number((double)f->pins) : HF_NOT_KNOWN);
 	hf_table_add(t, has_rates ? hf_cell_number(rates.forwarded) : HF_NOT_KNOWN);
 	hf_table_add(t, has_rates ? hf_cell_number(rates.dropped) : HF_NOT_KNOWN);
+}
+
+static bool uses_bgp(const struct hf_cluster *c)
+{
+	HF_EACH_NODE (n, c)
+		if (n->lbbgp || (n->lbnode && n->lbnode->bgp))
+			return true;
+	return false;
+}
+
+static void show_nodes(FILE *out, const struct hf_status *s)
+{
+	const struct hf_column columns[] = {
+		{ "node", 0 },
+		{ "state", 0 },
+		{ "", HF_PIPE_ONLY },
+		{ "version", HF_PIPE_ONLY },
+		{ "bgp", HF_RIGHT | (uses_bgp(s->cluster) ? HF_OPTIONAL : HF_PIPE_ONLY) },
+		{ "vips", HF_RIGHT },
+		{ "epoch", HF_RIGHT | HF_PIPE_ONLY },
+		{ "records", HF_RIGHT | HF_PIPE_ONLY },
+		{ "waiting", HF_RIGHT | HF_PIPE_ONLY },
+		{ "flows", HF_RIGHT },
+		{ "packets/s", HF_RIGHT },
+		{ "drops/s", HF_RIGHT },
+	};
+	struct hf_table *t = HF_TABLE(columns);
+
+	HF_EACH_NODE (node, s->cluster)
+		add_summary_row(t, s, node);
+	hf_table_print(t, out);
 }
 
 static const struct hf_column pool_columns[] = {
@@ -169,17 +196,15 @@ static void show_heading(FILE *out, const struct hf_status *s)
 
 void hf_status_show(FILE *out, const struct hf_status *s)
 {
-	struct hf_table *t = HF_TABLE(node_columns);
 	const bool whole = hf_cluster_is_whole(s->cluster, HF_PART_BACKENDS);
+	struct hf_table *t;
 
 	show_heading(out, s);
 	HF_EACH_IN (p, s->problems.list, s->problems.count)
 		show_problem(out, p);
 	show_versions(out, s->cluster);
 	fputc('\n', out);
-	HF_EACH_NODE (node, s->cluster)
-		add_summary_row(t, s, node);
-	hf_table_print(t, out);
+	show_nodes(out, s);
 	if (!s->pool_count)
 		return;
 	fputc('\n', out);

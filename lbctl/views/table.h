@@ -34,13 +34,14 @@ struct hf_cell hf_cell_text(enum hf_colour colour, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
 
 enum {
-	HF_RIGHT = 1 << 0,   /* aligned to the right, for numbers */
-	HF_OPTIONAL = 1 << 1 /* left out if the screen is too narrow */
+	HF_RIGHT = 1 << 0,    /* aligned to the right, for numbers */
+	HF_OPTIONAL = 1 << 1, /* left out if the screen is too narrow */
+	HF_PIPE_ONLY = 1 << 2 /* left out on any screen */
 };
 
 struct hf_column {
 	const char *heading;
-	unsigned int shape; /* HF_RIGHT, HF_OPTIONAL */
+	unsigned int shape; /* of the flags above */
 };
 
 struct hf_table;

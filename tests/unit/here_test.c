@@ -162,6 +162,42 @@ static int reset_nodes(void **state)
 	return 0;
 }
 
+/* Checks the rows of the nodes, with single spaces. `wrapper` runs the command in its quotes. */
+static void must_list_nodes(const char *wrapper, const char *rows)
+{
+	char line[512], output[1024];
+	FILE *pipe;
+
+	fake_cluster_rewind();
+	snprintf(line, sizeof(line),
+		 "NO_COLOR=1 %s '$LBCTL -i all status' </dev/null | tr -d '\\r' | tr -s ' ' | "
+		 "sed -n '/^node /,/^$/p'",
+		 wrapper);
+	pipe = popen(line, "r");
+	assert_non_null(pipe);
+	output[fread(output, 1, sizeof(output) - 1, pipe)] = '\0';
+	pclose(pipe);
+	assert_string_equal(output, rows);
+}
+
+static void a_terminal_gets_fewer_columns_than_a_pipe(void **state)
+{
+	const char *terminal = "script /dev/null -qc", *pipe = "sh -c";
+
+	(void)state;
+	fake_node_add_dead(&fake_nodes[0]);
+	fake_nodes[1].lbnode.draining = true;
+	must_list_nodes(
+		pipe, "node state version bgp vips epoch records waiting flows packets/s drops/s\n"
+		      "a * alive ready 0.1.0 1/1 1/1 7 1000 0 1500 2000 0\n"
+		      "b alive drained 0.1.0 1/1 1/1 7 1001 0 1500 2000 0\n"
+		      "c dead ? ? ? ? ? ? ? ? ? ?\n\n");
+	must_list_nodes(terminal, "node state bgp vips flows packets/s drops/s\n"
+				  "a * ready 1/1 1/1 1500 2000 0\n"
+				  "b drained 1/1 1/1 1500 2000 0\n"
+				  "c dead ? ? ? ? ?\n\n");
+}
+
 static void take_down(Holdfast__BackendState *b)
 {
 	b->state = b->check = "down";
@@ -349,6 +385,7 @@ int main(void)
 		cmocka_unit_test(daemons_have_aliases),
 		cmocka_unit_test(a_process_names_its_instance),
 		cmocka_unit_test(others_tell_the_overrides),
+		cmocka_unit_test_setup(a_terminal_gets_fewer_columns_than_a_pipe, reset_nodes),
 		cmocka_unit_test_setup(a_backend_is_described, reset_nodes),
 		cmocka_unit_test_setup(services_and_nodes_are_described, reset_nodes),
 		cmocka_unit_test_setup(a_problem_of_two_pools_names_both, reset_nodes),
