@@ -279,7 +279,9 @@ __attribute__((noinline)) int hf_check_inner(hf_context *ctx, const struct hf_tu
 		return HF_HOST_DROP_ECN;
 	if (inner.protocol == IPPROTO_TCP && inner.tcp_flags & HF_TCP_SYN) {
 		hf_note_vip(at, &inner);
-		hf_note_syn(&inner);
+		/* A SYN-ACK goes to a port from which this host has connected, not to a service. */
+		if (!(inner.tcp_flags & HF_TCP_ACK))
+			hf_note_syn(&inner);
 	}
 	if (inner.protocol == IPPROTO_TCP && parsed == HF_PARSED_FLOW)
 		hf_watch_inward(ctx, &inner);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* What lbhost reports of connections whose packets have passed its real programs. */
+#include <bpf/bpf.h>
 #include <ctype.h>
 #include <errno.h>
 #include <netinet/in.h>
@@ -242,6 +243,30 @@ static void few_clients_share_a_cell(void **state)
 	assert_in_range(sum.count[HF_RESULT_ANSWERED], 170, 200);
 }
 
+/* Whether the doctor learns that clients ask for the port. */
+static bool is_noted_for_doctor(uint8_t flags, uint16_t port)
+{
+	const int map = bpf_map__fd(host_programs->maps.last_syns);
+	struct hf_host_port key;
+	struct frame inner, f;
+
+	frame_flow(&inner, IPPROTO_TCP, CLIENT4, 25, VIP4, port, flags, 0);
+	host_ipip(&f, &inner, NODE4, BACKEND4);
+	host_inward(&f);
+	for (int err = bpf_map_get_next_key(map, NULL, &key); !err;
+	     err = bpf_map_get_next_key(map, &key, &key))
+		if (key.port == htons(port))
+			return true;
+	return false;
+}
+
+static void the_hosts_own_connections_are_not_clients(void **state)
+{
+	(void)state;
+	assert_true(is_noted_for_doctor(HF_TCP_SYN, 50001));
+	assert_false(is_noted_for_doctor(HF_TCP_SYN | HF_TCP_ACK, 50002));
+}
+
 static int begin_in_tc(void **state)
 {
 	host_is_in_tc = true;
@@ -255,6 +280,7 @@ int main(void)
 		cmocka_unit_test(a_late_answer_corrects_the_count),
 		cmocka_unit_test(clients_that_leave_together_count_in_one_second),
 		cmocka_unit_test(checks_are_not_clients),
+		cmocka_unit_test(the_hosts_own_connections_are_not_clients),
 		cmocka_unit_test(few_clients_share_a_cell),
 	};
 
