@@ -8,6 +8,7 @@ add_library(bgp_core STATIC
     core/include.c
     core/kernel_routes.c
     core/look.c
+    core/other_routes.c
     core/protocols.c
     core/reply.c
     core/sent.c

@@ -182,6 +182,8 @@ static const char *drain_vip(struct hf_bgp *b, const Holdfast__DrainVip *word)
 static struct {
 	Holdfast__VipState vips[PAGE], *vip_list[PAGE];
 	char addresses[PAGE][HF_ADDRESS_TEXT];
+	Holdfast__OtherRoute other_routes[PAGE];
+	char other_prefixes[PAGE][HF_ADDRESS_TEXT];
 	Holdfast__SessionState sessions[SESSIONS_MAX], *session_list[SESSIONS_MAX];
 	char *interfaces[SESSIONS_MAX][HF_LINK_INTERFACES];
 	char *families[SESSIONS_MAX][HF_FAMILIES], *missing[SESSIONS_MAX][HF_FAMILIES];
@@ -197,6 +199,21 @@ static struct {
 static bool is_elsewhere(const struct hf_vip *vip)
 {
 	return vip->state == HF_VIP_WITHDRAWN && vip->why == HF_WHY_ELSEWHERE;
+}
+
+static Holdfast__OtherRoute *fill_other_route(const struct hf_bgp *b, const struct hf_vip *vip,
+					      uint32_t i)
+{
+	const struct hf_other_route *route = hf_find_other_route(vip, &b->driver.look);
+	Holdfast__OtherRoute *to = &page.other_routes[i];
+
+	if (!route)
+		return NULL;
+	holdfast__other_route__init(to);
+	to->prefix = (char *)hf_prefix_format(&route->prefix, page.other_prefixes[i]);
+	to->protocol = (char *)route->protocol;
+	to->is_aggregate = route->prefix.length < vip->facts.prefix.length;
+	return to;
 }
 
 static void fill_vip(const struct hf_bgp *b, const struct hf_vip *vip, uint32_t i, struct hf_ms now)
@@ -222,6 +239,7 @@ static void fill_vip(const struct hf_bgp *b, const struct hf_vip *vip, uint32_t 
 	to->elsewhere = is_elsewhere(vip);
 	to->last_resort = vip->is_last_resort;
 	to->unsent = hf_is_unsent(vip, &b->driver.look);
+	to->other_route = fill_other_route(b, vip, i);
 	if (!set)
 		return;
 	to->nodes = (uint64_t *)set->node;
@@ -336,6 +354,7 @@ static void fill_bird(const struct hf_bgp *b, Holdfast__BgpState *to)
 	to->include = (char *)b->config->bgp.include;
 	to->device = (char *)b->config->bgp.device;
 	to->settled = hf_driver_is_settled(&b->driver);
+	to->is_looking = look->is_outdated;
 	to->sessions = page.session_list;
 	to->n_sessions = look->is_known ? MIN(look->sessions.count, SESSIONS_MAX) : 0;
 	for (uint32_t i = 0; i < to->n_sessions; i++)

@@ -29,7 +29,7 @@ void hf_driver_free(struct hf_driver *driver)
 	free(driver->apply.wanted);
 	free(driver->apply.applying);
 	free(driver->apply.in_force);
-	hf_exports_free(&driver->look.exports);
+	hf_look_free(&driver->look);
 }
 
 bool hf_driver_is_settled(const struct hf_driver *d)

@@ -96,6 +96,8 @@ static void take_route(struct hf_exports *e, const char *text)
 	} else if (e->prefix.address.family && e->prefix.length) {
 		const bool is_ours = strstr(text, "[" HF_BIRD_AGGREGATES);
 
+		if (!is_ours)
+			sscanf(text, "%*[^[][%64[^] ]", e->other_protocol);
 		e->is_other = mark_contained(e, is_ours) && !is_ours;
 		if (e->is_other && !strstr(text, " unicast "))
 			e->fixed_route = e->prefix;
@@ -104,6 +106,7 @@ static void take_route(struct hf_exports *e, const char *text)
 
 void hf_exports_take(struct hf_exports *e, const struct hf_reply_line *line, const char *device)
 {
+	e->other_protocol[0] = '\0';
 	if (line->code != HF_REPLY_ROUTE)
 		return;
 	if (line->text[0] != '\t')

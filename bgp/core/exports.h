@@ -26,6 +26,9 @@ struct hf_exports {
 	uint32_t surplus;	 /* routes of our protocols that are not expected */
 	struct hf_prefix prefix; /* that the next lines are about; family 0: none */
 	bool is_other;		 /* they are about somebody else's route, which contains a VIP */
+	/* The protocol of the last line, if that was somebody else's route to any prefix; else "".
+	 */
+	char other_protocol[HF_PROTOCOL_NAME_SIZE];
 	struct hf_prefix fixed_route; /* as in struct hf_channel */
 	bool is_complete;	      /* there has been a whole look */
 };

@@ -31,13 +31,20 @@ void hf_look_expect(struct hf_look *l, const char *in_force, int64_t configured,
 	l->own_at = l->seen_at = configured;
 	l->in_force_at = now;
 	l->at.ms = now.ms + SETTLE.ms;
-	l->is_fresh = true;
+	l->is_fresh = l->is_outdated = true;
 	/* The exports that the last look showed were those of the former text. */
 	for (uint32_t i = 0; i < l->sessions.count; i++)
 		for (int f = HF_IPV4; f < HF_FAMILIES; f++)
 			l->sessions.session[i].channel[f].told = false;
 	/* If there is no memory, no VIP is expected, and none is missed. */
 	hf_exports_expect(&l->exports, in_force);
+}
+
+void hf_look_free(struct hf_look *l)
+{
+	hf_exports_free(&l->exports);
+	hf_other_routes_free(&l->others);
+	hf_other_routes_free(&l->others_read);
 }
 
 void hf_look_begin(struct hf_look *l, struct hf_ms now)
@@ -65,6 +72,15 @@ static void take_protocol(struct hf_look *l, const struct hf_reply_line *line)
 	hf_kernel_routes_take(&l->kernel, line);
 }
 
+static void take_export(struct hf_look *l, const struct hf_reply_line *line)
+{
+	struct hf_exports *e = &l->exports;
+
+	hf_exports_take(e, line, l->config ? l->config->device : HF_CONFIG_BGP_DEVICE);
+	if (e->other_protocol[0] && l->reading.session[l->session].is_expected)
+		hf_other_routes_add(&l->others_read, &e->prefix, e->other_protocol);
+}
+
 void hf_look_take(struct hf_look *l, const struct hf_reply_line *line)
 {
 	if (l->step == HF_LOOK_STATUS)
@@ -76,8 +92,7 @@ void hf_look_take(struct hf_look *l, const struct hf_reply_line *line)
 	else if (l->step == HF_LOOK_BFD)
 		hf_sessions_take_bfd(&l->reading, line);
 	else if (l->step == HF_LOOK_EXPORTS)
-		hf_exports_take(&l->exports, line,
-				l->config ? l->config->device : HF_CONFIG_BGP_DEVICE);
+		take_export(l, line);
 }
 
 static bool differ(int64_t a, int64_t b)
@@ -113,6 +128,7 @@ static void end_exports(struct hf_look *l)
 		l->query++;
 		return;
 	}
+	hf_other_routes_sort(&l->others_read);
 	if (!is_refused)
 		hf_exports_tell(&l->exports, l->family, &s->channel[l->family]);
 	if (s->is_expected && !is_refused)
@@ -177,7 +193,11 @@ static void finish(struct hf_look *l, struct hf_ms now)
 	hf_exports_end_look(&l->exports);
 	hf_session_history_update(&l->reading, &l->sessions, now);
 	l->sessions = l->reading;
+	hf_other_routes_free(&l->others);
+	l->others = l->others_read;
+	l->others_read = (struct hf_other_routes){ .list = NULL };
 	l->is_known = true;
+	l->is_outdated = false;
 	l->is_fresh = l->in_force_at.ms != HF_NEVER && now.ms < l->in_force_at.ms + FRESH.ms;
 }
 
@@ -251,6 +271,7 @@ bool hf_look_ask(struct hf_look *l, struct hf_ms now)
 		enter_look(l, HF_LOOK_EXPORTS);
 		hf_sessions_end(&l->reading, l->config);
 		hf_exports_begin_look(&l->exports);
+		l->others_read.count = 0;
 		l->session = 0;
 		l->family = HF_IPV4;
 		l->query = choose_first_query(l);

@@ -24,6 +24,7 @@
 
 #include "bgp/core/exports.h"
 #include "bgp/core/kernel_routes.h"
+#include "bgp/core/other_routes.h"
 #include "bgp/core/sessions.h"
 #include "bgp/core/talk.h"
 
@@ -59,7 +60,9 @@ struct hf_look {
 	bool is_wrong;		  /* our text must be put in force again */
 	bool is_fresh;		  /* BIRD may still be sending our new routes to its peers */
 	bool is_known;		  /* `sessions` is valid: it is from the last whole look */
+	bool is_outdated;	  /* a text of ours has come into force since that look */
 	struct hf_sessions sessions, reading;
+	struct hf_other_routes others, others_read; /* as `sessions` and `reading` */
 	struct hf_kernel_routes kernel;
 	struct hf_exports exports;   /* the VIPs that should be exported */
 	uint32_t session;	     /* EXPORTS: the session that is asked about */
@@ -71,6 +74,8 @@ struct hf_look {
  * after BIRD's start (reply.h). */
 void hf_look_expect(struct hf_look *look, const char *in_force, int64_t configured,
 		    struct hf_ms now);
+
+void hf_look_free(struct hf_look *look);
 
 /* Starts a look. The talk must be IDLE. */
 void hf_look_begin(struct hf_look *look, struct hf_ms now);

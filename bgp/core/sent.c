@@ -91,6 +91,14 @@ bool hf_is_unsent(const struct hf_vip *vip, const struct hf_look *look)
 	return look->is_known && hf_vip_is_out(vip) && (vip->is_unheard || vip->is_filtered);
 }
 
+const struct hf_other_route *hf_find_other_route(const struct hf_vip *vip,
+						 const struct hf_look *look)
+{
+	if (!look->is_known || hf_vip_is_out(vip))
+		return NULL;
+	return hf_other_routes_find(&look->others, &vip->facts.prefix);
+}
+
 bool hf_has_restarting_router(const struct hf_look *look)
 {
 	for (uint32_t i = 0; look->is_known && i < look->sessions.count; i++) {

@@ -22,6 +22,11 @@ bool hf_is_heard(const struct hf_announcer *announcer, const struct hf_look *loo
 /* Whether the VIP is announced, but is known to reach no router. */
 bool hf_is_unsent(const struct hf_vip *vip, const struct hf_look *look);
 
+/* Returns a route of another protocol by which routers still reach a VIP that lbbgp has withdrawn,
+ * or NULL. */
+const struct hf_other_route *hf_find_other_route(const struct hf_vip *vip,
+						 const struct hf_look *look);
+
 /* Whether a router restarts gracefully. It uses its old routes, and hears of no withdrawal. */
 bool hf_has_restarting_router(const struct hf_look *look);
 

@@ -34,9 +34,24 @@ bool hf_vip_has_stable_session(const Holdfast__BgpState *b, const Holdfast__VipS
 	return false;
 }
 
+bool hf_vip_has_other_route(const Holdfast__VipState *v)
+{
+	return v->other_route && !v->other_route->is_aggregate;
+}
+
+const Holdfast__VipState *hf_vips_find_other_route(const Holdfast__BgpState *b)
+{
+	HF_EACH (v, b, vips)
+		if (hf_vip_has_other_route(v))
+			return v;
+	return NULL;
+}
+
 /* An older lbbgp does not set `unsent`, so the sessions are looked at, too. */
 bool hf_vip_is_sent(const Holdfast__BgpState *b, const Holdfast__VipState *v)
 {
+	if (hf_vip_has_other_route(v))
+		return true;
 	return (hf_vip_is(v, HF_VIP_ANNOUNCED) || hf_vip_is(v, HF_VIP_DRAINING)) && !v->unsent &&
 	       hf_vip_has_session(b, v);
 }

@@ -8,6 +8,7 @@
 
 #include "lbctl/asking/drain_state.h"
 #include "lbctl/asking/sent_vips.h"
+#include "lbctl/asking/sent_vips.h"
 #include "lbctl/asking/takeover.h"
 #include "lbctl/asking/vip_nodes.h"
 #include "lbctl/changes/change.h"
@@ -16,7 +17,8 @@
 #include "lbctl/problems/find.h"
 #include "lib/base/log.h"
 
-#define LOOK_MS 200
+#define EXPORTS_MS 2000 /* lbbgp looks at BIRD each second */
+#define LOOK_MS	   200
 
 /* A trial waits at least so long for the withdrawal, whatever --timeout says. */
 #define TRIAL_S 60
@@ -47,6 +49,24 @@ static bool ask_node_to(const struct hf_context *c, struct hf_question_to *q)
 	return !error;
 }
 
+/* Whether routers reach the node by a route that lbbgp can't withdraw. If so, prints that. */
+static bool tell_other_route(const struct hf_context *c, const char *name)
+{
+	for (int looks = 1;; looks++, usleep(LOOK_MS * 1000)) {
+		HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_BGP, name);
+		const Holdfast__BgpState *lbbgp = cluster->count ? cluster->nodes[0].lbbgp : NULL;
+		const Holdfast__VipState *v = hf_vips_find_other_route(lbbgp);
+
+		if (v)
+			hf_change_tell(c, false, name,
+				       "drained, but %s: if you stop this node, connections may "
+				       "break; see `lbctl status`",
+				       HF_OTHER_ROUTE(v));
+		if (v || !lbbgp || !lbbgp->is_looking || looks * LOOK_MS > EXPORTS_MS)
+			return v;
+	}
+}
+
 /* Prints how the drain has ended, or why it is useless to wait any longer. Returns whether the node
  * can be stopped. */
 static bool tell_end(const struct hf_context *c, const char *name, const Holdfast__NodeState *state)
@@ -63,7 +83,7 @@ static bool tell_end(const struct hf_context *c, const char *name, const Holdfas
 			c->timeout_s, hf_drain_left(state), name);
 	} else if (hf_drain_risk(state)) {
 		hf_change_tell(c, false, name, "drained, but %s", hf_drain_risk(state));
-	} else {
+	} else if (!tell_other_route(c, name)) {
 		hf_change_tell(c, true, name,
 			       "drained: you can stop lbnode and syncd there, and then run `lbnode "
 			       "--detach`");

@@ -19,7 +19,8 @@
 /* Nodes count flows once a second, and a backend lists its connections every 5 s. So for a moment
  * after a drain, the last connections are in no count. */
 #define COUNTED_MS 6000
-#define ASKING_MS  5000 /* how long a backend's report may take, also beyond --timeout */
+#define QUIET_MS   10000 /* nodes read the counters of services every 5 s */
+#define ASKING_MS  5000	 /* how long a backend's report may take, also beyond --timeout */
 
 enum goal { GOAL_FINE, GOAL_DRAINED, GOAL_UP, GOAL_DOWN, GOALS };
 
@@ -147,6 +148,36 @@ static void look_at_backend(struct waiting *w, const struct hf_subject *s)
 		look_at_arrivals(w, s);
 }
 
+/* Another site's host route beats an aggregate, so only packets show whether that matters. */
+static bool is_reached_by_aggregate(const struct waiting *w, const struct hf_node *n,
+				    const Holdfast__VipState *v)
+{
+	if (!v->other_route || w->context->node)
+		return false;
+	HF_EACH (s, n->services, services)
+		if (strcmp(s->address, v->address) == 0 && s->packets_before &&
+		    s->quiet_ms < QUIET_MS)
+			return true;
+	return false;
+}
+
+static void look_at_drained_vip(struct waiting *w, const struct hf_node *n,
+				const Holdfast__VipState *v)
+{
+	if (!v->drained && !n->lbbgp->drained)
+		hf_append_text(&w->left,
+			       "it is not drained on %s; `lbctl drain service %s` drains it",
+			       n->name, v->address);
+	else if (hf_vip_has_other_route(v))
+		hf_append_text(&w->left, "on %s, %s; see `lbctl status`", n->name,
+			       HF_OTHER_ROUTE(v));
+	else if (hf_vip_is_sent(n->lbbgp, v) || !n->lbbgp->settled || n->lbbgp->is_looking)
+		hf_append_text(&w->left, "%s still announces it", n->name);
+	else if (is_reached_by_aggregate(w, n, v))
+		hf_append_text(&w->left, "%s still gets its packets: %s", n->name,
+			       HF_OTHER_ROUTE(v));
+}
+
 static void look_at_drained_service(struct waiting *w, const struct hf_subject *s)
 {
 	const struct hf_cluster *c = w->status.cluster;
@@ -155,13 +186,8 @@ static void look_at_drained_service(struct waiting *w, const struct hf_subject *
 		const struct hf_node *n = &c->nodes[i];
 		const Holdfast__VipState *v = hf_vip_at(n, s->service);
 
-		if (v && !v->drained && !n->lbbgp->drained)
-			hf_append_text(
-				&w->left,
-				"it is not drained on %s; `lbctl drain service %s` drains it",
-				n->name, s->service->address);
-		else if (v && (hf_service_is_announced_at(n, s->service) || !n->lbbgp->settled))
-			hf_append_text(&w->left, "%s still announces it", n->name);
+		if (v)
+			look_at_drained_vip(w, n, v);
 	}
 	if (!w->left)
 		is_told_by_all(w, HF_PART_BGP);
@@ -170,6 +196,7 @@ static void look_at_drained_service(struct waiting *w, const struct hf_subject *
 static void look_at_drained_node(struct waiting *w, const struct hf_node *n)
 {
 	static struct hf_question_to q;
+	const Holdfast__VipState *other = hf_vips_find_other_route(n->lbbgp);
 	const Holdfast__NodeState *state;
 
 	hf_address_question(n, &q);
@@ -186,6 +213,10 @@ static void look_at_drained_node(struct waiting *w, const struct hf_node *n)
 		hf_append_text(&w->left, "%s", hf_drain_left(state));
 	} else if (hf_drain_risk(state)) {
 		hf_append_text(&w->left, "%s", hf_drain_risk(state));
+	} else if (n->lbbgp && n->lbbgp->is_looking) {
+		hf_append_text(&w->left, "it is not known yet what its BIRD announces");
+	} else if (other) {
+		hf_append_text(&w->left, "%s; see `lbctl status`", HF_OTHER_ROUTE(other));
 	}
 	hf_ask_free(&q, 1);
 }

@@ -78,6 +78,20 @@ static void find_last_resort(struct hf_problems *problems, const struct hf_node 
 	}
 }
 
+/* It may be meant as a last resort. If it does harm, other problems say so. */
+static void find_other_route(struct hf_problems *problems, const struct hf_node *n)
+{
+	const Holdfast__VipState *v = hf_vips_find_other_route(n->lbbgp);
+
+	if (v)
+		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_BY_OTHER_ROUTE, HF_DOUBT, n,
+			       "In bird.conf, let the export filter accept VIPs only from the "
+			       "protocols `holdfast*`.",
+			       "%s, although lbbgp has withdrawn it: routers keep sending its "
+			       "packets here",
+			       HF_OTHER_ROUTE(v));
+}
+
 static void find_meant_vip(struct hf_problems *problems, const struct hf_node *n,
 			   const Holdfast__VipState *v)
 {
@@ -124,6 +138,7 @@ void hf_problems_of_bgp(struct hf_problems *problems, const struct hf_node *n)
 	find_flapping_sessions(problems, n);
 	find_routers_without_bfd(problems, n);
 	find_last_resort(problems, n);
+	find_other_route(problems, n);
 	if (n->lbnode && n->lbnode->draining)
 		return;
 	if (n->lbnode)

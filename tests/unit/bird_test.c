@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "bgp/core/driver.h"
+#include "bgp/core/include.h"
 #include "bgp/problems.h"
 #include "tests/unit/bird_talk.h"
 
@@ -100,6 +101,43 @@ static void what_a_filter_eats_is_told(void **state)
 	assert_non_null(strstr(problems.text[1], "spine2 with fe80::1%eth0 is not up;"));
 }
 
+static const char *find_other_protocol(const char *vip)
+{
+	const struct hf_other_route *route;
+	struct hf_prefix prefix;
+
+	assert_int_equal(hf_prefix_parse(vip, &prefix), 0);
+	route = hf_other_routes_find(&d.look.others, &prefix);
+	return route ? route->protocol : "none";
+}
+
+static void routes_of_other_protocols_are_noted(void **state)
+{
+	static const char mixed[] =
+		"1007-Table export:\n"
+		" 0.0.0.0/0        unicast [default1 19:52:37] * (200)\n \tvia 10.99.0.1 on eth0\n"
+		" 203.0.113.12/32  unicast [own_lo 19:52:37] * (240)\n \tdev lo\n"
+		" 203.0.113.8/29   blackhole [static1 2026-11-22] * (200)\n"
+		" 198.51.100.0/24  unicast [" HF_BIRD_AGGREGATES "4 19:52:37] * (200)\n"
+		" 192.0.2.10/32    unicast [holdfast4 19:52:37] * (200)\n0000 \n";
+
+	(void)state;
+	begin();
+	say(GREETING);
+	skip_look();
+	apply(TWO, STATUS("2"));
+	assert_true(d.look.is_outdated);
+	look(STATUS("2"), mixed);
+	assert_false(d.look.is_outdated);
+	assert_string_equal(find_other_protocol("203.0.113.12"), "own_lo");
+	assert_string_equal(find_other_protocol("203.0.113.13"), "static1");
+	assert_string_equal(find_other_protocol("203.0.113.0/24"), "none");
+	assert_string_equal(find_other_protocol("198.51.100.1"), "none");
+	assert_string_equal(find_other_protocol("192.0.2.10"), "none");
+	look(STATUS("2"), EXPORTED);
+	assert_string_equal(find_other_protocol("203.0.113.12"), "none");
+}
+
 /* A VIP counts as exported if all of its next hops are. */
 static void several_next_hops(void **state)
 {
@@ -176,6 +214,7 @@ int main(void)
 		cmocka_unit_test(a_text_comes_in_force),
 		cmocka_unit_test(a_newer_text),
 		cmocka_unit_test(what_a_filter_eats_is_told),
+		cmocka_unit_test(routes_of_other_protocols_are_noted),
 		cmocka_unit_test(several_next_hops),
 		cmocka_unit_test(dynamic_and_disabled),
 		cmocka_unit_test(without_an_export_table),

@@ -337,6 +337,37 @@ static void drained_means_that_nothing_is_left(void **state)
 	must_print("all", "wait drained backend be1 --timeout 0", 1, "being counted");
 }
 
+static void another_route_is_not_drained(void **state)
+{
+	static Holdfast__OtherRoute route = HOLDFAST__OTHER_ROUTE__INIT;
+	const char *wait = "wait drained service web --timeout 0";
+
+	(void)state;
+	route.prefix = "203.0.113.10/32";
+	route.protocol = "direct1";
+	for (int i = 0; i < 2; i++) {
+		fake_nodes[i].vip.drained = true;
+		fake_nodes[i].vip.state = "withdrawn";
+	}
+	fake_nodes[1].lbbgp.is_looking = true;
+	must_print("all", wait, 1, "b still announces it");
+	fake_nodes[1].lbbgp.is_looking = false;
+	fake_nodes[1].vip.other_route = &route;
+	must_print("all", wait, 1,
+		   "on b, BIRD still announces 203.0.113.10/32, by its protocol direct1");
+	must_print("all", "wait drained node b --timeout 0", 1, "by its protocol direct1");
+	must_print("all", "drain node b --force", 1, "by its protocol direct1");
+
+	/* An aggregate matters only while packets arrive. */
+	route.is_aggregate = true;
+	fake_nodes[1].service.packets_before = 100;
+	fake_nodes[1].service.quiet_ms = 0;
+	must_print("all", wait, 1, "b still gets its packets");
+	fake_nodes[1].service.quiet_ms = 10000;
+	must_print("all", wait, 0, "web: drained");
+	must_print("all", "wait drained node b --timeout 0", 0, "b: drained");
+}
+
 /* Each look asks for the counters twice, and makes a fake node older. */
 static uint64_t count_looks_of_status(const char *instance)
 {
@@ -392,6 +423,7 @@ int main(void)
 		cmocka_unit_test_setup(what_does_not_exist_is_not_described, reset_nodes),
 		cmocka_unit_test_setup(wait_has_clear_exit_statuses, reset_nodes),
 		cmocka_unit_test_setup(drained_means_that_nothing_is_left, reset_nodes),
+		cmocka_unit_test_setup(another_route_is_not_drained, reset_nodes),
 		cmocka_unit_test_setup(status_waits_only_for_a_daemon_that_has_just_ended,
 				       reset_nodes),
 	};

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "bgp/core/other_routes.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "bgp/core/announce.h"
+
+void hf_other_routes_free(struct hf_other_routes *routes)
+{
+	free(routes->list);
+	*routes = (struct hf_other_routes){ .list = NULL };
+}
+
+static bool make_room(struct hf_other_routes *routes)
+{
+	const uint32_t room = routes->room ? 2 * routes->room : 16;
+	struct hf_other_route *list;
+
+	if (routes->count < routes->room)
+		return true;
+	list = room <= HF_OTHER_ROUTES_MAX ? reallocarray(routes->list, room, sizeof(*list)) : NULL;
+	if (!list)
+		return false;
+	routes->list = list;
+	routes->room = room;
+	return true;
+}
+
+void hf_other_routes_add(struct hf_other_routes *routes, const struct hf_prefix *prefix,
+			 const char *protocol)
+{
+	struct hf_other_route *route;
+
+	if (!make_room(routes))
+		return;
+	route = &routes->list[routes->count++];
+	route->prefix = *prefix;
+	snprintf(route->protocol, sizeof(route->protocol), "%s", protocol);
+}
+
+void hf_other_routes_sort(struct hf_other_routes *routes)
+{
+	struct hf_other_route *list = routes->list;
+	uint32_t kept = 1;
+
+	if (!routes->count)
+		return;
+	qsort(list, routes->count, sizeof(*list), hf_vips_order);
+	for (uint32_t i = 1; i < routes->count; i++)
+		if (hf_vips_order(&list[i], &list[kept - 1]) != 0)
+			list[kept++] = list[i];
+	routes->count = kept;
+}
+
+const struct hf_other_route *hf_other_routes_find(const struct hf_other_routes *routes,
+						  const struct hf_prefix *vip)
+{
+	const struct hf_other_route *route = NULL;
+
+	for (uint32_t length = vip->length; routes->count && length && !route; length--) {
+		const struct hf_prefix prefix = hf_prefix_of(&vip->address, length);
+
+		route = bsearch(&prefix, routes->list, routes->count, sizeof(*route),
+				hf_vips_order);
+	}
+	return route;
+}
