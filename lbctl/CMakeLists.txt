@@ -30,10 +30,12 @@ add_library(lbctl_problems STATIC
     problems/find.c
     problems/hearing.c
     problems/lists.c
+    problems/member_paths.c
     problems/next_hops.c
     problems/node.c
     problems/paths.c
     problems/pools.c
+    problems/seeds.c
     problems/services.c
     problems/silence.c
     problems/problems.c)

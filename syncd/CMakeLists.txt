@@ -10,6 +10,7 @@ add_library(sync_core STATIC
     core/greeting.c
     core/health.c
     core/join.c
+    core/large_ping.c
     core/lookup.c
     core/member.c
     core/membership.c

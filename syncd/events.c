@@ -46,6 +46,16 @@ static void log_conflict(const struct hf_sync *sync, const struct hf_event *e)
 			PLACE(m->rival), m->facts.name);
 }
 
+static void log_path(const struct hf_sync *sync, const struct hf_member *m)
+{
+	if (m->loses_large)
+		hf_warning("datagrams of %u bytes to %s get lost, though small ones arrive; check "
+			   "the MTU of the path",
+			   sync->settings.datagram, m->facts.name);
+	else
+		hf_notice("large datagrams reach %s again", m->facts.name);
+}
+
 void hf_log_event(const struct hf_sync *sync, const struct hf_event *e)
 {
 	switch (e->kind) {
@@ -93,6 +103,9 @@ void hf_log_event(const struct hf_sync *sync, const struct hf_event *e)
 	case HF_EVENT_CLOCK_SET:
 		hf_warning("the cluster's clock is set %s; records and overrides keep their ages",
 			   e->why);
+		return;
+	case HF_EVENT_PATH:
+		log_path(sync, e->member);
 		return;
 	case HF_EVENT_PROTOCOL:
 		hf_error("refused a node, because its syncd and this one have no protocol version "

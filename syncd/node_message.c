@@ -32,6 +32,8 @@ struct page {
 	char *problems[PROBLEMS_MAX];
 	Holdfast__Problem problem_codes[PROBLEMS_MAX];
 	uint32_t problem_count, own_problems;
+	Holdfast__Seed seed[HF_SYNC_SEEDS_MAX], *seed_list[HF_SYNC_SEEDS_MAX];
+	Holdfast__Seeds seeds;
 	uint16_t now[HF_SHARDS * HF_REPLICAS_MAX], previous[HF_SHARDS * HF_REPLICAS_MAX];
 };
 
@@ -95,6 +97,8 @@ static void fill_member(struct page *page, const struct hf_member *m, const stru
 		      : m->heard.us == HF_NEVER ? -1
 						: hf_ms_of_us(hf_since(m->heard, now)).ms;
 	n->queue = hf_channel_waiting(m->channel);
+	n->lost_size = m->loses_large ? sync->settings.datagram : 0;
+	n->loss_percent = (uint32_t)(100 * m->loss);
 	if (has_rival(m, now))
 		n->conflict = (char *)hf_endpoint_format(&m->rival.address, m->rival.port, rival);
 }
@@ -212,16 +216,49 @@ static const char *find_other_key(const struct hf_sync *sync, struct hf_us now,
 	return hf_address_format(&last->from.address, text);
 }
 
+/* Why the node has not joined, or another one can't. */
+static void find_join_problems(struct page *page, const struct hf_host *host, struct hf_us now)
+{
+	const struct hf_sync *sync = host->sync;
+	const bool is_apart = sync->joiner.readiness == HF_JOINING ||
+			      (sync->joiner.seed_count && sync->members.count < 2);
+	char text[HF_ADDRESS_TEXT];
+	const char *other_key = find_other_key(sync, now, text);
+
+	if (other_key[0])
+		problem(page, HOLDFAST__PROBLEM__KEY_UNKNOWN,
+			"%s uses a key that is not in this node's file", other_key);
+	else if (is_apart && has_rival(sync->self, now))
+		problem(page, HOLDFAST__PROBLEM__SEEDS_SILENT,
+			"no seed admits this node, because another node has its name");
+	else if (is_apart)
+		problem(page, HOLDFAST__PROBLEM__SEEDS_SILENT,
+			"no seed has answered yet: check cluster.seeds, the keys, and that "
+			"UDP and TCP port %u are open",
+			host->config->cluster.port);
+}
+
+static void find_other_cluster(struct page *page, const struct hf_host *host, struct hf_us now)
+{
+	const struct hf_refusal *last = &host->sync->refused[HF_SEAL_CLUSTER];
+
+	if (!host->sync->counters.drop_cluster || now.us - last->at.us >= RECENT.us)
+		return;
+	problem(page, HOLDFAST__PROBLEM__CLUSTER_NAME_DIFFERS,
+		"%s, or a node behind it, belongs to a cluster with another name than %s: %s",
+		HF_ENDPOINT(&last->from.address, last->from.port), host->config->cluster.name,
+		hf_sync_is_stranger(host->sync, last)
+			? "unless it is to join this one, it must forget this address, as a seed "
+			  "or a dead node"
+			: "give both the same cluster.name, or remove it from the seeds");
+}
+
 static void find_problems(struct page *page, const struct hf_host *host, bool has_lbnode,
 			  struct hf_us now)
 {
 	const struct hf_sync *sync = host->sync;
 	const struct hf_members *members = &sync->members;
-	const struct hf_sync_counters *c = &sync->counters;
 	enum hf_readiness readiness = sync->joiner.readiness;
-	const struct hf_refusal *foreign = &sync->refused[HF_SEAL_CLUSTER];
-	char text[HF_ADDRESS_TEXT];
-	const char *other_key = find_other_key(sync, now, text);
 
 	if (host->config->cluster.insecure)
 		problem(page, HOLDFAST__PROBLEM__CLUSTER_INSECURE,
@@ -230,25 +267,13 @@ static void find_problems(struct page *page, const struct hf_host *host, bool ha
 		problem(page, HOLDFAST__PROBLEM__LBNODE_NOT_CONNECTED,
 			"lbnode is not connected: this node can't become an owner; is it "
 			"running?");
-	if (other_key[0])
-		problem(page, HOLDFAST__PROBLEM__KEY_UNKNOWN,
-			"%s uses a key that is not in this node's file", other_key);
-	else if (readiness == HF_JOINING || (sync->joiner.seed_count && members->count < 2))
-		problem(page, HOLDFAST__PROBLEM__SEEDS_SILENT,
-			"no seed has answered yet: check cluster.seeds, the keys, and that "
-			"UDP and TCP port %u are open",
-			host->config->cluster.port);
+	find_join_problems(page, host, now);
 	if (readiness == HF_READY_TIMEOUT &&
 	    now.us - sync->joiner.readiness_since.us < REFRESHED.us)
 		problem(page, HOLDFAST__PROBLEM__SNAPSHOT_LATE,
 			"the snapshot took too long: records may be missing until they are "
 			"refreshed, within a minute");
-	if (c->drop_cluster && now.us - foreign->at.us < RECENT.us)
-		problem(page, HOLDFAST__PROBLEM__CLUSTER_NAME_DIFFERS,
-			"%s, or a node behind it, belongs to a cluster with another name than %s: "
-			"give both the same cluster.name, or remove it from the seeds",
-			HF_ENDPOINT(&foreign->from.address, foreign->from.port),
-			host->config->cluster.name);
+	find_other_cluster(page, host, now);
 	if (host->refused[0])
 		problem(page, HOLDFAST__PROBLEM__RELOAD_REFUSED, "the last reload was refused: %s",
 			host->refused);
@@ -268,6 +293,27 @@ static void fill_sync_counters(const struct hf_sync *sync, Holdfast__NamedCount 
 		counts[i].count = values[i];
 		list[i] = &counts[i];
 	}
+}
+
+static Holdfast__Seeds *fill_seeds(struct page *page, const struct hf_sync *sync)
+{
+	holdfast__seeds__init(&page->seeds);
+	page->seeds.list = page->seed_list;
+	for (uint32_t i = 0; i < sync->joiner.seed_count; i++) {
+		const struct hf_endpoint *at = &sync->joiner.seeds[i];
+		const struct hf_member *m = hf_sync_member_at(sync, at);
+		Holdfast__Seed *seed = &page->seed[i];
+
+		if (!at->address.family)
+			continue;
+		holdfast__seed__init(seed);
+		seed->address.data = (uint8_t *)at->address.word;
+		seed->address.len = hf_address_length(at->address.family);
+		seed->port = at->port;
+		seed->member = m ? m->party.id : 0;
+		page->seed_list[page->seeds.n_list++] = seed;
+	}
+	return &page->seeds;
 }
 
 int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bool has_lbnode,
@@ -307,6 +353,9 @@ int hf_node_send_status(struct hf_connection *to, const struct hf_host *host, bo
 	body.own_problems = page->own_problems;
 	body.shared_key = (char *)(key && hf_key_is_for(key, HF_GROUP_READERS) ? key : "");
 	body.other_key = (char *)find_other_key(sync, now, other_key);
+	body.is_stranger =
+		body.other_key[0] && hf_sync_is_stranger(sync, &sync->refused[HF_SEAL_KEY]);
+	body.seeds = fill_seeds(page, sync);
 	body.lbnode = has_lbnode;
 	body.self = sync->self->party.id;
 	body.up_ms = hf_ms_of_us(hf_since(host->started, now)).ms;

@@ -19,12 +19,17 @@
 #define IPV4_HEADERS 28
 #define IPV6_HEADERS 48
 
+static void set_mtu_discovery(int fd, int mode)
+{
+	setsockopt(fd, IPPROTO_IP, IP_MTU_DISCOVER, &mode, sizeof(mode));
+}
+
 /* Allows fragmentation, so that a datagram that is too large for its path still arrives. */
 static void set_options(int fd)
 {
-	const int size = BUFFER, fragment = IP_PMTUDISC_DONT;
+	const int size = BUFFER;
 
-	setsockopt(fd, IPPROTO_IP, IP_MTU_DISCOVER, &fragment, sizeof(fragment));
+	set_mtu_discovery(fd, IP_PMTUDISC_DONT);
 	/* Root may exceed net.core.rmem_max. */
 	if (setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &size, sizeof(size)) < 0)
 		setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &size, sizeof(size));
@@ -102,6 +107,17 @@ void hf_udp_send(void *udp, const struct hf_endpoint *to, const uint8_t *bytes, 
 	if (size)
 		sendto(u->fd, bytes, length, MSG_DONTWAIT | MSG_NOSIGNAL,
 		       (struct sockaddr *)&address, size);
+}
+
+/* Once an ICMP error has told the kernel of a smaller MTU, it fragments this datagram itself. So it
+ * is lost again and again only where TCP's segments are. */
+void hf_udp_send_whole(void *udp, const struct hf_endpoint *to, const uint8_t *bytes, size_t length)
+{
+	const struct hf_udp *u = udp;
+
+	set_mtu_discovery(u->fd, IP_PMTUDISC_WANT);
+	hf_udp_send(udp, to, bytes, length);
+	set_mtu_discovery(u->fd, IP_PMTUDISC_DONT);
 }
 
 int hf_udp_find_route(const struct hf_endpoint *to, struct hf_address *source, uint32_t *datagram)

@@ -20,6 +20,9 @@ int hf_udp_open(struct hf_udp *udp, struct hf_host *host, const struct hf_endpoi
 
 /* hf_sync_output.datagram, of a struct hf_udp. */
 void hf_udp_send(void *udp, const struct hf_endpoint *to, const uint8_t *bytes, size_t length);
+/* The same with "don't fragment". */
+void hf_udp_send_whole(void *udp, const struct hf_endpoint *to, const uint8_t *bytes,
+		       size_t length);
 
 /* Asks the kernel for the route to an endpoint: its source address, and how many bytes a datagram
  * may have. 0 or a negative errno: there is no route. */

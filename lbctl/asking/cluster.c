@@ -293,10 +293,18 @@ int hf_compare_keys(const void *a, const void *b)
 	return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
+bool hf_node_sees_rival(const struct hf_node *n)
+{
+	HF_EACH (m, n->syncd, members)
+		if (m->conflict[0])
+			return true;
+	return false;
+}
+
 bool hf_cluster_lacks_node(const struct hf_cluster *cluster)
 {
 	HF_EACH_NODE (n, cluster)
-		if (hf_node_is_apart(n) || !hf_node_can_ask(n))
+		if (hf_node_is_apart(n) || !hf_node_can_ask(n) || hf_node_sees_rival(n))
 			return true;
 	return false;
 }

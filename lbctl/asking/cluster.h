@@ -168,7 +168,10 @@ uint32_t hf_hops_held(Holdfast__NextHop *const *hops, size_t count);
 
 /* Whether none of its seeds has answered. A host that it does not know may then be a node. */
 bool hf_node_is_apart(const struct hf_node *node);
-/* Whether a node is apart, is dead, or has left. One that is out of touch may still hold VIPs. */
+/* Whether it knows of two nodes with one name. One of them is not a member then. */
+bool hf_node_sees_rival(const struct hf_node *node);
+/* Whether a node is apart, is dead, has left, or has lost its name to another. One that is out of
+ * touch may still hold VIPs. */
 bool hf_cluster_lacks_node(const struct hf_cluster *cluster);
 
 /* For tsearch(3): compares two structs whose first member is a `const char *`. */

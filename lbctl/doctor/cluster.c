@@ -15,7 +15,8 @@
 #include "lib/socket/program.h"
 #include "lib/socket/tcp.h"
 
-#define PATIENCE_MS 500
+#define PATIENCE_MS    500
+#define CHECK_THE_PATH "Look at the MTU and the error counters of the links between the nodes."
 
 static void look_at_daemon(struct hf_findings *findings, const struct hf_node *n, enum hf_part part)
 {
@@ -62,8 +63,9 @@ static void look_at_lost_member(struct hf_findings *findings, const struct hf_no
 	else if (!err)
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name,
 			       HF_FORMAT("Open UDP port %u between the nodes. If a node's address "
-					 "has changed, restart its syncd.",
-					 m->port),
+					 "has changed, restart its syncd. If another host has it "
+					 "now, run `lbctl forget node %.63s`.",
+					 m->port, m->name),
 			       "takes connections by TCP, but is not heard by UDP");
 	else if (err == -ECONNREFUSED)
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name,
@@ -75,6 +77,20 @@ static void look_at_lost_member(struct hf_findings *findings, const struct hf_no
 			       "this node can't reach it by UDP or TCP");
 }
 
+/* The member is heard by UDP, and nothing is known against the path to it. */
+static void look_at_silent_member(struct hf_findings *findings, const Holdfast__NodeMember *m,
+				  const char *why, const char *open_ports)
+{
+	if (connect_to(m) == 0)
+		hf_finding_add(findings, HF_HEALTH_BAD, m->name,
+			       HF_FORMAT("on %.63s: lbctl doctor", m->name),
+			       "heard by UDP, and accepts TCP connections, but does not answer: %s",
+			       why);
+	else
+		hf_finding_add(findings, HF_HEALTH_BAD, m->name, open_ports,
+			       "heard by UDP, but does not answer by TCP: %s", why);
+}
+
 /* Gossip uses UDP; calls and snapshots use TCP. If only one of them reaches the member, a firewall
  * drops the other. */
 static void look_at_member(struct hf_findings *findings, const struct hf_cluster *cluster,
@@ -83,12 +99,15 @@ static void look_at_member(struct hf_findings *findings, const struct hf_cluster
 	const struct hf_node *n = hf_cluster_node(cluster, m->name);
 	bool lives = !m->gone;
 	bool heard = hf_member_is_heard(status, m), answers = n && n->syncd;
-	const char *why = n ? n->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD] : "";
+	const char *path = n ? hf_problem_of_path(cluster, n, (char[HF_WHY_SIZE]){ "" }) : NULL;
 	const char *remedy = HF_FORMAT("Open UDP and TCP port %u between the nodes.", m->port);
 
 	if (strcmp(m->state, hf_member_state_name(HF_MEMBER_LEFT)) == 0)
 		return;
-	if (lives && heard && answers)
+	if (lives && heard && answers && path && !n->lbnode)
+		hf_finding_add(findings, HF_HEALTH_DOUBTFUL, m->name, CHECK_THE_PATH,
+			       "only some of its answers arrive, because %s", path);
+	else if (lives && heard && answers)
 		hf_finding_add(findings, HF_HEALTH_GOOD, m->name, "",
 			       "heard by UDP, and answers by TCP");
 	else if (lives && answers)
@@ -98,9 +117,12 @@ static void look_at_member(struct hf_findings *findings, const struct hf_cluster
 		hf_finding_add(findings, HF_HEALTH_BAD, m->name, remedy,
 			       "alive according to other nodes, but this one neither hears it by "
 			       "UDP nor gets an answer by TCP");
+	else if (lives && path)
+		hf_finding_add(findings, HF_HEALTH_BAD, m->name, CHECK_THE_PATH,
+			       "does not answer by TCP, because %s", path);
 	else if (lives)
-		hf_finding_add(findings, HF_HEALTH_BAD, m->name, remedy,
-			       "heard by UDP, but does not answer by TCP: %s", why);
+		look_at_silent_member(findings, m,
+				      n ? n->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD] : "", remedy);
 	else
 		look_at_lost_member(findings, hf_cluster_local(cluster), m);
 }
@@ -123,6 +145,21 @@ static void look_at_measured_paths(struct hf_findings *findings, const Holdfast_
 	if (!limited && list->n_backends)
 		hf_finding_add(findings, HF_HEALTH_GOOD, "paths", "",
 			       "packets of full size reach all backends that answer pings");
+}
+
+/* Faults of the paths and seeds that do no harm yet. */
+static void look_at_risks(struct hf_findings *findings, const struct hf_cluster *cluster,
+			  const struct hf_node *here)
+{
+	struct hf_problems problems = { .count = 0 };
+	char names[200];
+
+	hf_problems_of_large_packets(&problems, here);
+	hf_problems_of_seeds(&problems, cluster);
+	HF_EACH_IN (p, problems.list, problems.count)
+		hf_finding_add(findings, HF_HEALTH_DOUBTFUL,
+			       hf_problem_nodes(p, names, sizeof(names)), p->remedy, "%s", p->text);
+	hf_problems_free(&problems);
 }
 
 static void look_at_keys(struct hf_findings *findings, const struct hf_cluster *cluster,
@@ -179,14 +216,20 @@ void hf_doctor_cluster(struct hf_findings *findings, const struct hf_config *con
 	HF_EACH (m, local->syncd, members)
 		if (m->id != local->id)
 			look_at_member(findings, cluster, local->syncd, m);
-	if (config && hf_node_is_apart(local))
+	if (config && hf_node_is_apart(local) && hf_node_sees_rival(local))
+		hf_finding_add(findings, HF_HEALTH_BAD, "name",
+			       "Give one of the two another node.name.",
+			       "the cluster refuses this node, because another one has its name");
+	else if (config && hf_node_is_apart(local))
 		hf_finding_add(findings, HF_HEALTH_BAD, "seeds",
 			       HF_FORMAT("Open UDP and TCP port %u between the nodes, and see "
 					 "cluster.seeds.",
 					 config->cluster.port),
 			       "none has answered");
-	if (local->syncd)
+	if (local->syncd) {
+		look_at_risks(findings, cluster, local);
 		look_at_keys(findings, cluster, local->syncd);
+	}
 	if (local->lbnode)
 		look_at_held(findings, cluster, local->lbnode);
 	if (local->backends)

@@ -13,7 +13,7 @@ static bool has_other_key(const struct hf_cluster *c, const struct hf_node *n)
 	if (!n->address.family)
 		return false;
 	for (uint32_t i = 0; i < c->count; i++)
-		if (c->nodes[i].syncd &&
+		if (c->nodes[i].syncd && !c->nodes[i].syncd->is_stranger &&
 		    strcmp(c->nodes[i].syncd->other_key, HF_ADDRESS(&n->address)) == 0)
 			return true;
 	return false;
@@ -50,44 +50,74 @@ static bool has_bgp(const struct hf_cluster *c, const struct hf_node *n)
 	return n->lbnode ? n->lbnode->bgp : hf_cluster_first(c, HF_PART_BGP) != NULL;
 }
 
+/* Questions to other nodes go through their syncd. If that is alive, gossip arrives by UDP, and
+ * `lbctl doctor` checks TCP. */
+static void tell_silent_node(struct hf_problems *problems, const struct hf_cluster *c,
+			     const struct hf_node *n)
+{
+	const char *path = hf_problem_of_path(c, n, (char[HF_WHY_SIZE]){ "" });
+
+	hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_SILENT, HF_FAULT, n,
+		       n->life == HF_NODE_ALIVE ? "lbctl doctor"
+						: HF_ON_NODE(n, "systemctl restart syncd"),
+		       "its syncd can't be asked, so nothing is known about the node: %s",
+		       path ?: n->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD]);
+}
+
+/* Whether the fault may lie between the nodes, and not with the program. A syncd that can't reach
+ * a program of its node says so. */
+static bool may_be_lost_on_path(const struct hf_node *n, Holdfast__Program program)
+{
+	return !n->local && strcmp(n->why[program], HF_PROGRAM_SILENT) != 0;
+}
+
+static void tell_silent_program(struct hf_problems *problems, const struct hf_cluster *c,
+				const struct hf_node *n, Holdfast__Program program)
+{
+	const char *name = hf_program_find(program)->name;
+	const char *path = hf_problem_of_path(c, n, (char[HF_WHY_SIZE]){ "" });
+	char command[64];
+
+	if (program == HOLDFAST__PROGRAM__PROGRAM_LBNODE && hf_lbnode_is_starting(n))
+		hf_problem_add(problems, HOLDFAST__PROBLEM__PROGRAM_SILENT, HF_FAULT, n,
+			       HF_ON_NODE(n, "systemctl status lbnode"),
+			       "lbnode does not answer: it is still starting, or it hangs");
+	else if (!may_be_lost_on_path(n, program))
+		hf_problem_add(
+			problems, HOLDFAST__PROBLEM__PROGRAM_SILENT, HF_FAULT, n,
+			HF_ON_NODE(n, "%s",
+				   hf_problem_of_silence(name, n->silence[program], command)),
+			"%s does not answer: %s", name, n->why[program]);
+	else if (path)
+		hf_problem_add(problems, HOLDFAST__PROBLEM__PROGRAM_SILENT, HF_FAULT, n,
+			       "lbctl doctor", "no answer of %s has arrived, because %s", name,
+			       path);
+	else
+		hf_problem_add(problems, HOLDFAST__PROBLEM__PROGRAM_SILENT, HF_FAULT, n,
+			       HF_ON_NODE(n, "lbctl status --here"),
+			       "%s does not answer: %s; either it hangs, or packets between the "
+			       "nodes get lost",
+			       name, n->why[program]);
+}
+
 static void find_silent(struct hf_problems *problems, const struct hf_cluster *c,
 			const struct hf_node *n)
 {
-	const char *silent = n->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD];
-	char command[64];
-
 	/* find_dead() has already reported this. */
 	if (n->life == HF_NODE_SUSPECT && !n->local)
 		return;
-	/* Questions to other nodes go through their syncd. */
-	if (silent[0] && !n->local) {
-		/* If it is alive, gossip arrives by UDP. `lbctl doctor` checks TCP. */
-		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_SILENT, HF_FAULT, n,
-			       n->life == HF_NODE_ALIVE ? "lbctl doctor"
-							: HF_ON_NODE(n, "systemctl restart syncd"),
-			       "its syncd can't be asked, so nothing is known about the node: %s",
-			       silent);
+	if (n->why[HOLDFAST__PROGRAM__PROGRAM_SYNCD][0] && !n->local) {
+		tell_silent_node(problems, c, n);
 		return;
 	}
 	for (int i = HOLDFAST__PROGRAM__PROGRAM_SYNCD; i < HF_PROGRAMS; i++) {
-		const char *program = hf_program_find(i)->name;
-
 		if (!n->why[i][0] || (i == HOLDFAST__PROGRAM__PROGRAM_LBBGP && !has_bgp(c, n)))
 			continue;
 		/* CLUSTER_UNKNOWN already reports this. */
 		if ((i == HOLDFAST__PROGRAM__PROGRAM_SYNCD && c->blind[0]) ||
 		    c->blindness == HF_SILENCE_DENIED)
 			continue;
-		if (i == HOLDFAST__PROGRAM__PROGRAM_LBNODE && hf_lbnode_is_starting(n)) {
-			hf_problem_add(problems, HOLDFAST__PROBLEM__PROGRAM_SILENT, HF_FAULT, n,
-				       HF_ON_NODE(n, "systemctl status lbnode"),
-				       "lbnode does not answer: it is still starting, or it hangs");
-			continue;
-		}
-		hf_problem_of_silence(program, n->silence[i], command);
-		hf_problem_add(problems, HOLDFAST__PROBLEM__PROGRAM_SILENT, HF_FAULT, n,
-			       HF_ON_NODE(n, "%s", command), "%s does not answer: %s", program,
-			       n->why[i]);
+		tell_silent_program(problems, c, n, (Holdfast__Program)i);
 	}
 }
 
@@ -120,9 +150,12 @@ void hf_problems_find(struct hf_problems *problems, const struct hf_cluster *c)
 		     k++)
 			hf_problems_of_direct(problems, &c->nodes[i],
 					      c->nodes[i].backends->backends[k]);
-		if (c->nodes[i].syncd)
-			hf_problems_of_hearing(problems, c, &c->nodes[i]);
+		if (!c->nodes[i].syncd)
+			continue;
+		hf_problems_of_hearing(problems, c, &c->nodes[i]);
+		hf_problems_of_large_packets(problems, &c->nodes[i]);
 	}
+	hf_problems_of_seeds(problems, c);
 	hf_problems_of_addresses(problems, c);
 	hf_problems_of_agreement(problems, c);
 	hf_problems_sort(problems);

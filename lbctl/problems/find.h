@@ -37,6 +37,15 @@ void hf_problems_of_direct(struct hf_problems *problems, const struct hf_node *n
 /* hearing.c: members from which the node's syncd, which must have answered, gets no packets. */
 void hf_problems_of_hearing(struct hf_problems *problems, const struct hf_cluster *cluster,
 			    const struct hf_node *node);
+/* member_paths.c: members to which the node's syncd, which must have answered, loses large
+ * packets. */
+void hf_problems_of_large_packets(struct hf_problems *problems, const struct hf_node *node);
+/* Returns what is known to be wrong with the path between this node and that one, or NULL. It may
+ * use `text`. */
+const char *hf_problem_of_path(const struct hf_cluster *cluster, const struct hf_node *node,
+			       char text[HF_WHY_SIZE]);
+/* seeds.c: nodes that would not find the others after a restart. */
+void hf_problems_of_seeds(struct hf_problems *problems, const struct hf_cluster *cluster);
 /* answers.c: connections that get no answer, even if checks pass. */
 struct hf_backend_sum;
 struct hf_pool_sum;

@@ -67,7 +67,7 @@ static void tell_rival(struct hf_problems *problems, const struct hf_cluster *c,
 				       "remove %s from it, or use another address.",
 				       what);
 
-	if (hf_cluster_lacks_node(c))
+	if (hf_cluster_lacks_node(c) || !hf_cluster_is_told(c, HF_PART_FACTS))
 		hf_problem_add(
 			problems, HOLDFAST__PROBLEM__NEXT_HOP_TAKEN, HF_FAULT, NULL, remedy,
 			"the host with MAC address %s has %s, but is not a node that answers: it "

@@ -196,6 +196,11 @@ static void find_shared_key(struct hf_problems *problems, const struct hf_node *
 
 const char *hf_problem_of_key(const Holdfast__Status *s)
 {
+	if (s->is_stranger)
+		return "It is neither a member nor a seed of this node, so it may belong to "
+		       "another cluster. If so, leave the keys alone, and have it forget this "
+		       "address: by `lbctl forget node`, or in its cluster.seeds. Only nodes of "
+		       "one cluster share a key file.";
 	HF_EACH (m, s, members)
 		if (m->id != s->self && strcmp(m->state, "alive") == 0)
 			return "Copy this node's key file there, and restart syncd there.";

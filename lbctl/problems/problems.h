@@ -24,7 +24,7 @@ struct hf_problem {
 };
 
 /* What helps if this node has heard one whose key is not in its key file. A node that knows no
- * other one may have the wrong key itself. */
+ * other one may have the wrong key itself. A stranger must neither give nor get a key. */
 const char *hf_problem_of_key(const Holdfast__Status *status);
 
 /* Must be zeroed before use. Problems point into the cluster, which must outlive them. */

@@ -266,6 +266,8 @@ bool hf_greeting_take(struct hf_sync *s, const struct hf_endpoint *from,
 	if (v.fresh)
 		admit_member(s, &v.claim);
 	look_up(s, &v);
+	if (v.fresh && v.known && !hf_endpoint_equal(from, &v.m->facts.endpoint))
+		v.m->alias = *from;
 	answer_greeting(s, &v, incarnation != s->self->incarnation);
 	return v.fresh && v.known;
 }

@@ -61,6 +61,34 @@ static bool has_member(struct hf_sync *s, uint32_t seed)
 	return false;
 }
 
+const struct hf_member *hf_sync_member_at(const struct hf_sync *s,
+					  const struct hf_endpoint *endpoint)
+{
+	const struct hf_member *found = NULL;
+
+	for (uint32_t i = 0; i < s->members.count; i++) {
+		const struct hf_member *m = s->members.all[i];
+		const bool is_there = hf_endpoint_equal(&m->facts.endpoint, endpoint) ||
+				      hf_endpoint_equal(&m->alias, endpoint);
+
+		if (is_there && (!found || hf_member_lives(m)))
+			found = m;
+	}
+	return found;
+}
+
+bool hf_sync_is_stranger(const struct hf_sync *s, const struct hf_refusal *refusal)
+{
+	const struct hf_member *m = hf_sync_member_at(s, &refusal->from);
+
+	if (m)
+		return m->party.id != refusal->sender;
+	for (uint32_t i = 0; i < s->joiner.seed_count; i++)
+		if (hf_endpoint_equal(&s->joiner.seeds[i], &refusal->from))
+			return false;
+	return true;
+}
+
 static void hello_to_seed(struct hf_sync *s, uint32_t seed)
 {
 	if (!has_member(s, seed))

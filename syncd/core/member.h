@@ -107,6 +107,10 @@ struct hf_member {
 	struct hf_us since;    /* when its current life began, or ended */
 	struct hf_us heard;    /* when its last datagram arrived; HF_NEVER: never */
 	struct hf_us answered; /* when it last answered a ping of this node; 0: never */
+	double loss;	       /* the share of recent pings that it has not answered in time */
+	bool loses_large;      /* the path to it does (large_ping.h) */
+	/* Another endpoint from which it has greeted this node, as through NAT; family 0: none. */
+	struct hf_endpoint alias;
 	/* What it last reported. */
 	uint32_t epoch;
 	uint64_t view;

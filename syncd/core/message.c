@@ -125,7 +125,7 @@ void hf_claim_write(const struct hf_member *member, Holdfast__Member *m, bool fa
 	m->lacks = f->lacks;
 }
 
-static void fill_about(const struct hf_sync *s, Holdfast__About *about)
+static void add_about(const struct hf_sync *s, Holdfast__Datagram *datagram, Holdfast__About *about)
 {
 	holdfast__about__init(about);
 	about->clock = s->clock.known ? hf_stamp_now(s).tenths : 0;
@@ -134,6 +134,9 @@ static void fill_about(const struct hf_sync *s, Holdfast__About *about)
 	about->settled = s->view.settled;
 	about->members = s->members.digest;
 	about->board = hf_board_digest(s->notices.board);
+	if (hf_carries_wall(datagram))
+		about->wall = hf_wall_at(&s->self->wall, s->now).tenths;
+	datagram->about = about;
 }
 
 /* Returns a datagram that has this body in the field of its type; NULL: it has none. */
@@ -158,10 +161,7 @@ static size_t seal_datagram(struct hf_sync *s, const struct hf_party *recipient,
 	Holdfast__About about;
 	size_t length = 0;
 
-	fill_about(s, &about);
-	if (hf_carries_wall(&datagram))
-		about.wall = hf_wall_at(&s->self->wall, s->now).tenths;
-	datagram.about = &about;
+	add_about(s, &datagram, &about);
 	if (holdfast__datagram__get_packed_size(&datagram) <= sizeof(s->plain))
 		length = holdfast__datagram__pack(&datagram, s->plain);
 	return hf_seal(&s->keys, s->settings.cluster, &s->self->party, ++s->counter, recipient,
@@ -177,6 +177,8 @@ size_t hf_seal_message(struct hf_sync *s, const struct hf_party *recipient,
 static void send_datagram(struct hf_sync *s, const struct hf_endpoint *to,
 			  const struct hf_party *recipient, Holdfast__Datagram datagram)
 {
+	const bool is_padded =
+		datagram.body_case == HOLDFAST__DATAGRAM__BODY_PING && datagram.ping->padding.len;
 	size_t length;
 
 	if (s->joiner.readiness == HF_GONE)
@@ -184,7 +186,10 @@ static void send_datagram(struct hf_sync *s, const struct hf_endpoint *to,
 	length = seal_datagram(s, recipient, datagram);
 	s->counters.datagrams_sent++;
 	s->counters.bytes_sent += length;
-	s->output.datagram(s->output.udp, to, s->sealed, length);
+	if (is_padded && s->output.whole_datagram)
+		s->output.whole_datagram(s->output.udp, to, s->sealed, length);
+	else
+		s->output.datagram(s->output.udp, to, s->sealed, length);
 }
 
 /* About has 40 bytes at most: 5 + 6 + 9 + 2 + 9 + 9. Its tag and length have 2. */
@@ -222,6 +227,20 @@ void hf_send(struct hf_sync *s, struct hf_member *to, const ProtobufCMessage *bo
 		datagram.n_rumours = page.count;
 		datagram.rumours = page.list;
 	}
+	send_datagram(s, &to->facts.endpoint, &to->party, datagram);
+}
+
+void hf_send_padded(struct hf_sync *s, struct hf_member *to, Holdfast__Ping ping)
+{
+	static uint8_t zeros[HF_SYNC_DATAGRAM_MAX];
+	Holdfast__Datagram datagram = wrap_body(&ping.base);
+	Holdfast__About about;
+	size_t surplus;
+
+	add_about(s, &datagram, &about);
+	ping.padding = (ProtobufCBinaryData){ s->settings.datagram - HF_SEAL_OVERHEAD, zeros };
+	surplus = holdfast__datagram__get_packed_size(&datagram) - ping.padding.len;
+	ping.padding.len -= surplus;
 	send_datagram(s, &to->facts.endpoint, &to->party, datagram);
 }
 

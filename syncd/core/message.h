@@ -19,6 +19,8 @@ struct hf_sync;
 void hf_send(struct hf_sync *s, struct hf_member *to, const ProtobufCMessage *body);
 /* The same with exactly these rumours, and no body. */
 void hf_send_rumours(struct hf_sync *s, struct hf_member *to, struct hf_rumour_page *page);
+/* Sends the ping without rumours, in a datagram of the full size. */
+void hf_send_padded(struct hf_sync *s, struct hf_member *to, Holdfast__Ping ping);
 
 /* Sends a hello to an endpoint, at first contact. `recipient` NULL: it is not known which node is
  * there. */

@@ -33,6 +33,7 @@ enum hf_event_kind {
 	HF_EVENT_CLOCK_SET, /* this node's clock now follows the majority's, `why`: forward or back
 			     */
 	HF_EVENT_PROTOCOL,  /* a node with an incompatible protocol was refused */
+	HF_EVENT_PATH,	    /* the member's `loses_large` has changed */
 };
 
 struct hf_event {
@@ -46,6 +47,7 @@ struct hf_event {
 /* The last datagram that could not be opened for one reason. */
 struct hf_refusal {
 	struct hf_endpoint from;
+	uint64_t sender; /* the id that it claims */
 	struct hf_us at; /* 0: there was none */
 };
 
@@ -57,6 +59,9 @@ struct hf_sync_output {
 	void *udp;
 	void (*datagram)(void *udp, const struct hf_endpoint *to, const uint8_t *bytes,
 			 size_t length);
+	/* The same with "don't fragment", as TCP sends. NULL: `datagram` is used. */
+	void (*whole_datagram)(void *udp, const struct hf_endpoint *to, const uint8_t *bytes,
+			       size_t length);
 
 	void *streams;
 	/* Open a stream to `from`, and send it these bytes; what comes back goes to

@@ -16,9 +16,10 @@
 #define SILENCE_DEAD   HF_MILLISECONDS(300)
 /* The time from the other node's ping to this one's, in a calm pair. Up to PAIR_JITTER is added,
  * so that two pings that have crossed don't cross again. */
-#define PAIR_EVERY  HF_MILLISECONDS(155)
-#define PAIR_JITTER HF_MILLISECONDS(10)
-#define CALM_AFTER  HF_SECONDS(2)
+#define PAIR_EVERY	   HF_MILLISECONDS(155)
+#define PAIR_JITTER	   HF_MILLISECONDS(10)
+#define MEMBER_LOSS_SMOOTH (1.0 / 32)
+#define CALM_AFTER	   HF_SECONDS(2)
 /* If a turn is later than this, this node was stopped. All probes are then cancelled, because none
  * of their timeouts can be trusted. */
 #define LATE	   HF_MILLISECONDS(100)
@@ -85,6 +86,12 @@ static void ask_relays(struct hf_sync *s, struct hf_member *m)
 	}
 }
 
+static void count_ping(struct hf_sync *s, struct hf_member *m, bool is_answered)
+{
+	hf_health_ping(&s->health, is_answered);
+	m->loss += (!is_answered - m->loss) * MEMBER_LOSS_SMOOTH;
+}
+
 static void round_failed(struct hf_sync *s, struct hf_member *m)
 {
 	int64_t patience = SILENCE_DEAD.us * (1 + s->health.awareness);
@@ -93,7 +100,7 @@ static void round_failed(struct hf_sync *s, struct hf_member *m)
 	if (m->probe.relays && !m->probe.nacks)
 		hf_health_bad(&s->health, 1);
 	if (m->probe.rounds++ == 0) {
-		hf_health_ping(&s->health, false);
+		count_ping(s, m, false);
 		s->counters.probes_failed++;
 	}
 
@@ -149,7 +156,7 @@ void hf_probe_take_ping(struct hf_sync *s, struct hf_member *from, const Holdfas
 
 	ack.sequence = ping->sequence;
 	hf_send(s, from, &ack.base);
-	if (is_calm_pair(s) && hf_member_lives(from))
+	if (is_calm_pair(s) && hf_member_lives(from) && !ping->padding.len)
 		take_turn(s);
 }
 
@@ -163,7 +170,7 @@ static void take_pong(struct hf_sync *s, struct hf_member *m, uint32_t sequence)
 	if (sequence == p->last)
 		hf_health_round_trip(&s->health, hf_since(p->sent, s->now));
 	if (p->rounds == 0) {
-		hf_health_ping(&s->health, true);
+		count_ping(s, m, true);
 		hf_health_good(&s->health);
 	}
 	hf_probe_end(s, m);

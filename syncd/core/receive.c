@@ -6,6 +6,7 @@
 #include "syncd/core/cluster_clock.h"
 #include "syncd/core/exchange.h"
 #include "syncd/core/greeting.h"
+#include "syncd/core/large_ping.h"
 #include "syncd/core/lookup.h"
 #include "syncd/core/membership.h"
 #include "syncd/core/message.h"
@@ -71,6 +72,7 @@ static void dispatch_datagram(struct hf_sync *s, struct hf_member *m, const Hold
 		return;
 	case HOLDFAST__DATAGRAM__BODY_ACK:
 		hf_probe_take_ack(s, m, d->ack);
+		hf_large_ping_take_ack(s, m, d->ack);
 		return;
 	case HOLDFAST__DATAGRAM__BODY_RELAY:
 		hf_probe_take_relay(s, m, d->relay);
@@ -149,7 +151,8 @@ static void take_datagram(struct hf_sync *s, struct hf_member *m, const struct h
 		hf_notices_follow(s, m, d->about->board);
 }
 
-static void count_fault(struct hf_sync *s, const struct hf_endpoint *from, enum hf_seal_fault fault)
+static void count_fault(struct hf_sync *s, const struct hf_endpoint *from, uint64_t sender,
+			enum hf_seal_fault fault)
 {
 	uint64_t *const counters[] = {
 		[HF_SEAL_MALFORMED] = &s->counters.drop_malformed,
@@ -159,7 +162,7 @@ static void count_fault(struct hf_sync *s, const struct hf_endpoint *from, enum 
 	};
 
 	++*counters[fault];
-	s->refused[fault] = (struct hf_refusal){ *from, s->now };
+	s->refused[fault] = (struct hf_refusal){ *from, sender, s->now };
 }
 
 /* Takes a hello. With a known boot id it is accepted once, like all datagrams. With an unknown one,
@@ -206,7 +209,7 @@ static void take_sealed(struct hf_sync *s, const struct hf_endpoint *from,
 void hf_sync_receive(struct hf_sync *s, const struct hf_endpoint *from, const uint8_t *bytes,
 		     size_t length, struct hf_us now)
 {
-	struct hf_sealed sealed;
+	struct hf_sealed sealed = { .open = false };
 	enum hf_seal_fault fault = HF_SEAL_MALFORMED;
 	size_t plain = 0;
 
@@ -221,5 +224,5 @@ void hf_sync_receive(struct hf_sync *s, const struct hf_endpoint *from, const ui
 	if (fault == HF_SEAL_GOOD)
 		take_sealed(s, from, &sealed, plain);
 	else
-		count_fault(s, from, fault);
+		count_fault(s, from, sealed.sender.id, fault);
 }

@@ -79,10 +79,10 @@ enum hf_seal_fault hf_seal_open(const struct hf_seal_keys *keys, uint64_t cluste
 	    (bytes[0] & ~OPEN) != HF_SEAL_VERSION)
 		return HF_SEAL_MALFORMED;
 	memcpy(&tag, bytes + 2, 2);
+	memcpy(&sealed->sender, bytes + 4, 16);
 	if (tag != tag_of(cluster))
 		return HF_SEAL_CLUSTER;
 	sealed->open = bytes[0] & OPEN;
-	memcpy(&sealed->sender, bytes + 4, 16);
 	memcpy(&sealed->counter, bytes + 20, 8);
 	fill_beside(beside, bytes, cluster, sealed->open ? NULL : self);
 	*plain_length = length - HF_SEAL_OVERHEAD;

@@ -71,7 +71,8 @@ size_t hf_seal(const struct hf_seal_keys *keys, uint64_t cluster, const struct h
 	       size_t length, uint8_t *out);
 
 /* Opens a datagram for `self`. `plain` has room for `length` bytes; *plain_length is how many were
- * written. sealed->key points into `keys`. */
+ * written. sealed->key points into `keys`. Unless the datagram is malformed, sealed->sender is set
+ * even if it can't be opened, and is then only a claim. */
 enum hf_seal_fault hf_seal_open(const struct hf_seal_keys *keys, uint64_t cluster,
 				const struct hf_party *self, const uint8_t *bytes, size_t length,
 				struct hf_sealed *sealed, uint8_t *plain, size_t *plain_length);

@@ -38,6 +38,19 @@ struct hf_prober {
 	struct hf_relayed_ping relayed[HF_RELAYED_PINGS];
 };
 
+/* The test of the path to one member (large_ping.h). */
+struct hf_large_ping {
+	struct hf_us next;     /* when the round ends, or the next test begins */
+	uint64_t member;       /* 0: no test runs */
+	uint32_t large, small; /* the sequences of this round's pings */
+	bool is_small_answered;
+	uint32_t rounds;
+	double evidence;
+	uint32_t position, bad_position; /* in members.all: the last one tested, and of bad paths */
+	uint32_t tests;
+	uint32_t hurried; /* so many tests follow without a pause */
+};
+
 /* Two queues of members with rumours about them. The first one has urgent rumours, such as deaths
  * and returns, and is sent first. */
 struct hf_rumours {
@@ -151,6 +164,7 @@ struct hf_sync {
 	struct hf_health health;
 	struct hf_rumours rumours;
 	struct hf_prober prober;
+	struct hf_large_ping large_ping;
 	struct hf_joiner joiner;
 	struct hf_greeter greeter;
 	struct hf_view view;

@@ -8,6 +8,7 @@
 #include "syncd/core/cluster_clock.h"
 #include "syncd/core/fetch.h"
 #include "syncd/core/join.h"
+#include "syncd/core/large_ping.h"
 #include "syncd/core/lookup.h"
 #include "syncd/core/membership.h"
 #include "syncd/core/notices.h"
@@ -58,6 +59,7 @@ static void start_timers(struct hf_sync *s)
 	s->next_forget = s->notices.next_expiry = s->now;
 	s->view.since = s->view.disturbed = s->now;
 	s->deadline = s->now;
+	hf_large_ping_start(s);
 }
 
 struct hf_sync *hf_sync_new(const struct hf_sync_settings *settings,
@@ -130,6 +132,7 @@ void hf_sync_turn(struct hf_sync *s, struct hf_us now)
 	}
 	hf_join_turn(s);
 	hf_prober_turn(s);
+	hf_large_ping_turn(s);
 	hf_membership_turn(s);
 	hf_fetch_turn(s);
 	hf_view_turn(s);

@@ -43,6 +43,13 @@ void hf_sync_turn(struct hf_sync *sync, struct hf_us now);
  * alone. */
 void hf_sync_set_seeds(struct hf_sync *sync, const struct hf_endpoint *seeds, uint32_t count);
 
+/* Returns the member at the endpoint, if possible one that lives. NULL: none is known there. */
+const struct hf_member *hf_sync_member_at(const struct hf_sync *sync,
+					  const struct hf_endpoint *endpoint);
+/* Whether nothing shows that the sender of a refused datagram is meant to be in this cluster: it is
+ * neither the member that is known at its endpoint, nor a seed. */
+bool hf_sync_is_stranger(const struct hf_sync *sync, const struct hf_refusal *refusal);
+
 /* Sets what this node reports about itself: digests of its configuration and tables, and its
  * weight. `serving`: its data plane forwards packets, so this node can own records. */
 void hf_sync_set_self(struct hf_sync *sync, uint64_t config, uint64_t tables, uint32_t weight,

@@ -81,6 +81,8 @@ void sim_send(void *context, const struct hf_endpoint *to, const uint8_t *bytes,
 	node->datagrams_sent++;
 	if (length > SIM_DATAGRAM)
 		sim_break(sim, "%s sent %zu bytes", node->name, length);
+	if (sim->network.size_most && length > sim->network.size_most)
+		return;
 	if (target == sim->count || queued < 0 || !sim_reaches(sim, node->index, target) ||
 	    sim_chance(sim) < sim->network.loss)
 		return;

@@ -74,6 +74,7 @@ struct sim_network {
 	double loss, duplicates, corrupt, replay;
 	struct hf_us delay_least, delay_most; /* uniform: letters overtake each other */
 	uint64_t bandwidth;		      /* bytes a second a node may send; 0: any */
+	uint32_t size_most;		      /* larger datagrams are lost; 0: none is */
 };
 
 struct sim {

@@ -83,6 +83,27 @@ static void another_host(void **state)
 	expect_problem(NULL);
 }
 
+static void a_host_that_may_be_a_node(void **state)
+{
+	Holdfast__NodeMember member = HOLDFAST__NODE_MEMBER__INIT, *members[] = { &member };
+	Holdfast__Status syncd = { .members = members, .n_members = 1 };
+
+	(void)state;
+	hop[0].rival = "02:00:00:00:00:0b";
+	hop[0].rival_ms = 3000;
+	nodes[1].lbnode = NULL;
+	expect_problem("may be one that is out of touch");
+
+	/* A clone has taken the holder's name. */
+	nodes[1].lbnode = &facts[1];
+	hop[0].held = false;
+	hop[0].rival = "02:00:00:00:00:0c";
+	expect_problem("it gets packets for VIPs");
+	nodes[0].syncd = &syncd;
+	member.conflict = "192.0.2.13:6090";
+	expect_problem("may be one that is out of touch");
+}
+
 static void a_deaf_router(void **state)
 {
 	Holdfast__ServiceState service = HOLDFAST__SERVICE_STATE__INIT, *list[] = { &service };
@@ -106,6 +127,7 @@ int main(void)
 		cmocka_unit_test_setup(handovers_are_fine, begin),
 		cmocka_unit_test_setup(nobody_or_two, begin),
 		cmocka_unit_test_setup(another_host, begin),
+		cmocka_unit_test_setup(a_host_that_may_be_a_node, begin),
 		cmocka_unit_test_setup(a_deaf_router, begin),
 	};
 

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "syncd/core/large_ping.h"
+
+#include <sys/param.h>
+
+#include "syncd/core/message.h"
+#include "syncd/core/state.h"
+
+#define TEST_EVERY  HF_SECONDS(5)
+#define ROUND_LEAST HF_MILLISECONDS(250)
+#define ROUNDS_MAX  40
+#define EVIDENCE    9.0 /* six pairs on a path without other loss */
+
+void hf_large_ping_start(struct hf_sync *s)
+{
+	s->large_ping.next = hf_after(s->now, TEST_EVERY);
+}
+
+/* Returns the next live member after *position, or NULL. */
+static struct hf_member *find_next(struct hf_sync *s, uint32_t *position, bool must_lose)
+{
+	for (uint32_t i = 1; i <= s->members.count; i++) {
+		struct hf_member *m = s->members.all[(*position + i) % s->members.count];
+
+		if (m != s->self && hf_member_lives(m) && (m->loses_large || !must_lose)) {
+			*position = m->index;
+			return m;
+		}
+	}
+	return NULL;
+}
+
+/* Paths that are known to be bad get every other turn, so that a large cluster soon sees their
+ * repair. */
+static struct hf_member *choose_member(struct hf_sync *s)
+{
+	struct hf_large_ping *t = &s->large_ping;
+	struct hf_member *m = t->tests++ % 2 ? find_next(s, &t->bad_position, true) : NULL;
+
+	return m ?: find_next(s, &t->position, false);
+}
+
+/* The large ping goes first, so the other one's answer does not overtake its own. */
+static void send_round(struct hf_sync *s, struct hf_member *m)
+{
+	struct hf_large_ping *t = &s->large_ping;
+	Holdfast__Ping ping = HOLDFAST__PING__INIT;
+
+	ping.sequence = t->large = ++s->prober.sequence;
+	hf_send_padded(s, m, ping);
+	t->is_small_answered = false;
+	if (t->rounds++) {
+		ping.sequence = t->small = ++s->prober.sequence;
+		hf_send(s, m, &ping.base);
+	}
+	t->next = hf_after(s->now, HF_US(MAX(ROUND_LEAST.us, hf_health_timeout(&s->health).us)));
+}
+
+static void begin_test(struct hf_sync *s)
+{
+	struct hf_large_ping *t = &s->large_ping;
+	struct hf_member *m = choose_member(s);
+
+	t->next = hf_after(s->now, TEST_EVERY);
+	if (!m)
+		return;
+	t->member = m->party.id;
+	t->rounds = t->small = 0;
+	t->evidence = 0;
+	send_round(s, m);
+}
+
+/* What has changed on one path may have changed on others, so two more tests follow at once: one
+ * of each kind. */
+static void set_result(struct hf_sync *s, struct hf_member *m, bool loses_large)
+{
+	if (m->loses_large == loses_large)
+		return;
+	m->loses_large = loses_large;
+	s->large_ping.hurried = 2;
+	hf_report(s, &(struct hf_event){ .kind = HF_EVENT_PATH, .member = m });
+}
+
+static void end_test(struct hf_sync *s)
+{
+	struct hf_large_ping *t = &s->large_ping;
+
+	t->member = 0;
+	t->next = hf_after(s->now, t->hurried ? ROUND_LEAST : TEST_EVERY);
+	t->hurried -= t->hurried > 0;
+	hf_wake(s, t->next);
+}
+
+/* The large ping has not been answered. */
+static void end_round(struct hf_sync *s)
+{
+	struct hf_large_ping *t = &s->large_ping;
+	struct hf_member *m = hf_live_other(s, t->member);
+
+	if (t->is_small_answered)
+		t->evidence += hf_health_evidence(&s->health);
+	if (m && t->evidence >= EVIDENCE)
+		set_result(s, m, true);
+	if (!m || m->loses_large || t->rounds == ROUNDS_MAX)
+		end_test(s);
+	else
+		send_round(s, m);
+}
+
+void hf_large_ping_turn(struct hf_sync *s)
+{
+	const struct hf_large_ping *t = &s->large_ping;
+
+	if (s->now.us >= t->next.us && t->member)
+		end_round(s);
+	else if (s->now.us >= t->next.us)
+		begin_test(s);
+	hf_wake(s, t->next);
+}
+
+void hf_large_ping_take_ack(struct hf_sync *s, struct hf_member *from, const Holdfast__Ack *ack)
+{
+	struct hf_large_ping *t = &s->large_ping;
+
+	if (from->party.id != t->member || ack->member)
+		return;
+	t->is_small_answered |= ack->sequence == t->small;
+	if (ack->sequence != t->large)
+		return;
+	set_result(s, from, false);
+	end_test(s);
+}
