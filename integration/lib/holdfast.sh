@@ -32,15 +32,18 @@ bgp:
     sync_timeout: $sync_timeout
     $steady
 tables: {flows: 200000} # each sweep costs less than one of a million, on nodes that share a machine
-services:
 END
-        write_services ipip "${VIPS_IPIP[@]}"
-        write_services gue "${VIPS_GUE[@]}"
-        echo "pools:"
-        write_pool ipip
-        write_pool gue
+        if [ -n "${SERVICES:-}" ]; then cat "$SERVICES"; else write_usual_services; fi
     } >"$RUN/$1/lab.yaml"
     put_back_config "$1"
+}
+write_usual_services() {
+    echo "services:"
+    write_services ipip "${VIPS_IPIP[@]}"
+    write_services gue "${VIPS_GUE[@]}"
+    echo "pools:"
+    write_pool ipip
+    write_pool gue
 }
 write_services() { # POOL VIP...
     local vip options=''
