@@ -6,6 +6,7 @@ declare -A packages=(
              libprotobuf-c-dev protobuf-c-compiler libcurl4-openssl-dev libc-ares-dev
              libmicrohttpd-dev libjansson-dev libhttp-parser-dev libcmocka-dev"
     [demo]="bird2 iproute2 netbase ethtool procps util-linux diffutils curl openssl gojq python3"
+    [name-server]="dnsmasq-base" # for the cluster that the demo leaves
     [servers]="conntrack nginx redis-server strace systemd" # for integration/chaos and some scenarios
     [release]="libcyaml-dev" # former releases need it
     [bench]="haproxy iperf3 wrk"
