@@ -1,0 +1,23 @@
+# Runs `integration/demo --keep` in a lab of its own, and follows what it prints, as a user would.
+
+# Sets URL to the status page. The caller must call end_demo, also if this fails.
+start_demo() { # LAB
+    LAB=$1 OUTPUT=$(mktemp)
+    integration/demo --name "$LAB" --keep >"$OUTPUT" || { cat "$OUTPUT"; die "the demo has failed"; }
+    URL=$(sed -n 's/^ *The status page: //p' "$OUTPUT")
+    [ -n "$URL" ] || die "the demo has not named its status page"
+}
+end_demo() {
+    [ -n "${LAB:-}" ] || return 0
+    integration/lab --name "$LAB" down
+    rm -f "$OUTPUT"
+}
+
+# Runs a printed command in a new shell. TITLE is how the thing to try begins, such as "Drain".
+paste_command() { # TITLE do|look|undo
+    local command
+    command=$(sed -n "/^ *[0-9]\. $1/,/^\$/s/^ *$2: *//p" "$OUTPUT")
+    [ -n "$command" ] || die "the demo has printed no \"$2\" for \"$1\""
+    say "$command"
+    bash -c "$command"
+}
