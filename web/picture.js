@@ -6,6 +6,7 @@ const nodesMost = 12;
 const poolsMost = 10;
 const cellsMost = 80; // squares for backends
 const widest = 14; // pixels, of a line that has all packets
+const thinnest = 2; // of one that has none
 const root = document.querySelector("#picture .picture");
 const columns = ["Routers", "Nodes", "Pools and backends"].map(title => {
 	const boxes = make("div", { class: "boxes" });
@@ -152,24 +153,26 @@ function linesOfSessions({ routers, nodes }) {
 		placeOf(`node ${s.node}`, "left"), 1.5, s.isUp ? "session" : "session bad"));
 }
 
-// Any node may have packets for any pool: they meet in the middle.
+function widthOf(entries, all) {
+	const part = all ? sum(entries, entry => entry.packets_per_second) / all : 0;
+
+	return thinnest + part * (widest - thinnest);
+}
+
+// Any node may have packets for any pool: they meet in the middle. A dead node has no line.
 function linesOfShares({ nodes, pools, ofNodes, ofPools }) {
-	const ends = [...nodes.map(list => [list, `node ${list[0].name}`, "right", ofNodes]),
-		...pools.map(list => [list, `pool ${list[0].name}`, "left", ofPools])]
-		.map(([list, key, side, all]) =>
-			[placeOf(key, side), sum(list, e => e.packets_per_second) / all, side]);
-	const left = ends.find(e => e[2] === "right"), right = ends.find(e => e[2] === "left");
+	const starts = nodes.filter(list => list.some(node => node.state !== "dead")).map(list =>
+		({ at: placeOf(`node ${list[0].name}`, "right"), width: widthOf(list, ofNodes) }));
+	const ends = pools.map(list =>
+		({ at: placeOf(`pool ${list[0].name}`, "left"), width: widthOf(list, ofPools) }));
 
-	if (!left || !right)
+	if (!starts.length || !ends.length)
 		return [];
-	const heights = ends.map(([at]) => at[1]);
-	const hub = [(left[0][0] + right[0][0]) / 2, (Math.min(...heights) + Math.max(...heights)) / 2];
+	const heights = [...starts, ...ends].map(({ at }) => at[1]);
+	const hub = [(starts[0].at[0] + ends[0].at[0]) / 2, (Math.min(...heights) + Math.max(...heights)) / 2];
 
-	return ends.filter(([, part]) => part > 0).map(([at, part, side]) => {
-		const width = Math.max(1, part * widest);
-
-		return side === "right" ? line(at, hub, width, "share") : line(hub, at, width, "share");
-	});
+	return [...starts.map(({ at, width }) => line(at, hub, width, "share")),
+		...ends.map(({ at, width }) => line(hub, at, width, "share"))];
 }
 
 function drawLines() {
