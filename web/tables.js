@@ -4,6 +4,8 @@ import { said } from "./overrides.js";
 import { backendName, serviceName } from "./rates.js";
 
 const few = 12;
+const blank = /^(|\?|0|0\/0)$/; // a cell that says nothing
+const lingerMs = 30000; // a column stays so long after its last value, so that it does not flicker
 const order = ["bad", "doubtful", "planned", "open", "good"];
 
 // Each row begins with a name, its state and, where there is one, the reason. The other columns: a
@@ -21,7 +23,7 @@ const tables = {
 			["VIPs announced", n => part(n.vips_announced, n.vips), true],
 			["flows", n => number(n.pins), true],
 			["packets/s", n => number(n.packets_per_second), true],
-			["drops/s", n => number(n.drops_per_second), true],
+			["drops/s", n => rate(n.drops_per_second), true],
 		],
 	},
 	"vips-on-nodes": {
@@ -100,20 +102,42 @@ function sortRows(table, rows) {
 		table.name(a[2]).localeCompare(table.name(b[2]), "en", { numeric: true })).map(r => r[2]);
 }
 
+function listTitles(table) {
+	const titles = [[table.noun], ["state"], ...table.why ? [["why"]] : [], ...table.columns];
+
+	return titles.map(([title, , right]) => make("th", { scope: "col", class: right ? "number" : null }, title));
+}
+
 // On a narrow screen a row becomes lines, whose cells have their titles with them.
-function drawRow(table, row) {
-	return make("tr", null,
+function listCells(table, row) {
+	return [
 		make("td", null, make("b", null, table.name(row))),
 		make("td", null, mark(row.state)),
-		table.why && make("td", { class: "why" }, prose(table.why(row, table.problems))),
-		table.columns.map(([title, cell, right]) =>
-			make("td", { class: right ? "number" : null, "data-title": title }, cell(row, table.rates))));
+		...table.why ? [make("td", { class: "why" }, prose(table.why(row, table.problems)))] : [],
+		...table.columns.map(([title, cell, right]) =>
+			make("td", { class: right ? "number" : null, "data-title": title }, cell(row, table.rates))),
+	];
+}
+
+// Leaves out the columns that have nothing to say. Names and states always stay.
+function drawRows(table, rows) {
+	const cells = rows.map(row => listCells(table, row));
+	const titles = listTitles(table);
+
+	for (const column of titles.keys())
+		if (column < 2 || cells.some(list => !blank.test(list[column].textContent)))
+			table.filledAt[column] = Date.now();
+	const isShown = (_, column) => table.filledAt[column] > Date.now() - lingerMs;
+
+	replace(table.head, titles.filter(isShown));
+	replace(table.body, cells.map(list => make("tr", null, list.filter(isShown))));
 }
 
 function open(id, table) {
 	const root = document.querySelector(`#${id}`);
-	const titles = [[table.noun], ["state"], ...table.why ? [["why"]] : [], ...table.columns];
 
+	table.filledAt = []; // by column: when it last had something to say
+	table.head = make("tr");
 	table.filter = make("input", { type: "search", placeholder: "any", autocomplete: "off" });
 	table.more = make("button", { type: "button", hidden: true });
 	table.body = make("tbody");
@@ -128,8 +152,7 @@ function open(id, table) {
 		make("h2", { id: `${id}-title` }, table.title, " ", table.summary),
 		make("label", null, "named ", table.filter)),
 		make("div", { class: "scroll", tabindex: 0, role: "group", "aria-labelledby": `${id}-title` },
-			make("table", null, make("thead", null, make("tr", null, titles.map(([title, , right]) =>
-				make("th", { scope: "col", class: right ? "number" : null }, title)))), table.body)),
+			make("table", null, make("thead", null, table.head), table.body)),
 		table.more);
 }
 
@@ -141,7 +164,7 @@ function drawTable(id, table) {
 
 	document.querySelector(`#${id}`).hidden = table.isOptional && !table.rows.length;
 	table.summary.textContent = String(table.rows.length);
-	replace(table.body, visible.map(row => drawRow(table, row)));
+	drawRows(table, visible);
 	table.more.hidden = rows.length <= few;
 	table.more.textContent = table.isWhole ? "Show fewer" : `Show ${rows.length - few} more`;
 }
