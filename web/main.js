@@ -6,7 +6,7 @@ import { followEvents } from "./events.js";
 import { offerServices, openExplain } from "./explain.js";
 import { showOverrides } from "./overrides.js";
 import { drawPicture } from "./picture.js";
-import { addPast, addSample, drawRates, openRates } from "./rates.js";
+import { addPast, addSample, drawRates, openRates, smoothNodeRates } from "./rates.js";
 import { judge } from "./states.js";
 import { openTables, showTables } from "./tables.js";
 
@@ -85,6 +85,8 @@ function showConnections(rates) {
 
 async function look() {
 	const [status, totals, overrides] = await Promise.all([ask("status"), ask("totals"), ask("overrides")]);
+
+	smoothNodeRates(status.nodes);
 	const rates = addSample(status, totals);
 
 	judge(status, totals);

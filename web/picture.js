@@ -186,7 +186,8 @@ export function drawPicture(status, totals) {
 	const ofPools = sum(status.pools, p => p.packets_per_second);
 	const byRate = (a, b) => (b.packets_per_second ?? 0) - (a.packets_per_second ?? 0);
 	const nodes = group(status.nodes, nodesMost, isReady);
-	const pools = group([...status.pools].sort(byRate), poolsMost, isWhole);
+	const ordered = status.pools.length > poolsMost ? [...status.pools].sort(byRate) : status.pools;
+	const pools = group(ordered, poolsMost, isWhole);
 	const routers = new Map(), backends = new Map();
 
 	for (const s of totals.sessions)

@@ -5,6 +5,7 @@ import { duration, make, number, rate, replace } from "./dom.js";
 const keptS = 600;
 const pastStepS = 10; // PastRates
 const shown = 6;
+const averaged = 5; // samples of a node's rate: ten seconds, as in its past
 const root = document.querySelector("#rates");
 const controls = root.querySelector("form").elements;
 const plotAt = root.querySelector(".plot");
@@ -15,6 +16,7 @@ const history = makeMaps();
 let plot = null;
 let names = [];
 let last = null; // the totals before
+let nodeSamples = new Map(); // by name
 
 function push(kind, rates) {
 	const all = history[kind];
@@ -55,6 +57,20 @@ function forgetOld() {
 
 	for (const values of [times, ...Object.values(history).flatMap(all => [...all.values()])])
 		values.splice(0, old);
+}
+
+// The API measures a node's rate over a fraction of a second, so light traffic makes it jump.
+// Replaces it with the mean of the last samples.
+export function smoothNodeRates(nodes) {
+	const before = nodeSamples;
+
+	nodeSamples = new Map();
+	for (const node of nodes.filter(n => typeof n.packets_per_second === "number")) {
+		const samples = [...before.get(node.name) ?? [], node.packets_per_second].slice(-averaged);
+
+		nodeSamples.set(node.name, samples);
+		node.packets_per_second = samples.reduce((a, b) => a + b) / samples.length;
+	}
 }
 
 // Returns the rates of now, which tables show, too.

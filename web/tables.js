@@ -1,4 +1,4 @@
-// The tables of nodes, services and backends: what is wrong first, then the busiest.
+// The tables of nodes, services and backends: what is wrong first. In a long table the busiest follow.
 import { classOf, duration, make, mark, number, prose, rate, replace } from "./dom.js";
 import { said } from "./overrides.js";
 import { backendName, serviceName } from "./rates.js";
@@ -94,10 +94,12 @@ function timeOfBackend(b) {
 	return b.state_s && ["up", "down"].includes(b.state) ? duration(b.state_s) : "";
 }
 
+// If all rows fit, rates do not count: rows would change places at each look.
 function sortRows(table, rows) {
 	const rank = row => order.indexOf(classOf(row.state));
+	const load = row => rows.length > few ? table.rate(row, table.rates) ?? 0 : 0;
 
-	return rows.map(row => [rank(row), table.rate(row, table.rates) ?? 0, row]).sort((a, b) =>
+	return rows.map(row => [rank(row), load(row), row]).sort((a, b) =>
 		a[0] - b[0] || b[1] - a[1] ||
 		table.name(a[2]).localeCompare(table.name(b[2]), "en", { numeric: true })).map(r => r[2]);
 }
