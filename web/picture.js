@@ -68,7 +68,7 @@ function share(entries, all) {
 	const isKnown = entries.some(entry => entry.packets_per_second !== null);
 
 	return make("small", null, isKnown ? `${number(rate)} packets/s` : "rate not known",
-		isKnown && all ? `, ${Math.round(100 * rate / all)} %` : null);
+		isKnown && all ? `, ${Math.round(100 * rate / all)}\u00a0%` : null);
 }
 
 // What is said of several, some of which may be ill, too: there were too many to show each.

@@ -9,7 +9,7 @@ const lingerMs = 30000; // a column stays so long after its last value, so that 
 const order = ["bad", "doubtful", "planned", "open", "good"];
 
 // Each row begins with a name, its state and, where there is one, the reason. The other columns: a
-// title, the cell, and whether that is a number.
+// title, the cell, and whether that is aligned right.
 const tables = {
 	nodes: {
 		title: "Nodes",
@@ -65,7 +65,7 @@ const tables = {
 			["flows", b => number(b.flows), true],
 			["new connections/s", (b, rates) => rate(rates.newAtBackend.get(backendName(b))), true],
 			["packets/s", (b, rates) => number(rates.backend.get(backendName(b))), true],
-			["address", b => b.address],
+			["address", b => b.address, true],
 		],
 	},
 };
@@ -165,6 +165,7 @@ function drawTable(id, table) {
 	const visible = table.isWhole ? rows : rows.slice(0, few);
 
 	document.querySelector(`#${id}`).hidden = table.isOptional && !table.rows.length;
+	table.filter.parentElement.hidden = table.rows.length <= few && !filter;
 	table.summary.textContent = String(table.rows.length);
 	drawRows(table, visible);
 	table.more.hidden = rows.length <= few;
