@@ -177,8 +177,12 @@ export function drawRates(isOther) {
 		plot?.destroy();
 		plot = makePlot({ width: plotAt.clientWidth, height: 200 });
 	}
-	plot.setData([times, ...names.map(name => all.get(name))]);
-	plotAt.setAttribute("aria-label", `The rates below, of the last ${duration(times.at(-1) - times[0])}`);
+	const series = names.map(name => all.get(name));
+	// Nodes remember no rates of new connections, so these begin later than `times`.
+	const first = Math.max(0, times.findIndex((_, i) => series.some(values => values[i] !== null)));
+
+	plot.setData([times, ...series].map(values => values.slice(first)));
+	plotAt.setAttribute("aria-label", `The rates below, of the last ${duration(times.at(-1) - times[first])}`);
 	showLegend(all);
 }
 
