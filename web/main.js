@@ -36,8 +36,8 @@ function showRemedy(remedy) {
 function showProblem(problem) {
 	return make("li", { class: classOf(problem.severity) },
 		make("p", null, mark(problem.severity), " ",
-			problem.nodes.length ? make("b", null, `${problem.nodes.join(", ")}: `) : null, prose(problem.text),
-			problem.since ? make("small", null, ` since ${when(problem.since)}`) : null),
+			problem.nodes.length ? make("b", null, `${problem.nodes.join(", ")}: `) : null, prose(problem.text), " ",
+			problem.since ? make("small", null, `since ${when(problem.since)}`) : null),
 		problem.remedy ? showRemedy(problem.remedy) : null);
 }
 
