@@ -115,7 +115,18 @@ export function makeHostile(real) {
 	return { status, totals, overrides };
 }
 
-// What an ordinary night looks like: the picture of docs/operation/status-page.md.
+// Healthy, but no packet flows.
+export function makeIdle(real) {
+	const { status, totals } = makeFine(real);
+
+	for (const entry of [...status.nodes, ...status.pools])
+		entry.packets_per_second = 0;
+	for (const backend of totals.backends)
+		Object.assign(backend, { state_s: 0, failed_checks: 0, unanswered: 0, packets: 0 });
+	return { status, totals, overrides: [] };
+}
+
+// What an ordinary night looks like.
 export function makeUsual(real) {
 	const { status, totals } = makeFine(real);
 	const [node] = status.nodes, [backend] = totals.backends, [service] = totals.services;

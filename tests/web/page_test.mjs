@@ -1,7 +1,7 @@
 // The status page of clusters that are fine, ill, large and hostile. URL is a server of the fake
 // cluster.
 import { askAgain, checkLook, end, expect, makePage, takePicture } from "./browser.mjs";
-import { makeBlind, makeFailing, makeFine, makeHostile, makeLarge, makeUsual } from "./clusters.mjs";
+import { makeBlind, makeFailing, makeFine, makeHostile, makeIdle, makeLarge, makeUsual } from "./clusters.mjs";
 
 const url = process.env.URL;
 const looks = [[390, "dark"], [1600, "light"]]; // layout has nothing to do with colours
@@ -63,14 +63,81 @@ function readBackend(page) {
 		document.querySelector(selector).innerText.replace(/\s+/g, " ")));
 }
 
+const titlesOf = (page, table) => page.locator(`#${table} th`).allTextContents();
+const namesIn = (page, table) => page.locator(`#${table} tbody td:first-child`).allTextContents();
+const boxOf = (page, selector) => page.locator(selector).first().boundingBox();
+
+async function checkColumns(page) {
+	await askAgain(page, 2, 20000); // those of the cluster before linger
+	for (const table of ["nodes", "services", "backends"])
+		for (const title of await titlesOf(page, table))
+			expect("idle", !["why", "for", "failed checks", "unanswered", "drops/s"].includes(title),
+				`${table} have the empty column "${title}"`);
+	shown.status.nodes[0].drops_per_second = 0.4;
+	await askAgain(page, 1);
+	expect("idle", (await titlesOf(page, "nodes")).includes("drops/s"), "a few drops bring no column");
+	shown.status.nodes[0].drops_per_second = 0;
+	await askAgain(page, 1);
+	expect("idle", (await titlesOf(page, "nodes")).includes("drops/s"), "the column of drops flickers");
+}
+
+// The API's rate of one node is 0 for a while, and then 100 at one look.
+async function checkSteadiness(page) {
+	const before = await namesIn(page, "nodes");
+	const node = shown.status.nodes.find(n => n.name === before.at(-1));
+
+	node.packets_per_second = 100;
+	await askAgain(page, 1);
+	const words = await page.locator(`#picture [data-key='node ${node.name}'] small`).innerText();
+
+	expect("idle", parseInt(words) > 10 && parseInt(words) < 30, `a node's rate jumps to ${words}`);
+	expect("idle", `${await namesIn(page, "nodes")}` === `${before}`, "rows change places with their rates");
+}
+
+async function checkLayouts(page) {
+	const bottomOf = async selector => boxOf(page, selector).then(box => Math.round(box.y + box.height));
+
+	await page.setViewportSize({ width: 1440, height: 1000 });
+	expect("usual", await bottomOf(".columns > :first-child > :last-child") ===
+		await bottomOf(".columns > :last-child > :last-child"), "one column ends in a hole");
+	expect("usual", !await page.locator("#nodes input").isVisible(), "four nodes have a filter");
+	await page.setViewportSize({ width: 1024, height: 1000 });
+	expect("usual", await page.locator(".scroll").evaluateAll(all => all.every(e => e.scrollWidth <= e.clientWidth)),
+		"a table does not fit into 1,024 pixels");
+	await page.setViewportSize({ width: 390, height: 1000 });
+	expect("usual", (await boxOf(page, "#nodes td[data-title]")).x === (await boxOf(page, "#nodes td")).x,
+		"on a phone, a row's figures do not begin a line");
+	expect("usual", (await boxOf(page, "[data-key='node lb1']")).y === (await boxOf(page, "[data-key='node lb2']")).y,
+		"on a phone, each node takes a line of the picture");
+}
+
+// Packet rates have the nodes' own history. Those of new connections have only the page's.
+async function checkPast(page) {
+	const span = () => page.locator(".plot").getAttribute("aria-label");
+
+	expect("usual", /last 1[01] min/.test(await span()), "rates do not begin before the page was opened");
+	await page.locator("#rates select").selectOption("new connections by backend");
+	expect("usual", /last \d+ s/.test(await span()), "the chart of new connections begins with minutes of nothing");
+}
+
 const checks = {
+	async idle(page) {
+		const { nodes, pools } = shown.status;
+
+		await checkColumns(page);
+		await askAgain(page, 3); // until the rates of the cluster before are forgotten
+		expect("idle", await page.locator("#picture path.share").count() === nodes.length + pools.length,
+			"lines from nodes to pools are missing");
+		await checkSteadiness(page);
+	},
+
 	// By keyboard alone, and by the server itself, whose only pool has no backend left.
 	async outage(page) {
 		const [state, pool, backend] = await readBackend(page);
 
 		expect("outage", state === "outage" && await page.title() === "outage: fake", `it is headed "${state}"`);
 		expect("outage", pool.startsWith("web outage") && pool.includes("be1 down"), `the picture says: ${pool}`);
-		expect("outage", /^web\/be1 down refused 70 s 24 0 /.test(backend), `the table says: ${backend}`);
+		expect("outage", /^web\/be1 down refused 70 s 24 0\/100 /.test(backend), `the table says: ${backend}`);
 		await page.locator("#problems").getByText("the node is dead").waitFor();
 		await page.locator("#overrides").getByText("node a drained by bob: new kernel").waitFor();
 		await page.locator("#drops ul").getByText("tunnels to a VIP").first().waitFor();
@@ -159,7 +226,7 @@ const checks = {
 
 const real = { status: await ask("status"), totals: await ask("totals"), overrides: await ask("overrides") };
 const clusters = { outage: real, failing: makeFailing(real), large: makeLarge(real), blind: makeBlind(real), hostile: makeHostile(real),
-	fine: makeFine(real) };
+	idle: makeIdle(real), fine: makeFine(real) };
 const page = await makePage("page");
 
 async function open(cluster) {
@@ -170,13 +237,10 @@ async function open(cluster) {
 
 await answer(page);
 await page.clock.install();
-// With the nodes' own history, and a minute of the page's.
 await open(makeUsual(real));
-await page.setViewportSize({ width: 1280, height: 1000 });
-await askAgain(page, 15, 4000);
-await takePicture(page, "docs");
-expect("docs", /last 1[01] min/.test(await page.locator(".plot").getAttribute("aria-label")),
-	"rates do not begin before the page was opened");
+await askAgain(page, 3);
+await checkPast(page);
+await checkLayouts(page);
 // One page for all, since a new one costs more than all that is done with it.
 await open(real);
 for (const [name, cluster] of Object.entries(clusters).filter(([name]) => (process.env.ONLY ?? name) === name)) {
