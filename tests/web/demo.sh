@@ -13,11 +13,15 @@ end_demo() {
     rm -f "$OUTPUT"
 }
 
-# Runs a printed command in a new shell. TITLE is how the thing to try begins, such as "Drain".
+# TITLE is how the thing to try begins, such as "Drain".
+printed_command() { # TITLE do|look|undo
+    sed -n "/^ *[0-9]\. $1/,/^\$/s/^ *$2: *//p" "$OUTPUT" | grep . ||
+        die "the demo has printed no \"$2\" for \"$1\""
+}
+# Runs it in a new shell.
 paste_command() { # TITLE do|look|undo
     local command
-    command=$(sed -n "/^ *[0-9]\. $1/,/^\$/s/^ *$2: *//p" "$OUTPUT")
-    [ -n "$command" ] || die "the demo has printed no \"$2\" for \"$1\""
+    command=$(printed_command "$@") || exit
     say "$command"
     bash -c "$command"
 }
