@@ -170,6 +170,8 @@ add_library(lbctl_web STATIC
     web/serve.c
     web/web.c)
 target_link_libraries(lbctl_web PUBLIC lbctl_views PkgConfig::MICROHTTPD)
+# ccache does not see the files that the assembler embeds, and would keep an old page.
+set_target_properties(lbctl_web PROPERTIES C_COMPILER_LAUNCHER "")
 # files.c has them in the program.
 file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/web/*.* ${PROJECT_SOURCE_DIR}/web/uplot/*)
 set_source_files_properties(web/files.c PROPERTIES OBJECT_DEPENDS "${pages}")
