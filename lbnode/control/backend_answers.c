@@ -47,8 +47,9 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 		return;
 	to->verdict_up = hf_verdict_is_up(&u->verdict);
 	to->verdict_passed = u->verdict.incarnation;
-	if (u->verdict.since.tenths)
-		to->verdict_s = hf_stamp_age(u->verdict.since, stamp).tenths / HF_STAMPS_SECOND;
+	if (to->verdict_passed)
+		to->verdict_s = hf_stamp_age(hf_verdict_began(&u->verdict), stamp).tenths /
+				HF_STAMPS_SECOND;
 	to->cause = (char *)u->verdict.cause;
 	if (!to->verdict_up && !u->has_other_role) {
 		hf_cause_explain(&page.causes[at],

@@ -232,6 +232,16 @@ static uint32_t life_of(const struct hf_verdict *verdict)
 								   : HF_JOINED_LIFE;
 }
 
+static struct hf_stamp posted_at(const struct hf_verdict *verdict)
+{
+	return HF_STAMP(verdict->expires.tenths - life_of(verdict));
+}
+
+struct hf_stamp hf_verdict_began(const struct hf_verdict *verdict)
+{
+	return verdict->since.tenths ? verdict->since : posted_at(verdict);
+}
+
 static void write_verdict(struct hf_health_notice *out, uint64_t key,
 			  const struct hf_verdict *verdict, const char *cause,
 			  struct hf_stamp stamp)
@@ -298,7 +308,7 @@ bool hf_verdict_confirm(struct hf_health_notice *out, const struct hf_board *boa
  * as it is now. */
 static bool is_fresh(const struct hf_verdict *verdict, struct hf_stamp left, struct hf_stamp stamp)
 {
-	const uint32_t posted = verdict->expires.tenths - life_of(verdict);
+	const uint32_t posted = posted_at(verdict).tenths;
 
 	return verdict->incarnation && posted + HF_JOINED_LIFE > stamp.tenths &&
 	       posted > left.tenths;

@@ -62,6 +62,9 @@ static inline bool hf_verdict_is_awaited(const struct hf_verdict *verdict)
 	return !hf_verdict_is_up(verdict) && !verdict->since.tenths;
 }
 
+/* Returns the stamp of the last change or, for a backend that has only joined, of the verdict. */
+struct hf_stamp hf_verdict_began(const struct hf_verdict *verdict);
+
 /* Whether the backend refuses connections, so that it can't serve, whatever a check asks for. */
 bool hf_verdict_is_refusal(const struct hf_verdict *verdict);
 

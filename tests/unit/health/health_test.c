@@ -690,6 +690,7 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 {
 	static const uint64_t checkers[] = { 1, 2, 3 };
 	const uint64_t key = 7;
+	struct hf_verdict joined;
 	struct hf_health_notice n;
 
 	(void)state;
@@ -700,6 +701,8 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 	post_health(&n);
 	assert_true(hf_verdict_write(&n, board, key, checkers, 3, false, HF_STAMP(1010)));
 	post_health(&n);
+	joined = hf_verdict_read(board, key);
+	assert_int_equal(hf_verdict_began(&joined).tenths, 1010);
 	/* It leaves, and returns after five seconds. */
 	assert_true(hf_verdict_await(&n, board, key, HF_STAMP(1050), HF_STAMP(1100)));
 	post_health(&n);
