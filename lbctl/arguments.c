@@ -7,6 +7,7 @@
 
 #include "lbctl/each.h"
 #include "lbctl/help.h"
+#include "lib/base/format.h"
 #include "lib/base/log.h"
 #include "lib/base/spelling.h"
 #include "lib/system/instance.h"
@@ -161,8 +162,8 @@ static bool has_valid_options(const struct reading *r, const struct hf_command *
 	HF_EACH_IN (s, hf_settings, HF_SETTINGS) {
 		if (!r->is_given[s - hf_settings] || hf_command_option(command, s->name))
 			continue;
-		hf_error("%s takes no --%s; `lbctl %s --help` lists its options", command->name,
-			 s->name, command->name);
+		hf_error("%s takes no --%s%s; `lbctl %s --help` lists its options", command->name,
+			 s->name, s->letter ? HF_FORMAT(" (-%c)", s->letter) : "", command->name);
 		return false;
 	}
 	return true;

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "lib/base/format.h"
 #include "lib/base/log.h"
 #include "lib/base/spelling.h"
 
@@ -37,7 +38,14 @@ const struct hf_command *hf_command_find(const char *name)
 	return c;
 }
 
-/* Returns the first command that begins with the word, or else the most similar one, or NULL. */
+static bool has_synonym(const struct hf_command *command, const char *word)
+{
+	return command->synonyms &&
+	       strstr(HF_FORMAT(" %s ", command->synonyms), HF_FORMAT(" %.80s ", word));
+}
+
+/* Returns the first command that has the word as a synonym or as its beginning, or else the most
+ * similar one, or NULL. */
 static const char *suggest_command(const char *word)
 {
 	struct hf_spelling spelling = { .word = word };
@@ -45,7 +53,8 @@ static const char *suggest_command(const char *word)
 	const struct hf_command *c;
 
 	for (size_t i = 0; (c = hf_command_at(i)); i++) {
-		if (length >= BEGINNING_LEAST && strncmp(c->name, word, length) == 0)
+		if (has_synonym(c, word) ||
+		    (length >= BEGINNING_LEAST && strncmp(c->name, word, length) == 0))
 			return c->name;
 		hf_spelling_consider(&spelling, c->name);
 	}

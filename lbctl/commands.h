@@ -45,7 +45,9 @@ struct hf_command {
 	const char *summary;  /* at most 60 characters */
 	const char *details;  /* paragraphs, separated by newlines; NULL: none */
 	const char *examples; /* separated by newlines; NULL: none */
-	bool is_rare;	      /* `lbctl --help` has only its name */
+	/* What other programs call it, separated by spaces. These words get a suggestion. */
+	const char *synonyms;
+	bool is_rare; /* `lbctl --help` has only its name */
 
 	/* Names of the arguments in the API, separated by spaces. NULL: the API does not serve the
 	 * command. */

@@ -11,6 +11,7 @@
 const struct hf_command hf_configuration_commands[] = {
 	{
 		.name = "check",
+		.synonyms = "config validate test",
 		.words = "[FILE]",
 		.most = 1,
 		.run = hf_command_check,
@@ -41,6 +42,7 @@ const struct hf_command hf_configuration_commands[] = {
 	},
 	{
 		.name = "apply",
+		.synonyms = "edit set add remove delete",
 		.words = "[FILE]",
 		.most = 1,
 		.run = hf_command_apply,
@@ -65,6 +67,7 @@ const struct hf_command hf_configuration_commands[] = {
 	},
 	{
 		.name = "rollback",
+		.synonyms = "undo revert",
 		.run = hf_command_rollback,
 		.options = HF_OPTIONS(
 			HF_OPTION_THAT("node", "Undo the last change of this node alone"),

@@ -9,6 +9,7 @@
 const struct hf_command hf_maintenance_commands[] = {
 	{
 		.name = "drain",
+		.synonyms = "cordon stop",
 		.words = "backend|node|service NAME",
 		.least = 2,
 		.most = 2,
@@ -43,6 +44,7 @@ const struct hf_command hf_maintenance_commands[] = {
 	},
 	{
 		.name = "undrain",
+		.synonyms = "enable uncordon resume start",
 		.words = "backend|node|service NAME",
 		.least = 2,
 		.most = 2,

@@ -5,13 +5,15 @@
 const struct hf_command hf_monitoring_commands[] = {
 	{
 		.name = "status",
+		.synonyms = "show info health",
 		.run = hf_command_status,
 		.options = HF_OPTIONS(HF_VIEW_OPTIONS),
 		.summary = "Show whether anything is wrong, and what to do",
 		.details =
 			"Problems come first, each with a remedy. Their marks are !! for an "
 			"outage, ! for a fault, - for what an operator has asked for, and ? for a "
-			"doubt.\n"
+			"doubt. A drained backend is not listed, but its pool has fewer usable "
+			"ones.\n"
 			"The exit status is 0 if all is fine or there are only doubts, 1 for a "
 			"fault or an outage, 3 if the state is unknown, and 4 during maintenance.",
 		.parameters = "",
@@ -27,6 +29,7 @@ const struct hf_command hf_monitoring_commands[] = {
 	},
 	{
 		.name = "backends",
+		.synonyms = "pool pools servers list ls get",
 		.run = hf_command_backends,
 		.options = HF_OPTIONS(
 			HF_OPTION("pool"), HF_OPTION("backend"),
@@ -35,8 +38,12 @@ const struct hf_command hf_monitoring_commands[] = {
 				"Show only those that are up, starting, down, drained or disabled"),
 			HF_VIEW_OPTIONS),
 		.summary = "Show which backends serve, and why others don't",
-		.details = "A backend is a server in a pool. Other commands name it as POOL/NAME, "
-			   "or as NAME for all of its pools.",
+		.details =
+			"A backend is a server in a pool. Other commands name it as POOL/NAME, "
+			"or as NAME for all of its pools.\n"
+			"\"weight\" is the weight in force, and the configured one. \"flows\" "
+			"counts entries of the nodes' flow tables, which outlast their connections "
+			"for a while. `lbctl wait drained` tells when no connection is open.",
 		.examples = "lbctl backends --pool web --state down",
 		.parameters = "",
 	},
@@ -66,6 +73,7 @@ const struct hf_command hf_monitoring_commands[] = {
 	},
 	{
 		.name = "events",
+		.synonyms = "log logs history",
 		.run = hf_command_events,
 		.options = HF_OPTIONS(
 			HF_OPTION_THAT("count", "Show the last NUMBER messages (default: 30)"),

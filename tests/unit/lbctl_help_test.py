@@ -107,12 +107,13 @@ class Mistakes(unittest.TestCase):
 
     def test_a_similar_command_is_suggested(self):
         for word, meant in (("stauts", "status"), ("backend", "backends"), ("roll", "rollback"),
-                            ("wiat", "wait"), ("catchup", "catch-up"), ("aply", "apply")):
+                            ("wiat", "wait"), ("catchup", "catch-up"), ("aply", "apply"),
+                            ("enable", "undrain"), ("logs", "events"), ("config", "check")):
             self.assertIn(f"perhaps you mean `lbctl {meant}`", self.refusal(word))
         self.assertIn("`lbctl drain`", self.refusal("help drian"))
 
     def test_another_word_gets_no_suggestion(self):
-        for word in ("enable", "info", "x", "''", "a" * 5000):
+        for word in ("nix", "able", "x", "''", "a" * 5000):
             self.assertIn("`lbctl --help`", self.refusal(word))
 
     def test_a_wrong_option_leads_to_the_right_one(self):
