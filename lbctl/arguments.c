@@ -14,9 +14,9 @@
 
 #define DEFAULT_TIMEOUT_S 300
 
-/* With the first character, getopt_long() returns the other words, too, in their order. */
-#define KEY_WORD 1
-#define LETTERS	 "-?c:C:fhi:n:Vw:"
+/* With the dash, getopt_long() returns the other words, too, in their order, as KEY_WORD. */
+#define OWN_LETTERS "-?hi:V"
+#define KEY_WORD    1
 
 enum { KEY_AS_DAEMON = 0x80, KEY_PID, KEY_FIRST_SETTING = 0x100 };
 
@@ -59,6 +59,14 @@ static void list_options(struct option *o)
 					NULL, key_of(s) };
 	*o++ = (struct option){ "a", no_argument, NULL, key_of(hf_setting_find("all")) };
 	*o = (struct option){ "v", no_argument, NULL, 'V' };
+}
+
+static void list_letters(char *letters)
+{
+	letters = stpcpy(letters, OWN_LETTERS);
+	HF_EACH_IN (s, hf_settings, HF_SETTINGS)
+		if (s->letter)
+			letters += sprintf(letters, "%c%s", s->letter, s->argument ? ":" : "");
 }
 
 static void take_setting(struct reading *r, int key, const char *value)
@@ -108,12 +116,15 @@ static void take_option(struct reading *r, int key, const char *word)
 /* Moves the words that are no options to the front of argv, behind the program's name. */
 static void read_words(struct reading *r, int argc, char **argv)
 {
+	char letters[sizeof(OWN_LETTERS) + 2 * (size_t)HF_SETTINGS];
+
 	list_options(r->options);
+	list_letters(letters);
 	r->words = argv + 1;
 	argv[0] = "lbctl"; /* for getopt's messages */
 	while (optind < argc) {
 		const char *word = argv[optind];
-		const int key = getopt_long(argc, argv, LETTERS, r->options, NULL);
+		const int key = getopt_long(argc, argv, letters, r->options, NULL);
 
 		if (key < 0) /* after "--" */
 			break;
