@@ -484,7 +484,8 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     set(lib ${PROJECT_SOURCE_DIR}/lib)
     file(GLOB config ${lib}/config/*.c)
     list(FILTER config EXCLUDE REGEX "(certificate|digest|sections|show)\\.c$")
-    list(APPEND config ${lib}/net/address.c ${lib}/net/address_range.c ${lib}/cluster/maglev.c ${lib}/net/protocol.c ${lib}/base/text.c)
+    list(APPEND config ${lib}/net/address.c ${lib}/net/address_range.c ${lib}/cluster/maglev.c ${lib}/net/protocol.c
+         ${lib}/base/spelling.c ${lib}/base/text.c)
     hf_fuzz(config ${PROJECT_SOURCE_DIR}/docs/holdfast.yaml ${config})
     hf_fuzz(clients ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/denied.clients ${config})
     set(import ${PROJECT_SOURCE_DIR}/lbctl/import)
@@ -550,7 +551,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     hf_fuzz(bird ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/talk.bird ${bgp}/core/announce.c ${bgp}/core/apply.c
             ${bgp}/core/driver.c ${bgp}/core/exports.c ${bgp}/core/include.c ${bgp}/core/look.c ${bgp}/core/reply.c
             ${bgp}/core/protocols.c ${bgp}/core/session_history.c ${bgp}/core/sessions.c ${bgp}/core/talk.c
-            ${bgp}/core/kernel_routes.c ${bgp}/problems.c ${config} ${lib}/base/lateness.c ${lib}/base/log.c ${lib}/base/time.c)
+            ${bgp}/core/kernel_routes.c ${bgp}/core/other_routes.c ${bgp}/problems.c ${config} ${lib}/base/lateness.c ${lib}/base/log.c ${lib}/base/time.c)
     file(GLOB feed ${PROJECT_SOURCE_DIR}/feed/core/*.c)
     hf_fuzz(feed ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/service.json ${feed}
             ${lib}/discovery/found.c ${lib}/net/address.c ${lib}/net/address_range.c ${lib}/base/text.c)
@@ -561,8 +562,10 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     hf_fuzz(members ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/web.members ${lib}/discovery/found.c
             ${PROJECT_SOURCE_DIR}/lbnode/discovery/core/members.c ${config} ${PROJECT_SOURCE_DIR}/lbnode/discovery/core/identity.c)
     set(lbctl ${PROJECT_SOURCE_DIR}/lbctl)
+    file(GLOB commands ${lbctl}/commands/*.c)
     hf_fuzz(api ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/explain.query,${CMAKE_CURRENT_SOURCE_DIR}/fuzz/backends.query
-            ${lbctl}/web/api.c ${lbctl}/commands.c ${lbctl}/views/explain.c ${lbctl}/views/explain_view.c ${lbctl}/views/view.c)
+            ${lbctl}/web/api.c ${lbctl}/commands.c ${commands} ${lbctl}/settings.c
+            ${lbctl}/views/explain.c ${lbctl}/views/explain_view.c ${lbctl}/views/view.c)
     target_link_libraries(api_fuzz PRIVATE lbctl_views)
     # syncd's, with the core as it is, on two simulated nodes.
     file(GLOB core ${PROJECT_SOURCE_DIR}/syncd/core/*.c)

@@ -136,6 +136,8 @@ NEVER(hf_command_replace)
 NEVER(hf_command_doctor)
 NEVER(hf_command_serve)
 NEVER(hf_command_support_bundle)
+NEVER(hf_command_help)
+NEVER(hf_command_version)
 
 /* Takes name=value&name=value apart, as the HTTP server does. */
 static size_t read_parameters(char *text, struct hf_parameter list[PARAMETERS_MOST])
