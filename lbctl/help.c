@@ -70,7 +70,7 @@ static void show_rare_commands(FILE *out)
 		if (c->is_rare)
 			hf_append_text(&names, "%s%s", names ? ", " : "", c->name);
 	fprintf(out, "\nNeeded less often:\n  ");
-	show_wrapped(out, names, 2);
+	show_wrapped(out, names ?: "", 2);
 }
 
 void hf_help_show_overview(FILE *out)
