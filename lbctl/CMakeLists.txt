@@ -91,6 +91,7 @@ add_library(lbctl_changes STATIC
     changes/drain_node.c
     changes/forget.c
     changes/learn.c
+    changes/other_route.c
     changes/overrides.c
     changes/reach.c
     changes/reload.c

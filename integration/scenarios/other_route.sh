@@ -16,3 +16,13 @@ expect_json "the VIP is not called unannounced" lb1 status 'has_problem(""; "VIP
 restore_bird lb2
 expect "it is drained once that route is gone" lbctl lb1 wait drained service "$vip" --timeout 15
 expect_within 5 "the router has no route then" is_routed_by spine1 "$vip"
+lbctl lb1 undrain service "$vip"
+
+# A route with a longer path is harmless, because the router prefers the other node.
+edit_bird lb2 "\$a protocol static own_last_resort { ipv4 { preference 10; }; route $vip/32 blackhole { bgp_path.prepend(${AS[lb]}); }; }"
+await_routing
+at_exit 'lbctl lb1 undrain node lb2'
+expect_refusal "a node with a last resort can be drained, with a warning" 0 'warning: .*by its protocol own_last_resort' \
+    lbctl lb1 drain node lb2 --timeout 30
+expect "the router uses only the other node" is_routed_by spine1 "$vip" lb1
+expect "a script sees that the node is drained" lbctl lb1 wait drained node lb2 --timeout 5

@@ -50,8 +50,6 @@ const Holdfast__VipState *hf_vips_find_other_route(const Holdfast__BgpState *b)
 /* An older lbbgp does not set `unsent`, so the sessions are looked at, too. */
 bool hf_vip_is_sent(const Holdfast__BgpState *b, const Holdfast__VipState *v)
 {
-	if (hf_vip_has_other_route(v))
-		return true;
 	return (hf_vip_is(v, HF_VIP_ANNOUNCED) || hf_vip_is(v, HF_VIP_DRAINING)) && !v->unsent &&
 	       hf_vip_has_session(b, v);
 }

@@ -62,6 +62,8 @@ struct hf_vip_nodes *hf_vip_nodes_list(const struct hf_cluster *c, uint32_t *cou
 				++*count;
 			}
 			add_state(*known, i, heard && may_be_sent(b, v), v);
+			(*known)->is_drained_in_vain |=
+				(v->drained || b->drained) && hf_vip_has_other_route(v);
 		}
 	}
 	tdestroy(tree, hf_keep_entry);

@@ -6,9 +6,10 @@
 #include "lbctl/asking/cluster.h"
 
 struct hf_vip_nodes {
-	const char *address; /* the key of a tree */
-	bool *announces;     /* for each node of the cluster */
-	uint32_t count;	     /* of nodes that announce it */
+	const char *address;	 /* the key of a tree */
+	bool *announces;	 /* for each node of the cluster */
+	uint32_t count;		 /* of nodes that announce it */
+	bool is_drained_in_vain; /* on a node where another protocol still announces it */
 	/* The state with the most recent choice of the nodes that should announce it. */
 	const Holdfast__VipState *chosen;
 };

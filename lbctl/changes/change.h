@@ -65,6 +65,9 @@ bool hf_apply_changes(const struct hf_applied *applied, const struct hf_node *no
 
 /* Prints the result, and returns the exit status. */
 int hf_drain_node(const struct hf_context *context, const char *name, bool drain);
+/* Such a route may be a harmless last resort, so it does not fail the drain. If routers use it,
+ * the node keeps getting packets, and that does. */
+void hf_warn_of_other_route(const struct hf_context *context, const char *node);
 
 /* `name` is "POOL/BACKEND", or "BACKEND" for all pools that have it. `action` is that of
  * OverrideSet in control.proto. Both print the result, and return the exit status. */

@@ -8,7 +8,6 @@
 
 #include "lbctl/asking/drain_state.h"
 #include "lbctl/asking/sent_vips.h"
-#include "lbctl/asking/sent_vips.h"
 #include "lbctl/asking/takeover.h"
 #include "lbctl/asking/vip_nodes.h"
 #include "lbctl/changes/change.h"
@@ -17,8 +16,7 @@
 #include "lbctl/problems/find.h"
 #include "lib/base/log.h"
 
-#define EXPORTS_MS 2000 /* lbbgp looks at BIRD each second */
-#define LOOK_MS	   200
+#define LOOK_MS 200
 
 /* A trial waits at least so long for the withdrawal, whatever --timeout says. */
 #define TRIAL_S 60
@@ -49,24 +47,6 @@ static bool ask_node_to(const struct hf_context *c, struct hf_question_to *q)
 	return !error;
 }
 
-/* Whether routers reach the node by a route that lbbgp can't withdraw. If so, prints that. */
-static bool tell_other_route(const struct hf_context *c, const char *name)
-{
-	for (int looks = 1;; looks++, usleep(LOOK_MS * 1000)) {
-		HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_BGP, name);
-		const Holdfast__BgpState *lbbgp = cluster->count ? cluster->nodes[0].lbbgp : NULL;
-		const Holdfast__VipState *v = hf_vips_find_other_route(lbbgp);
-
-		if (v)
-			hf_change_tell(c, false, name,
-				       "drained, but %s: if you stop this node, connections may "
-				       "break; see `lbctl status`",
-				       HF_OTHER_ROUTE(v));
-		if (v || !lbbgp || !lbbgp->is_looking || looks * LOOK_MS > EXPORTS_MS)
-			return v;
-	}
-}
-
 /* Prints how the drain has ended, or why it is useless to wait any longer. Returns whether the node
  * can be stopped. */
 static bool tell_end(const struct hf_context *c, const char *name, const Holdfast__NodeState *state)
@@ -83,7 +63,7 @@ static bool tell_end(const struct hf_context *c, const char *name, const Holdfas
 			c->timeout_s, hf_drain_left(state), name);
 	} else if (hf_drain_risk(state)) {
 		hf_change_tell(c, false, name, "drained, but %s", hf_drain_risk(state));
-	} else if (!tell_other_route(c, name)) {
+	} else {
 		hf_change_tell(c, true, name,
 			       "drained: you can stop lbnode and syncd there, and then run `lbnode "
 			       "--detach`");
@@ -246,17 +226,23 @@ static bool take_out(const struct hf_context *c, const struct hf_cluster *cluste
 {
 	const bool is_guarded = !c->force && node->lbbgp && !node->lbbgp->draining;
 	const bool is_trial = is_guarded && !cluster->blind[0] && needs_trial(cluster, node);
+	bool is_drained;
 
 	if (is_guarded && !may_drain(c, cluster, node))
 		return false;
 	ask_drain(c, q, true);
 	if (!ask_node_to(c, q) || (is_trial && !pass_trial(c, cluster, node, q)))
 		return false;
-	if (c->timeout_s)
-		return wait_until_drained(c, node->name, q);
-	hf_change_tell(c, true, node->name,
-		       "draining; `lbctl drain node %s` waits until it is done", node->name);
-	return true;
+	if (!c->timeout_s) {
+		hf_change_tell(c, true, node->name,
+			       "draining; `lbctl drain node %s` waits until it is done",
+			       node->name);
+		return true;
+	}
+	is_drained = wait_until_drained(c, node->name, q);
+	if (node->lbbgp)
+		hf_warn_of_other_route(c, node->name);
+	return is_drained;
 }
 
 static bool put_back(const struct hf_context *c, const struct hf_node *node,

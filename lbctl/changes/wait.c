@@ -196,7 +196,6 @@ static void look_at_drained_service(struct waiting *w, const struct hf_subject *
 static void look_at_drained_node(struct waiting *w, const struct hf_node *n)
 {
 	static struct hf_question_to q;
-	const Holdfast__VipState *other = hf_vips_find_other_route(n->lbbgp);
 	const Holdfast__NodeState *state;
 
 	hf_address_question(n, &q);
@@ -213,10 +212,6 @@ static void look_at_drained_node(struct waiting *w, const struct hf_node *n)
 		hf_append_text(&w->left, "%s", hf_drain_left(state));
 	} else if (hf_drain_risk(state)) {
 		hf_append_text(&w->left, "%s", hf_drain_risk(state));
-	} else if (n->lbbgp && n->lbbgp->is_looking) {
-		hf_append_text(&w->left, "it is not known yet what its BIRD announces");
-	} else if (other) {
-		hf_append_text(&w->left, "%s; see `lbctl status`", HF_OTHER_ROUTE(other));
 	}
 	hf_ask_free(&q, 1);
 }
@@ -340,6 +335,8 @@ int hf_command_wait(const struct hf_context *c)
 		hf_warning(
 			"not reached: %s; if they are only cut off, they may not know of the drain",
 			w.missed);
+	if (!w.is_final && w.goal == GOAL_DRAINED && w.kind == HF_KIND_NODE)
+		hf_warn_of_other_route(c, w.name);
 	free(w.missed);
 	if (!w.left) {
 		hf_change_tell(c, true, w.name, "%s", goal_names[w.goal]);

@@ -87,7 +87,7 @@ static void find_other_route(struct hf_problems *problems, const struct hf_node 
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_BY_OTHER_ROUTE, HF_DOUBT, n,
 			       "In bird.conf, let the export filter accept VIPs only from the "
 			       "protocols `holdfast*`.",
-			       "%s, although lbbgp has withdrawn it: routers keep sending its "
+			       "%s, although lbbgp has withdrawn it: routers may keep sending its "
 			       "packets here",
 			       HF_OTHER_ROUTE(v));
 }
@@ -202,7 +202,7 @@ void hf_problems_of_vips(struct hf_problems *problems, const struct hf_cluster *
 	for (uint32_t i = 0, timed = 0; i < count; i++) {
 		struct hf_problem *problem;
 
-		if (vips[i].count)
+		if (vips[i].count || vips[i].is_drained_in_vain)
 			continue;
 		problem = hf_problem_add(
 			problems, HOLDFAST__PROBLEM__VIP_NOT_ANNOUNCED, HF_OUTAGE, NULL,

@@ -113,7 +113,7 @@ bool hf_service_is_announced_at(const struct hf_node *n, const Holdfast__Service
 {
 	const Holdfast__VipState *v = hf_vip_at(n, s);
 
-	return v && hf_vip_is_sent(n->lbbgp, v);
+	return v && (hf_vip_is_sent(n->lbbgp, v) || hf_vip_has_other_route(v));
 }
 
 /* A dot or colon belongs to a name only if the name goes on, as in an address. */

@@ -355,8 +355,9 @@ static void another_route_is_not_drained(void **state)
 	fake_nodes[1].vip.other_route = &route;
 	must_print("all", wait, 1,
 		   "on b, BIRD still announces 203.0.113.10/32, by its protocol direct1");
-	must_print("all", "wait drained node b --timeout 0", 1, "by its protocol direct1");
-	must_print("all", "drain node b --force", 1, "by its protocol direct1");
+	/* It may be a last resort, and the node gets no packets. */
+	must_print("all", "wait drained node b --timeout 0", 0, "by its protocol direct1");
+	must_print("all", "drain node b --force", 0, "by its protocol direct1");
 
 	/* An aggregate matters only while packets arrive. */
 	route.is_aggregate = true;

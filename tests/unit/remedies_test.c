@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "lbctl/asking/vip_nodes.h"
 #include "lib/socket/program.h"
 
 #define LATE "it has not answered within 0.7 s"
@@ -116,7 +117,19 @@ static void a_stranger_gets_no_key(void **state)
 	must_advise(HOLDFAST__PROBLEM__KEY_UNKNOWN, "uses a key", "leave the keys alone");
 }
 
-static void a_vip_with_another_route_is_no_outage(void **state)
+static bool has_problem(Holdfast__Problem code)
+{
+	struct hf_problems problems;
+	bool is_found = false;
+
+	hf_problems_find(&problems, &cluster);
+	HF_EACH_IN (p, problems.list, problems.count)
+		is_found |= p->code == code;
+	hf_problems_free(&problems);
+	return is_found;
+}
+
+static void a_drained_vip_with_another_route_is_no_outage(void **state)
 {
 	Holdfast__OtherRoute route = { .prefix = "203.0.113.10/32", .protocol = "direct1" };
 
@@ -124,7 +137,13 @@ static void a_vip_with_another_route_is_no_outage(void **state)
 	reset();
 	a.vip.state = b.vip.state = "withdrawn";
 	b.vip.other_route = &route;
-	must_tell("b", "BIRD still announces 203.0.113.10/32, by its protocol direct1");
+	/* Nodes that have withdrawn it by themselves can't serve it, by any route. */
+	assert_true(has_problem(HOLDFAST__PROBLEM__VIP_NOT_ANNOUNCED));
+	assert_null(hf_vip_nodes_find_last(&cluster, &nodes[1], NULL, NULL));
+	a.vip.drained = b.vip.drained = true;
+	assert_false(has_problem(HOLDFAST__PROBLEM__VIP_NOT_ANNOUNCED));
+	must_advise(HOLDFAST__PROBLEM__VIP_BY_OTHER_ROUTE,
+		    "BIRD still announces 203.0.113.10/32, by its protocol direct1", "bird.conf");
 }
 
 int main(void)
@@ -134,7 +153,7 @@ int main(void)
 		cmocka_unit_test(large_packets_are_named_while_all_nodes_answer),
 		cmocka_unit_test(seeds_that_are_all_gone_are_named),
 		cmocka_unit_test(a_stranger_gets_no_key),
-		cmocka_unit_test(a_vip_with_another_route_is_no_outage),
+		cmocka_unit_test(a_drained_vip_with_another_route_is_no_outage),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
