@@ -92,6 +92,14 @@ class Help(unittest.TestCase):
             for option in list_options(HELP[command]):
                 self.assertRegex(tried, rf" --{option}\b")
 
+    def test_it_also_tries_short_and_common_options(self):
+        tried = "\n".join(line for line in record.read_lines() if line.startswith("lbctl "))
+        common = lbctl("help all").stdout
+        letters = re.findall(r"^  --\S+, (-\w)", "".join((common, *HELP.values())), re.M)
+        self.assertIn("-n", letters)
+        for option in {*letters, *(f"--{name}" for name in list_options(common))} - {"-h", "-V"}:
+            self.assertRegex(tried, rf" {option}\b")
+
     def test_bash_completes_commands_and_their_options(self):
         self.assertEqual(complete("lbctl sup"), ["support-bundle"])
         self.assertEqual(complete("lbctl drain backend web1 --fo"), ["--for", "--force"])
