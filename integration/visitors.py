@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Opens 50 new HTTP connections a second until it gets SIGTERM, or for ten minutes.
+"""Opens RATE new HTTP connections a second until it gets SIGTERM, or for ten minutes.
 
-    visitors.py ADDRESS
+    visitors.py ADDRESS RATE
 
 A connection fails if it gets no answer within 0.9 s, just before Linux would send a SYN again. The
 result is JSON: how many were opened, how many failed, and the seconds over which they failed.
@@ -11,8 +11,7 @@ import json
 import signal
 import sys
 
-RATE, PATIENCE = 50, 0.9
-LONGEST = 600  # seconds
+PATIENCE, LONGEST = 0.9, 600  # seconds
 
 
 async def fetch(address: str) -> None:
@@ -32,18 +31,18 @@ async def fails(address: str) -> bool:
     return False
 
 
-async def main(address: str) -> None:
+async def main(address: str, rate: int) -> None:
     loop, stop = asyncio.get_running_loop(), asyncio.Event()
     loop.add_signal_handler(signal.SIGTERM, stop.set)
     began = loop.time()
     visits: list[asyncio.Task[bool]] = []
-    while not stop.is_set() and len(visits) < RATE * LONGEST:
+    while not stop.is_set() and len(visits) < rate * LONGEST:
         visits.append(asyncio.create_task(fails(address)))
-        await asyncio.sleep(began + len(visits) / RATE - loop.time())
+        await asyncio.sleep(began + len(visits) / rate - loop.time())
     failed = [i for i, has_failed in enumerate(await asyncio.gather(*visits)) if has_failed]
-    seconds = (failed[-1] - failed[0] + 1) / RATE if failed else 0
+    seconds = (failed[-1] - failed[0] + 1) / rate if failed else 0
     print(json.dumps({"opened": len(visits), "failed": len(failed), "seconds": seconds}))
 
 
 if __name__ == "__main__":
-    asyncio.run(main(*sys.argv[1:]))
+    asyncio.run(main(sys.argv[1], int(sys.argv[2])))

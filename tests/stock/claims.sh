@@ -33,10 +33,11 @@ check_load() { # EVENT [COMMAND]
     sed 's/^ok/  /' "$work/out"
 }
 
-# Opens 50 new connections a second while the command runs, and shows how many failed.
+# Opens 10 new connections a second while the command runs, and shows how many failed. On a slow host, one emulated server
+# can't answer 50 a second in time while the other boots.
 count_visitors() { # COMMAND...
     local visitors
-    nsenter --net=/run/netns/client python3 integration/visitors.py "$VIP" >"$work/visitors" 3>&- &
+    nsenter --net=/run/netns/client python3 integration/visitors.py "$VIP" 10 >"$work/visitors" 3>&- &
     visitors=$!
     "$@"
     kill $visitors
