@@ -34,7 +34,7 @@ def find(vip, prefix):
     ):
         subprocess.run(command.split(), check=True)
     listener = socket.create_server((vip, 80), family=socket.AF_INET6)
-    for i in itertools.count(0x1000):
+    for i in itertools.count(0x10000):  # the lab and other scenarios use the addresses below
         client = f"{prefix.split('/')[0]}{i >> 16:x}:{i & 0xffff:x}"
         with connect(vip, client), listener.accept()[0] as server:
             stamp = server.getsockopt(socket.IPPROTO_TCP, TCP_TIMESTAMP)

@@ -68,8 +68,16 @@ prefix=${CLIENT6[client1]}
 gateway=$(client ip -6 -json route show default | gojq -r '.[0].gateway')
 address_of_user() { echo "${prefix%/64}$(printf %x "$1")"; }
 at_exit 'while client ip -6 rule del priority 100 2>/dev/null; do :; done'
+take_addresses_back() { # USER COUNT
+    local u
+    for ((u = $1; u < $1 + $2; u++)); do
+        echo "route flush table $u"
+        echo "address del $(address_of_user $u)/128 dev lo"
+    done | client ip -6 -batch -
+}
 give_addresses() { # USER COUNT
     local u
+    at_exit "take_addresses_back $1 $2"
     for ((u = $1; u < $1 + $2; u++)); do
         echo "address replace $(address_of_user $u)/128 dev lo nodad"
         echo "route replace default via $gateway src $(address_of_user $u) table $u"
