@@ -66,7 +66,8 @@ def main() -> None:
     surface.enter_namespaces()
     faults = [f"release {name}: {fault}" for name in releases.list_names()
               for fault in check(build, releases.unpack(name))]
-    faults += [f"next/commands.txt does not try {option}" for option in record.find_untried(build)]
+    faults += [f"next/commands.txt does not try {option}"
+               for option in record.find_untried(build, record.read_lines())]
     print(*faults, sep="\n", end="\n" * bool(faults))
     sys.exit(bool(faults))
 

@@ -75,31 +75,38 @@ def read_lines() -> list[str]:
         return file.read().splitlines()
 
 
-def find_untried(build: str) -> list[str]:
-    """Options and commands that no line tries."""
-    lines = read_lines()
-
-    def find(program: str, of: str, tried: str) -> list[str]:
-        text = subprocess.run([os.path.join(build, surface.PROGRAMS[program]), *of.split(),
-                               "--help"], stdout=subprocess.PIPE, text=True, check=True).stdout
-        options = re.findall(r"^ +(?:-(\w), )?--([a-z-]+)", text, re.M)
-        return [f"{program} {of} {option}".replace("  ", " ") for short, long in options
-                for option in (f"-{short}", f"--{long}")
-                if len(option) > 1 and long not in ("usage", "help", "version")
-                and not re.search(rf" {option}\b", tried)]
-
-    untried = []
-    for program in surface.PROGRAMS:
-        tried = "\n".join(line for line in lines if line.startswith(f"{program} "))
-        untried += find(program, "", tried)
-    text = subprocess.run([os.path.join(build, surface.PROGRAMS["lbctl"]), "--help"],
+def ask_for_help(build: str, line: str) -> str:
+    program, *words = line.split()
+    return subprocess.run([os.path.join(build, surface.PROGRAMS[program]), *words],
                           stdout=subprocess.PIPE, text=True, check=True).stdout
-    commands = re.findall(r"^  ([a-z-]+)", text.partition("Commands:")[2].partition("\n\n")[0],
-                          re.M)
-    for command in set(commands) - UNTRIED:
-        tried = "\n".join(line for line in lines if line.startswith(f"lbctl {command} "))
-        untried += find("lbctl", command, tried) if tried else [f"lbctl {command}"]
-    return untried
+
+
+def list_options(text: str) -> list[str]:
+    """lbctl prints `--name=ARGUMENT, -n`, and the other programs `-n, --name=ARGUMENT`."""
+    rows = re.findall(r"^ {2,6}(?:(-\w), )?(--[a-z-]+)(?:\S*, (-\w))?", text, re.M)
+    return [option for row in rows if row[1] not in ("--usage", "--help", "--version")
+            for option in row if option]
+
+
+def find_untried(build: str, lines: list[str]) -> list[str]:
+    """Options and commands that no line tries."""
+    helps = {program: ask_for_help(build, f"{program} --help") for program in surface.PROGRAMS}
+    helps["lbctl"] = ask_for_help(build, "lbctl help all")
+    for command in set(re.findall(r"^  ([a-z][a-z-]*)  ", helps["lbctl"], re.M)) - UNTRIED:
+        helps[f"lbctl {command}"] = ask_for_help(build, f"lbctl {command} --help")
+
+    def lines_of(command: str) -> str:
+        return "\n".join(line for line in lines if f"{line} ".startswith(f"{command} "))
+
+    def is_tried(command: str, option: str) -> bool:
+        """A short option is the same in all commands of a program."""
+        scope = command if option.startswith("--") else command.split()[0]
+        return bool(re.search(rf" {option}\b", lines_of(scope)))
+
+    untried = [command for command in helps if not lines_of(command)]
+    untried += [f"{command} {option}" for command, text in helps.items()
+                for option in list_options(text) if not is_tried(command, option)]
+    return sorted(untried)
 
 
 def record_chart(helm: str, build: str, release: str) -> surface.Facts:
@@ -110,7 +117,7 @@ def record_chart(helm: str, build: str, release: str) -> surface.Facts:
 
 
 def record(helm: str, build: str, commit: str, release: str) -> None:
-    untried = find_untried(build)
+    untried = find_untried(build, read_lines())
     if untried:
         sys.exit("error: next/commands.txt does not try these:\n" + "\n".join(untried))
     shutil.copytree(f"{releases.unpack('next')}/files", f"{release}/files")

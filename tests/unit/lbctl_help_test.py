@@ -11,6 +11,7 @@ import sys
 import unittest
 
 LBCTL = os.path.abspath(sys.argv.pop(1))
+BUILD = os.path.dirname(os.path.dirname(LBCTL))
 TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../..")
 sys.path.insert(0, f"{TOP}/tests/compat")
 import record  # noqa: E402
@@ -84,21 +85,12 @@ class Help(unittest.TestCase):
                 options = re.findall(r" --([a-z-]+)", rest)
                 self.assertEqual(set(options) - set(list_options(HELP[command])), set())
 
-    def test_the_compatibility_test_tries_each_option(self):
-        lines = record.read_lines()
-        for command in set(COMMANDS) - record.UNTRIED - {"help", "version"}:
-            tried = "\n".join(line for line in lines if line.startswith(f"lbctl {command} "))
-            self.assertTrue(tried, command)
-            for option in list_options(HELP[command]):
-                self.assertRegex(tried, rf" --{option}\b")
-
-    def test_it_also_tries_short_and_common_options(self):
-        tried = "\n".join(line for line in record.read_lines() if line.startswith("lbctl "))
-        common = lbctl("help all").stdout
-        letters = re.findall(r"^  --\S+, (-\w)", "".join((common, *HELP.values())), re.M)
-        self.assertIn("-n", letters)
-        for option in {*letters, *(f"--{name}" for name in list_options(common))} - {"-h", "-V"}:
-            self.assertRegex(tried, rf" {option}\b")
+    def test_the_compatibility_test_finds_what_it_does_not_try(self):
+        untried = record.find_untried(BUILD, ["lbctl drain node a --force"])
+        for missing in ("lbctl status", "lbctl drain --for", "lbctl drain -n", "lbctl --pid",
+                        "lbhost --allow", "lbhost -a"):
+            self.assertIn(missing, untried)
+        self.assertNotIn("lbctl drain --force", untried)
 
     def test_bash_completes_commands_and_their_options(self):
         self.assertEqual(complete("lbctl sup"), ["support-bundle"])
