@@ -279,7 +279,7 @@ hf_test(unit outage lbctl_views fake_cluster)
 hf_test(unit takeover lbctl_views fake_cluster)
 
 # With sanitizers, clang builds fastest without its optimizer. The tests of these targets compute for long, so they get it.
-foreach(target sync_core sim lbnode_flows_core flow_table_test sharing_test)
+foreach(target sync_core sim lbnode_flows_core lbnode_health_core flow_table_test sharing_test search_rule_test)
     target_compile_options(${target} PRIVATE $<$<BOOL:${HF_SANITIZE}>:-O1>)
 endforeach()
 
