@@ -68,16 +68,21 @@ def look(helm: str, chart: str, release: str) -> surface.Facts:
     return facts
 
 
+def without_hash(subject: str) -> str:
+    """A Job can't be changed, so its name ends with a hash of its pod, and so of the version."""
+    return re.sub(r"(: Job \S+)-[0-9a-f]{8}\b", r"\1", subject)
+
+
 def main() -> None:
     helm = find_helm()
     faults = []
     for release in map(releases.unpack, releases.list_names()):
         if not os.path.exists(f"{release}/chart.txt"):
             continue
-        found = look(helm, f"{TOP}/packaging/helm", release)
+        found = set(map(without_hash, look(helm, f"{TOP}/packaging/helm", release)))
         faults += [f"release {os.path.basename(release)}: {subject} is no longer {was}"
                    for subject, was in surface.read_facts(release, "chart").items()
-                   if subject not in found]
+                   if without_hash(subject) not in found]
     sys.exit("\n".join(faults) or 0)
 
 
