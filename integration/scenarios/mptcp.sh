@@ -6,6 +6,9 @@ source "$(dirname "$0")/../lib/scenario.sh"
 
 joins() { client nstat -asz "MPTcpExtMPJoin$1" | awk 'END { print $2 }'; } # SynTx|SynAckRx
 
+# Some kernels have it switched off by default.
+for x in client1 $BACKEND_NAMES; do in_ns "$x" sysctl -qw net.mptcp.enabled=1; done
+
 # Servers and clients that know nothing of MPTCP get it from the system.
 at_exit 'for x in $BACKEND_NAMES; do kill_backend "$x"; return_backend "$x"; done'
 for x in $BACKEND_NAMES; do

@@ -6,6 +6,7 @@
 #include <netinet/in.h>
 #include <sched.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/socket.h>
@@ -132,9 +133,13 @@ static void connections_reach_an_mptcp_listener(void **state)
 {
 	const struct family *f = &families[0];
 	const struct sockaddr_in6 at = endpoint(f, f->only, 8080);
-	const int server = socket(AF_INET6, SOCK_STREAM, IPPROTO_MPTCP), one = 1;
+	const int one = 1;
+	int server;
 
 	(void)state;
+	/* Some kernels have it switched off by default. */
+	assert_int_equal(system("echo 1 >/proc/sys/net/mptcp/enabled"), 0);
+	server = socket(AF_INET6, SOCK_STREAM, IPPROTO_MPTCP);
 	setsockopt(server, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one));
 	assert_int_equal(bind(server, (const struct sockaddr *)&at, sizeof(at)), 0);
 	assert_int_equal(listen(server, 8), 0);
