@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Frames of up to 9,000 bytes, which the kernel hands over in several buffers: as all others. */
 #include <arpa/inet.h>
+#include <errno.h>
 #include <string.h>
 
 #include "lib/packet/base.h"
@@ -69,6 +70,15 @@ static uint32_t run(const uint8_t *bytes, size_t length)
 	return harness_run(&h, bytes, length, out, &out_length);
 }
 
+/* Kernels such as Linux 6.18 take at most a page for a test run of a program for tc. */
+static bool kernel_runs_long_frames(void)
+{
+	static const uint8_t zeros[9000];
+	struct hf_frame_run trial = { zeros, sizeof(zeros), 0, out, sizeof(out) };
+
+	return !harness_is_in_tc() || hf_program_run(h.bpf->progs.holdfast, &trial) != -EINVAL;
+}
+
 static void long_ones_go_to_their_flows_backend(void **state)
 {
 	const size_t lengths[] = { 1400, 3400, 3600, 4100, 6000, 8900, 8960 };
@@ -76,6 +86,8 @@ static void long_ones_go_to_their_flows_backend(void **state)
 	size_t length;
 
 	(void)state;
+	if (!kernel_runs_long_frames())
+		skip();
 	for (int is_6 = 0; is_6 < 2; is_6++) {
 		int backend = -1;
 
@@ -100,6 +112,8 @@ static void they_are_looked_at_as_well(void **state)
 	size_t length = make(bytes, false, HF_TCP_ACK, 8990);
 
 	(void)state;
+	if (!kernel_runs_long_frames())
+		skip();
 	assert_int_equal(run(bytes, length), XDP_TX);
 	assert_int_equal(out_length, 14 + 576);
 	assert_int_equal(out[14 + 20], 3);
