@@ -366,15 +366,16 @@ static bool answer_state(const struct hf_bgp *b, uint32_t from, struct hf_connec
 	Holdfast__BgpState body = HOLDFAST__BGP_STATE__INIT;
 	const struct hf_announcer *a = &b->announcer;
 	struct hf_ms now = hf_now();
-	uint32_t count = 0;
+	uint32_t count = 0, next;
 
-	for (uint32_t i = from; i < a->count && count < PAGE; i++)
-		fill_vip(b, &a->vips[i], count++, now);
+	for (next = from; next < a->count && count < PAGE; next++)
+		if (!hf_vip_is_gone(&a->vips[next]))
+			fill_vip(b, &a->vips[next], count++, now);
 	body.vips = page.vip_list;
 	body.n_vips = count;
-	body.next = from + count < a->count ? from + count : 0;
+	body.next = next < a->count ? next : 0;
 	for (uint32_t i = 0; i < a->count; i++)
-		body.vip_count += !is_elsewhere(&a->vips[i]);
+		body.vip_count += !is_elsewhere(&a->vips[i]) && !hf_vip_is_gone(&a->vips[i]);
 	body.out_count = count_out(a);
 	body.node = (char *)b->config->node.name;
 	body.local_as = b->config->bgp.local_as;

@@ -190,6 +190,12 @@ static inline bool hf_vip_is_out(const struct hf_vip *vip)
 	return vip->state == HF_VIP_ANNOUNCED || vip->state == HF_VIP_DRAINING;
 }
 
+/* Its last service has ended, and the next lease removes it. Nobody misses its route. */
+static inline bool hf_vip_is_gone(const struct hf_vip *vip)
+{
+	return vip->why == HF_WHY_NO_SERVICE && !vip->drained;
+}
+
 /* Returns the reason in words, or "" for HF_WHY_NOT_AT_ALL. */
 const char *hf_vip_why_text(enum hf_vip_why why);
 

@@ -220,9 +220,11 @@ static void a_service_that_goes(void **state)
 	(void)state;
 	begin(false);
 	lease(4);
+	assert_false(hf_vip_is_gone(vip()));
 	assert_int_equal(hf_announcer_lease(&a, true, false, NULL, 0, now), 0);
 	hf_announcer_turn(&a, now);
 	assert_vip(HF_VIP_WITHDRAWN, HF_WHY_NO_SERVICE);
+	assert_true(hf_vip_is_gone(vip()));
 	/* And is forgotten. */
 	assert_int_equal(hf_announcer_lease(&a, true, false, NULL, 0, now), 0);
 	assert_null(vip());
