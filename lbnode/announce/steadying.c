@@ -60,19 +60,11 @@ static void let_address_go(void *context, const struct hf_hop *hop)
 	hold_address(context, hop, HF_MS(0));
 }
 
-/* The first question goes only to the host that has answered last. Nobody else needs to hear it,
- * and a switch that suppresses ARP would keep a broadcast from that host. */
-static bool goes_to_holder(const struct hf_hop *hop)
-{
-	return hop->is_vip && hop->address.family == 4 && !hop->is_held && hop->silence == 1 &&
-	       hop->rival_at.ms > hop->since.ms;
-}
-
 static void say_on_segment(void *context, enum hf_neighbour_kind kind, const struct hf_hop *hop)
 {
 	const struct hf_steadying *s = context;
 	const struct hf_link *link = hf_network_link(&s->needs.forwarding->network, hop->ifindex);
-	const bool is_for_holder = goes_to_holder(hop);
+	const bool is_for_holder = hf_hop_asks_holder_alone(hop);
 	uint8_t frame[HF_NEIGHBOUR_FRAME_MAX];
 	size_t length;
 

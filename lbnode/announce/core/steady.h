@@ -86,6 +86,15 @@ static inline bool hf_hop_is_given_up(const struct hf_hop *hop)
 	return hop->is_leaving && hf_hop_is_taken(hop);
 }
 
+/* The first question goes only to the host that has answered last, or to whose claim this node has
+ * given way. Nobody else needs to hear it, and a switch that suppresses ARP would keep a broadcast
+ * from that host. */
+static inline bool hf_hop_asks_holder_alone(const struct hf_hop *hop)
+{
+	return hop->is_vip && hop->address.family == 4 && !hop->is_held && hop->silence == 1 &&
+	       hop->rival_at.ms >= hop->since.ms;
+}
+
 struct hf_steady_output {
 	/* Holds the address for `life` from now, or extends its time. Returns 0 or a negative
 	 * errno. */

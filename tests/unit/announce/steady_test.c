@@ -21,7 +21,8 @@ static struct node {
 	uint32_t moves; /* next hops that it has taken, or let go */
 	uint32_t frames;
 } node[NODES];
-static const struct node *unheard; /* by gossip; the switch answers for it from its cache */
+static const struct node *unheard;  /* by gossip; the switch answers for it from its cache */
+static const struct node *shielded; /* the switch suppresses broadcasts to it */
 static struct hf_config_steady config = { .next_hops = HOPS };
 static struct hf_ms now;
 static const struct node *known[HOPS]; /* to the router, as the holder of each next hop */
@@ -72,6 +73,8 @@ static void say(void *context, enum hf_neighbour_kind kind, const struct hf_hop 
 		const uint8_t its[6] = { 2, (uint8_t)(other - node) };
 
 		if (other == n || other->is_cut_off != n->is_cut_off)
+			continue;
+		if (other == shielded && !hf_hop_asks_holder_alone(hop))
 			continue;
 		if (kind != HF_NEIGHBOUR_CLAIM && other == unheard &&
 		    known[number_of(address)] == other)
@@ -141,7 +144,7 @@ static int begin(void **state)
 
 	config.next_hops = *state ? 0 : HOPS; /* or as many VIPs */
 	now = HF_MS(1000000);
-	unheard = NULL;
+	unheard = shielded = NULL;
 	hf_prefix_parse("192.0.2.64/28", &config.prefix_ipv4);
 	for (int i = 0; i < HOPS; i++)
 		vips[i] = hf_prefix_address(&config.prefix_ipv4, i);
@@ -177,6 +180,25 @@ static void vips_always_have_a_holder_during_a_drain(void **state)
 	(void)state;
 	share((bool[]){ false, true, true, false }, NULL);
 	run_for(2 * FREQUENCY);
+	assert_int_equal(held_by(0), 0);
+	assert_each_is_held_once();
+}
+
+/* The others have just given way to its claims, and have not asked it since. */
+static void a_holder_that_gets_no_broadcasts_is_drained(void **state)
+{
+	(void)state;
+	node[0].is_cut_off = node[1].is_hung = node[2].is_hung = true;
+	share((bool[]){ true, false, false, false }, NULL);
+	run_for(1000);
+	assert_int_equal(held_by(0), HOPS);
+	node[0].is_cut_off = node[1].is_hung = node[2].is_hung = false;
+	while (held_by(1) + held_by(2))
+		run_for(FREQUENCY);
+
+	shielded = &node[0];
+	share((bool[]){ false, true, true, false }, NULL);
+	run_for(2000);
 	assert_int_equal(held_by(0), 0);
 	assert_each_is_held_once();
 }
@@ -366,6 +388,8 @@ int main(void)
 			vips_are_spread_and_outlive_a_holder_without_gossip, begin, NULL, &config),
 		cmocka_unit_test_prestate_setup_teardown(vips_always_have_a_holder_during_a_drain,
 							 begin, NULL, &config),
+		cmocka_unit_test_prestate_setup_teardown(
+			a_holder_that_gets_no_broadcasts_is_drained, begin, NULL, &config),
 		cmocka_unit_test_prestate_setup_teardown(many_vips_cause_few_frames, begin, NULL,
 							 &config),
 		cmocka_unit_test_prestate_setup_teardown(
