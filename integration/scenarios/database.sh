@@ -39,6 +39,10 @@ for x in $BACKEND_NAMES; do
     wait_for 20 "$x to answer checks" in_ns "$x" curl -s http://127.0.0.1:8008/
 done
 
+# The pool now also drains its servers under another tunnel, which must not save their connections.
+edit_configs 's/encapsulation: ipip/encapsulation: gue/'
+restore_config
+
 withdrawn=$(withdrawals)
 configure_pools "check: {$check}" 'fail_open: false' 'on_down: reset'
 expect_within 10 "only the primary serves" serve be1

@@ -156,6 +156,65 @@ static bool is_remembered(const struct hf_membership *of, const struct hf_backen
 	       (of->member_state != HF_HAS_LEFT || now.ms < of->until.ms + LEFT_KEPT);
 }
 
+/* A pool has each address once, but may still drain it under a former tunnel. */
+struct server {
+	uint32_t pool;
+	struct hf_address address;
+};
+
+static int compare_servers(const void *a, const void *b)
+{
+	return memcmp(a, b, sizeof(struct server));
+}
+
+/* Lists the servers whose flows must end at once, in order. Returns their number. */
+static uint32_t list_ended_servers(struct server *servers, const struct hf_plan *plan,
+				   const uint16_t *pool_ids)
+{
+	uint32_t count = 0;
+
+	for (uint32_t p = 0; p < plan->config->pool_count; p++)
+		for (uint32_t i = 0; i < plan->pools[p].backend_count; i++) {
+			const struct hf_usable *u = &plan->pools[p].backends[i];
+
+			if (u->is_reset || u->state == HF_USABLE_DISABLED)
+				servers[count++] =
+					(struct server){ pool_ids[p], u->member.address };
+		}
+	qsort(servers, count, sizeof(*servers), compare_servers);
+	return count;
+}
+
+/* A search tries the backends that drain, too. So it would still find the connections of a server
+ * that is reset or disabled, by any tunnel that has led there lately. */
+static int end_former_tunnels(struct hf_memberships *m, const struct hf_plan *plan,
+			      const uint16_t *pool_ids, const struct hf_backends *backends,
+			      struct hf_ms now)
+{
+	struct server *ended;
+	uint32_t count = 0;
+
+	for (uint32_t p = 0; p < plan->config->pool_count; p++)
+		count += plan->pools[p].backend_count;
+	ended = calloc(count + 1, sizeof(*ended));
+	if (!ended)
+		return -ENOMEM;
+	count = list_ended_servers(ended, plan, pool_ids);
+	for (uint32_t i = 1; i <= m->count; i++) {
+		struct hf_membership *of = &m->all[i];
+		const struct server server = { of->pool,
+					       hf_backends_record(backends, of->backend)->address };
+
+		if (of->member_state != HF_LEAVES || of->is_in_plan ||
+		    !bsearch(&server, ended, count, sizeof(*ended), compare_servers))
+			continue;
+		of->member_state = HF_HAS_LEFT;
+		of->until = now;
+	}
+	free(ended);
+	return 0;
+}
+
 /* Nothing counts as new in a node's first plan. */
 static void find_new(struct hf_memberships *m, const struct hf_memberships *before,
 		     struct hf_ms now)
@@ -195,6 +254,8 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 				err = add_former_membership(&fresh, &m->all[i], heirs[h].heir,
 							    HF_MS(until),
 							    plan->config->is_for_kubernetes);
+	if (!err)
+		err = end_former_tunnels(&fresh, plan, pool_ids, backends, now);
 	find_new(&fresh, m, now);
 	free(err ? fresh.all : m->all);
 	if (!err)

@@ -5,7 +5,9 @@
  * other: if it is down, drained or removed in one, it keeps serving the other.
  *
  * A flow knows only its service, and so the pool that the service has now. If a service gets
- * another pool, the backends of its former pool leave the new one, too (struct hf_heir).
+ * another pool, the backends of its former pool leave the new one, too (struct hf_heir). So a pool
+ * may drain one of its own servers under another tunnel. That ends if the server is reset or
+ * disabled.
  *
  * No I/O.
  */

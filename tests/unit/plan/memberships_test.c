@@ -194,6 +194,24 @@ static void flows_stay_on_a_spare_backup_but_not_after_a_reset(void **state)
 	assert_int_equal(member_state(WEB, 0), HF_SERVES);
 }
 
+/* Otherwise a search would still find the server's connections, by its former tunnel. */
+static void a_reset_also_ends_the_drain_of_a_former_tunnel(void **state)
+{
+	struct hf_plan *plan;
+
+	(void)state;
+	pools[DNS].encapsulation = HF_CONFIG_GUE;
+	apply(selves, 2, 0);
+	pools[WEB].encapsulation = HF_CONFIG_GUE;
+	plan = hf_plan_of_config(&config, NULL, HF_MS(1000));
+	plan->pools[WEB].backends[0].is_reset = true;
+	plan->pools[WEB].backends[1].state = HF_USABLE_DISABLED;
+	apply_plan(plan, selves, 2, 1000);
+	assert_int_equal(member_state(WEB, 0), HF_HAS_LEFT);
+	assert_int_equal(member_state(WEB, 1), HF_HAS_LEFT);
+	assert_int_equal(member_state(WEB, 2), HF_LEAVES);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -206,6 +224,8 @@ int main(void)
 						end),
 		cmocka_unit_test_setup_teardown(a_freed_id_is_nobodys, begin, end),
 		cmocka_unit_test_setup_teardown(flows_stay_on_a_spare_backup_but_not_after_a_reset,
+						begin, end),
+		cmocka_unit_test_setup_teardown(a_reset_also_ends_the_drain_of_a_former_tunnel,
 						begin, end),
 	};
 
