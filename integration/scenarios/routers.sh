@@ -59,6 +59,8 @@ withdraw lb2 "${VIPS[1]}"
 wait_for 10 "another VIP to change" vip_is lb2 "${VIPS[1]}" withdrawn
 expect "VIPs that are disabled in BIRD do not even return for a moment" [ "$(updates_from_lb2)" = "$before" ]
 announce lb2 "${VIPS[1]}"
+# In the moment of a reconfiguration, lbbgp would disable the protocol again, as it has found it.
+wait_for 10 "that VIP to return" is_routed_by spine1 "${VIPS[1]}" lb1 lb2
 tell_bird lb2 enable holdfast4
 expect_within 5 "they return when they are enabled" is_sent_to lb1 lb2
 
