@@ -95,6 +95,16 @@ HF_INLINE bool hf_is_tracked_as_open(__u8 state)
 	return state >= TCP_CONNTRACK_ESTABLISHED && state <= TCP_CONNTRACK_LAST_ACK;
 }
 
+/*
+ * Behind the NAT, a SYN may meet an old socket, which answers with an ACK of its own numbers. The
+ * client then resets that socket, and repeats its SYN (RFC 9293 section 3.5.1). Unless the reset
+ * arrives here, each SYN meets the same socket again.
+ */
+HF_INLINE bool hf_resets_old_socket(__u8 state, const struct tcphdr *tcp)
+{
+	return state == TCP_CONNTRACK_SYN_SENT && tcp->rst;
+}
+
 /* As hf_fits_socket(). Windows are not followed while a flow table forwards the connection, and are
  * not known for a while afterwards. */
 HF_INLINE bool hf_fits_translation(const struct nf_conn *ct, __u8 state, const struct tcphdr *tcp)
@@ -107,6 +117,8 @@ HF_INLINE bool hf_fits_translation(const struct nf_conn *ct, __u8 state, const s
 
 	/* Each read is a call, and most packets need only the first. */
 	if (end.phase == HF_TCP_OPEN && hf_is_in_window(&end, bpf_ntohl(tcp->seq)))
+		return true;
+	if (hf_resets_old_socket(state, tcp))
 		return true;
 	if (state == TCP_CONNTRACK_SYN_RECV)
 		end.phase = HF_TCP_HALF_OPEN;

@@ -6,8 +6,12 @@
 #include <arpa/inet.h>
 #include <bpf/bpf.h>
 #include <fcntl.h>
+#include <libmnl/libmnl.h>
 #include <linux/filter.h>
 #include <linux/bpf.h>
+#include <linux/netfilter/nf_conntrack_tcp.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <linux/netfilter/nfnetlink_conntrack.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sched.h>
@@ -362,6 +366,82 @@ static void time_wait_keeps_only_its_own_fin(void **state)
 	close(here);
 }
 
+static void put_tuple(struct nlmsghdr *message, uint16_t direction, const char *from,
+		      uint16_t from_port, const char *to, uint16_t to_port)
+{
+	struct nlattr *tuple = mnl_attr_nest_start(message, direction);
+	struct nlattr *part = mnl_attr_nest_start(message, CTA_TUPLE_IP);
+
+	mnl_attr_put_u32(message, CTA_IP_V4_SRC, inet_addr(from));
+	mnl_attr_put_u32(message, CTA_IP_V4_DST, inet_addr(to));
+	mnl_attr_nest_end(message, part);
+	part = mnl_attr_nest_start(message, CTA_TUPLE_PROTO);
+	mnl_attr_put_u8(message, CTA_PROTO_NUM, IPPROTO_TCP);
+	mnl_attr_put_u16(message, CTA_PROTO_SRC_PORT, htons(from_port));
+	mnl_attr_put_u16(message, CTA_PROTO_DST_PORT, htons(to_port));
+	mnl_attr_nest_end(message, part);
+	mnl_attr_nest_end(message, tuple);
+}
+
+/* Has connection tracking lead the client's connection to a container. */
+static void track_translation(enum tcp_conntrack tcp_state)
+{
+	struct mnl_socket *netlink = mnl_socket_open(NETLINK_NETFILTER);
+	uint32_t buffer[256] = { 0 };
+	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
+	struct nfgenmsg *head = mnl_nlmsg_put_extra_header(message, sizeof(*head));
+	struct nlattr *info, *tcp;
+	ssize_t length;
+
+	message->nlmsg_type = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_NEW;
+	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_CREATE | NLM_F_ACK;
+	head->nfgen_family = AF_INET;
+	put_tuple(message, CTA_TUPLE_ORIG, CLIENT4, 1234, VIP4, 80);
+	put_tuple(message, CTA_TUPLE_REPLY, "172.17.0.2", 80, CLIENT4, 1234);
+	mnl_attr_put_u32(message, CTA_TIMEOUT, htonl(120));
+	info = mnl_attr_nest_start(message, CTA_PROTOINFO);
+	tcp = mnl_attr_nest_start(message, CTA_PROTOINFO_TCP);
+	mnl_attr_put_u8(message, CTA_PROTOINFO_TCP_STATE, tcp_state);
+	mnl_attr_nest_end(message, tcp);
+	mnl_attr_nest_end(message, info);
+
+	assert_non_null(netlink);
+	assert_true(mnl_socket_sendto(netlink, message, message->nlmsg_len) > 0);
+	length = mnl_socket_recvfrom(netlink, buffer, sizeof(buffer));
+	assert_true(length > 0);
+	assert_int_equal(mnl_cb_run(buffer, length, 0, 0, NULL, NULL), MNL_CB_STOP);
+	mnl_socket_close(netlink);
+}
+
+/* The SYN has met an old socket behind the NAT, and the client resets that one. */
+static void an_unanswered_translation_keeps_only_a_reset(void **state)
+{
+	struct frame reset, ack, f;
+	int here;
+
+	(void)state;
+	if (!host_programs->rodata->has_conntrack)
+		skip();
+	here = open("/proc/self/ns/net", O_RDONLY);
+	host_make_namespace();
+	host_client_packet(&reset, 4, HF_TCP_RST);
+	set_sequence(&reset, 100000000);
+	host_client_packet(&ack, 4, HF_TCP_ACK);
+	set_sequence(&ack, 100000000);
+
+	track_translation(TCP_CONNTRACK_SYN_SENT);
+	named(&f, &reset, 4, 4);
+	host_unwraps(&f, &reset, HF_HOST_DECAPSULATED_GUE);
+	named(&f, &ack, 4, 4);
+	sent_on(&f, &ack, 4);
+
+	track_translation(TCP_CONNTRACK_TIME_WAIT);
+	named(&f, &reset, 4, 4);
+	sent_on(&f, &reset, 4);
+	assert_int_equal(setns(here, CLONE_NEWNET), 0);
+	close(here);
+}
+
 /* "Too big", say, about a packet of the connection's, from a router on its way to the client. */
 static void errors_go_where_their_connection_is(void **state)
 {
@@ -446,6 +526,7 @@ int main(void)
 		cmocka_unit_test(a_socket_keeps_only_what_fits_its_window),
 		cmocka_unit_test(a_half_open_socket_keeps_only_the_ack_of_its_own_answer),
 		cmocka_unit_test(time_wait_keeps_only_its_own_fin),
+		cmocka_unit_test(an_unanswered_translation_keeps_only_a_reset),
 		cmocka_unit_test(connections_elsewhere_stay),
 	};
 
