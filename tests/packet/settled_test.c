@@ -462,6 +462,25 @@ static void no_reset_comes_while_a_backend_cannot_be_asked(void **state)
 	assert_int_equal(harness_counter(&h, HF_COUNT_DROP_STRAY), 1);
 }
 
+/* A node that has just started may get packets before any of its probes has come back. */
+static void no_reset_comes_before_the_first_answer_of_any_backend(void **state)
+{
+	(void)state;
+	set_slots(A, 0, 0);
+	h.bpf->bss->pool_modes[0] = HF_POOL_PINS;
+	make_all_askable();
+	for (int id = A; id <= D; id++)
+		harness_set_host(&h, id, false, false);
+	h.bpf->bss->backends_return = false;
+	assert_string_equal(path_of(&ack), "A");
+	assert_string_equal(path_of(&ack), "A");
+	assert_int_equal(count_pins(), 0);
+
+	h.bpf->bss->askable.of_pool[0].count = 0; /* none has lbhost */
+	assert_string_equal(path_of(&ack), "a");
+	assert_int_equal(count_pins(), 1);
+}
+
 static void the_home_stands_in_for_a_backend_that_is_too_new(void **state)
 {
 	struct frame syn;
@@ -747,6 +766,7 @@ int main(void)
 		BY(backends_without_a_list_are_tried_too, "ipip"),
 		BY(the_whole_pool_is_tried_before_a_reset, "ipip"),
 		BY(no_reset_comes_while_a_backend_cannot_be_asked, "ipip"),
+		BY(no_reset_comes_before_the_first_answer_of_any_backend, "ipip"),
 		BY(the_home_stands_in_for_a_backend_that_is_too_new, "ipip"),
 		BY(a_pool_without_homes_learns_from_returns, "gue"),
 		BY(a_new_connection_does_not_follow_an_old_pin, "ipip"),

@@ -255,6 +255,7 @@ static void check_pin(void)
 		require(!f.is_reset && !f.is_stateless && !f.refuses_unknown,
 			"only flows that go on get a pin");
 	require(!step.guess || !step.pin, "a guess replaces no pin");
+	require(!step.makes_pin || !step.must_not_reset, "a packet that must wait makes no pin");
 }
 
 static void check_step(void)

@@ -444,6 +444,7 @@ HF_INLINE void hf_wait_for_backends(const struct hf_search_facts *f, struct hf_s
 		return;
 	step->must_wait |= hf_can_deny(to);
 	step->must_not_reset = !to->host && !to->hides;
+	step->makes_pin &= !step->must_not_reset; /* the next packet would follow it for good */
 }
 
 HF_INLINE void hf_search(const struct hf_search_facts *f, struct hf_search_step *step)

@@ -224,6 +224,13 @@ __attribute__((noinline)) int hf_read_askable(struct hf_search_facts *f,
 	return 0;
 }
 
+HF_INLINE union hf_span hf_askable_of(const struct hf_service *service)
+{
+	const union hf_span *span = &askable.of_pool[service->pool & (HF_MAX_POOLS - 1)];
+
+	return (union hf_span){ .word = *(const volatile __u32 *)&span->word };
+}
+
 /* Fills f->rest, whose `after` is set. Beyond the rate limit, a pool has no rest. Nor has it
  * without lbnode, which would take dead backends out. */
 __attribute__((noinline)) int hf_read_rest(struct hf_search_facts *f,
@@ -234,8 +241,7 @@ __attribute__((noinline)) int hf_read_rest(struct hf_search_facts *f,
 	if (!f || !service || (!f->rest.after && !hf_may_try_rest()) ||
 	    hf_is_lbnode_away_for(HF_LBNODE_GONE_MS))
 		return 0;
-	span.word =
-		*(const volatile __u32 *)&askable.of_pool[service->pool & (HF_MAX_POOLS - 1)].word;
+	span = hf_askable_of(service);
 	for (__u32 i = 0; i < HF_ASKABLE_MAX && i < span.count; i++)
 		hf_read_askable(f, service, span.first + i);
 	return 0;
@@ -298,7 +304,8 @@ HF_INLINE void hf_read_tcp_facts(struct hf_search_facts *f, const struct hf_seen
 	hf_read_backend_facts(&f->home, service, f->slot.home);
 	hf_read_backend_facts(&f->choice, service, f->slot.backend);
 	hf_read_backend_facts(&f->former, service, hf_former_home());
-	if (backends_return || f->returned_by)
+	/* Just after a start, backends are askable before any has answered its probe. */
+	if (backends_return || f->returned_by || hf_askable_of(service).count)
 		hf_read_next_try(f, s, service);
 }
 
