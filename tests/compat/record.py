@@ -66,7 +66,7 @@ def store(build: str, release: str) -> None:
     node.stop()
     shutil.copytree(surface.STORED, f"{release}/stored/lib",
                     ignore=shutil.ignore_patterns("*.conf"))
-    for path in (surface.KEY, surface.FED):
+    for path in (surface.KEY, surface.FED, surface.WAY_BACK):
         shutil.copy(path, f"{release}/stored")
 
 

@@ -37,6 +37,7 @@ PORTS = {"lbnode": 9160, "syncd": 9161, "lbbgp": 9162, "lbhost": 9163,
          "holdfast-feed": 9164}
 WORK = "/run/compat"  # its paths stand in the node's configuration
 CONFIG, KEY, FED = f"{WORK}/holdfast.yaml", f"{WORK}/cluster.key", f"{WORK}/fed.members"
+WAY_BACK = f"{WORK}/.holdfast.yaml.rollback"  # since 0.4.0, while a change awaits confirmation
 STORED = "/var/lib/holdfast"
 NETWORK = """
 link set lo up
@@ -320,6 +321,8 @@ def restore(release: str) -> str:
     os.mkdir(WORK)
     for path in (KEY, FED):
         shutil.copy(os.path.join(stored, os.path.basename(path)), path)
+    for path in glob.glob(os.path.join(stored, os.path.basename(WAY_BACK))):
+        shutil.copy(path, WAY_BACK)
     for path in glob.glob(f"{release}/files/by_hand.*"):
         shutil.copy(path, WORK)
     shutil.copy(f"{STORED}/default.yaml", CONFIG)
