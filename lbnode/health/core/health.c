@@ -212,10 +212,11 @@ struct hf_ms hf_health_last_override(const struct hf_health *h)
 	return h->overridden;
 }
 
-/* Returns the verdict that the cluster has agreed on. If this node's check fails, and there is no
- * witness that its network works (sight.h), returns this node's own result instead, and sets
- * *is_doubted. The same holds for a guess from before the start (stored.c). */
-static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key, bool *is_doubted)
+/* Returns the verdict that the cluster has agreed on. If this node withholds a failure, returns its
+ * own result instead, and sets *is_doubted. The same holds for a guess from before the start
+ * (stored.c). */
+static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key, bool *is_doubted,
+					 struct hf_ms now)
 {
 	const struct hf_health_target *t = hf_targets_find(h, key);
 	struct hf_verdict verdict = hf_verdict_read(h->board, key);
@@ -227,8 +228,7 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 		*is_doubted = true;
 		return guess;
 	}
-	if (hf_check_is_up(&t->check) || !hf_verdict_is_up(&verdict) ||
-	    !(hf_sight_is_in_doubt(&h->sight, t->check.failing) || hf_voting_withholds(h, t)))
+	if (!hf_verdict_is_up(&verdict) || !hf_withheld_counts_here(hf_voting_withheld(h, t, now)))
 		return verdict;
 	*is_doubted = true;
 	verdict.incarnation++;
@@ -260,7 +260,7 @@ enum hf_pool_state hf_health_weigh(struct hf_health *h, const struct hf_all_memb
 		uint64_t key = hf_health_key(name, pool->member[i].identity);
 
 		if (hf_targets_is_checked(pool, i))
-			usable[i].verdict = current_verdict(h, key, &usable[i].is_doubted);
+			usable[i].verdict = current_verdict(h, key, &usable[i].is_doubted, now);
 		usable[i].is_on_trial = hf_verdict_is_on_trial(h->board, key, &usable[i].verdict);
 		if (hf_targets_is_checked(pool, i) && pool->config->check.reads_weight)
 			usable[i].reported = hf_weight_read(h->board, key);

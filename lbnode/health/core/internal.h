@@ -83,12 +83,27 @@ struct hf_stamp hf_targets_left_at(const struct hf_health *h, uint64_t key);
 struct hf_health_target *hf_targets_find(const struct hf_health *h, uint64_t key);
 bool hf_targets_is_checked(const struct hf_pool_members *pool, uint32_t i);
 
+/* Why a node that has found a backend down does not report that to the other nodes yet. */
+enum hf_withheld {
+	HF_NOT_WITHHELD,
+	HF_WITHHELD_FOR_RECHECK, /* this node was cut off, so the backend must fail again */
+	HF_WITHHELD_FOR_PROOF,	 /* failover_delay has not passed (proof.h) */
+	HF_WITHHELD_FOR_CLIENTS, /* the active server may serve beyond a partition (island.c) */
+	HF_WITHHELD_FOR_WITNESS, /* this node may be cut off (sight.h) */
+	HF_WITHHELD_FOR_GOSSIP,	 /* syncd may be about to report that this node is cut off */
+};
+
+/* Whether the backend is down in this node's own plan meanwhile. */
+static inline bool hf_withheld_counts_here(enum hf_withheld withheld)
+{
+	return withheld != HF_NOT_WITHHELD && withheld != HF_WITHHELD_FOR_GOSSIP;
+}
+
 /* voting.c */
-bool hf_voting_lacks_witness(const struct hf_health *h, const struct hf_health_target *t,
-			     struct hf_ms now);
+enum hf_withheld hf_voting_withheld(const struct hf_health *h, const struct hf_health_target *t,
+				    struct hf_ms now);
 void hf_voting_probe_again(struct hf_health *h, struct hf_health_target *t, uint32_t wait_ms,
 			   struct hf_ms now);
-bool hf_voting_withholds(const struct hf_health *h, const struct hf_health_target *t);
 void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 void hf_voting_consider_all(struct hf_health *h, struct hf_ms now);
 void hf_voting_follow_leap(struct hf_health *h, struct hf_stamp from, struct hf_ms now);

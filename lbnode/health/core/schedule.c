@@ -45,8 +45,7 @@ static bool is_one_success_enough(const struct hf_health *h, const struct hf_hea
 static struct hf_stamp counts_from(const struct hf_health *h, const struct hf_health_target *t,
 				   struct hf_ms now)
 {
-	if (hf_voting_lacks_witness(h, t, now) &&
-	    !hf_sight_is_in_doubt(&h->sight, t->check.failing))
+	if (hf_voting_withheld(h, t, now) == HF_WITHHELD_FOR_GOSSIP)
 		now.ms = t->check.failing.ms + HF_SIGHT_NODES_LOST_AFTER;
 	return hf_health_stamp(h, now);
 }

@@ -153,21 +153,23 @@ static bool is_seconded(const struct hf_health *h, const struct hf_health_target
 	return false;
 }
 
-/* Whether the target's failure may be that of this node's network. */
-bool hf_voting_lacks_witness(const struct hf_health *h, const struct hf_health_target *t,
-			     struct hf_ms now)
-{
-	return !hf_check_is_up(&t->check) && !checks_itself(t) &&
-	       hf_sight_must_wait(&h->sight, t->check.failing, now) && !is_seconded(h, t);
-}
-
-/* Whether this node has found the target down on too little evidence to tell the others. */
-bool hf_voting_withholds(const struct hf_health *h, const struct hf_health_target *t)
+enum hf_withheld hf_voting_withheld(const struct hf_health *h, const struct hf_health_target *t,
+				    struct hf_ms now)
 {
 	if (hf_check_is_up(&t->check))
-		return false;
-	return t->doubted_until.ms || (t->pool->has_one_active && hf_proof_is_pending(t)) ||
-	       (t->awaits_clients && !is_seconded(h, t));
+		return HF_NOT_WITHHELD;
+	if (t->doubted_until.ms)
+		return HF_WITHHELD_FOR_RECHECK;
+	if (t->pool->has_one_active && hf_proof_is_pending(t))
+		return HF_WITHHELD_FOR_PROOF;
+	if (is_seconded(h, t))
+		return HF_NOT_WITHHELD;
+	if (t->awaits_clients)
+		return HF_WITHHELD_FOR_CLIENTS;
+	if (checks_itself(t) || !hf_sight_must_wait(&h->sight, t->check.failing, now))
+		return HF_NOT_WITHHELD;
+	return hf_sight_is_in_doubt(&h->sight, t->check.failing) ? HF_WITHHELD_FOR_WITNESS
+								 : HF_WITHHELD_FOR_GOSSIP;
 }
 
 static void post_opinion(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now)
@@ -232,6 +234,7 @@ void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct 
 	uint64_t checkers[HF_CHECKERS];
 	uint32_t count = find_checkers(h, t, checkers);
 	bool is_checker = false, mine;
+	enum hf_withheld withheld;
 
 	claim_own_check(h, t, now);
 	for (uint32_t i = 0; i < count; i++)
@@ -252,12 +255,13 @@ void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct 
 	if (!is_checker)
 		return;
 	follow_verdict(h, t, now);
-	if (hf_voting_lacks_witness(h, t, now)) {
+	withheld = hf_voting_withheld(h, t, now);
+	if (withheld == HF_WITHHELD_FOR_WITNESS || withheld == HF_WITHHELD_FOR_GOSSIP)
 		await_witness(h, t->check.failing, now);
-	} else if (!hf_voting_withholds(h, t)) {
-		post_opinion(h, t, now);
-		post_verdict(h, t, checkers, count, now);
-	}
+	if (withheld)
+		return;
+	post_opinion(h, t, now);
+	post_verdict(h, t, checkers, count, now);
 }
 
 void hf_voting_consider_all(struct hf_health *h, struct hf_ms now)
@@ -330,7 +334,8 @@ void hf_health_set_nodes(struct hf_health *h, uint64_t self, const uint64_t *nod
  * itself, begin_anew() forgets all failures together. */
 static void forget_silence(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	if (!t->mine || !t->proof.is_silent || h->sight.nodes_before || !hf_voting_withholds(h, t))
+	if (!t->mine || !t->proof.is_silent || h->sight.nodes_before ||
+	    !hf_withheld_counts_here(hf_voting_withheld(h, t, now)))
 		return;
 	hf_targets_cancel_probe(h, t);
 	begin_check(h, t, now);
