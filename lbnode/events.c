@@ -201,6 +201,8 @@ static void on_board(void *context, struct hf_stamp clock, const struct hf_notic
 
 static void suspect_backends(struct hf_parts *p)
 {
+	hf_health_suspect_all_nodes(p->health, hf_presences_are_all_missed(&p->presences),
+				    hf_now());
 	for (uint32_t i = 0; i < p->presences.count; i++) {
 		const struct hf_node_presence *n = &p->presences.node[i];
 

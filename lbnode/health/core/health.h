@@ -108,6 +108,8 @@ void hf_health_set_nodes(struct hf_health *health, uint64_t self, const uint64_t
 /* Takes a change in the presence of the node with this address (suspicion.h). */
 void hf_health_follow_node(struct hf_health *health, const struct hf_address *host,
 			   enum hf_presence presence, struct hf_ms now);
+/* Sets whether gossip suspects all other nodes, or has lost them (sight.h). */
+void hf_health_suspect_all_nodes(struct hf_health *health, bool are_suspect, struct hf_ms now);
 /* Sets whether a target is this machine. Its answers do not show that the network works. */
 void hf_health_set_own(struct hf_health *health, uint32_t target, bool is_own, struct hf_ms now);
 /* Notes that clients' packets have just arrived. On a node that is a backend they show that, and

@@ -34,12 +34,36 @@ bool hf_sight_hear(struct hf_sight *s, bool is_neighbour, struct hf_ms now)
 	return was_deaf;
 }
 
+bool hf_sight_is_alone(const struct hf_sight *s)
+{
+	return s->nodes == 1 || s->suspects_all_nodes;
+}
+
+/* A node that has no neighbour hears only a client or a backend now and then. So unless a neighbour
+ * has answered, a quiet second counts as deafness only once. */
 void hf_sight_take_silence(struct hf_sight *s, struct hf_ms since, bool are_asked, struct hf_ms now)
 {
-	const bool misses_neighbour =
-		are_asked && s->has_neighbour && now.ms - s->heard.ms > NEIGHBOUR_PATIENCE;
+	const bool misses_neighbour = are_asked && (s->has_neighbour || !s->may_lack_neighbour) &&
+				      now.ms - s->heard.ms > NEIGHBOUR_PATIENCE;
 
-	s->is_deaf |= s->nodes == 1 && (s->heard.ms < since.ms || misses_neighbour);
+	if (!hf_sight_is_alone(s))
+		return;
+	s->is_deaf |= s->heard.ms < since.ms || misses_neighbour;
+	s->may_lack_neighbour |= misses_neighbour;
+}
+
+static void hear_nodes(struct hf_sight *s, struct hf_ms now)
+{
+	if (hf_sight_is_alone(s))
+		return;
+	end_deafness(s, now);
+	s->may_lack_neighbour = false;
+}
+
+void hf_sight_set_suspicion(struct hf_sight *s, bool suspects_all_nodes, struct hf_ms now)
+{
+	s->suspects_all_nodes = suspects_all_nodes;
+	hear_nodes(s, now);
 }
 
 bool hf_sight_set_nodes(struct hf_sight *s, uint32_t nodes, struct hf_ms now)
@@ -47,9 +71,8 @@ bool hf_sight_set_nodes(struct hf_sight *s, uint32_t nodes, struct hf_ms now)
 	uint32_t before = s->nodes;
 
 	s->nodes = nodes;
-	if (nodes > 1)
-		end_deafness(s, now);
-	else if (before > 1)
+	hear_nodes(s, now);
+	if (nodes == 1 && before > 1)
 		s->is_deaf = true;
 	if (nodes < before && s->nodes_before < before)
 		s->nodes_before = before;

@@ -32,6 +32,8 @@ struct hf_sight {
 	struct hf_ms hears_since; /* when it last stopped being deaf */
 	struct hf_ms heard;	  /* when anybody but a node was last heard */
 	bool has_neighbour;	  /* that has answered since hears_since */
+	bool may_lack_neighbour;  /* none has answered since this node last found itself deaf */
+	bool suspects_all_nodes;  /* no other node answers, although some are not dead yet */
 };
 
 /* A node that starts has not seen anything yet. */
@@ -43,6 +45,11 @@ bool hf_sight_set_nodes(struct hf_sight *sight, uint32_t nodes, struct hf_ms now
 /* Takes an answer of a backend. Returns true if this node was cut off until now: failures since the
  * last answer do not count. */
 bool hf_sight_answered(struct hf_sight *sight, struct hf_ms now);
+
+/* Sets whether gossip suspects all other nodes. It may take seconds until they count as dead. */
+void hf_sight_set_suspicion(struct hf_sight *sight, bool suspects_all_nodes, struct hf_ms now);
+/* Whether no other node answers. */
+bool hf_sight_is_alone(const struct hf_sight *sight);
 
 /* Takes any sign of another host. Returns true if this node was deaf until now. */
 bool hf_sight_hear(struct hf_sight *sight, bool is_neighbour, struct hf_ms now);

@@ -406,7 +406,12 @@ static void hear_host(struct hf_health *h, bool is_neighbour, struct hf_ms now)
 
 bool hf_health_needs_neighbours(const struct hf_health *h)
 {
-	return h->awaits_proof && h->sight.nodes == 1;
+	return h->awaits_proof && hf_sight_is_alone(&h->sight);
+}
+
+void hf_health_suspect_all_nodes(struct hf_health *h, bool are_suspect, struct hf_ms now)
+{
+	hf_sight_set_suspicion(&h->sight, are_suspect, now);
 }
 
 void hf_health_hear_neighbour(struct hf_health *h, struct hf_ms now)

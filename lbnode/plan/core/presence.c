@@ -48,3 +48,11 @@ enum hf_presence hf_presences_at(const struct hf_presences *all, const struct hf
 			return all->node[i].presence;
 	return HF_PRESENCE_UNKNOWN;
 }
+
+bool hf_presences_are_all_missed(const struct hf_presences *all)
+{
+	for (uint32_t i = 0; i < all->count; i++)
+		if (!hf_presence_is_missed(all->node[i].presence))
+			return false;
+	return all->count;
+}

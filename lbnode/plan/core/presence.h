@@ -28,4 +28,7 @@ void hf_presences_update(struct hf_presences *all, const struct hf_cluster_news 
 /* Of the node with this address. If a living one has replaced another there, that one counts. */
 enum hf_presence hf_presences_at(const struct hf_presences *all, const struct hf_address *address);
 
+/* Whether there are other nodes, and none of them answers. */
+bool hf_presences_are_all_missed(const struct hf_presences *all);
+
 #endif

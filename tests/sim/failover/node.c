@@ -135,6 +135,8 @@ static void follow_members(struct node *n)
 	bool has_changed = false;
 
 	hf_presences_update(&n->presences, news);
+	hf_health_suspect_all_nodes(n->health, hf_presences_are_all_missed(&n->presences),
+				    now_ms());
 	if (hf_lease_take_speakers(&n->speakers, news) < 0)
 		abort();
 	if (!hop->is_held && hop->rival_at.ms)

@@ -148,6 +148,22 @@ static void a_deaf_node_gets_no_proof(void **state)
 	assert_false(hf_health_target(health, 0)->proof.is_proven);
 }
 
+/* A switch's ports go down one by one, and gossip takes seconds to call all other nodes dead. */
+static void a_node_that_loses_its_port_a_moment_later_gets_no_proof(void **state)
+{
+	static const uint64_t nodes[] = { 1, 2, 3 };
+
+	(void)state;
+	pool.has_one_active = true;
+	hf_health_set_nodes(health, 1, nodes, 3, now);
+	tell(HF_PRESENCE_DEAD);
+	run_for(500);
+	hf_health_hear_clients(health, true, now);
+	hf_health_suspect_all_nodes(health, true, now);
+	run_for(10000);
+	assert_false(hf_health_target(health, 0)->proof.is_proven);
+}
+
 static void an_answer_that_fails_the_check_needs_no_time(void **state)
 {
 	(void)state;
@@ -228,6 +244,7 @@ int main(void)
 		TEST(a_switch_over_waits_although_the_node_is_dead),
 		TEST(an_active_server_checks_itself_at_full_intervals),
 		TEST(a_deaf_node_gets_no_proof),
+		TEST(a_node_that_loses_its_port_a_moment_later_gets_no_proof),
 		TEST(an_answer_that_fails_the_check_needs_no_time),
 		TEST(a_node_that_is_back_ends_the_suspicion),
 		TEST(a_slow_service_on_a_living_host_gets_its_time),
