@@ -65,6 +65,7 @@ add_library(lbnode_health_core STATIC
     health/core/health.c
     health/core/island.c
     health/core/override.c
+    health/core/pool_silence.c
     health/core/proof.c
     health/core/schedule.c
     health/core/sight.c

@@ -13,7 +13,7 @@
 #define OPINION_KEY 17
 
 static const char not_checked[] = "not checked yet";
-/* It follows a verdict's cause. Older releases read no further than its NUL. */
+/* It follows the cause of a verdict or an opinion. Older releases read no further than its NUL. */
 static const uint8_t tentative_mark[2] = { 0, 1 };
 
 static uint64_t hash(const void *bytes, size_t length)
@@ -103,6 +103,18 @@ static void read_cause(char *cause, const struct hf_notice *n, uint16_t from)
 	hf_text_calm(cause);
 }
 
+static bool has_tentative_mark(const struct hf_notice *n, uint16_t from)
+{
+	return memmem(n->body + from, n->body_length - from, tentative_mark,
+		      sizeof(tentative_mark));
+}
+
+void hf_mark_tentative(struct hf_health_notice *out)
+{
+	memcpy(out->body + out->notice.body_length, tentative_mark, sizeof(tentative_mark));
+	out->notice.body_length += sizeof(tentative_mark);
+}
+
 /* Body: since when (4 bytes), cause, perhaps tentative_mark. Version: incarnation, and the stamp
  * when it was posted. */
 struct hf_verdict hf_verdict_read(const struct hf_board *board, uint64_t key)
@@ -116,8 +128,7 @@ struct hf_verdict hf_verdict_read(const struct hf_board *board, uint64_t key)
 	verdict.expires.tenths = n->expires.tenths;
 	memcpy(&verdict.since, n->body, 4);
 	read_cause(verdict.cause, n, 4);
-	verdict.is_tentative =
-		memmem(n->body + 4, n->body_length - 4, tentative_mark, sizeof(tentative_mark));
+	verdict.is_tentative = has_tentative_mark(n, 4);
 	return verdict;
 }
 
@@ -145,7 +156,8 @@ bool hf_verdict_is_refusal(const struct hf_verdict *verdict)
 	return !hf_verdict_is_up(verdict) && strcmp(verdict->cause, HF_CAUSE_REFUSED) == 0;
 }
 
-/* Body: 1 for up or 0 for down (1 byte), cause; or nothing, once the checker has taken it back. */
+/* Body: 1 for up or 0 for down (1 byte), cause, perhaps tentative_mark; or nothing, once the
+ * checker has taken it back. */
 struct hf_opinion hf_opinion_read(const struct hf_board *board, uint64_t key, uint64_t checker)
 {
 	const struct hf_notice *n = find_opinion(board, HF_NOTICE_OPINION, key, checker);
@@ -160,6 +172,7 @@ struct hf_opinion hf_opinion_read(const struct hf_board *board, uint64_t key, ui
 	opinion.up = n->body[0];
 	opinion.expires.tenths = n->expires.tenths;
 	read_cause(opinion.cause, n, 1);
+	opinion.is_tentative = has_tentative_mark(n, 1);
 	return opinion;
 }
 
@@ -251,10 +264,8 @@ static void write_verdict(struct hf_health_notice *out, uint64_t key,
 	out->notice.expires = HF_STAMP(stamp.tenths + life_of(verdict));
 	memcpy(out->body, &verdict->since, 4);
 	finish(out, write_opinion_key(out->key, HF_NOTICE_VERDICT, key, 0), 4, cause);
-	if (!verdict->is_tentative || hf_verdict_is_up(verdict))
-		return;
-	memcpy(out->body + out->notice.body_length, tentative_mark, sizeof(tentative_mark));
-	out->notice.body_length += sizeof(tentative_mark);
+	if (verdict->is_tentative && !hf_verdict_is_up(verdict))
+		hf_mark_tentative(out);
 }
 
 bool hf_verdict_write(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
@@ -275,6 +286,7 @@ bool hf_verdict_write(struct hf_health_notice *out, const struct hf_board *board
 			continue;
 		dissent++;
 		cause = opinion[i].cause;
+		is_tentative |= opinion[i].is_tentative;
 	}
 	flips = 2 * dissent > count || (is_awaited && dissent);
 	if (!flips && (!verdict.incarnation || life_of(&verdict) == HF_JOINED_LIFE ||

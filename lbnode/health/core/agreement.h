@@ -71,6 +71,7 @@ bool hf_verdict_is_refusal(const struct hf_verdict *verdict);
 struct hf_opinion {
 	bool known; /* false: the checker has none */
 	bool up;
+	bool is_tentative; /* so is the verdict that follows from it */
 	struct hf_stamp expires;
 	uint64_t version;
 	char cause[HF_CAUSE_MAX + 1];
@@ -114,6 +115,9 @@ void hf_self_checker_write(struct hf_health_notice *out, uint64_t key);
 bool hf_opinion_write(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
 		      uint64_t self, bool up, const char *cause, struct hf_stamp stamp,
 		      uint64_t version);
+
+/* Marks an opinion or a verdict that has just been written, and says that the backend is down. */
+void hf_mark_tentative(struct hf_health_notice *out);
 
 /* Writes the verdict that follows from the opinions of these checkers. Returns false if nothing
  * needs to be posted: the verdict stays, and does not expire soon. `is_tentative` is for a new

@@ -43,6 +43,7 @@ void hf_health_delete(struct hf_health *h)
 	hf_board_delete(h->board);
 	hf_board_delete(h->guesses);
 	free(h->targets);
+	free(h->pools);
 	free(h);
 }
 
@@ -233,7 +234,7 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 	*is_doubted = true;
 	verdict.incarnation++;
 	verdict.since = t->turned;
-	verdict.is_tentative = hf_proof_is_pending(t) || hf_proof_is_doubtful(t, &h->sight);
+	verdict.is_tentative = hf_pool_silence_covers(t) || hf_proof_is_doubtful(t, &h->sight);
 	memcpy(verdict.cause, t->cause, sizeof(verdict.cause));
 	return verdict;
 }

@@ -33,6 +33,17 @@ struct hf_proof {
 	bool is_silent;
 	struct hf_ms silent_since;
 	bool is_proven;
+	struct hf_ms last_probe; /* when the last probe without an answer began */
+	bool is_conclusive;	 /* the rest of the pool was not silent as well (pool_silence.c) */
+};
+
+/* What the targets of one pool have in common (pool_silence.c). */
+struct hf_pool_health {
+	const struct hf_pool_members *members;
+	bool has_unchecked;    /* members */
+	struct hf_ms answered; /* when any member last answered this node */
+	bool awaits_answer;    /* a probe that began after that has got no answer */
+	struct hf_ms next_poll;
 };
 
 /* A member of a pool whose backends are checked, by this node or others. */
@@ -40,6 +51,7 @@ struct hf_health_target {
 	uint64_t key;
 	const struct hf_config_pool *pool;
 	const struct hf_pool_member *member;
+	struct hf_pool_health *pool_health;
 	struct hf_check_rules rules;
 	bool mine;	    /* this node checks it */
 	bool is_own;	    /* it is this machine */
@@ -61,7 +73,8 @@ struct hf_health_target {
 	/* It was found down while this node may have been cut off. That holds for this node alone,
 	 * until a probe fails after this time. 0: not so. */
 	struct hf_ms doubted_until;
-	bool awaits_clients; /* the same, until clients come (island.c) */
+	bool awaits_clients;	    /* the same, until clients come (island.c) */
+	struct hf_ms witness_until; /* it is probed because another member is silent */
 };
 
 /* Whether only the backend itself can run its check, and is another machine. If that is not among

@@ -40,6 +40,7 @@ struct hf_health {
 	struct hf_ms alone_at; /* when it counts as alone if syncd stays away; HF_NEVER: not due */
 	struct hf_health_target *targets; /* sorted by key */
 	uint32_t count;
+	struct hf_pool_health *pools;
 	uint32_t next_target;	    /* where the next turn begins */
 	struct left left[LEFT_MAX]; /* the last ones, in a ring */
 	uint32_t next_left;
@@ -69,6 +70,18 @@ void hf_decisions_follow_leap(struct hf_health *h, struct hf_stamp from, struct 
 /* island.c */
 void hf_island_take_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 void hf_island_hear_clients(struct hf_health *h, struct hf_ms now);
+
+/* pool_silence.c */
+/* Whether the target is silent, and all other servers of its pool may be, too. */
+bool hf_pool_silence_covers(const struct hf_health_target *t);
+/* To be called when a probe of the target begins. Has other servers probed if it is silent. */
+void hf_pool_silence_poll(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now);
+/* To be called after hf_proof_take_failure(). */
+void hf_pool_silence_handle_failure(struct hf_health *h, struct hf_health_target *t,
+				    struct hf_ms now);
+/* To be called for any answer, whether it passes the check or not. */
+void hf_pool_silence_handle_answer(struct hf_health *h, const struct hf_health_target *answering,
+				   bool was_silent, struct hf_ms now);
 
 /* stored.c */
 /* Whether the target was down before the start, and the board has no verdict. Then it sets *guess.

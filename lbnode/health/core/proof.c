@@ -21,16 +21,28 @@ static bool may_be_silence(const struct hf_health_target *t, const struct hf_sig
 	       (!t->is_own && sight->nodes == 1);
 }
 
+/* Time in which this node was deaf does not count. */
+static struct hf_ms find_silence_start(const struct hf_health_target *t,
+				       const struct hf_sight *sight)
+{
+	return HF_MS(MAX(t->proof.silent_since.ms, sight->hears_since.ms));
+}
+
 static struct hf_ms find_proof_time(const struct hf_health_target *t, const struct hf_sight *sight)
 {
-	return HF_MS(MAX(t->proof.silent_since.ms, sight->hears_since.ms) +
-		     t->pool->failover_delay_ms);
+	return HF_MS(find_silence_start(t, sight).ms + t->pool->failover_delay_ms);
 }
 
 /* TCP doubles its pauses, so the backend may have returned in a probe's second half. */
 static bool has_outlasted(const struct hf_health_target *t, struct hf_ms time, struct hf_ms now)
 {
 	return now.ms - t->took.ms / 2 >= time.ms;
+}
+
+bool hf_proof_has_lasted(const struct hf_health_target *t, const struct hf_sight *sight,
+			 uint32_t ms, struct hf_ms now)
+{
+	return has_outlasted(t, HF_MS(find_silence_start(t, sight).ms + ms), now);
 }
 
 void hf_proof_take_failure(struct hf_health_target *t, struct hf_sight *sight, struct hf_ms now)

@@ -8,6 +8,7 @@
  *
  * Until then, a pool with one active server does not find it down. Any other pool does, so that new
  * connections avoid it, but that verdict is tentative (agreement.h) and resets nothing.
+ * pool_silence.c adds a condition for servers that fall silent together.
  */
 #ifndef HF_LBNODE_HEALTH_PROOF_H
 #define HF_LBNODE_HEALTH_PROOF_H
@@ -17,6 +18,10 @@
 /* Takes a failed probe, whose cause and duration are in the target. */
 void hf_proof_take_failure(struct hf_health_target *target, struct hf_sight *sight,
 			   struct hf_ms now);
+
+/* Whether the probe that has just failed shows that the target has been silent for `ms`. */
+bool hf_proof_has_lasted(const struct hf_health_target *target, const struct hf_sight *sight,
+			 uint32_t ms, struct hf_ms now);
 
 /* Whether the target's pool needs proof, and this node has none. */
 bool hf_proof_is_lacking(const struct hf_health_target *target);

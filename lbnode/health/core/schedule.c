@@ -84,6 +84,7 @@ static bool count_failed_probe(struct hf_health *h, struct hf_health_target *t, 
 			       struct hf_ms now)
 {
 	const bool was_held_back = t->doubted_until.ms || hf_proof_is_pending(t);
+	const bool was_covered = hf_pool_silence_covers(t);
 	struct hf_check_rules rules;
 	bool has_turned, has_reached_fall;
 
@@ -91,6 +92,7 @@ static bool count_failed_probe(struct hf_health *h, struct hf_health_target *t, 
 	h->counters.unable += strncmp(cause, HF_CAUSE_UNABLE, strlen(HF_CAUSE_UNABLE)) == 0;
 	snprintf(t->cause, sizeof(t->cause), "%s", cause);
 	hf_proof_take_failure(t, &h->sight, now);
+	hf_pool_silence_handle_failure(h, t, now);
 	h->awaits_proof |= hf_proof_is_pending(t);
 
 	rules = hf_suspicion_rules(t, now);
@@ -108,12 +110,15 @@ static bool count_failed_probe(struct hf_health *h, struct hf_health_target *t, 
 		t->doubted_until.ms = 0;
 	else if (has_reached_fall)
 		t->check.next.ms = MIN(t->check.next.ms, t->doubted_until.ms);
-	return has_turned || (was_held_back && !hf_proof_is_pending(t));
+	return has_turned || (was_held_back && !hf_proof_is_pending(t)) ||
+	       (was_covered && !hf_pool_silence_covers(t));
 }
 
 static void conclude(struct hf_health *h, struct hf_health_target *t, bool good, const char *cause,
 		     struct hf_ms now)
 {
+	const bool was_silent = t->proof.is_silent;
+
 	t->probe = 0;
 	t->took.ms = now.ms - (t->until.ms - t->patience);
 	t->is_outdated = false;
@@ -124,6 +129,8 @@ static void conclude(struct hf_health *h, struct hf_health_target *t, bool good,
 	}
 	if (has_answered(good, cause) && !t->is_own)
 		hf_voting_take_witness(h, now);
+	if (!t->proof.is_silent && (good || hf_failure_of(cause) != HF_FAILURE_UNCHECKED))
+		hf_pool_silence_handle_answer(h, t, was_silent, now);
 	hf_schedule_wake(h, t->check.next);
 }
 
@@ -210,6 +217,7 @@ static void judge_target(struct hf_health *h, struct hf_health_target *t, bool m
 		t->probe = h->output.probe(h->context, t - h->targets);
 		if (!t->probe)
 			miss_probe(h, t, now);
+		hf_pool_silence_poll(h, t, now);
 	}
 	h->awaits_proof |= hf_proof_is_pending(t);
 	hf_schedule_wake(h, t->probe ? t->until : HF_MS(MAX(t->check.next.ms, now.ms)));

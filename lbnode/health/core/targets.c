@@ -44,6 +44,10 @@ static void inherit(struct hf_health *h, struct hf_health_target *t, struct hf_m
 	struct hf_health_target *former = hf_targets_find(h, t->key);
 
 	t->is_own = former && former->is_own;
+	if (former) {
+		t->pool_health->answered = former->pool_health->answered;
+		t->pool_health->awaits_answer = former->pool_health->awaits_answer;
+	}
 	if (!former || !former->mine)
 		return;
 	t->mine = true;
@@ -55,6 +59,7 @@ static void inherit(struct hf_health *h, struct hf_health_target *t, struct hf_m
 	t->has_node_died = former->has_node_died;
 	t->proof = former->proof;
 	t->doubted_until = former->doubted_until;
+	t->witness_until = former->witness_until;
 	t->incarnation = former->incarnation;
 	hf_check_begin(&t->check, &t->rules, hf_check_is_up(&former->check), now,
 		       hf_health_chance(h));
@@ -110,7 +115,8 @@ static bool must_pass_first(const struct hf_health *h, const struct hf_pool_memb
 }
 
 static uint32_t fill_targets(struct hf_health *h, const struct hf_all_members *members,
-			     struct hf_health_target *targets, struct hf_ms now)
+			     struct hf_health_target *targets, struct hf_pool_health *pools,
+			     struct hf_ms now)
 {
 	uint32_t count = 0;
 
@@ -119,10 +125,12 @@ static uint32_t fill_targets(struct hf_health *h, const struct hf_all_members *m
 		const struct hf_config_check *check = &pool->config->check;
 		bool lives = check->type && has_living(h, pool);
 
+		pools[p].members = pool;
 		for (uint32_t i = 0; i < pool->count; i++) {
 			const struct hf_pool_member *member = &pool->member[i];
 			struct hf_health_target *t = &targets[count];
 
+			pools[p].has_unchecked |= member->is_unchecked;
 			if (!hf_targets_is_checked(pool, i))
 				continue;
 			count++;
@@ -130,6 +138,7 @@ static uint32_t fill_targets(struct hf_health *h, const struct hf_all_members *m
 				.key = hf_health_key(pool->config->name, member->identity),
 				.pool = pool->config,
 				.member = member,
+				.pool_health = &pools[p],
 				.rules = { check->interval_ms, check->timeout_ms, check->fall,
 					   check->rise },
 			};
@@ -174,20 +183,23 @@ static void note_left(struct hf_health *h, const struct hf_health_target *target
 
 int hf_health_configure(struct hf_health *h, const struct hf_all_members *members, struct hf_ms now)
 {
+	struct hf_pool_health *pools = calloc(members->config->pool_count + 1, sizeof(*pools));
 	struct hf_health_target *targets;
 	uint32_t most = 1, count;
 
 	for (uint32_t p = 0; p < members->config->pool_count; p++)
 		most += members->pools[p].count;
-	targets = calloc(most, sizeof(*targets));
-	count = targets ? fill_targets(h, members, targets, now) : 0;
+	targets = pools ? calloc(most, sizeof(*targets)) : NULL;
+	count = targets ? fill_targets(h, members, targets, pools, now) : 0;
 	for (uint32_t i = 0; i < h->count; i++)
 		hf_targets_cancel_probe(h, &h->targets[i]);
 	if (count)
 		qsort(targets, count, sizeof(*targets), order_targets);
 	note_left(h, targets, count, hf_health_stamp(h, now));
 	free(h->targets);
+	free(h->pools);
 	h->targets = targets;
+	h->pools = pools;
 	h->count = count;
 	h->deadline = now;
 	hf_voting_consider_all(h, now);

@@ -296,15 +296,15 @@ static bool may_be_well(const struct hf_usable *u)
 	return u->state == HF_USABLE_DOWN && u->verdict.is_tentative;
 }
 
-/* A pool without a serving backend refuses packets, which resets connections. So a node that may
- * have been deaf goes on using those that the cluster finds up. */
+/* A pool without a serving backend refuses packets, which resets connections. So it goes on using
+ * those whose verdict is tentative. */
 static void keep_last_backends(struct hf_usable *usable, uint32_t count)
 {
 	for (uint32_t i = 0; i < count; i++)
 		if (usable[i].weight)
 			return;
 	for (struct hf_usable *u = usable; u < usable + count; u++)
-		if (may_be_well(u) && u->is_doubted)
+		if (may_be_well(u))
 			u->weight = u->full;
 }
 

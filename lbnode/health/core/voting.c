@@ -106,10 +106,13 @@ static void await_witness(struct hf_health *h, struct hf_ms failing, struct hf_m
 }
 
 /* If all backends that this node checks are dead, none of them can show that its network works
- * (sight.h). So after it has lost other nodes it checks a few more, until one answers. */
-static bool is_witness(const struct hf_health *h, const struct hf_health_target *t)
+ * (sight.h). So after it has lost other nodes it checks a few more, until one answers. It does the
+ * same in a pool with a silent server (pool_silence.c). */
+static bool is_witness(const struct hf_health *h, const struct hf_health_target *t,
+		       struct hf_ms now)
 {
-	return h->sight.nodes_before && t - h->targets < WITNESSES;
+	return (h->sight.nodes_before && t - h->targets < WITNESSES) ||
+	       now.ms < t->witness_until.ms;
 }
 
 static uint32_t find_checkers(const struct hf_health *h, const struct hf_health_target *t,
@@ -180,6 +183,8 @@ static void post_opinion(struct hf_health *h, const struct hf_health_target *t, 
 	if (!t->is_outdated &&
 	    hf_opinion_write(&notice, h->board, t->key, h->self, hf_health_finds_up(t), t->cause,
 			     stamp, hf_health_version_now(h, now))) {
+		if (!hf_health_finds_up(t) && hf_pool_silence_covers(t))
+			hf_mark_tentative(&notice);
 		h->counters.opinions++;
 		hf_health_emit(h, &notice.notice);
 	}
@@ -202,11 +207,20 @@ static bool can_confirm(const struct hf_health *h, const struct hf_health_target
 {
 	struct hf_verdict verdict;
 
-	if (hf_health_finds_up(t) || !t->proof.is_proven)
+	if (hf_health_finds_up(t) || !t->proof.is_proven || hf_pool_silence_covers(t))
 		return false;
 	verdict = hf_verdict_read(h->board, t->key);
 	return verdict.is_tentative || (is_first && leaves_alive(t->cause, t->pool) !=
 							    leaves_alive(verdict.cause, t->pool));
+}
+
+static void emit_verdict(struct hf_health *h, struct hf_health_target *t,
+			 const struct hf_notice *verdict, struct hf_ms now)
+{
+	h->counters.verdicts++;
+	hf_health_emit(h, verdict);
+	follow_verdict(h, t, now);
+	h->output.changed(h->context);
 }
 
 static void post_verdict(struct hf_health *h, struct hf_health_target *t, const uint64_t *checkers,
@@ -217,14 +231,11 @@ static void post_verdict(struct hf_health *h, struct hf_health_target *t, const 
 	const bool is_tentative = !t->pool->has_one_active && hf_proof_is_lacking(t);
 	struct hf_health_notice notice;
 
-	if (hf_verdict_write(&notice, h->board, t->key, checkers, count, is_tentative, stamp) ||
-	    (can_confirm(h, t, checkers[0] == h->self) &&
-	     hf_verdict_confirm(&notice, h->board, t->key, t->cause, stamp))) {
-		h->counters.verdicts++;
-		hf_health_emit(h, &notice.notice);
-		follow_verdict(h, t, now);
-		h->output.changed(h->context);
-	}
+	if (hf_verdict_write(&notice, h->board, t->key, checkers, count, is_tentative, stamp))
+		emit_verdict(h, t, &notice.notice, now);
+	if (can_confirm(h, t, checkers[0] == h->self) &&
+	    hf_verdict_confirm(&notice, h->board, t->key, t->cause, stamp))
+		emit_verdict(h, t, &notice.notice, now);
 }
 
 /* Decides whether this node checks the target, and posts its opinion and the verdict if needed. */
@@ -239,7 +250,7 @@ void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct 
 	claim_own_check(h, t, now);
 	for (uint32_t i = 0; i < count; i++)
 		is_checker |= checkers[i] == h->self;
-	mine = is_checker || is_witness(h, t);
+	mine = is_checker || is_witness(h, t, now);
 	if (mine && !t->mine) {
 		await_joined(h, t, stamp);
 		begin_check(h, t, now);
@@ -252,9 +263,10 @@ void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct 
 	if (!mine)
 		end_check(h, t);
 	t->mine = mine;
+	if (mine)
+		follow_verdict(h, t, now);
 	if (!is_checker)
 		return;
-	follow_verdict(h, t, now);
 	withheld = hf_voting_withheld(h, t, now);
 	if (withheld == HF_WITHHELD_FOR_WITNESS || withheld == HF_WITHHELD_FOR_GOSSIP)
 		await_witness(h, t->check.failing, now);

@@ -4,6 +4,7 @@
  *
  *  - No healthy server loses its connections, or its place as the active one. A server is healthy
  *    unless it alone has been away from the clients for `failover_delay`.
+ *  - Servers that fall silent together for less than 15 s stay healthy.
  *  - A node that hears nobody takes no VIP.
  *  - A server that stays away is replaced soon after that time, even if the router dies with it.
  *  - At rest one node holds the VIP: the active server, if that is a node.
@@ -12,8 +13,9 @@
 
 #include "tests/sim/failover/world.h"
 
-#define MARGIN_MS  600	/* an absence that ends so shortly before the delay may count */
-#define NOTICED_MS 2500 /* from the end of the delay until all nodes have acted */
+#define MARGIN_MS  600	 /* an absence that ends so shortly before the delay may count */
+#define NOTICED_MS 2500	 /* from the end of the delay until all nodes have acted */
+#define RACK_MS	   13000 /* with the spread of its ports, less than pool_silence.c waits */
 #define AT_REST_MS 30000
 
 /* Only the plan of the node that gets the clients' packets has effects. */
@@ -23,6 +25,8 @@ void judge_moment(void)
 
 	if (!n || !is_connected(n->host) || world.may_switch)
 		return;
+	if (!n->plan[0].weight && !n->plan[1].weight)
+		sim_break(world.sim, "%s refuses all packets", n->gossip->name);
 	for (uint32_t i = 0; i < SERVERS; i++) {
 		if (world.pool.has_one_active && i != world.active) {
 			if (n->plan[i].weight && !world.is_healing)
@@ -92,6 +96,26 @@ static void stop_switch(void)
 	set_all_ports(PRESENT);
 }
 
+static void set_all_servers(enum absence absence)
+{
+	const uint32_t first = draw(SERVERS);
+
+	for (uint32_t i = 0; i < SERVERS; i++) {
+		set_host(&world.server[(first + i) % SERVERS], absence);
+		run_for(draw(2) * draw(700));
+	}
+}
+
+/* The nodes still hear each other, and their clients. A pool that fails open has no time limit. */
+static void stop_rack(void)
+{
+	if (world.server == world.host)
+		return;
+	set_all_servers(UNPLUGGED);
+	run_for(draw(world.pool.fails_closed ? RACK_MS : 3 * RACK_MS));
+	set_all_servers(PRESENT);
+}
+
 /* A node that has neither the VIP nor the active server's work. */
 static void lose_standby(void)
 {
@@ -149,9 +173,9 @@ static void lose_active_server(void)
 
 void draw_fault(void)
 {
-	static void (*const faults[])(
-		void) = { pause_any_host, pause_any_host,   stop_switch,
-			  lose_standby,	  cut_off_standbys, lose_active_server };
+	static void (*const faults[])(void) = { pause_any_host,	   pause_any_host, stop_switch,
+						stop_rack,	   lose_standby,   cut_off_standbys,
+						lose_active_server };
 
 	world.may_be_reset = NULL;
 	world.may_switch = false;

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * Keeps a pool from failing over when its servers fall silent together, as when their rack's switch
+ * restarts. tests/sim/failover checks the rule:
+ *
+ *	A silent server is reset or replaced only if another server of its pool answers meanwhile,
+ *or if all the others were dead before.
+ *
+ * Until then its verdict is tentative (agreement.h). When the first server answers again, the
+ *others get a new `failover_delay`. After SILENCE_MAX_MS, a pool that would not use its silent
+ *servers anyway resets their connections, so that clients stop waiting.
+ *
+ * The checkers of one server may not check the others, or only seldom. So they probe a few others
+ * together with the silent one.
+ */
+#include <sys/param.h>
+
+#include "lbnode/health/core/internal.h"
+#include "lbnode/health/core/proof.h"
+
+#define SILENCE_MAX_MS 15000
+#define POLL_APART_MS  100 /* for all silent servers of a pool together */
+#define WITNESSES_MAX  8
+#define SAMPLE_MAX     64    /* members among which witnesses are chosen */
+#define SAMPLE_STRIDE  65537 /* a prime, so that the sample covers all racks of a long list */
+
+bool hf_pool_silence_covers(const struct hf_health_target *t)
+{
+	return hf_config_fails_over(t->pool) && t->proof.is_silent && !t->proof.is_conclusive;
+}
+
+static struct hf_health_target *find_member_target(const struct hf_health *h,
+						   const struct hf_pool_members *pool, uint32_t i)
+{
+	return hf_targets_find(h, hf_health_key(pool->config->name, pool->member[i].identity));
+}
+
+/* A replica is down, but answers. */
+static bool may_answer(const struct hf_health *h, const struct hf_health_target *t)
+{
+	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
+
+	return hf_verdict_is_up(&verdict) || verdict.is_tentative ||
+	       hf_failure_of(verdict.cause) != HF_FAILURE_SILENCE;
+}
+
+/* Finds other servers of the target's pool that were not silent before. Returns their number. */
+static uint32_t find_witnesses(const struct hf_health *h, const struct hf_health_target *t,
+			       struct hf_health_target *witnesses[WITNESSES_MAX])
+{
+	const struct hf_pool_members *pool = t->pool_health->members;
+	uint32_t count = 0;
+
+	for (uint64_t i = 0; i < MIN(pool->count, SAMPLE_MAX) && count < WITNESSES_MAX; i++) {
+		struct hf_health_target *other =
+			find_member_target(h, pool, i * SAMPLE_STRIDE % pool->count);
+
+		if (other && other != t && may_answer(h, other))
+			witnesses[count++] = other;
+	}
+	return count;
+}
+
+/* An extra probe must not hurry a backend through `fall` or `rise`. */
+static bool may_probe_early(const struct hf_health_target *t)
+{
+	return t->check.state == HF_CHECK_UP ||
+	       (t->check.state == HF_CHECK_DOWN && !t->proof.is_silent);
+}
+
+void hf_pool_silence_poll(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now)
+{
+	struct hf_health_target *witnesses[WITNESSES_MAX];
+
+	if (!hf_pool_silence_covers(t) || now.ms < t->pool_health->next_poll.ms)
+		return;
+	t->pool_health->next_poll.ms = now.ms + POLL_APART_MS;
+	for (uint32_t i = find_witnesses(h, t, witnesses); i-- > 0;) {
+		struct hf_health_target *witness = witnesses[i];
+
+		witness->witness_until.ms = now.ms + 2 * (int64_t)hf_check_period(&t->rules);
+		if (!witness->mine)
+			hf_voting_consider(h, witness, now);
+		else if (may_probe_early(witness))
+			witness->check.next = now;
+	}
+	hf_schedule_wake(h, now);
+}
+
+/* A pool that fails open goes on using silent servers, so a timeout would only let the first one
+ * that returns replace the active one. */
+static bool has_timed_out(const struct hf_health *h, const struct hf_health_target *t,
+			  struct hf_ms now)
+{
+	return (t->pool->fails_closed || t->pool_health->has_unchecked) &&
+	       hf_proof_has_lasted(t, &h->sight, SILENCE_MAX_MS, now);
+}
+
+void hf_pool_silence_handle_failure(struct hf_health *h, struct hf_health_target *t,
+				    struct hf_ms now)
+{
+	struct hf_health_target *witnesses[WITNESSES_MAX];
+	struct hf_pool_health *pool = t->pool_health;
+
+	if (!hf_pool_silence_covers(t))
+		return;
+	t->proof.last_probe = t->check.started;
+	t->proof.is_conclusive = t->proof.is_proven &&
+				 (pool->answered.ms >= t->proof.last_probe.ms ||
+				  has_timed_out(h, t, now) || !find_witnesses(h, t, witnesses));
+	pool->awaits_answer |= pool->answered.ms < t->proof.last_probe.ms;
+	if (pool->answered.ms < t->proof.last_probe.ms)
+		hf_pool_silence_poll(h, t, now);
+}
+
+static void restart_silence(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+{
+	t->proof.is_proven = false;
+	t->proof.silent_since = t->check.next = now;
+	hf_schedule_wake(h, now);
+}
+
+void hf_pool_silence_handle_answer(struct hf_health *h, const struct hf_health_target *answering,
+				   bool was_silent, struct hf_ms now)
+{
+	struct hf_pool_health *pool = answering->pool_health;
+	const struct hf_ms last_answer = pool->answered;
+
+	pool->answered = now;
+	if (!pool->awaits_answer)
+		return;
+	pool->awaits_answer = false;
+	for (uint32_t i = 0; i < pool->members->count; i++) {
+		struct hf_health_target *t = find_member_target(h, pool->members, i);
+
+		if (!t || !t->mine || !hf_pool_silence_covers(t) ||
+		    last_answer.ms >= t->proof.last_probe.ms)
+			continue;
+		if (was_silent)
+			restart_silence(h, t, now);
+		t->proof.is_conclusive = t->proof.is_proven;
+		hf_voting_consider(h, t, now);
+		h->output.changed(h->context);
+	}
+}
