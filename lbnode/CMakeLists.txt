@@ -58,6 +58,7 @@ target_link_libraries(lbnode_dataplane PUBLIC lbnode_plan_core holdfast_bpf lb_b
 add_library(lbnode_health_core STATIC
     health/core/active.c
     health/core/agreement.c
+    health/core/backend_state.c
     health/core/check.c
     health/core/decisions.c
     health/core/excerpt.c
@@ -65,6 +66,7 @@ add_library(lbnode_health_core STATIC
     health/core/health.c
     health/core/island.c
     health/core/override.c
+    health/core/pending.c
     health/core/pool_silence.c
     health/core/proof.c
     health/core/schedule.c

@@ -8,13 +8,14 @@
 
 #include <stdint.h>
 
-/* Of a backend. */
+/* Of a backend (lbnode/health/core/backend_state.h). */
 enum hf_usable_state {
 	HF_USABLE_UP,
 	HF_USABLE_STARTING, /* up, at a reduced weight */
 	HF_USABLE_DOWN,	    /* serves only if the pool fails open or panics */
 	HF_USABLE_DRAINED,  /* by an operator, or by the pool's member file */
 	HF_USABLE_DISABLED, /* by an operator */
+	HF_USABLE_PENDING,  /* it is new, or back from a drain, and has not passed a check since */
 };
 
 enum hf_pool_state { HF_POOL_NORMAL, HF_POOL_PANIC, HF_POOL_FAIL_OPEN };
@@ -39,7 +40,8 @@ enum hf_packet_fate {
 
 static inline const char *hf_usable_state_name(enum hf_usable_state state)
 {
-	static const char *const names[] = { "up", "starting", "down", "drained", "disabled" };
+	static const char *const names[] = { "up",	"starting", "down",
+					     "drained", "disabled", "pending" };
 
 	return names[state];
 }

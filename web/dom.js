@@ -67,7 +67,7 @@ export function count(amount, noun) {
 const classes = {
 	good: ["alive", "ready", "up", "normal", "Established", "fine", "announced"],
 	bad: ["dead", "down", "not ready", "panic", "fail-open", "failing", "degraded", "outage", "fault", "silent", "unknown", "no answer"],
-	planned: ["drained", "disabled", "left", "maintenance"],
+	planned: ["drained", "disabled", "pending", "left", "maintenance"],
 	open: ["not checked", "other role"],
 };
 

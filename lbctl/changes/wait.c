@@ -57,6 +57,25 @@ static bool is_told_by_all(struct waiting *w, enum hf_part part)
 	return false;
 }
 
+/* The only backend of a pool serves without a new check, but is not known to be up either. */
+static bool has_new_check(struct waiting *w, const Holdfast__BackendState *b)
+{
+	if (!b->awaits_check)
+		return true;
+	hf_append_text(&w->left, "%s/%s has not passed a new check yet%s%s", b->pool, b->name,
+		       b->failed_checks ? ": " : "", b->failed_checks ? b->check_cause : "");
+	return false;
+}
+
+/* `pool` NULL: in all pools. */
+static void check_new_backends(struct waiting *w, const char *pool)
+{
+	HF_EACH_NODE (n, w->status.cluster)
+		HF_EACH (b, n->backends, backends)
+			if ((!pool || strcmp(b->pool, pool) == 0) && !has_new_check(w, b))
+				return;
+}
+
 static bool is_backend_in(struct waiting *w, const struct hf_subject *s, enum hf_usable_state state)
 {
 	const struct hf_cluster *c = w->status.cluster;
@@ -64,6 +83,8 @@ static bool is_backend_in(struct waiting *w, const struct hf_subject *s, enum hf
 	HF_EACH_NODE (n, c) {
 		const Holdfast__BackendState *b = hf_backend_at(n, s->backend);
 
+		if (b && state == HF_USABLE_UP && !has_new_check(w, b))
+			return false;
 		if (!b || hf_backend_is(b, state) ||
 		    (state == HF_USABLE_DRAINED && hf_backend_is(b, HF_USABLE_DISABLED)))
 			continue;
@@ -247,8 +268,8 @@ static void look_at_subject(struct waiting *w, const struct hf_subject *s)
 		note_problem(w, trouble);
 	else if (s->kind == HF_KIND_SERVICE && has_flapping_route(w->status.cluster, s->service))
 		hf_append_text(&w->left, "all BGP sessions that announce it flap; `lbctl bgp`");
-	else if (s->kind == HF_KIND_SERVICE)
-		is_told_by_all(w, HF_PART_SERVICES);
+	else if (s->kind == HF_KIND_SERVICE && is_told_by_all(w, HF_PART_SERVICES))
+		check_new_backends(w, s->service->pool);
 }
 
 static void look_at_subjects(struct waiting *w)
@@ -294,6 +315,8 @@ static void look_once(struct waiting *w)
 		w->is_final = s->cluster->blindness == HF_SILENCE_DENIED && geteuid();
 	} else if (w->kind != HF_KINDS) {
 		look_at_subjects(w);
+	} else {
+		check_new_backends(w, NULL);
 	}
 	hf_status_close(&w->status);
 }

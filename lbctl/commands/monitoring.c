@@ -31,12 +31,11 @@ const struct hf_command hf_monitoring_commands[] = {
 		.name = "backends",
 		.synonyms = "pool pools servers list ls get",
 		.run = hf_command_backends,
-		.options = HF_OPTIONS(
-			HF_OPTION("pool"), HF_OPTION("backend"),
-			HF_OPTION_THAT(
-				"state",
-				"Show only those that are up, starting, down, drained or disabled"),
-			HF_VIEW_OPTIONS),
+		.options =
+			HF_OPTIONS(HF_OPTION("pool"), HF_OPTION("backend"),
+				   HF_OPTION_THAT("state", "Show only those that are up, starting, "
+							   "pending, down, drained or disabled"),
+				   HF_VIEW_OPTIONS),
 		.summary = "Show which backends serve, and why others don't",
 		.details =
 			"A backend is a server in a pool. Other commands name it as POOL/NAME, "

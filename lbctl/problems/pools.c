@@ -11,6 +11,8 @@
 #include "lib/base/format.h"
 #include "lib/base/text.h"
 
+#define PENDING_S 10 /* a new backend that no node could check for so long counts as down */
+
 const char *hf_problem_on_backend(const Holdfast__BackendState *b, char out[HF_BACKEND_REMEDY])
 {
 	if (hf_text_is_sentence(b->remedy))
@@ -96,11 +98,17 @@ static void tell_down(struct hf_problems *problems, const Holdfast__BackendState
 	struct hf_problem *problem = hf_problem_add(
 		problems, HOLDFAST__PROBLEM__BACKEND_DOWN, HF_FAULT, NULL, HF_ON_BACKEND(b),
 		"backend %s is down%s: %s", b->name,
-		hf_backend_is(b, HF_USABLE_DOWN) ? "" : " for some services", b->cause);
+		hf_backend_is(b, HF_USABLE_DOWN) || !b->penalties ? "" : " for some services",
+		b->cause);
 
 	problem->lasted_ms = b->verdict_passed ? b->verdict_s * 1000ULL : 0;
 	hf_problem_about_backend(problem, b);
 	hf_problem_in_pool(problem, b->pool);
+}
+
+static bool is_never_checked(const Holdfast__BackendState *b)
+{
+	return hf_backend_is(b, HF_USABLE_PENDING) && !b->verdict_up && b->verdict_s >= PENDING_S;
 }
 
 /* After a start, backends count as up before they have passed a check. */
@@ -144,6 +152,8 @@ void hf_problems_of_pools(struct hf_problems *problems, const struct hf_cluster 
 		if (hf_backend_is(backends[i].explained, HF_USABLE_DOWN) &&
 		    !backends[i].explained->other_role &&
 		    hf_pool_is(backends[i].explained->pool_state, HF_POOL_NORMAL))
+			tell_down(problems, backends[i].explained);
+		else if (is_never_checked(backends[i].explained))
 			tell_down(problems, backends[i].explained);
 		else if (backends[i].penalised)
 			tell_down(problems, backends[i].penalised);

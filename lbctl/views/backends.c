@@ -31,6 +31,8 @@ static struct hf_cell explain_state(const struct hf_backend_sum *sum)
 
 	if (o)
 		hf_append_text(&cell.text, "%s by %s: %s", o->action, o->author, o->reason);
+	else if (hf_backend_is(b, HF_USABLE_PENDING))
+		hf_append_text(&cell.text, "it has not passed a new check yet");
 	else if (b->other_role)
 		hf_append_text(&cell.text, "as expected, since it is not %s: %s",
 			       b->one_primary ? "the primary" : "a replica", b->cause);

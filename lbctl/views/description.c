@@ -82,6 +82,8 @@ static void put_backend_reason(struct description *d, const Holdfast__BackendSta
 
 	if (hf_backend_is(b, HF_USABLE_DOWN) || b->penalties)
 		put_text(d, "reason", b->cause);
+	if (hf_backend_is(b, HF_USABLE_PENDING))
+		put_text(d, "reason", "it has not passed a new check yet");
 	if (o) {
 		put_text(d, "reason",
 			 HF_FORMAT("%s by %s%s%s", o->action, o->author, o->reason[0] ? ": " : "",

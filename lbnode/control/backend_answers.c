@@ -45,6 +45,7 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 	to->tunnelled = t && pool->check.through == HF_CONFIG_THROUGH_TUNNEL;
 	if (!t)
 		return;
+	to->awaits_check = hf_usable_awaits_check(u) || t->pending.reason;
 	to->verdict_up = hf_verdict_is_up(&u->verdict);
 	to->verdict_passed = u->verdict.incarnation;
 	if (to->verdict_passed)

@@ -136,7 +136,8 @@ static int64_t measure_backend(const struct subject *s, enum quantity quantity)
 
 	switch (quantity) {
 	case UP:
-		return s->backend->state != HF_USABLE_DOWN && !penalties_of(s).is_down;
+		return s->backend->state != HF_USABLE_DOWN &&
+		       s->backend->reason != HF_REASON_ADDED && !penalties_of(s).is_down;
 	case OTHER_ROLE:
 		return s->backend->has_other_role ? 1 : -1;
 	case WEIGHT:

@@ -91,6 +91,10 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_usabl
 	case HF_USABLE_UP:
 		hf_notice("backend %s of pool %s is up at full weight", name, pool->name);
 		return;
+	case HF_USABLE_PENDING:
+		hf_notice("backend %s of pool %s gets clients when a new check has passed", name,
+			  pool->name);
+		return;
 	case HF_USABLE_DRAINED:
 	case HF_USABLE_DISABLED:
 		hf_notice("backend %s of pool %s is %s, by %s%s%s", name, pool->name,

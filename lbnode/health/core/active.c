@@ -91,8 +91,7 @@ const struct hf_usable *hf_active_find_successor(const struct hf_board *board,
 	}
 	if (!active || hf_usable_is_up(preferred) || preferred->is_doubted)
 		return NULL;
-	/* One that has just joined may be about to pass. But a replica may never have passed. */
-	if (pool->role == HF_CONFIG_ROLE_PRIMARY)
-		return active;
-	return hf_verdict_is_awaited(&preferred->verdict) ? NULL : active;
+	/* One that has just joined may be about to pass. But of primaries, only one passes. */
+	return hf_usable_awaits_check(preferred) && pool->role != HF_CONFIG_ROLE_PRIMARY ? NULL
+											 : active;
 }

@@ -4,6 +4,7 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/base/text.h"
 
@@ -149,6 +150,11 @@ bool hf_verdict_is_on_trial(const struct hf_board *board, uint64_t key,
 		return false;
 	memcpy(&since, n->body + 1, sizeof(since));
 	return n->body[0] && since.tenths > verdict->since.tenths;
+}
+
+bool hf_verdict_is_unchecked(const struct hf_verdict *verdict)
+{
+	return hf_verdict_is_awaited(verdict) && strcmp(verdict->cause, not_checked) == 0;
 }
 
 bool hf_verdict_is_refusal(const struct hf_verdict *verdict)
@@ -316,27 +322,37 @@ bool hf_verdict_confirm(struct hf_health_notice *out, const struct hf_board *boa
 	return true;
 }
 
-/* Whether it was posted a moment ago, and since the backend `left`, so that it is about the backend
- * as it is now. */
-static bool is_fresh(const struct hf_verdict *verdict, struct hf_stamp left, struct hf_stamp stamp)
+bool hf_verdict_is_posted_since(const struct hf_verdict *verdict, struct hf_stamp since)
 {
-	const uint32_t posted = posted_at(verdict).tenths;
-
-	return verdict->incarnation && posted + HF_JOINED_LIFE > stamp.tenths &&
-	       posted > left.tenths;
+	return verdict->expires.tenths && posted_at(verdict).tenths >= since.tenths;
 }
 
-bool hf_verdict_await(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
-		      struct hf_stamp left, struct hf_stamp stamp)
+struct hf_verdict hf_verdict_unchecked(const struct hf_verdict *former, struct hf_stamp stamp)
 {
-	struct hf_verdict verdict = hf_verdict_read(board, key);
+	struct hf_verdict verdict = {
+		.incarnation = former->incarnation + (hf_verdict_is_up(former) ? 1 : 2),
+		.expires = HF_STAMP(stamp.tenths + HF_VERDICT_LIFE),
+	};
 
-	if (!hf_verdict_is_up(&verdict) || is_fresh(&verdict, left, stamp))
-		return false;
-	verdict.incarnation++;
-	verdict.since = HF_STAMP(0);
-	write_verdict(out, key, &verdict, not_checked, stamp);
-	return true;
+	memcpy(verdict.cause, not_checked, sizeof(not_checked));
+	return verdict;
+}
+
+void hf_verdict_await(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
+		      struct hf_stamp stamp)
+{
+	const struct hf_verdict former = hf_verdict_read(board, key);
+	const struct hf_verdict verdict = hf_verdict_unchecked(&former, stamp);
+
+	write_verdict(out, key, &verdict, verdict.cause, stamp);
+}
+
+void hf_verdict_repeat(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
+		       struct hf_stamp stamp)
+{
+	const struct hf_verdict verdict = hf_verdict_read(board, key);
+
+	write_verdict(out, key, &verdict, verdict.cause, stamp);
 }
 
 bool hf_verdict_explain(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
@@ -344,10 +360,11 @@ bool hf_verdict_explain(struct hf_health_notice *out, const struct hf_board *boa
 {
 	struct hf_verdict verdict = hf_verdict_read(board, key);
 
-	if (!hf_verdict_is_awaited(&verdict) || !cause[0] ||
-	    strcmp(verdict.cause, not_checked) != 0)
+	if (!hf_verdict_is_unchecked(&verdict) || !cause[0])
 		return false;
-	write_verdict(out, key, &verdict, cause, stamp);
+	/* A check can fail within the tenth of a second in which the backend has joined. */
+	write_verdict(out, key, &verdict, cause,
+		      HF_STAMP(MAX(stamp.tenths, posted_at(&verdict).tenths + 1)));
 	return true;
 }
 

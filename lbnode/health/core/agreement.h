@@ -62,6 +62,14 @@ static inline bool hf_verdict_is_awaited(const struct hf_verdict *verdict)
 	return !hf_verdict_is_up(verdict) && !verdict->since.tenths;
 }
 
+/* Whether the backend has joined its pool, and no check has passed or failed yet. */
+bool hf_verdict_is_unchecked(const struct hf_verdict *verdict);
+/* Returns such a verdict, which outranks `former`. */
+struct hf_verdict hf_verdict_unchecked(const struct hf_verdict *former, struct hf_stamp stamp);
+
+/* Whether the verdict is on the board, and was posted at that time or later. */
+bool hf_verdict_is_posted_since(const struct hf_verdict *verdict, struct hf_stamp since);
+
 /* Returns the stamp of the last change or, for a backend that has only joined, of the verdict. */
 struct hf_stamp hf_verdict_began(const struct hf_verdict *verdict);
 
@@ -131,10 +139,13 @@ bool hf_verdict_write(struct hf_health_notice *out, const struct hf_board *board
 bool hf_verdict_confirm(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
 			const char *cause, struct hf_stamp stamp);
 
-/* Writes that a backend has joined its pool, so that it serves after its first passed check.
- * `left`: when it left the pool before; 0: never. Returns false if other nodes know it already. */
-bool hf_verdict_await(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
-		      struct hf_stamp left, struct hf_stamp stamp);
+/* Writes that a backend has joined its pool, so that it serves after its first passed check. */
+void hf_verdict_await(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
+		      struct hf_stamp stamp);
+
+/* Writes the verdict again with this stamp. That tells other nodes that a check has just passed. */
+void hf_verdict_repeat(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
+		       struct hf_stamp stamp);
 
 /* Writes why a backend that has joined does not serve yet. Returns false if that is known. */
 bool hf_verdict_explain(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,

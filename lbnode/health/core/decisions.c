@@ -22,6 +22,27 @@
 
 #define LEAP_MS ((uint64_t)HF_HEALTH_LEAP * STAMP_MS)
 
+/* When the override was set, or has run out. */
+static struct hf_stamp find_last_change(const struct hf_override *o, struct hf_stamp stamp)
+{
+	if (o->expires.tenths && o->expires.tenths <= stamp.tenths)
+		return o->expires;
+	return HF_STAMP((MAX(o->set_at, HF_STAMP_EPOCH_MS) - HF_STAMP_EPOCH_MS) / STAMP_MS);
+}
+
+/* To be called when the board has got a notice with these parts. */
+static void handle_change(struct hf_health *h, const struct hf_override_parts *parts,
+			  struct hf_ms now)
+{
+	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	const struct hf_override *any = parts->decision.version ? &parts->decision : &parts->drain;
+
+	hf_pending_handle_override(h, strchr(any->target, '/') + 1,
+				   HF_STAMP(MAX(find_last_change(&parts->decision, stamp).tenths,
+						find_last_change(&parts->drain, stamp).tenths)),
+				   now);
+}
+
 /* Posts these parts in place of `former`, which may be NULL. Nodes that correct a notice in the
  * same way post the same bytes. */
 static int post_parts(struct hf_health *h, const struct hf_override_parts *parts,
@@ -37,6 +58,7 @@ static int post_parts(struct hf_health *h, const struct hf_override_parts *parts
 	if (hf_health_emit(h, &out.notice) == HF_POSTED_FULL)
 		return -ENOSPC;
 	h->overridden = now;
+	handle_change(h, parts, now);
 	h->output.changed(h->context);
 	return 0;
 }
@@ -136,6 +158,8 @@ bool hf_decisions_take(struct hf_health *h, const struct hf_notice *notice, stru
 		post_parts(h, newer, kept, kept->author, now);
 	} else if (kept && !hf_notice_is_current(kept, stamp) && is_outdated(kept, newer, stamp)) {
 		post_parts(h, newer, kept, kept->author, now);
+	} else if (is_new) {
+		handle_change(h, newer, now);
 	}
 	return is_new;
 }

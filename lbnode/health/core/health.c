@@ -223,6 +223,8 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 	struct hf_verdict verdict = hf_verdict_read(h->board, key);
 	struct hf_verdict guess;
 
+	if (t && t->pending.reason == HF_REASON_ADDED)
+		return hf_verdict_unchecked(&verdict, t->pending.since);
 	if (!t || !t->mine)
 		return verdict;
 	if (!t->has_passed && hf_stored_guess_down(h, t, &guess)) {
@@ -259,7 +261,9 @@ enum hf_pool_state hf_health_weigh(struct hf_health *h, const struct hf_all_memb
 	memset(usable, 0, pool->count * sizeof(*usable));
 	for (uint32_t i = 0; i < pool->count; i++) {
 		uint64_t key = hf_health_key(name, pool->member[i].identity);
+		const struct hf_health_target *t = hf_targets_find(h, key);
 
+		usable[i].has_returned = t && t->pending.reason == HF_REASON_RETURNED;
 		if (hf_targets_is_checked(pool, i))
 			usable[i].verdict = current_verdict(h, key, &usable[i].is_doubted, now);
 		usable[i].is_on_trial = hf_verdict_is_on_trial(h->board, key, &usable[i].verdict);

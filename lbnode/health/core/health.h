@@ -46,6 +46,12 @@ struct hf_pool_health {
 	struct hf_ms next_poll;
 };
 
+/* Why this node gives a backend no new clients yet, although its verdict is up (pending.c). */
+struct hf_pending {
+	enum hf_backend_reason reason; /* HF_REASON_NONE: it does */
+	struct hf_stamp since;	       /* an older check does not count */
+};
+
 /* A member of a pool whose backends are checked, by this node or others. */
 struct hf_health_target {
 	uint64_t key;
@@ -73,7 +79,11 @@ struct hf_health_target {
 	/* It was found down while this node may have been cut off. That holds for this node alone,
 	 * until a probe fails after this time. 0: not so. */
 	struct hf_ms doubted_until;
-	bool awaits_clients;	    /* the same, until clients come (island.c) */
+	bool awaits_clients; /* the same, until clients come (island.c) */
+	struct hf_pending pending;
+	bool is_out; /* drained or disabled */
+	struct hf_stamp out_since;
+	struct hf_ms urgent_until;  /* a probe that can't begin is tried again quickly */
 	struct hf_ms witness_until; /* it is probed because another member is silent */
 };
 

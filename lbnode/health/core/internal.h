@@ -7,6 +7,7 @@
  *   stored.c    what becomes of the notices from before a start
  *   targets.c   which backends have checks, and what they keep when the members change
  *   voting.c    which of them this node checks, and when it posts an opinion or a verdict
+ *   pending.c   when a backend that is new, or back from a drain, gets clients
  *   schedule.c  when probes begin and time out, and what their results count for
  */
 #ifndef HF_LBNODE_HEALTH_INTERNAL_H
@@ -70,6 +71,20 @@ void hf_decisions_follow_leap(struct hf_health *h, struct hf_stamp from, struct 
 /* island.c */
 void hf_island_take_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 void hf_island_hear_clients(struct hf_health *h, struct hf_ms now);
+
+/* pending.c */
+/* To be called for a target that has joined its pool. */
+void hf_pending_add(struct hf_health *h, struct hf_health_target *t, bool is_checker,
+		    struct hf_ms now);
+/* To be called when an override of a backend with this name was set or ended, at `changed`. */
+void hf_pending_handle_override(struct hf_health *h, const char *backend, struct hf_stamp changed,
+				struct hf_ms now);
+/* To be called for each target when the members have been set. */
+void hf_pending_handle_list(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
+/* Ends the wait if the target's verdict has become recent enough. */
+void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
+/* Returns whether the probe that has just passed ends the wait. */
+bool hf_pending_handle_pass(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 
 /* pool_silence.c */
 /* Whether the target is silent, and all other servers of its pool may be, too. */

@@ -54,7 +54,7 @@ bool hf_override_holds(const struct hf_override *o, struct hf_stamp now)
 	       (!o->expires.tenths || o->expires.tenths > now.tenths);
 }
 
-static bool takes_out(const struct hf_override *o)
+bool hf_override_takes_out(const struct hf_override *o)
 {
 	return o->action == HF_OVERRIDE_DRAIN || o->action == HF_OVERRIDE_DISABLE;
 }
@@ -62,13 +62,15 @@ static bool takes_out(const struct hf_override *o)
 /* A weight does not say that a machine which is about to stop is to serve. */
 static bool hides_weight(const struct hf_override *drain, const struct hf_override *weight)
 {
-	return drain->is_automatic && takes_out(drain) && weight->action == HF_OVERRIDE_WEIGHT;
+	return drain->is_automatic && hf_override_takes_out(drain) &&
+	       weight->action == HF_OVERRIDE_WEIGHT;
 }
 
 /* Whether `a` counts rather than `b`. Both are of one backend. */
 static bool outranks(const struct hf_override *a, const struct hf_override *b)
 {
-	if (a->is_automatic != b->is_automatic && takes_out(a) && takes_out(b))
+	if (a->is_automatic != b->is_automatic && hf_override_takes_out(a) &&
+	    hf_override_takes_out(b))
 		return b->is_automatic;
 	if (hides_weight(a, b) || hides_weight(b, a))
 		return a->is_automatic;

@@ -65,6 +65,9 @@ bool hf_override_is_valid(const struct hf_override *override);
 /* Whether it has an action, and its time is not up. */
 bool hf_override_holds(const struct hf_override *override, struct hf_stamp now);
 
+/* Whether it is a drain or a disable. */
+bool hf_override_takes_out(const struct hf_override *override);
+
 /* Writes the notice as it must be at `now`. It still lacks its author and version. Returns false if
  * the texts are too long. */
 bool hf_override_write(struct hf_override_notice *out, const struct hf_override_parts *parts,

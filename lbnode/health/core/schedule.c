@@ -12,8 +12,9 @@
 
 /* In ms: how often opinions and verdicts are looked through for those that must be repeated; and
  * how long, at least, the next probe waits if this node could not make one. */
-#define TIDY_EVERY 1000
-#define RETRY	   1000
+#define TIDY_EVERY   1000
+#define RETRY	     1000
+#define URGENT_RETRY 50
 
 /* In ms. A node that is so late was not just busy, and has heard nobody meanwhile. */
 #define FROZEN 1000
@@ -59,6 +60,7 @@ static bool has_answered(bool good, const char *cause)
 /* These two return whether the result may change this node's opinion. */
 static bool count_pass(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
+	const bool was_pending = hf_pending_handle_pass(h, t, now);
 	struct hf_verdict guess;
 
 	if (!t->has_passed && hf_stored_guess_down(h, t, &guess))
@@ -69,7 +71,7 @@ static bool count_pass(struct hf_health *h, struct hf_health_target *t, struct h
 	t->awaits_clients = false;
 	if (!hf_check_is_up(&t->check) && is_one_success_enough(h, t))
 		hf_check_await(&t->check, &t->rules);
-	return hf_check_ended(&t->check, &t->rules, true, now, hf_health_chance(h));
+	return hf_check_ended(&t->check, &t->rules, true, now, hf_health_chance(h)) || was_pending;
 }
 
 /* An active server's own check stands for a track script, whose time-out is usually its interval.
@@ -122,6 +124,7 @@ static void conclude(struct hf_health *h, struct hf_health_target *t, bool good,
 	t->probe = 0;
 	t->took.ms = now.ms - (t->until.ms - t->patience);
 	t->is_outdated = false;
+	t->urgent_until.ms = 0;
 	if (good ? count_pass(h, t, now) : count_failed_probe(h, t, cause, now)) {
 		t->turned = counts_from(h, t, now);
 		hf_voting_consider(h, t, now);
@@ -166,8 +169,12 @@ void hf_health_ended(struct hf_health *h, uint32_t target, bool good, const char
 static void try_again(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	t->probe = 0;
-	h->counters.unable++;
-	t->check.next.ms = now.ms + RETRY + hf_health_chance(h) % RETRY;
+	if (now.ms < t->urgent_until.ms) {
+		t->check.next.ms = now.ms + URGENT_RETRY;
+	} else {
+		h->counters.unable++;
+		t->check.next.ms = now.ms + RETRY + hf_health_chance(h) % RETRY;
+	}
 	hf_schedule_wake(h, t->check.next);
 }
 

@@ -45,6 +45,10 @@ static void inherit(struct hf_health *h, struct hf_health_target *t, struct hf_m
 
 	t->is_own = former && former->is_own;
 	if (former) {
+		t->is_out = former->is_out;
+		t->out_since = former->out_since;
+		t->pending = former->pending;
+		t->urgent_until = former->urgent_until;
 		t->pool_health->answered = former->pool_health->answered;
 		t->pool_health->awaits_answer = former->pool_health->awaits_answer;
 	}
@@ -202,6 +206,8 @@ int hf_health_configure(struct hf_health *h, const struct hf_all_members *member
 	h->pools = pools;
 	h->count = count;
 	h->deadline = now;
+	for (uint32_t i = 0; i < count; i++)
+		hf_pending_handle_list(h, &targets[i], now);
 	hf_voting_consider_all(h, now);
 	for (uint32_t p = 0; p < members->config->pool_count; p++)
 		lift_verdicts(h, &members->pools[p], now);

@@ -23,7 +23,12 @@ bool hf_usable_is_up(const struct hf_usable *u)
 
 bool hf_usable_is_idle(const struct hf_usable *u)
 {
-	return !u->weight && !u->is_spare;
+	return !u->weight && !u->is_spare && u->state != HF_USABLE_PENDING;
+}
+
+bool hf_usable_awaits_check(const struct hf_usable *u)
+{
+	return u->reason == HF_REASON_ADDED || u->reason == HF_REASON_RETURNED;
 }
 
 uint32_t hf_usable_count_serving(const struct hf_usable *usable, uint32_t count, bool are_backups)
@@ -75,8 +80,8 @@ static bool is_same_override(const struct hf_override *a, const struct hf_overri
 
 bool hf_usable_equal(const struct hf_usable *a, const struct hf_usable *b)
 {
-	return a->state == b->state && a->full == b->full && a->weight == b->weight &&
-	       a->cut_off == b->cut_off && a->is_reset == b->is_reset &&
+	return a->state == b->state && a->reason == b->reason && a->full == b->full &&
+	       a->weight == b->weight && a->cut_off == b->cut_off && a->is_reset == b->is_reset &&
 	       a->has_stopped == b->has_stopped && a->is_preferred == b->is_preferred &&
 	       a->is_doubted == b->is_doubted && a->is_on_trial == b->is_on_trial &&
 	       a->reported.is_known == b->reported.is_known &&
@@ -86,11 +91,13 @@ bool hf_usable_equal(const struct hf_usable *a, const struct hf_usable *b)
 }
 
 /* The rest of the drain, by the cluster's clock, so that it ends at the same time on all nodes. */
-static int64_t drain_left(const struct hf_override *o, uint32_t drain_ms, struct hf_stamp stamp)
+static struct hf_ms drain_left(const struct hf_usable *u, uint32_t drain_ms, struct hf_stamp stamp)
 {
-	int64_t left = (int64_t)(o->set_at + drain_ms - hf_stamp_to_ms(stamp));
+	const int64_t left = (int64_t)(u->override.set_at + drain_ms - hf_stamp_to_ms(stamp));
 
-	return left < 0 ? 0 : left;
+	if (u->reason == HF_REASON_LIST)
+		return WHILE_LISTED;
+	return HF_MS(u->state == HF_USABLE_DRAINED && left > 0 ? left : 0);
 }
 
 /* Returns the part of the weight that a slow start allows: tenths of it, rounded up. */
@@ -116,22 +123,21 @@ static uint32_t started(struct hf_usable *u, uint32_t weight, uint32_t slow_star
 	return (weight * tenths + STEPS - 1) / STEPS;
 }
 
-static void set_usable_state(struct hf_usable *u, uint32_t drain_ms, struct hf_stamp stamp)
+/* Returns whether any backend is up. */
+static bool set_states(struct hf_usable *usable, uint32_t count, bool has_alternative)
 {
-	u->drain_left.ms = 0;
-	if (u->override.action == HF_OVERRIDE_DRAIN) {
-		u->state = HF_USABLE_DRAINED;
-		u->drain_left.ms = drain_left(&u->override, drain_ms, stamp);
-	} else if (u->override.action == HF_OVERRIDE_DISABLE) {
-		u->state = HF_USABLE_DISABLED;
-	} else if (u->member.is_drained) {
-		u->state = HF_USABLE_DRAINED;
-		u->drain_left = WHILE_LISTED;
-	} else if (!hf_verdict_is_up(&u->verdict)) {
-		u->state = HF_USABLE_DOWN;
-	} else {
-		u->state = HF_USABLE_UP;
+	bool is_any_up = false;
+
+	for (struct hf_usable *u = usable; u < usable + count; u++) {
+		const struct hf_backend_facts facts = { &u->member, &u->override, &u->verdict,
+							u->has_returned, has_alternative };
+		const struct hf_backend_status found = hf_backend_state_of(&facts);
+
+		u->state = found.state;
+		u->reason = found.reason;
+		is_any_up |= u->state == HF_USABLE_UP;
 	}
+	return is_any_up;
 }
 
 /* What the backends that are up report. */
@@ -308,13 +314,21 @@ static void keep_last_backends(struct hf_usable *usable, uint32_t count)
 			u->weight = u->full;
 }
 
-/* A tentative verdict deposes no server. */
-static void keep_one_active(struct hf_usable *usable, uint32_t count)
+/* A tentative verdict deposes no server. Without `preempt`, nor does a check that is still to come,
+ * as after the active server has got another address. */
+static bool may_be_active(const struct hf_usable *u, const struct hf_config_pool *pool)
+{
+	return u->weight || may_be_well(u) ||
+	       (u->is_preferred && !pool->preempts && hf_usable_awaits_check(u));
+}
+
+static void keep_one_active(struct hf_usable *usable, const struct hf_pool_members *pool)
 {
 	const struct hf_usable *active = NULL;
+	const uint32_t count = pool->count;
 
 	for (const struct hf_usable *u = usable; u < usable + count; u++)
-		if ((u->weight || may_be_well(u)) && (!active || u->is_preferred))
+		if (may_be_active(u, pool->config) && (!active || u->is_preferred))
 			active = u;
 	for (struct hf_usable *u = usable; u < usable + count; u++)
 		if (u != active)
@@ -377,17 +391,20 @@ enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_poo
 	enum hf_pool_state state;
 	bool are_spare;
 
-	for (uint32_t i = 0; i < pool->count; i++) {
+	for (uint32_t i = 0; i < pool->count; i++)
 		usable[i].member = pool->member[i];
-		set_usable_state(&usable[i], drain_ms, stamp);
-		usable[i].is_on_trial &= usable[i].state == HF_USABLE_DOWN;
+	if (!set_states(usable, pool->count, true))
+		set_states(usable, pool->count, false);
+	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
+		u->drain_left = drain_left(u, drain_ms, stamp);
+		u->is_on_trial &= u->state == HF_USABLE_DOWN;
 	}
 	weigh_members(usable, pool, stamp, again);
 	state = judge(usable, pool);
 	if (state != HF_POOL_NORMAL)
 		use_anyway(usable, pool->count, state);
 	if (pool->config->has_one_active)
-		keep_one_active(usable, pool->count);
+		keep_one_active(usable, pool);
 	else
 		keep_last_backends(usable, pool->count);
 	are_spare = !needs_backups(usable, pool);

@@ -3,9 +3,7 @@
  * Decides which members of a pool serve now, and with which weights. That follows from the
  * configuration, the verdicts and the overrides, which are the same on all nodes. No I/O.
  *
- * An override counts more than a verdict: a backend that is drained or disabled does not serve. Nor
- * does one that the pool's member file calls drained. Of the others, those that are up serve, with
- * two exceptions:
+ * backend_state.h gives each member its state. Those that are up serve, with two exceptions:
  *
  *  - **Fail open**: if none is up, all of them serve. Checks that fail everywhere are more likely
  *    to be wrong than all backends are to be dead, and there is nothing to lose. But those stay out
@@ -26,12 +24,9 @@
 #ifndef HF_LBNODE_HEALTH_USABLE_H
 #define HF_LBNODE_HEALTH_USABLE_H
 
-#include "lbnode/discovery/core/members.h"
-#include "lbnode/health/core/agreement.h"
-#include "lbnode/health/core/override.h"
+#include "lbnode/health/core/backend_state.h"
 #include "lbnode/health/core/weights.h"
 #include "lib/base/time.h"
-#include "proto/state.h"
 
 #define HF_TRIAL_PARTS	10  /* a backend on trial has one of so many parts of its weight */
 #define HF_PANIC_WINDOW 100 /* stamps */
@@ -45,7 +40,9 @@ struct hf_usable {
 	bool is_doubted;   /* the verdict is this node's own, without a witness (sight.h) */
 	bool is_on_trial;  /* it is down, but has a small share (agreement.h) */
 	bool is_preferred; /* as the pool's one active backend */
+	bool has_returned; /* from a drain, and no check has passed since */
 	enum hf_usable_state state;
+	enum hf_backend_reason reason;
 	uint32_t full;	  /* the weight that it has when it is up */
 	uint32_t weight;  /* the weight that it has now; 0: it gets no new flows */
 	bool cut_off;	  /* all nodes agree that it is up, but this node's own check fails */
@@ -58,8 +55,8 @@ struct hf_usable {
 
 /*
  * Sets member, state and weights of usable[0..pool->count-1], whose verdicts, is_doubted, trials,
- * overrides, reported weights and is_preferred the caller has filled in. `stamp` is the cluster's
- * clock, `drain_ms` how long a drain lasts.
+ * overrides, reported weights, is_preferred and has_returned the caller has filled in. `stamp` is
+ * the cluster's clock, `drain_ms` how long a drain lasts.
  *
  * Weights may change by time alone. If so, and if that is before *again, *again becomes the stamp
  * at which to call this again.
@@ -80,8 +77,12 @@ bool hf_usable_has_failed_over(const struct hf_usable *usable, uint32_t count);
 /* Whether it was taken out: drained or disabled. */
 bool hf_usable_is_out(const struct hf_usable *usable);
 
-/* Whether its pool has no use for it. A spare one has no weight either, but keeps all its flows. */
+/* Whether its pool has no use for it. A spare or pending one has no weight either, but keeps all
+ * its flows. */
 bool hf_usable_is_idle(const struct hf_usable *usable);
+
+/* Whether only the lack of a new check keeps it from being up. */
+bool hf_usable_awaits_check(const struct hf_usable *usable);
 
 /* Whether it is up, or starting. */
 bool hf_usable_is_up(const struct hf_usable *usable);

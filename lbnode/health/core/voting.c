@@ -8,7 +8,7 @@
 #include "lbnode/health/core/proof.h"
 #include "lbnode/health/core/suspicion.h"
 
-/* In ms: how soon a backend that has joined is checked. */
+/* In ms: how soon a new checker probes a backend that has not passed since it joined. */
 #define FIRST_WITHIN 1000
 
 #define WITNESSES 16
@@ -36,7 +36,8 @@ static void begin_check(struct hf_health *h, struct hf_health_target *t, struct 
 		hf_check_doubt(&t->check, &t->rules, now);
 	if (hf_verdict_is_awaited(&verdict))
 		t->check.next.ms = now.ms + hf_health_chance(h) % FIRST_WITHIN;
-	if (now.ms < t->suspect_until.ms || checks_itself(t))
+	if (now.ms < t->suspect_until.ms || now.ms < t->urgent_until.ms || checks_itself(t) ||
+	    hf_verdict_is_unchecked(&verdict))
 		t->check.next = now;
 	t->has_passed = false;
 	t->proof = (struct hf_proof){ 0 };
@@ -50,16 +51,6 @@ static void end_check(struct hf_health *h, struct hf_health_target *t)
 	forget_failures(h, t);
 	hf_targets_cancel_probe(h, t);
 	t->mine = false;
-}
-
-/* If this node checks a backend that has joined, posts that it waits for its first check. */
-static void await_joined(struct hf_health *h, struct hf_health_target *t, struct hf_stamp stamp)
-{
-	struct hf_health_notice notice;
-
-	if (t->has_joined &&
-	    hf_verdict_await(&notice, h->board, t->key, hf_targets_left_at(h, t->key), stamp))
-		hf_health_emit(h, &notice.notice);
 }
 
 /* One checker is enough to bring in a backend that has joined. The others are a majority, so their
@@ -107,12 +98,13 @@ static void await_witness(struct hf_health *h, struct hf_ms failing, struct hf_m
 
 /* If all backends that this node checks are dead, none of them can show that its network works
  * (sight.h). So after it has lost other nodes it checks a few more, until one answers. It does the
- * same in a pool with a silent server (pool_silence.c). */
+ * same in a pool with a silent server (pool_silence.c), and for a backend that is pending. */
 static bool is_witness(const struct hf_health *h, const struct hf_health_target *t,
 		       struct hf_ms now)
 {
 	return (h->sight.nodes_before && t - h->targets < WITNESSES) ||
-	       now.ms < t->witness_until.ms;
+	       now.ms < t->witness_until.ms ||
+	       (t->pending.reason && !hf_health_checks_only_host(t));
 }
 
 static uint32_t find_checkers(const struct hf_health *h, const struct hf_health_target *t,
@@ -241,7 +233,6 @@ static void post_verdict(struct hf_health *h, struct hf_health_target *t, const 
 /* Decides whether this node checks the target, and posts its opinion and the verdict if needed. */
 void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	struct hf_stamp stamp = hf_health_stamp(h, now);
 	uint64_t checkers[HF_CHECKERS];
 	uint32_t count = find_checkers(h, t, checkers);
 	bool is_checker = false, mine;
@@ -250,16 +241,17 @@ void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct 
 	claim_own_check(h, t, now);
 	for (uint32_t i = 0; i < count; i++)
 		is_checker |= checkers[i] == h->self;
+	if (t->has_joined)
+		hf_pending_add(h, t, is_checker, now);
+	t->has_joined = false;
+	hf_pending_update(h, t, now);
 	mine = is_checker || is_witness(h, t, now);
-	if (mine && !t->mine) {
-		await_joined(h, t, stamp);
+	if (mine && !t->mine)
 		begin_check(h, t, now);
-	}
 	if (mine && !t->mine && !is_checker) { /* a witness, for which failures may be waiting */
 		t->check.next = now;
 		hf_schedule_wake(h, now);
 	}
-	t->has_joined = false;
 	if (!mine)
 		end_check(h, t);
 	t->mine = mine;

@@ -575,7 +575,7 @@ static void a_backend_that_joins_is_checked_first(void **state)
 	assert_int_equal(hf_health_configure(h, &grown, now), 0);
 	hf_health_weigh(h, &grown, 0, usable, now);
 	assert_int_equal(usable[0].state, HF_USABLE_UP);
-	assert_int_equal(usable[1].state, HF_USABLE_DOWN);
+	assert_int_equal(usable[1].state, HF_USABLE_PENDING);
 	assert_string_equal(usable[1].verdict.cause, "not checked yet");
 	run_for(h, &now, 1000);
 	hf_health_ended(h, (uint32_t)(hf_health_find(h, key) - hf_health_target(h, 0)), true, NULL,
@@ -587,7 +587,7 @@ static void a_backend_that_joins_is_checked_first(void **state)
 	run_for(h, &now, 5000);
 	assert_int_equal(hf_health_configure(h, &grown, now), 0);
 	hf_health_weigh(h, &grown, 0, usable, now);
-	assert_int_equal(usable[1].state, HF_USABLE_DOWN);
+	assert_int_equal(usable[1].state, HF_USABLE_PENDING);
 	hf_health_delete(h);
 }
 
@@ -695,7 +695,7 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 
 	(void)state;
 	board = hf_board_new(1);
-	assert_true(hf_verdict_await(&n, board, key, HF_STAMP(0), HF_STAMP(1000)));
+	hf_verdict_await(&n, board, key, HF_STAMP(1000));
 	post_health(&n);
 	assert_true(hf_opinion_write(&n, board, key, 2, true, "", HF_STAMP(1010), 1));
 	post_health(&n);
@@ -704,7 +704,7 @@ static void opinions_from_before_a_return_do_not_count(void **state)
 	joined = hf_verdict_read(board, key);
 	assert_int_equal(hf_verdict_began(&joined).tenths, 1010);
 	/* It leaves, and returns after five seconds. */
-	assert_true(hf_verdict_await(&n, board, key, HF_STAMP(1050), HF_STAMP(1100)));
+	hf_verdict_await(&n, board, key, HF_STAMP(1100));
 	post_health(&n);
 	assert_false(hf_verdict_write(&n, board, key, checkers, 3, false, HF_STAMP(1101)));
 	assert_true(hf_opinion_write(&n, board, key, 2, true, "", HF_STAMP(1102), 2));
@@ -752,8 +752,7 @@ static void a_verdict_of_others_is_no_failure_of_this_node(void **state)
 	(void)state;
 	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
 	t = hf_health_target(h, 0);
-	assert_true(
-		hf_verdict_await(&down, hf_health_board(h), t->key, HF_STAMP(0), HF_STAMP(1000)));
+	hf_verdict_await(&down, hf_health_board(h), t->key, HF_STAMP(1000));
 	hf_health_take(h, &down.notice, 1, HF_MS(0));
 	assert_false(hf_health_finds_up(t));
 	assert_false(hf_health_fails_only_here(h, t, HF_MS(0)));

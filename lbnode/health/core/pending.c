@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * Keeps new clients from a backend that was added, or is back from a drain, until a check has
+ * passed that began after that (backend_state.h).
+ *
+ * Each node decides this for itself, so no node serves in the time that a notice would need, and a
+ * node that learns of the change late disturbs no other. Each probes the backend at once. The first
+ * that sees it pass posts its verdict again, for the nodes that can't check it. The verdict itself
+ * does not change, so `fall`, `rise` and slow starts go on as usual.
+ *
+ * The checkers of a backend that was added also post a verdict that it has joined (agreement.h).
+ */
+#include <string.h>
+#include <sys/param.h>
+
+#include "lbnode/health/core/internal.h"
+
+/* In stamps: how much sooner than this node another one may have loaded the same list. */
+#define LISTS_APART (5 * HF_STAMPS_SECOND)
+/* In stamps: for a witness, and for gossip. */
+#define VERDICT_DELAY (3 * HF_STAMPS_SECOND)
+/* In ms: for how long the first probe is tried again quickly, while its tunnel is being set up. */
+#define URGENT_MS 3000
+
+static void probe_at_once(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+{
+	hf_targets_cancel_probe(h, t);
+	t->check.next = now;
+	t->urgent_until.ms = now.ms + URGENT_MS;
+	hf_schedule_wake(h, now);
+}
+
+void hf_pending_add(struct hf_health *h, struct hf_health_target *t, bool is_checker,
+		    struct hf_ms now)
+{
+	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	const struct hf_stamp left = hf_targets_left_at(h, t->key);
+	const struct hf_stamp since = HF_STAMP(
+		MAX(left.tenths + 1, hf_stamp_before(stamp, HF_AGE(HF_JOINED_LIFE)).tenths));
+	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
+	struct hf_health_notice notice;
+
+	t->urgent_until.ms = now.ms + URGENT_MS;
+	if (hf_verdict_is_posted_since(&verdict, since))
+		return;
+	/* A verdict that it is down is outdated only if the backend was away since. */
+	if (hf_verdict_is_up(&verdict) ? is_checker : left.tenths) {
+		hf_verdict_await(&notice, h->board, t->key, stamp);
+		hf_health_emit(h, &notice.notice);
+	} else {
+		t->pending = (struct hf_pending){ HF_REASON_ADDED, stamp };
+	}
+}
+
+static void update_target(struct hf_health *h, struct hf_health_target *t, struct hf_stamp since,
+			  struct hf_ms now)
+{
+	const struct hf_override override =
+		hf_override_find(h->board, t->pool->name, t->member->name);
+	const bool was_out = t->is_out;
+
+	t->is_out = hf_backend_is_taken_out(t->member, &override);
+	if (t->is_out && !was_out)
+		t->out_since = hf_health_stamp(h, now);
+	if (t->is_out || !was_out)
+		return;
+	t->pending = (struct hf_pending){ HF_REASON_RETURNED, since };
+	probe_at_once(h, t, now);
+	hf_voting_consider(h, t, now);
+}
+
+void hf_pending_handle_override(struct hf_health *h, const char *backend, struct hf_stamp changed,
+				struct hf_ms now)
+{
+	const uint32_t latest = hf_health_stamp(h, now).tenths + HF_HEALTH_LEAP;
+
+	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++)
+		if (strcmp(t->member->name, backend) == 0)
+			update_target(h, t, HF_STAMP(MIN(changed.tenths, latest)), now);
+}
+
+void hf_pending_handle_list(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+{
+	const struct hf_stamp since = hf_stamp_before(hf_health_stamp(h, now), HF_AGE(LISTS_APART));
+
+	update_target(h, t, HF_STAMP(MAX(since.tenths, t->out_since.tenths + 1)), now);
+}
+
+/* Whether the checkers would have found the backend down by now. This ends the wait of a node that
+ * can't check it, if they are of an older release. */
+static bool is_verdict_due(const struct hf_health_target *t, struct hf_stamp stamp)
+{
+	const uint64_t checks_ms = (t->rules.fall + 1ULL) * hf_check_period(&t->rules);
+
+	return hf_stamp_age(t->pending.since, stamp).tenths >
+	       (checks_ms + t->pool->failover_delay_ms) / STAMP_MS + LISTS_APART + VERDICT_DELAY;
+}
+
+void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+{
+	struct hf_verdict verdict;
+
+	if (!t->pending.reason)
+		return;
+	verdict = hf_verdict_read(h->board, t->key);
+	if (hf_verdict_is_up(&verdict) && !hf_verdict_is_posted_since(&verdict, t->pending.since) &&
+	    ((t->mine && t->check.failed) || !is_verdict_due(t, hf_health_stamp(h, now))))
+		return;
+	t->pending.reason = HF_REASON_NONE;
+	h->output.changed(h->context);
+}
+
+bool hf_pending_handle_pass(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+{
+	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	struct hf_health_notice notice;
+
+	if (!t->pending.reason || hf_health_checks_only_host(t))
+		return false;
+	hf_verdict_repeat(&notice, h->board, t->key,
+			  HF_STAMP(MAX(stamp.tenths, t->pending.since.tenths)));
+	hf_health_emit(h, &notice.notice);
+	t->pending.reason = HF_REASON_NONE;
+	return true;
+}

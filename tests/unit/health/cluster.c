@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "tests/unit/health/cluster.h"
+
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "lib/base/format.h"
+#include "tests/unit/config_file.h"
+#include "tests/unit/unit.h"
+
+#define STEP_MS	     10
+#define BACKENDS_MAX 8
+
+enum server_condition servers[16];
+bool is_away[NODES], is_blocked[NODES];
+
+static const uint64_t ids[NODES] = { 11, 12, 13, 14 };
+static struct node {
+	struct hf_health *health;
+	const struct hf_config *config;
+	struct hf_all_members *members;
+	struct hf_usable usable[BACKENDS_MAX];
+	struct hf_board *outbox;
+} nodes[NODES];
+static struct hf_ms now;
+
+static uint32_t start_probe(void *node, uint32_t target)
+{
+	(void)node;
+	return target + 1;
+}
+
+static struct hf_unfinished cancel_probe(void *node, uint32_t target)
+{
+	(void)node;
+	(void)target;
+	return (struct hf_unfinished){ .is_accepted = false };
+}
+
+static void post_notice(void *node, const struct hf_notice *notice)
+{
+	hf_board_post(((struct node *)node)->outbox, notice);
+}
+
+static void ignore_change(void *node)
+{
+	(void)node;
+}
+
+static void deliver(const struct hf_board *from, int to)
+{
+	const struct hf_notice *notice;
+
+	for (uint64_t cursor = 0; (notice = hf_board_next(from, &cursor));)
+		hf_health_take(nodes[to].health, notice, 1, now);
+}
+
+static void send_notices(int from)
+{
+	struct hf_board *sent = nodes[from].outbox;
+
+	nodes[from].outbox = hf_board_new(1);
+	for (int to = 0; to < NODES; to++)
+		if (to != from && !is_away[from] && !is_away[to])
+			deliver(sent, to);
+	hf_board_delete(sent);
+}
+
+static void answer_probes(struct hf_health *h)
+{
+	for (uint32_t t = 0; t < hf_health_target_count(h); t++) {
+		const uint32_t server = ntohl(hf_health_target(h, t)->member->address.word[0]) & 15;
+
+		hf_health_ended(h, t, servers[server] == HEALTHY, HF_CAUSE_REFUSED, now);
+	}
+}
+
+static void plan(struct node *n)
+{
+	hf_health_weigh(n->health, n->members, 0, n->usable, now);
+}
+
+static void run_node(int i)
+{
+	struct node *n = &nodes[i];
+
+	if (!is_blocked[i])
+		answer_probes(n->health);
+	hf_health_turn(n->health, now);
+	plan(n);
+	hf_health_keep_active(n->health, n->config->pools, n->usable, n->members->pools[0].count,
+			      true, now);
+	if (hf_board_count(n->outbox))
+		send_notices(i);
+}
+
+void cluster_run(uint32_t ms)
+{
+	for (const int64_t until = now.ms + ms; now.ms < until; now.ms += STEP_MS)
+		for (int i = 0; i < NODES; i++)
+			run_node(i);
+}
+
+void node_reload(int node, const char *pools)
+{
+	struct node *n = &nodes[node];
+	const struct node former = *n;
+	const char *first = pools + strlen("{name: ");
+	const char *text = HF_FORMAT(
+		HEAD "services: [{address: 192.0.2.1, port: 80, protocol: tcp, pool: %.*s}]\n"
+		     "pools: [%s]\n",
+		(int)strcspn(first, ","), first, pools);
+
+	assert_in_range(strlen(text), 1, HF_FORMAT_SIZE - 2);
+	if (config_read(text, strlen(text)))
+		fail_msg("%s", config_error.text);
+	n->config = config;
+	n->members = hf_all_members_new(n->config, NULL, NULL);
+	assert_int_equal(hf_health_configure(n->health, n->members, now), 0);
+	hf_all_members_delete(former.members);
+	hf_config_free(former.config);
+}
+
+void cluster_reload(const char *pools)
+{
+	for (int i = 0; i < NODES; i++)
+		if (!is_away[i])
+			node_reload(i, pools);
+}
+
+void node_return(int node)
+{
+	is_away[node] = false;
+	for (int other = 0; other < NODES; other++)
+		if (other != node) {
+			deliver(hf_health_board(nodes[other].health), node);
+			deliver(hf_health_board(nodes[node].health), other);
+		}
+}
+
+void cluster_start(const char *pools)
+{
+	static const struct hf_health_output output = { start_probe, cancel_probe, post_notice,
+							ignore_change };
+
+	now = HF_MS(1000);
+	for (int i = 0; i < NODES; i++) {
+		nodes[i].outbox = hf_board_new(1);
+		nodes[i].health = hf_health_new(&output, &nodes[i], i, HF_STAMP(1000000), now);
+		node_reload(i, pools);
+		hf_health_set_connected(nodes[i].health, true, now);
+		hf_health_set_nodes(nodes[i].health, ids[i], ids, NODES, now);
+	}
+	cluster_run(5000);
+}
+
+int cluster_stop(void **state)
+{
+	(void)state;
+	for (struct node *n = nodes; n < nodes + NODES; n++) {
+		hf_health_delete(n->health);
+		hf_board_delete(n->outbox);
+		hf_all_members_delete(n->members);
+		hf_config_free(n->config);
+	}
+	memset(nodes, 0, sizeof(nodes));
+	memset(servers, 0, sizeof(servers));
+	memset(is_away, 0, sizeof(is_away));
+	memset(is_blocked, 0, sizeof(is_blocked));
+	return 0;
+}
+
+struct hf_health *node_health(int node)
+{
+	return nodes[node].health;
+}
+
+struct hf_ms cluster_now(void)
+{
+	return now;
+}
+
+void node_override(int node, const char *target, struct hf_override override)
+{
+	snprintf(override.target, sizeof(override.target), "%s", target);
+	assert_int_equal(hf_health_override(nodes[node].health, &override, now), 0);
+	send_notices(node);
+}
+
+const struct hf_usable *node_backend(int node, const char *name)
+{
+	struct node *n = &nodes[node];
+
+	plan(n);
+	for (uint32_t i = 0; i < n->members->pools[0].count; i++)
+		if (strcmp(n->usable[i].member.name, name) == 0)
+			return &n->usable[i];
+	return NULL;
+}
+
+int count_serving_nodes(const char *name)
+{
+	int count = 0;
+
+	for (int i = 0; i < NODES; i++)
+		count += node_backend(i, name) && node_backend(i, name)->weight;
+	return count;
+}

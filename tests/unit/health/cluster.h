@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Health's core on four nodes, each with its own configuration. A notice takes 10 ms. */
+#ifndef HF_TESTS_HEALTH_CLUSTER_H
+#define HF_TESTS_HEALTH_CLUSTER_H
+
+#include "lbnode/health/core/health.h"
+
+#define NODES 4
+
+/* Servers are at 10.0.0.NUMBER. */
+enum server_condition { HEALTHY, REFUSING };
+extern enum server_condition servers[16];
+extern bool is_away[NODES];    /* it runs, but exchanges no notices */
+extern bool is_blocked[NODES]; /* its probes get no answer */
+
+/* `pools` is YAML: the entries of that list. The first pool gets a service. */
+void cluster_start(const char *pools);
+int cluster_stop(void **state);
+void cluster_run(uint32_t ms);
+
+void node_reload(int node, const char *pools);
+/* Reloads one node after the other, except for those that are away. */
+void cluster_reload(const char *pools);
+/* Exchanges all notices with the other nodes. */
+void node_return(int node);
+
+struct hf_health *node_health(int node);
+struct hf_ms cluster_now(void);
+void node_override(int node, const char *target, struct hf_override override);
+
+/* Returns the backend of the first pool as the node would plan it now. */
+const struct hf_usable *node_backend(int node, const char *name);
+/* On how many nodes the backend gets new flows. */
+int count_serving_nodes(const char *name);
+
+#endif
