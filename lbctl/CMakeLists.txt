@@ -10,6 +10,7 @@ add_library(lbctl_asking STATIC
     asking/gather.c
     asking/light_backends.c
     asking/logs.c
+    asking/override_text.c
     asking/rates.c
     asking/sent_vips.c
     asking/sums.c
@@ -53,6 +54,7 @@ add_library(lbctl_views STATIC
     views/explain_view.c
     views/flows.c
     views/nodes.c
+    views/overrides.c
     views/pcapng.c
     views/restarts.c
     views/probe.c
@@ -92,6 +94,7 @@ add_library(lbctl_changes STATIC
     changes/forget.c
     changes/learn.c
     changes/other_route.c
+    changes/override_effects.c
     changes/overrides.c
     changes/reach.c
     changes/reload.c

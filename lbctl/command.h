@@ -32,6 +32,7 @@ struct hf_context {
 	const char *node;   /* --node, or HF_HERE for --here; NULL: all nodes */
 	const char *pool, *backend, *state;
 	const char *by, *reason;
+	const char *hold; /* NULL: none */
 	uint32_t for_s, timeout_s, confirm_s;
 	const char *canary;
 	uint32_t count; /* 0: the command's own default */

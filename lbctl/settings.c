@@ -32,6 +32,7 @@ const struct hf_setting hf_settings[] = {
 	{ "follow", NULL, NULL, SETS(FLAG, follow), 'f' },
 	{ "for", "SECONDS", NULL, SETS(NUMBER, for_s), 0 },
 	{ "force", NULL, NULL, SETS(FLAG, force), 0 },
+	{ "hold", "NAME", NULL, SETS(TEXT, hold), 0 },
 	{ "id", "HEX", NULL, SETS(TEXT, id), 0 },
 	{ "listen", "ADDRESS:PORT|PATH", NULL, SETS(TEXT, listen), 0 },
 	{ "offline", NULL, NULL, SETS(FLAG, offline), 0 },

@@ -64,6 +64,7 @@ add_library(lbnode_health_core STATIC
     health/core/excerpt.c
     health/core/failure.c
     health/core/health.c
+    health/core/holds.c
     health/core/island.c
     health/core/override.c
     health/core/pending.c

@@ -107,6 +107,8 @@ static void on_turn(uv_timer_t *timer)
 	const struct hf_drainer drainer = { &p->checks.checking, p->lbnode.config->node.name };
 
 	hf_readiness_step_in(&p->readiness);
+	if (hf_readiness_update_drain(&p->readiness))
+		hf_own_backend_turn(&p->own_backend);
 	hf_forwarding_refresh(p->forwarding);
 	hf_changes_turn(p->changes);
 	hf_notices_learn(&p->notice_turn);

@@ -241,6 +241,7 @@ static int open_readiness(struct hf_parts *p)
 		.interfaces = &p->interfaces,
 		.sync = &p->sync,
 		.lease = &p->lease,
+		.health = p->health,
 	};
 
 	hf_readiness_init(&p->readiness, &needs);

@@ -5,6 +5,8 @@ const root = document.querySelector("#overrides");
 const words = { drain: "drained", disable: "disabled" };
 
 function whatOf(o) {
+	if (o.hold)
+		return `drained for hold ${o.hold}`;
 	return o.weight ? `weight ${o.weight}` : words[o.action] ?? o.action;
 }
 
@@ -22,12 +24,25 @@ function entry(name, text, o, command) {
 			make("code", null, command)));
 }
 
-export function showOverrides(overrides, nodes) {
-	const drained = nodes.filter(n => n.draining).map(n =>
-		entry(`node ${n.name}`, said(n.drain, "drained"), n.drain, `lbctl undrain node ${n.name}`));
-	const backends = (overrides ?? []).map(o => entry(o.target.replace(/^\+\/(.*)/, "$1 in all pools"),
+function undrain(kind, name, o) {
+	return `lbctl undrain ${kind} ${name}${o?.hold ? ` --hold ${o.hold}` : ""}`;
+}
+
+// A node's holds are among the overrides.
+function entryOfOverride(o) {
+	const node = o.target.match(/^node:(.*)/)?.[1];
+
+	if (node)
+		return entry(`node ${node}`, said(o), o, undrain("node", node, o));
+	return entry(o.target.replace(/^\+\/(.*)/, "$1 in all pools"),
 		said(o) + (o.unknown ? " (the configuration has no such backend)" : ""), o,
-		`lbctl undrain backend ${o.target}`));
+		undrain("backend", o.target, o));
+}
+
+export function showOverrides(overrides, nodes) {
+	const drained = nodes.filter(n => n.draining && !n.drain?.hold).map(n =>
+		entry(`node ${n.name}`, said(n.drain, "drained"), n.drain, undrain("node", n.name)));
+	const backends = (overrides ?? []).map(entryOfOverride);
 
 	root.hidden = !drained.length && !backends.length;
 	replace(root.querySelector("ul"), [...drained, ...backends]);

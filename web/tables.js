@@ -82,6 +82,8 @@ function whyOfNode(n, problems) {
 }
 
 function whyOfBackend(b) {
+	if (b.state === "pending")
+		return "it has not passed a new check yet";
 	if (b.override)
 		return said(b.override);
 	return b.state === "down" ? b.cause : b.trouble?.text ?? (b.checked ? "" : "not checked");

@@ -11,6 +11,7 @@
 #include "lib/base/log.h"
 #include "lib/socket/program.h"
 #include "lib/version.h"
+#include "proto/hold.h"
 
 const char *hf_change_ask(const struct hf_context *c, struct hf_question_to *q)
 {
@@ -70,11 +71,19 @@ void hf_change_tell_skipped(const struct hf_context *c, const char *node, const 
 	hf_warning("%s: %s", node, why);
 }
 
+/* "+/" means all pools. Users write the names of backends and nodes without their prefixes. */
+static const char *name_for_users(const char *about)
+{
+	if (strncmp(about, "+/", 2) == 0)
+		return about + 2;
+	/* A text such as "node: lbnode" is about a daemon of the node that is called "node". */
+	return hf_hold_node_of(about) && !strchr(about, ' ') ? hf_hold_node_of(about) : about;
+}
+
 void hf_change_tell(const struct hf_context *c, bool done, const char *about, const char *format,
 		    ...)
 {
-	/* "+/" means all pools. Users write the backend's name without it. */
-	const char *name = strncmp(about, "+/", 2) == 0 ? about + 2 : about;
+	const char *name = name_for_users(about);
 	va_list arguments;
 	HF_SCOPED char *text = NULL;
 

@@ -69,11 +69,15 @@ int hf_drain_node(const struct hf_context *context, const char *name, bool drain
  * the node keeps getting packets, and that does. */
 void hf_warn_of_other_route(const struct hf_context *context, const char *node);
 
-/* `name` is "POOL/BACKEND", or "BACKEND" for all pools that have it. `action` is that of
- * OverrideSet in control.proto. Both print the result, and return the exit status. */
-int hf_override_set(const struct hf_context *context, const char *name, const char *action,
-		    uint32_t weight);
-/* Fails if there is no such override: a misspelt name must not look like success. */
+/* These print the result, and return the exit status. They are about context->hold, if that is set.
+ * `name` is "POOL/BACKEND", or "BACKEND" for all pools that have it. `action` is "drain" or
+ * "disable". */
+int hf_override_take_out(const struct hf_context *context, const char *name, const char *action);
+/* Without a hold, this fails if there is no such override: a misspelt name must not look like
+ * success. */
 int hf_override_end(const struct hf_context *context, const char *name);
+/* The same for a target as in OverrideSet of control.proto, which may be a node. */
+int hf_hold_set(const struct hf_context *context, const char *target);
+int hf_target_end(const struct hf_context *context, const char *target);
 
 #endif

@@ -8,6 +8,7 @@
 #include "lbctl/message.h"
 #include "lib/net/address.h"
 #include "lib/base/log.h"
+#include "proto/hold.h"
 
 /* `vips` of family 0 means all VIPs of the node. */
 static bool drain_vip_at(const struct hf_context *c, const struct hf_node *node,
@@ -120,10 +121,16 @@ static int set_drained(const struct hf_context *c, bool drain)
 			 "undrain`");
 		return HF_EXIT_WRONG;
 	}
+	if (c->hold && (strcmp(kind, "service") == 0 || !hf_hold_name_is_valid(c->hold))) {
+		hf_error("--hold is for backends and nodes, and takes a name of up to %d letters, "
+			 "digits and \"._-\", as in `--hold deploy`",
+			 HF_HOLD_NAME_MAX);
+		return HF_EXIT_WRONG;
+	}
 	if (strcmp(kind, "node") == 0)
 		return hf_drain_node(c, name, drain);
 	if (strcmp(kind, "backend") == 0)
-		return drain ? hf_override_set(c, name, "drain", 0) : hf_override_end(c, name);
+		return drain ? hf_override_take_out(c, name, "drain") : hf_override_end(c, name);
 	if (strcmp(kind, "service") == 0)
 		return drain_vip(c, name, drain);
 	hf_error("can't drain a \"%s\"; use node, backend or service", kind);

@@ -11,10 +11,13 @@
 #include "lbctl/asking/takeover.h"
 #include "lbctl/asking/vip_nodes.h"
 #include "lbctl/changes/change.h"
+#include "lbctl/changes/override_effects.h"
 #include "lbctl/memory.h"
 #include "lbctl/message.h"
 #include "lbctl/problems/find.h"
+#include "lib/base/format.h"
 #include "lib/base/log.h"
+#include "proto/hold.h"
 
 #define LOOK_MS 200
 
@@ -22,6 +25,12 @@
 #define TRIAL_S 60
 /* After the withdrawal: for routers to follow, and for a round of probes. */
 #define TAKEOVER_MS 2000
+
+#define HOLD_TARGET(node) HF_FORMAT(HF_HOLD_NODE "%s", node)
+/* The options that name the drain of `c` in another command. */
+#define HOLD_OPTION(c) ((c)->hold ? HF_FORMAT(" --hold %s", (c)->hold) : "")
+
+#define ENDS_AT_RESTART "; a restart of its lbnode ends this drain, unlike one with --hold"
 
 static void ask_drain(const struct hf_context *c, struct hf_question_to *q, bool drain)
 {
@@ -47,9 +56,25 @@ static bool ask_node_to(const struct hf_context *c, struct hf_question_to *q)
 	return !error;
 }
 
+/* Begins or ends the drain, and leaves the node's state in `q`. Prints why it has failed, and
+ * returns false then. */
+static bool set_drain(const struct hf_context *c, struct hf_question_to *q, bool drain)
+{
+	const char *target = HOLD_TARGET(q->about->name);
+
+	if (!c->hold)
+		ask_drain(c, q, drain);
+	else if ((drain ? hf_hold_set(c, target) : hf_target_end(c, target)) == HF_EXIT_FINE)
+		hf_ask_drain_state(q);
+	else
+		return false;
+	return ask_node_to(c, q);
+}
+
 /* Prints how the drain has ended, or why it is useless to wait any longer. Returns whether the node
- * can be stopped. */
-static bool tell_end(const struct hf_context *c, const char *name, const Holdfast__NodeState *state)
+ * can be stopped. `note` ends the line then. */
+static bool tell_end(const struct hf_context *c, const char *name, const Holdfast__NodeState *state,
+		     const char *note)
 {
 	if (!state) {
 		hf_change_tell(c, false, name,
@@ -57,16 +82,17 @@ static bool tell_end(const struct hf_context *c, const char *name, const Holdfas
 	} else if (!state->draining) {
 		hf_change_tell(c, false, name, "someone has put it back into service");
 	} else if (hf_drain_left(state)) {
-		hf_change_tell(
-			c, false, name,
-			"not done after %u s: %s; it stays drained until `lbctl undrain node %s`",
-			c->timeout_s, hf_drain_left(state), name);
+		hf_change_tell(c, false, name,
+			       "not done after %u s: %s; it stays drained until `lbctl undrain "
+			       "node %s%s`%s",
+			       c->timeout_s, hf_drain_left(state), name, HOLD_OPTION(c), note);
 	} else if (hf_drain_risk(state)) {
 		hf_change_tell(c, false, name, "drained, but %s", hf_drain_risk(state));
 	} else {
 		hf_change_tell(c, true, name,
 			       "drained: you can stop lbnode and syncd there, and then run `lbnode "
-			       "--detach`");
+			       "--detach`%s",
+			       note);
 		return true;
 	}
 	return false;
@@ -74,7 +100,7 @@ static bool tell_end(const struct hf_context *c, const char *name, const Holdfas
 
 /* `q` has the answer to the drain, and is used again to ask for the state. */
 static bool wait_until_drained(const struct hf_context *c, const char *name,
-			       struct hf_question_to *q)
+			       struct hf_question_to *q, const char *note)
 {
 	const time_t end = time(NULL) + c->timeout_s;
 
@@ -83,7 +109,7 @@ static bool wait_until_drained(const struct hf_context *c, const char *name,
 		const char *left = state && state->draining ? hf_drain_left(state) : NULL;
 
 		if (!left || time(NULL) >= end)
-			return tell_end(c, name, state);
+			return tell_end(c, name, state, note);
 		if (left != last && !c->json)
 			printf("%s: %s\n", name, left);
 		fflush(stdout);
@@ -191,8 +217,7 @@ static const char *watch_takeover(const struct hf_context *c, const struct hf_cl
 static bool undo_drain(const struct hf_context *c, const char *name, struct hf_question_to *q)
 {
 	hf_ask_free(q, 1);
-	ask_drain(c, q, false);
-	if (!ask_node_to(c, q))
+	if (!set_drain(c, q, false))
 		return false;
 	for (int waited = 0; waited < HF_CHANGE_PATIENCE_MS; waited += LOOK_MS) {
 		HF_SCOPED_CLUSTER *now = hf_gather(c->instance, HF_PART_BGP, name);
@@ -226,42 +251,83 @@ static bool take_out(const struct hf_context *c, const struct hf_cluster *cluste
 {
 	const bool is_guarded = !c->force && node->lbbgp && !node->lbbgp->draining;
 	const bool is_trial = is_guarded && !cluster->blind[0] && needs_trial(cluster, node);
+	const char *note = c->hold ? "" : ENDS_AT_RESTART;
 	bool is_drained;
 
 	if (is_guarded && !may_drain(c, cluster, node))
 		return false;
-	ask_drain(c, q, true);
-	if (!ask_node_to(c, q) || (is_trial && !pass_trial(c, cluster, node, q)))
+	if (!set_drain(c, q, true) || (is_trial && !pass_trial(c, cluster, node, q)))
 		return false;
 	if (!c->timeout_s) {
 		hf_change_tell(c, true, node->name,
-			       "draining; `lbctl drain node %s` waits until it is done",
-			       node->name);
+			       "draining; `lbctl drain node %s%s` waits until it is done%s",
+			       node->name, HOLD_OPTION(c), note);
 		return true;
 	}
-	is_drained = wait_until_drained(c, node->name, q);
+	is_drained = wait_until_drained(c, node->name, q, note);
 	if (node->lbbgp)
 		hf_warn_of_other_route(c, node->name);
 	return is_drained;
 }
 
+/* Returns how many holds the node has. */
+static uint32_t print_holds(const struct hf_context *c, const struct hf_node *node)
+{
+	HF_SCOPED_CLUSTER *asked = hf_gather(c->instance, HF_PART_OVERRIDES, node->name);
+
+	return asked->count ? hf_print_remaining_overrides(c, asked->nodes[0].overrides,
+							   HOLD_TARGET(node->name))
+			    : 0;
+}
+
 static bool put_back(const struct hf_context *c, const struct hf_node *node,
 		     struct hf_question_to *q)
 {
-	ask_drain(c, q, false);
-	if (!ask_node_to(c, q))
+	const Holdfast__NodeState *state;
+
+	if (!set_drain(c, q, false))
 		return false;
-	hf_change_tell(c, true, node->name, "back in service");
+	state = hf_answer_body(q, "state");
+	if (c->hold && state && state->draining)
+		hf_change_tell(c, true, node->name,
+			       "it stays drained; `lbctl status` says by whom");
+	else if (c->hold || !print_holds(c, node))
+		hf_change_tell(c, true, node->name, "back in service");
 	return true;
+}
+
+/* A hold is the cluster's decision, so its node need not run. */
+static int hold_absent_node(const struct hf_context *c, const char *name, bool drain)
+{
+	return drain ? hf_hold_set(c, HOLD_TARGET(name)) : hf_target_end(c, HOLD_TARGET(name));
+}
+
+/* Whether the node is a member that syncd no longer lists, or has left a hold behind. */
+static bool is_remembered(const struct hf_cluster *cluster, const char *name)
+{
+	HF_EACH_NODE (n, cluster) {
+		HF_EACH (o, n->overrides, overrides)
+			if (strcmp(o->target, HOLD_TARGET(name)) == 0)
+				return true;
+		HF_EACH (peer, n->lbnode ? n->lbnode->changes : NULL, missed)
+			if (strcmp(peer->name, name) == 0)
+				return true;
+	}
+	return false;
 }
 
 int hf_drain_node(const struct hf_context *c, const char *name, bool drain)
 {
 	static struct hf_question_to q;
-	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, drain ? HF_PROBLEMS_PARTS : 0, NULL);
+	const unsigned int parts =
+		(drain ? HF_PROBLEMS_PARTS : 0) | (c->hold ? HF_PART_FACTS | HF_PART_OVERRIDES : 0);
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, parts, NULL);
 	const struct hf_node *node = hf_cluster_node(cluster, name);
 	bool is_done;
 
+	if (c->hold && (node ? !hf_node_can_ask(node) || (!drain && !node->lbnode)
+			     : is_remembered(cluster, name)))
+		return hold_absent_node(c, name, drain);
 	if (!node) {
 		hf_change_tell(
 			c, false, name, "there is no such node%s%s; `lbctl nodes` lists them",
@@ -304,7 +370,7 @@ int hf_command_leave(const struct hf_context *c)
 	body.reason = (char *)c->reason;
 	body.is_leaving = true;
 	hf_ask_lbnode(&q, "drain", &body.base);
-	is_done = ask_node_to(c, &q) && wait_until_drained(c, node->name, &q);
+	is_done = ask_node_to(c, &q) && wait_until_drained(c, node->name, &q, "");
 	hf_ask_free(&q, 1);
 	return is_done ? HF_EXIT_FINE : HF_EXIT_FAILED;
 }

@@ -15,6 +15,8 @@ const struct hf_command hf_maintenance_commands[] = {
 		.most = 2,
 		.run = hf_command_drain,
 		.options = HF_OPTIONS(
+			HF_OPTION_THAT("hold", "For a backend or node: drain it beside other "
+					       "overrides, until `lbctl undrain --hold NAME`"),
 			HF_OPTION_THAT(
 				"for",
 				"For a backend: end the drain after SECONDS (default: never)"),
@@ -33,12 +35,16 @@ const struct hf_command hf_maintenance_commands[] = {
 			"ones. " BACKEND_NAME " The command returns at once; `lbctl wait drained "
 			"backend NAME` waits for the last connection.\n"
 			"A drained node hands its traffic over to the other nodes. When the "
-			"command has succeeded, you can stop the node.\n"
+			"command has succeeded, you can stop the node. Without --hold, the drain "
+			"ends when its lbnode restarts.\n"
 			"A service's NAME is its VIP, which is then withdrawn from BGP. Unless you "
 			"name a node, all nodes withdraw it, and its clients lose it. With a node, "
 			"NAME may be \"all\".\n"
-			"To undo a drain, run `lbctl undrain` with the same two words.",
+			"A backend's drain ends its previous override, unless it has --hold. "
+			"To undo a drain, run `lbctl undrain` with the same two words, and the "
+			"same --hold.",
 		.examples = "lbctl drain backend web/web1 --reason \"new disk\"\n"
+			    "lbctl drain backend web/web1 --hold deploy\n"
 			    "lbctl drain node lb2\n"
 			    "lbctl drain service 203.0.113.10 --node lb2",
 	},
@@ -50,6 +56,8 @@ const struct hf_command hf_maintenance_commands[] = {
 		.most = 2,
 		.run = hf_command_undrain,
 		.options = HF_OPTIONS(
+			HF_OPTION_THAT("hold",
+				       "For a backend or node: end only the drain of this name"),
 			HF_OPTION_THAT("node",
 				       "For a service: announce it again only on this node"),
 			HF_OPTION_THAT("here",
@@ -57,8 +65,10 @@ const struct hf_command hf_maintenance_commands[] = {
 			HF_CHANGE_OPTIONS),
 		.summary = "Put it back: undo drain, disable or weight",
 		.details = "Name a backend as it was named when it was taken out. `lbctl "
-			   "overrides` lists these names.",
+			   "overrides` lists these names. A backend gets clients again when a new "
+			   "check has passed.",
 		.examples = "lbctl undrain backend web/web1\n"
+			    "lbctl undrain backend web/web1 --hold deploy\n"
 			    "lbctl undrain node lb2",
 	},
 	{
@@ -102,7 +112,8 @@ const struct hf_command hf_maintenance_commands[] = {
 		.summary = "List backends that are drained, disabled or weighted",
 		.details = "Each override has its author, reason and end. \"+/NAME\" stands for a "
 			   "backend in all of its pools. `lbctl undrain backend NAME` ends an "
-			   "override.",
+			   "override. A hold also needs its --hold. Holds of nodes are listed as "
+			   "\"node:NAME\".",
 		.parameters = "",
 	},
 	{

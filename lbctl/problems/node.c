@@ -58,6 +58,16 @@ static void find_interfaces(struct hf_problems *problems, const struct hf_node *
 }
 
 /* Reports problems that lbnode describes itself, with a command that shows more. */
+static void add_drained_node(struct hf_problems *problems, const struct hf_node *n)
+{
+	const char *hold = n->lbnode->drain ? n->lbnode->drain->hold : "";
+
+	hf_problem_add(
+		problems, HOLDFAST__PROBLEM__NODE_DRAINED, HF_MAINTENANCE, n,
+		HF_FORMAT("lbctl undrain node %s%s%s", n->name, hold[0] ? " --hold " : "", hold),
+		"the node is %s", HF_DRAINED_BY(n->lbnode));
+}
+
 static void find_complaints(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
@@ -67,9 +77,7 @@ static void find_complaints(struct hf_problems *problems, const struct hf_node *
 			       HF_ON_NODE(n, "journalctl -u lbnode"),
 			       "the node is not ready to serve: %s", f->why_not);
 	if (f->draining)
-		hf_problem_add(problems, HOLDFAST__PROBLEM__NODE_DRAINED, HF_MAINTENANCE, n,
-			       HF_FORMAT("lbctl undrain node %s", n->name), "the node is %s",
-			       HF_DRAINED_BY(f));
+		add_drained_node(problems, n);
 	if (f->reload_error[0])
 		hf_problem_add(problems, HOLDFAST__PROBLEM__RELOAD_REFUSED, HF_FAULT, n,
 			       HF_ON_NODE(n, "lbctl check"), "the last reload was refused: %s",

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbctl/memory.h"
+#include "lbctl/asking/override_text.h"
 #include "lbctl/asking/sums.h"
 #include "lbctl/views/view.h"
 #include "lib/base/format.h"
@@ -29,10 +30,11 @@ static struct hf_cell explain_state(const struct hf_backend_sum *sum)
 	const Holdfast__OverrideState *o = b->override;
 	struct hf_cell cell = hf_cell_plain("");
 
-	if (o)
-		hf_append_text(&cell.text, "%s by %s: %s", o->action, o->author, o->reason);
-	else if (hf_backend_is(b, HF_USABLE_PENDING))
+	if (hf_backend_is(b, HF_USABLE_PENDING))
 		hf_append_text(&cell.text, "it has not passed a new check yet");
+	else if (o)
+		hf_append_text(&cell.text, "%s by %s: %s",
+			       o->hold[0] ? HF_OVERRIDE_KIND(o) : o->action, o->author, o->reason);
 	else if (b->other_role)
 		hf_append_text(&cell.text, "as expected, since it is not %s: %s",
 			       b->one_primary ? "the primary" : "a replica", b->cause);

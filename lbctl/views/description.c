@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* What `lbctl describe` says about a subject, as JSON. The text is printed from this. No I/O. */
+#include "lbctl/asking/override_text.h"
 #include "lbctl/asking/sent_vips.h"
 #include "lbctl/views/status.h"
 
@@ -86,8 +87,8 @@ static void put_backend_reason(struct description *d, const Holdfast__BackendSta
 		put_text(d, "reason", "it has not passed a new check yet");
 	if (o) {
 		put_text(d, "reason",
-			 HF_FORMAT("%s by %s%s%s", o->action, o->author, o->reason[0] ? ": " : "",
-				   o->reason));
+			 HF_FORMAT("%s by %s%s%s", o->hold[0] ? HF_OVERRIDE_KIND(o) : o->action,
+				   o->author, o->reason[0] ? ": " : "", o->reason));
 		put_field(d, "override", hf_json_of_message(&o->base));
 		put_nonzero(d, "override_ends_s", o->seconds_left);
 	} else if (hf_backend_is(b, HF_USABLE_DRAINED)) {

@@ -60,7 +60,10 @@ uint64_t hf_status_outage_ms(const struct hf_status *s)
 
 void hf_status_open(struct hf_status *s, const struct hf_context *context)
 {
-	s->cluster = hf_gather(context->instance, HF_PROBLEMS_PARTS, context->node);
+	/* Scripts read the tables in a pipe, so only a terminal gets that of the overrides. */
+	const unsigned int overrides = hf_screen_width() && !context->json ? HF_PART_OVERRIDES : 0;
+
+	s->cluster = hf_gather(context->instance, HF_PROBLEMS_PARTS | overrides, context->node);
 	hf_gather_later(context->instance, s->cluster, HF_PART_FACTS | HF_PART_BACKENDS);
 	hf_problems_find(&s->problems, s->cluster);
 	s->pools = hf_sum_pools(s->cluster, &s->pool_count);

@@ -7,6 +7,7 @@
 #include "lbctl/asking/sent_vips.h"
 #include "lbctl/memory.h"
 #include "lbctl/asking/rates.h"
+#include "lbctl/views/overrides.h"
 #include "lbctl/views/status.h"
 #include "lbctl/views/view.h"
 #include "lib/base/format.h"
@@ -194,6 +195,16 @@ static void show_heading(FILE *out, const struct hf_status *s)
 	fputc('\n', out);
 }
 
+static void show_drains(FILE *out, const struct hf_cluster *c)
+{
+	const struct hf_node *first = hf_cluster_first(c, HF_PART_OVERRIDES);
+
+	if (!first || !first->overrides->n_overrides)
+		return;
+	fputc('\n', out);
+	hf_overrides_show(out, first->overrides);
+}
+
 void hf_status_show(FILE *out, const struct hf_status *s)
 {
 	const bool whole = hf_cluster_is_whole(s->cluster, HF_PART_BACKENDS);
@@ -212,4 +223,5 @@ void hf_status_show(FILE *out, const struct hf_status *s)
 	for (uint32_t i = 0; i < s->pool_count; i++)
 		add_pool_row(t, &s->pools[i], whole);
 	hf_table_print(t, out);
+	show_drains(out, s->cluster);
 }

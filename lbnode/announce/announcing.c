@@ -64,6 +64,7 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 		free(vips);
 		return false;
 	}
+	hf_readiness_update_drain(n->readiness); /* a hold may have come with the last notices */
 	hf_steadying_set_cut_off(n->steadying, hf_lease_is_cut_off(vips, (uint32_t)count));
 	*lease = (struct hf_lease){
 		.ready = !why_not,

@@ -2,13 +2,13 @@
 #include "lbnode/announce/readiness.h"
 
 #include <stdio.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "lbnode/announce/lease_client.h"
 #include "lbnode/bpf/maps/counters.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/health/core/health.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/interfaces.h"
 #include "lbnode/sync/sync_client.h"
@@ -94,31 +94,65 @@ void hf_readiness_set_behind(struct hf_readiness *r, bool is_behind)
 	r->is_behind = is_behind;
 }
 
-void hf_readiness_set_draining(struct hf_readiness *r, bool draining, const char *author,
-			       const char *reason)
+static struct hf_node_drain drain_of_hold(const struct hf_override *hold)
 {
-	if (draining == r->draining)
-		return;
-	r->draining = draining;
-	if (draining) {
-		r->drain.at_ms = (uint64_t)time(NULL) * 1000;
-		snprintf(r->drain.author, sizeof(r->drain.author), "%s", author);
-		snprintf(r->drain.reason, sizeof(r->drain.reason), "%s", reason);
-	}
-	r->quiet_since = hf_now();
-	hf_sync_client_set_draining(r->needs.sync, draining);
-	hf_lease_client_changed(r->needs.lease);
+	struct hf_node_drain drain = { .at_ms = hold->set_at, .is_forced = hold->is_forced };
+
+	snprintf(drain.author, sizeof(drain.author), "%s", hold->author);
+	snprintf(drain.reason, sizeof(drain.reason), "%s", hold->reason);
+	snprintf(drain.hold, sizeof(drain.hold), "%s", hold->hold);
+	return drain;
+}
+
+static void log_drain(bool draining, const char *author, const char *reason)
+{
 	hf_notice("%s%s%s%s%s",
 		  draining ? "draining: this node owns no records any more, but keeps forwarding"
 			   : "in service again",
 		  author[0] ? "; by " : "", author, reason[0] ? ": " : "", reason);
 }
 
-/* The command is also repeated to wait for the drain, which stays forced then. */
-void hf_readiness_describe_drain(struct hf_readiness *r, bool is_leaving, bool is_forced)
+/* `author` and `reason` are those of an undrain. */
+static bool update_drain(struct hf_readiness *r, const char *author, const char *reason)
 {
-	r->drain.is_leaving = is_leaving;
-	r->drain.is_forced = is_forced || (r->drain.is_forced && r->draining);
+	const struct hf_override *hold =
+		hf_health_node_hold(r->needs.health, r->needs.lbnode->config->node.name);
+	const bool draining = hold || r->has_plain_drain;
+
+	r->drain = hold ? drain_of_hold(hold) : r->plain;
+	r->drain.is_forced |= r->plain.is_forced;
+	if (draining == r->draining)
+		return false;
+	r->draining = draining;
+	r->quiet_since = hf_now();
+	hf_sync_client_set_draining(r->needs.sync, draining);
+	hf_lease_client_changed(r->needs.lease);
+	log_drain(draining, draining ? r->drain.author : author,
+		  draining ? r->drain.reason : reason);
+	return true;
+}
+
+bool hf_readiness_update_drain(struct hf_readiness *r)
+{
+	return update_drain(r, "", "");
+}
+
+/* The command is also repeated to wait for the drain, which stays forced then. */
+void hf_readiness_drain(struct hf_readiness *r, const struct hf_node_drain *drain)
+{
+	if (!r->has_plain_drain)
+		r->plain = *drain;
+	r->has_plain_drain = true;
+	r->plain.is_leaving = drain->is_leaving;
+	r->plain.is_forced |= drain->is_forced;
+	update_drain(r, "", "");
+}
+
+void hf_readiness_undrain(struct hf_readiness *r, const char *author, const char *reason)
+{
+	r->has_plain_drain = false;
+	r->plain = (struct hf_node_drain){ 0 };
+	update_drain(r, author, reason);
 }
 
 bool hf_readiness_has_forwarded(struct hf_readiness *r)

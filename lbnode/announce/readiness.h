@@ -15,6 +15,7 @@ struct hf_readiness_needs {
 	const struct hf_interfaces *interfaces;
 	struct hf_sync_client *sync;
 	struct hf_lease_client *lease;
+	const struct hf_health *health;
 };
 
 /* Who has drained the node, when and why. */
@@ -22,8 +23,9 @@ struct hf_node_drain {
 	uint64_t at_ms; /* since 1970 */
 	char author[HF_OVERRIDE_TEXT_MAX + 1];
 	char reason[HF_OVERRIDE_TEXT_MAX + 1];
-	bool is_leaving; /* by `lbctl leave` */
-	bool is_forced;	 /* VIPs are withdrawn even if no other node announces them */
+	char hold[HF_HOLD_NAME_MAX + 1]; /* "": it ends with this lbnode */
+	bool is_leaving;		 /* by `lbctl leave` */
+	bool is_forced; /* VIPs are withdrawn even if no other node announces them */
 };
 
 struct hf_readiness {
@@ -34,8 +36,10 @@ struct hf_readiness {
 	bool has_files; /* it has known all its service files, at some time */
 	bool is_behind;
 	bool draining;
-	struct hf_node_drain drain; /* while it is draining */
-	uint64_t forwarded;	    /* packets, at the last look */
+	struct hf_node_drain drain; /* while it is draining: a hold, or else `plain` */
+	bool has_plain_drain;
+	struct hf_node_drain plain;
+	uint64_t forwarded; /* packets, at the last look */
 	struct hf_ms quiet_since;
 };
 
@@ -50,12 +54,13 @@ void hf_readiness_step_in(struct hf_readiness *readiness);
  * ready, since a restart of syncd does not change what the data plane knows. */
 const char *hf_readiness_why_not(struct hf_readiness *readiness);
 
-/* To be called before each request to drain. The arguments are as in struct hf_node_drain. */
-void hf_readiness_describe_drain(struct hf_readiness *readiness, bool is_leaving, bool is_forced);
-/* Lets the node drain, or serve again, and tells syncd and lbbgp. The log says who wanted it, and
- * why; either may be "". Draining a node that drains already changes nothing. */
-void hf_readiness_set_draining(struct hf_readiness *readiness, bool draining, const char *author,
-			       const char *reason);
+/* Begins and ends the drain that has no name. The log says who wanted it, and why; either may be
+ * "". Repeating it keeps its author. The node drains while it has that drain or a hold. */
+void hf_readiness_drain(struct hf_readiness *readiness, const struct hf_node_drain *drain);
+void hf_readiness_undrain(struct hf_readiness *readiness, const char *author, const char *reason);
+/* Follows the node's holds, and tells syncd and lbbgp if it drains or serves now. Returns whether
+ * that has changed. To be called when the board has changed, or 20 times a second. */
+bool hf_readiness_update_drain(struct hf_readiness *readiness);
 
 /* Whether a packet has been forwarded since this function or hf_readiness_quiet() was last called.
  */

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/control/draining.h"
 
+#include <stdio.h>
+#include <time.h>
+
 #include "lbnode/announce/core/steady.h"
 #include "lbnode/announce/lease_client.h"
 #include "lbnode/announce/readiness.h"
@@ -29,6 +32,8 @@ bool hf_answer_state(const struct hf_draining_needs *n, struct hf_connection *to
 	Holdfast__NodeState body = HOLDFAST__NODE_STATE__INIT;
 	char name[HF_BACKEND_NAME];
 
+	if (hf_readiness_update_drain(n->readiness))
+		hf_own_backend_turn(n->own_backend);
 	body.draining = n->readiness->draining;
 	body.sharing = sync->connected;
 	body.owner = sync->owner;
@@ -43,23 +48,24 @@ bool hf_answer_state(const struct hf_draining_needs *n, struct hf_connection *to
 	return hf_connection_send(to, HF_ANSWER(STATE, state, &body)) == 0;
 }
 
-static bool set_draining(const struct hf_draining_needs *n, bool draining, const char *author,
-			 const char *reason, struct hf_connection *to)
-{
-	hf_readiness_set_draining(n->readiness, draining, author, reason);
-	hf_own_backend_turn(n->own_backend);
-	return hf_answer_state(n, to);
-}
-
 bool hf_answer_drain(const struct hf_draining_needs *n, const Holdfast__Drain *request,
 		     struct hf_connection *to)
 {
-	hf_readiness_describe_drain(n->readiness, request->is_leaving, request->is_forced);
-	return set_draining(n, true, request->author, request->reason, to);
+	struct hf_node_drain drain = { .at_ms = (uint64_t)time(NULL) * 1000,
+				       .is_leaving = request->is_leaving,
+				       .is_forced = request->is_forced };
+
+	snprintf(drain.author, sizeof(drain.author), "%s", request->author);
+	snprintf(drain.reason, sizeof(drain.reason), "%s", request->reason);
+	hf_readiness_drain(n->readiness, &drain);
+	hf_own_backend_turn(n->own_backend);
+	return hf_answer_state(n, to);
 }
 
 bool hf_answer_undrain(const struct hf_draining_needs *n, const Holdfast__Undrain *request,
 		       struct hf_connection *to)
 {
-	return set_draining(n, false, request->author, request->reason, to);
+	hf_readiness_undrain(n->readiness, request->author, request->reason);
+	hf_own_backend_turn(n->own_backend);
+	return hf_answer_state(n, to);
 }

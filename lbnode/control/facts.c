@@ -175,12 +175,14 @@ static void fill_drain(const struct hf_readiness *r, Holdfast__NodeFacts *to)
 {
 	to->stands_aside = hf_readiness_stands_aside(r);
 	to->draining = r->draining;
+	to->knows_holds = true;
 	if (!r->draining)
 		return;
 	to->drain = HF_NEW(node_drain);
 	to->drain->author = (char *)r->drain.author;
 	to->drain->reason = (char *)r->drain.reason;
 	to->drain->set_at = r->drain.at_ms;
+	to->drain->hold = (char *)r->drain.hold;
 }
 
 static char *format_mac(const uint8_t mac[6])

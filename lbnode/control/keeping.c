@@ -98,11 +98,11 @@ static bool hold_answer(struct hf_keeping *k, const ProtobufCMessage *message, s
 	return true;
 }
 
-bool hf_keeping_answer_decided(struct hf_keeping *k, const struct hf_notice *const *notices,
-			       uint32_t count, struct hf_connection *to)
+bool hf_keeping_answer_result(struct hf_keeping *k, Holdfast__Result body,
+			      const struct hf_notice *const *notices, uint32_t count,
+			      struct hf_connection *to)
 {
 	Holdfast__Notice decided[HF_DECIDED_MAX], *list[HF_DECIDED_MAX];
-	Holdfast__Result body = HOLDFAST__RESULT__INIT;
 
 	for (uint32_t i = 0; i < count; i++) {
 		hf_notice_write(&decided[i], notices[i]);
@@ -111,6 +111,14 @@ bool hf_keeping_answer_decided(struct hf_keeping *k, const struct hf_notice *con
 	body.decided = list;
 	body.n_decided = count;
 	return hold_answer(k, HF_ANSWER(RESULT, result, &body), hf_connection_later(to), RESULT_MS);
+}
+
+bool hf_keeping_answer_decided(struct hf_keeping *k, const struct hf_notice *const *notices,
+			       uint32_t count, struct hf_connection *to)
+{
+	const Holdfast__Result body = HOLDFAST__RESULT__INIT;
+
+	return hf_keeping_answer_result(k, body, notices, count, to);
 }
 
 bool hf_keeping_answer_spread(struct hf_keeping *k, const Holdfast__Spread *spread,

@@ -25,7 +25,11 @@ void hf_keeping_start(struct hf_keeping *keeping, const struct hf_lbnode *lbnode
 		      struct hf_checking *checking);
 void hf_keeping_stop(struct hf_keeping *keeping);
 
-/* Saves the board, and then answers with a Result that has these notices. */
+/* Saves the board, and then answers with a Result that has these notices. The first function takes
+ * its other fields from `body`. */
+bool hf_keeping_answer_result(struct hf_keeping *keeping, Holdfast__Result body,
+			      const struct hf_notice *const *notices, uint32_t count,
+			      struct hf_connection *to);
 bool hf_keeping_answer_decided(struct hf_keeping *keeping, const struct hf_notice *const *notices,
 			       uint32_t count, struct hf_connection *to);
 /* Takes another node's notices, saves the board, and then answers with a Result. */

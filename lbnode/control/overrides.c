@@ -11,15 +11,19 @@
 #include "lbnode/health/checking.h"
 #include "lbnode/health/core/active.h"
 #include "lbnode/plan/core/plan.h"
+#include "lib/base/format.h"
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 
-#define PAGE 100 /* entries: far less than a packet */
+#define PAGE	      100 /* entries: far less than a packet */
+#define DISPLACED_MAX 8
 
-/* The notices that a request has made, valid until the board changes. */
+/* What a request has done. */
 struct decided {
-	const struct hf_notice *notice[HF_DECIDED_MAX];
+	const struct hf_notice *notice[HF_DECIDED_MAX]; /* valid until the board changes */
 	uint32_t count;
+	struct hf_override displaced[DISPLACED_MAX];
+	uint32_t displaced_count;
 };
 
 static void add_decided(struct decided *d, const struct hf_notice *notice)
@@ -43,8 +47,11 @@ static const struct hf_usable *find_in_pool(const struct hf_plan_pool *pool, con
 	return NULL;
 }
 
+/* lbctl knows which nodes there are. */
 static bool is_target_known(const struct hf_plan *plan, const char *target)
 {
+	if (hf_hold_node_of(target))
+		return true;
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
 		if (find_in_pool(&plan->pools[i], target))
 			return true;
@@ -86,47 +93,104 @@ static const char *activate(const struct hf_plan *plan, struct hf_health *health
 	return error;
 }
 
-/* Returns why the override is refused; NULL: it is set. */
-static const char *set_override(const struct hf_plan *plan, struct hf_checking *checking,
-				const Holdfast__OverrideSet *set, struct decided *decided)
+static void add_displaced(struct decided *d, const struct hf_health *health, const char *target,
+			  const char *hold)
 {
-	struct hf_override o = { .weight = set->weight };
-	char weight[16] = "";
-	struct hf_stamp stamp = hf_health_stamp(checking->health, hf_now());
-	int err;
+	const struct hf_notice *notice = hf_hold_notice_of(hf_health_board(health), target, hold);
+	struct hf_override_parts parts;
 
-	if (!hf_override_target_is_good(set->target))
-		return "the backend must be named POOL/BACKEND, or +/BACKEND for all pools";
-	if (strcmp(set->action, "activate") == 0)
-		return activate(plan, checking->health, set, decided);
-	if (!find_action(set->action, &o.action))
+	if (notice && d->displaced_count < DISPLACED_MAX &&
+	    hf_override_read_parts(notice, &parts) &&
+	    hf_override_holds(&parts.decision, hf_health_stamp(health, hf_now())))
+		d->displaced[d->displaced_count++] = parts.decision;
+}
+
+/* An override for one pool, and one for all pools, do not replace each other. But only the newer
+ * one counts. */
+static void find_displaced(struct decided *d, const struct hf_plan *plan,
+			   const struct hf_health *health, const struct hf_override *o)
+{
+	const char *backend = strchr(o->target, '/');
+
+	add_displaced(d, health, o->target, o->hold);
+	if (o->hold[0] || o->action == HF_OVERRIDE_NONE)
+		return;
+	if (o->target[0] != '+')
+		add_displaced(d, health, HF_FORMAT("+%s", backend), "");
+	for (uint32_t i = 0; o->target[0] == '+' && i < plan->config->pool_count; i++)
+		add_displaced(d, health, HF_FORMAT("%s%s", plan->config->pools[i].name, backend),
+			      "");
+}
+
+/* Returns why the request is not valid; NULL: `o` has it. */
+static const char *parse_override(const Holdfast__OverrideSet *set, struct hf_stamp stamp,
+				  struct hf_override *o)
+{
+	*o = (struct hf_override){ .weight = set->weight, .is_forced = set->is_forced };
+	if (!find_action(set->action, &o->action))
 		return "the action must be drain, disable, weight or none";
-	if (o.action != HF_OVERRIDE_NONE && !is_target_known(plan, set->target))
-		return "there is no such backend; `lbctl backends` lists them";
 	if (strlen(set->author) > HF_OVERRIDE_TEXT_MAX ||
 	    strlen(set->reason) > HF_OVERRIDE_TEXT_MAX)
 		return "author and reason may have 120 characters each";
+	if (set->hold[0] && !hf_hold_name_is_valid(set->hold))
+		return "the name of the hold is not valid";
 	if (set->seconds > HF_OVERRIDE_SECONDS_MAX)
 		return "it can last 31536000 seconds (a year) at most; for longer, change the "
 		       "configuration";
-	if (set->seconds && o.action != HF_OVERRIDE_NONE)
-		o.expires.tenths = stamp.tenths + set->seconds * HF_STAMPS_SECOND;
-	snprintf(o.target, sizeof(o.target), "%s", set->target);
-	snprintf(o.author, sizeof(o.author), "%s", set->author);
-	snprintf(o.reason, sizeof(o.reason), "%s", set->reason);
-	err = hf_health_override(checking->health, &o, hf_now());
-	if (err == -ENOSPC)
+	if (set->seconds && o->action != HF_OVERRIDE_NONE)
+		o->expires.tenths = stamp.tenths + set->seconds * HF_STAMPS_SECOND;
+	snprintf(o->target, sizeof(o->target), "%s", set->target);
+	snprintf(o->hold, sizeof(o->hold), "%s", set->hold);
+	snprintf(o->author, sizeof(o->author), "%s", set->author);
+	snprintf(o->reason, sizeof(o->reason), "%s", set->reason);
+	return NULL;
+}
+
+static void log_override(const struct hf_override *o)
+{
+	hf_notice("override: %s %s%s%s, by %s%s%s", o->target, hf_override_action_name(o->action),
+		  o->action == HF_OVERRIDE_WEIGHT ? HF_FORMAT(" %u", o->weight) : "",
+		  o->hold[0] ? HF_FORMAT(" (hold %s)", o->hold) : "", o->author,
+		  o->reason[0] ? ": " : "", o->reason);
+}
+
+/* Returns why the override is refused; NULL: it is set. */
+static const char *set_override(const struct hf_plan *plan, struct hf_health *health,
+				const Holdfast__OverrideSet *set, struct decided *decided)
+{
+	struct hf_override o;
+	const char *error = parse_override(set, hf_health_stamp(health, hf_now()), &o);
+	int err;
+
+	if (error)
+		return error;
+	/* Ending a hold twice is no error, but a misspelt backend must not look like success. */
+	if (!is_target_known(plan, o.target) &&
+	    (o.action != HF_OVERRIDE_NONE ||
+	     (o.hold[0] && !hf_hold_notice_of(hf_health_board(health), o.target, o.hold))))
+		return "there is no such backend; `lbctl backends` lists them";
+	find_displaced(decided, plan, health, &o);
+	err = hf_health_override(health, &o, hf_now());
+	if (err == -EINVAL)
+		return "weights are 1 to 65535, and author and reason printable ASCII";
+	if (err)
 		return "the cluster has no room for more notices; `lbctl overrides` lists "
 		       "overrides that you can end";
-	if (err)
-		return "weights are 1 to 65535, and author and reason printable ASCII";
-	if (o.action == HF_OVERRIDE_WEIGHT)
-		snprintf(weight, sizeof(weight), " %u", o.weight);
-	hf_notice("override: %s %s%s, by %s%s%s", o.target, set->action, weight, o.author,
-		  o.reason[0] ? ": " : "", o.reason);
-	add_decided(decided, hf_override_notice_of(hf_health_board(checking->health), o.target));
-	hf_checking_settle(checking);
+	log_override(&o);
+	add_decided(decided, hf_hold_notice_of(hf_health_board(health), o.target, o.hold));
 	return NULL;
+}
+
+/* Returns why the request is refused; NULL: it is done. */
+static const char *decide(const struct hf_plan *plan, struct hf_health *health,
+			  const Holdfast__OverrideSet *set, struct decided *decided)
+{
+	if (!hf_override_target_is_good(set->target) &&
+	    !(set->hold[0] && hf_hold_node_of(set->target)))
+		return "the backend must be named POOL/BACKEND, or +/BACKEND for all pools";
+	if (strcmp(set->action, "activate") == 0)
+		return activate(plan, health, set, decided);
+	return set_override(plan, health, set, decided);
 }
 
 void hf_overrides_fill(const struct hf_plan *plan, const struct hf_health *health,
@@ -137,6 +201,7 @@ void hf_overrides_fill(const struct hf_plan *plan, const struct hf_health *healt
 	to->target = (char *)o->target;
 	to->action = (char *)hf_override_action_name(o->action);
 	to->weight = o->weight;
+	to->hold = (char *)o->hold;
 	to->author = (char *)o->author;
 	to->reason = (char *)o->reason;
 	to->set_at = o->set_at;
@@ -153,10 +218,14 @@ bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_checking *che
 {
 	Holdfast__Result body = HOLDFAST__RESULT__INIT;
 	struct decided decided = { .count = 0 };
-	const char *error = set_override(plan, checking, set, &decided);
+	const char *error = decide(plan, checking->health, set, &decided);
 
+	hf_checking_settle(checking);
+	for (uint32_t i = 0; !error && i < decided.displaced_count; i++)
+		hf_overrides_fill(plan, checking->health, &decided.displaced[i],
+				  HF_APPEND(&body, displaced, HF_NEW(override_state)));
 	if (!error)
-		return hf_keeping_answer_decided(keeping, decided.notice, decided.count, to);
+		return hf_keeping_answer_result(keeping, body, decided.notice, decided.count, to);
 	body.error = (char *)error;
 	return hf_connection_send(to, HF_ANSWER(RESULT, result, &body)) == 0;
 }

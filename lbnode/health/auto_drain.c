@@ -31,9 +31,11 @@ void hf_auto_drain_begin(const struct hf_drainer *by, const struct hf_plan_pool 
 			 const struct hf_usable *u, const char *reason, uint32_t life)
 {
 	struct hf_override o = { .action = HF_OVERRIDE_DRAIN, .is_automatic = true };
+	const struct hf_override present = find_override(by, pool, u);
 
 	snprintf(o.reason, sizeof(o.reason), "%s", reason);
-	if (!hf_usable_is_out(u))
+	/* A hold does not count, because it may end before this drain. */
+	if (!hf_backend_is_taken_out(&u->member, &present))
 		post_drain(by, pool, u, o, life);
 }
 

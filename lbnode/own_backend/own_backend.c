@@ -257,7 +257,7 @@ static void keep_lbhost(struct hf_own_backend *o)
 	}
 }
 
-/* After a restart, the node is not drained. */
+/* After a restart, the node is drained only by a hold. */
 static void follow_drain(struct hf_own_backend *o, const struct hf_plan_pool *pool,
 			 const struct hf_usable *u)
 {

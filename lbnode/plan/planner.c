@@ -97,9 +97,11 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_usabl
 		return;
 	case HF_USABLE_DRAINED:
 	case HF_USABLE_DISABLED:
-		hf_notice("backend %s of pool %s is %s, by %s%s%s", name, pool->name,
-			  hf_usable_state_name(now->state), now->override.author,
-			  now->override.reason[0] ? ": " : "", now->override.reason);
+		hf_notice("backend %s of pool %s is %s%s%s, by %s%s%s", name, pool->name,
+			  hf_usable_state_name(now->state),
+			  now->override.hold[0] ? " for hold " : "", now->override.hold,
+			  now->override.author, now->override.reason[0] ? ": " : "",
+			  now->override.reason);
 		return;
 	}
 }

@@ -12,6 +12,7 @@
  *    kind                 class        author            ends                   stored
  *  w override             decision     an operator       by a tombstone         yes
  *    its automatic drain  observation  a node            by its node, or 60 s   yes
+ *  h hold                 decision     an operator       by a tombstone         yes
  *  a preferred backend    decision     an operator, or   never                  yes; outranked if
  *                                      the next to serve                        `preempt: false`
  *  c applied order        decision     an operator       never                  yes
@@ -43,6 +44,7 @@
 /* The first byte of a notice's key. The header that is named has the rest of its format. */
 enum hf_notice_kind {
 	HF_NOTICE_OVERRIDE = 'w',     /* lbnode/health/core/override.h */
+	HF_NOTICE_HOLD = 'h',	      /* the same */
 	HF_NOTICE_PREFERRED = 'a',    /* lbnode/health/core/active.h */
 	HF_NOTICE_APPLIED = 'c',      /* lbnode/config/core/applied.h */
 	HF_NOTICE_RULING = 'e',	      /* lbnode/config/core/ruling.h */

@@ -10,15 +10,21 @@
  * has settled. If the clock jumps, overrides keep their ages.
  */
 #include <errno.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
 
 #include "lbnode/health/core/internal.h"
+#include "lib/base/format.h"
 
 /* By how much nodes raise the version of a decision. Both stay within HF_VERSION_STEP. */
 #define REDATED 1
 #define EXPIRED (HF_VERSION_STEP / 2)
+
+/* Deployments may give each hold another name, and their tombstones must not fill the board. Beyond
+ * this number, those that are older than ENDED_HOLD_LIFE stamps are forgotten. */
+#define ENDED_HOLDS_MAX 4096
+#define ENDED_HOLD_LIFE (7 * 86400 * HF_STAMPS_SECOND)
+#define FORGET_AFTER	(3600 * HF_STAMPS_SECOND)
 
 #define LEAP_MS ((uint64_t)HF_HEALTH_LEAP * STAMP_MS)
 
@@ -30,17 +36,21 @@ static struct hf_stamp find_last_change(const struct hf_override *o, struct hf_s
 	return HF_STAMP((MAX(o->set_at, HF_STAMP_EPOCH_MS) - HF_STAMP_EPOCH_MS) / STAMP_MS);
 }
 
-/* To be called when the board has got a notice with these parts. */
-static void handle_change(struct hf_health *h, const struct hf_override_parts *parts,
-			  struct hf_ms now)
+/* To be called when the board has got a notice with these parts. Returns 0 or -ENOMEM. */
+static int handle_change(struct hf_health *h, const struct hf_override_parts *parts,
+			 struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
-	const struct hf_override *any = parts->decision.version ? &parts->decision : &parts->drain;
+	const struct hf_stamp changed =
+		HF_STAMP(MAX(find_last_change(&parts->decision, stamp).tenths,
+			     find_last_change(&parts->drain, stamp).tenths));
+	const struct hf_override *any = hf_override_any(parts);
+	const int err =
+		any->hold[0] ? hf_holds_update(&h->holds, h->board, any->target, any->hold) : 0;
 
-	hf_pending_handle_override(h, strchr(any->target, '/') + 1,
-				   HF_STAMP(MAX(find_last_change(&parts->decision, stamp).tenths,
-						find_last_change(&parts->drain, stamp).tenths)),
-				   now);
+	if (!hf_hold_node_of(any->target))
+		hf_pending_handle_override(h, strchr(any->target, '/') + 1, changed, now);
+	return err;
 }
 
 /* Posts these parts in place of `former`, which may be NULL. Nodes that correct a notice in the
@@ -58,30 +68,31 @@ static int post_parts(struct hf_health *h, const struct hf_override_parts *parts
 	if (hf_health_emit(h, &out.notice) == HF_POSTED_FULL)
 		return -ENOSPC;
 	h->overridden = now;
-	handle_change(h, parts, now);
 	h->output.changed(h->context);
-	return 0;
+	return handle_change(h, parts, now);
 }
 
-static uint64_t version_of(const struct hf_board *board, const char *target)
+static uint64_t version_of(const struct hf_board *board, const char *target, const char *hold)
 {
-	const struct hf_notice *n = hf_override_notice_of(board, target);
+	const struct hf_notice *n = hf_hold_notice_of(board, target, hold);
 
 	return n ? n->version : 0;
 }
 
-/* Returns the greatest version among the notices that compete with one of this target. */
-static uint64_t find_last_version(const struct hf_board *board, const char *target)
+/* Returns the greatest version among the notices that compete with this override. */
+static uint64_t find_last_version(const struct hf_board *board, const struct hf_override *o)
 {
-	const char *backend = strchr(target, '/');
-	const size_t length = strlen(backend);
-	char of_all_pools[1 + HF_OVERRIDE_TARGET_MAX + 1];
+	const char *backend = strchr(o->target, '/');
 	const struct hf_notice *n;
 	uint64_t last = 0;
+	size_t length;
 
-	snprintf(of_all_pools, sizeof(of_all_pools), "+%s", backend);
-	if (strcmp(target, of_all_pools) != 0)
-		return MAX(version_of(board, target), version_of(board, of_all_pools));
+	if (o->hold[0])
+		return version_of(board, o->target, o->hold);
+	if (o->target[0] != '+')
+		return MAX(version_of(board, o->target, ""),
+			   version_of(board, HF_FORMAT("+%s", backend), ""));
+	length = strlen(backend);
 	for (uint64_t cursor = 0; (n = hf_board_next(board, &cursor));)
 		if (n->key[0] == HF_NOTICE_OVERRIDE && n->key_length > length &&
 		    memcmp(n->key + n->key_length - length, backend, length) == 0)
@@ -97,11 +108,17 @@ int hf_health_override(struct hf_health *h, const struct hf_override *override, 
 
 	if (!hf_override_is_valid(override))
 		return -EINVAL;
-	former = hf_override_notice_of(h->board, made.target);
+	former = hf_hold_notice_of(h->board, made.target, made.hold);
 	if (!former || !hf_override_read_parts(former, &parts))
 		memset(&parts, 0, sizeof(parts));
 	made.set_at = hf_health_version_now(h, now);
-	made.version = hf_version_after(find_last_version(h->board, made.target), made.set_at);
+	made.version = hf_version_after(find_last_version(h->board, &made), made.set_at);
+	/* A hold that is repeated goes on, and its flows get no more time. */
+	if (made.hold[0] && made.action &&
+	    hf_override_holds(&parts.decision, hf_health_stamp(h, now))) {
+		made.set_at = parts.decision.set_at;
+		made.is_forced |= parts.decision.is_forced;
+	}
 	made.replaces = MAX(parts.decision.version, 1);
 	if (made.is_automatic)
 		parts.drain = made;
@@ -169,6 +186,11 @@ const struct hf_override_loss *hf_health_last_loss(const struct hf_health *h)
 	return &h->loss;
 }
 
+const struct hf_override *hf_health_node_hold(const struct hf_health *h, const char *node)
+{
+	return hf_holds_find(&h->holds, HF_FORMAT(HF_HOLD_NODE "%s", node));
+}
+
 static bool is_dated_ahead(const struct hf_override *o, struct hf_stamp stamp)
 {
 	return o->set_at > hf_stamp_to_ms(stamp) + LEAP_MS;
@@ -216,12 +238,29 @@ static bool follow_time(struct hf_override *o, const struct passage *p)
 	return true;
 }
 
+static bool is_ended_hold(const struct hf_override *o)
+{
+	return o->hold[0] && o->action == HF_OVERRIDE_NONE && !o->forget_at.tenths;
+}
+
+/* The tombstone stays a little longer, so that this reaches all nodes. */
+static bool forget_ended_hold(struct hf_override *o, const struct passage *p)
+{
+	if (!is_ended_hold(o) || !p->is_settled ||
+	    hf_stamp_age(find_last_change(o, p->to), p->to).tenths < ENDED_HOLD_LIFE)
+		return false;
+	o->forget_at.tenths = p->to.tenths + FORGET_AFTER;
+	o->version += REDATED;
+	return true;
+}
+
 static void review(struct hf_health *h, const struct passage *p, struct hf_ms now)
 {
 	bool (*follow)(struct hf_override *, const struct passage *) =
 		p->is_leap ? follow_leap : follow_time;
 	struct hf_override_parts parts;
 	const struct hf_notice *n;
+	uint32_t ended_holds = 0;
 
 	/* A notice that is replaced keeps its place in this walk. */
 	for (uint64_t cursor = 0; (n = hf_board_next(h->board, &cursor));) {
@@ -231,10 +270,14 @@ static void review(struct hf_health *h, const struct passage *p, struct hf_ms no
 			continue;
 		has_changed = follow(&parts.decision, p);
 		has_changed |= follow(&parts.drain, p);
+		if (h->ended_holds > ENDED_HOLDS_MAX)
+			has_changed |= forget_ended_hold(&parts.decision, p);
+		ended_holds += is_ended_hold(&parts.decision);
 		if (has_changed || is_outdated(n, &parts, p->to))
 			post_parts(h, &parts, n, n->author, now);
 	}
 	h->reviewed = p->to;
+	h->ended_holds = ended_holds;
 }
 
 void hf_decisions_follow_time(struct hf_health *h, struct hf_ms now)

@@ -44,6 +44,7 @@ void hf_health_delete(struct hf_health *h)
 	hf_board_delete(h->guesses);
 	free(h->targets);
 	free(h->pools);
+	free(h->holds.all);
 	free(h);
 }
 
@@ -137,7 +138,7 @@ static bool merge_notice(struct hf_health *h, const struct hf_notice *notice, st
 {
 	const struct hf_stamp stamp = hf_health_stamp(h, now);
 
-	if (notice->key[0] == HF_NOTICE_OVERRIDE)
+	if (hf_is_override_notice(notice))
 		return hf_notice_is_credible(notice, stamp) && hf_decisions_take(h, notice, now);
 	return hf_notice_is_current(notice, stamp) && hf_board_post(h->board, notice) == HF_POSTED;
 }
@@ -154,7 +155,7 @@ void hf_health_take(struct hf_health *h, const struct hf_notice *notices, uint32
 			continue;
 		changed |= hf_notice_class_of(n->key[0]) == HF_DECISION || hf_is_weight_notice(n) ||
 			   hf_notice_is_trial(n);
-		if (n->key[0] == HF_NOTICE_OVERRIDE || hf_is_active_notice(n))
+		if (hf_is_override_notice(n) || hf_is_active_notice(n))
 			h->overridden = now;
 		if (!hf_health_notice_key(n, &key))
 			continue;
@@ -269,7 +270,8 @@ enum hf_pool_state hf_health_weigh(struct hf_health *h, const struct hf_all_memb
 		usable[i].is_on_trial = hf_verdict_is_on_trial(h->board, key, &usable[i].verdict);
 		if (hf_targets_is_checked(pool, i) && pool->config->check.reads_weight)
 			usable[i].reported = hf_weight_read(h->board, key);
-		usable[i].override = hf_override_find(h->board, name, pool->member[i].name);
+		usable[i].override =
+			hf_holds_find_override(&h->holds, h->board, name, pool->member[i].name);
 		usable[i].is_preferred = preferred && pool->member[i].identity == preferred;
 	}
 	state = hf_usable_weigh(usable, pool, members->config->timeouts.drain_ms,

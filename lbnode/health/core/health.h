@@ -187,6 +187,9 @@ bool hf_health_dissents(const struct hf_health_target *target, const struct hf_v
  * if it is not well formed, or -ENOSPC if the board has no room for it. */
 int hf_health_override(struct hf_health *health, const struct hf_override *override,
 		       struct hf_ms now);
+/* Returns a hold that drains the node of this name, or NULL. It is valid until the board changes.
+ */
+const struct hf_override *hf_health_node_hold(const struct hf_health *health, const char *node);
 /* The last override in force that gave way to one whose author did not know it. */
 struct hf_override_loss {
 	uint64_t count; /* since the start */

@@ -14,6 +14,7 @@
 #define HF_LBNODE_HEALTH_INTERNAL_H
 
 #include "lbnode/health/core/health.h"
+#include "lbnode/health/core/holds.h"
 
 #define STAMP_MS (1000 / HF_STAMPS_SECOND)
 #define LEFT_MAX 1024
@@ -29,6 +30,8 @@ struct hf_health {
 	void *context;
 	struct hf_board *board;
 	struct hf_board *guesses; /* the verdicts that were stored */
+	struct hf_holds holds;
+	uint32_t ended_holds; /* on the board, at the last review */
 	uint64_t self;
 	uint64_t nodes[HF_HEALTH_NODES_MAX];
 	uint32_t node_count;

@@ -2,6 +2,7 @@
 #include "lbnode/health/core/override.h"
 
 #include <ctype.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -40,10 +41,20 @@ static bool is_text(const char *text)
 	return true;
 }
 
+static bool is_valid_hold(const struct hf_override *o)
+{
+	const char *node = hf_hold_node_of(o->target);
+
+	return hf_hold_name_is_valid(o->hold) && !o->is_automatic &&
+	       o->action <= HF_OVERRIDE_DRAIN &&
+	       (node ? is_text(node) && !strchr(node, '/') : hf_override_target_is_good(o->target));
+}
+
 bool hf_override_is_valid(const struct hf_override *o)
 {
-	return hf_override_target_is_good(o->target) && is_text(o->author) && is_text(o->reason) &&
-	       o->action >= HF_OVERRIDE_NONE && o->action <= HF_OVERRIDE_WEIGHT &&
+	return (o->hold[0] ? is_valid_hold(o) : hf_override_target_is_good(o->target)) &&
+	       is_text(o->author) && is_text(o->reason) && o->action >= HF_OVERRIDE_NONE &&
+	       o->action <= HF_OVERRIDE_WEIGHT &&
 	       (o->action != HF_OVERRIDE_WEIGHT ||
 		(o->weight >= 1 && o->weight <= HF_MAGLEV_WEIGHT_MAX));
 }
@@ -66,8 +77,7 @@ static bool hides_weight(const struct hf_override *drain, const struct hf_overri
 	       weight->action == HF_OVERRIDE_WEIGHT;
 }
 
-/* Whether `a` counts rather than `b`. Both are of one backend. */
-static bool outranks(const struct hf_override *a, const struct hf_override *b)
+bool hf_override_outranks(const struct hf_override *a, const struct hf_override *b)
 {
 	if (a->is_automatic != b->is_automatic && hf_override_takes_out(a) &&
 	    hf_override_takes_out(b))
@@ -77,20 +87,40 @@ static bool outranks(const struct hf_override *a, const struct hf_override *b)
 	return a->version > b->version;
 }
 
-static uint16_t write_override_key(uint8_t *out, const char *target)
+bool hf_is_override_notice(const struct hf_notice *n)
 {
+	return n->key[0] == HF_NOTICE_OVERRIDE || n->key[0] == HF_NOTICE_HOLD;
+}
+
+/* Where the target begins in a key of this kind. */
+static uint16_t target_offset(uint8_t kind)
+{
+	return kind == HF_NOTICE_HOLD ? 1 + crypto_shorthash_BYTES : 1;
+}
+
+static uint16_t write_override_key(uint8_t *out, const char *target, const char *hold)
+{
+	static const unsigned char hash_key[crypto_shorthash_KEYBYTES] = "holdfast hold..";
 	size_t length = strnlen(target, HF_OVERRIDE_TARGET_MAX);
 
-	out[0] = HF_NOTICE_OVERRIDE;
-	memcpy(out + 1, target, length);
-	return 1 + length;
+	out[0] = hold[0] ? HF_NOTICE_HOLD : HF_NOTICE_OVERRIDE;
+	if (hold[0])
+		crypto_shorthash(out + 1, (const unsigned char *)hold, strlen(hold), hash_key);
+	memcpy(out + target_offset(out[0]), target, length);
+	return target_offset(out[0]) + length;
+}
+
+const struct hf_notice *hf_hold_notice_of(const struct hf_board *board, const char *target,
+					  const char *hold)
+{
+	uint8_t key[HF_NOTICE_KEY_MAX];
+
+	return hf_board_find(board, key, write_override_key(key, target, hold));
 }
 
 const struct hf_notice *hf_override_notice_of(const struct hf_board *board, const char *target)
 {
-	uint8_t key[1 + HF_OVERRIDE_TARGET_MAX];
-
-	return hf_board_find(board, key, write_override_key(key, target));
+	return hf_hold_notice_of(board, target, "");
 }
 
 /* Returns the part that is in force, or else the tombstone that says that none is; or NULL. */
@@ -101,7 +131,7 @@ static const struct hf_override *find_shown(const struct hf_override_parts *p, s
 		decision->action == HF_OVERRIDE_NONE || hf_override_holds(decision, now);
 
 	if (hf_override_holds(drain, now) &&
-	    (counts ? outranks(drain, decision) : drain->version > decision->version))
+	    (counts ? hf_override_outranks(drain, decision) : drain->version > decision->version))
 		return drain;
 	return counts && decision->version ? decision : NULL;
 }
@@ -113,7 +143,9 @@ static struct hf_stamp find_expiry(const struct hf_override_parts *p,
 
 	if (shown && shown->action != HF_OVERRIDE_NONE)
 		return shown->expires;
-	return HF_STAMP(p->decision.version ? 0 : drain_began * HF_STAMPS_SECOND + DRAIN_END_LIFE);
+	if (p->decision.version)
+		return p->decision.forget_at;
+	return HF_STAMP(drain_began * HF_STAMPS_SECOND + DRAIN_END_LIFE);
 }
 
 static void write_part(Holdfast__Override *to, const struct hf_override *o)
@@ -128,17 +160,21 @@ static void write_part(Holdfast__Override *to, const struct hf_override *o)
 	to->set_at = o->set_at;
 	to->expires = o->expires.tenths;
 	to->automatic = o->is_automatic;
+	to->hold = (char *)o->hold;
+	to->forced = o->is_forced;
+	to->forget_at = o->forget_at.tenths;
 }
 
 bool hf_override_write(struct hf_override_notice *out, const struct hf_override_parts *parts,
 		       struct hf_stamp now)
 {
 	const struct hf_override *both[] = { &parts->decision, &parts->drain };
-	const struct hf_override *shown = find_shown(parts, now);
+	const struct hf_override *shown = find_shown(parts, now), *any = hf_override_any(parts);
 	Holdfast__Override body = HOLDFAST__OVERRIDE__INIT, hidden[2], *list[2];
 
 	if (shown)
 		write_part(&body, shown);
+	body.hold = (char *)any->hold;
 	body.behind = list;
 	for (int i = 0; i < 2; i++) {
 		if (both[i] == shown || !both[i]->version)
@@ -150,7 +186,7 @@ bool hf_override_write(struct hf_override_notice *out, const struct hf_override_
 		return false;
 	out->notice = (struct hf_notice){
 		.key = out->key,
-		.key_length = write_override_key(out->key, both[!parts->decision.version]->target),
+		.key_length = write_override_key(out->key, any->target, any->hold),
 		.body = out->body,
 		.body_length = holdfast__override__pack(&body, out->body),
 		.expires = find_expiry(parts, shown),
@@ -158,21 +194,34 @@ bool hf_override_write(struct hf_override_notice *out, const struct hf_override_
 	return true;
 }
 
+static bool has_key(const struct hf_notice *n, const struct hf_override *o)
+{
+	uint8_t key[HF_NOTICE_KEY_MAX];
+
+	return write_override_key(key, o->target, o->hold) == n->key_length &&
+	       memcmp(key, n->key, n->key_length) == 0;
+}
+
 static bool read_part(const struct hf_notice *n, const Holdfast__Override *from,
 		      struct hf_override *o)
 {
+	const uint16_t offset = target_offset(n->key[0]);
+
 	*o = (struct hf_override){ .action = (enum hf_override_action)from->action,
 				   .weight = from->weight,
 				   .expires = { from->expires },
 				   .set_at = from->set_at,
 				   .version = from->version,
 				   .replaces = from->replaces,
-				   .is_automatic = from->automatic };
-	snprintf(o->target, sizeof(o->target), "%.*s", n->key_length - 1, n->key + 1);
+				   .is_automatic = from->automatic,
+				   .is_forced = from->forced,
+				   .forget_at = { from->forget_at } };
+	snprintf(o->target, sizeof(o->target), "%.*s", n->key_length - offset, n->key + offset);
+	snprintf(o->hold, sizeof(o->hold), "%s", from->hold);
 	snprintf(o->author, sizeof(o->author), "%s", from->author);
 	snprintf(o->reason, sizeof(o->reason), "%s", from->reason);
 	/* The board limits the version of a notice, and so those within it. */
-	return hf_override_is_valid(o) && o->set_at < INT64_MAX / 2 &&
+	return hf_override_is_valid(o) && has_key(n, o) && o->set_at < INT64_MAX / 2 &&
 	       (!n->version || o->version <= n->version);
 }
 
@@ -182,8 +231,8 @@ static Holdfast__Override *unpack_override(const struct hf_notice *n)
 {
 	Holdfast__Override *body;
 
-	if (n->key[0] != HF_NOTICE_OVERRIDE || n->key_length < 2 ||
-	    n->key_length > 1 + HF_OVERRIDE_TARGET_MAX)
+	if (!hf_is_override_notice(n) || n->key_length <= target_offset(n->key[0]) ||
+	    n->key_length > target_offset(n->key[0]) + HF_OVERRIDE_TARGET_MAX)
 		return NULL;
 	body = holdfast__override__unpack(NULL, n->body_length, n->body);
 	if (!body || body->version || body->n_behind)
@@ -258,7 +307,7 @@ struct hf_override hf_override_find(const struct hf_board *board, const char *po
 	for (int i = 0; i < 2; i++)
 		/* One that was taken back does not affect the other one. */
 		if (read_target(board, pools[i], backend, &one) && one.action != HF_OVERRIDE_NONE &&
-		    outranks(&one, &best))
+		    hf_override_outranks(&one, &best))
 			best = one;
 	return best;
 }

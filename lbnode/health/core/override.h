@@ -11,11 +11,15 @@
  * A notice has two parts: the operator's decision, and an automatic drain. The drain hides the
  * decision while it lasts. They share one notice because older releases look at no other. The body
  * is an Override of proto/override.proto.
+ *
+ * A **hold** is a drain with a name. It replaces no other override, and only its name ends it. Its
+ * key is 'h', a hash of that name, and the target, which may also be "node:NAME".
  */
 #ifndef HF_LBNODE_HEALTH_OVERRIDE_H
 #define HF_LBNODE_HEALTH_OVERRIDE_H
 
 #include "lib/cluster/board.h"
+#include "proto/hold.h"
 
 #define HF_OVERRIDE_TARGET_MAX 128
 #define HF_OVERRIDE_TEXT_MAX   120
@@ -41,6 +45,9 @@ struct hf_override {
 	uint64_t version;	 /* orders it among those of its backend; 0: there is none */
 	uint64_t replaces;	 /* the version that its author knew; 1: none; 0: unknown */
 	bool is_automatic;
+	bool is_forced;		   /* a node's hold, as by `lbctl drain node --force` */
+	struct hf_stamp forget_at; /* when the tombstone of a hold leaves the board; 0: never */
+	char hold[HF_HOLD_NAME_MAX + 1]; /* "": it is not a hold */
 	char target[HF_OVERRIDE_TARGET_MAX + 1];
 	char author[HF_OVERRIDE_TEXT_MAX + 1];
 	char reason[HF_OVERRIDE_TEXT_MAX + 1];
@@ -51,10 +58,16 @@ struct hf_override_parts {
 	struct hf_override decision, drain;
 };
 
+/* Returns a part that is there, for the target and the hold's name. */
+static inline const struct hf_override *hf_override_any(const struct hf_override_parts *parts)
+{
+	return parts->decision.version ? &parts->decision : &parts->drain;
+}
+
 /* A notice, and room for the key and body that it points to. */
 struct hf_override_notice {
 	struct hf_notice notice;
-	uint8_t key[1 + HF_OVERRIDE_TARGET_MAX];
+	uint8_t key[1 + sizeof(uint64_t) + HF_OVERRIDE_TARGET_MAX];
 	uint8_t body[HF_NOTICE_BODY_MAX];
 };
 
@@ -78,12 +91,18 @@ bool hf_override_write(struct hf_override_notice *out, const struct hf_override_
 bool hf_override_read_parts(const struct hf_notice *notice, struct hf_override_parts *parts);
 bool hf_override_read(const struct hf_notice *notice, struct hf_override *override);
 
-/* Returns the notice of this target, or NULL. */
-const struct hf_notice *hf_override_notice_of(const struct hf_board *board, const char *target);
+bool hf_is_override_notice(const struct hf_notice *notice);
 
-/* Returns the override in force for a pool's backend. Its action is HF_OVERRIDE_NONE if there is
- * none.
- */
+/* Return the notice of this target, or of one of its holds; or NULL. `hold` may be "". */
+const struct hf_notice *hf_override_notice_of(const struct hf_board *board, const char *target);
+const struct hf_notice *hf_hold_notice_of(const struct hf_board *board, const char *target,
+					  const char *hold);
+
+/* Whether `a` counts rather than `b`. Both are of one backend, and neither is a hold. */
+bool hf_override_outranks(const struct hf_override *a, const struct hf_override *b);
+
+/* Returns the override in force for a pool's backend, apart from holds. Its action is
+ * HF_OVERRIDE_NONE if there is none. */
 struct hf_override hf_override_find(const struct hf_board *board, const char *pool,
 				    const char *backend);
 

@@ -56,7 +56,7 @@ static void update_target(struct hf_health *h, struct hf_health_target *t, struc
 			  struct hf_ms now)
 {
 	const struct hf_override override =
-		hf_override_find(h->board, t->pool->name, t->member->name);
+		hf_holds_find_override(&h->holds, h->board, t->pool->name, t->member->name);
 	const bool was_out = t->is_out;
 
 	t->is_out = hf_backend_is_taken_out(t->member, &override);

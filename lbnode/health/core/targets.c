@@ -98,7 +98,7 @@ static bool has_living(const struct hf_health *h, const struct hf_pool_members *
 		uint64_t key = hf_health_key(name, member->identity);
 		struct hf_verdict verdict = hf_verdict_read(h->board, key);
 		enum hf_override_action action =
-			hf_override_find(h->board, name, member->name).action;
+			hf_holds_find_override(&h->holds, h->board, name, member->name).action;
 
 		if (hf_targets_find(h, key) && pool->config->fails_closed)
 			return true;

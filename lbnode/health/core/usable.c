@@ -74,8 +74,8 @@ static bool is_same_override(const struct hf_override *a, const struct hf_overri
 {
 	return a->action == b->action && a->weight == b->weight &&
 	       a->expires.tenths == b->expires.tenths && a->version == b->version &&
-	       strcmp(a->target, b->target) == 0 && strcmp(a->author, b->author) == 0 &&
-	       strcmp(a->reason, b->reason) == 0;
+	       strcmp(a->target, b->target) == 0 && strcmp(a->hold, b->hold) == 0 &&
+	       strcmp(a->author, b->author) == 0 && strcmp(a->reason, b->reason) == 0;
 }
 
 bool hf_usable_equal(const struct hf_usable *a, const struct hf_usable *b)

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* What a command that sets or ends an override tells its user, beyond its own result. `target` is
+ * as in OverrideSet of control.proto. */
+#ifndef HF_LBCTL_OVERRIDE_EFFECTS_H
+#define HF_LBCTL_OVERRIDE_EFFECTS_H
+
+#include "lbctl/changes/change.h"
+
+/* Whether the target stands for this backend. */
+bool hf_target_has_backend(const char *target, const Holdfast__BackendState *backend);
+
+/* Returns the end of the result's line: which decisions the command has replaced or ended. The
+ * caller frees it. NULL: none. */
+char *hf_describe_displaced(const Holdfast__OverrideSet *set, const Holdfast__Result *result);
+
+/* Prints the target's overrides and holds that stay in force after the one in `context` has ended.
+ * Returns how many there are. */
+uint32_t hf_print_remaining_overrides(const struct hf_context *context,
+				      const Holdfast__Overrides *overrides, const char *target);
+
+/* Warns of each pool in which the target was the last backend that is up. */
+void hf_warn_of_last_backend(const Holdfast__Backends *before, const char *target);
+
+/* Waits a moment for the new check of a backend that is back, so that a script's next command finds
+ * it in service. Warns if it has not passed. */
+void hf_wait_for_new_check(const struct hf_context *context, const char *target);
+
+#endif

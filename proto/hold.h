@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* How lbctl and lbnode name holds (lbnode/health/core/override.h). */
+#ifndef HF_PROTO_HOLD_H
+#define HF_PROTO_HOLD_H
+
+#include <string.h>
+
+#include "lib/base/text.h"
+
+#define HF_HOLD_NAME_MAX 63
+/* The target of a node's hold is this, and the node's name. */
+#define HF_HOLD_NODE "node:"
+
+static inline bool hf_hold_name_is_valid(const char *name)
+{
+	return strlen(name) <= HF_HOLD_NAME_MAX && hf_text_is_name(name, strlen(name));
+}
+
+/* Returns the name of the node that the target stands for; NULL: it stands for backends. */
+static inline const char *hf_hold_node_of(const char *target)
+{
+	return strncmp(target, HF_HOLD_NODE, strlen(HF_HOLD_NODE)) == 0
+		       ? target + strlen(HF_HOLD_NODE)
+		       : NULL;
+}
+
+#endif
