@@ -77,6 +77,7 @@ target_link_libraries(lbctl_views PUBLIC lbctl_problems)
 add_library(lbctl_config STATIC
     config/check.c
     config/file.c
+    config/decisions.c
     config/diff.c
     config/diff_values.c
     config/free_vips.c

@@ -70,6 +70,7 @@ add_library(lbnode_health_core STATIC
     health/core/pending.c
     health/core/pool_silence.c
     health/core/proof.c
+    health/core/renames.c
     health/core/schedule.c
     health/core/sight.c
     health/core/stored.c

@@ -95,20 +95,19 @@ int hf_filling_plan(const struct hf_lbnode *lbnode, struct hf_forwarding *f,
 	struct hf_plan *plan[2] = { NULL, NULL };
 	int err;
 
-	if (!f->dataplane->took_over) {
+	if (!f->dataplane->took_over)
 		former[0] = hf_history_load_before(lbnode->instance,
 						   HF_MS(lbnode->config->timeouts.drain_ms));
-		former[1] = hf_history_load(lbnode->instance);
-	}
+	former[1] = hf_history_load(lbnode->instance);
 	/* Nothing is attached yet: this only gives the slots of the next tables their previous
 	 * backends. */
-	for (int i = 0; i < 2; i++) {
+	for (int i = 0; i < 2 && !f->dataplane->took_over; i++) {
 		if (former[i])
 			plan[i] = hf_plan_of_config(former[i], NULL, hf_now());
 		if (plan[i])
 			hf_forwarding_apply(f, plan[i], NULL, hf_now());
 	}
-	err = hf_planner_configure(planner, lbnode->config);
+	err = hf_planner_configure_first(planner, lbnode->config, former[1]);
 	for (int i = 0; i < 2; i++) {
 		hf_plan_delete(plan[i]);
 		hf_config_free(former[i]);

@@ -38,6 +38,7 @@ add_library(holdfast STATIC
     config/client_list.c
     config/config.c
     config/digest.c
+    config/edit.c
     config/fault.c
     config/learn.c
     config/locate.c

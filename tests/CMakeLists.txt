@@ -170,6 +170,7 @@ hf_test(unit health/override lbnode_health_core)
 add_library(health_cluster STATIC unit/health/cluster.c)
 target_link_libraries(health_cluster PUBLIC config_file lbnode_health_core)
 hf_test(unit health/hold health_cluster)
+hf_test(unit health/edit health_cluster)
 hf_test(unit health/pending health_cluster)
 hf_test(unit health/replica lbnode_health_core sync_core)
 hf_test(unit passive/penalty lbnode_passive_core)
@@ -526,9 +527,10 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     hf_fuzz(kept ${stored}/lib/default.notices,${stored}/lib/bgp/default.drained
             ${health}/core/agreement.c ${health}/core/check.c ${health}/core/health.c ${health}/core/override.c ${health}/core/sight.c ${health}/core/suspicion.c ${health}/core/usable.c
             ${health}/core/active.c ${health}/core/decisions.c ${health}/core/stored.c ${health}/core/schedule.c ${health}/core/targets.c ${health}/core/voting.c ${health}/core/weights.c
-            ${health}/core/failure.c ${health}/core/backend_state.c ${health}/core/holds.c ${health}/core/island.c ${health}/core/pending.c ${health}/core/pool_silence.c ${health}/core/proof.c
+            ${health}/core/failure.c ${health}/core/backend_state.c ${health}/core/holds.c ${health}/core/renames.c ${health}/core/island.c ${health}/core/pending.c ${health}/core/pool_silence.c ${health}/core/proof.c
             ${PROJECT_SOURCE_DIR}/lbnode/keep/notices_file.c ${PROJECT_SOURCE_DIR}/lbnode/keep/state_file.c
-            ${PROJECT_SOURCE_DIR}/lbnode/config/record_file.c
+            ${PROJECT_SOURCE_DIR}/lbnode/config/record_file.c ${PROJECT_SOURCE_DIR}/lbnode/discovery/core/identity.c
+            ${lib}/config/edit.c
             ${PROJECT_SOURCE_DIR}/bgp/files.c ${PROJECT_SOURCE_DIR}/bgp/core/announce.c
             ${lib}/socket/last_words.c ${lib}/socket/program.c
             ${lib}/net/address.c ${lib}/cluster/board.c ${lib}/base/lateness.c ${lib}/base/log.c ${lib}/cluster/record.c ${lib}/cluster/stamp.c ${lib}/base/text.c

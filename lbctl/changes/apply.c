@@ -8,6 +8,7 @@
 
 #include "lbctl/changes/change.h"
 #include "lbctl/config/check.h"
+#include "lbctl/config/decisions.h"
 #include "lbctl/config/file.h"
 #include "lbctl/memory.h"
 #include "lib/base/log.h"
@@ -69,6 +70,22 @@ static const struct hf_config *load_applied(const char *path, const struct hf_no
 	return config;
 }
 
+/* The lines that say what has become of decisions are prepared before the change. */
+static int apply_and_report(const struct hf_context *c, const struct hf_config *config)
+{
+	HF_SCOPED_CLUSTER *before = hf_gather(c->instance, HF_DECISIONS_PARTS, c->node ?: HF_HERE);
+	struct hf_changes changes = { .count = 0 };
+	int status;
+
+	if (before->count)
+		hf_changes_of_decisions(&changes, &before->nodes[0], config);
+	status = hf_command_reload(c);
+	for (uint32_t i = 0; (status == HF_EXIT_FINE || c->force) && i < changes.count; i++)
+		hf_change_tell(c, true, changes.list[i].what, "%s", changes.list[i].text);
+	hf_changes_free(&changes);
+	return status;
+}
+
 int hf_command_apply(const struct hf_context *context)
 {
 	HF_SCOPED_CLUSTER *all =
@@ -86,7 +103,7 @@ int hf_command_apply(const struct hf_context *context)
 	if (config && (c.force || hf_vips_are_free(config, all))) {
 		pick_shared(config->text, config->text_length, &applied);
 		c.applied = &applied;
-		status = hf_command_reload(&c);
+		status = apply_and_report(&c, config);
 	}
 	free(applied.text);
 	hf_config_free(config);

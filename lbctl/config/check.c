@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "lbctl/config/check.h"
+#include "lbctl/config/decisions.h"
 #include "lbctl/config/diff.h"
 #include "lbctl/config/file.h"
 #include "lbctl/asking/gather.h"
@@ -328,9 +329,7 @@ static int end_diff(const struct hf_context *context, struct hf_changes *changes
 static int compare_with_running(const struct hf_context *context, const struct hf_config *config)
 {
 	struct hf_cluster *c =
-		hf_gather(context->instance,
-			  HF_PART_FACTS | HF_PART_SERVICES | HF_PART_BACKENDS | HF_PART_WRITTEN,
-			  context->node);
+		hf_gather(context->instance, HF_PART_SERVICES | HF_DECISIONS_PARTS, context->node);
 	const struct hf_node *n = hf_cluster_local(c);
 	struct hf_changes changes = { .count = 0 };
 	int code = HF_EXIT_UNKNOWN;
@@ -342,6 +341,7 @@ static int compare_with_running(const struct hf_context *context, const struct h
 	} else {
 		hf_changes_find(&changes, c, n, config);
 		compare_values(&changes, n, context->words[0]);
+		hf_changes_of_decisions(&changes, n, config);
 		code = end_diff(context, &changes, show_changes);
 	}
 	hf_cluster_free(c);

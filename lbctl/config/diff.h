@@ -8,7 +8,7 @@
 #include "lib/config/values.h"
 
 struct hf_change {
-	const char *what; /* "service", "pool", "backend", "key" */
+	const char *what; /* "service", "pool", "backend", "key", "decision" */
 	uint64_t flows;	  /* affected flows, on all nodes */
 	char *text;
 };

@@ -6,6 +6,7 @@
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/health/core/active.h"
 #include "lbnode/homes/settling.h"
 #include "lbnode/network/direct.h"
 #include "lbnode/network/path_probes.h"
@@ -179,6 +180,8 @@ static void fill_backend(const struct hf_backend_answers_needs *n, const struct 
 	to->weight = u->weight;
 	to->configured_weight = u->member.weight;
 	to->one_active = pool->config->has_one_active;
+	to->preferred =
+		u->is_preferred && hf_active_is_chosen(hf_health_board(n->health), pool->config);
 	to->one_primary = pool->config->role == HF_CONFIG_ROLE_PRIMARY;
 	to->other_role = u->has_other_role;
 	to->backup = u->member.is_backup;

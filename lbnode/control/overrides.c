@@ -83,7 +83,7 @@ static const char *activate(const struct hf_plan *plan, struct hf_health *health
 			continue;
 		if (!hf_usable_is_up(u))
 			return "it is not up; `lbctl backends` says why";
-		hf_health_prefer(health, pool->config->name, u->member.identity, hf_now());
+		hf_health_prefer(health, pool->config->name, &u->member, hf_now());
 		add_decided(decided,
 			    hf_active_notice_of(hf_health_board(health), pool->config->name));
 		hf_notice("backend %s of pool %s is preferred, by %.120s%s%.120s", u->member.name,
@@ -230,6 +230,12 @@ bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_checking *che
 	return hf_connection_send(to, HF_ANSWER(RESULT, result, &body)) == 0;
 }
 
+/* One that an edit has moved is listed under its new target. */
+static bool is_listed(const struct hf_plan *plan, const struct hf_override *o)
+{
+	return o->action != HF_OVERRIDE_NONE && (!o->is_moved || is_target_known(plan, o->target));
+}
+
 bool hf_overrides_answer(const struct hf_plan *plan, const struct hf_health *health, uint32_t from,
 			 struct hf_connection *to)
 {
@@ -241,7 +247,7 @@ bool hf_overrides_answer(const struct hf_plan *plan, const struct hf_health *hea
 
 	while (body.n_overrides < PAGE &&
 	       (notice = hf_board_next(hf_health_board(health), &cursor)))
-		if (hf_override_read(notice, o) && o->action != HF_OVERRIDE_NONE && index++ >= from)
+		if (hf_override_read(notice, o) && is_listed(plan, o) && index++ >= from)
 			hf_overrides_fill(plan, health, o++,
 					  HF_APPEND(&body, overrides, HF_NEW(override_state)));
 	body.next = body.n_overrides == PAGE ? from + PAGE : 0;

@@ -137,11 +137,19 @@ void hf_checks_hear_clients(struct hf_checks *c)
 void hf_checks_keep_successors(struct hf_checks *c, const struct hf_plan *plan,
 			       bool has_had_clients)
 {
+	const struct hf_sync_status *sync = &c->needs.sync->status;
+	const bool do_nodes_agree = !sync->others || sync->common_tables == plan->digest;
+
 	for (const struct hf_plan_pool *pool = plan->pools;
-	     pool < plan->pools + plan->config->pool_count; pool++)
-		if (pool->config->has_one_active)
-			hf_health_keep_active(c->checking.health, pool->config, pool->backends,
-					      pool->backend_count, has_had_clients, hf_now());
+	     pool < plan->pools + plan->config->pool_count; pool++) {
+		if (!pool->config->has_one_active)
+			continue;
+		hf_health_keep_active(c->checking.health, pool->config, pool->backends,
+				      pool->backend_count, has_had_clients, hf_now());
+		if (do_nodes_agree)
+			hf_health_record_active(c->checking.health, pool->config, pool->backends,
+						pool->backend_count, hf_now());
+	}
 }
 
 void hf_checks_start(struct hf_checks *c, const struct hf_forwarding *forwarding)

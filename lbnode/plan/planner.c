@@ -335,6 +335,18 @@ int hf_planner_configure(struct hf_planner *planner, const struct hf_config *con
 	return 0;
 }
 
+int hf_planner_configure_first(struct hf_planner *planner, const struct hf_config *config,
+			       const struct hf_config *former)
+{
+	struct hf_all_members *members = former ? hf_all_members_new(former, NULL, NULL) : NULL;
+	int err;
+
+	hf_health_restore_members(planner->health, members);
+	err = hf_planner_configure(planner, config);
+	hf_all_members_delete(members);
+	return err;
+}
+
 void hf_planner_start(struct hf_planner *planner)
 {
 	uv_timer_init(planner->needs.lbnode->loop, &planner->timer);

@@ -38,6 +38,10 @@ void hf_planner_stop(struct hf_planner *planner);
  * one stays. 0 or a negative errno, logged. */
 int hf_planner_configure(struct hf_planner *planner, const struct hf_config *config);
 
+/* The same for the first configuration. `former` is that of the previous lbnode, or NULL. */
+int hf_planner_configure_first(struct hf_planner *planner, const struct hf_config *config,
+			       const struct hf_config *former);
+
 /* Verdicts, overrides or weights have changed: a new plan follows soon. */
 void hf_planner_plan_soon(void *planner);
 /* To be called every second (node_tunnels.h). */

@@ -2,20 +2,53 @@
 #include "lbnode/health/core/active.h"
 
 #include <string.h>
+#include <sys/param.h>
+
+#include "lib/config/edit.h"
 
 #define KEY_LENGTH 9
 
-void hf_active_write(struct hf_health_notice *out, const char *pool, uint64_t identity)
+/* The notice's body. */
+struct preference {
+	uint64_t identity, address, name;
+	uint8_t is_default;
+} __attribute__((packed));
+
+/* How well a member fits a preference. */
+enum match { NO_MATCH, SAME_NAME, SAME_ADDRESS, SAME_IN_ALL };
+
+static uint64_t hash_name(const char *name)
 {
-	const uint64_t key = hf_health_key(pool, 0);
+	return hf_health_key(name, 0);
+}
+
+static struct preference prefer(const struct hf_pool_member *member, bool is_default)
+{
+	return (struct preference){ member->identity, hf_server_hash(&member->address),
+				    hash_name(member->name), is_default };
+}
+
+static void write_preference(struct hf_health_notice *out, const char *pool,
+			     const struct preference *preference, uint64_t version)
+{
+	const uint64_t key = hash_name(pool);
 
 	*out = (struct hf_health_notice){ .key = { HF_NOTICE_PREFERRED } };
 	memcpy(out->key + 1, &key, sizeof(key));
-	memcpy(out->body, &identity, sizeof(identity));
+	memcpy(out->body, preference, sizeof(*preference));
 	out->notice = (struct hf_notice){ .key = out->key,
 					  .key_length = KEY_LENGTH,
 					  .body = out->body,
-					  .body_length = sizeof(identity) };
+					  .body_length = sizeof(*preference),
+					  .version = version };
+}
+
+void hf_active_write(struct hf_health_notice *out, const char *pool,
+		     const struct hf_pool_member *member)
+{
+	const struct preference preference = prefer(member, false);
+
+	write_preference(out, pool, &preference, 0);
 }
 
 bool hf_is_active_notice(const struct hf_notice *n)
@@ -28,18 +61,75 @@ const struct hf_notice *hf_active_notice_of(const struct hf_board *board, const 
 {
 	struct hf_health_notice wanted;
 
-	hf_active_write(&wanted, pool, 0);
+	write_preference(&wanted, pool, &(struct preference){ 0 }, 0);
 	return hf_board_find(board, wanted.key, KEY_LENGTH);
 }
 
-uint64_t hf_active_read(const struct hf_board *board, const char *pool)
+static uint64_t read_version(const struct hf_board *board, const char *pool)
 {
 	const struct hf_notice *found = hf_active_notice_of(board, pool);
-	uint64_t identity = 0;
+
+	return found ? found->version : 0;
+}
+
+/* Its identity is 0 if the board names no backend. */
+static struct preference read_preference(const struct hf_board *board,
+					 const struct hf_config_pool *pool)
+{
+	const struct hf_notice *found = hf_active_notice_of(board, pool->name);
+	struct preference preference = { 0 };
 
 	if (found && hf_is_active_notice(found))
-		memcpy(&identity, found->body, sizeof(identity));
-	return identity;
+		memcpy(&preference, found->body, MIN(found->body_length, sizeof(preference)));
+	return preference.is_default && pool->preempts ? (struct preference){ 0 } : preference;
+}
+
+static enum match match(const struct preference *p, const struct hf_pool_member *member)
+{
+	const struct preference own = prefer(member, false);
+
+	if (!p->identity)
+		return NO_MATCH;
+	if (own.identity == p->identity && own.name == p->name)
+		return SAME_IN_ALL;
+	if (own.identity == p->identity || own.address == p->address)
+		return SAME_ADDRESS;
+	return own.name == p->name ? SAME_NAME : NO_MATCH;
+}
+
+static const struct hf_pool_member *find_member(const struct preference *p,
+						const struct hf_pool_members *pool)
+{
+	const struct hf_pool_member *found = NULL;
+
+	for (const struct hf_pool_member *m = pool->member; m < pool->member + pool->count; m++)
+		if (match(p, m) > (found ? match(p, found) : NO_MATCH))
+			found = m;
+	return found;
+}
+
+static const struct hf_usable *find_usable(const struct preference *p,
+					   const struct hf_usable *usable, uint32_t count)
+{
+	const struct hf_usable *found = NULL;
+
+	for (const struct hf_usable *u = usable; u < usable + count; u++)
+		if (match(p, &u->member) > (found ? match(p, &found->member) : NO_MATCH))
+			found = u;
+	return found;
+}
+
+const struct hf_pool_member *hf_active_find(const struct hf_board *board,
+					    const struct hf_pool_members *pool)
+{
+	const struct preference preference = read_preference(board, pool->config);
+
+	return find_member(&preference, pool);
+}
+
+bool hf_active_is_chosen(const struct hf_board *board, const struct hf_config_pool *pool)
+{
+	return !read_preference(board, pool).is_default;
 }
 
 static bool keeps_active(const struct hf_config_pool *pool)
@@ -49,27 +139,101 @@ static bool keeps_active(const struct hf_config_pool *pool)
 
 bool hf_active_yields_to_living(const struct hf_notice *notice, const struct hf_config *config)
 {
-	struct hf_health_notice wanted;
+	if (!hf_is_active_notice(notice))
+		return false;
+	for (uint32_t i = 0; i < config->pool_count; i++) {
+		const uint64_t key = hash_name(config->pools[i].name);
 
-	for (uint32_t i = 0; hf_is_active_notice(notice) && i < config->pool_count; i++) {
-		hf_active_write(&wanted, config->pools[i].name, 0);
-		if (memcmp(wanted.key, notice->key, KEY_LENGTH) == 0)
+		if (memcmp(&key, notice->key + 1, sizeof(key)) == 0)
 			return keeps_active(&config->pools[i]);
 	}
-	return false;
+	return true;
 }
 
 bool hf_active_renew(struct hf_health_notice *out, const struct hf_board *board,
 		     const struct hf_config_pool *pool)
 {
-	const struct hf_notice *posted;
+	const uint64_t version = read_version(board, pool->name);
+	const struct preference preference = read_preference(board, pool);
 
-	if (!keeps_active(pool))
+	if (!keeps_active(pool) || version >= HF_STAMP_EPOCH_MS)
 		return false;
-	hf_active_write(out, pool->name, hf_active_read(board, pool->name));
-	posted = hf_board_find(board, out->key, KEY_LENGTH);
-	out->notice.version = HF_STAMP_EPOCH_MS + (posted ? posted->version : 0);
-	return !posted || posted->version < HF_STAMP_EPOCH_MS;
+	write_preference(out, pool->name, &preference, HF_STAMP_EPOCH_MS + version);
+	return true;
+}
+
+static const struct hf_usable *find_active(const struct hf_usable *usable, uint32_t count)
+{
+	for (const struct hf_usable *u = usable; u < usable + count; u++)
+		if (u->weight && hf_usable_is_up(u))
+			return u;
+	return NULL;
+}
+
+/* If the first backend is not the active one, hf_active_find_successor() decides. */
+bool hf_active_record(struct hf_health_notice *out, const struct hf_board *board,
+		      const struct hf_config_pool *pool, const struct hf_usable *usable,
+		      uint32_t count)
+{
+	struct preference preference = read_preference(board, pool);
+	const struct hf_usable *named = find_usable(&preference, usable, count);
+	const struct hf_usable *active = find_active(usable, count);
+
+	if (!keeps_active(pool) || !active || active != (named ?: usable) ||
+	    match(&preference, &active->member) == SAME_IN_ALL)
+		return false;
+	preference = prefer(&active->member, !named || preference.is_default);
+	write_preference(out, pool->name, &preference, read_version(board, pool->name) + 1);
+	return true;
+}
+
+/* Returns a version just above both, which is living if one of them is. It is also above that of
+ * the first record, which a reinstalled node may make without knowing any other. */
+static uint64_t version_above(uint64_t a, uint64_t b)
+{
+	const uint64_t version = MAX(MAX(hf_version_outranked(a), hf_version_outranked(b)), 1) + 1;
+
+	return MAX(a, b) >= HF_STAMP_EPOCH_MS ? HF_STAMP_EPOCH_MS + version : version;
+}
+
+/* Whether another node has followed the edit already, or has decided since. */
+static bool is_up_to_date(const struct hf_board *board, const struct hf_config_pool *former,
+			  const struct hf_pool_members *next)
+{
+	const struct preference present = read_preference(board, next->config);
+	const struct hf_pool_member *member = find_member(&present, next);
+	const uint64_t version = hf_version_outranked(read_version(board, next->config->name));
+
+	if (member != next->member && version <= 1)
+		return false;
+	if (strcmp(former->name, next->config->name) == 0)
+		return member && match(&present, member) == SAME_IN_ALL;
+	return (member || !next->count) &&
+	       version > hf_version_outranked(read_version(board, former->name));
+}
+
+bool hf_active_follow_edit(struct hf_health_notice *out, const struct hf_board *board,
+			   const struct hf_pool_members *former, const struct hf_pool_members *next)
+{
+	struct preference preference = read_preference(board, former->config);
+	const struct hf_pool_member *member = find_member(&preference, former);
+
+	if (!former->config->has_one_active || !next->config->has_one_active ||
+	    is_up_to_date(board, former->config, next))
+		return false;
+	if (member)
+		preference = prefer(member, preference.is_default);
+	else if (!preference.identity && former->config->backend_count && !next->config->preempts)
+		preference = prefer(former->member, true);
+	member = find_member(&preference, next);
+	if (member)
+		preference = prefer(member, preference.is_default);
+	else if (!preference.identity || strcmp(former->config->name, next->config->name) == 0)
+		return false; /* but a renamed pool may not have discovered it yet */
+	write_preference(out, next->config->name, &preference,
+			 version_above(read_version(board, former->config->name),
+				       read_version(board, next->config->name)));
+	return true;
 }
 
 /* The board is read again, because it may be newer than the backends' states. */
@@ -77,21 +241,14 @@ const struct hf_usable *hf_active_find_successor(const struct hf_board *board,
 						 const struct hf_config_pool *pool,
 						 const struct hf_usable *usable, uint32_t count)
 {
-	const struct hf_usable *preferred = usable, *active = NULL;
-	uint64_t identity;
+	const struct preference preference = read_preference(board, pool);
+	const struct hf_usable *preferred = find_usable(&preference, usable, count) ?: usable;
+	const struct hf_usable *active = find_active(usable, count);
 
-	if (!keeps_active(pool))
-		return NULL;
-	identity = hf_active_read(board, pool->name);
-	for (const struct hf_usable *u = usable; u < usable + count; u++) {
-		if (u->member.identity == identity)
-			preferred = u;
-		if (u->weight && hf_usable_is_up(u))
-			active = u;
-	}
-	if (!active || hf_usable_is_up(preferred) || preferred->is_doubted)
+	if (!keeps_active(pool) || !active || hf_usable_is_up(preferred) || preferred->is_doubted)
 		return NULL;
 	/* One that has just joined may be about to pass. But of primaries, only one passes. */
-	return hf_usable_awaits_check(preferred) && pool->role != HF_CONFIG_ROLE_PRIMARY ? NULL
-											 : active;
+	if (hf_usable_awaits_check(preferred) && pool->role != HF_CONFIG_ROLE_PRIMARY)
+		return NULL;
+	return active;
 }

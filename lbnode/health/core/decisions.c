@@ -53,9 +53,8 @@ static int handle_change(struct hf_health *h, const struct hf_override_parts *pa
 	return err;
 }
 
-/* Posts these parts in place of `former`, which may be NULL. Nodes that correct a notice in the
- * same way post the same bytes. */
-static int post_parts(struct hf_health *h, const struct hf_override_parts *parts,
+/* Nodes that correct a notice in the same way post the same bytes. */
+int hf_decisions_post(struct hf_health *h, const struct hf_override_parts *parts,
 		      const struct hf_notice *former, uint64_t author, struct hf_ms now)
 {
 	struct hf_override_notice out;
@@ -119,6 +118,8 @@ int hf_health_override(struct hf_health *h, const struct hf_override *override, 
 		made.set_at = parts.decision.set_at;
 		made.is_forced |= parts.decision.is_forced;
 	}
+	made.server = h->members ? hf_config_server_of(h->members->config, made.target) : 0;
+	made.is_moved = false;
 	made.replaces = MAX(parts.decision.version, 1);
 	if (made.is_automatic)
 		parts.drain = made;
@@ -126,7 +127,7 @@ int hf_health_override(struct hf_health *h, const struct hf_override *override, 
 		parts.decision = made;
 	else
 		parts = (struct hf_override_parts){ .decision = made };
-	return post_parts(h, &parts, former, h->self, now);
+	return hf_decisions_post(h, &parts, former, h->self, now);
 }
 
 /* Whether the notice shows another part than it should by now. */
@@ -172,9 +173,9 @@ bool hf_decisions_take(struct hf_health *h, const struct hf_notice *notice, stru
 	older = is_new ? &own : &other;
 	if (kept && older->decision.version > newer->decision.version) {
 		newer->decision = older->decision;
-		post_parts(h, newer, kept, kept->author, now);
+		hf_decisions_post(h, newer, kept, kept->author, now);
 	} else if (kept && !hf_notice_is_current(kept, stamp) && is_outdated(kept, newer, stamp)) {
-		post_parts(h, newer, kept, kept->author, now);
+		hf_decisions_post(h, newer, kept, kept->author, now);
 	} else if (is_new) {
 		handle_change(h, newer, now);
 	}
@@ -274,7 +275,7 @@ static void review(struct hf_health *h, const struct passage *p, struct hf_ms no
 			has_changed |= forget_ended_hold(&parts.decision, p);
 		ended_holds += is_ended_hold(&parts.decision);
 		if (has_changed || is_outdated(n, &parts, p->to))
-			post_parts(h, &parts, n, n->author, now);
+			hf_decisions_post(h, &parts, n, n->author, now);
 	}
 	h->reviewed = p->to;
 	h->ended_holds = ended_holds;

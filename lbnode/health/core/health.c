@@ -187,11 +187,12 @@ void hf_health_post(struct hf_health *h, struct hf_notice notice, struct hf_ms n
 		h->output.changed(h->context);
 }
 
-void hf_health_prefer(struct hf_health *h, const char *pool, uint64_t identity, struct hf_ms now)
+void hf_health_prefer(struct hf_health *h, const char *pool, const struct hf_pool_member *member,
+		      struct hf_ms now)
 {
 	struct hf_health_notice notice;
 
-	hf_active_write(&notice, pool, identity);
+	hf_active_write(&notice, pool, member);
 	hf_health_post(h, notice.notice, now);
 	h->overridden = now;
 }
@@ -204,8 +205,17 @@ void hf_health_keep_active(struct hf_health *h, const struct hf_config_pool *poo
 	struct hf_health_notice notice;
 
 	if (successor)
-		hf_health_prefer(h, pool->name, successor->member.identity, now);
+		hf_health_prefer(h, pool->name, &successor->member, now);
 	else if (has_clients && hf_active_renew(&notice, h->board, pool))
+		hf_health_post(h, notice.notice, now);
+}
+
+void hf_health_record_active(struct hf_health *h, const struct hf_config_pool *pool,
+			     const struct hf_usable *usable, uint32_t count, struct hf_ms now)
+{
+	struct hf_health_notice notice;
+
+	if (hf_active_record(&notice, h->board, pool, usable, count))
 		hf_health_post(h, notice.notice, now);
 }
 
@@ -255,8 +265,8 @@ enum hf_pool_state hf_health_weigh(struct hf_health *h, const struct hf_all_memb
 {
 	const struct hf_pool_members *pool = &members->pools[p];
 	const char *name = pool->config->name;
-	const uint64_t preferred =
-		pool->config->has_one_active ? hf_active_read(h->board, name) : 0;
+	const struct hf_pool_member *preferred =
+		pool->config->has_one_active ? hf_active_find(h->board, pool) : NULL;
 	enum hf_pool_state state;
 
 	memset(usable, 0, pool->count * sizeof(*usable));
@@ -272,7 +282,7 @@ enum hf_pool_state hf_health_weigh(struct hf_health *h, const struct hf_all_memb
 			usable[i].reported = hf_weight_read(h->board, key);
 		usable[i].override =
 			hf_holds_find_override(&h->holds, h->board, name, pool->member[i].name);
-		usable[i].is_preferred = preferred && pool->member[i].identity == preferred;
+		usable[i].is_preferred = &pool->member[i] == preferred;
 	}
 	state = hf_usable_weigh(usable, pool, members->config->timeouts.drain_ms,
 				hf_health_stamp(h, now), &h->again);

@@ -64,6 +64,7 @@ struct hf_health_target {
 	bool has_passed;    /* a probe since this node has begun to check it */
 	bool is_outdated;   /* this node has no opinion until its next probe has ended */
 	bool has_joined;    /* it has just joined a pool that has other live backends */
+	bool is_renamed;    /* its pool has just got another name or tunnel */
 	uint32_t probe;	    /* the number of the one that is under way; 0: none is */
 	struct hf_ms until; /* when it fails for lack of an answer, */
 	uint32_t patience;  /* so many ms after it began */
@@ -120,10 +121,16 @@ void hf_health_delete(struct hf_health *health);
 /*
  * Sets the members to check, which must stay valid until the next call of this function has
  * returned. What is known of members that stay is kept, and their probes go on. All targets get
- * new numbers. Returns 0, or -ENOMEM: then nothing is checked.
+ * new numbers. If the configuration is another one, decisions follow their servers through that
+ * edit. Returns 0, -ENOMEM, or -ENOSPC if the board has no room for those decisions. After an
+ * error, the former members must be set again.
  */
 int hf_health_configure(struct hf_health *health, const struct hf_all_members *members,
 			struct hf_ms now);
+
+/* Sets the members from before the start, so that hf_health_configure() sees an edit that was made
+ * meanwhile. They must stay valid until that has returned. */
+void hf_health_restore_members(struct hf_health *health, const struct hf_all_members *members);
 
 /* Sets the ids of the nodes that check, this one (`self`) among them, as syncd reports them. */
 void hf_health_set_nodes(struct hf_health *health, uint64_t self, const uint64_t *nodes,
@@ -197,13 +204,18 @@ struct hf_override_loss {
 };
 const struct hf_override_loss *hf_health_last_loss(const struct hf_health *health);
 /* Tells all nodes to prefer this backend as the pool's active one (active.h). */
-void hf_health_prefer(struct hf_health *health, const char *pool, uint64_t identity,
-		      struct hf_ms now);
+void hf_health_prefer(struct hf_health *health, const char *pool,
+		      const struct hf_pool_member *member, struct hf_ms now);
 /* Without `preempt`, lets the pool's active backend stay active (active.h). `has_clients`: this
  * node has forwarded packets since its start. */
 void hf_health_keep_active(struct hf_health *health, const struct hf_config_pool *pool,
 			   const struct hf_usable *usable, uint32_t count, bool has_clients,
 			   struct hf_ms now);
+/* Without `preempt`, names the pool's active backend on the board if that names none of its
+ * members. To be called only while all nodes have the same members, since another may know the one
+ * named. */
+void hf_health_record_active(struct hf_health *health, const struct hf_config_pool *pool,
+			     const struct hf_usable *usable, uint32_t count, struct hf_ms now);
 /* When an override was last set or ended, on this node or by another's notice; 0: never. */
 struct hf_ms hf_health_last_override(const struct hf_health *health);
 

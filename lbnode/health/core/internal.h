@@ -4,6 +4,7 @@
  *
  *   health.c    the clock, the notice board, and the weights that follow from it
  *   decisions.c how overrides are made, merged and ended
+ *   renames.c   how they follow their servers through an edit
  *   stored.c    what becomes of the notices from before a start
  *   targets.c   which backends have checks, and what they keep when the members change
  *   voting.c    which of them this node checks, and when it posts an opinion or a verdict
@@ -15,6 +16,7 @@
 
 #include "lbnode/health/core/health.h"
 #include "lbnode/health/core/holds.h"
+#include "lib/config/edit.h"
 
 #define STAMP_MS (1000 / HF_STAMPS_SECOND)
 #define LEFT_MAX 1024
@@ -42,7 +44,8 @@ struct hf_health {
 	struct hf_ms had_clients; /* last */
 	bool connected;
 	struct hf_ms alone_at; /* when it counts as alone if syncd stays away; HF_NEVER: not due */
-	struct hf_health_target *targets; /* sorted by key */
+	const struct hf_all_members *members; /* NULL: none were set yet */
+	struct hf_health_target *targets;     /* sorted by key */
 	uint32_t count;
 	struct hf_pool_health *pools;
 	uint32_t next_target;	    /* where the next turn begins */
@@ -66,6 +69,9 @@ uint64_t hf_health_version_now(const struct hf_health *h, struct hf_ms now);
 enum hf_posted hf_health_emit(struct hf_health *h, const struct hf_notice *notice);
 
 /* decisions.c */
+/* Posts these parts in place of `former`, which may be NULL. Returns 0 or a negative errno. */
+int hf_decisions_post(struct hf_health *h, const struct hf_override_parts *parts,
+		      const struct hf_notice *former, uint64_t author, struct hf_ms now);
 /* Takes the notice of an override. Returns whether it is new. */
 bool hf_decisions_take(struct hf_health *h, const struct hf_notice *notice, struct hf_ms now);
 void hf_decisions_follow_time(struct hf_health *h, struct hf_ms now);
@@ -100,6 +106,10 @@ void hf_pool_silence_handle_failure(struct hf_health *h, struct hf_health_target
 /* To be called for any answer, whether it passes the check or not. */
 void hf_pool_silence_handle_answer(struct hf_health *h, const struct hf_health_target *answering,
 				   bool was_silent, struct hf_ms now);
+
+/* renames.c */
+/* Returns 0, -ENOMEM, or -ENOSPC if the board has no room. */
+int hf_renames_apply(struct hf_health *h, const struct hf_config_edit *edit, struct hf_ms now);
 
 /* stored.c */
 /* Whether the target was down before the start, and the board has no verdict. Then it sets *guess.

@@ -162,6 +162,8 @@ static void write_part(Holdfast__Override *to, const struct hf_override *o)
 	to->automatic = o->is_automatic;
 	to->hold = (char *)o->hold;
 	to->forced = o->is_forced;
+	to->server = o->server;
+	to->moved = o->is_moved;
 	to->forget_at = o->forget_at.tenths;
 }
 
@@ -215,6 +217,8 @@ static bool read_part(const struct hf_notice *n, const Holdfast__Override *from,
 				   .replaces = from->replaces,
 				   .is_automatic = from->automatic,
 				   .is_forced = from->forced,
+				   .server = from->server,
+				   .is_moved = from->moved,
 				   .forget_at = { from->forget_at } };
 	snprintf(o->target, sizeof(o->target), "%.*s", n->key_length - offset, n->key + offset);
 	snprintf(o->hold, sizeof(o->hold), "%s", from->hold);

@@ -44,6 +44,8 @@ struct hf_override {
 	uint64_t set_at;	 /* when it was made, in ms since 1970 by the cluster's clock */
 	uint64_t version;	 /* orders it among those of its backend; 0: there is none */
 	uint64_t replaces;	 /* the version that its author knew; 1: none; 0: unknown */
+	uint64_t server;	 /* hf_config_server_of() its target; 0: unknown */
+	bool is_moved; /* to another target; it stays for nodes that lack that edit (renames.c) */
 	bool is_automatic;
 	bool is_forced;		   /* a node's hold, as by `lbctl drain node --force` */
 	struct hf_stamp forget_at; /* when the tombstone of a hold leaves the board; 0: never */

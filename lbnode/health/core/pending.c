@@ -43,8 +43,8 @@ void hf_pending_add(struct hf_health *h, struct hf_health_target *t, bool is_che
 	t->urgent_until.ms = now.ms + URGENT_MS;
 	if (hf_verdict_is_posted_since(&verdict, since))
 		return;
-	/* A verdict that it is down is outdated only if the backend was away since. */
-	if (hf_verdict_is_up(&verdict) ? is_checker : left.tenths) {
+	/* A verdict that it is down is outdated if nobody has checked it under this key since. */
+	if (hf_verdict_is_up(&verdict) ? is_checker : left.tenths || t->is_renamed) {
 		hf_verdict_await(&notice, h->board, t->key, stamp);
 		hf_health_emit(h, &notice.notice);
 	} else {

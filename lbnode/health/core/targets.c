@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbnode/discovery/core/identity.h"
+#include "lbnode/health/core/active.h"
 #include "lbnode/health/core/internal.h"
 
 void hf_targets_cancel_probe(struct hf_health *h, struct hf_health_target *t)
@@ -38,22 +40,38 @@ struct hf_health_target *hf_targets_find(const struct hf_health *h, uint64_t key
 			: NULL;
 }
 
-/* Takes over what was known of the target before the members were set again. */
-static void inherit(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+/* Returns the target of the member's server from before the members were set again, or NULL.
+ * `former_pool` may be NULL. */
+static struct hf_health_target *find_former(const struct hf_health *h,
+					    const struct hf_config_pool *pool,
+					    const struct hf_config_pool *former_pool,
+					    const struct hf_pool_member *member)
 {
-	struct hf_health_target *former = hf_targets_find(h, t->key);
+	struct hf_health_target *same =
+		hf_targets_find(h, hf_health_key(pool->name, member->identity));
+	uint64_t identity;
 
-	t->is_own = former && former->is_own;
-	if (former) {
-		t->is_out = former->is_out;
-		t->out_since = former->out_since;
-		t->pending = former->pending;
-		t->urgent_until = former->urgent_until;
-		t->pool_health->answered = former->pool_health->answered;
-		t->pool_health->awaits_answer = former->pool_health->awaits_answer;
-	}
-	if (!former || !former->mine)
-		return;
+	if (same || !former_pool)
+		return same;
+	identity = hf_identity(&member->address, former_pool->encapsulation, former_pool->gue_port);
+	return hf_targets_find(h, hf_health_key(former_pool->name, identity));
+}
+
+/* Takes over what holds for a server whatever its pool's name and tunnel are. */
+static void inherit_server(struct hf_health_target *t, const struct hf_health_target *former)
+{
+	t->is_own = former->is_own;
+	t->is_out = former->is_out;
+	t->out_since = former->out_since;
+	t->pending = former->pending;
+	t->urgent_until = former->urgent_until;
+	t->pool_health->answered = former->pool_health->answered;
+	t->pool_health->awaits_answer = former->pool_health->awaits_answer;
+}
+
+static void inherit_check(struct hf_health *h, struct hf_health_target *t,
+			  struct hf_health_target *former, struct hf_ms now)
+{
 	t->mine = true;
 	memcpy(t->cause, former->cause, sizeof(t->cause));
 	t->turned = former->turned;
@@ -87,23 +105,27 @@ bool hf_targets_is_checked(const struct hf_pool_members *pool, uint32_t i)
 	return pool->config->check.type && !pool->member[i].is_unchecked;
 }
 
+static bool is_verdict_up(const struct hf_health *h, uint64_t key)
+{
+	const struct hf_verdict verdict = hf_verdict_read(h->board, key);
+
+	return hf_verdict_is_up(&verdict);
+}
+
 /* Whether a pool has a backend that was there before, and can serve. If not, new ones must serve at
  * once. In a pool that does not fail open, any backend that was there before is enough. */
-static bool has_living(const struct hf_health *h, const struct hf_pool_members *pool)
+static bool has_living(const struct hf_health *h, const struct hf_pool_members *pool,
+		       const struct hf_config_pool *former_pool)
 {
-	const char *name = pool->config->name;
+	for (const struct hf_pool_member *m = pool->member; m < pool->member + pool->count; m++) {
+		const struct hf_health_target *former =
+			find_former(h, pool->config, former_pool, m);
+		const struct hf_override override =
+			hf_holds_find_override(&h->holds, h->board, pool->config->name, m->name);
 
-	for (uint32_t i = 0; i < pool->count; i++) {
-		const struct hf_pool_member *member = &pool->member[i];
-		uint64_t key = hf_health_key(name, member->identity);
-		struct hf_verdict verdict = hf_verdict_read(h->board, key);
-		enum hf_override_action action =
-			hf_holds_find_override(&h->holds, h->board, name, member->name).action;
-
-		if (hf_targets_find(h, key) && pool->config->fails_closed)
-			return true;
-		if (hf_targets_find(h, key) && hf_verdict_is_up(&verdict) && !member->is_drained &&
-		    (action == HF_OVERRIDE_NONE || action == HF_OVERRIDE_WEIGHT))
+		if (former &&
+		    (pool->config->fails_closed ||
+		     (is_verdict_up(h, former->key) && !hf_backend_is_taken_out(m, &override))))
 			return true;
 	}
 	return false;
@@ -118,40 +140,68 @@ static bool must_pass_first(const struct hf_health *h, const struct hf_pool_memb
 	return pool->config->fails_closed && h->targets && i < pool->config->backend_count;
 }
 
-static uint32_t fill_targets(struct hf_health *h, const struct hf_all_members *members,
-			     struct hf_health_target *targets, struct hf_pool_health *pools,
-			     struct hf_ms now)
+/* Whether the i-th member was added to the file while lbnode did not run. Other nodes may have been
+ * using it for long, so this node waits for a check by itself. */
+static bool is_added_at_start(const struct hf_health *h, const struct hf_config_pool *pool,
+			      const struct hf_config_pool *former_pool, uint32_t i)
 {
-	uint32_t count = 0;
+	if (h->targets || !former_pool || i >= pool->backend_count)
+		return false;
+	for (uint32_t k = 0; k < former_pool->backend_count; k++)
+		if (hf_address_equal(
+			    &former_pool->backends[(i + k) % former_pool->backend_count].address,
+			    &pool->backends[i].address))
+			return false;
+	return true;
+}
 
-	for (uint32_t p = 0; p < members->config->pool_count; p++) {
-		const struct hf_pool_members *pool = &members->pools[p];
-		const struct hf_config_check *check = &pool->config->check;
-		bool lives = check->type && has_living(h, pool);
+/* Under a new key, a server that was up serves on, and one that was down must pass a check. */
+static void inherit(struct hf_health *h, struct hf_health_target *t,
+		    struct hf_health_target *former, struct hf_ms now)
+{
+	inherit_server(t, former);
+	t->is_renamed = t->key != former->key;
+	if (t->is_renamed)
+		t->has_joined = !is_verdict_up(h, former->key) || !is_verdict_up(h, t->key);
+	else if (former->mine)
+		inherit_check(h, t, former, now);
+}
 
-		pools[p].members = pool;
-		for (uint32_t i = 0; i < pool->count; i++) {
-			const struct hf_pool_member *member = &pool->member[i];
-			struct hf_health_target *t = &targets[count];
+/* Returns how many targets the pool has. */
+static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_health,
+			     const struct hf_config_pool *former_pool,
+			     struct hf_health_target *targets, struct hf_ms now)
+{
+	const struct hf_pool_members *pool = pool_health->members;
+	const struct hf_config_check *check = &pool->config->check;
+	const bool lives = check->type && has_living(h, pool, former_pool);
+	struct hf_health_target *t = targets, *former;
 
-			pools[p].has_unchecked |= member->is_unchecked;
-			if (!hf_targets_is_checked(pool, i))
-				continue;
-			count++;
-			*t = (struct hf_health_target){
-				.key = hf_health_key(pool->config->name, member->identity),
-				.pool = pool->config,
-				.member = member,
-				.pool_health = &pools[p],
-				.rules = { check->interval_ms, check->timeout_ms, check->fall,
-					   check->rise },
-			};
-			t->has_joined = (lives || must_pass_first(h, pool, i)) &&
-					!hf_targets_find(h, t->key);
-			inherit(h, t, now);
-		}
+	for (uint32_t i = 0; i < pool->count; i++) {
+		const struct hf_pool_member *member = &pool->member[i];
+
+		pool_health->has_unchecked |= member->is_unchecked;
+		if (!hf_targets_is_checked(pool, i))
+			continue;
+		*t = (struct hf_health_target){
+			.key = hf_health_key(pool->config->name, member->identity),
+			.pool = pool->config,
+			.member = member,
+			.pool_health = pool_health,
+			.rules = { check->interval_ms, check->timeout_ms, check->fall,
+				   check->rise },
+		};
+		former = find_former(h, pool->config, former_pool, member);
+		if (former)
+			inherit(h, t, former, now);
+		else if (is_added_at_start(h, pool->config, former_pool, i))
+			t->pending =
+				(struct hf_pending){ HF_REASON_ADDED, hf_health_stamp(h, now) };
+		else
+			t->has_joined = lives || must_pass_first(h, pool, i);
+		t++;
 	}
-	return count;
+	return t - targets;
 }
 
 /* Members without a check count as up. If a verdict or an opinion outlived the check, it would
@@ -185,16 +235,22 @@ static void note_left(struct hf_health *h, const struct hf_health_target *target
 				(struct left){ h->targets[i].key, stamp };
 }
 
-int hf_health_configure(struct hf_health *h, const struct hf_all_members *members, struct hf_ms now)
+/* `edit` is NULL if the configuration stays, or is the first one. Returns 0 or -ENOMEM. */
+static int replace_targets(struct hf_health *h, const struct hf_all_members *members,
+			   const struct hf_config_edit *edit, struct hf_ms now)
 {
 	struct hf_pool_health *pools = calloc(members->config->pool_count + 1, sizeof(*pools));
 	struct hf_health_target *targets;
-	uint32_t most = 1, count;
+	uint32_t most = 1, count = 0;
 
 	for (uint32_t p = 0; p < members->config->pool_count; p++)
 		most += members->pools[p].count;
 	targets = pools ? calloc(most, sizeof(*targets)) : NULL;
-	count = targets ? fill_targets(h, members, targets, pools, now) : 0;
+	for (uint32_t p = 0; targets && p < members->config->pool_count; p++) {
+		pools[p].members = &members->pools[p];
+		count += fill_targets(h, &pools[p], edit ? edit->former_pool[p] : NULL,
+				      targets + count, now);
+	}
 	for (uint32_t i = 0; i < h->count; i++)
 		hf_targets_cancel_probe(h, &h->targets[i]);
 	if (count)
@@ -205,11 +261,47 @@ int hf_health_configure(struct hf_health *h, const struct hf_all_members *member
 	h->targets = targets;
 	h->pools = pools;
 	h->count = count;
+	return targets ? 0 : -ENOMEM;
+}
+
+static int move_decisions(struct hf_health *h, const struct hf_all_members *members,
+			  const struct hf_config_edit *edit, struct hf_ms now)
+{
+	struct hf_health_notice notice;
+
+	for (uint32_t p = 0; p < members->config->pool_count; p++) {
+		const struct hf_config_pool *former = edit->former_pool[p];
+
+		if (former &&
+		    hf_active_follow_edit(&notice, h->board,
+					  &h->members->pools[former - edit->former->pools],
+					  &members->pools[p]))
+			hf_health_post(h, notice.notice, now);
+	}
+	return hf_renames_apply(h, edit, now);
+}
+
+int hf_health_configure(struct hf_health *h, const struct hf_all_members *members, struct hf_ms now)
+{
+	const bool is_edited = h->members && h->members->config != members->config;
+	struct hf_config_edit edit = { 0 };
+	int err = is_edited ? hf_config_edit_init(&edit, h->members->config, members->config) : 0;
+
+	if (!err && is_edited)
+		err = move_decisions(h, members, &edit, now);
+	err = replace_targets(h, members, is_edited && !err ? &edit : NULL, now) ?: err;
+	hf_config_edit_free(&edit);
+	h->members = members;
 	h->deadline = now;
-	for (uint32_t i = 0; i < count; i++)
-		hf_pending_handle_list(h, &targets[i], now);
+	for (uint32_t i = 0; i < h->count; i++)
+		hf_pending_handle_list(h, &h->targets[i], now);
 	hf_voting_consider_all(h, now);
 	for (uint32_t p = 0; p < members->config->pool_count; p++)
 		lift_verdicts(h, &members->pools[p], now);
-	return targets ? 0 : -ENOMEM;
+	return err;
+}
+
+void hf_health_restore_members(struct hf_health *h, const struct hf_all_members *members)
+{
+	h->members = members;
 }

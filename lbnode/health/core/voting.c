@@ -284,6 +284,7 @@ void hf_voting_follow_leap(struct hf_health *h, struct hf_stamp from, struct hf_
 
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
 		t->turned = hf_stamp_before(to, hf_stamp_age(t->turned, from));
+		t->pending.since = hf_stamp_before(to, hf_stamp_age(t->pending.since, from));
 		if (again && hf_verdict_redate(&again[count], h->board, t->key, from, to))
 			count++;
 	}

@@ -81,6 +81,14 @@ static void plan(struct node *n)
 	hf_health_weigh(n->health, n->members, 0, n->usable, now);
 }
 
+static bool has_different_files(void)
+{
+	for (int i = 1; i < NODES; i++)
+		if (strcmp(nodes[i].config->text, nodes[0].config->text) != 0)
+			return true;
+	return false;
+}
+
 static void run_node(int i)
 {
 	struct node *n = &nodes[i];
@@ -91,6 +99,9 @@ static void run_node(int i)
 	plan(n);
 	hf_health_keep_active(n->health, n->config->pools, n->usable, n->members->pools[0].count,
 			      true, now);
+	if (!has_different_files())
+		hf_health_record_active(n->health, n->config->pools, n->usable,
+					n->members->pools[0].count, now);
 	if (hf_board_count(n->outbox))
 		send_notices(i);
 }

@@ -725,6 +725,7 @@ static void a_pool_that_fails_closed_checks_new_backends_first(void **state)
 
 	(void)state;
 	checked.fails_closed = true;
+	checked.backends = &(struct hf_config_backend){ .name = "be1" };
 	checked.backend_count = 1;
 	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
 	assert_false(is_down(h, HF_MS(0)));
@@ -737,6 +738,7 @@ static void a_pool_that_fails_closed_checks_new_backends_first(void **state)
 	assert_int_equal(hf_health_target_count(h), 0);
 	assert_false(is_down(h, HF_MS(0)));
 	one_member.is_unchecked = checked.fails_closed = false;
+	checked.backend_count = 0;
 	hf_health_delete(h);
 }
 

@@ -17,9 +17,11 @@ enum { PRIMARY, REPLICA, SERVERS };
 static const uint64_t ids[NODES] = { 11, 12, 13 };
 static struct hf_pool_member servers[] = { { .name = "db1", .identity = 5, .weight = 1 },
 					   { .name = "db2", .identity = 6, .weight = 1 } };
+static struct hf_config_backend listed[] = { { .name = "db1" }, { .name = "db2" } };
 static struct hf_config_pool pools[] = {
-	{ .name = "db", .backend_count = SERVERS },
+	{ .name = "db", .backends = listed, .backend_count = SERVERS },
 	{ .name = "db",
+	  .backends = listed,
 	  .backend_count = SERVERS,
 	  .fails_closed = true,
 	  .check = { HF_CONFIG_CHECK_HTTP, .interval_ms = 500, .timeout_ms = 500, .fall = 3,

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* What an edit of the configuration does to operators' decisions, for `lbctl diff` and `lbctl
+ * apply`.
+ */
+#ifndef HF_LBCTL_CONFIG_DECISIONS_H
+#define HF_LBCTL_CONFIG_DECISIONS_H
+
+#include "lbctl/config/diff.h"
+
+#define HF_DECISIONS_PARTS (HF_PART_FACTS | HF_PART_WRITTEN | HF_PART_OVERRIDES | HF_PART_BACKENDS)
+
+/* Adds a change for each override that moves or no longer applies, and for each active server that
+ * is renamed or replaced. It adds none unless the node has answered HF_DECISIONS_PARTS. */
+void hf_changes_of_decisions(struct hf_changes *changes, const struct hf_node *node,
+			     const struct hf_config *next);
+
+#endif

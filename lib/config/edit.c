@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lib/config/edit.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/base/format.h"
+#include "lib/base/mix.h"
+
+static const struct hf_config_pool *find_pool(const struct hf_config *config, const char *name)
+{
+	for (uint32_t i = 0; i < config->pool_count; i++)
+		if (strcmp(config->pools[i].name, name) == 0)
+			return &config->pools[i];
+	return NULL;
+}
+
+static const struct hf_config_backend *find_by_name(const struct hf_config_pool *pool,
+						    const char *name)
+{
+	for (uint32_t i = 0; pool && i < pool->backend_count; i++)
+		if (strcmp(pool->backends[i].name, name) == 0)
+			return &pool->backends[i];
+	return NULL;
+}
+
+static const struct hf_config_backend *find_by_address(const struct hf_config_pool *pool,
+						       const struct hf_address *address)
+{
+	for (uint32_t i = 0; i < pool->backend_count; i++)
+		if (hf_address_equal(&pool->backends[i].address, address))
+			return &pool->backends[i];
+	return NULL;
+}
+
+static const struct hf_config_pool *find_pool_of_service(const struct hf_config *config,
+							 const struct hf_config_service *service)
+{
+	for (uint32_t i = 0; i < config->service_count; i++)
+		if (hf_config_is_same_service(&config->services[i], service))
+			return &config->pools[config->services[i].pool];
+	return NULL;
+}
+
+/* Of several, it is the first by name, so that the order of services does not matter. */
+static const struct hf_config_pool *find_renamed_pool(const struct hf_config_edit *e, uint32_t pool)
+{
+	const struct hf_config_pool *found = NULL, *former;
+
+	for (uint32_t i = 0; i < e->next->service_count; i++) {
+		if (e->next->services[i].pool != pool)
+			continue;
+		former = find_pool_of_service(e->former, &e->next->services[i]);
+		if (former && former != found && !find_pool(e->next, former->name) &&
+		    (!found || strcmp(former->name, found->name) < 0))
+			found = former;
+	}
+	return found;
+}
+
+static bool has_same_backends(const struct hf_config_pool *a, const struct hf_config_pool *b)
+{
+	if (!b || a->backend_count != b->backend_count)
+		return false;
+	for (uint32_t i = 0; i < a->backend_count; i++)
+		if (strcmp(a->backends[i].name, b->backends[i].name) != 0 ||
+		    !hf_address_equal(&a->backends[i].address, &b->backends[i].address))
+			return false;
+	return true;
+}
+
+static void add_changed_pools(struct hf_config_edit *e, const struct hf_config *of,
+			      const struct hf_config *other)
+{
+	for (const struct hf_config_pool *pool = of->pools; pool < of->pools + of->pool_count;
+	     pool++)
+		if (!has_same_backends(pool, find_pool(other, pool->name)))
+			e->changed[e->changed_count++] = pool;
+}
+
+int hf_config_edit_init(struct hf_config_edit *e, const struct hf_config *former,
+			const struct hf_config *next)
+{
+	const size_t size = sizeof(const struct hf_config_pool *);
+
+	*e = (struct hf_config_edit){
+		.former = former,
+		.next = next,
+		.former_pool = calloc(next->pool_count + 1, size),
+		.changed = calloc(former->pool_count + next->pool_count + 1, size),
+	};
+	if (!e->former_pool || !e->changed)
+		return -ENOMEM;
+	for (uint32_t i = 0; i < next->pool_count; i++)
+		e->former_pool[i] =
+			find_pool(former, next->pools[i].name) ?: find_renamed_pool(e, i);
+	add_changed_pools(e, former, next);
+	add_changed_pools(e, next, former);
+	return 0;
+}
+
+void hf_config_edit_free(struct hf_config_edit *e)
+{
+	free(e->former_pool);
+	free(e->changed);
+}
+
+const struct hf_config_backend *hf_config_same_backend(const struct hf_config_pool *from,
+						       const struct hf_config_backend *backend,
+						       const struct hf_config_pool *to)
+{
+	const struct hf_config_backend *found = find_by_address(to, &backend->address);
+
+	if (found)
+		return found;
+	found = find_by_name(to, backend->name);
+	return found && !find_by_address(from, &found->address) ? found : NULL;
+}
+
+/* Whether the target names this pool, which may be NULL. */
+static bool names_pool(const char *target, const struct hf_config_pool *pool)
+{
+	const size_t length = strcspn(target, "/");
+
+	return pool && target[length] && strncmp(pool->name, target, length) == 0 &&
+	       !pool->name[length];
+}
+
+/* Returns the backend of this pool that the target stands for, or NULL. `pool` may be NULL. */
+static const struct hf_config_backend *find_target(const struct hf_config_pool *pool,
+						   const char *target)
+{
+	if (strncmp(target, "+/", 2) != 0 && !names_pool(target, pool))
+		return NULL;
+	return find_by_name(pool, strchr(target, '/') + 1);
+}
+
+/* Whether the target may stand for a backend that the pool discovers, and that keeps its name. */
+static bool may_be_discovered(const struct hf_config_pool *pool, const char *target)
+{
+	return names_pool(target, pool) && (pool->discover.file || pool->discover.dns) &&
+	       !find_target(pool, target);
+}
+
+bool hf_config_edit_touches(const struct hf_config_edit *e, const char *target)
+{
+	for (uint32_t i = 0; i < e->changed_count; i++)
+		if (find_target(e->changed[i], target) || may_be_discovered(e->changed[i], target))
+			return true;
+	return false;
+}
+
+/* Whether a backend is called `name` after the edit, and was called other than `former_name`. */
+static bool is_name_shared(const struct hf_config_edit *e, const char *name,
+			   const char *former_name)
+{
+	for (uint32_t i = 0; i < e->next->pool_count; i++) {
+		const struct hf_config_pool *pool = &e->next->pools[i];
+		const struct hf_config_backend *backend = find_by_name(pool, name), *former = NULL;
+
+		if (backend && e->former_pool[i])
+			former = hf_config_same_backend(pool, backend, e->former_pool[i]);
+		if (former && strcmp(former->name, former_name) != 0)
+			return true;
+	}
+	return false;
+}
+
+void hf_config_edit_follow(const struct hf_config_edit *e, const char *target,
+			   void (*found)(void *context, const char *next_target), void *context)
+{
+	const char *in_all_pools = ""; /* the name that was last reported so */
+
+	for (uint32_t i = 0; i < e->next->pool_count; i++) {
+		const struct hf_config_pool *pool = &e->next->pools[i];
+		const struct hf_config_backend *former = find_target(e->former_pool[i], target);
+		const struct hf_config_backend *next =
+			former ? hf_config_same_backend(e->former_pool[i], former, pool) : NULL;
+
+		if (may_be_discovered(e->former_pool[i], target))
+			found(context, HF_FORMAT("%s%s", pool->name, strchr(target, '/')));
+		if (!next || strcmp(next->name, in_all_pools) == 0)
+			continue;
+		if (target[0] == '+' && (strcmp(next->name, former->name) == 0 ||
+					 !is_name_shared(e, next->name, former->name)))
+			in_all_pools = next->name;
+		found(context, HF_FORMAT("%s/%s", in_all_pools == next->name ? "+" : pool->name,
+					 next->name));
+	}
+}
+
+uint64_t hf_server_hash(const struct hf_address *address)
+{
+	uint64_t hash = address->family;
+
+	for (int i = 0; i < 4; i++)
+		hash = hf_mix(hash + ntohl(address->word[i]));
+	return hash ?: 1;
+}
+
+uint64_t hf_config_server_of(const struct hf_config *config, const char *target)
+{
+	uint64_t greatest = 0;
+
+	for (uint32_t i = 0; i < config->pool_count; i++) {
+		const struct hf_config_backend *backend = find_target(&config->pools[i], target);
+
+		if (backend && hf_server_hash(&backend->address) > greatest)
+			greatest = hf_server_hash(&backend->address);
+	}
+	return greatest;
+}

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Which pools and listed backends of two configurations are the same, so that operators' decisions
+ * can follow them through an edit. No I/O.
+ *
+ * A pool is the same if it keeps its name. One with a new name is the same as a pool whose name has
+ * gone, if it has one of that pool's services. Within a pool, a backend is the same if it keeps its
+ * address. Of the others, it is the same if it keeps its name. So if two servers swap their names,
+ * each keeps its own decisions. A discovered backend is the same if it keeps its name.
+ *
+ * A **target** is "POOL/BACKEND", or "+/BACKEND" for the backends of that name in all pools.
+ */
+#ifndef HF_CONFIG_EDIT_H
+#define HF_CONFIG_EDIT_H
+
+#include "lib/config/config.h"
+
+struct hf_config_edit {
+	const struct hf_config *former, *next;
+	const struct hf_config_pool **former_pool; /* for each of next->pools; NULL: it is new */
+	/* The pools of both configurations whose name or listed backends differ in the other. */
+	const struct hf_config_pool **changed;
+	uint32_t changed_count;
+};
+
+/* Both configurations must outlive the edit. Returns 0 or -ENOMEM; free it in both cases. */
+int hf_config_edit_init(struct hf_config_edit *edit, const struct hf_config *former,
+			const struct hf_config *next);
+void hf_config_edit_free(struct hf_config_edit *edit);
+
+/* Returns the backend of `to` that is the same as this one of `from`, or NULL. It works in both
+ * directions. */
+const struct hf_config_backend *hf_config_same_backend(const struct hf_config_pool *from,
+						       const struct hf_config_backend *backend,
+						       const struct hf_config_pool *to);
+
+/* Whether the target may stand for other servers after the edit than before. */
+bool hf_config_edit_touches(const struct hf_config_edit *edit, const char *target);
+
+/* Calls found() with the targets that stand for the target's servers after the edit. It may report
+ * one more than once. */
+void hf_config_edit_follow(const struct hf_config_edit *edit, const char *target,
+			   void (*found)(void *context, const char *next_target), void *context);
+
+/* Returns a hash of an address, which is never 0. It is stored in notices: never change it. */
+uint64_t hf_server_hash(const struct hf_address *address);
+/* Returns the greatest such hash among the listed backends that the target stands for; 0: none. */
+uint64_t hf_config_server_of(const struct hf_config *config, const char *target);
+
+#endif
