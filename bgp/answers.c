@@ -73,7 +73,8 @@ static bool take_vips(struct hf_bgp *b, const Holdfast__Lease *lease)
 						.ways = vip->ways,
 						.nodes = vip->nodes,
 						.leaving = vip->leaving,
-						.is_cut_off = vip->is_cut_off };
+						.is_cut_off = vip->is_cut_off,
+						.decision = { vip->decision, vip->is_drained } };
 		if (facts->nodes > HF_CONFIG_VIP_NODES_MAX)
 			facts->nodes = 0;
 		snprintf(facts->service, sizeof(facts->service), "%s", vip->service);
@@ -143,6 +144,8 @@ static bool take_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct hf
 				       b->draft_count, sent.ms < now.ms ? sent : now) < 0)
 			hf_error("no memory for lbnode's lease of %u VIPs", b->draft_count);
 		b->draft_count = 0;
+		if (lease->has_decisions && hf_announcer_apply_decisions(&b->announcer))
+			hf_drains_save(b->options.instance, &b->announcer);
 		hf_lease_note(b->options.instance, b->announcer.lease_until);
 		hf_bgp_settle(b);
 	}
@@ -168,6 +171,10 @@ static const char *drain_vip(struct hf_bgp *b, const Holdfast__DrainVip *word)
 		return "no service of this node has this VIP";
 	if (hf_announcer_drain(&b->announcer, all ? NULL : &prefix, word->drained, hf_now()) < 0)
 		return "out of memory";
+	if (!all && word->decision)
+		hf_announcer_set_decision(&b->announcer, &prefix,
+					  (struct hf_vip_decision){ word->decision, word->drained },
+					  hf_now());
 	hf_notice("%s %s, by %s%s%s", all ? "all VIPs" : hf_vips_format(&prefix, text),
 		  word->drained ? "drained" : "not drained any more",
 		  word->author[0] ? word->author : "an operator", word->reason[0] ? ": " : "",

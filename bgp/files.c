@@ -18,6 +18,9 @@
 
 #define FILE_MAX (8 << 20) /* the largest include has a tenth of it */
 #define NODE	 "node"	   /* in the place of an address: all VIPs */
+/* Releases up to 0.4.0 skip these lines: the first says that the others are kept. */
+#define DECISIONS "decisions"
+#define DECISION  "decision " /* VERSION 0|1 PREFIX */
 
 #define DRAINS_PATH(instance) HF_FORMAT(HF_BGP_STATE_DIRECTORY "/%s.drained", instance)
 #define LEASE_PATH(instance)  HF_FORMAT(HF_BGP_DIRECTORY "/%s.lease", instance)
@@ -47,14 +50,32 @@ int hf_file_write(const char *path, const char *text, bool durable)
 	return hf_file_holds(path, text) ? 0 : hf_replace_file(path, &file);
 }
 
+static void load_decision(const char *text, struct hf_announcer *a, struct hf_ms now)
+{
+	char *rest;
+	const uint64_t version = strtoull(text, &rest, 10);
+	const bool is_drained = strncmp(rest, " 1 ", 3) == 0;
+	struct hf_prefix vip;
+
+	if (version && (is_drained || strncmp(rest, " 0 ", 3) == 0) &&
+	    hf_prefix_parse(rest + 3, &vip) == 0)
+		hf_announcer_set_decision(a, &vip, (struct hf_vip_decision){ version, is_drained },
+					  now);
+}
+
 void hf_drains_load(const char *instance, struct hf_announcer *a, struct hf_ms now)
 {
 	char *text = hf_file_read(DRAINS_PATH(instance));
 	char *rest = text, *line;
 	struct hf_prefix vip;
 
+	a->has_older_drains = text;
 	while (text && (line = strsep(&rest, "\n"))) {
-		if (strcmp(line, NODE) == 0)
+		if (strcmp(line, DECISIONS) == 0)
+			a->has_older_drains = false;
+		else if (strncmp(line, DECISION, strlen(DECISION)) == 0)
+			load_decision(line + strlen(DECISION), a, now);
+		else if (strcmp(line, NODE) == 0)
 			hf_announcer_drain(a, NULL, true, now);
 		else if (hf_prefix_parse(line, &vip) == 0)
 			hf_announcer_drain(a, &vip, true, now);
@@ -62,20 +83,34 @@ void hf_drains_load(const char *instance, struct hf_announcer *a, struct hf_ms n
 	free(text);
 }
 
+static void write_drains(FILE *out, const struct hf_announcer *a)
+{
+	char text[HF_ADDRESS_TEXT];
+
+	if (a->drained)
+		fprintf(out, NODE "\n");
+	if (!a->has_older_drains)
+		fprintf(out, DECISIONS "\n");
+	for (const struct hf_vip *vip = a->vips; vip < a->vips + a->count; vip++) {
+		hf_vips_format(&vip->facts.prefix, text);
+		if (vip->drained)
+			fprintf(out, "%s\n", text);
+		if (vip->decision.version)
+			fprintf(out, DECISION "%llu %d %s\n",
+				(unsigned long long)vip->decision.version, vip->decision.is_drained,
+				text);
+	}
+}
+
 int hf_drains_save(const char *instance, const struct hf_announcer *a)
 {
-	char *list = NULL, text[HF_ADDRESS_TEXT];
+	char *list = NULL;
 	size_t size;
 	FILE *out = open_memstream(&list, &size);
 	int err = -ENOMEM;
 
 	if (out) {
-		if (a->drained)
-			fprintf(out, NODE "\n");
-		for (uint32_t i = 0; i < a->count; i++)
-			if (a->vips[i].drained)
-				fprintf(out, "%s\n",
-					hf_vips_format(&a->vips[i].facts.prefix, text));
+		write_drains(out, a);
 		if (fclose(out) == 0)
 			err = hf_file_write(DRAINS_PATH(instance), list, true);
 	}

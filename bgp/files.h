@@ -21,8 +21,8 @@ int hf_file_write(const char *path, const char *text, bool durable);
 
 /* Drains the VIPs that the former lbbgp had saved as drained. */
 void hf_drains_load(const char *instance, struct hf_announcer *announcer, struct hf_ms now);
-/* Saves which VIPs are drained, one per line. Older versions skip lines that they don't know.
- * Returns 0 or a negative errno, logged. */
+/* Saves which VIPs are drained, and the decisions that were acted on, one per line. Older versions
+ * skip lines that they don't know. Returns 0 or a negative errno, logged. */
 int hf_drains_save(const char *instance, const struct hf_announcer *announcer);
 
 /* Returns the end of the last lease, as a former lbbgp has saved it, or HF_NEVER if there is none.

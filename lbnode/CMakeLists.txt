@@ -234,7 +234,8 @@ add_library(lbnode_announce_core STATIC
     announce/core/lease.c
     announce/core/obstacles.c
     announce/core/pace.c
-    announce/core/steady.c)
+    announce/core/steady.c
+    announce/core/vip_drain.c)
 target_link_libraries(lbnode_announce_core PUBLIC lbnode_plan_core)
 
 # Announces VIPs through lbbgp, and by ARP.
@@ -326,7 +327,8 @@ add_library(lbnode_control STATIC
     control/scratch.c
     control/service_answers.c
     control/test_run.c
-    control/tracing.c)
+    control/tracing.c
+    control/vip_drains.c)
 target_link_libraries(lbnode_control PUBLIC lbnode_passive lbnode_reach lbnode_config lbnode_control_core)
 
 add_executable(lbnode events.c filling.c loop_steps.c main.c open_steps.c run.c steps.c)

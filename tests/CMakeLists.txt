@@ -113,6 +113,7 @@ set_tests_properties(long.chart PROPERTIES LABELS long TIMEOUT ${LONG_TIMEOUT} S
 add_test(NAME long.downgrade COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/compat/downgrade_test.py ${PROJECT_BINARY_DIR})
 set_tests_properties(long.downgrade PROPERTIES LABELS long TIMEOUT ${LONG_TIMEOUT} SKIP_RETURN_CODE 77) # it builds former releases
 hf_test(unit sets bgp_core)
+hf_test(unit vip_decision bgp_core)
 hf_test(unit announce bgp_core)
 hf_test(unit cover bgp_core)
 hf_test(unit carrier bgp_core)

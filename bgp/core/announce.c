@@ -48,9 +48,10 @@ struct hf_vip *hf_announcer_find(const struct hf_announcer *a, const struct hf_p
 	return bsearch(&key, a->vips, a->count, sizeof(key), hf_vips_order);
 }
 
-static bool is_to_keep(const struct hf_vip *vip)
+static bool is_to_keep(const struct hf_announcer *a, const struct hf_vip *vip)
 {
-	return vip->served || vip->drained || hf_vip_is_out(vip);
+	return vip->served || vip->drained || hf_vip_is_out(vip) ||
+	       (vip->decision.version && !a->leased);
 }
 
 /* Makes room for `more` VIPs, and drops those that are not needed any more. */
@@ -60,7 +61,7 @@ static int make_room(struct hf_announcer *a, uint32_t more)
 	struct hf_vip *vips;
 
 	for (uint32_t i = 0; i < a->count; i++)
-		if (is_to_keep(&a->vips[i]))
+		if (is_to_keep(a, &a->vips[i]))
 			a->vips[kept++] = a->vips[i];
 	a->count = kept;
 	if (!more)
@@ -150,6 +151,44 @@ int hf_announcer_drain(struct hf_announcer *a, const struct hf_prefix *prefix, b
 		return add_vip(a, (struct hf_vip){
 					  .facts.prefix = *prefix, .drained = true, .since = now });
 	return 0;
+}
+
+int hf_announcer_set_decision(struct hf_announcer *a, const struct hf_prefix *prefix,
+			      struct hf_vip_decision decision, struct hf_ms now)
+{
+	struct hf_vip *vip = hf_announcer_find(a, prefix);
+
+	if (!vip)
+		return add_vip(a, (struct hf_vip){ .facts.prefix = *prefix,
+						   .decision = decision,
+						   .since = now });
+	vip->decision = decision;
+	return 0;
+}
+
+/* Decisions on the two sides of a partition may have the same version. */
+static bool is_new_decision(const struct hf_vip *vip)
+{
+	const struct hf_vip_decision *known = &vip->decision, *leased = &vip->facts.decision;
+
+	return leased->version > known->version ||
+	       (leased->version == known->version && leased->is_drained != known->is_drained);
+}
+
+bool hf_announcer_apply_decisions(struct hf_announcer *a)
+{
+	bool has_changed = a->has_older_drains;
+
+	for (struct hf_vip *vip = a->vips; vip < a->vips + a->count; vip++) {
+		if (!vip->served || !is_new_decision(vip))
+			continue;
+		vip->decision = vip->facts.decision;
+		if (!a->has_older_drains)
+			vip->drained = vip->decision.is_drained;
+		has_changed = true;
+	}
+	a->has_older_drains = false;
+	return has_changed;
 }
 
 /* Returns why the VIP can't be served. Before the first lease every adopted one can. */

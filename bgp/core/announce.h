@@ -29,6 +29,10 @@
  *a drain. If the node has lost its way to the backends repeatedly, the VIP is held longer: route
  *flap damping (RFC 2439, section 4.2) with the figures below.
  *
+ * An operator drains a VIP on this node, or on all. The latter is the cluster's **decision**, which
+ * each lease repeats. It is acted on once, so that a later command for this node alone stays in
+ *force.
+ *
  * These precautions help only while another node takes over (cover.h). If none does, a held VIP is
  * announced early, and that of a drained node is DRAINING, as a last resort.
  */
@@ -88,6 +92,12 @@ enum hf_vip_why {
 	HF_WHY_DAMPED,
 };
 
+/* A drain or an undrain for all nodes. */
+struct hf_vip_decision {
+	uint64_t version; /* 0: there was none */
+	bool is_drained;
+};
+
 /* What lbnode reports about a VIP. The numbers are those of its service that lacks the most
  * backends. */
 struct hf_vip_facts {
@@ -101,6 +111,7 @@ struct hf_vip_facts {
 	bool leaving;	 /* it has no service any more, but still has flows */
 	bool elsewhere;	 /* this node is not one of them */
 	bool is_cut_off; /* no uplink to its backends passes its probes */
+	struct hf_vip_decision decision;
 	char service[24];
 };
 
@@ -114,14 +125,15 @@ struct hf_vip {
 	struct hf_ms moved; /* since when `elsewhere` has been set; HF_NEVER: it is not */
 	bool served;	    /* the lease names it */
 	bool drained;	    /* an operator has drained this VIP */
-	bool news;	    /* its state has changed since this was cleared */
-	bool damped;	    /* it is held until its penalty is low enough */
-	bool is_unheard;    /* no router takes routes of its family from this node (sent.h) */
-	bool is_filtered;   /* routers were not sent it when it was last announced (sent.h) */
-	bool was_accepted;  /* a router has kept its session with this VIP (sent.h) */
-	bool is_alone;	    /* no other node is known to announce it (cover.h) */
-	bool is_needed;	    /* it is known that no other node does (cover.h) */
-	bool is_early; /* ANNOUNCED: before the end of HELD, less than 2 * HF_EARLY_GRACE ago */
+	struct hf_vip_decision decision; /* the last one that was acted on */
+	bool news;			 /* its state has changed since this was cleared */
+	bool damped;			 /* it is held until its penalty is low enough */
+	bool is_unheard;   /* no router takes routes of its family from this node (sent.h) */
+	bool is_filtered;  /* routers were not sent it when it was last announced (sent.h) */
+	bool was_accepted; /* a router has kept its session with this VIP (sent.h) */
+	bool is_alone;	   /* no other node is known to announce it (cover.h) */
+	bool is_needed;	   /* it is known that no other node does (cover.h) */
+	bool is_early;	   /* ANNOUNCED: before the end of HELD, less than 2 * HF_EARLY_GRACE ago */
 	bool is_last_resort;   /* DRAINING: it stays so, because no other node takes over */
 	enum hf_vip_why fault; /* why it was withdrawn: after a fault it returns later */
 	uint32_t penalty;
@@ -140,6 +152,8 @@ struct hf_announcer {
 	bool is_disabled[2]; /* an operator has disabled our protocol of IPv4, or IPv6, in BIRD */
 	bool is_shedding;    /* removed VIPs are left out of leases (sent.h) */
 	/* Set by the caller: */
+	/* The stored drains are those of a release that ignores decisions, and may be newer. */
+	bool has_older_drains;
 	bool is_forced; /* `draining` withdraws VIPs even if no other node takes over */
 	bool has_open_link;
 };
@@ -166,6 +180,13 @@ int hf_announcer_lease(struct hf_announcer *announcer, bool ready, bool draining
  * or -ENOSPC. */
 int hf_announcer_drain(struct hf_announcer *announcer, const struct hf_prefix *vip, bool drained,
 		       struct hf_ms now);
+
+/* Notes that the VIP's drain, or lack of one, results from this decision. Returns as above. */
+int hf_announcer_set_decision(struct hf_announcer *announcer, const struct hf_prefix *vip,
+			      struct hf_vip_decision decision, struct hf_ms now);
+
+/* Acts on the decisions of the last lease. Returns whether there is anything new to store. */
+bool hf_announcer_apply_decisions(struct hf_announcer *announcer);
 
 /* Lets every VIP change its state where that is due. Returns when to call it again. */
 struct hf_ms hf_announcer_turn(struct hf_announcer *announcer, struct hf_ms now);

@@ -4,15 +4,16 @@
 #include <string.h>
 
 #include "lbctl/changes/change.h"
+#include "lbctl/changes/reach.h"
 #include "lbctl/asking/vip_nodes.h"
 #include "lbctl/message.h"
 #include "lib/net/address.h"
 #include "lib/base/log.h"
 #include "proto/hold.h"
 
-/* `vips` of family 0 means all VIPs of the node. */
+/* `vips` of family 0 means all VIPs of the node. `decision` is as in DrainVip. */
 static bool drain_vip_at(const struct hf_context *c, const struct hf_node *node,
-			 const struct hf_prefix *vips, bool drain)
+			 const struct hf_prefix *vips, bool drain, uint64_t decision)
 {
 	Holdfast__DrainVip body = HOLDFAST__DRAIN_VIP__INIT;
 
@@ -26,6 +27,7 @@ static bool drain_vip_at(const struct hf_context *c, const struct hf_node *node,
 	body.address = hf_bytes_of_address(&vips->address);
 	body.length = vips->length;
 	body.drained = drain;
+	body.decision = decision;
 	body.author = (char *)c->by;
 	body.reason = (char *)c->reason;
 	return hf_change_at(
@@ -71,10 +73,57 @@ static void warn_of_last_node(const struct hf_context *c, const char *name,
 			   last->address);
 }
 
+/* Returns the first node that can record a decision, with preference for this one; or NULL. */
+static const struct hf_node *find_recorder(const struct hf_cluster *cluster)
+{
+	const struct hf_node *found = NULL;
+
+	HF_EACH_NODE (n, cluster)
+		if (n->lbnode && n->lbnode->knows_holds && (!found || n->local))
+			found = n;
+	return found;
+}
+
+/* Makes it the cluster's decision, for nodes that are away. Returns its version, or 0 if it was not
+ * recorded: the VIP is unknown, or no node can. */
+static uint64_t decide_for_all(const struct hf_context *c, const struct hf_cluster *cluster,
+			       const struct hf_prefix *vips, bool drain)
+{
+	static struct hf_question_to q;
+	const struct hf_node *recorder = find_recorder(cluster);
+	Holdfast__DecideVip body = HOLDFAST__DECIDE_VIP__INIT;
+	const Holdfast__Result *result;
+	uint64_t version = 0;
+
+	if (!recorder)
+		return 0;
+	body.address = hf_bytes_of_address(&vips->address);
+	body.length = vips->length;
+	body.drained = drain;
+	hf_address_question(recorder, &q);
+	hf_ask_lbnode(&q, "decide_vip", &body.base);
+	result = hf_change_ask(c, &q) ? NULL : hf_answer_body(&q, "result");
+	if (result && result->n_decided) {
+		struct hf_reach reach = hf_reach_spread(c, cluster, result);
+
+		version = result->decided[0]->version;
+		if (reach.missed)
+			hf_warning("not reached: %s; they %s %s when they return", reach.missed,
+				   drain ? "withdraw" : "announce", c->words[1]);
+		hf_reach_free(&reach);
+	} else if (!result) {
+		hf_warning("%s can't record it, so nodes that are away will not follow: %s",
+			   recorder->name, hf_change_error(&q) ?: "unexpected answer");
+	}
+	hf_ask_free(&q, 1);
+	return version;
+}
+
 static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 {
 	HF_SCOPED_CLUSTER *cluster = NULL;
 	int code = HF_EXIT_FINE;
+	uint64_t decision = 0;
 	struct hf_prefix vips;
 
 	if (!read_vips(name, &vips)) {
@@ -92,10 +141,12 @@ static int drain_vip(const struct hf_context *c, const char *name, bool drain)
 		return HF_EXIT_FAILED;
 	if (drain && c->node && cluster->count)
 		warn_of_last_node(c, cluster->nodes[0].name, &vips);
+	if (!c->node && vips.address.family)
+		decision = decide_for_all(c, cluster, &vips, drain);
 	HF_EACH_NODE (n, cluster)
-		if (!drain_vip_at(c, n, &vips, drain))
+		if (!drain_vip_at(c, n, &vips, drain, decision))
 			code = HF_EXIT_FAILED;
-	if (drain && !c->node && code == HF_EXIT_FINE)
+	if (drain && !c->node && (code == HF_EXIT_FINE || decision))
 		hf_warning(
 			"all nodes withdraw this VIP, so its clients lose it on all ports unless "
 			"another site announces it; `lbctl undrain service %s` brings it back",

@@ -76,6 +76,8 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 		.vips = vips,
 		.count = hf_lease_add_leaving(vips, count, leaving, plan->config->bgp.vip_nodes),
 	};
+	for (uint32_t i = 0; i < lease->count; i++)
+		vips[i].drain = hf_vip_drain_read(hf_health_board(n->health), &vips[i].vips);
 	hf_steadying_set_vips(n->steadying, vips,
 			      hf_readiness_stands_aside(n->readiness) ? 0 : lease->count);
 	return true;

@@ -57,6 +57,8 @@ static void fill_vip(Holdfast__LeaseVip *to, const struct hf_lease_vip *vip)
 	to->is_cut_off = vip->is_cut_off;
 	to->open = vip->open;
 	to->ways = vip->ways;
+	to->decision = vip->drain.version;
+	to->is_drained = vip->drain.is_drained;
 	to->service = (char *)vip->service;
 }
 
@@ -80,6 +82,7 @@ static bool send_vips(struct hf_lease_client *c, const struct hf_lease *lease, u
 	body.why_not = (char *)lease->why_not;
 	body.draining = lease->draining;
 	body.is_forced = lease->is_forced;
+	body.has_decisions = true;
 	body.interfaces = lease->interfaces;
 	body.n_interfaces = lease->interface_count;
 	body.sent_ms = hf_now().ms;

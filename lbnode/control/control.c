@@ -11,6 +11,7 @@
 #include "lbnode/control/reload_answers.h"
 #include "lbnode/control/scratch.h"
 #include "lbnode/control/tracing.h"
+#include "lbnode/control/vip_drains.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/checking.h"
@@ -53,6 +54,8 @@ static bool take_command(void *context, struct hf_connection *from, const Protob
 	case HOLDFAST__TO_NODE__BODY_OVERRIDE:
 		return hf_overrides_answer_set(hf_planner_plan(n->planner), n->checking,
 					       &c->keeping, message->override, from);
+	case HOLDFAST__TO_NODE__BODY_DECIDE_VIP:
+		return hf_vip_drains_answer(&c->keeping, message->decide_vip, from);
 	case HOLDFAST__TO_NODE__BODY_SPREAD:
 		return hf_keeping_answer_spread(&c->keeping, message->spread, from);
 	case HOLDFAST__TO_NODE__BODY_FORGET:

@@ -15,6 +15,7 @@
  *  h hold                 decision     an operator       by a tombstone         yes
  *  a preferred backend    decision     an operator, or   never                  yes; outranked if
  *                                      the next to serve                        `preempt: false`
+ *  V drain of a VIP       decision     an operator       by its undrain         yes
  *  c applied order        decision     an operator       never                  yes
  *  e ruling on a change   decision     an operator       32 changes later       yes
  *  m member               decision     that node, or     by a tombstone         yes
@@ -46,6 +47,7 @@ enum hf_notice_kind {
 	HF_NOTICE_OVERRIDE = 'w',     /* lbnode/health/core/override.h */
 	HF_NOTICE_HOLD = 'h',	      /* the same */
 	HF_NOTICE_PREFERRED = 'a',    /* lbnode/health/core/active.h */
+	HF_NOTICE_VIP_DRAIN = 'V',    /* lbnode/announce/core/vip_drain.h */
 	HF_NOTICE_APPLIED = 'c',      /* lbnode/config/core/applied.h */
 	HF_NOTICE_RULING = 'e',	      /* lbnode/config/core/ruling.h */
 	HF_NOTICE_MEMBER = 'm',	      /* lbnode/config/core/company.h */

@@ -119,7 +119,7 @@ static void read_drains(void)
 	hf_drains_load("fuzz", &announcer, HF_MS(1000));
 	must(announcer.count <= HF_VIPS_MAX);
 	for (uint32_t i = 0; i < announcer.count; i++)
-		must(announcer.vips[i].drained);
+		must(announcer.vips[i].drained || announcer.vips[i].decision.version);
 	hf_announcer_free(&announcer);
 }
 

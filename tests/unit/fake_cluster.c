@@ -170,6 +170,7 @@ static size_t answer_lbnode(int number, const Holdfast__ToNode *m, uint8_t *out)
 		break;
 	case HOLDFAST__TO_NODE__BODY_RELOAD:
 		return answer_done(out);
+	case HOLDFAST__TO_NODE__BODY_DECIDE_VIP:
 	case HOLDFAST__TO_NODE__BODY_OVERRIDE:
 		answer.body_case = HOLDFAST__FROM_NODE__BODY_RESULT;
 		answer.result = &result;

@@ -39,6 +39,8 @@ static const char *const commands[] = {
 	"drain backend web/be1 --by alice --reason disk",
 	"undrain backend web/be2 --by alice",
 	"undrain backend web/be1 --by alice",
+	"drain backend web/be2 --hold deploy --by bob",
+	"undrain backend web/be2 --hold deploy --by bob",
 	"disable be1 --by alice",
 	"weight be1 10 --by alice",
 	"drain node b --timeout 0 --by alice",

@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 
+#include "lbnode/announce/core/vip_drain.h"
 #include "lbnode/plan/core/cluster.h"
 #include "lbnode/plan/core/leaving.h"
 #include "lbnode/plan/core/plan.h"
@@ -23,6 +24,7 @@ struct hf_lease_vip {
 	bool leaving;	      /* it has no service any more */
 	bool is_cut_off;      /* its ways to the backends are silent */
 	uint64_t active_node; /* the id of the node that is its one active server; 0: none is */
+	struct hf_vip_drain drain; /* set by the caller */
 	char service[24];
 };
 

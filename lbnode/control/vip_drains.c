@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/control/vip_drains.h"
+
+#include <string.h>
+
+#include "lbnode/announce/core/vip_drain.h"
+#include "lbnode/health/checking.h"
+#include "lbnode/lbnode.h"
+
+static bool parse_vips(const Holdfast__DecideVip *request, struct hf_prefix *vips)
+{
+	const size_t length = request->address.len;
+	struct hf_address address = { .family = length == 4 ? 4 : 6 };
+
+	if ((length != 4 && length != 16) || request->length > 8 * length)
+		return false;
+	memcpy(address.word, request->address.data, length);
+	*vips = hf_prefix_of(&address, request->length);
+	return true;
+}
+
+static bool is_announced_by_bgp(const struct hf_config *config, const struct hf_prefix *vips)
+{
+	for (uint32_t i = 0; config->bgp.local_as && i < config->service_count; i++)
+		if (hf_prefix_equal(&config->services[i].vips, vips))
+			return true;
+	return false;
+}
+
+/* A drain of an unknown VIP is not recorded, since it would strike when that VIP is added. */
+bool hf_vip_drains_answer(struct hf_keeping *keeping, const Holdfast__DecideVip *request,
+			  struct hf_connection *to)
+{
+	struct hf_health *health = keeping->checking->health;
+	const struct hf_board *board = hf_health_board(health);
+	struct hf_vip_drain_notice written;
+	const struct hf_notice *decided;
+	struct hf_prefix vips;
+
+	if (!parse_vips(request, &vips))
+		return false;
+	if (!is_announced_by_bgp(keeping->lbnode->config, &vips) &&
+	    (request->drained || !hf_vip_drain_notice_of(board, &vips)))
+		return hf_keeping_answer_decided(keeping, NULL, 0, to);
+	hf_vip_drain_write(&written, &vips, request->drained);
+	hf_health_post(health, written.notice, hf_now());
+	decided = hf_vip_drain_notice_of(board, &vips);
+	return hf_keeping_answer_decided(keeping, &decided, decided ? 1 : 0, to);
+}

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Answers `lbctl drain service` and `lbctl undrain service` for all nodes. */
+#ifndef HF_LBNODE_VIP_DRAINS_H
+#define HF_LBNODE_VIP_DRAINS_H
+
+#include "lbnode/control/keeping.h"
+
+/* Returns false if no answer was sent, and the connection must end. */
+bool hf_vip_drains_answer(struct hf_keeping *keeping, const Holdfast__DecideVip *request,
+			  struct hf_connection *to);
+
+#endif
