@@ -25,13 +25,13 @@
  * A VIP that other nodes are to announce (sets.h) counts as drained here. This is not a fault. It
  * takes effect after HF_MOVE_GRACE, when the others certainly announce the VIP.
  *
- * HELD lasts `hold_down` after a fault of this node, and ends at once at the first start and after
- *a drain. If the node has lost its way to the backends repeatedly, the VIP is held longer: route
- *flap damping (RFC 2439, section 4.2) with the figures below.
+ * HELD lasts `hold_down` after a fault of this node, and ends at once at the first start and
+ * after a drain. If the node has lost its way to the backends repeatedly, the VIP is held longer:
+ * route flap damping (RFC 2439, section 4.2) with the figures below.
  *
  * An operator drains a VIP on this node, or on all. The latter is the cluster's **decision**, which
- * each lease repeats. It is acted on once, so that a later command for this node alone stays in
- *force.
+ * each lease repeats. It is acted on once, so that a later command for this node alone stays
+ * in force.
  *
  * These precautions help only while another node takes over (cover.h). If none does, a held VIP is
  * announced early, and that of a drained node is DRAINING, as a last resort.

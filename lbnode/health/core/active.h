@@ -2,8 +2,8 @@
 /*
  * Which backend is preferred in a pool with `active: one` (docs/setup/pools.md). That is the first
  * one, unless a notice on the board names another. An operator can post it. Without `preempt`, so
- * does each node that sees another backend take over. Nodes then also name the first one, so that
- *it stays active if the list changes. No I/O.
+ * does each node that sees another backend take over. Nodes then also name the first one, so
+ * that it stays active if the list changes. No I/O.
  *
  * Without `preempt`, a node that returns must not depose the backend that has served meanwhile. So
  * its stored notice is outranked, and nodes that have clients keep a living one on the board.

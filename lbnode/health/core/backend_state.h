@@ -14,9 +14,9 @@
  *	    from any state             it ends while checks fail
  *
  * A backend is checked in every state. While it is PENDING it keeps its flows, and gets no new
- *ones; pending.c says which check ends that. A backend without a check is never PENDING or DOWN.
- *Nor is one PENDING if no other backend of its pool is up, since waiting would leave clients with
- *none.
+ * ones; pending.c says which check ends that. A backend without a check is never PENDING or DOWN.
+ * Nor is one PENDING if no other backend of its pool is up, since waiting would leave clients
+ * with none.
  *
  * usable.h turns the states of a pool into weights. It calls an UP backend STARTING during its slow
  * start.

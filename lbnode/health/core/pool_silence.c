@@ -3,12 +3,12 @@
  * Keeps a pool from failing over when its servers fall silent together, as when their rack's switch
  * restarts. tests/sim/failover checks the rule:
  *
- *	A silent server is reset or replaced only if another server of its pool answers meanwhile,
- *or if all the others were dead before.
+ *	A silent server is reset or replaced only if another server of its pool answers
+ *	meanwhile, or if all the others were dead before.
  *
- * Until then its verdict is tentative (agreement.h). When the first server answers again, the
- *others get a new `failover_delay`. After SILENCE_MAX_MS, a pool that would not use its silent
- *servers anyway resets their connections, so that clients stop waiting.
+ * Until then its verdict is tentative (agreement.h). When the first server answers again,
+ * the others get a new `failover_delay`. After SILENCE_MAX_MS, a pool that would not use its
+ * silent servers anyway resets their connections, so that clients stop waiting.
  *
  * The checkers of one server may not check the others, or only seldom. So they probe a few others
  * together with the silent one.
