@@ -191,6 +191,21 @@ void hf_config_edit_follow(const struct hf_config_edit *e, const char *target,
 	}
 }
 
+const struct hf_config_backend *hf_config_edit_origin(const struct hf_config_edit *e,
+						      const char *target)
+{
+	const struct hf_config_backend *former = NULL;
+
+	for (uint32_t i = 0; i < e->next->pool_count && !former; i++) {
+		const struct hf_config_backend *next = find_target(&e->next->pools[i], target);
+
+		if (next && e->former_pool[i])
+			former =
+				hf_config_same_backend(&e->next->pools[i], next, e->former_pool[i]);
+	}
+	return former;
+}
+
 uint64_t hf_server_hash(const struct hf_address *address)
 {
 	uint64_t hash = address->family;

@@ -42,6 +42,11 @@ bool hf_config_edit_touches(const struct hf_config_edit *edit, const char *targe
 void hf_config_edit_follow(const struct hf_config_edit *edit, const char *target,
 			   void (*found)(void *context, const char *next_target), void *context);
 
+/* Returns what a backend that the target stands for after the edit was before it; NULL: it is new.
+ */
+const struct hf_config_backend *hf_config_edit_origin(const struct hf_config_edit *edit,
+						      const char *target);
+
 /* Returns a hash of an address, which is never 0. It is stored in notices: never change it. */
 uint64_t hf_server_hash(const struct hf_address *address);
 /* Returns the greatest such hash among the listed backends that the target stands for; 0: none. */

@@ -71,31 +71,26 @@ int hf_decisions_post(struct hf_health *h, const struct hf_override_parts *parts
 	return handle_change(h, parts, now);
 }
 
-static uint64_t version_of(const struct hf_board *board, const char *target, const char *hold)
+/* Whether both may be about one server: in one pool and in all, or before and after an edit. */
+static bool may_compete(const struct hf_override *a, const struct hf_override *b)
 {
-	const struct hf_notice *n = hf_hold_notice_of(board, target, hold);
+	const char *x = strchr(a->target, '/'), *y = strchr(b->target, '/');
 
-	return n ? n->version : 0;
+	return strcmp(a->hold, b->hold) == 0 && (strcmp(x ?: a->target, y ?: b->target) == 0 ||
+						 (a->server && a->server == b->server));
 }
 
-/* Returns the greatest version among the notices that compete with this override. */
+/* Returns the greatest version among the notices that this override must outrank. */
 static uint64_t find_last_version(const struct hf_board *board, const struct hf_override *o)
 {
-	const char *backend = strchr(o->target, '/');
-	const struct hf_notice *n;
-	uint64_t last = 0;
-	size_t length;
+	const struct hf_notice *n = hf_hold_notice_of(board, o->target, o->hold);
+	uint64_t last = n ? n->version : 0;
+	struct hf_override_parts parts;
 
-	if (o->hold[0])
-		return version_of(board, o->target, o->hold);
-	if (o->target[0] != '+')
-		return MAX(version_of(board, o->target, ""),
-			   version_of(board, HF_FORMAT("+%s", backend), ""));
-	length = strlen(backend);
 	for (uint64_t cursor = 0; (n = hf_board_next(board, &cursor));)
-		if (n->key[0] == HF_NOTICE_OVERRIDE && n->key_length > length &&
-		    memcmp(n->key + n->key_length - length, backend, length) == 0)
-			last = MAX(last, n->version);
+		if (n->version > last && hf_override_read_parts(n, &parts) &&
+		    may_compete(o, hf_override_any(&parts)))
+			last = n->version;
 	return last;
 }
 
@@ -110,6 +105,8 @@ int hf_health_override(struct hf_health *h, const struct hf_override *override, 
 	former = hf_hold_notice_of(h->board, made.target, made.hold);
 	if (!former || !hf_override_read_parts(former, &parts))
 		memset(&parts, 0, sizeof(parts));
+	made.server = h->members ? hf_config_server_of(h->members->config, made.target) : 0;
+	made.is_moved = false;
 	made.set_at = hf_health_version_now(h, now);
 	made.version = hf_version_after(find_last_version(h->board, &made), made.set_at);
 	/* A hold that is repeated goes on, and its flows get no more time. */
@@ -118,8 +115,6 @@ int hf_health_override(struct hf_health *h, const struct hf_override *override, 
 		made.set_at = parts.decision.set_at;
 		made.is_forced |= parts.decision.is_forced;
 	}
-	made.server = h->members ? hf_config_server_of(h->members->config, made.target) : 0;
-	made.is_moved = false;
 	made.replaces = MAX(parts.decision.version, 1);
 	if (made.is_automatic)
 		parts.drain = made;

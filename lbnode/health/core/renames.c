@@ -6,10 +6,10 @@
  * be repeated, and none outranks a later decision (notice_kinds.h):
  *
  *	- An override is copied to its server's new target, and so is a tombstone.
- *	- It stays in force under its former target, for nodes that have not loaded the edit. It
- *ends when another server gets that name.
- *	- It records the address of its server. If that is not the address that this node had for
- *the target, it was made or moved after the edit, and stays as it is.
+ *	- It stays in force under its former target, for nodes that have not loaded the edit.
+ *	  It ends when another server gets that name.
+ *	- It records the address of its server. If the target gets that address only by this edit,
+ *	  another node has made or moved it after the edit, and it stays as it is.
  *
  * A rollback is an edit like any other.
  */
@@ -62,6 +62,11 @@ static void add_update(struct renaming *r, const struct update *update)
 	r->updates[r->count++] = *update;
 }
 
+static bool have_same_backend_name(const char *a, const char *b)
+{
+	return strcmp(strchr(a, '/'), strchr(b, '/')) == 0;
+}
+
 /* Whether the target has this copy already, or a later decision about the same server. */
 static bool is_superseded(const struct renaming *r, const struct hf_override *copy,
 			  const struct hf_override *present)
@@ -69,7 +74,8 @@ static bool is_superseded(const struct renaming *r, const struct hf_override *co
 	const uint64_t server =
 		present->server ?: hf_config_server_of(r->edit->former, copy->target);
 
-	return (!server || server == copy->server) &&
+	return (!server || server == copy->server ||
+		have_same_backend_name(copy->target, r->source->target)) &&
 	       present->version >= copy->version + present->is_moved;
 }
 
@@ -96,18 +102,28 @@ static void copy_to_target(void *context, const char *target)
 		add_update(r, &update);
 }
 
+/* Whether an override whose target is new in this edit is about the server that gets this target.
+ * One that has not moved has waited for a backend of its name. */
+static bool is_for_new_target(const struct renaming *r, const struct hf_override *o,
+			      uint64_t server)
+{
+	const struct hf_config_backend *former = hf_config_edit_origin(r->edit, o->target);
+
+	return !o->is_moved || (former && (o->server == server ||
+					   strcmp(former->name, strchr(o->target, '/') + 1) == 0));
+}
+
 static void follow_override(struct renaming *r, const struct hf_override *o)
 {
 	const uint64_t before = hf_config_server_of(r->edit->former, o->target);
 	const uint64_t after = hf_config_server_of(r->edit->next, o->target);
 	struct update update = { *o, o->version, .is_copy = false };
 
-	if (before && o->server && o->server != before)
+	if (before && after && before != after && o->server == after)
 		return;
 	r->source = o;
 	r->is_copied = false;
-	r->stays =
-		!before && !o->is_moved; /* for a backend that was removed, and is listed again */
+	r->stays = !before && is_for_new_target(r, o, after);
 	hf_config_edit_follow(r->edit, o->target, copy_to_target, r);
 	if (after && !r->stays)
 		update.override.action = HF_OVERRIDE_NONE;
