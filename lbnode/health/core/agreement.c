@@ -185,9 +185,11 @@ struct hf_opinion hf_opinion_read(const struct hf_board *board, uint64_t key, ui
 /* When the verdict came about. A time in the future is from a wrong clock, and is ignored. */
 static struct hf_stamp find_verdict_start(const struct hf_verdict *verdict, struct hf_stamp stamp)
 {
-	if (hf_verdict_is_awaited(verdict))
-		return HF_STAMP(verdict->expires.tenths - HF_VERDICT_LIFE);
-	return verdict->since.tenths <= stamp.tenths ? verdict->since : HF_STAMP(0);
+	const struct hf_stamp start = hf_verdict_is_awaited(verdict)
+					      ? HF_STAMP(verdict->expires.tenths - HF_VERDICT_LIFE)
+					      : verdict->since;
+
+	return start.tenths <= stamp.tenths ? start : HF_STAMP(0);
 }
 
 /* Like hf_opinion_read(), but ignores dissent that is older than the verdict. A verdict can arrive

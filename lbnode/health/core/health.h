@@ -64,7 +64,7 @@ struct hf_health_target {
 	bool has_passed;    /* a probe since this node has begun to check it */
 	bool is_outdated;   /* this node has no opinion until its next probe has ended */
 	bool has_joined;    /* it has just joined a pool that has other live backends */
-	bool is_renamed;    /* its pool has just got another name or tunnel */
+	bool has_new_key;   /* an edit has just changed its address, or its pool's name or tunnel */
 	uint32_t probe;	    /* the number of the one that is under way; 0: none is */
 	struct hf_ms until; /* when it fails for lack of an answer, */
 	uint32_t patience;  /* so many ms after it began */

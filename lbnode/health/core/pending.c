@@ -30,6 +30,14 @@ static void probe_at_once(struct hf_health *h, struct hf_health_target *t, struc
 	hf_schedule_wake(h, now);
 }
 
+/* A verdict from the future was dated by a wrong clock, and may be of any age. */
+static bool is_recent(const struct hf_verdict *verdict, struct hf_stamp since,
+		      struct hf_stamp stamp)
+{
+	return hf_verdict_is_posted_since(verdict, since) &&
+	       !hf_verdict_is_posted_since(verdict, HF_STAMP(stamp.tenths + 2 * HF_HEALTH_LEAP));
+}
+
 void hf_pending_add(struct hf_health *h, struct hf_health_target *t, bool is_checker,
 		    struct hf_ms now)
 {
@@ -41,10 +49,10 @@ void hf_pending_add(struct hf_health *h, struct hf_health_target *t, bool is_che
 	struct hf_health_notice notice;
 
 	t->urgent_until.ms = now.ms + URGENT_MS;
-	if (hf_verdict_is_posted_since(&verdict, since))
+	if (is_recent(&verdict, since, stamp))
 		return;
 	/* A verdict that it is down is outdated if nobody has checked it under this key since. */
-	if (hf_verdict_is_up(&verdict) ? is_checker : left.tenths || t->is_renamed) {
+	if (hf_verdict_is_up(&verdict) ? is_checker : left.tenths || t->has_new_key) {
 		hf_verdict_await(&notice, h->board, t->key, stamp);
 		hf_health_emit(h, &notice.notice);
 	} else {
@@ -98,13 +106,14 @@ static bool is_verdict_due(const struct hf_health_target *t, struct hf_stamp sta
 
 void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
+	const struct hf_stamp stamp = hf_health_stamp(h, now);
 	struct hf_verdict verdict;
 
 	if (!t->pending.reason)
 		return;
 	verdict = hf_verdict_read(h->board, t->key);
-	if (hf_verdict_is_up(&verdict) && !hf_verdict_is_posted_since(&verdict, t->pending.since) &&
-	    ((t->mine && t->check.failed) || !is_verdict_due(t, hf_health_stamp(h, now))))
+	if (hf_verdict_is_up(&verdict) && !is_recent(&verdict, t->pending.since, stamp) &&
+	    ((t->mine && t->check.failed) || !is_verdict_due(t, stamp)))
 		return;
 	t->pending.reason = HF_REASON_NONE;
 	h->output.changed(h->context);

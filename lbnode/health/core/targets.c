@@ -160,11 +160,19 @@ static void inherit(struct hf_health *h, struct hf_health_target *t,
 		    struct hf_health_target *former, struct hf_ms now)
 {
 	inherit_server(t, former);
-	t->is_renamed = t->key != former->key;
-	if (t->is_renamed)
+	t->has_new_key = t->key != former->key;
+	if (t->has_new_key)
 		t->has_joined = !is_verdict_up(h, former->key) || !is_verdict_up(h, t->key);
 	else if (former->mine)
 		inherit_check(h, t, former, now);
+}
+
+/* Whether the i-th member, which has no former target, was listed with another address before. */
+static bool has_new_address(const struct hf_config_pool *pool,
+			    const struct hf_config_pool *former_pool, uint32_t i)
+{
+	return former_pool && former_pool->check.type && i < pool->backend_count &&
+	       hf_config_same_backend(pool, &pool->backends[i], former_pool);
 }
 
 /* Returns how many targets the pool has. */
@@ -192,13 +200,17 @@ static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_he
 				   check->rise },
 		};
 		former = find_former(h, pool->config, former_pool, member);
-		if (former)
+		if (former) {
 			inherit(h, t, former, now);
-		else if (is_added_at_start(h, pool->config, former_pool, i))
+		} else if (is_added_at_start(h, pool->config, former_pool, i)) {
 			t->pending =
 				(struct hf_pending){ HF_REASON_ADDED, hf_health_stamp(h, now) };
-		else
-			t->has_joined = lives || must_pass_first(h, pool, i);
+		} else {
+			t->has_new_key =
+				h->targets && has_new_address(pool->config, former_pool, i);
+			t->has_joined = lives || must_pass_first(h, pool, i) ||
+					(t->has_new_key && !is_verdict_up(h, t->key));
+		}
 		t++;
 	}
 	return t - targets;

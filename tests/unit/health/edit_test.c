@@ -156,6 +156,22 @@ static void an_activated_server_stays_active(void **state)
 	assert_serving(S(4));
 }
 
+static void a_former_failure_of_its_new_address_deposes_no_server(void **state)
+{
+	(void)state;
+	cluster_start(DB(AT("a", 1) AT("b", 2)));
+	is_away[0] = true;
+	servers[4] = REFUSING;
+	cluster_reload(DB(AT("a", 1) AT("b", 2) AT("c", 4)));
+	cluster_run(5000);
+	cluster_reload(DB(AT("a", 1) AT("b", 2)));
+	servers[4] = HEALTHY;
+	node_return(0);
+	cluster_run(HF_JOINED_LIFE * 100);
+	roll_out(DB(AT("a", 4) AT("b", 2)), S(2));
+	assert_serving(S(4));
+}
+
 static void a_server_that_was_removed_comes_back_as_a_standby(void **state)
 {
 	(void)state;
@@ -177,6 +193,7 @@ int main(void)
 		TEST(a_dead_server_stays_out_when_its_pool_is_renamed),
 		TEST(the_first_server_stays_active_in_any_order),
 		TEST(an_activated_server_stays_active),
+		TEST(a_former_failure_of_its_new_address_deposes_no_server),
 		TEST(a_server_that_was_removed_comes_back_as_a_standby),
 	};
 
