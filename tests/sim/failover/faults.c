@@ -5,6 +5,7 @@
  *  - No healthy server loses its connections, or its place as the active one. A server is healthy
  *    unless it alone has been away from the clients for `failover_delay`.
  *  - Servers that fall silent together for less than 15 s stay healthy.
+ *  - An edit resets and replaces no server, while nodes load it one by one.
  *  - A node that hears nobody takes no VIP.
  *  - A server that stays away is replaced soon after that time, even if the router dies with it.
  *  - At rest one node holds the VIP: the active server, if that is a node.
@@ -171,11 +172,38 @@ static void lose_active_server(void)
 	set_host(&world.server[lost], PRESENT);
 }
 
+static void edit_file(void)
+{
+	const struct file *file = draw_edit();
+
+	EACH_NODE (n) {
+		sim_note(world.sim, "%s reloads, with %s/%s first", n->gossip->name,
+			 file->pool.name, file->backends[0].name);
+		node_reload(n, file);
+		run_for(draw(2) ? draw(50) : draw(5000));
+	}
+}
+
+static void activate_standby(void)
+{
+	struct node *n = &world.node[draw(world.sim->count)];
+
+	if (!world.pool.has_one_active)
+		return;
+	world.active = !world.active;
+	world.may_switch = true;
+	sim_note(world.sim, "%s: activate db%u", n->gossip->name, world.active);
+	hf_health_prefer(n->health, n->file->pool.name, &n->plan[world.active].member, now_ms());
+	run_for(1000);
+	world.may_switch = false;
+}
+
 void draw_fault(void)
 {
-	static void (*const faults[])(void) = { pause_any_host,	   pause_any_host, stop_switch,
-						stop_rack,	   lose_standby,   cut_off_standbys,
-						lose_active_server };
+	static void (*const faults[])(void) = {
+		pause_any_host,	  pause_any_host,     stop_switch, stop_rack,	    lose_standby,
+		cut_off_standbys, lose_active_server, edit_file,   activate_standby
+	};
 
 	world.may_be_reset = NULL;
 	world.may_switch = false;

@@ -8,15 +8,20 @@
 
 #define SYN_AGAIN_MS 1000
 
+static uint32_t server_of_target(const struct node *n, uint32_t target)
+{
+	return server_of(hf_health_target(n->health, target)->member);
+}
+
 static uint32_t start_probe(void *node, uint32_t target)
 {
-	((struct node *)node)->sends_probe_at[target] = now_ms().ms;
+	((struct node *)node)->sends_probe_at[server_of_target(node, target)] = now_ms().ms;
 	return 1;
 }
 
 static struct hf_unfinished give_up_probe(void *node, uint32_t target)
 {
-	((struct node *)node)->sends_probe_at[target] = 0;
+	((struct node *)node)->sends_probe_at[server_of_target(node, target)] = 0;
 	return (struct hf_unfinished){ .is_accepted = false };
 }
 
@@ -52,9 +57,15 @@ static void release_vip(void *node, const struct hf_hop *hop)
 	sim_note(world.sim, "%s releases the VIP", ((struct node *)node)->gossip->name);
 }
 
-static const struct host *server_of(const struct node *n, uint32_t target)
+void node_reload(struct node *n, const struct file *file)
 {
-	return &world.server[hf_health_target(n->health, target)->member - world.member];
+	if (hf_health_configure(n->health, file->members, now_ms()) < 0)
+		abort();
+	n->file = file;
+	n->needs_plan = true;
+	for (uint32_t t = 0; t < SERVERS; t++)
+		hf_health_set_own(n->health, t, &world.server[server_of_target(n, t)] == n->host,
+				  now_ms());
 }
 
 void node_boot(struct node *n)
@@ -65,17 +76,17 @@ void node_boot(struct node *n)
 
 	sim_start(world.sim, n->gossip->index);
 	n->health = hf_health_new(&checks, n, draw(UINT32_MAX), HF_STAMP(1000000), now_ms());
-	if (!n->health || hf_health_configure(n->health, &world.members, now_ms()) < 0)
+	if (!n->health)
 		abort();
 	hf_health_set_connected(n->health, true, now_ms());
-	for (uint32_t t = 0; t < SERVERS; t++)
-		hf_health_set_own(n->health, t, server_of(n, t) == n->host, now_ms());
+	node_reload(n, &world.files[0]);
 
 	hf_steady_init(&n->steady, &segment, n);
 	n->steady.hearing.ask = ask_host;
 	n->steady.hearing.call_all = call_all_hosts;
 	n->steady.hearing.context = n;
-	hf_steady_configure(&n->steady, &world.config.bgp.steady, &vip, 1, HF_MS(10000), now_ms());
+	hf_steady_configure(&n->steady, &world.files[0].config.bgp.steady, &vip, 1, HF_MS(10000),
+			    now_ms());
 	hf_steady_place(&n->steady, &n->steady.hop[0], IFINDEX, now_ms());
 	hf_hearing_watch(&n->steady.hearing, IFINDEX, &router);
 }
@@ -172,26 +183,31 @@ static void follow_board(struct node *n)
 static void send_probes(struct node *n)
 {
 	for (uint32_t t = 0; t < SERVERS; t++) {
-		const struct host *server = server_of(n, t);
+		const struct host *server = &world.server[server_of_target(n, t)];
+		int64_t *sends_at = &n->sends_probe_at[server - world.server];
 
-		if (!n->sends_probe_at[t] || now_ms().ms < n->sends_probe_at[t])
+		if (!*sends_at || now_ms().ms < *sends_at)
 			continue;
-		n->sends_probe_at[t] += SYN_AGAIN_MS;
+		*sends_at += SYN_AGAIN_MS;
 		if (server != n->host && !can_talk(server, n->host))
 			continue;
-		n->sends_probe_at[t] = 0;
+		*sends_at = 0;
 		hf_health_ended(n->health, t, true, NULL, now_ms());
 	}
 }
 
 static void make_plan(struct node *n)
 {
-	struct hf_usable before[SERVERS];
+	struct hf_usable before[SERVERS], planned[SERVERS];
 
 	n->needs_plan = false;
 	memcpy(before, n->plan, sizeof(before));
-	hf_health_weigh(n->health, &world.members, 0, n->plan, now_ms());
-	hf_health_keep_active(n->health, &world.pool, n->plan, SERVERS, true, now_ms());
+	hf_health_weigh(n->health, n->file->members, 0, planned, now_ms());
+	hf_health_keep_active(n->health, &n->file->pool, planned, SERVERS, true, now_ms());
+	if (world.node[0].file == world.node[world.sim->count - 1].file)
+		hf_health_record_active(n->health, &n->file->pool, planned, SERVERS, now_ms());
+	for (uint32_t i = 0; i < SERVERS; i++)
+		n->plan[server_of(&planned[i].member)] = planned[i];
 	n->steady.hop[0].active_node = 0;
 	for (uint32_t i = 0; i < SERVERS; i++) {
 		const struct hf_usable *u = &n->plan[i];

@@ -3,8 +3,6 @@
 
 #include <stdlib.h>
 
-#include "lbnode/discovery/core/identity.h"
-
 struct world world;
 const struct hf_address vip = { { 100 }, 4 }, router = { { 101 }, 4 };
 
@@ -98,7 +96,6 @@ static void draw_pool(bool are_nodes_servers)
 {
 	struct hf_config_pool *pool = &world.pool;
 
-	pool->name = "db";
 	pool->panic_threshold = 100;
 	pool->on_down = HF_CONFIG_ON_DOWN_RESET;
 	pool->has_one_active = draw(3);
@@ -117,23 +114,55 @@ static void draw_pool(bool are_nodes_servers)
 		 pool->check.interval_ms, pool->check.fall, pool->failover_delay_ms);
 }
 
+static uint32_t first_address(void)
+{
+	return 1 + (world.server - world.host);
+}
+
+uint32_t server_of(const struct hf_pool_member *member)
+{
+	return member->address.word[0] - first_address();
+}
+
+/* Each bit of `variant` stands for one difference from the first file. */
+static void write_file(struct file *f, uint32_t variant)
+{
+	static const char *const names[2][SERVERS] = { { "db0", "db1" }, { "sql0", "sql1" } };
+
+	hf_all_members_delete(f->members);
+	f->config = (struct hf_config){
+		.services = &f->service, .service_count = 1, .pools = &f->pool, .pool_count = 1
+	};
+	f->pool = world.pool;
+	f->pool.name = variant & 1 ? "orders" : "db";
+	f->pool.encapsulation = variant & 2 ? HF_CONFIG_GUE : HF_CONFIG_IPIP;
+	f->pool.backends = f->backends;
+	f->pool.backend_count = SERVERS;
+	for (uint32_t i = 0; i < SERVERS; i++)
+		f->backends[variant & 4 ? SERVERS - 1 - i : i] = (struct hf_config_backend){
+			.name = names[!!(variant & 8)][i],
+			.address = { { first_address() + i }, 4 },
+			.weight = 100,
+			.encapsulation = HF_CONFIG_AS_POOL,
+		};
+	f->members = hf_all_members_new(&f->config, NULL, NULL);
+}
+
+const struct file *draw_edit(void)
+{
+	struct file *unused = &world.files[world.node[0].file == &world.files[0]];
+
+	write_file(unused, draw(16));
+	return unused;
+}
+
 static void draw_servers(void)
 {
 	const bool are_nodes = world.sim->count >= SERVERS && draw(3);
 
 	draw_pool(are_nodes);
 	world.server = world.host + (are_nodes ? 0 : world.sim->count);
-	for (uint32_t i = 0; i < SERVERS; i++) {
-		struct hf_pool_member *m = &world.member[i];
-
-		snprintf(m->name, sizeof(m->name), "db%u", i);
-		m->weight = 100;
-		m->address = (struct hf_address){ { 1 + (world.server - world.host) + i }, 4 };
-		m->identity = hf_identity(&m->address, HF_CONFIG_IPIP, 0);
-	}
-	world.config = (struct hf_config){ .pools = &world.pool, .pool_count = 1 };
-	world.in_pool = (struct hf_pool_members){ &world.pool, world.member, SERVERS };
-	world.members = (struct hf_all_members){ &world.config, &world.in_pool };
+	write_file(&world.files[0], 0);
 }
 
 static void note_notice(struct sim_node *gossip, const struct hf_notice *notice)
@@ -163,5 +192,7 @@ void world_end(void)
 		hf_health_delete(n->health);
 		hf_speakers_free(&n->speakers);
 	}
+	hf_all_members_delete(world.files[0].members);
+	hf_all_members_delete(world.files[1].members);
 	sim_delete(world.sim);
 }

@@ -3,6 +3,7 @@
  * A VIP by ARP in front of a pool that resets connections. Each node runs the real cores of syncd,
  * of health and of VIPs together, because each one's evidence depends on the others: a node hears
  * clients only while it has the VIP. Hosts freeze, and their links fail in one direction or both.
+ * Operators edit the pool, and choose its active server.
  *
  *   node.c    what lbnode does around its cores
  *   world.c   the segment with its router, and the passing of time
@@ -21,6 +22,15 @@
 #define TICK_MS	   10
 #define IFINDEX	   1
 
+/* One version of the configuration. */
+struct file {
+	struct hf_config config;
+	struct hf_config_service service;
+	struct hf_config_pool pool;
+	struct hf_config_backend backends[SERVERS];
+	struct hf_all_members *members;
+};
+
 /* A node, a server, or both. */
 struct host {
 	bool is_frozen, is_deaf, is_mute;
@@ -35,8 +45,10 @@ struct node {
 	struct hf_steady steady;
 	struct hf_presences presences;
 	struct hf_speakers speakers;
-	struct hf_usable plan[SERVERS];
-	int64_t sends_probe_at[SERVERS]; /* for the first time, or again; 0: none is under way */
+	const struct file *file;
+	struct hf_usable plan[SERVERS];	 /* by server, whatever the file's order */
+	int64_t sends_probe_at[SERVERS]; /* by server: for the first time, or again; 0: none is
+					    under way */
 	bool has_news;			 /* on syncd's board */
 	bool needs_plan;		 /* health has reported a change */
 };
@@ -44,10 +56,7 @@ struct node {
 struct world {
 	struct sim *sim;
 	struct hf_config_pool pool;
-	struct hf_config config;
-	struct hf_pool_member member[SERVERS];
-	struct hf_pool_members in_pool;
-	struct hf_all_members members;
+	struct file files[2];			/* the one in force, and the next */
 	struct host host[NODES_MOST + SERVERS]; /* the nodes come first */
 	struct host *server;			/* SERVERS of them */
 	struct node node[NODES_MOST];
@@ -70,6 +79,9 @@ extern const struct hf_address vip, router;
 void world_begin(uint64_t seed, uint32_t nodes);
 void world_end(void);
 uint32_t draw(uint32_t below);
+/* Returns a file with the pool and its servers under drawn names, and in a drawn order. */
+const struct file *draw_edit(void);
+uint32_t server_of(const struct hf_pool_member *member);
 struct hf_ms now_ms(void);
 void run_for(uint32_t ms);
 bool can_talk(const struct host *a, const struct host *b);
@@ -82,6 +94,7 @@ void call_all_hosts(void *node, uint32_t ifindex);
 
 /* node.c */
 void node_boot(struct node *n);
+void node_reload(struct node *n, const struct file *file);
 void node_tick(struct node *n);
 void node_receive(struct node *n, const struct node *from, enum hf_neighbour_kind kind,
 		  bool is_answer);

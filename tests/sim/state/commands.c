@@ -3,6 +3,7 @@
  * have decided. */
 #include <sys/param.h>
 
+#include "lbnode/health/core/active.h"
 #include "lib/cluster/change_id.h"
 #include "tests/sim/state/world.h"
 
@@ -33,6 +34,33 @@ static void learn_decision(struct node *n, const struct decision *d)
 	n->saved.known.has[d - world.decision] = true;
 }
 
+/* Hands a notice that a node has just made to all that lbctl reaches. `d` may be NULL. Only a node
+ * that knows a backend by the same name can carry a decision about it through an edit. */
+static void spread(struct node *at, const struct hf_notice *made, struct decision *d)
+{
+	EACH_ASKED (n, at) {
+		if (n != at)
+			hf_health_take(n->health, made, 1, now_at(n));
+		if (d)
+			learn_decision(n, d);
+		if (node_flush(n) && d && (n->text == at->text || !names_backend(d)))
+			d->is_binding = true;
+	}
+}
+
+/* The override's reason is the number of its decision. */
+static void post_override(struct node *at, struct decision *d)
+{
+	struct hf_override *o = &d->override;
+
+	snprintf(o->reason, sizeof(o->reason), "%td", d - world.decision);
+	d->replaces = at->saved.known;
+	hf_health_override(at->health, o, now_at(at));
+	spread(at, hf_hold_notice_of(hf_health_board(at->health), o->target, o->hold), d);
+	sim_note(world.sim, "%s: decision %s: %s %s %s for %u s", at->host->name, o->reason,
+		 hf_override_action_name(o->action), o->target, o->hold, d->seconds);
+}
+
 void command_override(struct node *at, uint32_t backend, enum hf_override_action action,
 		      uint32_t seconds)
 {
@@ -40,25 +68,50 @@ void command_override(struct node *at, uint32_t backend, enum hf_override_action
 	struct hf_override *o = &d->override;
 
 	*o = (struct hf_override){ action, .weight = 1 + draw(99) };
-	snprintf(o->target, sizeof(o->target), "web/be%u", backend);
-	snprintf(o->reason, sizeof(o->reason), "%td", d - world.decision);
+	write_target(at->layout, backend, o->target);
 	if (seconds && action != HF_OVERRIDE_NONE)
 		o->expires.tenths =
 			hf_health_stamp(at->health, now_at(at)).tenths + seconds * SECOND;
 	d->seconds = seconds;
+	post_override(at, d);
+}
+
+void command_hold(struct node *at, enum subject subject, bool drains)
+{
+	struct decision *d = record_decision(subject);
+
+	d->override = (struct hf_override){ drains ? HF_OVERRIDE_DRAIN : HF_OVERRIDE_NONE,
+					    .hold = "deploy", .target = HF_HOLD_NODE HELD_NODE };
+	if (subject == BACKEND_HOLD)
+		write_target(at->layout, HELD_BACKEND, d->override.target);
+	post_override(at, d);
+}
+
+void command_drain_vip(struct node *at, bool drains)
+{
+	const struct hf_board *board = hf_health_board(at->health);
+	struct decision *d = record_decision(VIP_DRAIN);
+	struct hf_vip_drain_notice written;
+
 	d->replaces = at->saved.known;
-	hf_health_override(at->health, o, now_at(at));
-	EACH_ASKED (n, at) {
-		if (n != at)
-			hf_health_take(
-				n->health,
-				hf_override_notice_of(hf_health_board(at->health), o->target), 1,
-				now_at(n));
-		learn_decision(n, d);
-		d->is_binding |= node_flush(n);
-	}
-	sim_note(world.sim, "%s: decision %s: %s %s for %u s", at->host->name, o->reason,
-		 hf_override_action_name(action), o->target, seconds);
+	hf_vip_drain_write(&written, &vip, drains);
+	hf_health_post(at->health, written.notice, now_at(at));
+	d->vip_drain = hf_vip_drain_read(board, &vip);
+	spread(at, hf_vip_drain_notice_of(board, &vip), d);
+	sim_note(world.sim, "%s: decision %td: %s the VIP", at->host->name, d - world.decision,
+		 drains ? "drain" : "undrain");
+}
+
+bool command_activate(struct node *at, uint32_t server)
+{
+	const char *pool = at->layout->pools[1].name;
+
+	if (!hf_usable_is_up(&at->usable[server]))
+		return false;
+	hf_health_prefer(at->health, pool, &at->usable[server].member, now_at(at));
+	spread(at, hf_active_notice_of(hf_health_board(at->health), pool), NULL);
+	sim_note(world.sim, "%s: activate backend %u", at->host->name, server);
+	return true;
 }
 
 /* A node that hears no other is told that its change may not stay. A command that has failed on a

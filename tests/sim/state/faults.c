@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Draws what happens: commands, reboots, power cuts, full disks, partitions, absences, wrong
- * clocks. */
+/* Draws what happens: commands, reboots, power cuts, full and emptied disks, partitions, absences,
+ * wrong clocks. */
 #include "tests/sim/state/world.h"
 
 #define LONG_S	     (300 * 86400) /* an override that outlasts all absences and wrong clocks */
@@ -31,7 +31,7 @@ static void draw_command(struct node *n)
 {
 	static const uint32_t seconds[] = { 0, 0, 5, 20, LONG_S };
 
-	switch (draw(10)) {
+	switch (draw(14)) {
 	case 0:
 	case 1:
 		command_apply(n, 0);
@@ -45,14 +45,49 @@ static void draw_command(struct node *n)
 	case 4:
 		command_rollback(n);
 		return;
+	case 5:
+		command_activate(n, WEB_BACKENDS + draw(BACKENDS - WEB_BACKENDS));
+		return;
+	case 6:
+	case 7:
+		command_hold(n, draw(2) ? BACKEND_HOLD : NODE_HOLD, draw(2));
+		return;
+	case 8:
+		command_drain_vip(n, draw(2));
+		return;
 	default:
 		command_override(n, draw(WEB_BACKENDS), draw(HF_OVERRIDE_WEIGHT + 1),
 				 seconds[draw(5)]);
 	}
 }
 
+static bool is_on_other_disk(const struct node *n, uint32_t decision)
+{
+	EACH_NODE (other)
+		if (other != n && other->disk.known.has[decision] &&
+		    (other->disk.in_force == n->disk.in_force ||
+		     !names_backend(&world.decision[decision])))
+			return true;
+	return false;
+}
+
+void reinstall(struct node *n)
+{
+	for (uint32_t i = 0; i < world.decision_count; i++)
+		if (n->disk.known.has[i] && !is_on_other_disk(n, i))
+			return;
+	sim_note(world.sim, "%s: its disk is emptied", n->host->name);
+	n->was_reinstalled = true;
+	hf_board_delete(n->disk.board);
+	n->disk = (struct kept){ .board = NULL };
+	for (uint32_t subject = 0; subject <= CONFIG; subject++)
+		n->disk.known.has[subject] = true;
+}
+
 static void draw_boot(struct node *n)
 {
+	if (!is_up(n) && !draw(6))
+		reinstall(n);
 	if (!is_up(n) && !draw(4))
 		set_clock(n, ((int32_t)draw(2 * 5 * 24) - 5 * 24) * 3600 * SECOND);
 	node_boot(n);
@@ -134,10 +169,24 @@ void draw_event(void)
 
 	if (draw(5) >= 2)
 		draw_fault(n);
-	else if (is_up(n) && world.decision_count < DECISIONS_MOST &&
-		 world.change_count < DECISIONS_MOST)
+	else if (is_up(n) && world.decision_count < DECISIONS_MOST - 2 &&
+		 world.change_count < DECISIONS_MOST - 2) /* judge() needs two */
 		draw_command(n);
 	run_for(draw(4) ? draw(6000) : draw(200));
+}
+
+/* A node that has lost its record of changes may miss a rollback. `lbctl status` then says that
+ * nodes differ, and an operator runs `lbctl catch-up`. */
+static void catch_up_reinstalled_nodes(void)
+{
+	const struct node *source = &world.node[0];
+
+	EACH_NODE (n)
+		if (!n->was_reinstalled)
+			source = n;
+	EACH_NODE (n)
+		if (n->was_reinstalled && n->text != source->text)
+			node_reload(n, (struct hf_reload_order){ .change = 0 }, source->text);
 }
 
 void calm_down(void)
@@ -152,5 +201,7 @@ void calm_down(void)
 	}
 	run_for(15000);
 	skip_time(HF_HEALTH_CLOCK_SETTLES / 1000 * SECOND);
-	run_for(45000);
+	run_for(35000);
+	catch_up_reinstalled_nodes();
+	run_for(10000);
 }

@@ -64,7 +64,7 @@ bool node_flush(struct node *n)
 
 static uint32_t backend_of(const struct node *n, uint32_t target)
 {
-	return hf_health_target(n->health, target)->member - all_members.pools[0].member;
+	return server_of(hf_health_target(n->health, target)->member);
 }
 
 static uint32_t start_probe(void *node, uint32_t target)
@@ -72,13 +72,13 @@ static uint32_t start_probe(void *node, uint32_t target)
 	struct node *n = node;
 
 	if (!n->is_unplugged && world.is_alive[backend_of(n, target)])
-		n->answer_at[target] = now_at(n).ms + 1 + draw(20);
+		n->answer_at[backend_of(n, target)] = now_at(n).ms + 1 + draw(20);
 	return 1;
 }
 
 static struct hf_unfinished give_up_probe(void *node, uint32_t target)
 {
-	((struct node *)node)->answer_at[target] = 0;
+	((struct node *)node)->answer_at[backend_of(node, target)] = 0;
 	return (struct hf_unfinished){ .is_accepted = false };
 }
 
@@ -122,8 +122,24 @@ static void tell_news(void *node, enum hf_rollout_news news)
 	sim_note(world.sim, "%s: news %d", ((struct node *)node)->host->name, news);
 }
 
+static void weigh(struct node *n)
+{
+	n->has_changed = false;
+	hf_health_weigh(n->health, n->layout->members, 0, n->planned, now_at(n));
+	hf_health_weigh(n->health, n->layout->members, 1, n->planned + WEB_BACKENDS, now_at(n));
+	for (uint32_t i = 0; i < BACKENDS; i++)
+		n->usable[server_of(&n->planned[i].member)] = n->planned[i];
+}
+
 static void put_file_in_force(struct node *n, bool was_on_trial)
 {
+	struct layout *former = n->layout;
+
+	n->layout = layout_new(n->file);
+	hf_health_configure(n->health, n->layout->members, now_at(n));
+	layout_delete(former);
+	weigh(n);
+	n->is_dirty = true;
 	if (n->saved.in_force && n->saved.in_force != n->file && !was_on_trial)
 		n->saved.before = n->saved.in_force;
 	n->text = n->saved.in_force = n->file;
@@ -134,13 +150,18 @@ static void start_health(struct node *n)
 {
 	static const struct hf_health_output output = { start_probe, give_up_probe, post_to_syncd,
 							note_change };
+	struct layout *next = layout_new(n->file);
 	const struct hf_notice *notice;
 
 	n->health = hf_health_new(&output, n, draw(UINT32_MAX), wall_of(n), now_at(n));
 	for (uint64_t cursor = 0;
 	     n->disk.board && (notice = hf_board_next(n->disk.board, &cursor));)
-		hf_health_restore(n->health, notice, all_members.config, now_at(n));
-	hf_health_configure(n->health, &all_members, now_at(n));
+		hf_health_restore(n->health, notice, &next->config, now_at(n));
+	layout_delete(next);
+	layout_delete(n->layout);
+	n->layout = n->disk.in_force ? layout_new(n->disk.in_force) : NULL;
+	hf_health_restore_members(n->health, n->layout ? n->layout->members : NULL);
+	put_file_in_force(n, false);
 	hf_health_set_connected(n->health, true, now_at(n));
 	for (uint64_t cursor = 0; (notice = hf_board_next(hf_health_board(n->health), &cursor));)
 		post_to_syncd(n, notice);
@@ -159,10 +180,9 @@ void node_boot(struct node *n)
 	n->has_had_clients = n->is_draining = false;
 	n->checker_count = n->fetched_at = n->ready_at = 0;
 	memset(n->answer_at, 0, sizeof(n->answer_at));
-	start_health(n);
 	n->file = n->way_back ?: n->file;
 	n->way_back = 0;
-	put_file_in_force(n, false);
+	start_health(n);
 	hf_rollout_start(&n->rollout, &calls,
 			 (struct hf_poster){ hf_health_board(n->health), post_to_board, n },
 			 &n->disk.record, digest_text(n->disk.in_force), digest_text(n->text),
@@ -185,12 +205,15 @@ static void follow_drain(struct node *n)
 {
 	const uint32_t backend = n->host->index;
 	struct hf_override drain = { .is_automatic = true, .reason = HF_DRAIN_WITH_NODE };
-	const struct hf_usable *own = &n->usable[backend];
+	struct hf_override own;
 
-	if (backend >= WEB_BACKENDS ||
-	    (n->is_draining ? hf_usable_is_out(own) : !own->override.is_automatic))
+	if (backend >= WEB_BACKENDS)
 		return;
-	snprintf(drain.target, sizeof(drain.target), "web/be%u", backend);
+	own = hf_override_find(hf_health_board(n->health), n->layout->pools[0].name,
+			       n->layout->names[backend]);
+	if (n->is_draining ? hf_override_takes_out(&own) : !own.is_automatic)
+		return;
+	write_target(n->layout, backend, drain.target);
 	if (n->is_draining) {
 		drain.action = HF_OVERRIDE_DRAIN;
 		drain.expires.tenths = hf_health_stamp(n->health, now_at(n)).tenths + 60 * SECOND;
@@ -308,30 +331,41 @@ static void run_checks(struct node *n)
 	const struct hf_ms now = now_at(n);
 
 	for (uint32_t target = 0; target < BACKENDS; target++) {
-		if (!n->answer_at[target] || now.ms < n->answer_at[target])
+		int64_t *answer_at = &n->answer_at[backend_of(n, target)];
+
+		if (!*answer_at || now.ms < *answer_at)
 			continue;
-		n->answer_at[target] = 0;
+		*answer_at = 0;
 		hf_health_ended(n->health, target, true, NULL, now);
 	}
 	if (now.ms >= hf_health_deadline(n->health).ms)
 		hf_health_turn(n->health, now);
 }
 
+static bool do_nodes_agree(const struct node *n)
+{
+	EACH_NODE (other)
+		if (can_ask(n, other) && other->text != n->text)
+			return false;
+	return true;
+}
+
 static void plan(struct node *n)
 {
 	const bool is_synced = n->ready_at && now_at(n).ms - n->ready_at >= SYNCED_MS;
+	const struct hf_config_pool *db = &n->layout->pools[1];
 
-	if (n->has_changed) {
-		n->has_changed = false;
-		hf_health_weigh(n->health, &all_members, 0, n->usable, now_at(n));
-		hf_health_weigh(n->health, &all_members, 1, n->usable + WEB_BACKENDS, now_at(n));
-	}
+	if (n->has_changed)
+		weigh(n);
 	follow_drain(n);
 	n->has_had_clients |= is_synced && world.has_clients && !n->is_unplugged;
-	if (is_synced)
-		hf_health_keep_active(n->health, all_members.pools[1].config,
-				      n->usable + WEB_BACKENDS, BACKENDS - WEB_BACKENDS,
-				      n->has_had_clients, now_at(n));
+	if (!is_synced)
+		return;
+	hf_health_keep_active(n->health, db, n->planned + WEB_BACKENDS, db->backend_count,
+			      n->has_had_clients, now_at(n));
+	if (do_nodes_agree(n))
+		hf_health_record_active(n->health, db, n->planned + WEB_BACKENDS, db->backend_count,
+					now_at(n));
 }
 
 void node_tick(struct node *n)

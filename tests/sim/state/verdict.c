@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The rule: all nodes agree, each binding decision is in force or was replaced by a later one, a
- * node that returns deposes nobody, and a backend that dies is taken out. */
+/* The rule: all nodes agree, each binding decision is in force or was replaced by a later one,
+ * neither an edit nor a node that returns deposes anybody, and a backend that dies is taken out. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -17,7 +17,10 @@ void expect_text(const struct node *n, uint64_t text)
 
 void expect_action(const struct node *n, uint32_t backend, enum hf_override_action action)
 {
-	const enum hf_override_action found = n->usable[backend].override.action;
+	const enum hf_override_action found =
+		hf_override_find(hf_health_board(n->health), n->layout->pools[0].name,
+				 n->layout->names[backend])
+			.action;
 
 	if (found != action)
 		sim_break(world.sim, "%s has \"%s\" for backend %u instead of \"%s\"",
@@ -51,32 +54,61 @@ static const struct decision *find_replacement(const struct decision *d)
 	return NULL;
 }
 
-static const struct decision *find_override(const struct node *n, uint32_t backend)
+static const struct decision *find_vip_drain(const struct node *n)
 {
+	const struct hf_vip_drain found = hf_vip_drain_read(hf_health_board(n->health), &vip);
+
+	for (uint32_t i = world.decision_count; found.version && i-- > 0;)
+		if (world.decision[i].vip_drain.version == found.version &&
+		    world.decision[i].vip_drain.is_drained == found.is_drained)
+			return &world.decision[i];
+	return &world.decision[VIP_DRAIN];
+}
+
+/* Returns the decision that the node has, under the names of its own text. */
+static const struct decision *find_decision(const struct node *n, uint32_t subject)
+{
+	char target[HF_OVERRIDE_TARGET_MAX + 1] = HF_HOLD_NODE HELD_NODE;
 	const struct hf_notice *notice;
 	struct hf_override_parts parts;
-	char target[16];
 
-	snprintf(target, sizeof(target), "web/be%u", backend);
-	notice = hf_override_notice_of(hf_health_board(n->health), target);
+	if (subject == VIP_DRAIN)
+		return find_vip_drain(n);
+	if (subject != NODE_HOLD)
+		write_target(n->layout, subject == BACKEND_HOLD ? HELD_BACKEND : subject, target);
+	notice = hf_hold_notice_of(hf_health_board(n->health), target,
+				   subject < WEB_BACKENDS ? "" : "deploy");
 	if (!notice || !hf_override_read_parts(notice, &parts) || !parts.decision.version)
-		return &world.decision[backend];
+		return &world.decision[subject];
 	return &world.decision[atoi(parts.decision.reason)];
 }
 
-static void judge_override(uint32_t backend)
+static void expect_effect(const struct node *n, const struct decision *d)
 {
-	const struct decision *d = find_override(&world.node[0], backend);
-	const struct decision *later = find_replacement(d);
 	const bool has_ended = d->seconds && d->seconds <= SHORT_S;
+	const bool drains = d->override.action == HF_OVERRIDE_DRAIN;
+
+	if (d->subject < WEB_BACKENDS)
+		expect_action(n, d->subject, has_ended ? HF_OVERRIDE_NONE : d->override.action);
+	if ((d->subject == BACKEND_HOLD && (drains ? !hf_usable_is_out(&n->usable[HELD_BACKEND])
+						   : n->usable[HELD_BACKEND].override.hold[0])) ||
+	    (d->subject == NODE_HOLD && drains == !hf_health_node_hold(n->health, HELD_NODE)))
+		sim_break(world.sim, "%s does not follow decision %td", n->host->name,
+			  d - world.decision);
+}
+
+static void judge_subject(uint32_t subject)
+{
+	const struct decision *d = find_decision(&world.node[0], subject);
+	const struct decision *later = find_replacement(d);
 
 	if (later)
 		sim_break(world.sim, "decision %td is in force, although %td has replaced it",
 			  d - world.decision, later - world.decision);
 	EACH_NODE (n) {
-		if (find_override(n, backend) != d)
-			sim_break(world.sim, "nodes differ on the override of backend %u", backend);
-		expect_action(n, backend, has_ended ? HF_OVERRIDE_NONE : d->override.action);
+		if (find_decision(n, subject) != d)
+			sim_break(world.sim, "nodes differ on subject %u", subject);
+		expect_effect(n, d);
 	}
 }
 
@@ -101,8 +133,9 @@ static void judge_backends(void)
 	EACH_NODE (n) {
 		for (uint32_t b = 0; b < BACKENDS; b++)
 			if (hf_verdict_is_up(&n->usable[b].verdict) != world.is_alive[b])
-				sim_break(world.sim, "backend %u %s, and %s says otherwise", b,
-					  world.is_alive[b] ? "lives" : "is dead", n->host->name);
+				sim_break(world.sim, "backend %u %s, and %s says otherwise: %s", b,
+					  world.is_alive[b] ? "lives" : "is dead", n->host->name,
+					  n->usable[b].verdict.cause);
 		if (node_active(n) != active)
 			sim_break(world.sim, "nodes differ on the active backend");
 	}
@@ -151,15 +184,40 @@ static void judge_return(void)
 	expect_harmless_boot(away);
 }
 
+/* The file is edited twice, and one node misses that. */
+static void judge_edits(void)
+{
+	struct node *away = &world.node[1 + draw(world.sim->count - 1)];
+
+	if (draw(2))
+		command_activate(away, WEB_BACKENDS + draw(BACKENDS - WEB_BACKENDS));
+	run_for(1000);
+	node_shut_down(away);
+	active_before = node_active(&world.node[0]);
+	returning = NULL;
+	world.watch = watch_active;
+	for (int i = 0; i < 2; i++) {
+		command_apply(&world.node[0], 0);
+		run_for(draw(3000));
+	}
+	if (draw(2))
+		reinstall(away);
+	expect_harmless_boot(away);
+	for (uint32_t subject = 0; subject < CONFIG; subject++)
+		judge_subject(subject);
+}
+
 void judge(void)
 {
-	for (uint32_t backend = 0; backend < WEB_BACKENDS; backend++)
-		judge_override(backend);
 	judge_config();
+	for (uint32_t subject = 0; subject < CONFIG; subject++)
+		judge_subject(subject);
 	judge_backends();
 	for (uint32_t b = 0; b < BACKENDS; b++)
 		world.is_alive[b] = true;
 	run_for(5000);
 	judge_backends();
 	judge_return();
+	if (world.edits && !world.sim->broken[0])
+		judge_edits();
 }

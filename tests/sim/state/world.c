@@ -1,35 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The pools, the passing of time, and who has heard of which decision. */
+/* The passing of time, and who has heard of which decision. */
 #include "tests/sim/state/world.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-#include "lbnode/discovery/core/identity.h"
 
 #define TICK_MS 20
 #define BEGIN	(400 * DAY) /* so that a clock can be behind */
 /* Nodes that have reached each other for so long must have told each other all. */
 #define TOLD_AFTER HF_SECONDS(8)
 
-#define CHECK                                                                                     \
-	{                                                                                         \
-		HF_CONFIG_CHECK_TCP, .interval_ms = 1000, .timeout_ms = 300, .fall = 2, .rise = 2 \
-	}
-
 struct world world;
-
-static struct hf_config_pool pools[] = {
-	{ .name = "web", .panic_threshold = 100, .check = CHECK },
-	{ .name = "db", .panic_threshold = 100, .check = CHECK, .has_one_active = true },
-};
-static const struct hf_config config = { .pools = pools, .pool_count = 2 };
-static struct hf_pool_member backends[BACKENDS];
-static struct hf_pool_members members[] = {
-	{ &pools[0], backends, WEB_BACKENDS },
-	{ &pools[1], backends + WEB_BACKENDS, BACKENDS - WEB_BACKENDS },
-};
-struct hf_all_members all_members = { &config, members };
+const struct hf_prefix vip = { { { 100 }, 4 }, 32 };
 
 static void note_notice(struct sim_node *host, const struct hf_notice *notice)
 {
@@ -45,15 +27,8 @@ void world_begin(uint64_t seed, uint32_t nodes)
 				.last_text = FIRST_TEXT };
 	world.sim->on_notice = note_notice;
 	world.sim->trace = getenv("HF_TRACE") ? stdout : NULL;
-	for (uint32_t b = 0; b < BACKENDS; b++) {
-		struct hf_pool_member *m = &backends[b];
-
-		snprintf(m->name, sizeof(m->name), "be%u", b);
-		m->weight = 100;
-		m->address = (struct hf_address){ .word = { b + 1 }, .family = 4 };
-		m->identity = hf_identity(&m->address, HF_CONFIG_IPIP, 0);
+	for (uint32_t b = 0; b < BACKENDS; b++)
 		world.is_alive[b] = true;
-	}
 	/* At first, no backend has an override, and all nodes have the same file. */
 	for (uint32_t subject = 0; subject <= CONFIG; subject++) {
 		world.decision[world.decision_count++] =
@@ -73,6 +48,7 @@ void world_end(void)
 {
 	EACH_NODE (n) {
 		hf_health_delete(n->health);
+		layout_delete(n->layout);
 		hf_board_delete(n->disk.board);
 	}
 	sim_delete(world.sim);

@@ -2,7 +2,8 @@
 /*
  * What operators decide, in a simulated cluster. Each node runs syncd's core, health's, and the
  * state machine of the configuration, as they are. Its disks and its wall clock are models, and so
- * are the backends and lbctl. A configuration file is a number.
+ * are the backends and lbctl. A configuration file is a number, from which its pools follow
+ * (layout.c).
  *
  * The rule is that of lib/cluster/notice_kinds.h. verdict.c checks it against a record of all
  * decisions, which knows nothing of versions or clocks: only who had heard of which.
@@ -10,6 +11,7 @@
 #ifndef HF_TESTS_SIM_STATE_WORLD_H
 #define HF_TESTS_SIM_STATE_WORLD_H
 
+#include "lbnode/announce/core/vip_drain.h"
 #include "lbnode/config/core/rollout.h"
 #include "lbnode/health/core/health.h"
 #include "tests/sim/sim.h"
@@ -21,7 +23,11 @@
 /* Two pools: web, and db with `active: one` and `preempt: false`. */
 #define WEB_BACKENDS 3
 #define BACKENDS     (WEB_BACKENDS + 2)
-#define CONFIG	     WEB_BACKENDS /* a subject of decisions, after the overrides of web's backends */
+
+/* What decisions are about, after the overrides of web's backends. */
+enum subject { BACKEND_HOLD = WEB_BACKENDS, NODE_HOLD, VIP_DRAIN, CONFIG };
+#define HELD_BACKEND 2
+#define HELD_NODE    "n1"
 
 #define SECOND HF_STAMPS_SECOND
 #define DAY    (86400 * SECOND)
@@ -35,14 +41,34 @@ struct decision {
 	uint64_t text;	 /* of the configuration */
 	uint64_t undone; /* of a rollback: the text that it takes back, and all that it replaces */
 	struct hf_override override; /* of a backend */
-	uint32_t seconds;	     /* that this lasts; 0: for ever */
-	bool is_binding;	     /* its command has promised that it stays */
-	struct decisions replaces;   /* what its authors knew */
+	struct hf_vip_drain vip_drain;
+	uint32_t seconds;	   /* that this lasts; 0: for ever */
+	bool is_binding;	   /* its command has promised that it stays */
+	struct decisions replaces; /* what its authors knew */
 };
+
+static inline bool names_backend(const struct decision *d)
+{
+	return d->subject <= BACKEND_HOLD;
+}
 
 /* A change of the configuration, as its operator sees it. */
 struct change {
 	uint64_t id, before, after;
+};
+
+/* What the texts of one run differ in, besides the pools' names, their tunnels and their order. Any
+ * two texts must agree on each server's name or on its address. */
+enum edits { NO_EDITS, NEW_NAMES, NEW_ADDRESSES };
+
+/* The pools of a text. */
+struct layout {
+	struct hf_config config;
+	struct hf_config_service services[2];
+	struct hf_config_pool pools[2];
+	struct hf_config_backend backends[BACKENDS];
+	char names[BACKENDS][16];
+	struct hf_all_members *members;
 };
 
 /* What lbnode keeps in /var/lib/holdfast. */
@@ -57,6 +83,7 @@ struct node {
 	struct sim_node *host;
 	/* The machine: */
 	int32_t clock_error;
+	bool was_reinstalled;
 	bool is_unplugged;	 /* from nodes, backends and clients */
 	bool is_full;		 /* /var/lib/holdfast */
 	bool is_etc_full;	 /* where its configuration file is */
@@ -64,6 +91,7 @@ struct node {
 	struct kept disk;
 	/* lbnode, while it runs: */
 	struct hf_health *health;
+	struct layout *layout; /* of `text` */
 	struct hf_rollout rollout;
 	struct kept saved; /* without its board, which is health's */
 	bool is_dirty, has_news, has_changed, has_had_clients, is_draining;
@@ -71,7 +99,8 @@ struct node {
 	int64_t answer_at[BACKENDS], fetched_at, ready_at, staged_at; /* ms; 0: none */
 	uint64_t checkers[NODES_MOST];
 	uint32_t checker_count;
-	struct hf_usable usable[BACKENDS];
+	struct hf_usable planned[BACKENDS]; /* in the order of the text */
+	struct hf_usable usable[BACKENDS];  /* the same, by server */
 	struct hf_us met[NODES_MOST]; /* since when it has reached each other one; HF_NEVER: it does
 					 not */
 };
@@ -82,6 +111,7 @@ extern struct world {
 	uint32_t skipped; /* stamps that have passed without being simulated */
 	bool is_alive[BACKENDS];
 	bool has_clients;
+	enum edits edits;
 	struct decision decision[DECISIONS_MOST];
 	uint32_t decision_count;
 	struct change change[DECISIONS_MOST];
@@ -95,7 +125,7 @@ extern struct world {
 	for (struct node * (n) = world.node; (n) < world.node + world.sim->count; (n)++)
 
 /* world.c */
-extern struct hf_all_members all_members;
+extern const struct hf_prefix vip;
 void world_begin(uint64_t seed, uint32_t nodes);
 void world_end(void);
 uint32_t draw(uint32_t below);
@@ -106,6 +136,13 @@ struct hf_stamp true_time(void);
 bool is_up(const struct node *n);
 /* Whether lbctl on one node can ask the other. */
 bool can_ask(const struct node *from, const struct node *to);
+
+/* layout.c */
+struct layout *layout_new(uint64_t text);
+void layout_delete(struct layout *layout);
+uint32_t server_of(const struct hf_pool_member *member);
+void write_target(const struct layout *layout, uint32_t server,
+		  char target[HF_OVERRIDE_TARGET_MAX + 1]);
 
 /* node.c */
 struct hf_ms now_at(const struct node *n);
@@ -124,6 +161,11 @@ uint32_t node_active(const struct node *n);
 /* commands.c: as lbctl does them on that node. */
 void command_override(struct node *at, uint32_t backend, enum hf_override_action action,
 		      uint32_t seconds);
+/* `subject` is BACKEND_HOLD or NODE_HOLD. */
+void command_hold(struct node *at, enum subject subject, bool drains);
+void command_drain_vip(struct node *at, bool drains);
+/* Returns false if it refuses. */
+bool command_activate(struct node *at, uint32_t server);
 /* Returns the new text, or 0 if the command was refused. It has --force. */
 uint64_t command_apply(struct node *at, uint32_t confirm_s);
 /* Reloads all nodes' files as they are. */
@@ -134,6 +176,9 @@ void command_rollback(struct node *at);
 /* faults.c */
 void unplug(struct node *n);
 void heal_network(void);
+/* Empties /var/lib/holdfast of a node that is off, unless no other disk has one of its decisions.
+ */
+void reinstall(struct node *n);
 void draw_event(void);
 /* Ends all faults, and waits until nothing changes any more. */
 void calm_down(void);
