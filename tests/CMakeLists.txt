@@ -526,7 +526,8 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${PROJECT_SOURCE_DIR}/lbnode/passive/core/capacity.c ${PROJECT_SOURCE_DIR}/lbnode/passive/core/cause.c
             ${PROJECT_SOURCE_DIR}/lbnode/passive/core/evidence.c ${PROJECT_SOURCE_DIR}/lbnode/passive/core/finding.c
             ${lib}/backend/host_fault.c ${lib}/backend/service_report.c ${lib}/net/address.c ${lib}/base/text.c)
-    hf_fuzz(kept ${stored}/lib/default.notices,${stored}/lib/bgp/default.drained
+    set(seeds ${stored}/lib/default.notices,${stored}/lib/bgp/default.drained)
+    hf_fuzz(kept ${seeds},${CMAKE_CURRENT_SOURCE_DIR}/fuzz/holds.notices,${CMAKE_CURRENT_SOURCE_DIR}/fuzz/decisions.drained
             ${health}/core/agreement.c ${health}/core/check.c ${health}/core/health.c ${health}/core/override.c ${health}/core/sight.c ${health}/core/suspicion.c ${health}/core/usable.c
             ${health}/core/active.c ${health}/core/decisions.c ${health}/core/stored.c ${health}/core/schedule.c ${health}/core/targets.c ${health}/core/voting.c ${health}/core/weights.c
             ${health}/core/failure.c ${health}/core/backend_state.c ${health}/core/holds.c ${health}/core/renames.c ${health}/core/island.c ${health}/core/pending.c ${health}/core/pool_silence.c ${health}/core/proof.c
