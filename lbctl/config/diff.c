@@ -279,7 +279,7 @@ static void diff_pool(struct hf_changes *changes, const struct hf_cluster *c,
 
 		diff_backend(changes, c, pool, &pool->backends[b], i < m.count ? m.list[i] : NULL);
 	}
-	if (moved > 0)
+	if (moved > 0 && !pool->has_one_active)
 		hf_change_add(changes, "pool", 0,
 			      "~ %s: %.1f %% of its slots change, so that share of new flows gets "
 			      "another backend; its %lu flows stay",
