@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What an edit of the configuration does to operators' decisions, for `lbctl diff` and `lbctl
- * apply`.
- */
+/* What an edit does to operators' decisions, for `lbctl diff` and `lbctl apply`. */
 #ifndef HF_LBCTL_CONFIG_DECISIONS_H
 #define HF_LBCTL_CONFIG_DECISIONS_H
 

@@ -57,7 +57,6 @@ static void find_interfaces(struct hf_problems *problems, const struct hf_node *
 	}
 }
 
-/* Reports problems that lbnode describes itself, with a command that shows more. */
 static void add_drained_node(struct hf_problems *problems, const struct hf_node *n)
 {
 	const char *hold = n->lbnode->drain ? n->lbnode->drain->hold : "";
@@ -68,6 +67,7 @@ static void add_drained_node(struct hf_problems *problems, const struct hf_node 
 		"the node is %s", HF_DRAINED_BY(n->lbnode));
 }
 
+/* Reports problems that lbnode describes itself, with a command that shows more. */
 static void find_complaints(struct hf_problems *problems, const struct hf_node *n)
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
