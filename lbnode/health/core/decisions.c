@@ -121,7 +121,7 @@ int hf_health_override(struct hf_health *h, const struct hf_override *override, 
 	else if (made.action == HF_OVERRIDE_WEIGHT)
 		parts.decision = made;
 	else
-		parts = (struct hf_override_parts){ .decision = made };
+		parts = (struct hf_override_parts){ .decision = made, .former = parts.former };
 	return hf_decisions_post(h, &parts, former, h->self, now);
 }
 
@@ -168,6 +168,7 @@ bool hf_decisions_take(struct hf_health *h, const struct hf_notice *notice, stru
 	older = is_new ? &own : &other;
 	if (kept && older->decision.version > newer->decision.version) {
 		newer->decision = older->decision;
+		newer->former = older->former;
 		hf_decisions_post(h, newer, kept, kept->author, now);
 	} else if (kept && !hf_notice_is_current(kept, stamp) && is_outdated(kept, newer, stamp)) {
 		hf_decisions_post(h, newer, kept, kept->author, now);
@@ -184,7 +185,13 @@ const struct hf_override_loss *hf_health_last_loss(const struct hf_health *h)
 
 const struct hf_override *hf_health_node_hold(const struct hf_health *h, const char *node)
 {
-	return hf_holds_find(&h->holds, HF_FORMAT(HF_HOLD_NODE "%s", node));
+	return hf_holds_find(&h->holds, HF_FORMAT(HF_HOLD_NODE "%s", node), 0);
+}
+
+struct hf_override hf_health_find_override(const struct hf_health *h, const char *pool,
+					   const struct hf_pool_member *member)
+{
+	return hf_holds_find_override(&h->holds, h->board, pool, member);
 }
 
 static bool is_dated_ahead(const struct hf_override *o, struct hf_stamp stamp)
@@ -266,6 +273,7 @@ static void review(struct hf_health *h, const struct passage *p, struct hf_ms no
 			continue;
 		has_changed = follow(&parts.decision, p);
 		has_changed |= follow(&parts.drain, p);
+		has_changed |= follow(&parts.former, p);
 		if (h->ended_holds > ENDED_HOLDS_MAX)
 			has_changed |= forget_ended_hold(&parts.decision, p);
 		ended_holds += is_ended_hold(&parts.decision);

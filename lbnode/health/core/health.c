@@ -280,8 +280,7 @@ enum hf_pool_state hf_health_weigh(struct hf_health *h, const struct hf_all_memb
 		usable[i].is_on_trial = hf_verdict_is_on_trial(h->board, key, &usable[i].verdict);
 		if (hf_targets_is_checked(pool, i) && pool->config->check.reads_weight)
 			usable[i].reported = hf_weight_read(h->board, key);
-		usable[i].override =
-			hf_holds_find_override(&h->holds, h->board, name, pool->member[i].name);
+		usable[i].override = hf_health_find_override(h, name, &pool->member[i]);
 		usable[i].is_preferred = &pool->member[i] == preferred;
 	}
 	state = hf_usable_weigh(usable, pool, members->config->timeouts.drain_ms,

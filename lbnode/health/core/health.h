@@ -194,6 +194,10 @@ bool hf_health_dissents(const struct hf_health_target *target, const struct hf_v
  * if it is not well formed, or -ENOSPC if the board has no room for it. */
 int hf_health_override(struct hf_health *health, const struct hf_override *override,
 		       struct hf_ms now);
+/* Returns what counts for a pool's member: an operator's drain or disable, or else a hold, or else
+ * any other override. Its action is HF_OVERRIDE_NONE if there is none. */
+struct hf_override hf_health_find_override(const struct hf_health *health, const char *pool,
+					   const struct hf_pool_member *member);
 /* Returns a hold that drains the node of this name, or NULL. It is valid until the board changes.
  */
 const struct hf_override *hf_health_node_hold(const struct hf_health *health, const char *node);

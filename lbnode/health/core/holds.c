@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/base/format.h"
+#include "lib/config/edit.h"
 
 /* Returns the index of the first hold that is not before the one with this target and name. */
 static uint32_t lower_bound(const struct hf_holds *holds, const char *target, const char *name)
@@ -14,7 +15,7 @@ static uint32_t lower_bound(const struct hf_holds *holds, const char *target, co
 
 	while (low < high) {
 		const uint32_t middle = (low + high) / 2;
-		const struct hf_override *o = &holds->all[middle];
+		const struct hf_override *o = &holds->all[middle].shown;
 
 		if ((strcmp(o->target, target) ?: strcmp(o->hold, name)) < 0)
 			low = middle + 1;
@@ -26,7 +27,7 @@ static uint32_t lower_bound(const struct hf_holds *holds, const char *target, co
 
 static bool has_target(const struct hf_holds *holds, uint32_t i, const char *target)
 {
-	return i < holds->count && strcmp(holds->all[i].target, target) == 0;
+	return i < holds->count && strcmp(holds->all[i].shown.target, target) == 0;
 }
 
 int hf_holds_update(struct hf_holds *holds, const struct hf_board *board, const char *target,
@@ -34,17 +35,19 @@ int hf_holds_update(struct hf_holds *holds, const struct hf_board *board, const 
 {
 	const struct hf_notice *notice = hf_hold_notice_of(board, target, name);
 	const uint32_t at = lower_bound(holds, target, name);
-	struct hf_override hold, *all = holds->all;
+	struct hf_hold *all = holds->all;
+	struct hf_override_parts parts;
 
-	if (has_target(holds, at, target) && strcmp(all[at].hold, name) == 0)
+	if (has_target(holds, at, target) && strcmp(all[at].shown.hold, name) == 0)
 		memmove(all + at, all + at + 1, (--holds->count - at) * sizeof(*all));
-	if (!notice || !hf_override_read(notice, &hold) || hold.action == HF_OVERRIDE_NONE)
+	if (!notice || !hf_override_read_parts(notice, &parts) ||
+	    (!parts.decision.action && !parts.former.action))
 		return 0;
 	all = realloc(all, (holds->count + 1) * sizeof(*all));
 	if (!all)
 		return -ENOMEM;
 	memmove(all + at + 1, all + at, (holds->count++ - at) * sizeof(*all));
-	all[at] = hold;
+	all[at] = (struct hf_hold){ parts.decision, parts.former };
 	holds->all = all;
 	return 0;
 }
@@ -60,25 +63,32 @@ static const struct hf_override *choose_hold(const struct hf_override *a,
 	return a->set_at <= b->set_at ? a : b;
 }
 
-const struct hf_override *hf_holds_find(const struct hf_holds *holds, const char *target)
+const struct hf_override *hf_holds_find(const struct hf_holds *holds, const char *target,
+					uint64_t server)
 {
 	const struct hf_override *found = NULL;
 
-	for (uint32_t i = lower_bound(holds, target, ""); has_target(holds, i, target); i++)
-		found = choose_hold(found, &holds->all[i]);
+	for (uint32_t i = lower_bound(holds, target, ""); has_target(holds, i, target); i++) {
+		const struct hf_override *hold =
+			hf_override_select(&holds->all[i].shown, &holds->all[i].former, server);
+
+		if (hold->action)
+			found = choose_hold(found, hold);
+	}
 	return found;
 }
 
 struct hf_override hf_holds_find_override(const struct hf_holds *holds,
 					  const struct hf_board *board, const char *pool,
-					  const char *backend)
+					  const struct hf_pool_member *member)
 {
-	const struct hf_override plain = hf_override_find(board, pool, backend);
+	const uint64_t server = hf_server_hash(&member->address);
+	const struct hf_override plain = hf_override_find_for(board, pool, member->name, server);
 	const struct hf_override *hold;
 
 	if (!holds->count || (hf_override_takes_out(&plain) && !plain.is_automatic))
 		return plain;
-	hold = choose_hold(hf_holds_find(holds, HF_FORMAT("%s/%s", pool, backend)),
-			   hf_holds_find(holds, HF_FORMAT("+/%s", backend)));
+	hold = choose_hold(hf_holds_find(holds, HF_FORMAT("%s/%s", pool, member->name), server),
+			   hf_holds_find(holds, HF_FORMAT("+/%s", member->name), server));
 	return hold ? *hold : plain;
 }

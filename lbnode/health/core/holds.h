@@ -4,11 +4,17 @@
 #ifndef HF_LBNODE_HEALTH_HOLDS_H
 #define HF_LBNODE_HEALTH_HOLDS_H
 
+#include "lbnode/discovery/core/members.h"
 #include "lbnode/health/core/override.h"
+
+/* At least one of the two is in force. */
+struct hf_hold {
+	struct hf_override shown, former; /* as for hf_override_select() */
+};
 
 /* All zero at first. The owner frees `all`. */
 struct hf_holds {
-	struct hf_override *all;
+	struct hf_hold *all;
 	uint32_t count;
 };
 
@@ -16,13 +22,14 @@ struct hf_holds {
 int hf_holds_update(struct hf_holds *holds, const struct hf_board *board, const char *target,
 		    const char *name);
 
-/* Returns the target's oldest hold, or one that is forced; NULL: it has none. */
-const struct hf_override *hf_holds_find(const struct hf_holds *holds, const char *target);
+/* Returns the target's oldest hold, or one that is forced; NULL: it has none. `server` is the hash
+ * of a backend's address, or 0. */
+const struct hf_override *hf_holds_find(const struct hf_holds *holds, const char *target,
+					uint64_t server);
 
-/* Returns what counts for a pool's backend: an operator's drain or disable, or else a hold, or else
- * what hf_override_find() returns. */
+/* As hf_health_find_override(). */
 struct hf_override hf_holds_find_override(const struct hf_holds *holds,
 					  const struct hf_board *board, const char *pool,
-					  const char *backend);
+					  const struct hf_pool_member *member);
 
 #endif

@@ -167,12 +167,31 @@ static void write_part(Holdfast__Override *to, const struct hf_override *o)
 	to->forget_at = o->forget_at.tenths;
 }
 
+static bool fits(const Holdfast__Override *body)
+{
+	return holdfast__override__get_packed_size(body) <= HF_NOTICE_BODY_MAX;
+}
+
+/* Adds as much of the former decision as there is room for. */
+static void add_former(Holdfast__Override *body, Holdfast__Override *part,
+		       const struct hf_override *former)
+{
+	write_part(part, former);
+	body->former = part;
+	if (!fits(body))
+		part->reason = "";
+	if (!fits(body))
+		part->author = "";
+	if (!fits(body))
+		body->former = NULL;
+}
+
 bool hf_override_write(struct hf_override_notice *out, const struct hf_override_parts *parts,
 		       struct hf_stamp now)
 {
 	const struct hf_override *both[] = { &parts->decision, &parts->drain };
 	const struct hf_override *shown = find_shown(parts, now), *any = hf_override_any(parts);
-	Holdfast__Override body = HOLDFAST__OVERRIDE__INIT, hidden[2], *list[2];
+	Holdfast__Override body = HOLDFAST__OVERRIDE__INIT, hidden[2], *list[2], former;
 
 	if (shown)
 		write_part(&body, shown);
@@ -184,7 +203,9 @@ bool hf_override_write(struct hf_override_notice *out, const struct hf_override_
 		write_part(&hidden[i], both[i]);
 		list[body.n_behind++] = &hidden[i];
 	}
-	if (holdfast__override__get_packed_size(&body) > sizeof(out->body))
+	if (parts->former.version)
+		add_former(&body, &former, &parts->former);
+	if (!fits(&body))
 		return false;
 	out->notice = (struct hf_notice){
 		.key = out->key,
@@ -272,20 +293,34 @@ bool hf_override_read_parts(const struct hf_notice *n, struct hf_override_parts 
 			is_valid = read_part(n, part,
 					     part->automatic ? &parts->drain : &parts->decision);
 	}
+	if (body->former && is_valid)
+		is_valid = read_part(n, body->former, &parts->former);
 	holdfast__override__free_unpacked(body, NULL);
 	return is_valid && (parts->decision.version || parts->drain.version);
 }
 
-/* False: the board has no valid override of that target. */
+const struct hf_override *hf_override_select(const struct hf_override *shown,
+					     const struct hf_override *former, uint64_t server)
+{
+	return former->version && former->server == server && shown->server != server ? former
+										      : shown;
+}
+
+/* False: the board has no valid override of that target. `server` may be 0. */
 static bool read_target(const struct hf_board *board, const char *pool, const char *backend,
-			struct hf_override *o)
+			uint64_t server, struct hf_override *o)
 {
 	char target[HF_OVERRIDE_TARGET_MAX + 1];
+	struct hf_override_parts parts;
 	const struct hf_notice *n;
 
 	snprintf(target, sizeof(target), "%s/%s", pool, backend);
 	n = hf_override_notice_of(board, target);
-	return n && hf_override_read(n, o);
+	if (!n || !hf_override_read(n, o))
+		return false;
+	if (server && server != o->server && hf_override_read_parts(n, &parts))
+		*o = *hf_override_select(o, &parts.former, server);
+	return true;
 }
 
 struct hf_stamp hf_override_last_ended(const struct hf_board *board, const char *pool,
@@ -296,22 +331,28 @@ struct hf_stamp hf_override_last_ended(const struct hf_board *board, const char 
 	struct hf_override one;
 
 	for (int i = 0; i < 2; i++)
-		if (read_target(board, pools[i], backend, &one) && one.action == HF_OVERRIDE_NONE &&
-		    one.set_at > last)
+		if (read_target(board, pools[i], backend, 0, &one) &&
+		    one.action == HF_OVERRIDE_NONE && one.set_at > last)
 			last = one.set_at;
 	return HF_STAMP((last - HF_STAMP_EPOCH_MS) / (1000 / HF_STAMPS_SECOND));
 }
 
-struct hf_override hf_override_find(const struct hf_board *board, const char *pool,
-				    const char *backend)
+struct hf_override hf_override_find_for(const struct hf_board *board, const char *pool,
+					const char *backend, uint64_t server)
 {
 	const char *const pools[] = { pool, ALL_POOLS };
 	struct hf_override best = { .action = HF_OVERRIDE_NONE }, one;
 
 	for (int i = 0; i < 2; i++)
 		/* One that was taken back does not affect the other one. */
-		if (read_target(board, pools[i], backend, &one) && one.action != HF_OVERRIDE_NONE &&
-		    hf_override_outranks(&one, &best))
+		if (read_target(board, pools[i], backend, server, &one) &&
+		    one.action != HF_OVERRIDE_NONE && hf_override_outranks(&one, &best))
 			best = one;
 	return best;
+}
+
+struct hf_override hf_override_find(const struct hf_board *board, const char *pool,
+				    const char *backend)
+{
+	return hf_override_find_for(board, pool, backend, 0);
 }

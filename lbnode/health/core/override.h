@@ -58,6 +58,8 @@ struct hf_override {
 /* All that one notice says of its target. */
 struct hf_override_parts {
 	struct hf_override decision, drain;
+	/* The decision about the server from which an edit has taken this target (renames.c). */
+	struct hf_override former;
 };
 
 /* Returns a part that is there, for the target and the hold's name. */
@@ -103,10 +105,16 @@ const struct hf_notice *hf_hold_notice_of(const struct hf_board *board, const ch
 /* Whether `a` counts rather than `b`. Both are of one backend, and neither is a hold. */
 bool hf_override_outranks(const struct hf_override *a, const struct hf_override *b);
 
-/* Returns the override in force for a pool's backend, apart from holds. Its action is
- * HF_OVERRIDE_NONE if there is none. */
+/* Returns `former` if that is about the server with this hash, and `shown` is not; else `shown`. */
+const struct hf_override *hf_override_select(const struct hf_override *shown,
+					     const struct hf_override *former, uint64_t server);
+
+/* Return the override in force for a pool's backend, apart from holds. Its action is
+ * HF_OVERRIDE_NONE if there is none. The first goes by the name alone. */
 struct hf_override hf_override_find(const struct hf_board *board, const char *pool,
 				    const char *backend);
+struct hf_override hf_override_find_for(const struct hf_board *board, const char *pool,
+					const char *backend, uint64_t server);
 
 /* When an operator has last taken an override of the backend back, or undrained it; 0: never. */
 struct hf_stamp hf_override_last_ended(const struct hf_board *board, const char *pool,

@@ -63,8 +63,7 @@ void hf_pending_add(struct hf_health *h, struct hf_health_target *t, bool is_che
 static void update_target(struct hf_health *h, struct hf_health_target *t, struct hf_stamp since,
 			  struct hf_ms now)
 {
-	const struct hf_override override =
-		hf_holds_find_override(&h->holds, h->board, t->pool->name, t->member->name);
+	const struct hf_override override = hf_health_find_override(h, t->pool->name, t->member);
 	const bool was_out = t->is_out;
 
 	t->is_out = hf_backend_is_taken_out(t->member, &override);

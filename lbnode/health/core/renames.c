@@ -7,7 +7,8 @@
  *
  *	- An override is copied to its server's new target, and so is a tombstone.
  *	- It stays in force under its former target, for nodes that have not loaded the edit.
- *	  It ends when another server gets that name.
+ *	- If another server gets that name, it becomes the notice's `former` part. That counts only
+ *	  for its own server, and is restored if a rollback brings that server back.
  *	- It records the address of its server. If the target gets that address only by this edit,
  *	  another node has made or moved it after the edit, and it stays as it is.
  *
@@ -26,6 +27,7 @@ struct update {
 	struct hf_override override;
 	uint64_t replaces; /* the version that its target had */
 	bool is_copy;
+	bool is_reassigned; /* its target may have stood for another server */
 };
 
 struct renaming {
@@ -82,7 +84,7 @@ static bool is_superseded(const struct renaming *r, const struct hf_override *co
 static void copy_to_target(void *context, const char *target)
 {
 	struct renaming *r = context;
-	struct update update = { *r->source, .is_copy = true };
+	struct update update = { *r->source, .is_copy = true, .is_reassigned = true };
 	struct hf_override *copy = &update.override;
 	const struct hf_override *present;
 	struct hf_override_parts parts;
@@ -113,7 +115,21 @@ static bool is_for_new_target(const struct renaming *r, const struct hf_override
 					   strcmp(former->name, strchr(o->target, '/') + 1) == 0));
 }
 
-static void follow_override(struct renaming *r, const struct hf_override *o)
+/* Returns what a target that passes to `server` is to have, unless it gets a copy. */
+static struct hf_override reassign(const struct renaming *r, const struct hf_override *o,
+				   const struct hf_override *former, uint64_t server)
+{
+	struct hf_override ended = *o;
+
+	if (!o->is_automatic && former->version && former->server == server &&
+	    !hf_config_edit_origin(r->edit, o->target))
+		return *former;
+	ended.action = HF_OVERRIDE_NONE;
+	return ended;
+}
+
+static void follow_override(struct renaming *r, const struct hf_override *o,
+			    const struct hf_override *former)
 {
 	const uint64_t before = hf_config_server_of(r->edit->former, o->target);
 	const uint64_t after = hf_config_server_of(r->edit->next, o->target);
@@ -126,7 +142,8 @@ static void follow_override(struct renaming *r, const struct hf_override *o)
 	r->stays = !before && is_for_new_target(r, o, after);
 	hf_config_edit_follow(r->edit, o->target, copy_to_target, r);
 	if (after && !r->stays)
-		update.override.action = HF_OVERRIDE_NONE;
+		update.override = reassign(r, o, former, after);
+	update.is_reassigned = !r->stays;
 	update.override.server = after ?: o->server;
 	update.override.is_moved = !after && (o->is_moved || r->is_copied);
 	if (update.override.action != o->action || update.override.is_moved != o->is_moved ||
@@ -144,14 +161,34 @@ static void collect_updates(struct renaming *r)
 		    !hf_config_edit_touches(r->edit, hf_override_any(&parts)->target))
 			continue;
 		if (parts.decision.version)
-			follow_override(r, &parts.decision);
+			follow_override(r, &parts.decision, &parts.former);
 		if (parts.drain.version)
-			follow_override(r, &parts.drain);
+			follow_override(r, &parts.drain, &parts.former);
 	}
 }
 
-static int post_update(struct hf_health *h, const struct update *update, struct hf_ms now)
+/* To be called before the update replaces the decision in `parts`. */
+static void keep_former(const struct renaming *r, const struct update *update,
+			struct hf_override_parts *parts)
 {
+	const struct hf_override *o = &update->override;
+	const uint64_t before = hf_config_server_of(r->edit->former, o->target);
+
+	if (o->is_automatic || parts->decision.server == o->server)
+		return;
+	if (!update->is_reassigned || !before || before == o->server) {
+		parts->former.version = 0;
+		return;
+	}
+	parts->former = parts->decision;
+	parts->former.version = parts->decision.version ?: 1;
+	parts->former.server = before;
+	memcpy(parts->former.hold, o->hold, sizeof(o->hold));
+}
+
+static int post_update(const struct renaming *r, const struct update *update, struct hf_ms now)
+{
+	struct hf_health *h = r->health;
 	const struct hf_override *o = &update->override;
 	const struct hf_notice *former = hf_hold_notice_of(h->board, o->target, o->hold);
 	struct hf_override_parts parts;
@@ -162,6 +199,7 @@ static int post_update(struct hf_health *h, const struct update *update, struct 
 	if (present->version != update->replaces &&
 	    (!update->is_copy || present->version > o->version))
 		return 0;
+	keep_former(r, update, &parts);
 	*present = *o;
 	present->version = version;
 	return hf_decisions_post(h, &parts, former, h->self, now);
@@ -175,10 +213,10 @@ int hf_renames_apply(struct hf_health *h, const struct hf_config_edit *edit, str
 		collect_updates(&r);
 	for (uint32_t i = 0; i < r.count && !r.err; i++)
 		if (r.updates[i].is_copy)
-			r.err = post_update(h, &r.updates[i], now);
+			r.err = post_update(&r, &r.updates[i], now);
 	for (uint32_t i = 0; i < r.count && !r.err; i++)
 		if (!r.updates[i].is_copy)
-			r.err = post_update(h, &r.updates[i], now);
+			r.err = post_update(&r, &r.updates[i], now);
 	free(r.updates);
 	return r.err;
 }

@@ -121,7 +121,7 @@ static bool has_living(const struct hf_health *h, const struct hf_pool_members *
 		const struct hf_health_target *former =
 			find_former(h, pool->config, former_pool, m);
 		const struct hf_override override =
-			hf_holds_find_override(&h->holds, h->board, pool->config->name, m->name);
+			hf_health_find_override(h, pool->config->name, m);
 
 		if (former &&
 		    (pool->config->fails_closed ||

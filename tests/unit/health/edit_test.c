@@ -103,6 +103,42 @@ static void servers_that_swap_names_keep_their_overrides(void **state)
 	assert_int_equal(node_backend(3, "a")->weight, 5);
 }
 
+static void nodes_with_either_file_agree_on_swapped_names(void **state)
+{
+	(void)state;
+	cluster_start(WEB(ABC AT("x", 4)));
+	node_override(0, "web/a", disable);
+	node_override(0, "web/b", none);
+	node_override(0, "+/c", (struct hf_override){ HF_OVERRIDE_DRAIN, .hold = "deploy" });
+	cluster_run(100);
+	for (int round = 0; round < 2; round++) {
+		node_reload(1, WEB(AT("b", 1) AT("a", 2) AT("x", 3) AT("c", 4)));
+		cluster_run(100);
+		assert_serving(S(2) | S(4));
+		node_reload(1, WEB(ABC AT("x", 4)));
+		cluster_run(100);
+		assert_serving(S(2) | S(4));
+	}
+	roll_out(WEB(AT("y", 1) AT("a", 2) AT("b", 3) AT("c", 4)), S(1) | S(3));
+	assert_serving(S(2) | S(4));
+}
+
+static void a_rollback_restores_the_override_of_a_removed_server(void **state)
+{
+	(void)state;
+	cluster_start(WEB(ABC));
+	node_override(0, "web/b", disable);
+	node_override(0, "web/c", (struct hf_override){ HF_OVERRIDE_WEIGHT, .weight = 5 });
+	cluster_run(100);
+	roll_out(WEB(AT("a", 1) AT("b", 3)), S(2));
+	assert_serving(S(1) | S(3));
+	roll_out(WEB(ABC), S(2));
+	assert_int_equal(node_backend(3, "c")->weight, 5);
+	node_override(0, "web/b", none);
+	cluster_run(100);
+	assert_serving(S(1) | S(2) | S(3));
+}
+
 static void a_node_that_loads_the_edit_late_undoes_no_decision(void **state)
 {
 	(void)state;
@@ -189,6 +225,8 @@ int main(void)
 		TEST(a_rollback_revives_no_override),
 		TEST(a_new_server_does_not_get_the_override_of_its_name),
 		TEST(servers_that_swap_names_keep_their_overrides),
+		TEST(nodes_with_either_file_agree_on_swapped_names),
+		TEST(a_rollback_restores_the_override_of_a_removed_server),
 		TEST(a_node_that_loads_the_edit_late_undoes_no_decision),
 		TEST(a_dead_server_stays_out_when_its_pool_is_renamed),
 		TEST(the_first_server_stays_active_in_any_order),
