@@ -49,8 +49,21 @@ static int handle_change(struct hf_health *h, const struct hf_override_parts *pa
 		any->hold[0] ? hf_holds_update(&h->holds, h->board, any->target, any->hold) : 0;
 
 	if (!hf_hold_node_of(any->target))
-		hf_pending_handle_override(h, strchr(any->target, '/') + 1, changed, now);
+		hf_pending_handle_override(h, any, changed, now);
 	return err;
+}
+
+void hf_decisions_replay_ends(struct hf_health *h, struct hf_ms now)
+{
+	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	struct hf_override_parts parts;
+	const struct hf_notice *n;
+
+	for (uint64_t cursor = 0; (n = hf_board_next(h->board, &cursor));)
+		if (hf_override_read_parts(n, &parts) && !hf_override_any(&parts)->action &&
+		    hf_stamp_age(find_last_change(hf_override_any(&parts), stamp), stamp).tenths <
+			    HF_JOINED_LIFE)
+			handle_change(h, &parts, now);
 }
 
 /* Nodes that correct a notice in the same way post the same bytes. */

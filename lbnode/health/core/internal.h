@@ -72,6 +72,8 @@ enum hf_posted hf_health_emit(struct hf_health *h, const struct hf_notice *notic
 /* Posts these parts in place of `former`, which may be NULL. Returns 0 or a negative errno. */
 int hf_decisions_post(struct hf_health *h, const struct hf_override_parts *parts,
 		      const struct hf_notice *former, uint64_t author, struct hf_ms now);
+/* Tells the first targets of the overrides that have ended lately. */
+void hf_decisions_replay_ends(struct hf_health *h, struct hf_ms now);
 /* Takes the notice of an override. Returns whether it is new. */
 bool hf_decisions_take(struct hf_health *h, const struct hf_notice *notice, struct hf_ms now);
 void hf_decisions_follow_time(struct hf_health *h, struct hf_ms now);
@@ -85,9 +87,9 @@ void hf_island_hear_clients(struct hf_health *h, struct hf_ms now);
 /* To be called for a target that has joined its pool. */
 void hf_pending_add(struct hf_health *h, struct hf_health_target *t, bool is_checker,
 		    struct hf_ms now);
-/* To be called when an override of a backend with this name was set or ended, at `changed`. */
-void hf_pending_handle_override(struct hf_health *h, const char *backend, struct hf_stamp changed,
-				struct hf_ms now);
+/* To be called when this override of a backend was set or ended, at `changed`. */
+void hf_pending_handle_override(struct hf_health *h, const struct hf_override *o,
+				struct hf_stamp changed, struct hf_ms now);
 /* To be called for each target when the members have been set. */
 void hf_pending_handle_list(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 /* Ends the wait if the target's verdict has become recent enough. */

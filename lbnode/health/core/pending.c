@@ -76,14 +76,28 @@ static void update_target(struct hf_health *h, struct hf_health_target *t, struc
 	hf_voting_consider(h, t, now);
 }
 
-void hf_pending_handle_override(struct hf_health *h, const char *backend, struct hf_stamp changed,
-				struct hf_ms now)
+/* Whether a drain may have ended shortly before this node's start, so that it has not seen that. */
+static bool is_just_before_start(const struct hf_health *h, struct hf_stamp changed)
+{
+	const struct hf_stamp start = hf_health_stamp(h, h->started);
+
+	return changed.tenths <= start.tenths &&
+	       hf_stamp_age(changed, start).tenths < HF_JOINED_LIFE;
+}
+
+void hf_pending_handle_override(struct hf_health *h, const struct hf_override *o,
+				struct hf_stamp changed, struct hf_ms now)
 {
 	const uint32_t latest = hf_health_stamp(h, now).tenths + HF_HEALTH_LEAP;
+	const bool is_missed = !o->action && is_just_before_start(h, changed);
+	const char *backend = strchr(o->target, '/') + 1;
 
-	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++)
-		if (strcmp(t->member->name, backend) == 0)
-			update_target(h, t, HF_STAMP(MIN(changed.tenths, latest)), now);
+	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
+		if (strcmp(t->member->name, backend) != 0)
+			continue;
+		t->is_out |= is_missed && !t->has_passed;
+		update_target(h, t, HF_STAMP(MIN(changed.tenths, latest)), now);
+	}
 }
 
 void hf_pending_handle_list(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)

@@ -296,6 +296,7 @@ static int move_decisions(struct hf_health *h, const struct hf_all_members *memb
 int hf_health_configure(struct hf_health *h, const struct hf_all_members *members, struct hf_ms now)
 {
 	const bool is_edited = h->members && h->members->config != members->config;
+	const bool is_first = !h->targets;
 	struct hf_config_edit edit = { 0 };
 	int err = is_edited ? hf_config_edit_init(&edit, h->members->config, members->config) : 0;
 
@@ -307,6 +308,8 @@ int hf_health_configure(struct hf_health *h, const struct hf_all_members *member
 	h->deadline = now;
 	for (uint32_t i = 0; i < h->count; i++)
 		hf_pending_handle_list(h, &h->targets[i], now);
+	if (is_first)
+		hf_decisions_replay_ends(h, now);
 	hf_voting_consider_all(h, now);
 	for (uint32_t p = 0; p < members->config->pool_count; p++)
 		lift_verdicts(h, &members->pools[p], now);

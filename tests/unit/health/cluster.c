@@ -150,18 +150,44 @@ void node_return(int node)
 		}
 }
 
-void cluster_start(const char *pools)
+static void create_health(int i)
 {
 	static const struct hf_health_output output = { start_probe, cancel_probe, post_notice,
 							ignore_change };
 
+	nodes[i].health = hf_health_new(&output, &nodes[i], i,
+					HF_STAMP(1000000 + (now.ms - 1000) / 100), now);
+}
+
+static void join_cluster(int i)
+{
+	hf_health_set_connected(nodes[i].health, true, now);
+	hf_health_set_nodes(nodes[i].health, ids[i], ids, NODES, now);
+}
+
+void node_restart(int node)
+{
+	struct node *n = &nodes[node];
+	struct hf_health *former = n->health;
+	const struct hf_notice *notice;
+
+	create_health(node);
+	for (uint64_t cursor = 0; (notice = hf_board_next(hf_health_board(former), &cursor));)
+		hf_health_restore(n->health, notice, n->config, now);
+	hf_health_delete(former);
+	assert_int_equal(hf_health_configure(n->health, n->members, now), 0);
+	join_cluster(node);
+	node_return(node);
+}
+
+void cluster_start(const char *pools)
+{
 	now = HF_MS(1000);
 	for (int i = 0; i < NODES; i++) {
 		nodes[i].outbox = hf_board_new(1);
-		nodes[i].health = hf_health_new(&output, &nodes[i], i, HF_STAMP(1000000), now);
+		create_health(i);
 		node_reload(i, pools);
-		hf_health_set_connected(nodes[i].health, true, now);
-		hf_health_set_nodes(nodes[i].health, ids[i], ids, NODES, now);
+		join_cluster(i);
 	}
 	cluster_run(5000);
 }

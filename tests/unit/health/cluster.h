@@ -23,6 +23,8 @@ void node_reload(int node, const char *pools);
 void cluster_reload(const char *pools);
 /* Exchanges all notices with the other nodes. */
 void node_return(int node);
+/* Starts anew with its stored notices, and returns. */
+void node_restart(int node);
 
 struct hf_health *node_health(int node);
 struct hf_ms cluster_now(void);

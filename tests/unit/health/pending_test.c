@@ -61,6 +61,25 @@ static void a_healthy_server_is_back_at_once_however_its_drain_ends(void **state
 	assert_never_serves("b", 4000);
 }
 
+static void a_node_that_starts_after_the_drain_waits_too(void **state)
+{
+	(void)state;
+	cluster_start(POOL(CHECK, B));
+	is_away[3] = true;
+	node_override(0, "+/b", (struct hf_override){ HF_OVERRIDE_DRAIN, .hold = "deploy" });
+	servers[2] = REFUSING;
+	node_override(0, "+/b", (struct hf_override){ HF_OVERRIDE_NONE, .hold = "deploy" });
+	cluster_run(200);
+	for (int i = NODES - 1; i >= 0; i--) {
+		node_restart(i);
+		assert_never_serves("b", 500);
+	}
+	servers[2] = HEALTHY;
+	cluster_run(15000);
+	node_restart(0);
+	assert_int_equal(count_serving_nodes("b"), NODES);
+}
+
 static void a_node_that_cannot_check_follows_the_others(void **state)
 {
 	(void)state;
@@ -142,6 +161,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(a_server_that_died_in_its_drain_gets_no_client),
 		TEST(a_healthy_server_is_back_at_once_however_its_drain_ends),
+		TEST(a_node_that_starts_after_the_drain_waits_too),
 		TEST(a_node_that_cannot_check_follows_the_others),
 		TEST(a_slow_start_goes_on_after_the_drain),
 		TEST(the_last_backend_and_one_without_a_check_do_not_wait),
