@@ -63,17 +63,28 @@ static bool is_up(const Holdfast__BackendState *b)
 	return hf_backend_is(b, HF_USABLE_UP) || hf_backend_is(b, HF_USABLE_STARTING);
 }
 
-static bool has_other_up(const Holdfast__Backends *all, const Holdfast__BackendState *leaving)
+/* A backend's state follows its override a moment later, and scripts are faster. */
+static bool is_about_to_leave(const struct hf_node *n, const Holdfast__BackendState *b)
 {
-	HF_EACH (b, all, backends)
-		if (b != leaving && is_up(b) && strcmp(b->pool, leaving->pool) == 0)
+	HF_EACH (o, n->overrides, overrides)
+		if (!o->weight && hf_target_has_backend(o->target, b) &&
+		    (!b->override || o->set_at > b->override->set_at))
 			return true;
 	return false;
 }
 
-void hf_warn_of_last_backend(const Holdfast__Backends *before, const char *target)
+static bool has_other_up(const struct hf_node *n, const Holdfast__BackendState *leaving)
 {
-	HF_EACH (b, before, backends)
+	HF_EACH (b, n->backends, backends)
+		if (b != leaving && is_up(b) && strcmp(b->pool, leaving->pool) == 0 &&
+		    !is_about_to_leave(n, b))
+			return true;
+	return false;
+}
+
+void hf_warn_of_last_backend(const struct hf_node *before, const char *target)
+{
+	HF_EACH (b, before->backends, backends)
 		if ((is_up(b) || b->weight) && hf_target_has_backend(target, b) &&
 		    !has_other_up(before, b))
 			hf_warning("%s was the last usable backend of pool %s, so new connections "

@@ -19,7 +19,7 @@ uint32_t hf_print_remaining_overrides(const struct hf_context *context,
 				      const Holdfast__Overrides *overrides, const char *target);
 
 /* Warns of each pool in which the target was the last backend that is up. */
-void hf_warn_of_last_backend(const Holdfast__Backends *before, const char *target);
+void hf_warn_of_last_backend(const struct hf_node *before, const char *target);
 
 /* Waits a moment for the new check of a backend that is back, so that a script's next command finds
  * it in service. Warns if it has not passed. */

@@ -99,14 +99,15 @@ int hf_hold_set(const struct hf_context *c, const char *target)
 
 int hf_override_take_out(const struct hf_context *c, const char *name, const char *action)
 {
-	HF_SCOPED_CLUSTER *before = hf_gather(c->instance, HF_PART_BACKENDS, HF_HERE);
+	HF_SCOPED_CLUSTER *before =
+		hf_gather(c->instance, HF_PART_BACKENDS | HF_PART_OVERRIDES, HF_HERE);
 	const struct hf_node *here = hf_cluster_local(before);
 	const char *target = TARGET_OF(name);
 	const int code =
 		c->hold ? hf_hold_set(c, target) : post_override(c, target, action, 0, action);
 
 	if (code == HF_EXIT_FINE && here)
-		hf_warn_of_last_backend(here->backends, target);
+		hf_warn_of_last_backend(here, target);
 	return code;
 }
 
