@@ -35,16 +35,23 @@ expect_json "the colleague's weight is still in force" lb1 backends 'each_backen
 changes drain backend be2 --by deploy
 expect "a plain drain names the weight that it replaces" printed 'replaces: weight 7 by oncall: slow disk'
 
+changes drain backend be2 --hold deploy
 sed 's/name: be2\b/name: web2/' "$RUN/lb1/holdfast.yaml" >"$SCRATCH/renamed.yaml"
 expect_refusal "diff names a decision that would move" \
     1 '+/be2: its override moves to +/web2' lbctl lb1 diff "$SCRATCH/renamed.yaml"
 for x in $NODE_NAMES; do edit_config "$x" 's/name: be2\b/name: web2/'; done
 restart_lbnode lb1
-expect_json "a restart with an edited file moves the drain" lb1 overrides 'map(.target) == ["+/web2"]'
+expect_json "a restart with an edited file moves the drain" lb1 overrides 'map(.target) == ["+/web2", "+/web2"]'
 changes reload
+expect_refusal "the former name does not end a hold" 1 'an edit has renamed it' lbctl lb1 undrain backend be2 --hold deploy
+expect "the new name does" changes undrain backend web2 --hold deploy
 expect "the server is undrained by its new name" changes undrain backend web2
 restore_config
 expect_json "the drain does not come back with the old name" lb1 overrides 'length == 0'
+
+for b in be1 be3 be4 be2; do changes drain backend gue/$b --hold all; done
+expect "the drain of the last backend warns, however fast it follows" printed 'be2 was the last usable backend of pool gue'
+for b in be1 be2 be3 be4; do changes undrain backend gue/$b --hold all; done
 
 expect "a node is held" changes drain node lb2 --hold repair
 restart_lbnode lb2

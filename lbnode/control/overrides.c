@@ -78,10 +78,12 @@ static const char *activate(const struct hf_plan *plan, struct hf_health *health
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
 		const struct hf_plan_pool *pool = &plan->pools[i];
 		const struct hf_usable *u = find_in_pool(pool, set->target);
+		struct hf_override latest; /* the plan follows it a moment later */
 
 		if (!u || !pool->config->has_one_active)
 			continue;
-		if (!hf_usable_is_up(u))
+		latest = hf_health_find_override(health, pool->config->name, &u->member);
+		if (!hf_usable_is_up(u) || hf_override_takes_out(&latest))
 			return "it is not up; `lbctl backends` says why";
 		hf_health_prefer(health, pool->config->name, &u->member, hf_now());
 		add_decided(decided,
@@ -154,6 +156,22 @@ static void log_override(const struct hf_override *o)
 		  o->reason[0] ? ": " : "", o->reason);
 }
 
+/* Returns why a request about a target that no pool has is refused; NULL: it is not. Ending a hold
+ * twice is no error, but a misspelt or former name must not look like success. */
+static const char *refuse_unknown(const struct hf_health *health, const struct hf_override *o)
+{
+	const struct hf_notice *notice =
+		hf_hold_notice_of(hf_health_board(health), o->target, o->hold);
+	struct hf_override present;
+
+	if (o->action != HF_OVERRIDE_NONE || (o->hold[0] && !notice))
+		return "there is no such backend; `lbctl backends` lists them";
+	if (o->hold[0] && hf_override_read(notice, &present) && present.is_moved)
+		return "an edit has renamed it, and its holds with it; `lbctl overrides` lists "
+		       "them";
+	return NULL;
+}
+
 /* Returns why the override is refused; NULL: it is set. */
 static const char *set_override(const struct hf_plan *plan, struct hf_health *health,
 				const Holdfast__OverrideSet *set, struct decided *decided)
@@ -162,13 +180,10 @@ static const char *set_override(const struct hf_plan *plan, struct hf_health *he
 	const char *error = parse_override(set, hf_health_stamp(health, hf_now()), &o);
 	int err;
 
+	if (!error && !is_target_known(plan, o.target))
+		error = refuse_unknown(health, &o);
 	if (error)
 		return error;
-	/* Ending a hold twice is no error, but a misspelt backend must not look like success. */
-	if (!is_target_known(plan, o.target) &&
-	    (o.action != HF_OVERRIDE_NONE ||
-	     (o.hold[0] && !hf_hold_notice_of(hf_health_board(health), o.target, o.hold))))
-		return "there is no such backend; `lbctl backends` lists them";
 	find_displaced(decided, plan, health, &o);
 	err = hf_health_override(health, &o, hf_now());
 	if (err == -EINVAL)
