@@ -88,11 +88,11 @@ void hf_pool_silence_poll(struct hf_health *h, const struct hf_health_target *t,
 }
 
 /* A pool that fails open goes on using silent servers, so a timeout would only let the first one
- * that returns replace the active one. */
+ * that returns replace the active one. A node that has lost other nodes, too, may be cut off. */
 static bool has_timed_out(const struct hf_health *h, const struct hf_health_target *t,
 			  struct hf_ms now)
 {
-	return (t->pool->fails_closed || t->pool_health->has_unchecked) &&
+	return (t->pool->fails_closed || t->pool_health->has_unchecked) && !h->sight.nodes_before &&
 	       hf_proof_has_lasted(t, &h->sight, SILENCE_MAX_MS, now);
 }
 
