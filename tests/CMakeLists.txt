@@ -533,10 +533,10 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${health}/core/failure.c ${health}/core/backend_state.c ${health}/core/holds.c ${health}/core/renames.c ${health}/core/island.c ${health}/core/pending.c ${health}/core/pool_silence.c ${health}/core/proof.c
             ${PROJECT_SOURCE_DIR}/lbnode/keep/notices_file.c ${PROJECT_SOURCE_DIR}/lbnode/keep/state_file.c
             ${PROJECT_SOURCE_DIR}/lbnode/config/record_file.c ${PROJECT_SOURCE_DIR}/lbnode/discovery/core/identity.c
-            ${lib}/config/edit.c
+            ${config}
             ${PROJECT_SOURCE_DIR}/bgp/files.c ${PROJECT_SOURCE_DIR}/bgp/core/announce.c
             ${lib}/socket/last_words.c ${lib}/socket/program.c
-            ${lib}/net/address.c ${lib}/cluster/board.c ${lib}/base/lateness.c ${lib}/base/log.c ${lib}/cluster/record.c ${lib}/cluster/stamp.c ${lib}/base/text.c
+            ${lib}/cluster/board.c ${lib}/base/lateness.c ${lib}/base/log.c ${lib}/cluster/record.c ${lib}/cluster/stamp.c
             ${lib}/base/replace_file.c ${lib}/base/text_file.c ${lib}/base/time.c)
     target_link_options(kept_fuzz PRIVATE -Wl,--wrap=open,--wrap=fopen)
     file(GLOB rollout ${PROJECT_SOURCE_DIR}/lbnode/config/core/*.c)
