@@ -92,7 +92,9 @@ void hf_pending_handle_override(struct hf_health *h, const struct hf_override *o
 	const bool is_missed = !o->action && is_just_before_start(h, changed);
 	const char *backend = strchr(o->target, '/') + 1;
 
-	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
+	for (uint32_t i = 0; i < h->count; i++) {
+		struct hf_health_target *t = &h->targets[i];
+
 		if (strcmp(t->member->name, backend) != 0)
 			continue;
 		t->is_out |= is_missed && !t->has_passed;

@@ -263,7 +263,7 @@ static int replace_targets(struct hf_health *h, const struct hf_all_members *mem
 		count += fill_targets(h, &pools[p], edit ? edit->former_pool[p] : NULL,
 				      targets + count, now);
 	}
-	for (uint32_t i = 0; i < h->count; i++)
+	for (uint32_t i = 0; h->targets && i < h->count; i++)
 		hf_targets_cancel_probe(h, &h->targets[i]);
 	if (count)
 		qsort(targets, count, sizeof(*targets), order_targets);
