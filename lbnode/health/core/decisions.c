@@ -48,6 +48,8 @@ static int handle_change(struct hf_health *h, const struct hf_override_parts *pa
 	const int err =
 		any->hold[0] ? hf_holds_update(&h->holds, h->board, any->target, any->hold) : 0;
 
+	h->latest_version =
+		MAX(h->latest_version, MAX(parts->decision.version, parts->drain.version));
 	if (!hf_hold_node_of(any->target))
 		hf_pending_handle_override(h, any, changed, now);
 	return err;
@@ -93,16 +95,29 @@ static bool may_compete(const struct hf_override *a, const struct hf_override *b
 						 (a->server && a->server == b->server));
 }
 
-/* Returns the greatest version among the notices that this override must outrank. */
-static uint64_t find_last_version(const struct hf_board *board, const struct hf_override *o)
+static uint64_t version_of(const struct hf_board *board, const char *target, const char *hold)
 {
-	const struct hf_notice *n = hf_hold_notice_of(board, o->target, o->hold);
-	uint64_t last = n ? n->version : 0;
-	struct hf_override_parts parts;
+	const struct hf_notice *n = hf_hold_notice_of(board, target, hold);
 
-	for (uint64_t cursor = 0; (n = hf_board_next(board, &cursor));)
-		if (n->version > last && hf_override_read_parts(n, &parts) &&
-		    may_compete(o, hf_override_any(&parts)))
+	return n ? n->version : 0;
+}
+
+/* Returns the greatest version among the notices that this override must outrank. Its time alone
+ * outranks those of the past, so the board is searched only if some version is ahead of it. */
+static uint64_t find_last_version(const struct hf_health *h, const struct hf_override *o)
+{
+	const char *backend = strchr(o->target, '/');
+	uint64_t last = version_of(h->board, o->target, o->hold);
+	struct hf_override_parts parts;
+	const struct hf_notice *n;
+
+	if (backend)
+		last = MAX(last, version_of(h->board, HF_FORMAT("+%s", backend), o->hold));
+	if (o->target[0] != '+' && h->latest_version <= o->set_at)
+		return last;
+	for (uint64_t cursor = 0; (n = hf_board_next(h->board, &cursor));)
+		if (n->version > last && n->version + HF_VERSION_STEP > o->set_at &&
+		    hf_override_read_parts(n, &parts) && may_compete(o, hf_override_any(&parts)))
 			last = n->version;
 	return last;
 }
@@ -121,7 +136,7 @@ int hf_health_override(struct hf_health *h, const struct hf_override *override, 
 	made.server = h->members ? hf_config_server_of(h->members->config, made.target) : 0;
 	made.is_moved = false;
 	made.set_at = hf_health_version_now(h, now);
-	made.version = hf_version_after(find_last_version(h->board, &made), made.set_at);
+	made.version = hf_version_after(find_last_version(h, &made), made.set_at);
 	/* A hold that is repeated goes on, and its flows get no more time. */
 	if (made.hold[0] && made.action &&
 	    hf_override_holds(&parts.decision, hf_health_stamp(h, now))) {

@@ -33,7 +33,8 @@ struct hf_health {
 	struct hf_board *board;
 	struct hf_board *guesses; /* the verdicts that were stored */
 	struct hf_holds holds;
-	uint32_t ended_holds; /* on the board, at the last review */
+	uint32_t ended_holds;	 /* on the board, at the last review */
+	uint64_t latest_version; /* of all overrides and holds */
 	uint64_t self;
 	uint64_t nodes[HF_HEALTH_NODES_MAX];
 	uint32_t node_count;
