@@ -49,6 +49,7 @@ struct hf_health {
 	struct hf_health_target *targets;     /* sorted by key */
 	uint32_t count;
 	struct hf_pool_health *pools;
+	bool is_configured;	    /* hf_health_configure() has made its targets */
 	uint32_t next_target;	    /* where the next turn begins */
 	struct left left[LEFT_MAX]; /* the last ones, in a ring */
 	uint32_t next_left;

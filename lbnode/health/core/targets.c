@@ -137,7 +137,7 @@ static bool has_living(const struct hf_health *h, const struct hf_pool_members *
 static bool must_pass_first(const struct hf_health *h, const struct hf_pool_members *pool,
 			    uint32_t i)
 {
-	return pool->config->fails_closed && h->targets && i < pool->config->backend_count;
+	return pool->config->fails_closed && h->is_configured && i < pool->config->backend_count;
 }
 
 /* Whether the i-th member was added to the file while lbnode did not run. Other nodes may have been
@@ -145,7 +145,7 @@ static bool must_pass_first(const struct hf_health *h, const struct hf_pool_memb
 static bool is_added_at_start(const struct hf_health *h, const struct hf_config_pool *pool,
 			      const struct hf_config_pool *former_pool, uint32_t i)
 {
-	if (h->targets || !former_pool || i >= pool->backend_count)
+	if (h->is_configured || !former_pool || i >= pool->backend_count)
 		return false;
 	for (uint32_t k = 0; k < former_pool->backend_count; k++)
 		if (hf_address_equal(
@@ -207,7 +207,7 @@ static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_he
 				(struct hf_pending){ HF_REASON_ADDED, hf_health_stamp(h, now) };
 		} else {
 			t->has_new_key =
-				h->targets && has_new_address(pool->config, former_pool, i);
+				h->is_configured && has_new_address(pool->config, former_pool, i);
 			t->has_joined = lives || must_pass_first(h, pool, i) ||
 					(t->has_new_key && !is_verdict_up(h, t->key));
 		}
@@ -263,7 +263,7 @@ static int replace_targets(struct hf_health *h, const struct hf_all_members *mem
 		count += fill_targets(h, &pools[p], edit ? edit->former_pool[p] : NULL,
 				      targets + count, now);
 	}
-	for (uint32_t i = 0; h->targets && i < h->count; i++)
+	for (uint32_t i = 0; i < h->count; i++)
 		hf_targets_cancel_probe(h, &h->targets[i]);
 	if (count)
 		qsort(targets, count, sizeof(*targets), order_targets);
@@ -273,6 +273,7 @@ static int replace_targets(struct hf_health *h, const struct hf_all_members *mem
 	h->targets = targets;
 	h->pools = pools;
 	h->count = count;
+	h->is_configured = targets;
 	return targets ? 0 : -ENOMEM;
 }
 
@@ -296,7 +297,7 @@ static int move_decisions(struct hf_health *h, const struct hf_all_members *memb
 int hf_health_configure(struct hf_health *h, const struct hf_all_members *members, struct hf_ms now)
 {
 	const bool is_edited = h->members && h->members->config != members->config;
-	const bool is_first = !h->targets;
+	const bool is_first = !h->is_configured;
 	struct hf_config_edit edit = { 0 };
 	int err = is_edited ? hf_config_edit_init(&edit, h->members->config, members->config) : 0;
 
