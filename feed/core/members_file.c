@@ -7,11 +7,12 @@
 #include <string.h>
 
 #include "lib/base/text.h"
+#include "lib/discovery/feed_status.h"
 #include "lib/discovery/found.h"
 
 #define LINE_LENGTH_MAX (HF_CONFIG_NAME_MAX + HF_ADDRESS_TEXT + 24)
 
-static const char head[] = "# Written by holdfast-feed, which overwrites changes.\n";
+static const char head[] = HF_FEED_FILE_HEAD;
 
 static int make_room(struct hf_feed_list *list, uint32_t more)
 {

@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 #include "lib/base/text.h"
+#include "lib/discovery/feed_status.h"
 
 #define BODY_MAX	  (64 << 20) /* a service of 65,535 members has less than half of it */
 #define BACK_OFF_MS	  500
@@ -68,7 +69,7 @@ void hf_feed_report(struct hf_feed_source *s, struct hf_feed_list *list)
 	}
 	hf_feed_list_tidy(list);
 	if (!list->count) {
-		hf_feed_fail(s, "it reports no members");
+		hf_feed_fail(s, HF_FEED_NO_MEMBERS);
 		return;
 	}
 	text = hf_feed_list_text(list);

@@ -13,6 +13,11 @@
 #define HF_FEED_STATUS_NAMED   8
 #define HF_FEED_STATUS_TEXT    ((HF_FEED_STATUS_NAMED + 1) * HF_FORMAT_SIZE)
 
+/* Nodes read both of these texts, also from feeds of other releases, so they must not change. */
+#define HF_FEED_NO_MEMBERS "it reports no members" /* ends the trouble of an empty service */
+/* The first line of a member file that a feed has written. */
+#define HF_FEED_FILE_HEAD "# Written by holdfast-feed, which overwrites changes.\n"
+
 struct hf_unserved {
 	char name_space[64], name[64], why[400];
 };

@@ -139,6 +139,17 @@ static void nonsense_changes_nothing(void **state)
 	}
 }
 
+/* The texts are spelled out, because nodes of other releases depend on them. */
+static void texts_that_nodes_read_do_not_change(void **state)
+{
+	(void)state;
+	answer(200, "7", "[" ENTRY("n1", "10.0.0.1", "", "") "]");
+	answer(200, "8", "[]");
+	assert_string_equal(source->trouble, "it reports no members");
+	assert_string_equal(source->text, "# Written by holdfast-feed, which overwrites changes.\n"
+					  "n1.web 10.0.0.1 100\n");
+}
+
 /* A list without those that the token may not see would take them out of service. */
 static void a_filtered_list_changes_nothing(void **state)
 {
@@ -181,6 +192,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(a_server_that_never_waits_is_asked_once_a_second,
 						begin, end),
 		cmocka_unit_test_setup_teardown(nonsense_changes_nothing, begin, end),
+		cmocka_unit_test_setup_teardown(texts_that_nodes_read_do_not_change, begin, end),
 		cmocka_unit_test_setup_teardown(a_filtered_list_changes_nothing, begin, end),
 		cmocka_unit_test_setup_teardown(too_many_members_change_nothing, begin, end),
 	};
