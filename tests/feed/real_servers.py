@@ -1,4 +1,5 @@
-"""Starts a real API server, and feeds that use it, in namespaces that end with the script."""
+"""Starts a real API server, Consul agents and feeds, in namespaces that end with the script."""
+import contextlib
 import http.client
 import json
 import os
@@ -8,6 +9,7 @@ import ssl
 import subprocess
 import sys
 import time
+import uuid
 
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.realpath(__file__))))
 WORK = "/run/feed"
@@ -34,8 +36,8 @@ def isolate(packages):
         subprocess.run(["sh", "-ec", "mount -t tmpfs run /run; ip link set lo up; "
                         f"mkdir -p {ACCOUNT} {WORK}; chmod 777 {WORK}"], check=True)
         return
-    if os.geteuid() or not shutil.which("etcd"):
-        print("this needs root, and the package etcd-server", file=sys.stderr)
+    if os.geteuid() or ("kube-apiserver" in packages and not shutil.which("etcd")):
+        print("this needs root, and for Kubernetes the package etcd-server", file=sys.stderr)
         sys.exit(77)
     for program, package in packages.items():
         if not shutil.which(program):
@@ -148,6 +150,45 @@ def endpoint(worker, number, state="ready"):
             "targetRef": {"kind": "Pod", "name": f"pod-{number}"},
             "conditions": {"ready": state == "ready", "serving": state != "starting",
                            "terminating": state == "terminating"}}
+
+
+class Agent:
+    """A Consul agent on 127.0.0.NUMBER. It is the only server, or the client of `server`."""
+
+    def __init__(self, name, number, server=None):
+        self.name, self.address, self.server = name, f"127.0.0.{number}", server
+        self.url = f"http://{self.address}:8500"
+        self.start()
+
+    def start(self):
+        """Starts with empty state, and waits for a leader."""
+        shutil.rmtree(f"{WORK}/{self.name}", ignore_errors=True)
+        role = [f"-retry-join={self.server.address}"] if self.server else ["-server", "-bootstrap"]
+        self.process = launch(
+            self.name, "consul", "agent", *role, f"-node={self.name}", f"-data-dir={self.name}",
+            f"-node-id={uuid.uuid5(uuid.NAMESPACE_DNS, self.name)}", f"-bind={self.address}",
+            f"-client={self.address}", "-hcl=disable_update_check=true",
+            "-hcl=performance{raft_multiplier=1}")
+        until(lambda: self.name.encode() in self.call("GET", "catalog/nodes"), 60)
+
+    def stop(self):
+        self.process.kill()
+        self.process.wait()
+
+    def call(self, method, path, body=None):
+        with contextlib.closing(http.client.HTTPConnection(self.address, 8500, 30)) as connection:
+            connection.request(method, f"/v1/{path}",
+                               json.dumps(body) if isinstance(body, dict) else body)
+            answer = connection.getresponse()
+            text = answer.read()
+        if answer.status >= 300:
+            raise OSError(f"{method} {path}: {text[:400]}")
+        return text
+
+    def register(self, number, **more):
+        """Adds or replaces an instance of the service web."""
+        self.call("PUT", "agent/service/register",
+                  {"Name": "web", "ID": f"web{number}", "Address": f"10.0.0.{number}"} | more)
 
 
 class Feed:

@@ -2,6 +2,8 @@
 """Runs holdfast-feed against a real API server and a real Consul. It needs root.
 
 real_test.py HOLDFAST-FEED [TEST]...
+
+A TEST is Kubernetes or Consul, or one case, such as Consul.test_weights_and_maintenance.
 """
 import json
 import os
@@ -9,17 +11,18 @@ import random
 import signal
 import sys
 import unittest
-import urllib.request
 
-from real_servers import (LEASE, NODES, SERVICES, SLICES, WORK, Api, Feed, addresses_of, endpoint,
-                          isolate, launch, read, until)
+from real_servers import (LEASE, NODES, SERVICES, SLICES, WORK, Agent, Api, Feed, addresses_of,
+                          endpoint, isolate, read, until)
 
-isolate({"kube-apiserver": "kubernetes-server", "consul": "consul"})
+ONLY_CONSUL = {test.split(".")[0] for test in sys.argv[2:]} == {"Consul"}
+isolate({"consul": "consul"} | ({} if ONLY_CONSUL else {"kube-apiserver": "kubernetes-server"}))
 PROGRAM = os.path.realpath(sys.argv.pop(1))
 OPTIONS = ("--without-class", "--addresses=203.0.113.10-203.0.113.200,2001:db8::10/124",
            "--reserved=one=198.51.100.1")
-api = Api()
-feeds = {name: Feed(PROGRAM, name, *OPTIONS) for name in "abc"}
+api = None if ONLY_CONSUL else Api()
+feeds = {} if ONLY_CONSUL else {name: Feed(PROGRAM, name, *OPTIONS) for name in "abc"}
+consul_feeds = []
 
 
 def holder():
@@ -46,7 +49,7 @@ def all_addresses():
             if s["spec"]["type"] == "LoadBalancer"}
 
 
-class Real(unittest.TestCase):
+class Kubernetes(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         for i in 1, 2, 3:
@@ -183,32 +186,38 @@ class Real(unittest.TestCase):
         feed.process.terminate()
         self.assertEqual(feed.process.wait(), 0)
 
-    def test_consul(self):
-        url = "http://127.0.0.1:8500"
-        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
-        def put(path, body=None):
-            request = urllib.request.Request(f"{url}/v1/agent/service/{path}", method="PUT",
-                                             data=json.dumps(body).encode())
-            with opener.open(request) as answer:
-                return answer.status == 200
+class Consul(unittest.TestCase):
+    def setUp(self):
+        self.server = Agent("server", 1)
+        self.addCleanup(self.server.stop)
 
-        consul = launch("consul", "consul", "agent", "-dev", "-node=n", "-bind=127.0.0.1",
-                        "-hcl=disable_update_check=true")
-        feed = Feed(PROGRAM, "members", f"--consul={url}", "--service=web")
-        for i in 1, 2:
-            until(lambda i=i: put("register", {"Name": "web", "ID": f"web{i}",
-                                               "Address": f"10.0.0.{i}",
-                                               "Weights": {"Passing": i, "Warning": 1}}))
-        until(lambda: feed.text().endswith("n.web1 10.0.0.1 100\nn.web2 10.0.0.2 200\n"))
-        put("maintenance/web2?enable=true")
-        put("deregister/web1")
-        until(lambda: feed.text().splitlines()[1:] == ["n.web2 10.0.0.2 200 drained"])
-        consul.kill()
-        consul.wait()
+    def add_client(self):
+        client = Agent("client", 2, self.server)
+        self.addCleanup(client.stop)
+        return client
+
+    def follow(self, agent, *options):
+        feed = Feed(PROGRAM, f"web{len(consul_feeds)}", f"--consul={agent.url}", "--service=web",
+                    *options)
+        consul_feeds.append(feed.name)
+        self.addCleanup(self.stop, feed)
+        return feed
+
+    def stop(self, feed):
         feed.process.terminate()
         self.assertEqual(feed.process.wait(), 0)
 
+    def test_weights_and_maintenance(self):
+        client = self.add_client()
+        feed = self.follow(client)
+        for i in 1, 2:
+            client.register(i, Weights={"Passing": i, "Warning": 1})
+        until(lambda: feed.text().endswith("client.web1 10.0.0.1 100\nclient.web2 10.0.0.2 200\n"))
+        client.call("PUT", "agent/service/maintenance/web2?enable=true")
+        client.call("PUT", "agent/service/deregister/web1")
+        until(lambda: feed.text().splitlines()[1:] == ["client.web2 10.0.0.2 200 drained"])
+
 
 if not unittest.main(verbosity=2, exit=False, warnings="ignore").result.wasSuccessful():
-    sys.exit("".join(read(f"{WORK}/{name}.log")[-2000:] for name in feeds))
+    sys.exit("".join(read(f"{WORK}/{name}.log")[-2000:] for name in (*feeds, *consul_feeds)))
