@@ -60,13 +60,14 @@ struct feed {
 	struct hf_metrics_server metrics;
 };
 
-static void log_trouble(struct line *l)
+/* Returns whether the source's trouble has begun, changed or ended. */
+static bool log_trouble(struct line *l)
 {
 	const struct hf_feed_settings *s = l->feed->settings;
 	const char *trouble = l->http.source->trouble;
 
 	if (strcmp(trouble, l->complaint) == 0)
-		return;
+		return false;
 	l->feed->failures += trouble[0] != '\0';
 	if (trouble[0] && !l->objects)
 		hf_warning("can't write to %s%s: %s", s->server.url, l->feed->writer.path, trouble);
@@ -77,6 +78,7 @@ static void log_trouble(struct line *l)
 	else if (l->objects)
 		hf_notice("%s reports changes of %s again", s->server.url, l->objects);
 	snprintf(l->complaint, sizeof(l->complaint), "%s", trouble);
+	return true;
 }
 
 static bool file_has_text(const char *path, const char *text)
@@ -200,7 +202,10 @@ static void on_write(uv_timer_t *timer)
 		f->changes = changes;
 	}
 	f->write_error = write_members(f);
-	report_to_node(f);
+	/* Nodes take a fresh status without trouble as proof that the member file is current. So
+	 * the status is written second, and only after the source has answered or failed. */
+	if (!f->settings->service || f->source->text || f->source->trouble[0])
+		report_to_node(f);
 	hear_node(f);
 	f->source->is_new = false;
 	uv_timer_start(&f->writing, on_write, LOOK_EVERY_MS, 0);
@@ -233,11 +238,11 @@ static void on_taken(void *context)
 {
 	struct line *l = context;
 	struct feed *f = l->feed;
+	const bool has_trouble_changed = log_trouble(l);
 
-	log_trouble(l);
 	if (!f->settings->service)
 		follow_controller(f);
-	else if (f->source->is_new)
+	else if (f->source->is_new || has_trouble_changed)
 		uv_timer_start(&f->writing, on_write, 0, 0);
 }
 

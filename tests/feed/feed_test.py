@@ -12,6 +12,7 @@ import pwd
 import signal
 import socket
 import ssl
+import struct
 import subprocess
 import sys
 import tempfile
@@ -24,6 +25,7 @@ SECONDS = 60
 PROGRAM = sys.argv.pop(1)
 LIBC = ctypes.CDLL(None)
 PIDFD_GETFD = 438  # pidfd_getfd(2), which has no function in libc
+IN_OPEN, IN_MOVED_TO = 0x20, 0x80  # inotify(7)
 
 
 def pod(name, address, state="ready"):
@@ -64,6 +66,10 @@ def watches(version):
 ONE, TWO, THREE = (f"web-{i} 10.0.0.{i} 100" for i in (1, 2, 3))
 A = endpoint_slice("web-a", "5", pod("web-1", "10.0.0.1"))
 B = endpoint_slice("web-b", "6", pod("web-2", "10.0.0.2"))
+
+
+def trouble(text):
+    return f"trouble=its source does not report web: {text}\n"
 
 
 def connections_of(pid):
@@ -136,6 +142,18 @@ class Feed(unittest.TestCase):
                 return
         self.fail(f"the feed ended without a word of \"{text}\"")
 
+    def watch_folder(self, mask):
+        """Returns an iterator over the names of the files that have such inotify events."""
+        events = os.fdopen(LIBC.inotify_init1(os.O_CLOEXEC), "rb")
+        self.addCleanup(events.close)
+        self.assertGreater(LIBC.inotify_add_watch(events.fileno(), self.folder.encode(), mask), 0)
+
+        def read_name():
+            *_, length = struct.unpack("iIII", events.read(16))
+            return events.read(length).rstrip(b"\0").decode()
+
+        return iter(read_name, None)
+
     def test_kubernetes_with_all_faults(self):
         self.follow([
             {"members": None, "expect": LISTS, "status": 500, "send": [status(500, "not yet")]},
@@ -181,6 +199,32 @@ class Feed(unittest.TestCase):
         os.unlink(self.file)
         self.wait_for_log("1 members")
         self.assertEqual(self.script.look_at_members(), [ONE])
+
+    def test_kubernetes_status_follows_each_answer(self):
+        self.follow([
+            {"report": None, "status": 500, "send": ["one"]},
+            {"report": trouble("it answers with status 500: one"), "status": 503, "send": ["two"]},
+            {"report": trouble("it answers with status 503: two"), "send": [slices("1", A)]},
+            {"report": "", "members": [ONE], "send": [event("DELETED", A)]},
+            # The trouble ends, although the member file needs no change.
+            {"report": trouble("it reports no members"), "send": [event("ADDED", A)]},
+            {"report": "", "members": [ONE], "stay": True},
+        ])
+
+    def test_kubernetes_members_are_written_before_the_status(self):
+        replaced = self.watch_folder(IN_MOVED_TO)
+        self.follow([{"status": 500}, {"send": [slices("1", A)]}, {"report": "", "stay": True}])
+        self.assertEqual([next(replaced) for _ in range(3)],
+                         ["web.members.status", "web.members", "web.members.status"])
+
+    def test_kubernetes_has_no_status_before_its_first_answer(self):
+        """The feed opens the node's report at the end of each periodic write."""
+        report = self.write("report", "")
+        os.utime(report, (2**32, 2**32))  # so that the report is never stale
+        opened = self.watch_folder(IN_OPEN)
+        self.follow([{"stay": True}], "--node-report", report)
+        self.assertIn("report", opened)
+        self.assertIsNone(self.script.read_status())
 
     def test_kubernetes_that_vanishes(self):
         """The kernel ends a connection without signs of life, which takes too long to wait for."""

@@ -6,6 +6,7 @@ script is a list of steps, one for each request:
     "expect"   {name: value} of parameters that the request must have; null: must not have
     "token"    that it must show
     "members"  lines that the member file must have when the request comes; null: no such file
+    "report"   text that FILE.status must have when the request comes; null: no such file
     "status", "headers", "send"    the answer; "send" lists objects, a line each, and texts
     "cut"      the connection ends in the middle of the answer
     "stay"     the answer goes on until the client leaves
@@ -45,6 +46,13 @@ class Script:
         except FileNotFoundError:
             return None
 
+    def read_status(self):
+        try:
+            with open(self.member_file + ".status") as file:
+                return file.read()
+        except FileNotFoundError:
+            return None
+
     def check(self, step, path, headers):
         asked = dict(urllib.parse.parse_qsl(urllib.parse.urlsplit(path).query))
         for name, value in step.get("expect", {}).items():
@@ -55,6 +63,9 @@ class Script:
         if "members" in step and self.look_at_members() != step["members"]:
             self.faults.append(f"{path}: the file has {self.look_at_members()}, "
                                f"not {step['members']}")
+        if "report" in step and self.read_status() != step["report"]:
+            self.faults.append(f"{path}: the status is {self.read_status()!r}, "
+                               f"not {step['report']!r}")
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
