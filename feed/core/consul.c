@@ -7,12 +7,12 @@
 
 #include "lib/cluster/maglev.h"
 
-#define WAIT "5m"
-/* Consul adds up to a sixteenth to the time. */
-#define PATIENCE       HF_MS(330000)
-#define FIRST_PATIENCE HF_MS(30000) /* without an index, the answer comes at once */
-#define PERIOD	       1000	    /* ms between queries, */
-#define BURST	       2	    /* and how many may follow each other at once */
+/* A frozen Consul shows only when a query times out, and one that has lost its state only when the
+ * wait ends. Consul adds up to a sixteenth to the wait. */
+#define WAIT	"20s"
+#define TIMEOUT HF_MS(30000)
+#define PERIOD	1000 /* ms between queries, */
+#define BURST	2    /* and how many may follow each other at once */
 
 struct consul {
 	struct hf_feed_source source;
@@ -31,13 +31,15 @@ static void ask_consul(struct hf_feed_source *source, struct hf_feed_question *q
 	if (c->paid.ms < now.ms - (BURST - 1) * PERIOD)
 		c->paid.ms = now.ms - (BURST - 1) * PERIOD;
 	c->paid.ms += PERIOD;
-	*q = (struct hf_feed_question){ .path = c->path,
-					.patience = c->index ? PATIENCE : FIRST_PATIENCE };
+	*q = (struct hf_feed_question){ .path = c->path, .patience = TIMEOUT };
 	if (!c->index)
 		return;
 	snprintf(c->index_text, sizeof(c->index_text), "%llu", (unsigned long long)c->index);
 	hf_feed_parameter(q, "index", c->index_text);
 	hf_feed_parameter(q, "wait", WAIT);
+	/* With the streaming backend, an agent answers blocking queries from its own copy, even if
+	 * the servers are frozen. A query with `near` always goes to a server. */
+	hf_feed_parameter(q, "near", "_agent");
 }
 
 static bool take_consul(struct hf_feed_source *source, long status, const char *bytes,

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Follows a service of Consul by blocking queries (Consul's documentation, "Blocking Queries"). An
- * answer has an index, and the next query waits until there is something newer, or for five
- * minutes. An index that goes backwards is reset, and 0 counts as 1. A server that keeps answering
+ * answer has an index, and the next query waits until there is something newer, or for 20
+ * seconds. An index that goes backwards is reset, and 0 counts as 1. A server that keeps answering
  * at once is asked once a second. An answer from which Consul's ACLs have removed something is
  * refused, because the missing members may be serving. No I/O.
  *

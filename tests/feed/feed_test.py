@@ -314,7 +314,7 @@ class Feed(unittest.TestCase):
         self.follow([
             {"members": None, "expect": {"index": None}, "headers": {"X-Consul-Index": "7"},
              "send": [[entry(1), entry(2)]]},
-            {"members": [one, two], "expect": {"index": "7", "wait": "5m"},
+            {"members": [one, two], "expect": {"index": "7", "wait": "20s"},
              "headers": {"X-Consul-Index": "9"}, "send": [[entry(1), entry(2, maintenance)]]},
             {"members": [one, two + " drained"], "expect": {"index": "9"}, "status": 500,
              "send": ["No cluster leader"]},

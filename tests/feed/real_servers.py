@@ -75,6 +75,13 @@ def read(path):
         return file.read()
 
 
+def metric(port, name):
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, 30)) as connection:
+        connection.request("GET", "/metrics")
+        lines = connection.getresponse().read().decode().splitlines()
+    return float(dict(line.rsplit(" ", 1) for line in lines if line)[name])
+
+
 def launch(name, *words, **options):
     with open(f"{WORK}/{name}.log", "a") as log:
         return subprocess.Popen(words, stdout=log, stderr=log, cwd=WORK, **options)
@@ -204,6 +211,12 @@ class Feed:
 
     def text(self):
         return read(self.file)
+
+    def members(self):
+        return [line.split()[0] for line in self.text().splitlines()[1:]]
+
+    def status(self):
+        return read(f"{self.file}.status")
 
     def pools(self):
         return {pool["name"]: pool for pool in json.loads(self.text())["pools"]}

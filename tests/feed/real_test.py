@@ -10,10 +10,11 @@ import os
 import random
 import signal
 import sys
+import time
 import unittest
 
 from real_servers import (LEASE, NODES, SERVICES, SLICES, WORK, Agent, Api, Feed, addresses_of,
-                          endpoint, isolate, read, until)
+                          endpoint, isolate, metric, read, until)
 
 ONLY_CONSUL = {test.split(".")[0] for test in sys.argv[2:]} == {"Consul"}
 isolate({"consul": "consul"} | ({} if ONLY_CONSUL else {"kube-apiserver": "kubernetes-server"}))
@@ -187,6 +188,13 @@ class Kubernetes(unittest.TestCase):
         self.assertEqual(feed.process.wait(), 0)
 
 
+def within_a_minute(label, look):
+    """Waits for a true result, and prints how long that took."""
+    start = time.monotonic()
+    until(look, 60)
+    print(f"{label}: {time.monotonic() - start:.1f} s", end=" ... ", file=sys.stderr, flush=True)
+
+
 class Consul(unittest.TestCase):
     def setUp(self):
         self.server = Agent("server", 1)
@@ -217,6 +225,68 @@ class Consul(unittest.TestCase):
         client.call("PUT", "agent/service/maintenance/web2?enable=true")
         client.call("PUT", "agent/service/deregister/web1")
         until(lambda: feed.text().splitlines()[1:] == ["client.web2 10.0.0.2 200 drained"])
+
+    def put_in_catalog(self, *numbers):
+        """No agent owns these instances, so none registers them again after a loss of state."""
+        for i in numbers:
+            self.server.call("PUT", "catalog/register", {
+                "Node": f"n{i}", "Address": f"10.0.0.{i}", "Service": {"Service": "web"}})
+
+    def check_frozen(self, frozen, *asked):
+        self.put_in_catalog(1)
+        watched = {port: self.follow(agent, f"--metrics=127.0.0.1:{port}")
+                   for port, agent in enumerate(asked, 9164)}
+
+        def states():
+            return {(feed.status().startswith("trouble="), metric(port, "holdfast_feed_reports"),
+                     *feed.members()) for port, feed in watched.items()}
+
+        until(lambda: states() == {(False, 1, "n1.web")})
+        # After a change, each feed is known to have made a blocking query.
+        self.put_in_catalog(2)
+        until(lambda: states() == {(False, 1, "n1.web", "n2.web")})
+        frozen.process.send_signal(signal.SIGSTOP)
+        within_a_minute("frozen", lambda: states() == {(True, 0, "n1.web", "n2.web")})
+        frozen.process.send_signal(signal.SIGCONT)
+        within_a_minute("thawed", lambda: states() == {(False, 1, "n1.web", "n2.web")})
+
+    def test_frozen_agent(self):
+        client = self.add_client()
+        self.check_frozen(client, client)
+
+    def test_frozen_server(self):
+        self.check_frozen(self.server, self.server, self.add_client())
+
+    def follow_both_agents(self):
+        """Returns a function that checks the members and the status of a feed at each agent."""
+        both = [self.follow(self.server), self.follow(self.add_client())]
+        return lambda *names: all(f.members() == list(names) and not f.status() for f in both)
+
+    def raise_index(self):
+        for i in range(200):
+            self.server.call("PUT", "kv/filler", str(i))
+
+    def test_restored_snapshot(self):
+        have = self.follow_both_agents()
+        self.put_in_catalog(1)
+        snapshot = self.server.call("GET", "snapshot")
+        self.raise_index()
+        self.put_in_catalog(2)
+        until(lambda: have("n1.web", "n2.web"))
+        self.server.call("PUT", "snapshot", snapshot)
+        within_a_minute("restored", lambda: have("n1.web"))
+        self.put_in_catalog(3)
+        within_a_minute("changed", lambda: have("n1.web", "n3.web"))
+
+    def test_restart_with_empty_state(self):
+        have = self.follow_both_agents()
+        self.raise_index()
+        self.put_in_catalog(1)
+        until(lambda: have("n1.web"))
+        self.server.stop()
+        self.server.start()
+        self.put_in_catalog(2)
+        within_a_minute("restarted", lambda: have("n2.web"))
 
 
 if not unittest.main(verbosity=2, exit=False, warnings="ignore").result.wasSuccessful():

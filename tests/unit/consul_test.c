@@ -50,6 +50,18 @@ static const char *next_index(void)
 	return question.parameters ? question.parameter[0].value : "";
 }
 
+/* The values of a parameter in the last query, each followed by '|'. */
+static const char *values_of(const char *name)
+{
+	static char values[200];
+	char *end = stpcpy(values, "");
+
+	for (uint32_t i = 0; i < question.parameters; i++)
+		if (strcmp(question.parameter[i].name, name) == 0)
+			end = stpcpy(stpcpy(end, question.parameter[i].value), "|");
+	return values;
+}
+
 static void checks_and_weights_have_their_meaning(void **state)
 {
 	(void)state;
@@ -114,6 +126,29 @@ static void an_index_is_followed(void **state)
 	assert_string_equal(next_index(), "");
 	answer(200, "9", one);
 	assert_string_equal(source->trouble, "");
+}
+
+static void a_query_ends_within_half_a_minute(void **state)
+{
+	char *unit;
+	int64_t wait_ms;
+
+	(void)state;
+	answer(200, "7", "[" ENTRY("n1", "10.0.0.1", "", "") "]");
+	assert_in_range(question.patience.ms, 1, 30000);
+	assert_string_equal(next_index(), "7");
+	wait_ms = 1000 * strtol(values_of("wait"), &unit, 10);
+	assert_string_equal(unit, "s|");
+	/* Consul adds up to a sixteenth, and the answer needs time, too. */
+	assert_in_range(question.patience.ms, wait_ms + wait_ms / 16 + 5000, 30000);
+}
+
+static void a_blocking_query_bypasses_the_streaming_backend(void **state)
+{
+	(void)state;
+	answer(200, "7", "[" ENTRY("n1", "10.0.0.1", "", "") "]");
+	assert_string_equal(next_index(), "7");
+	assert_string_equal(values_of("near"), "_agent|");
 }
 
 static void a_server_that_never_waits_is_asked_once_a_second(void **state)
@@ -189,6 +224,9 @@ int main(void)
 		cmocka_unit_test_setup_teardown(checks_and_weights_have_their_meaning, begin, end),
 		cmocka_unit_test_setup_teardown(members_that_have_names_are_left_out, begin, end),
 		cmocka_unit_test_setup_teardown(an_index_is_followed, begin, end),
+		cmocka_unit_test_setup_teardown(a_query_ends_within_half_a_minute, begin, end),
+		cmocka_unit_test_setup_teardown(a_blocking_query_bypasses_the_streaming_backend,
+						begin, end),
 		cmocka_unit_test_setup_teardown(a_server_that_never_waits_is_asked_once_a_second,
 						begin, end),
 		cmocka_unit_test_setup_teardown(nonsense_changes_nothing, begin, end),
