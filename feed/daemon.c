@@ -409,7 +409,7 @@ static int add_lines(struct feed *f)
 	int err;
 
 	if (s->is_consul)
-		return add_line(f, hf_consul_new(s->service), s->service);
+		return add_line(f, hf_consul_new(s->service, &s->tags), s->service);
 	if (s->service)
 		return add_line(f, hf_slices_follow(s->name_space, s->service, s->port),
 				s->service);

@@ -4,6 +4,7 @@
 #ifndef HF_FEED_DAEMON_H
 #define HF_FEED_DAEMON_H
 
+#include "feed/core/consul.h"
 #include "feed/core/objects.h"
 #include "feed/http.h"
 
@@ -12,6 +13,7 @@ struct hf_feed_settings {
 	bool is_consul;		       /* else it is Kubernetes */
 	const char *name_space, *port; /* Kubernetes; port NULL: any */
 	const char *service;	       /* NULL: it is a controller */
+	struct hf_consul_tags tags;
 	struct hf_controller_settings controller;
 	const char *instance;
 	const char *file;

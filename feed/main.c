@@ -53,6 +53,18 @@ static void take_service(void *context, const char *text, struct argp_state *sta
 	((struct hf_feed_settings *)context)->service = read_name(text, "service", state);
 }
 
+static void add_tag(void *context, const char *text, struct argp_state *state)
+{
+	struct hf_consul_tags *tags = &((struct hf_feed_settings *)context)->tags;
+
+	if (!*text)
+		argp_error(state, "--tag: a tag can't be empty");
+	else if (tags->count == HF_CONSUL_TAGS_MAX)
+		argp_error(state, "--tag: at most %d tags are allowed", HF_CONSUL_TAGS_MAX);
+	else
+		tags->tag[tags->count++] = text;
+}
+
 static void take_metrics(void *context, const char *text, struct argp_state *state)
 {
 	struct hf_config_metrics *metrics = &((struct hf_feed_settings *)context)->metrics;
@@ -145,6 +157,8 @@ static void check_settings(void *context, struct argp_state *state)
 		argp_error(state, "--kubernetes or --consul, --service and --file are needed");
 	if (s->is_consul && (s->name_space || s->port))
 		argp_error(state, "--namespace and --port need --kubernetes");
+	if (!s->is_consul && s->tags.count)
+		argp_error(state, "--tag needs --consul");
 }
 
 static int run_feed(void *context, const struct hf_daemon_options *options)
@@ -194,6 +208,10 @@ static const struct hf_own_option own_options[] = {
 	  .argument = "NAME",
 	  .help = "Only endpoints in Kubernetes that have a port of this name",
 	  .text = &settings.port },
+	{ .name = "tag",
+	  .argument = "TAG",
+	  .help = "Only instances in Consul that have this tag; if repeated, they must have all",
+	  .take = add_tag },
 	{ .name = "file",
 	  .letter = 'f',
 	  .argument = "FILE",
@@ -283,7 +301,7 @@ int main(int argc, char **argv)
 		.user = "holdfast-feed",
 		.debug = "each request",
 		.options = own_options,
-		.abbreviations = { { "n", "namespace" } },
+		.abbreviations = { { "n", "namespace" }, { "t", "token-file" } },
 		.complete = check_settings,
 		.run = run_feed,
 	};

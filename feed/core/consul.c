@@ -14,9 +14,13 @@
 #define PERIOD	1000 /* ms between queries, */
 #define BURST	2    /* and how many may follow each other at once */
 
+_Static_assert(HF_CONSUL_TAGS_MAX + 3 <= HF_FEED_PARAMETERS_MAX,
+	       "a query must have room for all tags, and for index, wait and near");
+
 struct consul {
 	struct hf_feed_source source;
 	char *path;
+	struct hf_consul_tags tags;
 	uint64_t index; /* of the last answer; 0: the server answers the next query at once */
 	char index_text[24];
 	struct hf_ms paid; /* rate limit: each query moves it by PERIOD */
@@ -32,6 +36,8 @@ static void ask_consul(struct hf_feed_source *source, struct hf_feed_question *q
 		c->paid.ms = now.ms - (BURST - 1) * PERIOD;
 	c->paid.ms += PERIOD;
 	*q = (struct hf_feed_question){ .path = c->path, .patience = TIMEOUT };
+	for (uint32_t i = 0; i < c->tags.count; i++)
+		hf_feed_parameter(q, "tag", c->tags.tag[i]);
 	if (!c->index)
 		return;
 	snprintf(c->index_text, sizeof(c->index_text), "%llu", (unsigned long long)c->index);
@@ -177,13 +183,15 @@ static void free_consul(struct hf_feed_source *source)
 
 static const struct hf_feed_kind consul_kind = { ask_consul, take_consul, end_consul, free_consul };
 
-struct hf_feed_source *hf_consul_new(const char *service)
+struct hf_feed_source *hf_consul_new(const char *service, const struct hf_consul_tags *tags)
 {
 	struct consul *c = calloc(1, sizeof(*c));
 
 	if (!c)
 		return NULL;
 	c->source.kind = &consul_kind;
+	if (tags)
+		c->tags = *tags;
 	if (asprintf(&c->path, "/v1/health/service/%s", service) >= 0)
 		return &c->source;
 	free(c);

@@ -15,7 +15,16 @@
 
 #include "feed/core/source.h"
 
-/* Returns NULL if there is no memory. kind->free() frees it. */
-struct hf_feed_source *hf_consul_new(const char *service);
+#define HF_CONSUL_TAGS_MAX 8 /* arbitrary; one or two are usual */
+
+/* The tags that an instance must all have to be a member. They are not URL-encoded. */
+struct hf_consul_tags {
+	const char *tag[HF_CONSUL_TAGS_MAX];
+	uint32_t count;
+};
+
+/* The texts of `tags` must outlive the source; NULL: no tags. Returns NULL if there is no memory.
+ * kind->free() frees the source. */
+struct hf_feed_source *hf_consul_new(const char *service, const struct hf_consul_tags *tags);
 
 #endif

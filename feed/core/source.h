@@ -14,7 +14,7 @@
 #include "feed/core/members_file.h"
 #include "lib/base/time.h"
 
-#define HF_FEED_PARAMETERS_MAX 6
+#define HF_FEED_PARAMETERS_MAX 11
 #define HF_FEED_TOO_MANY       "it reports more than 65535 members; split the service"
 
 #define HF_HTTP_TOO_MANY_REQUESTS 429

@@ -325,6 +325,26 @@ class Feed(unittest.TestCase):
             {"members": [one, two + " drained"], "expect": {"index": None}, "stay": True},
         ])
 
+    def test_consul_with_tags(self):
+        tags = ["primary", "a&index=1", "b c+d", "100%25", "#?/;", "zoné", "=", "\"\\\n"]
+        self.follow([{"tags": tags, "headers": {"X-Consul-Index": "7"}, "send": [[]]},
+                     {"tags": tags, "expect": {"index": "7"}, "stay": True}],
+                    *(f"--tag={tag}" for tag in tags))
+
+    def test_wrong_tags(self):
+        server = Server(Script([]))
+        self.addCleanup(server.server_close)
+        consul, kubernetes = f"--consul={server.url}", f"--kubernetes={server.url}"
+        for options, error in (
+                ([consul, "--service=web", "--tag="], "--tag: a tag can't be empty"),
+                ([consul, "--service=web", *["--tag=a"] * 9], "--tag: at most 8 tags"),
+                ([kubernetes, "--service=web", "--tag=a"], "--tag needs --consul"),
+                ([kubernetes, "--addresses=192.0.2.1", "--tag=a"], "--tag needs --consul")):
+            done = subprocess.run([PROGRAM, "--file", self.file, *self.user, *options],
+                                  stderr=subprocess.PIPE, text=True, check=False)
+            self.assertIn(error, done.stderr)
+            self.assertEqual(done.returncode, 2)
+
 
 if __name__ == "__main__":
     for number in (signal.SIGALRM, signal.SIGINT, signal.SIGTERM):

@@ -226,6 +226,22 @@ class Consul(unittest.TestCase):
         client.call("PUT", "agent/service/deregister/web1")
         until(lambda: feed.text().splitlines()[1:] == ["client.web2 10.0.0.2 200 drained"])
 
+    def test_tag_that_moves(self):
+        client, odd = self.add_client(), "zoné=a&b c+d%20#/;?"
+        client.register(1, Tags=["primary", odd])
+        client.register(2, Tags=["replica", odd])
+        client.register(3, Tags=["replica"])
+        primary = self.follow(client, "--tag=primary")
+        replicas = self.follow(client, "--tag=replica", f"--tag={odd}")
+        until(lambda: (primary.members(), replicas.members()) == (["client.web1"], ["client.web2"]))
+        client.register(1, Tags=["replica", odd])
+        until(lambda: primary.status().endswith(": it reports no members\n"))
+        self.assertEqual(primary.members(), ["client.web1"])
+        client.register(2, Tags=["primary", odd])
+        until(lambda: not primary.status())
+        self.assertEqual(primary.members(), ["client.web2"])
+        until(lambda: replicas.members() == ["client.web1"])
+
     def put_in_catalog(self, *numbers):
         """No agent owns these instances, so none registers them again after a loss of state."""
         for i in numbers:

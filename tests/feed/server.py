@@ -4,6 +4,7 @@ The server knows nothing of either API: it sends what it is given, and checks wh
 script is a list of steps, one for each request:
 
     "expect"   {name: value} of parameters that the request must have; null: must not have
+    "tags"     values of the parameter `tag`, in their order
     "token"    that it must show
     "members"  lines that the member file must have when the request comes; null: no such file
     "report"   text that FILE.status must have when the request comes; null: no such file
@@ -54,7 +55,10 @@ class Script:
             return None
 
     def check(self, step, path, headers):
-        asked = dict(urllib.parse.parse_qsl(urllib.parse.urlsplit(path).query))
+        parameters = urllib.parse.parse_qsl(urllib.parse.urlsplit(path).query)
+        asked = dict(parameters)
+        if [value for name, value in parameters if name == "tag"] != step.get("tags", []):
+            self.faults.append(f"{path}: the tags are not {step.get('tags', [])}")
         for name, value in step.get("expect", {}).items():
             if asked.get(name) != value:
                 self.faults.append(f"{path}: {name} is {asked.get(name)}, not {value}")

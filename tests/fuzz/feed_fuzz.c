@@ -55,7 +55,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
 	static const char list[] = "{\"metadata\": {\"resourceVersion\": \"7\"}, \"items\": [";
 	struct hf_feed_source *kubernetes = hf_slices_follow("default", "web", NULL);
-	struct hf_feed_source *consul = hf_consul_new("web");
+	struct hf_feed_source *consul = hf_consul_new("web", NULL);
 
 	answer(kubernetes, list, bytes, length, "]}");
 	check_file(kubernetes);

@@ -22,7 +22,7 @@ static int begin(void **state)
 {
 	(void)state;
 	now = HF_MS(1000000);
-	source = hf_consul_new("web");
+	source = hf_consul_new("web", NULL);
 	return source ? 0 : -1;
 }
 
@@ -117,7 +117,7 @@ static void an_index_is_followed(void **state)
 	assert_string_equal(next_index(), "5");
 	/* 0 would not wait. */
 	source->kind->free(source);
-	source = hf_consul_new("web");
+	source = hf_consul_new("web", NULL);
 	answer(200, "0", one);
 	assert_string_equal(next_index(), "1");
 	/* What comes after a fault comes at once. */
@@ -149,6 +149,24 @@ static void a_blocking_query_bypasses_the_streaming_backend(void **state)
 	answer(200, "7", "[" ENTRY("n1", "10.0.0.1", "", "") "]");
 	assert_string_equal(next_index(), "7");
 	assert_string_equal(values_of("near"), "_agent|");
+}
+
+static void each_query_has_all_tags(void **state)
+{
+	const struct hf_consul_tags tags = { { "primary", "a&b", "3", "4", "5", "6", "7", "8" },
+					     HF_CONSUL_TAGS_MAX };
+
+	(void)state;
+	next_index();
+	assert_string_equal(values_of("tag"), "");
+	source->kind->free(source);
+	source = hf_consul_new("web", &tags);
+	answer(200, "7", "[" ENTRY("n1", "10.0.0.1", "", "") "]");
+	assert_string_equal(values_of("tag"), "primary|a&b|3|4|5|6|7|8|");
+	source->kind->ask(source, &question, now);
+	assert_string_equal(values_of("tag"), "primary|a&b|3|4|5|6|7|8|");
+	assert_string_equal(values_of("index"), "7|");
+	assert_in_range(question.parameters, 0, HF_FEED_PARAMETERS_MAX);
 }
 
 static void a_server_that_never_waits_is_asked_once_a_second(void **state)
@@ -227,6 +245,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(a_query_ends_within_half_a_minute, begin, end),
 		cmocka_unit_test_setup_teardown(a_blocking_query_bypasses_the_streaming_backend,
 						begin, end),
+		cmocka_unit_test_setup_teardown(each_query_has_all_tags, begin, end),
 		cmocka_unit_test_setup_teardown(a_server_that_never_waits_is_asked_once_a_second,
 						begin, end),
 		cmocka_unit_test_setup_teardown(nonsense_changes_nothing, begin, end),
