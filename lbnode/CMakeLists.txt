@@ -9,7 +9,9 @@ bpf_object(trace_tc_bpf bpf/trace_tc.bpf.c)
 # Pools with their members. Without I/O.
 add_library(lbnode_discovery_core STATIC
     discovery/core/identity.c
-    discovery/core/members.c)
+    discovery/core/members.c
+    discovery/core/predecessors.c
+    discovery/core/removed.c)
 target_link_libraries(lbnode_discovery_core PUBLIC holdfast)
 
 # The sources of members that the configuration does not list.
@@ -60,9 +62,11 @@ add_library(lbnode_health_core STATIC
     health/core/agreement.c
     health/core/backend_state.c
     health/core/check.c
+    health/core/checkers.c
     health/core/decisions.c
     health/core/excerpt.c
     health/core/failure.c
+    health/core/fallback.c
     health/core/health.c
     health/core/holds.c
     health/core/island.c
@@ -70,9 +74,12 @@ add_library(lbnode_health_core STATIC
     health/core/pending.c
     health/core/pool_silence.c
     health/core/proof.c
+    health/core/removed_members.c
+    health/core/removed_notice.c
     health/core/renames.c
     health/core/schedule.c
     health/core/sight.c
+    health/core/slow_start.c
     health/core/stored.c
     health/core/suspicion.c
     health/core/targets.c
@@ -125,6 +132,7 @@ add_library(lbnode_plan STATIC
     plan/ahead.c
     plan/key_files.c
     plan/node_tunnels.c
+    plan/plan_log.c
     plan/planner.c)
 target_link_libraries(lbnode_plan PUBLIC lbnode_discovery lbnode_health)
 

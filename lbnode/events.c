@@ -89,12 +89,22 @@ static void restore_kernel_state(struct hf_parts *p)
 }
 
 /* After each pass over the flow table, which takes a second. */
+static bool has_flows(void *context, const struct hf_config_pool *pool,
+		      const struct hf_pool_member *member)
+{
+	const struct hf_parts *p = context;
+	const uint16_t id = hf_backends_id(p->backends, member->identity);
+
+	return id != HF_NO_BACKEND && hf_settling_flows_of(p->settling, id) &&
+	       hf_pools_drains(p->forwarding->pools, pool, id);
+}
+
 static void do_slow_work(struct hf_parts *p)
 {
 	hf_notices_share(&p->notice_turn);
 	hf_interfaces_repair(&p->interfaces);
 	restore_kernel_state(p);
-	hf_planner_follow_nodes(p->planner);
+	hf_planner_tick(p->planner, has_flows, p);
 	hf_checks_find_own(&p->checks.checking, p->forwarding);
 	hf_own_backend_turn(&p->own_backend);
 	report_to_feed(p);

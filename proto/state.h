@@ -16,6 +16,7 @@ enum hf_usable_state {
 	HF_USABLE_DRAINED,  /* by an operator, or by the pool's member file */
 	HF_USABLE_DISABLED, /* by an operator */
 	HF_USABLE_PENDING,  /* it is new, or back from a drain, and has not passed a check since */
+	HF_USABLE_REMOVED,  /* from its pool's list; it keeps its flows */
 };
 
 enum hf_pool_state { HF_POOL_NORMAL, HF_POOL_PANIC, HF_POOL_FAIL_OPEN };
@@ -40,8 +41,8 @@ enum hf_packet_fate {
 
 static inline const char *hf_usable_state_name(enum hf_usable_state state)
 {
-	static const char *const names[] = { "up",	"starting", "down",
-					     "drained", "disabled", "pending" };
+	static const char *const names[] = { "up",	 "starting", "down",   "drained",
+					     "disabled", "pending",  "removed" };
 
 	return names[state];
 }

@@ -173,6 +173,7 @@ target_link_libraries(health_cluster PUBLIC config_file lbnode_health_core)
 hf_test(unit health/hold health_cluster)
 hf_test(unit health/edit health_cluster)
 hf_test(unit health/pending health_cluster)
+hf_test(unit health/removed_members health_cluster)
 hf_test(unit health/replica lbnode_health_core sync_core)
 hf_test(unit passive/penalty lbnode_passive_core)
 hf_test(unit passive/finding lbnode_flows_core lbnode_passive_core)
@@ -522,6 +523,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     set(stored ${CMAKE_CURRENT_SOURCE_DIR}/compat/d90eb36/stored)
     hf_fuzz(keys ${stored}/cluster.key ${lib}/cluster/keys.c)
     set(health ${PROJECT_SOURCE_DIR}/lbnode/health)
+    set(discovery ${PROJECT_SOURCE_DIR}/lbnode/discovery)
     hf_fuzz(report ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/one.report,${CMAKE_CURRENT_SOURCE_DIR}/fuzz/clients.report
             ${PROJECT_SOURCE_DIR}/lbnode/passive/core/capacity.c ${PROJECT_SOURCE_DIR}/lbnode/passive/core/cause.c
             ${PROJECT_SOURCE_DIR}/lbnode/passive/core/evidence.c ${PROJECT_SOURCE_DIR}/lbnode/passive/core/finding.c
@@ -531,6 +533,8 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${health}/core/agreement.c ${health}/core/check.c ${health}/core/health.c ${health}/core/override.c ${health}/core/sight.c ${health}/core/suspicion.c ${health}/core/usable.c
             ${health}/core/active.c ${health}/core/decisions.c ${health}/core/stored.c ${health}/core/schedule.c ${health}/core/targets.c ${health}/core/voting.c ${health}/core/weights.c
             ${health}/core/failure.c ${health}/core/backend_state.c ${health}/core/holds.c ${health}/core/renames.c ${health}/core/island.c ${health}/core/pending.c ${health}/core/pool_silence.c ${health}/core/proof.c
+            ${health}/core/checkers.c ${health}/core/fallback.c ${health}/core/removed_members.c ${health}/core/removed_notice.c ${health}/core/slow_start.c
+            ${discovery}/core/members.c ${discovery}/core/predecessors.c ${discovery}/core/removed.c ${lib}/config/digest.c ${lib}/config/sections.c ${lib}/discovery/found.c
             ${PROJECT_SOURCE_DIR}/lbnode/keep/notices_file.c ${PROJECT_SOURCE_DIR}/lbnode/keep/state_file.c
             ${PROJECT_SOURCE_DIR}/lbnode/config/record_file.c ${PROJECT_SOURCE_DIR}/lbnode/discovery/core/identity.c
             ${config}

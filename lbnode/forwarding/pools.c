@@ -269,6 +269,40 @@ bool hf_pools_differ(const struct hf_pools *p, uint16_t pool)
 	return pool >= HF_MAX_POOLS || p->settled.pool[pool].accord == HF_TABLES_DIFFER;
 }
 
+static bool is_pool(const struct pool_slot *slot, const struct hf_config_pool *pool)
+{
+	return slot->size == pool->table_size && strcmp(slot->name, pool->name) == 0;
+}
+
+/* Pools mostly have their ids in the order of the configuration, so each search goes on from the
+ * last one's end. */
+void hf_pools_find_differing(const struct hf_pools *p, const struct hf_config *config, uint32_t ms,
+			     struct hf_ms now, bool *differs)
+{
+	uint32_t at = 0;
+
+	for (uint32_t id = 0; p->has_peers && id < p->settled.pool_end; id++) {
+		const struct pool_slot *slot = &p->pool[id];
+
+		if (!slot->disagreement.since.ms || now.ms - slot->disagreement.since.ms < ms ||
+		    !slot->digest)
+			continue;
+		for (uint32_t i = 0; i < config->pool_count && !is_pool(slot, &config->pools[at]);
+		     i++)
+			at = (at + 1) % config->pool_count;
+		differs[at] |= config->pool_count && is_pool(slot, &config->pools[at]);
+	}
+}
+
+bool hf_pools_drains(const struct hf_pools *p, const struct hf_config_pool *pool, uint16_t backend)
+{
+	for (const struct hf_membership *of = hf_memberships_first(&p->memberships, backend); of;
+	     of = hf_memberships_next(&p->memberships, of))
+		if (is_pool(&p->pool[of->pool], pool))
+			return of->member_state == HF_LEAVES;
+	return false;
+}
+
 const char *hf_pools_name_of(const struct hf_pools *p, uint16_t pool)
 {
 	return pool < HF_MAX_POOLS ? p->pool[pool].name : "";

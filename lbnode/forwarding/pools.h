@@ -160,6 +160,14 @@ const struct hf_slot *hf_pools_slot(const struct hf_pools *pools, uint16_t pool,
 /* Whether other nodes may have another table or other services for the pool with this id. */
 bool hf_pools_differ(const struct hf_pools *pools, uint16_t pool);
 
+/* Sets differs[i] if that has been so for `ms` for the i-th pool of the configuration in force. */
+void hf_pools_find_differing(const struct hf_pools *pools, const struct hf_config *config,
+			     uint32_t ms, struct hf_ms now, bool *differs);
+
+/* Whether the backend gets no new flows of the pool, but keeps those that it has. */
+bool hf_pools_drains(const struct hf_pools *pools, const struct hf_config_pool *pool,
+		     uint16_t backend);
+
 /* A VIP of one of the backend's pools with TCP services; NULL: there is none. */
 const struct hf_address *hf_pools_vip_to_probe(const struct hf_pools *pools, uint16_t backend);
 

@@ -60,7 +60,8 @@ void hf_node_tunnels_give(struct hf_all_members *members, struct hf_health *heal
 	for (uint32_t i = 0; i < members->config->pool_count; i++) {
 		const struct hf_pool_members *pool = &members->pools[i];
 
-		for (struct hf_pool_member *m = pool->member; m < pool->member + pool->count; m++) {
+		for (struct hf_pool_member *m = pool->member;
+		     m < pool->member + hf_members_total(pool); m++) {
 			if (m->encapsulation != HF_CONFIG_DIRECT ||
 			    !is_node(&nodes, pool->config, m))
 				continue;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbnode/discovery/core/removed.h"
 #include "lbnode/discovery/discovery.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/checks.h"
@@ -14,6 +15,7 @@
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/key_files.h"
 #include "lbnode/plan/node_tunnels.h"
+#include "lbnode/plan/plan_log.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/log.h"
 #include "lib/base/step.h"
@@ -23,6 +25,9 @@
  * tables. Each costs new tables, and exceptions that must be shared. */
 #define GATHER_MS 20
 #define APART_MS  250
+
+/* Tables differ for a moment after each change. Only after this time may the members be why. */
+#define DIFFER_MS 3000
 
 struct hf_planner {
 	struct hf_planner_needs needs;
@@ -63,108 +68,6 @@ void hf_planner_delete(struct hf_planner *planner)
 	free(planner);
 }
 
-static void log_backend(const struct hf_config_pool *pool, const struct hf_usable *before,
-			const struct hf_usable *now)
-{
-	const char *name = now->member.name;
-
-	if (pool->has_one_active && now->weight && !before->weight)
-		hf_notice("backend %s of pool %s is active", name, pool->name);
-	if (now->is_on_trial && !before->is_on_trial)
-		hf_notice("backend %s of pool %s is tried with a small share", name, pool->name);
-	else if (before->is_on_trial && !now->is_on_trial && now->state == HF_USABLE_DOWN)
-		hf_notice("backend %s of pool %s stays down after its trial", name, pool->name);
-	if (before->state == now->state &&
-	    (now->state != HF_USABLE_DOWN || (before->is_reset == now->is_reset &&
-					      !strcmp(before->verdict.cause, now->verdict.cause))))
-		return;
-	switch (now->state) {
-	case HF_USABLE_DOWN:
-		hf_log(now->has_other_role ? HF_LOG_NOTICE : HF_LOG_WARNING,
-		       "backend %s of pool %s is down: %s%s", name, pool->name, now->verdict.cause,
-		       now->is_reset ? "; its connections are reset" : "");
-		return;
-	case HF_USABLE_STARTING:
-		hf_notice("backend %s of pool %s is up again, at first with %u of its weight of %u",
-			  name, pool->name, now->weight, now->full);
-		return;
-	case HF_USABLE_UP:
-		hf_notice("backend %s of pool %s is up at full weight", name, pool->name);
-		return;
-	case HF_USABLE_PENDING:
-		hf_notice("backend %s of pool %s gets clients when a new check has passed", name,
-			  pool->name);
-		return;
-	case HF_USABLE_DRAINED:
-	case HF_USABLE_DISABLED:
-		hf_notice("backend %s of pool %s is %s%s%s, by %s%s%s", name, pool->name,
-			  hf_usable_state_name(now->state),
-			  now->override.hold[0] ? " for hold " : "", now->override.hold,
-			  now->override.author, now->override.reason[0] ? ": " : "",
-			  now->override.reason);
-		return;
-	}
-}
-
-static void log_pool(const struct hf_config_pool *pool, enum hf_pool_state before,
-		     enum hf_pool_state now)
-{
-	if (before == now)
-		return;
-	if (now == HF_POOL_FAIL_OPEN)
-		hf_error("pool %s: all backends fail their checks, so all of them are used: "
-			 "examine the backends, and the check itself",
-			 pool->name);
-	else if (now == HF_POOL_PANIC)
-		hf_error("pool %s: more than %u %% of its backends failed at once, so all of them "
-			 "are used: examine the backends, and the check itself; disable those that "
-			 "are dead",
-			 pool->name, pool->panic_threshold);
-	else
-		hf_notice("pool %s: only backends that are up are used again", pool->name);
-}
-
-static bool is_on_backups(const struct hf_plan_pool *pool)
-{
-	return hf_usable_count_serving(pool->backends, pool->backend_count, true);
-}
-
-static bool is_serving(const struct hf_plan_pool *pool)
-{
-	return is_on_backups(pool) ||
-	       hf_usable_count_serving(pool->backends, pool->backend_count, false);
-}
-
-static void log_serving(const struct hf_plan_pool *before, const struct hf_plan_pool *now)
-{
-	const char *name = now->config->name;
-
-	if (is_serving(before) && !is_serving(now))
-		hf_error("pool %s: no backend takes new flows; see `lbctl backends`", name);
-	else if (!is_on_backups(before) && is_on_backups(now))
-		hf_warning(
-			"pool %s: too few backends serve, so its backups do; see `lbctl backends`",
-			name);
-	else if (is_on_backups(before) && !is_on_backups(now))
-		hf_notice(
-			"pool %s: its backups get no more new flows, and keep those that they have",
-			name);
-}
-
-/* Both plans are of one configuration. */
-static void log_changes(const struct hf_plan *before, const struct hf_plan *now)
-{
-	for (uint32_t p = 0; p < now->config->pool_count; p++) {
-		const struct hf_plan_pool *pool = &now->pools[p];
-
-		for (uint32_t b = 0; b < pool->backend_count; b++)
-			log_backend(pool->config, &before->pools[p].backends[b],
-				    &pool->backends[b]);
-		log_pool(pool->config, before->pools[p].state, pool->state);
-		log_serving(&before->pools[p], pool);
-	}
-}
-
 /* Keeps the plan that is now in force, and reports it. */
 static void adopt_plan(struct hf_planner *planner, struct hf_plan *plan)
 {
@@ -178,8 +81,12 @@ static void adopt_plan(struct hf_planner *planner, struct hf_plan *plan)
 static int apply_members(struct hf_planner *planner, struct hf_all_members *members)
 {
 	struct hf_plan *plan;
-	int err;
+	int err = planner->members ? hf_removed_inherit(members, planner->members, hf_now()) : 0;
 
+	if (!err)
+		err = hf_health_add_removed(planner->health, members, hf_now());
+	if (err)
+		return err;
 	hf_node_tunnels_give(members, planner->health, &planner->needs.forwarding->cluster);
 	err = hf_checking_configure(planner->needs.checking, members);
 	if (err)
@@ -191,6 +98,8 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 		hf_plan_delete(plan);
 		return err;
 	}
+	if (planner->plan && planner->plan->config == plan->config)
+		hf_plan_log_fallbacks(planner->plan, plan);
 	adopt_plan(planner, plan);
 	hf_all_members_delete(planner->members);
 	planner->members = members;
@@ -231,7 +140,7 @@ static void on_plan_chosen(void *context)
 
 	planner->next = NULL;
 	if (hf_forwarding_apply(planner->needs.forwarding, plan, planner->plan, hf_now()) == 0) {
-		log_changes(planner->plan, plan);
+		hf_plan_log_changes(planner->plan, plan);
 		adopt_plan(planner, plan);
 	} else {
 		hf_plan_delete(plan);
@@ -290,10 +199,26 @@ static void on_members_changed(void *context)
 	hf_planner_plan_soon(planner);
 }
 
-void hf_planner_follow_nodes(struct hf_planner *planner)
+static void update_differences(struct hf_planner *planner)
 {
-	if (hf_node_tunnels_review(planner->members, planner->health,
-				   &planner->needs.forwarding->cluster, planner->needs.sync->ready))
+	bool differs[HF_CONFIG_POOLS_MAX] = { false };
+
+	hf_pools_find_differing(planner->needs.forwarding->pools, planner->config, DIFFER_MS,
+				hf_now(), differs);
+	for (uint32_t i = 0; i < planner->config->pool_count; i++)
+		planner->members->pools[i].may_differ = differs[i];
+}
+
+void hf_planner_tick(struct hf_planner *planner, hf_has_flows has_flows, void *context)
+{
+	const bool has_new_nodes = hf_node_tunnels_review(planner->members, planner->health,
+							  &planner->needs.forwarding->cluster,
+							  planner->needs.sync->ready);
+	const bool has_new_removed = hf_health_review_removed(planner->health, planner->members,
+							      has_flows, context, hf_now());
+
+	update_differences(planner);
+	if (has_new_nodes || has_new_removed)
 		on_members_changed(planner);
 }
 

@@ -9,10 +9,8 @@
 #ifndef HF_LBNODE_PLANNER_H
 #define HF_LBNODE_PLANNER_H
 
-#include <stdint.h>
+#include "lbnode/health/core/health.h"
 
-struct hf_config;
-struct hf_config_pool;
 struct hf_plan;
 struct hf_planner;
 
@@ -44,8 +42,9 @@ int hf_planner_configure_first(struct hf_planner *planner, const struct hf_confi
 
 /* Verdicts, overrides or weights have changed: a new plan follows soon. */
 void hf_planner_plan_soon(void *planner);
-/* To be called every second (node_tunnels.h). */
-void hf_planner_follow_nodes(struct hf_planner *planner);
+/* To be called every second. Follows which backends are nodes (node_tunnels.h), which removed ones
+ * have flows, and which pools differ between nodes. */
+void hf_planner_tick(struct hf_planner *planner, hf_has_flows has_flows, void *context);
 
 /* The plan in force, valid until the event loop continues; and how many have been in force. */
 const struct hf_plan *hf_planner_plan(const struct hf_planner *planner);

@@ -25,6 +25,10 @@
  *  t trial of a backend   observation  release c0cc5437  with its verdict       no
  *  s self-checker         observation  that backend      never                  outranked
  *  r reported weight      observation  a checker         after a day            outranked
+ *  j slow start           observation  any node          10 minutes after it    outranked
+ *  x removed backend      observation  any node          after 30 s             outranked
+ *  q request for checkers observation  any node          after 30 s             no
+ *  l lack of a backend    observation  each node         after 30 s             no
  *  d removed, draining    observation  any node          with the drain         outranked
  *    only on some nodes   observation  any node          after 2 minutes        outranked
  *  u UDP exceptions       observation  each node         after 2 minutes        outranked
@@ -56,6 +60,10 @@ enum hf_notice_kind {
 	HF_NOTICE_TRIAL = 't',	      /* the same */
 	HF_NOTICE_SELF_CHECKER = 's', /* the same */
 	HF_NOTICE_WEIGHT = 'r',	      /* lbnode/health/core/weights.h */
+	HF_NOTICE_SLOW_START = 'j',   /* lbnode/health/core/slow_start.c */
+	HF_NOTICE_REMOVED = 'x',      /* lbnode/health/core/removed_notice.h */
+	HF_NOTICE_REQUEST = 'q',      /* lbnode/health/core/checkers.c */
+	HF_NOTICE_LACK = 'l',	      /* the same */
 	HF_NOTICE_DRAIN = 'd',	      /* lbnode/plan/core/drain_notice.h */
 	HF_NOTICE_UDP_SLOTS = 'u',    /* lbnode/forwarding/pools_udp.c */
 	HF_NOTICE_DIGESTS = 'T',      /* lbnode/forwarding/pools_accord.c */
@@ -76,12 +84,16 @@ static inline enum hf_notice_class hf_notice_class_of(uint8_t kind)
 	case HF_NOTICE_VERDICT:
 	case HF_NOTICE_OPINION:
 	case HF_NOTICE_TRIAL:
+	case HF_NOTICE_REQUEST:
+	case HF_NOTICE_LACK:
 	case HF_NOTICE_DIGESTS:
 	case HF_NOTICE_ARRIVED:
 	case HF_NOTICE_FILTERED:
 		return HF_PASSING_OBSERVATION;
 	case HF_NOTICE_SELF_CHECKER:
 	case HF_NOTICE_WEIGHT:
+	case HF_NOTICE_SLOW_START:
+	case HF_NOTICE_REMOVED:
 	case HF_NOTICE_DRAIN:
 	case HF_NOTICE_UDP_SLOTS:
 	case HF_NOTICE_ADDRESSES:

@@ -274,6 +274,14 @@ bool hf_config_is_same_service(const struct hf_config_service *a, const struct h
 	       hf_prefix_equal(&a->vips, &b->vips);
 }
 
+bool hf_config_is_same_source(const struct hf_config_discover *a,
+			      const struct hf_config_discover *b)
+{
+	if (a->file && b->file)
+		return strcmp(a->file, b->file) == 0;
+	return a->dns && b->dns && strcasecmp(a->dns, b->dns) == 0 && a->type == b->type;
+}
+
 bool hf_config_is_vip(const struct hf_config *config, const struct hf_address *address)
 {
 	for (uint32_t i = 0; i < config->service_count; i++)

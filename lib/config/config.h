@@ -131,6 +131,11 @@ struct hf_config_discover {
 	const char *server; /* NULL: the one of resolv.conf */
 };
 
+static inline bool hf_config_has_source(const struct hf_config_discover *discover)
+{
+	return discover->file || discover->dns;
+}
+
 /* How a pool's servers make QUIC connection IDs that name them (lib/packet/quic_lb.h). Lengths are
  * bytes. */
 #define HF_CONFIG_QUIC_MAX	7
@@ -418,6 +423,10 @@ uint64_t hf_config_digest(const struct hf_config *config);
 /* Whether both services are for the same packets. */
 bool hf_config_is_same_service(const struct hf_config_service *a,
 			       const struct hf_config_service *b);
+
+/* Whether both name the same file, or the same records in DNS. */
+bool hf_config_is_same_source(const struct hf_config_discover *a,
+			      const struct hf_config_discover *b);
 
 /* Whether the address is a VIP of a service. */
 bool hf_config_is_vip(const struct hf_config *config, const struct hf_address *address);

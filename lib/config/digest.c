@@ -207,6 +207,27 @@ uint64_t hf_config_digest(const struct hf_config *config)
 	return hf_config_hash_end(&hash);
 }
 
+uint64_t hf_config_check_digest(const struct hf_config_check *c)
+{
+	const char *const texts[] = { c->path, c->host, c->body, c->query };
+	const uint32_t numbers[] = { c->type,	      c->through,      c->port,
+				     c->record,	      c->status_least, c->status_most,
+				     c->needs_lbhost, c->send_length,  c->expect_length };
+	struct hf_config_hash hash;
+
+	hf_config_hash_init(&hash);
+	hash_bytes(&hash, numbers, sizeof(numbers));
+	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
+		hash_text(&hash, texts[i] ?: "");
+	hash_bytes(&hash, c->send ?: "", c->send_length);
+	hash_bytes(&hash, c->expect ?: "", c->expect_length);
+	for (uint32_t i = 0; i < c->command_count; i++)
+		hash_text(&hash, c->command[i]);
+	if (c->through == HF_CONFIG_THROUGH_TUNNEL)
+		hash_address(&hash, &c->vip);
+	return hf_config_hash_end(&hash);
+}
+
 uint64_t hf_config_shared_digest(const char *text, size_t length)
 {
 	struct hf_config_values values = { NULL, 0 };

@@ -27,6 +27,9 @@ void hf_config_hash_backend(struct hf_config_hash *hash, const char *name,
 /* Returns the digest: never 0. */
 uint64_t hf_config_hash_end(struct hf_config_hash *hash);
 
+/* A digest of what a check asks and accepts. Its intervals and counts are left out. */
+uint64_t hf_config_check_digest(const struct hf_config_check *check);
+
 /* A digest of all values in a file's shared sections (lib/config/sections.h); 0: they can't be
  * read. */
 uint64_t hf_config_shared_digest(const char *text, size_t length);

@@ -75,7 +75,7 @@ static struct hf_config_pool pool = {
 };
 static const struct hf_config config = { .pools = &pool, .pool_count = 1 };
 static struct hf_pool_member backends[BACKENDS];
-static struct hf_pool_members in_pool = { &pool, backends, BACKENDS };
+static struct hf_pool_members in_pool = { &pool, backends, .count = BACKENDS };
 static const struct hf_all_members all_members = { &config, &in_pool };
 
 static int64_t ms(void)

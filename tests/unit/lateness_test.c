@@ -41,7 +41,7 @@ static struct hf_config_pool pool = {
 };
 static const struct hf_config config = { .pools = &pool, .pool_count = 1 };
 static struct hf_pool_member backend = { .name = "be1", .weight = 100 };
-static struct hf_pool_members in_pool = { &pool, &backend, 1 };
+static struct hf_pool_members in_pool = { &pool, &backend, .count = 1 };
 static const struct hf_all_members members = { &config, &in_pool };
 static bool probing;
 

@@ -24,18 +24,30 @@ bool hf_node_has_source(const struct hf_config_node *node, uint32_t family)
 	return (family == 4 ? node->source_ipv4 : node->source_ipv6).address.family;
 }
 
-static struct hf_pool_member *add_member(struct hf_pool_members *pool, const char *name,
-					 const struct hf_address *address, uint32_t weight,
-					 enum hf_config_encapsulation kind)
+static struct hf_pool_member make_member(const struct hf_config_pool *pool, const char *name,
+					 const struct hf_address *address, uint32_t weight)
 {
-	struct hf_pool_member *m = &pool->member[pool->count++];
+	struct hf_pool_member m = {
+		.address = *address,
+		.weight = weight,
+		.encapsulation = pool->encapsulation,
+		/* By the pool's encapsulation, so that it keeps its health if its own changes. */
+		.identity = hf_identity(address, pool->encapsulation, pool->gue_port),
+	};
 
-	snprintf(m->name, sizeof(m->name), "%s", name);
-	m->address = *address;
-	m->weight = weight;
-	m->encapsulation = kind;
-	/* By the pool's encapsulation, so that a backend keeps its health if its own changes. */
-	m->identity = hf_identity(address, pool->config->encapsulation, pool->config->gue_port);
+	snprintf(m.name, sizeof(m.name), "%s", name);
+	return m;
+}
+
+struct hf_pool_member hf_member_of_found(const struct hf_config_pool *pool,
+					 const struct hf_found *found)
+{
+	struct hf_pool_member m = make_member(pool, found->name, &found->address, found->weight);
+
+	m.is_drained = found->is_drained;
+	hf_server_id_of_name(found->name, m.server_id);
+	if (pool->cookie_bits)
+		m.cookie_id = hf_cookie_id_of_name(found->name, pool->cookie_bits);
 	return m;
 }
 
@@ -47,7 +59,6 @@ static uint32_t add_found(struct hf_pool_members *pool, const struct hf_config *
 
 	for (uint32_t i = 0; i < list->count; i++) {
 		const struct hf_found *found = &list->member[i];
-		struct hf_pool_member *m;
 
 		if (is_listed(pool->config, found))
 			continue;
@@ -57,12 +68,7 @@ static uint32_t add_found(struct hf_pool_members *pool, const struct hf_config *
 			left_out++;
 			continue;
 		}
-		m = add_member(pool, found->name, &found->address, found->weight,
-			       pool->config->encapsulation);
-		m->is_drained = found->is_drained;
-		hf_server_id_of_name(found->name, m->server_id);
-		if (pool->config->cookie_bits)
-			m->cookie_id = hf_cookie_id_of_name(found->name, pool->config->cookie_bits);
+		pool->member[pool->count++] = hf_member_of_found(pool->config, found);
 	}
 	return left_out;
 }
@@ -75,9 +81,10 @@ static bool begin_pool(struct hf_pool_members *pool, const struct hf_config_pool
 	pool->member = calloc(room + 1, sizeof(*pool->member));
 	for (uint32_t i = 0; pool->member && i < config->backend_count; i++) {
 		const struct hf_config_backend *b = &config->backends[i];
-		struct hf_pool_member *m = add_member(pool, b->name, &b->address, b->weight,
-						      hf_config_kind(config, b));
+		struct hf_pool_member *m = &pool->member[pool->count++];
 
+		*m = make_member(config, b->name, &b->address, b->weight);
+		m->encapsulation = hf_config_kind(config, b);
 		memcpy(m->server_id, b->server_id, sizeof(b->server_id));
 		m->cookie_id = b->cookie_id;
 		m->port = b->port;

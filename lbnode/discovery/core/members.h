@@ -12,8 +12,19 @@
 #ifndef HF_LBNODE_DISCOVERY_MEMBERS_H
 #define HF_LBNODE_DISCOVERY_MEMBERS_H
 
+#include "lib/base/time.h"
 #include "lib/config/config.h"
 #include "lib/discovery/found.h"
+
+/* What is known about a member that has left its pool's list (removed.h). */
+struct hf_removal {
+	struct hf_ms at;
+	struct hf_ms keep_until;
+	struct hf_ms fallback_until; /* 0: its removal was not seen when it happened */
+	uint64_t check;		     /* hf_config_check_digest() of the check that it had */
+	bool may_fall_back;	     /* the pool's present source has dropped it */
+	bool has_flows;		     /* on this node */
+};
 
 struct hf_pool_member {
 	char name[HF_CONFIG_NAME_MAX + 1];
@@ -27,13 +38,31 @@ struct hf_pool_member {
 	uint64_t identity; /* of its tunnel endpoint (lbnode/discovery/core/identity.h) */
 	uint8_t server_id[HF_CONFIG_SERVER_ID_MAX]; /* its name in QUIC connection IDs, */
 	uint32_t cookie_id;			    /* and in cookies */
+	bool is_removed;
+	bool has_just_changed; /* its source has just added it, or it has just been removed */
+	struct hf_removal removal;
+};
+
+/* How far a pool's discovered members can be trusted. */
+struct hf_source_state {
+	bool is_empty;	     /* the source reports none, so these are its last ones */
+	bool is_unconfirmed; /* the source has not answered since this node's start */
+	bool has_gap;	     /* changes since the former members may have happened long ago */
 };
 
 struct hf_pool_members {
 	const struct hf_config_pool *config;
 	struct hf_pool_member *member; /* those that the configuration lists come first */
 	uint32_t count;
+	uint32_t removed_count; /* further members, behind those `count` */
+	struct hf_source_state source;
+	bool may_differ; /* other nodes may have other members */
 };
+
+static inline uint32_t hf_members_total(const struct hf_pool_members *pool)
+{
+	return pool->count + pool->removed_count;
+}
 
 struct hf_all_members {
 	const struct hf_config *config;
@@ -52,6 +81,10 @@ struct hf_all_members {
 struct hf_all_members *hf_all_members_new(const struct hf_config *config,
 					  const struct hf_found_list *lists, uint32_t *left_out);
 void hf_all_members_delete(struct hf_all_members *members);
+
+/* Returns the member that a discovered backend is in this pool. */
+struct hf_pool_member hf_member_of_found(const struct hf_config_pool *pool,
+					 const struct hf_found *found);
 
 /* Whether the node can send tunnels to addresses of that family, 4 or 6. */
 bool hf_node_has_source(const struct hf_config_node *node, uint32_t family);

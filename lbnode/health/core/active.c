@@ -102,9 +102,13 @@ static const struct hf_pool_member *find_member(const struct preference *p,
 {
 	const struct hf_pool_member *found = NULL;
 
-	for (const struct hf_pool_member *m = pool->member; m < pool->member + pool->count; m++)
-		if (match(p, m) > (found ? match(p, found) : NO_MATCH))
+	for (uint32_t i = 0; i < hf_members_total(pool); i++) {
+		const struct hf_pool_member *m = &pool->member[i];
+
+		if ((!m->is_removed || m->removal.may_fall_back) &&
+		    match(p, m) > (found ? match(p, found) : NO_MATCH))
 			found = m;
+	}
 	return found;
 }
 

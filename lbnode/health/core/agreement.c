@@ -218,6 +218,21 @@ static void finish(struct hf_health_notice *out, uint16_t key_length, uint16_t h
 	out->notice.body_length = head + length;
 }
 
+static bool is_fresh(const struct hf_opinion *opinion, struct hf_stamp stamp)
+{
+	return opinion->expires.tenths > stamp.tenths + HF_OPINION_LIFE - HF_OPINION_AGAIN;
+}
+
+/* Writes all but the body. */
+static void begin_opinion(struct hf_health_notice *out, const struct hf_opinion *former,
+			  uint64_t self, struct hf_stamp stamp, uint64_t version)
+{
+	memset(out, 0, sizeof(*out));
+	out->notice.version = version > former->version ? version : former->version + 1;
+	out->notice.author = self;
+	out->notice.expires = HF_STAMP(stamp.tenths + HF_OPINION_LIFE);
+}
+
 bool hf_opinion_write(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
 		      uint64_t self, bool up, const char *cause, struct hf_stamp stamp,
 		      uint64_t version)
@@ -233,17 +248,51 @@ bool hf_opinion_write(struct hf_health_notice *out, const struct hf_board *board
 	 * next verdict before the opinions behind it would count that one. */
 	if (!dissents && (!said.known || said.up == up))
 		return false;
-	if (said.known && said.up == up &&
-	    said.expires.tenths > stamp.tenths + HF_OPINION_LIFE - HF_OPINION_AGAIN)
+	if (said.known && said.up == up && is_fresh(&said, stamp))
 		return false;
-	memset(out, 0, sizeof(*out));
-	out->notice.version = version > said.version ? version : said.version + 1;
-	out->notice.author = self;
-	out->notice.expires = HF_STAMP(stamp.tenths + HF_OPINION_LIFE);
+	begin_opinion(out, &said, self, stamp, version);
 	out->body[0] = up;
 	finish(out, write_opinion_key(out->key, HF_NOTICE_OPINION, key, self), dissents,
 	       up || !dissents ? "" : cause);
 	return true;
+}
+
+static bool is_same_failure(const char *a, const char *b)
+{
+	return hf_failure_of(a) == hf_failure_of(b);
+}
+
+bool hf_opinion_revise(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
+		       uint64_t self, const char *cause, struct hf_stamp stamp, uint64_t version)
+{
+	const struct hf_verdict verdict = hf_verdict_read(board, key);
+	const struct hf_opinion said = hf_opinion_read(board, key, self);
+	const bool has_said_down = said.known && !said.up;
+	const bool is_outdated = has_said_down && !is_same_failure(said.cause, cause);
+	const bool is_due = !is_same_failure(verdict.cause, cause) &&
+			    !(has_said_down && is_fresh(&said, stamp));
+
+	if (hf_verdict_is_up(&verdict) || (!is_outdated && !is_due))
+		return false;
+	begin_opinion(out, &said, self, stamp, version);
+	finish(out, write_opinion_key(out->key, HF_NOTICE_OPINION, key, self), 1, cause);
+	return true;
+}
+
+bool hf_verdict_needs_revision(const struct hf_board *board, uint64_t key, const uint64_t *checkers,
+			       uint32_t count, const char *cause)
+{
+	const struct hf_verdict verdict = hf_verdict_read(board, key);
+	uint32_t alike = 0;
+
+	if (hf_verdict_is_up(&verdict) || is_same_failure(verdict.cause, cause))
+		return false;
+	for (uint32_t i = 0; i < count; i++) {
+		const struct hf_opinion opinion = hf_opinion_read(board, key, checkers[i]);
+
+		alike += opinion.known && !opinion.up && is_same_failure(opinion.cause, cause);
+	}
+	return 2 * alike > count;
 }
 
 /* That a backend has joined matters only while other nodes may learn of it. */
@@ -380,6 +429,20 @@ bool hf_verdict_lift(struct hf_health_notice *out, const struct hf_board *board,
 	verdict.incarnation++;
 	verdict.since = stamp;
 	write_verdict(out, key, &verdict, "", stamp);
+	return true;
+}
+
+bool hf_verdict_expire_soon(struct hf_health_notice *out, const struct hf_board *board,
+			    uint64_t key, struct hf_stamp stamp)
+{
+	const struct hf_notice *former = find_opinion(board, HF_NOTICE_VERDICT, key, 0);
+	const struct hf_verdict verdict = hf_verdict_read(board, key);
+
+	if (!former || verdict.expires.tenths <= stamp.tenths + HF_JOINED_LIFE)
+		return false;
+	write_verdict(out, key, &verdict, verdict.cause, stamp);
+	out->notice.version = MAX(out->notice.version, former->version + 1);
+	out->notice.expires.tenths = stamp.tenths + HF_OPINION_AGAIN;
 	return true;
 }
 

@@ -21,6 +21,10 @@
  * A verdict is **tentative** if it may keep new connections away, but may not end any. The first
  * checker that has proof (proof.h) posts it again without that mark.
  *
+ * The cause of a verdict decides whether a drained or removed backend keeps its flows. If such a
+ * backend begins to fail in another way, checkers post that as opinions, too, and a majority
+ * **revises** the cause.
+ *
  * A checker repeats an opinion that differs from the verdict, because opinions expire. So a checker
  * that died, or stopped checking, soon has none. Verdicts are posted again long before they expire.
  *
@@ -124,6 +128,14 @@ bool hf_opinion_write(struct hf_health_notice *out, const struct hf_board *board
 		      uint64_t self, bool up, const char *cause, struct hf_stamp stamp,
 		      uint64_t version);
 
+/* Like hf_opinion_write(), for a checker that agrees that the backend is down. It posts if it sees
+ * another kind of failure than the verdict, or than its former opinion. */
+bool hf_opinion_revise(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
+		       uint64_t self, const char *cause, struct hf_stamp stamp, uint64_t version);
+/* Whether the verdict has another kind of failure than `cause`, and most checkers have that. */
+bool hf_verdict_needs_revision(const struct hf_board *board, uint64_t key, const uint64_t *checkers,
+			       uint32_t count, const char *cause);
+
 /* Marks an opinion or a verdict that has just been written, and says that the backend is down. */
 void hf_mark_tentative(struct hf_health_notice *out);
 
@@ -155,6 +167,11 @@ bool hf_verdict_explain(struct hf_health_notice *out, const struct hf_board *boa
  * down. */
 bool hf_verdict_lift(struct hf_health_notice *out, const struct hf_board *board, uint64_t key,
 		     struct hf_stamp stamp);
+
+/* Writes the verdict again so that it expires within seconds, unless a checker renews it. Returns
+ * false if it expires within minutes anyway. */
+bool hf_verdict_expire_soon(struct hf_health_notice *out, const struct hf_board *board,
+			    uint64_t key, struct hf_stamp stamp);
 
 /* Writes the verdict again, with the same age, because the clock has jumped. Returns false if there
  * is none. */

@@ -7,6 +7,8 @@ struct hf_backend_status hf_backend_state_of(const struct hf_backend_facts *f)
 {
 	if (f->override->action == HF_OVERRIDE_DISABLE)
 		return STATE(DISABLED, OVERRIDE);
+	if (f->member->is_removed && !f->is_fallback)
+		return STATE(REMOVED, LIST);
 	if (f->override->action == HF_OVERRIDE_DRAIN)
 		return STATE(DRAINED, OVERRIDE);
 	if (f->member->is_drained)

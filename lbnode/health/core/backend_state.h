@@ -13,10 +13,13 @@
  *	    ------> DRAINED, DISABLED -----------------------'
  *	    from any state             it ends while checks fail
  *
- * A backend is checked in every state. While it is PENDING it keeps its flows, and gets no new
- * ones; pending.c says which check ends that. A backend without a check is never PENDING or DOWN.
- * Nor is one PENDING if no other backend of its pool is up, since waiting would leave clients
- * with none.
+ *	    ------> REMOVED ------> forgotten; or PENDING, if it is listed again
+ *	    from any state
+ *
+ * A backend is checked in every state; a REMOVED one only while it has flows or is a fallback
+ * (fallback.h). While it is PENDING it keeps its flows, and gets no new ones; pending.c says which
+ * check ends that. A backend without a check is never PENDING or DOWN. Nor is one PENDING if no
+ * other backend of its pool is up, since waiting would leave clients with none.
  *
  * usable.h turns the states of a pool into weights. It calls an UP backend STARTING during its slow
  * start.
@@ -35,7 +38,7 @@ enum hf_backend_reason {
 	HF_REASON_RETURNED, /* no check has passed since its drain ended */
 	HF_REASON_CHECK,    /* the verdict has the cause */
 	HF_REASON_OVERRIDE,
-	HF_REASON_LIST, /* the configuration or a member file calls it drained */
+	HF_REASON_LIST, /* its pool's list calls it drained, or lacks it */
 };
 
 struct hf_backend_facts {
@@ -44,6 +47,7 @@ struct hf_backend_facts {
 	const struct hf_verdict *verdict;
 	bool has_returned;    /* from a drain, and no check has passed since */
 	bool has_alternative; /* another backend of its pool is up */
+	bool is_fallback;     /* it is removed, but in use (fallback.h) */
 };
 
 struct hf_backend_status {

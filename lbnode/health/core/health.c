@@ -75,6 +75,25 @@ enum hf_posted hf_health_emit(struct hf_health *h, const struct hf_notice *notic
 	return posted;
 }
 
+void hf_health_post_about(struct hf_health *h, struct hf_member_key key, const void *body,
+			  uint16_t length, uint32_t life, struct hf_ms now)
+{
+	const struct hf_notice notice = {
+		.key = (const uint8_t *)&key,
+		.key_length = hf_member_key_length(&key),
+		.body = body,
+		.body_length = length,
+		.expires = HF_STAMP(hf_health_stamp(h, now).tenths + life),
+	};
+
+	hf_health_post(h, notice, now);
+}
+
+bool hf_health_notice_lasts(const struct hf_notice *notice, struct hf_stamp stamp)
+{
+	return notice && notice->expires.tenths > stamp.tenths + MEMBER_NOTICE_LIFE / 2;
+}
+
 bool hf_health_finds_up(const struct hf_health_target *t)
 {
 	return hf_check_is_up(&t->check);
@@ -154,7 +173,8 @@ void hf_health_take(struct hf_health *h, const struct hf_notice *notices, uint32
 		if (!merge_notice(h, n, now))
 			continue;
 		changed |= hf_notice_class_of(n->key[0]) == HF_DECISION || hf_is_weight_notice(n) ||
-			   hf_notice_is_trial(n);
+			   hf_notice_is_trial(n) || n->key[0] == HF_NOTICE_SLOW_START;
+		hf_checkers_handle_notice(h, n, now);
 		if (hf_is_override_notice(n) || hf_is_active_notice(n))
 			h->overridden = now;
 		if (!hf_health_notice_key(n, &key))
@@ -252,42 +272,54 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 	return verdict;
 }
 
-/* Whether all nodes agree that it is up, but this node's own check fails. */
-static bool is_cut_off(const struct hf_health *h, uint64_t key, const struct hf_usable *u)
+/* Fills in what the board and this node's checks say about the pool's i-th member. */
+static void fill_usable(const struct hf_health *h, const struct hf_pool_members *pool, uint32_t i,
+			struct hf_usable *u, struct hf_ms now)
 {
+	const uint64_t key = hf_health_key(pool->config->name, pool->member[i].identity);
 	const struct hf_health_target *t = hf_targets_find(h, key);
 
-	return hf_usable_is_up(u) && t && t->mine && !hf_health_finds_up(t);
+	*u = (struct hf_usable){
+		.has_returned = t && t->pending.reason == HF_REASON_RETURNED,
+		.may_fall_back =
+			t && pool->member[i].is_removed && hf_removed_may_fall_back(t, now),
+		.joined = hf_slow_start_read(h, pool->config, key),
+		.override = hf_health_find_override(h, pool->config->name, &pool->member[i]),
+	};
+	if (hf_targets_is_checked(pool, i))
+		u->verdict = current_verdict(h, key, &u->is_doubted, now);
+	u->is_on_trial = hf_verdict_is_on_trial(h->board, key, &u->verdict);
+	if (hf_targets_is_checked(pool, i) && pool->config->check.reads_weight)
+		u->reported = hf_weight_read(h->board, key);
+}
+
+static void update_from_plan(struct hf_health *h, const char *pool, struct hf_usable *u)
+{
+	struct hf_health_target *t = hf_targets_find(h, hf_health_key(pool, u->member.identity));
+
+	if (!t)
+		return;
+	u->cut_off = hf_usable_is_up(u) && t->mine && !hf_health_finds_up(t);
+	t->may_fall_back = u->may_fall_back;
+	t->is_fallback = u->is_fallback;
 }
 
 enum hf_pool_state hf_health_weigh(struct hf_health *h, const struct hf_all_members *members,
 				   uint32_t p, struct hf_usable *usable, struct hf_ms now)
 {
 	const struct hf_pool_members *pool = &members->pools[p];
-	const char *name = pool->config->name;
 	const struct hf_pool_member *preferred =
 		pool->config->has_one_active ? hf_active_find(h->board, pool) : NULL;
 	enum hf_pool_state state;
 
-	memset(usable, 0, pool->count * sizeof(*usable));
-	for (uint32_t i = 0; i < pool->count; i++) {
-		uint64_t key = hf_health_key(name, pool->member[i].identity);
-		const struct hf_health_target *t = hf_targets_find(h, key);
-
-		usable[i].has_returned = t && t->pending.reason == HF_REASON_RETURNED;
-		if (hf_targets_is_checked(pool, i))
-			usable[i].verdict = current_verdict(h, key, &usable[i].is_doubted, now);
-		usable[i].is_on_trial = hf_verdict_is_on_trial(h->board, key, &usable[i].verdict);
-		if (hf_targets_is_checked(pool, i) && pool->config->check.reads_weight)
-			usable[i].reported = hf_weight_read(h->board, key);
-		usable[i].override = hf_health_find_override(h, name, &pool->member[i]);
+	for (uint32_t i = 0; i < hf_members_total(pool); i++) {
+		fill_usable(h, pool, i, &usable[i], now);
 		usable[i].is_preferred = &pool->member[i] == preferred;
 	}
 	state = hf_usable_weigh(usable, pool, members->config->timeouts.drain_ms,
 				hf_health_stamp(h, now), &h->again);
-	for (uint32_t i = 0; i < pool->count; i++)
-		usable[i].cut_off =
-			is_cut_off(h, hf_health_key(name, pool->member[i].identity), &usable[i]);
+	for (uint32_t i = 0; i < hf_members_total(pool); i++)
+		update_from_plan(h, pool->config->name, &usable[i]);
 	hf_schedule_wake_again(h, hf_health_stamp(h, now), now);
 	return state;
 }

@@ -86,6 +86,12 @@ struct hf_health_target {
 	struct hf_stamp out_since;
 	struct hf_ms urgent_until;  /* a probe that can't begin is tried again quickly */
 	struct hf_ms witness_until; /* it is probed because another member is silent */
+	bool is_first_witness;	    /* it is one of the few that are probed after nodes were lost */
+	bool awaits_slow_start;	    /* which begins when it is up (slow_start.c) */
+	bool is_listed_again;	    /* it was removed until now */
+	bool is_dormant;	    /* it is removed, and no node needs it */
+	bool may_fall_back, is_fallback; /* as in the last plan (usable.h) */
+	struct hf_ms fallback_until;
 };
 
 /* Whether only the backend itself can run its check, and is another machine. If that is not among
@@ -127,6 +133,22 @@ void hf_health_delete(struct hf_health *health);
  */
 int hf_health_configure(struct hf_health *health, const struct hf_all_members *members,
 			struct hf_ms now);
+
+/* Adds the removed members that only the board knows, before hf_health_configure(). Returns 0 or
+ * -ENOMEM. */
+int hf_health_add_removed(const struct hf_health *health, struct hf_all_members *members,
+			  struct hf_ms now);
+
+/* Whether a removed member has flows of this pool on this node. */
+typedef bool (*hf_has_flows)(void *context, const struct hf_config_pool *pool,
+			     const struct hf_pool_member *member);
+/* Updates which removed members are needed, and posts them. To be called every second, with the
+ * members that are set. Returns whether hf_health_add_removed() would add any. */
+bool hf_health_review_removed(struct hf_health *health, struct hf_all_members *members,
+			      hf_has_flows has_flows, void *context, struct hf_ms now);
+/* Whether a removed member has flows on any node, or is a fallback. */
+bool hf_health_needs_removed(const struct hf_health *health, const char *pool,
+			     const struct hf_pool_member *member, struct hf_ms now);
 
 /* Sets the members from before the start, so that hf_health_configure() sees an edit that was made
  * meanwhile. They must stay valid until that has returned. */
@@ -241,7 +263,7 @@ const struct hf_health_counters *hf_health_counters(const struct hf_health *heal
 /* Returns the target of that key (hf_health_key()), or NULL if it is not checked. */
 const struct hf_health_target *hf_health_find(const struct hf_health *health, uint64_t key);
 
-/* Weighs the i-th pool's members as they are now (usable.h), into usable[0..count-1] of that pool.
+/* Weighs the i-th pool's members as they are now (usable.h), with the removed ones.
  * When weights will change by time alone, output->changed() is called. */
 enum hf_pool_state hf_health_weigh(struct hf_health *health, const struct hf_all_members *members,
 				   uint32_t i, struct hf_usable *usable, struct hf_ms now);

@@ -7,8 +7,11 @@
  *   renames.c   how they follow their servers through an edit
  *   stored.c    what becomes of the notices from before a start
  *   targets.c   which backends have checks, and what they keep when the members change
- *   voting.c    which of them this node checks, and when it posts an opinion or a verdict
+ *   checkers.c  which nodes check a backend
+ *   voting.c    when this node checks one, and when it posts an opinion or a verdict
  *   pending.c   when a backend that is new, or back from a drain, gets clients
+ *   removed_members.c  which removed backends are still needed
+ *   slow_start.c       when a discovered backend's slow start begins
  *   schedule.c  when probes begin and time out, and what their results count for
  */
 #ifndef HF_LBNODE_HEALTH_INTERNAL_H
@@ -16,10 +19,16 @@
 
 #include "lbnode/health/core/health.h"
 #include "lbnode/health/core/holds.h"
+#include "lbnode/health/core/member_notice.h"
 #include "lib/config/edit.h"
 
-#define STAMP_MS (1000 / HF_STAMPS_SECOND)
-#define LEFT_MAX 1024
+#define STAMP_MS  (1000 / HF_STAMPS_SECOND)
+#define LEFT_MAX  1024
+#define WITNESSES 16
+
+/* Of the notices about removed members, and of requests for checkers. */
+#define MEMBER_NOTICE_LIFE (30 * HF_STAMPS_SECOND)
+#define MEMBER_NOTICES_MAX 1024
 
 /* When a member left its pool. */
 struct left {
@@ -43,6 +52,7 @@ struct hf_health {
 	bool awaits_proof;	  /* for a silent target */
 	bool awaits_clients;	  /* a target may (island.c) */
 	struct hf_ms had_clients; /* last */
+	bool has_requests;	  /* for checkers, on the board at the last tick */
 	bool connected;
 	struct hf_ms alone_at; /* when it counts as alone if syncd stays away; HF_NEVER: not due */
 	const struct hf_all_members *members; /* NULL: none were set yet */
@@ -69,6 +79,20 @@ struct hf_health {
 uint32_t hf_health_chance(struct hf_health *h);
 uint64_t hf_health_version_now(const struct hf_health *h, struct hf_ms now);
 enum hf_posted hf_health_emit(struct hf_health *h, const struct hf_notice *notice);
+/* Posts a notice about a member, which expires after `life` stamps. */
+void hf_health_post_about(struct hf_health *h, struct hf_member_key key, const void *body,
+			  uint16_t length, uint32_t life, struct hf_ms now);
+/* Whether half of MEMBER_NOTICE_LIFE is left. `notice` may be NULL. */
+bool hf_health_notice_lasts(const struct hf_notice *notice, struct hf_stamp stamp);
+
+/* checkers.c */
+uint32_t hf_checkers_choose(const struct hf_health *h, uint64_t key,
+			    uint64_t checkers[HF_CHECKERS]);
+bool hf_checkers_are_requested(const struct hf_health *h, uint64_t key);
+void hf_checkers_handle_notice(struct hf_health *h, const struct hf_notice *notice,
+			       struct hf_ms now);
+/* To be called every second. */
+void hf_checkers_tick(struct hf_health *h, struct hf_ms now);
 
 /* decisions.c */
 /* Posts these parts in place of `former`, which may be NULL. Returns 0 or a negative errno. */
@@ -111,9 +135,21 @@ void hf_pool_silence_handle_failure(struct hf_health *h, struct hf_health_target
 void hf_pool_silence_handle_answer(struct hf_health *h, const struct hf_health_target *answering,
 				   bool was_silent, struct hf_ms now);
 
+/* removed_members.c */
+bool hf_removed_may_fall_back(const struct hf_health_target *t, struct hf_ms now);
+
 /* renames.c */
 /* Returns 0, -ENOMEM, or -ENOSPC if the board has no room. */
 int hf_renames_apply(struct hf_health *h, const struct hf_config_edit *edit, struct hf_ms now);
+
+/* slow_start.c */
+/* Returns when the member's slow start began, or 0. */
+struct hf_stamp hf_slow_start_read(const struct hf_health *h, const struct hf_config_pool *pool,
+				   uint64_t member);
+/* To be called for each pool when the members have been set. */
+void hf_slow_start_handle_list(struct hf_health *h, const struct hf_pool_members *pool,
+			       struct hf_ms now);
+void hf_slow_start_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 
 /* stored.c */
 /* Whether the target was down before the start, and the board has no verdict. Then it sets *guess.

@@ -46,13 +46,17 @@ void hf_pending_add(struct hf_health *h, struct hf_health_target *t, bool is_che
 	const struct hf_stamp since = HF_STAMP(
 		MAX(left.tenths + 1, hf_stamp_before(stamp, HF_AGE(HF_JOINED_LIFE)).tenths));
 	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
+	/* A server that was checked while it restarted needs one pass, like any other new one. */
+	const bool has_failed_while_removed = t->is_listed_again && !hf_verdict_is_up(&verdict) &&
+					      !hf_verdict_is_awaited(&verdict);
 	struct hf_health_notice notice;
 
 	t->urgent_until.ms = now.ms + URGENT_MS;
-	if (is_recent(&verdict, since, stamp))
+	if (is_recent(&verdict, since, stamp) && !has_failed_while_removed)
 		return;
 	/* A verdict that it is down is outdated if nobody has checked it under this key since. */
-	if (hf_verdict_is_up(&verdict) ? is_checker : left.tenths || t->has_new_key) {
+	if (hf_verdict_is_up(&verdict) ? is_checker
+				       : left.tenths || t->has_new_key || t->is_listed_again) {
 		hf_verdict_await(&notice, h->board, t->key, stamp);
 		hf_health_emit(h, &notice.notice);
 	} else {

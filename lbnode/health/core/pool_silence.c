@@ -130,7 +130,7 @@ void hf_pool_silence_handle_answer(struct hf_health *h, const struct hf_health_t
 	if (!pool->awaits_answer)
 		return;
 	pool->awaits_answer = false;
-	for (uint32_t i = 0; i < pool->members->count; i++) {
+	for (uint32_t i = 0; i < hf_members_total(pool->members); i++) {
 		struct hf_health_target *t = find_member_target(h, pool->members, i);
 
 		if (!t || !t->mine || !hf_pool_silence_covers(t) ||

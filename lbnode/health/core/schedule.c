@@ -242,6 +242,7 @@ static void tidy(struct hf_health *h, struct hf_ms now)
 		hf_decisions_follow_time(h, now);
 		if (hf_board_expire(h->board, stamp))
 			h->output.changed(h->context);
+		hf_checkers_tick(h, now);
 		hf_voting_consider_all(h, now);
 	}
 	hf_schedule_wake(h, HF_MS(h->tidied.ms + TIDY_EVERY));

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lbnode/discovery/core/identity.h"
 #include "lbnode/health/core/active.h"
@@ -65,6 +66,11 @@ static void inherit_server(struct hf_health_target *t, const struct hf_health_ta
 	t->out_since = former->out_since;
 	t->pending = former->pending;
 	t->urgent_until = former->urgent_until;
+	t->is_fallback = former->is_fallback;
+	t->awaits_slow_start = former->awaits_slow_start && !t->member->is_removed;
+	t->is_dormant = former->is_dormant;
+	if (t->member->is_removed)
+		t->fallback_until.ms = MAX(t->fallback_until.ms, former->fallback_until.ms);
 	t->pool_health->answered = former->pool_health->answered;
 	t->pool_health->awaits_answer = former->pool_health->awaits_answer;
 }
@@ -112,6 +118,12 @@ static bool is_verdict_up(const struct hf_health *h, uint64_t key)
 	return hf_verdict_is_up(&verdict);
 }
 
+/* Whether the target was listed, or served as a fallback. `former` may be NULL. */
+static bool was_in_pool(const struct hf_health_target *former)
+{
+	return former && (!former->member->is_removed || former->is_fallback);
+}
+
 /* Whether a pool has a backend that was there before, and can serve. If not, new ones must serve at
  * once. In a pool that does not fail open, any backend that was there before is enough. */
 static bool has_living(const struct hf_health *h, const struct hf_pool_members *pool,
@@ -123,7 +135,7 @@ static bool has_living(const struct hf_health *h, const struct hf_pool_members *
 		const struct hf_override override =
 			hf_health_find_override(h, pool->config->name, m);
 
-		if (former &&
+		if (was_in_pool(former) &&
 		    (pool->config->fails_closed ||
 		     (is_verdict_up(h, former->key) && !hf_backend_is_taken_out(m, &override))))
 			return true;
@@ -161,7 +173,9 @@ static void inherit(struct hf_health *h, struct hf_health_target *t,
 {
 	inherit_server(t, former);
 	t->has_new_key = t->key != former->key;
-	if (t->has_new_key)
+	if (t->has_new_key && t->member->is_removed)
+		t->fallback_until = is_verdict_up(h, former->key) ? t->fallback_until : HF_MS(0);
+	else if (t->has_new_key)
 		t->has_joined = !is_verdict_up(h, former->key) || !is_verdict_up(h, t->key);
 	else if (former->mine)
 		inherit_check(h, t, former, now);
@@ -175,6 +189,22 @@ static bool has_new_address(const struct hf_config_pool *pool,
 	       hf_config_same_backend(pool, &pool->backends[i], former_pool);
 }
 
+/* The i-th member has joined the pool. `lives`: the pool has another backend that can serve. */
+static void init_joined(struct hf_health *h, struct hf_health_target *t,
+			const struct hf_config_pool *former_pool, bool lives, struct hf_ms now)
+{
+	const struct hf_pool_members *pool = t->pool_health->members;
+	const uint32_t i = t->member - pool->member;
+
+	if (is_added_at_start(h, pool->config, former_pool, i)) {
+		t->pending = (struct hf_pending){ HF_REASON_ADDED, hf_health_stamp(h, now) };
+		return;
+	}
+	t->has_new_key = h->is_configured && has_new_address(pool->config, former_pool, i);
+	t->has_joined = lives || must_pass_first(h, pool, i) ||
+			((t->has_new_key || t->is_listed_again) && !is_verdict_up(h, t->key));
+}
+
 /* Returns how many targets the pool has. */
 static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_health,
 			     const struct hf_config_pool *former_pool,
@@ -185,10 +215,10 @@ static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_he
 	const bool lives = check->type && has_living(h, pool, former_pool);
 	struct hf_health_target *t = targets, *former;
 
-	for (uint32_t i = 0; i < pool->count; i++) {
+	for (uint32_t i = 0; i < hf_members_total(pool); i++) {
 		const struct hf_pool_member *member = &pool->member[i];
 
-		pool_health->has_unchecked |= member->is_unchecked;
+		pool_health->has_unchecked |= member->is_unchecked && !member->is_removed;
 		if (!hf_targets_is_checked(pool, i))
 			continue;
 		*t = (struct hf_health_target){
@@ -198,19 +228,14 @@ static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_he
 			.pool_health = pool_health,
 			.rules = { check->interval_ms, check->timeout_ms, check->fall,
 				   check->rise },
+			.fallback_until = member->removal.fallback_until,
 		};
 		former = find_former(h, pool->config, former_pool, member);
-		if (former) {
+		t->is_listed_again = former && !was_in_pool(former) && !member->is_removed;
+		if (former && !t->is_listed_again)
 			inherit(h, t, former, now);
-		} else if (is_added_at_start(h, pool->config, former_pool, i)) {
-			t->pending =
-				(struct hf_pending){ HF_REASON_ADDED, hf_health_stamp(h, now) };
-		} else {
-			t->has_new_key =
-				h->is_configured && has_new_address(pool->config, former_pool, i);
-			t->has_joined = lives || must_pass_first(h, pool, i) ||
-					(t->has_new_key && !is_verdict_up(h, t->key));
-		}
+		else if (!member->is_removed)
+			init_joined(h, t, former_pool, lives, now);
 		t++;
 	}
 	return t - targets;
@@ -236,15 +261,25 @@ static void lift_verdicts(struct hf_health *h, const struct hf_pool_members *poo
 	}
 }
 
-/* Notes which members are not among the new targets. */
+/* Notes which members are no longer listed among the new targets. */
 static void note_left(struct hf_health *h, const struct hf_health_target *targets, uint32_t count,
 		      struct hf_stamp stamp)
 {
-	for (uint32_t i = 0; i < h->count; i++)
-		if (!count ||
-		    !bsearch(&h->targets[i], targets, count, sizeof(*targets), order_targets))
-			h->left[h->next_left++ % LEFT_MAX] =
-				(struct left){ h->targets[i].key, stamp };
+	for (const struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
+		const struct hf_health_target *next =
+			count ? bsearch(t, targets, count, sizeof(*targets), order_targets) : NULL;
+
+		if (!t->member->is_removed && (!next || next->member->is_removed))
+			h->left[h->next_left++ % LEFT_MAX] = (struct left){ t->key, stamp };
+	}
+}
+
+static void choose_witnesses(struct hf_health_target *targets, uint32_t count)
+{
+	for (uint32_t i = 0, chosen = 0; i < count && chosen < WITNESSES; i++) {
+		targets[i].is_first_witness = !targets[i].member->is_removed;
+		chosen += targets[i].is_first_witness;
+	}
 }
 
 /* `edit` is NULL if the configuration stays, or is the first one. Returns 0 or -ENOMEM. */
@@ -256,7 +291,7 @@ static int replace_targets(struct hf_health *h, const struct hf_all_members *mem
 	uint32_t most = 1, count = 0;
 
 	for (uint32_t p = 0; p < members->config->pool_count; p++)
-		most += members->pools[p].count;
+		most += hf_members_total(&members->pools[p]);
 	targets = pools ? calloc(most, sizeof(*targets)) : NULL;
 	for (uint32_t p = 0; targets && p < members->config->pool_count; p++) {
 		pools[p].members = &members->pools[p];
@@ -267,6 +302,7 @@ static int replace_targets(struct hf_health *h, const struct hf_all_members *mem
 		hf_targets_cancel_probe(h, &h->targets[i]);
 	if (count)
 		qsort(targets, count, sizeof(*targets), order_targets);
+	choose_witnesses(targets, count);
 	note_left(h, targets, count, hf_health_stamp(h, now));
 	free(h->targets);
 	free(h->pools);
@@ -311,6 +347,8 @@ int hf_health_configure(struct hf_health *h, const struct hf_all_members *member
 		hf_pending_handle_list(h, &h->targets[i], now);
 	if (is_first)
 		hf_decisions_replay_ends(h, now);
+	for (uint32_t p = 0; p < members->config->pool_count; p++)
+		hf_slow_start_handle_list(h, &members->pools[p], now);
 	hf_voting_consider_all(h, now);
 	for (uint32_t p = 0; p < members->config->pool_count; p++)
 		lift_verdicts(h, &members->pools[p], now);

@@ -3,7 +3,9 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
+#include "lbnode/health/core/fallback.h"
 #include "lib/cluster/maglev.h"
 
 #define STEPS 10 /* of a slow start */
@@ -13,7 +15,8 @@
 
 bool hf_usable_is_out(const struct hf_usable *u)
 {
-	return u->state == HF_USABLE_DRAINED || u->state == HF_USABLE_DISABLED;
+	return u->state == HF_USABLE_DRAINED || u->state == HF_USABLE_DISABLED ||
+	       u->state == HF_USABLE_REMOVED;
 }
 
 bool hf_usable_is_up(const struct hf_usable *u)
@@ -39,6 +42,13 @@ uint32_t hf_usable_count_serving(const struct hf_usable *usable, uint32_t count,
 		serving += usable[i].weight && !usable[i].is_on_trial &&
 			   usable[i].member.is_backup == are_backups;
 	return serving;
+}
+
+uint32_t hf_usable_count_in_pool(const struct hf_usable *usable, uint32_t total)
+{
+	while (total && usable[total - 1].member.is_removed && !usable[total - 1].is_fallback)
+		total--;
+	return total;
 }
 
 bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t more)
@@ -84,6 +94,7 @@ bool hf_usable_equal(const struct hf_usable *a, const struct hf_usable *b)
 	       a->weight == b->weight && a->cut_off == b->cut_off && a->is_reset == b->is_reset &&
 	       a->has_stopped == b->has_stopped && a->is_preferred == b->is_preferred &&
 	       a->is_doubted == b->is_doubted && a->is_on_trial == b->is_on_trial &&
+	       a->index == b->index && a->may_fall_back == b->may_fall_back &&
 	       a->reported.is_known == b->reported.is_known &&
 	       a->reported.value == b->reported.value &&
 	       is_same_verdict(&a->verdict, &b->verdict) &&
@@ -105,20 +116,20 @@ static uint32_t started(struct hf_usable *u, uint32_t weight, uint32_t slow_star
 			struct hf_stamp stamp, struct hf_stamp *again)
 {
 	uint32_t step = slow_start_ms * HF_STAMPS_SECOND / 1000 / STEPS, age, tenths;
+	const struct hf_stamp start = HF_STAMP(
+		MAX(u->verdict.incarnation ? u->verdict.since.tenths : 0, u->joined.tenths));
 
-	/* A backend that never was down has nothing to recover from. A start that lies far ahead is
-	 * from a clock that has been set back. */
-	if (!slow_start_ms || !u->verdict.incarnation ||
-	    u->verdict.since.tenths > stamp.tenths + 60 * HF_STAMPS_SECOND)
+	/* A start that lies far ahead is from a clock that has been set back. */
+	if (!slow_start_ms || !start.tenths || start.tenths > stamp.tenths + 60 * HF_STAMPS_SECOND)
 		return weight;
 	if (!step)
 		step = 1;
-	age = hf_stamp_age(u->verdict.since, stamp).tenths;
+	age = hf_stamp_age(start, stamp).tenths;
 	tenths = age / step + 1;
 	if (tenths >= STEPS)
 		return weight;
-	if (u->verdict.since.tenths + tenths * step < again->tenths)
-		again->tenths = u->verdict.since.tenths + tenths * step;
+	if (start.tenths + tenths * step < again->tenths)
+		again->tenths = start.tenths + tenths * step;
 	u->state = HF_USABLE_STARTING;
 	return (weight * tenths + STEPS - 1) / STEPS;
 }
@@ -129,8 +140,9 @@ static bool set_states(struct hf_usable *usable, uint32_t count, bool has_altern
 	bool is_any_up = false;
 
 	for (struct hf_usable *u = usable; u < usable + count; u++) {
-		const struct hf_backend_facts facts = { &u->member, &u->override, &u->verdict,
-							u->has_returned, has_alternative };
+		const struct hf_backend_facts facts = { &u->member,	 &u->override,
+							&u->verdict,	 u->has_returned,
+							has_alternative, u->is_fallback };
 		const struct hf_backend_status found = hf_backend_state_of(&facts);
 
 		u->state = found.state;
@@ -344,6 +356,14 @@ static bool has_really_failed(const struct hf_usable *u)
 	return (evidence == FAILED || evidence == REFUSED) && !hf_verdict_is_awaited(&u->verdict);
 }
 
+/* A server that shuts down gracefully may close its port or fail its check, and still finish its
+ * connections. If its process has ended, its kernel resets them. */
+static bool may_be_finishing(const struct hf_usable *u, const struct hf_config_pool *pool)
+{
+	return u->member.is_removed && pool->role != HF_CONFIG_ROLE_PRIMARY &&
+	       hf_failure_of(u->verdict.cause) != HF_FAILURE_SILENCE;
+}
+
 /* A reset can't be taken back, so it needs a check that has really failed. A drain is no reason to
  * keep connections on a backend that is down. A standby must have none either, or two servers
  * would be in use. */
@@ -353,21 +373,32 @@ static bool must_reset(const struct hf_usable *u, const struct hf_config_pool *p
 		return false;
 	if (u->is_spare)
 		return pool->has_one_active;
-	return has_really_failed(u) && !u->verdict.is_tentative;
+	return has_really_failed(u) && !u->verdict.is_tentative && !may_be_finishing(u, pool);
+}
+
+/* Whether the failed check of a drained or removed backend shows that its server has stopped. */
+static bool shows_stop(const struct hf_usable *u, const struct hf_config_pool *pool)
+{
+	const enum hf_failure failure = hf_failure_of(u->verdict.cause);
+
+	if (u->state == HF_USABLE_DRAINED)
+		return strncmp(u->verdict.cause, HF_CAUSE_STATUS, strlen(HF_CAUSE_STATUS)) != 0;
+	return u->state == HF_USABLE_REMOVED &&
+	       (failure == HF_FAILURE_SILENCE || failure == HF_FAILURE_REFUSAL ||
+		failure == HF_FAILURE_COMMAND || pool->role == HF_CONFIG_ROLE_PRIMARY);
 }
 
 /* A server that shuts down gracefully may fail its check by an HTTP status, and still serve its
  * flows. If no other backend passes the check, the check itself may be wrong. */
-static void find_stopped(struct hf_usable *usable, uint32_t count)
+static void find_stopped(struct hf_usable *usable, uint32_t count,
+			 const struct hf_config_pool *pool)
 {
 	bool is_any_up = false;
 
 	for (const struct hf_usable *u = usable; u < usable + count; u++)
 		is_any_up |= u->weight && hf_usable_is_up(u);
 	for (struct hf_usable *u = usable; u < usable + count; u++)
-		u->has_stopped =
-			is_any_up && u->state == HF_USABLE_DRAINED && has_really_failed(u) &&
-			strncmp(u->verdict.cause, HF_CAUSE_STATUS, strlen(HF_CAUSE_STATUS)) != 0;
+		u->has_stopped = is_any_up && has_really_failed(u) && shows_stop(u, pool);
 }
 
 /* If several fail the check of replicas, nothing tells which of them is the primary. */
@@ -385,14 +416,14 @@ static void find_other_roles(struct hf_usable *usable, const struct hf_pool_memb
 			usable[i].has_other_role = false;
 }
 
-enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_pool_members *pool,
-				   uint32_t drain_ms, struct hf_stamp stamp, struct hf_stamp *again)
+/* The first pool->count entries are the listed members and the fallbacks in use. */
+static enum hf_pool_state weigh_pool(struct hf_usable *usable, const struct hf_pool_members *pool,
+				     uint32_t drain_ms, struct hf_stamp stamp,
+				     struct hf_stamp *again)
 {
 	enum hf_pool_state state;
 	bool are_spare;
 
-	for (uint32_t i = 0; i < pool->count; i++)
-		usable[i].member = pool->member[i];
 	if (!set_states(usable, pool->count, true))
 		set_states(usable, pool->count, false);
 	for (struct hf_usable *u = usable; u < usable + pool->count; u++) {
@@ -416,7 +447,28 @@ enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_poo
 		u->is_spare = !u->weight && hf_usable_is_up(u);
 		u->is_reset = must_reset(u, pool->config);
 	}
-	find_stopped(usable, pool->count);
 	find_other_roles(usable, pool);
+	return state;
+}
+
+enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_pool_members *pool,
+				   uint32_t drain_ms, struct hf_stamp stamp, struct hf_stamp *again)
+{
+	const uint32_t total = hf_members_total(pool);
+	struct hf_pool_members in_use = *pool;
+	enum hf_pool_state state;
+
+	for (uint32_t i = 0; i < total; i++) {
+		usable[i].member = pool->member[i];
+		usable[i].index = i;
+	}
+	if (pool->removed_count) {
+		set_states(usable, total, true);
+		in_use.count += hf_fallback_select(usable, pool);
+	}
+	state = weigh_pool(usable, &in_use, drain_ms, stamp, again);
+	for (uint32_t i = in_use.count; i < total; i++)
+		usable[i].is_reset = must_reset(&usable[i], pool->config);
+	find_stopped(usable, total, pool->config);
 	return state;
 }

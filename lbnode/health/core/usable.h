@@ -14,12 +14,14 @@
  * A **backup** is spare, and has no weight, while `min_backends` others serve. One that is up is
  * preferred to both exceptions.
  *
+ * If the list has no usable member left, removed ones may serve (fallback.h).
+ *
  * With **one active** backend, only the preferred one of those that could serve has a weight, or
  * else the first (active.h). The others are spare.
  *
  * A backend's weight is an operator's, or else the one that it reports (weights.h), or else the
- * configured one. A backend that has come back begins with a tenth of its weight, and has all of it
- * after `slow_start`.
+ * configured one. A backend that has come back, or that a source has added, begins with a tenth of
+ * its weight, and has all of it after `slow_start`.
  */
 #ifndef HF_LBNODE_HEALTH_USABLE_H
 #define HF_LBNODE_HEALTH_USABLE_H
@@ -34,29 +36,35 @@
 /* A member of a pool, as it serves now. */
 struct hf_usable {
 	struct hf_pool_member member;
+	uint32_t index; /* among its pool's members */
 	struct hf_verdict verdict;
+	struct hf_stamp joined; /* when its source added it (slow_start.c); 0: not lately */
 	struct hf_override override;
 	struct hf_reported_weight reported;
-	bool is_doubted;   /* the verdict is this node's own, without a witness (sight.h) */
-	bool is_on_trial;  /* it is down, but has a small share (agreement.h) */
-	bool is_preferred; /* as the pool's one active backend */
-	bool has_returned; /* from a drain, and no check has passed since */
+	bool is_doubted;    /* the verdict is this node's own, without a witness (sight.h) */
+	bool is_on_trial;   /* it is down, but has a small share (agreement.h) */
+	bool is_preferred;  /* as the pool's one active backend */
+	bool has_returned;  /* from a drain, and no check has passed since */
+	bool may_fall_back; /* it is removed, and its source has dropped it lately */
+	bool is_fallback;   /* it serves for that reason */
 	enum hf_usable_state state;
 	enum hf_backend_reason reason;
-	uint32_t full;	  /* the weight that it has when it is up */
-	uint32_t weight;  /* the weight that it has now; 0: it gets no new flows */
-	bool cut_off;	  /* all nodes agree that it is up, but this node's own check fails */
-	bool is_spare;	  /* it is up without a weight: a backup, a standby, or it reports 0 */
-	bool is_reset;	  /* its pool ends its connections, since it is down or stands by */
-	bool has_stopped; /* it is drained, and its check gets no answer, so UDP flows leave it */
-	bool has_other_role;	 /* it is down as the pool's `role` expects, which is no fault */
+	uint32_t full;	     /* the weight that it has when it is up */
+	uint32_t weight;     /* the weight that it has now; 0: it gets no new flows */
+	bool cut_off;	     /* all nodes agree that it is up, but this node's own check fails */
+	bool is_spare;	     /* it is up without a weight: a backup, a standby, or it reports 0 */
+	bool is_reset;	     /* its pool ends its connections, since it is down or stands by */
+	bool has_stopped;    /* it is out, and its check gets no answer, so UDP flows leave it */
+	bool has_other_role; /* it is down as the pool's `role` expects, which is no fault */
 	struct hf_ms drain_left; /* DRAINED: how much time its flows have left */
 };
 
 /*
- * Sets member, state and weights of usable[0..pool->count-1], whose verdicts, is_doubted, trials,
- * overrides, reported weights, is_preferred and has_returned the caller has filled in. `stamp` is
- * the cluster's clock, `drain_ms` how long a drain lasts.
+ * Sets member, state and weights of usable[0..hf_members_total(pool)-1]. The caller has filled in
+ * their verdicts, is_doubted, trials, overrides, reported weights, is_preferred, has_returned,
+ * `joined` and may_fall_back. `stamp` is the cluster's clock, `drain_ms` how long a drain lasts.
+ *
+ * The entries may get another order. Removed members that are not in use come last.
  *
  * Weights may change by time alone. If so, and if that is before *again, *again becomes the stamp
  * at which to call this again.
@@ -64,6 +72,9 @@ struct hf_usable {
 enum hf_pool_state hf_usable_weigh(struct hf_usable *usable, const struct hf_pool_members *pool,
 				   uint32_t drain_ms, struct hf_stamp stamp,
 				   struct hf_stamp *again);
+
+/* Returns how many entries come before the removed members that are not in use. */
+uint32_t hf_usable_count_in_pool(const struct hf_usable *usable, uint32_t total);
 
 /* Whether half of the pool is still up if `more` of its backends go down. Those that were taken out
  * don't count. */
@@ -74,7 +85,7 @@ bool hf_usable_can_lose(const struct hf_usable *usable, uint32_t count, uint32_t
  */
 bool hf_usable_has_failed_over(const struct hf_usable *usable, uint32_t count);
 
-/* Whether it was taken out: drained or disabled. */
+/* Whether it was taken out: drained, disabled or removed. */
 bool hf_usable_is_out(const struct hf_usable *usable);
 
 /* Whether its pool has no use for it. A spare or pending one has no weight either, but keeps all

@@ -11,8 +11,6 @@
 /* In ms: how soon a new checker probes a backend that has not passed since it joined. */
 #define FIRST_WITHIN 1000
 
-#define WITNESSES 16
-
 static bool checks_itself(const struct hf_health_target *t)
 {
 	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && t->is_own;
@@ -102,8 +100,7 @@ static void await_witness(struct hf_health *h, struct hf_ms failing, struct hf_m
 static bool is_witness(const struct hf_health *h, const struct hf_health_target *t,
 		       struct hf_ms now)
 {
-	return (h->sight.nodes_before && t - h->targets < WITNESSES) ||
-	       now.ms < t->witness_until.ms ||
+	return (h->sight.nodes_before && t->is_first_witness) || now.ms < t->witness_until.ms ||
 	       (t->pending.reason && !hf_health_checks_only_host(t));
 }
 
@@ -118,7 +115,7 @@ static uint32_t find_checkers(const struct hf_health *h, const struct hf_health_
 	for (uint32_t i = 0; checkers[0] && i < h->node_count; i++)
 		if (h->nodes[i] == checkers[0])
 			return 1;
-	return hf_checkers(h->nodes, h->node_count, t->key, checkers);
+	return hf_checkers_choose(h, t->key, checkers);
 }
 
 static void claim_own_check(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now)
@@ -181,8 +178,10 @@ static void post_opinion(struct hf_health *h, const struct hf_health_target *t, 
 		hf_health_emit(h, &notice.notice);
 	}
 	if (!hf_health_finds_up(t) &&
-	    hf_verdict_explain(&notice, h->board, t->key, t->cause, stamp))
+	    hf_verdict_explain(&notice, h->board, t->key, t->cause, stamp)) {
 		hf_health_emit(h, &notice.notice);
+		h->output.changed(h->context);
+	}
 }
 
 /* Whether a backend that fails for this cause is alive all the same. */
@@ -192,6 +191,11 @@ static bool leaves_alive(const char *cause, const struct hf_config_pool *pool)
 	       hf_failure_of(cause) == HF_FAILURE_NO_PROXY;
 }
 
+static bool has_proof(const struct hf_health_target *t)
+{
+	return !hf_health_finds_up(t) && t->proof.is_proven && !hf_pool_silence_covers(t);
+}
+
 /* Whether this node knows more about a backend that is down than its verdict says: it has proof, or
  * the backend has died or returned since. Only the first checker reports the latter, so that two
  * can't contradict each other for ever. */
@@ -199,7 +203,7 @@ static bool can_confirm(const struct hf_health *h, const struct hf_health_target
 {
 	struct hf_verdict verdict;
 
-	if (hf_health_finds_up(t) || !t->proof.is_proven || hf_pool_silence_covers(t))
+	if (!has_proof(t))
 		return false;
 	verdict = hf_verdict_read(h->board, t->key);
 	return verdict.is_tentative || (is_first && leaves_alive(t->cause, t->pool) !=
@@ -230,14 +234,53 @@ static void post_verdict(struct hf_health *h, struct hf_health_target *t, const 
 		emit_verdict(h, t, &notice.notice, now);
 }
 
+/* A server that shuts down first fails its check, and then stops answering. Where a failure may be
+ * normal, can_confirm() follows that. */
+static void revise_cause(struct hf_health *h, struct hf_health_target *t, const uint64_t *checkers,
+			 uint32_t count, struct hf_ms now)
+{
+	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	struct hf_health_notice notice;
+
+	if (!has_proof(t) || t->pool->role != HF_CONFIG_ROLE_ANY || t->pool->check.needs_lbhost ||
+	    !(t->is_out || t->member->is_removed || hf_checkers_are_requested(h, t->key)))
+		return;
+	if (hf_opinion_revise(&notice, h->board, t->key, h->self, t->cause, stamp,
+			      hf_health_version_now(h, now)))
+		hf_health_emit(h, &notice.notice);
+	if (hf_verdict_needs_revision(h->board, t->key, checkers, count, t->cause) &&
+	    hf_verdict_confirm(&notice, h->board, t->key, t->cause, stamp))
+		emit_verdict(h, t, &notice.notice, now);
+}
+
+/* Returns whether no node needs the target any more. Its verdict then ends, or servers that come
+ * and go would fill the board. */
+static bool update_dormancy(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+{
+	const bool was_dormant = t->is_dormant;
+	struct hf_health_notice notice;
+
+	t->is_dormant =
+		t->member->is_removed && !hf_health_needs_removed(h, t->pool->name, t->member, now);
+	if (!t->is_dormant || was_dormant)
+		return t->is_dormant;
+	end_check(h, t);
+	if (hf_verdict_expire_soon(&notice, h->board, t->key, hf_health_stamp(h, now)))
+		hf_health_emit(h, &notice.notice);
+	return true;
+}
+
 /* Decides whether this node checks the target, and posts its opinion and the verdict if needed. */
 void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	uint64_t checkers[HF_CHECKERS];
-	uint32_t count = find_checkers(h, t, checkers);
 	bool is_checker = false, mine;
 	enum hf_withheld withheld;
+	uint32_t count;
 
+	if (update_dormancy(h, t, now))
+		return;
+	count = find_checkers(h, t, checkers);
 	claim_own_check(h, t, now);
 	for (uint32_t i = 0; i < count; i++)
 		is_checker |= checkers[i] == h->self;
@@ -245,6 +288,7 @@ void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct 
 		hf_pending_add(h, t, is_checker, now);
 	t->has_joined = false;
 	hf_pending_update(h, t, now);
+	hf_slow_start_update(h, t, now);
 	mine = is_checker || is_witness(h, t, now);
 	if (mine && !t->mine)
 		begin_check(h, t, now);
@@ -266,6 +310,7 @@ void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct 
 		return;
 	post_opinion(h, t, now);
 	post_verdict(h, t, checkers, count, now);
+	revise_cause(h, t, checkers, count, now);
 }
 
 void hf_voting_consider_all(struct hf_health *h, struct hf_ms now)
@@ -362,8 +407,9 @@ void hf_health_follow_node(struct hf_health *h, const struct hf_address *host,
 		needs_witness = presence == HF_PRESENCE_LEFT || presence == HF_PRESENCE_DEAD;
 		hf_schedule_wake(h, now);
 	}
-	for (uint32_t i = 0; needs_witness && i < MIN(h->count, WITNESSES); i++)
-		h->targets[i].check.next = now;
+	for (uint32_t i = 0; needs_witness && i < h->count; i++)
+		if (h->targets[i].is_first_witness)
+			h->targets[i].check.next = now;
 }
 
 void hf_health_set_own(struct hf_health *h, uint32_t target, bool is_own, struct hf_ms now)

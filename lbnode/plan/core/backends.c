@@ -181,9 +181,22 @@ static int drain_backend(struct hf_backends *b, const struct hf_config_pool *poo
 	return 0;
 }
 
+/* Keeps the id of a removed backend that may serve again, if an id is free. */
+static void reserve_backend(struct hf_backends *b, const struct hf_config_pool *pool,
+			    const struct hf_pool_member *member)
+{
+	const uint16_t id = hf_backends_id(b, member->identity) ?: give_id(b, pool, member);
+
+	if (id == HF_NO_BACKEND)
+		return;
+	if (b->record[id].state == HF_BACKEND_FREE)
+		b->record[id].state = HF_BACKEND_DRAINING;
+	b->record[id].is_reserved = true;
+}
+
 /* The order in which members are applied. A backend that serves one pool is not renamed for
  * another, and does not drain, whatever its state there. */
-enum round { KNOWN, NEW, OUT, ROUNDS };
+enum round { KNOWN, NEW, OUT, REMOVED, ROUNDS };
 
 static int apply_pool(struct hf_backends *b, const struct hf_plan_pool *pool, enum round round,
 		      struct hf_ms now)
@@ -196,6 +209,9 @@ static int apply_pool(struct hf_backends *b, const struct hf_plan_pool *pool, en
 			err = round == OUT ? drain_backend(b, pool->config, u, now) : 0;
 		else if (round == NEW || (round == KNOWN && hf_backends_id(b, u->member.identity)))
 			err = serve(b, pool->config, u);
+	for (; round == REMOVED && u < pool->backends + hf_plan_total(pool); u++)
+		if (u->may_fall_back)
+			reserve_backend(b, pool->config, &u->member);
 	return err;
 }
 
@@ -208,6 +224,7 @@ static void drain_all(struct hf_backends *b, struct hf_ms now, struct hf_ms drai
 	for (uint32_t id = 1; id < b->end; id++) {
 		struct hf_backend_record *record = &b->record[id];
 
+		record->is_reserved = false;
 		if (record->state == HF_BACKEND_SERVING) {
 			record->idle = false;
 			record->state = HF_BACKEND_DRAINING;
@@ -305,7 +322,7 @@ void hf_backends_swept(struct hf_backends *b, const uint32_t *pins, struct hf_ms
 
 		if (record->state == HF_BACKEND_GONE && pins[id] == 0) {
 			record->state = HF_BACKEND_FREE;
-		} else if (record->state == HF_BACKEND_DRAINING &&
+		} else if (record->state == HF_BACKEND_DRAINING && !record->is_reserved &&
 			   drain_is_over(b, record, pins[id], began, now)) {
 			record->state = HF_BACKEND_GONE;
 			changed = true;

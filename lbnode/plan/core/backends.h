@@ -52,8 +52,9 @@ struct hf_backend_record {
 	struct hf_address address;
 	enum hf_config_encapsulation encapsulation;
 	uint16_t gue_port;
-	bool answers;	 /* its lbhost has said that it understands questions */
-	bool is_divided; /* its state differs between its pools */
+	bool is_reserved; /* DRAINING: it is a fallback, whose checks may need its tunnel */
+	bool answers;	  /* its lbhost has said that it understands questions */
+	bool is_divided;  /* its state differs between its pools */
 	struct hf_host_facts host;
 };
 

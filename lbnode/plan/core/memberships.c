@@ -174,7 +174,7 @@ static uint32_t list_ended_servers(struct server *servers, const struct hf_plan 
 	uint32_t count = 0;
 
 	for (uint32_t p = 0; p < plan->config->pool_count; p++)
-		for (uint32_t i = 0; i < plan->pools[p].backend_count; i++) {
+		for (uint32_t i = 0; i < hf_plan_total(&plan->pools[p]); i++) {
 			const struct hf_usable *u = &plan->pools[p].backends[i];
 
 			if (u->is_reset || u->state == HF_USABLE_DISABLED)
@@ -195,7 +195,7 @@ static int end_former_tunnels(struct hf_memberships *m, const struct hf_plan *pl
 	uint32_t count = 0;
 
 	for (uint32_t p = 0; p < plan->config->pool_count; p++)
-		count += plan->pools[p].backend_count;
+		count += hf_plan_total(&plan->pools[p]);
 	ended = calloc(count + 1, sizeof(*ended));
 	if (!ended)
 		return -ENOMEM;
@@ -213,6 +213,20 @@ static int end_former_tunnels(struct hf_memberships *m, const struct hf_plan *pl
 	}
 	free(ended);
 	return 0;
+}
+
+/* Lets UDP flows leave the pool's removed backends whose servers have stopped. */
+static void mark_stopped(struct hf_memberships *m, const struct hf_plan_pool *pool, uint16_t id,
+			 const struct hf_backends *backends)
+{
+	for (uint32_t i = pool->backend_count; i < hf_plan_total(pool); i++) {
+		const struct hf_usable *u = &pool->backends[i];
+		const struct hf_membership *of =
+			hf_memberships_find(m, id, hf_backends_id(backends, u->member.identity));
+
+		if (of && !of->is_in_plan)
+			m->all[of - m->all].lacks_server = u->has_stopped;
+	}
 }
 
 /* Nothing counts as new in a node's first plan. */
@@ -256,6 +270,8 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 							    plan->config->is_for_kubernetes);
 	if (!err)
 		err = end_former_tunnels(&fresh, plan, pool_ids, backends, now);
+	for (uint32_t i = 0; i < plan->config->pool_count && !err; i++)
+		mark_stopped(&fresh, &plan->pools[i], pool_ids[i], backends);
 	find_new(&fresh, m, now);
 	free(err ? fresh.all : m->all);
 	if (!err)

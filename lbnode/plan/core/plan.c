@@ -11,15 +11,18 @@ static bool plan_pool(struct hf_plan *plan, const struct hf_all_members *members
 {
 	const struct hf_pool_members *from = &members->pools[i];
 	struct hf_plan_pool *pool = &plan->pools[i];
+	const uint32_t total = hf_members_total(from);
 	struct hf_stamp never = HF_STAMP(UINT32_MAX);
 
 	pool->config = from->config;
-	pool->backend_count = from->count;
-	pool->backends = calloc(from->count + 1, sizeof(*pool->backends));
+	pool->source = from->source;
+	pool->backends = calloc(total + 1, sizeof(*pool->backends));
 	if (!pool->backends)
 		return false;
 	pool->state = health ? hf_health_weigh(health, members, i, pool->backends, now)
 			     : hf_usable_weigh(pool->backends, from, 0, HF_STAMP(0), &never);
+	pool->backend_count = hf_usable_count_in_pool(pool->backends, total);
+	pool->removed_count = total - pool->backend_count;
 	return true;
 }
 
@@ -116,6 +119,15 @@ void hf_plan_delete(struct hf_plan *plan)
 	free(plan);
 }
 
+uint32_t hf_plan_count_fallbacks(const struct hf_plan_pool *pool)
+{
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < pool->backend_count; i++)
+		count += pool->backends[i].is_fallback;
+	return count;
+}
+
 bool hf_plan_equal(const struct hf_plan *a, const struct hf_plan *b)
 {
 	if (a->digest != b->digest)
@@ -125,7 +137,7 @@ bool hf_plan_equal(const struct hf_plan *a, const struct hf_plan *b)
 
 		if (left->state != right->state)
 			return false;
-		for (uint32_t j = 0; j < left->backend_count; j++)
+		for (uint32_t j = 0; j < hf_plan_total(left); j++)
 			if (!hf_usable_equal(&left->backends[j], &right->backends[j]))
 				return false;
 	}

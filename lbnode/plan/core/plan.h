@@ -14,9 +14,16 @@ struct hf_plan_pool {
 	const struct hf_config_pool *config;
 	enum hf_pool_state state;
 	struct hf_usable *backends;
-	uint32_t backend_count;
+	uint32_t backend_count; /* listed ones, and fallbacks in use */
+	uint32_t removed_count; /* further ones, which have only their flows left */
+	struct hf_source_state source;
 	uint64_t digest; /* as the plan's, of this pool and its services */
 };
+
+static inline uint32_t hf_plan_total(const struct hf_plan_pool *pool)
+{
+	return pool->backend_count + pool->removed_count;
+}
 
 struct hf_plan {
 	const struct hf_config *config;
@@ -37,6 +44,9 @@ struct hf_plan *hf_plan_new(const struct hf_all_members *members, struct hf_heal
 struct hf_plan *hf_plan_of_config(const struct hf_config *config, struct hf_health *health,
 				  struct hf_ms now);
 void hf_plan_delete(struct hf_plan *plan);
+
+/* Returns how many removed backends serve (lbnode/health/core/fallback.h). */
+uint32_t hf_plan_count_fallbacks(const struct hf_plan_pool *pool);
 
 /* Whether two plans of the same members have the same states and weights. */
 bool hf_plan_equal(const struct hf_plan *a, const struct hf_plan *b);

@@ -5,15 +5,18 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lbnode/discovery/core/removed.h"
 #include "lib/base/format.h"
 #include "tests/unit/config_file.h"
 #include "tests/unit/unit.h"
 
 #define STEP_MS	     10
-#define BACKENDS_MAX 8
+#define BACKENDS_MAX 16
 
 enum server_condition servers[16];
 bool is_away[NODES], is_blocked[NODES];
+bool has_flows[16];
+uint32_t probes[16];
 
 static const uint64_t ids[NODES] = { 11, 12, 13, 14 };
 static struct node {
@@ -22,12 +25,19 @@ static struct node {
 	struct hf_all_members *members;
 	struct hf_usable usable[BACKENDS_MAX];
 	struct hf_board *outbox;
+	struct hf_found_list list; /* of the first pool's source */
+	bool is_source_empty;
 } nodes[NODES];
 static struct hf_ms now;
 
+static uint32_t server_of(const struct hf_pool_member *member)
+{
+	return ntohl(member->address.word[0]) & 15;
+}
+
 static uint32_t start_probe(void *node, uint32_t target)
 {
-	(void)node;
+	probes[server_of(hf_health_target(((struct node *)node)->health, target)->member)]++;
 	return target + 1;
 }
 
@@ -70,9 +80,13 @@ static void send_notices(int from)
 static void answer_probes(struct hf_health *h)
 {
 	for (uint32_t t = 0; t < hf_health_target_count(h); t++) {
-		const uint32_t server = ntohl(hf_health_target(h, t)->member->address.word[0]) & 15;
+		const enum server_condition condition =
+			servers[server_of(hf_health_target(h, t)->member)];
 
-		hf_health_ended(h, t, servers[server] == HEALTHY, HF_CAUSE_REFUSED, now);
+		if (condition != SILENT)
+			hf_health_ended(h, t, condition == HEALTHY,
+					condition == REFUSING ? HF_CAUSE_REFUSED : "status 503",
+					now);
 	}
 }
 
@@ -89,6 +103,34 @@ static bool has_different_files(void)
 	return false;
 }
 
+static void make_members(struct node *n, bool keeps_removed)
+{
+	const struct hf_found_list lists[4] = { n->list };
+	struct hf_all_members *former = n->members;
+
+	assert_in_range(n->config->pool_count, 1, 4);
+	n->members = hf_all_members_new(n->config, lists, NULL);
+	n->members->pools[0].source.is_empty = n->is_source_empty;
+	if (former && keeps_removed)
+		assert_int_equal(hf_removed_inherit(n->members, former, now), 0);
+	assert_int_equal(hf_health_add_removed(n->health, n->members, now), 0);
+	assert_int_equal(hf_health_configure(n->health, n->members, now), 0);
+	hf_all_members_delete(former);
+}
+
+static bool find_flows(void *context, const struct hf_config_pool *pool,
+		       const struct hf_pool_member *member)
+{
+	(void)context;
+	(void)pool;
+	return has_flows[server_of(member)];
+}
+
+static uint32_t count_in_pool(const struct node *n)
+{
+	return hf_usable_count_in_pool(n->usable, hf_members_total(n->members->pools));
+}
+
 static void run_node(int i)
 {
 	struct node *n = &nodes[i];
@@ -96,12 +138,14 @@ static void run_node(int i)
 	if (!is_blocked[i])
 		answer_probes(n->health);
 	hf_health_turn(n->health, now);
+	if (now.ms % 1000 == 0 &&
+	    hf_health_review_removed(n->health, n->members, find_flows, NULL, now))
+		make_members(n, true);
 	plan(n);
-	hf_health_keep_active(n->health, n->config->pools, n->usable, n->members->pools[0].count,
-			      true, now);
+	hf_health_keep_active(n->health, n->config->pools, n->usable, count_in_pool(n), true, now);
 	if (!has_different_files())
-		hf_health_record_active(n->health, n->config->pools, n->usable,
-					n->members->pools[0].count, now);
+		hf_health_record_active(n->health, n->config->pools, n->usable, count_in_pool(n),
+					now);
 	if (hf_board_count(n->outbox))
 		send_notices(i);
 }
@@ -116,7 +160,7 @@ void cluster_run(uint32_t ms)
 void node_reload(int node, const char *pools)
 {
 	struct node *n = &nodes[node];
-	const struct node former = *n;
+	const struct hf_config *former = n->config;
 	const char *first = pools + strlen("{name: ");
 	const char *text = HF_FORMAT(
 		HEAD "services: [{address: 192.0.2.1, port: 80, protocol: tcp, pool: %.*s}]\n"
@@ -127,10 +171,28 @@ void node_reload(int node, const char *pools)
 	if (config_read(text, strlen(text)))
 		fail_msg("%s", config_error.text);
 	n->config = config;
-	n->members = hf_all_members_new(n->config, NULL, NULL);
-	assert_int_equal(hf_health_configure(n->health, n->members, now), 0);
-	hf_all_members_delete(former.members);
-	hf_config_free(former.config);
+	make_members(n, true);
+	hf_config_free(former);
+}
+
+void node_list(int node, const char *members)
+{
+	struct node *n = &nodes[node];
+	char why[128];
+
+	n->is_source_empty = hf_found_parse(members, &n->list, why, sizeof(why)) < 0;
+	make_members(n, true);
+}
+
+void cluster_list(const char *members)
+{
+	for (int i = 0; i < NODES; i++)
+		node_list(i, members);
+}
+
+void node_set_differing(int node)
+{
+	nodes[node].members->pools[0].may_differ = true;
 }
 
 void cluster_reload(const char *pools)
@@ -175,7 +237,7 @@ void node_restart(int node)
 	for (uint64_t cursor = 0; (notice = hf_board_next(hf_health_board(former), &cursor));)
 		hf_health_restore(n->health, notice, n->config, now);
 	hf_health_delete(former);
-	assert_int_equal(hf_health_configure(n->health, n->members, now), 0);
+	make_members(n, false);
 	join_cluster(node);
 	node_return(node);
 }
@@ -200,9 +262,11 @@ int cluster_stop(void **state)
 		hf_board_delete(n->outbox);
 		hf_all_members_delete(n->members);
 		hf_config_free(n->config);
+		hf_found_clear(&n->list);
 	}
 	memset(nodes, 0, sizeof(nodes));
 	memset(servers, 0, sizeof(servers));
+	memset(has_flows, 0, sizeof(has_flows));
 	memset(is_away, 0, sizeof(is_away));
 	memset(is_blocked, 0, sizeof(is_blocked));
 	return 0;
@@ -230,7 +294,7 @@ const struct hf_usable *node_backend(int node, const char *name)
 	struct node *n = &nodes[node];
 
 	plan(n);
-	for (uint32_t i = 0; i < n->members->pools[0].count; i++)
+	for (uint32_t i = 0; i < hf_members_total(n->members->pools); i++)
 		if (strcmp(n->usable[i].member.name, name) == 0)
 			return &n->usable[i];
 	return NULL;

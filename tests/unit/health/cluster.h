@@ -8,8 +8,10 @@
 #define NODES 4
 
 /* Servers are at 10.0.0.NUMBER. */
-enum server_condition { HEALTHY, REFUSING };
+enum server_condition { HEALTHY, REFUSING, SHUTTING_DOWN /* status 503 */, SILENT };
 extern enum server_condition servers[16];
+extern bool has_flows[16];
+extern uint32_t probes[16];    /* of each server, so far */
 extern bool is_away[NODES];    /* it runs, but exchanges no notices */
 extern bool is_blocked[NODES]; /* its probes get no answer */
 
@@ -21,6 +23,11 @@ void cluster_run(uint32_t ms);
 void node_reload(int node, const char *pools);
 /* Reloads one node after the other, except for those that are away. */
 void cluster_reload(const char *pools);
+/* Sets what the first pool's source reports, as in a member file. "": it is empty. */
+void node_list(int node, const char *members);
+void cluster_list(const char *members);
+/* Until its members change, the node takes the first pool to differ from the others'. */
+void node_set_differing(int node);
 /* Exchanges all notices with the other nodes. */
 void node_return(int node);
 /* Starts anew with its stored notices, and returns. */

@@ -270,7 +270,7 @@ static void verdicts_end_with_the_check(void **state)
 					  .check = { HF_CONFIG_CHECK_TCP, .interval_ms = 1000 } };
 	const struct hf_config config = { .pools = &checked, .pool_count = 1 };
 	struct hf_pool_member member = { .name = "be1", .identity = 5 };
-	struct hf_pool_members in_pool = { &checked, &member, 1 };
+	struct hf_pool_members in_pool = { &checked, &member, .count = 1 };
 	const struct hf_all_members all = { &config, &in_pool };
 	const uint64_t key = hf_health_key("web", 5);
 	int posted = 0;
@@ -342,7 +342,7 @@ static struct hf_config_pool checked = {
 };
 static const struct hf_config one_pool = { .pools = &checked, .pool_count = 1 };
 static struct hf_pool_member one_member = { .name = "be1", .identity = 5 };
-static struct hf_pool_members in_pool = { &checked, &one_member, 1 };
+static struct hf_pool_members in_pool = { &checked, &one_member, .count = 1 };
 static const struct hf_all_members all = { &one_pool, &in_pool };
 
 static void checks_are_timed(void **state)
@@ -556,7 +556,7 @@ static void a_backend_that_joins_is_checked_first(void **state)
 	static const struct hf_health_output calls = { probe, give_up, post, changed };
 	struct hf_pool_member two[] = { { .name = "be1", .identity = 5 },
 					{ .name = "be2", .identity = 6 } };
-	struct hf_pool_members both = { &checked, two, 2 };
+	struct hf_pool_members both = { &checked, two, .count = 2 };
 	const struct hf_all_members grown = { &one_pool, &both };
 	const uint64_t key = hf_health_key("web", 6);
 	struct hf_usable usable[2];
@@ -636,7 +636,7 @@ static void an_overloaded_node_checks_backends_in_turn(void **state)
 	static const struct hf_health_output calls = { count_probe, give_up, ignore_notice,
 						       changed };
 	static struct hf_pool_member many[1000];
-	struct hf_pool_members pool = { &checked, many, 1000 };
+	struct hf_pool_members pool = { &checked, many, .count = 1000 };
 	const struct hf_all_members members = { &one_pool, &pool };
 	struct hf_ms now = HF_MS(0);
 	int probes = 0;

@@ -29,8 +29,8 @@ static struct hf_config_pool pools[] = {
 };
 static const struct hf_config configs[] = { { .pools = &pools[0], .pool_count = 1 },
 					    { .pools = &pools[1], .pool_count = 1 } };
-static struct hf_pool_members members[] = { { &pools[0], servers, SERVERS },
-					    { &pools[1], servers, SERVERS } };
+static struct hf_pool_members members[] = { { &pools[0], servers, .count = SERVERS },
+					    { &pools[1], servers, .count = SERVERS } };
 static const struct hf_all_members unchecked = { &configs[0], &members[0] },
 				   checked = { &configs[1], &members[1] };
 

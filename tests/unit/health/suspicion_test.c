@@ -13,7 +13,7 @@ static struct hf_config_pool pool = {
 };
 static const struct hf_config config = { .pools = &pool, .pool_count = 1 };
 static struct hf_pool_member member = { .name = "web2", .identity = 5 };
-static struct hf_pool_members members = { &pool, &member, 1 };
+static struct hf_pool_members members = { &pool, &member, .count = 1 };
 static const struct hf_all_members all = { &config, &members };
 
 static struct hf_health *health;

@@ -9,7 +9,7 @@
 
 static struct hf_config_pool pool;
 static struct hf_pool_member ten[10];
-static const struct hf_pool_members members = { &pool, ten, 10 };
+static const struct hf_pool_members members = { &pool, ten, .count = 10 };
 static struct hf_usable usable[10];
 
 static void all_up(void)

@@ -3,6 +3,7 @@
 #include "lbnode/plan/core/memberships.h"
 #include <stdlib.h>
 
+#include "lbnode/discovery/core/removed.h"
 #include "lbnode/plan/core/plan.h"
 #include "tests/unit/unit.h"
 
@@ -212,6 +213,59 @@ static void a_reset_also_ends_the_drain_of_a_former_tunnel(void **state)
 	assert_int_equal(member_state(WEB, 2), HF_LEAVES);
 }
 
+/* Removes the third backend from the first pool. Returns the plan, which is not applied yet. */
+static struct hf_plan *plan_removal(void)
+{
+	struct hf_all_members *former = hf_all_members_new(&config, NULL, NULL), *next;
+	struct hf_plan *plan;
+
+	pools[WEB].backend_count = 2;
+	next = hf_all_members_new(&config, NULL, NULL);
+	assert_int_equal(hf_removed_inherit(next, former, HF_MS(0)), 0);
+	plan = hf_plan_new(next, NULL, HF_MS(0));
+	pools[WEB].backend_count = 3;
+	hf_all_members_delete(former);
+	hf_all_members_delete(next);
+	return plan;
+}
+
+static void flows_leave_a_removed_backend_that_has_stopped_or_is_disabled(void **state)
+{
+	struct hf_plan *plan = plan_removal();
+
+	(void)state;
+	apply(selves, 2, 0);
+	plan->pools[WEB].backends[2].has_stopped = true;
+	apply_plan(plan, selves, 2, 0);
+	assert_int_equal(hf_membership_member_state(hf_memberships_find(m, WEB, id_of(2))),
+			 HF_IS_DOWN);
+	plan = plan_removal();
+	plan->pools[WEB].backends[2].state = HF_USABLE_DISABLED;
+	apply_plan(plan, selves, 2, 0);
+	assert_int_equal(member_state(WEB, 2), HF_HAS_LEFT);
+	assert_int_equal(member_state(DNS, 2), HF_SERVES);
+}
+
+static void fail_if_gone(void *context, uint16_t id)
+{
+	(void)context;
+	fail_msg("backend %u is gone", id);
+}
+
+static void a_fallback_keeps_its_id_without_flows(void **state)
+{
+	static const uint32_t pins[HF_MAX_BACKENDS];
+	struct hf_plan *plan;
+
+	(void)state;
+	config.pool_count = 1;
+	plan = plan_removal();
+	plan->pools[WEB].backends[2].may_fall_back = true;
+	apply_plan(plan, selves, 1, 0);
+	hf_backends_swept(backends, pins, HF_MS(20000), HF_MS(21000), fail_if_gone, NULL);
+	assert_int_not_equal(id_of(2), HF_NO_BACKEND);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -222,6 +276,9 @@ int main(void)
 						begin, end),
 		cmocka_unit_test_setup_teardown(what_a_service_had_leaves_its_next_pool, begin,
 						end),
+		cmocka_unit_test_setup_teardown(
+			flows_leave_a_removed_backend_that_has_stopped_or_is_disabled, begin, end),
+		cmocka_unit_test_setup_teardown(a_fallback_keeps_its_id_without_flows, begin, end),
 		cmocka_unit_test_setup_teardown(a_freed_id_is_nobodys, begin, end),
 		cmocka_unit_test_setup_teardown(flows_stay_on_a_spare_backup_but_not_after_a_reset,
 						begin, end),

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * Chooses a backend's checkers among the nodes that have it.
+ *
+ * Nodes normally have the same members, and say nothing. While its pool differs between nodes, a
+ * node posts a **request** for each of its members; the notice of a removed member is one, too. A
+ * node that would be a checker, but does not have that member, answers with a **lack**. The next
+ * node by score then takes its place. An older release never answers, and so stays a checker.
+ *
+ * A request's key has the member's key, and no body. A lack's key also has the node's id. Its body
+ * is one byte, or empty once the node has got the member.
+ */
+#include "lbnode/health/core/internal.h"
+
+bool hf_checkers_are_requested(const struct hf_health *h, uint64_t key)
+{
+	return hf_member_notice_find(h->board,
+				     (struct hf_member_key){ HF_NOTICE_REQUEST, key, 0 }) ||
+	       hf_member_notice_find(h->board, (struct hf_member_key){ HF_NOTICE_REMOVED, key, 0 });
+}
+
+static const struct hf_notice *find_lack(const struct hf_health *h, uint64_t key, uint64_t node)
+{
+	const struct hf_notice *notice = hf_member_notice_find(
+		h->board, (struct hf_member_key){ HF_NOTICE_LACK, key, node });
+
+	return notice && notice->body_length ? notice : NULL;
+}
+
+/* This node always counts, whatever it has posted. */
+uint32_t hf_checkers_choose(const struct hf_health *h, uint64_t key, uint64_t checkers[HF_CHECKERS])
+{
+	uint64_t nodes[HF_HEALTH_NODES_MAX];
+	uint32_t count = 0;
+
+	if (!h->has_requests || !hf_checkers_are_requested(h, key))
+		return hf_checkers(h->nodes, h->node_count, key, checkers);
+	for (uint32_t i = 0; i < h->node_count; i++)
+		if (h->nodes[i] == h->self || !find_lack(h, key, h->nodes[i]))
+			nodes[count++] = h->nodes[i];
+	return hf_checkers(nodes, count, key, checkers);
+}
+
+static bool is_checker(const struct hf_health *h, uint64_t key)
+{
+	uint64_t checkers[HF_CHECKERS];
+
+	for (uint32_t i = hf_checkers_choose(h, key, checkers); i-- > 0;)
+		if (checkers[i] == h->self)
+			return true;
+	return false;
+}
+
+static void answer_request(struct hf_health *h, uint64_t member, struct hf_ms now)
+{
+	const struct hf_member_key key = { HF_NOTICE_LACK, member, h->self };
+	const struct hf_notice *lack = find_lack(h, member, h->self);
+
+	if (hf_targets_find(h, member)) {
+		if (lack)
+			hf_health_post_about(h, key, "", 0, MEMBER_NOTICE_LIFE, now);
+	} else if (h->is_configured && !hf_health_notice_lasts(lack, hf_health_stamp(h, now)) &&
+		   is_checker(h, member)) {
+		hf_health_post_about(h, key, "\1", 1, MEMBER_NOTICE_LIFE, now);
+	}
+}
+
+void hf_checkers_handle_notice(struct hf_health *h, const struct hf_notice *notice,
+			       struct hf_ms now)
+{
+	struct hf_member_key key;
+
+	if (hf_member_key_read(notice, HF_NOTICE_LACK, &key) &&
+	    hf_checkers_are_requested(h, key.member))
+		answer_request(h, key.member, now);
+}
+
+/* Lists the members that checkers are requested for, and returns their number. */
+static uint32_t list_requests(const struct hf_health *h, uint64_t keys[2 * MEMBER_NOTICES_MAX])
+{
+	const struct hf_notice *notice;
+	struct hf_member_key key;
+	uint32_t count = 0;
+
+	for (uint64_t cursor = 0;
+	     count < 2 * MEMBER_NOTICES_MAX && (notice = hf_board_next(h->board, &cursor));)
+		if (hf_member_key_read(notice, HF_NOTICE_REQUEST, &key) ||
+		    hf_member_key_read(notice, HF_NOTICE_REMOVED, &key))
+			keys[count++] = key.member;
+	return count;
+}
+
+/* `count` requests are on the board. */
+static void post_requests(struct hf_health *h, uint32_t count, struct hf_ms now)
+{
+	for (uint32_t i = 0; i < h->count; i++) {
+		const struct hf_health_target *t = &h->targets[i];
+		const struct hf_member_key key = { HF_NOTICE_REQUEST, t->key, 0 };
+		const struct hf_notice *posted;
+
+		if (!t->pool_health->members->may_differ || t->member->is_removed)
+			continue;
+		posted = hf_member_notice_find(h->board, key);
+		if (hf_health_notice_lasts(posted, hf_health_stamp(h, now)) ||
+		    (!posted && count++ >= MEMBER_NOTICES_MAX))
+			continue;
+		hf_health_post_about(h, key, "", 0, MEMBER_NOTICE_LIFE, now);
+	}
+}
+
+void hf_checkers_tick(struct hf_health *h, struct hf_ms now)
+{
+	uint64_t keys[2 * MEMBER_NOTICES_MAX];
+	const uint32_t count = list_requests(h, keys);
+
+	h->has_requests = count;
+	for (uint32_t i = 0; i < count; i++)
+		answer_request(h, keys[i], now);
+	post_requests(h, count, now);
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/health/core/fallback.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static bool needs_fallback(const struct hf_usable *usable, const struct hf_pool_members *pool)
+{
+	bool has_usable = false, has_backup = false, has_only_drained = true;
+
+	for (uint32_t i = 0; i < pool->count; i++) {
+		const struct hf_usable *u = &usable[i];
+		/* As a pool's only hope, a new member serves before its first check has ended. */
+		const bool is_usable =
+			hf_usable_is_up(u) || u->reason == HF_REASON_RETURNED ||
+			(u->state == HF_USABLE_PENDING && !pool->config->fails_closed);
+
+		has_usable |= is_usable && !u->member.is_backup;
+		has_backup |= hf_usable_is_up(u) && u->member.is_backup;
+		has_only_drained &= i < pool->config->backend_count || hf_usable_is_out(u);
+	}
+	if (has_only_drained && has_backup)
+		return false;
+	return pool->source.is_empty || !has_usable;
+}
+
+static bool can_serve(const struct hf_usable *u)
+{
+	return u->may_fall_back && !hf_backend_is_taken_out(&u->member, &u->override) &&
+	       hf_verdict_is_up(&u->verdict) && !u->has_returned;
+}
+
+/* Members in use come first, by address. So nodes agree even if their last lists differ. */
+static int compare_by_use(const void *a, const void *b)
+{
+	const struct hf_usable *x = a, *y = b;
+	const bool is_x_unused = x->member.is_removed && !x->is_fallback;
+	const bool is_y_unused = y->member.is_removed && !y->is_fallback;
+
+	if (is_x_unused != is_y_unused)
+		return is_x_unused - is_y_unused;
+	return memcmp(&x->member.address, &y->member.address, sizeof(x->member.address));
+}
+
+uint32_t hf_fallback_select(struct hf_usable *usable, const struct hf_pool_members *pool)
+{
+	const uint32_t first = pool->config->backend_count, total = hf_members_total(pool);
+	uint32_t count = 0;
+
+	if (!needs_fallback(usable, pool))
+		return 0;
+	for (uint32_t i = pool->count; i < total; i++) {
+		usable[i].is_fallback =
+			can_serve(&usable[i]) && pool->count + count < pool->config->table_size;
+		count += usable[i].is_fallback;
+	}
+	if (count)
+		qsort(usable + first, total - first, sizeof(*usable), compare_by_use);
+	return count;
+}

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Decides when members that a source has dropped serve again. No I/O. tests/sim/lists checks the
+ * rule:
+ *
+ *	When a source's list has no usable member left, its last steps were part of that
+ *	failure. The pool then uses all members that were dropped lately, and pass its check.
+ *
+ * A list that merely shrinks is believed. A member that was drained stays so. If the list has only
+ * drained members, a backup that is up serves instead.
+ */
+#ifndef HF_LBNODE_HEALTH_FALLBACK_H
+#define HF_LBNODE_HEALTH_FALLBACK_H
+
+#include "lbnode/health/core/usable.h"
+
+/* `usable` has all members of the pool, in its order and with their states. Marks the removed ones
+ * that must serve, moves them among the listed ones, and returns their number. */
+uint32_t hf_fallback_select(struct hf_usable *usable, const struct hf_pool_members *pool);
+
+#endif

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Notices whose key is a kind, a member's key (hf_health_key()), and perhaps a node's id. */
+#ifndef HF_LBNODE_HEALTH_MEMBER_NOTICE_H
+#define HF_LBNODE_HEALTH_MEMBER_NOTICE_H
+
+#include <stddef.h>
+#include <string.h>
+
+#include "lib/cluster/board.h"
+
+struct hf_member_key {
+	uint8_t kind;
+	uint64_t member;
+	uint64_t node; /* 0: the key ends before it */
+} __attribute__((packed));
+
+static inline uint16_t hf_member_key_length(const struct hf_member_key *key)
+{
+	return key->node ? sizeof(*key) : offsetof(struct hf_member_key, node);
+}
+
+/* Returns false if the notice is not of this kind. */
+static inline bool hf_member_key_read(const struct hf_notice *notice, uint8_t kind,
+				      struct hf_member_key *key)
+{
+	*key = (struct hf_member_key){ 0 };
+	if (notice->key[0] != kind || notice->key_length > sizeof(*key))
+		return false;
+	memcpy(key, notice->key, notice->key_length);
+	return notice->key_length == hf_member_key_length(key);
+}
+
+static inline const struct hf_notice *hf_member_notice_find(const struct hf_board *board,
+							    struct hf_member_key key)
+{
+	return hf_board_find(board, (const uint8_t *)&key, hf_member_key_length(&key));
+}
+
+#endif

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * Which removed members (lbnode/discovery/core/removed.h) still matter, and how nodes tell each
+ * other of them (removed_notice.h). One that no node needs is neither checked nor shown.
+ */
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lbnode/discovery/core/removed.h"
+#include "lbnode/health/core/internal.h"
+#include "lbnode/health/core/removed_notice.h"
+
+#define COUNTED_MS 10000 /* after a removal; until then its last flows may be in no count */
+#define LINGER_MS  60000 /* after a member was last needed, or last served as a fallback */
+/* In stamps: how much later a fallback must end here for that to be posted at once. */
+#define SAME_END (20 * HF_STAMPS_SECOND)
+
+static bool is_needed_here(const struct hf_health_target *t, const struct hf_pool_member *m,
+			   struct hf_ms now)
+{
+	return m->removal.has_flows || (t && hf_removed_may_fall_back(t, now));
+}
+
+bool hf_removed_may_fall_back(const struct hf_health_target *t, struct hf_ms now)
+{
+	return t->member->removal.may_fall_back && now.ms < t->fallback_until.ms;
+}
+
+bool hf_health_needs_removed(const struct hf_health *h, const char *pool,
+			     const struct hf_pool_member *m, struct hf_ms now)
+{
+	const uint64_t key = hf_health_key(pool, m->identity);
+
+	return is_needed_here(hf_targets_find(h, key), m, now) || hf_checkers_are_requested(h, key);
+}
+
+static struct hf_ms read_fallback_end(const struct hf_health *h, const struct hf_removed_body *body,
+				      struct hf_ms now)
+{
+	const int64_t left = hf_stamp_age(hf_health_stamp(h, now), body->fallback_until).tenths;
+
+	return HF_MS(left ? now.ms + MIN(left * STAMP_MS, HF_FALLBACK_MS) : 0);
+}
+
+/* Nodes may have seen a removal at different times, or not at all. The latest end counts. */
+static void update_fallback(struct hf_health *h, struct hf_health_target *t,
+			    const struct hf_removed_body *posted, struct hf_ms now)
+{
+	if (t->is_fallback)
+		t->fallback_until.ms = MAX(t->fallback_until.ms, now.ms + LINGER_MS);
+	t->fallback_until.ms = MAX(t->fallback_until.ms, read_fallback_end(h, posted, now).ms);
+	if (t->may_fall_back != hf_removed_may_fall_back(t, now))
+		h->output.changed(h->context);
+}
+
+/* `room` is how many new notices may still be posted. */
+static void review_member(struct hf_health *h, const char *pool, struct hf_pool_member *m,
+			  uint32_t *room, struct hf_ms now)
+{
+	const struct hf_member_key key = { HF_NOTICE_REMOVED, hf_health_key(pool, m->identity), 0 };
+	const struct hf_notice *notice = hf_member_notice_find(h->board, key);
+	struct hf_health_target *t = hf_targets_find(h, key.member);
+	const struct hf_stamp stamp = hf_health_stamp(h, now);
+	struct hf_removed_body posted, own;
+	struct hf_stamp end = HF_STAMP(0);
+
+	if (!notice || !hf_removed_read(notice, &posted))
+		posted.fallback_until = HF_STAMP(0);
+	if (t)
+		update_fallback(h, t, &posted, now);
+	if (notice || is_needed_here(t, m, now))
+		m->removal.keep_until.ms = MAX(m->removal.keep_until.ms, now.ms + LINGER_MS);
+	if (!is_needed_here(t, m, now) || (!notice && !*room))
+		return;
+	if (t && hf_removed_may_fall_back(t, now))
+		end.tenths = stamp.tenths + (t->fallback_until.ms - now.ms) / STAMP_MS;
+	if (hf_health_notice_lasts(notice, stamp) &&
+	    end.tenths <= posted.fallback_until.tenths + SAME_END)
+		return;
+	*room -= !notice;
+	hf_removed_write(&own, pool, m, end);
+	hf_health_post_about(h, key, &own, sizeof(own), MEMBER_NOTICE_LIFE, now);
+}
+
+static struct hf_pool_members *find_pool(const struct hf_all_members *members, const char *name)
+{
+	for (uint32_t i = 0; i < members->config->pool_count; i++)
+		if (strcmp(members->pools[i].config->name, name) == 0)
+			return &members->pools[i];
+	return NULL;
+}
+
+/* Returns the pool that lacks the member which the notice describes, and sets *m; or NULL. */
+static struct hf_pool_members *find_lacking_pool(const struct hf_health *h,
+						 const struct hf_all_members *members,
+						 const struct hf_notice *notice,
+						 struct hf_pool_member *m, struct hf_ms now)
+{
+	struct hf_pool_members *pool;
+	struct hf_removed_body body;
+
+	if (members->config->is_for_kubernetes || !hf_removed_read(notice, &body))
+		return NULL;
+	pool = find_pool(members, body.pool);
+	if (!pool)
+		return NULL;
+	*m = hf_removed_to_member(&body, pool->config);
+	m->removal.at = now;
+	m->removal.keep_until.ms = now.ms + LINGER_MS;
+	m->removal.fallback_until = read_fallback_end(h, &body, now);
+	if (hf_pool_find_member(pool, &m->address) ||
+	    !hf_node_has_source(&members->config->node, m->address.family))
+		return NULL;
+	return pool;
+}
+
+int hf_health_add_removed(const struct hf_health *h, struct hf_all_members *members,
+			  struct hf_ms now)
+{
+	bool has_grown[HF_CONFIG_POOLS_MAX] = { false };
+	const struct hf_notice *notice;
+	struct hf_pool_member m;
+	int err = 0;
+
+	for (uint64_t cursor = 0; !err && (notice = hf_board_next(h->board, &cursor));) {
+		struct hf_pool_members *pool = find_lacking_pool(h, members, notice, &m, now);
+
+		if (!pool)
+			continue;
+		has_grown[pool - members->pools] = true;
+		err = hf_removed_append(pool, &m);
+	}
+	for (uint32_t i = 0; !err && i < members->config->pool_count; i++)
+		if (has_grown[i])
+			err = hf_removed_deduplicate(&members->pools[i]);
+	return err;
+}
+
+/* Counts the notices of removed members. Sets *has_unknown if this node lacks one of those. */
+static uint32_t count_notices(const struct hf_health *h, const struct hf_all_members *members,
+			      bool *has_unknown, struct hf_ms now)
+{
+	const struct hf_notice *notice;
+	struct hf_pool_member m;
+	struct hf_member_key key;
+	uint32_t count = 0;
+
+	for (uint64_t cursor = 0; (notice = hf_board_next(h->board, &cursor));) {
+		if (!hf_member_key_read(notice, HF_NOTICE_REMOVED, &key))
+			continue;
+		count++;
+		if (!*has_unknown && !hf_targets_find(h, key.member))
+			*has_unknown = find_lacking_pool(h, members, notice, &m, now);
+	}
+	return count;
+}
+
+bool hf_health_review_removed(struct hf_health *h, struct hf_all_members *members,
+			      hf_has_flows has_flows, void *context, struct hf_ms now)
+{
+	bool has_unknown = false;
+	const uint32_t count = count_notices(h, members, &has_unknown, now);
+	uint32_t room = MEMBER_NOTICES_MAX - MIN(count, MEMBER_NOTICES_MAX);
+
+	for (uint32_t p = 0; p < members->config->pool_count; p++) {
+		const struct hf_pool_members *pool = &members->pools[p];
+
+		for (uint32_t i = pool->count; i < hf_members_total(pool); i++) {
+			struct hf_pool_member *m = &pool->member[i];
+
+			m->removal.has_flows =
+				(m->removal.has_flows && now.ms - m->removal.at.ms < COUNTED_MS) ||
+				has_flows(context, pool->config, m);
+			review_member(h, pool->config->name, m, &room, now);
+		}
+	}
+	return has_unknown;
+}

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/health/core/removed_notice.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "lbnode/health/core/agreement.h"
+#include "lbnode/health/core/member_notice.h"
+#include "lib/base/text.h"
+
+void hf_removed_write(struct hf_removed_body *body, const char *pool,
+		      const struct hf_pool_member *m, struct hf_stamp fallback_until)
+{
+	*body = (struct hf_removed_body){ .identity = m->identity,
+					  .check = m->removal.check,
+					  .fallback_until = fallback_until,
+					  .weight = m->weight,
+					  .port = m->port,
+					  .family = m->address.family,
+					  .is_unchecked = m->is_unchecked };
+	memcpy(body->address, m->address.word, sizeof(body->address));
+	snprintf(body->pool, sizeof(body->pool), "%s", pool);
+	snprintf(body->name, sizeof(body->name), "%s", m->name);
+}
+
+static struct hf_address read_address(const struct hf_removed_body *body)
+{
+	struct hf_address address = { .family = body->family };
+
+	memcpy(address.word, body->address, hf_address_length(body->family));
+	return address;
+}
+
+static bool is_name(const char name[HF_CONFIG_NAME_MAX + 1])
+{
+	return !name[HF_CONFIG_NAME_MAX] && hf_text_is_name(name, strlen(name));
+}
+
+bool hf_removed_read(const struct hf_notice *notice, struct hf_removed_body *body)
+{
+	struct hf_member_key key;
+	struct hf_address address;
+
+	if (!hf_member_key_read(notice, HF_NOTICE_REMOVED, &key) ||
+	    notice->body_length < sizeof(*body))
+		return false;
+	memcpy(body, notice->body, sizeof(*body));
+	if (body->family != 4 && body->family != 6)
+		return false;
+	address = read_address(body);
+	return hf_address_is_routable(&address) && body->weight && is_name(body->pool) &&
+	       is_name(body->name) && key.member == hf_health_key(body->pool, body->identity);
+}
+
+struct hf_pool_member hf_removed_to_member(const struct hf_removed_body *body,
+					   const struct hf_config_pool *pool)
+{
+	struct hf_found found = { .address = read_address(body), .weight = body->weight };
+	struct hf_pool_member m;
+
+	memcpy(found.name, body->name, sizeof(found.name));
+	m = hf_member_of_found(pool, &found);
+	m.identity = body->identity;
+	m.port = body->port;
+	m.is_unchecked = body->is_unchecked;
+	m.is_removed = true;
+	m.removal.check = body->check;
+	m.removal.may_fall_back =
+		body->fallback_until.tenths && hf_config_has_source(&pool->discover);
+	return m;
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * Gives a slow start to a member that its source has added. A registry drops a server while that
+ * restarts, so no verdict may say that it was down.
+ *
+ * The first node that gets the member posts a notice, so that all nodes have the same weights. Its
+ * body is the stamp of the start, or empty once the member is removed.
+ */
+#include "lbnode/health/core/internal.h"
+
+/* In stamps: how much later than the first node another one may get the member. */
+#define LAG_MAX (600 * HF_STAMPS_SECOND)
+/* On a fuller board, the room is left to verdicts and overrides. */
+#define BOARD_COUNT_MAX (HF_BOARD_MAX / 8)
+
+static bool has_slow_starts(const struct hf_config_pool *pool)
+{
+	return pool->slow_start_ms && hf_config_has_source(&pool->discover);
+}
+
+struct hf_stamp hf_slow_start_read(const struct hf_health *h, const struct hf_config_pool *pool,
+				   uint64_t member)
+{
+	const struct hf_member_key key = { HF_NOTICE_SLOW_START, member, 0 };
+	const struct hf_notice *notice =
+		has_slow_starts(pool) ? hf_member_notice_find(h->board, key) : NULL;
+	struct hf_stamp start = HF_STAMP(0);
+
+	if (notice && notice->body_length >= sizeof(start))
+		memcpy(&start, notice->body, sizeof(start));
+	return start;
+}
+
+static void post_start(struct hf_health *h, const struct hf_config_pool *pool, uint64_t member,
+		       bool is_removed, struct hf_ms now)
+{
+	const struct hf_stamp start = hf_health_stamp(h, now);
+
+	hf_health_post_about(h, (struct hf_member_key){ HF_NOTICE_SLOW_START, member, 0 }, &start,
+			     is_removed ? 0 : sizeof(start),
+			     pool->slow_start_ms / STAMP_MS + LAG_MAX, now);
+}
+
+static void handle_change(struct hf_health *h, const struct hf_config_pool *pool,
+			  const struct hf_pool_member *m, struct hf_ms now)
+{
+	const uint64_t key = hf_health_key(pool->name, m->identity);
+	const bool is_posted = hf_slow_start_read(h, pool, key).tenths;
+	struct hf_health_target *t = hf_targets_find(h, key);
+
+	if (m->is_removed ? !is_posted : is_posted || (t && t->is_fallback))
+		return;
+	if (!is_posted && hf_board_count(h->board) >= BOARD_COUNT_MAX)
+		return;
+	post_start(h, pool, key, m->is_removed, now);
+	if (t)
+		t->awaits_slow_start = !m->is_removed;
+}
+
+void hf_slow_start_handle_list(struct hf_health *h, const struct hf_pool_members *pool,
+			       struct hf_ms now)
+{
+	for (uint32_t i = 0; has_slow_starts(pool->config) && i < hf_members_total(pool); i++)
+		if (pool->member[i].has_just_changed)
+			handle_change(h, pool->config, &pool->member[i], now);
+}
+
+/* A registry may list a server long before it passes its check. */
+void hf_slow_start_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+{
+	struct hf_verdict verdict;
+
+	if (!t->awaits_slow_start || t->pending.reason)
+		return;
+	verdict = hf_verdict_read(h->board, t->key);
+	if (!hf_verdict_is_up(&verdict))
+		return;
+	t->awaits_slow_start = false;
+	post_start(h, t->pool, t->key, false, now);
+	h->output.changed(h->context);
+}
