@@ -260,6 +260,8 @@ add_executable(sim_state sim/state/cases.c sim/state/commands.c sim/state/faults
 target_link_libraries(sim_state PRIVATE sim lbnode_announce_core lbnode_config_core)
 add_executable(sim_failover sim/failover/faults.c sim/failover/main.c sim/failover/node.c sim/failover/world.c)
 target_link_libraries(sim_failover PRIVATE sim lbnode_announce_core)
+add_executable(sim_lists sim/lists/events.c sim/lists/main.c sim/lists/node.c sim/lists/verdict.c)
+target_link_libraries(sim_lists PRIVATE sim lbnode_plan_core)
 add_executable(sim_vips sim/vips.c)
 target_link_libraries(sim_vips PRIVATE sim bgp_core)
 hf_test(unit member sync_core)
@@ -324,6 +326,9 @@ sim_test(vips $<TARGET_FILE:sim_vips> --nodes 8 --seeds 1-1 --minutes 10)
 foreach(nodes 1 2 3)
     sim_test(failover_${nodes} $<TARGET_FILE:sim_failover> --nodes ${nodes} --seeds 1-15 --minutes 3)
 endforeach()
+foreach(nodes 1 2 5)
+    sim_test(lists_${nodes} $<TARGET_FILE:sim_lists> --nodes ${nodes} --seeds 1-5 --minutes 20)
+endforeach()
 sim_test(state_cases $<TARGET_FILE:sim_state>)
 sim_test(state $<TARGET_FILE:sim_state> --seeds 1-12)
 sim_test(state_after_a_wrong_clock $<TARGET_FILE:sim_state> --seeds 2936-2936) # syncd refuses a verdict with the right date
@@ -334,6 +339,7 @@ sim_test(drawn_vips $<TARGET_FILE:sim_vips> --draw 3-40 --minutes 6)
 sim_test(drawn_flows $<TARGET_FILE:sim_flows> --draw 3-16 --minutes 5)
 sim_test(drawn_young $<TARGET_FILE:sim_young> --draw 2-8)
 sim_test(drawn_failover $<TARGET_FILE:sim_failover> --draw 2-5 --minutes 120)
+sim_test(drawn_lists $<TARGET_FILE:sim_lists> --draw 1-9 --minutes 240)
 sim_test(drawn_state $<TARGET_FILE:sim_state> --draw 500)
 sim_test(flows_for_hours $<TARGET_FILE:sim_flows> --nodes 3 --seeds 5-6 --minutes 150) # longer than any timeout
 sim_test(schedule $<TARGET_FILE:sim_soak> --nodes 6 --seeds 1-2 --minutes 2
@@ -341,7 +347,7 @@ sim_test(schedule $<TARGET_FILE:sim_soak> --nodes 6 --seeds 1-2 --minutes 2
 sim_test(figures $<TARGET_FILE:sim_figures> --hours 5 --records 200000)
 set_tests_properties(sim.5_nodes sim.9_nodes sim.40_nodes sim.300_nodes sim.health_3 sim.health_5
                      sim.drawn_soak sim.drawn_health sim.drawn_vips sim.drawn_flows sim.drawn_state
-                     sim.drawn_young sim.drawn_failover sim.flows_for_hours sim.figures
+                     sim.drawn_young sim.drawn_failover sim.drawn_lists sim.flows_for_hours sim.figures
                      PROPERTIES LABELS "sim;long")
 
 # Packets through the real programs by BPF_PROG_TEST_RUN: these need root.
