@@ -20,8 +20,11 @@ add_library(lbnode_discovery STATIC
     discovery/dns.c
     discovery/dns_client.c
     discovery/dns_targets.c
+    discovery/file_source.c
     discovery/resolver.c
-    discovery/resolver_main.c)
+    discovery/resolver_main.c
+    discovery/source.c
+    discovery/stored_list.c)
 target_link_libraries(lbnode_discovery PUBLIC lbnode_discovery_core lbnode_keep holdfast_daemon PkgConfig::UV
                       PkgConfig::CARES resolv)
 
@@ -334,6 +337,7 @@ add_library(lbnode_control STATIC
     control/reload_answers.c
     control/scratch.c
     control/service_answers.c
+    control/source_problems.c
     control/test_run.c
     control/tracing.c
     control/vip_drains.c)

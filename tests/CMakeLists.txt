@@ -55,7 +55,7 @@ hf_test(unit speakers holdfast)
 hf_test(unit announce/steady lbnode_announce_core)
 hf_test(unit announce/hearing lbnode_announce_core)
 hf_test(unit announce/arp_pace lbnode_announce_core)
-hf_test(unit discovery/discovery lbnode_discovery)
+hf_test(unit discovery/discovery lbnode_discovery config_file)
 hf_test(unit discovery/dns lbnode_discovery)
 hf_test(unit discovery/dns_targets lbnode_discovery sync_core)
 hf_test(unit card holdfast)
@@ -498,6 +498,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     set(lib ${PROJECT_SOURCE_DIR}/lib)
     file(GLOB config ${lib}/config/*.c)
     list(FILTER config EXCLUDE REGEX "(certificate|digest|sections|show)\\.c$")
+    list(APPEND config ${lib}/discovery/found.c)
     list(APPEND config ${lib}/net/address.c ${lib}/net/address_range.c ${lib}/cluster/maglev.c ${lib}/net/protocol.c
          ${lib}/base/spelling.c ${lib}/base/text.c)
     hf_fuzz(config ${PROJECT_SOURCE_DIR}/docs/holdfast.yaml ${config})
@@ -540,7 +541,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${health}/core/active.c ${health}/core/decisions.c ${health}/core/stored.c ${health}/core/schedule.c ${health}/core/targets.c ${health}/core/voting.c ${health}/core/weights.c
             ${health}/core/failure.c ${health}/core/backend_state.c ${health}/core/holds.c ${health}/core/renames.c ${health}/core/island.c ${health}/core/pending.c ${health}/core/pool_silence.c ${health}/core/proof.c
             ${health}/core/checkers.c ${health}/core/fallback.c ${health}/core/removed_members.c ${health}/core/removed_notice.c ${health}/core/slow_start.c
-            ${discovery}/core/members.c ${discovery}/core/predecessors.c ${discovery}/core/removed.c ${lib}/config/digest.c ${lib}/config/sections.c ${lib}/discovery/found.c
+            ${discovery}/core/members.c ${discovery}/core/predecessors.c ${discovery}/core/removed.c ${lib}/config/digest.c ${lib}/config/sections.c
             ${PROJECT_SOURCE_DIR}/lbnode/keep/notices_file.c ${PROJECT_SOURCE_DIR}/lbnode/keep/state_file.c
             ${PROJECT_SOURCE_DIR}/lbnode/config/record_file.c ${PROJECT_SOURCE_DIR}/lbnode/discovery/core/identity.c
             ${config}

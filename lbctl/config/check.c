@@ -204,7 +204,7 @@ static bool has_valid_members(const struct hf_config_pool *pool, struct hf_confi
 		snprintf(error->text, sizeof(error->text),
 			 "%s: %s; pool %s keeps its last backends until you correct this", path,
 			 why, pool->name);
-	else if (err)
+	else if (err && !(err == -ENODATA && pool->discover.allows_empty))
 		hf_warning("pool %s: %s: %s", pool->name, path, why);
 	return err != -EINVAL;
 }

@@ -11,13 +11,16 @@
 #include "lbnode/health/core/health.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/interfaces.h"
+#include "lbnode/plan/core/plan.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 #include "lib/config/config.h"
 #include "lib/system/aside.h"
 
-#define CATCH_UP_MS 30000 /* after the start */
+/* After the start. */
+#define CATCH_UP_MS 30000
+#define SOURCES_MS  120000
 
 void hf_readiness_init(struct hf_readiness *r, const struct hf_readiness_needs *needs)
 {
@@ -62,6 +65,28 @@ static bool is_catching_up(const struct hf_readiness *r)
 	       hf_now().ms - r->started.ms < CATCH_UP_MS;
 }
 
+/* A stored list is as good as an answer if the other nodes have the same. */
+static bool has_doubtful_list(const struct hf_forwarding *f)
+{
+	for (uint32_t i = 0; i < f->plan->config->pool_count; i++) {
+		const struct hf_plan_pool *pool = &f->plan->pools[i];
+
+		if (pool->source.is_unconfirmed &&
+		    hf_pools_differ(f->pools, hf_pools_find(f->pools, pool->config)))
+			return true;
+	}
+	return false;
+}
+
+/* A node waits only while others serve, and only until it is ready for the first time. */
+static bool awaits_sources(struct hf_readiness *r)
+{
+	r->has_sources = r->has_sources || r->needs.dataplane->took_over ||
+			 hf_now().ms - r->started.ms >= SOURCES_MS ||
+			 !r->needs.lease->speakers.count || !has_doubtful_list(r->needs.forwarding);
+	return !r->has_sources;
+}
+
 const char *hf_readiness_why_not(struct hf_readiness *r)
 {
 	const char *trouble = hf_interfaces_trouble(r->needs.interfaces);
@@ -78,7 +103,8 @@ const char *hf_readiness_why_not(struct hf_readiness *r)
 	r->synced |= r->needs.dataplane->took_over ||
 		     hf_now().ms - r->started.ms >= r->needs.lbnode->config->bgp.sync_timeout_ms;
 	if (r->synced)
-		return NULL;
+		return awaits_sources(r) ? "a pool's source of backends has not answered yet"
+					 : NULL;
 	return r->needs.sync->status.ready ? "backends have not listed their connections yet"
 					   : "syncd has not fetched the other nodes' records yet";
 }

@@ -13,6 +13,7 @@
 #include "lbnode/config/changes.h"
 #include "lbnode/config/reload.h"
 #include "lbnode/control/scratch.h"
+#include "lbnode/control/source_problems.h"
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/flows/flows.h"
@@ -337,35 +338,11 @@ static void fill_feed_problems(const char *service_file, Holdfast__NodeFacts *to
 			"kubectl get events -A --field-selector source=holdfast-feed,type=Warning");
 }
 
-static void fill_discovery_problem(const struct hf_facts_needs *n,
-				   const struct hf_config_pool *pool, Holdfast__NodeFacts *to)
-{
-	const char *why = hf_planner_discovery_failure(n->planner, pool);
-	const struct hf_config_discover *d = &pool->discover;
-	struct hf_feed_status feed = { .trouble = "" };
-
-	if (d->file)
-		hf_feed_file_read(d->file, &feed);
-	if (feed.trouble[0])
-		add_setup_problem(
-			to, HOLDFAST__PROBLEM__FEED_STUCK,
-			HF_FORMAT("the backends of pool %s may be outdated: holdfast-feed: %s",
-				  pool->name, feed.trouble),
-			"journalctl -u 'holdfast-feed@*'");
-	else if (why)
-		add_setup_problem(
-			to, HOLDFAST__PROBLEM__DISCOVERY_FAILS,
-			HF_FORMAT("the backends of pool %s may be outdated: %s: %s", pool->name,
-				  d->file ?: d->dns, why),
-			d->file ? "lbctl check"
-				: HF_FORMAT("Check that %s answers this node for that name.",
-					    d->server ?: "the name server in /etc/resolv.conf"));
-}
-
 static void fill_setup_problems(const struct hf_facts_needs *n, Holdfast__NodeFacts *to)
 {
 	const struct hf_config *config = hf_planner_plan(n->planner)->config;
 	char text[HF_SETUP_TEXT], remedy[HF_SETUP_TEXT];
+	struct hf_source_problem source;
 
 	if (n->own_backend->trouble)
 		add_setup_problem(
@@ -384,7 +361,8 @@ static void fill_setup_problems(const struct hf_facts_needs *n, Holdfast__NodeFa
 		add_setup_problem(to, HOLDFAST__PROBLEM__SETUP_MISSING, text, remedy);
 	}
 	for (uint32_t i = 0; i < config->pool_count; i++)
-		fill_discovery_problem(n, &config->pools[i], to);
+		if (hf_source_problem_find(n->planner, i, &source))
+			add_setup_problem(to, source.code, source.text, source.remedy);
 }
 
 /* A backend that has left its pool keeps its next hop while it drains, but may be off for good. */

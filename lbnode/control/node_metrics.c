@@ -7,6 +7,7 @@
 #include "lbnode/announce/core/steady.h"
 #include "lbnode/announce/readiness.h"
 #include "lbnode/config/reload.h"
+#include "lbnode/control/source_problems.h"
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/flows/core/flood.h"
@@ -14,7 +15,6 @@
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/homes/settling.h"
-#include "lbnode/keep/feed_file.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/interfaces.h"
 #include "lbnode/passive/passive.h"
@@ -344,26 +344,18 @@ static void put_primaries(const struct hf_plan *plan, FILE *out)
 	}
 }
 
-static bool does_discovery_fail(const struct hf_planner *planner, const struct hf_config_pool *pool)
-{
-	struct hf_feed_status feed = { .trouble = "" };
-
-	if (pool->discover.file)
-		hf_feed_file_read(pool->discover.file, &feed);
-	return feed.trouble[0] || hf_planner_discovery_failure(planner, pool);
-}
-
 static void put_discovery(const struct hf_planner *planner, FILE *out)
 {
 	const struct hf_config *c = hf_planner_plan(planner)->config;
+	struct hf_source_problem problem;
 
 	hf_metric_head(
 		out, "holdfast_pool_discovery_failing", HF_METRIC_GAUGE,
 		"1: the pool's file, feed or DNS name fails, so its backends may be outdated");
 	for (const struct hf_config_pool *pool = c->pools; pool < c->pools + c->pool_count; pool++)
 		hf_metric_value(out, "holdfast_pool_discovery_failing",
-				does_discovery_fail(planner, pool), "pool", pool->name,
-				(char *)NULL);
+				hf_source_problem_find(planner, pool - c->pools, &problem), "pool",
+				pool->name, (char *)NULL);
 }
 
 static void put_health(const struct hf_health_counters *c, uint64_t plans, FILE *out)

@@ -2,17 +2,12 @@
 #include "lbnode/discovery/discovery.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbnode/discovery/core/predecessors.h"
 #include "lbnode/discovery/source.h"
-#include "lbnode/keep/state_file.h"
-#include "lib/base/log.h"
-#include "lib/discovery/member_file.h"
-
-#define LOOK_EVERY 500 /* ms */
 
 struct hf_discovery {
 	const struct hf_config *config;
@@ -24,178 +19,144 @@ struct hf_discovery {
 	struct hf_source *sources;
 };
 
-static const char *source_name(const struct hf_source *source)
+void hf_discovery_notify(struct hf_discovery *d)
 {
-	const struct hf_config_discover *d = &source->pool->discover;
-
-	return d->file ? d->file : d->dns;
-}
-
-static void state_name(const struct hf_source *source, char name[NAME_MAX])
-{
-	snprintf(name, NAME_MAX, "members-%s", source->pool->name);
-}
-
-static void keep(struct hf_source *source, const struct hf_found_list *list)
-{
-	char name[NAME_MAX];
-	char *text = hf_found_format(list);
-
-	state_name(source, name);
-	if (text)
-		hf_state_save(source->discovery->instance, name, text, strlen(text));
-	free(text);
-}
-
-/* Notes why the source fails. Returns whether that is new. */
-static bool note_complaint(struct hf_source *source, const char *why)
-{
-	if (!strncmp(source->complaint, why, sizeof(source->complaint) - 1))
-		return false;
-	snprintf(source->complaint, sizeof(source->complaint), "%s", why);
-	return true;
-}
-
-void hf_source_take(struct hf_source *source, const struct hf_found *found, uint32_t count,
-		    const char *why)
-{
-	struct hf_discovery *d = source->discovery;
-	struct hf_found_list *list = source->list, next = { NULL, 0 };
-	const bool was_failing = source->complaint[0];
-
-	if (hf_found_set(&next, found, count) < 0) {
-		hf_source_fail(source, "out of memory");
-		return;
-	}
-	if (note_complaint(source, why) && why[0])
-		hf_warning("pool %s: %s does not report all its members: %s; the last ones stay in "
-			   "use where nothing is known",
-			   source->pool->name, source_name(source), why);
-	else if (was_failing && !why[0])
-		hf_notice("pool %s: %s reports its members again", source->pool->name,
-			  source_name(source));
-	if (hf_found_equal(&next, list)) {
-		hf_found_clear(&next);
-		return;
-	}
-	hf_notice("pool %s: %u members from %s, %u before", source->pool->name, next.count,
-		  source_name(source), list->count);
-	hf_found_clear(list);
-	*list = next;
-	keep(source, list);
 	if (d->started)
 		d->changed(d->context);
 }
 
-void hf_source_fail(struct hf_source *source, const char *why)
-{
-	uint32_t count = source->list->count;
-
-	if (!note_complaint(source, why))
-		return;
-	hf_warning("pool %s: %s does not report its members: %s; the last %u stay in use",
-		   source->pool->name, source_name(source), why, count);
-}
-
-/* Reads the file now; needs no loop. */
-static void read_member_file(struct hf_source *source)
-{
-	struct hf_found_list list = { NULL, 0 };
-	char why[128];
-	const int err = hf_member_file_read(source->pool->discover.file, &list, why, sizeof(why));
-
-	/* A file for additional backends may be empty, if that leaves no outdated ones in use. */
-	if (err == -ENODATA && !source->list->count && source->pool->backend_count)
-		note_complaint(source, "");
-	else if (err)
-		hf_source_fail(source, why);
-	else
-		hf_source_take(source, list.member, list.count, "");
-	hf_found_clear(&list);
-}
-
-static void on_change(uv_fs_poll_t *poll, int status, const uv_stat_t *before, const uv_stat_t *now)
-{
-	(void)status;
-	(void)before;
-	(void)now;
-	read_member_file(poll->data);
-}
-
-/* The file is polled, so it may be replaced, be missing for a while, or lie on any file system. */
-static void follow_file(struct hf_source *source, uv_loop_t *loop)
-{
-	source->file = calloc(1, sizeof(*source->file));
-	if (!source->file)
-		return;
-	source->file->data = source;
-	uv_fs_poll_init(loop, source->file);
-	uv_fs_poll_start(source->file, on_change, source->pool->discover.file, LOOK_EVERY);
-	/* It may have changed since it was read. */
-	read_member_file(source);
-}
-
-static void on_file_closed(uv_handle_t *handle)
-{
-	free(handle);
-}
-
-static void remember(struct hf_source *source)
-{
-	char name[NAME_MAX], why[128];
-	char *text;
-	size_t length;
-
-	state_name(source, name);
-	text = hf_state_load(source->discovery->instance, name, &length);
-	if (text)
-		hf_found_parse(text, source->list, why, sizeof(why));
-	free(text);
-	if (source->pool->discover.file)
-		read_member_file(source);
-}
-
-struct hf_discovery *hf_discovery_new(const struct hf_config *config, const char *instance,
-				      void (*changed)(void *context), void *context)
+static struct hf_discovery *allocate_discovery(const struct hf_config *config, const char *instance)
 {
 	struct hf_discovery *d = calloc(1, sizeof(*d));
-	uint32_t count = config->pool_count;
 
 	if (!d)
 		return NULL;
 	d->config = config;
 	d->instance = instance;
-	d->changed = changed;
-	d->context = context;
-	d->lists = calloc(count, sizeof(*d->lists));
-	d->sources = calloc(count, sizeof(*d->sources));
+	d->lists = calloc(config->pool_count + 1, sizeof(*d->lists));
+	d->sources = calloc(config->pool_count + 1, sizeof(*d->sources));
 	if (!d->lists || !d->sources) {
 		hf_discovery_delete(d);
 		return NULL;
 	}
-	for (uint32_t i = 0; i < count; i++) {
-		d->sources[i] = (struct hf_source){ d, &config->pools[i], &config->node,
-						    .list = &d->lists[i] };
-		if (config->pools[i].discover.file || config->pools[i].discover.dns)
-			remember(&d->sources[i]);
+	for (uint32_t i = 0; i < config->pool_count; i++) {
+		const bool has_source = hf_config_has_source(&config->pools[i].discover);
+
+		d->sources[i] = (struct hf_source){
+			d,
+			&config->pools[i],
+			&config->node,
+			&d->lists[i],
+			.history.state = { .is_unconfirmed = has_source, .has_gap = true },
+		};
 	}
 	return d;
 }
 
-void hf_discovery_inherit(struct hf_discovery *d, const struct hf_discovery *former)
+struct hf_discovery *hf_discovery_load(const struct hf_config *config, const char *instance)
 {
-	for (uint32_t i = 0; former && i < former->config->pool_count; i++) {
-		const struct hf_source *old = &former->sources[i];
+	struct hf_discovery *d = allocate_discovery(config, instance);
 
-		for (uint32_t k = 0; old->complaint[0] && k < d->config->pool_count; k++) {
-			struct hf_source *new = &d->sources[k];
+	for (uint32_t i = 0; d && i < config->pool_count; i++)
+		if (hf_config_has_source(&config->pools[i].discover))
+			hf_stored_list_load(&d->sources[i], instance, true);
+	return d;
+}
 
-			if (new->pool->discover.dns &&
-			    strcmp(new->pool->name, old->pool->name) == 0 &&
-			    strcmp(source_name(new), source_name(old)) == 0)
-				note_complaint(new, old->complaint);
-		}
+static int continue_source(struct hf_source *source, const struct hf_source *former)
+{
+	source->history = former->history;
+	source->history.is_saved &= strcmp(source->pool->name, former->pool->name) == 0;
+	return hf_found_set(source->list, former->list->member, former->list->count);
+}
+
+/* Adds the backends of `former` that the source's pool does not list. A backup is left out, since a
+ * list can't say that it is one. */
+static int carry_backends(struct hf_source *source, const struct hf_source *former)
+{
+	const struct hf_config_pool *pool = former->pool;
+	const uint32_t most = source->list->count + former->list->count + pool->backend_count;
+	struct hf_found *all = calloc(most + 1, sizeof(*all));
+	uint32_t count = 0;
+	int err;
+
+	if (!all)
+		return -ENOMEM;
+	for (uint32_t i = 0; i < source->list->count; i++)
+		all[count++] = source->list->member[i];
+	for (uint32_t i = 0; i < former->list->count; i++)
+		all[count++] = former->list->member[i];
+	for (uint32_t i = 0; i < pool->backend_count; i++) {
+		const struct hf_config_backend *b = &pool->backends[i];
+
+		all[count] = (struct hf_found){ "", b->address, b->weight, b->is_drained };
+		snprintf(all[count].name, sizeof(all[count].name), "%s", b->name);
+		count += !b->is_backup && !hf_pool_lists(source->pool, &all[count]);
 	}
+	err = hf_found_set(source->list, all, count);
+	source->history.is_carried = source->list->count;
+	free(all);
+	return err;
+}
+
+/* `pairs` are the pool's `count` predecessors. Returns 0 or -ENOMEM. */
+static int inherit_source(struct hf_source *source, const struct hf_discovery *former,
+			  const struct hf_predecessor *pairs, uint32_t count)
+{
+	int err = 0;
+
+	/* A pool that was there before needs no other pool's backends. */
+	if (count && !pairs[0].has_other_name)
+		count = 1;
+	for (uint32_t i = 0; i < count; i++) {
+		const struct hf_source *old = &former->sources[pairs[i].former];
+
+		if (hf_config_is_same_source(&source->pool->discover, &old->pool->discover))
+			return continue_source(source, old) == -ENOMEM ? -ENOMEM : 0;
+	}
+	for (uint32_t i = 0; i < count && err != -ENOMEM; i++)
+		err = carry_backends(source, &former->sources[pairs[i].former]);
+	if (!count)
+		hf_stored_list_load(source, former->instance, false);
+	/* On a running node, a feed's file is as current as it will get. */
+	source->history.state.is_unconfirmed = !former->started || source->pool->discover.dns;
+	return err == -ENOMEM ? err : 0;
+}
+
+static int inherit_sources(struct hf_discovery *d, const struct hf_discovery *former)
+{
+	uint32_t count = 0, next = 0;
+	struct hf_predecessor *pairs = hf_predecessors_find(former->config, d->config, &count);
+	int err = pairs ? 0 : -ENOMEM;
+
+	for (uint32_t i = 0; i < d->config->pool_count && !err; i++) {
+		const uint32_t first = next;
+
+		while (next < count && pairs[next].pool == i)
+			next++;
+		if (hf_config_has_source(&d->config->pools[i].discover))
+			err = inherit_source(&d->sources[i], former, pairs + first, next - first);
+	}
+	free(pairs);
+	return err;
+}
+
+struct hf_discovery *hf_discovery_new(const struct hf_config *config,
+				      const struct hf_discovery *former,
+				      void (*changed)(void *context), void *context)
+{
+	struct hf_discovery *d = allocate_discovery(config, former->instance);
+
+	if (!d || inherit_sources(d, former) < 0) {
+		hf_discovery_delete(d);
+		return NULL;
+	}
+	d->changed = changed;
+	d->context = context;
+	for (uint32_t i = 0; i < config->pool_count; i++)
+		if (config->pools[i].discover.file)
+			hf_file_source_read(&d->sources[i]);
+	return d;
 }
 
 void hf_discovery_start(struct hf_discovery *d, uv_loop_t *loop)
@@ -203,7 +164,7 @@ void hf_discovery_start(struct hf_discovery *d, uv_loop_t *loop)
 	d->started = true;
 	for (uint32_t i = 0; i < d->config->pool_count; i++) {
 		if (d->config->pools[i].discover.file)
-			follow_file(&d->sources[i], loop);
+			d->sources[i].file = hf_file_source_new(&d->sources[i], loop);
 		if (d->config->pools[i].discover.dns)
 			d->sources[i].dns = hf_dns_source_new(&d->sources[i], loop);
 	}
@@ -215,9 +176,10 @@ void hf_discovery_delete(struct hf_discovery *d)
 		return;
 	for (uint32_t i = 0; d->sources && i < d->config->pool_count; i++) {
 		if (d->sources[i].file)
-			uv_close((uv_handle_t *)d->sources[i].file, on_file_closed);
+			hf_file_source_delete(d->sources[i].file);
 		if (d->sources[i].dns)
 			hf_dns_source_delete(d->sources[i].dns);
+		hf_found_clear(&d->sources[i].applied);
 		if (d->lists)
 			hf_found_clear(&d->lists[i]);
 	}
@@ -226,12 +188,54 @@ void hf_discovery_delete(struct hf_discovery *d)
 	free(d);
 }
 
-const struct hf_found_list *hf_discovery_lists(const struct hf_discovery *d)
+struct hf_all_members *hf_discovery_members(const struct hf_discovery *d, uint32_t *left_out)
 {
-	return d->lists;
+	struct hf_all_members *members = hf_all_members_new(d->config, d->lists, left_out);
+
+	for (uint32_t i = 0; members && i < d->config->pool_count; i++) {
+		struct hf_pool_members *pool = &members->pools[i];
+
+		pool->source = d->sources[i].history.state;
+		pool->source.is_cut =
+			left_out && left_out[i] && pool->count >= pool->config->table_size;
+	}
+	return members;
+}
+
+void hf_discovery_commit(struct hf_discovery *d)
+{
+	for (struct hf_source *s = d->sources; s < d->sources + d->config->pool_count; s++) {
+		if (!hf_config_has_source(&s->pool->discover))
+			continue;
+		hf_found_clear(&s->applied);
+		s->is_changed = false;
+		s->history.state.has_gap = s->history.state.is_unconfirmed || s->history.is_carried;
+		if (!s->history.is_saved)
+			hf_stored_list_save(s, d->instance);
+		s->history.is_saved = true;
+	}
+}
+
+bool hf_discovery_refuse_longest(struct hf_discovery *d, const char *why)
+{
+	struct hf_source *longest = NULL;
+
+	for (struct hf_source *s = d->sources; s < d->sources + d->config->pool_count; s++)
+		if (s->is_changed && (!longest || s->list->count > longest->list->count))
+			longest = s;
+	if (longest)
+		hf_source_rollback(longest, why);
+	return longest;
 }
 
 const char *hf_discovery_failure(const struct hf_discovery *d, uint32_t pool)
 {
-	return d && d->sources[pool].complaint[0] ? d->sources[pool].complaint : NULL;
+	if (d && d->sources[pool].history.complaint[0])
+		return d->sources[pool].history.complaint;
+	return hf_discovery_is_switching(d, pool) ? "no answer yet" : NULL;
+}
+
+bool hf_discovery_is_switching(const struct hf_discovery *d, uint32_t pool)
+{
+	return d && d->sources[pool].history.is_carried;
 }

@@ -7,39 +7,48 @@
  * DNS again when an answer expires.
  *
  * If a source fails, or reports no members, its last good report stays in use. That report is kept
- * in /var/lib/holdfast, so it outlives restarts.
+ * in /var/lib/holdfast, so it outlives restarts. A pool that gets another source keeps its former
+ * backends until that has answered.
  */
 #ifndef HF_LBNODE_DISCOVERY_DISCOVERY_H
 #define HF_LBNODE_DISCOVERY_DISCOVERY_H
 
 #include <uv.h>
 
-#include "lib/discovery/found.h"
+#include "lbnode/discovery/core/members.h"
 
 struct hf_discovery;
 
 /*
- * Takes the last reports that were kept, and reads the files. `config` and `instance` must outlive
- * the result, which the caller frees with hf_discovery_delete(). Returns NULL without memory.
- *
- * After hf_discovery_start() changed() is called whenever a source reports other members.
+ * Returns the sources as the previous lbnode left them, which had this configuration. `config` and
+ * `instance` must outlive the result, which the caller frees with hf_discovery_delete(). Returns
+ * NULL without memory.
  */
-struct hf_discovery *hf_discovery_new(const struct hf_config *config, const char *instance,
+struct hf_discovery *hf_discovery_load(const struct hf_config *config, const char *instance);
+
+/* The same for the next configuration. It takes over what `former` knows, and reads the files.
+ * After hf_discovery_start() changed() is called whenever the members must be made again. */
+struct hf_discovery *hf_discovery_new(const struct hf_config *config,
+				      const struct hf_discovery *former,
 				      void (*changed)(void *context), void *context);
-/* After a reload, a name that was failing counts as failing until DNS answers. `former` may be
- * NULL. */
-void hf_discovery_inherit(struct hf_discovery *discovery, const struct hf_discovery *former);
 /* Follows the sources from now on. A source for which there is no memory is not followed: its last
  * report stays in use. */
 void hf_discovery_start(struct hf_discovery *discovery, uv_loop_t *loop);
 /* Accepts NULL. After hf_discovery_start() the loop must run once more. */
 void hf_discovery_delete(struct hf_discovery *discovery);
 
-/* Returns the last report of each pool's source, in the order of the configuration's pools, for
- * hf_all_members_new(). They belong to `discovery`. */
-const struct hf_found_list *hf_discovery_lists(const struct hf_discovery *discovery);
+/* Makes the members of all pools with the last reports, as hf_all_members_new() does. */
+struct hf_all_members *hf_discovery_members(const struct hf_discovery *discovery,
+					    uint32_t *left_out);
+/* Notes that those members are in force, and stores the lists that have changed. */
+void hf_discovery_commit(struct hf_discovery *discovery);
+/* Refuses the longest of the lists that have changed since then, for this reason. Returns false if
+ * there is none. */
+bool hf_discovery_refuse_longest(struct hf_discovery *discovery, const char *why);
 
-/* Why the members of the pool with this index may be outdated, or NULL. Accepts NULL. */
+/* Why the members of the pool with this index may be outdated, or NULL. Both accept NULL. */
 const char *hf_discovery_failure(const struct hf_discovery *discovery, uint32_t pool);
+/* Whether the pool has the backends from before its source changed. */
+bool hf_discovery_is_switching(const struct hf_discovery *discovery, uint32_t pool);
 
 #endif

@@ -67,6 +67,20 @@ static const char *describe_lack(const struct hf_dns_follower *dns, int err)
 	return dns->lacks_name ? "Domain name not found" : "the name has no addresses";
 }
 
+/* The round has ended without members. `failure` is that of a question; NULL or "": all were
+ * answered. */
+static void end_without_members(struct hf_dns_follower *dns, const char *failure, int err)
+{
+	if (failure && failure[0]) {
+		try_later(dns, failure);
+	} else if (err == -ENODATA && dns->name->handle_empty) {
+		dns->name->handle_empty(dns->name->context, describe_lack(dns, err));
+		uv_timer_start(&dns->timer, on_refresh, RETRY_MS, 0);
+	} else {
+		try_later(dns, describe_lack(dns, err));
+	}
+}
+
 static void end_pass(struct hf_dns_follower *dns)
 {
 	struct hf_found_list members = { NULL, 0 };
@@ -75,7 +89,7 @@ static void end_pass(struct hf_dns_follower *dns)
 	uint64_t expires;
 
 	if (err) {
-		try_later(dns, dns->failed[0] ? dns->failed : describe_lack(dns, err));
+		end_without_members(dns, dns->failed, err);
 		return;
 	}
 	dns->name->take(dns->name->context, members.member, members.count,
@@ -127,7 +141,7 @@ static void begin_pass(uv_timer_t *timer)
 static void ask_targets(struct hf_dns_follower *dns, int err)
 {
 	if (err) {
-		try_later(dns, describe_lack(dns, err));
+		end_without_members(dns, NULL, err);
 		return;
 	}
 	for (uint32_t i = 0; i < dns->targets.count; i++) {
@@ -167,7 +181,7 @@ static void on_client_answer(void *context, const struct hf_dns_answer *a)
 	else if (a->message)
 		ask_targets(dns, hf_dns_targets_read_srv(&dns->targets, a->message, a->length));
 	else
-		try_later(dns, a->failure ?: describe_lack(dns, -ENODATA));
+		end_without_members(dns, a->failure, -ENODATA);
 }
 
 static void begin_round(struct hf_dns_follower *dns)

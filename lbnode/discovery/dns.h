@@ -17,6 +17,8 @@ struct hf_dns_name {
 	/* Called with the members that the name has now. `why`: why some are only the last known
 	 * ones; or "". `count` 0: they can't be found out, for that reason. */
 	void (*take)(void *context, const struct hf_found *found, uint32_t count, const char *why);
+	/* Called instead if the server says that there are none. NULL: take() is called. */
+	void (*handle_empty)(void *context, const char *why);
 	void *context;
 };
 

@@ -60,7 +60,9 @@ static void on_resolved(void *unused, const ProtobufCMessage *base)
 		dns = LIST_NEXT(dns, link);
 	if (!dns)
 		return; /* the name is no longer followed */
-	if (!message->n_addresses)
+	if (message->is_empty)
+		hf_source_take_empty(dns->source, message->failed);
+	else if (!message->n_addresses)
 		hf_source_fail(dns->source, message->failed);
 	else
 		take_resolved(dns->source, message);

@@ -35,6 +35,17 @@ static void report_found(void *context, const struct hf_found *found, uint32_t c
 	free(message.addresses);
 }
 
+static void report_empty(void *context, const char *why)
+{
+	const struct wanted_name *w = context;
+	Holdfast__FromResolver message = HOLDFAST__FROM_RESOLVER__INIT;
+
+	message.number = w->message->follow->number;
+	message.failed = (char *)why;
+	message.is_empty = true;
+	hf_child_report(&message.base);
+}
+
 static void take_last(const Holdfast__FollowName *follow, struct hf_found_list *last)
 {
 	struct hf_found *found = calloc(follow->n_last + 1, sizeof(*found));
@@ -62,6 +73,7 @@ static void begin_name(Holdfast__ToResolver *message, uv_loop_t *loop)
 		.ipv4 = follow->ipv4,
 		.ipv6 = follow->ipv6,
 		.take = report_found,
+		.handle_empty = report_empty,
 		.context = w,
 	};
 	take_last(follow, &w->name.last);

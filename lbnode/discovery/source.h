@@ -1,30 +1,64 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Shared by discovery.c and resolver.c. No other file includes it. */
+/* Shared by the files of this folder. No other file includes it. */
 #ifndef HF_LBNODE_DISCOVERY_SOURCE_H
 #define HF_LBNODE_DISCOVERY_SOURCE_H
 
 #include "lbnode/discovery/discovery.h"
+
+/* What a source has said, which outlives reloads. */
+struct hf_source_history {
+	struct hf_source_state state;
+	bool is_carried;     /* it has never answered; its list is the pool's former backends */
+	bool is_feed_empty;  /* its file's feed has reported no members, and none since */
+	bool is_saved;	     /* the stored list is up to date */
+	char complaint[128]; /* why it fails, as logged; empty: it works */
+	struct hf_ms failing_since; /* 0: it answers, if only that it has no members */
+};
 
 /* Where one pool's members come from. */
 struct hf_source {
 	struct hf_discovery *discovery;
 	const struct hf_config_pool *pool;
 	const struct hf_config_node *node;
-	struct hf_found_list *list; /* its last good report */
-	char complaint[128];	    /* why it fails, as logged; empty: it works */
-	uv_fs_poll_t *file;	    /* NULL: not followed, */
-	struct hf_dns_source *dns;  /* likewise */
+	struct hf_found_list *list;   /* its last good report */
+	struct hf_found_list applied; /* the list in force, while `is_changed` */
+	bool is_changed;
+	struct hf_source_history history;
+	struct hf_file_source *file; /* NULL: not followed, */
+	struct hf_dns_source *dns;   /* likewise */
 };
 
+/* discovery.c */
+void hf_discovery_notify(struct hf_discovery *discovery);
+
+/* source.c */
 /* Takes a report: it replaces the last one if it differs. `found` stays the caller's. `why`: why it
  * has some of the last members without knowing whether they are still there; or "". */
 void hf_source_take(struct hf_source *source, const struct hf_found *found, uint32_t count,
 		    const char *why);
+/* Takes the answer that there are no members. Unless the pool allows that, it is a failure. */
+void hf_source_take_empty(struct hf_source *source, const char *why);
 /* Notes that the source failed. That is logged once for each reason. */
 void hf_source_fail(struct hf_source *source, const char *why);
+/* Sets the state that members are made with. */
+void hf_source_set_state(struct hf_source *source, struct hf_source_state state);
+/* Returns to the list in force, because the new one can't be applied. */
+void hf_source_rollback(struct hf_source *source, const char *why);
 
-/* Begins to follow the source. Returns NULL without memory. After hf_dns_source_delete() the loop
+/* stored_list.c */
+void hf_stored_list_save(const struct hf_source *source, const char *instance);
+/* Loads the pool's list if it is from this source. Older releases did not store the source: their
+ * lists count with `trusts_unlabelled`. */
+void hf_stored_list_load(struct hf_source *source, const char *instance, bool trusts_unlabelled);
+
+/* file_source.c */
+/* Reads the file now; needs no loop. */
+void hf_file_source_read(struct hf_source *source);
+
+/* These begin to follow the source, and return NULL without memory. After the deletion the loop
  * must run once more. */
+struct hf_file_source *hf_file_source_new(struct hf_source *source, uv_loop_t *loop);
+void hf_file_source_delete(struct hf_file_source *file);
 struct hf_dns_source *hf_dns_source_new(struct hf_source *source, uv_loop_t *loop);
 void hf_dns_source_delete(struct hf_dns_source *dns);
 

@@ -2,6 +2,7 @@
 #include "lbnode/keep/feed_file.h"
 
 #include <fcntl.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -9,7 +10,7 @@
 #include "lib/base/cleanup.h"
 
 /* Its writer has fewer rights than lbnode, and could put a link or a pipe there. */
-void hf_feed_file_read(const char *service_file, struct hf_feed_status *status)
+bool hf_feed_file_read(const char *service_file, struct hf_feed_status *status)
 {
 	HF_CLOSED int fd = open(HF_FORMAT("%s" HF_FEED_STATUS_SUFFIX, service_file),
 				O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
@@ -21,4 +22,14 @@ void hf_feed_file_read(const char *service_file, struct hf_feed_status *status)
 	hf_feed_status_read(status, text);
 	if (exists && time(NULL) - about.st_mtime > HF_FEED_STATUS_STALE_S)
 		snprintf(status->trouble, sizeof(status->trouble), "it hangs, or does not run");
+	return exists;
+}
+
+bool hf_feed_file_is_generated(const char *member_file)
+{
+	HF_CLOSED int fd = open(member_file, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	char head[sizeof(HF_FEED_FILE_HEAD)] = "";
+
+	return fd >= 0 && read(fd, head, sizeof(head) - 1) > 0 &&
+	       strcmp(head, HF_FEED_FILE_HEAD) == 0;
 }

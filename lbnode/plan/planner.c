@@ -29,6 +29,8 @@
 /* Tables differ for a moment after each change. Only after this time may the members be why. */
 #define DIFFER_MS 3000
 
+#define TOO_MANY "its list exceeds the limit of 65535 backends in all pools, with those that drain"
+
 struct hf_planner {
 	struct hf_planner_needs needs;
 	struct hf_health *health;
@@ -78,10 +80,11 @@ static void adopt_plan(struct hf_planner *planner, struct hf_plan *plan)
 }
 
 /* Checks these members from now on, and puts a plan of them in force. */
-static int apply_members(struct hf_planner *planner, struct hf_all_members *members)
+static int apply_members(struct hf_planner *planner, struct hf_all_members *members,
+			 const struct hf_all_members *former)
 {
 	struct hf_plan *plan;
-	int err = planner->members ? hf_removed_inherit(members, planner->members, hf_now()) : 0;
+	int err = hf_removed_inherit(members, former, hf_now());
 
 	if (!err)
 		err = hf_health_add_removed(planner->health, members, hf_now());
@@ -108,18 +111,15 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 	return 0;
 }
 
-/* Applies planner->config with the members that discovery has found. */
-static int apply_discovery(struct hf_planner *planner)
+static int try_discovery(struct hf_planner *planner, const struct hf_all_members *former)
 {
 	const struct hf_config *config = planner->config;
 	uint32_t left_out[HF_CONFIG_POOLS_MAX] = { 0 };
-	struct hf_all_members *members =
-		hf_all_members_new(config, hf_discovery_lists(planner->discovery), left_out);
-	int err = members ? apply_members(planner, members) : -ENOMEM;
+	struct hf_all_members *members = hf_discovery_members(planner->discovery, left_out);
+	int err = members ? apply_members(planner, members, former) : -ENOMEM;
 
 	if (err) {
-		if (planner->members)
-			hf_checking_configure(planner->needs.checking, planner->members);
+		hf_checking_configure(planner->needs.checking, former);
 		hf_all_members_delete(members);
 	}
 	for (uint32_t i = 0; i < config->pool_count && !err; i++)
@@ -129,6 +129,20 @@ static int apply_discovery(struct hf_planner *planner)
 				"address is a VIP, or node.addresses has none of their family, or "
 				"table_size is too small",
 				config->pools[i].name, left_out[i]);
+	return err;
+}
+
+/* Applies planner->config with the members that discovery has found. A list that is too long must
+ * not hold up the others. */
+static int apply_discovery(struct hf_planner *planner, const struct hf_all_members *former)
+{
+	int err;
+
+	do
+		err = try_discovery(planner, former);
+	while (err == -ENOSPC && hf_discovery_refuse_longest(planner->discovery, TOO_MANY));
+	if (!err)
+		hf_discovery_commit(planner->discovery);
 	return err;
 }
 
@@ -172,7 +186,7 @@ static void on_gathered(uv_timer_t *timer)
 	if (hf_ahead_must_wait(planner->needs.ahead, hf_planner_plan_soon, planner))
 		return;
 	if (planner->members_changed)
-		apply_discovery(planner);
+		apply_discovery(planner, planner->members);
 	else
 		plan_again(planner);
 	planner->members_changed = false;
@@ -231,7 +245,9 @@ static void set_config(struct hf_planner *planner, const struct hf_config *confi
 	hf_pools_set_keys(planner->needs.forwarding->pools, config, keys);
 }
 
-int hf_planner_configure(struct hf_planner *planner, const struct hf_config *config)
+/* `sources` and `members` are those of the configuration before. */
+static int configure(struct hf_planner *planner, const struct hf_config *config,
+		     const struct hf_discovery *sources, const struct hf_all_members *members)
 {
 	HF_STEP("applying the configuration");
 	const struct hf_config *former = planner->config;
@@ -239,20 +255,17 @@ int hf_planner_configure(struct hf_planner *planner, const struct hf_config *con
 	struct hf_pool_keys *former_keys = planner->pool_keys;
 	int err;
 
-	set_config(planner, config,
-		   hf_discovery_new(config, planner->needs.lbnode->instance, on_members_changed,
-				    planner),
+	set_config(planner, config, hf_discovery_new(config, sources, on_members_changed, planner),
 		   hf_pool_keys_read(config));
 	err = !planner->discovery   ? -ENOMEM
 	      : !planner->pool_keys ? -EINVAL
-				    : apply_discovery(planner);
+				    : apply_discovery(planner, members);
 	if (err) {
 		hf_discovery_delete(planner->discovery);
 		hf_pool_keys_free(planner->pool_keys, config);
 		set_config(planner, former, former_discovery, former_keys);
 		return err;
 	}
-	hf_discovery_inherit(planner->discovery, former_discovery);
 	hf_discovery_delete(former_discovery);
 	hf_pool_keys_free(former_keys, former);
 	if (planner->is_running)
@@ -260,15 +273,23 @@ int hf_planner_configure(struct hf_planner *planner, const struct hf_config *con
 	return 0;
 }
 
+int hf_planner_configure(struct hf_planner *planner, const struct hf_config *config)
+{
+	return configure(planner, config, planner->discovery, planner->members);
+}
+
 int hf_planner_configure_first(struct hf_planner *planner, const struct hf_config *config,
 			       const struct hf_config *former)
 {
-	struct hf_all_members *members = former ? hf_all_members_new(former, NULL, NULL) : NULL;
+	struct hf_discovery *sources =
+		hf_discovery_load(former ?: config, planner->needs.lbnode->instance);
+	struct hf_all_members *members = sources ? hf_discovery_members(sources, NULL) : NULL;
 	int err;
 
-	hf_health_restore_members(planner->health, members);
-	err = hf_planner_configure(planner, config);
+	hf_health_restore_members(planner->health, former ? members : NULL);
+	err = members ? configure(planner, config, sources, members) : -ENOMEM;
 	hf_all_members_delete(members);
+	hf_discovery_delete(sources);
 	return err;
 }
 
@@ -297,10 +318,9 @@ const struct hf_pool_keys *hf_planner_keys(const struct hf_planner *planner,
 	return &planner->pool_keys[pool - planner->config->pools];
 }
 
-const char *hf_planner_discovery_failure(const struct hf_planner *planner,
-					 const struct hf_config_pool *pool)
+const struct hf_discovery *hf_planner_discovery(const struct hf_planner *planner)
 {
-	return hf_discovery_failure(planner->discovery, pool - planner->config->pools);
+	return planner->discovery;
 }
 
 const struct hf_plan *hf_planner_plan(const struct hf_planner *planner)

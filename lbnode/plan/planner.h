@@ -11,6 +11,7 @@
 
 #include "lbnode/health/core/health.h"
 
+struct hf_discovery;
 struct hf_plan;
 struct hf_planner;
 
@@ -53,9 +54,9 @@ uint64_t hf_planner_count(const struct hf_planner *planner);
 /* `pool` is one of the configuration in force. */
 const struct hf_pool_keys *hf_planner_keys(const struct hf_planner *planner,
 					   const struct hf_config_pool *pool);
-/* Why its discovered members may be outdated, or NULL. */
-const char *hf_planner_discovery_failure(const struct hf_planner *planner,
-					 const struct hf_config_pool *pool);
+
+/* The sources of the configuration in force; NULL after hf_planner_stop(). */
+const struct hf_discovery *hf_planner_discovery(const struct hf_planner *planner);
 
 /* Logs the size of the configuration in force. `what`: what has happened to it. */
 void hf_planner_log(const struct hf_planner *planner, const char *what);

@@ -236,11 +236,14 @@ int hf_config_check_discover(const struct hf_written *w, const struct hf_config_
 	const struct hf_config_discover *d = &pool->discover;
 	struct hf_config_seed server;
 
-	if (!d->file && !d->dns && (d->server || d->type))
+	if (!d->file && !d->dns && (d->server || d->type || d->allows_empty))
 		return hf_config_fault(w, "discover", "needs file or dns");
 	if (!d->file && !d->dns && !pool->backend_count)
 		return hf_config_fault(w, "",
 				       "has no backends; list some, or have them discovered");
+	if (d->allows_empty && !pool->backend_count)
+		return hf_config_fault(w, "discover.allow_empty",
+				       "needs backends, which serve while the source is empty");
 	if (d->file && d->dns)
 		return hf_config_fault(w, "discover", "file contradicts dns; keep one of them");
 	if (d->file && (d->server || d->type))

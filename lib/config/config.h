@@ -129,6 +129,7 @@ struct hf_config_discover {
 	const char *dns;  /* NULL: no DNS name */
 	enum hf_config_dns_type type;
 	const char *server; /* NULL: the one of resolv.conf */
+	bool allows_empty;  /* a source without members is no failure */
 };
 
 static inline bool hf_config_has_source(const struct hf_config_discover *discover)

@@ -85,6 +85,7 @@ static const struct hf_config_key discover_keys[] = {
 	{ "type", WORDS({ "address", HF_CONFIG_DNS_ADDRESS }, { "srv", HF_CONFIG_DNS_SRV }),
 	  IN(discover, type) },
 	{ "server", TEXT, IN(discover, server) },
+	{ "allow_empty", WORD(booleans), IN(discover, allows_empty) },
 	{ .name = NULL },
 };
 

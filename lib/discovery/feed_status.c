@@ -37,3 +37,10 @@ void hf_feed_status_read(struct hf_feed_status *s, const char *text)
 	}
 	hf_text_calm(s->trouble);
 }
+
+bool hf_feed_status_is_empty(const struct hf_feed_status *s)
+{
+	const size_t length = strlen(s->trouble), end = strlen(HF_FEED_NO_MEMBERS);
+
+	return length >= end && strcmp(s->trouble + length - end, HF_FEED_NO_MEMBERS) == 0;
+}

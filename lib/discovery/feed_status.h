@@ -4,6 +4,7 @@
 #ifndef HF_FEED_STATUS_H
 #define HF_FEED_STATUS_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "lib/base/format.h"
@@ -33,5 +34,7 @@ const char *hf_feed_status_write(const struct hf_feed_status *status,
 				 char text[HF_FEED_STATUS_TEXT]);
 /* Ignores lines that it does not know. Names have only characters that are safe in a command. */
 void hf_feed_status_read(struct hf_feed_status *status, const char *text);
+/* Whether the trouble is that the feed's service has no members. */
+bool hf_feed_status_is_empty(const struct hf_feed_status *status);
 
 #endif

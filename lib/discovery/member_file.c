@@ -22,6 +22,12 @@ int hf_member_file_read(const char *path, struct hf_found_list *list, char *why,
 	if (!err)
 		err = hf_found_parse(text, list, why, size);
 	free(text);
+	if (!err && list->count > HF_CONFIG_BACKENDS_MAX) {
+		snprintf(why, size, "it has %u members, and the limit is %u", list->count,
+			 HF_CONFIG_BACKENDS_MAX);
+		hf_found_clear(list);
+		return -EINVAL;
+	}
 	if (err && err != -EINVAL)
 		snprintf(why, size, "%s", err == -ENODATA ? "it has no members" : strerror(-err));
 	return err;

@@ -5,8 +5,8 @@
 
 #include "lib/discovery/found.h"
 
-/* Like hf_found_parse(), but it also returns the errors of opening the file, and `why` describes
- * every error. */
+/* Like hf_found_parse() into an empty list, but it also returns the errors of opening the file.
+ * `why` describes every error. More than HF_CONFIG_BACKENDS_MAX members are -EINVAL. */
 int hf_member_file_read(const char *path, struct hf_found_list *list, char *why, size_t size);
 
 #endif

@@ -44,7 +44,7 @@ NEEDS = {
     "send|expect": {"pools.check.type": "udp", "pools.check.send": "ping"},
     "query|record": {"pools.check.type": "dns", "pools.check.query": "example.net"},
     "command": {"pools.check.type": "command"},
-    "discover.(type|server)": {"pools.discover.dns": "example.net"},
+    "discover.(type|server|allow_empty)": {"pools.discover.dns": "example.net"},
     "next_hops": {"announce.steady.prefix": "192.0.2.64/28"},
     "service_file_limits": {"service_files": "[/var/lib/tenant/shop.services]"},
 }

@@ -8,7 +8,7 @@
 #include "lbnode/discovery/core/identity.h"
 #include "lib/config/server_id.h"
 
-static bool is_listed(const struct hf_config_pool *pool, const struct hf_found *found)
+bool hf_pool_lists(const struct hf_config_pool *pool, const struct hf_found *found)
 {
 	for (uint32_t i = 0; i < pool->backend_count; i++)
 		if (hf_address_equal(&pool->backends[i].address, &found->address) ||
@@ -60,7 +60,7 @@ static uint32_t add_found(struct hf_pool_members *pool, const struct hf_config *
 	for (uint32_t i = 0; i < list->count; i++) {
 		const struct hf_found *found = &list->member[i];
 
-		if (is_listed(pool->config, found))
+		if (hf_pool_lists(pool->config, found))
 			continue;
 		if (pool->count >= pool->config->table_size ||
 		    hf_config_is_vip(config, &found->address) ||

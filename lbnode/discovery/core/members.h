@@ -47,6 +47,7 @@ struct hf_pool_member {
 struct hf_source_state {
 	bool is_empty;	     /* the source reports none, so these are its last ones */
 	bool is_unconfirmed; /* the source has not answered since this node's start */
+	bool is_cut;	     /* the pool's table has too few slots for all of them */
 	bool has_gap;	     /* changes since the former members may have happened long ago */
 };
 
@@ -81,6 +82,9 @@ struct hf_all_members {
 struct hf_all_members *hf_all_members_new(const struct hf_config *config,
 					  const struct hf_found_list *lists, uint32_t *left_out);
 void hf_all_members_delete(struct hf_all_members *members);
+
+/* Whether the configuration lists a backend of the same address or name in this pool. */
+bool hf_pool_lists(const struct hf_config_pool *pool, const struct hf_found *found);
 
 /* Returns the member that a discovered backend is in this pool. */
 struct hf_pool_member hf_member_of_found(const struct hf_config_pool *pool,

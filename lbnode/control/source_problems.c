@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbnode/control/source_problems.h"
+
+#include "lbnode/discovery/discovery.h"
+#include "lbnode/keep/feed_file.h"
+#include "lbnode/plan/core/plan.h"
+#include "lbnode/plan/planner.h"
+
+/* Returns the trouble of the feed that writes the pool's file, or NULL. */
+static const char *find_feed_trouble(const struct hf_config_discover *d,
+				     struct hf_feed_status *feed)
+{
+	if (!d->file || !hf_feed_file_read(d->file, feed) || !feed->trouble[0])
+		return NULL;
+	return d->allows_empty && hf_feed_status_is_empty(feed) ? NULL : feed->trouble;
+}
+
+static bool find_failure(const struct hf_discovery *discovery, const struct hf_config_pool *pool,
+			 uint32_t index, struct hf_source_problem *p)
+{
+	const struct hf_config_discover *d = &pool->discover;
+	struct hf_feed_status feed;
+	const char *trouble = find_feed_trouble(d, &feed);
+	const char *why = trouble ?: hf_discovery_failure(discovery, index);
+	const char *source = trouble ? "holdfast-feed" : (d->file ?: d->dns);
+
+	if (!why)
+		return false;
+	if (hf_discovery_is_switching(discovery, index))
+		hf_format(p->text,
+			  "pool %s keeps its former backends until its source answers: %s: %s",
+			  pool->name, source, why);
+	else
+		hf_format(p->text, "the backends of pool %s may be outdated: %s: %s", pool->name,
+			  source, why);
+	if (trouble)
+		p->code = HOLDFAST__PROBLEM__FEED_STUCK;
+	if (d->file)
+		hf_format(p->remedy, "%s",
+			  trouble ? "journalctl -u 'holdfast-feed@*'" : "lbctl check");
+	else
+		hf_format(p->remedy, "Check that %s answers this node for that name.",
+			  d->server ?: "the name server in /etc/resolv.conf");
+	return true;
+}
+
+bool hf_source_problem_find(const struct hf_planner *planner, uint32_t index,
+			    struct hf_source_problem *p)
+{
+	const struct hf_plan_pool *pool = &hf_planner_plan(planner)->pools[index];
+	const char *name = pool->config->name;
+
+	p->code = HOLDFAST__PROBLEM__DISCOVERY_FAILS;
+	if (!hf_config_has_source(&pool->config->discover))
+		return false;
+	if (find_failure(hf_planner_discovery(planner), pool->config, index, p))
+		return true;
+	if (pool->source.is_cut) {
+		hf_format(p->text, "pool %s uses only %u of its backends, one for each slot", name,
+			  pool->config->table_size);
+		hf_format(p->remedy, "Raise the table_size of pool %s.", name);
+		return true;
+	}
+	if (!hf_plan_count_fallbacks(pool))
+		return false;
+	hf_format(p->text,
+		  "the source of pool %s lists no usable backend, so backends that it has dropped "
+		  "serve again",
+		  name);
+	hf_format(p->remedy, "lbctl backends --pool %s", name);
+	return true;
+}

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * Follows a member file, and the status that holdfast-feed keeps beside it. Both are polled, so
+ * they may be replaced, be missing for a while, or lie on any file system.
+ *
+ * A feed leaves its file as it is while its source fails or is empty, and over a reboot. So only
+ * its status tells whether the file is current.
+ */
+#include <errno.h>
+#include <stdlib.h>
+
+#include "lbnode/discovery/source.h"
+#include "lbnode/keep/feed_file.h"
+#include "lib/base/format.h"
+#include "lib/discovery/member_file.h"
+
+#define POLL_MS 500
+
+struct hf_file_source {
+	struct hf_source *source;
+	uv_fs_poll_t members, status;
+	int handles; /* how many of these two are still open */
+};
+
+static void confirm(struct hf_source *source)
+{
+	struct hf_source_state state = source->history.state;
+
+	state.is_unconfirmed = false;
+	hf_source_set_state(source, state);
+}
+
+static bool lists_servers(const struct hf_config_pool *pool)
+{
+	for (uint32_t i = 0; i < pool->backend_count; i++)
+		if (!pool->backends[i].is_backup)
+			return true;
+	return false;
+}
+
+/* Beside listed servers, an empty file is no sign that a registry has failed. It is no failure at
+ * all if that leaves no outdated members in use. */
+static void handle_empty_file(struct hf_source *source, const char *why)
+{
+	const struct hf_config_pool *pool = source->pool;
+
+	if (pool->backend_count && (!source->list->count || source->history.is_carried))
+		hf_source_take(source, NULL, 0, "");
+	else if (lists_servers(pool) && !pool->discover.allows_empty)
+		hf_source_fail(source, why);
+	else
+		hf_source_take_empty(source, why);
+}
+
+/* Returns whether the feed's source has answered. Other trouble leaves its last answer in force. */
+static bool read_feed_status(struct hf_source *source)
+{
+	struct hf_source_history *history = &source->history;
+	struct hf_feed_status status;
+
+	if (!hf_feed_file_read(source->pool->discover.file, &status) ||
+	    (status.trouble[0] && !hf_feed_status_is_empty(&status)))
+		return false;
+	history->is_saved &= history->is_feed_empty == hf_feed_status_is_empty(&status);
+	history->is_feed_empty = hf_feed_status_is_empty(&status);
+	return true;
+}
+
+void hf_file_source_read(struct hf_source *source)
+{
+	const char *path = source->pool->discover.file;
+	struct hf_found_list list = { NULL, 0 };
+	char why[128];
+	const int err = hf_member_file_read(path, &list, why, sizeof(why));
+
+	read_feed_status(source);
+	if (source->history.is_feed_empty && source->pool->discover.allows_empty)
+		hf_source_take(source, NULL, 0, "");
+	else if (err == -ENODATA)
+		handle_empty_file(source, why);
+	else if (err)
+		hf_source_fail(source, why);
+	else
+		hf_source_take(source, list.member, list.count, "");
+	if ((!err || err == -ENODATA) && !hf_feed_file_is_generated(path))
+		confirm(source);
+	hf_found_clear(&list);
+}
+
+static void on_members_change(uv_fs_poll_t *poll, int status, const uv_stat_t *before,
+			      const uv_stat_t *now)
+{
+	struct hf_source *source = ((struct hf_file_source *)poll->data)->source;
+
+	(void)before;
+	(void)now;
+	if (!status && source->history.is_feed_empty)
+		source->history.is_feed_empty = source->history.is_saved = false;
+	hf_file_source_read(source);
+	if (!status && !source->history.complaint[0])
+		confirm(source);
+}
+
+/* A feed that runs touches its status every few seconds. */
+static void on_status_change(uv_fs_poll_t *poll, int status, const uv_stat_t *before,
+			     const uv_stat_t *now)
+{
+	struct hf_source *source = ((struct hf_file_source *)poll->data)->source;
+	const bool was_empty = source->history.is_feed_empty;
+
+	(void)before;
+	(void)now;
+	if (status || !read_feed_status(source))
+		return;
+	if (source->history.is_feed_empty != was_empty || source->history.state.is_unconfirmed)
+		hf_file_source_read(source);
+	confirm(source);
+}
+
+struct hf_file_source *hf_file_source_new(struct hf_source *source, uv_loop_t *loop)
+{
+	const char *path = source->pool->discover.file;
+	struct hf_file_source *file = calloc(1, sizeof(*file));
+
+	if (!file)
+		return NULL;
+	file->source = source;
+	file->members.data = file->status.data = file;
+	file->handles = 2;
+	uv_fs_poll_init(loop, &file->members);
+	uv_fs_poll_init(loop, &file->status);
+	uv_fs_poll_start(&file->members, on_members_change, path, POLL_MS);
+	uv_fs_poll_start(&file->status, on_status_change,
+			 HF_FORMAT("%s" HF_FEED_STATUS_SUFFIX, path), POLL_MS);
+	/* It may have changed since it was read. */
+	hf_file_source_read(source);
+	return file;
+}
+
+static void on_poll_closed(uv_handle_t *handle)
+{
+	struct hf_file_source *file = handle->data;
+
+	if (!--file->handles)
+		free(file);
+}
+
+void hf_file_source_delete(struct hf_file_source *file)
+{
+	uv_close((uv_handle_t *)&file->members, on_poll_closed);
+	uv_close((uv_handle_t *)&file->status, on_poll_closed);
+}

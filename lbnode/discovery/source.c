@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* What a source's answers and failures do to its list. */
+#include "lbnode/discovery/source.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "lib/base/log.h"
+
+/* After a longer failure, the changes in the next answer do not count as recent. */
+#define GAP_MS 60000
+
+static const char *source_name(const struct hf_source *source)
+{
+	return source->pool->discover.file ?: source->pool->discover.dns;
+}
+
+/* Notes why the source fails. Returns whether that is new. */
+static bool note_complaint(struct hf_source *source, const char *why)
+{
+	char *complaint = source->history.complaint;
+
+	if (!strncmp(complaint, why, sizeof(source->history.complaint) - 1))
+		return false;
+	snprintf(complaint, sizeof(source->history.complaint), "%s", why);
+	return true;
+}
+
+void hf_source_set_state(struct hf_source *source, struct hf_source_state state)
+{
+	const struct hf_source_state former = source->history.state;
+
+	source->history.state = state;
+	if (state.is_empty != former.is_empty || state.is_unconfirmed != former.is_unconfirmed)
+		hf_discovery_notify(source->discovery);
+}
+
+/* A file that a feed has written is confirmed by the feed (file_source.c). */
+static void note_answer(struct hf_source *source, bool is_empty)
+{
+	struct hf_source_state state = source->history.state;
+
+	source->history.failing_since.ms = 0;
+	state.is_empty = is_empty;
+	state.is_unconfirmed &= source->pool->discover.file != NULL;
+	hf_source_set_state(source, state);
+}
+
+/* Takes over `next`. */
+static void replace_list(struct hf_source *source, struct hf_found_list *next)
+{
+	struct hf_source_history *history = &source->history;
+
+	hf_notice("pool %s: %u members from %s, %u before", source->pool->name, next->count,
+		  source_name(source), source->list->count);
+	if (history->failing_since.ms && hf_now().ms - history->failing_since.ms > GAP_MS)
+		history->state.has_gap = true;
+	if (source->is_changed)
+		hf_found_clear(source->list);
+	else
+		source->applied = *source->list;
+	source->is_changed = true;
+	*source->list = *next;
+}
+
+void hf_source_take(struct hf_source *source, const struct hf_found *found, uint32_t count,
+		    const char *why)
+{
+	struct hf_found_list next = { NULL, 0 };
+	const bool was_failing = source->history.complaint[0];
+	bool differs;
+
+	if (hf_found_set(&next, found, count) == -ENOMEM) {
+		hf_source_fail(source, "out of memory");
+		return;
+	}
+	if (note_complaint(source, why) && why[0])
+		hf_warning("pool %s: %s does not report all its members: %s; the last ones stay in "
+			   "use where nothing is known",
+			   source->pool->name, source_name(source), why);
+	else if (was_failing && !why[0])
+		hf_notice("pool %s: %s reports its members again", source->pool->name,
+			  source_name(source));
+	differs = !hf_found_equal(&next, source->list);
+	if (differs)
+		replace_list(source, &next);
+	else
+		hf_found_clear(&next);
+	if (differs || source->history.is_carried) {
+		source->history.is_carried = source->history.is_saved = false;
+		hf_discovery_notify(source->discovery);
+	}
+	note_answer(source, source->history.is_feed_empty && count);
+}
+
+/* A name with a typing error is empty, too. So that does not end the wait for a new source. */
+void hf_source_take_empty(struct hf_source *source, const char *why)
+{
+	if (source->pool->discover.allows_empty) {
+		hf_source_take(source, NULL, 0, "");
+		return;
+	}
+	hf_source_fail(source, why);
+	if (!source->history.is_carried)
+		note_answer(source, true);
+}
+
+void hf_source_fail(struct hf_source *source, const char *why)
+{
+	if (!source->history.failing_since.ms)
+		source->history.failing_since = hf_now();
+	if (!note_complaint(source, why))
+		return;
+	hf_warning("pool %s: %s does not report its members: %s; the last %u stay in use",
+		   source->pool->name, source_name(source), why, source->list->count);
+}
+
+void hf_source_rollback(struct hf_source *source, const char *why)
+{
+	hf_found_clear(source->list);
+	*source->list = source->applied;
+	source->applied = (struct hf_found_list){ NULL, 0 };
+	source->is_changed = false;
+	hf_source_fail(source, why);
+}
