@@ -65,7 +65,7 @@ set(scenarios
     jumbo devices silent_backend causes silent_vip outages fragments backend_agent enabled_backend bound_services containers guest agent kernel_state lost_routes resources
     restarts all_start_anew moved_vips vip_nodes gossip rehash node_death drain announcements routers uplinks enough_backends draining weights database steady metrics
     lbctl_shows lbctl_explains lbctl_traces lbctl_reports lbctl_changes lbctl_rolls_out health one_path
-    overrides deployment discovery service_files clients memory silent_path recorder many_reloads many_connections settled upgrade image
+    overrides deployment discovery removed_backends service_files clients memory silent_path recorder many_reloads many_connections settled upgrade image
     new_bird_conf other_route ecmp canary)
 foreach(scenario ${scenarios})
     lab_test(${scenario} ${here}/in-lab ${here}/scenarios/${scenario}.sh)

@@ -100,6 +100,7 @@ add_library(lbctl_changes STATIC
     changes/reach.c
     changes/reload.c
     changes/rollback.c
+    changes/targets.c
     changes/wait.c)
 target_link_libraries(lbctl_changes PUBLIC lbctl_config)
 

@@ -148,6 +148,9 @@ const Holdfast__BackendState *hf_backend_at(const struct hf_node *n,
 	HF_EACH (own, n->backends, backends)
 		if (strcmp(own->name, b->name) == 0 && strcmp(own->pool, b->pool) == 0)
 			return own;
+	HF_EACH (own, n->backends, removed)
+		if (strcmp(own->name, b->name) == 0 && strcmp(own->pool, b->pool) == 0)
+			return own;
 	return NULL;
 }
 

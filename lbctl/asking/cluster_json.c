@@ -65,10 +65,11 @@ json_t *hf_json_of_overrides(const Holdfast__Overrides *overrides)
 /* Leaves out what is missing. */
 static json_t *json_of_answers(const struct hf_node *n)
 {
-	return json_pack("{s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*}", "syncd",
+	return json_pack("{s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*}", "syncd",
 			 convert_answer(n->syncd, NULL), "lbnode", convert_answer(n->lbnode, NULL),
 			 "services", convert_answer(n->services, "services"), "backends",
-			 convert_answer(n->backends, "backends"), "overrides",
+			 convert_answer(n->backends, "backends"), "removed",
+			 convert_answer(n->backends, "removed"), "overrides",
 			 convert_answer(n->overrides, "overrides"), "past",
 			 convert_answer(n->past, "rates"), "lbbgp", convert_answer(n->lbbgp, NULL));
 }

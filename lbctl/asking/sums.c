@@ -8,6 +8,8 @@
 #include "lbctl/memory.h"
 #include "lbctl/asking/rates.h"
 
+#define LISTERS_NAMED 4
+
 /* Looks up an entry in a tree of tsearch(3). Returns NULL if there is none. */
 static void *find_sum(const void *like, void **tree, int (*compare)(const void *, const void *))
 {
@@ -123,35 +125,130 @@ static void add_backend(struct hf_backend_sum *sum, const struct hf_node *n,
 			       n->name, b->check_cause[0] ? ": " : "", b->check_cause);
 }
 
+struct backend_sums {
+	struct hf_backend_sum *list;
+	uint32_t count;
+	void *tree;
+};
+
+static void add_new_sum(struct backend_sums *s, const Holdfast__BackendState *b, bool is_removed)
+{
+	struct hf_backend_sum *sum = &s->list[s->count];
+
+	*sum = (struct hf_backend_sum){
+		.first = b, .explained = b, .order = s->count, .is_removed = is_removed
+	};
+	if (!find_sum(sum, &s->tree, by_backend)) {
+		tsearch(sum, &s->tree, by_backend);
+		s->count++;
+	}
+}
+
+static void add_to_sum(struct backend_sums *s, const struct hf_node *n,
+		       const Holdfast__BackendState *b, bool is_listed)
+{
+	struct hf_backend_sum like = { .first = b }, *sum = find_sum(&like, &s->tree, by_backend);
+
+	if (!sum)
+		return;
+	add_backend(sum, n, b);
+	if (!is_listed)
+		return;
+	sum->has_other_weight |= b->weight != sum->first->weight;
+	if (sum->lister_count < LISTERS_NAMED)
+		hf_append_text(&sum->listers, "%s%s", sum->listers ? ", " : "", n->name);
+	else if (sum->lister_count == LISTERS_NAMED)
+		hf_append_text(&sum->listers, " and others");
+	sum->lister_count++;
+}
+
 struct hf_backend_sum *hf_sum_backends(const struct hf_cluster *c, uint32_t *count)
 {
 	const struct hf_node *first = hf_cluster_first(c, HF_PART_BACKENDS);
-	struct hf_backend_sum *sums, *sum;
-	void *tree = NULL;
+	const Holdfast__Backends *own = first ? first->backends : NULL;
+	struct backend_sums s = { .list = hf_allocate(own ? own->n_backends : 0, sizeof(*s.list)) };
 
-	*count = first ? first->backends->n_backends : 0;
-	sums = hf_allocate(*count, sizeof(*sums));
-	for (uint32_t i = 0; i < *count; i++) {
-		sums[i].first = sums[i].explained = first->backends->backends[i];
-		tsearch(&sums[i], &tree, by_backend);
+	HF_EACH (b, own, backends)
+		add_new_sum(&s, b, false);
+	HF_EACH_NODE (n, c)
+		HF_EACH (b, n->backends, backends)
+			add_to_sum(&s, n, b, true);
+	tdestroy(s.tree, hf_keep_entry);
+	*count = s.count;
+	return s.list;
+}
+
+static int by_pool(const void *a, const void *b)
+{
+	return strcmp(((const struct hf_backend_sum *)a)->first->pool,
+		      ((const struct hf_backend_sum *)b)->first->pool);
+}
+
+/* `pools` is a tree with the first sum of each pool. */
+static int by_first_of_pool(const void *a, const void *b, void *pools)
+{
+	const struct hf_backend_sum *x = a, *y = b;
+	const struct hf_backend_sum *x_pool = find_sum(x, pools, by_pool);
+	const struct hf_backend_sum *y_pool = find_sum(y, pools, by_pool);
+
+	return ((int)x_pool->order - (int)y_pool->order) ?: (int)x->order - (int)y->order;
+}
+
+/* Returns a sorted copy. */
+static struct hf_backend_sum *group_by_pool(const struct hf_backend_sum *sums, uint32_t count)
+{
+	struct hf_backend_sum *sorted = hf_allocate(count, sizeof(*sorted));
+	void *pools = NULL;
+
+	for (uint32_t i = 0; i < count; i++) {
+		sorted[i] = sums[i];
+		tsearch(&sums[i], &pools, by_pool);
 	}
+	qsort_r(sorted, count, sizeof(*sorted), by_first_of_pool, &pools);
+	tdestroy(pools, hf_keep_entry);
+	return sorted;
+}
+
+struct hf_backend_sum *hf_sum_all_backends(const struct hf_cluster *c, uint32_t *count)
+{
+	HF_SCOPED struct hf_backend_sum *list = NULL;
+	struct backend_sums s = { .count = 0 };
+	size_t most = 0;
+
+	HF_EACH_NODE (n, c)
+		most += n->backends ? n->backends->n_backends + n->backends->n_removed : 0;
+	s.list = list = hf_allocate(most, sizeof(*list));
 	HF_EACH_NODE (n, c)
 		HF_EACH (b, n->backends, backends) {
-			struct hf_backend_sum like = { .first = b };
-
-			sum = find_sum(&like, &tree, by_backend);
-			if (sum)
-				add_backend(sum, n, b);
+			add_new_sum(&s, b, false);
+			add_to_sum(&s, n, b, true);
 		}
-	tdestroy(tree, hf_keep_entry);
-	return sums;
+	HF_EACH_NODE (n, c)
+		HF_EACH (b, n->backends, removed) {
+			add_new_sum(&s, b, true);
+			add_to_sum(&s, n, b, false);
+		}
+	tdestroy(s.tree, hf_keep_entry);
+	*count = s.count;
+	return group_by_pool(list, s.count);
 }
 
 void hf_free_backend_sums(struct hf_backend_sum *sums, uint32_t count)
 {
-	for (uint32_t i = 0; i < count; i++)
+	for (uint32_t i = 0; i < count; i++) {
 		free(sums[i].dissents);
+		free(sums[i].listers);
+	}
 	free(sums);
+}
+
+bool hf_backend_is_on_some_nodes(const struct hf_cluster *c, const struct hf_backend_sum *sum)
+{
+	uint32_t answers = 0;
+
+	HF_EACH_NODE (n, c)
+		answers += n->backends != NULL;
+	return sum->lister_count && sum->lister_count < answers;
 }
 
 const struct hf_pool_sum *hf_find_pool_sum(const struct hf_pool_sum *pools, uint32_t count,

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Sums over all nodes for each service, backend and pool. Services and backends are those of the
- * first node that has answered, in its order. The caller frees the lists.
+ * first node that has answered, in its order, unless a function says otherwise. The caller frees
+ * the lists.
  */
 #ifndef HF_LBCTL_SUMS_H
 #define HF_LBCTL_SUMS_H
@@ -40,10 +41,20 @@ struct hf_backend_sum {
 	const Holdfast__BackendState *listed;	 /* by a node that has its list; NULL: none has */
 	const char *why_pins; /* of the first node that pins its flows; NULL: none does */
 	char *dissents; /* nodes whose checks disagree with the verdict, as text; NULL: none */
+	uint32_t order;
+	uint32_t lister_count; /* nodes that have it in its pool, */
+	char *listers;	       /* and the names of the first few */
+	bool has_other_weight; /* on some of them */
+	bool is_removed;       /* on all nodes that know it */
 };
 
 struct hf_backend_sum *hf_sum_backends(const struct hf_cluster *cluster, uint32_t *count);
+/* The same with the backends of all nodes, and with removed ones. Each pool's stand together. */
+struct hf_backend_sum *hf_sum_all_backends(const struct hf_cluster *cluster, uint32_t *count);
 void hf_free_backend_sums(struct hf_backend_sum *sums, uint32_t count);
+/* Whether only some of the nodes that have answered have the backend in its pool. */
+bool hf_backend_is_on_some_nodes(const struct hf_cluster *cluster,
+				 const struct hf_backend_sum *sum);
 
 /* The pools of all nodes, even if only one node has them. */
 struct hf_pool_sum {

@@ -5,13 +5,11 @@
 #include "lbctl/changes/change.h"
 #include "lbctl/changes/override_effects.h"
 #include "lbctl/changes/reach.h"
+#include "lbctl/changes/targets.h"
 #include "lbctl/memory.h"
 #include "lbctl/each.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
-
-/* Returns "POOL/NAME", or "+/NAME" for the backend in all pools. */
-#define TARGET_OF(name) HF_FORMAT("%.159s", strchr(name, '/') ? (name) : HF_FORMAT("+/%s", name))
 
 /* Tells on which nodes a decision of this one is in force. Returns whether it is on a disk. */
 static bool tell_reach(const struct hf_context *c, const Holdfast__OverrideSet *set,
@@ -64,6 +62,13 @@ static int post_override(const struct hf_context *c, const char *target, const c
 	q.local = true;
 	hf_ask_lbnode(&q, "override", &body.base);
 	error = hf_change_ask(c, &q);
+	if (error && hf_answer_body(&q, "result") &&
+	    hf_target_is_only_elsewhere(c->instance, target)) {
+		body.is_known_elsewhere = true;
+		hf_ask_free(&q, 1);
+		hf_ask_lbnode(&q, "override", &body.base);
+		error = hf_change_ask(c, &q);
+	}
 	decided = hf_answer_body(&q, "result");
 	if (error || !decided)
 		hf_change_tell(c, false, target, "%s", error ?: "unexpected answer from lbnode");
@@ -97,17 +102,26 @@ int hf_hold_set(const struct hf_context *c, const char *target)
 	return post_override(c, target, "drain", 0, HF_FORMAT("hold %s", c->hold));
 }
 
-int hf_override_take_out(const struct hf_context *c, const char *name, const char *action)
+static int take_out_target(const struct hf_context *c, const char *target, const char *action)
 {
 	HF_SCOPED_CLUSTER *before =
 		hf_gather(c->instance, HF_PART_BACKENDS | HF_PART_OVERRIDES, HF_HERE);
 	const struct hf_node *here = hf_cluster_local(before);
-	const char *target = TARGET_OF(name);
 	const int code =
 		c->hold ? hf_hold_set(c, target) : post_override(c, target, action, 0, action);
 
 	if (code == HF_EXIT_FINE && here)
 		hf_warn_of_last_backend(here, target);
+	return code;
+}
+
+int hf_override_take_out(const struct hf_context *c, const char *name, const char *action)
+{
+	const struct hf_targets targets = hf_targets_resolve(c->instance, name);
+	int code = HF_EXIT_FINE;
+
+	for (uint32_t i = 0; i < targets.count; i++)
+		code = take_out_target(c, targets.text[i], action) ?: code;
 	return code;
 }
 
@@ -183,11 +197,27 @@ int hf_target_end(const struct hf_context *c, const char *target)
 
 int hf_override_end(const struct hf_context *c, const char *name)
 {
-	const char *target = TARGET_OF(name);
-	const int code = hf_target_end(c, target);
+	const struct hf_targets targets = hf_targets_resolve(c->instance, name);
+	int code = HF_EXIT_FINE;
 
-	if (code == HF_EXIT_FINE)
-		hf_wait_for_new_check(c, target);
+	for (uint32_t i = 0; i < targets.count; i++) {
+		const int ended = hf_target_end(c, targets.text[i]);
+
+		if (ended == HF_EXIT_FINE)
+			hf_wait_for_new_check(c, targets.text[i]);
+		code = ended ?: code;
+	}
+	return code;
+}
+
+static int override_backend(const struct hf_context *c, const char *action, uint32_t weight,
+			    const char *what)
+{
+	const struct hf_targets targets = hf_targets_resolve(c->instance, c->words[0]);
+	int code = HF_EXIT_FINE;
+
+	for (uint32_t i = 0; i < targets.count; i++)
+		code = post_override(c, targets.text[i], action, weight, what) ?: code;
 	return code;
 }
 
@@ -198,7 +228,7 @@ int hf_command_disable(const struct hf_context *c)
 
 int hf_command_activate(const struct hf_context *c)
 {
-	return post_override(c, TARGET_OF(c->words[0]), "activate", 0, "active");
+	return override_backend(c, "activate", 0, "active");
 }
 
 int hf_command_weight(const struct hf_context *c)
@@ -214,6 +244,5 @@ int hf_command_weight(const struct hf_context *c)
 			 c->words[1], c->words[0]);
 		return HF_EXIT_WRONG;
 	}
-	return post_override(c, TARGET_OF(c->words[0]), "weight", (uint32_t)weight,
-			     HF_FORMAT("weight %lu", weight));
+	return override_backend(c, "weight", (uint32_t)weight, HF_FORMAT("weight %lu", weight));
 }

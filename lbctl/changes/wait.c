@@ -86,7 +86,8 @@ static bool is_backend_in(struct waiting *w, const struct hf_subject *s, enum hf
 		if (b && state == HF_USABLE_UP && !has_new_check(w, b))
 			return false;
 		if (!b || hf_backend_is(b, state) ||
-		    (state == HF_USABLE_DRAINED && hf_backend_is(b, HF_USABLE_DISABLED)))
+		    (state == HF_USABLE_DRAINED &&
+		     (hf_backend_is(b, HF_USABLE_DISABLED) || hf_backend_is(b, HF_USABLE_REMOVED))))
 			continue;
 		hf_append_text(&w->left, "%s is %s", s->name, b->state);
 		if (state == HF_USABLE_DRAINED)
@@ -150,11 +151,17 @@ static void look_at_arrivals(struct waiting *w, const struct hf_subject *s)
 			       s->name);
 }
 
+static bool has_just_left(const Holdfast__BackendState *b)
+{
+	if (hf_backend_is(b, HF_USABLE_REMOVED))
+		return b->removed_s < COUNTED_MS / 1000;
+	return b->override && llabs(hf_wall_clock() - (int64_t)b->override->set_at) < COUNTED_MS;
+}
+
 static void look_at_backend(struct waiting *w, const struct hf_subject *s)
 {
 	static const enum hf_usable_state states[] = { HF_USABLE_UP, HF_USABLE_DRAINED,
 						       HF_USABLE_UP, HF_USABLE_DOWN };
-	const Holdfast__OverrideState *o = s->backend->override;
 	uint64_t flows;
 
 	if (!is_backend_in(w, s, states[w->goal]) || w->goal != GOAL_DRAINED)
@@ -163,7 +170,7 @@ static void look_at_backend(struct waiting *w, const struct hf_subject *s)
 	if (flows)
 		hf_append_text(&w->left, "%s still has %lu flow%s", s->name, (unsigned long)flows,
 			       flows == 1 ? "" : "s");
-	else if (o && llabs(hf_wall_clock() - (int64_t)o->set_at) < COUNTED_MS)
+	else if (has_just_left(s->backend))
 		hf_append_text(&w->left, "the last connections of %s are being counted", s->name);
 	else if (w->missed)
 		look_at_arrivals(w, s);

@@ -31,15 +31,16 @@ const struct hf_command hf_monitoring_commands[] = {
 		.name = "backends",
 		.synonyms = "pool pools servers list ls get",
 		.run = hf_command_backends,
-		.options =
-			HF_OPTIONS(HF_OPTION("pool"), HF_OPTION("backend"),
-				   HF_OPTION_THAT("state", "Show only those that are up, starting, "
-							   "pending, down, drained or disabled"),
-				   HF_VIEW_OPTIONS),
+		.options = HF_OPTIONS(HF_OPTION("pool"), HF_OPTION("backend"),
+				      HF_OPTION_THAT("state",
+						     "Show only those that are up, starting, "
+						     "pending, down, drained, disabled or removed"),
+				      HF_VIEW_OPTIONS),
 		.summary = "Show which backends serve, and why others don't",
 		.details =
 			"A backend is a server in a pool. Other commands name it as POOL/NAME, "
-			"or as NAME for all of its pools.\n"
+			"or as NAME for all of its pools. Its address will do for its name. "
+			"One that has left its pool is shown as removed while it has flows.\n"
 			"\"weight\" is the weight in force, and the configured one. \"flows\" "
 			"counts entries of the nodes' flow tables, which outlast their connections "
 			"for a while. `lbctl wait drained` tells when no connection is open.",

@@ -5,8 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbctl/asking/sums.h"
 #include "lbctl/memory.h"
 #include "lbctl/problems/find.h"
+#include "lib/base/format.h"
 
 #define SAID_SIZE      80
 #define CLOCKS_APART_S 5
@@ -73,6 +75,60 @@ static bool is_settling(const struct hf_cluster *c)
 	return false;
 }
 
+static bool do_tables_differ(const struct hf_cluster *c)
+{
+	uint64_t first = 0;
+
+	HF_EACH_NODE (n, c) {
+		if (!n->lbnode || n->lbnode->draining)
+			continue;
+		if (first && n->lbnode->tables != first)
+			return true;
+		first = n->lbnode->tables;
+	}
+	return false;
+}
+
+/* Adds a problem for each pool with a backend that only some nodes have. Returns their number. */
+static uint32_t find_different_lists(struct hf_problems *problems, const struct hf_cluster *c,
+				     const struct hf_backend_sum *sums, uint32_t count)
+{
+	const char *pool = "";
+	uint32_t found = 0;
+
+	HF_EACH_IN (sum, sums, count) {
+		if (!hf_backend_is_on_some_nodes(c, sum) || strcmp(sum->first->pool, pool) == 0)
+			continue;
+		pool = sum->first->pool;
+		hf_problem_add(
+			problems, HOLDFAST__PROBLEM__TABLES_DIFFER, HF_FAULT, NULL,
+			HF_FORMAT("lbctl backends --pool %s", pool),
+			"nodes have different lists of backends for pool %s: %s is only on %s",
+			pool, sum->first->name, sum->listers);
+		found++;
+	}
+	return found;
+}
+
+static void compare_tables(struct hf_problems *problems, const struct hf_cluster *c)
+{
+	uint32_t count;
+	struct hf_backend_sum *sums = hf_sum_all_backends(c, &count);
+	const struct hf_backend_sum *other = sums;
+
+	while (other < sums + count && !other->has_other_weight)
+		other++;
+	if (!find_different_lists(problems, c, sums, count))
+		compare_nodes(
+			problems, c, HOLDFAST__PROBLEM__TABLES_DIFFER,
+			HF_FORMAT("nodes send new flows to different backends%s%s, though their "
+				  "configurations are equal",
+				  other < sums + count ? " of pool " : "",
+				  other < sums + count ? other->first->pool : ""),
+			"lbctl sync");
+	hf_free_backend_sums(sums, count);
+}
+
 /* Logs, certificates and --for need the right time. All nodes have answered within a second. */
 static void compare_clocks(struct hf_problems *problems, const struct hf_cluster *c)
 {
@@ -106,12 +162,8 @@ void hf_problems_of_agreement(struct hf_problems *problems, const struct hf_clus
 		compare_nodes(problems, c, HOLDFAST__PROBLEM__SETTINGS_DIFFER,
 			      "nodes have different settings; one may have missed a change",
 			      "lbctl diff");
-	if (are_equal && !is_settling(c))
-		compare_nodes(
-			problems, c, HOLDFAST__PROBLEM__TABLES_DIFFER,
-			"nodes send new flows to different backends, though their configurations "
-			"are equal",
-			"lbctl sync");
+	if (are_equal && do_tables_differ(c) && !is_settling(c))
+		compare_tables(problems, c);
 	compare_nodes(problems, c, HOLDFAST__PROBLEM__OWNERS_DIFFER,
 		      "nodes do not agree on the owners of flows", "lbctl sync");
 	compare_nodes(problems, c, HOLDFAST__PROBLEM__KEYS_DIFFER,

@@ -23,6 +23,15 @@ static void append_role(char **text, const Holdfast__BackendState *b)
 			       b->reported_weight);
 }
 
+static void append_removal(char **text, const Holdfast__BackendState *b)
+{
+	hf_append_text(text, "no longer in the pool's list");
+	if (b->checked && !b->verdict_up)
+		hf_append_text(text, "; its check fails: %s", b->cause);
+	else
+		hf_append_text(text, "; it keeps its flows");
+}
+
 /* The reason for the backend's state: an override, a failed check, the member file or its role. */
 static struct hf_cell explain_state(const struct hf_backend_sum *sum)
 {
@@ -32,6 +41,8 @@ static struct hf_cell explain_state(const struct hf_backend_sum *sum)
 
 	if (hf_backend_is(b, HF_USABLE_PENDING))
 		hf_append_text(&cell.text, "it has not passed a new check yet");
+	else if (hf_backend_is(b, HF_USABLE_REMOVED))
+		append_removal(&cell.text, b);
 	else if (o)
 		hf_append_text(&cell.text, "%s by %s: %s",
 			       o->hold[0] ? HF_OVERRIDE_KIND(o) : o->action, o->author, o->reason);
@@ -47,6 +58,8 @@ static struct hf_cell explain_state(const struct hf_backend_sum *sum)
 		hf_append_text(&cell.text, "%s", sum->explained->finding);
 	else if (hf_backend_is(b, HF_USABLE_DRAINED))
 		hf_append_text(&cell.text, "drained by the pool's member file");
+	else if (b->fallback)
+		hf_append_text(&cell.text, "dropped by its source, which lists no usable backend");
 	else
 		append_role(&cell.text, b);
 	if (o && o->seconds_left)
@@ -70,8 +83,10 @@ static const struct hf_column columns[] = {
 	{ "why", 0 },
 };
 
-static void add_backend_row(struct hf_table *t, const struct hf_backend_sum *sum, bool whole)
+static void add_backend_row(struct hf_table *t, const struct hf_backend_sum *sum, bool whole,
+			    bool is_on_some_nodes)
 {
+	struct hf_cell why = explain_state(sum);
 	const Holdfast__BackendState *b = sum->first;
 	const bool has_verdict = b->checked && b->verdict_passed;
 
@@ -85,7 +100,9 @@ static void add_backend_row(struct hf_table *t, const struct hf_backend_sum *sum
 	hf_table_add(t, hf_cell_sum((double)sum->flows, whole));
 	hf_table_add(t, hf_cell_sum((double)sum->packets, whole));
 	hf_table_add(t, hf_cell_plain(b->encapsulation));
-	hf_table_add(t, explain_state(sum));
+	if (is_on_some_nodes)
+		hf_append_text(&why.text, "%sonly on %s", why.text[0] ? "; " : "", sum->listers);
+	hf_table_add(t, why);
 }
 
 int hf_command_backends(const struct hf_context *context)
@@ -100,10 +117,11 @@ int hf_command_backends(const struct hf_context *context)
 	if (!c)
 		return status;
 	whole = hf_cluster_is_whole(c, HF_PART_BACKENDS);
-	sums = hf_sum_backends(c, &count);
+	sums = hf_sum_all_backends(c, &count);
 	t = HF_TABLE(columns);
 	for (uint32_t i = 0; i < count; i++)
-		add_backend_row(t, &sums[i], whole);
+		add_backend_row(t, &sums[i], whole,
+				!context->state && hf_backend_is_on_some_nodes(c, &sums[i]));
 	hf_table_print(t, stdout);
 	hf_free_backend_sums(sums, count);
 	return status;

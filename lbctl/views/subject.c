@@ -79,6 +79,32 @@ const struct hf_node *hf_subjects_known_by(const struct hf_cluster *c, enum hf_k
 	return hf_cluster_first(c, parts[kind]);
 }
 
+static void add_backend(struct hf_subject **list, uint32_t *count, const char *name,
+			const Holdfast__BackendState *b)
+{
+	struct hf_subject s = { .kind = HF_KIND_BACKEND, .backend = b };
+
+	if (!matches_backend(name, b))
+		return;
+	snprintf(s.name, sizeof(s.name), "%s/%s", b->pool, b->name);
+	add_subject(list, count, &s);
+}
+
+/* Takes those of the first node that has any; removed ones only if no node lists one. */
+static struct hf_subject *find_backends(const struct hf_cluster *c, const char *name,
+					uint32_t *count)
+{
+	struct hf_subject *list = NULL;
+
+	for (uint32_t i = 0; i < c->count && !*count; i++)
+		HF_EACH (b, c->nodes[i].backends, backends)
+			add_backend(&list, count, name, b);
+	for (uint32_t i = 0; i < c->count && !*count; i++)
+		HF_EACH (b, c->nodes[i].backends, removed)
+			add_backend(&list, count, name, b);
+	return list;
+}
+
 struct hf_subject *hf_subjects_find(const struct hf_cluster *c, enum hf_kind kind, const char *name,
 				    uint32_t *count)
 {
@@ -89,12 +115,8 @@ struct hf_subject *hf_subjects_find(const struct hf_cluster *c, enum hf_kind kin
 	*count = 0;
 	if (!n)
 		return NULL;
-	for (size_t i = 0; kind == HF_KIND_BACKEND && i < n->backends->n_backends; i++) {
-		s.backend = n->backends->backends[i];
-		snprintf(s.name, sizeof(s.name), "%s/%s", s.backend->pool, s.backend->name);
-		if (matches_backend(name, s.backend))
-			add_subject(&list, count, &s);
-	}
+	if (kind == HF_KIND_BACKEND)
+		return find_backends(c, name, count);
 	for (size_t i = 0; kind == HF_KIND_SERVICE && i < n->services->n_services; i++) {
 		s.service = n->services->services[i];
 		spell_service(s.service, s.name);

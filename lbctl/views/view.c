@@ -203,38 +203,54 @@ static size_t filter_services(const struct hf_context *context, Holdfast__Servic
 	return list->n_services = count;
 }
 
-static size_t filter_backends(const struct hf_context *context, Holdfast__Backends *list)
+/* Returns how many are left. */
+static size_t filter_states(const struct hf_context *context, Holdfast__BackendState **list,
+			    size_t count)
 {
-	size_t count = 0;
+	size_t kept = 0;
 
-	for (size_t i = 0; i < list->n_backends; i++) {
-		Holdfast__BackendState *b = list->backends[i];
+	for (size_t i = 0; i < count; i++) {
+		Holdfast__BackendState *b = list[i];
 
 		if ((!context->pool || strcmp(context->pool, b->pool) == 0) &&
 		    (!context->backend || strcmp(context->backend, b->name) == 0) &&
 		    (!context->state || strcmp(context->state, b->state) == 0))
-			list->backends[count++] = b;
+			list[kept++] = b;
 		else
 			holdfast__backend_state__free_unpacked(b, NULL);
 	}
-	return list->n_backends = count;
+	return kept;
+}
+
+/* Returns how many match. Scripts take no match of `--backend NAME` to mean that it has left its
+ * pool. So removed ones count only with --state; else they are added to *removed. */
+static size_t filter_backends(const struct hf_context *context, Holdfast__Backends *list,
+			      size_t *removed)
+{
+	list->n_backends = filter_states(context, list->backends, list->n_backends);
+	list->n_removed = filter_states(context, list->removed, list->n_removed);
+	if (context->state)
+		return list->n_backends + list->n_removed;
+	*removed += list->n_removed;
+	return list->n_backends;
 }
 
 struct hf_cluster *hf_view_gather_or_print(const struct hf_context *context, unsigned int parts,
 					   int *status)
 {
 	struct hf_cluster *c = hf_view_gather(context, parts, status);
-	size_t count = 0;
+	size_t count = 0, removed = 0;
 	json_t *json;
 
 	HF_EACH_NODE (n, c) {
 		if (n->services)
 			count += filter_services(context, n->services);
 		if (n->backends)
-			count += filter_backends(context, n->backends);
+			count += filter_backends(context, n->backends, &removed);
 	}
 	if (!count && (context->pool || context->backend || context->state)) {
-		hf_warning("nothing matches that pool, name and state");
+		hf_warning("%s that pool, name and state",
+			   removed ? "only removed backends match" : "nothing matches");
 		*status = HF_EXIT_FAILED;
 	}
 	if (context->as_daemon && *status == HF_EXIT_UNKNOWN)

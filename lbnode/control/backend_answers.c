@@ -20,7 +20,7 @@
 
 /* Storage of a page, too large for a stack. */
 static struct {
-	Holdfast__BackendState states[PAGE], *list[PAGE];
+	Holdfast__BackendState states[PAGE], *listed[PAGE], *removed[PAGE];
 	Holdfast__OverrideState overrides[PAGE];
 	char addresses[PAGE][HF_ADDRESS_TEXT];
 	struct hf_cause causes[PAGE], own_causes[PAGE], findings[PAGE];
@@ -168,7 +168,7 @@ static void fill_arrivals(const struct hf_backend_answers_needs *n, const struct
 static void fill_backend(const struct hf_backend_answers_needs *n, const struct hf_plan_pool *pool,
 			 const struct hf_usable *u, uint32_t at)
 {
-	Holdfast__BackendState *to = page.list[at] = &page.states[at];
+	Holdfast__BackendState *to = &page.states[at];
 	uint16_t id = hf_backends_id(n->backends, u->member.identity);
 	const struct hf_evidence evidence = hf_passive_evidence(n->passive, u);
 
@@ -184,6 +184,9 @@ static void fill_backend(const struct hf_backend_answers_needs *n, const struct 
 		u->is_preferred && hf_active_is_chosen(hf_health_board(n->health), pool->config);
 	to->one_primary = pool->config->role == HF_CONFIG_ROLE_PRIMARY;
 	to->other_role = u->has_other_role;
+	to->fallback = u->is_fallback;
+	if (u->member.is_removed)
+		to->removed_s = (hf_now().ms - u->member.removal.at.ms) / 1000;
 	to->backup = u->member.is_backup;
 	to->reported_weight = u->reported.value;
 	to->on_trial = u->is_on_trial;
@@ -204,7 +207,8 @@ static void fill_backend(const struct hf_backend_answers_needs *n, const struct 
 	if (pool->config->passive != HF_CONFIG_PASSIVE_OFF)
 		fill_answers(n->flows, pool->config, id, &evidence, at);
 	fill_check(n->health, pool->config, u, &evidence, at);
-	fill_penalty(n, pool, u, &evidence, at);
+	if (!u->member.is_removed || u->is_fallback)
+		fill_penalty(n, pool, u, &evidence, at);
 	fill_arrivals(n, u, to);
 	if (u->override.action == HF_OVERRIDE_NONE)
 		return;
@@ -214,26 +218,44 @@ static void fill_backend(const struct hf_backend_answers_needs *n, const struct 
 	to->override = &page.overrides[at];
 }
 
+/* Adds the pool's backends to the page, from the entry `from` on. *index counts all entries. */
+static void add_pool(const struct hf_backend_answers_needs *n, const struct hf_plan_pool *pool,
+		     uint32_t from, uint32_t *index, Holdfast__Backends *body)
+{
+	if (*index + hf_plan_total(pool) > from && body->n_backends + body->n_removed < PAGE)
+		hf_passive_enter(n->passive, pool);
+	for (uint32_t i = 0; i < hf_plan_total(pool); i++) {
+		const uint32_t at = body->n_backends + body->n_removed;
+		const struct hf_usable *u = &pool->backends[i];
+
+		if ((*index)++ < from || at == PAGE)
+			continue;
+		if (i < pool->backend_count)
+			page.listed[body->n_backends++] = &page.states[at];
+		else if (hf_health_needs_removed(n->health, pool->config->name, &u->member,
+						 hf_now()))
+			page.removed[body->n_removed++] = &page.states[at];
+		else
+			continue;
+		fill_backend(n, pool, u, at);
+		body->next = *index;
+	}
+}
+
 bool hf_answer_backends(const struct hf_backend_answers_needs *n, uint32_t from,
 			struct hf_connection *to)
 {
 	Holdfast__Backends body = HOLDFAST__BACKENDS__INIT;
 	const struct hf_health_counters *counters = hf_health_counters(n->health);
 	const struct hf_plan *plan = hf_planner_plan(n->planner);
-	uint32_t index = 0, count = 0;
+	uint32_t index = 0;
 
-	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
-		const struct hf_plan_pool *pool = &plan->pools[i];
-
-		if (index + pool->backend_count > from && count < PAGE)
-			hf_passive_enter(n->passive, pool);
-		for (uint32_t j = 0; j < pool->backend_count; j++, index++)
-			if (index >= from && count < PAGE)
-				fill_backend(n, pool, &pool->backends[j], count++);
-	}
-	body.backends = page.list;
-	body.n_backends = count;
-	body.next = from + count < index ? from + count : 0;
+	for (uint32_t i = 0; i < plan->config->pool_count; i++)
+		add_pool(n, &plan->pools[i], from, &index, &body);
+	body.backends = page.listed;
+	body.removed = page.removed;
+	if (body.n_backends + body.n_removed < PAGE || body.next == index)
+		body.next = 0;
 	body.probes = counters->probes;
 	body.failures = counters->failures;
 	body.unable = counters->unable;

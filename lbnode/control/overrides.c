@@ -41,21 +41,29 @@ static const struct hf_usable *find_in_pool(const struct hf_plan_pool *pool, con
 
 	if (target[0] != '+' && (strncmp(name, target, length) != 0 || name[length]))
 		return NULL;
-	for (uint32_t b = 0; b < pool->backend_count; b++)
+	for (uint32_t b = 0; b < hf_plan_total(pool); b++)
 		if (strcmp(pool->backends[b].member.name, slash + 1) == 0)
 			return &pool->backends[b];
 	return NULL;
 }
 
 /* lbctl knows which nodes there are. */
-static bool is_target_known(const struct hf_plan *plan, const char *target)
+static bool has_target(const struct hf_plan *plan, const char *target, bool may_be_removed)
 {
 	if (hf_hold_node_of(target))
 		return true;
-	for (uint32_t i = 0; i < plan->config->pool_count; i++)
-		if (find_in_pool(&plan->pools[i], target))
+	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
+		const struct hf_usable *u = find_in_pool(&plan->pools[i], target);
+
+		if (u && (may_be_removed || !u->member.is_removed || u->is_fallback))
 			return true;
+	}
 	return false;
+}
+
+static bool is_target_known(const struct hf_plan *plan, const char *target)
+{
+	return has_target(plan, target, false);
 }
 
 static bool find_action(const char *name, enum hf_override_action *action)
@@ -180,7 +188,8 @@ static const char *set_override(const struct hf_plan *plan, struct hf_health *he
 	const char *error = parse_override(set, hf_health_stamp(health, hf_now()), &o);
 	int err;
 
-	if (!error && !is_target_known(plan, o.target))
+	if (!error && !set->is_known_elsewhere &&
+	    !has_target(plan, o.target, o.action != HF_OVERRIDE_NONE))
 		error = refuse_unknown(health, &o);
 	if (error)
 		return error;

@@ -23,6 +23,17 @@ void hf_found_name(const struct hf_address *address, char name[HF_CONFIG_NAME_MA
 			*c = '-';
 }
 
+bool hf_found_name_parse(const char *name, struct hf_address *address)
+{
+	char text[HF_CONFIG_NAME_MAX + 1];
+
+	snprintf(text, sizeof(text), "%s", name);
+	for (char *c = text; *c; c++)
+		if (*c == '-')
+			*c = ':';
+	return hf_address_parse(text, address) == 0;
+}
+
 /* Returns what is wrong with the line; NULL: nothing. */
 static const char *parse_line(char *line, struct hf_found *m)
 {

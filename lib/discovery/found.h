@@ -28,6 +28,8 @@ struct hf_found_list {
 
 /* Makes a name for a backend that has none: its address, with '-' for ':'. */
 void hf_found_name(const struct hf_address *address, char name[HF_CONFIG_NAME_MAX + 1]);
+/* Returns whether `name` is such a name, and then sets the address. */
+bool hf_found_name_parse(const char *name, struct hf_address *address);
 
 /*
  * These two replace what is in the list, and return 0. On errors the list stays as it was: -ENODATA

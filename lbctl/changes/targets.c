@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/changes/targets.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "lbctl/changes/override_effects.h"
+#include "lib/base/format.h"
+#include "lib/discovery/found.h"
+
+/* Returns the node's i-th backend, removed or not; NULL after the last one. */
+static const Holdfast__BackendState *backend_at(const struct hf_node *n, size_t i)
+{
+	const Holdfast__Backends *all = n->backends;
+
+	if (!all || i >= all->n_backends + all->n_removed)
+		return NULL;
+	return i < all->n_backends ? all->backends[i] : all->removed[i - all->n_backends];
+}
+
+static bool has_address(const Holdfast__BackendState *b, const struct hf_address *address)
+{
+	struct hf_address own;
+
+	return hf_address_parse(b->address, &own) == 0 && hf_address_equal(&own, address);
+}
+
+/* Whether the node has a backend of the target, other than at `except`, which may be NULL. */
+static bool has_target(const struct hf_node *n, const char *target, const struct hf_address *except)
+{
+	const Holdfast__BackendState *b;
+
+	for (size_t i = 0; (b = backend_at(n, i)); i++)
+		if (hf_target_has_backend(target, b) && !(except && has_address(b, except)))
+			return true;
+	return false;
+}
+
+static void add_target(struct hf_targets *t, const char *pool, const char *name)
+{
+	const char *target = HF_FORMAT("%s/%s", pool, name);
+
+	for (uint32_t i = 0; i < t->count; i++)
+		if (strcmp(t->text[i], target) == 0)
+			return;
+	if (t->count < HF_TARGETS_MAX)
+		snprintf(t->text[t->count++], sizeof(t->text[0]), "%.159s", target);
+}
+
+/* `pool` is "+" for all. A name stands for all pools unless another server has it, too. */
+static void add_by_address(struct hf_targets *t, const char *instance, const char *only,
+			   const char *pool, const struct hf_address *address)
+{
+	HF_SCOPED_CLUSTER *c = hf_gather(instance, HF_PART_BACKENDS, only);
+	const Holdfast__BackendState *b;
+
+	HF_EACH_NODE (n, c)
+		for (size_t i = 0; (b = backend_at(n, i)); i++) {
+			if (!has_address(b, address) ||
+			    (strcmp(pool, "+") && strcmp(pool, b->pool)))
+				continue;
+			add_target(t,
+				   has_target(n, HF_FORMAT("+/%s", b->name), address) ? b->pool
+										      : pool,
+				   b->name);
+		}
+}
+
+struct hf_targets hf_targets_resolve(const char *instance, const char *name)
+{
+	const char *slash = strchr(name, '/'), *backend = slash ? slash + 1 : name;
+	const char *pool = slash ? HF_FORMAT("%.*s", (int)(slash - name), name) : "+";
+	struct hf_targets t = { .count = 0 };
+	char own_name[HF_CONFIG_NAME_MAX + 1];
+	struct hf_address address;
+
+	if (hf_address_parse(backend, &address) < 0) {
+		add_target(&t, pool, backend);
+		return t;
+	}
+	add_by_address(&t, instance, HF_HERE, pool, &address);
+	if (!t.count)
+		add_by_address(&t, instance, NULL, pool, &address);
+	hf_found_name(&address, own_name);
+	if (!t.count) /* an override may have outlived its backend */
+		add_target(&t, pool, own_name);
+	return t;
+}
+
+bool hf_target_is_only_elsewhere(const char *instance, const char *target)
+{
+	HF_SCOPED_CLUSTER *c = hf_gather(instance, HF_PART_BACKENDS, NULL);
+	bool is_elsewhere = false;
+
+	HF_EACH_NODE (n, c) {
+		if (!has_target(n, target, NULL))
+			continue;
+		if (n->local)
+			return false;
+		is_elsewhere = true;
+	}
+	return is_elsewhere;
+}
