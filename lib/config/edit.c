@@ -8,6 +8,7 @@
 
 #include "lib/base/format.h"
 #include "lib/base/mix.h"
+#include "lib/discovery/found.h"
 
 static const struct hf_config_pool *find_pool(const struct hf_config *config, const char *name)
 {
@@ -144,10 +145,44 @@ static bool may_be_discovered(const struct hf_config_pool *pool, const char *tar
 	       !find_target(pool, target);
 }
 
+/* Returns the listed backend that DNS would call by the target's name, or NULL. */
+static const struct hf_config_backend *find_by_dns_name(const struct hf_config_pool *pool,
+							const char *target)
+{
+	const char *slash = strchr(target, '/');
+	struct hf_address address;
+
+	return slash && hf_found_name_parse(slash + 1, &address) ? find_by_address(pool, &address)
+								 : NULL;
+}
+
+/* Follows a server from a pool's `backends` to DNS, or back. DNS names it by its address. */
+static void follow_through_dns(const struct hf_config_pool *former,
+			       const struct hf_config_pool *next, const char *target,
+			       void (*found)(void *context, const char *next_target), void *context)
+{
+	const struct hf_config_backend *before = find_target(former, target), *after;
+	char name[HF_CONFIG_NAME_MAX + 1];
+
+	if (!former || hf_config_is_same_source(&former->discover, &next->discover))
+		return;
+	if (before && next->discover.dns && !hf_config_same_backend(former, before, next)) {
+		hf_found_name(&before->address, name);
+		found(context, HF_FORMAT("%s/%s", next->name, name));
+	}
+	if (!former->discover.dns || (target[0] != '+' && !names_pool(target, former)))
+		return;
+	after = find_by_dns_name(next, target);
+	if (after && !find_by_address(former, &after->address))
+		found(context, HF_FORMAT("%s/%s", next->name, after->name));
+}
+
 bool hf_config_edit_touches(const struct hf_config_edit *e, const char *target)
 {
 	for (uint32_t i = 0; i < e->changed_count; i++)
-		if (find_target(e->changed[i], target) || may_be_discovered(e->changed[i], target))
+		if (find_target(e->changed[i], target) ||
+		    may_be_discovered(e->changed[i], target) ||
+		    find_by_dns_name(e->changed[i], target))
 			return true;
 	return false;
 }
@@ -181,6 +216,7 @@ void hf_config_edit_follow(const struct hf_config_edit *e, const char *target,
 
 		if (may_be_discovered(e->former_pool[i], target))
 			found(context, HF_FORMAT("%s%s", pool->name, strchr(target, '/')));
+		follow_through_dns(e->former_pool[i], pool, target, found, context);
 		if (!next || strcmp(next->name, in_all_pools) == 0)
 			continue;
 		if (target[0] == '+' && (strcmp(next->name, former->name) == 0 ||

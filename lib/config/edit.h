@@ -6,7 +6,8 @@
  * A pool is the same if it keeps its name. One with a new name is the same as a pool whose name has
  * gone, if it has one of that pool's services. Within a pool, a backend is the same if it keeps its
  * address. Of the others, it is the same if it keeps its name. So if two servers swap their names,
- * each keeps its own decisions. A discovered backend is the same if it keeps its name.
+ * each keeps its own decisions. A discovered backend is the same if it keeps its name. One that
+ * passes from `backends` to DNS, or back, is the same by its address.
  *
  * A **target** is "POOL/BACKEND", or "+/BACKEND" for the backends of that name in all pools.
  */

@@ -218,9 +218,32 @@ static void a_server_that_was_removed_comes_back_as_a_standby(void **state)
 
 #define TEST(name) cmocka_unit_test_teardown(name, cluster_stop)
 
+static void a_drain_follows_its_server_to_dns_and_back(void **state)
+{
+	static const char listed[] = "{name: web, backends: [{name: a, address: 10.0.0.1}, "
+				     "{name: b, address: 10.0.0.2}]}";
+	static const char *const targets[] = { "web/b", "+/b" };
+
+	for (int i = 0; i < 2; i++) {
+		cluster_start(listed);
+		node_override(0, targets[i], (struct hf_override){ .action = HF_OVERRIDE_DRAIN });
+		cluster_reload("{name: web, discover: {dns: web.test}}");
+		cluster_list("10.0.0.1\n10.0.0.2\n");
+		cluster_run(100);
+		assert_int_equal(count_serving_nodes("10.0.0.1"), NODES);
+		assert_int_equal(count_serving_nodes("10.0.0.2"), 0);
+		node_override(0, "+/10.0.0.1", (struct hf_override){ .action = HF_OVERRIDE_DRAIN });
+		cluster_reload(listed);
+		cluster_run(100);
+		assert_int_equal(count_serving_nodes("a") + count_serving_nodes("b"), 0);
+		cluster_stop(state);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_drain_follows_its_server_to_dns_and_back),
 		TEST(overrides_and_holds_follow_a_new_name),
 		TEST(a_rollback_revives_no_override),
 		TEST(a_new_server_does_not_get_the_override_of_its_name),
