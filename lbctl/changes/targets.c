@@ -57,7 +57,7 @@ static void add_by_address(struct hf_targets *t, const char *instance, const cha
 	HF_EACH_NODE (n, c)
 		for (size_t i = 0; (b = backend_at(n, i)); i++) {
 			if (!has_address(b, address) ||
-			    (strcmp(pool, "+") && strcmp(pool, b->pool)))
+			    (strcmp(pool, "+") != 0 && strcmp(pool, b->pool) != 0))
 				continue;
 			add_target(t,
 				   has_target(n, HF_FORMAT("+/%s", b->name), address) ? b->pool

@@ -48,11 +48,13 @@ struct hf_predecessor *hf_predecessors_find(const struct hf_config *former,
 			all[found++] = (struct hf_predecessor){ i, at, false };
 	for (uint32_t i = 0, at = 0; i < next->service_count; i++) {
 		const uint32_t pool = next->services[i].pool;
+		uint32_t from;
 
-		if (find_service(former, &next->services[i], &at) &&
-		    strcmp(former->pools[former->services[at].pool].name, next->pools[pool].name))
-			all[found++] =
-				(struct hf_predecessor){ pool, former->services[at].pool, true };
+		if (!find_service(former, &next->services[i], &at))
+			continue;
+		from = former->services[at].pool;
+		if (strcmp(former->pools[from].name, next->pools[pool].name) != 0)
+			all[found++] = (struct hf_predecessor){ pool, from, true };
 	}
 	qsort(all, found, sizeof(*all), compare_pairs);
 	*count = 0;

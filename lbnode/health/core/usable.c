@@ -343,7 +343,7 @@ static void keep_one_active(struct hf_usable *usable, const struct hf_pool_membe
 		if (may_be_active(u, pool->config) && (!active || u->is_preferred))
 			active = u;
 	for (struct hf_usable *u = usable; u < usable + count; u++)
-		if (u != active)
+		if (!active || u != active)
 			u->weight = 0;
 		else if (!u->weight)
 			u->weight = u->full;

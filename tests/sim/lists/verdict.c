@@ -99,7 +99,7 @@ static void check_server(const struct node *n, uint32_t at)
 	} else if (n->list.drained >> at & 1) {
 		require(!serves, n, at, "is drained, but serves");
 	} else {
-		require(u->state == HF_USABLE_DOWN, n, at, "fails its check, but is not down");
+		require(u && u->state == HF_USABLE_DOWN, n, at, "fails its check, but is not down");
 	}
 }
 
