@@ -213,6 +213,9 @@ static void former_backends_stay_until_a_new_source_answers(void **state)
 static void a_stored_list_belongs_to_its_source(void **state)
 {
 	(void)state;
+	stored = strdup("# source: srv other.lab.test\n10.0.0.2\n");
+	reload(BY_NAME("web.lab.test"));
+	assert_members("");
 	put_file("members", "b 10.0.0.2\n");
 	reload(BY_FILE);
 	reload(LISTED);

@@ -15,6 +15,7 @@
 
 enum server_condition servers[16];
 bool is_away[NODES], is_blocked[NODES];
+uint32_t lost_server[NODES];
 bool has_flows[16];
 uint32_t probes[16];
 
@@ -77,11 +78,11 @@ static void send_notices(int from)
 	hf_board_delete(sent);
 }
 
-static void answer_probes(struct hf_health *h)
+static void answer_probes(struct hf_health *h, uint32_t lost)
 {
 	for (uint32_t t = 0; t < hf_health_target_count(h); t++) {
-		const enum server_condition condition =
-			servers[server_of(hf_health_target(h, t)->member)];
+		const uint32_t server = server_of(hf_health_target(h, t)->member);
+		const enum server_condition condition = server == lost ? SILENT : servers[server];
 
 		if (condition != SILENT)
 			hf_health_ended(h, t, condition == HEALTHY,
@@ -136,7 +137,7 @@ static void run_node(int i)
 	struct node *n = &nodes[i];
 
 	if (!is_blocked[i])
-		answer_probes(n->health);
+		answer_probes(n->health, lost_server[i]);
 	hf_health_turn(n->health, now);
 	if (now.ms % 1000 == 0 &&
 	    hf_health_review_removed(n->health, n->members, find_flows, NULL, now))
@@ -266,6 +267,7 @@ int cluster_stop(void **state)
 	}
 	memset(nodes, 0, sizeof(nodes));
 	memset(servers, 0, sizeof(servers));
+	memset(lost_server, 0, sizeof(lost_server));
 	memset(has_flows, 0, sizeof(has_flows));
 	memset(is_away, 0, sizeof(is_away));
 	memset(is_blocked, 0, sizeof(is_blocked));

@@ -11,9 +11,10 @@
 enum server_condition { HEALTHY, REFUSING, SHUTTING_DOWN /* status 503 */, SILENT };
 extern enum server_condition servers[16];
 extern bool has_flows[16];
-extern uint32_t probes[16];    /* of each server, so far */
-extern bool is_away[NODES];    /* it runs, but exchanges no notices */
-extern bool is_blocked[NODES]; /* its probes get no answer */
+extern uint32_t probes[16];	    /* of each server, so far */
+extern bool is_away[NODES];	    /* it runs, but exchanges no notices */
+extern bool is_blocked[NODES];	    /* its probes get no answer */
+extern uint32_t lost_server[NODES]; /* the same for one server only; 0: none */
 
 /* `pools` is YAML: the entries of that list. The first pool gets a service. */
 void cluster_start(const char *pools);

@@ -67,10 +67,13 @@ static void one_checker_cannot_call_a_removed_server_silent(void **state)
 	remove_listed_b(LISTED(CHECK "on_down: reset, ", B), LISTED(CHECK "on_down: reset, ", ""));
 	change_server(2, SHUTTING_DOWN);
 	for (int i = 0; i < NODES; i++) {
-		is_blocked[i] = true;
+		const uint64_t posted = hf_health_counters(node_health(i))->verdicts;
+
+		lost_server[i] = 2;
 		cluster_run(KNOWN_MS);
 		assert_false(node_backend((i + 1) % NODES, "b")->is_reset);
-		is_blocked[i] = false;
+		assert_int_equal(hf_health_counters(node_health(i))->verdicts, posted);
+		lost_server[i] = 0;
 		cluster_run(KNOWN_MS);
 	}
 }
