@@ -9,7 +9,11 @@
 static void log_removed(const struct hf_config_pool *pool, const struct hf_usable *before,
 			const struct hf_usable *now)
 {
-	if (now->is_reset && !before->is_reset)
+	if (now->is_reset && !before->is_reset && now->is_former_primary)
+		hf_warning("removed backend %s of pool %s is no longer the primary; its "
+			   "connections are reset",
+			   now->member.name, pool->name);
+	else if (now->is_reset && !before->is_reset)
 		hf_warning("removed backend %s of pool %s is down: %s; its connections are reset",
 			   now->member.name, pool->name, now->verdict.cause);
 	else if (now->has_stopped && !before->has_stopped)

@@ -22,7 +22,8 @@ struct hf_removal {
 	struct hf_ms keep_until;
 	struct hf_ms fallback_until; /* 0: its removal was not seen when it happened */
 	uint64_t check;		     /* hf_config_check_digest() of the check that it had */
-	bool may_fall_back;	     /* the pool's present source has dropped it */
+	bool is_dropped;	     /* the pool's present source was seen to drop it */
+	bool may_fall_back;	     /* it was that source's, and could still serve */
 	bool has_flows;		     /* on this node */
 };
 

@@ -122,6 +122,7 @@ static struct hf_pool_member mark_removed(const struct hf_pool_members *pool,
 		.at = now,
 		.keep_until = HF_MS(now.ms + MAX(drain_ms, HF_FALLBACK_MS)),
 		.fallback_until = HF_MS(pool->source.has_gap ? 0 : now.ms + HF_FALLBACK_MS),
+		.is_dropped = i >= former->config->backend_count && !pool->source.has_gap,
 		.may_fall_back = i >= former->config->backend_count,
 		.has_flows = true,
 	};
@@ -146,6 +147,7 @@ static int append_former(struct hf_pool_members *pool, const struct hf_pool_memb
 			m = mark_removed(pool, former, i, drain_ms, now);
 			m.removal.check = former_check;
 		}
+		m.removal.is_dropped &= has_same_source;
 		m.removal.may_fall_back &= has_same_source;
 		if (now.ms < m.removal.keep_until.ms)
 			append_member(pool, m, check);

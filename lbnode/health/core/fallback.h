@@ -7,7 +7,8 @@
  *	failure. The pool then uses all members that were dropped lately, and pass its check.
  *
  * A list that merely shrinks is believed. A member that was drained stays so. If the list has only
- * drained members, a backup that is up serves instead.
+ * drained members, a backup that is up serves instead. A primary that another has replaced never
+ * serves again.
  */
 #ifndef HF_LBNODE_HEALTH_FALLBACK_H
 #define HF_LBNODE_HEALTH_FALLBACK_H

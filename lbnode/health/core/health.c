@@ -283,6 +283,7 @@ static void fill_usable(const struct hf_health *h, const struct hf_pool_members 
 		.has_returned = t && t->pending.reason == HF_REASON_RETURNED,
 		.may_fall_back =
 			t && pool->member[i].is_removed && hf_removed_may_fall_back(t, now),
+		.is_former_primary = t && pool->member[i].is_removed && t->is_former_primary,
 		.joined = hf_slow_start_read(h, pool->config, key),
 		.override = hf_health_find_override(h, pool->config->name, &pool->member[i]),
 	};
@@ -293,15 +294,12 @@ static void fill_usable(const struct hf_health *h, const struct hf_pool_members 
 		u->reported = hf_weight_read(h->board, key);
 }
 
-static void update_from_plan(struct hf_health *h, const char *pool, struct hf_usable *u)
+/* Whether all nodes agree that it is up, but this node's own check fails. */
+static bool is_cut_off(const struct hf_health *h, uint64_t key, const struct hf_usable *u)
 {
-	struct hf_health_target *t = hf_targets_find(h, hf_health_key(pool, u->member.identity));
+	const struct hf_health_target *t = hf_targets_find(h, key);
 
-	if (!t)
-		return;
-	u->cut_off = hf_usable_is_up(u) && t->mine && !hf_health_finds_up(t);
-	t->may_fall_back = u->may_fall_back;
-	t->is_fallback = u->is_fallback;
+	return hf_usable_is_up(u) && t && t->mine && !hf_health_finds_up(t);
 }
 
 enum hf_pool_state hf_health_weigh(struct hf_health *h, const struct hf_all_members *members,
@@ -319,7 +317,10 @@ enum hf_pool_state hf_health_weigh(struct hf_health *h, const struct hf_all_memb
 	state = hf_usable_weigh(usable, pool, members->config->timeouts.drain_ms,
 				hf_health_stamp(h, now), &h->again);
 	for (uint32_t i = 0; i < hf_members_total(pool); i++)
-		update_from_plan(h, pool->config->name, &usable[i]);
+		usable[i].cut_off =
+			is_cut_off(h, hf_health_key(pool->config->name, usable[i].member.identity),
+				   &usable[i]);
+	hf_removed_handle_plan(h, pool, usable, now);
 	hf_schedule_wake_again(h, hf_health_stamp(h, now), now);
 	return state;
 }

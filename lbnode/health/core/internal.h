@@ -137,6 +137,9 @@ void hf_pool_silence_handle_answer(struct hf_health *h, const struct hf_health_t
 
 /* removed_members.c */
 bool hf_removed_may_fall_back(const struct hf_health_target *t, struct hf_ms now);
+/* To be called when the pool has been weighed. */
+void hf_removed_handle_plan(struct hf_health *h, const struct hf_pool_members *pool,
+			    const struct hf_usable *usable, struct hf_ms now);
 
 /* renames.c */
 /* Returns 0, -ENOMEM, or -ENOSPC if the board has no room. */

@@ -24,7 +24,54 @@ static bool is_needed_here(const struct hf_health_target *t, const struct hf_poo
 
 bool hf_removed_may_fall_back(const struct hf_health_target *t, struct hf_ms now)
 {
-	return t->member->removal.may_fall_back && now.ms < t->fallback_until.ms;
+	return t->member->removal.may_fall_back && !t->is_former_primary &&
+	       now.ms < t->fallback_until.ms;
+}
+
+static bool has_listed_primary(const struct hf_usable *usable, const struct hf_pool_members *pool)
+{
+	for (uint32_t i = 0;
+	     pool->config->role == HF_CONFIG_ROLE_PRIMARY && i < hf_members_total(pool); i++)
+		if (!usable[i].member.is_removed && usable[i].weight && hf_usable_is_up(&usable[i]))
+			return true;
+	return false;
+}
+
+void hf_removed_handle_plan(struct hf_health *h, const struct hf_pool_members *pool,
+			    const struct hf_usable *usable, struct hf_ms now)
+{
+	const bool is_replaced = pool->removed_count && has_listed_primary(usable, pool);
+
+	for (const struct hf_usable *u = usable; u < usable + hf_members_total(pool); u++) {
+		struct hf_health_target *t =
+			u->member.is_removed ? hf_targets_find(h, hf_health_key(pool->config->name,
+										u->member.identity))
+					     : NULL;
+
+		if (!t)
+			continue;
+		t->may_fall_back = u->may_fall_back;
+		t->is_fallback = u->is_fallback;
+		if (!is_replaced || !u->member.removal.is_dropped ||
+		    !hf_verdict_is_up(&u->verdict) ||
+		    hf_backend_is_taken_out(&u->member, &u->override))
+			t->replaced_since.ms = 0;
+		else if (!t->replaced_since.ms)
+			t->replaced_since = now;
+	}
+}
+
+/* If the list names the primary, the check may pass on any server. A new one counts as up at first,
+ * so it has replaced this one only when its checks would have found it down. */
+static void update_former_primary(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+{
+	const int64_t checks_ms = (t->rules.fall + 1LL) * hf_check_period(&t->rules);
+
+	if (t->is_former_primary || !t->replaced_since.ms ||
+	    now.ms - t->replaced_since.ms < checks_ms + t->pool->failover_delay_ms)
+		return;
+	t->is_former_primary = true;
+	h->output.changed(h->context);
 }
 
 bool hf_health_needs_removed(const struct hf_health *h, const char *pool,
@@ -67,8 +114,10 @@ static void review_member(struct hf_health *h, const char *pool, struct hf_pool_
 
 	if (!notice || !hf_removed_read(notice, &posted))
 		posted.fallback_until = HF_STAMP(0);
-	if (t)
+	if (t) {
+		update_former_primary(h, t, now);
 		update_fallback(h, t, &posted, now);
+	}
 	if (notice || is_needed_here(t, m, now))
 		m->removal.keep_until.ms = MAX(m->removal.keep_until.ms, now.ms + LINGER_MS);
 	if (!is_needed_here(t, m, now) || (!notice && !*room))

@@ -17,7 +17,8 @@ void hf_removed_write(struct hf_removed_body *body, const char *pool,
 					  .weight = m->weight,
 					  .port = m->port,
 					  .family = m->address.family,
-					  .is_unchecked = m->is_unchecked };
+					  .is_unchecked = m->is_unchecked,
+					  .is_dropped = m->removal.is_dropped };
 	memcpy(body->address, m->address.word, sizeof(body->address));
 	snprintf(body->pool, sizeof(body->pool), "%s", pool);
 	snprintf(body->name, sizeof(body->name), "%s", m->name);
@@ -65,6 +66,7 @@ struct hf_pool_member hf_removed_to_member(const struct hf_removed_body *body,
 	m.is_unchecked = body->is_unchecked;
 	m.is_removed = true;
 	m.removal.check = body->check;
+	m.removal.is_dropped = body->is_dropped;
 	m.removal.may_fall_back =
 		body->fallback_until.tenths && hf_config_has_source(&pool->discover);
 	return m;

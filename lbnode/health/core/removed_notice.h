@@ -17,7 +17,7 @@ struct hf_removed_body {
 	struct hf_stamp fallback_until; /* 0: it is not a fallback */
 	uint32_t address[4];
 	uint16_t weight, port;
-	uint8_t family, is_unchecked;
+	uint8_t family, is_unchecked, is_dropped;
 	char pool[HF_CONFIG_NAME_MAX + 1], name[HF_CONFIG_NAME_MAX + 1];
 } __attribute__((packed));
 

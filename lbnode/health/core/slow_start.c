@@ -9,7 +9,8 @@
 #include "lbnode/health/core/internal.h"
 
 /* In stamps: how much later than the first node another one may get the member. */
-#define LAG_MAX (600 * HF_STAMPS_SECOND)
+#define LAG_MAX	    (600 * HF_STAMPS_SECOND)
+#define RECOVERY_MS 60000
 /* On a fuller board, the room is left to verdicts and overrides. */
 #define BOARD_COUNT_MAX (HF_BOARD_MAX / 8)
 
@@ -41,6 +42,16 @@ static void post_start(struct hf_health *h, const struct hf_config_pool *pool, u
 			     pool->slow_start_ms / STAMP_MS + LAG_MAX, now);
 }
 
+/* A registry that recovers lists its members again one by one, although none has restarted. */
+static bool has_just_served(const struct hf_health *h, const struct hf_health_target *t,
+			    struct hf_ms now)
+{
+	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
+
+	return t->was_fallback_at.ms && now.ms - t->was_fallback_at.ms < RECOVERY_MS &&
+	       hf_verdict_is_up(&verdict);
+}
+
 static void handle_change(struct hf_health *h, const struct hf_config_pool *pool,
 			  const struct hf_pool_member *m, struct hf_ms now)
 {
@@ -48,7 +59,7 @@ static void handle_change(struct hf_health *h, const struct hf_config_pool *pool
 	const bool is_posted = hf_slow_start_read(h, pool, key).tenths;
 	struct hf_health_target *t = hf_targets_find(h, key);
 
-	if (m->is_removed ? !is_posted : is_posted || (t && t->is_fallback))
+	if (m->is_removed ? !is_posted : is_posted || (t && has_just_served(h, t, now)))
 		return;
 	if (!is_posted && hf_board_count(h->board) >= BOARD_COUNT_MAX)
 		return;

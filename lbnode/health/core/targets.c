@@ -66,11 +66,14 @@ static void inherit_server(struct hf_health_target *t, const struct hf_health_ta
 	t->out_since = former->out_since;
 	t->pending = former->pending;
 	t->urgent_until = former->urgent_until;
-	t->is_fallback = former->is_fallback;
+	t->is_fallback = former->is_fallback && t->member->is_removed;
 	t->awaits_slow_start = former->awaits_slow_start && !t->member->is_removed;
 	t->is_dormant = former->is_dormant;
-	if (t->member->is_removed)
-		t->fallback_until.ms = MAX(t->fallback_until.ms, former->fallback_until.ms);
+	if (!t->member->is_removed)
+		return;
+	t->fallback_until.ms = MAX(t->fallback_until.ms, former->fallback_until.ms);
+	t->replaced_since = former->replaced_since;
+	t->is_former_primary = former->is_former_primary;
 	t->pool_health->answered = former->pool_health->answered;
 	t->pool_health->awaits_answer = former->pool_health->awaits_answer;
 }
@@ -232,6 +235,8 @@ static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_he
 		};
 		former = find_former(h, pool->config, former_pool, member);
 		t->is_listed_again = former && !was_in_pool(former) && !member->is_removed;
+		if (former)
+			t->was_fallback_at = former->is_fallback ? now : former->was_fallback_at;
 		if (former && !t->is_listed_again)
 			inherit(h, t, former, now);
 		else if (!member->is_removed)

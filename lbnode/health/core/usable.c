@@ -371,7 +371,7 @@ static bool must_reset(const struct hf_usable *u, const struct hf_config_pool *p
 {
 	if (pool->on_down != HF_CONFIG_ON_DOWN_RESET || u->weight)
 		return false;
-	if (u->is_spare)
+	if (u->is_spare || u->is_former_primary)
 		return pool->has_one_active;
 	return has_really_failed(u) && !u->verdict.is_tentative && !may_be_finishing(u, pool);
 }

@@ -41,12 +41,13 @@ struct hf_usable {
 	struct hf_stamp joined; /* when its source added it (slow_start.c); 0: not lately */
 	struct hf_override override;
 	struct hf_reported_weight reported;
-	bool is_doubted;    /* the verdict is this node's own, without a witness (sight.h) */
-	bool is_on_trial;   /* it is down, but has a small share (agreement.h) */
-	bool is_preferred;  /* as the pool's one active backend */
-	bool has_returned;  /* from a drain, and no check has passed since */
-	bool may_fall_back; /* it is removed, and its source has dropped it lately */
-	bool is_fallback;   /* it serves for that reason */
+	bool is_doubted;	/* the verdict is this node's own, without a witness (sight.h) */
+	bool is_on_trial;	/* it is down, but has a small share (agreement.h) */
+	bool is_preferred;	/* as the pool's one active backend */
+	bool has_returned;	/* from a drain, and no check has passed since */
+	bool may_fall_back;	/* it is removed, and its source has dropped it lately */
+	bool is_former_primary; /* it is removed, and a listed server has replaced it */
+	bool is_fallback;	/* it serves for that reason */
 	enum hf_usable_state state;
 	enum hf_backend_reason reason;
 	uint32_t full;	     /* the weight that it has when it is up */
@@ -62,7 +63,8 @@ struct hf_usable {
 /*
  * Sets member, state and weights of usable[0..hf_members_total(pool)-1]. The caller has filled in
  * their verdicts, is_doubted, trials, overrides, reported weights, is_preferred, has_returned,
- * `joined` and may_fall_back. `stamp` is the cluster's clock, `drain_ms` how long a drain lasts.
+ * `joined`, may_fall_back and is_former_primary. `stamp` is the cluster's clock, `drain_ms` how
+ * long a drain lasts.
  *
  * The entries may get another order. Removed members that are not in use come last.
  *

@@ -256,6 +256,37 @@ static void a_backend_that_one_node_has_gets_a_checker(void **state)
 	assert_int_equal(node_backend(2, "b")->state, HF_USABLE_DOWN);
 }
 
+/* The list names the primary, and the check passes on any server. */
+static void a_replaced_primary_is_reset_and_never_comes_back(void **state)
+{
+	(void)state;
+	start_with(FOUND(CHECK "role: primary, "), A_LINE);
+	has_flows[1] = true;
+	servers[3] = REFUSING;
+	cluster_list(C_LINE);
+	cluster_run(KNOWN_MS);
+	assert_int_equal(count_serving_nodes("a"), NODES);
+	cluster_list(B_LINE);
+	cluster_run(KNOWN_MS);
+	assert_true(node_backend(0, "a")->is_reset);
+	change_server(2, REFUSING);
+	assert_int_equal(count_serving_nodes("a"), 0);
+}
+
+static void a_fallback_that_is_listed_again_has_no_slow_start(void **state)
+{
+	(void)state;
+	start_with(FOUND(CHECK "slow_start: 10, "), A_LINE B_LINE C_LINE);
+	shrink_to_c();
+	cluster_list("");
+	cluster_run(1000);
+	cluster_list(A_LINE);
+	cluster_run(3000);
+	cluster_list(A_LINE B_LINE);
+	cluster_run(100);
+	assert_int_equal(node_backend(0, "a")->weight + node_backend(0, "b")->weight, 200);
+}
+
 /* Other nodes write these notices. */
 static void a_damaged_notice_is_refused_or_valid(void **state)
 {
@@ -316,6 +347,8 @@ int main(void)
 		TEST(a_primary_that_its_registry_has_lost_serves_on),
 		TEST(a_discovered_member_has_a_slow_start),
 		TEST(a_backend_that_one_node_has_gets_a_checker),
+		TEST(a_replaced_primary_is_reset_and_never_comes_back),
+		TEST(a_fallback_that_is_listed_again_has_no_slow_start),
 		cmocka_unit_test(a_damaged_notice_is_refused_or_valid),
 	};
 
