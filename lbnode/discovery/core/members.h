@@ -24,6 +24,7 @@ struct hf_removal {
 	uint64_t check;		     /* hf_config_check_digest() of the check that it had */
 	bool is_dropped;	     /* the pool's present source was seen to drop it */
 	bool may_fall_back;	     /* it was that source's, and could still serve */
+	bool is_in_use_elsewhere;    /* as a fallback, when this node learned of it */
 	bool has_flows;		     /* on this node */
 };
 

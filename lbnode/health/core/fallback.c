@@ -4,9 +4,18 @@
 #include <stdlib.h>
 #include <string.h>
 
+static bool has_had_fallbacks(const struct hf_usable *usable, const struct hf_pool_members *pool)
+{
+	for (uint32_t i = pool->count; i < hf_members_total(pool); i++)
+		if (usable[i].was_fallback)
+			return true;
+	return false;
+}
+
 static bool needs_fallback(const struct hf_usable *usable, const struct hf_pool_members *pool)
 {
-	bool has_usable = false, has_backup = false, has_only_drained = true;
+	uint32_t count = 0;
+	bool has_backup = false, has_only_drained = true;
 
 	for (uint32_t i = 0; i < pool->count; i++) {
 		const struct hf_usable *u = &usable[i];
@@ -15,13 +24,14 @@ static bool needs_fallback(const struct hf_usable *usable, const struct hf_pool_
 			hf_usable_is_up(u) || u->reason == HF_REASON_RETURNED ||
 			(u->state == HF_USABLE_PENDING && !pool->config->fails_closed);
 
-		has_usable |= is_usable && !u->member.is_backup;
+		count += is_usable && !u->member.is_backup;
 		has_backup |= hf_usable_is_up(u) && u->member.is_backup;
 		has_only_drained &= i < pool->config->backend_count || hf_usable_is_out(u);
 	}
 	if (has_only_drained && has_backup)
 		return false;
-	return pool->source.is_empty || !has_usable;
+	return pool->source.is_empty || !count ||
+	       (count < pool->config->min_backends && has_had_fallbacks(usable, pool));
 }
 
 static bool can_serve(const struct hf_usable *u)

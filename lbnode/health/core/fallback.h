@@ -6,9 +6,9 @@
  *	When a source's list has no usable member left, its last steps were part of that
  *	failure. The pool then uses all members that were dropped lately, and pass its check.
  *
- * A list that merely shrinks is believed. A member that was drained stays so. If the list has only
- * drained members, a backup that is up serves instead. A primary that another has replaced never
- * serves again.
+ * That ends when the list has `min_backends` usable members. A list that merely shrinks is
+ * believed. A member that was drained stays so. If the list has only drained members, a backup
+ * that is up serves instead. A primary that another has replaced never serves again.
  */
 #ifndef HF_LBNODE_HEALTH_FALLBACK_H
 #define HF_LBNODE_HEALTH_FALLBACK_H

@@ -284,6 +284,7 @@ static void fill_usable(const struct hf_health *h, const struct hf_pool_members 
 		.may_fall_back =
 			t && pool->member[i].is_removed && hf_removed_may_fall_back(t, now),
 		.is_former_primary = t && pool->member[i].is_removed && t->is_former_primary,
+		.was_fallback = t && t->is_fallback,
 		.joined = hf_slow_start_read(h, pool->config, key),
 		.override = hf_health_find_override(h, pool->config->name, &pool->member[i]),
 	};

@@ -129,6 +129,7 @@ static void review_member(struct hf_health *h, const char *pool, struct hf_pool_
 		return;
 	*room -= !notice;
 	hf_removed_write(&own, pool, m, end);
+	own.is_in_use = t && t->is_fallback;
 	hf_health_post_about(h, key, &own, sizeof(own), MEMBER_NOTICE_LIFE, now);
 }
 

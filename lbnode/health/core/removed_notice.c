@@ -66,6 +66,7 @@ struct hf_pool_member hf_removed_to_member(const struct hf_removed_body *body,
 	m.is_unchecked = body->is_unchecked;
 	m.is_removed = true;
 	m.removal.check = body->check;
+	m.removal.is_in_use_elsewhere = body->is_in_use;
 	m.removal.is_dropped = body->is_dropped;
 	m.removal.may_fall_back =
 		body->fallback_until.tenths && hf_config_has_source(&pool->discover);

@@ -18,6 +18,7 @@ struct hf_removed_body {
 	uint32_t address[4];
 	uint16_t weight, port;
 	uint8_t family, is_unchecked, is_dropped;
+	uint8_t is_in_use; /* as a fallback */
 	char pool[HF_CONFIG_NAME_MAX + 1], name[HF_CONFIG_NAME_MAX + 1];
 } __attribute__((packed));
 

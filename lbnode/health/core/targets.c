@@ -231,6 +231,7 @@ static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_he
 			.pool_health = pool_health,
 			.rules = { check->interval_ms, check->timeout_ms, check->fall,
 				   check->rise },
+			.is_fallback = member->removal.is_in_use_elsewhere,
 			.fallback_until = member->removal.fallback_until,
 		};
 		former = find_former(h, pool->config, former_pool, member);

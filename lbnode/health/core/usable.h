@@ -46,6 +46,7 @@ struct hf_usable {
 	bool is_preferred;	/* as the pool's one active backend */
 	bool has_returned;	/* from a drain, and no check has passed since */
 	bool may_fall_back;	/* it is removed, and its source has dropped it lately */
+	bool was_fallback;	/* in the last plan */
 	bool is_former_primary; /* it is removed, and a listed server has replaced it */
 	bool is_fallback;	/* it serves for that reason */
 	enum hf_usable_state state;

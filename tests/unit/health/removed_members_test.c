@@ -287,6 +287,22 @@ static void a_fallback_that_is_listed_again_has_no_slow_start(void **state)
 	assert_int_equal(node_backend(0, "a")->weight + node_backend(0, "b")->weight, 200);
 }
 
+static void fallbacks_stay_until_the_list_has_enough_backends(void **state)
+{
+	(void)state;
+	start_with(FOUND(CHECK "min_backends: 2, "), A_LINE B_LINE C_LINE);
+	shrink_to_c();
+	cluster_list("");
+	cluster_run(1000);
+	cluster_list(A_LINE);
+	cluster_run(20000);
+	node_restart(1);
+	cluster_run(1000);
+	assert_int_equal(count_serving_nodes("b") + count_serving_nodes("c"), 2 * NODES);
+	cluster_list(A_LINE B_LINE);
+	assert_int_equal(count_serving_nodes("c"), 0);
+}
+
 /* Other nodes write these notices. */
 static void a_damaged_notice_is_refused_or_valid(void **state)
 {
@@ -349,6 +365,7 @@ int main(void)
 		TEST(a_backend_that_one_node_has_gets_a_checker),
 		TEST(a_replaced_primary_is_reset_and_never_comes_back),
 		TEST(a_fallback_that_is_listed_again_has_no_slow_start),
+		TEST(fallbacks_stay_until_the_list_has_enough_backends),
 		cmocka_unit_test(a_damaged_notice_is_refused_or_valid),
 	};
 
