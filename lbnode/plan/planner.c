@@ -185,7 +185,8 @@ static void on_gathered(uv_timer_t *timer)
 
 	if (hf_ahead_must_wait(planner->needs.ahead, hf_planner_plan_soon, planner))
 		return;
-	if (planner->members_changed)
+	if (planner->members_changed ||
+	    hf_health_lacks_removed(planner->health, planner->members, hf_now()))
 		apply_discovery(planner, planner->members);
 	else
 		plan_again(planner);
@@ -225,15 +226,11 @@ static void update_differences(struct hf_planner *planner)
 
 void hf_planner_tick(struct hf_planner *planner, hf_has_flows has_flows, void *context)
 {
-	const bool has_new_nodes = hf_node_tunnels_review(planner->members, planner->health,
-							  &planner->needs.forwarding->cluster,
-							  planner->needs.sync->ready);
-	const bool has_new_removed = hf_health_review_removed(planner->health, planner->members,
-							      has_flows, context, hf_now());
-
-	update_differences(planner);
-	if (has_new_nodes || has_new_removed)
+	if (hf_node_tunnels_review(planner->members, planner->health,
+				   &planner->needs.forwarding->cluster, planner->needs.sync->ready))
 		on_members_changed(planner);
+	hf_health_review_removed(planner->health, planner->members, has_flows, context, hf_now());
+	update_differences(planner);
 }
 
 static void set_config(struct hf_planner *planner, const struct hf_config *config,

@@ -170,10 +170,14 @@ void hf_health_take(struct hf_health *h, const struct hf_notice *notices, uint32
 	uint64_t key;
 
 	for (const struct hf_notice *n = notices; n < notices + count; n++) {
+		const bool is_new_removal = n->key_length && n->key[0] == HF_NOTICE_REMOVED &&
+					    !hf_board_find(h->board, n->key, n->key_length);
+
 		if (!merge_notice(h, n, now))
 			continue;
 		changed |= hf_notice_class_of(n->key[0]) == HF_DECISION || hf_is_weight_notice(n) ||
-			   hf_notice_is_trial(n) || n->key[0] == HF_NOTICE_SLOW_START;
+			   hf_notice_is_trial(n) || n->key[0] == HF_NOTICE_SLOW_START ||
+			   is_new_removal;
 		hf_checkers_handle_notice(h, n, now);
 		if (hf_is_override_notice(n) || hf_is_active_notice(n))
 			h->overridden = now;

@@ -142,13 +142,16 @@ int hf_health_configure(struct hf_health *health, const struct hf_all_members *m
  * -ENOMEM. */
 int hf_health_add_removed(const struct hf_health *health, struct hf_all_members *members,
 			  struct hf_ms now);
+/* Whether that would add any to the members that are set. If so, output->changed() was called. */
+bool hf_health_lacks_removed(const struct hf_health *health, const struct hf_all_members *members,
+			     struct hf_ms now);
 
 /* Whether a removed member has flows of this pool on this node. */
 typedef bool (*hf_has_flows)(void *context, const struct hf_config_pool *pool,
 			     const struct hf_pool_member *member);
 /* Updates which removed members are needed, and posts them. To be called every second, with the
- * members that are set. Returns whether hf_health_add_removed() would add any. */
-bool hf_health_review_removed(struct hf_health *health, struct hf_all_members *members,
+ * members that are set. */
+void hf_health_review_removed(struct hf_health *health, struct hf_all_members *members,
 			      hf_has_flows has_flows, void *context, struct hf_ms now);
 /* Whether a removed member has flows on any node, or is a fallback. */
 bool hf_health_needs_removed(const struct hf_health *health, const char *pool,

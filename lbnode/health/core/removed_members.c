@@ -187,31 +187,36 @@ int hf_health_add_removed(const struct hf_health *h, struct hf_all_members *memb
 	return err;
 }
 
-/* Counts the notices of removed members. Sets *has_unknown if this node lacks one of those. */
-static uint32_t count_notices(const struct hf_health *h, const struct hf_all_members *members,
-			      bool *has_unknown, struct hf_ms now)
+bool hf_health_lacks_removed(const struct hf_health *h, const struct hf_all_members *members,
+			     struct hf_ms now)
 {
 	const struct hf_notice *notice;
 	struct hf_pool_member m;
 	struct hf_member_key key;
-	uint32_t count = 0;
 
-	for (uint64_t cursor = 0; (notice = hf_board_next(h->board, &cursor));) {
-		if (!hf_member_key_read(notice, HF_NOTICE_REMOVED, &key))
-			continue;
-		count++;
-		if (!*has_unknown && !hf_targets_find(h, key.member))
-			*has_unknown = find_lacking_pool(h, members, notice, &m, now);
-	}
-	return count;
+	for (uint64_t cursor = 0; (notice = hf_board_next(h->board, &cursor));)
+		if (hf_member_key_read(notice, HF_NOTICE_REMOVED, &key) &&
+		    !hf_targets_find(h, key.member) &&
+		    find_lacking_pool(h, members, notice, &m, now))
+			return true;
+	return false;
 }
 
-bool hf_health_review_removed(struct hf_health *h, struct hf_all_members *members,
+/* Returns how many more notices of removed members the board may get. */
+static uint32_t find_room(const struct hf_health *h)
+{
+	const struct hf_notice *notice;
+	uint32_t room = MEMBER_NOTICES_MAX;
+
+	for (uint64_t cursor = 0; room && (notice = hf_board_next(h->board, &cursor));)
+		room -= notice->key[0] == HF_NOTICE_REMOVED;
+	return room;
+}
+
+void hf_health_review_removed(struct hf_health *h, struct hf_all_members *members,
 			      hf_has_flows has_flows, void *context, struct hf_ms now)
 {
-	bool has_unknown = false;
-	const uint32_t count = count_notices(h, members, &has_unknown, now);
-	uint32_t room = MEMBER_NOTICES_MAX - MIN(count, MEMBER_NOTICES_MAX);
+	uint32_t room = find_room(h);
 
 	for (uint32_t p = 0; p < members->config->pool_count; p++) {
 		const struct hf_pool_members *pool = &members->pools[p];
@@ -225,5 +230,4 @@ bool hf_health_review_removed(struct hf_health *h, struct hf_all_members *member
 			review_member(h, pool->config->name, m, &room, now);
 		}
 	}
-	return has_unknown;
 }

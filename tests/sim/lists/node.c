@@ -186,8 +186,7 @@ static void do_slow_work(struct node *n)
 		differs |= other->plan->digest != n->plan->digest;
 	n->differs_since = differs ? n->differs_since ?: now_ms().ms : 0;
 	n->members->pools->may_differ = differs && now_ms().ms - n->differs_since >= DIFFER_MS;
-	if (hf_health_review_removed(n->health, n->members, has_flows, NULL, now_ms()))
-		make_members(n, false);
+	hf_health_review_removed(n->health, n->members, has_flows, NULL, now_ms());
 }
 
 /* Each turn runs when it is due, since one that is late would give probes more time. */
@@ -212,6 +211,8 @@ void node_tick(struct node *n)
 	answer_probes(n);
 	if ((now_ms().ms / TICK_MS + n->gossip->index) % (1000 / TICK_MS) == 0)
 		do_slow_work(n);
+	if (n->needs_plan && hf_health_lacks_removed(n->health, n->members, now_ms()))
+		make_members(n, false);
 	if (n->needs_plan)
 		make_plan(n);
 }

@@ -139,8 +139,9 @@ static void run_node(int i)
 	if (!is_blocked[i])
 		answer_probes(n->health, lost_server[i]);
 	hf_health_turn(n->health, now);
-	if (now.ms % 1000 == 0 &&
-	    hf_health_review_removed(n->health, n->members, find_flows, NULL, now))
+	if (now.ms % 1000 == 0)
+		hf_health_review_removed(n->health, n->members, find_flows, NULL, now);
+	if (hf_health_lacks_removed(n->health, n->members, now))
 		make_members(n, true);
 	plan(n);
 	hf_health_keep_active(n->health, n->config->pools, n->usable, count_in_pool(n), true, now);
