@@ -61,7 +61,7 @@ expect "it can be undrained there, too" lbctl lb1 undrain backend ipip/be4
 kill_node lb3
 rm "$RUN/lb3/members"
 power_on lb3
-expect_problem lb3 "source of backends has not answered"
+expect_problem lb3 "pool ipip waits for its member file"
 list be1 be2
 expect_within 30 "a node that boots serves when its source has answered" is_announced lb3
 restore_config

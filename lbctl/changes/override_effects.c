@@ -82,14 +82,26 @@ static bool has_other_up(const struct hf_node *n, const Holdfast__BackendState *
 	return false;
 }
 
+static bool has_fallback(const struct hf_node *n, const char *pool)
+{
+	HF_EACH (b, n->backends, removed)
+		if (b->may_fall_back && strcmp(b->pool, pool) == 0)
+			return true;
+	return false;
+}
+
 void hf_warn_of_last_backend(const struct hf_node *before, const char *target)
 {
 	HF_EACH (b, before->backends, backends)
 		if ((is_up(b) || b->weight) && hf_target_has_backend(target, b) &&
 		    !has_other_up(before, b))
-			hf_warning("%s was the last usable backend of pool %s, so new connections "
-				   "to that pool fail; see `lbctl backends --pool %s`",
-				   b->name, b->pool, b->pool);
+			hf_warning("%s was the last usable backend of pool %s, so %s; see `lbctl "
+				   "backends --pool %s`",
+				   b->name, b->pool,
+				   has_fallback(before, b->pool)
+					   ? "backends that its source has dropped serve again"
+					   : "new connections to that pool fail",
+				   b->pool);
 }
 
 /* Returns a backend of the target that waits for a check, or NULL. */

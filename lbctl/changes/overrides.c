@@ -195,11 +195,26 @@ int hf_target_end(const struct hf_context *c, const char *target)
 	return code;
 }
 
+/* An address may have several names, of which only some were drained. One target always stays. */
+static void keep_overridden(const struct hf_context *c, struct hf_targets *targets)
+{
+	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_OVERRIDES, HF_HERE);
+	const struct hf_node *here = hf_cluster_local(cluster);
+	uint32_t kept = 0;
+
+	for (uint32_t i = 0; here && i < targets->count; i++)
+		if (is_overridden(here->overrides, targets->text[i], c->hold ?: ""))
+			memmove(targets->text[kept++], targets->text[i], sizeof(targets->text[i]));
+	targets->count = kept ?: 1;
+}
+
 int hf_override_end(const struct hf_context *c, const char *name)
 {
-	const struct hf_targets targets = hf_targets_resolve(c->instance, name);
+	struct hf_targets targets = hf_targets_resolve(c->instance, name);
 	int code = HF_EXIT_FINE;
 
+	if (targets.count > 1)
+		keep_overridden(c, &targets);
 	for (uint32_t i = 0; i < targets.count; i++) {
 		const int ended = hf_target_end(c, targets.text[i]);
 

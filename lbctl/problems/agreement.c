@@ -100,11 +100,11 @@ static uint32_t find_different_lists(struct hf_problems *problems, const struct 
 		if (!hf_backend_is_on_some_nodes(c, sum) || strcmp(sum->first->pool, pool) == 0)
 			continue;
 		pool = sum->first->pool;
-		hf_problem_add(
-			problems, HOLDFAST__PROBLEM__TABLES_DIFFER, HF_FAULT, NULL,
-			HF_FORMAT("lbctl backends --pool %s", pool),
-			"nodes have different lists of backends for pool %s: %s is only on %s",
-			pool, sum->first->name, sum->listers);
+		hf_problem_add(problems, HOLDFAST__PROBLEM__TABLES_DIFFER, HF_FAULT, NULL,
+			       HF_FORMAT("lbctl backends --pool %s", pool),
+			       "nodes have different lists of backends for pool %s: %s, for "
+			       "example, is only on %s",
+			       pool, sum->first->name, sum->listers);
 		found++;
 	}
 	return found;

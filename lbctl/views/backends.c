@@ -23,13 +23,17 @@ static void append_role(char **text, const Holdfast__BackendState *b)
 			       b->reported_weight);
 }
 
-static void append_removal(char **text, const Holdfast__BackendState *b)
+static void append_removal(char **text, const struct hf_backend_sum *sum)
 {
+	const Holdfast__BackendState *b = sum->first;
+
 	hf_append_text(text, "no longer in the pool's list");
 	if (b->checked && !b->verdict_up)
 		hf_append_text(text, "; its check fails: %s", b->cause);
-	else
+	else if (sum->pins)
 		hf_append_text(text, "; it keeps its flows");
+	else if (b->may_fall_back)
+		hf_append_text(text, "; it would serve if no listed backend could");
 }
 
 /* The reason for the backend's state: an override, a failed check, the member file or its role. */
@@ -42,7 +46,7 @@ static struct hf_cell explain_state(const struct hf_backend_sum *sum)
 	if (hf_backend_is(b, HF_USABLE_PENDING))
 		hf_append_text(&cell.text, "it has not passed a new check yet");
 	else if (hf_backend_is(b, HF_USABLE_REMOVED))
-		append_removal(&cell.text, b);
+		append_removal(&cell.text, sum);
 	else if (o)
 		hf_append_text(&cell.text, "%s by %s: %s",
 			       o->hold[0] ? HF_OVERRIDE_KIND(o) : o->action, o->author, o->reason);

@@ -66,25 +66,33 @@ static bool is_catching_up(const struct hf_readiness *r)
 }
 
 /* A stored list is as good as an answer if the other nodes have the same. */
-static bool has_doubtful_list(const struct hf_forwarding *f)
+static const struct hf_config_pool *find_doubtful_list(const struct hf_forwarding *f)
 {
 	for (uint32_t i = 0; i < f->plan->config->pool_count; i++) {
 		const struct hf_plan_pool *pool = &f->plan->pools[i];
 
 		if (pool->source.is_unconfirmed &&
 		    hf_pools_differ(f->pools, hf_pools_find(f->pools, pool->config)))
-			return true;
+			return pool->config;
 	}
-	return false;
+	return NULL;
 }
 
-/* A node waits only while others serve, and only until it is ready for the first time. */
-static bool awaits_sources(struct hf_readiness *r)
+/* Returns which source the node waits for, or NULL. It waits only while other nodes serve, and only
+ * until it is ready for the first time. */
+static const char *find_awaited_source(struct hf_readiness *r)
 {
-	r->has_sources = r->has_sources || r->needs.dataplane->took_over ||
-			 hf_now().ms - r->started.ms >= SOURCES_MS ||
-			 !r->needs.lease->speakers.count || !has_doubtful_list(r->needs.forwarding);
-	return !r->has_sources;
+	const struct hf_config_pool *pool = NULL;
+
+	if (!r->has_sources && !r->needs.dataplane->took_over && r->needs.lease->speakers.count &&
+	    hf_now().ms - r->started.ms < SOURCES_MS)
+		pool = find_doubtful_list(r->needs.forwarding);
+	r->has_sources = !pool;
+	if (!pool)
+		return NULL;
+	snprintf(r->awaited, sizeof(r->awaited), "pool %s waits for %s", pool->name,
+		 pool->discover.dns ? "an answer from DNS" : "its member file, or for its feed");
+	return r->awaited;
 }
 
 const char *hf_readiness_why_not(struct hf_readiness *r)
@@ -103,8 +111,7 @@ const char *hf_readiness_why_not(struct hf_readiness *r)
 	r->synced |= r->needs.dataplane->took_over ||
 		     hf_now().ms - r->started.ms >= r->needs.lbnode->config->bgp.sync_timeout_ms;
 	if (r->synced)
-		return awaits_sources(r) ? "a pool's source of backends has not answered yet"
-					 : NULL;
+		return find_awaited_source(r);
 	return r->needs.sync->status.ready ? "backends have not listed their connections yet"
 					   : "syncd has not fetched the other nodes' records yet";
 }

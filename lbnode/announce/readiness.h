@@ -33,8 +33,9 @@ struct hf_readiness {
 	struct hf_ms started; /* lbnode */
 	bool synced; /* this node knows the other nodes' records, or has waited for long enough */
 	bool has_had_clients;
-	bool has_files;	  /* it has known all its service files, at some time */
-	bool has_sources; /* it no longer waits for the sources of its pools */
+	bool has_files;	   /* it has known all its service files, at some time */
+	bool has_sources;  /* it no longer waits for the sources of its pools */
+	char awaited[128]; /* which one it does wait for */
 	bool is_behind;
 	bool draining;
 	struct hf_node_drain drain; /* while it is draining: a hold, or else `plain` */

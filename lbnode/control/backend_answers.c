@@ -7,6 +7,7 @@
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/core/active.h"
+#include "lbnode/health/core/fallback.h"
 #include "lbnode/homes/settling.h"
 #include "lbnode/network/direct.h"
 #include "lbnode/network/path_probes.h"
@@ -185,6 +186,7 @@ static void fill_backend(const struct hf_backend_answers_needs *n, const struct 
 	to->one_primary = pool->config->role == HF_CONFIG_ROLE_PRIMARY;
 	to->other_role = u->has_other_role;
 	to->fallback = u->is_fallback;
+	to->may_fall_back = hf_fallback_can_serve(u);
 	if (u->member.is_removed)
 		to->removed_s = (hf_now().ms - u->member.removal.at.ms) / 1000;
 	to->backup = u->member.is_backup;

@@ -15,9 +15,10 @@ static const char *find_feed_trouble(const struct hf_config_discover *d,
 	return d->allows_empty && hf_feed_status_is_empty(feed) ? NULL : feed->trouble;
 }
 
-static bool find_failure(const struct hf_discovery *discovery, const struct hf_config_pool *pool,
+static bool find_failure(const struct hf_discovery *discovery, const struct hf_plan_pool *planned,
 			 uint32_t index, struct hf_source_problem *p)
 {
+	const struct hf_config_pool *pool = planned->config;
 	const struct hf_config_discover *d = &pool->discover;
 	struct hf_feed_status feed;
 	const char *trouble = find_feed_trouble(d, &feed);
@@ -31,8 +32,11 @@ static bool find_failure(const struct hf_discovery *discovery, const struct hf_c
 			  "pool %s keeps its former backends until its source answers: %s: %s",
 			  pool->name, source, why);
 	else
-		hf_format(p->text, "the backends of pool %s may be outdated: %s: %s", pool->name,
-			  source, why);
+		hf_format(p->text, "the backends of pool %s may be outdated: %s: %s%s", pool->name,
+			  source, why,
+			  hf_plan_count_fallbacks(planned)
+				  ? "; those that it dropped last serve, too"
+				  : "");
 	if (trouble)
 		p->code = HOLDFAST__PROBLEM__FEED_STUCK;
 	if (d->file)
@@ -53,7 +57,7 @@ bool hf_source_problem_find(const struct hf_planner *planner, uint32_t index,
 	p->code = HOLDFAST__PROBLEM__DISCOVERY_FAILS;
 	if (!hf_config_has_source(&pool->config->discover))
 		return false;
-	if (find_failure(hf_planner_discovery(planner), pool->config, index, p))
+	if (find_failure(hf_planner_discovery(planner), pool, index, p))
 		return true;
 	if (pool->source.is_cut) {
 		hf_format(p->text, "pool %s uses only %u of its backends, one for each slot", name,

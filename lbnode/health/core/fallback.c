@@ -34,7 +34,7 @@ static bool needs_fallback(const struct hf_usable *usable, const struct hf_pool_
 	       (count < pool->config->min_backends && has_had_fallbacks(usable, pool));
 }
 
-static bool can_serve(const struct hf_usable *u)
+bool hf_fallback_can_serve(const struct hf_usable *u)
 {
 	return u->may_fall_back && !hf_backend_is_taken_out(&u->member, &u->override) &&
 	       hf_verdict_is_up(&u->verdict) && !u->has_returned;
@@ -60,8 +60,8 @@ uint32_t hf_fallback_select(struct hf_usable *usable, const struct hf_pool_membe
 	if (!needs_fallback(usable, pool))
 		return 0;
 	for (uint32_t i = pool->count; i < total; i++) {
-		usable[i].is_fallback =
-			can_serve(&usable[i]) && pool->count + count < pool->config->table_size;
+		usable[i].is_fallback = hf_fallback_can_serve(&usable[i]) &&
+					pool->count + count < pool->config->table_size;
 		count += usable[i].is_fallback;
 	}
 	if (count)

@@ -15,6 +15,9 @@
 
 #include "lbnode/health/core/usable.h"
 
+/* Whether a removed member would serve if the list had no usable one. */
+bool hf_fallback_can_serve(const struct hf_usable *usable);
+
 /* `usable` has all members of the pool, in its order and with their states. Marks the removed ones
  * that must serve, moves them among the listed ones, and returns their number. */
 uint32_t hf_fallback_select(struct hf_usable *usable, const struct hf_pool_members *pool);
