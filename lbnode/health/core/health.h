@@ -92,8 +92,7 @@ struct hf_health_target {
 	bool is_dormant;	    /* it is removed, and no node needs it */
 	bool may_fall_back, is_fallback; /* as in the last plan (usable.h) */
 	struct hf_ms fallback_until;
-	struct hf_ms
-		was_fallback_at;     /* when the members were last set while it was one; 0: never */
+	struct hf_ms unlisted_use;   /* when it last served without being reported; 0: never */
 	struct hf_ms replaced_since; /* a listed server is the primary in its place; 0: none is */
 	bool is_former_primary;	     /* that has lasted */
 };

@@ -48,7 +48,7 @@ static bool has_just_served(const struct hf_health *h, const struct hf_health_ta
 {
 	const struct hf_verdict verdict = hf_verdict_read(h->board, t->key);
 
-	return t->was_fallback_at.ms && now.ms - t->was_fallback_at.ms < RECOVERY_MS &&
+	return t->unlisted_use.ms && now.ms - t->unlisted_use.ms < RECOVERY_MS &&
 	       hf_verdict_is_up(&verdict);
 }
 

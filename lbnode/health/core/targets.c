@@ -127,6 +127,12 @@ static bool was_in_pool(const struct hf_health_target *former)
 	return former && (!former->member->is_removed || former->is_fallback);
 }
 
+/* Whether the target serves although its source does not report it now. */
+static bool is_used_unlisted(const struct hf_health_target *t)
+{
+	return t->member->is_removed ? t->is_fallback : t->pool_health->members->source.is_empty;
+}
+
 /* Whether a pool has a backend that was there before, and can serve. If not, new ones must serve at
  * once. In a pool that does not fail open, any backend that was there before is enough. */
 static bool has_living(const struct hf_health *h, const struct hf_pool_members *pool,
@@ -237,7 +243,7 @@ static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_he
 		former = find_former(h, pool->config, former_pool, member);
 		t->is_listed_again = former && !was_in_pool(former) && !member->is_removed;
 		if (former)
-			t->was_fallback_at = former->is_fallback ? now : former->was_fallback_at;
+			t->unlisted_use = is_used_unlisted(former) ? now : former->unlisted_use;
 		if (former && !t->is_listed_again)
 			inherit(h, t, former, now);
 		else if (!member->is_removed)

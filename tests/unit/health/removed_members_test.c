@@ -282,9 +282,9 @@ static void a_fallback_that_is_listed_again_has_no_slow_start(void **state)
 	cluster_run(1000);
 	cluster_list(A_LINE);
 	cluster_run(3000);
-	cluster_list(A_LINE B_LINE);
+	cluster_list(A_LINE B_LINE C_LINE);
 	cluster_run(100);
-	assert_int_equal(node_backend(0, "a")->weight + node_backend(0, "b")->weight, 200);
+	assert_int_equal(node_backend(0, "b")->weight + node_backend(0, "c")->weight, 200);
 }
 
 static void fallbacks_stay_until_the_list_has_enough_backends(void **state)
