@@ -46,9 +46,9 @@ struct hf_usable {
 	bool is_preferred;	/* as the pool's one active backend */
 	bool has_returned;	/* from a drain, and no check has passed since */
 	bool may_fall_back;	/* it is removed, and its source has dropped it lately */
-	bool was_fallback;	/* in the last plan */
+	bool is_fallback;	/* it serves for that reason, */
+	bool was_fallback;	/* or did so in the last plan */
 	bool is_former_primary; /* it is removed, and a listed server has replaced it */
-	bool is_fallback;	/* it serves for that reason */
 	enum hf_usable_state state;
 	enum hf_backend_reason reason;
 	uint32_t full;	     /* the weight that it has when it is up */
@@ -64,8 +64,8 @@ struct hf_usable {
 /*
  * Sets member, state and weights of usable[0..hf_members_total(pool)-1]. The caller has filled in
  * their verdicts, is_doubted, trials, overrides, reported weights, is_preferred, has_returned,
- * `joined`, may_fall_back and is_former_primary. `stamp` is the cluster's clock, `drain_ms` how
- * long a drain lasts.
+ * `joined`, may_fall_back, was_fallback and is_former_primary. `stamp` is the cluster's clock,
+ * `drain_ms` how long a drain lasts.
  *
  * The entries may get another order. Removed members that are not in use come last.
  *
