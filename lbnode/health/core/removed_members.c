@@ -3,7 +3,6 @@
  * Which removed members (lbnode/discovery/core/removed.h) still matter, and how nodes tell each
  * other of them (removed_notice.h). One that no node needs is neither checked nor shown.
  */
-#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -30,8 +29,9 @@ bool hf_removed_may_fall_back(const struct hf_health_target *t, struct hf_ms now
 
 static bool has_listed_primary(const struct hf_usable *usable, const struct hf_pool_members *pool)
 {
-	for (uint32_t i = 0;
-	     pool->config->role == HF_CONFIG_ROLE_PRIMARY && i < hf_members_total(pool); i++)
+	if (pool->config->role != HF_CONFIG_ROLE_PRIMARY)
+		return false;
+	for (uint32_t i = 0; i < hf_members_total(pool); i++)
 		if (!usable[i].member.is_removed && usable[i].weight && hf_usable_is_up(&usable[i]))
 			return true;
 	return false;
@@ -43,11 +43,11 @@ void hf_removed_handle_plan(struct hf_health *h, const struct hf_pool_members *p
 	const bool is_replaced = pool->removed_count && has_listed_primary(usable, pool);
 
 	for (const struct hf_usable *u = usable; u < usable + hf_members_total(pool); u++) {
-		struct hf_health_target *t =
-			u->member.is_removed ? hf_targets_find(h, hf_health_key(pool->config->name,
-										u->member.identity))
-					     : NULL;
+		struct hf_health_target *t;
 
+		if (!u->member.is_removed)
+			continue;
+		t = hf_targets_find(h, hf_health_key(pool->config->name, u->member.identity));
 		if (!t)
 			continue;
 		t->may_fall_back = u->may_fall_back;

@@ -66,6 +66,8 @@ static void inherit_server(struct hf_health_target *t, const struct hf_health_ta
 	t->out_since = former->out_since;
 	t->pending = former->pending;
 	t->urgent_until = former->urgent_until;
+	t->pool_health->answered = former->pool_health->answered;
+	t->pool_health->awaits_answer = former->pool_health->awaits_answer;
 	t->is_fallback = former->is_fallback && t->member->is_removed;
 	t->awaits_slow_start = former->awaits_slow_start && !t->member->is_removed;
 	t->is_dormant = former->is_dormant;
@@ -74,8 +76,6 @@ static void inherit_server(struct hf_health_target *t, const struct hf_health_ta
 	t->fallback_until.ms = MAX(t->fallback_until.ms, former->fallback_until.ms);
 	t->replaced_since = former->replaced_since;
 	t->is_former_primary = former->is_former_primary;
-	t->pool_health->answered = former->pool_health->answered;
-	t->pool_health->awaits_answer = former->pool_health->awaits_answer;
 }
 
 static void inherit_check(struct hf_health *h, struct hf_health_target *t,

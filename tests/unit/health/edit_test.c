@@ -240,9 +240,29 @@ static void a_drain_follows_its_server_to_dns_and_back(void **state)
 	}
 }
 
+static void a_reload_does_not_forget_that_a_pool_is_silent(void **state)
+{
+	static const char pool[] =
+		"{name: web, on_down: reset, check: {type: tcp, interval: 1, timeout: 0.5}, "
+		"backends: [{name: a, address: 10.0.0.1}, {name: b, address: 10.0.0.2}]}";
+	const struct hf_pool_health *health;
+	struct hf_ms answered;
+
+	cluster_start(pool);
+	servers[1] = servers[2] = SILENT;
+	cluster_run(5000);
+	answered = hf_health_target(node_health(0), 0)->pool_health->answered;
+	cluster_reload(pool);
+	health = hf_health_target(node_health(0), 0)->pool_health;
+	assert_true(health->awaits_answer);
+	assert_int_equal(health->answered.ms, answered.ms);
+	cluster_stop(state);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_reload_does_not_forget_that_a_pool_is_silent),
 		cmocka_unit_test(a_drain_follows_its_server_to_dns_and_back),
 		TEST(overrides_and_holds_follow_a_new_name),
 		TEST(a_rollback_revives_no_override),
