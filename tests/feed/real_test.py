@@ -53,6 +53,7 @@ def all_addresses():
 class Kubernetes(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
+        api.connection.close()  # the server has ended it while the cases of Consul ran
         for i in 1, 2, 3:
             api.add_worker(f"w{i}", f"192.0.2.1{i}", f"2001:db8:1::{i}")
 
