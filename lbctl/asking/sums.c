@@ -131,13 +131,11 @@ struct backend_sums {
 	void *tree;
 };
 
-static void add_new_sum(struct backend_sums *s, const Holdfast__BackendState *b, bool is_removed)
+static void add_new_sum(struct backend_sums *s, const Holdfast__BackendState *b)
 {
 	struct hf_backend_sum *sum = &s->list[s->count];
 
-	*sum = (struct hf_backend_sum){
-		.first = b, .explained = b, .order = s->count, .is_removed = is_removed
-	};
+	*sum = (struct hf_backend_sum){ .first = b, .explained = b, .order = s->count };
 	if (!find_sum(sum, &s->tree, by_backend)) {
 		tsearch(sum, &s->tree, by_backend);
 		s->count++;
@@ -169,7 +167,7 @@ struct hf_backend_sum *hf_sum_backends(const struct hf_cluster *c, uint32_t *cou
 	struct backend_sums s = { .list = hf_allocate(own ? own->n_backends : 0, sizeof(*s.list)) };
 
 	HF_EACH (b, own, backends)
-		add_new_sum(&s, b, false);
+		add_new_sum(&s, b);
 	HF_EACH_NODE (n, c)
 		HF_EACH (b, n->backends, backends)
 			add_to_sum(&s, n, b, true);
@@ -220,12 +218,12 @@ struct hf_backend_sum *hf_sum_all_backends(const struct hf_cluster *c, uint32_t 
 	s.list = list = hf_allocate(most, sizeof(*list));
 	HF_EACH_NODE (n, c)
 		HF_EACH (b, n->backends, backends) {
-			add_new_sum(&s, b, false);
+			add_new_sum(&s, b);
 			add_to_sum(&s, n, b, true);
 		}
 	HF_EACH_NODE (n, c)
 		HF_EACH (b, n->backends, removed) {
-			add_new_sum(&s, b, true);
+			add_new_sum(&s, b);
 			add_to_sum(&s, n, b, false);
 		}
 	tdestroy(s.tree, hf_keep_entry);

@@ -41,11 +41,10 @@ struct hf_backend_sum {
 	const Holdfast__BackendState *listed;	 /* by a node that has its list; NULL: none has */
 	const char *why_pins; /* of the first node that pins its flows; NULL: none does */
 	char *dissents; /* nodes whose checks disagree with the verdict, as text; NULL: none */
-	uint32_t order;
+	uint32_t order; /* in which it was found */
 	uint32_t lister_count; /* nodes that have it in its pool, */
 	char *listers;	       /* and the names of the first few */
 	bool has_other_weight; /* on some of them */
-	bool is_removed;       /* on all nodes that know it */
 };
 
 struct hf_backend_sum *hf_sum_backends(const struct hf_cluster *cluster, uint32_t *count);

@@ -117,7 +117,7 @@ static int take_out_target(const struct hf_context *c, const char *target, const
 
 int hf_override_take_out(const struct hf_context *c, const char *name, const char *action)
 {
-	const struct hf_targets targets = hf_targets_resolve(c->instance, name);
+	HF_SCOPED_TARGETS targets = hf_targets_resolve(c->instance, name);
 	int code = HF_EXIT_FINE;
 
 	for (uint32_t i = 0; i < targets.count; i++)
@@ -210,7 +210,7 @@ static void keep_overridden(const struct hf_context *c, struct hf_targets *targe
 
 int hf_override_end(const struct hf_context *c, const char *name)
 {
-	struct hf_targets targets = hf_targets_resolve(c->instance, name);
+	HF_SCOPED_TARGETS targets = hf_targets_resolve(c->instance, name);
 	int code = HF_EXIT_FINE;
 
 	if (targets.count > 1)
@@ -228,7 +228,7 @@ int hf_override_end(const struct hf_context *c, const char *name)
 static int override_backend(const struct hf_context *c, const char *action, uint32_t weight,
 			    const char *what)
 {
-	const struct hf_targets targets = hf_targets_resolve(c->instance, c->words[0]);
+	HF_SCOPED_TARGETS targets = hf_targets_resolve(c->instance, c->words[0]);
 	int code = HF_EXIT_FINE;
 
 	for (uint32_t i = 0; i < targets.count; i++)

@@ -5,7 +5,9 @@
 #include <string.h>
 
 #include "lbctl/changes/override_effects.h"
+#include "lbctl/memory.h"
 #include "lib/base/format.h"
+#include "lib/base/log.h"
 #include "lib/discovery/found.h"
 
 /* Returns the node's i-th backend, removed or not; NULL after the last one. */
@@ -43,8 +45,8 @@ static void add_target(struct hf_targets *t, const char *pool, const char *name)
 	for (uint32_t i = 0; i < t->count; i++)
 		if (strcmp(t->text[i], target) == 0)
 			return;
-	if (t->count < HF_TARGETS_MAX)
-		snprintf(t->text[t->count++], sizeof(t->text[0]), "%.159s", target);
+	t->text = hf_grow(t->text, t->count + 1, sizeof(*t->text));
+	snprintf(t->text[t->count++], sizeof(t->text[0]), "%.159s", target);
 }
 
 /* `pool` is "+" for all. A name stands for all pools unless another server has it, too. */
@@ -66,6 +68,29 @@ static void add_by_address(struct hf_targets *t, const char *instance, const cha
 		}
 }
 
+/* Scripts that name a backend from DNS do not mean the same server in other pools. */
+static void prefer_name(struct hf_targets *t, const char *pool, const char *name)
+{
+	bool is_name = false;
+
+	for (uint32_t i = 0; i < t->count; i++)
+		is_name |= strcmp(strchr(t->text[i], '/') + 1, name) == 0;
+	if (!is_name)
+		return;
+	for (uint32_t i = 0; i < t->count; i++)
+		if (strcmp(strchr(t->text[i], '/') + 1, name) != 0)
+			hf_warning("a backend is called %s, so %s is not meant, although it has "
+				   "that address; name it in another command",
+				   name, t->text[i] + (t->text[i][0] == '+' ? 2 : 0));
+	t->count = 0;
+	add_target(t, pool, name);
+}
+
+void hf_targets_free(struct hf_targets *t)
+{
+	free(t->text);
+}
+
 struct hf_targets hf_targets_resolve(const char *instance, const char *name)
 {
 	const char *slash = strchr(name, '/'), *backend = slash ? slash + 1 : name;
@@ -81,6 +106,7 @@ struct hf_targets hf_targets_resolve(const char *instance, const char *name)
 	add_by_address(&t, instance, HF_HERE, pool, &address);
 	if (!t.count)
 		add_by_address(&t, instance, NULL, pool, &address);
+	prefer_name(&t, pool, backend);
 	hf_found_name(&address, own_name);
 	if (!t.count) /* an override may have outlived its backend */
 		add_target(&t, pool, own_name);

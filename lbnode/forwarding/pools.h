@@ -160,7 +160,7 @@ const struct hf_slot *hf_pools_slot(const struct hf_pools *pools, uint16_t pool,
 /* Whether other nodes may have another table or other services for the pool with this id. */
 bool hf_pools_differ(const struct hf_pools *pools, uint16_t pool);
 
-/* Sets differs[i] if that has been so for `ms` for the i-th pool of the configuration in force. */
+/* Sets differs[i] if the i-th pool of the configuration in force has differed for `ms`. */
 void hf_pools_find_differing(const struct hf_pools *pools, const struct hf_config *config,
 			     uint32_t ms, struct hf_ms now, bool *differs);
 
