@@ -61,8 +61,7 @@ expect "it can be undrained there, too" lbctl lb1 undrain backend ipip/be4
 echo "${TUNNEL_END[be1]}" >"$RUN/lb1/members"
 expect_within 5 "a backend without a name is called by its address" shows "${TUNNEL_END[be1]} +${TUNNEL_END[be1]}"
 expect "that name can be drained" lbctl lb1 drain backend "${TUNNEL_END[be1]}"
-expect_json "the same server in another pool is not" lb1 overrides \
-    "each(.nodes[]; [.overrides[].target] == [\"+/${TUNNEL_END[be1]}\"])"
+expect_json "the same server in another pool is not" lb1 overrides "map(.target) == [\"+/${TUNNEL_END[be1]}\"]"
 lbctl lb1 undrain backend "${TUNNEL_END[be1]}" >/dev/null
 list_on lb1 be1 be2
 
