@@ -90,7 +90,7 @@ static bool is_backend_in(struct waiting *w, const struct hf_subject *s, enum hf
 		     (hf_backend_is(b, HF_USABLE_DISABLED) || hf_backend_is(b, HF_USABLE_REMOVED))))
 			continue;
 		hf_append_text(&w->left, "%s is %s", s->name, b->state);
-		if (strcmp(b->state, s->backend->state) != 0)
+		if (hf_backend_is(b, HF_USABLE_REMOVED))
 			hf_append_text(&w->left, " on %s", n->name);
 		if (state == HF_USABLE_DRAINED)
 			hf_append_text(&w->left, "; `lbctl drain backend %s` drains it", s->name);
