@@ -30,24 +30,13 @@ static void confirm(struct hf_source *source)
 	hf_source_set_state(source, state);
 }
 
-static bool lists_servers(const struct hf_config_pool *pool)
-{
-	for (uint32_t i = 0; i < pool->backend_count; i++)
-		if (!pool->backends[i].is_backup)
-			return true;
-	return false;
-}
-
-/* Beside listed servers, an empty file is no sign that a registry has failed. It is no failure at
- * all if that leaves no outdated members in use. */
+/* A file for additional backends may be empty, if that leaves no outdated ones in use. */
 static void handle_empty_file(struct hf_source *source, const char *why)
 {
 	const struct hf_config_pool *pool = source->pool;
 
 	if (pool->backend_count && (!source->list->count || source->history.is_carried))
 		hf_source_take(source, NULL, 0, "");
-	else if (lists_servers(pool) && !pool->discover.allows_empty)
-		hf_source_fail(source, why);
 	else
 		hf_source_take_empty(source, why);
 }

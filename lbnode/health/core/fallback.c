@@ -12,26 +12,35 @@ static bool has_had_fallbacks(const struct hf_usable *usable, const struct hf_po
 	return false;
 }
 
+/* If no other backend is up, a pool that fails open uses a new member before its first check. */
+static bool is_usable(const struct hf_usable *u, const struct hf_config_pool *pool)
+{
+	return hf_usable_is_up(u) || u->reason == HF_REASON_RETURNED ||
+	       (u->state == HF_USABLE_PENDING && !pool->fails_closed);
+}
+
 static bool needs_fallback(const struct hf_usable *usable, const struct hf_pool_members *pool)
 {
+	bool has_backup = false, has_configured = false, has_only_drained = true;
 	uint32_t count = 0;
-	bool has_backup = false, has_only_drained = true;
 
 	for (uint32_t i = 0; i < pool->count; i++) {
 		const struct hf_usable *u = &usable[i];
-		/* As a pool's only hope, a new member serves before its first check has ended. */
-		const bool is_usable =
-			hf_usable_is_up(u) || u->reason == HF_REASON_RETURNED ||
-			(u->state == HF_USABLE_PENDING && !pool->config->fails_closed);
+		const bool counts = is_usable(u, pool->config) && !u->member.is_backup;
 
-		count += is_usable && !u->member.is_backup;
+		count += counts;
 		has_backup |= hf_usable_is_up(u) && u->member.is_backup;
-		has_only_drained &= i < pool->config->backend_count || hf_usable_is_out(u);
+		if (i < pool->config->backend_count)
+			has_configured |= counts;
+		else
+			has_only_drained &= hf_usable_is_out(u);
 	}
 	if (has_only_drained && has_backup)
 		return false;
-	return pool->source.is_empty || !count ||
-	       (count < pool->config->min_backends && has_had_fallbacks(usable, pool));
+	if (!count || (pool->source.is_empty && !has_configured))
+		return true;
+	return count < pool->config->min_backends &&
+	       (pool->source.is_empty || has_had_fallbacks(usable, pool));
 }
 
 bool hf_fallback_can_serve(const struct hf_usable *u)

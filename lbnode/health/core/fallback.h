@@ -9,6 +9,8 @@
  * That ends when the list has `min_backends` usable members. A list that merely shrinks is
  * believed. A member that was drained stays so. If the list has only drained members, a backup
  * that is up serves instead. A primary that another has replaced never serves again.
+ *
+ * While the backends in the configuration suffice, an empty list is taken for a scale-in.
  */
 #ifndef HF_LBNODE_HEALTH_FALLBACK_H
 #define HF_LBNODE_HEALTH_FALLBACK_H

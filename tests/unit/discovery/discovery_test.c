@@ -260,15 +260,14 @@ static void an_empty_source_keeps_its_last_members(void **state)
 	assert_true(assert_members("b").is_empty);
 }
 
-/* Else servers that were removed on purpose would come back as fallbacks. */
-static void an_empty_file_beside_listed_servers_is_no_collapse(void **state)
+static void the_last_member_of_a_file_leaves_only_if_that_is_allowed(void **state)
 {
 	(void)state;
 	put_file("members", "b 10.0.0.2\n");
 	reload(LISTED ", " BY_FILE);
 	put_file("members", "");
 	reload(LISTED ", " BY_FILE);
-	assert_false(assert_members("a b").is_empty);
+	assert_members("a b");
 	reload(MAY_LACK);
 	assert_members("a");
 	assert_string_equal(failure(), "");
@@ -324,7 +323,7 @@ int main(int argc, char **argv)
 		TEST(a_list_of_an_older_release_is_used),
 		TEST(only_the_feed_confirms_its_file_after_a_start),
 		TEST(an_empty_source_keeps_its_last_members),
-		TEST(an_empty_file_beside_listed_servers_is_no_collapse),
+		TEST(the_last_member_of_a_file_leaves_only_if_that_is_allowed),
 		TEST(a_feed_may_be_empty_also_while_it_fails),
 	};
 

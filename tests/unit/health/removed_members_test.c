@@ -202,6 +202,19 @@ static void a_backup_goes_first_if_only_drained_members_are_left(void **state)
 	assert_int_equal(count_serving_nodes("a"), NODES);
 }
 
+/* Extra servers that were removed on purpose would get clients until they are switched off. */
+static void an_empty_list_beside_a_listed_server_is_a_scale_in(void **state)
+{
+	(void)state;
+	start_with(FOUND(CHECK "backends: [{name: own, address: 10.0.0.9}], "),
+		   A_LINE B_LINE C_LINE);
+	shrink_to_c();
+	cluster_list("");
+	assert_int_equal(count_serving_nodes("a") + count_serving_nodes("b"), 0);
+	change_server(9, REFUSING);
+	assert_int_equal(count_serving_nodes("a") + count_serving_nodes("b"), 2 * NODES);
+}
+
 static void a_pool_without_a_check_has_no_fallbacks(void **state)
 {
 	(void)state;
@@ -359,6 +372,7 @@ int main(void)
 		TEST(dropped_members_serve_for_as_long_as_the_list_is_empty),
 		TEST(drained_failing_and_old_members_are_no_fallbacks),
 		TEST(a_backup_goes_first_if_only_drained_members_are_left),
+		TEST(an_empty_list_beside_a_listed_server_is_a_scale_in),
 		TEST(a_pool_without_a_check_has_no_fallbacks),
 		TEST(a_primary_that_its_registry_has_lost_serves_on),
 		TEST(a_discovered_member_has_a_slow_start),
