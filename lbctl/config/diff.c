@@ -153,11 +153,6 @@ static uint32_t find_member(const struct members *m, const char *name)
 	return i;
 }
 
-static bool finds_members(const struct hf_config_pool *pool)
-{
-	return pool->discover.file || pool->discover.dns;
-}
-
 static bool has_backend(const struct hf_config_pool *pool, const char *name)
 {
 	for (uint32_t b = 0; b < pool->backend_count; b++)
@@ -206,7 +201,7 @@ static uint32_t list_next(const struct members *m, const struct hf_config_pool *
 	uint32_t count = list_listed(m, pool, false, next);
 
 	/* Members from a file or DNS stay. */
-	for (uint32_t i = 0; i < m->count && finds_members(pool); i++)
+	for (uint32_t i = 0; i < m->count && hf_config_has_source(&pool->discover); i++)
 		if (!has_backend(pool, m->list[i]->name) && m->list[i]->weight)
 			next[count++] =
 				(struct hf_maglev_member){ m->list[i]->name, m->list[i]->weight,
@@ -301,7 +296,7 @@ static void diff_left_backend(struct hf_changes *changes, const struct hf_cluste
 {
 	const struct hf_config_pool *pool = find_config_pool(config, b->pool);
 
-	if (!pool || (!has_backend(pool, b->name) && !finds_members(pool)))
+	if (!pool || (!has_backend(pool, b->name) && !hf_config_has_source(&pool->discover)))
 		hf_change_add(changes, "backend", count_flows(c, b->pool, b->name),
 			      "- %s/%s: its flows drain, for %u s at most", b->pool, b->name,
 			      config->timeouts.drain_ms / 1000);

@@ -141,7 +141,7 @@ static const struct hf_config_backend *find_target(const struct hf_config_pool *
 /* Whether the target may stand for a backend that the pool discovers, and that keeps its name. */
 static bool may_be_discovered(const struct hf_config_pool *pool, const char *target)
 {
-	return names_pool(target, pool) && (pool->discover.file || pool->discover.dns) &&
+	return names_pool(target, pool) && hf_config_has_source(&pool->discover) &&
 	       !find_target(pool, target);
 }
 

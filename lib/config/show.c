@@ -127,7 +127,7 @@ static void show_pool(FILE *out, const struct hf_config_pool *pool)
 	if (pool->cookie_bits)
 		fprintf(out, "  TCP timestamps name the backend by %u bits, key in %s\n",
 			pool->cookie_bits, pool->cookie_key_file);
-	if (pool->discover.file || pool->discover.dns)
+	if (hf_config_has_source(&pool->discover))
 		fprintf(out, "  and backends by %s\n",
 			pool->discover.file ? pool->discover.file : pool->discover.dns);
 	for (uint32_t i = 0; i < pool->backend_count; i++)
