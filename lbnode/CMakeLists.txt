@@ -294,7 +294,7 @@ target_link_libraries(lbnode_own_backend PUBLIC lbnode_homes)
 # The state machine of the configuration. Without I/O.
 add_library(lbnode_config_core STATIC
     config/core/applied.c
-    config/core/company.c
+    config/core/node_membership.c
     config/core/following.c
     config/core/rollout.c
     config/core/ruling.c)
@@ -304,13 +304,13 @@ target_link_libraries(lbnode_config_core PUBLIC holdfast messages)
 add_library(lbnode_config STATIC
     config/catch_up.c
     config/changes.c
-    config/news.c
+    config/messages.c
     config/node_addresses.c
-    config/other_readers.c
+    config/reload_daemons.c
     config/record_file.c
     config/reload.c
     config/staging.c
-    config/way_back.c)
+    config/rollback_file.c)
 target_link_libraries(lbnode_config PUBLIC lbnode_own_backend lbnode_config_core)
 
 # Past rates. Without I/O.

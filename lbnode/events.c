@@ -120,7 +120,7 @@ static void on_turn(uv_timer_t *timer)
 	if (hf_readiness_update_drain(&p->readiness))
 		hf_own_backend_turn(&p->own_backend);
 	hf_forwarding_refresh(p->forwarding);
-	hf_changes_turn(p->changes);
+	hf_changes_tick(p->changes);
 	hf_notices_learn(&p->notice_turn);
 	hf_settling_turn(p->settling);
 	hf_notices_spread_backends(&p->notice_turn);

@@ -7,7 +7,7 @@
 #include "lbnode/announce/lease_client.h"
 #include "lbnode/announce/start_grace.h"
 #include "lbnode/announce/steadying.h"
-#include "lbnode/config/way_back.h"
+#include "lbnode/config/rollback_file.h"
 #include "lbnode/dataplane/attachment.h"
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/keep/history.h"
@@ -30,7 +30,7 @@ int hf_lbnode_run(const char *config_path, const char *instance)
 	char obstacle[HF_CARD_TEXT] = "";
 	int err;
 
-	hf_way_back_take_at_start(instance, config_path);
+	hf_rollback_file_take_at_start(instance, config_path);
 	err = hf_steps_run(config_path, instance, obstacle);
 	return err == -ERESTART ? hf_steps_run(config_path, instance, obstacle) : err;
 }

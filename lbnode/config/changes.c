@@ -8,10 +8,10 @@
 #include "lbnode/announce/readiness.h"
 #include "lbnode/bpf/maps/counters.h"
 #include "lbnode/config/catch_up.h"
-#include "lbnode/config/other_readers.h"
+#include "lbnode/config/reload_daemons.h"
 #include "lbnode/config/record_file.h"
 #include "lbnode/config/reload.h"
-#include "lbnode/config/way_back.h"
+#include "lbnode/config/rollback_file.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/keep/history.h"
 #include "lbnode/keep/notices_file.h"
@@ -44,10 +44,10 @@ struct hf_changes {
 	bool has_new_way;	       /* which has made the way back */
 	enum hf_unrecorded unrecorded; /* until the record is on disk */
 	struct hf_staging staging;
-	struct hf_way_back way_back;
+	struct hf_rollback_file way_back;
 	uv_work_t work;
 	struct hf_catch_up catch_up;
-	struct hf_other_readers others;
+	struct hf_daemon_reloads others;
 	struct hf_lost_decision loss;
 	struct hf_ms looked, had_clients;
 	uint64_t forwarded;
@@ -74,14 +74,14 @@ static void drop_way_back(void *changes)
 {
 	const struct hf_changes_needs *n = &((struct hf_changes *)changes)->needs;
 
-	hf_way_back_drop(n->lbnode->instance, n->lbnode->config_path);
+	hf_rollback_file_drop(n->lbnode->instance, n->lbnode->config_path);
 }
 
 static void tell_news(void *changes, enum hf_rollout_news news)
 {
 	struct hf_changes *c = changes;
 
-	hf_news_tell(news, &c->rollout, c->needs.lbnode->instance, &c->loss);
+	hf_messages_log(news, &c->rollout, c->needs.lbnode->instance, &c->loss);
 }
 
 static struct hf_text_digests digest_text(const struct hf_changes_needs *n)
@@ -128,7 +128,7 @@ static void commit_and_reload(struct hf_changes *c)
 
 static void secure_way_back(uv_work_t *work)
 {
-	hf_way_back_secure(&((struct hf_changes *)work->data)->way_back);
+	hf_rollback_file_secure(&((struct hf_changes *)work->data)->way_back);
 }
 
 static void on_way_back_secured(uv_work_t *work, int status)
@@ -136,7 +136,7 @@ static void on_way_back_secured(uv_work_t *work, int status)
 	struct hf_changes *c = work->data;
 
 	(void)status;
-	hf_way_back_free(&c->way_back);
+	hf_rollback_file_free(&c->way_back);
 	if (!c->needs.lbnode->is_running)
 		drop_way_back(c);
 	else if (c->way_back.error[0])
@@ -155,8 +155,8 @@ static void begin_reload(struct hf_changes *c, struct request *q)
 		commit_and_reload(c);
 		return;
 	}
-	hf_way_back_prepare(&c->way_back, n->lbnode->instance, n->lbnode->config_path,
-			    n->lbnode->config, q->order.confirm_s);
+	hf_rollback_file_prepare(&c->way_back, n->lbnode->instance, n->lbnode->config_path,
+				 n->lbnode->config, q->order.confirm_s);
 	uv_queue_work(n->lbnode->loop, &c->work, secure_way_back, on_way_back_secured);
 }
 
@@ -169,8 +169,8 @@ static void go_back(struct hf_changes *c, const struct request *q)
 
 	if (!q->order.goes_back)
 		note_unrecorded(c, HF_UNRECORDED_ROLLBACK);
-	err = hf_way_back_take(n->lbnode->instance, n->lbnode->config_path, record->is_on_trial,
-			       record->former_text);
+	err = hf_rollback_file_take(n->lbnode->instance, n->lbnode->config_path,
+				    record->is_on_trial, record->former_text);
 	if (err) {
 		if (!q->order.goes_back)
 			hf_rollout_stayed(&c->rollout, err == -ENOSPC || err == -EDQUOT, hf_now());
@@ -182,7 +182,7 @@ static void go_back(struct hf_changes *c, const struct request *q)
 			   ? "took the last change again"
 			   : "rolled back to the previous configuration",
 		   q->author, q->reason[0] ? ": " : "", q->reason);
-	hf_other_readers_reload(&c->others, n->lbnode->loop, n->lbnode->instance);
+	hf_daemon_reloads_start(&c->others, n->lbnode->loop, n->lbnode->instance);
 	hf_reload_begin(n->reload, on_reloaded, c);
 }
 
@@ -335,7 +335,7 @@ static void follow_machine(struct hf_changes *c)
 {
 	const struct hf_rollout *r = &c->rollout;
 	const struct hf_change_ruling ruling =
-		hf_ruling_read(r->company.poster.board, r->record.change);
+		hf_ruling_read(r->peers.poster.board, r->record.change);
 	struct request q = { .kind = FOLLOW, .author = "lbnode" };
 
 	snprintf(q.reason, sizeof(q.reason), "%s",
@@ -353,7 +353,7 @@ static void look_around(struct hf_changes *c, struct hf_ms now)
 	if (forwarded != c->forwarded)
 		c->had_clients = now;
 	c->forwarded = forwarded;
-	c->misses_node = hf_company_may_miss(&c->rollout.company);
+	c->misses_node = hf_node_membership_may_miss(&c->rollout.peers);
 }
 
 static void keep_company(struct hf_changes *c, struct hf_ms now)
@@ -362,21 +362,21 @@ static void keep_company(struct hf_changes *c, struct hf_ms now)
 	const struct hf_sync_status *sync = n->sync;
 	const bool has_clients = c->had_clients.ms && now.ms - c->had_clients.ms < CLIENTS_MS;
 
-	hf_company_hear(&c->rollout.company, hf_health_self(n->health), sync->heard,
-			sync->heard_count, now);
-	hf_company_turn(&c->rollout.company, n->lbnode->config->node.name,
-			has_clients || !hf_health_is_isolated(n->health),
-			hf_health_stamp(n->health, now), now);
+	hf_node_membership_update(&c->rollout.peers, hf_health_self(n->health), sync->heard,
+				  sync->heard_count, now);
+	hf_node_membership_tick(&c->rollout.peers, n->lbnode->config->node.name,
+				has_clients || !hf_health_is_isolated(n->health),
+				hf_health_stamp(n->health, now), now);
 }
 
-void hf_changes_turn(struct hf_changes *c)
+void hf_changes_tick(struct hf_changes *c)
 {
 	const struct hf_ms now = hf_now();
 
 	if (now.ms - c->looked.ms >= LOOK_MS)
 		look_around(c, now);
 	keep_company(c, now);
-	hf_news_look_at_overrides(hf_health_last_loss(c->needs.health), &c->loss);
+	hf_messages_check_overrides(hf_health_last_loss(c->needs.health), &c->loss);
 	if (c->unrecorded && !c->is_busy && hf_state_outcome(hf_state_mark()) == 0)
 		note_unrecorded(c, HF_UNRECORDED_NONE);
 	begin_requests(c);
@@ -430,7 +430,7 @@ void hf_changes_begin(struct hf_changes *c)
 void hf_changes_stop(struct hf_changes *c)
 {
 	hf_catch_up_stop(&c->catch_up);
-	hf_other_readers_stop(&c->others);
+	hf_daemon_reloads_stop(&c->others);
 }
 
 void hf_changes_delete(struct hf_changes *c)
@@ -442,7 +442,7 @@ void hf_changes_delete(struct hf_changes *c)
 
 const struct hf_notice *hf_changes_forget(struct hf_changes *c, uint64_t node)
 {
-	return hf_company_forget(&c->rollout.company, node);
+	return hf_node_membership_forget(&c->rollout.peers, node);
 }
 
 bool hf_changes_misses_node(const struct hf_changes *c)

@@ -10,7 +10,7 @@
 #define HF_LBNODE_CHANGES_H
 
 #include "lbnode/config/core/rollout.h"
-#include "lbnode/config/news.h"
+#include "lbnode/config/messages.h"
 #include "lbnode/config/staging.h"
 #include "lib/socket/server.h"
 
@@ -41,7 +41,7 @@ void hf_changes_begin(struct hf_changes *changes);
 void hf_changes_stop(struct hf_changes *changes);
 
 /* To be called 20 times a second. */
-void hf_changes_turn(struct hf_changes *changes);
+void hf_changes_tick(struct hf_changes *changes);
 
 /* `staged` is the hash of the sections that are to replace the file's, or NULL. `asker` may be
  * NULL. */

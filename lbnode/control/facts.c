@@ -133,9 +133,9 @@ static void fill_changes(const struct hf_facts_needs *n, Holdfast__NodeFacts *fa
 	to->shared = r->text.shared;
 	to->trial = r->trial;
 	to->latest = hf_rollout_latest(r);
-	to->has_forgotten = hf_company_has_forgotten_any(&r->company);
-	for (uint64_t cursor = 0;
-	     to->n_missed < MISSED_MAX && hf_company_next_missed(&r->company, &cursor, &missed);) {
+	to->has_forgotten = hf_node_membership_has_forgotten_any(&r->peers);
+	for (uint64_t cursor = 0; to->n_missed < MISSED_MAX &&
+				  hf_node_membership_next_missed(&r->peers, &cursor, &missed);) {
 		Holdfast__MissedPeer *peer = HF_NEW(missed_peer);
 
 		peer->name = hf_scratch_copy(missed.name);

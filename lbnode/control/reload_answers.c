@@ -7,7 +7,7 @@
 
 #include "lbnode/config/changes.h"
 #include "lbnode/config/reload.h"
-#include "lbnode/config/way_back.h"
+#include "lbnode/config/rollback_file.h"
 #include "lbnode/control/answer.h"
 #include "lbnode/lbnode.h"
 #include "lib/base/log.h"
@@ -84,8 +84,8 @@ bool hf_rollback_answer(const struct hf_reload_answers_needs *n, const Holdfast_
 
 struct trial {
 	const struct hf_reload_answers_needs *needs;
-	struct hf_staging *staging;  /* NULL: the file is tried as it is */
-	struct hf_way_back way_back; /* without a text if none is needed */
+	struct hf_staging *staging;	  /* NULL: the file is tried as it is */
+	struct hf_rollback_file way_back; /* without a text if none is needed */
 	struct hf_later answer;
 	uv_work_t work;
 	const struct hf_config *config; /* NULL: it is not valid */
@@ -103,7 +103,7 @@ static void read_trial(uv_work_t *work)
 	if (t->config && t->staging)
 		t->digest = hf_config_shared_digest(t->config->text, t->config->text_length);
 	if (t->config && t->way_back.text)
-		hf_way_back_try(&t->way_back);
+		hf_rollback_file_try(&t->way_back);
 }
 
 /* Returns why the file can't be taken, or "". */
@@ -136,7 +136,7 @@ static void on_trial_read(uv_work_t *work, int status)
 		}
 		hf_later_answer(&t->answer, HF_ANSWER(DONE, done, &body));
 	}
-	hf_way_back_free(&t->way_back);
+	hf_rollback_file_free(&t->way_back);
 	hf_config_free(t->config);
 	free(t);
 }
@@ -157,8 +157,8 @@ bool hf_trial_answer(const struct hf_reload_answers_needs *n, const Holdfast__Re
 	t->needs = n;
 	t->staging = request->staged.len ? staging : NULL;
 	if (request->confirm_s || (t->staging && request->change))
-		hf_way_back_prepare(&t->way_back, n->lbnode->instance, n->lbnode->config_path,
-				    n->lbnode->config, request->confirm_s);
+		hf_rollback_file_prepare(&t->way_back, n->lbnode->instance, n->lbnode->config_path,
+					 n->lbnode->config, request->confirm_s);
 	t->answer = hf_connection_later(to);
 	t->work.data = t;
 	uv_queue_work(n->lbnode->loop, &t->work, read_trial, on_trial_read);

@@ -54,7 +54,7 @@ enum hf_notice_kind {
 	HF_NOTICE_VIP_DRAIN = 'V',    /* lbnode/announce/core/vip_drain.h */
 	HF_NOTICE_APPLIED = 'c',      /* lbnode/config/core/applied.h */
 	HF_NOTICE_RULING = 'e',	      /* lbnode/config/core/ruling.h */
-	HF_NOTICE_MEMBER = 'm',	      /* lbnode/config/core/company.h */
+	HF_NOTICE_MEMBER = 'm',	      /* lbnode/config/core/node_membership.h */
 	HF_NOTICE_VERDICT = 'v',      /* lbnode/health/core/agreement.h */
 	HF_NOTICE_OPINION = 'o',      /* the same */
 	HF_NOTICE_TRIAL = 't',	      /* the same */

@@ -70,10 +70,10 @@ static void turn(struct hf_ms now)
 {
 	struct hf_missed_peer missed;
 
-	hf_company_turn(&rollout.company, "self", true, HF_STAMP(1000), now);
+	hf_node_membership_tick(&rollout.peers, "self", true, HF_STAMP(1000), now);
 	if (hf_rollout_turn(&rollout, HF_MS(0), now) == HF_ROLLOUT_GO_BACK)
 		hf_rollout_went_back(&rollout, digest_text(rollout.record.former_text));
-	for (uint64_t cursor = 0; hf_company_next_missed(&rollout.company, &cursor, &missed);)
+	for (uint64_t cursor = 0; hf_node_membership_next_missed(&rollout.peers, &cursor, &missed);)
 		if (strchr(missed.name, '\n'))
 			abort();
 }
@@ -94,7 +94,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	board = hf_board_new(1);
 	hf_rollout_start(&rollout, &calls, (struct hf_poster){ board, post, NULL }, &record,
 			 digest_text(OWN_TEXT), digest_text(OWN_TEXT), 1, HF_MS(1000));
-	hf_company_hear(&rollout.company, SELF, &peer, 1, HF_MS(30000));
+	hf_node_membership_update(&rollout.peers, SELF, &peer, 1, HF_MS(30000));
 	at += hear((const uint8_t[]){ HF_NOTICE_APPLIED }, 1, bytes + at, length - at);
 	at += hear((const uint8_t[]){ HF_NOTICE_RULING, 0 }, 2, bytes + at, length - at);
 	hear((const uint8_t[9]){ HF_NOTICE_MEMBER, 3 }, 9, bytes + at, length - at);

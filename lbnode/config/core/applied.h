@@ -11,7 +11,7 @@
 #ifndef HF_LBNODE_CONFIG_APPLIED_H
 #define HF_LBNODE_CONFIG_APPLIED_H
 
-#include "lbnode/config/core/company.h"
+#include "lbnode/config/core/node_membership.h"
 
 #define HF_APPLIED_MAX (HF_NOTICE_BODY_MAX / 8 - 1)
 

@@ -66,9 +66,9 @@ static bool holds_own_text(const struct hf_change_record *own, const struct hf_a
 static void post_order(struct hf_rollout *r, struct hf_applied_order *order)
 {
 	order->version = 0;
-	order->isolation = hf_company_isolation(&r->company);
-	hf_applied_post(&r->company.poster, order);
-	hf_applied_read(r->company.poster.board, order);
+	order->isolation = hf_node_membership_isolation(&r->peers);
+	hf_applied_post(&r->peers.poster, order);
+	hf_applied_read(r->peers.poster.board, order);
 	r->accepted = *order;
 	if (order->digest[0] == r->text.shared)
 		note_reached(r, order);
@@ -77,7 +77,7 @@ static void post_order(struct hf_rollout *r, struct hf_applied_order *order)
 static void amend_order(struct hf_rollout *r, struct hf_applied_order *order)
 {
 	order->version++;
-	hf_applied_post(&r->company.poster, order);
+	hf_applied_post(&r->peers.poster, order);
 }
 
 /* If only some nodes get what the cluster has anyway, a rollback of that leaves the order alone. */
@@ -86,7 +86,7 @@ void hf_following_announce(struct hf_rollout *r, uint64_t change)
 	struct hf_change_record *own = &r->record;
 	struct hf_applied_order order;
 
-	hf_applied_read(r->company.poster.board, &order);
+	hf_applied_read(r->peers.poster.board, &order);
 	own->is_unannounced = false;
 	if (order.digest[0] != r->text.shared) {
 		const bool was_current = own->change == change && !own->has_skipped;
@@ -146,17 +146,17 @@ static bool accepts(const struct hf_rollout *r, const struct hf_applied_order *o
 {
 	return r->text.shared == order->digest[0] || has_reached(&r->record, order) ||
 	       order->isolation <= r->record.reached.isolation ||
-	       hf_company_follows(
-		       &r->company, order->author,
+	       hf_node_membership_accepts(
+		       &r->peers, order->author,
 		       is_stranded(r, order) ? HF_ISOLATION_IN_SERVICE : order->isolation, now);
 }
 
 /* Judges an order that its author has posted alone. Returns false while that is not possible. */
 static bool judge_order(struct hf_rollout *r, struct hf_applied_order *order, struct hf_ms now)
 {
-	if (order->isolation == HF_ISOLATION_NONE || order->author == r->company.self)
+	if (order->isolation == HF_ISOLATION_NONE || order->author == r->peers.self)
 		return true;
-	if (!r->company.heard)
+	if (!r->peers.heard)
 		return false;
 	if (!accepts(r, order, now)) {
 		overrule(r, order);
@@ -171,18 +171,16 @@ static bool judge_order(struct hf_rollout *r, struct hf_applied_order *order, st
 /* Keeps the order in line with the ruling on its change. Returns whether it is. */
 static bool align_order(struct hf_rollout *r, struct hf_applied_order *order, struct hf_ms now)
 {
-	const struct hf_change_ruling ruling =
-		hf_ruling_read(r->company.poster.board, order->change);
+	const struct hf_change_ruling ruling = hf_ruling_read(r->peers.poster.board, order->change);
 	const uint64_t first = order->digest[0];
 
 	if (!ruling.state || order->count < 2 || hf_ruling_undoes(&ruling) == order->is_undone)
 		return true;
 	/* The lone node that was overruled had rolled this back, too. */
 	if (order->overrules && !order->is_undone && ruling.isolation != HF_ISOLATION_NONE &&
-	    ruling.author != r->company.self && r->company.heard) {
-		hf_ruling_post(
-			&r->company.poster,
-			&(struct hf_change_ruling){ order->change, .state = HF_RULING_DONE });
+	    ruling.author != r->peers.self && r->peers.heard) {
+		hf_ruling_post(&r->peers.poster, &(struct hf_change_ruling){
+							 order->change, .state = HF_RULING_DONE });
 		return true;
 	}
 	if (now.ms - r->seen_at.ms < RULING_MS)
@@ -216,16 +214,16 @@ static void rank_own_text(struct hf_rollout *r, const struct hf_applied_order *o
 static bool awaits_apply(const struct hf_rollout *r, struct hf_ms staged_at, struct hf_ms now)
 {
 	return staged_at.ms &&
-	       now.ms - MAX(staged_at.ms, r->seen_at.ms) < APPLY_MS * (r->company.heard + 1);
+	       now.ms - MAX(staged_at.ms, r->seen_at.ms) < APPLY_MS * (r->peers.heard + 1);
 }
 
 static bool is_fetch_due(struct hf_rollout *r, struct hf_ms staged_at, struct hf_ms now)
 {
-	if (r->company_changes != r->company.changes) {
-		r->company_changes = r->company.changes;
+	if (r->company_changes != r->peers.changes) {
+		r->company_changes = r->peers.changes;
 		r->tries = r->fetch_again.ms = 0;
 	}
-	if (!r->company.heard || now.ms < r->fetch_again.ms || awaits_apply(r, staged_at, now))
+	if (!r->peers.heard || now.ms < r->fetch_again.ms || awaits_apply(r, staged_at, now))
 		return false;
 	if (r->tries++ == QUICK_TRIES)
 		r->calls.tell(r->calls.context, HF_NEWS_STILL_BEHIND);
@@ -237,7 +235,7 @@ static bool is_fetch_due(struct hf_rollout *r, struct hf_ms staged_at, struct hf
 static bool has_missed_trial(struct hf_rollout *r, const struct hf_applied_order *order,
 			     struct hf_ms now)
 {
-	const struct hf_board *board = r->company.poster.board;
+	const struct hf_board *board = r->peers.poster.board;
 	const struct hf_change_ruling *trial = &r->latest;
 	const uint64_t own = r->text.shared;
 
@@ -247,14 +245,14 @@ static bool has_missed_trial(struct hf_rollout *r, const struct hf_applied_order
 	return trial->state == HF_RULING_ON_TRIAL && trial->digest && trial->digest != own &&
 	       trial->change > MAX(r->record.change, order->change) && trial->change != r->trial &&
 	       (own == trial->former || r->record.is_applied || hf_applied_has(order, own)) &&
-	       hf_company_follows(&r->company, trial->author, trial->isolation, now);
+	       hf_node_membership_accepts(&r->peers, trial->author, trial->isolation, now);
 }
 
 /* The nodes that had it may be gone, or have moved on. It must not hide the order for ever. */
 static void end_orphaned_trial(struct hf_rollout *r, struct hf_ms now)
 {
 	if (now.ms - r->seen_at.ms >= r->latest.confirm_s * INT64_C(1000) + HF_LAPSE_MS)
-		hf_ruling_amend(&r->company.poster, &r->latest, HF_RULING_LAPSED);
+		hf_ruling_amend(&r->peers.poster, &r->latest, HF_RULING_LAPSED);
 }
 
 static bool is_behind(const struct hf_rollout *r, const struct hf_applied_order *order)
@@ -292,10 +290,10 @@ static bool is_ahead(const struct hf_rollout *r, const struct hf_applied_order *
 {
 	const struct hf_change_record *own = &r->record;
 
-	return r->company.heard && own->is_applied && !own->signature && !own->is_on_trial &&
+	return r->peers.heard && own->is_applied && !own->signature && !own->is_on_trial &&
 	       r->text.shared != order->digest[0] && order->version >= own->reached.version &&
 	       has_reached(own, order) && holds_own_text(own, order) &&
-	       hf_ruling_read(r->company.poster.board, own->change).state == HF_RULING_DONE;
+	       hf_ruling_read(r->peers.poster.board, own->change).state == HF_RULING_DONE;
 }
 
 static void announce_if_overdue(struct hf_rollout *r, const struct hf_applied_order *order,
@@ -305,7 +303,7 @@ static void announce_if_overdue(struct hf_rollout *r, const struct hf_applied_or
 		r->ahead_since.ms = 0;
 	else if (!r->ahead_since.ms)
 		r->ahead_since = now;
-	else if (now.ms - r->ahead_since.ms >= APPLY_MS * (r->company.heard + 1))
+	else if (now.ms - r->ahead_since.ms >= APPLY_MS * (r->peers.heard + 1))
 		hf_following_announce(r, r->record.change);
 }
 
@@ -330,7 +328,7 @@ bool hf_following_turn(struct hf_rollout *r, struct hf_ms staged_at, struct hf_m
 	struct hf_applied_order order;
 	bool follows_trial;
 
-	hf_applied_read(r->company.poster.board, &order);
+	hf_applied_read(r->peers.poster.board, &order);
 	follows_trial = has_missed_trial(r, &order, now);
 	if (r->seen != (follows_trial ? r->latest.version : order.version)) {
 		r->seen = follows_trial ? r->latest.version : order.version;
@@ -354,5 +352,5 @@ bool hf_following_turn(struct hf_rollout *r, struct hf_ms staged_at, struct hf_m
 
 bool hf_rollout_is_catching_up(const struct hf_rollout *r)
 {
-	return r->wanted && r->company.heard && r->tries <= QUICK_TRIES;
+	return r->wanted && r->peers.heard && r->tries <= QUICK_TRIES;
 }

@@ -45,10 +45,10 @@ void hf_rollout_save(struct hf_rollout *r)
 
 uint64_t hf_rollout_latest(const struct hf_rollout *r)
 {
-	const uint64_t ruled = hf_ruling_find_latest(r->company.poster.board).change;
+	const uint64_t ruled = hf_ruling_find_latest(r->peers.poster.board).change;
 	struct hf_applied_order order;
 
-	hf_applied_read(r->company.poster.board, &order);
+	hf_applied_read(r->peers.poster.board, &order);
 	return MAX(MAX(ruled, order.change), r->record.change);
 }
 
@@ -59,7 +59,7 @@ static uint64_t make_change_id(struct hf_rollout *r)
 
 static struct hf_change_ruling read_ruling(const struct hf_rollout *r, uint64_t change)
 {
-	return hf_ruling_read(r->company.poster.board, change);
+	return hf_ruling_read(r->peers.poster.board, change);
 }
 
 /* Posts an operator's ruling, unless another node has done so. */
@@ -69,7 +69,7 @@ static void post_ruling(struct hf_rollout *r, struct hf_change_ruling ruling)
 
 	if (now.state != ruling.state || now.confirm_s != ruling.confirm_s ||
 	    (ruling.digest && !now.digest))
-		hf_ruling_post(&r->company.poster, &ruling);
+		hf_ruling_post(&r->peers.poster, &ruling);
 }
 
 /* It names no isolation, so it can't be overruled. */
@@ -135,7 +135,7 @@ static void recall_rollback(struct hf_rollout *r, struct hf_text_digests text)
 
 	swap_texts(r, text);
 	if (ruling.state && ruling.version <= r->record.ruled)
-		hf_ruling_amend(&r->company.poster, &ruling,
+		hf_ruling_amend(&r->peers.poster, &ruling,
 				r->record.is_undone ? HF_RULING_UNDONE : HF_RULING_DONE);
 }
 
@@ -149,7 +149,7 @@ void hf_rollout_start(struct hf_rollout *r, const struct hf_rollout_calls *calls
 	*r = (struct hf_rollout){
 		.calls = *calls, .record = *stored, .text = text, .chance = seed
 	};
-	hf_company_start(&r->company, poster, now);
+	hf_node_membership_init(&r->peers, poster, now);
 	hf_applied_read(poster.board, &r->accepted);
 	if (own->is_on_trial && own->former_text == text.bytes)
 		swap_texts(r, text);
@@ -226,7 +226,7 @@ static void rule_on_reload(struct hf_rollout *r, const struct hf_reload_order *o
 					  .confirm_s = order->confirm_s };
 
 	if (order->announces) {
-		trial.isolation = hf_company_isolation(&r->company);
+		trial.isolation = hf_node_membership_isolation(&r->peers);
 		trial.digest = r->text.shared;
 		trial.former = r->record.change == change ? r->record.former_shared : 0;
 	}
@@ -294,7 +294,7 @@ bool hf_rollout_confirm(struct hf_rollout *r, uint64_t change)
 bool hf_rollout_rule(struct hf_rollout *r, uint64_t change, uint64_t signature, bool undoes)
 {
 	struct hf_change_ruling ruling = { change, undoes ? HF_RULING_UNDONE : HF_RULING_DONE,
-					   .isolation = hf_company_isolation(&r->company) };
+					   .isolation = hf_node_membership_isolation(&r->peers) };
 	struct hf_change_record *own = &r->record;
 
 	post_ruling(r, ruling);
@@ -303,7 +303,7 @@ bool hf_rollout_rule(struct hf_rollout *r, uint64_t change, uint64_t signature, 
 	ruling.change = own->change;
 	/* This node may have turned without a ruling, at its start. */
 	if (own->is_undone != undoes && read_ruling(r, own->change).version <= own->ruled)
-		hf_ruling_post(&r->company.poster, &ruling);
+		hf_ruling_post(&r->peers.poster, &ruling);
 	post_ruling(r, ruling);
 	r->is_asked = !undoes;
 	own->ruled = r->go_back_again.ms = 0;
@@ -362,7 +362,7 @@ static void watch_trial(struct hf_rollout *r, struct hf_ms now)
 		r->trial_until.ms = now.ms + ruling.confirm_s * INT64_C(1000) + HF_LAPSE_MS;
 	r->watched = r->trial ? 0 : change;
 	if (ruling.state == HF_RULING_ON_TRIAL && now.ms >= r->trial_until.ms) {
-		hf_ruling_amend(&r->company.poster, &ruling,
+		hf_ruling_amend(&r->peers.poster, &ruling,
 				is_kept ? HF_RULING_DONE : HF_RULING_LAPSED);
 		r->is_asked = is_kept;
 	}
@@ -391,16 +391,16 @@ static bool judge_ruling(struct hf_rollout *r, struct hf_change_ruling *ruling, 
 {
 	const bool was_never_heard = ruling->isolation == HF_ISOLATION_SINCE_START;
 
-	if (ruling->isolation == HF_ISOLATION_NONE || ruling->author == r->company.self ||
+	if (ruling->isolation == HF_ISOLATION_NONE || ruling->author == r->peers.self ||
 	    ruling->state == HF_RULING_ON_TRIAL)
 		return true;
-	if (!r->company.heard)
+	if (!r->peers.heard)
 		return false;
 	if (is_to_be_undone(&r->record, ruling) == r->record.is_undone ||
-	    hf_company_follows(&r->company, ruling->author,
-			       was_never_heard ? HF_ISOLATION_SINCE_START : HF_ISOLATION_IN_SERVICE,
-			       now)) {
-		hf_ruling_amend(&r->company.poster, ruling, ruling->state);
+	    hf_node_membership_accepts(
+		    &r->peers, ruling->author,
+		    was_never_heard ? HF_ISOLATION_SINCE_START : HF_ISOLATION_IN_SERVICE, now)) {
+		hf_ruling_amend(&r->peers.poster, ruling, ruling->state);
 		return true;
 	}
 	post_ruling(r, (struct hf_change_ruling){ ruling->change,

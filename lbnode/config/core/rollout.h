@@ -104,7 +104,7 @@ struct hf_rollout_calls {
 
 struct hf_rollout {
 	struct hf_rollout_calls calls;
-	struct hf_company company;
+	struct hf_node_membership peers;
 	struct hf_change_record record;
 	struct hf_text_digests text; /* in force */
 	uint64_t chance;

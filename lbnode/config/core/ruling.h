@@ -9,7 +9,7 @@
 #ifndef HF_LBNODE_CONFIG_RULING_H
 #define HF_LBNODE_CONFIG_RULING_H
 
-#include "lbnode/config/core/company.h"
+#include "lbnode/config/core/node_membership.h"
 
 /* How long after the end of a trial other nodes than its own may end it. */
 #define HF_LAPSE_MS 5000

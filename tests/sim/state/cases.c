@@ -90,7 +90,7 @@ static void an_apply_that_an_older_node_has_announced_is_rolled_back(void)
 	hf_applied_read(hf_health_board(a->health), &order);
 	hf_applied_add(&order, former, 7);
 	order.version = order.change = 0;
-	hf_applied_post(&a->rollout.company.poster, &order);
+	hf_applied_post(&a->rollout.peers.poster, &order);
 	wait_s(1);
 	command_rollback(a);
 	wait_s(3);

@@ -308,8 +308,8 @@ static void follow_members(struct node *n)
 		n->checker_count = count;
 		hf_health_set_nodes(n->health, n->host->id, checkers, count, now_at(n));
 	}
-	hf_company_hear(&n->rollout.company, hf_health_self(n->health), heard,
-			sync->members.live_count, now_at(n));
+	hf_node_membership_update(&n->rollout.peers, hf_health_self(n->health), heard,
+				  sync->members.live_count, now_at(n));
 	if (!n->ready_at && sync->self->facts.ready)
 		n->ready_at = now_at(n).ms;
 }
@@ -380,8 +380,8 @@ void node_tick(struct node *n)
 		follow_board(n);
 	run_checks(n);
 	plan(n);
-	hf_company_turn(&n->rollout.company, n->host->name, !hf_health_is_isolated(n->health),
-			hf_health_stamp(n->health, now_at(n)), now_at(n));
+	hf_node_membership_tick(&n->rollout.peers, n->host->name, !hf_health_is_isolated(n->health),
+				hf_health_stamp(n->health, now_at(n)), now_at(n));
 	if (n->fetched_at && now_at(n).ms >= n->fetched_at)
 		end_fetch(n);
 	node_turn_rollout(n);

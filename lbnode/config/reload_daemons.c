@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/config/other_readers.h"
+#include "lbnode/config/reload_daemons.h"
 
 #include "lib/socket/client.h"
 #include "proto/bgp.pb-c.h"
 
 static void ask_to_reload(void *context, const Holdfast__NodeHello *hello)
 {
-	struct hf_other_reader *other = context;
+	struct hf_daemon_reload *other = context;
 	Holdfast__ToSync to_syncd = HOLDFAST__TO_SYNC__INIT;
 	Holdfast__ToBgp to_lbbgp = HOLDFAST__TO_BGP__INIT;
 	Holdfast__Reload body = HOLDFAST__RELOAD__INIT;
@@ -23,7 +23,7 @@ static void ask_to_reload(void *context, const Holdfast__NodeHello *hello)
 /* The answer is not needed: the other program has logged it. */
 static void take_reload_answer(void *context, const ProtobufCMessage *answer)
 {
-	struct hf_other_reader *other = context;
+	struct hf_daemon_reload *other = context;
 
 	(void)answer;
 	hf_client_delete(other->client);
@@ -37,7 +37,7 @@ static void miss_other(void *context, int err)
 	take_reload_answer(context, NULL);
 }
 
-void hf_other_readers_reload(struct hf_other_readers *all, uv_loop_t *loop, const char *instance)
+void hf_daemon_reloads_start(struct hf_daemon_reloads *all, uv_loop_t *loop, const char *instance)
 {
 	static const struct hf_client_calls calls = { .once = true,
 						      .connected = ask_to_reload,
@@ -46,13 +46,13 @@ void hf_other_readers_reload(struct hf_other_readers *all, uv_loop_t *loop, cons
 
 	all->reader[0].program = HOLDFAST__PROGRAM__PROGRAM_SYNCD;
 	all->reader[1].program = HOLDFAST__PROGRAM__PROGRAM_LBBGP;
-	for (struct hf_other_reader *other = all->reader; other < all->reader + 2; other++)
+	for (struct hf_daemon_reload *other = all->reader; other < all->reader + 2; other++)
 		if (!other->client)
 			other->client =
 				hf_client_new(loop, other->program, instance, &calls, other);
 }
 
-void hf_other_readers_stop(struct hf_other_readers *all)
+void hf_daemon_reloads_stop(struct hf_daemon_reloads *all)
 {
 	for (int i = 0; i < 2; i++)
 		take_reload_answer(&all->reader[i], NULL);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/config/news.h"
+#include "lbnode/config/messages.h"
 
 #include "lbnode/keep/state_file.h"
 #include "lib/base/format.h"
@@ -15,8 +15,8 @@ static void report_loss(struct hf_lost_decision *loss, const char *text, const c
 	hf_warning("%s; see `%s`", loss->text, loss->remedy);
 }
 
-void hf_news_tell(enum hf_rollout_news news, const struct hf_rollout *r, const char *instance,
-		  struct hf_lost_decision *loss)
+void hf_messages_log(enum hf_rollout_news news, const struct hf_rollout *r, const char *instance,
+		     struct hf_lost_decision *loss)
 {
 	const char *compare =
 		HF_FORMAT("lbctl diff " HF_STATE_DIRECTORY "/%s.before.yaml", instance);
@@ -66,7 +66,7 @@ static const char *describe_override(const struct hf_override *o)
 	return o->action == HF_OVERRIDE_NONE ? "undrain" : hf_override_action_name(o->action);
 }
 
-void hf_news_look_at_overrides(const struct hf_override_loss *last, struct hf_lost_decision *loss)
+void hf_messages_check_overrides(const struct hf_override_loss *last, struct hf_lost_decision *loss)
 {
 	if (last->count == loss->overrides)
 		return;

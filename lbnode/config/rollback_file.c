@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/config/way_back.h"
+#include "lbnode/config/rollback_file.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -34,24 +34,25 @@ static int find_paths(const char *config_path, const char *ending, struct paths 
 	return 0;
 }
 
-void hf_way_back_prepare(struct hf_way_back *w, const char *instance, const char *config_path,
-			 const struct hf_config *config, uint32_t confirm_s)
+void hf_rollback_file_prepare(struct hf_rollback_file *w, const char *instance,
+			      const char *config_path, const struct hf_config *config,
+			      uint32_t confirm_s)
 {
-	*w = (struct hf_way_back){ instance, config_path, malloc(config->text_length + 1),
-				   config->text_length, .confirm_s = confirm_s };
+	*w = (struct hf_rollback_file){ instance, config_path, malloc(config->text_length + 1),
+					config->text_length, .confirm_s = confirm_s };
 	if (w->text)
 		memcpy(w->text, config->text, w->length);
 	else
 		snprintf(w->error, sizeof(w->error), "%s", strerror(ENOMEM));
 }
 
-void hf_way_back_free(struct hf_way_back *w)
+void hf_rollback_file_free(struct hf_rollback_file *w)
 {
 	free(w->text);
 	w->text = NULL;
 }
 
-static void refuse(struct hf_way_back *w, const char *place, int err)
+static void refuse(struct hf_rollback_file *w, const char *place, int err)
 {
 	snprintf(w->error, sizeof(w->error),
 		 "it can't promise a rollback, because it can't write to %.300s: %s; mend that, or "
@@ -60,7 +61,7 @@ static void refuse(struct hf_way_back *w, const char *place, int err)
 }
 
 /* Writes the text beside the file, and then the state file `marker`. */
-static void write_way(struct hf_way_back *w, const char *ending, const char *marker,
+static void write_way(struct hf_rollback_file *w, const char *ending, const char *marker,
 		      struct paths *p)
 {
 	const struct hf_new_file file = { w->text, w->length, .mode = 0644 };
@@ -78,7 +79,7 @@ static void write_way(struct hf_way_back *w, const char *ending, const char *mar
 		refuse(w, HF_STATE_DIRECTORY, err);
 }
 
-void hf_way_back_try(struct hf_way_back *w)
+void hf_rollback_file_try(struct hf_rollback_file *w)
 {
 	const char *name = HF_FORMAT("try-%d", gettid());
 	struct paths p = { .draft = "" };
@@ -88,7 +89,7 @@ void hf_way_back_try(struct hf_way_back *w)
 	hf_state_remove(w->instance, name);
 }
 
-void hf_way_back_secure(struct hf_way_back *w)
+void hf_rollback_file_secure(struct hf_rollback_file *w)
 {
 	struct paths p;
 
@@ -96,7 +97,7 @@ void hf_way_back_secure(struct hf_way_back *w)
 		write_way(w, "rollback", UNCONFIRMED, &p);
 }
 
-void hf_way_back_drop(const char *instance, const char *config_path)
+void hf_rollback_file_drop(const char *instance, const char *config_path)
 {
 	struct paths p;
 
@@ -151,8 +152,8 @@ static int draft_from_history(const char *instance, const struct paths *p)
 	return err ? report_failure(instance, p->file, err) : 0;
 }
 
-int hf_way_back_take(const char *instance, const char *config_path, bool is_on_trial,
-		     uint64_t expected)
+int hf_rollback_file_take(const char *instance, const char *config_path, bool is_on_trial,
+			  uint64_t expected)
 {
 	struct paths p;
 	int err = find_paths(config_path, "rollback", &p);
@@ -172,7 +173,7 @@ int hf_way_back_take(const char *instance, const char *config_path, bool is_on_t
 	return err;
 }
 
-void hf_way_back_take_at_start(const char *instance, const char *config_path)
+void hf_rollback_file_take_at_start(const char *instance, const char *config_path)
 {
 	size_t length;
 	char *marker = hf_state_load(instance, UNCONFIRMED, &length);
@@ -185,8 +186,8 @@ void hf_way_back_take_at_start(const char *instance, const char *config_path)
 		return;
 	/* Without the draft, the trial had just ended. */
 	if ((!has_draft || access(p.draft, F_OK) == 0) &&
-	    hf_way_back_take(instance, config_path, has_draft, 0) == 0)
+	    hf_rollback_file_take(instance, config_path, has_draft, 0) == 0)
 		hf_warning("restarted before its configuration was confirmed, so the former one is "
 			   "in force");
-	hf_way_back_drop(instance, config_path);
+	hf_rollback_file_drop(instance, config_path);
 }

@@ -16,8 +16,8 @@
  * syncd forgets all members when it restarts. So each node posts a notice, which the others store.
  * Its key is 'm' and the node's id, and its body has the state in one byte, and then the name.
  */
-#ifndef HF_LBNODE_CONFIG_COMPANY_H
-#define HF_LBNODE_CONFIG_COMPANY_H
+#ifndef HF_LBNODE_CONFIG_NODE_MEMBERSHIP_H
+#define HF_LBNODE_CONFIG_NODE_MEMBERSHIP_H
 
 #include "lib/base/time.h"
 #include "lib/cluster/board.h"
@@ -42,16 +42,16 @@ struct hf_poster {
 	void *context;
 };
 
-struct hf_peer {
+struct hf_known_peer {
 	uint64_t id;
 	bool is_heard;
 	struct hf_ms since; /* it has been heard, or not */
 };
 
-struct hf_company {
+struct hf_node_membership {
 	struct hf_poster poster;
 	uint64_t self;
-	struct hf_peer peer[HF_PEERS_TRACKED];
+	struct hf_known_peer peer[HF_PEERS_TRACKED];
 	uint32_t count, heard;
 	struct hf_ms started, tidied;
 	bool has_met;	     /* another node, since the start */
@@ -60,26 +60,27 @@ struct hf_company {
 	uint64_t changes;    /* how often a node has come or gone */
 };
 
-void hf_company_start(struct hf_company *company, struct hf_poster poster, struct hf_ms now);
+void hf_node_membership_init(struct hf_node_membership *peers, struct hf_poster poster,
+			     struct hf_ms now);
 
 /* Takes the ids of the other nodes that live, and have an lbnode. */
-void hf_company_hear(struct hf_company *company, uint64_t self, const uint64_t *others,
-		     uint32_t count, struct hf_ms now);
+void hf_node_membership_update(struct hf_node_membership *peers, uint64_t self,
+			       const uint64_t *others, uint32_t count, struct hf_ms now);
 
 /* Keeps the notices about members true. `name` is this node's. */
-void hf_company_turn(struct hf_company *company, const char *name, bool is_in_service,
-		     struct hf_stamp stamp, struct hf_ms now);
+void hf_node_membership_tick(struct hf_node_membership *peers, const char *name, bool is_in_service,
+			     struct hf_stamp stamp, struct hf_ms now);
 
-enum hf_isolation hf_company_isolation(const struct hf_company *company);
+enum hf_isolation hf_node_membership_isolation(const struct hf_node_membership *peers);
 
 /* Whether this node follows a change that `author` has made in that isolation. */
-bool hf_company_follows(const struct hf_company *company, uint64_t author,
-			enum hf_isolation isolation, struct hf_ms now);
+bool hf_node_membership_accepts(const struct hf_node_membership *peers, uint64_t author,
+				enum hf_isolation isolation, struct hf_ms now);
 
 /* Posts that an operator has removed the node for good. Returns the notice, or NULL without room.
  */
-const struct hf_notice *hf_company_forget(struct hf_company *company, uint64_t id);
-bool hf_company_has_forgotten_any(const struct hf_company *company);
+const struct hf_notice *hf_node_membership_forget(struct hf_node_membership *peers, uint64_t id);
+bool hf_node_membership_has_forgotten_any(const struct hf_node_membership *peers);
 
 struct hf_missed_peer {
 	uint64_t id;
@@ -88,10 +89,10 @@ struct hf_missed_peer {
 
 /* Finds the next member that this node does not hear. *cursor is 0 at first. False: there are no
  * more. */
-bool hf_company_next_missed(const struct hf_company *company, uint64_t *cursor,
-			    struct hf_missed_peer *missed);
+bool hf_node_membership_next_missed(const struct hf_node_membership *peers, uint64_t *cursor,
+				    struct hf_missed_peer *missed);
 
 /* Whether there is such a member. Until syncd has named this node, there may be one. */
-bool hf_company_may_miss(const struct hf_company *company);
+bool hf_node_membership_may_miss(const struct hf_node_membership *peers);
 
 #endif

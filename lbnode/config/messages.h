@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Puts into words what has become of decisions, for the log and for `lbctl status`. */
-#ifndef HF_LBNODE_CONFIG_NEWS_H
-#define HF_LBNODE_CONFIG_NEWS_H
+#ifndef HF_LBNODE_CONFIG_MESSAGES_H
+#define HF_LBNODE_CONFIG_MESSAGES_H
 
 #include "lbnode/config/core/rollout.h"
 #include "lbnode/health/core/health.h"
@@ -13,9 +13,10 @@ struct hf_lost_decision {
 	uint64_t overrides; /* how many of those have been reported */
 };
 
-void hf_news_tell(enum hf_rollout_news news, const struct hf_rollout *rollout, const char *instance,
-		  struct hf_lost_decision *loss);
+void hf_messages_log(enum hf_rollout_news news, const struct hf_rollout *rollout,
+		     const char *instance, struct hf_lost_decision *loss);
 /* Reports an override that has lost, if there is a new one. */
-void hf_news_look_at_overrides(const struct hf_override_loss *last, struct hf_lost_decision *loss);
+void hf_messages_check_overrides(const struct hf_override_loss *last,
+				 struct hf_lost_decision *loss);
 
 #endif

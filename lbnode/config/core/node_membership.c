@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbnode/config/core/company.h"
+#include "lbnode/config/core/node_membership.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -31,7 +31,7 @@ static enum member_state read_member(const struct hf_notice *n, uint64_t *id)
 	return n->body[0];
 }
 
-static const struct hf_notice *find_member(const struct hf_company *c, uint64_t id)
+static const struct hf_notice *find_member(const struct hf_node_membership *c, uint64_t id)
 {
 	uint8_t key[KEY_LENGTH];
 
@@ -39,12 +39,12 @@ static const struct hf_notice *find_member(const struct hf_company *c, uint64_t 
 	return hf_board_find(c->poster.board, key, sizeof(key));
 }
 
-static enum member_state state_of_member(const struct hf_company *c, uint64_t id)
+static enum member_state state_of_member(const struct hf_node_membership *c, uint64_t id)
 {
 	return read_member(find_member(c, id), &id);
 }
 
-static void post_member(const struct hf_company *c, uint64_t id, enum member_state state,
+static void post_member(const struct hf_node_membership *c, uint64_t id, enum member_state state,
 			const char *name, struct hf_stamp expires)
 {
 	uint8_t key[KEY_LENGTH], body[HF_PEER_NAME] = { state };
@@ -56,28 +56,31 @@ static void post_member(const struct hf_company *c, uint64_t id, enum member_sta
 							      .expires = expires });
 }
 
-static struct hf_peer *find_peer(const struct hf_company *c, uint64_t id)
+static struct hf_known_peer *find_peer(const struct hf_node_membership *c, uint64_t id)
 {
 	for (uint32_t i = 0; i < c->count; i++)
 		if (c->peer[i].id == id)
-			return (struct hf_peer *)&c->peer[i];
+			return (struct hf_known_peer *)&c->peer[i];
 	return NULL;
 }
 
 /* Returns NULL if there is no room. */
-static struct hf_peer *track_peer(struct hf_company *c, uint64_t id, struct hf_ms now)
+static struct hf_known_peer *track_peer(struct hf_node_membership *c, uint64_t id, struct hf_ms now)
 {
-	struct hf_peer *peer = find_peer(c, id);
+	struct hf_known_peer *peer = find_peer(c, id);
 
 	if (peer || c->count == HF_PEERS_TRACKED)
 		return peer;
-	c->peer[c->count] = (struct hf_peer){ id, .since = now };
+	c->peer[c->count] = (struct hf_known_peer){ id, .since = now };
 	return &c->peer[c->count++];
 }
 
-void hf_company_start(struct hf_company *c, struct hf_poster poster, struct hf_ms now)
+void hf_node_membership_init(struct hf_node_membership *c, struct hf_poster poster,
+			     struct hf_ms now)
 {
-	*c = (struct hf_company){ .poster = poster, .self = HF_UNNAMED_AUTHOR, .started = now };
+	*c = (struct hf_node_membership){ .poster = poster,
+					  .self = HF_UNNAMED_AUTHOR,
+					  .started = now };
 }
 
 static bool is_among(const uint64_t *ids, uint32_t count, uint64_t id)
@@ -88,8 +91,8 @@ static bool is_among(const uint64_t *ids, uint32_t count, uint64_t id)
 	return false;
 }
 
-void hf_company_hear(struct hf_company *c, uint64_t self, const uint64_t *others, uint32_t count,
-		     struct hf_ms now)
+void hf_node_membership_update(struct hf_node_membership *c, uint64_t self, const uint64_t *others,
+			       uint32_t count, struct hf_ms now)
 {
 	if (count && !c->heard)
 		c->has_just_begun =
@@ -99,28 +102,28 @@ void hf_company_hear(struct hf_company *c, uint64_t self, const uint64_t *others
 	c->has_met |= count > 0;
 	for (uint32_t i = 0; i < count; i++)
 		track_peer(c, others[i], now);
-	for (struct hf_peer *p = c->peer; p < c->peer + c->count; p++) {
+	for (struct hf_known_peer *p = c->peer; p < c->peer + c->count; p++) {
 		if (p->is_heard == is_among(others, count, p->id))
 			continue;
-		*p = (struct hf_peer){ p->id, !p->is_heard, now };
+		*p = (struct hf_known_peer){ p->id, !p->is_heard, now };
 		c->changes++;
 	}
 }
 
-static bool has_company_besides(const struct hf_company *c, uint64_t id, struct hf_ms now)
+static bool hears_node_besides(const struct hf_node_membership *c, uint64_t id, struct hf_ms now)
 {
-	for (const struct hf_peer *p = c->peer; p < c->peer + c->count; p++)
+	for (const struct hf_known_peer *p = c->peer; p < c->peer + c->count; p++)
 		if (p->is_heard && p->id != id && now.ms - p->since.ms >= ACQUAINTED_MS)
 			return true;
 	return false;
 }
 
 /* Members that stay away are no longer missed, although no operator has forgotten them. */
-static void let_members_lapse(struct hf_company *c, struct hf_stamp stamp, struct hf_ms now)
+static void let_members_lapse(struct hf_node_membership *c, struct hf_stamp stamp, struct hf_ms now)
 {
 	struct hf_missed_peer missed;
 
-	for (uint64_t cursor = 0; hf_company_next_missed(c, &cursor, &missed);)
+	for (uint64_t cursor = 0; hf_node_membership_next_missed(c, &cursor, &missed);)
 		track_peer(c, missed.id, now);
 	for (uint32_t i = c->count; i-- > 0;) {
 		if (c->peer[i].is_heard || now.ms - c->peer[i].since.ms < MISSED_MS)
@@ -132,14 +135,14 @@ static void let_members_lapse(struct hf_company *c, struct hf_stamp stamp, struc
 	}
 }
 
-void hf_company_turn(struct hf_company *c, const char *name, bool is_in_service,
-		     struct hf_stamp stamp, struct hf_ms now)
+void hf_node_membership_tick(struct hf_node_membership *c, const char *name, bool is_in_service,
+			     struct hf_stamp stamp, struct hf_ms now)
 {
 	const enum member_state own = state_of_member(c, c->self);
 
 	c->is_in_service = is_in_service;
 	/* The others must judge the changes of a forgotten node before it is a member again. */
-	if (c->heard && own != MEMBER && (own != FORGOTTEN || has_company_besides(c, 0, now)))
+	if (c->heard && own != MEMBER && (own != FORGOTTEN || hears_node_besides(c, 0, now)))
 		post_member(c, c->self, MEMBER, name, HF_STAMP(0));
 	if (now.ms - c->tidied.ms < TIDY_MS)
 		return;
@@ -147,7 +150,7 @@ void hf_company_turn(struct hf_company *c, const char *name, bool is_in_service,
 	let_members_lapse(c, stamp, now);
 }
 
-enum hf_isolation hf_company_isolation(const struct hf_company *c)
+enum hf_isolation hf_node_membership_isolation(const struct hf_node_membership *c)
 {
 	if (c->heard)
 		return HF_ISOLATION_NONE;
@@ -156,23 +159,23 @@ enum hf_isolation hf_company_isolation(const struct hf_company *c)
 	return c->is_in_service ? HF_ISOLATION_IN_SERVICE : HF_ISOLATION_CUT_OFF;
 }
 
-bool hf_company_follows(const struct hf_company *c, uint64_t author, enum hf_isolation isolation,
-			struct hf_ms now)
+bool hf_node_membership_accepts(const struct hf_node_membership *c, uint64_t author,
+				enum hf_isolation isolation, struct hf_ms now)
 {
 	if (isolation == HF_ISOLATION_NONE || author == c->self)
 		return true;
-	if (state_of_member(c, author) == FORGOTTEN || has_company_besides(c, author, now))
+	if (state_of_member(c, author) == FORGOTTEN || hears_node_besides(c, author, now))
 		return false;
 	return c->has_just_begun || isolation == HF_ISOLATION_IN_SERVICE;
 }
 
-const struct hf_notice *hf_company_forget(struct hf_company *c, uint64_t id)
+const struct hf_notice *hf_node_membership_forget(struct hf_node_membership *c, uint64_t id)
 {
 	post_member(c, id, FORGOTTEN, "", HF_STAMP(0));
 	return find_member(c, id);
 }
 
-bool hf_company_has_forgotten_any(const struct hf_company *c)
+bool hf_node_membership_has_forgotten_any(const struct hf_node_membership *c)
 {
 	const struct hf_notice *n;
 	uint64_t id;
@@ -183,13 +186,13 @@ bool hf_company_has_forgotten_any(const struct hf_company *c)
 	return false;
 }
 
-bool hf_company_next_missed(const struct hf_company *c, uint64_t *cursor,
-			    struct hf_missed_peer *missed)
+bool hf_node_membership_next_missed(const struct hf_node_membership *c, uint64_t *cursor,
+				    struct hf_missed_peer *missed)
 {
 	const struct hf_notice *n;
 
 	while (c->self != HF_UNNAMED_AUTHOR && (n = hf_board_next(c->poster.board, cursor))) {
-		const struct hf_peer *peer;
+		const struct hf_known_peer *peer;
 
 		if (read_member(n, &missed->id) != MEMBER || missed->id == c->self)
 			continue;
@@ -204,10 +207,10 @@ bool hf_company_next_missed(const struct hf_company *c, uint64_t *cursor,
 	return false;
 }
 
-bool hf_company_may_miss(const struct hf_company *c)
+bool hf_node_membership_may_miss(const struct hf_node_membership *c)
 {
 	struct hf_missed_peer missed;
 	uint64_t cursor = 0;
 
-	return c->self == HF_UNNAMED_AUTHOR || hf_company_next_missed(c, &cursor, &missed);
+	return c->self == HF_UNNAMED_AUTHOR || hf_node_membership_next_missed(c, &cursor, &missed);
 }
