@@ -5,8 +5,10 @@
 #include "lbctl/changes/reach.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
+#include "lib/cluster/member_id.h"
 
-/* Returns the id of a member that this node has known, and no longer hears; or 0. */
+/* Returns the id of a member that this node has known, and no longer hears; or 0. A node that has
+ * no record of its former peers must accept the operator's word for their names. */
 static uint64_t find_missed(const struct hf_cluster *cluster, const char *name)
 {
 	const struct hf_node *here = hf_cluster_local(cluster);
@@ -15,7 +17,7 @@ static uint64_t find_missed(const struct hf_cluster *cluster, const char *name)
 	HF_EACH (peer, changes, missed)
 		if (strcmp(peer->name, name) == 0)
 			return peer->id;
-	return 0;
+	return hf_reach_misses_unnamed(cluster) ? hf_member_id(name) : 0;
 }
 
 /* lbnode remembers members through restarts, which syncd does not. Returns whether it has stored

@@ -9,6 +9,15 @@ static void add_name(char **list, const char *name)
 	hf_append_text(list, "%s%s", *list ? ", " : "", name);
 }
 
+bool hf_reach_misses_unnamed(const struct hf_cluster *cluster)
+{
+	const struct hf_node *here = hf_cluster_local(cluster);
+	const Holdfast__ChangeState *changes = here && here->lbnode ? here->lbnode->changes : NULL;
+
+	return here && hf_node_is_apart(here) &&
+	       !(changes && (changes->n_missed || changes->has_forgotten));
+}
+
 char *hf_reach_find_unlisted(const struct hf_cluster *cluster)
 {
 	const struct hf_node *here = hf_cluster_local(cluster);
@@ -18,7 +27,7 @@ char *hf_reach_find_unlisted(const struct hf_cluster *cluster)
 	HF_EACH (peer, changes, missed)
 		if (!hf_cluster_node(cluster, peer->name))
 			add_name(&names, peer->name);
-	if (!names && here && hf_node_is_apart(here) && !(changes && changes->has_forgotten))
+	if (hf_reach_misses_unnamed(cluster))
 		add_name(&names, "the nodes of cluster.seeds");
 	return names;
 }

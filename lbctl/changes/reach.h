@@ -17,6 +17,12 @@ struct hf_reach hf_reach_spread(const struct hf_context *context, const struct h
 				const Holdfast__Result *decided);
 void hf_reach_free(struct hf_reach *reach);
 
+/* Whether no seed has answered this node, and it has no record of a member that is missed or
+ * forgotten. Releases up to 0.3.0 stored neither, so their last node looks like one that is cut
+ * off.
+ */
+bool hf_reach_misses_unnamed(const struct hf_cluster *cluster);
+
 /* Returns the members that this node has known, but that its syncd does not list since it has
  * restarted. If there are none, but no seed has answered, it says that. The caller frees the text.
  * NULL: there is nothing to say. */

@@ -30,6 +30,7 @@
 #include <stdint.h>
 #include <sys/queue.h>
 
+#include "lib/cluster/member_id.h"
 #include "lib/cluster/stamp.h"
 #include "lib/net/address.h"
 #include "proto/state.h"
@@ -203,9 +204,6 @@ static inline uint32_t hf_member_group(const struct hf_member *member)
 {
 	return member->party.id % HF_MEMBER_GROUPS;
 }
-
-/* Derives a member's id from its name. Never 0. */
-uint64_t hf_member_id(const char *name);
 
 bool hf_endpoint_equal(const struct hf_endpoint *a, const struct hf_endpoint *b);
 
