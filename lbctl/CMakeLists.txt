@@ -88,6 +88,9 @@ target_link_libraries(lbctl_config PUBLIC lbctl_views holdfast_next_hop)
 # The commands that change something, or wait for a change.
 add_library(lbctl_changes STATIC
     changes/apply.c
+    changes/canary.c
+    changes/canary_evidence.c
+    changes/canary_probes.c
     changes/change.c
     changes/connections.c
     changes/drain.c

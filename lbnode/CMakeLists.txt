@@ -87,6 +87,7 @@ add_library(lbnode_health_core STATIC
     health/core/suspicion.c
     health/core/targets.c
     health/core/usable.c
+    health/core/verification.c
     health/core/voting.c
     health/core/weights.c)
 target_link_libraries(lbnode_health_core PUBLIC lbnode_discovery_core messages)

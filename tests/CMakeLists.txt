@@ -150,6 +150,7 @@ set_property(TEST unit.here APPEND PROPERTY ENVIRONMENT SYNCD=$<TARGET_FILE:sync
 add_dependencies(here_test lbctl syncd lbbgp)
 add_dependencies(versions_test lbctl)
 hf_test(unit connections lbctl_changes)
+hf_test(unit canary lbctl_changes)
 hf_test(unit next_hops lbctl_problems)
 hf_test(unit consul feed_core)
 hf_test(unit feed_url feed_core holdfast_curl)
@@ -173,6 +174,7 @@ target_link_libraries(health_cluster PUBLIC config_file lbnode_health_core)
 hf_test(unit health/hold health_cluster)
 hf_test(unit health/edit health_cluster)
 hf_test(unit health/pending health_cluster)
+hf_test(unit health/verification health_cluster)
 hf_test(unit health/removed_members health_cluster)
 hf_test(unit health/replica lbnode_health_core sync_core)
 hf_test(unit passive/penalty lbnode_passive_core)
@@ -540,7 +542,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${health}/core/agreement.c ${health}/core/check.c ${health}/core/health.c ${health}/core/override.c ${health}/core/sight.c ${health}/core/suspicion.c ${health}/core/usable.c
             ${health}/core/active.c ${health}/core/decisions.c ${health}/core/stored.c ${health}/core/schedule.c ${health}/core/targets.c ${health}/core/voting.c ${health}/core/weights.c
             ${health}/core/failure.c ${health}/core/backend_state.c ${health}/core/holds.c ${health}/core/renames.c ${health}/core/island.c ${health}/core/pending.c ${health}/core/pool_silence.c ${health}/core/proof.c
-            ${health}/core/checkers.c ${health}/core/fallback.c ${health}/core/removed_members.c ${health}/core/removed_notice.c ${health}/core/slow_start.c
+            ${health}/core/checkers.c ${health}/core/fallback.c ${health}/core/removed_members.c ${health}/core/removed_notice.c ${health}/core/slow_start.c ${health}/core/verification.c
             ${discovery}/core/members.c ${discovery}/core/predecessors.c ${discovery}/core/removed.c ${lib}/config/digest.c ${lib}/config/sections.c
             ${PROJECT_SOURCE_DIR}/lbnode/keep/notices_file.c ${PROJECT_SOURCE_DIR}/lbnode/keep/state_file.c
             ${PROJECT_SOURCE_DIR}/lbnode/config/record_file.c ${PROJECT_SOURCE_DIR}/lbnode/discovery/core/identity.c

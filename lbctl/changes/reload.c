@@ -5,8 +5,7 @@
  * and the others only if this causes no new problem. `lbctl apply` takes the same steps, with
  * sections that it sends to the nodes.
  */
-#include <time.h>
-
+#include "lbctl/changes/canary.h"
 #include "lbctl/changes/change.h"
 #include "lbctl/changes/reach.h"
 #include "lbctl/memory.h"
@@ -16,11 +15,7 @@
 #include "lib/socket/program.h"
 
 #define TRIAL_MS 10000 /* the largest file takes a second to read */
-#define CANARY_S 10    /* how long the cluster is watched after the canary has reloaded */
 #define PROGRAMS 3
-
-/* After this time, a canary that has heard no verdict rolls itself back. */
-#define CANARY_CONFIRM_S 30
 
 enum reload_step { TRIAL, CANARY_RELOAD, RELOAD, ANNOUNCED_RELOAD };
 
@@ -34,7 +29,7 @@ static uint32_t ask_readers(const struct hf_context *c, const struct hf_node *n,
 	Holdfast__Reload body = HOLDFAST__RELOAD__INIT;
 	uint32_t count = 0;
 
-	body.confirm_s = step == CANARY_RELOAD || (step == TRIAL && is_canary) ? CANARY_CONFIRM_S
+	body.confirm_s = step == CANARY_RELOAD || (step == TRIAL && is_canary) ? HF_CANARY_CONFIRM_S
 									       : c->confirm_s;
 	/* A trial is announced by whichever node is confirmed first. An older one would not wait.
 	 */
@@ -122,47 +117,6 @@ static bool roll_back_node(const struct hf_context *c, const struct hf_node *n, 
 	return hf_change_roll_back(c, n, &target, reason);
 }
 
-/* Whether the cluster had the problem before, or it is expected while the canary's configuration
- * differs from the others'. */
-static bool is_expected(const struct hf_problems *before, const struct hf_problem *p)
-{
-	for (uint32_t i = 0; i < before->count; i++)
-		if (hf_problem_is_same(&before->list[i], p))
-			return true;
-	return p->code == HOLDFAST__PROBLEM__CONFIGS_DIFFER ||
-	       p->code == HOLDFAST__PROBLEM__TABLES_DIFFER ||
-	       p->code == HOLDFAST__PROBLEM__OWNERS_DIFFER ||
-	       p->code == HOLDFAST__PROBLEM__KEYS_DIFFER;
-}
-
-/* Returns a fault that the cluster did not have before, or NULL. The caller frees it. */
-static char *find_new_fault(const struct hf_context *all, const struct hf_problems *before)
-{
-	struct hf_status now;
-	char *found = NULL;
-
-	hf_status_open(&now, all);
-	HF_EACH_IN (p, now.problems.list, now.problems.count)
-		if (!found && p->severity <= HF_FAULT && !is_expected(before, p))
-			hf_append_text(&found, "%s", p->text);
-	hf_status_close(&now);
-	return found;
-}
-
-/* Returns the first new fault within CANARY_S, or NULL. The caller frees it. */
-static char *watch_cluster(const struct hf_context *all, const struct hf_problems *before)
-{
-	const struct timespec second = { .tv_sec = 1 };
-	const int64_t until = hf_now().ms + CANARY_S * 1000;
-	char *fault = NULL;
-
-	while (!fault && hf_now().ms < until) {
-		nanosleep(&second, NULL);
-		fault = find_new_fault(all, before);
-	}
-	return fault;
-}
-
 /* Stops the canary's timer. With --confirm, another reload replaces it by the operator's. */
 static bool approve_canary(const struct hf_context *c, const struct hf_node *n)
 {
@@ -196,15 +150,13 @@ static bool try_canary(const struct hf_context *c, const struct hf_node *n)
 
 	all.node = NULL;
 	hf_status_open(&before, &all);
-	deadline = hf_now().ms + CANARY_CONFIRM_S * 1000 - HF_CHANGE_PATIENCE_MS;
+	deadline = hf_now().ms + HF_CANARY_CONFIRM_S * 1000 - HF_CHANGE_PATIENCE_MS;
 	done = reload_node(c, n, CANARY_RELOAD);
-	if (done) {
-		hf_notice("%s has reloaded; watching the cluster for %d s", n->name, CANARY_S);
-		fault = watch_cluster(&all, &before.problems);
-	}
+	if (done)
+		fault = hf_canary_watch(&all, n, &before, &deadline);
 	hf_status_close(&before);
 	if (fault)
-		hf_change_tell(c, false, n->name, "new problem: %s", fault);
+		hf_change_tell(c, false, n->name, "%s", fault);
 	/* Later, the canary may have rolled back, and a second rollback would undo that. */
 	if (done && hf_now().ms < deadline) {
 		if (!fault && approve_canary(c, n))
@@ -213,7 +165,7 @@ static bool try_canary(const struct hf_context *c, const struct hf_node *n)
 			return false;
 	}
 	hf_error("no other node was changed; if %s has reloaded, it rolls itself back within %d s",
-		 n->name, CANARY_CONFIRM_S);
+		 n->name, HF_CANARY_CONFIRM_S);
 	return false;
 }
 

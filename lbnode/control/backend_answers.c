@@ -23,6 +23,7 @@
 static struct {
 	Holdfast__BackendState states[PAGE], *listed[PAGE], *removed[PAGE];
 	Holdfast__OverrideState overrides[PAGE];
+	Holdfast__CheckVerification verifications[PAGE];
 	char addresses[PAGE][HF_ADDRESS_TEXT];
 	struct hf_cause causes[PAGE], own_causes[PAGE], findings[PAGE];
 } page;
@@ -32,6 +33,24 @@ static uint32_t seconds_to_next_try(const struct hf_health_target *t, const stru
 	if (u->state != HF_USABLE_DOWN || u->is_on_trial)
 		return 0;
 	return t->check.next.ms > hf_now().ms ? (t->check.next.ms - hf_now().ms) / 1000 + 1 : 1;
+}
+
+static Holdfast__CheckVerification *fill_verification(const struct hf_health_target *t, uint32_t at)
+{
+	const struct hf_verification *v = &t->verification;
+	Holdfast__CheckVerification *to = &page.verifications[at];
+
+	holdfast__check_verification__init(to);
+	to->digest = hf_health_check_digest(t);
+	to->passed = v->state == HF_VERIFICATION_PASSED;
+	to->awaited = v->state == HF_VERIFICATION_AWAITED;
+	to->failures = v->failures;
+	to->cause = (char *)v->cause;
+	to->other_role = hf_failure_suits_other_role(v->cause, t->pool);
+	to->is_remote = hf_health_checks_only_host(t);
+	to->fall = t->rules.fall;
+	to->timeout_ms = t->rules.timeout;
+	return to;
 }
 
 /* Fills in the backend's check, in the page's entry `at`. */
@@ -47,6 +66,7 @@ static void fill_check(const struct hf_health *health, const struct hf_config_po
 	to->tunnelled = t && pool->check.through == HF_CONFIG_THROUGH_TUNNEL;
 	if (!t)
 		return;
+	to->verification = fill_verification(t, at);
 	to->awaits_check = hf_usable_awaits_check(u) || t->pending.reason;
 	to->verdict_up = hf_verdict_is_up(&u->verdict);
 	to->verdict_passed = u->verdict.incarnation;

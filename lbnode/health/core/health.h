@@ -52,6 +52,23 @@ struct hf_pending {
 	struct hf_stamp since;	       /* an older check does not count */
 };
 
+enum hf_verification_state {
+	HF_VERIFICATION_NONE, /* no reload has added or changed the check */
+	HF_VERIFICATION_AWAITED,
+	HF_VERIFICATION_FAILED, /* so far */
+	HF_VERIFICATION_PASSED,
+};
+
+/* This node's results of a check since a reload has added or changed it (verification.c). */
+struct hf_verification {
+	enum hf_verification_state state;
+	uint32_t failures;
+	char cause[HF_CAUSE_MAX + 1]; /* of the last failure */
+	struct hf_ms next, until;     /* the next extra probe, and the end of retries */
+	bool is_extra_probe;	      /* the target's last probe counts only here */
+	bool is_stale_probe;	      /* the target's last probe began with the former check */
+};
+
 /* A member of a pool whose backends are checked, by this node or others. */
 struct hf_health_target {
 	uint64_t key;
@@ -82,6 +99,7 @@ struct hf_health_target {
 	struct hf_ms doubted_until;
 	bool awaits_clients; /* the same, until clients come (island.c) */
 	struct hf_pending pending;
+	struct hf_verification verification;
 	bool is_out; /* drained or disabled */
 	struct hf_stamp out_since;
 	struct hf_ms urgent_until;  /* a probe that can't begin is tried again quickly */
@@ -103,6 +121,9 @@ static inline bool hf_health_checks_only_host(const struct hf_health_target *t)
 {
 	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && !t->is_own;
 }
+
+/* A digest of all that decides whether a probe of the target passes. It is never 0. */
+uint64_t hf_health_check_digest(const struct hf_health_target *target);
 
 /* Health calls these. They must not call health back. */
 struct hf_health_output {

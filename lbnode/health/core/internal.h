@@ -12,6 +12,7 @@
  *   pending.c   when a backend that is new, or back from a drain, gets clients
  *   removed_members.c  which removed backends are still needed
  *   slow_start.c       when a discovered backend's slow start begins
+ *   verification.c     whether a new or changed check passes on this node
  *   schedule.c  when probes begin and time out, and what their results count for
  */
 #ifndef HF_LBNODE_HEALTH_INTERNAL_H
@@ -69,6 +70,7 @@ struct hf_health {
 	struct hf_ms started, leaped; /* this node, and that clock */
 	struct hf_stamp reviewed;     /* when overrides were last looked through */
 	struct hf_stamp again;	      /* when time alone changes weights; UINT32_MAX: never */
+	struct hf_ms reloaded;	      /* when the configuration last changed; 0: never */
 	struct hf_ms deadline, tidied, overridden;
 	struct hf_override_loss loss;
 	uint64_t chance;
@@ -166,6 +168,17 @@ void hf_targets_cancel_probe(struct hf_health *h, struct hf_health_target *t);
 struct hf_stamp hf_targets_left_at(const struct hf_health *h, uint64_t key);
 struct hf_health_target *hf_targets_find(const struct hf_health *h, uint64_t key);
 bool hf_targets_is_checked(const struct hf_pool_members *pool, uint32_t i);
+
+/* verification.c */
+/* To be called for each new target, after it has inherited from `former`, which may be NULL. */
+void hf_verification_init(struct hf_health *h, struct hf_health_target *t,
+			  struct hf_health_target *former, struct hf_ms now);
+/* Returns when the next extra probe is due, or HF_NEVER. */
+struct hf_ms hf_verification_next_probe(const struct hf_health_target *t);
+void hf_verification_postpone(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
+/* To be called for each probe's result. */
+void hf_verification_handle_result(struct hf_health *h, struct hf_health_target *t, bool good,
+				   const char *cause, struct hf_ms now);
 
 /* Why a node that has found a backend down does not report that to the other nodes yet. */
 enum hf_withheld {

@@ -21,6 +21,8 @@
 
 /* Thousands may be due at once, and libcurl's cost grows with the square of those under way. */
 #define PROBES_A_TURN 128
+/* Under way at a time (verification.c). They must leave room for regular ones. */
+#define EXTRA_PROBES_MAX 128
 
 void hf_schedule_wake(struct hf_health *h, struct hf_ms at)
 {
@@ -122,6 +124,9 @@ static void conclude(struct hf_health *h, struct hf_health_target *t, bool good,
 	const bool was_silent = t->proof.is_silent;
 
 	t->probe = 0;
+	hf_verification_handle_result(h, t, good, cause, now);
+	if (t->verification.is_extra_probe)
+		return;
 	t->took.ms = now.ms - (t->until.ms - t->patience);
 	t->is_outdated = false;
 	t->urgent_until.ms = 0;
@@ -169,6 +174,10 @@ void hf_health_ended(struct hf_health *h, uint32_t target, bool good, const char
 static void try_again(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	t->probe = 0;
+	if (t->verification.is_extra_probe) {
+		hf_verification_postpone(h, t, now);
+		return;
+	}
 	if (now.ms < t->urgent_until.ms) {
 		t->check.next.ms = now.ms + URGENT_RETRY;
 	} else {
@@ -202,7 +211,7 @@ static void time_out_probe(struct hf_health *h, struct hf_health_target *t, stru
 {
 	const struct hf_unfinished u = h->output.give_up(h->context, t - h->targets);
 
-	if (u.is_accepted && hf_suspicion_clear(t, now))
+	if (u.is_accepted && !t->verification.is_extra_probe && hf_suspicion_clear(t, now))
 		return;
 	conclude(h, t, false,
 		 HF_FORMAT("%s within %u ms%s%s",
@@ -211,23 +220,62 @@ static void time_out_probe(struct hf_health *h, struct hf_health_target *t, stru
 		 now);
 }
 
+static void begin_probe(struct hf_health *h, struct hf_health_target *t, bool is_extra,
+			struct hf_ms now)
+{
+	h->counters.probes++;
+	t->verification.is_extra_probe = is_extra;
+	t->verification.is_stale_probe = false;
+	t->patience = hf_suspicion_patience(t, now);
+	t->until.ms = now.ms + t->patience;
+	t->probe = h->output.probe(h->context, t - h->targets);
+	if (!t->probe)
+		miss_probe(h, t, now);
+}
+
+static bool has_extra_probe(const struct hf_health_target *t)
+{
+	return t->probe && t->verification.is_extra_probe;
+}
+
 static void judge_target(struct hf_health *h, struct hf_health_target *t, bool may_begin,
 			 struct hf_ms now)
 {
 	if (t->probe && now.ms >= t->until.ms)
 		time_out_probe(h, t, now);
+	if (may_begin && has_extra_probe(t) && now.ms >= t->check.next.ms)
+		hf_targets_cancel_probe(h, t);
 	if (may_begin && !t->probe && now.ms >= t->check.next.ms) {
-		h->counters.probes++;
 		t->check.started = now;
-		t->patience = hf_suspicion_patience(t, now);
-		t->until.ms = now.ms + t->patience;
-		t->probe = h->output.probe(h->context, t - h->targets);
-		if (!t->probe)
-			miss_probe(h, t, now);
+		begin_probe(h, t, false, now);
 		hf_pool_silence_poll(h, t, now);
 	}
 	h->awaits_proof |= hf_proof_is_pending(t);
-	hf_schedule_wake(h, t->probe ? t->until : HF_MS(MAX(t->check.next.ms, now.ms)));
+	hf_schedule_wake(h, t->probe && !has_extra_probe(t) ? t->until
+							    : HF_MS(MAX(t->check.next.ms, now.ms)));
+}
+
+static void run_extra_probes(struct hf_health *h, struct hf_ms now)
+{
+	uint32_t running = 0;
+
+	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
+		if (has_extra_probe(t) && now.ms >= t->until.ms)
+			time_out_probe(h, t, now);
+		running += has_extra_probe(t);
+	}
+	for (struct hf_health_target *t = h->targets; t < h->targets + h->count; t++) {
+		const struct hf_ms due = hf_verification_next_probe(t);
+
+		if (now.ms < due.ms) {
+			hf_schedule_wake(h, due);
+		} else if (!t->probe && running < EXTRA_PROBES_MAX) {
+			begin_probe(h, t, true, now);
+			running++;
+		}
+		if (has_extra_probe(t))
+			hf_schedule_wake(h, t->until);
+	}
 }
 
 /* Repeats opinions and verdicts, and removes notices that have expired. */
@@ -292,6 +340,7 @@ void hf_health_turn(struct hf_health *h, struct hf_ms now)
 		if (may_begin)
 			h->next_target = at + 1;
 	}
+	run_extra_probes(h, now);
 	tidy(h, now);
 }
 

@@ -41,7 +41,7 @@ static void shorten_probe(struct hf_health_target *t, struct hf_ms now)
 {
 	const uint32_t patience = hf_suspicion_patience(t, now);
 
-	if (!t->probe || patience >= t->patience)
+	if (!t->probe || t->verification.is_extra_probe || patience >= t->patience)
 		return;
 	t->until.ms -= t->patience - patience;
 	t->patience = patience;

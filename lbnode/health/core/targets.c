@@ -101,6 +101,8 @@ static void inherit_check(struct hf_health *h, struct hf_health_target *t,
 		return;
 	t->check = former->check;
 	t->took = former->took;
+	if (former->verification.is_extra_probe)
+		return;
 	if (t->pool->check.through != former->pool->check.through)
 		return; /* its tunnel may be gone */
 	t->probe = former->probe;
@@ -248,7 +250,7 @@ static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_he
 			inherit(h, t, former, now);
 		else if (!member->is_removed)
 			init_joined(h, t, former_pool, lives, now);
-		t++;
+		hf_verification_init(h, t++, former, now);
 	}
 	return t - targets;
 }
@@ -349,6 +351,8 @@ int hf_health_configure(struct hf_health *h, const struct hf_all_members *member
 	struct hf_config_edit edit = { 0 };
 	int err = is_edited ? hf_config_edit_init(&edit, h->members->config, members->config) : 0;
 
+	if (is_edited && !is_first)
+		h->reloaded = now;
 	if (!err && is_edited)
 		err = move_decisions(h, members, &edit, now);
 	err = replace_targets(h, members, is_edited && !err ? &edit : NULL, now) ?: err;

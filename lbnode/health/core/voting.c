@@ -296,7 +296,7 @@ void hf_voting_consider(struct hf_health *h, struct hf_health_target *t, struct 
 		t->check.next = now;
 		hf_schedule_wake(h, now);
 	}
-	if (!mine)
+	if (!mine && t->mine)
 		end_check(h, t);
 	t->mine = mine;
 	if (mine)

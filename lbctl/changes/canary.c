@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/*
+ * A canary fails as soon as the cluster has a new fault. It passes after WATCH_MS if it has the
+ * evidence that canary_evidence.h asks for, and otherwise waits a little longer for that.
+ */
+#include "lbctl/changes/canary.h"
+
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "lbctl/changes/canary_probes.h"
+#include "lbctl/changes/change.h"
+#include "lbctl/memory.h"
+#include "lib/base/log.h"
+#include "lib/base/time.h"
+
+#define WATCH_MS    10000
+#define EVIDENCE_MS 20000 /* how long missing evidence is awaited, unless a check is slower */
+#define POLL_MS	    1000
+#define MARGIN_MS   4000 /* for the start of a probe, and for one poll */
+
+struct canary_watch {
+	const struct hf_context *all;
+	const struct hf_node *canary;
+	const struct hf_status *before;
+	struct hf_canary_probes probes;
+	struct hf_evidence_report report; /* of the last poll */
+};
+
+/* Whether the cluster had the problem before, or it is expected while the canary's configuration
+ * differs from the others'. */
+static bool is_expected(const struct hf_problems *before, const struct hf_problem *p)
+{
+	for (uint32_t i = 0; i < before->count; i++)
+		if (hf_problem_is_same(&before->list[i], p))
+			return true;
+	return p->code == HOLDFAST__PROBLEM__CONFIGS_DIFFER ||
+	       p->code == HOLDFAST__PROBLEM__TABLES_DIFFER ||
+	       p->code == HOLDFAST__PROBLEM__OWNERS_DIFFER ||
+	       p->code == HOLDFAST__PROBLEM__KEYS_DIFFER;
+}
+
+static const struct hf_problem *find_new_fault(const struct hf_problems *before,
+					       const struct hf_problems *now)
+{
+	HF_EACH_IN (p, now->list, now->count)
+		if (p->severity <= HF_FAULT && !is_expected(before, p))
+			return p;
+	return NULL;
+}
+
+static bool has_answered(const struct hf_node *n)
+{
+	return n && n->services && n->backends;
+}
+
+static void collect_evidence(struct canary_watch *w, const struct hf_cluster *cluster)
+{
+	const struct hf_node *before = hf_cluster_node(w->before->cluster, w->canary->name);
+	const struct hf_node *now = hf_cluster_node(cluster, w->canary->name);
+
+	if (!has_answered(before) || !has_answered(now)) {
+		hf_evidence_note(&w->report.missing,
+				 "its lbnode has not listed its services and backends");
+		return;
+	}
+	hf_evidence_of_checks(&w->report, before, now);
+	hf_canary_probe(&w->probes, w->all->instance, before, now, &w->report);
+}
+
+/* Renews w->report. Returns whether the cluster has a new fault, which is then the report's. */
+static bool poll_cluster(struct canary_watch *w)
+{
+	const struct hf_problem *fault;
+	struct hf_status now;
+
+	hf_evidence_report_free(&w->report);
+	hf_status_open(&now, w->all);
+	fault = find_new_fault(&w->before->problems, &now.problems);
+	if (fault)
+		hf_evidence_note(&w->report.fault, "%s", fault->text);
+	else
+		collect_evidence(w, now.cluster);
+	hf_status_close(&now);
+	return fault != NULL;
+}
+
+/* Another reload with the same change restarts the canary's timer. */
+static bool renew_timer(const struct canary_watch *w, int64_t *deadline_ms)
+{
+	static struct hf_question_to q;
+	const int64_t asked = hf_now().ms;
+	Holdfast__Reload reload = HOLDFAST__RELOAD__INIT;
+	bool is_renewed;
+
+	if (asked >= *deadline_ms)
+		return false;
+	reload.change = w->all->change;
+	reload.confirm_s = HF_CANARY_CONFIRM_S;
+	hf_address_question(w->canary, &q);
+	hf_ask_lbnode(&q, "reload", &reload.base);
+	is_renewed = !hf_change_ask(w->all, &q);
+	hf_ask_free(&q, 1);
+	if (is_renewed)
+		*deadline_ms = asked + HF_CANARY_CONFIRM_S * 1000 - HF_CHANGE_PATIENCE_MS;
+	return is_renewed;
+}
+
+/* A regular probe may replace one that is under way, so a result can take two timeouts. */
+static bool is_decided(const struct hf_evidence_report *report, int64_t elapsed_ms)
+{
+	if (report->fault || !report->missing)
+		return elapsed_ms >= WATCH_MS;
+	return elapsed_ms >= MAX(EVIDENCE_MS, 2 * (int64_t)report->timeout_ms + MARGIN_MS);
+}
+
+static void watch_cluster(struct canary_watch *w, int64_t *deadline_ms)
+{
+	const int64_t start = hf_now().ms;
+	bool is_extended = false;
+
+	for (;;) {
+		const int64_t left = start + WATCH_MS - hf_now().ms;
+
+		usleep(1000 * (left > 0 ? MIN(left, POLL_MS) : POLL_MS));
+		if (poll_cluster(w) || is_decided(&w->report, hf_now().ms - start))
+			return;
+		if (!is_extended && w->report.missing && hf_now().ms - start >= WATCH_MS) {
+			hf_notice("waiting for evidence: %s", w->report.missing);
+			is_extended = true;
+		}
+		if (hf_now().ms + MARGIN_MS >= *deadline_ms && !renew_timer(w, deadline_ms))
+			return;
+	}
+}
+
+char *hf_canary_watch(const struct hf_context *all, const struct hf_node *canary,
+		      const struct hf_status *before, int64_t *deadline_ms)
+{
+	struct canary_watch w = { all, canary, .before = before };
+	char *reason = NULL;
+
+	hf_notice("%s has reloaded; watching the cluster for %d s", canary->name, WATCH_MS / 1000);
+	watch_cluster(&w, deadline_ms);
+	if (w.report.fault)
+		hf_append_text(&reason, "new problem: %s", w.report.fault);
+	else if (w.report.missing)
+		hf_append_text(&reason, "evidence is missing: %s", w.report.missing);
+	else if (w.report.unverified)
+		hf_warning("not verified: %s", w.report.unverified);
+	hf_evidence_report_free(&w.report);
+	free(w.probes.outcomes);
+	return reason;
+}

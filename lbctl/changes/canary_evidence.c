@@ -1,0 +1,291 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/changes/canary_evidence.h"
+
+#include <stdarg.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lbctl/asking/sums.h"
+#include "lbctl/memory.h"
+#include "lib/base/format.h"
+
+enum check_result {
+	RESULT_UNCHANGED,
+	RESULT_UNKNOWN, /* the canary can't tell */
+	RESULT_AWAITED,
+	RESULT_FAILING, /* fewer than `fall` times */
+	RESULT_FAILED,
+	RESULT_OTHER_ROLE,
+	RESULT_PASSED,
+};
+
+/* Counts of a pool's backends that are not drained or disabled. */
+struct pool_tally {
+	uint32_t may_serve, passing, other_role;
+	bool has_new_pass, has_new_other_role;
+	const Holdfast__BackendState *failed; /* an example */
+};
+
+void hf_evidence_note(char **text, const char *format, ...)
+{
+	va_list arguments;
+
+	if (*text)
+		return;
+	va_start(arguments, format);
+	*text = hf_write_text(format, arguments);
+	va_end(arguments);
+}
+
+void hf_evidence_report_free(struct hf_evidence_report *report)
+{
+	free(report->fault);
+	free(report->missing);
+	free(report->unverified);
+	*report = (struct hf_evidence_report){ .fault = NULL };
+}
+
+static bool has_pool(const struct hf_node *n, const char *pool)
+{
+	HF_EACH (b, n->backends, backends)
+		if (strcmp(b->pool, pool) == 0)
+			return true;
+	return false;
+}
+
+/* Finds a backend from before the change: by address, or else by name, or in a renamed pool. */
+static const Holdfast__BackendState *find_former(const struct hf_node *before,
+						 const struct hf_node *now,
+						 const Holdfast__BackendState *b)
+{
+	const Holdfast__BackendState *similar = NULL;
+
+	HF_EACH (former, before->backends, backends) {
+		const bool is_same_pool = strcmp(former->pool, b->pool) == 0;
+		const bool is_same_address = strcmp(former->address, b->address) == 0;
+
+		if (is_same_pool && is_same_address)
+			return former;
+		if (is_same_pool ? strcmp(former->name, b->name) == 0
+				 : is_same_address && !similar && !has_pool(now, former->pool))
+			similar = former;
+	}
+	return similar;
+}
+
+/* Releases up to 0.4.0 show only regular checks, and not whether these have changed. */
+static enum check_result read_old_result(const Holdfast__BackendState *b,
+					 const Holdfast__BackendState *former)
+{
+	const bool is_new = !former || !former->checked || strcmp(former->address, b->address) != 0;
+
+	if (b->failed_checks && (is_new || !former->failed_checks)) {
+		if (b->other_role)
+			return RESULT_OTHER_ROLE;
+		return strcmp(b->check, "down") == 0 ? RESULT_FAILED : RESULT_FAILING;
+	}
+	if (!is_new)
+		return RESULT_UNCHANGED;
+	return b->check_passed ? RESULT_PASSED : RESULT_UNKNOWN;
+}
+
+static enum check_result read_result(const Holdfast__BackendState *b,
+				     const Holdfast__BackendState *former)
+{
+	const Holdfast__CheckVerification *v = b->verification;
+
+	if (!v)
+		return b->checked ? read_old_result(b, former) : RESULT_UNCHANGED;
+	if (former && former->verification && former->verification->digest == v->digest)
+		return RESULT_UNCHANGED;
+	if (v->passed)
+		return RESULT_PASSED;
+	if (v->is_remote || (!v->awaited && !v->failures))
+		return RESULT_UNKNOWN;
+	if (v->awaited)
+		return RESULT_AWAITED;
+	if (v->other_role)
+		return RESULT_OTHER_ROLE;
+	return v->failures >= v->fall ? RESULT_FAILED : RESULT_FAILING;
+}
+
+static const char *cause_of(const Holdfast__BackendState *b)
+{
+	return b->verification ? b->verification->cause : b->check_cause;
+}
+
+static bool is_down(const Holdfast__BackendState *b)
+{
+	return b && b->checked && !b->verdict_up;
+}
+
+static bool is_taken_out(const char *state)
+{
+	return strcmp(state, hf_usable_state_name(HF_USABLE_DRAINED)) == 0 ||
+	       strcmp(state, hf_usable_state_name(HF_USABLE_DISABLED)) == 0;
+}
+
+static void report_backend(struct hf_evidence_report *r, const Holdfast__BackendState *b,
+			   enum check_result result)
+{
+	const char *name = HF_FORMAT("backend %s/%s", b->pool, b->name);
+
+	if (result == RESULT_FAILED)
+		hf_evidence_note(&r->fault, "%s fails its check: %s", name, cause_of(b));
+	else if (result == RESULT_FAILING)
+		hf_evidence_note(&r->missing, "%s has not passed its check: %s", name, cause_of(b));
+	else if (result == RESULT_AWAITED)
+		hf_evidence_note(&r->missing, "the check of %s has no result", name);
+	else if (result == RESULT_UNKNOWN)
+		hf_evidence_note(&r->unverified, "the check of %s, which the canary has not run",
+				 name);
+	if (b->verification && result == RESULT_AWAITED)
+		r->timeout_ms = MAX(r->timeout_ms, b->verification->timeout_ms);
+}
+
+static void tally_backend(struct pool_tally *t, const Holdfast__BackendState *b,
+			  const Holdfast__BackendState *former, enum check_result result)
+{
+	const bool is_unchanged = result == RESULT_UNCHANGED;
+	const bool has_failed = result == RESULT_FAILED || result == RESULT_OTHER_ROLE;
+
+	t->may_serve += is_unchanged ? !is_down(b) : !has_failed;
+	t->passing += is_unchanged ? b->checked && b->verdict_up : result == RESULT_PASSED;
+	t->other_role += is_unchanged ? b->other_role : result == RESULT_OTHER_ROLE;
+	t->has_new_pass |= result == RESULT_PASSED && (!former || is_down(former));
+	t->has_new_other_role |= result == RESULT_OTHER_ROLE && !is_down(former);
+	if (has_failed && (!t->failed || !is_down(former)))
+		t->failed = b;
+}
+
+static bool was_all_down(const struct hf_node *before, const Holdfast__BackendState *former)
+{
+	if (!former)
+		return false;
+	HF_EACH (b, before->backends, backends)
+		if (strcmp(b->pool, former->pool) == 0 && !is_down(b) && !is_taken_out(b->state))
+			return false;
+	return true;
+}
+
+static void evaluate_pool(struct hf_evidence_report *r, const struct hf_node *before,
+			  const struct hf_node *now, Holdfast__BackendState *const *list,
+			  size_t count)
+{
+	struct pool_tally t = { .failed = NULL };
+
+	for (size_t i = 0; i < count; i++) {
+		const Holdfast__BackendState *b = list[i], *former = find_former(before, now, b);
+		const enum check_result result = read_result(b, former);
+
+		if (is_taken_out(b->state))
+			continue;
+		tally_backend(&t, b, former, result);
+		if (!is_down(former) || former->other_role)
+			report_backend(r, b, result);
+	}
+	if (t.failed && !t.may_serve && !was_all_down(before, find_former(before, now, t.failed)))
+		hf_evidence_note(&r->fault, "no backend of pool %s passes its check; %s: %s",
+				 t.failed->pool, t.failed->name, cause_of(t.failed));
+	else if (list[0]->one_primary && list[0]->one_active && t.has_new_pass && t.passing > 1)
+		hf_evidence_note(&r->fault, "%u backends of pool %s pass the check as its primary",
+				 t.passing, list[0]->pool);
+	else if (!list[0]->one_primary && t.has_new_other_role && t.other_role > 1)
+		hf_evidence_note(&r->fault, "%u backends of pool %s fail the check of replicas",
+				 t.other_role, list[0]->pool);
+}
+
+static const Holdfast__ServiceState *find_service(const struct hf_node *n,
+						  const Holdfast__ServiceState *like)
+{
+	HF_EACH (s, n->services, services)
+		if (s->port == like->port && s->last_port == like->last_port &&
+		    strcmp(s->address, like->address) == 0 &&
+		    strcmp(s->protocol, like->protocol) == 0)
+			return s;
+	return NULL;
+}
+
+void hf_evidence_of_checks(struct hf_evidence_report *r, const struct hf_node *before,
+			   const struct hf_node *now)
+{
+	Holdfast__BackendState *const *list = now->backends->backends;
+	const size_t count = now->backends->n_backends;
+
+	/* lbnode lists the backends pool by pool. */
+	for (size_t first = 0, end = 0; first < count; first = end) {
+		while (end < count && strcmp(list[end]->pool, list[first]->pool) == 0)
+			end++;
+		evaluate_pool(r, before, now, list + first, end - first);
+	}
+	HF_EACH (s, now->services, services) {
+		const Holdfast__ServiceState *former = s->total ? NULL : find_service(before, s);
+
+		if (!s->total && (!former || former->total))
+			hf_evidence_note(&r->missing, "pool %s has no backends", s->pool);
+	}
+}
+
+static bool has_server(const struct hf_node *n, const char *pool, const char *address)
+{
+	HF_EACH (b, n->backends, backends)
+		if (strcmp(b->pool, pool) == 0 && strcmp(b->address, address) == 0)
+			return true;
+	return false;
+}
+
+bool hf_evidence_needs_probe(const struct hf_node *before, const struct hf_node *now,
+			     const Holdfast__ServiceState *s)
+{
+	const Holdfast__ServiceState *former = find_service(before, s);
+
+	if (!former || !s->total)
+		return s->total;
+	HF_EACH (b, now->backends, backends)
+		if (strcmp(b->pool, s->pool) == 0 && has_server(before, former->pool, b->address))
+			return false;
+	return true;
+}
+
+enum hf_probe_outcome hf_evidence_outcome(const Holdfast__Probed *probed)
+{
+	enum hf_probe_outcome best = HF_OUTCOME_NOT_SENT;
+
+	HF_EACH (b, probed, backends) {
+		if (is_taken_out(b->state))
+			continue;
+		if (strcmp(b->result, "answers") == 0)
+			return HF_OUTCOME_ANSWERED;
+		if (strcmp(b->result, "refuses") == 0)
+			best = HF_OUTCOME_REFUSED;
+		else if (strcmp(b->result, "silent") == 0)
+			best = MAX(best, HF_OUTCOME_SILENT);
+	}
+	return best;
+}
+
+void hf_evidence_of_probe(struct hf_evidence_report *r, const Holdfast__ServiceState *s,
+			  enum hf_probe_outcome outcome, bool has_control)
+{
+	const char *name = HF_FORMAT("%s %s port %s", s->address, s->protocol, HF_PORTS(s));
+	/* Of a range of ports or addresses, backends need not serve the one that was probed. */
+	const bool is_conclusive = strcmp(s->protocol, "tcp") == 0 && s->port && !s->last_port &&
+				   !strchr(s->address, '/');
+
+	if (outcome == HF_OUTCOME_ANSWERED)
+		return;
+	if (is_conclusive && outcome == HF_OUTCOME_REFUSED)
+		hf_evidence_note(&r->fault, "%s: no backend of pool %s accepts connections", name,
+				 s->pool);
+	else if (is_conclusive && outcome == HF_OUTCOME_SILENT && has_control)
+		hf_evidence_note(&r->missing, "%s: no backend of pool %s has answered a probe",
+				 name, s->pool);
+	else if (!is_conclusive)
+		hf_evidence_note(&r->unverified, "%s, because probes test only single TCP ports",
+				 name);
+	else
+		hf_evidence_note(&r->unverified, "%s, because %s", name,
+				 outcome == HF_OUTCOME_SILENT
+					 ? "routers or firewalls may drop the answers to probes"
+					 : "the canary has sent no probe");
+}

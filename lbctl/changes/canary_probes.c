@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/changes/canary_probes.h"
+
+#include <netinet/in.h>
+#include <sodium.h>
+#include <string.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "lbctl/asking/gather.h"
+#include "lbctl/memory.h"
+#include "lbctl/message.h"
+#include "lib/base/time.h"
+
+#define ROUND_MS  700 /* no further service is probed after this time */
+#define ANSWER_MS 500 /* a lost SYN is made up for in the next round */
+#define PAUSE_MS  20
+#define ANY_PORT  443
+
+/* Sets *next to the first backend of the next part, or 0. */
+static enum hf_probe_outcome ask_probe(const char *instance, const struct hf_node *n,
+				       const Holdfast__ProbeAsk *ask, uint32_t *next)
+{
+	static struct hf_question_to q;
+	enum hf_probe_outcome outcome = HF_OUTCOME_NOT_SENT;
+	const Holdfast__Probed *probed;
+
+	hf_address_question(n, &q);
+	hf_ask_lbnode(&q, "probe", &ask->base);
+	hf_ask(instance, &q, 1, HF_CHANGE_PATIENCE_MS);
+	probed = hf_answer_body(&q, "probed");
+	if (probed && !probed->error[0])
+		outcome = hf_evidence_outcome(probed);
+	*next = probed && probed->next > ask->from ? probed->next : 0;
+	hf_ask_free(&q, 1);
+	return outcome;
+}
+
+/* Probes the backends from ask->from on, and moves that to the next part, or to 0. */
+static enum hf_probe_outcome probe_part(const char *instance, const struct hf_node *n,
+					Holdfast__ProbeAsk *ask)
+{
+	enum hf_probe_outcome outcome;
+	uint32_t next;
+
+	ask->session = randombytes_random() | 1;
+	ask->begin = true;
+	outcome = ask_probe(instance, n, ask, &next);
+	ask->begin = false;
+	for (const int64_t until = hf_now().ms + ANSWER_MS;
+	     (outcome == HF_OUTCOME_SILENT || outcome == HF_OUTCOME_REFUSED) &&
+	     hf_now().ms < until;) {
+		usleep(PAUSE_MS * 1000);
+		outcome = ask_probe(instance, n, ask, &next);
+	}
+	ask->from = next;
+	return outcome;
+}
+
+static enum hf_probe_outcome probe_service(const char *instance, const struct hf_node *n,
+					   const Holdfast__ServiceState *s)
+{
+	Holdfast__ProbeAsk ask = HOLDFAST__PROBE_ASK__INIT;
+	enum hf_probe_outcome best = HF_OUTCOME_NOT_SENT;
+	struct hf_prefix vips;
+
+	if ((strcmp(s->protocol, "tcp") != 0 && strcmp(s->protocol, "all") != 0) || !s->probes[0] ||
+	    hf_prefix_parse(s->address, &vips) < 0)
+		return best;
+	ask.vip = hf_bytes_of_address(&vips.address);
+	ask.port = s->port ?: ANY_PORT;
+	ask.protocol = IPPROTO_TCP;
+	do {
+		const enum hf_probe_outcome outcome = probe_part(instance, n, &ask);
+
+		best = MAX(best, outcome);
+	} while (ask.from && best != HF_OUTCOME_ANSWERED);
+	return best;
+}
+
+/* Probes a service from before the change, of the same family, and if possible of the same pool. */
+static bool probe_control(const char *instance, const struct hf_node *before,
+			  const struct hf_node *now, const Holdfast__ServiceState *silent)
+{
+	const Holdfast__ServiceState *control = NULL;
+
+	HF_EACH (s, now->services, services)
+		if (strcmp(s->protocol, "tcp") == 0 && s->usable &&
+		    !strchr(s->address, ':') == !strchr(silent->address, ':') &&
+		    (!control || strcmp(s->pool, silent->pool) == 0) &&
+		    !hf_evidence_needs_probe(before, now, s))
+			control = s;
+	return control && probe_service(instance, now, control) >= HF_OUTCOME_REFUSED;
+}
+
+static void probe_round(struct hf_canary_probes *p, const char *instance,
+			const struct hf_node *before, const struct hf_node *now)
+{
+	const int64_t until = hf_now().ms + ROUND_MS;
+
+	for (size_t done = 0; done < p->count && hf_now().ms < until; done++) {
+		const size_t i = p->next++ % p->count;
+		const Holdfast__ServiceState *s = now->services->services[i];
+		enum hf_probe_outcome outcome;
+
+		if (p->outcomes[i] == HF_OUTCOME_ANSWERED ||
+		    !hf_evidence_needs_probe(before, now, s))
+			continue;
+		outcome = probe_service(instance, now, s);
+		p->outcomes[i] = MAX(p->outcomes[i], outcome);
+		if (outcome == HF_OUTCOME_SILENT && !p->has_control)
+			p->has_control = probe_control(instance, before, now, s);
+	}
+}
+
+void hf_canary_probe(struct hf_canary_probes *p, const char *instance, const struct hf_node *before,
+		     const struct hf_node *now, struct hf_evidence_report *report)
+{
+	/* Service files may add or remove services meanwhile. */
+	if (p->count != now->services->n_services) {
+		free(p->outcomes);
+		p->count = now->services->n_services;
+		p->outcomes = hf_allocate(p->count, sizeof(*p->outcomes));
+	}
+	probe_round(p, instance, before, now);
+	for (size_t i = 0; i < p->count; i++)
+		if (hf_evidence_needs_probe(before, now, now->services->services[i]))
+			hf_evidence_of_probe(report, now->services->services[i], p->outcomes[i],
+					     p->has_control);
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Has a canary connect to the backends of its new services, through their tunnels. The path from
+ * routers to nodes is left out, because the other nodes do not have these services yet.
+ */
+#ifndef HF_LBCTL_CANARY_PROBES_H
+#define HF_LBCTL_CANARY_PROBES_H
+
+#include "lbctl/changes/canary_evidence.h"
+
+/* Must be zeroed before use. The caller frees `outcomes`. */
+struct hf_canary_probes {
+	enum hf_probe_outcome *outcomes; /* for each service of the canary */
+	size_t count, next;
+	bool has_control; /* as in hf_evidence_of_probe() */
+};
+
+/* Probes services that have not answered yet, for about a second, and adds the findings so far. */
+void hf_canary_probe(struct hf_canary_probes *probes, const char *instance,
+		     const struct hf_node *before, const struct hf_node *now,
+		     struct hf_evidence_report *report);
+
+#endif

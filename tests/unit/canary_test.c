@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: BSD-2-Clause
+/* Which results of checks and probes let a canary pass. */
+#include "lbctl/changes/canary_evidence.h"
+#include "tests/unit/unit.h"
+
+static struct view {
+	Holdfast__BackendState b[2], *list[2];
+	Holdfast__CheckVerification v[2];
+	Holdfast__Backends backends;
+	struct hf_node node;
+} before, now;
+
+static void init_view(struct view *w, uint64_t digest)
+{
+	for (int i = 0; i < 2; i++) {
+		holdfast__backend_state__init(&w->b[i]);
+		holdfast__check_verification__init(&w->v[i]);
+		w->b[i].name = w->b[i].address = i ? "b" : "a";
+		w->b[i].checked = w->b[i].verdict_up = true;
+		w->b[i].verification = &w->v[i];
+		w->v[i].digest = digest;
+		w->v[i].fall = 3;
+		w->list[i] = &w->b[i];
+	}
+	w->backends = (Holdfast__Backends){ .backends = w->list, .n_backends = 2 };
+	w->node.backends = &w->backends;
+}
+
+/* The check has changed, and backend a has passed it. */
+static int begin(void **state)
+{
+	(void)state;
+	init_view(&before, 1);
+	init_view(&now, 2);
+	now.v[0].passed = true;
+	return 0;
+}
+
+static const char *conclude(struct hf_evidence_report *r)
+{
+	const char *word = r->fault	   ? "fault"
+			   : r->missing	   ? "missing"
+			   : r->unverified ? "unverified"
+					   : "pass";
+
+	hf_evidence_report_free(r);
+	return word;
+}
+
+static const char *evaluate(void)
+{
+	struct hf_evidence_report r = { .fault = NULL };
+
+	hf_evidence_of_checks(&r, &before.node, &now.node);
+	return conclude(&r);
+}
+
+static void a_changed_check_must_pass_unless_its_backend_was_down(void **state)
+{
+	(void)state;
+	now.v[1].awaited = true;
+	assert_string_equal(evaluate(), "missing");
+	now.v[1].awaited = false;
+	now.v[1].failures = 1;
+	assert_string_equal(evaluate(), "missing");
+	now.v[1].failures = 3;
+	assert_string_equal(evaluate(), "fault");
+	before.b[1].verdict_up = false;
+	assert_string_equal(evaluate(), "pass");
+}
+
+static void a_pool_needs_exactly_one_primary(void **state)
+{
+	(void)state;
+	now.b[0].one_primary = now.b[0].one_active = true;
+	before.b[1].verdict_up = false;
+	before.b[1].other_role = now.v[1].other_role = true;
+	now.v[1].failures = 3;
+	assert_string_equal(evaluate(), "pass");
+	now.v[0] = now.v[1];
+	assert_string_equal(evaluate(), "fault");
+	now.v[0].passed = now.v[1].passed = true;
+	assert_string_equal(evaluate(), "fault");
+}
+
+static void an_older_canary_fails_only_on_what_it_has_seen(void **state)
+{
+	(void)state;
+	now.b[0].verification = now.b[1].verification = NULL;
+	assert_string_equal(evaluate(), "pass");
+	now.b[1].address = "c";
+	assert_string_equal(evaluate(), "unverified");
+	now.b[1].failed_checks = 1;
+	assert_string_equal(evaluate(), "missing");
+}
+
+static const char *evaluate_probe(char *protocol, enum hf_probe_outcome outcome, bool has_control)
+{
+	Holdfast__ServiceState s = HOLDFAST__SERVICE_STATE__INIT;
+	struct hf_evidence_report r = { .fault = NULL };
+
+	s.protocol = protocol;
+	s.port = 80;
+	hf_evidence_of_probe(&r, &s, outcome, has_control);
+	return conclude(&r);
+}
+
+static void a_silent_service_counts_only_where_probes_work(void **state)
+{
+	(void)state;
+	assert_string_equal(evaluate_probe("tcp", HF_OUTCOME_ANSWERED, false), "pass");
+	assert_string_equal(evaluate_probe("tcp", HF_OUTCOME_REFUSED, false), "fault");
+	assert_string_equal(evaluate_probe("tcp", HF_OUTCOME_SILENT, true), "missing");
+	assert_string_equal(evaluate_probe("tcp", HF_OUTCOME_SILENT, false), "unverified");
+	assert_string_equal(evaluate_probe("udp", HF_OUTCOME_NOT_SENT, true), "unverified");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup(a_changed_check_must_pass_unless_its_backend_was_down,
+				       begin),
+		cmocka_unit_test_setup(a_pool_needs_exactly_one_primary, begin),
+		cmocka_unit_test_setup(an_older_canary_fails_only_on_what_it_has_seen, begin),
+		cmocka_unit_test(a_silent_service_counts_only_where_probes_work),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
